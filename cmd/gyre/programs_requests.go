@@ -40,7 +40,7 @@ func buildRequestClientFor(files []string) error {
 
 // dryRun checks that the files of requests of a scenario fit its service. A saved finding has passed that check.
 func dryRun(ctx context.Context, p *scenario.Plan) (program.Draft, error) {
-	if !p.HasRequests() || p.IsFinding() {
+	if !p.NeedsDryRun() || p.IsFinding() {
 		return program.Draft{}, nil
 	}
 	if err := sandbox.Enter(); err != nil {

@@ -151,4 +151,107 @@ func TestStepsRunBeforeTheService(t *testing.T) {
 	p.gyre("run s.txt --no-explain", exitViolated, "mkdir notes: file exists")
 	scenario("", "expect never runtime error")
 	p.gyre("run s.txt", exitInconclusive, "nil pointer dereference")
+	p.write("s.txt", "host svc every 2s runs DIR=none ./notes\nsettle 5s\nexpect set\n")
+	p.gyre("run s.txt", exitInconclusive, "the service does not start")
+}
+
+// cardService keeps each card in a file. With BUG=race an update saves both fields as it has read them, and
+// with BUG=sync a delete is not synced.
+const cardService = `package main
+
+import (
+	"encoding/json"
+	"net/http"
+	"os"
+	"sync"
+	"time"
+)
+
+func flush(path string) {
+	if f, err := os.Open(path); err == nil {
+		f.Sync()
+		f.Close()
+	}
+}
+
+func main() {
+	var mu sync.Mutex
+	http.HandleFunc("/cards/{id}", func(w http.ResponseWriter, r *http.Request) {
+		mu.Lock()
+		defer mu.Unlock()
+		name, card := r.PathValue("id"), map[string]string{}
+		data, err := os.ReadFile(name)
+		json.Unmarshal(data, &card)
+		switch {
+		case err != nil && r.Method != "POST":
+			w.WriteHeader(http.StatusNotFound)
+		case r.Method == "GET":
+			w.Write(data)
+		case r.Method == "DELETE":
+			if os.Remove(name); os.Getenv("BUG") != "sync" {
+				flush(".")
+			}
+		default:
+			if os.Getenv("BUG") == "race" {
+				mu.Unlock()
+				time.Sleep(10 * time.Millisecond)
+				mu.Lock()
+			}
+			json.NewDecoder(r.Body).Decode(&card)
+			data, _ = json.Marshal(card)
+			os.WriteFile("new", data, 0o666)
+			flush("new")
+			os.Rename("new", name)
+			flush(".")
+		}
+	})
+	panic(http.ListenAndServe(":8080", nil))
+}
+`
+
+const cardRequests = `# gyre: write card
+POST {{host}}/cards/{{unique}}
+{"key": "{{newUuid}}"}
+HTTP 200
+
+# gyre: update card title
+PATCH {{host}}/cards/{{unique}}
+{"title": "{{value}}"}
+HTTP 200
+
+# gyre: update card text
+PATCH {{host}}/cards/{{unique}}
+{"text": "{{value}}"}
+HTTP 200
+
+# gyre: read card
+GET {{host}}/cards/{{unique}}
+HTTP 200
+[Captures]
+title: jsonpath "$.title"
+text: jsonpath "$.text"
+[Asserts]
+jsonpath "$[?length(@) == 36]" isUuid
+
+# gyre: delete card
+DELETE {{host}}/cards/{{unique}}
+HTTP 200
+`
+
+func TestUpdatesAndDeletesAreChecked(t *testing.T) {
+	p, _ := notesProject(t)
+	p.write("main.go", cardService)
+	p.write("requests.hurl", cardRequests)
+	p.gyre("build -ldflags=-w -o cards .", exitOK, "")
+	scenario := func(bug string) {
+		p.write("s.txt", "host svc every 2s runs BUG="+bug+" ./cards\n"+
+			"client c1 sends requests.hurl to http://svc:8080 with host={{service}}\n"+
+			"1500ms unplug svc for=1s\nsettle 2s\n")
+	}
+	scenario("none")
+	p.gyre("run s.txt --twice", exitOK, "deletes read back")
+	scenario("race")
+	p.gyre("run s.txt", exitViolated, "violated no update is lost")
+	scenario("sync")
+	p.gyre("run s.txt", exitViolated, "violated a deleted object stays gone")
 }

@@ -38,7 +38,7 @@ func DryRun(ctx context.Context, p *scenario.Plan) (Draft, error) {
 }
 
 func (s *Search) dryRun(ctx context.Context) (d Draft, err error) {
-	if !s.Base.HasRequests() {
+	if !s.Base.NeedsDryRun() {
 		return d, nil
 	}
 	for _, f := range s.Base.RequestFiles() {
@@ -49,6 +49,10 @@ func (s *Search) dryRun(ctx context.Context) (d Draft, err error) {
 	t := s.try(ctx, s.Base.DryRun())
 	if t.err != nil || t.failed() {
 		return d, t.err
+	}
+	if t.NotStarted != "" && !s.Base.HasRequests() {
+		return d, cli.Exit(cli.Inconclusive, fmt.Errorf("the service does not start even without faults, so nothing was "+
+			"checked:\n%s\nGive it the arguments, variables and files that it needs", t.NotStarted))
 	}
 	if t.NotStarted != "" {
 		return d, cli.Exit(cli.Inconclusive, fmt.Errorf("the service does not answer even without faults, so nothing "+

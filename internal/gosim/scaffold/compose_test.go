@@ -5,6 +5,7 @@ import (
 	"io"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -60,7 +61,7 @@ func TestComposeFilesAreReadAsComposeDoes(t *testing.T) {
 
 		"a file above the module": {map[string]string{
 			"api/go.mod": "module example.com/api", "api/conf.yml": "x", "init.sql": "CREATE TABLE a ();",
-			"api/Dockerfile": "FROM x\nCOPY . /src\nCMD [\"/api\", \"--config=/src/api/conf.yml\"]",
+			"api/Dockerfile": "FROM x\nCOPY . /src\nWORKDIR /src/api\nCMD [\"/api\", \"--config=/src/api/conf.yml\"]",
 			"compose.yaml": `services:
   other: {build: ., ports: [1]}
   web: {build: {context: ., dockerfile: api/Dockerfile}, ports: [81]}
@@ -75,7 +76,8 @@ func TestComposeFilesAreReadAsComposeDoes(t *testing.T) {
 		}, []string{"STORE=disk SEEN=no ", "service --store disk", "-tags disk", "!WRONG"}},
 
 		"UTF-16": {map[string]string{
-			"compose.yaml": "\xff\xfe" + strings.Join(strings.Split("services: {a: {build: ., ports: [81]}}\r\n", ""), "\x00") + "\x00",
+			"compose.yaml": "\xff\xfe" + regexp.MustCompile(`(?s).`).ReplaceAllString(
+				"services: {a: {build: ., ports: [81]}}\r\n", "${0}\x00"),
 		}, []string{"http://svc:81"}},
 	})
 }
@@ -151,7 +153,8 @@ func TestSettingsKeepTheirShape(t *testing.T) {
 		"a driver": {reading(`sql.Open(os.Getenv("DB_CONNECTION"), os.Getenv("DB_URL"))`),
 			[]string{"!DB_CONNECTION=", "DB_URL=postgres://"}},
 		"examples": {withExample, []string{"!DB_CONNECTION=", "DB_ADDR=db "}},
-		"Redis":    {reading(`getenv("REDIS_ADDR", "redis://localhost:6379/2")`), []string{"REDIS_ADDR=redis://redis:6379/2"}},
+		"Redis": {reading(`getenv("REDIS_ADDR", "redis://localhost:6379/2")`),
+			[]string{"REDIS_ADDR=redis://redis:6379/2"}},
 		"secrets": {map[string]string{
 			"Dockerfile": "FROM x\nENV AUTH_URL=https://id.test/hush AUTH_MODE=basic PIN=4711 KEY=00112233445566778899",
 		}, []string{"AUTH_URL=https://id.test/" + placeholder + " AUTH_MODE=basic PIN=1111 KEY=aaaaaaaaaaaaaaaaaaaa "}},
@@ -171,7 +174,8 @@ func TestHostsOfSettingsExist(t *testing.T) {
   mail: {image: mailhog}`,
 		}, []string{
 			"A=cache:6379 B=redis://queue/1 DB_HOST=main-db DB_NAME=main_db SELF=http://svc:81/x", "host main-db runs",
-			"host cache runs", "host queue runs", "assume the service works without these hosts, which its settings name: mail (SMTP)",
+			"host cache runs", "host queue runs",
+			"assume the service works without these hosts, which its settings name: mail (SMTP)",
 		}},
 		"no compose file": {map[string]string{"Dockerfile": "FROM x\nENV DB_HOST=pg DB_USER=a DB_NAME=b REDIS_HOST=kv"},
 			[]string{"host pg runs POSTGRES_USER=a POSTGRES_DB=b postgres", "host kv runs redis-server"}},
@@ -196,12 +200,14 @@ func TestStepsRunFirst(t *testing.T) {
     environment: {MODE: x}
     depends_on: {b: {condition: service_completed_successfully}, c: {condition: service_completed_successfully}}`,
 		}, []string{
-			"service serve\nbefore svc once runs ROLE=owner bin/gyre/migrate --all\nbefore svc once runs bin/gyre/service seed\n" +
+			"service serve\nbefore svc once runs ROLE=owner bin/gyre/migrate --all\n" +
+				"before svc once runs bin/gyre/service seed\n" +
 				"assume the service works without what runs before it: the job c\n",
 			"gyre build -o bin/gyre/migrate ./cmd/migrate", "!# host migrate", "!the database is empty",
 		}},
 		"a script": {map[string]string{
-			"cmd/migrate/main.go": migrate, "Dockerfile": builds + "CMD /start.sh", "start.sh": "set -e\n/up && /shop init\nexec /shop",
+			"cmd/migrate/main.go": migrate, "Dockerfile": builds + "CMD /start.sh",
+			"start.sh": "set -e\n/up && /shop init\nexec /shop",
 		}, []string{"before svc runs bin/gyre/migrate\nbefore svc runs bin/gyre/service init\nclient"}},
 		"a tool for migrations": {map[string]string{"m/1.up.sql": "SELECT 1", "compose.yaml": `services:
   db: {image: postgres}
@@ -218,7 +224,7 @@ func TestOnlyTheCommandCompilesTheReadersOfContainers(t *testing.T) {
 	var users []string
 	for line := range strings.Lines(string(out)) {
 		name, _, _ := strings.Cut(line, " ")
-		if !strings.Contains(name, "/internal/") && (strings.Contains(line, "compose-go") || strings.Contains(line, "buildkit")) {
+		if !strings.Contains(name, "/internal/") && regexp.MustCompile(`compose-go|buildkit`).MatchString(line) {
 			users = append(users, name)
 		}
 	}

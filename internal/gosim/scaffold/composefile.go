@@ -340,8 +340,8 @@ func (r *composeReader) convert(project *types.Project, from types.ServiceConfig
 
 // readDotEnv returns the variables of the .env in dir, or of its example. It has none if it cannot be read.
 func readDotEnv(dir string) map[string]string {
-	values := types.Mapping{}
-	if _, err := new(composeReader).readVariables(types.EnvFile{Path: filepath.Join(dir, ".env")}, values, nil); err != nil {
+	file, values := types.EnvFile{Path: filepath.Join(dir, ".env")}, types.Mapping{}
+	if _, err := new(composeReader).readVariables(file, values, nil); err != nil {
 		return nil
 	}
 	return values

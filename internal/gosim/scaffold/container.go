@@ -315,7 +315,8 @@ func (s *serviceProject) composeDatabase(name string) (d database, schema, scrip
 		if _, ok := below(m.target, "/docker-entrypoint-initdb.d"); !ok || m.source == "" {
 			continue
 		}
-		if _, err := server.ReadSchema(s.module.dir, m.source); err == nil && isWord(m.source) && path.Ext(m.source) != ".sh" {
+		_, err := server.ReadSchema(s.module.dir, m.source)
+		if err == nil && isWord(m.source) && path.Ext(m.source) != ".sh" {
 			schema = append(schema, m.source)
 		} else {
 			scripts = append(scripts, m.source)
@@ -332,6 +333,7 @@ func (s *serviceProject) noteOtherContainers() {
 		s.compose.jobsBefore(s.composeName))
 	others := slices.DeleteFunc(s.compose.names(), func(name string) bool { return slices.Contains(simulated, name) })
 	if len(others) > 0 {
-		s.note("The scenario leaves out these services of %s: %s.", s.compose.name, strings.Join(others[:min(len(others), 20)], ", "))
+		s.note("The scenario leaves out these services of %s: %s.", s.compose.name,
+			strings.Join(others[:min(len(others), 20)], ", "))
 	}
 }

@@ -32,6 +32,7 @@ COPY conf/live.toml config.toml
 COPY conf/rules /etc/rules
 ENV TITLE="My board" STORE=file:/data/b.db?mode=rwc PATH=/app:$PATH
 VOLUME /data
+ARG PORT
 EXPOSE ${PORT}/tcp
 ENTRYPOINT ["tini", "--", "./run"]
 CMD ["web", "--rules=/etc/rules", "-c", "/app/config.toml"]`,
@@ -94,7 +95,7 @@ services:
 			"ops/db.yml": `services: {pg: {image: postgres, volumes: ["./init.sql:/docker-entrypoint-initdb.d/1.sql"]}}`,
 		}, `host pg runs POSTGRES_DB=shop postgres
 schema ops/init.sql on pg
-host svc: STAGE=dev A=base B=own C=override WORKERS=4 bin/gyre/service serve --quiet
+host svc: STAGE=dev A=base B=own C=override D=own WORKERS=4 bin/gyre/service serve --quiet
 client c1,c2: http://svc:82
 GET /
 gyre build -o bin/gyre/service .`},

@@ -68,7 +68,8 @@ func (s *serviceProject) followServer(service *composeService) (d deployedServer
 	}
 	var overrides []string
 	if len(words) > 0 && !strings.HasPrefix(words[0], "-") {
-		if file := c.projectPath(within(c.workDir, words[0])); path.Ext(words[0]) == ".conf" && s.isData(file) && isWord(file) {
+		file := c.projectPath(within(c.workDir, words[0]))
+		if path.Ext(words[0]) == ".conf" && s.isData(file) && isWord(file) {
 			d.args, d.files, words = []string{file}, []string{file}, words[1:]
 			overrides = d.overrideConfig(s.module.files, file)
 		} else {

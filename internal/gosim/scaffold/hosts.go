@@ -56,15 +56,16 @@ func (s *serviceProject) placeHost(one setting, value, host, port string) (newHo
 	const postgresPort, redisPort = ":5432", ":6379"
 	key, name := one.key(), s.compose.serviceCalled(host)
 	service := cmp.Or(s.compose.services[name], &composeService{})
-	isPostgres, isRedis := postgresImage.MatchString(imageName(service.image)), redisImage.MatchString(imageName(service.image))
+	isPostgres := postgresImage.MatchString(imageName(service.image))
+	isRedis := redisImage.MatchString(imageName(service.image))
 	switch {
 	case name != "" && name == s.composeName:
 		return serviceHost, port
 	case isPostgres || isRedis:
 		s.named.databases, host = append(s.named.databases, name), hostName(name)
 	case service.image != "" && service.build == nil && port != postgresPort && port != redisPort: // It is something else.
-	case postgresDSN.MatchString(value) || port == postgresPort ||
-		port == "" && keyOfPostgres.MatchString(key) && !ofOtherServer.MatchString(key) && s.command.importsAny(postgresDriver):
+	case postgresDSN.MatchString(value) || port == postgresPort || port == "" && keyOfPostgres.MatchString(key) &&
+		!ofOtherServer.MatchString(key) && s.command.importsAny(postgresDriver):
 		isPostgres, host = true, firstOfKind(&s.named.postgres, s.postgresName, host)
 	case strings.HasPrefix(value, "redis") && strings.Contains(value, "://") || port == redisPort ||
 		keyOfRedis.MatchString(key) && !strings.Contains(value, "://") && s.command.importsAny(redisClient):

@@ -2,8 +2,11 @@ package scaffold
 
 import (
 	"fmt"
+	"os"
 	"testing"
 	"testing/fstest"
+
+	"gyre/internal/testkit/check"
 )
 
 func TestFilesOfTheImageAreFollowedThroughEarlierStages(t *testing.T) {
@@ -18,7 +21,11 @@ func TestFilesOfTheImageAreFollowedThroughEarlierStages(t *testing.T) {
 		builder + "COPY . .\nFROM scratch\nCOPY --from=alpine t /t":               "[]",
 	} {
 		project := fstest.MapFS{"Dockerfile": {Data: []byte(dockerfile)}, "t/a": {}, "manager": {Mode: 0o755}}
-		if got := fmt.Sprint(imageFiles(project)); got != want {
+		dir := t.TempDir()
+		check.Must(t, os.CopyFS(dir, project))
+		image, err := readDockerfile(dir, usualBuild)
+		check.Must(t, err)
+		if got := fmt.Sprint(imageFiles(project, image)); got != want {
 			t.Errorf("%q: got %s, want %s", dockerfile, got, want)
 		}
 	}

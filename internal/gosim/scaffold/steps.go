@@ -35,7 +35,8 @@ func (s *serviceProject) findSteps() {
 		for _, words := range append(before, last) {
 			other.addStep(words, true)
 		}
-		s.steps, s.skipped, s.ownFiles, s.withheld, s.named = other.steps, other.skipped, other.ownFiles, other.withheld, other.named
+		s.steps, s.skipped, s.ownFiles = other.steps, other.skipped, other.ownFiles
+		s.withheld, s.named = other.withheld, other.named
 	}
 	_, before := s.container.commandLine()
 	for _, words := range before {
@@ -78,7 +79,8 @@ func (f *composeFile) isJobOf(s *composeService, name string) bool {
 // followForeignJob takes the SQL that a job with another image is given for the schema of the database.
 func (s *serviceProject) followForeignJob(name string, job *composeService) {
 	for _, m := range job.volumes {
-		if found, _ := fs.Glob(s.module.files, path.Join(m.source, "*.sql")); len(found) > 0 && m.source != "" && isWord(m.source) {
+		found, _ := fs.Glob(s.module.files, path.Join(m.source, "*.sql"))
+		if len(found) > 0 && isWord(m.source) {
 			s.migrations = append(s.migrations, m.source)
 			return
 		}

@@ -57,11 +57,15 @@ func (j *Judge) checkRequests() {
 	for _, c := range j.senders {
 		for _, found := range c.Violations() {
 			v := &Violation{Property: found.Property, Host: found.Client, Text: found.Text, Class: found.Class, OfHistory: true}
+			v.Because = found.Lines
 			for _, op := range found.Ops {
 				v.Involved = append(v.Involved, Moment{op.Client.Name, op.Call.At}, Moment{op.Client.Name, op.Return.At})
 			}
 			j.Violate(v)
 			v.At = found.At // Violate has set the present time, which is the end of the run
+		}
+		if c.Undecided != "" {
+			j.Outcome.leaveUndecided("undecided-linearizable", c.Undecided)
 		}
 		for _, m := range c.Mismatches {
 			switch {
@@ -86,7 +90,8 @@ func (j *Judge) checkRequests() {
 
 func (j *Judge) violateRecovery(c *requests.Checker, m requests.Mismatch, remark string) {
 	text := fmt.Sprintf("%s, even %s after the last fault%s", m.Text, display.Time(j.now().Sub(j.faultsEnd)), remark)
-	v := &Violation{Property: requests.Recovers, Host: m.Client, Text: text, Class: m.Entry.Route(), Because: j.lastWords()}
+	v := &Violation{Property: requests.Recovers, Host: m.Client, Text: text, Class: m.Entry.Route()}
+	v.Because = j.lastWords()
 	if since, ok := c.FailingSince(m.Client, m.Entry); ok {
 		v.Involved = []Moment{{m.Client, since}}
 	}
@@ -187,6 +192,16 @@ func (j *Judge) finishDryRun() {
 			lines[i] = cli.Printable(lines[i])
 		}
 		j.Outcome.NotStarted = strings.Join(lines, "\n")
+	}
+	if len(j.senders) > 0 {
+		return
+	}
+	// Without requests, the evidence is that each process has soon exited with an error, and none has listened.
+	for _, h := range j.hosts {
+		loop := h.crashLoop
+		if loop.exits >= 3 && loop.longest < sim.Second && h.lastFailure != nil && !h.hasListened {
+			j.Outcome.NotStarted = cli.Printable(h.name + ": " + cli.WithoutColors(loop.reason.String()))
+		}
 	}
 }
 

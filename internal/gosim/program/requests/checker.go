@@ -5,7 +5,8 @@
 //
 // The checks are sound under faults. A write is acknowledged only if its response matches its entry. After any other
 // outcome it may take effect at any later time, or never, but once it has been read it must stay. A read shows a loss
-// only by 404, by 410, or by the expected status with a failing assert. Only idempotent writes are resent.
+// only by 404 and 410, or else by the response that its role names, and by the expected status with a failing assert.
+// Only idempotent writes are resent.
 package requests
 
 import (
@@ -25,6 +26,8 @@ import (
 // The properties that a file of requests checks.
 const (
 	WritesStay     = "no write is lost"
+	UpdatesStay    = "no update is lost"
+	DeletesStay    = "a deleted object stays gone"
 	WritesOnce     = "a write takes effect once"
 	OneClaimWins   = "at most one claim wins"
 	Recovers       = "the service recovers"
@@ -35,6 +38,8 @@ const (
 func Properties() [][2]string {
 	return [][2]string{
 		{WritesStay, "A write that was acknowledged or read is found by every later read."},
+		{UpdatesStay, "The reads of each field fit some order of its updates."},
+		{DeletesStay, "No read finds an object after its delete was acknowledged or seen."},
 		{WritesOnce, "The attempts of an idempotent write get the same answer, and no list has an object twice."},
 		{OneClaimWins, "Of the concurrent copies of a claim, at most one is acknowledged."},
 		{Recovers, "After the faults, the service lets its clients log in, serves their requests and takes writes."},
@@ -50,6 +55,7 @@ type Violation struct {
 	Client   string
 	At       sim.Time
 	Ops      []*history.Op // that contradict each other
+	Lines    []string      // describe them and their neighbours, if Text does not say enough
 }
 
 // A Mismatch is a response that does not fit its entry.
@@ -65,24 +71,30 @@ type Checker struct {
 	File       *hurl.File
 	Setup      string // what the setup has captured, as JSON; empty until it has succeeded
 	Mismatches []Mismatch
+	Undecided  string // why Violations has not been able to check everything, or ""
 
 	clients      map[string]*clientState
 	histories    map[*hurl.Entry]*history.History // of each read and each complete list, as operations on sets
 	writes       map[objectID]*write
+	accesses     []*access
+	deleted      []*write // the objects whose delete has been sent
+	lines        int      // that the clients have printed
 	faults       []fault
 	recovered    sim.Time // when the last client has seen that the service works again
-	roundsBefore int
+	roundsBefore int      // see Recovery
 	violations   []*Violation
 	tally        Tally
 }
 
 type clientState struct {
 	history.Client
-	entry   *hurl.Entry // of the pending call, or nil
-	unique  string
-	called  sim.Time
-	waiting *Mismatch
-	done    bool
+	entry        *hurl.Entry // of the pending call, or nil
+	unique       string
+	called       sim.Time
+	calledAtLine int
+	changes      []*access // of the pending call
+	waiting      *Mismatch
+	done         bool
 
 	failingSince map[*hurl.Entry]sim.Time // the first of its calls that no return has followed
 	writes       map[*hurl.Entry]int      // how often it has called each
@@ -92,10 +104,15 @@ type clientState struct {
 type objectID struct{ kind, unique string }
 
 type write struct {
+	entry        *hurl.Entry
 	op           *history.Op
 	acknowledged bool
 	resent       bool
 	lastRead     sim.Time // when the latest read that has found it began; 0 if none has, or a later one has not
+
+	unreadUpdates []string             // the fields of those that were acknowledged
+	deletion      *access              // nil unless a delete has been sent
+	missedBy      map[*hurl.Entry]bool // since then
 }
 
 type fault struct {
@@ -147,12 +164,14 @@ func (c *Checker) Record(name string, at sim.Time, line string) {
 		}
 		c.clients[name] = s
 	}
+	c.lines++
 	verb, rest, _ := strings.Cut(line, " ")
 	words := strings.Fields(rest)
 	switch {
 	case verb == "call" && len(words) > 2:
 		s.entry, s.unique, s.called = c.entry(strings.TrimPrefix(words[len(words)-1], "line=")), words[len(words)-2], at
-		c.recordCall(s)
+		s.calledAtLine = c.lines
+		c.recordCall(s, words)
 		if _, isFailing := s.failingSince[s.entry]; !isFailing {
 			s.failingSince[s.entry] = at
 		}
@@ -211,13 +230,16 @@ func (c *Checker) eachHistory(s *clientState, record func(h *history.History, ke
 	}
 }
 
-func (c *Checker) recordCall(s *clientState) {
+func (c *Checker) recordCall(s *clientState, words []string) {
+	if s.entry.Role == hurl.Update || s.entry.Role == hurl.Delete {
+		c.recordChange(s, words[2:len(words)-2])
+	}
 	if s.entry.Role.Writes() {
 		s.writes[s.entry]++
 	}
 	isWrite := s.entry.Role == hurl.Write
 	if isWrite {
-		c.writes[objectID{s.entry.Object, s.unique}] = &write{op: s.op(sim.Never)}
+		c.writes[objectID{s.entry.Object, s.unique}] = &write{entry: s.entry, op: s.op(history.Never)}
 	}
 	c.eachHistory(s, func(h *history.History, key string) {
 		if isWrite {
@@ -228,13 +250,13 @@ func (c *Checker) recordCall(s *clientState) {
 	})
 }
 
-// op returns the pending call of s as an operation that returns at the given time.
-func (s *clientState) op(returned sim.Time) *history.Op {
-	return &history.Op{Client: s.Client, Call: history.Moment{At: s.called}, Return: history.Moment{At: returned}}
+// op returns the pending call of s as an operation that returns at the given moment.
+func (s *clientState) op(returned history.Moment) *history.Op {
+	return &history.Op{Client: s.Client, Call: history.Moment{Line: s.calledAtLine, At: s.called}, Return: returned}
 }
 
 func (c *Checker) recordReturn(s *clientState, at sim.Time, words []string) {
-	e, op := s.entry, s.op(at)
+	e, op := s.entry, s.op(history.Moment{Line: c.lines, At: at})
 	var members []string
 	switch e.Role {
 	case hurl.Write:
@@ -245,30 +267,60 @@ func (c *Checker) recordReturn(s *clientState, at sim.Time, words []string) {
 			c.violate(WritesOnce, e, fmt.Sprintf("was resent for %s, and got %s and then %s", s.unique, receipts[0],
 				receipts[1]), op)
 		}
+	case hurl.Update, hurl.Delete:
+		c.acknowledgeChanges(s, at, words)
 	case hurl.Read:
-		if slices.Contains(words, client.Found) {
-			members = []string{s.unique}
-		} else {
-			c.writes[objectID{e.Object, s.unique}].lastRead = 0
-		}
+		members = c.recordRead(s, at, words)
 	case hurl.List:
-		members = c.checkList(e, op, words)
-		if !e.Complete { // It cannot show a loss, so it reads nothing back.
-			members = nil
-			break
-		}
-		for id, w := range c.writes { // Those that it has are marked again below.
-			if id.kind == e.Object && w.op.Return.At < s.called {
-				w.lastRead = 0
-			}
-		}
+		members = c.recordList(s, at, c.checkList(e, op, words))
 	default:
 		c.checkClaim(e, op, words)
 	}
-	for _, unique := range members {
-		c.writes[objectID{e.Object, unique}].lastRead = s.called
-	}
 	c.eachHistory(s, func(h *history.History, _ string) { h.Record(s.Client, at, "return "+strings.Join(members, " ")) })
+}
+
+// recordRead and recordList return the members for the history of a set. An object whose delete has been sent always
+// counts as one, since it may rightly be missing.
+func (c *Checker) recordRead(s *clientState, at sim.Time, words []string) (members []string) {
+	w, isFound := c.writes[objectID{s.entry.Object, s.unique}], slices.Contains(words, client.Found)
+	if isFound {
+		w.lastRead = s.called
+		c.observeFields(s, at, w, words[1:])
+	}
+	switch {
+	case w.deletion != nil:
+		c.observeExistence(s, at, w, isFound)
+	case !isFound:
+		w.lastRead = 0
+		return nil
+	}
+	return []string{s.unique}
+}
+
+func (c *Checker) recordList(s *clientState, at sim.Time, listed []string) (members []string) {
+	e, isListed := s.entry, map[*write]bool{}
+	for _, unique := range listed {
+		isListed[c.writes[objectID{e.Object, unique}]] = true
+	}
+	for _, w := range c.deleted {
+		if w.entry.Object == e.Object && (isListed[w] || e.Complete) {
+			c.observeExistence(s, at, w, isListed[w])
+			if !isListed[w] {
+				listed = append(listed, w.deletion.unique)
+			}
+		}
+	}
+	if !e.Complete { // It cannot show a loss, so it reads nothing back.
+		return nil
+	}
+	for id, w := range c.writes {
+		if isListed[w] {
+			w.lastRead = s.called
+		} else if id.kind == e.Object && w.op.Return.At < s.called && w.deletion == nil {
+			w.lastRead = 0
+		}
+	}
+	return listed
 }
 
 // checkList looks for duplicates, and returns each value once that the clients have tried to write.
@@ -298,7 +350,7 @@ func (c *Checker) checkClaim(e *hurl.Entry, op *history.Op, words []string) {
 }
 
 // violate adds a violation that the first of the operations has revealed, unless the entry has such a one already.
-func (c *Checker) violate(property string, e *hurl.Entry, text string, ops ...*history.Op) {
+func (c *Checker) violate(property string, e *hurl.Entry, text string, ops ...*history.Op) *Violation {
 	v := &Violation{
 		Property: property, Class: cmp.Or(e.Object, e.Route()), Text: c.describe(e) + " " + text,
 		Client: ops[0].Client.Name, At: ops[0].Return.At, Ops: ops,
@@ -307,6 +359,7 @@ func (c *Checker) violate(property string, e *hurl.Entry, text string, ops ...*h
 	if !slices.ContainsFunc(c.violations, isSame) {
 		c.violations = append(c.violations, v)
 	}
+	return v
 }
 
 // Violations checks the run, which is over, and returns its violations of the properties about data in order of time.
@@ -329,6 +382,7 @@ func (c *Checker) Violations() []*Violation {
 			c.violateByLoss(e, v)
 		}
 	}
+	c.checkChanges()
 	slices.SortStableFunc(c.violations, func(a, b *Violation) int { return cmp.Compare(a.At, b.At) })
 	return c.violations
 }

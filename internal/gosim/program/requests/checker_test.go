@@ -70,9 +70,6 @@ func (s *service) RoundTrip(r *http.Request) (*http.Response, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	age := time.Since(s.began)
-	if age > time.Hour { // as when the simulator runs out of patience
-		runtime.Goexit()
-	}
 	if age > 4500*time.Millisecond && !s.crashed && !s.staysUp {
 		s.crashed = true
 		if s.trait == "forgets" {
@@ -133,15 +130,40 @@ func (w lineWriter) Write(p []byte) (int, error) {
 }
 
 // send runs a client against a service with a trait, after replacing some text in the workload.
-func send(t *testing.T, trait, old, replacement string, isDryRun bool) (c *Checker) {
+func send(t *testing.T, trait, old, replacement string, isDryRun bool) *Checker {
+	return sendTo(t, strings.Replace(workload, old, replacement, 1), isDryRun, func() http.RoundTripper {
+		return &service{trait: trait, began: time.Now(), staysUp: isDryRun, claimed: map[string]bool{}}
+	})
+}
+
+// verdict returns what is wrong with a run, or "".
+func verdict(c *Checker) (text string) {
+	for _, v := range c.Violations() {
+		text += v.Property + ": " + v.Text + "\n"
+	}
+	for _, m := range c.Refusals() {
+		text += "refuses: " + m.Text + "\n"
+	}
+	if !c.Done("c") {
+		text += "waits: " + c.Waiting("c").Text
+	}
+	return text + c.Undecided
+}
+
+// sendTo runs a client with a file of requests against the service that start returns.
+func sendTo(t *testing.T, text string, isDryRun bool, start func() http.RoundTripper) (c *Checker) {
 	synctest.Test(t, func(t *testing.T) {
-		text := strings.Replace(workload, old, replacement, 1)
 		file, err := hurl.Parse("f", text)
 		check.Must(t, err)
 		c = NewChecker(file)
 		c.Fault(sim.Time(4500*sim.Millisecond), Crash)
-		s := &service{trait: trait, began: time.Now(), staysUp: isDryRun, claimed: map[string]bool{}}
-		out := lineWriter(func(line string) { c.Record("c", sim.Time(time.Since(s.began).Microseconds()), line) })
+		s, began := start(), time.Now()
+		out := lineWriter(func(line string) {
+			if time.Since(began) > time.Hour { // as when the simulator runs out of patience
+				runtime.Goexit()
+			}
+			c.Record("c", sim.Time(time.Since(began).Microseconds()), line)
+		})
 		settled, done := make(chan struct{}), make(chan struct{})
 		go func() {
 			defer close(done)
@@ -177,20 +199,11 @@ func TestOnlyFaultyServicesViolate(t *testing.T) {
 		{trait: "cannot write again", want: `waits: f:6: POST /notes gets 500 "locked"`},
 		{trait: "has a lease"},
 		{trait: "keeps a lock", want: `refuses: f:6: POST /notes gets 409 "locked"`},
-		{trait: "keeps a lock", old: "# gyre: write", replacement: "# TODO\n# gyre: write", want: "refuses: f:7: POST /notes"},
-		{trait: "keeps a lock", old: "claims/{{unique}}", replacement: "claims/{{id}}", want: "cannot be sent, because line 6"},
+		{"keeps a lock", "# gyre: write", "# TODO\n# gyre: write", "refuses: f:7: POST /notes"},
+		{"keeps a lock", "claims/{{unique}}", "claims/{{id}}", "cannot be sent, because line 6"},
 		{trait: "sells no more", want: "refuses: f:24: POST /claims/{unique} gets 409"},
 	} {
-		checker, got := send(t, c.trait, c.old, c.replacement, false), ""
-		for _, v := range checker.Violations() {
-			got += v.Text + "\n"
-		}
-		for _, m := range checker.Refusals() {
-			got += "refuses: " + m.Text + "\n"
-		}
-		if !checker.Done("c") {
-			got += "waits: " + checker.Waiting("c").Text
-		}
+		got := verdict(send(t, c.trait, c.old, c.replacement, false))
 		if !strings.Contains(got, c.want) || c.want == "" && got != "" {
 			t.Errorf("a service that %s, with %q: got %q, want %q", c.trait, c.replacement, got, c.want)
 		}

@@ -30,8 +30,10 @@ type Tally struct {
 	Acknowledged int                       `json:"acknowledged"`       // writes
 	ReadBack     int                       `json:"read_back"`          // those of them that a read has found
 	After        map[FaultKind]int         `json:"read_back_after,omitempty"`
-	Resent       int                       `json:"resent"` // acknowledged writes that were sent more than once
-	Claims       int                       `json:"claims"` // that had one winner
+	Resent       int                       `json:"resent"`            // acknowledged writes that were sent more than once
+	Claims       int                       `json:"claims"`            // that had one winner
+	Updates      int                       `json:"updates,omitempty"` // acknowledged, and then read back
+	Deletes      int                       `json:"deletes,omitempty"` // likewise
 }
 
 func (t *Tally) count(route, status string, n int) {
@@ -64,6 +66,8 @@ func (t *Tally) Add(other *Tally) {
 	t.ReadBack += other.ReadBack
 	t.Resent += other.Resent
 	t.Claims += other.Claims
+	t.Updates += other.Updates
+	t.Deletes += other.Deletes
 }
 
 // Tally returns what the run has exercised.
@@ -78,7 +82,7 @@ func (c *Checker) Tally() *Tally {
 		if w.resent {
 			t.Resent++
 		}
-		if w.lastRead > 0 {
+		if w.lastRead > 0 || len(w.missedBy) > 0 {
 			t.ReadBack++
 		}
 		survived := map[FaultKind]bool{}
@@ -108,6 +112,10 @@ func (t *Tally) Lacks(files []*hurl.File, needsFault bool) (why, remedy string) 
 	case t.ReadBack == 0:
 		return "no write was read back, so no data was checked",
 			fmt.Sprintf(`Add or correct a request with "# gyre: read NAME" or "# gyre: list NAME complete" in %s.`, name)
+	case has(hurl.Update) && t.Updates == 0:
+		return "no update was read back", fmt.Sprintf("Correct the updates in %s, or run more rounds.", name)
+	case has(hurl.Delete) && t.Deletes == 0:
+		return "no delete was read back", fmt.Sprintf("Correct the deletes in %s, or run more rounds.", name)
 	case needsFault && len(t.After) == 0:
 		return "no write was read back after a fault", "Run more seeds, or allow more faults."
 	}
@@ -148,7 +156,11 @@ func (t *Tally) Lines(files []*hurl.File) (lines []string) {
 		lines = append(lines, line)
 	}
 	lines = append(lines, t.describeWrites())
-	if refused := slices.DeleteFunc(sent, func(route string) bool { return !t.lacksLogin(files, route) }); len(refused) > 0 {
+	if t.Updates+t.Deletes > 0 {
+		lines = append(lines, cli.Plural(t.Updates, "update")+" and "+cli.Plural(t.Deletes, "delete")+" read back")
+	}
+	refused := slices.DeleteFunc(sent, func(route string) bool { return !t.lacksLogin(files, route) })
+	if len(refused) > 0 {
 		lines = append(lines, "401 in every round, for want of a login or a token: "+strings.Join(refused, ", "))
 	}
 	if t.Resent > 0 {

@@ -77,7 +77,7 @@ func ParseIn(dir, path, text string) (*Plan, error) {
 	if recordErr != nil {
 		return p, fmt.Errorf("%s:%w", path, recordErr)
 	}
-	lines := strings.Split(textfile.PlainOutsideQuotes(body), "\n")
+	lines := plainLines(body)
 	commentOutTitle(lines)
 	var errs []error
 	for i, line := range lines {
@@ -113,6 +113,17 @@ func ParseIn(dir, path, text string) (*Plan, error) {
 		errs = append(errs, fmt.Errorf("%s: a scenario with Kubernetes can have no outages or backoff line", path))
 	}
 	return p, errors.Join(errs...)
+}
+
+// plainLines returns the lines of a scenario without the odd spaces of pasted text, except where those may be data.
+func plainLines(text string) []string {
+	lines := strings.Split(text, "\n")
+	for i, line := range lines {
+		if !strings.HasPrefix(line, "expect ") && !strings.HasPrefix(line, "role ") && !strings.Contains(line, "'") {
+			lines[i] = textfile.PlainOutsideQuotes(strings.TrimRight(line, "\r"))
+		}
+	}
+	return lines
 }
 
 // parseLine parses line n of a scenario into p: a declaration, a timed directive or a comment. Comments before the

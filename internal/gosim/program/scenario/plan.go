@@ -203,25 +203,7 @@ func (p *Plan) String() string {
 	if p.Disk != "" {
 		fmt.Fprintln(&b, "disk", p.Disk)
 	}
-	if p.HasFirstDiskModel {
-		fmt.Fprintln(&b, "disk-model 1")
-	} else if p.hasDiskModelLine {
-		fmt.Fprintln(&b, "disk-model 2")
-	}
-	if p.HasFirstStopModel {
-		fmt.Fprintln(&b, "stop-model 1")
-	} else if p.hasStopModelLine {
-		fmt.Fprintln(&b, "stop-model 2")
-	}
-	if p.ClientModel != "" {
-		fmt.Fprintln(&b, "client-model", p.ClientModel)
-	}
-	if p.Clock != "" {
-		fmt.Fprintln(&b, "clock", p.Clock)
-	}
-	if p.Timers != "" {
-		fmt.Fprintln(&b, "timers", p.Timers)
-	}
+	b.WriteString(p.formatModels())
 	b.WriteString(p.Rules.String())
 	for _, r := range p.FaultRules {
 		fmt.Fprintln(&b, r)
@@ -241,6 +223,31 @@ func (p *Plan) String() string {
 	}
 	for _, e := range p.Expect {
 		fmt.Fprintln(&b, e)
+	}
+	return b.String()
+}
+
+// formatModels returns the lines that say by the rules of which release the plan runs.
+func (p *Plan) formatModels() string {
+	var b strings.Builder
+	if p.HasFirstDiskModel {
+		fmt.Fprintln(&b, "disk-model 1")
+	} else if p.hasDiskModelLine {
+		fmt.Fprintln(&b, "disk-model 2")
+	}
+	if p.HasFirstStopModel {
+		fmt.Fprintln(&b, "stop-model 1")
+	} else if p.hasStopModelLine {
+		fmt.Fprintln(&b, "stop-model 2")
+	}
+	if p.ClientModel != "" {
+		fmt.Fprintln(&b, "client-model", p.ClientModel)
+	}
+	if p.Clock != "" {
+		fmt.Fprintln(&b, "clock", p.Clock)
+	}
+	if p.Timers != "" {
+		fmt.Fprintln(&b, "timers", p.Timers)
 	}
 	return b.String()
 }

@@ -62,7 +62,8 @@ func requestDeclarations() []declaration {
 			}},
 		{"client-model 1|2", "How they behave: 2, except in findings saved by earlier releases.",
 			func(p *Plan, rest string) error {
-				if p.ClientModel = rest; rest != FirstClientModel && rest != LatestClientModel {
+				p.ClientModel = rest
+				if rest != FirstClientModel && rest != LatestClientModel {
 					return errors.New("client-model: write client-model 2 (the default) or client-model 1")
 				}
 				return nil
@@ -218,6 +219,15 @@ func (p *Plan) ReferenceForWrites(rounds int, again sim.Time) *Plan {
 	c.Steps, c.Without, c.Expect, c.Baseline, c.Keep, c.Replays = p.Workload(), nil, nil, nil, "", nil
 	c.Rounds, c.Settle, c.IsReferenceRun = rounds, max(sim.Second, again.Sub(c.End())), true
 	return c
+}
+
+// NeedsDryRun reports whether the plan is tried before its runs. It is if it has requests, or if it is a service that
+// has yet to get a client for its history, as gyre init writes it.
+func (p *Plan) NeedsDryRun() bool {
+	hasClients := slices.ContainsFunc(p.Groups, func(g Group) bool { return g.Client })
+	isSupervised := slices.ContainsFunc(p.Groups, func(g Group) bool { return g.Every > 0 })
+	return p.HasRequests() ||
+		!hasClients && isSupervised && !p.HasCluster() && slices.ContainsFunc(p.Expect, Expectation.IsAboutHistory)
 }
 
 // DryRun returns the plan in which one client of each group tries its file of requests, without faults.

@@ -76,10 +76,10 @@ func TestFilesOfRequestsAreReadWithinLimits(t *testing.T) {
 	const put = "PUT {{service}}\n"
 	for text, want := range map[string]string{
 		put + "file,half;\n" + put + "file,half;":                "",
-		put + "file,half;\n" + put + "file,./half;":              "r.hurl:4: ./half: the requests and their files are over the limit",
+		put + "file,half;\n" + put + "file,./half;":              "r.hurl:4: ./half: the requests and their files",
 		put + "file,../half;":                                    "is not below the directory",
 		strings.Repeat("#", maxRequestsSize+1):                   "r.hurl: is over the limit of 512 KiB",
-		"#\u00a0gyre:\u200b claim 3\r\nPUT\u00a0{{service}}\r\n": "r.hurl:2: a claim needs the status",
+		"#\u00a0gyre:\u200b claim 3\r\nPUT\u00a0{{service}}\r\n": "r.hurl:2: the claim needs the status",
 	} {
 		write("r.hurl", text)
 		_, err := Parse(filepath.Join(dir, "s.txt"), "host a runs ./a\nclient c sends r.hurl to http://a\nsettle 1s")

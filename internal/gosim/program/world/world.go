@@ -306,7 +306,10 @@ func (w *world) advanceToEnd(faultsEnd sim.Time) error {
 	if w.extension != nil {
 		return w.extension.Finish(faultsEnd)
 	}
-	if w.plan.IsDryRun { // It lasts as long as its clients need.
+	if w.plan.IsDryRun { // It lasts as long as its clients need, or else long enough for a few starts.
+		if !w.plan.HasRequests() {
+			faultsEnd = faultsEnd.Add(9 * sim.Second)
+		}
 		_, err := w.timeline.Advance(faultsEnd, w.judge.Running)
 		return err
 	}

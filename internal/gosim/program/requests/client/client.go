@@ -2,7 +2,10 @@
 // learns, and package requests checks that. The lines are:
 //
 //	call write NAME UNIQUE line=N   then "return" and, for each attempt, what it has captured or Unknown
-//	call read NAME UNIQUE line=N    then "return found" or "return missing"
+//	call update NAME FIELD=VALUE... UNIQUE line=N
+//	                                then "return" and those of the assignments that were acknowledged
+//	call delete NAME UNIQUE line=N  then "return"
+//	call read NAME UNIQUE line=N    then "return missing", or "return found" and FIELD=VALUE or FIELD=Initial for each
 //	call list NAME UNIQUE line=N    then "return" and the unique values
 //	call claim UNIQUE line=N        then "return" and, for each copy, Won, Lost or Unknown
 //	setup JSON                      the setup has succeeded, and has captured this
@@ -42,6 +45,7 @@ const (
 	Unknown = "unknown"
 	Found   = "found"
 	Missing = "missing"
+	Initial = "initial"
 	Won     = "won"
 	Lost    = "lost"
 )
@@ -78,6 +82,9 @@ type client struct {
 	nonces   int
 	loggedIn bool
 	rounds   int
+
+	isRecovering bool // the faults are over
+	triesDeletes bool // in the rounds after the faults
 
 	readings     []*reading
 	acknowledged map[*hurl.Entry]bool
@@ -123,6 +130,14 @@ func (c *client) finish() {
 	}
 	deadline := time.Now().Add(c.Patience)
 	r := c.awaitRecovery()
+	if c.file.Has(hurl.Delete) { // The object of r has stayed, to be read back.
+		c.triesDeletes = true
+		for e, reply := range c.round().replies {
+			if e.Role == hurl.Delete {
+				r.replies[e] = reply
+			}
+		}
+	}
 	c.readBack()
 	c.awaitWrites(r, deadline)
 }

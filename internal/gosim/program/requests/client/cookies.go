@@ -25,7 +25,8 @@ func (j *jar) store(c *http.Cookie) {
 	if !strings.HasPrefix(c.Path, "/") {
 		c.Path = "/"
 	}
-	j.cookies = slices.DeleteFunc(j.cookies, func(old *http.Cookie) bool { return old.Name == c.Name && old.Path == c.Path })
+	isReplaced := func(old *http.Cookie) bool { return old.Name == c.Name && old.Path == c.Path }
+	j.cookies = slices.DeleteFunc(j.cookies, isReplaced)
 	if c.MaxAge >= 0 && c.Value != "" {
 		j.cookies = append(j.cookies, c)
 	}

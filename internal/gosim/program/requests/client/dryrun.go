@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -18,31 +19,61 @@ func (c *client) dryRun() {
 	time.Sleep(time.Second)
 	c.round()
 	for _, again := range c.readings {
-		c.tryReading(again)
+		// A change that was seen and is now undone is no mistake in the file. The runs that follow report it.
+		clear(again.object.fields)
+		if !again.object.isGone {
+			c.tryReading(again)
+		}
+	}
+}
+
+// tryReadingsOf checks in a dry run that the earlier reads of an object see how it has just been changed.
+func (c *client) tryReadingsOf(o *object) {
+	for _, again := range c.readings {
+		if c.DryRun && again.object == o {
+			c.tryReading(again)
+		}
 	}
 }
 
 // tryReading runs a read or a list, and reports a mismatch unless it can tell a written object from a lost one.
 func (c *client) tryReading(again *reading) *reply {
 	e, vars := again.entry, c.vars(again.vars)
-	count := func(r *reply) int {
-		return len(slices.DeleteFunc(r.listed(), func(value string) bool { return value != vars[hurl.Unique] }))
-	}
-	finds := func(r *reply) bool { return r.ok() && (e.Role == hurl.Read || count(r) > 0) }
-	r := c.send(e, vars)
-	for deadline := time.Now().Add(e.Within); !finds(r) && time.Now().Before(deadline); r = c.send(e, vars) {
+	r := c.sendRead(e, vars)
+	for deadline := time.Now().Add(e.Within); again.misfit(r) != "" && time.Now().Before(deadline); {
 		time.Sleep(e.Within / 8)
+		r = c.sendRead(e, vars)
 	}
-	switch {
+	switch misfit := again.misfit(r); {
 	case !again.object.acknowledged: // The write has been reported.
-	case !r.ok():
-		c.mismatch(e, r.String())
-	case e.Role == hurl.List && (count(r) > 1 || count(r) == 0 && e.Complete):
-		c.mismatch(e, fmt.Sprintf("%s, in which the capture %s must have %s once", r, e.Object, vars[hurl.Unique]))
+	case misfit != "":
+		c.mismatch(e, misfit)
 	case e.Role == hurl.Read && c.exchange(e, c.vars(c.unwritten(again.vars))).ok():
 		c.mismatch(e, "also passes for a value that was never written: assert that the response has {{unique}}")
 	}
 	return r
+}
+
+// misfit says how a reply differs from what has been done to the object, or is "".
+func (again *reading) misfit(r *reply) string {
+	e, o, unique := again.entry, again.object, again.vars[hurl.Unique]
+	count := len(slices.DeleteFunc(r.listed(), func(value string) bool { return value != unique }))
+	switch {
+	case o.isGone && e.Role == hurl.Read && r.showsAbsence():
+		return ""
+	case o.isGone && (e.Role == hurl.Read || count > 0):
+		return fmt.Sprintf("%s after the delete of %s: if that is right, add absent= or within= to the role", r, unique)
+	case !r.ok():
+		return r.String()
+	case e.Role == hurl.List && (count > 1 || count == 0 && e.Complete && !o.isGone):
+		return fmt.Sprintf("%s, in which the capture %s must have %s once", r, e.Object, unique)
+	}
+	for _, name := range e.Fields {
+		if want := cmp.Or(o.fields[name], r.field(name)); r.field(name) != want {
+			return fmt.Sprintf("%s, in which the capture %s must have %s: no other update may change it", r, name, want)
+		}
+	}
+	return ""
 }
 
 // unwritten returns the variables of a round that has not run. They keep their form, so that the service accepts them.

@@ -14,7 +14,7 @@ import (
 
 // awaitRecovery runs rounds until the service answers one without errors of its own, and returns that round.
 func (c *client) awaitRecovery() (r *round) {
-	c.timeout = patientTimeout
+	c.timeout, c.isRecovering = patientTimeout, true
 	c.retry(func() *reply {
 		c.loggedIn = false
 		r = c.round()
@@ -41,6 +41,7 @@ func (c *client) awaitWrites(r *round, deadline time.Time) {
 		}
 		time.Sleep(min(pause, left))
 		c.readings, c.loggedIn = nil, false
+		c.triesDeletes = slices.ContainsFunc(refused, func(e *hurl.Entry) bool { return e.Role == hurl.Delete })
 		r = c.round()
 		before := len(refused)
 		refused = slices.DeleteFunc(refused, func(e *hurl.Entry) bool {

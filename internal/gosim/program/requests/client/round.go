@@ -23,10 +23,19 @@ type round struct {
 
 	replies      map[*hurl.Entry]*reply
 	firstFailure *reply
+	lacksDelete  bool // one has been left out
 }
 
 // An object is what one write may have created.
-type object struct{ acknowledged bool }
+type object struct {
+	acknowledged bool
+	// These say that an attempt to write it, or an update, has got no answer and may yet take effect.
+	mayBeRewritten, mayBeUpdated bool
+	isGone                       bool // its delete has been acknowledged
+
+	updates int               // that have been sent
+	fields  map[string]string // the values that were last acknowledged
+}
 
 // A reading is a read or a list that can be repeated after the faults.
 type reading struct {
@@ -82,13 +91,21 @@ func (c *client) round() *round {
 func (c *client) perform(e *hurl.Entry, r *round) *reply {
 	vars := c.vars(r.vars)
 	vars[hurl.Claimant] = ""
-	if e.Lacks(vars) != "" {
+	switch {
+	case r.replies[e] != nil: // It has raced with an earlier update.
+		return r.replies[e]
+	case e.Lacks(vars) != "", e.Role == hurl.Load && r.lacksDelete: // Such a request may count on the delete.
 		return nil
 	}
 	switch e.Role {
 	case hurl.Write:
-		result := c.write(e, vars)
-		r.objects[e.Object] = &object{acknowledged: result.ok()}
+		r.objects[e.Object] = &object{fields: map[string]string{}}
+		return c.write(e, vars, r.objects[e.Object])
+	case hurl.Update:
+		return c.update(e, vars, r)
+	case hurl.Delete:
+		result := c.remove(e, vars, r)
+		r.lacksDelete = r.lacksDelete || result == nil
 		return result
 	case hurl.Read, hurl.List:
 		if r.objects[e.Object] == nil {
@@ -122,12 +139,13 @@ func (c *client) sendInRound(e *hurl.Entry, vars hurl.Vars) (r *reply) {
 	return r
 }
 
-func (c *client) call(e *hurl.Entry, vars hurl.Vars) {
-	c.say("call", strings.TrimSpace(string(e.Role)+" "+e.Object), vars[hurl.Unique], fmt.Sprint("line=", e.Line))
+func (c *client) call(e *hurl.Entry, vars hurl.Vars, assignments ...string) {
+	what := strings.Join(append([]string{string(e.Role), e.Object}, assignments...), " ")
+	c.say("call", strings.TrimSpace(what), vars[hurl.Unique], fmt.Sprint("line=", e.Line))
 }
 
 // write returns the first attempt that is acknowledged, or else the last one.
-func (c *client) write(e *hurl.Entry, vars hurl.Vars) *reply {
+func (c *client) write(e *hurl.Entry, vars hurl.Vars, o *object) *reply {
 	const maxAttempts, period, concurrent, afterSuccess = 4, 4, 2, 3
 	c.call(e, vars)
 	resends := e.Idempotent && !c.DryRun
@@ -150,6 +168,7 @@ func (c *client) write(e *hurl.Entry, vars hurl.Vars) *reply {
 	}
 	words := []any{"return"}
 	for _, r := range attempts {
+		o.acknowledged, o.mayBeRewritten = true, o.mayBeRewritten || !r.isServed()
 		words = append(words, r.receipt())
 	}
 	c.say(words...)
@@ -173,13 +192,17 @@ func (r *reply) receipt() string {
 func (c *client) read(again *reading, mustTell bool) *reply {
 	e, vars := again.entry, c.vars(again.vars)
 	c.call(e, vars)
-	r := c.send(e, vars)
+	r := c.sendRead(e, vars)
 	switch {
 	case r.ok() && e.Role == hurl.List:
 		c.say(strings.Join(append([]string{"return"}, r.listed()...), " "))
 	case r.ok():
 		again.seen = true
-		c.say("return", Found)
+		words := []any{"return", Found}
+		for _, name := range e.Fields {
+			words = append(words, name+"="+r.field(name))
+		}
+		c.say(words...)
 	case e.Role == hurl.Read && r.showsAbsence() && (!e.IsDraft || mustTell):
 		c.say("return", Missing)
 	}
@@ -256,7 +279,7 @@ func (c *client) readBack() {
 			if obstacle := c.logIn(); obstacle != nil {
 				return obstacle
 			}
-			mustTell := !e.IsDraft || time.Since(began) > draftPatience
+			mustTell := !e.IsDraft || again.object.isGone || time.Since(began) > draftPatience
 			if r := c.read(again, mustTell); !r.ok() && (e.Role == hurl.List || !r.showsAbsence() || !mustTell) {
 				return r
 			}

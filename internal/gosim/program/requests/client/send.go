@@ -39,17 +39,23 @@ func (r *reply) status() int {
 }
 
 // isServed reports whether the service has answered, and not with an error of its own.
-func (r *reply) isServed() bool { return r.response != nil && r.status() < 500 }
+func (r *reply) isServed() bool { return r.response != nil && (r.status() < 500 || r.saysAbsent()) }
 
 // ok reports whether the response is as expected. Only a request that adds load can expect a server error.
 func (r *reply) ok() bool {
-	return r.response != nil && r.Mismatch == "" && (r.isServed() || r.entry.Role == hurl.Load)
+	return r.response != nil && r.Mismatch == "" && (r.isServed() || r.entry.Role == hurl.Load) && !r.saysAbsent()
 }
 
 // showsAbsence reports whether the reply to a read says that the object is not there.
 func (r *reply) showsAbsence() bool {
-	isGone := r.status() == http.StatusNotFound || r.status() == http.StatusGone
-	return !r.ok() && (isGone || r.isServed() && r.HasStatus)
+	isGone := (r.status() == http.StatusNotFound || r.status() == http.StatusGone) && r.entry.Absence == hurl.Absence{}
+	return !r.ok() && (isGone || r.saysAbsent() || r.isServed() && r.HasStatus)
+}
+
+// saysAbsent reports whether the response is the one that the role of a read has after absent=.
+func (r *reply) saysAbsent() bool {
+	absence := r.entry.Absence
+	return r.response != nil && r.status() == absence.Status && strings.Contains(r.response.Text, absence.Text)
 }
 
 func (r *reply) String() string {
@@ -67,12 +73,26 @@ func (c *client) send(e *hurl.Entry, vars hurl.Vars) *reply { return c.sendAtOnc
 
 // sendAtOnce sends an entry concurrently, once with each set of variables.
 func (c *client) sendAtOnce(e *hurl.Entry, copies ...hurl.Vars) []*reply {
-	replies := make([]*reply, len(copies))
-	var senders sync.WaitGroup
-	for i := 1; i < len(copies); i++ {
-		senders.Go(func() { replies[i] = c.exchange(e, copies[i]) })
+	var all []request
+	for _, vars := range copies {
+		all = append(all, request{e, vars})
 	}
-	replies[0] = c.exchange(e, copies[0])
+	return c.sendAll(all)
+}
+
+type request struct {
+	entry *hurl.Entry
+	vars  hurl.Vars
+}
+
+// sendAll sends requests concurrently.
+func (c *client) sendAll(all []request) []*reply {
+	replies := make([]*reply, len(all))
+	var senders sync.WaitGroup
+	for i := 1; i < len(all); i++ {
+		senders.Go(func() { replies[i] = c.exchange(all[i].entry, all[i].vars) })
+	}
+	replies[0] = c.exchange(all[0].entry, all[0].vars)
 	senders.Wait()
 	for _, r := range replies {
 		c.learn(r)

@@ -201,7 +201,8 @@ var typeByExtension = map[string]string{
 func (p *parser) addPart(name, value string) (err error) {
 	one := part{pair: pair{name, value}}
 	if m := bytesLiteral.FindStringSubmatch(value); m != nil && m[1] == "file" {
-		one.value, one.contentType = path.Base(m[2]), cmp.Or(m[3], typeByExtension[path.Ext(m[2])], "application/octet-stream")
+		one.value = path.Base(m[2])
+		one.contentType = cmp.Or(m[3], typeByExtension[path.Ext(m[2])], "application/octet-stream")
 		one.data, err = p.parseBytes(m[1], m[2])
 	}
 	p.entry.parts = append(p.entry.parts, one)

@@ -15,6 +15,7 @@ import (
 var (
 	todoComment = regexp.MustCompile(`^#\s*TODO\b:?\s*(.*)`)
 	roleComment = regexp.MustCompile(`^#\s*(?i:gyre)\s*:(.*)`)
+	roleWord    = regexp.MustCompile(`("[^"]*"|\S)+`)
 	// firstWord splits a comment after its first word and the punctuation around that.
 	firstWord = regexp.MustCompile(`^#[^\pL\s]*\s*[^\pL\s#]*(\pL+)([^\pL]+)(.*)`)
 )
@@ -31,7 +32,7 @@ func (p *parser) parseComment(line string) (err error) {
 		}
 		return nil
 	}
-	words := strings.Fields(m[1])
+	words := roleWord.FindAllString(m[1], -1)
 	switch {
 	case len(words) == 3 && words[0] == "route":
 		p.file.Routes = append(p.file.Routes, words[1]+" "+words[2])

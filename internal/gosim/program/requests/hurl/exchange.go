@@ -156,7 +156,7 @@ func (e *Entry) check(r *Response, vars Vars) Match {
 	vars, captured := maps.Clone(vars), Vars{}
 	for _, c := range e.Captures {
 		value, ok := c.query.eval(r, vars)
-		if !ok {
+		if !ok && !c.isOptional {
 			return Match{HasStatus: true, Mismatch: "a value for the capture " + c.Name}
 		}
 		vars[c.Name], captured[c.Name] = value, value

@@ -32,19 +32,21 @@ type Role string
 
 // The roles. docs/programs.md describes them.
 const (
-	Load  Role = ""
-	Setup Role = "setup"
-	Login Role = "login"
-	Write Role = "write"
-	Read  Role = "read"
-	List  Role = "list"
-	Claim Role = "claim"
+	Load   Role = ""
+	Setup  Role = "setup"
+	Login  Role = "login"
+	Write  Role = "write"
+	Update Role = "update"
+	Delete Role = "delete"
+	Read   Role = "read"
+	List   Role = "list"
+	Claim  Role = "claim"
 )
 
-var roles = []Role{Setup, Login, Write, Read, List, Claim}
+var roles = []Role{Setup, Login, Write, Update, Delete, Read, List, Claim}
 
 // Writes reports whether entries with the role change the service's data.
-func (r Role) Writes() bool { return r == Write || r == Claim }
+func (r Role) Writes() bool { return r == Write || r == Update || r == Delete || r == Claim }
 
 // The variables that Gyre defines.
 const (
@@ -65,6 +67,9 @@ type Entry struct {
 	Annotation
 	IsDraft bool // a TODO precedes it, so it is a guess
 
+	Fields       []string // those of its captures that are updated, if it is a read
+	MayBeDeleted bool     // some entry deletes its object
+
 	Method, URL string
 	Captures    []Capture
 	Delay       time.Duration // before it is sent
@@ -75,7 +80,7 @@ type Entry struct {
 	body                                     any // a template, bytes or nil
 	contentType                              string
 	isSkipped                                bool
-	serviceAlias                             string   // the variable with which its URL begins, if that is set to {{service}}
+	serviceAlias                             string   // begins its URL, and is set to {{service}}
 	asserts                                  []assert // the status and the headers of the response are among them
 	uses                                     []use
 }
@@ -83,17 +88,26 @@ type Entry struct {
 // An Annotation is what the comment "gyre:" before an entry says.
 type Annotation struct {
 	Role       Role
-	Object     string        // the kind of object that is written, read or listed
+	Object     string        // the kind of object that is written, changed, read or listed
+	Field      string        // of an update
 	Idempotent bool          // of a write
 	Complete   bool          // of a list
 	Within     time.Duration // of a read or a list
 	Copies     int           // of a claim
+	Absence    Absence       // of a read; zero if that is 404 or 410
+}
+
+// An Absence is the response with which a service says that an object is not there.
+type Absence struct {
+	Status int
+	Text   string // that its body contains
 }
 
 // A Capture gives a name to a part of the response.
 type Capture struct {
-	Name  string
-	query query
+	Name       string
+	query      query
+	isOptional bool // it is a field that may be missing until it is updated
 }
 
 type pair struct{ key, value string }
@@ -127,10 +141,15 @@ func (e *Entry) Route() string {
 	return e.Method + " " + strings.TrimPrefix(path, "{"+cmp.Or(e.serviceAlias, Service)+"}")
 }
 
+// Sends reports whether the request of the entry has a variable.
+func (e *Entry) Sends(name string) bool {
+	return slices.ContainsFunc(e.uses, func(u use) bool { return u.name == name && !u.inResponse })
+}
+
 // Lacks returns a variable that the entry uses and that has no value, or "".
 func (e *Entry) Lacks(vars Vars) string {
 	for _, u := range e.uses {
-		if _, ok := vars[u.name]; !ok {
+		if _, ok := vars[u.name]; !ok && (u.name != Value || e.Role != Update) {
 			return u.name
 		}
 	}

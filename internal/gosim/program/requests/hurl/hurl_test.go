@@ -13,6 +13,7 @@ import (
 )
 
 func TestMistakesNameTheirLine(t *testing.T) {
+	const mistyped = `f:1: this comment looks like a role: write "# gyre: `
 	const get, write = "GET {{service}}/a\n", "# gyre: write a\nPOST {{service}}/a\nHTTP 201\n"
 	for text, want := range map[string]string{
 		"":                                "f:1: no request",
@@ -27,36 +28,42 @@ func TestMistakesNameTheirLine(t *testing.T) {
 		get + "```graphql":                `f:2: a body of the kind "graphql"`,
 		strings.Repeat(get, maxEntries+1): "f:1001: a file may have at most",
 		write + "[Asserts]\nduration < 5": "f:5: the query duration is not supported in an entry with a role",
-		get + "HTTP *\n[Captures]\na: body redact":           "f:4: redact is not supported",
-		get + "HTTP *\n[Asserts]\nbody daysAfterNow > 1":     `f:4: the filter "daysAfterNow"`,
-		get + "{\n\"a\": 1,\n}":                              "f:2: invalid JSON",
-		get + "{\n\"a\": {{b}}\n}":                           `f:3: no earlier entry captures "b"`,
-		get + "```\ntext":                                    "f:2: the text lacks its closing",
-		get + "{}\nAccept: x":                                "f:3: the body must come last",
-		get + "X: {{claimant}}":                              `f:2: no earlier entry captures "claimant"`,
-		get + "HTTP OK":                                      "f:2: write one status",
-		get + "HTTP *\n[Asserts]\nxpath \"a\" exists":        `f:4: the query "xpath" is not supported`,
-		get + "HTTP *\n[Asserts]\nbody isDate":               `f:4: the predicate "isDate" is not supported`,
-		get + "HTTP *\n[Asserts]\nbody matches /(/":          "f:4: error parsing regexp",
-		get + "HTTP *\n[Captures]\na: jsonpath \"$[1:\"":     "f:4: the JSONPath",
-		get + "HTTP *\n[Captures]\na: body htmlEscape":       `f:4: the filter "htmlEscape"`,
-		get + "HTTP *\n[Captures]\nunique: body":             "f:4: a capture cannot have the name",
-		get + "# gyre: login":                                "f:2: no request follows",
-		"# gyre: wirte a\n" + get:                            `f:1: bad role "wirte"`,
-		"#\u00a0gyre:\u00a0claim 1\n" + get:                  "f:1: claim:",
-		"# gyre claim 3\n" + get:                             `f:1: this comment looks like a role: write "# gyre: claim 3"`,
-		"## Gyre; wirte a\n" + get:                           `f:1: this comment looks like a role: write "# gyre: write a"`,
-		"# gyer: read a within=1s\n" + get:                   "f:1: this comment looks like a role",
-		"# @gyre：login\n" + get:                              "f:1: this comment looks like a role",
-		"# gyre-claim three\n" + get:                         "f:1: this comment looks like a role",
-		"GET {{service}} # gyre: claim 3":                    "f:1: a role must have a line of its own",
-		"# gyre: claim 1\n" + get:                            "f:1: claim:",
-		"# gyre: read a idempotent\n" + get:                  "f:1: read has no option",
-		"# gyre: write a\n" + get + "HTTP *":                 "f:2: a write needs the status",
-		"# gyre: read a\n" + get + "HTTP 200":                "f:2: no earlier entry has the role: write a",
-		write + write:                                        "f:5: an earlier entry writes a",
-		write + "# gyre: list a\n" + get + "HTTP 200":        "f:5: the list must capture",
-		"GET {{service}}/{{a}}\nHTTP *\n[Captures]\na: body": `f:1: no earlier entry captures "a"`,
+		get + "HTTP *\n[Captures]\na: body redact":                        "f:4: redact is not supported",
+		get + "HTTP *\n[Asserts]\nbody daysAfterNow > 1":                  `f:4: the filter "daysAfterNow"`,
+		get + "{\n\"a\": 1,\n}":                                           "f:2: invalid JSON",
+		get + "{\n\"a\": {{b}}\n}":                                        `f:3: no earlier entry captures "b"`,
+		get + "```\ntext":                                                 "f:2: the text lacks its closing",
+		get + "{}\nAccept: x":                                             "f:3: the body must come last",
+		get + "X: {{claimant}}":                                           `f:2: no earlier entry captures "claimant"`,
+		get + "HTTP OK":                                                   "f:2: write one status",
+		get + "HTTP *\n[Asserts]\nxpath \"a\" exists":                     `f:4: the query "xpath" is not supported`,
+		get + "HTTP *\n[Asserts]\nbody isDate":                            `f:4: the predicate "isDate" is not supported`,
+		get + "HTTP *\n[Asserts]\nbody matches /(/":                       "f:4: error parsing regexp",
+		get + "HTTP *\n[Captures]\na: jsonpath \"$[1:\"":                  "f:4: the JSONPath",
+		get + "HTTP *\n[Captures]\na: body htmlEscape":                    `f:4: the filter "htmlEscape"`,
+		get + "HTTP *\n[Captures]\nunique: body":                          "f:4: a capture cannot have the name",
+		get + "# gyre: login":                                             "f:2: no request follows",
+		"# gyre: wirte a\n" + get:                                         `f:1: bad role "wirte"`,
+		"#\u00a0gyre:\u00a0claim 1\n" + get:                               "f:1: claim:",
+		"# gyre claim 3\n" + get:                                          mistyped + `claim 3"`,
+		"## Gyre; wirte a\n" + get:                                        mistyped + `write a"`,
+		"# gyer: read a within=1s\n" + get:                                "f:1: this comment looks like a role",
+		"# @gyre：login\n" + get:                                           "f:1: this comment looks like a role",
+		"# gyre-claim three\n" + get:                                      "f:1: this comment looks like a role",
+		"GET {{service}} # gyre: claim 3":                                 "f:1: a role must have a line of its own",
+		"# gyre: claim 1\n" + get:                                         "f:1: claim:",
+		"# gyre: read a idempotent\n" + get:                               "f:1: read has no option",
+		"# gyre: write a\n" + get + "HTTP *":                              "f:2: the write needs the status",
+		"# gyre: read a\n" + get + "HTTP 200":                             "f:2: no earlier entry has the role: write a",
+		write + "# gyre: update a\n" + get:                                `f:4: bad role "update"`,
+		write + "# gyre: update a b\n" + get + "HTTP 200":                 "f:5: an update must write {{value}}",
+		write + "# gyre: update a b\nPUT {{service}}/{{value}}\nHTTP 200": "f:5: a read of a must capture",
+		write + "# gyre: delete a\n" + get + "HTTP 200":                   "f:5: no entry has the role: read a",
+		write + "# gyre: read a absent=500\n" + get:                       "f:4: bad absent=500",
+		get + "X: {{value}}":                                              `f:2: no earlier entry captures "value"`,
+		write + write:                                                     "f:5: an earlier entry writes a",
+		write + "# gyre: list a\n" + get + "HTTP 200":                     "f:5: the list must capture",
+		"GET {{service}}/{{a}}\nHTTP *\n[Captures]\na: body":              `f:1: no earlier entry captures "a"`,
 	} {
 		if _, err := Parse("f", text); err == nil || !strings.HasPrefix(err.Error(), want) {
 			t.Errorf("%q: got %v, want %s", text, err, want)
@@ -82,7 +89,7 @@ func TestRequestsFollowTheirEntries(t *testing.T) {
 		"\n[BasicAuth]\n{{client}}: pw":            `/ map[Authorization:[Basic bWU6cHc=]] `,
 		"\n[FormParams]\nb: 1 2\na: {{ unique }}":  `/ map[Content-Type:[application/x-www-form-urlencoded]] b=1+2&a=x%22y`,
 		"\n[\n\"#{{unique}}\"\n] # note\nHTTP 200": "/ map[Content-Type:[application/json]] [\n\"#x\\\"y\"\n]",
-		"\n[Form]\na\\:b: caf\\u{e9}\\n":           `/ map[Content-Type:[application/x-www-form-urlencoded]] a%3Ab=caf%C3%A9%0A`,
+		"\n[Query]\na\\:b: caf\\u{e9}\\n":          `/?a%3Ab=caf%C3%A9%0A map[] `,
 		"\n[Options]\nuser: me:pw":                 `/ map[Authorization:[Basic bWU6cHc=]] `,
 		"\n<a>\n<b/>{{x}}</a>\nHTTP 200":           "/ map[Content-Type:[application/xml]] <a>\n<b/>{{x}}</a>",
 		"\nbase64, aGk=;":                          "/ map[] hi",
@@ -190,7 +197,8 @@ func TestResponsesAreDecompressedAndMayRepeatHeaders(t *testing.T) {
 
 func TestOnlySyntaxIsMadePlain(t *testing.T) {
 	reader := Reader{Plain: func(line string) string { return strings.ReplaceAll(line, "\u00a0", " ") }}
-	f, err := reader.Parse(Source{Text: []byte(strings.ReplaceAll("PUT_{{service}}\nA_:_b_c\n[\n\"d_e\"]", "_", "\u00a0"))})
+	text := strings.ReplaceAll("PUT_{{service}}\nA_:_b_c\n[\n\"d_e\"]", "_", "\u00a0")
+	f, err := reader.Parse(Source{Text: []byte(text)})
 	check.Must(t, err)
 	check.Equal(t, "text", strings.ReplaceAll(string(f.Text), "\u00a0", "_"), "PUT {{service}}\nA: b_c\n[\n\"d_e\"]")
 }

@@ -90,7 +90,7 @@ func (p *parser) cleanLine() string {
 	}
 	switch plain := strings.TrimSpace(strings.ReplaceAll(p.Plain(line), "\n", " ")); {
 	case plain == line || beginsBody(line) && !sectionLine.MatchString(plain):
-	case plain != "" && plain[0] != '#' && p.section != "Asserts" && p.section != "Captures" && pairLine.MatchString(plain):
+	case pairLine.MatchString(plain) && plain[0] != '#' && p.section != "Asserts" && p.section != "Captures":
 		_, value, _ := strings.Cut(line, ":")
 		line = pairLine.FindStringSubmatch(plain)[1] + ": " + strings.TrimSpace(value)
 	default:
@@ -171,7 +171,9 @@ func (p *parser) beginResponse(line string) error {
 
 var (
 	requestSections = []string{"Query", "Form", "Multipart", "Cookies", "BasicAuth", "Options"}
-	olderSections   = map[string]string{"QueryStringParams": "Query", "FormParams": "Form", "MultipartFormData": "Multipart"}
+	olderSections   = map[string]string{
+		"QueryStringParams": "Query", "FormParams": "Form", "MultipartFormData": "Multipart",
+	}
 )
 
 func (p *parser) beginSection(name string) error {

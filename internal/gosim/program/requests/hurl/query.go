@@ -29,7 +29,8 @@ var (
 
 	token = regexp.MustCompile(`"(\\.|[^"\\])*"|/(\\.|[^/\\])+/|` + "`(\\\\.|[^`\\\\])+`" +
 		`|(file|hex|base64),[^;]*;|#.*|\{\{.*?\}\}|\S+`)
-	cookieQuery = regexp.MustCompile(`^([^\[]*)(?:\[((?i:Value|Expires|Max-Age|Domain|Path|Secure|HttpOnly|SameSite))\])?$`)
+	cookieQuery = regexp.MustCompile(
+		`^([^\[]*)(?:\[((?i:Value|Expires|Max-Age|Domain|Path|Secure|HttpOnly|SameSite))\])?$`)
 )
 
 // tokens splits a line into words, strings and regular expressions, without its comment.
@@ -127,7 +128,8 @@ func (p *parser) parseCapture(text string) (query, error) {
 }
 
 func unknownFilter(name string) error {
-	return fmt.Errorf("the filter %q is not supported (have %s)", name, strings.Join(slices.Sorted(maps.Keys(filters)), ", "))
+	known := strings.Join(slices.Sorted(maps.Keys(filters)), ", ")
+	return fmt.Errorf("the filter %q is not supported (have %s)", name, known)
 }
 
 // eval returns what the query selects. It reports false if there is no such thing.

@@ -10,8 +10,8 @@ import (
 )
 
 const (
-	roleUsage = "write one of: setup, login, write NAME [idempotent], read NAME [within=SPAN], " +
-		"list NAME [complete] [within=SPAN], claim N"
+	roleUsage = "write one of: setup, login, write NAME [idempotent], update NAME FIELD, delete NAME, " +
+		"read NAME [within=SPAN] [absent=STATUS[:TEXT]], list NAME [complete] [within=SPAN], claim N"
 	maxCopies = 64
 )
 
@@ -21,14 +21,16 @@ func parseAnnotation(words []string) (a Annotation, err error) {
 		return a, errors.New("no role: " + roleUsage)
 	}
 	a.Role, words = Role(words[0]), words[1:]
-	switch {
+	switch hasName := len(words) > 0 && variableName.MatchString(words[0]); {
 	case a.Role == Setup || a.Role == Login:
 	case a.Role == Claim && len(words) > 0:
 		if a.Copies, err = strconv.Atoi(words[0]); err != nil || a.Copies < 2 || a.Copies > maxCopies {
 			return a, fmt.Errorf("claim: %q is no number from 2 to %d", words[0], maxCopies)
 		}
 		words = words[1:]
-	case (a.Role == Write || a.Role == Read || a.Role == List) && len(words) > 0 && variableName.MatchString(words[0]):
+	case a.Role == Update && hasName && len(words) > 1 && variableName.MatchString(words[1]):
+		a.Object, a.Field, words = words[0], words[1], words[2:]
+	case slices.Contains([]Role{Write, Delete, Read, List}, a.Role) && hasName:
 		a.Object, words = words[0], words[1:]
 	default:
 		return a, fmt.Errorf("bad role %q: %s", a.Role, roleUsage)
@@ -39,6 +41,13 @@ func parseAnnotation(words []string) (a Annotation, err error) {
 			a.Idempotent = true
 		case word == "complete" && a.Role == List:
 			a.Complete = true
+		case strings.HasPrefix(word, "absent=") && a.Role == Read:
+			status, text, _ := strings.Cut(strings.TrimPrefix(word, "absent="), ":")
+			n, _ := strconv.Atoi(status)
+			a.Absence = Absence{n, strings.Trim(text, `"`)}
+			if n < 200 || n > 599 || n >= 500 && a.Absence.Text == "" { // A bare 500 is also the answer to any fault.
+				return a, fmt.Errorf(`bad %s: write absent=400, or with a text of the body, absent=500:"no rows"`, word)
+			}
 		case isWithin && (a.Role == Read || a.Role == List):
 			if a.Within, err = time.ParseDuration(span); err != nil || a.Within < time.Millisecond {
 				return a, fmt.Errorf("bad duration %q (write within=10s)", span)
@@ -81,7 +90,53 @@ func (f *File) validate() error {
 			e.serviceAlias = e.uses[0].name
 		}
 	}
+	return f.linkChanges()
+}
+
+// linkChanges tells the reads of each object how it is changed. It returns an error for a change that none can see.
+func (f *File) linkChanges() error {
+	deleted := map[string]bool{}
+	for _, e := range f.Entries {
+		if e.Role != Update && e.Role != Delete {
+			continue
+		}
+		isSeen := false
+		for _, read := range f.Entries {
+			isSeen = read.Object == e.Object && read.link(e) || isSeen
+		}
+		var err error
+		switch {
+		case deleted[e.Object]:
+			err = fmt.Errorf("an earlier entry deletes %s", e.Object)
+		case e.Role == Update && !e.Sends(Value):
+			err = errors.New("an update must write {{value}}, which differs each time")
+		case e.Role == Update && !isSeen:
+			err = fmt.Errorf(`a read of %s must capture the field, as in %s: jsonpath "$.%[2]s"`, e.Object, e.Field)
+		case !isSeen:
+			err = fmt.Errorf("no entry has the role: read %s", e.Object)
+		}
+		if err != nil {
+			return fmt.Errorf("%s: %w", f.Place(e.Line), err)
+		}
+		deleted[e.Object] = e.Role == Delete
+	}
 	return nil
+}
+
+// link notes a change of the entry's object, and reports whether the entry can see it.
+func (e *Entry) link(change *Entry) bool {
+	if change.Role == Delete {
+		e.MayBeDeleted = true
+		return e.Role == Read || e.Complete
+	}
+	i := slices.IndexFunc(e.Captures, func(c Capture) bool { return c.Name == change.Field })
+	if e.Role != Read || i < 0 {
+		return false
+	}
+	if !e.Captures[i].isOptional {
+		e.Captures[i].isOptional, e.Fields = true, append(e.Fields, change.Field)
+	}
+	return true
 }
 
 // checkUses returns an error if the entry uses a variable that is not defined. It leaves in e.uses only those that must
@@ -95,9 +150,9 @@ func (f *File) checkUses(e *Entry, defined map[string]bool) error {
 		return !defined[u.name] && (u.inResponse && own[u.name] || u.name == newUUID || u.name == newDate)
 	})
 	for _, u := range e.uses {
-		if !defined[u.name] {
+		if !defined[u.name] && (u.name != Value || e.Role != Update) {
 			return fmt.Errorf(`%s: no earlier entry captures %q: end the scenario's line with "with %[2]s=VALUE" (Gyre `+
-				"defines service, client, unique and, in a claim, claimant)", f.Place(u.line), u.name)
+				"defines service, client, unique, in a claim claimant, and in an update value)", f.Place(u.line), u.name)
 		}
 	}
 	return nil
@@ -125,7 +180,7 @@ func (e *Entry) captures(name string) bool {
 func (e *Entry) checkRole(written map[string]bool) error {
 	switch {
 	case e.Role != Load && !slices.ContainsFunc(e.asserts, assert.isOfStatus):
-		return fmt.Errorf("a %s needs the status that means success, such as HTTP 200", e.Role)
+		return fmt.Errorf("the %s needs the status that means success, such as HTTP 200", e.Role)
 	case e.Role == Write && written[e.Object]:
 		return fmt.Errorf("an earlier entry writes %s: give this one another name", e.Object)
 	case e.Role == Write:
