@@ -82,12 +82,21 @@ func TestComposeFilesAreReadAsComposeDoes(t *testing.T) {
 	})
 }
 
-func TestUnreadableFilesAreNamedWithTheCause(t *testing.T) {
-	var many strings.Builder
-	for i := range maxServices + 1 {
-		fmt.Fprintf(&many, "  s%d: {image: a}\n", i)
+// checkRefusals takes rows of the name of a file, its text, and the reason why Gyre cannot read it.
+func checkRefusals(t *testing.T, rows [][3]string) {
+	for _, c := range rows {
+		files := map[string]string{"compose.yaml": "services: {a: {build: .}}"}
+		files[c[0]] = c[1]
+		got := strings.ReplaceAll(proposal(t, files), " line 2 ", " ")
+		isAssumed := c[0] == "Dockerfile" || strings.Contains(got, "assume nothing in compose.yaml matters")
+		if !strings.Contains(got, c[2]) || !isAssumed || strings.Contains(got, "hush") {
+			t.Errorf("%.60q: want %q in:\n%s", c[1], c[2], got)
+		}
 	}
-	for _, c := range [][3]string{
+}
+
+func TestUnreadableFilesAreNamedWithTheCause(t *testing.T) {
+	checkRefusals(t, [][3]string{
 		{"compose.yaml", "services: [", "failed to parse compose.yaml"},
 		{"compose.yaml", "services: {a: {image: '${A:?set it}'}}", "required variable A is missing"},
 		{"compose.yaml", "include: [compose.yaml]", "include cycle"},
@@ -96,20 +105,23 @@ func TestUnreadableFilesAreNamedWithTheCause(t *testing.T) {
 		{"compose.yaml", "include: ['https://a:hush@example.com/a.git']", "https://example.com/a.git is not on this machine"},
 		{"compose.yaml", "services: {a: {extends: b}, b: {extends: a}}", "Circular reference"},
 		{"compose.yaml", "services: {a: {extends: {file: 1, service: b}}}", "Gyre cannot read compose.yaml"},
+		{".env", "A=1\nB='hush", ".env is not NAME=VALUE"},
+		{"Dockerfile", "FROM x\nENVY A=1", "unknown instruction: ENVY"},
+	})
+}
+
+func TestFilesOverALimitAreRefused(t *testing.T) {
+	longtest.BeforeMerge(t, "its files take seconds to read")
+	var many strings.Builder
+	for i := range maxServices + 1 {
+		fmt.Fprintf(&many, "  s%d: {image: a}\n", i)
+	}
+	checkRefusals(t, [][3]string{
 		{"compose.yaml", "services:\n" + many.String(), "it has 2001 services, and the limit is 2000"},
 		{"compose.yaml", strings.Repeat("#", maxComposeSize+1), "over the limit of 1 MiB"},
 		{".env", "A=xxxxxxxx\n" + strings.Repeat("A=$A$A\n", 40), "its variables expand to over 16 MiB"},
-		{".env", "A=1\nB='hush", ".env is not NAME=VALUE"},
 		{"Dockerfile", "FROM x\nENV A=xxxxxxxx\n" + strings.Repeat("ENV A=$A$A\n", 40), "its variables expand to over"},
-		{"Dockerfile", "FROM x\nENVY A=1", "unknown instruction: ENVY"},
-	} {
-		files := map[string]string{"compose.yaml": "services: {a: {build: .}}"}
-		files[c[0]] = c[1]
-		if got := proposal(t, files); !strings.Contains(strings.ReplaceAll(got, " line 2 ", " "), c[2]) ||
-			!strings.Contains(got, "Gyre cannot read") || strings.Contains(got, "hush") {
-			t.Errorf("%.60q: want %q in:\n%s", c[1], c[2], got)
-		}
-	}
+	})
 }
 
 func TestDatabasesHaveTheirOptions(t *testing.T) {
@@ -132,6 +144,9 @@ func TestDatabasesHaveTheirOptions(t *testing.T) {
 		"another image, and a tmpfs": {
 			withDatabase(`image: bitnami/redis, environment: [REDIS_AOF_ENABLED=no], tmpfs: /data`),
 			[]string{"without: REDIS_AOF_ENABLED, the tmpfs /data, which a restart would empty, what its image bitnami/redis"}},
+		"an image of the user's": {
+			withDatabase(`build: ./pg, command: -c fsync=on`, "Dockerfile", "FROM x\nENV DB_HOST=store"),
+			[]string{"host store runs postgres -c fsync=on\nassume store"}},
 		"Postgres": {
 			withDatabase(`image: postgres, command: "-c synchronous_commit=off -c config_file=/a -N 20",
     volumes: ["./db:/docker-entrypoint-initdb.d"]`, "db/1.sql", "SELECT 1", "db/2.sh", "x"),

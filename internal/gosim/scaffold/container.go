@@ -24,6 +24,7 @@ func (s *serviceProject) readContainer() {
 	var err error
 	if s.compose, err = readCompose(s.module.dir); err != nil {
 		s.note("Gyre cannot read %s, so the scenario does not follow it: %v.", s.compose.name, err)
+		s.isComposeUnread = true
 	}
 	s.composeName = s.compose.ownService(s.module.path)
 	s.postgresName = s.compose.serviceWith(postgresImage, s.composeName)

@@ -1,6 +1,7 @@
 package scaffold
 
 import (
+	"cmp"
 	"fmt"
 	"io/fs"
 	"path"
@@ -98,7 +99,7 @@ func (s *serviceProject) followServer(service *composeService) (d deployedServer
 		}
 	}
 	if service.build != nil || !officialImage.MatchString(service.image) {
-		d.leftOut = append(d.leftOut, "what its image "+service.image+" adds")
+		d.leftOut = append(d.leftOut, "what its image "+cmp.Or(service.image, "or its build")+" adds")
 	}
 	return d
 }
@@ -135,6 +136,9 @@ func (d *deployedServer) overrideConfig(project fs.FS, file string) (args []stri
 func (s *serviceProject) addServer(host, command string, service *composeService, leftOut ...string) {
 	var d deployedServer
 	s.servers = append(s.servers, host)
+	if name := s.compose.serviceCalled(host); service == nil && name != s.composeName { // Its image may be the user's own.
+		service = s.compose.services[name]
+	}
 	if service != nil {
 		d = s.followServer(service)
 	}

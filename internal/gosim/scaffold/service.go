@@ -35,6 +35,8 @@ type serviceProject struct {
 	postgresName, redisName string   // of the databases there, or ""
 	withheld                []string // the settings of the container whose values the scenario lacks
 
+	isComposeUnread bool
+
 	named      namedHosts
 	servers    []string // the hosts that run a database
 	steps      []step
@@ -105,6 +107,9 @@ func (s *serviceProject) propose(commands []*command) *Proposal {
 	s.addPostgres()
 	s.addRedis()
 	s.addNamedHosts()
+	if s.isComposeUnread {
+		s.assume("nothing in %s matters, which Gyre could not read", s.compose.name)
+	}
 	s.noteOtherServers()
 	s.noteOtherContainers()
 	routes := s.command.routes()
