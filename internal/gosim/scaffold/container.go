@@ -68,7 +68,8 @@ var notTheProgram = regexp.MustCompile(`(\.sh|entrypoint|^(ba)?sh|^air|^make|^ti
 // reports whether those are known.
 func (s *serviceProject) findProgram(commands []*command) (found *command, args []string, ok bool) {
 	words, _ := s.container.commandLine()
-	if found, args = s.matchProgram(words, commands); args != nil {
+	found, args = s.matchProgram(words, commands)
+	if args != nil {
 		return found, args, true
 	}
 	if len(s.container.builds) == 1 {

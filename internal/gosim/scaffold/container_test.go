@@ -148,7 +148,8 @@ gyre build -o bin/gyre/service .`},
 		"a subcommand without a container, and a broken compose file": {map[string]string{
 			"compose.yaml": "services: [",
 			"main.go":      mainWith("", `switch os.Args[1] { case "version": case "serve": http.ListenAndServe(":81", nil) }`),
-		}, `host svc: bin/gyre/service serve
+		}, `assume nothing in compose.yaml matters, which Gyre could not read
+host svc: bin/gyre/service serve
 client c1,c2: http://svc:81
 GET /
 gyre build -o bin/gyre/service .`},

@@ -94,7 +94,7 @@ func (s *serviceProject) followServer(service *composeService) (d deployedServer
 		}
 	}
 	for _, dir := range service.tmpfs {
-		if dir, _, _ = strings.Cut(dir, ":"); !strings.HasPrefix(dir, "/tmp") && !strings.HasPrefix(dir, "/dev") {
+		if dir, _, _ := strings.Cut(dir, ":"); !strings.HasPrefix(dir, "/tmp") && !strings.HasPrefix(dir, "/dev") {
 			d.leftOut = append(d.leftOut, "the tmpfs "+dir+", which a restart would empty")
 		}
 	}
@@ -146,7 +146,8 @@ func (s *serviceProject) addServer(host, command string, service *composeService
 	if len(d.files) > 0 {
 		s.add("files %s on %s", strings.Join(d.files, ","), host)
 	}
-	if leftOut = slices.Concat(d.leftOut, leftOut); len(leftOut) > 0 {
+	leftOut = slices.Concat(d.leftOut, leftOut)
+	if len(leftOut) > 0 {
 		s.assume("%s behaves as in %s without: %s", host, s.compose.name, strings.Join(leftOut, ", "))
 	}
 }

@@ -51,13 +51,7 @@ func declarations() []declaration {
 		{"link A->B latency=SPAN [jitter=SPAN]",
 			"Sets the latency of a link; A<->B is both directions.", (*Plan).parseLink},
 		{"assume TEXT", "Says how the scenario may differ from the deployment. Every verdict repeats it.",
-			func(p *Plan, rest string) error {
-				if rest == "" {
-					return errors.New("assume: write what, as in assume the mail server never fails")
-				}
-				p.Assumptions = append(p.Assumptions, rest)
-				return nil
-			}},
+			(*Plan).parseAssume},
 		{"seed N", "The source of all randomness: decimal, hexadecimal, or a commit hash.",
 			func(p *Plan, rest string) (err error) {
 				p.hasSeedLine = true
@@ -65,12 +59,7 @@ func declarations() []declaration {
 				return err
 			}},
 		{"date YYYY-MM-DD", "The date on the hosts' clocks at the start of the run.",
-			func(p *Plan, rest string) (err error) {
-				if p.Date, err = time.Parse(time.DateOnly, rest); err != nil {
-					err = errors.New("date: write date 2026-12-31")
-				}
-				return err
-			}},
+			(*Plan).parseDate},
 		{"disk ext4|strict", "What survives a power loss: what ext4 keeps, or only what POSIX guarantees.",
 			func(p *Plan, rest string) error {
 				p.Disk = rest
@@ -114,6 +103,21 @@ func declarations() []declaration {
 		{"expect", "", (*Plan).parseExpect}, // see Expectations
 	}, requestDeclarations(), processDeclarations(), fileDeclarations(), clusterDeclarations(),
 		clusterRuleDeclarations())
+}
+
+func (p *Plan) parseDate(text string) (err error) {
+	if p.Date, err = time.Parse(time.DateOnly, text); err != nil {
+		return errors.New("date: write date 2026-12-31")
+	}
+	return nil
+}
+
+func (p *Plan) parseAssume(text string) error {
+	if text == "" {
+		return errors.New("assume: write what, as in assume the mail server never fails")
+	}
+	p.Assumptions = append(p.Assumptions, text)
+	return nil
 }
 
 // Directives returns the usage and description of every kind of line that a scenario can contain, for help output.

@@ -223,7 +223,8 @@ func (e *Entry) setOption(name, value string) (err error) {
 	switch name {
 	case "verbose", "very-verbose", "insecure": // The trace has everything, and no certificate is checked.
 	case "skip":
-		if e.isSkipped = value == "true"; !e.isSkipped && value != "false" {
+		e.isSkipped = value == "true"
+		if !e.isSkipped && value != "false" {
 			return errors.New("the option skip must be true or false")
 		}
 	case "user":

@@ -94,7 +94,8 @@ func (p *parser) parseQuery(words []string) (q query, rest []string, err error) 
 	if len(words) == 0 {
 		return q, nil, errors.New(`no query (write jsonpath "$.id")`)
 	}
-	switch q.kind, rest = words[0], words[1:]; {
+	q.kind, rest = words[0], words[1:]
+	switch {
 	case q.kind == "duration" && p.entry.Role != Load:
 		err = errors.New("the query duration is not supported in an entry with a role, since faults delay requests")
 	case slices.Contains(namedQueries, q.kind):
