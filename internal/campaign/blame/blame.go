@@ -36,8 +36,10 @@ type Case interface {
 
 // A Version runs a case on one subset of the change. A run counts as failing only if it has the cause of the finding.
 type Version interface {
-	// Replay runs the saved case and, if that passes, the cases around it.
-	Replay(ctx context.Context) (Outcome, error)
+	// Replay reports whether the saved case fails.
+	Replay(ctx context.Context) (bool, error)
+	// Around reports whether one of the cases around it does. It is called only after Replay has passed.
+	Around(ctx context.Context) (bool, error)
 	// Sample runs the fresh seeds with the numbers from up to, but not including, to, and returns how many fail. A number
 	// means the same seed in all versions, and none that the campaign has run.
 	Sample(ctx context.Context, from, to int) (int, error)
@@ -48,16 +50,6 @@ type Differ interface {
 	// FirstDifference returns lines for people, or nil. Both subsets have been built.
 	FirstDifference(ctx context.Context, with, without *gitbase.Subset) []string
 }
-
-// An Outcome is the result of a replay.
-type Outcome int
-
-// The outcomes, from the best to the worst.
-const (
-	Passes      Outcome = iota
-	FailsNearby         // the saved case passes, and one around it fails
-	Fails
-)
 
 // FirstFreshSeed is the seed from which subjects count fresh ones. It is far above those that campaigns are given.
 const FirstFreshSeed = 1 << 40

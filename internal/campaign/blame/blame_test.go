@@ -20,12 +20,21 @@ import (
 	"gyre/internal/gitbase"
 )
 
+type outcome int
+
+const (
+	passes outcome = iota
+	failsNearby
+	fails
+)
+
 // A fake is a subject whose build is Go's type checker, and whose runs look at the source.
 type fake struct {
-	replay func(code string) Outcome
+	replay func(code string) outcome
 	rate   func(code string) int // in percent of the seeds; if it is nil, all fail where the replay does
 	before func(ctx context.Context)
 	built  map[*gitbase.Subset]bool
+	around int // the calls of Around
 }
 
 type fakeVersion struct {
@@ -60,10 +69,15 @@ func (c *fake) Build(ctx context.Context, s *gitbase.Subset) (Version, error) {
 	return fakeVersion{c, code}, err
 }
 
-func (v fakeVersion) Replay(context.Context) (Outcome, error) { return v.replay(v.code), nil }
+func (v fakeVersion) Replay(context.Context) (bool, error) { return v.replay(v.code) == fails, nil }
+
+func (v fakeVersion) Around(context.Context) (bool, error) {
+	v.around++
+	return v.replay(v.code) == failsNearby, nil
+}
 
 func (v fakeVersion) Sample(_ context.Context, from, to int) (hits int, _ error) {
-	percent := 100 * int(v.replay(v.code)/Fails)
+	percent := 100 * int(v.replay(v.code)/fails)
 	if v.rate != nil {
 		percent = v.rate(v.code)
 	}
@@ -76,18 +90,18 @@ func (v fakeVersion) Sample(_ context.Context, from, to int) (hits int, _ error)
 }
 
 // failsWith returns a replay that fails if the code has all the words of one of the alternatives.
-func failsWith(alternatives ...string) func(string) Outcome {
-	return func(code string) Outcome {
+func failsWith(alternatives ...string) func(string) outcome {
+	return func(code string) outcome {
 		for _, words := range alternatives {
 			hasAll := true
 			for word := range strings.FieldsSeq(words) {
 				hasAll = hasAll && strings.Contains(code, word)
 			}
 			if hasAll {
-				return Fails
+				return fails
 			}
 		}
-		return Passes
+		return passes
 	}
 }
 
@@ -214,8 +228,8 @@ func TestGuiltyHunks(t *testing.T) {
 		{"in a renamed file with other line endings",
 			files{"p.go": "", "dir/q.go": strings.ReplaceAll(edited(`"a3"`, bug)["p.go"], "\n", "\r\n")},
 			fake{replay: failsWith("BUG")}, "dir/q.go:20 in f3"},
-		{"a deleted file", files{"p.go": "", "new.go": helper}, fake{replay: func(code string) Outcome {
-			return Fails - failsWith("f3")(code)
+		{"a deleted file", files{"p.go": "", "new.go": helper}, fake{replay: func(code string) outcome {
+			return fails - failsWith("f3")(code)
 		}}, "p.go:1"},
 		{"a new test", edited(`"a3"`, bug).and("new_test.go", "package p // TEST\n"),
 			fake{replay: failsWith("BUG TEST")}, "p.go:20 in f3"},
@@ -228,8 +242,10 @@ func TestGuiltyHunks(t *testing.T) {
 		{"a rare failure", edited(`"a3"`, bug), fake{replay: failsWith("BUG"), rate: rates("BUG", 1, 0)}, "p.go:20 in f3"},
 		{"a harmless hunk on whose timing the saved case depends", edited(`"a3"`, bug),
 			fake{replay: failsWith("BUG x8"), rate: rates("BUG", 30, 0)}, "p.go:20 in f3"},
+		{"a failure that only occurs nearby", edited(`"a3"`, bug), fake{rate: rates("BUG", 30, 0),
+			replay: func(code string) outcome { return min(failsNearby, failsWith("BUG")(code)) }}, "p.go:20 in f3"},
 		{"a base that rarely fails nearby", edited(`"a3"`, bug), fake{rate: rates("BUG", 80, 2),
-			replay: func(code string) Outcome { return max(FailsNearby, failsWith("BUG")(code)) }}, "p.go:20 in f3"},
+			replay: func(code string) outcome { return max(failsNearby, failsWith("BUG")(code)) }}, "p.go:20 in f3"},
 
 		{"a shift onto an old bug", edited(), fake{replay: failsWith("x8"), rate: rates("x8", 6, 4)}, "onto an older bug"},
 		{"a shift onto a very rare bug", edited(), fake{replay: failsWith("x8"), rate: rates("", 0, 0)}, "(0 of 1600)"},
@@ -254,7 +270,7 @@ func TestGuiltyHunks(t *testing.T) {
 func TestBlameShowsTheDiffWithoutLinesOfOtherHunks(t *testing.T) {
 	enterRepository(t)
 	edited("\tprint(\"a1\")\n", "").write(t)
-	b := blameOf(t.Context(), &fake{replay: func(code string) Outcome { return Fails - failsWith("a1")(code) }})
+	b := blameOf(t.Context(), &fake{replay: func(code string) outcome { return fails - failsWith("a1")(code) }})
 	want := []string{
 		"@@ p.go:10 in f1", " }", " func f1() {", `-  print("a1")`, "   print()",
 		"The base fails with this hunk alone, and the change passes without it. Of fresh",
@@ -292,8 +308,8 @@ func TestBuildsGrowWithTheLogarithmOfTheChangeAndAreSharedByFindings(t *testing.
 	if b := findings[2].Blame; b.Key() != "p.go:20 in f3" || b.Of != 127 || findings[1].Blame != nil {
 		t.Errorf("got %v and %v", findings[1].Blame, b)
 	}
-	if len(first.built) > 3+2*7 || len(second.built) != 4 {
-		t.Errorf("got %d and %d builds", len(first.built), len(second.built))
+	if len(first.built) > 3+2*7 || len(second.built) != 4 || first.around != 2 {
+		t.Errorf("got %d and %d builds, and %d searches", len(first.built), len(second.built), first.around)
 	}
 }
 

@@ -20,8 +20,9 @@ type search struct {
 	ctx      context.Context
 	progress func(step string)
 
-	floor     set     // the hunks that are in every subset
-	threshold Outcome // the least that counts as a failure
+	floor set // the hunks that are in every subset
+	// onlyExact means that the floor fails around the saved case, so that such failures say nothing about a subset.
+	onlyExact bool
 
 	trials  map[*gitbase.Subset]*trial
 	built   *gitbase.Subset // what version is
@@ -30,11 +31,10 @@ type search struct {
 
 // A trial is what is known about one subset.
 type trial struct {
-	err      error // why it is unresolved
-	builds   bool
-	replayed bool
-	outcome  Outcome
-	samples  []rate.Count // for each look so far
+	err           error // why it is unresolved
+	builds        bool
+	exact, around *bool        // the results of Replay and Around; nil until they are needed
+	samples       []rate.Count // for each look so far
 }
 
 // trial returns the record of the floor with the given hunks.
@@ -63,19 +63,24 @@ func (s *search) build(hunks set) bool {
 
 func (s *search) builds(hunks set) bool { return s.trial(hunks).builds || s.build(hunks) }
 
-func (s *search) replay(hunks set) *trial {
+// ask returns the result of a replay of the floor with the given hunks, which it makes only once. It is false if that
+// subset is unresolved.
+func (s *search) ask(hunks set, result **bool, replay func(Version, context.Context) (bool, error)) bool {
 	t := s.trial(hunks)
-	if !t.replayed && s.build(hunks) {
-		t.replayed = true
-		t.outcome, t.err = s.version.Replay(s.ctx)
-		t.err = errors.Join(t.err, s.ctx.Err()) // A run that was cut short has not passed.
+	if *result == nil && s.build(hunks) {
+		fails, err := replay(s.version, s.ctx)
+		*result, t.err = &fails, errors.Join(err, s.ctx.Err()) // A run that was cut short has not passed.
 	}
-	return t
+	return t.err == nil && **result
 }
 
+func (s *search) failsExactly(hunks set) bool {
+	return s.ask(hunks, &s.trial(hunks).exact, Version.Replay)
+}
+
+// fails reports whether the saved case or one around it fails.
 func (s *search) fails(hunks set) bool {
-	t := s.replay(hunks)
-	return t.err == nil && t.outcome >= s.threshold
+	return s.failsExactly(hunks) || !s.onlyExact && s.ask(hunks, &s.trial(hunks).around, Version.Around)
 }
 
 // run fills in b, or returns a clause that says why the experiment is inconclusive. Paths are relative to dir.
@@ -84,10 +89,10 @@ func (s *search) run(b *finding.Blame, dir string) error {
 	if len(all) == 0 {
 		return olderError{fmt.Errorf("the code has not changed since %.8s", s.commit)}
 	}
-	switch t := s.replay(all); {
+	switch fails, t := s.fails(all), s.trial(all); {
 	case t.err != nil:
 		return fmt.Errorf("the working tree cannot be checked: %w", t.err)
-	case t.outcome == Passes:
+	case !fails:
 		return errors.New("the failure does not occur in a fresh build of the working tree, " +
 			"so what has failed may have been built from other source")
 	}
@@ -121,19 +126,19 @@ func (s *search) chooseFloor() error {
 		needed = s.minimize(s.suspects, s.builds)
 	}
 	s.floor = union(s.tests, needed)
-	floor := s.replay(nil)
-	if floor.err == nil && floor.outcome == Fails && needed != nil && s.tests != nil {
+	if s.failsExactly(nil) && needed != nil && s.tests != nil {
 		// The hunks that some new test needs may be the ones that break an old test.
+		withTests := s.floor
 		s.floor = nil
-		if bare := s.replay(nil); bare.err == nil && bare.outcome != Fails {
-			floor = bare
+		if s.failsExactly(nil) || s.trial(nil).err != nil {
+			s.floor = withTests
 		}
 	}
-	s.threshold = floor.outcome + 1 // What the base does too tells the subsets nothing.
-	switch {
+	s.onlyExact = s.fails(nil)
+	switch floor := s.trial(nil); {
 	case floor.err != nil:
 		return fmt.Errorf("%.8s cannot be checked: %w", s.commit, floor.err)
-	case floor.outcome != Fails && s.fails(union(s.suspects, s.tests)):
+	case !s.failsExactly(nil) && s.fails(union(s.suspects, s.tests)):
 		return nil
 	case needed != nil:
 		return fmt.Errorf("it fails with the least of the change that builds, which has %s",
@@ -160,10 +165,10 @@ func (s *search) isolate(suspects set) (guilty []set, rest set, err error) {
 			others := rest
 			rest = others.without(s.minimize(others, func(gone set) bool { return s.builds(others.without(gone)) }))
 		}
-		if t := s.replay(rest); t.err != nil {
+		switch fails, t := s.fails(rest), s.trial(rest); {
+		case t.err != nil:
 			return nil, nil, fmt.Errorf("the change cannot be checked without the hunks that fail: %w", t.err)
-		}
-		if !s.fails(rest) {
+		case !fails:
 			return guilty, rest, nil
 		}
 	}
@@ -178,6 +183,9 @@ func (s *search) smallest(hunks set) set {
 			hunks = known
 			break
 		}
+	}
+	if s.failsExactly(hunks) { // Most subsets pass, and the cases around the saved one take most of the time.
+		hunks = s.minimize(hunks, s.failsExactly)
 	}
 	return s.minimize(hunks, s.fails)
 }

@@ -81,15 +81,16 @@ func (c *comparison) failsOnBase(o *diagnose.Outcome) bool {
 
 // Reproduce implements campaign.Comparison.
 func (c *comparison) Reproduce(context.Context) (bool, error) {
-	r, err := c.replayOnBase()
+	r, err := c.replayOnBase(false)
 	if r.Failure != nil && !c.baseTest.RealTime && c.onlyBaseAlwaysFails() {
 		return false, because(campaign.ErrBaseAlwaysFails, c.version.subject.Base.Lacks())
 	}
 	return r.Failure != nil, err
 }
 
-// replayOnBase follows the schedule of the failure on the base, as it would a saved one, and searches near it.
-func (c *comparison) replayOnBase() (r schedule.Result, err error) {
+// replayOnBase follows the schedule of the failure on the base, as it would a saved one. Unless exactly is set, it
+// also searches near it.
+func (c *comparison) replayOnBase(exactly bool) (r schedule.Result, err error) {
 	sched, err := schedule.Parse(c.failure.ScheduleText)
 	if err != nil {
 		return r, err
@@ -98,6 +99,7 @@ func (c *comparison) replayOnBase() (r schedule.Result, err error) {
 		return schedule.ReplayInRealTime(c.worker, c.baseTest, sched.Seed, c.failsOnBase), nil
 	}
 	c.baseTest.Sub, c.baseTest.Specs = c.baseTest.Package.Subtests[c.baseTest.Name], nil // The schedule names its own.
+	sched.Exactly = exactly
 	r = schedule.ReplaySaved(c.worker, c.baseTest, sched, c.failsOnBase)
 	c.baseTest.Sub, c.baseTest.Specs = r.Test.Sub, r.Test.Specs
 	return r, nil

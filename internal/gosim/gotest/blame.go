@@ -1,6 +1,7 @@
 package gotest
 
 import (
+	"cmp"
 	"context"
 	"os"
 	"slices"
@@ -105,19 +106,16 @@ func (c *blameCase) Build(ctx context.Context, subset *gitbase.Subset) (blame.Ve
 type subsetTest struct{ c *comparison }
 
 // Replay implements blame.Version.
-func (t subsetTest) Replay(ctx context.Context) (blame.Outcome, error) {
+func (t subsetTest) Replay(ctx context.Context) (bool, error) { return t.replay(ctx, true) }
+
+// Around implements blame.Version.
+func (t subsetTest) Around(ctx context.Context) (bool, error) { return t.replay(ctx, false) }
+
+func (t subsetTest) replay(ctx context.Context, exactly bool) (bool, error) {
 	t.c.acquire(ctx, nil)
 	defer t.c.Close()
-	r, err := t.c.replayOnBase()
-	switch {
-	case err != nil:
-		return blame.Passes, err
-	case r.Failure == nil:
-		return blame.Passes, t.c.version.checkInputs(ctx, t.c.baseTest.Package)
-	case r.IsNearby():
-		return blame.FailsNearby, nil
-	}
-	return blame.Fails, nil
+	r, err := t.c.replayOnBase(exactly)
+	return r.Failure != nil, cmp.Or(err, t.c.version.checkInputs(ctx, t.c.baseTest.Package))
 }
 
 // Sample implements blame.Version.

@@ -61,14 +61,13 @@ type subsetPrograms struct {
 }
 
 // Replay implements blame.Version.
-func (v *subsetPrograms) Replay(ctx context.Context) (blame.Outcome, error) {
-	if fails, err := v.search.planFails(ctx, v.plan, v.cause); fails || err != nil {
-		return blame.Fails, err
-	}
-	if fails, err := v.search.neighborFails(ctx, v.plan, v.cause); fails || err != nil {
-		return blame.FailsNearby, err
-	}
-	return blame.Passes, nil
+func (v *subsetPrograms) Replay(ctx context.Context) (bool, error) {
+	return v.search.planFails(ctx, v.plan, v.cause)
+}
+
+// Around implements blame.Version.
+func (v *subsetPrograms) Around(ctx context.Context) (bool, error) {
+	return v.search.neighborFails(ctx, v.plan, v.cause)
 }
 
 // Sample implements blame.Version.

@@ -132,18 +132,19 @@ func (v version) count(ctx context.Context, runs ...probe.Run) (int, error) {
 }
 
 // Replay implements blame.Version.
-func (v version) Replay(ctx context.Context) (blame.Outcome, error) {
-	if n, err := v.count(ctx, probe.Run{Seed: v.Plan.Seed}); n > 0 || err != nil {
-		return blame.Fails, err
-	}
-	var around []probe.Run
+func (v version) Replay(ctx context.Context) (bool, error) {
+	n, err := v.count(ctx, probe.Run{Seed: v.Plan.Seed})
+	return n > 0, err
+}
+
+// Around implements blame.Version.
+func (v version) Around(ctx context.Context) (bool, error) {
+	var runs []probe.Run
 	for n := range sim.Seed(corpus.SeedsAround) {
-		around = append(around, probe.Run{Seed: v.Plan.Seed + 1 + n, Single: true})
+		runs = append(runs, probe.Run{Seed: v.Plan.Seed + 1 + n, Single: true})
 	}
-	if n, err := v.count(ctx, around...); n > 0 || err != nil {
-		return blame.FailsNearby, err
-	}
-	return blame.Passes, nil
+	n, err := v.count(ctx, runs...)
+	return n > 0, err
 }
 
 // Sample implements blame.Version. The first seeds also vary the times of the scenario, which gives an old bug its

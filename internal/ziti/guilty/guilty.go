@@ -29,6 +29,8 @@ type Options struct {
 	// FromRoot makes paths relative to the top of the checkout, and not to the working directory.
 	FromRoot bool
 	Progress func(text string) // as in blame.Experiment
+	// Begin, which may be nil, is called once if there is an experiment, before it takes any time.
+	Begin func()
 }
 
 // Find sets the Blame of those failures that a change of the model may have caused.
@@ -62,6 +64,10 @@ func Find(ctx context.Context, failures []*explanation.Failure, o Options) {
 		findings[i] = finding.Finding{ID: strconv.Itoa(i), Fails: o.Base != nil || isUnexpected(f)}
 	}
 	e.CaseOf = func(f *finding.Finding) blame.Case {
+		if o.Begin != nil {
+			o.Begin()
+			o.Begin = nil
+		}
 		i, _ := strconv.Atoi(f.ID) // See above.
 		return &failure{builder: b, Failure: failures[i]}
 	}

@@ -133,7 +133,8 @@ func (f *FuzzFlags) runCampaign(cmd *cobra.Command, config fuzz.Config, base *gi
 	result, err := fuzz.Run(ctx, config)
 	if err == nil {
 		show := func(text string) { printer.Live.Show(func() string { return text }) }
-		result.FindGuiltyHunks(ctx, guilty.Options{Base: base, Progress: show})
+		begin := func() { printer.Pending(cmd.ErrOrStderr(), result) }
+		result.FindGuiltyHunks(ctx, guilty.Options{Base: base, Progress: show, Begin: begin})
 	}
 	printer.Live.Clear()
 	if result == nil {

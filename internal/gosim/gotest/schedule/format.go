@@ -63,6 +63,9 @@ type Saved struct {
 	goVersion  string // set if steps record random numbers, from which another Go may derive another map order
 	goroutines []namedGoroutine
 	steps      []step // in chronological order
+
+	// Exactly, which no file has, keeps a replay that passes from searching near the schedule.
+	Exactly bool
 }
 
 // Together returns the tests that the schedule runs in one process, or nil if its test runs alone.

@@ -23,6 +23,9 @@ const (
 // returns nil if there is none within the limits on runs, scheduling points and time. closest is the run that followed
 // s as closely as possible.
 func (f *follower) searchNear(s Saved, closest *anchoredRun, sameCause func(*diagnose.Outcome) bool) *anchoredRun {
+	if s.Exactly {
+		return nil
+	}
 	runsBefore, pointsBefore, start := len(f.runs), f.points, time.Now()
 	variants := f.anchoredVariants(s, closest)
 	if !s.Anchored { // It has only the numbers of goroutines and operations, and no source locations.

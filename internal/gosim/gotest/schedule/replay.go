@@ -113,9 +113,6 @@ func replayWithEarlierRuntime(w *runner.Worker, r Result, s Saved, sameCause fun
 	return r
 }
 
-// IsNearby reports whether the failure is that of a schedule near the saved one, which has passed itself.
-func (r *Result) IsNearby() bool { return r.searched }
-
 // ReplaySaved runs a test under a saved schedule. If that passes, it searches the schedules near it.
 //
 // A run reproduces the failure only if sameCause accepts its outcome, so that another bug of the test is not taken for

@@ -122,6 +122,18 @@ func (p *Printer) Found(f *fuzz.Finding) {
 		cli.Hang(text, cli.Width(cli.Unlimited), len(label)+1))
 }
 
+// Pending names the failures that Found has not printed, while their descriptions wait for the guilty hunks. These are
+// the regression tests that fail, and the rates that have risen.
+func (p *Printer) Pending(w io.Writer, r *fuzz.Result) {
+	p.Live.Clear()
+	for _, f := range r.Failures() {
+		if f.Run == "" {
+			text := fmt.Sprintf("%s in %s, %s", f.Sign, f.Algorithm, cmp.Or(f.File, "not saved"))
+			fmt.Fprintf(w, "%-8s %s", f.State, cli.Hang(cli.Printable(text), cli.Width(cli.Unlimited), 9))
+		}
+	}
+}
+
 // Progress updates the progress line.
 func (p *Printer) Progress(r *fuzz.Result) {
 	if !p.baselineSet { // the rates leave out what earlier runs did
