@@ -81,7 +81,7 @@ func (b *Base) Apply(ctx context.Context, s Subset) error {
 	if err != nil {
 		return err
 	}
-	defer root.Close()
+	defer func() { _ = root.Close() }() // It has no data to write.
 	original := func(i int) string { return filepath.Join(b.temp, "original-"+strconv.Itoa(i)) }
 	for i, f := range s.Change.Files {
 		if f.OldPath != "" && !b.isPatched {
