@@ -159,10 +159,10 @@ func TestReplayReportsEachResult(t *testing.T) {
 	}{
 		{"fine", change(t, dir, "fine.trace"), []string{"as recorded", "1 file: 1 as recorded"}, exitOK},
 		{"digest", change(t, dir, "digest.trace", digest, "0123456789abcdef"), []string{"drifted",
-			"digest was 0123456789abcdef, is " + digest, "the recorded lines of the trace are the same",
+			"digest was 0123456789abcdef, is " + digest, "the run has all the recorded events, and differs elsewhere",
 			"accept it with: gyre replay --update "}, exitViolated},
 		{"trace", change(t, dir, "trace.trace", digest, "0123456789abcdef", "-- trace --\n", "-- trace --\n    0.001s  other\n"),
-			[]string{"first line of the trace that differs, number 1:", "  was     0.001s  other"}, exitViolated},
+			[]string{"the first difference among the recorded events:", "  recorded: 0.001s other"}, exitViolated},
 		{"rung", change(t, dir, "rung.trace", "closure", "lasso"), []string{"rung was lasso, is closure"}, exitViolated},
 		{"lost", change(t, dir, "lost.trace", lostSpin...), []string{"holds now",
 			"no-spin was violated (relapse learned>dropped>deleted), now: ",

@@ -17,7 +17,7 @@ func TestFileOfDocumentedBugHidesNoUnexplainedViolation(t *testing.T) {
 			t.Fatal(err)
 		}
 		var k Index
-		k.Add(File{path, e})
+		k.Add(File{Path: path, Entry: e})
 		if _, known := k.Lookup(attribution.Violation{Bucket: e.Bucket()}); known != wantKnown {
 			t.Errorf("%s: an unexplained violation in its bucket is known: %v", name, known)
 		}

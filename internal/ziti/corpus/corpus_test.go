@@ -257,11 +257,11 @@ func TestGroupSortsSmallestFirst(t *testing.T) {
 		if settle > 1 {
 			plan.Steps = append(plan.Steps[:1:1], plan.Steps[0])
 		}
-		files = append(files, File{fmt.Sprint(i), &e})
+		files = append(files, File{Path: fmt.Sprint(i), Entry: &e})
 	}
 	other := *spin(t)
 	other.Algorithm = "ziti-0"
-	groups := Group(append(files, File{"3", &other}))
+	groups := Group(append(files, File{Path: "3", Entry: &other}))
 	if len(groups) != 2 || groups[0][0].Path != "3" || groups[1][0].Path != "1" || groups[1][2].Path != "0" {
 		t.Errorf("%v", groups)
 	}
@@ -274,7 +274,7 @@ func TestSmallerComparesDirectivesThenLength(t *testing.T) {
 		e.Plan = e.Plan.Clone()
 		e.Plan.Story = []string{strings.Repeat("long ", story)}
 		e.Plan.Steps = slices.Repeat(e.Plan.Steps[:1], directives)
-		return File{name, &e}
+		return File{Path: name, Entry: &e}
 	}
 	all := []File{file("d", 2, 1), file("c", 1, 99), file("b", 1, 1), file("a", 1, 1)}
 	var names []string
