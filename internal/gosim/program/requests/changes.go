@@ -222,7 +222,7 @@ func (a *access) action() string {
 	case a.Verb == "put":
 		return "sets " + a.field + "=" + a.value
 	case a.value == "":
-		return "finds the first " + a.field
+		return "finds the original " + a.field
 	}
 	return "finds " + a.field + "=" + a.value
 }

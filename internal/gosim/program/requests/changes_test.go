@@ -166,7 +166,7 @@ func TestOnlyLostUpdatesAndUndoneDeletesViolate(t *testing.T) {
 		{"has no 404", []string{"read card", `read card absent=500:"no rows"`, "HTTP 404", "HTTP 500"}, ""},
 		{"has no 404", nil, "waits: f:16: GET /cards/{id} gets 500"},
 		{trait: "saves whole rows", want: "in card u01r0001x, although line "},
-		{trait: "forgets updates", want: UpdatesStay + ": f:16: GET /cards/{id} finds the first "},
+		{trait: "forgets updates", want: UpdatesStay + ": f:16: GET /cards/{id} finds the original "},
 		{"forgets updates", eventual, UpdatesStay},
 		{"forgets deletes", nil, DeletesStay + ": f:30: GET /cards finds card u01r0001x, although line 23 deletes it"},
 		{"forgets deletes", []string{"read card", "read card within=3s", "# gyre: list card complete", "#"}, DeletesStay},

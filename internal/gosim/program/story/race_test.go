@@ -122,3 +122,18 @@ func TestFailedOperationEndsAtTheNextEntry(t *testing.T) {
 	s.Violation.Involved = []expect.Moment{{Host: "ann", At: call.At}}
 	checkSteps(t, s.tell(undecided).Steps, "1s message ann>shop: POST /seats -> 500", "9s violation: violates p")
 }
+
+func TestUpdatesWithOneRoutePointToTheirOwnLines(t *testing.T) {
+	const patch = "\nPATCH {{service}}/a?v={{value}}\nHTTP 200\n"
+	file, err := hurl.Parse("f", "# gyre: write a\nPUT {{service}}/a\nHTTP 200\n# gyre: update a x"+patch+
+		"# gyre: update a y"+patch+"# gyre: read a\nGET {{service}}/a\nHTTP 200\n[Captures]\nx: body\ny: body\n")
+	check.Must(t, err)
+	s := newScript(t, "")
+	s.plan.Groups[1].Requests = &scenario.Requests{File: file}
+	call := s.log("1s", "ann", "call update a x=u1r1xv1x y=u1r1xv2x u1r1x line=5", nil)
+	s.respond("1100ms", s.request("1s", "ann", "shop", "PATCH /a?v=u1r1xv2x", call), "200")
+	s.violate(s.log("2s", "ann", "return y=u1r1xv2x", nil), call)
+	if text := strings.Join(s.tell(undecided).AllLines(100), "\n"); !strings.Contains(text, "f:8") {
+		t.Errorf("the update of y lacks its line:\n%s", text)
+	}
+}

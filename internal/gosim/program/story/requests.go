@@ -14,6 +14,7 @@ import (
 
 var (
 	entryLine      = regexp.MustCompile(` line=(\d+)$`)
+	updatedValue   = regexp.MustCompile(`(?:(\S+)=)?(u\d+r\d+xv\d+x)`)
 	routeParameter = regexp.MustCompile(`\\\{[^/]*?\\\}`)
 )
 
@@ -26,6 +27,7 @@ func (r *Run) pointToRequests() {
 			patterns[e] = regexp.MustCompile(`^` + route + `([? ]|$)`)
 		}
 	}
+	fieldOf := map[string]string{} // by the value that an update writes
 	for _, a := range r.acts {
 		sends := r.Plan.GroupOf(a.Host).Requests
 		if sends == nil {
@@ -34,9 +36,18 @@ func (r *Run) pointToRequests() {
 		if m := entryLine.FindStringSubmatch(a.text); m != nil {
 			line, _ := strconv.Atoi(m[1])
 			a.route = patterns[sends.File.At(line)]
+			for _, assignment := range updatedValue.FindAllStringSubmatch(a.text, -1) {
+				fieldOf[assignment[2]] = assignment[1]
+			}
 		}
 		a.Stack, a.text = nil, entryLine.ReplaceAllString(a.text, "")
-		isSource := func(e *hurl.Entry) bool { return patterns[e].MatchString(a.Text) }
+		field := "" // Updates of different fields often have the same route.
+		if m := updatedValue.FindStringSubmatch(a.text); m != nil {
+			field = fieldOf[m[2]]
+		}
+		isSource := func(e *hurl.Entry) bool {
+			return patterns[e].MatchString(a.Text) && (field == "" || e.Field == "" || e.Field == field)
+		}
 		if i := slices.IndexFunc(sends.File.Entries, isSource); i >= 0 {
 			a.Stack = []flow.Frame{{File: r.Plan.Path(sends.File.Name), Line: sends.File.Entries[i].Line}}
 		}
