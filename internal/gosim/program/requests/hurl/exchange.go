@@ -3,6 +3,7 @@ package hurl
 import (
 	"compress/gzip"
 	"compress/zlib"
+	"errors"
 	"fmt"
 	"io"
 	"maps"
@@ -118,7 +119,7 @@ func ReadResponse(response *http.Response) (r *Response, err error) {
 		r.encoding = encoding
 	}
 	if err != nil {
-		if err == io.EOF || response.Body == http.NoBody { // as after HEAD
+		if errors.Is(err, io.EOF) || response.Body == http.NoBody { // as after HEAD
 			return r, nil
 		}
 		return nil, err
