@@ -360,6 +360,12 @@ func knownBugs() []SwitchInfo {
 			scenario: "overtaken", property: "no-missing", rung: "deadline",
 		},
 		{
+			Switch:   B57,
+			What:     "a controller that starts has applied all that its log holds",
+			Releases: []Release{Ziti180}, inherent: []Release{Ziti118, Ziti140Pre, Ziti140},
+			scenario: "restart-behind", property: "no-missing", rung: "deadline",
+		},
+		{
 			Switch: RemoveStorm, Name: "remove-storm", fact: "S11",
 			What:     "a remove that was refused will be accepted if it is sent again at once",
 			inherent: today,

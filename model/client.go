@@ -59,6 +59,16 @@ func clientNames() []clientName {
 	}
 }
 
+// ClientPrograms returns the full names of the clients, as package facts knows them.
+func ClientPrograms() (programs []string) {
+	for _, c := range clientNames() {
+		if c.name == c.program() {
+			programs = append(programs, c.name)
+		}
+	}
+	return programs
+}
+
 // program returns the full name.
 func (c clientName) program() string {
 	if facts.Read(c.name).Newest != "" {

@@ -219,7 +219,9 @@ const (
 	WhyReplaced    // another entry has taken the id
 	WhyGaveUp      // retries ran out
 
-	Stale // of the reference: an operation with a newer generation was applied before
+	// Stale means in the reference that an operation with a newer generation was applied before. On a router's data model
+	// it means that a change is missing, though the index does not show that (B57).
+	Stale
 
 	codeEnd // keep last
 )

@@ -49,7 +49,7 @@ func TestForVersion(t *testing.T) {
 			"ziti-1.6.8", "ziti-1.4.0", "v1.6.8 is run as ziti-1.4.0 (with --set snapshot-every=500 " +
 				"--set leader-confirms=1)",
 		},
-		{"1.6.10", "ziti-1.8.0+B29", "v1.6.10 is run as ziti-1.8.0 (with --bug B29)"},
+		{"1.6.10", "ziti-1.8.0+B29+B57", "v1.6.10 is run as ziti-1.8.0 (with --bug B29,B57)"},
 		{
 			"v1.7.2", "ziti-1.4.0+B54+B55", "v1.7.2 is run as ziti-1.4.0 (with --bug B54,B55 --set snapshot-every=500 " +
 				"--set leader-confirms=1)",
@@ -72,8 +72,8 @@ func TestForVersion(t *testing.T) {
 			"v2.2.0 is newer than what Gyre knows, of 22 August 2026. It is run as v2.1.0-pre2: ziti-2.1.0",
 		},
 		{
-			"1.6.99", "ziti-1.8.0", "v1.6.99 is newer than what Gyre knows, of 22 August 2026. It is run as v1.6.20: " +
-				"ziti-1.8.0 (the model still has B41,B49)",
+			"1.6.99", "ziti-1.8.0+B57", "v1.6.99 is newer than what Gyre knows, of 22 August 2026. It is run as v1.6.20: " +
+				"ziti-1.8.0 (with --bug B57; the model still has B41,B49)",
 		},
 		{"1.6.4", "ziti-1.4.0", "v1.6.4 is in no release. It is run as v1.6.3: ziti-1.4.0 (with --set " +
 			"snapshot-every=500)"},

@@ -221,6 +221,10 @@ func (w *Watch) diagnoseUnrefused(target *view.Place, sdk bool, hostName string,
 		o.Why, o.Ends = hostName+" does not ask "+routerName+" to host it, and believes that all is well", "restart "+hostName
 	default:
 		o.Why = routerName + " does not know that it should host it"
+		if ctl, ok := w.staleFrom[target.Router]; ok {
+			o.Why += ": it has its policies from " + w.node(ctl) + ", which had restarted before it had applied them, " +
+				"and then refused them (B57, " + model.B57.Info().Issue + ")"
+		}
 		o.Ends = "touch-identity " + routerName + ", or restart " + routerName + ", or wipe " + routerName
 	}
 }

@@ -17,8 +17,9 @@ type Watch struct {
 	places []place // as in the view
 	// connectedChanged says for each router when it last connected or disconnected.
 	connectedChanged []sim.Time
-	closedBySDK      map[sim.NodeID]refusal // listeners that an SDK has given up
-	routerLists      map[sim.NodeID]listing // what controllers have told programs
+	closedBySDK      map[sim.NodeID]refusal    // listeners that an SDK has given up
+	routerLists      map[sim.NodeID]listing    // what controllers have told programs
+	staleFrom        map[sim.NodeID]sim.NodeID // by router: the controller whose stale data model it has (B57)
 }
 
 // place is what the view does not know of a place.
@@ -50,7 +51,8 @@ type listing struct {
 // one terminator), the Watch forgets the earlier refusals of that place.
 func New(cfg *model.Config) *Watch {
 	w := &Watch{cfg: cfg, view: view.New(cfg), connectedChanged: make([]sim.Time, len(cfg.Routers)),
-		closedBySDK: map[sim.NodeID]refusal{}, routerLists: map[sim.NodeID]listing{}}
+		closedBySDK: map[sim.NodeID]refusal{}, routerLists: map[sim.NodeID]listing{},
+		staleFrom: map[sim.NodeID]sim.NodeID{}}
 	w.view.Changed = func(i int32) {
 		if p, now := w.place(i), w.view.Places[i].Want; now != p.want {
 			p.want, p.since, p.refusals = now, w.view.Now, refusal{}
@@ -92,6 +94,10 @@ func (w *Watch) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 		w.forgetProcess(s.Node)
 	case in.Kind == sim.Deliver && m.Kind == model.SDKAnswer:
 		w.recordRouterList(s, in.From, m)
+	case in.Kind == sim.Deliver && m.Kind == model.DataState && m.Code == model.Stale:
+		w.staleFrom[s.Node] = in.From
+	case in.Kind == sim.Deliver && m.Kind == model.DataState:
+		delete(w.staleFrom, s.Node)
 	}
 }
 

@@ -26,6 +26,7 @@ const (
 	bugListsFirstTenRouters  = model.B53
 	bugReturnsUnstoredToken  = model.B54
 	bugOldTokenMalformed     = model.B55
+	bugStampsLogEnd          = model.B57
 )
 
 // The proposed fixes of model.SuspectCures that can be switched on in a controller.

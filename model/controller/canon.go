@@ -179,6 +179,7 @@ func (c *controller) canonRouters(v *sim.Canon) {
 		// Count hashes a number relative to a base. The index only grows, so it is made its own base and hashes as 0.
 		v.Count("model", history.index, history.index)
 		v.Int("replay", int64(len(history.changes)))
+		history.canonStale(v)
 		v.Flag("connected", ch.connected())
 		if !ch.connected() {
 			continue

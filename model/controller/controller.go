@@ -58,6 +58,7 @@ type controller struct {
 	pendingDials     []pendingCall
 	audit            audit
 	models           []routerModel // in the order of cfg.Routers
+	stamp            modelStamp
 }
 
 // New returns controller self, with the release that cfg names.
@@ -183,6 +184,7 @@ func (c *controller) boot(bootCount uint32, disk *sim.Disk[model.Msg]) {
 	c.bootValidator()
 	c.bootGossip()
 	c.log.Boot(c.now, disk, bootCount, c.out)
+	c.stampModels()
 	c.bootMesh() // the log has reported the members by now
 	c.booted = true
 }

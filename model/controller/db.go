@@ -256,6 +256,7 @@ func (c *controller) Apply(index, term uint64, e *model.Entry) {
 	if e == nil {
 		c.db.applied = index
 		c.saveApplied()
+		c.resyncSubscribers(index)
 		return
 	}
 	c.lastCommandIndex = index
@@ -270,6 +271,7 @@ func (c *controller) Apply(index, term uint64, e *model.Entry) {
 	if code == model.OK {
 		c.notifyApplied(index, e)
 	}
+	c.resyncSubscribers(index)
 }
 
 // notifyApplied tells the components that a successful log entry concerns: the gossip store, the validation loop,

@@ -10,6 +10,7 @@ type profile struct {
 	closesSilent         bool      // a router that was silent for CloseSilent is disconnected (ziti#4247)
 	refusesSecond        bool      // a second connection of a router is refused; it used to replace the first (ziti#4196)
 	restartsAfterRestore bool      // the process restarts after it has restored a snapshot
+	stampsLogEnd         bool      // a start stamps the data model with the end of the log, not with what is applied (B57)
 	listIndex            listIndex // the index of the list of controllers that a router gets when it connects
 
 	// Validation (RouterMessaging).
@@ -48,12 +49,12 @@ func profileOf(r model.Release) profile {
 	case r < model.Ziti140Pre:
 		return profile{
 			pushesModel: true, restartsAfterRestore: true, pausesLeaderless: true, inventsAnswers: true,
-			removesSingly: true, trustsOwnRow: true,
+			removesSingly: true, trustsOwnRow: true, stampsLogEnd: true,
 		}
 	case r < model.Ziti180:
 		return profile{
 			restartsAfterRestore: true, listIndex: byMembers, pausesLeaderless: true, queuesDeletes: true,
-			dropsUnapplied: true, answersFailures: true, trustsOwnRow: true, silentLeaderFails: true,
+			dropsUnapplied: true, answersFailures: true, trustsOwnRow: true, silentLeaderFails: true, stampsLogEnd: true,
 		}
 	case r < model.Ziti210:
 		return profile{
@@ -84,6 +85,9 @@ func (p profile) withBugs(cfg *model.Config) profile {
 	}
 	if cfg.On(bugKeepsSilentChannel) {
 		p.closesSilent = false
+	}
+	if cfg.On(bugStampsLogEnd) {
+		p.stampsLogEnd = true
 	}
 	return p
 }

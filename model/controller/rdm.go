@@ -13,6 +13,7 @@ type routerModel struct {
 	historyStart uint64        // changes contains everything after this index
 	changes      []modelChange // oldest first
 	sub          subscription
+	built        *builtModel // nil unless the content may differ from the database (B57)
 }
 
 // modelChange is one change of the data model.
@@ -20,6 +21,7 @@ type modelChange struct {
 	index           uint64
 	previous        uint64
 	wanted          model.Wanted // if N is 0, the router may no longer host the service
+	isEdit          bool         // the service has changed, and not the right to host it
 	identity        bool
 	identityDeleted bool // the router's identity was deleted
 }
@@ -30,6 +32,7 @@ type subscription struct {
 	id          uint64
 	expiresAt   sim.Time
 	routerIndex uint64 // the router has everything up to this index
+	stale       bool   // its data model comes from a controller that has refused a change (B57)
 }
 
 // changesMax is how many changes a controller remembers for routers that subscribe again.
@@ -46,8 +49,9 @@ func (c *controller) bootModels() {
 // resetModels resets the changes after a snapshot was restored. Routers with a subscription are not told.
 func (c *controller) resetModels() {
 	for i := range c.models {
-		c.models[i].changes = c.models[i].changes[:0]
+		c.models[i].changes, c.models[i].built = c.models[i].changes[:0], nil
 	}
+	c.stamp = modelStamp{atStart: c.db.applied}
 	c.bootModels()
 }
 
@@ -59,6 +63,7 @@ func (c *controller) unsubscribe(ch *channel) {
 // identity. If the policy is that of an SDK application and not of a router, it ends the application's revoked
 // session and sends the routers a new list of permitted applications.
 func (c *controller) publishModelChange(index uint64, e *model.Entry) {
+	c.stamp.noteChange(index)
 	switch e.Verb {
 	case model.Bind, model.Unbind:
 		// e.Router is the node that the policy is for. If that has no channel, it is not a router.
@@ -77,7 +82,7 @@ func (c *controller) publishModelChange(index uint64, e *model.Entry) {
 	case model.Touch:
 		for _, router := range c.cfg.Routers {
 			if policy := c.db.lookupPolicy(router, e.Service); policy.mayHost() {
-				c.streamChange(router, modelChange{index: index, wanted: c.desiredService(&policy)})
+				c.streamChange(router, modelChange{index: index, wanted: c.desiredService(&policy), isEdit: true})
 			}
 		}
 	case model.TouchIdentity, model.DropIdentity, model.MakeIdentity:
@@ -96,12 +101,17 @@ func (c *controller) desiredService(p *policy) model.Wanted {
 func (c *controller) streamChange(router sim.NodeID, change modelChange) {
 	ch := c.channel(router)
 	history := &c.models[c.routerIndex(router)]
+	if change.index <= c.stamp.atStart {
+		history.refuse(&change)
+		return
+	}
 	change.previous = history.index // lets the router detect a lost change
 	history.record(change)
 
 	sub := &history.sub
 	switch {
 	case c.profile.needsSession: // In v1.0.0 routers poll, so nothing is sent.
+	case c.changeNeedsFullState(history): // resyncSubscribers sends it.
 	case c.profile.pushesModel: // In v1.1.8 every connected router gets the change, marked with its log index.
 		change.wanted.Index = change.index
 		c.sendChange(ch, noSubscription, &change)
@@ -118,6 +128,9 @@ func (m *routerModel) record(change modelChange) {
 	}
 	m.changes = append(m.changes, change)
 	m.index = change.index
+	if m.built != nil {
+		m.built.apply(&change)
+	}
 }
 
 // noSubscription is the subscription id of changes that are pushed without one.
@@ -165,14 +178,16 @@ func (c *controller) sendFullState(ch *channel) {
 	if c.profile.pushesModel {
 		state.Index = newestIndex // That release also gives this index to the model as a whole.
 	}
+	indexOverride := uint64(0)
+	state.Aux = c.db.router(ch.router).identity.index
 	if allLookChanged := c.profile.pushesModel || c.has(bugFullStateLooksChanged); allLookChanged {
-		state.Aux = newestIndex
-		state.Body = c.db.desiredServices(ch.router, newestIndex)
-	} else {
-		const noIndexOverride = 0
-		state.Aux = c.db.router(ch.router).identity.index
-		state.Body = c.db.desiredServices(ch.router, noIndexOverride)
+		state.Aux, indexOverride = newestIndex, newestIndex
 	}
+	state.Body = c.db.desiredServices(ch.router, indexOverride)
+	if history.isStale() {
+		history.built.replaceContent(&state, indexOverride)
+	}
+	history.sub.stale = history.isStale() && !c.profile.pushesModel
 	c.send(ch, state)
 }
 
@@ -196,7 +211,7 @@ func (c *controller) handleSubscribe(m model.Msg) {
 		return
 	}
 	history.sub = subscription{conn: ch.conn, id: m.Req, expiresAt: c.now.Add(c.params.LeaseTime),
-		routerIndex: routerLogIndex}
+		routerIndex: routerLogIndex, stale: m.Code == model.Stale}
 	c.catchUpSubscriber(ch, history, routerLogIndex)
 	c.sendSDKAccess(ch) // says which SDK applications may host
 }
@@ -209,7 +224,7 @@ func (c *controller) catchUpSubscriber(ch *channel, history *routerModel, router
 	historyTooShort := routerLogIndex < history.historyStart
 	routerIsAhead := routerLogIndex > history.index
 	switch {
-	case hasNoModel || c.has(bugRenewalSendsFullState):
+	case hasNoModel || c.has(bugRenewalSendsFullState) || c.subscriberNeedsFullState(history):
 		c.sendFullState(ch)
 	case historyTooShort && c.has(bugNoReplayOfOldChanges):
 		// With this modelled bug, the router gets nothing.

@@ -25,6 +25,9 @@ type Fact struct {
 
 	// Introduced is the date of the commit that brought it, as in 2025-10-15. It is empty if that is not known.
 	Introduced string
+
+	// ReadSince is the oldest version that was read for it, if that is not the one of its program: see OldestRead.
+	ReadSince string
 }
 
 // Range is a range of versions. A first version of "" means every version before the last one.
@@ -36,6 +39,8 @@ type Reading struct {
 	Newest, Stable, Day string
 	// Lines lists the release lines that still get versions, as in "v1.6 v2.0".
 	Lines string
+	// Oldest is the oldest version whose way of hosting was read. It is empty if that depends on the program's SDK.
+	Oldest string
 }
 
 // History is the versions of a program, as far as its repository was read.
@@ -221,7 +226,7 @@ func Of(id string) Fact {
 	return Fact{ID: id}
 }
 
-// Tags returns the versions of a program that were read, oldest first, with a blank between them.
+// Tags returns the versions that a program had when its repository was read, oldest first, with a blank between them.
 func Tags(program string) string {
 	for _, list := range tags() {
 		if list[0] == program {
@@ -236,7 +241,7 @@ type Knowledge uint8
 
 // What a version can be.
 const (
-	Released Knowledge = iota // its code was read
+	Released Knowledge = iota // it was in the repository when that was read
 	Newer                     // there was no such version yet when the repositories were read
 	Missing                   // there is none, although there are newer ones
 )

@@ -78,15 +78,17 @@ func All() []Fact {
 		},
 		{
 			ID: "B10", In: "ziti", Issue: "edge#1027", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v0.25.10"}},
-			Fixed:  []string{"v0.25.11"},
+			Ranges:    []Range{{"", "v0.25.10"}},
+			Fixed:     []string{"v0.25.11"},
+			ReadSince: "v0.25.10",
 			Source: "until bfdb275fd (v0.25.11), in " +
 				"xgress_edge/listener.go:processBind",
 		},
 		{
 			ID: "B11", In: "ziti", Issue: "edge#1509", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v0.28.0"}},
-			Fixed:  []string{"v0.28.1"},
+			Ranges:    []Range{{"", "v0.28.0"}},
+			Fixed:     []string{"v0.28.1"},
+			ReadSince: "v0.28.0",
 			Source: "until 30897e9df (v0.28.1), in " +
 				"xgress_edge/listener.go:HandleClose",
 		},
@@ -95,26 +97,30 @@ func All() []Fact {
 			Ranges:     []Range{{"v0.28.0", "v0.28.0"}},
 			Fixed:      []string{"v0.28.1"},
 			Introduced: "2023-04-14",
+			ReadSince:  "v0.28.0",
 			Source: "from bd1b25f60 (v0.28.0) to f31f84934 (v0.28.1), in " +
 				"common.go:baseSessionRequestContext.newChangeContext",
 		},
 		{
 			ID: "B13", In: "ziti", Issue: "edge#1355", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v0.27.5"}},
-			Fixed:  []string{"v0.27.6"},
+			Ranges:    []Range{{"", "v0.27.5"}},
+			Fixed:     []string{"v0.27.6"},
+			ReadSince: "v0.27.5",
 			Source: "until 431df859b (v0.27.6), in " +
 				"create_tunnel_terminator.go:CreateTerminator",
 		},
 		{
 			ID: "B14", In: "ziti", Issue: "edge#1362", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v0.27.5"}},
-			Fixed:  []string{"v0.27.6"},
-			Source: "until f0b434d51 (v0.27.6), in tunnel/fabric.go:HostService",
+			Ranges:    []Range{{"", "v0.27.5"}},
+			Fixed:     []string{"v0.27.6"},
+			ReadSince: "v0.27.5",
+			Source:    "until f0b434d51 (v0.27.6), in tunnel/fabric.go:HostService",
 		},
 		{
 			ID: "B15", In: "ziti", Issue: "ziti#1446", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v0.31.0"}},
-			Fixed:  []string{"v0.31.1"},
+			Ranges:    []Range{{"", "v0.31.0"}},
+			Fixed:     []string{"v0.31.1"},
+			ReadSince: "v0.31.0",
 			Source: "until db6554ee0 (v0.31.1), in " +
 				"xgress_edge/listener.go:processBindV2",
 		},
@@ -123,6 +129,7 @@ func All() []Fact {
 			Ranges:     []Range{{"v0.30.4", "v0.31.4"}},
 			Fixed:      []string{"v0.32.0"},
 			Introduced: "2023-09-26",
+			ReadSince:  "v0.31.4",
 			Source: "from b12f1d33f (v0.30.4) to 26c6263fa (v0.32.0), in " +
 				"xgress_edge/fabric.go:edgeTerminator.close, " +
 				"xgress_edge/hosted.go:establishTerminator",
@@ -136,8 +143,9 @@ func All() []Fact {
 		},
 		{
 			ID: "B18", In: "ziti", Issue: "ziti#1794", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v0.32.2"}},
-			Fixed:  []string{"v0.33.0"},
+			Ranges:    []Range{{"", "v0.32.2"}},
+			Fixed:     []string{"v0.33.0"},
+			ReadSince: "v0.32.2",
 			Source: "until fab81e4cd (v0.33.0), in " +
 				"router_messaging.go:terminatorCreatedEvent.handle; these " +
 				"versions did validate when a router connected; the switch " +
@@ -446,6 +454,17 @@ func All() []Fact {
 				"after the newest version that was read",
 		},
 		{
+			ID: "B57", In: "ziti", Issue: "ziti#4439", Evidence: "commit", Open: false,
+			Ranges:     []Range{{"v1.1.8", "v1.8.0-pre2"}},
+			Fixed:      []string{"v1.8.0-pre3"},
+			Introduced: "2024-07-23",
+			Source: "from 094542732 (v1.1.8) to d37c721c8 (v1.8.0-pre3), in " +
+				"tunnel_v2/tunneler.go:Start, " +
+				"sync_instant.go:InstantStrategy.Initialize; in clusters; " +
+				"the backport that ziti#4439 asks for came after the newest " +
+				"version that was read",
+		},
+		{
 			ID: "S11", In: "ziti", Issue: "ziti#4156", Evidence: "text", Open: true,
 			Ranges:     []Range{{"v1.4.0", "v2.1.0-pre2"}},
 			Introduced: "2025-02-25",
@@ -671,8 +690,9 @@ func All() []Fact {
 		},
 		{
 			ID: "ziti-4184", In: "ziti", Issue: "ziti#4184", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v1.6.19"}, {"v1.7.0", "v2.0.2"}, {"v2.1.0-pre1", "v2.1.0-pre1"}},
-			Fixed:  []string{"v1.6.20", "v2.0.3", "v2.1.0-pre2"},
+			Ranges:    []Range{{"", "v1.6.19"}, {"v1.7.0", "v2.0.2"}, {"v2.1.0-pre1", "v2.1.0-pre1"}},
+			Fixed:     []string{"v1.6.20", "v2.0.3", "v2.1.0-pre2"},
+			ReadSince: "v1.6.20",
 			Source: "until 34a001faa (v2.1.0-pre2), 7b639eafc (v2.0.3), " +
 				"29727da4e (v1.6.20), in " +
 				"xgress_common/connection.go:ReadPayload; nobody has traced " +
@@ -707,6 +727,7 @@ func All() []Fact {
 			ID: "ziti-4116", In: "ziti", Issue: "ziti#4116", Evidence: "text", Open: true,
 			Ranges:     []Range{{"v1.6.8", "v2.1.0-pre2"}},
 			Introduced: "2025-08-26",
+			ReadSince:  "v1.6.8",
 			Source: "since f116212ed (v1.6.8), in " +
 				"env/appenv.go:GetRootTlsJwtSigner",
 		},
@@ -825,8 +846,9 @@ func All() []Fact {
 		},
 		{
 			ID: "ziti-4108", In: "ziti", Issue: "ziti#4108", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v1.6.17"}, {"v1.7.0", "v2.0.1"}},
-			Fixed:  []string{"v1.6.18", "v2.0.2"},
+			Ranges:    []Range{{"", "v1.6.17"}, {"v1.7.0", "v2.0.1"}},
+			Fixed:     []string{"v1.6.18", "v2.0.2"},
+			ReadSince: "v1.6.18",
 			Source: "until 0cefe735d (v2.1.0-pre1), 1dc6df28a (v2.0.2), " +
 				"dc863f432 (v1.6.18), in terminator_store.go:FillEntity; " +
 				"nobody has traced when it began",
@@ -875,8 +897,9 @@ func All() []Fact {
 		},
 		{
 			ID: "ziti-1691", In: "ziti", Issue: "ziti#1691", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v0.32.0"}},
-			Fixed:  []string{"v0.32.1"},
+			Ranges:    []Range{{"", "v0.32.0"}},
+			Fixed:     []string{"v0.32.1"},
+			ReadSince: "v0.32.0",
 			Source: "until 8c0bf8b88 (v0.32.1), in " +
 				"edge_router_manager.go:ReEnroll",
 		},
@@ -895,27 +918,31 @@ func All() []Fact {
 		},
 		{
 			ID: "keeps-service-id", In: "sdk-golang", Issue: "sdk-golang#238", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v0.20.115"}},
-			Fixed:  []string{"v0.20.116"},
+			Ranges:    []Range{{"", "v0.20.115"}},
+			Fixed:     []string{"v0.20.116"},
+			ReadSince: "v0.20.115",
 			Source: "until 37bfc8d (v0.20.116), in " +
 				"ziti/ziti.go:listenerManager.createSessionWithBackoff",
 		},
 		{
 			ID: "binds-once", In: "sdk-golang", Issue: "sdk-golang#56", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v0.11.43"}},
-			Fixed:  []string{"v0.12.0"},
-			Source: "until b4815f0 (v0.12.0), in msg_mux.go:ExecuteClose",
+			Ranges:    []Range{{"", "v0.11.43"}},
+			Fixed:     []string{"v0.12.0"},
+			ReadSince: "v0.11.43",
+			Source:    "until b4815f0 (v0.12.0), in msg_mux.go:ExecuteClose",
 		},
 		{
 			ID: "no-login", In: "sdk-golang", Issue: "sdk-golang#394", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v0.20.20"}},
-			Fixed:  []string{"v0.20.21"},
-			Source: "until 21446de04 (v0.20.21), in ziti/ziti.go:refreshServices",
+			Ranges:    []Range{{"", "v0.20.20"}},
+			Fixed:     []string{"v0.20.21"},
+			ReadSince: "v0.20.20",
+			Source:    "until 21446de04 (v0.20.21), in ziti/ziti.go:refreshServices",
 		},
 		{
 			ID: "keeps-dead-session", In: "sdk-golang", Issue: "sdk-golang#495", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v0.22.24"}},
-			Fixed:  []string{"v0.22.25"},
+			Ranges:    []Range{{"", "v0.22.24"}},
+			Fixed:     []string{"v0.22.25"},
+			ReadSince: "v0.22.24",
 			Source: "until 654358b79 (v0.22.25), in " +
 				"ziti/ziti.go:routerConnectionListenFailedEvent.handle",
 		},
@@ -1003,8 +1030,9 @@ func All() []Fact {
 		},
 		{
 			ID: "asks-once", In: "ziti-sdk-c", Issue: "ziti-sdk-c#456", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "0.30.0"}},
-			Fixed:  []string{"0.30.1"},
+			Ranges:    []Range{{"", "0.30.0"}},
+			Fixed:     []string{"0.30.1"},
+			ReadSince: "0.30.0",
 			Source: "until 9eb0ed5a (0.30.1), in " +
 				"connect.c:connect_get_net_session_cb",
 		},
@@ -1080,8 +1108,9 @@ func All() []Fact {
 		},
 		{
 			ID: "never-returns", In: "ziti-sdk-jvm", Issue: "ziti-sdk-jvm#325", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v0.23.17"}},
-			Fixed:  []string{"v0.23.18"},
+			Ranges:    []Range{{"", "v0.23.17"}},
+			Fixed:     []string{"v0.23.18"},
+			ReadSince: "v0.23.17",
 			Source: "until 140bdd981 (v0.23.18), in " +
 				"ZitiServerSocketChannel.kt:doBind",
 		},
@@ -1174,33 +1203,33 @@ func Releases() []Release {
 		{First: "v1.1.6", Last: "v1.1.7", Facts: "B02 B04 B08 B09 B17 B19 B20 B22 B23 B29 B30 B31 B41 B42 B45 " +
 			"B48 B50 B51 ziti-1.1.0 pre-vote"},
 		{First: "v1.1.8", Last: "v1.1.20", Facts: "B05 B07 B08 B09 B17 B19 B20 B22 B23 B29 B30 B31 B36 B41 B42 " +
-			"B45 B48 B51 ziti-1.1.0 ziti-1.1.8 pre-vote ha.enabled"},
+			"B45 B48 B51 B57 ziti-1.1.0 ziti-1.1.8 pre-vote ha.enabled"},
 		{First: "v1.2.0", Last: "v1.2.0", Facts: "B05 B07 B08 B09 B17 B19 B20 B23 B29 B30 B31 B36 B41 B42 B45 " +
-			"B48 B51 ziti-1.1.0 ziti-1.1.8 pre-vote ha.enabled"},
-		{First: "v1.2.1", Last: "v1.2.2", Facts: "B05 B07 B08 B09 B17 B29 B30 B31 B36 B41 B42 B45 B48 " +
+			"B48 B51 B57 ziti-1.1.0 ziti-1.1.8 pre-vote ha.enabled"},
+		{First: "v1.2.1", Last: "v1.2.2", Facts: "B05 B07 B08 B09 B17 B29 B30 B31 B36 B41 B42 B45 B48 B57 " +
 			"ziti-1.1.0 ziti-1.1.8 pre-vote raft-timeouts ha.enabled"},
-		{First: "v1.3.0", Last: "v1.3.3", Facts: "B05 B08 B09 B17 B29 B30 B31 B34 B36 B41 B42 B45 B48 " +
+		{First: "v1.3.0", Last: "v1.3.3", Facts: "B05 B08 B09 B17 B29 B30 B31 B34 B36 B41 B42 B45 B48 B57 " +
 			"ziti-1.1.0 ziti-1.1.8 pre-vote raft-timeouts"},
 		{First: "v1.4.0", Last: "v1.4.3", Facts: "B24 B26 B27 B29 B30 B31 B33 B34 B36 B39 B40 B41 B42 B43 B45 " +
-			"B48 B49 ziti-1.1.0 ziti-1.1.8 ziti-1.4.0 pre-vote " +
+			"B48 B49 B57 ziti-1.1.0 ziti-1.1.8 ziti-1.4.0 pre-vote " +
 			"raft-timeouts"},
 		{First: "v1.5.0", Last: "v1.6.5", Facts: "B24 B26 B27 B29 B30 B31 B33 B34 B36 B39 B40 B41 B42 B43 B45 " +
-			"B48 B49 ziti-1.1.0 ziti-1.1.8 ziti-1.4.0 pre-vote " +
+			"B48 B49 B57 ziti-1.1.0 ziti-1.1.8 ziti-1.4.0 pre-vote " +
 			"raft-timeouts snapshot-every"},
 		{First: "v1.6.6", Last: "v1.6.9", Facts: "B24 B27 B29 B30 B31 B33 B34 B36 B39 B40 B41 B42 B43 B45 B48 " +
-			"B49 ziti-1.1.0 ziti-1.1.8 ziti-1.4.0 pre-vote raft-timeouts " +
-			"snapshot-every"},
-		{First: "v1.6.10", Last: "v1.6.14", Facts: "B24 B28 B29 B30 B31 B33 B34 B36 B39 B40 B41 B42 B43 B45 B48 " +
-			"B49 ziti-1.1.0 ziti-1.1.8 ziti-1.4.0 ziti-1.8.0 pre-vote " +
+			"B49 B57 ziti-1.1.0 ziti-1.1.8 ziti-1.4.0 pre-vote " +
 			"raft-timeouts snapshot-every"},
-		{First: "v1.6.15", Last: "v1.6.19", Facts: "B24 B28 B30 B31 B33 B34 B36 B39 B40 B41 B42 B43 B45 B48 " +
+		{First: "v1.6.10", Last: "v1.6.14", Facts: "B24 B28 B29 B30 B31 B33 B34 B36 B39 B40 B41 B42 B43 B45 B48 " +
+			"B49 B57 ziti-1.1.0 ziti-1.1.8 ziti-1.4.0 ziti-1.8.0 " +
+			"pre-vote raft-timeouts snapshot-every"},
+		{First: "v1.6.15", Last: "v1.6.19", Facts: "B24 B28 B30 B31 B33 B34 B36 B39 B40 B41 B42 B43 B45 B48 B57 " +
 			"ziti-1.1.0 ziti-1.1.8 ziti-1.4.0 ziti-1.8.0 pre-vote " +
 			"raft-timeouts snapshot-every"},
-		{First: "v1.6.20", Last: "v1.6.20", Facts: "B24 B28 B30 B31 B33 B34 B36 B39 B40 B42 B43 B45 B48 " +
+		{First: "v1.6.20", Last: "v1.6.20", Facts: "B24 B28 B30 B31 B33 B34 B36 B39 B40 B42 B43 B45 B48 B57 " +
 			"ziti-1.1.0 ziti-1.1.8 ziti-1.4.0 ziti-1.8.0 pre-vote " +
 			"raft-timeouts snapshot-every"},
 		{First: "v1.7.0", Last: "v1.8.0-pre2", Facts: "B24 B27 B29 B30 B31 B33 B34 B36 B39 B40 B41 B42 B43 B45 B48 " +
-			"B49 B54 B55 ziti-1.1.0 ziti-1.1.8 ziti-1.4.0 pre-vote " +
+			"B49 B54 B55 B57 ziti-1.1.0 ziti-1.1.8 ziti-1.4.0 pre-vote " +
 			"raft-timeouts snapshot-every"},
 		{First: "v1.8.0-pre3", Last: "v1.8.0-pre5", Facts: "B24 B28 B30 B31 B33 B34 B36 B39 B40 B41 B42 B43 B45 B48 B49 " +
 			"B54 B55 ziti-1.1.0 ziti-1.1.8 ziti-1.4.0 ziti-1.8.0 " +
@@ -1656,42 +1685,42 @@ func Read(program string) Reading {
 	case "ziti":
 		return Reading{
 			Newest: "v2.1.0-pre2", Stable: "v2.0.3", Day: "22 August 2026",
-			Lines: "v1.5 v1.6 v2.0 v2.1",
+			Lines: "v1.5 v1.6 v2.0 v2.1", Oldest: "v0.34.0",
 		}
 	case "ziti-tunnel":
 		return Reading{
 			Newest: "v2.1.0-pre2", Stable: "v2.0.3", Day: "22 August 2026",
-			Lines: "v1.5 v1.6 v2.0 v2.1",
+			Lines: "v1.5 v1.6 v2.0 v2.1", Oldest: "",
 		}
 	case "sdk-golang":
 		return Reading{
 			Newest: "v2.0.0-pre4", Stable: "v1.9.0", Day: "21 August 2026",
-			Lines: "v1.5 v1.6 v1.7 v1.8 v1.9 v2.0",
+			Lines: "v1.5 v1.6 v1.7 v1.8 v1.9 v2.0", Oldest: "v0.22.25",
 		}
 	case "zrok":
 		return Reading{
 			Newest: "v2.0.4", Stable: "v2.0.4", Day: "18 May 2026",
-			Lines: "v1.1 v2.0",
+			Lines: "v1.1 v2.0", Oldest: "",
 		}
 	case "ziti-sdk-c":
 		return Reading{
 			Newest: "1.18.7", Stable: "1.18.7", Day: "19 August 2026",
-			Lines: "v1.11 v1.12 v1.13 v1.14 v1.15 v1.16 v1.17 v1.18",
+			Lines: "v1.11 v1.12 v1.13 v1.14 v1.15 v1.16 v1.17 v1.18", Oldest: "0.30.1",
 		}
 	case "ziti-edge-tunnel":
 		return Reading{
 			Newest: "v1.18.7", Stable: "v1.18.7", Day: "19 August 2026",
-			Lines: "v1.11 v1.12 v1.14 v1.15 v1.16 v1.17 v1.18",
+			Lines: "v1.11 v1.12 v1.14 v1.15 v1.16 v1.17 v1.18", Oldest: "",
 		}
 	case "ziti-sdk-jvm":
 		return Reading{
 			Newest: "v0.33.1", Stable: "v0.33.1", Day: "13 May 2026",
-			Lines: "v0.31 v0.32 v0.33",
+			Lines: "v0.31 v0.32 v0.33", Oldest: "v0.23.18",
 		}
 	case "ziti-sdk-py":
 		return Reading{
 			Newest: "v1.7.0", Stable: "v1.7.0", Day: "25 June 2026",
-			Lines: "v1.6 v1.7",
+			Lines: "v1.6 v1.7", Oldest: "",
 		}
 	}
 	return Reading{}

@@ -26,6 +26,7 @@ type dataModel struct {
 	deadlocked    bool   // B37
 
 	ignoresServices bool // B35
+	stale           bool // B57: the model lacks a change. OpenZiti does not know that, so only controllers look at it.
 }
 
 // applyFullState handles a controller's full copy of the data model, which lists the services that the router should
@@ -40,6 +41,9 @@ func (d *dataModel) applyFullState(from sim.NodeID, m *model.Msg) {
 	if d.loaded && d.r.has(bugModelSwapDeadlocks) {
 		d.deadlocked = true // With this bug, the replacement and a reader of the model wait for each other forever.
 		return
+	}
+	if stale := m.Code == model.Stale; stale != d.stale {
+		d.stale, d.savedIndex = stale, 0 // In OpenZiti such a copy has another index, and so is saved.
 	}
 	modelVersion, identityVersion := m.Index, m.Aux
 	d.replaceModel(list.Wanted, modelVersion, identityVersion)
@@ -217,6 +221,17 @@ func (d *dataModel) Canon(c *sim.Canon) {
 	if d.ignoresServices {
 		c.Flag("untracked", true)
 	}
+	if d.stale {
+		c.Flag("stale", true)
+	}
+}
+
+// code returns the mark of a stale model, which its record on disk and its subscription carry.
+func (d *dataModel) code() model.Code {
+	if d.stale {
+		return model.Stale
+	}
+	return model.None
 }
 
 // accepts reports whether a message of the data model counts. Before subscriptions every message counts. Then only
@@ -268,7 +283,7 @@ func (d *dataModel) subscribe(ch *channel) {
 	if d.subscribedTo != ch.ctrl {
 		d.subscribedTo, d.subscriptionID = ch.ctrl, r.nextReq()
 	}
-	m := model.Msg{Kind: model.Subscribe, Req: d.subscriptionID, Index: d.index}
+	m := model.Msg{Kind: model.Subscribe, Req: d.subscriptionID, Index: d.index, Code: d.code()}
 	if !ch.connected() || !r.out.Send(ch.conn, m) {
 		d.unsubscribe()
 		return

@@ -58,7 +58,7 @@ func (d *dataModel) load(disk *sim.Disk[model.Msg]) map[hosting.Key]model.TermID
 	sim.Assert(ok, "router %d: the record of the data model has no body", d.r.self)
 	if ownDisk := saved.owner == d.r.cfg.Identity(d.r.self); ownDisk {
 		modelVersion, identityVersion := record.Index, record.Aux
-		d.loaded = true
+		d.loaded, d.stale = true, record.Code == model.Stale
 		d.index, d.savedIndex = modelVersion, modelVersion
 		d.identityIndex = identityVersion
 		d.services = slices.Clone(saved.services)
@@ -108,7 +108,7 @@ func (d *dataModel) save() {
 		owner:         router.cfg.Identity(router.self),
 		lacksTimeline: router.profile.omitsTimeline(),
 	}
-	record := model.Msg{Kind: model.Record, Index: d.index, Aux: d.identityIndex, Body: body}
+	record := model.Msg{Kind: model.Record, Index: d.index, Aux: d.identityIndex, Code: d.code(), Body: body}
 	router.out.Save(fileModel, slotModel, record)
 }
 

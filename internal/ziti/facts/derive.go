@@ -21,8 +21,9 @@ type Derived struct {
 
 // deriver has both tables.
 type deriver struct {
-	rows []Row
-	up   *Upstream
+	rows   []Row
+	limits []Limit
+	up     *Upstream
 }
 
 // Derive parses the embedded facts.table and upstream.table and computes which versions have which bugs.
@@ -42,7 +43,11 @@ func Derive() (*Derived, error) {
 // same bugs (the releases), and with which SDK each program is built. rows lists each bug with its commits, and up says
 // which release tags contain these commits.
 func deriveFrom(rows []Row, up *Upstream) (*Derived, error) {
-	d := deriver{rows, up}
+	limits, err := parseLimits(factsTable)
+	if err != nil {
+		return nil, err
+	}
+	d := deriver{rows, limits, up}
 	bugFacts, err := d.bugFacts()
 	if err != nil {
 		return nil, err
@@ -56,8 +61,12 @@ func deriveFrom(rows []Row, up *Upstream) (*Derived, error) {
 	if err != nil {
 		return nil, err
 	}
-	derived.Facts = append(derived.Facts, d.nameFacts(names)...)
-	derived.Releases = d.releases()
+	oldest, err := d.oldestRead("ziti")
+	if err != nil {
+		return nil, err
+	}
+	derived.Facts = append(derived.Facts, d.nameFacts(names, oldest)...)
+	derived.Releases = d.releases(oldest)
 
 	// Record each program's versions, and how recent they are.
 	for _, program := range programs {
@@ -66,6 +75,9 @@ func deriveFrom(rows []Row, up *Upstream) (*Derived, error) {
 			continue
 		}
 		derived.Read[program], derived.Tags[program] = r.newestVersions(), r.Tags
+	}
+	if err := d.setOldestRead(derived); err != nil {
+		return nil, err
 	}
 	derived.resolveReferences() // replaces each @ID in the notes by the versions that have the bug ID
 	return derived, nil
@@ -318,12 +330,9 @@ func (d *deriver) describeSource(r *Row) (string, error) {
 // bug matches what the versions of OpenZiti in the model are told apart by.
 var bug = regexp.MustCompile(`^B\d\d$`)
 
-// oldest is the first version that the model represents.
-const oldest = "v0.34.0"
-
-// releases returns the versions of OpenZiti that the model covers, merging consecutive versions with the same set
-// of bugs into one range.
-func (d *deriver) releases() []facts.Release {
+// releases returns the versions of OpenZiti that the model covers, from oldest on, merging consecutive versions with
+// the same set of bugs into one range.
+func (d *deriver) releases(oldest string) []facts.Release {
 	repository := d.up.Repositories["ziti"]
 	if repository == nil {
 		return nil

@@ -57,8 +57,8 @@ func (d *Derived) Go() ([]byte, error) {
 	s.add("func Read(program string) Reading {\nswitch program {\n")
 	for _, program := range programs {
 		r := d.Read[program]
-		s.add("case %q:\nreturn Reading{\nNewest: %q, Stable: %q, Day: %q,\nLines: %q,\n}\n", program, r.Newest, r.Stable,
-			r.Day, r.Lines)
+		s.add("case %q:\nreturn Reading{\nNewest: %q, Stable: %q, Day: %q,\nLines: %q, Oldest: %q,\n}\n", program,
+			r.Newest, r.Stable, r.Day, r.Lines, r.Oldest)
 	}
 	s.add("}\nreturn Reading{}\n}\n\n// tags has the versions of each program that were read, oldest first.\n")
 	s.add("func tags() [][2]string {\nreturn [][2]string{\n")
@@ -96,6 +96,9 @@ func (s *source) writeFact(f *facts.Fact) {
 	}
 	if f.Introduced != "" {
 		s.add("Introduced: %q,\n", f.Introduced)
+	}
+	if f.ReadSince != "" {
+		s.add("ReadSince: %q,\n", f.ReadSince)
 	}
 	if f.Partly != "" {
 		s.add("Partly: %s,\n", wrappedLiteral(f.Partly))

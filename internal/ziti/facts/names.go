@@ -177,10 +177,10 @@ func (u *Upstream) Unfound(names []Name) error {
 }
 
 // nameFacts returns a fact for each OpenZiti command and setting that Gyre mentions and that is missing from at least
-// one version that the model covers. The fact lists the versions that have it.
-func (d *deriver) nameFacts(names []Name) (list []facts.Fact) {
+// one version that the model covers, from oldest on. The fact lists the versions that have it.
+func (d *deriver) nameFacts(names []Name, oldest string) (list []facts.Fact) {
 	r := d.up.Repositories["ziti"]
-	firstCovered := slices.Index(r.Tags, oldest)
+	firstCovered := max(slices.Index(r.Tags, oldest), 0)
 	for _, n := range names {
 		present := slices.Clone(r.Names[n.key()])
 		isMessage := n.Files == nil

@@ -50,7 +50,7 @@ func parseRows(text string) ([]Row, error) {
 	for line := range strings.Lines(text) {
 		lineNumber++
 		line = strings.TrimSpace(line)
-		if line == "" || line[0] == '#' {
+		if line == "" || line[0] == '#' || isLimit(line) {
 			continue
 		}
 		if ids, before, _ := strings.Cut(line, " | "); strings.Count(line, "|") == 1 {

@@ -70,7 +70,15 @@ func (u *Upstream) rereadClone(c Clone, rows []Row, names []Name) error {
 	if !slices.Contains(Repositories(), c.Name) {
 		return fmt.Errorf("unknown repository %q (have %s)", c.Name, strings.Join(Repositories(), ", "))
 	}
-	r, err := c.Read(commitsOf(rows, c.Name))
+	limits, err := parseLimits(factsTable)
+	if err != nil {
+		return err
+	}
+	withLimits := slices.Clone(rows) // Their commits have to be looked up, too.
+	for _, l := range limits {
+		withLimits = append(withLimits, Row{In: l.program(rows), Introduced: []string{l.Commit}})
+	}
+	r, err := c.Read(commitsOf(withLimits, c.Name))
 	if err != nil {
 		return err
 	}

@@ -137,7 +137,9 @@ always | ziti | none | - | - | - | hosted.go:idle | text |
 back | ziti-tunnel | none | - %[5]s | %[1]s | - | hosted.go:host | commit |
 feature | model | none | %[2]s | - | - | hosted.go:host | commit |
 kept | zrok | none | abc | - | - | a.go:f | commit |
-`, z[3], z[7], z[6], e[2], z[8]))
+read | ziti | %[6]s | since the pin
+read | always | %[1]s | since terminators broke
+`, z[3], z[7], z[6], e[2], z[8], z[2]))
 	replaceTable(t, &namesTable, exemptMessages()+"ziti list | cmd.go | add(list)\nziti typo | cmd.go | add(lst)\n")
 	replaceTable(t, &upstreamTable, "read zrok 2025-01-01\ntags zrok v1.0.0 v1.1.0\nlines zrok v1.1\n"+
 		"code zrok abc a.go:f\ncommit zrok abc v1.1.0\nbuilt zrok sdk-golang v1.0.0=v0.9.0\nbuilt ziti-tunnel sdk-golang v0.1.0=v0.0.1\n")
@@ -168,6 +170,8 @@ func TestUpdateRefusesWhatItCannotRead(t *testing.T) {
 		rows, names, upstream, want string
 	}{
 		{tagged, "a | b | c\n", "", "", "facts.table, line 1: 3 columns, want 9"},
+		{tagged, "read | ziti | abc\n", "", "", `facts.table: "read | ziti | abc": write read | IDS | COMMIT`},
+		{tagged, "read | zitti | " + z[2] + " | all\n", "", "", "facts.table says what was read of zitti, which is neither"},
 		{tagged, "", "\na\n", "", "names.table, line 2: 1 column, want 2 or 3"},
 		{tagged, "", "", "nonsense\n", "upstream.table, line 1: cannot be read"},
 		{Clone{"other", ""}, "", "", "", `unknown repository "other" (have ziti, edge,`},

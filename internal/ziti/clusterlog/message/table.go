@@ -85,8 +85,8 @@ var (
 	crashed = []Cause{{
 		Certain: true, Impact: Consequence,
 		Why: "A program of OpenZiti has crashed. Until it runs again, clients do not reach what it hosts.",
-		Until: "update it. To find reports of this crash, search OpenZiti's issues for the first function that " +
-			"the log names after the panic.",
+		Until: "update it. To find reports of this crash, search OpenZiti's issues for the first function of " +
+			"OpenZiti in its stack trace.",
 	}}
 )
 
@@ -214,6 +214,21 @@ var routers = []Message{
 		Facts: []string{"skipped-change"}, In: Router,
 		Until: "none was tested. docs/openziti-code/skipped-change.txt has a fix.",
 		If:    "it comes many times in a second",
+	}}},
+	{Text: "out of order event detected", Sure: "A copy of services and policies has refused a change, because it has " +
+		"that index already.", Causes: []Cause{{
+		Scenario: "restart-behind",
+		Why: "A controller has restarted before it had applied its whole log. It gives routers outdated services and " +
+			"policies from then on (ziti#4439).",
+		Facts: []string{"B57"}, In: Controller,
+		Until: "restart that controller when nothing is being changed, and then edit any service, so that routers " +
+			"get everything anew.",
+		If: "a controller of a cluster logs it, soon after its start",
+	}, {
+		Impact: Unrelated,
+		Why:    "A router has got the same change twice, as from two controllers.",
+		Until:  "nothing has to be done.",
+		If:     "a router logs it",
 	}}},
 	{Text: "post-create inspect: timed out", Causes: inspection},
 	{Text: "post-create inspect timed out", Causes: inspection},

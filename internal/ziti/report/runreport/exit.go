@@ -145,21 +145,19 @@ func (r *Report) hasExpectationsFor(algorithm string) bool {
 	})
 }
 
-// bugsKeepingExpectations are bugs that a version may have in addition to those of its release, and still be held to
-// that release's expectations. Scripts rely on the exit code of gyre run -a VERSION. So if the table of versions adds a
-// bug to a version that had none beyond its release, the bug belongs here.
-var bugsKeepingExpectations = model.SwitchesOf(model.B22)
+// bugsKeepingExpectations are bugs that were added to versions later, and so are missing from the names under which
+// stored scenarios have their expectations. Scripts rely on the exit code of gyre run -a VERSION. So if the table of
+// versions switches another bug on in a version, the bug belongs here.
+var bugsKeepingExpectations = model.SwitchesOf(model.B22, model.B57)
 
 // expectationName returns the name under which the scenario lists the expectations for an algorithm. That is its own
-// name, except for a version that differs from its release only by bugsKeepingExpectations and has no expectations of
-// its own.
+// name, except for a version that has no expectations under it: then it is the name without bugsKeepingExpectations.
 func (r *Report) expectationName(a model.Algorithm) string {
-	isVariant := !a.Switches().Minus(bugsKeepingExpectations).Empty()
-	if a.Version == "" || isVariant || r.hasExpectationsFor(a.Name) {
+	if a.Version == "" || r.hasExpectationsFor(a.Name) {
 		return a.Name
 	}
-	release, _, _ := strings.Cut(a.Name, "+")
-	return release
+	earlier, _ := a.WithSwitches(a.Switches().Minus(bugsKeepingExpectations)) // Turning switches off cannot fail.
+	return earlier.Name
 }
 
 // mismatches returns the expectations that the runs do not meet, in the order of the scenario's lines.

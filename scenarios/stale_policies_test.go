@@ -1,0 +1,44 @@
+package scenarios_test
+
+import (
+	"testing"
+
+	"gyre/internal/ziti/plantest"
+	"gyre/model"
+	"gyre/scenarios/play"
+)
+
+// The cases follow from handleModelChange in controller/sync_strats/rtx.go of OpenZiti v1.6.20 (B57, ziti#4439).
+func TestStalePoliciesSpreadAndHealAsInOpenZiti(t *testing.T) {
+	const (
+		head = "# a test\ncluster controllers=3 routers=1\nservice web on rtr1\nseed 1\n9m elect ctl1\n"
+		lag  = "10m lag ctl3 by=30s for=8s\n"
+		host = "10m5s host db on rtr1\n10m7s restart ctl3 down=2s\n"
+		near = "12m slow rtr1<->ctl1,rtr1<->ctl2 by=300ms for=10m\n" // so rtr1 subscribes to ctl3
+		miss = "9m50s crash rtr1\n" + lag + host + near + "12m start rtr1\n"
+	)
+	for _, c := range []struct {
+		name, version, steps string
+		missing              bool
+	}{
+		{"a release that always has it", "1.5.17", miss, true},
+		{"a version that switches it on", "1.6.20", miss, true},
+		{"the first version with the fix", "1.8.0-pre3", miss, false},
+		{"a restart after the entry was applied", "1.6.20", "9m50s crash rtr1\n" + host + near + "12m start rtr1\n", false},
+		{"a router that had the policy loses it", "1.6.20", lag + host + near + "12m restart rtr1\n15m touch web\n", true},
+		{"another controller has nothing to send", "1.6.20", miss + "25m crash ctl3\n", true},
+		{"it sends everything with the next change", "1.6.20", miss + "25m crash ctl3\n26m touch web\n27m touch web\n", false},
+		{"a restart builds the data model anew", "1.6.20", miss + "20m restart ctl3\n21m restart rtr1\n", false},
+	} {
+		a, _, _ := model.RunAs(c.version)
+		o, err := play.Run(plantest.Parse(t, head+c.steps+"settle 45m without=ctl3\n"), play.Options{
+			Algorithm: a, Set: model.SettingsOf(a.Version), NoDigest: true, Lean: true, UntilRest: true,
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if o.Breaks("no-missing") != c.missing {
+			t.Errorf("%s: want a missing terminator: %v, have: %s", c.name, c.missing, o.Why("no-missing"))
+		}
+	}
+}
