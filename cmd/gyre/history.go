@@ -74,7 +74,7 @@ func (f *historyFlags) run(cmd *cobra.Command, path string) error {
 	if len(checkers) > 0 {
 		options.Model = &checkers[0].Model
 	}
-	file, err := historyfile.Parse(text, options)
+	file, err := historyfile.Parse(textfile.PlainOutsideQuotes(text), options)
 	if err == nil && len(checkers) == 0 {
 		checkers, err = impliedCheckers(file.History)
 	}

@@ -35,7 +35,7 @@ func ReadTable(text string, need ...string) (*Table, error) {
 	if strings.TrimSpace(text) == "" {
 		return nil, errors.New("it is empty")
 	}
-	rest, linesAbove := text, 0
+	rest, linesAbove := Plain(text), 0
 	for ; linesAbove < headMax && rest != ""; linesAbove++ {
 		line, below, _ := strings.Cut(rest, "\n")
 		for _, separator := range separators {

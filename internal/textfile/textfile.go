@@ -48,10 +48,10 @@ func Read(path string, most int64) (string, error) {
 	return Decode(data), nil
 }
 
-// Begin returns the beginning of a text: enough to tell what it is.
+// Begin returns the beginning of a text, as [Plain] does: enough to tell what it is.
 func Begin(path string) (string, error) {
 	data, err := readAtMost(path, 1<<16)
-	return Decode(data), err
+	return Plain(Decode(data)), err
 }
 
 // readAtMost returns at most limit bytes of a file or of standard input, after decompressing it if it is gzip.

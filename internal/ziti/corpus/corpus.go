@@ -126,6 +126,7 @@ func Parse(path, text string) (*corpusfile.Entry, error) {
 	if path == textfile.StandardInput {
 		path = "stdin"
 	}
+	text = textfile.PlainOutsideQuotes(text)
 	if _, _, err := finding.Split(text); err != nil {
 		return nil, fmt.Errorf("%s:%w", path, err)
 	}

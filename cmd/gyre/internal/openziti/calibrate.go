@@ -9,6 +9,7 @@ import (
 
 	"gyre/cmd/gyre/internal/command"
 	"gyre/internal/cli"
+	"gyre/internal/textfile"
 	"gyre/internal/ziti/calibrate"
 )
 
@@ -81,7 +82,7 @@ func loadTimelines(args []string) (*calibrate.File, error) {
 	if err != nil {
 		return nil, err
 	}
-	file, err := calibrate.Parse(args[0], []byte(text))
+	file, err := calibrate.Parse(args[0], []byte(textfile.PlainOutsideQuotes(text)))
 	if err != nil && !strings.HasSuffix(args[0], ".json") {
 		return nil, cli.Usage("%w; if it is a recording of a cluster, add --scenario SCENARIO", err)
 	}

@@ -48,6 +48,7 @@ func loadScenario(name string) (*plan.Plan, error) {
 // parseScenario parses a scenario of the model, or extracts it from a corpus file. If the file is of another kind,
 // the error says so instead of listing syntax errors.
 func parseScenario(file scenarios.File) (*plan.Plan, error) {
+	file.Text = textfile.Plain(file.Text)
 	if strings.HasPrefix(file.Text, "gyre.schedule/") {
 		return nil, cli.Usage("%s is a saved schedule of a test, which runs only from its file in testdata/gyre",
 			file.Name)

@@ -12,6 +12,7 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/display"
 	"gyre/internal/safefile"
+	"gyre/internal/textfile"
 	"gyre/internal/ziti/certificate"
 	"gyre/internal/ziti/report/runreport"
 )
@@ -51,7 +52,7 @@ func verifyCertificate(w io.Writer, path string) error {
 	if err != nil {
 		return err
 	}
-	c, err := certificate.Parse(text)
+	c, err := certificate.Parse(textfile.PlainOutsideQuotes(text))
 	if err != nil {
 		return cli.Usage("certificate %s: %w", path, err)
 	}

@@ -242,6 +242,9 @@ func quoteClue(c *oscillation.Clue) string {
 	default:
 		when = " from " + from + " to " + to
 	}
+	if c.Function != "" {
+		when += ", in " + c.Function
+	}
 	return fmt.Sprintf("%q, %s%s", cmp.Or(c.Quote, c.Text), times, when)
 }
 

@@ -14,6 +14,7 @@ import (
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
 	"gyre/internal/safefile"
+	"gyre/internal/textfile"
 	"gyre/internal/ziti/clusterlog/alias"
 	"gyre/internal/ziti/clusterlog/eventlog"
 	"gyre/internal/ziti/clusterlog/oscillation"
@@ -90,9 +91,10 @@ func (c *command) newDetector() (*oscillation.Detector, error) {
 	if c.Names == "" || c.Anonymous {
 		return detector, nil
 	}
-	list, err := os.ReadFile(c.Names)
+	const namesMax = 256 << 20
+	list, err := textfile.Read(c.Names, namesMax)
 	if err == nil {
-		err = detector.LoadNames(list)
+		err = detector.LoadNames([]byte(list))
 	}
 	if err != nil {
 		return nil, cli.Usage("cannot read names from %s: %w", c.Names, err)

@@ -88,6 +88,8 @@ type clueJSON struct {
 	To    time.Time `json:"to"`
 	Quote string    `json:"quote,omitempty"` // the line, if it has a reason
 
+	Function string `json:"function,omitempty"` // of a panic: the first function of OpenZiti in its stack
+
 	Sure string `json:"sure,omitempty"` // what it means in any case
 
 	// The likely cause, and all that the rest of the log leaves.
@@ -113,7 +115,7 @@ type causeJSON struct {
 
 func toClueJSON(c *oscillation.Clue) clueJSON {
 	o := clueJSON{Text: c.Text, Times: c.Times, From: c.From, To: c.To, Quote: c.Quote, Sure: c.Sure, Why: c.Causes[0].Why,
-		Until: c.Causes[0].Until, Certain: c.Basis == message.Certain, RuledOut: c.RuledOut}
+		Until: c.Causes[0].Until, Certain: c.Basis == message.Certain, RuledOut: c.RuledOut, Function: c.Function}
 	for _, cause := range c.Causes {
 		o.Causes = append(o.Causes, causeJSON{
 			cause.Why, cause.Versions(), cause.Until, cause.If, cause.Scenario, message.Cautions(cause.Until, c.Versions),

@@ -34,6 +34,7 @@ type Event struct {
 	Terminator Terminator // of events about terminators and circuits
 	Cause      string     // why a circuit failed, as in NO_TERMINATORS, or the key of a Clue's message
 	Quote      string     // for a Clue whose message ends with a reason, an excerpt of the line
+	Function   string     // for a Clue that only adds to an earlier panic: the first function of OpenZiti in its stack
 	Writer     Writer     // for a Clue, the program that wrote the file, if an earlier line says so
 	SDK        string     // of an identity: the SDK that it uses, with its version
 	Address    string     // of Connected: where the connection comes from

@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"strings"
 	"time"
+
+	"gyre/internal/textfile"
 )
 
 // A Follower reads a growing log incrementally. It identifies each file by its first line, so it continues at the
@@ -128,6 +130,6 @@ func (f *File) seekToResume(seekable *os.File) error {
 		f.offset = 0
 	}
 	_, err := seekable.Seek(f.offset, io.SeekStart)
-	f.lines.Reset(seekable)
+	f.lines.Reset(textfile.WithNewlines(seekable))
 	return err
 }

@@ -16,8 +16,8 @@ import (
 
 // This file opens a log file, which may be compressed.
 
-// open opens the file, or stdin if its name is "-". It detects compression and UTF-16, and undoes line wrapping
-// unless the file is followed. A followed file is positioned after what was read before.
+// open opens the file, or stdin if its name is "-". It detects compression, UTF-16 and the kind of line ends, and
+// undoes line wrapping unless the file is followed. A followed file is positioned after what was read before.
 func (f *File) open(stdin io.Reader) error {
 	raw := stdin
 	f.close = func() {}
@@ -29,19 +29,20 @@ func (f *File) open(stdin io.Reader) error {
 		}
 		raw, seekable, f.close = file, file, func() { file.Close() }
 	}
-	f.lines = bufio.NewReaderSize(raw, lineMax)
+	f.lines = bufio.NewReaderSize(raw, sampleMax)
 
 	decompressed, err := f.decompressor()
 	if err != nil {
 		return err
 	}
 	if decompressed != nil {
-		f.lines, seekable = bufio.NewReaderSize(decompressed, lineMax), nil
+		f.lines, seekable = bufio.NewReaderSize(decompressed, sampleMax), nil
 	}
 	first, _ := f.lines.Peek(4)
 	if decoder := textfile.Wide(first); decoder != nil { // the text is UTF-16
-		f.lines, seekable = bufio.NewReaderSize(decoder.Reader(f.lines), lineMax), nil
+		f.lines, seekable = bufio.NewReaderSize(decoder.Reader(f.lines), sampleMax), nil
 	}
+	f.lines = bufio.NewReaderSize(textfile.WithNewlines(f.lines), lineMax)
 	if f.follow == nil {
 		if text := newUnwrapper(f.lines); text != nil {
 			f.lines, f.Unwrapped = bufio.NewReaderSize(text, lineMax), true

@@ -11,10 +11,9 @@ import (
 	"strconv"
 	"strings"
 	"unicode"
-)
 
-// ansiEscape matches the escape sequences that colour text in a terminal.
-var ansiEscape = regexp.MustCompile(`\x1b\[[0-9;:?]*[ -/]*[@-~]`)
+	"gyre/internal/textfile"
+)
 
 // undoWebEscapes decodes HTML entities or URL escapes in an event that was copied from a page's source or from a
 // URL.
@@ -32,26 +31,21 @@ func undoWebEscapes(line []byte) []byte {
 	return line
 }
 
-var (
-	escaped        = regexp.MustCompile(`\\+"`)
-	jsonANSIEscape = regexp.MustCompile(`\\u001[bB]\[[0-9;]*m`)
-)
+var escaped = regexp.MustCompile(`\\+"`)
 
 // normalizeLine restores a text log line to what the program wrote. It undoes HTML, JSON and CSV escaping,
-// terminal colours and jq's spacing.
+// what pasting does to colours and spaces, and jq's spacing.
 func normalizeLine(line []byte) []byte {
-	if bytes.Contains(line, []byte("&quot;")) {
+	if bytes.Contains(line, []byte("&quot;")) || bytes.Contains(line, []byte("&nbsp;")) {
 		line = []byte(html.UnescapeString(string(line)))
 	}
 	if bytes.Contains(line, []byte(`\"`)) { // a text in JSON
-		line = escaped.ReplaceAll(jsonANSIEscape.ReplaceAll(line, nil), []byte(`"`))
+		line = escaped.ReplaceAll(line, []byte(`"`))
 	}
 	if bytes.Contains(line, []byte(`""msg""`)) { // in CSV
 		line = bytes.ReplaceAll(line, []byte(`""`), []byte(`"`))
 	}
-	if bytes.IndexByte(line, '\x1b') >= 0 {
-		line = ansiEscape.ReplaceAll(line, nil)
-	}
+	line = textfile.PlainLine(line)
 	if bytes.HasPrefix(bytes.TrimSpace(line), []byte(`"`)) || bytes.Contains(line, []byte(`"msg": `)) { // by jq
 		line = bytes.ReplaceAll(line, []byte(`": `), []byte(`":`))
 	}

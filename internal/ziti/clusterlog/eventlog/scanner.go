@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"errors"
 	"slices"
+
+	"gyre/internal/textfile"
 )
 
 // A scanner finds events embedded in other text: after a log collector's prefix, in a JSON string, in an array, or
@@ -68,8 +70,8 @@ var namespace = []byte("namespace")
 // begins and ends say whether this one is its first and its last. An object may continue over several lines.
 func (f *scanner) feed(line []byte, begins, ends bool) {
 	line = bytes.TrimRight(line, "\r\n")
-	if bytes.IndexByte(line, '\x1b') >= 0 {
-		line = ansiEscape.ReplaceAll(line, nil)
+	if begins && ends { // A chunk may end within a character.
+		line = textfile.PlainLine(line)
 	}
 	line = undoWebEscapes(line)
 

@@ -45,6 +45,7 @@ type textParser struct {
 	clock    timeParser
 	services map[string]string // that a router hosts, by terminator
 	pretty   prettyJoiner
+	stack    stackReader
 	writer   Writer // the program that last logged its start
 	unknown  unknownLines
 	sample   failureLog
@@ -91,12 +92,16 @@ func (s *textParser) parseLine(line []byte) (events []Event, fromZiti bool) {
 		s.noteWriter(line) // it may announce which program writes the log
 	}
 	events = s.stamp(s.extractEvents(line), line)
-	if len(events) == 0 {
+	crashedIn, inTrace := s.stack.read(line)
+	if len(events) == 0 && !inTrace {
 		s.noteUnexplained(line)
 	}
 	if s.isZiti && s.held != nil {
 		events = append(s.releaseHeld(), events...)
 	}
+	s.stack.begin(line, events)
+	s.stack.begin(line, s.held)
+	events = append(events, crashedIn...)
 	return events, mentionsZiti || len(events) > 0
 }
 

@@ -8,6 +8,8 @@ import (
 	"regexp"
 	"slices"
 	"unicode/utf8"
+
+	"gyre/internal/textfile"
 )
 
 // Text that was copied from a terminal or a mail often has its long lines wrapped.
@@ -49,7 +51,7 @@ func detectWrapping(text []byte) *wrapping {
 	if isEventLog := bytes.Contains(text, namespace); isEventLog {
 		return nil
 	}
-	lines := slices.Collect(bytes.Lines(text))
+	lines := slices.Collect(bytes.Lines(textfile.PlainLine(text)))
 	w := &wrapping{mark: commonQuoteMark(lines)}
 	for i := range lines {
 		lines[i] = w.stripMarks(lines[i])
@@ -174,7 +176,7 @@ func (u *unwrapper) readLine() {
 	if !errors.Is(err, bufio.ErrBufferFull) {
 		u.err = err
 	}
-	line := u.stripMarks(part)
+	line := u.stripMarks(textfile.PlainLine(part))
 	continues := u.previous != nil && u.isContinuation(u.previous, line)
 	if continues && len(u.joined) < lineMax {
 		// Hard wrapping breaks a line at a fixed column, even within a word.

@@ -61,7 +61,11 @@ func TestWrappedLinesAreRejoined(t *testing.T) {
 							text.WriteByte('\n')
 						}
 					}
-					if have, _ := readTextLog(text.String()); form+fmt.Sprint(words) != "JSONtrue" && !reflect.DeepEqual(have, want) {
+					pasted := text.String()
+					if width == 81 { // A mail program has also replaced the spaces.
+						pasted = strings.ReplaceAll(pasted, " ", "\u00a0")
+					}
+					if have, _ := readTextLog(pasted); form+fmt.Sprint(words) != "JSONtrue" && !reflect.DeepEqual(have, want) {
 						t.Errorf("%s, %d columns, between words %t, after %q: %d events, want %d\n%.400s",
 							form, width, words, mark, len(have), len(want), text.String())
 					}

@@ -14,6 +14,7 @@ import (
 type Clue struct {
 	Text     string
 	Quote    string // the newest line, if it has a reason
+	Function string // of a panic: the first function of OpenZiti in its stack, if the log has that
 	Times    uint64
 	From, To time.Time
 	Layout   string           // in which to format its times
@@ -42,7 +43,7 @@ func (d *Detector) Clues() (all []Clue) {
 			}
 			all = append(all, Clue{
 				Text: text, Quote: seen.Quote, Times: seen.Times, From: seen.From, To: seen.To, Layout: d.TimeLayout(),
-				Sure: known.Sure, Versions: evidence.Versions, Explanation: known.Explain(evidence),
+				Function: seen.Function, Sure: known.Sure, Versions: evidence.Versions, Explanation: known.Explain(evidence),
 			})
 		}
 	}

@@ -25,6 +25,7 @@ type attempts struct {
 	Cause      string // the last one, in OpenZiti's words
 	Controller string // that was asked last, if the log says so
 	Quote      string // of a clue: the newest line, if it has a reason
+	Function   string `json:",omitempty"` // of a panic: the first function of OpenZiti in the stack of the one in Quote
 	Spoken     bool   // it is from a text log
 
 	// Writer is the program that wrote all occurrences of a clue. It is empty if that is not known, or if they differ.
@@ -68,7 +69,11 @@ func (h *hostState) observe(e *eventlog.Event) {
 			countAttempt(h.Refused, service, e)
 		}
 	case eventlog.Clue:
-		countAttempt(h.Clues, e.Cause, e)
+		if e.Function == "" {
+			countAttempt(h.Clues, e.Cause, e)
+		} else if crash := h.Clues[e.Cause]; crash != nil && crash.Function == "" {
+			crash.Function = e.Function
+		}
 	case eventlog.BindAsked:
 		countAttempt(h.Asked, Place{Service: service, Host: e.ID}, e)
 	case eventlog.Created, eventlog.Updated:
@@ -113,7 +118,7 @@ func countAttempt[K comparable](m map[K]*attempts, key K, e *eventlog.Event) {
 		return
 	}
 	tally.To, tally.Controller = e.Time, e.Controller
-	tally.Cause, tally.Quote, tally.Spoken = e.Cause, e.Quote, e.Spoken
+	tally.Cause, tally.Quote, tally.Function, tally.Spoken = e.Cause, e.Quote, "", e.Spoken
 	tally.Times++
 }
 
