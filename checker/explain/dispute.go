@@ -113,7 +113,7 @@ func (r *Recording) buildDispute(undo *verdict.Undo) *verdict.Dispute {
 	if len(spinCycle.steps) == 0 {
 		return nil
 	}
-	dispute := &verdict.Dispute{Closed: spinCycle.reachesPrevious}
+	dispute := &verdict.Dispute{Closed: spinCycle.reachesPrevious, Stale: r.staleAnswerOf(spinCycle)}
 	// The steps are newest first, and the turns oldest first.
 	for i := len(spinCycle.steps) - 1; i >= 0; i-- {
 		r.appendTurn(dispute, spinCycle, &spinCycle.steps[i])
@@ -223,7 +223,11 @@ func (r *Recording) describeAct(spinCycle *cycle, a *act) verdict.Deed {
 	case model.SessionRemoved:
 		return verdict.Deed{What: "announced that sessions had ended"}
 	case model.NoteSession:
-		return verdict.Deed{What: "believed that its session had ended"}
+		believed := verdict.Deed{What: "believed that its session had ended"}
+		if answer := r.staleAnswerOf(spinCycle); answer != nil {
+			believed.Plain = "still believed " + r.node(answer.From)
+		}
+		return believed
 	case model.NoteValidation:
 		return verdict.Deed{What: "found", Term: id, Rest: " not hosted and queued its delete"}
 	case model.NoteState:

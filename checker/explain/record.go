@@ -27,6 +27,7 @@ type Recording struct {
 	actsByTerm     map[model.TermID][]uint32 // the acts about each terminator
 	policies       [][2]ledger.Rule          // rules before and after each change of policy
 	appliedIndexes appendLog[version]
+	sessionNews    appendLog[sessionNews]
 	events         []outside // by number
 	truncated      bool      // an explanation needed a step or act that the recording no longer has
 }
@@ -85,7 +86,7 @@ type version struct {
 func Record(cfg *model.Config) *Recording {
 	r := &Recording{cfg: cfg, names: cfg.Names, view: view.New(cfg), lifetimeStart: map[model.TermID]uint64{},
 		actsByTerm: map[model.TermID][]uint32{}}
-	r.steps.minKept, r.acts.minKept, r.appliedIndexes.minKept = Max, Max, Max
+	r.steps.minKept, r.acts.minKept, r.appliedIndexes.minKept, r.sessionNews.minKept = Max, Max, Max, Max
 	r.steps.add(step{}) // steps count from 1
 	if r.names == nil {
 		r.names = &model.Names{}
@@ -195,6 +196,9 @@ func (r *Recording) recordNote(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	case model.NoteWhy, model.NoteGaveUp, model.NoteValidation, model.NoteSession:
 		const received = false
 		r.recordMessage(s, m, received)
+	}
+	if m.Kind == model.NoteSession {
+		r.recordSessionNews(s, m)
 	}
 }
 

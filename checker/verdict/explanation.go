@@ -30,6 +30,23 @@ type Dispute struct {
 	Why    string // how the class shows in this run
 	Closed bool   // every turn leads to the next, and the last to the first
 	Turns  []Turn // oldest first; the first follows the last
+
+	// Stale is the answer from before the cycle that its router goes on believing, or nil.
+	Stale *StaleAnswer
+}
+
+// StaleAnswer is the answer of a controller that a router's session has ended, although another controller has it.
+type StaleAnswer struct {
+	At     sim.Time
+	From   sim.NodeID // the controller that did not know the session
+	To     sim.NodeID // the router
+	Issuer sim.NodeID // the controller that knew it
+}
+
+// Words describes the answer in a sentence that follows the name of the controller that gave it.
+func (a *StaleAnswer) Words(names *model.Names) string {
+	return fmt.Sprintf("did not know %s's session (%s did), said it had ended",
+		names.Name(sim.Nodes, uint64(a.To)), names.Name(sim.Nodes, uint64(a.Issuer)))
 }
 
 // Turn is what one node read and then wrote.

@@ -457,8 +457,12 @@ func TestListsAndTheirCompletions(t *testing.T) {
 	for _, l := range lists.All() {
 		stdout, stderr, code := gyreRun(t, "list", l.Name)
 		rows := strings.Count(stdout, "\n")
-		if l.Name == "faults" { // Its descriptions are wrapped, and indented below their rows.
-			rows -= strings.Count(stdout, "\n    ")
+		switch l.Name {
+		case "faults": // Its rows are indented below headings.
+			rows = strings.Count(stdout, "\n  ")
+		case "clients": // The versions that were read follow after an empty line.
+			table, _, _ := strings.Cut(stdout, "\n\n")
+			rows = strings.Count(table, "\n") + 1
 		}
 		if code != exitOK || stderr != "" || rows == 0 {
 			t.Errorf("list %s: exit code %d\n%s%s", l.Name, code, stdout, stderr)

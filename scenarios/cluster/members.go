@@ -63,6 +63,9 @@ func (c *Cluster) transfer(id sim.NodeID) string {
 		return "is no member"
 	}
 	c.Command(leader, model.Msg{Kind: model.OpTransfer, Peer: id})
+	if id != 0 && !c.Up(id) { // The leader tries all the same.
+		return "is down"
+	}
 	return ""
 }
 

@@ -98,7 +98,8 @@ func UnknownVersions(p *plan.Plan, tested string) []Doubt {
 		switch nearest, status := facts.Known(program, version); status {
 		case facts.Newer:
 			list = append(list, Doubt{RunAs: "as " + label + " " + nearest,
-				Why: fmt.Sprintf("%s is newer than what Gyre knows, of %s", name, facts.Read(program).Day)})
+				Why: fmt.Sprintf("%s is newer than what Gyre knows, of %s", name, facts.Read(program).Day) +
+					prereleaseHint(name, tested)})
 		case facts.Missing:
 			list = append(list, Doubt{RunAs: strings.TrimSpace("as " + label + " " + nearest),
 				Why: name + " is no release that Gyre knows"})
@@ -118,9 +119,23 @@ func UnknownVersions(p *plan.Plan, tested string) []Doubt {
 		add("ziti", "OpenZiti", version, version)
 	}
 	for _, c := range ClientsIn(p) {
+		if oldest := facts.OldestRead(c.Program); facts.Older(c.Version, oldest) {
+			list = append(list, Doubt{RunAs: "with the rules of later versions", Why: fmt.Sprintf(
+				"%s is older than %s, the oldest whose way of hosting was read", c.Name, oldest)})
+			continue
+		}
 		add(c.Program, c.Program, c.Name, c.Version)
 	}
 	return list
+}
+
+// prereleaseHint says how to run the model that is named after a version, and was written from a prerelease of it. It
+// returns "" if there is none, or if the version is not the one under test.
+func prereleaseHint(version, tested string) string {
+	if a, ok := model.LookupAlgorithm("ziti-" + strings.TrimPrefix(version, "v")); ok && version == tested {
+		return " (for the model of its prerelease, write -a " + a.Name + ")"
+	}
+	return ""
 }
 
 // unreadDoubt returns the doubt about a version that is known only from pull requests, or follows one that is.

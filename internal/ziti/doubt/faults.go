@@ -1,6 +1,7 @@
 package doubt
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -88,10 +89,10 @@ var faults = []fault{{
 }, {
 	// The first login from a controller of the same age has the audience that these routers ask for.
 	id:       "ziti-2374",
-	concerns: func(p *plan.Plan) bool { return hasSignedLogins(p) && (mixesVersions(p) || actsAfterRenewal(p)) },
+	concerns: func(p *plan.Plan) bool { return hasSignedLogins(p) && (mixesVersions(p) || mayShowRenewedLogin(p)) },
 	inRouter: func(h *history, r *process) string {
 		isNewer := func(c *process) bool { return c.version != "" && !c.predates("both-audiences") }
-		return when(!r.has("both-audiences") && (actsAfterRenewal(h.plan) || slices.ContainsFunc(r.peers, isNewer)),
+		return when(!r.has("both-audiences") && (mayShowRenewedLogin(h.plan) || slices.ContainsFunc(r.peers, isNewer)),
 			"rejects a signed login that was renewed, or that comes from a newer controller, because of its audience")
 	},
 }, {
@@ -117,7 +118,7 @@ func Faults(o *play.Outcome, tested string) (doubts []Doubt) {
 	versions := allVersions(o.Plan, versionOrSource(tested, o.Algorithm.Release))
 	var h *history
 	for _, f := range faults {
-		isIn := func(version string) bool { return hasFact(version, f.id) }
+		isIn := func(version string) bool { return mayHaveFact(version, f.id) }
 		if !f.concerns(o.Plan) || !slices.ContainsFunc(versions, isIn) {
 			continue
 		}
@@ -140,7 +141,7 @@ func (f *fault) describe(h *history) string {
 	has := map[string]bool{}
 	for _, p := range processes {
 		if _, seen := has[p.version]; !seen {
-			has[p.version] = p.has(f.id)
+			has[p.version] = p.version != "" && mayHaveFact(p.version, f.id)
 		}
 		if !has[p.version] {
 			continue
@@ -149,6 +150,9 @@ func (f *fault) describe(h *history) string {
 			report := facts.Of(f.id).Issue
 			if report == "none" {
 				report = "by design"
+			}
+			if fact := facts.Of(f.id); !fact.WasRead(p.version) {
+				return fmt.Sprintf("it was not read whether a real %s of %s %s (%s)", role, p.version, what, report)
 			}
 			return fmt.Sprintf("a real %s of %s %s (%s), which the model does not simulate", role, p.version, what, report)
 		}
@@ -161,7 +165,7 @@ func (f *fault) describe(h *history) string {
 func Exposure(p *plan.Plan, a model.Algorithm) (ids []string) {
 	version := versionOrSource(a.Version, a.Release)
 	for _, f := range faults {
-		if version != "" && f.concerns(p) && hasFact(version, f.id) {
+		if version != "" && f.concerns(p) && mayHaveFact(version, f.id) {
 			ids = append(ids, f.id)
 		}
 	}
@@ -208,9 +212,16 @@ func hasSignedLogins(p *plan.Plan) bool {
 	return isCluster(p) && slices.ContainsFunc(p.SDKs, func(s plan.SDKs) bool { return s.Legacy == "" })
 }
 
-// actsAfterRenewal reports whether a directive is still at work when programs have renewed their first login.
-func actsAfterRenewal(p *plan.Plan) bool {
-	return slices.ContainsFunc(p.Steps, func(d plan.Directive) bool { return endOf(&d) >= sim.Time(firstRenewal) })
+// mayShowRenewedLogin reports whether a program may show a router a login that it has renewed. Any program does if a
+// directive is still at work when its first login is due. The Go SDK also renews it at each call of Authenticate
+// (ziti/ziti.go), which may come before its first bind, as in ziti#2584.
+func mayShowRenewedLogin(p *plan.Plan) bool {
+	isSignedGoClient := func(s plan.SDKs) bool {
+		c, err := model.ParseClient(cmp.Or(s.Client, "sdk-golang"))
+		return s.Legacy == "" && err == nil && c.Kind == model.GoClient
+	}
+	return slices.ContainsFunc(p.SDKs, isSignedGoClient) ||
+		slices.ContainsFunc(p.Steps, func(d plan.Directive) bool { return endOf(&d) >= sim.Time(firstRenewal) })
 }
 
 func uses(p *plan.Plan, verbs ...string) bool {

@@ -39,6 +39,12 @@ func hasFact(version, id string) bool {
 	return f.Has(version)
 }
 
+// mayHaveFact reports whether a version has a fact, or is one that the model covers and that was not read for it.
+func mayHaveFact(version, id string) bool {
+	f := facts.Of(id)
+	return f.Has(version) || !f.WasRead(version) && !facts.Older(version, facts.OldestRead("ziti"))
+}
+
 // A history observes a replay, and records the processes of controllers and routers.
 type history struct {
 	plan        *plan.Plan

@@ -13,7 +13,7 @@ func listCommand() *cobra.Command {
 		Use:   "list",
 		Short: "List scenarios, versions, properties, bugs, suspects, clients, reports, faults and settings",
 		Example: `  gyre list scenarios
-  gyre list settings
+  gyre list faults openziti
   gyre list bugs S24 B01
   gyre list versions 1.6.8
   gyre list algorithms --json`,
@@ -31,6 +31,9 @@ func listCommand() *cobra.Command {
 			Example: "  gyre list " + l.Name + "\n  gyre list " + l.Name + " --json",
 			Args:    cobra.ArbitraryArgs,
 			RunE: func(cmd *cobra.Command, names []string) error {
+				if len(names) == 0 && !asJSON {
+					return l.PrintAll(cmd.OutOrStdout())
+				}
 				items, err := l.Select(names)
 				if err != nil {
 					return err

@@ -137,8 +137,11 @@ func parseAlgorithmOrVersion(name string, set []string, notes io.Writer) (model.
 	version := strings.TrimPrefix(strings.TrimPrefix(name, "ziti-"), "v")
 	// Around returns the neighbours of a version that was never released, and nil for any other.
 	if nearest := runreport.Around(version, model.Older); nearest != nil {
-		return model.Algorithm{}, cli.Usage("--algorithm: there is no OpenZiti %s (the nearest are %s)", version,
-			strings.Join(nearest, " and "))
+		help := "the nearest are " + strings.Join(nearest, " and ")
+		if named, ok := model.LookupAlgorithm("ziti-" + version); ok {
+			help += "; for the model of its prerelease, write -a " + named.Name
+		}
+		return model.Algorithm{}, cli.Usage("--algorithm: there is no OpenZiti %s (%s)", version, help)
 	}
 	const indent = 2
 	fmt.Fprint(notes, cli.Hang(note, cli.Width(cli.PageWidth), indent))

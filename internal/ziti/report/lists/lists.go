@@ -12,7 +12,6 @@ import (
 	"gyre/checker"
 	"gyre/internal/cli"
 	"gyre/internal/display"
-	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/ziti/catalogue"
 	"gyre/internal/ziti/report/runreport"
 	"gyre/model"
@@ -29,6 +28,7 @@ type Item struct {
 	*bugItem
 
 	issues   []string    // further names by which it can be selected, as in ziti#1936
+	subjects []string    // of a directive: the kinds of scenario that have it, by which it can be selected too
 	versions facts.Range // the versions that it stands for, if it is a range of them
 	isHelp   bool        // it is text to read, and so is wrapped even in a pipe
 }
@@ -54,6 +54,21 @@ func All() []List {
 			listDirectives},
 		{"settings", "parameters for --set and a scenario's set, with their defaults", Settings},
 	}
+}
+
+// PrintAll writes the whole list for people. Where that would be too long, it writes less than Print does.
+func (l List) PrintAll(w io.Writer) error {
+	const asJSON = false
+	switch l.Name {
+	case "faults":
+		return printDirectives(w, l.Items())
+	case "clients":
+		if err := Print(w, l.Items(), asJSON); err != nil {
+			return err
+		}
+		return printClientsRead(w)
+	}
+	return Print(w, l.Items(), asJSON)
 }
 
 // Print writes items as a table, or as one JSON object per line. The table omits the name of an item if its usage
@@ -139,10 +154,21 @@ func listVersions() []Item {
 func listClientBugs() []Item {
 	var items []Item
 	for _, f := range model.ClientCatalogue() {
-		text := withIssue(f.What, f.Issue) + ", " + f.Versions
+		fact := facts.Of(f.ID)
+		text := withIssue(f.What, f.Issue) + ", " + f.Versions + " Read since " + fact.OldestRead() + "."
 		items = append(items, Item{Name: f.ID, Form: f.In[0].Client, Text: text, issues: issuesIn(f.Issue)})
 	}
 	return items
+}
+
+// printClientsRead says which versions of each client were read.
+func printClientsRead(w io.Writer) error {
+	var rows [][]string
+	for _, program := range model.ClientPrograms() {
+		rows = append(rows, []string{"  " + program, facts.OldestRead(program) + " to " + facts.Read(program).Newest})
+	}
+	_, err := fmt.Fprintf(w, "\nThese versions were read. With any other, a pass is not known:\n%s", cli.Align(rows, nil))
+	return err
 }
 
 // withIssue appends the upstream issue to a text, if there is one.
@@ -183,28 +209,6 @@ func Properties() []Item {
 	var items []Item
 	for _, p := range checker.AllProperties() {
 		items = append(items, Item{Name: p.Name, Form: p.Mode.String(), Text: p.Why})
-	}
-	return items
-}
-
-// listDirectives lists the directives of the two scenario languages: first those for real programs, and then those that
-// only the model of OpenZiti has. The text of each begins with its language, unless both have the directive with the
-// same form and meaning.
-func listDirectives() []Item {
-	var items []Item
-	modelOnly := plan.Directives() // the loop removes those that real programs have too
-	for _, d := range scenario.Directives() {
-		usage, text := d[0], d[1]
-		if i := slices.IndexFunc(modelOnly, func(h plan.Help) bool { return h.Usage == usage && h.Text == text }); i >= 0 {
-			modelOnly = slices.Delete(modelOnly, i, i+1)
-		} else {
-			text = "Real programs. " + text
-		}
-		verb := strings.Fields(strings.TrimPrefix(usage, "TIME "))[0]
-		items = append(items, Item{Name: verb, Form: usage, Text: text, isHelp: true})
-	}
-	for _, d := range modelOnly {
-		items = append(items, Item{Name: d.Verb, Form: d.Usage, Text: "OpenZiti. " + d.Text, isHelp: true})
 	}
 	return items
 }
@@ -257,6 +261,9 @@ func describeBug(bug *model.BugInfo) string {
 	// Package facts knows the real versions that have the bug. f.In is the program that they are versions of.
 	if f := facts.Of(bug.Bug.String()); f.In != "" {
 		text += "; versions of " + f.In + ": " + strings.TrimSuffix(f.Versions(), ".")
+		if f.ReadSince != "" {
+			text += "; read since " + f.ReadSince
+		}
 	}
 	if canBeSwitchedOn := len(bug.Releases) > 0; canBeSwitchedOn {
 		text += "; a switch in " + bug.SwitchedIn()

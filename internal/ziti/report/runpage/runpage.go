@@ -3,11 +3,13 @@ package runpage
 
 import (
 	"slices"
+	"strings"
 
 	"gyre/checker/ledger"
 	"gyre/checker/verdict"
 	"gyre/internal/report/page"
 	"gyre/internal/report/recording"
+	"gyre/internal/ziti/coldstart"
 	"gyre/internal/ziti/doubt"
 	"gyre/internal/ziti/explanation"
 	"gyre/internal/ziti/report/clusterrecording"
@@ -38,7 +40,11 @@ func Build(outcomes []runreport.Run, repeat string) *page.Report {
 			recorder = clusterrecording.RecordCluster(cfg, chooseDetail(o.Outcome, eventsKept/len(outcomes)))
 			return recorder
 		}, nil)
-		report.Runs = append(report.Runs, page.Run{Name: o.Algorithm.Label(), Verdicts: doubtedVerdicts(o.Outcome, violated),
+		verdicts := doubtedVerdicts(o.Outcome, violated)
+		for _, note := range runreport.StepsNotDone(o.Outcome) {
+			verdicts[0].Text = strings.TrimSuffix(verdicts[0].Text, ".") + ". " + note
+		}
+		report.Runs = append(report.Runs, page.Run{Name: o.Algorithm.Label(), Verdicts: verdicts,
 			Playback: recorder.Run(sim.Time(o.Virtual))})
 	}
 	return report
@@ -151,6 +157,9 @@ func pageVerdict(o *play.Outcome, v *verdict.Verdict) page.Verdict {
 	if v.Rung != verdict.None {
 		p.Rung, p.Proof = v.Rung.String(), v.Rung.Proof()
 	}
-	p.Explanation = explanation.Explain(v, o.Names)
+	p.Explanation = explanation.WithCause(v, o.Names)
+	if early := coldstart.Of(o, v); early != nil {
+		p.Text += ". " + strings.TrimSuffix(early.String(), ".")
+	}
 	return p
 }

@@ -82,7 +82,7 @@ func (r *Report) printDispute(o Run, v *verdict.Verdict, d *verdict.Dispute) {
 	terminator := play.Subject(o.Names, v.Subject)
 	text := fmt.Sprintf("%s, %s, %s: %s", o.Algorithm.Label(), terminator, cli.Paint(r.Color, cli.Bold, d.Class), d.Why)
 	fmt.Fprintf(r.W, "dispute  %s", cli.Hang(text, cli.Width(cli.Unlimited), len("dispute  ")))
-	r.printSteps(explanation.Cycle(v, o.Names))
+	r.printSteps(explanation.WithCause(v, o.Names))
 	if r.Verbose {
 		fmt.Fprintf(r.W, "\n%s", d.Mermaid())
 	}

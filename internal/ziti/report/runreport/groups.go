@@ -46,17 +46,16 @@ func (r *Report) printSummary() {
 		r.printOutcomes(groups)
 		r.printDoubts(groups)
 	}
-	if r.Verbose {
-		return
-	}
+	r.printStepsNotDone()
 	for _, g := range groups {
 		nothingFails := !groups[0].Fails // failures come first
-		if g.Fails || nothingFails {
+		if !r.Verbose && (g.Fails || nothingFails) {
 			r.printGroup(g)
 		}
+		r.printEarlyFailure(g)
 	}
 	// A Dispute is the explanation of such a loop.
-	if i := slices.IndexFunc(groups, func(g *runGroup) bool { return g.Main.Dispute != nil }); i >= 0 {
+	if i := slices.IndexFunc(groups, func(g *runGroup) bool { return g.Main.Dispute != nil }); i >= 0 && !r.Verbose {
 		r.printCycle(groups[i])
 	}
 }
@@ -291,13 +290,17 @@ func (g *runGroup) violates(property string) bool {
 const maxCycleLines = 8
 
 // printCycle prints what each node did in one cycle of a group's spin (an endless loop that creates and deletes a
-// terminator), in at most maxCycleLines lines.
+// terminator), after the stale answer that has started it, in at most maxCycleLines lines.
 func (r *Report) printCycle(g *runGroup) {
 	turns := g.Main.Dispute.Turns // Each turn of the cycle is one step of one node.
 	omitIDs := countTerminatorsIn(turns) == 1
-	fmt.Fprintf(r.W, "\nOne cycle of the spin in %s:\n", g.name)
-	cycle := explanation.Cycle(&g.Main, r.Plan.Names())
+	heading := "One cycle of the spin in " + g.name
 	var steps []explain.Step
+	if cause, ok := explanation.StaleAnswer(&g.Main, r.Plan.Names()); ok {
+		heading, steps = heading+", after its cause", append(steps, cause)
+	}
+	fmt.Fprintf(r.W, "\n%s:\n", heading)
+	cycle := explanation.Cycle(&g.Main, r.Plan.Names())
 	for i, step := range cycle.Steps {
 		// These words are for people who do not know the code.
 		if actions := describeActions(&turns[i], omitIDs); len(actions) > 0 && len(steps) < maxCycleLines {

@@ -7,6 +7,7 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/explain"
+	"gyre/internal/ziti/coldstart"
 	"gyre/internal/ziti/doubt"
 	"gyre/internal/ziti/explanation"
 	"gyre/model"
@@ -36,6 +37,7 @@ type RunJSON struct {
 	Diverged  string        `json:"diverged,omitempty"`
 	Judged    []string      `json:"judged"` // properties that had something to judge in this run
 	Skipped   []string      `json:"skipped"`
+	Idle      []string      `json:"idle,omitempty"` // steps that changed nothing, and why
 	Creates   uint64        `json:"creates"`
 	Deletes   uint64        `json:"deletes"`
 	Causes    uint64        `json:"causes"`
@@ -103,6 +105,25 @@ type verdictJSON struct {
 	Dispute  *disputeJSON `json:"dispute,omitempty"`
 
 	Explanation *explain.Explanation `json:"explanation,omitempty"` // the cycle or the chain, as all subjects have it
+	Early       *earlyJSON           `json:"before_first_step,omitempty"`
+}
+
+// earlyJSON says that a violation has begun before the first step of the scenario.
+type earlyJSON struct {
+	FromMS int64  `json:"from_ms"`
+	Bug    string `json:"bug,omitempty"`
+	Text   string `json:"text"`
+}
+
+func toEarlyJSON(f *coldstart.Failure) *earlyJSON {
+	if f == nil {
+		return nil
+	}
+	j := &earlyJSON{FromMS: sim.Duration(f.From).Milliseconds(), Text: f.String()}
+	if f.Bug != nil {
+		j.Bug = f.Bug.String()
+	}
+	return j
 }
 
 type linkJSON struct {
@@ -121,6 +142,23 @@ type disputeJSON struct {
 	Closed  bool       `json:"closed"`
 	Turns   []turnJSON `json:"turns"`
 	Mermaid string     `json:"mermaid"`
+	Stale   *staleJSON `json:"stale_answer,omitempty"`
+}
+
+// staleJSON is the answer that has started a spin: that the session of a router has ended.
+type staleJSON struct {
+	AtMS   int64  `json:"at_ms"`
+	From   string `json:"from"`   // the controller that did not know the session
+	To     string `json:"to"`     // the router
+	Issuer string `json:"issuer"` // the controller that knew it
+}
+
+func toStaleJSON(a *verdict.StaleAnswer, names *model.Names) *staleJSON {
+	if a == nil {
+		return nil
+	}
+	name := func(node sim.NodeID) string { return names.Name(sim.Nodes, uint64(node)) }
+	return &staleJSON{AtMS: sim.Duration(a.At).Milliseconds(), From: name(a.From), To: name(a.To), Issuer: name(a.Issuer)}
 }
 
 type turnJSON struct {
@@ -148,7 +186,7 @@ func (r *Report) printJSON(o Run, doubts []doubt.Doubt) error {
 		Bugs:    toStrings(o.Algorithm.Switches().OfKind(model.KnownBug, model.UpstreamFix).List()),
 		Without: toStrings(o.Algorithm.Switches().OfKind(model.MissingCure, model.SuspectFix).List()),
 		Judged:  o.Report.Judged(), Verdicts: []verdictJSON{}, Diverged: o.Diverged,
-		Skipped: append([]string{}, o.Skipped...),
+		Skipped: append([]string{}, o.Skipped...), Idle: o.Idle,
 		Creates: o.Report.Creates, Deletes: o.Report.Deletes, Causes: o.Report.Causes,
 		Churn:  json.Number(fmt.Sprintf("%d.%03d", o.Report.Churn/1000, o.Report.Churn%1000)),
 		Events: o.Events, VirtualMS: o.Virtual.Milliseconds(), Digest: fmt.Sprintf("%016x", o.Digest),
@@ -160,6 +198,7 @@ func (r *Report) printJSON(o Run, doubts []doubt.Doubt) error {
 		v := &o.Report.Verdicts[i]
 		j.Verdicts = append(j.Verdicts, toVerdictJSON(v, o.Names))
 		j.Verdicts[i].Status = doubt.Status(v, doubts).String()
+		j.Verdicts[i].Early = toEarlyJSON(coldstart.Of(o.Outcome, v))
 	}
 	for _, d := range doubts {
 		j.Doubts = append(j.Doubts, "run "+d.RunAs+"; "+d.Why)
@@ -259,7 +298,8 @@ func (j *verdictJSON) setEvidence(v *verdict.Verdict) {
 // toDisputeJSON converts d, one cycle of a loop that keeps creating and deleting a terminator, to its JSON form,
 // with node names instead of ids.
 func toDisputeJSON(d *verdict.Dispute, names *model.Names) *disputeJSON {
-	j := &disputeJSON{Class: d.Class, Why: d.Why, Closed: d.Closed, Mermaid: d.Mermaid(), Turns: []turnJSON{}}
+	j := &disputeJSON{Class: d.Class, Why: d.Why, Closed: d.Closed, Mermaid: d.Mermaid(),
+		Stale: toStaleJSON(d.Stale, names), Turns: []turnJSON{}}
 	for i := range d.Turns {
 		t := &d.Turns[i]
 		turn := turnJSON{AtMS: sim.Duration(t.At).Milliseconds(), Node: t.Party, Read: t.Read, Version: t.Version,

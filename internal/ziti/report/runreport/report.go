@@ -147,16 +147,14 @@ func (r *Report) printTable() {
 	fmt.Fprintf(r.W, "\n%s\n", cli.Align(runs, r.paintHead))
 }
 
-// printCaveats prints what limits the results: skipped or ineffective directives, unchecked properties,
-// differences between a version and its model, client bugs, and algorithms that could not run.
+// printCaveats prints what limits the results: unchecked properties, differences between a version and its model,
+// client bugs, and algorithms that could not run.
 func (r *Report) printCaveats() {
-	r.printPerRun("skipped", func(o Run) []string { return display.Directives(o.Skipped) })
-	r.printPerRun("idle", func(o Run) []string { return display.Directives(o.Idle) })
-	r.printPerRun("unjudged", r.uncheckedWarning)
-	r.printPerRun("checked", r.secondOpinion) // what a second checker makes of a violation of linearizability
-	r.printFixed()                            // versions that have fixed a bug which the model still has
+	r.printPerRun("unjudged", r.Runs, r.uncheckedWarning)
+	r.printSecondOpinions()
+	r.printFixed() // versions that have fixed a bug which the model still has
 	r.printClientFault()
-	r.printPerRun("note", r.notes)
+	r.printPerRun("note", r.Runs, r.notes)
 	if own := r.Plan.OwnVersion(); own != "" && r.Chosen != "all" && r.Chosen != own { // Chosen is the value of -a
 		fmt.Fprintln(r.W, "note     the scenario names the version of every node, so -a changes nothing")
 	}
@@ -189,17 +187,17 @@ func (r *Report) Playable(all []play.Options) []play.Options {
 	return playable
 }
 
-// printPerRun prints remarks about the runs, each under the label head. texts returns the remarks about one run. A
+// printPerRun prints remarks about runs, each under the label head. texts returns the remarks about one run. A
 // remark that several runs share is printed once, after the names of their algorithms.
-func (r *Report) printPerRun(head string, texts func(o Run) []string) {
+func (r *Report) printPerRun(head string, runs []Run, texts func(o Run) []string) {
 	var order []string
 	algorithmsByText := map[string][]string{}
-	for _, o := range r.Runs {
+	for _, o := range runs {
 		for _, text := range texts(o) {
 			if algorithmsByText[text] == nil {
 				order = append(order, text)
 			}
-			algorithmsByText[text] = append(algorithmsByText[text], o.Algorithm.Label())
+			algorithmsByText[text] = appendNew(algorithmsByText[text], o.Algorithm.Label())
 		}
 	}
 	for _, text := range order {

@@ -60,10 +60,11 @@ func TestEachCaveatIsPrintedOnceWithTheRunsThatHaveIt(t *testing.T) {
 	r := reportOf(old, middle, recent)
 	r.Verbose = true // Otherwise the report also warns that these runs have no verdicts.
 	r.skippedRuns = "ziti-gossip: it has no log"
-	wantPrinted(t, r, r.printCaveats,
+	wantPrinted(t, r, r.printStepsNotDone,
 		"skipped ziti-1.0.0: line 3",
 		"idle ziti-1.0.0, ziti-2.1.0: line 4",
-		"idle ziti-1.4.0: line 5",
+		"idle ziti-1.4.0: line 5")
+	wantPrinted(t, r, r.printCaveats,
 		"checked ziti-1.4.0: porcupine ran out of budget, so only Gyre's own checker",
 		"says that the history is not linearizable",
 		"checked ziti-2.1.0: porcupine confirms that the history is not linearizable",
