@@ -41,7 +41,7 @@ func (r *Report) Print(w io.Writer) {
 	}
 	say("No run has reached %d of %s:", len(r.Unreached), cli.Plural(r.Changed, "changed statement"))
 	printStatements(w, r.Unreached, width)
-	if r.Repeated < r.Seeds {
+	if r.isPartial() {
 		say("To measure this, Gyre has repeated %d of the %d seeds. The others may reach more.", r.Repeated, r.Seeds)
 	}
 	for _, a := range r.Alternatives {
@@ -94,7 +94,7 @@ func (r *Report) Facts() (facts [][2]string) {
 		}
 		text += ": " + cli.Few(slices.Compact(places))
 	}
-	if len(r.Unreached) > 0 && r.Repeated < r.Seeds {
+	if r.isPartial() {
 		text += fmt.Sprintf(" (measured with %d of the %d seeds)", r.Repeated, r.Seeds)
 	}
 	facts = append(facts, [2]string{title, text})

@@ -79,7 +79,8 @@ func Measure(ctx context.Context, change *gitbase.Change, s Subject) *Report {
 // Try adds an alternative to the report if its runs execute a statement that neither the campaign nor an earlier
 // alternative reaches. It does not start the runs if there is no such statement.
 func (r *Report) Try(name, command string, runs iter.Seq2[Coverage, error]) error {
-	open := slices.DeleteFunc(slices.Clone(r.Unreached), func(s Statement) bool { return r.reachedBy(s) != "" })
+	hasAlternative := func(s Statement) bool { return r.alternativeFor(s).Name != "" }
+	open := slices.DeleteFunc(slices.Clone(r.Unreached), hasAlternative)
 	if len(open) == 0 {
 		return nil
 	}
@@ -94,14 +95,17 @@ func (r *Report) Try(name, command string, runs iter.Seq2[Coverage, error]) erro
 	return err
 }
 
-// reachedBy returns the name of the alternative that executes a statement, or "".
-func (r *Report) reachedBy(s Statement) string {
+// isPartial reports whether seeds that have not been repeated may reach some of r.Unreached.
+func (r *Report) isPartial() bool { return len(r.Unreached) > 0 && r.Repeated < r.Seeds }
+
+// alternativeFor returns the alternative that executes a statement, or the zero value.
+func (r *Report) alternativeFor(s Statement) Alternative {
 	for _, a := range r.Alternatives {
 		if slices.Contains(a.Statements, s) {
-			return a.Name
+			return a
 		}
 	}
-	return ""
+	return Alternative{}
 }
 
 // changedStatements returns the changed statements in the packages that s selects.

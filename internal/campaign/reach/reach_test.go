@@ -2,6 +2,7 @@ package reach
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"iter"
 	"os"
@@ -197,6 +198,10 @@ v2 executes 1 of them. To search it:
   fuzz -a v2
 `)
 	check.Equal(t, "escape", strings.Contains(text.String(), "\x1b"), false)
+	encoded, err := json.Marshal(r)
+	check.Must(t, err)
+	check.Equal(t, "JSON", string(encoded), `{"changed":3,"unreached":[{"place":"a.go:1","code":"a(\u001b)","command":"fuzz -a v1"},`+
+		`{"place":"a.go:10","code":"a(\u001b)","command":"fuzz -a v2"}],"partial":true}`)
 	check.Equal(t, "fact", r.Facts()[0][1], "2 of 3: a.go:1, a.go:10 (measured with 5 of the 9 seeds)")
 }
 

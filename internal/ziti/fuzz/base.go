@@ -65,6 +65,7 @@ type comparer struct {
 	mu      sync.Mutex // held while the base is built or a batch of seeds runs, so that neither is done twice
 	dir     string     // for temporary files; empty until the base is needed
 	program string
+	env     []string    // additions to its environment
 	err     error       // why the base cannot be used
 	samples [][2]causes // by seed, from the first of the campaign: those of the change and those of the base
 
@@ -115,6 +116,7 @@ func (c *comparer) run(ctx context.Context, args ...string) ([]byte, error) {
 	var problems bytes.Buffer
 	cmd := exec.CommandContext(ctx, c.program, args...)
 	cmd.Dir, cmd.Stderr = c.dir, &problems
+	cmd.Env = append(cmd.Environ(), c.env...)
 	output, err := cmd.Output()
 	if code := cmd.ProcessState.ExitCode(); code < 0 || code == exitBadUsage || code > exitInternalError {
 		return nil, fmt.Errorf("its gyre %s fails: %s", args[0], guilty.FirstProblem(problems.Bytes(), err))

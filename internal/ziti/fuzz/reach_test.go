@@ -13,7 +13,7 @@ import (
 	"gyre/sim"
 )
 
-var reach = flag.Uint64("gyre.reach", 1000, "plans of each campaign in BenchmarkReach")
+var reachFlag = flag.Uint64("gyre.reach", 1000, "plans of each campaign in BenchmarkReach")
 
 // BenchmarkReach measures which share of all states of a small scenario campaigns reach. Their runs have other times
 // and ids, so states count as equal if their outlines are.
@@ -36,7 +36,7 @@ func BenchmarkReach(b *testing.B) {
 	b.Logf("%d states with %d outlines", all.States, len(states))
 	for _, strategy := range []string{"portfolio", "coverage", "sweep"} {
 		seen := map[uint64]int{}
-		c := Config{Algorithms: []model.Algorithm{a}, First: 1, Count: *reach, Workers: 1, Strategy: strategy,
+		c := Config{Algorithms: []model.Algorithm{a}, First: 1, Count: *reachFlag, Workers: 1, Strategy: strategy,
 			Scenario: p, Shrink: -1}
 		c.runPlan = func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
 			watch := newOutline(seen)

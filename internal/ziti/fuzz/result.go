@@ -7,6 +7,7 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/campaign"
+	"gyre/internal/campaign/reach"
 	"gyre/internal/finding"
 	"gyre/internal/ziti/attribution"
 	"gyre/internal/ziti/baseline"
@@ -45,6 +46,8 @@ type Result struct {
 
 	Baseline    *Compared              // nil if the campaign was not compared with one
 	Regressions []*baseline.Regression // once the campaign has ended; Verdict has their findings
+
+	Reach *reach.Report // see MeasureReach; nil unless the change has statements that runs may execute
 
 	Resumed uint64 // seeds that an earlier run of the campaign had finished
 	Foreign uint64 // those of them that only another build of Gyre has run

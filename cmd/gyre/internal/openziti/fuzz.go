@@ -3,6 +3,7 @@ package openziti
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -136,6 +137,10 @@ func (f *FuzzFlags) runCampaign(cmd *cobra.Command, config fuzz.Config, base *gi
 		begin := func() { printer.Pending(cmd.ErrOrStderr(), result) }
 		result.FindGuiltyHunks(ctx, guilty.Options{Base: base, Progress: show, Begin: begin})
 	}
+	if err == nil && base != nil {
+		printer.Live.Show(func() string { return "checking which changed statements the runs have reached" })
+		result.MeasureReach(ctx, &config, base, func(release string) string { return withRelease(cmd, release) })
+	}
 	printer.Live.Clear()
 	if result == nil {
 		return cli.Exit(cli.BadUsage, err)
@@ -156,6 +161,14 @@ func (f *FuzzFlags) runCampaign(cmd *cobra.Command, config fuzz.Config, base *gi
 		fuzzreport.CI(report, result, &config)
 	}
 	return f.CI.Finish(report, exitErr)
+}
+
+// withRelease returns the user's command with another release. It leaves out the flags that may not fit that one, and
+// those that would continue this campaign or accept its findings.
+func withRelease(cmd *cobra.Command, release string) string {
+	dropped := []string{"algorithm", "bug", "without", "holds", "resume", "accept"}
+	flags := command.GivenFlags(cmd, func(name string) bool { return !slices.Contains(dropped, name) })
+	return command.Line([]string{"fuzz", "-a", release}, flags)
 }
 
 // campaignExit returns the error that sets the exit code. The findings decide it, unless err has ended the campaign.

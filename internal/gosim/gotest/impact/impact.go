@@ -117,7 +117,7 @@ func impactOn(p *build.Package, before, after *pkg, change *gitbase.Change) Impa
 	}
 	oldSetup, setup := old.setUp(), current.setUp()
 	if oldSetup.affected || setup.affected || !slices.Equal(oldSetup.initOrder(), setup.initOrder()) {
-		return Impact{Reason: "it can affect initialization or TestMain"}
+		return Impact{Reason: "the change can affect their initialization or TestMain"}
 	}
 	var impact Impact
 	for _, name := range p.Selected {

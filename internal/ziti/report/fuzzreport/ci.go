@@ -79,6 +79,7 @@ func addCampaignFacts(report *ci.Report, r *fuzz.Result, c *fuzz.Config) {
 	if text := compared(r, c); text != "" {
 		report.Facts = append(report.Facts, [2]string{"baseline", text})
 	}
+	report.Facts = append(report.Facts, r.Reach.Facts()...)
 	if r.Foreign > 0 {
 		report.Facts = append(report.Facts, [2]string{"seeds run only by another build", fmt.Sprint(r.Foreign)})
 	}

@@ -8,6 +8,7 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/campaign"
+	"gyre/internal/campaign/reach"
 	"gyre/internal/explain"
 	"gyre/internal/finding"
 	"gyre/internal/ziti/baseline"
@@ -63,6 +64,8 @@ type Campaign struct {
 	Baseline *fuzz.Compared    `json:"baseline,omitempty"` // what was compared with one
 	Risen    []baseline.Rise   `json:"risen,omitempty"`    // what is more frequent than there; findings has their causes
 
+	Reach *reach.Report `json:"reach,omitempty"` // with --base, which changed statements the runs have executed
+
 	Problems   []campaign.Problem `json:"problems,omitempty"`   // what the campaign owed and has not done
 	Unaccepted []string           `json:"unaccepted,omitempty"` // files of earlier campaigns that nobody has accepted
 	Foreign    uint64             `json:"foreign,omitempty"`    // seeds that only another build of Gyre has run
@@ -93,7 +96,7 @@ func (p *Printer) Encode(r *fuzz.Result) error {
 		Coverage: r.Coverage, Curve: append([]int{}, r.Curve...), New: r.News(), Known: []findingJSON{},
 		Interrupted: r.Verdict.Interrupted, Diverged: r.Diverged, WallMS: r.Wall.Milliseconds(), Findings: r.Verdict.Findings,
 		Problems: r.Verdict.Problems, Unaccepted: r.Unaccepted, Foreign: r.Foreign,
-		Kinds: map[string]uint64{}, Baseline: r.Baseline,
+		Kinds: map[string]uint64{}, Baseline: r.Baseline, Reach: r.Reach,
 	}
 	for _, kind := range fuzz.Kinds() {
 		j.Kinds[kind] = r.Kinds[kind]

@@ -220,6 +220,10 @@ func (p *Printer) Summary(r *fuzz.Result) {
 	if problems := campaign.Summary(p.problems(r), cli.Width(cli.PageWidth)); problems != "" {
 		fmt.Fprintf(p.Out, "\n%s", problems)
 	}
+	if r.Reach != nil {
+		fmt.Fprintln(p.Out)
+		r.Reach.Print(p.Out)
+	}
 	p.printNext(r)
 }
 
