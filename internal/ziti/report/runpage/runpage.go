@@ -41,9 +41,7 @@ func Build(outcomes []runreport.Run, repeat string) *page.Report {
 			return recorder
 		}, nil)
 		verdicts := doubtedVerdicts(o.Outcome, violated)
-		for _, note := range runreport.StepsNotDone(o.Outcome) {
-			verdicts[0].Text = strings.TrimSuffix(verdicts[0].Text, ".") + ". " + note
-		}
+		verdicts[0].More = strings.TrimSpace(strings.Join(append(runreport.StepsNotDone(o.Outcome), verdicts[0].More), " "))
 		report.Runs = append(report.Runs, page.Run{Name: o.Algorithm.Label(), Verdicts: verdicts,
 			Playback: recorder.Run(sim.Time(o.Virtual))})
 	}
@@ -159,7 +157,7 @@ func pageVerdict(o *play.Outcome, v *verdict.Verdict) page.Verdict {
 	}
 	p.Explanation = explanation.WithCause(v, o.Names)
 	if early := coldstart.Of(o, v); early != nil {
-		p.Text += ". " + strings.TrimSuffix(early.String(), ".")
+		p.More = strings.TrimSpace(early.String() + " " + p.More)
 	}
 	return p
 }
