@@ -71,6 +71,12 @@ func LastCommit(ctx context.Context, path string) (*Base, error) {
 	if err != nil || commit == "" {
 		return nil, fmt.Errorf("no commit has %s", filepath.Base(path))
 	}
+	if pathspec != nil { // The oldest commit of a shallow clone seems to add every file.
+		_, noParent := git(ctx, dir, nil, "rev-parse", "--verify", "--quiet", commit+"^")
+		if shallow, _ := git(ctx, dir, nil, "rev-parse", "--is-shallow-repository"); shallow == "true" && noParent != nil {
+			return nil, fmt.Errorf("this shallow clone lacks the history of %s (run git fetch --unshallow)", pathspec[0])
+		}
+	}
 	return &Base{Commit: commit, root: filepath.FromSlash(root)}, nil
 }
 

@@ -83,6 +83,12 @@ func TestLastCommitIsTheOneThatHasChangedAFile(t *testing.T) {
 	if _, err := LastCommit(t.Context(), "sub/new"); err == nil || err.Error() != "no commit has new" {
 		t.Errorf("got %v", err)
 	}
+	clone := filepath.Join(t.TempDir(), "clone")
+	run(t, "clone", "--depth=1", "--no-local", ".", clone)
+	_, err := LastCommit(t.Context(), filepath.Join(clone, ".gitattributes"))
+	if err == nil || !strings.Contains(err.Error(), "git fetch --unshallow") {
+		t.Errorf("in a shallow clone, got %v", err)
+	}
 	t.Setenv("PATH", "")
 	if _, err := LastCommit(t.Context(), "."); err == nil || err.Error() != "git is not installed" {
 		t.Errorf("got %v", err)
