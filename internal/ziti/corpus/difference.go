@@ -2,6 +2,7 @@ package corpus
 
 import (
 	"bytes"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -20,11 +21,18 @@ type Difference struct {
 	Same     int    // the number of recorded lines before it
 }
 
-// Lines returns the lines of the difference, each after the run that has it.
+// storedLine matches a line of a stored trace: its time, node and mark, its text, and the peer, which may be missing.
+var storedLine = regexp.MustCompile(`^(\s*\S+\s+\S+\s+\S )(.*?)(\s\s.*)?$`)
+
+// Lines returns the lines of the difference as gyre trace words them, each after the run that has it.
 func (d Difference) Lines() (lines []string) {
-	for _, side := range [][2]string{{"recorded:", d.Was}, {"now:     ", d.Now}} {
-		if side[1] != "" {
-			lines = append(lines, side[0]+" "+strings.Join(strings.Fields(side[1]), " "))
+	for _, side := range [][2]string{{"recorded: ", d.Was}, {"now:      ", d.Now}} {
+		line := side[1]
+		if m := storedLine.FindStringSubmatch(line); m != nil {
+			line = m[1] + trace.Plain(m[2]) + m[3]
+		}
+		if line != "" {
+			lines = append(lines, side[0]+eventOf(line))
 		}
 	}
 	return lines

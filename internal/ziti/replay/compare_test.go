@@ -52,6 +52,13 @@ func TestOnlyEventsOfOneRunAreQuotedAsTheDifference(t *testing.T) {
 	}
 }
 
+func TestDifferenceIsWordedAsInATrace(t *testing.T) {
+	d := corpus.Difference{Now: "   34.021s  rtr1  > hang up                 to ctl1"}
+	if got, want := d.Lines(), []string{"now:      34.021s rtr1 > closes the connection to ctl1"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
 func TestRecordedViolationMayEndInAFaultOrALimit(t *testing.T) {
 	for property, outcome := range map[string]*play.Outcome{
 		verdict.Fault: {Fault: &sim.Fault{}}, "no-spin": {Limit: &sim.Limit{}},
