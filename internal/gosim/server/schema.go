@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"gyre/internal/safefile"
+	"gyre/internal/textfile"
 )
 
 // A Script is SQL that Postgres runs when it creates its database.
@@ -30,6 +31,9 @@ var (
 	concurrently = regexp.MustCompile(`(?i)\b(INDEX)\s+CONCURRENTLY\b`)
 	number       = regexp.MustCompile(`\d+`)
 )
+
+// maxScriptSize leaves room for a dump with test data.
+const maxScriptSize = 256 << 20
 
 // ReadSchema returns the scripts at a path relative to dir: a file, or the .sql files below a directory in the order of
 // their names and numbers. It leaves out what undoes a migration.
@@ -53,11 +57,11 @@ func ReadSchema(dir, path string) ([]Script, error) {
 	}
 	var scripts []Script
 	for _, name := range names {
-		text, err := os.ReadFile(filepath.Join(root, name))
+		text, err := textfile.Read(filepath.Join(root, name), maxScriptSize)
 		if err != nil {
-			return nil, err
+			return nil, fmt.Errorf("%s: %w", filepath.Join(path, name), safefile.Bare(err))
 		}
-		sql := dumpGuard.ReplaceAllString(undoSection.ReplaceAllString(string(text), ""), "")
+		sql := dumpGuard.ReplaceAllString(undoSection.ReplaceAllString(text, ""), "")
 		scripts = append(scripts, Script{filepath.Join(path, name), concurrently.ReplaceAllString(sql, "$1")})
 	}
 	return scripts, nil

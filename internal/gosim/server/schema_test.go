@@ -3,6 +3,7 @@ package server
 import (
 	"fmt"
 	"os"
+	"path/filepath"
 	"testing"
 	"testing/fstest"
 )
@@ -37,6 +38,18 @@ func TestReadSchemaKeepsWhatMigratesUpInOrder(t *testing.T) {
 		}
 		if got := fmt.Sprintf("%q %v", texts, err); got != want {
 			t.Errorf("%s: got %s, want %s", path, got, want)
+		}
+	}
+}
+
+func TestSchemaMayBeSavedAsWindowsDoes(t *testing.T) {
+	for name, text := range map[string]string{"bom.sql": "\ufeffSET;", "utf16.sql": "\xff\xfeS\x00E\x00T\x00;\x00"} {
+		dir := t.TempDir()
+		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o666); err != nil {
+			t.Fatal(err)
+		}
+		if scripts, err := ReadSchema(dir, name); err != nil || scripts[0].SQL != "SET;" {
+			t.Errorf("%s: got %q, %v", name, scripts, err)
 		}
 	}
 }
