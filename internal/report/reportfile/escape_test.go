@@ -98,8 +98,10 @@ func fill(v reflect.Value, text string) {
 func drawReport(t *rapid.T) (*ci.Report, filling) {
 	f, r := drawFilling(t), &ci.Report{}
 	fill(reflect.ValueOf(r).Elem(), f.String())
-	// As text, an explanation is cut to fit its columns. So it gets no marker, and must only do no harm.
+	// As text, an explanation and the guilty hunks are cut to fit their columns. So they get no marker, and must only do
+	// no harm.
 	fill(reflect.ValueOf(r.Cases[0].Explanation).Elem(), f.text)
+	fill(reflect.ValueOf(r.Cases[0].Finding.Blame).Elem(), f.text)
 	r.GitHubDir = "" // It is put in front of each path, and is no text for a reader.
 	r.Tests = rapid.Bool().Draw(t, "tests")
 	plain := r.Cases[0]
