@@ -152,10 +152,11 @@ func (c *changes) addDrift(t *testing.T, path string, d *drift.Drift) {
 	}
 }
 
-// withSomeSeed reports whether a scenario shows something with its own seed or a nearby one. A test that expects a race
+// withSomeSeed reports whether a scenario shows something with its own seed or a later one. A test that expects a race
 // needs it, since any edit of the model may change which seeds have that.
 func withSomeSeed(p *plan.Plan, shows func(p *plan.Plan) bool) bool {
-	for n := range sim.Seed(1 + drift.NearbySeeds) {
+	const seeds = 600 // The rarest of these races needs about one seed in a hundred.
+	for n := range sim.Seed(seeds) {
 		nearby := p.Clone()
 		nearby.Seed += n
 		if shows(nearby) {

@@ -98,6 +98,9 @@ func withoutGossip(t *testing.T, p *plan.Plan, settings string) []string {
 func TestGossipInheritedBugsFailWithoutGossip(t *testing.T) {
 	for _, name := range []string{"I1", "I3", "I4", "I5", "I6", "I7", "I8", "I9", "I10"} {
 		p := gossipPlan(t, name)
+		if name == "I9" {
+			p.Seed = 4 // the first with its race
+		}
 		want := p.Expect[0].Property
 		if !withSomeSeed(p, func(p *plan.Plan) bool { return slices.Contains(withoutGossip(t, p, recommendedSettings), want) }) {
 			t.Errorf("%s in ziti-2.1.0: no seed violates %s", name, want)

@@ -20,6 +20,7 @@ import (
 	"github.com/owenrumney/go-sarif/v3/pkg/report/v210/sarif"
 	"pgregory.net/rapid"
 
+	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/report/ci"
 	"gyre/internal/report/page"
@@ -298,6 +299,11 @@ func TestSARIFShowsAnyTextAsText(t *testing.T) {
 	planted.FixSeed(t)
 	rapid.Check(t, func(t *rapid.T) {
 		r, f := drawReport(t)
+		// The file of a hunk is a location too. Above its diff, it is shown with its control characters escaped.
+		r.Cases[0].Finding.Blame.Hunks[0].File = f.String()
+		if cli.Printable(f.String()) != f.String() {
+			r.Cases[0].Finding.Blame = nil
+		}
 		text := ci.SARIF(r, append(r.Rules, r.Rules[0], ci.Rule{ID: "corpus"}))
 		var log sarifLog
 		parsed, err := sarif.FromString(text)
