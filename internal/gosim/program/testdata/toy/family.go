@@ -25,7 +25,7 @@ var relatives = map[string]func(args []string){
 		fmt.Println("was stopped", time.Since(start) >= 20*pause)
 	},
 	"becomes": func([]string) {
-		fmt.Println(syscall.Exec(try(os.Executable()), []string{"toy", "family", "traps"}, os.Environ()))
+		fmt.Println(syscall.Exec(try(os.Executable()), []string{"toy", "family", "traps", "ready"}, os.Environ()))
 	},
 	"never reads":  func(args []string) { try(net.Dial("tcp4", args[0])); time.Sleep(time.Hour) },
 	"leaves data":  func(args []string) { try(net.Dial("tcp4", args[0])).Read(make([]byte, 1)); panic("enough") },
@@ -38,9 +38,12 @@ var relatives = map[string]func(args []string){
 		time.Sleep(10 * pause)
 		os.Exit(5)
 	},
-	"traps": func([]string) {
+	"traps": func(greetings []string) {
 		heard := make(chan os.Signal, 1)
 		signal.Notify(heard, syscall.SIGTERM)
+		for _, text := range greetings {
+			fmt.Println(text)
+		}
 		fmt.Println("trapped", <-heard)
 		os.Exit(6)
 	},
@@ -283,7 +286,9 @@ func familyEnds() {
 	} {
 		ends("itself,", relative("idle"), s)
 	}
-	ends("a successor,", relative("becomes"), syscall.SIGTERM)
+	successor := relative("becomes")
+	begin(successor).ReadString('\n') // On a busy machine, it can take long to set its handler.
+	fmt.Println("a successor traps it:", successor.Process.Signal(syscall.SIGTERM), successor.Wait())
 	ends("a tool,", exec.Command("sleep", "9"), syscall.SIGTERM)
 	ends("a shell,", exec.Command("sh", "-c", "sleep 9; echo"), syscall.SIGKILL)
 	for _, s := range []syscall.Signal{syscall.SIGUSR1, syscall.SIGALRM, syscall.SIGCHLD, syscall.SIGCONT} {
