@@ -2,16 +2,20 @@
 package corpus_test
 
 import (
+	"flag"
 	"strings"
 	"testing"
 
 	"gyre/internal/cli"
+	"gyre/internal/safefile"
 	"gyre/internal/ziti/corpus"
 	"gyre/internal/ziti/drift"
 	"gyre/internal/ziti/explanation"
 	"gyre/internal/ziti/replay"
 	"gyre/scenarios/corpusfile"
 )
+
+var update = flag.Bool("update", false, "accept the changes of recordings that still show their bugs")
 
 // TestCorpus replays each file in a subtest with its name. A regression test must pass or be accepted, and a recording
 // must show its bug. Whether its run is still the same is for TestReleasesAreFrozen in package scenarios to say.
@@ -59,6 +63,14 @@ func checkRecording(t *testing.T, path string, e *corpusfile.Entry) {
 		t.Errorf("%v.\nA recording must go on showing its bug. To find out why it does not: gyre replay corpus/%s", err, path)
 	case !strings.HasPrefix(corpus.TestName(path), e.Algorithm+"-"+e.Property+"-"):
 		t.Errorf("its name does not begin with its algorithm and its property, %s and %s", e.Algorithm, e.Property)
+	case d != nil && *update:
+		accepted, err := d.Accepted()
+		if err == nil {
+			err = safefile.Replace(path, accepted.String())
+		}
+		if err != nil {
+			t.Error(err)
+		}
 	case d != nil:
 		t.Log("its run has changed, and its verdict has not")
 	}
