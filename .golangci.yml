@@ -41,7 +41,7 @@ linters:
       checks: ["all", "-QF*", "-ST*"] # bugs and simplifications, not taste
   exclusions:
     rules:
-      - path: (_test\.go|internal/ziti/hostingtest/)
+      - path: (_test\.go|internal/ziti/testkit/hostingtest/)
         linters: [errcheck, errorlint, revive, unconvert]
       - path: model/catalogue\.go
         text: should have its own declaration # the numbers of bugs, ten to a line

@@ -9,7 +9,7 @@ test: ## a sample of everything
 	go test ./...
 
 race: ## the parts that use goroutines
-	go test -race ./cmd/gyre ./internal/ziti/fuzz ./internal/ziti/corpus
+	go test -race ./cmd/gyre/... ./internal/ziti/campaign/fuzz ./internal/ziti/campaign/corpus
 
 update: ## rewrite golden files and expectations, then look at git diff
 	go test ./scenarios ./internal/ziti/report/clustertrace ./cmd/gyre -update

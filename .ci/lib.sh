@@ -56,7 +56,7 @@ slow_packages() {
 # tested_modules DIR prints the modules below DIR that have tests. go test ./... leaves them out.
 tested_modules() {
 	local module
-	for module in $(git ls-files "$1/*/go.mod"); do
+	for module in $(git ls-files ":(glob)$1/*/go.mod"); do
 		[ -z "$(git ls-files "${module%go.mod}*_test.go")" ] || dirname "$module"
 	done
 }

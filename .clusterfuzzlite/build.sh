@@ -14,7 +14,7 @@ trap 'rm -rf "$work"' EXIT
 
 for target in parse corpus_file certificate plan event_log; do
 	go build -tags libfuzzer -buildmode c-archive -gcflags all=-d=libfuzzer -ldflags "-X main.target=$target" \
-		-o "$work/$target.a" ./internal/ziti/fuzztarget/libfuzzer
+		-o "$work/$target.a" ./internal/ziti/testkit/fuzztarget/libfuzzer
 	"$cxx" "${flags[@]}" "$engine" "$work/$target.a" -lpthread -o "$out/fuzz_$target"
 done
 

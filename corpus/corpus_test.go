@@ -8,10 +8,10 @@ import (
 
 	"gyre/internal/cli"
 	"gyre/internal/safefile"
-	"gyre/internal/ziti/corpus"
-	"gyre/internal/ziti/drift"
-	"gyre/internal/ziti/explanation"
-	"gyre/internal/ziti/replay"
+	"gyre/internal/ziti/campaign/corpus"
+	"gyre/internal/ziti/campaign/drift"
+	"gyre/internal/ziti/campaign/explanation"
+	"gyre/internal/ziti/campaign/replay"
 	"gyre/scenarios/corpusfile"
 )
 

@@ -1,39 +1,17 @@
-// Package docs embeds the scenarios that Gyre's manual refers to, so that an installed gyre command can run them
-// without a clone of the repository. The manual itself is the Markdown files in this directory.
+// Package docs once embedded the scenarios that the manual refers to. The manual is the Markdown files in this
+// directory.
+//
+// Deprecated: Use package [scenarios].
 package docs
 
-import (
-	"embed"
-	"io/fs"
-	"path"
-	"strings"
-)
+import "gyre/scenarios"
 
-//go:embed */*.txt suspects/scenes/*.txt
-var scenarios embed.FS
+// Scenario returns the text of the scenario at a path below docs, where earlier releases had it.
+//
+// Deprecated: Use [scenarios.AtPath].
+func Scenario(name string) (text string, ok bool) { return scenarios.AtPath(name) }
 
-// Scenario returns the text of the scenario at a path of the repository, such as docs/suspects/S24-twins.txt.
-func Scenario(name string) (text string, ok bool) {
-	relative, ok := strings.CutPrefix(path.Clean(name), "docs/")
-	if !ok {
-		return "", false
-	}
-	data, err := scenarios.ReadFile(relative)
-	return string(data), err == nil
-}
-
-// ScenariosIn returns the sorted paths of the scenarios in a directory of the repository, such as docs/suspects.
-func ScenariosIn(dir string) []string {
-	relative, ok := strings.CutPrefix(path.Clean(dir), "docs/")
-	if !ok {
-		return nil
-	}
-	entries, _ := fs.ReadDir(scenarios, relative) // A directory that does not exist has no scenarios.
-	var names []string
-	for _, entry := range entries {
-		if !entry.IsDir() {
-			names = append(names, path.Join("docs", relative, entry.Name()))
-		}
-	}
-	return names
-}
+// ScenariosIn returns the sorted paths of the scenarios in a directory such as docs/suspects.
+//
+// Deprecated: Use [scenarios.PathsIn].
+func ScenariosIn(dir string) []string { return scenarios.PathsIn(dir) }

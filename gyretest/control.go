@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"gyre/checker/verdict"
-	"gyre/internal/ziti/attribution"
+	"gyre/internal/ziti/campaign/attribution"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"

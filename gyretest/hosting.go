@@ -11,7 +11,7 @@ import (
 	"gyre/internal/campaign"
 	"gyre/internal/campaign/intest"
 	"gyre/internal/cli"
-	"gyre/internal/ziti/corpus"
+	"gyre/internal/ziti/campaign/corpus"
 	"gyre/model"
 	"gyre/model/router"
 	"gyre/scenarios"

@@ -12,7 +12,7 @@ import (
 	"gyre/internal/campaign"
 	"gyre/internal/cli"
 	"gyre/internal/finding"
-	"gyre/internal/ziti/explanation"
+	"gyre/internal/ziti/campaign/explanation"
 	"gyre/model"
 	"gyre/model/hosting"
 	"gyre/scenarios/plan"

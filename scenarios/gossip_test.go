@@ -9,7 +9,7 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/testkit/longtest"
-	"gyre/internal/ziti/plantest"
+	"gyre/internal/ziti/testkit/plantest"
 	"gyre/scenarios"
 	"gyre/scenarios/generate"
 	"gyre/scenarios/plan"
@@ -22,7 +22,7 @@ const recommendedSettings = "mends=all unknown=keep allowed=read cost=log old-ro
 
 func gossipPlan(t *testing.T, name string) *plan.Plan {
 	t.Helper()
-	text, err := os.ReadFile("../docs/gossip/" + name + ".txt")
+	text, err := os.ReadFile("gossip/" + name + ".txt")
 	if err != nil {
 		t.Fatal(err)
 	}

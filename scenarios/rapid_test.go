@@ -9,9 +9,9 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/testkit/planted"
-	"gyre/internal/ziti/drill"
-	"gyre/internal/ziti/plantest"
-	"gyre/internal/ziti/regression"
+	"gyre/internal/ziti/campaign/drill"
+	"gyre/internal/ziti/campaign/regression"
+	"gyre/internal/ziti/testkit/plantest"
 	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/play"
 )
@@ -44,7 +44,7 @@ func (s rapidSource) Some(most int, label string, draw func(drill.Source)) {
 }
 
 // TestRapidNewestRelease runs drills on the newest release, with routers and programs as hosts. It saves a failure in
-// the corpus as a regression test, in place of rapid's own file. The command in internal/ziti/mutants measures which
+// the corpus as a regression test, in place of rapid's own file. The command in internal/ziti/campaign/mutants measures which
 // mistakes it finds, and reads the first line of its failure.
 func TestRapidNewestRelease(t *testing.T) {
 	planted.FixSeed(t)

@@ -3,7 +3,7 @@ package scenarios_test
 import (
 	"testing"
 
-	"gyre/internal/ziti/plantest"
+	"gyre/internal/ziti/testkit/plantest"
 	"gyre/model"
 	"gyre/scenarios/play"
 )

@@ -1,4 +1,4 @@
-# The libFuzzer targets of internal/ziti/fuzztarget, by ClusterFuzzLite: ten minutes for a pull request that touches what
+# The libFuzzer targets of internal/ziti/testkit/fuzztarget, by ClusterFuzzLite: ten minutes for a pull request that touches what
 # they try, an hour once a week, and a day later the corpus is pruned.
 name: clusterfuzzlite
 

@@ -7,7 +7,13 @@ import (
 	"strings"
 	"sync"
 	"testing"
+
 	"unicode/utf8"
+
+	"gyre/cmd/gyre/internal/cmdtest"
+	"gyre/cmd/gyre/internal/command"
+	"gyre/cmd/gyre/internal/root"
+	"gyre/internal/ziti/campaign/corpus"
 
 	"gyre/internal/testkit/longtest"
 )
@@ -21,7 +27,7 @@ type printed struct {
 // firstScreen runs gyre run, once for all tests that look at it.
 var firstScreen = sync.OnceValue(func() printed {
 	var out, errs bytes.Buffer
-	code := gyre([]string{"run"}, &out, &errs)
+	code := root.Run([]string{"run"}, &out, &errs)
 	return printed{out.String(), errs.String(), code}
 })
 
@@ -30,7 +36,7 @@ func TestDefaultRunFitsASmallTerminal(t *testing.T) {
 	longtest.BeforeMerge(t, "it runs a long spin in every release")
 	run := firstScreen()
 	stdout := run.stdout
-	if run.code != exitOK || run.stderr != "" || !strings.Contains(stdout, `
+	if run.code != command.ExitOK || run.stderr != "" || !strings.Contains(stdout, `
 
 OpenZiti spins      up to 1.2.2 (from 1.1.8 on only without ha.enabled)
          converges  from 1.3.0 on
@@ -59,7 +65,11 @@ func TestRunNamesTheVersionsThatFail(t *testing.T) {
 		dead  = alone + "service web on rtr1\n\n20s half-open rtr1->ctl1\nsettle 32m\n"
 		three = alone + "service web on rtr1 terminators=3\nsettle 32m\n"
 	)
-	spin := entries(t)[spinFile].Plan.String()
+	saved, err := corpus.Read("../../corpus/ziti-1.0.0-no-spin-reconnect.trace")
+	if err != nil {
+		t.Fatal(err)
+	}
+	spin := saved.Plan.String()
 	for _, c := range []struct{ plan, args, want string }{
 		{dead, "", "not known              1.1.2 to 2.0.3\n"},
 		{spin, "--set ha=1", "spins             up to 1.1.7\n"},
@@ -73,7 +83,7 @@ func TestRunNamesTheVersionsThatFail(t *testing.T) {
 		if err := os.WriteFile(file, []byte(c.plan), 0o644); err != nil {
 			t.Fatal(err)
 		}
-		stdout, stderr, _ := gyreRun(t, append([]string{"run", file}, strings.Fields(c.args)...)...)
+		stdout, stderr, _ := cmdtest.Run(t, append([]string{"run", file}, strings.Fields(c.args)...)...)
 		if !strings.Contains(stdout, c.want) {
 			t.Errorf("%s%s: no %q\n%s%s", c.plan, c.args, c.want, stdout, stderr)
 		}

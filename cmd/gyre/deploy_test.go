@@ -10,6 +10,8 @@ import (
 	"strings"
 	"testing"
 
+	"gyre/cmd/gyre/internal/cmdtest"
+	"gyre/cmd/gyre/internal/command"
 	"gyre/internal/testkit/longtest"
 )
 
@@ -38,15 +40,15 @@ func clusterCommands(t *testing.T) (shards, merges []string) {
 
 func TestClusterFilesRunEachSubject(t *testing.T) {
 	longtest.AtNight(t, "it runs the shards of each subject for each kind of cluster")
-	needSandbox(t)
+	cmdtest.NeedSandbox(t)
 	shards, merges := clusterCommands(t)
 	for _, c := range []struct {
 		subject, source, prepare, target, seeds, found string
 		merged                                         int // the exit code of the merge
 	}{
 		{"model", "", "mkdir known", "", "", "", 0},
-		{"programs", "programs", `"$GYRE" build -o store .`, "crash.txt", "2", "campaign/shard-*/found/crash-*.txt", exitViolated},
-		{"tests", "gotest", "true", "-run Lost .", "40", "campaign/merged/found/testdata/gyre/*/*", exitViolated},
+		{"programs", "programs", `"$GYRE" build -o store .`, "crash.txt", "2", "campaign/shard-*/found/crash-*.txt", command.ExitViolated},
+		{"tests", "gotest", "true", "-run Lost .", "40", "campaign/merged/found/testdata/gyre/*/*", command.ExitViolated},
 	} {
 		t.Run(c.subject, func(t *testing.T) {
 			dir := t.TempDir()
@@ -57,23 +59,23 @@ func TestClusterFilesRunEachSubject(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			run := func(command string, want int) {
+			run := func(line string, want int) {
 				t.Helper()
-				cmd := exec.Command("bash", "-c", command)
+				cmd := exec.Command("bash", "-c", line)
 				cmd.Dir, cmd.Env = dir, slices.Concat(os.Environ(), []string{
-					"GYRE=" + binary, "GYRE_SUBJECT=" + c.subject, "GYRE_TARGET=" + c.target, "GYRE_SHARDS=2", "GYRE_SEED=1",
+					"GYRE=" + cmdtest.Binary, "GYRE_SUBJECT=" + c.subject, "GYRE_TARGET=" + c.target, "GYRE_SHARDS=2", "GYRE_SEED=1",
 					"GYRE_FOR=1h", "GYRE_COUNT=" + c.seeds, "GYRE_ALGORITHM=reference", "GITHUB_STEP_SUMMARY=",
 				})
 				if c.subject == "model" {
 					cmd.Env = append(cmd.Env, "GYRE_FOR=200ms", "GYRE_CORPUS=known") // corpus would need its baseline
 				}
 				if out, _ := cmd.CombinedOutput(); cmd.ProcessState.ExitCode() != want {
-					t.Fatalf("%s: exit code %d, want %d\n%s", command, cmd.ProcessState.ExitCode(), want, out)
+					t.Fatalf("%s: exit code %d, want %d\n%s", line, cmd.ProcessState.ExitCode(), want, out)
 				}
 			}
 			run(c.prepare, 0)
 			run(shards[0], 0)
-			run(merges[0], exitBadUsage) // the second shard has not run
+			run(merges[0], command.ExitBadUsage) // the second shard has not run
 			run(shards[1], 0)
 			for _, merge := range merges {
 				run(merge, c.merged)

@@ -14,6 +14,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"gyre/cmd/gyre/internal/cmdtest"
+	"gyre/cmd/gyre/internal/root"
+	"gyre/internal/testkit/golden"
 	"gyre/internal/testkit/longtest"
 )
 
@@ -88,8 +91,8 @@ func isSynopsis(line string) bool {
 // designNotes are the pages beside the code that have commands.
 var designNotes = []string{
 	"internal/gosim/dpor/README.md", "internal/gosim/overlay/README.md", "internal/gosim/program/disk/README.md",
-	"internal/gosim/program/flow/README.md", "internal/ziti/README.md", "internal/ziti/baseline/README.md",
-	"internal/ziti/doubt/README.md", "model/gossip/README.md",
+	"internal/gosim/program/flow/README.md", "internal/ziti/README.md", "internal/ziti/campaign/baseline/README.md",
+	"internal/ziti/study/doubt/README.md", "model/gossip/README.md",
 }
 
 // pagesWithCommands changes to the root of the repository and returns the manual and the other pages with commands.
@@ -129,7 +132,7 @@ func TestCommandsOfFindsEachForm(t *testing.T) {
 	for line, want := range map[string]bool{
 		"gyre fuzz": true, "go test -race": true, "gyre run FILE --update": true, "gyre report corpus/NAME.trace": true,
 		"gyre init [DIR]": true, "gyre replay [PATH...]": true, "gyre test -run '^TEST$'": true,
-		"gyre list faults": false, "gyre run docs/gossip/T2.txt": false, "GYRE_ANY_GO=1 go test ./sim": false,
+		"gyre list faults": false, "gyre run scenarios/gossip/T2.txt": false, "GYRE_ANY_GO=1 go test ./sim": false,
 	} {
 		if got := isSynopsis(line); got != want {
 			t.Errorf("isSynopsis(%q) = %v", line, got)
@@ -163,19 +166,19 @@ func TestDocumentedCommandsAndFlagsExist(t *testing.T) {
 
 // unknownWord returns the first command or long flag of a command line that gyre does not have, or "".
 func unknownWord(args []string) string {
-	root := rootCommand(io.Discard)
-	root.InitDefaultHelpCmd()
-	root.InitDefaultCompletionCmd()
-	command, rest, _ := root.Find(args)
-	if command == root && !strings.HasPrefix(args[0], "-") && !placeholder.MatchString(args[0]) {
+	top := root.Command(io.Discard)
+	top.InitDefaultHelpCmd()
+	top.InitDefaultCompletionCmd()
+	found, rest, _ := top.Find(args)
+	if found == top && !strings.HasPrefix(args[0], "-") && !placeholder.MatchString(args[0]) {
 		return args[0]
 	}
-	command.InitDefaultHelpFlag()
-	command.InitDefaultVersionFlag()
+	found.InitDefaultHelpFlag()
+	found.InitDefaultVersionFlag()
 	for _, word := range rest {
 		name, isLongFlag := strings.CutPrefix(word, "--")
 		name, _, _ = strings.Cut(name, "=")
-		if isLongFlag && name != "" && command.Flag(name) == nil {
+		if isLongFlag && name != "" && found.Flag(name) == nil {
 			return word
 		}
 	}
@@ -247,8 +250,8 @@ func TestDocumentedCommandsRun(t *testing.T) {
 	}
 	stopped := filepath.Join(bin, "stopped")
 	env := append(os.Environ(), "LIMITED="+limited, "STOPPED="+stopped, "TMPDIR="+t.TempDir(), longtest.Variable+"=",
-		beGyre+"=", "PATH="+bin+string(os.PathListSeparator)+os.Getenv("PATH"))
-	recorded := contentOf(t, outcomesFile)
+		cmdtest.BeGyre+"=", "PATH="+bin+string(os.PathListSeparator)+os.Getenv("PATH"))
+	recorded := cmdtest.ContentOf(t, outcomesFile)
 	var outcomes strings.Builder
 	done := map[documentedCommand]bool{}
 	for _, page := range pages {
@@ -272,7 +275,7 @@ func TestDocumentedCommandsRun(t *testing.T) {
 			have, output := outcomeOf(shell, stopped)
 			t.Log(key, have)
 			isAllowed := slices.Contains([]string{"", "exit status 1", "exit status 3", stillRunning}, have)
-			if !isAllowed || have != want && !*update {
+			if !isAllowed || have != want && !*golden.Update {
 				t.Errorf("%s: %s: got %q, want %q\n%s", page, documented.line, have, want, output[max(0, len(output)-1000):])
 			}
 			if have != "" {
@@ -280,7 +283,7 @@ func TestDocumentedCommandsRun(t *testing.T) {
 			}
 		}
 	}
-	golden(t, outcomesFile, outcomes.String())
+	golden.CheckFile(t, outcomesFile, outcomes.String())
 }
 
 // outcomeOf runs a documented command and says how it has ended, which is "" for exit code 0.

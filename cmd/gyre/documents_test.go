@@ -11,6 +11,10 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"gyre/cmd/gyre/internal/cmdtest"
+	"gyre/cmd/gyre/internal/command"
+	"gyre/cmd/gyre/internal/verb"
+	"gyre/internal/testkit/golden"
 	"gyre/internal/testkit/longtest"
 )
 
@@ -48,7 +52,7 @@ func documents(t *testing.T) []string {
 // new output into them. The sample is the README and every eighth example of docs. A matrix, a sweep or all timelines
 // take up to a minute, so they run only before a merge.
 func TestDocuments(t *testing.T) {
-	oneGoroutine(t, "TestRun, TestFuzz and others run the same commands")
+	cmdtest.OneGoroutine(t, "TestRun, TestFuzz and others run the same commands")
 	played := 0
 	for _, file := range documents(t) {
 		played += runExamples(t, file)
@@ -68,7 +72,7 @@ func runExamples(t *testing.T, file string) (played int) {
 		played++
 		found := example.FindStringSubmatch(block)
 		args, pipe := found[1], found[2]
-		few := !*update && file != "README.md" && played%8 > 0
+		few := !*golden.Update && file != "README.md" && played%8 > 0
 		isSlow := strings.HasPrefix(args, "matrix") || strings.HasPrefix(args, "sweep") || args == "calibrate --brief"
 		if (few || isSlow) && !longtest.On() {
 			return block
@@ -77,9 +81,9 @@ func runExamples(t *testing.T, file string) (played int) {
 		if args == "run" {
 			run = firstScreen()
 		} else {
-			run.stdout, run.stderr, run.code = gyreRun(t, strings.Fields(args)...)
+			run.stdout, run.stderr, run.code = cmdtest.Run(t, strings.Fields(args)...)
 		}
-		if run.code > exitViolated {
+		if run.code > command.ExitViolated {
 			t.Errorf("%s: gyre %s: exit %d: %s", file, args, run.code, run.stderr)
 		}
 		masked := wallHead.ReplaceAllString(wallTime.ReplaceAllString(run.stdout, "$1...  $2"), "$1  ")
@@ -103,7 +107,7 @@ func runExamples(t *testing.T, file string) (played int) {
 	})
 	switch {
 	case after == string(before):
-	case *update:
+	case *golden.Update:
 		if err := os.WriteFile(file, []byte(after), 0o644); err != nil {
 			t.Fatal(err)
 		}
@@ -123,7 +127,7 @@ var (
 // Words in capitals are placeholders. What needs a checkout of OpenZiti is omitted.
 func TestCommandsInDocsAreValid(t *testing.T) {
 	longtest.BeforeMerge(t, "it runs the command many times")
-	oneGoroutine(t, "it runs one command after the other")
+	cmdtest.OneGoroutine(t, "it runs one command after the other")
 	tried := map[string]bool{}
 	for _, file := range append(documents(t), "CONTRIBUTING.md", "corpus/README.md") {
 		text, err := os.ReadFile(file)
@@ -144,7 +148,7 @@ func TestCommandsInDocsAreValid(t *testing.T) {
 			if args[0] == "run" {
 				args = append(args, "--events", "1")
 			}
-			if _, stderr, code := gyreRun(t, args...); !isVerdict(code) {
+			if _, stderr, code := cmdtest.Run(t, args...); !cmdtest.IsVerdict(code) {
 				t.Errorf("%s: %s: %s", file, m[1], stderr)
 			}
 		}
@@ -158,22 +162,22 @@ func TestCommandsInDocsAreValid(t *testing.T) {
 func TestReadmePictureIsCurrent(t *testing.T) {
 	longtest.BeforeMerge(t, "it is a document, and TestDocuments runs a sample of those")
 	t.Parallel()
-	const golden = "../../docs/spin.svg"
+	const picture = "../../docs/spin.svg"
 	drawn := filepath.Join(t.TempDir(), "spin.svg")
-	if _, stderr, code := gyreRun(t, "run", leaderSpin, "-a", "ziti-1.0.0,ziti-2.1.0", "--svg", drawn); code != exitOK {
+	if _, stderr, code := cmdtest.Run(t, "run", verb.LeaderSpin, "-a", "ziti-1.0.0,ziti-2.1.0", "--svg", drawn); code != command.ExitOK {
 		t.Fatalf("exit %d: %s", code, stderr)
 	}
 	have, err := os.ReadFile(drawn)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if *update {
-		if err := os.WriteFile(golden, have, 0o644); err != nil {
+	if *golden.Update {
+		if err := os.WriteFile(picture, have, 0o644); err != nil {
 			t.Fatal(err)
 		}
 	}
-	want, err := os.ReadFile(golden)
+	want, err := os.ReadFile(picture)
 	if err != nil || string(have) != string(want) {
-		t.Errorf("%s shows something else (%v); -update draws it again", golden, err)
+		t.Errorf("%s shows something else (%v); -update draws it again", picture, err)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"gyre/cmd/gyre/internal/cmdtest"
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/testkit/need"
 )
@@ -24,15 +25,15 @@ import (
 //	long                  the rest runs only at night
 func TestGateCases(t *testing.T) {
 	longtest.BeforeMerge(t, "it builds tests dozens of times")
-	needSandbox(t)
+	cmdtest.NeedSandbox(t)
 	need.Programs(t, "bash", "git")
-	oneGoroutine(t, "the commands run in processes of their own, and package campaign tests the search")
+	cmdtest.OneGoroutine(t, "the commands run in processes of their own, and package campaign tests the search")
 	files, err := filepath.Glob("testdata/gate/*.txtar")
 	if err != nil || len(files) == 0 {
 		t.Fatal("there are no cases:", err)
 	}
 	bin := t.TempDir()
-	if err := os.Symlink(binary, filepath.Join(bin, "gyre")); err != nil {
+	if err := os.Symlink(cmdtest.Binary, filepath.Join(bin, "gyre")); err != nil {
 		t.Fatal(err)
 	}
 	env := append(os.Environ(), "PATH="+bin+":"+os.Getenv("PATH"), "GOPROXY=off", "GOFLAGS=",

@@ -9,6 +9,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"gyre/cmd/gyre/internal/cmdtest"
+	"gyre/cmd/gyre/internal/command"
+	"gyre/cmd/gyre/internal/root"
+	"gyre/cmd/gyre/internal/verb"
 	"gyre/internal/cli"
 )
 
@@ -18,8 +22,8 @@ func TestEveryHelpFitsThePage(t *testing.T) {
 		if c.Hidden || c.Name() == "completion" { // cobra writes the help of the latter
 			return
 		}
-		stdout, stderr, code := gyreRun(t, append([]string{"help"}, strings.Fields(c.CommandPath())[1:]...)...)
-		if code != exitOK || stdout == "" {
+		stdout, stderr, code := cmdtest.Run(t, append([]string{"help"}, strings.Fields(c.CommandPath())[1:]...)...)
+		if code != command.ExitOK || stdout == "" {
 			t.Errorf("%s has no help: exit code %d, %s", c.CommandPath(), code, stderr)
 		}
 		for line := range strings.SplitSeq(stdout, "\n") {
@@ -31,12 +35,12 @@ func TestEveryHelpFitsThePage(t *testing.T) {
 			visit(sub)
 		}
 	}
-	visit(rootCommand(io.Discard))
+	visit(root.Command(io.Discard))
 }
 
 // flagsUnder returns the names of the flags that a command's help lists under a heading.
 func flagsUnder(t *testing.T, command, heading string) (names []string) {
-	stdout, _, _ := gyreRun(t, command, "--help")
+	stdout, _, _ := cmdtest.Run(t, command, "--help")
 	_, section, _ := strings.Cut(stdout, "\n"+heading+"\n")
 	section, _, _ = strings.Cut(section, "\n\n")
 	for _, m := range regexp.MustCompile(`(?m)^  (?:-\w,|   ) --([\w-]+)`).FindAllStringSubmatch(section, -1) {
@@ -61,8 +65,8 @@ func TestHelpGroupsFlagsBySubject(t *testing.T) {
 
 func TestHelpBeginsWithCommonUses(t *testing.T) {
 	beginning := regexp.MustCompile(`^.+\n\nCommon uses:\n(  gyre .*\n){1,6}\n`)
-	for _, command := range append([]string{"", "test", "build", "init", "history"}, verbs...) {
-		stdout, _, _ := gyreRun(t, strings.Fields("help "+command)...)
+	for _, command := range append([]string{"", "test", "build", "init", "history"}, verb.Names...) {
+		stdout, _, _ := cmdtest.Run(t, strings.Fields("help "+command)...)
 		if !beginning.MatchString(stdout) || strings.Contains(stdout, "Examples:") {
 			t.Errorf("gyre help %s must begin with one line and at most six uses, and not repeat them:\n%s", command, stdout)
 		}
@@ -70,17 +74,17 @@ func TestHelpBeginsWithCommonUses(t *testing.T) {
 }
 
 func TestHelpShowsGeneralFlagsFirst(t *testing.T) {
-	for _, verb := range verbs {
-		stdout, _, _ := gyreRun(t, verb, "--help")
+	for _, name := range verb.Names {
+		stdout, _, _ := cmdtest.Run(t, name, "--help")
 		if first := regexp.MustCompile(`(?m)^Flags.*:$`).FindString(stdout); first != "Flags:" {
-			t.Errorf("the flags of gyre %s begin with %q", verb, first)
+			t.Errorf("the flags of gyre %s begin with %q", name, first)
 		}
 	}
 }
 
 func TestListOfFaultsFitsThePage(t *testing.T) {
-	stdout, _, code := gyreRun(t, "list", "faults")
-	if code != exitOK || !strings.Contains(stdout, "crash") {
+	stdout, _, code := cmdtest.Run(t, "list", "faults")
+	if code != command.ExitOK || !strings.Contains(stdout, "crash") {
 		t.Fatalf("exit code %d\n%s", code, stdout)
 	}
 	for line := range strings.SplitSeq(stdout, "\n") {
@@ -95,8 +99,23 @@ func TestWrongNumberOfArgumentsIsExplained(t *testing.T) {
 		"version now":   "gyre version takes no argument, not 1 argument (",
 		"matrix worlds": "gyre matrix worlds needs a checkout of OpenZiti (",
 	} {
-		if _, stderr, code := gyreRun(t, strings.Fields(args)...); code != exitBadUsage || !strings.Contains(stderr, want) {
+		if _, stderr, code := cmdtest.Run(t, strings.Fields(args)...); code != command.ExitBadUsage || !strings.Contains(stderr, want) {
 			t.Errorf("gyre %s: exit code %d, want %q in %s", args, code, want, stderr)
+		}
+	}
+}
+
+// TestHelpHasExamplesAndFits checks that every command has examples, and that the examples are valid commands.
+func TestHelpHasExamplesAndFits(t *testing.T) {
+	for _, args := range []string{"", "run", "trace", "list", "list scenarios"} {
+		stdout, stderr, code := cmdtest.Run(t, append(strings.Fields(args), "--help")...)
+		if code != command.ExitOK || stderr != "" || !strings.Contains(stdout, "Common uses:\n  gyre ") {
+			t.Errorf("gyre %s --help: exit code %d\n%s%s", args, code, stdout, stderr)
+		}
+		for line := range strings.Lines(stdout) {
+			if len([]rune(line)) > 121 {
+				t.Errorf("gyre %s --help is wide: %s", args, line)
+			}
 		}
 	}
 }

@@ -7,6 +7,10 @@ import (
 	"runtime"
 	"strings"
 	"testing"
+
+	"gyre/cmd/gyre/internal/cmdtest"
+	"gyre/cmd/gyre/internal/command"
+	"gyre/cmd/gyre/internal/root"
 )
 
 func TestHistoryCommandMatchesTranscripts(t *testing.T) {
@@ -23,8 +27,8 @@ func TestHistoryNamesTheInitialValueThatWouldExplainIt(t *testing.T) {
 		t.Fatal(err)
 	}
 	for flag, want := range map[string]bool{"--json=false": true, "--json": true, "--initial=2": false} {
-		stdout, _, code := gyreRun(t, "history", file, flag)
-		if code != exitViolated || strings.Contains(stdout, "add --initial 0 ") != want {
+		stdout, _, code := cmdtest.Run(t, "history", file, flag)
+		if code != command.ExitViolated || strings.Contains(stdout, "add --initial 0 ") != want {
 			t.Errorf("%s: exit code %d, want a hint: %t\n%s", flag, code, want, stdout)
 		}
 	}
@@ -33,10 +37,10 @@ func TestHistoryNamesTheInitialValueThatWouldExplainIt(t *testing.T) {
 // The read of run.jsonl begins at 2s, and lacks an element that was acknowledged at 1.002s.
 func TestEventualConsistencyCountsFromTheEndOfTheFaults(t *testing.T) {
 	const dir = "testdata/transcripts/history/"
-	for end, want := range map[string]int{"": exitBadUsage, "0s": exitViolated, "1.6s": exitInconclusive, "x": exitBadUsage} {
+	for end, want := range map[string]int{"": command.ExitBadUsage, "0s": command.ExitViolated, "1.6s": command.ExitInconclusive, "x": command.ExitBadUsage} {
 		args := []string{"history", dir + "run.jsonl", "--expect", "set within=500ms", "--expect", "linearizable", "--initial", "0", "--faults-end", end}
 		var out bytes.Buffer
-		if code := gyre(args, &out, &out); code != want {
+		if code := root.Run(args, &out, &out); code != want {
 			t.Errorf("gyre %s: exit code %d, want %d\n%s", strings.Join(args, " "), code, want, &out)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"gyre/cmd/gyre/internal/cmdtest"
 	"gyre/internal/testkit/longtest"
 )
 
@@ -15,8 +16,8 @@ import (
 // help text names.
 func TestAdvisedScenariosRunWithoutAClone(t *testing.T) {
 	longtest.BeforeMerge(t, "it runs the command many times")
-	oneGoroutine(t, "it runs one command after the other")
-	manualScenario := regexp.MustCompile(`docs/[\w-]+/[\w-]+\.txt`)
+	cmdtest.OneGoroutine(t, "it runs one command after the other")
+	manualScenario := regexp.MustCompile(`scenarios/[\w-]+/[\w-]+\.txt`)
 	named := map[string]bool{}
 	for _, dir := range []string{".", "../../internal/ziti", "../../model", "../../scenarios"} {
 		err := filepath.WalkDir(dir, func(path string, _ fs.DirEntry, err error) error {
@@ -34,13 +35,13 @@ func TestAdvisedScenariosRunWithoutAClone(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if !named["docs/suspects/S24-twins.txt"] {
+	if !named["scenarios/suspects/S24-twins.txt"] {
 		t.Fatalf("the advice of gyre check is not among %v", named)
 	}
 
 	t.Chdir(t.TempDir())
 	for name := range named {
-		if _, stderr, code := gyreRun(t, "run", name, "--events", "1"); !isVerdict(code) {
+		if _, stderr, code := cmdtest.Run(t, "run", name, "--events", "1"); !cmdtest.IsVerdict(code) {
 			t.Errorf("gyre run %s: %s", name, stderr)
 		}
 	}

@@ -10,6 +10,11 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"gyre/cmd/gyre/internal/command"
+	"gyre/cmd/gyre/internal/root"
+	"gyre/cmd/gyre/internal/verb"
+	"gyre/internal/testkit/golden"
 )
 
 // TestReferenceIsCurrent generates the commands and flags in docs/commands.md. With -update it writes them.
@@ -22,17 +27,17 @@ func TestReferenceIsCurrent(t *testing.T) {
 		t.Fatalf("%s lacks its mark (%v)", page, err)
 	}
 	r := reference{firstWith: map[string]string{}}
-	root := rootCommand(io.Discard)
-	first := append(slices.Clone(verbs), "test", "build", "init", "history", "version")
+	top := root.Command(io.Discard)
+	first := append(slices.Clone(verb.Names), "test", "build", "init", "history", "version")
 	for _, name := range first {
-		r.addCommand(findVerb(root, name))
+		r.addCommand(command.FindVerb(top, name))
 	}
-	for _, c := range root.Commands() {
+	for _, c := range top.Commands() {
 		if !slices.Contains(first, c.Name()) && c.Name() != "help" {
 			r.addCommand(c)
 		}
 	}
-	golden(t, page, introduction+mark+r.String())
+	golden.CheckFile(t, page, introduction+mark+r.String())
 }
 
 // A reference is the Markdown text of commands and their flags.
@@ -49,7 +54,7 @@ func (r *reference) addCommand(c *cobra.Command) {
 	}
 	synopsis := c.Parent().CommandPath() + " " + c.Use
 	fmt.Fprintf(r, "\n## %s\n\n`%s`: %s.\n", c.CommandPath(), synopsis, escapeMarkdown(c.Short))
-	for _, g := range flagGroups(c) {
+	for _, g := range verb.FlagGroups(c) {
 		r.addFlags(c.CommandPath(), g)
 	}
 	if c.Name() == "list" || c.Name() == "completion" { // Their subcommands differ only in what they print.
@@ -57,7 +62,7 @@ func (r *reference) addCommand(c *cobra.Command) {
 		for _, sub := range c.Commands() {
 			fmt.Fprintf(r, "| `%s` | %s |\n", sub.Use, escapeMarkdown(sub.Short))
 		}
-		for _, g := range flagGroups(c.Commands()[0]) {
+		for _, g := range verb.FlagGroups(c.Commands()[0]) {
 			r.addFlags(c.CommandPath(), g)
 		}
 		return
@@ -68,10 +73,10 @@ func (r *reference) addCommand(c *cobra.Command) {
 }
 
 // addFlags describes a group of flags. Of those that an earlier command has with the same text, it gives only the names.
-func (r *reference) addFlags(command string, g flagGroup) {
+func (r *reference) addFlags(command string, g verb.FlagGroup) {
 	var rows, earlier []string
 	repeated := map[string][]string{}
-	g.flags.VisitAll(func(f *pflag.Flag) {
+	g.Flags.VisitAll(func(f *pflag.Flag) {
 		row := flagRow(f)
 		other, isRepeated := r.firstWith[row]
 		if !isRepeated {
@@ -87,7 +92,7 @@ func (r *reference) addFlags(command string, g flagGroup) {
 		rows = append(rows, fmt.Sprintf("| %s | as in [%s](#%s) |\n", strings.Join(repeated[other], ", "), other,
 			strings.ReplaceAll(other, " ", "-")))
 	}
-	fmt.Fprintf(r, "\n| %s | meaning |\n|---|---|\n%s", g.heading(), strings.Join(rows, ""))
+	fmt.Fprintf(r, "\n| %s | meaning |\n|---|---|\n%s", g.Heading(), strings.Join(rows, ""))
 }
 
 func flagRow(f *pflag.Flag) string {

@@ -2,12 +2,8 @@ package main
 
 import (
 	"bytes"
-	"compress/gzip"
-	"crypto/sha256"
-	"encoding/base64"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -16,10 +12,10 @@ import (
 	"strings"
 	"testing"
 
+	"gyre/cmd/gyre/internal/cmdtest"
 	"gyre/internal/cli"
-	"gyre/internal/gosim/sandbox"
+	"gyre/internal/testkit/golden"
 	"gyre/internal/testkit/longtest"
-	"gyre/internal/testkit/patchedstd"
 )
 
 // TestModelCommandsMatchTranscripts compares the complete output of commands that run the model of OpenZiti.
@@ -33,13 +29,13 @@ func TestModelCommandsMatchTranscripts(t *testing.T) {
 // TestProgramCommandsMatchTranscripts builds a small program, and compares the complete output of the commands that
 // run it.
 func TestProgramCommandsMatchTranscripts(t *testing.T) {
-	needSandbox(t)
+	cmdtest.NeedSandbox(t)
 	checkTranscripts(t, "programs", runtimeMasks)
 }
 
 // TestGoTestCommandMatchesTranscripts compares the complete output of gyre test for a small module.
 func TestGoTestCommandMatchesTranscripts(t *testing.T) {
-	needSandbox(t)
+	cmdtest.NeedSandbox(t)
 	checkTranscripts(t, "gotest", runtimeMasks)
 }
 
@@ -47,24 +43,8 @@ func TestGoTestCommandMatchesTranscripts(t *testing.T) {
 // the model. A small stand-in takes the place of OpenZiti.
 func TestRealCodeCommandsMatchTranscripts(t *testing.T) {
 	longtest.BeforeMerge(t, "it builds and runs programs")
-	needSandbox(t)
-	checkTranscripts(t, "realcode", runtimeMasks, "../../internal/ziti/realcode/testdata/standin")
-}
-
-// needSandbox skips a test that builds and runs programs, with -short or where there is no sandbox. With a cold build
-// cache, the first such test also compiles the standard library with the overlay.
-func needSandbox(t *testing.T) {
-	t.Helper()
-	if testing.Short() {
-		t.Skip("it builds and runs programs")
-	}
-	if err := sandbox.Supported(); err != nil {
-		t.Skip(err)
-	}
-	if err := sandbox.Command(binary, "version").Run(); err != nil {
-		t.Skip(sandbox.Refused(err))
-	}
-	patchedstd.Compile()
+	cmdtest.NeedSandbox(t)
+	checkTranscripts(t, "realcode", runtimeMasks, "../../internal/ziti/upstream/realcode/testdata/standin")
 }
 
 // checkTranscripts runs each .session file of a directory under testdata/transcripts, in a copy of that directory to
@@ -73,9 +53,9 @@ func needSandbox(t *testing.T) {
 // In a transcript, a line that begins with "$ " is a command: gyre with arguments that spaces separate, or cat with one
 // file. What follows is its standard output, its standard error with "! " before each line, and its exit code unless
 // that is 0. To add a command, write its line, run the test with -update, and review the output.
-func checkTranscripts(t *testing.T, name string, masks []mask, moreDirs ...string) {
+func checkTranscripts(t *testing.T, name string, masks []cmdtest.Mask, moreDirs ...string) {
 	t.Helper()
-	oneGoroutine(t, "other tests run these commands, and this one is about what they print")
+	cmdtest.OneGoroutine(t, "other tests run these commands, and this one is about what they print")
 	source := filepath.Join("testdata", "transcripts", name)
 	files, err := filepath.Glob(filepath.Join(source, "*.session"))
 	if err != nil || len(files) == 0 {
@@ -96,10 +76,10 @@ func checkTranscripts(t *testing.T, name string, masks []mask, moreDirs ...strin
 			for line := range strings.Lines(string(want)) {
 				if command, ok := strings.CutPrefix(line, "$ "); ok {
 					output := strings.ReplaceAll(runTranscriptCommand(t, dir, strings.Fields(command)), dir, "DIR")
-					have.WriteString(line + abbreviate(applyMasks(applyMasks(output, clockMasks), masks)) + "\n")
+					have.WriteString(line + cmdtest.Abbreviate(cmdtest.ApplyMasks(cmdtest.ApplyMasks(output, clockMasks), masks)) + "\n")
 				}
 			}
-			golden(t, file, strings.TrimSuffix(have.String(), "\n"))
+			golden.CheckFile(t, file, strings.TrimSuffix(have.String(), "\n"))
 		})
 	}
 }
@@ -113,11 +93,11 @@ func runTranscriptCommand(t *testing.T, dir string, words []string) string {
 			return "[no such file]\n"
 		}
 		if strings.HasSuffix(words[1], ".html") {
-			return pageContent(t, string(text))
+			return cmdtest.PageContent(t, string(text))
 		}
 		return strings.TrimSuffix(string(text), "\n") + "\n"
 	}
-	cmd := exec.Command(binary, words[1:]...)
+	cmd := exec.Command(cmdtest.Binary, words[1:]...)
 	var out, errs bytes.Buffer
 	cmd.Dir, cmd.Stdout, cmd.Stderr = dir, &out, &errs
 	if err := cmd.Run(); cmd.ProcessState == nil {
@@ -134,62 +114,10 @@ func runTranscriptCommand(t *testing.T, dir string, words []string) string {
 	return out.String()
 }
 
-var (
-	pageAssets = regexp.MustCompile(`(?s)<style>.*?</style>|<script>.*?</script>|<meta[^>]*>\n?`)
-	pageData   = regexp.MustCompile(`(?s)id="data">(.*?)</script>`)
-)
-
-// pageContent returns an HTML report without its styles and scripts, and with its data unpacked.
-func pageContent(t *testing.T, page string) string {
-	t.Helper()
-	page = pageAssets.ReplaceAllString(page, "")
-	if found := pageData.FindStringSubmatch(page); found != nil {
-		unpacked, err := gzip.NewReader(base64.NewDecoder(base64.StdEncoding, strings.NewReader(found[1])))
-		if err != nil {
-			t.Fatal(err)
-		}
-		data, err := io.ReadAll(unpacked)
-		if err != nil {
-			t.Fatal(err)
-		}
-		page = strings.Replace(page, found[1], "\n"+string(data), 1)
-	}
-	return strings.TrimSpace(page) + "\n"
-}
-
-// abbreviate replaces the end of a long line and the middle of a long text by a hash, so that a transcript stays
-// readable and still changes with every byte.
-func abbreviate(text string) string {
-	const maxLine, head, tail = 400, 70, 10
-	hash := func(s string) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(s)))[:12] }
-	var lines []string
-	for line := range strings.Lines(text) {
-		if len(line) > maxLine {
-			line = strings.ToValidUTF8(line[:maxLine], "") + " [more, hash " + hash(line) + "]\n"
-		}
-		lines = append(lines, line)
-	}
-	if end := len(lines) - tail; end > head {
-		return fmt.Sprintf("%s[%d lines, hash %s]\n%s", strings.Join(lines[:head], ""), end-head,
-			hash(strings.Join(lines[head:end], "")), strings.Join(lines[end:], ""))
-	}
-	return strings.Join(lines, "")
-}
-
-// A mask is a regular expression for output that differs between runs, and its replacement.
-type mask [2]string
-
-func applyMasks(text string, masks []mask) string {
-	for _, m := range masks {
-		text = regexp.MustCompile(m[0]).ReplaceAllString(text, m[1])
-	}
-	return text
-}
-
 const anyDuration = `[0-9][0-9.hmµn]*s`
 
 // clockMasks hide the wall clock and facts about the machine.
-var clockMasks = []mask{
+var clockMasks = []cmdtest.Mask{
 	{`(of virtual time +(?:in )?|simulated in |virtual in |\d events, )` + anyDuration, "${1}WALL"},
 	{`((?:name="time|wall time)(?:" value="| \| |</dt><dd><bdi>))` + anyDuration, "${1}WALL"},
 	{`wall +events`, "wall  events"},
@@ -204,7 +132,7 @@ var clockMasks = []mask{
 }
 
 // runtimeMasks hide what depends on the version of Go that has built a program, or on how long it has run.
-var runtimeMasks = []mask{
+var runtimeMasks = []cmdtest.Mask{
 	{`(surroundings: \{).*?\}(\n|&#xA;|\\n)`, "$1...}$2"},
 	{`\b[0-9a-f]{16}\b`, "HASH"},
 	{`\bg\d+ +`, "gN "}, {`\bg\d+([:,])`, "gN$1"}, {`\(g\d+\)( ?) *`, "(gN)$1"},

@@ -12,7 +12,9 @@ import (
 	"strings"
 	"testing"
 
+	"gyre/cmd/gyre/internal/cmdtest"
 	"gyre/internal/testkit/check"
+	"gyre/internal/testkit/golden"
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/testkit/need"
 )
@@ -21,7 +23,7 @@ import (
 // With -update, output that differs is replaced by all that the command prints, for you to abridge again.
 func TestTutorials(t *testing.T) {
 	longtest.BeforeMerge(t, "it builds programs and searches")
-	needSandbox(t)
+	cmdtest.NeedSandbox(t)
 	root, err := filepath.Abs("../..")
 	check.Must(t, err)
 	pages, err := filepath.Glob(filepath.Join(root, tutorialsDir, "*.md"))
@@ -36,7 +38,7 @@ func TestTutorials(t *testing.T) {
 				longtest.AtNight(t, "it runs the control plane of Kubernetes dozens of times")
 			}
 			r := newTutorialReader(t)
-			r.updates = *update
+			r.updates = *golden.Update
 			if filepath.Base(page) == "openziti.md" {
 				longtest.AtNight(t, "it compiles the model twice in a clone of its own")
 				r.cloneTree(t, root)
@@ -71,7 +73,7 @@ type tutorialReader struct {
 func newTutorialReader(t *testing.T) *tutorialReader {
 	need.Programs(t, "bash")
 	bin := t.TempDir()
-	check.Must(t, os.Symlink(binary, filepath.Join(bin, "gyre")))
+	check.Must(t, os.Symlink(cmdtest.Binary, filepath.Join(bin, "gyre")))
 	gitConfig := filepath.Join(bin, "gitconfig")
 	check.Must(t, os.WriteFile(gitConfig, []byte("[user]\nname = reader\nemail = reader@example.com\n"), 0o666))
 	env := append(os.Environ(), "PATH="+bin+":"+os.Getenv("PATH"), "GIT_CONFIG_GLOBAL="+gitConfig, "COLUMNS=80",
@@ -160,7 +162,7 @@ func useFile(kind, path, block string) error {
 }
 
 // tutorialMasks hide what depends on the date or on the machine.
-var tutorialMasks = append([]mask{
+var tutorialMasks = append([]cmdtest.Mask{
 	{`\b[0-9a-f]{16}\b`, "HASH"}, {`in \d+ events`, "in N events"},
 	{`(?m)^((?:ok  |FAIL)\t\S+\t)[0-9.]+s`, "${1}WALL"}, {`(?m)^(--- FAIL: \w+ \()[0-9.]+s`, "${1}WALL"},
 }, clockMasks...)
@@ -185,7 +187,7 @@ func (r *tutorialReader) typeCommands(block, lastCode string) (string, error) {
 		if code := strconv.Itoa(shell.ProcessState.ExitCode()); code != wantCode {
 			return "", fmt.Errorf("%s: exit code %s (%v), want %s:\n%s%s", line, code, err, wantCode, out, &stderr)
 		}
-		if !isAbridged(applyMasks(shown, tutorialMasks), applyMasks(string(out), tutorialMasks)) {
+		if !isAbridged(cmdtest.ApplyMasks(shown, tutorialMasks), cmdtest.ApplyMasks(string(out), tutorialMasks)) {
 			if !r.updates {
 				return "", fmt.Errorf("%s: the page shows\n%s\nbut it prints\n%s", line, shown, out)
 			}

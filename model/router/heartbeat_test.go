@@ -10,7 +10,7 @@ import (
 )
 
 // TestSilentControllerMatchesRecording black-holes the only controller at 60 s and looks at what the router takes it
-// for. The times are those recorded from OpenZiti's own code (timeline S13 of internal/ziti/calibrate).
+// for. The times are those recorded from OpenZiti's own code (timeline S13 of internal/ziti/upstream/calibrate).
 func TestSilentControllerMatchesRecording(t *testing.T) {
 	maker, _ := fakes()
 	b := newBench(t, config(model.Ziti210), maker)

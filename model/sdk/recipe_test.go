@@ -32,7 +32,7 @@ func TestEachFaultOfAClientIsComplete(t *testing.T) {
 		}
 		row := rows[i]
 		if len(row.In) == 0 {
-			t.Errorf("add a line for %s to internal/ziti/facts/facts.table, and run internal/ziti/facts/update", row.ID)
+			t.Errorf("add a line for %s to internal/ziti/upstream/facts/facts.table, and run internal/ziti/upstream/facts/update", row.ID)
 		}
 		if row.Lacking {
 			continue

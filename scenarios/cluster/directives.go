@@ -142,7 +142,7 @@ func editDirectives() []row {
 		{
 			Usage:  "TIME drain SERVICE on ROUTERS",
 			Text:   "The operator gives the terminators the precedence failed, so calls go to others. Only in ziti-gossip.",
-			Reason: "no release runs it: see docs/gossip/cost.txt",
+			Reason: "no release runs it: see scenarios/gossip/cost.txt",
 			On: func(c *Cluster, _ *directive, t target) string {
 				if !c.config.Gossips() {
 					return "has precedences in ziti-gossip only"

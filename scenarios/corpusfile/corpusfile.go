@@ -1,6 +1,6 @@
 // Package corpusfile is the file format for a saved failure: a header that says what is violated, the scenario, and the
 // lines of the trace around the violation. A file is either a recording, which must go on showing its bug, or a
-// regression test, which must pass. Package internal/ziti/corpus manages the directory of such files.
+// regression test, which must pass. Package internal/ziti/campaign/corpus manages the directory of such files.
 package corpusfile
 
 import (

@@ -9,7 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	"gyre/checker/verdict"
-	"gyre/internal/ziti/plantest"
+	"gyre/internal/ziti/testkit/plantest"
 	"gyre/model"
 	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/plan"

@@ -3,7 +3,7 @@ package generate_test
 import (
 	"testing"
 
-	"gyre/internal/ziti/plantest"
+	"gyre/internal/ziti/testkit/plantest"
 	"gyre/scenarios/generate"
 	"gyre/sim"
 )

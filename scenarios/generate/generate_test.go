@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"gyre/internal/testkit/longtest"
-	"gyre/internal/ziti/plantest"
+	"gyre/internal/ziti/testkit/plantest"
 	"gyre/model"
 	"gyre/scenarios"
 	"gyre/scenarios/generate"

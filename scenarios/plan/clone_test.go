@@ -3,7 +3,7 @@ package plan_test
 import (
 	"testing"
 
-	"gyre/internal/ziti/plantest"
+	"gyre/internal/ziti/testkit/plantest"
 )
 
 func TestCloneSharesNoRoutersOfAProgram(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 	"gyre/checker/linear"
 	"gyre/checker/verdict"
 	"gyre/internal/testkit/longtest"
-	"gyre/internal/ziti/plantest"
+	"gyre/internal/ziti/testkit/plantest"
 	"gyre/scenarios/generate"
 	"gyre/scenarios/play"
 	"gyre/sim"

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"gyre/internal/ziti/plantest"
+	"gyre/internal/ziti/testkit/plantest"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 )

@@ -3,7 +3,7 @@ package play_test
 import (
 	"testing"
 
-	"gyre/internal/ziti/plantest"
+	"gyre/internal/ziti/testkit/plantest"
 	"gyre/model"
 	"gyre/scenarios/play"
 	"gyre/sim"

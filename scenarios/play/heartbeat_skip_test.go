@@ -9,7 +9,7 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/testkit/longtest"
-	"gyre/internal/ziti/plantest"
+	"gyre/internal/ziti/testkit/plantest"
 	"gyre/model"
 	"gyre/scenarios/generate"
 	"gyre/scenarios/plan"

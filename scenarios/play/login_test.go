@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"gyre/internal/ziti/plantest"
+	"gyre/internal/ziti/testkit/plantest"
 	"gyre/scenarios/play"
 )
 

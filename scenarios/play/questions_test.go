@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"gyre/internal/ziti/plantest"
+	"gyre/internal/ziti/testkit/plantest"
 	"gyre/model"
 	"gyre/scenarios/play"
 	"gyre/sim"

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"gyre/checker/verdict"
-	"gyre/internal/ziti/plantest"
+	"gyre/internal/ziti/testkit/plantest"
 	"gyre/scenarios"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"

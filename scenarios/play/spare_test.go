@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"gyre/internal/ziti/plantest"
+	"gyre/internal/ziti/testkit/plantest"
 )
 
 // A router is told of a controller that is no member. In the end it forgets that one, unless it has joined meanwhile.

@@ -10,7 +10,7 @@ import (
 
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/testkit/planted"
-	"gyre/internal/ziti/plantest"
+	"gyre/internal/ziti/testkit/plantest"
 	"gyre/model"
 	"gyre/scenarios/generate"
 	"gyre/scenarios/plan"

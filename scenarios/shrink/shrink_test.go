@@ -10,7 +10,7 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/testkit/longtest"
-	"gyre/internal/ziti/plantest"
+	"gyre/internal/ziti/testkit/plantest"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 	"gyre/sim"

@@ -7,7 +7,7 @@
 // back.
 //
 // A new format needs its writer in this package, a field and a row of formats in package reportfile, and its flag in
-// cmd/gyre/ci.go.
+// cmd/gyre/internal/command/ci.go.
 package ci
 
 import (

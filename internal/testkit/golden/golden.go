@@ -16,7 +16,12 @@ var Update = flag.Bool("update", false, "rewrite golden files")
 // Check compares text with testdata/NAME.golden.
 func Check(t *testing.T, name, text string) {
 	t.Helper()
-	path := filepath.Join("testdata", name+".golden")
+	CheckFile(t, filepath.Join("testdata", name+".golden"), text)
+}
+
+// CheckFile compares text with the file at path.
+func CheckFile(t *testing.T, path, text string) {
+	t.Helper()
 	if *Update {
 		if err := os.WriteFile(path, []byte(text), 0o644); err != nil {
 			t.Fatal(err)

@@ -21,10 +21,11 @@ var (
 		"gyre/internal/finding", "gyre/internal/campaign", "gyre/internal/gitbase", "gyre/internal/shard",
 		"gyre/internal/samestate", "gyre/internal/trace", "gyre/internal/explain", "gyre/internal/display",
 		"gyre/internal/install", "gyre/internal/redact", "gyre/internal/surroundings", "gyre/examples",
-		"gyre/internal/mermaid", "gyre/internal/mutantrun", "gyre/docs", "gyre/deploy",
+		"gyre/internal/mermaid", "gyre/internal/mutantrun", "gyre/deploy",
 	}
 	zitiPackages = []string{
-		"gyre/model", "gyre/checker", "gyre/scenarios", "gyre/corpus", "gyre/internal/ziti", "go.etcd.io/raft",
+		"gyre/model", "gyre/checker", "gyre/scenarios", "gyre/corpus", "gyre/docs", "gyre/internal/ziti",
+		"go.etcd.io/raft",
 	}
 	// These serve both products. The programs in "released" use the whole public API.
 	joiningPackages = []string{
@@ -107,12 +108,12 @@ func TestTidyProductRuleReportsEachKindOfViolation(t *testing.T) {
 func TestTidyLayeringRuleReportsEachKindOfViolation(t *testing.T) {
 	for _, c := range []struct{ pkg, imports, want string }{
 		{"gyre/internal/gosim/program", "gyre/checker/verdict", "must not import gyre/checker/verdict"},
-		{"gyre/internal/report/ci", "gyre/internal/ziti/corpus", "must not import gyre/internal/ziti/corpus"},
+		{"gyre/internal/report/ci", "gyre/internal/ziti/campaign/corpus", "must not import gyre/internal/ziti/campaign/corpus"},
 		{"gyre/simtest", "go.etcd.io/raft/v3", "must not import go.etcd.io/raft/v3"},
 		{"gyre/simtest", "gyre/gyretest", "must not import gyre/gyretest"},
 		{"gyre/internal/new", "fmt", "belongs to neither product"},
 		{"gyre/simulator", "fmt", "belongs to neither product"},
-		{"gyre/internal/ziti/corpus", "gyre/internal/report/ci", ""},
+		{"gyre/internal/ziti/campaign/corpus", "gyre/internal/report/ci", ""},
 		{"gyre/cmd/gyre", "gyre/model", ""},
 	} {
 		got := strings.Join(layeringViolations(map[string][]string{c.pkg: {c.imports}}), "\n")
@@ -143,7 +144,7 @@ func layeringViolations(imports map[string][]string) (violations []string) {
 
 // productViolations checks the direct and indirect imports of each package, given those of its files that are no tests.
 func productViolations(imports map[string][]string) (violations []string) {
-	isHelper := func(pkg string) bool { return within(pkg, []string{testkitRoot}) }
+	isHelper := func(pkg string) bool { return within(pkg, []string{testkitRoot, "gyre/cmd/gyre/internal/cmdtest"}) }
 	isSubject := func(pkg string) bool { return within(pkg, subjectPackages) }
 	isReport := func(pkg string) bool { return within(pkg, []string{reportsRoot}) && !within(pkg, adapterPackages) }
 	for _, pkg := range slices.Sorted(maps.Keys(imports)) {
@@ -190,20 +191,16 @@ func within(pkg string, roots []string) bool {
 	return slices.ContainsFunc(roots, func(root string) bool { return pkg == root || strings.HasPrefix(pkg, root+"/") })
 }
 
-// The verbs know no subject, so what they need of OpenZiti goes through one file.
-func TestOnlyOneFileOfTheCommandImportsOpenZiti(t *testing.T) {
+// The other packages of the command reach the model through its subject, in package openziti.
+func TestOnlyOnePackageOfTheCommandImportsOpenZiti(t *testing.T) {
 	var importers []string
-	for _, name := range textFiles(t) {
-		if path.Dir(filepath.ToSlash(name)) != "cmd/gyre" || path.Ext(name) != ".go" || strings.HasSuffix(name, "_test.go") {
-			continue
-		}
-		imports := importsOf(t, name)
-		if slices.ContainsFunc(imports, func(p string) bool { return within(p, zitiPackages) || path.Base(p) == "openziti" }) {
-			importers = append(importers, filepath.Base(name))
+	for pkg, imports := range importsByPackage(t, func(name string) bool { return !strings.HasSuffix(name, "_test.go") }) {
+		if within(pkg, []string{"gyre/cmd"}) && slices.ContainsFunc(imports, func(p string) bool { return within(p, zitiPackages) }) {
+			importers = append(importers, path.Base(pkg))
 		}
 	}
-	if !slices.Equal(importers, []string{"subject_model.go"}) {
-		t.Errorf("these files of cmd/gyre import OpenZiti: %v; want only subject_model.go", importers)
+	if !slices.Equal(importers, []string{"openziti"}) {
+		t.Errorf("these packages of cmd/gyre import OpenZiti: %v; want only openziti", importers)
 	}
 }
 

@@ -247,7 +247,7 @@ func (h *ruleChecker) checkStatements(dir string, f *ast.File) {
 		return
 	}
 	// The patched standard library ends the user's process, not Gyre's.
-	mayExit := f.Name.Name == "main" || dir == "cmd/gyre" || strings.Contains(dir, "/_std/")
+	mayExit := f.Name.Name == "main" || strings.HasPrefix(dir, "cmd/gyre") || strings.Contains(dir, "/_std/")
 	ast.Inspect(f, func(n ast.Node) bool {
 		var header ast.Stmt
 		switch n := n.(type) {

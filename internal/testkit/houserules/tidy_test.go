@@ -41,7 +41,7 @@ var (
 		"checker": {"gyre/sim", "gyre/harness/...", "gyre/model/...", "gyre/checker/...",
 			"gyre/internal/mermaid", "github.com/anishathalye/porcupine"},
 
-		"scenarios":         {"gyre/sim", "gyre/harness", "gyre/model", "gyre/model/facts", "gyre/checker/verdict", "gyre/scenarios/...", "embed"},
+		"scenarios":         {"gyre/sim", "gyre/harness", "gyre/model", "gyre/model/facts", "gyre/checker/verdict", "gyre/scenarios/...", "embed", "path"},
 		"scenarios/cluster": {"gyre/sim", "gyre/model", "gyre/model/raftlog", "gyre/harness"},
 		"scenarios/plan":    {"gyre/sim", "gyre/model", "gyre/checker/...", "gyre/harness", "gyre/scenarios/cluster"},
 		"scenarios/play":    {"gyre/sim", "gyre/model/...", "gyre/checker/...", "gyre/harness", "gyre/scenarios/cluster", "gyre/scenarios/plan"},

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"gyre/internal/ziti/hostingtest"
+	"gyre/internal/ziti/testkit/hostingtest"
 	"gyre/model"
 	"gyre/model/hosting/core"
 	"gyre/sim"

@@ -3,7 +3,7 @@ package loop
 import (
 	"testing"
 
-	"gyre/internal/ziti/hostingtest"
+	"gyre/internal/ziti/testkit/hostingtest"
 	"gyre/model"
 	"gyre/model/hosting/core"
 	"gyre/sim"

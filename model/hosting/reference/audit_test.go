@@ -3,7 +3,7 @@ package reference
 import (
 	"testing"
 
-	"gyre/internal/ziti/hostingtest"
+	"gyre/internal/ziti/testkit/hostingtest"
 	"gyre/model"
 	"gyre/sim"
 )

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"gyre/internal/ziti/hostingtest"
+	"gyre/internal/ziti/testkit/hostingtest"
 	"gyre/model"
 	"gyre/model/hosting/core"
 	"gyre/model/hosting/releases"

@@ -8,7 +8,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"gyre/internal/ziti/hostingtest"
+	"gyre/internal/ziti/testkit/hostingtest"
 	"gyre/model"
 	"gyre/model/hosting/core"
 	"gyre/sim"

@@ -1,7 +1,7 @@
 package releases_test
 
 import (
-	"gyre/internal/ziti/hostingtest"
+	"gyre/internal/ziti/testkit/hostingtest"
 	"gyre/model"
 	"gyre/model/hosting/core"
 	"gyre/model/hosting/releases"

@@ -15,9 +15,9 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/parallel"
 	"gyre/internal/safefile"
-	"gyre/internal/ziti/baseline"
-	"gyre/internal/ziti/corpus"
-	"gyre/internal/ziti/fuzz"
+	"gyre/internal/ziti/campaign/baseline"
+	"gyre/internal/ziti/campaign/corpus"
+	"gyre/internal/ziti/campaign/fuzz"
 	"gyre/scenarios/play"
 )
 

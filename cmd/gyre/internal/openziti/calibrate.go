@@ -10,7 +10,7 @@ import (
 	"gyre/cmd/gyre/internal/command"
 	"gyre/internal/cli"
 	"gyre/internal/textfile"
-	"gyre/internal/ziti/calibrate"
+	"gyre/internal/ziti/upstream/calibrate"
 )
 
 // timelinesMax bounds a file of timelines.

@@ -11,8 +11,8 @@ import (
 
 	"gyre/cmd/gyre/internal/command"
 	"gyre/internal/cli"
-	"gyre/internal/ziti/corpus"
-	"gyre/internal/ziti/fuzz"
+	"gyre/internal/ziti/campaign/corpus"
+	"gyre/internal/ziti/campaign/fuzz"
 )
 
 // corpusCommand returns the command gyre corpus, which only groups its subcommands.

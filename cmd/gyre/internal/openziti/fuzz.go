@@ -13,8 +13,8 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/gitbase"
 	"gyre/internal/report/reportfile"
-	"gyre/internal/ziti/fuzz"
-	"gyre/internal/ziti/guilty"
+	"gyre/internal/ziti/campaign/fuzz"
+	"gyre/internal/ziti/campaign/guilty"
 	"gyre/internal/ziti/report/fuzzreport"
 	"gyre/sim"
 )

@@ -7,7 +7,6 @@ import (
 	"path/filepath"
 	"strings"
 
-	"gyre/docs"
 	"gyre/internal/cli"
 	"gyre/internal/textfile"
 	"gyre/internal/ziti/report/lists"
@@ -29,11 +28,28 @@ func FindScenario(name string) (scenarios.File, error) {
 		file.Name += ".txt"
 		return file, nil
 	}
+	name = presentPath(name)
 	text, err := readScenarioFile(name)
 	if name == standardInput {
 		name = "stdin.txt"
 	}
 	return scenarios.File{Name: name, Text: text}, err
+}
+
+// presentPath returns the path that a file has today, if it is named by the one that it had in the directory docs of
+// an earlier checkout of Gyre. It returns any other name unchanged.
+func presentPath(name string) string {
+	before, after, found := strings.Cut("/"+filepath.ToSlash(name), "/docs/")
+	if _, err := os.Stat(name); err == nil || !found {
+		return name
+	}
+	for _, dir := range []string{"/scenarios/", "/examples/"} {
+		moved := filepath.FromSlash((before + dir + after)[1:])
+		if _, err := os.Stat(moved); err == nil {
+			return moved
+		}
+	}
+	return name
 }
 
 // loadScenario finds and parses a scenario of the model, which may be a saved failure.
@@ -97,7 +113,7 @@ func isProse(text string) bool {
 }
 
 // readScenarioFile returns the text of a scenario file or of standard input. If no such file exists, path may name a
-// scenario in Gyre's embedded documentation. Failing that, the error says what is known about an issue of OpenZiti with
+// scenario that is embedded in the command. Failing that, the error says what is known about an issue of OpenZiti with
 // that name, or suggests the closest built-in scenario.
 func readScenarioFile(path string) (string, error) {
 	if path == standardInput {
@@ -105,7 +121,7 @@ func readScenarioFile(path string) (string, error) {
 	}
 	_, err := os.Stat(path)
 	if errors.Is(err, fs.ErrNotExist) {
-		if text, ok := docs.Scenario(filepath.ToSlash(path)); ok {
+		if text, ok := scenarios.AtPath(filepath.ToSlash(path)); ok {
 			return text, nil
 		}
 		if aboutIssue := lists.Reported(path); aboutIssue != "" {

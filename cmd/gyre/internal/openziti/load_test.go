@@ -3,12 +3,13 @@ package openziti
 import (
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 )
 
 func TestAFileOnDiskHidesTheScenarioOfTheManual(t *testing.T) {
 	t.Chdir(t.TempDir())
-	const name, own = "docs/suspects/S24-twins.txt", "# mine\ncluster controllers=1 routers=1\n"
+	const name, own = "scenarios/suspects/S24-twins.txt", "# mine\ncluster controllers=1 routers=1\n"
 	if err := os.MkdirAll(filepath.Dir(name), 0o755); err != nil {
 		t.Fatal(err)
 	}
@@ -23,10 +24,25 @@ func TestAFileOnDiskHidesTheScenarioOfTheManual(t *testing.T) {
 	}
 }
 
+func TestPathsOfEarlierReleasesStillWork(t *testing.T) {
+	const dir = "docs/suspects"
+	if file, err := FindScenario(dir + "/S24-twins.txt"); err != nil || !strings.Contains(file.Text, "cluster ") {
+		t.Errorf("FindScenario = %q, %v", file.Text, err)
+	}
+	const checkout, module = "../../../../", "/found/diskv/power.txt"
+	if file, err := FindScenario(checkout + "docs" + module); err != nil ||
+		filepath.ToSlash(file.Name) != checkout+"examples"+module {
+		t.Errorf("the scenario of an example is %q, %v", file.Name, err)
+	}
+	if rows, err := measuredRows([]string{dir}); err != nil || len(rows) < 20 {
+		t.Errorf("gyre matrix measure %s has %d rows: %v", dir, len(rows), err)
+	}
+}
+
 func TestScenariosOfTheManualAreMeasuredWithoutAClone(t *testing.T) {
 	t.Chdir(t.TempDir())
-	if rows, err := measuredRows([]string{"docs/suspects"}); err != nil || len(rows) < 20 {
-		t.Errorf("gyre matrix measure docs/suspects has %d rows: %v", len(rows), err)
+	if rows, err := measuredRows([]string{"scenarios/suspects"}); err != nil || len(rows) < 20 {
+		t.Errorf("gyre matrix measure scenarios/suspects has %d rows: %v", len(rows), err)
 	}
 }
 

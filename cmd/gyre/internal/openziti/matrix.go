@@ -10,11 +10,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"gyre/cmd/gyre/internal/command"
-	"gyre/docs"
 	"gyre/internal/cli"
 	"gyre/internal/gosim/sandbox"
-	"gyre/internal/ziti/matrix"
-	"gyre/internal/ziti/realcode"
+	"gyre/internal/ziti/study/matrix"
+	"gyre/internal/ziti/upstream/realcode"
 	"gyre/scenarios"
 	"gyre/scenarios/plan"
 )
@@ -172,8 +171,8 @@ A scenario runs in the releases that its expectations name if some of them are v
 otherwise in ziti-2.1.0.
 
 Exit codes: 0 the table was made, whatever it shows; 2 bad usage; 4 internal error; 130 interrupted.`,
-		Example: `  gyre matrix measure docs/suspects
-  gyre matrix measure docs/suspects/S15-lost-on-the-way.txt --seeds 200`,
+		Example: `  gyre matrix measure scenarios/suspects
+  gyre matrix measure scenarios/suspects/S15-lost-on-the-way.txt --seeds 200`,
 		Args: command.NeedsArgs("scenarios, or directories of them"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if seeds < 1 || seeds > samplesMax {
@@ -193,7 +192,7 @@ Exit codes: 0 the table was made, whatever it shows; 2 bad usage; 4 internal err
 
 // measuredRows returns the rows of gyre matrix measure: one for each scenario and each of its default algorithms. A
 // directory in names stands for all its .txt files. That includes a directory of the built-in manual, such as
-// docs/suspects, if the file system has none of that name.
+// scenarios/suspects, if the file system has none of that name.
 func measuredRows(names []string) ([]matrix.Row, error) {
 	var rows []matrix.Row
 	for _, name := range names {
@@ -202,7 +201,7 @@ func measuredRows(names []string) ([]matrix.Row, error) {
 			if files, err = filepath.Glob(filepath.Join(name, "*.txt")); err != nil || len(files) == 0 {
 				return nil, cli.Usage("%s: there is no scenario in this directory (their names end with .txt)", name)
 			}
-		} else if inManual := docs.ScenariosIn(filepath.ToSlash(name)); len(inManual) > 0 {
+		} else if inManual := scenarios.PathsIn(filepath.ToSlash(name)); len(inManual) > 0 {
 			files = inManual
 		}
 		for _, file := range files {

@@ -5,7 +5,7 @@ package openziti
 import (
 	"github.com/spf13/cobra"
 
-	"gyre/internal/ziti/baseline"
+	"gyre/internal/ziti/campaign/baseline"
 	"gyre/model"
 	"gyre/scenarios"
 	"gyre/scenarios/corpusfile"

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"gyre/internal/ziti/realcode"
+	"gyre/internal/ziti/upstream/realcode"
 	"gyre/scenarios/plan"
 )
 
@@ -43,7 +43,7 @@ func TestDefaultAlgorithmsFollowExpectations(t *testing.T) {
 
 // A scenario about the gossip design is traced, debugged and reported in that design, any other in the oldest release.
 func TestDefaultReleaseIsTheDesignOrTheOldest(t *testing.T) {
-	for name, want := range map[string]string{"../../../../docs/gossip/T2.txt": "ziti-gossip", "leader-spin": "ziti-1.0.0"} {
+	for name, want := range map[string]string{"../../../../scenarios/gossip/T2.txt": "ziti-gossip", "leader-spin": "ziti-1.0.0"} {
 		file, err := FindScenario(name)
 		if err != nil {
 			t.Fatal(err)

@@ -14,7 +14,7 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/display"
 	"gyre/internal/gosim/sandbox"
-	"gyre/internal/ziti/realcode"
+	"gyre/internal/ziti/upstream/realcode"
 	"gyre/scenarios/play"
 	"gyre/sim"
 )

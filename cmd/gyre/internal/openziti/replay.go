@@ -12,9 +12,9 @@ import (
 	"gyre/internal/campaign"
 	"gyre/internal/cli"
 	"gyre/internal/finding"
-	"gyre/internal/ziti/baseline"
-	"gyre/internal/ziti/corpus"
-	"gyre/internal/ziti/replay"
+	"gyre/internal/ziti/campaign/baseline"
+	"gyre/internal/ziti/campaign/corpus"
+	"gyre/internal/ziti/campaign/replay"
 	"gyre/internal/ziti/report/replayreport"
 )
 

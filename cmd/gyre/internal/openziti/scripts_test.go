@@ -21,12 +21,15 @@ func skipUnderRaceDetector(t *testing.T) {
 	}
 }
 
-// TestScripts runs the scripts in docs with the algorithms they are about: those for the suspects, and those for
+// TestScripts runs the scripts of the manual with the algorithms they are about: those for the suspects, and those for
 // OpenZiti's own tests.
 func TestScripts(t *testing.T) {
 	t.Parallel()
 	skipUnderRaceDetector(t)
-	files, err := filepath.Glob("../../../../docs/*/*.txt")
+	files, err := filepath.Glob("../../../../scenarios/*/*.txt")
+	files = slices.DeleteFunc(files, func(path string) bool { // Package scenarios tests these.
+		return slices.Contains([]string{"bugs", "reports", "stories", "testdata"}, filepath.Base(filepath.Dir(path)))
+	})
 	if err != nil || len(files) < 10 {
 		t.Fatalf("%d scripts, %v", len(files), err)
 	}
@@ -66,7 +69,7 @@ func TestScripts(t *testing.T) {
 func TestScenes(t *testing.T) {
 	t.Parallel()
 	skipUnderRaceDetector(t)
-	files, err := filepath.Glob("../../../../docs/suspects/scenes/*.txt")
+	files, err := filepath.Glob("../../../../scenarios/suspects/scenes/*.txt")
 	if err != nil || len(files) < 10 {
 		t.Fatalf("%d scenes, %v", len(files), err)
 	}

@@ -13,7 +13,7 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/report/reportfile"
 	"gyre/internal/ziti/report/sweeppage"
-	"gyre/internal/ziti/sweep"
+	"gyre/internal/ziti/study/sweep"
 	"gyre/model"
 	"gyre/scenarios/plan"
 )

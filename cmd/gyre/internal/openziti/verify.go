@@ -13,8 +13,8 @@ import (
 	"gyre/internal/display"
 	"gyre/internal/safefile"
 	"gyre/internal/textfile"
-	"gyre/internal/ziti/certificate"
 	"gyre/internal/ziti/report/runreport"
+	"gyre/internal/ziti/study/certificate"
 )
 
 // certificateMax bounds a certificate's file.

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"gyre/internal/cli"
-	"gyre/internal/ziti/facts"
+	"gyre/internal/ziti/upstream/facts"
 )
 
 // A logEntry is what a program of OpenZiti hands to its logger.

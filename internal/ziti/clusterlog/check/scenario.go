@@ -11,7 +11,7 @@ import (
 	"gyre/internal/ziti/clusterlog/eventlog"
 	"gyre/internal/ziti/clusterlog/oscillation"
 	"gyre/internal/ziti/clusterlog/reproduce"
-	"gyre/internal/ziti/doubt"
+	"gyre/internal/ziti/study/doubt"
 )
 
 // makeScenario implements --reproduce. It builds a scenario that imitates the worst violation at a known router, saves

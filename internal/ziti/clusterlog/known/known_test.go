@@ -15,7 +15,7 @@ import (
 	"gyre/internal/ziti/clusterlog/known"
 	"gyre/internal/ziti/clusterlog/modellog"
 	"gyre/internal/ziti/clusterlog/oscillation"
-	"gyre/internal/ziti/plantest"
+	"gyre/internal/ziti/testkit/plantest"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -27,7 +27,7 @@ var update = flag.Bool("update", false, "rewrite the expected files")
 // besides are oscillations that the catalogue does not show: a weakness of today's release, and the spin on a slow
 // line.
 var besides = []known.Bug{
-	{Name: "S24", Scenario: "docs/suspects/S24-twins.txt", Release: "ziti-2.1.0"},
+	{Name: "S24", Scenario: "scenarios/suspects/S24-twins.txt", Release: "ziti-2.1.0"},
 	{Name: "B01", Scenario: "spin-high-latency", Release: "ziti-1.0.0"},
 }
 

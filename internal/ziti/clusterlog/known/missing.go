@@ -46,7 +46,7 @@ var causes = []struct {
 		operator := stillMissing(f) && f.Router != "" && f.Deletes == nil
 		return operator && f.Host == f.Router && mayHave("S03", f.Version)
 	}, Bug{
-		Name: "S03", Scenario: "docs/suspects/S03-deleted-for-ever.txt", Release: "ziti-2.1.0",
+		Name: "S03", Scenario: "scenarios/suspects/S03-deleted-for-ever.txt", Release: "ziti-2.1.0",
 		Why:      "The router does not learn that an operator deleted its terminator.",
 		Versions: versions("S03"),
 		Until:    rehostAdvice,

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"gyre/docs"
 	"gyre/model/facts"
+	"gyre/scenarios"
 )
 
 // TestEveryMessageHasCausesAndAdvice: every message has causes with advice, several causes say what tells them apart, and scenarios exist.
@@ -31,7 +31,7 @@ func TestEveryMessageHasCausesAndAdvice(t *testing.T) {
 					t.Errorf("%q: there is no fact %s", m.Text, id)
 				}
 			}
-			if _, inManual := docs.Scenario(c.Scenario); inManual || c.Scenario == "" {
+			if _, inManual := scenarios.AtPath(c.Scenario); inManual || c.Scenario == "" {
 				continue
 			}
 			if found, _ := filepath.Glob("../../../../scenarios/*/" + c.Scenario + ".txt"); found == nil {

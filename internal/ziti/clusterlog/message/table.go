@@ -212,7 +212,7 @@ var routers = []Message{
 	}, {
 		Why:   "The controller skips the change that the router asks for. Meanwhile the router hosts nothing new.",
 		Facts: []string{"skipped-change"}, In: Router,
-		Until: "none was tested. docs/openziti-code/skipped-change.txt has a fix.",
+		Until: "none was tested. scenarios/openziti-code/skipped-change.txt has a fix.",
 		If:    "it comes many times in a second",
 	}}},
 	{Text: "out of order event detected", Sure: "A copy of services and policies has refused a change, because it has " +

@@ -328,7 +328,7 @@ var (
 		Until: advisor + " A program closes its listener for good, so restart it afterwards.",
 		If:    "the advisor finds something missing",
 	}, {
-		Suspect: "S19", Scenario: "docs/suspects/S19-ahead-of-its-controller.txt",
+		Suspect: "S19", Scenario: "scenarios/suspects/S19-ahead-of-its-controller.txt",
 		Why:   "The service is new, and this controller is behind the others.",
 		Until: "a router asks again in two to three minutes. Restart a program.",
 		If:    "there are several controllers, and the service was created a moment before",

@@ -30,12 +30,12 @@ var refusals = []Message{
 var (
 	// rejected omits a missing edge router policy, since the text of that reason has a row of its own.
 	rejected = []Cause{{
-		Impact: Consequence, Facts: []string{"S09"}, In: Router, Scenario: "docs/suspects/S09-hand-over.txt",
+		Impact: Consequence, Facts: []string{"S09"}, In: Router, Scenario: "scenarios/suspects/S09-hand-over.txt",
 		Why:   "The write failed because the leader changed, and the router takes that for a lasting refusal.",
 		If:    "the reason in the line is about leadership, or the leader changed at that time",
 		Until: "wait for the next attempt.",
 	}, {
-		Impact: Consequence, Suspect: "S19", Scenario: "docs/suspects/S19-ahead-of-its-controller.txt",
+		Impact: Consequence, Suspect: "S19", Scenario: "scenarios/suspects/S19-ahead-of-its-controller.txt",
 		Why:   "The router asked a controller that did not know the service yet.",
 		If:    "the service was created a moment before",
 		Until: "wait for the next attempt.",

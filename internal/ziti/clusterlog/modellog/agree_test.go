@@ -11,7 +11,7 @@ import (
 	"gyre/internal/ziti/clusterlog/eventlog"
 	"gyre/internal/ziti/clusterlog/modellog"
 	"gyre/internal/ziti/clusterlog/oscillation"
-	"gyre/internal/ziti/plantest"
+	"gyre/internal/ziti/testkit/plantest"
 	"gyre/model"
 	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/generate"

@@ -10,7 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"gyre/internal/ziti/clusterlog/modellog"
-	"gyre/internal/ziti/plantest"
+	"gyre/internal/ziti/testkit/plantest"
 	"gyre/model"
 	"gyre/scenarios/play"
 	"gyre/sim"

@@ -7,7 +7,7 @@ import (
 
 	"gyre/checker/ledger"
 	"gyre/internal/ziti/clusterlog/eventlog"
-	"gyre/internal/ziti/plantest"
+	"gyre/internal/ziti/testkit/plantest"
 	"gyre/model"
 	"gyre/sim"
 )

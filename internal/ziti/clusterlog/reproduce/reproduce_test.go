@@ -11,7 +11,7 @@ import (
 	"gyre/internal/ziti/clusterlog/modellog"
 	"gyre/internal/ziti/clusterlog/oscillation"
 	"gyre/internal/ziti/clusterlog/reproduce"
-	"gyre/internal/ziti/plantest"
+	"gyre/internal/ziti/testkit/plantest"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -62,7 +62,7 @@ func TestReproducesWithKnownBugEnabled(t *testing.T) {
 
 // TestReproducesMissingTerminator: an operator deletes a terminator, and the router does not create it again.
 func TestReproducesMissingTerminator(t *testing.T) {
-	text, err := os.ReadFile("../../../../docs/suspects/S03-deleted-for-ever.txt")
+	text, err := os.ReadFile("../../../../scenarios/suspects/S03-deleted-for-ever.txt")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"gyre/internal/report/recording"
-	"gyre/internal/ziti/plantest"
 	"gyre/internal/ziti/report/clusterrecording"
+	"gyre/internal/ziti/testkit/plantest"
 	"gyre/model"
 	"gyre/scenarios/play"
 	"gyre/sim"

@@ -12,8 +12,8 @@ import (
 	"gyre/internal/display"
 	"gyre/internal/report/ci"
 	"gyre/internal/report/reportfile"
-	"gyre/internal/ziti/realcode"
 	"gyre/internal/ziti/report/fuzzreport"
+	"gyre/internal/ziti/upstream/realcode"
 	"gyre/scenarios/plan"
 )
 

@@ -10,8 +10,8 @@ import (
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/report/ci"
 	"gyre/internal/ziti/clusterlog/oscillation"
-	"gyre/internal/ziti/plantest"
-	"gyre/internal/ziti/realcode"
+	"gyre/internal/ziti/testkit/plantest"
+	"gyre/internal/ziti/upstream/realcode"
 )
 
 func TestNotesListWhatTheRealCodeDidOtherwise(t *testing.T) {

@@ -7,8 +7,8 @@ import (
 
 	"gyre/internal/cli"
 	"gyre/internal/report/ci"
-	"gyre/internal/ziti/baseline"
-	"gyre/internal/ziti/fuzz"
+	"gyre/internal/ziti/campaign/baseline"
+	"gyre/internal/ziti/campaign/fuzz"
 	"gyre/model"
 )
 

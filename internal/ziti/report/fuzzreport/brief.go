@@ -8,8 +8,8 @@ import (
 
 	"gyre/internal/cli"
 	"gyre/internal/finding"
-	"gyre/internal/ziti/attribution"
-	"gyre/internal/ziti/fuzz"
+	"gyre/internal/ziti/campaign/attribution"
+	"gyre/internal/ziti/campaign/fuzz"
 )
 
 // This file prints the short form of a campaign's result.

@@ -9,8 +9,8 @@ import (
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
 	"gyre/internal/report/ci"
-	"gyre/internal/ziti/explanation"
-	"gyre/internal/ziti/fuzz"
+	"gyre/internal/ziti/campaign/explanation"
+	"gyre/internal/ziti/campaign/fuzz"
 )
 
 // CI adds the result of a campaign to a CI report and returns it. There is a case for each finding, and a passing case

@@ -6,7 +6,7 @@ import (
 
 	"gyre/internal/cli"
 	"gyre/internal/report/ci"
-	"gyre/internal/ziti/replay"
+	"gyre/internal/ziti/campaign/replay"
 	"gyre/scenarios/corpusfile"
 )
 

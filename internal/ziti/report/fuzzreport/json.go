@@ -11,8 +11,8 @@ import (
 	"gyre/internal/campaign/reach"
 	"gyre/internal/explain"
 	"gyre/internal/finding"
-	"gyre/internal/ziti/baseline"
-	"gyre/internal/ziti/fuzz"
+	"gyre/internal/ziti/campaign/baseline"
+	"gyre/internal/ziti/campaign/fuzz"
 )
 
 // Schema is the version of the format of gyre fuzz --json.

@@ -3,7 +3,7 @@ package fuzzreport
 import (
 	"gyre/checker"
 	"gyre/internal/report/ci"
-	"gyre/internal/ziti/baseline"
+	"gyre/internal/ziti/campaign/baseline"
 )
 
 // Rules returns the properties of the OpenZiti model as SARIF rules.

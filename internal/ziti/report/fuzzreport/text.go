@@ -15,9 +15,9 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/display"
 	"gyre/internal/finding"
-	"gyre/internal/ziti/corpus"
-	"gyre/internal/ziti/explanation"
-	"gyre/internal/ziti/fuzz"
+	"gyre/internal/ziti/campaign/corpus"
+	"gyre/internal/ziti/campaign/explanation"
+	"gyre/internal/ziti/campaign/fuzz"
 	"gyre/sim"
 )
 

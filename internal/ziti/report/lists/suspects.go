@@ -6,19 +6,18 @@ import (
 	"slices"
 	"strings"
 
-	"gyre/docs"
-	"gyre/internal/ziti/attribution"
+	"gyre/internal/ziti/campaign/attribution"
 	"gyre/model"
 	"gyre/model/facts"
 	"gyre/scenarios"
 )
 
-// listSuspects lists the weaknesses of OpenZiti's newest code that have a scenario in docs/suspects, or a fix in the
-// model.
+// listSuspects lists the weaknesses of OpenZiti's newest code that have a scenario in scenarios/suspects, or a fix
+// in the model.
 func listSuspects() []Item {
 	var names []string
 	files, fixes := map[string]string{}, map[string]string{}
-	for _, file := range docs.ScenariosIn("docs/suspects") {
+	for _, file := range scenarios.PathsIn("scenarios/suspects") {
 		name, _, _ := strings.Cut(path.Base(file), "-")
 		names, files[name] = append(names, name), file
 	}
@@ -29,7 +28,7 @@ func listSuspects() []Item {
 
 	var items []Item
 	for _, name := range slices.Compact(names) {
-		scenario, _ := docs.Scenario(files[name])
+		scenario, _ := scenarios.AtPath(files[name])
 		text := cmp.Or(attribution.Named(name).Title, title(scenarios.File{Name: name, Text: scenario}))
 		item := describeSuspect(name, strings.TrimSuffix(text, "."))
 		if fix := fixes[name]; fix != "" {

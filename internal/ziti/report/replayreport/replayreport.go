@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"gyre/internal/report/ci"
-	"gyre/internal/ziti/replay"
+	"gyre/internal/ziti/campaign/replay"
 	"gyre/internal/ziti/report/fuzzreport"
 )
 

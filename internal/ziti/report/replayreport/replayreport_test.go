@@ -9,8 +9,8 @@ import (
 	"gyre/checker/verdict"
 	"gyre/internal/finding"
 	"gyre/internal/report/ci"
-	"gyre/internal/ziti/corpus"
-	"gyre/internal/ziti/replay"
+	"gyre/internal/ziti/campaign/corpus"
+	"gyre/internal/ziti/campaign/replay"
 	"gyre/internal/ziti/report/fuzzreport"
 )
 

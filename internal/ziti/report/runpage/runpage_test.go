@@ -11,7 +11,7 @@ import (
 	"gyre/internal/report/debugger"
 	"gyre/internal/report/page"
 	"gyre/internal/report/recording"
-	"gyre/internal/ziti/plantest"
+	"gyre/internal/ziti/testkit/plantest"
 	"gyre/model"
 	"gyre/scenarios/play"
 	"gyre/sim"

@@ -3,7 +3,7 @@ package runreport
 import (
 	"gyre/checker/verdict"
 	"gyre/internal/report/ci"
-	"gyre/internal/ziti/explanation"
+	"gyre/internal/ziti/campaign/explanation"
 )
 
 // AddTo adds a case to a CI report for each property in each run. If the scenario's expectations apply, they decide as

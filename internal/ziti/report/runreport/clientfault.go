@@ -7,7 +7,7 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
-	"gyre/internal/ziti/doubt"
+	"gyre/internal/ziti/study/doubt"
 	"gyre/model"
 	"gyre/model/facts"
 	"gyre/scenarios/plan"

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"gyre/internal/cli"
-	"gyre/internal/ziti/doubt"
+	"gyre/internal/ziti/study/doubt"
 )
 
 // These are said of a run that violates nothing.

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"testing"
 
-	"gyre/internal/ziti/doubt"
-	"gyre/internal/ziti/plantest"
+	"gyre/internal/ziti/study/doubt"
+	"gyre/internal/ziti/testkit/plantest"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/sim"

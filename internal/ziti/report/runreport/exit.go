@@ -9,7 +9,7 @@ import (
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
 	"gyre/internal/display"
-	"gyre/internal/ziti/doubt"
+	"gyre/internal/ziti/study/doubt"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"

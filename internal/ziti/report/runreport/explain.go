@@ -8,7 +8,7 @@ import (
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
 	"gyre/internal/explain"
-	"gyre/internal/ziti/explanation"
+	"gyre/internal/ziti/campaign/explanation"
 	"gyre/scenarios/play"
 )
 

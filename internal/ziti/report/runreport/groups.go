@@ -9,7 +9,7 @@ import (
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
 	"gyre/internal/explain"
-	"gyre/internal/ziti/explanation"
+	"gyre/internal/ziti/campaign/explanation"
 	"gyre/model"
 	"gyre/scenarios"
 	"gyre/scenarios/play"

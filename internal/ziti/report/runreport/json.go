@@ -7,9 +7,9 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/explain"
-	"gyre/internal/ziti/coldstart"
-	"gyre/internal/ziti/doubt"
-	"gyre/internal/ziti/explanation"
+	"gyre/internal/ziti/campaign/explanation"
+	"gyre/internal/ziti/study/coldstart"
+	"gyre/internal/ziti/study/doubt"
 	"gyre/model"
 	"gyre/scenarios/play"
 	"gyre/sim"

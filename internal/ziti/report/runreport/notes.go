@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"gyre/checker/verdict"
-	"gyre/internal/ziti/doubt"
+	"gyre/internal/ziti/study/doubt"
 	"gyre/model"
 )
 

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"gyre/internal/parallel"
-	"gyre/internal/ziti/fuzz"
+	"gyre/internal/ziti/campaign/fuzz"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"

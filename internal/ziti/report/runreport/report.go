@@ -12,7 +12,7 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/display"
 	"gyre/internal/trace"
-	"gyre/internal/ziti/doubt"
+	"gyre/internal/ziti/study/doubt"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"

@@ -7,7 +7,7 @@ import (
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
 	"gyre/internal/display"
-	"gyre/internal/ziti/coldstart"
+	"gyre/internal/ziti/study/coldstart"
 	"gyre/scenarios/play"
 )
 

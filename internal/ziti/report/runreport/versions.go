@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"gyre/internal/ziti/doubt"
+	"gyre/internal/ziti/study/doubt"
 	"gyre/model"
 	"gyre/model/facts"
 	"gyre/scenarios/plan"

@@ -9,7 +9,7 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/report/page"
 	"gyre/internal/safefile"
-	"gyre/internal/ziti/sweep"
+	"gyre/internal/ziti/study/sweep"
 )
 
 // Report renders the map that gyre sweep saved to path as an HTML page, without running anything.

@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"gyre/internal/ziti/sweep"
+	"gyre/internal/ziti/study/sweep"
 )
 
 func smallMap() *sweep.Map {

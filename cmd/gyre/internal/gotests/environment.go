@@ -1,0 +1,124 @@
+package gotests
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"gyre/internal/cli"
+)
+
+// A goEnvironment is the working directory and the value of GOFLAGS with which gyre test runs the go command.
+type goEnvironment struct {
+	dir      string   // absolute; empty for the present one
+	goFlags  []string // the words of GOFLAGS that are left for the go command
+	changed  bool     // they differ from the user's
+	warnings []string // about the words that are ignored
+}
+
+// goFlagsWord matches a word of GOFLAGS, which has spaces only if it is quoted as a whole.
+var goFlagsWord = regexp.MustCompile(`"[^"]*"|'[^']*'|\S+`)
+
+// readEnvironment interprets -C, -p and GOFLAGS. It sets the flags of cmd for which GOFLAGS has a default.
+func (f *testFlags) readEnvironment(cmd *cobra.Command) (*goEnvironment, error) {
+	env := &goEnvironment{}
+	if f.dir != "" {
+		var err error
+		if env.dir, err = filepath.Abs(f.dir); err != nil {
+			return nil, cli.Usage("-C %s: %w", f.dir, err)
+		}
+	}
+	// The go command also knows what go env -w has stored. If it cannot run, the next step says why.
+	out, _ := exec.Command("go", "env", "GOFLAGS").Output()
+	env.applyGoFlags(cmd, string(out))
+	if cmd.Flags().Changed("p") {
+		env.goFlags, env.changed = append(env.goFlags, fmt.Sprint("-p=", f.programs)), true
+	}
+	return env, nil
+}
+
+// applyGoFlags passes each word in text, the value of GOFLAGS, to applyGoFlag, and keeps in env.goFlags those that are
+// not consumed. The others must go, since flags such as -json would confuse the go commands that Gyre runs.
+func (env *goEnvironment) applyGoFlags(cmd *cobra.Command, text string) {
+	onCommandLine := map[string]bool{}
+	cmd.Flags().Visit(func(f *pflag.Flag) { onCommandLine[f.Name] = true })
+	for _, word := range goFlagsWord.FindAllString(text, -1) {
+		if consumed := env.applyGoFlag(cmd, word, onCommandLine); consumed {
+			env.changed = true
+		} else {
+			env.goFlags = append(env.goFlags, word)
+		}
+	}
+}
+
+// applyGoFlag handles one word of GOFLAGS. A flag that Gyre implements itself is set on cmd, unless onCommandLine has
+// its name. One that Gyre cannot support is ignored with a warning. Both kinds are consumed, that is, the caller must
+// remove them from GOFLAGS. All other words stay there for the go command. So does -C: Gyre implements it, but takes it
+// only from the command line.
+func (env *goEnvironment) applyGoFlag(cmd *cobra.Command, word string, onCommandLine map[string]bool) (consumed bool) {
+	arg := word
+	if quoted := len(word) > 1 && strings.ContainsAny(word[:1], `"'`); quoted {
+		arg = word[1 : len(word)-1]
+	}
+	if !IsFlag(arg) { // the go command will complain
+		return false
+	}
+	name, value, hasValue := splitFlag(arg)
+	// row says how Gyre treats this flag of go test, and flag is its counterpart on cmd, if there is one.
+	row, known := lookupGoFlag(name, value)
+	flag := lookupFlag(cmd, name)
+	if known && row.use == refused {
+		env.warnings = append(env.warnings, fmt.Sprintf("-%s in GOFLAGS is ignored: %s", name, row.note))
+		return true
+	}
+	isImplemented := known && row.use == implemented && flag != nil
+	if !isImplemented || name == "C" {
+		return false
+	}
+	if onCommandLine[flag.Name] {
+		return true
+	}
+	if !hasValue {
+		value = flag.NoOptDefVal
+	}
+	if err := cmd.Flags().Set(flag.Name, value); err != nil {
+		env.warnings = append(env.warnings, fmt.Sprintf("%s in GOFLAGS is ignored: its value is not valid", arg))
+	}
+	return true
+}
+
+// during calls work with the working directory and the GOFLAGS of env, and then restores those of the process. That is
+// necessary because entering the sandbox starts the command again, and it must then find the directory and the
+// variables with which the user has started it.
+func (env *goEnvironment) during(work func() error) error {
+	if env.dir != "" {
+		before, err := os.Getwd()
+		if err := errors.Join(err, os.Chdir(env.dir)); err != nil {
+			return cli.Usage("-C: %w", err)
+		}
+		defer func() { _ = os.Chdir(before) }() // if it is gone, later errors say so
+		defer setenv("PWD", env.dir)()
+	}
+	if env.changed {
+		// The trailing space keeps the value from being empty, in which case the go command would use that of go env -w.
+		defer setenv("GOFLAGS", strings.Join(env.goFlags, " ")+" ")()
+	}
+	return work()
+}
+
+// setenv sets an environment variable, and returns the function that restores it. Only an invalid name could fail.
+func setenv(name, value string) (restore func()) {
+	before, wasSet := os.LookupEnv(name)
+	_ = os.Setenv(name, value)
+	if !wasSet {
+		return func() { _ = os.Unsetenv(name) }
+	}
+	return func() { _ = os.Setenv(name, before) }
+}

@@ -1,0 +1,9 @@
+package gotests_test
+
+import (
+	"testing"
+
+	"gyre/cmd/gyre/internal/cmdtest"
+)
+
+func TestMain(m *testing.M) { cmdtest.Main(m) }

@@ -1,0 +1,105 @@
+package openziti_test
+
+import (
+	"bytes"
+	"os"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"testing"
+
+	"gyre/cmd/gyre/internal/cmdtest"
+	"gyre/cmd/gyre/internal/command"
+	"gyre/internal/testkit/longtest"
+	"gyre/internal/ziti/campaign/corpus"
+)
+
+// TestUncreatableCorpusDirectoryIsReported: nobody can make a directory in /proc, although it exists.
+func TestUncreatableCorpusDirectoryIsReported(t *testing.T) {
+	_, stderr, code := cmdtest.Run(t, "fuzz", "--seeds", "1..1", "--corpus", "/proc/gyre")
+	if code != command.ExitBadUsage || stderr != "gyre: corpus /proc/gyre: cannot create a directory in /proc (choose another path)\n" {
+		t.Errorf("exit code %d, %s", code, stderr)
+	}
+}
+
+// TestCampaignResumesAfterFullDisk fills the disk during a campaign. No file may be half-written, and findings that
+// cannot be saved are printed with their scenarios. Once there is room again, the resumed campaign has the same
+// findings.
+func TestCampaignResumesAfterFullDisk(t *testing.T) {
+	longtest.BeforeMerge(t, "it fills a disk three times")
+	cmdtest.OneGoroutine(t, "TestFuzz has the same workers")
+	disk, wide := t.TempDir(), filepath.Join(t.TempDir(), "corpus")
+	if err := syscall.Mount("tmpfs", disk, "tmpfs", 0, "size=24k"); err != nil { // six pages
+		t.Skip("no disk of its own: ", err)
+	}
+	t.Cleanup(func() {
+		if err := syscall.Unmount(disk, 0); err != nil {
+			t.Error(err)
+		}
+	})
+	fill := func(pages int) {
+		if err := os.WriteFile(filepath.Join(disk, "fill"), bytes.Repeat([]byte("x"), pages*4096), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	const full = "no space left on device (make room, or name another place)\n"
+	fuzz := []string{"fuzz", "--scenario", spinScenario(t), "-a", "ziti-1.0.0", "--seeds", "12..13", "--no-shrink", "--corpus"}
+	if _, stderr, code := cmdtest.Run(t, append(fuzz, wide)...); code != command.ExitViolated {
+		t.Fatal(code, stderr)
+	}
+	want := contents(t, wide)
+	lost := len(want) - 2 // all findings but one: the journal is a file, too
+	if lost < 1 {
+		t.Fatal("too few findings: ", want)
+	}
+
+	fill(6)
+	if _, stderr, code := cmdtest.Run(t, append(fuzz, disk)...); code != command.ExitBadUsage || !strings.HasSuffix(stderr, "cannot write: "+full) {
+		t.Errorf("exit code %d, %s", code, stderr)
+	}
+	if _, stderr, code := cmdtest.Run(t, append(fuzz, disk, "--resume")...); code != command.ExitBadUsage ||
+		!strings.Contains(stderr, "(omit --resume)") {
+		t.Errorf("exit code %d, %s", code, stderr)
+	}
+
+	fill(4) // for a journal and a finding
+	stdout, stderr, code := cmdtest.Run(t, append(fuzz, disk)...)
+	if code != command.ExitBadUsage || strings.Count(stderr, full) != lost || !strings.Contains(stderr, "resume it with gyre fuzz --resume --corpus "+disk) ||
+		strings.Count(stdout, "\nnot saved: ") != lost || strings.Count(stdout, "\nsettle ") != lost {
+		t.Errorf("exit code %d\n%s%s", code, stdout, stderr)
+	}
+	fill(0)
+	if _, stderr, code := cmdtest.Run(t, append(fuzz, disk, "--resume")...); code != command.ExitViolated {
+		t.Fatal(code, stderr)
+	}
+	have := contents(t, disk)
+	delete(have, "fill")
+	if len(have) != len(want) {
+		t.Errorf("%d files, want %d", len(have), len(want))
+	}
+	for name, text := range want {
+		if have[name] != text {
+			t.Errorf("%s:\n%s\nwant\n%s", name, have[name], text)
+		}
+	}
+
+	for name := range have {
+		if err := os.Remove(filepath.Join(disk, name)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	fill(4)
+	stdout, stderr, code = cmdtest.Run(t, "corpus", "merge", "--into", disk, corpusDir)
+	files, err := corpus.Find([]string{disk})
+	if code != command.ExitBadUsage || !strings.HasSuffix(stderr, full) || err != nil || len(files) == 0 || strings.Count(stdout, "\n") != len(files) {
+		t.Errorf("exit code %d, %d files\n%s%s", code, len(files), stdout, stderr)
+	}
+	for _, f := range files {
+		if _, err := corpus.Read(f); err != nil {
+			t.Error(err)
+		}
+	}
+	if all := contents(t, disk); len(all) != len(files)+1 {
+		t.Errorf("%d files, %d of them in the corpus", len(all), len(files))
+	}
+}

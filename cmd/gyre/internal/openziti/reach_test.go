@@ -1,0 +1,32 @@
+package openziti_test
+
+import (
+	"strings"
+	"testing"
+
+	"gyre/cmd/gyre/internal/cmdtest"
+)
+
+// TestOutOfReach runs a scenario in which clients cannot reach a service for ten minutes. Every command that checks it
+// must say so.
+func TestOutOfReach(t *testing.T) {
+	const file = "testdata/reach.txt"
+	for _, c := range []struct {
+		args  string
+		wants []string
+	}{
+		{"run " + file + " -a ziti-2.1.0 --measure", []string{
+			"clients could not reach web for 10m34s", "  10m34.4s"}}, // the property and the measurement agree
+		{"matrix " + file + " --seeds 1", []string{"\nreach: reachable  "}},
+		{"matrix measure " + file + " --seeds 1", []string{"reachable 1/1  ", "  10m34s (1)  "}},
+		{"sweep " + file + " --x latency=5ms,20ms --seeds 1 -a ziti-2.1.0", []string{
+			"\n  CC\n", "\nC  clients cannot reach a service\n"}},
+	} {
+		stdout, stderr, _ := cmdtest.Run(t, strings.Fields(c.args)...)
+		for _, want := range c.wants {
+			if stderr != "" || !strings.Contains(stdout, want) {
+				t.Errorf("gyre %s: want %q, have\n%s%s", c.args, want, stdout, stderr)
+			}
+		}
+	}
+}

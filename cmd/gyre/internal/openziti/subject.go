@@ -1,0 +1,217 @@
+package openziti
+
+import (
+	"path/filepath"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"gyre/cmd/gyre/internal/command"
+	"gyre/cmd/gyre/internal/subject"
+	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/textfile"
+	"gyre/internal/ziti/campaign/baseline"
+	"gyre/internal/ziti/campaign/corpus"
+	"gyre/internal/ziti/report/clustertrace"
+	"gyre/internal/ziti/report/fuzzreport"
+	"gyre/internal/ziti/report/sweeppage"
+	"gyre/internal/ziti/study/sweep"
+	"gyre/scenarios"
+	"gyre/scenarios/corpusfile"
+)
+
+// Subject is the model of OpenZiti, and with --code its real code too.
+var Subject = &subject.Subject{
+	Name: "the model of OpenZiti",
+	Flags: map[string]string{
+		"run": "algorithm bug without set events order all for certificate forks linear-html measure svg update " +
+			"code keep export twice",
+		"fuzz": "algorithm bug without set holds scenario baseline strategy no-shrink leave-out fault-free code " +
+			"base workers corpus known resume",
+		"replay": "known update",
+		"shrink": "algorithm bug without set events seed holds property",
+		"trace":  "algorithm bug without set events seed order from to at near",
+		"report": "algorithm bug without set events seed",
+		"debug":  "algorithm bug without set events seed",
+	},
+	Ignored: map[string]string{
+		"run": "disk-states history no-explain", "fuzz": "no-explain", "replay": "no-explain", "trace": "full",
+	},
+	Owns: func(_, path string) bool {
+		return strings.HasSuffix(path, corpus.Extension) || strings.HasSuffix(path, baseline.Extension)
+	},
+	FindSaved: func(dir string) ([]string, error) {
+		paths, err := corpus.Find([]string{dir})
+		return append(paths, baseline.FindRegressions([]string{dir})...), err
+	},
+	Open: func(name string, file subject.ScenarioFile) (subject.Target, error) {
+		return modelScenario{name, scenarios.File(file)}, nil
+	},
+	Replay: replayModel,
+}
+
+func init() { command.AddRules(fuzzreport.Rules) }
+
+// IsSweepMap reports whether a file is a map that gyre sweep has saved.
+func IsSweepMap(path string) bool { return sweep.IsMap(path) }
+
+// ReportSweepMap writes the page of such a map.
+func ReportSweepMap(path, output string) error { return sweeppage.Report(path, output) }
+
+// These are for the help of the verbs.
+const (
+	DefaultCorpus = corpus.Dir
+	HiddenEvents  = clustertrace.Noise // what gyre trace shows only with --all
+)
+
+// IsBuiltinScenario reports whether a name is that of a scenario that comes with Gyre.
+func IsBuiltinScenario(name string) bool {
+	_, ok := scenarios.Load(name)
+	return ok
+}
+
+// HasCorpusExtension reports whether a name ends as that of a corpus file does.
+func HasCorpusExtension(name string) bool { return strings.HasSuffix(name, corpus.Extension) }
+
+// VerbFlags has the values of the model's flags. Each verb uses one field.
+type VerbFlags struct {
+	run       RunFlags
+	fuzz      FuzzFlags
+	shrink    ShrinkFlags
+	overrides Overrides // of the other verbs
+}
+
+// Register adds the flags that the model has for the verb cmd.
+func (f *VerbFlags) Register(cmd *cobra.Command) {
+	registerOverrides := func(algorithmUsage string) {
+		f.overrides.Register(cmd, "") // --algorithm has no fixed default.
+		cmd.Flags().Lookup("algorithm").Usage = algorithmUsage
+	}
+	switch cmd.Name() {
+	case "run":
+		f.run.Register(cmd)
+	case "fuzz":
+		f.fuzz.Register(cmd)
+	case "shrink":
+		f.shrink.Register(cmd)
+	case "trace":
+		registerOverrides("release to run (default: the oldest)")
+		f.overrides.RegisterOrder(cmd)
+	case "report":
+		registerOverrides("releases to run, NAME[,NAME] (default: the oldest)")
+	case "debug":
+		registerOverrides("release to run (default: the oldest, or that of the corpus file)")
+	}
+}
+
+// FuzzGenerated runs a campaign on the model of OpenZiti, and with --code on its real code too.
+func FuzzGenerated(cmd *cobra.Command, f *subject.FuzzFlags) error {
+	flags := &subject.Own[VerbFlags](&f.Own).fuzz
+	flags.SearchFlags, flags.CI = &f.SearchFlags, f.CI.Reports()
+	return Fuzz(cmd, flags)
+}
+
+func replayModel(cmd *cobra.Command, f *subject.ReplayFlags, b subject.Batch) error {
+	for _, name := range b.Args {
+		if IsModelScenario(name) {
+			return command.Refuse(name+" is a scenario, and records no result to compare with",
+				command.Line([]string{"run", name}))
+		}
+	}
+	model := Replay{
+		OutputFlags: f.OutputFlags, Update: f.Update, Known: f.Known, Accept: f.Accept, Stop: f.Stop.Rule(),
+		CI: f.CI.Reports(),
+	}
+	return model.Run(cmd, b.Args)
+}
+
+// IsModelScenario reports whether name stands for a scenario of the model, as opposed to a corpus file.
+func IsModelScenario(name string) bool {
+	if isBuiltin := IsBuiltinScenario(name); isBuiltin || !strings.HasSuffix(name, ".txt") {
+		return isBuiltin
+	}
+	text, _ := textfile.Begin(name) // The replay reports the error.
+	_, isOfModel := scenario.Language(text)
+	return isOfModel && !corpusfile.Is(text)
+}
+
+// IsOtherTrace reports whether a file only shares the extension of corpus files, as Go's execution traces do. In the
+// default directory, it counts as a corpus file that is damaged.
+func IsOtherTrace(path string) bool {
+	if filepath.Ext(path) != corpus.Extension || filepath.Base(filepath.Dir(path)) == corpus.Dir {
+		return false
+	}
+	text, _ := textfile.Begin(path) // A binary file has no text.
+	return !corpusfile.Is(text)
+}
+
+// A modelScenario is a scenario of the model, or a corpus file. Of the latter, run, shrink and report use the violation
+// that it records, and the other verbs only its scenario.
+type modelScenario struct {
+	name string // as the user typed it
+	file scenarios.File
+}
+
+func (s modelScenario) isCorpusFile() bool { return HasCorpusExtension(s.name) }
+
+// with parses the scenario, and calls do with it.
+func (s modelScenario) with(o *Overrides, do func(*Scenario) error) error {
+	parsed, err := Open(s.name, s.file, o)
+	if err != nil {
+		return err
+	}
+	return do(parsed)
+}
+
+func (s modelScenario) Run(cmd *cobra.Command, f *subject.RunFlags) error {
+	flags := &subject.Own[VerbFlags](&f.Own).run
+	flags.OutputFlags, flags.Twice, flags.HTML = f.OutputFlags, f.Twice, f.TakePage()
+	flags.CI = f.CI.Reports()
+	return s.with(&flags.Overrides, func(m *Scenario) error { return m.Run(cmd, flags) })
+}
+
+// Fuzz runs variations of the scenario.
+func (s modelScenario) Fuzz(cmd *cobra.Command, f *subject.FuzzFlags) error {
+	if cmd.Flags().Changed("scenario") || s.name == textfile.StandardInput {
+		return command.Refuse("a campaign varies one scenario of the model, which must have a name or a file",
+			"gyre fuzz --scenario SCENARIO")
+	}
+	if err := cmd.Flags().Set("scenario", s.name); err != nil {
+		return err
+	}
+	return FuzzGenerated(cmd, f)
+}
+
+func (s modelScenario) Shrink(cmd *cobra.Command, f *subject.ShrinkFlags) error {
+	flags := &subject.Own[VerbFlags](&f.Own).shrink
+	flags.Output, flags.Budget = f.Out, f.Budget
+	if s.isCorpusFile() {
+		return ShrinkSaved(cmd, s.name, flags)
+	}
+	return s.with(&flags.Overrides, func(m *Scenario) error { return m.Shrink(cmd, flags) })
+}
+
+func (s modelScenario) Trace(cmd *cobra.Command, f *subject.TraceFlags) error {
+	o := &subject.Own[VerbFlags](&f.Own).overrides
+	return s.with(o, func(m *Scenario) error { return m.Trace(cmd, o, &f.TraceFilter) })
+}
+
+func (s modelScenario) Report(cmd *cobra.Command, f *subject.ReportFlags) error {
+	if o := &subject.Own[VerbFlags](&f.Own).overrides; !s.isCorpusFile() {
+		return s.with(o, func(m *Scenario) error { return m.Report(cmd, o, f.Output) })
+	}
+	if err := ReportSaved(s.name, f.Output); err != nil {
+		return err
+	}
+	return f.Announce(cmd)
+}
+
+func (s modelScenario) Debug(cmd *cobra.Command, f *subject.DebugFlags) error {
+	o := &subject.Own[VerbFlags](&f.Own).overrides
+	return s.with(o, func(m *Scenario) error {
+		if err := subject.NeedTerminal(cmd); err != nil {
+			return err
+		}
+		return m.Debug(cmd, o)
+	})
+}

@@ -1,0 +1,125 @@
+package verb
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"gyre/cmd/gyre/internal/subject"
+	"gyre/internal/cli"
+)
+
+// A FlagGroup is the flags of a command that the same subjects take.
+type FlagGroup struct {
+	owners []*subject.Subject // none for the general flags
+	Flags  *pflag.FlagSet
+}
+
+// Heading returns the title of the group in help.
+func (g FlagGroup) Heading() string {
+	if len(g.owners) == 0 {
+		return "Flags"
+	}
+	return "Flags for " + namesOf(g.owners)
+}
+
+// FlagGroups returns the visible flags of a command: first the general ones, then those that several subjects share,
+// and then those of each subject.
+func FlagGroups(cmd *cobra.Command) (groups []FlagGroup) {
+	cmd.LocalFlags().VisitAll(func(f *pflag.Flag) {
+		if f.Hidden {
+			return
+		}
+		all := owners(strings.TrimPrefix(cmd.CommandPath(), "gyre "), f.Name)
+		i := slices.IndexFunc(groups, func(g FlagGroup) bool { return slices.Equal(g.owners, all) })
+		if i < 0 {
+			i, groups = len(groups), append(groups, FlagGroup{all, pflag.NewFlagSet("", pflag.ContinueOnError)})
+		}
+		groups[i].Flags.AddFlag(f)
+	})
+	rank := func(g FlagGroup) []int {
+		order := []int{len(Subjects) - cmp.Or(len(g.owners), len(Subjects))}
+		for _, s := range g.owners {
+			order = append(order, slices.Index(Subjects, s))
+		}
+		return order
+	}
+	slices.SortFunc(groups, func(a, b FlagGroup) int { return slices.Compare(rank(a), rank(b)) })
+	return groups
+}
+
+// groupedFlagUsages formats the flags of a command under their headings, wrapped to width.
+func groupedFlagUsages(cmd *cobra.Command, width int) string {
+	var sections []string
+	for _, g := range FlagGroups(cmd) {
+		sections = append(sections, g.Heading()+":\n"+g.Flags.FlagUsagesWrapped(width))
+	}
+	return strings.Join(sections, "\n")
+}
+
+// commandSummary formats a subcommand's entry in the help of its parent, wrapped to width.
+func commandSummary(cmd *cobra.Command, width int) string {
+	name := fmt.Sprintf("  %-*s ", cmd.NamePadding(), cmd.Name())
+	return name + strings.TrimSuffix(cli.Hang(cmd.Short, width, len(name)), "\n")
+}
+
+// addTemplateFuncs makes the functions of this file available to cobra's templates, which share one table of functions.
+var addTemplateFuncs = sync.OnceFunc(func() {
+	cobra.AddTemplateFunc("groupedFlagUsages", groupedFlagUsages)
+	cobra.AddTemplateFunc("commandSummary", commandSummary)
+	cobra.AddTemplateFunc("description", description)
+	cobra.AddTemplateFunc("wrapSummary", func(text string, width int) string {
+		return strings.Join(cli.Wrap(text+".", width), "\n")
+	})
+})
+
+// helpTemplate begins the help of a command with its purpose and its common uses, so that the first screen is enough
+// for most readers. The description and the flags follow. Its parameter is the width of the page.
+const helpTemplate = `{{if .HasExample}}{{wrapSummary .Short %d}}
+
+Common uses:
+{{.Example}}
+
+{{end}}{{with description .}}{{.}}
+
+{{end}}{{if or .Runnable .HasSubCommands}}{{.UsageString}}{{end}}`
+
+// description returns the long help text of a command, or "" if the summary above its common uses has said the same.
+func description(cmd *cobra.Command) string {
+	if cmd.HasExample() && slices.Equal(strings.Fields(cmd.Long), strings.Fields(cmd.Short)) {
+		return ""
+	}
+	return strings.TrimSpace(cmp.Or(cmd.Long, cmd.Short))
+}
+
+// LayOutHelp makes the help of root and of all its subcommands fit width, and groups their flags by subject.
+func LayOutHelp(root *cobra.Command, width int) {
+	addTemplateFuncs()
+	wrapHelp(root, width)
+	root.SetHelpTemplate(fmt.Sprintf(helpTemplate, width))
+	root.SetUsageTemplate(strings.NewReplacer(
+		"{{if .HasExample}}\n\nExamples:\n{{.Example}}{{end}}", "",
+		"Flags:\n{{.LocalFlags.FlagUsages ", fmt.Sprintf("{{groupedFlagUsages . %d ", width),
+		".InheritedFlags.FlagUsages ", fmt.Sprintf(".InheritedFlags.FlagUsagesWrapped %d ", width),
+		"  {{rpad .Name .NamePadding }} {{.Short}}", fmt.Sprintf("{{commandSummary . %d}}", width),
+	).Replace(root.UsageTemplate()))
+}
+
+// wrapHelp wraps the long help text of cmd and of all its subcommands to width. It leaves tables alone.
+func wrapHelp(cmd *cobra.Command, width int) {
+	paragraphs := strings.Split(cmp.Or(cmd.Long, cmd.Short), "\n\n")
+	for i, p := range paragraphs {
+		if !strings.Contains("\n"+p, "\n ") { // A paragraph with indented lines is a table.
+			paragraphs[i] = strings.Join(cli.Wrap(p, width), "\n")
+		}
+	}
+	cmd.Long = strings.Join(paragraphs, "\n\n")
+	for _, c := range cmd.Commands() {
+		wrapHelp(c, width)
+	}
+}

@@ -1,5 +1,0 @@
-module gyre/docs/found/diskqueue
-
-go 1.26
-
-require github.com/nsqio/go-diskqueue v1.0.0

@@ -1,7 +1,0 @@
-module gyre/docs/found/diskv
-
-go 1.26
-
-require github.com/peterbourgon/diskv/v3 v3.0.1
-
-require github.com/google/btree v1.0.0 // indirect

@@ -1,7 +1,0 @@
-module gyre/docs/found/resty
-
-go 1.26
-
-require github.com/go-resty/resty/v2 v2.10.0
-
-require golang.org/x/net v0.17.0 // indirect

@@ -1,0 +1,15 @@
+module gyre/examples/found/paho-resend
+
+go 1.26.0
+
+require (
+	github.com/eclipse/paho.mqtt.golang v1.1.1
+	github.com/mochi-mqtt/server/v2 v2.7.9
+)
+
+require (
+	github.com/gorilla/websocket v1.5.0 // indirect
+	github.com/rs/xid v1.4.0 // indirect
+	golang.org/x/net v0.65.0 // indirect
+	gopkg.in/yaml.v3 v3.0.1 // indirect
+)

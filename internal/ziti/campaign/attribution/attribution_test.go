@@ -1,0 +1,296 @@
+package attribution
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"gyre/checker"
+	"gyre/checker/verdict"
+	"gyre/internal/testkit/longtest"
+	"gyre/model"
+	"gyre/scenarios"
+	"gyre/scenarios/plan"
+	"gyre/scenarios/play"
+)
+
+func algorithm(t *testing.T, name string) model.Algorithm {
+	t.Helper()
+	a, ok := model.LookupAlgorithm(name)
+	if !ok {
+		t.Fatalf("there is no algorithm %s", name)
+	}
+	return a
+}
+
+// attribute runs a scenario and returns its violations as property=bug.
+func attribute(t *testing.T, algorithmName, text string) string {
+	t.Helper()
+	p, err := plan.Parse("test.txt", text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	o, err := play.Run(p, play.Options{Algorithm: algorithm(t, algorithmName), NoDigest: true, Lean: true, Hush: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, violations := Violations(o, o.Violated(), play.Run)
+	var words []string
+	for _, v := range violations {
+		words = append(words, v.Property+"="+v.Bug+v.Symptom)
+	}
+	return strings.Join(words, " ")
+}
+
+func readSuspect(t *testing.T, name string) string {
+	t.Helper()
+	paths, _ := filepath.Glob("../../../../scenarios/suspects/" + name + "*.txt")
+	if len(paths) != 1 {
+		t.Fatalf("scenarios/suspects has %d scenarios for %s", len(paths), name)
+	}
+	text, err := os.ReadFile(paths[0])
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
+}
+
+func TestDocumentedScenarioBelongsToItsBug(t *testing.T) {
+	for name, want := range map[string]string{
+		"S03-deleted": "no-missing=S03", "S05": "no-orphan=S05", "S33": "reachable=S33", "S34": "reachable=S34",
+		"S35": "session-reads=S35", "S36": "linearizable=S36", "S37": "no-stuck=S37", "S38": "reachable=S38",
+		"S39": "reachable=S39", "S40": "no-missing=S40", "S41": "no-storm=S41",
+		"S42": "linearizable=S42", "S43": "no-orphan=S43", "S44": "no-missing=S44", "S45": "no-spin=S45",
+		"S46": "no-storm=S46",
+	} {
+		if got := attribute(t, "ziti-2.1.0", readSuspect(t, name)); !slices.Contains(strings.Fields(got), want) {
+			t.Errorf("%s: got %q, want %s among them", name, got, want)
+		}
+	}
+}
+
+func TestEveryKnownBugIsDocumented(t *testing.T) {
+	page, err := os.ReadFile("../../../../docs/openziti/open-bugs.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, s := range suspects {
+		if !strings.Contains(string(page), s.id.String()) || model.Suspects(0).With(s.id).List() == nil {
+			t.Errorf("%s needs an entry in docs/openziti/open-bugs.md and a fix in model.SuspectCures", s.id)
+		}
+	}
+	for _, limit := range limits {
+		if !strings.Contains(string(page), "`"+limit.Name+"`") {
+			t.Errorf("docs/openziti/open-bugs.md does not explain %s", limit.Name)
+		}
+	}
+}
+
+// B32 shows only after an operator's delete, so the fix for S03 removes its violations, too. The switch must win.
+func TestSwitchedOnBugIsRegressionEvenIfAKnownFixHidesIt(t *testing.T) {
+	for _, bug := range []model.Bug{model.B24, model.B32} {
+		story, _ := scenarios.Load(bug.Info().Scenario)
+		got := attribute(t, "ziti-2.1.0+"+bug.String(), story.Text)
+		if want := bug.Info().Property + "=" + bug.String(); !strings.Contains(got, want) || Named(bug.String()).Known != "" {
+			t.Errorf("got %q, want %s, which must not be known", got, want)
+		}
+	}
+}
+
+// The routers repeat refused deletes at once, which keeps the leader too busy to accept any of them.
+func TestRowsLeftByADeleteStormBelongToS11(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs a storm of 45 routers several times")
+	got := attribute(t, "ziti-2.1.0", `# test: a storm that sustains itself.
+
+cluster controllers=3 routers=45
+services 2 on routers
+seed 3022014
+set latency=400ms jitter=80ms forward-workers=1
+link ctl1<->routers latency=300ms jitter=30ms
+link ctl2<->routers latency=70ms jitter=7ms
+link ctl3<->routers latency=140ms jitter=14ms
+shuffle
+
+1m34s toggle svc2 on rtr3 every=15s560ms until=3m4s
+4m54s700ms toggle svc2 on rtr4 every=15s560ms until=6m24s700ms
+6m30s544ms touch svc2
+6m34s171ms pause ctl1
+6m40s171ms resume ctl1
+8m15s200ms toggle svc2 on rtr3 every=15s560ms until=9m45s200ms
+settle 42m
+`)
+	if want := "converges=S11 no-orphan=S11 no-duplicate=S11 no-storm=S11 no-stuck=S11"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+const header = "# test: a scenario.\n\ncluster controllers=1 routers=1\n"
+
+func TestTwoBugsOfOneScenarioAreBothFound(t *testing.T) {
+	got := attribute(t, "ziti-2.1.0", header+"service web on rtr1\nservice db on rtr1\nseed 1\n\n"+
+		"1m delete web on rtr1\n2m read-only on\n2m1s read-only off\n3m bind mail on rtr1\n3m5s allow mail on rtr1\nsettle 30m\n")
+	if want := "converges=S03 no-missing=S03 agree=S03 reachable=S03 reachable=S33"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+// In each of these scenarios, some fix avoids the situation in which a needed one would act.
+func TestFixThatAnotherFixMasksIsFound(t *testing.T) {
+	for _, c := range []struct{ name, steps, want string }{
+		{"with the saved ids of S06, no create is refused",
+			"4m read-only on\n4m15s restart rtr1 down=30s\n6m read-only off\n11m delete web on rtr1\n",
+			"converges=S03 no-missing=S03 agree=S03 reachable=S03 reachable=S09"},
+		{"with the retries of S33, no validation establishes anything",
+			"1m touch web\n1m4s deny web on rtr1\n1m4s delete web on rtr1\n1m5s allow web on rtr1\n",
+			"converges=S03 converges=S04 no-missing=S03 no-missing=S04 agree=S03 agree=S04 reachable=S03 reachable=S33"},
+	} {
+		got := attribute(t, "ziti-2.1.0", header+"service web on rtr1\nseed 1\n\n"+c.steps+"settle 30m\n")
+		if got != c.want {
+			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
+		}
+	}
+}
+
+func TestGapAfterAnEditBelongsToS31(t *testing.T) {
+	got := attribute(t, "ziti-2.1.0", header+"service web on rtr1\nseed 1\n\n"+
+		"50s watch web every=500ms until=1m10s\n1m touch web\nsettle 30m\n")
+	if got != "linearizable=S31" {
+		t.Errorf("got %q", got)
+	}
+}
+
+func TestOlderReleaseHasNoKnownBugs(t *testing.T) {
+	got := attribute(t, "ziti-1.0.0", header+"service web on rtr1\nseed 1\n\n1m delete web on rtr1\nsettle 45m\n")
+	if !strings.Contains(got, "no-missing=") || strings.Contains(got, "S03") {
+		t.Errorf("got %q, want no-missing without a bug", got)
+	}
+}
+
+func TestThrottledRouterIsAcceptedByDesign(t *testing.T) {
+	text := header + "services 100 on rtr1\nseed 1\nset latency=400ms\nset window-max=1\n\n" +
+		"3m retire services on rtr1\n10m host services on rtr1\nsettle 1h\n"
+	for _, name := range []string{"ziti-2.1.0", "reference"} {
+		if got := attribute(t, name, text); got != "reachable=throttled" {
+			t.Errorf("%s: got %q", name, got)
+		}
+	}
+}
+
+func TestTimeoutShorterThanACommitIsAcceptedByDesign(t *testing.T) {
+	const text = "# test: a scenario.\n\ncluster controllers=2 routers=1\nservices 192 on rtr1 terminators=2\nseed 1\n" +
+		"set latency=400ms jitter=400ms request-timeout=%s\nlink ctl1<->routers latency=70ms\n\n10s crash ctl1\nsettle 1h\n"
+	if got := attribute(t, "reference", fmt.Sprintf(text, "1s")); got != "reachable=short-timeout" {
+		t.Errorf("got %q", got)
+	}
+	for timeout, want := range map[string]bool{"1199ms": true, "1200ms": false} {
+		p, err := plan.Parse("test.txt", fmt.Sprintf(text, timeout))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := timesOutBeforeCommit(p); got != want {
+			t.Errorf("with a timeout of %s and a round trip of 1.2s, the limit is reached: %v", timeout, got)
+		}
+	}
+}
+
+// The scenario's own limit cannot be kept, whatever is fixed.
+func TestUnexplainedOutageHasItsSymptomAsCause(t *testing.T) {
+	got := attribute(t, "ziti-2.1.0", header+"service web on rtr1\nseed 1\nset reachable-within=20s\n\n"+
+		"1m cut rtr1<->ctl1\n3m heal\nsettle 30m\n")
+	if got != "reachable=established" {
+		t.Errorf("got %q", got)
+	}
+}
+
+func TestGuardsAgainstShiftedTiming(t *testing.T) {
+	const property = "no-orphan"
+	s05, s06, s37 := model.Suspects(0).With(5), model.Suspects(0).With(6), model.Suspects(0).With(37)
+	outcome := func(status verdict.Status, ran model.Suspects) *play.Outcome {
+		report := checker.Report{Verdicts: []verdict.Verdict{{Property: property, Status: status}}}
+		return &play.Outcome{Report: report, Acted: ran.Switches(), Plan: &plan.Plan{}, Seed: 1}
+	}
+	for _, c := range []struct {
+		name     string
+		needs    model.Suspects // the property holds if all of these fixes are on
+		acts     model.Suspects
+		lastSeed int // for which it then holds
+		instead  verdict.Status
+		want     string
+	}{
+		{"one fix", s06, s05 | s06, 3, verdict.Holds, "[S06]"},
+		{"two fixes together", s05 | s06, s05 | s06, 3, verdict.Holds, "[S05 S06]"},
+		{"the fix did not act", s06, 0, 3, verdict.Holds, "[]"},
+		{"the last neighbour disagrees", s06, s06, 2, verdict.Holds, "[]"},
+		{"the verdict is unknown", s06, s06, 3, verdict.Unknown, "[]"},
+		{"a fix needs one whose bug cannot break the property", s06 | s37, s06 | s37, 3, verdict.Holds, "[S06]"},
+		{"the bug cannot break the property", s37, s37, 3, verdict.Holds, "[]"},
+	} {
+		failed := outcome(verdict.Violated, 0)
+		failed.Algorithm = algorithm(t, "ziti-2.1.0")
+		failed.Report.Verdicts = append(failed.Report.Verdicts, verdict.Verdict{Property: "no-storm", Status: verdict.Violated})
+		e := newExperiment(failed, func(_ *plan.Plan, o play.Options) (*play.Outcome, error) {
+			if on := o.Algorithm.Cured; on&c.needs == c.needs && int(*o.Seed) <= c.lastSeed {
+				return outcome(c.instead, on&c.acts), nil
+			}
+			return outcome(verdict.Violated, 0), nil
+		})
+		if got := fmt.Sprint(e.bugs(property)); got != c.want {
+			t.Errorf("%s: got %s, want %s", c.name, got, c.want)
+		}
+	}
+}
+
+// Long campaigns have generated these scenarios.
+func TestRareViolationsBelongToKnownBugs(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs 18 long scenarios with and without fixes")
+	for name, want := range map[string]string{
+		"slot-of-closed-terminator":   "reachable=S15",
+		"narrow-window-after-restart": "reachable=S38",
+		"neighbour-fails-otherwise":   "reachable=S19",
+		"storm-then-no-quorum":        "no-storm=S11",
+		"neighbour-without-quorum":    "no-orphan=S43",
+		"fix-without-quorum":          "no-orphan=S05",
+		"notice-lost-in-crash":        "no-missing=S03",
+		"notice-across-restart":       "reachable=S03",
+		"notice-in-snapshot":          "reachable=S03",
+		"program-asked-is-not-told":   "no-missing=S03",
+		"slot-of-closed-bind":         "reachable=S15",
+		"storm-starves-create":        "no-missing=S11",
+		"late-listing":                "no-storm=S40",
+		"neighbour-meets-old-sdk":     "no-missing=S40",
+		"neighbour-leaks-slot":        "reachable=S34",
+		"notices-behind-a-cut":        "no-missing=S03",
+		"older-router-hosts-twice":    "no-duplicate=older-release",
+		"issuer-disconnected":         "no-missing=legacy-session",
+	} {
+		text, err := os.ReadFile(filepath.Join("testdata", name+".txt"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := attribute(t, "ziti-2.1.0", string(text)); !slices.Contains(strings.Fields(got), want) {
+			t.Errorf("%s: got %q, want %s among them", name, got, want)
+		}
+	}
+}
+
+func TestOneWorkerForForwardedWritesIsAThrottle(t *testing.T) {
+	text, err := os.ReadFile("testdata/one-forward-worker.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := attribute(t, "reference", string(text)); got != "reachable=throttled" {
+		t.Errorf("got %q, want reachable=throttled", got)
+	}
+}
+
+func TestOlderNodeExcusesOnlyWhatTheNewestReleaseLacks(t *testing.T) {
+	// No fix removes the violation of twins, and neither does the newest release on the second router.
+	const twins = "# twins\ncluster controllers=1 routers=3\nservice web on rtr1\ntwin rtr2 of rtr1\n" +
+		"version rtr3 ziti-1.8.0\nsettle 10m\n"
+	if got := attribute(t, "ziti-2.1.0", twins); got == "" || strings.Contains(got, "older-release") {
+		t.Errorf("got %q", got)
+	}
+}

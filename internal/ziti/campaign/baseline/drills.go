@@ -1,0 +1,50 @@
+package baseline
+
+import (
+	"fmt"
+
+	"gyre/internal/ziti/campaign/drill"
+	"gyre/sim"
+)
+
+// The drills are split into series, so that workers and shards can share them.
+const drillSeries, drillsPerSeries = 20, 75
+
+// briefDrills is the number of drills in a brief check. Later ones seldom catch a mistake that these have missed.
+const briefDrills = 8 * drillsPerSeries
+
+// drillScenarios returns a Scenario for each series of drills. Its seeds are the drills, and its signs their failures.
+func drillScenarios() (all []Scenario) {
+	for n := range sim.Seed(drillSeries) {
+		first := 1 + n*drillsPerSeries
+		p := drill.FromSeed(first).Plan
+		all = append(all, Scenario{
+			Name: fmt.Sprintf("drills-%04d", first), Hash: shortHash("drills " + Hash(p)), Plan: p, firstDrill: first,
+		})
+	}
+	return all
+}
+
+// runDrills runs a series of drills. If before is not nil, it ends at the first failure that has risen above it.
+func (m Meter) runDrills(s Scenario, before *Entry) (*Sample, error) {
+	sample := &Sample{Group: Group{Scenario: s.Name}}
+	for n := range sim.Seed(drillsPerSeries) {
+		d := drill.FromSeed(s.firstDrill + n)
+		failure, err := d.Check(m.Algorithm, m.Run)
+		if err != nil {
+			return nil, err
+		}
+		if failure == nil {
+			sample.Add(d.Plan, nil)
+			continue
+		}
+		sample.Add(d.Plan, []string{failure.Name})
+		if sample.examples[failure.Name].Plan == d.Plan {
+			sample.examples[failure.Name] = Example{Plan: d.Plan, Drill: d}
+		}
+		if before != nil && len(before.seedRises(sample)) > 0 {
+			break
+		}
+	}
+	return sample, nil
+}

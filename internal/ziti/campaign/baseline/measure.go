@@ -1,0 +1,164 @@
+package baseline
+
+import (
+	"maps"
+	"slices"
+	"sync"
+
+	"gyre/checker/gauge"
+	"gyre/internal/ziti/campaign/attribution"
+	"gyre/model"
+	"gyre/scenarios/plan"
+	"gyre/scenarios/play"
+)
+
+// The sizes of the samples. They follow from the events of a scenario's first run, so that no scenario takes much more
+// time than the others, and so that they are the same on every machine.
+const (
+	maxSeeds, minSeeds = 128, 16
+	seedEvents         = 400_000 // for all seeds of a scenario, unless minSeeds take more
+	variations         = 64
+	variedEvents       = 5_000   // a scenario with more events is not varied
+	largeEvents        = 100_000 // one with more is not run
+
+	// RunEvents is the limit of each run. A regression may turn every scenario into a storm.
+	RunEvents = 300_000
+)
+
+// A Meter runs fixed scenarios with one algorithm. It is safe for concurrent use if Run is.
+type Meter struct {
+	Algorithm model.Algorithm
+	Run       attribution.RunFunc
+	Depth     Depth
+}
+
+// A Depth says how many runs of the fixed scenarios a check makes.
+type Depth int
+
+// The depths.
+const (
+	Full Depth = iota
+	// Brief has only the first drills, and begins each other scenario with a quarter of the runs. A mistake tends to
+	// show in most seeds of some scenario, so many scenarios with few seeds each catch the most in a short time.
+	Brief
+	None
+)
+
+// Includes reports whether a check of this depth runs the scenario.
+func (d Depth) Includes(s Scenario) bool {
+	return d == Full || d == Brief && s.firstDrill <= briefDrills
+}
+
+func (m Meter) run(p *plan.Plan, measure bool) (*play.Outcome, error) {
+	return m.Run(p, play.Options{
+		Algorithm: m.Algorithm, Events: RunEvents, Measure: measure,
+		NoDigest: true, Lean: true, Hush: true, // shortcuts that make the run faster
+	})
+}
+
+// Record counts the signs of a scenario.
+func (m Meter) Record(s Scenario) (Entry, error) {
+	e := Entry{Name: s.Name, Hash: s.Hash}
+	if s.firstDrill != 0 {
+		sample, err := m.runDrills(s, nil)
+		if err == nil {
+			e.Seeds = sample.Tally
+		}
+		return e, err
+	}
+	first, err := m.run(s.seeded(0), true)
+	if err != nil || first.Events > largeEvents {
+		return e, err
+	}
+	seeds := maxSeeds
+	for seeds > minSeeds && uint64(seeds)*first.Events > seedEvents {
+		seeds /= 2
+	}
+	outcomes := make([]*play.Outcome, seeds)
+	var readings []*gauge.Reading
+	for n := range outcomes {
+		if outcomes[n], err = m.run(s.seeded(n), true); err != nil {
+			return e, err
+		}
+		if r := outcomes[n].Reading; r != nil {
+			readings = append(readings, r)
+		}
+	}
+	e.Usual = usualCosts(readings)
+	for _, o := range outcomes {
+		e.Seeds.Add(SignsOf(o, e.Usual))
+	}
+	for n := 0; n < variations && first.Events <= variedEvents; n++ {
+		o, err := m.run(s.variation(n), false)
+		if err != nil {
+			return e, err
+		}
+		signs := SignsOf(o, nil)
+		e.Variations.Add(signs)
+		if len(signs) > 0 {
+			e.failedVariations = append(e.failedVariations, n)
+		}
+	}
+	return e, nil
+}
+
+var catalogue = sync.OnceValue(model.Catalogue)
+
+// A Check is the comparison of one fixed scenario with its entry.
+type Check struct {
+	Runs   int
+	Rises  []Rise
+	Fallen []string // the properties that are violated clearly less often, so that the entry would hide their return
+}
+
+// Check repeats runs of the entry e, and compares their signs with the recorded ones. On the model that was recorded
+// they are the same runs, so that a false alarm takes a change of the model.
+func (m Meter) Check(s Scenario, e *Entry) (c Check, err error) {
+	if s.firstDrill != 0 {
+		sample, err := m.runDrills(s, e)
+		if err == nil {
+			c.Runs, c.Rises = sample.Runs, e.seedRises(sample)
+		}
+		return c, err
+	}
+	seeds := Sample{Group: Group{Scenario: e.Name}}
+	runs, variedRuns := e.Seeds.Runs/4, e.Variations.Runs/8
+	if m.Depth == Brief {
+		runs, variedRuns = max(runs/4, 2), variedRuns/4
+	} else if slices.ContainsFunc(catalogue(), func(b model.BugInfo) bool { return b.Scenario == e.Name }) {
+		runs = max(runs, minSeeds) // however long that takes
+	}
+	if err := m.sample(&seeds, e.Seeds, runs, s.seeded, e.Usual); err != nil {
+		return c, err
+	}
+	c.Rises = e.seedRises(&seeds)
+	for _, sign := range slices.Sorted(maps.Keys(e.Seeds.Hits)) {
+		if IsViolation(sign) && hasRisen(seeds.count(sign).Misses(), e.Seeds.count(sign).Misses()) {
+			c.Fallen = append(c.Fallen, sign)
+		}
+	}
+	varied := Sample{Group: Group{Scenario: e.Name, Varied: true}}
+	err = m.sample(&varied, e.Variations, variedRuns, s.variation, nil)
+	c.Runs, c.Rises = seeds.Runs+varied.Runs, append(c.Rises, varied.Rises(e.Variations)...)
+	return c, err
+}
+
+// sample adds the given number of runs to s. It then doubles that number, up to the size of the recorded sample, while
+// the rate of a sign may have risen and none clearly has.
+func (m Meter) sample(s *Sample, before Tally, runs int, nth func(int) *plan.Plan, usual map[string]int) error {
+	for runs = max(runs, 1); s.Runs < before.Runs; runs *= 2 {
+		for s.Runs < min(runs, before.Runs) {
+			p := nth(s.Runs)
+			o, err := m.run(p, usual != nil)
+			if err != nil {
+				return err
+			}
+			s.Add(p, SignsOf(o, usual))
+		}
+		mayHaveRisen := func(sign string) bool { return s.count(sign).PValue(before.count(sign)) < suspicion }
+		if !slices.ContainsFunc(s.signs(), mayHaveRisen) || len(s.Rises(before)) > 0 {
+			break
+		}
+	}
+	return nil
+}

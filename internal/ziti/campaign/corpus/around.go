@@ -1,0 +1,44 @@
+package corpus
+
+import (
+	"gyre/internal/ziti/campaign/attribution"
+	"gyre/model"
+	"gyre/scenarios/corpusfile"
+	"gyre/scenarios/play"
+	"gyre/sim"
+)
+
+// SeedsAround is the number of further seeds with which a scenario is run before its finding is called fixed.
+const SeedsAround = 8
+
+// Doubt returns why a replay that lacks the violation of e is no evidence of a fix, or "" if it is.
+func Doubt(e *corpusfile.Entry, replay *play.Outcome) string {
+	switch {
+	case !attribution.Holds(replay, e.Property):
+		return "the run does not decide " + e.Property
+	case len(replay.Skipped) > 0:
+		return "a directive was not carried out, so the run may have missed the bug"
+	case replay.Digest == e.Digest:
+		return "the run has not changed, so the checker has, and not the model"
+	case len(replay.Violated()) > 0:
+		return "it now violates " + replay.Violated()[0]
+	}
+	return ""
+}
+
+// RunAround runs the scenario of e with the n-th of the seeds that follow its own, counting from 0. doubt is empty only
+// if the property of e holds. The outcome is nil if the scenario cannot be run.
+func RunAround(e *corpusfile.Entry, a model.Algorithm, n uint64) (o *play.Outcome, doubt string) {
+	p := e.Plan.Clone()
+	p.Seed += 1 + sim.Seed(n)
+	o, err := play.Run(p, play.Options{Algorithm: a, NoDigest: true, Lean: true})
+	switch {
+	case err == nil && attribution.Holds(o, e.Property):
+		return o, ""
+	case err == nil && o.Breaks(e.Property):
+		return o, "the run with seed " + p.Seed.String() + " still violates " + e.Property
+	case err != nil:
+		o = nil
+	}
+	return o, "the run with seed " + p.Seed.String() + " does not decide " + e.Property
+}

@@ -1,0 +1,123 @@
+package corpus
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"gyre/checker/verdict"
+	"gyre/internal/finding"
+	"gyre/internal/ziti/campaign/attribution"
+	"gyre/scenarios/corpusfile"
+	"gyre/scenarios/plan"
+	"gyre/scenarios/play"
+)
+
+// InCorpus is the reason for which a finding is known if its corpus file gives none.
+const InCorpus = "a corpus has it"
+
+// KnownBecause returns why the finding of a file is known without an acceptance. For a regression test it is not.
+func KnownBecause(e *corpusfile.Entry) string {
+	if e.IsTest() {
+		return ""
+	}
+	return InCorpus
+}
+
+// SetKind makes e, the entry for the violation v, a regression test unless its bug is there to stay: because it is
+// documented, has been switched on, or is one of an algorithm that can no longer change.
+func SetKind(e *corpusfile.Entry, v attribution.Violation) {
+	if v.Property == verdict.Fault || isAttributable(e) && v.Bug == "" && e.Bugs == "" {
+		e.Version = corpusfile.TestVersion
+	}
+}
+
+// Record returns the cause of an entry and its acceptance, which are written among its notes. Most entries have no line
+// for the cause, because it is their bucket.
+func Record(e *corpusfile.Entry) finding.Record {
+	written, _, _ := finding.Split(strings.Join(e.Notes, "\n")) // Read rejects a file with a damaged record.
+	cause := finding.Cause{Kind: cmp.Or(written.Cause.String(), e.Bucket().String())}
+	return finding.Record{Cause: cause, Accepted: written.Accepted}
+}
+
+// Cause returns the text of the cause of an entry.
+func Cause(e *corpusfile.Entry) string { return Record(e).Cause.String() }
+
+// SetCause records the cause in an entry, unless the entry says the same.
+func SetCause(e *corpusfile.Entry, cause string) {
+	if cause != Cause(e) {
+		record := finding.Record{Cause: finding.Cause{Kind: cause}, Accepted: Record(e).Accepted}
+		e.Notes = strings.Split(strings.TrimSpace(record.Insert(strings.Join(e.Notes, "\n"))), "\n")
+	}
+}
+
+// Attribute replays an entry and attributes its violation. It returns nothing if the entry does not reproduce.
+func Attribute(e *corpusfile.Entry) []attribution.Violation {
+	if e.Plan == nil {
+		return nil
+	}
+	r, err := e.Replay(play.Options{NoDigest: true, Lean: true})
+	if err != nil || !r.Violated {
+		return nil
+	}
+	_, violations := attribution.Violations(r.Outcome, []string{e.Property}, play.Run)
+	return violations
+}
+
+// isAttributable reports whether the violation in an entry can be attributed to a bug.
+func isAttributable(e *corpusfile.Entry) bool {
+	a, err := plan.Algorithm(e.Algorithm)
+	return err == nil && attribution.Covers(a)
+}
+
+// An Index finds the corpus file that is about a violation. A file that records no cause is about every violation in
+// its bucket. The zero Index has no files. Lookup may be called concurrently, once all files are added.
+type Index struct {
+	byCause  map[string]File // the files that record a cause other than their bucket
+	byBucket map[verdict.Bucket]File
+}
+
+// Add adds a file and reports whether it is about any violation. One that shows a documented bug is not: it must not
+// hide a violation that looks the same, but that the bug's fix does not remove. Finding that out takes several runs.
+func (x *Index) Add(f File) bool {
+	if x.byCause == nil {
+		x.byCause, x.byBucket = map[string]File{}, map[verdict.Bucket]File{}
+	}
+	switch bucket, cause := f.Entry.Bucket(), Cause(f.Entry); {
+	case cause != bucket.String() || f.Entry.IsTest():
+		x.byCause[cause] = preferred(x.byCause[cause], f)
+	case isAttributable(f.Entry) && slices.ContainsFunc(Attribute(f.Entry), attribution.Violation.IsDocumented):
+		return false
+	default:
+		x.byBucket[bucket] = preferred(x.byBucket[bucket], f)
+	}
+	return true
+}
+
+// preferred returns the first of two files that is accepted, or else the first. That one may be zero.
+func preferred(first, second File) File {
+	if first.Entry == nil || Record(first.Entry).Accepted == "" && Record(second.Entry).Accepted != "" {
+		return second
+	}
+	return first
+}
+
+// A Match says under which cause a violation is listed.
+type Match struct {
+	Cause string
+	File  string // the corpus file that has it, or empty
+}
+
+// Lookup returns the cause of a violation. ok reports whether it is that of a documented bug or of a file.
+func (x *Index) Lookup(v attribution.Violation) (m Match, ok bool) {
+	if v.IsDocumented() {
+		return Match{Cause: v.Cause()}, true
+	}
+	if f, ok := x.byCause[v.Cause()]; ok {
+		return Match{Cause: v.Cause(), File: f.Path}, true
+	}
+	if f, ok := x.byBucket[v.Bucket]; ok {
+		return Match{Cause: v.Bucket.String(), File: f.Path}, true
+	}
+	return Match{Cause: v.Cause()}, false
+}

@@ -1,0 +1,120 @@
+package decision
+
+import (
+	"fmt"
+	"os"
+	"path"
+	"runtime"
+	"slices"
+	"strings"
+	"sync"
+
+	"gyre/internal/cli"
+)
+
+// A Place is a line of the model's source.
+type Place struct {
+	File     string // relative to the root of the module
+	Line     int
+	Function string // without its package and its receiver
+	Code     string // the text of the line, if the source was at hand
+}
+
+// String returns the place as an indented line, with as much of its code as fits.
+func (p Place) String() string {
+	code := p.Code
+	if code == "" {
+		code = "in " + p.Function
+	}
+	return cli.Truncate(fmt.Sprintf("    %s:%d  %s", p.File, p.Line, strings.TrimSuffix(code, " {")), Width, "...")
+}
+
+// maxPlaces is the number of frames that an action keeps.
+const maxPlaces = 5
+
+// A caller is the stack on which a node has asked for an effect.
+type caller [16]uintptr
+
+func currentCaller() (c caller) {
+	const skip = 3 // Callers, this function and Log.Requested
+	runtime.Callers(skip, c[:])
+	return c
+}
+
+var resolved sync.Map // the []Place of each caller
+
+// places returns the innermost frames of the stack that have made a decision, as opposed to passing it on.
+func (c caller) places() []Place {
+	if cached, ok := resolved.Load(c); ok {
+		return cached.([]Place)
+	}
+	var places []Place
+	frames := runtime.CallersFrames(c[:])
+	for more := true; more; {
+		var f runtime.Frame
+		f, more = frames.Next()
+		file, _ := strings.CutPrefix(f.File, moduleRoot())
+		switch {
+		case file == "model/router/env.go": // The router only carries out what its hosting registry asks for.
+			places = nil
+		case strings.HasPrefix(file, "model/"):
+			name := f.Function[strings.LastIndex(f.Function, ".")+1:]
+			places = append(places, Place{File: file, Line: f.Line, Function: name, Code: lineOf(file, f.Line)})
+		}
+	}
+	places = slices.Clip(places[:min(len(places), maxPlaces)])
+	resolved.Store(c, places)
+	return places
+}
+
+// helpers are the functions of the model that only carry out what their callers have decided.
+var helpers = []string{
+	"send", "reply", "transmit", "Tell", "Arm", "Disarm", "armAt", "armClock", "armJobTimer", "setState", "noteState",
+	"noteTransition",
+}
+
+// deciding returns the few frames of an action that are worth showing.
+func (a Action) deciding() []Place {
+	const shown = 3
+	stack := a.Stack
+	for len(stack) > 1 && slices.Contains(helpers, stack[0].Function) {
+		stack = stack[1:]
+	}
+	return stack[:min(len(stack), shown)]
+}
+
+// moduleRoot returns the directory in which this program was compiled, with a final slash. With -trimpath, that is the
+// path of the module.
+var moduleRoot = sync.OnceValue(func() string {
+	_, file, _, _ := runtime.Caller(0)
+	return strings.TrimSuffix(path.Dir(file), "internal/ziti/campaign/decision")
+})
+
+var sources sync.Map // the []string of each file
+
+// linesOf returns the lines of a file of the module, without their indentation. It returns nil unless the program runs
+// where it was compiled, or in the root of a checkout.
+func linesOf(file string) []string {
+	if cached, ok := sources.Load(file); ok {
+		return cached.([]string)
+	}
+	var text []byte
+	for _, root := range []string{moduleRoot(), ""} {
+		if len(text) == 0 {
+			text, _ = os.ReadFile(root + file)
+		}
+	}
+	var lines []string
+	for line := range strings.Lines(string(text)) {
+		lines = append(lines, strings.TrimSpace(line))
+	}
+	sources.Store(file, lines)
+	return lines
+}
+
+func lineOf(file string, line int) string {
+	if lines := linesOf(file); line >= 1 && line <= len(lines) {
+		return lines[line-1]
+	}
+	return ""
+}

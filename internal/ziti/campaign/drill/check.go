@@ -1,0 +1,131 @@
+package drill
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"gyre/checker/verdict"
+	"gyre/internal/cli"
+	"gyre/internal/display"
+	"gyre/internal/ziti/campaign/attribution"
+	"gyre/model"
+	"gyre/scenarios/play"
+	"gyre/sim"
+)
+
+// A Failure is a property that a run violates, or a limit of its drill that it exceeds.
+type Failure struct {
+	Name string // of the property or the limit
+	Text string
+	// Subject is the terminator that it is about, or zero if that is not known.
+	Subject verdict.Subject
+}
+
+func failure(name, format string, args ...any) *Failure {
+	return &Failure{Name: name, Text: fmt.Sprintf(format, args...)}
+}
+
+// MaxEvents ends a run in which requests storm.
+const MaxEvents = 300_000
+
+// lasting are the properties that no mere delay violates.
+var lasting = []string{"converges", "no-missing", "no-orphan", "no-duplicate", "no-stuck", "agree"}
+
+// Check runs the drill with an algorithm, which is ziti-2.1.0 or a variant of it, and returns its failure or nil.
+//
+// A failure counts only if the drill also fails with the fixes of the documented bugs that its moves can provoke,
+// with its own seed and the next two. Unlike attribution, it does not try other fixes, which could hide a regression.
+func (d *Drill) Check(a model.Algorithm, run attribution.RunFunc) (*Failure, error) {
+	found, err := d.runOnce(run, a, d.Plan.Seed)
+	if found == nil {
+		return nil, err
+	}
+	fixes := d.provokes
+	if slices.Contains(lasting, found.Name) {
+		fixes = fixes.Minus(suspects(onlyDelay))
+	}
+	fixed, err := a.WithSwitches(a.Switches().Union(fixes))
+	if err != nil {
+		return nil, err
+	}
+	for n := range sim.Seed(3) {
+		if again, err := d.runOnce(run, fixed, d.Plan.Seed+n); again == nil {
+			return nil, err
+		}
+	}
+	return found, nil
+}
+
+func (d *Drill) runOnce(run attribution.RunFunc, a model.Algorithm, seed sim.Seed) (*Failure, error) {
+	w := &watch{calmFrom: d.calmFrom}
+	w.Restart()
+	o, err := run(d.Plan, play.Options{
+		Algorithm: a, Seed: &seed, Observers: []sim.Observer[model.Msg]{w}, Events: MaxEvents,
+		NoDigest: true, Lean: true, Hush: true, // shortcuts that make the run faster
+	})
+	if err != nil {
+		return nil, err
+	}
+	return cmp.Or(d.checkProperties(o), d.checkLimits(o, w), d.checkChannels(w)), nil
+}
+
+func (d *Drill) checkProperties(o *play.Outcome) *Failure {
+	for _, property := range o.Violated() {
+		// That property allows a minute, and a round may be entitled to more.
+		if property != "reachable" || o.Report.Verdict(property).Length > d.longest {
+			v := o.Report.Verdict(property)
+			return &Failure{Name: property, Text: cmp.Or(v.Sentence().Brief(), o.Why(property)), Subject: v.Subject}
+		}
+	}
+	if o.Limit != nil {
+		return failure("comes-to-rest", "%v", o.Limit)
+	}
+	// A drill leaves the cluster its quorum and time to settle, so every property has to be decided.
+	for _, v := range o.Report.Verdicts {
+		if v.Status == verdict.Unknown {
+			return failure("undecided", "%s is not known: %s", v.Property, v.Text)
+		}
+	}
+	return nil
+}
+
+func (d *Drill) checkLimits(o *play.Outcome, w *watch) *Failure {
+	r := &o.Report
+	took := r.Recovered.Sub(r.Quiet)
+	failedCall := slices.IndexFunc(w.calls, func(c call) bool {
+		return c.result != model.OK && slices.Contains(d.goodCalls, c.at)
+	})
+	switch busy := w.lastWork.Sub(r.Quiet); {
+	case took > d.recovery:
+		return failure("recovers-in-time", "the terminators were right %v after the last step, want at most %v",
+			display.Time(took/sim.Millisecond*sim.Millisecond), display.Time(d.recovery))
+	case busy > d.recovery+guard:
+		return failure("comes-to-rest", "%s %v after the last step, want rest after %v", w.describeLastWork(o.Names),
+			display.Time(busy/sim.Millisecond*sim.Millisecond), display.Time(d.recovery+guard))
+	case r.Deletes > uint64(d.deletes):
+		return failure("keeps-terminators", "there were %s, want at most %d", cli.Plural(int(r.Deletes), "delete"), d.deletes)
+	case w.repeated != 0:
+		return failure("asks-once", "a router repeated a request at %v, although nothing had failed",
+			display.Time(w.repeated))
+	case failedCall >= 0:
+		return failure("answers-calls", "a call at %v failed", display.Time(w.calls[failedCall].at))
+	case len(o.Skipped) > 0 && !d.maySkip:
+		return failure("obeys-operator", "a directive had no effect: %s", o.Skipped[0])
+	}
+	return nil
+}
+
+func (d *Drill) checkChannels(w *watch) *Failure {
+	for r := range d.Plan.Routers {
+		for c := range d.Plan.Controllers {
+			router, ctrl := fmt.Sprint("rtr", r+1), fmt.Sprint("ctl", c+1)
+			ch := channel{d.Plan.Node(router), d.Plan.Node(ctrl)}
+			isExempt := slices.Contains(d.lost, router) || slices.Contains(d.lost, ctrl) || w.forgotten[ch]
+			if !isExempt && !w.connected[ch] {
+				return failure("reconnects", "%s has no channel to %s at the end", router, ctrl)
+			}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,26 @@
+package explanation
+
+import (
+	"slices"
+	"testing"
+
+	"gyre/internal/ziti/testkit/plantest"
+	"gyre/model"
+	"gyre/sim"
+)
+
+func TestLogOfEventsEndsWhenMessagesGrowWithoutBound(t *testing.T) {
+	const term, batch = model.TermID(1), 1000
+	log := &eventLog{names: plantest.Builtin(t, "quiet-start").Names(), until: sim.Never}
+	log.Restart()
+	about := place{router: 1, service: 1}
+	log.places[term] = about
+	request := model.Msg{Kind: model.RemoveRequest, Body: &model.TermList{Terms: slices.Repeat([]model.TermID{term}, batch)}}
+	log.mentions = maxMentions - batch
+	for range 3 {
+		log.Effect(sim.Stamp{Node: 1}, &sim.Effect[model.Msg]{Kind: sim.Send, Msg: request})
+	}
+	if log.activity[about] != batch {
+		t.Errorf("it has taken %d events, want only the first %d", log.activity[about], batch)
+	}
+}

@@ -1,0 +1,305 @@
+package explanation
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"gyre/checker/verdict"
+	"gyre/internal/cli"
+	"gyre/internal/display"
+	"gyre/internal/explain"
+	"gyre/internal/finding"
+	"gyre/internal/ziti/campaign/baseline"
+	"gyre/model"
+	"gyre/model/router"
+	"gyre/scenarios/corpusfile"
+	"gyre/scenarios/plan"
+	"gyre/scenarios/play"
+	"gyre/sim"
+)
+
+// A Failure is a finding of the model that fails the command.
+type Failure struct {
+	State     finding.State
+	Algorithm string
+	Sign      string // the property, the limit of a drill or the cost
+	Plan      *plan.Plan
+	File      string // empty if it is not saved
+	Command   string
+	Registry  router.Maker // unless it is nil, it replaces the hosting registry of the algorithm
+
+	// These are for a failure that no property describes. Otherwise the verdict has them.
+	Text    string
+	Subject verdict.Subject
+	Limits  string // as in corpusfile.Entry
+
+	Bug   string         // the name and the title of the catalogued bug to which it belongs, or empty
+	Run   string         // identifies the run in which it was found, such as by its seed; may be empty
+	Notes []string       // sentences
+	Blame *finding.Blame // nil if no experiment has looked for the hunks of a change that cause it
+
+	outcome *play.Outcome // of the scenario, once it has run
+}
+
+// OfEntry returns the failure in a saved file.
+func OfEntry(e *corpusfile.Entry, file string, state finding.State) *Failure {
+	f := &Failure{
+		State: state, Algorithm: e.Algorithm, Sign: e.Property, Plan: e.Plan, File: file,
+		Command: "gyre replay " + cli.Quote(file), Limits: e.Limits,
+	}
+	if e.Limits != "" {
+		f.Text = e.Why
+	}
+	return f
+}
+
+// A Cause is a set of failures that most likely have the same cause. The first is the best one to look at.
+type Cause []*Failure
+
+// Group groups failures by their causes. Failures whose guilty hunks are known belong together if these are the same.
+// Others do if they belong to the same bug, if one run has both, or else if they look the same to a user.
+func Group(failures []*Failure) (causes []Cause) {
+	failures = slices.Clone(failures)
+	key := func(f *Failure) []int {
+		return []int{rankOf(f.Sign), len(f.Plan.Steps), f.Plan.Controllers + f.Plan.Routers}
+	}
+	slices.SortStableFunc(failures, func(a, b *Failure) int { return slices.Compare(key(a), key(b)) })
+	for _, f := range failures {
+		i := slices.IndexFunc(causes, func(c Cause) bool { return slices.ContainsFunc(c, f.hasCauseOf) })
+		if i < 0 {
+			i = slices.IndexFunc(causes, func(c Cause) bool { return f.looksLike(c[0]) })
+		}
+		if i < 0 {
+			i, causes = len(causes), append(causes, nil)
+		}
+		causes[i] = append(causes[i], f)
+	}
+	// The worst symptom of a regression may be a rare side effect. The smallest scenario is nearest to the mistake.
+	for _, c := range causes {
+		if c[0].Blame.IsKnown() {
+			slices.SortStableFunc(c, func(a, b *Failure) int { return slices.Compare(a.complexity(), b.complexity()) })
+		}
+	}
+	return causes
+}
+
+// complexity orders failures by how hard they are to understand. A cost says less than a property or a limit.
+func (f *Failure) complexity() []int {
+	isCost := 0
+	if baseline.CostOf(f.Sign) != nil || f.Sign == baseline.Undecided {
+		isCost = 1
+	}
+	return []int{isCost, len(f.Plan.Steps)}
+}
+
+func (f *Failure) hasCauseOf(other *Failure) bool {
+	if f.Blame.IsKnown() || other.Blame.IsKnown() {
+		return f.Blame.Key() == other.Blame.Key()
+	}
+	if f.Bug != "" || other.Bug != "" {
+		return f.Bug == other.Bug
+	}
+	return f.Run != "" && f.Run == other.Run && f.Algorithm == other.Algorithm
+}
+
+func (f *Failure) looksLike(other *Failure) bool {
+	return f.Blame.Key()+other.Blame.Key()+f.Bug+other.Bug == "" && rankOf(f.Sign) == rankOf(other.Sign)
+}
+
+// Title returns the sentence that says what a user of the cluster would notice, and in which releases.
+func (c Cause) Title() string {
+	var algorithms []string
+	for _, f := range c {
+		if rankOf(f.Sign) == rankOf(c[0].Sign) && !slices.Contains(algorithms, f.Algorithm) {
+			algorithms = append(algorithms, f.Algorithm)
+		}
+	}
+	return fmt.Sprintf("%s (%s in %s)", c[0].symptom(), c[0].Sign, cli.Few(algorithms))
+}
+
+// symptom says what a user would notice. That a cluster does not converge says little, so for that it runs the scenario
+// and looks for a violation that says more.
+func (f *Failure) symptom() string {
+	sign := f.Sign
+	if sign == verdict.Fault && f.Registry != nil {
+		return "The registry panics, or makes an assertion fail"
+	}
+	if sign != "converges" {
+		return Symptom(sign)
+	}
+	if o, err := f.run(); err == nil {
+		for _, property := range o.Violated() {
+			if rankOf(property) < rankOf(sign) {
+				sign = property
+			}
+		}
+	}
+	return Symptom(sign)
+}
+
+// State returns the state of the cause, which is new if any of its failures is.
+func (c Cause) State() finding.State {
+	if slices.ContainsFunc(c, func(f *Failure) bool { return f.State == finding.New }) {
+		return finding.New
+	}
+	return c[0].State
+}
+
+const indent = "  "
+
+// Text describes the cause for a terminal of the given width: what has happened, the scenario, the events that lead to
+// the failure, the guilty hunks, and the command. It runs the scenario.
+func (c Cause) Text(width int) string {
+	f := c[0]
+	text, events := f.describe()
+	var b strings.Builder
+	paragraph := func(text string) {
+		for _, line := range cli.Wrap(cli.Printable(text), width-len(indent)) {
+			b.WriteString(indent + line + "\n")
+		}
+	}
+	paragraph(Sentence(text))
+	if f.Bug != "" {
+		paragraph("It is the catalogued bug " + f.Bug + ".")
+	}
+	for _, note := range f.Notes {
+		paragraph(note)
+	}
+	b.WriteString("\n")
+	paragraph("Scenario:")
+	for line := range strings.Lines(display.Scenario(f.Plan.WithoutExpectations())) {
+		line = strings.TrimSpace(line)
+		if line != "" && line[0] != '#' {
+			b.WriteString(indent + indent + cli.Printable(alignDirective(line)) + "\n")
+		}
+	}
+	if events != nil {
+		b.WriteString("\n" + events.Text(indent, width))
+	}
+	if f.Blame != nil {
+		b.WriteString("\n")
+		paragraph(Sentence(f.Blame.String()))
+	}
+	for _, line := range f.Blame.Details(width - len(indent)) {
+		b.WriteString(indent + line + "\n")
+	}
+	if others := c.others(); others != "" {
+		b.WriteString("\n")
+		paragraph(others)
+	}
+	if f.Command != "" {
+		fmt.Fprintf(&b, "\n%sreproduce: %s\n", indent, cli.Printable(f.Command))
+	}
+	return b.String()
+}
+
+// alignDirective pads the time with which a line of a scenario begins, if it has one.
+func alignDirective(line string) string {
+	if at, rest, _ := strings.Cut(line, " "); unicode.IsDigit(rune(at[0])) {
+		return fmt.Sprintf("%-8s %s", at, strings.TrimSpace(rest))
+	}
+	return line
+}
+
+var beginsWithName = regexp.MustCompile(`^\S*[0-9:]`)
+
+// Sentence gives a clause a full stop and, unless it begins with the name of a node or a service, a capital letter.
+func Sentence(clause string) string {
+	if first, size := utf8.DecodeRuneInString(clause); size > 0 && !beginsWithName.MatchString(clause) {
+		clause = string(unicode.ToUpper(first)) + clause[size:]
+	}
+	return strings.TrimSuffix(clause, ".") + "."
+}
+
+// others sums up the failures besides the first.
+func (c Cause) others() string {
+	if len(c) == 1 {
+		return ""
+	}
+	var signs []string
+	for _, f := range c[1:] {
+		if !slices.Contains(signs, f.Sign) {
+			signs = append(signs, f.Sign)
+		}
+	}
+	format := "The same cause is likely for %s: %s."
+	if c[0].Blame.IsKnown() {
+		format = "The same edit causes %s: %s."
+	}
+	return fmt.Sprintf(format, cli.Plural(len(c)-1, "other finding"), strings.Join(signs, ", "))
+}
+
+// describedEvents limits the run that describes a failure. A storm has shown itself long before.
+const describedEvents = 3_000_000
+
+// run returns the outcome of the scenario, which it runs only once.
+func (f *Failure) run() (*play.Outcome, error) {
+	if f.outcome != nil {
+		return f.outcome, nil
+	}
+	a, err := plan.Algorithm(f.Algorithm)
+	if err != nil {
+		return nil, err
+	}
+	options := play.Options{
+		Algorithm: a, Registry: f.Registry, Events: describedEvents, NoDigest: true, Lean: true, Hush: true,
+	}
+	f.outcome, err = play.Run(f.Plan, options)
+	return f.outcome, err
+}
+
+// describe runs the scenario, and returns what has gone wrong and the events that have led to it. These may be nil.
+func (f *Failure) describe() (text string, events *explain.Explanation) {
+	o, err := f.run()
+	if err != nil {
+		return cmp.Or(f.Text, err.Error()), nil
+	}
+	text, events = Describe(o, f.Sign, f.Subject)
+	return cmp.Or(f.Text, text), events
+}
+
+// Describe returns what the verdict on a property says, and the few events that lead to the violation, which may be
+// nil. If sign is no property, the text is empty, and the events are about subject.
+func Describe(o *play.Outcome, sign string, subject verdict.Subject) (text string, events *explain.Explanation) {
+	if o.Fault != nil {
+		return o.Fault.Text, nil
+	}
+	log := &eventLog{names: o.Names, until: sim.Never}
+	if v := o.Report.Verdict(sign); v.Status == verdict.Violated {
+		text, subject = v.Sentence().Brief(), v.Subject
+		if v.Rung != verdict.Deadline {
+			log.until = v.At.Add(v.Length)
+		}
+		if sign == "no-storm" { // The repetitions follow the moment of the violation.
+			log.until = sim.Never
+		}
+	}
+	log.Restart()
+	play.Watch(o, func(*model.Config) sim.Observer[model.Msg] { return log }, nil)
+	return text, log.about(subject, symptomOf(sign).isAboutRequests)
+}
+
+// maxCauses is the number of causes that Text describes in full.
+const maxCauses = 3
+
+// Text describes causes for a terminal. All but the first few get only their titles and commands, unless all is set.
+func Text(causes []Cause, width int, color, all bool) string {
+	var b strings.Builder
+	for i, c := range causes {
+		label := string(c.State())
+		title := cli.Hang(label+": "+cli.Printable(c.Title()), width, len(indent))
+		b.WriteString(cli.Paint(color, cli.BoldRed, label) + title[len(label):])
+		if all || i < maxCauses {
+			b.WriteString(c.Text(width))
+		} else {
+			fmt.Fprintf(&b, "%sreproduce: %s\n", indent, cli.Printable(c[0].Command))
+		}
+		b.WriteString("\n")
+	}
+	return b.String()
+}

@@ -1,0 +1,81 @@
+package explanation
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"gyre/checker"
+	"gyre/internal/finding"
+	"gyre/internal/ziti/campaign/corpus"
+	"gyre/scenarios/plan"
+)
+
+func TestEveryPropertyHasASymptom(t *testing.T) {
+	for _, p := range checker.AllProperties() {
+		if rankOf(p.Name) == len(symptoms) {
+			t.Errorf("add a row for %s to symptoms: what would a user of the cluster notice?", p.Name)
+		}
+	}
+}
+
+func TestFailuresAreGroupedByWhatIsKnownOfTheirCause(t *testing.T) {
+	small, large := &plan.Plan{}, &plan.Plan{Steps: make([]plan.Directive, 3)}
+	in := func(file string) *finding.Blame { return &finding.Blame{Hunks: []finding.Hunk{{File: file}}} }
+	var got []string
+	for _, c := range Group([]*Failure{
+		{File: "storm", Sign: "no-storm", Blame: in("timer.go"), Plan: large},
+		{File: "cost", Sign: "more-creates", Blame: in("timer.go"), Plan: small},
+		{File: "late", Sign: "recovers-in-time", Blame: in("timer.go"), Plan: small},
+		{File: "elsewhere", Sign: "no-storm", Blame: in("remove.go"), Plan: large},
+		{File: "old-spin", Sign: "no-spin", Algorithm: "1.0", Run: "1", Plan: small},
+		{File: "its-effect", Sign: "linearizable", Algorithm: "1.0", Run: "1", Plan: small},
+		{File: "newer-spin", Sign: "no-spin", Algorithm: "1.1", Run: "2", Plan: large},
+		{File: "bug", Sign: "no-spin", Bug: "B30", Algorithm: "1.0", Run: "1", Plan: large},
+	}) {
+		var files []string
+		for _, f := range c {
+			files = append(files, f.File)
+		}
+		got = append(got, strings.Join(files, " "))
+	}
+	if want := []string{"old-spin newer-spin its-effect", "bug", "late storm cost", "elsewhere"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestFailureIsDescribedInPlainWords(t *testing.T) {
+	const path = "../../../../corpus/ziti-2.1.0+B24-no-orphan-early-remove.trace"
+	e, err := corpus.Read(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	text := Text(Group([]*Failure{OfEntry(e, "file", finding.New)}), 80, false, false)
+	rest := strings.Join(strings.Fields(text), " ")
+	for _, want := range []string{
+		"new: A terminator that nobody hosts stays", "retire web on rtr1", "What happened to web on rtr1",
+		"rtr1 asks to delete rtr1#1", "the delete of rtr1#1 has succeeded", "ctl2 commits the create of rtr1#1",
+		"reproduce: gyre replay file",
+	} {
+		var ok bool
+		if _, rest, ok = strings.Cut(rest, want); !ok {
+			t.Fatalf("%q is missing, or comes too early:\n%s", want, text)
+		}
+	}
+	for line := range strings.Lines(text) {
+		if len(line) > 81 {
+			t.Errorf("too long: %s", line)
+		}
+	}
+}
+
+func TestFailureToConvergeIsNamedByWhatIsWrong(t *testing.T) {
+	e, err := corpus.Read("../../../../corpus/ziti-1.1.0-converges-late-policy.trace")
+	if err != nil {
+		t.Fatal(err)
+	}
+	const want = "A service stays without one of its terminators (converges in ziti-1.1.0)"
+	if got := (Cause{OfEntry(e, "file", finding.New)}).Title(); got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

@@ -1,0 +1,330 @@
+package fuzz
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+
+	"gyre/internal/campaign"
+	"gyre/internal/cli"
+	"gyre/internal/ziti/campaign/baseline"
+	"gyre/internal/ziti/campaign/corpus"
+	"gyre/internal/ziti/campaign/regression"
+	"gyre/internal/ziti/campaign/replay"
+	"gyre/scenarios/plan"
+	"gyre/sim"
+)
+
+// This file compares a campaign with Config.Baseline. Before the search it checks the fixed scenarios, and afterwards
+// it compares the rates of the search.
+
+// A watch holds what a campaign has learned in comparison with its baseline.
+type watch struct {
+	*baseline.Baseline
+	meter    baseline.Meter
+	fixed    []baseline.Scenario   // those that this shard checks
+	entries  map[*plan.Plan]string // the names of the entries of the scenarios that the search varies
+	samples  map[baseline.Group]*baseline.Sample
+	rises    []baseline.Rise // of the fixed scenarios
+	problems []campaign.Problem
+
+	mu      sync.Mutex // guards maker and hasRead
+	maker   regression.Maker
+	hasRead bool // maker.Runs
+	warnf   func(format string, args ...any)
+}
+
+// readRuns reads which runs used to fail. That only improves the tests of findings, so an error is a warning.
+func (w *watch) readRuns() {
+	if w.hasRead {
+		return
+	}
+	var err error
+	if w.maker.Runs, err = w.ReadRuns(); err != nil {
+		w.warnf("%v", err)
+	}
+	w.hasRead = true
+}
+
+// FallenRemedy is the remedy of the problem that a fixed scenario fails clearly less often than the baseline says.
+const FallenRemedy = "If a bug was fixed, run gyre corpus baseline, and review the difference."
+
+const recordRemedy = "Run gyre corpus baseline --missing, and review the difference."
+
+// openBaseline prepares the comparison, if there is a baseline and the campaign runs the newest release as it is. known
+// are the files of Config.Known.
+func (s *subject) openBaseline(known []corpus.File) error {
+	c, b := s.config, s.config.Baseline
+	a, ok := c.algorithm(baseline.Newest().Name)
+	if b == nil || !ok {
+		return nil
+	}
+	w := &watch{
+		Baseline: b, meter: baseline.Meter{Algorithm: a, Run: c.runPlan, Depth: c.Depth},
+		entries: map[*plan.Plan]string{}, samples: map[baseline.Group]*baseline.Sample{}, warnf: c.warnf,
+	}
+	s.watch, s.result.Baseline = w, &Compared{Path: b.Path}
+	if !b.IsFor(a.Name) {
+		w.Baseline = &baseline.Baseline{} // None of its counts is comparable.
+		w.problems = append(w.problems, campaign.Problem{
+			Outcome: cli.Inconclusive, Name: b.Path, Remedy: "Run gyre corpus baseline, and review the difference.",
+			Reason: "they were recorded with another release or another generator of scenarios",
+		})
+		return nil
+	}
+	if b.Edited {
+		w.problems = append(w.problems, campaign.Problem{
+			Outcome: cli.Inconclusive, Name: b.Path, Reason: "they have been edited, and do not fit their checksums",
+			Remedy: "Restore the file, or run gyre corpus baseline and review the difference.",
+		})
+	}
+	all, err := baseline.Scenarios(known)
+	if err != nil {
+		return err
+	}
+	w.maker = regression.Maker{Meter: w.meter, Baseline: b, Scenarios: all, Generated: c.recordedRun}
+	for _, p := range append(slices.Clone(c.baseScenarios), c.Scenario) {
+		if p != nil && b.Entry(baseline.Hash(p)) != nil {
+			w.entries[p] = b.Entry(baseline.Hash(p)).Name
+		}
+	}
+	if c.Scenario != nil {
+		if name, ok := w.entries[c.Scenario]; ok {
+			w.fixed = []baseline.Scenario{{Name: name, Hash: baseline.Hash(c.Scenario), Plan: c.Scenario}}
+			w.maker.Scenarios = slices.Concat(w.fixed, all)
+		}
+		return nil
+	}
+	if !c.hasDefaultGenerator() || c.Strategy != "portfolio" {
+		c.warnf("the baseline has no rates for scenarios that are generated with these flags: " +
+			"only the fixed scenarios are compared")
+	}
+	s.result.Baseline.Missing = w.chooseFixed(c, all)
+	return nil
+}
+
+// chooseFixed deals the fixed scenarios to the shards, and notes what the baseline lacks. Campaigns add corpus files
+// all the time, so a missing one of those is only worth a warning. It returns the built-in scenarios that are newer
+// than the baseline, which are no problem either.
+func (w *watch) chooseFixed(c *Config, all []baseline.Scenario) (newer []string) {
+	lacks := func(name string) {
+		w.problems = append(w.problems, campaign.Problem{
+			Outcome: cli.Inconclusive, Name: name, Remedy: recordRemedy,
+			Reason: "they are new or have changed since " + w.Path + " was recorded",
+		})
+	}
+	var unrecorded []string
+	for i, scenario := range all {
+		switch e := w.Entry(scenario.Hash); {
+		case e == nil && scenario.Saved:
+			unrecorded = append(unrecorded, scenario.Name)
+		case e == nil && w.Predates(scenario):
+			newer = append(newer, scenario.Name)
+		case e == nil:
+			lacks(scenario.Name)
+		case e.Seeds.Runs > 0 && i%c.Shards == c.Shard-1 && c.Depth.Includes(scenario):
+			w.fixed = append(w.fixed, scenario)
+		}
+	}
+	for _, kind := range ratedKinds {
+		if w.Generated[kind].Runs == 0 {
+			lacks(baseline.Group{Kind: kind}.String())
+		}
+	}
+	if unrecorded != nil {
+		c.warnf("%s lacks the scenario of %s (gyre corpus baseline --missing adds it)", w.Path,
+			cli.Printable(cli.Few(unrecorded)))
+	}
+	return newer
+}
+
+// hasDefaultGenerator reports whether the campaign makes and counts its runs as the recording of a baseline does.
+func (c *Config) hasDefaultGenerator() bool {
+	g := c.generatorConfig()
+	return g.SDKs && !g.OneRelease && !g.FaultFree && len(g.Without)+len(c.Set) == 0 && c.Holds.Name == ""
+}
+
+// checkRound returns the round that checks the fixed scenarios.
+func (s *subject) checkRound() round {
+	w := s.watch
+	return round{First: true, Count: uint64(len(w.fixed)), Run: func(n uint64) runResult {
+		scenario := w.fixed[n]
+		check, err := w.meter.Check(scenario, w.Entry(scenario.Hash))
+		return runResult{Err: err, Merge: func(r *runResult) error {
+			if s.stopsAtRise() && s.config.Base == nil { // How many more have run depends on the workers.
+				r.Last = true
+				return nil
+			}
+			s.result.Baseline.Scenarios++
+			s.result.Baseline.Runs += check.Runs
+			w.rises = append(w.rises, check.Rises...)
+			s.progress()
+			if check.Fallen != nil {
+				w.problems = append(w.problems, campaign.Problem{
+					Outcome: cli.Inconclusive, Name: scenario.Name, Detail: strings.Join(check.Fallen, ", "),
+					Reason: "they fail clearly less often than " + w.Path + " says, which would hide a relapse",
+					Remedy: FallenRemedy,
+				})
+			}
+			return nil
+		}}
+	}}
+}
+
+// stopsAtRise reports whether the fixed scenarios have shown the first finding of a campaign that ends at that. A
+// resumed campaign has stopped for it once already.
+func (s *subject) stopsAtRise() bool {
+	return s.config.StopFirst && !s.config.Resume && len(s.watch.rises) > 0
+}
+
+// ratedKinds are the kinds of generated scenarios whose rates are compared. The first includes the others.
+var ratedKinds = []string{"all", kindSDK, kindUpgrade}
+
+// isGenerated reports whether the portfolio generates the scenario of a seed from scratch.
+func isGenerated(seed sim.Seed) bool {
+	strategy, _ := strategyOf("portfolio", seed)
+	return strategy != "coverage" && strategy != "stories"
+}
+
+// generatedGroups returns the groups of a scenario that the portfolio has generated from scratch.
+func generatedGroups(p *plan.Plan) (groups []baseline.Group) {
+	for _, kind := range append(kindsOf(p), ratedKinds[0]) {
+		if slices.Contains(ratedKinds, kind) {
+			groups = append(groups, baseline.Group{Kind: kind})
+		}
+	}
+	return groups
+}
+
+// groupsOf returns the groups to which p, the scenario of a seed, belongs. Runs that depend on each other are in none:
+// those that mutate earlier ones, and variations that keep the seed of their scenario.
+func (w *watch) groupsOf(c *Config, seed sim.Seed, p *plan.Plan) []baseline.Group {
+	strategy, rng := strategyOf(c.Strategy, seed)
+	varied := c.Scenario
+	switch {
+	case strategy == "coverage" || len(c.sites) > 0 || !c.hasDefaultGenerator():
+		return nil
+	case varied == nil && strategy == "stories":
+		varied = c.baseScenario(&rng)
+	case varied == nil && c.Strategy == "portfolio":
+		return generatedGroups(p)
+	}
+	if name, ok := w.entries[varied]; ok && p.Seed == seed {
+		return []baseline.Group{{Scenario: name, Varied: p.Name != varied.Name}}
+	}
+	return nil
+}
+
+// signs returns what the run of the seed with an algorithm has in a group: the properties that it violates and, in a
+// generated scenario, the documented bugs that these are attributed to.
+func (r *seedRecord) signs(algorithm string, g baseline.Group) (signs []string) {
+	if g.Scenario != "" && r.Events > baseline.RunEvents { // The recording would have cut the run short.
+		return nil
+	}
+	for _, v := range r.Violations {
+		if v.Algorithm != algorithm {
+			continue
+		}
+		signs = append(signs, v.Property)
+		if g.Scenario == "" && v.IsDocumented() {
+			signs = append(signs, v.Bug)
+		}
+	}
+	return signs
+}
+
+// observe counts a seed of the search, which this build has run with the scenario p.
+func (s *subject) observe(record *seedRecord, p *plan.Plan) {
+	w := s.watch
+	if w == nil {
+		return
+	}
+	groups := w.groupsOf(s.config, record.Seed, p)
+	for _, g := range groups {
+		if w.samples[g] == nil {
+			w.samples[g] = &baseline.Sample{Group: g}
+		}
+		w.samples[g].Add(p, record.signs(w.meter.Algorithm.Name, g))
+	}
+	if len(groups) > 0 && w.Recorded(groups[0]).Runs > 0 {
+		s.result.Baseline.Searched++
+	}
+}
+
+// regressions returns the findings for all rises so far.
+func (s *subject) regressions(ctx context.Context) []*baseline.Regression {
+	w := s.watch
+	rises := slices.Clone(w.rises)
+	byName := func(a, b baseline.Group) int { return cmp.Compare(a.String(), b.String()) }
+	for _, g := range slices.SortedFunc(maps.Keys(w.samples), byName) {
+		for _, rise := range w.samples[g].Rises(w.Recorded(g)) {
+			if !slices.ContainsFunc(w.rises, rise.IsAbout) {
+				rise.Searched = true
+				rises = append(rises, rise)
+			}
+		}
+	}
+	all := baseline.Regressions(w.meter.Algorithm.Name, rises)
+	if s.base != nil && len(all) > 0 {
+		s.base.compareRegressions(ctx, all, s.result.Seeds)
+	}
+	return all
+}
+
+func isNew(r *baseline.Regression) bool { return !r.OnBase }
+
+// Conclude implements campaign.Concluder. It returns a failure for each regression.
+func (s *subject) Conclude(ctx context.Context) (result runResult) {
+	w, r, c := s.watch, s.result, s.config
+	if w == nil {
+		return result
+	}
+	r.Regressions = s.regressions(ctx)
+	for _, rise := range r.Regressions {
+		r.violated[[2]string{rise.Algorithm, rise.Sign()}] = true
+		test := s.findTest(func(test *replay.File) bool {
+			return test.Failure != nil && test.Algorithm == rise.Algorithm && test.Failure.Sign == rise.Sign()
+		})
+		if test != nil && isNew(rise) && c.Corpus != "" {
+			rise.File, rise.Test = test.File, test.Entry
+		}
+		result.Failures = append(result.Failures,
+			&failure{Occurrence: rise.Occurrence(), Case: &Finding{rise: rise}, NeedsNoFile: c.Corpus == ""})
+	}
+
+	isExcused := func(k *KnownFinding) bool { return k.First.Algorithm == w.Algorithm && k.First.IsDocumented() }
+	if c.Scenario != nil && w.Recorded(baseline.Group{Scenario: w.entries[c.Scenario]}).Runs == 0 &&
+		slices.ContainsFunc(r.Known, isExcused) {
+		w.problems = append(w.problems, campaign.Problem{
+			Outcome: cli.Inconclusive, Name: c.Scenario.Name,
+			Reason: "they fail as with a documented bug, and " + w.Path + " does not say whether they did before",
+			Remedy: "Record them with gyre corpus baseline SCENARIO, or give --baseline none.",
+		})
+	}
+	if !s.isMerge {
+		s.err = errors.Join(s.err, c.removeRisenFiles())
+	}
+	return result
+}
+
+// makeTest makes the regression test for a rise, if that needs one.
+func (s *subject) makeTest(ctx context.Context, failed *failure) {
+	w, f := s.watch, failed.Case
+	if failed.File != "" || failed.NeedsNoFile || failed.OnBase {
+		return
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.readRuns()
+	w.maker.Stop = func() bool { return s.config.Shrink < 0 || ctx.Err() != nil }
+	f.rise.Test, f.err = w.maker.Test(f.rise)
+	isSame := func(test *replay.File) bool { return f.err == nil && corpus.Key(test.Entry) == corpus.Key(f.rise.Test) }
+	if same := s.findTest(isSame); same != nil {
+		f.rise.File = same.File
+		failed.Occurrence = f.rise.Occurrence()
+	}
+}

@@ -1,0 +1,230 @@
+package fuzz
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"gyre/checker/verdict"
+	"gyre/internal/campaign"
+	"gyre/internal/cli"
+	"gyre/internal/explain"
+	"gyre/internal/finding"
+	"gyre/internal/ziti/campaign/attribution"
+	"gyre/internal/ziti/campaign/baseline"
+	"gyre/internal/ziti/campaign/corpus"
+	"gyre/internal/ziti/campaign/explanation"
+	"gyre/internal/ziti/campaign/regression"
+	"gyre/internal/ziti/campaign/replay"
+	"gyre/scenarios/corpusfile"
+	"gyre/scenarios/plan"
+	"gyre/scenarios/play"
+	"gyre/scenarios/shrink"
+	"gyre/sim"
+)
+
+// A Finding is the case of a campaign: a violation with its scenario. Those in a Result have a cause that was not known
+// before the campaign.
+type Finding struct {
+	attribution.Violation
+
+	Seed   sim.Seed
+	Plan   *plan.Plan // shrunk, if Shrunk is set
+	Text   string     // what happened, when it was found
+	Drawn  int        // directives before it was shrunk
+	Shrunk bool       // no smaller scenario was found, or the budget is used up
+	File   string     // in the corpus; empty if there is none
+	Count  uint64     // runs in which it occurred
+	Gone   bool       // an earlier run found it, and the model does not violate it any more
+
+	State   finding.State     // when it was passed to Config.Found
+	Diagram string            // of the dispute, in Mermaid; empty if there is none
+	Entry   *corpusfile.Entry // as it was last saved; nil if it was not
+
+	Explanation *explain.Explanation // nil if its causes are not known
+
+	// If one of these is set, it is the case, and the other fields are not used.
+	test *replay.File
+	rise *baseline.Regression
+
+	witness    *corpus.Witness // the run of Plan; nil if Entry describes that
+	events     uint64          // of the run in which it was found; 0 if an earlier run of the campaign has found it
+	story      []string        // the description with which its scenario was generated
+	journaled  findingRecord   // what the journal says about it
+	restored   bool            // an earlier run of the campaign has reported it, and nothing has changed since
+	awaitsSeed bool            // the journal lacks it, and gets it with its seed
+	err        error           // why Entry cannot be brought up to date
+}
+
+// A failure is a violation on its way through the campaign.
+type failure = campaign.Failure[*Finding]
+
+// newFinding returns the case for a violation in the run of a witness. seed is the one that generated the scenario.
+func newFinding(v attribution.Violation, seed sim.Seed, p *plan.Plan, w *corpus.Witness) *Finding {
+	return &Finding{
+		Violation: v, Seed: seed, Plan: p, Drawn: len(p.Steps), Text: violationText(w.Outcome, v.Bucket),
+		witness: w, events: w.Events, story: p.Story,
+	}
+}
+
+// Command returns the command that reproduces a finding: a replay of its file if it was saved, and otherwise a
+// campaign of its one seed.
+func (f *Finding) Command() string {
+	if f.File != "" {
+		return "gyre replay " + cli.Quote(f.File)
+	}
+	return fmt.Sprintf("gyre fuzz --seeds %s..%s --algorithm %s", f.Seed, f.Seed, f.Algorithm)
+}
+
+func (f *Finding) record() findingRecord {
+	return findingRecord{
+		Violation: f.Violation, Seed: f.Seed, File: filepath.Base(f.File), Drawn: f.Drawn, Shrunk: f.Shrunk, Gone: f.Gone,
+	}
+}
+
+// violationText returns the checker's description of the violation b, or the text of the run's internal fault.
+func violationText(o *play.Outcome, b verdict.Bucket) string {
+	if o.Fault != nil {
+		return fmt.Sprintf("at step %d: %s", o.Events, o.Fault.Text)
+	}
+	v := o.Report.Verdict(b.Property)
+	return v.Text
+}
+
+// entryOf returns the corpus entry for the present scenario of f.
+func (c *Config) entryOf(f *Finding) (*corpusfile.Entry, error) {
+	if f.witness == nil || f.err != nil {
+		return f.Entry, f.err
+	}
+	origin := corpus.Origin{Strategy: c.Strategy, Seed: f.Seed, Shrunk: f.Shrunk}
+	e, err := f.witness.Finding(f.Bucket, origin.Describe(f.Drawn, len(f.Plan.Steps)))
+	if err != nil {
+		return nil, fmt.Errorf("seed %s: %w", f.Seed, err)
+	}
+	corpus.SetKind(e, f.Violation)
+	f.Explanation = explanation.Of(f.witness.Outcome, f.Property)
+	f.Entry, f.Diagram, f.witness = e, explanation.Diagram(f.witness.Outcome, f.Property), nil
+	return e, nil
+}
+
+// HasCause implements campaign.Subject. It is never asked, because attribution settles a cause before shrinking.
+func (*subject) HasCause(context.Context, *failure, finding.Cause) bool { return false }
+
+// Shrink implements campaign.Subject. If ctx ends first, the finding keeps the progress so far and is not marked as
+// shrunk, so that a resumed campaign continues the work.
+func (s *subject) Shrink(ctx context.Context, failed *failure, _ func()) {
+	c, f := s.config, failed.Case
+	if f.rise != nil {
+		s.makeTest(ctx, failed)
+		return
+	}
+	isKnown := s.campaign.Judge(failed.Occurrence).State == finding.Known
+	if c.Shrink < 0 || ctx.Err() != nil || isKnown || failed.SaveErr != nil { // The last ends the campaign.
+		return
+	}
+	a, _ := c.algorithm(f.Algorithm)
+	small, stats, err := shrink.Plan(f.Plan, shrink.Options{
+		// Shrinking needs many runs, so they use the lightweight raft (Lean) and skip idle heartbeats (Hush).
+		Options: play.Options{Algorithm: a, Events: c.Events, Lean: true, Hush: true},
+		Bucket:  f.Bucket, Budget: c.shrinkBudget(f), Holds: c.Holds,
+		Keep: attribution.SameCause(f.Property, c.runTrial), Stop: func() bool { return ctx.Err() != nil },
+	})
+	if err != nil { // keep this scenario as it is; the other findings are still shrunk
+		c.warnf("seed %s: shrinking failed: %v", f.Seed, err)
+		f.Shrunk, f.restored = true, false
+		return
+	}
+	f.Shrunk = stats.Complete || ctx.Err() == nil // there is nothing left to try, or the budget is used up
+	if stats.Kept == 0 && !f.Shrunk {
+		return
+	}
+	f.Plan, f.restored = small, f.restored && !f.Shrunk
+	if c.Corpus == "" && c.Base == nil {
+		return
+	}
+	// The file records the result of a run, which must not have the shortcuts of shrinking.
+	out, err := c.runPlan(small, play.Options{Algorithm: a, Events: c.Events})
+	if err != nil {
+		f.err = fmt.Errorf("seed %s: %w", f.Seed, err)
+		return
+	}
+	f.witness = corpus.NewWitness(out)
+	_, f.err = c.entryOf(f) // This takes runs, so a worker does it, and not Encode.
+}
+
+// shrinkBudget returns the number of runs for shrinking f, or 0 for the shrinker's default. A regression test gets
+// fewer runs the longer they are, so that a mistake which makes requests storm is still reported within seconds.
+func (c *Config) shrinkBudget(f *Finding) int {
+	const events, fewest, most = 8_000_000, 100, 2000
+	a, _ := c.algorithm(f.Algorithm)
+	if c.Shrink != 0 || f.events == 0 || f.Bug != "" || !attribution.Covers(a) {
+		return c.Shrink
+	}
+	return int(min(max(events/f.events, fewest), most))
+}
+
+// Explain implements campaign.Subject. Attribution has explained the violation already.
+func (*subject) Explain(context.Context, *failure) {}
+
+// Path implements campaign.Subject.
+func (s *subject) Path(failed *failure) string {
+	f := failed.Case
+	if f.rise != nil {
+		return s.pathOfTest(f.rise.Test)
+	}
+	header := corpusfile.Entry{Algorithm: f.Algorithm, Property: f.Property}
+	// The name ends in the class of the cause, or else in the kind of evidence.
+	path := filepath.Join(s.config.Corpus, header.FileName(cmp.Or(f.Labelled().Class, f.Rung), 1))
+	if _, err := os.Lstat(path); err != nil || s.config.Corpus == "" || f.File != "" || f.IsDocumented() {
+		return path
+	}
+	// Numbers would collide again when the corpora of shards are merged.
+	if e, err := s.config.entryOf(f); err == nil {
+		path = corpus.HashedName(strings.TrimSuffix(path, corpus.Extension), e) + corpus.Extension
+	}
+	return path
+}
+
+// pathOfTest proposes the path for the test of a rise, which is nil if it could not be made.
+func (s *subject) pathOfTest(e *corpusfile.Entry) string {
+	if e == nil {
+		return ""
+	}
+	path := filepath.Join(s.config.Corpus, regression.Name(e))
+	if _, err := os.Lstat(path + corpus.Extension); err == nil {
+		path = corpus.HashedName(path, e)
+	}
+	return path + corpus.Extension
+}
+
+// Encode implements campaign.Subject.
+func (s *subject) Encode(failed *failure, file campaign.File) (string, error) {
+	if f := failed.Case; f.rise != nil && f.err == nil {
+		return f.rise.Test.String(), nil // It has a cause of its own.
+	}
+	e, err := s.config.entryOf(failed.Case)
+	if err != nil {
+		return "", err
+	}
+	if old, err := corpus.Parse(file.Path, file.Old); err == nil {
+		e.Notes = failed.Case.notesIn(old)
+	}
+	corpus.SetCause(e, file.Record.Cause.String())
+	return e.String(), nil
+}
+
+// notesIn returns the notes of old, the file of f, so that shrinking keeps them. They include the lines that people
+// have added to the scenario's description (its Story), unless the scenario of f still has these.
+func (f *Finding) notesIn(old *corpusfile.Entry) []string {
+	notes := old.Notes
+	for _, line := range old.Plan.Story {
+		if !slices.Contains(f.story, line) && !slices.Contains(f.Plan.Story, line) {
+			notes = append(notes, "# "+line)
+		}
+	}
+	return notes
+}

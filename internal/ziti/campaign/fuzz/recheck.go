@@ -1,0 +1,97 @@
+package fuzz
+
+import (
+	"context"
+	"slices"
+
+	"gyre/internal/campaign"
+	"gyre/internal/finding"
+	"gyre/internal/ziti/campaign/attribution"
+	"gyre/internal/ziti/campaign/corpus"
+	"gyre/internal/ziti/campaign/replay"
+	"gyre/scenarios/play"
+)
+
+// This file replays the regression tests, and the findings of the earlier runs of a resumed campaign. Replaying
+// recordings is the job of gyre replay.
+
+// Decode implements campaign.Subject. The files have been parsed when the corpus was opened.
+func (s *subject) Decode(file *finding.Saved) (*Finding, error) {
+	if file.Package == testFiles {
+		test := s.findTest(func(test *replay.File) bool { return test.File == file.Path })
+		file.Record = corpus.Record(test.Entry)
+		return &Finding{test: test}, nil
+	}
+	if known, ok := s.entries[file.Path]; ok && !file.Unreported {
+		file.Record = corpus.Record(known.Entry)
+		return nil, campaign.ErrNotSelected
+	}
+	f := s.earlier.findings[slices.IndexFunc(s.earlier.findings, func(f *Finding) bool { return f.File == file.Path })]
+	file.Record = corpus.Record(f.Entry)
+	return f, nil
+}
+
+// Replay implements campaign.Subject.
+func (s *subject) Replay(_ context.Context, f *Finding) runResult {
+	if f.test != nil {
+		return s.tester().Replay(f.test, f)
+	}
+	c := s.config
+	a, _ := c.algorithm(f.Algorithm)
+	out, err := c.runPlan(f.Plan, play.Options{Algorithm: a, Events: c.Events})
+	if err != nil {
+		return runResult{Doubt: "its scenario cannot be run: " + err.Error()}
+	}
+	if !play.Reproduces(out, f.Bucket) {
+		return s.variantResult(f, out, corpus.Doubt(f.Entry, out))
+	}
+	own := s.failureOf(listed{Violation: f.Violation, match: corpus.Match{Cause: f.Cause()}}, f)
+	own.Outdated = !f.Shrunk && c.Shrink >= 0
+	f.restored, f.Gone = !f.Gone, false
+
+	// A documented bug may explain it by now.
+	_, violations := attribution.Violations(out, []string{f.Property}, c.runTrial)
+	if bug, known := violations[0].KnownBug(); known && !slices.ContainsFunc(violations, isUndocumented) {
+		own.Known = "it belongs to " + bug.Name + ": " + bug.Known
+	}
+	return runResult{Failures: []*failure{own}}
+}
+
+func isUndocumented(v attribution.Violation) bool { return !v.IsDocumented() }
+
+// Around implements campaign.Subject. The bug may merely have moved to a neighbouring seed.
+func (s *subject) Around(_ context.Context, f *Finding) round {
+	if f.test != nil {
+		return s.tester().Around(f.test, f)
+	}
+	a, _ := s.config.algorithm(f.Algorithm)
+	return round{Count: corpus.SeedsAround, Run: func(n uint64) runResult {
+		out, doubt := corpus.RunAround(f.Entry, a, n)
+		if out == nil {
+			return runResult{Doubt: doubt}
+		}
+		return s.variantResult(f, out, doubt)
+	}}
+}
+
+// variantResult returns the result of a run of the scenario of f that differs from the saved one. All its violations
+// count, as in the search. One that has the cause of f replaces the case in its file.
+func (s *subject) variantResult(f *Finding, out *play.Outcome, doubt string) runResult {
+	run := &algorithmRun{outcome: out}
+	properties, err := s.config.dropShared(out.Plan, out, out.Violated())
+	if len(properties) > 0 {
+		run.outcome, run.violations = attribution.Violations(out, properties, s.config.runTrial)
+	}
+	return runResult{Doubt: doubt, Err: err, Merge: func(r *runResult) error {
+		violations := s.addFailures(r, &seedResult{seed: f.Seed, plan: out.Plan, runs: []*algorithmRun{run}})
+		for _, failed := range r.Failures {
+			if variant := failed.Case; variant.Cause() == f.Cause() {
+				variant.File, variant.Drawn, variant.story = f.File, f.Drawn, f.story
+				failed.Outdated, failed.Command = true, f.Command()
+			}
+		}
+		// The journal has counted the run that showed f.
+		s.result.count(f.Seed, slices.DeleteFunc(violations, func(l listed) bool { return l.Cause() == f.Cause() }))
+		return nil
+	}}
+}

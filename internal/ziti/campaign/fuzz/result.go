@@ -1,0 +1,170 @@
+package fuzz
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"gyre/checker/verdict"
+	"gyre/internal/campaign"
+	"gyre/internal/campaign/reach"
+	"gyre/internal/finding"
+	"gyre/internal/ziti/campaign/attribution"
+	"gyre/internal/ziti/campaign/baseline"
+	"gyre/internal/ziti/campaign/corpus"
+	"gyre/internal/ziti/campaign/replay"
+	"gyre/scenarios/generate"
+	"gyre/scenarios/plan"
+	"gyre/sim"
+)
+
+// Result is the outcome of a campaign so far.
+type Result struct {
+	Seeds    uint64 // finished
+	Total    uint64 // of this shard; 0 if there is no end
+	Plays    uint64
+	Events   uint64
+	Virtual  sim.Duration
+	Twice    uint64 // runs that were repeated to check determinism
+	Unknown  uint64 // runs without a verdict for some property
+	Skipped  uint64 // runs in which a directive could not be carried out
+	Shared   uint64 // violations that were ignored because Config.Holds shares them
+	Drawn    generate.Distribution
+	Kinds    map[string]uint64 // scenarios of each kind; one may have several
+	Coverage []int             // abstract transitions reached, by algorithm
+	Curve    []int             // transitions reached by all algorithms together, after each epoch
+
+	Findings []*Finding       // those that were not known, ordered by seed
+	Known    []*KnownFinding  // ordered by cause
+	Verdict  campaign.Verdict // has the states of both, once the campaign has ended
+	// Unaccepted has the files that earlier campaigns have saved in the corpus, and that nobody has accepted. Their
+	// findings count as known all the same.
+	Unaccepted []string
+
+	// Tests are the regression tests in the corpora, which the campaign has replayed. Verdict has their findings.
+	Tests []*replay.File
+
+	Baseline    *Compared              // nil if the campaign was not compared with one
+	Regressions []*baseline.Regression // once the campaign has ended; Verdict has their findings
+
+	Reach *reach.Report // see MeasureReach; nil unless the change has statements that runs may execute
+
+	Resumed uint64 // seeds that an earlier run of the campaign had finished
+	Foreign uint64 // those of them that only another build of Gyre has run
+	Rerun   uint64 // those of them that another build had run, and that this one has run again
+
+	Wall     time.Duration // of this run
+	Diverged string        // how a repeated run differed; empty if none did
+
+	runs     map[string]uint64  // in which each cause that was not known has occurred
+	violated map[[2]string]bool // by algorithm and property
+}
+
+// Compared says how much of a campaign was compared with a baseline.
+type Compared struct {
+	Path      string `json:"path"`
+	Scenarios int    `json:"scenarios"` // the fixed scenarios that were checked
+	Runs      int    `json:"runs"`      // of these and their variations
+	Searched  uint64 `json:"searched"`  // the seeds of the search for whose group the baseline has rates
+	// Missing names the scenarios that Gyre has gained since the baseline was recorded. They were not compared.
+	Missing []string `json:"missing,omitempty"`
+}
+
+// A KnownFinding is a cause that was known before the campaign, and that has occurred in it.
+type KnownFinding struct {
+	corpus.Match
+	First   attribution.Violation     // the first one that had this cause
+	Seed    sim.Seed                  // of First
+	Count   uint64                    // runs in which it occurred
+	Buckets map[verdict.Bucket]uint64 // the same for each kind of violation
+}
+
+// Lookup returns the finding with the given cause, once the campaign has ended. It is zero if there is none.
+func (r *Result) Lookup(cause string) finding.Finding { return r.Verdict.Lookup(cause) }
+
+// News returns the number of findings that fail the campaign.
+func (r *Result) News() int {
+	n := 0
+	for _, f := range r.Verdict.Findings {
+		if f.Fails {
+			n++
+		}
+	}
+	return n
+}
+
+// Violated reports whether some run of an algorithm has violated a property.
+func (r *Result) Violated(algorithm, property string) bool {
+	return r.violated[[2]string{algorithm, property}]
+}
+
+// addSeed adds the statistics of the next seed, whose scenario is p. It has either just run or was restored from the
+// journal.
+func (r *Result) addSeed(record *seedRecord, p *plan.Plan) {
+	for _, covered := range record.New {
+		if algorithm := covered / generate.Transitions; covered >= 0 && algorithm < len(r.Coverage) {
+			r.Coverage[algorithm]++
+		}
+	}
+	if endsEpoch(r.Seeds) {
+		total := 0
+		for _, n := range r.Coverage {
+			total += n
+		}
+		r.Curve = append(r.Curve, total)
+	}
+	r.Seeds++
+	r.Plays += uint64(record.Plays)
+	r.Events += record.Events
+	r.Virtual += record.Virtual
+	r.Twice += uint64(record.Twice)
+	r.Unknown += uint64(record.Unknown)
+	r.Skipped += uint64(record.Skipped)
+	r.Shared += uint64(record.Shared)
+	r.Drawn.Add(p)
+	for _, kind := range kindsOf(p) {
+		r.Kinds[kind]++
+	}
+}
+
+// A listed is a violation with the cause under which it is listed.
+type listed struct {
+	attribution.Violation
+	match corpus.Match
+	known bool // it belongs to a documented bug or to a file that the campaign has not saved
+}
+
+// count adds the violations of one seed. A cause counts once for a run, however many properties it breaks there.
+func (r *Result) count(seed sim.Seed, violations []listed) {
+	counted := map[string]bool{}
+	for _, v := range violations {
+		r.violated[[2]string{v.Algorithm, v.Property}] = true
+		once := uint64(1)
+		if counted[v.match.Cause] {
+			once = 0
+		}
+		counted[v.match.Cause] = true
+		if !v.known {
+			r.runs[v.match.Cause] += once
+			continue
+		}
+		i, found := slices.BinarySearchFunc(r.Known, v.match.Cause, func(k *KnownFinding, cause string) int {
+			return cmp.Compare(k.Cause, cause)
+		})
+		if !found {
+			first := &KnownFinding{Match: v.match, First: v.Violation, Seed: seed, Buckets: map[verdict.Bucket]uint64{}}
+			r.Known = slices.Insert(r.Known, i, first)
+		}
+		r.Known[i].Count += once
+		r.Known[i].Buckets[v.Bucket]++ // One known cause can show as several kinds of violation.
+	}
+}
+
+// adopt makes f the case that stands for its cause.
+func (r *Result) adopt(f *Finding) {
+	if i := slices.IndexFunc(r.Findings, func(old *Finding) bool { return old.Cause() == f.Cause() }); i >= 0 {
+		r.Findings[i] = f
+		return
+	}
+	r.Findings = append(r.Findings, f)
+}

@@ -1,0 +1,277 @@
+package fuzz
+
+import (
+	"bytes"
+	"cmp"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"gyre/harness"
+	"gyre/internal/campaign/journal"
+	"gyre/internal/cli"
+	"gyre/internal/ziti/campaign/attribution"
+	"gyre/internal/ziti/campaign/corpus"
+)
+
+// earlier is what the journal of a resumed campaign says of its earlier runs.
+type earlier struct {
+	seeds    []seedRecord
+	findings []*Finding // those that still have their files
+	// unsaved has the index of the first seed of each cause that was new and has no file, because that was removed or
+	// because the base had the finding too. What the journal has seen counts, so these seeds run again.
+	unsaved []uint64
+	changed bool // a seed that has run again had another result than in the journal
+}
+
+func (e *earlier) hasFinding(cause string) bool {
+	return slices.ContainsFunc(e.findings, func(f *Finding) bool { return f.Cause() == cause })
+}
+
+// Begin implements campaign.Resumable. It keeps a journal of an unknown version, but not one that is too damaged to be
+// resumed.
+func (s *subject) Begin(old []byte) (header, progress string, err error) {
+	switch j, err := parseJournal(s.config.journalPath(), old); {
+	case errors.Is(err, errVersion) && bytes.HasPrefix(old, []byte(journalMagic)):
+		return "", "", err
+	case err == nil && !j.Ended && j.Seeds > 0:
+		progress = fmt.Sprintf("with %s done: gyre fuzz %s", cli.Plural(j.Seeds, "seed"), strings.Join(j.Flags, " "))
+	}
+	h := s.config.header()
+	for _, f := range s.own {
+		if f.Origin != nil {
+			h.Had = append(h.Had, filepath.Base(f.Path))
+		}
+	}
+	return h.encode(), progress, nil
+}
+
+// ResumeCommand implements campaign.Resumable.
+func (s *subject) ResumeCommand() string {
+	return "gyre fuzz --resume --corpus " + cli.Quote(s.config.Corpus)
+}
+
+// EndRecord implements campaign.Resumable.
+func (s *subject) EndRecord() any {
+	if s.unsaved || s.err != nil {
+		return nil
+	}
+	return endedRecord
+}
+
+// Restore implements campaign.Resumable. The flags of the journal must match. One of an older format is rewritten.
+func (s *subject) Restore(text []byte) (keep int, more string, err error) {
+	c, path := s.config, s.config.journalPath()
+	j, err := parseJournal(path, text)
+	if err != nil {
+		return 0, "", fmt.Errorf("--resume: %w", err)
+	}
+	if !c.header().equivalent(j.header) {
+		return 0, "", fmt.Errorf("--resume: %s belongs to a campaign with other flags: gyre fuzz %s\n"+
+			"to resume it, omit all flags except --resume and --corpus", path, strings.Join(j.Flags, " "))
+	}
+	if j.damagedLine > 0 {
+		c.warnf("%s:%d: damaged line: the seeds from there on will run again", path, j.damagedLine)
+	}
+	j.recoverLegacyFindings(s.own)
+	s.own = s.restoreFindings(j, s.own)
+	s.restoreSeeds(j)
+
+	keep = j.validBytes
+	if j.version < journalVersion {
+		h := c.header()
+		h.Build = ""
+		keep, more = 0, h.encode()+j.encodeRecords()
+	}
+	if j.build.ID != c.build {
+		more += journal.Lines(buildLine{&buildRecord{ID: c.build, From: j.Seeds}})
+	}
+	return keep, more, nil
+}
+
+// restoreFindings takes the findings that the campaign has saved itself from among the files in its corpus, and returns
+// the other files. These findings are replayed, because Gyre may have changed, and still count as new.
+func (s *subject) restoreFindings(j *Journal, files []corpus.File) (others []corpus.File) {
+	for _, file := range files {
+		e := file.Entry
+		record, journaled := j.findings[corpus.Cause(e)]
+		ok := journaled
+		if !journaled {
+			record, ok = s.unjournaledFinding(j, file)
+		}
+		if _, runs := s.config.algorithm(e.Algorithm); !ok || !runs || record.File != filepath.Base(file.Path) ||
+			s.earlier.hasFinding(corpus.Cause(e)) {
+			others = append(others, file)
+			continue
+		}
+		s.earlier.findings = append(s.earlier.findings, &Finding{
+			Violation: record.Violation, Seed: record.Seed, Drawn: record.Drawn, Shrunk: record.Shrunk, Gone: record.Gone,
+			File: file.Path, Entry: e, Plan: e.Plan, Text: e.Why, story: e.Plan.Story, journaled: record, restored: true,
+			awaitsSeed: !journaled,
+		})
+	}
+	// The findings are listed in the order in which they were made.
+	order := slices.Clone(j.order)
+	for _, f := range s.earlier.findings {
+		order = append(order, f.Cause())
+	}
+	position := func(f *Finding) int { return slices.Index(order, f.Cause()) }
+	slices.SortStableFunc(s.earlier.findings, func(a, b *Finding) int { return cmp.Compare(position(a), position(b)) })
+	s.result.Findings = slices.Clone(s.earlier.findings)
+	return others
+}
+
+// recordOf returns what a file with an origin says of its finding.
+func recordOf(f corpus.File) findingRecord {
+	return findingRecord{
+		Violation: attribution.Violation{Bucket: f.Entry.Bucket()}, Seed: f.Origin.Seed, File: filepath.Base(f.Path),
+		Drawn: len(f.Entry.Plan.Steps), Shrunk: f.Origin.Shrunk,
+	}
+}
+
+// unjournaledFinding recognizes a file that the campaign has saved although its journal does not say so, because it was
+// killed in between or the end of the journal is lost. It returns the record that the journal lacks.
+func (s *subject) unjournaledFinding(j *Journal, file corpus.File) (findingRecord, bool) {
+	if file.Origin == nil {
+		return findingRecord{}, false
+	}
+	c, record := s.config, recordOf(file)
+	next := c.seed(uint64(j.Seeds))
+	isOwnSeed := record.Seed >= next && uint64(record.Seed-next)%uint64(c.Shards) == 0
+	if j.header.Build == "" { // An earlier release has begun the campaign, and has not noted which files were there.
+		isOwnSeed = record.Seed == next
+	}
+	if !isOwnSeed || j.Ended || slices.Contains(j.header.Had, record.File) {
+		return record, false
+	}
+	hasCause := func(v attribution.Violation) bool { return v.Cause() == corpus.Cause(file.Entry) }
+	violations := append([]attribution.Violation{record.Violation}, corpus.Attribute(file.Entry)...)
+	i := slices.IndexFunc(violations, hasCause)
+	record.Violation = violations[max(0, i)]
+	return record, i >= 0
+}
+
+// catchUp journals the findings that unjournaledFinding has recognized, when their seed has run again. It must be
+// called before the other findings of that seed are recorded, since the killed campaign had saved these first.
+func (s *subject) catchUp(record *seedRecord) error {
+	for _, v := range record.Violations {
+		r := s.result
+		i := slices.IndexFunc(r.Findings, func(f *Finding) bool { return f.awaitsSeed && f.Cause() == v.Cause() })
+		if i < 0 {
+			continue
+		}
+		f := r.Findings[i]
+		r.Findings = append(slices.Delete(r.Findings, i, i+1), f)
+		f.awaitsSeed, f.journaled = false, findingRecord{}
+		if err := s.recordFinding(f); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// restoreSeeds brings the campaign back to where it stopped, by applying the records of its journal as if their seeds
+// had just run.
+func (s *subject) restoreSeeds(j *Journal) {
+	r := s.result
+	s.earlier.seeds = j.seeds
+	r.Resumed, r.Foreign = uint64(j.Seeds), uint64(j.foreignSeeds(s.config.build))
+	s.feedback.keepBefore = r.Resumed/harness.Epoch + 1
+	for n := range r.Resumed {
+		record := &j.seeds[n]
+		// The journal does not hold the scenario, so generate it again, from the same pool of scenarios to mutate.
+		p := s.config.planFor(record.Seed, s.feedback.poolFor(n))
+		s.feedback.restoreCoverage(record.New)
+		s.feedback.learn(n, record, p)
+		r.addSeed(record, p)
+		for _, f := range s.earlier.findings {
+			if f.Seed == record.Seed {
+				f.story = p.Story
+			}
+		}
+		if n >= r.Foreign {
+			s.noteVerdict(record)
+			s.observe(record, p)
+		}
+	}
+}
+
+// restoreViolations counts the violations in the journal. The regression tests must have been replayed, since those
+// that fail stand for their causes.
+func (s *subject) restoreViolations() {
+	for n, record := range s.earlier.seeds {
+		var violations []listed
+		isUnsaved := false
+		for _, v := range record.Violations {
+			isFirst := !s.causes[v.Cause()]
+			l := s.list(v)
+			violations = append(violations, l)
+			isUnsaved = isUnsaved || isFirst && !l.known && !s.earlier.hasFinding(v.Cause())
+		}
+		s.result.count(record.Seed, violations)
+		if isUnsaved {
+			s.earlier.unsaved = append(s.earlier.unsaved, uint64(n))
+		}
+	}
+}
+
+// resumedRounds returns the rounds that a resumed campaign runs before its next seed.
+func (s *subject) resumedRounds() (rounds []round) {
+	var known runResult
+	for _, k := range s.result.Known {
+		known.Failures = append(known.Failures, s.failureOf(listed{k.First, k.Match, true}, &Finding{Violation: k.First}))
+	}
+	unsaved := s.earlier.unsaved
+	rounds = []round{
+		{First: true, Count: uint64(min(1, len(known.Failures))), Run: func(uint64) runResult { return known }},
+		{First: true, Count: uint64(len(unsaved)), Run: func(i uint64) runResult { return s.rerunSeed(unsaved[i], nil) }},
+	}
+	// A campaign with a last seed owes each of its seeds. One that is limited by time only goes on.
+	if s.config.Count > 0 {
+		foreign := round{Count: s.result.Foreign, Run: func(n uint64) runResult { return s.rerunSeed(n, s.countRerun) }}
+		rounds = append(rounds, foreign)
+	}
+	return rounds
+}
+
+// rerunSeed runs the n-th seed, which the journal has, again. then is nil if this build has run the seed before, and
+// is otherwise called once the seed's failures are recorded.
+func (s *subject) rerunSeed(n uint64, then func() error) runResult {
+	before := &s.earlier.seeds[n]
+	runs, err := s.config.runSeed(before.Seed, s.feedback.poolFor(n))
+	return runResult{Err: err, Merge: func(r *runResult) error {
+		record := runs.record()
+		violations := slices.DeleteFunc(s.addFailures(r, &runs), func(l listed) bool {
+			return slices.Contains(before.Violations, l.Violation) // These have been counted.
+		})
+		s.earlier.changed = s.earlier.changed || len(violations) > 0 || !slices.Equal(record.Limits, before.Limits) ||
+			record.hasVerdict() != before.hasVerdict()
+		for _, l := range violations {
+			before.Violations = append(before.Violations, l.Violation)
+		}
+		r.Commit = func() error {
+			s.result.count(record.Seed, violations)
+			s.noteVerdict(&record)
+			if then == nil {
+				return nil
+			}
+			s.observe(&record, runs.plan)
+			return then()
+		}
+		return nil
+	}}
+}
+
+// countRerun counts a seed of another build that this one has run again. After the last, the journal can vouch for them
+// all, unless it lacks something that they have shown.
+func (s *subject) countRerun() error {
+	s.result.Foreign--
+	s.result.Rerun++
+	s.progress()
+	if s.result.Foreign > 0 || s.earlier.changed {
+		return nil
+	}
+	return s.campaign.Log(buildLine{&buildRecord{ID: s.config.build}})
+}

@@ -1,0 +1,225 @@
+package fuzz
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"gyre/checker/verdict"
+	"gyre/internal/campaign"
+	"gyre/internal/cli"
+	"gyre/internal/finding"
+	"gyre/internal/safefile"
+	"gyre/internal/ziti/campaign/corpus"
+	"gyre/internal/ziti/campaign/explanation"
+	"gyre/internal/ziti/campaign/replay"
+	"gyre/scenarios/generate"
+	"gyre/sim"
+)
+
+// A subject is the model as package campaign sees it. Workers read only config, index and the pools of feedback. The
+// other fields belong to the calls that the campaign serializes.
+type subject struct {
+	config   *Config
+	campaign *campaign.Campaign[*Finding]
+	result   *Result
+	start    time.Time
+	feedback feedback
+	earlier  earlier // what a resumed campaign has done before
+
+	watch *watch    // nil without a baseline
+	base  *comparer // nil without Config.Base
+
+	own     []corpus.File          // the files in Config.Corpus; a resumed campaign takes out those that it has saved
+	entries map[string]corpus.File // the recordings that excuse violations, by path
+	index   corpus.Index           // the same, by what they are about
+	causes  map[string]bool        // those that have occurred, and were not known
+
+	limits     map[sim.Seed][]string // see seedRecord.Limits
+	decided    bool                  // a run of this build has reached a verdict
+	unsaved    bool                  // a finding could not be saved, which ends the search
+	endedEarly bool                  // a regression test or a fixed scenario has failed, so that there is no search
+	isMerge    bool                  // it only compares the sum of finished shards with the baseline, and runs nothing
+	err        error                 // of writing the journal from a callback that cannot return it
+}
+
+// Run runs a campaign on the model. It returns an error if something is wrong with the configuration or the corpus, and
+// with it the result so far if the campaign has begun. Interruptions, findings and nondeterminism are in the result.
+func Run(ctx context.Context, c Config) (*Result, error) {
+	if err := c.validate(); err != nil {
+		return nil, err
+	}
+	s := newSubject(&c)
+	if err := s.open(); err != nil {
+		return nil, err
+	}
+	if c.Base != nil {
+		s.base = &comparer{config: &c}
+		defer s.base.close()
+		s.campaign.Base = s.base
+	}
+	return s.run(ctx)
+}
+
+func (s *subject) run(ctx context.Context) (*Result, error) {
+	report, err := s.campaign.Run(ctx)
+	err, report.SaveErrors = errors.Join(err, errors.Join(report.SaveErrors...), s.err), nil
+	s.complete(report)
+	return s.result, err
+}
+
+func newSubject(c *Config) *subject {
+	s := &subject{
+		config: c, start: time.Now(),
+		result: &Result{
+			Coverage: make([]int, len(c.Algorithms)), runs: map[string]uint64{}, violated: map[[2]string]bool{},
+			Kinds: map[string]uint64{},
+		},
+		feedback: feedback{coverage: make([]generate.Coverage, len(c.Algorithms)), pools: map[uint64]pool{}},
+		entries:  map[string]corpus.File{}, causes: map[string]bool{}, limits: map[sim.Seed][]string{},
+	}
+	s.campaign = &campaign.Campaign[*Finding]{
+		Subject: s, Workers: c.Workers, For: c.For, Grace: c.Grace(), Accept: c.Accept, ReplayFirst: true,
+		Drafts: c.Corpus != "", Refresh: c.Resume, Saved: s.saved, Found: s.found,
+	}
+	if c.Count > 0 {
+		s.result.Total = c.seedsInShard()
+	}
+	if c.StopFirst { // The findings of earlier runs have stopped the campaign once already. For tests, see Rounds.
+		s.campaign.StopsAt = func(f finding.Finding) bool {
+			return !s.earlier.hasFinding(f.Cause) && !slices.ContainsFunc(f.Files, s.isTestFile)
+		}
+	}
+	return s
+}
+
+// open reads the corpora and prepares the journal. A damaged file is an error, so that no search is spent on a campaign
+// that cannot be green.
+func (s *subject) open() error {
+	c := s.config
+	known, err := corpus.ReadAll(c.Known)
+	if err == nil {
+		err = s.openBaseline(known)
+	}
+	if err == nil && c.Corpus != "" {
+		if err = c.prepareDir(); err == nil {
+			s.own, err = corpus.ReadAll([]string{c.Corpus})
+		}
+	}
+	if err == nil && c.Corpus != "" && !c.NoJournal {
+		if err = s.campaign.OpenJournal(c.journalPath(), c.Resume, s); err == nil {
+			safefile.Sweep(c.Corpus, corpus.Extension) // what a killed campaign has left behind
+		}
+	}
+	if err == nil {
+		s.addFiles(known)
+	}
+	return err
+}
+
+// addFiles tells the campaign of the saved files: known, which are only read, and those in the corpus. Recordings
+// excuse violations. Regression tests are replayed, and after them the findings of earlier runs of the campaign.
+func (s *subject) addFiles(known []corpus.File) {
+	known = slices.DeleteFunc(known, func(f corpus.File) bool {
+		isSame := func(other corpus.File) bool { return finding.SameFile(f.Path, other.Path) }
+		return f.Entry.IsTest() && slices.ContainsFunc(s.own, isSame)
+	})
+	excused := map[string]bool{} // the causes that need no further acceptance
+	for _, f := range slices.Concat(known, s.own) {
+		excused[corpus.Cause(f.Entry)] = excused[corpus.Cause(f.Entry)] || corpus.Record(f.Entry).Accepted != "" ||
+			slices.Contains(known, f) || f.Entry.IsTest()
+	}
+	for i, f := range slices.Concat(known, s.own) {
+		source := finding.Source{Path: f.Path, Known: corpus.KnownBecause(f.Entry), ReadOnly: i < len(known)}
+		switch _, runs := s.config.algorithm(f.Entry.Algorithm); {
+		case runs && f.Entry.IsTest():
+			source.Package, s.result.Tests = testFiles, append(s.result.Tests, replay.NewFile(f.Path, f.Entry))
+		case runs && s.index.Add(f):
+			if f.Origin != nil && !excused[corpus.Cause(f.Entry)] {
+				source.Known += ", but only because an earlier campaign saved it there"
+				s.result.Unaccepted = append(s.result.Unaccepted, f.Path)
+			}
+			s.entries[f.Path] = f
+		default:
+			continue
+		}
+		s.campaign.Files = append(s.campaign.Files, source)
+	}
+	for _, f := range s.earlier.findings {
+		s.campaign.Files = append(s.campaign.Files, finding.Source{Path: f.File, Unreported: true})
+	}
+}
+
+// saved notes a new file in the result and in the journal.
+func (s *subject) saved(f *failure) error {
+	if r := f.Case.rise; r != nil {
+		r.File, r.Example = f.File, r.Test.Plan
+		f.Command = r.Command()
+		return nil
+	}
+	f.Case.File = f.File
+	f.Command = f.Case.Command()
+	s.result.adopt(f.Case)
+	return s.recordFinding(f.Case)
+}
+
+// found passes on a finding that was not known, unless an earlier run of the campaign has.
+func (s *subject) found(failed *failure) {
+	f := failed.Case
+	s.unsaved = s.unsaved || failed.SaveErr != nil
+	if f.test != nil || f.rise != nil { // The result has lists of their own for these.
+		return
+	}
+	f.File, f.State = failed.File, failed.Finding.State
+	if f.witness != nil && f.Entry == nil {
+		f.Diagram = explanation.Diagram(f.witness.Outcome, f.Property)
+		f.Explanation = explanation.Of(f.witness.Outcome, f.Property)
+	}
+	s.result.adopt(f)
+	s.report(f)
+}
+
+func (s *subject) report(f *Finding) {
+	if f.File != "" {
+		s.err = errors.Join(s.err, s.recordFinding(f))
+	}
+	if s.config.Found != nil && !f.restored {
+		s.config.Found(f)
+	}
+}
+
+// complete fills in what only the report of the campaign can tell.
+func (s *subject) complete(report *campaign.Report[*Finding]) {
+	r := s.result
+	r.Verdict, r.Wall = report.Verdict, time.Since(s.start)
+	replay.Conclude(r.Tests, &r.Verdict)
+	for _, test := range r.Tests {
+		if test.Failure != nil {
+			r.violated[[2]string{test.Algorithm, test.Failure.Sign}] = true
+		}
+	}
+	// A campaign that is interrupted at once does not get to the findings of its earlier runs.
+	r.Findings = slices.DeleteFunc(r.Findings, func(f *Finding) bool { return r.Lookup(f.Cause()).ID == "" })
+	for _, f := range r.Findings {
+		state := r.Lookup(f.Cause())
+		f.Count = r.runs[f.Cause()]
+		if !f.Gone && !state.State.Occurred() {
+			f.Gone, f.State, f.restored = true, state.State, false
+			s.report(f)
+		}
+		if f.Property == verdict.Fault && state.Fails && r.Diverged == "" {
+			r.Verdict.Problems = append(r.Verdict.Problems, campaign.Problem{
+				Outcome: cli.InternalError, Name: "seed " + f.Seed.String(),
+				Detail: fmt.Sprintf("internal error, seed %s, %s: %s", f.Seed, f.Algorithm, f.Text),
+				Reason: "an assertion of the simulation has failed", Remedy: "Report this bug in Gyre, with the saved file.",
+			})
+		}
+	}
+	if s.config.Accept != "" && report.AcceptErr == nil {
+		r.Unaccepted = slices.DeleteFunc(r.Unaccepted, func(path string) bool {
+			return r.Lookup(corpus.Cause(s.entries[path].Entry)).ID != ""
+		})
+	}
+}

@@ -1,0 +1,176 @@
+package fuzz
+
+import (
+	"context"
+	"fmt"
+	"iter"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"gyre/internal/campaign"
+	"gyre/internal/cli"
+	"gyre/internal/ziti/campaign/attribution"
+	"gyre/internal/ziti/campaign/corpus"
+)
+
+type (
+	round     = campaign.Round[*Finding]
+	runResult = campaign.Result[*Finding]
+)
+
+// Rounds implements campaign.Subject. A resumed campaign first makes up for what its journal cannot vouch for.
+func (s *subject) Rounds(ctx context.Context) iter.Seq[round] {
+	return func(yield func(round) bool) {
+		s.restoreViolations()
+		s.endedEarly = s.isMerge || s.stopsAtTest()
+		if s.endedEarly {
+			return
+		}
+		if s.watch != nil {
+			if !yield(s.checkRound()) {
+				return
+			}
+			s.endedEarly = s.stopsAtRise() && slices.ContainsFunc(s.regressions(ctx), isNew)
+			if s.endedEarly {
+				return
+			}
+		}
+		search := round{From: s.result.Resumed, Count: s.config.seedsInShard(), Run: s.searchSeed}
+		slices.Values(append(s.resumedRounds(), search))(yield)
+	}
+}
+
+// searchSeed runs the n-th seed of the shard.
+func (s *subject) searchSeed(n uint64) runResult {
+	runs, err := s.config.runSeed(s.config.seed(n), s.feedback.poolFor(n))
+	return runResult{Err: err, Merge: func(r *runResult) error {
+		if s.result.Diverged != "" || s.unsaved {
+			r.Halt = true
+			return nil
+		}
+		record := runs.record()
+		record.New = s.feedback.cover(runs.runs)
+		s.feedback.learn(n, &record, runs.plan)
+		violations, p := s.addFailures(r, &runs), runs.plan
+		r.Commit = func() error {
+			s.result.addSeed(&record, p)
+			s.result.count(record.Seed, violations)
+			s.noteVerdict(&record)
+			s.observe(&record, p)
+			if err := s.campaign.Log(&record); err != nil {
+				return err
+			}
+			s.progress()
+			return nil
+		}
+		return s.catchUp(&record)
+	}}
+}
+
+func (s *subject) progress() {
+	if s.config.Progress != nil {
+		s.result.Wall = time.Since(s.start)
+		s.config.Progress(s.result)
+	}
+}
+
+// addFailures adds the violations in the runs of a seed to r, and returns them with their causes.
+func (s *subject) addFailures(r *runResult, runs *seedResult) (all []listed) {
+	for _, run := range runs.runs {
+		// Nondeterminism makes all results unreliable, so the first case of it ends the campaign.
+		if run.diverged != "" && s.result.Diverged == "" {
+			s.result.Diverged = fmt.Sprintf("seed %s, %s: %s", runs.seed, run.outcome.Algorithm.Name, run.diverged)
+			r.Halt, r.Problems = true, append(r.Problems, campaign.Problem{
+				Outcome: cli.Nondeterministic, Name: "seed " + runs.seed.String(), Detail: "nondeterminism: " + s.result.Diverged,
+				Reason: "two runs of them differ", Remedy: "Report this bug in Gyre.",
+			})
+		}
+		if len(run.violations) == 0 {
+			continue
+		}
+		witness := corpus.NewWitness(run.outcome)
+		for _, v := range run.violations {
+			l := s.list(v)
+			failed := s.failureOf(l, newFinding(v, runs.seed, runs.plan, witness))
+			failed.NeedsNoFile = s.config.Corpus == ""
+			all, r.Failures = append(all, l), append(r.Failures, failed)
+		}
+	}
+	return all
+}
+
+// list returns v with the cause under which it is listed. Once a cause has been new, a file that has only the bucket of
+// a later violation does not claim that one. So the calls must be in the order of the seeds.
+func (s *subject) list(v attribution.Violation) listed {
+	match, known := s.index.Lookup(v)
+	if test := s.testOf(v); test != nil {
+		match, known = corpus.Match{Cause: v.Cause(), File: test.File}, true
+	}
+	if known && !s.causes[v.Cause()] {
+		return listed{v, match, true}
+	}
+	s.causes[v.Cause()] = true
+	return listed{Violation: v, match: corpus.Match{Cause: v.Cause()}}
+}
+
+// failureOf returns the failure for a violation, with the case f.
+func (s *subject) failureOf(l listed, f *Finding) *failure {
+	o := l.Occurrence(l.match.Cause)
+	o.File = l.match.File
+	if s.isTestFile(o.File) {
+		o.Package = testFiles
+	}
+	if !l.known {
+		o.Command = f.Command()
+	}
+	return &failure{Occurrence: o, Case: f}
+}
+
+// noteVerdict notes what a seed that this build has run leaves undecided.
+func (s *subject) noteVerdict(record *seedRecord) {
+	s.decided = s.decided || record.hasVerdict()
+	delete(s.limits, record.Seed)
+	if record.Limits != nil {
+		s.limits[record.Seed] = record.Limits
+	}
+}
+
+// Unfinished implements campaign.Subject. Generated faults can leave a property undecided, as when they cost the
+// cluster its quorum. So that is no problem, unless it is true of every run.
+func (s *subject) Unfinished() (problems []campaign.Problem) {
+	for _, seed := range slices.Sorted(maps.Keys(s.limits)) {
+		problems = append(problems, campaign.Problem{
+			Outcome: cli.Inconclusive, Name: "seed " + seed.String(), Detail: strings.Join(s.limits[seed], "; "),
+			Reason: "they have reached a limit of the simulator",
+			Remedy: "Make the scenario smaller or shorter, or report the seed if Gyre has generated the scenario.",
+		})
+	}
+	switch r := s.result; {
+	case s.decided || problems != nil || s.endedEarly:
+	case r.Seeds > r.Foreign:
+		problems = append(problems, campaign.Problem{
+			Outcome: cli.Inconclusive, Reason: "every run has left a property undecided",
+			Remedy: "Run more seeds, or give the scenario more time to settle.",
+		})
+	case r.Seeds > 0:
+		problems = append(problems, campaign.Problem{
+			Outcome: cli.Inconclusive, Reason: "only another build of Gyre has run the seeds",
+			Remedy: "Give the campaign more time.",
+		})
+	case len(r.Findings) == 0:
+		problems = append(problems, campaign.Problem{
+			Outcome: cli.Inconclusive, Reason: "no seed has finished", Remedy: "Give the campaign more time or more seeds.",
+		})
+	}
+	for _, test := range s.result.Tests {
+		if test.Problem != nil {
+			problems = append(problems, *test.Problem)
+		}
+	}
+	if s.watch != nil {
+		problems = append(problems, s.watch.problems...)
+	}
+	return problems
+}

@@ -1,0 +1,168 @@
+package fuzz
+
+import (
+	"slices"
+
+	"gyre/checker/verdict"
+	"gyre/internal/ziti/campaign/attribution"
+	"gyre/model"
+	"gyre/scenarios/generate"
+	"gyre/scenarios/plan"
+	"gyre/scenarios/play"
+	"gyre/sim"
+)
+
+// An algorithmRun is the run of one seed's scenario with one algorithm.
+type algorithmRun struct {
+	algorithm  int // its index in Config.Algorithms
+	outcome    *play.Outcome
+	violations []attribution.Violation
+	coverage   generate.Coverage
+	shared     int // violations that were ignored, see Config.Holds
+	repeated   bool
+	diverged   string
+}
+
+// A seedResult holds the scenario of a seed and its run with each algorithm that does not skip it.
+type seedResult struct {
+	seed sim.Seed
+	plan *plan.Plan
+	runs []*algorithmRun
+}
+
+// runSeed generates the scenario of a seed and runs it with each algorithm. Workers call it concurrently.
+func (c *Config) runSeed(seed sim.Seed, mutationPool pool) (seedResult, error) {
+	result := seedResult{seed: seed, plan: c.planFor(seed, mutationPool)}
+	for i, a := range c.Algorithms {
+		if c.skips(a, result.plan) {
+			continue
+		}
+		run, err := c.runAlgorithm(result.plan, a, seed)
+		if err != nil {
+			return result, err
+		}
+		run.algorithm = i
+		result.runs = append(result.runs, run)
+	}
+	return result, nil
+}
+
+// record sums up the runs of a seed for the journal, apart from their coverage.
+func (r *seedResult) record() seedRecord {
+	record := seedRecord{Seed: r.seed, Plays: len(r.runs)}
+	for _, run := range r.runs {
+		record.addStatistics(run)
+		record.Violations = append(record.Violations, run.violations...)
+	}
+	return record
+}
+
+// addStatistics adds the counts of one run to the record of its seed.
+func (r *seedRecord) addStatistics(run *algorithmRun) {
+	o := run.outcome
+	r.Events += o.Events
+	r.Virtual += o.Virtual
+	r.Shared += run.shared
+	if run.repeated {
+		r.Twice++
+	}
+	if inconclusive(o) {
+		r.Unknown++
+	}
+	if len(o.Skipped) > 0 {
+		r.Skipped++
+	}
+	// Requests that multiply or never end exhaust any limit. That is the effect of a violation which has been seen.
+	if o.Limit != nil && !o.Breaks("no-storm") && !o.Breaks("no-spin") {
+		r.Limits = append(r.Limits, o.Algorithm.Name+", "+o.Limit.Error())
+	}
+}
+
+// inconclusive reports whether a run hit a limit or has no verdict for some property.
+func inconclusive(o *play.Outcome) bool {
+	return o.Limit != nil || slices.ContainsFunc(o.Report.Verdicts, func(v verdict.Verdict) bool {
+		return v.Status == verdict.Unknown
+	})
+}
+
+// hasVerdict reports whether one of the seed's runs has violated a property or decided all of them.
+func (r *seedRecord) hasVerdict() bool { return r.Unknown < r.Plays || len(r.Violations) > 0 }
+
+// runAlgorithm runs scenario p with one algorithm (a modeled release), and returns the coverage that the run reached
+// and its violations with their causes. With Config.Twice, a sample of the runs is repeated to check determinism.
+func (c *Config) runAlgorithm(p *plan.Plan, a model.Algorithm, seed sim.Seed) (*algorithmRun, error) {
+	rng := seed.Stream("twice/" + a.Name)
+	run := &algorithmRun{repeated: c.Twice && rng.Chance(1, recheckEvery)}
+	options := play.Options{
+		Algorithm: a, Events: c.Events,
+		// For speed, use the lightweight raft and skip idle heartbeats.
+		Lean: true, Hush: true,
+		// Hashing all events into a digest is slow. Do it at once only to compare the run with its repetition, and later
+		// only for a failure that is saved.
+		NoDigest: !run.repeated, LateDigest: c.Corpus != "",
+	}
+	coverageObserver := generate.NewScout(p)
+	watched := options
+	watched.Observers = []sim.Observer[model.Msg]{coverageObserver}
+	out, err := c.runPlan(p, watched)
+	if err != nil {
+		return nil, err
+	}
+	if run.repeated {
+		run.diverged = c.repeatRun(out, options)
+		out.Digest = 0 // A run without the shortcuts has another digest, so this one must not be saved.
+	}
+
+	// Drop the violations that the baseline algorithm has too, and find the bug behind each of the others.
+	violated := out.Violated()
+	notInBaseline, err := c.dropShared(p, out, violated)
+	if err != nil {
+		return nil, err
+	}
+	run.outcome, run.coverage, run.shared = out, coverageObserver.Seen, len(violated)-len(notInBaseline)
+	if len(notInBaseline) > 0 {
+		run.outcome, run.violations = attribution.Violations(out, notInBaseline, c.runTrial)
+	}
+	return run, nil
+}
+
+// runTrial runs a trial of an attribution within the campaign's limit of events.
+func (c *Config) runTrial(p *plan.Plan, o play.Options) (*play.Outcome, error) {
+	o.Events = c.Events
+	return c.runPlan(p, o)
+}
+
+// repeatRun repeats a run with etcd's raft in place of the lean one, which checks both determinism and that the
+// two implementations agree. If more runs are needed to locate a difference, they alternate. It returns "" if the
+// runs match.
+func (c *Config) repeatRun(first *play.Outcome, o play.Options) string {
+	return CheckDeterminism(first, func(watch sim.Observer[model.Msg]) (*play.Outcome, error) {
+		o.Lean, o.Observers = !o.Lean, nil
+		if watch != nil {
+			o.Observers = []sim.Observer[model.Msg]{watch}
+		}
+		return c.runPlan(first.Plan, o)
+	})
+}
+
+// dropShared removes from violated, the properties that run o of scenario p has violated, those that do not tell its
+// algorithm from the baseline algorithm (Config.Holds). It runs the baseline in the same scenario, and removes each
+// property that this violates too or leaves undecided. Nothing is removed if there is no baseline, or if o ended in an
+// internal fault.
+func (c *Config) dropShared(p *plan.Plan, o *play.Outcome, violated []string) ([]string, error) {
+	if c.Holds.Name == "" || o.Fault != nil || len(violated) == 0 {
+		return violated, nil
+	}
+	baseline, err := c.runPlan(p, play.Options{
+		Algorithm: c.Holds, Events: c.Events,
+		NoDigest: true, Lean: true, Hush: true, // shortcuts that make the run faster
+	})
+	if err != nil {
+		return nil, err
+	}
+	mayBeShared := func(property string) bool {
+		status := baseline.Report.Verdict(property).Status
+		return baseline.Fault != nil || status == verdict.Violated || status == verdict.Unknown
+	}
+	return slices.DeleteFunc(slices.Clone(violated), mayBeShared), nil
+}

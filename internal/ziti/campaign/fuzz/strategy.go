@@ -1,0 +1,254 @@
+package fuzz
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"gyre/internal/ziti/campaign/baseline"
+	"gyre/model"
+	"gyre/scenarios"
+	"gyre/scenarios/generate"
+	"gyre/scenarios/plan"
+	"gyre/scenarios/play"
+	"gyre/sim"
+)
+
+// A pool holds the scenarios that reached new states, oldest first. It is immutable once workers can see it.
+type pool []*plan.Plan
+
+// poolMax is the maximum size of the pool. The newest scenarios stay.
+const poolMax = 256
+
+// poolEventsMax is the most events that the runs of a scenario in the pool may take on average. It is about fifteen
+// times the median. Without it, the mutations of one request storm can take most of a campaign's time.
+const poolEventsMax = 100_000
+
+// isWorthMutating reports whether the scenario of a seed joins the pool: it has reached new coverage, and is cheap.
+func (r *seedRecord) isWorthMutating() bool {
+	return len(r.New) > 0 && r.Events <= uint64(r.Plays)*poolEventsMax
+}
+
+// priorityDepth is the number of points at which the priority strategy changes latencies (the depth in PCT).
+const priorityDepth = 3
+
+// portfolio lists the strategies that the portfolio strategy chooses from, weighted by repetition. Sweep has the
+// lowest weight because it runs each scenario twice.
+//
+// Each strategy has found something that no other has. In a thousand scenarios on ziti-2.1.0 they found 29 kinds
+// of failure together, and 13 to 18 each. Of the known bugs, uniform finds the common ones as fast as any. Only
+// stories finds B07, B08, B12, B22, B24 and B48. It misses B16 and B25, which need a mix of faults that only
+// generated scenarios have; priority finds B16 most reliably. No strategy found thirteen of the bugs in five
+// campaigns; two of those need directives that are never generated (clone and tunneler-off). Coverage learns from
+// 64 scenarios at a time, so in a short campaign it equals uniform. TestAblation with -gyre.ablation 20 measures
+// this.
+var portfolio = []string{
+	"uniform", "uniform", "coverage", "coverage", "priority", "priority", "stories", "stories", "sweep",
+}
+
+// planFor returns the scenario of a seed. It depends only on the configuration, the seed and the pool.
+func (c *Config) planFor(seed sim.Seed, p pool) *plan.Plan {
+	drawn := c.generatePlan(seed, p)
+	if c.testsGossip() {
+		drawn = generate.Choose(drawn, seed)
+	}
+	return c.applySettings(drawn)
+}
+
+// testsGossip reports whether the campaign is about ziti-gossip.
+func (c *Config) testsGossip() bool {
+	return slices.ContainsFunc(c.Algorithms, func(a model.Algorithm) bool { return a.Release == model.ZitiGossip })
+}
+
+// applySettings returns p with the campaign's settings applied.
+func (c *Config) applySettings(p *plan.Plan) *plan.Plan {
+	for _, s := range c.Set {
+		name, value, _ := strings.Cut(s, "=")
+		changed, err := p.With(name, value)
+		sim.Assert(err == nil, "a setting that was checked: %v", err)
+		p = changed
+	}
+	return p
+}
+
+// generatePlan creates the scenario for a seed, with the strategy that was chosen for that seed. The first of these
+// that applies decides:
+//
+//   - "sweep" injects a single fault.
+//   - "coverage" mutates a scenario from mutationPool, which has those that reached new coverage, unless it is empty.
+//   - The user's scenario, if there is one, is mutated or gets another seed.
+//   - "stories" mutates a built-in scenario.
+//   - Otherwise a scenario is generated from scratch.
+func (c *Config) generatePlan(seed sim.Seed, mutationPool pool) *plan.Plan {
+	strategy, rng := strategyOf(c.Strategy, seed)
+	// In a mix of strategies, the injection sites of the user's scenario are not collected, so it is mutated instead.
+	canSweep := c.Scenario == nil || len(c.sites) > 0
+	if strategy == "sweep" && canSweep {
+		return c.sweepPlan(seed, &rng)
+	}
+	genConfig := c.generatorConfig()
+	if strategy == "priority" {
+		// Depth turns on scheduling by random priorities.
+		genConfig.Depth = priorityDepth
+	}
+	name := "fuzz-" + seed.String()
+	switch {
+	case strategy == "coverage" && len(mutationPool) > 0:
+		// The larger of two random indexes favours the newer scenarios.
+		i := max(rng.Below(uint64(len(mutationPool))), rng.Below(uint64(len(mutationPool))))
+		other := mutationPool[rng.Below(uint64(len(mutationPool)))]
+		return generate.Mutate(mutationPool[i], other, seed, name)
+	case c.Scenario != nil:
+		if rng.Chance(1, 4) { // the same scenario with another seed
+			return reseed(c.Scenario, seed)
+		}
+		return generate.Mutate(c.Scenario, generate.Plan(seed, genConfig), seed, name)
+	case strategy == "stories":
+		return generate.Mutate(c.baseScenario(&rng), generate.Plan(seed, genConfig), seed, name)
+	}
+	return c.fromScratch(seed, genConfig)
+}
+
+// fromScratch generates a scenario. An upgrade leads to the newest release, so a campaign on that starts the cluster
+// with the one before.
+func (c *Config) fromScratch(seed sim.Seed, config generate.Config) *plan.Plan {
+	p := generate.Plan(seed, config)
+	if hasDirective(p, "upgrade") && c.guardsNewest() {
+		return baseline.StartingWith(p, baseline.Previous())
+	}
+	return p
+}
+
+// generatorConfig returns the options of the scenario generator. They allow SDKs and upgrades only if the campaign
+// supports those.
+func (c *Config) generatorConfig() generate.Config {
+	config := c.Generate
+	config.SDKs, config.OneRelease = c.supports(withSDKs), !c.supports(upgraded)
+	return config
+}
+
+// baseScenario picks a built-in scenario to mutate.
+func (c *Config) baseScenario(rng *sim.Stream) *plan.Plan {
+	return c.baseScenarios[rng.Below(uint64(len(c.baseScenarios)))]
+}
+
+// skips reports whether an algorithm leaves out p. The reference has no SDKs and no older releases, and must not keep
+// the newest release from running those. Beside older releases it skips nothing: such a campaign compares algorithms,
+// so all run the same scenarios.
+func (c *Config) skips(a model.Algorithm, p *plan.Plan) bool {
+	return a.Release == model.Reference && p.Plays(a) != nil && c.guardsNewest()
+}
+
+// algorithmsFor returns the algorithms that do not skip p.
+func (c *Config) algorithmsFor(p *plan.Plan) []model.Algorithm {
+	return slices.DeleteFunc(slices.Clone(c.Algorithms), func(a model.Algorithm) bool { return c.skips(a, p) })
+}
+
+// guardsNewest reports whether the campaign runs the newest release, and otherwise only the reference.
+func (c *Config) guardsNewest() bool {
+	newest := baseline.Newest().Release
+	isOther := func(a model.Algorithm) bool { return a.Release != newest && a.Release != model.Reference }
+	return !slices.ContainsFunc(c.Algorithms, isOther) &&
+		slices.ContainsFunc(c.Algorithms, func(a model.Algorithm) bool { return a.Release == newest })
+}
+
+// supports reports whether every algorithm of the campaign runs or skips p. A campaign on ziti-gossip also rejects
+// scenarios that name other releases: they would downgrade nodes and find those releases' bugs.
+func (c *Config) supports(p *plan.Plan) bool {
+	if c.testsGossip() && len(p.OtherReleases(model.ZitiGossip, &model.Params{})) > 0 {
+		return false
+	}
+	cannot := func(a model.Algorithm) bool { return p.Plays(a) != nil && !c.skips(a, p) }
+	return !slices.ContainsFunc(c.Algorithms, cannot) && (c.Holds.Name == "" || p.Plays(c.Holds) == nil)
+}
+
+// These scenarios probe whether an algorithm supports SDKs, and clusters of mixed releases.
+var (
+	withSDKs = &plan.Plan{SDKs: []plan.SDKs{{}}}
+	upgraded = &plan.Plan{Versions: []plan.Version{{Release: "ziti-2.1.0"}, {Release: "ziti-1.8.0"}}}
+)
+
+// reseed returns a copy of p with another seed and without expectations.
+func reseed(p *plan.Plan, seed sim.Seed) *plan.Plan {
+	q := *p
+	q.Seed, q.Expect = seed, nil
+	return &q
+}
+
+// sweepPlan returns the scenario of a seed under the sweep strategy, which injects one fault at one site (a point
+// of the run at which a crash, loss or stale answer is possible). With a user's scenario, seed 1 uses its first
+// site, seed 2 the second, and so on. Otherwise it generates a scenario and picks a random site.
+func (c *Config) sweepPlan(seed sim.Seed, rng *sim.Stream) *plan.Plan {
+	name := "sweep-" + seed.String()
+	if c.Scenario != nil {
+		index := uint64(seed - 1)
+		site := c.sites[index%uint64(len(c.sites))]
+		if index < uint64(len(c.sites)) {
+			return site.Disturb(c.Scenario, c.Scenario.Seed, name)
+		}
+		return site.Disturb(c.Scenario, seed, name) // all disturbances were tried: start again, with another seed
+	}
+	p := c.fromScratch(seed, c.generatorConfig())
+	running := c.algorithmsFor(p)
+	a := running[rng.Below(uint64(len(running)))]
+	sites, err := c.sitesOf(p, a)
+	if err != nil || len(sites) == 0 {
+		return p
+	}
+	return sites[rng.Below(uint64(len(sites)))].Disturb(p, seed, name)
+}
+
+// sitesOf runs p to list its fault injection sites. The run stops as soon as no more sites can follow.
+func (c *Config) sitesOf(p *plan.Plan, a model.Algorithm) ([]generate.Site, error) {
+	survey := generate.NewSurvey(p)
+	_, err := c.runPlan(p, play.Options{
+		Algorithm: a, Events: c.Events, NoChecks: true, NoDigest: true, Enough: survey.Enough, Lean: true,
+		Observers: []sim.Observer[model.Msg]{survey},
+	})
+	return survey.Sites(), err
+}
+
+// collectSites fills c.sites with the points of the scenario's run at which a fault can be injected. It takes the
+// union over all algorithms of the campaign, in order of discovery.
+func (c *Config) collectSites() error {
+	seen := map[generate.Site]bool{}
+	for _, a := range c.algorithmsFor(c.Scenario) {
+		sites, err := c.sitesOf(c.Scenario, a)
+		if err != nil {
+			return err
+		}
+		for _, site := range sites {
+			if !seen[site] {
+				seen[site] = true
+				c.sites = append(c.sites, site)
+			}
+		}
+	}
+	if len(c.sites) == 0 {
+		return fmt.Errorf("%s: the scenario has no point at which a sweep could inject a fault", c.Scenario.Name)
+	}
+	return nil
+}
+
+// loadBaseScenarios loads the built-in scenarios, including those of single bugs, for mutation. It skips the one that
+// c.excluded names, those that some algorithm of the campaign cannot run, and large ones, which run slowly.
+func (c *Config) loadBaseScenarios() error {
+	for _, f := range slices.Concat(scenarios.Builtin(), scenarios.BugStories()) {
+		p, err := plan.Parse(f.Name, f.Text)
+		if err != nil {
+			return err
+		}
+		if f.Name != c.excluded && c.supports(p) && !isLarge(p) {
+			c.baseScenarios = append(c.baseScenarios, p)
+		}
+	}
+	if len(c.baseScenarios) == 0 {
+		return fmt.Errorf("there is no built-in scenario that all of these algorithms support")
+	}
+	return nil
+}
+
+// isLarge reports whether a scenario has so many services that it runs slowly.
+func isLarge(p *plan.Plan) bool {
+	return slices.ContainsFunc(p.Services, func(s plan.Service) bool { return s.Count > 50 })
+}

@@ -1,0 +1,175 @@
+package guilty
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+
+	"gyre/internal/campaign/blame"
+	"gyre/internal/gitbase"
+	"gyre/internal/ziti/campaign/corpus"
+	"gyre/internal/ziti/campaign/decision"
+	"gyre/internal/ziti/campaign/explanation"
+	"gyre/internal/ziti/campaign/probe"
+	"gyre/sim"
+)
+
+// A builder builds the probe once for each subset.
+type builder struct {
+	root     string // of the checkout
+	temp     string // empty until the first build
+	programs map[*gitbase.Subset]program
+}
+
+// A program is the probe with one version of the model.
+type program struct {
+	path string
+	dir  string // in which it runs, and finds the source
+	err  error
+}
+
+func (b *builder) close() {
+	if b.temp != "" {
+		_ = os.RemoveAll(b.temp) // leftover temporary files do no harm
+	}
+}
+
+func (b *builder) programOf(ctx context.Context, s *gitbase.Subset) program {
+	p, ok := b.programs[s]
+	if !ok {
+		p.dir = b.root
+		p.path, p.err = b.build(ctx, s)
+		b.programs[s] = p
+	}
+	return p
+}
+
+func (b *builder) build(ctx context.Context, s *gitbase.Subset) (path string, err error) {
+	if b.temp == "" {
+		if b.temp, err = os.MkdirTemp("", "gyre-hunks"); err != nil {
+			return "", err
+		}
+	}
+	dir, err := os.MkdirTemp(b.temp, "")
+	if err != nil {
+		return "", err
+	}
+	overlay, err := s.Overlay(dir)
+	if err != nil {
+		return "", err
+	}
+	path = filepath.Join(dir, "probe.exe") // Windows needs the extension, and others do not mind it.
+	// This overlay replaces one in GOFLAGS. Without symbols, linking takes half the time.
+	build := exec.CommandContext(ctx, "go", "build", "-buildvcs=false", "-overlay", overlay, "-ldflags=-s -w", "-o", path,
+		"./internal/ziti/campaign/probe/program")
+	build.Dir = b.root
+	build.Env = append(build.Environ(), "GOWORK=off", "GOTMPDIR="+dir)
+	if output, err := build.CombinedOutput(); err != nil {
+		return "", fmt.Errorf("it does not build: %s", FirstProblem(output, err))
+	}
+	return path, nil
+}
+
+// FirstProblem returns the first line of a failed command's output that is neither a heading nor a report of progress.
+func FirstProblem(output []byte, err error) string {
+	for line := range strings.Lines(string(output)) {
+		line = strings.TrimSpace(line)
+		if line != "" && line[0] != '#' && !strings.HasPrefix(line, "go: downloading ") {
+			return line
+		}
+	}
+	return err.Error()
+}
+
+func (p program) ask(ctx context.Context, request probe.Request) (reply probe.Reply, err error) {
+	input, err := json.Marshal(request)
+	if err = errors.Join(err, p.err); err != nil {
+		return reply, err
+	}
+	var problems bytes.Buffer
+	c := exec.CommandContext(ctx, p.path)
+	c.Dir, c.Stdin, c.Stderr = p.dir, bytes.NewReader(input), &problems
+	output, err := c.Output()
+	if err != nil {
+		return reply, errors.New(FirstProblem(problems.Bytes(), err))
+	}
+	return reply, json.Unmarshal(output, &reply)
+}
+
+// A failure is a failure of the model as package blame sees it.
+type failure struct {
+	*explanation.Failure
+	builder   *builder
+	described probe.Failure // zero until the first build
+}
+
+// Build implements blame.Case.
+func (f *failure) Build(ctx context.Context, s *gitbase.Subset) (_ blame.Version, err error) {
+	if f.described.Algorithm == "" {
+		if f.described, err = describe(f.Failure); err != nil {
+			return nil, err
+		}
+	}
+	p := f.builder.programOf(ctx, s)
+	return version{f, p}, p.err
+}
+
+// A version runs a failure with one program.
+type version struct {
+	*failure
+	program program
+}
+
+func (v version) count(ctx context.Context, runs ...probe.Run) (int, error) {
+	reply, err := v.program.ask(ctx, probe.Request{Failure: v.described, Runs: runs})
+	return reply.Failures, err
+}
+
+// Replay implements blame.Version.
+func (v version) Replay(ctx context.Context) (bool, error) {
+	n, err := v.count(ctx, probe.Run{Seed: v.Plan.Seed})
+	return n > 0, err
+}
+
+// Around implements blame.Version.
+func (v version) Around(ctx context.Context) (bool, error) {
+	var runs []probe.Run
+	for n := range sim.Seed(corpus.SeedsAround) {
+		runs = append(runs, probe.Run{Seed: v.Plan.Seed + 1 + n, Single: true})
+	}
+	n, err := v.count(ctx, runs...)
+	return n > 0, err
+}
+
+// Sample implements blame.Version. The first seeds also vary the times of the scenario, which gives an old bug its
+// chance on the base. The later ones keep them, for a failure that needs its exact times.
+func (v version) Sample(ctx context.Context, from, to int) (int, error) {
+	var runs []probe.Run
+	for n := from; n < to; n++ {
+		seed := blame.FirstFreshSeed + sim.Seed(n)
+		runs = append(runs, probe.Run{Seed: seed, Retime: n < blame.DecisiveSeeds, Single: true})
+	}
+	return v.count(ctx, runs...)
+}
+
+// FirstDifference implements blame.Differ.
+func (f *failure) FirstDifference(ctx context.Context, with, without *gitbase.Subset) []string {
+	request := probe.Request{Failure: f.described, Steps: true}
+	failing, err := f.builder.programOf(ctx, with).ask(ctx, request)
+	passing, otherErr := f.builder.programOf(ctx, without).ask(ctx, request)
+	if err != nil || otherErr != nil { // The hunks are known, and say the most.
+		return nil
+	}
+	return decision.Contrast(failing.Steps, passing.Steps, func(p decision.Place) decision.Place {
+		if line, text, isChanged := without.Line(filepath.Join(f.builder.root, p.File), p.Line); isChanged {
+			p.Line, p.Code = line, strings.TrimSpace(text)
+		}
+		return p
+	})
+}

@@ -1,0 +1,144 @@
+// Package guilty finds the hunks of a change of the model that cause its failures. It is the model as a subject of
+// package blame: it builds package probe in the checkout, with an overlay that reverts the other hunks.
+package guilty
+
+import (
+	"context"
+	"errors"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"gyre/internal/campaign/blame"
+	"gyre/internal/finding"
+	"gyre/internal/gitbase"
+	"gyre/internal/ziti/campaign/baseline"
+	"gyre/internal/ziti/campaign/corpus"
+	"gyre/internal/ziti/campaign/explanation"
+	"gyre/internal/ziti/campaign/probe"
+	"gyre/scenarios/plan"
+)
+
+// Options configures an experiment.
+type Options struct {
+	// Base is that of the change. If it is nil, the bases are HEAD and the commit that last recorded the baseline.
+	Base *gitbase.Base
+	// FromRoot makes paths relative to the top of the checkout, and not to the working directory.
+	FromRoot bool
+	Progress func(text string) // as in blame.Experiment
+	// Begin, which may be nil, is called once if there is an experiment, before it takes any time.
+	Begin func()
+}
+
+// Find sets the Blame of those failures that a change of the model may have caused.
+func Find(ctx context.Context, failures []*explanation.Failure, o Options) {
+	root, err := Checkout()
+	b := &builder{root: root, programs: map[*gitbase.Subset]program{}}
+	defer b.close()
+	lastCommit := func(path string) blame.FindBase {
+		return func(ctx context.Context) (*gitbase.Base, error) {
+			if err != nil {
+				return nil, err
+			}
+			return gitbase.LastCommit(ctx, filepath.Join(root, path))
+		}
+	}
+	e := &blame.Experiment{
+		Bases: []blame.FindBase{lastCommit("."), lastCommit(filepath.Join(corpus.Dir, baseline.FileName))},
+		Role:  b.roleOf, Progress: o.Progress,
+	}
+	if o.Base != nil && err == nil {
+		e.Bases = blame.Against(o.Base)
+	}
+	if o.FromRoot {
+		e.Dir = root
+	}
+	// The smallest scenarios come first. They take the least time, and their hunks are tried first for the others.
+	failures = slices.Clone(failures)
+	slices.SortStableFunc(failures, func(a, b *explanation.Failure) int { return len(a.Plan.Steps) - len(b.Plan.Steps) })
+	findings := make([]finding.Finding, len(failures))
+	for i, f := range failures {
+		findings[i] = finding.Finding{ID: strconv.Itoa(i), Fails: o.Base != nil || isUnexpected(f)}
+	}
+	e.CaseOf = func(f *finding.Finding) blame.Case {
+		if o.Begin != nil {
+			o.Begin()
+			o.Begin = nil
+		}
+		i, _ := strconv.Atoi(f.ID) // See above.
+		return &failure{builder: b, Failure: failures[i]}
+	}
+	e.Run(ctx, findings)
+	for i, f := range failures {
+		f.Blame = findings[i].Blame
+	}
+}
+
+// isUnexpected reports whether a failure suggests a mistake in the model. Whoever searches an old release, or one that
+// has been given a bug or lacks a safeguard, expects to find something.
+func isUnexpected(f *explanation.Failure) bool {
+	return f.Bug == "" && (f.Algorithm == baseline.Newest().Name || f.Algorithm == "reference")
+}
+
+// Checkout returns the top of the checkout of Gyre that has the working directory, without symbolic links. An error is
+// a clause.
+func Checkout() (string, error) {
+	dir, err := os.Getwd()
+	for err == nil && !IsCheckout(dir) && filepath.Dir(dir) != dir {
+		dir = filepath.Dir(dir)
+	}
+	if err != nil || !IsCheckout(dir) {
+		return "", errors.New("the model is part of Gyre, and this directory is not in a checkout of Gyre")
+	}
+	return filepath.EvalSymlinks(dir)
+}
+
+// IsCheckout reports whether dir has the sources of Gyre.
+func IsCheckout(dir string) bool {
+	module, _ := os.ReadFile(filepath.Join(dir, "go.mod"))
+	_, err := os.Stat(filepath.Join(dir, "cmd", "gyre"))
+	lines := strings.Split(strings.ReplaceAll(string(module), "\r", ""), "\n")
+	return err == nil && slices.Contains(lines, "module gyre")
+}
+
+// roles has the directories whose Go files decide what a run does, and whether it has failed.
+var roles = map[string]blame.Role{
+	"sim/": blame.Suspect, "harness/": blame.Suspect, "model/": blame.Suspect, "checker/": blame.Suspect,
+	"scenarios/": blame.Suspect,
+
+	"internal/ziti/campaign/attribution/": blame.Test, "internal/ziti/campaign/drill/": blame.Test,
+}
+
+// roleOf takes all other files from the working tree, so that a base need not have the present probe.
+func (b *builder) roleOf(c *gitbase.Change, f *gitbase.File) blame.Role {
+	rel, err := filepath.Rel(b.root, c.Abs(f.Path()))
+	rel = filepath.ToSlash(rel)
+	if err != nil || path.Ext(rel) != ".go" || strings.HasSuffix(rel, "_test.go") {
+		return blame.Fixture
+	}
+	for dir, role := range roles {
+		if strings.HasPrefix(rel, dir) {
+			return role
+		}
+	}
+	return blame.Fixture
+}
+
+// describe returns a failure for the probe. Its cause is the one that it has in this program.
+func describe(f *explanation.Failure) (d probe.Failure, err error) {
+	d = probe.Failure{Algorithm: f.Algorithm, Scenario: f.Plan.String(), Sign: f.Sign, Limits: f.Limits}
+	if f.Limits != "" {
+		return d, nil
+	}
+	a, err := plan.Algorithm(f.Algorithm)
+	if err == nil {
+		d.Cause, err = probe.CauseOf(f.Plan, a, f.Sign)
+	}
+	if err == nil && d.Cause == "" {
+		err = errors.New("the scenario does not fail by itself, or only after a very long run")
+	}
+	return d, err
+}

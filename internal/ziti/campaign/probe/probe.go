@@ -1,0 +1,141 @@
+// Package probe runs a failure of the model in a program of its own, which package guilty builds with subsets of a
+// change. It imports little, because all that imports the model is compiled again for each subset.
+package probe
+
+import (
+	"fmt"
+	"slices"
+
+	"gyre/internal/parallel"
+	"gyre/internal/ziti/campaign/attribution"
+	"gyre/internal/ziti/campaign/decision"
+	"gyre/internal/ziti/campaign/regression"
+	"gyre/model"
+	"gyre/scenarios/corpusfile"
+	"gyre/scenarios/plan"
+	"gyre/scenarios/play"
+	"gyre/sim"
+)
+
+// A Failure is a scenario, and the way in which it fails.
+type Failure struct {
+	Algorithm string
+	Scenario  string // its text
+	Sign      string // the property, the limit of a drill or the cost
+	Limits    string // as in corpusfile.Entry
+	Cause     string // of the violation, unless there are Limits
+}
+
+// A Request asks for runs of a failure's scenario.
+type Request struct {
+	Failure
+	Runs  []Run
+	Steps bool // the steps of the run with its own seed are wanted
+}
+
+// A Run is a variant of a scenario.
+type Run struct {
+	Seed   sim.Seed
+	Retime bool // the gaps between its directives are stretched or shortened, as the seed decides
+	Single bool // it is one run, even if the limits are about many seeds
+}
+
+// A Reply has the results of a Request.
+type Reply struct {
+	Failures int // the number of runs that have failed in the same way
+	Steps    []decision.Step
+}
+
+// maxEvents limits a run. A storm has shown itself long before.
+const maxEvents = 3_000_000
+
+func options(a model.Algorithm) play.Options {
+	return play.Options{Algorithm: a, Events: maxEvents, NoDigest: true, Lean: true, Hush: true}
+}
+
+func runBounded(p *plan.Plan, o play.Options) (*play.Outcome, error) {
+	if o.Events == 0 || o.Events > maxEvents {
+		o.Events = maxEvents
+	}
+	return play.Run(p, o)
+}
+
+// Answer makes the runs of a request with the model that this program was built with.
+func Answer(r Request) (reply Reply, err error) {
+	a, err := plan.Algorithm(r.Algorithm)
+	if err != nil {
+		return reply, err
+	}
+	p, err := plan.Parse("scenario", r.Scenario)
+	if err != nil {
+		return reply, fmt.Errorf("it cannot read the scenario: %w", err)
+	}
+	for fails, err := range parallel.Try(len(r.Runs), func(i int) (bool, error) { return r.fails(p, a, r.Runs[i]) }) {
+		if err != nil {
+			return reply, err
+		}
+		if fails {
+			reply.Failures++
+		}
+	}
+	if r.Steps {
+		log, o := &decision.Log{}, options(a)
+		o.Observers, o.Enough, o.NoChecks = []sim.Observer[model.Msg]{log}, log.IsFull, true
+		_, err = play.Run(p, o)
+		reply.Steps = log.Steps()
+	}
+	return reply, err
+}
+
+func (f *Failure) fails(p *plan.Plan, a model.Algorithm, run Run) (bool, error) {
+	p = p.Clone()
+	p.Seed, p.Expect = run.Seed, nil
+	if f.Limits != "" {
+		e := &corpusfile.Entry{Algorithm: f.Algorithm, Property: f.Sign, Plan: p, Limits: f.Limits}
+		if run.Single {
+			e.Limits = regression.ForOneRun(f.Limits)
+		}
+		r, err := regression.Check(e, play.Run)
+		return r.Sign == f.Sign, err
+	}
+	if run.Retime {
+		retime(p)
+	}
+	cause, err := CauseOf(p, a, f.Sign)
+	if run.Retime && err != nil { // Two of its faults may now overlap in a way that no scenario may have.
+		return false, nil
+	}
+	return cause == f.Cause, err
+}
+
+// CauseOf runs a scenario, and returns the cause for which it violates a property, or "" if it does not.
+func CauseOf(p *plan.Plan, a model.Algorithm, property string) (string, error) {
+	o, err := play.Run(p, options(a))
+	if err != nil || !slices.Contains(o.Violated(), property) {
+		return "", err
+	}
+	_, violations := attribution.Violations(o, []string{property}, runBounded)
+	return violations[0].Cause(), nil
+}
+
+// retime multiplies each gap between the directives of p by a factor from 0.5 to 2. Shrinking has tuned their times to
+// one version of the model, so a new seed alone might never meet an old bug that lies a little earlier or later. The
+// first directive only moves back, since the cluster has to start.
+func retime(p *plan.Plan) {
+	rng := p.Seed.Stream("retime")
+	var before, after sim.Time
+	for i := range p.Steps {
+		d, percent := &p.Steps[i], sim.Time(50+rng.Below(151))
+		if i == 0 {
+			percent = max(percent, 100)
+		}
+		before, after = d.At, after+(d.At-before)*percent/100
+		d.At = after
+		if d.Until > 0 {
+			d.Until += after - before
+		}
+	}
+	if p.SettleAt > 0 {
+		p.SettleAt = max(p.SettleAt+after-before, after)
+	}
+}

@@ -1,0 +1,61 @@
+package probe
+
+import (
+	"testing"
+
+	"gyre/internal/ziti/campaign/corpus"
+	"gyre/internal/ziti/testkit/plantest"
+	"gyre/sim"
+)
+
+func TestRunFailsOnlyWithTheCauseOfTheFailure(t *testing.T) {
+	e, err := corpus.Read("../../../../corpus/ziti-2.1.0+B24-no-orphan-early-remove.trace")
+	if err != nil {
+		t.Fatal(err)
+	}
+	cause, err := CauseOf(e.Plan, plantest.Algorithm(t, e.Algorithm), e.Property)
+	if cause == "" {
+		t.Fatalf("the scenario passes (%v)", err)
+	}
+	const manySeeds = "baseline events=1000000 seeds=16 first=1 allowed=15"
+	for _, c := range []struct {
+		Failure
+		want int
+	}{
+		{Failure{Algorithm: e.Algorithm, Cause: cause}, 1},
+		{Failure{Algorithm: e.Algorithm, Cause: "another"}, 0},
+		{Failure{Algorithm: "ziti-2.1.0", Cause: cause}, 0},
+		{Failure{Algorithm: e.Algorithm, Limits: manySeeds}, 1},
+		{Failure{Algorithm: "ziti-2.1.0", Limits: manySeeds}, 0},
+	} {
+		c.Scenario, c.Sign = e.Plan.String(), e.Property
+		got, err := Answer(Request{Failure: c.Failure, Runs: []Run{{Seed: e.Plan.Seed, Single: true}}})
+		if got.Failures != c.want || err != nil {
+			t.Errorf("%s, %s%s: %d runs fail (%v)", c.Algorithm, c.Cause, c.Limits, got.Failures, err)
+		}
+	}
+}
+
+func TestRetimeVariesTheGapsAndKeepsTheOrder(t *testing.T) {
+	original := plantest.Parse(t, `# Two routers crash.
+cluster controllers=1 routers=2
+10s crash rtr1
+10s crash rtr2
+20s start rtr1
+settle 1m
+`)
+	shortest, longest := sim.Duration(sim.Hour), sim.Duration(0)
+	for seed := range sim.Seed(50) {
+		p := original.Clone()
+		p.Seed = seed
+		retime(p)
+		if first := p.Steps[0].At; first < original.Steps[0].At || p.Steps[1].At != first {
+			t.Fatalf("seed %d:\n%s", seed, p)
+		}
+		gap := p.Steps[2].At.Sub(p.Steps[1].At)
+		shortest, longest = min(shortest, gap), max(longest, gap)
+	}
+	if shortest < 5*sim.Second || shortest > 7*sim.Second || longest < 18*sim.Second || longest > 20*sim.Second {
+		t.Errorf("the gap of 10s varies from %v to %v", shortest, longest)
+	}
+}

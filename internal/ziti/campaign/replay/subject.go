@@ -1,0 +1,273 @@
+package replay
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"iter"
+	"maps"
+	"slices"
+	"time"
+
+	"gyre/internal/campaign"
+	"gyre/internal/cli"
+	"gyre/internal/finding"
+	"gyre/internal/ziti/campaign/attribution"
+	"gyre/internal/ziti/campaign/baseline"
+	"gyre/internal/ziti/campaign/corpus"
+	"gyre/internal/ziti/campaign/explanation"
+	"gyre/model"
+	"gyre/scenarios/corpusfile"
+	"gyre/scenarios/plan"
+	"gyre/scenarios/play"
+)
+
+type (
+	failure   = campaign.Failure[*File]
+	runResult = campaign.Result[*File]
+)
+
+// A subject is a set of corpus files as package campaign sees it. Only Decode changes it.
+type subject struct {
+	options    Options
+	files      map[string]*File       // those to replay, by path
+	decoded    map[string]bool        // those of them that Decode has seen
+	algorithms map[string]bool        // of these
+	known      map[string]corpus.File // those of Options.Known, by path
+	index      corpus.Index           // the same, by what they are about
+	tester     Tester[*File]
+
+	risen   map[string]*File    // the files of regressions to replay, by path
+	fixed   []baseline.Scenario // those in which they may have risen
+	damaged []campaign.Problem  // of the other files of regressions
+}
+
+// An other is a violation of another property than the one that a file records.
+type other struct {
+	attribution.Violation
+	cause string
+}
+
+// Decode implements campaign.Subject.
+func (s *subject) Decode(file *finding.Saved) (*File, error) {
+	if r := s.risen[file.Path]; r != nil {
+		file.Record = finding.Record{Cause: finding.Cause{Kind: r.risen.Cause()}}
+		return r, nil
+	}
+	if s.decoded[file.Path] || s.files[file.Path] == nil { // It is one of Options.Known.
+		f := s.known[file.Path]
+		if !s.algorithms[f.Entry.Algorithm] || !s.index.Add(f) {
+			return nil, campaign.ErrForeign
+		}
+		file.Record = corpus.Record(f.Entry)
+		return nil, campaign.ErrNotSelected
+	}
+	r := s.files[file.Path]
+	s.decoded[file.Path] = true
+	e, err := corpus.Parse(file.Path, file.Text)
+	if stale, ok := corpusfile.Stale(err); ok {
+		e, r.stale = stale.Entry, stale
+	} else if err != nil {
+		return nil, err
+	}
+	r.copyHeader(e)
+	file.Record, s.algorithms[e.Algorithm] = corpus.Record(e), true
+	// In a plain replay a recording is known just because it has been saved, and a regression test is still failing. In
+	// a comparison with Options.Known, a file that is not among those is new.
+	_, isKnown := s.known[file.Path]
+	isCompared := len(s.options.Known) > 0
+	file.Unreported = !e.IsTest() || isCompared && !isKnown
+	if !isCompared {
+		file.Known = corpus.KnownBecause(e)
+	}
+	return r, nil
+}
+
+// Replay implements campaign.Subject.
+func (s *subject) Replay(_ context.Context, r *File) (result runResult) {
+	switch {
+	case r.isTest():
+		return s.tester.Replay(r, r)
+	case r.risen != nil:
+		return s.replayRegression(r)
+	}
+	start := time.Now()
+	if r.stale == nil {
+		result = s.compare(r)
+	} else if r.replayStale(r.stale) {
+		s.addOwn(&result, r, attribution.Violation{Bucket: r.Bucket()})
+	}
+	if r.Status != Lost && r.Status != Unreadable && len(result.Failures) == 0 {
+		result.Doubt = "it has not run to its end"
+	}
+	// In a comparison with known files, only the state of a finding that has drifted matters.
+	if r.Status != Drifted || len(s.options.Known) == 0 {
+		r.Problem = r.problem()
+	}
+	result.Halt = s.options.Stop == campaign.StopAtFailure && r.Problem != nil && r.Problem.Outcome == cli.Violated
+	r.Wall = time.Since(start)
+	return result
+}
+
+// compare runs the scenario of a file, and compares the result with the recorded one.
+func (s *subject) compare(r *File) (result runResult) {
+	e := r.Entry
+	run, err := e.Replay(play.Options{})
+	if err != nil {
+		r.Status = Unreadable
+		r.addText("%v", err)
+		return runResult{Doubt: "it cannot be run"}
+	}
+	r.Digest, r.Events, r.VirtualMS = fmt.Sprintf("%016x", run.Digest), run.Events, run.Virtual.Milliseconds()
+	for _, skipped := range run.Skipped {
+		r.addText("not carried out: %s", skipped)
+	}
+	r.compareWithRecording(e, run)
+	r.Diagram, r.Explanation = explanation.Diagram(run.Outcome, e.Property), explanation.Of(run.Outcome, e.Property)
+	r.changed = run.Digest != e.Digest
+	if r.Status == Drifted && s.options.Update {
+		r.updateFile(e, run)
+	}
+	switch {
+	case run.Violated:
+		s.addOwn(&result, r, s.attribute(r, run.Outcome))
+	case r.Status == Lost:
+		r.doubt = corpus.Doubt(e, run.Outcome)
+		result.Doubt = r.doubt
+	}
+	// A file stands for its whole run, with all that this violates. That does not go for a run that has changed. A file
+	// that has only drifted fails a plain replay until someone has reviewed and updated it.
+	if r.changed && (r.Status == Lost || r.Status == Drifted && len(s.options.Known) > 0) {
+		s.addOthers(&result, r, run.Outcome, otherViolations(run.Outcome, e.Property))
+	}
+	return result
+}
+
+// attribute returns the violation of the file's property in a run that has it.
+func (s *subject) attribute(r *File, failed *play.Outcome) attribution.Violation {
+	// Attribution takes several runs. In a plain replay it serves only to recognize a documented bug.
+	hasAddedBugs := !failed.Algorithm.Switches().OfKind(model.KnownBug, model.UpstreamFix).Empty()
+	if len(s.options.Known) == 0 && (hasAddedBugs || !attribution.Covers(failed.Algorithm)) {
+		return attribution.Violation{Bucket: r.Bucket()}
+	}
+	_, violations := attribution.Violations(failed, []string{r.Property}, play.Run)
+	// The file is about the bug that it records, if it takes several fixes, and else about one that is not excused.
+	i := slices.IndexFunc(violations, func(v attribution.Violation) bool { return v.Cause() == r.Cause })
+	if i < 0 {
+		i = slices.IndexFunc(violations, func(v attribution.Violation) bool { return !v.IsDocumented() })
+	}
+	return violations[max(0, i)]
+}
+
+// addOwn adds the failure of a file whose property is violated, and settles the cause of the file.
+func (s *subject) addOwn(result *runResult, r *File, v attribution.Violation) {
+	match, known := s.index.Lookup(v)
+	record := corpus.Record(r.Entry)
+	// A file that records no cause is about its bucket.
+	isAccepted := record.Accepted != "" && slices.Contains([]string{v.Cause(), v.Bucket.String()}, r.Cause)
+	compared := len(s.options.Known) > 0
+	switch {
+	case v.IsDocumented() || !isAccepted && (known || compared):
+		r.Cause = match.Cause
+	case r.Status == Updated: // It may be in another bucket now.
+		r.Cause = record.Cause.String()
+	}
+	if match.File != "" {
+		r.addText("%s has it", match.File)
+	}
+	o := v.Occurrence(r.Cause)
+	o.File, o.Command = r.File, r.Replay
+	if r.Status == Updated && !compared && s.options.Accept == "" {
+		o.Known = cmp.Or(o.Known, corpus.InCorpus)
+	}
+	result.Cause, result.Failures = o.Cause, append(result.Failures, &failure{Occurrence: o, Case: r})
+}
+
+// otherViolations attributes the violations of a run, but for that of the given property.
+func otherViolations(o *play.Outcome, property string) []attribution.Violation {
+	properties := slices.DeleteFunc(o.Violated(), func(name string) bool { return name == property })
+	_, violations := attribution.Violations(o, properties, play.Run)
+	return violations
+}
+
+// addOthers adds violations of other properties in the run o of a file as failures of their own.
+func (s *subject) addOthers(result *runResult, r *File, o *play.Outcome, violations []attribution.Violation) {
+	for _, v := range violations {
+		match, _ := s.index.Lookup(v)
+		occurrence := v.Occurrence(match.Cause)
+		occurrence.Subject = r.File
+		occurrence.Command = fmt.Sprintf("gyre run %s -a %s --seed %s", cli.Quote(r.File), r.Algorithm, o.Seed)
+		result.Failures = append(result.Failures, &failure{Occurrence: occurrence, Case: r})
+		if match.Cause == r.Cause { // The same bug now breaks another property.
+			r.fails = true
+		}
+		if !slices.ContainsFunc(r.others, func(seen other) bool { return seen.cause == match.Cause }) {
+			r.others = append(r.others, other{v, match.Cause})
+			r.addText("seed %s violates %s (%s)", o.Seed, v.Property, match.Cause)
+		}
+	}
+}
+
+// Around implements campaign.Subject. It runs a file that holds now with neighbouring seeds.
+func (s *subject) Around(_ context.Context, r *File) campaign.Round[*File] {
+	if r.isTest() {
+		return s.tester.Around(r, r)
+	}
+	a, err := plan.Algorithm(r.Algorithm)
+	if r.Status != Lost || err != nil {
+		return campaign.Round[*File]{}
+	}
+	cause := File{Cause: r.Cause, Algorithm: r.Algorithm, Property: r.Property, Rung: r.Rung, Class: r.Class}
+	return campaign.Round[*File]{Count: corpus.SeedsAround, Run: func(n uint64) runResult {
+		o, doubt := corpus.RunAround(r.Entry, a, n)
+		var own attribution.Violation
+		var others []attribution.Violation
+		if o != nil && r.changed {
+			others = otherViolations(o, r.Property)
+		}
+		if o != nil && slices.Contains(o.Violated(), r.Property) {
+			own = s.attribute(&cause, o)
+		}
+		return runResult{Doubt: doubt, Merge: func(result *runResult) error {
+			if r.fails { // The campaign ignores the runs after that one.
+				return nil
+			}
+			r.around++
+			if r.doubt == "" {
+				r.doubt = doubt
+			}
+			if own.Property != "" {
+				r.fails = true
+				r.addText("it is not fixed: seed %s still violates %s", o.Seed, r.Property)
+				s.addOwn(result, r, own)
+			}
+			s.addOthers(result, r, o, others)
+			return nil
+		}}
+	}}
+}
+
+// Unfinished implements campaign.Subject.
+func (s *subject) Unfinished() (problems []campaign.Problem) {
+	for _, path := range slices.Sorted(maps.Keys(s.files)) {
+		if p := s.files[path].Problem; p != nil {
+			problems = append(problems, *p)
+		}
+	}
+	return append(problems, s.damaged...)
+}
+
+// Rounds implements campaign.Subject. A replay has no search, and so nothing to shrink, explain or save.
+func (*subject) Rounds(context.Context) iter.Seq[campaign.Round[*File]] {
+	return slices.Values([]campaign.Round[*File]{})
+}
+
+func (*subject) HasCause(context.Context, *failure, finding.Cause) bool { return false }
+func (*subject) Shrink(context.Context, *failure, func())               {}
+func (*subject) Explain(context.Context, *failure)                      {}
+func (*subject) Path(f *failure) string                                 { return f.Case.File }
+
+// Encode implements campaign.Subject. It is asked only for the violation of another property that is to be accepted.
+func (*subject) Encode(f *failure, _ campaign.File) (string, error) {
+	return "", fmt.Errorf("%s has no file, and a replay saves none (gyre shrink does)", f.Cause)
+}

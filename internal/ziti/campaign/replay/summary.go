@@ -1,0 +1,161 @@
+package replay
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"gyre/checker/verdict"
+	"gyre/internal/campaign"
+	"gyre/internal/cli"
+	"gyre/internal/display"
+	"gyre/internal/finding"
+	"gyre/internal/ziti/campaign/baseline"
+	"gyre/internal/ziti/campaign/explanation"
+)
+
+// A Summary has the results of many replays.
+type Summary struct {
+	Files       []*File
+	Regressions []*baseline.Regression // Verdict has their findings
+	Verdict     campaign.Verdict
+}
+
+// TableMax is the number of files up to which all are listed. If there are more, only those that changed are listed.
+const TableMax = 200
+
+// setState gives a file the state of its finding. If the files are compared with known ones, that is also the status of
+// a file that still fails.
+func (s *Summary) setState(r *File, compared bool) {
+	r.Finding = s.Verdict.Lookup(r.Cause)
+	r.State, r.Reason = r.Finding.State, r.Finding.Reason
+	if r.State == finding.Stale && r.around > 0 && r.doubt == "" { // The doubt comes from another file.
+		r.State = finding.Fixed
+	}
+	if compared && (r.Status == AsRecorded || r.Status == Drifted) {
+		r.Status = string(r.State)
+	}
+	if r.Status == Lost && !r.fails && r.doubt != "" {
+		r.addText("its finding is stale, not fixed: %s", r.doubt)
+	}
+	for _, other := range r.others {
+		r.Others = append(r.Others, s.Verdict.Lookup(other.cause))
+	}
+}
+
+// An Unsaved is a violation that the scenario of a file has now, and for whose finding no file stands.
+type Unsaved struct {
+	File    string
+	Bucket  verdict.Bucket
+	Finding finding.Finding
+}
+
+// Unsaved returns such violations in the order of the files. Several may have the same finding.
+func (s *Summary) Unsaved() (all []Unsaved) {
+	for _, r := range s.Files {
+		for _, other := range r.others {
+			if f := s.Verdict.Lookup(other.cause); len(f.Files) == 0 {
+				all = append(all, Unsaved{File: r.File, Bucket: other.Labelled(), Finding: f})
+			}
+		}
+	}
+	return all
+}
+
+// WithoutVerdict returns the problems, except those of files whose verdict differs from their recording. The text of
+// such a file says all.
+func (s *Summary) WithoutVerdict() []campaign.Problem {
+	hasVerdict := func(p campaign.Problem) bool { return p.Outcome == cli.Violated }
+	return slices.DeleteFunc(slices.Clone(s.Verdict.Problems), hasVerdict)
+}
+
+// Failures returns the regression tests that fail the replay.
+func (s *Summary) Failures() (all []*explanation.Failure) {
+	for _, r := range s.Files {
+		if r.Failure != nil && r.Finding.Fails {
+			all = append(all, r.Failure)
+		}
+	}
+	return all
+}
+
+// Print writes the table of results, the explanation of each file that has one, the number of files with each
+// status, the list of findings and the problems. Unless listAll is set, the table has only the files that need
+// attention. Regression tests that fail are described by cause, and are in the table and the list only if verbose is
+// set.
+func (s *Summary) Print(w io.Writer, color, listAll, verbose bool) {
+	rows, counts := [][]string{{"result", "algorithm", "violates", "evidence", "run hash", "file"}}, map[string]int{}
+	for _, r := range s.Files {
+		counts[r.Status]++
+		if verbose || !r.isTest() && (listAll || r.Status != AsRecorded && r.Status != Known) {
+			rows = append(rows, []string{r.Status, r.Algorithm, r.Property, display.Evidence(r.Rung), r.Digest, r.File})
+		}
+	}
+	// The header is faint. A status is green if it is fine, and bold red otherwise.
+	paintCell := func(row, column int, cell string) string {
+		switch {
+		case row == 0:
+			return cli.Paint(color, cli.Dim, cell)
+		case column != 0:
+			return cell
+		case cell == AsRecorded || cell == Updated || cell == Known || cell == Fixed:
+			return cli.Paint(color, cli.Green, cell)
+		}
+		return cli.Paint(color, cli.BoldRed, cell)
+	}
+	if len(rows) > 1 {
+		fmt.Fprintf(w, "%s\n", cli.LayOut(rows, cli.Width(cli.Unlimited), paintCell))
+	}
+	for _, r := range s.Files {
+		if len(r.Text) == 0 {
+			continue
+		}
+		fmt.Fprintf(w, "%s: %s\n", r.File, r.Status)
+		for _, line := range r.Text {
+			fmt.Fprintf(w, "  %s\n", line)
+		}
+		if state := r.Finding.State; r.Status == Lost && !r.fails && r.doubt == "" && state != finding.Fixed {
+			fmt.Fprintf(w, "  its finding is %s, not fixed, because of another file with the same cause\n", state)
+		}
+		fmt.Fprintln(w)
+	}
+	fmt.Fprint(w, explanation.Text(explanation.Group(s.Failures()), cli.Width(cli.PageWidth), color, verbose))
+	total, parts := 0, []string{}
+	for _, status := range statuses {
+		total += counts[status]
+		if counts[status] > 0 {
+			parts = append(parts, fmt.Sprintf("%d %s", counts[status], status))
+		}
+	}
+	if n := len(s.Regressions); n > 0 {
+		total, parts = total+n, append(parts, fmt.Sprintf("%d with rates above the baseline", n))
+	}
+	fmt.Fprintf(w, "%s: %s\n", cli.Plural(total, "file"), strings.Join(parts, ", "))
+	s.printFindings(w, verbose)
+	if problems := campaign.Summary(s.WithoutVerdict(), cli.Width(cli.PageWidth)); problems != "" {
+		fmt.Fprintf(w, "\n%s", problems)
+	}
+}
+
+// knownListMax is the number of findings up to which the closing list includes the known ones.
+const knownListMax = 20
+
+// printFindings writes the closing list. A large corpus is mostly known, and those findings are only counted.
+func (s *Summary) printFindings(w io.Writer, verbose bool) {
+	isDescribed := func(f finding.Finding) bool {
+		isOfTest := func(r *File) bool { return r.isTest() && slices.Contains(f.Files, r.File) }
+		return !verbose && f.State != finding.Known && slices.ContainsFunc(s.Files, isOfTest)
+	}
+	listed := slices.DeleteFunc(slices.Clone(s.Verdict.Findings), isDescribed)
+	total := len(listed)
+	if total > knownListMax {
+		listed = slices.DeleteFunc(listed, func(f finding.Finding) bool { return f.State == finding.Known })
+	}
+	if len(listed) > 0 {
+		fmt.Fprintf(w, "\n%s", finding.List(listed, cli.Width(cli.PageWidth)))
+	}
+	if omitted := total - len(listed); omitted > 0 {
+		fmt.Fprintf(w, "%d known findings are not listed (--json has them)\n", omitted)
+	}
+}

@@ -1,0 +1,202 @@
+package replay
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"gyre/internal/campaign"
+	"gyre/internal/finding"
+	"gyre/internal/ziti/campaign/attribution"
+	"gyre/internal/ziti/campaign/corpus"
+	"gyre/internal/ziti/campaign/explanation"
+	"gyre/internal/ziti/campaign/regression"
+	"gyre/scenarios/plan"
+	"gyre/scenarios/play"
+	"gyre/sim"
+)
+
+// A Tester replays regression tests in a campaign whose cases have the type C. Unlike a recording, a test is not
+// compared with its saved run: it fails while its bug exists, and passes otherwise.
+type Tester[C any] struct {
+	Run   attribution.RunFunc
+	Index *corpus.Index // finds the causes under which other violations than that of a test are listed
+	// Package is that of the failures, and must be that of the files. See finding.Occurrence.
+	Package string
+}
+
+// isTest reports whether the file is a regression test that can be run.
+func (r *File) isTest() bool { return r.Entry != nil && r.Entry.IsTest() && r.stale == nil }
+
+// Replay runs the test r, which is the case c. Conclude gives it its final status.
+func (t Tester[C]) Replay(r *File, c C) (result campaign.Result[C]) {
+	start, check := time.Now(), t.checkProperty
+	if r.Entry.Limits != "" {
+		check = t.checkLimits
+	}
+	r.Status = Fixed
+	var err error
+	if result.Doubt, err = check(r); err != nil {
+		r.Status, result.Doubt = Unreadable, "it cannot be run"
+		r.addText("%s: %v", r.File, err)
+	}
+	result.Failures, r.Problem, r.Wall = t.failures(r, c), r.problem(), time.Since(start)
+	return result
+}
+
+func (t Tester[C]) failures(r *File, c C) (all []*campaign.Failure[C]) {
+	for i := range r.failed {
+		r.failed[i].Package = t.Package
+		all = append(all, &campaign.Failure[C]{Occurrence: r.failed[i], Case: c})
+	}
+	return all
+}
+
+func (t Tester[C]) checkLimits(r *File) (doubt string, err error) {
+	checked, err := regression.Check(r.Entry, t.Run)
+	switch {
+	case checked.Doubt != "":
+		r.Status = Unknown
+		r.addText("%s", checked.Doubt)
+	case checked.Sign != "":
+		r.Failure = explanation.OfEntry(r.Entry, r.File, finding.New)
+		r.Failure.Sign, r.Failure.Text, r.Failure.Subject = checked.Sign, checked.Text, checked.Subject
+		cause := r.Cause
+		if checked.Sign != r.Property { // An acceptance of the file does not cover another failure.
+			cause = regression.Cause(r.Entry, checked.Sign)
+		}
+		r.addFailure(finding.Occurrence{Cause: finding.Cause{Kind: cause}})
+	}
+	return checked.Doubt, err
+}
+
+// addFailure adds a failure of the test r, which r.Failure describes.
+func (r *File) addFailure(o finding.Occurrence) {
+	o.File, o.Command = r.File, r.Replay
+	o.Summary = r.Algorithm + ": " + explanation.Symptom(r.Failure.Sign) + " (" + r.Failure.Sign + ")"
+	r.failed = append(r.failed, o)
+}
+
+func (t Tester[C]) checkProperty(r *File) (doubt string, err error) {
+	o, violations, err := t.runTest(r, r.Entry.Plan.Seed)
+	if err != nil {
+		return "", err
+	}
+	r.Digest, r.Events, r.VirtualMS = fmt.Sprintf("%016x", o.Digest), o.Events, o.Virtual.Milliseconds()
+	r.changed = o.Digest != r.Entry.Digest
+	t.addViolations(r, o, violations)
+	switch {
+	case r.Failure != nil:
+		r.Diagram, r.Explanation = explanation.Diagram(o, r.Failure.Sign), explanation.Of(o, r.Failure.Sign)
+	case o.Limit != nil && !o.Breaks(r.Property):
+		r.Status = Unknown
+		r.addText("%s", o.Limit.Error())
+		return "it has not run to its end", nil
+	case o.Breaks(r.Property): // Only a documented bug is left.
+	case !attribution.Holds(o, r.Property):
+		r.doubt = "the run does not decide " + r.Property
+	case !r.changed:
+		r.doubt = "the run has not changed, so the checker has, and not the model"
+	}
+	return r.doubt, nil
+}
+
+// runTest runs the scenario of a test with a seed, and returns the violations that no documented bug explains.
+func (t Tester[C]) runTest(r *File, seed sim.Seed) (*play.Outcome, []attribution.Violation, error) {
+	a, err := plan.Algorithm(r.Algorithm)
+	if err != nil {
+		return nil, nil, err
+	}
+	isAround := seed != r.Entry.Plan.Seed
+	o, err := t.Run(r.Entry.Plan, play.Options{
+		Algorithm: a, Seed: &seed, Lean: true, NoDigest: isAround, Hush: isAround,
+	})
+	if err != nil {
+		return nil, nil, err
+	}
+	properties := o.Violated()
+	if !attribution.Covers(a) && o.Fault == nil { // An old release has its bugs, and the test is about an assertion.
+		properties = nil
+	}
+	o, violations := attribution.Violations(o, properties, t.Run)
+	return o, slices.DeleteFunc(violations, attribution.Violation.IsDocumented), nil
+}
+
+// addViolations adds the failures for the undocumented violations in a run of a test. While the run is the saved one,
+// the file stands for all that this violates.
+func (t Tester[C]) addViolations(r *File, o *play.Outcome, violations []attribution.Violation) {
+	isOwn := func(v attribution.Violation) bool { return v.Cause() == r.Cause }
+	if i := slices.IndexFunc(violations, isOwn); i >= 0 {
+		violations[0], violations[i] = violations[i], violations[0]
+		if !r.changed {
+			violations = violations[:1]
+		}
+	}
+	for _, v := range violations {
+		if r.Failure == nil {
+			r.Failure = explanation.OfEntry(r.Entry, r.File, finding.New)
+			r.Failure.Sign, r.Failure.Plan = v.Property, r.Entry.Plan.Clone()
+			r.Failure.Plan.Seed = o.Seed
+		}
+		match, _ := t.Index.Lookup(v)
+		if isOwn(v) {
+			match.Cause = r.Cause
+		}
+		r.addFailure(v.Occurrence(match.Cause))
+	}
+}
+
+// Around runs a test that passes with the following seeds, since an edit may only have moved its bug. A test with
+// limits has all the seeds that it needs.
+func (t Tester[C]) Around(r *File, c C) campaign.Round[C] {
+	if r.Entry.Limits != "" || r.Status != Fixed || r.Failure != nil {
+		return campaign.Round[C]{}
+	}
+	return campaign.Round[C]{Count: corpus.SeedsAround, Run: func(n uint64) campaign.Result[C] {
+		o, violations, err := t.runTest(r, r.Entry.Plan.Seed+1+sim.Seed(n))
+		return campaign.Result[C]{Err: err, Merge: func(result *campaign.Result[C]) error {
+			if r.Failure == nil {
+				t.addViolations(r, o, violations)
+				result.Failures = t.failures(r, c)
+			}
+			return nil
+		}}
+	}}
+}
+
+// Worst returns the finding of the first failure of a test that is not excused, or else of its first failure. It is
+// zero if the test passes.
+func (r *File) Worst(judge func(finding.Occurrence) finding.Finding) (worst finding.Finding) {
+	for i, o := range r.failed {
+		if f := judge(o); i == 0 || f.Fails && !worst.Fails {
+			worst = f
+		}
+	}
+	return worst
+}
+
+// setTestState gives a regression test the state of its worst finding.
+func (r *File) setTestState(v *campaign.Verdict) {
+	r.Finding = v.Lookup(r.Cause)
+	r.Finding.Fails = false // Another file with the same cause may fail while this one passes.
+	r.Finding.State = finding.Fixed
+	if r.doubt != "" || r.Status != Fixed {
+		r.Finding.State = finding.Stale
+	}
+	if r.failed != nil {
+		r.Finding = r.Worst(func(o finding.Occurrence) finding.Finding { return v.Lookup(o.Cause.String()) })
+	}
+	for _, o := range r.failed {
+		if cause := o.Cause.String(); cause != r.Cause {
+			r.Others = append(r.Others, v.Lookup(cause))
+		}
+	}
+	r.State, r.Reason = r.Finding.State, r.Finding.Reason
+	switch {
+	case r.Failure != nil:
+		r.Status, r.Failure.State = string(r.State), r.State
+	case r.doubt != "":
+		r.Status = Stale
+		r.addText("it passes, but whether its bug is fixed is not known: %s", r.doubt)
+	}
+}
