@@ -1,18 +1,18 @@
-# Targets of a line or two; what CI does is in .ci/run.
+# Short names for the commands in CONTRIBUTING.md.
 
 .PHONY: check test race update lint
 
-check: ## everything CI does
+check: ## everything that CI checks before a merge
 	.ci/run
 
-test: ## a sample of everything
+test: ## the fast tests
 	go test ./...
 
-race: ## the parts that use goroutines
-	go test -race ./cmd/gyre/... ./internal/ziti/campaign/fuzz ./internal/ziti/campaign/corpus
+race: ## the race detector, for the packages that use goroutines
+	.ci/weekly race
 
-update: ## rewrite golden files and expectations, then look at git diff
-	go test ./scenarios ./internal/ziti/report/clustertrace ./cmd/gyre -update
+update: ## record the model's runs again after an intended change; then review git diff
+	.ci/update
 
-lint: ## what the house rules do not see
+lint: ## what the house rules do not check
 	golangci-lint run

@@ -16,6 +16,16 @@ run_tests() {
 	go test -count 1 -json -timeout 300m "${@:2}" | go run ./internal/testkit/noskip
 }
 
+# run_stage STAGE PACKAGES [FLAG...] is like run_tests, but leaves out the tests that would only repeat what they have
+# done in the stage before. PACKAGES is the list of their import paths.
+run_stage() {
+	local -x GYRE_TESTS=$1
+	local selection
+	go run ./internal/testkit/noskip -select <<<"$2" >"$scratch/selection"
+	mapfile -t selection <"$scratch/selection"
+	go test -count 1 -vet=off -json -timeout 300m "${selection[@]}" "${@:3}" | go run ./internal/testkit/noskip -selected
+}
+
 # prepare_tests installs and builds what the tests before a merge need, beyond Go and git.
 prepare_tests() {
 	need_package cc gcc libc6-dev
@@ -45,12 +55,6 @@ build_control_plane() {
 	dir=$(mktemp -d -p "$scratch")
 	cp -R examples/widgets/config examples/widgets/operator.txt "$scratch/manager" "$dir"
 	(cd "$dir" && "$scratch/gyre" run operator.txt)
-}
-
-# slow_packages prints the packages that have more to run at a later stage.
-slow_packages() {
-	go list -test -f '{{range .Deps}}{{if eq . "gyre/internal/testkit/longtest"}}{{$.ImportPath}}{{end}}{{end}}' ./... |
-		sed -n 's/\.test$//p'
 }
 
 # tested_modules DIR prints the modules below DIR that have tests. go test ./... leaves them out.

@@ -14,7 +14,29 @@ concurrency:
   cancel-in-progress: false
 
 jobs:
+  packaging:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
+        with:
+          go-version-file: go.mod
+          cache: false
+      - name: Allow the user namespaces that buildah and Gyre's sandbox need
+        run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
+      - name: Use Gyre from another module
+        run: .ci/module "$RUNNER_TEMP/module"
+      - name: Move its module to another address
+        run: .ci/try-move
+      - name: Build and use a trial release
+        run: .ci/try-release
+
   release:
+    needs: packaging
     runs-on: ubuntu-24.04 # it has buildah and skopeo
     timeout-minutes: 60
     permissions:

@@ -1,4 +1,4 @@
-# Runs .ci/run for each change, and each part of .ci/nightly every night.
+# Runs .ci/run for each change, each part of .ci/nightly every night, and those of .ci/weekly on Sundays.
 name: test
 
 on:
@@ -7,13 +7,22 @@ on:
   pull_request:
   schedule:
     - cron: "43 2 * * *"
+    - cron: "13 5 * * 0"
   workflow_dispatch:
+    inputs:
+      script:
+        description: The checks to run besides .ci/run
+        type: choice
+        options: [nightly, weekly]
+
+env:
+  SCRIPT: ${{ inputs.script || (github.event.schedule == '13 5 * * 0' && 'weekly' || 'nightly') }}
 
 permissions:
   contents: read
 
 concurrency:
-  group: test-${{ github.event_name }}-${{ github.ref }}
+  group: test-${{ github.event_name }}-${{ github.event.schedule }}-${{ github.ref }}
   cancel-in-progress: true
 
 jobs:
@@ -44,9 +53,9 @@ jobs:
         with:
           persist-credentials: false
       - id: list
-        run: echo "names=$(.ci/nightly --list | jq --raw-input . | jq --slurp --compact-output .)" >>"$GITHUB_OUTPUT"
+        run: echo "names=$(".ci/$SCRIPT" --list | jq --raw-input . | jq --slurp --compact-output .)" >>"$GITHUB_OUTPUT"
 
-  nightly:
+  part:
     needs: parts
     strategy:
       fail-fast: false
@@ -64,7 +73,7 @@ jobs:
           go-version-file: go.mod
       - name: Allow the user namespaces that Gyre's sandbox needs
         run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
-      - run: .ci/nightly ${{ matrix.part }}
+      - run: '".ci/$SCRIPT" ${{ matrix.part }}'
 
   # gyre test on the systems where it is experimental, and on Linux without a sandbox: see docs/portability.md.
   smoke:

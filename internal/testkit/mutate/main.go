@@ -11,7 +11,7 @@
 // A mutant that does not change the program's behaviour counts as a survivor, and so does one whose effect another
 // mutant hides. The score is therefore a lower bound.
 //
-// The nightly sample fails below 55%. The score of 50 mutants varies by about 7 points from sample to sample, so a
+// The weekly sample fails below 55%. The score of 50 mutants varies by about 7 points from sample to sample, so a
 // higher threshold would fail by chance.
 package main
 

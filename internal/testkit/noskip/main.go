@@ -7,6 +7,10 @@
 // happens with a build constraint that does not hold. So go test must not have been given -run or -skip.
 //
 // An argument names the directory of the tested module, if that is not the working directory.
+//
+// After the first stage, most tests would only do again what they have done. With -select, noskip reads import paths,
+// and prints the arguments with which go test runs only the tests that do more in the current stage. With -selected,
+// it requires only those to have started.
 package main
 
 import (
@@ -17,7 +21,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -25,14 +28,42 @@ import (
 )
 
 func main() {
+	selects := flag.Bool("select", false, "print the arguments of go test for the tests that do more in this stage")
+	selected := flag.Bool("selected", false, "go test has got the arguments that -select prints")
 	flag.Parse()
-	ok, err := check(os.Stdin, os.Stdout, cmp.Or(flag.Arg(0), "."))
+	root := cmp.Or(flag.Arg(0), ".")
+	var ok bool
+	var err error
+	if *selects {
+		err = printSelection(os.Stdin, os.Stdout, root)
+		ok = err == nil
+	} else {
+		ok, err = check(os.Stdin, os.Stdout, root, *selected)
+	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "noskip:", err)
 	}
 	if !ok {
 		os.Exit(1)
 	}
+}
+
+// printSelection reads import paths, and prints the arguments of go test for their selected tests, one in each line.
+func printSelection(packages io.Reader, out io.Writer, root string) error {
+	list, err := io.ReadAll(packages)
+	if err != nil {
+		return err
+	}
+	s, err := newSelector(root)
+	if err != nil {
+		return err
+	}
+	words, err := s.arguments(strings.Fields(string(list)))
+	if err != nil {
+		return err
+	}
+	_, err = fmt.Fprintln(out, strings.Join(words, "\n"))
+	return err
 }
 
 // An event is a line of go test -json; see go doc test2json.
@@ -57,7 +88,7 @@ type tally struct {
 }
 
 // check reads the events of go test for the module in the directory root, and reports whether all is well.
-func check(events io.Reader, out io.Writer, root string) (ok bool, err error) {
+func check(events io.Reader, out io.Writer, root string, onlySelected bool) (ok bool, err error) {
 	t := &tally{out: out, output: map[testID][]string{}, started: map[testID]bool{}}
 	lines := bufio.NewScanner(events)
 	lines.Buffer(nil, 1<<20) // test2json splits longer lines of output
@@ -71,7 +102,7 @@ func check(events io.Reader, out io.Writer, root string) (ok bool, err error) {
 	if err := lines.Err(); err != nil {
 		return false, err
 	}
-	if err := t.findUnstarted(root); err != nil {
+	if err := t.findUnstarted(root, onlySelected); err != nil {
 		return false, err
 	}
 	if len(t.passed) == 0 {
@@ -137,13 +168,17 @@ func (t *tally) endPackage(e event) {
 }
 
 // findUnstarted adds a problem for each test that a tested directory declares, and that has not been started.
-func (t *tally) findUnstarted(root string) error {
-	module, err := modulePath(root)
+func (t *tally) findUnstarted(root string, onlySelected bool) error {
+	s, err := newSelector(root)
 	if err != nil {
 		return err
 	}
+	required := declaredTests
+	if onlySelected {
+		required = s.stagedTests
+	}
 	for _, pkg := range t.packages {
-		names, err := declaredTests(filepath.Join(root, strings.TrimPrefix(pkg, module)))
+		names, err := required(s.dirOf(pkg))
 		if err != nil {
 			return err
 		}

@@ -62,7 +62,7 @@ func TestOnlyATestWhoseStageHasNotComeMayBeSkipped(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			ok, err := check(strings.NewReader(in.String()), &out, root)
+			ok, err := check(strings.NewReader(in.String()), &out, root, false)
 			if err != nil || ok != c.ok || !strings.Contains(out.String(), c.want) {
 				t.Errorf("got %t, %v; want %t and %q in:\n%s", ok, err, c.ok, c.want, &out)
 			}
@@ -77,7 +77,7 @@ func TestRunWithoutAVerdictFails(t *testing.T) {
 		"no JSON":          passes + "ok  \tgyre/sim\n",
 		"a failed package": passes + `{"Action":"fail","Package":"none"}`,
 	} {
-		if ok, _ := check(strings.NewReader(events), &strings.Builder{}, "../../.."); ok {
+		if ok, _ := check(strings.NewReader(events), &strings.Builder{}, "../../..", false); ok {
 			t.Errorf("%s: the run counts as good", name)
 		}
 	}
