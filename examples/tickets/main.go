@@ -1,5 +1,5 @@
-// Tickets is a service that sells numbered tickets, and sometimes sells one twice. The tutorial for services finds the
-// bug and fixes it.
+// Tickets is a service that sells numbered tickets, and sometimes sells one twice. It has no scenario, so that
+// gyre init can write one.
 package main
 
 import (
