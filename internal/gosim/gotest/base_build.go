@@ -14,6 +14,7 @@ import (
 
 	"gyre/internal/cli"
 	"gyre/internal/gosim/gotest/build"
+	"gyre/internal/gosim/gotest/source"
 	"gyre/internal/gosim/overlay"
 )
 
@@ -131,7 +132,7 @@ func (b *baseVersion) writeIgnored(ctx context.Context, p *build.Package) (lacks
 		lacks = append(lacks, "git ignores "+cli.Few(missing)+", which go generate does not write")
 	}
 	if failure != nil {
-		lacks = append(lacks, build.FirstError(failure.Error()))
+		lacks = append(lacks, source.FirstError(failure.Error()))
 	}
 	return lacks
 }

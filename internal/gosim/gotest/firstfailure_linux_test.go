@@ -21,6 +21,7 @@ import (
 	"gyre/internal/gosim/gotest/investigate"
 	"gyre/internal/gosim/gotest/runner"
 	"gyre/internal/gosim/gotest/search"
+	"gyre/internal/gosim/gotest/source"
 	"gyre/internal/testkit/endtoend"
 )
 
@@ -134,7 +135,7 @@ func searchUntilFailure(b *testing.B, c *Config, test runner.Test) (a attempt) {
 	startCPU, start := cpuTime(), time.Now()
 	s.divertFailure = func(r *runner.FailedRun) {
 		if !a.failed {
-			a = attempt{true, build.FirstError(r.Outcome.Output), cpuTime() - startCPU, time.Since(start)}
+			a = attempt{true, source.FirstError(r.Outcome.Output), cpuTime() - startCPU, time.Since(start)}
 			cancel()
 		}
 	}
@@ -194,7 +195,7 @@ func repeatInOneProcess(b *testing.B, test runner.Test) attempt {
 		a.failed, a.message = lastRun >= *benchWait/2, "it hangs"
 	case !status.Signaled() && status.ExitStatus() != 0:
 		a.failed, a.message = true, cmp.Or(regexp.MustCompile(`(?m)^WARNING: DATA RACE`).FindString(output.String()),
-			build.FirstError(output.String()))
+			source.FirstError(output.String()))
 	}
 	return a
 }

@@ -66,7 +66,7 @@ func TestGeneratedCallsAreShrunkSavedAndReplayed(t *testing.T) {
 	})
 	// The plain tests must compile beside the constructors, and must not turn those into helpers.
 	for i, f := range r.Details {
-		check.Must(t, os.WriteFile(fmt.Sprint("pasted", i, "_test.go"), []byte(f.Failure.Reports.Calls.Test), 0o666))
+		check.Must(t, os.WriteFile(fmt.Sprint("pasted", i, "_test.go"), []byte(f.Failure.Described().Input.GoTest), 0o666))
 	}
 	if out, err := exec.Command("go", "test", "-run", "^$").CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
@@ -99,7 +99,7 @@ func TestMisuseIsNoFailureAndNoVerdict(t *testing.T) {
 	enterCopy(t, "desk.go", "desk_test.go")
 	r := searchCalls(t, Config{Count: 40, Run: "GoodTray"})
 	check.Equal(t, "outcome", r.Outcome(), cli.Holds)
-	n := r.Passed[0].Programs
+	n := r.Passed[0].Workload
 	check.Equal(t, "checked, compared, discarded", []bool{n.Checked > 0, n.Compared > 0, n.Discarded > 0},
 		[]bool{true, true, true})
 	check.Equal(t, "if all programs block", searchCalls(t, Config{Count: 4, Run: "Empty"}).Outcome(), cli.Inconclusive)
@@ -116,7 +116,7 @@ func TestGeneratedCallsAreNotBlamedForTheTimeOfDay(t *testing.T) {
 	enterCopy(t, "oven.go", "oven_test.go")
 	r := searchCalls(t, Config{Count: 200, Run: "Calendar"})
 	check.Equal(t, "findings", kindsOf(r), map[string]string{})
-	check.Equal(t, "results were compared", len(r.Passed) == 1 && r.Passed[0].Programs.Compared > 0, true)
+	check.Equal(t, "results were compared", len(r.Passed) == 1 && r.Passed[0].Workload.Compared > 0, true)
 }
 
 func TestRaceOfGeneratedCallsIsOneFindingWhateverTheMethods(t *testing.T) {
@@ -144,7 +144,7 @@ func TestTypesNeedNoTestAndReachNoFile(t *testing.T) {
 	r := searchCalls(t, Config{Count: 60, Types: true, Run: "Drawers|Shredder|Notepad"})
 	check.Equal(t, "findings", kindsOf(r), map[string]string{"Drawers": "new wrong results 2"})
 	check.Equal(t, "wrong results only warn", r.Outcome(), cli.Holds)
-	check.Equal(t, "the shredder has run", r.Passed[0].Programs.Checked > 0, true)
+	check.Equal(t, "the shredder has run", r.Passed[0].Workload.Checked > 0, true)
 	_, err = os.Stat(precious)
 	check.Must(t, err)
 	check.Equal(t, "a later run without --types", searchCalls(t, Config{Count: 1}).Outcome(), cli.Holds)

@@ -8,9 +8,11 @@
 //
 //	progress     tells the user what is going on
 //	source       finds and names the code at a position
+//	diagnose     turns the output of a run into symptoms
+//	workload     is all that the others know about a test whose input is generated
+//	generated    implements that for the methods of a type
 //	build        lists packages, selects tests and compiles them
 //	impact       decides which tests a change can affect
-//	diagnose     turns the output of a run into symptoms
 //	runner       runs one test under one schedule, and defines what a seed means
 //	triage       gives a test its first run, and tells bugs from artifacts of the simulation
 //	exhaustive   runs every interleaving of a test

@@ -104,7 +104,7 @@ func (s *subject) Unfinished() (problems []campaign.Problem) {
 		}
 	}
 	for _, t := range s.search.Skipped {
-		if isLeftOut := t.IsGuessed() && t.Reason == triage.HasNoCalls; t.Reason != triage.SkipsItself && !isLeftOut {
+		if isLeftOut := t.Package.OnlyTypes && t.Reason == triage.HasNoCalls; t.Reason != triage.SkipsItself && !isLeftOut {
 			problem := s.problem(t.Test, skipObstacles[t.Reason], t.Detail)
 			problem.Fails = strings.Join(t.Fails, "\n")
 			problems = append(problems, problem)
@@ -114,17 +114,8 @@ func (s *subject) Unfinished() (problems []campaign.Problem) {
 		if !t.IsReady() && !t.IsStopped() {
 			problems = append(problems, s.problem(t.Test, notReached, ""))
 		}
-		wasSearched := t.IsGenerated() && t.IsReady() && !t.IsStopped() && len(s.Files) == 0 && !s.ended
-		if n := s.search.ProgramsOf(t); wasSearched && n.Checked == 0 {
-			problems = append(problems, s.problem(t.Test, noCalls, fmt.Sprint(n.Discarded, " programs were discarded")))
-		}
 	}
-	if s.Types && !slices.ContainsFunc(s.search.Tests(), func(t *search.State) bool { return len(t.Methods) > 0 }) {
-		problems = append(problems, campaign.Problem{
-			Outcome: cli.Inconclusive, Name: strings.Join(s.Patterns, " "), Reason: "they have no type that --types can test",
-			Remedy: "Write a function Concurrent... for the types that are meant for concurrent use.",
-		})
-	}
+	problems = append(problems, s.withoutCalls()...)
 	for _, p := range s.listed {
 		if s.search.OwesPlainRun(p) && !slices.ContainsFunc(s.search.Tests(),
 			func(t *search.State) bool { return t.Package == p && !t.IsReady() }) {
@@ -135,6 +126,30 @@ func (s *subject) Unfinished() (problems []campaign.Problem) {
 		problems = append(problems, campaign.NoSeedInTime)
 	}
 	return slices.Concat(problems, s.problems, s.notTaken())
+}
+
+// withoutCalls returns the generated tests of which no input has run. With Config.Types the summary lists those, and it
+// is a problem only if there is no other.
+func (s *subject) withoutCalls() (problems []campaign.Problem) {
+	hasCalls := false
+	for _, t := range s.search.Tests() {
+		wasSearched := t.IsGenerated() && t.IsReady() && !t.IsStopped() && len(s.Files) == 0 && !s.ended
+		if n := t.Covered(); wasSearched && n.Checked == 0 {
+			problems = append(problems, s.problem(t.Test, noCalls, fmt.Sprint(n.Discarded, " programs were discarded")))
+		} else if len(n.Methods) > 0 {
+			hasCalls = true
+		}
+	}
+	switch {
+	case s.Types && hasCalls:
+		return nil
+	case s.Types && len(problems) == 0:
+		return []campaign.Problem{{
+			Outcome: cli.Inconclusive, Name: strings.Join(s.Patterns, " "), Reason: "they have no type that --types can test",
+			Remedy: "Write a function Concurrent... for the types that are meant for concurrent use.",
+		}}
+	}
+	return problems
 }
 
 // addUnclear notes that the search has reason to doubt that a test passes under go test.

@@ -132,11 +132,8 @@ func (s *subject) failuresOf(t *search.State, test runner.Test, r *runner.Failed
 		s.divertFailure(r)
 		return nil
 	}
-	// Two generated calls of which one lacks a lock race on each of its lines. One race that fails the run says it all.
-	hasRaceOfCalls := false
 	for _, sym := range r.Outcome.Symptoms {
-		isRaceOfCalls := test.IsGenerated() && sym.Cause.Kind == diagnose.KindRace && !r.Saved
-		isRepeated := sym.Consequence && sym.Name != r.Outcome.Symptom || isRaceOfCalls && hasRaceOfCalls
+		isRepeated := sym.Consequence && sym.Name != r.Outcome.Symptom
 		if isRepeated || !s.admits(test.Package, sym) {
 			continue
 		}
@@ -149,7 +146,6 @@ func (s *subject) failuresOf(t *search.State, test runner.Test, r *runner.Failed
 		}
 		failures = append(failures, f)
 		s.announceFailure(f)
-		hasRaceOfCalls = hasRaceOfCalls || isRaceOfCalls && s.campaign.Judge(f.Occurrence).Fails
 
 		// Each further run that hangs would take as long as the timeout, and a test that always fails has no more to show
 		// until it is fixed or accepted.
@@ -189,8 +185,8 @@ func (s *subject) occurrence(f *investigate.Failure, r *runner.FailedRun) findin
 	inTest := runner.Test{Package: f.Package, Name: source.TopLevel(sym.Test)}
 	return finding.Occurrence{
 		Cause: f.Cause(), Subject: s.nameOf(inTest), Summary: f.Summary(), Rank: f.Rank(), Delay: f.Delay(),
-		Note:      cmp.Or(restoredNote(f.Test), resultsNote(f)),
-		OnlyWarns: f.IsGuessed() && sym.Cause.Kind == diagnose.KindResults,
+		Note:      cmp.Or(restoredNote(f.Test), sym.Note),
+		OnlyWarns: sym.OnlyWarns,
 		Package:   f.Package.Dir, Scope: finding.Scope{Test: sym.Test, ByDefault: r.ByDefault}, UnderGoTest: r.UnderGoTest,
 		// Earlier releases had no finding for a test that always fails, unless it was certainly a concurrency bug.
 		BeyondLegacy: r.UnderGoTest && r.Constant && !r.Outcome.MayHangEverywhere(),
@@ -203,17 +199,6 @@ func restoredNote(t runner.Test) string {
 		return ""
 	}
 	return `it fails only with the time zone, the flags and the unset variables in the line "surroundings" of its file`
-}
-
-// resultsNote says what to do if the results of generated calls need not be those of a sequential order, or returns "".
-func resultsNote(f *investigate.Failure) string {
-	switch {
-	case f.Described().Cause.Kind != diagnose.KindResults:
-		return ""
-	case f.IsGuessed():
-		return "it only warns; to make it fail, add a function " + f.Name + " to a test file"
-	}
-	return "if that is intended, put //gyre:weak METHOD above " + f.Name
 }
 
 // nameOf returns the name of a test in the list of findings, which includes its package if there are several.
@@ -229,7 +214,7 @@ func (s *subject) nameOf(t runner.Test) string {
 //
 // It takes a failure of generated calls for one whose methods it has called concurrently too.
 func (s *subject) HasCause(_ context.Context, f *runFailure, cause finding.Cause) bool {
-	methods := f.Case.run.Outcome.Reports.Calls.ConcurrentMethods
+	methods := f.Case.run.Outcome.Described().Cause.Needs
 	isMissing := func(method string) bool { return !slices.Contains(methods, method) }
 	return cause.Notation != finding.OfCalls || !slices.ContainsFunc(cause.Needs, isMissing)
 }

@@ -18,7 +18,23 @@ type Reports struct {
 	Ticking  []string          // the IDs of those that timers have kept running while the test hung
 
 	Obstacles []Obstacle // in order
-	Calls     CallReports
+	Facts     []Fact     // in order
+}
+
+// A Fact is something that a test with a generated input tells its generator.
+type Fact struct {
+	Key, Value string
+	At         int // the offset in the output
+}
+
+// SplitAtFact returns the parts of the output of a process that each begin with a fact of the given key.
+func SplitAtFact(output, key string) []string {
+	marker := "\x00gyre: calls\t" + key + "\t"
+	parts := strings.Split(output, marker)[1:]
+	for i := range parts {
+		parts[i] = marker + parts[i]
+	}
+	return parts
 }
 
 // An Obstacle is the first attempt of a test to use something that is not simulated, or that it is refused offline.
@@ -87,7 +103,7 @@ func (r *Reports) add(kind string, fields []string, offset int) {
 		r.TestOf[fields[0]] = fields[1]
 	case kind == "calls" && len(fields) == 2:
 		value, _ := strconv.Unquote(fields[1]) // as for a failure
-		r.Calls.add(fields[0], value)
+		r.Facts = append(r.Facts, Fact{fields[0], value, offset})
 	case kind == "ticking":
 		r.Ticking = append(r.Ticking, fields[0])
 	case kind == "obstacle":

@@ -17,7 +17,7 @@ var DebugBuildFlags = []string{"gcflags", "ldflags", "mod", "modfile", "tags"}
 // printDebugCommand prints the command that opens a failure in a debugger. That needs a saved schedule, which a run in
 // real time does not have.
 func (c *Command) printDebugCommand(w io.Writer, f *investigate.Failure) {
-	if f.SavedTo == "" || f.RealTime || f.IsGuessed() {
+	if f.SavedTo == "" || f.RealTime || f.Package.OnlyTypes {
 		return
 	}
 	words := []string{"gyre", "debug"}

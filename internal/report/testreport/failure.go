@@ -52,7 +52,7 @@ func (c *Command) Failure(w io.Writer, f *investigate.Failure) {
 	}
 	printGoTest(w, f)
 	stacks := f.Stacks()
-	if f.Reports.Calls.Verdict != "" && !c.Verbose { // The table and the blocked goroutines have said it all.
+	if f.Cause().Notation == finding.OfCalls && !c.Verbose { // The table and the blocked goroutines have said it all.
 		stacks = nil
 	}
 	for i, s := range stacks {

@@ -13,11 +13,12 @@ import (
 	"gyre/internal/gosim/gotest/runner"
 	"gyre/internal/gosim/gotest/source"
 	"gyre/internal/gosim/gotest/triage"
+	"gyre/internal/gosim/gotest/workload"
 )
 
 // printGoTest prints the test that repeats the calls of a generated test without Gyre.
 func printGoTest(w io.Writer, f *investigate.Failure) {
-	if code := f.Reports.Calls.Test; code != "" && f.SameAs == "" {
+	if code := f.Described().Input.GoTest; code != "" && f.SameAs == "" {
 		fmt.Fprintln(w, "    This file repeats the calls under plain go test:")
 		fmt.Fprintf(w, "\n%s\n", source.Printable(code))
 	}
@@ -26,15 +27,15 @@ func printGoTest(w io.Writer, f *investigate.Failure) {
 // printGenerated says what the generated tests that have passed have covered, and what was left out.
 func printGenerated(w io.Writer, r *gotest.Result) {
 	for _, t := range r.Passed {
-		if n := t.Programs; t.IsGenerated() {
+		if n := t.Workload; t.IsGenerated() {
 			printLines(w, "%s: %s of %s, %d with their results compared; %d more discarded as misuse", t.Name,
-				cli.Plural(n.Checked, "program"), cli.Plural(len(t.Methods), "method"), n.Compared, n.Discarded)
+				cli.Plural(n.Checked, "program"), cli.Plural(len(n.Methods), "method"), n.Compared, n.Discarded)
 			printLeftOutMethods(w, t)
 		}
 	}
 	for _, f := range r.Details {
 		for _, t := range f.Tests {
-			if t.IsGenerated() && len(t.LeftOut) > 0 && f.State.Occurred() && isFirstFinding(r, f, t) {
+			if t.IsGenerated() && len(t.Workload.LeftOut) > 0 && f.State.Occurred() && isFirstFinding(r, f, t) {
 				printLines(w, "%s:", t.Name)
 				printLeftOutMethods(w, t)
 			}
@@ -52,25 +53,25 @@ func isFirstFinding(r *gotest.Result, f gotest.Finding, t runner.Test) bool {
 }
 
 func printLeftOutMethods(w io.Writer, t runner.Test) {
-	for _, reason := range t.LeftOut {
+	for _, reason := range t.Workload.LeftOut {
 		printLines(w, "  not called: %s", source.Printable(reason))
 	}
 }
 
 // printLeftOutTypes lists the types of a package that --types has not tested, by reason.
 func printLeftOutTypes(w io.Writer, r *gotest.Result, p gotest.PackageResult) {
-	leftOut := slices.Clone(p.LeftOutTypes)
+	leftOut := slices.Clone(p.Omissions)
 	for _, t := range r.Skipped {
-		if t.Package == p.Package && t.IsGuessed() && t.Reason == triage.HasNoCalls {
+		if t.Package == p.Package && p.OnlyTypes && t.Reason == triage.HasNoCalls {
 			name := strings.TrimPrefix(t.Name, generated.Prefix)
-			leftOut = append(leftOut, generated.LeftOut{Type: name, Reason: t.Detail, WantsConstructor: true})
+			leftOut = append(leftOut, workload.Omission{Type: name, Reason: t.Detail, Constructor: t.Name})
 		}
 	}
-	example := slices.IndexFunc(leftOut, func(l generated.LeftOut) bool { return l.WantsConstructor })
+	example := slices.IndexFunc(leftOut, func(l workload.Omission) bool { return l.Constructor != "" })
 	for rest := slices.Clone(leftOut); len(rest) > 0; {
 		reason := rest[0].Reason
 		var names []string
-		rest = slices.DeleteFunc(rest, func(l generated.LeftOut) bool {
+		rest = slices.DeleteFunc(rest, func(l workload.Omission) bool {
 			if l.Reason == reason {
 				names = append(names, p.Name+"."+l.Type)
 			}

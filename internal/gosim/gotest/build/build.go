@@ -19,6 +19,7 @@ import (
 	"gyre/internal/gosim/gotest/generated"
 	"gyre/internal/gosim/gotest/progress"
 	"gyre/internal/gosim/gotest/source"
+	"gyre/internal/gosim/gotest/workload"
 	"gyre/internal/gosim/overlay"
 )
 
@@ -57,10 +58,11 @@ type Package struct {
 	Subtests    map[string]string // for each selected test, the subtests to run, as in -run
 	OpensBubble map[string]bool   // the tests whose source suggests that they use testing/synctest
 
-	Generated    []generated.Test    // the tests whose calls Gyre generates; they are the last of TestNames
-	OnlyTypes    bool                // those are made from exported constructors, and replace the test files
-	LeftOutTypes []generated.LeftOut // the types that then get no test
-	overlaid     map[string]string   // the text of the files that they need, by path; empty for a file that must go
+	Generators map[string]workload.Generator // for the tests that have one, which are the last of TestNames
+	OnlyTypes  bool                          // those are made from exported types, and replace the test files
+	Omissions  []workload.Omission           // the types that then get no test
+	overlaid   map[string]string             // the text of the files that they need, by path; empty for one that must go
+	listed     generated.Listing             // this package and all others that go list has named
 
 	Binary       string // the test binary with the overlay; empty if it does not build
 	Err          error  // why it does not build
@@ -119,7 +121,7 @@ func At(ctx context.Context, c Config, dir, tempDir string) (*Package, error) {
 	c.Patterns, c.FullPaths, c.dir = []string{"."}, true, dir
 	packages, err := listPackages(ctx, &c)
 	if err != nil || len(packages) != 1 {
-		return nil, fmt.Errorf("its package cannot be listed: %s", FirstError(fmt.Sprint(err)))
+		return nil, fmt.Errorf("its package cannot be listed: %s", source.FirstError(fmt.Sprint(err)))
 	}
 	p := packages[0]
 	overlayFile, err := overlay.Cached()

@@ -11,48 +11,50 @@ import (
 	"strings"
 
 	"gyre/internal/gosim/gotest/generated"
+	"gyre/internal/gosim/gotest/workload"
 )
 
-// GeneratedTest returns the test of generated calls that has a name, or nil.
-func (p *Package) GeneratedTest(name string) *generated.Test {
-	if i := slices.IndexFunc(p.Generated, func(t generated.Test) bool { return t.Name == name }); i >= 0 {
-		return &p.Generated[i]
+// sources returns what package generated needs to know about a package in order to check its types.
+func (p *goListEntry) sources() generated.Sources {
+	return generated.Sources{
+		Name: p.Name, Dir: p.Dir, Module: p.Module.Path, Files: slices.Concat(p.GoFiles, p.CgoFiles), Imports: p.Imports,
+		ImportMap: p.ImportMap,
 	}
-	return nil
 }
 
-// findGenerated sets p.Generated and the files that the overlay needs for them, and returns their names. With types,
+// findGenerated sets p.Generators and the files that the overlay needs for them, and returns their names. With types,
 // those are made from exported constructors and replace the test files.
 func (p *Package) findGenerated(types bool) (names []string, err error) {
 	source := &generated.Package{Name: p.Name, Path: p.Path}
 	source.TestFiles, _ = parseFiles(p.TestFiles) // The compiler reports the errors.
-	p.Generated, err = source.Written()
-	if len(p.Generated) == 0 && !types {
+	tests, err := source.Written()
+	if len(tests) == 0 && !types {
 		return nil, err
 	}
 	// Few packages have such tests, so only now is the rest worth reading.
 	source.Files, _ = parseFiles(p.goFiles)
 	p.overlaid = map[string]string{}
 	if types {
-		p.Generated, p.LeftOutTypes = source.Guessed()
+		tests, p.Omissions = source.Guessed()
 		for _, file := range p.TestFiles {
 			p.overlaid[file] = ""
 		}
 		p.TestFiles, p.OnlyTypes, p.Rapid, p.Ginkgo, err = nil, true, false, false, nil
 	} else {
-		p.Generated, err = source.Written()
+		tests, err = source.Written()
 	}
-	for name, text := range source.TestFilesFor(p.Generated) {
+	for name, text := range source.TestFilesFor(tests) {
 		p.overlaid[filepath.Join(p.Dir, name)] = text
 	}
-	for _, t := range p.Generated {
-		names = append(names, t.Name)
+	p.Generators = map[string]workload.Generator{}
+	for _, t := range tests {
+		names, p.Generators[t.Name] = append(names, t.Name), t
 	}
 	return names, err
 }
 
 // HasTests reports whether the package has test files, or tests that need none.
-func (p *Package) HasTests() bool { return len(p.TestFiles)+len(p.Generated) > 0 }
+func (p *Package) HasTests() bool { return len(p.TestFiles)+len(p.Generators) > 0 }
 
 // WithGeneratedTests returns an overlay file that has the entries of overlayFile and the generated tests of the
 // packages. It stores what it writes in dir.

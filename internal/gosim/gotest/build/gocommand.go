@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"os/exec"
-	"regexp"
 	"strings"
 
 	"gyre/internal/cli"
@@ -39,16 +38,4 @@ func firstBuildError(err error) string {
 		}
 	}
 	return err.Error()
-}
-
-var errorLine = regexp.MustCompile(`(?m)^\s+\S+\.go:\d+: .*|^(panic|fatal error): .*`)
-
-// FirstError returns the first line of a test's output that reports an error, or else its first line, cut to 150
-// characters.
-func FirstError(output string) string {
-	line := strings.TrimSpace(errorLine.FindString(output))
-	if line == "" {
-		line, _, _ = strings.Cut(strings.TrimSpace(output), "\n")
-	}
-	return source.Printable(fmt.Sprintf("%.150s", line))
 }

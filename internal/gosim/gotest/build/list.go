@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strings"
 
+	"gyre/internal/gosim/gotest/generated"
 	"gyre/internal/gosim/gotest/source"
 )
 
@@ -20,7 +21,7 @@ import (
 // to learn which of them import testing/synctest or a test framework.
 func listPackages(ctx context.Context, c *Config) ([]*Package, error) {
 	const fields = "-json=ImportPath,Dir,Match,ForTest,Imports,TestImports,XTestImports,TestGoFiles,XTestGoFiles,Module," +
-		"Name,GoFiles,IgnoredGoFiles,Error"
+		"Name,GoFiles,CgoFiles,ImportMap,IgnoredGoFiles,Error"
 	workDir, err := filepath.Abs(c.dir)
 	if err != nil {
 		return nil, err
@@ -34,7 +35,7 @@ func listPackages(ctx context.Context, c *Config) ([]*Package, error) {
 	patternIndex := map[*Package]int{} // the first of c.Patterns that matches the package
 	// synctest has testing/synctest and the packages that import it. All results share it while it is being filled.
 	synctest := map[string]bool{"testing/synctest": true}
-	frameworks := newFrameworkIndex()
+	frameworks, listed := newFrameworkIndex(), generated.Listing{}
 	for d := json.NewDecoder(bytes.NewReader(out)); ; {
 		var p goListEntry
 		if err := d.Decode(&p); errors.Is(err, io.EOF) {
@@ -46,6 +47,7 @@ func listPackages(ctx context.Context, c *Config) ([]*Package, error) {
 		if p.ForTest != "" { // a variant of a package that go list adds for tests
 			continue
 		}
+		listed[p.ImportPath] = p.sources()
 		if slices.Contains(p.Imports, "testing/synctest") {
 			synctest[p.ImportPath] = true
 		}
@@ -53,7 +55,7 @@ func listPackages(ctx context.Context, c *Config) ([]*Package, error) {
 			continue
 		}
 		pkg := p.toPackage(c, workDir)
-		pkg.synctest, pkg.frameworks, pkg.native.interrupted = synctest, frameworks, ctx.Done()
+		pkg.synctest, pkg.frameworks, pkg.listed, pkg.native.interrupted = synctest, frameworks, listed, ctx.Done()
 		patternIndex[pkg] = slices.Index(c.Patterns, p.Match[0])
 		packages = append(packages, pkg)
 	}
@@ -67,7 +69,8 @@ func listPackages(ctx context.Context, c *Config) ([]*Package, error) {
 type goListEntry struct {
 	ImportPath, Dir, ForTest           string
 	Name                               string
-	GoFiles, IgnoredGoFiles            []string
+	GoFiles, CgoFiles, IgnoredGoFiles  []string
+	ImportMap                          map[string]string
 	Error                              *struct{ Err string }
 	Match                              []string
 	Imports, TestGoFiles, XTestGoFiles []string

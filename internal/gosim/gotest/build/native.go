@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync"
 
+	"gyre/internal/gosim/gotest/source"
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/gosim/sandbox"
 )
@@ -46,7 +47,7 @@ func (p *Package) Native() (string, error) {
 		var out bytes.Buffer
 		c.Stdout, c.Stderr = &out, &out
 		if err := runUntil(c, o.interrupted); err != nil {
-			o.err = fmt.Errorf("go test cannot build it: %s", cmp.Or(FirstError(out.String()), err.Error()))
+			o.err = fmt.Errorf("go test cannot build it: %s", cmp.Or(source.FirstError(out.String()), err.Error()))
 		}
 	})
 	return o.file, o.err

@@ -4,7 +4,6 @@ import (
 	"strings"
 	"testing"
 
-	"gyre/internal/gosim/gotest/build"
 	"gyre/internal/gosim/gotest/source"
 	"gyre/internal/gosim/overlay"
 )
@@ -26,7 +25,7 @@ func parseSteps(lines ...string) (steps []overlay.Step) {
 
 // TestLockInversions checks which traces that nest two locks are reported as a possible deadlock.
 func TestLockInversions(t *testing.T) {
-	p := &build.Package{Tree: source.Tree{Path: "example.com/m", ModuleDir: "/m", Dir: "/m"}}
+	p := &source.Tree{Path: "example.com/m", ModuleDir: "/m", Dir: "/m"}
 	for name, of := range map[string]struct {
 		steps []overlay.Step
 		want  int
@@ -51,7 +50,7 @@ func TestLockInversions(t *testing.T) {
 				of.steps[i].At[k] = strings.Replace(at, "/m/..", "/lib", 1)
 			}
 		}
-		if got := LockInversions(&p.Tree, of.steps); len(got) != of.want {
+		if got := LockInversions(p, of.steps); len(got) != of.want {
 			t.Errorf("%s: %v", name, got)
 		}
 	}

@@ -22,6 +22,8 @@ type Test struct {
 	Ginkgo       bool     // it is a Ginkgo suite
 	DetectsRaces bool     // it is built with the race detector
 	Obstructed   bool     // its symptoms do not count if they are Obstructed
+	// Revise, unless it is nil, may change the symptoms of a run, its Output and Unfit. It is called for each run.
+	Revise func(Test, *Outcome)
 }
 
 // runs reports whether the test or subtest with the given name belongs to t, and not to the tests that prepare it.
@@ -57,6 +59,7 @@ type Outcome struct {
 	// the first. It is empty if the run did not fail.
 	Symptom string
 
+	Unfit      string // why the input that the test was given cannot show its failure any more
 	Verbose    string // Output with the lines that -test.v adds
 	Notes      []Note // Record.Missing, classified
 	Refused    string // what the process was refused because it ran offline, or empty
@@ -77,6 +80,7 @@ func (t Test) Outcome(output string, err error) Outcome {
 	output, reports := overlay.CutReports(output)
 	o := Outcome{Output: verboseLine.removeLines(output), Verbose: output, Refused: refused, Reports: reports}
 	if err == nil || t.onlyEarlierFailed(&o) && ExitedByItself(err) {
+		t.revise(&o)
 		return o
 	}
 	o.Failed, o.Diagnosis = true, diagnose(output, &reports)
@@ -98,12 +102,23 @@ func (t Test) Outcome(output string, err error) Outcome {
 			return Outcome{Output: o.Output, Verbose: output, Reports: reports}
 		}
 	}
+	t.revise(&o)
+	if !o.Failed {
+		return o
+	}
 	// Runs are compared by one symptom: the one under investigation (t.focus) if it is present, or else the first.
 	o.Symptom = o.Symptoms[0].Name
 	if slices.ContainsFunc(o.Symptoms, func(s Symptom) bool { return s.Name == t.Focus }) {
 		o.Symptom = t.Focus
 	}
 	return o
+}
+
+func (t Test) revise(o *Outcome) {
+	if t.Revise != nil {
+		t.Revise(t, o)
+		o.Dismiss(func(Symptom) bool { return false })
+	}
 }
 
 // ExitedByItself reports whether a process that ended with err ran to its end, successfully or not.

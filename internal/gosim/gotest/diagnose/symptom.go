@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"gyre/internal/finding"
-	"gyre/internal/gosim/gotest/build"
 	"gyre/internal/gosim/gotest/source"
 	"gyre/internal/gosim/overlay"
 )
@@ -29,6 +28,12 @@ type Symptom struct {
 	Consequence bool
 	// Obstructed means that it may be due to an earlier attempt to use something that Gyre does not offer.
 	Obstructed bool
+
+	// These are set by Test.Revise.
+	Input     Input
+	OnlyWarns bool     // see finding.Occurrence
+	Note      string   // likewise
+	Deciding  []string // what it shares with the other symptoms of its bug, if that is known without an explanation
 
 	specReport string // what Ginkgo has printed about the spec that has failed
 	raceReport string // what the race detector has printed about it
@@ -86,9 +91,7 @@ func (t Test) newSymptom(kind, test, message string, stacks ...[]string) Symptom
 // symptomsOf returns the distinct symptoms of a failed run, of which there is at least one. What has ended the process
 // comes first, unless it is a consequence.
 func (t Test) symptomsOf(o *Outcome) (all []Symptom) {
-	switch verdict := o.Reports.Calls.Verdict; {
-	case verdict != "":
-		all = append(all, t.callsSymptom(verdict, o))
+	switch {
 	case o.Stopped():
 		all = append(all, t.newSymptom(KindHang, "", "Gyre stopped the test: "+o.StopReason.Error()))
 	case o.Crash != NoCrash:
@@ -98,9 +101,6 @@ func (t Test) symptomsOf(o *Outcome) (all []Symptom) {
 		all = append(all, t.ginkgoSymptoms(o)...)
 	}
 	checks := t.checkSymptoms(o)
-	if o.Reports.Calls.Verdict != "" { // Package calls has failed the test for that.
-		checks = slices.DeleteFunc(checks, func(s Symptom) bool { return s.At == "" })
-	}
 	markObstructed(all, o, len(o.Reports.Failures))
 	all = append(all, checks...)
 	if len(checks) > 0 && !o.Stopped() && t.hangsInCleanup(o) {
@@ -122,21 +122,6 @@ func (t Test) symptomsOf(o *Outcome) (all []Symptom) {
 		seen[s.Name] = true
 		return repeated
 	})
-}
-
-// callsSymptom returns the symptom of a generated test whose calls do what no sequential order does. Only shrinking
-// tells which methods it needs.
-func (t Test) callsSymptom(verdict string, o *Outcome) Symptom {
-	kind := KindResults
-	if o.Crash != NoCrash {
-		kind = map[bool]string{false: KindDeadlock, true: KindLeak}[strings.Contains(verdict, "left behind")]
-	}
-	s := t.newSymptom(kind, "", verdict)
-	s.Cause.Notation = finding.OfCalls
-	if kind == KindResults {
-		s.Rank = finding.Violation
-	}
-	return s
 }
 
 // markObstructed sets Obstructed for symptoms that have come after so many failed checks of the run. An obstacle
@@ -216,7 +201,7 @@ func (t Test) checkSymptom(f overlay.TestFailure) Symptom {
 // after a call of os.Exit.
 func (t Test) guessSymptom(o *Outcome) Symptom {
 	if o.ExitErr == nil {
-		return t.newSymptom(KindFailure, "", cmp.Or(exampleOutput(o.Output), build.FirstError(o.Output), "the test fails"))
+		return t.newSymptom(KindFailure, "", cmp.Or(exampleOutput(o.Output), source.FirstError(o.Output), "the test fails"))
 	}
 	message := strings.TrimSuffix("the test process ended: "+o.ExitErr.Error()+": "+lastLine(o.Output), ": ")
 	return t.newSymptom(KindFailure, "", message)
@@ -370,32 +355,12 @@ func (t Test) raceSymptoms(o *Outcome) (all []Symptom) {
 	for i, accesses := range parseRaceReports(o.Output) {
 		s := t.newSymptom(KindRace, test, KindRace, accesses[0], accesses[1])
 		s.raceReport = texts[i]
-		if o.Reports.Calls.Program != "" {
-			s = t.asRaceOfCalls(s)
-		}
 		if len(s.stacks) > 1 && s.stacks[1][0] != s.At {
 			s.Message += " with " + t.Package.DisplayPath(s.stacks[1][0])
 		}
 		all = append(all, s)
 	}
 	return all
-}
-
-// asRaceOfCalls identifies a data race of generated calls by its accesses alone, since many methods may lead to them.
-// If the detector names no line of the package, only the methods tell it from another.
-func (t Test) asRaceOfCalls(s Symptom) Symptom {
-	var accesses [][]string
-	for _, stack := range s.stacks {
-		accesses = append(accesses, stack[:1])
-	}
-	short := t.newSymptom(KindRace, s.Test, KindRace, accesses...)
-	s.Name, s.Cause = short.Name, short.Cause
-	if len(accesses) == 0 {
-		s.Cause.Notation = finding.OfCalls
-		s.Message += " in the standard library, as when WaitGroup.Add runs during Wait"
-		s.Name = s.Cause.Symptom() + " in " + s.Test
-	}
-	return s
 }
 
 // WithoutOtherRaces returns the output of a run without the reports of the race detector, except the first one about s.

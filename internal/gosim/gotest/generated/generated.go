@@ -33,13 +33,19 @@ type Test struct {
 	Imports      []string
 
 	external bool // its constructor is in the package whose name ends in _test
+	guessed  bool // nobody has written a constructor for it
+
+	history
 }
 
-// A LeftOut is a type that gets no test.
-type LeftOut struct {
-	Type, Reason string
-	// WantsConstructor means that the type is meant for concurrent use, so that a function of the tests should return it.
-	WantsConstructor bool
+// A Listing has the sources of packages, by their import paths.
+type Listing map[string]Sources
+
+// Sources is what go list says about a package.
+type Sources struct {
+	Name, Dir, Module string
+	Files, Imports    []string
+	ImportMap         map[string]string
 }
 
 // A Package is the source of a package, parsed with its comments.
@@ -70,7 +76,7 @@ func Library(goroot string) map[string]string {
 }
 
 // TestFilesFor returns the files that add tests to p, by their names. They are valid in every version of the language.
-func (p *Package) TestFilesFor(tests []Test) map[string]string {
+func (p *Package) TestFilesFor(tests []*Test) map[string]string {
 	files := map[string]string{}
 	for _, t := range tests {
 		name, packageName, importPath := "gyre_generated_test.go", p.Name, p.Path

@@ -103,7 +103,7 @@ func (*Odd[T]) Do()`)}
 		got = append(got, fmt.Sprint(test.Constructors, slices.Concat(test.SetupOnly, test.Options)))
 	}
 	for _, l := range leftOut {
-		got = append(got, fmt.Sprintf("%s %t %.12s", l.Type, l.WantsConstructor, l.Reason))
+		got = append(got, fmt.Sprintf("%s %t %.12s", l.Type, l.Constructor != "", l.Reason))
 	}
 	check.Equal(t, "types", got, []string{
 		"[NewClaimed NewClaimedWithSize] []", "[NewSet] []", "[NewSharded[int, float64]] [SetHasher]",

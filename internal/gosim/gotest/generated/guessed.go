@@ -7,6 +7,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"gyre/internal/gosim/gotest/workload"
 )
 
 // A declaration is a type of the package.
@@ -23,7 +25,7 @@ type guesser struct {
 
 // Guessed returns a test for each exported type that is meant for concurrent use and has an exported constructor, and
 // the other exported types that have methods.
-func (p *Package) Guessed() (tests []Test, leftOut []LeftOut) {
+func (p *Package) Guessed() (tests []*Test, leftOut []workload.Omission) {
 	g := guesser{p, map[string]declaration{}}
 	for _, f := range p.Files {
 		for _, d := range f.Decls {
@@ -33,7 +35,7 @@ func (p *Package) Guessed() (tests []Test, leftOut []LeftOut) {
 	written, _ := p.Written() // A wrong directive matters only when those run.
 	for _, name := range slices.Sorted(maps.Keys(g.types)) {
 		constructors, lacksArguments := g.constructorsOf(name)
-		left := LeftOut{Type: name, WantsConstructor: true}
+		left := workload.Omission{Type: name, Constructor: "func " + Prefix + name + "(t *testing.T) *" + name}
 		hasMethods := slices.ContainsFunc(append(g.embeddedIn(name), name), func(typ string) bool {
 			return slices.ContainsFunc(p.methodsOf(typ), func(fn *ast.FuncDecl) bool { return fn.Name.IsExported() })
 		})
@@ -42,12 +44,12 @@ func (p *Package) Guessed() (tests []Test, leftOut []LeftOut) {
 		case !ast.IsExported(name) || !hasMethods && (!isInterface || len(constructors) == 0):
 			continue
 		case says(deniesSafety, g.types[name].doc):
-			left = LeftOut{Type: name, Reason: "its documentation rules out concurrent use"}
+			left = workload.Omission{Type: name, Reason: "its documentation rules out concurrent use"}
 		case !g.isConcurrent(name, constructors):
 			const reason = "it has no lock, atomic or channel, and does not claim to be safe for concurrent use"
-			left = LeftOut{Type: name, Reason: reason}
-		case slices.ContainsFunc(written, func(t Test) bool { return t.Name == Prefix+name }):
-			left = LeftOut{Type: name, Reason: "it has " + Prefix + name + ", which runs without --types"}
+			left = workload.Omission{Type: name, Reason: reason}
+		case slices.ContainsFunc(written, func(t *Test) bool { return t.Name == Prefix+name }):
+			left = workload.Omission{Type: name, Reason: "it has " + Prefix + name + ", which runs without --types"}
 		case len(constructors) > 0:
 			tests = append(tests, g.testOf(name, constructors))
 			continue
@@ -228,8 +230,8 @@ func (g guesser) synchronizes(typ string, visited map[string]bool) (found bool) 
 	return found
 }
 
-func (g guesser) testOf(typ string, constructors []constructor) Test {
-	t := Test{Name: Prefix + typ, Options: g.options()}
+func (g guesser) testOf(typ string, constructors []constructor) *Test {
+	t := &Test{Name: Prefix + typ, Options: g.options(), guessed: true}
 	t.Skip, t.Serial = g.unsafeMethods(typ)
 	for _, c := range constructors {
 		t.Constructors = append(t.Constructors, c.expression)

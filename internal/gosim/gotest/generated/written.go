@@ -18,13 +18,13 @@ import (
 //	func ConcurrentCache(t *testing.T) *Cache
 //
 // in the test files. One that other code mentions is a helper, and no test. The error is about a directive.
-func (p *Package) Written() (tests []Test, err error) {
+func (p *Package) Written() (tests []*Test, err error) {
 	for _, f := range p.TestFiles {
 		for _, fn := range functionsOf(f) {
 			if !isWrittenConstructor(fn) || p.isMentioned(fn, f.Name.Name != p.Name) {
 				continue
 			}
-			t := Test{
+			t := &Test{
 				Name: fn.Name.Name, Constructors: []string{fn.Name.Name}, Options: p.options(),
 				external: f.Name.Name != p.Name,
 			}

@@ -27,6 +27,7 @@ import (
 
 	"gyre/internal/gitbase"
 	"gyre/internal/gosim/gotest/build"
+	"gyre/internal/gosim/gotest/source"
 )
 
 // An Impact is what a change can do to the tests of one package. The zero value says that it can affect all of them.
@@ -47,7 +48,7 @@ func Of(ctx context.Context, base *gitbase.Base, change *gitbase.Change, package
 	before, after, err := listVersions(ctx, base, packages)
 	for i, p := range packages {
 		if err != nil || ctx.Err() != nil {
-			impacts[i].Reason = build.FirstError(errors.Join(err, ctx.Err()).Error())
+			impacts[i].Reason = source.FirstError(errors.Join(err, ctx.Err()).Error())
 			continue
 		}
 		impacts[i] = impactOn(p, before[p.Path+".test"], after[p.Path+".test"], change)
@@ -113,7 +114,7 @@ func impactOn(p *build.Package, before, after *pkg, change *gitbase.Change) Impa
 	}
 	harmful := effectsOf(change)
 	if err := errors.Join(old.compareWith(current, harmful), current.compareWith(old, harmful)); err != nil {
-		return Impact{Reason: build.FirstError(err.Error())}
+		return Impact{Reason: source.FirstError(err.Error())}
 	}
 	oldSetup, setup := old.setUp(), current.setUp()
 	if oldSetup.affected || setup.affected || !slices.Equal(oldSetup.initOrder(), setup.initOrder()) {
@@ -122,7 +123,7 @@ func impactOn(p *build.Package, before, after *pkg, change *gitbase.Change) Impa
 	var impact Impact
 	for _, name := range p.Selected {
 		// Generated calls come from reflection and from files that the go command does not list.
-		if p.GeneratedTest(name) == nil && !setup.affects(name) && !oldSetup.affects(name) {
+		if p.Generators[name] == nil && !setup.affects(name) && !oldSetup.affects(name) {
 			impact.Unaffected = append(impact.Unaffected, name)
 		}
 	}

@@ -1,7 +1,6 @@
 package investigate
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"regexp"
@@ -21,11 +20,7 @@ var ginkgoProgress = regexp.MustCompile(`(?m)^[•S-]+\n+`)
 // Messages returns what the test printed, without tracebacks and without its own "--- FAIL" line. Of a Ginkgo suite it
 // returns only the reports of the failed specs. If the output does not say why the process ended, a last line does.
 func (f *Failure) Messages() string {
-	shown := f.Described()
-	if f.IsGenerated() { // RacingAccesses has the top of the detector's stacks, and the rest is Gyre's own code.
-		shown = diagnose.Symptom{}
-	}
-	text, _ := diagnose.SplitStacks(shown.WithoutOtherRaces(f.Output))
+	text, _ := diagnose.SplitStacks(f.Described().WithoutOtherRaces(f.Output))
 	text = source.Printable(diagnose.RapidMessage(f.Target().UnprintedMessages(&f.Outcome) + text))
 	if len(f.Outcome.Switches) > 0 {
 		text = diagnose.WithoutRapidsAdvice(text)
@@ -39,8 +34,8 @@ func (f *Failure) Messages() string {
 	header := regexp.MustCompile(`(?m)^--- FAIL: ` + regexp.QuoteMeta(f.Name) + `( \(.*\))?\n`)
 	text = strings.TrimSuffix("\n"+header.ReplaceAllString(text+"\n", ""), "\nFAIL\n")
 	text = strings.TrimRight(f.Package.RewritePaths(text), " \n")
-	if calls := f.Reports.Calls; calls.Program != "" {
-		text = withCalls(text, calls, f.Described())
+	if input := f.Described().Input.Description; input != "" {
+		text += strings.ReplaceAll("\n"+input, "\n", "\n    ")
 	}
 	switch {
 	case f.StopReason != nil:
@@ -49,30 +44,6 @@ func (f *Failure) Messages() string {
 		text += fmt.Sprintf("\n    The test process ended: %v.", f.ExitErr)
 	}
 	return strings.TrimLeft(text, "\n")
-}
-
-// raceNotice matches the line with which package testing fails a test that has had a data race.
-var raceNotice = regexp.MustCompile(`\n *testing\.go:\d+: race detected during execution of test`)
-
-// withCalls adds the program of a generated test to its messages.
-func withCalls(messages string, calls overlay.CallReports, symptom diagnose.Symptom) string {
-	messages = raceNotice.ReplaceAllString(messages, "")
-	if symptom.Cause.Kind == diagnose.KindRace {
-		what := symptom.Message
-		if symptom.At != "" { // The accesses follow.
-			what = diagnose.KindRace
-		}
-		return messages + "\n    " + what + ":" + indentedTable(calls)
-	}
-	if calls.Verdict != "" {
-		messages = strings.Replace(messages, "\nfatal error: deadlock: "+calls.Verdict, "", 1)
-		messages += "\n    " + calls.Verdict + ":"
-	}
-	return messages + indentedTable(calls)
-}
-
-func indentedTable(calls overlay.CallReports) string {
-	return strings.ReplaceAll("\n"+source.Printable(cmp.Or(calls.Table, calls.Program)), "\n", "\n    ")
 }
 
 // Stacks returns the tracebacks that the test printed. Goroutines with equal tracebacks share one entry.

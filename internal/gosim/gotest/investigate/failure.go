@@ -61,9 +61,6 @@ func (f *Failure) Cause() finding.Cause {
 	if f.Rank() == finding.Timing && !f.DemandsParallelism() {
 		cause.Needs = []string{finding.NeedsDelay}
 	}
-	if cause.Notation == finding.OfCalls {
-		cause.Needs = f.Reports.Calls.ConcurrentMethods
-	}
 	return cause
 }
 
@@ -92,6 +89,9 @@ func (f *Failure) Delay() time.Duration {
 // DecidingOperations returns the operations whose order decides the failure, or nil if they are not known. Each is
 // named by its stack, without the lines of the tests if it is in the code under test.
 func (f *Failure) DecidingOperations() (operations []string) {
+	if known := f.Described().Deciding; known != nil {
+		return known
+	}
 	var stacks [][]string
 	if race, ok := f.RaceAt(f.Described()); ok {
 		for _, stack := range race.Stacks() {
@@ -145,9 +145,6 @@ func (f *Failure) Site() (file string, line int) {
 // Summary describes the failure in one line.
 func (f *Failure) Summary() string {
 	message := fmt.Sprintf("%.150s", source.Printable(f.Package.RewritePaths(f.Described().Message)))
-	if cause := f.Cause(); cause.Notation == finding.OfCalls && f.Input.Calls != "" {
-		return strings.Join(cause.Needs, ", ") + ": " + message
-	}
 	if file, line := f.Site(); file != "" {
 		return fmt.Sprintf("%s:%d: %s", file, line, message)
 	}

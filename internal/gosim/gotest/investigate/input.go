@@ -15,7 +15,7 @@ func withSmallestInput(
 	s := &inputSearch{w: w, test: t, run: r, outOfTime: outOfTime, tried: map[runner.Input]bool{}}
 	switch {
 	case r.Saved && t.Input != runner.Input{}:
-	case r.Outcome.Reports.Calls.Program != "":
+	case r.Outcome.Described().Input.Text != "":
 		s.shrinkCalls()
 	case r.Outcome.Described().IsOfRapid() && len(r.Outcome.Switches) > 0:
 		s.shrinkRapid()
@@ -90,7 +90,7 @@ const mostInputSeeds, leastInputSeeds, inputSeedsFactor = 1000, 25, 6
 // shrinkCalls shrinks the program of a generated test, which itself proposes the simpler ones.
 func (s *inputSearch) shrinkCalls() {
 	s.seeds = mostInputSeeds
-	whole := runner.Input{Calls: s.run.Outcome.Reports.Calls.Program}
+	whole := runner.Input{Calls: s.run.Outcome.Described().Input.Text}
 	try := s.try
 	shrunk := try(whole)
 	if !shrunk {
@@ -99,7 +99,7 @@ func (s *inputSearch) shrinkCalls() {
 	}
 	for shrunk {
 		shrunk = false
-		for _, smaller := range s.run.Outcome.Reports.Calls.Smaller {
+		for _, smaller := range s.run.Outcome.Described().Input.Smaller {
 			shrunk = shrunk || try(runner.Input{Calls: smaller})
 		}
 	}

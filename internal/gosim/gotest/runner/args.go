@@ -116,8 +116,8 @@ func (t Test) Args(user []string) []string {
 	if t.Package.Rapid && t.rapidDir == "" {
 		args = append(args, "-rapid.nofailfile")
 	}
-	if t.Input.Calls != "" {
-		args = append(args, "-test.gyre.calls="+t.Input.Calls)
+	if g := t.generator(); g != nil {
+		args = append(args, g.Args(t.Input.Calls)...)
 	}
 	args = append(args, t.FocusOnSpecs(user)...)
 	if t.Package.Rapid && !t.RapidShrinks {

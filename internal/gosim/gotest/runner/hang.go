@@ -33,8 +33,8 @@ func WasCutShort(o *diagnose.Outcome) bool { return o.Failed && o.Uses.Has(overl
 
 // runProcess is runOnce, but does not take a run that was cut short for a hang without proof.
 func (w *Worker) runProcess(t Test, schedule overlay.RunConfig, args ...string) diagnose.Outcome {
-	if t.IsGenerated() {
-		return w.blameOnlyConcurrency(t, schedule, args)
+	if g := t.generator(); g != nil {
+		return g.Run(process{t, w}, t.Input.Calls, schedule, args...)
 	}
 	o := w.runOnce(t, schedule, args...)
 	if !WasCutShort(&o) || t.isPatient {

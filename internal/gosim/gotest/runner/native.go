@@ -9,6 +9,7 @@ import (
 
 	"gyre/internal/gosim/gotest/build"
 	"gyre/internal/gosim/gotest/diagnose"
+	"gyre/internal/gosim/gotest/source"
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/gosim/sandbox"
 )
@@ -49,9 +50,9 @@ func (w *Worker) RunUnderGoTest(t Test, timeout time.Duration) (nativeVerdict, s
 		return NativeUnknown, fmt.Sprintf("go test did not finish within %s; raise --timeout", timeout)
 	// Earlier tests cannot be added if they ran already, if only subtests are selected, or if there are none.
 	case t.After != "" || t.Sub != "" || t.EarlierTests() == "":
-		return NativeFails, build.FirstError(alone)
+		return NativeFails, source.FirstError(alone)
 	}
-	return w.runAfterEarlierTests(t, binary, build.FirstError(alone))
+	return w.runAfterEarlierTests(t, binary, source.FirstError(alone))
 }
 
 // RunTogetherUnderGoTest runs the tests of a group as plain go test would. The verdict is NativeFails if the process
@@ -77,7 +78,7 @@ func (w *Worker) RunTogetherUnderGoTest(t Test, timeout time.Duration) (nativeVe
 	case refused != "":
 		return NativeRefused, refused
 	}
-	return NativeFails, t.Package.RewritePaths(build.FirstError(output))
+	return NativeFails, t.Package.RewritePaths(source.FirstError(output))
 }
 
 // runAfterEarlierTests finds out whether a test that fails alone, with the message failure, passes in binary after the

@@ -22,7 +22,6 @@ type packageDir struct {
 	cpu                 atomic.Int64
 	steps               atomic.Uint64
 	hangs               sync.Map // the names of the symptoms that runProcess has proven
-	programs            sync.Map // the *generatedPrograms of each generated test, by its name
 }
 
 // LockDir waits until a test may run in the directory of a package; see packageDir.lock.

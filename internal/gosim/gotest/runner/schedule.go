@@ -47,9 +47,8 @@ func (t Test) SeededSchedule(seed uint64) overlay.RunConfig {
 		0, overlay.DelayGoroutines, 0, overlay.PauseProcess, overlay.DelayGoroutines | overlay.PauseProcess,
 	}
 	o.Modes |= overlay.PreemptAllSync | t.leakModes()
-	if t.IsGenerated() { // Its programs are short, and it would take a goroutine that is delayed for one that rests.
-		o.PreemptProb = [...]float64{0.2, 0.4, 0.6}[seed%3]
-		return o
+	if g := t.generator(); g != nil {
+		return g.Seeded(o)
 	}
 	o.Modes |= delays[seed/3%5]
 	return o
@@ -62,7 +61,7 @@ func (t Test) leakModes() overlay.Modes {
 	switch {
 	case t.IsGroup(): // the runs of each member alone check for leaks
 		return 0
-	case !t.WholeProcess, t.IsGenerated(): // Package synctest or package calls checks for leaks.
+	case !t.WholeProcess, t.IsGenerated(): // Package synctest or the generator checks for leaks.
 		return 0
 	// a usual leak waits for a lock
 	case slices.ContainsFunc(t.Leaked, func(l diagnose.Leak) bool { return l.Reason == diagnose.WaitLock }):

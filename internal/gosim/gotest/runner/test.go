@@ -10,6 +10,7 @@ import (
 	"gyre/internal/gosim/gotest/build"
 	"gyre/internal/gosim/gotest/diagnose"
 	"gyre/internal/gosim/gotest/source"
+	"gyre/internal/gosim/gotest/workload"
 	"gyre/internal/gosim/overlay"
 )
 
@@ -39,10 +40,7 @@ type Test struct {
 	Input    Input
 	rapidDir string // if it is set, the test runs there, and package rapid may write to it
 
-	// These describe a generated test.
-	Constructor      string   // the call that makes an instance
-	Methods, LeftOut []string // as in overlay.CallReports
-	Programs         overlay.ProgramCounts
+	Workload workload.Summary // see Covered
 
 	Setting *Setting // that in which a saved schedule has failed; nil for the one that the user has given
 
@@ -81,16 +79,16 @@ func TestsOf(p *build.Package) (tests []Test) {
 	}
 	for _, name := range p.Selected {
 		// A test that does not use testing/synctest has its whole process simulated.
-		wholeProcess := !p.OpensBubble[name] || p.GeneratedTest(name) != nil
+		wholeProcess := !p.OpensBubble[name] || p.Generators[name] != nil
 		tests = append(tests, Test{Package: p, Name: name, Sub: p.Subtests[name], WholeProcess: wholeProcess})
 	}
 	return tests
 }
 
 // IsRepeatable reports whether -test.count can run the test many times in one process, each time under a new schedule.
-// That excludes examples, fuzz tests, Ginkgo suites, and a test whose obstacle would end the process.
+// That excludes examples, fuzz tests, Ginkgo suites, generated tests, and a test whose obstacle would end the process.
 func (t Test) IsRepeatable() bool {
-	return (strings.HasPrefix(t.Name, "Test") || t.IsGenerated()) && !t.IsSuite() && !t.Obstructed
+	return strings.HasPrefix(t.Name, "Test") && !t.IsSuite() && !t.Obstructed
 }
 
 // IsSuite reports whether the test may run a Ginkgo suite.
@@ -112,10 +110,14 @@ func (t Test) Companions() []string {
 // Target describes t for reading its output.
 func (t Test) Target() diagnose.Test {
 	p := t.Package
-	return diagnose.Test{
+	target := diagnose.Test{
 		Package: &p.Tree, Name: t.Name, After: t.After, Together: t.Together, Plain: t.Plain, Focus: t.Focus,
 		Ginkgo: t.IsSuite() || t.IsGroup() && p.Ginkgo, DetectsRaces: p.DetectsRaces(), Obstructed: t.Obstructed,
 	}
+	if g := t.generator(); g != nil {
+		target.Revise = g.Revise
+	}
+	return target
 }
 
 // AsVictim returns a group under the name of the member that has failed in the run o.

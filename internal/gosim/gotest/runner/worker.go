@@ -169,7 +169,7 @@ func (w *Worker) testCommand(t Test, extraArgs ...string) (*exec.Cmd, *LimitedBu
 	c := exec.Command(t.Package.Binary, slices.Concat(args, s.Flags.Simulated(t), extraArgs, t.Args(s.Args))...)
 	c.Dir = cmp.Or(t.rapidDir, t.Package.Dir)
 	tempDir := w.resetTempDir()
-	if t.IsGuessed() { // It cannot see the package.
+	if t.Package.OnlyTypes { // It cannot see the package.
 		c.Dir = tempDir
 	}
 	if t.Input.Rapid != "" {
@@ -188,6 +188,9 @@ func (w *Worker) testCommand(t Test, extraArgs ...string) (*exec.Cmd, *LimitedBu
 	// Make the process record its coverage and, for the result cache, the inputs that it reads, if these are wanted.
 	w.Coverage.Attach(c, t.Package, w.Number)
 	cmp.Or(w.Inputs, t.Package.Inputs).Attach(c)
+	if g := t.generator(); g != nil {
+		g.Prepare(c)
+	}
 	return c, out
 }
 
@@ -217,6 +220,9 @@ func (w *Worker) RunCompiled(t Test, binary string, start time.Time, args ...str
 // If it is not clear that the run which has ended the process is a failure, it repeats that run alone. If that passes,
 // it goes on in a further process.
 func (w *Worker) RunInOneProcess(t Test, from, n uint64) (passed uint64, last diagnose.Outcome) {
+	if g := t.generator(); g != nil {
+		return g.RunSeeds(process{t, w}, t.Input.Calls, from, n)
+	}
 	for passed < n {
 		more, last, isUnclear := w.runBatch(t, from+passed, n-passed)
 		passed += more
@@ -231,15 +237,34 @@ func (w *Worker) RunInOneProcess(t Test, from, n uint64) (passed uint64, last di
 		if passed == n {
 			return passed, last
 		}
-		if !t.IsGenerated() { // Its IdleLimit is too tight.
-			t = t.Patient()
-		}
+		t = t.Patient() // Its IdleLimit is too tight.
 	}
 	return passed, last
 }
 
 // runBatch is RunInOneProcess with one process.
 func (w *Worker) runBatch(t Test, from, n uint64) (passed uint64, last diagnose.Outcome, isUnclear bool) {
+	output, err := w.executeBatch(t, from, n, "-test.failfast")
+	runs := w.Board.Runs()
+	for passed < uint64(len(runs)) && !runs[passed].Failed {
+		passed++
+	}
+	switch {
+	case passed == n:
+		last.Hash = runs[n-1].Hash
+	case errors.Is(err, errOutOfTime):
+		last.OutOfTime = true
+	case w.Board.Uses().Has(overlay.UsedAllIdles):
+		isUnclear = true
+	default:
+		last = t.Target().Outcome(output, err)
+	}
+	return passed, last, isUnclear
+}
+
+// executeBatch runs a process with n seeds and further arguments, and charges its cost. It returns the output, and the
+// error with which the process has ended.
+func (w *Worker) executeBatch(t Test, from, n uint64, args ...string) (string, error) {
 	var schedules []overlay.RunConfig
 	for seed := from; seed < from+n; seed++ {
 		o := t.SeededSchedule(seed)
@@ -249,39 +274,27 @@ func (w *Worker) runBatch(t Test, from, n uint64) (passed uint64, last diagnose.
 		}
 		schedules = append(schedules, o)
 	}
-	c, output := w.testCommand(t, "-test.failfast", "-test.count", fmt.Sprint(len(schedules)))
+	c, output := w.testCommand(t, append(args, "-test.count", fmt.Sprint(len(schedules)))...)
 	w.Board.AttachBatch(c, schedules)
 	const exclusive = false // other tests may use the package's directory meanwhile
 	_, unlock := w.Pool.LockDir(t.Package, exclusive)
 	err := w.supervise(t, c)
 	unlock()
 	// The process has written the result of each run to the shared memory.
-	runs := w.Board.Runs()
-	for passed < uint64(len(runs)) && !runs[passed].Failed {
-		w.Seen.Interleavings = append(w.Seen.Interleavings, Interleaving{from + passed, runs[passed].Interleaving})
-		passed++
+	started := uint64(1)
+	for i, run := range w.Board.Runs() {
+		started = uint64(i) + 1
+		if !run.Failed {
+			w.Seen.Interleavings = append(w.Seen.Interleavings, Interleaving{from + uint64(i), run.Interleaving})
+			started = min(started+1, n)
+		}
 	}
 	w.Seen.Choices |= w.Board.Choices()
 	// Charge the runs, including one that did not pass, to the budgets of the search.
-	started := min(passed+1, n)
 	w.Pool.Runs.Add(started)
 	w.chargeCPU(t.Package, c)
 	w.chargeSteps(t.Package, started)
-	switch {
-	case passed == n:
-		last.Hash = runs[n-1].Hash
-	case errors.Is(err, errOutOfTime):
-		last.OutOfTime = true
-	case w.Board.Uses().Has(overlay.UsedAllIdles), t.IsGenerated():
-		isUnclear = true
-	default:
-		last = t.Target().Outcome(output.String(), err)
-	}
-	if t.IsGenerated() {
-		_, reports := overlay.CutReports(output.String())
-		w.Pool.countPrograms(t, from, passed, reports.Calls.Counts)
-	}
-	return passed, last, isUnclear
+	return output.String(), err
 }
 
 // A test that cannot be simulated runs in real time, with the machine's clock, sockets and scheduler. A seed then only

@@ -215,8 +215,8 @@ func (f *follower) judgePass(s Saved, closest followedRun) Result {
 	switch {
 	case f.worker.OutOfTime():
 		result.Verdict = OutOfTime
-	case closest.outcome.Reports.Calls.Unfit != "":
-		result.Detail = source.Printable(closest.outcome.Reports.Calls.Unfit)
+	case closest.outcome.Unfit != "":
+		result.Detail = source.Printable(closest.outcome.Unfit)
 	case closest.outcome.Failed: // That may have cut the run short.
 		result.Detail = "the test fails in another way under it"
 	case !s.Anchored:

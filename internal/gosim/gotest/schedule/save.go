@@ -52,7 +52,7 @@ func numbered(f *Reproducer) Saved {
 		saved.Schedule = f.Original // Save the seed that generates the schedule instead.
 	}
 	saved.Sub, saved.Specs, saved.apart, saved.together = f.Test.Sub, f.Test.Specs, f.Test.Apart, f.Test.Together
-	saved.Input, saved.OfTypes = f.Test.Input, f.Test.IsGuessed()
+	saved.Input, saved.OfTypes = f.Test.Input, f.Test.IsGenerated() && f.Test.Package.OnlyTypes
 	if saved.process == processWhole {
 		saved.Start = runner.StartTime(saved.RunConfig())
 	}

@@ -144,7 +144,7 @@ func (s *Search) sampleReversals(
 // suitsRaceReversal reports whether the runs of the test can be recorded and varied. It must have completed a quick
 // first run, be still open for jobs, be repeatable in simulated time, and need no other test before it.
 func (t *State) suitsRaceReversal() bool {
-	return t.ready && t.quick && !t.closed.Load() && t.IsRepeatable() && !t.RealTime && t.After == "" && !t.IsGenerated()
+	return t.ready && t.quick && !t.closed.Load() && t.IsRepeatable() && !t.RealTime && t.After == ""
 }
 
 // confirmedRaceFailure replays the run that has just failed. It returns the failure, or nil if that does not recur or
@@ -198,7 +198,7 @@ func (s *Search) exhaustiveRuns(ctx context.Context) Round {
 	explore := func(t *State) *jobResult {
 		r := &jobResult{test: t.Test}
 		// A closed test has been skipped.
-		if t.closed.Load() || !t.IsRepeatable() || t.IsGenerated() {
+		if t.closed.Load() || !t.IsRepeatable() {
 			r.test.Exhaustive = &exhaustive.Result{Obstacle: errSeedsOnly}
 			return r
 		}

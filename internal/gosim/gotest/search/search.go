@@ -256,11 +256,6 @@ func (s *Search) runStages(ctx context.Context, deadline func() time.Time) {
 	s.propose(s.PlainRuns())
 }
 
-// ProgramsOf returns how many programs a generated test has had, in this search or in the one that the cache has.
-func (s *Search) ProgramsOf(t *State) overlay.ProgramCounts {
-	return cmp.Or(t.Programs, s.pool.Programs(t.Test))
-}
-
 // Conclude copies what the search has learned about each test into the fields that reports read, and completes the
 // coverage of the packages. No test may be running. It returns the number of runs.
 func (s *Search) Conclude() (runs uint64) {
@@ -268,7 +263,7 @@ func (s *Search) Conclude() (runs uint64) {
 		t.Test = t.Current()
 		t.Nondeterministic, t.Seeds, t.Took = t.nondeterministic.Load(), t.completed, t.took
 		t.Interleavings, t.Deterministic = max(t.Interleavings, t.distinct), s.NeedsNoSeeds(t) && !t.Unaffected
-		t.Programs = s.ProgramsOf(t)
+		t.Workload = t.Covered()
 	}
 	for range len(s.idle) {
 		w := <-s.idle

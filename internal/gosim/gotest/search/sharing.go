@@ -75,7 +75,7 @@ func (s *Search) nextJobKind(t *State) jobKind {
 // costs far more than its process.
 func (t *State) canBatch() bool {
 	isLight := t.quick && t.firstSteps < 10*t.processSteps()
-	isRepeatable := t.IsRepeatable() || t.IsGroup() // as each of its members is
+	isRepeatable := t.IsRepeatable() || t.IsGenerated() || t.IsGroup() // as each of its members is
 	return isLight && isRepeatable && t.After == "" && !t.Current().RealTime && !t.isolated.Load() &&
 		t.maxBatch() >= minBatch
 }
@@ -84,9 +84,6 @@ func (t *State) canBatch() bool {
 // of them, and at some point a new process is cheaper.
 func (t *State) maxBatch() uint64 {
 	const ownTimers, stepsPerTick = 3, 25 // the leak check itself sleeps
-	if t.IsGenerated() {                  // Many end their process early.
-		return batchAfterFailure
-	}
 	if t.LeftoverTicks <= ownTimers {
 		return overlay.RunsMax
 	}

@@ -36,7 +36,7 @@ type Separation struct {
 func (t *State) canJoinGroup() bool {
 	const maxSteps, maxTime = 1_000_000, time.Second / 2 // The steps decide, unless it only computes.
 	return t.ready && !t.closed.Load() && t.IsRepeatable() && isWhollySimulated(t.Test) &&
-		!t.IsGenerated() && t.After == "" && t.Sub == "" && t.firstSteps <= maxSteps && t.cpu <= maxTime
+		t.After == "" && t.Sub == "" && t.firstSteps <= maxSteps && t.cpu <= maxTime
 }
 
 // canRunWithAll reports whether a test takes part when all tests of its package run in one process. One that skips

@@ -140,3 +140,15 @@ func Printable(text string) string {
 	}
 	return b.String()
 }
+
+var errorLine = regexp.MustCompile(`(?m)^\s+\S+\.go:\d+: .*|^(panic|fatal error): .*`)
+
+// FirstError returns the first line of a test's output that reports an error, or else its first line, cut to 150
+// characters.
+func FirstError(output string) string {
+	line := strings.TrimSpace(errorLine.FindString(output))
+	if line == "" {
+		line, _, _ = strings.Cut(strings.TrimSpace(output), "\n")
+	}
+	return Printable(fmt.Sprintf("%.150s", line))
+}

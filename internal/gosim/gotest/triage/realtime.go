@@ -6,7 +6,6 @@ import (
 	"strings"
 	"time"
 
-	"gyre/internal/gosim/gotest/build"
 	"gyre/internal/gosim/gotest/diagnose"
 	"gyre/internal/gosim/gotest/runner"
 	"gyre/internal/gosim/gotest/source"
@@ -76,9 +75,9 @@ func SimulationProblem(o *diagnose.Outcome, t runner.Test) string {
 	case o.Stopped():
 		return o.StopReason.Error()
 	case o.ExitErr != nil && o.Crash == diagnose.NoCrash:
-		return strings.TrimSuffix(o.ExitErr.Error()+": "+build.FirstError(o.Output), ": ")
+		return strings.TrimSuffix(o.ExitErr.Error()+": "+source.FirstError(o.Output), ": ")
 	}
-	first := build.FirstError(o.Output)
+	first := source.FirstError(o.Output)
 	// The output of a suite begins with a banner, and a message of testify with an empty line.
 	if s := o.Described(); s.At != "" && o.Crash == diagnose.NoCrash && (t.IsSuite() || strings.HasSuffix(first, ":")) {
 		return source.Printable(fmt.Sprintf("%s: %.150s", t.Package.DisplayPath(s.At), s.Message))

@@ -65,7 +65,7 @@ type Runtime = struct {
 	TakeCleanups func(*testing.T) []func()
 	// Abort ends the process with the tracebacks of all goroutines.
 	Abort func(message string)
-	// Report passes a fact to gyre test; see overlay.CallReports.
+	// Report passes a fact to gyre test; see package generated.
 	Report func(key, value string)
 }
 
@@ -101,6 +101,7 @@ func Add(r Runtime, test Test) {
 		defer debug.SetMaxStack(debug.SetMaxStack(maxStack))
 		s := &subject{Test: test, Runtime: r, t: t, quiet: flag.Lookup("test.count").Value.String() != "1"}
 		s.leaveCrowdedProcess()
+		s.Report("run", "")
 		s.random = rand.New(rand.NewPCG(rand.Uint64(), 0))
 		s.inspect()
 		switch {
@@ -135,8 +136,22 @@ func (s *subject) say(key, value string) {
 	}
 }
 
+// beginProgram tells gyre test that the following facts are about another program.
+func (s *subject) beginProgram(origin, phase string) {
+	s.Report("next", origin)
+	s.phase = ""
+	s.enter(phase)
+}
+
+// enter tells gyre test whether the program is now run concurrently or in its orders.
+func (s *subject) enter(phase string) {
+	if phase != s.phase {
+		s.phase = phase
+		s.Report("phase", phase)
+	}
+}
+
 func (s *subject) reportSurvey() {
-	s.Report("constructor", s.constructor.text)
 	for _, m := range s.methods {
 		s.Report("method", m.name)
 	}
@@ -149,14 +164,15 @@ func (s *subject) reportSurvey() {
 func (s *subject) search() {
 	const wanted, maxTries, repetitions = 4, 24, 6
 	for checked, tries := 0, 0; checked < wanted && tries < maxTries && !s.t.Failed(); tries++ {
-		s.say("phase", "orders")
+		s.beginProgram("drawn", "orders")
 		o := s.newValidOracle(s.generate())
 		if o == nil {
-			s.Report("count", "discarded")
 			continue
 		}
 		checked++
-		s.Report("count", map[bool]string{false: "checked", true: "compared"}[o.mayCompare()])
+		if o.mayCompare() {
+			s.Report("compared", "yes")
+		}
 		s.say("program", o.program.String())
 		s.say("methods", o.program.concurrentMethods())
 		for i := 0; i < repetitions && !s.t.Failed() && !o.isMisuse; i++ {
@@ -179,13 +195,14 @@ func (s *subject) runGiven(text string) {
 		}
 		return
 	}
+	s.beginProgram("given", "concurrent")
 	if !s.quiet {
 		s.describe(p)
 	}
 	const awaitsLeaks = true
 	got := s.runConcurrently(p, awaitsLeaks)
 	if !got.hangs {
-		s.say("phase", "orders")
+		s.enter("orders")
 		if !o.runOrders(1) {
 			return
 		}
@@ -213,7 +230,7 @@ func (s *subject) conclude(o *oracle, got *outcome) {
 	case got.leaks && !o.leaks:
 		verdict = verdictLeak
 	case o.mayCompare() && !got.crossesRoundTime && !o.hasSeen(got):
-		s.say("phase", "orders")
+		s.enter("orders")
 		if wrong := o.compare(got); wrong != nil {
 			verdict, notes = verdictResults, wrong.notes
 			s.say("test", s.goTest(o.program, wrong.printed))
@@ -222,7 +239,7 @@ func (s *subject) conclude(o *oracle, got *outcome) {
 	if o.isMisuse {
 		return
 	}
-	s.say("phase", "concurrent")
+	s.enter("concurrent")
 	if verdict == "" {
 		return
 	}
@@ -231,9 +248,13 @@ func (s *subject) conclude(o *oracle, got *outcome) {
 		results[i] = strings.TrimSuffix(got.shown(i)+"  "+notes[i], "  ")
 	}
 	s.Report("verdict", verdict)
+	s.Report("kind", map[string]string{
+		verdictResults: "wrong results", verdictHang: "deadlock", verdictLeak: "goroutine leak",
+	}[verdict])
 	s.Report("table", o.program.table(results))
 	if verdict != verdictResults {
 		s.Abort("deadlock: " + verdict)
 	}
+	_ = flag.Set("test.failfast", "true") // Package testing has that flag.
 	s.t.Fail()
 }

@@ -108,7 +108,7 @@ func (e *execution) construct() reflect.Value {
 // runConcurrently lets the scheduler interleave the goroutines of p. With awaitsLeaks it is patient with goroutines
 // that are left behind.
 func (s *subject) runConcurrently(p program, awaitsLeaks bool) *outcome {
-	s.say("phase", "concurrent")
+	s.enter("concurrent")
 	s.Undisturbed(false)
 	defer s.Undisturbed(true)
 	e := &execution{subject: s, concurrent: true}

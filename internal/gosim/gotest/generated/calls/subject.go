@@ -17,6 +17,7 @@ type subject struct {
 	t      *testing.T
 	random *rand.Rand // for the programs; how many numbers others draw depends on the runs before
 	quiet  bool       // the process makes many runs
+	phase  string     // see enter
 
 	constructor     choice // it builds an instance
 	constructorType reflect.Type
