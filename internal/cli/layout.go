@@ -155,6 +155,19 @@ func Wrap(text string, width int) []string {
 	return lines
 }
 
+// WrapBelow lays out text that does not fit into its column of a table, on lines of its own. They begin at that column,
+// or at leftmost if only that keeps the text in one piece or leaves it enough room. Longer text is wrapped.
+func WrapBelow(text string, column, leftmost, width int) []string {
+	if n := utf8.RuneCountInString(text); column+n > width && (leftmost+n <= width || column > width/2) {
+		column = leftmost
+	}
+	lines := Wrap(text, width-column)
+	for i, line := range lines {
+		lines[i] = strings.Repeat(" ", column) + line
+	}
+	return lines
+}
+
 // Hang wraps a paragraph and indents all lines but the first.
 func Hang(text string, width, indent int) string {
 	return strings.Join(Wrap(text, max(width-indent, minWrapWidth)), "\n"+strings.Repeat(" ", indent)) + "\n"

@@ -7,11 +7,14 @@ const (
 	background = iota // a request or a log line on the way to the failure
 	milestone         // a fault, or the violation
 	deciding
+	numbered // The sentences refer to it, so it is never left out.
 )
 
 func (s *Step) weight() int {
 	switch {
-	case s.Decides || s.Number != 0:
+	case s.Number != 0:
+		return numbered
+	case s.Decides:
 		return deciding
 	case s.Kind == Fault || s.Kind == Violation:
 		return milestone

@@ -48,7 +48,7 @@ type Step struct {
 	Number int  `json:"number,omitempty"`
 	Kind   Kind `json:"kind"`
 	// Decides marks a step at which the failing and the passing run part, or that is the point of the explanation for
-	// another reason. Reports stress it, and drop it last. A step with a number counts as such a step.
+	// another reason. Reports stress it, and drop it last. A step with a number is stressed too, and never dropped.
 	Decides bool `json:"decides,omitempty"`
 	// At is the virtual time since the start of the run. JSON has it in nanoseconds.
 	At time.Duration `json:"at"`

@@ -12,58 +12,49 @@ import (
 	"gyre/internal/redact"
 )
 
-// MaxLines is the number of lines to which [Explanation.Lines] abridges an explanation.
+// MaxLines is the number of lines to which [Explanation.Lines] abridges an explanation, before long lines are wrapped.
 const MaxLines = 20
 
-// Limits that keep one long text from taking the room of all others.
 const (
-	minWidth      = 40
-	sentenceLines = 3  // of the summary or the condition
-	briefText     = 2  // lines of a step's text or note, in Lines
-	fullText      = 10 // the same in AllLines
-	minText       = 24 // columns that remain for a step's text
-	minSource     = 12 // columns below which a source line is not worth showing
-)
-
-const (
+	minWidth = 40
+	minText  = 24   // columns that remain for a step's text
+	maxText  = 4000 // characters of one text or line of source; only data or generated code has more
 	gap      = "  "
-	ellipsis = "..."
 )
 
-// Lines returns the explanation as at most [MaxLines] lines of text. None is wider than width, except the command for
-// the debugger, which must survive being pasted. The lines cannot control a terminal. A nil explanation has none.
+// Lines returns the explanation as text, without the steps and frames that matter least if there are more than fit on
+// [MaxLines] lines. What it shows is whole: a line that is wider than width is wrapped. Only a name, a position, a word
+// of source code and the command for the debugger can exceed the width, since they must survive being searched for or
+// pasted. The lines cannot control a terminal. A nil explanation has none.
 func (e *Explanation) Lines(width int) []string {
 	if e == nil {
 		return nil
 	}
 	short := e.clone()
-	for {
-		// Every step takes a line, so there is no use in laying out more of them than that.
-		if short.countSteps() <= MaxLines {
-			if lines := short.render(width, briefText); len(lines) <= MaxLines {
-				return lines
-			}
-		}
+	// Every step takes a line, so there is no use in laying out more of them than that.
+	for short.countSteps() > MaxLines || len(short.render(width, true)) > MaxLines {
 		if !short.abridge() {
-			return short.render(width, briefText)
+			break
 		}
 	}
+	return short.render(width, false)
 }
 
-// AllLines is like [Explanation.Lines], but leaves out no step or frame, and shortens only very long texts.
+// AllLines is like [Explanation.Lines], but leaves out no step or frame.
 func (e *Explanation) AllLines(width int) []string {
 	if e == nil {
 		return nil
 	}
-	return e.render(width, fullText)
+	return e.render(width, false)
 }
 
-// render lays out all steps, with at most textLines lines for the text of each.
-func (e *Explanation) render(width, textLines int) []string {
+// render lays out all steps. With firstLines it keeps only the first lines of each part, which count towards MaxLines.
+// So one long text does not take the room of other steps.
+func (e *Explanation) render(width int, firstLines bool) []string {
 	width = max(width, minWidth)
 	t := newTable(slices.Concat(e.Steps, e.passingSteps()), width)
-	t.textLines = textLines
-	lines := slices.Concat(sentence(e.Summary, len(e.Steps) > 0, width), t.rows(e.Steps))
+	t.firstLines = firstLines
+	lines := slices.Concat(t.sentence(e.Summary, len(e.Steps) > 0), t.rows(e.Steps))
 	if e.Repeats {
 		lines = append(lines, gap+"the cycle then repeats")
 	}
@@ -72,7 +63,7 @@ func (e *Explanation) render(width, textLines int) []string {
 	}
 	if p := e.Passing; p != nil {
 		steps := e.passingSteps()
-		lines = slices.Concat(lines, sentence(p.Condition, len(steps) > 0, width), t.rows(steps))
+		lines = slices.Concat(lines, t.sentence(p.Condition, len(steps) > 0), t.rows(steps))
 	}
 	if e.Debug != "" {
 		lines = append(lines, "Debug: "+cli.Printable(e.Debug))
@@ -91,24 +82,33 @@ func (e *Explanation) Text(indent string, width int) string {
 }
 
 // sentence wraps text, and ends it with a colon if steps follow and with a full stop otherwise.
-func sentence(text string, stepsFollow bool, width int) []string {
+func (t *table) sentence(text string, stepsFollow bool) []string {
 	text = strings.TrimRight(text, ".: ")
 	switch {
 	case text == "":
 		return nil
 	case stepsFollow:
-		return wrap(text+":", width, sentenceLines)
+		return t.counted(wrap(text+":", t.width), 3)
 	}
-	return wrap(text+".", width, sentenceLines)
+	return t.counted(wrap(text+".", t.width), 3)
+}
+
+// counted returns the lines of one part, or at most n of them if the table has only the first lines.
+func (t *table) counted(lines []string, n int) []string {
+	if t.firstLines {
+		return lines[:min(len(lines), n)]
+	}
+	return lines
 }
 
 // A table has the widths of the columns that the steps of both runs share. A column of width 0 is left out.
 type table struct {
+	width             int // of the whole table
 	number, time, who int
-	rest              int // what these three leave for a step's text or its frames
-	place             int // of the position beside a step's text
-	position, name    int // of the first two columns of a frame
-	textLines         int
+	rest              int  // what these three leave for a step's text or its frames
+	place             int  // of the position beside a step's text
+	position, name    int  // of the first two columns of a frame
+	firstLines        bool // see render
 
 	sharedNames map[string]bool // the base names that several files have
 }
@@ -140,21 +140,25 @@ func sharedNames(steps []Step) map[string]bool {
 }
 
 func newTable(steps []Step, width int) *table {
-	t := &table{sharedNames: sharedNames(steps)}
-	longestSource, needsNames := 0, false
+	t := &table{width: width, sharedNames: sharedNames(steps)}
+	longestSource, neededName := 0, 0
 	for i := range steps {
 		s := &steps[i]
 		if s.Number != 0 {
 			t.number = max(t.number, len(strconv.Itoa(s.Number)))
 		}
 		t.time = max(t.time, length(s.At.String()))
-		t.who = max(t.who, length(printable(s.Who())))
+		if who := length(printable(s.Who())); who <= width/3 { // A longer name gets a line of its own.
+			t.who = max(t.who, who)
+		}
 		for i, f := range s.Stack {
 			if showsFrames(s) {
 				t.position = max(t.position, length(printable(f.Position())))
 				t.name = max(t.name, length(printable(f.Function)))
 				longestSource = max(longestSource, length(printable(f.Source)))
-				needsNames = needsNames || !namesFunction(s.Actor, f) && !strings.HasPrefix(f.Function, "Test")
+				if !namesFunction(s.Actor, f) && !strings.HasPrefix(f.Function, "Test") {
+					neededName = max(neededName, length(printable(f.Function)))
+				}
 			} else if i == 0 {
 				t.place = max(t.place, length(t.shortPosition(f))) // The text needs the room more than a directory does.
 			}
@@ -164,14 +168,12 @@ func newTable(steps []Step, width int) *table {
 	if !slices.ContainsFunc(steps, func(s Step) bool { return s.At != steps[0].At || s.At != 0 && !showsFrames(&s) }) {
 		t.time = 0
 	}
-	const minRest = len(ellipsis) + 1
-	t.who = min(t.who, width/3, width-t.number-t.time-3*len(gap)-minRest)
-	t.rest = max(width-length(t.lead(new(Step))), minRest)
+	t.who = min(t.who, width-t.number-t.time-3*len(gap)-minText/2)
+	t.rest = width - length(t.lead(new(Step)))
 	t.place = min(t.place, t.rest-len(gap)-minText, t.rest/2)
-	t.position = min(t.position, t.rest*3/5)
-	t.name = min(t.name, t.rest/3)
-	if !needsNames && t.position+t.name+longestSource+2*len(gap) > t.rest { // The source needs the room more.
-		t.name = 0
+	// The source needs the room more than the names that the report has elsewhere: those of the test and of the actors.
+	if t.position+t.name+longestSource+2*len(gap) > t.rest {
+		t.name = neededName
 	}
 	return t
 }
@@ -196,8 +198,8 @@ func (t *table) lead(s *Step) string {
 	if t.time > 0 {
 		fmt.Fprintf(&b, "%-*s%s", t.time, s.At, gap)
 	}
-	if t.who > 0 {
-		fmt.Fprintf(&b, "%-*s%s", t.who, cut(printable(s.Who()), t.who), gap)
+	if who := printable(s.Who()); t.who > 0 || who != "" {
+		fmt.Fprintf(&b, "%-*s%s", max(t.who, 0), who, gap)
 	}
 	return b.String()
 }
@@ -205,11 +207,43 @@ func (t *table) lead(s *Step) string {
 func (t *table) rows(steps []Step) (lines []string) {
 	for i, s := range steps {
 		s.Stack = withoutKnownCallers(&s, steps[:i])
-		lead := t.lead(&s)
-		for _, line := range t.describe(&s) {
-			lines = append(lines, strings.TrimRight(lead+line, " "))
-			lead = strings.Repeat(" ", length(lead))
+		lead, indent := t.lead(&s), strings.Repeat(" ", t.width-t.rest)
+		if length(lead) > len(indent) {
+			if !t.firstLines {
+				lines = append(lines, strings.TrimRight(lead, " "))
+			}
+			lead = indent
 		}
+		for _, row := range t.describe(&s) {
+			lines = append(lines, t.counted(t.layOut(lead, row), 1)...)
+			lead = indent
+		}
+	}
+	return lines
+}
+
+// A row is what stands in the last column on one line: a text, or the cells of a frame.
+type row []cell
+
+// A cell is a part of a row, and the width of its column.
+type cell struct {
+	text  string
+	width int
+}
+
+// layOut puts the cells of a row side by side after lead. From the first one that does not fit, they go below.
+func (t *table) layOut(lead string, cells row) []string {
+	lines := []string{lead}
+	for i, c := range cells {
+		if last := &lines[len(lines)-1]; i > 0 && c.text != "" && length(*last+c.text) > t.width {
+			lines = append(lines, cli.WrapBelow(c.text, length(lead+gap), t.number+len(gap), t.width)...)
+			lines[len(lines)-1] += gap
+		} else {
+			*last += fmt.Sprintf("%-*s%s", c.width, c.text, gap)
+		}
+	}
+	for i := range lines {
+		lines[i] = strings.TrimRight(lines[i], " ")
 	}
 	return lines
 }
@@ -230,31 +264,37 @@ func withoutKnownCallers(s *Step, earlier []Step) []Frame {
 }
 
 // describe returns what stands in the last column for a step, which is at least one line.
-func (t *table) describe(s *Step) (lines []string) {
+func (t *table) describe(s *Step) (rows []row) {
+	text := func(text string, width int) []string { return t.counted(wrap(text, width), 2) }
+	add := func(lines []string) {
+		for _, line := range lines {
+			rows = append(rows, row{{text: line}})
+		}
+	}
 	switch {
 	case len(s.Stack) == 0:
-		lines = wrap(s.Text, t.rest, t.textLines)
+		add(text(s.Text, t.rest))
 	case showsFrames(s):
-		lines = wrap(s.Text, t.rest, t.textLines)
+		add(text(s.Text, t.rest))
 		for _, f := range s.Stack {
-			lines = append(lines, t.frame(f))
+			rows = append(rows, t.frame(f))
 		}
 	case t.place < length(t.shortPosition(s.Stack[0])):
-		place := cutFront(t.shortPosition(s.Stack[0]), t.rest)
-		lines = t.withPosition(wrap(s.Text, t.rest, t.textLines), place)
+		add(t.withPosition(text(s.Text, t.rest), t.shortPosition(s.Stack[0])))
 	default:
 		room := t.rest - len(gap) - t.place
-		lines = wrap(s.Text, room, t.textLines)
+		lines := text(s.Text, room)
 		if len(lines) == 0 {
 			lines = []string{""}
 		}
 		lines[0] = fmt.Sprintf("%-*s%s%s", room, lines[0], gap, t.fitPosition(s.Stack[0], t.place))
+		add(lines)
 	}
-	lines = append(lines, wrap(s.Note, t.rest, t.textLines)...)
-	if len(lines) == 0 {
-		return []string{""}
+	add(text(s.Note, t.rest))
+	if len(rows) == 0 {
+		return []row{nil}
 	}
-	return lines
+	return rows
 }
 
 // withPosition adds a position that is too wide for its column to the lines of a step's text. It stands at the right
@@ -268,30 +308,33 @@ func (t *table) withPosition(lines []string, place string) []string {
 	return lines
 }
 
-func (t *table) frame(f Frame) string {
-	line := fmt.Sprintf("%-*s", t.position, t.fitPosition(f, t.position))
-	if t.name > 0 && length(line)+len(gap)+t.name <= t.rest {
-		line += fmt.Sprintf("%s%-*s", gap, t.name, cutFront(printable(f.Function), t.name))
+func (t *table) frame(f Frame) row {
+	cells := row{{printable(f.Position()), t.position}}
+	if name := printable(f.Function); t.name > 0 {
+		if length(name) > t.name { // See newTable.
+			name = ""
+		}
+		cells = append(cells, cell{name, t.name})
 	}
-	if room := t.rest - length(line) - len(gap); room >= minSource {
-		line += gap + cut(printable(f.Source), room)
+	if source := printable(f.Source); source != "" {
+		cells = append(cells, cell{text: source})
 	}
-	return line
+	return cells
 }
 
-// fitPosition returns the position of a frame in at most width columns. It gives up the directory first.
+// fitPosition returns the position of a frame, without its directories if it is wider than width.
 func (t *table) fitPosition(f Frame, width int) string {
 	if whole := printable(f.Position()); length(whole) <= width {
 		return whole
 	}
-	return cutFront(t.shortPosition(f), width)
+	return t.shortPosition(f)
 }
 
-// wrap breaks text into at most limit lines. An ellipsis shows where something is missing.
-func wrap(text string, width, limit int) (lines []string) {
+// wrap breaks text into lines.
+func wrap(text string, width int) (lines []string) {
 	for rest := []rune(printable(text)); len(rest) > 0; {
-		if len(rest) <= width || len(lines) == limit-1 {
-			return append(lines, cut(string(rest), width))
+		if len(rest) <= width {
+			return append(lines, string(rest))
 		}
 		end := width
 		for end > 0 && rest[end] != ' ' {
@@ -325,21 +368,7 @@ func lastComma(text []rune) int {
 
 // printable returns text as one line that has no credentials and cannot control a terminal.
 func printable(text string) string {
-	return cli.Printable(strings.Join(strings.Fields(redact.Text(text)), " "))
+	return cli.Truncate(cli.Printable(strings.Join(strings.Fields(redact.Text(text)), " ")), maxText, "...")
 }
 
 func length(text string) int { return utf8.RuneCountInString(text) }
-
-func cut(text string, width int) string {
-	if length(text) <= width {
-		return text
-	}
-	return string([]rune(text)[:max(0, width-len(ellipsis))]) + ellipsis[:min(width, len(ellipsis))]
-}
-
-func cutFront(text string, width int) string {
-	if length(text) <= width {
-		return text
-	}
-	return ellipsis[:min(width, len(ellipsis))] + string([]rune(text)[length(text)-max(0, width-len(ellipsis)):])
-}

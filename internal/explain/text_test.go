@@ -32,7 +32,8 @@ func TestTextOfATestHasEachFrameInColumns(t *testing.T) {
 	want := `    Deposit runs between two steps of AddInterest:
     1  g8   wallet.go:13   load         w.mu.RLock()
             wallet.go:26   AddInterest  old := w.load()
-    2  g10  wallet.go:132  Deposit      w.update(func(old int) int { return o...
+    2  g10  wallet.go:132  Deposit
+              w.update(func(old int) int { return old + amount })
     The test passes if 2 comes before 1.
 `
 	if diff := cmp.Diff(want, e.Text("    ", 80)); diff != "" {
@@ -92,7 +93,7 @@ func TestAbridgingKeepsFaultsAndDecidingStepsAndCountsTheRest(t *testing.T) {
 
 func TestLongTimesAndNamesLeaveRoomOnANarrowTerminal(t *testing.T) {
 	long := strings.Repeat("a", 90)
-	e := &Explanation{Steps: []Step{{}, {Number: 10, At: 10*time.Minute + 10*time.Second + 1, Peer: long, Text: long}}}
+	e := &Explanation{Steps: []Step{{}, {Number: 10, At: 10*time.Minute + 10*time.Second + 1, Peer: long[:13], Text: long}}}
 	for _, line := range e.Lines(minWidth) {
 		if length(line) > minWidth {
 			t.Errorf("too wide: %q", line)
@@ -100,7 +101,7 @@ func TestLongTimesAndNamesLeaveRoomOnANarrowTerminal(t *testing.T) {
 	}
 }
 
-func TestAnyExplanationFitsAndCannotControlATerminal(t *testing.T) {
+func TestAnyExplanationIsWholeAndCannotControlATerminal(t *testing.T) {
 	text := rapid.OneOf(rapid.String(), rapid.StringMatching(`[a-z/ \x1b\r\n\t\x{9b}]{0,200}`), rapid.StringN(90, 300, -1))
 	frame := rapid.Custom(func(t *rapid.T) Frame {
 		return Frame{text.Draw(t, "file"), rapid.Int().Draw(t, "line"), text.Draw(t, "name"), text.Draw(t, "source")}
@@ -121,15 +122,52 @@ func TestAnyExplanationFitsAndCannotControlATerminal(t *testing.T) {
 		}
 		width := rapid.IntRange(minWidth, 120).Draw(t, "width")
 		lines := e.Lines(width)
-		if len(lines) > MaxLines {
-			t.Errorf("got %d lines", len(lines))
-		}
 		for _, line := range lines {
-			if length(line) > width || strings.ContainsFunc(line, unicode.IsControl) {
+			if strings.ContainsFunc(line, unicode.IsControl) {
 				t.Errorf("in %d columns: %q", width, line)
 			}
 		}
+		squeeze := func(text string) string { return strings.Join(strings.Fields(text), "") }
+		all := squeeze(strings.Join(lines, ""))
+		for _, s := range e.Steps {
+			parts := []string{s.Who(), s.Note}
+			if showsFrames(&s) && len(s.Stack) > 0 {
+				parts = append(parts, s.Text, s.Stack[0].Position(), s.Stack[0].Source)
+			}
+			for _, part := range parts {
+				if s.Number != 0 && !strings.Contains(all, squeeze(printable(part))) {
+					t.Errorf("step %d lacks %q in %d columns", s.Number, part, width)
+				}
+			}
+		}
 	})
+}
+
+func TestLongNamesAndStatementsAreWrappedAndNeverCut(t *testing.T) {
+	const worker = "drainPendingPagesInBackground"
+	e := &Explanation{Steps: []Step{
+		{Number: 1, Kind: Operation, Actor: "test (g7)", Stack: []Frame{
+			{"internal/spool/spool_test.go", 22, "TestSpoolerCommitsEveryPendingPage", "if s.committedPages.Load() != 1 {"},
+		}},
+		{Number: 2, Kind: Operation, Actor: worker + " (g8)", Stack: []Frame{
+			{"spool.go", 12, worker, "s.committedPages.Add(1)"},
+			{"spool.go", 40, worker, "s.commit(ctx, pendingPages[:limit], withoutSync, onlyIfEmpty)"},
+			{"spool.go", 51, worker, "return errors.Join(s.flush(ctx, pendingPages), s.closeSegments(ctx, openSegments))"},
+		}},
+	}}
+	want := `1  test (g7)  internal/spool/spool_test.go:22
+                if s.committedPages.Load() != 1 {
+2  drainPendingPagesInBackground (g8)
+              spool.go:12                      s.committedPages.Add(1)
+              spool.go:40
+   s.commit(ctx, pendingPages[:limit], withoutSync, onlyIfEmpty)
+              spool.go:51
+                return errors.Join(s.flush(ctx, pendingPages),
+                s.closeSegments(ctx, openSegments))
+`
+	if diff := cmp.Diff(want, e.Text("", 76)); diff != "" {
+		t.Error(diff)
+	}
 }
 
 func TestNamesAndPositionsStayWhole(t *testing.T) {

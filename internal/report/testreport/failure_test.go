@@ -29,7 +29,7 @@ func TestTriggersArePrintedInColumns(t *testing.T) {
 	}
 }
 
-// Long code is cut and a note that does not fit gets its own line, but a position always stays whole.
+// Code and notes that do not fit go below, and nothing is cut.
 func TestTableFitsWidth(t *testing.T) {
 	const long = "a/very/long/path/that/does/not/fit/into/the/width.go:1"
 	got := slices.Concat(formatTable([]source.Row{
@@ -39,10 +39,13 @@ func TestTableFitsWidth(t *testing.T) {
 	}, 2, 40), formatTable([]source.Row{row("g4", long, "<-c", "")}, 2, 40))
 	want := []string{
 		"  g1  a.go:1   <-c  (blocks)",
-		"  g2  a.go:2   result := compute(firs...",
+		"  g2  a.go:2",
+		"               result := compute(first,",
+		"               second, third)",
 		"               (delayed for 3ms)",
 		"  g3  (exits)",
-		"  g4  " + long + "   <-c",
+		"  g4  " + long,
+		"    <-c",
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))

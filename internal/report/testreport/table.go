@@ -32,10 +32,9 @@ func (p paragraph) print(w io.Writer, indent int) {
 var sideLabels = [...]string{source.Both: "", source.FailingRun: "failing", source.PassingRun: "passing"}
 
 // formatTable lays out rows in the columns goroutine, run, position and code, and omits a column that is empty in all
-// rows. A position is never cut or wrapped, so that a terminal can open it. Code is cut to fit the width. A note
-// follows the code in parentheses, or gets a line of its own if it does not fit there.
+// rows. A position is never cut or wrapped, so that a terminal can open it. Code that does not fit beside it goes
+// below it. A note follows the code in parentheses, or gets a line of its own if it does not fit there.
 func formatTable(rows []source.Row, indent, width int) (lines []string) {
-	const minCode = 20
 	gaps := [...]int{2, 2, 3} // the spaces after each of the columns before the code
 	cells := func(r source.Row) [3]string { return [...]string{r.Who, sideLabels[r.Side], r.Position} }
 	// A long path outside the module would push the code of all other rows aside.
@@ -52,28 +51,38 @@ func formatTable(rows []source.Row, indent, width int) (lines []string) {
 
 	goroutineWidth, runWidth, positionWidth := widths[0], widths[1], widths[2]
 	codeColumn := indent + goroutineWidth + runWidth + positionWidth
-	codeWidth := width - codeColumn
+	below := func(text string) []string { return cli.WrapBelow(text, codeColumn, indent+2, width) }
 	for _, r := range rows {
 		line := strings.Repeat(" ", indent)
 		for i, cell := range cells(r) {
 			line += fmt.Sprintf("%-*s", widths[i], cell)
 		}
-		if standsAlone(r.Position) {
-			lines, line = append(lines, line), strings.Repeat(" ", codeColumn)
+		if r.Location == (source.Location{}) { // The note takes the place of the missing position.
+			line = strings.TrimSuffix(line, strings.Repeat(" ", positionWidth))
 		}
-		code, note := cli.Truncate(r.Code, max(codeWidth, minCode), "..."), "("+r.Note+")"
-		withNote := strings.TrimLeft(code+"  "+note, " ")
-		switch {
-		case r.Note == "":
-			lines = append(lines, strings.TrimRight(line+code, " "))
-		case r.Location == source.Location{}: // The note takes the place of the missing position.
-			emptyPosition := strings.Repeat(" ", positionWidth)
-			lines = append(lines, strings.TrimSuffix(line, emptyPosition)+note)
-		case utf8.RuneCountInString(withNote) <= codeWidth:
-			lines = append(lines, line+withNote)
-		default: // The note goes below the code, and further left if it would not fit there.
-			noteColumn := max(indent, min(codeColumn, width-len(note)))
-			lines = append(lines, strings.TrimRight(line+code, " "), strings.Repeat(" ", noteColumn)+note)
+		row := []string{line}
+		add := func(text, gap string) {
+			if last := &row[len(row)-1]; utf8.RuneCountInString(*last+gap+text) <= width {
+				*last += gap + text
+			} else {
+				row = append(row, below(text)...)
+			}
+		}
+		if standsAlone(r.Position) {
+			row = append(row, strings.Repeat(" ", codeColumn))
+		}
+		gap := ""
+		if r.Code != "" {
+			add(r.Code, "")
+			gap = "  "
+		}
+		if r.Note != "" {
+			add("("+r.Note+")", gap)
+		}
+		for _, line := range row {
+			if trimmed := strings.TrimRight(line, " "); trimmed != "" {
+				lines = append(lines, trimmed)
+			}
 		}
 	}
 	return lines

@@ -99,7 +99,7 @@ func actionLines(subject string, actions []Action, locate func(Place) Place) (li
 			if locate != nil {
 				p = locate(p)
 			}
-			lines = append(lines, p.String())
+			lines = append(lines, p.lines()...)
 		}
 	}
 	if more := len(actions) - maxActions; more > 0 {

@@ -1,6 +1,7 @@
 package decision
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"path"
@@ -20,13 +21,15 @@ type Place struct {
 	Code     string // the text of the line, if the source was at hand
 }
 
-// String returns the place as an indented line, with as much of its code as fits.
-func (p Place) String() string {
-	code := p.Code
-	if code == "" {
-		code = "in " + p.Function
+// lines returns the place as an indented line. Code that does not fit there follows below.
+func (p Place) lines() []string {
+	const indent = "    "
+	position := fmt.Sprintf("%s%s:%d", indent, p.File, p.Line)
+	code := strings.TrimSuffix(cmp.Or(p.Code, "in "+p.Function), " {")
+	if line := position + "  " + code; len(line) <= Width {
+		return []string{line}
 	}
-	return cli.Truncate(fmt.Sprintf("    %s:%d  %s", p.File, p.Line, strings.TrimSuffix(code, " {")), Width, "...")
+	return append([]string{position}, cli.WrapBelow(code, len(indent)+2, len(indent)+2, Width)...)
 }
 
 // maxPlaces is the number of frames that an action keeps.
