@@ -158,7 +158,10 @@ func (s *fake) Explain(_ context.Context, f *Failure[trial]) {
 	jitter()
 	for _, b := range s.bugs {
 		if b.name == f.Cause.Kind {
-			f.Deciding = b.deciding
+			f.Deciding = nil
+			for _, operation := range b.deciding {
+				f.Deciding = append(f.Deciding, finding.Operation{Stack: []string{operation}})
+			}
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package campaign
 
 import (
+	"cmp"
 	"os"
 	"slices"
 	"strings"
@@ -15,11 +16,11 @@ import (
 func (c *Campaign[C]) joinGroup(q *inquiry[C]) {
 	state := c.ledger.Judge(q.Occurrence)
 	for _, earlier := range c.recorded {
-		if earlier == q.Failure || earlier.stage == examining || earlier.SameAs != nil || earlier.Package != q.Package {
+		if earlier == q.Failure || earlier.stage == examining || earlier.SameAs == q.Failure || earlier.Package != q.Package {
 			continue
 		}
 		if sameOperations(earlier.Deciding, q.Deciding) && areAlike(c.ledger.Judge(earlier.Occurrence), state) {
-			q.SameAs = earlier
+			q.SameAs = cmp.Or(earlier.SameAs, earlier)
 			return
 		}
 	}
@@ -27,12 +28,16 @@ func (c *Campaign[C]) joinGroup(q *inquiry[C]) {
 
 // sameOperations reports whether two sets of deciding operations are equal, or one has both sides of a race and the
 // other has only some more.
-func sameOperations(a, b []string) bool {
-	if len(a) > len(b) {
-		a, b = b, a
+func sameOperations(a, b []finding.Operation) bool {
+	includes := func(all, some []finding.Operation) bool {
+		return !slices.ContainsFunc(some, func(o finding.Operation) bool { return !slices.ContainsFunc(all, o.Same) })
 	}
-	isMissing := func(operation string) bool { return !slices.Contains(b, operation) }
-	return len(a) > 0 && (len(a) == len(b) || len(a) > 1) && !slices.ContainsFunc(a, isMissing)
+	hasBothSides := func(ops []finding.Operation) bool { return !includes(ops[:1], ops) }
+	if len(a) == 0 || len(b) == 0 {
+		return false
+	}
+	aInB, bInA := includes(b, a), includes(a, b)
+	return aInB && bInA || aInB && hasBothSides(a) || bInA && hasBothSides(b)
 }
 
 // areAlike reports whether two findings can be listed as one. Whether they have been saved before does not matter.

@@ -123,7 +123,7 @@ type Failure[C any] struct {
 	NeedsNoFile bool
 
 	// Deciding names the operations whose order decides the failure, if Explain has found them.
-	Deciding []string
+	Deciding []finding.Operation
 
 	// These are for the failure of a replay.
 	Outdated bool // the file no longer fits the code exactly, and should get this case

@@ -7,12 +7,14 @@ import (
 	"path/filepath"
 	"reflect"
 	"slices"
+	"time"
 
 	"gyre/internal/campaign"
 	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/gotest/build"
 	"gyre/internal/gosim/gotest/diagnose"
+	"gyre/internal/gosim/gotest/investigate"
 	"gyre/internal/gosim/gotest/runner"
 	"gyre/internal/gosim/gotest/schedule"
 	"gyre/internal/gosim/gotest/search"
@@ -165,7 +167,7 @@ func (s *subject) Replay(ctx context.Context, c *testCase) runResult {
 	}
 	w, release := s.search.Acquire(t, s.search.Deadline())
 	defer release()
-	replayed := schedule.ReplayFile(w, t.Current(), c.file, s.search.RunsApart(t.Package))
+	replayed := s.replayFile(ctx, w, t.Current(), c.file)
 	if replayed.Verdict == schedule.Passes || replayed.Verdict == schedule.NotFollowed {
 		replayed = s.replayAsSaved(ctx, w, c, replayed)
 	}
@@ -179,6 +181,23 @@ func (s *subject) Replay(ctx context.Context, c *testCase) runResult {
 		r.Failures = s.failuresOfReplay(c, replayed)
 		return nil
 	}}
+}
+
+// replayFile replays a saved schedule as it was recorded. Only an edit of the code can make the margin of its delays
+// matter. The releases whose files do not identify the code may have added none.
+func (s *subject) replayFile(
+	ctx context.Context, w *runner.Worker, t runner.Test, file *schedule.File,
+) schedule.Result {
+	replay := func(file *schedule.File) schedule.Result {
+		return schedule.ReplayFile(w, t, file, s.search.RunsApart(t.Package))
+	}
+	r := replay(file)
+	if then := file.Surroundings; then == nil || then.Code == "" || then.Code == t.Package.Code(ctx) {
+		return r
+	}
+	end := time.Now().Add(s.Config.Shrink)
+	outOfTime := func() bool { return ctx.Err() != nil || w.OutOfTime() || time.Now().After(end) }
+	return investigate.DiscountMargin(w, file, r, replay, outOfTime)
 }
 
 // restoreSetting returns the setting that is nearest to the surroundings in a saved schedule, and notes in c what those
@@ -208,7 +227,7 @@ func (s *subject) replayAsSaved(
 	if t.Setting == nil {
 		return first
 	}
-	r := schedule.ReplayFile(w, t, c.file, s.search.RunsApart(t.Package))
+	r := s.replayFile(ctx, w, t, c.file)
 	if r.Failure == nil {
 		first.Verdict, first.Detail = r.Verdict, r.Detail
 		return first

@@ -241,12 +241,13 @@ func (s *subject) tellRaceFromTiming(ctx context.Context, f *runFailure) {
 	w, release := s.search.AcquireToInvestigate(c.state, c.test, search.Shrinking, c.time.ExplainCutoff)
 	defer release()
 	s.findDecidingOrder(ctx, w, c)
-	failure.InBetween = slices.ContainsFunc(failure.Evidence, func(e why.Evidence) bool { return e.InBetween })
-	if wasRace := c.file != nil && !wasTiming && !c.file.Cause.Unshrunk; wasRace && failure.Explanation == nil {
+	investigate.TellRaceFromTiming(w, failure)
+	wasRace := c.file != nil && !wasTiming && !c.file.Cause.Unshrunk
+	if wasRace && failure.Explanation == nil && !failure.WaitsInVain {
 		failure.InBetween = !f.Outdated && !c.file.Cause.IsLegacy()
 	}
 	// The file of an earlier release then gets the new cause.
-	f.Renamed = f.Renamed || wasTiming && failure.InBetween
+	f.Renamed = f.Renamed || wasTiming && failure.Rank() != finding.Timing
 }
 
 // Explain finds the operations that decide a failure, traces it, and measures how many seeds show it.

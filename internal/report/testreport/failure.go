@@ -31,6 +31,9 @@ func (c *Command) Failure(w io.Writer, f *investigate.Failure) {
 	fmt.Fprintln(w, redact.Text(headerAndMessages(f, c.Color)))
 	if f.SameAs != "" {
 		fmt.Fprintf(w, "    The same operations decide it as the failure of %s above.\n", f.SameAs)
+		if blocked := blockedGoroutines(f); len(blocked.rows) > 0 {
+			blocked.print(w, 4)
+		}
 		printFile(w, f)
 		fmt.Fprintf(w, "    Reproduce: %s\n\n", c.reproduceCommand(f))
 		return
@@ -113,12 +116,8 @@ func circumstances(f *investigate.Failure, verbose bool) (all []paragraph) {
 	if len(accesses) > 0 {
 		all = append(all, paragraph{"These accesses race:", accesses})
 	}
-	if rows := f.Blocked(); len(rows) > 0 {
-		heading := "Blocked goroutines:"
-		if slices.ContainsFunc(f.Symptoms, func(s diagnose.Symptom) bool { return s.Consequence }) {
-			heading = "After the test has failed, its cleanup hangs:"
-		}
-		all = append(all, paragraph{heading, rows})
+	if blocked := blockedGoroutines(f); len(blocked.rows) > 0 {
+		all = append(all, blocked)
 	}
 	// None of the random schedules that were sampled to measure the failure rate failed.
 	if f.Failing == 0 && f.Sampled > 0 {
@@ -147,6 +146,9 @@ func circumstances(f *investigate.Failure, verbose bool) (all []paragraph) {
 	if f.InBetween {
 		add("This is a race, and no timing assumption: the test passes if the delayed operation comes early or late.")
 	}
+	if f.WaitsInVain {
+		add("This is a hang, and no timing assumption: the test also fails if it waits %s longer.", investigate.ExtraWait)
+	}
 	if !f.Reproducible && !f.FromSeed {
 		add("A replay ran differently: the test depends on something that the seed does not control.")
 	}
@@ -158,6 +160,16 @@ func circumstances(f *investigate.Failure, verbose bool) (all []paragraph) {
 		add("The schedule could not be saved: %v", f.SaveErr)
 	}
 	return all
+}
+
+func blockedGoroutines(f *investigate.Failure) paragraph {
+	heading := "Blocked goroutines:"
+	if slices.ContainsFunc(f.Symptoms, func(s diagnose.Symptom) bool { return s.Consequence }) {
+		heading = "After the test has failed, its cleanup hangs:"
+	} else if f.TimedOut() {
+		heading = "Blocked goroutines when the test's timer fired:"
+	}
+	return paragraph{heading, f.Blocked()}
 }
 
 // explainCause says what makes the test fail. That is usually a table of triggers: the preemptions, delays and other

@@ -242,6 +242,8 @@ const (
 	WaitCond
 	WaitSleep
 	WaitNetwork // the goroutine is blocked inside the simulated network
+	WaitDelay   // the schedule delays it
+	WaitExited
 )
 
 var waitReasons = map[string]waitReason{
@@ -260,7 +262,7 @@ func (r waitReason) String() string {
 	return [...]string{
 		WaitOther: "blocked", WaitLock: "waits for a lock", WaitReceive: "waits to receive", WaitSend: "waits to send",
 		WaitSelect: "waits in select", WaitGroup: "waits for a WaitGroup", WaitCond: "waits for a Cond",
-		WaitSleep: "sleeps", WaitNetwork: "waits for the network",
+		WaitSleep: "sleeps", WaitNetwork: "waits for the network", WaitDelay: "is delayed", WaitExited: "has exited",
 	}[r]
 }
 

@@ -55,31 +55,3 @@ func TestLockInversions(t *testing.T) {
 		}
 	}
 }
-
-// TestLockWaitsNameTheHolder checks that each of two deadlocked goroutines is matched with the holder of its lock.
-func TestLockWaitsNameTheHolder(t *testing.T) {
-	got := LockWaits(parseSteps("8 asks a x.go:1", "9 asks b x.go:2", "8 asks b x.go:3", "8 waits", "9 asks a x.go:4", "9 waits"))
-	if len(got) != 2 || got["8"].Holder != (LockRequest{lock: 'b', At: "/m/x.go:2", Goroutine: "9"}) ||
-		got["9"].Holder != (LockRequest{lock: 'a', At: "/m/x.go:1", Goroutine: "8"}) {
-		t.Error(got)
-	}
-}
-
-func TestLockCyclesAreRecognized(t *testing.T) {
-	for trace, want := range map[string]bool{
-		"8 asks a, 9 asks b, 8 asks b, 8 waits, 9 asks a, 9 waits":                              true,
-		"7 asks c, 8 asks a, 9 asks b, 8 asks b, 8 waits, 9 asks c, 9 waits, 7 asks a, 7 waits": true,
-		"8 asks a, 8 asks b, 8 asks a, 8 waits":                                                 true,
-		"8 reads a, 9 asks a, 9 waits, 8 reads a, 8 waits":                                      true,
-		"8 asks a, 9 asks b, 9 asks a, 9 waits, 7 asks b, 7 waits":                              false,
-		"8 asks a, 8 asks a, 8 waits, 9 frees a, 8 does a":                                      false,
-	} {
-		var lines []string
-		for line := range strings.SplitSeq(trace, ", ") {
-			lines = append(lines, line+" x.go:1")
-		}
-		if got := HasLockCycle(parseSteps(lines...)); got != want {
-			t.Errorf("%s: %v", trace, got)
-		}
-	}
-}

@@ -211,13 +211,3 @@ func scaleDelays(switches []overlay.Switch, selected func(index int) bool, facto
 	}
 	return scaled
 }
-
-// WithMargin returns the failure whose schedule is saved for f. Its delays are twice as long, if the test still fails
-// then. With the shortest delays, any edit that takes a microsecond of virtual time could make the schedule pass.
-func WithMargin(w *runner.Worker, t runner.Test, f *Failure) *Failure {
-	saved := *f
-	if runner.TotalDelay(f.Switches) > 0 {
-		trySwitches(w, t, &saved, scaleDelays(f.Switches, func(int) bool { return true }, 2))
-	}
-	return &saved
-}

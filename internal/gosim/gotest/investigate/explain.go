@@ -57,52 +57,6 @@ func (f *Failure) Stacks() (stacks []string) {
 	return stacks
 }
 
-// Blocked lists the goroutines that were blocked when the test failed. A goroutine that waits for a lock is followed by
-// the lock's holder. After a deadlock or a leak, the list comes from the tracebacks. After any other failure it has
-// only the goroutines that wait for a lock, because the test itself may have timed out on a deadlock.
-func (f *Failure) Blocked() (rows []source.Row) {
-	if f.Crash == diagnose.CrashHang || f.Crash == diagnose.CrashLeak {
-		return f.blockedInTracebacks()
-	}
-	for _, id := range slices.Sorted(maps.Keys(f.lockWaits)) {
-		w := f.lockWaits[id]
-		waiter := source.Row{Who: source.GoroutineName(id), Location: f.Package.Locate(w.Waiter.At),
-			Note: diagnose.WaitLock.String()}
-		rows = append(rows, waiter, f.holderRow(w))
-	}
-	return rows
-}
-
-// holderRow returns the row that says who holds the lock for which a goroutine waits, and where it was acquired.
-func (f *Failure) holderRow(w diagnose.LockWait) source.Row {
-	return source.Row{Location: f.Package.Locate(w.Holder.At), Note: "held by " + source.GoroutineName(w.Holder.Goroutine)}
-}
-
-// blockedInTracebacks lists the blocked goroutines in the output of f. Those with equal stacks share a row. A single
-// goroutine that waits for a lock is followed by the lock's holder.
-func (f *Failure) blockedInTracebacks() (rows []source.Row) {
-	_, stacks := diagnose.SplitStacks(f.Output)
-	for _, s := range stacks {
-		// The goroutine is not blocked on anything worth reporting.
-		if s.Reason == diagnose.WaitOther {
-			continue
-		}
-		at, _ := s.BlockedAt(&f.Package.Tree)
-		row := source.Row{Who: source.GoroutineName(s.Ids[0]), Location: at, Note: s.Reason.String()}
-		if slices.Contains(f.Reports.Ticking, s.Ids[0]) {
-			row.Note = "keeps running"
-		}
-		if len(s.Ids) > 1 {
-			row.Note += fmt.Sprintf(", like %d more", len(s.Ids)-1)
-		}
-		rows = append(rows, row)
-		if w, ok := f.lockWaits[s.Ids[0]]; ok && len(s.Ids) == 1 {
-			rows = append(rows, f.holderRow(w))
-		}
-	}
-	return rows
-}
-
 // A TriggerKind says how a Trigger departs from the default schedule.
 type TriggerKind int
 

@@ -47,26 +47,6 @@ func TestMessagesOfAGinkgoSuiteAreThoseOfItsFailedSpecs(t *testing.T) {
 	check.Equal(t, "a crash", (&Failure{Test: runner.Test{Package: &build.Package{}}, Outcome: crashed}).Messages(), "panic: x")
 }
 
-func TestBlockedGoroutinesAreListedWithTheHoldersOfTheirLocks(t *testing.T) {
-	test := runner.Test{Package: fakerun.Package(t), Name: "TestA"}
-	const lock = "sync.Mutex.Lock"
-	waits := map[string]diagnose.LockWait{"7": {Waiter: diagnose.LockRequest{At: fakebin.LineAt(5)},
-		Holder: diagnose.LockRequest{At: fakebin.LineAt(4), Goroutine: "9"}}}
-	holder := source.Row{Location: fakerun.ShownAt(4), Note: "held by g9"}
-	for output, want := range map[string][]source.Row{
-		fakebin.FailsAt(4).Output: {{Who: "g7", Side: source.Both, Location: fakerun.ShownAt(5), Note: "waits for a lock"}, holder},
-		fakebin.LeaksIn(lock).Output + fakebin.BlockedIn(8,
-			"runnable"): {{Who: "g7", Side: source.Both, Location: fakerun.ShownAt(6), Note: "waits for a lock"}, holder},
-		fakebin.LeaksIn(lock).Output + fakebin.BlockedIn(8,
-			lock): {{Who: "g7", Side: source.Both, Location: fakerun.ShownAt(6), Note: "waits for a lock, like 1 more"}},
-		fakebin.Fatal("deadlock") + fakebin.BlockedIn(8,
-			"select"): {{Who: "g8", Side: source.Both, Location: fakerun.ShownAt(6), Note: "waits in select"}},
-	} {
-		f := &Failure{Test: test, Outcome: fakerun.OutcomeFor(fakebin.FailsWith(output), test), lockWaits: waits}
-		check.Equal(t, output, f.Blocked(), want)
-	}
-}
-
 func goroutineAt(id, frames string) overlay.Goroutine {
 	return overlay.Goroutine{ID: id, Frames: fakebin.FramesOf(frames)}
 }

@@ -4,7 +4,6 @@ package investigate
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"gyre/internal/explain"
@@ -47,11 +46,14 @@ type Failure struct {
 	Evidence    []why.Evidence       // for each of its claims
 	// InBetween means that its delay only lets one operation of the code under test come in the middle of another.
 	InBetween bool
-	SameAs    string // the test of a failure that has been reported, and has the same deciding operations; or empty
+	// WaitsInVain means that it needs a delay, but is a hang behind a timeout of the test. See TellRaceFromTiming.
+	WaitsInVain bool
+	SameAs      string // the test of a failure that has been reported, and has the same deciding operations; or empty
 
 	failingTrace []event
-	passingTrace []event                      // that of the first passing schedule in Evidence
-	lockWaits    map[string]diagnose.LockWait // by goroutine ID, at the end of the failing run
+	passingTrace []event                  // that of the first passing schedule in Evidence
+	waits        map[string]diagnose.Wait // by goroutine ID; see recordWaits
+	timedOut     bool
 }
 
 // Cause returns what identifies the finding of which f is an occurrence. That of a timing assumption says that it needs
@@ -67,7 +69,7 @@ func (f *Failure) Cause() finding.Cause {
 // Rank says what it takes to provoke the failure. A crash is a bug even if it needs a delay, and so are a leak and a
 // race in the code under test.
 func (f *Failure) Rank() finding.Rank {
-	needsTime := runner.TotalDelay(f.Outcome.Switches) > 0 && !f.InBetween || f.DemandsParallelism()
+	needsTime := runner.TotalDelay(f.Outcome.Switches) > 0 && !f.InBetween && !f.WaitsInVain || f.DemandsParallelism()
 	if s := f.Described(); !s.MayBeTiming || !needsTime {
 		return s.Rank
 	}
@@ -84,41 +86,6 @@ func (f *Failure) Delay() time.Duration {
 		return 0
 	}
 	return runner.TotalDelay(f.Outcome.Switches)
-}
-
-// DecidingOperations returns the operations whose order decides the failure, or nil if they are not known. Each is
-// named by its stack, without the lines of the tests if it is in the code under test.
-func (f *Failure) DecidingOperations() (operations []string) {
-	if known := f.Described().Deciding; known != nil {
-		return known
-	}
-	var stacks [][]string
-	if race, ok := f.RaceAt(f.Described()); ok {
-		for _, stack := range race.Stacks() {
-			stacks = append(stacks, nil)
-			for _, at := range stack {
-				stacks[len(stacks)-1] = append(stacks[len(stacks)-1], f.Package.Locate(at).Position)
-			}
-		}
-	} else if f.Explanation != nil {
-		for _, step := range f.Explanation.Steps {
-			stacks = append(stacks, nil)
-			for _, frame := range step.Stack {
-				stacks[len(stacks)-1] = append(stacks[len(stacks)-1], frame.Position())
-			}
-		}
-	}
-	for _, stack := range stacks {
-		if len(stack) == 0 {
-			return nil
-		}
-		if i := slices.IndexFunc(stack, func(at string) bool { return strings.Contains(at, "_test.go:") }); i > 0 {
-			stack = stack[:i]
-		}
-		operations = append(operations, strings.Join(slices.Compact(stack), " "))
-	}
-	slices.Sort(operations)
-	return slices.Compact(operations)
 }
 
 // RacingAccesses returns the accesses of the data race that is the failure, or that has led to its panic. Each is

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"gyre/internal/gosim/gotest/diagnose"
 	"gyre/internal/gosim/gotest/runner"
 	"gyre/internal/gosim/gotest/source"
 	"gyre/internal/gosim/overlay"
@@ -68,7 +67,8 @@ func RecordTraces(w *runner.Worker, t runner.Test, f *Failure) {
 	}
 	// The test process has left its trace in the worker's shared memory.
 	steps := w.Board.Trace()
-	f.lockWaits, f.failingTrace = diagnose.LockWaits(steps), events(&t.Package.Tree, steps)
+	f.failingTrace = events(&t.Package.Tree, steps)
+	f.recordWaits(steps)
 	if len(f.Evidence) == 0 {
 		return
 	}

@@ -167,7 +167,7 @@ func TestReplayThatFailsSaysWhetherItsFileIsCurrent(t *testing.T) {
 	} {
 		r := ReplayFile(f.Worker, f.Test, fileOf(t, c.cause, c.schedule), func(string) bool { return false })
 		got := strings.Repeat(" outdated", int(fakebin.OneIf(r.Outdated))) + strings.Repeat(" searched",
-			int(fakebin.OneIf(r.searched))) +
+			int(fakebin.OneIf(r.Searched))) +
 			strings.Repeat(" renamed", int(fakebin.OneIf(r.Renamed))) + strings.Repeat(" another failure", len(r.Others))
 		check.Equal(t, name, strings.TrimSpace(got), c.want)
 		want := Reproduced

@@ -107,6 +107,7 @@ type step struct {
 
 	next       string        // for stepPreempt and stepReorder, the name of the goroutine that runs next
 	delay      time.Duration // for stepDelay and stepPause
+	maxDelay   time.Duration // see WithDelaysBetween; no file has it
 	selectCase uint32        // for stepSelect, from 1
 	state      uint64        // for stepRandom, the state of the goroutine's random stream
 }

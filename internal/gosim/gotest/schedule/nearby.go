@@ -1,6 +1,7 @@
 package schedule
 
 import (
+	"cmp"
 	"iter"
 	"math/rand/v2"
 	"slices"
@@ -95,14 +96,32 @@ func (f *follower) anchoredVariants(s Saved, closest *anchoredRun) iter.Seq[func
 
 // lengthenDelays returns the steps with delays that are longer by an eighth, a quarter, a half and then twice as long,
 // in the rounds from 1. A shrunk delay barely suffices, so that a little more work before a deadline can spoil it. No
-// delay grows beyond what a seed can inject.
+// delay grows beyond its own limit, if it has one, or else beyond what a seed can inject.
 func lengthenDelays(steps []step, round int) []step {
 	const lastRound, longest = 4, 16 * time.Millisecond
 	steps = slices.Clone(steps)
 	for i, st := range steps {
-		steps[i].delay = max(st.delay, min(longest, st.delay+st.delay>>max(0, lastRound-round)))
+		steps[i].delay = max(st.delay, min(cmp.Or(st.maxDelay, longest), st.delay+st.delay>>max(0, lastRound-round)))
 	}
 	return steps
+}
+
+// HasDelays reports whether a step of s delays a goroutine or pauses the process.
+func (s Saved) HasDelays() bool {
+	return slices.ContainsFunc(s.steps, func(st step) bool { return st.delay > 0 })
+}
+
+// WithDelaysBetween returns s with the fraction low of each delay, which the search near it may raise to the fraction
+// high. Both are lengthened by the jitter of timers, which another seed or any edit changes.
+func (s Saved) WithDelaysBetween(low, high float64) Saved {
+	s.steps = slices.Clone(s.steps)
+	for i, st := range s.steps {
+		part := func(fraction float64) time.Duration {
+			return min(st.delay, time.Duration(fraction*float64(st.delay))+TimerJitter).Truncate(time.Microsecond)
+		}
+		s.steps[i].delay, s.steps[i].maxDelay = part(low), part(high)
+	}
+	return s
 }
 
 // withOneMoreSwitch returns the schedule of run with one context switch added, at a random scheduling point and to a

@@ -72,7 +72,7 @@ func TestEveryOtherNearbySeedIsTriedWithoutTheSavedRandomNumbers(t *testing.T) {
 	})
 	s := mustParseSchedule(t, fakebin.EmptySchedule+fakebin.RacingGoroutines+"random A from 8 at rand.Int[1] in m.TestA \"first()\"\n")
 	r := ReplaySaved(f.Worker, f.Test, s, fakerun.AnyFailure)
-	if !r.searched || r.Failure.Schedule.Seed != 2 {
+	if !r.Searched || r.Failure.Schedule.Seed != 2 {
 		t.Errorf("got %+v", r)
 	}
 }

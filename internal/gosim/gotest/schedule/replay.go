@@ -37,7 +37,7 @@ type Result struct {
 	// Outdated is set if the failure was reproduced, but the file does not fit the code exactly or has an earlier format.
 	// The file should then be refreshed with what Format returns for the shrunk failure.
 	Outdated bool
-	searched bool // the failure is that of a schedule near the saved one
+	Searched bool // the failure is that of a schedule near the saved one
 	Renamed  bool // its cause is not the saved one, but probably has become of that by an edit
 }
 
@@ -68,10 +68,10 @@ func ReplayFile(w *runner.Worker, t runner.Test, file *File, cannotShareProcess 
 		r = Result{Verdict: NotFollowed, Test: t, Detail: "its tests can no longer be simulated together"}
 	case t.RealTime:
 		r = ReplayInRealTime(w, t, file.Schedule.Seed, mayBeSaved)
-		r.searched = true // real time follows no schedule, so any failure counts as found by a search
+		r.Searched = true // real time follows no schedule, so any failure counts as found by a search
 	case len(t.Apart) > 0 && file.Schedule.FromSeed: // It was probably saved in real time.
 		r = ReplayInRealTime(w, t.RealTimeParts(), file.Schedule.Seed, mayBeSaved)
-		r.searched = true
+		r.Searched = true
 	default:
 		r = ReplaySaved(w, t, file.Schedule, mayBeSaved)
 		mayNeedEarlierRuntime := file.Surroundings == nil && (t.Package.DetectsRaces() || saved.IsKind(diagnose.KindLeak))
@@ -81,7 +81,7 @@ func ReplayFile(w *runner.Worker, t runner.Test, file *File, cannotShareProcess 
 	}
 
 	if r.Failure != nil && !isSaved(r.Failure.Outcome.Described()) {
-		r.Renamed, r.Outdated = diagnose.IsRenamed(&t.Package.Tree, r.Failure.Outcome.Described(), saved, r.searched), true
+		r.Renamed, r.Outdated = diagnose.IsRenamed(&t.Package.Tree, r.Failure.Outcome.Described(), saved, r.Searched), true
 		if !r.Renamed {
 			r = Result{Verdict: NotFollowed, Test: r.Test, Others: append(r.Others, r.Failure)}
 		}
@@ -184,7 +184,7 @@ func (f *follower) replay(s Saved, sameCause func(*diagnose.Outcome) bool) Resul
 	if found := f.searchNear(s, closest.anchoredRun, sameCause); found != nil {
 		const outdated = true // It took another schedule than the saved one.
 		result := reproduced(found, outdated)
-		result.searched = true
+		result.Searched = true
 		return result
 	}
 	return f.judgePass(s, closest)

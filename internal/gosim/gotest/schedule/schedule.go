@@ -8,6 +8,9 @@ import (
 	"gyre/internal/gosim/overlay"
 )
 
+// TimerJitter exceeds the time by which a timer may fire late.
+const TimerJitter = 250 * time.Microsecond
+
 // A Schedule determines one run of a test: a seed for everything random, and the switches at which the scheduler
 // departs from its default choice.
 type Schedule struct {

@@ -1,8 +1,10 @@
 package source
 
 import (
+	"fmt"
 	"go/ast"
 	"go/types"
+	"path/filepath"
 	"slices"
 	"strings"
 )
@@ -108,4 +110,48 @@ func initializesLazily(st ast.Stmt) bool {
 	}
 	assign, ok := guard.Body.List[0].(*ast.AssignStmt)
 	return ok && types.ExprString(guard.Cond) == types.ExprString(assign.Lhs[0])+" == nil"
+}
+
+// OnlyWraps reports whether the function around a position has one simple statement, apart from locking and from
+// returning variables, as a getter or a setter does. The position may be relative to the working directory.
+func (p *Tree) OnlyWraps(at string) bool {
+	if !filepath.IsAbs(at) {
+		at = filepath.Join(p.WorkDir, at)
+	}
+	list, s := p.enclosing(at)
+	if len(list) == 0 {
+		return false
+	}
+	body, _ := list[len(list)-1].(*ast.BlockStmt)
+	if body == nil {
+		return false
+	}
+	statements := 0
+	for _, st := range body.List {
+		switch st := st.(type) {
+		case *ast.ReturnStmt:
+			if slices.ContainsFunc(st.Results, func(e ast.Expr) bool { _, ok := e.(*ast.Ident); return !ok }) {
+				statements++
+			}
+		case *ast.ExprStmt, *ast.DeferStmt, *ast.AssignStmt, *ast.IncDecStmt, *ast.SendStmt:
+			if code := s.code(s.firstLine(st)); !strings.HasSuffix(code, "Lock()") && !strings.HasSuffix(code, "Unlock()") {
+				statements++
+			}
+		default:
+			if !initializesLazily(st) {
+				return false
+			}
+		}
+	}
+	return statements <= 1
+}
+
+// IsInSelect reports whether the position at is in the select statement that begins at the position begin.
+func (p *Tree) IsInSelect(at, begin string) bool {
+	list, s := p.enclosing(at)
+	file, _ := SplitPosition(at)
+	return slices.ContainsFunc(list, func(n ast.Node) bool {
+		_, isSelect := n.(*ast.SelectStmt)
+		return isSelect && fmt.Sprint(file, ":", s.firstLine(n)) == begin
+	})
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"gyre/internal/gosim/gotest/runner"
+	"gyre/internal/gosim/gotest/schedule"
 	"gyre/internal/gosim/overlay"
 )
 
@@ -37,9 +38,6 @@ func (s *search) searchDelays() {
 	}
 }
 
-// jitter exceeds the time by which a timer may fire late.
-const jitter = 250 * time.Microsecond
-
 // A hold is a way to make a step late.
 type hold struct {
 	length time.Duration
@@ -57,7 +55,7 @@ func (s *search) addMargin(r *run) *run {
 	switches := slices.Clone(r.schedule.Switches)
 	for i, sw := range switches {
 		if length, pauses := sw.Delay(); length > 0 {
-			switches[i].Next = hold{length + length/8 + jitter, pauses}.encode()
+			switches[i].Next = hold{length + length/8 + schedule.TimerJitter, pauses}.encode()
 		}
 	}
 	if longer := s.run(*r.schedule.WithSwitches(switches)); longer.fails() {

@@ -79,9 +79,10 @@ func (s *search) explainRaces() (*explain.Explanation, []Evidence) {
 		described.Note = s.originOfLookalike(st, steps)
 		asking := step{stepID: st.stepID}
 		asking.asks = true
-		if s.failure.index(&asking) < 0 {
+		switch {
+		case s.failure.index(&asking) < 0 && !s.failure.makesSameCall(st):
 			described.Note = "(does not happen in the failing run)"
-		} else if s.failure.index(st) < 0 {
+		case s.failure.index(&asking) >= 0 && s.failure.index(st) < 0:
 			described.Note = "(does not get the lock in the failing run)"
 		}
 		e.Steps = append(e.Steps, described)
@@ -100,6 +101,14 @@ func (s *search) explainRaces() (*explain.Explanation, []Evidence) {
 	}
 	e.Passing.Condition = "The test passes if " + strings.Join(orders, ", or if ")
 	return e, evidence
+}
+
+// makesSameCall reports whether r lacks the step st of another run only because the library takes another path through
+// the same call, as sync.Map does once the key is there.
+func (r *run) makesSameCall(st *step) bool {
+	return st.occurrence == 0 && len(st.begin.own) > 0 && slices.ContainsFunc(r.steps, func(other step) bool {
+		return other.actor == st.actor && other.begin.kind == st.begin.kind && other.begin.isSameCall(st.begin)
+	})
 }
 
 // summary says in a sentence how the steps of the claims interleave.

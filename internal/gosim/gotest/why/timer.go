@@ -6,6 +6,8 @@ import (
 	"strconv"
 	"time"
 
+	"gyre/internal/gosim/gotest/diagnose"
+	"gyre/internal/gosim/gotest/schedule"
 	"gyre/internal/gosim/gotest/source"
 	"gyre/internal/gosim/overlay"
 )
@@ -47,7 +49,7 @@ func (s *search) findTimer(l lateStep) {
 		}
 		return !r.fails()
 	})
-	passing, harmless := runHeld(shortest - h.length/parts - jitter)
+	passing, harmless := runHeld(shortest - h.length/parts - schedule.TimerJitter)
 	extra := fired
 	for _, t := range harmless {
 		if i := slices.IndexFunc(extra, t.sameCall); i >= 0 {
@@ -76,7 +78,7 @@ func (s *search) agreesOnTimer(t timer, late *step) bool {
 		_, end = s.traced.standsAt(&s.failure.steps[i])
 	}
 	for i, e := range trace {
-		isSet = isSet || e.Event == overlay.EventTimerSet && slices.Equal(e.At, t.stack) && !setsDelay(trace, i)
+		isSet = isSet || e.Event == overlay.EventTimerSet && slices.Equal(e.At, t.stack) && !diagnose.SetsDelay(trace, i)
 	}
 	return !isSet || slices.ContainsFunc(timersIn(trace, 0, end), t.sameCall)
 }
@@ -120,10 +122,10 @@ func timersIn(trace []overlay.Step, from, to int) (fired []timer) {
 			}
 		case overlay.EventTimerSet:
 			switch {
-			case !setsSleep(trace, i):
+			case !diagnose.SetsSleep(trace, i):
 				set[e.Object] = timer{stack: e.At, length: cmp.Or(lengths[e.Number], e.After)}
 				delete(lengths, e.Number)
-			case setsDelay(trace, i):
+			case diagnose.SetsDelay(trace, i):
 				delete(set, e.Object)
 			default:
 				set[e.Object] = timer{stack: e.At, sleeper: source.GoroutineName(e.ID)}
@@ -131,15 +133,4 @@ func timersIn(trace []overlay.Step, from, to int) (fired []timer) {
 		}
 	}
 	return fired
-}
-
-// setsSleep reports whether the timer that event i sets is that of a sleep.
-func setsSleep(trace []overlay.Step, i int) bool {
-	return i+1 < len(trace) && trace[i+1].Why == "sleep"
-}
-
-// setsDelay reports whether it is that of a delay, which is a sleep at a scheduling point.
-func setsDelay(trace []overlay.Step, i int) bool {
-	return setsSleep(trace, i) && i > 0 && trace[i-1].Event == overlay.EventOperation &&
-		slices.Equal(trace[i-1].At, trace[i].At)
 }

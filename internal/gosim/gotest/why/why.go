@@ -12,7 +12,7 @@
 // delay it names the last operation that may not be late, and the operation or timer that overtakes it. Otherwise it
 // names the select, the map or the random number whose other choice passes.
 //
-// An explanation takes at most 60 reruns and 20 lines. If its stacks do not fit, the outer frames are left out. A
+// An explanation takes at most 60 reruns. If it has more than 20 frames and notes, outer frames are left out. A
 // stress test is searched again with preemptions only near its failure, and explained there.
 package why
 
