@@ -29,7 +29,7 @@ func enterExplained(t *testing.T, names ...string) {
 }
 
 func TestHangsBehindATimeoutAreFollowedToTheirEnd(t *testing.T) {
-	longtest.AtNight(t, "it shrinks and explains six hangs")
+	longtest.AtNight(t, "it shrinks and explains seven hangs")
 	enterExplained(t, "hangs_test.go")
 	const waits, held = " (waits for a lock) ", " (held by g) "
 	chains := map[string]string{
@@ -38,6 +38,7 @@ func TestHangsBehindATimeoutAreFollowedToTheirEnd(t *testing.T) {
 		"TestHangReaders": "table.RLock() (waits for a lock, behind a writer) table.RLock()" + held +
 			"<-loaded (waits to receive)",
 		"TestHangCycle":              "second.Lock()" + waits + "first.Lock()" + held + "second.Lock()" + waits + "first.Lock()" + held,
+		"TestHangOnAChannel":         "select { (waits in select) within(t, func() { <-replies }, func() { (waits to receive)",
 		"TestHangHolderHasExited":    "mu.Lock()" + waits + "mu.Lock()" + held + "(has exited)",
 		"TestHangEndsWithTheContext": "mu.Lock()" + waits + "mu.Lock()" + held + "select { (waits in select)",
 		"TestHangWhilePolling":       "mu.Lock()" + waits + "mu.Lock()" + held + "workers.Wait() (waits for a WaitGroup)",

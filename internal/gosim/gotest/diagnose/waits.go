@@ -17,6 +17,8 @@ type Wait struct {
 	Reason  waitReason
 	Holders []LockRequest // of the lock for which it waits; they are several if they read
 	Since   int           // the index of the step with which it has blocked
+	// ForChild means that it waits to receive in the very call that has started another goroutine, as in t.Run.
+	ForChild bool
 
 	reads bool // it waits for a read lock
 }
@@ -33,6 +35,7 @@ func Waits(steps []overlay.Step) map[string]Wait {
 	waits := map[string]Wait{}
 	requests := map[uint64][]*LockRequest{} // for each lock, those that have not been released, oldest first
 	latest := map[string]*LockRequest{}     // for each goroutine
+	started := map[string][]string{}        // the stack with which each has last started a goroutine
 	isGranted := func(r *LockRequest) bool { return waits[r.Goroutine].Reason != WaitLock || latest[r.Goroutine] != r }
 	for i, s := range steps {
 		delete(waits, s.ID) // Any step of a goroutine ends its wait.
@@ -50,8 +53,11 @@ func Waits(steps []overlay.Step) map[string]Wait {
 			if released >= 0 {
 				requests[s.Object] = slices.Delete(all, released, released+1)
 			}
+		case overlay.EventGo:
+			started[s.ID] = s.At
 		case overlay.EventBlock:
 			w := Wait{At: s.At, Reason: reasonOfBlock(steps, i), Since: i}
+			w.ForChild = w.Reason == WaitReceive && slices.Equal(s.At, started[s.ID])
 			// The trace lacks the requests for locks that are on a stack.
 			if r := latest[s.ID]; r != nil && w.Reason == WaitLock && r.At != Innermost(s.At) {
 				delete(latest, s.ID)

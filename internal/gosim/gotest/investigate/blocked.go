@@ -22,20 +22,25 @@ func (f *Failure) recordWaits(steps []overlay.Step) {
 	}
 	failure := f.StepOfFailure(steps)
 	advance, timeout := diagnose.LastTimers(&f.Package.Tree, steps[:failure])
+	resting, atFailure := diagnose.Waits(steps[:advance]), diagnose.Waits(steps[:failure])
 	// A timing assumption ends with a timeout too, but what the test has waited for was only late.
-	f.timedOut = timeout != nil && f.Delay() == 0 && f.Described().Cause.Kind != diagnose.KindRace
-	resting := diagnose.Waits(steps[:advance])
-	if f.timedOut {
-		f.waits = resting
-		return
-	}
-	// A test that polls or sleeps has no timer that tells. A lock that it has not seen released may still be the reason.
-	atFailure := diagnose.Waits(steps[:failure])
-	for id, w := range atFailure {
-		if len(w.Holders) > 0 && resting[id].Since == w.Since {
+	mayHang := timeout != nil && f.Delay() == 0 && f.Described().Cause.Kind != diagnose.KindRace
+	for id, w := range resting {
+		staysBlocked := atFailure[id].Since == w.Since
+		if mayHang && (len(w.Holders) > 0 || staysBlocked && f.isWorthListing(w)) {
+			f.waits, f.timedOut = resting, true
+			return
+		}
+		// A test that polls or sleeps has no timer that tells. A lock that stays held may still be why it fails.
+		if staysBlocked && len(w.Holders) > 0 {
 			f.waits = atFailure
 		}
 	}
+}
+
+// isWorthListing reports whether a goroutine is blocked in the module under test, and not just until a subtest ends.
+func (f *Failure) isWorthListing(w diagnose.Wait) bool {
+	return w.Reason != diagnose.WaitExited && !w.ForChild && slices.ContainsFunc(w.At, f.Package.InModule)
 }
 
 func (f *Failure) hasTracebacksOfHang() bool {
@@ -56,8 +61,7 @@ func (f *Failure) Blocked() []source.Row {
 	} else {
 		for _, id := range slices.SortedFunc(maps.Keys(f.waits), compareIDs) {
 			w := f.waits[id]
-			isBlocked := w.Reason != diagnose.WaitExited && slices.ContainsFunc(w.At, f.Package.InModule)
-			if len(w.Holders) > 0 || f.timedOut && isBlocked {
+			if len(w.Holders) > 0 || f.timedOut && f.isWorthListing(w) {
 				ids = append(ids, id)
 			}
 		}

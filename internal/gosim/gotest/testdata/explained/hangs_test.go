@@ -133,3 +133,16 @@ func TestHangWhilePolling(t *testing.T) {
 		time.Sleep(time.Second)
 	}
 }
+
+// No lock is involved: the worker reports before anybody listens, and the reply never comes.
+func TestHangOnAChannel(t *testing.T) {
+	t.Run("subtest", func(t *testing.T) {
+		replies := make(chan int)
+		within(t, func() { <-replies }, func() {
+			select {
+			case replies <- 1:
+			default:
+			}
+		})
+	})
+}
