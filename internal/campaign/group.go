@@ -19,25 +19,11 @@ func (c *Campaign[C]) joinGroup(q *inquiry[C]) {
 		if earlier == q.Failure || earlier.stage == examining || earlier.SameAs == q.Failure || earlier.Package != q.Package {
 			continue
 		}
-		if sameOperations(earlier.Deciding, q.Deciding) && areAlike(c.ledger.Judge(earlier.Occurrence), state) {
+		if finding.SameBug(earlier.Deciding, q.Deciding) && areAlike(c.ledger.Judge(earlier.Occurrence), state) {
 			q.SameAs = cmp.Or(earlier.SameAs, earlier)
 			return
 		}
 	}
-}
-
-// sameOperations reports whether two sets of deciding operations are equal, or one has both sides of a race and the
-// other has only some more.
-func sameOperations(a, b []finding.Operation) bool {
-	includes := func(all, some []finding.Operation) bool {
-		return !slices.ContainsFunc(some, func(o finding.Operation) bool { return !slices.ContainsFunc(all, o.Same) })
-	}
-	hasBothSides := func(ops []finding.Operation) bool { return !includes(ops[:1], ops) }
-	if len(a) == 0 || len(b) == 0 {
-		return false
-	}
-	aInB, bInA := includes(b, a), includes(a, b)
-	return aInB && bInA || aInB && hasBothSides(a) || bInA && hasBothSides(b)
 }
 
 // areAlike reports whether two findings can be listed as one. Whether they have been saved before does not matter.

@@ -304,7 +304,9 @@ func (f *Finding) Absorb(other Finding) {
 	if other.State == StillFailing {
 		f.State = StillFailing
 	}
-	other.Notes = append([]string{"it also causes " + other.Title()}, other.Notes...)
+	if other.Title() != f.Title() {
+		other.Notes = append([]string{"it also causes " + other.Title()}, other.Notes...)
+	}
 	other.State = f.State
 	*f = *combine(f, other)
 }

@@ -66,10 +66,20 @@ func TestEachRaceIsOneFinding(t *testing.T) {
 	}
 	r, _ := runSearch(t, func(c *Config) { c.Run, c.Accept = "TestRaceCounts", "later" })
 	check.Equal(t, "accepted", findings(r), []string{"known[TestRaceCounts]"})
-	r, _ = runSearch(t, func(c *Config) { c.ExplainKnown = true })
+	r, _ = runSearch(t, func(c *Config) { c.Run, c.ExplainKnown = "TestRace", true })
 	check.Equal(t, "the acceptance covers no other test", findings(r), []string{
 		"known[TestRaceCounts]", "new[TestRaceHangs TestRacePanics]", "new[TestRaceOfDeposit]", "new[TestRaceOfDouble]",
 	})
+}
+
+func TestDataRacesAndTheirHangAreOneFinding(t *testing.T) {
+	longtest.AtNight(t, "it builds a module with the race detector")
+	enterExplained(t, "store.go", "store_test.go")
+	r, _ := runSearch(t, func(c *Config) { c.Run, c.Count, c.BuildFlags = "TestInbox", 100, []string{"-race"} })
+	if all := fmt.Sprint(r.Findings); len(r.Findings) != 1 || !strings.Contains(all, "deadlock") ||
+		!strings.Contains(all, "data race") {
+		t.Errorf("got %s", all)
+	}
 }
 
 // Each schedule is saved with twice the delay that it needs, which after the fix still exceeds the test's timeout.

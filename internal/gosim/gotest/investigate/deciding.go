@@ -19,7 +19,9 @@ func (f *Failure) DecidingOperations() (operations []finding.Operation) {
 	}
 	if race, ok := f.RaceAt(f.Described()); ok {
 		for _, stack := range race.Stacks() {
-			operations = append(operations, finding.Operation{Stack: []string{f.Package.Locate(stack[0]).Position}})
+			at := f.Package.Locate(stack[0]).Position
+			place, _ := f.Package.PlaceOfLine(stack[0])
+			operations = append(operations, finding.Operation{Stack: []string{at}, RacesIn: place.Function})
 		}
 		return operations
 	}

@@ -28,6 +28,9 @@ func (s *search) explanation() (*explain.Explanation, []Evidence) {
 	default:
 		e, evidence = s.explainRaces()
 	}
+	if slices.ContainsFunc(s.claims, func(c claim) bool { return c.passing.hasDataRace }) {
+		e.Passing.Condition += ", apart from a data race"
+	}
 	e.Reruns = s.reruns
 	return e, evidence
 }

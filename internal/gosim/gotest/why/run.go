@@ -18,7 +18,7 @@ type verdict int
 
 const (
 	unknown   verdict = iota // it was not made, was cut off, or is too long
-	passed                   // nothing at all went wrong
+	passed                   // nothing went wrong, except perhaps for data races
 	failed                   // it shows the symptom that is explained, or the same deadlock
 	otherwise                // it fails in another way
 )
@@ -29,6 +29,8 @@ type run struct {
 	verdict              verdict
 	hash                 uint64 // of the interleaving
 	tooLong              bool
+	isDataRace           bool     // that is its symptom
+	hasDataRace          bool     // it passes, but for that
 	points, lastSwitchAt uint64   // as in overlay.Record
 	stuckAt              []string // the positions at which goroutines wait for a lock for ever
 
@@ -91,11 +93,11 @@ func (s *search) execute(sched schedule.Schedule, logging overlay.PointLogging) 
 	case o.OutOfTime:
 		return r
 	case o.Symptom == s.test.Focus || s.failure != nil && sharesAny(r.stuckAt, s.failure.stuckAt):
-		r.verdict = failed
-	case o.Failed:
+		r.verdict, r.isDataRace = failed, o.Described().Cause.Kind == diagnose.KindRace
+	case o.Failed && !s.onlyRaces(&o):
 		r.verdict = otherwise
 	default:
-		r.verdict = passed
+		r.verdict, r.hasDataRace = passed, o.Failed
 	}
 	if config.Trace {
 		r.trace = s.worker.Board.Trace()
@@ -105,6 +107,13 @@ func (s *search) execute(sched schedule.Schedule, logging overlay.PointLogging) 
 		r.record(log, o.Switches, s.catalog)
 	}
 	return r
+}
+
+// onlyRaces reports whether all symptoms of a run are data races, and the failure that is explained is none. The
+// detector reports a race under most schedules, including those in which it does no harm.
+func (s *search) onlyRaces(o *diagnose.Outcome) bool {
+	isOther := func(symptom diagnose.Symptom) bool { return symptom.Cause.Kind != diagnose.KindRace }
+	return s.failure != nil && !s.failure.isDataRace && !slices.ContainsFunc(o.Symptoms, isOther)
 }
 
 // start is the only place that runs the test, so that each run is counted.

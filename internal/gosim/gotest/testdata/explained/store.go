@@ -60,3 +60,16 @@ func (a *Account) Deposit(amount int) {
 }
 
 func (a *Account) Double() { a.set(2 * a.Balance()) }
+
+// An Inbox has one race, on three lines. Under the race detector, the test's hang comes with several reports.
+type Inbox struct{ letters chan int }
+
+func (i *Inbox) open() chan int {
+	if i.letters == nil {
+		i.letters = make(chan int, 1)
+	}
+	return i.letters
+}
+
+func (i *Inbox) Put()  { i.open() <- 1 }
+func (i *Inbox) Take() { <-i.open() }

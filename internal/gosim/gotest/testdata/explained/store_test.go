@@ -46,3 +46,9 @@ func TestRaceOfDouble(t *testing.T) {
 		t.Error("the balance was doubled once")
 	}
 }
+
+func TestInbox(t *testing.T) {
+	var i Inbox
+	go i.Put()
+	i.Take()
+}
