@@ -74,8 +74,9 @@ func TestEachRaceIsOneFinding(t *testing.T) {
 
 func TestDataRacesAndTheirHangAreOneFinding(t *testing.T) {
 	longtest.AtNight(t, "it builds a module with the race detector")
+	needRaceDetector(t)
 	enterExplained(t, "store.go", "store_test.go")
-	r, _ := runSearch(t, func(c *Config) { c.Run, c.Count, c.BuildFlags = "TestInbox", 100, []string{"-race"} })
+	r, _ := runSearch(t, func(c *Config) { c.Run, c.Count, c.Build = "TestInbox", 100, []string{"-race"} })
 	if all := fmt.Sprint(r.Findings); len(r.Findings) != 1 || !strings.Contains(all, "deadlock") ||
 		!strings.Contains(all, "data race") {
 		t.Errorf("got %s", all)

@@ -79,7 +79,7 @@ func (p *traps) checkExplanation(t *testing.T, f *investigate.Failure, pattern s
 	var named []int
 	for _, step := range e.Steps {
 		i := slices.IndexFunc(step.Stack, func(f explain.Frame) bool { return slices.Contains(marked, f.Line) })
-		if i < 0 || !strings.Contains(text, step.Stack[i].Position()+" ") {
+		if i < 0 || !slices.Contains(strings.Fields(text), step.Stack[i].Position()) {
 			t.Fatalf("step %d of %v shows none of the lines %v:\n%s", step.Number, &f.Schedule, marked, text)
 		}
 		named = append(named, step.Stack[i].Line)
