@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"io"
 	"io/fs"
 	"os"
@@ -90,9 +91,12 @@ func (s *subject) describeSearch(ctx context.Context) (string, error) {
 	}
 	h := sha256.New()
 	goCache, goErr := build.Go(ctx, []string{"env", "GOCACHE"})
-	if err := errors.Join(goErr, build.CopyFile(h, gyre)); err != nil {
+	// The executable is large. These two checksums have 64 bits together, and processors compute them at once.
+	ieee, castagnoli := crc32.NewIEEE(), crc32.New(crc32.MakeTable(crc32.Castagnoli))
+	if err := errors.Join(goErr, build.CopyFile(io.MultiWriter(ieee, castagnoli), gyre)); err != nil {
 		return "", err
 	}
+	fmt.Fprintln(h, ieee.Sum32(), castagnoli.Sum32())
 	// The file has the time of the last go clean -testcache, if there was one.
 	cleaned, _ := os.ReadFile(filepath.Join(strings.TrimSpace(string(goCache)), "testexpire.txt"))
 	// Tests start at a time that depends on today's date.

@@ -26,7 +26,7 @@ import (
 )
 
 var (
-	benchModule   = flag.String("gyre.module", "", "directory of the module that BenchmarkFirstFailure measures")
+	benchModule   = flag.String("gyre.module", "", "directory of the module that a benchmark measures")
 	benchPackages = flag.String("gyre.packages", "./...", "its packages, separated by spaces")
 	benchTests    = flag.String("gyre.tests", "^Test", "its tests, as for -run")
 	benchRace     = flag.Bool("gyre.race", false, "measure gyre test -race")

@@ -84,6 +84,7 @@ type Config struct {
 	FullPaths bool   // printed paths are absolute
 	KeepLogs  bool   // keep what Test.Log returns
 	CacheDir  string // where the results of packages are cached; empty if they are not
+	BinaryDir string // where test binaries are kept, so that they need not be linked again; empty if they are not
 
 	Timing       finding.TimingPolicy // what becomes of failures that need a delay
 	Accept       string               // if set, the reason with which all findings are accepted at the end
@@ -225,7 +226,7 @@ func (s *subject) runTests(ctx context.Context) (*Result, error) {
 func (c *Config) forBuild() *build.Config {
 	return &build.Config{
 		Patterns: c.Patterns, Flags: c.Build, Run: c.Run, Skip: c.Skip, Shuffle: c.Shuffle, Vet: c.Vet,
-		Types: c.Types, Full: c.All && !c.skipFullBuild, FullPaths: c.FullPaths,
+		Types: c.Types, Full: c.All && !c.skipFullBuild, FullPaths: c.FullPaths, KeepIn: c.BinaryDir,
 	}
 }
 

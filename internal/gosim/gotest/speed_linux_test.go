@@ -1,6 +1,7 @@
 package gotest
 
 import (
+	"flag"
 	"fmt"
 	"os/exec"
 	"path/filepath"
@@ -9,7 +10,11 @@ import (
 
 	"gyre/internal/gosim/gotest/investigate"
 	"gyre/internal/gosim/gotest/progress"
+	"gyre/internal/gosim/gotest/runner"
+	"gyre/internal/testkit/endtoend"
 )
+
+var benchSeeds = flag.Int("gyre.seeds", 12, "the number of seeds and of runs that BenchmarkSeedCost measures, from 2")
 
 // BenchmarkSmallTests measures schedules per second of CPU time, for Gyre and for synctest with the race detector.
 // Builds are not counted.
@@ -53,4 +58,52 @@ func BenchmarkSmallTests(b *testing.B) {
 		run(binary, "-test.run=InBubble", "-test.cpu=1", fmt.Sprint("-test.count=", seeds))
 		b.ReportMetric(tests*seeds/(cpuTime()-built).Seconds(), "schedules/s")
 	})
+}
+
+// BenchmarkSeedCost compares the CPU time of a seed of gyre test -race with that of a run of go test -race, for each
+// selected test of a module. The cost of a seed is that of a search with -gyre.seeds, less that of one with a single
+// seed, so it includes the processes and the checks that seeds need. The same goes for go test and -count.
+//
+//	go test ./internal/gosim/gotest -run XXX -bench SeedCost -v -gyre.module DIRECTORY -gyre.tests 'TestA|TestB'
+func BenchmarkSeedCost(b *testing.B) {
+	if *benchModule == "" {
+		b.Skip("it needs -gyre.module")
+	}
+	if endtoend.SandboxErr != nil {
+		b.Fatal(endtoend.SandboxErr)
+	}
+	*benchRace = true
+	built := buildBenchModule(b)
+	perRun := func(n int, run func(n int)) time.Duration {
+		start := cpuTime()
+		run(1)
+		one := cpuTime() - start
+		run(n)
+		return (cpuTime() - start - 2*one) / time.Duration(n-1)
+	}
+	var ratios []float64
+	for _, test := range built.search.Tests() {
+		native, err := test.Package.Native()
+		if err != nil {
+			b.Fatal(err)
+		}
+		seed := perRun(*benchSeeds, func(n int) {
+			c := *built.Config
+			c.Count, c.Budget, c.FailFast = uint64(n), 0, false
+			s := subjectOf(&c, test.Test)
+			s.divertFailure = func(*runner.FailedRun) {}
+			if _, err := s.runTests(b.Context()); err != nil {
+				b.Fatal(err)
+			}
+		})
+		run := perRun(*benchSeeds, func(n int) {
+			c := exec.Command(native, "-test.run", test.RunPattern(), fmt.Sprint("-test.count=", n))
+			c.Dir = test.Package.Dir
+			_ = c.Run() // A run that fails costs as much.
+		})
+		ratios = append(ratios, float64(seed)/float64(run))
+		b.Logf("%s: a seed takes %v, and a run of go test %v", test.Name, seed, run)
+	}
+	b.ReportMetric(0, "ns/op")
+	b.ReportMetric(median(ratios), "median-runs/seed")
 }

@@ -36,7 +36,8 @@ var otherEdits = []edit{
 	// The scheduler's state, and its setup and teardown.
 	{"runtime/runtime2.go", "g", "bubble *synctestBubble",
 		"gyreTest, gyreMessage string; " +
-			"gyreID, gyreOps uint32; gyreCreatedAt gyreFrame; gyreRandom gyreStream; gyreWaitKind uint8; gyrePolls uint64; " +
+			"gyreID, gyreOps uint32; gyreCreatedAt gyreFrame; gyreRandom gyreStream; gyreWaitKind uint8; " +
+			"gyreIsLate bool; gyreAccount uint32; gyrePolls uint64; " +
 			"gyreBlockedAt int64; gyreAccesses, gyreNextPoint, gyrePoints, gyreDraws, gyrePendingOp uint32; " +
 			"gyrePendingObj uintptr; gyreCritical int32; gyreHeld bool;"},
 	{"runtime/proc.go", "newproc1", "if mp.curg != nil {", "gyreInitGoroutine(newg, callergp);"},

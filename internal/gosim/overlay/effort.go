@@ -2,7 +2,8 @@ package overlay
 
 // This file has what a search needs to spend its effort well: what a seed could decide in a run, and what a run costs.
 
-// effortEdits change no run. Their tests are in ../gotest/effort_test.go.
+// effortEdits change no run without VaryInternals. Their tests are in ../gotest/effort_test.go and
+// ../gotest/differential_test.go.
 var effortEdits = []edit{
 	// The choices that gyreEnqueue, gyreTick and the random streams do not see.
 	{"internal/runtime/maps/table.go", "Iter.Init", "", "if m != nil && m.used > 0 { gyreNoteOrder() };"},
@@ -10,6 +11,21 @@ var effortEdits = []edit{
 	{"os/types_unix.go", "fileStat.ModTime", "", "gyreNoteClock();"},
 	{"testing/testing.go", "T.Parallel", "", "if t.level > 1 { gyreNoteParallelSubtest() };"},
 	{"testing/testing.go", "T.Run", "go tRunner(t, f)", "if t.level == 1 { gyreNoteTest() };"},
+
+	// What a test can see of the runtime; see _std/runtime/gyre_internals.go.
+	{"runtime/debug.go", "NumGoroutine", "", "gyreNoteGoroutineCount();"},
+	{"runtime/mprof.go", "Stack", "", "if all { gyreNoteGoroutineCount() };"},
+	{"runtime/mprof.go", "goroutineProfileWithLabels", "", "gyreNoteGoroutineCount();"},
+	{"runtime/metrics.go", "schedStatsAggregate.compute", "", "gyreNoteGoroutineCount();"},
+	{"runtime/rand.go", "legacy_fastrand", "", "gyreNoteLinkedDraw();"},
+	{"runtime/rand.go", "legacy_fastrandn", "", "gyreNoteLinkedDraw();"},
+	{"runtime/rand.go", "legacy_fastrand64", "", "gyreNoteLinkedDraw();"},
+	{"testing/testing.go", "tRunner", "t.signal <- signal", "if t.parent != nil { defer gyreEndLate() };"},
+
+	// Seeds are cheap: they can share a process, and that has few page faults.
+	{"testing/testing.go", "runTests", "if shouldFailFast() {", "gyreResetRunning();"},
+	{"runtime/proc.go", "schedinit", "gp.racectx, raceprocctx0 = raceinit()", "gyreAdviseVariables();"},
+	{"runtime/mem_linux.go", "sysMapOS", "", "gyreNoteMapping(v, n);"},
 
 	// Work.
 	{"runtime/malloc.go", "mallocgc", "", "gyreCountAllocation(size);"},
@@ -33,6 +49,7 @@ const (
 	ChoseClock                         // the clock was read, or a timer set
 	ChoseRandom                        // a random number was drawn
 	ChoseOverlap                       // a test began while goroutines or timers of an earlier one remained
+	ChoseInternals                     // goroutines were counted, or the runtime was reached through go:linkname
 )
 
 // Choices returns Record.Choices of the last process.

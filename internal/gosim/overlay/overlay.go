@@ -126,8 +126,8 @@ func checkGoVersion(goVersion string) error {
 }
 
 // Write patches the standard library of the go command in the PATH and returns the file to pass to its -overlay
-// flag. The patched files go into a directory below dir that is named by their hash, so an existing one is reused.
-// It fails if the Go version or platform is unsupported, or if an edit does not apply.
+// flag. The patched files go into a directory below dir that is named by a hash of their sources, so an existing one is
+// reused. It fails if the Go version or platform is unsupported, or if an edit does not apply.
 func Write(dir string) (string, error) {
 	out, err := exec.Command("go", "env", "GOROOT", "GOVERSION", "GOOS", "GOARCH", "GOMODCACHE").Output()
 	if err != nil {
@@ -147,24 +147,39 @@ func Write(dir string) (string, error) {
 			return "", err
 		}
 	}
+	// If the overlay file exists, its directory is complete.
+	dir = filepath.Join(dir, fmt.Sprintf("%s-%x", version, fingerprint(goroot, goos)))
+	list := filepath.Join(dir, "overlay.json")
+	if _, err := os.Stat(list); err == nil {
+		return list, nil
+	}
 	files, err := patchedFiles(goroot, goos)
 	if err != nil {
 		return "", fmt.Errorf("the standard library of %s is not as expected: %w", version, err)
 	}
 	bindToGOROOT(files, goroot)
-
-	// Name the directory by a hash of the contents. If its overlay file exists, it is complete.
-	sum := sha256.New()
-	fmt.Fprintln(sum, goroot, atomicFiles) // the overlay files depend on both
-	for _, f := range files {
-		fmt.Fprintf(sum, "%s %d %s", f.name, len(f.text), f.text)
-	}
-	dir = filepath.Join(dir, fmt.Sprintf("%s-%x", version, sum.Sum(nil)[:8]))
-	list := filepath.Join(dir, "overlay.json")
-	if _, err := os.Stat(list); err == nil {
-		return list, nil
-	}
 	return list, writeOverlay(dir, goroot, files)
+}
+
+// fingerprint returns a hash of all that the overlay is made from, which takes a tenth of the time of making it. It
+// leaves errors to patchedFiles.
+func fingerprint(goroot, goos string) []byte {
+	const format = 1 // It must grow whenever the same tables and files give another overlay.
+	sum, all := sha256.New(), editsFor(goos)
+	fmt.Fprintf(sum, "%d %q %q %q %q\n", format, goroot, atomicFiles, all, renamings)
+	add := func(files fs.FS, name string) {
+		text, _ := fs.ReadFile(files, name)
+		fmt.Fprintln(sum, name, len(text))
+		sum.Write(text)
+	}
+	for _, name := range changedFiles(all) {
+		add(os.DirFS(filepath.Join(goroot, "src")), name)
+	}
+	_ = fs.WalkDir(stdFiles, "_std", func(name string, _ fs.DirEntry, _ error) error {
+		add(stdFiles, name)
+		return nil
+	})
+	return sum.Sum(nil)[:8]
 }
 
 // bindToGOROOT ends each file with a comment that names goroot, so that Go's build cache keeps the patched packages of
@@ -206,18 +221,18 @@ func patchedFiles(goroot, goos string) ([]file, error) {
 	var files []file
 	var errs []error
 	all := editsFor(goos)
-	for _, name := range editedFiles(all) {
+	for _, name := range changedFiles(all) {
 		text, err := os.ReadFile(filepath.Join(goroot, "src", name))
 		if err != nil {
 			return nil, err
 		}
-		patched, err := applyEdits(all, name, string(text))
-		errs = append(errs, err)
-		files = append(files, file{name, patched})
+		patched, renameErr := applyRenamings(name, string(text))
+		if path.Ext(name) == ".go" {
+			patched, err = applyEdits(all, name, patched)
+		}
+		files, errs = append(files, file{name, patched}), append(errs, renameErr, err)
 	}
-	renamed, err := renameRaceHooks(goroot)
-	files, errs = append(files, renamed...), append(errs, err)
-	err = fs.WalkDir(stdFiles, "_std", func(name string, d fs.DirEntry, err error) error {
+	err := fs.WalkDir(stdFiles, "_std", func(name string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() {
 			return err
 		}
@@ -271,19 +286,6 @@ func fileContains(file, needle string) (bool, error) {
 		// Keep the end of this chunk, in case needle straddles two chunks.
 		kept = copy(chunk, text[max(0, len(text)-len(needle)):])
 	}
-}
-
-// editedFiles returns the names of the files that have edits, without duplicates.
-func editedFiles(all []edit) []string {
-	var names []string
-	seen := map[string]bool{}
-	for _, e := range all {
-		if !seen[e.file] {
-			seen[e.file] = true
-			names = append(names, e.file)
-		}
-	}
-	return names
 }
 
 // applyEdits returns text, the source of the named standard library file, with its edits inserted. Edits at the

@@ -66,6 +66,8 @@ type TestFailure struct {
 type TestResult struct {
 	Failed, Skipped bool
 	Took            time.Duration // on the clock of the test
+	// Work compares the cost of the test with that of others, without their subtests. Only a run with a trace counts it.
+	Work uint64
 }
 
 // reportLine matches what _std/runtime/gyre_report.go describes. It may begin within a line of the test's own output.
@@ -94,9 +96,10 @@ func (r *Reports) add(kind string, fields []string, offset int) {
 	case kind == "failure" && len(fields) >= 3:
 		message, _ := strconv.Unquote(fields[2]) // a line that was cut short has no message
 		r.Failures = append(r.Failures, TestFailure{fields[0], message, fields[3:], fields[1] != "plain"})
-	case kind == "result" && len(fields) == 3 && !r.Results[fields[0]].Failed: // with -test.count, a failure stays
+	case kind == "result" && len(fields) >= 3 && !r.Results[fields[0]].Failed: // with -test.count, a failure stays
 		took, _ := strconv.ParseInt(fields[2], 10, 64)
-		r.Results[fields[0]] = TestResult{fields[1] == "fail", fields[1] == "skip", time.Duration(took)}
+		work, _ := strconv.ParseUint(strings.Join(fields[3:], ""), 10, 64)
+		r.Results[fields[0]] = TestResult{fields[1] == "fail", fields[1] == "skip", time.Duration(took), work}
 	case kind == "end" && r.End != Crashed:
 		r.End, r.EndAt = End(fields[0]), offset
 	case kind == "goroutine" && len(fields) == 2:

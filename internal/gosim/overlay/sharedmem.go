@@ -123,6 +123,9 @@ const (
 	// EarlierRuntime is for schedules that f58e5726 and earlier releases may have saved. With the race detector, atomic
 	// operations and plain accesses are no scheduling points, and the leak check never lets timers fire late.
 	EarlierRuntime
+	// VaryInternals is for tests that meet ChoseInternals. The goroutine of a finished test can be delayed before it ends,
+	// and the runtime's clocks and random numbers follow the seed also if they are reached through go:linkname.
+	VaryInternals
 
 	PoolsDrop Modes = 1 << 14 // sync.Pool drops half of the items that code outside the standard library puts
 	AllPoints Modes = 1 << 15 // with PreemptAllSync, also preempt at the points that earlier releases lacked

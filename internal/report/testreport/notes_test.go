@@ -24,6 +24,9 @@ func TestTestsWithFewSeedsAreExceptionsToTheEstimate(t *testing.T) {
 	estimate := func(percent string) string {
 		return "A bug that fewer than " + percent + " of seeds trigger may have been missed."
 	}
+	partly := func(percent string) string {
+		return "In 1 of the 2 tests that passed with seeds, a" + strings.TrimPrefix(estimate(percent), "A")
+	}
 	const fewer = "\nexcept TestA "
 	for _, c := range []struct {
 		test        runner.Test
@@ -31,11 +34,11 @@ func TestTestsWithFewSeedsAreExceptionsToTheEstimate(t *testing.T) {
 		want        string
 	}{
 		{runner.Test{Seeds: 9}, 9, 9, ""},
-		{runner.Test{Seeds: 9}, 9, 50, estimate("6%") + fewer + "(9)."},
-		{runner.Test{Seeds: 29}, 29, 300, estimate("1%") + fewer + "(29)."},
+		{runner.Test{Seeds: 9}, 9, 50, partly("6%") + fewer + "(9)."},
+		{runner.Test{Seeds: 29}, 29, 300, partly("1%") + fewer + "(29)."},
 		{runner.Test{Seeds: 30}, 30, 300, estimate("10%")},
 		{runner.Test{Seeds: 30}, 50, 50, estimate("10%")},
-		{runner.Test{Seeds: 30, RealTime: true}, 50, 50, estimate("6%") + fewer + "(30)."},
+		{runner.Test{Seeds: 30, RealTime: true}, 50, 50, partly("6%") + fewer + "(30)."},
 		{runner.Test{Seeds: 50, RealTime: true}, 50, 50, estimate("6%")},
 	} {
 		c.test.Name = "TestA"

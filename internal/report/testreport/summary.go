@@ -15,6 +15,7 @@ import (
 	"gyre/internal/gosim/gotest"
 	"gyre/internal/gosim/gotest/progress"
 	"gyre/internal/gosim/gotest/runner"
+	"gyre/internal/gosim/gotest/search"
 	"gyre/internal/gosim/gotest/triage"
 )
 
@@ -154,20 +155,19 @@ func summary(r *gotest.Result) string {
 }
 
 // missedBugs says how rare a bug must be to have escaped the tests that passed. It also returns the tests for which
-// that does not hold, because they had far fewer seeds than others or ran in real time. If that is all, text is "".
+// that does not hold, because they had far fewer seeds than others or ran in real time. The text then says how many
+// tests it covers, or is "" if that is none.
 //
 // This is the rule of three: n seeds miss a bug that a fraction p of all seeds trigger with probability (1-p)^n, which
 // is below 5% for p = 3/n. Consecutive seeds cover the scheduling strategies evenly, which only lowers that
 // probability.
 func missedBugs(r *gotest.Result) (text string, exceptions []runner.Test) {
-	// A test is an exception with fewer than minSeeds seeds, or if another test had over maxRatio times as many.
-	const minSeeds, maxRatio = 10, 10
 	fewestSeeds := uint64(math.MaxUint64) // among the other tests
 	fewestFirst := func(a, b runner.Test) int { return cmp.Compare(a.Seeds, b.Seeds) }
 	needsNoSeeds := func(t runner.Test) bool { return t.Deterministic || t.Unaffected }
 	seeded := slices.DeleteFunc(slices.Clone(r.Passed), needsNoSeeds)
 	for _, t := range slices.SortedStableFunc(slices.Values(seeded), fewestFirst) {
-		tooFewSeeds := t.Seeds < max(minSeeds, r.MostSeeds/maxRatio)
+		tooFewSeeds := t.Seeds < max(search.MinSeeds, r.MostSeeds/search.MaxSeedRatio)
 		slowedByRealTime := t.RealTime && t.Seeds < r.Seeds
 		if tooFewSeeds || slowedByRealTime {
 			exceptions = append(exceptions, t)
@@ -180,7 +180,11 @@ func missedBugs(r *gotest.Result) (text string, exceptions []runner.Test) {
 	}
 	percent := 300 / float64(fewestSeeds)                         // 3/n, as a percentage
 	scale := math.Pow10(1 - int(math.Floor(math.Log10(percent)))) // rounds to two significant digits
-	text = fmt.Sprintf("A bug that fewer than %s%% of seeds trigger may have been missed.",
+	text = "A bug"
+	if len(exceptions) > 0 {
+		text = fmt.Sprintf("In %d of the %d tests that passed with seeds, a bug", len(seeded)-len(exceptions), len(seeded))
+	}
+	text += fmt.Sprintf(" that fewer than %s%% of seeds trigger may have been missed.",
 		strconv.FormatFloat(math.Round(percent*scale)/scale, 'f', -1, 64))
 	if r.Searched < time.Minute/2 {
 		text += " Try --for 1m."

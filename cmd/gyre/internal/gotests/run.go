@@ -98,6 +98,9 @@ func (f *testFlags) prepare(cmd *cobra.Command, c *gotest.Config) (err error) {
 	if err := reportfile.Writable([][2]string{{"-coverprofile", f.coverFile()}}); err != nil {
 		return err
 	}
+	if sandbox.Inside() { // The command has begun again, and has no network now.
+		return nil
+	}
 	if c.Base, err = command.FindBase(cmd, f.base); err != nil {
 		return err
 	}

@@ -239,9 +239,12 @@ func (f *testFlags) setPackages(cmd *cobra.Command, c *gotest.Config, args []str
 	if dash := cmd.ArgsLenAtDash(); dash >= 0 {
 		c.Patterns, f.args = args[:dash], slices.Concat(f.ownFlags, args[dash:])
 	}
-	// Like go test, Gyre uses the cache only for packages that are named, and never with -count.
-	if cache, err := os.UserCacheDir(); err == nil && len(c.Patterns) > 0 && !cmd.Flags().Changed("count") {
-		c.CacheDir = filepath.Join(cache, "gyre", "results")
+	if cache, err := os.UserCacheDir(); err == nil {
+		c.BinaryDir = filepath.Join(cache, "gyre", "binaries")
+		// Like go test, Gyre caches results only for packages that are named, and never with -count.
+		if len(c.Patterns) > 0 && !cmd.Flags().Changed("count") {
+			c.CacheDir = filepath.Join(cache, "gyre", "results")
+		}
 	}
 	if len(c.Patterns) == 0 {
 		c.Patterns = []string{"."}

@@ -33,6 +33,7 @@ type Config struct {
 	Types     bool     // test the exported types, and not the test files
 	Full      bool     // also build the binaries for an exhaustive search
 	FullPaths bool     // printed paths are absolute
+	KeepIn    string   // the directory in which test binaries are kept for the next build; empty for none
 	dir       string   // where the go command runs; empty for the working directory
 }
 
@@ -104,7 +105,7 @@ func Packages(ctx context.Context, c *Config, dir string, reporter *progress.Rep
 		activity = "compiling the tests; the first run with --all also compiles the standard library"
 	}
 	defer reporter.StartActivity(activity)()
-	buildTests(ctx, packages, overlayFile, dir, c.Flags, c.Vet)
+	buildTests(ctx, c, packages, overlayFile, dir)
 	coverUntested(ctx, packages, dir, c.Flags)
 	for _, p := range packages {
 		// An exhaustive search needs a second binary, in which the variables of all modules are instrumented.
@@ -133,7 +134,8 @@ func At(ctx context.Context, c Config, dir, tempDir string) (*Package, error) {
 		return nil, err
 	}
 	_ = p.selectTests(&c) // the compiler reports a file that cannot be parsed
-	buildTests(ctx, packages, overlayFile, outDir, c.Flags, "off")
+	c.Vet, c.KeepIn = "off", ""
+	buildTests(ctx, &c, packages, overlayFile, outDir)
 	if p.Err != nil {
 		return nil, fmt.Errorf("it does not build: %s", firstBuildError(p.Err))
 	}
@@ -142,15 +144,14 @@ func At(ctx context.Context, c Config, dir, tempDir string) (*Package, error) {
 
 // buildTests compiles the test binaries into dir, with as few go commands as possible, and sets Package.binary.
 // overlayFile describes the patched standard library that makes them deterministic. A package that does not build
-// gets a Err instead. As under go test, packages without tests are compiled too, and all are vetted; vet is the
-// value of -vet.
-func buildTests(ctx context.Context, packages []*Package, overlayFile, dir string, flags []string, vet string) {
+// gets a Err instead. As under go test, packages without tests are compiled too, and all are vetted.
+func buildTests(ctx context.Context, c *Config, packages []*Package, overlayFile, dir string) {
 	if len(packages) == 0 {
 		return
 	}
-	modules := instrumentedModules(packages, flags)
+	modules := instrumentedModules(packages, c.Flags)
 	overlayJSON, overlayFlags := overlay.Instrumented(overlayFile, modules...)
-	flags = slices.DeleteFunc(slices.Clone(flags), func(flag string) bool {
+	flags := slices.DeleteFunc(slices.Clone(c.Flags), func(flag string) bool {
 		value, isForCompiler := strings.CutPrefix(flag, "-gcflags=")
 		if isForCompiler {
 			overlayFlags = append(overlayFlags, overlay.KeepInstrumented(value, packages[0].isInModule, modules...)...)
@@ -171,12 +172,14 @@ func buildTests(ctx context.Context, packages []*Package, overlayFile, dir strin
 	}
 	args := slices.Concat(inDir("test", packages[0].goDir), []string{"-c", "-overlay", overlayJSON}, overlayFlags,
 		overlay.WithoutDebugInfo(flags), flags)
-	if vet != "" {
-		args = append(args, "-vet="+vet)
+	if c.Vet != "" {
+		args = append(args, "-vet="+c.Vet)
 	}
 	// Without its test files, a package may have no files at all.
 	needed := slices.DeleteFunc(slices.Clone(packages), func(p *Package) bool { return p.OnlyTypes && !p.HasTests() })
-	for outDir, set := range assignBinaries(needed, dir) {
+	sets := assignBinaries(needed, dir)
+	defer reuseBinaries(c.KeepIn, needed)()
+	for outDir, set := range sets {
 		buildInto(ctx, outDir, set, args)
 	}
 	for _, p := range packages {

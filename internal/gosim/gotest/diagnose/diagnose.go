@@ -156,26 +156,6 @@ func parseRaceReports(output string) (reports [][2][]string) {
 // Skipped reports whether the named test has called Skip in a run with -test.v.
 func (o *Outcome) Skipped(test string) bool { return o.Reports.Results[test].Skipped }
 
-// Subtests returns the sorted names of the subtests into which the named test has branched in a run with -test.v,
-// without the name of the test. These are its children or, if it has only one, the subtests of that.
-func (o *Outcome) Subtests(test string) (names []string) {
-	for parent := test; len(names) <= 1; parent = test + "/" + names[0] {
-		var children []string
-		for name, result := range o.Reports.Results {
-			if rest, ok := strings.CutPrefix(name, parent+"/"); ok && !result.Skipped {
-				child, _, _ := strings.Cut(rest, "/")
-				children = append(children, strings.TrimPrefix(parent+"/"+child, test+"/"))
-			}
-		}
-		if len(children) == 0 {
-			break
-		}
-		slices.Sort(children)
-		names = slices.Compact(children)
-	}
-	return names
-}
-
 // Took returns how long the named test took on its own clock, in a run with -test.v.
 func (o *Outcome) Took(test string) time.Duration { return o.Reports.Results[test].Took }
 

@@ -18,8 +18,9 @@ const (
 	stepsPerSwitch  = 5      // passing control to another goroutine
 	StepsPerRun     = 100    // starting and ending a run
 	StepsPerProcess = 20_000 // starting and ending a process
+	stepsOfFirstUse = 1_000  // what the first run of a process initializes
 
-	RaceSlowdown = 5 // the factor by which the race detector multiplies all costs
+	RaceSlowdown = 4 // the factor by which the race detector multiplies all costs
 )
 
 // stepsOf returns the cost of what a process does between its scheduling points.
@@ -37,6 +38,9 @@ func slowdown(p *build.Package) uint64 {
 
 // ProcessSteps returns the cost of starting and ending a test process of the package, without that of its setup.
 func ProcessSteps(p *build.Package) uint64 { return StepsPerProcess * slowdown(p) }
+
+// FirstUseSteps returns how much more the first run in a process of the package usually costs than a later one.
+func FirstUseSteps(p *build.Package) uint64 { return stepsOfFirstUse * slowdown(p) }
 
 // chargeSteps adds the cost of the simulated process that has just ended, after the given number of runs, to w.Steps.
 // It charges the package too, unless w.Account is set.

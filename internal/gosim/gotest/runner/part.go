@@ -109,17 +109,8 @@ func (w *Worker) ListSpecs(t Test) diagnose.Specs {
 	return diagnose.ParseSpecs(report)
 }
 
-// PartsOf returns the parts of t that the user has selected: its specs, with those of an ordered container as one, or
-// else the given subtests.
-func (w *Worker) PartsOf(t Test, subtests []string) (parts []Part) {
-	for _, name := range subtests {
-		if part := (Part{Subtest: name}); t.Selects(t.Only(part), nil) {
-			parts = append(parts, part)
-		}
-	}
-	if !t.IsSuite() {
-		return parts
-	}
+// SpecsOf returns the specs of the suite t that the user has selected, with those of an ordered container as one part.
+func (w *Worker) SpecsOf(t Test) (parts []Part) {
 	specs := w.ListSpecs(t)
 	for i := range specs {
 		if upTo, after := specs.Ordered(i); len(after) == 0 {

@@ -12,7 +12,7 @@ import (
 // DefaultSchedule returns the schedule without switches: a goroutine runs until it blocks, and then the one that has
 // been runnable longest runs.
 func (t Test) DefaultSchedule() overlay.RunConfig {
-	modes := overlay.PreemptAllSync | overlay.AllPoints | t.leakModes()
+	modes := overlay.PreemptAllSync | overlay.AllPoints | t.ownModes()
 	return overlay.RunConfig{Replay: true, Modes: modes.WithDay(Today())}
 }
 
@@ -46,12 +46,20 @@ func (t Test) SeededSchedule(seed uint64) overlay.RunConfig {
 	delays := [...]overlay.Modes{
 		0, overlay.DelayGoroutines, 0, overlay.PauseProcess, overlay.DelayGoroutines | overlay.PauseProcess,
 	}
-	o.Modes |= overlay.PreemptAllSync | t.leakModes()
+	o.Modes |= overlay.PreemptAllSync | t.ownModes()
 	if g := t.generator(); g != nil {
 		return g.Seeded(o)
 	}
 	o.Modes |= delays[seed/3%5]
 	return o
+}
+
+// ownModes returns the modes that all schedules of t have, because of what it does.
+func (t Test) ownModes() overlay.Modes {
+	if t.SeesInternals {
+		return t.leakModes() | overlay.VaryInternals
+	}
+	return t.leakModes()
 }
 
 // leakModes returns the runtime options that say which leaked goroutines make the test fail; 0 means none. A test that

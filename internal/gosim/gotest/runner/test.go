@@ -26,6 +26,8 @@ type Test struct {
 	FailOnLeak   bool     // a leak is a failure even if it occurs under every schedule
 	Focus        string   // the name of the symptom that is being investigated; see Outcome.symptom
 
+	SeesInternals bool // it counts goroutines or reaches into the runtime, so its runs have overlay.VaryInternals
+
 	Plain bool // it runs in real time and with the other tests, as under go test
 	Count int  // the value of -test.count in that run
 

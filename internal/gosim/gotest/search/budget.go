@@ -30,8 +30,10 @@ const (
 	ampleSeeds = 100
 	ampleSteps = 20_000_000
 
-	openingSeeds   = 128 // the most that the first process of a test runs
+	openingSeeds   = 210 // the most that the first process of a test runs; no later test can make them too few
 	firstAllotment = 2   // one part in so many is allotted before it is known what the tests have left to explore
+
+	sequentialShare = 8 // the tests with one goroutine get one part in so many
 
 	// A test that runs in real time gets at most this many seeds and this much time. It has no steps.
 	realTimeSeeds = 100
@@ -48,7 +50,8 @@ func (t *State) processSteps() uint64 { return runner.ProcessSteps(t.Package) + 
 // stepsPerSeed estimates the cost of one more seed in a shared process.
 func (t *State) stepsPerSeed() uint64 {
 	if t.sharedRuns == 0 {
-		return max(t.firstSteps, 1)
+		// Much of a small test's first run is initialization on first use.
+		return max(t.firstSteps-min(t.firstSteps*2/3, runner.FirstUseSteps(t.Package)), 1)
 	}
 	return max((t.sharedSteps-min(t.sharedSteps, t.batches*t.processSteps()))/t.sharedRuns, 1)
 }
@@ -58,7 +61,8 @@ func (t *State) hasAllowance() bool {
 	if t.Current().RealTime {
 		return t.assigned == 0 || t.assigned < realTimeSeeds && t.took < realTimeLimit
 	}
-	return t.allowance > 0 && (t.steps < t.usableAllowance() || t.assigned < t.leastSeeds()) && !t.hasHadPlenty()
+	hasSteps := t.steps < t.usableAllowance() || t.assigned < t.leastSeeds()
+	return t.allowance > 0 && hasSteps && !t.hasHadPlenty()
 }
 
 // usableAllowance returns the allowance without its last eighth, which is not worth a process.
@@ -76,6 +80,9 @@ func (t *State) leastSeeds() uint64 {
 // hasHadPlenty reports whether t stops short of its allowance. A generated test does not, since each seed has new
 // calls.
 func (t *State) hasHadPlenty() bool {
+	if t.quota > 0 && (t.lifting || t.assigned >= t.quota) {
+		return t.assigned >= t.quota
+	}
 	return t.completed >= ampleSeeds && t.steps >= ampleSteps && !t.IsGenerated()
 }
 
@@ -99,12 +106,8 @@ func (s *Search) hintSteps(p *build.Package) uint64 {
 func (s *Search) allot(parts uint64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	tests := map[*build.Package][]*State{}
-	for _, t := range slices.Concat(s.tests, s.groups) {
-		tests[t.Package] = append(tests[t.Package], t)
-	}
-	for _, ofPackage := range tests {
-		s.allotAmong(ofPackage, parts)
+	for p, tests := range s.statesByPackage() {
+		s.allotAmong(p, tests, parts)
 	}
 	for _, t := range s.tests {
 		if t.Unaffected {
@@ -113,19 +116,42 @@ func (s *Search) allot(parts uint64) {
 	}
 }
 
+// statesByPackage returns the tests and groups of each package.
+func (s *Search) statesByPackage() map[*build.Package][]*State {
+	states := map[*build.Package][]*State{}
+	for _, t := range slices.Concat(s.tests, s.groups) {
+		states[t.Package] = append(states[t.Package], t)
+	}
+	return states
+}
+
+// spentSteps returns how much of the budget of p its tests and groups have used. The shares of the sequential ones come
+// on top of the budget. So do the cheap parts of tests that a change affects.
+func (s *Search) spentSteps(p *build.Package, tests []*State) (spent uint64) {
+	total, bySequential := s.packageSteps(), uint64(0)
+	for _, t := range tests {
+		switch {
+		case !t.sequential:
+			spent += t.steps
+		case !t.IsGroup():
+			bySequential += t.steps
+		}
+	}
+	if !s.spares {
+		spent += s.of(p).partSteps + bySequential - min(bySequential, total/sequentialShare)
+	}
+	return spent
+}
+
 // allotAmong is allot for the tests and groups of one package. The sequential tests get a small part once, in equal
 // shares. The group gets a quarter of the rest if its members overlap, and the concurrent tests share the remainder by
 // their weights.
-func (s *Search) allotAmong(tests []*State, parts uint64) {
-	const sequentialShare = 8 // one part in so many
+func (s *Search) allotAmong(p *build.Package, tests []*State, parts uint64) {
 	total := s.packageSteps()
-	left, weights := total, uint64(0)
+	left, weights := total-min(total, s.spentSteps(p, tests)), uint64(0)
 	var sequential, concurrent []*State
 	var group *State
 	for _, t := range tests {
-		if !t.sequential {
-			left -= min(left, t.steps)
-		}
 		switch {
 		case !s.canUseMoreSteps(t):
 		case t.IsGroup() && t.sequential:

@@ -30,9 +30,13 @@ type timeShare struct {
 	sharedSteps uint64 // the part of that which was spent in processes that ran many seeds
 	sharedRuns  uint64 // the number of seeds that these have run
 	batches     uint64 // and the number of their jobs
+	freshSteps  uint64 // the part that was spent in processes of one seed each
+	freshRuns   uint64 // the number of those
 	firstSteps  uint64 // the cost of the default schedule without that of its process
 	setupSteps  uint64 // the cost of the initialization and the TestMain of a process
 	allowance   uint64 // with Config.Budget, the number of steps that the test may use
+	quota       uint64 // and the number of seeds at which it stops for now; 0 for none
+	lifting     bool   // it is being lifted to its quota, so all its steps go to seeds that count
 	hintsTried  int    // the number of the package's hints that it has been given
 	interrupted bool   // the limit on CPU time has ended one of its jobs
 
@@ -53,13 +57,21 @@ type seedJob struct {
 }
 
 // runAllSeeds runs seeds until no test wants more. The caller has allotted a part of the budget. The rest goes to the
-// tests that have the most left to explore.
+// tests that are starved, and then to those that have the most left to explore. The tests that a change affects must
+// not lose seeds to each other, so there the order is the opposite.
 func (s *Search) runAllSeeds(ctx context.Context) {
 	const reallotments = 2
-	s.runAllottedSeeds(ctx)
+	if s.spares {
+		s.runAllottedSeeds(ctx)
+	} else {
+		s.liftStarvedTests(ctx)
+	}
 	for range reallotments {
 		s.allot(1)
 		s.runAllottedSeeds(ctx)
+	}
+	if s.spares {
+		s.liftStarvedTests(ctx)
 	}
 	s.mu.Lock()
 	s.seedsDone = true
@@ -165,6 +177,9 @@ func (s *Search) seedsAfter(t *State, handedOut, wanted uint64) (from, n uint64)
 	first, count := s.seedsOf(t)
 	if s.Count > 0 { // 0 means no limit
 		wanted = min(wanted, count-handedOut)
+	}
+	if t.quota > handedOut {
+		wanted = min(wanted, t.quota-handedOut)
 	}
 	return first + handedOut, wanted
 }
@@ -298,6 +313,11 @@ func (s *Search) batchSize(t *State, soFar uint64) uint64 {
 	}
 	// A process is worth as many steps again for its seeds.
 	seeds := roundDown(max(min(batchSteps, stepsLeft), t.processSteps()) / t.stepsPerSeed())
+	// One larger batch is cheaper than two.
+	missing := t.quota - min(t.quota, t.assigned)
+	if t.lifting && missing*t.stepsPerSeed() <= min(2*batchSteps, stepsLeft) {
+		seeds = max(seeds, missing)
+	}
 	// The first seeds find the most, so among many concurrent tests they may borrow from the later allotments.
 	if soFar == 0 && !t.sequential {
 		seeds = max(seeds, min(leastOpeningSeeds, roundDown(maxBorrowing*t.allowance/t.stepsPerSeed())))
@@ -353,6 +373,8 @@ func (s *Search) recordUsage(r *jobResult) {
 	t.steps += r.steps
 	if r.shared {
 		t.sharedSteps, t.sharedRuns, t.batches = t.sharedSteps+r.steps, t.sharedRuns+r.seeds, t.batches+1
+	} else if r.kind == freshSeeds {
+		t.freshSteps, t.freshRuns = t.freshSteps+r.steps, t.freshRuns+r.seeds
 	}
 }
 

@@ -19,18 +19,23 @@ import (
 func spendBudget(s *Search, stepTime time.Duration) {
 	for _, parts := range []uint64{firstAllotment, 1, 1} {
 		s.allot(parts)
-		for job, ok := s.nextSeeds(); ok; job, ok = s.nextSeeds() {
-			steps := job.n*job.test.firstSteps + runner.StepsPerProcess
-			if job.kind == freshSeeds {
-				steps += (job.n - 1) * runner.StepsPerProcess
-			}
-			took := time.Duration(steps) * stepTime
-			s.pool.CPU(job.test.Package).Add(int64(took))
-			s.recordUsage(&jobResult{
-				state: job.test, kind: job.kind, test: job.test.Test, seeds: job.n, steps: steps, took: took, cpu: took,
-				shared: job.kind == sharedSeeds || job.kind == previewSeeds, leftovers: leftoverNone,
-			})
+		spendAllowances(s, stepTime)
+	}
+}
+
+// spendAllowances is spendBudget for what has been allotted.
+func spendAllowances(s *Search, stepTime time.Duration) {
+	for job, ok := s.nextSeeds(); ok; job, ok = s.nextSeeds() {
+		steps := job.n*job.test.firstSteps + runner.StepsPerProcess
+		if job.kind == freshSeeds {
+			steps += (job.n - 1) * runner.StepsPerProcess
 		}
+		took := time.Duration(steps) * stepTime
+		s.pool.CPU(job.test.Package).Add(int64(took))
+		s.recordUsage(&jobResult{
+			state: job.test, kind: job.kind, test: job.test.Test, seeds: job.n, steps: steps, took: took, cpu: took,
+			shared: job.kind == sharedSeeds || job.kind == previewSeeds, leftovers: leftoverNone,
+		})
 	}
 }
 
@@ -165,7 +170,8 @@ func TestCostOfASeedLeavesOutItsProcess(t *testing.T) {
 		want  uint64
 	}{
 		{timeShare{}, 1},
-		{timeShare{firstSteps: 70}, 70},
+		{timeShare{firstSteps: 60}, 20},
+		{timeShare{firstSteps: 7000}, 7000 - runner.FirstUseSteps(&build.Package{})},
 		{timeShare{sharedRuns: 4, batches: 2, setupSteps: 9, sharedSteps: 2*runner.StepsPerProcess + 418, firstSteps: 700}, 100},
 		{timeShare{sharedRuns: 1, batches: 2, sharedSteps: 40}, 1},
 	} {
@@ -399,7 +405,7 @@ func TestJobsFitTheTimeAndTheStepsThatAreLeft(t *testing.T) {
 		{budget, timeShare{allowance: 18 * p, steps: p, firstSteps: p, leftovers: leftoverPossible, completed: 1}, 8, 2},
 		{budget, timeShare{allowance: 1, firstSteps: p / 4}, 4, 1},
 		{budget, timeShare{allowance: ampleSteps, cpu: time.Hour}, openingSeeds, 8},
-		{budget, timeShare{allowance: 10 * p, firstSteps: p / 100, exploration: sequential}, 512, 2},
+		{budget, timeShare{allowance: 10 * p, firstSteps: 3 * p / 100, exploration: sequential}, 512, 2},
 	} {
 		s, test := oneTest(c.config, c.share)
 		if batch, fresh := s.batchSize(test, test.completed), s.freshJobSize(test); batch != c.batch || fresh != c.fresh {

@@ -3,10 +3,15 @@
 //
 // # The budget
 //
-// A test with one goroutine gets an equal share of a small part of the budget. A concurrent test gets a share of the
-// rest, which is up to four times as large while its seeds keep bringing new interleavings. A test that neither reads
-// the clock nor draws random numbers stops once 420 seeds in a row have brought no new interleaving, or 128 if it has
-// one goroutine.
+// Each test first gets up to 210 seeds, from an equal share of half of the budget, or of a small part of it if the test
+// has one goroutine. That shows what its seeds cost. The package then gets a level: the highest number of seeds, up to
+// a tenth of Config.Count, that the budget affords for four concurrent tests in five. Tests below it are lifted to it,
+// the cheapest first. What is left goes to the concurrent tests, up to ten times the level, in shares that are up to
+// four times as large while their seeds keep bringing new interleavings. A test that neither reads the clock nor draws
+// random numbers stops once 420 seeds in a row have brought no new interleaving, or 210 if it has one goroutine.
+//
+// If a test cannot afford the highest level, its cheap subtests or specs also run without the others. All such parts of
+// a package share a sixth of its budget.
 //
 // Initialization and TestMain may meet choices that a seed decides. The runs of all tests together vary those, and a
 // test that cannot take part in these runs gets seeds of its own. If initialization or TestMain starts a goroutine in
@@ -135,6 +140,7 @@ type Search struct {
 	pool      runner.Pool         // what the workers share
 
 	propose    func(Round)               // has the caller run a round, and returns when that is done
+	spares     bool                      // see Spare
 	ended      bool                      // the caller wants no more rounds
 	ends       atomic.Pointer[time.Time] // see Deadline
 	spentEarly atomic.Int64              // see AcquireToInvestigate
@@ -247,7 +253,7 @@ func (s *Search) runStages(ctx context.Context, deadline func() time.Time) {
 	s.allot(firstAllotment)
 	s.runOpeningSeeds(ctx)
 	s.propose(s.runsApart(ctx))
-	s.propose(s.shortPartRuns(ctx))
+	s.propose(s.cheapPartRuns(ctx))
 	// The first seeds have found the easy bugs. Next, run racing operations in the opposite order. Those failures are
 	// recorded after the remaining seeds, because a failure that a seed finds as well has a better trace.
 	recordReversals := s.reverseRaces(ctx)
@@ -355,7 +361,7 @@ func (s *Search) recordInitialJob(t *State, r *triage.Result, seen *runner.Obser
 	t.setupSteps, t.firstSteps = seen.SetupSteps, r.FirstSteps-min(r.FirstSteps, seen.SetupSteps)
 	t.classify(r, seen)
 	t.waits, t.firstCPU, t.uses = r.Waits, r.Cpu, r.Uses
-	t.subtests = r.Subtests
+	t.subtests = weighSubtests(t.Name, r.Results)
 	t.skipsItself = r.Skipped != nil && r.Skipped.Reason == triage.SkipsItself
 	t.assigned, t.completed = r.Seeds, r.Seeds // examining a goroutine leak may have run some seeds already
 }

@@ -98,8 +98,8 @@ func (s *Search) wantsPreview(t *State) bool {
 	// Costs are measured in scheduling steps.
 	costInOwnProcess := t.processSteps() + t.firstSteps
 	sharingSavesLittle := hasPreviewed && t.sharedSteps/t.previewed > costInOwnProcess/2
-	previewedAllSeeds := s.Count > 0 && t.previewed >= s.seedLimit(t)
-	if sharingSavesLittle || previewedAllSeeds {
+	previewedAllSeeds := s.Count > 0 && t.previewed >= s.seedLimit(t) || t.quota > 0 && t.previewed >= t.quota
+	if sharingSavesLittle || previewedAllSeeds || t.lifting {
 		return false
 	}
 	if hasCPUBudget := s.Budget > 0; hasCPUBudget {
@@ -127,7 +127,9 @@ func (s *Search) isDueFreshProcess(t *State) bool {
 	}
 	// A CPU budget goes further in shared processes, so they come first, with up to half of the test's part of it.
 	sharingComesFirst := s.Budget > 0 && t.completed < ampleSeeds && t.sharedSteps < t.allowance/2
-	if sharingComesFirst {
+	// The runs of all tests together take the precaution for one that has a single goroutine and few seeds.
+	isStarved := s.Budget > 0 && t.sequential && !t.IsGroup() && t.completed < s.enoughSeeds()
+	if sharingComesFirst || isStarved || t.lifting {
 		return false
 	}
 	freshSteps := t.freshSeeds * t.processSteps()

@@ -29,7 +29,7 @@ type State struct {
 	// the real-time version of the test, once a seed has shown that it needs one
 	moved      atomic.Pointer[runner.Test]
 	starvation []overlay.Switch // see starvationDelays
-	subtests   []string
+	subtests   []weighedPart
 	timeShare
 
 	sightings sync.Map // the set of its sightings
@@ -64,6 +64,8 @@ type packageState struct {
 	hints           []schedule.Hint   // guarded by search.mu
 	sortedHints     int               // see sortNewHints
 	defaultSymptoms sync.Map          // the names of the symptoms that its tests have shown in their first runs
+	level           uint64            // see level.go
+	partSteps       uint64            // what the cheap parts of its tests have used
 	ranPlainly      bool
 	untouched       bool                    // see Spare
 	firstRunsCPU    atomic.Int64            // the CPU time that one run of each test under the default schedule took

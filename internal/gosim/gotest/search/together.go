@@ -72,6 +72,7 @@ func (s *Search) formGroups() {
 			if t.canJoinGroup() {
 				group.Together = append(group.Together, t.Name)
 				group.firstSteps += t.firstSteps // the estimated cost of one run
+				group.SeesInternals = group.SeesInternals || t.SeesInternals
 				members = append(members, t)
 			}
 			if t.canRunWithAll() && isWhollySimulated(t.Test) {

@@ -40,10 +40,10 @@ type Result struct {
 	FirstSteps uint64        // its cost without that of the process
 	Waits      time.Duration // how long it took on its own clock
 	Uses       overlay.Uses
-	Starvation []overlay.Switch // see starvationDelays
-	Subtests   []string         // see diagnose.Outcome.Subtests
-	ranNoPart  bool             // nothing was left to do without the parts in Test.Apart
-	obstructed bool             // it has met an obstacle and failed, but has ended by itself
+	Starvation []overlay.Switch              // see starvationDelays
+	Results    map[string]overlay.TestResult // of the test and its subtests
+	ranNoPart  bool                          // nothing was left to do without the parts in Test.Apart
+	obstructed bool                          // it has met an obstacle and failed, but has ended by itself
 }
 
 // A SkippedTest is a test that is not run with seeds, because its result does not depend on the schedule.
@@ -130,12 +130,19 @@ func (w *Triager) runUnseeded(t runner.Test, probing bool) *Result {
 		t.WholeProcess = true
 		o = runAndProfile(w.Worker, &t, probing, &profile)
 	}
+	// It may have failed because a clock that it reads through go:linkname has stood still.
+	if t.WholeProcess && !t.SeesInternals && (o.Choices|o.SetupChoices)&overlay.ChoseInternals != 0 {
+		t.SeesInternals = true
+		if o.Failed && !o.OnlyLeaked() && !o.Stopped() {
+			o = runAndProfile(w.Worker, &t, probing, &profile)
+		}
+	}
 
 	r := w.judgeFirstRun(t, o)
 	if len(r.Test.Apart) > len(t.Apart) { // The rest of the test has had a first run of its own.
 		return r
 	}
-	r.Subtests = o.Subtests(t.Name)
+	r.Results = o.Reports.Results
 	r.obstructed = r.obstructed || o.Failed && len(o.Reports.Obstacles) > 0 && !o.Stopped()
 	r.ranNoPart = len(t.Apart) > 0 && !o.Failed && !ranOtherPart(t, &o)
 	if t.WholeProcess { // a test that uses testing/synctest must not be delayed

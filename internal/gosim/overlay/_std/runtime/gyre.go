@@ -87,6 +87,7 @@ const (
 	gyreModeLogLibraries             // see gyreLogsLibraries
 
 	gyreModeEarlierRuntime // no scheduling points from gyre_race.go, and no gyreSettleStep
+	gyreModeInternals      // see gyre_internals.go
 
 	gyreModePoolsDrop = 1 << 14 // sync.Pool drops items, see gyre_pool.go
 	gyreModeAllPoints = 1 << 15 // the scheduling points of gyreExtraPoint are active
@@ -204,6 +205,7 @@ func gyreInitGoroutine(gp, creator *g) {
 	// The runtime recycles a g, so clear what an earlier goroutine has left in it.
 	gp.gyreID, gp.gyreOps, gp.gyreAccesses = 0, 0, 0
 	gp.gyrePoints, gp.gyreCritical, gp.gyreDraws = 0, 0, 0
+	gp.gyreAccount = creator.gyreAccount
 	if b != nil && b.gyre.on {
 		gyre.lastID++
 		gp.gyreID = gyre.lastID
@@ -329,6 +331,7 @@ func (b *synctestBubble) gyrePassToken(gp *g) {
 	scheduler := &b.gyre
 	gyre.shared.progress++ // the process is not stuck
 	gyreNoteStop(b, gp)
+	gyreChargeTest(gp)
 	if scheduler.n == 0 { // the run queue is empty
 		gyreLogStop(gp) // a log of the places at which goroutines stop must have this one too, although no choice follows
 	}

@@ -25,6 +25,13 @@ var gyreBaseline struct {
 	failed                           uint32
 }
 
+// gyreInBatch reports whether the process runs a batch of seeds.
+//
+//go:linkname gyreInBatch
+func gyreInBatch() bool {
+	return gyre.shared != nil && gyre.shared.driverFD == 0 && gyre.shared.runs > 0
+}
+
 // gyreRunStart returns the virtual wall-clock time at which the current run began.
 //
 //go:linkname gyreRunStart
@@ -53,6 +60,7 @@ func gyreBeginRun() {
 		return
 	}
 	gyreBeginChoices()
+	gyreAdviseShadow()
 	shared.idles, shared.lateIdles, gyreDisturbances = 0, 0, 0
 	defer gyreResetCounters(gp) // last, because it depends on the new seed
 	if b := gyreHost.bubble; b != nil {
@@ -127,6 +135,9 @@ func gyreEndRun(failures uint32) bool {
 	b := gyreHost.bubble
 	wouldOutliveRun := b != nil && shared.runs > 0 && b.gyre.n > 0
 	if wouldOutliveRun || b != nil && gyreExhaustive() {
+		timeSleep(timeToFinish)
+	}
+	for gyreLateEnds > 0 && shared.runs > 0 {
 		timeSleep(timeToFinish)
 	}
 	if gyreExhaustive() {

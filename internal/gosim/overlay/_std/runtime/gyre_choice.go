@@ -15,6 +15,7 @@ const (
 	gyreChoseClock                 // the clock was read, or a timer set
 	gyreChoseRandom                // a random number was drawn
 	gyreChoseOverlap               // a test began while goroutines or timers of an earlier one remained
+	gyreChoseInternals             // see gyre_internals.go
 )
 
 // The phases of a test process.
@@ -103,6 +104,16 @@ func gyreNoteOrder() { gyreNoteChoice(gyreChoseOrder) }
 //go:linkname gyreNoteClock
 func gyreNoteClock() { gyreNoteChoice(gyreChoseClock) }
 
+// gyreNoteClockForCaller is like gyreNoteClock, but does not look at the stack, which must not grow in a system call.
+//
+//go:linkname gyreNoteClockForCaller
+//go:nosplit
+func gyreNoteClockForCaller() {
+	if gyre.shared != nil {
+		*gyreChoicesOf(getg()) |= gyreChoseClock
+	}
+}
+
 // gyreNoteDraw is called when the running goroutine takes a number from runtime.rand.
 //
 //go:nosplit
@@ -121,7 +132,10 @@ func gyreNoteChoice(kind uint64) {
 		return
 	}
 	word := gyreChoicesOf(gp)
-	if *word&kind != 0 || c.phase == gyreInLeakCheck {
+	if kind == gyreChoseInternals && c.phase == gyreAfterTests { // TestMain often looks for leaked goroutines.
+		word = &shared.setupChoices
+	}
+	if *word&kind == kind || c.phase == gyreInLeakCheck {
 		return
 	}
 	systemstack(func() {

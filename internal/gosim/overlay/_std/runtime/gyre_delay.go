@@ -59,6 +59,12 @@ func gyrePickDelay(gp *g) uint32 {
 	shared, scheduler := gyre.shared, &gp.bubble.gyre
 	mayDelayOne, mayPauseAll := shared.modes&gyreModeDelay != 0, shared.modes&gyreModePause != 0
 	hash := gyreMix(shared.seed ^ uint64(gp.gyreID)<<32 ^ uint64(gp.gyreOps))
+	if gp.gyreIsLate { // A pause would change nothing there, since the parent would wait as well.
+		if !mayDelayOne || hash%2 != 0 {
+			return 0
+		}
+		return gyreDelayBit | 1<<(hash>>32%magnitudes)
+	}
 	if seedWantsRepeatedDelays := shared.seed%3 != 2; seedWantsRepeatedDelays && mayDelayOne {
 		return gyrePickLag(gp, hash)
 	}
@@ -106,9 +112,7 @@ func gyrePickLag(gp *g, hash uint64) uint32 {
 		return 0
 	}
 
-	const prefix = "testing."
-	entry := funcname(findfunc(gp.startpc))
-	isTest := len(entry) > len(prefix) && entry[:len(prefix)] == prefix
+	isTest := gyreClassifyPC(gp.startpc) == gyreCodeTesting
 	isChosenWorker := !isTest && gyreMix(seed^uint64(gp.gyreID))&1 == 0
 	starvesTests := seed%2 == 0
 	isStarved := starvesTests && isTest || !starvesTests && isChosenWorker

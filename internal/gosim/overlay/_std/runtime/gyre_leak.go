@@ -141,5 +141,6 @@ func gyreLeftBehind(gp *g, status uint32) bool {
 		return false
 	}
 	return gp.bubble != nil && gp.bubble == gyreHost.bubble && gp != gp.bubble.root && gp != gyreHost.signals.ptr() &&
-		gp.gyreID > gyreBaseline.lastID && gp.gyreBlockedAt != gyreLeakReported && readgstatus(gp)&^_Gscan == status
+		gp.gyreID > gyreBaseline.lastID && gp.gyreBlockedAt != gyreLeakReported && !gp.gyreIsLate &&
+		readgstatus(gp)&^_Gscan == status
 }

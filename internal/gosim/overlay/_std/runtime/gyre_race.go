@@ -118,37 +118,72 @@ var gyreTsanRead, gyreTsanWrite, gyreTsanReadRange, gyreTsanWriteRange byte
 
 //go:nosplit
 func raceread(addr uintptr) {
-	if pc := sys.GetCallerPC(); gyreEnterAccess(addr, 1, pc, gyreOpReadPlain) {
+	pc := sys.GetCallerPC()
+	if !gyreSkipsAccess(addr, pc) {
+		gyreEnterAccess(addr, 1, pc, gyreOpReadPlain)
+	}
+	if gyreIsWatched(addr) {
 		racecall(&gyreTsanRead, getg().racectx, addr, pc, 0)
 	}
 }
 
 //go:nosplit
 func racewrite(addr uintptr) {
-	if pc := sys.GetCallerPC(); gyreEnterAccess(addr, 1, pc, gyreOpWritePlain) {
+	pc := sys.GetCallerPC()
+	if !gyreSkipsAccess(addr, pc) {
+		gyreEnterAccess(addr, 1, pc, gyreOpWritePlain)
+	}
+	if gyreIsWatched(addr) {
 		racecall(&gyreTsanWrite, getg().racectx, addr, pc, 0)
 	}
 }
 
 //go:nosplit
 func racereadrange(addr, size uintptr) {
-	if pc := sys.GetCallerPC(); gyreEnterAccess(addr, size, pc, gyreOpReadPlain) {
+	pc := sys.GetCallerPC()
+	if !gyreSkipsAccess(addr, pc) {
+		gyreEnterAccess(addr, size, pc, gyreOpReadPlain)
+	}
+	if gyreIsWatched(addr) {
 		racecall(&gyreTsanReadRange, getg().racectx, addr, size, pc)
 	}
 }
 
 //go:nosplit
 func racewriterange(addr, size uintptr) {
-	if pc := sys.GetCallerPC(); gyreEnterAccess(addr, size, pc, gyreOpWritePlain) {
+	pc := sys.GetCallerPC()
+	if !gyreSkipsAccess(addr, pc) {
+		gyreEnterAccess(addr, size, pc, gyreOpWritePlain)
+	}
+	if gyreIsWatched(addr) {
 		racecall(&gyreTsanWriteRange, getg().racectx, addr, size, pc)
 	}
 }
 
-// gyreEnterAccess is the scheduling point before a plain access, and reports whether the detector watches the address.
-// The goroutine's own stack has no points, because it could move meanwhile.
+// gyreSkipsAccess does the work of gyreEnterAccess in the usual cases, and reports whether it has. It must stay
+// inlinable.
+func gyreSkipsAccess(addr, pc uintptr) bool {
+	gp, owner := getg(), gyreOwners[pc%uintptr(len(gyreOwners))]^pc<<2
+	if owner < gyreOwnerModule || addr-gp.stack.lo < gp.stack.hi-gp.stack.lo {
+		return true
+	}
+	if owner != gyreOwnerModule || gyreLogging || gp.gyreAccesses+1 == gp.gyreNextPoint {
+		return false
+	}
+	gp.gyreAccesses++
+	return true
+}
+
+// gyreIsWatched reports whether the detector watches an address.
+func gyreIsWatched(addr uintptr) bool {
+	return racearenastart <= addr && addr < racearenaend || racedatastart <= addr && addr < racedataend
+}
+
+// gyreEnterAccess is the scheduling point before a plain access. The goroutine's own stack has no points, because it
+// could move meanwhile.
 //
 //go:nosplit
-func gyreEnterAccess(addr, size, pc uintptr, op uint32) bool {
+func gyreEnterAccess(addr, size, pc uintptr, op uint32) {
 	gp := getg()
 	onOwnStack := addr >= gp.stack.lo && addr < gp.stack.hi
 	if gyreHasRacePoints() && !onOwnStack && gyreOwnerOf(pc) == gyreOwnerModule {
@@ -158,5 +193,4 @@ func gyreEnterAccess(addr, size, pc uintptr, op uint32) bool {
 			gyreLogPlainAs(addr, size, op)
 		}
 	}
-	return racearenastart <= addr && addr < racearenaend || racedatastart <= addr && addr < racedataend
 }

@@ -64,7 +64,10 @@ func gyreReportObstacle() {
 // gyreEnterTest makes the calling goroutine, and those that it starts, belong to a test.
 //
 //go:linkname gyreEnterTest
-func gyreEnterTest(name string) { getg().gyreTest = name }
+func gyreEnterTest(name string) {
+	getg().gyreTest = name
+	gyreOpenAccount(getg())
+}
 
 // gyreSwapMessage stores what the calling goroutine has just logged, and returns what it had logged before.
 //

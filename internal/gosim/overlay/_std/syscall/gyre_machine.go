@@ -17,8 +17,11 @@ const (
 	gyreDisk   = 100 << 30 / 4096
 )
 
-//go:linkname gyreMonotonic runtime.nanotime
+//go:linkname gyreMonotonic runtime.own_nanotime
 func gyreMonotonic() int64
+
+//go:linkname gyreNoteClockForCaller runtime.gyreNoteClockForCaller
+func gyreNoteClockForCaller()
 
 var gyreProcessStart = func() int64 {
 	if !gyreWholeProgram() {
@@ -46,6 +49,9 @@ func gyreFakeResult(trap, a1, a2, r1 uintptr) uintptr {
 	}
 	if !gyreWholeProgram() {
 		return r1
+	}
+	if trap == SYS_CLOCK_GETTIME || trap == SYS_GETTIMEOFDAY || trap == SYS_SYSINFO || trap == SYS_TIMES {
+		gyreNoteClockForCaller()
 	}
 	switch now := gyreClockNow(); trap {
 	case SYS_CLOCK_GETTIME:

@@ -1,6 +1,9 @@
 package testing
 
-import _ "unsafe" // for go:linkname
+import (
+	"sync"
+	_ "unsafe" // for go:linkname
+)
 
 //go:linkname gyreChargeTime runtime.gyreChargeTime
 func gyreChargeTime(ns int64)
@@ -25,6 +28,23 @@ func gyreBeginRun()
 
 //go:linkname gyreEndRun runtime.gyreEndRun
 func gyreEndRun(failed uint32) (leaks bool)
+
+//go:linkname gyreInBatch runtime.gyreInBatch
+func gyreInBatch() bool
+
+// gyreResetRunning gives each run of a batch a new map of the running tests. Its hash function is drawn on first use,
+// and decides how many scheduling points a subtest passes. With that of the first run, the others would differ from
+// the runs that their seeds have in new processes.
+//
+//go:norace
+func gyreResetRunning() {
+	if gyreInBatch() {
+		running = sync.Map{}
+	}
+}
+
+//go:linkname gyreEndLate runtime.gyreEndLate
+func gyreEndLate()
 
 // gyreBeginTest resets the random streams and the clock for a top-level test.
 //

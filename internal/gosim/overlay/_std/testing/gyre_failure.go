@@ -15,6 +15,9 @@ func gyreReports() bool
 //go:linkname gyreEnterTest runtime.gyreEnterTest
 func gyreEnterTest(name string)
 
+//go:linkname gyreWorkOfTest runtime.gyreWorkOfTest
+func gyreWorkOfTest() uint64
+
 //go:linkname gyreSwapMessage runtime.gyreSwapMessage
 func gyreSwapMessage(message string) (old string)
 
@@ -68,6 +71,7 @@ func gyrePrintResult(name string, failed, skipped bool, took time.Duration) {
 		result = "skip"
 	}
 	if gyreReports() {
-		print("\x00gyre: result\t" + name + "\t" + result + "\t" + strconv.FormatInt(int64(took), 10) + "\n")
+		print("\x00gyre: result\t" + name + "\t" + result + "\t" + strconv.FormatInt(int64(took), 10) + "\t" +
+			strconv.FormatUint(gyreWorkOfTest(), 10) + "\n")
 	}
 }

@@ -37,8 +37,12 @@ func gyreRunStart() int64
 //go:linkname gyreTestStart runtime.gyreTestStart
 func gyreTestStart() int64
 
+//go:linkname gyreNoteClockForCaller runtime.gyreNoteClockForCaller
+func gyreNoteClockForCaller()
+
 // gyreDeadline returns what t.Deadline reports in the place of usual.
 func (t *T) gyreDeadline(usual time.Time) time.Time {
+	gyreNoteClockForCaller()
 	switch {
 	case gyreFlags.hasTimeout && gyreFlags.timeout == 0:
 		return time.Time{}
