@@ -4,6 +4,7 @@ package controller
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
@@ -89,6 +90,7 @@ func (r *WidgetReconciler) reconcileInventory(ctx context.Context, w *widgetsv1.
 		if r.Bug == Fight {
 			entry.Labels = childOf(w).Labels
 		}
+		metav1.SetMetaDataLabel(&entry.ObjectMeta, widgetLabel, w.Name)
 		return ctrl.SetControllerReference(w, entry, r.Scheme())
 	})
 	if err == nil && r.Bug == Stale {
@@ -98,8 +100,8 @@ func (r *WidgetReconciler) reconcileInventory(ctx context.Context, w *widgetsv1.
 	return err
 }
 
-// reconcileService creates the Service of a Widget if it is missing. With the bug Default it also deletes one whose
-// ports differ from those that it has asked for, although the server fills in their defaults.
+// reconcileService creates the Service of a Widget if it is missing, and restores what it has set. With the bug Default
+// it deletes one whose ports differ from those that it has asked for, although the server fills in their defaults.
 func (r *WidgetReconciler) reconcileService(ctx context.Context, w *widgetsv1.Widget) error {
 	want := &corev1.Service{ObjectMeta: childOf(w)}
 	want.Spec.Selector, want.Spec.Ports = want.Labels, []corev1.ServicePort{{Port: 80}}
@@ -111,10 +113,17 @@ func (r *WidgetReconciler) reconcileService(ctx context.Context, w *widgetsv1.Wi
 	switch {
 	case apierrors.IsNotFound(err):
 		return client.IgnoreAlreadyExists(r.Create(ctx, want))
-	case err == nil && r.Bug == Default && !slices.Equal(have.Spec.Ports, want.Spec.Ports):
+	case err != nil:
+		return err
+	case r.Bug == Default && !slices.Equal(have.Spec.Ports, want.Spec.Ports):
 		return client.IgnoreNotFound(r.Delete(ctx, have))
+	case have.Labels[widgetLabel] == w.Name && maps.Equal(have.Spec.Selector, want.Spec.Selector) &&
+		len(have.Spec.Ports) == 1 && have.Spec.Ports[0].Port == want.Spec.Ports[0].Port:
+		return nil
 	}
-	return err
+	metav1.SetMetaDataLabel(&have.ObjectMeta, widgetLabel, w.Name)
+	have.Spec.Selector, have.Spec.Ports = want.Spec.Selector, want.Spec.Ports
+	return r.Update(ctx, have)
 }
 
 func (r *WidgetReconciler) podsOf(ctx context.Context, w *widgetsv1.Widget) ([]corev1.Pod, error) {
@@ -139,6 +148,9 @@ func (r *WidgetReconciler) reconcilePods(ctx context.Context, w *widgetsv1.Widge
 		}
 		matches := func(have corev1.Pod) bool { return have.Name == pod.Name || r.Bug == Twice }
 		if at := slices.IndexFunc(surplus, matches); at >= 0 {
+			if err := r.reconcileImage(ctx, w, &surplus[at]); err != nil {
+				return err
+			}
 			surplus = slices.Delete(surplus, at, at+1)
 			continue
 		}
@@ -155,6 +167,15 @@ func (r *WidgetReconciler) reconcilePods(ctx context.Context, w *widgetsv1.Widge
 		}
 	}
 	return nil
+}
+
+// reconcileImage gives a pod the image of its Widget.
+func (r *WidgetReconciler) reconcileImage(ctx context.Context, w *widgetsv1.Widget, pod *corev1.Pod) error {
+	if pod.Spec.Containers[0].Image == w.Spec.Image {
+		return nil
+	}
+	pod.Spec.Containers[0].Image = w.Spec.Image
+	return client.IgnoreNotFound(r.Update(ctx, pod))
 }
 
 // reconcileStatus writes the number of running pods into the status, if that has changed. With the bug Timestamp it
