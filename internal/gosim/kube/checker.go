@@ -5,19 +5,21 @@
 // Nothing here imports Kubernetes. The control plane is a separate program, whose sources are in the directory _plane.
 // It reports each write (see package protocol), and a Checker derives every verdict from those reports.
 //
-// False alarms must stay rare, so each check allows what a correct operator may do:
+// The checks decide by evidence: who has answered a request and with which status, how an object behaves, or what
+// another run does. What they let pass without proof is a row of the table in exemption.go, and gets a warning.
 //
 //   - converge.go and progress.go stop a burst of writes at limits that grow with the size of the workload. If the
 //     timers of many objects leave no pause, that is no loop.
-//   - reversal.go and slowloop.go find the loops that end by chance or that have pauses. Both exempt the status.
-//   - endstate.go compares only what three runs without faults agree on. Objects with generated names are multisets,
-//     and a condition that has gone from True to False may be absent, since a run may skip a phase.
-//   - reference.go limits children to the most that any of those runs has had.
-//   - stale.go allows the operator to reset a field of its own as its work goes on.
-//   - shortfall.go needs the longest backoff to be over, and detour.go allows the traces of earlier states.
+//   - reversal.go and slowloop.go find the loops outside the status that end by chance or that have pauses.
+//   - endstate.go compares what three runs without faults agree on, and fresh.go what fresh objects end with.
+//     comparison.go has the evidence by which either lets a difference pass.
+//   - reference.go limits children to the most that any run without faults has had.
+//   - stale.go finds the writes that undo one which the operator has not seen.
+//   - unreconciled.go finds the work that is undone when the longest backoff is over, and needless.go the requests
+//     that change nothing.
 //   - exercise.go and obstacle.go withhold the verdict if the simulation may be to blame.
 //
-// A change that makes a saved finding fail to reproduce needs a new version of the checks; see scenario.ClusterRules.
+// A change that makes a saved finding fail to reproduce needs a new version of the checks; see oldchecks.go.
 package kube
 
 import (
@@ -80,24 +82,31 @@ type Violation struct {
 
 // An Ignore exempts some objects, or some of their fields, from the checks.
 type Ignore struct {
-	Resource string // or protocol.AllResources
+	Resource string // or protocol.AllResources; a slash and a protocol.Pattern after it select some of its objects
 	Field    string // a path, which includes the paths below it; empty for the whole object
 }
 
-func (i Ignore) covers(resource, path string) bool {
-	return (i.Resource == resource || i.Resource == protocol.AllResources) && isAtOrBelow(path, i.Field)
+func (i Ignore) covers(id protocol.Object, path string) bool {
+	resource, pattern, hasPattern := strings.Cut(i.Resource, "/")
+	return (resource == id.Resource || resource == protocol.AllResources) && isAtOrBelow(path, i.Field) &&
+		(!hasPattern || protocol.Pattern(pattern).Matches(cmp.Or(id.Namespace, "default"), id.Name))
 }
+
+// LatestVersion is the version of the checks that new runs have.
+const LatestVersion = 3
 
 // A Checker follows one run of a cluster. Its caller passes it the records of the control plane in order.
 type Checker struct {
 	Writes []*Write // all so far
 	// WorkloadStart is the time of the first apply or delete. It must be set before the first record.
 	WorkloadStart sim.Time
-	// HasFirstChecks makes a stuck deletion be reported as in earlier releases.
-	HasFirstChecks bool
-	// HasDetour is set if the workload has kubectl commands. A fault may then make the operator skip a state, and so the
-	// comparison with runs without faults allows the traces of earlier states to differ.
-	HasDetour bool
+	// Version is that of the checks. It is below LatestVersion only for a finding that an earlier release has saved.
+	Version int
+	// Strict has the exemptions that the scenario turns off.
+	Strict []Exemption
+	// HasCommands is set if the workload has kubectl commands. A fault may then make the operator skip a state, and so
+	// the comparison with runs without faults allows the traces of earlier states to differ.
+	HasCommands bool
 
 	ignores   []Ignore
 	reference *Reference // nil in a run without faults, or if such runs fail
@@ -111,8 +120,14 @@ type Checker struct {
 	refusals  []refusal // the operator's failed requests, other than those that a fault has struck
 	// errorsInjected is set once a fault has struck a request. The operator then has reasons to change its mind.
 	errorsInjected bool
-	replicaNames   *regexp.Regexp // nil unless SetReplicas was called
-	broods         map[brood]int  // the number of members of each
+	replicaNames   *regexp.Regexp       // nil unless SetReplicas was called
+	dependents     map[dependentSet]int // the number of members of each
+	revisions      map[protocol.Object]revisionState
+	noOps          noOpLog
+
+	// What the exemptions have let pass: during the run, in the last search for unreconciled work, and in the last
+	// comparison of end states.
+	warnings, unreconciledWarnings, comparisonWarnings Warnings
 
 	// See progress.go.
 	sizes        map[protocol.Object]int // of the user's objects
@@ -126,7 +141,7 @@ type Checker struct {
 	errors        errorStreak
 	lastError     string // the operator's last line of output that logs an error
 	pastObstacles []obstacle
-	failures      failureStreak // see shortfall.go
+	failures      failureStreak
 
 	differedAtDeadline map[string]bool // by family; nil until MarkDeadline
 	hasEndState        bool            // the last result of HasEndState
@@ -147,7 +162,7 @@ type object struct {
 	deletion    *Write            // the write that made it wait for finalizers, or nil
 	lastWrites  map[string]*Write // by path, the write that last set or removed the field
 	fingerprint uint64            // its share of activity.state
-	brood       brood
+	siblings    dependentSet
 	likeness    uint64 // see likenessOf; 0 unless the operator has created it
 	// formerValues has the values that the operator has overwritten.
 	formerValues map[fieldValue]bool
@@ -164,11 +179,11 @@ func NewChecker(reference *Reference, ignores []Ignore) *Checker {
 	c := &Checker{
 		reference: reference, ignores: ignores, objects: map[protocol.Object]*object{},
 		deleted: map[protocol.Object]bool{}, generated: generatedNames{},
-		broods: map[brood]int{}, sizes: map[protocol.Object]int{}, blockages: map[requestTarget]blockage{},
-		lacks: map[string]*lack{},
+		dependents: map[dependentSet]int{}, sizes: map[protocol.Object]int{}, blockages: map[requestTarget]blockage{},
+		lacks: map[string]*lack{}, revisions: map[protocol.Object]revisionState{}, Version: LatestVersion,
 		exercise: exercise{
 			byID: map[protocol.Object]*workloadObject{}, byUID: map[string]*workloadObject{}, writes: map[string]int{},
-			tampered: map[protocol.Object]bool{},
+			tampered: map[protocol.Object]bool{}, maintained: map[string]bool{}, settings: map[string]bool{},
 		},
 		reversals: reversals{current: map[fieldOf]*streak{}, unanswered: map[protocol.Object]bool{}},
 		summary:   Summary{peaks: map[siblingGroup]int{}, transitions: map[transition]bool{}},
@@ -200,13 +215,14 @@ func (c *Checker) mask(text string) string {
 }
 
 // isIgnored reports whether a field is exempt from the checks. The empty path stands for the object as a whole.
-func (c *Checker) isIgnored(resource, path string) bool {
-	return slices.ContainsFunc(c.ignores, func(i Ignore) bool { return i.covers(resource, path) })
+func (c *Checker) isIgnored(id protocol.Object, path string) bool {
+	return slices.ContainsFunc(c.ignores, func(i Ignore) bool { return i.covers(id, path) })
 }
 
 // Store records a write that the control plane has reported, and returns it with the violations that it reveals. The
 // returned write is nil if the report is ignored.
 func (c *Checker) Store(at sim.Time, s *protocol.Stored) (*Write, []*Violation, error) {
+	c.noOps.noteStored(s)
 	w, old := &Write{At: at, Writer: s.Writer, Object: s.Object}, c.objects[s.Object]
 	var updated *object
 	if s.Content != nil {
@@ -277,6 +293,8 @@ func (c *Checker) commitAndCheck(w *Write, old, updated *object, s *protocol.Sto
 	c.commit(w, old, updated)
 	if w.At >= c.WorkloadStart {
 		c.noteTried(w, cmp.Or(updated, old))
+		c.noteCause(w, cmp.Or(updated, old))
+		c.noteRevisions(w)
 	}
 	c.noteExercise(w, updated)
 	c.noteSlowSteps(w, old, updated)
@@ -320,7 +338,7 @@ func (c *Checker) commit(w *Write, old, updated *object) {
 	c.Writes = append(c.Writes, w)
 	if old != nil {
 		c.activity.state -= old.fingerprint
-		c.broods[old.brood]--
+		c.dependents[old.siblings]--
 	}
 	if updated == nil {
 		delete(c.objects, w.Object)
@@ -335,8 +353,8 @@ func (c *Checker) commit(w *Write, old, updated *object) {
 	if w.Terminating && updated.deletion == nil {
 		updated.deletion = w
 	}
-	updated.fingerprint, updated.brood = c.fingerprint(updated), c.broodOf(updated)
-	c.broods[updated.brood]++
+	updated.fingerprint, updated.siblings = c.fingerprint(updated), c.dependentSetOf(updated)
+	c.dependents[updated.siblings]++
 	c.activity.state += updated.fingerprint
 	c.objects[w.Object] = updated
 }
@@ -353,7 +371,7 @@ func (o *object) writeOf(path string) *Write {
 // has denied the request, and otherwise nil.
 func (c *Checker) Request(at sim.Time, r *protocol.Request) *Violation {
 	switch {
-	case r.Denied && c.isIgnored(r.Resource, ""): // the scenario exempts this resource
+	case r.Denied && c.isIgnored(r.Object, ""): // the scenario exempts this resource
 	case r.Denied:
 		class := fmt.Sprintf("may not %s %s", r.Verb, r.Target())
 		return &Violation{
@@ -369,6 +387,7 @@ func (c *Checker) Request(at sim.Time, r *protocol.Request) *Violation {
 		c.summary.reads = append(c.summary.reads, timedRequest{at, r.Target(), r.Verb, r.Code})
 	default:
 		c.noteAnswer(at, r)
+		c.noOps.noteRequest(at, r)
 		c.summary.requests = append(c.summary.requests, timedRequest{at, r.Target(), r.Verb, r.Code})
 		if r.Code >= http.StatusBadRequest {
 			c.refusals = append(c.refusals, refusal{at, r})
@@ -389,7 +408,7 @@ func (c *Checker) sortedObjects() []*object {
 	list := slices.SortedFunc(maps.Values(c.objects), func(a, b *object) int {
 		return strings.Compare(a.id.String()+" "+a.id.Group, b.id.String()+" "+b.id.Group)
 	})
-	return slices.DeleteFunc(list, func(o *object) bool { return c.isIgnored(o.id.Resource, "") })
+	return slices.DeleteFunc(list, func(o *object) bool { return c.isIgnored(o.id, "") })
 }
 
 // ProbePaths returns the URL paths of the objects that the operator has created, and of those that the user has created
@@ -399,19 +418,22 @@ func (c *Checker) ProbePaths(since sim.Time) (paths []string) {
 		creator := o.creation.Writer.Role
 		byOperator := creator == protocol.Operator
 		recentlyByUser := creator != protocol.Cluster && o.creation.At >= since
-		if !byOperator && !recentlyByUser {
-			continue
+		if byOperator || recentlyByUser {
+			paths = append(paths, o.urlPath())
 		}
-		path := "/apis/" + o.APIVersion
-		if o.id.Group == "" {
-			path = "/api/" + o.APIVersion
-		}
-		if o.id.Namespace != "" {
-			path += "/namespaces/" + o.id.Namespace
-		}
-		paths = append(paths, path+"/"+o.id.Resource+"/"+o.id.Name)
 	}
 	return paths
+}
+
+func (o *object) urlPath() string {
+	path := "/apis/" + o.APIVersion
+	if o.id.Group == "" {
+		path = "/api/" + o.APIVersion
+	}
+	if o.id.Namespace != "" {
+		path += "/namespaces/" + o.id.Namespace
+	}
+	return path + "/" + o.id.Resource + "/" + o.id.Name
 }
 
 // CheckEndState returns a violation if a deleted object still exists, or if the objects differ from those at the end of
@@ -419,7 +441,7 @@ func (c *Checker) ProbePaths(since sim.Time) (paths []string) {
 // too.
 func (c *Checker) CheckEndState(now sim.Time) *Violation {
 	objects := c.sortedObjects()
-	if !c.HasFirstChecks {
+	if c.Version > 1 {
 		slices.SortStableFunc(objects, func(a, b *object) int { return a.waitsForOthers() - b.waitsForOthers() })
 	}
 	for _, o := range objects {

@@ -239,7 +239,7 @@ func TestFlipsWithAnOutsideCauseOrAnExemptionAreNoLoop(t *testing.T) {
 			t.Errorf("%s: %s", name, v.Text)
 		}
 	}
-	if (Ignore{"pods", ".status.n"}).covers("pods", ".status.name") {
+	if (Ignore{"pods", ".status.n"}).covers(objectNamed("pods/a"), ".status.name") {
 		t.Error("an ignored field covers another that only begins like it")
 	}
 }

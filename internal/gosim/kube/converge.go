@@ -61,12 +61,12 @@ func (c *Checker) IsQuiet(now sim.Time) bool { return now.Sub(c.activity.lastAt)
 // fields, and masks what the cluster chooses anew each time: generated names, IDs, addresses and its own timestamps.
 // The hashes of the fields are added, so their order does not matter.
 func (c *Checker) fingerprint(o *object) uint64 {
-	if c.isIgnored(o.id.Resource, "") {
+	if c.isIgnored(o.id, "") {
 		return 0
 	}
 	sum := sim.HashString(o.family)
 	for path, value := range o.fields {
-		if c.isIgnored(o.id.Resource, path) {
+		if c.isIgnored(o.id, path) {
 			continue
 		}
 		if path == deletionPath || o.writeOf(path).Writer.Role == protocol.Cluster {
@@ -80,7 +80,7 @@ func (c *Checker) fingerprint(o *object) uint64 {
 // relevantChanges returns the changes of a write that are not ignored.
 func (c *Checker) relevantChanges(w *Write) []Change {
 	return slices.DeleteFunc(slices.Clone(w.Changes), func(ch Change) bool {
-		return c.isIgnored(w.Object.Resource, ch.Path)
+		return c.isIgnored(w.Object, ch.Path)
 	})
 }
 
@@ -99,7 +99,7 @@ func (c *Checker) noteActivity(w *Write, o *object, changesState bool) *Violatio
 	case w.Writer.Role == protocol.User:
 		c.Disturb(w.At)
 		return nil
-	case onlyIgnoredFields || c.isIgnored(w.Object.Resource, ""):
+	case onlyIgnoredFields || c.isIgnored(w.Object, ""):
 		return nil
 	}
 
@@ -312,7 +312,7 @@ func lastCycle(writes []*Write, last *Write) []*Write {
 func (c *Checker) PeriodicWrite(since sim.Time) (periodic *Write) {
 	previous, previousOf := sim.Time(0), map[protocol.Object]sim.Time{}
 	for _, w := range c.Writes {
-		if w.Effect == Updates && len(c.relevantChanges(w)) == 0 || c.isIgnored(w.Object.Resource, "") {
+		if w.Effect == Updates && len(c.relevantChanges(w)) == 0 || c.isIgnored(w.Object, "") {
 			continue
 		}
 		if w.Writer.Role == protocol.Operator {

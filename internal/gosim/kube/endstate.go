@@ -23,21 +23,38 @@ type family []member
 // A member is an object without what differs between runs by chance, such as IDs, timestamps and generated names.
 type member struct {
 	resource string
+	id       protocol.Object
 	creation *Write
 	values   map[string][]string // by masked path, which several fields may share; without ignored and incidental ones
 	writes   map[string]*Write   // by masked path, a write that has set or removed the field
 	fields   fields              // as they are stored
+
+	// See owners.go.
+	owner    protocol.Object // the object of the workload that it is or descends from; the zero value if that is not known
+	revision revisionState
+
+	isChild, runsPods, hasCompleted, isServedRequest bool
+}
+
+// mayBelongTo reports whether m may descend from an object of the workload. The zero value stands for any.
+func (m member) mayBelongTo(owner protocol.Object) bool {
+	return m.owner == owner || m.owner == protocol.Object{} || owner == protocol.Object{}
 }
 
 func (c *Checker) snapshot() snapshot {
-	families := snapshot{}
+	families, graph := snapshot{}, c.ownerGraph()
 	for _, o := range c.sortedObjects() {
 		if o.creation.Writer.Role == protocol.Cluster {
 			continue
 		}
-		m := member{o.id.Resource, o.creation, map[string][]string{}, map[string]*Write{}, o.fields}
+		m := member{
+			resource: o.id.Resource, id: o.id, creation: o.creation, values: map[string][]string{},
+			writes: map[string]*Write{}, fields: o.fields, owner: c.ancestorOf(o, graph), revision: c.revisions[o.id],
+			isChild: c.isChild(o), runsPods: graph.runsPods(o), isServedRequest: c.isServedRequest(o, graph),
+		}
+		m.hasCompleted = o.fields.hasFinished() && !m.runsPods
 		for _, path := range unionOfKeys(o.fields, nil) {
-			if !c.isIgnored(m.resource, path) && !isIncidental(path) {
+			if !c.isIgnored(o.id, path) && !isIncidental(path) {
 				masked := c.mask(path)
 				m.values[masked] = append(m.values[masked], c.comparableValue(o, path, o.fields[path]))
 			}
@@ -57,10 +74,23 @@ func (c *Checker) comparableValue(o *object, path, value string) string {
 		return "<current>"
 	case strings.HasSuffix(lower, ".observedgeneration"):
 		return "<outdated>"
-	case strings.HasSuffix(lower, "generation") || strings.HasSuffix(lower, "resourceversion"):
-		return "<version>"
+	case !strings.HasSuffix(lower, "generation") && !strings.HasSuffix(lower, "resourceversion"):
+	case c.hasOldChecks() || c.isVersion(lower, value):
+		return maskedVersion
 	}
 	return maskTimes(c.mask(value))
+}
+
+const maskedVersion = "<version>"
+
+// isVersion reports whether a field that is named like a generation or a resource version may be a copy of one. Those
+// that the user has set in a spec, such as keyGeneration, are settings, and so are their copies.
+func (c *Checker) isVersion(lowerPath, value string) bool {
+	if strings.Trim(value, "0123456789") != "" {
+		return false
+	}
+	name := lowerPath[strings.LastIndexAny(lowerPath, "./")+1:]
+	return !c.exercise.settings[name]
 }
 
 // values returns, by masked path, the multiset of the values that the members have there.
@@ -140,6 +170,10 @@ type difference struct {
 	member member // one of the family, in this run or else in the reference
 	// path, have and want are set if a field differs, and not the number of objects.
 	path, have, want string
+
+	actual, expected family // in this run, and in the first of the reference
+	isPastPhase      bool   // see family.isTraceOfPhase
+	hasRandomData    bool   // a field below .data differs among the runs of the reference
 }
 
 // differences compares the objects with those at the end of the runs without faults.
@@ -147,8 +181,19 @@ func (c *Checker) differences() []difference {
 	if c.reference == nil {
 		return nil
 	}
-	return slices.DeleteFunc(c.differencesBetween(c.reference, c.snapshot()), func(d difference) bool {
-		return c.HasDetour && d.member.creation.Writer.Role == protocol.Operator && c.isTraceOfHistory(d)
+	if c.hasOldChecks() {
+		return slices.DeleteFunc(c.differencesBetween(c.reference, c.snapshot()), func(d difference) bool {
+			return c.HasCommands && d.isOfChild() && c.isTraceOfHistory(d)
+		})
+	}
+	// Both runs have the same workload, so what the operator makes of a spec excuses nothing.
+	traces := []Exemption{
+		finishedWork, servedRequest, oldRevision, keptData, generatedSecret, immutableField, unownedObject, bookkeeping,
+		statusHistory,
+	}
+	k := c.compare(c.reference)
+	return k.exempt(k.all, func(e Exemption, d difference) bool {
+		return e == pastPhase || c.HasCommands && d.isOfChild() && slices.Contains(traces, e)
 	})
 }
 
@@ -171,7 +216,9 @@ func (c *Checker) differencesBetween(reference *Reference, objects snapshot) (fo
 			ofFields = append(ofFields, compareFields(name, now[name], references)...)
 		}
 	}
-	return append(found, ofFields...)
+	return slices.DeleteFunc(append(found, ofFields...), func(d difference) bool {
+		return d.isPastPhase && c.hasOldChecks()
+	})
 }
 
 // poolRandomNames returns the ends of the runs without faults, followed by now. If the names of a resource's objects
@@ -203,7 +250,7 @@ func poolRandomNames(ends []snapshot, now snapshot) (pooled []snapshot) {
 func (c *Checker) describeNumber(name string, have, want family) difference {
 	resource := slices.Concat(have, want)[0].resource
 	d := difference{family: name, class: resource + " differ in number", write: c.lastWriteOf(name)}
-	d.member = slices.Concat(have, want)[0]
+	d.member, d.actual, d.expected = slices.Concat(have, want)[0], have, want
 	if len(have) > len(want) {
 		d.surplus = resource
 	}
@@ -241,6 +288,11 @@ func compareFields(name string, now family, references []family) (found []differ
 	values := now.values()
 	var equal []string
 	var minor []difference // timestamps and random values only accompany the difference that matters
+	var ofPhases []difference
+	hasRandomData := slices.ContainsFunc(unionOfKeys(runs[0], nil), func(path string) bool {
+		_, ok := agreed(runs, func(run map[string]string) string { return run[path] })
+		return !ok && isAtOrBelow(path, ".data")
+	})
 	for _, path := range unionOfKeys(runs[0], values) {
 		want, ok := agreed(runs, func(run map[string]string) string { return run[path] })
 		have, write := values[path], now.writeOf(path)
@@ -255,8 +307,6 @@ func compareFields(name string, now family, references []family) (found []differ
 			equal = append(equal, path)
 			continue
 		case want == "" && isRandomKey(path, runs):
-			continue
-		case now.isTraceOfPhase(path, references[0]), references[0].isTraceOfPhase(path, now):
 			continue
 		// An empty object differs from a filled one by the fields of that.
 		case have == "" && now.has(path), want == "" && references[0].has(path):
@@ -274,17 +324,22 @@ func compareFields(name string, now family, references []family) (found []differ
 		text := fmt.Sprintf("%s %s is %s; without faults it is %s", name, path, actual, expected)
 		d := difference{family: name, class: now[0].resource + " " + path, text: text, write: write}
 		d.member, d.path, d.have, d.want = now[0], path, have, want
-		if !ok || strings.HasPrefix(want, maskedTime) || strings.HasPrefix(have, maskedTime) {
+		d.actual, d.expected, d.hasRandomData = now, references[0], hasRandomData
+		d.isPastPhase = now.isTraceOfPhase(path, references[0]) || references[0].isTraceOfPhase(path, now)
+		switch {
+		case d.isPastPhase:
+			ofPhases = append(ofPhases, d)
+		case !ok || strings.HasPrefix(want, maskedTime) || strings.HasPrefix(have, maskedTime):
 			minor = append(minor, d)
-		} else {
+		default:
 			found = append(found, d)
 		}
 	}
 	found = append(found, minor...)
-	if found != nil || len(now) == 1 {
-		return found
+	if found == nil && len(now) > 1 {
+		found = compareCombinations(name, now, references, equal)
 	}
-	return compareCombinations(name, now, references, equal)
+	return append(found, ofPhases...)
 }
 
 // isRandomKey reports whether a path that no run without faults has leads through a map or a list in which each of
@@ -357,7 +412,9 @@ func compareCombinations(name string, now family, references []family, paths []s
 			text := fmt.Sprintf("%s has %d with %s; without faults it has %d", name, have[combination],
 				strings.Join(shown, " and "), want[combination])
 			class := m.resource + " combine their fields otherwise"
-			return []difference{{family: name, class: class, text: text, write: m.creation, member: m}}
+			return []difference{{
+				family: name, class: class, text: text, write: m.creation, member: m, actual: now, expected: references[0],
+			}}
 		}
 	}
 	return nil

@@ -23,7 +23,8 @@ type workloadObject struct {
 	why       string    // it is not ready
 	wasReady  bool
 	isGone    bool // or being deleted
-	standing
+	wasAtRest bool // when it was deleted; see Checker.isAtRest
+	reconcileState
 }
 
 // exercise is what the operator has done since Checker.WorkloadStart.
@@ -39,6 +40,10 @@ type exercise struct {
 	tried        Tried
 	tampered     map[protocol.Object]bool // the children that the user has written after the operator
 	lastChange   *Write                   // the user's last update or deletion
+	cause        *Write                   // see Write.cause
+	edits        []*Write                 // the user's updates that are still in effect
+	maintained   map[string]bool          // the resources in which the operator has changed a spec
+	settings     map[string]bool          // the names of the fields in the user's specs, in lowercase
 	hasOtherUser bool                     // a program other than the operator has written
 }
 
@@ -50,12 +55,17 @@ func (c *Checker) noteExercise(w *Write, updated *object) {
 	}
 	tracked := e.byID[w.Object]
 	isChild := updated.ownerUID() != "" && updated.creation.Writer.Role == protocol.Operator
-	if w.Writer.Role == protocol.User && updated != nil && !isChild && !c.isIgnored(w.Object.Resource, "") {
+	if w.Writer.Role == protocol.User && updated != nil && !isChild && !c.isIgnored(w.Object, "") {
 		if tracked == nil {
 			tracked = &workloadObject{id: w.Object, isManaged: isCustom(w.Object.Group)}
 			e.objects, e.byID[w.Object] = append(e.objects, tracked), tracked
 		}
 		e.byUID[updated.Metadata.UID] = tracked
+		for path := range updated.fields {
+			if isAtOrBelow(path, ".spec") {
+				e.settings[strings.ToLower(path[strings.LastIndex(path, ".")+1:])] = true
+			}
+		}
 	}
 	if w.Writer.Role == protocol.Operator {
 		e.writes[w.Object.Resource]++
@@ -66,7 +76,7 @@ func (c *Checker) noteExercise(w *Write, updated *object) {
 			}
 		}
 	}
-	c.noteStanding(w, tracked, updated)
+	c.noteReconcileState(w, tracked, updated)
 	if tracked == nil {
 		return
 	}

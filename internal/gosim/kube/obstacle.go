@@ -67,7 +67,7 @@ var ofCustomObject = completion{
 // completed it. Otherwise it returns nil.
 func (c *Checker) incompletion(o *object, now sim.Time) *obstacle {
 	if o.creation.Writer.Role != protocol.Operator || now.Sub(o.creation.At) < minWait ||
-		c.isIgnored(o.id.Resource, ".status") {
+		c.isIgnored(o.id, ".status") {
 		return nil
 	}
 	i := slices.IndexFunc(completions, func(k completion) bool {
@@ -118,10 +118,10 @@ func (c *Checker) noteAnswer(at sim.Time, r *protocol.Request) {
 		text := fmt.Sprintf("it needs %s of %s, but no container runs", r.Subresource, r.Object)
 		l := c.noteLack(at, text)
 		l.isStrong, l.isNeeded = true, l.isNeeded || l.isPersistent()
-	case isGoing(protocol.Object{Resource: "namespaces", Name: r.Namespace}), c.isIgnored(r.Resource, ""):
+	case isGoing(protocol.Object{Resource: "namespaces", Name: r.Namespace}), c.isIgnored(r.Object, ""):
 	default:
 		c.blockages[target] = blockage{r, c.blockages[target].count + 1}
-		c.noteFailure(at, DescribeRequest(r))
+		c.noteFailure(at, DescribeRequest(r), r)
 	}
 }
 
@@ -185,7 +185,7 @@ func (c *Checker) Incomparable(now sim.Time, period sim.Duration) string {
 	if c.reference == nil {
 		return ""
 	}
-	if c.reference.unrepaired != "" && !c.HasFirstChecks {
+	if c.reference.unrepaired != "" && c.Version > 1 {
 		return "without faults the operator does not restore " + c.reference.unrepaired + " at once"
 	}
 	if c.reference.waitsFor != "" {
@@ -212,11 +212,11 @@ func (c *Checker) LoggedError(at sim.Time, line string, isReconcile bool) {
 	s.add(at)
 	c.lastError = line
 	if isReconcile {
-		c.noteFailure(at, line)
+		c.noteFailure(at, line, nil)
 	}
 	if isReconcile || !s.isReconcile {
 		s.line, s.isReconcile = line, isReconcile
-	} else if lostRace.MatchString(s.line) { // That is not why the errors go on.
+	} else if conflictMessage.MatchString(s.line) { // Quote a likelier reason why the errors go on.
 		s.line = line
 	}
 	if isReconcile && s.isPersistent() { // What it keeps asking for meanwhile is the likely cause.
@@ -244,6 +244,9 @@ func (c *Checker) noteObstacles(w *Write, old, updated *object) {
 	deletes := w.Effect == Deletes || w.marksForDeletion()
 	if deletes && old.deletion == nil {
 		remember(c.incompletion(old, w.At))
+		if tracked := c.exercise.byID[w.Object]; tracked != nil && tracked.problem != "" {
+			tracked.wasAtRest = c.isAtRest(old, c.ownerGraph())
+		}
 	}
 	switch role := w.Writer.Role; {
 	case role == protocol.User && deletes:

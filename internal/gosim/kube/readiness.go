@@ -1,6 +1,7 @@
 package kube
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"regexp"
@@ -31,20 +32,31 @@ var (
 		`(?i)^(not ?ready|pending|waiting|creating|provisioning|initiali[sz]ing|starting|(in ?)?progress|fail|error)`)
 )
 
-// readinessOf reads the status of an object by the conventions of Kubernetes. For an object that is not ready, it also
-// returns the field that says so. Ignored fields are not read.
-func (c *Checker) readinessOf(o *object) (_ readiness, why string) {
+// statusOf returns the fields of an object's status that are not ignored.
+func (c *Checker) statusOf(o *object) fields {
 	status := fields{}
 	for path, value := range o.fields {
-		if strings.HasPrefix(path, ".status.") && !c.isIgnored(o.id.Resource, path) {
+		if strings.HasPrefix(path, ".status.") && !c.isIgnored(o.id, path) {
 			status[path] = value
 		}
 	}
+	return status
+}
+
+// readinessOf reads the status of an object by the conventions of Kubernetes, and by those of kstatus. For an object
+// that is not ready, it also returns the field that says so.
+func (c *Checker) readinessOf(o *object) (_ readiness, why string) {
+	const stalled = ".status.conditions[Stalled].status"
+	status := c.statusOf(o)
 	state, path := readStatus(status, o.fields[".spec.replicas"])
 	observed := status[".status.observedGeneration"]
 	switch {
+	case status[stalled] == "True" && !c.hasOldChecks():
+		path = stalled
 	case state == ready && observed != "" && observed != strconv.FormatInt(o.Metadata.Generation, 10):
 		return notReady, fmt.Sprintf("its status is of generation %s, and its spec of %d", observed, o.Metadata.Generation)
+	case state == ready && !c.hasOldChecks() && c.whyOutOfDate(o) != "":
+		return notReady, c.whyOutOfDate(o)
 	case state != notReady:
 		return state, ""
 	}
@@ -57,6 +69,61 @@ func (c *Checker) readinessOf(o *object) (_ readiness, why string) {
 	return notReady, why
 }
 
+// whyOutOfDate says that the status of an object, or a condition that decides its readiness, describes an earlier
+// generation. It returns "" if neither does.
+func (c *Checker) whyOutOfDate(o *object) string {
+	status := c.statusOf(o)
+	_, deciding := readStatus(status, o.fields[".spec.replicas"])
+	conditions := []string{deciding}
+	if parts := partConditions(status); slices.Contains(parts, deciding) && !isOfWholeObject(deciding) {
+		conditions = parts
+	}
+	for _, path := range append([]string{""}, conditions...) {
+		parent := cmp.Or(conditionPath.FindString(path), ".status")
+		observed, err := strconv.ParseInt(status[parent+".observedGeneration"], 10, 64)
+		if err != nil || observed <= 0 || observed >= o.Metadata.Generation {
+			continue
+		}
+		what := "status"
+		if name, ok := strings.CutPrefix(parent, ".status.conditions["); ok {
+			what = "condition " + strings.TrimSuffix(name, "]")
+		}
+		return fmt.Sprintf("its %s is of generation %d, and its spec of %d", what, observed, o.Metadata.Generation)
+	}
+	return ""
+}
+
+func conditionStatus(name string) string { return ".status.conditions[" + name + "].status" }
+
+func isOfWholeObject(path string) bool {
+	return slices.ContainsFunc(readyConditions, func(name string) bool { return path == conditionStatus(name) })
+}
+
+// partConditions returns the paths of the statuses of the conditions that speak for a part of an object.
+func partConditions(status fields) []string {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(status)), func(path string) bool {
+		return !partCondition.MatchString(path) || strings.Contains(path, "NotReady")
+	})
+}
+
+// isInProgress reports whether a status says that the operator is still at work, by the conventions of kstatus.
+func (f fields) isInProgress() bool {
+	return f[conditionStatus("Stalled")] != "True" &&
+		(f[conditionStatus("Reconciling")] == "True" || f[conditionStatus("Ready")] == "Unknown")
+}
+
+// hasSucceeded reports whether an object that runs to completion, such as a Job or a pod, has done so without failure.
+func (f fields) hasSucceeded() bool { return f.hasEndedAs("Complete", "Completed", "Succeeded") }
+
+// hasFinished reports whether such an object has succeeded or failed.
+func (f fields) hasFinished() bool { return f.hasSucceeded() || f.hasEndedAs("Failed") }
+
+func (f fields) hasEndedAs(names ...string) bool {
+	return slices.ContainsFunc(names, func(name string) bool {
+		return f[conditionStatus(name)] == "True" || strings.EqualFold(f[".status.phase"], name)
+	})
+}
+
 // readStatus returns what the fields of a status say, and the path of the one that decides.
 func readStatus(status fields, wantedReplicas string) (_ readiness, path string) {
 	verdict := func(isReady bool) readiness {
@@ -66,7 +133,7 @@ func readStatus(status fields, wantedReplicas string) (_ readiness, path string)
 		return notReady
 	}
 	for _, name := range readyConditions {
-		if path := ".status.conditions[" + name + "].status"; status[path] != "" {
+		if path := conditionStatus(name); status[path] != "" {
 			return verdict(status[path] == "True"), path
 		}
 	}
@@ -82,9 +149,7 @@ func readStatus(status fields, wantedReplicas string) (_ readiness, path string)
 		return verdict(have == wantedReplicas), ".status.readyReplicas"
 	}
 	// Some parts may be optional, so they decide only if they agree.
-	parts := slices.DeleteFunc(slices.Sorted(maps.Keys(status)), func(path string) bool {
-		return !partCondition.MatchString(path) || strings.Contains(path, "NotReady")
-	})
+	parts := partConditions(status)
 	if len(parts) > 0 && !slices.ContainsFunc(parts, func(path string) bool { return status[path] != status[parts[0]] }) {
 		return verdict(status[parts[0]] == "True"), parts[0]
 	}

@@ -25,10 +25,13 @@ type Summary struct {
 	lacks       map[string]bool // what the operator has asked for in vain, masked
 	waitsFor    string          // an obstacle that has almost certainly stopped the operator, or ""
 
-	// See detour.go.
-	children   []Child
-	isInOrder  bool
-	unrepaired string
+	recreated map[protocol.Object]bool // the objects that the operator has kept trying to create although they existed
+
+	// See fresh.go.
+	children        []Child
+	isInOrder       bool
+	unrepaired      string
+	hasChangedChild bool
 }
 
 // IsIdle reports whether the operator has stored nothing in response to the workload.
@@ -45,10 +48,16 @@ func (c *Checker) Summary() *Summary {
 	s := c.summary
 	s.end, s.writes, s.isIdle = c.snapshot(), c.Writes, c.Idle() != ""
 	s.children, s.isInOrder, s.unrepaired = c.children(), c.isInOrder(s.LastWrite()), c.unrepaired()
-	s.isReady = map[string]bool{}
+	s.isReady, s.hasChangedChild = map[string]bool{}, len(c.exercise.tried.Effective) > 0
 	for _, o := range c.exercise.objects {
 		if o.isManaged && !o.isGone {
 			s.isReady[o.id.String()] = o.state == ready
+		}
+	}
+	s.recreated = map[protocol.Object]bool{}
+	for _, r := range c.refusals {
+		if o := c.objects[r.Object]; o != nil && r.repeats(o.creation) {
+			s.recreated[r.Object] = true
 		}
 	}
 	s.lacks = map[string]bool{}
@@ -78,10 +87,11 @@ type Reference struct {
 	lowestPeaks map[siblingGroup]int // of the runs that have such children at all
 	transitions map[transition]bool
 	ends        []snapshot
-	readyRuns   map[string]int  // in how many of the runs an object of the workload ends ready, by name
-	lacks       map[string]bool // see Summary
-	waitsFor    string          // in any of the runs
-	unrepaired  string          // a child that one of the runs has not restored
+	readyRuns   map[string]int           // in how many of the runs an object of the workload ends ready, by name
+	lacks       map[string]bool          // see Summary
+	recreated   map[protocol.Object]bool // likewise
+	waitsFor    string                   // in any of the runs
+	unrepaired  string                   // a child that one of the runs has not restored
 	// lastCreation is when the operator last created an object in any of the runs.
 	lastCreation sim.Time
 }
@@ -92,7 +102,7 @@ type Reference struct {
 func NewReference(runs []*Summary) *Reference {
 	r := &Reference{
 		peaks: map[siblingGroup]int{}, lowestPeaks: map[siblingGroup]int{}, transitions: map[transition]bool{},
-		readyRuns: map[string]int{}, lacks: map[string]bool{},
+		readyRuns: map[string]int{}, lacks: map[string]bool{}, recreated: map[protocol.Object]bool{},
 	}
 	for _, s := range runs {
 		for group, peak := range s.peaks {
@@ -103,6 +113,7 @@ func NewReference(runs []*Summary) *Reference {
 		}
 		maps.Copy(r.transitions, s.transitions)
 		maps.Copy(r.lacks, s.lacks)
+		maps.Copy(r.recreated, s.recreated)
 		r.ends, r.waitsFor = append(r.ends, s.end), cmp.Or(r.waitsFor, s.waitsFor)
 		r.unrepaired = cmp.Or(r.unrepaired, s.unrepaired)
 		for name, isReady := range s.isReady {
@@ -138,24 +149,25 @@ func (c *Checker) HasEndState(now sim.Time) bool {
 // owner or, if they have none, the prefix of their generated names.
 type siblingGroup struct{ resource, namespace, parent string }
 
-// A brood is the members of a siblingGroup that belong to one incarnation of the parent. The zero value is none.
-type brood struct {
+// A dependentSet is the members of a siblingGroup that belong to one incarnation of the parent. The zero value is
+// none.
+type dependentSet struct {
 	siblingGroup
 	ownerUID string
 }
 
-// broodOf returns the brood of an object.
-func (c *Checker) broodOf(o *object) brood {
-	b := brood{siblingGroup{resource: o.id.Resource, namespace: o.id.Namespace}, o.ownerUID()}
+// dependentSetOf returns the set to which an object belongs.
+func (c *Checker) dependentSetOf(o *object) dependentSet {
+	b := dependentSet{siblingGroup{resource: o.id.Resource, namespace: o.id.Namespace}, o.ownerUID()}
 	switch owners := o.Metadata.OwnerReferences; {
 	case o.creation.Writer.Role != protocol.Operator || o.deletion != nil:
-		return brood{}
+		return dependentSet{}
 	case len(owners) > 0:
 		b.parent = owners[0].Kind + " " + c.generated.mask(owners[0].Name)
 	case o.Metadata.GenerateName != "":
 		b.parent = "the prefix " + c.generated.mask(o.Metadata.GenerateName)
 	default:
-		return brood{}
+		return dependentSet{}
 	}
 	return b
 }
@@ -165,10 +177,10 @@ func (c *Checker) broodOf(o *object) brood {
 // ever has in runs without faults (c.reference). It also records the highest such number of this run, since the run may
 // itself become a reference.
 func (c *Checker) checkChildren(w *Write, o *object) *Violation {
-	if w.Effect != Creates || c.isIgnored(w.Object.Resource, "") || o.brood == (brood{}) {
+	if w.Effect != Creates || c.isIgnored(w.Object, "") || o.siblings == (dependentSet{}) {
 		return nil
 	}
-	group, count := o.brood.siblingGroup, c.broods[o.brood]
+	group, count := o.siblings.siblingGroup, c.dependents[o.siblings]
 	c.summary.peaks[group] = max(c.summary.peaks[group], count)
 	// A kind of child that exists only after faults, such as a repair job, has no limit. Nor is there one after the
 	// deadline, since the runs without faults have not seen what timers create then.
@@ -178,7 +190,7 @@ func (c *Checker) checkChildren(w *Write, o *object) *Violation {
 	}
 	var creations []*Write
 	for _, other := range c.objects {
-		if other.brood == o.brood {
+		if other.siblings == o.siblings {
 			creations = append(creations, other.creation)
 		}
 	}

@@ -60,7 +60,7 @@ func (c *Checker) noteReversals(w *Write, old *object, isBehind bool) {
 	if w.Writer.Role == protocol.User {
 		c.reversals.unanswered[w.Object] = true
 	}
-	if w.Writer.Role != protocol.Operator || c.isIgnored(w.Object.Resource, "") {
+	if w.Writer.Role != protocol.Operator || c.isIgnored(w.Object, "") {
 		return
 	}
 	answersUser := c.reversals.unanswered[w.Object]

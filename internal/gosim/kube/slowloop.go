@@ -31,6 +31,7 @@ type slowLoops struct {
 
 	repeats  map[uint64]int      // by step, how often it has recurred after a pause
 	vacant   map[uint64]bool     // by likeness: such an object has been deleted, and not yet replaced
+	spent    map[uint64]int      // by likeness: how many such objects were deleted after they had served their purpose
 	replaced map[uint64]sim.Time // by likeness: when such an object was last replaced
 	rotated  sim.Time            // when the operator last changed the data of a Secret, or 0
 	lastSign sim.Time            // of the last write that may be a step of a loop, or 0
@@ -41,7 +42,7 @@ func (s *slowLoops) reset() {
 	s.changes.Reset()
 	s.replacements.Reset()
 	s.repeats, s.vacant, s.replaced = map[uint64]int{}, map[uint64]bool{}, map[uint64]sim.Time{}
-	s.lastSign = 0
+	s.spent, s.lastSign = map[uint64]int{}, 0
 }
 
 // noteSlowSteps looks at the write w, which has been committed. old and updated are the versions of its object.
@@ -49,10 +50,17 @@ func (c *Checker) noteSlowSteps(w *Write, old, updated *object) {
 	s := &c.slow
 	byOperator := w.Writer.Role == protocol.Operator
 	switch {
-	case c.isIgnored(w.Object.Resource, ""):
+	case c.isIgnored(w.Object, ""):
 	case w.Effect == Deletes:
 		// A rolling restart deletes only pods that are older than its last step, so it counts once.
-		if old.likeness != 0 && old.creation.At >= s.replaced[old.likeness] && !c.isSpent(old, w.At) {
+		switch {
+		case old.likeness == 0 || old.creation.At < s.replaced[old.likeness]:
+		case c.isSpent(old, w.At) && !c.IsStrict(periodicWork):
+			s.spent[old.likeness]++
+			if s.spent[old.likeness] == slowCycles {
+				c.Exempt(periodicWork, old.family+" is deleted and created again and again")
+			}
+		default:
 			s.vacant[old.likeness] = true
 		}
 	case byOperator && w.Effect == Creates:
@@ -72,7 +80,7 @@ func (c *Checker) noteSlowSteps(w *Write, old, updated *object) {
 func (c *Checker) likenessOf(o *object) uint64 {
 	sum := sim.HashString(o.family)
 	for path, value := range o.fields {
-		if c.isIgnored(o.id.Resource, path) || isAtOrBelow(path, ".status") || isAllocated(path) {
+		if c.isIgnored(o.id, path) || isAtOrBelow(path, ".status") || isAllocated(path) {
 			continue
 		}
 		if !isAtOrBelow(path, ".data") {
@@ -92,17 +100,7 @@ func (c *Checker) isSpent(o *object, now sim.Time) bool {
 		return true
 	}
 	isRecord := isCustom(o.id.Group) && o.Metadata.GenerateName != "" // such as one of several backups that are kept
-	return isRecord || o.hasFinished()
-}
-
-// hasFinished reports whether an object that runs to completion, such as a Job, has done so.
-func (o *object) hasFinished() bool {
-	for _, name := range []string{"Complete", "Completed", "Succeeded", "Failed"} {
-		if o.fields[".status.conditions["+name+"].status"] == "True" || strings.EqualFold(o.fields[".status.phase"], name) {
-			return true
-		}
-	}
-	return false
+	return isRecord || o.fields.hasFinished()
 }
 
 func (c *Checker) noteReplacement(w *Write, likeness uint64) {

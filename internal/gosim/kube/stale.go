@@ -28,7 +28,7 @@ func (t transition) clearing() transition { return transition{t.resource, Change
 // also makes in the runs without faults, c.reference, is no violation. checkUndo records the changes of this run for
 // that comparison. Nor is it a violation if the operator resets a field of its own as its work goes on.
 func (c *Checker) checkUndo(w *Write, old *object, s *protocol.Stored) *Violation {
-	if w.Writer.Role != protocol.Operator || old == nil || w.Effect == Creates || c.isIgnored(w.Object.Resource, "") {
+	if w.Writer.Role != protocol.Operator || old == nil || w.Effect == Creates || c.isIgnored(w.Object, "") {
 		return nil
 	}
 	// The operator has missed the writes from this time on. The extra millisecond covers the short delay between the
@@ -77,10 +77,10 @@ func (c *Checker) checkUndo(w *Write, old *object, s *protocol.Stored) *Violatio
 		}
 		isTemporary := change.To == "" && c.reference.transitions[made.clearing()]
 		isReset := newer.Writer.Role == protocol.Operator && (isTemporary || w.movesOn(newer, change.Path))
-		if !isReset {
-			action := fmt.Sprintf("set %s %s back from %s to %s", w.Object, change.Path, showValue(change.From),
-				showValue(change.To))
-			return violation(newer, change.Path+" is reverted", action)
+		action := fmt.Sprintf("set %s %s back from %s to %s", w.Object, change.Path, showValue(change.From),
+			showValue(change.To))
+		if v := violation(newer, change.Path+" is reverted", action); !isReset || !c.Exempt(ownReset, v.Text) {
+			return v
 		}
 	}
 	return nil

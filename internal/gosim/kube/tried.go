@@ -18,11 +18,14 @@ type Action int
 const (
 	applying Action = iota
 	editing
+	editingMetadata
+	editingReference
 	deleting
 	deletingInForeground
 	deletingNamespace
 	applyingAgain
 	addingObject
+	usingLongName
 	deletingChild
 	editingChild
 	neighboring
@@ -31,9 +34,13 @@ const (
 )
 
 var actionNames = [actionCount]string{
-	"apply", "an edit of the spec", "deletion", "foreground deletion", "deletion of a namespace", "applying again",
-	"a second object", "a deleted child", "an edited child", "a neighbor", "mutation at admission",
+	"apply", "an edit of the spec", "a label or an annotation", "an edited Secret or ConfigMap", "deletion",
+	"foreground deletion", "deletion of a namespace", "applying again", "a second object", "a long name",
+	"a deleted child", "an edited child", "a neighbor", "mutation at admission",
 }
+
+// LongName is the length of the longest name that is also valid for a Service and as the value of a label.
+const LongName = 63
 
 // Tried says what one or more runs have put an operator through, besides their faults. It is derived from the writes
 // that were stored, so a step that the server has refused does not count.
@@ -42,6 +49,8 @@ type Tried struct {
 	// Edited has the fields of specs that have changed, and Declared those that the definitions have, as in
 	// "widgets .spec.replicas". Both are sorted.
 	Edited, Declared []string
+	// Effective has those of Edited after whose change the operator has written a child.
+	Effective []string
 	// Period is the longest period of a loop that would have been seen, or 0 if no run has waited for slow ones.
 	Period sim.Duration
 }
@@ -58,6 +67,7 @@ func (t *Tried) Add(other Tried) {
 		t.Actions[a] = t.Actions[a] || isTried
 	}
 	t.Edited, t.Declared = union(t.Edited, other.Edited), union(t.Declared, other.Declared)
+	t.Effective = union(t.Effective, other.Effective)
 	t.Period = max(t.Period, other.Period)
 }
 
@@ -82,11 +92,16 @@ func (c *Checker) noteTried(w *Write, o *object) {
 	if w.Effect != Creates {
 		e.lastChange = w
 	}
-	switch isChild := o.creation.Writer.Role == protocol.Operator; {
-	case isChild && deletes:
+	w.isOfChild = o.creation.Writer.Role == protocol.Operator
+	if isData := w.Object.Resource == "secrets" || w.Object.Resource == "configmaps"; isData && !w.isOfChild &&
+		w.Effect != Creates {
+		did(editingReference)
+	}
+	switch {
+	case w.isOfChild && deletes:
 		did(deletingChild)
 		e.tampered[w.Object] = true
-	case isChild:
+	case w.isOfChild:
 		did(editingChild)
 		e.tampered[w.Object] = true
 	case w.Object.Resource == "namespaces":
@@ -104,16 +119,62 @@ func (c *Checker) noteTried(w *Write, o *object) {
 		if isCustom(w.Object.Group) && slices.ContainsFunc(e.objects, isSibling) {
 			did(addingObject)
 		}
+		if isCustom(w.Object.Group) && len(w.Object.Name) >= LongName {
+			did(usingLongName)
+		}
 	default:
-		for _, change := range w.Changes {
-			if isAtOrBelow(change.Path, ".spec") {
-				did(editing)
-				field, _, _ := strings.Cut(change.Path, "[")
-				e.tried.Edited = union(e.tried.Edited, []string{w.Object.Resource + " " + field})
-			}
+		if fields := editedFields(w); fields != nil {
+			did(editing)
+			e.tried.Edited = union(e.tried.Edited, fields)
+		}
+		if w.changesBelow(".metadata.labels") || w.changesBelow(".metadata.annotations") {
+			did(editingMetadata)
 		}
 	}
 }
+
+// editedFields returns the fields of the spec that a write changes, as Tried.Edited has them.
+func editedFields(w *Write) (fields []string) {
+	for _, change := range w.Changes {
+		if isAtOrBelow(change.Path, ".spec") {
+			field, _, _ := strings.Cut(change.Path, "[")
+			fields = append(fields, w.Object.Resource+" "+field)
+		}
+	}
+	return fields
+}
+
+// noteCause links the operator's writes to the user's changes. o is either version of the object of w.
+func (c *Checker) noteCause(w *Write, o *object) {
+	e := &c.exercise
+	switch role := w.Writer.Role; {
+	case role == protocol.Operator:
+		w.cause = e.cause
+		if w.changesBelow(".spec") {
+			e.maintained[w.Object.Resource] = true
+		}
+		if w.cause != nil && !w.cause.hasChangedChild && c.isChild(o) && c.isSubstantial(w) {
+			w.cause.hasChangedChild = true
+			if !w.cause.isOfChild {
+				e.tried.Effective = union(e.tried.Effective, editedFields(w.cause))
+			}
+		}
+	case role != protocol.User:
+	case w.Effect == Creates && isCustom(w.Object.Group):
+		e.cause = nil
+	case w.Effect != Creates || o.replaces:
+		e.edits = slices.DeleteFunc(e.edits, func(earlier *Write) bool {
+			earlier.isOverwritten = earlier.Object == w.Object &&
+				slices.ContainsFunc(w.Changes, func(ch Change) bool { return earlier.changesBelow(ch.Path) })
+			w.overwrites = w.overwrites || earlier.isOverwritten
+			return earlier.isOverwritten
+		})
+		e.cause, e.edits = w, append(e.edits, w)
+	}
+}
+
+// HasChangedChild reports whether an edit of a spec has made the operator write a child.
+func (s *Summary) HasChangedChild() bool { return s.hasChangedChild }
 
 // Lines says what was tried and what was left out.
 func (t Tried) Lines() (lines []string) {
@@ -133,6 +194,9 @@ func (t Tried) Lines() (lines []string) {
 	add("tried", names[true])
 	add("not tried", names[false])
 	add("edited", withoutRepetition(t.Edited))
+	add("edited, but no child changed", withoutRepetition(slices.DeleteFunc(slices.Clone(t.Edited), func(f string) bool {
+		return slices.Contains(t.Effective, f)
+	})))
 	add("never edited", withoutRepetition(slices.DeleteFunc(slices.Clone(t.Declared), func(field string) bool {
 		return slices.ContainsFunc(t.Edited, func(edited string) bool { return isAtOrBelow(edited, field) })
 	})))

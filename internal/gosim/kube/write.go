@@ -20,7 +20,24 @@ type Write struct {
 	Terminating bool
 
 	family string // see object.family
+	// cause is the user's latest change before a write of the operator, which is likely to be a reaction to that. It is
+	// nil if the user has changed nothing since applying an object of the operator.
+	cause *Write
+
+	// These describe a change by the user.
+	isOfChild       bool // the operator has created its object
+	hasChangedChild bool // the operator has written a child in reaction to it
+	overwrites      bool // it changes a field that an earlier one has changed
+	isOverwritten   bool // a later one changes one of its fields
 }
+
+// changesBelow reports whether the write changes a field at or below a path.
+func (w *Write) changesBelow(path string) bool {
+	return slices.ContainsFunc(w.Changes, func(c Change) bool { return isAtOrBelow(c.Path, path) })
+}
+
+// followsCurrentChange reports whether the write is a reaction to a change by the user that is still in effect.
+func (w *Write) followsCurrentChange() bool { return w.cause != nil && !w.cause.isOverwritten }
 
 // An Effect is what a write does to its object.
 type Effect string

@@ -93,6 +93,7 @@ func (s *Subject) runAsWritten(ctx context.Context) caseResult {
 			s.gaps = append(s.gaps, t.gaps("the scenario as written")...)
 		}
 		if t.err == nil {
+			s.kind().Tally(t.Outcome)
 			s.merge(t.Asserts, t.Missing)
 		}
 		return t.fatal()

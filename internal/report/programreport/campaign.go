@@ -140,7 +140,7 @@ func anyOccurred(findings []finding.Finding) bool {
 func Findings(r *program.Result) string {
 	var b strings.Builder
 	for _, note := range redact.Value(r.Notes) {
-		fmt.Fprintln(&b, "note:", strings.TrimSpace(note))
+		Note(&b, strings.TrimSpace(note))
 	}
 	width := cli.Width(cli.PageWidth)
 	return b.String() + finding.List(redact.Value(r.Findings), width) + campaign.Summary(redact.Value(r.Problems), width)

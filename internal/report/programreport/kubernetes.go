@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 
 	"gyre/internal/cli"
 	"gyre/internal/gosim/kube"
@@ -11,6 +12,23 @@ import (
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/report/recording"
 )
+
+// Note prints a note of a run or a search. A warning about an operator has a label of its own, and several lines.
+func Note(w io.Writer, note string) {
+	if !strings.HasPrefix(note, kube.WarningLabel) {
+		fmt.Fprintln(w, "note:", note)
+		return
+	}
+	const indent = 4
+	lines, width := strings.Split(note, "\n"), cli.Width(cli.PageWidth)
+	fmt.Fprint(w, cli.Hang(lines[0], width, indent))
+	for i, line := range lines[1:] {
+		if i == 0 { // The others have lines of a scenario, which must stay whole.
+			line = strings.TrimSpace(cli.Hang(line, width, indent))
+		}
+		fmt.Fprintln(w, " ", line)
+	}
+}
 
 // Exercised prints, below the verdict of a run, what it has made an operator do. It prints nothing for other programs.
 func Exercised(w io.Writer, o *expect.Outcome) {

@@ -17,7 +17,7 @@ import (
 // Caveats returns what a reader must know about a verdict: the share of the operations that it rests on, and what the
 // run could not check.
 func Caveats(o *expect.Outcome) string {
-	notes := o.Unjudged
+	notes := slices.Concat(o.Unjudged, o.Warnings.Notes())
 	if o.Answered.Calls > 0 {
 		notes = append([]string{o.Answered.String()}, notes...)
 	}

@@ -30,10 +30,11 @@ type Run struct {
 	Command     string // reproduces the run
 }
 
-// Notes returns the unsupported features that the programs used, the directives without effect, and what was not
-// checked.
+// Notes returns the unsupported features that the programs used, the directives without effect, what was not
+// checked, and the warnings.
 func (r *Run) Notes() []string {
-	return slices.Concat(r.Draft.Todos, r.Draft.Mismatches, r.Missing, display.Directives(r.Idle), r.Unjudged)
+	return slices.Concat(r.Draft.Todos, r.Draft.Mismatches, r.Missing, display.Directives(r.Idle), r.Unjudged,
+		r.Warnings.Notes())
 }
 
 // failedRecoveries describes each state of a disk from which the programs do not recover.

@@ -126,7 +126,7 @@ func printLastLines(w io.Writer, events string) {
 func (s *programsScenario) printVerdict(w io.Writer, run *programreport.Run, f *subject.RunFlags, color bool) error {
 	p, outcome := s.plan, run.Outcome
 	for _, line := range run.Notes() {
-		fmt.Fprintln(w, "note:", line)
+		programreport.Note(w, line)
 	}
 	if err := programreport.History(w, outcome, f.History); err != nil {
 		return cli.Exit(cli.BadUsage, err)

@@ -13,18 +13,18 @@ import (
 // A replay follows a workload without a cluster.
 type replay struct {
 	live, deleted, installed []*object
-	hasDetour                bool
+	hasChanges               bool
 	isIncomparable           bool
 }
 
 // Direct returns the workload that applies, once, the objects that steps leave. It returns nil if there is nothing to
-// compare: the steps take no detour or leave nothing, or they have an effect that the direct way would lack.
+// compare: the steps change nothing or leave nothing, or they have an effect that the direct way would lack.
 func (p *Project) Direct(steps []harness.Directive) ([]harness.Directive, error) {
 	if len(steps) < 2 {
 		return nil, nil
 	}
 	r, err := p.replay(steps)
-	if err != nil || !r.hasDetour || r.isIncomparable {
+	if err != nil || !r.hasChanges || r.isIncomparable {
 		return nil, err
 	}
 	// An object of another kind may have been a request or a prerequisite, whose effect lasts.
@@ -79,14 +79,14 @@ func (r *replay) apply(o *object) {
 		r.live = append(r.live, o)
 		return
 	}
-	r.hasDetour = r.hasDetour || !reflect.DeepEqual(r.live[i].tree, o.tree)
+	r.hasChanges = r.hasChanges || !reflect.DeepEqual(r.live[i].tree, o.tree)
 	r.live[i] = o
 }
 
 // run follows a command that patches or deletes. If its object is not the workload's own, it is taken for a child,
 // which the operator should restore.
 func (r *replay) run(c kubectl.Command) {
-	r.hasDetour = true
+	r.hasChanges = true
 	isNamed := func(o *object) bool { return c.Names(o.id, o.kind) }
 	r.isIncomparable = r.isIncomparable || slices.ContainsFunc(r.installed, isNamed)
 	if c.Verb != kubectl.Delete {

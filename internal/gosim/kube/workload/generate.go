@@ -1,7 +1,6 @@
 package workload
 
 import (
-	"maps"
 	"slices"
 	"strings"
 
@@ -13,13 +12,16 @@ import (
 )
 
 // Kinds returns the kinds of variations, as a scenario names them.
-func Kinds() []string { return []string{"spec", "children", "neighbors", "deletion", "objects"} }
+func Kinds() []string {
+	return []string{"spec", "children", "neighbors", "deletion", "objects", "metadata", "references"}
+}
 
 // A Variation is something that happens to the samples once the operator is done with them. It has one or more phases,
 // between which the operator gets time to react.
 type Variation struct {
 	phases  [][]harness.Directive
 	isFinal bool // it deletes the samples
+	isEdit  bool // it is a single edit of a spec
 }
 
 // A Generator varies a workload.
@@ -67,7 +69,8 @@ func (p *Project) NewGenerator(kinds []string, base []harness.Directive, run *ku
 	g.begin = last.Add(g.pause)
 
 	byKind := map[string]func() []Variation{
-		"spec": c.editsOfSpecs, "children": c.drifts, "neighbors": c.neighbors, "deletion": c.deletions, "objects": c.copies,
+		"spec": c.editsOfSpecs, "children": c.drifts, "neighbors": c.neighbors, "deletion": c.deletions,
+		"objects": c.copies, "metadata": c.editsOfMetadata, "references": c.editsOfReferences,
 	}
 	var lists [][]Variation
 	for _, kind := range Kinds() {
@@ -121,6 +124,22 @@ func (g *Generator) Pick(rng *sim.Stream, count int) (picked []Variation) {
 	return picked
 }
 
+// AddEdit returns the variations picked, followed by an edit of a spec that changes no child on its own. Such a field
+// may take effect only together with another. It tries a few edits at random, and adds none if all change a child.
+func (g *Generator) AddEdit(rng *sim.Stream, picked []Variation, changesChild func(Variation) bool) []Variation {
+	const attempts = 3
+	edits := slices.DeleteFunc(slices.Clone(g.Variations), func(v Variation) bool { return !v.isEdit })
+	if len(edits) == 0 || slices.ContainsFunc(picked, func(v Variation) bool { return v.isFinal }) {
+		return picked
+	}
+	for range attempts {
+		if edit := edits[rng.Below(uint64(len(edits)))]; !changesChild(edit) {
+			return append(picked, edit)
+		}
+	}
+	return picked
+}
+
 func phases(steps ...[]harness.Directive) Variation { return Variation{phases: steps} }
 
 func typed(c kubectl.Command) []harness.Directive { return []harness.Directive{Step(kube.Kubectl, c)} }
@@ -150,48 +169,16 @@ func (c *cluster) subjects() (subjects []*object) {
 	return subjects
 }
 
-// editsOfSpecs returns each edit of a spec, and then each with its reversal.
-func (c *cluster) editsOfSpecs() []Variation {
-	var once, reversed [][]Variation
-	for _, o := range c.subjects() {
-		spec, _ := o.tree["spec"].(map[string]any)
-		if spec == nil {
-			spec = map[string]any{}
-		}
-		var specs []any
-		for _, other := range c.others {
-			if otherSpec, ok := other.tree["spec"].(map[string]any); ok && other.id.Resource == o.id.Resource &&
-				other.version() == o.version() {
-				specs = append(specs, borrowed(spec, otherSpec)...)
-			}
-		}
-		patch := func(from, to any) kubectl.Command {
-			result := c.commandFor(kubectl.Patch, o)
-			result.JSON = encode(map[string]any{"spec": mergePatch(from, to)})
-			return result
-		}
-		var forth, back []Variation
-		seen := map[string]bool{}
-		for _, edited := range interleave([][]any{c.specSchemaOf(o).edits("spec", spec), specs}) {
-			edit, reversal := patch(spec, edited), patch(edited, spec)
-			if !seen[edit.JSON] && edit.IsValid() && reversal.IsValid() {
-				forth, back = append(forth, phases(typed(edit))), append(back, phases(typed(edit), typed(reversal)))
-			}
-			seen[edit.JSON] = true
-		}
-		once, reversed = append(once, forth), append(reversed, back)
-	}
-	return append(interleave(once), interleave(reversed)...)
-}
-
 // maxChildren is how many children of one resource are varied. Further ones are usually alike.
 const maxChildren = 3
 
-func (c *cluster) someChildren() (some []kube.Child) {
+func mustReturn(child kube.Child) bool { return child.MustReturn }
+
+func (c *cluster) someChildren(suits func(kube.Child) bool) (some []kube.Child) {
 	counts := map[string]int{}
 	for _, child := range c.children {
 		counts[child.Resource]++
-		if child.MustReturn && counts[child.Resource] <= maxChildren {
+		if suits(child) && counts[child.Resource] <= maxChildren {
 			some = append(some, child)
 		}
 	}
@@ -207,51 +194,12 @@ func childCommand(verb string, child kube.Child) kubectl.Command {
 	return result
 }
 
-// drifts returns the deletion of each child, and then a change of a field that the operator must have set.
-func (c *cluster) drifts() []Variation {
-	var deletions, edits []Variation
-	for _, child := range c.someChildren() {
-		deletions = append(deletions, phases(typed(childCommand(kubectl.Delete, child))))
-		edit := childCommand(kubectl.Patch, child)
-		edit.JSON = encode(tampering(child.Resource, decodeTree(child.Content)))
-		if edit.JSON != "null" && edit.IsValid() {
-			edits = append(edits, phases(typed(edit)))
-		}
-	}
-	return append(deletions, edits...)
-}
-
-// tampering returns a merge patch that changes an entry of a ConfigMap or the image of a workload, or nil.
-func tampering(resource string, tree map[string]any) any {
-	if data, _ := tree["data"].(map[string]any); resource == "configmaps" && len(data) > 0 && tree["immutable"] != true {
-		return map[string]any{"data": map[string]any{slices.Min(slices.Collect(maps.Keys(data))): "edited"}}
-	}
-	if !slices.Contains([]string{"deployments", "statefulsets", "daemonsets"}, resource) {
-		return nil
-	}
-	path := []string{"spec", "template", "spec", "containers"}
-	var value any = tree
-	for _, key := range path {
-		parent, _ := value.(map[string]any)
-		value = parent[key]
-	}
-	containers, _ := value.([]any)
-	if len(containers) == 0 {
-		return nil
-	}
-	value = append([]any{merged(containers[0], map[string]any{"image": "edited"})}, containers[1:]...)
-	for _, key := range slices.Backward(path) {
-		value = map[string]any{key: value}
-	}
-	return value
-}
-
 // neighbors returns two variations that keep a foreign label and annotation on the children, by a controller and at
 // admission, and one that keeps defaults in them.
 func (c *cluster) neighbors() (all []Variation) {
 	for _, verb := range []string{kube.Neighbor, kube.Admission} {
 		var steps []harness.Directive
-		for _, child := range c.someChildren() {
+		for _, child := range c.someChildren(mustReturn) {
 			for _, how := range []string{kubectl.Annotate, kubectl.Label} {
 				mark := childCommand(how, child)
 				mark.Key, mark.Value = "example.net/"+verb, "true"
@@ -263,7 +211,7 @@ func (c *cluster) neighbors() (all []Variation) {
 		}
 	}
 	var defaults []harness.Directive
-	for _, child := range c.someChildren() {
+	for _, child := range c.someChildren(mustReturn) {
 		patch := childCommand(kubectl.Patch, child)
 		patch.JSON = defaultFor(child.Resource, decodeTree(child.Content))
 		if patch.JSON != "" {
@@ -320,20 +268,20 @@ func (c *cluster) deletions() (all []Variation) {
 	if background == nil {
 		return nil
 	}
-	all = append(all, Variation{[][]harness.Directive{foreground}, true})
-	if copies := c.inOtherNamespace(); copies != nil {
-		namespace := protocol.Object{Resource: "namespace", Name: otherNamespace}
-		all = append(all, phases(copies, typed(command(kubectl.Delete, namespace))))
-	}
 	var again []harness.Directive
 	for _, o := range c.subjects() {
 		again = append(again, o.applyStep())
 	}
-	return append(all, phases(slices.Concat(background, again)), phases(background, again))
+	all = []Variation{{phases: [][]harness.Directive{foreground}, isFinal: true}, phases(background, again)}
+	if copies := c.inOtherNamespace(); copies != nil {
+		namespace := protocol.Object{Resource: "namespace", Name: otherNamespace}
+		all = append(all, phases(copies, typed(command(kubectl.Delete, namespace))))
+	}
+	return append(all, phases(slices.Concat(background, again)))
 }
 
 // copies returns the variations with a second object: under another name, which is then deleted, and in another
-// namespace.
+// namespace. In the last ones, a copy with a long name takes the place of a sample.
 func (c *cluster) copies() (all []Variation) {
 	const suffix = "-2"
 	for _, o := range c.subjects() {
@@ -347,6 +295,14 @@ func (c *cluster) copies() (all []Variation) {
 	}
 	if copies := c.inOtherNamespace(); copies != nil {
 		all = append(all, phases(copies))
+	}
+	for _, o := range c.subjects() {
+		if missing := kube.LongName - len(o.id.Name); missing > 1 {
+			name := o.id.Name + "-" + strings.Repeat("x", missing-1)
+			long := o.patched(map[string]any{"metadata": map[string]any{"name": name}})
+			steps := [][]harness.Directive{typed(c.commandFor(kubectl.Delete, o)), {long.applyStep()}}
+			all = append(all, Variation{phases: steps, isFinal: true})
+		}
 	}
 	return all
 }

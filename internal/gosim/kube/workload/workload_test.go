@@ -1,6 +1,7 @@
 package workload
 
 import (
+	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -64,7 +65,7 @@ func TestDirectWayAppliesWhatIsLeft(t *testing.T) {
 		"delete " + a + "; apply " + a:                                           a,
 		"apply " + goose("c", "{}") + "; kubectl delete geese.example.com/c":     a,
 
-		"apply " + a:                             "", // no detour
+		"apply " + a:                             "", // nothing has changed
 		"delete " + a:                            "", // nothing is left
 		"kubectl delete namespace/default":       "",
 		"kubectl delete configmaps/settings":     "", // installed
@@ -84,7 +85,7 @@ func TestDirectWayAppliesWhatIsLeft(t *testing.T) {
 }
 
 // variationsOf returns the variations of one kind, with one line for each.
-func variationsOf(t *testing.T, kind string, children map[string]string) (lines []string) {
+func variationsOf(t *testing.T, kind string, children map[string]string, samples ...string) (lines []string) {
 	checker := kube.NewChecker(nil, nil)
 	for resource, content := range children {
 		_, _, err := checker.Store(sim.Time(10*sim.Second), &protocol.Stored{
@@ -96,6 +97,9 @@ func variationsOf(t *testing.T, kind string, children map[string]string) (lines 
 		}
 	}
 	base := stepsOf("apply " + goose("a", `{"size":2,"port":80,"mapName":"m","tags":["x","y"]}`))
+	for _, sample := range samples {
+		base = append(base, stepsOf("apply "+sample)...)
+	}
 	g, err := newProject(t).NewGenerator([]string{kind}, base, checker.Summary(), manifestsOf(t, goose("b", `{"port":90}`)))
 	if err != nil {
 		t.Fatal(err)
@@ -104,7 +108,7 @@ func variationsOf(t *testing.T, kind string, children map[string]string) (lines 
 	for _, v := range g.Variations {
 		steps, _ := g.Steps(v)
 		var words []string
-		for _, d := range steps[1:] {
+		for _, d := range steps[len(base):] {
 			words = append(words, fmt.Sprint(d.At, " ", shorten.Replace(d.Word)))
 		}
 		lines = append(lines, strings.Join(words, "; "))
@@ -119,27 +123,38 @@ func TestVariationsFollowTheSchemaAndTheChildren(t *testing.T) {
 		moved = "20s apply metadata:{name:a,namespace:second}," + spec
 		twin  = "20s apply metadata:{name:a-2},spec:{mapName:m-2,port:80,size:2,tags:[x,y]}}'"
 	)
-	var edits, reversals []string
-	for _, pair := range [][2]string{
-		{"size:1", "size:2"}, {"port:90", "port:80"}, {"tags:null", "tags:[x,y]"}, {"tags:[x]", "tags:[x,y]"},
-		{"mode:b", "mode:null"}, {"tls:true", "tls:null"},
-	} {
-		edit := "20s patch geese/a '{spec:{" + pair[0] + "}}'"
-		edits, reversals = append(edits, edit), append(reversals, edit+"; 30s patch geese/a '{spec:{"+pair[1]+"}}'")
+	edit := func(patches ...string) string {
+		line := "20s patch geese/a '{spec:{" + patches[0] + "}}'"
+		if len(patches) > 1 {
+			line += "; 30s patch geese/a '{spec:{" + patches[1] + "}}'"
+		}
+		return line
 	}
+	// A child shows the port, so the other fields come first.
+	edits := []string{
+		edit("size:1"), edit("port:90"), edit("mode:b"), edit("mode:b", "mode:null"), edit("tags:null"), edit("tls:true"),
+		edit("tls:true", "tls:null"), edit("port:81"), edit("tags:[x]"), edit("port:79"),
+		edit("size:1", "size:2"), edit("port:90", "port:80"), edit("tags:null", "tags:[x,y]"), edit("port:81", "port:80"),
+		edit("tags:[x]", "tags:[x,y]"), edit("port:79", "port:80"),
+	}
+	const labeled = "20s patch geese/a '{metadata:{annotations:{example.net/edited:true},labels:{example.net/edited:true}}}'"
 	marks := func(key string) string {
 		return "20s kubectl annotate configmaps/m " + key + "=true; 20s kubectl label configmaps/m " + key + "=true"
 	}
-	children := map[string]string{"configmaps": `{"data": {"k": "v"}}`, "secrets": `{}`}
+	children := map[string]string{"configmaps": `{"data": {"k": "80"}}`, "secrets": `{}`}
 	for kind, want := range map[string][]string{
-		"spec":      append(edits, reversals...),
+		"spec":      edits,
+		"metadata":  {labeled, labeled + "; 30s" + strings.ReplaceAll(labeled[3:], "true", "null")},
 		"children":  {"20s delete configmaps/m", "20s patch configmaps/m '{data:{k:edited}}'"},
 		"neighbors": {marks("example.net/neighbor"), marks("example.net/admission")},
 		"deletion": {
-			"20s delete geese/a --cascade=foreground", moved + "; 30s delete namespace/second",
-			"20s delete geese/a; 20s" + again, "20s delete geese/a; 30s" + again,
+			"20s delete geese/a --cascade=foreground", "20s delete geese/a; 30s" + again,
+			moved + "; 30s delete namespace/second", "20s delete geese/a; 20s" + again,
 		},
-		"objects": {twin, twin + "; 30s delete geese/a-2", moved},
+		"objects": {
+			twin, twin + "; 30s delete geese/a-2", moved,
+			"20s delete geese/a; 30s apply metadata:{name:a-" + strings.Repeat("x", 61) + "}," + spec,
+		},
 	} {
 		if got := variationsOf(t, kind, children); !slices.Equal(got, want) {
 			t.Errorf("%s: got\n%s\nwant\n%s", kind, strings.Join(got, "\n"), strings.Join(want, "\n"))
@@ -160,5 +175,105 @@ func TestNeighborsFillInOnlyWhatTheOperatorLeftEmpty(t *testing.T) {
 		if strings.Join(got, "\n") != c.want {
 			t.Errorf("%s %s: got %q, want %q", c.resource, c.content, got, c.want)
 		}
+	}
+}
+
+func TestEditsReachAbsentSectionsQuantitiesAndVersions(t *testing.T) {
+	const amount = `{"x-kubernetes-int-or-string": true, "pattern": "^[0-9]+(Mi|Gi|m)?$"}`
+	for _, c := range []struct{ properties, spec, want string }{
+		{`"ingress": {"properties": {"enabled": {"type": "boolean"}, "port": {"type": "integer", "minimum": 79}}}`, `{}`,
+			`{ingress:{enabled:true}} {ingress:{enabled:true,port:80}}`},
+		{`"a": {"properties": {"b": {"properties": {"mode": {"enum": ["x", "y"], "default": "x"}}}}}`, `{}`, `{a:{b:{mode:y}}}`},
+		{`"ca": {"required": ["name"], "properties": {"name": {"type": "string"}}}, "on": {"type": "boolean"}`, `{}`,
+			`{on:true} {ca:{name:example}}`},
+		{`"users": {"type": "array", "items": {"required": ["size"], "properties": {"size": ` + amount + `}}}`, `{}`,
+			`{users:[{size:1Gi}]}`},
+		{`"limits": {"type": "object", "additionalProperties": ` + amount + `}`, `{}`, `{limits:{memory:1Gi}}`},
+		{`"id": {"required": ["uuid"], "properties": {"uuid": {"type": "string", "format": "uuid"}}}`, `{}`, ""},
+		{`"n": ` + amount, `{"n": "500m"}`, `{} {n:1000m} {n:250m}`},
+		{``, `{"n": "1.5Gi"}`, `{} {n:3Gi}`},
+		{``, `{"image": "db:7.2-alpine"}`, `{} {image:db:7.3-alpine}`},
+		{``, `{"version": "1.9"}`, `{} {version:1.10}`},
+		{``, `{"name": "1"}`, `{}`},
+	} {
+		var s schema
+		if err := json.Unmarshal([]byte(`{"properties": {`+c.properties+`}}`), &s); err != nil {
+			t.Fatal(err)
+		}
+		var got []string
+		for _, edited := range s.edits("spec", decodeTree([]byte(c.spec))) {
+			got = append(got, strings.ReplaceAll(encode(edited), `"`, ""))
+		}
+		if strings.Join(got, " ") != c.want {
+			t.Errorf("%s in %s: got %s, want %s", c.properties, c.spec, got, c.want)
+		}
+	}
+}
+
+func TestAnInventedReferenceGetsItsObject(t *testing.T) {
+	edited := decodeTree([]byte(`{"tls": {"secretName": "example"}}`))
+	steps := referredObjects(&object{id: protocol.Object{Namespace: "shop"}}, nil, edited)
+	const want = `"kind":"Secret","metadata":{"name":"example","namespace":"shop"},"stringData":{"example":"value"}`
+	if len(steps) != 1 || !strings.Contains(steps[0].Word, want) {
+		t.Errorf("got %v", steps)
+	}
+}
+
+func TestOnlyObjectsThatASpecNamesAreEditedAsReferences(t *testing.T) {
+	got := variationsOf(t, "references", nil, `{"apiVersion":"v1","kind":"Secret","metadata":{"name":"m"},"data":{"k":"YQ=="}}`,
+		`{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"other"},"data":{"k":"v"}}`)
+	want := []string{
+		"20s patch secrets/m '{data:{k:YTI=}}'",
+		"20s patch secrets/m '{data:{example:dmFsdWU=}}'; 30s patch secrets/m '{data:{example:null}}'",
+		"20s delete secrets/m; 30s apply -f - <<< '{apiVersion:v1,data:{k:YQ==},kind:Secret,metadata:{name:m}}'",
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("got\n%s", strings.Join(got, "\n"))
+	}
+}
+
+func TestDriftReachesWhatTheOperatorHasSetAndNoDefault(t *testing.T) {
+	const applied = `"metadata": {"managedFields": [{"operation": "Apply", "fieldsV1": {"k:{\"port\":8}": {}}}]}, `
+	const service = `"spec": {"clusterIP": "10.96.0.1", "type": "ClusterIP", "selector": {"app": "m"},
+		"ports": [{"name": "web", "port": 8, "targetPort": 8}]}`
+	for _, c := range []struct{ resource, content, want string }{
+		{"services", `"metadata": {"labels": {"a": "b"}}, ` + service,
+			"{spec:{ports:[{name:web,port:9,targetPort:8}]}} {spec:{selector:{app:edited}}} {metadata:{labels:{a:null}}}"},
+		{"services", applied + service, "{spec:{selector:{app:edited}}}"},
+		{"deployments", `"spec": {"replicas": 1, "revisionHistoryLimit": 10, "selector": {"matchLabels": {"a": "b"}},
+			"template": {"metadata": {"labels": {"a": "b"}}, "spec": {"hostIPC": true, "schedulerName": "default-scheduler"}}}`,
+			"{spec:{template:{spec:{hostIPC:false}}}}"},
+		{"deployments", `"spec": {"replicas": 2, "revisionHistoryLimit": 3}, "status": {"replicas": 2}`,
+			"{spec:{replicas:3}} {spec:{revisionHistoryLimit:4}}"},
+		{"pods", `"metadata": {"labels": {"a": "b"}}, "spec": {"containers": [{"image": "a", "args": ["b"]}]}`,
+			"{spec:{containers:[{args:[b],image:edited}]}}"},
+		{"secrets", `"type": "kubernetes.io/tls", "data": {"k": "YQ=="}`, "{data:{k:ZWRpdGVk}}"},
+		{"configmaps", `"immutable": true, "data": {"k": "v"}`, ""},
+	} {
+		var got []string
+		for _, line := range variationsOf(t, "children", map[string]string{c.resource: "{" + c.content + "}"}) {
+			if _, patch, isEdit := strings.Cut(line, " '"); isEdit {
+				got = append(got, strings.TrimSuffix(patch, "'"))
+			}
+		}
+		if strings.Join(got, " ") != c.want {
+			t.Errorf("%s: got %s, want %s", c.resource, got, c.want)
+		}
+	}
+}
+
+func TestCombinationsPreferAnEditThatHasChangedNoChild(t *testing.T) {
+	edit := func(word string) Variation {
+		return Variation{phases: [][]harness.Directive{{{Word: word}}}, isEdit: true}
+	}
+	g, added := &Generator{Variations: []Variation{edit("seen"), edit("unseen"), {}}}, map[string]int{}
+	for seed := range sim.Seed(20) {
+		rng := seed.Stream("test")
+		for _, v := range g.AddEdit(&rng, nil, func(v Variation) bool { return v.phases[0][0].Word == "seen" }) {
+			added[v.phases[0][0].Word]++
+		}
+	}
+	if added["seen"] > 0 || added["unseen"] < 10 {
+		t.Errorf("got %v", added)
 	}
 }

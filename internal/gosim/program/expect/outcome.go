@@ -55,6 +55,7 @@ type Outcome struct {
 	ClusterSummary *kube.Summary `json:"-"` // of a cluster that has converged without faults; otherwise nil
 	Exercised      []string      `json:"-"` // what an operator has written, and which objects have become ready
 	Tried          kube.Tried    `json:"-"`
+	Warnings       kube.Warnings `json:"-"` // what may be a bug of an operator, but is no violation
 
 	UndecidedKind   string `json:"-"` // one word for the kind of reason that Undecided gives; it may be empty
 	CutShort        bool   `json:"-"` // the run stopped before its end

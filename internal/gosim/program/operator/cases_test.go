@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"gyre/internal/campaign"
 	"gyre/internal/gosim/kube"
 	"gyre/internal/gosim/program"
 	"gyre/internal/gosim/program/scenario"
@@ -81,17 +82,27 @@ var verdictCases = []struct{ name, operator, timeline, want string }{
 		"^violated: configmaps/a .metadata.labels.b flips"},
 	{"the same label at admission", "replace", "10s apply a.yaml; 20s admission kubectl label configmaps/a b=c; " +
 		"expect each kube says updates configmaps/a: .metadata.labels.b .none. -> c; expect never labels.b c -> ", "^holds"},
+
+	{"needless requests", "events", "10s apply a.yaml", `^holds.*1 request in each pass changes nothing: create configmaps at \S*main.go:\d+` +
+		`.*1 request in each pass changes nothing: update configmaps at \S*main.go:\d+`},
+	{"an edit that the operator refuses", "refuse", resized, `^holds.*configmaps/a .data.size is 4.*an order keeps its size.*strict refused-edit`},
+	{"a refusal, overruled", "refuse", "strict refused-edit; " + resized, "^violated: configmaps/a .data.size is 4"},
+	{"an edit whose event is dropped", "deaf", resized, "^violated: configmaps/a .data.size is 4"},
+	{"an edit that the API server refuses", "frozen", resized, "^violated: the operator has failed .*update configmaps/a: 422"},
+	{"the same refusal, under earlier checks", "refuse", "checks 2; " + resized, "^violated: configmaps/a .data.size is 4"},
+	{"a child that returns when its owner is touched", "events", "10s apply a.yaml; 20s kubectl delete configmaps/a",
+		"^holds.*until Gyre touched the objects, configmaps/a is missing.*strict repaired-on-touch"},
+	{"a late repair, overruled", "events", "strict all; 10s apply a.yaml; 20s kubectl delete configmaps/a",
+		"^violated: configmaps/a is missing"},
 }
+
+const resized = `10s apply a.yaml; 20s kubectl patch orders/a --type=merge -p '{"spec":{"size":3}}'`
 
 const staysExpired = "expect each op1 says expiry 2 has status 200 and code 410 Expired"
 
 // TestVerdicts runs small operators against the real control plane, which must have been built.
 func TestVerdicts(t *testing.T) {
-	longtest.BeforeMerge(t, "it needs the control plane of Kubernetes")
-	programtest.NeedSandbox(t)
-	if path, err := kube.ControlPlane(); err != nil || !kube.IsControlPlane(path) {
-		t.Skip("the control plane has not been built: run .ci/kubernetes")
-	}
+	needControlPlane(t)
 	dir := prepareCases(t)
 	for i, c := range verdictCases {
 		t.Run(c.name, func(t *testing.T) {
@@ -119,6 +130,9 @@ func TestVerdicts(t *testing.T) {
 				got = "unknown: " + why
 			}
 			got = fmt.Sprint(got, "; ", strings.Join(o.Exercised, "; "), "; ", o.Unjudged)
+			for _, warning := range o.Warnings.Notes() {
+				got += "; " + strings.ReplaceAll(warning, "\n", " ")
+			}
 			if !regexp.MustCompile(c.want).MatchString(got) || len(o.Idle) > 0 && !strings.Contains(timeline, "kubectl") {
 				t.Errorf("got  %s\nwant %s\nfaults without effect: %q", got, c.want, o.Idle)
 			}
@@ -130,6 +144,41 @@ func TestVerdicts(t *testing.T) {
 			}
 			t.Log(o.Virtual, got)
 		})
+	}
+}
+
+func needControlPlane(t *testing.T) {
+	t.Helper()
+	longtest.BeforeMerge(t, "it needs the control plane of Kubernetes")
+	programtest.NeedSandbox(t)
+	if path, err := kube.ControlPlane(); err != nil || !kube.IsControlPlane(path) {
+		t.Skip("the control plane has not been built: run .ci/kubernetes")
+	}
+}
+
+func TestGeneratedWorkloadsFindPlantedBugs(t *testing.T) {
+	longtest.AtNight(t, "it runs two searches with the control plane of Kubernetes")
+	needControlPlane(t)
+	dir := prepareCases(t)
+	for _, c := range []struct{ operator, kind, want string }{
+		{"once", "children", "services/a .spec.ports[0].port is 81, as user wrote it"},
+		{"byname", "deletion", "orders/a was applied again, but the operator has not written its status"},
+	} {
+		p, err := scenario.Parse(filepath.Join(dir, "case.txt"), fmt.Sprintf("kubernetes 1.37 with crd.yaml\n"+
+			"operator op1 runs ./op %s\n10s apply a.yaml\nvary %s\nperiods up to 30s\nsettle 30s\n", c.operator, c.kind))
+		if err != nil {
+			t.Fatal(err)
+		}
+		s := program.Subject{Search: program.Search{Base: p, First: 1, Count: 2, Workers: 1, Budget: 1}, Corpus: t.TempDir(), NoExplain: true}
+		search, err := s.NewCampaign()
+		if err != nil {
+			t.Fatal(err)
+		}
+		got := ""
+		search.Found = func(f *campaign.Failure[*program.Case]) { got += f.Case.Violation.Text + "\n" }
+		if _, err := s.Run(t.Context()); err != nil || !strings.Contains(got, c.want) {
+			t.Errorf("%s: got the error %v and the findings:\n%s", c.operator, err, got)
+		}
 	}
 }
 

@@ -5,10 +5,8 @@ import (
 	"fmt"
 	"slices"
 
-	"gyre/internal/cli"
 	"gyre/internal/display"
 	"gyre/internal/gosim/kube"
-	"gyre/internal/gosim/program/expect"
 	"gyre/sim"
 )
 
@@ -58,27 +56,9 @@ func (c *clusterRun) idle() (bool, error) {
 
 // hasGivenUp reports whether the operator has left work undone beyond its backoff, so that waiting longer is of no use.
 func (c *clusterRun) hasGivenUp() bool {
-	s := c.checker.Shortfall(c.world.Now())
-	return s != nil && s.Doubt == "" && !c.checker.MayYetFinish(c.world.Now()) && c.world.Judge.Outcome.Undecided == ""
-}
-
-// checkShortfall records a violation if the operator has left work undone, or why the run then has no verdict.
-func (c *clusterRun) checkShortfall(s *kube.Shortfall) {
-	outcome := &c.world.Judge.Outcome
-	if s == nil || outcome.Undecided != "" {
-		return
-	}
-	switch {
-	case s.Doubt != "":
-	case len(outcome.Missing) > 0:
-		s.Doubt = outcome.Missing[0]
-	case c.plan.IsReferenceRun || c.checker.MayYetFinish(c.world.Now()):
-		s.Doubt = "the operator may yet finish"
-	default:
-		c.violate(s.Violation)
-		return
-	}
-	outcome.Undecided, outcome.UndecidedKind = cli.Printable(s.Text+", but "+s.Doubt), expect.Untested
+	s := c.checker.Unreconciled(c.world.Now())
+	return s != nil && s.Doubt == "" && !c.checker.MayYetFinish(c.world.Now()) &&
+		(c.world.Judge.Outcome.Undecided == "" || s.HasControl)
 }
 
 // seeksLateViolation reports whether the run looks for any violation, or for one that may show only while it idles.

@@ -75,7 +75,7 @@ func runWithoutFaults(ctx context.Context, p *scenario.Plan, count int) (referen
 		if n > 0 && len(faultless.Steps) > 0 { // idle time is most of the cost of a run, so cut it short
 			faultless.Settle = min(p.Settle, sufficientSettleTime(faultless.Steps, runs.summaries[0]))
 		}
-		outcome, err := run(ctx, faultless)
+		outcome, _, err := run(ctx, faultless, nil)
 		hitLimit := errors.As(err, new(sim.Limit))
 		switch {
 		case err != nil && !hitLimit:
@@ -109,7 +109,7 @@ func sufficientSettleTime(workload []harness.Directive, earlier *kube.Summary) s
 // cachedReferenceRuns returns the entry for the timeline of faultless in the cache of p's cluster. It adds an empty one
 // if there is none.
 func cachedReferenceRuns(p, faultless *scenario.Plan) *referenceRuns {
-	key := fmt.Sprint(p.Rules.HasFirstChecks(), faultless.Timeline())
+	key := fmt.Sprint(p.Rules.Version(), faultless.Timeline())
 	runs, _ := p.Cluster().References.LoadOrStore(key, &referenceRuns{})
 	return runs.(*referenceRuns)
 }

@@ -28,20 +28,31 @@ import (
 func (*Subject) Run(ctx context.Context, p *scenario.Plan,
 	observers ...sim.Observer[world.Message],
 ) (*expect.Outcome, error) {
-	return run(ctx, p, observers...)
+	o, checker, err := run(ctx, p, nil, observers...)
+	if err == nil {
+		o.Warnings.Add(needlessWork(ctx, p, checker)...)
+	}
+	return o, err
 }
 
-func run(ctx context.Context, p *scenario.Plan, observers ...sim.Observer[world.Message]) (*expect.Outcome, error) {
+// run runs a plan, and also returns the checker that has followed it. See clusterRun for soughtWork, which may be nil.
+func run(ctx context.Context, p *scenario.Plan, soughtWork kube.Warnings, observers ...sim.Observer[world.Message],
+) (o *expect.Outcome, checker *kube.Checker, err error) {
 	if err := p.CheckPrograms(); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	reference, err := clusterReference(ctx, p)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	return world.RunExtended(ctx, p, func(w world.Control) (world.Extension, error) {
-		return newClusterRun(ctx, w, p, reference)
+	o, err = world.RunExtended(ctx, p, func(w world.Control) (world.Extension, error) {
+		c, err := newClusterRun(ctx, w, p, reference)
+		if err == nil {
+			c.soughtWork, checker = soughtWork, c.checker
+		}
+		return c, err
 	}, observers...)
+	return o, checker, err
 }
 
 // A clusterRun is the state of a cluster in one run. It turns directives into commands for the control plane, and
@@ -82,6 +93,9 @@ type clusterRun struct {
 	hasRefusedStep bool   // the server has refused a kubectl command
 	missing        string // says which one has named an object that does not exist, or is empty
 
+	// soughtWork is set if the run only has to show this needless work again, so that its source lines are recorded.
+	soughtWork kube.Warnings
+
 	probing      string // what the probe is doing, as in "delays the watches"; empty if it is not running
 	circumstance string // the same, as the end of a violation's text
 	hidesTouches bool   // the probe makes too many to give each a line of the trace
@@ -97,8 +111,10 @@ func newClusterRun(ctx context.Context, w world.Control, p *scenario.Plan, refer
 		views: map[protocol.View]sim.Time{}, retries: map[retryKey]retry{},
 	}
 	c.checker.WorkloadStart = workloadStart(p)
-	c.checker.HasFirstChecks = p.Rules.HasFirstChecks()
-	c.checker.HasDetour = slices.ContainsFunc(p.Steps, func(d harness.Directive) bool { return kube.IsCommand(d.Verb) })
+	c.checker.Version, c.checker.Strict = p.Rules.Version(), declared.Strict
+	c.checker.HasCommands = slices.ContainsFunc(p.Steps, func(d harness.Directive) bool {
+		return kube.IsCommand(d.Verb)
+	})
 	c.checker.SetReplicas(p.Operators())
 	if reference.Reference != nil {
 		w.Judge.Outcome.Unjudged = append(w.Judge.Outcome.Unjudged, reference.Doubts()...)
@@ -194,17 +210,15 @@ func (c *clusterRun) endWatchFault(d *harness.Directive) {
 	c.staleUntil = max(c.staleUntil, c.world.Now().Add(d.Span)) // The last delayed event is under way for so long.
 }
 
-// excuseLoop handles a hot loop v that occurs while a fault delays or drops the operator's watch events. That is no
+// excuseLoop handles a hot loop that occurs while a fault delays or drops the operator's watch events. That is no
 // violation yet: an operator that has not seen the deletion of an object recreates its children as fast as the garbage
 // collector deletes them, and rightly stops when it sees it. Such a loop costs much CPU time, so excuseLoop ends the
 // faults at once. If the loop outlasts them, the checker finds it again.
-func (c *clusterRun) excuseLoop(v *kube.Violation) {
+func (c *clusterRun) excuseLoop() {
 	c.checker.Disturb(c.world.Now()) // count the writes afresh
 	for _, d := range c.watchFaults {
 		c.soon(func() { c.endWatchFault(d) })
 	}
-	c.world.Judge.AddCaveat("there was a hot loop (" + v.Class + "), which is no violation while a fault keeps the " +
-		"operator's cache stale: it may recreate what the garbage collector deletes")
 }
 
 // sendWatchFault tells the control plane the combined effect of the faults of a resource's watches.
@@ -320,8 +334,8 @@ func (c *clusterRun) handleStored(stored *protocol.Stored) (string, error) {
 		c.violate(v)
 	}
 	for _, v := range violations {
-		if v.Runaway && c.isCacheStale() {
-			c.excuseLoop(v)
+		if v.Runaway && c.isCacheStale() && c.checker.Exempt(kube.StaleCache, "there was a hot loop ("+v.Class+")") {
+			c.excuseLoop()
 		} else {
 			c.violate(v)
 		}

@@ -96,14 +96,15 @@ func TestClusterRunsWithAFakeControlPlane(t *testing.T) {
 		for fault, wantExcused := range map[string]bool{
 			"9s late-watch pods by=2s for=5s": true, "8s late-watch pods by=2s for=1s": true, "7s expire-watch pods for=1s": true,
 			"6s late-watch pods by=2s for=1s": false, "5s expire-watch pods for=1s": false,
+			"strict stale-cache\n9s late-watch pods by=2s for=5s": false,
 		} {
 			o, err := program.Run(planOf(t, fault+"\n10s delete a.yaml\n"))
 			if err != nil {
 				t.Fatal(err)
 			}
-			isNoted := strings.Contains(strings.Join(o.Unjudged, "\n"), "hot loop (services is created and deleted)")
+			isNoted := strings.Contains(strings.Join(o.Warnings.Notes(), "\n"), "hot loop (services is created and deleted)")
 			if isNoted != wantExcused || (o.Violation == nil) != wantExcused {
-				t.Errorf("%s: got the violation %v and the notes %q", fault, o.Violation, o.Unjudged)
+				t.Errorf("%s: got the violation %v and the warnings %v", fault, o.Violation, o.Warnings)
 			}
 		}
 	})

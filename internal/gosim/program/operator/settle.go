@@ -40,7 +40,7 @@ func (c *clusterRun) Finish(end sim.Time) error {
 	w := c.world
 	defer func() {
 		outcome := &w.Judge.Outcome
-		outcome.Writes = c.checker.Writes
+		outcome.Writes, outcome.Warnings = c.checker.Writes, c.checker.Warnings()
 		if outcome.Exercised == nil { // A run without faults has taken it before the probe.
 			outcome.Exercised = c.checker.Exercised()
 		}
@@ -194,11 +194,14 @@ func (c *clusterRun) checkEnd() error {
 	// The workload is the scenario's requests to apply and delete objects. If one is still pending, violations mean
 	// nothing, except for a deletion that never finishes: an apply waits for the deletion of its predecessor, so that may
 	// be why the workload is stuck.
-	blocked := c.checker.WhyDeletionIsBlocked()
+	blocked := ""
+	if !c.plan.Rules.HasFirstChecks() {
+		blocked = c.checker.WhyDeletionIsBlocked()
+	}
 	isStuck := len(c.queue) > 0
 	isRefused := isStuck && c.obstacle != nil // the API server has refused the pending request
 	switch {
-	case v != nil && v.Property == kube.DeletionsFinish && blocked != "" && !c.plan.Rules.HasFirstChecks():
+	case v != nil && v.Property == kube.DeletionsFinish && blocked != "":
 		outcome.Undecided = cli.Printable(v.Text + ", but perhaps on purpose: " + blocked)
 		outcome.UndecidedKind = expect.Untested
 	case v != nil && v.Property == kube.DeletionsFinish:
@@ -251,17 +254,24 @@ func (c *clusterRun) checkFaultFreeEnd() error {
 	// A reference run only provides the summary with which runs with faults are compared.
 	if c.plan.IsReferenceRun || outcome.ClusterSummary.IsIdle() {
 		if !c.plan.Rules.HasFirstChecks() {
-			c.checkShortfall(c.checker.Shortfall(w.Now()))
+			c.reportUndoneWork(c.checker.Unreconciled(w.Now()))
 		}
 		return nil
+	}
+	if c.soughtWork != nil {
+		return c.probeRepeatedly(c.checker.ProbePaths(workloadStart(c.plan)))
 	}
 	// Periodic writes in the last half of the settle time need not be a loop, but the user is told of them.
 	if write := c.checker.PeriodicWrite(w.Now().Add(-c.plan.Settle / 2)); write != nil {
 		outcome.Unjudged = append(outcome.Unjudged,
 			"periodic writes to "+write.Object.Resource+" are not taken for a loop unless they undo each other")
 	}
+	undone, goesOn, err := c.checkWorkUntouched()
+	if !goesOn {
+		return err
+	}
 	before := outcome.Undecided
-	err := c.probe()
+	err = c.probe()
 	c.probing, c.circumstance = "", ""
 	if err != nil || !w.Judge.Running() || c.plan.Rules.HasFirstChecks() || outcome.Undecided != before ||
 		slices.ContainsFunc(outcome.Violations, isLoop) || !c.seeksLateViolation() {
@@ -270,7 +280,7 @@ func (c *clusterRun) checkFaultFreeEnd() error {
 	if goesOn, err := c.idle(); !goesOn {
 		return err
 	}
-	return c.checkWork()
+	return c.checkWork(undone)
 }
 
 func isLoop(v *expect.Violation) bool { return v.Property == kube.Converges }
@@ -318,10 +328,17 @@ func (c *clusterRun) probeRepeatedly(paths []string) error {
 	if rounds == 0 || len(paths) == 0 {
 		return nil
 	}
-	c.trace(fmt.Sprintf("probe: each object is touched once a second, %s", cli.Plural(rounds, "time")))
 	c.probing, c.hidesTouches = "touches each object once a second", true
 	c.circumstance = " (while the probe touched each object once a second)"
+	defer c.checker.EndPasses()
+	if err := c.countPasses(); err != nil || !w.Judge.Running() {
+		return err
+	}
+	c.trace(fmt.Sprintf("probe: each object is touched once a second, %s", cli.Plural(rounds, "time")))
 	for range rounds {
+		if c.hasShownSoughtWork() {
+			return nil
+		}
 		c.touch(paths)
 		next := w.Now().Add(sim.Second)
 		if err := c.advanceUntil(func() bool { return w.Now() >= next }); err != nil || !w.Judge.Running() {

@@ -25,7 +25,9 @@ type Subject struct {
 	trials            []kube.Trial
 	variations        *workload.Generator // nil if there are none
 	asksForVariations bool
+	changesChild      func(workload.Variation) bool // runs a variation, once, to tell
 	tried             kube.Tried
+	warnings          kube.Warnings
 	untested          int    // the runs in which the operator has not come far enough
 	whyUntested       string // of the first
 }
@@ -74,7 +76,7 @@ func (s *Subject) Learn(ctx context.Context, g *generate.Generator, p *scenario.
 	variations, err := newVariations(ctx, p)
 	switch {
 	case variations != nil && len(variations.Variations) > 0:
-		s.variations = variations
+		s.variations, s.changesChild = variations, childProbe(ctx, p, variations)
 		s.addVariations()
 	case s.asksForVariations:
 		o.Unjudged = slices.Insert(o.Unjudged, 0, "no workload was generated: the samples fail, or have nothing to vary")
@@ -118,6 +120,7 @@ func (s *Subject) Plan(g *generate.Generator, seed sim.Seed) *scenario.Plan {
 
 // Tally adds what a run has tried to what the search has. A run without a verdict has checked too little to count.
 func (s *Subject) Tally(o *expect.Outcome) {
+	s.warnings.Add(o.Warnings...)
 	switch {
 	case o.Undecided == "":
 		s.tried.Add(o.Tried)
@@ -129,7 +132,7 @@ func (s *Subject) Tally(o *expect.Outcome) {
 // Notes say what a campaign has tried, and how far it has come after the given number of seeds. It first runs the
 // sweep, and then combinations. It may run all seeds from 1 on, or only some.
 func (s *Subject) Notes(seeds uint64, runsAllSeeds bool) []string {
-	notes, size, sweep := s.tried.Lines(), uint64(len(s.trials)), s.sweepName()
+	notes, size, sweep := append(s.warnings.Notes(), s.tried.Lines()...), uint64(len(s.trials)), s.sweepName()
 	if s.untested > 0 {
 		notes = append(notes, fmt.Sprintf("%s had no verdict and did not count, the first because %s",
 			cli.Plural(s.untested, "run"), s.whyUntested))

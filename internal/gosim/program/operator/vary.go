@@ -83,13 +83,24 @@ func (s *Subject) addVariations() {
 	s.trials = slices.Concat(trials[:early], s.trials, trials[early:])
 }
 
+// childProbe returns a function that reports whether a variation of the scenario p makes the operator write a child.
+// The answer comes from a reference run, and not from the seeds so far, so that it is the same in every shard.
+func childProbe(ctx context.Context, p *scenario.Plan, g *workload.Generator) func(workload.Variation) bool {
+	return func(v workload.Variation) bool {
+		steps, _ := g.Steps(v)
+		summary, _ := summaryOfSeedOne(ctx, planOf(p, 1, kube.Trial{Workload: steps, IsGenerated: true}))
+		return summary == nil || summary.HasChangedChild() // The sweep reports an edit that fails on its own.
+	}
+}
+
 // variedTrial returns a random generated workload. It has either several variations, or one with faults. Only the
 // latter needs reference runs, which all seeds with that variation share.
 func (s *Subject) variedTrial(rng *sim.Stream) kube.Trial {
 	const maxVariations, maxFaults = 4, 3
 	faults := kube.Combine(rng, nil, s.trials).Faults
 	if len(faults) == 0 || rng.Chance(1, 3) {
-		steps, _ := s.variations.Steps(s.variations.Pick(rng, 2+int(rng.Below(maxVariations-1)))...)
+		picked := s.variations.Pick(rng, 2+int(rng.Below(maxVariations-1)))
+		steps, _ := s.variations.Steps(s.variations.AddEdit(rng, picked, s.changesChild)...)
 		return kube.Trial{Workload: steps, IsGenerated: true}
 	}
 	steps, phases := s.variations.Steps(s.variations.Pick(rng, 1)...)

@@ -21,11 +21,13 @@ import (
 // A scenario with a kubernetes line has a host that runs the control plane of a cluster, and replicas of an operator.
 // This file has its lines, and package operator runs it.
 
-// A Cluster is what the kubernetes, ignore, exec and copy lines of a scenario declare. The copies of a plan share it.
+// A Cluster is what the kubernetes, ignore, strict, exec and copy lines of a scenario declare. The copies of a plan
+// share it.
 type Cluster struct {
 	Full    bool
 	Install []string // paths of the manifests that exist from the start
 	Ignores []kube.Ignore
+	Strict  []kube.Exemption // those that are turned off
 	execs   []execLine
 	copies  []imageCopy
 
@@ -35,7 +37,8 @@ type Cluster struct {
 	mu        sync.Mutex
 	manifests map[string][]kube.Manifest // by path
 
-	// References has the runs without faults of each workload, which package operator makes once.
+	// References has the results of the runs that package operator makes once, such as those without faults of each
+	// workload.
 	References sync.Map
 }
 
@@ -52,7 +55,8 @@ const (
 const (
 	kubernetesUsage = "kubernetes " + kube.Version + " [full] [with PATHS]"
 	operatorUsage   = "operator NODES [at TIME] [as DEPLOYMENT] runs COMMAND"
-	ignoreUsage     = "ignore RESOURCE [FIELD]"
+	ignoreUsage     = "ignore RESOURCE[/NAME] [FIELD]"
+	strictUsage     = "strict EXEMPTIONS"
 	copyUsage       = "copy PATH /PATH"
 )
 
@@ -64,6 +68,8 @@ func clusterDeclarations() []declaration {
 		{operatorUsage, "Replicas of a Kubernetes operator, restarted when they exit. They can run as a Deployment says.",
 			(*Plan).parseOperator},
 		{ignoreUsage, "Exempts objects of Kubernetes, or one of their fields, from the checks.", (*Plan).parseIgnore},
+		{strictUsage, "Makes violations of the warnings about an operator that name these exemptions, or of all.",
+			(*Plan).parseStrict},
 		{copyUsage, "Gives the operator a file or directory at an absolute path, as COPY in its Dockerfile does.",
 			(*Plan).parseCopy},
 		{fakeUsage, "A host that answers at the names and addresses of these Services and pods.", (*Plan).parseFake},
@@ -146,6 +152,9 @@ func (c *Cluster) String() string {
 	for _, i := range c.Ignores {
 		text += strings.TrimRight("\nignore "+i.Resource+" "+i.Field, " ")
 	}
+	for _, e := range c.Strict {
+		text += "\nstrict " + string(e)
+	}
 	for _, line := range c.execs {
 		text += "\n" + line.String()
 	}
@@ -219,8 +228,8 @@ func (p *Plan) Operators() (names []string) {
 	return names
 }
 
-// parseIgnore parses the rest of an ignore line, "RESOURCE [FIELD]", which exempts Kubernetes objects or one of their
-// fields from the checks. A field begins with a dot.
+// parseIgnore parses the rest of an ignore line, "RESOURCE[/NAME] [FIELD]", which exempts Kubernetes objects or one of
+// their fields from the checks. The name is a protocol.Pattern, and a field begins with a dot.
 func (p *Plan) parseIgnore(rest string) error {
 	words := strings.Fields(rest)
 	var resource, field string
@@ -230,14 +239,38 @@ func (p *Plan) parseIgnore(rest string) error {
 	if len(words) > 1 {
 		field = words[1]
 	}
+	plural, name, hasName := strings.Cut(resource, "/")
 	switch {
-	case len(words) > 2, !isResourceName(resource), field != "" && field[0] != '.':
+	case len(words) > 2, !isResourceName(plural), hasName && !protocol.Pattern(name).IsValid(),
+		field != "" && field[0] != '.':
 		return errors.New("ignore: write " + ignoreUsage + ", as in ignore widgets .status.lastSync")
 	case !p.HasCluster():
 		return fmt.Errorf("ignore: %w", errNoCluster)
 	}
 	c := p.Cluster()
 	c.Ignores = append(c.Ignores, kube.Ignore{Resource: resource, Field: field})
+	return nil
+}
+
+// parseStrict parses the rest of a strict line: the names of exemptions, or the word all.
+func (p *Plan) parseStrict(rest string) error {
+	if !p.HasCluster() {
+		return fmt.Errorf("strict: %w", errNoCluster)
+	}
+	var known []string
+	for _, e := range kube.Exemptions() {
+		known = append(known, string(e))
+	}
+	names := strings.FieldsFunc(rest, func(r rune) bool { return r == ',' || r == ' ' })
+	if slices.Equal(names, []string{"all"}) {
+		names = known
+	}
+	if len(names) == 0 || slices.ContainsFunc(names, func(name string) bool { return !slices.Contains(known, name) }) {
+		return errors.New("strict: write strict all, or some of " + strings.Join(known, ", "))
+	}
+	for _, name := range names {
+		p.Cluster().Strict = append(p.Cluster().Strict, kube.Exemption(name))
+	}
 	return nil
 }
 

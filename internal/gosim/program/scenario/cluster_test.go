@@ -71,7 +71,7 @@ func TestMistakesInAClusterScenarioAreExplained(t *testing.T) {
 		programtest.ClusterHead + "operator b as runs ./manager\n":       "operator: write operator NODES",
 		programtest.ClusterHead + "1s reject Widget\n":                   `operator.txt:3: reject: "Widget" is no resource`,
 		programtest.ClusterHead + "1s expire-watch pods/status for=1s\n": `"pods/status" is no resource`,
-		programtest.ClusterHead + "ignore widgets status\n":              "operator.txt:3: ignore: write ignore RESOURCE [FIELD]",
+		programtest.ClusterHead + "ignore widgets status\n":              "operator.txt:3: ignore: write ignore RESOURCE[/NAME] [FIELD]",
 		programtest.ClusterHead + "operator leader runs ./manager\n":     "the name leader is taken",
 		programtest.ClusterHead + "exec pods/a\n":                        "operator.txt:3: exec: write exec PODS succeeds",
 		programtest.ClusterHead + "exec pods/a,services/a succeeds\n":    "operator.txt:3: exec: write exec PODS succeeds",

@@ -5,15 +5,17 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
+	"gyre/internal/gosim/kube"
 	"gyre/internal/gosim/kube/workload"
 	"gyre/sim"
 )
 
 // ClusterRules say how the runs of a cluster are generated and checked. A saved finding keeps its own.
 type ClusterRules struct {
-	// Checks is the version of the checks: FirstChecks, or else LatestChecks or empty.
+	// Checks is the version of the checks, from FirstChecks to LatestChecks. Empty stands for the latter.
 	Checks string
 	// MaxPeriod is the longest period of a loop that a run must see. 0 leaves that to the run.
 	MaxPeriod sim.Duration
@@ -22,14 +24,24 @@ type ClusterRules struct {
 }
 
 // The words of a checks line. The first version knows no slow loops, unready objects, panics or fresh objects, and its
-// garbage collector takes no time. The findings of earlier releases have it, since they might not reproduce otherwise.
+// garbage collector takes no time. The second exempts by names and words. A finding keeps the version that has recorded
+// it, since it might not reproduce otherwise.
 const (
 	FirstChecks  = "1"
-	LatestChecks = "2"
+	LatestChecks = "3"
 )
 
-// HasFirstChecks reports whether a run is checked as in earlier releases.
+// Version returns the version of the checks as a number.
+func (r ClusterRules) Version() int {
+	version, _ := strconv.Atoi(cmp.Or(r.Checks, LatestChecks)) // parseChecks has checked it
+	return version
+}
+
+// HasFirstChecks reports whether a run is checked as in the earliest releases.
 func (r ClusterRules) HasFirstChecks() bool { return r.Checks == FirstChecks }
+
+// HasLatestChecks reports whether a run is checked as a new scenario is.
+func (r ClusterRules) HasLatestChecks() bool { return r.Version() == kube.LatestVersion }
 
 // String formats the rules as lines of a scenario.
 func (r ClusterRules) String() (text string) {
@@ -50,7 +62,7 @@ func clusterRuleDeclarations() []declaration {
 		{"vary KINDS", "The workloads that gyre fuzz generates for an operator: all, or some of " +
 			strings.Join(workload.Kinds(), ", ") + ".", (*Plan).parseVary},
 		{"periods up to SPAN", "The slowest loop of an operator that a run must see, by default 30m.", (*Plan).parsePeriods},
-		{"checks 1|2", "The version of the checks of operators: 2, except in findings saved by earlier releases.",
+		{"checks 1|2|3", "The version of the checks of operators: 3, except in findings saved by earlier releases.",
 			(*Plan).parseChecks},
 	}
 }
@@ -88,8 +100,8 @@ func (p *Plan) parseChecks(version string) error {
 	switch {
 	case !p.HasCluster():
 		return fmt.Errorf("checks: %w", errNoCluster)
-	case version != FirstChecks && version != LatestChecks:
-		return errors.New("checks: write checks 2 (the default) or checks 1")
+	case !slices.Contains([]string{FirstChecks, "2", LatestChecks}, version):
+		return errors.New("checks: write checks 3 (the default), checks 2 or checks 1")
 	}
 	p.Rules.Checks = version
 	return nil

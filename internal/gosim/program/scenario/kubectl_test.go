@@ -30,7 +30,9 @@ settle 2m
 		"1s kubectl delete pods/a --now=true": "write kubectl delete",
 		"vary pods":                           "vary: write vary all, or some of spec,",
 		"periods up to 200h":                  "at most 24h",
-		"checks 3":                            "checks: write checks 2",
+		"checks 4":                            "checks: write checks 3",
+		"strict hashes":                       "strict: write strict all, or some of other-spec, ",
+		"ignore pods/A":                       "ignore: write",
 	} {
 		_, err := programtest.ParseCluster(t, programtest.ClusterHead+line+"\n")
 		if err == nil || !strings.Contains(err.Error(), want) {
@@ -46,15 +48,24 @@ func TestFindingsKeepTheChecksThatRecordedThem(t *testing.T) {
 		t.Fatal(err)
 	}
 	saved := p.TextAt(p.File, []string{header})
-	for wantFirst, text := range map[bool]string{false: saved, true: strings.Replace(saved, "checks 2\n", "", 1)} {
+	for want, line := range map[int]string{3: "checks 3\n", 2: "checks 2\n", 1: ""} {
+		text := strings.Replace(saved, "checks 3\n", line, 1)
 		found, err := scenario.Parse(p.File, text)
 		if err != nil {
 			t.Fatal(err)
 		}
 		refitted, _, _ := p.Refit(found)
 		again, err := scenario.Parse(p.File, refitted.TextAt(p.File, []string{header}))
-		if err != nil || again.Rules.HasFirstChecks() != wantFirst || p.Rules.HasFirstChecks() {
+		if err != nil || again.Rules.Version() != want || !p.Rules.HasLatestChecks() {
 			t.Errorf("got the rules %+v and the error %v for:\n%s", again.Rules, err, text)
 		}
+	}
+}
+
+func TestStrictAndIgnoreLinesSurviveSaving(t *testing.T) {
+	p, err := programtest.ParseCluster(t, programtest.ClusterHead+"strict kept-data, at-rest\nignore pods/shop/a-* .spec\n")
+	const want = "ignore pods/shop/a-* .spec\nstrict kept-data\nstrict at-rest\n"
+	if err != nil || !strings.Contains(p.String(), want) {
+		t.Errorf("got the error %v and:\n%s", err, p)
 	}
 }

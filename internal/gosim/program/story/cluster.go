@@ -2,6 +2,7 @@ package story
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -28,6 +29,7 @@ func (r *Run) replaceClusterTraffic() {
 		}
 		return isOfControlPlane(a)
 	})
+	r.clusterWrites = requests
 	maps.DeleteFunc(r.actOf, func(_ *flow.Event, a *act) bool { return isOfControlPlane(a) })
 	add := func(requests []*act, at sim.Time, writer string, object protocol.Object, text string) *act {
 		e := &flow.Event{At: at, Host: writer, Index: len(r.callers)}
@@ -57,6 +59,39 @@ func (r *Run) replaceClusterTraffic() {
 		}
 	}
 	slices.SortStableFunc(r.acts, func(a, b *act) int { return cmp.Compare(a.At, b.At) })
+}
+
+// RequestSources returns a function that gives the line of the operator which has made a write request, as in
+// controller.go:12, or "" if that is not known. Its time is when the control plane reported the request. A line that
+// also makes requests for other resources is in a helper, so its caller says more.
+func (r *Run) RequestSources() func(sim.Time, *protocol.Request) string {
+	helpers := map[string]map[flow.Frame]bool{} // by resource
+	return func(at sim.Time, request *protocol.Request) string {
+		a := requestFor(r.clusterWrites, at, request.Writer, request.Object)
+		if a == nil || len(a.Stack) <= a.helpers {
+			return ""
+		}
+		if helpers[request.Resource] == nil {
+			helpers[request.Resource] = r.framesBeside(request.Resource)
+		}
+		own := slices.IndexFunc(a.Stack, func(f flow.Frame) bool { return !helpers[request.Resource][f] })
+		frame := a.Stack[max(own, a.helpers)]
+		return fmt.Sprintf("%s:%d", DisplayPath(frame.File), frame.Line)
+	}
+}
+
+// framesBeside returns the frames of the write requests for all resources but one.
+func (r *Run) framesBeside(resource string) map[flow.Frame]bool {
+	frames := map[flow.Frame]bool{}
+	for _, a := range r.clusterWrites {
+		words := strings.FieldsFunc(a.Text, func(r rune) bool { return strings.ContainsRune("/ ?,", r) })
+		if !slices.Contains(words, resource) {
+			for _, f := range a.Stack {
+				frames[f] = true
+			}
+		}
+	}
+	return frames
 }
 
 func isWatch(request *act) bool { return strings.Contains(request.Text, "watch=true") }

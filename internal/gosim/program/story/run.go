@@ -33,7 +33,8 @@ type Run struct {
 	clients map[string]bool
 	closed  map[end]bool // so far, while the acts are made
 
-	clusterReads []*act // the GET requests to the control plane, which are not among the acts
+	// The GET requests to the control plane, and the others. Neither are among the acts.
+	clusterReads, clusterWrites []*act
 }
 
 // An end is the side of a connection that one host has.

@@ -1,0 +1,123 @@
+package kube
+
+import (
+	"slices"
+	"strings"
+
+	"gyre/harness/evidence"
+	"gyre/internal/gosim/kube/protocol"
+	"gyre/sim"
+)
+
+// The end state must not depend on the way there: an object that was edited, or whose child was deleted, ends like a
+// fresh one with the same spec. This file compares the two.
+
+// IsClusterScoped reports whether the run has shown that the objects of a resource have no namespace.
+func (s *Summary) IsClusterScoped(resource string) bool {
+	return slices.ContainsFunc(s.writes, func(w *Write) bool {
+		return w.Object.Resource == resource && w.Object.Namespace == ""
+	})
+}
+
+// BusyAfter returns for how long the writes went on after a time, until their first pause.
+func (s *Summary) BusyAfter(since sim.Time) sim.Duration {
+	last := since
+	for _, w := range s.writes {
+		if w.At > last && w.At.Sub(last) < QuietPeriod {
+			last = w.At
+		}
+	}
+	return last.Sub(since)
+}
+
+// IsInOrder reports whether the run has ended without an object that is not ready, and without a reconciler that fails.
+func (s *Summary) IsInOrder() bool { return s.isInOrder }
+
+func (c *Checker) isInOrder(now sim.Time) bool {
+	isUnready := func(o *workloadObject) bool {
+		return o.isManaged && !o.isGone && (o.state == notReady || o.problem != "")
+	}
+	isFailing := c.failures.count >= minFailures && c.failures.isDue(now)
+	return !isFailing && !slices.ContainsFunc(c.exercise.objects, isUnready)
+}
+
+// CheckAgainstFresh returns a violation if the objects differ from those at the end of the runs that apply them at
+// once, and did so when the summary earlier was taken. Later differences may be the work of timers that those runs have
+// not seen. It is meant for a run in which Unreconciled finds nothing.
+func (c *Checker) CheckAgainstFresh(now sim.Time, fresh *Reference, earlier *Summary) *Violation {
+	var found []difference
+	if c.hasOldChecks() {
+		found = c.oldDifferencesFromFresh(now, fresh, earlier)
+	} else {
+		k := c.compare(fresh)
+		lasting := inFreshWords(alsoIn(c.differencesBetween(fresh, earlier.end), k.all))
+		found = k.exempt(lasting, func(Exemption, difference) bool { return true })
+	}
+	if len(found) == 0 {
+		return nil
+	}
+	v := c.describeDifferences(found)
+	v.Property, v.Evidence, v.Surplus = EndsAsIfFresh, evidence.Deadline, ""
+	// An operator that never updates a child has one bug, and not one for each field. Images and data keep the classes
+	// by which users have accepted their findings.
+	if d := found[0]; !c.hasOldChecks() && d.isTampered() && d.path != "" && !strings.HasSuffix(d.path, ".image") &&
+		!isAtOrBelow(d.path, ".data") {
+		v.Class = d.member.resource + " stay edited"
+	}
+	if step := c.exercise.lastChange; step != nil && !slices.Contains(v.Writes, step) {
+		v.Writes = append(v.Writes, step)
+		slices.SortStableFunc(v.Writes, func(a, b *Write) int { return int(a.At - b.At) })
+	}
+	return v
+}
+
+// HasExemptDifferences reports whether the last comparison of end states has relied on an exemption.
+func (c *Checker) HasExemptDifferences() bool { return len(c.comparisonWarnings) > 0 }
+
+// alsoIn returns those of the differences now that were there before.
+func alsoIn(before, now []difference) []difference {
+	type field struct{ family, path string }
+	existed := map[field]bool{}
+	for _, d := range before {
+		existed[field{d.family, d.path}] = true
+	}
+	return slices.DeleteFunc(slices.Clone(now), func(d difference) bool { return !existed[field{d.family, d.path}] })
+}
+
+// inFreshWords changes the texts of differences to name a fresh apply as the reference.
+func inFreshWords(differences []difference) []difference {
+	for i := range differences {
+		differences[i].text = strings.Replace(differences[i].text, "; without faults ", "; after a fresh apply ", 1)
+	}
+	return differences
+}
+
+// MustReactUntouched reports whether the operator must finish its work without the probe's help. That is so if the user
+// has only edited specs or applied objects again, since every operator watches those.
+func (c *Checker) MustReactUntouched() bool {
+	did := c.exercise.tried.Actions
+	hasOtherChanges := did[deletingChild] || did[editingChild] || did[editingMetadata] || did[editingReference]
+	return (did[editing] || did[applyingAgain]) && !hasOtherChanges || c.IsStrict(RepairedOnTouch)
+}
+
+// unrepaired returns a child that the user has deleted or changed, and that the operator has not written since, or "".
+func (c *Checker) unrepaired() string {
+	var names []string
+	for id := range c.exercise.tampered {
+		names = append(names, id.String())
+	}
+	if names == nil {
+		return ""
+	}
+	return slices.Min(names)
+}
+
+// hasChildOf reports whether the operator has created an object that may belong to one of the workload.
+func (s snapshot) hasChildOf(owner protocol.Object) bool {
+	for _, f := range s {
+		if slices.ContainsFunc(f, func(m member) bool { return m.isChild && m.mayBelongTo(owner) }) {
+			return true
+		}
+	}
+	return false
+}
