@@ -129,11 +129,16 @@ func (p *parser) parseValue(word string) (any, error) {
 	return nil, fmt.Errorf("the value %s is not supported (write a string in quotes, a number, true, false or null)", word)
 }
 
-// holds evaluates the assert. Unless it asks whether something exists, it fails if the query selects nothing.
+// holds evaluates the assert. As in Hurl, no predicate is true of a value that is missing, so its negation holds. Both
+// fail if the value has a type that the predicate does not take, or if a body that should be JSON is not.
 func (a assert) holds(r *Response, vars Vars) bool {
 	got, ok := a.query.eval(r, vars)
 	if !ok {
-		return a.predicate == "exists" && a.negated
+		isMalformed := a.query.kind == "jsonpath" && !r.isJSON
+		return a.negated && !isMalformed && (a.predicate == "exists" || len(a.query.filters) == 0)
+	}
+	if !takes(a.predicate, got) {
+		return false
 	}
 	if test := unaryPredicates[a.predicate]; test != nil {
 		return test(got) != a.negated
@@ -142,10 +147,30 @@ func (a assert) holds(r *Response, vars Vars) bool {
 	switch w := want.(type) {
 	case string:
 		want = vars.expand(w)
+		r.noteComparison(a.query, want.(string))
 	case reference:
 		want = single(vars[string(w)])
 	}
 	return satisfies(got, a.predicate, want) != a.negated
+}
+
+// takes reports whether a predicate is defined for the type of a value.
+func takes(predicate string, got any) bool {
+	if m, isPlural := got.(matches); isPlural && len(m) == 0 {
+		return true
+	}
+	_, isText := asText(got)
+	switch predicate {
+	case "startsWith", "endsWith", "matches":
+		return isText
+	case "contains", "includes":
+		return isText || isList(got)
+	case "isEmpty":
+		return isText || isList(got) || is[map[string]any](got)
+	case "<", "<=", ">", ">=":
+		return isText || is[json.Number](got)
+	}
+	return true
 }
 
 func satisfies(got any, predicate string, want any) bool {

@@ -22,16 +22,24 @@ const (
 // bytesLiteral matches the ways to write bytes, and what follows them.
 var bytesLiteral = regexp.MustCompile(`^(file|hex|base64),\s*([^;]*?)\s*;\s*(.*)$`)
 
+// base64Prefix begins the only such literal that may take several lines.
+const base64Prefix = "base64,"
+
 func beginsBody(line string) bool {
 	return line != "" && strings.ContainsAny(line[:1], "{[\"`<") && !strings.HasPrefix(line, "{{") ||
-		bytesLiteral.MatchString(line)
+		bytesLiteral.MatchString(line) || strings.HasPrefix(line, base64Prefix)
 }
 
 // parseBody parses a body that begins with the current line, and may take further ones.
 func (p *parser) parseBody(first string) (err error) {
 	var body any // a template, or bytes
 	contentType := ""
+	if strings.HasPrefix(first, base64Prefix) {
+		first = p.takeUpToSemicolon(first)
+	}
 	switch m := bytesLiteral.FindStringSubmatch(first); {
+	case m == nil && strings.HasPrefix(first, base64Prefix):
+		return errors.New("the base64 body lacks its closing semicolon")
 	case m != nil && stripComment(m[3]) != "":
 		err = errors.New("more text follows the end of the body")
 	case m != nil:
@@ -70,7 +78,7 @@ func (p *parser) parseBytes(kind, text string) (data []byte, err error) {
 	case kind == "hex":
 		return hex.DecodeString(text)
 	case kind == "base64":
-		return base64.StdEncoding.DecodeString(strings.Join(strings.Fields(text), ""))
+		return base64.RawStdEncoding.DecodeString(strings.TrimRight(strings.Join(strings.Fields(text), ""), "="))
 	case isKnown:
 		return data, nil
 	case variable.MatchString(text):
@@ -103,6 +111,15 @@ func (p *parser) parseMultiline(language string) (body, contentType string, err 
 		text.WriteString(line + "\n")
 	}
 	return "", "", errors.New("the text lacks its closing ```")
+}
+
+// takeUpToSemicolon joins first and the following lines, up to one that has a semicolon.
+func (p *parser) takeUpToSemicolon(first string) string {
+	lines := []string{first}
+	for !strings.Contains(lines[len(lines)-1], ";") && p.line < len(p.lines) {
+		lines = append(lines, p.takeLine())
+	}
+	return strings.Join(lines, " ")
 }
 
 func (p *parser) takeLine() string {

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"mime"
 	"mime/multipart"
 	"net/http"
 	"net/textproto"
@@ -14,6 +15,7 @@ import (
 	"slices"
 	"strings"
 	"time"
+	"unicode"
 )
 
 // Request returns the request of the entry, for which vars must lack nothing.
@@ -96,8 +98,8 @@ type Response struct {
 	Text     string
 	Duration time.Duration // only for an entry that is timed
 
-	encoding     string // of Text, if that could not be undone
-	isUnreadable bool   // a query has failed for that reason
+	encoding    string // of Text, if that could not be undone
+	unsupported string // the mismatch if an entry cannot be checked, for want of an encoding or a charset
 
 	json              any
 	isDecoded, isJSON bool
@@ -108,6 +110,9 @@ const maxResponseSize = 64 << 20
 // ReadResponse reads the body of a response, and decompresses it.
 func ReadResponse(response *http.Response) (r *Response, err error) {
 	r = &Response{Response: response}
+	for _, encoding := range response.TransferEncoding { // Package http has taken it from the headers.
+		response.Header.Add("Transfer-Encoding", encoding)
+	}
 	var body io.Reader = response.Body
 	switch encoding := strings.ToLower(response.Header.Get("Content-Encoding")); encoding {
 	case "", "identity":
@@ -132,6 +137,19 @@ func ReadResponse(response *http.Response) (r *Response, err error) {
 	return r, err
 }
 
+// noteComparison notes that the result of a query is compared with a text. Gyre decodes no charsets, so beyond ASCII
+// that works only if the body is UTF-8.
+func (r *Response) noteComparison(q query, text string) {
+	isASCII := !strings.ContainsFunc(text, func(c rune) bool { return c > unicode.MaxASCII })
+	if isASCII || !slices.Contains([]string{"body", "jsonpath", "regex"}, q.kind) {
+		return
+	}
+	_, parameters, _ := mime.ParseMediaType(r.Header.Get("Content-Type"))
+	if charset := strings.ToLower(parameters["charset"]); !slices.Contains([]string{"", "utf-8", "utf8"}, charset) {
+		r.unsupported = "another charset: " + charset + " is not supported (have utf-8)"
+	}
+}
+
 // A Match says how a response fits its entry.
 type Match struct {
 	HasStatus bool   // the status is one that the entry expects
@@ -142,8 +160,8 @@ type Match struct {
 // Check compares a response with what the entry expects.
 func (e *Entry) Check(r *Response, vars Vars) Match {
 	m := e.check(r, vars)
-	if r.isUnreadable {
-		return Match{Mismatch: "another Content-Encoding: " + r.encoding + " is not supported (have gzip, deflate)"}
+	if r.unsupported != "" {
+		return Match{Mismatch: r.unsupported}
 	}
 	return m
 }

@@ -22,6 +22,7 @@ func TestMistakesNameTheirLine(t *testing.T) {
 		get + "[Options]\nretry: 3":       "f:3: the option retry is not supported",
 		get + "[Asserts]":                 "f:2: [Asserts] must follow a status",
 		get + "file,a.txt;":               "f:2: there is no file a.txt",
+		get + "base64,aGk\nHTTP 200":      "f:2: the base64 body lacks",
 		get + "a b":                       "f:2: expected NAME: VALUE",
 		get + "<a>\n</b>":                 "f:2: invalid XML",
 		get + "HTTP/2 200":                "f:2: HTTP/2 is not supported",
@@ -92,6 +93,7 @@ func TestRequestsFollowTheirEntries(t *testing.T) {
 		"\n[Query]\na\\:b: caf\\u{e9}\\n":          `/?a%3Ab=caf%C3%A9%0A map[] `,
 		"\n[Options]\nuser: me:pw":                 `/ map[Authorization:[Basic bWU6cHc=]] `,
 		"\n<a>\n<b/>{{x}}</a>\nHTTP 200":           "/ map[Content-Type:[application/xml]] <a>\n<b/>{{x}}</a>",
+		"\nbase64,aG\n kh\nIQ; # note\nHTTP 200":   "/ map[] hi!!",
 		"\nbase64, aGk=;":                          "/ map[] hi",
 		"\n\"a\"\nHTTP 200":                        `/ map[Content-Type:[application/json]] "a"`,
 		"\n`a\\n{{unique}}`":                       "/ map[] a\nx\"y",
@@ -140,6 +142,12 @@ func TestAssertsHoldOrFail(t *testing.T) {
 		{`jsonpath "$.items.0.['n']" == "a"`, `jsonpath "$.no-such" exists`},
 		{`jsonpath "$.items[?(@.n == b)].k.v" == 2`, `variable "id" toString startsWith "8"`},
 		{`bytes startsWith hex,7b22;`, `md5 == hex,00;`},
+		{`header "Other" not contains "a"`, `jsonpath "$.other" count not == 1`},
+		{`jsonpath "$.none" not contains 1`, `jsonpath "$.id" not contains 1`},
+		{`jsonpath "$.none[*]" not matches /a/`, `jsonpath "$.id" not matches /a/`},
+		{`jsonpath "$.items[0].k" not isEmpty`, `jsonpath "$.id" not isEmpty`},
+		{`jsonpath "$.id" not < 1`, `jsonpath "$.items" not < 1`},
+		{`jsonpath "$..n" first == "a"`, `jsonpath "$..other" first exists`},
 		{`jsonpath "$.other" not exists`, `jsonpath "$.id" isString`},
 	} {
 		for i, line := range pair {
@@ -192,6 +200,26 @@ func TestResponsesAreDecompressedAndMayRepeatHeaders(t *testing.T) {
 		check.Must(t, err)
 		got, _, _ := strings.Cut(f.Entries[0].Check(r, Vars{}).Mismatch, ":")
 		check.Equal(t, encoding, got, want)
+	}
+}
+
+func TestAssertsDoNotPassOnWhatTheyCannotRead(t *testing.T) {
+	const latin1 = "text/plain; charset=ISO-8859-1"
+	for _, c := range []struct{ contentType, body, assert, want string }{
+		{latin1, "caf\xe9", `body not contains "café"`, "another charset: iso-8859-1 is not supported (have utf-8)"},
+		{latin1, "caf\xe9", `body contains "caf"`, ""},
+		{"text/plain; charset=UTF-8", "café", `body contains "café"`, ""},
+		{"text/html", "<p>", `jsonpath "$.error" not exists`, `jsonpath "$.error" not exists`},
+		{"text/html", "<p>", `header "Transfer-Encoding" == "chunked"`, ""},
+	} {
+		f, err := Parse("f", "GET {{service}}\nHTTP *\n[Asserts]\n"+c.assert)
+		check.Must(t, err)
+		r, err := ReadResponse(&http.Response{
+			Header: http.Header{"Content-Type": {c.contentType}}, TransferEncoding: []string{"chunked"},
+			Body: io.NopCloser(strings.NewReader(c.body)),
+		})
+		check.Must(t, err)
+		check.Equal(t, c.assert, f.Entries[0].Check(r, Vars{}).Mismatch, c.want)
 	}
 }
 

@@ -168,7 +168,7 @@ func (r *Response) query(kind, argument string, vars Vars) (value any, ok bool) 
 		return r.cookie(argument)
 	}
 	if r.encoding != "" {
-		r.isUnreadable = true
+		r.unsupported = "another Content-Encoding: " + r.encoding + " is not supported (have gzip, deflate)"
 		return nil, false
 	}
 	switch kind {
