@@ -225,8 +225,8 @@ func TestRequestsAreDraftedFromTheHandlers(t *testing.T) {
 		"# gyre: read books\n# TODO", "GET {{service}}/books/{{id}}\n", "# gyre: list jobs\n# TODO",
 		"POST {{service}}/jobs/{{unique}}\nAuthorization: Bearer {{token}}\nHTTP *", "# gyre: route POST /mail\n",
 	} {
-		if text := p.Files[1].Text; !strings.Contains(text, want) || strings.Contains(text, "PUT {{") {
-			t.Fatalf("%q is missing, or an update is drafted:\n%s", want, text)
+		if text := p.Files[1].Text; !strings.Contains(text, want) {
+			t.Fatalf("%q is missing:\n%s", want, text)
 		}
 	}
 }

@@ -15,7 +15,7 @@ import (
 // This file adds the servers that a service depends on to its scenario.
 
 var (
-	postgresDriver = regexp.MustCompile(`lib/pq$|jackc/pgx|gorm.io/driver/postgres|go-pg/pg|bun/driver/pgdriver`)
+	postgresDriver = regexp.MustCompile(`lib/pq$|jackc/pgx|gorm.*/postgres|go-pg/pg|bun/driver/pgdriver`)
 	redisClient    = regexp.MustCompile(`go-redis|redigo|rueidis|valkey-go|mediocregopher/radix|hibiken/asynq`)
 	postgresDSN    = regexp.MustCompile(`postgres(?:ql)?://[^\s"']+|^[\w=. -]*\bdbname=[\w-]+[\w=. -]*$`)
 	dsnKeyword     = regexp.MustCompile(`\b(host|user|dbname)=(\S+)`)
@@ -150,6 +150,7 @@ func (s *serviceProject) connectToPostgres(d database, isNamed bool) {
 	} {
 		isSet = s.set(s.take(ofPostgres+part[0]+"$"), part[1:]...) || isSet
 	}
+	s.set(s.take(`^SSL_?MODE$`), "disable")
 	if !isSet && !isNamed {
 		// The drivers take from these variables whatever a connection string leaves out.
 		s.variables = append(s.variables, "PGHOST="+d.host, "PGUSER="+d.user, "PGSSLMODE=disable")
@@ -239,14 +240,15 @@ func (s *serviceProject) addRedis() {
 	} else if s.named.redis != "" {
 		host, named = s.named.redis, []string{s.named.redis}
 	}
-	const owner = `(^|_)(REDIS|VALKEY)_?`
+	const owner = `(^|_)(REDIS|VALKEY|DRAGONFLY|KEYDB)_?`
 	hasAddress := func(one setting) bool { return strings.HasSuffix(one.sample(), ":6379") }
 	hasURL := func(one setting) bool { return strings.HasPrefix(one.sample(), "redis://") }
 	urls, addresses := s.takeFunc(hasURL), s.takeFunc(hasAddress)
 	urls = append(urls, s.take(owner+`(URL|URI|DSN)$`)...)
 	addresses = append(addresses, s.take(owner+`(ADDR|ADDRESS|SERVER)$|^REDIS$`)...)
 	ports, hosts := s.take(owner+`PORT$`), s.take(owner+`HOST$`)
-	if len(ports) == 0 { // The host is then the whole address.
+	appendsPort := len(s.command.literals(regexp.MustCompile(`^(%[sv])?:6379$`))) > 0
+	if len(ports) == 0 && !appendsPort { // The host is then the whole address.
 		addresses, hosts = append(addresses, hosts...), nil
 	}
 	if !s.command.calls(regexp.MustCompile(`^(Must)?ParseURL$|^DialURL|^ParseRedisURI$`)) {
@@ -267,6 +269,21 @@ func (s *serviceProject) addRedis() {
 		s.assume("%s is deployed with --appendonly yes; by default a crash of Redis loses its latest writes", host)
 	}
 	s.add("")
+}
+
+// addSQLite gives a file to a service whose setting for SQLite has no value. It would otherwise keep its data in memory,
+// or not start.
+func (s *serviceProject) addSQLite() {
+	if !s.command.importsAny(regexp.MustCompile(`sqlite`)) || s.command.importsAny(postgresDriver) {
+		return
+	}
+	namesFile := regexp.MustCompile(`(^|_)(DB|DATABASE|SQLITE)(_?PATH)?$`).MatchString
+	settings := s.takeFunc(func(one setting) bool {
+		return one.isCertain && namesFile(one.key()) && !ofOtherServer.MatchString(one.key()) && one.sample() == ""
+	})
+	if s.set(settings, "service.db") {
+		s.assume("the service is deployed with a file for %s", settings[0].name)
+	}
 }
 
 // noteOtherServers names the servers that the service uses and that Gyre cannot run.

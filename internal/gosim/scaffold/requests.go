@@ -3,12 +3,11 @@ package scaffold
 import (
 	"cmp"
 	"fmt"
-	"go/ast"
-	"path"
-	"reflect"
 	"regexp"
 	"slices"
 	"strings"
+
+	"gyre/internal/gosim/program/requests/hurl"
 )
 
 // This file drafts the requests of a service from its routes. Each guess gets a TODO, which keeps it from blaming the
@@ -18,6 +17,8 @@ var (
 	healthCheck    = regexp.MustCompile(`/(health|read[iy]|ping$)`)
 	loginRoute     = regexp.MustCompile(`(?i)/((log|sign)[-_]?in|sessions?|tokens?|auth(enticate|entication)?)/?$`)
 	registerRoute  = regexp.MustCompile(`(?i)/(register|sign[-_]?up)/?$`)
+	usersRoute     = regexp.MustCompile(`/users/?$`)
+	verbSegment    = regexp.MustCompile(`(?i)/(create|add|new|get|update|edit|delete|remove)\b`)
 	lastParameter  = regexp.MustCompile(`/(\{[^/]*\}|<[^/]*>|[:*][^/]+)/?$`)
 	isWritingRoute = regexp.MustCompile(`^(POST|PUT)$`).MatchString
 )
@@ -28,7 +29,9 @@ type draft struct {
 	routes  []route
 	file    strings.Builder
 	header  string // that a request needs after the login
+	setup   route  // that creates the user
 	objects []string
+	deletes [][]string // the lines of their entries
 }
 
 func (d *draft) add(lines ...string) {
@@ -63,9 +66,12 @@ func draftRequests(c *command, routes []route) File {
 	d.add("# Each client repeats these requests, which are in the format of Hurl. Gyre's docs/programs.md has the roles.")
 	d.addLogin()
 	for _, r := range routes {
-		if len(d.objects) < maxObjects && isWritingRoute(r.method) {
+		if len(d.objects) < maxObjects && isWritingRoute(r.method) && r.path != d.setup.path {
 			d.addObject(r)
 		}
+	}
+	if len(d.objects) == 0 && d.setup.path != "" { // Users come last, since hashing their passwords is slow.
+		d.addObject(d.setup)
 	}
 	if len(d.objects) == 0 {
 		d.add("# TODO: add a request that writes {{unique}}, and one that reads it back, as below.",
@@ -79,12 +85,17 @@ func draftRequests(c *command, routes []route) File {
 	for _, r := range simple[:min(len(simple), maxSimple)] {
 		d.add("GET {{service}}" + r.path)
 	}
+	for _, lines := range d.deletes { // They come last, since a round that skips one also skips the requests after it.
+		d.add(lines...)
+	}
 	for _, r := range routes {
-		fmt.Fprintln(&d.file, "# gyre: route", r.method, r.path)
+		if !strings.Contains(r.path, unknownSegment) {
+			fmt.Fprintln(&d.file, "# gyre: route", r.method, r.path)
+		}
 	}
 	summary := "has no write yet"
 	if len(d.objects) > 0 {
-		summary = "drafts writes and reads of " + strings.Join(d.objects, ", ")
+		summary = "drafts requests for " + strings.Join(d.objects, ", ")
 	}
 	return File{Path: requestsFile, Text: strings.TrimSpace(d.file.String()) + "\n", Summary: summary}
 }
@@ -99,216 +110,176 @@ func (d *draft) addLogin() {
 	if !ok {
 		return
 	}
-	if register, ok := d.find("POST", isPlain(registerRoute)); ok {
+	register, ok := d.find("POST", isPlain(registerRoute))
+	if !ok {
+		register, ok = d.find("POST", isPlain(usersRoute))
+	}
+	if ok {
+		d.setup = register
 		d.add("# gyre: setup", "# TODO: check the body that creates a user.", "POST {{service}}"+register.path,
-			d.guessBody(register, "gyreuser"), succeeds)
+			d.guessBody(register).format("gyreuser", ""), succeeds)
 	}
 	capture := "" // Without a token, the session is in a cookie.
-	if len(d.literals(regexp.MustCompile(`(?i)^bearer ?$`))) > 0 || d.importsAny(regexp.MustCompile(`jwt|paseto`)) {
-		d.header, capture = "Authorization: Bearer {{token}}", "[Captures]\n"+`token: jsonpath "$.token"`
+	if scheme := d.authorizationScheme(); scheme != "" {
+		d.header = "Authorization: " + scheme + " {{token}}"
+		inMaps := d.literals(regexp.MustCompile(`^access_?[tT]oken$`))
+		capture = captureFirst("token", append(inMaps, d.guessKey(body{}, "accesstoken", "token"))[0])
 	}
 	d.add("# gyre: login", "# TODO: log in as a user that exists.", "POST {{service}}"+login.path,
-		d.guessBody(login, "gyreuser"), succeeds, capture)
+		d.guessBody(login).format("gyreuser", ""), succeeds, capture)
 }
 
-// addObject drafts a write, if the service has a route that reads its object back.
+// authorizationScheme returns the word that the service expects before a token, or "" if it seems to have no tokens.
+func (d *draft) authorizationScheme() string {
+	hasTokens := d.importsAny(regexp.MustCompile(`jwt|paseto`))
+	switch {
+	case len(d.literals(regexp.MustCompile(`(?i)^bearer ?$`))) > 0:
+	case !hasTokens:
+		return ""
+	case len(d.literals(regexp.MustCompile(`^Token ?$`))) > 0:
+		return "Token"
+	}
+	return "Bearer"
+}
+
+// captureFirst returns the section that captures the outermost member with a key, whatever envelope the response has.
+func captureFirst(name, key string) string {
+	return fmt.Sprintf("[Captures]\n%s: jsonpath \"$..%s\" first", name, key)
+}
+
+// collectionOf returns a path without its last parameter, and without a verb such as /create.
+func collectionOf(path string) string {
+	return strings.TrimSuffix(verbSegment.ReplaceAllString(lastParameter.ReplaceAllString(path, ""), ""), "/")
+}
+
+// nameOf returns the name of the objects that a path is about.
+func nameOf(path string) string {
+	collection := strings.ToLower(collectionOf(path))
+	last := collection[strings.LastIndexByte(collection, '/')+1:]
+	return cmp.Or(strings.Trim(regexp.MustCompile(`[^a-z]+`).ReplaceAllString(last, "_"), "_"), "thing")
+}
+
+// isAbout reports whether a path is about the objects of a name, in the singular or the plural, and has no parameter
+// but the last.
+func isAbout(path, name string) bool {
+	return strings.TrimSuffix(nameOf(path), "s") == strings.TrimSuffix(name, "s") &&
+		!needsMore.MatchString(collectionOf(path))
+}
+
+// findItem returns the route with a method for one of the objects that a write creates. It is in the write's
+// collection, or else in one of that name, as /folders/{id} is for /users/me/folder.
+func (d *draft) findItem(method string, write route) (route, bool) {
+	isItem := func(path string) bool {
+		return lastParameter.MatchString(path) && isAbout(path, nameOf(write.path))
+	}
+	isBeside := func(path string) bool { return isItem(path) && collectionOf(path) == collectionOf(write.path) }
+	isByID := func(path string) bool { return isBeside(path) && strings.HasSuffix(parameterOf(path), "id") }
+	for _, matches := range []func(string) bool{isByID, isBeside} {
+		if r, ok := d.find(method, matches); ok {
+			return r, true
+		}
+	}
+	return d.find(method, isItem)
+}
+
+// request returns the first lines of an entry for a route. id takes the place of its last parameter.
+func (d *draft) request(r route, id string) string {
+	path := r.path
+	if m := lastParameter.FindStringSubmatchIndex(path); m != nil {
+		path = path[:m[2]] + id + path[m[3]:]
+	}
+	return strings.TrimSpace(r.method + " {{service}}" + path + "\n" + d.header)
+}
+
+// addObject drafts a write, if the service has a route that reads its object back, and the changes of that object.
 func (d *draft) addObject(write route) {
-	collectionOf := func(path string) string { return strings.TrimSuffix(lastParameter.ReplaceAllString(path, ""), "/") }
-	collection, namesObject := collectionOf(write.path), lastParameter.MatchString(write.path)
-	name := strings.Trim(regexp.MustCompile(`[^a-z]+`).ReplaceAllString(strings.ToLower(path.Base(collection)), "_"), "_")
-	name = cmp.Or(name, "thing")
-	_, hasCreate := d.find("POST", func(path string) bool { return strings.TrimSuffix(path, "/") == collection })
-	_, hasRead := d.find("GET", func(path string) bool {
-		return lastParameter.MatchString(path) && collectionOf(path) == collection
-	})
-	list, hasList := d.find("GET", func(path string) bool { return strings.TrimSuffix(path, "/") == collection })
-	if needsMore.MatchString(collection) || loginRoute.MatchString(collection) || registerRoute.MatchString(collection) ||
-		namesObject && hasCreate || !hasRead && !hasList || slices.Contains(d.objects, name) {
+	collection, name, namesObject := collectionOf(write.path), nameOf(write.path), lastParameter.MatchString(write.path)
+	isCollection := func(path string) bool { return !lastParameter.MatchString(path) && isAbout(path, name) }
+	_, hasCreate := d.find("POST", isCollection)
+	list, hasList := d.find("GET", isCollection)
+	read, hasRead := d.findItem("GET", write)
+	isCreate := !hasCreate || !namesObject && write.method == "POST"
+	isOfLogin := loginRoute.MatchString(collection) || registerRoute.MatchString(collection)
+	isDrafted := slices.ContainsFunc(d.objects, func(old string) bool { return isAbout(write.path, old) })
+	if needsMore.MatchString(collection) || isOfLogin || isDrafted || !isCreate || !hasRead && !hasList {
 		return
 	}
 	d.objects = append(d.objects, name)
-	url, id, capture := write.path, "{{unique}}", ""
-	if namesObject {
-		url = collection + "/{{unique}}"
-	} else if hasRead {
-		id, capture = "{{id}}", "[Captures]\n"+`id: jsonpath "$.id"`
+	written, id, capture := d.guessBody(write), "{{unique}}", ""
+	if hasRead && !namesObject {
+		variable := "id"
+		if len(d.deletes) > 0 { // They have yet to use theirs.
+			variable += fmt.Sprint(len(d.objects))
+		}
+		id, capture = "{{"+variable+"}}", captureFirst(variable, d.guessKey(written, parameterOf(read.path), "id"))
 	}
-	d.add("# gyre: write "+name, "# TODO: check the body, and what the response has.", write.method+" {{service}}"+url,
-		d.header, d.guessBody(write, "{{unique}}"), succeeds, capture)
-	if hasRead {
-		d.add("# gyre: read "+name, "# TODO: check that this must find what was written.",
-			"GET {{service}}"+collection+"/"+id, d.header, "HTTP 200", "[Asserts]", `body contains "{{unique}}"`)
+	todo := "# TODO: check the body, and what the response has."
+	if strings.Contains(write.path, unknownSegment) {
+		todo = "# TODO: replace " + unknownSegment + " in each path, and check the body."
+	}
+	d.add("# gyre: write "+name, todo, d.request(write, id), written.format("{{unique}}", ""), succeeds, capture)
+	if !hasRead {
+		d.add("# gyre: list "+name, `# TODO: if the list is not paged, add "complete" to the role, so that a loss counts.`,
+			d.request(list, ""), "HTTP 200", "[Captures]", name+": body")
 		return
 	}
-	d.add("# gyre: list "+name, `# TODO: if the list is not paged, add "complete" to the role, so that a loss counts.`,
-		"GET {{service}}"+list.path, d.header, "HTTP 200", "[Captures]", name+": body")
+	captures := d.addUpdates(write, read, id, written)
+	d.add("# gyre: read "+name, "# TODO: check that this must find what was written.", d.request(read, id), "HTTP 200",
+		captures, "[Asserts]", `body contains "{{unique}}"`)
+	if remove, ok := d.findItem("DELETE", write); ok {
+		d.deletes = append(d.deletes, []string{
+			"# gyre: delete " + name, "# TODO: check that the read must then miss it.", d.request(remove, id), succeeds,
+		})
+	}
 }
 
-var (
-	decodesBody = regexp.MustCompile(`(?i)decode|unmarshal|bind|bodyparser|json|parse|valid|^read`)
-	readsForm   = regexp.MustCompile(`^(Post)?Form(Value)?$`)
-	setByServer = regexp.MustCompile(`(?i)^(uu)?id$|^(creat|updat|delet)ed|^-$`)
-	isFieldName = regexp.MustCompile(`^[\w-]+$`).MatchString
-)
-
-// guessBody returns a body for a route, from the struct that its handler decodes or the form that it reads. Texts are
-// made from word. The body is empty if the handler seems to take none.
-func (d *draft) guessBody(r route, word string) string {
-	handler := d.functionOf(r.handler)
-	for _, in := range []ast.Node{r.call, handler} {
-		if fields := d.guessFields(d.typeArgumentIn(in), word); len(fields) > 0 {
-			return "{" + strings.Join(fields, ", ") + "}"
-		}
-	}
-	if handler == nil {
-		return `{"name": "` + word + `"}`
-	}
-	var form []string
-	body := ""
-	for n := range ast.Preorder(handler) {
-		if field, ok := n.(*ast.SelectorExpr); ok && field.Sel.Name == "Body" {
-			body = `{"name": "` + word + `"}`
-		}
-		call, ok := n.(*ast.CallExpr)
-		if !ok || len(call.Args) == 0 {
-			continue
-		}
-		if key := d.text(call.Args[0]); readsForm.MatchString(lastName(call.Fun)) && isFieldName(key) {
-			form = append(form, key+": "+guessText(key, word))
-		}
-		if decodesBody.MatchString(lastName(call.Fun)) {
-			if fields := d.guessFields(d.structOf(handler, call.Args[len(call.Args)-1]), word); len(fields) > 0 {
-				return "{" + strings.Join(fields, ", ") + "}"
-			}
-		}
-	}
-	if len(form) > 0 {
-		return "[Form]\n" + strings.Join(slices.Compact(form), "\n")
-	}
-	return body
+// parameterOf returns the name of the last parameter of a path, as plainKey spells it.
+func parameterOf(path string) string {
+	name, _, _ := strings.Cut(strings.TrimLeft(lastParameter.FindStringSubmatch(path)[1], "{<:*"), ":")
+	return plainKey(name)
 }
 
-// typeArgumentIn returns the struct that a generic function below a node decodes, as in decode[Book](r), or nil.
-func (d *draft) typeArgumentIn(in ast.Node) *ast.StructType {
-	if in == nil {
-		return nil
-	}
-	for n := range ast.Preorder(in) {
-		if generic, ok := n.(*ast.IndexExpr); ok && decodesBody.MatchString(lastName(generic.X)) {
-			return d.structIn(generic.Index)
+// addUpdates drafts the updates of the object that a write creates, and returns the section with which its read captures
+// their fields. A request that replaces the object can update only one field, since it resets the others. One that
+// changes a part gets two entries, whose race shows an update that overwrites another.
+func (d *draft) addUpdates(write, read route, id string, written body) (captures string) {
+	var update route
+	for _, method := range []string{"POST", "PUT", "PATCH"} { // The last is preferred.
+		if r, ok := d.findItem(method, write); ok && (method != "POST" || r.path != write.path) {
+			update = r
 		}
 	}
-	return nil
-}
-
-// functionOf returns the function of the module that an expression names, looking through calls of middleware.
-func (d *draft) functionOf(e ast.Expr) ast.Node {
-	switch e := e.(type) {
-	case nil:
-		return nil
-	case *ast.FuncLit:
-		return e
-	case *ast.SelectorExpr:
-		if inner, isCall := e.X.(*ast.CallExpr); isCall && e.Sel.Name == "ServeHTTP" {
-			return d.functionOf(inner)
-		}
-	case *ast.CallExpr:
-		for _, arg := range slices.Backward(e.Args) {
-			if inner := d.functionOf(arg); inner != nil {
-				return inner
-			}
-		}
-		return d.functionOf(e.Fun)
+	if update.method == "" {
+		return ""
 	}
-	var best ast.Node // Each layer may have a method of that name. The handler is the one that has a request.
-	for function := range nodes[*ast.FuncDecl](d.command) {
-		if function.Name.Name == lastName(e) && (best == nil || !mentionsHTTP(best) && mentionsHTTP(function)) {
-			best = function
-		}
+	b := d.guessBody(update)
+	if b.isDefault || len(b.fields) == 0 {
+		b = written
 	}
-	return best
-}
-
-func mentionsHTTP(function ast.Node) bool {
-	packages := []string{"http", "gin", "echo", "fiber"}
-	for n := range ast.Preorder(function) {
-		if name, ok := n.(*ast.SelectorExpr); ok && slices.Contains(packages, lastName(name.X)) {
-			return true
-		}
+	fields := slices.DeleteFunc(slices.Clone(b.fields), func(f field) bool {
+		isTaken := f.key == "token" || hurl.CheckVariable(f.key, "") != nil
+		return !f.isText || isTaken || guessText(f.key, "a") == guessText(f.key, "b")
+	})
+	if len(fields) == 0 {
+		return ""
 	}
-	return false
-}
-
-// structOf returns the struct type of a variable of a function, or of a pointer to it, or nil.
-func (d *draft) structOf(function ast.Node, e ast.Expr) *ast.StructType {
-	if pointer, ok := e.(*ast.UnaryExpr); ok {
-		e = pointer.X
+	// A service is least likely to check or to replace a plain text.
+	slices.SortStableFunc(fields, func(a, b field) int { return len(guessText(a.key, "")) - len(guessText(b.key, "")) })
+	if !strings.HasSuffix(parameterOf(read.path), "id") && len(fields) > 1 { // A slug or a name follows the first field.
+		fields = fields[1:]
 	}
-	for n := range ast.Preorder(function) {
-		if spec, ok := n.(*ast.ValueSpec); ok && spec.Names[0].Name == lastName(e) {
-			return d.structIn(spec)
-		}
-		if assignment, ok := n.(*ast.AssignStmt); ok && lastName(e) != "" && lastName(assignment.Lhs[0]) == lastName(e) {
-			return d.structIn(assignment.Rhs[0])
-		}
+	isPartial := update.method == "PATCH" || !slices.ContainsFunc(fields, func(f field) bool { return !f.isOptional })
+	if !isPartial || b.isForm || len(fields) == 1 {
+		fields, captures = fields[:1], fmt.Sprintf("\n%s: body", fields[0].key)
 	}
-	return nil
-}
-
-// structIn returns the first struct type that a declaration or an expression has or names, or nil.
-func (d *draft) structIn(declaration ast.Node) *ast.StructType {
-	for n := range ast.Preorder(declaration) {
-		if literal, ok := n.(*ast.StructType); ok {
-			return literal
+	d.add("# This fills a cache, if the service has one.", d.request(read, id))
+	for _, f := range fields[:min(len(fields), 2)] {
+		if len(fields) > 1 {
+			b.fields = []field{f}
+			captures += fmt.Sprintf("\n%s: jsonpath \"$..%[1]s\"", f.key)
 		}
-		name, isName := n.(*ast.Ident)
-		if spec, ok := declaration.(*ast.ValueSpec); !isName || ok && name == spec.Names[0] {
-			continue
-		}
-		for spec := range nodes[*ast.TypeSpec](d.command) {
-			if named, ok := spec.Type.(*ast.StructType); ok && spec.Name.Name == name.Name {
-				return named
-			}
-		}
+		d.add("# gyre: update "+nameOf(write.path)+" "+f.key, "# TODO: check that this changes only that field.",
+			d.request(update, id), b.format("{{unique}}", f.key), succeeds)
 	}
-	return nil
-}
-
-// guessFields returns members of a JSON object for the texts and numbers of a struct, which may be nil.
-func (d *draft) guessFields(of *ast.StructType, word string) (members []string) {
-	if of == nil {
-		return nil
-	}
-	for _, field := range of.Fields.List {
-		tag, fieldType := "", field.Type
-		if field.Tag != nil {
-			tag, _, _ = strings.Cut(reflect.StructTag(d.text(field.Tag)).Get("json"), ",")
-		}
-		if pointer, ok := fieldType.(*ast.StarExpr); ok {
-			fieldType = pointer.X
-		}
-		for _, name := range field.Names {
-			switch key, kind := cmp.Or(tag, name.Name), lastName(fieldType); {
-			case !name.IsExported() || setByServer.MatchString(key) || !isFieldName(key):
-			case kind == "string":
-				members = append(members, fmt.Sprintf("%q: %q", key, guessText(key, word)))
-			case regexp.MustCompile(`^(u?int|float)\d*$`).MatchString(kind):
-				members = append(members, fmt.Sprintf("%q: 1", key))
-			}
-		}
-	}
-	return members
-}
-
-func guessText(key, word string) string {
-	key = strings.ToLower(key)
-	switch {
-	case strings.Contains(key, "mail"):
-		return word + "@example.com"
-	case strings.Contains(key, "url"), strings.Contains(key, "link"):
-		return "https://example.com/" + word
-	case strings.Contains(key, "passw"):
-		return "Placeholder-1"
-	}
-	return word
+	return "[Captures]" + captures
 }

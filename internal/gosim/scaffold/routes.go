@@ -3,6 +3,7 @@ package scaffold
 import (
 	"cmp"
 	"go/ast"
+	"go/token"
 	"go/types"
 	"maps"
 	"regexp"
@@ -14,19 +15,21 @@ import (
 type route struct {
 	method, path string
 	handler      ast.Expr
-	call         *ast.CallExpr // that registers it, with its middleware
+	call         ast.Node // that registers it, with its middleware, or nil
 }
 
 var (
 	registersMethod = regexp.MustCompile(`^(?i:(get|post|put|patch|delete))$`)
 	registersPath   = regexp.MustCompile(`^(Handle|HandleFunc|Handler|HandlerFunc|Method|MethodFunc|Any|All|To|Add)$`)
-	routePattern    = regexp.MustCompile(`^(?:([A-Z]+) +)?(/[\w./{}<>:*$@~-]*)$`)
+	routePattern    = regexp.MustCompile(`^(?:([A-Z]+) +)?(/(?:[\w./<>:*$@~-]|\{[!$-.0-~]*\})*)$`)
 	// needsMore matches the paths that have parameters, that do not answer at once, or that end something.
 	needsMore = regexp.MustCompile(`[{<:*]|(?i)\b(debug|ws|websocket|stream|sse|watch|shutdown|quit|exit|logout)\b`)
 )
 
 // isSimple reports whether a client can request the route without knowing more about the service.
-func (r route) isSimple() bool { return r.method == "GET" && !needsMore.MatchString(r.path) }
+func (r route) isSimple() bool {
+	return r.method == "GET" && !needsMore.MatchString(r.path) && !strings.Contains(r.path, unknownSegment)
+}
 
 // routes returns the routes that a command registers with net/http or a router such as chi, gin, echo or gorilla/mux.
 func (c *command) routes() []route {
@@ -51,10 +54,45 @@ func (c *command) routes() []route {
 			f.search(function, prefixes)
 		}
 	}
-	slices.SortStableFunc(f.found, func(a, b route) int {
+	return sortRoutes(f.found)
+}
+
+// sortRoutes sorts routes by their paths, and keeps the first of those that are alike.
+func sortRoutes(routes []route) []route {
+	slices.SortStableFunc(routes, func(a, b route) int {
 		return cmp.Or(cmp.Compare(a.path, b.path), cmp.Compare(a.method, b.method))
 	})
-	return slices.CompactFunc(f.found, func(a, b route) bool { return a.method == b.method && a.path == b.path })
+	return slices.CompactFunc(routes, func(a, b route) bool { return a.method == b.method && a.path == b.path })
+}
+
+var (
+	routeComment    = regexp.MustCompile(`(?im)^\s*@router\s+(/\S*)\s+\[(get|post|put|patch|delete)\]`)
+	basePathComment = regexp.MustCompile(`(?im)^\s*@basePath\s+(/\S*)`)
+)
+
+// routesOf returns the routes of a command. If it registers none that writes, as with a router of its own, those count
+// too that its comments describe for swag, the generator of OpenAPI documents.
+func (m *module) routesOf(c *command) []route {
+	routes := c.routes()
+	if slices.ContainsFunc(routes, func(r route) bool { return isWritingRoute(r.method) }) {
+		return routes
+	}
+	base := ""
+	for _, file := range slices.Concat(m.packages["."], c.files) {
+		for _, comment := range file.Comments {
+			if found := basePathComment.FindStringSubmatch(comment.Text()); found != nil {
+				base = strings.TrimSuffix(found[1], "/")
+			}
+		}
+	}
+	for function := range nodes[*ast.FuncDecl](c) {
+		for _, found := range routeComment.FindAllStringSubmatch(function.Doc.Text(), -1) {
+			if routePattern.MatchString(base + found[1]) {
+				routes = append(routes, route{method: strings.ToUpper(found[2]), path: base + found[1], handler: function.Name})
+			}
+		}
+	}
+	return sortRoutes(routes)
 }
 
 type routeFinder struct {
@@ -204,16 +242,95 @@ func (f *routeFinder) add(call *ast.CallExpr, method string, prefixes map[string
 	case len(call.Args) > 2 && f.httpMethod(pattern) != "":
 		method, pattern = f.httpMethod(pattern), call.Args[1]
 	}
-	prefix, text := f.prefix(selector.X, prefixes), strings.TrimSuffix(f.text(pattern), "{$}")
+	prefix, text := f.prefix(selector.X, prefixes), strings.TrimSuffix(f.patternOf(pattern), "{$}")
 	if _, isLiteral := pattern.(*ast.BasicLit); isLiteral && text == "" && prefix != "" {
 		prefix, text = "", prefix
 	}
-	if parts := routePattern.FindStringSubmatch(text); parts != nil {
-		path := strings.TrimSuffix(prefix, "/") + parts[2]
-		if routePattern.MatchString(path) {
-			f.found = append(f.found, route{cmp.Or(parts[1], method, "GET"), path, call.Args[len(call.Args)-1], call})
+	parts := routePattern.FindStringSubmatch(text)
+	if parts == nil {
+		return
+	}
+	r := route{cmp.Or(parts[1], method), strings.TrimSuffix(prefix, "/") + parts[2], call.Args[len(call.Args)-1], call}
+	switch {
+	case !routePattern.MatchString(r.path):
+	case r.method == "":
+		f.found = append(f.found, f.splitByMethod(r)...)
+	default:
+		f.found = append(f.found, r)
+	}
+}
+
+// unknownSegment stands in a path for a part that the service computes.
+const unknownSegment = "RESOURCE"
+
+var formatVerb = regexp.MustCompile(`%[sv]`)
+
+// patternOf returns the pattern of a route, which may be formatted with fmt.Sprintf. An unknown prefix is left out.
+func (f *routeFinder) patternOf(e ast.Expr) string {
+	call, isCall := e.(*ast.CallExpr)
+	if !isCall || lastName(call.Fun) != "Sprintf" || len(call.Args) == 0 {
+		return f.text(e)
+	}
+	parts := formatVerb.Split(f.text(call.Args[0]), len(call.Args))
+	pattern := strings.Join(parts[:min(len(parts), 1)], "")
+	for i := 1; i < len(parts); i++ {
+		value := f.text(call.Args[i])
+		if strings.HasSuffix(pattern, "/") {
+			value = cmp.Or(value, unknownSegment)
+		}
+		pattern += value + parts[i]
+	}
+	return pattern
+}
+
+// splitByMethod returns the routes of a handler that is registered for all methods, and may tell them apart itself. One
+// that updates or deletes below a path such as /todos/ is taken to find an ID there.
+func (f *routeFinder) splitByMethod(all route) (routes []route) {
+	servesGet := true
+	add := func(method ast.Expr, handler ast.Expr) {
+		if name := f.httpMethod(method); name != "" {
+			routes = append(routes, route{name, all.path, handler, all.call})
 		}
 	}
+	if function := f.functionOf(all.handler); function != nil {
+		for n := range ast.Preorder(function) {
+			if test, ok := n.(*ast.BinaryExpr); ok && lastName(test.X) == "Method" && f.httpMethod(test.Y) != "" {
+				servesGet = servesGet && test.Op == token.EQL
+				add(test.Y, all.handler)
+			}
+			if choice, ok := n.(*ast.SwitchStmt); ok && lastName(choice.Tag) == "Method" {
+				servesGet = false
+				for _, clause := range choice.Body.List {
+					for _, method := range clause.(*ast.CaseClause).List {
+						add(method, cmp.Or(f.delegateOf(clause.(*ast.CaseClause)), all.handler))
+					}
+				}
+			}
+		}
+	}
+	if servesGet || len(routes) == 0 {
+		routes = append(routes, route{"GET", all.path, all.handler, all.call})
+	}
+	changes := slices.ContainsFunc(routes, func(r route) bool { return r.method != "GET" && r.method != "POST" })
+	for i, r := range routes {
+		if changes && r.method != "POST" && r.path != "/" && strings.HasSuffix(r.path, "/") {
+			routes[i].path += "{id}"
+		}
+	}
+	return routes
+}
+
+// delegateOf returns the function of the module with whose call a clause begins, or nil.
+func (f *routeFinder) delegateOf(clause *ast.CaseClause) ast.Expr {
+	if len(clause.Body) == 0 {
+		return nil
+	}
+	if statement, ok := clause.Body[0].(*ast.ExprStmt); ok {
+		if call, ok := statement.X.(*ast.CallExpr); ok && f.functionOf(call.Fun) != nil {
+			return call.Fun
+		}
+	}
+	return nil
 }
 
 var methodName = regexp.MustCompile(`^(?:METHOD)?(GET|POST|PUT|PATCH|DELETE)\b`)

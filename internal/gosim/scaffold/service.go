@@ -106,16 +106,18 @@ func (s *serviceProject) propose(commands []*command) *Proposal {
 	s.lines = append(s.lines, "")
 	s.addPostgres()
 	s.addRedis()
+	s.addSQLite()
 	s.addNamedHosts()
 	if s.isComposeUnread {
 		s.assume("nothing in %s matters, which Gyre could not read", s.compose.name)
 	}
 	s.noteOtherServers()
 	s.noteOtherContainers()
-	routes := s.command.routes()
+	routes := s.module.routesOf(s.command)
 	isHTTP := s.command.isServer() &&
 		(len(routes) > 0 || s.command.calls(speaksHTTP) || s.command.importsAny(httpFramework))
 	address := s.chooseAddress()
+	emptyDotEnv := s.addEmptyDotEnv()
 	s.addService()
 	s.Commands = []string{s.buildCommand(s.command.dir)}
 	s.addSteps()
@@ -136,7 +138,7 @@ func (s *serviceProject) propose(commands []*command) *Proposal {
 	} else {
 		s.addPlaceForClient()
 	}
-	files = append(files, File{
+	files = append(append(files, emptyDotEnv...), File{
 		Path: programDir + "/.gitignore", Text: "*\n!.gitignore\n", Summary: "keeps the programs out of git",
 	})
 	s.Files = append([]File{{Path: serviceScenario, Text: strings.Join(s.lines, "\n") + "\n"}}, files...)
@@ -238,6 +240,17 @@ func (s *serviceProject) findOwnFiles() (paths []string) {
 	return slices.DeleteFunc(slices.Compact(slices.Clone(paths)), func(name string) bool {
 		return slices.ContainsFunc(paths, func(dir string) bool { return strings.HasPrefix(name, dir+"/") })
 	})
+}
+
+// addEmptyDotEnv returns a file to stand in for .env, if the service does not start without one and has none.
+func (s *serviceProject) addEmptyDotEnv() []File {
+	const name = "service.env"
+	isDotEnv := func(path string) bool { return strings.HasSuffix(path, ".env") }
+	if slices.ContainsFunc(s.ownFiles, isDotEnv) || !s.command.needsDotEnv() {
+		return nil
+	}
+	s.ownFiles = append(s.ownFiles, name+"=.env")
+	return []File{{Path: name, Text: "# The service gets this file as .env.\n", Summary: "takes the place of .env"}}
 }
 
 // isData reports whether a file or a directory of the module has no source, and may be given to a host.

@@ -156,6 +156,74 @@ GET /b/
 GET /b/c
 gyre build -o bin/gyre/service .`},
 
+		"variables in lower case, and a .env that must exist": {map[string]string{
+			"main.go": mainWith("github.com/jinzhu/gorm/dialects/postgres github.com/gomodule/redigo/redis", `
+				if debug { f() }; err := godotenv.Load(); if err != nil { log.Fatal(err) }
+				os.Getenv("db_host"); os.Getenv("sslmode"); redis.Dial("tcp", os.Getenv("keydb_host")+":6379")
+				http.ListenAndServe(":80", nil)`),
+		}, `host db runs postgres
+host redis runs redis-server --appendonly yes
+assume redis is deployed with --appendonly yes; by default a crash of Redis loses its latest writes
+host svc: db_host=db sslmode=disable keydb_host=redis bin/gyre/service
+files service.env=.env on svc
+client c1,c2: http://svc:80
+GET /
+gyre build -o bin/gyre/service .`},
+
+		"SQLite in memory, and a .env that may be missing": {map[string]string{
+			"main.go": mainWith("modernc.org/sqlite", `if err := godotenv.Load(); err != nil { log.Print(err) }
+				flag.String("db", "", "usage"); flag.String("log-db", "log.db", "usage")
+				if err := http.ListenAndServe(":80", nil); err != nil { log.Fatal(err) }`),
+		}, `assume the service is deployed with a file for db
+host svc: bin/gyre/service --db=service.db
+client c1,c2: http://svc:80
+GET /
+gyre build -o bin/gyre/service .`},
+
+		"handlers that switch on the method": {map[string]string{
+			"main.go": mainWith("", `http.HandleFunc("/todos/", item); http.HandleFunc("/files/", f)
+				http.HandleFunc("/todos", func(w W, r R) { if r.Method != "POST" { return } }); http.ListenAndServe(":80", nil)`) +
+				"func item(w W, r R) { switch r.Method { case http.MethodGet, http.MethodDelete: f() } }",
+		}, `host svc: bin/gyre/service
+client c1,c2: http://svc:80
+POST /todos
+GET /todos/{{id}}
+GET /files/
+DELETE /todos/{{id}}
+gyre build -o bin/gyre/service .`},
+
+		"formatted patterns": {map[string]string{
+			"main.go": mainWith("", `const v = "v1"; r.Post(fmt.Sprintf("%s/%s/%s", prefix, v, kind), f)
+				r.Get(fmt.Sprintf("/%s/%s/{id}", v, kind), f); r.Get(fmt.Sprintf(format, v), f); http.ListenAndServe(":80", r)`),
+		}, `host svc: bin/gyre/service
+client c1,c2: http://svc:80
+POST /v1/RESOURCE
+GET /v1/RESOURCE/{{id}}
+GET /
+gyre build -o bin/gyre/service .`},
+
+		"routes in comments for swag": {map[string]string{"doc.go": "// @BasePath /api\npackage shop\n",
+			"cmd/shop/main.go": mainWith("", `http.ListenAndServe(":80", router{})`) +
+				"// @Router /a [post]\nfunc create() {}\n// @router /a/{date} [GET]\n// @router /a/{id} [GET]\nfunc get() {}",
+		}, `host svc: bin/gyre/service
+client c1,c2: http://svc:80
+POST /api/a
+GET /api/a/{{id}}
+GET /
+gyre build -o bin/gyre/service ./cmd/shop`},
+
+		"users as the only objects": {map[string]string{
+			"main.go": mainWith("", `r.Post("/login", f); r.Post("/users", f); r.Get("/api/users/:id", f)
+				http.ListenAndServe(":80", r)`),
+		}, `host svc: bin/gyre/service
+client c1,c2: http://svc:80
+POST /users
+POST /login
+POST /users
+GET /api/users/{{id}}
+GET /
+gyre build -o bin/gyre/service .`},
+
 		"a worker has no verdict without a client": {map[string]string{
 			"main.go": mainWith("github.com/redis/go-redis/v9", `redis.ParseURL(os.Getenv("REDIS_URL"))`),
 		}, `host redis runs redis-server --appendonly yes

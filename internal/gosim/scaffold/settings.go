@@ -16,11 +16,20 @@ type setting struct {
 	isFlag    bool
 	byDefault string // "" if it has no default, or that is unknown
 	isCertain bool   // the source shows that it is read, and not only its name
+	isExact   bool   // package os reads it, so it is a variable even in lower case
 	example   string // a value of the right shape that is no default
 }
 
 // sample returns a value that the setting can have, or "".
 func (s setting) sample() string { return cmp.Or(s.byDefault, s.example) }
+
+// spelling returns the name that decides whether the setting looks like a variable.
+func (s setting) spelling() string {
+	if s.isExact {
+		return strings.ToUpper(s.name)
+	}
+	return s.name
+}
 
 // key returns the setting's name in the form of a variable, so that -db-url and DB_URL match the same patterns.
 func (s setting) key() string {
@@ -39,7 +48,7 @@ func (c *command) settings() (all []setting) {
 	add := func(s setting) {
 		if i := slices.IndexFunc(all, func(old setting) bool { return old.name == s.name }); i >= 0 {
 			all[i].byDefault, all[i].example = cmp.Or(all[i].byDefault, s.byDefault), cmp.Or(all[i].example, s.example)
-		} else if s.isFlag && flagName.MatchString(s.name) || variableName.MatchString(s.name) {
+		} else if s.isFlag && flagName.MatchString(s.name) || variableName.MatchString(s.spelling()) {
 			all = append(all, s)
 		}
 	}
@@ -118,7 +127,7 @@ func (c *command) settingOfCall(call *ast.CallExpr) setting {
 			return s
 		}
 	case strings.Contains(strings.ToLower(function), "env") && function != "Setenv" && len(args) > 0:
-		s := setting{name: c.text(args[0]), isCertain: true}
+		s := setting{name: c.text(args[0]), isCertain: true, isExact: function == "Getenv" || function == "LookupEnv"}
 		if len(args) > 1 {
 			s.byDefault = c.text(args[1])
 		}
@@ -248,4 +257,27 @@ func (c *command) plainSubcommand() string {
 		}
 	}
 	return ""
+}
+
+var exitsProgram = regexp.MustCompile(`^(Fatal|[pP]anic|Exit)`)
+
+// needsDotEnv reports whether the command exits if godotenv finds no .env.
+func (c *command) needsDotEnv() bool {
+	for function := range nodes[*ast.FuncDecl](c) {
+		var check *ast.IfStmt // the first that ends after load
+		var load ast.Node
+		for n := range ast.Preorder(function) {
+			if statement, ok := n.(*ast.IfStmt); ok && (load == nil || check == nil || check.End() < load.Pos()) {
+				check = statement
+			}
+			switch call, ok := n.(*ast.CallExpr); {
+			case !ok:
+			case types.ExprString(call) == "godotenv.Load()":
+				load = call
+			case load != nil && check != nil && call.Pos() < check.End() && exitsProgram.MatchString(lastName(call.Fun)):
+				return true
+			}
+		}
+	}
+	return false
 }
