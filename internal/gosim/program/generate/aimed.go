@@ -24,6 +24,7 @@ func (g *Generator) Aimed(seed sim.Seed) (plans []*scenario.Plan) {
 		g.crashOnCommitPlan,
 		g.interleavedPlan,
 		g.lostWritePlan,
+		g.failedChangePlan,
 	} {
 		if plan := aim(n, seed); plan != nil {
 			plans = append(plans, plan)

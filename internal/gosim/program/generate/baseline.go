@@ -82,4 +82,5 @@ func (g *Generator) Learn(events *scenario.Activity, o *expect.Outcome) {
 	g.events, g.virtual = o.Events, o.Virtual
 	g.lostReplies = g.faultsThatLose(events.Replies)
 	g.commitCrashes = g.crashesBefore(events.Replies)
+	g.changeCrashes = g.crashesBehindChanges(&events.Traffic)
 }

@@ -37,7 +37,8 @@ type Learned struct {
 	events      uint64              // of the baseline run
 	virtual     sim.Duration        // its length
 
-	commitCrashes []harness.Directive // the faults that each kill a real server before one of its replies
+	commitCrashes []harness.Directive   // the faults that each kill a real server before one of its replies
+	changeCrashes [][]harness.Directive // the faults that make a request fail behind the service, by its kind
 }
 
 // Plan returns the base scenario with random faults and operations, determined by seed. It first disables

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"gyre/harness"
+	"gyre/internal/gosim/program/requests/hurl"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/sim"
 )
@@ -81,4 +82,57 @@ func (g *Generator) lostWritePlan(n uint64, seed sim.Seed) *scenario.Plan {
 		}
 	}
 	return nil
+}
+
+// crashesBehindChanges returns, for each kind of request that changes something, the faults that crash the servers behind
+// the service, such as its database, just before the service gets their last reply for one such request.
+func (g *Generator) crashesBehindChanges(traffic *scenario.Traffic) (kinds [][]harness.Directive) {
+	targets := g.faultTargets()
+	for _, kind := range traffic.Kinds {
+		requests := g.Base.GroupOf(kind.To).Requests
+		isOfKind := func(e *hurl.Entry) bool { return e.Role.Writes() && e.Method == kind.Request }
+		if !kind.IsReply || requests == nil || !slices.ContainsFunc(requests.File.Entries, isOfKind) {
+			continue
+		}
+		var faults []harness.Directive
+		for _, reply := range traffic.Sent[kind] {
+			d := harness.Directive{At: reply.After, Verb: "crash", For: sim.Second}
+			for _, link := range g.links {
+				if link.From == reply.From && g.serves[link.To] && slices.Contains(targets, link.To) {
+					d.At, d.Nodes = min(d.At, reply.After.Add(-g.longestTrip(link.To, link.From))), append(d.Nodes, link.To)
+				}
+			}
+			if len(d.Nodes) > 0 && g.allows(d) {
+				faults = append(faults, d)
+			}
+		}
+		if len(faults) > 0 {
+			kinds = append(kinds, faults)
+		}
+	}
+	return kinds
+}
+
+// failedChangePlan returns a plan in which a create, an update or a delete fails behind the service, or nil. That shows
+// a handler that drops the error and acknowledges the change. Every second seed takes the next kind of request, and once
+// each has had a few turns, every eighth. Later turns also strike earlier, at the other statements of the handler.
+func (g *Generator) failedChangePlan(n uint64, seed sim.Seed) *scenario.Plan {
+	const earlyPeriod, latePeriod, earlyTurns, longestLead = 2, 8, 3, 16 * sim.Millisecond
+	kinds := uint64(len(g.changeCrashes))
+	turn, offset := n/earlyPeriod, n%earlyPeriod
+	if early := earlyTurns * kinds; turn >= early {
+		turn, offset = early+(n-early*earlyPeriod)/latePeriod, (n-early*earlyPeriod)%latePeriod
+	}
+	if kinds == 0 || offset != 0 {
+		return nil
+	}
+	rng := seed.Stream("change")
+	d := g.pickFault(&rng, g.changeCrashes[turn%kinds])
+	if turn >= kinds {
+		d.At = max(g.ready, d.At.Add(-rng.Between(0, longestLead>>rng.Below(3))))
+	}
+	if !g.allows(d) {
+		return nil
+	}
+	return g.planWith(d)
 }

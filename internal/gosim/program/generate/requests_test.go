@@ -1,9 +1,11 @@
 package generate
 
 import (
+	"fmt"
 	"testing"
 
 	"gyre/harness"
+	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/requests/hurl"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/testkit/check"
@@ -86,4 +88,33 @@ func TestShrinkingKeepsAFaultAtItsPlaceInAnEarlierRound(t *testing.T) {
 	}
 	ShrinkOnce(&search, false, func() sim.Time { return 0 })
 	check.Equal(t, "the time of the crash", search.Best.Steps[0].At.String(), "3s13ms")
+}
+
+func TestEachKindOfChangeFailsBehindTheService(t *testing.T) {
+	events := &scenario.Activity{}
+	for i, m := range []scenario.MessageKind{
+		{From: "n1", To: "n2"}, {From: "n2", To: "n1", IsReply: true}, {From: "c", To: "n1"},
+		{From: "n1", To: "c", IsReply: true, Request: "POST"}, {From: "n1", To: "c", IsReply: true, Request: "GET"},
+		{From: "n1", To: "c", IsReply: true, Request: "DELETE"},
+	} {
+		events.Traffic.Add(m, scenario.Sent{From: m.From, To: m.To, After: sim.Time(i+1) * sim.Time(sim.Second), N: 1})
+	}
+	for rule, want := range map[string]string{
+		"":               "0: 3s997ms999us crash n2 for=1s; 2: 5s997ms999us crash n2 for=1s",
+		"faults network": "",
+	} {
+		g := &Generator{Base: withRequests(t, rule)}
+		g.Base.Groups[1].Requests.File.Entries = []*hurl.Entry{
+			{Method: "POST", Annotation: hurl.Annotation{Role: hurl.Write}}, {Method: "GET"},
+			{Method: "DELETE", Annotation: hurl.Annotation{Role: hurl.Delete}},
+		}
+		g.Learn(events, &expect.Outcome{})
+		var got []string
+		for n := range uint64(4) {
+			if p := g.failedChangePlan(n, sim.Seed(n)); p != nil {
+				got = append(got, fmt.Sprint(n, ": ", p.Steps[0].At, " ", scenario.FormatDirective(&p.Steps[0])))
+			}
+		}
+		programtest.WantList(t, rule, got, want)
+	}
 }
