@@ -134,7 +134,11 @@ func main() {
 		}
 	}
 	if err != nil {
-		log.Fatal(err)
+		log.Print(err)
+		if usage := os.Getenv("USAGE"); usage != "" {
+			println(usage)
+		}
+		os.Exit(1)
 	}
 }
 `
@@ -151,6 +155,10 @@ func TestStepsRunBeforeTheService(t *testing.T) {
 	p.gyre("run s.txt --no-explain", command.ExitViolated, "violated no write is lost")
 	scenario("DIR=notes", strings.Replace(steps, " once", "", 1)+"backoff up to 5s\n1500ms crash svc for=1s")
 	p.gyre("run s.txt --no-explain", command.ExitViolated, "mkdir notes: file exists")
+	scenario("DIR=notes", strings.Replace(steps, "svc runs", "svc once runs", 1)+"1500ms crash svc for=1s")
+	p.gyre("trace s.txt", command.ExitViolated, "exit, back in 30s")
+	scenario("DIR=none USAGE=Usage:", "")
+	p.gyre("run s.txt", command.ExitInconclusive, "remove none/starting")
 	scenario("", "expect never runtime error")
 	p.gyre("run s.txt", command.ExitInconclusive, "nil pointer dereference")
 	p.write("s.txt", "host svc every 2s runs DIR=none ./notes\nsettle 5s\nexpect set\n")

@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// An exitLine finds, in the output of an operator, the line that says why it has exited. That is seldom the last one:
+// An exitLine finds, in the output of a program, the line that says why it has exited. That is seldom the last one:
 // package flag prints its usage after an error, zap a stack trace, and controller-runtime logs its shutdown.
 type exitLine struct {
 	messages    []string // the latest lines that are no part of a stack trace or of a usage

@@ -31,7 +31,7 @@ type Host struct {
 	innerFunc      string      // the function that failed
 	outerFunc      string      // the outermost function of that goroutine
 
-	exitLine  exitLine // kept for operators only
+	exitLine  exitLine // kept for operators, and in a dry run
 	crashLoop crashLoop
 }
 
@@ -80,13 +80,14 @@ func (h *Host) exitReason(exitStatus string) *ExitReason {
 }
 
 // rememberOutput keeps the last non-blank line of output for failure reports. For an "expect succeeds" command it
-// also keeps a few lines before that.
-func (h *Host) rememberOutput(line string) {
+// also keeps a few lines before that. A service's findings are identified by that line, so only a dry run, which saves
+// none, looks for a better one.
+func (h *Host) rememberOutput(line string, isDryRun bool) {
 	const maxLines = 10
 	if strings.TrimSpace(line) == "" {
 		return
 	}
-	if h.group.Operator {
+	if h.group.Operator || isDryRun {
 		h.exitLine.observe(line)
 	}
 	if h.check != nil && h.lastLine != "" {

@@ -27,7 +27,7 @@ func (j *Judge) Printed(h *Host, at sim.Time, line string) {
 	if strings.HasPrefix(line, "panic: ") || strings.HasPrefix(line, "fatal error: ") {
 		h.fatal = line
 	}
-	h.rememberOutput(line)
+	h.rememberOutput(line, j.plan.IsDryRun)
 	h.parseStackLine(line)
 
 	// Look for test results, states, expected lines and assertions.

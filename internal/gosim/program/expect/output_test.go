@@ -107,7 +107,7 @@ func TestFailedCheckCommandQuotesItsLastLines(t *testing.T) {
 
 	h := &Host{check: check.check}
 	for _, line := range []string{"first", "second", " \t"} {
-		h.rememberOutput(line)
+		h.rememberOutput(line, false)
 	}
 	programtest.WantList(t, "a blank line is skipped", append(h.earlierLines, h.lastLine), "first; second")
 }

@@ -248,6 +248,7 @@ not exercised: DELETE /notes/:id`)
 
 func TestTallyWithoutReadWritesIsNoEvidence(t *testing.T) {
 	const load, write = "GET {{service}}", "# gyre: write a\nPUT {{service}}\nHTTP 200"
+	const draft = write + "\n# gyre: read a\n# TODO\nGET {{service}}/a\nHTTP 200"
 	for _, c := range []struct {
 		text  string
 		tally Tally
@@ -257,6 +258,10 @@ func TestTallyWithoutReadWritesIsNoEvidence(t *testing.T) {
 		{load, Tally{Claims: 1}, ""},
 		{write, Tally{Claims: 1}, "no write succeeded, so no data was checked"},
 		{write, Tally{Acknowledged: 1}, "no write was read back, so no data was checked"},
+		{draft, Tally{Acknowledged: 1, Statuses: map[string]map[string]int{"GET /a": {"500": 2, "unknown": 1}}},
+			"no write was read back, since the service has failed at each GET /a"},
+		{draft, Tally{Acknowledged: 1, Statuses: map[string]map[string]int{"GET /a": {"404": 1, "500": 2}}},
+			"no write was read back, so no data was checked"},
 		{write, Tally{Acknowledged: 1, ReadBack: 1}, "no write was read back after a fault"},
 		{write, Tally{Acknowledged: 1, ReadBack: 1, After: map[FaultKind]int{Crash: 1}}, ""},
 	} {

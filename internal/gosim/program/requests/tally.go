@@ -109,6 +109,9 @@ func (t *Tally) Lacks(files []*hurl.File, needsFault bool) (why, remedy string) 
 			fmt.Sprintf(`Add requests with "# gyre: write NAME" and "# gyre: read NAME" to %s.`, name)
 	case t.Acknowledged == 0:
 		return "no write succeeded, so no data was checked", fmt.Sprintf("Correct the writes and the login in %s.", name)
+	case t.ReadBack == 0 && t.failingRead(files) != "":
+		return "no write was read back, since the service has failed at each " + t.failingRead(files),
+			fmt.Sprintf("If the requests in %s are right, remove their TODOs, and that is a violation.", name)
 	case t.ReadBack == 0:
 		return "no write was read back, so no data was checked",
 			fmt.Sprintf(`Add or correct a request with "# gyre: read NAME" or "# gyre: list NAME complete" in %s.`, name)
@@ -120,6 +123,19 @@ func (t *Tally) Lacks(files []*hurl.File, needsFault bool) (why, remedy string) 
 		return "no write was read back after a fault", "Run more seeds, or allow more faults."
 	}
 	return "", ""
+}
+
+// failingRead returns the route of a drafted read that has got server errors and no other response, or "".
+func (t *Tally) failingRead(files []*hurl.File) string {
+	for _, f := range files {
+		for _, e := range f.Entries {
+			statuses := slices.Sorted(maps.Keys(t.Statuses[e.Route()]))
+			if e.Role == hurl.Read && e.IsDraft && len(statuses) > 0 && statuses[0][0] == '5' {
+				return e.Route()
+			}
+		}
+	}
+	return ""
 }
 
 var parameter = regexp.MustCompile(`\{[^/]*\}|<[^/]*>|[:*][^/]*`)

@@ -36,6 +36,12 @@ type Requests struct {
 	Variables string // as they are written
 }
 
+// Host returns the name of the host in the URL.
+func (r *Requests) Host() string {
+	u, _ := url.Parse(r.URL) // parseSends has checked it.
+	return u.Hostname()
+}
+
 // The words of a client-model line. To the clients of the first model, a service has recovered once it answers.
 const (
 	FirstClientModel  = "1"

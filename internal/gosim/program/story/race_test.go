@@ -137,3 +137,17 @@ func TestUpdatesWithOneRoutePointToTheirOwnLines(t *testing.T) {
 		t.Errorf("the update of y lacks its line:\n%s", text)
 	}
 }
+
+func TestReadPointsToItsOwnLineAmongRequestsWithItsRoute(t *testing.T) {
+	file, err := hurl.Parse("f", "# gyre: write a\nPUT {{service}}/a\nHTTP 200\nGET {{service}}/a\n"+
+		"# gyre: read a\nGET {{service}}/a\nHTTP 200\n")
+	check.Must(t, err)
+	s := newScript(t, "")
+	s.plan.Groups[1].Requests = &scenario.Requests{File: file}
+	call := s.log("1s", "ann", "call read a u1r1x line=6", nil)
+	s.respond("1100ms", s.request("1s", "ann", "shop", "GET /a", call), "404")
+	s.violate(s.log("2s", "ann", "return missing", nil), call)
+	if text := strings.Join(s.tell(undecided).AllLines(100), "\n"); !strings.Contains(text, "f:6") {
+		t.Errorf("the read lacks its line:\n%s", text)
+	}
+}

@@ -27,7 +27,8 @@ func (r *Run) pointToRequests() {
 			patterns[e] = regexp.MustCompile(`^` + route + `([? ]|$)`)
 		}
 	}
-	fieldOf := map[string]string{} // by the value that an update writes
+	fieldOf := map[string]string{}      // by the value that an update writes
+	pending := map[string]*hurl.Entry{} // by client, the entry whose call has not returned
 	for _, a := range r.acts {
 		sends := r.Plan.GroupOf(a.Host).Requests
 		if sends == nil {
@@ -35,10 +36,14 @@ func (r *Run) pointToRequests() {
 		}
 		if m := entryLine.FindStringSubmatch(a.text); m != nil {
 			line, _ := strconv.Atoi(m[1])
-			a.route = patterns[sends.File.At(line)]
+			pending[a.Host] = sends.File.At(line)
+			a.route = patterns[pending[a.Host]]
 			for _, assignment := range updatedValue.FindAllStringSubmatch(a.text, -1) {
 				fieldOf[assignment[2]] = assignment[1]
 			}
+		}
+		if strings.HasPrefix(a.text, "return") {
+			delete(pending, a.Host)
 		}
 		a.Stack, a.text = nil, entryLine.ReplaceAllString(a.text, "")
 		field := "" // Updates of different fields often have the same route.
@@ -46,10 +51,14 @@ func (r *Run) pointToRequests() {
 			field = fieldOf[m[2]]
 		}
 		isSource := func(e *hurl.Entry) bool {
-			return patterns[e].MatchString(a.Text) && (field == "" || e.Field == "" || e.Field == field)
+			return e != nil && patterns[e].MatchString(a.Text) && (field == "" || e.Field == "" || e.Field == field)
 		}
+		source := pending[a.Host]
 		if i := slices.IndexFunc(sends.File.Entries, isSource); i >= 0 {
-			a.Stack = []flow.Frame{{File: r.Plan.Path(sends.File.Name), Line: sends.File.Entries[i].Line}}
+			if !isSource(source) {
+				source = sends.File.Entries[i]
+			}
+			a.Stack = []flow.Frame{{File: r.Plan.Path(sends.File.Name), Line: source.Line}}
 		}
 	}
 }

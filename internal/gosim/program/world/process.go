@@ -581,7 +581,10 @@ func (p *process) restartDelay() sim.Duration {
 	if p.restartPeriod <= 0 {
 		return -1
 	}
-	return max(0, p.began.Add(p.restartPeriod).Sub(p.world.Now()))
+	if delay := p.began.Add(p.restartPeriod).Sub(p.world.Now()); delay > 0 {
+		return max(delay, p.world.crashLoopBackoff(p))
+	}
+	return 0
 }
 
 // kill ends the process with SIGKILL and releases its resources. It does nothing if p is nil or has already ended.

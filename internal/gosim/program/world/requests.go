@@ -77,10 +77,27 @@ func (w *world) ReadBack() error {
 			begin = max(begin, g.At)
 		}
 	}
-	if err := w.advanceWhile(begin.Add(w.plan.Patience()), isBusy); err != nil {
+	w.readBackBegan, w.isReadingBack = begin, true
+	err := w.advanceWhile(begin.Add(w.plan.Patience()), isBusy)
+	w.isReadingBack = false
+	if err != nil {
 		return err
 	}
 	return w.judge.CompareRefusals(func(p *scenario.Plan) (*expect.Outcome, error) { return runOnce(w.ctx, p, nil, nil) })
+}
+
+// crashLoopBackoff returns how long to wait at least before restarting p, which has ended within its period. While
+// clients wait to read back, the supervisor backs off from their service if that fails, as Docker and Kubernetes do. One
+// that cannot start any more thus costs some 70 starts instead of 600, and one that can is late by at most an eighth.
+// Other servers keep their period, since the run does not wait for them, and would find them down at its end.
+func (w *world) crashLoopBackoff(p *process) sim.Duration {
+	const longest = 30 * sim.Second
+	isItsClient := func(g scenario.Group) bool { return g.Requests != nil && g.Requests.Host() == p.host.name }
+	if !w.isReadingBack || p.exit != expect.ExitError || w.plan.ClientModel == scenario.FirstClientModel ||
+		!slices.ContainsFunc(w.plan.Groups, isItsClient) {
+		return 0
+	}
+	return min(w.Now().Sub(w.readBackBegan)/8, longest)
 }
 
 // advanceWhile lets time pass in short steps until a condition is false, at most until limit. A program may run ahead

@@ -38,6 +38,9 @@ type world struct {
 	losses       losses
 	traffic      trafficLog // only of a baseline run
 
+	isReadingBack bool // clients that send requests wait for the service, since readBackBegan
+	readBackBegan sim.Time
+
 	ctx        context.Context // cancels the run
 	outputSize int             // bytes that the programs have printed
 
