@@ -271,8 +271,8 @@ func (s *serviceProject) addRedis() {
 	s.add("")
 }
 
-// addSQLite gives a file to a service whose setting for SQLite has no value. It would otherwise keep its data in memory,
-// or not start.
+// addSQLite gives a file to a service whose setting for SQLite has no value. It would otherwise keep its data in
+// memory, or not start.
 func (s *serviceProject) addSQLite() {
 	if !s.command.importsAny(regexp.MustCompile(`sqlite`)) || s.command.importsAny(postgresDriver) {
 		return

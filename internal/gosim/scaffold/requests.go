@@ -239,9 +239,9 @@ func parameterOf(path string) string {
 	return plainKey(name)
 }
 
-// addUpdates drafts the updates of the object that a write creates, and returns the section with which its read captures
-// their fields. A request that replaces the object can update only one field, since it resets the others. One that
-// changes a part gets two entries, whose race shows an update that overwrites another.
+// addUpdates drafts the updates of the object that a write creates, and returns the section with which its read
+// captures their fields. A request that replaces the object can update only one field, since it resets the others. One
+// that changes a part gets two entries, whose race shows an update that overwrites another.
 func (d *draft) addUpdates(write, read route, id string, written body) (captures string) {
 	var update route
 	for _, method := range []string{"POST", "PUT", "PATCH"} { // The last is preferred.

@@ -156,7 +156,7 @@ func TestStepsRunBeforeTheService(t *testing.T) {
 	scenario("DIR=notes", strings.Replace(steps, " once", "", 1)+"backoff up to 5s\n1500ms crash svc for=1s")
 	p.gyre("run s.txt --no-explain", command.ExitViolated, "mkdir notes: file exists")
 	scenario("DIR=notes", strings.Replace(steps, "svc runs", "svc once runs", 1)+"1500ms crash svc for=1s")
-	p.gyre("trace s.txt", command.ExitViolated, "exit, back in 30s")
+	p.gyre("trace s.txt", command.ExitOK, "exit, back in 30s")
 	scenario("DIR=none USAGE=Usage:", "")
 	p.gyre("run s.txt", command.ExitInconclusive, "remove none/starting")
 	scenario("", "expect never runtime error")

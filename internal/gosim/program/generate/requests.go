@@ -84,8 +84,8 @@ func (g *Generator) lostWritePlan(n uint64, seed sim.Seed) *scenario.Plan {
 	return nil
 }
 
-// crashesBehindChanges returns, for each kind of request that changes something, the faults that crash the servers behind
-// the service, such as its database, just before the service gets their last reply for one such request.
+// crashesBehindChanges returns, for each kind of request that changes something, the faults that crash the servers
+// behind the service, such as its database, just before the service gets their last reply for one such request.
 func (g *Generator) crashesBehindChanges(traffic *scenario.Traffic) (kinds [][]harness.Directive) {
 	targets := g.faultTargets()
 	for _, kind := range traffic.Kinds {
@@ -114,8 +114,8 @@ func (g *Generator) crashesBehindChanges(traffic *scenario.Traffic) (kinds [][]h
 }
 
 // failedChangePlan returns a plan in which a create, an update or a delete fails behind the service, or nil. That shows
-// a handler that drops the error and acknowledges the change. Every second seed takes the next kind of request, and once
-// each has had a few turns, every eighth. Later turns also strike earlier, at the other statements of the handler.
+// a handler that drops the error and acknowledges the change. Every second seed takes the next kind of request, and
+// once each has had a few turns, every eighth. Later turns also strike earlier, at the other statements of the handler.
 func (g *Generator) failedChangePlan(n uint64, seed sim.Seed) *scenario.Plan {
 	const earlyPeriod, latePeriod, earlyTurns, longestLead = 2, 8, 3, 16 * sim.Millisecond
 	kinds := uint64(len(g.changeCrashes))

@@ -87,9 +87,9 @@ func (w *world) ReadBack() error {
 }
 
 // crashLoopBackoff returns how long to wait at least before restarting p, which has ended within its period. While
-// clients wait to read back, the supervisor backs off from their service if that fails, as Docker and Kubernetes do. One
-// that cannot start any more thus costs some 70 starts instead of 600, and one that can is late by at most an eighth.
-// Other servers keep their period, since the run does not wait for them, and would find them down at its end.
+// clients wait to read back, the supervisor backs off from their service if that fails, as Docker and Kubernetes do.
+// One that cannot start any more thus costs some 70 starts instead of 600, and one that can is late by at most an
+// eighth. Other servers keep their period, since the run does not wait for them, and would find them down at its end.
 func (w *world) crashLoopBackoff(p *process) sim.Duration {
 	const longest = 30 * sim.Second
 	isItsClient := func(g scenario.Group) bool { return g.Requests != nil && g.Requests.Host() == p.host.name }

@@ -14,7 +14,7 @@ import (
 // while an earlier request for it may still arrive, if that could rightly undo the change: a late write would reset its
 // fields, and a late update could create it again, or reach another object that has got its ID.
 
-// updatesAtOnce reports whether the updates of this round race with each other.
+// updatesAtOnce reports whether the updates of this round race with each other, as they do in half of the rounds.
 func (c *client) updatesAtOnce() bool { return !c.DryRun && !c.isRecovering && (c.rounds-1)%4 < 2 }
 
 // deletes reports whether this round runs its deletes. Half of the objects stay, to show that writes are kept.

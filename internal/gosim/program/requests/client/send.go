@@ -170,6 +170,7 @@ func (c *client) learn(r *reply) {
 
 var loginPage = regexp.MustCompile(`(?i)(log|sign)[-_]?in`)
 
+// asksForLogin reports whether a reply says that the session has ended: it is a 401, a 403 or a redirect to the login.
 func (c *client) asksForLogin(r *reply) bool {
 	if r.status()/100 != 3 {
 		return r.status() == http.StatusUnauthorized || r.status() == http.StatusForbidden

@@ -54,7 +54,7 @@ const (
 	Client   = "client"
 	Unique   = "unique"
 	Claimant = "claimant"
-	Value    = "value" // only in an update, so a capture may have this name too
+	Value    = "value" // begins with the unique value; only in an update, so a capture may have this name too
 )
 
 func isOfGyre(name string) bool {
