@@ -50,7 +50,8 @@ func kindsOf(r *Result) map[string]string {
 	for _, f := range r.Details {
 		text := string(f.State)
 		if f.Failure != nil {
-			text += fmt.Sprint(" ", f.Failure.Cause().Kind, " ", 1+strings.Count(f.Failure.Input.Calls, "\n"))
+			calls := f.Failure.Input.Calls
+			text += fmt.Sprint(" ", f.Failure.Cause().Kind, " ", 1+strings.Count(calls, "\n")-strings.Count(calls, "new "))
 		}
 		kinds[strings.TrimPrefix(f.Tests[0].Name, "Concurrent")] += text
 	}
@@ -59,10 +60,9 @@ func kindsOf(r *Result) map[string]string {
 
 func TestGeneratedCallsAreShrunkSavedAndReplayed(t *testing.T) {
 	enterCopy(t, "desk.go", "desk_test.go")
-	r := searchCalls(t, Config{Count: 100, Skip: "GoodTray|Empty"})
+	r := searchCalls(t, Config{Count: 100, Skip: "GoodTray|Empty|Atomic"})
 	check.Equal(t, "findings", kindsOf(r), map[string]string{
 		"Drawers": "new wrong results 2", "Lamp": "new panic 3", "Bell": "new deadlock 2", "Fan": "new goroutine leak 2",
-		"AtomicClock": "new wrong results 3",
 	})
 	// The plain tests must compile beside the constructors, and must not turn those into helpers.
 	for i, f := range r.Details {
@@ -95,9 +95,15 @@ func TestGeneratedCallsAreShrunkSavedAndReplayed(t *testing.T) {
 		map[string]string{"Drawers": "fixed", "Bell": "still failing deadlock 2", "Fan": "stale"})
 }
 
+func TestAtomicTypeMustBeLinearizable(t *testing.T) {
+	enterCopy(t, "desk.go", "desk_test.go")
+	r := searchCalls(t, Config{Count: 3000, Run: "AtomicClock", FailFast: true}) // About one seed in 500 shows it.
+	check.Equal(t, "findings", kindsOf(r), map[string]string{"AtomicClock": "new wrong results 3"})
+}
+
 func TestMisuseIsNoFailureAndNoVerdict(t *testing.T) {
 	enterCopy(t, "desk.go", "desk_test.go")
-	r := searchCalls(t, Config{Count: 40, Run: "GoodTray"})
+	r := searchCalls(t, Config{Count: 100, Run: "GoodTray"})
 	check.Equal(t, "outcome", r.Outcome(), cli.Holds)
 	n := r.Passed[0].Workload
 	check.Equal(t, "checked, compared, discarded", []bool{n.Checked > 0, n.Compared > 0, n.Discarded > 0},
@@ -119,12 +125,74 @@ func TestGeneratedCallsAreNotBlamedForTheTimeOfDay(t *testing.T) {
 	check.Equal(t, "results were compared", len(r.Passed) == 1 && r.Passed[0].Workload.Compared > 0, true)
 }
 
-func TestRaceOfGeneratedCallsIsOneFindingWhateverTheMethods(t *testing.T) {
+// summariesOf lists the state and the message of each finding.
+func summariesOf(r *Result) (summaries []string) {
+	for _, f := range r.Details {
+		summaries = append(summaries, fmt.Sprint(f.State, " ", regexp.MustCompile(`^\S+:\d+: | between .*`).
+			ReplaceAllString(f.Summary, "")))
+	}
+	return slices.Sorted(slices.Values(summaries))
+}
+
+func TestRacesOnOneFieldAreOneFindingUnlessAnEarlierFileNamesTheirLines(t *testing.T) {
 	needRaceDetector(t)
 	enterCopy(t, "oven.go", "oven_test.go")
-	r := searchCalls(t, Config{Count: 20, Run: "Meter", Build: []string{"-race"}})
-	// One is between two writes, and the other between a write and the read.
-	check.Equal(t, "findings", kindsOf(r), map[string]string{"Meter": "new data race 2new data race 2"})
+	config := Config{Count: 8, Run: "Meter", Build: []string{"-race"}}
+	check.Equal(t, "findings", summariesOf(searchCalls(t, config)), []string{"new data race on Meter.reading"})
+
+	// Revision 888f42a3 has accepted the race of Reset with a read. That covers none between two calls of Reset.
+	check.Must(t, os.RemoveAll("testdata"))
+	check.Must(t, os.CopyFS("testdata/gyre/ConcurrentMeter", os.DirFS(filepath.Join(typesDir, "released"))))
+	check.Equal(t, "findings beside the file", summariesOf(searchCalls(t, config)),
+		[]string{"known data race on Meter.reading", "new data race on Meter.reading"})
+}
+
+var typesDir, _ = filepath.Abs("testdata/types")
+
+func TestTypesGetRealInstances(t *testing.T) {
+	longtest.AtNight(t, "it investigates seven findings")
+	needRaceDetector(t)
+	enterCopy(t, "instances/instances.go", "instances/instances_test.go")
+	r := searchCalls(t, Config{Count: 16, Types: true, Build: []string{"-race"}})
+	var want []string
+	for _, field := range strings.Fields(
+		"Board.notes Dial.calls Pump.strokes Rack.looks Tally.marks Valve.limit largeShed.tools") {
+		want = append(want, "new data race on "+field)
+	}
+	check.Equal(t, "findings", summariesOf(r), want)
+	check.Must(t, os.Remove("instances_test.go"))
+	for i, f := range r.Details {
+		text := f.Failure.Described().Input.GoTest
+		check.Must(t, os.WriteFile(fmt.Sprint("pasted", i, "_test.go"), []byte(text), 0o666))
+	}
+	if out, err := exec.Command("go", "test", "-vet=off", "-run", "^$").CombinedOutput(); err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+}
+
+func TestLostWakeUpIsToldFromCallsThatAreRightToBlock(t *testing.T) {
+	longtest.AtNight(t, "it searches eleven types")
+	enterCopy(t, "waiters/waiters.go")
+	r := searchCalls(t, Config{Count: 150, Types: true})
+	var got []string
+	for _, f := range r.Details {
+		got = append(got, fmt.Sprint(f.Tests[0].Name, " ", f.Failure.Cause().Class, " ", f.Fails))
+	}
+	check.Equal(t, "findings", slices.Sorted(slices.Values(got)), []string{
+		"ConcurrentCounter waiter not woken false", "ConcurrentLockers lost wake-up true", "ConcurrentMailbox  true",
+		"ConcurrentSeats lost wake-up true",
+	})
+	check.Equal(t, "the tests with warnings", r.Warned(), 1)
+	for _, test := range r.Passed {
+		check.Equal(t, test.Name+" has had many programs", test.Workload.Checked > 100, true)
+	}
+}
+
+func TestWrittenConstructorSuppliesArguments(t *testing.T) {
+	enterCopy(t, "oven.go", "oven_test.go")
+	r := searchCalls(t, Config{Count: 100, Run: "Safe", FailFast: true})
+	check.Equal(t, "findings", kindsOf(r), map[string]string{"Safe": "new panic 2"})
+	check.Equal(t, "the calls", r.Details[0].Failure.Input.Calls, "A c.Open(v1)\nB c.Open(v1)")
 }
 
 func TestTypesNeedNoTestAndReachNoFile(t *testing.T) {
@@ -206,8 +274,11 @@ func TestGeneratedRunIsTheSameInAnyProcess(t *testing.T) {
 				shared = append(shared, seed)
 			}
 		}
+		check.Equal(t, "some fail", len(alone) > 1, true)
+		if test.Input.Calls == "" { // A search hears of each symptom once.
+			alone = alone[:1]
+		}
 		check.Equal(t, "the seeds with which "+test.Name+" fails", shared, alone)
-		check.Equal(t, "some do", len(alone) > 0, true)
 	}
 }
 

@@ -174,6 +174,27 @@ func (s *subject) stateOrMain(t runner.Test) *search.State {
 // Tests returns the number of tests that were run, whatever their result.
 func (r *Result) Tests() int { return r.Failed + r.Tolerated + len(r.Passed) }
 
+// Warned returns the number of the tolerated tests that have a warning.
+func (r *Result) Warned() (n int) {
+	type test struct {
+		pkg  *build.Package
+		name string
+	}
+	warns, fails := map[test]bool{}, map[test]bool{}
+	for _, d := range r.Details {
+		for i, state := range d.States {
+			t := test{d.Tests[i].Package, d.Tests[i].Name}
+			warns[t], fails[t] = warns[t] || state.IsWarning(), fails[t] || state.Fails
+		}
+	}
+	for t, hasWarning := range warns {
+		if hasWarning && !fails[t] {
+			n++
+		}
+	}
+	return n
+}
+
 // LacksRaceDetector reports whether tests have passed in which data races would have gone unnoticed.
 func (r *Result) LacksRaceDetector() bool {
 	return r.countPassed(func(t runner.Test) bool { return !t.Package.DetectsRaces() && !t.Deterministic }) > 0

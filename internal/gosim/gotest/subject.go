@@ -372,12 +372,15 @@ func (s *subject) explainCase(ctx context.Context, c *testCase) {
 	investigate.RecordTraces(w, f.Test, f)
 	// A hinted failure was found by preempting or delaying the test where another one fails. One such place can break
 	// dozens of tests, whose rates would cost more than the search.
-	if !f.Hinted {
+	if !f.Hinted && !isPlainRace(f) {
 		sampleEnd := time.Now().Add(max(time.Until(c.time.ShrinkEnd), minSampleTime))
 		isOver := s.investigationEnds(ctx, f.Package, search.Explaining, sampleEnd)
 		f.Sampled, f.Failing = investigate.FailureRate(w, f.Test, func() bool { return isOver() || w.OutOfTime() })
 	}
 }
+
+// isPlainRace reports whether a failure is a data race in a generated input. Its accesses and that input say it all.
+func isPlainRace(f *investigate.Failure) bool { return f.IsGenerated() && len(f.RacingAccesses()) > 0 }
 
 // findDecidingOrder sets the explanation of a failure. It gets a little time even if shrinking has used up all, since a
 // report needs it more than it needs the shortest schedule, unless the schedule is still too long for that to succeed.
@@ -385,13 +388,17 @@ func (s *subject) explainCase(ctx context.Context, c *testCase) {
 func (s *subject) findDecidingOrder(ctx context.Context, w *runner.Worker, c *testCase) {
 	const minCPU, minTime = 3 * time.Second, 10 * time.Second
 	f, usedBefore := c.failure, w.CPU
-	if isPlainRace := f.IsGenerated() && len(f.RacingAccesses()) > 0; !f.Reproducible || c.explained || isPlainRace {
+	if !f.Reproducible || c.explained || isPlainRace(f) {
 		return
 	}
 	c.explained = true
+	least := minCPU
+	if f.IsGenerated() { // Its input explains much, and one type may have many findings.
+		least /= 6
+	}
 	investigationEnds := s.investigationEnds(ctx, f.Package, search.Explaining, c.time.ShrinkEnd)
 	outOfTime := func() bool {
-		hasHadMinimum := w.CPU-usedBefore > minCPU || len(f.Switches) > schedule.MaxSavedSwitches
+		hasHadMinimum := w.CPU-usedBefore > least || len(f.Switches) > schedule.MaxSavedSwitches
 		return ctx.Err() != nil || w.OutOfTime() || hasHadMinimum && investigationEnds()
 	}
 	// A changed schedule can make the test spin, so the deadline must also stop a run.

@@ -49,7 +49,7 @@ func (c *Command) Rest(w io.Writer, r *gotest.Result) {
 // printNotes prints the verdicts of the exhaustive search (--all), and warnings about tests that did not fail.
 func (c *Command) printNotes(w io.Writer, r *gotest.Result) {
 	c.printExhaustive(w, r)
-	printGenerated(w, r)
+	c.printGenerated(w, r)
 	printFallbacks(w, r)
 	printLeaks(w, r)
 	printLockInversions(w, r)
@@ -137,7 +137,7 @@ func summary(r *gotest.Result) string {
 		n    int
 		text string
 	}{
-		{r.Tolerated, "with excused findings"},
+		{r.Warned(), "with warnings"}, {r.Tolerated - r.Warned(), "with excused findings"},
 		{r.Deterministic(), "deterministic"},
 		{skipThemselves, "skipped"},
 		{len(r.Skipped) - skipThemselves, "that Gyre cannot run"},

@@ -329,6 +329,9 @@ func (f *testFlags) selectSeeds(c *gotest.Config) error {
 	c.First, c.Count = uint64(first), count
 	if count == 0 && f.duration == 0 {
 		c.Count, c.Budget = search.DefaultSeeds, search.DefaultBudget
+		if f.types { // Its bugs show early, and the investigation of several takes as long again.
+			c.Budget /= 2
+		}
 	}
 	if err == nil && f.shard != "" { // So these can be parsed.
 		first, count, _ = command.SelectSeeds(f.seed, f.seeds, "")

@@ -16,7 +16,7 @@ import (
 	"slices"
 	"strings"
 
-	"gyre/internal/gosim/gotest/generated"
+	"gyre/internal/gosim/gotest/generated/typecheck"
 	"gyre/internal/gosim/gotest/progress"
 	"gyre/internal/gosim/gotest/source"
 	"gyre/internal/gosim/gotest/workload"
@@ -63,7 +63,7 @@ type Package struct {
 	OnlyTypes  bool                          // those are made from exported types, and replace the test files
 	Omissions  []workload.Omission           // the types that then get no test
 	overlaid   map[string]string             // the text of the files that they need, by path; empty for one that must go
-	listed     generated.Listing             // this package and all others that go list has named
+	loader     *typecheck.Loader             // it knows this package and all others that go list has named
 
 	Binary       string // the test binary with the overlay; empty if it does not build
 	Err          error  // why it does not build

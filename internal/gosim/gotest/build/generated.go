@@ -11,43 +11,36 @@ import (
 	"strings"
 
 	"gyre/internal/gosim/gotest/generated"
+	"gyre/internal/gosim/gotest/generated/typecheck"
 	"gyre/internal/gosim/gotest/workload"
 )
 
-// sources returns what package generated needs to know about a package in order to check its types.
-func (p *goListEntry) sources() generated.Sources {
-	return generated.Sources{
-		Name: p.Name, Dir: p.Dir, Module: p.Module.Path, Files: slices.Concat(p.GoFiles, p.CgoFiles), Imports: p.Imports,
-		ImportMap: p.ImportMap,
+// sources returns what it takes to check the types of a package.
+func (p *goListEntry) sources() typecheck.Sources {
+	return typecheck.Sources{
+		Name: p.Name, Dir: p.Dir, Files: slices.Concat(p.GoFiles, p.CgoFiles), Imports: p.Imports, ImportMap: p.ImportMap,
+		InModule: p.Module.Main,
 	}
 }
 
 // findGenerated sets p.Generators and the files that the overlay needs for them, and returns their names. With types,
-// those are made from exported constructors and replace the test files.
+// those are made from the exported types and replace the test files.
 func (p *Package) findGenerated(types bool) (names []string, err error) {
-	source := &generated.Package{Name: p.Name, Path: p.Path}
-	source.TestFiles, _ = parseFiles(p.TestFiles) // The compiler reports the errors.
-	tests, err := source.Written()
-	if len(tests) == 0 && !types {
-		return nil, err
-	}
-	// Few packages have such tests, so only now is the rest worth reading.
-	source.Files, _ = parseFiles(p.goFiles)
-	p.overlaid = map[string]string{}
+	find := map[bool]func(*typecheck.Loader, string, []string) (generated.Tests, error){
+		false: generated.Written, true: generated.OfTypes,
+	}[types]
+	tests, err := find(p.loader, p.Path, p.TestFiles)
+	p.Generators, p.Omissions, p.overlaid = map[string]workload.Generator{}, tests.Omissions, map[string]string{}
 	if types {
-		tests, p.Omissions = source.Guessed()
 		for _, file := range p.TestFiles {
 			p.overlaid[file] = ""
 		}
-		p.TestFiles, p.OnlyTypes, p.Rapid, p.Ginkgo, err = nil, true, false, false, nil
-	} else {
-		tests, err = source.Written()
+		p.TestFiles, p.OnlyTypes, p.Rapid, p.Ginkgo = nil, true, false, false
 	}
-	for name, text := range source.TestFilesFor(tests) {
+	for name, text := range tests.Files {
 		p.overlaid[filepath.Join(p.Dir, name)] = text
 	}
-	p.Generators = map[string]workload.Generator{}
-	for _, t := range tests {
+	for _, t := range tests.List {
 		names, p.Generators[t.Name] = append(names, t.Name), t
 	}
 	return names, err

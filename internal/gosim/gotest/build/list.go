@@ -13,7 +13,7 @@ import (
 	"slices"
 	"strings"
 
-	"gyre/internal/gosim/gotest/generated"
+	"gyre/internal/gosim/gotest/generated/typecheck"
 	"gyre/internal/gosim/gotest/source"
 )
 
@@ -35,7 +35,7 @@ func listPackages(ctx context.Context, c *Config) ([]*Package, error) {
 	patternIndex := map[*Package]int{} // the first of c.Patterns that matches the package
 	// synctest has testing/synctest and the packages that import it. All results share it while it is being filled.
 	synctest := map[string]bool{"testing/synctest": true}
-	frameworks, listed := newFrameworkIndex(), generated.Listing{}
+	frameworks, loader := newFrameworkIndex(), typecheck.NewLoader()
 	for d := json.NewDecoder(bytes.NewReader(out)); ; {
 		var p goListEntry
 		if err := d.Decode(&p); errors.Is(err, io.EOF) {
@@ -47,7 +47,7 @@ func listPackages(ctx context.Context, c *Config) ([]*Package, error) {
 		if p.ForTest != "" { // a variant of a package that go list adds for tests
 			continue
 		}
-		listed[p.ImportPath] = p.sources()
+		loader.Listed[p.ImportPath] = p.sources()
 		if slices.Contains(p.Imports, "testing/synctest") {
 			synctest[p.ImportPath] = true
 		}
@@ -55,7 +55,7 @@ func listPackages(ctx context.Context, c *Config) ([]*Package, error) {
 			continue
 		}
 		pkg := p.toPackage(c, workDir)
-		pkg.synctest, pkg.frameworks, pkg.listed, pkg.native.interrupted = synctest, frameworks, listed, ctx.Done()
+		pkg.synctest, pkg.frameworks, pkg.loader, pkg.native.interrupted = synctest, frameworks, loader, ctx.Done()
 		patternIndex[pkg] = slices.Index(c.Patterns, p.Match[0])
 		packages = append(packages, pkg)
 	}

@@ -1,128 +1,190 @@
-// Package generated finds the types whose methods gyre test calls by itself, and writes the files that turn them into
-// tests. Those files exist only in the overlay of a build. Package calls does the rest, inside the test binary.
+// Package generated tests types without tests. It finds the types whose methods gyre test calls by itself, writes the
+// files that turn them into tests, and decides which of their failures count. Those files exist only in the overlay of
+// a build. The packages below this one do the rest:
 //
-// Like go test, this package reads only syntax.
+//	typecheck  gives the types of the source
+//	locks      says which fields are guarded, and which methods only configure an instance
+//	values     writes the code that makes instances and arguments
+//	calls      generates and runs programs of calls, inside the test binary
 package generated
 
 import (
 	"embed"
 	"fmt"
 	"go/ast"
+	"go/types"
 	"io/fs"
-	"maps"
+	"os"
 	"path"
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"gyre/internal/finding"
+	"gyre/internal/gosim/gotest/generated/locks"
+	"gyre/internal/gosim/gotest/generated/typecheck"
+	"gyre/internal/gosim/gotest/generated/values"
+	"gyre/internal/gosim/gotest/workload"
 )
 
-// Prefix begins the name of a function that returns an instance to test, and that of each generated test.
-const Prefix = "Concurrent"
+// prefix begins the name of a function that returns an instance to test, and that of each generated test.
+const prefix = "Concurrent"
 
-// A Test is a type with the ways to construct it. The fields are those of calls.Test.
+// A Test is a type with the ways to construct it. It implements workload.Generator.
 type Test struct {
-	Name         string
-	Constructors []string // expressions of Go
-	Options      []string
-	Skip         map[string]string
-	SetupOnly    []string
-	Serial       []string
-	Weak         []string
-	Atomic       bool
-	Source       string
-	Imports      []string
+	Name string
 
-	external bool // its constructor is in the package whose name ends in _test
-	guessed  bool // nobody has written a constructor for it
+	// These are the fields of calls.Test.
+	constructors, makers, examples []*values.Function
+	implementations                []string
+	skip                           map[string]string
+	setupOnly, serial, weak        []string
+	atomic                         bool
+	source                         string
+	imports                        []string
+
+	guessed bool // nobody has written a constructor for it
+	locks   *locks.Analysis
+	methods map[string][]*types.Func // what a call of each method may run
+	saved   []finding.Cause          // those of the saved schedules of its package
 
 	history
 }
 
-// A Listing has the sources of packages, by their import paths.
-type Listing map[string]Sources
-
-// Sources is what go list says about a package.
-type Sources struct {
-	Name, Dir, Module string
-	Files, Imports    []string
-	ImportMap         map[string]string
+// Tests are the generated tests of a package.
+type Tests struct {
+	List      []*Test
+	Files     map[string]string   // the text of the files that the package needs for them, by name
+	Omissions []workload.Omission // the exported types that OfTypes has left out
 }
 
-// A Package is the source of a package, parsed with its comments.
-type Package struct {
-	Name, Path       string
-	Files, TestFiles []*ast.File
+// A pkg is a package with its tests.
+type pkg struct {
+	loader           *typecheck.Loader
+	files            []*ast.File
+	tested, external *typecheck.Package // the former has the internal tests
+	locks            *locks.Analysis
+	saved            []finding.Cause
 }
 
-// callsPath is the package of the standard library that gets the files of package calls. It cannot be a new one,
-// because go vet needs its directory to exist.
-const callsPath = "testing/iotest"
+func load(l *typecheck.Loader, importPath string, testFiles []*ast.File) *pkg {
+	p := &pkg{loader: l, files: l.SyntaxOf(importPath), saved: savedCauses(l.Listed[importPath].Dir)}
+	internal, external := slices.Clone(p.files), []*ast.File(nil)
+	for _, f := range testFiles {
+		if f.Name.Name == l.Listed[importPath].Name {
+			internal = append(internal, f)
+		} else {
+			external = append(external, f)
+		}
+	}
+	p.tested = l.Check(importPath, internal, nil, nil)
+	p.external = l.Check(importPath+"_test", external, p.tested, nil)
+	p.locks = locks.Analyze(l, l.Module(p.tested))
+	return p
+}
+
+func parseAll(l *typecheck.Loader, paths []string) (files []*ast.File) {
+	for _, path := range paths {
+		files = append(files, l.Parse(path, nil))
+	}
+	return files
+}
+
+// savedCauses returns the causes in the saved schedules of the generated tests of the package in dir.
+func savedCauses(dir string) (causes []finding.Cause) {
+	root := filepath.Join(dir, "testdata", "gyre")
+	tests, _ := fs.Glob(os.DirFS(root), prefix+"*") // The campaign reports what cannot be read.
+	for _, test := range tests {
+		paths, _ := finding.Files(filepath.Join(root, test), "")
+		for _, path := range paths {
+			if saved, err := finding.Read(path); err == nil {
+				causes = append(causes, saved.Cause)
+			}
+		}
+	}
+	return causes
+}
+
+// newTest returns a test of the methods of typ, which may run those of some implementations if it is an interface.
+func (p *pkg) newTest(name string, typ types.Type, implementations []*types.Named) (*Test, error) {
+	t := &Test{Name: name, skip: map[string]string{}, locks: p.locks, saved: p.saved, methods: map[string][]*types.Func{}}
+	for _, method := range typecheck.Methods(typ) {
+		name := method.Name()
+		t.methods[name] = []*types.Func{method}
+		if types.IsInterface(typ) {
+			t.methods[name] = nil
+			for _, concrete := range implementations {
+				object, _, _ := types.LookupFieldOrMethod(concrete, true, nil, name)
+				if fn, ok := object.(*types.Func); ok {
+					t.methods[name] = append(t.methods[name], fn)
+				}
+			}
+		}
+		if p.locks.Configures(t.methods[name]...) {
+			t.setupOnly = append(t.setupOnly, name)
+		}
+		for _, fn := range t.methods[name] {
+			if err := t.readMethodDoc(name, p.loader.Doc(fn)); err != nil {
+				return nil, fmt.Errorf("%s: %w", p.loader.Positions.Position(fn.Pos()), err)
+			}
+		}
+	}
+	for _, handle := range values.Handles(typ) {
+		for _, method := range typecheck.Methods(handle) {
+			if p.locks.Configures(method) {
+				t.setupOnly = append(t.setupOnly, handle.Obj().Name()+"."+method.Name())
+			}
+		}
+	}
+	return t, nil
+}
+
+// fileFor returns the text of the file that adds some tests to the package target.
+func fileFor(w *values.Writer, target *typecheck.Package, tests []*Test) string {
+	file := w.NewFile()
+	var b strings.Builder
+	for _, t := range tests {
+		fmt.Fprintf(&b, `gyrecalls.Add(gyretesting.GyreCalls(), gyrecalls.Test{
+Name: %q, Package: %q, Path: %q,
+Constructors: %s,
+Makers: %s,
+Examples: %s,
+Implementations: %#v, Skip: %#v,
+SetupOnly: %#v, Serial: %#v, Weak: %#v, Atomic: %t, Source: %q, Imports: %#v,
+})
+`, t.Name, target.Name(), target.Path(), file.Literal(t.constructors), file.Literal(t.makers), file.Literal(t.examples),
+			t.implementations, t.skip, t.setupOnly, t.serial, t.weak, t.atomic, t.source, t.imports)
+	}
+	return file.Text(b.String())
+}
 
 //go:embed calls/*.go
 var callsFiles embed.FS
 
+// runtimeHooks is a further file of package calls, which only Gyre's runtime can link.
+const runtimeHooks = `package calls
+
+import _ "unsafe"
+
+//go:linkname gyreChargeTime runtime.gyreChargeTime
+func gyreChargeTime(ns int64)
+
+func init() { advanceClock = gyreChargeTime }
+`
+
 // Library returns the files of package calls, by their paths below goroot.
 func Library(goroot string) map[string]string {
 	files := map[string]string{}
+	add := func(name, text string) {
+		files[filepath.Join(goroot, "src", values.CallsPath, "gyre_"+name)] =
+			strings.Replace(text, "package calls\n", "package "+path.Base(values.CallsPath)+"\n", 1)
+	}
+	add("hooks.go", runtimeHooks)
 	names, _ := fs.Glob(callsFiles, "calls/*.go") // The pattern is valid, and the files are embedded.
 	for _, name := range names {
-		text, _ := callsFiles.ReadFile(name)
-		if !strings.HasSuffix(name, "_test.go") {
-			files[filepath.Join(goroot, "src", callsPath, "gyre_"+path.Base(name))] =
-				strings.Replace(string(text), "package calls\n", "package "+path.Base(callsPath)+"\n", 1)
+		if text, _ := callsFiles.ReadFile(name); !strings.HasSuffix(name, "_test.go") {
+			add(path.Base(name), string(text))
 		}
 	}
 	return files
-}
-
-// TestFilesFor returns the files that add tests to p, by their names. They are valid in every version of the language.
-func (p *Package) TestFilesFor(tests []*Test) map[string]string {
-	files := map[string]string{}
-	for _, t := range tests {
-		name, packageName, importPath := "gyre_generated_test.go", p.Name, p.Path
-		if t.external {
-			name, packageName, importPath = "gyre_generated_external_test.go", p.Name+"_test", p.Path+"_test"
-		}
-		if files[name] == "" {
-			files[name] = fmt.Sprintf("package %s\n\nimport gyretesting \"testing\"\nimport gyrecalls %q\n",
-				packageName, callsPath)
-		}
-		qualifier := ""
-		if t.external && len(t.Options) > 0 {
-			qualifier = "gyretested."
-			if importLine := fmt.Sprintf("import gyretested %q\n", p.Path); !strings.Contains(files[name], importLine) {
-				files[name] = strings.Replace(files[name], "import ", importLine+"import ", 1)
-			}
-		}
-		var skip []string
-		for _, method := range slices.Sorted(maps.Keys(t.Skip)) {
-			skip = append(skip, fmt.Sprintf("%q: %q", method, t.Skip[method]))
-		}
-		files[name] += fmt.Sprintf(`
-func init() {
-	gyrecalls.Add(gyretesting.GyreCalls(), gyrecalls.Test{
-		Name: %q, Package: %q, Path: %q,
-		Constructors: %s,
-		Options: %s,
-		Skip: map[string]string{%s},
-		SetupOnly: %#v, Serial: %#v, Weak: %#v, Atomic: %t, Source: %q, Imports: %#v,
-	})
-}
-`, t.Name, packageName, importPath, p.functions("", t.Constructors), p.functions(qualifier, t.Options),
-			strings.Join(skip, ", "), t.SetupOnly, t.Serial, t.Weak, t.Atomic, t.Source, t.Imports)
-	}
-	return files
-}
-
-// functions returns a literal of type []calls.Function. A qualifier, if any, is the name under which p is imported.
-func (p *Package) functions(qualifier string, names []string) string {
-	var elements []string
-	for _, name := range names {
-		shown := name
-		if qualifier != "" {
-			shown = p.Name + "." + name
-		}
-		elements = append(elements, fmt.Sprintf("{Name: %q, Value: %s%s}", shown, qualifier, name))
-	}
-	return "[]gyrecalls.Function{" + strings.Join(elements, ", ") + "}"
 }

@@ -2,303 +2,277 @@ package generated
 
 import (
 	"cmp"
+	"fmt"
 	"go/ast"
 	"go/types"
-	"maps"
 	"slices"
 	"strings"
 
+	"gyre/internal/gosim/gotest/generated/locks"
+	"gyre/internal/gosim/gotest/generated/typecheck"
+	"gyre/internal/gosim/gotest/generated/values"
 	"gyre/internal/gosim/gotest/workload"
 )
 
-// A declaration is a type of the package.
-type declaration struct {
-	*ast.TypeSpec
-	doc *ast.CommentGroup
-}
-
-// A guesser decides which types of a package are meant for concurrent use.
+// A guesser decides which types of a package are meant for concurrent use, and how to construct them.
 type guesser struct {
-	*Package
-	types map[string]declaration
+	*pkg
+	*values.Writer
+	types     []*types.Named
+	functions []*types.Func // the exported ones that have a result
 }
 
-// Guessed returns a test for each exported type that is meant for concurrent use and has an exported constructor, and
-// the other exported types that have methods.
-func (p *Package) Guessed() (tests []*Test, leftOut []workload.Omission) {
-	g := guesser{p, map[string]declaration{}}
-	for _, f := range p.Files {
-		for _, d := range f.Decls {
-			g.addTypes(d)
+// OfTypes returns a test for each exported type of a package that is meant for concurrent use and can be constructed.
+// They replace its test files, which only serve as examples. The error is about a directive.
+func OfTypes(l *typecheck.Loader, importPath string, testFiles []string) (tests Tests, err error) {
+	g := guesser{pkg: load(l, importPath, parseAll(l, testFiles))}
+	g.Writer = values.NewWriter(l, g.tested, g.external, g.tested)
+	for _, name := range g.tested.Scope().Names() {
+		object := g.tested.Scope().Lookup(name)
+		named, _ := object.Type().(*types.Named)
+		if fn, ok := object.(*types.Func); l.IsInTest(object.Pos()) {
+			continue
+		} else if ok && fn.Exported() && fn.Signature().Results().Len() > 0 {
+			g.functions = append(g.functions, fn)
+		} else if named != nil && named.Obj() == object {
+			g.types = append(g.types, named)
 		}
 	}
-	written, _ := p.Written() // A wrong directive matters only when those run.
-	for _, name := range slices.Sorted(maps.Keys(g.types)) {
-		constructors, lacksArguments := g.constructorsOf(name)
-		left := workload.Omission{Type: name, Constructor: "func " + Prefix + name + "(t *testing.T) *" + name}
-		hasMethods := slices.ContainsFunc(append(g.embeddedIn(name), name), func(typ string) bool {
-			return slices.ContainsFunc(p.methodsOf(typ), func(fn *ast.FuncDecl) bool { return fn.Name.IsExported() })
-		})
-		_, isInterface := g.types[name].Type.(*ast.InterfaceType)
-		switch {
-		case !ast.IsExported(name) || !hasMethods && (!isInterface || len(constructors) == 0):
+	for _, named := range g.types {
+		if !named.Obj().Exported() || len(typecheck.Methods(named)) == 0 {
 			continue
-		case says(deniesSafety, g.types[name].doc):
-			left = workload.Omission{Type: name, Reason: "its documentation rules out concurrent use"}
-		case !g.isConcurrent(name, constructors):
-			const reason = "it has no lock, atomic or channel, and does not claim to be safe for concurrent use"
-			left = workload.Omission{Type: name, Reason: reason}
-		case slices.ContainsFunc(written, func(t *Test) bool { return t.Name == Prefix+name }):
-			left = workload.Omission{Type: name, Reason: "it has " + Prefix + name + ", which runs without --types"}
-		case len(constructors) > 0:
-			tests = append(tests, g.testOf(name, constructors))
-			continue
-		case lacksArguments:
-			left.Reason = "no type argument is known that satisfies its constraints"
-		default:
-			left.Reason = "no exported function whose name begins with New returns it"
 		}
-		leftOut = append(leftOut, left)
+		t, omission, err := g.testOf(named)
+		if err != nil {
+			return Tests{}, err
+		} else if t != nil {
+			tests.List = append(tests.List, t)
+		} else if omission.Reason != "" {
+			tests.Omissions = append(tests.Omissions, omission)
+		}
 	}
-	return tests, leftOut
+	if len(tests.List) > 0 {
+		g.Verify(g.files)
+		tests.Files = map[string]string{"gyre_generated_test.go": fileFor(g.Writer, g.tested, tests.List)}
+	}
+	return tests, nil
 }
 
-func (g guesser) addTypes(d ast.Decl) {
-	group, ok := d.(*ast.GenDecl)
-	if !ok {
-		return
+// testOf returns the test of a type, or why it has none. That needs no reason for an interface without a constructor.
+func (g guesser) testOf(named *types.Named) (*Test, workload.Omission, error) {
+	name, doc := named.Obj().Name(), g.loader.Doc(named.Obj())
+	omit := func(reason string, matters bool) (*Test, workload.Omission, error) {
+		o := workload.Omission{Type: name, Reason: reason}
+		if matters {
+			o.Constructor = constructorToWrite(named)
+		}
+		return nil, o, nil
 	}
-	for _, spec := range group.Specs {
-		if t, ok := spec.(*ast.TypeSpec); ok {
-			g.types[t.Name.Name] = declaration{t, cmp.Or(t.Doc, group.Doc)}
-		}
-	}
-}
-
-// A constructor is a function with its type arguments.
-type constructor struct {
-	*ast.FuncDecl
-	expression string
-}
-
-// constructorsOf returns the exported constructors of a type, those with the fewest parameters first. lacksArguments
-// reports whether there is another that could not be instantiated.
-func (g guesser) constructorsOf(typ string) (list []constructor, lacksArguments bool) {
-	for _, fn := range functionsOf(g.Files...) {
-		name := fn.Name.Name
-		isNamedSo := hasWord(name, "New") || hasWord(name, "Make") || hasWord(name, "Create")
-		if fn.Recv != nil || !isNamedSo || fn.Type.Results.NumFields() == 0 {
-			continue
-		}
-		result := fn.Type.Results.List[0].Type
-		isForeign := strings.Contains(strings.Split(types.ExprString(result), "[")[0], ".")
-		isUnsafe := says(deniesSafety, fn.Doc) || strings.Contains(strings.ToLower(name), "unsafe")
-		if typeName(result) != typ || isForeign || isUnsafe {
-			continue
-		}
-		if c, ok := g.instantiate(fn); ok {
-			list = append(list, c)
-		} else {
-			lacksArguments = true
-		}
-	}
-	slices.SortStableFunc(list, func(a, b constructor) int {
-		return cmp.Or(cmp.Compare(len(a.Name.Name), len(b.Name.Name)), a.Type.Params.NumFields()-b.Type.Params.NumFields())
+	functions := g.functionsThatReturn(named)
+	isClaimed := says(claimsSafety, doc) && !says(deniesSafety, doc) ||
+		slices.ContainsFunc(functions, func(fn *types.Func) bool { return says(claimsSafety, g.loader.Doc(fn)) })
+	implementations := g.implementationsOf(named, func(concrete *types.Named) bool {
+		hasOwnTest := concrete.Obj().Exported() && concrete.Obj().Pkg() == g.tested.Package &&
+			len(g.functionsThatReturn(concrete)) > 0
+		return !hasOwnTest && (isClaimed || g.synchronizes(concrete) || says(claimsSafety, g.loader.Doc(concrete.Obj())))
 	})
-	return list, lacksArguments
+	switch {
+	case types.IsInterface(named) && (len(implementations) == 0 || len(functions) == 0 && g.builders(named) == nil):
+		return omit("", false)
+	case !types.IsInterface(named) && !isClaimed && !g.synchronizes(named):
+		return omit("it has no lock, atomic or channel, and does not claim to be safe for concurrent use", false)
+	case g.tested.Scope().Lookup(prefix+name) != nil && g.loader.IsInTest(g.tested.Scope().Lookup(prefix+name).Pos()),
+		g.external.Scope().Lookup(prefix+name) != nil:
+		return omit("it has "+prefix+name+", which runs without --types", false)
+	case says(deniesSafety, doc):
+		return omit("its documentation rules out concurrent use", true)
+	}
+	typ, constructors := g.constructorsOf(named, functions)
+	if typ == nil {
+		return omit("no type argument is known that satisfies its constraints", true)
+	} else if len(constructors) == 0 {
+		return omit("no exported function returns it, and its package does not use its zero value", true)
+	}
+	t, err := g.newTest(prefix+name, typ, implementations)
+	if err != nil {
+		return nil, workload.Omission{}, err
+	}
+	t.guessed, t.constructors, t.examples = true, constructors, g.ArgumentExamples(typ)
+	t.makers = g.Makers(typ, slices.Concat(t.constructors, t.examples), nil)
+	t.summary.Type, t.summary.Constructor = name, constructorToWrite(named)
+	for _, concrete := range implementations {
+		t.implementations = append(t.implementations, concrete.Obj().Name())
+	}
+	return t, workload.Omission{}, nil
 }
 
-func (g guesser) instantiate(fn *ast.FuncDecl) (c constructor, ok bool) {
-	c = constructor{fn, fn.Name.Name}
-	if fn.Type.TypeParams == nil {
-		return c, true
+// constructorToWrite returns the declaration of a function that gets a type tested.
+func constructorToWrite(named *types.Named) string {
+	result := types.TypeString(cmp.Or(values.Instance(named), types.Type(named)), types.RelativeTo(named.Obj().Pkg()))
+	if !types.IsInterface(named) {
+		result = "*" + result
 	}
-	var arguments []string
-	for _, field := range fn.Type.TypeParams.List {
-		for range field.Names {
-			arguments = append(arguments, g.satisfying(field.Type, 0))
-		}
-	}
-	c.expression += "[" + strings.Join(arguments, ", ") + "]"
-	return c, !slices.Contains(arguments, "")
+	return fmt.Sprintf("func %s%s(t *testing.T) %s", prefix, named.Obj().Name(), result)
 }
 
-// satisfying returns a predeclared type that satisfies a constraint, or "".
-func (g guesser) satisfying(constraint ast.Expr, depth int) string {
-	const maxDepth = 8
-	switch c := constraint.(type) {
-	case *ast.UnaryExpr:
-		return g.satisfying(c.X, depth)
-	case *ast.BinaryExpr:
-		return cmp.Or(g.satisfying(c.X, depth), g.satisfying(c.Y, depth))
-	case *ast.InterfaceType:
-		if elements := c.Methods.List; len(elements) == 1 && elements[0].Names == nil {
-			return g.satisfying(elements[0].Type, depth)
-		} else if len(elements) == 0 {
-			return "int"
-		}
-	case *ast.SelectorExpr:
-		return map[string]string{
-			"Ordered": "int", "Integer": "int", "Signed": "int", "Unsigned": "uint", "Float": "float64",
-		}[c.Sel.Name]
-	case *ast.Ident:
-		if local, ok := g.types[c.Name]; ok {
-			if _, isInterface := local.Type.(*ast.InterfaceType); isInterface && depth < maxDepth {
-				return g.satisfying(local.Type, depth+1)
-			}
-		} else if c.Name == "any" || c.Name == "comparable" {
-			return "int"
-		} else if object := types.Universe.Lookup(c.Name); object != nil && c.Name != "error" {
-			return c.Name
-		}
-	}
-	return ""
+func isOf(t types.Type, named *types.Named) bool {
+	other := typecheck.Named(t)
+	return other != nil && other.Obj() == named.Obj()
 }
 
-// isConcurrent reports whether a type synchronizes, or says that it is safe for concurrent use.
-func (g guesser) isConcurrent(typ string, constructors []constructor) bool {
-	if says(claimsSafety, g.types[typ].doc) || g.synchronizes(typ, map[string]bool{}) {
-		return true
-	}
-	return slices.ContainsFunc(constructors, func(c constructor) bool {
-		return says(claimsSafety, c.Doc) || slices.ContainsFunc(g.implementations(typ, c), func(name string) bool {
-			return g.synchronizes(name, map[string]bool{})
-		})
+// constructs reports whether a function or a method makes a value of a type, and needs none for that.
+func (g guesser) constructs(fn *types.Func, named *types.Named) bool {
+	s := fn.Signature()
+	takesOne := slices.ContainsFunc(slices.Collect(s.Params().Variables()), func(v *types.Var) bool {
+		return isOf(v.Type(), named)
 	})
+	return fn.Exported() && s.Results().Len() > 0 && isOf(s.Results().At(0).Type(), named) && !takesOne &&
+		(s.Recv() == nil || !isOf(s.Recv().Type(), named)) && !says(deniesSafety, g.loader.Doc(fn))
 }
 
-// implementations returns the types that may stand behind the interface typ: those that the constructor, or a function
-// that it calls, makes a value of.
-func (g guesser) implementations(typ string, c constructor) (names []string) {
-	if _, isInterface := g.types[typ].Type.(*ast.InterfaceType); !isInterface {
-		return nil
+// functionsThatReturn returns the exported constructors of a type. The order does not decide which are used, but a
+// saved program that names none gets the first that works. So it is the one of the release that saved those.
+func (g guesser) functionsThatReturn(named *types.Named) []*types.Func {
+	list := slices.DeleteFunc(slices.Clone(g.functions), func(fn *types.Func) bool { return !g.constructs(fn, named) })
+	key := func(fn *types.Func) []int {
+		isUsual := hasWord(fn.Name(), "New") || hasWord(fn.Name(), "Make") || hasWord(fn.Name(), "Create")
+		return []int{map[bool]int{false: 1}[isUsual], len(fn.Name()), fn.Signature().Params().Len(), int(fn.Pos())}
 	}
-	bodies := []*ast.FuncDecl{c.FuncDecl}
-	for i := 0; i < len(bodies); i++ {
-		ast.Inspect(bodies[i], func(n ast.Node) bool {
-			if literal, ok := n.(*ast.CompositeLit); ok && literal.Type != nil {
-				names = append(names, typeName(literal.Type))
-			}
-			if call, ok := n.(*ast.CallExpr); ok {
-				bodies = append(bodies, slices.DeleteFunc(functionsOf(g.Files...), func(fn *ast.FuncDecl) bool {
-					return fn.Recv != nil || fn.Name.Name != typeName(call.Fun) || slices.Contains(bodies, fn)
-				})...)
-			}
-			return true
-		})
-	}
-	return names
+	slices.SortFunc(list, func(a, b *types.Func) int { return slices.Compare(key(a), key(b)) })
+	return list
 }
 
-// synchronizes reports whether a type contains a lock, an atomic value or a channel, or its methods use package atomic.
-// A field whose type has a constructor of its own does not count, since any type may use a concurrent one.
-func (g guesser) synchronizes(typ string, visited map[string]bool) (found bool) {
-	declared, ok := g.types[typ]
-	if !ok || visited[typ] {
-		return false
-	}
-	visited[typ] = true
-	ast.Inspect(declared.Type, func(n ast.Node) bool {
-		switch n := n.(type) {
-		case *ast.FuncType, *ast.InterfaceType:
-			return false
-		case *ast.ChanType:
-			found = found || n.Dir == ast.SEND|ast.RECV
-		case *ast.SelectorExpr:
-			name := types.ExprString(n)
-			found = found || strings.HasPrefix(name, "atomic.") ||
-				slices.Contains([]string{"sync.Mutex", "sync.RWMutex", "sync.Map", "sync.Cond", "sync.Locker"}, name)
-			return false
-		case *ast.Field:
-			isEmbedded := n.Names == nil
-			found = found || isEmbedded && g.synchronizes(typeName(n.Type), visited)
-		case *ast.Ident:
-			if _, isType := g.types[n.Name]; isType && !found {
-				constructors, _ := g.constructorsOf(n.Name)
-				found = len(constructors) == 0 && g.synchronizes(n.Name, visited)
+// A builder is a method of another type that returns the one under test.
+type builder struct {
+	receiver types.Type
+	method   *types.Func
+}
+
+func (g guesser) builders(named *types.Named) (list []builder) {
+	for _, other := range g.types {
+		receiver := values.Instance(other)
+		if receiver == nil || other == named || locks.MayImplement(other, named) {
+			continue
+		}
+		// It is used as its own constructors return it.
+		makers := g.functionsThatReturn(other)
+		if len(makers) == 0 && !other.Obj().Exported() {
+			continue
+		}
+		returnsValue := len(makers) > 0 && makers[0].Signature().Results().At(0).Type().Underlying() ==
+			typecheck.Named(makers[0].Signature().Results().At(0).Type()).Underlying()
+		if !types.IsInterface(other) && !returnsValue {
+			receiver = types.NewPointer(receiver)
+		}
+		for _, method := range typecheck.Methods(receiver) {
+			if g.constructs(method, named) && (len(makers) > 0 || !types.IsInterface(other)) {
+				list = append(list, builder{receiver, method})
 			}
 		}
-		return !found
-	})
-	for _, fn := range g.methodsOf(typ) {
+	}
+	return list
+}
+
+// constructorsOf returns the ways to make an instance of a type, and that type with its type arguments.
+func (g guesser) constructorsOf(named *types.Named, functions []*types.Func) (typ types.Type, list []*values.Function) {
+	add := func(f *values.Function) {
+		if f != nil && (typ == nil || types.Identical(typecheck.Named(f.Result()), typ)) {
+			typ, list = typecheck.Named(f.Result()), append(list, f)
+		}
+	}
+	for _, fn := range functions {
+		add(g.Instantiate(fn, typ))
+	}
+	if len(list) == 0 {
+		for _, b := range g.builders(named) {
+			add(g.Method(b.receiver, b.method))
+		}
+	}
+	typ = cmp.Or(typ, values.Instance(named))
+	if typ == nil {
+		return nil, nil
+	}
+	list = append(list, g.ConstructorExamples(typ.(*types.Named), func(fn *types.Func) bool {
+		return g.constructs(fn, named) && (fn.Signature().Recv() == nil || len(functions) == 0)
+	})...)
+	hasUsefulZero := strings.Contains(strings.ToLower(g.loader.Doc(named.Obj()).Text()), "zero value") ||
+		len(functions) == 0 && !g.isInitializedByPackage(named)
+	if hasUsefulZero && len(functions) == 0 && !types.IsInterface(named) {
+		list = append(list, g.Literals(typ)...)
+	}
+	return typ, list
+}
+
+// isInitializedByPackage reports whether the package itself makes values of a type in functions. It probably prepares
+// them there, unless the function does nothing but return an empty one.
+func (g guesser) isInitializedByPackage(named *types.Named) (found bool) {
+	for _, fn := range functionsOf(g.files...) {
 		ast.Inspect(fn, func(n ast.Node) bool {
-			selector, ok := n.(*ast.SelectorExpr)
-			found = found || ok && types.ExprString(selector.X) == "atomic"
+			var made ast.Expr
+			isEmpty := true
+			if literal, ok := n.(*ast.CompositeLit); ok {
+				made, isEmpty = literal, len(literal.Elts) == 0
+			} else if call, ok := n.(*ast.CallExpr); ok && types.ExprString(call.Fun) == "new" {
+				made = call
+			}
+			found = found || made != nil && isOf(g.tested.Info.TypeOf(made), named) && (!isEmpty || len(fn.Body.List) > 1)
 			return !found
 		})
 	}
 	return found
 }
 
-func (g guesser) testOf(typ string, constructors []constructor) *Test {
-	t := &Test{Name: Prefix + typ, Options: g.options(), guessed: true}
-	t.Skip, t.Serial = g.unsafeMethods(typ)
-	for _, c := range constructors {
-		t.Constructors = append(t.Constructors, c.expression)
-		t.Options = append(t.Options, g.makersOfArguments(typ, c)...)
+// implementationsOf returns the types of the module that may stand behind an interface, as far as keep accepts them.
+func (p *pkg) implementationsOf(t types.Type, keep func(*types.Named) bool) (list []*types.Named) {
+	if !types.IsInterface(t) {
+		return nil
 	}
-	methods := g.methodsOf(typ)
-	for _, name := range append(g.implementations(typ, constructors[0]), g.embeddedIn(typ)...) {
-		methods = append(methods, g.methodsOf(name)...)
-	}
-	for _, fn := range methods {
-		if fn.Name.IsExported() && configures(fn) {
-			t.SetupOnly = append(t.SetupOnly, fn.Name.Name)
-		}
-	}
-	return t
-}
-
-// makersOfArguments returns the exported functions without parameters that return what a constructor of typ takes, such
-// as a default configuration.
-func (g guesser) makersOfArguments(typ string, c constructor) (expressions []string) {
-	for _, fn := range functionsOf(g.Files...) {
-		if fn.Recv != nil || !fn.Name.IsExported() || fn.Type.Params.NumFields() > 0 || fn.Type.Results.NumFields() != 1 {
-			continue
-		}
-		result := typeName(fn.Type.Results.List[0].Type)
-		isTaken := func(param *ast.Field) bool { return typeName(param.Type) == result }
-		_, isOwn := g.types[result]
-		if maker, ok := g.instantiate(fn); ok && isOwn && result != typ && slices.ContainsFunc(c.Type.Params.List, isTaken) {
-			expressions = append(expressions, maker.expression)
-		}
-	}
-	return expressions
-}
-
-// embeddedIn returns the types that a struct embeds.
-func (g guesser) embeddedIn(typ string) (names []string) {
-	if s, ok := g.types[typ].Type.(*ast.StructType); ok {
-		for _, field := range s.Fields.List {
-			if field.Names == nil {
-				names = append(names, typeName(field.Type))
+	for _, other := range p.loader.Module(p.tested) {
+		for _, name := range other.Scope().Names() {
+			object := other.Scope().Lookup(name)
+			named, _ := object.Type().(*types.Named)
+			if named != nil && named.Obj() == object && !types.IsInterface(named) && !p.loader.IsInTest(object.Pos()) &&
+				locks.MayImplement(named, t) && keep(named) {
+				list = append(list, named)
 			}
 		}
 	}
-	return names
+	return list
 }
 
-// configures reports whether a method looks like one that prepares an instance before it is shared: a decoder, or a
-// setter or a method of a builder that assigns and calls no method.
-func configures(fn *ast.FuncDecl) bool {
-	hasPrefix := func(prefixes ...string) bool {
-		return slices.ContainsFunc(prefixes, func(prefix string) bool { return hasWord(fn.Name.Name, prefix) })
-	}
-	if hasPrefix("Unmarshal", "GobDecode", "Init", "With") {
-		return true
-	}
-	assigns, callsMethod := false, false
-	ast.Inspect(fn, func(n ast.Node) bool {
-		switch n := n.(type) {
-		case *ast.AssignStmt:
-			assigns = true
-		case *ast.CallExpr:
-			_, isSelector := n.Fun.(*ast.SelectorExpr)
-			callsMethod = callsMethod || isSelector
+// synchronizes reports whether a type contains a lock, an atomic value or a channel, or its methods use package atomic.
+// A field whose type has a constructor of its own does not count, since any type may use a concurrent one.
+func (g guesser) synchronizes(named *types.Named) bool {
+	visited := map[*types.TypeName]bool{}
+	var contains func(t types.Type, isPart bool) bool
+	contains = func(t types.Type, isPart bool) bool {
+		if named, ok := types.Unalias(t).(*types.Named); ok {
+			from := named.Obj().Pkg()
+			isOwn := from != nil && (from == g.tested.Package || isPart && g.loader.Listed[from.Path()].InModule)
+			if !isOwn || !isPart && len(g.functionsThatReturn(named)) > 0 && named.Obj().Exported() {
+				_, isStruct := named.Underlying().(*types.Struct)
+				return locks.Synchronizes(named) && (!isOwn || !isStruct)
+			} else if visited[named.Obj()] {
+				return false
+			}
+			visited[named.Obj()] = true
+			if slices.ContainsFunc(slices.Collect(named.Methods()), g.locks.UsesAtomics) {
+				return true
+			}
 		}
-		return true
-	})
-	results := fn.Type.Results
-	isBuilder := results.NumFields() == 1 && typeName(results.List[0].Type) == typeName(fn.Recv.List[0].Type)
-	return (hasPrefix("Set", "On", "Use") && fn.Name.Name != "Set" || isBuilder) && assigns && !callsMethod
+		switch u := t.Underlying().(type) {
+		case *types.Struct:
+			return slices.ContainsFunc(slices.Collect(u.Fields()), func(v *types.Var) bool {
+				return contains(v.Type(), v.Embedded())
+			})
+		case *types.Chan:
+			return locks.Synchronizes(u)
+		case *types.Pointer:
+			return contains(u.Elem(), isPart)
+		case interface{ Elem() types.Type }:
+			return contains(u.Elem(), false)
+		}
+		return false
+	}
+	return contains(named, true)
 }

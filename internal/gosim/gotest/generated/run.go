@@ -22,22 +22,38 @@ type history struct {
 
 	mu      sync.Mutex
 	summary workload.Summary
+	recipes []string          // the calls of constructors that work
 	counted map[uint64]uint64 // a bit for each seed, in words of 64
 }
 
-// Survey implements workload.Generator. It makes an instance, and finds out which methods can be called.
+// Survey implements workload.Generator. It finds out which calls of the constructors work, and which methods can be
+// called. If one of the former ends the process, it begins anew without that.
 func (t *Test) Survey(p workload.Process) (o diagnose.Outcome, obstacle string) {
-	o = p.Run("", p.DefaultSchedule(), "-test.gyre.survey", "-test.v")
-	said := facts(o.Reports.Facts)
+	const maxProcesses = 12
+	var said facts
+	for avoid := []string(nil); len(avoid) < maxProcesses; avoid = append(avoid, said.last("trying")) {
+		o = p.Run("", p.DefaultSchedule(), "-test.gyre.survey", "-test.gyre.avoid="+strings.Join(avoid, "\n"), "-test.v")
+		said = facts(o.Reports.Facts)
+		if said.last("new") != "" { // Races among so many instances are left to the programs.
+			o.Dismiss(func(s diagnose.Symptom) bool { return s.Cause.Kind == diagnose.KindRace })
+		}
+		if !o.Failed || o.Stopped() || said.last("trying") == "" || said.last("refusal") != "" {
+			break
+		}
+	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.summary.Methods, t.summary.LeftOut = said.all("method"), said.all("left out")
-	t.summary.Configuration = said.all("configuration")
+	t.summary.Configuration, t.recipes = said.all("configuration"), said.all("new")
+	t.summary.Instances = slices.Compact(slices.Sorted(slices.Values(said.all("type"))))
+	if said.last("other type") != "" { // Nothing is lost.
+		t.summary.Constructor = ""
+	}
 	switch {
 	case o.Failed && t.guessed:
 		obstacle = cmp.Or(said.last("refusal"), o.Described().Message)
 	case !o.Failed && len(t.summary.Methods) == 0:
-		obstacle = "none of its methods can be called"
+		obstacle = strings.Join(append([]string{"none of its methods can be called"}, t.summary.LeftOut...), "; ")
 	}
 	return o, obstacle
 }
@@ -57,11 +73,16 @@ func (t *Test) Seeded(schedule overlay.RunConfig) overlay.RunConfig {
 }
 
 // Args implements workload.Generator.
-func (t *Test) Args(input string) []string {
-	if input == "" {
-		return nil
+func (t *Test) Args(input string) (args []string) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.recipes != nil {
+		args = append(args, "-test.gyre.new="+strings.Join(t.recipes, "\n"))
 	}
-	return []string{"-test.gyre.calls=" + input}
+	if input != "" {
+		args = append(args, "-test.gyre.calls="+input)
+	}
+	return args
 }
 
 // Prepare implements workload.Generator. A process makes the same calls many times, and needs to hear of a race once.
@@ -75,46 +96,76 @@ func (t *Test) Prepare(c *exec.Cmd) {
 
 // Run implements workload.Generator. A failure counts only if the sequential orders of its program do not show it.
 func (t *Test) Run(p workload.Process, input string, schedule overlay.RunConfig, args ...string) diagnose.Outcome {
-	o := p.Run(input, schedule, args...)
-	if input == "" && !schedule.Replay && !o.OutOfTime {
-		t.count(schedule.Seed, o.Reports)
-	}
-	hasRunOrders := false
-	for _, s := range o.Symptoms {
-		if _, isKnown := t.orders.Load(s.Input.Text); isKnown || s.Input.Text == "" {
-			continue
-		}
-		sequential := p.Run(s.Input.Text, p.DefaultSchedule(), "-test.gyre.orders")
-		if sequential.OutOfTime {
-			return sequential
-		}
-		t.orders.Store(s.Input.Text, &orderCheck{facts(sequential.Reports.Facts).last("orders"), sequential.Symptoms})
-		hasRunOrders = true
-	}
-	if o.Failed {
-		t.dismissMisuse(&o)
-	}
+	o, hasRunOrders := t.runWithOrders(p, input, schedule, args...)
 	if o.Failed && hasRunOrders { // Callers read the log of the last run.
-		return t.Run(p, input, schedule, args...)
+		o, _ = t.runWithOrders(p, input, schedule, args...)
 	}
 	return o
 }
 
-// An orderCheck is the result of running only the sequential orders of a program.
-type orderCheck struct {
-	verdict  string // empty if the program misuses the type
-	symptoms []diagnose.Symptom
+func (t *Test) runWithOrders(
+	p workload.Process, input string, schedule overlay.RunConfig, args ...string,
+) (o diagnose.Outcome, hasRunOrders bool) {
+	o = p.Run(input, schedule, args...)
+	if input == "" && !schedule.Replay && !o.OutOfTime {
+		t.count(schedule.Seed, o.Reports)
+	}
+	for _, s := range o.Symptoms {
+		if _, isKnown := t.orders.Load(s.Input.Text); isKnown || s.Input.Text == "" {
+			continue
+		}
+		if t.checkOrders(p, s.Input.Text) == nil {
+			return diagnose.Outcome{OutOfTime: true}, true
+		}
+		hasRunOrders = true
+	}
+	if o.Failed {
+		t.dismissMisuse(p.Target(), &o)
+	}
+	return o, hasRunOrders
 }
 
-func (t *Test) dismissMisuse(o *diagnose.Outcome) {
+// An orderCheck is the result of running only the sequential orders of a program.
+type orderCheck struct {
+	isValid, leaks, blocks bool
+	races                  []string // the names of their symptoms
+}
+
+// checkOrders returns what the orders of a program do, or nil if time has run out.
+func (t *Test) checkOrders(p workload.Process, program string) *orderCheck {
+	o := p.Run(program, p.DefaultSchedule(), "-test.gyre.orders")
+	if o.OutOfTime {
+		return nil
+	}
+	words := strings.Fields(facts(o.Reports.Facts).last("orders"))
+	check := &orderCheck{
+		isValid: len(words) > 0, leaks: slices.Contains(words, "leak"), blocks: slices.Contains(words, "block"),
+	}
+	for _, s := range o.Symptoms {
+		check.races = append(check.races, s.Name)
+	}
+	t.orders.Store(program, check)
+	return check
+}
+
+// dismissMisuse removes the symptoms for which concurrency is not to blame.
+func (t *Test) dismissMisuse(target diagnose.Test, o *diagnose.Outcome) {
 	o.Unfit = unfitInOrder
 	o.Dismiss(func(s diagnose.Symptom) bool {
 		known, ok := t.orders.Load(s.Input.Text)
 		if !ok {
 			return false
 		}
-		check := known.(*orderCheck)
-		return check.verdict == "" || check.verdict == "leak" && s.Cause.Kind == diagnose.KindLeak
+		switch check := known.(*orderCheck); {
+		case !check.isValid:
+			return true
+		case s.Cause.Kind == diagnose.KindRace:
+			return slices.Contains(check.races, s.Name) && t.isOfLateSetup(target, s)
+		case s.Cause.Kind == diagnose.KindDeadlock:
+			return check.blocks && s.Cause.Class == ""
+		default:
+			return check.leaks && s.Cause.Kind == diagnose.KindLeak
+		}
 	})
 	if o.Failed {
 		o.Unfit = ""
@@ -132,17 +183,16 @@ func (t *Test) RunSeeds(p workload.Process, input string, from, n uint64) (passe
 	for passed < n {
 		size := min(n-passed, batchSize)
 		b := p.RunBatch(input, from+passed, size, args...)
-		failed := b.Failed
-		if endsInRun := uint64(len(failed)) < size && !b.OutOfTime; endsInRun {
+		failed, outputs := b.Failed, overlay.SplitAtFact(b.Output, "run")
+		// A process that earlier runs have crowded ends before it begins another.
+		endsBetweenRuns := len(failed) > 0 && len(outputs) == len(failed)
+		if uint64(len(failed)) < size && !b.OutOfTime && !endsBetweenRuns {
 			failed = append(failed, true)
 		}
-		outputs := overlay.SplitAtFact(b.Output, "run")
 		for i, hasFailed := range failed {
 			output := ""
-			if len(outputs) == len(failed) { // Otherwise some are lost, or the last run has not begun.
+			if len(outputs) >= len(failed) { // Otherwise some are lost.
 				output = outputs[i]
-			} else if i == len(b.Failed) && i == len(outputs) && i > 0 {
-				break
 			}
 			last = t.concludeSeed(p, input, from+passed, hasFailed, output, b.Err)
 			if last.Failed || last.OutOfTime {
@@ -166,7 +216,7 @@ func (t *Test) concludeSeed(
 	if failed && (output == "" || err == nil || !diagnose.ExitedByItself(err) || t.hasNews(p, input, output, err)) {
 		unlock := p.LockDir()
 		defer unlock()
-		o = t.Run(p, input, p.SeededSchedule(seed))
+		o, _ = t.runWithOrders(p, input, p.SeededSchedule(seed))
 		for _, s := range o.Symptoms {
 			if input == "" {
 				t.returned.Store(s.Name, true)

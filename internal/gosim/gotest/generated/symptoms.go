@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"gyre/internal/finding"
@@ -25,9 +26,7 @@ func (t *Test) Revise(target diagnose.Test, o *diagnose.Outcome) {
 		if s.Cause.Kind != diagnose.KindRace {
 			others = append(others, s)
 		} else if program := said.programAt(strings.Index(o.Verbose, s.RaceReport())); !program.isMisuse() {
-			s = t.raceOf(target, s, program)
-			s.Consequence = len(races) > 0 // A call that lacks a lock races on each of its lines.
-			races = append(races, s)
+			races = append(races, t.raceOf(target, s, program))
 		}
 	}
 	// The rest of the detector's stacks is Gyre's own code.
@@ -40,7 +39,9 @@ func (t *Test) Revise(target diagnose.Test, o *diagnose.Outcome) {
 		isVerdict := func(s diagnose.Symptom) bool { return s.At == "" || s.Cause.Kind != diagnose.KindFailure }
 		others = slices.Insert(slices.DeleteFunc(others, isVerdict), 0, t.verdictOf(target, last))
 		o.Output = strings.Replace(o.Output, "fatal error: deadlock: "+verdict+"\n", "", 1)
+		o.Output = withoutGoroutinesFrom(o.Output, last.last("later goroutine"))
 	}
+	others = slices.DeleteFunc(others, func(s diagnose.Symptom) bool { return t.followsFrom(target, s, races, last) })
 	for i := range others {
 		others[i].Input = inputOf(last, last.last("verdict"))
 	}
@@ -50,6 +51,22 @@ func (t *Test) Revise(target diagnose.Test, o *diagnose.Outcome) {
 			o.Symptoms = append(o.Symptoms, s)
 		}
 	}
+}
+
+var traceback = regexp.MustCompile(`(?m)^goroutine (\d+) .*\n(.+\n)*`)
+
+// withoutGoroutinesFrom removes the tracebacks of the goroutine with the given ID and of later ones.
+func withoutGoroutinesFrom(output, id string) string {
+	first, err := strconv.Atoi(id)
+	if err != nil {
+		return output
+	}
+	return traceback.ReplaceAllStringFunc(output, func(text string) string {
+		if n, _ := strconv.Atoi(strings.Fields(text)[1]); n >= first {
+			return ""
+		}
+		return text
+	})
 }
 
 // inputOf returns a program, described under a heading if there is one.
@@ -67,14 +84,17 @@ func inputOf(program facts, heading string) diagnose.Input {
 // verdictOf returns the symptom of calls that do what no sequential order does.
 func (t *Test) verdictOf(target diagnose.Test, program facts) diagnose.Symptom {
 	s := target.NewSymptom(program.last("kind"), program.last("verdict"))
+	s.Cause.Class = program.last("class")
+	s.SetCause(s.Cause)
 	nameByMethods(&s, program)
-	if s.Cause.Kind != diagnose.KindResults {
-		return s
-	}
-	s.Rank, s.OnlyWarns = finding.Violation, t.guessed
-	s.Note = "if that is intended, put //gyre:weak METHOD above " + t.Name
-	if t.guessed {
+	switch {
+	case s.Cause.Class == "waiter not woken":
+		s.OnlyWarns, s.Note = true, "it only warns, since a type may turn new callers away and still serve those that wait"
+	case s.Cause.Kind == diagnose.KindResults && t.guessed:
+		s.Rank, s.OnlyWarns = finding.Violation, true
 		s.Note = "it only warns; to make it fail, add a function " + t.Name + " to a test file"
+	case s.Cause.Kind == diagnose.KindResults:
+		s.Rank, s.Note = finding.Violation, "if that is intended, put //gyre:weak METHOD above "+t.Name
 	}
 	return s
 }
@@ -86,20 +106,4 @@ func nameByMethods(s *diagnose.Symptom, program facts) {
 	if program.last("next") == "given" && len(s.Cause.Needs) > 0 {
 		s.Message = strings.Join(s.Cause.Needs, ", ") + ": " + s.Message
 	}
-}
-
-// raceOf identifies a data race by its accesses alone, since many methods may lead to them.
-func (t *Test) raceOf(target diagnose.Test, s diagnose.Symptom, program facts) diagnose.Symptom {
-	var accesses [][]string
-	for _, stack := range s.Stacks() {
-		accesses = append(accesses, stack[:1])
-	}
-	s.SetCause(target.NewSymptom(diagnose.KindRace, diagnose.KindRace, accesses...).Cause)
-	s.Input = inputOf(program, diagnose.KindRace)
-	if len(accesses) == 0 {
-		s.Message += " in the standard library, as when WaitGroup.Add runs during Wait"
-		s.Input = inputOf(program, s.Message)
-		nameByMethods(&s, program)
-	}
-	return s
 }

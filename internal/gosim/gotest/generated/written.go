@@ -1,38 +1,92 @@
 package generated
 
 import (
+	"bytes"
 	"fmt"
 	"go/ast"
 	"go/format"
 	"go/token"
 	"go/types"
+	"os"
 	"regexp"
 	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"gyre/internal/gosim/gotest/generated/typecheck"
+	"gyre/internal/gosim/gotest/generated/values"
 )
 
 // Written returns a test for each function of the form
 //
 //	func ConcurrentCache(t *testing.T) *Cache
 //
-// in the test files. One that other code mentions is a helper, and no test. The error is about a directive.
-func (p *Package) Written() (tests []*Test, err error) {
-	for _, f := range p.TestFiles {
+// in the test files of a package. One that other code mentions is a helper, and no test. Further results are values for
+// the parameters of the methods. The error is about a directive.
+func Written(l *typecheck.Loader, importPath string, testFiles []string) (tests Tests, err error) {
+	// Few packages have such tests, so the rest is read only for those.
+	if !slices.ContainsFunc(testFiles, func(path string) bool {
+		text, _ := os.ReadFile(path) // The compiler reports the error.
+		return bytes.Contains(text, []byte("func "+prefix))
+	}) {
+		return Tests{}, nil
+	}
+	files := parseAll(l, testFiles)
+	var constructors []*ast.FuncDecl
+	for _, f := range files {
 		for _, fn := range functionsOf(f) {
-			if !isWrittenConstructor(fn) || p.isMentioned(fn, f.Name.Name != p.Name) {
+			if isWrittenConstructor(fn) && !isMentioned(fn, files, l.Listed[importPath].Name, f.Name.Name) {
+				constructors = append(constructors, fn)
+			}
+		}
+	}
+	if len(constructors) == 0 {
+		return Tests{}, nil
+	}
+	p := load(l, importPath, files)
+	tests.Files = map[string]string{}
+	for _, target := range []*typecheck.Package{p.tested, p.external} {
+		w := values.NewWriter(l, p.tested, p.external, target)
+		list, err := p.writtenIn(w, target, constructors)
+		if err != nil {
+			return Tests{}, err
+		} else if len(list) > 0 {
+			w.Verify(target.Syntax)
+			name := map[bool]string{false: "gyre_generated_test.go", true: "gyre_generated_external_test.go"}
+			tests.List, tests.Files[name[target == p.external]] = append(tests.List, list...), fileFor(w, target, list)
+		}
+	}
+	return tests, nil
+}
+
+// writtenIn returns the tests of those constructors that are in the package target.
+func (p *pkg) writtenIn(w *values.Writer, target *typecheck.Package, all []*ast.FuncDecl) (tests []*Test, err error) {
+	var objects []*types.Func
+	for _, fn := range all {
+		if object, ok := target.Info.Defs[fn.Name].(*types.Func); ok {
+			objects = append(objects, object)
+		}
+	}
+	for _, f := range target.Syntax {
+		for _, fn := range functionsOf(f) {
+			if !slices.Contains(all, fn) {
 				continue
 			}
-			t := &Test{
-				Name: fn.Name.Name, Constructors: []string{fn.Name.Name}, Options: p.options(),
-				external: f.Name.Name != p.Name,
+			typ := types.Type(types.Typ[types.Invalid])
+			if object, ok := target.Info.Defs[fn.Name].(*types.Func); ok {
+				typ = object.Signature().Results().At(0).Type()
 			}
-			t.Skip, t.Serial = p.unsafeMethods(typeName(fn.Type.Results.List[0].Type))
-			t.Source, t.Imports = inline(fn, f)
+			t, err := p.newTest(fn.Name.Name, typ, p.implementationsOf(typ, func(*types.Named) bool { return true }))
+			if err != nil {
+				return nil, err
+			}
 			if err := t.readDirectives(fn.Doc); err != nil {
 				return nil, fmt.Errorf("%s: %w", t.Name, err)
 			}
+			t.constructors, t.examples = []*values.Function{w.Plain(t.Name)}, w.ArgumentExamples(typ)
+			t.makers = w.Makers(typ, t.examples, objects)
+			t.source, t.imports = inline(fn, f)
 			tests = append(tests, t)
 		}
 	}
@@ -89,20 +143,22 @@ func hasWord(name, prefix string) bool {
 
 func isWrittenConstructor(fn *ast.FuncDecl) bool {
 	t := fn.Type
-	if fn.Recv != nil || fn.Body == nil || t.TypeParams != nil || t.Params.NumFields() != 1 || t.Results.NumFields() != 1 {
+	if fn.Recv != nil || fn.Body == nil || t.TypeParams != nil || t.Params.NumFields() != 1 || t.Results == nil {
 		return false
 	}
 	param, isPointer := t.Params.List[0].Type.(*ast.StarExpr)
-	return hasWord(fn.Name.Name, Prefix) && isPointer && typeName(param) == "T"
+	return hasWord(fn.Name.Name, prefix) && t.Results.NumFields() > 0 && isPointer &&
+		strings.HasSuffix("."+types.ExprString(param.X), ".T")
 }
 
-// isMentioned reports whether the tests use the name of fn apart from declaring it.
-func (p *Package) isMentioned(fn *ast.FuncDecl, isExternal bool) (mentioned bool) {
-	for _, f := range p.TestFiles {
+// isMentioned reports whether the tests use the name of fn apart from declaring it. It is declared in a package
+// of the name home, which is the one under test or that of its external tests.
+func isMentioned(fn *ast.FuncDecl, files []*ast.File, tested, home string) (mentioned bool) {
+	for _, f := range files {
 		ast.Inspect(f, func(n ast.Node) bool {
 			if selector, ok := n.(*ast.SelectorExpr); ok && selector.Sel.Name == fn.Name.Name {
 				// In the package's external tests that may be fn. Elsewhere it is a type, as in cmap.ConcurrentMap.
-				mentioned = mentioned || f.Name.Name != p.Name && types.ExprString(selector.X) == p.Name && !isExternal
+				mentioned = mentioned || f.Name.Name != tested && types.ExprString(selector.X) == tested && home == tested
 				return false
 			}
 			id, ok := n.(*ast.Ident)
@@ -111,88 +167,4 @@ func (p *Package) isMentioned(fn *ast.FuncDecl, isExternal bool) (mentioned bool
 		})
 	}
 	return mentioned
-}
-
-// typeName returns the name of a type without its package, its type arguments and a star.
-func typeName(t ast.Expr) string {
-	name, _, _ := strings.Cut(strings.TrimLeft(types.ExprString(t), "*"), "[")
-	return name[strings.LastIndex(name, ".")+1:]
-}
-
-// readDirectives applies the lines //gyre:weak, //gyre:atomic and //gyre:skip of a doc comment.
-func (t *Test) readDirectives(doc *ast.CommentGroup) error {
-	if doc == nil {
-		return nil
-	}
-	for _, c := range doc.List {
-		rest, isDirective := strings.CutPrefix(c.Text, "//gyre:")
-		words := strings.FieldsFunc(rest, func(r rune) bool { return unicode.IsSpace(r) || r == ',' })
-		switch {
-		case !isDirective:
-		case slices.Equal(words, []string{"atomic"}):
-			t.Atomic = true
-		case slices.Equal(words, []string{"weak"}):
-			t.Weak = append(t.Weak, "*")
-		case len(words) > 1 && words[0] == "weak":
-			t.Weak = append(t.Weak, words[1:]...)
-		case len(words) > 1 && words[0] == "skip":
-			for _, method := range words[1:] {
-				t.Skip[method] = "//gyre:skip names it"
-			}
-		default:
-			return fmt.Errorf("%q is none of //gyre:weak [METHOD...], //gyre:atomic and //gyre:skip METHOD...", c.Text)
-		}
-	}
-	return nil
-}
-
-// options returns the exported functions that look like functional options.
-func (p *Package) options() (names []string) {
-	for _, fn := range functionsOf(p.Files...) {
-		if t := fn.Type; fn.Recv == nil && fn.Name.IsExported() && t.TypeParams == nil && t.Results.NumFields() == 1 {
-			result := typeName(t.Results.List[0].Type)
-			if strings.HasSuffix(result, "Option") || strings.HasSuffix(result, "Opt") {
-				names = append(names, fn.Name.Name)
-			}
-		}
-	}
-	return names
-}
-
-const concurrentUse = `(thread|goroutine|concurren(t|cy))[- ]?safe|safe (for|to|from|in|with)[^.]{0,50}` +
-	`(concurrent|simultaneous|multiple goroutines|parallel)|(called|used|invoked) concurrently`
-
-var (
-	claimsSafety = regexp.MustCompile(`(?i)` + concurrentUse)
-	deniesSafety = regexp.MustCompile(`(?i)(\bnot|n't|\bnever|\bnon)[- ](\w+ ){0,3}(` + concurrentUse + `)|` +
-		`(thread|goroutine)[- ]?unsafe|(must|should) (only )?be called (only )?(before|with|while)|` +
-		`callers? must hold|` + oneGoroutine.String())
-	oneGoroutine = regexp.MustCompile(`(?i:only one goroutine|single (producer|consumer|goroutine))`)
-)
-
-func says(pattern *regexp.Regexp, doc *ast.CommentGroup) bool {
-	return pattern.MatchString(strings.Join(strings.Fields(doc.Text()), " "))
-}
-
-func (p *Package) methodsOf(typ string) (methods []*ast.FuncDecl) {
-	return slices.DeleteFunc(functionsOf(p.Files...), func(fn *ast.FuncDecl) bool {
-		return fn.Recv.NumFields() != 1 || typeName(fn.Recv.List[0].Type) != typ
-	})
-}
-
-// unsafeMethods returns the methods of a type whose documentation rules out concurrent calls, each with that reason,
-// and those that it allows in one goroutine.
-func (p *Package) unsafeMethods(typ string) (skip map[string]string, serial []string) {
-	skip = map[string]string{}
-	for _, fn := range p.methodsOf(typ) {
-		text := strings.Join(strings.Fields(fn.Doc.Text()), " ")
-		switch phrase := deniesSafety.FindString(text); {
-		case phrase == "" || !fn.Name.IsExported():
-		case oneGoroutine.MatchString(phrase):
-			serial = append(serial, fn.Name.Name)
-		default:
-			skip[fn.Name.Name] = fmt.Sprintf("its documentation says %q", phrase)
-		}
-	}
-	return skip, serial
 }

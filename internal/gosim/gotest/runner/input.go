@@ -28,7 +28,7 @@ func (t Test) IsGenerated() bool { return t.generator() != nil }
 
 // Covered says what the inputs of the test have covered, in this search or in the one that the cache has.
 func (t Test) Covered() workload.Summary {
-	if g := t.generator(); g != nil && t.Workload.Methods == nil {
+	if g := t.generator(); g != nil && t.Workload.Methods == nil && t.Workload.Type == "" {
 		return g.Summary()
 	}
 	return t.Workload

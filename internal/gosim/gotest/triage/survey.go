@@ -10,6 +10,9 @@ func (w *Triager) survey(t runner.Test) *Result {
 	before := w.CPU
 	o, obstacle := w.Survey(t)
 	t.RawLog = o.Verbose
+	if obstacle != "" {
+		t.Workload = t.Covered()
+	}
 	r := &Result{Test: t, OutOfTime: o.OutOfTime, Cpu: w.CPU - before, Quick: true, FirstSteps: usualSteps}
 	switch {
 	case o.OutOfTime:

@@ -58,9 +58,11 @@ type Batch struct {
 
 // A Summary says how much of a type the inputs of a test have covered.
 type Summary struct {
-	Methods       []string // those that can be called
-	LeftOut       []string // the others, each followed by a colon and the reason
-	Configuration []string // those of Methods that are called only before the concurrent calls
+	Methods           []string // those that can be called concurrently
+	LeftOut           []string // those that cannot be called, each followed by a colon and the reason
+	Configuration     []string // those that are called only before the concurrent calls
+	Instances         []string // the names of the types of its instances
+	Type, Constructor string   // as in Omission; empty if somebody has written the constructor
 
 	Checked   int // the number of inputs that have run concurrently
 	Compared  int // of those whose results count

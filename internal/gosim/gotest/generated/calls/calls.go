@@ -13,14 +13,17 @@
 //     schedule short, for shrinking, explaining and saving it.
 //   - With -test.gyre.orders too, it runs only the orders, many times. gyre test asks for that before it believes a
 //     failure, since a crash leaves this package no chance to.
-//   - With -test.gyre.survey it only says which methods it can call.
+//   - With -test.gyre.survey it only says which calls of the constructors work, and which methods it can call.
 package calls
 
 import (
+	"errors"
 	"flag"
+	"fmt"
 	"math/rand/v2"
 	"runtime"
 	"runtime/debug"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -29,8 +32,11 @@ import (
 // A Test says how to get instances of a type, and what to expect of them.
 type Test struct {
 	Name         string
-	Constructors []Function // the first that returns an instance is used
-	Options      []Function // they make arguments of the types that they return
+	Constructors []Function
+	Makers       []Function // they make arguments of the types that they return
+	Examples     []Function // they make arguments for one method each
+	// Implementations, unless it is empty, has the names of the only types that a constructor may return.
+	Implementations []string
 
 	Skip      map[string]string // the methods that are not called, each with the reason
 	SetupOnly []string          // the methods that are called only before the concurrent calls
@@ -44,12 +50,6 @@ type Test struct {
 	Imports []string
 
 	Package, Path string // the name and the import path of the package that has the test
-}
-
-// A Function is a function of the package under test, with the expression that names it.
-type Function struct {
-	Name  string
-	Value any
 }
 
 // Runtime has what this package needs from Gyre's runtime and its package testing.
@@ -69,19 +69,30 @@ type Runtime = struct {
 	Report func(key, value string)
 }
 
-// The verdicts. They are part of the causes in saved files.
+// The verdicts.
 const (
-	verdictResults = "no sequential order gives these results"
-	verdictHang    = "calls hang that return in every sequential order"
-	verdictLeak    = "a goroutine is left behind, but by no sequential order"
+	verdictResults    = "no sequential order gives these results"
+	verdictHang       = "calls hang that return in every sequential order"
+	verdictLeak       = "a goroutine is left behind, but by no sequential order"
+	verdictLostWakeUp = "a wake-up is lost: a call hangs that returns if it is made afresh"
+	verdictNotWoken   = "a call hangs that is refused at once if it is made afresh"
 )
 
+// causes has the kind and the class of each verdict. They are part of the causes in saved files.
+var causes = map[string][2]string{
+	verdictResults: {"wrong results"}, verdictHang: {"deadlock"}, verdictLeak: {"goroutine leak"},
+	verdictLostWakeUp: {"deadlock", "lost wake-up"}, verdictNotWoken: {"deadlock", "waiter not woken"},
+}
+
 var (
-	givenProgram       *string
-	onlyOrders, survey *bool
-	firstGoroutines    int  // how many there were when the first run of the process began
-	beganWithTimer     bool // a timer was pending then
+	givenProgram, givenRecipes, avoided *string
+	onlyOrders, survey                  *bool
+	firstGoroutines                     int  // how many there were when the first run of the process began
+	beganWithTimer                      bool // a timer was pending then
 )
+
+// advanceClock lets virtual time pass while goroutines can run. Package generated sets it.
+var advanceClock func(ns int64)
 
 // maxStack is the limit on a goroutine's stack. A program may put an instance into itself, and then recurse without
 // end. To reach Go's default of a gigabyte would take seconds.
@@ -92,6 +103,8 @@ func Add(r Runtime, test Test) {
 	if givenProgram == nil {
 		givenProgram = flag.String("test.gyre.calls", "", "run only this program of calls")
 		onlyOrders = flag.Bool("test.gyre.orders", false, "run only the sequential orders of that program")
+		givenRecipes = flag.String("test.gyre.new", "", "the calls of constructors to choose from, one in a line")
+		avoided = flag.String("test.gyre.avoid", "", "the calls of constructors that a survey must not try")
 		survey = flag.Bool("test.gyre.survey", false, "only report which methods can be called")
 	}
 	r.AddTest(test.Name, func(t *testing.T) {
@@ -103,16 +116,20 @@ func Add(r Runtime, test Test) {
 		s.leaveCrowdedProcess()
 		s.Report("run", "")
 		s.random = rand.New(rand.NewPCG(rand.Uint64(), 0))
-		s.inspect()
+		s.prepare()
 		switch {
 		case *survey:
 			s.reportSurvey()
 		case *givenProgram != "":
 			s.runGiven(*givenProgram)
-		case len(s.methods) > 0:
+		default:
 			s.search()
 		}
 	})
+}
+
+func linesOf(text string) []string {
+	return strings.FieldsFunc(text, func(r rune) bool { return r == '\n' })
 }
 
 // leaveCrowdedProcess ends the process if what earlier runs have left behind would change or slow down this one.
@@ -151,39 +168,98 @@ func (s *subject) enter(phase string) {
 	}
 }
 
+// refuse fails the test if there is no instance.
+func (s *subject) refuse(err error) {
+	if errors.Is(err, errOtherType) {
+		s.Report("other type", "yes")
+	}
+	if err != nil {
+		s.Report("refusal", strings.Join(strings.Fields(err.Error()), " "))
+		s.t.Fatal(err)
+	}
+}
+
 func (s *subject) reportSurvey() {
+	if s.hasOwnConstructor() {
+		s.refuse(s.inspect(""))
+	} else {
+		recipes, err := s.findRecipes(linesOf(*avoided))
+		s.refuse(err)
+		for _, text := range recipes {
+			s.Report("new", text)
+		}
+	}
 	for _, m := range s.methods {
-		s.Report("method", m.name)
+		if slices.Contains(s.concurrent, m) {
+			s.Report("method", m.name)
+		} else {
+			s.Report("configuration", m.name)
+		}
 	}
 	for _, reason := range s.leftOut {
 		s.Report("left out", reason)
 	}
 }
 
-// search runs some programs that it generates, until one fails.
+// search runs some programs that it generates, until one fails. A data race does not end it, so that one which is
+// frequent hides no other bug.
 func (s *subject) search() {
-	const wanted, maxTries, repetitions = 4, 24, 6
-	for checked, tries := 0, 0; checked < wanted && tries < maxTries && !s.t.Failed(); tries++ {
+	const wanted, triesForEach, repetitions = 4, 6, 6
+	recipes := linesOf(*givenRecipes)
+	s.refuse(s.inspect(append(recipes, "")[0]))
+	if len(s.concurrent) == 0 {
+		return
+	}
+	for checked, tries := 0, 0; checked < wanted && tries < triesForEach*(checked+1) && !s.hasVerdict; tries++ {
 		s.beginProgram("drawn", "orders")
+		if len(recipes) > 1 {
+			var err error
+			s.constructor, err = s.forConstructors.parseRecipe(recipes[s.random.IntN(len(recipes))])
+			s.refuse(err)
+		}
 		o := s.newValidOracle(s.generate())
 		if o == nil {
 			continue
 		}
+		o = s.perhapsWithStall(o)
 		checked++
 		if o.mayCompare() {
 			s.Report("compared", "yes")
 		}
-		s.say("program", o.program.String())
-		s.say("methods", o.program.concurrentMethods())
-		for i := 0; i < repetitions && !s.t.Failed() && !o.isMisuse; i++ {
+		if !s.quiet {
+			s.Report("program", s.savedText(o.program))
+			s.Report("methods", o.program.concurrentMethods())
+		}
+		for i := 0; i < repetitions && !s.hasVerdict && !o.isMisuse; i++ {
 			s.conclude(o, s.runConcurrently(o.program, !o.leaks))
 		}
 	}
 }
 
+// recipePrefix begins the line with the call of the constructor, which may precede the steps of a program.
+const recipePrefix = "new "
+
+// savedText returns the text of p, with its constructor unless the user has written that.
+func (s *subject) savedText(p program) string {
+	if s.hasOwnConstructor() {
+		return p.String()
+	}
+	return recipePrefix + s.constructor.text + "\n" + p.String()
+}
+
 // runGiven runs one program, or only its orders.
 func (s *subject) runGiven(text string) {
-	p, err := s.parse(text)
+	recipe := ""
+	if rest, ok := strings.CutPrefix(text, recipePrefix); ok {
+		recipe, text, _ = strings.Cut(rest, "\n")
+	}
+	err := s.inspect(recipe)
+	var p program
+	if err == nil {
+		p, err = s.parse(text)
+	} else if s.hasOwnConstructor() && recipe == "" {
+		s.refuse(err)
+	}
 	if err != nil {
 		s.Report("unfit", err.Error())
 		return
@@ -191,7 +267,8 @@ func (s *subject) runGiven(text string) {
 	o := s.newOracle(p)
 	if *onlyOrders {
 		if o.runOrders(manyRounds) {
-			s.Report("orders", map[bool]string{false: "pass", true: "leak"}[o.leaks])
+			s.Report("orders", fmt.Sprint("pass", map[bool]string{true: " leak"}[o.leaks],
+				map[bool]string{true: " block"}[o.blocks]))
 		}
 		return
 	}
@@ -201,37 +278,56 @@ func (s *subject) runGiven(text string) {
 	}
 	const awaitsLeaks = true
 	got := s.runConcurrently(p, awaitsLeaks)
-	if !got.hangs {
-		s.enter("orders")
-		if !o.runOrders(1) {
-			return
-		}
+	s.enter("orders")
+	if got.hangs { // The goroutines of the orders do not belong in the report.
+		s.Report("later goroutine", newGoroutineID())
 	}
-	s.conclude(o, got)
+	if o.runOrders(1) {
+		s.conclude(o, got)
+	} else if got.hangs {
+		got.abandon()
+	}
+}
+
+// newGoroutineID returns the number under which a traceback shows a goroutine that is started now.
+func newGoroutineID() string {
+	header := make(chan []byte)
+	go func() {
+		text := make([]byte, len("goroutine 18446744073709551615"))
+		header <- text[:runtime.Stack(text, false)]
+	}()
+	return strings.Fields(string(<-header))[1]
 }
 
 // describe reports all that is known about a program before it runs, since it may crash.
 func (s *subject) describe(p program) {
-	s.Report("program", p.String())
+	s.Report("program", s.savedText(p))
 	s.Report("methods", p.concurrentMethods())
-	s.Report("table", p.table(nil))
+	s.Report("table", s.table(p, nil))
 	s.Report("test", s.goTest(p, nil))
 	for _, smaller := range s.smaller(p) {
-		s.Report("smaller", smaller.String())
+		s.Report("smaller", s.savedText(smaller))
+	}
+	// The recipes that come earlier are simpler.
+	const maxSimpler = 3
+	recipes := linesOf(*givenRecipes)
+	for _, text := range recipes[:min(max(slices.Index(recipes, s.constructor.text), 0), maxSimpler)] {
+		s.Report("smaller", recipePrefix+text+"\n"+p.String())
 	}
 }
 
-// conclude fails the test if got, the outcome of a concurrent execution, is unlike those of all sequential orders.
-func (s *subject) conclude(o *oracle, got *outcome) {
+// conclude fails the test if got, a concurrent execution, is unlike those of all sequential orders.
+func (s *subject) conclude(o *oracle, got *execution) {
 	verdict, notes := "", map[int]string{}
 	switch {
 	case got.hangs:
-		verdict = verdictHang
+		s.enter("orders")
+		verdict = o.examineHang(got, notes)
 	case got.leaks && !o.leaks:
 		verdict = verdictLeak
-	case o.mayCompare() && !got.crossesRoundTime && !o.hasSeen(got):
+	case o.mayCompare() && !got.crossesRoundTime && !o.hasSeen(&got.outcome):
 		s.enter("orders")
-		if wrong := o.compare(got); wrong != nil {
+		if wrong := o.compare(&got.outcome); wrong != nil {
 			verdict, notes = verdictResults, wrong.notes
 			s.say("test", s.goTest(o.program, wrong.printed))
 		}
@@ -247,11 +343,11 @@ func (s *subject) conclude(o *oracle, got *outcome) {
 	for i := range results {
 		results[i] = strings.TrimSuffix(got.shown(i)+"  "+notes[i], "  ")
 	}
+	s.hasVerdict = true
 	s.Report("verdict", verdict)
-	s.Report("kind", map[string]string{
-		verdictResults: "wrong results", verdictHang: "deadlock", verdictLeak: "goroutine leak",
-	}[verdict])
-	s.Report("table", o.program.table(results))
+	s.Report("kind", causes[verdict][0])
+	s.Report("class", causes[verdict][1])
+	s.Report("table", s.table(o.program, results))
 	if verdict != verdictResults {
 		s.Abort("deadlock: " + verdict)
 	}

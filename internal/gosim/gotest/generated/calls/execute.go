@@ -23,6 +23,9 @@ type execution struct {
 	instances  [2]reflect.Value
 	ctx        context.Context
 	cancel     func()
+	supplied   []reflect.Value // the further results of a written constructor
+	stubCalls  int
+	abandoned  bool // see abandon
 }
 
 // An outcome is what an execution has shown.
@@ -32,6 +35,8 @@ type outcome struct {
 	results []string // likewise, in the form in which they are compared
 
 	panics, hangs, leaks bool
+	firstBlocked         int  // the first step that has not returned, if it hangs
+	meetsTimer           bool // one that a stall would pass was pending after a concurrent step
 	waits                bool // some call has not returned before the next began
 	crossesRoundTime     bool // see isRoundTimeBetween
 }
@@ -97,7 +102,7 @@ func (e *execution) construct() reflect.Value {
 	switch k := v.Kind(); {
 	case k == reflect.Invalid, k == reflect.Pointer && v.IsNil():
 		return reflect.Value{}
-	case k == reflect.Struct && e.constructorType.Out(0).Kind() != reflect.Interface:
+	case k == reflect.Struct && reflect.TypeOf(e.constructor.function.Value).Out(0).Kind() != reflect.Interface:
 		p := reflect.New(v.Type()) // It has more methods.
 		p.Elem().Set(v)
 		return p
@@ -107,12 +112,13 @@ func (e *execution) construct() reflect.Value {
 
 // runConcurrently lets the scheduler interleave the goroutines of p. With awaitsLeaks it is patient with goroutines
 // that are left behind.
-func (s *subject) runConcurrently(p program, awaitsLeaks bool) *outcome {
+func (s *subject) runConcurrently(p program, awaitsLeaks bool) *execution {
 	s.enter("concurrent")
 	s.Undisturbed(false)
 	defer s.Undisturbed(true)
 	e := &execution{subject: s, concurrent: true}
-	return e.run(p, awaitsLeaks, func() bool { return e.finish(p.goroutines(), nil) })
+	e.run(p, awaitsLeaks, func() bool { return e.finish(p.goroutines(), nil) })
+	return e
 }
 
 // runInOrder makes the concurrent steps of p in an order. With rests, each begins when all goroutines rest, and one
@@ -153,6 +159,9 @@ func (e *execution) run(p program, awaitsLeaks bool, middle func() (finished boo
 			e.results[i], e.panics = show(0, r.out...), e.panics || r.panicked
 		}
 	}
+	if blocked := e.blocked(); blocked != nil {
+		e.firstBlocked = blocked[0]
+	}
 	if e.hangs && e.concurrent { // The report shows where.
 		return &e.outcome
 	}
@@ -162,6 +171,28 @@ func (e *execution) run(p program, awaitsLeaks bool, middle func() (finished boo
 	e.leaks = !e.await(timers, func() bool { return runtime.NumGoroutine() <= goroutines })
 	return &e.outcome
 }
+
+// blocked returns the steps that have begun, but not returned.
+func (o *outcome) blocked() (steps []int) {
+	for i := range o.records {
+		if r := &o.records[i]; r.hasBegun() && !r.isDone() {
+			steps = append(steps, i)
+		}
+	}
+	return steps
+}
+
+// abandon ends a concurrent execution whose calls are right to block. Whatever they do now is no failure.
+//
+//go:norace
+func (e *execution) abandon() {
+	e.abandoned = true
+	e.cancel()
+	e.cleanUp()
+}
+
+//go:norace
+func (e *execution) mayPanic() bool { return !e.concurrent || e.abandoned }
 
 // isRoundTimeBetween reports whether the clock has passed a multiple of a period that is long compared with the time
 // from a to b. A type that divides time into intervals then begins a new one, which few sequential orders would see.
@@ -190,20 +221,24 @@ func (e *execution) finish(lists [][]int, order []int) bool {
 		go e.makeSteps(list)
 	}
 	for _, i := range order {
-		if e.program[i].kind == sleep {
+		if st := &e.program[i]; st.kind == sleep || st.kind == stall {
 			synctest.Wait()
-			e.sleep(&e.program[i])
+			e.sleep(st)
 		}
 		close(e.records[i].turn)
 		synctest.Wait()
 		e.waits = e.waits || !e.records[i].isDone()
+		if _, pending := e.timerToPass(); pending && e.program[i].lane.isConcurrent() {
+			e.meetsTimer = true
+		}
 	}
-	// Only a concurrent execution must not be taken for a hang by mistake.
-	timers := map[bool]int{false: 100, true: 100_000}[e.concurrent]
-	return e.await(timers, func() bool {
+	return e.await(usualPatience, func() bool {
 		return !slices.ContainsFunc(slices.Concat(lists...), func(i int) bool { return !e.records[i].isDone() })
 	})
 }
+
+// The numbers of timers for which a call may wait: in any execution, and before it is reported.
+const usualPatience, utmostPatience = 100, 100_000
 
 // await waits until all goroutines rest, and reports whether a condition holds by then or after at most so many timers.
 func (e *execution) await(timers int, condition func() bool) bool {
@@ -237,6 +272,13 @@ const (
 
 // sleep lets time pass. The first execution of a program fixes for how long, from the timers that are pending then.
 func (e *execution) sleep(st *step) {
+	if st.kind == stall {
+		if wait, pending := e.timerToPass(); pending {
+			e.AllowWait(wait)
+			time.Sleep(wait)
+		}
+		return
+	}
 	if st.duration <= 0 {
 		// Without a timer, let some or all of the durations of arguments and of most constructors elapse.
 		lengths := []time.Duration{time.Nanosecond, 1500 * time.Millisecond, 48 * time.Hour, 48 * time.Hour}
@@ -252,6 +294,27 @@ func (e *execution) sleep(st *step) {
 	time.Sleep(st.duration)
 }
 
+// timerToPass returns how long a stall must last for the next timer to fire. It reports false if there is none, or no
+// machine stalls for so long.
+func (s *subject) timerToPass() (time.Duration, bool) {
+	const maxStall, margin = 2 * time.Minute, 300 * time.Microsecond // Timers that calls have set together all fire.
+	next, pending := s.NextTimer()
+	return next + margin, pending && next <= maxStall
+}
+
+// stall lets the next timer fire, wherever the other goroutines are. A sleep would wait until all of them rest.
+func (e *execution) stall() {
+	const maxYields = 16 // Some call may be about to start the timer.
+	for range maxYields {
+		if wait, pending := e.timerToPass(); pending {
+			e.AllowWait(wait)
+			advanceClock(int64(wait))
+			return
+		}
+		runtime.Gosched()
+	}
+}
+
 // makeSteps is the body of a goroutine.
 func (e *execution) makeSteps(list []int) {
 	for _, i := range list {
@@ -265,13 +328,17 @@ func (e *execution) makeSteps(list []int) {
 }
 
 func (e *execution) makeStep(st *step, r *record) {
-	if !e.concurrent { // There a panic ends the process, and gyre test reports it as that of any test.
-		defer func() { r.panicked = recover() != nil }()
-	}
+	defer func() {
+		if e.mayPanic() { // Otherwise it ends the process, and gyre test reports it as that of any test.
+			r.panicked = recover() != nil
+		}
+	}()
 	r.began = tick()
 	switch st.kind {
-	case sleep:
-		if r.turn == nil {
+	case sleep, stall:
+		if r.turn == nil && st.kind == stall && e.concurrent {
+			e.stall()
+		} else if r.turn == nil {
 			e.sleep(st)
 		}
 	case cancel:
@@ -306,7 +373,7 @@ func (e *execution) call(st *step, n int) []reflect.Value {
 	switch {
 	case !receiver.IsValid() || slices.ContainsFunc(in, func(v reflect.Value) bool { return !v.IsValid() }):
 		return nil
-	case st.method.function.IsValid():
+	case st.method.function.IsValid() && st.method.function.Type().In(0) == receiver.Type():
 		return st.method.function.Call(append([]reflect.Value{receiver}, in...))
 	case st.method.name != "":
 		return receiver.MethodByName(st.method.name).Call(in)
@@ -317,11 +384,7 @@ func (e *execution) call(st *step, n int) []reflect.Value {
 // handle returns the value of a variable, or the zero Value if its call has returned nil, false or an error.
 func (e *execution) handle(name string) reflect.Value {
 	out := e.records[e.program.index(name)].out
-	if len(out) == 0 || isNil(out[0]) {
-		return reflect.Value{}
-	}
-	last := out[len(out)-1]
-	if len(out) > 1 && (last.Type() == errorType && !last.IsNil() || last.Kind() == reflect.Bool && !last.Bool()) {
+	if len(out) == 0 || isNil(out[0]) || isRefusal(out[1:]) {
 		return reflect.Value{}
 	}
 	return out[0]
@@ -336,13 +399,13 @@ func isNil(v reflect.Value) bool { return canBeNil(v.Type()) && v.IsNil() }
 // closers are the usual names of the method that stops the goroutines of an instance.
 var closers = []string{"Close", "Stop", "Shutdown", "StopAndWait", "Release"}
 
-// cleanUp runs the cleanup functions that the constructor has registered. Without any it closes the instances, unless
-// the program has. They may panic or block, as if an instance is closed twice.
+// cleanUp runs the cleanup functions that the constructor has registered. Unless the user has written those, it closes
+// the instances if the program has not. They may panic or block, as if an instance is closed twice.
 func (e *execution) cleanUp() {
 	_, hasTimer := e.nextTimer()
 	e.usesTimers = e.usesTimers || hasTimer
 	cleanups := e.TakeCleanups(e.t)
-	if i := slices.IndexFunc(e.methods, e.needsClosing); i >= 0 && len(cleanups) == 0 {
+	if i := slices.IndexFunc(e.methods, e.needsClosing); i >= 0 && (len(cleanups) == 0 || !e.hasOwnConstructor()) {
 		st := &step{method: e.methods[i]}
 		for _, t := range st.method.required() {
 			st.args = append(st.args, e.nth(t, 0))

@@ -13,6 +13,8 @@ type generator struct {
 	chosen    []*method
 	instances int
 	oneKey    bool
+	imitates  bool // it takes the arguments from the examples if it can
+	named     int  // the number of variables
 	cancels   bool // some method takes a context
 }
 
@@ -20,18 +22,27 @@ func pick[T any](g *generator, list ...T) T { return list[g.random.IntN(len(list
 
 func (g *generator) oneIn(n int) bool { return g.random.IntN(n) == 0 }
 
-// generate returns a program with up to three calls first, two to four in two or three goroutines, and two at the end.
+// generate draws a program.
 func (s *subject) generate() program {
 	g := &generator{subject: s, instances: 1}
+	g.imitates = g.oneIn(3)
+	if g.oneIn(4) && g.addWaiters() {
+		return g.p
+	}
+	return g.blindProgram()
+}
+
+// blindProgram returns up to three calls first, two to four in two or three goroutines, and two at the end.
+func (g *generator) blindProgram() program {
 	g.oneKey = g.oneIn(2)
 	for range 2 + g.random.IntN(3) {
-		m := pick(g, s.methods...)
+		m := pick(g, g.concurrent...)
 		if slices.Contains(g.chosen, m) { // Try once more for another.
-			m = pick(g, s.methods...)
+			m = pick(g, g.concurrent...)
 		}
 		g.chosen = append(g.chosen, m)
 		g.cancels = g.cancels || slices.Contains(m.params, contextType)
-		if slices.ContainsFunc(m.params, s.isSelf) {
+		if slices.ContainsFunc(m.params, g.isSelf) {
 			g.instances = 2
 		}
 	}
@@ -42,7 +53,7 @@ func (s *subject) generate() program {
 		lanes = append(lanes, pick(g, laneA, laneB, laneC))
 	}
 	slices.Sort(lanes)
-	if s.usesTimers && g.oneIn(5) { // The first goroutine wakes up together with a timer of the type.
+	if g.usesTimers && g.oneIn(5) { // The first goroutine wakes up together with a timer of the type.
 		g.p = append(g.p, step{lane: laneA, kind: sleep, duration: withNextTimer})
 	}
 	if g.instances == 2 && g.oneIn(2) {
@@ -54,12 +65,17 @@ func (s *subject) generate() program {
 	}
 	// Any method may show the damage.
 	g.add(then, pick(g, g.chosen...))
-	g.add(then, pick(g, s.methods...))
+	g.add(then, pick(g, g.concurrent...))
 	return g.p
 }
 
 func (g *generator) addFirstSteps() {
 	const maxFill = 200
+	for _, m := range g.methods {
+		if !slices.Contains(g.concurrent, m) && g.oneIn(2+len(g.methods)-len(g.concurrent)) {
+			g.addCall(first, m)
+		}
+	}
 	if g.oneIn(12) && g.addCall(first, pick(g, g.chosen...)) { // Fill a container, perhaps up to where it must grow.
 		if st := &g.p[len(g.p)-1]; st.keys() != nil {
 			st.times = fewValues + g.random.IntN(maxFill>>g.random.IntN(4))
@@ -98,7 +114,10 @@ func (g *generator) addMirroredCalls() {
 	}
 }
 
-func (g *generator) nextName() string { return "r" + strconv.Itoa(len(g.p)+1) }
+func (g *generator) nextName() string {
+	g.named++
+	return "r" + strconv.Itoa(g.named)
+}
 
 // add adds a call of m to a lane. Sometimes it cancels the context instead, or uses a handle.
 func (g *generator) add(l lane, m *method) {
@@ -138,7 +157,10 @@ func (g *generator) addFirst(m *method) {
 func (g *generator) addCallOnHandle(l lane) bool {
 	for _, st := range g.p {
 		if st.kind == call && !st.isOnHandle() && g.p.mayUse(l, st.name) && !g.p.uses(st.name) {
-			if methods := g.methodsOfHandle(st.method); len(methods) > 0 {
+			methods := slices.DeleteFunc(g.methodsOfHandle(st.method), func(m *method) bool {
+				return l != first && slices.Contains(g.SetupOnly, baseName(st.method.results[0])+"."+m.name)
+			})
+			if len(methods) > 0 {
 				return g.appendCall(step{lane: l, receiver: st.name, method: pick(g, methods...)})
 			}
 		}
@@ -154,16 +176,13 @@ func (g *generator) appendCall(st step) bool {
 		count += g.repetitions(m.params[count])
 	}
 	for i := range count {
-		values := g.handles(g.p, st.lane, m.param(i))
-		if len(values) == 0 {
-			values = g.choices(m.param(i))
-		}
+		values := g.valuesFor(&st, i)
 		if len(values) == 0 {
 			return false
 		}
 		st.args = append(st.args, pick(g, values...))
 		if m.param(i) == reflect.TypeFor[any]() && i == 0 { // A function is no key.
-			st.args[i] = pick(g, values[:fewValues]...)
+			st.args[i] = pick(g, values[:min(len(values), fewValues)]...)
 		}
 		if g.oneKey && slices.Contains(st.keys(), i) && !g.isSelf(m.param(i)) {
 			st.args[i] = values[0]
@@ -174,13 +193,31 @@ func (g *generator) appendCall(st step) bool {
 	return true
 }
 
+// valuesFor returns the values from which argument i of a call is drawn.
+func (g *generator) valuesFor(st *step, i int) []choice {
+	t := st.method.param(i)
+	if handles := g.handles(g.p, st.lane, t); handles != nil {
+		return handles
+	}
+	values := g.choices(t)
+	if i >= len(st.method.required()) {
+		values = g.variadicChoices(t)
+	}
+	if g.imitates && g.suppliedValues(t) == nil || len(values) == 0 {
+		if examples := g.examples(st.method, i); examples != nil {
+			return examples
+		}
+	}
+	return values
+}
+
 // repetitions draws the number of variadic arguments of type t.
 func (g *generator) repetitions(t reflect.Type) int {
 	switch {
-	case len(g.options(t)) > 0:
-		return g.random.IntN(2)
-	case len(g.choices(t)) == 0, t.Kind() == reflect.Func && t.Name() != "": // It is an option of unknown meaning.
+	case len(g.variadicChoices(t)) == 0:
 		return 0
+	case g.madeOf[t] != nil:
+		return g.random.IntN(2)
 	case t.Kind() == reflect.Interface:
 		return g.random.IntN(3)
 	}
@@ -195,6 +232,10 @@ func (s *subject) smaller(p program) (all []program) {
 		edit(&q[i])
 		slices.SortStableFunc(q, func(a, b step) int { return int(a.lane - b.lane) })
 		all = append(all, q)
+	}
+	if steps := p.in(first); len(steps) > 1 && len(steps) < len(p) &&
+		!slices.ContainsFunc(steps, func(i int) bool { return p.uses(p[i].name) }) {
+		all = append(all, slices.Clone(p[len(steps):]))
 	}
 	for i := range slices.Backward(p) {
 		if q := p.without(i); len(q) > 0 {
@@ -231,8 +272,8 @@ func (s *subject) smaller(p program) (all []program) {
 			change(i, func(st *step) { st.args = st.args[:len(st.args)-1] })
 		}
 		for j, arg := range st.args {
-			if simplest := s.nth(st.method.param(j), 0); arg.build != nil && arg.text != simplest.text {
-				change(i, func(st *step) { st.args[j] = simplest })
+			if values := s.choices(st.method.param(j)); arg.build != nil && len(values) > 0 && arg.text != values[0].text {
+				change(i, func(st *step) { st.args[j] = values[0] })
 			}
 		}
 	}

@@ -1,6 +1,7 @@
 package calls
 
 import (
+	"cmp"
 	"fmt"
 	"reflect"
 	"slices"
@@ -16,8 +17,10 @@ type oracle struct {
 	expected []*outcome // for each order
 	seen     []string   // see hasSeen
 
-	isMisuse   bool // an order panics or ends blocked
+	isMisuse   bool // an order panics, or all end blocked
 	reachesEnd bool // and does so only in the steps that follow the concurrent ones
+	blocks     bool // some orders end blocked
+	meetsTimer bool // see outcome
 	leaks      bool // an order leaves a goroutine behind
 	waits      bool // in some order a call is pending while another runs
 	varies     bool // an order has given different results, so the type is random or works in the background
@@ -50,12 +53,18 @@ func (o *oracle) runOrders(rounds int) bool {
 		if !rests && o.waits { // One goroutine alone would block.
 			continue
 		}
+		blocked := 0
 		for i, order := range o.orders {
 			got := o.runInOrder(o.program, order, rests)
-			if got.panics || got.hangs && rests {
+			if got.hangs && rests {
+				o.blocks, blocked = true, blocked+1
+			}
+			blocksAlone := got.hangs && rests && !o.program[got.firstBlocked].lane.isConcurrent()
+			if got.panics || blocksAlone || blocked == len(o.orders) {
 				o.isMisuse, o.reachesEnd = true, got.reachesEnd()
 				return false
 			}
+			o.meetsTimer = o.meetsTimer || got.meetsTimer
 			if i == len(o.expected) {
 				o.expected = append(o.expected, got)
 			}
@@ -64,6 +73,33 @@ func (o *oracle) runOrders(rounds int) bool {
 		}
 	}
 	return true
+}
+
+// perhapsWithStall returns the oracle of a program, or of the same with a stall if it has a timer to pass. That is
+// likelier if a call waits.
+func (s *subject) perhapsWithStall(o *oracle) *oracle {
+	odds := map[bool]int{true: 2, false: 5}[o.waits]
+	if !o.meetsTimer || o.program.in(laneC) != nil || s.random.IntN(odds) > 0 {
+		return o
+	}
+	at := len(o.program) - len(o.program.in(then))
+	return cmp.Or(s.newValidOracle(slices.Insert(slices.Clone(o.program), at, step{lane: laneC, kind: stall})), o)
+}
+
+// examineHang returns the verdict on a concurrent execution with blocked calls, and adds its reason to notes. If there
+// is none, it ends the execution.
+func (o *oracle) examineHang(e *execution, notes map[int]string) (verdict string) {
+	if o.blocks {
+		var blamed int
+		verdict, blamed = o.lostWakeUp(e)
+		notes[blamed] = "(but not if made afresh)"
+	} else if !e.await(utmostPatience, func() bool { return e.blocked() == nil }) {
+		verdict = verdictHang
+	}
+	if verdict == "" {
+		e.abandon()
+	}
+	return verdict
 }
 
 // mayCompare reports whether the results of the program must be those of some order. Many correct types are atomic
@@ -75,7 +111,7 @@ func (o *oracle) mayCompare() bool {
 			slices.Contains(o.Weak, "*")) {
 			return false
 		}
-		if o.Atomic {
+		if o.Atomic && st.kind != stall {
 			continue
 		}
 		if st.lane.isConcurrent() && (st.kind != call || mayOverlap(&st)) || st.uses(instanceNames[1]) {
@@ -97,7 +133,8 @@ func (o *oracle) mayCompare() bool {
 // mayOverlap reports whether a call has a callback, or an argument that depends on the moment before it.
 func mayOverlap(st *step) bool {
 	return slices.ContainsFunc(st.args, func(c choice) bool {
-		return strings.Contains(c.text, "func{") || strings.Contains(c.text, "time.Now()")
+		return strings.Contains(c.text, "func{") || strings.Contains(c.text, "time.Now()") ||
+			strings.Contains(c.text, "stub")
 	})
 }
 

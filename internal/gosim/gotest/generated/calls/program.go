@@ -18,6 +18,7 @@ import (
 //	first 120 times c.Publish("a", "a")
 //	A c.Unsubscribe(r1)
 //	B cancel()
+//	C stall
 //	then c2.Merge(c)
 type program []step
 
@@ -45,6 +46,7 @@ const (
 	call   stepKind = iota
 	sleep           // lets time pass
 	cancel          // ends the context ctx
+	stall           // lets the next timer fire while the other calls are under way
 )
 
 // A step is a line of a program.
@@ -100,6 +102,8 @@ func (p program) text(i int) string {
 		return "sleep " + strings.Replace(st.duration.String(), "µ", "u", 1)
 	case cancel:
 		return "cancel()"
+	case stall:
+		return "stall"
 	}
 	text := st.expression(func(c choice) string { return c.text })
 	if st.times > 0 {
@@ -205,6 +209,8 @@ func (s *subject) parse(text string) (p program, err error) {
 			err = fmt.Errorf("its lines must begin with %s, in this order", strings.Join(laneNames, ", "))
 		case rest == "cancel()":
 			st.kind = cancel
+		case rest == "stall":
+			st.kind = stall
 		case isSleep:
 			st.kind = sleep
 			st.duration, err = time.ParseDuration(duration)
@@ -248,8 +254,12 @@ func (s *subject) parseCall(p program, st *step, text string) error {
 	}
 	for i, arg := range args {
 		t := st.method.param(i)
-		values := slices.Concat(s.choices(t), s.handles(p, st.lane, t))
-		n := slices.IndexFunc(values, func(c choice) bool { return c.text == arg })
+		values := slices.Concat(s.choices(t), s.handles(p, st.lane, t), s.examples(st.method, i))
+		hasText := func(c choice) bool { return c.text == arg }
+		if !slices.ContainsFunc(values, hasText) { // It may have been saved before the module had other values.
+			values = s.byKind(t)
+		}
+		n := slices.IndexFunc(values, hasText)
 		if n < 0 {
 			return fmt.Errorf("%s is not among the values of type %s", arg, s.typeName(t))
 		}
@@ -258,11 +268,15 @@ func (s *subject) parseCall(p program, st *step, text string) error {
 	return nil
 }
 
-// splitArguments splits a list at the commas outside brackets. No string of a program contains either.
+// splitArguments splits a list at the commas outside brackets and strings.
 func splitArguments(list string) (args []string) {
-	depth, start := 0, 0
+	depth, start, endOfString := 0, 0, 0
 	for i, c := range list + "," {
 		switch {
+		case i < endOfString:
+		case c == '"':
+			quoted, _ := strconv.QuotedPrefix(list[i:]) // One that does not end matches no value.
+			endOfString = i + len(quoted)
 		case strings.ContainsRune("([{", c):
 			depth++
 		case strings.ContainsRune(")]}", c):

@@ -33,12 +33,15 @@ func (*ticket) Close()                                                   {}
 
 func inspectSample(t *testing.T) *subject {
 	s := &subject{t: t, Test: Test{
-		Name: "ConcurrentSample", Package: "calls", Constructors: []Function{{"New", func() *sample { return new(sample) }}},
+		Name: "ConcurrentSample", Package: "calls",
+		Constructors: []Function{{Name: "New", Value: func() *sample { return new(sample) }}},
+		Examples:     []Function{{Parts: []string{`"a, (\"b"`}, For: "Open 0", Value: func() string { return "" }}},
 	}}
 	s.TakeCleanups = func(*testing.T) []func() { return nil }
 	s.NextTimer = func() (time.Duration, bool) { return time.Second, true }
 	s.random = rand.New(rand.NewPCG(1, 2))
-	s.inspect()
+	s.prepare()
+	check.Must(t, s.inspect(""))
 	return s
 }
 
@@ -47,7 +50,7 @@ func TestProgramsSurviveTheirText(t *testing.T) {
 	s := inspectSample(t)
 	check.Equal(t, "left out", s.leftOut, []string{"Seek: there is no value of type io.Seeker"})
 	for range 200 {
-		generated := s.generate()
+		generated := (&generator{subject: s, instances: 1, imitates: true}).blindProgram()
 		for _, p := range append(s.smaller(generated), generated) {
 			parsed, err := s.parse(p.String())
 			check.Must(t, err)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"reflect"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -12,7 +13,7 @@ import (
 )
 
 // table returns the program with a column for each goroutine. results, which may be nil, follow the steps.
-func (p program) table(results []string) string {
+func (s *subject) table(p program, results []string) string {
 	const maxWidth, labelWidth, gap = 76, 7, 3
 	cell := func(i int) string {
 		if results == nil {
@@ -25,6 +26,9 @@ func (p program) table(results []string) string {
 		for n, i := range p.in(l) {
 			lines = append(lines, fmt.Sprintf("%-*s%s", labelWidth, map[int]string{0: laneNames[l]}[n], cell(i)))
 		}
+	}
+	if !s.hasOwnConstructor() {
+		lines = append(lines, fmt.Sprintf("%-*s%s", labelWidth, recipePrefix, s.constructor.text))
 	}
 	addLane(first)
 	rows := make([]string, 1+maxConcurrentSteps)
@@ -71,9 +75,13 @@ func (w *testWriter) line(format string, args ...any) {
 	}
 }
 
-func (w *testWriter) need(paths ...string) {
-	for _, path := range paths {
-		w.imports[strconv.Quote(path)] = true
+// need adds imports, each given as a path or as a spec.
+func (w *testWriter) need(imports ...string) {
+	for _, spec := range imports {
+		if !strings.HasSuffix(spec, `"`) {
+			spec = strconv.Quote(spec)
+		}
+		w.imports[spec] = true
 	}
 }
 
@@ -107,6 +115,7 @@ func (s *subject) goTest(p program, wrong map[int]string) string {
 	}
 	w.line("}")
 	w.line("}")
+	w.declareStubs()
 	var imports []string
 	for _, spec := range slices.Sorted(maps.Keys(w.imports)) {
 		if spec != strconv.Quote(s.Path) {
@@ -120,14 +129,18 @@ func (s *subject) goTest(p program, wrong map[int]string) string {
 // declare writes the variables that the steps share.
 func (w *testWriter) declare() {
 	w.need(w.constructor.imports...)
-	for _, spec := range w.Imports {
-		w.imports[spec] = true
-	}
+	w.need(w.Imports...)
 	code := strings.ReplaceAll(cmp.Or(w.Source, w.constructor.code), "\n", "\n"+strings.Repeat("\t", w.depth))
 	for i, name := range instanceNames {
-		if i == 0 || w.p.uses(name) {
-			w.line("%s%s := %s", name, strings.Repeat(", _", w.constructorType.NumOut()-1), code)
+		if i > 0 && !w.p.uses(name) {
+			continue
 		}
+		for n := range w.constructor.function.signature().results[1:] {
+			supplied := fmt.Sprint("v", n+1)
+			isUsed := i == 0 && regexp.MustCompile(`\b`+supplied+`\b`).MatchString(w.p.String()) && w.hasOwnConstructor()
+			name += ", " + map[bool]string{true: supplied, false: "_"}[isUsed]
+		}
+		w.line("%s := %s", name, code)
 	}
 	cancels := slices.ContainsFunc(w.p, func(st step) bool { return st.kind == cancel })
 	if cancels || w.p.uses("ctx") {
@@ -149,6 +162,47 @@ func (w *testWriter) declare() {
 	}
 }
 
+// declareStubs writes the types of the stubs that the lines so far use, and of those that they return.
+func (w *testWriter) declareStubs() {
+	names := slices.Sorted(maps.Keys(w.stubTypes))
+	isUsed := func(name string) bool { return strings.Contains(strings.Join(w.lines, "\n"), name+"{}") }
+	for i := slices.IndexFunc(names, isUsed); i >= 0; i = slices.IndexFunc(names, isUsed) {
+		name, stub := names[i], w.stubTypes[names[i]]
+		names = slices.Delete(names, i, i+1)
+		w.line("\ntype %s struct{}\n", name)
+		for m := range stub.Methods() {
+			w.need(importsOf(m.Type)...)
+			w.line("func (%s) %s%s {", name, m.Name, strings.TrimPrefix(w.typeName(m.Type), "func"))
+			w.stubBody(m, stub.behavior)
+			w.line("}")
+		}
+	}
+}
+
+func (w *testWriter) stubBody(m reflect.Method, b *behavior) {
+	if b.isSlow {
+		w.need("time")
+		w.line("time.Sleep(time.Millisecond)")
+	}
+	w.need("runtime")
+	w.line("runtime.Gosched()")
+	fails := b.fails || m.Name == "Read" && m.Type == reflect.TypeFor[func([]byte) (int, error)]()
+	var results []string
+	for t := range m.Type.Outs() {
+		c := b.results[t]
+		if fails && t == errorType {
+			c = w.nth(t, 1)
+		} else if fails {
+			c = choice{code: "*new(" + w.typeName(t) + ")"}
+		}
+		w.need(c.imports...)
+		results = append(results, c.code)
+	}
+	if results != nil {
+		w.line("return %s", strings.Join(results, ", "))
+	}
+}
+
 func (w *testWriter) steps(indexes []int) {
 	for _, i := range indexes {
 		switch st := &w.p[i]; st.kind {
@@ -156,6 +210,8 @@ func (w *testWriter) steps(indexes []int) {
 			w.line("time.Sleep(%s)", durationCode(st.duration))
 		case cancel:
 			w.line("cancel()")
+		case stall:
+			w.line("// One of the other goroutines must be delayed until a timer has fired.")
 		default:
 			w.call(i)
 		}

@@ -1,7 +1,6 @@
 package calls
 
 import (
-	"fmt"
 	"math/rand/v2"
 	"os"
 	"reflect"
@@ -19,14 +18,24 @@ type subject struct {
 	quiet  bool       // the process makes many runs
 	phase  string     // see enter
 
-	constructor     choice // it builds an instance
-	constructorType reflect.Type
+	hasVerdict bool
+	names      uint64 // see uniqueName
+
+	constructor     recipe
+	forConstructors *subject // it has the values of their arguments, among which there is no instance yet
 	typ             reflect.Type
 	methods         []*method
-	leftOut         []string // the other methods, each with the reason
-	choicesOf       map[reflect.Type][]choice
-	usesTimers      bool   // one was pending at the end of some execution
-	packageDir      string // the working directory, if some argument may be taken for a path
+	concurrent      []*method // those of them that are not only for the setup
+	leftOut         []string  // the other methods, each with the reason
+
+	choicesOf map[reflect.Type][]choice
+	madeOf    map[reflect.Type][]choice // those of them that come from the makers
+	stubTypes map[string]stubType       // by name
+	nesting   int                       // of the calls of choices
+	postponed []func()                  // until that is 0
+
+	usesTimers bool   // one was pending at the end of some execution
+	packageDir string // the working directory, if some argument may be taken for a path
 }
 
 // A method is a method of the type or of a handle, which is a value that a method has returned.
@@ -64,13 +73,41 @@ func (m *method) required() []reflect.Type {
 	return m.params
 }
 
-// inspect chooses the constructor, and finds the methods that can be called. It fails the test if there is no instance.
-func (s *subject) inspect() {
-	s.choicesOf = map[reflect.Type][]choice{}
-	instance := s.chooseConstructor()
-	declared := s.constructorType.Out(0)
-	s.typ = instance.Type()
-	clear(s.choicesOf) // Some types now stand for an instance.
+// prepare must precede the other methods.
+func (s *subject) prepare() {
+	s.names, s.stubTypes = s.random.Uint64()>>32, map[string]stubType{}
+	s.forConstructors = &subject{Test: s.Test, t: s.t, stubTypes: s.stubTypes}
+	for _, each := range []*subject{s, s.forConstructors} {
+		each.choicesOf, each.madeOf = map[reflect.Type][]choice{}, map[reflect.Type][]choice{}
+	}
+	// The values of types that contain each other depend on which is asked for first.
+	for i := range s.Constructors {
+		for _, t := range s.Constructors[i].signature().params {
+			s.forConstructors.choices(t)
+		}
+	}
+}
+
+// inspect makes an instance as chooseConstructor does, and finds the methods that can be called.
+func (s *subject) inspect(recipe string) error {
+	instance, err := s.chooseConstructor(recipe)
+	if err == nil {
+		s.adopt(&execution{subject: s}, instance)
+	}
+	return err
+}
+
+// adopt disposes of an instance that e has made for a trial. From the first, it learns the methods.
+func (s *subject) adopt(e *execution, instance reflect.Value) {
+	if s.typ == nil {
+		s.typ = instance.Type()
+		s.findMethods(s.constructor.function.signature().results[0])
+	}
+	e.instances[0] = instance
+	e.cleanUp()
+}
+
+func (s *subject) findMethods(declared reflect.Type) {
 	var all []*method
 	for found := range s.typ.Methods() {
 		if _, isDeclared := declared.MethodByName(found.Name); isDeclared || declared.Kind() != reflect.Interface {
@@ -96,9 +133,8 @@ func (s *subject) inspect() {
 	if locks != nil {
 		s.leftOut = append(s.leftOut, strings.Join(locks, ", ")+": they are the methods of a lock")
 	}
-	e := &execution{subject: s}
-	e.instances[0] = instance
-	e.cleanUp()
+	isForSetup := func(m *method) bool { return slices.Contains(s.SetupOnly, m.name) }
+	s.concurrent = slices.DeleteFunc(slices.Clone(s.methods), isForSetup)
 }
 
 // lockMethods are those of an embedded mutex. A program that does not pair them ends the process.
@@ -111,8 +147,9 @@ func (s *subject) whyNotCalled(m *method, all []*method) string {
 	if strings.HasPrefix(m.name, "Fatal") {
 		return "it probably ends the process"
 	}
-	for _, t := range m.required() {
-		if len(s.choices(t)) == 0 && !slices.ContainsFunc(all, func(other *method) bool { return s.yields(other, t) }) {
+	for i, t := range m.params {
+		isYielded := slices.ContainsFunc(all, func(other *method) bool { return s.yields(other, t) })
+		if len(s.choices(t)) == 0 && i < len(m.required()) && !isYielded && s.examples(m, i) == nil {
 			return "there is no value of type " + s.typeName(t)
 		}
 	}
@@ -161,39 +198,3 @@ func packageOf(t reflect.Type) string {
 func (s *subject) isSelf(t reflect.Type) bool {
 	return s.typ != nil && t.NumMethod() > 0 && t != contextType && t != errorType && s.typ.AssignableTo(t)
 }
-
-// chooseConstructor sets s.constructor to the first call that gives an instance, and returns that.
-func (s *subject) chooseConstructor() (instance reflect.Value) {
-	var refusal error
-	for _, f := range s.Constructors {
-		// A capacity of two is small enough for three keys to exceed it.
-		for _, n := range []int{1, 2, 0} {
-			s.constructor, s.constructorType = s.callOf(f, n), reflect.TypeOf(f.Value)
-			instance, refusal = s.tryConstructor()
-			if refusal == nil {
-				return instance
-			}
-		}
-	}
-	s.Report("refusal", strings.Join(strings.Fields(refusal.Error()), " "))
-	s.t.Fatal(refusal)
-	return instance
-}
-
-func (s *subject) tryConstructor() (instance reflect.Value, err error) {
-	if !s.hasOwnConstructor() { // The panic of one that the user has written is a failure like any other.
-		defer func() {
-			if r := recover(); r != nil {
-				err = fmt.Errorf("%s fails: %v", s.constructor.text, r)
-			}
-		}()
-	}
-	instance = (&execution{subject: s}).construct()
-	if !instance.IsValid() {
-		return instance, fmt.Errorf("%s returns nil", s.constructor.text)
-	}
-	return instance, nil
-}
-
-// hasOwnConstructor reports whether the constructor is a function of the tests.
-func (s *subject) hasOwnConstructor() bool { return s.Constructors[0].Name == s.Name }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"maps"
 	"reflect"
 	"regexp"
 	"runtime"
@@ -39,15 +40,77 @@ func (s *subject) choices(t reflect.Type) []choice {
 		return list
 	}
 	s.choicesOf[t] = nil // for a type that contains itself
-	list = s.wellKnown(t)
+	s.nesting++
+	list = s.suppliedValues(t)
 	if list == nil {
-		list = s.options(t)
+		list = s.wellKnown(t)
 	}
 	if list == nil {
-		list = s.byKind(t)
+		list = s.madeOrBuilt(t)
 	}
 	s.choicesOf[t] = list
+	for s.nesting--; s.nesting == 0 && len(s.postponed) > 0; {
+		next := s.postponed[0]
+		s.postponed = s.postponed[1:]
+		next()
+	}
 	return list
+}
+
+// madeOrBuilt returns the values that the makers give, and those that the structure of a type suggests.
+func (s *subject) madeOrBuilt(t reflect.Type) []choice {
+	made := s.made(t)
+	s.madeOf[t] = made
+	switch plain := indirect(t); {
+	case plain.Kind() != reflect.Struct:
+		return appendNew(s.byKind(t), made...)
+	case made != nil && slices.ContainsFunc(slices.Collect(plain.Fields()), isHidden): // A literal would be incomplete.
+		return made
+	}
+	return appendNew(slices.Clip(made), s.byKind(t)...)
+}
+
+func isHidden(f reflect.StructField) bool { return !f.IsExported() }
+
+func indirect(t reflect.Type) reflect.Type {
+	if t.Kind() == reflect.Pointer {
+		return t.Elem()
+	}
+	return t
+}
+
+// variadicChoices returns the values of a variadic parameter. If the module makes any, they are its options. If not, a
+// function with a named type is an option of unknown meaning.
+func (s *subject) variadicChoices(t reflect.Type) []choice {
+	all := s.choices(t)
+	if made := s.madeOf[t]; made != nil || t.Kind() == reflect.Func && t.Name() != "" {
+		return made
+	}
+	return all
+}
+
+// appendNew appends the choices whose texts the list lacks.
+func appendNew(list []choice, choices ...choice) []choice {
+	for _, c := range choices {
+		if !slices.ContainsFunc(list, func(other choice) bool { return other.text == c.text }) {
+			list = append(list, c)
+		}
+	}
+	return list
+}
+
+func textsOf(list []choice) (texts []string) {
+	for _, c := range list {
+		texts = append(texts, c.text)
+	}
+	return texts
+}
+
+func codesOf(list []choice) (codes []string) {
+	for _, c := range list {
+		codes = append(codes, c.code)
+	}
+	return codes
 }
 
 func expression(code string, value func(*execution) any, imports ...string) choice {
@@ -98,42 +161,16 @@ func (s *subject) wellKnown(t reflect.Type) []choice {
 	return both
 }
 
-// options returns calls of the functions of the package that make values of type t.
-func (s *subject) options(t reflect.Type) (list []choice) {
-	for _, f := range s.Options {
-		lacksValues := func(t reflect.Type) bool { return len(s.choices(t)) == 0 }
-		if m := newMethod(f.Name, reflect.TypeOf(f.Value), 0); m.results[0] == t &&
-			!slices.ContainsFunc(m.required(), lacksValues) {
-			list = append(list, s.callOf(f, 0))
-		}
-	}
-	return list
-}
-
-// callOf returns the first result of a function whose arguments are the n-th values of their types. Building it panics
-// if the function returns an error.
-func (s *subject) callOf(f Function, n int) choice {
-	m := newMethod(f.Name, reflect.TypeOf(f.Value), 0)
-	var args []choice
-	for _, t := range m.required() {
-		if t == contextType {
-			args = append(args, s.nth(t, 0))
-		} else {
-			args = append(args, s.nth(t, n))
-		}
-	}
-	return compose(f.Name+"(", f.Name+"(", ")", args, func(_ *execution, in []reflect.Value) reflect.Value {
-		out := reflect.ValueOf(f.Value).Call(in)
-		if last := out[len(out)-1]; len(out) > 1 && last.Type() == errorType && !last.IsNil() {
-			panic(last.Interface())
-		}
-		return out[0]
-	})
-}
-
-// nth returns the n-th value of a type, or the last if it has fewer, or else its zero value.
+// nth returns the n-th value of a type, or the last if it has fewer, or else its zero value. A struct is taken from the
+// makers if they have any, since they know what is valid.
 func (s *subject) nth(t reflect.Type, n int) choice {
-	if list := s.choices(t); len(list) > 0 {
+	list := s.choices(t)
+	if plain := indirect(t); plain.Kind() == reflect.Struct {
+		if made := max(len(s.madeOf[t]), len(s.madeOf[plain])); made > 0 {
+			n = min(n, made-1)
+		}
+	}
+	if len(list) > 0 {
 		return list[min(n, len(list)-1)]
 	}
 	return s.zero(t)
@@ -143,11 +180,10 @@ func (s *subject) nth(t reflect.Type, n int) choice {
 func compose(
 	text, code, closing string, parts []choice, join func(*execution, []reflect.Value) reflect.Value,
 ) (c choice) {
-	var texts, codes []string
 	for _, part := range parts {
-		texts, codes, c.imports = append(texts, part.text), append(codes, part.code), append(c.imports, part.imports...)
+		c.imports = append(c.imports, part.imports...)
 	}
-	c.text, c.code = text+strings.Join(texts, ", ")+closing, code+strings.Join(codes, ", ")+closing
+	c.text, c.code = text+strings.Join(textsOf(parts), ", ")+closing, code+strings.Join(codesOf(parts), ", ")+closing
 	c.build = func(e *execution) reflect.Value {
 		values := make([]reflect.Value, len(parts))
 		for i, part := range parts {
@@ -181,15 +217,22 @@ func scalar(t reflect.Type, n int) (c choice, ok bool) {
 
 // byKind returns the values that the structure of a type suggests.
 func (s *subject) byKind(t reflect.Type) (list []choice) {
-	for n := range fewValues {
+	count := fewValues
+	if t.Kind() == reflect.Pointer {
+		count = len(s.choices(t.Elem()))
+	}
+	for n := range count {
 		c, ok := scalar(t, n)
 		if !ok {
 			c, ok = s.composite(t, n)
 			c.imports = append(c.imports, importsOf(t)...)
 		}
-		if ok && !slices.ContainsFunc(list, func(other choice) bool { return other.text == c.text }) {
-			list = append(list, c)
+		if ok {
+			list = appendNew(list, c)
 		}
+	}
+	if t.Kind() == reflect.Struct && list != nil {
+		list = appendNew(list, s.settings(t)...)
 	}
 	if t == reflect.TypeFor[any]() { // It may be a handler.
 		list = append(list, s.callback(reflect.TypeFor[func()](), 0))
@@ -222,7 +265,7 @@ func (s *subject) composite(t reflect.Type, n int) (c choice, ok bool) {
 	case reflect.Struct:
 		return s.structure(t, n)
 	case reflect.Pointer:
-		return s.pointer(t, n)
+		c = s.pointer(t, n)
 	case reflect.Chan:
 		c = choice{text: "make(chan)", code: "make(chan " + s.typeName(t.Elem()) + ", 8)"}
 		both := reflect.ChanOf(reflect.BothDir, t.Elem())
@@ -245,41 +288,90 @@ func labeled(text, code string, c choice) choice {
 // structure fills the exported fields that hold plain data or functions. A struct with only hidden fields has no value,
 // since it probably needs a constructor.
 func (s *subject) structure(t reflect.Type, n int) (c choice, ok bool) {
-	var indexes []int
-	var fields []choice
+	fields := map[int]choice{}
 	hasExported := t.NumField() == 0
 	for i := range t.NumField() {
 		f := t.Field(i)
-		_, isScalar := scalar(f.Type, 0)
 		hasExported = hasExported || f.IsExported()
-		if f.IsExported() && (isScalar || f.Type.Kind() == reflect.Func) && n > 0 {
-			indexes, fields = append(indexes, i), append(fields, labeled(f.Name, f.Name, s.nth(f.Type, n)))
+		if f.IsExported() && isPlain(f.Type) && n > 0 {
+			fields[i] = s.nth(f.Type, n)
 		}
 	}
-	return compose("{", s.typeName(t)+"{", "}", fields, func(_ *execution, values []reflect.Value) reflect.Value {
+	return s.literal(t, fields), hasExported
+}
+
+func isPlain(t reflect.Type) bool {
+	_, isScalar := scalar(t, 0)
+	return isScalar || t.Kind() == reflect.Func
+}
+
+// settings returns further values of a struct, which may be a configuration: one that has its dependencies too, and the
+// same with one flag set or one field changed to another value of the module.
+func (s *subject) settings(t reflect.Type) (list []choice) {
+	const maxSettings, maxOfField = 12, 4
+	full, changes := map[int]choice{}, map[int][]choice{}
+	for i := range t.NumField() {
+		f := t.Field(i)
+		hasMakers := slices.ContainsFunc(s.Makers, func(maker Function) bool {
+			return reflect.TypeOf(maker.Value).Out(0) == f.Type
+		})
+		switch {
+		case !f.IsExported() || s.isSelf(f.Type):
+		case f.Type.Kind() == reflect.Bool:
+			changes[i] = s.choices(f.Type)[:1]
+		case isPlain(f.Type):
+			full[i], changes[i] = s.nth(f.Type, 1), s.madeOf[f.Type]
+		case hasMakers || f.Type.Kind() == reflect.Chan || f.Type.Kind() == reflect.Interface && f.Type != errorType:
+			if len(s.choices(f.Type)) > 0 {
+				full[i], changes[i] = s.nth(f.Type, 0), s.madeOf[f.Type]
+			}
+		}
+	}
+	list = []choice{s.literal(t, full)}
+	for n := range maxOfField {
+		for _, i := range slices.Sorted(maps.Keys(changes)) {
+			if n < len(changes[i]) && len(list) < maxSettings {
+				fields := maps.Clone(full)
+				fields[i] = changes[i][n]
+				list = appendNew(list, s.literal(t, fields))
+			}
+		}
+	}
+	return list
+}
+
+// literal returns a struct with the given values, by the index of their fields.
+func (s *subject) literal(t reflect.Type, values map[int]choice) choice {
+	indexes := slices.Sorted(maps.Keys(values))
+	var fields []choice
+	for _, i := range indexes {
+		fields = append(fields, labeled(t.Field(i).Name, t.Field(i).Name, values[i]))
+	}
+	c := compose("{", s.typeName(t)+"{", "}", fields, func(_ *execution, values []reflect.Value) reflect.Value {
 		v := reflect.New(t).Elem()
 		for i, value := range values {
 			v.Field(indexes[i]).Set(value)
 		}
 		return v
-	}), hasExported
+	})
+	c.imports = append(c.imports, importsOf(t)...)
+	return c
 }
 
-func (s *subject) pointer(t reflect.Type, n int) (c choice, ok bool) {
-	if len(s.choices(t.Elem())) == 0 {
-		return c, false
-	}
+// pointer returns a pointer to the n-th value of its element type, which must have so many.
+func (s *subject) pointer(t reflect.Type, n int) choice {
+	target := s.choices(t.Elem())[n]
 	opening, closing := "&", ""
-	if t.Elem().Kind() != reflect.Struct {
+	if t.Elem().Kind() != reflect.Struct || !strings.HasSuffix(target.code, "}") {
 		opening, closing = "&[]"+s.typeName(t.Elem())+"{", "}[0]"
 	}
-	c = compose("&", opening, "", []choice{s.nth(t.Elem(), n)}, func(_ *execution, v []reflect.Value) reflect.Value {
+	c := compose("&", opening, "", []choice{target}, func(_ *execution, v []reflect.Value) reflect.Value {
 		p := reflect.New(t.Elem())
 		p.Elem().Set(v[0])
 		return p.Convert(t)
 	})
 	c.code += closing
-	return c, true
+	return c
 }
 
 // callback returns a function that lets other goroutines run, and then returns the n-th values. Only the last fails.
@@ -297,14 +389,7 @@ func (s *subject) slowCallback(t reflect.Type) choice {
 func (s *subject) function(t reflect.Type, n int, body choice, run func()) choice {
 	var results []choice
 	for result := range t.Outs() {
-		switch {
-		case result == errorType:
-			results = append(results, s.nth(result, n/(fewValues-1)))
-		case s.isSelf(result), result == contextType:
-			results = append(results, s.nth(result, 0))
-		default:
-			results = append(results, s.nth(result, n))
-		}
+		results = append(results, s.resultOfCallback(result, n))
 	}
 	signature := reflect.FuncOf(slices.Collect(t.Ins()), slices.Collect(t.Outs()), t.IsVariadic())
 	opening := s.typeName(signature) + " { " + body.code + "; return "
@@ -322,6 +407,17 @@ func (s *subject) function(t reflect.Type, n int, body choice, run func()) choic
 		})
 	}
 	return c
+}
+
+// resultOfCallback returns the n-th value that a callback or a stub returns as a result of type t.
+func (s *subject) resultOfCallback(t reflect.Type, n int) choice {
+	switch {
+	case t == errorType:
+		return s.nth(t, n/(fewValues-1))
+	case s.isSelf(t), t == contextType:
+		return s.nth(t, 0)
+	}
+	return s.nth(t, n)
 }
 
 // importPath matches the directories in the name of a type argument.

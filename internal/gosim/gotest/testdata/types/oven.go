@@ -23,11 +23,10 @@ func (o *Oven) Bake(bake func()) {
 }
 
 // A Meter has one data race, to which several methods lead.
-type Meter struct{ reading, scale int }
+type Meter struct{ reading int }
 
 func (m *Meter) Reset() {
-	m.reading = 0
-	m.scale = 1
+	m.reading /= 2
 }
 
 func (m *Meter) read() int    { return m.reading }
@@ -40,3 +39,13 @@ type GoodCalendar struct{ page time.Time }
 func NewGoodCalendar() *GoodCalendar { return &GoodCalendar{time.Now().Truncate(5 * time.Millisecond)} }
 
 func (c *GoodCalendar) IsOnFirstPage(int) bool { return NewGoodCalendar().page.Equal(c.page) }
+
+// A Safe may be opened twice at once, by those who know its code.
+type Safe struct{ Oven }
+
+func (s *Safe) Open(code string) {
+	if code == "4711" && !s.sounded.Load() {
+		s.sounded.Store(true)
+		close(s.alarm)
+	}
+}
