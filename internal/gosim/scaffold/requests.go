@@ -70,7 +70,8 @@ func draftRequests(c *command, routes []route) File {
 			d.addObject(r)
 		}
 	}
-	if len(d.objects) == 0 && d.setup.path != "" { // Users come last, since hashing their passwords is slow.
+	// Users are the last resort, since hashing their passwords is slow.
+	if _, canRead := d.findItem("GET", d.setup); len(d.objects) == 0 && d.setup.path != "" && canRead {
 		d.addObject(d.setup)
 	}
 	if len(d.objects) == 0 {

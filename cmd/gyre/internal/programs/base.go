@@ -23,6 +23,7 @@ import (
 	"gyre/internal/gosim/sandbox"
 )
 
+// BuildUsage describes the flag --build.
 const BuildUsage = "with --base and a scenario: the shell `COMMAND` that builds the programs, to be run in the base"
 
 // checkoutVariable hands the checkout of the base to the command that starts again in the sandbox.

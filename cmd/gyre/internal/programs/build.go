@@ -105,6 +105,7 @@ func runPrograms(p *scenario.Plan, observers ...sim.Observer[world.Message]) (*e
 	return o, nil
 }
 
+// NoExplainUsage describes the flag --no-explain.
 const NoExplainUsage = "do not explain a failure, which takes up to 60 more runs"
 
 // explain returns the explanation of a run's violation, or nil. Ctrl-C cuts it short.

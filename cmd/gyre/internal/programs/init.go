@@ -14,6 +14,7 @@ import (
 	"gyre/internal/gosim/scaffold"
 )
 
+// InitCommand returns the command gyre init.
 func InitCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "init [DIR]",
