@@ -61,7 +61,8 @@ func (t generatedTest) is(other runner.Test) bool {
 // generatedTests returns the generated tests that have a finding, or have passed with some calls.
 func generatedTests(r *gotest.Result) (tests []generatedTest) {
 	all := slices.DeleteFunc(slices.Clone(r.Passed), func(t runner.Test) bool {
-		return t.IsGenerated() && t.Package.OnlyTypes && t.Workload.Checked == 0 && t.Workload.Discarded > 0
+		hasTried := t.Workload.Discarded > 0 || slices.ContainsFunc(r.CutByTime, generatedTest{t}.is)
+		return t.IsGenerated() && t.Package.OnlyTypes && t.Workload.Checked == 0 && hasTried
 	})
 	for _, f := range r.Details {
 		if f.State.Occurred() {
@@ -109,7 +110,11 @@ func omissionsOf(r *gotest.Result, p gotest.PackageResult, tests []generatedTest
 		}
 	}
 	for _, t := range r.Passed {
-		if !slices.ContainsFunc(tests, func(tested generatedTest) bool { return tested.is(t) }) {
+		switch {
+		case slices.ContainsFunc(tests, func(tested generatedTest) bool { return tested.is(t) }):
+		case t.Workload.Discarded == 0:
+			add(t, "no time was left for it")
+		default:
 			add(t, fmt.Sprintf("all of %s panic or block, even one call at a time", cli.Plural(t.Workload.Discarded, "program")))
 		}
 	}

@@ -120,6 +120,8 @@ func (b *Builder) Big() *Builder { return b }
 func (b *Builder) Build(int) Set { return &shard{} }
 type Zero struct{ n int64; Max int }
 func (z *Zero) Do() { atomic.AddInt64(&z.n, 1) }
+type latch struct{ sync.Mutex }
+func NewLatch() sync.Locker { return new(latch) }
 type Hidden struct{ c chan int }
 func newHidden() *Hidden { return &Hidden{make(chan int)} }
 func (*Hidden) Do() {}`)
@@ -132,7 +134,7 @@ func (*Hidden) Do() {}`)
 	}
 	check.Equal(t, "types", got, []string{
 		"[NewClaimed Open] [new(Void) stub m/p.Sink]", "[_.Build(_)] [Begin _.Big()]",
-		"[NewSharded[int, float64]] [Loud[int, float64]]", "[&Zero{Max: _} new(Zero)] []",
+		"[NewSharded[int, float64]] [Loud[int, float64]]", "[&Zero{Max: _} new(Zero)] []", "[NewLatch] []",
 		"Builder false it has no lo", "Denied true its document", "Hidden true no exported ", "Plain false it has no lo",
 		"Void false it has no lo",
 	})

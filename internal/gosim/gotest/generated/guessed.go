@@ -38,8 +38,9 @@ func OfTypes(l *typecheck.Loader, importPath string, testFiles []string) (tests 
 			g.types = append(g.types, named)
 		}
 	}
-	for _, named := range g.types {
-		if !named.Obj().Exported() || len(typecheck.Methods(named)) == 0 {
+	for _, named := range slices.Concat(g.types, g.foreignInterfaces()) {
+		hasItsName := func(t *Test) bool { return t.Name == prefix+named.Obj().Name() }
+		if !named.Obj().Exported() || len(typecheck.Methods(named)) == 0 || slices.ContainsFunc(tests.List, hasItsName) {
 			continue
 		}
 		t, omission, err := g.testOf(named)
@@ -58,13 +59,25 @@ func OfTypes(l *typecheck.Loader, importPath string, testFiles []string) (tests 
 	return tests, nil
 }
 
+// foreignInterfaces returns the interfaces of other packages as which the functions return their values.
+func (g guesser) foreignInterfaces() (list []*types.Named) {
+	for _, fn := range g.functions {
+		named := typecheck.Named(fn.Signature().Results().At(0).Type())
+		if named != nil && types.IsInterface(named) && named.Obj().Pkg() != g.tested.Package &&
+			!slices.Contains(list, named.Origin()) {
+			list = append(list, named.Origin())
+		}
+	}
+	return list
+}
+
 // testOf returns the test of a type, or why it has none. That needs no reason for an interface without a constructor.
 func (g guesser) testOf(named *types.Named) (*Test, workload.Omission, error) {
 	name, doc := named.Obj().Name(), g.loader.Doc(named.Obj())
 	omit := func(reason string, matters bool) (*Test, workload.Omission, error) {
 		o := workload.Omission{Type: name, Reason: reason}
 		if matters {
-			o.Constructor = constructorToWrite(named)
+			o.Constructor = g.constructorToWrite(named)
 		}
 		return nil, o, nil
 	}
@@ -74,7 +87,9 @@ func (g guesser) testOf(named *types.Named) (*Test, workload.Omission, error) {
 	implementations := g.implementationsOf(named, func(concrete *types.Named) bool {
 		hasOwnTest := concrete.Obj().Exported() && concrete.Obj().Pkg() == g.tested.Package &&
 			len(g.functionsThatReturn(concrete)) > 0
-		return !hasOwnTest && (isClaimed || g.synchronizes(concrete) || says(claimsSafety, g.loader.Doc(concrete.Obj())))
+		isForeign := named.Obj().Pkg() != g.tested.Package && concrete.Obj().Pkg() != g.tested.Package
+		return !hasOwnTest && !isForeign &&
+			(isClaimed || g.synchronizes(concrete) || says(claimsSafety, g.loader.Doc(concrete.Obj())))
 	})
 	switch {
 	case types.IsInterface(named) && (len(implementations) == 0 || len(functions) == 0 && g.builders(named) == nil):
@@ -99,7 +114,7 @@ func (g guesser) testOf(named *types.Named) (*Test, workload.Omission, error) {
 	}
 	t.guessed, t.constructors, t.examples = true, constructors, g.ArgumentExamples(typ)
 	t.makers = g.Makers(typ, slices.Concat(t.constructors, t.examples), nil)
-	t.summary.Type, t.summary.Constructor = name, constructorToWrite(named)
+	t.summary.Type, t.summary.Constructor = name, g.constructorToWrite(named)
 	for _, concrete := range implementations {
 		t.implementations = append(t.implementations, concrete.Obj().Name())
 	}
@@ -107,8 +122,10 @@ func (g guesser) testOf(named *types.Named) (*Test, workload.Omission, error) {
 }
 
 // constructorToWrite returns the declaration of a function that gets a type tested.
-func constructorToWrite(named *types.Named) string {
-	result := types.TypeString(cmp.Or(values.Instance(named), types.Type(named)), types.RelativeTo(named.Obj().Pkg()))
+func (g guesser) constructorToWrite(named *types.Named) string {
+	result := types.TypeString(cmp.Or(values.Instance(named), types.Type(named)), func(p *types.Package) string {
+		return map[bool]string{false: p.Name()}[p == g.tested.Package]
+	})
 	if !types.IsInterface(named) {
 		result = "*" + result
 	}

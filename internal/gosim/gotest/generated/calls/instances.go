@@ -173,7 +173,7 @@ func (v *surveyor) findBase(f *Function) recipe {
 func (v *surveyor) vary(base recipe) {
 	const combinations = 8
 	m, limit := base.function.signature(), len(v.valid)+maxRecipesOfConstructor
-	var options []choice
+	var options, refused []choice
 	for n, remains := 0, true; remains && len(v.valid) < limit-combinations; n++ {
 		remains = false
 		for i, t := range m.params {
@@ -186,13 +186,19 @@ func (v *surveyor) vary(base recipe) {
 			}
 			remains = true
 			args := slices.Concat(base.args[:i], values[n:n+1], base.args[min(i+1, len(base.args)):])
-			if v.try(newRecipe(base.function, args)) && i == len(base.args) {
+			if isValid := v.try(newRecipe(base.function, args)); isValid && i == len(base.args) {
 				options = append(options, values[n])
+			} else if i == len(base.args) {
+				refused = append(refused, values[n])
 			}
 		}
 	}
 	random := rand.New(rand.NewPCG(1, 1))
-	for n := 0; n < combinations && len(options) > 1; n++ {
+	tries := combinations
+	if options == nil { // It may require several.
+		options, tries = refused, 4*combinations
+	}
+	for n := 0; n < tries && len(options) > 1; n++ {
 		args := slices.Clone(base.args)
 		for _, i := range random.Perm(len(options))[:min(2+n%3, len(options))] {
 			args = append(args, options[i])
