@@ -74,28 +74,28 @@ func BenchmarkSeedCost(b *testing.B) {
 	}
 	*benchRace = true
 	built := buildBenchModule(b)
-	perRun := func(n int, run func(n int)) time.Duration {
-		start := cpuTime()
-		run(1)
-		one := cpuTime() - start
-		run(n)
-		return (cpuTime() - start - 2*one) / time.Duration(n-1)
-	}
 	var ratios []float64
 	for _, test := range built.search.Tests() {
 		native, err := test.Package.Native()
 		if err != nil {
 			b.Fatal(err)
 		}
+		isSimulated := true
 		seed := perRun(*benchSeeds, func(n int) {
 			c := *built.Config
 			c.Count, c.Budget, c.FailFast = uint64(n), 0, false
 			s := subjectOf(&c, test.Test)
 			s.divertFailure = func(*runner.FailedRun) {}
-			if _, err := s.runTests(b.Context()); err != nil {
+			r, err := s.runTests(b.Context())
+			if err != nil {
 				b.Fatal(err)
 			}
+			isSimulated = isSimulated && r.InRealTime() == 0 && r.Seeds == uint64(n)
 		})
+		if !isSimulated {
+			b.Logf("%s is left out: it has not had its seeds in virtual time", test.Name)
+			continue
+		}
 		run := perRun(*benchSeeds, func(n int) {
 			c := exec.Command(native, "-test.run", test.RunPattern(), fmt.Sprint("-test.count=", n))
 			c.Dir = test.Package.Dir
@@ -105,5 +105,16 @@ func BenchmarkSeedCost(b *testing.B) {
 		b.Logf("%s: a seed takes %v, and a run of go test %v", test.Name, seed, run)
 	}
 	b.ReportMetric(0, "ns/op")
-	b.ReportMetric(median(ratios), "median-runs/seed")
+	if len(ratios) > 0 {
+		b.ReportMetric(median(ratios), "median-runs/seed")
+	}
+}
+
+// perRun returns the CPU time that run takes for each repetition after the first, of n.
+func perRun(n int, run func(n int)) time.Duration {
+	start := cpuTime()
+	run(1)
+	one := cpuTime() - start
+	run(n)
+	return (cpuTime() - start - 2*one) / time.Duration(n-1)
 }

@@ -220,7 +220,7 @@ func TestProbeFindsStateThatCouldHideABug(t *testing.T) {
 	}
 }
 
-// The test fails in the 135th run of a process, which no seed does in a process of its own.
+// The test fails in the 215th run of a process, which no seed does in a process of its own.
 const wornOutTest = `package worn
 
 import (
@@ -233,7 +233,7 @@ var runs int
 func TestWearsOut(t *testing.T) {
 	go func() {}()
 	t.Log(rand.Int())
-	if runs++; runs == 135 {
+	if runs++; runs == 215 {
 		t.Error("worn out")
 	}
 }
@@ -244,7 +244,7 @@ func TestUnconfirmedFailureTurnsSeedsIntoAPreview(t *testing.T) {
 	endtoend.Test(t)
 	fakebin.EnterModule(t, "example.com/worn", map[string]string{"worn_test.go": wornOutTest})
 	tests, w := endtoend.Build(t, build.Config{})
-	const seeds = 300
+	const seeds = 470
 	s := New(Config{First: 1, Count: seeds, Budget: DefaultBudget, Workers: 1, Timeout: time.Minute})
 	s.AddPackage(tests[0].Package, tests[0])
 	s.AddWorker(w)

@@ -13,14 +13,15 @@ import (
 // budget affords for nearly all tests. The tests below the level are lifted to it, and the others stop at a multiple of
 // it.
 
+// A test has too few seeds to mean much with fewer than MinSeeds, or if another has had over MaxSeedRatio times as
+// many.
 const (
-	// A test has too few seeds to mean much with fewer than MinSeeds, or if another has had over MaxSeedRatio times as
-	// many.
 	MinSeeds     = 10
 	MaxSeedRatio = 10
-
-	costlyShare = 5 // one concurrent test in so many may stay below the level, so that it does not hold back the rest
 )
+
+// One concurrent test in costlyShare may stay below the level, so that it does not hold back the rest.
+const costlyShare = 5
 
 // enoughSeeds returns the highest level, at which no test can have too few seeds.
 func (s *Search) enoughSeeds() uint64 { return max(s.Count/MaxSeedRatio, MinSeeds) }
