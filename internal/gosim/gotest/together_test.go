@@ -151,8 +151,11 @@ func TestPlaceThatBreaksOneTestIsTriedInOthers(t *testing.T) {
 	endtoend.Test(t)
 	fakebin.EnterModule(t, "place", map[string]string{"place_test.go": placeTests})
 	r, _ := runSearch(t, func(c *Config) { c.Count = 20 })
-	checkFindings(t, "search", r,
-		`new!: failure in place.TestLong: t.Error("long"): long`, `new!: failure in place.TestShort: t.Error("short"): short`)
+	// The same operations decide both failures, so they are one finding.
+	checkFindings(t, "search", r, `new!: failure in place.TestLong: t.Error("long"): long`)
+	if r.Failed != 2 || len(r.Details[0].Tests) != 2 {
+		t.Errorf("%d tests fail, and the finding has %d", r.Failed, len(r.Details[0].Tests))
+	}
 	if !r.Details[0].Failure.Hinted {
 		t.Error("a seed has found the failure of TestLong, so this tests nothing")
 	}
