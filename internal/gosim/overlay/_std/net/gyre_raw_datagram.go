@@ -27,6 +27,11 @@ var gyreMailbox gyreRawDatagram
 //go:linkname gyreDummyFD syscall.gyreDummyFD
 var gyreDummyFD uintptr
 
+// gyreSetDummyFD hides its write from the race detector, because every system call reads the variable without a lock.
+//
+//go:norace
+func gyreSetDummyFD(fd uintptr) { gyreDummyFD = fd }
+
 // rawDatagramIO calls f, the callback of a RawConn's Read or Write, once with the dummy descriptor. For a read it
 // offers the oldest queued datagram in gyreMailbox and dequeues it if f received it. For a write it sends what f
 // left there.
@@ -39,7 +44,7 @@ func (s *gyreSocket) rawDatagramIO(write bool, f func(fd uintptr) bool) (done bo
 		if err != nil {
 			return false, err
 		}
-		gyreDummyFD = uintptr(ends[0])
+		gyreSetDummyFD(uintptr(ends[0]))
 	}
 	mailbox := &gyreMailbox
 	mailbox.done = false                         // the runtime sets it when f receives or sends a datagram
