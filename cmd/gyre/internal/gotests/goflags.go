@@ -106,6 +106,7 @@ func lookupFlag(cmd *cobra.Command, name string) *pflag.Flag {
 	return cmd.Flags().Lookup(name)
 }
 
+// IsFlag reports whether an argument has the form of a flag.
 func IsFlag(arg string) bool { return len(arg) > 1 && arg[0] == '-' }
 
 // OwnFlagOfTests is the hidden flag that carries a word of the command line to the test binaries.

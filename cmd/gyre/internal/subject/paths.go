@@ -21,6 +21,7 @@ func SplitPattern(arg string) (dir string, isPattern bool) {
 	return arg, false
 }
 
+// IsDirectory reports whether path names a directory.
 func IsDirectory(path string) bool {
 	info, err := os.Stat(path)
 	return err == nil && info.IsDir()
