@@ -24,20 +24,21 @@ func Main(m *testing.M) {
 	if os.Getenv(BeGyre) != "" {
 		// Entering the sandbox starts the same command line again. As gyre it could exit with 0, and hide all later tests.
 		if len(os.Args) > 1 && strings.HasPrefix(os.Args[1], "-test.") {
-			panic("a test has entered the sandbox in the process of the tests: use pipedRun")
+			panic("a test has entered the sandbox in the process of the tests: use PipedRun")
 		}
 		root.Main()
 	}
-	os.Setenv(BeGyre, "yes")
+	var err error
+	Binary, err = os.Executable()
+	err = errors.Join(err, os.Setenv(BeGyre, "yes"))
 	// The experiment would build this checkout for each failure of the model. Its own tests turn it on.
-	os.Setenv("GYRE_BLAME_TIME", "0")
-	os.Unsetenv("GITHUB_ACTIONS") // It changes the SARIF that the tests expect.
+	err = errors.Join(err, os.Setenv("GYRE_BLAME_TIME", "0"))
+	err = errors.Join(err, os.Unsetenv("GITHUB_ACTIONS")) // It changes the SARIF that the tests expect.
 	// A race ends the process, whatever its exit code would have been, and it does not rest for a second before it exits.
 	if raceEnabled {
-		os.Setenv("GORACE", "halt_on_error=1 atexit_sleep_ms=50")
+		err = errors.Join(err, os.Setenv("GORACE", "halt_on_error=1 atexit_sleep_ms=50"))
 	}
-	var err error
-	if Binary, err = os.Executable(); err != nil {
+	if err != nil {
 		panic(err)
 	}
 	os.Exit(m.Run())
