@@ -22,7 +22,7 @@ func TestSchedulesPageShowsRealOutput(t *testing.T) {
 	longtest.BeforeMerge(t, "it compiles the standard library")
 	const document, block = "../../../../docs/schedules.md", "(?s)(<!-- schedules -->\n```text\n)(.*?)(```)"
 	gyre, dir := filepath.Join(t.TempDir(), "gyre"), t.TempDir()
-	if out, err := exec.Command("go", "build", "-o", gyre, ".").CombinedOutput(); err != nil {
+	if out, err := exec.Command("go", "build", "-o", gyre, "gyre/cmd/gyre").CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	if err := os.CopyFS(dir, os.DirFS("../../../../examples/cache")); err != nil {

@@ -16,7 +16,7 @@ func TestDebugAppliesSeedToPrograms(t *testing.T) {
 	cmdtest.NeedSandbox(t)
 	longtest.BeforeMerge(t, "it builds a program")
 	dir := t.TempDir()
-	if err := os.CopyFS(dir, os.DirFS("testdata/transcripts/programs")); err != nil {
+	if err := os.CopyFS(dir, os.DirFS("../../testdata/transcripts/programs")); err != nil {
 		t.Fatal(err)
 	}
 	if out, err := exec.Command(cmdtest.Binary, "build", "-C", dir, "-o", "store", ".").CombinedOutput(); err != nil {
