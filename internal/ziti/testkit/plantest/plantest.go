@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -86,10 +88,11 @@ func Builtin(t testing.TB, name string) *plan.Plan {
 	return nil
 }
 
-// Corpus returns the texts of the files in the corpus.
+// Corpus returns the texts of the recordings in the corpus. It leaves out the regression tests, which violate nothing.
 func Corpus(t testing.TB) []string {
 	t.Helper()
-	return readFiles(t, "corpus", "*.trace")
+	isTest := regexp.MustCompile(`(?m)^kind +regression test$`).MatchString
+	return slices.DeleteFunc(readFiles(t, "corpus", "*.trace"), isTest)
 }
 
 // Texts returns the texts of all scenarios, those in the corpus first, then the built-in ones.
