@@ -23,7 +23,7 @@ type Subject struct {
 	// BatchOf, if set, returns what the saved files or packages that one process runs must have in common.
 	BatchOf func(path string) BatchKey
 
-	// Open returns the scenario or saved file with this name. file has its text, unless owns has recognized it.
+	// Open returns the scenario or saved file with this name. file has its text, unless Owns has recognized it.
 	Open func(name string, file ScenarioFile) (Target, error)
 	// OpenPackages is nil unless the subject consists of tests, whose binaries also take the arguments after --.
 	OpenPackages func(b Batch) Searcher
