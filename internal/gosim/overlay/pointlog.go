@@ -12,9 +12,10 @@ type PointLogging int
 
 // The values must match those in _std/runtime/gyre_pointlog.go.
 const (
-	LogNoPoints   PointLogging = iota
-	LogSyncPoints              // scheduling points, go statements and random numbers
-	LogAllPoints               // plain memory accesses too
+	LogNoPoints    PointLogging = iota
+	LogSyncPoints               // scheduling points, go statements and random numbers
+	LogAllPoints                // plain memory accesses too
+	LogClockPoints              // those of LogSyncPoints, and the uses of the clock
 )
 
 // A PointKind says what a schedule can do at a Point. The values are those that the runtime passes to gyreLogPoint.
@@ -25,6 +26,7 @@ const (
 	PointChoice PointKind = "choice" // a Switch can preempt or delay the goroutine, or say which runs after it
 	PointStart  PointKind = "start"  // the goroutine is created
 	PointDraw   PointKind = "draw"   // the goroutine draws a random number, which a Reseed can change
+	PointClock  PointKind = "clock"  // the goroutine reads the clock or sets a timer, and a Switch can delay it
 )
 
 // A Point is a moment of a run that a schedule can refer to.
@@ -47,6 +49,15 @@ func (p Point) SeveralMayRun() bool { return bits.OnesCount64(p.value) > 1 }
 
 // State returns the state of the goroutine's random stream before a draw.
 func (p Point) State() uint64 { return p.value }
+
+// LastOperation returns the number of the goroutine's last operation before a use of the clock.
+func (p Point) LastOperation() uint32 { return uint32(p.value) }
+
+// AfterClock returns the point just after the use of the clock that p precedes.
+func (p Point) AfterClock() Point {
+	p.Operation++
+	return p
+}
 
 // EncodeCase returns the Switch.Next that makes a select take case n, counted from 1.
 func EncodeCase(n uint32) uint32 { return caseBit | n }

@@ -19,6 +19,9 @@ const (
 	extra     = "gyreExtraPoint();"
 )
 
+// clockPoints lets a replay delay a goroutine just before and just after a function uses the clock. Seeds never do.
+const clockPoints = "gyreClockPoint(true); defer gyreClockPoint(false);"
+
 // elsewhere stands for the code of a row if a neighbouring row has it, because the two kinds of search need theirs at
 // different statements of one operation.
 const elsewhere = ""

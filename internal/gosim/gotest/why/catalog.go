@@ -147,7 +147,7 @@ func kindOf(p overlay.Point, op string) placeKind {
 		return afterOp
 	case calls("runtime.gyreAnnounce"): // An exhaustive search stops a goroutine before an operation that would block.
 		return beforeOp
-	case !p.Stack.IsRunning() && calls("runtime.gyreMaybeDelay"):
+	case !p.Stack.IsRunning() && (calls("runtime.gyreMaybeDelay") || calls("runtime.gyreClockPoint")):
 		return held
 	case !p.Stack.IsRunning() && calls("internal/sync.(*Mutex).lockSlow"):
 		return queued

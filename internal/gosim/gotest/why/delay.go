@@ -86,6 +86,7 @@ func (s *search) isolateDelay(prompt *run, sw overlay.Switch) {
 			s.postpone(&l)
 			s.findOvertaker(l)
 		}
+		s.findClockUses(l)
 		return
 	}
 }

@@ -23,6 +23,8 @@ func (s *search) explanation() (*explain.Explanation, []Evidence) {
 	switch {
 	case first.timer != nil:
 		e, evidence = s.explainTimer(first), []Evidence{first.evidence(1, 2)}
+	case first.clock:
+		e, evidence = s.explainClock(first), []Evidence{first.evidence(2, 0)}
 	case first.late == nil:
 		e, evidence = s.explainChoice(first), []Evidence{first.evidence(1, 0)}
 	default:
@@ -156,6 +158,22 @@ func (s *search) explainTimer(c claim) *explain.Explanation {
 		Steps:   []explain.Step{fires, late},
 		Passing: &explain.Passing{Condition: "The test passes if 2 comes before 1"},
 	}
+}
+
+func (s *search) explainClock(c claim) *explain.Explanation {
+	e := &explain.Explanation{
+		Summary: fmt.Sprintf("A delay of %s falls between two uses of the clock", s.delay),
+		Passing: &explain.Passing{Condition: "The test passes if the delay comes before 1, or after 2"},
+	}
+	for i, use := range []*step{c.early, c.late} {
+		described := s.describe(use, i+1)
+		described.Text = "reads the clock"
+		if use.setsTimer() {
+			described.Text = "sets a timer"
+		}
+		e.Steps = append(e.Steps, described)
+	}
+	return e
 }
 
 func (s *search) explainChoice(c claim) *explain.Explanation {

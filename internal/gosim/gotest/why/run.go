@@ -36,6 +36,7 @@ type run struct {
 
 	steps   []step // in the order of execution
 	choices []step // the random numbers that are drawn, and the selects whose case a switch can choose
+	clocks  []step // the uses of the clock by the module, if they are logged
 	indices map[stepID]int
 	actors  map[uint32]*actor // by the number that the runtime gives them in this run
 	trace   []overlay.Step
@@ -161,6 +162,12 @@ func (r *run) record(log []overlay.Point, made []overlay.Switch, c *catalog) {
 	r.indices, r.actors = map[stepID]int{}, map[uint32]*actor{}
 	rec := recorder{run: r, catalog: c, pending: map[uint32]*step{}, visits: map[stepID]int{}, stops: map[uint32]int{}}
 	places := map[*overlay.Stack]*place{} // a cache, since many points share a stack
+	placeOf := func(p overlay.Point) *place {
+		if places[p.Stack] == nil {
+			places[p.Stack] = c.place(p)
+		}
+		return places[p.Stack]
+	}
 	rec.switches = map[overlay.Point]uint32{}
 	for _, s := range made {
 		rec.switches[pointOf(s)] = s.Next
@@ -172,14 +179,16 @@ func (r *run) record(log []overlay.Point, made []overlay.Switch, c *catalog) {
 			rec.started = append(rec.started, p)
 		case p.Kind == overlay.PointDraw || p.Stack.ChoosesCase():
 			rec.drawn = append(rec.drawn, p)
-		default:
-			if places[p.Stack] == nil {
-				places[p.Stack] = c.place(p)
+		case p.Kind == overlay.PointClock:
+			if at := placeOf(p); len(at.own) > 0 && !at.inTesting {
+				id := stepID{actor: rec.pendingStep(p.Goroutine).actor, begin: at}
+				r.clocks = append(r.clocks, step{stepID: id, g: p.Goroutine, at: p})
 			}
+		default:
 			if g := rec.chosen(); exhaustive && g != p.Goroutine && g != schedule.ClockGoroutine {
 				rec.arrive(overlay.Point{Goroutine: g, Stack: new(overlay.Stack)}, unlogged)
 			}
-			rec.arrive(p, places[p.Stack])
+			rec.arrive(p, placeOf(p))
 		}
 	}
 	// The step in which the process ends has no last point. If it panics, it is the one that matters most.

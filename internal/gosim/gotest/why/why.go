@@ -1,16 +1,17 @@
 // Package why finds the operations whose order decides whether a test fails, by rerunning it with small changes to a
 // failing schedule. The idea is that of Choi and Zeller, "Isolating failure-inducing thread schedules" (ISSTA 2002).
 //
-// The searches in order.go, delay.go, timer.go and choice.go only propose claims. Each goes through search.confirm,
-// which drops it unless its passing run can be repeated.
+// The searches in order.go, delay.go, timer.go, clock.go and choice.go only propose claims. Each goes through
+// search.confirm, which drops it unless its passing run can be repeated.
 //
 // Gyre moves a failing and a passing schedule towards each other until they differ in the order of two operations. It
 // then puts the later operations back into their old order, to see that the test still passes. So it does not blame a
 // goroutine that only wakes another, or the lock of a logger.
 //
 // For a race it names the two operations, or up to six if a goroutine must run between two steps of another. For a
-// delay it names the last operation that may not be late, and the operation or timer that overtakes it. Otherwise it
-// names the select, the map or the random number whose other choice passes.
+// delay it names the last operation that may not be late, and the operation or timer that overtakes it, or the two
+// uses of the clock between which the delay must fall. Otherwise it names the select, the map or the random number
+// whose other choice passes.
 //
 // An explanation takes at most 60 reruns. If it has more than 20 frames and notes, outer frames are left out. A
 // stress test is searched again with preemptions only near its failure, and explained there.
@@ -36,7 +37,7 @@ const maxClaims = 3
 // Evidence is a pair of schedules that differ in what one claim of an explanation names.
 type Evidence struct {
 	// In the failing run the step with the number Early comes first, and in the passing run Late does. Late is 0 if the
-	// claim is that Early makes another random choice.
+	// claim is that Early makes another random choice, or that a delay comes after Early and not before it.
 	Early, Late      int
 	Failing, Passing schedule.Schedule
 	// InBetween is for a claim that takes a delay. It means that the test also passes if the operation to which Late
@@ -58,15 +59,15 @@ func Explain(
 		return nil, nil
 	}
 	s.searchDelays()
-	// The time at which a timer fires cannot be put in order with the steps of other claims, so its claim stands alone.
-	// If the failure also needs a race between two lines of the module, that says more.
-	var timers []claim
-	if len(s.claims) > 0 && s.claims[0].timer != nil {
-		timers, s.claims = s.claims, nil
+	// The time at which a timer fires or the clock is read cannot be put in order with the steps of other claims, so its
+	// claim stands alone. If the failure also needs a race between two lines of the module, that says more.
+	var ofTime []claim
+	if len(s.claims) > 0 && (s.claims[0].timer != nil || s.claims[0].clock) {
+		ofTime, s.claims = s.claims, nil
 	}
 	s.searchSwitches()
-	if len(timers) > 0 && !slices.ContainsFunc(s.claims, claim.isInModule) {
-		s.claims = timers
+	if len(ofTime) > 0 && !slices.ContainsFunc(s.claims, claim.isInModule) {
+		s.claims = ofTime
 	}
 	for _, search := range []func(){s.searchWaits, s.searchChoices, s.searchRandomly} {
 		if len(s.claims) == 0 {
@@ -97,10 +98,11 @@ type search struct {
 }
 
 // A claim says that the test passes if late comes before early. In a claim about a choice, late is nil, and the test
-// passes if early chooses otherwise.
+// passes if early chooses otherwise. In a claim about the clock, it passes unless the delay falls between the two.
 type claim struct {
 	early, late      *step
 	timer            *timer // if set, it stands in the place of early
+	clock            bool   // early and late are uses of the clock
 	delayed          bool   // it takes a delay for early to come first
 	inBetween        bool   // see Evidence
 	failing, passing *run
@@ -165,7 +167,7 @@ func (s *search) confirm(c claim) {
 	if !c.failing.fails() || !c.passing.passes() || slices.ContainsFunc(s.claims, c.repeats) {
 		return
 	}
-	if c.early != nil && c.late != nil &&
+	if c.early != nil && c.late != nil && !c.clock &&
 		!(s.failure.precedes(c.early, c.late) && c.failing.precedes(c.early, c.late) && c.passing.precedes(c.late, c.early)) {
 		return
 	}

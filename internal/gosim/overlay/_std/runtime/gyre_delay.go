@@ -1,5 +1,7 @@
 package runtime
 
+import _ "unsafe" // for go:linkname
+
 // Some seeds inject the scheduling delays of a busy machine. A schedule stores a delay in gyreSwitch.next, as these
 // bits and a duration.
 const (
@@ -34,15 +36,44 @@ func gyreMaybeDelay(gp *g) bool {
 		// For the report of the replay, describe where gp is delayed. No other goroutine is chosen, so it is passed twice.
 		systemstack(func() { gyreDescribeSwitch(gp, gp) })
 	}
-	shared.hash = gyreMix(shared.hash ^ uint64(delay))
+	gyreDelay(gp, delay)
+	return true
+}
 
+// gyreDelay makes gp sleep, or pauses the whole process, as the encoded delay says.
+func gyreDelay(gp *g, delay uint32) {
+	gyre.shared.hash = gyreMix(gyre.shared.hash ^ uint64(delay))
 	if ns := int64(delay&gyreDelayMask) * 1000; delay&gyrePauseBit == 0 {
 		gyreHost.sleep(ns)
 	} else {
 		gp.bubble.now += ns
 		mcall(gosched_m) // let the timers that are now due fire first
 	}
-	return true
+}
+
+// gyreClockBit marks a gyreSwitch.operation that counts the clock points of the whole process. They are counted
+// separately, so that they renumber no schedule.
+const gyreClockBit = 1 << 29
+
+var gyreClockPoints uint32
+
+// gyreClockPoint is called before and after a goroutine reads the clock or sets a timer. A replay can delay it there,
+// which shows whether it is that use of the clock that must not be late.
+//
+//go:linkname gyreClockPoint
+func gyreClockPoint(before bool) {
+	shared, gp := gyre.shared, getg()
+	if shared == nil || shared.replay == 0 || !gyreStandalone() || !gyreCanPreempt(gp) || gp.gyreCritical != 0 {
+		return
+	}
+	gyreClockPoints++
+	operation := gyreClockBit | gyreClockPoints%gyreClockBit
+	if before && shared.pointLog == gyreLogsClockPoints {
+		gyreLogPoint("clock", gp.gyreID, operation, gp, uint64(gp.gyreOps))
+	}
+	if s := gyreFindSwitch(shared, gp.gyreID, operation); s != nil {
+		gyreDelay(gp, s.next)
+	}
 }
 
 // gyrePickDelay decides whether gp is delayed at its current operation, as it might be on a busy machine. It returns 0

@@ -12,7 +12,8 @@ package runtime
 const (
 	gyreLogsNoPoints = iota
 	gyreLogsSyncPoints
-	gyreLogsAllPoints // plain memory accesses too
+	gyreLogsAllPoints   // plain memory accesses too
+	gyreLogsClockPoints // those of gyreLogsSyncPoints, and those of gyreClockPoint
 )
 
 const (
@@ -97,8 +98,9 @@ func gyreCountDraw(gp *g) {
 // When the log is full, this event and all later ones are dropped.
 //
 // kind is "start" for the creation of the goroutine with the given ID, "choice" for a scheduling decision at its
-// numbered operation, and "draw" for a random number that it takes. value is the mask of runnable goroutines for a
-// choice, and the state of the random stream for a draw. The event becomes a line of tab-separated columns.
+// numbered operation, "draw" for a random number that it takes, and "clock" for a use of the clock. value is the mask
+// of runnable goroutines for a choice, the state of the random stream for a draw, and the goroutine's last operation
+// for the clock. The event becomes a line of tab-separated columns.
 func gyreLogPoint(kind string, goroutine, operation uint32, gp *g, value uint64) {
 	// A binary with a schedule compiled into it keeps no log, and matches the event against that schedule instead.
 	if gyreReplayState.active {

@@ -15,3 +15,6 @@ func gyreTraceDuration(ns int64)
 
 //go:linkname gyreExtraPoint runtime.gyreExtraPoint
 func gyreExtraPoint()
+
+//go:linkname gyreClockPoint runtime.gyreClockPoint
+func gyreClockPoint(before bool)

@@ -238,6 +238,52 @@ func TestSleep(t *testing.T) {
 	}
 }
 
+// The lock is the last place at which a seed can delay the test, but it is the reading after it that is late.
+func TestElapsed(t *testing.T) {
+	var s show
+	_ = time.Now()
+	start := time.Now() // step
+	_ = time.Now()
+	s.take()
+	_ = time.Now()
+	elapsed := time.Since(start) // step
+	_ = time.Now()
+	if elapsed > time.Millisecond {
+		t.Error("too slow")
+	}
+}
+
+// The measurement begins in another goroutine, and the test has measured before.
+func TestExpiry(t *testing.T) {
+	var s show
+	var expires time.Time
+	for range 3 {
+		_ = time.Since(time.Now())
+		s.take()
+	}
+	together(func() {
+		expires = time.Now().Add(2 * time.Millisecond) // step
+	})
+	s.take()
+	if time.Until(expires) < 0 { // step
+		t.Error("expired")
+	}
+}
+
+// The clock is read after the late step, but nothing depends on that.
+func TestTimestamp(t *testing.T) {
+	var done atomic.Bool
+	go func() {
+		done.Store(true) // step
+		_ = time.Now()
+	}()
+	_ = time.Now()
+	time.Sleep(time.Millisecond)
+	if !done.Load() { // step
+		t.Error("not done")
+	}
+}
+
 func TestSelect(t *testing.T) {
 	a, b := make(chan bool), make(chan bool)
 	close(a)
