@@ -60,7 +60,7 @@ var otherEdits = []edit{
 	{"runtime/vgetrandom_linux.go", "vgetrandom", "", "if gyreEntropy(p) { return len(p), true };"},
 
 	// The trace shows timers being set and firing.
-	{"time/sleep.go", "when", "", "gyreTraceDuration(int64(d));" + clockPoints},
+	{"time/sleep.go", "when", "", "gyreTraceDuration(int64(d));"},
 	{"runtime/time.go", "timer.modify", "", "gyreTraceTimerSet(t, when);"},
 	{"runtime/time.go", "timer.unlockAndRun", "", "gyreTraceTimerFire(t, bubble);"},
 
@@ -160,7 +160,7 @@ var otherEdits = []edit{
 	{"runtime/chan.go", "selectnbsend", "", "gyreCountPoll();"},
 	{"runtime/chan.go", "selectnbrecv", "", "gyreCountPoll();"},
 	{"runtime/proc.go", "Gosched", "", "gyreCountPoll();"},
-	{"time/time.go", "Now", "", "gyreCountPoll();" + clockPoints},
+	{"time/time.go", "Now", "", "gyreCountPoll();"},
 	{"context/context.go", "cancelCtx.Err", "", "gyreCountSpin();"},
 	{"runtime/chan.go", "chanlen", "", "gyreCountSpin();"},
 	{"runtime/debug.go", "NumGoroutine", "", "gyreCountSpin();"},

@@ -8,7 +8,7 @@ import "slices"
 
 // editsFor returns all edits for a GOOS.
 func editsFor(goos string) []edit {
-	all := slices.Concat(edits, dporEdits, observeEdits, effortEdits, inputEdits, offlineEdits)
+	all := slices.Concat(edits, dporEdits, observeEdits, effortEdits, clockEdits, inputEdits, offlineEdits)
 	switch goos {
 	case "darwin":
 		return slices.Concat(all, nonLinuxEdits, darwinEdits)

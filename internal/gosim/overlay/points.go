@@ -19,9 +19,6 @@ const (
 	extra     = "gyreExtraPoint();"
 )
 
-// clockPoints lets a replay delay a goroutine just before and just after a function uses the clock. Seeds never do.
-const clockPoints = "gyreClockPoint(true); defer gyreClockPoint(false);"
-
 // elsewhere stands for the code of a row if a neighbouring row has it, because the two kinds of search need theirs at
 // different statements of one operation.
 const elsewhere = ""
@@ -122,4 +119,12 @@ func pointEdits() (list []edit) {
 		list = append(list, edit{p.file, p.within, p.before, p.seeded + p.exhaustive})
 	}
 	return list
+}
+
+// clockEdits let a replay delay a goroutine just before and just after it sets a timer, as gyreWallClock does for a
+// reading of the clock. No seed uses these points. Their tests are in ../gotest/why.
+var clockEdits = []edit{
+	{"time/sleep.go", "when", "", "gyreClockPoint(true);"},
+	{"runtime/time.go", "newTimer", "", "defer gyreClockPoint(false);"},
+	{"runtime/time.go", "resetTimer", "", "defer gyreClockPoint(false);"},
 }

@@ -2,6 +2,7 @@ package investigate
 
 import (
 	"slices"
+	"time"
 
 	"gyre/harness"
 	"gyre/internal/finding"
@@ -78,18 +79,21 @@ func NewFailure(t runner.Test, r *runner.FailedRun) *Failure {
 // must not be reported as a timing assumption, so it first tries to do without delays, and only then shortens those
 // that remain. Each change of the delays may make further switches needless.
 func minimize(w *runner.Worker, t runner.Test, f *Failure, mayHold bool, outOfTime func() bool) {
-	symptom := f.Symptom
+	const enough = 4 * time.Second
+	symptom, start := f.Symptom, w.CPU
 	hasDelays := func() bool { return runner.TotalDelay(f.Switches) > 0 }
+	// Without delays, another schedule would only be shorter. If runs are costly, the explanation needs the time more.
+	isGoodEnough := func() bool { return outOfTime() || !hasDelays() && w.CPU-start > enough }
 	removeSwitches(w, t, f, symptom, outOfTime)
 	if hasDelays() {
 		if replaced := replaceDelays(w, t, f, outOfTime); replaced { // Preemptions have replaced the delays.
 			removeSwitches(w, t, f, symptom, outOfTime)
 		}
 	}
-	if mayHold && replaceByHold(w, t, f, outOfTime) {
+	if mayHold && !isGoodEnough() && replaceByHold(w, t, f, isGoodEnough) {
 		removeSwitches(w, t, f, symptom, outOfTime)
 	}
-	shrinkFromOtherSeeds(w, t, f, symptom, outOfTime)
+	shrinkFromOtherSeeds(w, t, f, symptom, isGoodEnough)
 	if hasDelays() {
 		if merged := mergeDelays(w, t, f, outOfTime); merged { // One long delay has replaced several.
 			removeSwitches(w, t, f, symptom, outOfTime)

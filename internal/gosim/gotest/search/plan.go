@@ -89,14 +89,14 @@ func (s *Search) runAllottedSeeds(ctx context.Context) {
 
 // runOpeningSeeds runs the first few seeds of each test ahead of the more expensive search that reverses races, because
 // they find most bugs. This changes when a seed is run, but not which seeds are. It does nothing unless the search has
-// a CPU budget.
+// a CPU budget or a time limit.
 func (s *Search) runOpeningSeeds(ctx context.Context) {
 	setOpening := func(on bool) {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		s.opening = on
 	}
-	if s.Budget > 0 {
+	if s.Budget > 0 || s.For > 0 {
 		// While s.opening is set, a test stops getting seeds after its first few; see hasHadOpening.
 		setOpening(true)
 		s.runAllottedSeeds(ctx)
@@ -107,7 +107,8 @@ func (s *Search) runOpeningSeeds(ctx context.Context) {
 // hasHadOpening reports whether runOpeningSeeds is running and is done with a test. The caller holds s.mu.
 func (s *Search) hasHadOpening(t *State) bool {
 	// A group would find the bugs of its members too, and shrinking them there costs far more.
-	return s.opening && (t.IsGroup() || t.assigned+t.previewed >= ampleSeeds)
+	hasHadTime := s.Budget == 0 && t.seedTime >= 2*batchTime // A slow test has no allowance that would stop it.
+	return s.opening && (t.IsGroup() || t.assigned+t.previewed >= ampleSeeds || hasHadTime)
 }
 
 // nextSeeds picks the test that has the fewest workers and has used the least time, and assigns it its next seeds. It

@@ -480,6 +480,18 @@ func TestOpeningEndsAfterEnoughSeeds(t *testing.T) {
 	}
 }
 
+func TestSearchWithATimeLimitBeginsWithSeeds(t *testing.T) {
+	for seedTime, wantsSeeds := range map[time.Duration]bool{0: true, batchTime: true, 2 * batchTime: false} {
+		s, _ := oneTest(Config{For: time.Hour}, timeShare{seedTime: seedTime})
+		proposed := false
+		s.propose = func(Round) { proposed, s.ended = true, true }
+		s.runOpeningSeeds(t.Context())
+		if proposed != wantsSeeds {
+			t.Errorf("after %s of seeds, the opening proposes more: %v", seedTime, proposed)
+		}
+	}
+}
+
 func TestOnlyLightSimulatedTestsFormAGroup(t *testing.T) {
 	s := readyTests(Config{}, 11)
 	s.tests[0].Name, s.tests[0].firstSteps = "TestA", 1_000_000

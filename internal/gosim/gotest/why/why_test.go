@@ -126,6 +126,7 @@ func (p *traps) testNamesDecidingLines(t *testing.T) {
 		"Sleep":            `1 +g\d+ +(wakes up|.*s.free < 0).*` + swap,
 		"Elapsed":          `between two uses of the clock.*1 .*reads the clock.*2 .*reads the clock.*before 1, or after 2`,
 		"Expiry":           `between two uses of the clock.*1 .*expires = .*2 .*time\.Until`,
+		"TimerAndReading":  `between two uses of the clock.*1 .*sets a timer.*2 .*reads the clock`,
 		"Timestamp":        `1 .*done\.Load.*2 .*done\.Store.*` + swap,
 		"Select":           `select decides.*passes if 1 takes another case`,
 		"MapOrder":         `order of a map decides.*passes if 1 gives the map another order`,

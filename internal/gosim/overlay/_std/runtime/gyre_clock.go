@@ -155,8 +155,10 @@ func (b *synctestBubble) gyreChargeSwitch(gp *g) bool {
 // gyreWallClock implements time.Now for a whole program. Clock skew affects only the wall clock, not the monotonic
 // one.
 func gyreWallClock() (sec int64, nsec int32, mono int64) {
+	gyreClockPoint(true)
 	gyreTick()
 	now := gyreHost.bubble.now
+	gyreClockPoint(false)
 	wall := now + gyreHost.wire.skew
 	return wall / 1e9, int32(wall % 1e9), now
 }

@@ -270,6 +270,19 @@ func TestExpiry(t *testing.T) {
 	}
 }
 
+// It is the timer that begins the measurement, and not the reading before it.
+func TestTimerAndReading(t *testing.T) {
+	var s show
+	var fired atomic.Bool
+	start := time.Now()
+	defer time.AfterFunc(time.Millisecond, func() { fired.Store(true) }).Stop() // step
+	s.take()
+	if time.Since(start) > time.Millisecond && fired.Load() { // step
+		t.Error("too late")
+	}
+	<-time.After(0) // The runtime reads the clock for this channel, on the system stack.
+}
+
 // The clock is read after the late step, but nothing depends on that.
 func TestTimestamp(t *testing.T) {
 	var done atomic.Bool
