@@ -384,9 +384,9 @@ func isPlainRace(f *investigate.Failure) bool { return f.IsGenerated() && len(f.
 
 // findDecidingOrder sets the explanation of a failure. It gets a little time even if shrinking has used up all, since a
 // report needs it more than it needs the shortest schedule, unless the schedule is still too long for that to succeed.
-// Only the cutoff of the worker is final.
+// The first of a package gets enough for a costly test. Only the cutoff of the worker is final.
 func (s *subject) findDecidingOrder(ctx context.Context, w *runner.Worker, c *testCase) {
-	const minCPU, minTime = 3 * time.Second, 10 * time.Second
+	const minCPU, minCPUOfFirst, minTime = 3 * time.Second, 15 * time.Second, 10 * time.Second
 	f, usedBefore := c.failure, w.CPU
 	if !f.Reproducible || c.explained || isPlainRace(f) {
 		return
@@ -395,6 +395,8 @@ func (s *subject) findDecidingOrder(ctx context.Context, w *runner.Worker, c *te
 	least := minCPU
 	if f.IsGenerated() { // Its input explains much, and one type may have many findings.
 		least /= 6
+	} else if isFirst := !s.of(f.Package).explained.Swap(true); isFirst {
+		least = minCPUOfFirst
 	}
 	investigationEnds := s.investigationEnds(ctx, f.Package, search.Explaining, c.time.ShrinkEnd)
 	outOfTime := func() bool {
@@ -403,7 +405,7 @@ func (s *subject) findDecidingOrder(ctx context.Context, w *runner.Worker, c *te
 	}
 	// A changed schedule can make the test spin, so the deadline must also stop a run.
 	defer func(previous time.Time) { w.Deadline = previous }(w.Deadline)
-	w.Deadline = time.Now().Add(max(time.Until(c.time.ShrinkEnd), minTime))
+	w.Deadline = time.Now().Add(max(time.Until(c.time.ShrinkEnd), minTime, 2*least))
 	if end, ok := ctx.Deadline(); ok && end.Before(w.Deadline) {
 		w.Deadline = end
 	}

@@ -118,6 +118,12 @@ func (b *SharedMem) PointLog() (points []Point) {
 // IsRunning reports whether the goroutine logged the point itself. Otherwise it had stopped, and the scheduler did.
 func (s *Stack) IsRunning() bool { return s.calls("runtime.gyreLogPoint") }
 
+// IsCritical reports whether the point is in a critical section of the simulated network, where a switch has no effect.
+// Elsewhere the runtime first asks for a delay, unless the schedule has no modes.
+func (s *Stack) IsCritical() bool {
+	return s.calls("runtime.gyreMaybePreempt") && s.IsRunning() && !s.calls("runtime.gyreMaybeDelay")
+}
+
 // ChoosesCase reports whether the point is the choice among the ready cases of a select.
 func (s *Stack) ChoosesCase() bool { return s.calls("runtime.gyreChooseCase") }
 

@@ -118,7 +118,8 @@ func (r *run) delayable(g uint32, from, to int) (indices []int) {
 		st := &r.steps[i]
 		isPlain := overlay.Switch{Operation: st.at.Operation}.IsPlain()
 		hasAsked := len(indices) > 0 && r.steps[indices[len(indices)-1]].at == st.at
-		if (st.g == g || g == anyGoroutine) && st.begin.running && st.at.Operation != 0 && !isPlain && !hasAsked {
+		isSelected := st.g == g || g == anyGoroutine
+		if isSelected && st.begin.running && st.at.Operation != 0 && !isPlain && !hasAsked && !r.ignoresSwitchAt(st.at) {
 			indices = append(indices, i)
 		}
 	}

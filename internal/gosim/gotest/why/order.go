@@ -105,7 +105,13 @@ func (r *run) canRunAt(i int, g uint32) bool {
 	if p.Operation == 0 || g == r.steps[i].g || g == schedule.ClockGoroutine {
 		return false
 	}
-	return (p.MayRun(g) || p.Goroutine == g && p.Stack.IsRunning()) && !r.delaysAt(p)
+	return (p.MayRun(g) || p.Goroutine == g && p.Stack.IsRunning()) && !r.delaysAt(p) && !r.ignoresSwitchAt(p)
+}
+
+// ignoresSwitchAt reports whether a switch at p would change nothing. A search would take that for a sign that the
+// order there does not matter.
+func (r *run) ignoresSwitchAt(p overlay.Point) bool {
+	return r.schedule.Modes != 0 && p.Stack.IsCritical()
 }
 
 // runAt returns the schedule that is like that of r up to step i, in whose place goroutine g runs.

@@ -128,6 +128,7 @@ func (p *traps) testNamesDecidingLines(t *testing.T) {
 		"Expiry":           `between two uses of the clock.*1 .*expires = .*2 .*time\.Until`,
 		"TimerAndReading":  `between two uses of the clock.*1 .*sets a timer.*2 .*reads the clock`,
 		"Timestamp":        `1 .*done\.Load.*2 .*done\.Store.*` + swap,
+		"NetworkInBetween": `1 .*done\.Load.*2 .*done\.Store.*` + swap,
 		"Select":           `select decides.*passes if 1 takes another case`,
 		"MapOrder":         `order of a map decides.*passes if 1 gives the map another order`,
 		"RandomNumber":     `random number decides.*passes if 1 draws another number`,

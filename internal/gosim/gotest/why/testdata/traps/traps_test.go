@@ -5,6 +5,7 @@ package traps
 import (
 	"context"
 	"math/rand/v2"
+	"net"
 	"os"
 	"sync"
 	"sync/atomic"
@@ -292,6 +293,24 @@ func TestTimestamp(t *testing.T) {
 	}()
 	_ = time.Now()
 	time.Sleep(time.Millisecond)
+	if !done.Load() { // step
+		t.Error("not done")
+	}
+}
+
+// No switch has an effect in the middle of a call of the network, although the other goroutine could run.
+func TestNetworkInBetween(t *testing.T) {
+	var conns [5]net.PacketConn
+	for i := range conns {
+		conns[i], _ = net.ListenPacket("udp", "127.0.0.1:0")
+	}
+	var done atomic.Bool
+	go func() {
+		done.Store(true) // step
+	}()
+	for _, c := range conns {
+		c.Close()
+	}
 	if !done.Load() { // step
 		t.Error("not done")
 	}
