@@ -140,6 +140,7 @@ type Checker struct {
 	lacks         map[string]*lack // by its description
 	errors        errorStreak
 	lastError     string // the operator's last line of output that logs an error
+	lastErrorAt   sim.Time
 	pastObstacles []obstacle
 	failures      failureStreak
 

@@ -151,15 +151,23 @@ func (c *Checker) Untested(now sim.Time) string {
 		return cli.Printable(mayBeWaiting + waits[0].text)
 	}
 	laggard := c.laggard()
-	wasReady := func(o *workloadObject) bool { return o.isManaged && o.wasReady }
+	why := laggard.why
+	if c.lastErrorAt >= c.WorkloadStart { // An earlier one, such as that of a lost election, is not about the object.
+		why += c.LastError()
+	}
 	switch {
-	case slices.ContainsFunc(c.exercise.objects, wasReady) || laggard.state != notReady:
+	case !c.HasNeverBeenReady():
 		return ""
 	case laggard.isGone:
-		return cli.Printable(fmt.Sprintf("%s was deleted before it became ready: %s%s", laggard.id, laggard.why,
-			c.LastError()))
+		return cli.Printable(fmt.Sprintf("%s was deleted before it became ready: %s", laggard.id, why))
 	}
-	return cli.Printable(fmt.Sprintf("%s never became ready: %s", laggard.id, laggard.why) + c.LastError())
+	return cli.Printable(fmt.Sprintf("%s never became ready: %s", laggard.id, why))
+}
+
+// HasNeverBeenReady reports whether an object of the workload says that it is not ready, and none has ever been.
+func (c *Checker) HasNeverBeenReady() bool {
+	wasReady := func(o *workloadObject) bool { return o.isManaged && o.wasReady }
+	return c.laggard().state == notReady && !slices.ContainsFunc(c.exercise.objects, wasReady)
 }
 
 const mayBeWaiting = "the operator may still be waiting: "

@@ -51,6 +51,9 @@ func NewManifest(dir, file string, line int, content json.RawMessage) (Manifest,
 	return m, nil
 }
 
+// IsCustom reports whether the kind of m needs a CustomResourceDefinition.
+func (m *Manifest) IsCustom() bool { return isCustom(m.Group) }
+
 // Defines returns the group and the kind that a CustomResourceDefinition defines. They are empty for other objects.
 func (m *Manifest) Defines() (group, kind string) {
 	var definition struct {

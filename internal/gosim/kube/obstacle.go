@@ -210,7 +210,7 @@ type errorStreak struct {
 func (c *Checker) LoggedError(at sim.Time, line string, isReconcile bool) {
 	s := &c.errors
 	s.add(at)
-	c.lastError = line
+	c.lastError, c.lastErrorAt = line, at
 	if isReconcile {
 		c.noteFailure(at, line, nil)
 	}

@@ -88,6 +88,7 @@ type Result struct {
 	Virtual     sim.Duration
 	Requests    requests.Tally // what the seeds have exercised, if the scenario has files of requests
 	Notes       []string
+	IsUntested  bool // the scenario as written does not get the operator far enough, so few seeds will
 }
 
 // A Reproducer is the scenario that shows a finding, or once showed it.

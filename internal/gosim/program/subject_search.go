@@ -213,6 +213,7 @@ func (s *Subject) commit(seed sim.Seed, added progress, failures []*failure) err
 	}
 	s.result.Seeds++
 	s.result.Virtual += added.Virtual
+	s.result.IsUntested = slices.ContainsFunc(s.gaps, func(g gap) bool { return g.Kind == expect.Untested })
 	if s.Progress != nil {
 		s.Progress(&s.result)
 	}

@@ -20,6 +20,7 @@ import (
 const (
 	operatorScenario = "operator.txt"
 	samplesDir       = "config/samples"
+	examplesDir      = "examples"
 	// programDir is below bin, which the projects of kubebuilder keep out of git, and apart from their own bin/manager.
 	programDir = "bin/gyre"
 )
@@ -208,7 +209,8 @@ func definedKinds(manifests []kube.Manifest) (kinds []string) {
 func (o *operatorProject) addWorkload(kinds []string) {
 	samples := o.samples(kinds)
 	if len(samples) == 0 {
-		o.note("%s has no object of the project's kinds. Name one in the lines apply and delete.", samplesDir)
+		o.note("Neither %s nor %s has an object of the project's kinds. Name one in the lines apply and delete.",
+			samplesDir, examplesDir)
 		o.add("# 10s apply sample.yaml\n# 40s delete sample.yaml")
 	}
 	for _, sample := range samples {
@@ -221,16 +223,22 @@ func (o *operatorProject) addWorkload(kinds []string) {
 }
 
 // samples returns the paths of the workload: the kustomization of the samples, if it has one of the project's kinds, or
-// else one file for each of the first few kinds. The other files are usually variants of the same object.
+// else one file for each of the first few kinds. The other files are usually variants of the same object. A path
+// with a kind that is not installed cannot be applied, and is left out.
 func (o *operatorProject) samples(kinds []string) (paths []string) {
 	const maxFiles = 3
-	kinds = slices.Clone(kinds)
+	defined, kinds := kinds, slices.Clone(kinds)
+	isUndefined := func(m kube.Manifest) bool { return m.IsCustom() && !slices.Contains(defined, m.Kind+"."+m.Group) }
 	// takeKinds reports whether path has a kind that no earlier sample has.
 	takeKinds := func(path string) bool {
 		manifests, err := o.read(path)
 		if err != nil {
 			reason, _, _ := strings.Cut(err.Error(), "\n")
 			o.note("A sample is left out: %s", reason)
+		}
+		if i := slices.IndexFunc(manifests, isUndefined); i >= 0 {
+			o.note("%s is left out, since the project does not install its kind %s.", path, manifests[i].Kind)
+			return false
 		}
 		before := len(kinds)
 		for _, m := range manifests {
@@ -242,6 +250,9 @@ func (o *operatorProject) samples(kinds []string) (paths []string) {
 		return []string{samplesDir}
 	}
 	names, _ := fs.Glob(o.files, samplesDir+"/*.y*ml") // the pattern is valid
+	if len(names) == 0 {
+		names, _ = fs.Glob(o.files, examplesDir+"/*.y*ml")
+	}
 	// kubebuilder names a sample GROUP_VERSION_KIND.yaml. Among the others, a short name suggests a basic one.
 	rank := func(name string) int {
 		if strings.Count(name, "_") == 2 && strings.Contains(name, "_v") {

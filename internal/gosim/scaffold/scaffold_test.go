@@ -94,7 +94,31 @@ operator op1 as op runs bin/gyre/manager
 # 10s apply sample.yaml
 # 40s delete sample.yaml
 vary all
-config/samples has no object of the project's kinds. Name one in the lines apply and delete.
+Neither config/samples nor examples has an object of the project's kinds. Name one in the lines apply and delete.
+gyre build -o bin/gyre/manager .
+gyre fuzz operator.txt --for 10m`},
+
+		"with a sample for another operator": {map[string]string{
+			"main.go": mainFile, "config/default/kustomization.yaml": definition + deployment("op", ""),
+			"config/samples/kustomization.yaml": order + "---\n{apiVersion: example.net/v1, kind: Invoice}\n",
+			"config/samples/a.yaml":             order + "---\n{apiVersion: networking.k8s.io/v1, kind: Ingress}\n",
+		}, `kubernetes 1.37 with config/default
+operator op1 as op runs bin/gyre/manager
+10s apply config/samples/a.yaml
+40s delete config/samples/a.yaml
+vary all
+config/samples is left out, since the project does not install its kind Invoice.
+gyre build -o bin/gyre/manager .
+gyre fuzz operator.txt --for 10m`},
+
+		"with examples for samples": {map[string]string{
+			"main.go": mainFile, "config/default/kustomization.yaml": definition + deployment("op", ""),
+			"examples/with-tls.yaml": order, "examples/plain.yml": order,
+		}, `kubernetes 1.37 with config/default
+operator op1 as op runs bin/gyre/manager
+10s apply examples/plain.yml
+40s delete examples/plain.yml
+vary all
 gyre build -o bin/gyre/manager .
 gyre fuzz operator.txt --for 10m`},
 

@@ -45,7 +45,12 @@ func (p *Printer) Totals(r *program.Result) string {
 func (p *Printer) Progress(r *program.Result) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.Live.Show(func() string { return p.Totals(r) })
+	p.Live.Show(func() string {
+		if r.IsUntested { // The user should not have to wait for the end to learn that.
+			return p.Totals(r) + "  no verdict: see gyre run"
+		}
+		return p.Totals(r)
+	})
 }
 
 // Replayed updates the progress line while saved findings are replayed.

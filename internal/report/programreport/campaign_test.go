@@ -4,9 +4,12 @@ import (
 	"bytes"
 	"encoding/json"
 	"errors"
+	"io"
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"gyre/internal/campaign"
 	"gyre/internal/cli"
@@ -114,4 +117,18 @@ func TestPropertyOfASavedFindingIsTheLongestThatBeginsItsCause(t *testing.T) {
 			t.Errorf("%s: got %q, want %q", cause, got, want)
 		}
 	}
+}
+
+func TestProgressSaysThatTheScenarioIsUntested(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		for _, isUntested := range []bool{false, true} {
+			var log strings.Builder
+			p := NewPrinter(io.Discard, cli.NewLive(&log, true), false)
+			time.Sleep(time.Minute)
+			p.Progress(&program.Result{Seeds: 2, IsUntested: isUntested})
+			if !strings.HasPrefix(log.String(), "2 runs") || strings.Contains(log.String(), "no verdict") != isUntested {
+				t.Errorf("untested is %t, and the line is %q", isUntested, &log)
+			}
+		}
+	})
 }

@@ -26,7 +26,7 @@ func (c *cluster) drifts() []Variation {
 		}
 		edits = append(edits, c.editsOfChild(child))
 	}
-	return interleave([][]Variation{deletions, interleave(edits)})
+	return Interleave([][]Variation{deletions, Interleave(edits)})
 }
 
 // editsOfChild returns a variation for each field of a child that can drift. Labels and annotations come last.

@@ -156,7 +156,7 @@ func (s *schema) additionsTo(value map[string]any, depth int) []any {
 		}
 		lists = append(lists, list)
 	}
-	all, before := interleave(lists), countInvented(value)
+	all, before := Interleave(lists), countInvented(value)
 	known := slices.DeleteFunc(slices.Clone(all), func(v any) bool { return countInvented(v) > before })
 	return append(known, slices.DeleteFunc(all, func(v any) bool { return countInvented(v) == before })...)
 }

@@ -19,15 +19,19 @@ func Kinds() []string {
 // A Variation is something that happens to the samples once the operator is done with them. It has one or more phases,
 // between which the operator gets time to react.
 type Variation struct {
-	phases  [][]harness.Directive
-	isFinal bool // it deletes the samples
-	isEdit  bool // it is a single edit of a spec
+	phases   [][]harness.Directive
+	isFinal  bool                // it deletes the samples
+	isEdit   bool                // it is a single edit of a spec
+	reversal []harness.Directive // of that edit
 }
 
 // A Generator varies a workload.
 type Generator struct {
 	Base       []harness.Directive // applies the samples
 	Variations []Variation         // those of different kinds take turns
+	// Tours make many edits in one run, and then delete the samples. They show early whether one makes the operator
+	// crash, but not whether it is carried out, since a later edit may make up for it.
+	Tours []Variation
 
 	begin sim.Time     // of the first variation
 	pause sim.Duration // between phases
@@ -78,12 +82,13 @@ func (p *Project) NewGenerator(kinds []string, base []harness.Directive, run *ku
 			lists = append(lists, byKind[kind]())
 		}
 	}
-	g.Variations = interleave(lists)
+	g.Variations = Interleave(lists)
+	g.Tours = c.tours(g.Variations)
 	return g, nil
 }
 
-// interleave returns the first element of each list, then the second of each, and so on.
-func interleave[T any](lists [][]T) (all []T) {
+// Interleave returns the first element of each list, then the second of each, and so on.
+func Interleave[T any](lists [][]T) (all []T) {
 	for i, before := 0, -1; len(all) > before; i++ {
 		before = len(all)
 		for _, list := range lists {

@@ -45,7 +45,7 @@ func (c *cluster) editsOfSpecs() []Variation {
 			}
 			seen[edit[0].Word] = true
 			edit = append(referredObjects(o, spec, edited), edit...)
-			first = append(first, Variation{phases: [][]harness.Directive{edit}, isEdit: true})
+			first = append(first, Variation{phases: [][]harness.Directive{edit}, isEdit: true, reversal: reversal})
 			if removesField(back) {
 				first = append(first, phases(edit, reversal))
 			} else {
@@ -54,7 +54,32 @@ func (c *cluster) editsOfSpecs() []Variation {
 		}
 		early, late = append(early, first), append(late, last)
 	}
-	return append(interleave(early), interleave(late)...)
+	return append(Interleave(early), Interleave(late)...)
+}
+
+// The limits of the tours. A search soon reaches each of a few edits on its own.
+const minTourEdits, editsPerTour, maxTours = 12, 30, 5
+
+// tours returns the variations that make each of the single edits in turn, and take it back before the next.
+func (c *cluster) tours(variations []Variation) (tours []Variation) {
+	edits := slices.DeleteFunc(slices.Clone(variations), func(v Variation) bool { return !v.isEdit })
+	if len(edits) < minTourEdits {
+		return nil
+	}
+	var deletion []harness.Directive
+	for _, o := range slices.Backward(c.subjects()) {
+		deletion = append(deletion, typed(c.commandFor(kubectl.Delete, o))...)
+	}
+	for part := range slices.Chunk(edits[:min(len(edits), maxTours*editsPerTour)], editsPerTour) {
+		tour := Variation{isFinal: true}
+		var reversal []harness.Directive
+		for _, edit := range part {
+			tour.phases, reversal = append(tour.phases, slices.Concat(reversal, edit.phases[0])), edit.reversal
+		}
+		tour.phases = append(tour.phases, reversal, deletion)
+		tours = append(tours, tour)
+	}
+	return tours
 }
 
 func removesField(patch any) (removes bool) {
@@ -80,7 +105,7 @@ func (c *cluster) editedSpecs(o *object) []any {
 			loans = append(loans, borrowed(spec, other.spec())...)
 		}
 	}
-	return interleave([][]any{c.unseenFirst(spec, changes), c.unseenFirst(spec, loans), additions})
+	return Interleave([][]any{c.unseenFirst(spec, changes), c.unseenFirst(spec, loans), additions})
 }
 
 // changedKey returns the field of a spec in which an edited one differs.
@@ -116,7 +141,7 @@ func (c *cluster) unseenFirst(spec map[string]any, edits []any) []any {
 			unseen = append(unseen, byKey[key])
 		}
 	}
-	return interleave(append(unseen, seen...))
+	return Interleave(append(unseen, seen...))
 }
 
 // referredObjects returns the steps that apply the Secret or ConfigMap to which an invented text in an edited spec may
@@ -146,8 +171,8 @@ func referredObjects(o *object, spec map[string]any, edited any) (steps []harnes
 	return steps
 }
 
-// editsOfMetadata returns the variations that give a sample a label and an annotation, and those that take them away
-// again or remove one that it has.
+// editsOfMetadata returns the variations that give a sample a label and an annotation, and then change their values or
+// take them away again, and those that remove one that it has.
 func (c *cluster) editsOfMetadata() (all []Variation) {
 	for _, o := range c.subjects() {
 		set := func(key string, value any, fields ...string) []harness.Directive {
@@ -159,7 +184,8 @@ func (c *cluster) editsOfMetadata() (all []Variation) {
 		}
 		const key = "example.net/edited"
 		add := set(key, "true", "labels", "annotations")
-		all = append(all, phases(add), phases(add, set(key, nil, "labels", "annotations")))
+		all = append(all, phases(add, set(key, "false", "labels", "annotations")),
+			phases(add, set(key, nil, "labels", "annotations")))
 		metadata, _ := o.tree["metadata"].(map[string]any)
 		for _, field := range []string{"labels", "annotations"} {
 			if entries, _ := metadata[field].(map[string]any); len(entries) > 0 {
@@ -196,7 +222,7 @@ func (c *cluster) editsOfReferences() []Variation {
 		lists = append(lists, append(list, phases(set("data", invented, value), set("data", invented, nil)),
 			phases(typed(c.commandFor(kubectl.Delete, o)), []harness.Directive{o.applyStep()})))
 	}
-	return interleave(lists)
+	return Interleave(lists)
 }
 
 func (c *cluster) isReferredTo(id protocol.Object) (found bool) {

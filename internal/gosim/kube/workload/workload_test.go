@@ -138,13 +138,14 @@ func TestVariationsFollowTheSchemaAndTheChildren(t *testing.T) {
 		edit("tags:[x]", "tags:[x,y]"), edit("port:79", "port:80"),
 	}
 	const labeled = "20s patch geese/a '{metadata:{annotations:{example.net/edited:true},labels:{example.net/edited:true}}}'"
+	relabeled := func(value string) string { return labeled + "; 30s" + strings.ReplaceAll(labeled[3:], "true", value) }
 	marks := func(key string) string {
 		return "20s kubectl annotate configmaps/m " + key + "=true; 20s kubectl label configmaps/m " + key + "=true"
 	}
 	children := map[string]string{"configmaps": `{"data": {"k": "80"}}`, "secrets": `{}`}
 	for kind, want := range map[string][]string{
 		"spec":      edits,
-		"metadata":  {labeled, labeled + "; 30s" + strings.ReplaceAll(labeled[3:], "true", "null")},
+		"metadata":  {relabeled("false"), relabeled("null")},
 		"children":  {"20s delete configmaps/m", "20s patch configmaps/m '{data:{k:edited}}'"},
 		"neighbors": {marks("example.net/neighbor"), marks("example.net/admission")},
 		"deletion": {
@@ -275,5 +276,35 @@ func TestCombinationsPreferAnEditThatHasChangedNoChild(t *testing.T) {
 	}
 	if added["seen"] > 0 || added["unseen"] < 10 {
 		t.Errorf("got %v", added)
+	}
+}
+
+func TestToursTakeEachEditBackAndEndWithADeletion(t *testing.T) {
+	p := newProject(t)
+	r, err := p.replay(stepsOf("apply " + goose("a", `{"size":2}`)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	c := &cluster{Project: p, samples: r.live}
+	edits := func(count int) (all []Variation) {
+		for i := range count {
+			edit, reversal := harness.Directive{Word: fmt.Sprint("+", i)}, harness.Directive{Word: fmt.Sprint("-", i)}
+			all = append(all, phases([]harness.Directive{{Word: "no edit"}}),
+				Variation{phases: [][]harness.Directive{{edit}}, isEdit: true, reversal: []harness.Directive{reversal}})
+		}
+		return all
+	}
+	for count, want := range map[int]int{minTourEdits - 1: 0, minTourEdits: 1, editsPerTour + 1: 2, 1000: maxTours} {
+		if got := len(c.tours(edits(count))); got != want {
+			t.Errorf("%d edits give %d tours, want %d", count, got, want)
+		}
+	}
+	steps, _ := (&Generator{pause: sim.Second}).Steps(c.tours(edits(editsPerTour + 2))[1])
+	got := ""
+	for _, d := range steps {
+		got += fmt.Sprint(d.At, " ", d.Word, "; ")
+	}
+	if want := "0s +30; 1s -30; 1s +31; 2s -31; 3s delete geese/a; "; got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -55,11 +55,13 @@ func (c *clusterRun) mayBeBackingOff() bool {
 }
 
 // waitsInVain reports whether a run that looks only for short periods, as that of a generated workload does, need not
-// sit out a backoff. The operator waits for what the cluster lacks, so that the run has no verdict either way.
+// sit out a backoff. The operator waits for what the cluster lacks, or has got no further than it does with the samples
+// after all backoffs, so that the run has no verdict either way.
 func (c *clusterRun) waitsInVain() bool {
 	p := c.plan
 	isBrief := p.Rules.MaxPeriod != 0 && p.Rules.MaxPeriod <= variedMaxPeriod && !p.Rules.HasFirstChecks()
-	return isBrief && !p.HasFaults() && !p.IsReferenceRun && c.checker.WaitsForLack(c.world.Now())
+	return isBrief && !p.HasFaults() && !p.IsReferenceRun &&
+		(c.checker.WaitsForLack(c.world.Now()) || p.StaysUnready && c.checker.HasNeverBeenReady())
 }
 
 // A retryKey is what the operator's repeated attempts at one request have in common.

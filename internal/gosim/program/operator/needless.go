@@ -66,6 +66,9 @@ func needlessWork(ctx context.Context, p *scenario.Plan, checker *kube.Checker) 
 	again, log := p.Clone(), new(world.EventLog)
 	again.Keep = ""
 	o, recorded, err := run(ctx, again, bare, log)
+	if ctx.Err() != nil { // Without their lines, the warnings of other runs would be repeated.
+		return nil
+	}
 	if err != nil { // The run itself has succeeded, so only the lines are lost.
 		return bare
 	}

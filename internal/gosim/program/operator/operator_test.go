@@ -51,18 +51,30 @@ func TestASearchThatCannotStartDoesNotAskForAVaryLineThatIsThere(t *testing.T) {
 	}
 }
 
-func TestEarlyVariationsPrecedeTheRunsThatIdleLong(t *testing.T) {
-	s := Subject{
-		trials:     []kube.Trial{{}, {Faults: make([]harness.Directive, 1)}},
-		variations: &workload.Generator{Variations: make([]workload.Variation, earlyVariations+1)},
-	}
-	s.addVariations()
-	got := ""
-	for _, trial := range s.trials {
-		got += map[bool]string{true: "v", false: strconv.Itoa(len(trial.Faults))}[trial.IsGenerated]
-	}
-	if want := strings.Repeat("v", earlyVariations) + "01v"; got != want {
-		t.Errorf("got the order %s, want %s", got, want)
+func TestVariationsPrecedeTheRunsThatIdleLongAndThenTakeTurnsWithFaults(t *testing.T) {
+	for staysUnready, rest := range map[bool]string{false: "0v1v2", true: "vv012"} {
+		s := Subject{
+			trials: []kube.Trial{{}, {Faults: make([]harness.Directive, 1)}, {Faults: make([]harness.Directive, 2)}},
+			variations: &workload.Generator{
+				Variations: make([]workload.Variation, earlyVariations+2), Tours: make([]workload.Variation, 1),
+			},
+			staysUnready: staysUnready,
+		}
+		s.addVariations()
+		got := ""
+		for _, trial := range s.trials {
+			switch {
+			case trial.IsTour:
+				got += "t"
+			case trial.IsGenerated:
+				got += "v"
+			default:
+				got += strconv.Itoa(len(trial.Faults))
+			}
+		}
+		if want := "t" + strings.Repeat("v", earlyVariations) + rest; got != want {
+			t.Errorf("got the order %s, want %s", got, want)
+		}
 	}
 }
 

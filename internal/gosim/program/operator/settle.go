@@ -45,7 +45,9 @@ func (c *clusterRun) Finish(end sim.Time) error {
 			outcome.Exercised = c.checker.Exercised()
 		}
 		c.doubtMissingObject()
-		outcome.Tried.Add(c.checker.Tried())
+		if !c.plan.IsTour { // Its edits must not pass for checked.
+			outcome.Tried.Add(c.checker.Tried())
+		}
 		outcome.Tried.Actions[kube.Admitting] = c.hasAdmitted
 		if project, err := c.plan.Project(); err == nil && !c.plan.IsReferenceRun {
 			outcome.Tried.Declared = project.SpecFields(c.plan.Steps)

@@ -25,6 +25,7 @@ type Subject struct {
 	trials            []kube.Trial
 	variations        *workload.Generator // nil if there are none
 	asksForVariations bool
+	staysUnready      bool                          // see scenario.Plan
 	changesChild      func(workload.Variation) bool // runs a variation, once, to tell
 	tried             kube.Tried
 	warnings          kube.Warnings
@@ -73,7 +74,7 @@ func (s *Subject) Learn(ctx context.Context, g *generate.Generator, p *scenario.
 	if err != nil {
 		return err
 	}
-	variations, err := newVariations(ctx, p)
+	variations, err := s.newVariations(ctx, p)
 	switch {
 	case variations != nil && len(variations.Variations) > 0:
 		s.variations, s.changesChild = variations, childProbe(ctx, p, variations)
@@ -94,6 +95,12 @@ func (*Subject) HasTimeline(p *scenario.Plan) bool { return p.HasFaults() }
 // all run with seed 1, like the run from which the sweep was derived, and so match it until the fault strikes. Later
 // seeds combine several at random.
 func (s *Subject) Plan(g *generate.Generator, seed sim.Seed) *scenario.Plan {
+	p := s.planOfSeed(g, seed)
+	p.StaysUnready = s.staysUnready
+	return p
+}
+
+func (s *Subject) planOfSeed(g *generate.Generator, seed sim.Seed) *scenario.Plan {
 	if seed >= 1 && seed <= sim.Seed(len(s.trials)) {
 		return planOf(g.Base, 1, s.trials[seed-1])
 	}

@@ -18,7 +18,7 @@ import (
 
 const (
 	// earlyVariations come before the sweep, whose first runs idle for an hour and cost as much as ten of them. The
-	// others follow it, since a large schema has hundreds.
+	// others take turns with its runs, since a large schema has hundreds.
 	earlyVariations = 24
 	// variedMaxPeriod is the period of the loops that a generated workload waits for. A longer wait in each would take
 	// most of the search's time.
@@ -28,7 +28,7 @@ const (
 
 // newVariations returns the generator of the workloads that the scenario p asks for. It returns nil if p asks for none,
 // or if its samples fail without any variation.
-func newVariations(ctx context.Context, p *scenario.Plan) (*workload.Generator, error) {
+func (s *Subject) newVariations(ctx context.Context, p *scenario.Plan) (*workload.Generator, error) {
 	samples := p.Clone()
 	samples.Steps = workload.Samples(p.Workload())
 	if len(p.Rules.Vary) == 0 || len(samples.Steps) == 0 {
@@ -38,6 +38,7 @@ func newVariations(ctx context.Context, p *scenario.Plan) (*workload.Generator, 
 	if summary == nil {
 		return nil, err
 	}
+	s.staysUnready = !summary.IsInOrder()
 	project, err := p.Project()
 	if err != nil {
 		return nil, err
@@ -72,15 +73,19 @@ func otherSamples(p *scenario.Plan) (manifests []kube.Manifest) {
 	return manifests
 }
 
-// addVariations adds a trial without faults for each variation to the sweep.
+// addVariations adds a trial without faults for each tour and each variation to the sweep. If the samples stay unready,
+// runs with faults have no verdict unless the operator crashes, so they come last.
 func (s *Subject) addVariations() {
 	var trials []kube.Trial
-	for _, v := range s.variations.Variations {
+	for i, v := range slices.Concat(s.variations.Tours, s.variations.Variations) {
 		steps, _ := s.variations.Steps(v)
-		trials = append(trials, kube.Trial{Workload: steps, IsGenerated: true})
+		trials = append(trials, kube.Trial{Workload: steps, IsGenerated: true, IsTour: i < len(s.variations.Tours)})
 	}
-	early := min(len(trials), earlyVariations)
-	s.trials = slices.Concat(trials[:early], s.trials, trials[early:])
+	early := min(len(trials), len(s.variations.Tours)+earlyVariations)
+	if s.staysUnready {
+		early = len(trials)
+	}
+	s.trials = slices.Concat(trials[:early], workload.Interleave([][]kube.Trial{s.trials, trials[early:]}))
 }
 
 // childProbe returns a function that reports whether a variation of the scenario p makes the operator write a child.
@@ -116,6 +121,7 @@ func planOf(base *scenario.Plan, seed sim.Seed, t kube.Trial) *scenario.Plan {
 	p := base.Clone()
 	p.Seed, p.Steps, p.Without, p.Rules.Vary = seed, t.Steps(), nil, nil
 	if t.IsGenerated {
+		p.IsTour = t.IsTour
 		p.Rules.MaxPeriod = variedMaxPeriod
 		// These describe the end of the workload as it is written.
 		p.Expect = slices.DeleteFunc(slices.Clone(p.Expect), func(e scenario.Expectation) bool {
@@ -142,5 +148,6 @@ func (s *Subject) sweepName() string {
 	if s.variations == nil {
 		return "the sweep of single faults"
 	}
-	return fmt.Sprintf("the sweep of single faults and %d generated workloads", len(s.variations.Variations))
+	count := len(s.variations.Tours) + len(s.variations.Variations)
+	return fmt.Sprintf("the sweep of single faults and %d generated workloads", count)
 }

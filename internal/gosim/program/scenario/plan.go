@@ -89,6 +89,8 @@ type Plan struct {
 	CountCrashStates bool      // report the number of crash states of each power loss
 	Baseline         *Activity // collects event times from the run; nil except in a baseline run
 	IsReferenceRun   bool      // runs with faults will be compared with this one
+	StaysUnready     bool      // a search has seen that an operator leaves the samples unready, however long it waits
+	IsTour           bool      // its edits of an operator's objects are only tried for crashes
 	IsDryRun         bool      // see DryRun
 	EventBudget      uint64    // give up after so many events; 0 is the limit of the simulator
 
