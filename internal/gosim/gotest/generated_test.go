@@ -147,6 +147,13 @@ func TestRacesOnOneFieldAreOneFindingUnlessAnEarlierFileNamesTheirLines(t *testi
 		[]string{"known data race on Meter.reading", "new data race on Meter.reading"})
 }
 
+func TestRaceOnAGeneratedCallbackIsPartOfThatOnItsField(t *testing.T) {
+	needRaceDetector(t)
+	enterCopy(t, "hooks/hooks.go", "hooks/hooks_test.go")
+	r := searchCalls(t, Config{Count: 8, Build: []string{"-race"}})
+	check.Equal(t, "findings", summariesOf(r), []string{"new data race on Hooks.list"})
+}
+
 var typesDir, _ = filepath.Abs("testdata/types")
 
 func TestTypesGetRealInstances(t *testing.T) {
@@ -171,7 +178,7 @@ func TestTypesGetRealInstances(t *testing.T) {
 }
 
 func TestLostWakeUpIsToldFromCallsThatAreRightToBlock(t *testing.T) {
-	longtest.AtNight(t, "it searches eleven types")
+	longtest.AtNight(t, "it searches twelve types")
 	enterCopy(t, "waiters/waiters.go")
 	r := searchCalls(t, Config{Count: 150, Types: true})
 	var got []string

@@ -217,6 +217,13 @@ func (t *T[K]) Sum() { total += t.limit } // Sum
 func (t *T[K]) Each() {
 	items := t.items
 	for range items {} // Each
+}
+func (t *T[K]) Reset(k K) {
+	t.items = map[K]*item{
+		k: {
+			uses: 1, // Reset
+		},
+	}
 }`
 	l, _ := writePackage(t, source)
 	analysis := load(l, "m/p", nil).locks
@@ -229,7 +236,7 @@ func (t *T[K]) Each() {
 	}
 	for _, c := range [][3]string{
 		{"push Push", "count Count", "T.list"}, {"Put", "Put", "T.items"}, {"Put", "Each", "T.items"},
-		{"Use", "Use", "item.uses"}, {"Hit", "Hit", "T.stats.hits"}, {"Sum", "Sum", "total"},
+		{"Use", "Use", "item.uses"}, {"Hit", "Hit", "T.stats.hits"}, {"Sum", "Sum", "total"}, {"Reset", "Each", "T.items"},
 	} {
 		check.Equal(t, c[0]+" and "+c[1], analysis.RacedField(stack(c[0]), stack(c[1])).Name, c[2])
 	}

@@ -9,6 +9,7 @@ import (
 	"gyre/internal/finding"
 	"gyre/internal/gosim/gotest/diagnose"
 	"gyre/internal/gosim/gotest/generated/locks"
+	"gyre/internal/gosim/gotest/generated/values"
 )
 
 // All data races on one field are one finding, since one lock fixes them. Earlier releases had one for each pair of
@@ -24,6 +25,10 @@ func (t *Test) raceOf(target diagnose.Test, s diagnose.Symptom, program facts) d
 	s.SetCause(target.NewSymptom(diagnose.KindRace, diagnose.KindRace, accesses...).Cause)
 	field := t.fieldOf(target, s)
 	switch {
+	case isOnCallback(s):
+		s.Message += " on a function that one call has passed and another calls"
+		s.Input = inputOf(program, s.Message)
+		return s
 	case len(accesses) == 0:
 		s.Message += " in the standard library, as when WaitGroup.Add runs during Wait"
 		s.Input = inputOf(program, s.Message)
@@ -63,6 +68,13 @@ func (t *Test) raceOf(target diagnose.Test, s diagnose.Symptom, program facts) d
 		s.Deciding = unguarded
 	}
 	return s
+}
+
+// isOnCallback reports whether a data race is on a function that package calls has made for an argument. The instance
+// has then passed that on without synchronization, usually through a field with a race of its own.
+func isOnCallback(race diagnose.Symptom) bool {
+	return strings.Contains(race.RaceReport(), "  reflect.MakeFunc()\n") &&
+		strings.Contains(race.RaceReport(), values.CallsPath+".(*subject).function")
 }
 
 func (t *Test) isSaved(s diagnose.Symptom) bool {

@@ -95,4 +95,12 @@ func TestSwitchesAreSavedAsStepsIfThoseReproduceTheFailure(t *testing.T) {
 		failure.original.FromSeed = true
 		check.Equal(t, name, fakebin.SavedPart(schedule.Format(f.Worker, failure.Reproducer())), c.want)
 	}
+
+	// Without time, only a short schedule is worth the runs that its anchors take.
+	for switches, wantsRuns := range map[int]bool{30: true, 31: false} {
+		reproducer, runs := failureOf(f.Test, make(fakebin.Switches, switches)...).Reproducer(), f.Worker.Pool.Runs.Load()
+		reproducer.OutOfTime = func() bool { return true }
+		schedule.Format(f.Worker, reproducer)
+		check.Equal(t, "whether it has made runs", f.Worker.Pool.Runs.Load() > runs, wantsRuns)
+	}
 }

@@ -32,10 +32,13 @@ const maxSavedDraws = 100
 //
 // So that the file survives edits, it describes each switch (a departure from the default schedule) by its place in the
 // source, its anchor. Finding those takes further runs of the test. If the anchors do not reproduce the failure, as in
-// a run that is too long for the runtime's log, the file lists the switches by number.
+// a run that is too long for the runtime's log, the file lists the switches by number. So it does if there was no time
+// to shrink them to a few, since each anchor costs a run, now and in every replay.
 func Format(w *runner.Worker, f *Reproducer) string {
+	const fewSwitches = 30
 	saved := numbered(f)
-	if !saved.FromSeed {
+	isTooCostly := len(saved.Switches) > fewSwitches && f.OutOfTime != nil && f.OutOfTime()
+	if !saved.FromSeed && !isTooCostly {
 		if anchored, ok := anchorSchedule(w, f, saved); ok {
 			return anchored.format()
 		}

@@ -301,7 +301,9 @@ func (s *Search) batchSize(t *State, soFar uint64) uint64 {
 		fitInTime := max(uint64(batchTime/t.timePerSeed()), 1)
 		return min(limit, fitInTime)
 	}
-	limit = max(limit, openingSeeds)
+	if !t.IsGenerated() { // Its first run says nothing about the cost of a seed.
+		limit = max(limit, openingSeeds)
+	}
 	if t.fewChoices {
 		limit = min(limit, max(t.patience()-min(t.sinceNew, t.patience()), minBatch))
 	} else if t.sequential { // Its allowance may be too small for a second process.

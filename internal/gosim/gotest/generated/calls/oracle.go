@@ -89,7 +89,7 @@ func (s *subject) perhapsWithStall(o *oracle) *oracle {
 // examineHang returns the verdict on a concurrent execution with blocked calls, and adds its reason to notes. If there
 // is none, it ends the execution.
 func (o *oracle) examineHang(e *execution, notes map[int]string) (verdict string) {
-	if o.blocks {
+	if o.blocks || o.hasTimedOut(e) {
 		var blamed int
 		verdict, blamed = o.lostWakeUp(e)
 		notes[blamed] = "(but not if made afresh)"
@@ -100,6 +100,21 @@ func (o *oracle) examineHang(e *execution, notes map[int]string) (verdict string
 		e.abandon()
 	}
 	return verdict
+}
+
+// hasTimedOut reports whether a stall has made a call give up that succeeds in every order. Another call may then be
+// right to wait for what that one would have done.
+func (o *oracle) hasTimedOut(e *execution) bool {
+	if !slices.ContainsFunc(o.program, func(st step) bool { return st.kind == stall }) {
+		return false
+	}
+	for i := range o.program {
+		isUsual := func(want *outcome) bool { return want.results[i] == e.results[i] }
+		if r := &e.records[i]; r.isDone() && isRefusal(r.out) && !slices.ContainsFunc(o.expected, isUsual) {
+			return true
+		}
+	}
+	return false
 }
 
 // mayCompare reports whether the results of the program must be those of some order. Many correct types are atomic

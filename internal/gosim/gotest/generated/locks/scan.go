@@ -153,7 +153,33 @@ func (s *scanner) assignment(n *ast.AssignStmt) {
 		} else {
 			s.use(target, updates)
 		}
+		if i < len(n.Rhs) {
+			s.noteLiteral(target, n.Rhs[i])
+		}
 	}
+}
+
+// noteLiteral makes the further lines of a literal that is assigned to a field stand for that field. They write what
+// other goroutines will reach through it.
+func (s *scanner) noteLiteral(target, value ast.Expr) {
+	if address, ok := value.(*ast.UnaryExpr); ok {
+		value = address.X
+	}
+	literal, isLiteral := value.(*ast.CompositeLit)
+	field := s.fieldOf(target)
+	if !isLiteral || field == nil {
+		return
+	}
+	ast.Inspect(literal, func(n ast.Node) bool {
+		if part, ok := n.(*ast.CompositeLit); ok {
+			for _, element := range part.Elts {
+				at, _ := s.lineOf(element)
+				at.accesses = append(at.accesses, access{field: field, kind: overwrites})
+			}
+		}
+		_, isFunction := n.(*ast.FuncLit)
+		return !isFunction
+	})
 }
 
 // noteAlias notes where the value of a local variable comes from.

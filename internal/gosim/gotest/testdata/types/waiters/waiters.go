@@ -194,3 +194,21 @@ func (h *GoodHandoff) Offer() {
 	case <-time.After(5 * time.Millisecond):
 	}
 }
+
+// A GoodInbox has room in every order. But a Put that is stalled may give up, and Take is then right to block.
+type GoodInbox struct{ items chan bool }
+
+func NewGoodInbox() *GoodInbox { return &GoodInbox{make(chan bool, 100)} }
+
+func (b *GoodInbox) Take() { <-b.items }
+
+func (b *GoodInbox) Put() error {
+	expired := make(chan bool)
+	time.AfterFunc(time.Second, func() { close(expired) })
+	select {
+	case b.items <- true:
+		return nil
+	case <-expired:
+		return errors.New("full")
+	}
+}

@@ -1,0 +1,5 @@
+package desk
+
+import "testing"
+
+func ConcurrentHooks(*testing.T) *Hooks { return new(Hooks) }
