@@ -58,7 +58,13 @@ func (c *cluster) editsOfSpecs() []Variation {
 }
 
 // The limits of the tours. A search soon reaches each of a few edits on its own.
-const minTourEdits, editsPerTour, maxTours = 12, 30, 5
+const minTourEdits, maxTours = 12, 5
+
+// editsPerTour returns the length of a tour. An edit may replace every child, so with many of them it is shorter.
+func (c *cluster) editsPerTour() int {
+	const least, most, replacements = 5, 30, 300
+	return min(max(replacements/max(len(c.children), 1), least), most)
+}
 
 // tours returns the variations that make each of the single edits in turn, and take it back before the next.
 func (c *cluster) tours(variations []Variation) (tours []Variation) {
@@ -70,7 +76,8 @@ func (c *cluster) tours(variations []Variation) (tours []Variation) {
 	for _, o := range slices.Backward(c.subjects()) {
 		deletion = append(deletion, typed(c.commandFor(kubectl.Delete, o))...)
 	}
-	for part := range slices.Chunk(edits[:min(len(edits), maxTours*editsPerTour)], editsPerTour) {
+	length := c.editsPerTour()
+	for part := range slices.Chunk(edits[:min(len(edits), maxTours*length)], length) {
 		tour := Variation{isFinal: true}
 		var reversal []harness.Directive
 		for _, edit := range part {

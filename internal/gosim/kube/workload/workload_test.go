@@ -286,6 +286,10 @@ func TestToursTakeEachEditBackAndEndWithADeletion(t *testing.T) {
 		t.Fatal(err)
 	}
 	c := &cluster{Project: p, samples: r.live}
+	editsPerTour := c.editsPerTour()
+	if busy := (&cluster{children: make([]kube.Child, 50)}).editsPerTour(); editsPerTour != 30 || busy != 6 {
+		t.Errorf("a tour has %d edits without children, and %d with fifty", editsPerTour, busy)
+	}
 	edits := func(count int) (all []Variation) {
 		for i := range count {
 			edit, reversal := harness.Directive{Word: fmt.Sprint("+", i)}, harness.Directive{Word: fmt.Sprint("-", i)}

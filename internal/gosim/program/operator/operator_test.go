@@ -56,7 +56,7 @@ func TestVariationsPrecedeTheRunsThatIdleLongAndThenTakeTurnsWithFaults(t *testi
 		s := Subject{
 			trials: []kube.Trial{{}, {Faults: make([]harness.Directive, 1)}, {Faults: make([]harness.Directive, 2)}},
 			variations: &workload.Generator{
-				Variations: make([]workload.Variation, earlyVariations+2), Tours: make([]workload.Variation, 1),
+				Variations: make([]workload.Variation, earlyVariations+2), Tours: make([]workload.Variation, 2),
 			},
 			staysUnready: staysUnready,
 		}
@@ -72,7 +72,7 @@ func TestVariationsPrecedeTheRunsThatIdleLongAndThenTakeTurnsWithFaults(t *testi
 				got += strconv.Itoa(len(trial.Faults))
 			}
 		}
-		if want := "t" + strings.Repeat("v", earlyVariations) + rest; got != want {
+		if want := "tvt" + strings.Repeat("v", earlyVariations-1) + rest; got != want {
 			t.Errorf("got the order %s, want %s", got, want)
 		}
 	}

@@ -76,11 +76,15 @@ func otherSamples(p *scenario.Plan) (manifests []kube.Manifest) {
 // addVariations adds a trial without faults for each tour and each variation to the sweep. If the samples stay unready,
 // runs with faults have no verdict unless the operator crashes, so they come last.
 func (s *Subject) addVariations() {
-	var trials []kube.Trial
-	for i, v := range slices.Concat(s.variations.Tours, s.variations.Variations) {
-		steps, _ := s.variations.Steps(v)
-		trials = append(trials, kube.Trial{Workload: steps, IsGenerated: true, IsTour: i < len(s.variations.Tours)})
+	trialsOf := func(variations []workload.Variation, areTours bool) (trials []kube.Trial) {
+		for _, v := range variations {
+			steps, _ := s.variations.Steps(v)
+			trials = append(trials, kube.Trial{Workload: steps, IsGenerated: true, IsTour: areTours})
+		}
+		return trials
 	}
+	tours, single := trialsOf(s.variations.Tours, true), trialsOf(s.variations.Variations, false)
+	trials := workload.Interleave([][]kube.Trial{tours, single})
 	early := min(len(trials), len(s.variations.Tours)+earlyVariations)
 	if s.staysUnready {
 		early = len(trials)
