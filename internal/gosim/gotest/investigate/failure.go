@@ -129,9 +129,9 @@ func (f *Failure) RecordOrigin(r *runner.FailedRun) {
 // FailureRate runs a test with seeds 1 to 50, and returns how many it ran and how many showed the symptom t.focus. Each
 // seed has its own process, so that runs are independent. A costly test gets fewer seeds.
 func FailureRate(w *runner.Worker, t runner.Test, outOfTime func() bool) (sampled, failing uint64) {
-	const minSeeds, maxSeeds, enough = 10, 50, 3 * time.Second
-	start := w.CPU
-	for sampled < maxSeeds && !outOfTime() && (sampled < minSeeds || w.CPU-start < enough) {
+	const minSeeds, maxSeeds, enough = 10, 50, uint64(10 * time.Second / runner.StepTime)
+	start := w.Steps
+	for sampled < maxSeeds && !outOfTime() && (sampled < minSeeds || w.Steps-start < enough) {
 		o := w.Run(t, t.SeededSchedule(sampled+1))
 		if o.OutOfTime {
 			break

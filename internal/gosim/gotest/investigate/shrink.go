@@ -79,11 +79,11 @@ func NewFailure(t runner.Test, r *runner.FailedRun) *Failure {
 // must not be reported as a timing assumption, so it first tries to do without delays, and only then shortens those
 // that remain. Each change of the delays may make further switches needless.
 func minimize(w *runner.Worker, t runner.Test, f *Failure, mayHold bool, outOfTime func() bool) {
-	const enough = 4 * time.Second
-	symptom, start := f.Symptom, w.CPU
+	const enough = uint64(4 * time.Second / runner.StepTime) // Steps, unlike times, are the same on every machine.
+	symptom, start := f.Symptom, w.Steps
 	hasDelays := func() bool { return runner.TotalDelay(f.Switches) > 0 }
 	// Without delays, another schedule would only be shorter. If runs are costly, the explanation needs the time more.
-	isGoodEnough := func() bool { return outOfTime() || !hasDelays() && w.CPU-start > enough }
+	isGoodEnough := func() bool { return outOfTime() || !hasDelays() && w.Steps-start > enough }
 	removeSwitches(w, t, f, symptom, outOfTime)
 	if hasDelays() {
 		if replaced := replaceDelays(w, t, f, outOfTime); replaced { // Preemptions have replaced the delays.
