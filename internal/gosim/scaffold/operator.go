@@ -249,10 +249,6 @@ func (o *operatorProject) samples(kinds []string) (paths []string) {
 	if _, err := fs.Stat(o.files, samplesDir+"/kustomization.yaml"); err == nil && takeKinds(samplesDir) {
 		return []string{samplesDir}
 	}
-	names, _ := fs.Glob(o.files, samplesDir+"/*.y*ml") // the pattern is valid
-	if len(names) == 0 {
-		names, _ = fs.Glob(o.files, examplesDir+"/*.y*ml")
-	}
 	// kubebuilder names a sample GROUP_VERSION_KIND.yaml. Among the others, a short name suggests a basic one.
 	rank := func(name string) int {
 		if strings.Count(name, "_") == 2 && strings.Contains(name, "_v") {
@@ -260,11 +256,17 @@ func (o *operatorProject) samples(kinds []string) (paths []string) {
 		}
 		return len(name)
 	}
-	slices.SortStableFunc(names, func(a, b string) int { return rank(a) - rank(b) })
-	for _, name := range names {
-		if len(kinds) > 0 && len(paths) < maxFiles && isWord(name) && path.Base(name) != "kustomization.yaml" &&
-			takeKinds(name) {
-			paths = append(paths, name)
+	for _, dir := range []string{samplesDir, examplesDir} {
+		names, _ := fs.Glob(o.files, dir+"/*.y*ml") // the pattern is valid
+		slices.SortStableFunc(names, func(a, b string) int { return rank(a) - rank(b) })
+		for _, name := range names {
+			if len(kinds) > 0 && len(paths) < maxFiles && isWord(name) && path.Base(name) != "kustomization.yaml" &&
+				takeKinds(name) {
+				paths = append(paths, name)
+			}
+		}
+		if len(paths) > 0 {
+			break
 		}
 	}
 	if len(paths) > 0 && len(kinds) > 0 {

@@ -113,7 +113,7 @@ gyre fuzz operator.txt --for 10m`},
 
 		"with examples for samples": {map[string]string{
 			"main.go": mainFile, "config/default/kustomization.yaml": definition + deployment("op", ""),
-			"examples/with-tls.yaml": order, "examples/plain.yml": order,
+			"examples/with-tls.yaml": order, "examples/plain.yml": order, "config/samples/pod.yaml": "{kind: Pod}",
 		}, `kubernetes 1.37 with config/default
 operator op1 as op runs bin/gyre/manager
 10s apply examples/plain.yml
