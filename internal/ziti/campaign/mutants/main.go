@@ -13,7 +13,8 @@
 // switch it off to see whether it causes a violation, just as with a real regression.
 //
 // The campaign is ".ci/campaign seeds 1..2000". The flag -check seeds runs TestSeeds without flags instead, and -check
-// rapid the property test. -run selects mutants, and -update records the results.
+// rapid the property test. No check gets the regression tests of the corpus. -run selects mutants, and -update records
+// the results.
 //
 // The drills and the other fixed scenarios catch all but one of the mutants that the campaign catches; that one took
 // 286 seeds. Both checks miss inspect-timeout-means-invalid, which deletes a terminator whose program answers a

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -11,8 +12,8 @@ import (
 	"gyre/internal/testkit/longtest"
 )
 
-// TestCommittedMutantsApply fails when an edit of the model has moved the code of a mutant. Only the nights compile and
-// run them.
+// TestCommittedMutantsApply fails when an edit of the model has moved the code of a mutant. Only .ci/weekly compiles
+// and runs them.
 func TestCommittedMutantsApply(t *testing.T) {
 	paths, _ := filepath.Glob("testdata/*.txt")
 	sets, err := readSets(paths, regexp.MustCompile(""))
@@ -31,6 +32,24 @@ func TestCommittedMutantsApply(t *testing.T) {
 			if err != nil {
 				t.Errorf("%s: %v", s.path, err)
 			}
+		}
+	}
+}
+
+func TestChecksGetTheCorpusWithoutItsRegressionTests(t *testing.T) {
+	const original = "../../../../corpus"
+	copied := t.TempDir()
+	if err := copyWithoutTests(original, copied); err != nil {
+		t.Fatal(err)
+	}
+	for name, isKept := range map[string]bool{
+		"baseline": true, "ziti-1.0.0-no-spin-restart.trace": true, "ziti-2.1.0-converges-failed-delete.trace": false,
+	} {
+		if _, err := os.Stat(filepath.Join(original, name)); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := os.Stat(filepath.Join(copied, name)); (err == nil) != isKept {
+			t.Errorf("%s: kept is %v, want %v", name, err == nil, isKept)
 		}
 	}
 }
@@ -68,7 +87,9 @@ func measureToy(t *testing.T, program, text string, update bool) (out, after str
 		t.Skip("it builds programs, and limits their memory with ulimit")
 	}
 	t.Chdir(t.TempDir())
-	os.MkdirAll("cmd/gyre", 0o777)
+	if err := errors.Join(os.MkdirAll("cmd/gyre", 0o777), os.Mkdir("corpus", 0o777)); err != nil {
+		t.Fatal(err)
+	}
 	for name, text := range map[string]string{
 		"go.mod": "module toy\n\ngo 1.26\n", "cmd/gyre/main.go": program, "set.txt": "# Toys.\n\n" + text,
 	} {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"gyre/internal/mutantrun"
+	"gyre/internal/ziti/campaign/corpus"
 )
 
 // A trial builds and runs one check with mutants. It writes only below scratch.
@@ -39,8 +40,39 @@ func (t *trial) prepare(ctx context.Context, sets []*set) error {
 			}
 		}
 	}
+	if err := os.MkdirAll(t.workDir(), 0o777); err != nil {
+		return err
+	}
+	if err := copyWithoutTests(filepath.Join(t.root, corpus.Dir), filepath.Join(t.scratch, "root", corpus.Dir)); err != nil {
+		return err
+	}
 	t.shared = filepath.Join(t.scratch, "shared")
 	return t.build(ctx, all.sources(), t.shared)
+}
+
+// workDir returns the directory in which the check runs. It is in a tree that has nothing but a copy of the corpus.
+func (t *trial) workDir() string { return filepath.Join(t.scratch, "root", t.check.dir) }
+
+// copyWithoutTests copies a corpus, except for its regression tests. Some of those were found with mutants, and would
+// catch them and their like before the search that is to be measured has begun.
+func copyWithoutTests(from, to string) error {
+	if err := os.CopyFS(to, os.DirFS(from)); err != nil {
+		return err
+	}
+	paths, err := filepath.Glob(filepath.Join(to, "*.trace"))
+	if err != nil {
+		return err
+	}
+	for _, path := range paths {
+		e, err := corpus.Read(path)
+		if err == nil && e.IsTest() {
+			err = os.Remove(path)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // control checks that the program passes with all mutants off. Otherwise it would seem to catch every one of them.
@@ -157,7 +189,7 @@ func (t *trial) build(ctx context.Context, sources map[string]string, program st
 // run runs a program with the mutant of the given number switched on, and returns its output and exit code.
 func (t *trial) run(ctx context.Context, program string, number int, args []string) ([]byte, int, error) {
 	cmd := mutantrun.Command(ctx, program, args...)
-	cmd.Dir = filepath.Join(t.root, t.check.dir)
+	cmd.Dir = t.workDir()
 	cmd.Env = append(os.Environ(), switchVariable+"="+strconv.Itoa(number))
 	output, err := cmd.CombinedOutput()
 	if exit, ok := errors.AsType[*exec.ExitError](err); ok {
