@@ -124,7 +124,8 @@ func TestBuildFlagsHideNoBug(t *testing.T) {
 				check.Equal(t, "findings", len(r.Findings), 2)
 			}
 			r := g.run(g.config("PlainCounter", strings.Fields(flags)...))
-			isLostUpdate := func(f Finding) bool { return strings.Contains(f.Cause, "a car is not counted") }
+			// With -race, the lost update is a note of the data race that causes it.
+			isLostUpdate := func(f Finding) bool { return strings.Contains(fmt.Sprint(f.Cause, f.Notes), "a car is not counted") }
 			check.Equal(t, "the lost update is found", slices.ContainsFunc(r.Details, isLostUpdate), true)
 		})
 	}

@@ -12,6 +12,7 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/gosim/gotest/investigate"
 	"gyre/internal/gosim/gotest/runner"
+	"gyre/internal/gosim/gotest/search"
 	"gyre/internal/testkit/check"
 	"gyre/internal/testkit/endtoend"
 	"gyre/internal/testkit/fakebin"
@@ -66,35 +67,41 @@ func TestFailFastEndsTheSearchAtAFinding(t *testing.T) {
 
 // TestRaceIsShrunkSavedAndReplayed checks that a race is found, shrunk and saved, that the next search replays it
 // first, and that the fixed program passes.
+// enterToy copies the module on which package overlay tests the runtime into the working directory, and returns its
+// code. Its only bug is the one that TestOnce finds.
+func enterToy(t *testing.T) string {
+	endtoend.Test(t)
+	files := map[string]string{}
+	for _, name := range []string{"toy.go", "toy_test.go"} {
+		text, err := os.ReadFile(filepath.Join("../overlay/testdata/toy", name))
+		check.Must(t, err)
+		files[name] = string(text)
+	}
+	fakebin.EnterModule(t, "toy", files)
+	return files["toy.go"]
+}
+
+func TestDefaultSearchPassesTheTestsOfTheRuntime(t *testing.T) {
+	longtest.AtNight(t, "it spends the budget of a package")
+	enterToy(t)
+	r, failures := runSearch(t, func(c *Config) {
+		c.Count, c.Budget = search.DefaultSeeds, search.DefaultBudget
+		c.Skip = "TestOnce|TestThreads" // Each run of the latter starts a thousand threads.
+	})
+	if len(failures) != 0 || r.Failed != 0 || len(r.Passed) < 5 {
+		t.Errorf("%d tests have passed, and these have failed: %+v", len(r.Passed), failures)
+	}
+}
+
 func TestRaceIsShrunkSavedAndReplayed(t *testing.T) {
 	longtest.BeforeMerge(t, "it builds a module of its own")
-	endtoend.Test(t)
-	dir := t.TempDir()
-	put := func(name, text string) {
-		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o666); err != nil {
-			t.Fatal(err)
-		}
-	}
-	toy := func(name string) string {
-		text, err := os.ReadFile(filepath.Join("../overlay/testdata/toy", name))
-		if err != nil {
-			t.Fatal(err)
-		}
-		return string(text)
-	}
-	put("go.mod", "module toy\n\ngo 1.26\n")
-	race := toy("toy.go")
-	put("toy.go", race)
-	put("toy_test.go", toy("toy_test.go"))
-	t.Chdir(dir)
+	race := enterToy(t)
 	wall := time.Duration(0)
 	run := func(count uint64) (*Result, []*investigate.Failure) {
 		var failures []*investigate.Failure
 		r, err := Run(context.Background(), &Config{
 			Patterns: []string{"."}, First: 1, Count: count, For: wall, Workers: 2, Timeout: time.Minute, Shrink: time.Minute,
-			Run:   longtest.OrAtNight("TestOnce", ""),
-			Skip:  "TestThreads", // each run starts a thousand threads
-			Found: func(f *investigate.Failure) { failures = append(failures, f) },
+			Run: "TestOnce", Found: func(f *investigate.Failure) { failures = append(failures, f) },
 		})
 		if err != nil {
 			t.Fatal(err)
@@ -113,7 +120,7 @@ func TestRaceIsShrunkSavedAndReplayed(t *testing.T) {
 		"v, ok := c.values[key]\n\tc.mu.Unlock()", "defer c.mu.Unlock()\n\tv, ok := c.values[key]",
 		"\tc.mu.Lock() // another goroutine may have loaded it by now\n\tdefer c.mu.Unlock()\n", "",
 	).Replace(race)
-	put("toy.go", repaired)
+	check.Must(t, os.WriteFile("toy.go", []byte(repaired), 0o666))
 	if r, failures := run(200); len(failures) != 0 || r.Seeds != 200 {
 		t.Errorf("after the repair: %+v, %+v", r, failures)
 	}

@@ -137,7 +137,12 @@ func (p *traps) testNamesDecidingLines(t *testing.T) {
 		// Each failing seed shrinks to another schedule, with another way to go wrong.
 		for _, seed := range longtest.OrAtNight([]uint64{1}, []uint64{1, 50, 100, 150, 200, 250}) {
 			t.Run(fmt.Sprint(name, "/", seed), func(t *testing.T) {
-				p.checkExplanation(t, p.failure(t, "Test"+name, seed, never), pattern)
+				f, want := p.failure(t, "Test"+name, seed, never), pattern
+				if name == "TimerAndReading" && len(f.Switches) > 1 {
+					// Besides the delay, this schedule needs a preemption, which puts the callback ahead of the test.
+					want = `gets ahead of test.*1 .*fired\.Store.*2 .*fired\.Load.*` + swap
+				}
+				p.checkExplanation(t, f, want)
 			})
 		}
 	}
