@@ -8,7 +8,7 @@ step() { printf '\n=== %s (%s s so far)\n' "$*" "$SECONDS"; }
 note() { printf '    %s\n' "$*"; }
 die() { printf '%s: %s\n' "${0##*/}" "$*" >&2 && exit 1; }
 
-# run_tests STAGE PACKAGE... runs the tests up to a stage, merge or night; see internal/testkit/longtest. It fails if
+# run_tests STAGE PACKAGE... runs the tests up to a stage; see internal/testkit/longtest. It fails if
 # one of them is skipped, so call prepare_tests first.
 run_tests() {
 	local -x GYRE_TESTS=$1

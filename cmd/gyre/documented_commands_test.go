@@ -16,6 +16,7 @@ import (
 
 	"gyre/cmd/gyre/internal/cmdtest"
 	"gyre/cmd/gyre/internal/root"
+	"gyre/internal/testkit/check"
 	"gyre/internal/testkit/golden"
 	"gyre/internal/testkit/longtest"
 )
@@ -186,15 +187,16 @@ func unknownWord(args []string) string {
 }
 
 // shellPrelude limits gyre, and the tests and programs that the go command runs, to LIMIT seconds each. Builds get the
-// time that they need, because the commands after them use their results.
+// time that they need, because the commands after them use their results. With -trimpath, Go's cache serves the copy of
+// the repository wherever it is.
 const shellPrelude = `set -o pipefail
 gyre() {
 	if [ "$1" = build ]; then command gyre "$@"; else "$LIMITED" gyre "$@"; fi
 }
 go() {
 	case $1:$2 in
-	test:-C) command go test -C "$3" -exec "$LIMITED" "${@:4}" ;;
-	test:* | run:*) command go "$1" -exec "$LIMITED" "${@:2}" ;;
+	test:-C) command go test -C "$3" -trimpath -exec "$LIMITED" "${@:4}" ;;
+	test:* | run:*) command go "$1" -trimpath -exec "$LIMITED" "${@:2}" ;;
 	*) command go "$@" ;;
 	esac
 }
@@ -232,58 +234,78 @@ func limitFor(outcome string) string {
 const tutorialsDir = "docs/tutorials"
 
 // TestDocumentedCommandsRun types the commands of each page, in their order, into a copy of the repository, and checks
-// the exit code of each. It omits the tutorials, synopses, what is marked as needing something that CI lacks, and the
-// commands that run this test.
+// the exit code of each. It omits the tutorials, the blocks of the README that .ci/readme pastes, synopses, what is
+// marked as needing something that CI lacks, and the commands that run this test.
 func TestDocumentedCommandsRun(t *testing.T) {
-	longtest.AtNight(t, "it runs over a hundred commands")
+	longtest.Weekly(t, "it runs over a hundred commands")
 	pages := slices.DeleteFunc(pagesWithCommands(t), func(page string) bool { return filepath.Dir(page) == tutorialsDir })
+	shell := newDocumentedShell(t)
+	recorded := cmdtest.ContentOf(t, outcomesFile)
+	done := map[documentedCommand]bool{}
+	for _, pasted := range commandsOf(strings.Join(shellBlock.FindAllString(cmdtest.ContentOf(t, "README.md"), -1), "\n")) {
+		done[pasted] = true
+	}
+	var outcomes strings.Builder
+	ran := 0
+	for _, page := range pages {
+		t.Run(page, func(t *testing.T) {
+			ran++
+			for _, documented := range readCommands(t, page) {
+				runsThisTest := documented.dir == "." && strings.HasPrefix(documented.line, "go test ./...")
+				if done[documented] || runsThisTest || documented.needs != "" || isSynopsis(documented.line) {
+					continue
+				}
+				done[documented] = true
+				key := fmt.Sprintf("%s: %s => ", documented.dir, documented.line)
+				_, want, _ := strings.Cut("\n"+recorded, "\n"+key)
+				want, _, _ = strings.Cut(want, "\n")
+				have, output := shell.run(t, documented, limitFor(want))
+				t.Log(key, have)
+				isAllowed := slices.Contains([]string{"", "exit status 1", "exit status 3", stillRunning}, have)
+				if !isAllowed || have != want && !*golden.Update {
+					t.Errorf("%s: got %q, want %q\n%s", documented.line, have, want, output[max(0, len(output)-1000):])
+				}
+				if have != "" {
+					outcomes.WriteString(key + have + "\n")
+				}
+			}
+		})
+	}
+	if ran == len(pages) { // -run may select some of them.
+		golden.CheckFile(t, outcomesFile, outcomes.String())
+	}
+}
+
+var shellBlock = regexp.MustCompile("(?ms)^```sh$.*?^```$")
+
+// A documentedShell runs commands in a copy of the repository.
+type documentedShell struct {
+	root    string
+	stopped string // the file STOPPED of limitedExec
+	env     []string
+}
+
+func newDocumentedShell(t *testing.T) documentedShell {
 	root, bin := t.TempDir(), t.TempDir()
 	if output, err := exec.Command("go", "build", "-o", bin, "./cmd/gyre").CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, output)
 	}
-	limited := filepath.Join(bin, "limited")
-	if err := os.CopyFS(root, os.DirFS(".")); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.WriteFile(limited, []byte(limitedExec), 0o755); err != nil {
-		t.Fatal(err)
-	}
-	stopped := filepath.Join(bin, "stopped")
+	limited, stopped := filepath.Join(bin, "limited"), filepath.Join(bin, "stopped")
+	check.Must(t, os.CopyFS(root, os.DirFS(".")))
+	check.Must(t, os.WriteFile(limited, []byte(limitedExec), 0o755))
 	env := append(os.Environ(), "LIMITED="+limited, "STOPPED="+stopped, "TMPDIR="+t.TempDir(), longtest.Variable+"=",
 		cmdtest.BeGyre+"=", "PATH="+bin+string(os.PathListSeparator)+os.Getenv("PATH"))
-	recorded := cmdtest.ContentOf(t, outcomesFile)
-	var outcomes strings.Builder
-	done := map[documentedCommand]bool{}
-	for _, page := range pages {
-		for _, documented := range readCommands(t, page) {
-			runsThisTest := documented.dir == "." && strings.HasPrefix(documented.line, "go test ./...")
-			if done[documented] || runsThisTest || documented.needs != "" || isSynopsis(documented.line) {
-				continue
-			}
-			done[documented] = true
-			// An unfinished campaign leaves a journal, and whatever it had time to find. Neither may affect the next command.
-			corpus := filepath.Join(root, "corpus")
-			err := errors.Join(os.RemoveAll(corpus), os.CopyFS(corpus, os.DirFS("corpus")), os.RemoveAll(stopped))
-			if err != nil {
-				t.Fatal(err)
-			}
-			key := fmt.Sprintf("%s: %s => ", documented.dir, documented.line)
-			_, want, _ := strings.Cut("\n"+recorded, "\n"+key)
-			want, _, _ = strings.Cut(want, "\n")
-			shell := exec.Command("bash", "-c", shellPrelude+documented.line)
-			shell.Dir, shell.Env = filepath.Join(root, documented.dir), append(env, "LIMIT="+limitFor(want))
-			have, output := outcomeOf(shell, stopped)
-			t.Log(key, have)
-			isAllowed := slices.Contains([]string{"", "exit status 1", "exit status 3", stillRunning}, have)
-			if !isAllowed || have != want && !*golden.Update {
-				t.Errorf("%s: %s: got %q, want %q\n%s", page, documented.line, have, want, output[max(0, len(output)-1000):])
-			}
-			if have != "" {
-				outcomes.WriteString(key + have + "\n")
-			}
-		}
-	}
-	golden.CheckFile(t, outcomesFile, outcomes.String())
+	return documentedShell{root, stopped, env}
+}
+
+// run runs a command for at most limit seconds, and returns what outcomeOf does.
+func (s documentedShell) run(t *testing.T, documented documentedCommand, limit string) (outcome, output string) {
+	// An unfinished campaign leaves a journal, and whatever it had time to find. Neither may affect the next command.
+	corpus := filepath.Join(s.root, "corpus")
+	check.Must(t, errors.Join(os.RemoveAll(corpus), os.CopyFS(corpus, os.DirFS("corpus")), os.RemoveAll(s.stopped)))
+	shell := exec.Command("bash", "-c", shellPrelude+documented.line)
+	shell.Dir, shell.Env = filepath.Join(s.root, documented.dir), append(slices.Clip(s.env), "LIMIT="+limit)
+	return outcomeOf(shell, s.stopped)
 }
 
 // outcomeOf runs a documented command and says how it has ended, which is "" for exit code 0.

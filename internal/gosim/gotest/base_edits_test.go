@@ -84,7 +84,7 @@ func countBugs(t *testing.T, found map[string][]finding.Finding, state finding.S
 // the base. 90% of the bugs that it finds must have no new finding. If the base has the fixes, no finding may be
 // pre-existing.
 func TestOldBugsArePreexistingAfterEdits(t *testing.T) {
-	longtest.AtNight(t, "it takes minutes for each edit")
+	longtest.Weekly(t, "it takes minutes for each edit")
 	endtoend.Test(t)
 	buggy, fixed := readBugs(t, false), readBugs(t, true)
 	for _, e := range longtest.Tonight(len(harmlessEdits), harmlessEdits) {

@@ -17,7 +17,7 @@ import (
 // TestWithoutEach is a mutation test for the table of edits. It switches off one edit at a time, and the run of some
 // workload must change. To check a few, name their numbers or functions: -run 'TestWithoutEach/(55|Mutex)'.
 func TestWithoutEach(t *testing.T) {
-	longtest.AtNight(t, "it runs everything once for each edit")
+	longtest.Weekly(t, "it runs everything once for each edit")
 	list, rows := overlay.Switchable(t)
 	dir := filepath.Dir(list)
 	functions, with := overlay.Instrumented(list, "./testdata/toy")

@@ -158,7 +158,7 @@ expect never money is \w+
 func (c *cluster) saved(unit string) []string { return c.glob(unit + "-found*.txt") }
 
 func TestLedgerOfOperators(t *testing.T) {
-	longtest.AtNight(t, "it runs the control plane of Kubernetes dozens of times")
+	longtest.Weekly(t, "it runs the control plane of Kubernetes dozens of times")
 	needSandbox(t)
 	example := t.TempDir()
 	check(os.CopyFS(example, os.DirFS(filepath.Join(checkout, "examples/widgets"))))

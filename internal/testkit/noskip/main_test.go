@@ -20,9 +20,10 @@ func (r *skipRecorder) Skip(args ...any) { r.message = "    a_test.go:1: " + arg
 
 func TestOnlyATestWhoseStageHasNotComeMayBeSkipped(t *testing.T) {
 	t.Setenv(longtest.Variable, "")
-	merge, night := &skipRecorder{TB: t}, &skipRecorder{TB: t}
+	merge, night, week := &skipRecorder{TB: t}, &skipRecorder{TB: t}, &skipRecorder{TB: t}
 	longtest.BeforeMerge(merge, "it is slow")
 	longtest.AtNight(night, "it is very slow")
+	longtest.Weekly(week, "it needs another system")
 
 	root := t.TempDir()
 	err := os.CopyFS(root, fstest.MapFS{
@@ -42,6 +43,8 @@ func TestOnlyATestWhoseStageHasNotComeMayBeSkipped(t *testing.T) {
 		{"passed", "", "pass", "", true, "2 passed, 0 failed, 0 skipped"},
 		{"postponed to the merge", "", "skip", merge.message, true, "1 passed, 0 failed, 1 skipped"},
 		{"postponed to the night", "merge", "skip", night.message, true, "1 passed, 0 failed, 1 skipped"},
+		{"postponed to the week", "night", "skip", week.message, true, "1 passed, 0 failed, 1 skipped"},
+		{"skipped in the week", "week", "skip", week.message, false, "m/a: TestB was skipped"},
 		{"skipped at the merge", "merge", "skip", merge.message, false, "m/a: TestB was skipped"},
 		{"skipped at night", "night", "skip", night.message, false, "m/a: TestB was skipped"},
 		{"lacks a program", "", "skip", "there is no browser\n", false, "there is no browser"},

@@ -14,10 +14,19 @@ import (
 	"gyre/internal/testkit/longtest"
 )
 
+// These are the names of package longtest, by the stage in which they begin to act differently.
+var (
+	ofNoStage = []string{"NextGo", "Variable"}
+	ofMerge   = []string{"BeforeMerge", "On", "Or", "Every"}
+	ofNight   = []string{"AtNight", "IsNight", "OrAtNight", "NightNumber", "Tonight"}
+	ofWeek    = []string{"Weekly"}
+)
+
 // sameAsBefore has, for each stage, the names of package longtest that act there as they do in the stage before it.
 var sameAsBefore = map[longtest.Stage][]string{
-	longtest.Merge: {"AtNight", "IsNight", "OrAtNight", "NightNumber", "Tonight", "NextGo", "Variable"},
-	longtest.Night: {"BeforeMerge", "On", "Or", "Every", "NextGo", "Variable"},
+	longtest.Merge: slices.Concat(ofNoStage, ofNight, ofWeek),
+	longtest.Night: slices.Concat(ofNoStage, ofMerge, ofWeek),
+	longtest.Week:  slices.Concat(ofNoStage, ofMerge, ofNight),
 }
 
 // A selector finds the tests that may do more in a stage than in the one before it: those that can reach a function of

@@ -23,6 +23,7 @@ func TestStageSelectsTheTestsThatDoMoreInIt(t *testing.T) {
 			func TestPlain() { servers.Name() }
 			func TestMerge() { longtest.BeforeMerge() }
 			func TestNight() { longtest.AtNight() }
+			func TestWeek() { longtest.Weekly() }
 			func TestHelper() { servers.Need() }
 			func TestMethod() { newFixture().fill() }
 			func TestUnknownName() { longtest.Current() }`)},
@@ -37,6 +38,7 @@ func TestStageSelectsTheTestsThatDoMoreInIt(t *testing.T) {
 	for stage, want := range map[string][]string{
 		"merge": {"m/a", "m/b", "-run=^(TestAny|TestHelper|TestMerge|TestUnknownName)$"},
 		"night": {"m/a", "-run=^(TestMethod|TestNight|TestUnknownName)$"},
+		"week":  {"m/a", "-run=^(TestUnknownName|TestWeek)$"},
 	} {
 		t.Setenv(longtest.Variable, stage)
 		s, err := newSelector(root)

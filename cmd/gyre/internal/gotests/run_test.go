@@ -274,7 +274,7 @@ func TestGotestsumAndTparseReadTheEvents(t *testing.T) {
 
 // The job's variables put the module cache, and so the downloaded toolchain, inside the project.
 func TestGitLabJobWorksWithTheToolchainThatGoModSelects(t *testing.T) {
-	longtest.AtNight(t, "it downloads a toolchain, and compiles its library")
+	longtest.Weekly(t, "it downloads a toolchain, and compiles its library")
 	selectedGo := strings.TrimPrefix(longtest.NextGo, "go")
 	m := newTestModule(t, map[string]string{"go.mod": "module shop\n\ngo " + selectedGo + "\n"})
 	t.Cleanup(func() { m.run("chmod -R u+w .", 0) }) // the module cache is read-only

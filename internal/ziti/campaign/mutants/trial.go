@@ -43,7 +43,8 @@ func (t *trial) prepare(ctx context.Context, sets []*set) error {
 	if err := os.MkdirAll(t.workDir(), 0o777); err != nil {
 		return err
 	}
-	if err := copyWithoutTests(filepath.Join(t.root, corpus.Dir), filepath.Join(t.scratch, "root", corpus.Dir)); err != nil {
+	err := copyWithoutTests(filepath.Join(t.root, corpus.Dir), filepath.Join(t.scratch, "root", corpus.Dir))
+	if err != nil {
 		return err
 	}
 	t.shared = filepath.Join(t.scratch, "shared")

@@ -105,11 +105,20 @@ func (t *tape) Read(p []byte) (int, error) {
 // memoryMax is what gyre check may need for a log of any length.
 const memoryMax = 200 << 20
 
-// TestMemory: 10 GB of a log need no more memory than 200 MB, although each of 10,000 terminators oscillates.
-func TestMemory(t *testing.T) {
-	longtest.BeforeMerge(t, "it reads a large log")
+func TestMemoryForALargeLog(t *testing.T) {
+	longtest.BeforeMerge(t, "it reads 100 MB")
+	checkMemory(t, 100_000_000)
+}
+
+func TestMemoryForAHugeLog(t *testing.T) {
+	longtest.Weekly(t, "it reads 10 GB")
+	checkMemory(t, 10_000_000_000)
+}
+
+// checkMemory checks that a log of size bytes needs no more than memoryMax, although each of its 10,000 terminators
+// oscillates.
+func checkMemory(t *testing.T, size int) {
 	debug.SetGCPercent(100) // as gyre check does
-	size := longtest.OrAtNight(100_000_000, 10_000_000_000)
 	log, j := eventlog.Open([]string{"-"}, newTape(size)), oscillation.New()
 	events, most := 0, uint64(0)
 	for e := range log.Events() {
