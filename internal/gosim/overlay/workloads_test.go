@@ -121,7 +121,7 @@ func toyTestCommand(t *testing.T, dir string, disabled int, args ...string) (*ex
 }
 
 // durationPattern matches how long a test took: as package testing prints it, and at the end of Gyre's own report.
-var durationPattern = regexp.MustCompile(`(?m)\d+\.\d+s|(gyre: result\t.*\t)\d+$`)
+var durationPattern = regexp.MustCompile(`(?m)\d+\.\d+s|(gyre: result\t.*\t)\d+\t\d+$`)
 
 // observe runs a test binary, and returns its output and what it has recorded in the shared memory.
 func observe(c *exec.Cmd, shared *overlay.SharedMem, timeout time.Duration) string {
