@@ -156,8 +156,16 @@ func parseRaceReports(output string) (reports [][2][]string) {
 // Skipped reports whether the named test has called Skip in a run with -test.v.
 func (o *Outcome) Skipped(test string) bool { return o.Reports.Results[test].Skipped }
 
-// Took returns how long the named test took on its own clock, in a run with -test.v.
-func (o *Outcome) Took(test string) time.Duration { return o.Reports.Results[test].Took }
+// Took returns bounds of how long the named test takes on its own clock, from a run with -test.v. Package testing does
+// not count the time of parallel subtests for their parent, and go test may run them at once or one after another.
+func (o *Outcome) Took(test string) (atLeast, atMost time.Duration) {
+	for name, result := range o.Reports.Results {
+		if name == test || strings.HasPrefix(name, test+"/") {
+			atLeast, atMost = max(atLeast, result.Took), atMost+result.Took
+		}
+	}
+	return atLeast, atMost
+}
 
 // onlyEarlierFailed reports whether a process failed only because of the earlier tests that were run to prepare t.
 // Their own runs report that.

@@ -360,7 +360,7 @@ func (s *Search) recordInitialJob(t *State, r *triage.Result, seen *runner.Obser
 	t.quick, t.took, t.cpu = r.Quick, took, r.Cpu
 	t.setupSteps, t.firstSteps = seen.SetupSteps, r.FirstSteps-min(r.FirstSteps, seen.SetupSteps)
 	t.classify(r, seen)
-	t.waits, t.firstCPU, t.uses = r.Waits, r.Cpu, r.Uses
+	t.waits, t.mayWait, t.firstCPU, t.uses = r.Waits, max(r.Waits, r.MayWait), r.Cpu, r.Uses
 	t.subtests = weighSubtests(t.Name, r.Results)
 	t.skipsItself = r.Skipped != nil && r.Skipped.Reason == triage.SkipsItself
 	t.assigned, t.completed = r.Seeds, r.Seeds // examining a goroutine leak may have run some seeds already

@@ -35,7 +35,8 @@ type State struct {
 	sightings sync.Map // the set of its sightings
 
 	// These describe its run under the default schedule, for its plain run.
-	waits, firstCPU  time.Duration
+	waits, mayWait   time.Duration // at least, and at most
+	firstCPU         time.Duration
 	uses             overlay.Uses
 	unfitForPlainRun atomic.Bool // it has crashed, hung or exited
 	skipsItself      bool

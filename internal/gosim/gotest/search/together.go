@@ -274,13 +274,13 @@ func (s *Search) plainCount(tests []*State) int {
 }
 
 // checkTimeout notes a problem if the user has given a timeout that the tests of p exceed together under go test, which
-// applies it to the whole process. It runs go test only if they wait for longer than that in all.
+// applies it to the whole process. It runs go test only if they may wait for longer than that in all.
 func (s *Search) checkTimeout(w *runner.Worker, p *build.Package) {
 	all, waits := runner.Test{Package: p, Name: runner.GroupName, Count: s.Repeat}, time.Duration(0)
 	s.mu.Lock()
 	for _, name := range p.Selected {
 		if t := s.of(p).states[name]; t.canRunWithAll() && t.waits <= s.Timeout { // A longer one is a problem by itself.
-			all.Together, waits = append(all.Together, name), waits+t.waits
+			all.Together, waits = append(all.Together, name), waits+t.mayWait
 		}
 	}
 	s.mu.Unlock()

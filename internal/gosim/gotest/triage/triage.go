@@ -39,6 +39,7 @@ type Result struct {
 	Quick      bool          // it took less than a second of CPU time
 	FirstSteps uint64        // its cost without that of the process
 	Waits      time.Duration // how long it took on its own clock
+	MayWait    time.Duration // how long that would be if none of its subtests overlapped
 	Uses       overlay.Uses
 	Starvation []overlay.Switch              // see starvationDelays
 	Results    map[string]overlay.TestResult // of the test and its subtests
@@ -148,7 +149,8 @@ func (w *Triager) runUnseeded(t runner.Test, probing bool) *Result {
 	if t.WholeProcess { // a test that uses testing/synctest must not be delayed
 		r.Starvation = profile.starvation
 	}
-	r.Waits, r.Uses = cmp.Or(r.Waits, o.Took(t.Name)), o.Uses
+	atLeast, atMost := o.Took(t.Name)
+	r.Waits, r.MayWait, r.Uses = cmp.Or(r.Waits, atLeast), atMost, o.Uses
 	r.Cpu, r.Quick = profile.cpu, profile.cpu < time.Second
 	startupSteps := min(profile.steps, runner.ProcessSteps(t.Package))
 	r.FirstSteps = profile.steps - startupSteps
