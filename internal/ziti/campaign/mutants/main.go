@@ -16,9 +16,10 @@
 // rapid the property test. No check gets the regression tests of the corpus. -run selects mutants, and -update records
 // the results.
 //
-// The drills and the other fixed scenarios catch all but one of the mutants that the campaign catches; that one took
-// 286 seeds. Both checks miss inspect-timeout-means-invalid, which deletes a terminator whose program answers a
-// validation too slowly. Rapid shrinks its failures to a median of two directives, and to seven at most.
+// The drills and the other fixed scenarios catch all of the mutants that the campaign catches. It misses two, and so
+// does rapid. One is inspect-timeout-means-invalid, which deletes a terminator whose program answers a validation too
+// slowly. The other is batch-delete-stops-at-unknown, which only rare generated scenarios show; the corpus has one of
+// them as a regression test. Rapid shrinks its failures to a median of two directives, and to seven at most.
 package main
 
 import (
