@@ -219,7 +219,7 @@ func TestSecondUseInAJobKeepsTheBuildsOfTheFirst(t *testing.T) {
 }
 
 func TestActionFindsBugsWithTheRealGyre(t *testing.T) {
-	longtest.AtNight(t, "it installs Gyre from a clone of this repository")
+	longtest.Weekly(t, "it installs Gyre from a clone of this repository")
 	root, _ := filepath.Abs("..")
 	address := "file://" + root
 	// newRealJob returns a job in a clone of a repository that has a copy of the directory.

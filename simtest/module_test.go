@@ -14,7 +14,7 @@ import (
 // on Gyre as docs/install.md says, and the example must pass. With the mistake that the page describes, it must fail with the
 // finding that the page shows.
 func TestDocumentedExampleWorksInAnotherModule(t *testing.T) {
-	longtest.BeforeMerge(t, "it builds a module")
+	longtest.AtNight(t, "it builds a module")
 	root, err := filepath.Abs("..")
 	if err != nil {
 		t.Fatal(err)

@@ -22,7 +22,7 @@ import (
 // TestTutorials follows each tutorial as its reader does, beginning in a directory that has only the clone "gyre".
 // With -update, output that differs is replaced by all that the command prints, for you to abridge again.
 func TestTutorials(t *testing.T) {
-	longtest.BeforeMerge(t, "it builds programs and searches")
+	longtest.AtNight(t, "it builds programs and searches")
 	cmdtest.NeedSandbox(t)
 	root, err := filepath.Abs("../..")
 	check.Must(t, err)
@@ -35,12 +35,11 @@ func TestTutorials(t *testing.T) {
 			text, err := os.ReadFile(page)
 			check.Must(t, err)
 			if filepath.Base(page) == "operators.md" {
-				longtest.AtNight(t, "it runs the control plane of Kubernetes dozens of times")
+				longtest.Weekly(t, "it runs the control plane of Kubernetes dozens of times")
 			}
 			r := newTutorialReader(t)
 			r.updates = *golden.Update
 			if filepath.Base(page) == "openziti.md" {
-				longtest.AtNight(t, "it compiles the model twice in a clone of its own")
 				r.cloneTree(t, root)
 			} else {
 				check.Must(t, os.Symlink(root, filepath.Join(r.dir, "gyre")))

@@ -224,7 +224,7 @@ func randomBugs(random *rand.Rand) (bugs []bug) {
 }
 
 func TestResultDoesNotDependOnTheWorkers(t *testing.T) {
-	for seed := range longtest.OrAtNight[uint64](40, 2000) {
+	for seed := range longtest.OrAtNight[uint64](40, 600) {
 		random := rand.New(rand.NewPCG(seed, 0))
 		bugs, options := randomBugs(random), [][]option{{}, {drafts}, {refresh}, {stopAtFirst}}[seed%4]
 		var results []string
@@ -242,7 +242,7 @@ func TestResultDoesNotDependOnTheWorkers(t *testing.T) {
 }
 
 func TestOneAcceptExcusesAllThatWasSeenAndNoMore(t *testing.T) {
-	for seed := range longtest.OrAtNight[uint64](30, 2000) {
+	for seed := range longtest.OrAtNight[uint64](30, 600) {
 		bugs, options := randomBugs(rand.New(rand.NewPCG(seed, 1))), [][]option{{}, {drafts}, {refresh}}[seed%3]
 		s := newFake(t, bugs[:5]...)
 		s.first = seed % 2

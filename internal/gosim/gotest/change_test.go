@@ -111,6 +111,7 @@ func TestOnlyAffectedTestsGetSeedsAndThePassIsCachedForItsBase(t *testing.T) {
 }
 
 func TestUnaffectedTestStillMeetsWhatAnAffectedOneLeavesBehind(t *testing.T) {
+	longtest.AtNight(t, "it searches a change and its base")
 	r := enterAdder(t)(nil, "// retry", "Dirty = true") // Only some schedules do that.
 	check.Equal(t, "outcome", r.Outcome(), cli.Violated)
 	check.Equal(t, "victim", r.Details[0].Tests[0].Name, "TestOther")
@@ -149,6 +150,7 @@ func TestGreenSearchListsTheChangedStatementsThatNoScheduleReaches(t *testing.T)
 }
 
 func TestStatementThatOnlyASavedScheduleReachesCountsAsReached(t *testing.T) {
+	longtest.AtNight(t, "it builds several versions with counters of coverage")
 	run := enterAdder(t)
 	alone := func(c *Config) { c.Run, c.Budget = "TestAdd", 0 }
 	check.Equal(t, "outcome with the bug", run(alone, "// retry", "panic(1)").Outcome(), cli.Violated)

@@ -85,7 +85,7 @@ func TestDataRacesAndTheirHangAreOneFinding(t *testing.T) {
 
 // Each schedule is saved with twice the delay that it needs, which after the fix still exceeds the test's timeout.
 func TestMarginOfADelayDoesNotOutlastTheFix(t *testing.T) {
-	longtest.BeforeMerge(t, "it builds a module of its own")
+	longtest.AtNight(t, "it searches before and after a fix")
 	enterExplained(t, "runner.go", "runner_test.go")
 	states := func(seeds uint64) map[string]string {
 		r, _ := runSearch(t, func(c *Config) { c.Count = seeds })

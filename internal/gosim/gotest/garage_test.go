@@ -175,6 +175,7 @@ func TestOneBugIsOneFinding(t *testing.T) {
 }
 
 func TestBackgroundGoroutinesHideNothing(t *testing.T) {
+	longtest.AtNight(t, "it searches several tests to the end")
 	g := enterGarage(t)
 	for test, labels := range map[string]string{
 		"HangBesideTicker": "calls queues", "HangInBubble": "calls queues", "TickerLeftBehind": "reads writes",
@@ -191,6 +192,7 @@ func TestBackgroundGoroutinesHideNothing(t *testing.T) {
 }
 
 func TestRaceAfterLongWorkIsExplained(t *testing.T) {
+	longtest.AtNight(t, "it shrinks a long run")
 	g := enterGarage(t)
 	c := g.config("RaceAfterLongWork")
 	c.FailFast = true
@@ -198,6 +200,7 @@ func TestRaceAfterLongWorkIsExplained(t *testing.T) {
 }
 
 func TestRaceThatNeedsADelayIsNoTimingAssumption(t *testing.T) {
+	longtest.AtNight(t, "it shrinks a schedule with delays")
 	g := enterGarage(t)
 	for test, want := range map[string]cli.Outcome{"PaymentDuringInspection": cli.Violated, "ShortPayment": cli.Holds} {
 		for _, when := range []string{"found", "replayed"} {

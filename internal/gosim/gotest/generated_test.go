@@ -96,6 +96,7 @@ func TestGeneratedCallsAreShrunkSavedAndReplayed(t *testing.T) {
 }
 
 func TestAtomicTypeMustBeLinearizable(t *testing.T) {
+	longtest.AtNight(t, "it searches several types")
 	enterCopy(t, "desk.go", "desk_test.go")
 	r := searchCalls(t, Config{Count: 3000, Run: "AtomicClock", FailFast: true}) // About one seed in 500 shows it.
 	check.Equal(t, "findings", kindsOf(r), map[string]string{"AtomicClock": "new wrong results 3"})
@@ -239,6 +240,7 @@ func TestCorrectTypesOfTheStandardLibraryPass(t *testing.T) {
 }
 
 func TestRapidInputIsShrunkWithItsSchedule(t *testing.T) {
+	longtest.AtNight(t, "it shrinks an input and a schedule")
 	goMod, err := os.ReadFile("../../../go.mod")
 	check.Must(t, err)
 	goSum, err := os.ReadFile("../../../go.sum")
@@ -292,6 +294,7 @@ func TestGeneratedRunIsTheSameInAnyProcess(t *testing.T) {
 // A package that uses sync.Map compiles its own copy of that type's code, whose atomic operations are calls. The caches
 // of package reflect then use that copy too, and earlier runs have filled them. Those runs may also leave timers.
 func TestEarlierRunsDoNotChangeGeneratedRuns(t *testing.T) {
+	longtest.AtNight(t, "it repeats many generated runs")
 	enterCopy(t, "correct/correct_test.go")
 	tests, w := endtoend.Build(t, build.Config{Run: "Map$|ExpvarInt|Timer"})
 	check.Equal(t, "the number of tests", len(tests), 4)

@@ -59,7 +59,7 @@ func TestMiss(t *testing.T) {
 
 func TestTestsThatMeetAreShrunkToThoseInvolved(t *testing.T) {
 	endtoend.Test(t)
-	longtest.BeforeMerge(t, "it shrinks two groups")
+	longtest.AtNight(t, "it shrinks two groups")
 	fakebin.EnterModule(t, "meet", map[string]string{"meet_test.go": meetingTests})
 	const idle = `failure in meet.TestIdle: t.Error("busy"): busy`
 	const miss = `failure in meet.TestMiss: t.Error("a hit"): a hit`

@@ -59,7 +59,7 @@ func TestAdd(t *testing.T) {
 func TestGuiltyHunkOfGoTestsIsInEveryReport(t *testing.T) {
 	cmdtest.OneGoroutine(t, "package blame tests the experiment")
 	cmdtest.NeedSandbox(t)
-	longtest.BeforeMerge(t, "it builds several versions of a module")
+	longtest.AtNight(t, "it builds several versions of a module")
 	t.Setenv("GYRE_BLAME_TIME", "1h")
 	t.Chdir(t.TempDir())
 	sh := func(script string) string {

@@ -15,7 +15,7 @@ import (
 
 // frameworksModule returns a copy of the module that uses the real Ginkgo, testify and rapid.
 func frameworksModule(t *testing.T) *testModule {
-	longtest.AtNight(t, "it downloads and compiles the frameworks")
+	longtest.Weekly(t, "it downloads and compiles the frameworks")
 	cmdtest.NeedSandbox(t)
 	cmdtest.OneGoroutine(t, "package gotest tests the search itself")
 	m := &testModule{t: t, dir: t.TempDir()}

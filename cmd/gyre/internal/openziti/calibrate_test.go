@@ -89,7 +89,7 @@ func TestCalibrateFile(t *testing.T) {
 
 // TestCalibrateCluster compares recordings of real clusters with their stories, and one with the story of another.
 func TestCalibrateCluster(t *testing.T) {
-	longtest.BeforeMerge(t, "it runs a long spin")
+	longtest.AtNight(t, "it runs a long spin")
 	t.Parallel()
 	const logs, stories = "../../../../internal/ziti/clusterlog/oscillation/testdata/", "../../../../scenarios/calibration/"
 	type row struct {

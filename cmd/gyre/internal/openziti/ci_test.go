@@ -288,7 +288,7 @@ func TestShrinkInterrupt(t *testing.T) {
 // TestCampaignScript runs the script of the CI workflows. It runs two shards, numbered as Kubernetes and as Slurm do
 // it, and merges them. The canary must fail if a campaign finds nothing.
 func TestCampaignScript(t *testing.T) {
-	longtest.BeforeMerge(t, "it runs several campaigns")
+	longtest.AtNight(t, "it runs several campaigns")
 	need.Programs(t, "bash")
 	out := t.TempDir()
 	script := func(env []string, args ...string) (string, int) {

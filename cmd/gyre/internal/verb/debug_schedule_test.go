@@ -21,12 +21,12 @@ import (
 // onlyWithAllDebugging marks the tests of gyre debug that need further builds.
 func onlyWithAllDebugging(t *testing.T) {
 	t.Helper()
-	longtest.AtNight(t, "it compiles the standard library twice more")
+	longtest.Weekly(t, "it compiles the standard library twice more")
 }
 
 func needDelve(t *testing.T) string {
 	t.Helper()
-	longtest.AtNight(t, "it needs Delve, and a build without optimisations")
+	longtest.Weekly(t, "it needs Delve, and a build without optimisations")
 	dlv, err := delve.Find()
 	if err != nil {
 		t.Skip(err)

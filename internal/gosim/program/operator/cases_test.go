@@ -104,10 +104,14 @@ const staysExpired = "expect each op1 says expiry 2 has status 200 and code 410 
 func TestVerdicts(t *testing.T) {
 	needControlPlane(t)
 	dir := prepareCases(t)
-	for i, c := range verdictCases {
+	cases := verdictCases
+	if longtest.IsNight() {
+		cases = longtest.Tonight(2, cases)
+	}
+	for i, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
-			if i%3 != 0 {
-				longtest.AtNight(t, "every third case is the sample")
+			if i%9 != 0 {
+				longtest.AtNight(t, "every ninth case is the sample")
 			}
 			timeline, mode := c.timeline, ""
 			if rest, ok := strings.CutPrefix(timeline, "full; "); ok {

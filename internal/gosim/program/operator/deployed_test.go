@@ -62,7 +62,7 @@ var deployedCases = []struct{ name, install, lines, want string }{
 
 // TestOperatorRunsAsItsDeploymentSays needs the real control plane, which must have been built.
 func TestOperatorRunsAsItsDeploymentSays(t *testing.T) {
-	longtest.BeforeMerge(t, "it needs the control plane of Kubernetes")
+	longtest.AtNight(t, ".ci/kubernetes runs one deployed operator before a merge")
 	programtest.NeedSandbox(t)
 	if path, err := kube.ControlPlane(); err != nil || !kube.IsControlPlane(path) {
 		t.Skip("the control plane has not been built: run .ci/kubernetes")

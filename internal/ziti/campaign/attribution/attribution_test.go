@@ -245,7 +245,7 @@ func TestGuardsAgainstShiftedTiming(t *testing.T) {
 
 // Long campaigns have generated these scenarios.
 func TestRareViolationsBelongToKnownBugs(t *testing.T) {
-	longtest.BeforeMerge(t, "it runs 18 long scenarios with and without fixes")
+	longtest.AtNight(t, "it runs 18 long scenarios with and without fixes")
 	for name, want := range map[string]string{
 		"slot-of-closed-terminator":   "reachable=S15",
 		"narrow-window-after-restart": "reachable=S38",

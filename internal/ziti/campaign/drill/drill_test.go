@@ -52,7 +52,7 @@ func TestReleasePassesEachMove(t *testing.T) {
 
 // TestReleasePassesDrillsWithOtherSeeds shows that a change of timing alone does not fail the drills of a campaign.
 func TestReleasePassesDrillsWithOtherSeeds(t *testing.T) {
-	longtest.BeforeMerge(t, "it runs 1,500 drills")
+	longtest.AtNight(t, "it runs 1,500 drills")
 	for seed := range sim.Seed(1500) {
 		d := FromSeed(seed + 1)
 		d.Plan.Seed += 1000

@@ -48,7 +48,7 @@ func TestBugsThatComeBackAreRegressions(t *testing.T) {
 	})
 	sample := model.BugsOf(model.B11, model.B18, model.B26) // one only costs requests, and one is about an SDK
 	for _, bug := range bugs {
-		if !longtest.On() && !sample.Has(bug.Bug) {
+		if !longtest.IsNight() && !sample.Has(bug.Bug) {
 			continue
 		}
 		c := guarded(t, bug.Scenario, 1)
