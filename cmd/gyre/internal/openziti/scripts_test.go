@@ -33,7 +33,10 @@ func TestScripts(t *testing.T) {
 	if err != nil || len(files) < 10 {
 		t.Fatalf("%d scripts, %v", len(files), err)
 	}
-	for _, file := range longtest.Every(12, files) {
+	for i, file := range files {
+		if i%longtest.OrAtNight(12, 1) != 0 {
+			continue
+		}
 		plan, err := loadScenario(file)
 		if err != nil {
 			t.Error(err)

@@ -66,7 +66,7 @@ func TestChangedConstantMakesATimelineDiffer(t *testing.T) {
 		what string
 		do   func(p *model.Params)
 	}
-	for _, change := range longtest.Every(8, []change{
+	for i, change := range []change{
 		{"settle window", func(p *model.Params) { p.Settle += sim.Millisecond }},
 		{"settle check", func(p *model.Params) { p.SettleCheck += sim.Millisecond }},
 		{"scan", func(p *model.Params) { p.Scan += sim.Millisecond }},
@@ -83,7 +83,10 @@ func TestChangedConstantMakesATimelineDiffer(t *testing.T) {
 		{"slot sweep", func(p *model.Params) { p.SlotSweep += sim.Millisecond }},
 		{"window", func(p *model.Params) { p.WindowMax = 200 }},
 		{"pool", func(p *model.Params) { p.PoolWorkers = 7 }},
-	}) {
+	} {
+		if i%longtest.OrAtNight(8, 1) != 0 {
+			continue
+		}
 		params := model.DefaultParams()
 		change.do(&params)
 		caught := slices.ContainsFunc(f.Timelines, func(t Timeline) bool {
