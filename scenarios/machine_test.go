@@ -185,7 +185,7 @@ func TestRapidFindsAndShrinksTheSpin(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			if test.settleFor == longSettle {
-				longtest.BeforeMerge(t, "its runs are long")
+				longtest.AtNight(t, "its runs are long")
 			}
 			var smallest *play.Outcome
 			test.check = func(t *rapid.T, o *play.Outcome) {

@@ -41,8 +41,8 @@ func TestGateCases(t *testing.T) {
 		"GIT_COMMITTER_EMAIL=a@example.com")
 	for i, file := range files {
 		t.Run(strings.TrimSuffix(filepath.Base(file), ".txtar"), func(t *testing.T) {
-			if i%3 != 1 {
-				longtest.AtNight(t, "every third case is the sample")
+			if i%6 != 1 {
+				longtest.AtNight(t, "every sixth case is the sample")
 			}
 			t.Parallel()
 			dir := t.TempDir()

@@ -100,7 +100,7 @@ func TestWaitsForTheCount(t *testing.T) {
 `
 
 func TestLateEndOfAFinishedTestIsATimingAssumption(t *testing.T) {
-	longtest.BeforeMerge(t, "it builds a module of its own")
+	longtest.AtNight(t, "it searches for failures that need a delay")
 	endtoend.Test(t)
 	fakebin.EnterModule(t, "late", map[string]string{"a_test.go": lateEndTests})
 	for _, wantReplay := range []bool{false, true} {

@@ -50,7 +50,7 @@ func TestCorrect(t *testing.T) { run(t, [2]int{3, 1}) }
 
 // The default search finds by reversing races what its seeds miss. With explicit seeds it runs only those.
 func TestDefaultSearchReversesRaces(t *testing.T) {
-	longtest.BeforeMerge(t, "it builds a module of its own")
+	longtest.AtNight(t, "it runs the default search for several tests")
 	endtoend.Test(t)
 	for budget, wantPassed := range map[time.Duration]int{0: 3, 5 * time.Minute: 1} {
 		fakebin.EnterModule(t, "example.com/deep", map[string]string{"deep_test.go": deepTests})

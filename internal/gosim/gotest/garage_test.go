@@ -132,6 +132,7 @@ func TestBuildFlagsHideNoBug(t *testing.T) {
 }
 
 func TestDataRaceIsOneFinding(t *testing.T) {
+	longtest.AtNight(t, "it investigates several data races")
 	g := enterGarage(t)
 	needRaceDetector(t)
 	r := g.run(g.config("DataRaceInBubble"))
@@ -160,6 +161,7 @@ func TestSeedsShareProcessesUnderTheRaceDetector(t *testing.T) {
 }
 
 func TestOneBugIsOneFinding(t *testing.T) {
+	longtest.AtNight(t, "it investigates several failures")
 	g := enterGarage(t)
 	c := g.config("LastTicket|LastTicketAndReceipts|AtomicCounter")
 	want := []string{

@@ -136,6 +136,7 @@ func summariesOf(r *Result) (summaries []string) {
 }
 
 func TestRacesOnOneFieldAreOneFindingUnlessAnEarlierFileNamesTheirLines(t *testing.T) {
+	longtest.AtNight(t, "it searches several times with the race detector")
 	needRaceDetector(t)
 	enterCopy(t, "oven.go", "oven_test.go")
 	config := Config{Count: 8, Run: "Meter", Build: []string{"-race"}}

@@ -113,9 +113,12 @@ func TestRaceIsShrunkSavedAndReplayed(t *testing.T) {
 		t.Fatalf("failures: %+v", first)
 	}
 	_, again := run(1)
-	if len(again) != 1 || again[0].Output != first[0].Output || again[0].Hash != first[0].Hash || again[0].SavedTo == "" {
-		t.Errorf("the saved schedule: %+v", again)
+	if len(again) != 1 || again[0].Hash != first[0].Hash || again[0].SavedTo == "" {
+		t.Fatalf("the saved schedule: %+v", again)
 	}
+	realTime := regexp.MustCompile(`\(\d+\.\d+s\)`) // Package testing prints it in the line "--- FAIL".
+	check.Equal(t, "the output of the replay", realTime.ReplaceAllString(again[0].Output, ""),
+		realTime.ReplaceAllString(first[0].Output, ""))
 	repaired := strings.NewReplacer(
 		"v, ok := c.values[key]\n\tc.mu.Unlock()", "defer c.mu.Unlock()\n\tv, ok := c.values[key]",
 		"\tc.mu.Lock() // another goroutine may have loaded it by now\n\tdefer c.mu.Unlock()\n", "",

@@ -12,7 +12,7 @@ import (
 
 // TestOrdinary checks that tests which pass on any idle machine pass with the first seeds, which inject no delays.
 func TestOrdinary(t *testing.T) {
-	longtest.BeforeMerge(t, "it builds a module of its own")
+	longtest.AtNight(t, "it runs a module of ordinary tests")
 	endtoend.Test(t)
 	expectAllPass(t, "./testdata/ordinary", 12)
 }

@@ -37,7 +37,7 @@ func TestSubtestThatNeedsRealTimeLeavesTheOthersSimulated(t *testing.T) {
 }
 
 func TestSavedSubtestIsReplayedWheneverItIsSelected(t *testing.T) {
-	longtest.BeforeMerge(t, "it links the tests five times")
+	longtest.AtNight(t, "it links the tests five times")
 	enterFixture(t, "parts")
 	runSearch(t, func(c *Config) { c.Run = "Odd" })
 	states := func(run string) (states []finding.State) {
@@ -63,7 +63,7 @@ func TestSubtestsThatNeedEachOtherStayTogetherInRealTime(t *testing.T) {
 }
 
 func TestShortSubtestOfALongTestGetsSeedsOfItsOwn(t *testing.T) {
-	longtest.BeforeMerge(t, "it builds a module of its own")
+	longtest.AtNight(t, "it spends the budget of a long test")
 	enterFixture(t, "parts")
 	r, _ := runSearch(t, func(c *Config) { c.Run, c.Count, c.Budget, c.Shrink = "Long", 2000, 4*time.Second, 0 })
 	checkFindings(t, "search", r, `new!: failure in parts.TestLong: t.Error("rare"): rare`)

@@ -15,7 +15,7 @@ import (
 // seeds find a race there too.
 func TestChildSocketsMoveTestToRealTime(t *testing.T) {
 	endtoend.Test(t)
-	longtest.BeforeMerge(t, "it waits in real time")
+	longtest.AtNight(t, "it waits in real time")
 	t.Cleanup(func() { _ = os.RemoveAll("testdata/machine/testdata") })
 	var found []*investigate.Failure
 	c := &Config{

@@ -116,7 +116,7 @@ func TestSavedSchedulesSurviveEdits(t *testing.T) {
 	selection := "DoubleLoad|Backoff"
 	edits := []harmlessEdit{severalEdits}
 	if longtest.IsNight() {
-		selection, edits = "", longtest.Tonight(2, harmlessEdits)
+		selection, edits = "", longtest.Tonight(5, harmlessEdits)
 	}
 	buggy, fixed := readBugs(t, false), readBugs(t, true)
 	isHeldOut := func(name string) bool { return strings.Contains(buggy["heldout.go"], name[len("Test"):]+"(") }
@@ -235,7 +235,7 @@ func TestReplayVerdicts(t *testing.T) {
 // TestOnlyAnUnacceptedFindingFollowsARename checks what becomes of a file whose function is renamed and whose line is
 // edited.
 func TestOnlyAnUnacceptedFindingFollowsARename(t *testing.T) {
-	longtest.BeforeMerge(t, "it builds three times")
+	longtest.AtNight(t, "it builds three times")
 	endtoend.Test(t)
 	code, err := os.ReadFile("testdata/saved/saved_test.go")
 	if err != nil {

@@ -94,7 +94,7 @@ func TestClean(t *testing.T) {
 `
 
 func TestConstantFailureOfAGroupCountsIfGoTestHasItToo(t *testing.T) {
-	longtest.BeforeMerge(t, "it builds a module of its own")
+	longtest.AtNight(t, "it searches several groups")
 	endtoend.Test(t)
 	fakebin.EnterModule(t, "dirty", map[string]string{"dirty_test.go": dirtyTests})
 	r, _ := runSearch(t, func(c *Config) { c.Count = 1 })

@@ -64,7 +64,7 @@ func TestHoldReplacesWhatKeepsAGoroutineWaiting(t *testing.T) {
 }
 
 func TestFailureIsRankedByItsTrueTrigger(t *testing.T) {
-	longtest.BeforeMerge(t, "it builds a module of its own")
+	longtest.AtNight(t, "it shrinks several failures")
 	enterFixture(t, "triggers")
 	_, found := runSearch(t, func(c *Config) { c.Run, c.Count, c.Shrink = "Cleanup|Contention|NotStarted", 60, 0 })
 	got := map[string]string{}

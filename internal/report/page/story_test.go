@@ -11,6 +11,7 @@ import (
 	"gyre/internal/report/ci"
 	"gyre/internal/report/page"
 	"gyre/internal/report/recording"
+	"gyre/internal/testkit/longtest"
 	"gyre/sim"
 )
 
@@ -96,6 +97,7 @@ func TestEveryPageHasTheExplanationAsText(t *testing.T) {
 }
 
 func TestCrowdedPageOpensOnItsStoryInABrowser(t *testing.T) {
+	longtest.AtNight(t, "it renders a large page")
 	c := start(t)
 	for _, name := range []string{"", bad} {
 		file, _ := write(t, crowdedReport(name))

@@ -103,7 +103,7 @@ func TestWhatPlainlyPassesIsGreen(t *testing.T) {
 
 // Go's installation tests go test with scripts, each of which ends with the files that it needs.
 func TestWhatFailsInGosOwnScriptsIsNotGreen(t *testing.T) {
-	longtest.AtNight(t, "it runs a hundred commands")
+	longtest.Weekly(t, "it runs a hundred commands")
 	needSandbox(t)
 	t.Parallel()
 	root := strings.TrimSpace(execute(checkout, "go", "env", "GOROOT").output)

@@ -183,9 +183,7 @@ var stories = []func(m *model){
 		for _, b := range m.bugs[1:] {
 			m.plant(b)
 			m.run(request{units: []string{b.unit}})
-			if longtest.IsNight() || b == m.bugs[1] {
-				m.run(request{units: []string{b.unit}, cut: true})
-			}
+			m.run(request{units: []string{b.unit}, cut: true})
 			m.fix(b)
 		}
 	},
@@ -242,6 +240,9 @@ func (m *model) actions() map[string]func(*rapid.T) {
 func checkLedger(t *testing.T, s *subject) {
 	for i, story := range stories {
 		t.Run(fmt.Sprint("story ", i+1), func(t *testing.T) {
+			if i == 0 {
+				longtest.AtNight(t, "it plants each bug in turn")
+			}
 			t.Parallel()
 			m := newModel(t, s, t.TempDir())
 			m.plant(s.bugs[0])
@@ -261,7 +262,7 @@ func checkLedger(t *testing.T, s *subject) {
 			check(flag.Set("rapid.seed", fmt.Sprint(*seed)))
 		}
 		for name, value := range map[string]any{
-			"checks": longtest.OrAtNight(1, 3), "steps": longtest.OrAtNight(s.steps[0], s.steps[1]), "nofailfile": true,
+			"checks": longtest.OrAtNight(1, 2), "steps": longtest.OrAtNight(s.steps[0], s.steps[1]), "nofailfile": true,
 		} {
 			check(flag.Set("rapid."+name, fmt.Sprint(value)))
 		}

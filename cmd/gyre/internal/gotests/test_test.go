@@ -19,7 +19,7 @@ import (
 // TestSchedulesPageShowsRealOutput runs the example of docs/schedules.md and compares the output with the page. With
 // -update it rewrites the page.
 func TestSchedulesPageShowsRealOutput(t *testing.T) {
-	longtest.BeforeMerge(t, "it compiles the standard library")
+	longtest.AtNight(t, "it runs the searches of a page")
 	const document, block = "../../../../docs/schedules.md", "(?s)(<!-- schedules -->\n```text\n)(.*?)(```)"
 	gyre, dir := filepath.Join(t.TempDir(), "gyre"), t.TempDir()
 	if out, err := exec.Command("go", "build", "-o", gyre, "gyre/cmd/gyre").CombinedOutput(); err != nil {

@@ -12,7 +12,7 @@ import (
 // docs/openziti/open-bugs.md explains, and compares what the reference costs. It fails if a cell of one of these
 // tables changes.
 func TestMatrixMatchesGoldenFiles(t *testing.T) {
-	longtest.AtNight(t, "it runs every scenario with ten seeds in every release")
+	longtest.Weekly(t, "it runs every scenario with ten seeds in every release")
 	for file, args := range map[string][]string{
 		"matrix": {"matrix"}, "bugs": {"matrix", "--bugs"}, "cost": {"matrix", "cost"},
 		"suspects": {"matrix", "measure", "../../../../scenarios/suspects"},

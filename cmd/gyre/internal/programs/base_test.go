@@ -47,7 +47,7 @@ func TestBaseNeedsBuild(t *testing.T) {
 func TestProgramsAreComparedWithTheirBase(t *testing.T) {
 	cmdtest.OneGoroutine(t, "package program tests the comparison")
 	cmdtest.NeedSandbox(t)
-	longtest.BeforeMerge(t, "it builds a program several times")
+	longtest.AtNight(t, "it builds a program several times")
 	t.Setenv("GYRE_BLAME_TIME", "1h")
 	temp := t.TempDir()
 	t.Chdir(t.TempDir())

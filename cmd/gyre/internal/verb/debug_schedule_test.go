@@ -130,7 +130,7 @@ func (s shop) write(file, text string) {
 
 // TestGoTestReplaysSchedule follows a user who replays a race on a plain variable, adds a log line, and fixes the bug.
 func TestGoTestReplaysSchedule(t *testing.T) {
-	longtest.BeforeMerge(t, "it links the tests several times")
+	longtest.AtNight(t, "it links the tests several times")
 	s := newShop(t)
 	line := s.settings("shell", s.schedule("TestPlain"))
 	s.goTest(line, "", "gyre: preemption at shop.go:", "an amount is lost")

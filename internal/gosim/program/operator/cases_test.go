@@ -102,17 +102,11 @@ const staysExpired = "expect each op1 says expiry 2 has status 200 and code 410 
 
 // TestVerdicts runs small operators against the real control plane, which must have been built.
 func TestVerdicts(t *testing.T) {
+	longtest.AtNight(t, ".ci/kubernetes runs a few operators before a merge")
 	needControlPlane(t)
 	dir := prepareCases(t)
-	cases := verdictCases
-	if longtest.IsNight() {
-		cases = longtest.Tonight(2, cases)
-	}
-	for i, c := range cases {
+	for _, c := range longtest.Tonight(2, verdictCases) {
 		t.Run(c.name, func(t *testing.T) {
-			if i%9 != 0 {
-				longtest.AtNight(t, "every ninth case is the sample")
-			}
 			timeline, mode := c.timeline, ""
 			if rest, ok := strings.CutPrefix(timeline, "full; "); ok {
 				timeline, mode = rest, " full"

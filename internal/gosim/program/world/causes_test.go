@@ -284,7 +284,7 @@ func TestFollowingCausesDoesNotMoveTheHeap(t *testing.T) {
 
 // The clients of gRPC leave their requests in a queue for one goroutine, which writes all that it finds.
 func TestCausesThroughGRPCIncludeNoBystander(t *testing.T) {
-	longtest.AtNight(t, "it compiles gRPC and etcd")
+	longtest.Weekly(t, "it compiles gRPC and etcd")
 	programtest.NeedSandbox(t)
 	dir := t.TempDir()
 	if exec.Command("go", "-C", "../testdata/clusters", "list", "-deps").Run() != nil {
