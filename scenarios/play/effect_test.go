@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"gyre/internal/testkit/longtest"
 	"gyre/internal/ziti/testkit/plantest"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -106,6 +107,7 @@ const hosts = web + "sdk api via rtr1 x=2\n"
 
 // Every directive has an effect that the trace shows. This finds directives that never reach the model.
 func TestEveryDirectiveShowsInTrace(t *testing.T) {
+	longtest.BeforeMerge(t, "it traces two runs for each directive")
 	shown := map[string]bool{}
 	for _, d := range effects {
 		shown[d.verb] = true

@@ -9,6 +9,7 @@ import (
 
 	"gyre/cmd/gyre/internal/cmdtest"
 	"gyre/cmd/gyre/internal/command"
+	"gyre/internal/testkit/longtest"
 )
 
 // runOnText runs a command on a file with this text, which takes the place of FILE. It returns the output as one line.
@@ -34,6 +35,7 @@ func wantPhrases(t *testing.T, output string, phrases ...string) {
 const oneService = "# a service\ncluster controllers=3 routers=1\nservice web on rtr1\nseed 1\n"
 
 func TestSpinShowsTheStaleAnswer(t *testing.T) {
+	longtest.BeforeMerge(t, "it explains a spin twice")
 	const answer = "did not know rtr1's session (ctl1 did), said it had ended"
 	page := filepath.Join(t.TempDir(), "page.html")
 	text, _, _ := cmdtest.Run(t, "run", "leader-spin", "-a", "1.2.2", "--html", page)

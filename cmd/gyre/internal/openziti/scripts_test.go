@@ -13,6 +13,7 @@ import (
 )
 
 // skipUnderRaceDetector skips a test that runs in one goroutine, which the detector would only make slow.
+// Importing cmdtest for its OneGoroutine would make a cycle.
 func skipUnderRaceDetector(t *testing.T) {
 	t.Helper()
 	info, ok := debug.ReadBuildInfo()
@@ -24,6 +25,7 @@ func skipUnderRaceDetector(t *testing.T) {
 // TestScripts runs the scripts of the manual with the algorithms they are about: those for the suspects, and those for
 // OpenZiti's own tests.
 func TestScripts(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs long scenarios in several releases")
 	t.Parallel()
 	skipUnderRaceDetector(t)
 	files, err := filepath.Glob("../../../../scenarios/*/*.txt")

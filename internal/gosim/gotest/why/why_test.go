@@ -93,6 +93,7 @@ func (p *traps) checkExplanation(t *testing.T, f *investigate.Failure, pattern s
 }
 
 func TestExplain(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds a module, and explains dozens of failures")
 	endtoend.Test(t)
 	source, err := os.ReadFile("testdata/traps/traps_test.go")
 	check.Must(t, err)

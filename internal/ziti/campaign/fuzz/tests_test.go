@@ -6,6 +6,7 @@ import (
 
 	"gyre/internal/cli"
 	"gyre/internal/finding"
+	"gyre/internal/testkit/longtest"
 	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/corpus"
 	"gyre/internal/ziti/campaign/explanation"
@@ -19,6 +20,7 @@ import (
 
 // TestLifeOfARegressionTest follows a mistake in the newest release from the search to its return.
 func TestLifeOfARegressionTest(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs seven campaigns")
 	buggy := withHiddenB45
 	c := guarded(t, "no-goodbye", 2)
 	c.Baseline, c.Corpus, c.runPlan, c.Shrink, c.Strategy = nil, t.TempDir(), buggy, -1, "uniform"
