@@ -70,8 +70,9 @@ func (t *Test) raceOf(target diagnose.Test, s diagnose.Symptom, program facts) d
 	return s
 }
 
-// isOnCallback reports whether a data race is on a function that package calls has made for an argument. The instance
-// has then passed that on without synchronization, usually through a field with a race of its own.
+// isOnCallback reports whether a data race is on a function that package calls has made for an argument. Nothing writes
+// to such a function after it is made, so the race is never a bug of its own: the instance has passed the function on
+// through a variable that has a race too.
 func isOnCallback(race diagnose.Symptom) bool {
 	return strings.Contains(race.RaceReport(), "  reflect.MakeFunc()\n") &&
 		strings.Contains(race.RaceReport(), values.CallsPath+".(*subject).function")
