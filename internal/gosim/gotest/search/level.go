@@ -96,9 +96,9 @@ func (s *Search) planLevels() {
 		level, lifted := s.chooseLevel(tests, s.stepsForLifting(p, all))
 		s.of(p).level = level
 		for _, t := range tests {
-			t.quota, t.lifting = level, slices.Contains(lifted, t)
+			t.quota, t.lifting = t.seedsAt(level), slices.Contains(lifted, t)
 			if t.lifting { // Seeds vary, and the end of an allowance is not used.
-				t.allowance = (t.steps + t.stepsToReach(level)*3/2) * 8 / 7
+				t.allowance = (t.steps + t.stepsToLift(level)*3/2) * 8 / 7
 			}
 		}
 	}
@@ -142,13 +142,13 @@ func (s *Search) chooseLevel(tests []*State, steps uint64) (level uint64, lifted
 				left -= reserves[t]
 			}
 		}
-		starved := slices.DeleteFunc(slices.Clone(tests), func(t *State) bool { return t.completed >= level })
+		starved := slices.DeleteFunc(slices.Clone(tests), func(t *State) bool { return t.stepsToLift(level) == 0 })
 		slices.SortStableFunc(starved, func(a, b *State) int {
-			return cmp.Compare(a.stepsToReach(level), b.stepsToReach(level))
+			return cmp.Compare(a.stepsToLift(level), b.stepsToLift(level))
 		})
 		lifted = nil
 		for _, t := range starved {
-			if more := max(t.stepsToReach(level), reserves[t]) - reserves[t]; more <= left {
+			if more := max(t.stepsToLift(level), reserves[t]) - reserves[t]; more <= left {
 				left, lifted = left-more, append(lifted, t)
 			}
 		}
@@ -157,6 +157,18 @@ func (s *Search) chooseLevel(tests []*State, steps uint64) (level uint64, lifted
 		}
 	}
 }
+
+// seedsAt returns the seeds to which t is lifted if its package has that level. A small test that leaves state behind
+// gets only the lowest. Each seed that counts needs a process there, and the same steps find more bugs in previews.
+func (t *State) seedsAt(level uint64) uint64 {
+	if t.leftovers == leftoverPossible && t.canBatch() && t.firstSteps < t.processSteps() {
+		return MinSeeds
+	}
+	return level
+}
+
+// stepsToLift estimates what lifting t costs if its package has that level.
+func (t *State) stepsToLift(level uint64) uint64 { return t.stepsToReach(t.seedsAt(level)) }
 
 // stepsToReach estimates the cost of the seeds that t needs until so many count.
 func (t *State) stepsToReach(seeds uint64) uint64 {

@@ -100,6 +100,46 @@ func TestAffectedTestsLoseNoSeedsToEachOther(t *testing.T) {
 	}
 }
 
+func TestLiftingLeavesStepsForPreviews(t *testing.T) {
+	s := searchOfCosts(slices.Repeat([]uint64{1000}, 40)...)
+	for _, test := range s.tests {
+		test.leftovers = leftoverPossible
+	}
+	spendInLevels(s)
+	for _, test := range s.tests {
+		if test.completed < MinSeeds || test.sharedSteps < test.steps/2 {
+			t.Fatalf("%d seeds count, and %d previews took %d of %d steps", test.completed, test.previewed, test.sharedSteps, test.steps)
+		}
+	}
+}
+
+func TestLargeTestThatLeavesStateIsLiftedLikeAnyOther(t *testing.T) {
+	_, test := oneTest(Config{}, timeShare{firstSteps: 2 * runner.StepsPerProcess, leftovers: leftoverPossible})
+	check.Equal(t, "its seeds", test.seedsAt(200), 200)
+}
+
+func TestPreviewThatFailsAtOnceIsNotFinished(t *testing.T) {
+	for leftovers, want := range map[leftoverVerdict]jobKind{leftoverPossible: freshSeeds, leftoverNone: previewSeeds} {
+		s := searchOfCosts(1000)
+		test := s.tests[0]
+		test.leftovers = leftoverUnknown
+		s.allot(1)
+		job, _ := s.nextSeeds()
+		rest := job
+		rest.from, rest.n = job.from+1, job.n-1
+		s.recordUsage(&jobResult{
+			state: test, kind: job.kind, test: test.Test, seeds: 1, steps: runner.StepsPerProcess + 1000, shared: true, rest: &rest,
+		})
+		test.running++
+		s.recordUsage(&jobResult{state: test, kind: probeState, test: test.Test, leftovers: leftovers})
+		next, _ := s.nextSeeds()
+		check.Equal(t, "the kind of the next job", next.kind, want)
+		if leftovers == leftoverPossible {
+			check.Equal(t, "the seeds that were previewed", test.previewed, 1)
+		}
+	}
+}
+
 func TestSeedOfATestThatLeavesStateCostsAProcess(t *testing.T) {
 	const process = runner.StepsPerProcess
 	_, test := oneTest(Config{}, timeShare{completed: 10, firstSteps: 3000, leftovers: leftoverNone})

@@ -368,6 +368,9 @@ func (s *Search) recordUsage(r *jobResult) {
 			t.resumable = append(t.resumable, *r.rest)
 		}
 	}
+	if s.Budget > 0 && t.leftovers == leftoverPossible {
+		s.takeBackPreviews(t)
+	}
 	t.took += r.took
 	t.cpu += r.cpu
 	if r.seeds > 0 {
@@ -378,6 +381,16 @@ func (s *Search) recordUsage(r *jobResult) {
 		t.sharedSteps, t.sharedRuns, t.batches = t.sharedSteps+r.steps, t.sharedRuns+r.seeds, t.batches+1
 	} else if r.kind == freshSeeds {
 		t.freshSteps, t.freshRuns = t.freshSteps+r.steps, t.freshRuns+r.seeds
+	}
+}
+
+// takeBackPreviews cancels the remainder of a preview that has ended at a failure, so that wantsPreview decides about
+// those seeds again. They would not count, and each one that fails may cost a process. The test must have had no other
+// job meanwhile. The caller holds s.mu.
+func (s *Search) takeBackPreviews(t *State) {
+	if len(t.resumable) == 1 && t.resumable[0].kind == previewSeeds {
+		first, _ := s.seedsOf(t)
+		t.previewed, t.resumable = t.resumable[0].from-first, nil
 	}
 }
 
