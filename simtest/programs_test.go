@@ -79,6 +79,9 @@ const server = "host n1 runs ../internal/gosim/program/testdata/toy serve"
 
 // A server that answers before it syncs loses a write when the power fails. Each subtest is one run of go test.
 func TestPrograms(t *testing.T) {
+	if os.Getenv("GYRE_HOST") == "" {
+		longtest.AtNight(t, "it makes five searches of a program")
+	}
 	needsSimulation(t)
 	c := simtest.Config{Dir: t.TempDir(), Settle: 10 * sim.Second, Faults: []string{"unplug"}, Tail: 200}
 	// Another test's files are replayed by giving them its name.

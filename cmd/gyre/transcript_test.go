@@ -29,6 +29,7 @@ func TestModelCommandsMatchTranscripts(t *testing.T) {
 // TestProgramCommandsMatchTranscripts builds a small program, and compares the complete output of the commands that
 // run it.
 func TestProgramCommandsMatchTranscripts(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds a program, and runs dozens of commands on it")
 	cmdtest.NeedSandbox(t)
 	checkTranscripts(t, "programs", runtimeMasks)
 }

@@ -338,7 +338,7 @@ func write(t *testing.T, dir, name, text string) {
 func TestBaselineViolationsAreIgnored(t *testing.T) {
 	longtest.BeforeMerge(t, "it plays each seed twice")
 	c, budgets := config(t, "ziti-1.0.0", 20), []int{-1, 60}
-	if !longtest.On() {
+	if !longtest.IsNight() {
 		c.First, c.Count, budgets = 13, 8, []int{30}
 	}
 	all := run(t, c)
