@@ -75,10 +75,22 @@ func chooseDetail(o *play.Outcome, maxEvents int) recording.Detail {
 	return recording.Detail{After: points, EventsEach: max(1, maxEvents/len(points)), End: sim.Time(o.Virtual)}
 }
 
-// doubtedVerdicts is selectVerdicts, but a pass that there is reason to doubt is shown as unknown, with the reason.
+// doubtedVerdicts is selectVerdicts, but a result that there is reason to doubt is unknown, with the reason.
 func doubtedVerdicts(o *play.Outcome, property string) []page.Verdict {
 	var list []page.Verdict
-	for _, d := range doubt.About(o) {
+	doubts := doubt.About(o)
+	if doubt.Violates(o, nil) {
+		list = selectVerdicts(o, property)
+		for i := range list {
+			causes := func(d doubt.Doubt) bool { return slices.Contains(d.Causes, list[i].Property) }
+			if k := slices.IndexFunc(doubts, causes); k >= 0 {
+				list[i].Status = verdict.Unknown.String()
+				list[i].Text = "Run " + doubts[k].RunAs + ", it is violated. But " + doubts[k].Why + "."
+			}
+		}
+		return list
+	}
+	for _, d := range doubts {
 		list = append(list, page.Verdict{Property: "converges", Why: runreport.Why("converges"),
 			Status: verdict.Unknown.String(), Text: "Run " + d.RunAs + ", nothing is violated. But " + d.Why + "."})
 	}

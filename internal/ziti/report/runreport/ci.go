@@ -4,6 +4,7 @@ import (
 	"gyre/checker/verdict"
 	"gyre/internal/report/ci"
 	"gyre/internal/ziti/campaign/explanation"
+	"gyre/internal/ziti/study/doubt"
 )
 
 // AddTo adds a case to a CI report for each property in each run. If the scenario's expectations apply, they decide as
@@ -19,12 +20,15 @@ func (r *Report) AddTo(report *ci.Report) {
 			})
 		}
 	}
-	for _, o := range runs {
+	for run, o := range runs {
 		for _, v := range o.Report.Verdicts {
 			if v.Advisory {
 				continue
 			}
 			c := ci.Case{Bucket: verdict.Bucket{Algorithm: o.Algorithm.Label(), Property: v.Property}, Seed: o.Seed.String()}
+			if v.Status == verdict.Violated && !expected {
+				v.Status = doubt.Status(&v, r.doubts(run))
+			}
 			switch v.Status {
 			case verdict.Violated:
 				c.Status, c.Detail = ci.New, "violated"

@@ -45,7 +45,7 @@ func (r *Report) findDoubts(run int) []doubt.Doubt {
 	if !Summarize(o, r.mainProperty()).Fails {
 		return doubt.Of(o, version)
 	}
-	list := doubt.UnknownVersions(r.Plan, version)
+	list := slices.Concat(doubt.Violations(o, version), doubt.UnknownVersions(r.Plan, version))
 	// Races take reruns. A comparison of all versions saves them for a run that fails anyway.
 	if r.Versions == nil {
 		list = append(list, doubt.Races(r.Plan, o, version)...)

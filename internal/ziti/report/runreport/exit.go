@@ -67,7 +67,8 @@ func (r *Report) concludeFromExpectations() (outcome cli.Outcome, why string) {
 	for run := range r.Runs {
 		var versionDoubts []doubt.Doubt
 		if r.Versions == nil && doubt.VersionsIn(r.Plan, r.version(run)) != nil {
-			versionDoubts = r.doubts(run)
+			// An expected violation is as expected, whatever causes it.
+			versionDoubts = slices.DeleteFunc(slices.Clone(r.doubts(run)), func(d doubt.Doubt) bool { return d.Causes != nil })
 		}
 		if doubts := slices.Concat(r.scenarioDoubts(run), versionDoubts); len(doubts) > 0 {
 			return cli.Inconclusive, doubts[0].Why
@@ -79,9 +80,10 @@ func (r *Report) concludeFromExpectations() (outcome cli.Outcome, why string) {
 // concludeFromVerdicts is conclude for a scenario to which no expectations apply.
 func (r *Report) concludeFromVerdicts() (outcome cli.Outcome, why string) {
 	runs := r.all()
-	hasViolation := func(o Run) bool { return firstVerdict(o, verdict.Violated) != nil }
-	if slices.ContainsFunc(runs, hasViolation) {
-		return cli.Violated, ""
+	for run, o := range runs {
+		if firstVerdict(o, verdict.Violated) != nil && doubt.Violates(o.Outcome, r.doubts(run)) {
+			return cli.Violated, ""
+		}
 	}
 	for run, o := range runs {
 		versionDoubts := r.doubts(run)

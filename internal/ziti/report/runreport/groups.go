@@ -10,6 +10,7 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/explain"
 	"gyre/internal/ziti/campaign/explanation"
+	"gyre/internal/ziti/study/doubt"
 	"gyre/model"
 	"gyre/scenarios"
 	"gyre/scenarios/play"
@@ -127,7 +128,9 @@ func (r *Report) groupByOutcome() []*runGroup {
 func (r *Report) summarizeWithCaveats(run int, property string) Result {
 	summary := Summarize(r.all()[run].Outcome, property)
 	switch {
-	case summary.Fails: // A failure keeps its own words.
+	case summary.Fails && doubt.Excuses(r.all()[run].Outcome, r.doubts(run)):
+		summary.Words, summary.Fails = notKnown, false
+	case summary.Fails: // Any other failure keeps its own words.
 	case r.unjudgedOutage(run) != nil:
 		summary.Words = endsInOutage
 	case r.doubts(run) != nil:

@@ -227,7 +227,7 @@ func overallStatus(o Run, doubts []doubt.Doubt) string {
 		return "fault"
 	case o.Diverged != "":
 		return "nondeterminism"
-	case anyVerdictIs(verdict.Violated):
+	case doubt.Violates(o.Outcome, doubts):
 		return verdict.Violated.String()
 	case anyVerdictIs(verdict.Unknown) || len(doubts) > 0 || o.Limit != nil:
 		return verdict.Unknown.String()

@@ -1,4 +1,4 @@
-// Package doubt finds the reasons why a run of the model that violates nothing does not show that OpenZiti would not:
+// Package doubt finds the reasons why the result of a run of the model may not be that of OpenZiti:
 // versions that were not read, faults and gaps that the model does not simulate, and races that it leaves to luck.
 // Whatever prints a verdict on a version asks it, and says "not known" if there is one.
 package doubt
@@ -16,38 +16,42 @@ import (
 	"gyre/scenarios/play"
 )
 
-// Doubt is a reason why a passing run proves less than it seems to: it involves a version that Gyre does not know,
+// Doubt is a reason why a run proves less than it seems to: it involves a version that Gyre does not know,
 // or a bug that was not simulated.
 type Doubt struct {
 	RunAs  string   // what was run instead: as OpenZiti v2.0.3
 	Why    string   // v2.0.8 is newer than what Gyre knows, of 22 August 2026
-	Breaks []string // the properties that it is about; none: all
+	Breaks []string // the properties that may fail although they hold in the run; none: all
+	Causes []string // the properties that may hold although the run violates them
 }
 
-// Of returns all doubts about a run that violates nothing, the gravest first. tested is the version under test, or
-// empty if that is a release of the model. It may run the scenario several times more.
+// Of returns all doubts about a run, the gravest first. tested is the version under test, or empty
+// if that is a release of the model. It may run the scenario several times more.
 func Of(o *play.Outcome, tested string) []Doubt {
 	if o.Plan == nil {
 		return nil
+	}
+	if Violates(o, nil) {
+		return Violations(o, tested)
 	}
 	return slices.Concat(UnknownVersions(o.Plan, tested), Faults(o, tested), Lacking(o, tested), Gaps(o.Plan, o, tested),
 		Races(o.Plan, o, tested))
 }
 
-// About is Of for any run, and for the version that its algorithm names. A violation needs no doubt.
+// About is Of for the version that the algorithm of the run names.
 func About(o *play.Outcome) []Doubt {
-	violates := func(v verdict.Verdict) bool { return v.Status == verdict.Violated && !v.Advisory }
-	if o.Fault != nil || slices.ContainsFunc(o.Report.Verdicts, violates) {
+	if o.Fault != nil {
 		return nil
 	}
 	return Of(o, o.Algorithm.Version)
 }
 
-// Status returns the status of a verdict, downgraded from holds to unknown if a doubt concerns its
-// property.
+// Status returns the status of a verdict, or unknown if a doubt concerns it.
 func Status(v *verdict.Verdict, doubts []Doubt) verdict.Status {
 	about := func(d Doubt) bool { return d.Breaks == nil || slices.Contains(d.Breaks, v.Property) }
-	if v.Status == verdict.Holds && slices.ContainsFunc(doubts, about) {
+	causes := func(d Doubt) bool { return slices.Contains(d.Causes, v.Property) }
+	if v.Status == verdict.Holds && slices.ContainsFunc(doubts, about) ||
+		v.Status == verdict.Violated && slices.ContainsFunc(doubts, causes) {
 		return verdict.Unknown
 	}
 	return v.Status

@@ -57,6 +57,9 @@ func TestFaultIsADoubtOnlyInItsVersionsAndUnderItsConditions(t *testing.T) {
 		{"1.0.0", one + web + "10s restart rtr1\n12s pause ctl1 for=40s\n", "ziti-2238"},
 		{"1.1.15", one + web + flagOff + "20s tunneler-on rtr1\n30s restart rtr1\n", ""},
 		{"1.1.15", one + web + flagOff, ""},
+		// The request to one controller leaves later than the others, which are answered.
+		{"1.1.5", "cluster controllers=5 routers=3\nservice web on rtr1,rtr2\nservice db on rtr3\nset latency=200ms\n" +
+			"seed 1\n10m crash leader for=30s\n12m transfer\n13m restart rtr1\n13m2s crash leader for=1m\n", "ziti-2343"},
 		{"1.1.15", one + web + "set ha=1\n" + flagOff + "20s restart rtr1\n", ""},
 		{"1.6.8", one + web + flagOff + "20s restart rtr1\n", ""},
 		{"1.6.8", one + web + "10s crash ctl1 for=40s\n11s restart rtr1\n", "startup-timeout"},

@@ -17,6 +17,7 @@ type gap struct {
 	why     string   // follows "But"
 	breaks  []string // the properties that it can change
 	touches func(s *situation) bool
+	causes  func(s *situation) []string // returns the violated properties that depend on it; nil if none can
 }
 
 // A situation is a run with the versions in it.
@@ -122,7 +123,7 @@ func Gaps(p *plan.Plan, o *play.Outcome, tested string) (doubts []Doubt) {
 	s := &situation{p, o, tested, VersionsIn(p, tested), ClientsIn(p)}
 	for _, g := range gaps {
 		if s.versions != nil && g.touches(s) {
-			doubts = append(doubts, Doubt{"in the model", g.why, g.breaks})
+			doubts = append(doubts, Doubt{RunAs: "in the model", Why: g.why, Breaks: g.breaks})
 		}
 	}
 	return doubts

@@ -22,6 +22,7 @@ type process struct {
 	connected  sim.Time   // when it first reached one; sim.Never if it has not
 	peers      []*process // the controllers that it has been connected to
 	firstLogin sim.Time   // when its old tunneler first asked for a login; sim.Never if it has not
+	loggedIn   bool       // a controller has answered
 	noLogin    string     // why no controller would have granted that login; empty if one did
 }
 
@@ -131,6 +132,8 @@ func (h *history) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 		p.started = s.At
 	case in.Msg.Kind == model.OpConnect:
 		p.dialed = true
+	case in.Msg.Kind == model.AuthenticateReply:
+		p.loggedIn = true
 	}
 }
 
@@ -152,10 +155,15 @@ func (h *history) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	}
 }
 
-// noteLogin records that the old tunneler of a router asks for a login. It asks all its controllers at one instant, and
-// in the model again whenever none has answered. The model's controllers grant every login.
+// loginTimeout is how long the old tunneler waits for its login (authenticate in router/xgress_edge_tunnel/fabric.go).
+const loginTimeout = 30 * sim.Second
+
+// noteLogin records that the old tunneler of a router asks for a login. In the model it asks again if no controller has
+// answered in time. A request may also leave late because its channel was not ready. The model's controllers grant
+// every login.
 func (h *history) noteLogin(s sim.Stamp, router *process) {
-	if router.firstLogin < s.At && router.noLogin == "" {
+	timedOut := router.firstLogin != sim.Never && s.At.Sub(router.firstLogin) >= loginTimeout
+	if timedOut && !router.loggedIn && router.noLogin == "" {
 		router.noLogin = "no controller answers within 30 seconds"
 	}
 	router.firstLogin = min(router.firstLogin, s.At)

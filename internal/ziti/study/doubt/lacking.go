@@ -32,8 +32,9 @@ func Lacking(o *play.Outcome, tested string) (doubts []Doubt) {
 		// Both such bugs, B07 and B34, are in the router data model, of which the old tunneler makes no use.
 		newTunneler := func(r *process) bool { return r.cfg.Release >= model.Ziti118 }
 		if len(broken) > 0 && slices.ContainsFunc(historyOf(o, tested).routers, newTunneler) {
-			doubts = append(doubts, Doubt{"in the model", fmt.Sprintf("%s has a bug that its model lacks (%s). In %s it "+
-				"breaks %s", tested, bugAndReport(b), info.ShownIn(), broken[0]), broken})
+			why := fmt.Sprintf("%s has a bug that its model lacks (%s). In %s it breaks %s", tested, bugAndReport(b),
+				info.ShownIn(), broken[0])
+			doubts = append(doubts, Doubt{RunAs: "in the model", Why: why, Breaks: broken})
 		}
 	}
 	return doubts

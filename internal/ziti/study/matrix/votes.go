@@ -43,7 +43,7 @@ func runSample(plan *plan.Plan, options play.Options) sample {
 }
 
 // Add counts the violations of one run, except advisory ones. o is nil if the release does not support the
-// scenario. A run with doubts counts as unknown.
+// scenario. A run with doubts counts as unknown, unless it has a violation that they do not concern.
 func (t *Votes) Add(o *play.Outcome, doubts ...doubt.Doubt) {
 	if o == nil {
 		return
@@ -52,14 +52,14 @@ func (t *Votes) Add(o *play.Outcome, doubts ...doubt.Doubt) {
 		t.Violated, t.byEvidence = map[string]int{}, map[string]int{}
 	}
 	t.runs++
-	unknown := o.Limit != nil || len(doubts) > 0
+	unknown := o.Limit != nil || len(doubts) > 0 && !doubt.Violates(o, doubts)
 	for i := range o.Report.Verdicts {
 		v := &o.Report.Verdicts[i]
 		switch {
 		case v.Advisory: // not counted
 		case v.Status == verdict.Unknown:
 			unknown = true
-		case v.Status == verdict.Violated:
+		case doubt.Status(v, doubts) == verdict.Violated:
 			t.Violated[v.Property]++
 			name := v.Property
 			if v.Rung != verdict.None { // the kind of evidence for the violation
