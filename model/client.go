@@ -1,6 +1,7 @@
 package model
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -32,6 +33,24 @@ type Client struct {
 
 	Program, Version string // as package facts knows them
 	Max              int    // at how many routers it hosts, unless the application says otherwise
+	oneRouter        bool   // the application cannot say otherwise
+}
+
+// MaxRouters returns at how many routers the client hosts if the application asks for wanted, or with 0 for nothing.
+func (c Client) MaxRouters(wanted int) int {
+	if c.oneRouter {
+		return 1
+	}
+	return cmp.Or(wanted, c.Max)
+}
+
+// InFirstRevision returns the client as the first revision of the model had it, for the replay of saved runs.
+func (c Client) InFirstRevision() Client {
+	if c.oneRouter {
+		c.Max, c.oneRouter = MaxTerminators, false
+	}
+	c.SetSwitches(c.Switches().Minus(SwitchesOf(HangsWithoutControllers)))
+	return c
 }
 
 // Switches returns the faults of the client.
@@ -94,6 +113,13 @@ func (c clientName) defaultMaxRouters(version string) int {
 	return MaxTerminators
 }
 
+// hostsAtOneRouter reports whether a program has a C SDK from before library/bind.c. A listener was then a single
+// connection, and there was no option max_connections (ziti_bind in library/connect.c).
+func hostsAtOneRouter(program, version string) bool {
+	fact := facts.Of("c-one-router")
+	return fact.HasProgram(program, version)
+}
+
 // ParseClient parses the name of a client, as in go, sdk-golang-1.2.7 or ziti-edge-tunnel-1.5.0, and returns it
 // with the known bugs and defaults of that version. Without a version it is the newest stable one.
 func ParseClient(text string) (Client, error) {
@@ -117,6 +143,9 @@ func ParseClient(text string) (Client, error) {
 		found.Version = version
 		found.SetSwitches(faultsOf(found.Program, version))
 		found.Max = known.defaultMaxRouters(version)
+		if known.kind == CClient && hostsAtOneRouter(found.Program, version) {
+			found.Max, found.oneRouter = 1, true
+		}
 		return found, nil
 	}
 	return Client{}, fmt.Errorf("unknown client %q (have %s, each with or without a version, as in sdk-golang-1.2.7)",

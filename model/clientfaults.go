@@ -40,6 +40,7 @@ const (
 	KeepsFirstLogin
 	LegacyLoginHangs
 	KeepsResetConnection
+	HangsWithoutControllers
 )
 
 // ClientVersions are versions of a client: from the first up to the one that fixes the fault, or "" if none does.
@@ -132,5 +133,7 @@ func clientBugs() []SwitchInfo {
 			What: "shows routers the login of its start, which ends, and not the renewed one"},
 		{Switch: KeepsResetConnection, Name: "keeps-reset-connection",
 			What: "cannot renew its login or log in again once the network has reset its connection to the controller"},
+		{Switch: HangsWithoutControllers, Name: "hangs-without-controllers",
+			What: "waits for ever in a request that it makes while all of several controllers are down"},
 	}
 }

@@ -33,8 +33,16 @@ type Config struct {
 	Genesis     []Entry      // entries that every controller has applied before the run, as indexes 1, 2, ...
 	LeanRaft    bool         // controllers do without etcd's raft library: the same run, but faster
 
+	// Experiments suppose these, to see whether a result depends on a gap of the model.
+	LoginsEnd    bool // see ClosesExpiredLogins
+	SurplusFixed bool // see HasFixed
+
 	rest, restSupposed Switches // those that do not fit into the fields above
+	fixed              []Bug    // see HasFixed
 }
+
+// HasFixed reports whether the run supposes that the node lacks b, which is one of the SurplusBugs of its version.
+func (c *Config) HasFixed(b Bug) bool { return slices.Contains(c.fixed, b) }
 
 // On reports whether a switch is on in a node with this configuration. The faults of a client belong to the program
 // that uses it: see Client.Switches.
@@ -116,7 +124,7 @@ func (c *Config) SignsSessions() bool { return c.Release >= Ziti210 || c.On(B55)
 // does not have what ends other logins. The program's side of the model does the closing, since only it knows of
 // renewals.
 func (c *Config) ClosesExpiredLogins(program SDKHost) bool {
-	return c.Release >= Ziti210 && program.Issuer == 0
+	return c.LoginsEnd || c.Release >= Ziti210 && program.Issuer == 0
 }
 
 // Crowded reports whether the cluster has more routers than the leader's rate limiter has slots. If all of them

@@ -98,8 +98,9 @@ type Params struct {
 	Design Design // of ziti-gossip
 
 	// Network.
-	Latency sim.Duration // one way, between any two nodes, unless the scenario has another value for a link
-	Jitter  sim.Duration
+	Latency   sim.Duration // one way, between any two nodes, unless the scenario has another value for a link
+	Jitter    sim.Duration
+	KeepAlive sim.Duration // period of TCP keep-alive; 0 means that silent connections never time out
 }
 
 // RaftSnapshots is after how many entries hashicorp/raft compacts its log if OpenZiti does not say.
@@ -148,7 +149,7 @@ func DefaultParams() Params {
 		ReestablishWait: 1 * s, ReestablishDelay: 10 * s, LimiterPoll: 10 * ms,
 		RetryFirst: 5 * s, RetryMax: 5 * m, RetryTotal: 15 * m, RetryJitter: 50, CreatedWait: 10 * s,
 
-		Latency: 10 * ms, Jitter: 2 * ms, Design: defaultDesign(),
+		Latency: 10 * ms, Jitter: 2 * ms, KeepAlive: 15 * s, Design: defaultDesign(),
 	}
 }
 
@@ -215,6 +216,7 @@ func (p *Params) Knobs() []Knob {
 		{"reachable-within", "a service may be out of reach for this long (0s: a minute, faults apart)",
 			&p.ReachableWithin, nil},
 		{"ctrl-event-max", "control channel events are handled up to this late", &p.CtrlEventMax, nil},
+		{"keep-alive", "period of TCP keep-alive (0s: a proxy keeps dead connections open)", &p.KeepAlive, nil},
 	}
 	list := make([]Knob, len(rows))
 	for i, r := range rows {
@@ -241,7 +243,7 @@ func (k Knob) minDuration() sim.Duration {
 	switch k.Name {
 	case "jitter", "commit-timeout", "validate-age", "validate-guard", "handler-min", "handler-max", "apply-cost",
 		"recently-removed", "settle-time", "start-look", "retry-age", "retry-total", "reestablish-delay",
-		"ctrl-event-max", "reachable-within", "started-within":
+		"ctrl-event-max", "reachable-within", "started-within", "keep-alive":
 		return 0
 	case "latency", "gossip-cost":
 		return sim.Microsecond

@@ -71,6 +71,7 @@ const (
 	AskSession                             // it wants to host, and asks through which routers
 	Unauthorized                           // its API session has ended
 	Malformed                              // the token of its session is from before v1.7.0
+	AskServices                            // it polls its services
 
 	sdkCodeEnd // keep last
 	sdkCodes   = 128
@@ -130,4 +131,5 @@ var sdkKindWords = [...]string{ //tidy:ok constant table
 var sdkCodeWords = [...]string{ //tidy:ok constant table
 	"bind", "unbind", "channel-closed", "replacing", "newer-bind", "stale-bind", "duplicate", "refused", "not-listening",
 	"no-answer", "race", "denied", "login", "renewal", "ask-session", "unauthorized", "malformed",
+	"ask-services",
 }

@@ -292,8 +292,11 @@ func (c *Config) Has(id string) bool {
 	})
 }
 
-// Suppose switches on those of the supposed bugs that the version of this node has.
+// Suppose switches on those of the supposed bugs that the version of this node has, and the supposed fixes.
 func (c *Config) Suppose(version string) {
+	if c.SurplusFixed {
+		c.fixed = SurplusBugs(version)
+	}
 	if races := c.restSupposed.Union(c.Supposed.Switches()); !races.Empty() {
 		inVersion := SwitchesOf(B52) // B52 is one of programs
 		for _, b := range LackingBugs(version) {

@@ -5,6 +5,8 @@ type conn[M Canonical] struct {
 	id   ConnID
 	ends [2]end
 	tag  M // of the dial that made it
+
+	halfOpen bool // one end was closed, and the other is not told
 }
 
 // end is one end of a connection and the direction that leaves from it.
@@ -17,6 +19,7 @@ type end struct {
 	// messages that were in flight when the direction became blocked, in order
 	heldInFlight ring[queuedMsg]
 	sendQueue    ring[queuedMsg] // the send queue: what was sent since
+	silence      silence
 }
 
 type endState uint8
@@ -101,6 +104,9 @@ func (w *World[M]) send(h *host[M], id ConnID, msg *M) {
 	sender := c.end(h.id)
 	if c.ends[sender].state != endOpen {
 		return
+	}
+	if c.ends[sender].silence.deadline != 0 {
+		w.awaitAck(c, sender)
 	}
 	// Store the message as the input that the receiver will get.
 	slot, stored := w.allocPayload()

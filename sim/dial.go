@@ -3,7 +3,7 @@ package sim
 // abandonDial fails a dial, after a timeout, because a partition blocked the answer. The acceptor's end stays
 // open.
 func (w *World[M]) abandonDial(c *conn[M], i int) {
-	c.ends[i].state = endClosed
+	c.ends[i].state, c.halfOpen = endClosed, true
 	in := Input[M]{Kind: DialFailed, Network: true, From: c.ends[1-i].node, Msg: c.tag}
 	dialer := w.hosts[c.ends[i].node]
 	w.schedule(w.now.Add(dialTimeout), evInput, dialer.id, w.storePayload(in, dialer.life), outerSource(dialer.id))
@@ -72,10 +72,10 @@ func (w *World[M]) connect(dialer, acceptor NodeID, tag M) *conn[M] {
 	for k, node := range [2]NodeID{dialer, acceptor} {
 		e := &c.ends[k]
 		e.node, e.state = node, endOpening
-		e.stalled, e.lastArrival = false, 0
+		e.stalled, e.lastArrival, e.silence = false, 0, silence{}
 	}
 	c.ends[dialerEnd].link, c.ends[acceptorEnd].link = w.link(dialer, acceptor), w.link(acceptor, dialer)
 	c.ends[acceptorEnd].state = endOpen
-	c.tag = tag
+	c.tag, c.halfOpen = tag, false
 	return c
 }

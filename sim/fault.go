@@ -107,12 +107,14 @@ func (w *World[M]) SetLink(from, to NodeID, l Link) {
 func (w *World[M]) Cut(from, to NodeID) {
 	w.recordExternal(LinkCut, from, to)
 	w.mutableLinkState(from, to).cut = true
+	w.updateSilences(from, to)
 }
 
 // Mend heals a partition made by Cut.
 func (w *World[M]) Mend(from, to NodeID) {
 	w.recordExternal(LinkMended, from, to)
 	w.mutableLinkState(from, to).cut = false
+	w.updateSilences(from, to)
 	w.flushAll(from, to)
 }
 
@@ -127,12 +129,14 @@ func (w *World[M]) Slow(from, to NodeID, extra Duration) {
 func (w *World[M]) Stall(from, to NodeID) {
 	w.recordExternal(LinkStalled, from, to)
 	w.eachDirection(from, to, func(c *conn[M], i int) { c.ends[i].stalled = true })
+	w.updateSilences(from, to)
 }
 
 // Unstall ends a Stall.
 func (w *World[M]) Unstall(from, to NodeID) {
 	w.recordExternal(LinkUnstalled, from, to)
 	w.eachDirection(from, to, func(c *conn[M], i int) { c.ends[i].stalled = false })
+	w.updateSilences(from, to)
 	w.flushAll(from, to)
 }
 
@@ -142,8 +146,10 @@ func (w *World[M]) HalfOpen(told, untold NodeID) {
 	w.recordExternal(HalfOpened, told, untold)
 	w.eachDirection(told, untold, func(c *conn[M], i int) {
 		w.reportBroken(c, i)
+		c.halfOpen = true
 		w.closeEnd(c, i, false)
 	})
+	w.updateSilences(told, untold)
 }
 
 // Break breaks the connections between two hosts; both processes are told at once and what was in flight is lost.

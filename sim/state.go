@@ -115,6 +115,10 @@ func (w *World[M]) visitConns(c *Canon) {
 			c.Node("end", end.node)
 			c.Int("state", int64(end.state))
 			c.Flag("stalled", end.stalled)
+			if end.state != endClosed && end.silence.deadline != 0 {
+				c.When("timeout", end.silence.deadline)
+				c.Flag("unacked", end.silence.unacked)
+			}
 			c.Int("held", int64(end.heldInFlight.len()))
 			for n := range end.heldInFlight.len() {
 				w.payloads[end.heldInFlight.at(n).payload].in.Msg.Canon(c)

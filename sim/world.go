@@ -4,7 +4,7 @@ package sim
 type World[M Canonical] struct {
 	cfg          Config
 	now          Time
-	limit        Time // no external event happens before this time
+	limit        Time // no external event or timeout of a connection happens before this time
 	queue        pending
 	event        event // the present one
 	shuffle      bool
@@ -20,6 +20,8 @@ type World[M Canonical] struct {
 	loses         func(from, to NodeID, msg M) bool // see LoseDatagrams; nil loses none
 	conns         []conn[M]
 	connFree      []int32
+	connTimeouts  func(node, peer NodeID) ConnTimeouts // see SetConnTimeouts; nil means none
+	nextTimeout   Time                                 // no connection times out before this time
 	out           Outbox[M]
 	stamp         Stamp    // of the present step
 	expired       Input[M] // the input of a timer, which has no payload
@@ -70,7 +72,7 @@ func New[M Canonical](cfg Config) *World[M] {
 	w.linkKeyRoot = mix(uint64(cfg.Seed), HashString("net"))
 	w.linkStates = []*linkState{{Link: cfg.Link}}
 	w.digest.sum = uint64(cfg.Seed)
-	w.nextCheckpoint = checkpointEvery
+	w.nextCheckpoint, w.nextTimeout = checkpointEvery, Never
 	return w
 }
 
@@ -164,11 +166,15 @@ func (w *World[M]) RunUntil(limit Time) error {
 // Step executes the next event at or before limit and reports true. If there is none, it advances the clock to
 // limit and reports false. The error is a Limit or nil.
 func (w *World[M]) Step(limit Time) (bool, error) {
-	w.limit = limit
+	w.limit = min(limit, w.nextTimeout)
 	e := &w.event
-	if !w.queue.pop(limit, e) {
-		w.now = max(w.now, limit)
-		return false, nil
+	for !w.queue.pop(w.limit, e) {
+		w.now = max(w.now, w.limit)
+		if w.nextTimeout > limit || w.nextTimeout == Never {
+			return false, nil
+		}
+		w.timeOutConns()
+		w.limit = min(limit, w.nextTimeout)
 	}
 	if w.events >= w.cfg.Events {
 		return false, Limit{Name: "events", Max: int64(w.cfg.Events)}

@@ -32,6 +32,8 @@ type network struct {
 	clockSkew  map[sim.NodeID]sim.Duration
 	ctlCrashed bool     // a controller has crashed
 	skewEnds   sim.Time // skewEnds is when the delays caused by a clock jump are over.
+	// keepAlive is set if routers drop the terminators of a program from which they are partitioned.
+	keepAlive bool
 }
 
 // linkState is one direction between two nodes.
@@ -49,7 +51,7 @@ type fault struct {
 
 func newNetwork(cfg *model.Config) network {
 	x := network{members: 1<<len(cfg.Controllers) - 1, paused: map[sim.NodeID]bool{}, links: map[[2]sim.NodeID]linkState{},
-		faults: map[fault]bool{}, clockSkew: map[sim.NodeID]sim.Duration{}}
+		faults: map[fault]bool{}, clockSkew: map[sim.NodeID]sim.Duration{}, keepAlive: cfg.Params.KeepAlive > 0}
 	x.ctls = append(append(x.ctls, cfg.Controllers...), cfg.Spares...)
 	return x
 }
@@ -148,6 +150,9 @@ func (v *View) Outside(at sim.Time, e sim.Outside) {
 	case sim.LinkCut, sim.LinkMended:
 		f.kind, staysInForce = sim.LinkCut, e.Kind() == sim.LinkCut
 		net.updateLink(e.Node, e.Peer, func(l *linkState) { l.partitioned = staysInForce })
+		if net.keepAlive {
+			v.eachPlaceOf(max(e.Node, e.Peer), v.updateWrong) // Programs have the highest IDs.
+		}
 	case sim.LinkStalled, sim.LinkUnstalled:
 		f.kind, staysInForce = sim.LinkStalled, e.Kind() == sim.LinkStalled
 		net.updateLink(e.Node, e.Peer, func(l *linkState) { l.halfOpen = staysInForce })
@@ -270,13 +275,19 @@ func (v *View) setPaused(node sim.NodeID, paused bool) {
 // Hangs reports whether a process is paused. Nothing is expected of it meanwhile, as of one that is down.
 func (v *View) Hangs(node sim.NodeID) bool { return v.net.paused[node] }
 
-// Stalled reports whether a place is not hosted, and the program that would have to ask for that hangs.
+// Stalled reports whether a place is not hosted, and the program that would have to ask for that hangs or is
+// partitioned from the router.
 func (v *View) Stalled(p *Place) bool {
-	if len(v.net.paused) == 0 || len(p.Rows) > 0 {
+	if len(v.net.paused) == 0 && len(v.net.links) == 0 || len(p.Rows) > 0 {
 		return false
 	}
 	host, ok := v.SDKs.Host(p.Index)
-	return ok && v.Hangs(host)
+	return ok && (v.Hangs(host) || v.net.keepAlive && v.net.partitioned(host, p.Router))
+}
+
+// partitioned reports whether the link between two nodes is cut in either direction.
+func (x *network) partitioned(a, b sim.NodeID) bool {
+	return x.links[[2]sim.NodeID{a, b}].partitioned || x.links[[2]sim.NodeID{b, a}].partitioned
 }
 
 // linkChanged updates reachability after a change of the link between two nodes.

@@ -224,7 +224,7 @@ func (v *View) placeChanged(i int32) {
 func (v *View) updateWrong(i int32) {
 	v.placeChanged(i) // updates reachability and calls v.Changed
 	p := &v.Places[i]
-	// A missing terminator is excused while the program that would have to ask for it is paused.
+	// A missing terminator is excused while the program that would have to ask for it is paused or cut off.
 	wrong := !p.right() && !v.Stalled(p)
 	if wrong == p.Wrong {
 		return

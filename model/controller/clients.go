@@ -111,6 +111,9 @@ func (c *controller) handleClientMessage(in *sim.Input[model.Msg]) {
 // answerClient fills in the answer to a management API request of an application (host) that hosts a service with
 // an SDK. A login creates an API session, which every other request needs.
 func (c *controller) answerClient(host sim.NodeID, request, answer *model.Msg) {
+	if request.Code == model.AskServices { // Only the arrival of an answer matters.
+		return
+	}
 	// Only a controller that stores this host's sessions can miss its login. Signed logins need no record.
 	loginUnknown := c.storesSessionsOf(host) && c.findClientSession(host, loginSession) < 0
 	if request.Code == model.AskLogin {

@@ -72,7 +72,7 @@ func profileOf(r model.Release) profile {
 }
 
 // withBugs returns a release's feature flags with the fixes of the given bugs undone, so that the controller behaves
-// as it did before them.
+// as it did before them, and with the fixes that the run supposes.
 func (p profile) withBugs(cfg *model.Config) profile {
 	if cfg.On(bugSerialForwards) {
 		// One change (ziti#3318) did two things: the leader handles forwarded writes in parallel, and a request that it does
@@ -88,6 +88,12 @@ func (p profile) withBugs(cfg *model.Config) profile {
 	}
 	if cfg.On(bugStampsLogEnd) {
 		p.stampsLogEnd = true
+	}
+	if cfg.HasFixed(bugNoOwnerCheck) {
+		p.checksOwner = true
+	}
+	if cfg.HasFixed(bugFollowerSendsNoCheck) { // The same commit, 32eddd61c, has fixed B19 and B23.
+		p.inventsAnswers, p.queuesDeletes = false, true
 	}
 	return p
 }

@@ -46,7 +46,9 @@ func (c *controller) removePresent(m model.Msg) {
 	skipsUnknown := c.profile.dropsUnapplied && c.log.IsLeader()
 	terms := make([]model.TermID, 0, len(ids))
 	for _, id := range ids {
-		if id != noTerminator && (!skipsUnknown || c.db.find(id) != nil) {
+		existing := c.db.find(id)
+		ownedByOther := c.profile.checksOwner && existing != nil && existing.router != m.Router
+		if id != noTerminator && !ownedByOther && (!skipsUnknown || existing != nil) {
 			terms = append(terms, id)
 		}
 	}

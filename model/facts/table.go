@@ -975,6 +975,14 @@ func All() []Fact {
 				"ziti/ziti.go:listenerManager.createSessionWithBackoff",
 		},
 		{
+			ID: "hangs-without-controllers", In: "sdk-golang", Issue: "sdk-golang#817", Evidence: "commit", Open: false,
+			Ranges:     []Range{{"v0.23.23", "v1.2.8"}},
+			Fixed:      []string{"v1.2.9"},
+			Introduced: "2024-04-10",
+			Source: "from 1b312ae (v0.23.23) to 7f9d028 (v1.2.9), in " +
+				"edge-apis/pool.go:ClientTransportPoolRandom.TryTransportForF; with several controllers",
+		},
+		{
 			ID: "ignores-hints", In: "sdk-golang", Issue: "sdk-golang#857", Evidence: "commit", Open: false,
 			Ranges: []Range{{"", "v1.3.1"}},
 			Fixed:  []string{"v1.4.0"},
@@ -1126,6 +1134,13 @@ func All() []Fact {
 			Source: "since 997e9ec (v0.30.0), in " +
 				"ZitiContextImpl.kt:maintainApiSession; apiSession is not " +
 				"renewed",
+		},
+		{
+			ID: "c-one-router", In: "ziti-sdk-c", Issue: "ziti-sdk-c#443", Evidence: "commit", Open: false,
+			Ranges: []Range{{"", "0.32.8"}},
+			Fixed:  []string{"0.33.0"},
+			Source: "until 40a8a035 (0.33.0), in bind.c:ziti_bind; a listener " +
+				"has one channel",
 		},
 		{
 			ID: "zrok-many-routers", In: "zrok", Issue: "zrok#535", Evidence: "commit", Open: false,

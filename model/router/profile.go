@@ -79,5 +79,8 @@ func (p profile) withBugs(cfg *model.Config) profile {
 	if cfg.On(bugOneRefusalShrinks) {
 		p.backsOffByPosition = true
 	}
+	if cfg.HasFixed(bugOneRefusalShrinks) {
+		p.backsOffByPosition = false
+	}
 	return p
 }

@@ -10,7 +10,7 @@ import (
 
 // edge is what a router has for SDKs (router/xgress_edge): their channels, and the registry of their terminators.
 // Without SDKs in the scenario it is empty. A release sends no heartbeats: a channel ends when one end closes it, or
-// breaks.
+// when it breaks or times out in TCP.
 type edge struct {
 	r               *Router
 	registry        hosting.SDK // nil without SDKs

@@ -37,9 +37,10 @@ type api struct {
 	req            uint64
 	failures       uint32
 	retryAt        sim.Time
-	hung           bool     // LoginHangs, KeepsResetConnection
+	hung           bool     // LoginHangs, KeepsResetConnection, HangsWithoutControllers
 	loginReset     bool     // KeepsResetConnection: the connection that logins use is dead
 	requestTimerAt sim.Time // when timerRequest fires
+	failover
 }
 
 // sessionRefresh schedules the refreshes of a listener's session, from which the SDK learns the usable routers.
@@ -82,10 +83,16 @@ func (h *Host) nextRequest() (kind model.Code, l *listener, dueAt sim.Time) {
 		return model.AskLogin, nil, state.retryAt
 	}
 	kind, dueAt = model.AskRenewal, state.renewAt
+	if state.refresherHung {
+		dueAt = sim.Never
+	}
+	if pollAt := h.nextServicePoll(); pollAt < dueAt {
+		kind, dueAt = model.AskServices, pollAt
+	}
 	for i := range h.listeners {
 		// A listener that the SDK has given up counts only if the application would listen again.
 		other := &h.listeners[i]
-		wantsSession := other.open && (!other.endedBySDK || h.relistens())
+		wantsSession := other.open && !other.hung && (!other.endedBySDK || h.relistens())
 		if wantsSession && other.refreshAt < dueAt {
 			kind, l, dueAt = model.AskSession, other, other.refreshAt
 		}
@@ -115,12 +122,21 @@ func (h *Host) maybeStartRequest() {
 		}
 		return
 	}
-	state.inflight = true
+	state.inflight, state.failed = true, 0
+	if kind == model.AskServices {
+		state.polledAt = h.now
+	}
 	state.requestKind, state.requestSentAt = kind, h.now
 	state.listenerID = 0 // Only the refresh of a session belongs to a listener.
 	if l != nil {
 		state.listenerID = l.id
 	}
+	h.dialOrSend()
+}
+
+// dialOrSend makes the current request to the controller in use.
+func (h *Host) dialOrSend() {
+	state := &h.api
 	h.out.Arm(timerRequestTimeout, answerWait)
 	if state.conn == 0 {
 		// handleControllerInput sends the request once the connection is up.
@@ -182,18 +198,18 @@ func (h *Host) handleControllerInput(in *sim.Input[model.Msg]) {
 		h.sendRequest()
 	case sim.DialFailed:
 		if answersCurrentDial() {
-			h.failRequest()
+			h.failRequest(!in.Network)
 		}
 	case sim.Down:
 		if state.conn == in.Conn {
-			state.conn = 0
+			state.conn, state.polledAt = 0, h.now
 			// library/oidc.c before 7cd27870, refresh_cb: a failed renewal is repeated every five seconds on the same
 			// HTTP client, which does not recover from a reset, and nothing starts a new login. Legacy logins do not use it.
 			if in.Network && h.config.Issuer == 0 && h.has(model.KeepsResetConnection) {
 				state.loginReset = true
 			}
 			if state.inflight {
-				h.failRequest()
+				h.failRequest(false)
 			}
 		}
 	case sim.Deliver:
@@ -204,8 +220,8 @@ func (h *Host) handleControllerInput(in *sim.Input[model.Msg]) {
 }
 
 // failRequest handles a request that got no reply. It drops the connection and schedules a retry with backoff at
-// the next controller.
-func (h *Host) failRequest() {
+// the next controller. refused says that the controller has refused the connection.
+func (h *Host) failRequest(refused bool) {
 	state := &h.api
 	if !state.inflight {
 		return
@@ -214,9 +230,12 @@ func (h *Host) failRequest() {
 	h.out.Disarm(timerRequestTimeout)
 	if state.conn != 0 {
 		h.out.Close(state.conn)
-		state.conn = 0
+		state.conn, state.polledAt = 0, h.now
 	}
 	state.ctrlIndex = (state.ctrlIndex + 1) % len(state.ctrls)
+	if h.failOver(refused) || state.requestKind == model.AskServices {
+		return
+	}
 	state.retryAt = h.now.Add(h.capBackoff(h.requestBackoff(state.requestKind, state.failures)))
 	state.failures++
 	l := h.listenerOf(state.listenerID)
@@ -262,6 +281,9 @@ func (h *Host) handleReply(m *model.Msg) {
 	state := &h.api
 	state.inflight, state.failures = false, 0
 	h.out.Disarm(timerRequestTimeout)
+	if state.requestKind == model.AskServices {
+		return
+	}
 	l := h.listenerOf(state.listenerID)
 	if m.Code == model.Unauthorized {
 		h.handleUnauthorized(l)
@@ -356,6 +378,9 @@ func (h *Host) relistens() bool { return h.config.Client.Tunneler || h.hasRelist
 // changed, and some applications do after the SDK has ended their listener. version is the service's current version,
 // which l remembers. The old listener is unbound, except by a client with the bug HostsTwice, which keeps both.
 func (h *Host) maybeReopenListener(l *listener, version uint64) {
+	if h.api.refresherHung { // It alone tells the application of changes.
+		return
+	}
 	// A version of 0 means that l has not learned one yet.
 	changed := h.config.Client.Tunneler && l.version != 0 && l.version != version
 	l.version = version
@@ -385,6 +410,7 @@ func (a *api) canon(c *sim.Canon, now sim.Time) {
 	if a.loginReset { // A flag that is always written would change the hash of every stored run.
 		c.Flag("reset", true)
 	}
+	a.failover.canon(c)
 	c.Int("what", int64(a.requestKind))
 	const maxCounted = 20 // The backoff has stopped growing by then.
 	c.Int("failures", int64(min(a.failures, maxCounted)))

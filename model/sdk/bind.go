@@ -106,7 +106,7 @@ func (h *Host) eachMissing(visit func(l *listener, r *router)) {
 	for i := range h.listeners {
 		l := &h.listeners[i]
 		awaitsRefresh := h.isGoSDK() && l.refreshAt <= h.now
-		if !l.active() || !l.hasSession() || awaitsRefresh {
+		if !l.active() || l.hung || !l.hasSession() || awaitsRefresh {
 			continue
 		}
 		for k := range h.routers {

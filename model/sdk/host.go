@@ -6,7 +6,8 @@
 // versions. A program never asks whether its terminator exists: it reacts to channels and binds that close.
 //
 // Files: host.go has the process and its listeners, api.go its requests to controllers, login.go the end of a login,
-// bind.go its channels and binds, kinds.go the differences between SDKs, and probe.go the detection of silent channels.
+// bind.go its channels and binds, kinds.go the differences between SDKs, probe.go the detection of silent channels, and
+// failover.go a hang of sdk-golang.
 package sdk
 
 import (
@@ -73,6 +74,7 @@ type listener struct {
 	id             uint64
 	open           bool        // the application listens
 	endedBySDK     bool        // but the SDK hosts no more for it
+	hung           bool        // HangsWithoutControllers: its binds stay, but it makes no new ones
 	session        model.Token // 0: none yet
 	version        uint64      // of the service, when it was hosted; 0: not known
 	openedAt       sim.Time    // when it was opened
@@ -188,7 +190,7 @@ func (h *Host) open(l *listener) {
 	}
 	h.listenersOpened++
 	l.id = uint64(h.self)<<48 | uint64(h.bootCount&0xffff)<<32 | h.listenersOpened
-	l.open, l.endedBySDK, l.openedAt = true, false, h.now
+	l.open, l.endedBySDK, l.hung, l.openedAt = true, false, false, h.now
 	h.noteWanted(l)
 }
 
@@ -261,7 +263,7 @@ func (h *Host) handleTimer(timer sim.TimerID) {
 	case timerStart:
 		h.listen()
 	case timerRequestTimeout: // The controller has not answered in time.
-		h.failRequest()
+		h.failRequest(false)
 	case timerBindCheck:
 		h.bindCheckAt = sim.Never
 		h.giveUpUnconfirmed()
@@ -335,6 +337,9 @@ func (h *Host) Canon(c *sim.Canon) {
 		c.Flag("open", l.open)
 		c.Flag("ended", l.endedBySDK)
 		c.Flag("session", l.hasSession())
+		if l.hung {
+			c.Flag("hung", true)
+		}
 		l.canon(c)
 		c.Same(func(c *sim.Canon) { c.Int("id", int64(l.id)); c.Int("session", int64(l.session)) })
 	}

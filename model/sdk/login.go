@@ -26,6 +26,9 @@ func (h *Host) handleUnauthorized(l *listener) {
 		state.refusedSince = h.now
 	}
 	switch {
+	// A login that has expired only because runRefreshes hangs is renewed with its refresh token, which closes no channel.
+	case state.refresherHung:
+		state.loggedIn, state.retryAt = false, h.now
 	// These clients do not log in again, and repeat the request at the next poll.
 	case h.has(model.NoLogin), h.has(model.WaitsADay) && h.now.Sub(state.refusedSince) < daylong:
 		state.retryAt = h.now.Add(goServicePoll)

@@ -297,7 +297,7 @@ func (r *entryReader) parseScenarioAt(lines []string, at int) (*plan.Plan, error
 		return nil, err
 	}
 	plan.Name = r.entry.Name
-	return plan, nil
+	return plan.FromSaved(), nil
 }
 
 // staleError wraps err, the reason why a saved scenario no longer parses, in a *StaleError. So that the entry can still

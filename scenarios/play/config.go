@@ -1,7 +1,6 @@
 package play
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -14,6 +13,9 @@ import (
 // buildConfig translates a scenario and the algorithm under test into the model's configuration: release, bugs,
 // initial policies and the role of each node.
 func buildConfig(p *plan.Plan, algorithm model.Algorithm, params model.Params, seed sim.Seed) *model.Config {
+	if p.UsesFirstRevision() {
+		params.KeepAlive = 0
+	}
 	names := p.Names()
 	services := map[string]model.ServiceID{}
 	for id, name := range names.Services {
@@ -82,8 +84,11 @@ func sdkHosts(p *plan.Plan, services map[string]model.ServiceID, release model.R
 		if s.Client != "" {
 			client, _ = model.ParseClient(s.Client) // The parser has validated it.
 		}
+		if p.UsesFirstRevision() {
+			client = client.InFirstRevision()
+		}
 		const noLeader = 0
-		routers, maxTerminators := p.Resolve(s.Via, noLeader), cmp.Or(s.Max, client.Max)
+		routers, maxTerminators := p.Resolve(s.Via, noLeader), client.MaxRouters(s.Max)
 		// An SDK detects a silent connection with probes, which are costly to simulate. They matter only if the silence
 		// never ends, or if the SDK has a spare router to switch to.
 		hasSpareRouter := maxTerminators < len(routers)
@@ -139,12 +144,21 @@ type Supposed struct {
 	SlowElections bool
 	// SlowStart makes a starting router look for its first channel once a second, as OpenZiti's does.
 	SlowStart bool
+	// TCPTimeouts lets every silent connection time out, and not only those from routers to programs.
+	TCPTimeouts bool
+	// Probes makes every program send latency probes, which end a connection that is silent for about a minute.
+	Probes bool
+	// LoginsEnd closes the channels of every program whose login has expired.
+	LoginsEnd bool
+	// SurplusFixed takes from each node the bugs that its version has fixed: see model.SurplusBugs.
+	SurplusFixed bool
 }
 
 // apply writes the assumptions s into the configuration of a run. They switch on bugs whose triggers the model does not
 // simulate, slow down elections and the start of routers, and add or remove bugs of the SDK clients.
 func (s Supposed) apply(c *model.Config) {
 	c.SetSupposed(s.Races.Union(s.Bugs.Switches()))
+	c.LoginsEnd, c.SurplusFixed = s.LoginsEnd, s.SurplusFixed
 	c.Suppose(s.Version) // switches on those that this version has
 	// A real follower may take three timeouts to miss its leader, and a simulated one only two. Longer ones make up for
 	// it.
@@ -156,6 +170,7 @@ func (s Supposed) apply(c *model.Config) {
 	}
 	for i := range c.Hosted {
 		host := &c.Hosted[i]
+		host.Probes = host.Probes || s.Probes
 		faults := host.Client.Switches().Minus(s.Fixed).Minus(s.Mended.Switches())
 		// Some clients hang only with a legacy login, the kind that a single controller (the Issuer) stores.
 		hasLegacyLogin := s.LegacyLogin && host.Issuer != 0
@@ -170,6 +185,8 @@ func (s Supposed) apply(c *model.Config) {
 func (o *Outcome) Supposing(s Supposed) (*Outcome, error) {
 	return Run(o.Plan, Options{
 		Algorithm: o.Algorithm, Seed: &o.Seed, Set: o.options.Set, Events: o.options.Events, Supposed: s, NoDigest: true,
+		Lean: true, Shuffle: o.options.Shuffle,
+		UntilRest: o.options.endsEarly() && !s.TCPTimeouts, // The checker does not wait for those timeouts.
 	})
 }
 

@@ -152,6 +152,7 @@ func (r *runner) buildWorld() {
 		Seed: r.config.Seed, Names: r.config.Names, Events: r.options.eventLimit(), Heap: r.options.Heap, Link: link,
 		NoDigest: r.options.NoDigest, Shuffle: (r.plan.Shuffle || r.options.Shuffle) && r.options.Order == nil,
 	})
+	w.SetConnTimeouts(r.connTimeouts)
 	r.cluster.World = w
 	r.timeline = harness.New(r.cluster, cluster.Directives(), newResolver(r.plan, r.cluster, r.config.Names))
 	r.cluster.Timeline = r.timeline

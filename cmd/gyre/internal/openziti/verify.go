@@ -85,7 +85,7 @@ func (f *RunFlags) writeCertificate(r *runreport.Report) (string, error) {
 			c := &certificate.Certificate{
 				Name: run.Plan.Name, Algorithm: run.Algorithm.Name, Seed: run.Seed, Set: f.settingsOf(run.Algorithm),
 				Event: loop.Event, Events: loop.Events, At: loop.At, Period: loop.Period, State: loop.State,
-				Plan: run.Plan.WithoutExpectations(),
+				Plan: run.Plan.ToSaved().WithoutExpectations(),
 			}
 			if err := certificate.Make(c); err != nil {
 				return "", cli.Exit(cli.InternalError, fmt.Errorf("internal error: the certificate: %w", err))

@@ -93,6 +93,11 @@ func StartingWith(p *plan.Plan, release model.Algorithm) *plan.Plan {
 func Hash(p *plan.Plan) string {
 	bare := *p
 	bare.Story, bare.Expect = nil, nil
+	// Nor do the lines that keep a scenario as it was in the first revision of the model, whose baselines still fit.
+	bare.Revision = 0
+	bare.Settings = slices.DeleteFunc(slices.Clone(p.Settings), func(s plan.Setting) bool {
+		return s == plan.Setting{Name: "keep-alive", Value: "0s"}
+	})
 	return shortHash(bare.String())
 }
 

@@ -3,6 +3,7 @@ package doubt
 import (
 	"cmp"
 	"fmt"
+	"iter"
 	"slices"
 
 	"gyre/model"
@@ -17,6 +18,9 @@ import (
 type fault struct {
 	id       string                  // of its fact, which has the report, the commits and the versions
 	concerns func(p *plan.Plan) bool // false if no run of the scenario can meet it, which saves the replay
+	certain  bool                    // it occurs whenever its condition is met, and not only by chance
+	// lastExit is set if a router with the fault exits, and works once it is restarted at the time returned or later.
+	lastExit func(r *process) sim.Time
 
 	// One of these is set. It is asked about each process that has the fact, and says what the real one does, or "".
 	inRouter, inController func(h *history, p *process) string
@@ -35,13 +39,14 @@ const manyPrograms = 100
 // faults lists what upstream's changelogs and the calls of Fatal and os.Exit in its sources have, as far as a scenario
 // can bring it about. README.md has the rest.
 var faults = []fault{{
-	id: "ziti-2694", concerns: mixesVersions,
+	id: "ziti-2694", concerns: mixesVersions, certain: true,
+	lastExit: func(r *process) sim.Time { return r.newestPeerAt },
 	inRouter: func(_ *history, r *process) string {
 		return when(slices.ContainsFunc(r.peers, offersDataModel) && slices.ContainsFunc(r.peers, lacksDataModel),
 			"exits whenever two controllers disagree about the router data model, and so restarts in a loop")
 	},
 }, {
-	id: "ziti-2596", concerns: mixesVersions,
+	id: "ziti-2596", concerns: mixesVersions, certain: true,
 	inRouter: func(h *history, r *process) string {
 		// Since the fix of ziti#2694 a router with several controllers uses the data model whatever they offer.
 		obeys := h.plan.Controllers == 1 || r.has("ziti-2694") && !slices.ContainsFunc(r.peers, offersDataModel)
@@ -49,25 +54,26 @@ var faults = []fault{{
 			"does not offer the router data model, and exits when that changes")
 	},
 }, {
-	id: "ziti-3569", concerns: mixesVersions,
+	id: "ziti-3569", concerns: mixesVersions, certain: true,
 	inRouter: func(_ *history, r *process) string {
 		return when(slices.ContainsFunc(r.peers, func(c *process) bool { return c.predates("ziti-3569") }),
 			"refuses the controllers of earlier major versions, and exits if it finds no other")
 	},
 }, {
-	id: "ziti-3624", concerns: mixesVersions,
+	id: "ziti-3624", concerns: mixesVersions, certain: true,
 	inController: func(h *history, c *process) string {
 		return when(slices.ContainsFunc(h.routers, func(r *process) bool {
 			return r.predates("ziti-3624") && slices.Contains(r.peers, c)
 		}), "cannot accept the control channel of an older router")
 	},
 }, {
-	id: "ziti-2238", concerns: hasTimeline,
+	id: "ziti-2238", concerns: hasTimeline, certain: true,
 	inRouter: func(_ *history, r *process) string {
 		return when(r.noLogin != "", "exits at its start if its old tunneler gets no login, and here "+r.noLogin)
 	},
 }, {
-	id: "startup-timeout", concerns: hasTimeline,
+	id: "startup-timeout", concerns: hasTimeline, certain: true,
+	lastExit: func(r *process) sim.Time { return r.connected },
 	inRouter: func(h *history, r *process) string {
 		waited := min(r.connected, r.ended, h.now).Sub(r.started)
 		simulated := r.cfg.On(model.B46)
@@ -75,7 +81,7 @@ var faults = []fault{{
 			"30 seconds, and hosts only if something starts it again")
 	},
 }, {
-	id: "ziti-1914", concerns: isCluster,
+	id: "ziti-1914", concerns: isCluster, certain: true,
 	inController: always("panics when it starts a cluster, or hears of another member"),
 }, {
 	id: "B51", concerns: disturbsMesh,
@@ -84,7 +90,7 @@ var faults = []fault{{
 	id: "ziti-2343", concerns: func(p *plan.Plan) bool { return uses(p, "transfer") },
 	inController: always("does not reopen a raft stream that its peer has closed, so a transfer of leadership can fail"),
 }, {
-	id: "both-audiences", concerns: hasSignedLogins,
+	id: "both-audiences", concerns: hasSignedLogins, certain: true,
 	inRouter: always("rejects the signed logins of programs, because it asks for two audiences at once"),
 }, {
 	// The first login from a controller of the same age has the audience that these routers ask for.
@@ -125,39 +131,47 @@ func Faults(o *play.Outcome, tested string) (doubts []Doubt) {
 		if h == nil {
 			h = historyOf(o, tested)
 		}
-		if why := f.describe(h); why != "" {
+		for _, why := range f.occurrences(h) {
 			doubts = append(doubts, Doubt{RunAs: "in the model", Why: why})
+			break
 		}
 	}
 	return doubts
 }
 
-// describe says what the first process does that meets the fault, or returns "" if none does.
-func (f *fault) describe(h *history) string {
+// occurrences yields each process that meets the fault, and says what the real one does.
+func (f *fault) occurrences(h *history) iter.Seq2[*process, string] {
 	role, processes, occurs := "router", h.routers, f.inRouter
 	if occurs == nil {
 		role, processes, occurs = "controller", h.controllers, f.inController
 	}
-	has := map[string]bool{}
-	for _, p := range processes {
-		if _, seen := has[p.version]; !seen {
-			has[p.version] = p.version != "" && mayHaveFact(p.version, f.id)
-		}
-		if !has[p.version] {
-			continue
-		}
-		if what := occurs(h, p); what != "" {
-			report := facts.Of(f.id).Issue
-			if report == "none" {
-				report = "by design"
+	return func(yield func(*process, string) bool) {
+		has := map[string]bool{}
+		for _, p := range processes {
+			if _, seen := has[p.version]; !seen {
+				has[p.version] = p.version != "" && mayHaveFact(p.version, f.id)
 			}
-			if fact := facts.Of(f.id); !fact.WasRead(p.version) {
-				return fmt.Sprintf("it was not read whether a real %s of %s %s (%s)", role, p.version, what, report)
+			if !has[p.version] {
+				continue
 			}
-			return fmt.Sprintf("a real %s of %s %s (%s), which the model does not simulate", role, p.version, what, report)
+			if what := occurs(h, p); what != "" && !yield(p, f.describe(role, p.version, what)) {
+				return
+			}
 		}
 	}
-	return ""
+}
+
+// describe makes a sentence of what a process with the fault does.
+func (f *fault) describe(role, version, what string) string {
+	fact := facts.Of(f.id)
+	report := fact.Issue
+	if report == "none" {
+		report = "by design"
+	}
+	if !fact.WasRead(version) {
+		return fmt.Sprintf("it was not read whether a real %s of %s %s (%s)", role, version, what, report)
+	}
+	return fmt.Sprintf("a real %s of %s %s (%s), which the model does not simulate", role, version, what, report)
 }
 
 // Exposure returns the ids of the faults that a version has and that a run of the scenario may meet. Versions that the

@@ -11,13 +11,12 @@ import (
 )
 
 // A gap is something that real clusters do and the model does not. A run of a real version that touches a gap cannot
-// show that all is well.
+// show that all is well. violations.go has the gaps that can also make a run fail.
 type gap struct {
 	reports []string // the rows of scenarios/reports.table that it covers, by their first issue
 	why     string   // follows "But"
 	breaks  []string // the properties that it can change
 	touches func(s *situation) bool
-	causes  func(s *situation) []string // returns the violated properties that depend on it; nil if none can
 }
 
 // A situation is a run with the versions in it.
@@ -50,11 +49,8 @@ var gaps = []gap{{
 	reports: []string{"ziti#2707", "ziti#2891"},
 	why: "this version has no command that restores a database, and its routers do not notice a restore (ziti#2408, " +
 		"ziti#2707). The model restores as later versions do",
-	breaks: []string{"converges", "no-missing", "no-orphan", "reachable"},
-	touches: func(s *situation) bool {
-		byCommand := func(d plan.Directive) bool { return d.Verb == "restore" && d.Word != "copied" }
-		return s.has("ziti-2707") && slices.ContainsFunc(s.plan.Steps, byCommand)
-	},
+	breaks:  []string{"converges", "no-missing", "no-orphan", "reachable"},
+	touches: (*situation).restoresAsLaterVersions,
 }, {
 	reports: []string{"ziti#3908"},
 	why:     "ziti#3908 is about posture checks, which the model does not have",
@@ -102,20 +98,30 @@ var gaps = []gap{{
 	why:    "real elections can take half as long again as those of the model, and with such elections the run fails",
 	breaks: timedProperties,
 	touches: func(s *situation) bool {
-		mayElect := s.plan.Controllers > 1 && slices.ContainsFunc(s.plan.Steps, s.involvesController)
-		return mayElect && s.failsSupposing(play.Supposed{SlowElections: true})
+		return s.mayElect() && s.failsSupposing(play.Supposed{SlowElections: true})
 	},
 }, {
 	why:    "a real router hosts nothing in its first second, and with that second (set start-look=1s) the run fails",
 	breaks: timedProperties,
 	touches: func(s *situation) bool {
-		return slices.ContainsFunc(s.plan.Steps, s.startsRouter) && s.failsSupposing(play.Supposed{SlowStart: true})
+		return s.startsSomeRouter() && s.failsSupposing(play.Supposed{SlowStart: true})
 	},
 }, {
-	why:     "what a busy leader refuses in a cluster of more than 250 routers is counted, and not simulated one by one",
-	breaks:  []string{"no-storm"},
-	touches: func(s *situation) bool { return s.plan.Routers > 250 },
+	why:    "a real program closes a connection that is silent for a minute, and if it does the run fails",
+	breaks: timedProperties,
+	touches: func(s *situation) bool {
+		return s.maySilenceProgram() && s.failsSupposing(play.Supposed{Probes: true})
+	},
+}, {
+	why: "this version of sdk-golang hangs in a request while all controllers are down (sdk-golang#817). The model has " +
+		"that only after a signed login",
+	breaks: hostingProperties, touches: (*situation).mayHangUnsimulated,
+}, {
+	why: countedRefusals, breaks: []string{"no-storm"}, touches: (*situation).isCrowded,
 }}
+
+const countedRefusals = "what a busy leader refuses in a cluster of more than 250 routers is counted, and not " +
+	"simulated one by one"
 
 // Gaps returns a doubt for each gap that a run touches. tested is the version under test. A run without a real
 // version has none, because it claims nothing about OpenZiti.
@@ -133,6 +139,43 @@ func Gaps(p *plan.Plan, o *play.Outcome, tested string) (doubts []Doubt) {
 func (s *situation) has(id string) bool {
 	f := facts.Of(id)
 	return slices.ContainsFunc(s.versions, f.Has)
+}
+
+func (s *situation) isCrowded() bool { return s.plan.Routers > 250 }
+
+func (s *situation) mayElect() bool {
+	return s.plan.Controllers > 1 && slices.ContainsFunc(s.plan.Steps, s.involvesController)
+}
+
+func (s *situation) startsSomeRouter() bool { return slices.ContainsFunc(s.plan.Steps, s.startsRouter) }
+
+// maySilence reports whether the scenario can keep a connection from carrying packets without closing it.
+func (s *situation) maySilence() bool { return uses(s.plan, "cut", "stall", "half-open") }
+
+// maySilenceProgram reports whether the latency probe of a program can go unanswered.
+func (s *situation) maySilenceProgram() bool {
+	return len(s.plan.SDKs) > 0 && uses(s.plan, "cut", "stall", "pause")
+}
+
+// restoresAsLaterVersions reports whether the scenario restores a database with a command that a version lacks.
+func (s *situation) restoresAsLaterVersions() bool {
+	byCommand := func(d plan.Directive) bool { return d.Verb == "restore" && d.Word != "copied" }
+	return slices.ContainsFunc(s.plan.Steps, byCommand) && s.has("ziti-2707")
+}
+
+// mayHangUnsimulated reports whether a program with the fault HangsWithoutControllers finds all controllers down where
+// the model takes it to know only one. A real one also knows the others if its session is a legacy one, and before its
+// first login if its identity file lists them.
+func (s *situation) mayHangUnsimulated() bool {
+	hangs := func(c model.Client) bool { return c.Switches().Has(model.HangsWithoutControllers) }
+	if s.plan.Controllers == 1 || !slices.ContainsFunc(s.clients, hangs) {
+		return false
+	}
+	h := historyOf(s.outcome, s.tested)
+	return slices.ContainsFunc(h.programs, func(p *process) bool {
+		host := p.cfg.Hosted[slices.Index(p.cfg.SDKs, p.node)]
+		return hangs(host.Client) && (p.refusedByAll || host.Issuer != 0 && h.allDown)
+	})
 }
 
 // hasCClient reports whether a client that is built on the C SDK meets a condition.
@@ -209,7 +252,8 @@ func (w *loginWatch) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 	case in.Kind != sim.Deliver:
 	case in.Msg.Kind == model.SDKAsk:
 		w.asked[in.From] = in.Msg.Code
-	case in.Msg.Kind == model.SDKAnswer && in.Msg.Code == model.OK && w.asked[s.Node] != model.AskSession:
+	case in.Msg.Kind == model.SDKAnswer && in.Msg.Code == model.OK && w.asked[s.Node] != model.AskSession &&
+		w.asked[s.Node] != model.AskServices:
 		w.renewed[s.Node] = s.At
 	}
 }

@@ -10,21 +10,29 @@ import (
 	"gyre/sim"
 )
 
-// A process is one life of a controller or a router, from its start to its end.
+// A process is one life of a node, from its start to its end.
 type process struct {
+	node    sim.NodeID
 	version string // of OpenZiti; empty if it runs one of Gyre's own algorithms
 	cfg     *model.Config
 	started sim.Time
 	ended   sim.Time // sim.Never while it runs
 
+	loggedIn     bool // a controller has answered its request for a login
+	refusedByAll bool // of a program: it has asked for its first login while all controllers were down
+
 	// Of routers.
-	dialed     bool       // it has tried to reach a controller
-	connected  sim.Time   // when it first reached one; sim.Never if it has not
-	peers      []*process // the controllers that it has been connected to
-	firstLogin sim.Time   // when its old tunneler first asked for a login; sim.Never if it has not
-	loggedIn   bool       // a controller has answered
-	noLogin    string     // why no controller would have granted that login; empty if one did
+	dialed       bool       // it has tried to reach a controller
+	connected    sim.Time   // when it first reached one; sim.Never if it has not
+	peers        []*process // the controllers that it has been connected to
+	newestPeerAt sim.Time   // when it first reached the last of them
+	firstLogin   sim.Time   // when its old tunneler first asked for a login; sim.Never if it has not
+	noLogin      string     // why no controller would have granted that login; empty if one did
+
+	firstCounted sim.Time // when refusals of its requests were first counted instead of simulated; sim.Never if none were
 }
+
+func (p *process) runs() bool { return p.ended == sim.Never }
 
 // has reports whether the version of the process has a fact.
 func (p *process) has(id string) bool { return p.version != "" && hasFact(p.version, id) }
@@ -46,15 +54,18 @@ func mayHaveFact(version, id string) bool {
 	return f.Has(version) || !f.WasRead(version) && !facts.Older(version, facts.OldestRead("ziti"))
 }
 
-// A history observes a replay, and records the processes of controllers and routers.
+// A history observes a replay, and records its processes.
 type history struct {
 	plan        *plan.Plan
 	versionOf   func(*model.Config) string
 	now         sim.Time
 	controllers []*process
 	routers     []*process
+	programs    []*process
 	current     map[sim.NodeID]*process
 	noIdentity  map[[2]sim.NodeID]bool // by controller and router: in that database the router is no tunneler
+
+	allDown bool // at some time no controller was running
 }
 
 // aftermath is how long a history goes on after the last directive. It covers the timeouts of a starting router.
@@ -111,14 +122,17 @@ func versionOrSource(version string, r model.Release) string {
 
 // NewProcess implements play.ProcessObserver.
 func (h *history) NewProcess(node sim.NodeID, cfg *model.Config) {
-	if h.plan.IsSDK(node) {
-		return
+	p := &process{
+		node: node, version: h.versionOf(cfg), cfg: cfg,
+		ended: sim.Never, connected: sim.Never, firstLogin: sim.Never, firstCounted: sim.Never,
 	}
-	p := &process{version: h.versionOf(cfg), cfg: cfg, ended: sim.Never, connected: sim.Never, firstLogin: sim.Never}
 	h.current[node] = p
-	if h.plan.IsController(node) {
+	switch {
+	case h.plan.IsController(node):
 		h.controllers = append(h.controllers, p)
-	} else {
+	case h.plan.IsSDK(node):
+		h.programs = append(h.programs, p)
+	default:
 		h.routers = append(h.routers, p)
 	}
 }
@@ -132,8 +146,10 @@ func (h *history) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 		p.started = s.At
 	case in.Msg.Kind == model.OpConnect:
 		p.dialed = true
-	case in.Msg.Kind == model.AuthenticateReply:
+	case in.Msg.Kind == model.AuthenticateReply, in.Msg.Kind == model.SDKAnswer:
 		p.loggedIn = true
+	case in.Kind == sim.DialFailed && in.Msg.Kind == model.SDKAsk && !p.loggedIn:
+		p.refusedByAll = p.refusedByAll || !slices.ContainsFunc(h.controllers, (*process).runs)
 	}
 }
 
@@ -144,12 +160,14 @@ func (h *history) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	case m.Kind == model.NoteChannel && m.Flags&model.On != 0:
 		p.connected = min(p.connected, s.At)
 		if peer := h.current[m.Peer]; peer != nil && !slices.Contains(p.peers, peer) {
-			p.peers = append(p.peers, peer)
+			p.peers, p.newestPeerAt = append(p.peers, peer), s.At
 		}
 	case m.Kind == model.NoteApplied:
 		if entry, ok := m.Body.(*model.Entry); ok && (entry.Verb == model.DropIdentity || entry.Verb == model.MakeIdentity) {
 			h.noIdentity[[2]sim.NodeID{s.Node, entry.Router}] = entry.Verb == model.DropIdentity
 		}
+	case m.Kind == model.NoteRefused:
+		p.firstCounted = min(p.firstCounted, s.At)
 	case m.Kind == model.Authenticate:
 		h.noteLogin(s, p)
 	}
@@ -178,5 +196,8 @@ func (h *history) noteLogin(s sim.Stamp, router *process) {
 func (h *history) Event(at sim.Time, e sim.Outside) {
 	if p := h.current[e.Node]; p != nil && e.Kind() == sim.Crashed {
 		p.ended = min(p.ended, at)
+		if h.plan.IsController(e.Node) && !slices.ContainsFunc(h.controllers, (*process).runs) {
+			h.allDown = true
+		}
 	}
 }

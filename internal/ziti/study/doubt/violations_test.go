@@ -1,0 +1,76 @@
+package doubt
+
+import (
+	"strings"
+	"testing"
+
+	"gyre/internal/ziti/testkit/plantest"
+	"gyre/scenarios"
+	"gyre/scenarios/play"
+)
+
+const smallCluster = "# test\ncluster controllers=1 routers=2\n"
+
+func TestViolationThatDependsOnAGapIsNotKnown(t *testing.T) {
+	const (
+		web      = "service web on rtr1\n"
+		halfOpen = "1m half-open ctl1->rtr1\n2m host db on rtr1\nsettle 25m\n"
+		flagOff  = "10s tunneler-off rtr2\n20s restart rtr2\n40s tunneler-on rtr2\n"
+		proxy    = "set keep-alive=0s\n"
+	)
+	for _, c := range []struct{ version, scenario, want string }{
+		{"2.0.3", web + halfOpen, "TCP ends"},
+		{"2.0.3", web + proxy + halfOpen, ""},
+		{"ziti-1.8.0", web + halfOpen, ""},
+		{"2.0.3", "sdk web via rtr1 x=2\n1m stall sdk1<->rtr1\nsettle 45m without=sdk1\n", "silent for a minute"},
+		{"1.3.3", "left-behind", "has fixed B19"},
+		{"1.1.15", web + proxy + flagOff + halfOpen, ""},
+		{"1.1.15", web + proxy + strings.ReplaceAll(flagOff, "rtr2", "rtr1") + halfOpen, "ziti#2238"},
+		{"1.6.9", web + "version rtr1 1.3.3\nsettle 25m\n", "data model"},
+		{"1.6.21", web + proxy + halfOpen, "was not read"},
+		{"1.3.3", "ziti-2692", ""}, // It outlasts the restarts of ziti#2694.
+		{"1.6.20", "sdk-golang-817", ""},
+	} {
+		text := smallCluster + c.scenario
+		if file, ok := scenarios.Load(c.scenario); ok {
+			text = file.Text
+		}
+		o := runAs(t, plantest.Parse(t, text), c.version)
+		doubts := About(o)
+		if !Violates(o, nil) || Excuses(o, doubts) != (c.want != "") || c.want != "" && !strings.Contains(doubts[0].Why, c.want) {
+			t.Errorf("%s violates %v with the doubts %v, want %q, in\n%s", c.version, o.Violated(), doubts, c.want, c.scenario)
+		}
+	}
+}
+
+func TestViolationThatVanishesByChanceStands(t *testing.T) {
+	s := &situation{outcome: runAs(t, plantest.Builtin(t, "no-goodbye"), "2.0.3")}
+	passing := runAs(t, s.outcome.Plan, "ziti-2.1.0")
+	for failsAgainAfter, want := range map[uint64]bool{1: false, confirmations: false, confirmations + 1: true} {
+		cured := s.curedBy(func(o play.Outcome) (*play.Outcome, error) {
+			if uint64(o.Seed-s.outcome.Seed) == failsAgainAfter {
+				return s.outcome, nil
+			}
+			return passing, nil
+		})
+		if (len(cured) > 0) != want {
+			t.Errorf("a variant that fails again after %d seeds cures %v", failsAgainAfter, cured)
+		}
+	}
+}
+
+func TestPassThatDependsOnAGapOfAClientIsNotKnown(t *testing.T) {
+	const start = "\n1m crash controllers for=20s\n61s restart sdk1"
+	for lines, want := range map[string]string{
+		"ziti-sdk-c-0.35.0\n1m stall sdk1<->rtr1 for=100s": "silent for a minute",
+		"ziti-sdk-c\n1m stall sdk1<->rtr1 for=100s":        "",
+		"sdk-golang-1.2.7" + start:                         "sdk-golang#817",
+		"sdk-golang-1.2.9" + start:                         "",
+	} {
+		p := plantest.Parse(t, "# test\ncluster controllers=3 routers=1\nsdk web via rtr1 client="+lines+"\nsettle 45m\n")
+		doubts := About(runAs(t, p, "1.6.9"))
+		if (want == "") != (doubts == nil) || doubts != nil && !strings.Contains(doubts[0].Why, want) {
+			t.Errorf("the doubts are %v, want %q, for %s", doubts, want, lines)
+		}
+	}
+}

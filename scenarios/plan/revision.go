@@ -1,0 +1,48 @@
+package plan
+
+import "slices"
+
+// A correction of the model changes runs, but a saved failure must replay as it was recorded. So a scenario can name a
+// revision of the model. Revision 1 lacks the TCP keep-alive of routers, the client fault hangs-without-controllers,
+// and the limit of old C SDKs to one router. A scenario that names no revision means the latest. In a saved file it
+// means the first, because releases that had only that one did not write the line.
+const firstRevision, latestRevision = 1, 2
+
+func (p *parser) readRevision(args []string) {
+	if len(args) != 1 || Serial(args[0], "") < firstRevision || Serial(args[0], "") > latestRevision {
+		p.errorf("model", "write model 2 (the default) or model 1; any later revision needs a newer gyre")
+		return
+	}
+	p.checkOnlyLine("model")
+	p.plan.Revision = Serial(args[0], "")
+}
+
+// UsesFirstRevision reports whether the scenario runs in the model as it was before its first correction.
+func (p *Plan) UsesFirstRevision() bool { return p.Revision == firstRevision }
+
+// ToSaved returns the scenario as a corpus file or a certificate has it. FromSaved is its inverse.
+func (p *Plan) ToSaved() *Plan { return p.withDefaultRevision(latestRevision, firstRevision) }
+
+// FromSaved returns the scenario that p means if it was read from a corpus file or a certificate.
+func (p *Plan) FromSaved() *Plan { return p.withDefaultRevision(firstRevision, latestRevision) }
+
+// withDefaultRevision translates p from a text whose default revision is from to one whose default is to.
+func (p *Plan) withDefaultRevision(from, to int) *Plan {
+	translated := *p
+	switch {
+	case !p.dependsOnRevision():
+	case p.Revision == 0:
+		translated.Revision = from
+	case p.Revision == to:
+		translated.Revision = 0
+	}
+	return &translated
+}
+
+// dependsOnRevision reports whether the revisions can differ in a run of p. If not, its saved file names none, and
+// earlier releases can read it.
+func (p *Plan) dependsOnRevision() bool {
+	namesClient := func(s SDKs) bool { return s.Client != "" }
+	silences := func(d Directive) bool { return d.Verb == "cut" || d.Verb == "stall" || d.Verb == "half-open" }
+	return slices.ContainsFunc(p.SDKs, namesClient) || len(p.SDKs) > 0 && slices.ContainsFunc(p.Steps, silences)
+}

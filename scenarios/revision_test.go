@@ -1,0 +1,109 @@
+package scenarios_test
+
+import (
+	"strings"
+	"testing"
+
+	"gyre/internal/ziti/testkit/plantest"
+	"gyre/scenarios/corpusfile"
+	"gyre/scenarios/play"
+)
+
+const (
+	oneController    = "# test\ncluster controllers=1 routers=2\n"
+	threeControllers = "# test\ncluster controllers=3 routers=1\n"
+	withoutProgram   = "settle 25m without=sdk1\n"
+)
+
+func runText(t *testing.T, text string) *play.Outcome {
+	t.Helper()
+	o, err := play.Run(plantest.Parse(t, text), play.Options{Algorithm: plantest.Algorithm(t, "ziti-1.8.0"), Lean: true})
+	if err != nil || o.Fault != nil {
+		t.Fatalf("%v, %+v", err, o)
+	}
+	return o
+}
+
+func TestRouterDropsASilentProgram(t *testing.T) {
+	const dies = "1m cut sdk1<->rtr1\n61s crash sdk1\n"
+	for _, c := range []struct {
+		lines   string
+		deletes uint64
+		fails   bool
+	}{
+		{dies, 1, false},
+		{dies + "2m call web at ctl1\n", 1, false},
+		{"1m half-open sdk1->rtr1\n1m1ms crash sdk1\n", 1, false},
+		{"1m cut sdk1<->rtr1\n", 1, false},
+		{"1m cut sdk1<->rtr1 for=151s\n", 1, false},
+		{"1m cut sdk1<->rtr1 for=149s\n", 0, false},
+		{"set keep-alive=0s\n" + dies, 0, true},
+		{"model 1\n" + dies, 0, true},
+	} {
+		o := runText(t, oneController+"sdk web via rtr1 x=2\n"+c.lines+withoutProgram)
+		if o.Report.Deletes != c.deletes || (o.Violated() != nil) != c.fails {
+			t.Errorf("%d deletes and the violations %v in\n%s", o.Report.Deletes, o.Violated(), c.lines)
+		}
+	}
+}
+
+func TestOldGoSDKHangsIfAllControllersRefuse(t *testing.T) {
+	const allDown = "1m crash controllers,rtr1 for=20s\n"
+	for _, c := range []struct {
+		cluster, client, lines string
+		hangs                  bool
+	}{
+		{threeControllers, "sdk-golang-0.23.22", allDown, false},
+		{threeControllers, "sdk-golang-0.23.23", allDown, true},
+		{threeControllers, "sdk-golang-1.2.8", allDown, true},
+		{threeControllers, "sdk-golang-1.2.9", allDown, false},
+		{threeControllers, "zrok-1.0.0", allDown, true},
+		{threeControllers, "ziti-tunnel-1.6.8", allDown, true},
+		{oneController, "sdk-golang-1.2.8", allDown, false},
+		{threeControllers, "sdk-golang-1.2.8", "model 1\n" + allDown, false},
+		{threeControllers, "sdk-golang-1.2.8", allDown + "3m rebind sdk1\n", false},
+		{threeControllers, "sdk-golang-1.2.8", "1m crash ctl1,ctl2,rtr1 for=20s\n", false},
+		{threeControllers, "sdk-golang-1.2.8", "1m cut sdk1<->controllers for=2m\n61s restart rtr1\n", false},
+		// Only the poll of the services hangs, and the listener binds again.
+		{threeControllers, "sdk-golang-1.2.8", "5m crash controllers for=20s\n7m restart rtr1\n", false},
+	} {
+		o := runText(t, c.cluster+"sdk web via rtr1 client="+c.client+"\n"+c.lines+"settle 25m\n")
+		if o.Breaks("no-missing") != c.hangs {
+			t.Errorf("%s violates %v in\n%s%s", c.client, o.Violated(), c.cluster, c.lines)
+		}
+	}
+}
+
+func TestOldCSDKHostsAtOneRouter(t *testing.T) {
+	for client, creates := range map[string]uint64{
+		"ziti-sdk-c-0.32.8": 1, "ziti-sdk-c-0.32.8 max=2": 1, "ziti-edge-tunnel-0.21.0": 1,
+		"ziti-sdk-c-0.33.0": 2, "ziti-sdk-c-0.32.8\nmodel 1": 2,
+		"ziti-sdk-c-0.32.8\n1m crash rtr1 for=2m": 2, // It moves to the other router.
+	} {
+		o := runText(t, oneController+"sdk web via rtr1,rtr2 client="+client+"\nsettle 2m\n")
+		if o.Report.Creates != creates {
+			t.Errorf("%s: %d creates, want %d", client, o.Report.Creates, creates)
+		}
+	}
+}
+
+func TestSavedFailureKeepsItsRevisionOfTheModel(t *testing.T) {
+	// Each scenario fails in only one revision.
+	for text, namesRevision := range map[string]bool{
+		oneController + "sdk web via rtr1\nmodel 1\n1m cut sdk1<->rtr1\n61s crash sdk1\n" + withoutProgram:       false,
+		threeControllers + "sdk web via rtr1 client=zrok-1.0.0\n1m crash controllers,rtr1 for=20s\nsettle 25m\n": true,
+	} {
+		o := runText(t, text)
+		saved, err := corpusfile.New(o, o.Explain("converges").Buckets[0], "a test")
+		if err != nil {
+			t.Fatal(err)
+		}
+		read, err := corpusfile.Parse("test", saved.String())
+		if err != nil || read.String() != saved.String() || strings.Contains(saved.String(), "\nmodel ") != namesRevision {
+			t.Fatalf("%v in\n%s", err, saved)
+		}
+		if r, err := read.Replay(play.Options{}); err != nil || !r.Violated || read.Drift(r) != nil {
+			t.Errorf("it does not replay as recorded (%v):\n%s", err, saved)
+		}
+	}
+}
