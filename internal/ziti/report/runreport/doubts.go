@@ -45,6 +45,9 @@ func (r *Report) findDoubts(run int) []doubt.Doubt {
 	if !Summarize(o, r.mainProperty()).Fails {
 		return doubt.Of(o, version)
 	}
+	if version == "" && r.Versions != nil { // A gap must not fail a comparison of versions through one of their models.
+		version = doubt.SourceOf(o.Algorithm.Release)
+	}
 	list := slices.Concat(doubt.Violations(o, version), doubt.UnknownVersions(r.Plan, version))
 	// Races take reruns. A comparison of all versions saves them for a run that fails anyway.
 	if r.Versions == nil {

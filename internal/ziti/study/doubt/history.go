@@ -106,13 +106,17 @@ func versionResolver(o *play.Outcome, tested string) func(*model.Config) string 
 	}
 }
 
-// versionOrSource returns version, or the nearest before it that was read. If version is empty, it returns the one from
-// whose sources a release of the model was written. Gyre's own algorithms have none.
+// versionOrSource returns version, or the nearest before it that was read. If version is empty, it returns SourceOf(r).
 func versionOrSource(version string, r model.Release) string {
 	if version != "" {
 		nearest, _ := facts.Known("ziti", version)
 		return nearest
 	}
+	return SourceOf(r)
+}
+
+// SourceOf returns the version from whose sources a release of the model was written. Gyre's own algorithms have none.
+func SourceOf(r model.Release) string {
 	newest := facts.Read("ziti").Newest
 	return map[model.Release]string{
 		model.Ziti100: "v1.0.0", model.Ziti110: "v1.1.0", model.Ziti118: "v1.1.8", model.Ziti140Pre: "v1.4.0",

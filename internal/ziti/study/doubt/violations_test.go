@@ -4,9 +4,12 @@ import (
 	"strings"
 	"testing"
 
+	"gyre/checker/verdict"
+	"gyre/internal/testkit/longtest"
 	"gyre/internal/ziti/testkit/plantest"
 	"gyre/scenarios"
 	"gyre/scenarios/play"
+	"gyre/sim"
 )
 
 const smallCluster = "# test\ncluster controllers=1 routers=2\n"
@@ -23,6 +26,8 @@ func TestViolationThatDependsOnAGapIsNotKnown(t *testing.T) {
 		{"2.0.3", web + proxy + halfOpen, ""},
 		{"ziti-1.8.0", web + halfOpen, ""},
 		{"2.0.3", "sdk web via rtr1 x=2\n1m stall sdk1<->rtr1\nsettle 45m without=sdk1\n", "silent for a minute"},
+		{"1.6.9", "# test\ncluster controllers=3 routers=1\nsdk web via rtr1\n5m cut sdk1<->controllers\n" +
+			"10m unbind web on sdk1\n40m touch web\nsettle 45m without=sdk1\n", "its login expires"},
 		{"1.3.3", "left-behind", "has fixed B19"},
 		{"1.1.15", web + proxy + flagOff + halfOpen, ""},
 		{"1.1.15", web + proxy + strings.ReplaceAll(flagOff, "rtr2", "rtr1") + halfOpen, "ziti#2238"},
@@ -34,11 +39,25 @@ func TestViolationThatDependsOnAGapIsNotKnown(t *testing.T) {
 		text := smallCluster + c.scenario
 		if file, ok := scenarios.Load(c.scenario); ok {
 			text = file.Text
+		} else if strings.HasPrefix(c.scenario, "#") {
+			text = c.scenario
 		}
 		o := runAs(t, plantest.Parse(t, text), c.version)
 		doubts := About(o)
 		if !Violates(o, nil) || Excuses(o, doubts) != (c.want != "") || c.want != "" && !strings.Contains(doubts[0].Why, c.want) {
 			t.Errorf("%s violates %v with the doubts %v, want %q, in\n%s", c.version, o.Violated(), doubts, c.want, c.scenario)
+		}
+	}
+}
+
+func TestStormIsNotKnownOnceRefusalsWereOnlyCounted(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs 251 routers")
+	p := plantest.Parse(t, "# test\ncluster controllers=3 routers=251\nservices 4 on routers\nsettle 20s\n")
+	o := runAs(t, p, "2.0.3")
+	for at, want := range map[sim.Time]bool{0: false, sim.Time(o.Virtual): true} {
+		o.Report.Verdicts = []verdict.Verdict{{Property: "no-storm", Status: verdict.Violated, At: at}}
+		if got := Excuses(o, About(o)); got != want {
+			t.Errorf("a storm at %v is not known: %t", at, got)
 		}
 	}
 }
