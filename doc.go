@@ -1,4 +1,4 @@
-// Package gyre has no code. Gyre is deterministic simulation testing for Go, and is used through the command in
+// Package gyre is the root of Gyre: deterministic simulation testing for Go. It is used through the command in
 // cmd/gyre or through these packages:
 //
 //	simtest    tests state machines of your own, in go test

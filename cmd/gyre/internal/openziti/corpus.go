@@ -28,7 +28,7 @@ func corpusCommand() *cobra.Command {
 
 		DisableFlagsInUseLine: true,
 	}
-	cmd.AddCommand(statsCommand(), minimiseCommand(), mergeCommand(), baselineCommand())
+	cmd.AddCommand(statsCommand(), onModel(minimiseCommand()), onModel(mergeCommand()), onModel(baselineCommand()))
 	return cmd
 }
 

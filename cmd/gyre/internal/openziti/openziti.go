@@ -15,8 +15,8 @@ import (
 // Commands returns the commands that only OpenZiti has.
 func Commands() []*cobra.Command {
 	return []*cobra.Command{
-		calibrateCommand(), checkCommand(), corpusCommand(), listCommand(), matrixCommand(), sweepCommand(),
-		verifyCommand(),
+		onModel(calibrateCommand()), checkCommand(), corpusCommand(), listCommand(), onModel(matrixCommand()),
+		onModel(sweepCommand()), onModel(verifyCommand()),
 	}
 }
 

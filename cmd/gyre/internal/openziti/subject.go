@@ -105,10 +105,23 @@ func (f *VerbFlags) Register(cmd *cobra.Command) {
 }
 
 // FuzzGenerated runs a campaign on the model of OpenZiti, and with --code on its real code too.
-func FuzzGenerated(cmd *cobra.Command, f *subject.FuzzFlags) error {
+func FuzzGenerated(cmd *cobra.Command, f *subject.FuzzFlags) error { return fuzzModel(cmd, f, "") }
+
+// fuzzModel runs a campaign. operand is the scenario to vary, if the user has named it without --scenario.
+func fuzzModel(cmd *cobra.Command, f *subject.FuzzFlags, operand string) error {
+	if cmd.Flags().Changed("base") && staleModel() != "" { // The verdict would be taken for one about the change.
+		return runEdited(cmd)
+	}
 	flags := &subject.Own[VerbFlags](&f.Own).fuzz
-	flags.SearchFlags, flags.CI = &f.SearchFlags, f.CI.Reports()
-	return Fuzz(cmd, flags)
+	flags.SearchFlags, flags.CI = &f.SearchFlags, reportsOf(cmd, &f.CI)
+	return namingModel(cmd, func() error {
+		if operand != "" {
+			if err := cmd.Flags().Set("scenario", operand); err != nil {
+				return err
+			}
+		}
+		return Fuzz(cmd, flags)
+	})
 }
 
 func replayModel(cmd *cobra.Command, f *subject.ReplayFlags, b subject.Batch) error {
@@ -120,9 +133,9 @@ func replayModel(cmd *cobra.Command, f *subject.ReplayFlags, b subject.Batch) er
 	}
 	model := Replay{
 		OutputFlags: f.OutputFlags, Update: f.Update, Known: f.Known, Accept: f.Accept, Stop: f.Stop.Rule(),
-		CI: f.CI.Reports(),
+		CI: reportsOf(cmd, &f.CI),
 	}
-	return model.Run(cmd, b.Args)
+	return namingModel(cmd, func() error { return model.Run(cmd, b.Args) })
 }
 
 // IsModelScenario reports whether name stands for a scenario of the model, as opposed to a corpus file.
@@ -155,19 +168,19 @@ type modelScenario struct {
 func (s modelScenario) isCorpusFile() bool { return HasCorpusExtension(s.name) }
 
 // with parses the scenario, and calls do with it.
-func (s modelScenario) with(o *Overrides, do func(*Scenario) error) error {
+func (s modelScenario) with(cmd *cobra.Command, o *Overrides, do func(*Scenario) error) error {
 	parsed, err := Open(s.name, s.file, o)
 	if err != nil {
 		return err
 	}
-	return do(parsed)
+	return namingModel(cmd, func() error { return do(parsed) })
 }
 
 func (s modelScenario) Run(cmd *cobra.Command, f *subject.RunFlags) error {
 	flags := &subject.Own[VerbFlags](&f.Own).run
 	flags.OutputFlags, flags.Twice, flags.HTML = f.OutputFlags, f.Twice, f.TakePage()
-	flags.CI = f.CI.Reports()
-	return s.with(&flags.Overrides, func(m *Scenario) error { return m.Run(cmd, flags) })
+	flags.CI = reportsOf(cmd, &f.CI)
+	return s.with(cmd, &flags.Overrides, func(m *Scenario) error { return m.Run(cmd, flags) })
 }
 
 // Fuzz runs variations of the scenario.
@@ -176,31 +189,28 @@ func (s modelScenario) Fuzz(cmd *cobra.Command, f *subject.FuzzFlags) error {
 		return command.Refuse("a campaign varies one scenario of the model, which must have a name or a file",
 			"gyre fuzz --scenario SCENARIO")
 	}
-	if err := cmd.Flags().Set("scenario", s.name); err != nil {
-		return err
-	}
-	return FuzzGenerated(cmd, f)
+	return fuzzModel(cmd, f, s.name)
 }
 
 func (s modelScenario) Shrink(cmd *cobra.Command, f *subject.ShrinkFlags) error {
 	flags := &subject.Own[VerbFlags](&f.Own).shrink
 	flags.Output, flags.Budget = f.Out, f.Budget
 	if s.isCorpusFile() {
-		return ShrinkSaved(cmd, s.name, flags)
+		return namingModel(cmd, func() error { return ShrinkSaved(cmd, s.name, flags) })
 	}
-	return s.with(&flags.Overrides, func(m *Scenario) error { return m.Shrink(cmd, flags) })
+	return s.with(cmd, &flags.Overrides, func(m *Scenario) error { return m.Shrink(cmd, flags) })
 }
 
 func (s modelScenario) Trace(cmd *cobra.Command, f *subject.TraceFlags) error {
 	o := &subject.Own[VerbFlags](&f.Own).overrides
-	return s.with(o, func(m *Scenario) error { return m.Trace(cmd, o, &f.TraceFilter) })
+	return s.with(cmd, o, func(m *Scenario) error { return m.Trace(cmd, o, &f.TraceFilter) })
 }
 
 func (s modelScenario) Report(cmd *cobra.Command, f *subject.ReportFlags) error {
 	if o := &subject.Own[VerbFlags](&f.Own).overrides; !s.isCorpusFile() {
-		return s.with(o, func(m *Scenario) error { return m.Report(cmd, o, f.Output) })
+		return s.with(cmd, o, func(m *Scenario) error { return m.Report(cmd, o, f.Output) })
 	}
-	if err := ReportSaved(s.name, f.Output); err != nil {
+	if err := namingModel(cmd, func() error { return ReportSaved(s.name, f.Output) }); err != nil {
 		return err
 	}
 	return f.Announce(cmd)
@@ -208,7 +218,7 @@ func (s modelScenario) Report(cmd *cobra.Command, f *subject.ReportFlags) error 
 
 func (s modelScenario) Debug(cmd *cobra.Command, f *subject.DebugFlags) error {
 	o := &subject.Own[VerbFlags](&f.Own).overrides
-	return s.with(o, func(m *Scenario) error {
+	return s.with(cmd, o, func(m *Scenario) error {
 		if err := subject.NeedTerminal(cmd); err != nil {
 			return err
 		}

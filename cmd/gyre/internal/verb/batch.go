@@ -2,15 +2,11 @@ package verb
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"io"
 	"os"
-	"os/exec"
-	"os/signal"
 	"path/filepath"
 	"slices"
-	"syscall"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -159,32 +155,11 @@ func childArguments(cmd *cobra.Command, b subject.Batch, verb string, n int, par
 	return words
 }
 
-// runGyre runs this program with other arguments, and returns its outcome. The terminal sends Ctrl-C to the child too,
-// but SIGTERM has to be passed on.
+// runGyre runs this program with other arguments, and returns its outcome.
 func runGyre(cmd *cobra.Command, args []string) (cli.Outcome, error) {
 	self, err := os.Executable()
 	if err != nil {
 		return "", err
 	}
-	child := exec.Command(self, args...)
-	child.Stdin, child.Stdout, child.Stderr = os.Stdin, cmd.OutOrStdout(), cmd.ErrOrStderr()
-	if checked, ok := child.Stdout.(command.CheckedStdout); ok { // The child must see the terminal.
-		child.Stdout = checked.Unchecked()
-	}
-	signals := make(chan os.Signal, 1)
-	signal.Notify(signals, syscall.SIGTERM)
-	defer close(signals)
-	defer signal.Stop(signals)
-	if err := child.Start(); err != nil {
-		return "", err
-	}
-	go func() {
-		for s := range signals {
-			_ = child.Process.Signal(s) // It may have ended.
-		}
-	}()
-	if err := child.Wait(); err != nil && !errors.As(err, new(*exec.ExitError)) {
-		return "", err
-	}
-	return command.OutcomeOfExit(child.ProcessState.ExitCode()), nil
+	return command.RunGyre(cmd, self, args)
 }

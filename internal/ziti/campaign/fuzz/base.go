@@ -19,8 +19,8 @@ import (
 	"gyre/internal/shard"
 	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/baseline"
+	"gyre/internal/ziti/campaign/checkout"
 	"gyre/internal/ziti/campaign/corpus"
-	"gyre/internal/ziti/campaign/guilty"
 	"gyre/scenarios/corpusfile"
 	"gyre/sim"
 )
@@ -37,7 +37,7 @@ type Base struct {
 // is in a copy of the base.
 func BuildIn(copyOf func(ctx context.Context, path string) (string, error)) *Base {
 	return &Base{Build: func(ctx context.Context, dir string) (string, error) {
-		root, err := guilty.Checkout()
+		root, err := checkout.Root()
 		if err != nil {
 			return "", err
 		}
@@ -45,14 +45,14 @@ func BuildIn(copyOf func(ctx context.Context, path string) (string, error)) *Bas
 		if err != nil {
 			return "", err
 		}
-		if !guilty.IsCheckout(sources) {
+		if !checkout.IsRoot(sources) {
 			return "", errors.New("it has no cmd/gyre")
 		}
 		program := filepath.Join(dir, "gyre.exe") // Windows needs the extension, and others do not mind it.
 		build := exec.CommandContext(ctx, "go", "build", "-buildvcs=false", "-o", program, "./cmd/gyre")
 		build.Dir, build.Env = sources, append(os.Environ(), "GOWORK=off")
 		if output, err := build.CombinedOutput(); err != nil {
-			return "", fmt.Errorf("it does not build: %s", guilty.FirstProblem(output, err))
+			return "", fmt.Errorf("it does not build: %s", checkout.FirstProblem(output, err))
 		}
 		return program, nil
 	}}
@@ -119,7 +119,7 @@ func (c *comparer) run(ctx context.Context, args ...string) ([]byte, error) {
 	cmd.Env = append(cmd.Environ(), c.env...)
 	output, err := cmd.Output()
 	if code := cmd.ProcessState.ExitCode(); code < 0 || code == exitBadUsage || code > exitInternalError {
-		return nil, fmt.Errorf("its gyre %s fails: %s", args[0], guilty.FirstProblem(problems.Bytes(), err))
+		return nil, fmt.Errorf("its gyre %s fails: %s", args[0], checkout.FirstProblem(problems.Bytes(), err))
 	}
 	return output, nil
 }

@@ -19,7 +19,7 @@ import (
 	"gyre/internal/campaign/reach"
 	"gyre/internal/cli"
 	"gyre/internal/gitbase"
-	"gyre/internal/ziti/campaign/guilty"
+	"gyre/internal/ziti/campaign/checkout"
 	"gyre/model"
 )
 
@@ -47,7 +47,7 @@ func (r *Result) MeasureReach(ctx context.Context, c *Config, base *gitbase.Base
 	if r.Verdict.Outcome() != cli.Holds {
 		return
 	}
-	root, rootErr := guilty.Checkout()
+	root, rootErr := checkout.Root()
 	change, changeErr := base.Change(ctx)
 	temp, tempErr := os.MkdirTemp("", "gyre-reach")
 	defer os.RemoveAll(temp)
@@ -93,7 +93,7 @@ func (x *repetition) goIn(ctx context.Context, dir string, args ...string) ([]by
 	c.Env = append(c.Environ(), "GOWORK=off")
 	out, err := c.Output()
 	if err != nil {
-		return nil, fmt.Errorf("go %s: %s", args[0], guilty.FirstProblem(problems.Bytes(), err))
+		return nil, fmt.Errorf("go %s: %s", args[0], checkout.FirstProblem(problems.Bytes(), err))
 	}
 	return out, nil
 }

@@ -13,6 +13,7 @@ import (
 
 	"gyre/internal/campaign/blame"
 	"gyre/internal/gitbase"
+	"gyre/internal/ziti/campaign/checkout"
 	"gyre/internal/ziti/campaign/corpus"
 	"gyre/internal/ziti/campaign/decision"
 	"gyre/internal/ziti/campaign/explanation"
@@ -71,20 +72,9 @@ func (b *builder) build(ctx context.Context, s *gitbase.Subset) (path string, er
 	build.Dir = b.root
 	build.Env = append(build.Environ(), "GOWORK=off", "GOTMPDIR="+dir)
 	if output, err := build.CombinedOutput(); err != nil {
-		return "", fmt.Errorf("it does not build: %s", FirstProblem(output, err))
+		return "", fmt.Errorf("it does not build: %s", checkout.FirstProblem(output, err))
 	}
 	return path, nil
-}
-
-// FirstProblem returns the first line of a failed command's output that is neither a heading nor a report of progress.
-func FirstProblem(output []byte, err error) string {
-	for line := range strings.Lines(string(output)) {
-		line = strings.TrimSpace(line)
-		if line != "" && line[0] != '#' && !strings.HasPrefix(line, "go: downloading ") {
-			return line
-		}
-	}
-	return err.Error()
 }
 
 func (p program) ask(ctx context.Context, request probe.Request) (reply probe.Reply, err error) {
@@ -97,7 +87,7 @@ func (p program) ask(ctx context.Context, request probe.Request) (reply probe.Re
 	c.Dir, c.Stdin, c.Stderr = p.dir, bytes.NewReader(input), &problems
 	output, err := c.Output()
 	if err != nil {
-		return reply, errors.New(FirstProblem(problems.Bytes(), err))
+		return reply, errors.New(checkout.FirstProblem(problems.Bytes(), err))
 	}
 	return reply, json.Unmarshal(output, &reply)
 }

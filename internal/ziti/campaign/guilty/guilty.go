@@ -5,7 +5,6 @@ package guilty
 import (
 	"context"
 	"errors"
-	"os"
 	"path"
 	"path/filepath"
 	"slices"
@@ -16,6 +15,7 @@ import (
 	"gyre/internal/finding"
 	"gyre/internal/gitbase"
 	"gyre/internal/ziti/campaign/baseline"
+	"gyre/internal/ziti/campaign/checkout"
 	"gyre/internal/ziti/campaign/corpus"
 	"gyre/internal/ziti/campaign/explanation"
 	"gyre/internal/ziti/campaign/probe"
@@ -35,7 +35,7 @@ type Options struct {
 
 // Find sets the Blame of those failures that a change of the model may have caused.
 func Find(ctx context.Context, failures []*explanation.Failure, o Options) {
-	root, err := Checkout()
+	root, err := checkout.Root()
 	b := &builder{root: root, programs: map[*gitbase.Subset]program{}}
 	defer b.close()
 	lastCommit := func(path string) blame.FindBase {
@@ -83,46 +83,20 @@ func isUnexpected(f *explanation.Failure) bool {
 	return f.Bug == "" && (f.Algorithm == baseline.Newest().Name || f.Algorithm == "reference")
 }
 
-// Checkout returns the top of the checkout of Gyre that has the working directory, without symbolic links. An error is
-// a clause.
-func Checkout() (string, error) {
-	dir, err := os.Getwd()
-	for err == nil && !IsCheckout(dir) && filepath.Dir(dir) != dir {
-		dir = filepath.Dir(dir)
-	}
-	if err != nil || !IsCheckout(dir) {
-		return "", errors.New("the model is part of Gyre, and this directory is not in a checkout of Gyre")
-	}
-	return filepath.EvalSymlinks(dir)
-}
-
-// IsCheckout reports whether dir has the sources of Gyre.
-func IsCheckout(dir string) bool {
-	module, _ := os.ReadFile(filepath.Join(dir, "go.mod"))
-	_, err := os.Stat(filepath.Join(dir, "cmd", "gyre"))
-	lines := strings.Split(strings.ReplaceAll(string(module), "\r", ""), "\n")
-	return err == nil && slices.Contains(lines, "module gyre")
-}
-
-// roles has the directories whose Go files decide what a run does, and whether it has failed.
-var roles = map[string]blame.Role{
-	"sim/": blame.Suspect, "harness/": blame.Suspect, "model/": blame.Suspect, "checker/": blame.Suspect,
-	"scenarios/": blame.Suspect,
-
-	"internal/ziti/campaign/attribution/": blame.Test, "internal/ziti/campaign/drill/": blame.Test,
-}
+// testDirs has the directories outside the model whose Go files decide whether a run has failed.
+var testDirs = []string{"internal/ziti/campaign/attribution", "internal/ziti/campaign/drill"}
 
 // roleOf takes all other files from the working tree, so that a base need not have the present probe.
 func (b *builder) roleOf(c *gitbase.Change, f *gitbase.File) blame.Role {
 	rel, err := filepath.Rel(b.root, c.Abs(f.Path()))
 	rel = filepath.ToSlash(rel)
-	if err != nil || path.Ext(rel) != ".go" || strings.HasSuffix(rel, "_test.go") {
+	switch {
+	case err != nil || path.Ext(rel) != ".go" || strings.HasSuffix(rel, "_test.go"):
 		return blame.Fixture
-	}
-	for dir, role := range roles {
-		if strings.HasPrefix(rel, dir) {
-			return role
-		}
+	case checkout.IsModel(rel):
+		return blame.Suspect
+	case slices.Contains(testDirs, path.Dir(rel)):
+		return blame.Test
 	}
 	return blame.Fixture
 }

@@ -12,6 +12,7 @@ import (
 	"gyre/internal/testkit/check"
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/testkit/need"
+	"gyre/internal/ziti/campaign/checkout"
 	"gyre/internal/ziti/campaign/corpus"
 	"gyre/internal/ziti/campaign/explanation"
 )
@@ -59,7 +60,7 @@ func TestWithoutABaseItSaysWhatIsLacking(t *testing.T) {
 func TestGuiltyHunkOfTheModelIsFoundAmongHarmlessOnes(t *testing.T) {
 	longtest.AtNight(t, "it builds the model several times")
 	f := earlyRemove(t, "ziti-2.1.0+B24")
-	root, err := Checkout()
+	root, err := checkout.Root()
 	check.Must(t, err)
 	t.Chdir(t.TempDir())
 	t.Setenv(blame.LimitVariable, "1h")

@@ -1,0 +1,114 @@
+package openziti
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"gyre"
+	"gyre/cmd/gyre/internal/command"
+	"gyre/internal/cli"
+	"gyre/internal/report/ci"
+	"gyre/internal/ziti/campaign/checkout"
+)
+
+// The model is compiled into Gyre, so an edit of a checkout has no effect on an installed command. This file keeps the
+// verdict about one model from passing for a verdict about the other.
+
+// rebuiltVariable is set in the environment of a command that runEdited has built.
+const rebuiltVariable = "GYRE_REBUILT"
+
+// staleModel returns a sentence that says how the model of this program differs from that of the checkout around the
+// working directory. It returns "" if they are the same, or if there is no checkout.
+func staleModel() string {
+	root, err := checkout.Root()
+	if err != nil {
+		return ""
+	}
+	switch files, err := checkout.Differences(gyre.ModelSource, os.DirFS(root)); {
+	case err != nil:
+		return fmt.Sprintf("The model of this checkout cannot be read (%v).", err)
+	case len(files) > 0:
+		return "The model of this checkout differs in " + cli.Printable(cli.Few(files)) + "."
+	}
+	return ""
+}
+
+// commandWords returns the user's command without the name of the program.
+func commandWords(cmd *cobra.Command) []string {
+	return slices.Concat(strings.Fields(cmd.CommandPath())[1:], cmd.Flags().Args(),
+		command.GivenFlags(cmd, command.AnyFlag))
+}
+
+// whichModel says which model a command runs, and returns the command that runs the checkout's. Both results are
+// empty if that makes no difference.
+func whichModel(cmd *cobra.Command) (text, instead string) {
+	difference := staleModel()
+	if difference == "" {
+		return "", ""
+	}
+	keep := func(flag string) bool { return flag != command.PartFlag }
+	return fmt.Sprintf("This result is for the model that is built into gyre %s. %s To run that one:", cli.Version(),
+		difference), "go tool " + command.Rewritten(cmd, strings.TrimPrefix(cmd.CommandPath(), "gyre "), keep)
+}
+
+// namingModel carries out a command, and then warns if it has run another model than the checkout's.
+func namingModel(cmd *cobra.Command, run func() error) error {
+	text, instead := whichModel(cmd) // run may change the flags.
+	err := run()
+	if text != "" {
+		fmt.Fprintf(cmd.ErrOrStderr(), "%s    %s\n", cli.Hang("gyre: warning: "+text, cli.Width(cli.PageWidth), 2), instead)
+	}
+	return err
+}
+
+// onModel applies namingModel to a command and its subcommands.
+func onModel(cmd *cobra.Command) *cobra.Command {
+	run := cmd.RunE
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		return namingModel(cmd, func() error { return run(cmd, args) })
+	}
+	for _, sub := range cmd.Commands() {
+		onModel(sub)
+	}
+	return cmd
+}
+
+// reportsOf returns the report files of a command, which get the warning of namingModel too.
+func reportsOf(cmd *cobra.Command, flags *command.CIFlags) command.Reports {
+	reports := flags.Reports()
+	if !reports.Asked() {
+		return reports
+	}
+	if text, instead := whichModel(cmd); text != "" {
+		reports.Finish = func(report *ci.Report, end error) error {
+			report.Notices = append(report.Notices, ci.Notice{Text: text + " " + instead})
+			return flags.Finish(report, end)
+		}
+	}
+	return reports
+}
+
+// runEdited builds Gyre from the checkout, and has that carry out the command. If it does not build, there is no
+// verdict.
+func runEdited(cmd *cobra.Command) error {
+	if os.Getenv(rebuiltVariable) != "" {
+		return cli.Exit(cli.Inconclusive, errors.New("no verdict: even a fresh build lacks the model of this checkout\n"+
+			"was it edited during the build, or does GOFLAGS have an overlay?"))
+	}
+	fmt.Fprintln(cmd.ErrOrStderr(), "gyre: building this checkout, whose model differs from that of the command")
+	program, err := checkout.Build(cmd.Context())
+	if err != nil {
+		return cli.Exit(cli.Inconclusive, fmt.Errorf("no verdict: this checkout does not build\n%w", err))
+	}
+	cli.AtSignal(func() {}) // The child gets the signal too, and decides how to end.
+	outcome, err := command.RunGyre(cmd, program, commandWords(cmd), rebuiltVariable+"=1")
+	if err != nil || outcome == cli.Holds {
+		return err
+	}
+	return cli.Exit(outcome, nil)
+}

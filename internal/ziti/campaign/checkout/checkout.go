@@ -1,0 +1,118 @@
+// Package checkout finds the checkout of Gyre around the working directory, and tells whether it has the same model
+// as a binary.
+package checkout
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"io/fs"
+	"maps"
+	"os"
+	"os/exec"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+// Root returns the top of the checkout of Gyre that has the working directory, without symbolic links. An error is
+// a clause.
+func Root() (string, error) {
+	dir, err := os.Getwd()
+	for err == nil && !IsRoot(dir) && filepath.Dir(dir) != dir {
+		dir = filepath.Dir(dir)
+	}
+	if err != nil || !IsRoot(dir) {
+		return "", errors.New("the model is part of Gyre, and this directory is not in a checkout of Gyre")
+	}
+	return filepath.EvalSymlinks(dir)
+}
+
+// IsRoot reports whether dir has the sources of Gyre.
+func IsRoot(dir string) bool {
+	module, _ := os.ReadFile(filepath.Join(dir, "go.mod"))
+	_, err := os.Stat(filepath.Join(dir, "cmd", "gyre"))
+	lines := strings.Split(strings.ReplaceAll(string(module), "\r", ""), "\n")
+	return err == nil && slices.Contains(lines, "module gyre")
+}
+
+// FirstProblem returns the first line of a failed command's output that is neither a heading nor a report of progress.
+func FirstProblem(output []byte, err error) string {
+	for line := range strings.Lines(string(output)) {
+		line = strings.TrimSpace(line)
+		if line != "" && line[0] != '#' && !strings.HasPrefix(line, "go: downloading ") {
+			return line
+		}
+	}
+	return err.Error()
+}
+
+// Build builds the command gyre from the checkout, and returns its path in the cache of the go command.
+func Build(ctx context.Context) (string, error) {
+	root, err := Root()
+	if err != nil {
+		return "", err
+	}
+	var output []byte
+	// If go tool -n has to link the program, it may print a temporary path. The next call prints the cached one.
+	for range 2 {
+		var problems bytes.Buffer
+		c := exec.CommandContext(ctx, "go", "tool", "-n", "gyre")
+		c.Dir, c.Stderr = root, &problems
+		c.Env = append(c.Environ(), "GOWORK=off")
+		if output, err = c.Output(); err != nil {
+			return "", errors.New(FirstProblem(problems.Bytes(), err))
+		}
+		output = bytes.TrimSpace(output)
+		if _, err = os.Stat(string(output)); err == nil {
+			break
+		}
+	}
+	return string(output), err
+}
+
+// modelDirs has the directories whose Go files decide what a run does, and which properties it violates.
+var modelDirs = []string{"sim", "harness", "model", "checker", "scenarios"}
+
+// IsModel reports whether a file is compiled into the model. Its name has slashes, and is relative to the root.
+func IsModel(name string) bool {
+	top, _, _ := strings.Cut(name, "/")
+	isIgnored := strings.Contains(name, "/.") || strings.Contains(name, "/_") || strings.Contains(name, "/testdata/")
+	return slices.Contains(modelDirs, top) && path.Ext(name) == ".go" && !strings.HasSuffix(name, "_test.go") && !isIgnored
+}
+
+// Differences returns the sorted names of the files in which the models of two trees differ.
+func Differences(a, b fs.FS) (names []string, err error) {
+	first, firstErr := readModel(a)
+	second, secondErr := readModel(b)
+	for name, text := range first {
+		if other, ok := second[name]; !ok || other != text {
+			names = append(names, name)
+		}
+		delete(second, name)
+	}
+	names = slices.AppendSeq(names, maps.Keys(second))
+	slices.Sort(names)
+	return names, cmp.Or(firstErr, secondErr)
+}
+
+// readModel returns the text of each file of the model, without the carriage returns of a checkout on Windows.
+func readModel(tree fs.FS) (map[string]string, error) {
+	texts := map[string]string{}
+	err := fs.WalkDir(tree, ".", func(name string, entry fs.DirEntry, err error) error {
+		switch top, _, _ := strings.Cut(name, "/"); {
+		case err != nil || name == ".":
+			return err
+		case entry.IsDir() && !slices.Contains(modelDirs, top):
+			return fs.SkipDir
+		case !entry.IsDir() && IsModel(name):
+			text, err := fs.ReadFile(tree, name)
+			texts[name] = strings.ReplaceAll(string(text), "\r", "")
+			return err
+		}
+		return nil
+	})
+	return texts, err
+}

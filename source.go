@@ -1,0 +1,11 @@
+package gyre
+
+import "embed"
+
+// ModelSource has the Go files of the simulator, the model of OpenZiti and its checks, as they were compiled. The
+// command compares them with a checkout to find out whether it has that checkout's model. A revision could not tell:
+// it is the same before and after an edit, and many builds have none.
+//
+//go:embed sim/[^._]*.go harness/[^._]*.go harness/*/[^._]*.go checker/[^._]*.go checker/*/[^._]*.go
+//go:embed model/[^._]*.go model/*/[^._]*.go model/*/*/[^._]*.go scenarios/[^._]*.go scenarios/*/[^._]*.go
+var ModelSource embed.FS
