@@ -33,6 +33,16 @@ func (c Count) PValue(base Count) (p float64) {
 	return p
 }
 
+// SignTest returns the probability of at least so many wins, if each of the pairs that differ were as likely to be a
+// win as a loss. For pairs of runs that pass or fail, that is a one-sided McNemar's exact test.
+func SignTest(wins, losses int) (p float64) {
+	n := wins + losses
+	for k := wins; k <= n; k++ {
+		p += math.Exp(logChoose(n, k) - float64(n)*math.Ln2)
+	}
+	return p
+}
+
 // The parameters of ClearlyExceeds.
 const (
 	Significance = 0.01 // for all looks together

@@ -2,6 +2,7 @@ package attribution
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"gyre/checker/verdict"
@@ -103,6 +104,20 @@ func Violations(failed *play.Outcome, properties []string, run RunFunc) (*play.O
 		all[i].describe(explained)
 	}
 	return explained.Outcome, all
+}
+
+// Documented returns the names of the documented bugs behind the violations of a run. Unlike Violations, it spends no
+// time on explaining the others.
+func Documented(failed *play.Outcome, run RunFunc) (names []string) {
+	experiment := newExperiment(failed, run)
+	for _, property := range failed.Violated() {
+		for _, name := range experiment.bugs(property) {
+			if Named(name).Known != "" && !slices.Contains(names, name) {
+				names = append(names, name)
+			}
+		}
+	}
+	return names
 }
 
 // describe fills in the bucket and the symptom of a violation whose property has been explained.

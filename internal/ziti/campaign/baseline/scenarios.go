@@ -24,6 +24,9 @@ type Scenario struct {
 	firstDrill sim.Seed // if not 0, it stands for a series of drills, and Plan is the first of them
 }
 
+// IsDrills reports whether s stands for a series of drills.
+func (s *Scenario) IsDrills() bool { return s.firstDrill != 0 }
+
 // NewScenario returns p as a fixed scenario that is named after the file at path.
 func NewScenario(path string, p *plan.Plan) Scenario {
 	name := strings.TrimSuffix(filepath.Base(path), ".txt")

@@ -29,6 +29,11 @@ func failure(name, format string, args ...any) *Failure {
 // MaxEvents ends a run in which requests storm.
 const MaxEvents = 300_000
 
+// LimitNames has the names of the failures that are about a limit of a drill.
+var LimitNames = []string{
+	"recovers-in-time", "comes-to-rest", "keeps-terminators", "asks-once", "answers-calls", "obeys-operator", "reconnects",
+}
+
 // lasting are the properties that no mere delay violates.
 var lasting = []string{"converges", "no-missing", "no-orphan", "no-duplicate", "no-stuck", "agree"}
 

@@ -1,13 +1,15 @@
-// Package probe runs a failure of the model in a program of its own, which package guilty builds with subsets of a
+// Package probe runs the model in a program of its own, which package guilty builds with subsets of a
 // change. It imports little, because all that imports the model is compiled again for each subset.
 package probe
 
 import (
+	"context"
 	"fmt"
 	"slices"
 
 	"gyre/internal/parallel"
 	"gyre/internal/ziti/campaign/attribution"
+	"gyre/internal/ziti/campaign/compare"
 	"gyre/internal/ziti/campaign/decision"
 	"gyre/internal/ziti/campaign/regression"
 	"gyre/model"
@@ -31,6 +33,11 @@ type Request struct {
 	Failure
 	Runs  []Run
 	Steps bool // the steps of the run with its own seed are wanted
+
+	// A comparison asks for one of these instead. Of the failure, its cases need only the algorithm.
+	Cases     []compare.Case
+	Version   string // of OpenZiti, for which that algorithm stands
+	ListFixes bool
 }
 
 // A Run is a variant of a scenario.
@@ -44,6 +51,19 @@ type Run struct {
 type Reply struct {
 	Failures int // the number of runs that have failed in the same way
 	Steps    []decision.Step
+
+	Observations []compare.Observation // of the cases
+	Fixes        []string
+}
+
+// Fixes returns the documented and proposed fixes that this program has as switches.
+func Fixes() (fixes model.Switches) {
+	for _, row := range model.SwitchTable() {
+		if _, isFix := row.Switch.(model.Suspect); isFix {
+			fixes = fixes.With(row.Switch)
+		}
+	}
+	return fixes
 }
 
 // maxEvents limits a run. A storm has shown itself long before.
@@ -62,8 +82,16 @@ func runBounded(p *plan.Plan, o play.Options) (*play.Outcome, error) {
 
 // Answer makes the runs of a request with the model that this program was built with.
 func Answer(r Request) (reply Reply, err error) {
+	if r.ListFixes {
+		return Reply{Fixes: Fixes().Names()}, nil
+	}
 	a, err := plan.Algorithm(r.Algorithm)
 	if err != nil {
+		return reply, err
+	}
+	if r.Cases != nil {
+		a.Version = r.Version
+		reply.Observations, err = compare.InProcess(a, play.Run)(context.Background(), r.Cases)
 		return reply, err
 	}
 	p, err := plan.Parse("scenario", r.Scenario)
@@ -123,19 +151,11 @@ func CauseOf(p *plan.Plan, a model.Algorithm, property string) (string, error) {
 // first directive only moves back, since the cluster has to start.
 func retime(p *plan.Plan) {
 	rng := p.Seed.Stream("retime")
-	var before, after sim.Time
-	for i := range p.Steps {
-		d, percent := &p.Steps[i], sim.Time(50+rng.Below(151))
+	compare.Retime(p, func(i int) uint64 {
+		percent := 50 + rng.Below(151)
 		if i == 0 {
 			percent = max(percent, 100)
 		}
-		before, after = d.At, after+(d.At-before)*percent/100
-		d.At = after
-		if d.Until > 0 {
-			d.Until += after - before
-		}
-	}
-	if p.SettleAt > 0 {
-		p.SettleAt = max(p.SettleAt+after-before, after)
-	}
+		return 10 * percent
+	})
 }

@@ -5,12 +5,14 @@ import (
 	"encoding/json"
 	"log"
 	"os"
+	"runtime/debug"
 
 	"gyre/internal/ziti/campaign/probe"
 )
 
 func main() {
 	log.SetFlags(0)
+	debug.SetGCPercent(400) // as in the command gyre
 	var request probe.Request
 	if err := json.NewDecoder(os.Stdin).Decode(&request); err != nil {
 		log.Fatal(err)

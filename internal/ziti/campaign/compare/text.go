@@ -1,0 +1,172 @@
+package compare
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"gyre/internal/cli"
+)
+
+func title(measure string) string {
+	if c := CostNamed(measure); c != nil {
+		return c.Title
+	}
+	return measure
+}
+
+var headings = []any{"", "", "old", "new", "better", "worse", "of"}
+
+// cells returns a text for each of the headings.
+func (r *Row) cells() []any {
+	cells := []any{r.Verdict, title(r.Measure), r.Old, r.New, r.Better, r.Worse, r.Runs}
+	if c := CostNamed(r.Measure); c != nil {
+		cells[2], cells[3] = c.Format(r.Old), c.Format(r.New)
+	}
+	if r.OneScenario {
+		cells[6] = cli.Plural(r.Runs, "seed")
+	}
+	return cells
+}
+
+// Table renders all rows, each with its note and its command.
+func Table(rows []Row, color bool) string {
+	const format, indent = "%-8v %-23v %8v %8v %7v %6v  %v", "         "
+	if len(rows) == 0 {
+		return ""
+	}
+	lines := []string{cli.Paint(color, cli.Dim, fmt.Sprintf(format, headings...))}
+	for _, r := range rows {
+		code := map[Verdict]string{Cured: cli.Green, Saves: cli.Green, Costs: cli.Bold, Broken: cli.BoldRed}[r.Verdict]
+		lines = append(lines, cli.Paint(color && code != "", code, fmt.Sprintf(format, r.cells()...)))
+		for _, line := range append(cli.Wrap(cli.Printable(r.Note), cli.PageWidth-len(indent)), r.Command) {
+			if line != "" {
+				lines = append(lines, indent+cli.Paint(color, cli.Dim, line))
+			}
+		}
+	}
+	return strings.Join(lines, "\n") + "\n"
+}
+
+// scope says what has been run, and what has not.
+func (r *Result) scope() string {
+	var kinds []string
+	for _, kind := range slices.Sorted(maps.Keys(r.Kinds)) {
+		if kind == Drill {
+			kinds = append(kinds, cli.Plural(r.Kinds[kind], "drill"))
+		} else if kind != Named {
+			kinds = append(kinds, fmt.Sprint(r.Kinds[kind], " ", kind))
+		}
+	}
+	text := cli.Plural(len(r.Pairs), "pair") + " of runs"
+	if kinds != nil {
+		text += " (" + strings.Join(kinds, ", ") + ")"
+	}
+	text += fmt.Sprintf(": %d differ", r.Differ)
+	if r.Cut > 0 {
+		text += fmt.Sprintf(", %d cut short", r.Cut)
+	}
+	if r.Skipped > 0 {
+		text += fmt.Sprintf(". One side cannot run %d more (%s)", r.Skipped, r.Why)
+	}
+	if r.NotRun > 0 {
+		text += fmt.Sprintf(". The budget has left out %d more", r.NotRun)
+	}
+	return text
+}
+
+// remarks returns the paragraphs below the table. The last is the conclusion.
+func (r *Result) remarks() (all []string) {
+	if len(r.Rows) > 0 {
+		all = append(all, "A property counts failing runs. A cost shows the median run that differs.")
+	}
+	for _, b := range r.Bugs {
+		counts := "is behind cured runs"
+		if b.Runs != nil {
+			counts = fmt.Sprintf("failed %s, now %d", cli.Plural(b.Runs[0], "run"), b.Runs[1])
+		}
+		all = append(all, fmt.Sprintf("%s %s: %s.", b.Name, counts, b.Title))
+	}
+	if r.Untested != nil {
+		all = append(all, "The budget has ended before all costs were tested in single scenarios.")
+	}
+	return append(all, r.conclusion())
+}
+
+func (r *Result) conclusion() string {
+	cured, saves, costs := len(r.With(Cured)), len(r.With(Saves)), len(r.With(Costs))
+	counts := fmt.Sprintf("%d broken, %d cured, %s higher, %d lower; no other clear difference",
+		len(r.With(Broken)), cured, cli.Plural(costs, "cost"), saves)
+	switch outcome := r.Outcome(); {
+	case outcome == cli.Violated:
+		return "worse: " + counts
+	case r.Unresolved:
+		return "no verdict: something may be broken; compare the unclear scenarios by name"
+	case outcome == cli.Inconclusive:
+		return "no verdict: no run of the new side has decided all properties"
+	case cured > 0:
+		return "better: " + counts
+	case saves+costs > 0:
+		return counts
+	case r.Differ > 0:
+		return "no clear difference: runs differ no more than a shifted schedule explains"
+	}
+	return "no difference: each pair has the same verdicts, costs and number of events"
+}
+
+// Text renders the result for a terminal.
+func (r *Result) Text(color bool) string {
+	text := cli.Hang(r.scope(), cli.PageWidth, 2) + "\n"
+	if len(r.Rows) > 0 {
+		text += Table(r.Rows, color) + "\n"
+	}
+	for _, remark := range r.remarks() {
+		text += cli.Hang(remark, cli.PageWidth, 2)
+	}
+	return text
+}
+
+// Markdown renders the result for a pull request.
+func (r *Result) Markdown() string {
+	const format = "| %v | %v | %v | %v | %v | %v | %v |"
+	remarks := r.remarks()
+	text := "**" + r.conclusion() + "**\n\n"
+	if len(r.Rows) > 0 {
+		text += fmt.Sprintf(format, headings...) + " example |\n|---|---|--:|--:|--:|--:|---|---|\n"
+		for _, row := range r.Rows {
+			example := strings.ReplaceAll("`"+row.Command+"` "+row.Note, "|", `\|`)
+			text += fmt.Sprintf(format, row.cells()...) + " " + example + "|\n"
+		}
+		text += "\n"
+	}
+	return text + strings.Join(append(remarks[:len(remarks)-1], r.scope()+"."), "\n\n") + "\n"
+}
+
+// IsWorse reports whether the new side fails a check that the old side passes.
+func (p *Pair) IsWorse() bool {
+	return slices.ContainsFunc(slices.Collect(maps.Keys(p.New.Failures)), p.Old.Passes)
+}
+
+// String renders the two runs side by side, and says how each has failed.
+func (p *Pair) String() string {
+	rows, details := [][]string{{"", "old", "new"}}, ""
+	for _, check := range failedChecks(p) {
+		row := []string{check, "unknown", "unknown"}
+		for i, o := range []Observation{p.Old, p.New} {
+			if o.Passes(check) {
+				row[1+i] = "passes"
+			} else if o.Fails(check) {
+				row[1+i] = "fails"
+				details += cli.Hang(fmt.Sprintf("%s, %s: %s", rows[0][1+i], check, o.Failures[check]), cli.PageWidth, 2)
+			}
+		}
+		rows = append(rows, row)
+	}
+	for _, c := range costs {
+		if before, after := p.Old.Costs[c.Name], p.New.Costs[c.Name]; before+after > 0 {
+			rows = append(rows, []string{c.Title, c.Format(before), c.Format(after)})
+		}
+	}
+	return strings.TrimRight(cli.Align(rows, nil)+"\n"+details, "\n") + "\n"
+}
