@@ -30,8 +30,8 @@ func (c Cure) String() string { return rowOf(c).Name }
 // is Gyre's and not part of OpenZiti.
 type Suspect uint8
 
-// String renders a suspect as S11.
-func (s Suspect) String() string { return numberedName(s.position()) }
+// String renders a suspect as S11, and a proposal as P1.
+func (s Suspect) String() string { return rowOf(s).Name }
 
 // SuspectCure describes the cure of a suspect.
 type SuspectCure struct {

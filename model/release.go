@@ -133,7 +133,7 @@ func LookupAlgorithm(name string) (Algorithm, bool) {
 	}
 
 	modifiers := strings.FieldsFunc(name[len(base.Name):], func(r rune) bool { return r == '+' || r == '-' })
-	on, err := ParseSwitches(strings.Join(modifiers, ","), KnownBug, UpstreamFix, MissingCure, SuspectFix)
+	on, err := ParseSwitches(strings.Join(modifiers, ","), KnownBug, UpstreamFix, MissingCure, SuspectFix, ProposedFix)
 	if err != nil {
 		return base, false
 	}
@@ -176,7 +176,7 @@ func (a Algorithm) checkSwitch(row *SwitchInfo) error {
 		return nil
 	case row.Kind == MissingCure:
 		return fmt.Errorf("%s has no cures to be without (%s has)", a.Name, others)
-	case row.Kind == SuspectFix:
+	case row.Kind == SuspectFix || row.Kind == ProposedFix:
 		return fmt.Errorf("%s has no suspects to be without (%s has)", a.Name, others)
 	}
 	return fmt.Errorf("%s: not a bug of %s (it belongs to %s)", row.Name, a.Name, others)

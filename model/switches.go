@@ -58,6 +58,7 @@ const (
 	SuspectFix                        // adds Gyre's fix for a bug of the newest release: --without S11
 	DesignFix                         // adds one of Gyre's fixes to ziti-gossip: --set fixes=reap
 	ClientBug                         // is a fault of an SDK or tunneler, and follows from its version
+	ProposedFix                       // adds a fix from Proposals to the newest release: --without P1
 )
 
 // SwitchInfo is a row of the table of switches.
@@ -84,6 +85,7 @@ var switchTable = newSwitchTable( //tidy:ok constant table
 	rowsOf(UpstreamFix, upstreamFixes(), Ziti210),
 	rowsOf(MissingCure, referenceCures(), Reference),
 	rowsOf(SuspectFix, suspectFixes(), Ziti210),
+	rowsOf(ProposedFix, proposedFixes(Proposals()), Ziti210),
 	rowsOf(DesignFix, designFixes(), ZitiGossip),
 	rowsOf(ClientBug, clientBugs()),
 )
@@ -159,7 +161,10 @@ func ParseSwitches(text string, kinds ...SwitchKind) (Switches, error) {
 }
 
 func unknownSwitch(word string, valid []SwitchInfo) error {
-	nouns := [...]string{KnownBug: "bug", UpstreamFix: "bug", MissingCure: "cure", SuspectFix: "suspect", DesignFix: "fix"}
+	nouns := [...]string{
+		KnownBug: "bug", UpstreamFix: "bug", MissingCure: "cure", SuspectFix: "suspect", DesignFix: "fix",
+		ProposedFix: "suspect",
+	}
 	var what, names []string
 	for _, row := range valid {
 		names = append(names, row.Name)

@@ -99,3 +99,17 @@ func TestWithSwitchesRefusesWhatTheReleaseLacks(t *testing.T) {
 		}
 	}
 }
+
+func TestProposalIsAVariantOfTheNewestRelease(t *testing.T) {
+	documented := len(SuspectCures())
+	addRows(t, rowsOf(ProposedFix, proposedFixes([]Proposal{{Number: 55}}), Ziti210))
+	a, ok := LookupAlgorithm("ziti-2.1.0-S11-P55")
+	var c Config
+	c.SetSwitches(a.Switches())
+	if !ok || !c.Applies(Proposed(55)) || c.Applies(Proposed(54)) || len(SuspectCures()) != documented {
+		t.Errorf("%s has the switches %s", a.Name, c.Switches())
+	}
+	if _, ok := LookupAlgorithm("ziti-1.8.0-P55"); ok {
+		t.Error("an older release has the fix")
+	}
+}

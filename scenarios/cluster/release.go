@@ -44,7 +44,7 @@ func (c *Cluster) configForRelease(release string) *model.Config {
 	on := algorithm.Switches()
 	// An upgrade to the release under test also gets the fixes under test.
 	if isUnderTest := algorithm.Release == c.config.Release && algorithm.Version == ""; isUnderTest {
-		on = on.Union(c.config.Switches().OfKind(model.SuspectFix))
+		on = on.Union(c.config.Switches().OfKind(model.SuspectFix, model.ProposedFix))
 	}
 	config.SetSwitches(on)
 	// A run may assume that certain bugs strike. Switch on those of them that this version has.

@@ -52,7 +52,8 @@ func (v *algorithmFlags) algorithms(cmd *cobra.Command) ([]model.Algorithm, erro
 	if err != nil {
 		return nil, cli.Usage("--bug: %w; see: gyre list bugs", err)
 	}
-	without, err := model.ParseSwitches(strings.Join(v.without, ","), model.MissingCure, model.SuspectFix)
+	without, err := model.ParseSwitches(strings.Join(v.without, ","), model.MissingCure, model.SuspectFix,
+		model.ProposedFix)
 	if err != nil {
 		return nil, cli.Usage("--without: %w", err)
 	}

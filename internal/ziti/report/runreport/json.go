@@ -184,7 +184,7 @@ func (r *Report) printJSON(o Run, doubts []doubt.Doubt) error {
 		Schema: Schema, Scenario: r.Plan.Name, Seed: o.Seed.String(), Algorithm: o.Algorithm.Name,
 		Set:     append(append([]string{}, model.SettingsOf(o.Algorithm.Version, r.Set...)...), r.Set...),
 		Bugs:    toStrings(o.Algorithm.Switches().OfKind(model.KnownBug, model.UpstreamFix).List()),
-		Without: toStrings(o.Algorithm.Switches().OfKind(model.MissingCure, model.SuspectFix).List()),
+		Without: toStrings(o.Algorithm.Switches().OfKind(model.MissingCure, model.SuspectFix, model.ProposedFix).List()),
 		Judged:  o.Report.Judged(), Verdicts: []verdictJSON{}, Diverged: o.Diverged,
 		Skipped: append([]string{}, o.Skipped...), Idle: o.Idle,
 		Creates: o.Report.Creates, Deletes: o.Report.Deletes, Causes: o.Report.Causes,
