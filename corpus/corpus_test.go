@@ -60,7 +60,8 @@ func checkTest(t *testing.T, path string) {
 func checkRecording(t *testing.T, path string, e *corpusfile.Entry) {
 	switch d, err := drift.Check(e); {
 	case err != nil:
-		t.Errorf("%v.\nA recording must go on showing its bug. To find out why it does not: gyre replay corpus/%s", err, path)
+		t.Errorf("%v.\nA recording must go on showing its bug. To find out why it does not: gyre replay corpus/%s\n%s",
+			err, path, drift.FixAdvice)
 	case !strings.HasPrefix(corpus.TestName(path), e.Algorithm+"-"+e.Property+"-"):
 		t.Errorf("its name does not begin with its algorithm and its property, %s and %s", e.Algorithm, e.Property)
 	case d != nil && *update:

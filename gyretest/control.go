@@ -1,12 +1,14 @@
 package gyretest
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"slices"
 
 	"gyre/checker/verdict"
 	"gyre/internal/ziti/campaign/attribution"
+	"gyre/internal/ziti/campaign/compare"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -33,8 +35,8 @@ type review struct {
 	// isLikeRelease means that the run is the same as with the release's own registry.
 	isLikeRelease bool
 
-	search   *hostingSearch
-	controls []trial // by the offset of their seeds
+	search  *hostingSearch
+	control compare.Control
 }
 
 // An ownFailure is a failure that is blamed on the registry.
@@ -59,13 +61,15 @@ func (s *hostingSearch) review(p *plan.Plan) (*review, error) {
 		return nil, err
 	}
 	r := &review{trial: t, search: s}
+	r.control = compare.Control{Side: s.releaseSide(p), Case: compare.Case{Seed: t.Seed}, Seeds: controlSeeds}
 	violated := slices.DeleteFunc(t.Violated(), s.tolerates)
 	isUndecided := func(v verdict.Verdict) bool { return v.Status == verdict.Unknown }
 	needsControl := len(violated) > 0 || t.Limit != nil || slices.ContainsFunc(t.Report.Verdicts, isUndecided)
 	// Only the newest release has documented bugs. Those of an older one are what its registry is tested for.
 	canExcuse := attribution.Covers(t.Algorithm) && t.Fault == nil
 	if canExcuse && needsControl {
-		r.isLikeRelease = r.control(0).Digest == t.Digest && r.control(0).Events == t.Events
+		own, _ := r.control.Own(context.Background())
+		r.isLikeRelease = own.Digest == t.Digest && own.Events == t.Events
 	}
 	for _, property := range violated {
 		var bugs []attribution.Violation
@@ -99,26 +103,29 @@ func (s *hostingSearch) reviewTwice(p *plan.Plan) (*review, error) {
 
 func (s *hostingSearch) tolerates(property string) bool { return slices.Contains(s.Tolerate, property) }
 
-// control returns the run with the release's own registry and the n-th seed from the scenario's.
-func (r *review) control(n int) trial {
-	for len(r.controls) <= n {
-		o, seed := r.search.options, r.Seed+sim.Seed(len(r.controls))
-		o.Registry, o.Seed = nil, &seed
-		t, err := r.search.runTrial(r.Plan, o)
-		sim.Assert(err == nil, "a scenario that has just run: %v", err)
-		r.controls = append(r.controls, t)
+// releaseSide returns the side that runs p with the release's own registry. Its costs are the excesses, and it never
+// returns an error.
+func (s *hostingSearch) releaseSide(p *plan.Plan) compare.Side {
+	return func(_ context.Context, cases []compare.Case) (all []compare.Observation, _ error) {
+		for _, c := range cases {
+			options := s.options
+			options.Registry, options.Seed = nil, &c.Seed
+			t, err := s.runTrial(p, options)
+			sim.Assert(err == nil, "a scenario that has just run: %v", err)
+			o := compare.ObservationOf(t.Outcome)
+			for kind, e := range excesses {
+				o.Costs[e.class] = uint64(t.repeats.most[kind])
+			}
+			all = append(all, o)
+		}
+		return all, nil
 	}
-	return r.controls[n]
 }
 
 // documentedBugs returns the documented bugs that explain the violation of a property, or nil. The fix of a bug may be
 // broad enough to cover up a mistake of the registry too, so the control must also violate the property.
 func (r *review) documentedBugs(property string) []attribution.Violation {
-	isShared := false
-	for n := 0; n < controlSeeds && !isShared; n++ {
-		isShared = r.control(n).Breaks(property)
-	}
-	if !isShared {
+	if isShared, _ := r.control.Fails(context.Background(), property); !isShared {
 		return nil
 	}
 	withRegistry := func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
@@ -136,11 +143,14 @@ func (r *review) documentedBugs(property string) []attribution.Violation {
 func (r *review) addExcesses() {
 	for kind, e := range excesses {
 		count, usual := r.repeats.most[kind], 0
-		isExcess := func() bool { return count > 3*usual+e.slack && !r.search.tolerates(e.property) }
-		for n := 0; n < controlSeeds && isExcess(); n++ {
-			usual = max(usual, r.control(n).repeats.most[kind])
+		if count <= e.slack || r.search.tolerates(e.property) {
+			continue
 		}
-		if isExcess() {
+		alike, _ := r.control.Find(context.Background(), func(o *compare.Observation) bool {
+			usual = max(usual, int(o.Costs[e.class]))
+			return count <= 3*usual+e.slack
+		})
+		if alike == nil {
 			text := fmt.Sprintf(e.text+"; with the registry of %s, at most %d", count, r.Algorithm.Name, usual)
 			r.own = append(r.own, ownFailure{e.property, e.class, text})
 		}

@@ -29,9 +29,13 @@ type Hosting struct {
 	First    sim.Seed        // the first seed; 0 is 1
 	Seeds    int             // scenarios to generate; 0 is 20
 	Plans    generate.Config // limits for plans
-	Tolerate []string        // properties that may be violated
+	Tolerate []string        // properties that may be violated, and limits of drills that may be exceeded
 	Budget   int             // maximum number of runs for shrinking; 0 is 300
 	Dir      string          // where TestHosting saves findings, in a subdirectory per test; empty is testdata/simtest
+
+	// Drills makes TestHosting also compare the registry with the release's own, as gyre compare does, in 300 small
+	// scenarios with tight limits on the time and the work of a recovery. They catch a registry that is right but slow.
+	Drills bool
 }
 
 // HostingReport is the result of testing a registry.
@@ -87,6 +91,13 @@ func TestHosting(t testing.TB, h Hosting, maker router.Maker) {
 	}
 	subject := &hostingSubject{hostingSearch: search, test: options}
 	intest.Configure(&campaign.Campaign[*hostingCase]{}, options, subject).Test(t)
+	switch {
+	case t.Failed() || intest.SeedsGiven() || options.OnlyReplays():
+	case h.Drills:
+		search.testDrills(t, numDrills)
+	case search.options.Algorithm.Release == model.Ziti210:
+		t.Log("A registry that is only slow passes these scenarios. Hosting.Drills checks that too.")
+	}
 }
 
 // RunHosting tests your own hosting registry, the part of an OpenZiti router that creates and deletes terminators, on

@@ -24,6 +24,7 @@ type changes struct {
 	moved         int      // changed runs whose verdict only a nearby seed has
 	verdicts      []string // a sentence for each run whose verdict no nearby seed has
 	lost          []string // the same for recordings, which cannot be accepted
+	cured         []string // the scenarios of documented bugs that hold now
 
 	file       string // the recording in which difference is
 	difference corpus.Difference
@@ -194,9 +195,15 @@ func (c *changes) summary(maxVerdicts int) []string {
 // String returns the message of the test.
 func (c *changes) String() string {
 	const maxVerdicts = 3
-	advice := "If the edit is meant to change runs, accept them with: .ci/update"
+	if c.cured != nil {
+		return "\n" + cli.Hang("The edit cures a recorded bug: "+cli.Few(c.cured)+". "+drift.FixAdvice+
+			" Until the fix is there, other tests of the release may fail too.", 72, 0)
+	}
+	advice := "To see whether the edit is better or worse: gyre compare\n" +
+		"If it corrects the model, accept its runs with: .ci/update"
 	if c.lost != nil {
-		advice = cli.Plural(len(c.lost), "recording") + " no longer show their bugs. Find out why: " + corpus.TestCommand(c.lost[0])
+		advice = cli.Plural(len(c.lost), "recording") + " no longer show their bugs. Find out why: " + corpus.TestCommand(c.lost[0]) +
+			"\n" + drift.FixAdvice
 	}
 	return strings.Join(append(c.summary(maxVerdicts), advice), "\n")
 }
@@ -214,6 +221,7 @@ func TestMessageAboutChangesAdvisesToAcceptOnlyWhatCanBeAccepted(t *testing.T) {
 			"but no verdict has.\nFor 1 of them, it now takes a nearby seed", "was no-spin"},
 		"another verdict": {func(c *changes) { c.add("web", holds, spins, always("no-spin")) },
 			"web: no-spin, was holds", "no verdict has"},
+		"a documented bug is cured": {func(c *changes) { c.changed, c.cured = 1, []string{"S33"} }, "proposals.go", ".ci/update"},
 		"a recording has lost its bug": {func(c *changes) { c.changed, c.lost = 1, []string{"corpus/spin.trace"} },
 			"go test ./corpus -run '/spin$'", ".ci/update"},
 	} {

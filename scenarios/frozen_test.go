@@ -10,6 +10,7 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/testkit/longtest"
+	"gyre/internal/ziti/campaign/drift"
 	"gyre/model"
 	"gyre/scenarios/generate"
 	"gyre/scenarios/plan"
@@ -58,6 +59,7 @@ func TestReleasesAreFrozen(t *testing.T) {
 	}
 	switch {
 	case c.lost != nil || c.changed > 0 && !*update:
+		c.cured = drift.Cured(play.Run)
 		t.Error(c.String())
 	case *update:
 		fmt.Println(strings.Join(c.summary(len(c.verdicts)), "\n")) // go test shows it with -v.

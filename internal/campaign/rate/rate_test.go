@@ -29,3 +29,11 @@ func TestOddsAllowForTheSizesOfTheSamples(t *testing.T) {
 		t.Errorf("the odds of %s are four times those of %s", now, base)
 	}
 }
+
+func TestSignTestIsTheTailOfABinomial(t *testing.T) {
+	for counts, want := range map[[2]int]float64{{0, 0}: 1, {3, 0}: 1.0 / 8, {8, 2}: 56.0 / 1024, {0, 2000}: 1} {
+		if got := SignTest(counts[0], counts[1]); math.Abs(got-want) > 1e-9 {
+			t.Errorf("%v: got %v, want %v", counts, got, want)
+		}
+	}
+}

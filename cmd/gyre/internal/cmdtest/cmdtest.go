@@ -33,7 +33,8 @@ func Main(m *testing.M) {
 	err = errors.Join(err, os.Setenv(BeGyre, "yes"))
 	// The experiment would build this checkout for each failure of the model. Its own tests turn it on.
 	err = errors.Join(err, os.Setenv("GYRE_BLAME_TIME", "0"))
-	err = errors.Join(err, os.Unsetenv("GITHUB_ACTIONS")) // It changes the SARIF that the tests expect.
+	err = errors.Join(err, os.Setenv("GYRE_BASE", "none")) // No result may depend on what has been committed.
+	err = errors.Join(err, os.Unsetenv("GITHUB_ACTIONS"))  // It changes the SARIF that the tests expect.
 	// A race ends the process, whatever its exit code would have been, and it does not rest for a second before it exits.
 	if raceEnabled {
 		err = errors.Join(err, os.Setenv("GORACE", "halt_on_error=1 atexit_sleep_ms=50"))

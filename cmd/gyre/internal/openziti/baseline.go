@@ -16,6 +16,7 @@ import (
 	"gyre/internal/parallel"
 	"gyre/internal/safefile"
 	"gyre/internal/ziti/campaign/baseline"
+	"gyre/internal/ziti/campaign/compare"
 	"gyre/internal/ziti/campaign/corpus"
 	"gyre/internal/ziti/campaign/fuzz"
 	"gyre/scenarios/play"
@@ -208,26 +209,17 @@ func (r *recorder) advance(steps int) {
 	r.live.Show(func() string { return cli.Bar(float64(r.done) / float64(r.all)) })
 }
 
-// maxChanges is the number of changed scenarios that are listed. The diff of the file has them all.
-const maxChanges = 20
-
 // printChanges says what has changed in the recorded scenarios, and what campaigns will no longer report.
 func (r *recorder) printChanges(w io.Writer, recorded []baseline.Scenario) {
-	changes := r.fresh.ChangesSince(r.old)
-	for _, change := range changes[:min(len(changes), maxChanges)] {
-		fmt.Fprint(w, "changed  ", cli.Hang(cli.Printable(change), cli.Width(cli.Unlimited), 9))
-	}
-	if more := len(changes) - maxChanges; more > 0 {
-		fmt.Fprintf(w, "changed  and %d more (see git diff %s)\n", more, cli.Quote(r.fresh.Path))
+	if changes := r.fresh.ChangesSince(r.old); changes != nil {
+		fmt.Fprint(w, compare.Table(changes, false), "The last three columns count groups of runs. ",
+			"gyre compare tries fresh seeds too.\n\n")
 	}
 	for _, rise := range r.fresh.RisesSince(r.old) {
 		fmt.Fprint(w, "risen    ", cli.Hang(cli.Printable(rise.Sign+" in "+rise.String()), cli.Width(cli.Unlimited), 9))
 	}
-	for _, e := range r.old.Entries {
-		replaces := func(fresh baseline.Entry) bool { return fresh.Name == e.Name || fresh.Hash == e.Hash }
-		if !slices.ContainsFunc(r.fresh.Entries, replaces) {
-			fmt.Fprintf(w, "dropped  %s\n", cli.Printable(e.Name))
-		}
+	for _, text := range r.fresh.DroppedSince(r.old) {
+		fmt.Fprint(w, "dropped  ", cli.Hang(cli.Printable(text), cli.Width(cli.PageWidth)-9, 9))
 	}
 	fmt.Fprintf(w, "%s: %d of %s recorded\n", r.fresh.Path, len(recorded), cli.Plural(len(r.fresh.Entries), "scenario"))
 }

@@ -52,7 +52,7 @@ func TestVerdictAboutAChangeComesFromItsCheckout(t *testing.T) {
 		"does not compile": command.ExitInconclusive,
 	} {
 		enterOtherCheckout(t, body)
-		for _, verb := range []string{"fuzz"} {
+		for _, verb := range []string{"fuzz", "compare"} {
 			if _, stderr, code := cmdtest.PipedRun(t, "", verb, "--base", "HEAD"); code != want {
 				t.Errorf("%s with %q: exit code %d, want %d: %s", verb, body, code, want, stderr)
 			}

@@ -109,6 +109,9 @@ func Fuzz(cmd *cobra.Command, f *FuzzFlags) error {
 		defer base.Close()
 		config.Base = fuzz.BuildIn(base.Dir)
 	}
+	var done func()
+	config.Unedited, done = openUnedited(cmd.Context(), f.Base)
+	defer done()
 	return f.runCampaign(cmd, config, base, color)
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"gyre/internal/cli"
 	"gyre/internal/textfile"
+	"gyre/internal/ziti/campaign/suite"
 	"gyre/internal/ziti/report/lists"
 	"gyre/scenarios"
 	"gyre/scenarios/corpusfile"
@@ -123,6 +124,9 @@ func readScenarioFile(path string) (string, error) {
 	if errors.Is(err, fs.ErrNotExist) {
 		if text, ok := scenarios.AtPath(filepath.ToSlash(path)); ok {
 			return text, nil
+		}
+		if c, ok := suite.Lookup(path); ok { // gyre compare names these as examples.
+			return c.Scenario, nil
 		}
 		if aboutIssue := lists.Reported(path); aboutIssue != "" {
 			return "", cli.Usage("%s", aboutIssue)

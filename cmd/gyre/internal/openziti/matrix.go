@@ -109,16 +109,17 @@ func costCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "cost",
 		Short: "Compare what hosting costs in ziti-2.1.0 and in the reference, in every built-in scenario",
-		Long: `Cost runs every built-in scenario in ziti-2.1.0 and in the reference. For each it counts: the create and remove
-requests that routers sent; the checks, which are validation requests of controllers or audits of routers; the
-terminators that these messages and their replies name, which determines their size; the log entries for creates and
-deletes of terminators, without the operator's and with a batch counted once; and the rows that were added or removed.
+		Long: `Cost runs every built-in scenario in ziti-2.1.0 and in the reference. It prints the costs that gyre compare
+counts: the terminators that routers asked to create and to remove, those that controllers checked, the audits of
+routers, the writes to the log about terminators, and the churn, which is the rows that were added or deleted.
+
+That is one seed of each. gyre compare -a ziti-2.1.0,reference says which differences are more than chance.
 
 Exit codes: 0 the table was made, whatever it shows; 4 internal error; 130 interrupted.`,
 		Example: "  gyre matrix cost",
 		Args:    command.AtMostArgs(0, "no argument"),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return matrix.Cost(cmd.OutOrStdout())
+			return matrix.Cost(cmd.Context(), cmd.OutOrStdout())
 		},
 	}
 }
@@ -190,11 +191,9 @@ Exit codes: 0 the table was made, whatever it shows; 2 bad usage; 4 internal err
 	return cmd
 }
 
-// measuredRows returns the rows of gyre matrix measure: one for each scenario and each of its default algorithms. A
-// directory in names stands for all its .txt files. That includes a directory of the built-in manual, such as
-// scenarios/suspects, if the file system has none of that name.
-func measuredRows(names []string) ([]matrix.Row, error) {
-	var rows []matrix.Row
+// expandDirectories replaces each directory in names with its .txt files. That includes a directory of the built-in
+// manual, such as scenarios/suspects, if the file system has none of that name.
+func expandDirectories(names []string) (all []string, err error) {
 	for _, name := range names {
 		files := []string{name}
 		if info, err := os.Stat(name); err == nil && info.IsDir() {
@@ -204,21 +203,31 @@ func measuredRows(names []string) ([]matrix.Row, error) {
 		} else if inManual := scenarios.PathsIn(filepath.ToSlash(name)); len(inManual) > 0 {
 			files = inManual
 		}
-		for _, file := range files {
-			p, err := loadScenario(file)
-			if err != nil {
-				return nil, err
+		all = append(all, files...)
+	}
+	return all, nil
+}
+
+// measuredRows returns the rows of gyre matrix measure: one for each scenario and each of its default algorithms.
+func measuredRows(names []string) (rows []matrix.Row, err error) {
+	files, err := expandDirectories(names)
+	if err != nil {
+		return nil, err
+	}
+	for _, file := range files {
+		p, err := loadScenario(file)
+		if err != nil {
+			return nil, err
+		}
+		algorithms, err := parseAlgorithms(defaultAlgorithms(p, "ziti-2.1.0"), nil, io.Discard)
+		if err != nil {
+			return nil, err
+		}
+		for _, a := range algorithms {
+			if err := p.Plays(a); err != nil {
+				return nil, cli.Usage("%s: %w", file, err)
 			}
-			algorithms, err := parseAlgorithms(defaultAlgorithms(p, "ziti-2.1.0"), nil, io.Discard)
-			if err != nil {
-				return nil, err
-			}
-			for _, a := range algorithms {
-				if err := p.Plays(a); err != nil {
-					return nil, cli.Usage("%s: %w", file, err)
-				}
-				rows = append(rows, matrix.Row{Plan: p, Algorithm: a})
-			}
+			rows = append(rows, matrix.Row{Plan: p, Algorithm: a})
 		}
 	}
 	return rows, nil

@@ -16,7 +16,7 @@ import (
 func Commands() []*cobra.Command {
 	return []*cobra.Command{
 		onModel(calibrateCommand()), checkCommand(), corpusCommand(), listCommand(), onModel(matrixCommand()),
-		onModel(sweepCommand()), onModel(verifyCommand()),
+		onModel(sweepCommand()), onModel(verifyCommand()), compareCommand(),
 	}
 }
 

@@ -47,9 +47,9 @@ func TestBadInput(t *testing.T) {
 	for _, c := range []struct {
 		name, args, want string
 	}{
-		{"command", "rum", `unknown command "rum" for gyre (did you mean run? have: build, calibrate, check, completion, corpus, debug, fuzz, ` +
+		{"command", "rum", `unknown command "rum" for gyre (did you mean run? have: build, calibrate, check, compare, completion, corpus, debug, fuzz, ` +
 			`help, history, init, list, matrix, replay, report, run, shrink, sweep, test, trace, verify, version)`},
-		{"swapped", "tset", `unknown command "tset" for gyre (did you mean test? have: build, calibrate, check, completion, corpus, debug, fuzz, ` +
+		{"swapped", "tset", `unknown command "tset" for gyre (did you mean test? have: build, calibrate, check, compare, completion, corpus, debug, fuzz, ` +
 			`help, history, init, list, matrix, replay, report, run, shrink, sweep, test, trace, verify, version)`},
 		{"version", "run -a 1.9.9", "--algorithm: there is no OpenZiti 1.9.9 (the nearest are 1.8.0-pre5 and 2.0.0-pre1)"},
 		{"another text", "run " + notes, "scenario " + notes + ": probably not a scenario: most lines begin with no directive " +

@@ -61,7 +61,7 @@ func groupCommands(root *cobra.Command) {
 	for _, group := range []struct{ title, commands string }{
 		{"Your Go code:", "test build init history"},
 		{"Tests, programs, operators, simtest and the model of OpenZiti:", strings.Join(verb.Names, " ")},
-		{"OpenZiti:", "check calibrate matrix sweep corpus verify"},
+		{"OpenZiti:", "check calibrate compare matrix sweep corpus verify"},
 	} {
 		root.AddGroup(&cobra.Group{ID: group.title, Title: group.title})
 		for name := range strings.FieldsSeq(group.commands) {

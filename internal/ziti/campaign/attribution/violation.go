@@ -20,6 +20,9 @@ type Violation struct {
 	Symptom string `json:"symptom,omitempty"` // takes the place of the causal class, for an unexplained outage
 }
 
+// OnlyWithEdits is the symptom of a violation that looks like a known one, but that the unedited model does not have.
+const OnlyWithEdits = "only-with-edits"
+
 // Cause identifies the finding to which the violation belongs. All violations of one bug have the same cause.
 // Unexplained ones have the same cause if they look alike.
 func (v Violation) Cause() string {

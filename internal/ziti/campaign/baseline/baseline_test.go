@@ -12,6 +12,7 @@ import (
 
 	"gyre/internal/campaign/rate"
 	"gyre/internal/parallel"
+	"gyre/internal/ziti/campaign/compare"
 	"gyre/internal/ziti/campaign/corpus"
 	"gyre/internal/ziti/testkit/plantest"
 	"gyre/model"
@@ -209,9 +210,27 @@ func TestChangesNameVerdictsAndCosts(t *testing.T) {
 		seeds := Tally{Runs: 16, Hits: map[string]int{"no-orphan": orphans, "agree": 1, "more-creates": creates}}
 		return &Baseline{Entries: []Entry{{Name: "web", Hash: "1", Usual: map[string]int{"creates": creates}, Seeds: seeds}}}
 	}
-	want := []string{"web: no-orphan in 9 of 16 runs, was 0 of 16", "web: usual creates 12, was 3"}
-	if got := entry(9, 12).ChangesSince(entry(0, 3)); !slices.Equal(got, want) {
-		t.Errorf("got %q, want %q", got, want)
+	for orphans, want := range map[int]string{2: "unclear", 16: "broken"} {
+		got := strings.Join(strings.Fields(compare.Table(entry(orphans, 12).ChangesSince(entry(0, 3)), false)), " ")
+		if !strings.Contains(got, want+" no-orphan 0 ") || !strings.Contains(got, "costs create requests 3 12") ||
+			strings.Contains(got, "agree") || strings.Contains(got, "more-") {
+			t.Errorf("with %d orphans: %s", orphans, got)
+		}
+	}
+}
+
+func TestRunsThatLeaveTheBaselineAreNamedAndNotCured(t *testing.T) {
+	storm := Tally{Runs: 16, Hits: map[string]int{"no-storm": 16}}
+	old := &Baseline{Entries: []Entry{{Name: "web", Hash: "1", Seeds: storm, Variations: storm}}}
+	for want, entries := range map[string][]Entry{
+		"web: it is not":           nil,
+		"web: a run now takes":     {{Name: "web", Hash: "1"}},
+		"variations of web: a run": {{Name: "web", Hash: "1", Seeds: storm}},
+	} {
+		b := &Baseline{Entries: entries}
+		if got := b.DroppedSince(old); len(got) != 1 || !strings.HasPrefix(got[0], want) || b.ChangesSince(old) != nil {
+			t.Errorf("dropped %q, want %q; changed %v", got, want, b.ChangesSince(old))
+		}
 	}
 }
 

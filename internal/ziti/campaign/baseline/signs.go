@@ -8,43 +8,32 @@ import (
 
 	"gyre/checker/gauge"
 	"gyre/checker/verdict"
+	"gyre/internal/ziti/campaign/compare"
 	"gyre/scenarios/play"
-	"gyre/sim"
 )
 
 // Undecided is the sign of a run that violates nothing, but has reached a limit or lacks a verdict.
-const Undecided = "undecided"
+const Undecided = compare.Undecided
 
 // costPrefix and the name of a cost are the sign of a run that has more of that cost than usual.
 const costPrefix = "more-"
 
-// A Cost is a measure of a run that a regression can raise without violating a property.
+// A Cost is one of the costs of a comparison that baselines record.
 type Cost struct {
-	Name  string
-	what  string // completes "more often"
-	unit  string // describes an amount, which takes the place of the verb
-	slack int    // an increase by so much never matters
-	count func(r *gauge.Reading) uint64
-	span  func(r *gauge.Reading) gauge.Span // in place of count
+	*compare.Cost
+	what string // completes "more often"
+	unit string // describes an amount, which takes the place of the verb
 }
 
 var costs = []Cost{
-	{Name: "creates", what: "sends unusually many creates", unit: "routers sent %v create requests",
-		count: func(r *gauge.Reading) uint64 { return r.Creates }},
-	{Name: "removes", what: "sends unusually many deletes", unit: "routers asked for %v deletes",
-		count: func(r *gauge.Reading) uint64 { return r.Removes }},
-	{Name: "refusals", what: "refuses unusually many requests", unit: "controllers refused %v requests", slack: 1,
-		count: func(r *gauge.Reading) uint64 { return r.Busy + r.Refused }},
-	{Name: "checks", what: "validates unusually many terminators", unit: "controllers made %v validations", slack: 1,
-		count: func(r *gauge.Reading) uint64 { return r.Checked }},
-	{Name: "writes", what: "writes unusually many log entries", unit: "the log got %v entries about terminators",
-		count: func(r *gauge.Reading) uint64 { return r.Log }},
-	{Name: "missing-ms", what: "lacks a terminator for unusually long", unit: "a terminator was missing for %v",
-		slack: 500, span: func(r *gauge.Reading) gauge.Span { return r.Missing }},
-	{Name: "outage-ms", what: "has an unusually long outage", unit: "clients could not reach a service for %v",
-		slack: 500, span: func(r *gauge.Reading) gauge.Span { return r.Dark }},
-	{Name: "orphan-ms", what: "keeps an orphan for unusually long", unit: "a terminator was left over for %v",
-		slack: 500, span: func(r *gauge.Reading) gauge.Span { return r.Orphan }},
+	{compare.CostNamed("creates"), "sends unusually many creates", "routers sent %v create requests"},
+	{compare.CostNamed("removes"), "sends unusually many deletes", "routers asked for %v deletes"},
+	{compare.CostNamed("refusals"), "refuses unusually many requests", "controllers refused %v requests"},
+	{compare.CostNamed("checks"), "validates unusually many terminators", "controllers made %v validations"},
+	{compare.CostNamed("writes"), "writes unusually many log entries", "the log got %v entries about terminators"},
+	{compare.CostNamed("missing-ms"), "lacks a terminator for unusually long", "a terminator was missing for %v"},
+	{compare.CostNamed("outage-ms"), "has an unusually long outage", "clients could not reach a service for %v"},
+	{compare.CostNamed("orphan-ms"), "keeps an orphan for unusually long", "a terminator was left over for %v"},
 }
 
 // CostOf returns the cost of which a run with the sign has too much, or nil if the sign is about no cost.
@@ -55,26 +44,17 @@ func CostOf(sign string) *Cost {
 	return nil
 }
 
-func (c *Cost) of(r *gauge.Reading) uint64 {
-	if c.span != nil {
-		return ms(c.span(r))
-	}
-	return c.count(r)
-}
-
 // Describe compares the cost of a run with the most that is usual. It also returns the terminator that has caused the
 // cost, or zero if that is not known.
 func (c *Cost) Describe(r *gauge.Reading, usual int) (string, verdict.Subject) {
-	var now, most any = c.of(r), usual
+	var now, most any = c.Of(r), usual
 	var subject verdict.Subject
-	if c.span != nil {
-		now, most = time.Duration(c.of(r))*time.Millisecond, time.Duration(usual)*time.Millisecond
-		subject = verdict.Subject{Router: c.span(r).Router, Service: c.span(r).Service}
+	if c.Span != nil {
+		now, most = time.Duration(c.Of(r))*time.Millisecond, time.Duration(usual)*time.Millisecond
+		subject = verdict.Subject{Router: c.Span(r).Router, Service: c.Span(r).Service}
 	}
 	return fmt.Sprintf(c.unit+", and the baseline allows %v", now, most), subject
 }
-
-func ms(s gauge.Span) uint64 { return uint64(s.Length / sim.Millisecond) }
 
 // usualCosts returns the most of each cost that is no sign: a quarter more than the upper quartile of the readings,
 // plus the slack. It is rounded up to two digits, so that noise seldom changes the file.
@@ -86,10 +66,10 @@ func usualCosts(readings []*gauge.Reading) map[string]int {
 	for _, c := range costs {
 		var values []uint64
 		for _, r := range readings {
-			values = append(values, c.of(r))
+			values = append(values, c.Of(r))
 		}
 		slices.Sort(values)
-		most, unit := int(min(values[len(values)*3/4]*5/4, maxNumber/2))+c.slack, 1
+		most, unit := int(min(values[len(values)*3/4]*5/4, maxNumber/2))+int(c.Slack), 1
 		for most > 100*unit {
 			unit *= 10
 		}
@@ -106,7 +86,7 @@ func SignsOf(o *play.Outcome, usual map[string]int) []string {
 		signs = append(signs, Undecided)
 	}
 	for _, c := range costs {
-		if most, ok := usual[c.Name]; ok && o.Reading != nil && c.of(o.Reading) > uint64(most) {
+		if most, ok := usual[c.Name]; ok && o.Reading != nil && c.Of(o.Reading) > uint64(most) {
 			signs = append(signs, costPrefix+c.Name)
 		}
 	}

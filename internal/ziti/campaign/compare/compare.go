@@ -43,6 +43,13 @@ type comparison struct {
 	done   map[Case]*Pair
 }
 
+func newComparison(config Config) *comparison {
+	if config.Progress == nil {
+		config.Progress = func(string) {}
+	}
+	return &comparison{Config: config, result: &Result{Rows: []Row{}}, done: map[Case]*Pair{}}
+}
+
 // batchSize is the number of pairs after which the budget is checked.
 const batchSize = 8
 
@@ -50,10 +57,7 @@ var errBudget = errors.New("the budget is used up")
 
 // Run makes a comparison. An error is that of a side.
 func Run(ctx context.Context, config Config) (*Result, error) {
-	c := &comparison{Config: config, result: &Result{Rows: []Row{}}, done: map[Case]*Pair{}}
-	if c.Progress == nil {
-		c.Progress = func(string) {}
-	}
+	c := newComparison(config)
 	if err := c.survey(ctx); err != nil {
 		return nil, err
 	}

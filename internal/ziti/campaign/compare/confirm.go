@@ -55,7 +55,8 @@ func (c *comparison) testAcrossScenarios(ctx context.Context, cl claim) (bool, e
 		r.Rows = append(r.Rows, row)
 		return true, nil
 	}
-	if !cl.tallyByScenario(r.Pairs).isSignificant() {
+	needsOwnRows := row.Verdict == Broken && candidates[0].Case.Kind == Named
+	if needsOwnRows || !cl.tallyByScenario(r.Pairs).isSignificant() {
 		return false, nil
 	}
 	var cases []Case

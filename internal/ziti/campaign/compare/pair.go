@@ -11,8 +11,9 @@ import (
 
 // A Pair is a case as both sides have run it.
 type Pair struct {
-	Case     Case
-	Old, New Observation
+	Case Case        `json:"case"`
+	Old  Observation `json:"old"`
+	New  Observation `json:"new"`
 }
 
 // RunPairs runs the cases on both sides.

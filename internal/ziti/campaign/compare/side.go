@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strings"
 
 	"gyre/checker/verdict"
 	"gyre/internal/parallel"
@@ -28,16 +29,26 @@ const (
 
 // A Case describes one run. It has only plain values, so that it can be sent to another build of the model.
 type Case struct {
-	Name     string // of the scenario, as the command line has it
-	Kind     Kind
-	Scenario string // its text
-	Seed     sim.Seed
-	Limits   string // of a drill, or empty
-	Events   uint64 // the limit of the run
+	Name     string   `json:"name"` // of the scenario, as the command line has it
+	Kind     Kind     `json:"kind"`
+	Scenario string   `json:"scenario"` // its text
+	Seed     sim.Seed `json:"seed"`
+	Limits   string   `json:"limits,omitempty"`   // of a drill
+	Events   uint64   `json:"events"`             // the limit of the run
+	Tolerate string   `json:"tolerate,omitempty"` // the checks that do not count, separated by spaces
 
-	Spread    uint64 // each gap between two directives is changed by up to so many thousandths, as the seed decides
-	Fix       string // a documented fix that is switched on, or empty
-	Attribute bool   // Observation.Bugs is wanted
+	// Spread changes each gap between two directives by up to so many thousandths, as the seed decides.
+	Spread    uint64 `json:"spread,omitempty"`
+	Fix       string `json:"fix,omitempty"`       // a documented fix that is switched on
+	Attribute bool   `json:"attribute,omitempty"` // Observation.Bugs is wanted
+}
+
+// String returns the text of the scenario, with the seed of the case.
+func (c Case) String() string {
+	if p, err := c.plan(); err == nil {
+		return p.String()
+	}
+	return c.Scenario
 }
 
 // NewCase returns the run of a scenario with its own seed.
@@ -72,6 +83,7 @@ type Observation struct {
 	Events   uint64            `json:"events"`
 	Work     uint64            `json:"work"`           // the events of all runs that this observation has taken
 	Bugs     []string          `json:"bugs,omitempty"` // the documented bugs to which its violations belong
+	Digest   uint64            `json:"-"`              // the hash of the run, or 0 if it has none
 }
 
 // Fails reports whether the run has failed a check.
@@ -89,7 +101,7 @@ type Side func(ctx context.Context, cases []Case) ([]Observation, error)
 // InProcess returns the side of an algorithm in this program's model. It calls run concurrently.
 func InProcess(a model.Algorithm, run attribution.RunFunc) Side {
 	return func(ctx context.Context, cases []Case) (all []Observation, err error) {
-		for o := range parallel.Each(len(cases), func(i int) Observation { return cases[i].Observe(a, run) }) {
+		for o := range parallel.Each(len(cases), func(i int) Observation { return cases[i].observe(a, run) }) {
 			if ctx.Err() != nil {
 				break
 			}
@@ -99,14 +111,16 @@ func InProcess(a model.Algorithm, run attribution.RunFunc) Side {
 	}
 }
 
-// Observe runs the case with an algorithm.
-func (c Case) Observe(a model.Algorithm, run attribution.RunFunc) Observation {
+func (c Case) observe(a model.Algorithm, run attribution.RunFunc) Observation {
 	r := runner{Case: c, next: run}
 	o, err := r.observe(a)
 	if err != nil {
 		o = Observation{Skipped: err.Error()}
 	}
 	o.Work = r.work
+	for check := range strings.FieldsSeq(c.Tolerate) {
+		delete(o.Failures, check)
+	}
 	return o
 }
 
@@ -164,6 +178,7 @@ func (r *runner) observeDrill(p *plan.Plan, a model.Algorithm) (o Observation, e
 	if err != nil {
 		return o, err
 	}
+	d.Tolerate = strings.Fields(r.Tolerate)
 	failure, err := d.Check(a, r.run)
 	if err != nil {
 		return o, err
@@ -180,7 +195,7 @@ func (r *runner) observeDrill(p *plan.Plan, a model.Algorithm) (o Observation, e
 // ObservationOf returns the verdicts of a run and, if it was measured, its costs.
 func ObservationOf(out *play.Outcome) Observation {
 	o := Observation{
-		Failures: map[string]string{}, Costs: map[string]uint64{}, Events: out.Events,
+		Failures: map[string]string{}, Costs: map[string]uint64{}, Events: out.Events, Digest: out.Digest,
 		Cut: out.Limit != nil || out.Fault != nil,
 	}
 	if out.Fault != nil {

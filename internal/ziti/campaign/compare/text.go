@@ -59,11 +59,11 @@ func (r *Result) scope() string {
 			kinds = append(kinds, fmt.Sprint(r.Kinds[kind], " ", kind))
 		}
 	}
-	text := cli.Plural(len(r.Pairs), "pair") + " of runs"
+	text := cli.Plural(len(r.Pairs), "pair")
 	if kinds != nil {
 		text += " (" + strings.Join(kinds, ", ") + ")"
 	}
-	text += fmt.Sprintf(": %d differ", r.Differ)
+	text += fmt.Sprintf(": %d different", r.Differ)
 	if r.Cut > 0 {
 		text += fmt.Sprintf(", %d cut short", r.Cut)
 	}
@@ -110,7 +110,7 @@ func (r *Result) conclusion() string {
 	case saves+costs > 0:
 		return counts
 	case r.Differ > 0:
-		return "no clear difference: runs differ no more than a shifted schedule explains"
+		return "no clear difference: a shifted schedule can explain the runs that differ"
 	}
 	return "no difference: each pair has the same verdicts, costs and number of events"
 }

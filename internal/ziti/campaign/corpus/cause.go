@@ -116,7 +116,7 @@ func (x *Index) Lookup(v attribution.Violation) (m Match, ok bool) {
 	if f, ok := x.byCause[v.Cause()]; ok {
 		return Match{Cause: v.Cause(), File: f.Path}, true
 	}
-	if f, ok := x.byBucket[v.Bucket]; ok {
+	if f, ok := x.byBucket[v.Bucket]; ok && v.Symptom != attribution.OnlyWithEdits {
 		return Match{Cause: v.Bucket.String(), File: f.Path}, true
 	}
 	return Match{Cause: v.Cause()}, false

@@ -75,10 +75,12 @@ func (d *Drill) runOnce(run attribution.RunFunc, a model.Algorithm, seed sim.See
 	return cmp.Or(d.checkProperties(o), d.checkLimits(o, w), d.checkChannels(w)), nil
 }
 
+func (d *Drill) checks(name string) bool { return !slices.Contains(d.Tolerate, name) }
+
 func (d *Drill) checkProperties(o *play.Outcome) *Failure {
 	for _, property := range o.Violated() {
 		// That property allows a minute, and a round may be entitled to more.
-		if property != "reachable" || o.Report.Verdict(property).Length > d.longest {
+		if d.checks(property) && (property != "reachable" || o.Report.Verdict(property).Length > d.longest) {
 			v := o.Report.Verdict(property)
 			return &Failure{Name: property, Text: cmp.Or(v.Sentence().Brief(), o.Why(property)), Subject: v.Subject}
 		}
@@ -102,20 +104,20 @@ func (d *Drill) checkLimits(o *play.Outcome, w *watch) *Failure {
 		return c.result != model.OK && slices.Contains(d.goodCalls, c.at)
 	})
 	switch busy := w.lastWork.Sub(r.Quiet); {
-	case took > d.recovery:
+	case took > d.recovery && d.checks("recovers-in-time"):
 		return failure("recovers-in-time", "the terminators were right %v after the last step, want at most %v",
 			display.Time(took/sim.Millisecond*sim.Millisecond), display.Time(d.recovery))
-	case busy > d.recovery+guard:
+	case busy > d.recovery+guard && d.checks("comes-to-rest"):
 		return failure("comes-to-rest", "%s %v after the last step, want rest after %v", w.describeLastWork(o.Names),
 			display.Time(busy/sim.Millisecond*sim.Millisecond), display.Time(d.recovery+guard))
-	case r.Deletes > uint64(d.deletes):
+	case r.Deletes > uint64(d.deletes) && d.checks("keeps-terminators"):
 		return failure("keeps-terminators", "there were %s, want at most %d", cli.Plural(int(r.Deletes), "delete"), d.deletes)
-	case w.repeated != 0:
+	case w.repeated != 0 && d.checks("asks-once"):
 		return failure("asks-once", "a router repeated a request at %v, although nothing had failed",
 			display.Time(w.repeated))
-	case failedCall >= 0:
+	case failedCall >= 0 && d.checks("answers-calls"):
 		return failure("answers-calls", "a call at %v failed", display.Time(w.calls[failedCall].at))
-	case len(o.Skipped) > 0 && !d.maySkip:
+	case len(o.Skipped) > 0 && !d.maySkip && d.checks("obeys-operator"):
 		return failure("obeys-operator", "a directive had no effect: %s", o.Skipped[0])
 	}
 	return nil

@@ -59,6 +59,8 @@ func (s *seeded) Some(most int, _ string, draw func(Source)) {
 type Drill struct {
 	Plan *plan.Plan
 	Seed sim.Seed // from which it was made; 0 if it was made otherwise
+	// Tolerate has the properties and limits that Check passes over, so that they hide no other failure.
+	Tolerate []string
 
 	choices *choices // nil if it was read from a file
 

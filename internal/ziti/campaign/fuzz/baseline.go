@@ -13,9 +13,11 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/ziti/campaign/baseline"
 	"gyre/internal/ziti/campaign/corpus"
+	"gyre/internal/ziti/campaign/drift"
 	"gyre/internal/ziti/campaign/regression"
 	"gyre/internal/ziti/campaign/replay"
 	"gyre/scenarios/plan"
+	"gyre/scenarios/play"
 	"gyre/sim"
 )
 
@@ -51,7 +53,7 @@ func (w *watch) readRuns() {
 }
 
 // FallenRemedy is the remedy of the problem that a fixed scenario fails clearly less often than the baseline says.
-const FallenRemedy = "If a bug was fixed, run gyre corpus baseline, and review the difference."
+const FallenRemedy = drift.FixAdvice + " If the model was wrong about the release, run gyre corpus baseline."
 
 const recordRemedy = "Run gyre corpus baseline --missing, and review the difference."
 
@@ -105,6 +107,19 @@ func (s *subject) openBaseline(known []corpus.File) error {
 	}
 	s.result.Baseline.Missing = w.chooseFixed(c, all)
 	return nil
+}
+
+// Uncompared returns the algorithms of the campaign that one might expect the baseline to cover, and that it does not:
+// variants of the newest release and, if the campaign lacks that release, all others too.
+func (c *Config) Uncompared() (names []string) {
+	newest := baseline.Newest()
+	_, hasNewest := c.algorithm(newest.Name)
+	for _, a := range c.Algorithms {
+		if c.Baseline != nil && a.Name != newest.Name && (a.Release == newest.Release || !hasNewest) {
+			names = append(names, a.Name)
+		}
+	}
+	return names
 }
 
 // chooseFixed deals the fixed scenarios to the shards, and notes what the baseline lacks. Campaigns add corpus files
@@ -277,13 +292,37 @@ func (s *subject) regressions(ctx context.Context) []*baseline.Regression {
 
 func isNew(r *baseline.Regression) bool { return !r.OnBase }
 
+// withoutPriceOfFix returns the regressions, unless only costs have risen and the edit cures a documented bug. Tests of
+// those costs would forbid the fix, so the campaign saves none, and fails with a problem that says where a fix belongs.
+func (s *subject) withoutPriceOfFix(all []*baseline.Regression) []*baseline.Regression {
+	var costs []string
+	for _, r := range all {
+		if cost := baseline.CostOf(r.Sign()); cost != nil && isNew(r) {
+			costs = append(costs, cost.Title)
+		}
+	}
+	if len(all) == 0 || len(costs) < len(all) {
+		return all
+	}
+	w, cured := s.watch, drift.Cured(play.Run)
+	if cured == nil {
+		return all
+	}
+	w.problems = slices.DeleteFunc(w.problems, func(p campaign.Problem) bool { return p.Remedy == FallenRemedy })
+	w.problems = append(w.problems, campaign.Problem{
+		Outcome: cli.Violated, Remedy: "The edit cures " + cli.Few(cured) + ". " + FallenRemedy,
+		Reason: "the cure may be worth what it adds in " + strings.Join(costs, ", "),
+	})
+	return nil
+}
+
 // Conclude implements campaign.Concluder. It returns a failure for each regression.
 func (s *subject) Conclude(ctx context.Context) (result runResult) {
 	w, r, c := s.watch, s.result, s.config
 	if w == nil {
 		return result
 	}
-	r.Regressions = s.regressions(ctx)
+	r.Regressions = s.withoutPriceOfFix(s.regressions(ctx))
 	for _, rise := range r.Regressions {
 		r.violated[[2]string{rise.Algorithm, rise.Sign()}] = true
 		test := s.findTest(func(test *replay.File) bool {

@@ -10,6 +10,7 @@ import (
 	"gyre/checker"
 	"gyre/internal/shard"
 	"gyre/internal/ziti/campaign/baseline"
+	"gyre/internal/ziti/campaign/regression"
 	"gyre/model"
 	"gyre/scenarios/generate"
 	"gyre/scenarios/plan"
@@ -54,6 +55,8 @@ type Config struct {
 	Depth    baseline.Depth // of the check of its fixed scenarios
 	// Base, if set, excuses the new findings that the base of a change has too.
 	Base *Base
+	// Unedited is nil unless the model has been edited.
+	Unedited regression.Unedited
 
 	// Found is called for each new finding, Progress after each seed, and Note with each warning. All may be nil.
 	Found    func(f *Finding)

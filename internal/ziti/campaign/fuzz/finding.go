@@ -106,6 +106,9 @@ func (c *Config) entryOf(f *Finding) (*corpusfile.Entry, error) {
 		return nil, fmt.Errorf("seed %s: %w", f.Seed, err)
 	}
 	corpus.SetKind(e, f.Violation)
+	if f.Symptom == attribution.OnlyWithEdits {
+		regression.Forbid(e)
+	}
 	f.Explanation = explanation.Of(f.witness.Outcome, f.Property)
 	f.Entry, f.Diagram, f.witness = e, explanation.Diagram(f.witness.Outcome, f.Property), nil
 	return e, nil
@@ -131,7 +134,7 @@ func (s *subject) Shrink(ctx context.Context, failed *failure, _ func()) {
 		// Shrinking needs many runs, so they use the lightweight raft (Lean) and skip idle heartbeats (Hush).
 		Options: play.Options{Algorithm: a, Events: c.Events, Lean: true, Hush: true},
 		Bucket:  f.Bucket, Budget: c.shrinkBudget(f), Holds: c.Holds,
-		Keep: attribution.SameCause(f.Property, c.runTrial), Stop: func() bool { return ctx.Err() != nil },
+		Keep: c.keepWhileShrinking(ctx, f), Stop: func() bool { return ctx.Err() != nil },
 	})
 	if err != nil { // keep this scenario as it is; the other findings are still shrunk
 		c.warnf("seed %s: shrinking failed: %v", f.Seed, err)

@@ -51,7 +51,8 @@ func (s *subject) Replay(_ context.Context, f *Finding) runResult {
 
 	// A documented bug may explain it by now.
 	_, violations := attribution.Violations(out, []string{f.Property}, c.runTrial)
-	if bug, known := violations[0].KnownBug(); known && !slices.ContainsFunc(violations, isUndocumented) {
+	bug, known := violations[0].KnownBug()
+	if known && f.Symptom != attribution.OnlyWithEdits && !slices.ContainsFunc(violations, isUndocumented) {
 		own.Known = "it belongs to " + bug.Name + ": " + bug.Known
 	}
 	return runResult{Failures: []*failure{own}}

@@ -87,6 +87,7 @@ func (s *subject) addFailures(r *runResult, runs *seedResult) (all []listed) {
 				Reason: "two runs of them differ", Remedy: "Report this bug in Gyre.",
 			})
 		}
+		s.reportDoubts(r, runs.seed, run)
 		if len(run.violations) == 0 {
 			continue
 		}

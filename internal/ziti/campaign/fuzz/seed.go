@@ -1,6 +1,7 @@
 package fuzz
 
 import (
+	"context"
 	"slices"
 
 	"gyre/checker/verdict"
@@ -21,6 +22,9 @@ type algorithmRun struct {
 	shared     int // violations that were ignored, see Config.Holds
 	repeated   bool
 	diverged   string
+
+	doubted     []string // the properties of which checkKnown cannot tell whether the edits break them
+	uneditedErr error    // of checkKnown
 }
 
 // A seedResult holds the scenario of a seed and its run with each algorithm that does not skip it.
@@ -122,6 +126,7 @@ func (c *Config) runAlgorithm(p *plan.Plan, a model.Algorithm, seed sim.Seed) (*
 	run.outcome, run.coverage, run.shared = out, coverageObserver.Seen, len(violated)-len(notInBaseline)
 	if len(notInBaseline) > 0 {
 		run.outcome, run.violations = attribution.Violations(out, notInBaseline, c.runTrial)
+		run.uneditedErr = c.checkKnown(context.Background(), run) // A seed that has begun is always finished.
 	}
 	return run, nil
 }

@@ -115,6 +115,9 @@ func (f *Finding) describe(state finding.Finding) *explanation.Failure {
 		d.Bug = bug.Name + ": " + bug.Title
 	}
 	d.Notes = []string{"Seed " + f.Seed.String() + " has found it."}
+	if f.Symptom == attribution.OnlyWithEdits {
+		d.Notes = append(d.Notes, "It looks like a known bug, but the unedited model passes this scenario.")
+	}
 	for _, note := range state.Notes {
 		d.Notes = append(d.Notes, explanation.Sentence(note))
 	}

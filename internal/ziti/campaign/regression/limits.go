@@ -60,6 +60,14 @@ func Check(e *corpusfile.Entry, run attribution.RunFunc) (Result, error) {
 	}
 }
 
+// DrillLimits returns the limits of a test for drill.Parse, or "" if it is no drill.
+func DrillLimits(e *corpusfile.Entry) string {
+	if words, ok := strings.CutPrefix(e.Limits, ofDrill+" "); ok {
+		return words
+	}
+	return ""
+}
+
 func checkDrill(d *drill.Drill, a model.Algorithm, run attribution.RunFunc) (Result, error) {
 	f, err := d.Check(a, run)
 	if f == nil {

@@ -106,8 +106,8 @@ func (m *Maker) OfDrill(d *drill.Drill, found string) (*corpusfile.Entry, error)
 
 // Shrink returns a smaller test in place of e, which has limits and fails. It returns nil if e is no drill.
 func (m *Maker) Shrink(e *corpusfile.Entry) (*corpusfile.Entry, error) {
-	words, ok := strings.CutPrefix(e.Limits, ofDrill+" ")
-	if !ok {
+	words := DrillLimits(e)
+	if words == "" {
 		return nil, nil
 	}
 	d, err := drill.Parse(e.Plan, words)

@@ -23,6 +23,7 @@ import (
 	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/baseline"
 	"gyre/internal/ziti/campaign/corpus"
+	"gyre/internal/ziti/campaign/drift"
 	"gyre/internal/ziti/campaign/explanation"
 	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/play"
@@ -240,7 +241,7 @@ func (r *File) problem() *campaign.Problem {
 	case Drifted:
 		p.Reason, p.Remedy, p.Detail = "they differ from their recordings", "Review them, and run gyre replay --update.", ""
 	case Lost:
-		p.Reason, p.Remedy, p.Detail = "they no longer violate their properties", "Find out why, and delete them.", ""
+		p.Reason, p.Remedy, p.Detail = "they no longer violate their properties", drift.FixAdvice, ""
 	case Stale:
 		p.Reason, p.Remedy, p.Detail = "their scenarios are no longer valid", "Correct them, or delete them.", r.Text[0]
 	case Unknown:

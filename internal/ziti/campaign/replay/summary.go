@@ -12,6 +12,7 @@ import (
 	"gyre/internal/display"
 	"gyre/internal/finding"
 	"gyre/internal/ziti/campaign/baseline"
+	"gyre/internal/ziti/campaign/drift"
 	"gyre/internal/ziti/campaign/explanation"
 )
 
@@ -133,6 +134,10 @@ func (s *Summary) Print(w io.Writer, color, listAll, verbose bool) {
 	}
 	fmt.Fprintf(w, "%s: %s\n", cli.Plural(total, "file"), strings.Join(parts, ", "))
 	s.printFindings(w, verbose)
+	isCured := func(r *File) bool { return r.Status == Lost && r.State == finding.Fixed }
+	if slices.ContainsFunc(s.Files, isCured) {
+		fmt.Fprint(w, "\n", cli.Hang("A recorded bug is gone. "+drift.FixAdvice, cli.Width(cli.PageWidth), 0))
+	}
 	if problems := campaign.Summary(s.WithoutVerdict(), cli.Width(cli.PageWidth)); problems != "" {
 		fmt.Fprintf(w, "\n%s", problems)
 	}

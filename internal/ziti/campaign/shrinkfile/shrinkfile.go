@@ -4,6 +4,7 @@ package shrinkfile
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"io"
 	"os"
@@ -42,6 +43,10 @@ type Job struct {
 	To      string          // To is the path of the output file.
 	Notes   []string        // Notes are the comment lines of the input that people wrote. The output keeps them.
 
+	Unedited    regression.Unedited // Unedited is nil unless the model has been edited.
+	isNew       bool                // isNew is set if the violation looks known, but needs the edits.
+	uneditedErr error
+
 	from   int    // from is the number of directives before shrinking.
 	origin string // origin is a line in the output file that identifies the input and the algorithm.
 }
@@ -79,13 +84,21 @@ func (s *Job) Run(w, errs io.Writer) error {
 	}
 	best, stats, err := shrink.Plan(s.Plan, shrink.Options{
 		Options: s.Options, Bucket: s.Bucket, Budget: s.Budget, Holds: s.Holds,
-		Keep:     attribution.SameCause(s.Bucket.Property, play.Run),
+		Keep:     s.keep(ctx),
 		Stop:     func() bool { return saveErr != nil || ctx.Err() != nil },
 		Progress: showAndSave,
 	})
 	progress.Clear()
-	if err != nil {
+	switch {
+	case s.uneditedErr != nil && ctx.Err() != nil:
+		return cli.Exit(cli.Interrupted, nil)
+	case s.uneditedErr != nil:
+		return cli.Exit(cli.Inconclusive, fmt.Errorf("%w\nso it is not known whether the bug is new "+
+			"(GYRE_BASE=none skips this check)", s.uneditedErr))
+	case err != nil:
 		return cli.Usage("%w", err)
+	case s.isNew:
+		fmt.Fprintf(w, "new: the unedited model passes with this seed and the next %d\n", corpus.SeedsAround)
 	}
 	finalSaveErr := s.save(best)
 	if err := cmp.Or(saveErr, finalSaveErr); err != nil {
@@ -100,6 +113,28 @@ func (s *Job) Run(w, errs io.Writer) error {
 		return cli.Exit(cli.Interrupted, nil)
 	}
 	return nil
+}
+
+// keep returns the condition under which a smaller scenario has the same bug. If that would be a known one, the
+// unedited model must also treat the scenario as it does the first: fail with it, or pass.
+func (s *Job) keep(ctx context.Context) func(*play.Outcome) bool {
+	property := s.Bucket.Property
+	sameCause, isFirst, isCompared := attribution.SameCause(property, play.Run), true, false
+	return func(o *play.Outcome) bool {
+		if isFirst && s.Unedited != nil {
+			_, violations := attribution.Violations(o, []string{property}, play.Run)
+			isCompared = regression.WouldBeKnown(o.Algorithm, violations[0])
+		}
+		defer func() { isFirst = false }()
+		if isSame := sameCause(o); !isSame || !isCompared {
+			return isSame
+		}
+		isShared, err := s.Unedited.Shares(ctx, o, property)
+		if isFirst {
+			s.isNew, s.uneditedErr = !isShared, err
+		}
+		return err == nil && isShared != s.isNew
+	}
 }
 
 // prepare checks the output path and announces the job on w. If an earlier invocation of the same job has saved a
@@ -252,7 +287,11 @@ func (s *Job) saveCorpusFile(p *plan.Plan) error {
 			output.Notes = slices.DeleteFunc(slices.Clone(s.Notes), finding.IsRecordLine)
 		}
 	}
-	if input == nil || input.IsTest() {
+	if s.isNew {
+		regression.Forbid(output)
+		output.Notes = slices.DeleteFunc(slices.Clone(output.Notes), finding.IsRecordLine)
+		corpus.SetCause(output, regression.Cause(output, output.Property))
+	} else if input == nil || input.IsTest() {
 		s.setKind(output, out)
 	}
 	return safefile.Replace(s.To, output.String())

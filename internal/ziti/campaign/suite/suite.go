@@ -5,6 +5,7 @@ package suite
 import (
 	"strconv"
 	"strings"
+	"sync"
 
 	"gyre/internal/ziti/campaign/baseline"
 	"gyre/internal/ziti/campaign/compare"
@@ -31,7 +32,7 @@ func Generated(n sim.Seed) compare.Case {
 	return compare.NewCase(generatedPrefix+n.String(), compare.Generated, generate.Plan(n, generate.Config{SDKs: true}))
 }
 
-func fixed() (all []compare.Case) {
+var fixed = sync.OnceValue(func() (all []compare.Case) {
 	list, err := baseline.Scenarios(nil)
 	sim.Assert(err == nil, "built-in scenarios: %v", err)
 	for _, s := range list {
@@ -40,7 +41,7 @@ func fixed() (all []compare.Case) {
 		}
 	}
 	return all
-}
+})
 
 // Cases returns size generated scenarios, two thirds as many drills, and all fixed scenarios. The kinds take turns.
 func Cases(size int) (all []compare.Case) {

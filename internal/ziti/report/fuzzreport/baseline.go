@@ -27,6 +27,11 @@ func RegressionCase(r *baseline.Regression) ci.Case {
 // compared says what was compared with a baseline, or that a campaign which guards the newest release has none. It
 // returns "" for other campaigns.
 func compared(r *fuzz.Result, c *fuzz.Config) string {
+	skipped := ""
+	if names := c.Uncompared(); names != nil {
+		skipped = fmt.Sprintf("its rates and drills are not for %s (use gyre compare -a %s,%s)",
+			strings.Join(names, ", "), baseline.Newest().Name, names[0])
+	}
 	if b := r.Baseline; b != nil {
 		text := fmt.Sprintf("%s: compared %s of %s, and %s of the search", b.Path, cli.Plural(b.Runs, "run"),
 			cli.Plural(b.Scenarios, "fixed scenario"), cli.Plural(int(b.Searched), "seed"))
@@ -34,7 +39,10 @@ func compared(r *fuzz.Result, c *fuzz.Config) string {
 			text += "; not compared, because Gyre has gained them since: " + strings.Join(b.Missing, ", ") +
 				" (gyre corpus baseline --missing adds them)"
 		}
-		return text
+		return strings.TrimSuffix(text+"; "+skipped, "; ")
+	}
+	if skipped != "" {
+		return c.Baseline.Path + ": not compared, because " + skipped
 	}
 	isNewest := func(a model.Algorithm) bool { return a.Name == baseline.Newest().Name }
 	if len(c.Known) > 0 && slices.ContainsFunc(c.Algorithms, isNewest) {

@@ -60,9 +60,10 @@ type Campaign struct {
 	Diverged    string            `json:"diverged,omitempty"`
 	WallMS      int64             `json:"wall_ms"`
 
-	Kinds    map[string]uint64 `json:"kinds"`              // scenarios of each kind
-	Baseline *fuzz.Compared    `json:"baseline,omitempty"` // what was compared with one
-	Risen    []baseline.Rise   `json:"risen,omitempty"`    // what is more frequent than there; findings has their causes
+	Kinds      map[string]uint64 `json:"kinds"`                     // scenarios of each kind
+	Baseline   *fuzz.Compared    `json:"baseline,omitempty"`        // what was compared with one
+	Uncompared []string          `json:"not_in_baseline,omitempty"` // the algorithms that have had no drills or rates
+	Risen      []baseline.Rise   `json:"risen,omitempty"`           // what is more frequent; findings has the causes
 
 	Reach *reach.Report `json:"reach,omitempty"` // with --base, which changed statements the runs have executed
 
@@ -96,7 +97,7 @@ func (p *Printer) Encode(r *fuzz.Result) error {
 		Coverage: r.Coverage, Curve: append([]int{}, r.Curve...), New: r.News(), Known: []findingJSON{},
 		Interrupted: r.Verdict.Interrupted, Diverged: r.Diverged, WallMS: r.Wall.Milliseconds(), Findings: r.Verdict.Findings,
 		Problems: r.Verdict.Problems, Unaccepted: r.Unaccepted, Foreign: r.Foreign,
-		Kinds: map[string]uint64{}, Baseline: r.Baseline, Reach: r.Reach,
+		Kinds: map[string]uint64{}, Baseline: r.Baseline, Reach: r.Reach, Uncompared: p.Config.Uncompared(),
 	}
 	for _, kind := range fuzz.Kinds() {
 		j.Kinds[kind] = r.Kinds[kind]

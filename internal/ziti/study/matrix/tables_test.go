@@ -4,12 +4,14 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 
 	"gyre/checker/verdict"
+	"gyre/internal/testkit/longtest"
 	"gyre/model"
 	"gyre/scenarios/play"
 	"gyre/sim"
@@ -78,28 +80,14 @@ func outcomeWith(spins, orphan bool) *play.Outcome {
 	return o
 }
 
-func TestCostCountsSentMessagesAndEachEntryOnce(t *testing.T) {
-	c := &cost{}
-	send := func(m model.Msg) { c.Effect(sim.Stamp{}, &sim.Effect[model.Msg]{Kind: sim.Send, Msg: m}) }
-	note := func(m model.Msg) { c.Effect(sim.Stamp{}, &sim.Effect[model.Msg]{Kind: sim.Note, Msg: m}) }
-	for _, m := range []model.Msg{
-		{Kind: model.CreateRequest}, {Kind: model.RemoveRequest}, {Kind: model.ValidateRequest}, {Kind: model.Audit},
-		{Kind: model.CreateReply}, {Kind: model.RemoveReply}, {Kind: model.ValidateReply}, {Kind: model.AuditReply},
-	} {
-		send(m)
-		m.Term = 1
-		send(m)
-		note(m)
-	}
-	applied := model.Msg{Kind: model.NoteApplied, Index: 1, Body: &model.Entry{Origin: model.ByRouter}}
-	note(applied)
-	note(applied)
-	note(model.Msg{Kind: model.NoteApplied, Index: 2, Body: &model.Entry{Origin: model.ByOperator}})
-	note(model.Msg{Kind: model.NoteApplied, Index: 3})
-	applied.Index = 4
-	send(applied)
-	if want := (cost{requests: 4, checks: 4, terminatorsNamed: 8, entries: 1, lastIndex: 1}); *c != want {
-		t.Errorf("have %+v, want %+v", *c, want)
+func TestCostHasARowForEachSide(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs every built-in scenario twice")
+	var b strings.Builder
+	err := Cost(t.Context(), &b)
+	// One terminator is created once. The release validates it, and the reference audits it instead.
+	want := regexp.MustCompile(`bearer-tokens +ziti-2.1.0 +\d+ +0 +1 +0 +1 +1\n +reference +\d+ +0 +0 +1\d\d +1 +1\n`)
+	if err != nil || !want.MatchString(b.String()) {
+		t.Errorf("%v:\n%s", err, &b)
 	}
 }
 

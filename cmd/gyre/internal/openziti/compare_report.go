@@ -1,0 +1,124 @@
+package openziti
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"strings"
+
+	"gyre/cmd/gyre/internal/command"
+	"gyre/internal/cli"
+	"gyre/internal/safefile"
+	"gyre/internal/ziti/campaign/baseline"
+	"gyre/internal/ziti/campaign/compare"
+	"gyre/internal/ziti/campaign/guilty"
+	"gyre/internal/ziti/study/ranking"
+	"gyre/model"
+	"gyre/scenarios/play"
+)
+
+// compareSchema is the version of the JSON of gyre compare. Fields may be added, but never change their meaning.
+const compareSchema = "gyre.compare/1"
+
+// A comparison is the two sides of gyre compare, and what it has found.
+type comparison struct {
+	Schema  string      `json:"schema"`
+	Old     string      `json:"old"`
+	New     string      `json:"new"`
+	Outcome cli.Outcome `json:"outcome"`
+
+	// At most one of these is set.
+	*compare.Result
+	Pair    *compare.Pair    `json:"pair,omitempty"`
+	Ranking *ranking.Ranking `json:"ranking,omitempty"`
+
+	Advice string `json:"advice,omitempty"`
+
+	before    compare.Side
+	algorithm model.Algorithm // of the new side
+	base      *guilty.Base    // nil unless the sides are two revisions
+}
+
+func (c *comparison) after() compare.Side { return compare.InProcess(c.algorithm, play.Run) }
+
+func (c *comparison) close() {
+	if c.base != nil {
+		c.base.Close()
+	}
+}
+
+// print writes the summary and the output, and returns the error that sets the exit code.
+func (f *compareFlags) print(w io.Writer, c *comparison) (err error) {
+	c.Schema, c.Advice = compareSchema, c.advice()
+	color, _ := cli.Colorful(f.color) // The flag has been checked.
+	var text, markdown string
+	switch {
+	case c.Result != nil:
+		text, markdown = c.Text(color), c.Markdown()
+	case c.Ranking != nil:
+		text, markdown = "\n"+c.Ranking.Text(), c.Ranking.Markdown()
+	case c.Pair != nil:
+		text = "\n" + c.Pair.Case.String() + "\n" + c.Pair.String()
+		markdown = "```text" + text + "```\n"
+	}
+	if c.Advice != "" {
+		text, markdown = text+"\n"+c.Advice, markdown+"\n```text\n"+c.Advice+"```\n"
+	}
+	heading := "old: " + c.Old + "; new: " + c.New
+	if f.summary != "" {
+		err = safefile.Replace(f.summary, "## gyre compare\n\n"+heading+"\n\n"+markdown)
+	}
+	if f.json {
+		err = errors.Join(err, json.NewEncoder(w).Encode(c))
+	} else {
+		fmt.Fprint(w, cli.Hang(heading, cli.PageWidth, 2), text)
+	}
+	if err != nil || c.Outcome == cli.Holds {
+		return err
+	}
+	return cli.Exit(c.Outcome, nil)
+}
+
+// advice says what the result does not cover, or what to do next.
+func (c *comparison) advice() string {
+	isOfChecker := func(file string) bool { return strings.HasPrefix(file, "checker/") }
+	switch {
+	case c.Pair != nil:
+		k := c.Pair.Case
+		trace := command.Line([]string{"trace", k.Name, "--seed", k.Seed.String(), "-a", c.algorithm.Label()})
+		if c.base != nil || os.Getenv(rebuiltVariable) != "" {
+			trace = "go tool " + trace
+		}
+		return "One pair is an example, and may differ by chance. The events of the new run:\n  " + trace + "\n"
+	case c.base == nil:
+		return ""
+	case c.Result == nil:
+		return "Nothing was run, because both have the same model. --base compares a committed\n" +
+			"edit, -a OLD,NEW two algorithms, and --without a release and its fixes.\n"
+	case slices.ContainsFunc(c.base.Files, isOfChecker):
+		return "The edit changes the checker, so the two sides were judged by different rules.\n"
+	case c.Differ == 0:
+		return "These runs may not execute the edit. If it is in another release, or in a fix\n" +
+			"that is switched off, name that algorithm with -a.\n"
+	case c.Outcome != cli.Holds || c.algorithm.Name != baseline.Newest().Name:
+		return ""
+	}
+	return proposalAdvice(slices.Concat(c.With(compare.Cured), c.With(compare.Saves)))
+}
+
+// proposalAdvice says how to keep an edit of the newest release that has made the given improvements.
+func proposalAdvice(improved []compare.Row) string {
+	if len(improved) == 0 {
+		return ""
+	}
+	number := uint8(1)
+	for _, p := range model.Proposals() {
+		number = max(number, p.Number+1)
+	}
+	return fmt.Sprintf("Releases are frozen. To keep this fix, put it behind applies(model.Proposed(%d)),\n"+
+		"and add its row to model/proposals.go, from which go test guards it:\n  {%[1]d, \"WHAT IT DOES\", %q, %q},\n",
+		number, improved[0].Measure, improved[0].Scenario)
+}

@@ -1,0 +1,91 @@
+package openziti_test
+
+import (
+	"encoding/json"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"gyre/cmd/gyre/internal/cmdtest"
+	"gyre/cmd/gyre/internal/command"
+	"gyre/internal/testkit/check"
+	"gyre/internal/testkit/longtest"
+	"gyre/internal/testkit/need"
+	"gyre/internal/ziti/campaign/checkout"
+)
+
+func TestCompareFindsAFixAndItsLoss(t *testing.T) {
+	t.Parallel()
+	summary := filepath.Join(t.TempDir(), "summary.md")
+	args := []string{"compare", "S33-allowed-too-late", "--seeds", "2"}
+	expectOutput(t, append(args, "--without", "S33", "--summary", summary), command.ExitOK,
+		"cured reachable 16 0", "saves time without terminator", "S33 failed 2 runs, now 0")
+	expectFileHas(t, summary, "| cured | reachable | 16 | 0 |")
+
+	stdout, _, code := cmdtest.Run(t, append(args, "-a", "ziti-2.1.0-S33,ziti-2.1.0", "--json")...)
+	var result struct {
+		Rows []struct{ Verdict, Command string }
+	}
+	check.Must(t, json.Unmarshal([]byte(stdout), &result))
+	last := result.Rows[len(result.Rows)-1]
+	check.Equal(t, "exit code", code, command.ExitViolated)
+	check.Equal(t, "last verdict", last.Verdict, "broken")
+	expectOutput(t, strings.Fields(last.Command)[1:], command.ExitViolated, "reachable passes fails")
+}
+
+func TestCompareRefusesWhatIsNoComparison(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for args, want := range map[string]string{
+		"edits":                           "not in a checkout",
+		"edits -a all":                    "name two different algorithms",
+		"edits -a reference,reference":    "name two different algorithms",
+		"edits --without S33 --base main": "name only one",
+		"ziti-1.8.0 ziti-2.1.0":           "gyre compare -a ziti-1.8.0,ziti-2.1.0",
+		"--seed 1":                        "name one scenario",
+		"--seeds 0":                       "from 1 to",
+		"--fixes --without S33":           "cannot be combined",
+	} {
+		expectOutput(t, strings.Fields("compare "+args), command.ExitBadUsage, want)
+	}
+}
+
+func TestVariantDoesNotLoseTheBaselineSilently(t *testing.T) {
+	t.Parallel()
+	for _, algorithm := range []string{"ziti-2.1.0-S33", "reference"} {
+		args := []string{"fuzz", "-a", algorithm, "--seeds", "2..2", "--corpus", t.TempDir(), "--baseline", "../../../../corpus/baseline"}
+		expectOutput(t, args, command.ExitOK, "not compared", "gyre compare -a ziti-2.1.0,"+algorithm)
+		expectOutput(t, append(args, "--json"), command.ExitOK, `"not_in_baseline":["`+algorithm)
+	}
+}
+
+// The working tree is this source, in a repository of its own. Its HEAD repeats refused creates, so S33 is a new bug.
+func TestEditIsComparedWithHEAD(t *testing.T) {
+	longtest.AtNight(t, "it builds the model of another revision")
+	need.Programs(t, "git", "sh")
+	root, err := checkout.Root()
+	check.Must(t, err)
+	t.Chdir(root)
+	t.Setenv("GIT_DIR", t.TempDir())
+	t.Setenv("GIT_WORK_TREE", root)
+	t.Setenv("GYRE_BASE", "")
+	const script = `git init -q; git add -A; f=model/controller/fixes.go
+		git update-index --cacheinfo "100644,$(sed 's/!c.applies(fix)/fix == 0/' $f | git hash-object -w --stdin),$f"
+		git -c user.name=a -c user.email=a@a -c maintenance.auto=false commit -qm base`
+	if out, err := exec.Command("sh", "-ec", script).CombinedOutput(); err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+	const scenario = "S33-allowed-too-late"
+	expectOutput(t, []string{"compare", scenario}, command.ExitViolated, "broken reachable 0 16")
+	for name, replayed := range map[string]int{scenario: command.ExitViolated, "S03-deleted-for-ever": command.ExitOK} {
+		file := filepath.Join(t.TempDir(), "case.trace")
+		expectOutput(t, []string{"shrink", name, "-a", "ziti-2.1.0", "-o", file}, command.ExitOK)
+		expectOutput(t, []string{"replay", file}, replayed)
+	}
+	for _, flags := range [][]string{nil, {"--base", "HEAD"}} {
+		found := t.TempDir()
+		expectOutput(t, append([]string{"fuzz", scenario, "-a", "ziti-2.1.0", "--seeds", "1..4", "--corpus", found}, flags...),
+			command.ExitViolated, "the unedited model passes")
+		expectOutput(t, []string{"replay", found}, command.ExitViolated)
+	}
+}

@@ -1,0 +1,61 @@
+package gyretest
+
+import (
+	"fmt"
+	"strings"
+	"sync"
+	"testing"
+
+	"gyre/internal/cli"
+	"gyre/internal/ziti/campaign/compare"
+	"gyre/internal/ziti/campaign/suite"
+	"gyre/model"
+	"gyre/scenarios/plan"
+	"gyre/scenarios/play"
+	"gyre/sim"
+)
+
+// numDrills is the number of drills that Hosting.Drills asks for.
+const numDrills = 300
+
+// testDrills fails the test if the registry is clearly worse in the drills than the release's own.
+func (s *hostingSearch) testDrills(t testing.TB, count int) {
+	t.Helper()
+	a := s.options.Algorithm
+	if a.Release != model.Ziti210 {
+		t.Error("Hosting.Drills: the limits of the drills are for ziti-2.1.0, and not for " + a.Name)
+		return
+	}
+	var mu sync.Mutex // The maker need not be safe for concurrent use.
+	withRegistry := func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
+		mu.Lock()
+		defer mu.Unlock()
+		o.Registry = s.options.Registry
+		return play.Run(p, o)
+	}
+	c := compare.Config{Old: compare.InProcess(a, play.Run), New: compare.InProcess(a, withRegistry)}
+	for n := range sim.Seed(count) {
+		k := suite.Drill(n + 1)
+		k.Tolerate = strings.Join(s.Tolerate, " ")
+		c.Cases = append(c.Cases, k)
+	}
+	c.Budget = compare.DefaultBudget
+	r, err := compare.Run(t.Context(), c)
+	if err != nil {
+		t.Error(err)
+		return
+	}
+	for i, row := range r.Rows {
+		r.Rows[i].Note = strings.TrimSpace(fmt.Sprintf("%s See %s with seed %s.", row.Note, row.Scenario, row.Seed))
+	}
+	text := fmt.Sprintf("the drills, with the registry of %s (old) and with yours (new)\n%s", a.Name, r.Text(false))
+	for _, row := range r.With(compare.Broken) {
+		failure := fmt.Sprintf("%s in %s: %s", row.Measure, row.Scenario, row.Example.New.Failures[row.Measure])
+		text += "\n" + cli.Hang(failure, cli.PageWidth, 2) + row.Example.Case.String()
+	}
+	if r.Outcome() == cli.Holds {
+		t.Log(text)
+	} else {
+		t.Error(text + "\nIf a difference is intended, add its name to Hosting.Tolerate.")
+	}
+}
