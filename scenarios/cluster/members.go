@@ -97,3 +97,13 @@ func (c *Cluster) readOnly(flag model.Flags) {
 		}
 	}
 }
+
+// Followers returns the members of the cluster that are up and do not lead, in ascending order.
+func (c *Cluster) Followers() (ids []sim.NodeID) {
+	for id := sim.NodeID(1); c.isController(id); id++ {
+		if c.isMember(id) && c.Up(id) && id != c.Leader() {
+			ids = append(ids, id)
+		}
+	}
+	return ids
+}

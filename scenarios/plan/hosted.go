@@ -52,6 +52,15 @@ func (p *Plan) Resolve(names []string, leader sim.NodeID) []sim.NodeID {
 			add(controllers+p.Routers+1, controllers+p.Routers+p.SDKCount())
 		case GroupLeader:
 			add(int(leader), int(leader))
+		case GroupFollowers: // as if all first members were up
+			add(1, min(int(leader)-1, p.Controllers))
+			add(int(leader)+1, p.Controllers)
+		case GroupFollower:
+			first := 1
+			if leader == 1 {
+				first = 2
+			}
+			add(first, min(first, controllers))
 		default:
 			id := int(p.Node(name))
 			add(id, id)
@@ -81,5 +90,5 @@ func (p *Plan) ServicesOf(name string) []string {
 
 // Several reports whether a name stands for several nodes or services.
 func (p *Plan) Several(name string) bool {
-	return IsGroup(name) && name != GroupLeader || name == GroupServices
+	return IsGroup(name) && name != GroupLeader && name != GroupFollower || name == GroupServices
 }

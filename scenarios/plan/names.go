@@ -24,6 +24,9 @@ func (n nameChecker) Wrong(noun, word string) string {
 	if n.Node(word) == 0 && !IsGroup(word) {
 		return fmt.Sprintf("unknown node %q (%s)", word, n.listCandidates(noun))
 	}
+	if IsRole(word) && word != GroupLeader && n.Controllers+n.Spares == 1 {
+		return "a cluster of one controller has no " + word
+	}
 	if fits, complaint := nodeFitsNoun(noun, word); !fits {
 		return fmt.Sprintf("%s %s (%s)", word, complaint, n.listCandidates(noun))
 	}
@@ -66,7 +69,7 @@ func (n nameChecker) listCandidates(noun string) string {
 	names, controllers := p.Names().Nodes[1:], p.Controllers+p.Spares
 	switch noun {
 	case "CTLS", "CTL":
-		names = append(names[:controllers:controllers], GroupLeader)
+		names = append(names[:controllers:controllers], GroupLeader, GroupFollower)
 	case "ROUTERS", "ROUTER":
 		names = names[controllers : controllers+p.Routers]
 	case "HOSTS":
@@ -88,9 +91,14 @@ func (p *parser) parseNodes(verb, list, noun string) []string {
 	return names
 }
 
-// IsGroup reports whether a name stands for several nodes or for the leader.
+// IsGroup reports whether a name stands for several nodes or for a role.
 func IsGroup(name string) bool {
-	return name == groupSDKs || name == GroupControllers || name == GroupRouters || name == GroupAll || name == GroupLeader
+	return name == groupSDKs || name == GroupControllers || name == GroupRouters || name == GroupAll || IsRole(name)
+}
+
+// IsRole reports whether a name stands for whichever controllers lead or follow at the moment.
+func IsRole(name string) bool {
+	return name == GroupLeader || name == GroupFollower || name == GroupFollowers
 }
 
 // Have lists names for an error message, up to a limit.

@@ -15,11 +15,25 @@ import (
 // Parse reads a scenario. name is the file's name, which errors show and from which the scenario gets its own name. The
 // error has a line for each mistake, such as `leader-spin.txt:14: slow: unknown node "rtr9" (have ctl1, ctl2, rtr1)`.
 func Parse(name, text string) (*Plan, error) {
+	p, err := parse(name, text)
+	if err != nil {
+		return nil, err
+	}
+	return p.plan, nil
+}
+
+// LacksSeed reports whether text is a scenario without a seed line. Its Plan has the seed 0.
+func LacksSeed(text string) bool {
+	p, err := parse("", text)
+	return err == nil && p.seen["seed"] == 0
+}
+
+func parse(name, text string) (*parser, error) {
 	text = strings.TrimPrefix(text, "\ufeff") // a byte order mark, which some editors write
 	p := &parser{file: name, plan: &Plan{Name: NameOf(name)}, seen: map[string]int{}, headerLines: headerLines()}
 	switch {
 	case strings.TrimSpace(text) == "":
-		return nil, fmt.Errorf("%s: the file is empty: a scenario starts with a description in # comment lines", name)
+		return nil, fmt.Errorf("%s: the file is empty (begin with cluster controllers=3 routers=2)", name)
 	case len(text) > TextMax:
 		return nil, fmt.Errorf("%s: %d bytes are too many (at most %d)", name, len(text), TextMax)
 	}
@@ -41,7 +55,7 @@ func Parse(name, text string) (*Plan, error) {
 	if len(p.errs) > 0 {
 		return nil, errors.Join(p.errs...)
 	}
-	return p.plan, nil
+	return p, nil
 }
 
 // findIllegalChar returns the line of the first invalid UTF-8 sequence or control character, and an error text;
@@ -100,6 +114,7 @@ type parser struct {
 	seen        map[string]int // lines and names that may come only once, with their line numbers
 	services    int            // declared so far
 	writes      int            // writes of the operator so far
+	repetitions []Directive    // of the steps that repeat, after their first time
 	errs        []error
 	// abort stops parsing, because the remaining lines would only cause follow-up errors.
 	abort bool
@@ -146,21 +161,9 @@ func (p *parser) parseLine(line string) {
 	case p.section == inVerdicts && !startsExpect:
 		p.parseExpectedVerdict(line)
 	default:
-		p.endDescription()
+		p.section = max(p.section, inHeader) // The first directive ends the description.
 		p.parseDirective(p.joinNodeLists(harness.Words(line)))
 	}
-}
-
-// endDescription is called before each directive. The first one ends the scenario's description, which must not be
-// empty, and begins the header.
-func (p *parser) endDescription() {
-	if p.section >= inHeader {
-		return
-	}
-	if len(p.plan.Story) == 0 {
-		p.errorf("description", "a scenario starts with a description in # comment lines")
-	}
-	p.section = inHeader
 }
 
 // parseBlankLine handles an empty line, which ends the description or an expect block.
@@ -228,7 +231,7 @@ func (p *parser) parseDirective(words []string) {
 		p.errorf(verb, "missing time (write %s)", form.Usage)
 	default:
 		p.section = inTimeline
-		p.parseStep(at, form, args)
+		p.parseRepeatableStep(at, form, args)
 	}
 }
 
@@ -254,15 +257,13 @@ func (p *parser) findHeaderLine(verb string) *headerLine {
 	return nil
 }
 
-// checkComplete records an error if the description, the cluster line or the settle line is missing. It stays
+// checkComplete records an error if the cluster line or the settle line is missing. It stays
 // silent after other errors, which may be the cause.
 func (p *parser) checkComplete() {
 	if len(p.errs) > 0 {
 		return
 	}
 	switch {
-	case len(p.plan.Story) == 0:
-		p.errorf("description", "a scenario starts with a description in # comment lines")
 	case !p.sawCluster:
 		p.errorf("cluster", "missing line (write cluster controllers=3 routers=2)")
 	case !p.sawSettle:
@@ -294,6 +295,7 @@ func (p *parser) parseSettle(at sim.Time, args []string) {
 	case length > settleMax:
 		p.errorf("settle", "%s is too long (at most %s)", length, settleMax)
 	}
+	p.mergeRepetitions()
 	p.checkTime("settle", at)
 	p.plan.Settle, p.plan.SettleAt = length, at
 }

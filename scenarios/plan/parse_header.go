@@ -217,7 +217,7 @@ func (p *parser) readLink(args []string) {
 	if !ok {
 		return
 	}
-	if pair.From == GroupLeader || pair.To == GroupLeader {
+	if IsRole(pair.From) || IsRole(pair.To) {
 		p.errorf("link", "there is no leader at the start: name a controller")
 		return
 	}

@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"slices"
 	"strings"
 
 	"gyre/harness"
@@ -95,7 +96,7 @@ func (p *parser) checkLinkExists(verb string, pair Pair) bool {
 	for leader := 1; leader <= p.plan.Controllers+p.plan.Spares; leader++ {
 		from := p.plan.Resolve([]string{pair.From}, sim.NodeID(leader))
 		to := p.plan.Resolve([]string{pair.To}, sim.NodeID(leader))
-		if sameNode := len(from) <= 1 && len(to) <= 1 && from[0] == to[0]; !sameNode {
+		if sameNode := len(from) == 1 && slices.Equal(from, to); !sameNode {
 			return true
 		}
 	}

@@ -16,7 +16,7 @@ const pair = "# story\n\ncluster controllers=1 routers=2\nservice web on rtr1\n"
 // Each scenario has one mistake. The message must say where and what it is, and what to write instead.
 func TestParseErrorSaysWhereAndHowToFix(t *testing.T) {
 	for _, c := range []struct{ text, want string }{
-		{"", "bad.txt: the file is empty: a scenario starts with a description in # comment lines"},
+		{"", "bad.txt: the file is empty (begin with cluster controllers=3 routers=2)"},
 		{"# a\x00b", "bad.txt:1: illegal control character U+0000"},
 		{"# a\n# \x1b[2J", "bad.txt:2: illegal control character U+001B"},
 		{"# a\n\n# \u009b2J", "bad.txt:3: illegal control character U+009B"},
@@ -25,7 +25,6 @@ func TestParseErrorSaysWhereAndHowToFix(t *testing.T) {
 		{"# a\x7f", "bad.txt:1: illegal control character U+007F"},
 		{head + "settle 1m\nexpect no-spin\n----\nziti-1.0.0 holds\x08", "bad.txt:8: illegal control character"},
 		{"# a\n# \xff", "bad.txt:2: invalid UTF-8 (save the file as UTF-8)"},
-		{"cluster controllers=1 routers=1\nsettle 1m", "bad.txt:1: description: a scenario starts with a description"},
 		{"# s", "bad.txt:1: cluster: missing line (write cluster controllers=3 routers=2)"},
 		{"# s\nseed 7\nsettle 1m", "bad.txt:2: seed: the header must start with the cluster line"},
 		{"# s\ncluster controllers=12 routers=1\nsettle 1m", "bad.txt:2: cluster: controllers: 12 is too many (at most 9)"},
@@ -53,7 +52,7 @@ func TestParseErrorSaysWhereAndHowToFix(t *testing.T) {
 		{"# s\nCluster controllers=1 routers=1\nsettle 1m", "bad.txt:2: Cluster: unknown directive (write cluster controllers=N"},
 		{head + "5s crash ctl1 for=1,5s\nsettle 1m", `bad duration "1,5s": a fraction has a point: write 1.5s`},
 		{head + "at 5s crash ctl1\nsettle 1m", "bad.txt:5: at: unknown directive (a line begins with its time"},
-		{head + "5s join ctl3\nsettle 1m", "(have ctl1, ctl2, leader); spares=1 in the cluster line adds one"},
+		{head + "5s join ctl3\nsettle 1m", "(have ctl1, ctl2, leader, follower); spares=1 in the cluster line adds one"},
 		{head + "5s crash ctl1, ctl9\nsettle 1m", `crash: unknown node "ctl9"`},
 		{head + "settle 1m\nexpect no spin\n----", `expect: unknown property "no spin" (write expect no-spin;`},
 		{head + "settle 1m\nexpect no-duplicates\n----", "(write expect no-duplicate;"},
@@ -101,7 +100,7 @@ func TestParseErrorSaysWhereAndHowToFix(t *testing.T) {
 		{head + "5s crash ctl1..ctl9\nsettle 1m", `crash: unknown node "ctl9"`},
 		{head + "5s crash ctl1 after=0\nsettle 1m", `crash: after: bad count "0"`},
 		{head + "5s crash ctl1->rtr1\nsettle 1m", "crash: expected nodes, not the link ctl1->rtr1"},
-		{head + "5s lag rtr1 by=3s\nsettle 1m", "lag: rtr1 is not a controller (have ctl1, ctl2, leader)"},
+		{head + "5s lag rtr1 by=3s\nsettle 1m", "lag: rtr1 is not a controller (have ctl1, ctl2, leader, follower)"},
 		{head + "5s wipe sdk1\nsettle 1m", `wipe: unknown node "sdk1" (have rtr1)`},
 		{head + "5s listen rtr1\nsettle 1m", "listen: rtr1 is not an SDK process (have none)"},
 		{head + "sdk web on rtr1\nsettle 1m", "sdk: expected a service and routers (write sdk web via rtr1,rtr2)"},
@@ -232,8 +231,8 @@ func TestPartitionIsReadAndPrintedAsCut(t *testing.T) {
 // An error names the file as it was given.
 func TestParseErrorNamesFileAsGiven(t *testing.T) {
 	for name, want := range map[string]string{
-		"/dev/null": "/dev/null: the file is empty: a scenario starts with a description in # comment lines",
-		"Makefile":  "Makefile: the file is empty: a scenario starts with a description in # comment lines",
+		"/dev/null": "/dev/null: the file is empty (begin with cluster controllers=3 routers=2)",
+		"Makefile":  "Makefile: the file is empty (begin with cluster controllers=3 routers=2)",
 	} {
 		if _, err := plan.Parse(name, ""); err == nil || err.Error() != want {
 			t.Errorf("got %v, want %s", err, want)

@@ -100,12 +100,15 @@ type Line struct {
 	Line      int // in the text
 }
 
-// Groups stand for several nodes. GroupLeader is the leader at the time when the directive is carried out.
+// Groups stand for several nodes. The roles are filled when the directive is carried out: GroupLeader is the leader,
+// GroupFollowers are the other members that are up, and GroupFollower is the first of those.
 const (
 	GroupControllers = "controllers"
 	GroupRouters     = "routers"
 	GroupAll         = "all"
 	GroupLeader      = "leader"
+	GroupFollower    = "follower"
+	GroupFollowers   = "followers"
 	GroupServices    = "services" // the services that a services line declares
 )
 

@@ -9,7 +9,19 @@ import (
 )
 
 // String prints the scenario in its one canonical form. Parse reads it back to an equal scenario.
-func (p *Plan) String() string {
+func (p *Plan) String() string { return p.format(p.timeline()) }
+
+// timeline returns a line for each step.
+func (p *Plan) timeline() []string {
+	lines := make([]string, len(p.Steps))
+	for i := range p.Steps {
+		lines[i] = fmt.Sprintf("%-8s %s", sim.Duration(p.Steps[i].At), Text(&p.Steps[i]))
+	}
+	return lines
+}
+
+// format prints the scenario with the given lines as its timeline.
+func (p *Plan) format(timeline []string) string {
 	var b strings.Builder
 	for _, line := range p.Story {
 		b.WriteString(strings.TrimRight("# "+line, " ") + "\n")
@@ -17,8 +29,8 @@ func (p *Plan) String() string {
 	b.WriteByte('\n')
 	p.printHeader(&b)
 	b.WriteByte('\n')
-	for i := range p.Steps {
-		fmt.Fprintf(&b, "%-8s %s\n", sim.Duration(p.Steps[i].At), Text(&p.Steps[i]))
+	for _, line := range timeline {
+		b.WriteString(line + "\n")
 	}
 	if p.SettleAt > 0 {
 		fmt.Fprintf(&b, "%-8s ", sim.Duration(p.SettleAt))
@@ -127,7 +139,7 @@ func CommentsBelowDescription(text string) (comments []string) {
 			comments = append(comments, line)
 		case isComment:
 			descriptionBegan = true
-		case descriptionBegan:
+		case descriptionBegan || line != "":
 			descriptionEnded = true
 		}
 	}

@@ -125,7 +125,7 @@ func (p *parser) readSDK(args []string) {
 			return
 		}
 	}
-	if line.Legacy == GroupLeader {
+	if IsRole(line.Legacy) {
 		p.errorf("sdk", "legacy: there is no leader at the start: name a controller")
 		return
 	}

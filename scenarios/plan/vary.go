@@ -45,7 +45,7 @@ func (p *Plan) With(name, value string) (*Plan, error) {
 // rewriteOptions returns the scenario's text with each name=old option replaced by name=value(name, old). Comments
 // and set lines are left alone.
 func (p *Plan) rewriteOptions(value func(name, old string) string) string {
-	lines := strings.Split(p.String(), "\n")
+	lines := strings.Split(p.format(p.foldedTimeline()), "\n")
 	for i, line := range lines {
 		words := strings.Fields(line)
 		if len(words) == 0 || words[0][0] == '#' || words[0] == "set" {

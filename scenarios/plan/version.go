@@ -22,7 +22,7 @@ func (p *parser) readVersion(args []string) {
 		p.errorf("version", "%s", why)
 		return
 	}
-	if slices.Contains(v.Nodes, GroupLeader) {
+	if slices.ContainsFunc(v.Nodes, IsRole) {
 		p.errorf("version", "there is no leader at the start: name a controller")
 		return
 	}
@@ -34,7 +34,7 @@ func (p *parser) readVersion(args []string) {
 }
 
 // Members returns the IDs of the controllers and routers that names stand for, in ascending order. A name is that of a
-// node or of a group. The group "leader" is ignored, because there is no leader before a run has started.
+// node or of a group. Roles are ignored, because there is no leader before a run has started.
 func (p *Plan) Members(names []string) []sim.NodeID {
 	var ids []sim.NodeID
 	for id := sim.NodeID(1); int(id) <= p.Controllers+p.Spares+p.Routers; id++ {

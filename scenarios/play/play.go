@@ -331,7 +331,7 @@ func (r *runner) collectVerdicts(now sim.Time) {
 
 // beginSettle starts the settle phase: every fault ends, and every process is started.
 func (r *runner) beginSettle() {
-	r.cluster.SettleWithout(r.plan.Resolve(r.plan.Broken, r.cluster.Leader()))
+	r.cluster.SettleWithout(newResolver(r.plan, r.cluster, r.config.Names).Hosts(r.plan.Broken))
 	r.settling = true
 	if r.checker != nil {
 		r.checker.Settle(r.cluster.Now())

@@ -23,7 +23,21 @@ func newResolver(p *plan.Plan, c *cluster.Cluster, names *model.Names) resolver 
 	return resolver{p, c, names, services}
 }
 
-func (c resolver) Hosts(names []string) []sim.NodeID { return c.Resolve(names, c.cluster.Leader()) }
+func (c resolver) Hosts(names []string) []sim.NodeID {
+	var present []string
+	for _, name := range names {
+		if name != plan.GroupFollower && name != plan.GroupFollowers {
+			present = append(present, name)
+			continue
+		}
+		for i, id := range c.cluster.Followers() {
+			if i == 0 || name == plan.GroupFollowers {
+				present = append(present, c.HostName(id))
+			}
+		}
+	}
+	return c.Resolve(present, c.cluster.Leader())
+}
 
 func (c resolver) HostName(id sim.NodeID) string { return c.names.Nodes[id] }
 

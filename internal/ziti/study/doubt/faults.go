@@ -251,7 +251,7 @@ func disturbs(p *plan.Plan) bool {
 // so both dial at once.
 func disturbsMesh(p *plan.Plan) bool {
 	isController := func(name string) bool {
-		return name == plan.GroupLeader || slices.ContainsFunc(p.Members([]string{name}), p.IsController)
+		return plan.IsRole(name) || slices.ContainsFunc(p.Members([]string{name}), p.IsController)
 	}
 	inMesh := func(link plan.Pair) bool { return isController(link.From) && isController(link.To) }
 	return isCluster(p) && slices.ContainsFunc(p.Steps, func(d plan.Directive) bool {

@@ -189,7 +189,7 @@ func (s *situation) involvesController(d plan.Directive) bool {
 	for _, link := range d.Pairs {
 		nodes = append(nodes, link.From, link.To)
 	}
-	return slices.Contains(nodes, plan.GroupLeader) || slices.ContainsFunc(s.plan.Members(nodes), s.plan.IsController)
+	return slices.ContainsFunc(nodes, plan.IsRole) || slices.ContainsFunc(s.plan.Members(nodes), s.plan.IsController)
 }
 
 // restartsController reports whether a controller restarts or crashes once the cluster has run for some time.

@@ -44,10 +44,24 @@ func CheckSupported(p *plan.Plan) error {
 		why = "controllers without a vote"
 	case len(p.Twins) > 0:
 		why = "two routers with one identity"
+	case namesFollowers(p):
+		why = "a step for whichever controller follows"
 	default:
 		return nil
 	}
 	return fmt.Errorf("%s has %s, which real code cannot run yet", p.Name, why)
+}
+
+// namesFollowers reports whether a scenario uses a role that real code cannot fill. It only finds out who leads.
+func namesFollowers(p *plan.Plan) bool {
+	names := slices.Clone(p.Broken)
+	for _, d := range p.Steps {
+		names = append(append(names, d.Nodes...), slices.Concat(d.Groups...)...)
+		for _, link := range d.Pairs {
+			names = append(names, link.From, link.To)
+		}
+	}
+	return slices.Contains(names, plan.GroupFollower) || slices.Contains(names, plan.GroupFollowers)
 }
 
 // translatePlan translates every directive of p into faults, operator requests or agent commands, and records
