@@ -181,7 +181,7 @@ func TestOutageIsBlamedOnGossipIfTheTerminatorWasOverdue(t *testing.T) {
 		b.until(shownAt-early).entry(rtr1, id(rtr1, 1), web, 0, model.Established)
 		b.until(shownAt).show(ctl2)
 		v := b.until(sim.Hour).says(t, "reachable", Violated, "clients that ask ctl2 could not reach web for 4m0s, from "+
-			"1m00.000s, and nothing stood in the way")
+			"1m00.000s, although no fault prevented it")
 		equal(t, "problem", v.Problem, problem)
 	}
 }

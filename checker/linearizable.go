@@ -6,17 +6,24 @@ import (
 	"gyre/sim"
 )
 
-// linearizable compares every answer of a controller with the log. Package linear does the work.
+// linearizable compares every answer of a controller with the log, and the log with the changes and faults that could
+// explain it. Package linear does the work.
 type linearizable struct{}
 
 func (linearizable) name() string { return "linearizable" }
 
-// verdict returns the result of package linear. Gossip does not promise linearizability.
+// verdict returns the result of package linear. A wrong answer comes before an illegal life cycle.
+// Gossip does not promise linearizability.
 func (linearizable) verdict(c *Checker, e *endState) verdict.Verdict {
 	if c.view.Gossip != nil {
 		return c.gossip.notApplicableVerdict()
 	}
 	answers, _ := c.linear.Finish(c.convergenceDue(e))
+	if lifeCycles := c.linear.LifeCycles(); lifeCycles.Violated() && !answers.Violated() {
+		v := answerVerdict(&lifeCycles)
+		v.Problem = verdict.Oscillates
+		return v
+	}
 	return answerVerdict(&answers)
 }
 

@@ -71,7 +71,7 @@ func (reachable) verdict(c *Checker, e *endState) verdict.Verdict {
 	case hasLimit && all.worst.Span > limit:
 		return c.outageVerdict(&all, limit, "")
 	case !hasLimit && avoidable.worst.Span > defaultOutageLimit:
-		return c.outageVerdict(&avoidable, defaultOutageLimit, ", and nothing stood in the way")
+		return c.outageVerdict(&avoidable, defaultOutageLimit, ", although no fault prevented it")
 	case !hasLimit && neverReconnected:
 		return c.outageVerdict(&disconnected, defaultOutageLimit, ": no router that should host it has a control channel")
 	}

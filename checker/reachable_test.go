@@ -29,7 +29,7 @@ func (b *tale) link(at sim.Duration, ctl sim.NodeID, on bool) {
 
 func TestOutageMayLastForExactlyTheLimit(t *testing.T) {
 	for within, want := range map[sim.Duration]string{
-		0:              "clients could not reach web for 1m0s, from 20.000s to the end, and nothing stood in the way",
+		0:              "clients could not reach web for 1m0s, from 20.000s to the end, although no fault prevented it",
 		5 * sim.Second: "clients could not reach web for 5s, from 20.000s to the end",
 		2 * sim.Hour:   "clients could not reach web for 2h0m0s, from 20.000s to the end",
 	} {

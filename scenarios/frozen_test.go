@@ -24,7 +24,8 @@ var (
 )
 
 // frozenFile has a line for each generated scenario and release: the digest of the run, its events, and its violations.
-// Whether clients waited too long is left out: that is for the checker to say, and no behaviour of the release.
+// Whether clients waited too long is left out, and so is whether life cycles are legal: that is for the checker to
+// say, and no behaviour of the release.
 const frozenFile = "testdata/frozen.txt"
 
 // frozenPlans is the number of scenarios in frozenFile.
@@ -167,7 +168,8 @@ func frozenRun(t *testing.T, p *plan.Plan, a model.Algorithm) string {
 	line := fmt.Sprintf("%s %s %016x %d", p.Name, a.Name, o.Digest, o.Events)
 	for i := range o.Report.Verdicts {
 		v := &o.Report.Verdicts[i]
-		if v.Property != "reachable" && (v.Status == verdict.Violated || v.Status == verdict.Unknown) {
+		isLeftOut := v.Property == "reachable" || v.Problem == verdict.Oscillates
+		if !isLeftOut && (v.Status == verdict.Violated || v.Status == verdict.Unknown) {
 			subject := strings.ReplaceAll(play.Subject(o.Names, v.Subject), " ", "_")
 			line += fmt.Sprintf(" %s=%s/%s/%s@%d", v.Property, v.Status, v.Rung, subject, v.At)
 		}

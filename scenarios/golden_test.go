@@ -8,12 +8,12 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
 
 	"gyre/checker/linear"
-	"gyre/checker/verdict"
 	"gyre/model"
 	"gyre/scenarios"
 	"gyre/scenarios/corpusfile"
@@ -273,7 +273,7 @@ func (r *goldenResult) addOutcome(o *play.Outcome) {
 		if v.Dispute != nil {
 			texts = append(append(texts, v.Dispute.Mermaid()), v.Dispute.Words(o.Names)...)
 		}
-		if v.Status == verdict.Violated {
+		if slices.Contains(e.Violated(), v.Property) {
 			violated = append(violated, v.Property+"/"+v.Rung.String())
 		}
 	}

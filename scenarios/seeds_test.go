@@ -77,6 +77,7 @@ func TestSeeds(t *testing.T) {
 	}
 	t.Logf("%s of fixed scenarios, %s: %s", cli.Plural(r.Baseline.Runs, "run"), cli.Plural(int(r.Seeds), "seed"),
 		finding.Count(r.Verdict.Findings))
+	t.Logf("porcupine has checked %s", cli.Plural(int(r.Porcupine), "passing run"))
 	if failures := r.Failures(); len(failures) > 0 {
 		reportFailures(t, failures...)
 	} else if outcome := r.Verdict.Outcome(); outcome != cli.Holds {

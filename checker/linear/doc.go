@@ -1,6 +1,6 @@
-// Package linear judges the answers of controllers by two questions. Does every answer fit one order of all
-// operations, namely that of the log? And does a router, which speaks to several controllers, ever get an answer that
-// is older than what it already knows?
+// Package linear judges the answers of controllers by three questions. Does every answer fit one order of all
+// operations, namely that of the log? Do the changes and faults explain the creates and deletes in that log? And does a
+// router, which speaks to several controllers, ever get an answer that is older than what it already knows?
 //
 // # The registry: one register for each terminator id
 //
@@ -52,11 +52,22 @@
 // The judge keeps the smallest number of ups and downs that explains the answers so far. It waits with its judgement
 // of an answer until the service has changed 64 more times, so that answers from slow controllers are included.
 //
+// # Life cycles: one register for each terminator of a service on a router
+//
+// This register needs no client. Its operations are the creates and deletes that the controllers apply, under whichever
+// ids, and their causes: faults, commands, and changes of the service. A cause explains the delete of each row that
+// exists or is being created, and of one more. A further delete before the next cause is illegal: the terminator
+// oscillates. So ordinary recovery, which replaces a row once, is legal.
+//
+// The property no-spin proves a spin in another way, by following each delete back to a create. The two share no code
+// and no state. A terminator that changes no faster than its causes come is legal here, whatever deletes it.
+//
 // # A second judge
 //
 // A Recorder keeps a history of operations for porcupine, an independent linearizability checker. Porcupine is either
-// told the order of the log or has to find an order by itself. It confirms each violation that a command prints or
-// saves.
+// told the order of the log or has to find an order by itself. It confirms violations ([Recorder.Confirm]), and checks
+// runs that pass ([Recorder.Verify]). The operations of a life cycle do not overlap, so there it only applies the same
+// specification to the recording.
 //
 // # Sessions: what a router already knows
 //

@@ -7,7 +7,7 @@ import (
 	"gyre/sim"
 )
 
-// Judge follows one run and judges the registry, the hosting register and the session guarantees. It implements
+// Judge follows one run and judges the registry, hosting, life cycles and the session guarantees. It implements
 // sim.Observer[model.Msg], except that its owner has a ledger and reports applied entries through Applied. Most events
 // cost a switch, the others constant work. In steady state it allocates nothing, and its memory grows with the objects
 // of the run, not with its length.
@@ -25,6 +25,8 @@ type Judge struct {
 	keys              keys
 	routers           []client
 	hosting           hosting
+	lifeCycles        lifeCycles
+	causes            causes
 	session           session
 	registryViolation violation // of the registry
 	outcomes          outcomes
@@ -111,6 +113,8 @@ func New(cfg *model.Config) *Judge {
 	}
 	j.keys.init()
 	j.initNodes(cfg)
+	j.lifeCycles = lifeCycles{places: map[ledger.Place]*lifeCycle{}, requested: map[attempt]int64{}}
+	j.causes = causes{told: make([]int, len(j.role)), opened: map[[2]sim.NodeID]int{}}
 	j.applyGenesis(cfg.Genesis)
 	return j
 }
@@ -171,6 +175,8 @@ func (j *Judge) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 	case sim.Deliver:
 		if carriesReplicatedState(in.Msg.Kind) && j.hasRole(s.Node, router) {
 			j.handleAnswer(s, in)
+		} else if in.Msg.Kind == model.SDKBind {
+			j.bindArrived(in.From, s.Node, in.Msg.Service)
 		}
 	case sim.Up:
 		j.connections.up(in.Conn, s.Node, in.From)
@@ -187,6 +193,7 @@ func (j *Judge) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 		if in.Op != 0 && (in.Msg.Kind == model.OpEntry || in.Msg.Kind == model.OpLookup) {
 			j.startClientOp(s.At, in)
 		}
+		j.commandArrived(s.Node, &in.Msg)
 	}
 }
 
@@ -219,6 +226,7 @@ func (j *Judge) handleAnswer(s sim.Stamp, in *sim.Input[model.Msg]) {
 		j.checkSessionsGone(r, &a)
 	default:
 		j.checkPolicyRead(r, &a)
+		j.policiesArrived(r.node, &a)
 	}
 }
 
@@ -263,13 +271,16 @@ func (j *Judge) trackSend(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	}
 }
 
-// trackNote handles a node's report that it has restored its state up to a log index, or that the leader has changed.
+// trackNote handles a node's report that it has restored its state up to a log index, that the leader has changed, or
+// that a program has opened or closed a listener.
 func (j *Judge) trackNote(s sim.Stamp, m *model.Msg) {
 	switch m.Kind {
 	case model.NoteRestore:
 		if j.hasRole(s.Node, controller) {
 			j.applied[s.Node] = max(j.applied[s.Node], m.Index)
 		}
+	case model.NoteListener:
+		j.listenerChanged(s.Node, m)
 	case model.NoteLeader:
 		if j.record != nil {
 			j.seq++ // A recorded history also shows changes of leader, each at a logical time of its own.
@@ -291,9 +302,9 @@ func (j *Judge) Event(at sim.Time, e sim.Outside) {
 	case sim.Crashed:
 		j.processEnded(e.Node)
 	}
+	fault := j.addCause(0, Mark{Name: e.Name, Node: e.Node, Peer: e.Peer})
 	if j.record != nil {
-		j.seq++ // Each event in the history has a logical time of its own.
-		j.record.event(j, at, e)
+		j.record.mark(fault)
 	}
 }
 
@@ -312,6 +323,7 @@ func (j *Judge) processEnded(node sim.NodeID) {
 			j.closeAsUnknown(r, 0)
 		}
 		j.endSession(r)
+		j.causes.told[node] = 0
 	}
 }
 
@@ -359,8 +371,10 @@ func (j *Judge) applyEntry(e *model.Entry, code model.Code, facts []ledger.Fact)
 		switch f.Kind {
 		case ledger.Created:
 			j.rowCreated(e, f)
+			j.checkLifeCycle(e, &f.Row, Create)
 		case ledger.Deleted:
 			j.rowDeleted(e, f)
+			j.checkLifeCycle(e, &f.Row, Remove)
 		case ledger.Ruled:
 			j.hosting.applyPolicy(j, f)
 		}
@@ -374,5 +388,6 @@ func (j *Judge) applyEntry(e *model.Entry, code model.Code, facts []ledger.Fact)
 	changesPolicy := e.Verb >= model.Bind && e.Verb != model.Nothing && e.Verb != model.Drain
 	if changesPolicy && code != model.AccessDenied {
 		j.session.policy(j, j.index, e)
+		j.policyChanged(e)
 	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
+	"gyre/checker/ledger"
 	"gyre/model"
 	"gyre/sim"
 )
@@ -51,10 +52,13 @@ func (b *budget) spend() bool {
 }
 
 // state is the state of a register. Registry: version is the position, and the row exists if it is odd; Blind looks at
-// nothing else. Hosting: version is the newest position seen, and count the value.
+// nothing else. Hosting: version is the newest position seen, and count the value. LifeCycle: count is the number of
+// rows.
 type state struct {
-	version uint64
-	count   int64
+	version   uint64
+	count     int64
+	downs     int64 // Hosting: those that have happened
+	explained int64 // LifeCycle: the deletes that the latest cause still explains
 }
 
 func hashState(s any) uint64 {
@@ -62,19 +66,21 @@ func hashState(s any) uint64 {
 	return (x.version+1)*0x9e3779b97f4a7c15 ^ uint64(x.count)*0xff51afd7ed558ccd
 }
 
-// spec returns the sequential specification of a register (one terminator id, or the number of terminators of one
-// service) as a model for the linearizability checker porcupine. reading says whether the order of the log is given.
-// Every step is charged to the budget, and fails once that is used up.
-func spec(register Register, reading Reading, names *model.Names, b *budget) porcupine.Model {
+// spec returns the sequential specification of the history's register as a model for the linearizability checker
+// porcupine. reading says whether the order of the log is given. Every step is charged to the budget, and fails once
+// that is used up.
+func (h *History) spec(reading Reading, names *model.Names, b *budget) porcupine.Model {
 	var step func(state, *Op, Reading) (bool, state)
-	switch register {
+	switch h.Register {
 	case Registry:
 		step = registryStep
 	case Hosting:
 		step = hostingStep
+	case LifeCycle:
+		step = lifeCycleStep
 	}
 	return porcupine.Model{
-		Init: func() any { return state{} },
+		Init: func() any { return h.initial },
 		Step: func(s, in, _ any) (bool, any) {
 			if !b.spend() {
 				return false, s
@@ -84,11 +90,14 @@ func spec(register Register, reading Reading, names *model.Names, b *budget) por
 		},
 		Equal:             func(a, b any) bool { return a.(state) == b.(state) },
 		Hash:              hashState,
-		DescribeOperation: func(in, _ any) string { o := in.(Op); return o.describe() },
+		DescribeOperation: func(in, _ any) string { o := in.(Op); return o.describe(names) },
 		DescribeState: func(s any) string {
 			x := s.(state)
-			if register == Hosting {
+			switch h.Register {
+			case Hosting:
 				return fmt.Sprint(x.count)
+			case LifeCycle:
+				return fmt.Sprintf("rows: %d, deletes still explained: %d", x.count, x.explained)
 			}
 			if x.version&1 == 1 { // Creates and deletes alternate, so the row exists at odd versions.
 				return "present"
@@ -141,21 +150,31 @@ func hostingStep(s state, o *Op, reading Reading) (bool, state) {
 		}
 		s.version = max(s.version, o.At)
 	}
-	switch o.Act {
+	// Ups are interchangeable, and so are downs. Taking each kind in the order of the calls loses no linearization, and
+	// spares porcupine all subsets of them.
+	switch ups := s.count + s.downs; o.Act {
 	case Up:
 		s.count++
+		return o.ordinal == 0 || o.ordinal == ups+1, s
 	case Down:
-		s.count--
-	default:
-		// A lookup after the deadline for convergence must also see a number that the policies allow.
-		notConverged := o.overdue && (s.count < o.least || s.count > o.most)
-		return s.count == o.Count && !notConverged, s
+		s.count, s.downs = s.count-1, s.downs+1
+		return o.ordinal == 0 || o.ordinal == s.downs, s
 	}
-	return true, s
+	// A lookup after the deadline for convergence must also see a number that the policies allow.
+	notConverged := o.overdue && (s.count < o.least || s.count > o.most)
+	return s.count == o.Count && !notConverged, s
 }
 
 // describe formats an operation and its outcome for porcupine's visualization.
-func (o *Op) describe() string {
+func (o *Op) describe(names *model.Names) string {
+	switch {
+	case o.Act == Cause:
+		return o.cause.describe(names)
+	case o.term != 0 && o.Act == Create:
+		return "create " + names.Name(model.ClassTerm, uint64(o.term))
+	case o.term != 0:
+		return "delete " + names.Name(model.ClassTerm, uint64(o.term))
+	}
 	what := [...]string{Create: "create", Remove: "remove", Get: "get", Up: "host one more", Down: "host one less",
 		Lookup: "lookup"}[o.Act]
 	switch {
@@ -187,6 +206,7 @@ func (h *History) operations(reading Reading) ([]porcupine.Operation, []sim.Node
 	slices.SortStableFunc(list, func(a, b Op) int { return cmp.Compare(a.Call, b.Call) })
 	clients := porcupineClients{nodes: []sim.NodeID{}}
 	var out []porcupine.Operation
+	ordinals := map[Act]int64{}
 	for _, o := range list {
 		isRead, isWrite := o.Act == Get || o.Act == Lookup, o.Act == Create || o.Act == Remove
 		unanswered, inLog := !o.Known, o.Position != 0
@@ -199,6 +219,10 @@ func (h *History) operations(reading Reading) ([]porcupine.Operation, []sim.Node
 			o.Call = max(o.Call, o.Effect)
 		}
 		o.Return = max(o.Return, o.Call)
+		if (o.Act == Up || o.Act == Down) && o.Return == math.MaxInt64 {
+			ordinals[o.Act]++
+			o.ordinal = ordinals[o.Act]
+		}
 		client := clients.assign(&o)
 		out = append(out, porcupine.Operation{ClientId: client, Input: o, Call: o.Call, Output: o, Return: o.Return,
 			Metadata: o.CallAt})
@@ -232,7 +256,7 @@ func (h *History) Check(reading Reading, steps int) Ruling {
 
 func (h *History) check(reading Reading, b *budget) Ruling {
 	ops, _ := h.operations(reading)
-	ok := porcupine.CheckOperations(spec(h.Register, reading, nil, b), ops)
+	ok := porcupine.CheckOperations(h.spec(reading, nil, b), ops)
 	return ruling(ok, b)
 }
 
@@ -261,13 +285,13 @@ func (r Ruling) String() string {
 	}
 }
 
-// Check lets porcupine judge every recorded history. It returns the first illegal one, or nil, and how many it could
-// not decide.
+// Check lets porcupine judge every recorded history. It returns the first with a wrong answer, or else the first
+// illegal life cycle, or nil, and how many it could not decide.
 func (r *Recorder) Check(reading Reading, steps int) (illegal *History, undecided int) {
-	for i := range r.histories {
-		switch r.histories[i].Check(reading, steps) {
+	for _, h := range r.all() {
+		switch h.Check(reading, steps) {
 		case Illegal:
-			return &r.histories[i], undecided
+			return h, undecided
 		case Undecided:
 			undecided++
 		}
@@ -279,31 +303,63 @@ func (r *Recorder) Check(reading Reading, steps int) (illegal *History, undecide
 // confirms the violation, and Legal if it contradicts it. It is Undecided if porcupine ran out of steps, or if the
 // recording reached one of its limits and so may lack the operations that matter.
 func (r *Recorder) Confirm(about About, steps int) Ruling {
-	var histories []*History
+	_, ruling := r.Counterexample(about, steps)
+	return ruling
+}
+
+// Counterexample is like Confirm, but also returns the history that is illegal, or nil.
+func (r *Recorder) Counterexample(about About, steps int) (*History, Ruling) {
 	termAt, hasTerm := r.terms[about.Term]
-	if hasTerm {
-		histories = append(histories, &r.histories[termAt])
-	}
 	serviceAt, hasService := r.services[about.Service]
-	if hasService {
-		histories = append(histories, &r.histories[serviceAt])
-	}
-	// If the recording is full, a history may be missing only because there was no room for it.
-	undecided := r.full && (!hasTerm || !hasService)
-	for _, h := range histories {
-		ruling := h.Check(Ordered, steps)
-		// A history from which writes were dropped can be illegal although the run was not.
-		if ruling == Illegal && !h.omitsWrites {
-			return Illegal
-		}
-		if truncated := h.Cut; truncated || ruling != Legal {
-			undecided = true
+	h, ruling := r.confirm(r.histories, termAt, hasTerm, steps)
+	if ruling != Illegal {
+		if h, ruling := r.confirm(r.histories, serviceAt, hasService, steps); ruling != Legal {
+			return h, ruling
 		}
 	}
-	if undecided {
-		return Undecided
+	return h, ruling
+}
+
+// Oscillation is like Counterexample, for the life cycle of the terminator that a violation is about.
+func (r *Recorder) Oscillation(about About, steps int) (*History, Ruling) {
+	i, ok := r.places[ledger.Place{Router: about.Router, Service: about.Service, Index: about.Index}]
+	return r.confirm(r.lifeCycles, i, ok, steps)
+}
+
+// confirm checks the i-th history, if it was recorded, and returns it if it is illegal.
+func (r *Recorder) confirm(list []History, i int, recorded bool, steps int) (*History, Ruling) {
+	switch {
+	case !recorded && r.full: // It may be missing only because there was no room for it.
+		return nil, Undecided
+	case !recorded:
+		return nil, Legal
 	}
-	return Legal
+	h := &list[i]
+	switch ruling := h.Check(Ordered, steps); {
+	case ruling == Illegal && !h.omitsWrites: // Without some writes, it can be illegal although the run was not.
+		return h, Illegal
+	case ruling == Legal && !h.Cut:
+		return nil, Legal
+	}
+	return nil, Undecided
+}
+
+// Verify lets porcupine check a run that has passed. All histories share the steps. It returns the first illegal
+// history, if there is one. The ruling is Legal only if every history is complete and legal. An incomplete one is not
+// checked, because it may lack the write that explains a read.
+func (r *Recorder) Verify(steps int) (*History, Ruling) {
+	b, isComplete := &budget{left: steps}, !r.full
+	for _, h := range r.all() {
+		if h.Cut {
+			isComplete = false
+		} else if h.check(Ordered, b) == Illegal {
+			return h, Illegal
+		}
+	}
+	if b.out || !isComplete {
+		return nil, Undecided
+	}
+	return nil, Legal
 }
 
 // WriteHTML writes porcupine's picture of a history, annotated with the faults and changes of leader at that time.
@@ -313,13 +369,18 @@ func (r *Recorder) WriteHTML(w interface{ Write([]byte) (int, error) }, h *Histo
 		names = &model.Names{}
 	}
 	steps := &budget{left: Steps}
-	specification := spec(h.Register, Ordered, names, steps)
+	specification := h.spec(Ordered, names, steps)
 	ops, clients := h.operations(Ordered)
 	const noTimeout = 0 // the budget of steps ends the search
 	_, info := porcupine.CheckOperationsVerbose(specification, ops, noTimeout)
-	info.AddAnnotations(r.annotations(ops, clients, names))
+	notes := r.annotations(ops, clients, names)
+	if h.isExcerpt { // Each fault takes a column, so many of them would push the operations out of sight.
+		const latestMarks = 3
+		notes = slices.Delete(notes, len(clients), max(len(clients), len(notes)-latestMarks))
+	}
+	info.AddAnnotations(notes)
 	// Drawing runs the specification again, which must not fail for lack of budget.
-	specification.Step = spec(h.Register, Ordered, names, &budget{left: math.MaxInt}).Step
+	specification.Step = h.spec(Ordered, names, &budget{left: math.MaxInt}).Step
 	return porcupine.Visualize(specification, info, w)
 }
 
@@ -336,7 +397,7 @@ func (r *Recorder) annotations(
 	}
 	var notes []porcupine.Annotation
 	for clientID, id := range clients {
-		notes = append(notes, porcupine.Annotation{ClientId: clientID, Start: from, Description: clientName(names, id),
+		notes = append(notes, porcupine.Annotation{ClientId: clientID, Start: from - 1, Description: clientName(names, id),
 			Details: "operations of " + clientName(names, id), BackgroundColor: "#eeeeee"})
 	}
 	for _, mark := range r.marks {
@@ -350,22 +411,20 @@ func (r *Recorder) annotations(
 // annotation converts a fault or a change of leader into a label for porcupine's visualization of a history. The
 // visualization has one row of labels for each tag.
 func (m Mark) annotation(names *model.Names) porcupine.Annotation {
-	tag, text := "faults", m.Name
+	tag, text := "faults", m.describe(names)
 	if isLeaderChange := m.Name == "leads" || m.Name == "leads no more"; isLeaderChange {
 		tag, text = "leader", names.Name(sim.Nodes, uint64(m.Node))+" "+m.Name
-	} else {
-		for _, affected := range []sim.NodeID{m.Node, m.Peer} {
-			if affected != 0 {
-				text += " " + names.Name(sim.Nodes, uint64(affected))
-			}
-		}
 	}
 	return porcupine.Annotation{Tag: tag, Start: m.At, Description: text, Details: text + " at " + formatTime(m.When)}
 }
 
-func clientName(names *model.Names, id sim.NodeID) string {
-	if id == 0 {
-		return "operator"
+// describe returns the name of the mark, followed by the nodes that it affects.
+func (m Mark) describe(names *model.Names) string {
+	text := m.Name
+	for _, affected := range []sim.NodeID{m.Node, m.Peer} {
+		if affected != 0 {
+			text += " " + names.Name(sim.Nodes, uint64(affected))
+		}
 	}
-	return names.Name(sim.Nodes, uint64(id))
+	return text
 }

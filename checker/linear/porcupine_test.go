@@ -32,8 +32,11 @@ func TestSequentialSpecifications(t *testing.T) {
 		{"lost remove of nothing", absent, Op{Act: Remove}, Blind, &absent},
 		{"create that finds the row", present, Op{Act: Create, Known: true}, Ordered, &present},
 		{"create that finds none", absent, Op{Act: Create, Known: true}, Ordered, nil},
-		{"up", two, Op{Act: Up, At: 4}, Ordered, &state{4, 3}},
-		{"down that was allowed earlier", two, Op{Act: Down, At: 1}, Ordered, &state{3, 1}},
+		{"up", two, Op{Act: Up, At: 4}, Ordered, &state{version: 4, count: 3}},
+		{"down that was allowed earlier", two, Op{Act: Down, At: 1}, Ordered, &state{version: 3, count: 1, downs: 1}},
+		{"next up", two, Op{Act: Up, ordinal: 3}, Ordered, &state{version: 3, count: 3}},
+		{"up before its turn", two, Op{Act: Up, ordinal: 4}, Ordered, nil},
+		{"down before its turn", two, Op{Act: Down, ordinal: 2}, Ordered, nil},
 		{"lookup of an older position", two, Op{Act: Lookup, At: 2, Count: 2}, Ordered, nil},
 		{"lookup of any position", two, Op{Act: Lookup, At: 2, Count: 2}, Blind, &two},
 		{"overdue lookup", two, overdue(2, 2), Ordered, &two},
@@ -126,7 +129,7 @@ func TestPictureShowsClientsAndTheMarksDuringTheHistory(t *testing.T) {
 		got = append(got, fmt.Sprintf("%d %s: %s", a.Start, a.Tag, a.Details))
 	}
 	expect(t, "annotations", got, []string{
-		"2 : operations of rtr1", "2 : operations of operator", "2 faults: cut ctl1 rtr1 at 0.000s",
+		"1 : operations of rtr1", "1 : operations of operator", "2 faults: cut ctl1 rtr1 at 0.000s",
 		"3 faults: crash ctl1 at 0.000s", "4 leader: ctl1 leads no more at 0.000s", "5 leader: ctl2 leads at 1.000s",
 	})
 
@@ -142,7 +145,8 @@ func TestPictureShowsClientsAndTheMarksDuringTheHistory(t *testing.T) {
 }
 
 func TestStatesAreDescribed(t *testing.T) {
-	registry, hosting := spec(Registry, Ordered, nil, nil), spec(Hosting, Ordered, nil, nil)
+	registry := (&History{Register: Registry}).spec(Ordered, nil, nil)
+	hosting := (&History{Register: Hosting}).spec(Ordered, nil, nil)
 	expect(t, "odd position", registry.DescribeState(state{version: 3}), "present")
 	expect(t, "even position", registry.DescribeState(state{version: 2}), "absent")
 	expect(t, "service", hosting.DescribeState(state{version: 3, count: 2}), "2")

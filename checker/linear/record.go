@@ -3,6 +3,7 @@ package linear
 import (
 	"math"
 
+	"gyre/checker/ledger"
 	"gyre/model"
 	"gyre/sim"
 )
@@ -15,6 +16,9 @@ type Recorder struct {
 	services  map[model.ServiceID]int
 	marks     []Mark
 	full      bool
+
+	lifeCycles []History
+	places     map[ledger.Place]int // indexes lifeCycles
 }
 
 // Limits of a recording: porcupine's cost is quadratic in the operations of a key.
@@ -25,13 +29,14 @@ const (
 	unitsMax     = 16 // ups or downs recorded for one write
 )
 
-// Register says which of the two registers a history is of.
+// Register says which kind of register a history is of.
 type Register uint8
 
 // Registers.
 const (
-	Registry Register = iota + 1 // of one terminator id
-	Hosting                      // of one service
+	Registry  Register = iota + 1 // of one terminator id
+	Hosting                       // of one service
+	LifeCycle                     // of one terminator of a service on a router, under whichever ids
 )
 
 // History has the operations on one key, in the order in which they were recorded.
@@ -39,18 +44,24 @@ type History struct {
 	Register Register
 	Term     model.TermID
 	Service  model.ServiceID
+	Router   sim.NodeID // of a life cycle
 	Ops      []Op
-	Cut      bool // it has more operations than OpsMax
+	Cut      bool  // it has more operations than OpsMax
+	initial  state // before the first of Ops
 	pending  []int
 	// omitsWrites is set if a write allowed more ups or downs than were recorded. Such a history may be illegal although
 	// the run was not.
 	omitsWrites bool
+	isExcerpt   bool // it is a result of Contradiction
 }
 
-// Name renders the key of a history: rtr1#1, or web.
+// Name renders the key of a history: rtr1#1, web, or web on rtr1.
 func (h *History) Name(names *model.Names) string {
-	if h.Register == Hosting {
+	switch h.Register {
+	case Hosting:
 		return names.Name(model.ClassService, uint64(h.Service))
+	case LifeCycle:
+		return names.Name(model.ClassService, uint64(h.Service)) + " on " + names.Name(sim.Nodes, uint64(h.Router))
 	}
 	return names.Name(model.ClassTerm, uint64(h.Term))
 }
@@ -66,6 +77,7 @@ const (
 	Up     // a write allows one terminator more
 	Down   // or one less
 	Lookup // its answer is Count
+	Cause  // a change or a fault, which explains some deletes in a life cycle
 )
 
 // Op is one operation. Call, Effect and Return are on the judge's clock, on which no two events have the same time.
@@ -86,9 +98,14 @@ type Op struct {
 	// A lookup is overdue if it comes after the deadline for converging. Its answer must then be between least and most.
 	overdue     bool
 	least, most int64
+
+	ordinal     int64        // of an up among the ups, or of a down among the downs, from 1; 0 if any order will do
+	term        model.TermID // that a create or remove in a life cycle has written
+	wasUnderWay bool         // a create in a life cycle was requested before the latest cause
+	cause       Mark         // of a Cause
 }
 
-// Mark is a fault or a change of leader during a history.
+// Mark is a fault, a change of policy or a change of leader during a history.
 type Mark struct {
 	At   int64
 	Node sim.NodeID
@@ -100,7 +117,8 @@ type Mark struct {
 // Record makes j keep a history of operations for porcupine, an independent linearizability checker. Call it before the
 // run.
 func (j *Judge) Record() *Recorder {
-	j.record = &Recorder{terms: map[model.TermID]int{}, services: map[model.ServiceID]int{}}
+	j.record = &Recorder{terms: map[model.TermID]int{}, services: map[model.ServiceID]int{},
+		places: map[ledger.Place]int{}}
 	// Record the terminators and policies that exist already as if they had just been written.
 	for i := range j.keys.list {
 		term := &j.keys.list[i]
@@ -119,8 +137,18 @@ func (j *Judge) Record() *Recorder {
 	return j.record
 }
 
-// Histories returns what was recorded, in the order of each history's first operation.
+// Histories returns those of the terminator ids and the services, in the order of their first operations.
 func (r *Recorder) Histories() []History { return r.histories }
+
+// all returns every history, the life cycles last.
+func (r *Recorder) all() (all []*History) {
+	for _, list := range [][]History{r.histories, r.lifeCycles} {
+		for i := range list {
+			all = append(all, &list[i])
+		}
+	}
+	return all
+}
 
 // Marks returns faults and changes of leader.
 func (r *Recorder) Marks() []Mark { return r.marks }
@@ -129,47 +157,40 @@ func (r *Recorder) Marks() []Mark { return r.marks }
 func (r *Recorder) Full() bool { return r.full }
 
 func (r *Recorder) term(id model.TermID) *History {
-	i, ok := r.terms[id]
-	if !ok {
-		i = r.begin(History{Register: Registry, Term: id})
-		if i >= 0 {
-			r.terms[id] = i
-		}
-	}
-	return r.history(i)
+	return historyOf(r, &r.histories, r.terms, id, History{Register: Registry, Term: id})
 }
 
 func (r *Recorder) service(id model.ServiceID) *History {
-	i, ok := r.services[id]
+	return historyOf(r, &r.histories, r.services, id, History{Register: Hosting, Service: id})
+}
+
+// historyOf returns the history of a key, whose place in list is in index.
+// If there is none, it adds empty. It returns nil if there is no room for another operation.
+func historyOf[K comparable](r *Recorder, list *[]History, index map[K]int, key K, empty History) *History {
+	i, ok := index[key]
 	if !ok {
-		i = r.begin(History{Register: Hosting, Service: id})
-		if i >= 0 {
-			r.services[id] = i
+		if len(*list) >= HistoriesMax {
+			r.full = true
+			return nil
 		}
+		i, index[key] = len(*list), len(*list)
+		*list = append(*list, empty)
 	}
-	return r.history(i)
-}
-
-func (r *Recorder) begin(h History) int {
-	if len(r.histories) >= HistoriesMax {
-		r.full = true
-		return -1
-	}
-	r.histories = append(r.histories, h)
-	return len(r.histories) - 1
-}
-
-// history returns a history if it is not full, else nil.
-func (r *Recorder) history(i int) *History {
-	if i < 0 {
-		return nil
-	}
-	h := &r.histories[i]
+	h := &(*list)[i]
 	if len(h.Ops) >= OpsMax {
 		h.Cut = true
 		return nil
 	}
 	return h
+}
+
+// addToLifeCycle adds o to the life cycle of a terminator. If o is its first operation, the history begins in the state
+// before.
+func (r *Recorder) addToLifeCycle(p ledger.Place, before state, o *Op) {
+	empty := History{Register: LifeCycle, Service: p.Service, Router: p.Router, initial: before}
+	if h := historyOf(r, &r.lifeCycles, r.places, p, empty); h != nil {
+		h.Ops = append(h.Ops, *o)
+	}
 }
 
 // addRouterOp adds a create or remove request of a router (node) to the history of its terminator, once the request has
@@ -314,11 +335,6 @@ func (r *Recorder) leader(j *Judge, node sim.NodeID, m *model.Msg) {
 		name = "leads no more"
 	}
 	r.mark(Mark{At: j.seq, Node: node, Name: name, When: j.at})
-}
-
-// event records an outside event.
-func (r *Recorder) event(j *Judge, at sim.Time, e sim.Outside) {
-	r.mark(Mark{At: j.seq, Node: e.Node, Peer: e.Peer, Name: e.Name, When: at})
 }
 
 func (r *Recorder) mark(m Mark) {

@@ -13,7 +13,7 @@ func (s *script) described(r *Recorder) map[string][]string {
 	all := map[string][]string{}
 	for _, h := range r.Histories() {
 		for _, op := range h.Ops {
-			all[h.Name(s.j.names)] = append(all[h.Name(s.j.names)], op.describe())
+			all[h.Name(s.j.names)] = append(all[h.Name(s.j.names)], op.describe(&model.Names{}))
 		}
 	}
 	return all
@@ -62,13 +62,13 @@ func TestRecordedEventsHaveTimesOfTheirOwn(t *testing.T) {
 	s.read(ctl1, model.CreateRequest, term1, model.Busy)
 
 	ops := r.Histories()[0].Ops
-	expect(t, "create", [...]int64{ops[0].Call, ops[0].Effect, ops[0].Return}, [...]int64{1, 2, 3})
+	expect(t, "create", [...]int64{ops[0].Call, ops[0].Effect, ops[0].Return}, [...]int64{1, 2, 4}) // The life cycle has 3.
 	expect(t, "marks", r.Marks(), []Mark{
-		{At: 4, Node: ctl1, Peer: ctl2, Name: "cut", When: 7},
-		{At: 5, Node: ctl2, Name: "leads", When: 7},
-		{At: 6, Node: ctl2, Name: "leads no more", When: 7},
+		{At: 5, Node: ctl1, Peer: ctl2, Name: "cut", When: 7},
+		{At: 6, Node: ctl2, Name: "leads", When: 7},
+		{At: 7, Node: ctl2, Name: "leads no more", When: 7},
 	})
-	expect(t, "lost create", [...]int64{ops[1].Call, ops[1].Effect, ops[1].Return}, [...]int64{7, 0, math.MaxInt64})
+	expect(t, "lost create", [...]int64{ops[1].Call, ops[1].Effect, ops[1].Return}, [...]int64{8, 0, math.MaxInt64})
 }
 
 func TestStaleLookupIsDatedBackForPorcupine(t *testing.T) {

@@ -58,7 +58,8 @@ func declared() []Property {
 		{Name: "converges", Mode: AtRest, Fails: "never converges", Mark: Behind,
 			Why: "once nothing comes from outside, the registry reaches the desired set within a computed bound"},
 		{Name: "linearizable", Mode: Always, Fails: "gives wrong answers", Mark: Other,
-			Why: "every answer about a terminator or a service fits one order of all operations, that of the log"},
+			Why: "every answer about a terminator or a service fits one order of all operations, that of the log; and " +
+				"changes and faults explain the creates and deletes in that log"},
 		{Name: "session-reads", Mode: Always, Fails: "gives routers old answers", Mark: Other,
 			Why: "no controller answers a router from a state older than what that router has written or read"},
 		{Name: "reachable", Mode: Always, Fails: "leaves clients without service", Mark: Unreachable,

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"gyre/checker/verdict"
 	"gyre/scenarios/plan"
 )
 
@@ -38,11 +39,23 @@ func Mismatches(o *Outcome) []Mismatch {
 			m.Want, m.Line = line.Text, line.Line
 		}
 		wrong, unwritten := ok && !matchesExpectation(m.Got, m.Want), len(expectation.Lines) == 0
+		if expectation.Property == Linearizable && o.ExpectsOnlyAnswers() {
+			continue
+		}
 		if wrong || unwritten {
 			list = append(list, m)
 		}
 	}
 	return list
+}
+
+// ExpectsOnlyAnswers reports whether a run meets its expectation of linearizable although a life cycle is illegal.
+// Stored scenarios have a bare "holds", which was recorded for the answers alone and keeps that meaning. Update writes
+// "holds  answers and life cycles".
+func (o *Outcome) ExpectsOnlyAnswers() bool {
+	line, _ := o.Plan.Want(Linearizable, o.Algorithm.Name)
+	return o.Fault == nil && o.Limit == nil && line.Text == verdict.Holds.String() &&
+		o.Report.Verdict(Linearizable).Problem == verdict.Oscillates
 }
 
 // matchesExpectation reports whether a summary meets an expectation. The expectation may leave out details at the end.

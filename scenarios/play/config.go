@@ -186,8 +186,27 @@ func (o *Outcome) Supposing(s Supposed) (*Outcome, error) {
 	return Run(o.Plan, Options{
 		Algorithm: o.Algorithm, Seed: &o.Seed, Set: o.options.Set, Events: o.options.Events, Supposed: s, NoDigest: true,
 		Lean: true, Shuffle: o.options.Shuffle,
-		UntilRest: o.options.endsEarly() && !s.TCPTimeouts, // The checker does not wait for those timeouts.
+		// The shortcuts do not wait for TCP's timeouts.
+		UntilRest: o.options.endsEarly() && !s.TCPTimeouts, Hush: o.options.maySkipHeartbeats() && !s.TCPTimeouts,
 	})
+}
+
+// HasOtherEvents reports whether two runs differ in their number of events. How much of an idle end is skipped depends
+// on the bugs that are switched on, so a difference between such runs is confirmed without that shortcut.
+func (o *Outcome) HasOtherEvents(other *Outcome) bool {
+	return o.Events != other.Events && o.allEvents() != other.allEvents()
+}
+
+// allEvents returns the number of events of the run, including those of an idle end that it has skipped.
+func (o *Outcome) allEvents() uint64 {
+	if !o.endedEarly {
+		return o.Events
+	}
+	options := o.options
+	options.NoChecks, options.Observers = true, nil // Without a checker, nothing is skipped.
+	again, err := Run(o.Plan, options)
+	sim.Assert(err == nil, "a scenario that ran cannot be run again: %v", err)
+	return again.Events
 }
 
 // idleVersions returns a warning for each SDK, or group of SDKs, that a version line names. The parser accepts such a

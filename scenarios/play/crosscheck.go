@@ -6,28 +6,56 @@ import (
 	"gyre/sim"
 )
 
-// Linearizable is the name of the property whose violations CrossCheck confirms.
+// Linearizable is the name of the property whose verdict CrossCheck checks.
 const Linearizable = "linearizable"
 
-// CrossCheck lets porcupine, an independent checker, confirm a violation of linearizable. It returns a copy of the
-// outcome with porcupine's ruling, or the outcome itself if there is no such violation. If porcupine finds the history
-// linearizable, one of the two checkers is wrong, and the copy has a Fault. Unless the run had Options.Record,
-// CrossCheck has to repeat it.
+// CrossCheck lets porcupine, an independent checker, check the verdict on linearizable. It returns a copy of the
+// outcome with porcupine's ruling. If the two checkers disagree, one of them is wrong, and the copy has a Fault.
+//
+// Unless the run had Options.Record, CrossCheck repeats it for a violation, and returns any other outcome unchanged.
 func (o *Outcome) CrossCheck() *Outcome {
-	if o.Fault != nil || o.options.NoChecks {
+	v, checked := o.Report.Verdict(Linearizable), *o
+	switch {
+	case o.Fault != nil:
 		return o
-	}
-	v := o.Report.Verdict(Linearizable)
-	if v.Status != verdict.Violated {
+	case v.Status == verdict.Violated:
+		checked.Recorder = o.history()
+		_, checked.Porcupine = counterexample(checked.Recorder, &v)
+		if checked.Porcupine == linear.Legal {
+			checked.Fault = &sim.Fault{Text: "porcupine finds the history linearizable, but Gyre's checker says: " + v.Text}
+		}
+	case v.Status == verdict.Holds && o.Recorder != nil:
+		var illegal *linear.History
+		illegal, checked.Porcupine = o.Recorder.Verify(int(min(stepsPerEvent*o.Events, linear.Steps)))
+		if illegal != nil {
+			checked.Fault = &sim.Fault{Text: "porcupine finds that the history of " + illegal.Name(o.Names) +
+				" is not linearizable, but Gyre's checker says: " + v.Text}
+		}
+	default:
 		return o
-	}
-	checked := *o
-	subject := linear.About{Service: v.Subject.Service, Term: v.Subject.Term}
-	checked.Porcupine = o.history().Confirm(subject, linear.Steps)
-	if checked.Porcupine == linear.Legal {
-		checked.Fault = &sim.Fault{Text: "porcupine finds the history linearizable, but Gyre's checker says: " + v.Text}
 	}
 	return &checked
+}
+
+// stepsPerEvent keeps porcupine's work on a run that has passed in proportion to the run.
+const stepsPerEvent = 10
+
+// Contradiction returns the few operations that violate linearizable. It returns nil unless CrossCheck has confirmed
+// such a violation.
+func (o *Outcome) Contradiction() *linear.History {
+	if o.Porcupine != linear.Illegal || o.Fault != nil || o.Recorder == nil {
+		return nil
+	}
+	illegal, _ := counterexample(o.Recorder, new(o.Report.Verdict(Linearizable)))
+	return illegal.Contradiction()
+}
+
+// counterexample lets porcupine check the histories that a violation of linearizable is about.
+func counterexample(r *linear.Recorder, v *verdict.Verdict) (*linear.History, linear.Ruling) {
+	if v.Problem == verdict.Oscillates {
+		return r.Oscillation(linear.About(v.Subject), linear.Steps)
+	}
+	return r.Counterexample(linear.About(v.Subject), linear.Steps)
 }
 
 // history returns the operations of the run. If they were not recorded, it repeats the run.

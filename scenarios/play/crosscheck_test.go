@@ -4,11 +4,14 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"gyre/checker/linear"
 	"gyre/checker/verdict"
+	"gyre/internal/testkit/check"
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/ziti/testkit/plantest"
+	"gyre/scenarios"
 	"gyre/scenarios/generate"
 	"gyre/scenarios/play"
 	"gyre/sim"
@@ -36,7 +39,7 @@ func TestCrossCheckConfirmsTheSpinWithOrWithoutARecording(t *testing.T) {
 func TestCrossCheckTurnsAFalseAlarmIntoAFault(t *testing.T) {
 	o := plantest.Play(t, plantest.Parse(t, watchedSpin), "reference", play.Options{})
 	if o.CrossCheck() != o {
-		t.Fatal("a run without a violation was changed")
+		t.Fatal("a run without a violation or a recording was changed")
 	}
 	i := slices.IndexFunc(o.Report.Verdicts, func(v verdict.Verdict) bool { return v.Property == play.Linearizable })
 	o.Report.Verdicts[i].Status, o.Report.Verdicts[i].Subject.Service = verdict.Violated, 1
@@ -81,4 +84,66 @@ func TestPorcupineConfirmsViolationsInGeneratedScenarios(t *testing.T) {
 	if rulings[linear.Illegal] == 0 {
 		t.Error("no scenario had a violation to confirm")
 	}
+}
+
+func TestCrossCheckConfirmsAPass(t *testing.T) {
+	o := plantest.Play(t, plantest.Parse(t, watchedSpin), "reference", play.Options{Record: true}).CrossCheck()
+	if o.Porcupine != linear.Legal || o.Fault != nil || o.Contradiction() != nil {
+		t.Errorf("the ruling is %v, the fault %v", o.Porcupine, o.Fault)
+	}
+	if _, ruling := o.Recorder.Verify(1); ruling != linear.Undecided {
+		t.Errorf("without enough steps, the ruling is %v", ruling)
+	}
+	o.Recorder.Histories()[0].Cut = true
+	if ruling := o.CrossCheck().Porcupine; ruling != linear.Undecided {
+		t.Errorf("with an incomplete history, the ruling is %v", ruling)
+	}
+}
+
+func TestCrossCheckTurnsAFalsePassIntoAFault(t *testing.T) {
+	o := plantest.Play(t, plantest.Parse(t, watchedSpin), "ziti-1.0.0", play.Options{Record: true})
+	i := slices.IndexFunc(o.Report.Verdicts, func(v verdict.Verdict) bool { return v.Property == play.Linearizable })
+	o.Report.Verdicts[i].Status = verdict.Holds
+	if fault := o.CrossCheck().Fault; fault == nil || !strings.Contains(fault.Text, "is not linearizable") {
+		t.Errorf("the fault is %v", fault)
+	}
+}
+
+func TestContradictionHasOnlyTheOperationsThatMatter(t *testing.T) {
+	staleYes, _ := scenarios.AtPath("scenarios/suspects/S12-stale-yes.txt")
+	for _, c := range []struct{ scenario, algorithm, want string }{
+		{watchedSpin, "ziti-1.0.0", "host one more; lookup: 1; lookup: 0"},
+		{unwatchedSpin, "ziti-1.0.0", "a policy reaches rtr1; create rtr1#1; delete rtr1#1; create rtr1#1; delete rtr1#1"},
+		{staleYes, "ziti-2.1.0", "remove: ok (change 2 of the row); create: ok (wrote nothing)"},
+	} {
+		o := plantest.Play(t, plantest.Parse(t, c.scenario), c.algorithm, play.Options{Record: true, Lean: true}).CrossCheck()
+		h := o.Contradiction()
+		var operations []string
+		for i := range h.Ops {
+			_, text := h.Describe(i, o.Names)
+			operations = append(operations, text)
+		}
+		check.Equal(t, "operations", strings.Join(operations, "; "), c.want)
+		check.Equal(t, "ruling", h.Check(linear.Ordered, linear.Steps), linear.Illegal)
+		h.Ops = h.Ops[:len(h.Ops)-1]
+		check.Equal(t, "ruling without the last", h.Check(linear.Ordered, linear.Steps), linear.Legal)
+	}
+}
+
+// BenchmarkCrossCheck reports how much longer a campaign's run takes if porcupine checks it.
+func BenchmarkCrossCheck(b *testing.B) {
+	took, seed := map[bool]time.Duration{}, sim.Seed(0)
+	for b.Loop() {
+		seed++
+		p := generate.Plan(seed, generate.Config{OneRelease: true})
+		for _, record := range []bool{seed%2 == 0, seed%2 != 0} {
+			start := time.Now()
+			o := plantest.Play(b, p, "ziti-2.1.0", play.Options{Record: record, NoDigest: true, Lean: true, Hush: true})
+			if !o.Breaks(play.Linearizable) {
+				o.CrossCheck()
+			}
+			took[record] += time.Since(start)
+		}
+	}
+	b.ReportMetric(took[true].Seconds()/took[false].Seconds(), "checked/unchecked")
 }

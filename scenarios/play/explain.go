@@ -28,10 +28,13 @@ func (o *Outcome) Explain(properties ...string) Explained {
 		return Explained{o, []verdict.Bucket{b}}
 	}
 
+	if len(properties) == 0 {
+		properties = o.Violated()
+	}
 	var requested []int // indexes of the verdicts to explain
 	var unexplained []verdict.Verdict
 	for i, v := range o.Report.Verdicts {
-		if v.Status == verdict.Violated && (len(properties) == 0 || slices.Contains(properties, v.Property)) {
+		if v.Status == verdict.Violated && slices.Contains(properties, v.Property) {
 			requested = append(requested, i)
 			if !slices.Contains(o.explained, v.Property) {
 				unexplained = append(unexplained, v)
@@ -120,18 +123,24 @@ func (o *Outcome) withExplained(explained []verdict.Verdict) *Outcome {
 }
 
 // Violated returns the names of the violated properties, in the order of checker.Properties. A run that ended with a
-// failed assertion has only verdict.Fault.
+// failed assertion has only verdict.Fault. One spin is one failure, so linearizable is left out if it only repeats that
+// another property has seen a terminator oscillate.
 func (o *Outcome) Violated() []string {
 	if o.Fault != nil {
 		return []string{verdict.Fault}
 	}
 	var names []string
 	for i := range o.Report.Verdicts {
-		if v := &o.Report.Verdicts[i]; v.Status == verdict.Violated {
+		if v := &o.Report.Verdicts[i]; v.Status == verdict.Violated && !o.repeatsOscillation(v) {
 			names = append(names, v.Property)
 		}
 	}
 	return names
+}
+
+// repeatsOscillation reports whether v is an illegal life cycle in a run that fails for needless deletes anyway.
+func (o *Outcome) repeatsOscillation(v *verdict.Verdict) bool {
+	return v.Problem == verdict.Oscillates && (o.Breaks("no-spin") || o.Breaks("stays-converged"))
 }
 
 // Reproduces reports whether an outcome has a violation in a bucket. If property and rung agree, it explains the

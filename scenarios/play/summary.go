@@ -31,6 +31,8 @@ func Summary(o *Outcome, property string) string {
 	// Churn is the number of creates and deletes per outside event.
 	case v.Status == verdict.Holds && property == "no-spin":
 		return formatSummary(v.Status.String(), "churn "+thousandths(o.Report.Churn))
+	case v.Status == verdict.Holds && property == Linearizable: // See Outcome.ExpectsOnlyAnswers.
+		return formatSummary(v.Status.String(), "answers and life cycles")
 	default:
 		return formatSummary(v.Status.String(), "")
 	}

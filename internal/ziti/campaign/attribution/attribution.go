@@ -42,6 +42,8 @@ type experiment struct {
 	failed *play.Outcome
 	run    RunFunc
 	trials map[trialKey]*play.Outcome // nil for a trial that could not run
+
+	neighbours int // for how many further seeds a fix has to work
 }
 
 // A trialKey says how a trial differs from the run that failed.
@@ -55,7 +57,7 @@ type trialKey struct {
 
 // newExperiment returns the experiment for a run that did not use play.Options.Set. It makes its trials with run.
 func newExperiment(failed *play.Outcome, run RunFunc) *experiment {
-	return &experiment{failed: failed, run: run, trials: map[trialKey]*play.Outcome{}}
+	return &experiment{failed: failed, run: run, trials: map[trialKey]*play.Outcome{}, neighbours: neighbours}
 }
 
 // bugs names the bugs that cause the violation of a property. There are several if it takes the fixes of all of them to
@@ -96,7 +98,7 @@ func (e *experiment) bugs(property string) []string {
 	}
 	// The neighbouring seeds may have spoken against a fix of the release only because they meet a bug of a client.
 	if fixedClientsHold {
-		if fix, ok := e.fixForThisSeed(property, e.available(fixesFor(property))); ok {
+		if fix, ok := e.fixForThisSeed(property, e.available(e.fixesFor(property))); ok {
 			return fix.Names()
 		}
 	}
@@ -117,9 +119,21 @@ func (e *experiment) available(fixes model.Switches) model.Switches {
 	return model.Switches{}
 }
 
+// fixesFor returns the fixes of the bugs that can violate one of the properties as the failed run does. An illegal life
+// cycle is a spin, so the bugs that are documented to give wrong answers do not excuse it.
+func (e *experiment) fixesFor(properties ...string) (fixes model.Switches) {
+	for _, property := range properties {
+		if e.failed.Report.Verdict(property).Problem == verdict.Oscillates {
+			property = "no-spin"
+		}
+		fixes = fixes.Union(fixesFor(property))
+	}
+	return fixes
+}
+
 // allFixes returns the trial with every fix that may bear on the violations of the run.
 func (e *experiment) allFixes() trialKey {
-	return trialKey{fixes: e.available(fixesFor(e.failed.Violated()...))}
+	return trialKey{fixes: e.available(e.fixesFor(e.failed.Violated()...))}
 }
 
 // switchedBugsBehind finds out which of the bugs that were switched on for the run cause the violation. It returns a
@@ -157,7 +171,7 @@ func (e *experiment) failsForMostNeighbours(property string) bool {
 // result has only candidates, which are fixes of bugs that are documented to break the property. It prefers a fix that
 // suffices alone to a combination.
 func (e *experiment) fixesThatRemove(property string) model.Switches {
-	candidates := e.available(fixesFor(property))
+	candidates := e.available(e.fixesFor(property))
 	if candidates.Empty() {
 		return model.Switches{}
 	}
@@ -188,7 +202,7 @@ func (e *experiment) fixesThatRemove(property string) model.Switches {
 // for a following seed that violates the property too, and returns the fixes that remove that violation. In all other
 // cases it returns the empty set.
 func (e *experiment) fixesForOtherSeed(property string) model.Switches {
-	candidates := e.available(fixesFor(property))
+	candidates := e.available(e.fixesFor(property))
 	undecided := !candidates.Empty() && e.lacksQuorum(property, trialKey{fixes: candidates})
 	if !undecided {
 		return model.Switches{}
@@ -226,7 +240,7 @@ func (e *experiment) reduceToCandidates(property string, start, candidates model
 // is not always enough, since a fix can lead the run to a bug that the release would not have met.
 func (e *experiment) fixSets(property string) []trialKey {
 	return slices.Compact([]trialKey{
-		{fixes: e.available(fixesFor(property))}, e.allFixes(), {fixes: e.available(everyFix())},
+		{fixes: e.available(e.fixesFor(property))}, e.allFixes(), {fixes: e.available(everyFix())},
 	})
 }
 
@@ -272,7 +286,7 @@ func (e *experiment) neededFixes(
 		if untried.Empty() {
 			return ran
 		}
-		next := leastPreferred(untried, property)
+		next := e.leastPreferred(untried, property)
 		if without := fixes.Without(next); holds(property, trialKey{fixes: without}) {
 			fixes = without
 		} else {
@@ -283,8 +297,8 @@ func (e *experiment) neededFixes(
 
 // leastPreferred returns the fix that should be dropped first: the broadest of those whose bug cannot break the
 // property, or else the broadest of all.
-func leastPreferred(fixes model.Switches, property string) model.Suspect {
-	if unrelated := fixes.Minus(fixesFor(property)); !unrelated.Empty() {
+func (e *experiment) leastPreferred(fixes model.Switches, property string) model.Suspect {
+	if unrelated := fixes.Minus(e.fixesFor(property)); !unrelated.Empty() {
 		fixes = unrelated
 	}
 	list := inOrderOfPreference(fixes)
@@ -312,14 +326,14 @@ func (e *experiment) holdsForAllSeeds(property string, key trialKey) bool {
 		return false
 	}
 	confirmed := 0
-	for key.neighbour = 1; key.neighbour <= farthestNeighbour && confirmed < neighbours; key.neighbour++ {
+	for key.neighbour = 1; key.neighbour <= farthestNeighbour && confirmed < e.neighbours; key.neighbour++ {
 		if e.holds(property, key) {
 			confirmed++
 		} else if !e.lacksQuorum(property, key) {
 			return false
 		}
 	}
-	return confirmed == neighbours
+	return confirmed == e.neighbours
 }
 
 // lacksQuorum reports whether a trial leaves the property undecided because its cluster has lost the quorum.

@@ -294,3 +294,12 @@ func TestOlderNodeExcusesOnlyWhatTheNewestReleaseLacks(t *testing.T) {
 		t.Errorf("got %q", got)
 	}
 }
+
+// Here late copies bring a terminator back only twice, which no-spin does not call a spin.
+func TestIllegalLifeCycleBelongsToABugThatSpins(t *testing.T) {
+	const scenario = "cluster controllers=2 routers=1\nservices 30 on rtr1\nseed 9003985\n" +
+		"set latency=200ms jitter=200ms forward-workers=1\n0s cut ctl2<->rtr1\n0s elect ctl2\n30s wipe rtr1\nsettle 2m\n"
+	if got := attribute(t, "ziti-2.1.0", scenario); !slices.Contains(strings.Fields(got), "linearizable=S45") {
+		t.Errorf("got %q", got)
+	}
+}

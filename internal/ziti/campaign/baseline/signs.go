@@ -80,7 +80,10 @@ func usualCosts(readings []*gauge.Reading) map[string]int {
 
 // SignsOf returns the signs of a run. Only the costs in usual count.
 func SignsOf(o *play.Outcome, usual map[string]int) []string {
-	signs := o.Violated()
+	// The stored counts of linearizable are those of wrong answers. Those of no-spin stand for oscillations.
+	signs := slices.DeleteFunc(o.Violated(), func(property string) bool {
+		return o.Report.Verdict(property).Problem == verdict.Oscillates
+	})
 	lacksVerdict := func(v verdict.Verdict) bool { return v.Status == verdict.Unknown }
 	if len(signs) == 0 && (o.Limit != nil || slices.ContainsFunc(o.Report.Verdicts, lacksVerdict)) {
 		signs = append(signs, Undecided)

@@ -82,6 +82,8 @@ type seedRecord struct {
 	Shared  int          `json:"shared,omitempty"`
 	New     []int        `json:"new,omitempty"`    // transitions that no earlier seed had reached
 	Limits  []string     `json:"limits,omitempty"` // the runs that a limit of the simulator has cut short
+	// Porcupine counts the runs in which porcupine has confirmed that linearizable holds.
+	Porcupine int `json:"porcupine,omitempty"`
 	// Violations have no bug in the journals of earlier releases.
 	Violations []attribution.Violation `json:"buckets,omitempty"`
 }

@@ -34,6 +34,8 @@ type Result struct {
 	Coverage []int             // abstract transitions reached, by algorithm
 	Curve    []int             // transitions reached by all algorithms together, after each epoch
 
+	Porcupine uint64 // runs in which porcupine has confirmed that linearizable holds
+
 	Findings []*Finding       // those that were not known, ordered by seed
 	Known    []*KnownFinding  // ordered by cause
 	Verdict  campaign.Verdict // has the states of both, once the campaign has ended
@@ -118,6 +120,7 @@ func (r *Result) addSeed(record *seedRecord, p *plan.Plan) {
 	r.Events += record.Events
 	r.Virtual += record.Virtual
 	r.Twice += uint64(record.Twice)
+	r.Porcupine += uint64(record.Porcupine)
 	r.Unknown += uint64(record.Unknown)
 	r.Skipped += uint64(record.Skipped)
 	r.Shared += uint64(record.Shared)

@@ -88,6 +88,9 @@ func (s *subject) addFailures(r *runResult, runs *seedResult) (all []listed) {
 			})
 		}
 		s.reportDoubts(r, runs.seed, run)
+		if run.disagreement != nil {
+			r.Halt, r.Problems = true, append(r.Problems, run.problem(runs.seed))
+		}
 		if len(run.violations) == 0 {
 			continue
 		}

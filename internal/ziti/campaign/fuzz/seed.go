@@ -25,6 +25,7 @@ type algorithmRun struct {
 
 	doubted     []string // the properties of which checkKnown cannot tell whether the edits break them
 	uneditedErr error    // of checkKnown
+	secondOpinion
 }
 
 // A seedResult holds the scenario of a seed and its run with each algorithm that does not skip it.
@@ -70,6 +71,9 @@ func (r *seedRecord) addStatistics(run *algorithmRun) {
 	if run.repeated {
 		r.Twice++
 	}
+	if run.confirmed {
+		r.Porcupine++
+	}
 	if inconclusive(o) {
 		r.Unknown++
 	}
@@ -108,10 +112,12 @@ func (c *Config) runAlgorithm(p *plan.Plan, a model.Algorithm, seed sim.Seed) (*
 	coverageObserver := generate.NewScout(p)
 	watched := options
 	watched.Observers = []sim.Observer[model.Msg]{coverageObserver}
+	watched.Record = seed%porcupineEvery == 0 || c.Count == 1
 	out, err := c.runPlan(p, watched)
 	if err != nil {
 		return nil, err
 	}
+	run.secondOpinion = askPorcupine(out)
 	if run.repeated {
 		run.diverged = c.repeatRun(out, options)
 		out.Digest = 0 // A run without the shortcuts has another digest, so this one must not be saved.

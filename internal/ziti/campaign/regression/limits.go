@@ -189,7 +189,7 @@ func (l limits) runOnce(p *plan.Plan, seed sim.Seed, a model.Algorithm, run attr
 		return Result{}, err
 	}
 	r := Result{Sign: l.sign}
-	switch hasSign := slices.Contains(baseline.SignsOf(o, usual), l.sign); {
+	switch hasSign := slices.Contains(append(o.Violated(), baseline.SignsOf(o, usual)...), l.sign); {
 	case o.Fault != nil:
 		return Result{Sign: verdict.Fault, Text: o.Fault.Text}, nil
 	case !hasSign && (o.Limit != nil || baseline.IsViolation(l.sign) && !attribution.Holds(o, l.sign)):

@@ -263,6 +263,7 @@ func (p *Printer) printStatistics(r *fuzz.Result) {
 	p.printField("runs", "%d, %.1f/s, %s events/s, %s virtual in %s", r.Plays, float64(r.Plays-p.plays)/seconds,
 		abbreviate(float64(r.Events-p.events)/seconds), hours(r.Virtual), cli.Wall(r.Wall))
 	p.printField("replayed", "%d to check determinism", r.Twice)
+	p.printField("checked", "%d by porcupine, which finds them linearizable", r.Porcupine)
 	p.printField("unknown", "%d with an undecided property, %d with a skipped directive", r.Unknown,
 		r.Skipped)
 	if p.Config.Holds.Name != "" {

@@ -108,19 +108,9 @@ func newlyViolatedWith(o *play.Outcome, assumed play.Supposed, version string) [
 	broken := rerun.Violated()
 	// With bug B42 a controller takes a connected router for offline and routes no call to it. No checker
 	// sees that, so any change of the run counts as a violation of "reachable".
-	if assumed.Races.Has(model.B42) && !slices.Contains(broken, "reachable") && differs(rerun, o) {
+	if assumed.Races.Has(model.B42) && !slices.Contains(broken, "reachable") && rerun.HasOtherEvents(o) {
 		broken = append(broken, "reachable")
 	}
 	violatedBefore := func(property string) bool { return o.Report.Verdict(property).Status == verdict.Violated }
 	return slices.DeleteFunc(broken, violatedBefore)
-}
-
-// differs reports whether a rerun under some assumption has other events than run o. Since o may have skipped
-// heartbeats, a difference is confirmed with a rerun that assumes nothing.
-func differs(rerun, o *play.Outcome) bool {
-	if rerun.Events == o.Events {
-		return false
-	}
-	control, err := o.Supposing(play.Supposed{})
-	return err != nil || rerun.Events != control.Events
 }

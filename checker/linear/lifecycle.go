@@ -1,0 +1,103 @@
+package linear
+
+import (
+	"fmt"
+
+	"gyre/checker/ledger"
+	"gyre/model"
+)
+
+// lifeCycleStep is the sequential specification of the life cycle of one terminator, under whichever ids. It reports
+// whether o is legal in state s, and returns the next state.
+//
+// A cause explains the delete of each row that exists or whose create is under way, and of one more, which may be
+// created from old knowledge. What a cause has not used lapses with the next one, so many faults hide no spin.
+func lifeCycleStep(s state, o *Op, _ Reading) (bool, state) {
+	switch o.Act {
+	case Cause:
+		s.explained = s.count + 1
+	case Create:
+		s.count++
+		if o.wasUnderWay {
+			s.explained++
+		}
+	case Remove:
+		isExplained := s.explained > 0
+		s.count, s.explained = s.count-1, max(0, s.explained-1)
+		return isExplained, s
+	}
+	return true, s
+}
+
+// lifeCycles checks the creates and deletes that the controllers apply against lifeCycleStep.
+type lifeCycles struct {
+	places     map[ledger.Place]*lifeCycle
+	requested  map[attempt]int64 // when a router last asked for a create that has not been applied, on the logical clock
+	writes     uint64            // creates and deletes that were checked
+	violations violation
+}
+
+// An attempt identifies a router's decision to create a row. Only the reference has generations.
+type attempt struct {
+	id  model.TermID
+	gen uint64
+}
+
+// A lifeCycle is the state of one terminator.
+type lifeCycle struct {
+	state
+	cause   Mark // the latest that state includes
+	deletes int  // since that cause
+}
+
+// checkLifeCycle checks that the log entry e, which is being applied, may create or remove (act) a row.
+func (j *Judge) checkLifeCycle(e *model.Entry, row *ledger.Row, act Act) {
+	l := &j.lifeCycles
+	x := l.places[row.Place]
+	if x == nil {
+		x = &lifeCycle{}
+		l.places[row.Place] = x
+	}
+	step := func(o Op) (legal bool) {
+		o.Known, o.Return = true, o.Call
+		if j.record != nil {
+			j.record.addToLifeCycle(row.Place, x.state, &o)
+		}
+		legal, x.state = lifeCycleStep(x.state, &o, Ordered)
+		return legal
+	}
+	if e.Origin == model.ByOperator {
+		j.addCause(row.Service, Mark{Name: "the operator's write for", Node: row.Router})
+	}
+	if cause := j.causes.latest(row.Service); cause.At > x.cause.At {
+		x.cause, x.deletes = cause, 0
+		step(Op{Act: Cause, Call: cause.At, CallAt: cause.When, cause: cause})
+	}
+	requested, wasRequested := l.requested[attempt{row.Term, row.Gen}]
+	delete(l.requested, attempt{row.Term, row.Gen})
+	l.writes++
+	if act == Remove {
+		x.deletes++
+	}
+	wasUnderWay := act == Create && wasRequested && requested < x.cause.At
+	if step(Op{Client: e.Source, Act: act, Call: j.tick(), CallAt: j.at, term: row.Term, wasUnderWay: wasUnderWay}) {
+		return
+	}
+	l.violations.add(j.step, j.step, j.at, About{row.Router, row.Service, row.Index, row.Term}, func() string {
+		return fmt.Sprintf("%s on %s was deleted %d times by %s, but the last change or fault (%s at %s) explains only %d",
+			j.serviceName(row.Service), j.nodeName(row.Router), x.deletes, formatTime(j.at), x.cause.describe(j.names),
+			formatTime(x.cause.When), x.deletes-1)
+	})
+}
+
+// LifeCycles returns the result of checking the creates and deletes that the controllers have applied so far.
+func (j *Judge) LifeCycles() Finding {
+	v := &j.lifeCycles.violations
+	f := Finding{Judged: j.lifeCycles.writes, Count: v.count, At: v.at, About: v.about, Step: v.step, LogStep: v.logStep}
+	f.Parts.What = "changes and faults explain every create and delete"
+	if f.Violated() {
+		f.Parts.What, f.Parts.More = v.text, more(v.count-1, v.last, "delete")
+	}
+	f.Text = f.Parts.String()
+	return f
+}

@@ -1,0 +1,125 @@
+package play_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"gyre/checker/linear"
+	"gyre/checker/verdict"
+	"gyre/internal/testkit/check"
+	"gyre/internal/testkit/longtest"
+	"gyre/internal/ziti/campaign/corpus"
+	"gyre/internal/ziti/testkit/plantest"
+	"gyre/scenarios"
+	"gyre/scenarios/plan"
+	"gyre/scenarios/play"
+)
+
+const unwatchedSpin = `cluster controllers=2 routers=1
+service web on rtr1
+seed 3
+link ctl2<->rtr1 latency=30ms
+1s elect ctl1
+settle 15s
+`
+
+var quickly = play.Options{NoDigest: true, Lean: true, Hush: true}
+
+func TestSpinIsNotLinearizableWhateverElseHappens(t *testing.T) {
+	for name, steps := range map[string]string{
+		"nothing":                 "",
+		"many changes before":     "4s toggle web on rtr1 every=100ms until=7s\n8s host web on rtr1\n",
+		"many faults before":      "2s skew ctl2 by=1ms for=5ms every=10ms until=5s\n",
+		"another service changes": "2s allow db on rtr1\n9s touch db every=50ms until=15s\n",
+	} {
+		p := plantest.Parse(t, strings.Replace(unwatchedSpin, "settle 15s", steps+"15s settle 1ms", 1))
+		o := plantest.Play(t, p, "ziti-1.0.0", quickly).CrossCheck()
+		if v := o.Report.Verdict(play.Linearizable); v.Problem != verdict.Oscillates || o.Porcupine != linear.Illegal {
+			t.Errorf("%s: %d deletes, porcupine finds them %s: %s", name, o.Report.Deletes, o.Porcupine, v.Text)
+		}
+	}
+}
+
+// In these scenarios, the effects of many changes arrive long after the last of them.
+func TestBacklogIsNoOscillation(t *testing.T) {
+	const (
+		toggle = "1m toggle web on rtr1 every=500ms until=1m6s\n"
+		router = "service web on rtr1\n"
+	)
+	for name, text := range map[string]string{
+		"late policies":  router + "59s slow controllers->rtr1 by=4s for=1m\n" + toggle,
+		"late requests":  router + "59s stall rtr1->controllers for=9s\n" + toggle,
+		"late edits":     router + "59s slow controllers->rtr1 by=4s for=1m\n1m touch web every=1s until=1m9s\n",
+		"late followers": router + "59s lag followers by=1m for=5m\n59s disconnect rtr1->leader\n1m toggle web on rtr1 every=9s until=2m\n",
+		"late listeners": "sdk web via rtr1\n59s slow sdk1->rtr1 by=4s for=1m\n1m rebind sdk1 every=500ms until=1m3s\n",
+	} {
+		p := plantest.Parse(t, "cluster controllers=3 routers=1\n"+text+"settle 1m\n")
+		for _, algorithm := range []string{"ziti-2.1.0", "reference", "ideal"} {
+			if p.Plays(plantest.Algorithm(t, algorithm)) != nil {
+				continue
+			}
+			if o := plantest.Play(t, p, algorithm, quickly); o.Breaks(play.Linearizable) {
+				t.Errorf("%s, %s: %s", name, algorithm, o.Why(play.Linearizable))
+			}
+		}
+	}
+}
+
+func TestOneSpinIsOneFailure(t *testing.T) {
+	o := plantest.Play(t, plantest.Parse(t, unwatchedSpin), "ziti-1.0.0", quickly)
+	if !o.Breaks(play.Linearizable) || slices.Contains(o.Violated(), play.Linearizable) {
+		t.Errorf("beside no-spin, the run violates %v", o.Violated())
+	}
+	o.Report.Verdicts = []verdict.Verdict{o.Report.Verdict(play.Linearizable)}
+	check.Equal(t, "if the other properties miss it", o.Violated(), []string{play.Linearizable})
+}
+
+func TestStoredExpectationOfLinearizableKeepsItsMeaning(t *testing.T) {
+	written := play.Summary(plantest.Play(t, plantest.Parse(t, unwatchedSpin), "reference", quickly), play.Linearizable)
+	for _, c := range []struct {
+		scenario, expected string
+		mismatches         int
+	}{
+		{unwatchedSpin, "holds", 0}, {unwatchedSpin, written, 1}, {unwatchedSpin, "violated", 0}, {watchedSpin, "holds", 1},
+	} {
+		p := plantest.Parse(t, c.scenario+"expect linearizable\n----\nziti-1.0.0 "+c.expected+"\n")
+		check.Equal(t, c.expected, len(play.Mismatches(plantest.Play(t, p, "ziti-1.0.0", quickly))), c.mismatches)
+	}
+}
+
+// The two checks for oscillation share nothing, so each checks the other.
+func TestEverySpinIsAnIllegalLifeCycle(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs the corpus and, at night, every built-in scenario in every release")
+	spins := 0
+	run := func(p *plan.Plan, algorithm string) {
+		o := plantest.Play(t, p, algorithm, play.Options{NoDigest: true, Lean: true, Hush: true, Record: true, Events: 400_000})
+		if !o.Breaks("no-spin") {
+			return
+		}
+		spins++
+		_, ruling := o.Recorder.Oscillation(linear.About(o.Report.Verdict("no-spin").Subject), linear.Steps)
+		if !o.Breaks(play.Linearizable) || ruling == linear.Legal {
+			t.Errorf("%s in %s: porcupine finds the life cycle %s: %s", p.Name, algorithm, ruling, o.Why("no-spin"))
+		}
+	}
+	files, err := corpus.Find([]string{"../../corpus"})
+	check.Must(t, err)
+	for _, file := range files {
+		e, err := corpus.Read(file)
+		check.Must(t, err)
+		if e.Property == "no-spin" || longtest.IsNight() {
+			run(e.Plan, e.Algorithm)
+		}
+	}
+	for _, f := range longtest.OrAtNight(nil, slices.Concat(scenarios.Builtin(), scenarios.BugStories())) {
+		p := plantest.Builtin(t, f.Name)
+		for _, a := range p.Algorithms() {
+			run(p, a.Name)
+		}
+	}
+	t.Logf("%d spins", spins)
+	if spins == 0 {
+		t.Error("nothing has spun")
+	}
+}
