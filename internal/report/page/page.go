@@ -37,6 +37,18 @@ type Run struct {
 	Name     string    // of the release or algorithm
 	Verdicts []Verdict // the most important one first; there is one at least
 	Playback *recording.Run
+
+	Remarks       []string       // sentences that follow the first verdict
+	Contradiction *Contradiction // nil if the run has none
+}
+
+// A Contradiction has the few operations of a history that no order explains.
+type Contradiction struct {
+	Subject    string         // what they operate on
+	Text       string         // why they contradict each other
+	Operations []explain.Step // in the order of their calls
+	Earlier    int            // operations that are left out
+	Picture    string         // the command that draws them
 }
 
 // Verdict is the verdict on one property.

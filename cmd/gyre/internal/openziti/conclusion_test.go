@@ -7,6 +7,7 @@ import (
 	"gyre/cmd/gyre/internal/cmdtest"
 	"gyre/cmd/gyre/internal/command"
 	"gyre/internal/testkit/longtest"
+	"gyre/scenarios/plan"
 )
 
 // TestLastLineAgreesWithTheExitCode runs scenarios that touch a gap of the model or end in an outage, each beside a
@@ -23,7 +24,7 @@ func TestLastLineAgreesWithTheExitCode(t *testing.T) {
 		noRouter    = router + "5m crash rtr1\nsettle 45m without=rtr1\n"
 		expectation = "expect no-spin\n----\nziti-2.1.0 holds\n"
 		outage      = "not known: no client reaches web at the end"
-		noReason    = "more -v shows"
+		noReason    = "more this is one seed"
 	)
 	for _, c := range []struct {
 		name, scenario, version string
@@ -32,7 +33,7 @@ func TestLastLineAgreesWithTheExitCode(t *testing.T) {
 	}{
 		{"a settle phase that is too short", router + "settle 15s\n", "ziti-2.1.0", command.ExitInconclusive, "not known: no-stuck is undecided"},
 		{"an expectation that is met", router + settle + expectation, "2.1.0-pre2", command.ExitOK, "as expected"},
-		{"the same in an unknown version", router + settle + expectation, "2.1.0", command.ExitInconclusive, "not known: v2.1.0 is newer"},
+		{"the same in an unknown version", router + settle + expectation, "2.1.0", command.ExitInconclusive, "not known: 2.1.0 is newer"},
 
 		{"a router that stays down", noRouter, "2.0.3", command.ExitInconclusive, outage},
 		{"the same with another expectation", noRouter + expectation, "ziti-2.1.0", command.ExitInconclusive, outage},
@@ -47,7 +48,7 @@ func TestLastLineAgreesWithTheExitCode(t *testing.T) {
 			"not known: a program's login expires"},
 		{"a program that logs in again", "cluster controllers=3 routers=1\nsdk web via rtr1\n" + cutOff + settle, "2.0.3", command.ExitOK, noReason},
 		{"events that can change places", router + "5m delete web on rtr1\n6m break rtr1<->leader\n" + settle, "2.1.0-pre2",
-			command.ExitInconclusive, "not known: v2.1.0-pre2 has a race (B56, ziti#4369)"},
+			command.ExitInconclusive, "not known: 2.1.0-pre2 has a race (B56, ziti#4369)"},
 		{"the same with a later edit", router + "5m delete web on rtr1\n6m break rtr1<->leader\n7m touch web\n" + settle, "2.1.0-pre2",
 			command.ExitOK, noReason},
 		{"one of two programs that stays down", "cluster controllers=1 routers=1\nsdk web via rtr1 x=2\n5m crash sdk2\n" +
@@ -64,6 +65,9 @@ func TestLastLineAgreesWithTheExitCode(t *testing.T) {
 		{"a tunneler at a router of the report", tunneler + "1.18.1\n" + settle, "2.0.0", command.ExitInconclusive,
 			"not known: routers of this version deleted"},
 	} {
+		if plan.LacksSeed(c.scenario) {
+			c.scenario = strings.Replace(c.scenario, "\n", "\nseed 0\n", 1)
+		}
 		stdout, stderr, code := cmdtest.PipedRun(t, "# test: "+c.name+".\n\n"+c.scenario, "run", "-", "-a", c.version)
 		paragraphs := strings.Split(strings.TrimSpace(stdout), "\n\n")
 		last := strings.Join(strings.Fields(paragraphs[len(paragraphs)-1]), " ")
@@ -79,7 +83,7 @@ func TestLastLineAgreesWithTheExitCode(t *testing.T) {
 func TestServicesWithTheSameOutageAreSummarisedOnce(t *testing.T) {
 	t.Parallel()
 	const scenario = "# test: five routers stay down.\n\ncluster controllers=1 routers=5\nservices 20 on rtr1\n" +
-		"service b on rtr2\nservice c on rtr3\nservice d on rtr4\nservice e on rtr5\n1m crash routers\nsettle 1m without=routers\n"
+		"service b on rtr2\nservice c on rtr3\nservice d on rtr4\nservice e on rtr5\nseed 0\n1m crash routers\nsettle 1m without=routers\n"
 	stdout, _, _ := cmdtest.PipedRun(t, scenario, "run", "-", "-a", "ziti-1.4.0,ziti-1.8.0")
 	if strings.Count(stdout, "clients cannot reach") != 3 || !strings.Contains(stdout, "clients cannot reach svc1, svc2") ||
 		!strings.Contains(stdout, "in ziti-1.4.0, ziti-1.8.0\n") || !strings.Contains(stdout, "-v explains 2 more outages") {

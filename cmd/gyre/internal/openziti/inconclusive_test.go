@@ -29,10 +29,10 @@ func TestUnknownVersionOrClientIsInconclusive(t *testing.T) {
 		code              int
 		want              string
 	}{
-		{"testdata/quiet.txt", "2.0.3", command.ExitOK, "converges  v2.0.3"},
-		{"testdata/quiet.txt", "2.0.8", command.ExitInconclusive, "Run as OpenZiti v2.0.3 with later fixes, it converges."},
-		{"no-goodbye", "2.0.4", command.ExitInconclusive, "the sources of v2.0.4 (ziti#4313) could not be read"},
-		{"testdata/quiet.txt", "2.1.0", command.ExitInconclusive, "not known: v2.1.0 is newer"},
+		{"testdata/quiet.txt", "2.0.3", command.ExitOK, "converges  2.0.3"},
+		{"testdata/quiet.txt", "2.0.8", command.ExitInconclusive, "Run as OpenZiti 2.0.3 with later fixes, it converges."},
+		{"no-goodbye", "2.0.4", command.ExitInconclusive, "the sources of 2.0.4 (ziti#4313) could not be read"},
+		{"testdata/quiet.txt", "2.1.0", command.ExitInconclusive, "not known: 2.1.0 is newer"},
 		{scenario("sdk-golang-1.9.0"), "2.0.3", command.ExitOK, "converges"},
 		{scenario("sdk-golang-9.9.9"), "2.0.3", command.ExitInconclusive, "sdk-golang-9.9.9 is newer"},
 		{"sdk-golang-813", "1.6.8", command.ExitViolated, "with sdk-golang-1.2.8 no-storm holds. sdk-golang-1.2.7 goes on binding"},
@@ -56,7 +56,7 @@ func TestNoCommandPassesARouterThatExits(t *testing.T) {
 		want string
 	}{
 		{"run -a 1.3.2", command.ExitInconclusive, "restarts in a loop (ziti#2694)"},
-		{"run -a 1.3.3", command.ExitOK, "converges v1.3.3"},
+		{"run -a 1.3.3", command.ExitOK, "converges 1.3.3"},
 		{"run -a 1.3.2 --json", command.ExitInconclusive, `"status":"unknown"`},
 		{"matrix -a 1.3.2,1.3.3 --seeds 1", command.ExitOK, "half-upgraded ? ."},
 		{"sweep -a 1.3.2 --x latency=1ms,2ms --seeds 1 --json", command.ExitOK, `"unknown":1`},

@@ -88,8 +88,8 @@ func TestStepsThatWereNotCarriedOutStandBesideTheVerdict(t *testing.T) {
 	const scenario = oneService + "5m crash ctl1,ctl2\n6m host db on rtr1\n9m elect ctl1\nsettle 10m\n"
 	page := filepath.Join(t.TempDir(), "page.html")
 	text, _ := runOnText(t, scenario, "run", "FILE", "-a", "2.0.3", "--html", page)
-	_, afterVerdict, _ := strings.Cut(text, " v2.0.3 ")
-	if !strings.HasPrefix(afterVerdict, "skipped v2.0.3: ") {
+	_, afterVerdict, _ := strings.Cut(text, " 2.0.3 ")
+	if !strings.HasPrefix(afterVerdict, "skipped 2.0.3: ") {
 		t.Errorf("the verdict is not followed by the skipped step: %s", text)
 	}
 	wantPhrases(t, text, "given up after 1m", "elect ctl1: ctl1 is down")

@@ -145,7 +145,7 @@ func parseAlgorithmOrVersion(name string, set []string, notes io.Writer) (model.
 		return model.Algorithm{}, cli.Usage("--algorithm: there is no OpenZiti %s (%s)", version, help)
 	}
 	const indent = 2
-	fmt.Fprint(notes, cli.Hang(note, cli.Width(cli.PageWidth), indent))
+	fmt.Fprint(notes, cli.Hang(runreport.PlainVersions(note), cli.Width(cli.PageWidth), indent))
 	return a, nil
 }
 

@@ -13,7 +13,7 @@ import (
 )
 
 // TestVersionRunsWithItsBugsAndSettings runs versions with the bugs and settings that they need. The command that
-// reproduces the run names these, and no version.
+// reproduces the run names the version.
 func TestVersionRunsWithItsBugsAndSettings(t *testing.T) {
 	digest := regexp.MustCompile(`[0-9a-f]{16}\n`)
 	for _, c := range []struct {
@@ -21,10 +21,11 @@ func TestVersionRunsWithItsBugsAndSettings(t *testing.T) {
 		code int
 		want string
 	}{
-		{"leader-spin -a 1.3.3", command.ExitOK, "--algorithm ziti-1.1.8 --seed 7 --set ha=1 --set raft-heartbeat=3s"},
+		{"leader-spin -a 1.3.3", command.ExitOK, "--algorithm 1.3.3 --seed 7\n"},
 		{"leader-spin -a 1.3.3 --set raft-heartbeat=1s --events 50000", command.ExitOK,
-			"--algorithm ziti-1.1.8 --seed 7 --set ha=1 --set raft-election=5s --set raft-lease=3s --set raft-heartbeat=1s"},
-		{"no-goodbye -a 2.0.3", command.ExitViolated, "--algorithm ziti-2.1.0+B40+B44+B45+B46 --seed 1\n"},
+			"--algorithm 1.3.3 --seed 7 --set raft-heartbeat=1s --events 50000"},
+		{"no-goodbye -a 2.0.3", command.ExitViolated, "--algorithm 2.0.3 --seed 1\n"},
+		{"no-goodbye -a 2.0.3 --bug B24 --without S15", command.ExitViolated, "2.0.3 --bug B24 --without S15 --seed 1\n"},
 	} {
 		stdout, _, code := cmdtest.Run(t, append([]string{"run", "-v"}, strings.Fields(c.args)...)...)
 		_, repeat, _ := strings.Cut(stdout, "replay   gyre ")
@@ -42,8 +43,7 @@ func TestVersionRunsWithItsBugsAndSettings(t *testing.T) {
 // TestVersionsDiffer runs two versions that one algorithm stands for, with different settings.
 func TestVersionsDiffer(t *testing.T) {
 	stdout, stderr, code := cmdtest.Run(t, "run", "testdata/quiet.txt", "-a", "1.1.9,1.3.3", "--seed", "3")
-	for _, want := range []string{"\nconverges  v1.1.9, v1.3.3\n", "--algorithm ziti-1.1.8+B22 --seed 3; gyre run testdata/quiet.txt " +
-		"--algorithm ziti-1.1.8 --seed 3 --set ha=1"} {
+	for _, want := range []string{"\nconverges  1.1.9, 1.3.3\n", "--algorithm 1.1.9,1.3.3 --seed 3\n"} {
 		if code != command.ExitOK || !strings.Contains(stdout, want) {
 			t.Errorf("exit code %d, no %q:\n%s%s", code, want, stdout, stderr)
 		}

@@ -1,7 +1,6 @@
 package openziti
 
 import (
-	"cmp"
 	"fmt"
 
 	"github.com/spf13/cobra"
@@ -16,26 +15,21 @@ import (
 	"gyre/scenarios/play"
 )
 
-// Report runs the scenario in the chosen releases of the model and writes one HTML report about all those runs.
+// Report writes a page that opens on the run which gyre run explains. It also has the other releases that the user has
+// chosen.
 func (s *Scenario) Report(cmd *cobra.Command, f *Overrides, output string) error {
-	f.algorithm = cmp.Or(f.algorithm, s.release)
-	options, err := f.runOptions(cmd)
-	if err != nil {
-		return err
-	}
 	if err := reportfile.Writable([][2]string{{"--output", output}}); err != nil {
 		return err
 	}
-	var outcomes []runreport.Run
-	const checkDeterminism = false
-	for run := range runreport.PlayAll(s.plan, options, checkDeterminism) {
-		if run.Err != nil {
-			return cli.Exit(cli.BadUsage, run.Err)
-		}
-		outcomes = append(outcomes, run)
+	r, err := s.evaluate(cmd, f)
+	if err != nil {
+		return err
 	}
-	reproduce := f.reproduceCommand("run", s.name, &outcomes[0].Seed, runreport.AlgorithmsOf(outcomes)...)
-	if err := reportfile.SavePage(output, runpage.Build(outcomes, reproduce)); err != nil {
+	var chosen []runreport.Run
+	if cmd.Flags().Changed("algorithm") {
+		chosen = r.Runs
+	}
+	if err := reportfile.SavePage(output, runpage.Build(r.Example(), chosen...)); err != nil {
 		return err
 	}
 	fmt.Fprintf(cmd.OutOrStdout(), "written to %s\n", output)
@@ -72,6 +66,11 @@ func ReportSaved(path, output string) error {
 	if err != nil {
 		return cli.Usage("%s: %w", path, err)
 	}
-	runs := []runreport.Run{{Outcome: replayed.Explain().Outcome}}
-	return reportfile.SavePage(output, runpage.Build(runs, "gyre replay "+cli.Quote(path)))
+	run := runreport.Run{Outcome: replayed.Explain().CrossCheck()}
+	run.Require(entry.Property)
+	example := runreport.Example{Run: run, Name: run.Algorithm.Name, Property: entry.Property,
+		Command: new(Overrides).reproduceCommand("run", path, nil, run.Algorithm)}
+	page := runpage.Build(example)
+	page.Command = "gyre replay " + cli.Quote(path)
+	return reportfile.SavePage(output, page)
 }

@@ -6,54 +6,44 @@ import (
 	"strings"
 
 	"gyre/internal/cli"
+	"gyre/internal/ziti/report/runreport"
 	"gyre/model"
 	"gyre/sim"
 )
 
-// reproduceCommand returns the command line that reproduces the runs of these algorithms, including all overrides.
-// Algorithms whose versions imply different settings get separate commands, joined by semicolons.
-func (o *Overrides) reproduceCommand(verb, scenario string, seed *sim.Seed, algorithms ...model.Algorithm) string {
-	// Group the algorithms by their settings: those in names[i] all need sets[i].
-	var names, sets [][]string
-	for _, a := range algorithms {
-		set := model.SettingsOf(a.Version, o.set...)
-		i := slices.IndexFunc(sets, func(s []string) bool { return slices.Equal(s, set) })
-		if i < 0 {
-			i = len(sets)
-			names, sets = append(names, nil), append(sets, set)
-		}
-		if !slices.Contains(names[i], a.Name) {
-			names[i] = append(names[i], a.Name)
-		}
-	}
-	if len(algorithms) == 0 {
-		return o.commandLine(verb, scenario, seed, nil, nil)
-	}
-	var lines []string
-	for i := range names {
-		lines = append(lines, o.commandLine(verb, scenario, seed, names[i], sets[i]))
-	}
-	return strings.Join(lines, "; ")
+// reproduceCommand returns the command line that reproduces the run of an algorithm, including all overrides.
+func (o *Overrides) reproduceCommand(verb, scenario string, seed *sim.Seed, a model.Algorithm) string {
+	return o.commandLine(scenario, "", runreport.Command{Verb: verb, Seed: seed, Algorithm: a})
 }
 
-// commandLine formats one gyre command with the overrides as flags. set holds settings in addition to those of
-// --set.
-func (o *Overrides) commandLine(verb, scenario string, seed *sim.Seed, algorithms, set []string) string {
-	words := []string{"gyre", verb, cli.Quote(scenario)}
-	if len(algorithms) > 0 {
-		words = append(words, "--algorithm", strings.Join(algorithms, ","))
+// commandLine formats c with the overrides as flags. If c names no algorithm, chosen is the value of --algorithm, or
+// empty. A version keeps its name, because the model that runs it knows nothing of the doubts about that version.
+func (o *Overrides) commandLine(scenario, chosen string, c runreport.Command) string {
+	words := []string{"gyre", c.Verb, cli.Quote(scenario)}
+	add := func(flag, value string) {
+		if value != "" {
+			words = append(words, flag, cli.Quote(value))
+		}
 	}
-	if seed != nil {
-		words = append(words, "--seed", seed.String())
+	if c.Algorithm.Name != "" {
+		chosen = runreport.Name(c.Algorithm)
 	}
-	for _, s := range slices.Concat(set, o.set) {
-		words = append(words, "--set", cli.Quote(s))
+	add("--algorithm", chosen)
+	if nameHasSwitches := c.Algorithm.Name != "" && c.Algorithm.Version == ""; !nameHasSwitches {
+		add("--bug", strings.Join(o.bugs, ","))
+		add("--without", strings.Join(o.without, ","))
+	}
+	if c.Seed != nil {
+		add("--seed", c.Seed.String())
+	}
+	for _, s := range slices.Concat(c.Set, o.set) {
+		add("--set", s)
 	}
 	if o.order != nil {
 		words = append(words, "--order", o.order.String())
 	}
 	if o.events > 0 {
-		words = append(words, "--events", strconv.FormatUint(o.events, 10))
+		add("--events", strconv.FormatUint(o.events, 10))
 	}
 	return strings.Join(words, " ")
 }

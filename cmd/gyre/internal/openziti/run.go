@@ -19,11 +19,9 @@ import (
 	"gyre/internal/ziti/report/runpage"
 	"gyre/internal/ziti/report/runreport"
 	"gyre/internal/ziti/study/exhaust"
-	"gyre/model"
 	"gyre/scenarios"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
-	"gyre/sim"
 )
 
 // RunFlags are the flags of gyre run for OpenZiti.
@@ -38,6 +36,7 @@ type RunFlags struct {
 	Export  []string // It applies to real programs too.
 	measure bool
 	update  bool
+	seeds   runreport.Seeds
 
 	certificate string
 	forks       uint64
@@ -60,12 +59,13 @@ const forksMax = 10_000
 func (f *RunFlags) Register(cmd *cobra.Command) {
 	f.Overrides.Register(cmd, "all")
 	flags := cmd.Flags()
+	flags.String("seeds", "", "run the seeds A..B, count the results, and fail if any seed fails")
 	flags.BoolVar(&f.measure, "measure", false, "also count requests, log entries, and how long clients had no service")
 	flags.BoolVar(&f.update, "update", false, "write the results to the scenario file as its expectations")
 	flags.StringVar(&f.certificate, "certificate", "", "write the proof of an endless spin to this file (see gyre verify)")
 	flags.Uint64Var(&f.forks, "forks", 0, "after a violation, run this many more runs with other randomness, "+
 		"and count those that recover")
-	flags.StringVar(&f.linearHTML, "linear-html", "", "write the first non-linearizable history to this file")
+	flags.StringVar(&f.linearHTML, "linear-html", "", "write porcupine's picture of a contradiction to this file")
 	flags.StringVar(&f.svg, "svg", "", "write a chart of the terminators' lifetimes to this file")
 	flags.StringArrayVar(&f.Export, "export", nil, export.Usage())
 	f.code.register(cmd)
@@ -96,6 +96,9 @@ func (s *Scenario) Run(cmd *cobra.Command, f *RunFlags) error {
 	if err := f.checkExhaustiveFlags(cmd); err != nil {
 		return err
 	}
+	if err := f.parseSeeds(cmd); err != nil {
+		return err
+	}
 	if f.code.paths != nil {
 		return s.runOnCode(cmd, f)
 	}
@@ -108,10 +111,7 @@ func (s *Scenario) Run(cmd *cobra.Command, f *RunFlags) error {
 		return s.runTest(cmd, f)
 	}
 	scenario, plan := s.name, s.plan
-	if userChose := cmd.Flags().Changed("algorithm") || len(f.bugs)+len(f.without) > 0; !userChose {
-		f.algorithm = s.impliedAlgorithms(f.algorithm)
-	}
-	options, err := f.runOptions(cmd)
+	options, err := s.chooseRuns(cmd, &f.Overrides)
 	if err != nil {
 		return err
 	}
@@ -139,19 +139,6 @@ func (s *Scenario) runTest(cmd *cobra.Command, f *RunFlags) error {
 	return replayer.Run(cmd, []string{s.name})
 }
 
-// impliedAlgorithms returns the releases in which to run the scenario if the user has chosen none. It returns fallback
-// if the scenario does not imply any either.
-func (s *Scenario) impliedAlgorithms(fallback string) string {
-	// A failure that was saved for a variant (a release with extra bugs or fixes, such as ziti-2.1.0+B24) occurs in no
-	// plain release, so run that variant. A regression test is about one release, too.
-	isSavedFailure := s.recorded != ""
-	isItsRelease := func(a model.Algorithm) bool { return a.Name == s.release }
-	if s.test != nil || isSavedFailure && !slices.ContainsFunc(model.Algorithms(), isItsRelease) {
-		return s.release
-	}
-	return defaultAlgorithms(s.plan, fallback)
-}
-
 // runAndCheck runs the scenario once for each element of runs, writes the requested files and prints the verdicts.
 // The returned error carries the outcome of the command.
 func (f *RunFlags) runAndCheck(cmd *cobra.Command, s *Scenario, runs []play.Options) error {
@@ -174,8 +161,6 @@ func (f *RunFlags) runAndCheck(cmd *cobra.Command, s *Scenario, runs []play.Opti
 	// Drop the releases that cannot run the scenario, and make the others record what the flags ask for.
 	runs = report.Playable(runs)
 	for i := range runs {
-		runs[i].Reconfirm = true // Check that a missed deadline is also missed with a much longer one.
-		runs[i].Record = f.linearHTML != ""
 		runs[i].Measure, runs[i].Forks = f.measure, f.forks
 	}
 	var recorders []*lifeline.Recorder
@@ -186,7 +171,7 @@ func (f *RunFlags) runAndCheck(cmd *cobra.Command, s *Scenario, runs []play.Opti
 	if err != nil {
 		return err
 	}
-	if err := f.executeRuns(cmd, report, runs); err != nil {
+	if err := f.execute(cmd, report, runs); err != nil {
 		return err
 	}
 
@@ -209,37 +194,37 @@ func (f *RunFlags) runAndCheck(cmd *cobra.Command, s *Scenario, runs []play.Opti
 
 // newReport returns the report, still without results, that will print the verdicts of the given runs of s.
 func (f *RunFlags) newReport(cmd *cobra.Command, s *Scenario, runs []play.Options, color bool) *runreport.Report {
-	hasNoFlags := !f.anyGiven(cmd) && f.forks == 0
-	onlyChoosesReleases := !f.changesRun(cmd, runs) && f.forks == 0
-	return &runreport.Report{
-		Plan: s.plan, Scenario: s.name, Recorded: s.recorded,
-		Set: f.set, Settings: f.settingsOf, Chosen: f.algorithm, Forks: f.forks > 0, Update: f.update,
-		Plain: hasNoFlags, AsWritten: onlyChoosesReleases,
-		W: cmd.OutOrStdout(), Color: color, Verbose: f.Verbose, JSON: f.JSON,
-		Command: func(seed *sim.Seed, algorithms ...model.Algorithm) string {
-			return f.reproduceCommand("run", s.name, seed, algorithms...)
-		},
+	r := s.newReport(cmd, &f.Overrides, runs)
+	r.Seeds, r.Twice, r.Forks, r.Update = f.seeds, f.Twice, f.forks > 0, f.update
+	r.Color, r.Verbose, r.JSON = color, f.Verbose, f.JSON
+	if f.forks > 0 || f.seeds.Count > 0 {
+		r.Plain, r.AsWritten = false, false
 	}
+	r.Sample = r.Sample && f.seeds.Count == 0 && !f.update
+	return r
 }
 
-// executeRuns runs the scenario with each element of all and stores the results in r.Runs. If the user asked for
-// all releases as text, it also runs the OpenZiti versions that differ from those releases, and stores their
-// results in r.Others.
-func (f *RunFlags) executeRuns(cmd *cobra.Command, r *runreport.Report, all []play.Options) error {
-	requested := len(all)
-	allReleasesUnchanged := f.algorithm == "all" && len(f.bugs) == 0 && len(f.without) == 0
-	if allReleasesUnchanged && !f.JSON && len(all) > 1 {
-		all = append(all, r.WithVersions(all)...)
+// seedsMax bounds --seeds.
+const seedsMax = 100_000
+
+// parseSeeds sets f.seeds from --seeds, and refuses the flags that are about a single seed.
+func (f *RunFlags) parseSeeds(cmd *cobra.Command) error {
+	if !cmd.Flags().Changed("seeds") {
+		return nil
 	}
-	stop := showProgress(cmd.ErrOrStderr(), r.Plan, all)
-	defer stop()
-	for run := range runreport.PlayAll(r.Plan, all, f.Twice) {
-		if run.Err != nil {
-			return cli.Exit(cli.BadUsage, run.Err)
+	for _, flag := range []string{"seed", "order", "update", "twice", "code"} {
+		if cmd.Flags().Changed(flag) {
+			return cli.Usage("--%s is about one seed, and cannot be combined with --seeds", flag)
 		}
-		r.Add(run)
 	}
-	r.Runs, r.Others = r.Runs[:requested:requested], r.Runs[requested:]
+	first, count, err := command.ParseSeedRange(cmd.Flag("seeds").Value.String())
+	if err != nil {
+		return err
+	}
+	if count > seedsMax {
+		return cli.Usage("--seeds: %d seeds are over the limit of %d (gyre fuzz has none)", count, seedsMax)
+	}
+	f.seeds = runreport.Seeds{First: first, Count: int(count)}
 	return nil
 }
 
@@ -266,13 +251,13 @@ func (f *RunFlags) writeFiles(scenario string, r *runreport.Report, recorders []
 		err = note(f.writeCertificate(r))
 	}
 	if f.linearHTML != "" && err == nil {
-		err = note(f.writeLinearHTML(r.Runs))
+		err = note(f.writeLinearHTML(r))
 	}
 	if f.svg != "" && err == nil {
 		err = writeSVG(r, f.svg, recorders)
 	}
 	if f.HTML != "" && err == nil {
-		err = reportfile.SavePage(f.HTML, runpage.Build(r.Runs, r.Repeat()))
+		err = reportfile.SavePage(f.HTML, runpage.Build(r.Example(), r.Runs...))
 	}
 	if f.update && err == nil && r.Sound() {
 		err = note(f.updateExpectations(scenario, r))

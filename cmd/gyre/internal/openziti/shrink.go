@@ -139,7 +139,11 @@ func (f *ShrinkFlags) findViolation(cmd *cobra.Command, job *shrinkfile.Job) err
 		if err != nil {
 			return cli.Exit(cli.BadUsage, err)
 		}
-		for _, property := range out.Violated() {
+		violated := out.Violated()
+		if out.Breaks(f.property) { // Violated may leave it out, as a repetition of another.
+			violated = []string{f.property}
+		}
+		for _, property := range violated {
 			if f.property == "" || f.property == property {
 				// The bucket is the kind of violation: its property, its evidence and the class of its cause.
 				job.Options, job.Bucket = options, out.Explain(property).Buckets[0]
@@ -153,6 +157,9 @@ func (f *ShrinkFlags) findViolation(cmd *cobra.Command, job *shrinkfile.Job) err
 	}
 	if where == "all" {
 		where = "any release"
+	}
+	if f.seed == "" && job.Plan.Seed == 0 { // gyre run may have shown a failure with another.
+		where += " with seed 0 (--seed names another)"
 	}
 	return cli.Usage("%s does not violate %s in %s: there is nothing to shrink", job.Plan.Name, what, where)
 }

@@ -25,14 +25,14 @@ var Subject = &subject.Subject{
 	Name: "the model of OpenZiti",
 	Flags: map[string]string{
 		"run": "algorithm bug without set events order all for certificate forks linear-html measure svg update " +
-			"code keep export twice",
+			"code keep export twice seeds",
 		"fuzz": "algorithm bug without set holds scenario baseline strategy no-shrink leave-out fault-free code " +
 			"base workers corpus known resume",
 		"replay": "known update",
 		"shrink": "algorithm bug without set events seed holds property",
 		"trace":  "algorithm bug without set events seed order from to at near",
-		"report": "algorithm bug without set events seed",
-		"debug":  "algorithm bug without set events seed",
+		"report": "algorithm bug without set events seed order",
+		"debug":  "algorithm bug without set events seed order",
 	},
 	Ignored: map[string]string{
 		"run": "disk-states history no-explain", "fuzz": "no-explain", "replay": "no-explain", "trace": "full",
@@ -86,6 +86,7 @@ func (f *VerbFlags) Register(cmd *cobra.Command) {
 	registerOverrides := func(algorithmUsage string) {
 		f.overrides.Register(cmd, "") // --algorithm has no fixed default.
 		cmd.Flags().Lookup("algorithm").Usage = algorithmUsage
+		f.overrides.RegisterOrder(cmd)
 	}
 	switch cmd.Name() {
 	case "run":
@@ -96,11 +97,10 @@ func (f *VerbFlags) Register(cmd *cobra.Command) {
 		f.shrink.Register(cmd)
 	case "trace":
 		registerOverrides("release to run (default: the oldest)")
-		f.overrides.RegisterOrder(cmd)
 	case "report":
-		registerOverrides("releases to run, NAME[,NAME] (default: the oldest)")
+		registerOverrides("releases to run, NAME[,NAME] (default: the one that gyre run explains)")
 	case "debug":
-		registerOverrides("release to run (default: the oldest, or that of the corpus file)")
+		registerOverrides("release to run (default: the one that gyre run explains, or that of the corpus file)")
 	}
 }
 
@@ -207,7 +207,7 @@ func (s modelScenario) Trace(cmd *cobra.Command, f *subject.TraceFlags) error {
 }
 
 func (s modelScenario) Report(cmd *cobra.Command, f *subject.ReportFlags) error {
-	if o := &subject.Own[VerbFlags](&f.Own).overrides; !s.isCorpusFile() {
+	if o := &subject.Own[VerbFlags](&f.Own).overrides; !s.isCorpusFile() || o.anyGiven(cmd) {
 		return s.with(cmd, o, func(m *Scenario) error { return m.Report(cmd, o, f.Output) })
 	}
 	if err := namingModel(cmd, func() error { return ReportSaved(s.name, f.Output) }); err != nil {

@@ -31,7 +31,11 @@ func writeSVG(r *runreport.Report, path string, recorders []*lifeline.Recorder) 
 	for i, o := range r.Runs {
 		runs = append(runs, lifeline.Run{Name: o.Algorithm.Label(), Lives: recorders[i]})
 	}
-	picture := lifeline.Draw(strings.TrimSuffix(r.Plan.Story[0], "."), r.Runs[0].Names, runs)
+	title := r.Plan.Name
+	if len(r.Plan.Story) > 0 {
+		title = strings.TrimSuffix(r.Plan.Story[0], ".")
+	}
+	picture := lifeline.Draw(title, r.Runs[0].Names, runs)
 	if err := safefile.Replace(path, picture); err != nil {
 		return cli.Usage("--svg: %w", err)
 	}

@@ -42,7 +42,7 @@ func (s *Scenario) Trace(cmd *cobra.Command, f *Overrides, filter *command.Trace
 	if options.Seed != nil {
 		seed = *options.Seed
 	}
-	fmt.Fprintf(cmd.OutOrStdout(), "# %s  %s  seed %s\n%s\n", plan.Name, options.Algorithm.Name, seed,
+	fmt.Fprintf(cmd.OutOrStdout(), "# %s  %s  seed %s\n%s\n", plan.Name, runreport.Name(options.Algorithm), seed,
 		trace.LegendComment(cli.Width(cli.Unlimited)))
 	options.Observers = []sim.Observer[model.Msg]{tracer}
 	options.NoChecks = true

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -100,22 +101,16 @@ func (f *RunFlags) writeCertificate(r *runreport.Report) (string, error) {
 	return "no spin was proven endless, so no certificate was written", nil
 }
 
-// writeLinearHTML writes porcupine's visualization of the first history in the runs that is not linearizable. It
-// returns a note for the user, also if there is no such history.
-func (f *RunFlags) writeLinearHTML(outcomes []runreport.Run) (string, error) {
-	undecided, gossipNote := 0, ""
-	for _, run := range outcomes {
-		if run.Recorder == nil {
-			gossipNote = "; runs with gossip are not recorded"
-			continue
-		}
-		counterexample, unknown := run.Recorder.Check(linear.Ordered, linear.Steps)
-		undecided += unknown
-		if counterexample == nil {
+// writeLinearHTML writes porcupine's picture of the operations that contradict each other: in the run that the report
+// explains, or else in the first that has any. It returns a note for the user, also if there are none.
+func (f *RunFlags) writeLinearHTML(r *runreport.Report) (string, error) {
+	for _, run := range slices.Concat([]runreport.Run{r.Example().Run}, r.Runs, r.Others) {
+		contradiction := run.Contradiction()
+		if contradiction == nil {
 			continue
 		}
 		var page strings.Builder
-		err := run.Recorder.WriteHTML(&page, counterexample, run.Names)
+		err := run.Recorder.WriteHTML(&page, contradiction, run.Names)
 		if err == nil {
 			err = safefile.Replace(f.linearHTML, page.String())
 		}
@@ -123,11 +118,19 @@ func (f *RunFlags) writeLinearHTML(outcomes []runreport.Run) (string, error) {
 			return "", cli.Usage("--linear-html: %w", err)
 		}
 		return fmt.Sprintf("%s has %d operations on %s in %s that are not linearizable", f.linearHTML,
-			len(counterexample.Ops), counterexample.Name(run.Names), run.Algorithm.Name), nil
+			len(contradiction.Ops), contradiction.Name(run.Names), runreport.Name(run.Algorithm)), nil
+	}
+	undecided, gossipNote := 0, ""
+	for _, run := range r.Runs {
+		if run.Recorder == nil {
+			gossipNote = "; runs with gossip are not recorded"
+		} else if run.Porcupine == linear.Undecided {
+			undecided++
+		}
 	}
 	text := "--linear-html: every recorded history is linearizable; nothing was written"
 	if undecided > 0 {
-		text += fmt.Sprintf(" (%d are undecided)", undecided)
+		text = fmt.Sprintf("--linear-html: porcupine could not decide %s; nothing was written", cli.Plural(undecided, "run"))
 	}
 	return text + gossipNote, nil
 }

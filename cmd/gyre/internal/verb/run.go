@@ -29,13 +29,17 @@ A scenario of OpenZiti, by default ` + LeaderSpin + `, runs in the model of ever
 only one release, it runs in that one. SCENARIO is a built-in name (see gyre list scenarios), a file, a failure that
 gyre fuzz has saved, or - for standard input.
 
-If the scenario has expectations, the exit code says whether they are met. If it has none, or if --seed, --set, --events
-or --forks change the run, the exit code says whether a property was violated.
+If neither the scenario nor a flag names a seed, it runs with ten, or fewer if it is large, and Gyre prints how often
+each version fails. The exit code is then that of seed 0 alone. With --seeds, every seed counts.
+
+If the scenario has expectations, the exit code says whether they are met. If it has none, or if --seed, --seeds, --set,
+--events or --forks change the run, the exit code says whether a property was violated.
 
 ` + command.ExitText,
 		Example: `  gyre run                       # a bug of OpenZiti, in every version
   gyre run leader-spin -a 1.0.0  # why it happens in one version
   gyre run SCENARIO --seed 7     # a scenario, with other random choices
+  gyre run FILE --seeds 1..100   # how often each version fails
   gyre run FILE -v               # a saved failure, with its trace
   gyre run ./... --seed 7        # your tests, under one schedule
   gyre run SCENARIO --update     # save the model's results as expected`,

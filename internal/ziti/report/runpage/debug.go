@@ -7,6 +7,7 @@ import (
 	"gyre/internal/report/debugger"
 	"gyre/internal/report/recording"
 	"gyre/internal/ziti/report/clusterrecording"
+	"gyre/internal/ziti/report/runreport"
 	"gyre/model"
 	"gyre/scenarios/play"
 	"gyre/sim"
@@ -20,7 +21,8 @@ func Record(o *play.Outcome) *debugger.Screen {
 		return recorder
 	}, nil) // nil lets the replay run to its end.
 	screen := &debugger.Screen{
-		Title: o.Plan.Name + "  " + o.Algorithm.Name, Run: recorder.Run(sim.Time(o.Virtual)), Width: 80, Height: 24,
+		Title: o.Plan.Name + "  " + runreport.Name(o.Algorithm) + "  seed " + o.Seed.String(),
+		Run:   recorder.Run(sim.Time(o.Virtual)), Width: 80, Height: 24,
 	}
 	for i := range o.Report.Verdicts {
 		if v := &o.Report.Verdicts[i]; v.Status == verdict.Violated && !v.Advisory {

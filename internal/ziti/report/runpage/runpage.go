@@ -19,19 +19,14 @@ import (
 	"gyre/sim"
 )
 
-// Build builds the HTML report for the runs of one scenario, replaying each to record it. If one run violates a
-// property, the runs that pass show their verdict on that property for comparison. repeat is the command that
-// reproduces the runs.
-func Build(outcomes []runreport.Run, repeat string) *page.Report {
-	plan := outcomes[0].Plan
-	report := &page.Report{Title: plan.Name, Command: repeat}
-	if len(plan.Story) > 0 {
-		report.Story = runreport.Headline(plan)
-	}
-	violated := "" // the first property that some run violates
-	for _, o := range outcomes {
-		if v := selectVerdicts(o.Outcome, "")[0]; v.Status == verdict.Violated.String() && violated == "" {
-			violated = v.Property
+// Build builds the HTML report that opens on an example, and has other runs of its scenario for comparison. It replays
+// each run to record it. If one violates a property, those that pass show their verdict on that property.
+func Build(example runreport.Example, others ...runreport.Run) *page.Report {
+	report := &page.Report{Title: example.Plan.Name, Story: runreport.Headline(example.Plan), Command: example.Command}
+	outcomes := []runreport.Run{example.Run}
+	for _, o := range others {
+		if o.Algorithm.Label() != example.Algorithm.Label() {
+			outcomes = append(outcomes, o)
 		}
 	}
 	for _, o := range outcomes {
@@ -40,11 +35,13 @@ func Build(outcomes []runreport.Run, repeat string) *page.Report {
 			recorder = clusterrecording.RecordCluster(cfg, chooseDetail(o.Outcome, eventsKept/len(outcomes)))
 			return recorder
 		}, nil)
-		verdicts := doubtedVerdicts(o.Outcome, violated)
+		verdicts := doubtedVerdicts(o.Outcome, example.Property)
 		verdicts[0].More = strings.TrimSpace(strings.Join(append(runreport.StepsNotDone(o.Outcome), verdicts[0].More), " "))
-		report.Runs = append(report.Runs, page.Run{Name: o.Algorithm.Label(), Verdicts: verdicts,
-			Playback: recorder.Run(sim.Time(o.Virtual))})
+		report.Runs = append(report.Runs, page.Run{Name: runreport.Name(o.Algorithm) + ", seed " + o.Seed.String(),
+			Verdicts: verdicts, Playback: recorder.Run(sim.Time(o.Virtual))})
 	}
+	first := &report.Runs[0]
+	first.Name, first.Remarks, first.Contradiction = example.Name, example.Remarks, contradictionOf(example)
 	return report
 }
 
@@ -127,7 +124,7 @@ func selectVerdicts(o *play.Outcome, property string) []page.Verdict {
 }
 
 // rankedVerdicts returns the verdicts of a run that were judged and are not advisory, in this order: violated, unknown,
-// the passing verdict on the named property, and all other passing ones.
+// passing. Among its equals, that on the named property comes first.
 func rankedVerdicts(o *play.Outcome, property string) []page.Verdict {
 	var list []page.Verdict
 	for i := range o.Report.Verdicts {
@@ -136,11 +133,9 @@ func rankedVerdicts(o *play.Outcome, property string) []page.Verdict {
 		}
 	}
 	statuses := []string{"violated", "unknown", "holds"}
-	rank := func(v page.Verdict) int {
-		if v.Status == "holds" && v.Property != property {
-			return len(statuses)
-		}
-		return slices.Index(statuses, v.Status)
+	rank := func(v page.Verdict) int { return slices.Index(statuses, v.Status) }
+	if i := slices.IndexFunc(list, func(v page.Verdict) bool { return v.Property == property }); i > 0 {
+		list = slices.Concat(list[i:i+1], list[:i], list[i+1:])
 	}
 	slices.SortStableFunc(list, func(a, b page.Verdict) int { return rank(a) - rank(b) })
 	return list

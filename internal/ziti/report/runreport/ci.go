@@ -36,7 +36,7 @@ func (r *Report) AddTo(report *ci.Report) {
 					c.Status = ci.Recorded
 				}
 				c.Text, c.Plan, c.Size = v.Text, r.Plan.String(), len(r.Plan.Steps)
-				c.Repeat, c.Explanation = r.Command(&o.Seed, o.Algorithm), explanation.Of(o.Outcome, v.Property)
+				c.Repeat, c.Explanation = r.commandFor("run", run, o.Seed), explanation.Of(o.Outcome, v.Property)
 			case verdict.Unknown:
 				c.Status, c.Detail, c.Text = ci.LeftOut, "undecided", v.Text
 			}

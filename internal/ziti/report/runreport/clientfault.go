@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"gyre/checker/verdict"
-	"gyre/internal/cli"
 	"gyre/internal/ziti/study/doubt"
 	"gyre/model"
 	"gyre/model/facts"
@@ -25,7 +24,7 @@ func (r *Report) printClientFault() {
 	for _, o := range slices.Backward(runs) {
 		if Summarize(o.Outcome, r.mainProperty()).Main.Status == verdict.Violated {
 			for _, text := range r.diagnoseClients(o) {
-				fmt.Fprintf(r.W, "client   %s", cli.Hang(text, cli.Width(cli.PageWidth), len("client   ")))
+				r.printRemark("client", PlainVersions(text))
 			}
 			return
 		}

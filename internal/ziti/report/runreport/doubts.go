@@ -17,10 +17,8 @@ const (
 
 // version returns the newest version that a run stands for; nothing if it is only a release of the model.
 func (r *Report) version(run int) string {
-	for _, v := range slices.Backward(r.Versions) {
-		if v.Off == run || v.On == run {
-			return v.Last
-		}
+	if v, ok := r.newestVersion(run); ok {
+		return v.Last
 	}
 	return r.all()[run].Algorithm.Version
 }
@@ -49,8 +47,8 @@ func (r *Report) findDoubts(run int) []doubt.Doubt {
 		version = doubt.SourceOf(o.Algorithm.Release)
 	}
 	list := slices.Concat(doubt.Violations(o, version), doubt.UnknownVersions(r.Plan, version))
-	// Races take reruns. A comparison of all versions saves them for a run that fails anyway.
-	if r.Versions == nil {
+	// Races take reruns. A comparison of versions or seeds saves them for a run that fails anyway.
+	if r.Versions == nil && r.label == "" {
 		list = append(list, doubt.Races(r.Plan, o, version)...)
 	}
 	return list
@@ -70,7 +68,7 @@ func (r *Report) outageDoubts(run int) []doubt.Doubt {
 // soleDoubt returns the whole result of a report that has one run, which passes but for one doubt. The last lines say
 // this, so the summary need not. For any other report it returns "".
 func (r *Report) soleDoubt() string {
-	if len(r.all()) != 1 || r.Versions != nil || r.Update || !r.Sound() || len(r.doubts(0)) != 1 {
+	if len(r.all()) != 1 || r.Versions != nil || r.rates != nil || r.Update || !r.Sound() || len(r.doubts(0)) != 1 {
 		return ""
 	}
 	sole, summary := r.doubts(0)[0], Summarize(r.Runs[0].Outcome, r.mainProperty())
@@ -82,8 +80,8 @@ func (r *Report) soleDoubt() string {
 
 // printDoubts prints each distinct doubt (a reason to distrust a run's result) once: what was simulated, its
 // result, and why that may not apply. groups are the runs grouped by outcome. When all versions are compared, only
-// the newest run of each group is considered.
-func (r *Report) printDoubts(groups []*runGroup) {
+// the newest run of each group is considered. It reports whether there was any.
+func (r *Report) printDoubts(groups []*runGroup) bool {
 	property, printed := r.mainProperty(), map[string]bool{}
 	for _, g := range groups {
 		runs := g.runs
@@ -96,12 +94,10 @@ func (r *Report) printDoubts(groups []*runGroup) {
 				text := fmt.Sprintf("Run %s, it %s. But %s.", d.RunAs, result, d.Why)
 				if !printed[text] {
 					printed[text] = true
-					io.WriteString(r.W, cli.Hang(text, cli.Width(cli.PageWidth), 2))
+					io.WriteString(r.W, cli.Hang(PlainVersions(text), cli.Width(cli.PageWidth), 2))
 				}
 			}
 		}
 	}
-	if len(printed) > 0 {
-		io.WriteString(r.W, "\n")
-	}
+	return len(printed) > 0
 }

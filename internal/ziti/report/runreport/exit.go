@@ -24,10 +24,10 @@ func (r *Report) Sound() bool {
 // precedence over what conclude returns.
 func (r *Report) Exit() error {
 	var faults, diverged []error
-	for _, o := range r.all() {
+	for run, o := range r.all() {
 		switch {
 		case o.Fault != nil:
-			faults = append(faults, FaultError(o.Outcome, r.Command(&o.Seed, o.Algorithm)))
+			faults = append(faults, FaultError(o.Outcome, r.commandFor("run", run, o.Seed)))
 		case o.Diverged != "":
 			diverged = append(diverged, fmt.Errorf("nondeterminism: %s, seed %s: %s", o.Algorithm.Name, o.Seed, o.Diverged))
 		}
@@ -93,7 +93,7 @@ func (r *Report) concludeFromVerdicts() (outcome cli.Outcome, why string) {
 		case len(doubts) > 0:
 			return cli.Inconclusive, doubts[0].Why
 		case o.Limit != nil:
-			return cli.Inconclusive, o.Algorithm.Label() + ": " + o.Limit.Error()
+			return cli.Inconclusive, Name(o.Algorithm) + ": " + o.Limit.Error()
 		case unknown != nil:
 			return cli.Inconclusive, describeUndecided(o, unknown)
 		}
@@ -125,7 +125,7 @@ func describeUndecided(o Run, v *verdict.Verdict) string {
 		text = text[:max(strings.LastIndex(text[:longest], ": "), strings.LastIndex(text[:longest], "; "), 0)]
 		text += " (-v has the rest)"
 	}
-	return fmt.Sprintf("%s is undecided in %s: %s", v.Property, o.Algorithm.Label(), text)
+	return fmt.Sprintf("%s is undecided in %s: %s", v.Property, Name(o.Algorithm), text)
 }
 
 // checksExpectations reports whether the outcome depends on the scenario's expectations instead of on the verdicts. For

@@ -47,15 +47,15 @@ func TestOutcomeOfCraftedResults(t *testing.T) {
 			c.out.Algorithm, c.out.Seed = release, 7
 			c.out.Names = &model.Names{}
 			r := &Report{Plan: &plan.Plan{Name: "crafted", Story: []string{"crafted: x"}}, Scenario: "my plan.txt",
-				W: &text, Runs: []Run{c.out}, Command: func(seed *sim.Seed, all ...model.Algorithm) string {
-					return fmt.Sprintf("gyre run 'my plan.txt' -a %s --seed %s", all[0].Name, seed)
+				W: &text, Runs: []Run{c.out}, Command: func(c Command) string {
+					return fmt.Sprintf("gyre run 'my plan.txt' -a %s --seed %s", c.Algorithm.Name, c.Seed)
 				}}
 			err := r.Exit()
 			if code, said := cli.OutcomeOf(err); code != c.code || said != nil && said.Error() != c.said {
 				t.Errorf("outcome %s, want %s: %v", code, c.code, err)
 			}
 			r.printText()
-			if err := r.printJSON(c.out, nil); err != nil || !strings.Contains(text.String(), `"status":"`+c.json+`"`) {
+			if err := r.printJSON(0); err != nil || !strings.Contains(text.String(), `"status":"`+c.json+`"`) {
 				t.Errorf("%v, status is not %s: %s", err, c.json, &text)
 			}
 		})

@@ -44,7 +44,7 @@ func (r *Report) printChain(o Run, v *verdict.Verdict) {
 		subject = ", " + play.Subject(o.Names, v.Subject)
 	}
 	name := cli.Paint(r.Color, cli.Bold, v.Property)
-	text := fmt.Sprintf("%s, %s%s: %s", o.Algorithm.Label(), name, subject, Why(v.Property))
+	text := fmt.Sprintf("%s, %s%s: %s", Name(o.Algorithm), name, subject, Why(v.Property))
 	fmt.Fprintf(r.W, "chain    %s", cli.Hang(text, cli.Width(cli.Unlimited), 9))
 	r.printSteps(explanation.Chain(v, o.Names))
 	fmt.Fprintln(r.W)
@@ -80,7 +80,7 @@ func (r *Report) printDisputes() {
 // loop, and what each node read and wrote. With --verbose it adds a Mermaid diagram.
 func (r *Report) printDispute(o Run, v *verdict.Verdict, d *verdict.Dispute) {
 	terminator := play.Subject(o.Names, v.Subject)
-	text := fmt.Sprintf("%s, %s, %s: %s", o.Algorithm.Label(), terminator, cli.Paint(r.Color, cli.Bold, d.Class), d.Why)
+	text := fmt.Sprintf("%s, %s, %s: %s", Name(o.Algorithm), terminator, cli.Paint(r.Color, cli.Bold, d.Class), d.Why)
 	fmt.Fprintf(r.W, "dispute  %s", cli.Hang(text, cli.Width(cli.Unlimited), len("dispute  ")))
 	r.printSteps(explanation.WithCause(v, o.Names))
 	if r.Verbose {

@@ -5,6 +5,7 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"sync"
 
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
@@ -19,9 +20,11 @@ import (
 
 // runGroup holds the runs with the same outcome, which make one line of the summary.
 type runGroup struct {
-	Result        // of the newest run
-	run    int    // the newest
-	name   string // what it stands for
+	Result          // of the newest run
+	run    int      // the newest
+	name   string   // what it stands for
+	seed   sim.Seed // with which it has this outcome
+	order  int      // higher if that run is of a newer version
 	runs   []int
 }
 
@@ -45,7 +48,9 @@ func (r *Report) printSummary() {
 	// If the only run passes except for one doubt, the last lines of the report say so, and the list is left out.
 	if r.soleDoubt() == "" {
 		r.printOutcomes(groups)
-		r.printDoubts(groups)
+		if r.printDoubts(groups) {
+			io.WriteString(r.W, "\n")
+		}
 	}
 	r.printStepsNotDone()
 	for _, g := range groups {
@@ -54,10 +59,11 @@ func (r *Report) printSummary() {
 			r.printGroup(g)
 		}
 		r.printEarlyFailure(g)
+		r.printBugs(g)
 	}
 	// A Dispute is the explanation of such a loop.
-	if i := slices.IndexFunc(groups, func(g *runGroup) bool { return g.Main.Dispute != nil }); i >= 0 && !r.Verbose {
-		r.printCycle(groups[i])
+	if g := featuredGroup(groups); g.Main.Dispute != nil && !r.Verbose {
+		r.printCycle(g)
 	}
 }
 
@@ -88,39 +94,63 @@ func (g *runGroup) outcomeColor() string {
 	switch {
 	case g.Fails:
 		return cli.BoldRed
-	case g.Words == notKnown || g.Words == endsInOutage:
+	case !g.isClean():
 		return cli.Yellow
 	default:
 		return cli.Green
 	}
 }
 
+// isClean reports whether the runs of a group pass without a caveat.
+func (g *runGroup) isClean() bool { return !g.Fails && g.Words != notKnown && g.Words != endsInOutage }
+
 // groupByOutcome groups the runs by their summary phrase, such as "converges", failures first. Each group is
-// represented by its newest run.
+// represented by its newest run. With several seeds, a run may be in several groups.
 func (r *Report) groupByOutcome() []*runGroup {
-	property := r.mainProperty()
 	var failing, passing []*runGroup
-	add := func(run int, name string) {
-		if summary := r.summarizeWithCaveats(run, property); summary.Fails {
-			failing = addToGroup(failing, summary, run, name)
+	order := 0
+	add := func(run int, t tally) {
+		order++
+		member := runGroup{Result: t.Result, run: run, seed: t.seed, name: r.nameOf(run), order: order}
+		if t.Fails {
+			failing = addToGroup(failing, member)
 		} else {
-			passing = addToGroup(passing, summary, run, name)
+			passing = addToGroup(passing, member)
 		}
 	}
-	// A report on versions lists an algorithm by its own name only if no version has it and it fails.
-	for i, o := range r.Runs {
-		if r.Versions == nil || r.unreleased(i) && Summarize(o.Outcome, property).Fails {
-			add(i, o.Algorithm.Label())
-		}
-	}
+	// A version has one run with the setting ha.enabled (On) and one without (Off); they may be the same run.
+	var ofVersions []int
+	hasResult := map[string]bool{}
 	for _, v := range r.Versions {
-		// A version has one run with the setting ha.enabled (On) and one without (Off); they may be the same run.
-		add(v.On, v.Name())
-		if v.Off != v.On {
-			add(v.Off, v.Name())
+		for _, run := range slices.Compact([]int{v.On, v.Off}) {
+			ofVersions = append(ofVersions, run)
+			for _, t := range r.resultsOf(run) {
+				hasResult[t.Words] = true
+			}
+		}
+	}
+	// A report on versions lists a model by its own name only for a failure that it would otherwise hide.
+	for run := range r.Runs {
+		for _, t := range r.resultsOf(run) {
+			if len(r.Versions) == 0 || t.Fails && (r.unreleased(run) || !hasResult[t.Words]) {
+				add(run, t)
+			}
+		}
+	}
+	for _, run := range ofVersions {
+		for _, t := range r.resultsOf(run) {
+			add(run, t)
 		}
 	}
 	return append(failing, passing...)
+}
+
+// resultsOf returns the different results that a run has with the seeds of the report.
+func (r *Report) resultsOf(run int) []tally {
+	if r.rates != nil {
+		return r.rates.byRun[run]
+	}
+	return []tally{{Result: r.summarizeWithCaveats(run, r.mainProperty()), count: 1, seed: r.all()[run].Seed}}
 }
 
 // summarizeWithCaveats is Summarize for the run with this index. A passing run that ends in an outage, or that there is
@@ -140,18 +170,19 @@ func (r *Report) summarizeWithCaveats(run int, property string) Result {
 }
 
 // addToGroup adds a run to the group with the same summary phrase, which it appends to groups if there is none. The run
-// then represents that group, under the given name.
-func addToGroup(groups []*runGroup, summary Result, run int, name string) []*runGroup {
-	i := slices.IndexFunc(groups, func(g *runGroup) bool { return g.Words == summary.Words })
+// then represents that group.
+func addToGroup(groups []*runGroup, member runGroup) []*runGroup {
+	i := slices.IndexFunc(groups, func(g *runGroup) bool { return g.Words == member.Words })
 	if i < 0 {
 		i = len(groups)
 		groups = append(groups, &runGroup{})
 	}
-	g := groups[i]
-	g.runs = append(g.runs, run)
-	g.Result, g.run, g.name = summary, run, name
+	member.runs = slices.Concat(groups[i].runs, []int{member.run})
+	groups[i] = &member
 	return groups
 }
+
+var reportedFailures = sync.OnceValue(scenarios.Reports)
 
 // mainProperty returns the property that the scenario is meant to test, according to its corpus file, its first
 // expectation or the list of reported failures. It returns an empty string if none of them says.
@@ -162,7 +193,7 @@ func (r *Report) mainProperty() string {
 	if len(r.Plan.Expect) > 0 {
 		return r.Plan.Expect[0].Property
 	}
-	for _, known := range scenarios.Reports() {
+	for _, known := range reportedFailures() {
 		if known.Name != "" && known.Name == r.Scenario {
 			return known.Property
 		}
@@ -186,13 +217,13 @@ func (r *Report) describeVersions(g *runGroup) string {
 	var names []string
 	inGroup := func(run int) bool { return slices.Contains(g.runs, run) }
 	// A version has a run with ha.enabled and one without. For bad or doubtful news, one of them is enough to name it.
-	oneRunSuffices := g.Fails || g.Words == notKnown
+	oneRunSuffices := !g.isClean()
 	if where := Where(r.Versions, inGroup, oneRunSuffices); where != "" {
 		names = append(names, where)
 	}
 	for i, o := range r.Runs {
-		if inGroup(i) && r.unreleased(i) {
-			names = append(names, o.Algorithm.Label())
+		if _, isVersion := r.newestVersion(i); inGroup(i) && !isVersion {
+			names = append(names, Name(o.Algorithm))
 		}
 	}
 	return strings.Join(names, ", ")
@@ -224,7 +255,7 @@ func (r *Report) printGroup(g *runGroup) {
 		return
 	}
 	switch {
-	case len(r.all()) == 1:
+	case len(r.all()) == 1 && r.label == "":
 		for _, v := range verdicts {
 			printWrapped(v.Property + ": " + brief(v))
 		}

@@ -7,6 +7,7 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/explain"
+	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/explanation"
 	"gyre/internal/ziti/study/coldstart"
 	"gyre/internal/ziti/study/doubt"
@@ -48,6 +49,9 @@ type RunJSON struct {
 	Outages   []outageJSON  `json:"outages,omitempty"` // services that clients cannot reach in the end
 	Digest    string        `json:"digest"`
 	Replay    string        `json:"replay"`
+
+	Rates     *ratesJSON              `json:"rates,omitempty"`     // if several seeds were run
+	Diagnosis []attribution.Diagnosis `json:"diagnosis,omitempty"` // the documented bugs behind the main violation
 }
 
 // outageJSON says why clients cannot reach a service.
@@ -177,8 +181,9 @@ type subjectJSON struct {
 	Term    string `json:"term,omitempty"`
 }
 
-// printJSON writes one run as a line of JSON. doubts are the reasons to distrust a pass.
-func (r *Report) printJSON(o Run, doubts []doubt.Doubt) error {
+// printJSON writes one run as a line of JSON.
+func (r *Report) printJSON(run int) error {
+	o, doubts := r.Runs[run], slices.Concat(r.doubts(run), r.outageDoubts(run))
 	// Lists are copied into empty slices so that they are encoded as [] and not as null. Churn is kept in thousandths.
 	j := RunJSON{
 		Schema: Schema, Scenario: r.Plan.Name, Seed: o.Seed.String(), Algorithm: o.Algorithm.Name,
@@ -191,8 +196,9 @@ func (r *Report) printJSON(o Run, doubts []doubt.Doubt) error {
 		Churn:  json.Number(fmt.Sprintf("%d.%03d", o.Report.Churn/1000, o.Report.Churn%1000)),
 		Events: o.Events, VirtualMS: o.Virtual.Milliseconds(), Digest: fmt.Sprintf("%016x", o.Digest),
 		Measure: toMeasureJSON(o.Reading, o.Names), Outages: outagesOf(o), Notes: r.notes(o), Clients: r.diagnoseClients(o),
-		Replay: r.Command(&o.Seed, o.Algorithm),
+		Replay: r.commandFor("run", run, o.Seed), Rates: r.toRatesJSON(run),
 	}
+	j.Diagnosis, _ = r.bugsOf(run) // Only the text says why there is none.
 	j.Status = overallStatus(o, doubts)
 	for i := range o.Report.Verdicts {
 		v := &o.Report.Verdicts[i]

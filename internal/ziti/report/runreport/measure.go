@@ -78,7 +78,7 @@ func (r *Report) printMeasures() {
 			return
 		}
 		rows = append(rows, []string{
-			o.Algorithm.Label(), fmt.Sprint(m.Creates), fmt.Sprint(m.Removes), fmt.Sprint(m.Busy), fmt.Sprint(m.Refused),
+			Name(o.Algorithm), fmt.Sprint(m.Creates), fmt.Sprint(m.Removes), fmt.Sprint(m.Busy), fmt.Sprint(m.Refused),
 			fmt.Sprintf("%d/s", m.Peak), fmt.Sprint(m.Checked), fmt.Sprint(m.Log), fmt.Sprint(m.Idle),
 			formatSpan(m.Missing), formatSpan(m.Dark), formatSpan(m.Orphan),
 		})

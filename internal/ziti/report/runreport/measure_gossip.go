@@ -28,7 +28,7 @@ func (r *Report) printGossip() {
 	rows := [][]string{{"", "changes", "dropped", "digests", "tombstones", "apart"}}
 	for _, o := range r.Runs {
 		if g := o.Reading.Gossip; g != nil {
-			rows = append(rows, []string{o.Algorithm.Label(), fmt.Sprint(g.Changes), fmt.Sprint(g.Dropped),
+			rows = append(rows, []string{Name(o.Algorithm), fmt.Sprint(g.Changes), fmt.Sprint(g.Dropped),
 				fmt.Sprint(g.Digests), fmt.Sprint(g.Tombstones), formatSpan(gauge.Span{Length: g.Apart})})
 		}
 	}

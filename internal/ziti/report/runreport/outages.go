@@ -25,7 +25,7 @@ type outageGroup struct {
 	example    outage.Service
 	exampleFor string // the name of its service
 	services   []string
-	algorithms []string
+	runs       []int
 	times      int // pairs of a service and a run
 }
 
@@ -34,7 +34,7 @@ type outageGroup struct {
 func (r *Report) groupOutages() []*outageGroup {
 	var groups []*outageGroup
 	byCauses := map[string]*outageGroup{}
-	for _, o := range r.all() {
+	for run, o := range r.all() {
 		for _, s := range play.Outages(o.Outcome) {
 			// The key of a group is the error that clients get (Says), and for each host the cause and what would end it.
 			name, causes := o.Names.Services[s.Service], s.Says
@@ -53,7 +53,7 @@ func (r *Report) groupOutages() []*outageGroup {
 				byCauses[causes], groups = group, append(groups, group)
 			}
 			group.services = appendNew(group.services, name)
-			group.algorithms = appendNew(group.algorithms, o.Algorithm.Label())
+			group.runs = appendNew(group.runs, run)
 			group.times++
 		}
 	}
@@ -69,7 +69,7 @@ func remedyResults(s *outage.Service) (text string) {
 	return text
 }
 
-func appendNew(list []string, name string) []string {
+func appendNew[T comparable](list []T, name T) []T {
 	if slices.Contains(list, name) {
 		return list
 	}
@@ -85,8 +85,8 @@ func (r *Report) printOutages() {
 			fmt.Fprintf(r.W, "-v explains %s\n", cli.Plural(len(groups)-i, "more outage"))
 			break
 		}
-		where := "in " + cli.Few(group.algorithms)
-		if group.times < len(group.services)*len(group.algorithms) {
+		where := "in " + r.namesOf(group.runs)
+		if group.times < len(group.services)*len(group.runs) {
 			where += ", though not every service in each"
 		}
 		fmt.Fprintf(r.W, "%s  %s", outageText(group), cli.Hang(where, cli.Width(cli.PageWidth), 4))

@@ -5,6 +5,7 @@ import (
 	"os"
 	"runtime"
 	"runtime/debug"
+	"slices"
 	"time"
 
 	"gyre/internal/parallel"
@@ -42,9 +43,42 @@ func PlayAll(plan *plan.Plan, options []play.Options, checkDeterminism bool) ite
 		}
 		r.Wall = time.Since(start)
 		if r.Err == nil {
-			// Find the causes of the violations, and let a second checker (porcupine) verify any about linearizability.
+			// Find the causes of the violations, and let a second checker (porcupine) check linearizability.
 			r.Outcome = r.Explain().CrossCheck()
 		}
 		return r
 	})
+}
+
+// Execute makes the runs of the report. The first of them, as many as were requested, become r.Runs, and the others
+// r.Others. With r.Seeds, it first counts the results of all those seeds, and then makes each run with the seed of its
+// gravest result, so that every seed has a say in the exit code and the files. watch is called before the runs are
+// made, and its result after that.
+func (r *Report) Execute(all []play.Options, requested int, watch func([]play.Options) (stop func())) error {
+	r.planned, r.examples = all, map[runKey]*Report{}
+	defer r.Live.Clear()
+	if r.Seeds.Count > 0 {
+		r.rates = &rates{Seeds: Seeds{First: r.Seeds.First}, byRun: make([][]tally, len(all))}
+		if err := r.countSeeds(r.Seeds.Count, r.Seeds.Count); err != nil {
+			return err
+		}
+		r.Live.Clear()
+		for run := range all {
+			all[run].Seed = new(r.rates.gravest(run).seed)
+		}
+	}
+	stop := watch(all)
+	runs := slices.Collect(PlayAll(r.Plan, all, r.Twice))
+	stop()
+	for _, run := range runs {
+		if run.Err != nil {
+			return run.Err
+		}
+		r.Add(run)
+	}
+	r.Runs, r.Others = r.Runs[:requested:requested], r.Runs[requested:]
+	if r.Sample {
+		return r.sample()
+	}
+	return nil
 }

@@ -2,33 +2,45 @@ package runreport
 
 import (
 	"fmt"
-	"slices"
+	"strings"
 
 	"gyre/checker/linear"
+	"gyre/internal/cli"
 	"gyre/scenarios/play"
 )
 
-// printSecondOpinions prints what porcupine made of the violations of linearizable. A report on all versions has said
-// which versions have one, and names the runs only if porcupine could not decide some of them.
+// printSecondOpinions prints what porcupine has made of the runs. If it contradicts Gyre's own checker, that is a
+// fault, and reported as one.
 func (r *Report) printSecondOpinions() {
-	if r.Versions == nil || slices.ContainsFunc(r.Runs, func(o Run) bool { return o.Porcupine == linear.Undecided }) {
-		r.printPerRun("checked", r.Runs, r.secondOpinion)
-		return
+	byRuling := map[linear.Ruling][]int{}
+	for run, o := range r.all() {
+		if _, isVersion := r.newestVersion(run); o.Fault == nil && (isVersion || r.Versions == nil) {
+			byRuling[o.Porcupine] = append(byRuling[o.Porcupine], run)
+		}
 	}
-	if i := slices.IndexFunc(r.Runs, func(o Run) bool { return r.secondOpinion(o) != nil }); i >= 0 {
-		fmt.Fprintf(r.W, "checked  %s\n", r.secondOpinion(r.Runs[i])[0])
+	var parts []string
+	add := func(ruling linear.Ruling, words string) {
+		switch runs := byRuling[ruling]; {
+		case runs == nil:
+		case len(r.all()) == 1:
+			parts = append(parts, "this run "+words)
+		case ruling == linear.Legal:
+			parts = append(parts, cli.Plural(len(runs), "run")+" "+words)
+		default:
+			parts = append(parts, fmt.Sprintf("%s %s: %s", cli.Plural(len(runs), "run"), words, r.namesOf(runs)))
+		}
 	}
-}
-
-// secondOpinion says what porcupine made of a run's violation of linearizable. It is printed whenever the violation
-// itself is. A contradiction is a fault, and reported as that.
-func (r *Report) secondOpinion(o Run) []string {
-	switch {
-	case !r.Verbose && o.Report.Verdict(play.Linearizable).Advisory:
-	case o.Porcupine == linear.Illegal:
-		return []string{"porcupine confirms that the history is not linearizable"}
-	case o.Porcupine == linear.Undecided:
-		return []string{"porcupine ran out of budget, so only Gyre's own checker says that the history is not linearizable"}
+	add(linear.Legal, "linearizable")
+	add(linear.Illegal, "not linearizable")
+	add(linear.Undecided, "too large to decide")
+	if parts != nil {
+		r.printRemark("checked", "porcupine finds "+strings.Join(parts, "; "))
 	}
-	return nil
+	r.printPerRun("note", r.Runs, func(o Run) []string {
+		if !r.checksExpectations() || r.Update || !o.ExpectsOnlyAnswers() {
+			return nil
+		}
+		return []string{play.Linearizable + ` is violated by a life cycle. The expectation "holds" covers only the ` +
+			"answers; --update records both"}
+	})
 }

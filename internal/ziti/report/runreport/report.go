@@ -16,7 +16,6 @@ import (
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
-	"gyre/sim"
 )
 
 // Run is one algorithm's run.
@@ -41,15 +40,25 @@ type Report struct {
 	Chosen    string    // the releases that -a names
 	Set       []string  // settings that the user has chosen, as name=value
 
+	Seeds  Seeds // those of --seeds, if it was given
+	Sample bool  // nothing names a seed, so the results of several are counted
+	Twice  bool  // each run is repeated, to check determinism
+
 	W       io.Writer
+	Live    *cli.Live // shows how many seeds have been counted
 	Color   bool
 	Verbose bool
 	JSON    bool
 	Update  bool // expectations will be written
 
-	// Settings returns all settings for an algorithm. Command returns the command that repeats runs.
+	// Settings returns all settings for an algorithm. Command formats a command line.
 	Settings func(model.Algorithm) []string
-	Command  func(seed *sim.Seed, all ...model.Algorithm) string
+	Command  func(Command) string
+
+	planned  []play.Options // of Runs and Others
+	rates    *rates         // nil for a single seed
+	examples map[runKey]*Report
+	label    string // names the only run of a report that is part of another; see alone
 
 	// skippedRuns names the algorithms that cannot run the scenario, and says why.
 	skippedRuns string
@@ -57,17 +66,27 @@ type Report struct {
 	outages     map[int][]string      // by run; see unjudgedOutage
 }
 
-// Add appends a run. The recorded property decides the result even if it is advisory, as an expected one does.
-func (r *Report) Add(run Run) {
-	for i := range run.Report.Verdicts {
-		v := &run.Report.Verdicts[i]
-		v.Advisory = v.Advisory && v.Property != r.Recorded
+// Require lets a property decide the result of the run even if it is advisory, as an expected one does.
+func (o Run) Require(property string) {
+	for i := range o.Report.Verdicts {
+		v := &o.Report.Verdicts[i]
+		v.Advisory = v.Advisory && v.Property != property
 	}
+}
+
+// Add appends a run, and requires the recorded property of it.
+func (r *Report) Add(run Run) {
+	run.Require(r.Recorded)
 	r.Runs = append(r.Runs, run)
 }
 
-// Headline is the first line of a scenario's story without its name.
-func Headline(p *plan.Plan) string { return strings.TrimPrefix(p.Story[0], p.Name+": ") }
+// Headline is the first line of a scenario's story without its name, or "" if it has no story.
+func Headline(p *plan.Plan) string {
+	if len(p.Story) == 0 {
+		return ""
+	}
+	return strings.TrimPrefix(p.Story[0], p.Name+": ")
+}
 
 // Print writes the report as text followed by the notes or, with --json, as one line of JSON for each run.
 func (r *Report) Print(notes []string) error {
@@ -78,38 +97,66 @@ func (r *Report) Print(notes []string) error {
 		}
 		return nil
 	}
-	for run, o := range r.Runs {
-		if err := r.printJSON(o, slices.Concat(r.doubts(run), r.outageDoubts(run))); err != nil {
+	for run := range r.Runs {
+		if err := r.printJSON(run); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// printText writes the report for people: the summary, outages, metrics and caveats, the command that reproduces
-// the runs, and the comparison with the scenario's expectations. --verbose adds all verdicts and their causes.
+// printText writes the report for people: the summary, outages, metrics and caveats, the commands that lead to the
+// runs, and the comparison with the scenario's expectations. --verbose adds all verdicts and their causes.
 func (r *Report) printText() {
 	if len(r.Plan.Story) > 0 {
 		title := cli.Hang(r.Plan.Name+": "+Headline(r.Plan), cli.Width(cli.PageWidth), 0)
 		fmt.Fprintf(r.W, "%s\n", strings.Replace(title, r.Plan.Name, cli.Paint(r.Color, cli.Bold, r.Plan.Name), 1))
 	}
-	r.printSummary()
-	io.WriteString(r.W, "\n")
+	if r.rates != nil {
+		r.printRates()
+	} else {
+		r.printSummary()
+		io.WriteString(r.W, "\n")
+		r.printDetails(r)
+		r.printField("seed", r.Runs[0].Seed.String())
+		r.printField("replay", r.Repeat())
+		r.printViews(featuredGroup(r.groupByOutcome()))
+		if !r.Verbose {
+			r.printField("more", "this is one seed: --seeds 1..100 gives rates; -v shows every property")
+		}
+	}
+	r.printConclusion()
+}
+
+// printDetails prints what follows the summary. The outages and caveats are those of shown, which has the runs that the
+// summary has described.
+func (r *Report) printDetails(shown *Report) {
 	if r.Verbose {
+		shown = r
 		r.printTable()
 	}
-	r.printOutages()
+	shown.printOutages()
 	r.printMeasures()
 	if r.Verbose {
 		r.printDisputes()
 		r.printChains()
 	}
-	r.printCaveats()
-	fmt.Fprintf(r.W, "seed     %s\nreplay   %s\n", r.Runs[0].Seed, r.Repeat())
-	if !r.Verbose {
-		fmt.Fprintln(r.W, "more     -v shows every release and property, gyre report writes HTML")
-	}
-	r.printConclusion()
+	shown.printCaveats()
+	r.printFixed()
+	r.printNamesakes()
+}
+
+// labelWidth is the width of the labels before remarks and commands.
+const labelWidth = 9
+
+// printField prints a label, and a text that must stay on one line.
+func (r *Report) printField(label, text string) {
+	fmt.Fprintf(r.W, "%-*s%s\n", labelWidth, label, text)
+}
+
+// printRemark prints a label, and a text that it wraps.
+func (r *Report) printRemark(label, text string) {
+	fmt.Fprintf(r.W, "%-*s%s", labelWidth, label, cli.Hang(text, cli.Width(cli.PageWidth), labelWidth))
 }
 
 // printConclusion prints the last lines, which must agree with the exit code: why the result is inconclusive, or how it
@@ -118,7 +165,7 @@ func (r *Report) printConclusion() {
 	switch outcome, why := r.conclude(); {
 	case !r.Sound(): // Exit reports it
 	case outcome == cli.Inconclusive && !r.Update:
-		text := cli.Hang(notKnown+": "+cmp.Or(r.soleDoubt(), why), cli.Width(cli.PageWidth), 2)
+		text := cli.Hang(notKnown+": "+PlainVersions(cmp.Or(r.soleDoubt(), why)), cli.Width(cli.PageWidth), 2)
 		fmt.Fprintf(r.W, "\n%s", strings.Replace(text, notKnown, cli.Paint(r.Color, cli.Yellow, notKnown), 1))
 	case r.checksExpectations():
 		r.printExpected()
@@ -141,7 +188,7 @@ func (r *Report) printTable() {
 	io.WriteString(r.W, cli.LayOut(rows, cli.Width(cli.PageWidth), r.paintVerdict))
 	runs := [][]string{{"", "virtual", "wall", "events", "digest"}}
 	for _, o := range r.Runs {
-		runs = append(runs, []string{o.Algorithm.Label(), display.Time(o.Virtual), cli.Wall(o.Wall),
+		runs = append(runs, []string{Name(o.Algorithm), display.Time(o.Virtual), cli.Wall(o.Wall),
 			fmt.Sprint(o.Events), fmt.Sprintf("%016x", o.Digest)})
 	}
 	fmt.Fprintf(r.W, "\n%s\n", cli.Align(runs, r.paintHead))
@@ -150,9 +197,8 @@ func (r *Report) printTable() {
 // printCaveats prints what limits the results: unchecked properties, differences between a version and its model,
 // client bugs, and algorithms that could not run.
 func (r *Report) printCaveats() {
-	r.printPerRun("unjudged", r.Runs, r.uncheckedWarning)
+	r.printPerRun("unjudged", r.all(), r.uncheckedWarning)
 	r.printSecondOpinions()
-	r.printFixed() // versions that have fixed a bug which the model still has
 	r.printClientFault()
 	r.printPerRun("note", r.Runs, r.notes)
 	if own := r.Plan.OwnVersion(); own != "" && r.Chosen != "all" && r.Chosen != own { // Chosen is the value of -a
@@ -176,7 +222,7 @@ func (r *Report) Playable(all []play.Options) []play.Options {
 		if err == nil {
 			return false
 		}
-		skipped = append(skipped, o.Algorithm.Label())
+		skipped = append(skipped, Name(o.Algorithm))
 		firstErr = cmp.Or(firstErr, err)
 		return true
 	})
@@ -191,19 +237,17 @@ func (r *Report) Playable(all []play.Options) []play.Options {
 // remark that several runs share is printed once, after the names of their algorithms.
 func (r *Report) printPerRun(head string, runs []Run, texts func(o Run) []string) {
 	var order []string
-	algorithmsByText := map[string][]string{}
-	for _, o := range runs {
+	runsByText := map[string][]int{}
+	for run, o := range runs {
 		for _, text := range texts(o) {
-			if algorithmsByText[text] == nil {
+			if runsByText[text] == nil {
 				order = append(order, text)
 			}
-			algorithmsByText[text] = appendNew(algorithmsByText[text], o.Algorithm.Label())
+			runsByText[text] = append(runsByText[text], run)
 		}
 	}
 	for _, text := range order {
-		const labelWidth = 9
-		remark := cli.Few(algorithmsByText[text]) + ": " + text
-		fmt.Fprintf(r.W, "%-*s%s", labelWidth, head, cli.Hang(remark, cli.Width(cli.PageWidth), labelWidth))
+		r.printRemark(head, r.namesOf(runsByText[text])+": "+PlainVersions(text))
 	}
 }
 
@@ -223,26 +267,6 @@ func (r *Report) uncheckedWarning(o Run) []string {
 	}
 	return []string{fmt.Sprintf("%d of %d properties, because %s (-v shows them)", unchecked, len(o.Report.Verdicts),
 		convergence.Text)}
-}
-
-// Repeat returns the command that reproduces all runs of the report.
-func (r *Report) Repeat() string {
-	if r.Plain {
-		return r.Command(nil)
-	}
-	all := AlgorithmsOf(r.Runs)
-	if slices.EqualFunc(all, model.Algorithms(), func(a, b model.Algorithm) bool { return a.Label() == b.Name }) {
-		all = nil
-	}
-	return r.Command(&r.Runs[0].Seed, all...)
-}
-
-// AlgorithmsOf returns the algorithms of runs.
-func AlgorithmsOf(runs []Run) (all []model.Algorithm) {
-	for _, o := range runs {
-		all = append(all, o.Algorithm)
-	}
-	return all
 }
 
 // printExpected prints where the verdicts differ from the scenario's expectations, and which properties have no
@@ -290,7 +314,7 @@ const (
 // and unknown ones, or the scenario's main property if all hold. A limit or an internal error gets a row of its own.
 // doubts are the reasons to distrust a pass of this run.
 func (r *Report) verdictRows(o Run, doubts []doubt.Doubt) [][]string {
-	name := o.Algorithm.Label()
+	name := Name(o.Algorithm)
 	if o.Fault != nil {
 		return [][]string{{name, "", "fault", "", "", "", o.Fault.Text}}
 	}
@@ -328,7 +352,7 @@ func (r *Report) verdictRows(o Run, doubts []doubt.Doubt) [][]string {
 // evidence, when, churn, what happened.
 func verdictRow(o Run, v *verdict.Verdict, doubts []doubt.Doubt) []string {
 	status := doubt.Status(v, doubts).String()
-	row := []string{o.Algorithm.Label(), v.Property, status, "", "", thousandths(o.Report.Churn), v.Text}
+	row := []string{Name(o.Algorithm), v.Property, status, "", "", thousandths(o.Report.Churn), v.Text}
 	if v.Status == verdict.Violated {
 		row[whenColumn] = trace.Clock(v.At)
 		if v.Rung != verdict.None {

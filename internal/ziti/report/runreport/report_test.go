@@ -2,6 +2,7 @@ package runreport
 
 import (
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 	"testing"
@@ -9,7 +10,6 @@ import (
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
 	"gyre/internal/ziti/testkit/plantest"
-	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 	"gyre/sim"
@@ -147,17 +147,36 @@ func TestAlgorithmsThatCannotRunAreSkippedUnlessOneIsAlone(t *testing.T) {
 	}
 }
 
-func TestRepeatNamesOnlyWhatDiffersFromAPlainRun(t *testing.T) {
-	r := reportOf()
-	r.Command = func(seed *sim.Seed, all ...model.Algorithm) string { return fmt.Sprint(seed != nil, len(all)) }
-	for _, a := range model.Algorithms() {
-		r.Add(craftedRun(t, a.Name))
+func TestRepeatNamesASeedOnlyIfThatKeepsTheResult(t *testing.T) {
+	expects := []plan.Expectation{{Lines: []plan.Line{{Algorithm: "ziti-1.0.0"}}}}
+	for name, c := range map[string]struct {
+		edit func(*Report)
+		want string
+	}{
+		"one seed":     {func(*Report) {}, "true"},
+		"no flags":     {func(r *Report) { r.Plain = true }, "false"},
+		"expectations": {func(r *Report) { r.AsWritten, r.Plan.Expect = true, expects }, "false"},
+		"a sample":     {func(r *Report) { r.rates = &rates{} }, "false"},
+		"--seeds":      {func(r *Report) { r.Seeds = Seeds{3, 2} }, "false --seeds 3..4"},
+	} {
+		r := reportOf(craftedRun(t, "ziti-1.0.0"))
+		r.Command = func(c Command) string { return fmt.Sprint(c.Seed != nil) }
+		c.edit(r)
+		if have := r.Repeat(); have != c.want {
+			t.Errorf("%s: have %q, want %q", name, have, c.want)
+		}
 	}
-	all := r.Repeat()
-	r.Runs = r.Runs[:2]
-	some := r.Repeat()
-	r.Plain = true
-	if plain := r.Repeat(); all != "true 0" || some != "true 2" || plain != "false 0" {
-		t.Errorf("seed and number of algorithms: %s for all, %s for two, %s for a plain run", all, some, plain)
+}
+
+func TestLargeScenarioGetsFewerSeeds(t *testing.T) {
+	p := plantest.Parse(t, "cluster controllers=1 routers=1\nservice web on rtr1\nsettle 1s\n")
+	for events, want := range map[uint64]int{100: sampleSeeds, sampleEvents/2 + 1: 1} {
+		o := plantest.Play(t, p, "ziti-2.1.0", play.Options{})
+		o.Events = events
+		r := &Report{Plan: p, Runs: []Run{{Outcome: o}}, planned: []play.Options{{Algorithm: o.Algorithm}},
+			Live: cli.NewLive(io.Discard, false)}
+		if err := r.sample(); err != nil || r.rates.Count != want {
+			t.Errorf("%d events: %d seeds, want %d (%v)", events, r.rates.Count, want, err)
+		}
 	}
 }

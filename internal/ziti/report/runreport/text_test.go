@@ -32,7 +32,7 @@ func craftedRun(t *testing.T, algorithm string, verdicts ...verdict.Verdict) Run
 
 func reportOf(runs ...Run) *Report {
 	return &Report{Plan: &plan.Plan{Name: "crafted"}, Runs: runs,
-		Command: func(*sim.Seed, ...model.Algorithm) string { return "gyre run" }}
+		Command: func(Command) string { return "gyre run" }}
 }
 
 // wantPrinted compares the lines that print writes to r with want. It ignores empty lines and the widths of columns.
@@ -65,9 +65,8 @@ func TestEachCaveatIsPrintedOnceWithTheRunsThatHaveIt(t *testing.T) {
 		"idle ziti-1.0.0, ziti-2.1.0: line 4",
 		"idle ziti-1.4.0: line 5")
 	wantPrinted(t, r, r.printCaveats,
-		"checked ziti-1.4.0: porcupine ran out of budget, so only Gyre's own checker",
-		"says that the history is not linearizable",
-		"checked ziti-2.1.0: porcupine confirms that the history is not linearizable",
+		"checked porcupine finds 1 run not linearizable: ziti-2.1.0; 1 run too large to",
+		"decide: ziti-1.4.0",
 		"skipped ziti-gossip: it has no log")
 }
 
@@ -156,7 +155,8 @@ func TestDoubtTurnsOnlyThePropertiesThatItConcernsUnknown(t *testing.T) {
 		r := reportOf(run)
 		r.W = &out
 		var j RunJSON
-		if err := r.printJSON(run, c.doubts); err != nil {
+		r.doubted = map[int][]doubt.Doubt{0: c.doubts}
+		if err := r.printJSON(0); err != nil {
 			t.Fatal(err)
 		}
 		if err := json.Unmarshal([]byte(out.String()), &j); err != nil {

@@ -60,7 +60,7 @@ func Versions(p *plan.Plan, all []play.Options, set []string, options func(model
 		off := runIndex(v.Last)
 		on := off
 		if v.HA && !userSetHA {
-			on = runIndex(v.Last, "ha=1")
+			on = runIndex(v.Last, haEnabled)
 		}
 		versions = append(versions, Version{v, off, on})
 	}
@@ -135,6 +135,9 @@ func Where(versions []Version, matches func(run int) bool, partly bool) string {
 			parts = append(parts, describeRange(versions, start, end)+describeHADependence(versions[start:end], matches))
 		}
 		start = end + 1 // versions[end] is not included
+	}
+	if slices.ContainsFunc(parts, func(part string) bool { return strings.Contains(part, ", only") }) {
+		return strings.Join(parts, "; ") // The condition is about one range only.
 	}
 	return strings.Join(parts, ", ")
 }

@@ -134,6 +134,9 @@ func (f *Failure) String() string {
 	if f.Until == sim.Never {
 		return text + "It happens without any step, too."
 	}
+	if f.Until <= f.FirstStep {
+		return text + fmt.Sprintf("It ends at %s, so the steps have no part in it.", display.Time(roundUp(f.Until)))
+	}
 	return text + fmt.Sprintf("Without any step it ends at %s, so put the steps after that.",
 		display.Time(roundUp(f.Until)))
 }

@@ -1,0 +1,148 @@
+package openziti_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"html"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"gyre/cmd/gyre/internal/cmdtest"
+	"gyre/cmd/gyre/internal/command"
+	"gyre/internal/testkit/check"
+	"gyre/internal/testkit/longtest"
+	"gyre/internal/ziti/report/runreport"
+	"gyre/scenarios"
+)
+
+// leaderDies spins in 1.1.15 with some seeds, but not with seed 0.
+const leaderDies = "cluster controllers=5 routers=1\nservice web on rtr1\nset latency=200ms\n10m crash leader for=30s\nsettle 45m\n"
+
+func saveScenario(t *testing.T, text string) string {
+	t.Helper()
+	path := filepath.Join(t.TempDir(), "own.txt")
+	check.Must(t, os.WriteFile(path, []byte(text), 0o644))
+	return path
+}
+
+func runAsJSON(t *testing.T, args ...string) (run runreport.RunJSON, code int) {
+	t.Helper()
+	stdout, stderr, code := cmdtest.Run(t, append(args, "--json")...)
+	if err := json.Unmarshal([]byte(stdout), &run); err != nil {
+		t.Fatalf("%v: %v\n%s", args, err, stderr)
+	}
+	return run, code
+}
+
+func TestEverySeedOfARangeDecidesTheExitCode(t *testing.T) {
+	run, code := runAsJSON(t, "run", saveScenario(t, leaderDies), "-a", "1.1.15", "--seeds", "1..2")
+	check.Equal(t, "exit code, status and seed", fmt.Sprint(code, " ", run.Status, " ", run.Seed), "1 violated 2")
+}
+
+func TestRatesAreThoseOfSingleRuns(t *testing.T) {
+	longtest.BeforeMerge(t, "it makes fifty runs")
+	file, spins := saveScenario(t, leaderDies), 0
+	for seed := range 10 {
+		stdout, _, _ := cmdtest.Run(t, "run", file, "-a", "1.1.15", "--seed", strconv.Itoa(seed))
+		spins += strings.Count(stdout, "spins  1.1.15")
+	}
+	stdout, _, code := cmdtest.Run(t, "run", file, "-a", "1.1.15,1.5.4")
+	check.Equal(t, "exit code", code, command.ExitOK)
+	wantPhrases(t, stdout, fmt.Sprintf("spins with %d of 10 seeds: 1.1.15\n", spins), "converges with 10 of 10 seeds: 1.5.4\n",
+		"B01", "The exit code is that of seed 0 alone", "--seeds 0..9\n")
+
+	sampled, _ := runAsJSON(t, "run", file, "-a", "1.1.15")
+	single, _ := runAsJSON(t, "run", file, "-a", "1.1.15", "--seed", "0")
+	check.Equal(t, "seeds in JSON", sampled.Rates.Count, 10)
+	sampled.Rates = nil
+	check.Equal(t, "the other fields", sampled, single)
+}
+
+func TestBadSeedsAreRefused(t *testing.T) {
+	for flags, want := range map[string]string{
+		"--seeds 1..2 --seed 1": "--seed is about one seed", "--seeds 1..2 --update": "--update is about one seed",
+		"--seeds 1..100001": "over the limit", "--seeds 2..1": "--seeds", "--seeds 1..2 --all": "--all",
+	} {
+		_, stderr, code := cmdtest.Run(t, strings.Fields("run leader-spin "+flags)...)
+		check.Equal(t, flags, code, command.ExitBadUsage)
+		wantPhrases(t, stderr, want)
+	}
+}
+
+// The fix of S01 removes this outage for the first three seeds, but not for all.
+func TestRunNamesTheBugWhoseFixWorks(t *testing.T) {
+	longtest.BeforeMerge(t, "it tries many fixes")
+	scenario := strings.Replace(leaderDies, "10m crash leader for=30s", "seed 0\n10m host db on rtr1\n10m3s crash leader for=1m", 1)
+	text, _ := runOnText(t, scenario, "run", "FILE", "-a", "ziti-2.1.0")
+	wantPhrases(t, text, "bug S15: a create that was lost", "fix a create that was on its way", "--without S15")
+	_, code := runOnText(t, scenario, "run", "FILE", "-a", "ziti-2.1.0", "--without", "S15", "--seeds", "0..9")
+	check.Equal(t, "exit code with the fix", code, command.ExitOK)
+}
+
+func TestModelSaysHowItDiffersFromItsNamesake(t *testing.T) {
+	stdout, _, _ := cmdtest.Run(t, "run", "testdata/quiet.txt", "-a", "ziti-1.0.0")
+	wantPhrases(t, stdout, "-a 1.0.0, which runs ziti-1.0.0+B03")
+}
+
+var printedCommand = regexp.MustCompile(`(?m)^(replay|page|trace|debug) +gyre (.*)$`)
+
+// TestPrintedCommandsLeadToTheRunThatWasShown pastes the commands that gyre run prints.
+func TestPrintedCommandsLeadToTheRunThatWasShown(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs scenarios in every version")
+	cases := []string{"testdata/quiet.txt -a 0.30.0", saveScenario(t, leaderDies) + " -a 1.1.15", "late-policy"}
+	if longtest.IsNight() {
+		cases = append(cases, saveScenario(t, leaderDies))
+		for _, f := range longtest.Tonight(14, slices.Concat(scenarios.Builtin(), scenarios.BugStories())) {
+			cases = append(cases, f.Name)
+		}
+	}
+	for _, c := range cases {
+		t.Run(filepath.Base(c), func(t *testing.T) { followCommands(t, strings.Fields(c)) })
+	}
+}
+
+func followCommands(t *testing.T, operands []string) {
+	stdout, stderr, code := cmdtest.Run(t, append([]string{"run"}, operands...)...)
+	commands := map[string][]string{}
+	for _, match := range printedCommand.FindAllStringSubmatch(stdout, -1) {
+		commands[match[1]] = strings.Fields(match[2])
+	}
+	if commands["replay"] == nil || commands["page"] == nil {
+		t.Fatalf("commands are missing:\n%s%s", stdout, stderr)
+	}
+	flags := commands["page"][1:]
+	shown, codeOfShown := runAsJSON(t, append([]string{"run"}, flags...)...)
+	if strings.Contains(stdout, "The exit code is that of seed") {
+		code = codeOfShown
+	}
+	if !slices.Equal(commands["replay"][1:], operands) {
+		_, _, again := cmdtest.Run(t, commands["replay"]...)
+		check.Equal(t, "exit code of the replay", again, code)
+	}
+
+	// The page of the command as it was typed has the very run that the text explains. The printed one makes it anew.
+	heading := regexp.MustCompile(`(?s)<article class="([a-z-]+)">.*?(<h1>.*?</h1>)`)
+	pageOf := func(operands []string) (top []string, page string) {
+		path := filepath.Join(t.TempDir(), "page.html")
+		cmdtest.Run(t, slices.Concat([]string{"report", "-o", path}, operands)...)
+		page = cmdtest.ContentOf(t, path)
+		return heading.FindStringSubmatch(page)[1:], html.UnescapeString(page)
+	}
+	typed, page := pageOf(operands)
+	printed, _ := pageOf(flags)
+	check.Equal(t, "the top of the page", printed, typed)
+	check.Equal(t, "the page has the command", strings.Contains(page, ">"+shown.Replay+"<"), true)
+	if commands["trace"] == nil { // Nothing has failed.
+		return
+	}
+	check.Equal(t, "status of the page", typed[0], shown.Status)
+	check.Equal(t, "status of the run is holds", shown.Status == "holds", false)
+	check.Equal(t, "flags of debug", commands["debug"][1:], flags)
+	trace, _, _ := cmdtest.Run(t, append(commands["trace"], "--from", "2000h")...)
+	wantPhrases(t, trace, "run hash "+shown.Digest)
+}

@@ -1,0 +1,185 @@
+package runreport
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"gyre/internal/cli"
+	"gyre/internal/parallel"
+	"gyre/scenarios/play"
+	"gyre/sim"
+)
+
+// Seeds is a range of seeds.
+type Seeds struct {
+	First sim.Seed
+	Count int
+}
+
+func (s Seeds) last() sim.Seed { return s.First + sim.Seed(s.Count-1) }
+
+// String returns the range as --seeds takes it.
+func (s Seeds) String() string { return fmt.Sprintf("%s..%s", s.First, s.last()) }
+
+// A scenario that names no seed gets sampleSeeds of them, or as many as fit into sampleEvents. Events, unlike time, are
+// the same on every machine.
+const (
+	sampleSeeds  = 10
+	sampleEvents = 30_000_000
+)
+
+// rates counts the results of each planned run over a range of seeds.
+type rates struct {
+	Seeds
+	byRun  [][]tally // indexed like Report.planned
+	events uint64
+}
+
+// A tally counts the seeds with which a planned run has one result.
+type tally struct {
+	Result
+	count int
+	// seed is the first of them that has the gravest outcome, and outcome is that of gyre run with this seed.
+	seed    sim.Seed
+	outcome cli.Outcome
+}
+
+// byGravity orders tallies as their outcomes decide the exit code.
+func byGravity(a, b tally) int {
+	order := []cli.Outcome{cli.Holds, cli.Inconclusive, cli.Violated, cli.InternalError}
+	return cmp.Compare(slices.Index(order, a.outcome), slices.Index(order, b.outcome))
+}
+
+// add counts the result of one seed.
+func (x *rates) add(run int, t tally) {
+	i := slices.IndexFunc(x.byRun[run], func(old tally) bool { return old.Words == t.Words })
+	if i < 0 {
+		x.byRun[run] = append(x.byRun[run], t)
+		return
+	}
+	old := &x.byRun[run][i]
+	old.count++
+	if byGravity(t, *old) > 0 {
+		old.seed, old.outcome = t.seed, t.outcome
+	}
+}
+
+// find returns the tally of a run for a result. Its count is 0 if no seed has had that result.
+func (x *rates) find(run int, words string) tally {
+	if i := slices.IndexFunc(x.byRun[run], func(t tally) bool { return t.Words == words }); i >= 0 {
+		return x.byRun[run][i]
+	}
+	return tally{}
+}
+
+// gravest returns the result of a run that would decide the exit code.
+func (x *rates) gravest(run int) tally { return slices.MaxFunc(x.byRun[run], byGravity) }
+
+// sample counts the results of the runs that the report has, and of the same runs with the next seeds.
+func (r *Report) sample() error {
+	r.rates = &rates{Seeds: Seeds{r.Runs[0].Seed, 1}, byRun: make([][]tally, len(r.planned))}
+	for run, o := range r.all() {
+		r.rates.add(run, r.tallyOf(run, o.Outcome))
+		r.rates.events += o.Events
+	}
+	for x := r.rates; x.Count < sampleSeeds && x.events+x.events/uint64(x.Count) <= sampleEvents; {
+		if err := r.countSeeds(1, sampleSeeds); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// countSeeds extends the rates by n seeds. total is how many there may be in the end.
+func (r *Report) countSeeds(n, total int) error {
+	type counted struct {
+		tally
+		events uint64
+		err    error
+	}
+	x, runs := r.rates, len(r.planned)
+	first, done := x.First+sim.Seed(x.Count), 0
+	for c := range parallel.Each(n*runs, func(i int) counted {
+		o, err := r.runQuickly(i%runs, first+sim.Seed(i/runs))
+		if err != nil {
+			return counted{err: err}
+		}
+		return counted{tally: r.tallyOf(i%runs, o), events: o.Events}
+	}) {
+		if c.err != nil {
+			return c.err
+		}
+		x.add(done%runs, c.tally)
+		x.events += c.events
+		done++
+		if done%runs == 0 {
+			x.Count++
+			r.Live.Show(func() string {
+				return fmt.Sprintf("%s  %d of %d seeds", cli.Bar(float64(x.Count)/float64(total)), x.Count, total)
+			})
+		}
+	}
+	return nil
+}
+
+// runQuickly makes a planned run with another seed, and with the shortcuts that change no verdict.
+func (r *Report) runQuickly(run int, seed sim.Seed) (*play.Outcome, error) {
+	planned := r.planned[run]
+	o, err := play.Run(r.Plan, play.Options{
+		Algorithm: planned.Algorithm, Set: planned.Set, Events: planned.Events, Seed: &seed,
+		NoDigest: true, Lean: true, Hush: true, Record: true,
+	})
+	if err != nil || o.Breaks(play.Linearizable) { // A violation is confirmed if it is shown.
+		return o, err
+	}
+	return o.CrossCheck(), nil
+}
+
+// tallyOf returns the result of o, which is a planned run with some seed. It is safe for concurrent use.
+func (r *Report) tallyOf(run int, o *play.Outcome) tally {
+	alone := r.alone(run, Run{Outcome: o})
+	t := tally{Result: alone.summarizeWithCaveats(0, r.mainProperty()), count: 1, seed: o.Seed, outcome: cli.InternalError}
+	if o.Fault == nil {
+		t.outcome, _ = alone.conclude()
+	}
+	if t.outcome == cli.Inconclusive && !t.Fails && t.Words != endsInOutage {
+		t.Words = notKnown
+	}
+	return t
+}
+
+// ratesJSON counts the results of one algorithm over a range of seeds.
+type ratesJSON struct {
+	First   string      `json:"first_seed"`
+	Count   int         `json:"seeds"`
+	Results []tallyJSON `json:"results"`
+}
+
+type tallyJSON struct {
+	Result   string `json:"result"`             // for people, as in "spins"
+	Status   string `json:"status"`             // holds, violated, unknown or fault
+	Property string `json:"property,omitempty"` // the violation that describes these runs best
+	Count    int    `json:"seeds"`
+	Replay   string `json:"replay"` // of one of them
+}
+
+// toRatesJSON returns the rates of a run, or nil if the report has none.
+func (r *Report) toRatesJSON(run int) *ratesJSON {
+	if r.rates == nil {
+		return nil
+	}
+	statuses := map[cli.Outcome]string{
+		cli.Holds: "holds", cli.Violated: "violated", cli.Inconclusive: "unknown", cli.InternalError: "fault",
+	}
+	j := &ratesJSON{First: r.rates.First.String(), Count: r.rates.Count}
+	for _, t := range r.rates.byRun[run] {
+		result := tallyJSON{Result: t.Words, Status: statuses[t.outcome], Count: t.count,
+			Replay: r.commandFor("run", run, t.seed)}
+		if t.outcome == cli.Violated {
+			result.Property = t.Main.Property
+		}
+		j.Results = append(j.Results, result)
+	}
+	return j
+}
