@@ -1,6 +1,8 @@
 package linear
 
 import (
+	"cmp"
+	"slices"
 	"strings"
 
 	"gyre/model"
@@ -64,14 +66,16 @@ func (j *Judge) policyChanged(e *model.Entry) {
 	j.addCause(e.Service, Mark{Name: e.Verb.String(), Node: e.Router})
 }
 
-// policiesArrived handles a message that tells a router of its policies. Only what is new to the router is a cause, so
-// polling hides no spin.
+// policiesArrived handles a message that tells a router of its policies. Of a complete list, only what is new to the
+// router is a cause, so polling hides no spin. A single change always is one: the router may have ignored it when it
+// first came, through a subscription that had ended.
 func (j *Judge) policiesArrived(router sim.NodeID, a *answer) {
-	upTo := a.index
-	if a.m.Kind == model.ChangeSet { // It may be replayed long after it was applied.
+	c, upTo := &j.causes, a.index
+	if a.m.Kind == model.ChangeSet {
 		upTo = a.m.Index
+		byIndex := func(p policyChange, index uint64) int { return cmp.Compare(p.index, index) }
+		c.told[router], _ = slices.BinarySearchFunc(c.policies, upTo, byIndex)
 	}
-	c := &j.causes
 	for n := &c.told[router]; *n < len(c.policies) && c.policies[*n].index <= upTo; *n++ {
 		if p := c.policies[*n]; p.router == router || p.router == 0 {
 			j.addCause(p.service, Mark{Name: "a policy reaches", Node: router})
