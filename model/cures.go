@@ -83,5 +83,8 @@ func suspectFixes() []SwitchInfo {
 		fix(44, "a program whose listener has ended asks about its service, and listens again"),
 		fix(45, "the leader drops a forwarded write that has waited for longer than its follower does"),
 		fix(46, "a router believes a controller that says it leads, even if its list of members has an older index"),
+		fix(47, "a controller that has been removed, or has neither a leader nor a router, sends programs to another"),
+		fix(48, "a router ends the legacy sessions of a removed controller, and their programs log in at another"),
+		fix(49, "a program with ziti-sdk-c waits at most twenty seconds before it dials a router again"),
 	}
 }

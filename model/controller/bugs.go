@@ -45,6 +45,7 @@ const (
 	fixConfirmThroughLog    model.Suspect = 42
 	fixFollowersValidate    model.Suspect = 43
 	fixDropExpiredForwards  model.Suspect = 45
+	fixRefuseWhenRemoved    model.Suspect = 47
 )
 
 func (c *controller) has(s model.Switch) bool { return c.cfg.On(s) }

@@ -104,8 +104,26 @@ func (c *controller) handleClientMessage(in *sim.Input[model.Msg]) {
 		return
 	}
 	answer := model.Msg{Kind: model.SDKAnswer, Req: in.Msg.Req, Code: model.OK}
-	c.answerClient(in.From, &in.Msg, &answer)
+	if c.has(fixRefuseWhenRemoved) && c.seemsRemoved() && c.applies(fixRefuseWhenRemoved) {
+		answer.Code = model.Leaderless
+	} else {
+		c.answerClient(in.From, &in.Msg, &answer)
+	}
 	c.out.Send(in.Conn, answer)
+}
+
+// seemsRemoved reports whether the controller has reason to think that it is no member of the cluster. One that was
+// away during its removal is never told, and only sees that the leader and all routers have left it.
+func (c *controller) seemsRemoved() bool {
+	if !slices.Contains(c.members.Nodes, c.self) {
+		return true
+	}
+	for i := range c.channels {
+		if c.channels[i].connected() {
+			return false
+		}
+	}
+	return c.log.Leader() == 0 && c.now >= sim.Time(bootTime)
 }
 
 // answerClient fills in the answer to a management API request of an application (host) that hosts a service with

@@ -34,6 +34,7 @@ type channel struct {
 	lastDial uint64     // number of the latest dial; answers to earlier ones are stale
 
 	registered      bool
+	unlisted        bool   // the latest list of the cluster's members lacks the controller
 	gossips         bool   // the controller runs ziti-gossip, and so does this router
 	gossipReady     bool   // the controller has received the epoch over this connection
 	connectCount    uint64 // connections established so far

@@ -94,8 +94,10 @@ func (r *Router) loadEndpoints(disk *sim.Disk[model.Msg]) {
 func (r *Router) removeUnlisted(list []sim.NodeID) {
 	for i := range r.channels {
 		ctrl := r.channels[i].ctrl
-		if !slices.Contains(list, ctrl) {
+		r.channels[i].unlisted = !slices.Contains(list, ctrl)
+		if r.channels[i].unlisted {
 			r.removeController(ctrl, false)
+			r.edge.endSessionsOfRemovedIssuers()
 		}
 	}
 }

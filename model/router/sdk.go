@@ -132,6 +132,7 @@ func (e *edge) handleMessage(in *sim.Input[model.Msg]) {
 func (e *edge) handleBind(in *sim.Input[model.Msg]) {
 	m := &in.Msg
 	if code := e.checkBind(in.From, m); code != model.OK {
+		e.reportRemovedIssuer(in.From, m.Token)
 		e.r.out.Send(in.Conn, model.Msg{Kind: model.SDKClosed, Req: m.Req, Code: code})
 		return
 	}

@@ -66,3 +66,26 @@ func (e *edge) isRemoved(session model.Token) bool {
 	e.removedSessions = slices.DeleteFunc(e.removedSessions, func(s removedSession) bool { return s.until <= e.r.now })
 	return slices.ContainsFunc(e.removedSessions, func(s removedSession) bool { return s.token == session })
 }
+
+// endSessionsOfRemovedIssuers is the fix for S48. OpenZiti keeps a legacy session whose controller has left the
+// cluster, although no other can create its terminators (SelectModelUpdateCtrlCh in router/state/token.go).
+func (e *edge) endSessionsOfRemovedIssuers() {
+	if e.registry != nil && e.r.has(fixLeaveRemovedIssuer) {
+		e.sessionsEnded(e.registry.Sessions(e.reportRemovedIssuer))
+	}
+}
+
+// reportRemovedIssuer tells a program if the issuer of its legacy session has left the cluster, and reports whether it
+// did. It does nothing without the fix for S48.
+func (e *edge) reportRemovedIssuer(host sim.NodeID, session model.Token) bool {
+	issuer := session.Issuer()
+	if issuer == 0 || issuer == host || !e.r.channelTo(issuer).unlisted || !e.r.applies(fixLeaveRemovedIssuer) {
+		return false
+	}
+	for _, c := range e.conns {
+		if c.host == host {
+			e.r.out.Send(c.conn, model.Msg{Kind: model.SessionRemoved, Body: &model.TokenList{Tokens: []model.Token{session}}})
+		}
+	}
+	return true
+}

@@ -33,6 +33,7 @@ const (
 	fixComputeIDs             model.Suspect = 36
 	fixReopenWindow           model.Suspect = 38
 	fixBelieveLeader          model.Suspect = 46
+	fixLeaveRemovedIssuer     model.Suspect = 48
 )
 
 func (r *Router) has(s model.Switch) bool { return r.cfg.On(s) }

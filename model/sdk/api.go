@@ -21,8 +21,9 @@ const (
 
 // api is the API session, and the request under way.
 type api struct {
-	ctrls        []sim.NodeID
-	ctrlIndex    int // ctrlIndex is the index in ctrls of the controller in use.
+	cluster      []sim.NodeID // all controllers
+	ctrls        []sim.NodeID // those that the program uses
+	ctrlIndex    int          // ctrlIndex is the index in ctrls of the controller in use.
 	conn         sim.ConnID
 	loggedIn     bool
 	firstLoginAt sim.Time // when the program logged in first
@@ -59,13 +60,15 @@ func (l *sessionRefresh) canon(c *sim.Canon) {
 // init makes the programs of a scenario begin with different controllers: sdk1 with ctl1, sdk2 with ctl2, and so on.
 func (a *api) init(cfg *model.Config, program int, issuer sim.NodeID) {
 	a.ctrls, a.requestTimerAt, a.refusedSince = cfg.Controllers, sim.Never, sim.Never
-	a.ctrlIndex = program % len(a.ctrls)
+	a.cluster, a.ctrlIndex = cfg.Controllers, program%len(a.ctrls)
 	if issuer != 0 {
 		a.ctrls, a.ctrlIndex = []sim.NodeID{issuer}, 0
 	}
 }
 
-func (a *api) isController(node sim.NodeID) bool { return node != 0 && slices.Contains(a.ctrls, node) }
+func (a *api) isController(node sim.NodeID) bool {
+	return slices.Contains(a.ctrls, node) || slices.Contains(a.cluster, node)
+}
 
 // nextRequest returns the kind of the SDK's next request to a controller, and when it is due. Without a login,
 // that is the login. Otherwise it is the renewal of the API session or the refresh of a listener's session,
@@ -279,6 +282,11 @@ func (h *Host) applyRequestFailureBugs(requester *listener) {
 // a session refresh updates or ends its listener.
 func (h *Host) handleReply(m *model.Msg) {
 	state := &h.api
+	if m.Code == model.Leaderless { // Only a controller with the fix for S47 answers that.
+		h.failRequest(false)
+		h.leaveIssuer()
+		return
+	}
 	state.inflight, state.failures = false, 0
 	h.out.Disarm(timerRequestTimeout)
 	if state.requestKind == model.AskServices {

@@ -278,6 +278,8 @@ func (h *Host) handleRouterMessage(in *sim.Input[model.Msg]) {
 			h.handleBindClosed(r, &b, m)
 			h.makeMoreListeners()
 		}
+	case model.SessionRemoved: // Only a router with the fix for S48 sends that.
+		h.leaveIssuer()
 	case model.Heartbeat:
 		h.out.Send(r.conn, model.Msg{Kind: model.HeartbeatReply})
 	// Aux numbers the dial or question, and is echoed.

@@ -46,8 +46,10 @@ func (h *Host) rebindLikeC(l *listener, r *router, b *bind) {
 
 // The proposed fixes of model.SuspectCures that can be switched on in a program.
 const (
-	fixPauseBeforeRebind model.Suspect = 41
-	fixListenAgain       model.Suspect = 44
+	fixPauseBeforeRebind  model.Suspect = 41
+	fixListenAgain        model.Suspect = 44
+	fixLeaveRemovedIssuer model.Suspect = 48
+	fixRedialSoon         model.Suspect = 49
 )
 
 // rebindLikeGo is the reaction of sdk-golang to the end of a bind: it binds again at once, and refreshes its session.
@@ -90,7 +92,12 @@ func (h *Host) capBackoff(wait sim.Duration) sim.Duration {
 func (h *Host) redialWait(r *router) sim.Duration {
 	switch h.config.Client.Kind {
 	case model.CClient:
-		return h.rng.Between(0, min(10*sim.Second<<min(r.failedDials, 4), 160*sim.Second))
+		const soon = 20 * sim.Second
+		wait := h.rng.Between(0, min(10*sim.Second<<min(r.failedDials, 4), 160*sim.Second))
+		if wait > soon && h.applies(fixRedialSoon) {
+			return soon
+		}
+		return wait
 	case model.JVMClient:
 		return min(3*sim.Second*sim.Duration(r.failedDials), 15*sim.Second)
 	}

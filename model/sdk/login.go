@@ -1,6 +1,8 @@
 package sdk
 
 import (
+	"slices"
+
 	"gyre/model"
 	"gyre/sim"
 )
@@ -50,4 +52,22 @@ func (h *Host) logOut() {
 	for i := range h.listeners {
 		h.listeners[i].session = 0
 	}
+}
+
+// leaveIssuer handles the news that the controller of a legacy session has been removed. With the fix for S48, the
+// program logs in at another one. The model cannot move a legacy session, so the new one is signed.
+func (h *Host) leaveIssuer() {
+	state, issuer := &h.api, h.config.Issuer
+	if issuer == 0 || len(state.cluster) == 1 || !h.applies(fixLeaveRemovedIssuer) {
+		return
+	}
+	if state.conn != 0 {
+		h.out.Close(state.conn)
+	}
+	h.out.Disarm(timerRequestTimeout)
+	state.ctrls = slices.DeleteFunc(slices.Clone(state.cluster), func(ctrl sim.NodeID) bool { return ctrl == issuer })
+	state.conn, state.inflight, state.retryAt = 0, false, h.now
+	h.config.Issuer = 0
+	h.logOut()
+	h.startOver()
 }

@@ -64,7 +64,7 @@ func TestDocumentedScenarioBelongsToItsBug(t *testing.T) {
 		"S35": "session-reads=S35", "S36": "linearizable=S36", "S37": "no-stuck=S37", "S38": "reachable=S38",
 		"S39": "reachable=S39", "S40": "no-missing=S40", "S41": "no-storm=S41",
 		"S42": "linearizable=S42", "S43": "no-orphan=S43", "S44": "no-missing=S44", "S45": "no-spin=S45",
-		"S46": "no-storm=S46",
+		"S46": "no-storm=S46", "S47": "no-missing=S47", "S48": "no-stuck=S48", "S49": "reachable=S49",
 	} {
 		if got := attribute(t, "ziti-2.1.0", readSuspect(t, name)); !slices.Contains(strings.Fields(got), want) {
 			t.Errorf("%s: got %q, want %s among them", name, got, want)
@@ -301,5 +301,22 @@ func TestIllegalLifeCycleBelongsToABugThatSpins(t *testing.T) {
 		"set latency=200ms jitter=200ms forward-workers=1\n0s cut ctl2<->rtr1\n0s elect ctl2\n30s wipe rtr1\nsettle 2m\n"
 	if got := attribute(t, "ziti-2.1.0", scenario); !slices.Contains(strings.Fields(got), "linearizable=S45") {
 		t.Errorf("got %q", got)
+	}
+}
+
+func TestControllerThatLeavesWhileAProgramHosts(t *testing.T) {
+	const tunneler, legacy = "sdk web via rtr1 client=ziti-edge-tunnel\n", "sdk web via rtr1 legacy=ctl1\n"
+	for _, c := range []struct{ name, scenario, want string }{
+		{"it never hears of its removal",
+			tunneler + "30s unbind web on sdk1\n35s restart ctl1 down=20s\n45s leave ctl1\n2m bind web on sdk1\n" +
+				"3m restart sdk1", "no-missing=S47"},
+		{"the router of a legacy session restarts", legacy + "30s leave ctl1\n1m restart rtr1", "no-missing=S48"},
+		{"a program with a legacy session restarts", legacy + "30s leave ctl1\n1m restart sdk1", "no-missing=S48"},
+		{"the issuer stays a member", legacy + "30s disconnect rtr1->ctl1\n1m restart sdk1", "no-missing=legacy-session"},
+	} {
+		got := attribute(t, "ziti-2.1.0", "cluster controllers=3 routers=1\n"+c.scenario+"\nsettle 30m\n")
+		if !slices.Contains(strings.Fields(got), c.want) || strings.Contains(got+" ", "= ") {
+			t.Errorf("%s: got %q, want %s and nothing unexplained", c.name, got, c.want)
+		}
 	}
 }

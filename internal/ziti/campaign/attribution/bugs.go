@@ -64,6 +64,9 @@ var suspects = []suspect{
 	{42, staleAnswer, "a leader that is behind its log confirms a terminator that is gone"},
 	{16, missing, "a router does not notice that the leader is back"},
 	{32, missing + " " + staleAnswer, "a follower confirms a program's terminator that is gone"},
+	{47, missing, "a program keeps asking a controller that has left the cluster"},
+	{48, missing + " no-stuck", "a legacy session outlives the membership of its controller"},
+	{49, "reachable", "a program waits for minutes before it dials a router that is back"},
 }
 
 // fixesFor returns the fixes of the suspects that can violate one of the properties.
