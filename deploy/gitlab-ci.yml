@@ -1,5 +1,7 @@
 # A campaign in GitLab, for .gitlab-ci.yml. Red if the corpus does not have what was found. Start it by a schedule.
 stages: [campaign, merge]
+variables:
+  GIT_DEPTH: 0 # to tell whether an edit has caused a finding
 
 shard:
   stage: campaign

@@ -13,6 +13,8 @@ type Blame struct {
 	Base string `json:"base,omitempty"` // the commit to which subsets of the change were applied
 	// Inconclusive is a clause that says why nothing is blamed. It is empty if and only if there are Hunks.
 	Inconclusive string `json:"inconclusive,omitempty"`
+	// Old means that the finding needs no edit: Base, the oldest commit that was to be tried, has it too.
+	Old bool `json:"old,omitempty"`
 
 	Hunks    []Hunk `json:"hunks,omitempty"`
 	Of       int    `json:"of,omitempty"`       // the number of hunks among which they were sought

@@ -150,6 +150,7 @@ func (e *Experiment) Run(ctx context.Context, findings []finding.Finding) {
 func (e *Experiment) blame(ctx context.Context, c Case, n int) *finding.Blame {
 	b := &finding.Blame{}
 	var seen []string // the commits
+	var older olderError
 	for i := range e.Bases {
 		ch := e.change(ctx, i)
 		err := ch.err
@@ -176,15 +177,20 @@ func (e *Experiment) blame(ctx context.Context, c Case, n int) *finding.Blame {
 			b.Inconclusive += ", and "
 		}
 		b.Inconclusive += err.Error()
-		if !errors.As(err, new(olderError)) {
+		older = olderError{}
+		if !errors.As(err, &older) {
 			break
 		}
 	}
+	b.Old = older.certain
 	return b
 }
 
-// An olderError says that the cause of a failure is older than a base.
-type olderError struct{ error }
+// An olderError says that the cause of a failure may be older than a base.
+type olderError struct {
+	error
+	certain bool // the base fails without any part of the change
+}
 
 // change returns the change since the i-th base, which it reads only once.
 func (e *Experiment) change(ctx context.Context, i int) *change {

@@ -264,6 +264,9 @@ func TestGuiltyHunks(t *testing.T) {
 			!isBlamed && (b.IsKnown() || !strings.Contains(b.Inconclusive, c.want)) {
 			t.Errorf("%s: got %v, want %q", c.name, b, c.want)
 		}
+		if want := c.name == "an old bug" || c.name == "no change"; b.Old != want {
+			t.Errorf("%s: Old is %t", c.name, b.Old)
+		}
 	}
 }
 
@@ -290,7 +293,7 @@ func TestNextBaseIsTriedIfTheFirstFailsToo(t *testing.T) {
 		t.Errorf("got %v", b)
 	}
 	b := blameOf(t.Context(), &fake{replay: failsWith("BUG")}, "missing")
-	if !strings.Contains(b.Inconclusive, "fails too, and --base missing: git knows no such commit") {
+	if b.Old || !strings.Contains(b.Inconclusive, "fails too, and --base missing: git knows no such commit") {
 		t.Errorf("got %v", b)
 	}
 }

@@ -69,8 +69,8 @@ func (s *search) confirm(hunks set) (set, error) {
 		return nil, err
 	}
 	if !c.isClear() {
-		return nil, olderError{fmt.Errorf("with the %s that the saved case needs, fresh seeds do not fail clearly more "+
-			"often (%v) than on %.8s (%v), so the change may only have shifted the schedule onto an older bug",
+		return nil, olderError{error: fmt.Errorf("with the %s that the saved case needs, fresh seeds do not fail clearly "+
+			"more often (%v) than on %.8s (%v), so the change may only have shifted the schedule onto an older bug",
 			cli.Plural(len(hunks), "hunk"), c.more, s.commit, c.fewer)}
 	}
 	// A hunk may be there only because the saved case depends on its timing.

@@ -87,7 +87,7 @@ func (s *search) fails(hunks set) bool {
 func (s *search) run(b *finding.Blame, dir string) error {
 	all := union(s.suspects, s.tests)
 	if len(all) == 0 {
-		return olderError{fmt.Errorf("the code has not changed since %.8s", s.commit)}
+		return olderError{error: fmt.Errorf("the code has not changed since %.8s", s.commit), certain: true}
 	}
 	switch fails, t := s.fails(all), s.trial(all); {
 	case t.err != nil:
@@ -144,10 +144,10 @@ func (s *search) chooseFloor() error {
 		return fmt.Errorf("it fails with the least of the change that builds, which has %s",
 			cli.Plural(len(needed), "hunk"))
 	case s.tests != nil:
-		return olderError{fmt.Errorf("%.8s fails too once it has the tests of the change, "+
+		return olderError{error: fmt.Errorf("%.8s fails too once it has the tests of the change, "+
 			"so the cause is older or lies in these tests", s.commit)}
 	}
-	return olderError{fmt.Errorf("%.8s fails too", s.commit)}
+	return olderError{error: fmt.Errorf("%.8s fails too", s.commit), certain: true}
 }
 
 // maxSets is the number of independent causes of one failure that a search looks for.

@@ -14,6 +14,7 @@ import (
 	"gyre/internal/finding"
 	"gyre/internal/ziti/campaign/baseline"
 	"gyre/internal/ziti/campaign/corpus"
+	"gyre/internal/ziti/campaign/guilty"
 	"gyre/internal/ziti/campaign/replay"
 	"gyre/internal/ziti/report/replayreport"
 )
@@ -66,6 +67,10 @@ func (f *Replay) Run(cmd *cobra.Command, args []string) error {
 		})
 	}
 	summary, err := replay.All(cmd.Context(), files, options)
+	if err == nil && len(f.Known) > 0 && !f.JSON { // It is a gate, such as the merge of a night's shards.
+		show := func(text string) { live.Show(func() string { return text }) }
+		guilty.Find(cmd.Context(), summary.Failures(), guilty.Options{Progress: show})
+	}
 	live.Clear()
 	if err != nil {
 		return err

@@ -21,7 +21,7 @@ type event struct {
 	repeats int
 }
 
-// A place is a service on a router.
+// A place is a service on a router, or in a program.
 type place struct {
 	router  sim.NodeID
 	service model.ServiceID
@@ -32,6 +32,8 @@ type place struct {
 type eventLog struct {
 	names *model.Names
 	until sim.Time // later events are ignored
+	// wholeService means that the failure is about all terminators of a service, and not one.
+	wholeService bool
 
 	cluster  []event
 	byPlace  map[place][]event
@@ -39,6 +41,7 @@ type eventLog struct {
 	applied  uint64 // the highest index that a controller has applied
 	latest   place  // that of the last change of a terminator
 	activity map[place]int
+	programLog
 	mentions int // of terminators in the messages so far
 }
 
@@ -48,8 +51,9 @@ const maxMentions = 500_000
 // Restart implements play.Restarter.
 func (l *eventLog) Restart() {
 	*l = eventLog{
-		names: l.names, until: l.until,
+		names: l.names, until: l.until, wholeService: l.wholeService,
 		byPlace: map[place][]event{}, places: map[model.TermID]place{}, activity: map[place]int{},
+		programLog: newProgramLog(),
 	}
 }
 
@@ -115,6 +119,7 @@ func (l *eventLog) Event(at sim.Time, e sim.Outside) {
 
 // Input implements sim.Observer.
 func (l *eventLog) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
+	l.programInput(s, in)
 	if in.Kind != sim.Deliver {
 		return
 	}
@@ -164,6 +169,7 @@ func (l *eventLog) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 		return
 	}
 	m := &e.Msg
+	l.programEffect(s, m)
 	if m.Term != 0 && m.Service != 0 {
 		l.places[m.Term] = place{m.Term.Router(), m.Service}
 	}
@@ -248,17 +254,19 @@ const maxEvents = 10
 // about returns the last events of a place, with the faults between and shortly before them.
 func (l *eventLog) about(subject verdict.Subject, isAboutRequests bool) *explain.Explanation {
 	p := l.placeOf(subject, isAboutRequests)
-	events := l.byPlace[p]
+	events := slices.Concat(l.byPlace[p], l.eventsOfProgram(p, subject.Index, l.wholeService))
 	if len(events) == 0 {
 		return nil
 	}
+	byTime := func(a, b event) int { return cmp.Compare(a.At, b.At) }
+	slices.SortStableFunc(events, byTime)
 	// Too many faults would crowd out the terminator. The scenario has them all.
 	const maxFaults = 3
 	faults := slices.DeleteFunc(slices.Clone(l.cluster), func(e event) bool {
 		return e.Kind != explain.Fault && e.At > events[len(events)-1].At
 	})
 	events = slices.Concat(faults[max(0, len(faults)-maxFaults):], events)
-	slices.SortStableFunc(events, func(a, b event) int { return cmp.Compare(a.At, b.At) })
+	slices.SortStableFunc(events, byTime)
 	e := &explain.Explanation{Summary: fmt.Sprintf("What happened to %s on %s", l.service(p.service), l.node(p.router))}
 	if len(events) > maxEvents {
 		events = events[len(events)-maxEvents:]
@@ -278,7 +286,7 @@ func (l *eventLog) about(subject verdict.Subject, isAboutRequests bool) *explain
 // placeOf returns the place of a subject. If that is not known, it guesses: the busiest place for a failure that is
 // about requests, and otherwise the last to change.
 func (l *eventLog) placeOf(subject verdict.Subject, isAboutRequests bool) place {
-	if p := (place{subject.Router, subject.Service}); len(l.byPlace[p]) > 0 {
+	if p := (place{subject.Router, subject.Service}); len(l.byPlace[p]) > 0 || l.listeners[p] != nil {
 		return p
 	}
 	if !isAboutRequests && l.latest != (place{}) {
@@ -287,6 +295,9 @@ func (l *eventLog) placeOf(subject verdict.Subject, isAboutRequests bool) place 
 	var busiest place
 	key := func(p place) []int { return []int{l.activity[p], -int(p.router), -int(p.service)} }
 	for p := range l.byPlace {
+		if l.programs[p.router] != nil {
+			continue
+		}
 		if busiest == (place{}) || slices.Compare(key(p), key(busiest)) > 0 {
 			busiest = p
 		}

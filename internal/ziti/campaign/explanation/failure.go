@@ -183,7 +183,7 @@ func (c Cause) Text(width int) string {
 	}
 	if f.Blame != nil {
 		b.WriteString("\n")
-		paragraph(Sentence(f.Blame.String()))
+		paragraph(origin(f.Blame))
 	}
 	for _, line := range f.Blame.Details(width - len(indent)) {
 		b.WriteString(indent + line + "\n")
@@ -192,10 +192,39 @@ func (c Cause) Text(width int) string {
 		b.WriteString("\n")
 		paragraph(others)
 	}
+	if f.Blame != nil {
+		b.WriteString("\n")
+		paragraph(nextStep(f.Blame))
+	}
 	if f.Command != "" {
 		fmt.Fprintf(&b, "\n%sreproduce: %s\n", indent, cli.Printable(f.Command))
 	}
 	return b.String()
+}
+
+// origin says whether an edit has caused a failure.
+func origin(b *finding.Blame) string {
+	switch {
+	case b.IsKnown():
+		return Sentence(b.String())
+	case b.Old:
+		return Sentence("the search has met something old: " + b.Inconclusive)
+	}
+	return Sentence("whether an edit has caused it is not known: " + b.Inconclusive)
+}
+
+// nextStep says what to do about a failure, given its origin.
+func nextStep(b *finding.Blame) string {
+	const page = "docs/openziti/open-bugs.md#judging-a-finding"
+	switch {
+	case b.IsKnown():
+		return "Next: correct or revert that edit."
+	case b.Old:
+		return "Next: compare these steps with OpenZiti's source, and either correct the model or document the bug (" +
+			page + ")."
+	}
+	return "Next: run the scenario at the last commit that was green. If it passes there, review the edits since. " +
+		"Otherwise see " + page + "."
 }
 
 // alignDirective pads the time with which a line of a scenario begins, if it has one.
@@ -269,7 +298,7 @@ func Describe(o *play.Outcome, sign string, subject verdict.Subject) (text strin
 	if o.Fault != nil {
 		return o.Fault.Text, nil
 	}
-	log := &eventLog{names: o.Names, until: sim.Never}
+	log := &eventLog{names: o.Names, until: sim.Never, wholeService: sign == "reachable"}
 	if v := o.Report.Verdict(sign); v.Status == verdict.Violated {
 		text, subject = v.Sentence().Brief(), v.Subject
 		if v.Rung != verdict.Deadline {

@@ -56,3 +56,6 @@ func symptomOf(sign string) symptom {
 // Symptom says what a user of the cluster would notice of a violated property, an exceeded limit or a risen cost. The
 // sentence has no full stop.
 func Symptom(sign string) string { return symptomOf(sign).sentence }
+
+// CompareSigns orders the signs of one failure, the most telling first.
+func CompareSigns(a, b string) int { return rankOf(a) - rankOf(b) }

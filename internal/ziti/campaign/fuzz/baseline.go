@@ -166,6 +166,7 @@ func (c *Config) hasDefaultGenerator() bool {
 // checkRound returns the round that checks the fixed scenarios.
 func (s *subject) checkRound() round {
 	w := s.watch
+	s.result.Baseline.Planned = len(w.fixed)
 	return round{First: true, Count: uint64(len(w.fixed)), Run: func(n uint64) runResult {
 		scenario := w.fixed[n]
 		check, err := w.meter.Check(scenario, w.Entry(scenario.Hash))

@@ -54,6 +54,7 @@ type Finding struct {
 	witness    *corpus.Witness // the run of Plan; nil if Entry describes that
 	events     uint64          // of the run in which it was found; 0 if an earlier run of the campaign has found it
 	story      []string        // the description with which its scenario was generated
+	effects    []string        // the other properties that its cause violates in the run of Plan
 	journaled  findingRecord   // what the journal says about it
 	restored   bool            // an earlier run of the campaign has reported it, and nothing has changed since
 	awaitsSeed bool            // the journal lacks it, and gets it with its seed
@@ -105,6 +106,7 @@ func (c *Config) entryOf(f *Finding) (*corpusfile.Entry, error) {
 	if err != nil {
 		return nil, fmt.Errorf("seed %s: %w", f.Seed, err)
 	}
+	f.effects = slices.DeleteFunc(slices.Clone(f.effects), func(p string) bool { return !f.witness.Outcome.Breaks(p) })
 	corpus.SetKind(e, f.Violation)
 	if f.Symptom == attribution.OnlyWithEdits {
 		regression.Forbid(e)
@@ -216,6 +218,7 @@ func (s *subject) Encode(failed *failure, file campaign.File) (string, error) {
 	if old, err := corpus.Parse(file.Path, file.Old); err == nil {
 		e.Notes = failed.Case.notesIn(old)
 	}
+	corpus.SetEffects(e, failed.Case.effects)
 	corpus.SetCause(e, file.Record.Cause.String())
 	return e.String(), nil
 }

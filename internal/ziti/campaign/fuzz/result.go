@@ -34,6 +34,7 @@ type Result struct {
 	Coverage []int             // abstract transitions reached, by algorithm
 	Curve    []int             // transitions reached by all algorithms together, after each epoch
 
+	Excused   uint64 // seeds that have violations, all of which belong to documented bugs
 	Porcupine uint64 // runs in which porcupine has confirmed that linearizable holds
 
 	Findings []*Finding       // those that were not known, ordered by seed
@@ -66,6 +67,7 @@ type Result struct {
 type Compared struct {
 	Path      string `json:"path"`
 	Scenarios int    `json:"scenarios"` // the fixed scenarios that were checked
+	Planned   int    `json:"-"`         // the fixed scenarios that are to be checked
 	Runs      int    `json:"runs"`      // of these and their variations
 	Searched  uint64 `json:"searched"`  // the seeds of the search for whose group the baseline has rates
 	// Missing names the scenarios that Gyre has gained since the baseline was recorded. They were not compared.
@@ -135,6 +137,9 @@ type listed struct {
 	attribution.Violation
 	match corpus.Match
 	known bool // it belongs to a documented bug or to a file that the campaign has not saved
+
+	isEffect bool     // match and known are those of another violation of its run
+	effects  []string // the properties of the violations for which it stands
 }
 
 // count adds the violations of one seed. A cause counts once for a run, however many properties it breaks there.
@@ -142,6 +147,9 @@ func (r *Result) count(seed sim.Seed, violations []listed) {
 	counted := map[string]bool{}
 	for _, v := range violations {
 		r.violated[[2]string{v.Algorithm, v.Property}] = true
+		if v.isEffect {
+			continue
+		}
 		once := uint64(1)
 		if counted[v.match.Cause] {
 			once = 0
@@ -160,6 +168,13 @@ func (r *Result) count(seed sim.Seed, violations []listed) {
 		}
 		r.Known[i].Count += once
 		r.Known[i].Buckets[v.Bucket]++ // One known cause can show as several kinds of violation.
+	}
+}
+
+// countExcused counts a seed if documented bugs explain its violations.
+func (r *Result) countExcused(violations []listed) {
+	if len(violations) > 0 && !slices.ContainsFunc(violations, func(l listed) bool { return !l.IsDocumented() }) {
+		r.Excused++
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -109,7 +110,7 @@ func (s *subject) restoreFindings(j *Journal, files []corpus.File) (others []cor
 		s.earlier.findings = append(s.earlier.findings, &Finding{
 			Violation: record.Violation, Seed: record.Seed, Drawn: record.Drawn, Shrunk: record.Shrunk, Gone: record.Gone,
 			File: file.Path, Entry: e, Plan: e.Plan, Text: e.Why, story: e.Plan.Story, journaled: record, restored: true,
-			awaitsSeed: !journaled,
+			awaitsSeed: !journaled, effects: corpus.Effects(e),
 		})
 	}
 	// The findings are listed in the order in which they were made.
@@ -201,16 +202,15 @@ func (s *subject) restoreSeeds(j *Journal) {
 // restoreViolations counts the violations in the journal. The regression tests must have been replayed, since those
 // that fail stand for their causes.
 func (s *subject) restoreViolations() {
+	seen := maps.Clone(s.causes)
 	for n, record := range s.earlier.seeds {
-		var violations []listed
-		isUnsaved := false
-		for _, v := range record.Violations {
-			isFirst := !s.causes[v.Cause()]
-			l := s.list(v)
-			violations = append(violations, l)
-			isUnsaved = isUnsaved || isFirst && !l.known && !s.earlier.hasFinding(v.Cause())
-		}
+		violations := s.listAll(record.Violations)
+		isUnsaved := slices.ContainsFunc(violations, func(l listed) bool {
+			return !l.known && !l.isEffect && !seen[l.Cause()] && !s.earlier.hasFinding(l.Cause())
+		})
+		maps.Copy(seen, s.causes)
 		s.result.count(record.Seed, violations)
+		s.result.countExcused(violations)
 		if isUnsaved {
 			s.earlier.unsaved = append(s.earlier.unsaved, uint64(n))
 		}
@@ -221,7 +221,8 @@ func (s *subject) restoreViolations() {
 func (s *subject) resumedRounds() (rounds []round) {
 	var known runResult
 	for _, k := range s.result.Known {
-		known.Failures = append(known.Failures, s.failureOf(listed{k.First, k.Match, true}, &Finding{Violation: k.First}))
+		l := listed{Violation: k.First, match: k.Match, known: true}
+		known.Failures = append(known.Failures, s.failureOf(l, &Finding{Violation: k.First}))
 	}
 	unsaved := s.earlier.unsaved
 	rounds = []round{

@@ -57,6 +57,7 @@ func (s *subject) searchSeed(n uint64) runResult {
 		r.Commit = func() error {
 			s.result.addSeed(&record, p)
 			s.result.count(record.Seed, violations)
+			s.result.countExcused(violations)
 			s.noteVerdict(&record)
 			s.observe(&record, p)
 			if err := s.campaign.Log(&record); err != nil {
@@ -95,11 +96,14 @@ func (s *subject) addFailures(r *runResult, runs *seedResult) (all []listed) {
 			continue
 		}
 		witness := corpus.NewWitness(run.outcome)
-		for _, v := range run.violations {
-			l := s.list(v)
-			failed := s.failureOf(l, newFinding(v, runs.seed, runs.plan, witness))
-			failed.NeedsNoFile = s.config.Corpus == ""
-			all, r.Failures = append(all, l), append(r.Failures, failed)
+		for _, l := range s.listAll(run.violations) {
+			all = append(all, l)
+			if l.isEffect {
+				continue
+			}
+			failed := s.failureOf(l, newFinding(l.Violation, runs.seed, runs.plan, witness))
+			failed.NeedsNoFile, failed.Case.effects = s.config.Corpus == "", l.effects
+			r.Failures = append(r.Failures, failed)
 		}
 	}
 	return all
@@ -113,7 +117,7 @@ func (s *subject) list(v attribution.Violation) listed {
 		match, known = corpus.Match{Cause: v.Cause(), File: test.File}, true
 	}
 	if known && !s.causes[v.Cause()] {
-		return listed{v, match, true}
+		return listed{Violation: v, match: match, known: true}
 	}
 	s.causes[v.Cause()] = true
 	return listed{Violation: v, match: corpus.Match{Cause: v.Cause()}}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"iter"
 	"slices"
+	"strings"
 
 	"gyre/internal/cli"
 	"gyre/internal/finding"
@@ -115,6 +116,9 @@ func (f *Finding) describe(state finding.Finding) *explanation.Failure {
 		d.Bug = bug.Name + ": " + bug.Title
 	}
 	d.Notes = []string{"Seed " + f.Seed.String() + " has found it."}
+	if len(f.effects) > 0 {
+		d.Notes[0] += " The run also violates " + strings.Join(f.effects, ", ") + "."
+	}
 	if f.Symptom == attribution.OnlyWithEdits {
 		d.Notes = append(d.Notes, "It looks like a known bug, but the unedited model passes this scenario.")
 	}

@@ -84,3 +84,16 @@ func TestGuiltyHunkOfTheModelIsFoundAmongHarmlessOnes(t *testing.T) {
 	}
 	check.Equal(t, "the index and the files", shell(t, snapshot), before)
 }
+
+func TestFindingIsOldOnlyIfTheHistoryShowsIt(t *testing.T) {
+	f, dir := earlyRemove(t, "ziti-2.1.0"), t.TempDir()
+	t.Chdir(dir)
+	t.Setenv(blame.LimitVariable, "")
+	shell(t, `mkdir -p full/cmd/gyre full/corpus; cd full; echo module gyre >go.mod; touch cmd/gyre/a corpus/baseline
+		git init -q; commit; touch README.md; commit; git clone -q --depth 1 "file://$PWD" ../shallow`)
+	for clone, want := range map[string]bool{"full": true, "shallow": false} {
+		t.Chdir(filepath.Join(dir, clone))
+		Find(t.Context(), []*explanation.Failure{f}, Options{})
+		check.Equal(t, clone+": "+f.Blame.String(), f.Blame.Old, want)
+	}
+}

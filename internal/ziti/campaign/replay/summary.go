@@ -125,8 +125,10 @@ func (s *Summary) Print(w io.Writer, color, listAll, verbose bool) {
 	total, parts := 0, []string{}
 	for _, status := range statuses {
 		total += counts[status]
-		if counts[status] > 0 {
-			parts = append(parts, fmt.Sprintf("%d %s", counts[status], status))
+		if n := counts[status]; n > 0 && status == Fixed { // A regression test may have passed for years.
+			parts = append(parts, fmt.Sprintf("%d passing", n))
+		} else if n > 0 {
+			parts = append(parts, fmt.Sprintf("%d %s", n, status))
 		}
 	}
 	if n := len(s.Regressions); n > 0 {

@@ -123,7 +123,7 @@ func (t Tester[C]) runTest(r *File, seed sim.Seed) (*play.Outcome, []attribution
 }
 
 // addViolations adds the failures for the undocumented violations in a run of a test. While the run is the saved one,
-// the file stands for all that this violates.
+// the file stands for all that this violates, and afterwards for the effects that it names.
 func (t Tester[C]) addViolations(r *File, o *play.Outcome, violations []attribution.Violation) {
 	isOwn := func(v attribution.Violation) bool { return v.Cause() == r.Cause }
 	if i := slices.IndexFunc(violations, isOwn); i >= 0 {
@@ -131,6 +131,9 @@ func (t Tester[C]) addViolations(r *File, o *play.Outcome, violations []attribut
 		if !r.changed {
 			violations = violations[:1]
 		}
+		violations = slices.DeleteFunc(violations, func(v attribution.Violation) bool {
+			return !isOwn(v) && v.Bug == "" && slices.Contains(corpus.Effects(r.Entry), v.Property)
+		})
 	}
 	for _, v := range violations {
 		if r.Failure == nil {

@@ -4,47 +4,58 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/fuzz"
+	"gyre/internal/ziti/campaign/replay"
 )
 
 // This file prints the short form of a campaign's result.
 
-// maxKnown is the number of documented bugs that are described. The others are only named.
-const maxKnown = 4
+// maxKnown is the number of documented bugs that are described.
+const maxKnown = 3
 
-// printKnown lists the documented bugs that have occurred, the most frequent first, and counts other known findings.
-func (p *Printer) printKnown(r *fuzz.Result) {
-	var bugs []*fuzz.KnownFinding
-	for _, k := range r.Known {
-		if k.First.IsDocumented() {
-			bugs = append(bugs, k)
-		}
-	}
+// documented returns the documented bugs that have occurred, the most frequent first.
+func documented(r *fuzz.Result) []*fuzz.KnownFinding {
+	bugs := slices.DeleteFunc(slices.Clone(r.Known), func(k *fuzz.KnownFinding) bool { return !k.First.IsDocumented() })
 	slices.SortStableFunc(bugs, func(a, b *fuzz.KnownFinding) int { return cmp.Compare(b.Count, a.Count) })
-	label, described := "known", maxKnown
-	if len(p.Config.Known) > 0 { // A gate is run again and again, by people who know them.
-		described = 0
+	return bugs
+}
+
+// excused returns a line with the share of the seeds that documented bugs excuse, and one for each of the most frequent
+// bugs. It returns nil if none has occurred.
+func excused(r *fuzz.Result) []string {
+	bugs := documented(r)
+	if len(bugs) == 0 {
+		return nil
 	}
-	var others []string
-	for i, k := range bugs {
-		if i >= described {
-			others = append(others, k.First.Bug)
-			continue
-		}
-		p.printField(label, "%s of %s: %s", k.First.Bug, k.First.Algorithm, attribution.Named(k.First.Bug).Title)
-		label = ""
+	lines := []string{fmt.Sprintf("%d of %s (%.1f%%) excused by %s", r.Excused, cli.Plural(int(r.Seeds), "seed"),
+		100*float64(r.Excused)/float64(max(r.Seeds, 1)), cli.Plural(len(bugs), "documented bug"))}
+	for _, k := range bugs[:min(len(bugs), maxKnown)] {
+		bug := attribution.Named(k.First.Bug)
+		lines = append(lines, fmt.Sprintf("%s: %s (%s)", cli.Plural(int(k.Count), "run"), bug.Title, bug.Name))
 	}
-	if others != nil {
-		text := "the documented bugs "
-		if described > 0 {
-			text = "and "
-		}
-		p.printField(label, "%s%s (-v describes them)", text, strings.Join(slices.Compact(others), ", "))
+	return lines
+}
+
+// withoutPassingTests returns the findings of a campaign, except those of regression tests that pass. They are no news.
+func withoutPassingTests(r *fuzz.Result) []finding.Finding {
+	return slices.DeleteFunc(slices.Clone(r.Verdict.Findings), func(f finding.Finding) bool {
+		isOwn := func(test *replay.File) bool { return test.Finding.ID == f.ID }
+		return f.State == finding.Fixed && slices.ContainsFunc(r.Tests, isOwn)
+	})
+}
+
+// printKnown says how much the documented bugs excuse, and counts other known findings.
+func (p *Printer) printKnown(r *fuzz.Result) {
+	label, bugs, lines := "known", documented(r), excused(r)
+	if len(bugs) > maxKnown {
+		lines[0] += " (-v lists all)"
+	}
+	for _, line := range lines {
+		p.printField(label, "%s", line)
 		label = ""
 	}
 	inFiles := -len(bugs)
@@ -87,11 +98,14 @@ func (p *Printer) printNext(r *fuzz.Result) {
 	case r.News() > 0 && len(r.Regressions) > 0:
 		say("Fix the model, and keep the files as regression tests. If the change is intended, delete them and run: " +
 			"gyre corpus baseline")
+	case r.News() > 0 && !slices.ContainsFunc(r.Verdict.Findings, mayComeFromEdit):
+		say("No edit needs to be reverted. To pass while a finding is being judged, add its file to the corpus and run: " +
+			"gyre replay --accept REASON FILE")
 	case r.News() > 0 && hasTests:
 		say("Fix the model, and keep the files as regression tests. To leave a bug in it, run: " +
 			"gyre replay --accept REASON FILE")
 	case r.Verdict.Outcome() != cli.Holds:
-	case len(r.Verdict.Findings) == 0:
+	case len(withoutPassingTests(r)) == 0:
 		fmt.Fprintf(p.Out, "\n%s\n", cli.Paint(p.Color, cli.Green, "nothing is violated"))
 	case p.Newest && !p.Variant && len(c.Known) == 0:
 		fmt.Fprintf(p.Out, "%s docs/openziti/open-bugs.md explains the known bugs.\n\n"+
@@ -102,3 +116,5 @@ func (p *Printer) printNext(r *fuzz.Result) {
 }
 
 func isTest(f *fuzz.Finding) bool { return f.Entry != nil && f.Entry.IsTest() }
+
+func mayComeFromEdit(f finding.Finding) bool { return f.Fails && (f.Blame == nil || !f.Blame.Old) }

@@ -75,6 +75,11 @@ func addCampaignFacts(report *ci.Report, r *fuzz.Result, c *fuzz.Config) {
 		{"wall time", cli.Wall(r.Wall)}, {"replayed to check determinism", fmt.Sprint(r.Twice)},
 		{"with an undecided property", fmt.Sprint(r.Unknown)},
 	}
+	label := "known"
+	for i, line := range excused(r) {
+		report.Facts = append(report.Facts, [2]string{label, line})
+		label = fmt.Sprint("known cause ", i+1)
+	}
 	report.Facts = append(report.Facts, [2]string{"kinds of scenarios", kinds(r)})
 	if text := compared(r, c); text != "" {
 		report.Facts = append(report.Facts, [2]string{"baseline", text})

@@ -52,7 +52,9 @@ func ReplayCase(r *replay.File) ci.Case {
 // code, they depend on how the replay compares with the recording.
 func setCaseStatus(c *ci.Case, r *replay.File) {
 	switch r.Status {
-	case replay.New, replay.StillFailing, replay.Known, replay.Fixed: // The case keeps the status of its finding.
+	case replay.New, replay.StillFailing, replay.Known: // The case keeps the status of its finding.
+	case replay.Fixed: // A regression test that passes is no news.
+		c.Status = ci.Holds
 	case replay.AsRecorded, replay.Updated:
 		c.Status, c.Detail = ci.Recorded, r.Status
 	case replay.Faulty, replay.Unreadable, replay.Unwritten, replay.Unknown:

@@ -15,6 +15,7 @@ import (
 	"gyre/internal/report/ci"
 	"gyre/internal/ziti/campaign/corpus"
 	"gyre/internal/ziti/campaign/fuzz"
+	"gyre/internal/ziti/campaign/replay"
 	"gyre/internal/ziti/testkit/plantest"
 	"gyre/model"
 	"gyre/scenarios/plan"
@@ -239,5 +240,37 @@ func TestCIDescribesFindingsAndIncompleteCampaigns(t *testing.T) {
 	report = CI(&ci.Report{}, r, &fuzz.Config{Shard: 1, Shards: 2})
 	if n := report.Notices; len(n) != 1 || n[0].Error || !report.Failed() || report.Facts[2][1] != "1/2" {
 		t.Errorf("notices %v, facts %v", n, report.Facts)
+	}
+}
+
+func TestSummaryGivesTheExcusedShareAndOmitsPassingTests(t *testing.T) {
+	passing := finding.Finding{ID: "test", State: finding.Fixed}
+	r := &fuzz.Result{Seeds: 200, Excused: 25}
+	r.Tests = []*replay.File{{Status: replay.Fixed, State: finding.Fixed, Finding: passing}}
+	r.Verdict.Findings = []finding.Finding{passing}
+	for bug, runs := range map[string]uint64{"S01": 1, "S03": 20, "S11": 3, "S41": 2} {
+		k := &fuzz.KnownFinding{Count: runs}
+		k.First.Bug = bug
+		r.Known = append(r.Known, k)
+	}
+	c := &fuzz.Config{Known: []string{"corpus"}}
+	for _, got := range []string{
+		printed(Printer{Config: c}, func(p *Printer) { p.Summary(r) }), ci.Summary(CI(&ci.Report{}, r, c)),
+	} {
+		for text, want := range map[string]bool{
+			"25 of 200 seeds": true, "12.5%": true, "a terminator that an operator has deleted": true,
+			"repeats a refused bind": true, "leader that is dead": false, "fixed": false,
+		} {
+			if strings.Contains(got, text) != want {
+				t.Errorf("%q should be there: %t\n%s", text, want, got)
+			}
+		}
+	}
+}
+
+func TestProgressMovesDuringTheFixedScenarios(t *testing.T) {
+	got := new(Printer).progressLine(&fuzz.Result{Baseline: &fuzz.Compared{Scenarios: 50, Planned: 200}})
+	if !strings.Contains(got, "25%  50/200 fixed scenarios") {
+		t.Errorf("got %q", got)
 	}
 }

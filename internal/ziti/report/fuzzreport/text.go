@@ -149,7 +149,8 @@ func (p *Printer) Progress(r *fuzz.Result) {
 // their number is known, and otherwise in time.
 func (p *Printer) progressLine(r *fuzz.Result) string {
 	if b := r.Baseline; b != nil && r.Seeds == r.Resumed && r.Rerun == 0 { // The search has not begun.
-		return fmt.Sprintf("%s  %s compared with the baseline", cli.Bar(0), cli.Plural(b.Scenarios, "fixed scenario"))
+		return fmt.Sprintf("%s  %d/%d fixed scenarios compared with the baseline",
+			cli.Bar(float64(b.Scenarios)/float64(max(b.Planned, 1))), b.Scenarios, b.Planned)
 	}
 	done, all := r.Seeds, r.Total
 	share := 0.0
@@ -193,7 +194,8 @@ func hours(d sim.Duration) string { return strconv.FormatInt(int64(d/sim.Hour), 
 func (p *Printer) Summary(r *fuzz.Result) {
 	fmt.Fprintln(p.Out)
 	fmt.Fprint(p.Out, explanation.Text(p.causes(r), cli.Width(cli.PageWidth), p.Color, p.Verbose))
-	listed := r.Verdict.Findings
+	counted := withoutPassingTests(r)
+	listed := counted
 	if p.Verbose {
 		p.printStatistics(r)
 		p.printFindings(r)
@@ -210,9 +212,9 @@ func (p *Printer) Summary(r *fuzz.Result) {
 	} else {
 		p.printUnsaved(r)
 	}
-	if len(r.Verdict.Findings) > 0 {
+	if len(counted) > 0 {
 		_, list, _ := strings.Cut(finding.List(listed, cli.Width(cli.PageWidth)), "\n") // Its first line counts only these.
-		fmt.Fprintf(p.Out, "\nFindings: %s\n%s", finding.Count(r.Verdict.Findings), list)
+		fmt.Fprintf(p.Out, "\nFindings: %s\n%s", finding.Count(counted), list)
 	}
 	if text := unaccepted(r, p.Config); text != "" {
 		fmt.Fprintf(p.Out, "\n%s\n", text)

@@ -1,0 +1,77 @@
+package fuzz
+
+import (
+	"slices"
+
+	"gyre/internal/ziti/campaign/attribution"
+	"gyre/internal/ziti/campaign/corpus"
+	"gyre/internal/ziti/campaign/explanation"
+	"gyre/model"
+)
+
+// One mistake usually violates several properties in a run. This file makes one finding of them: the most telling
+// violation leads, and the others are its effects. That never turns a campaign green, because a violation is an effect
+// only of a finding that fails the campaign, or of a test that was accepted with a line that names its property.
+
+// listAll lists the violations of one seed. The calls must be in the order of the seeds.
+func (s *subject) listAll(violations []attribution.Violation) []listed {
+	order := make([]int, len(violations))
+	for i := range order {
+		order[i] = i
+	}
+	// A violation that has a finding already comes first, so that it can lead.
+	slices.SortStableFunc(order, func(i, j int) int {
+		switch a, b := s.hasFinding(violations[i]), s.hasFinding(violations[j]); {
+		case a && !b:
+			return -1
+		case b && !a:
+			return 1
+		}
+		return explanation.CompareSigns(violations[i].Property, violations[j].Property)
+	})
+	all := make([]listed, len(violations))
+	for n, i := range order {
+		v := violations[i]
+		if k := slices.IndexFunc(order[:n], func(j int) bool { return s.isEffectOf(v, all[j]) }); k >= 0 {
+			lead := &all[order[k]]
+			lead.effects = append(lead.effects, v.Property)
+			all[i] = listed{Violation: v, match: lead.match, known: lead.known, isEffect: true}
+		} else {
+			all[i] = s.list(v)
+		}
+	}
+	return all
+}
+
+// hasFinding reports whether the cause of v has been listed, or has a file.
+func (s *subject) hasFinding(v attribution.Violation) bool {
+	_, known := s.index.Lookup(v)
+	return known || s.causes[v.Cause()] || s.earlier.hasFinding(v.Cause()) || s.testOf(v) != nil
+}
+
+// isEffectOf reports whether the finding of lead, a violation of the same seed, stands for v too.
+func (s *subject) isEffectOf(v attribution.Violation, lead listed) bool {
+	if lead.isEffect || v.Algorithm != lead.Algorithm || v.Bug != "" || lead.Bug != "" || s.hasFinding(v) {
+		return false
+	}
+	// Other algorithms have many bugs at once, and their files are recordings, each of which excuses one violation.
+	a, _ := s.config.algorithm(v.Algorithm)
+	if !attribution.Covers(a) || !a.Switches().OfKind(model.KnownBug).Empty() {
+		return false
+	}
+	test := s.testOf(lead.Violation)
+	switch {
+	case test != nil && slices.Contains(corpus.Effects(test.Entry), v.Property):
+		return true
+	case s.config.Base != nil || s.config.Accept != "": // Either may yet excuse lead.
+		return false
+	case test != nil:
+		return test.Worst(s.campaign.Judge).Fails
+	}
+	return !lead.known && !s.isExcusedSinceEarlierRun(lead.Violation)
+}
+
+// isExcusedSinceEarlierRun reports whether an earlier run of the campaign has found v, and it no longer fails this one.
+func (s *subject) isExcusedSinceEarlierRun(v attribution.Violation) bool {
+	return s.earlier.hasFinding(v.Cause()) && !s.campaign.Judge(v.Occurrence(v.Cause())).Fails
+}
