@@ -269,8 +269,14 @@ func TestSummaryGivesTheExcusedShareAndOmitsPassingTests(t *testing.T) {
 }
 
 func TestProgressMovesDuringTheFixedScenarios(t *testing.T) {
-	got := new(Printer).progressLine(&fuzz.Result{Baseline: &fuzz.Compared{Scenarios: 50, Planned: 200}})
-	if !strings.Contains(got, "25%  50/200 fixed scenarios") {
+	p := &Printer{Config: &fuzz.Config{For: 10 * time.Minute}, Live: cli.NewLive(nil, false)}
+	r := &fuzz.Result{Baseline: &fuzz.Compared{Scenarios: 50, Planned: 200}, Wall: time.Minute}
+	p.Progress(r)
+	if got := p.progressLine(r); !strings.Contains(got, "25%  50/200 fixed scenarios") {
 		t.Errorf("got %q", got)
+	}
+	r.Seeds, r.Wall = 5, 2*time.Minute
+	if got := p.progressLine(r); !strings.Contains(got, "10%  5 seeds") {
+		t.Errorf("after a minute of the search: got %q", got)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"gyre/internal/campaign"
 	"gyre/internal/cli"
@@ -36,6 +37,8 @@ type Printer struct {
 	events      uint64
 	plays       uint64
 	baselineSet bool
+
+	beforeSearch time.Duration // spent on the fixed scenarios, which Config.For does not count
 
 	announced string // the symptoms and the runs that Found has printed, a line each
 }
@@ -142,13 +145,20 @@ func (p *Printer) Progress(r *fuzz.Result) {
 			p.events, p.plays = r.Events, r.Plays
 		}
 	}
+	if isAtFixedScenarios(r) {
+		p.beforeSearch = r.Wall
+	}
 	p.Live.Show(func() string { return p.progressLine(r) })
+}
+
+func isAtFixedScenarios(r *fuzz.Result) bool {
+	return r.Baseline != nil && r.Seeds == r.Resumed && r.Rerun == 0
 }
 
 // progressLine formats the progress bar with the campaign's rates and totals. Progress is measured in seeds if
 // their number is known, and otherwise in time.
 func (p *Printer) progressLine(r *fuzz.Result) string {
-	if b := r.Baseline; b != nil && r.Seeds == r.Resumed && r.Rerun == 0 { // The search has not begun.
+	if b := r.Baseline; isAtFixedScenarios(r) {
 		return fmt.Sprintf("%s  %d/%d fixed scenarios compared with the baseline",
 			cli.Bar(float64(b.Scenarios)/float64(max(b.Planned, 1))), b.Scenarios, b.Planned)
 	}
@@ -158,7 +168,7 @@ func (p *Printer) progressLine(r *fuzz.Result) string {
 	case all > 0:
 		share = float64(done) / float64(all)
 	case p.Config.For > 0:
-		share = min(1, float64(r.Wall)/float64(p.Config.For))
+		share = min(1, float64(r.Wall-p.beforeSearch)/float64(p.Config.For))
 	}
 	count := fmt.Sprint(done)
 	if all > 0 {
@@ -170,7 +180,7 @@ func (p *Printer) progressLine(r *fuzz.Result) string {
 		transitions += n
 	}
 	// p.plays and p.events are the runs and events from before the campaign was resumed, which the rates exclude.
-	seconds := max(r.Wall.Seconds(), 0.001) // never divide by zero
+	seconds := max((r.Wall - p.beforeSearch).Seconds(), 0.001) // never divide by zero
 	return fmt.Sprintf("%s  %s seeds  %.1f runs/s  %s events/s  %s virtual  %d transitions  %d new, %d known",
 		cli.Bar(share), count, float64(r.Plays-p.plays)/seconds, abbreviate(float64(r.Events-p.events)/seconds),
 		hours(r.Virtual), transitions, len(r.Findings), len(r.Known))
