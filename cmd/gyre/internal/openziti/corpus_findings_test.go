@@ -49,7 +49,7 @@ func TestFuzzNamesDocumentedBugInEveryReport(t *testing.T) {
 		"--seeds", "1..3", "--corpus", found}
 	const title = "ziti-2.1.0 S03: a terminator that an operator has deleted stays away"
 	expectOutput(t, append(append(fuzz, reports...), "--html", page), command.ExitOK,
-		"known S03 of ziti-2.1.0: a terminator that an operator has deleted stays away")
+		"known 1 of 3 seeds (33.3%) excused", "a terminator that an operator has deleted stays away (S03)")
 	for _, path := range []string{files.junit, files.sarif, files.summary, page} {
 		expectFileHas(t, path, "known", title)
 	}

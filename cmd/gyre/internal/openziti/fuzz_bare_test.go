@@ -26,7 +26,7 @@ func TestFirstFuzzFitsOnAScreen(t *testing.T) {
 	if err != nil || strings.Count(said, "\n") > 24 {
 		t.Errorf("%v, or more than 24 lines:\n%s", err, said)
 	}
-	for _, want := range []string{"OpenZiti", " of ziti-2.1.0: ", "Nothing is new", "gyre fuzz --for", "gyre fuzz SCENARIO"} {
+	for _, want := range []string{"OpenZiti", " excused by ", "Nothing is new", "gyre fuzz --for", "gyre fuzz SCENARIO"} {
 		if !strings.Contains(said, want) {
 			t.Errorf("no %q in:\n%s", want, said)
 		}
