@@ -23,6 +23,8 @@ type Problem struct {
 	Waiver   Waiver `json:"-"` // zero if the problem cannot be waived
 	// Fails names the checks that fail for this reason, one on each line. A waiver covers those that it lists.
 	Fails string `json:"-"`
+	// Messages has a line for each of Fails, with what that check has said.
+	Messages string `json:"-"`
 }
 
 // NoSeedInTime is the problem of a campaign that has searched nothing. It cannot be waived.

@@ -73,7 +73,7 @@ func (c *Campaign[C]) applyWaivers() error {
 // unlisted returns the checks that fail for the problem p, and for which the file has no line.
 func (f *waiverFile) unlisted(p *Problem) (checks []string) {
 	for check := range strings.Lines(p.Fails) {
-		check = strings.Join(strings.Fields(fmt.Sprintf("%.300s", check)), " ")
+		check = asListed(check)
 		if !slices.Contains(f.fails[p.Waiver.Name], check) && !slices.Contains(checks, check) {
 			checks = append(checks, check)
 		}
@@ -81,11 +81,20 @@ func (f *waiverFile) unlisted(p *Problem) (checks []string) {
 	return checks
 }
 
+// asListed returns a check as a file of waivers has it.
+func asListed(check string) string {
+	return strings.Join(strings.Fields(fmt.Sprintf("%.300s", check)), " ")
+}
+
 // apply marks p as waived if the file covers it, or else says why its waiver does not hold.
 func (f *waiverFile) apply(p *Problem) {
 	reason, unlisted := f.reasons[p.Waiver], f.unlisted(p)
 	if reason != "" && len(f.fails[p.Waiver.Name]) > 0 && len(unlisted) > 0 {
 		p.Detail = strings.TrimPrefix(p.Detail+"; its waiver does not cover the "+cli.Few(unlisted), "; ")
+		i := slices.IndexFunc(strings.Split(p.Fails, "\n"), func(check string) bool { return asListed(check) == unlisted[0] })
+		if messages := strings.Split(p.Messages, "\n"); i < len(messages) && messages[i] != "" {
+			p.Detail += fmt.Sprintf(" (%.300s)", messages[i])
+		}
 		return
 	}
 	p.Waived = reason

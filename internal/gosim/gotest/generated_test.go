@@ -156,6 +156,14 @@ func TestRaceOnAGeneratedCallbackIsPartOfThatOnItsField(t *testing.T) {
 	check.Equal(t, "findings", summariesOf(r), []string{"new data race on Hooks.list"})
 }
 
+func TestRaceOnAGeneratedCallbackIsNoPartOfAnUnrelatedOne(t *testing.T) {
+	longtest.AtNight(t, "it investigates two races")
+	needRaceDetector(t)
+	enterCopy(t, "hooks/bell.go")
+	r := searchCalls(t, Config{Count: 16, Types: true, Build: []string{"-race"}})
+	check.Equal(t, "the races on the count and on the callback", len(r.Details), 2)
+}
+
 var typesDir, _ = filepath.Abs("testdata/types")
 
 func TestTypesGetRealInstances(t *testing.T) {

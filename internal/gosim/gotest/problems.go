@@ -1,6 +1,7 @@
 package gotest
 
 import (
+	"cmp"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -48,6 +49,8 @@ var (
 		"Raise -timeout, shorten their waits" + orWaive}
 	unclearTogether = obstacle{kindUnfinished, "they fail or hang among the other tests, and go test gave no answer",
 		"Run go test on the package, raise --timeout" + orWaive}
+	mayHang = obstacle{"", "they seem to hang, and time ran out before that was proven",
+		"Run them with that --seed, and without --for."}
 	tooManyMessages = obstacle{"", "one of their checks fails with too many different messages to tell them apart",
 		"Print the data of the check with %q or in brackets."}
 	needsCgo = obstacle{kindEnvironment, "their files are built only with cgo, which Gyre turns off by default",
@@ -96,6 +99,10 @@ func (s *subject) Unfinished() (problems []campaign.Problem) {
 		for _, name := range p.CgoOnlyTests(s.forBuild()) {
 			problems = append(problems, s.problem(runner.Test{Package: p, Name: name}, needsCgo, ""))
 		}
+		for _, hang := range s.search.UnprovenHangs(p) {
+			detail := fmt.Sprintf("with seed %d it waits at %s", hang.Seed, cmp.Or(p.DisplayPath(hang.At), "an unknown place"))
+			problems = append(problems, s.problem(hang.Test, mayHang, detail))
+		}
 		if p.Err != nil {
 			problems = append(problems, campaign.Problem{
 				Outcome: cli.BadUsage, Outranks: true, Name: p.Path,
@@ -106,7 +113,7 @@ func (s *subject) Unfinished() (problems []campaign.Problem) {
 	for _, t := range s.search.Skipped {
 		if isLeftOut := t.Package.OnlyTypes && t.Reason == triage.HasNoCalls; t.Reason != triage.SkipsItself && !isLeftOut {
 			problem := s.problem(t.Test, skipObstacles[t.Reason], t.Detail)
-			problem.Fails = strings.Join(t.Fails, "\n")
+			problem.Fails, problem.Messages = strings.Join(t.Fails, "\n"), strings.Join(t.Messages, "\n")
 			problems = append(problems, problem)
 		}
 	}

@@ -36,13 +36,17 @@ type testCase struct {
 
 	surroundings *surroundings.Record // of the run that has failed, or in which the saved schedule is replayed
 
-	explained bool // findDecidingOrder has been called
+	explained      bool // findDecidingOrder has been called
+	explanationCut bool // time has ended an experiment that tells a race from a timing assumption
 
 	time search.Investigation // when its investigation must end
 }
 
 // SubjectName returns the name of the test in the list of findings.
 func (c *testCase) SubjectName() string { return c.subject }
+
+// isUnclassified reports whether no saved file says what the failure needs.
+func (c *testCase) isUnclassified() bool { return c.file == nil || c.file.Cause.Unshrunk }
 
 // These are the types of package campaign for Go tests.
 type (
@@ -223,8 +227,11 @@ func (s *subject) HasCause(_ context.Context, f *runFailure, cause finding.Cause
 func (s *subject) Shrink(ctx context.Context, f *runFailure, _ func()) {
 	s.shrinkCase(ctx, f.Case, investigate.ShrinkPart)
 	s.tellRaceFromTiming(ctx, f)
+	if c := f.Case; c.failure.Delay() > 0 && c.isUnclassified() {
+		c.failure.MayNeedNoDelay = !c.failure.TriedNoDelay || c.explanationCut
+	}
 	f.Occurrence = s.occurrence(f.Case.failure, f.Case.run)
-	// What was not shrunk to the end may need no delay.
+	// What was not shrunk to the end may need fewer calls.
 	if ctx.Err() != nil && len(f.Cause.Needs) > 0 && f.Case.file == nil {
 		f.Cause.Needs, f.Cause.Unshrunk = nil, true
 	}
@@ -242,6 +249,7 @@ func (s *subject) tellRaceFromTiming(ctx context.Context, f *runFailure) {
 	defer release()
 	s.findDecidingOrder(ctx, w, c)
 	investigate.TellRaceFromTiming(w, failure)
+	c.explanationCut = c.explanationCut || w.OutOfTime() || ctx.Err() != nil
 	wasRace := c.file != nil && !wasTiming && !c.file.Cause.Unshrunk
 	if wasRace && failure.Explanation == nil && !failure.WaitsInVain {
 		failure.InBetween = !f.Outdated && !c.file.Cause.IsLegacy()
@@ -332,7 +340,7 @@ func (s *subject) shrinkCase(ctx context.Context, c *testCase, shrink investigat
 	}
 	w, release := s.search.AcquireToInvestigate(c.state, c.test, search.Shrinking, c.time.SaveCutoff)
 	defer release()
-	t, r, isOver := c.test, c.run, s.investigationEnds(ctx, c.test.Package, search.Shrinking, c.time.ShrinkEnd)
+	t, r, isOver := c.test, c.run, s.investigationEnds(ctx, c, search.Shrinking, c.time.ShrinkEnd)
 	// A schedule that is tried may spin, and must be cut off. The replays that confirm the failure must not.
 	w.Cutoff = time.Time{}
 	runsBefore := w.Pool.Runs.Load()
@@ -348,6 +356,10 @@ func (s *subject) shrinkCase(ctx context.Context, c *testCase, shrink investigat
 	if t.IsGroup() && !r.Saved {
 		t, r = investigate.ShrinkGroup(w, t, r, outOfTime)
 		t = s.search.AsMember(t)
+	}
+	if r.Saved && c.file != nil && c.isUnclassified() { // Its shrinking goes on like that of a new failure.
+		r = new(*r)
+		r.Saved = false
 	}
 	c.failure = shrink(w, t, r, outOfTime)
 	c.failure.RecordOrigin(c.run)
@@ -374,7 +386,7 @@ func (s *subject) explainCase(ctx context.Context, c *testCase) {
 	// dozens of tests, whose rates would cost more than the search.
 	if !f.Hinted && !isPlainRace(f) {
 		sampleEnd := time.Now().Add(max(time.Until(c.time.ShrinkEnd), minSampleTime))
-		isOver := s.investigationEnds(ctx, f.Package, search.Explaining, sampleEnd)
+		isOver := s.investigationEnds(ctx, c, search.Explaining, sampleEnd)
 		f.Sampled, f.Failing = investigate.FailureRate(w, f.Test, func() bool { return isOver() || w.OutOfTime() })
 	}
 }
@@ -391,14 +403,14 @@ func (s *subject) findDecidingOrder(ctx context.Context, w *runner.Worker, c *te
 	if !f.Reproducible || c.explained || isPlainRace(f) {
 		return
 	}
-	c.explained = true
+	defer func() { c.explained = true }()
 	least := minCPU
 	if f.IsGenerated() { // Its input explains much, and one type may have many findings.
 		least /= 6
 	} else if isFirst := !s.of(f.Package).explained.Swap(true); isFirst {
 		least = minCPUOfFirst
 	}
-	investigationEnds := s.investigationEnds(ctx, f.Package, search.Explaining, c.time.ShrinkEnd)
+	investigationEnds := s.investigationEnds(ctx, c, search.Explaining, c.time.ShrinkEnd)
 	outOfTime := func() bool {
 		hasHadMinimum := w.CPU-usedBefore > least || len(f.Switches) > schedule.MaxSavedSwitches
 		return ctx.Err() != nil || w.OutOfTime() || hasHadMinimum && investigationEnds()
@@ -410,14 +422,18 @@ func (s *subject) findDecidingOrder(ctx context.Context, w *runner.Worker, c *te
 		w.Deadline = end
 	}
 	f.Explanation, f.Evidence = why.Explain(w, f.Test, f.Schedule, f.Symptom, outOfTime)
+	c.explanationCut = f.Explanation == nil && outOfTime()
 }
 
-// investigationEnds returns a function that reports whether a phase of investigating a failure in p must end.
-func (s *subject) investigationEnds(
-	ctx context.Context, p *build.Package, phase search.Phase, end time.Time,
-) func() bool {
+// investigationEnds returns a function that reports whether a phase of investigating a failure must end. The budget of
+// the package does not apply while the exit code depends on whether the failure is a timing assumption.
+func (s *subject) investigationEnds(ctx context.Context, c *testCase, phase search.Phase, end time.Time) func() bool {
+	mayBeExcused := cmp.Or(s.Timing, finding.TimingFail) != finding.TimingFail || s.Accept != ""
+	f := cmp.Or(c.failure, investigate.NewFailure(c.test, c.run))
+	decidesVerdict := mayBeExcused && c.isUnclassified() && !c.explained && f.Delay() > 0
 	return func() bool {
-		return time.Now().After(end) || ctx.Err() != nil || s.search.ExceedsInvestigationBudget(p, phase)
+		isOverBudget := !decidesVerdict && s.search.ExceedsInvestigationBudget(c.test.Package, phase)
+		return time.Now().After(end) || ctx.Err() != nil || isOverBudget
 	}
 }
 

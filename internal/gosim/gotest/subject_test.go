@@ -111,7 +111,7 @@ func TestFailureThatNeedsADelayWaitsForTheEnd(t *testing.T) {
 		if c.accepted != "" {
 			saveSchedule(t, "TestB", accepting(fakerun.CheckAt(4, finding.NeedsDelay), c.accepted, "TestA"), fakebin.EmptySchedule)
 		}
-		s, found := subjectOn(f, Config{Timing: c.timing}, "TestA")
+		s, found := subjectOn(f, Config{Timing: c.timing, Shrink: time.Hour}, "TestA")
 		name := fmt.Sprintf("%+v", c)
 		s.drive(t, func(context.Context) {
 			s.record(0, fakebin.FailsAt(4).After(delay))
@@ -126,7 +126,7 @@ func TestFailureThatNeedsADelayWaitsForTheEnd(t *testing.T) {
 func TestSymptomWithoutADelaySupersedesTheTimingAssumption(t *testing.T) {
 	delay := fakebin.DelayAt(1, time.Second)
 	f := fakerun.New(t, fakebin.Needs(delay))
-	s, _ := subjectOn(f, Config{}, "TestA", "TestB")
+	s, _ := subjectOn(f, Config{Shrink: time.Hour}, "TestA", "TestB")
 	s.drive(t, func(context.Context) {
 		s.record(0, fakebin.FailsAt(4).After(delay))
 		f.Set(fakebin.Always(fakebin.FailsIn("TestB", 4)))
@@ -138,11 +138,16 @@ func TestSymptomWithoutADelaySupersedesTheTimingAssumption(t *testing.T) {
 func TestShortestDelayStandsForItsCause(t *testing.T) {
 	f := fakerun.New(t, fakebin.Passes)
 	f.Test.Package.TestNames = []string{"TestA", "TestB", "TestC"}
-	s, found := subjectOn(f, Config{}, f.Test.Package.TestNames...)
+	s, found := subjectOn(f, Config{Shrink: time.Hour}, f.Test.Package.TestNames...)
 	s.drive(t, func(context.Context) {
 		for i, d := range []time.Duration{time.Second, time.Millisecond, time.Minute} {
 			result := fakebin.FailsIn(s.test(i).Name, 4).After(fakebin.DelayAt(1, d))
-			f.Set(fakebin.Always(result))
+			f.Set(func(r fakebin.Run) fakebin.Result {
+				if runner.TotalDelay(r.Switches) < d {
+					return fakebin.Result{}
+				}
+				return result
+			})
 			s.record(i, result)
 		}
 	})

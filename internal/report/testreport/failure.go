@@ -149,7 +149,11 @@ func circumstances(f *investigate.Failure, verbose bool) (all []paragraph) {
 	if f.WaitsInVain {
 		add("This is a hang, and no timing assumption: the test also fails if it waits %s longer.", investigate.ExtraWait)
 	}
-	if !f.Reproducible && !f.FromSeed {
+	if f.MayNeedNoDelay {
+		add("Time ran out before it was clear whether this is a race or a timing assumption. The next run goes on from " +
+			"the saved file; --shrink gives it more time.")
+	}
+	if f.Diverged {
 		add("A replay ran differently: the test depends on something that the seed does not control.")
 	}
 	// f.After names the earlier tests that had to run first.

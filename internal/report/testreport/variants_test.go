@@ -32,7 +32,7 @@ func TestFailureIsExplainedByItsOrigin(t *testing.T) {
 		{func(f *investigate.Failure) { f.RealTime, f.RealTimeReason = true, "why" }, "seed 7",
 			"It ran in real time, where a seed does not always reproduce a run. It fails in virtual time: why",
 			"--count 20 --seeds 7..7 " + run},
-		{func(f *investigate.Failure) { f.Reproducible, f.After, f.SaveErr = false, "TestB", errors.New("full") }, "seed 7",
+		{func(f *investigate.Failure) { f.Diverged, f.After, f.SaveErr = true, "TestB", errors.New("full") }, "seed 7",
 			"It needs no preemption.|A replay ran differently: the test depends on something that the seed does not " +
 				"control.|It " + needsEarlierTests + "|The schedule could not be saved: full",
 			"--seeds 7..7 -run '^(TestB|TestA)$' ./a"},

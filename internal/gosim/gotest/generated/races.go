@@ -78,6 +78,15 @@ func isOnCallback(race diagnose.Symptom) bool {
 		strings.Contains(race.RaceReport(), values.CallsPath+".(*subject).function")
 }
 
+// isPassedOnBy reports whether a race is on a callback, and one of the others is on a field that can have passed it on.
+// The detector's stacks do not show who calls the callback, so the type of the field is all the evidence.
+func (t *Test) isPassedOnBy(target diagnose.Test, race diagnose.Symptom, others []diagnose.Symptom) bool {
+	return isOnCallback(race) && !t.isSaved(race) && slices.ContainsFunc(others, func(other diagnose.Symptom) bool {
+		field := t.fieldOf(target, other)
+		return !isOnCallback(other) && field != nil && field.MayHoldFunction
+	})
+}
+
 func (t *Test) isSaved(s diagnose.Symptom) bool {
 	return slices.ContainsFunc(t.saved, func(saved finding.Cause) bool { return saved.SameSymptom(s.Cause) })
 }

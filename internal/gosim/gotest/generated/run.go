@@ -98,6 +98,7 @@ func (t *Test) Prepare(c *exec.Cmd) {
 func (t *Test) Run(p workload.Process, input string, schedule overlay.RunConfig, args ...string) diagnose.Outcome {
 	o, hasRunOrders := t.runWithOrders(p, input, schedule, args...)
 	if o.Failed && hasRunOrders { // Callers read the log of the last run.
+		defer p.Confirming()()
 		o, _ = t.runWithOrders(p, input, schedule, args...)
 	}
 	return o
@@ -131,8 +132,9 @@ type orderCheck struct {
 	races                  []string // the names of their symptoms
 }
 
-// checkOrders returns what the orders of a program do, or nil if time has run out.
+// checkOrders returns what the orders of a program do, or nil after an interrupt.
 func (t *Test) checkOrders(p workload.Process, program string) *orderCheck {
+	defer p.Confirming()()
 	o := p.Run(program, p.DefaultSchedule(), "-test.gyre.orders")
 	if o.OutOfTime {
 		return nil
@@ -216,6 +218,7 @@ func (t *Test) concludeSeed(
 	if failed && (output == "" || err == nil || !diagnose.ExitedByItself(err) || t.hasNews(p, input, output, err)) {
 		unlock := p.LockDir()
 		defer unlock()
+		defer p.Confirming()()
 		o, _ = t.runWithOrders(p, input, p.SeededSchedule(seed))
 		for _, s := range o.Symptoms {
 			if input == "" {

@@ -29,10 +29,8 @@ func (t *Test) Revise(target diagnose.Test, o *diagnose.Outcome) {
 			races = append(races, t.raceOf(target, s, program))
 		}
 	}
-	followsFromOther := func(race diagnose.Symptom) bool { return isOnCallback(race) && !t.isSaved(race) }
-	if onOthers := slices.DeleteFunc(slices.Clone(races), followsFromOther); len(onOthers) > 0 {
-		races = onOthers
-	}
+	all := slices.Clone(races)
+	races = slices.DeleteFunc(races, func(race diagnose.Symptom) bool { return t.isPassedOnBy(target, race, all) })
 	// The rest of the detector's stacks is Gyre's own code.
 	o.Output = raceNotice.ReplaceAllString(diagnose.Symptom{}.WithoutOtherRaces(o.Output), "")
 	last := said.programAt(len(o.Verbose))

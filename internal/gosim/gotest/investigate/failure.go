@@ -27,10 +27,13 @@ type Failure struct {
 	Sampled      uint64            // the number of seeds that were run to measure the failure rate
 	Failing      uint64            // how many of them failed in this way
 	Reproducible bool              // replaying Schedule gave the same interleaving and symptom
+	Diverged     bool              // a replay gave others; if time ran out, neither is set
 	ByDefault    bool              // the default schedule fails, so reproducing the failure needs no seed
 	UnderGoTest  bool              // the test fails under plain go test too
 	Hinted       bool              // it was found by trying the place at which another test fails, and not by a seed
 	Starved      bool              // it was found by delaying the start of a goroutine, and not by a seed
+
+	TriedNoDelay bool // shrinking has had the time for all its attempts to do without delays
 
 	SavedTo    string // the file that holds the schedule, or empty
 	NewlySaved bool   // this search wrote that file
@@ -48,7 +51,10 @@ type Failure struct {
 	InBetween bool
 	// WaitsInVain means that it needs a delay, but is a hang behind a timeout of the test. See TellRaceFromTiming.
 	WaitsInVain bool
-	SameAs      string // the test of a failure that has been reported, and has the same deciding operations; or empty
+	// MayNeedNoDelay means that it has delays, and that time ran out before it was clear whether it is a timing
+	// assumption. Until then it is not excused as one.
+	MayNeedNoDelay bool
+	SameAs         string // the test of a failure that has been reported, and has the same deciding operations; or empty
 
 	failingTrace []event
 	passingTrace []event                  // that of the first passing schedule in Evidence
@@ -63,13 +69,17 @@ func (f *Failure) Cause() finding.Cause {
 	if f.Rank() == finding.Timing && !f.DemandsParallelism() {
 		cause.Needs = []string{finding.NeedsDelay}
 	}
+	if f.MayNeedNoDelay {
+		cause.Needs, cause.Unshrunk = nil, true
+	}
 	return cause
 }
 
 // Rank says what it takes to provoke the failure. A crash is a bug even if it needs a delay, and so are a leak and a
 // race in the code under test.
 func (f *Failure) Rank() finding.Rank {
-	needsTime := runner.TotalDelay(f.Outcome.Switches) > 0 && !f.InBetween && !f.WaitsInVain || f.DemandsParallelism()
+	needsDelay := runner.TotalDelay(f.Outcome.Switches) > 0 && !f.MayNeedNoDelay
+	needsTime := needsDelay && !f.InBetween && !f.WaitsInVain || f.DemandsParallelism()
 	if s := f.Described(); !s.MayBeTiming || !needsTime {
 		return s.Rank
 	}

@@ -34,7 +34,7 @@ func Shrink(w *runner.Worker, t runner.Test, r *runner.FailedRun, outOfTime func
 	if again := w.Run(t, f.RunConfig()); again.Symptom == symptom {
 		f.Outcome = again
 	} else if len(r.Outcome.Switches) > 0 { // the run may have made more switches than the runtime records
-		f.Schedule = f.original
+		f.Schedule, f.TriedNoDelay = f.original, !again.OutOfTime // More time would not help.
 		return f
 	}
 
@@ -45,7 +45,7 @@ func Shrink(w *runner.Worker, t runner.Test, r *runner.FailedRun, outOfTime func
 	if !stillHangs(w, t, f) {
 		f.Schedule, f.Outcome = unshrunk.Schedule, unshrunk.Outcome
 	}
-	f.Reproducible = replaysAlike(w, t, f, symptom, outOfTime)
+	checkReplays(w, t, f, symptom, outOfTime)
 	return f
 }
 
@@ -94,6 +94,7 @@ func minimize(w *runner.Worker, t runner.Test, f *Failure, mayHold bool, outOfTi
 		removeSwitches(w, t, f, symptom, outOfTime)
 	}
 	shrinkFromOtherSeeds(w, t, f, symptom, isGoodEnough)
+	f.TriedNoDelay = !w.OutOfTime() && !outOfTime()
 	if hasDelays() {
 		if merged := mergeDelays(w, t, f, outOfTime); merged { // One long delay has replaced several.
 			removeSwitches(w, t, f, symptom, outOfTime)
@@ -121,19 +122,20 @@ func shrinkFromOtherSeeds(w *runner.Worker, t runner.Test, f *Failure, symptom s
 	}
 }
 
-// replaysAlike reports whether f's schedule gives the same interleaving and symptom when it is replayed. It replays the
-// schedule twice, or only once if time has run out.
-func replaysAlike(w *runner.Worker, t runner.Test, f *Failure, symptom string, outOfTime func() bool) bool {
-	replay := func() bool {
+// checkReplays finds out whether f's schedule gives the same interleaving and symptom when it is replayed. It replays
+// the schedule twice, or only once if time has run out. A replay that is stopped shows nothing.
+func checkReplays(w *runner.Worker, t runner.Test, f *Failure, symptom string, outOfTime func() bool) {
+	for range 2 {
 		again := w.Run(t, f.RunConfig())
-		return again.Hash == f.Hash && again.Symptom == symptom
+		if again.OutOfTime {
+			return
+		}
+		f.Diverged = f.Diverged || again.Hash != f.Hash || again.Symptom != symptom
+		f.Reproducible = !f.Diverged
+		if outOfTime() {
+			return
+		}
 	}
-	first := replay()
-	if outOfTime() {
-		return first
-	}
-	second := replay()
-	return first && second
 }
 
 // isSimple reports whether a schedule is so short that looking for another one is not worthwhile.

@@ -1,6 +1,7 @@
 package investigate
 
 import (
+	"context"
 	"fmt"
 	"math"
 	"slices"
@@ -133,7 +134,9 @@ func TestReproducibleMeansTheSameInterleavingAndSymptomTwice(t *testing.T) {
 		{otherSymptom, same, already, false},
 	} {
 		f.Set(fakebin.InTurn(c.first, c.second))
-		check.Equal(t, fmt.Sprint("case ", i), replaysAlike(f.Worker, f.Test, failureOf(f.Test), fakebin.InFirst, c.outOfTime), c.want)
+		failure := failureOf(f.Test)
+		checkReplays(f.Worker, f.Test, failure, fakebin.InFirst, c.outOfTime)
+		check.Equal(t, fmt.Sprint("case ", i), []bool{failure.Reproducible, failure.Diverged}, []bool{c.want, !c.want})
 	}
 }
 
@@ -151,4 +154,14 @@ func TestGoroutinesTradePlacesAfterADroppedSwitch(t *testing.T) {
 	failure := failureOf(f.Test, dropped, later[0])
 	removeSwitches(f.Worker, f.Test, failure, fakebin.InFirst, never)
 	check.Equal(t, "the shrunk schedule", failure.Switches, swapped[:1])
+}
+
+func TestInterruptedReplayIsNoDivergence(t *testing.T) {
+	f := fakerun.New(t, fakebin.Always(fakebin.FailsAt(4)))
+	ctx, interrupt := context.WithCancel(t.Context())
+	f.Interrupted = ctx
+	interrupt()
+	failure := failureOf(f.Test)
+	checkReplays(f.Worker, f.Test, failure, fakebin.InFirst, f.OutOfTime)
+	check.Equal(t, "reproducible, diverged", []bool{failure.Reproducible, failure.Diverged}, []bool{false, false})
 }

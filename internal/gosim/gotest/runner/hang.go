@@ -1,6 +1,10 @@
 package runner
 
 import (
+	"cmp"
+	"slices"
+
+	"gyre/internal/gosim/gotest/build"
 	"gyre/internal/gosim/gotest/diagnose"
 	"gyre/internal/gosim/overlay"
 )
@@ -44,13 +48,44 @@ func (w *Worker) runProcess(t Test, schedule overlay.RunConfig, args ...string) 
 	if _, ok := proven.Load(name); ok {
 		return o
 	}
-	// A limit on CPU time must not hide a hang, which uses it up.
-	overBudget := w.OverBudget
-	w.OverBudget = nil
-	defer func() { w.OverBudget = overBudget }()
-	if long := w.runOnce(t.Patient(), schedule, args...); long.Crash != diagnose.CrashHang {
+	long := w.proveHang(t, schedule, args...)
+	if long.OutOfTime && t.Focus == "" { // Otherwise another failure is being investigated, with schedules of its own.
+		w.Pool.dirOf(t.Package).unproven.Store(name, UnprovenHang{t, schedule.Seed, o.Symptoms[0].At})
+	}
+	if long.Crash != diagnose.CrashHang {
 		return long
 	}
 	proven.Store(name, true)
+	defer w.Confirming()()
 	return w.runOnce(t, schedule, args...) // Callers compare runs, and read their logs.
+}
+
+// proveHang repeats a run with patience. A limit on CPU time must not hide a hang, which uses it up. But the proof may
+// take long, so it keeps to the deadlines.
+func (w *Worker) proveHang(t Test, schedule overlay.RunConfig, args ...string) diagnose.Outcome {
+	overBudget, confirming := w.OverBudget, w.confirming
+	defer func() { w.OverBudget, w.confirming = overBudget, confirming }()
+	w.OverBudget, w.confirming = nil, false
+	return w.runOnce(t.Patient(), schedule, args...)
+}
+
+// An UnprovenHang is a run that was cut short, and for whose proof there was no time. Its test has no verdict.
+type UnprovenHang struct {
+	Test Test
+	Seed uint64
+	At   string // where it waits, or empty
+}
+
+// UnprovenHangs returns those of a package, except where another run has proven the hang.
+func (p *Pool) UnprovenHangs(pkg *build.Package) (hangs []UnprovenHang) {
+	dir := p.dirOf(pkg)
+	for name, hang := range dir.unproven.Range {
+		if _, isProven := dir.hangs.Load(name); !isProven {
+			hangs = append(hangs, hang.(UnprovenHang))
+		}
+	}
+	slices.SortFunc(hangs, func(a, b UnprovenHang) int {
+		return cmp.Or(cmp.Compare(a.Test.Name, b.Test.Name), cmp.Compare(a.At, b.At))
+	})
+	return hangs
 }

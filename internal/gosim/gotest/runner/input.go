@@ -45,6 +45,8 @@ type process struct {
 	w *Worker
 }
 
+func (p process) Confirming() (done func()) { return p.w.Confirming() }
+
 func (p process) LockDir() (unlock func()) {
 	const exclusive = false
 	_, unlock = p.w.Pool.LockDir(p.Package, exclusive)

@@ -22,6 +22,7 @@ type packageDir struct {
 	cpu                 atomic.Int64
 	steps               atomic.Uint64
 	hangs               sync.Map // the names of the symptoms that runProcess has proven
+	unproven            sync.Map // an UnprovenHang for each name whose proof has run out of time
 }
 
 // LockDir waits until a test may run in the directory of a package; see packageDir.lock.

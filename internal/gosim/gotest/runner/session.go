@@ -83,7 +83,7 @@ func (r *Session) Confirm() (*FailedRun, error) {
 	w, schedule := r.worker, r.Config
 	schedule.Modes &^= overlay.LogLibraries       // the usual binary has no instrumentation in libraries
 	schedule.Switches = w.Board.Record().Switches // the scheduling choices that the last run has made
-	o := w.Run(r.test, schedule)
+	o := w.Confirm(r.test, schedule)
 	o = w.ConfirmAlone(r.test, schedule, o) // rules out interference from other tests
 	switch {
 	case o.Stopped() || o.OutOfTime:

@@ -97,7 +97,7 @@ func (w *Worker) watch(pid int, start time.Time, exited chan bool) error {
 	previous, lastProgress := reading{at: start}, reading{at: start}
 	var spent time.Duration // the time that counts against the timeout
 	var cutoff <-chan time.Time
-	if !w.Cutoff.IsZero() {
+	if !w.Cutoff.IsZero() && !w.confirming {
 		cutoff = time.After(time.Until(w.Cutoff))
 	}
 	for {
@@ -115,7 +115,7 @@ func (w *Worker) watch(pid int, start time.Time, exited chan bool) error {
 		hasBegun := now.steps > 0
 		idle := hasBegun && now.at.Sub(lastProgress.at) > idleTime && cpuSinceProgress < idleCPU
 		switch {
-		case w.OutOfTime() || w.OverBudget != nil && w.OverBudget(now.CPU):
+		case w.mustStop(now.CPU):
 			return errOutOfTime
 		case w.Probing && spent > childTimeout && w.Board.Uses().Has(overlay.UsesChild|overlay.UsedPort):
 			return ErrChildSockets // a child process cannot reach simulated sockets

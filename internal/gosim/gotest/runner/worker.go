@@ -51,11 +51,28 @@ type Worker struct {
 	Steps      uint64        // the cost of all its simulated processes so far
 	CPU        time.Duration // the CPU time of all its processes so far
 	Seen       Observations  // what they have shown since the caller last cleared this
+
+	confirming bool // see Confirming
+}
+
+// Confirming suspends the worker's deadlines and its budget until done is called. It is for the few runs that decide
+// whether a failure counts: if they were stopped, a failure that has been seen would pass. An interrupt still stops
+// them.
+func (w *Worker) Confirming() (done func()) {
+	before := w.confirming
+	w.confirming = true
+	return func() { w.confirming = before }
 }
 
 // OutOfTime reports whether the worker's deadline has passed, or its budget of CPU time is used up.
 func (w *Worker) OutOfTime() bool {
-	return hasPassed(w.Deadline) || hasPassed(w.Cutoff) || w.isInterrupted() || w.OverBudget != nil && w.OverBudget(0)
+	return w.mustStop(0)
+}
+
+// mustStop is OutOfTime during a run that has used some CPU time.
+func (w *Worker) mustStop(running time.Duration) bool {
+	isOver := hasPassed(w.Deadline) || hasPassed(w.Cutoff) || w.OverBudget != nil && w.OverBudget(running)
+	return isOver && !w.confirming || w.isInterrupted()
 }
 
 func (w *Worker) isInterrupted() bool { return w.Interrupted != nil && w.Interrupted.Err() != nil }
@@ -87,6 +104,12 @@ func (w *Worker) Run(t Test, o overlay.RunConfig, args ...string) diagnose.Outco
 	return out
 }
 
+// Confirm is Run for a schedule that has failed in a process which it has shared with others. See Confirming.
+func (w *Worker) Confirm(t Test, schedule overlay.RunConfig) diagnose.Outcome {
+	defer w.Confirming()()
+	return w.Run(t, schedule)
+}
+
 // ConfirmAlone rules out that a run has failed only because concurrent tests used the same files. out is the outcome of
 // that run under schedule. If it is a failure, ConfirmAlone repeats the run while no other test of the package runs,
 // and returns the new outcome. If that passes, the package's tests run one at a time from then on.
@@ -104,8 +127,9 @@ func (w *Worker) ConfirmAlone(
 	const exclusive = true
 	_, unlock := w.Pool.LockDir(t.Package, exclusive)
 	defer unlock()
+	defer w.Confirming()()
 	out = w.runProcess(t, schedule, args...)
-	if !out.Failed {
+	if !out.Failed && !out.OutOfTime {
 		w.Pool.dirOf(t.Package).serial.Store(true)
 	}
 	return out
@@ -114,7 +138,7 @@ func (w *Worker) ConfirmAlone(
 // runOnce starts the test binary under a schedule, waits for it and classifies the result. The caller must hold the
 // lock on the package's directory.
 func (w *Worker) runOnce(t Test, schedule overlay.RunConfig, args ...string) diagnose.Outcome {
-	if hasPassed(w.Cutoff) || w.isInterrupted() {
+	if hasPassed(w.Cutoff) && !w.confirming || w.isInterrupted() {
 		return diagnose.Outcome{OutOfTime: true}
 	}
 	schedule.IdleLimit = t.IdleLimit
@@ -229,7 +253,7 @@ func (w *Worker) RunInOneProcess(t Test, from, n uint64) (passed uint64, last di
 		if !isUnclear {
 			return passed, last
 		}
-		last = w.Run(t, t.SeededSchedule(from+passed))
+		last = w.Confirm(t, t.SeededSchedule(from+passed))
 		if last.Failed || last.OutOfTime {
 			return passed, last
 		}
@@ -252,8 +276,9 @@ func (w *Worker) runBatch(t Test, from, n uint64) (passed uint64, last diagnose.
 	switch {
 	case passed == n:
 		last.Hash = runs[n-1].Hash
-	case errors.Is(err, errOutOfTime):
-		last.OutOfTime = true
+	case errors.Is(err, errOutOfTime): // The process may have been about to report a failure.
+		isUnclear = passed < uint64(len(runs))
+		last.OutOfTime = !isUnclear
 	case w.Board.Uses().Has(overlay.UsedAllIdles):
 		isUnclear = true
 	default:

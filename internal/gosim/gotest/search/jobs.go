@@ -211,7 +211,7 @@ func runBatched(w *runner.Worker, ctx context.Context, job seedJob, r *jobResult
 			r.seeds++
 			continue
 		}
-		again := w.Run(test, schedule)
+		again := w.Confirm(test, schedule)
 		again = w.ConfirmAlone(test, schedule, again) // rules out interference from other tests
 		switch {
 		case again.OutOfTime:

@@ -486,3 +486,8 @@ func (s *Search) needsNoMoreRuns(t *State) bool {
 	awaitsShareOfBudget := s.Budget > 0 && t.allowance == 0 && t.assigned == 0 && s.hasMoreSeeds(t)
 	return !awaitsFirstRun && !awaitsShareOfBudget && !s.wantsSeeds(t)
 }
+
+// UnprovenHangs returns the hangs in a package that there was no time to prove.
+func (s *Search) UnprovenHangs(p *build.Package) []runner.UnprovenHang {
+	return s.pool.UnprovenHangs(p)
+}

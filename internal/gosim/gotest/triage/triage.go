@@ -10,6 +10,7 @@ import (
 
 	"gyre/internal/gosim/gotest/diagnose"
 	"gyre/internal/gosim/gotest/runner"
+	"gyre/internal/gosim/gotest/source"
 	"gyre/internal/gosim/overlay"
 )
 
@@ -50,9 +51,10 @@ type Result struct {
 // A SkippedTest is a test that is not run with seeds, because its result does not depend on the schedule.
 type SkippedTest struct {
 	runner.Test
-	Reason SkipReason
-	Detail string   // a few words for the report, or empty
-	Fails  []string // the checks that fail for this reason; see diagnose.Symptom.Check
+	Reason   SkipReason
+	Detail   string   // a few words for the report, or empty
+	Fails    []string // the checks that fail for this reason; see diagnose.Symptom.Check
+	Messages []string // one line for each of Fails
 }
 
 // skip returns a test that is skipped because of its run o.
@@ -61,6 +63,7 @@ func skip(t runner.Test, reason SkipReason, detail string, o *diagnose.Outcome) 
 	for _, s := range o.Symptoms {
 		if s.Obstructed || len(o.Reports.Obstacles) == 0 || o.Stopped() { // The others are findings; see checkTheRest.
 			skipped.Fails = append(skipped.Fails, s.Check())
+			skipped.Messages = append(skipped.Messages, source.Printable(strings.Join(strings.Fields(s.Message), " ")))
 		}
 	}
 	return skipped

@@ -237,7 +237,8 @@ func TestGoTestExplainsAConstantFailure(t *testing.T) {
 		a.skipped, a.underGoTest = classifyConstantFailure(f.Worker, f.Test, o)
 		if a.skipped != nil {
 			check.Equal(t, "the checks that fail", a.skipped.Fails, []string{o.Symptoms[0].Check()})
-			a.skipped.Fails = nil
+			check.Equal(t, "their messages", a.skipped.Messages, []string{o.Symptoms[0].Message})
+			a.skipped.Fails, a.skipped.Messages = nil, nil
 		}
 		return a
 	}

@@ -65,7 +65,8 @@ func (s *search) findTimer(l lateStep) {
 	}))]
 	if s.agreesOnTimer(culprit, late) {
 		passing.actors = prompt.actors
-		s.confirm(claim{timer: &culprit, late: late, delayed: true, failing: failing, passing: passing})
+		s.confirm(claim{timer: &culprit, late: late, delayed: true, failing: failing, passing: passing,
+			inBetween: s.racesWithTimer(l, culprit)})
 	}
 }
 

@@ -41,6 +41,8 @@ type Process interface {
 	SeededSchedule(seed uint64) overlay.RunConfig
 	// LockDir must precede the calls of Run that Generator.RunSeeds makes.
 	LockDir() (unlock func())
+	// Confirming lifts the limits on time until done is called, for the runs that decide whether a failure counts.
+	Confirming() (done func())
 	// Run runs the test once, with further arguments for its binary.
 	Run(input string, schedule overlay.RunConfig, args ...string) diagnose.Outcome
 	// RunBatch runs the test with n seeds in one process, until that ends.

@@ -19,6 +19,7 @@ type Field struct {
 	GuardedAt     string // a position at which it is used under a lock or atomically; empty if there is none
 	// ChangesInBackground means that a goroutine writes it which the package itself starts.
 	ChangesInBackground bool
+	MayHoldFunction     bool // by its type, directly or through pointers and containers
 
 	besideLock bool               // its struct has a lock, an atomic value or a channel
 	writers    map[*function]bool // the entry points that may write it
@@ -110,7 +111,8 @@ func (a *Analysis) addFields(p *types.Package) {
 		hasLock := slices.ContainsFunc(slices.Collect(s.Fields()), func(v *types.Var) bool { return Synchronizes(v.Type()) })
 		for v := range s.Fields() {
 			if a.fields[v] == nil {
-				a.fields[v] = &Field{Package: p.Name(), Name: owner + "." + v.Name(), besideLock: hasLock}
+				a.fields[v] = &Field{Package: p.Name(), Name: owner + "." + v.Name(), besideLock: hasLock,
+					MayHoldFunction: mayHoldFunction(v.Type(), map[types.Type]bool{})}
 			}
 			if inner, ok := v.Type().(*types.Struct); ok {
 				addStruct(owner+"."+v.Name(), inner)
@@ -120,7 +122,7 @@ func (a *Analysis) addFields(p *types.Package) {
 	for _, name := range p.Scope().Names() {
 		object := p.Scope().Lookup(name)
 		if v, ok := object.(*types.Var); ok {
-			a.fields[v] = &Field{Package: p.Name(), Name: name}
+			a.fields[v] = &Field{Package: p.Name(), Name: name, MayHoldFunction: mayHoldFunction(v.Type(), map[types.Type]bool{})}
 		}
 		named, _ := object.Type().(*types.Named)
 		if s, ok := object.Type().Underlying().(*types.Struct); ok && (named == nil || named.Obj() == object) {
@@ -325,4 +327,25 @@ func (a *Analysis) RacedField(one, other []string) *Field {
 		return cmp.Or(slices.Compare(x.rank, y.rank), cmp.Compare(y.field.Name, x.field.Name),
 			cmp.Compare(y.field.Package, x.field.Package))
 	}).field
+}
+
+// mayHoldFunction reports whether a function can be reached from a value of type t. seen has the types on the way.
+func mayHoldFunction(t types.Type, seen map[types.Type]bool) bool {
+	if seen[t] {
+		return false
+	}
+	seen[t] = true
+	switch t := t.Underlying().(type) {
+	case *types.Basic:
+		return t.Kind() == types.UnsafePointer
+	case *types.Map:
+		return mayHoldFunction(t.Key(), seen) || mayHoldFunction(t.Elem(), seen)
+	case interface{ Elem() types.Type }:
+		return mayHoldFunction(t.Elem(), seen)
+	case *types.Struct:
+		return slices.ContainsFunc(slices.Collect(t.Fields()), func(v *types.Var) bool {
+			return mayHoldFunction(v.Type(), seen)
+		})
+	}
+	return true // a function or an interface
 }
