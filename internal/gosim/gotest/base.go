@@ -67,11 +67,18 @@ type comparison struct {
 	release   func()
 }
 
+// excludesDelays reports whether the failure has no delay, and a delay could imitate it. A race may have one too, if
+// nothing else lets it meet a timer.
+func (c *comparison) excludesDelays() bool {
+	f := c.failure
+	return f.Described().MayBeTiming && f.Rank() != finding.Timing && runner.TotalDelay(f.Outcome.Switches) == 0
+}
+
 // failsOnBase reports whether a run of the base has the failure. If the change needs no delay for it, a run that had
 // one does not count.
 func (c *comparison) failsOnBase(o *diagnose.Outcome) bool {
 	sym := c.failure.Described()
-	if sym.MayBeTiming && c.failure.Rank() != finding.Timing && runner.TotalDelay(o.Switches) > 0 {
+	if c.excludesDelays() && runner.TotalDelay(o.Switches) > 0 {
 		return false
 	}
 	return o.FocusOn(func(other diagnose.Symptom) bool {
@@ -137,7 +144,7 @@ func (c *comparison) Sample(ctx context.Context, n int) (changeFails, baseFails 
 // scheduleOf returns the schedule of a seed. It has no delays if the failure needs none and they could imitate it.
 func (c *comparison) scheduleOf(seed uint64) overlay.RunConfig {
 	schedule := c.failure.SeededSchedule(seed)
-	if c.failure.Described().MayBeTiming && c.failure.Rank() != finding.Timing {
+	if c.excludesDelays() {
 		schedule.Modes &^= runner.DelayModes
 	}
 	return schedule

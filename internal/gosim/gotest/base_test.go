@@ -10,6 +10,7 @@ import (
 
 	"gyre/internal/finding"
 	"gyre/internal/gosim/gotest/build"
+	"gyre/internal/gosim/gotest/investigate"
 	"gyre/internal/gosim/gotest/runner"
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/testkit/check"
@@ -140,4 +141,14 @@ func TestComparisonLeavesTheBudgetToTheSearch(t *testing.T) {
 	w, release := s.search.Acquire(s.test(0), time.Time{})
 	defer release()
 	check.Equal(t, "later runs are charged to the package", w.Account, nil)
+}
+
+func TestBaseMayHaveDelaysIfTheRaceHasOne(t *testing.T) {
+	test := runner.Test{Package: fakerun.Package(t), Name: "TestA"}
+	delayed := fakebin.FailsAt(4).After(fakebin.DelayAt(1, time.Millisecond))
+	for want, result := range map[bool]fakebin.Result{true: delayed, false: fakebin.FailsAt(4)} {
+		race := &investigate.Failure{Test: test, Outcome: fakerun.OutcomeFor(result, test), InBetween: want}
+		c := &comparison{failure: race, baseTest: test}
+		check.Equal(t, "a delayed run of the base counts", c.failsOnBase(new(fakerun.OutcomeFor(delayed, test))), want)
+	}
 }
