@@ -19,13 +19,13 @@ import (
 	"gyre/internal/cli"
 )
 
-// DefaultBudget is the number of events that about 45 CPU seconds simulate.
-const DefaultBudget = 42_000_000
+// DefaultBudget is the number of events that take 35 to 50 CPU seconds.
+const DefaultBudget = 38_000_000
 
 // Config describes a comparison.
 type Config struct {
 	Old, New Side
-	// Cases are run in order. Any prefix should be a fair sample, since they get only two thirds of the budget.
+	// Cases are run in order. Any prefix should be a fair sample, since they get only 70% of the budget.
 	Cases []Case
 	// Budget limits the events of both sides together. If it is 0, all cases are run, and confirming their differences
 	// may take as many events again, or DefaultBudget if that is more.
@@ -92,7 +92,7 @@ func (c *comparison) survey(ctx context.Context) error {
 	r := c.result
 	r.NotRun = len(c.Cases)
 	for batch := range slices.Chunk(c.Cases, batchSize) {
-		if c.Budget > 0 && r.Events > c.Budget*2/3 {
+		if c.Budget > 0 && r.Events > c.Budget*7/10 {
 			break
 		}
 		pairs, err := c.run(ctx, batch)

@@ -147,3 +147,13 @@ func TestRecordedRisesAreAllNamed(t *testing.T) {
 	check.Equal(t, "verdicts", verdicts(rows), "costs creates")
 	check.Equal(t, "names", strings.Count(Table(rows, false), "scenario-"), 40)
 }
+
+func TestLongTableLosesOnlyImprovements(t *testing.T) {
+	var r Result
+	for _, v := range []Verdict{Cured, Costs, Broken} {
+		r.Rows = append(r.Rows, slices.Repeat([]Row{{Verdict: v, Measure: "agree", Command: "show " + string(v)}}, 10)...)
+	}
+	for text, want := range map[string]int{"agree": 30, "show cured": 3, "show costs": 10, "show broken": 10} {
+		check.Equal(t, text, strings.Count(r.Text(false), text), want)
+	}
+}

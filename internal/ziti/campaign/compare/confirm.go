@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"math"
 	"slices"
 
@@ -89,8 +90,17 @@ const (
 	confirmed
 )
 
-// shortlist returns the scenarios in which a claim is tested. These are all in which a check may be broken, and
-// otherwise the most promising ones.
+// isEssential reports whether a claim is tested in every scenario of a kind that supports it, whatever that takes.
+func (c claim) isEssential(kind Kind) bool { return c.verdict() == Broken || kind == Named }
+
+func workOf(pairs []*Pair) (events uint64) {
+	for _, p := range pairs {
+		events += p.work()
+	}
+	return events
+}
+
+// shortlist returns the scenarios in which a claim is tested: all if it is essential, and else the most promising.
 func (c claim) shortlist(pairs []*Pair) []*Pair {
 	const most = 6
 	all := c.candidates(pairs)
@@ -98,7 +108,7 @@ func (c claim) shortlist(pairs []*Pair) []*Pair {
 		promise := func(p *Pair) float64 { return math.Log(c.ratio(p)) / float64(p.work()+1) }
 		slices.SortStableFunc(all, func(a, b *Pair) int { return cmp.Compare(promise(b), promise(a)) })
 	}
-	if c.verdict() == Broken || len(all) <= most || all[0].Case.Kind == Named {
+	if len(all) <= most || c.isEssential(all[0].Case.Kind) {
 		return all
 	}
 	return all[:most]
@@ -124,6 +134,9 @@ func (c *comparison) testEachScenario(ctx context.Context, cl claim) error {
 		}
 		row := strict.row(fresh)
 		row.OneScenario = true
+		if t := cl.tally(r.Pairs); !isNamed && cl.cost == nil && t.pro > 1 {
+			row.Note = fmt.Sprintf("Of all %d pairs, %d differ like that, and %d the other way.", len(r.Pairs), t.pro, t.contra)
+		}
 		r.Rows = append(r.Rows, row)
 		if !isNamed {
 			return nil
@@ -142,21 +155,21 @@ func (c *comparison) addDoubt(cl claim, found map[finding]*Pair, isNamed bool) {
 	}
 	row := cl.row(r.Pairs)
 	switch {
-	case found[unresolved] != nil && cl.cost == nil:
+	case found[unresolved] != nil && cl.isEssential(found[unresolved].Case.Kind):
 		row.setExample(found[unresolved])
 		row.Note = "The budget has ended before fresh seeds could decide this."
-		r.Unresolved = r.Unresolved || cl.isWorse
+		r.Unresolved = r.Unresolved || row.Verdict == Broken
 	case found[confirmed] != nil:
 		return
 	case cl.tallyByScenario(r.Pairs).isSignificant():
 		row.Note = "That is significant, but has not recurred with fresh seeds."
 		r.Unresolved = r.Unresolved || row.Verdict == Broken
 	case found[unresolved] != nil:
-		r.Untested = append(r.Untested, cl.measure)
+		r.Untested = slices.Compact(slices.Sorted(slices.Values(append(r.Untested, cl.measure))))
 		return
 	case found[moved] != nil && (cl.cost == nil || isNamed):
 		row.setExample(found[moved])
-		row.Note = "The sides differ only with the exact times of this scenario."
+		row.Note = "The difference fades when the times of this scenario vary."
 	case row.Verdict == Broken && row.Old == 0:
 		row.Note = "Only the new side fails, but too rarely to rule out chance."
 	default:
@@ -192,10 +205,12 @@ func (c *comparison) testScenario(ctx context.Context, cl claim, k Case) (findin
 		case err != nil:
 			return unresolved, nil, err
 		case t.isSignificant():
-			f, err := c.testOtherTimes(ctx, cl, k)
+			f, err := c.testOtherTimes(ctx, cl, k, fresh)
 			return f, fresh, err
 		case n >= least && (!t.leans() || t.pro*most < enough*n):
 			return chance, nil, nil
+		case !cl.isEssential(k.Kind) && workOf(fresh) > c.Budget/16: // One long scenario must not starve other claims.
+			return unresolved, nil, nil
 		}
 	}
 	return chance, nil, nil
@@ -203,23 +218,27 @@ func (c *comparison) testScenario(ctx context.Context, cl claim, k Case) (findin
 
 // testOtherTimes tells a difference from a race whose window has moved. A timer that is a millisecond longer can make
 // a scenario fail with every seed, but the other side then fails about as often at nearby times.
-func (c *comparison) testOtherTimes(ctx context.Context, cl claim, k Case) (finding, error) {
-	const variants = 16
+// fresh is the sample in which the claim is significant.
+func (c *comparison) testOtherTimes(ctx context.Context, cl claim, k Case, fresh []*Pair) (finding, error) {
+	const mostVariants = 64 // A rare race needs more than one that every seed has.
 	if !cl.canRetime() {
 		return confirmed, nil
 	}
-	pairs, err := c.run(ctx, k.retimed(variants))
+	pairs, err := c.run(ctx, k.retimed(min(len(fresh), mostVariants)))
 	if err != nil {
 		return unresolved, err
 	}
-	// A cost could differ in every variant, and a check only in those that fail.
-	possible := 0
+	// If the difference is real, a cost differs as often as in the sample, and a check whenever a side fails it.
+	expected := 0
+	if cl.cost != nil {
+		expected = cl.tally(fresh).pro * len(pairs) / len(fresh)
+	}
 	for _, p := range pairs {
-		if cl.cost != nil || p.Old.Fails(cl.measure) || p.New.Fails(cl.measure) {
-			possible++
+		if p.Old.Fails(cl.measure) || p.New.Fails(cl.measure) {
+			expected++
 		}
 	}
-	if t := cl.tally(pairs); possible > 0 && 2*(t.pro-t.contra) <= possible {
+	if t := cl.tally(pairs); expected > 0 && 2*(t.pro-t.contra) <= expected {
 		return moved, nil
 	}
 	return confirmed, nil

@@ -70,7 +70,7 @@ type Result struct {
 
 	// Unresolved means that an unclear row may well be a broken check.
 	Unresolved bool `json:"unresolved"`
-	// Untested has the costs that the budget has not allowed to test in single scenarios.
+	// Untested has the costs and the cures that the budget has not allowed to test in some single scenario.
 	Untested []string `json:"untested,omitempty"`
 }
 

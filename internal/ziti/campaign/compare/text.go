@@ -81,15 +81,20 @@ func (r *Result) remarks() (all []string) {
 	if len(r.Rows) > 0 {
 		all = append(all, "A property counts failing runs. A cost shows the median run that differs.")
 	}
-	for _, b := range r.Bugs {
-		counts := "is behind cured runs"
-		if b.Runs != nil {
-			counts = fmt.Sprintf("failed %s, now %d", cli.Plural(b.Runs[0], "run"), b.Runs[1])
+	const mostCounted = 3
+	var others []string
+	for i, b := range r.Bugs {
+		if b.Runs == nil || i >= mostCounted {
+			others = append(others, b.Name)
+			continue
 		}
-		all = append(all, fmt.Sprintf("%s %s: %s.", b.Name, counts, b.Title))
+		all = append(all, fmt.Sprintf("%s failed %s, now %d: %s.", b.Name, cli.Plural(b.Runs[0], "run"), b.Runs[1], b.Title))
+	}
+	if others != nil {
+		all = append(all, "Some cured runs had failed because of "+strings.Join(others, ", ")+".")
 	}
 	if r.Untested != nil {
-		all = append(all, "The budget has ended before all costs were tested in single scenarios.")
+		all = append(all, "Within the budget, some single scenarios were not tested for cures and costs.")
 	}
 	return append(all, r.conclusion())
 }
@@ -99,6 +104,8 @@ func (r *Result) conclusion() string {
 	counts := fmt.Sprintf("%d broken, %d cured, %s higher, %d lower; no other clear difference",
 		len(r.With(Broken)), cured, cli.Plural(costs, "cost"), saves)
 	switch outcome := r.Outcome(); {
+	case outcome == cli.Violated && cured > 0:
+		return "mixed: " + counts
 	case outcome == cli.Violated:
 		return "worse: " + counts
 	case r.Unresolved:
@@ -115,11 +122,33 @@ func (r *Result) conclusion() string {
 	return "no difference: each pair has the same verdicts, costs and number of events"
 }
 
+// fold shortens a table that would not fit on a screen. It moves improvements into a sentence, and no other rows.
+func fold(all []Row) (rows []Row, sentence string) {
+	const screen, fewestImprovements = 8, 3
+	improvements := 0
+	for _, r := range all { // They come first.
+		if r.Verdict == Cured || r.Verdict == Saves {
+			improvements++
+		}
+	}
+	kept := max(fewestImprovements, screen-(len(all)-improvements))
+	if improvements <= kept+1 {
+		return all, ""
+	}
+	var parts []string
+	for _, r := range all[kept:improvements] {
+		parts = append(parts, title(r.Measure))
+	}
+	sentence = "Also better: " + strings.Join(parts, ", ") + ". --json and --summary have the rows."
+	return slices.Concat(all[:kept], all[improvements:]), cli.Hang(sentence, cli.PageWidth, 2)
+}
+
 // Text renders the result for a terminal.
 func (r *Result) Text(color bool) string {
 	text := cli.Hang(r.scope(), cli.PageWidth, 2) + "\n"
 	if len(r.Rows) > 0 {
-		text += Table(r.Rows, color) + "\n"
+		rows, folded := fold(r.Rows)
+		text += Table(rows, color) + "\n" + folded
 	}
 	for _, remark := range r.remarks() {
 		text += cli.Hang(remark, cli.PageWidth, 2)

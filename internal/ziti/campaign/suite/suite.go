@@ -14,7 +14,7 @@ import (
 	"gyre/sim"
 )
 
-// DefaultSize is the number of generated scenarios with which the suite takes half of compare.DefaultBudget.
+// DefaultSize is the number of generated scenarios with which the suite takes 60% of compare.DefaultBudget.
 const DefaultSize = 450
 
 const drillPrefix, generatedPrefix = "drill-", "generated-"
