@@ -8,6 +8,7 @@ import (
 
 	"gyre/internal/cli"
 	"gyre/internal/ziti/campaign/compare"
+	"gyre/internal/ziti/campaign/drill"
 	"gyre/internal/ziti/campaign/suite"
 	"gyre/model"
 	"gyre/scenarios/plan"
@@ -33,13 +34,16 @@ func (s *hostingSearch) testDrills(t testing.TB, count int) {
 		o.Registry = s.options.Registry
 		return play.Run(p, o)
 	}
-	c := compare.Config{Old: compare.InProcess(a, play.Run), New: compare.InProcess(a, withRegistry)}
+	c := compare.Config{
+		Old: compare.InProcess(a, play.Run), New: compare.InProcess(a, withRegistry), Budget: compare.DefaultBudget,
+	}
 	for n := range sim.Seed(count) {
 		k := suite.Drill(n + 1)
-		k.Tolerate = strings.Join(s.Tolerate, " ")
+		// The limits follow from the release's timers. Another registry has its own, and may repeat requests by design.
+		k.Limits = drill.FromSeed(n + 1).Relaxed(3).Limits()
+		k.Tolerate = "asks-once " + strings.Join(s.Tolerate, " ")
 		c.Cases = append(c.Cases, k)
 	}
-	c.Budget = compare.DefaultBudget
 	r, err := compare.Run(t.Context(), c)
 	if err != nil {
 		t.Error(err)
@@ -48,7 +52,8 @@ func (s *hostingSearch) testDrills(t testing.TB, count int) {
 	for i, row := range r.Rows {
 		r.Rows[i].Note = strings.TrimSpace(fmt.Sprintf("%s See %s with seed %s.", row.Note, row.Scenario, row.Seed))
 	}
-	text := fmt.Sprintf("the drills, with the registry of %s (old) and with yours (new)\n%s", a.Name, r.Text(false))
+	text := fmt.Sprintf("the drills, with the registry of %s (old) and with yours (new)\n", a.Name) +
+		"A recovery may take three times the usual limit; a repeated request is a cost.\n" + r.Text(false)
 	for _, row := range r.With(compare.Broken) {
 		failure := fmt.Sprintf("%s in %s: %s", row.Measure, row.Scenario, row.Example.New.Failures[row.Measure])
 		text += "\n" + cli.Hang(failure, cli.PageWidth, 2) + row.Example.Case.String()

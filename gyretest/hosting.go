@@ -34,7 +34,8 @@ type Hosting struct {
 	Dir      string          // where TestHosting saves findings, in a subdirectory per test; empty is testdata/simtest
 
 	// Drills makes TestHosting also compare the registry with the release's own, as gyre compare does, in 300 small
-	// scenarios with tight limits on the time and the work of a recovery. They catch a registry that is right but slow.
+	// scenarios that limit the time of a recovery. They fail a registry that is right, but takes more than three times
+	// as long as the release may. That takes about 15 CPU seconds.
 	Drills bool
 }
 

@@ -51,7 +51,8 @@ working tree, with the fixes switched on that the working tree adds. The scenari
 generated ones, unless you name some, or directories of them. That takes less than a CPU minute after the builds.
 
 An edit shifts schedules, so some runs always differ. A line is printed only if far more pairs of runs differ in one
-direction than in the other, and fresh seeds confirm that. Its command shows one such pair.
+direction than in the other, and fresh seeds confirm that. Its command shows one such pair. A long table only
+names some of the improvements; --json and --summary have all rows.
 
 Exit codes: 0 nothing is broken, whatever it costs; 1 something is broken; 2 bad usage; 3 no verdict; 130 interrupted.`,
 		Example: `  gyre compare

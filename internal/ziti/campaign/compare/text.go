@@ -139,7 +139,7 @@ func fold(all []Row) (rows []Row, sentence string) {
 	for _, r := range all[kept:improvements] {
 		parts = append(parts, title(r.Measure))
 	}
-	sentence = "Also better: " + strings.Join(parts, ", ") + ". --json and --summary have the rows."
+	sentence = "Also better: " + strings.Join(parts, ", ") + "."
 	return slices.Concat(all[:kept], all[improvements:]), cli.Hang(sentence, cli.PageWidth, 2)
 }
 

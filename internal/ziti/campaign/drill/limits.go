@@ -35,6 +35,13 @@ func (d *Drill) Limits() string {
 	return strings.Join(words, " ")
 }
 
+// Relaxed returns a copy of the drill that allows factor times as long for the recovery.
+func (d *Drill) Relaxed(factor sim.Duration) *Drill {
+	relaxed := *d
+	relaxed.recovery *= factor
+	return &relaxed
+}
+
 // Parse returns the drill with the scenario p and the given result of Limits.
 func Parse(p *plan.Plan, limits string) (*Drill, error) {
 	d := &Drill{Plan: p, calmFrom: sim.Never}
