@@ -312,7 +312,7 @@ func (s *subject) withoutPriceOfFix(all []*baseline.Regression) []*baseline.Regr
 	w.problems = slices.DeleteFunc(w.problems, func(p campaign.Problem) bool { return p.Remedy == FallenRemedy })
 	w.problems = append(w.problems, campaign.Problem{
 		Outcome: cli.Violated, Remedy: "The edit cures " + cli.Few(cured) + ". " + FallenRemedy,
-		Reason: "the cure may be worth what it adds in " + strings.Join(costs, ", "),
+		Reason: "the baseline cannot weigh a cure against a rise in " + strings.Join(costs, " and "),
 	})
 	return nil
 }
