@@ -62,9 +62,9 @@ func NewCase(name string, kind Kind, p *plan.Plan) Case {
 
 // Seeds returns n runs of the scenario, beginning with c.
 func (c Case) Seeds(n int) (all []Case) {
-	for range n {
+	for i := range n {
 		all = append(all, c)
-		c.Seed++
+		all[i].Seed += sim.Seed(i)
 	}
 	return all
 }
