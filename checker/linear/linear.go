@@ -27,6 +27,7 @@ type Judge struct {
 	hosting           hosting
 	lifeCycles        lifeCycles
 	causes            causes
+	timeouts          timeouts
 	session           session
 	registryViolation violation // of the registry
 	outcomes          outcomes
@@ -115,6 +116,7 @@ func New(cfg *model.Config) *Judge {
 	j.initNodes(cfg)
 	j.lifeCycles = lifeCycles{places: map[ledger.Place]*lifeCycle{}, requested: map[attempt]int64{}}
 	j.causes = causes{told: make([]int, len(j.role)), opened: map[[2]sim.NodeID]int{}}
+	j.timeouts = timeouts{unconfirmed: map[bind]*wait{}, givenUp: map[bind]model.ServiceID{}}
 	j.applyGenesis(cfg.Genesis)
 	return j
 }
@@ -175,8 +177,8 @@ func (j *Judge) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 	case sim.Deliver:
 		if carriesReplicatedState(in.Msg.Kind) && j.hasRole(s.Node, router) {
 			j.handleAnswer(s, in)
-		} else if in.Msg.Kind == model.SDKBind {
-			j.bindArrived(in.From, s.Node, in.Msg.Service)
+		} else {
+			j.bindMessageArrived(s.Node, in)
 		}
 	case sim.Up:
 		j.connections.up(in.Conn, s.Node, in.From)
@@ -268,6 +270,8 @@ func (j *Judge) trackSend(s sim.Stamp, e *sim.Effect[model.Msg]) {
 		j.session.routers[j.routerIndex[s.Node]].trackPolicyRequest(m)
 	case carriesReplicatedState(m.Kind) && j.hasRole(s.Node, controller):
 		j.connections.pushIndex(e.Conn, j.applied[s.Node])
+	case m.Kind == model.SDKBind || m.Kind == model.SDKBindSuccess || m.Kind == model.SDKUnbind:
+		j.timeouts.sent(s.At, e.Conn, m)
 	}
 }
 

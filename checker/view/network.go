@@ -237,6 +237,9 @@ func (x *network) endProcessFaults(node sim.NodeID) {
 	}
 }
 
+// HasFault reports whether a fault is in force.
+func (v *View) HasFault() bool { return len(v.net.faults) > 0 }
+
 // setFault records whether a fault is in force from now on, and restarts the calm period.
 func (v *View) setFault(f fault, lasts bool) {
 	if lasts {
