@@ -9,7 +9,7 @@ import (
 )
 
 //go:embed stories/*.txt bugs/*.txt reports/*.txt reports.table
-//go:embed bug-report calibration gossip map next-release openziti-code suspects symptoms upstream
+//go:embed bug-report calibration first gossip map next-release openziti-code suspects symptoms upstream
 var files embed.FS //tidy:ok embedded files
 
 // File is a scenario that comes with Gyre.

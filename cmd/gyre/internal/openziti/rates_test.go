@@ -50,6 +50,10 @@ func TestRatesAreThoseOfSingleRuns(t *testing.T) {
 	for seed := range 10 {
 		stdout, _, _ := cmdtest.Run(t, "run", file, "-a", "1.1.15", "--seed", strconv.Itoa(seed))
 		spins += strings.Count(stdout, "spins  1.1.15")
+		if seed == 2 || seed == 3 { // A total alone would not show that the seeds are shifted.
+			stdout, _, _ = cmdtest.Run(t, "run", file, "-a", "1.1.15", "--seeds", fmt.Sprintf("0..%d", seed))
+			wantPhrases(t, stdout, fmt.Sprintf("spins with %d of %d seeds", spins, seed+1))
+		}
 	}
 	stdout, _, code := cmdtest.Run(t, "run", file, "-a", "1.1.15,1.5.4")
 	check.Equal(t, "exit code", code, command.ExitOK)

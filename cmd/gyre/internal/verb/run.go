@@ -38,7 +38,6 @@ If the scenario has expectations, the exit code says whether they are met. If it
 ` + command.ExitText,
 		Example: `  gyre run                       # a bug of OpenZiti, in every version
   gyre run leader-spin -a 1.0.0  # why it happens in one version
-  gyre run SCENARIO --seed 7     # a scenario, with other random choices
   gyre run FILE --seeds 1..100   # how often each version fails
   gyre run FILE -v               # a saved failure, with its trace
   gyre run ./... --seed 7        # your tests, under one schedule
