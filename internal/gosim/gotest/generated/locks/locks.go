@@ -122,7 +122,9 @@ func (a *Analysis) addFields(p *types.Package) {
 	for _, name := range p.Scope().Names() {
 		object := p.Scope().Lookup(name)
 		if v, ok := object.(*types.Var); ok {
-			a.fields[v] = &Field{Package: p.Name(), Name: name, MayHoldFunction: mayHoldFunction(v.Type(), map[types.Type]bool{})}
+			a.fields[v] = &Field{
+				Package: p.Name(), Name: name, MayHoldFunction: mayHoldFunction(v.Type(), map[types.Type]bool{}),
+			}
 		}
 		named, _ := object.Type().(*types.Named)
 		if s, ok := object.Type().Underlying().(*types.Struct); ok && (named == nil || named.Obj() == object) {

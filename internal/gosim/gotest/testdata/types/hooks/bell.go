@@ -2,7 +2,7 @@ package desk
 
 import "sync"
 
-// Bell is safe for concurrent use, but for two unrelated races. The detector sees that on answer only when it is called.
+// Bell is safe for concurrent use, but for two unrelated races. The one on answer shows only when answer is called.
 type Bell struct {
 	mu     sync.Mutex
 	uses   int
