@@ -2,6 +2,7 @@ package world
 
 import (
 	"fmt"
+	"maps"
 	"os/exec"
 	"path/filepath"
 	"slices"
@@ -20,47 +21,40 @@ import (
 func TestSocketsAsOnLinux(t *testing.T) {
 	longtest.BeforeMerge(t, "the native run waits in real time")
 	dir := programtest.Toy(t)
-	c := exec.Command(filepath.Join(dir, "toy"), "sockets")
-	c.Dir = t.TempDir()
-	out, err := c.Output()
-	if err != nil {
-		t.Fatal(err)
-	}
-	cases := func(lines []string) (names []string, says map[string][]string) {
-		says = map[string][]string{}
+	cases := func(lines []string) map[string][]string {
+		calls := map[string][]string{}
 		for _, line := range lines {
 			if name, call, ok := strings.Cut(line, ": "); ok {
-				if says[name] == nil {
-					names = append(names, name)
-				}
-				says[name] = append(says[name], call)
+				calls[name] = append(calls[name], call)
 			}
 		}
-		return names, says
+		return calls
 	}
-	names, linux := cases(strings.Split(string(out), "\n"))
-	if len(names) == 0 {
-		t.Fatalf("the native run has no cases:\n%s", out)
-	}
-	for _, plan := range []string{
-		"client c runs ./toy sockets\nsettle 1m",
-		"host n1 runs ./toy sockets listen :7000\nclient c runs ./toy sockets n1:7000\nsettle 1m",
-	} {
-		two := strings.HasPrefix(plan, "host")
+	simulate := func(plan string) map[string][]string {
 		_, lines := runScenario(t, dir, plan)
 		for i := range lines {
 			_, lines[i], _ = strings.Cut(lines[i], " ") // without the number of the host
 		}
-		_, gyre := cases(lines)
-		for _, name := range names {
-			if two && strings.HasPrefix(name, "unix, ") {
-				continue
+		return cases(lines)
+	}
+	alone := simulate("client c runs ./toy sockets\nsettle 1m")
+	onTwoHosts := simulate("host n1 runs ./toy sockets listen :7000\nclient c runs ./toy sockets n1:7000\nsettle 1m")
+	compareWithNativeRun(t, dir, "./toy sockets", func(output string) string {
+		linux := cases(strings.Split(output, "\n"))
+		if len(linux) == 0 {
+			t.Fatalf("the native run has no cases:\n%s", output)
+		}
+		var diffs strings.Builder
+		for _, name := range slices.Sorted(maps.Keys(linux)) {
+			if diff := cmp.Diff(linux[name], alone[name]); diff != "" {
+				fmt.Fprintf(&diffs, "%s:\n%s", name, diff)
 			}
-			if !slices.Equal(gyre[name], linux[name]) {
-				t.Errorf("%s, on two hosts %t\nLinux %q\n Gyre %q", name, two, linux[name], gyre[name])
+			if diff := cmp.Diff(linux[name], onTwoHosts[name]); diff != "" && !strings.HasPrefix(name, "unix, ") {
+				fmt.Fprintf(&diffs, "%s, on two hosts:\n%s", name, diff)
 			}
 		}
-	}
+		return diffs.String()
+	})
 }
 
 // A datagram arrives whole if its segment size is 0, and a raw system call can read one whose sender is not IPv4.
@@ -166,13 +160,6 @@ func TestOldTimers(t *testing.T) {
 // asOnLinux runs a command natively and under simulation. Both must print the same.
 func asOnLinux(t *testing.T, dir, command string) {
 	t.Helper()
-	args := strings.Fields(command)
-	c := exec.Command(filepath.Join(dir, args[0]), args[1:]...)
-	c.Dir = t.TempDir()
-	linux, err := c.Output()
-	if err != nil {
-		t.Fatal(err)
-	}
 	_, lines := runScenario(t, dir, "client c runs "+command+"\n1h unplug c\nsettle 1m") // so it keeps a journal
 	var gyre strings.Builder
 	for _, line := range lines {
@@ -181,7 +168,27 @@ func asOnLinux(t *testing.T, dir, command string) {
 			fmt.Fprintln(&gyre, line)
 		}
 	}
-	if gyre.String() != string(linux) {
-		t.Errorf("-Linux +Gyre\n%s", cmp.Diff(string(linux), gyre.String()))
+	compareWithNativeRun(t, dir, command, func(linux string) string { return cmp.Diff(linux, gyre.String()) })
+}
+
+// compareWithNativeRun runs a command natively, and fails the test if diff finds a difference in its output. The native
+// program orders its steps by short sleeps, which a busy machine can upset. So a difference counts if three runs in a
+// row have one. The simulated run is deterministic, and is not repeated.
+func compareWithNativeRun(t *testing.T, dir, command string, diff func(linux string) string) {
+	t.Helper()
+	args := strings.Fields(command)
+	for range 3 {
+		c := exec.Command(filepath.Join(dir, args[0]), args[1:]...)
+		c.Dir = t.TempDir()
+		linux, err := c.Output()
+		if err != nil {
+			t.Fatal(err)
+		}
+		difference := diff(string(linux))
+		if difference == "" {
+			return
+		}
+		t.Logf("-Linux +Gyre\n%s", difference)
 	}
+	t.Error("no native run has printed what the simulated one has")
 }

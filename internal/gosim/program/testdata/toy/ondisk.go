@@ -70,8 +70,8 @@ var fileCases = []fileCase{
 			syscall.Flock(int(a.Fd()), syscall.LOCK_EX), syscall.Flock(int(b.Fd()), syscall.LOCK_EX|syscall.LOCK_NB),
 			syscall.Flock(int(a.Fd()), syscall.LOCK_SH), syscall.Flock(int(b.Fd()), syscall.LOCK_SH|syscall.LOCK_NB),
 		}
-		time.AfterFunc(pause, func() { a.Close() })
 		start := time.Now()
+		time.AfterFunc(pause, func() { a.Close() })
 		return append(said, syscall.Flock(int(b.Fd()), syscall.LOCK_EX), time.Since(start) >= pause)
 	}},
 	{"locks of a part, between processes", func(d string) []any {
@@ -79,8 +79,8 @@ var fileCases = []fileCase{
 		lock := syscall.Flock_t{Type: syscall.F_WRLCK, Len: 10}
 		err := syscall.FcntlFlock(f.Fd(), syscall.F_SETLK, &lock)
 		out, wrong := exec.Command(try(os.Executable()), "lock", d+"/f").CombinedOutput()
-		time.AfterFunc(pause, func() { f.Close() })
 		start := time.Now()
+		time.AfterFunc(pause, func() { f.Close() })
 		waited, worse := exec.Command(try(os.Executable()), "lock", d+"/f", "wait").CombinedOutput()
 		return []any{err, string(out), wrong, string(waited), worse, time.Since(start) >= pause}
 	}},
