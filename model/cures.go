@@ -86,5 +86,7 @@ func suspectFixes() []SwitchInfo {
 		fix(47, "a controller that has been removed, or has neither a leader nor a router, sends programs to another"),
 		fix(48, "a router ends the legacy sessions of a removed controller, and their programs log in at another"),
 		fix(49, "a program with ziti-sdk-c waits at most twenty seconds before it dials a router again"),
+		fix(50, "the leader drops a forwarded write that has spent half of its timeout in the queue"),
+		fix(51, "a router that gives up on a silent program tells it that its bind has ended"),
 	}
 }

@@ -17,7 +17,12 @@ const (
 
 func runText(t *testing.T, text string) *play.Outcome {
 	t.Helper()
-	o, err := play.Run(plantest.Parse(t, text), play.Options{Algorithm: plantest.Algorithm(t, "ziti-1.8.0"), Lean: true})
+	return runTextWith(t, "ziti-1.8.0", text)
+}
+
+func runTextWith(t *testing.T, algorithm, text string) *play.Outcome {
+	t.Helper()
+	o, err := play.Run(plantest.Parse(t, text), play.Options{Algorithm: plantest.Algorithm(t, algorithm), Lean: true})
 	if err != nil || o.Fault != nil {
 		t.Fatalf("%v, %+v", err, o)
 	}
@@ -43,6 +48,23 @@ func TestRouterDropsASilentProgram(t *testing.T) {
 		o := runText(t, oneController+"sdk web via rtr1 x=2\n"+c.lines+withoutProgram)
 		if o.Report.Deletes != c.deletes || (o.Violated() != nil) != c.fails {
 			t.Errorf("%d deletes and the violations %v in\n%s", o.Report.Deletes, o.Violated(), c.lines)
+		}
+	}
+}
+
+func TestProgramReplacesAConnectionThatIsSilentForLong(t *testing.T) {
+	for lines, fails := range map[string]bool{
+		"30s stall sdk2<->rtr1\n":                         false,
+		"30s cut sdk2<->rtr1\n":                           false,
+		"30s stall sdk2<->rtr1 for=12m\n":                 false,
+		"30s stall sdk2->rtr1\n":                          false,
+		"30s stall rtr1->sdk2\n":                          false,
+		"30s stall sdk2<->rtr1\n30s unstall rtr1->sdk2\n": false,
+		"model 1\n30s stall sdk2<->rtr1\n":                true,
+	} {
+		o := runTextWith(t, "ziti-2.1.0", oneController+"sdk web via rtr1 x=2\n"+lines+"30.4s break rtr1<->ctl1\n13m settle 25m\n")
+		if o.Breaks("no-missing") != fails {
+			t.Errorf("the violations are %v with\n%s", o.Violated(), lines)
 		}
 	}
 }

@@ -46,6 +46,7 @@ const (
 	fixFollowersValidate    model.Suspect = 43
 	fixDropExpiredForwards  model.Suspect = 45
 	fixRefuseWhenRemoved    model.Suspect = 47
+	fixShedForwards         model.Suspect = 50
 )
 
 func (c *controller) has(s model.Switch) bool { return c.cfg.On(s) }

@@ -22,7 +22,7 @@ type forwardedCommand struct {
 	req  uint64
 	body *model.Entry
 
-	expires sim.Time // expires is about when the follower stops waiting. Only an optional fix (S45) looks at it.
+	expires sim.Time // expires is about when the follower stops waiting. Only optional fixes look at it.
 }
 
 func (q *forwardQueue) init(p *model.Params, prof profile) {
@@ -70,10 +70,13 @@ func (c *controller) enqueueForwarded(from sim.NodeID, conn sim.ConnID, m model.
 }
 
 // serveForward gives the next command to a free worker. OpenZiti carries it out however long it has waited. An optional
-// fix (S45) drops it if its follower has given up.
+// fix (S45) drops it if its follower has given up, and another (S50) if the answer may come too late.
 func (c *controller) serveForward() {
 	f := c.forwards.pop()
 	if c.now > f.expires && c.applies(fixDropExpiredForwards) {
+		return
+	}
+	if c.now.Add(c.params.ForwardTimeout/2) > f.expires && c.applies(fixShedForwards) {
 		return
 	}
 	c.forwards.busyWorkers++

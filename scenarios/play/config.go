@@ -113,19 +113,45 @@ func sessionIssuer(p *plan.Plan, line *plan.SDKs, release model.Release) sim.Nod
 }
 
 // findSilentFaults reports whether the scenario has faults that can silence an SDK's connection without closing it: for
-// a while (a partition, stall or pause) or for good (a half-open connection to an SDK). An SDK detects those with
-// latency probes. These are costly to simulate, so the caller enables them only where they can affect hosting.
+// a while (a partition, stall or pause) or for good (a half-open connection to an SDK, or a silence after which the
+// router has given it up). An SDK detects those with latency probes. These are costly to simulate, so the caller
+// enables them only where they can affect hosting.
 func findSilentFaults(p *plan.Plan) (awhile, forGood bool) {
 	mayBeSDK := func(name string) bool { return strings.HasPrefix(name, "sdk") || name == plan.GroupAll }
 	for i := range p.Steps {
 		switch d := &p.Steps[i]; d.Verb {
 		case "half-open":
 			forGood = forGood || slices.ContainsFunc(d.Pairs, func(pair plan.Pair) bool { return mayBeSDK(pair.To) })
-		case "cut", "stall", "pause":
+		case "cut", "stall":
+			touchesSDK := func(pair plan.Pair) bool { return mayBeSDK(pair.From) || mayBeSDK(pair.To) }
+			silencesSDK := slices.ContainsFunc(d.Pairs, touchesSDK) || slices.ContainsFunc(slices.Concat(d.Groups...), mayBeSDK)
+			isLong := latestEnd(p, i).Sub(d.At) >= routerPatience
+			awhile, forGood = true, forGood || silencesSDK && isLong && !p.UsesFirstRevision()
+		case "pause":
 			awhile = true
 		}
 	}
 	return awhile, forGood
+}
+
+// routerPatience is how long a router waits for a program to say that it still listens.
+const routerPatience = 10 * sim.Minute
+
+// latestEnd returns a time by which the cut or stall in step i has ended.
+func latestEnd(p *plan.Plan, i int) sim.Time {
+	fault, settleAt := &p.Steps[i], p.SettleAt
+	if fault.For > 0 {
+		return fault.At.Add(fault.For)
+	}
+	repair := map[string]string{"cut": "heal", "stall": "unstall"}[fault.Verb]
+	for k, d := range p.Steps {
+		isEverywhere := len(d.Pairs)+len(d.Nodes)+len(d.Groups) == 0
+		if k > i && d.Verb == repair && (isEverywhere || len(d.Pairs) > 0 && slices.Equal(d.Pairs, fault.Pairs)) {
+			return d.At
+		}
+		settleAt = max(settleAt, d.At.Add(max(d.For, d.Span)), d.Until)
+	}
+	return settleAt
 }
 
 // Supposed lists bugs that a version has but that trigger only under conditions outside the model. A run can

@@ -86,6 +86,9 @@ func (r *registry) advanceProbe(p *probe, someChannelClosed bool) bool {
 		return false
 	}
 	if len(p.questions) >= minUnansweredProbes && now.Sub(p.firstAskedAt) > probeGiveUpAfter {
+		if r.applies(fixCloseSilentBind) {
+			r.notifyClosed(p.term, model.WhyNoAnswer)
+		}
 		r.queueRemove(p.term, model.WhyNoAnswer)
 		return false
 	}

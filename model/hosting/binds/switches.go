@@ -27,6 +27,7 @@ const (
 	fixWakeRemovesOnConnect model.Suspect = 30
 	fixCreateTimesOut       model.Suspect = 34
 	fixAcceptLateRemoval    model.Suspect = 37
+	fixCloseSilentBind      model.Suspect = 51
 )
 
 func (r *registry) has(s model.Switch) bool { return core.On(r.env, s) }

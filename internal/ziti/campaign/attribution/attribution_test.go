@@ -65,6 +65,7 @@ func TestDocumentedScenarioBelongsToItsBug(t *testing.T) {
 		"S39": "reachable=S39", "S40": "no-missing=S40", "S41": "no-storm=S41",
 		"S42": "linearizable=S42", "S43": "no-orphan=S43", "S44": "no-missing=S44", "S45": "no-spin=S45",
 		"S46": "no-storm=S46", "S47": "no-missing=S47", "S48": "no-stuck=S48", "S49": "reachable=S49",
+		"S50": "no-stuck=S50", "S51": "no-missing=S51",
 	} {
 		if got := attribute(t, "ziti-2.1.0", readSuspect(t, name)); !slices.Contains(strings.Fields(got), want) {
 			t.Errorf("%s: got %q, want %s among them", name, got, want)
@@ -261,6 +262,7 @@ func TestRareViolationsBelongToKnownBugs(t *testing.T) {
 		"storm-starves-create":        "no-missing=S11",
 		"late-listing":                "no-storm=S40",
 		"neighbour-meets-old-sdk":     "no-missing=S40",
+		"fixes-hide-old-sdk":          "reachable=loses-routers",
 		"neighbour-leaks-slot":        "reachable=S34",
 		"notices-behind-a-cut":        "no-missing=S03",
 		"older-router-hosts-twice":    "no-duplicate=older-release",

@@ -67,6 +67,8 @@ var suspects = []suspect{
 	{47, missing, "a program keeps asking a controller that has left the cluster"},
 	{48, missing + " no-stuck", "a legacy session outlives the membership of its controller"},
 	{49, "reachable", "a program waits for minutes before it dials a router that is back"},
+	{50, storm + " " + leftOver, "forwarded writes time out in the leader's queue, and their repetitions keep it long"},
+	{51, missing, "a router deletes the terminator of a silent program, and does not tell it"},
 }
 
 // fixesFor returns the fixes of the suspects that can violate one of the properties.

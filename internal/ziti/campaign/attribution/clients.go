@@ -19,11 +19,20 @@ func (e *experiment) clientFaults(property string) (names []string, ok bool) {
 	if key.clientFixes.Empty() {
 		return nil, false
 	}
-	key, ok = e.holdsWithSomeFixSet(property, key)
-	if !ok {
-		return nil, false
+	withReleaseFixed, ok := e.holdsWithSomeFixSet(property, key)
+	if ok {
+		names = e.neededClientFixes(property, withReleaseFixed)
 	}
-	// Take back one fix after another. If the property then fails, that bug is a cause, and stays fixed.
+	// The release's fixes may hide the client's bug with this seed, by shifting its timing.
+	if names == nil && e.holdsForAllSeeds(property, key) {
+		return e.neededClientFixes(property, key), true
+	}
+	return names, ok
+}
+
+// neededClientFixes takes back one of the client fixes of key after another, and returns the names of those without
+// which the property fails.
+func (e *experiment) neededClientFixes(property string, key trialKey) (names []string) {
 	for _, row := range model.ClientCatalogue() {
 		if !key.clientFixes.Has(row.Fault) {
 			continue
@@ -36,5 +45,5 @@ func (e *experiment) clientFaults(property string) (names []string, ok bool) {
 			names = append(names, row.ID)
 		}
 	}
-	return names, true
+	return names
 }

@@ -216,6 +216,8 @@ func stateChange(m *model.Msg, service string) string {
 		return "decides to create %s again" + reason
 	case m.State == model.Established && m.Code != model.WhyCreated:
 		return "concludes that %s exists" + reason
+	case m.State == model.Deleting && m.Code == model.WhyNoAnswer:
+		return "stops hosting %s, because its program has not answered for ten minutes"
 	case m.State == model.Deleting:
 		return "stops hosting %s" + reason
 	case m.State == model.Absent && m.Code != model.WhyRemoved:

@@ -12,6 +12,9 @@ import (
 // One mistake usually violates several properties in a run. This file makes one finding of them: the most telling
 // violation leads, and the others are its effects. That never turns a campaign green, because a violation is an effect
 // only of a finding that fails the campaign, or of a test that was accepted with a line that names its property.
+//
+// Another run of the same mistake may violate only some of those properties. If one of its violations looks like an
+// effect of a finding that fails the campaign, it belongs to that finding too.
 
 // listAll lists the violations of one seed. The calls must be in the order of the seeds.
 func (s *subject) listAll(violations []attribution.Violation) []listed {
@@ -30,17 +33,39 @@ func (s *subject) listAll(violations []attribution.Violation) []listed {
 		return explanation.CompareSigns(violations[i].Property, violations[j].Property)
 	})
 	all := make([]listed, len(violations))
+	earlier, hasEarlier := s.earlierLead(violations)
 	for n, i := range order {
 		v := violations[i]
-		if k := slices.IndexFunc(order[:n], func(j int) bool { return s.isEffectOf(v, all[j]) }); k >= 0 {
+		switch k := slices.IndexFunc(order[:n], func(j int) bool { return s.isEffectOf(v, all[j]) }); {
+		case k >= 0:
 			lead := &all[order[k]]
 			lead.effects = append(lead.effects, v.Property)
 			all[i] = listed{Violation: v, match: lead.match, known: lead.known, isEffect: true}
-		} else {
+			s.noteLead(v, *lead)
+		case hasEarlier && s.isEffectOf(v, earlier):
+			all[i] = listed{Violation: v, match: earlier.match, known: earlier.known, isEffect: true}
+		default:
 			all[i] = s.list(v)
 		}
 	}
 	return all
+}
+
+// noteLead remembers that effect has occurred together with lead, unless the finding of that is accepted.
+func (s *subject) noteLead(effect attribution.Violation, lead listed) {
+	if test := s.testOf(lead.Violation); test == nil || s.config.Accept == "" && test.Worst(s.campaign.Judge).Fails {
+		s.leads[effect.Cause()] = lead
+	}
+}
+
+// earlierLead returns the violation of an earlier seed that has had an effect like one of the given violations.
+func (s *subject) earlierLead(violations []attribution.Violation) (lead listed, ok bool) {
+	for _, v := range violations {
+		if lead, ok = s.leads[v.Cause()]; ok {
+			break
+		}
+	}
+	return lead, ok
 }
 
 // hasFinding reports whether the cause of v has been listed, or has a file.

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"gyre/internal/testkit/check"
+	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/corpus"
 	"gyre/internal/ziti/campaign/replay"
 )
@@ -36,6 +37,27 @@ func TestRunThatViolatesSeveralPropertiesIsOneFinding(t *testing.T) {
 	check.Must(t, err)
 	write(t, c.Corpus, filepath.Base(files[0]), strings.Replace(text, "# also violates:", "#", 1))
 	check.Equal(t, "findings beside an older acceptance", run(t, c).News(), 1)
+}
+
+func TestRunWithOnlyAnEffectOfAFindingBelongsToIt(t *testing.T) {
+	c := guarded(t, "no-goodbye", 2)
+	s := newSubject(&c)
+	leadsOf := func(properties ...string) (leads []string) {
+		violations := make([]attribution.Violation, len(properties))
+		for i, property := range properties {
+			violations[i].Algorithm, violations[i].Property = c.Algorithms[0].Name, property
+		}
+		for _, l := range s.listAll(violations) {
+			if !l.isEffect {
+				leads = append(leads, l.Property)
+			}
+		}
+		return leads
+	}
+	check.Equal(t, "the first run", leadsOf("reachable", "no-missing"), []string{"no-missing"})
+	check.Equal(t, "only its effect", leadsOf("reachable"), nil)
+	check.Equal(t, "its effect, and more", leadsOf("no-stuck", "reachable"), nil)
+	check.Equal(t, "something else", leadsOf("no-orphan"), []string{"no-orphan"})
 }
 
 func TestSeedIsExcusedOnceAndOnlyIfAllItsViolationsAre(t *testing.T) {

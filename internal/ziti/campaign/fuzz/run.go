@@ -36,6 +36,7 @@ type subject struct {
 	entries map[string]corpus.File // the recordings that excuse violations, by path
 	index   corpus.Index           // the same, by what they are about
 	causes  map[string]bool        // those that have occurred, and were not known
+	leads   map[string]listed      // by the cause of one of their effects
 
 	limits     map[sim.Seed][]string // see seedRecord.Limits
 	decided    bool                  // a run of this build has reached a verdict
@@ -79,6 +80,7 @@ func newSubject(c *Config) *subject {
 		},
 		feedback: feedback{coverage: make([]generate.Coverage, len(c.Algorithms)), pools: map[uint64]pool{}},
 		entries:  map[string]corpus.File{}, causes: map[string]bool{}, limits: map[sim.Seed][]string{},
+		leads: map[string]listed{},
 	}
 	s.campaign = &campaign.Campaign[*Finding]{
 		Subject: s, Workers: c.Workers, For: c.For, Grace: c.Grace(), Accept: c.Accept, ReplayFirst: true,
