@@ -167,15 +167,21 @@ func repeatUntilFailure(b *testing.B, test runner.Test) (total attempt) {
 	}
 }
 
-// repeatInOneProcess runs a test with the race detector until it fails or reaches a limit of the benchmark.
-func repeatInOneProcess(b *testing.B, test runner.Test) attempt {
-	binary := test.Package.Binary + ".race"
+// buildForGoTest returns the binary that go test -race runs for a package.
+func buildForGoTest(b *testing.B, p *build.Package) string {
+	binary := p.Binary + ".race"
 	if _, err := os.Stat(binary); err != nil {
-		build := exec.Command("go", "test", "-c", "-race", "-vet=off", "-o", binary, test.Package.Path)
+		build := exec.Command("go", "test", "-c", "-race", "-vet=off", "-o", binary, p.Path)
 		if out, err := build.CombinedOutput(); err != nil {
 			b.Fatalf("%v\n%s", err, out)
 		}
 	}
+	return binary
+}
+
+// repeatInOneProcess runs a test with the race detector until it fails or reaches a limit of the benchmark.
+func repeatInOneProcess(b *testing.B, test runner.Test) attempt {
+	binary := buildForGoTest(b, test.Package)
 	// The shell sets the limit, at which the kernel kills the process, and is then replaced by the test binary.
 	c := exec.Command("sh", "-c", `ulimit -t "$0"; exec "$@"`, strconv.Itoa(*benchCPU), binary, "-test.failfast",
 		"-test.run", test.RunPattern(), "-test.count", "1000000000", "-test.timeout", benchWait.String())
