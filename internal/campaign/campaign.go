@@ -58,6 +58,8 @@ type Campaign[C any] struct {
 	// DeferTiming holds timing assumptions back until the search ends. One whose symptom has occurred without a delay by
 	// then is no finding of its own.
 	DeferTiming bool
+	// OneAtATime investigates the failures of a package in turn, so that each can use what the earlier ones have shown.
+	OneAtATime bool
 
 	// These may be nil, and their calls never overlap.
 	Found    func(f *Failure[C])                // receives one failure of each finding, once it is explained and saved

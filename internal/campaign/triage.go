@@ -220,6 +220,9 @@ func (c *Campaign[C]) queueOf(q *inquiry[C]) symptom {
 	if c.StopsAt != nil {
 		return symptom{}
 	}
+	if c.OneAtATime {
+		return symptom{pkg: q.Package}
+	}
 	return symptomOf(&q.Occurrence)
 }
 

@@ -110,6 +110,39 @@ func TestRare(t *testing.T) {
 	check.Equal(t, "deterministic, cut short", []int{r.Deterministic(), len(r.CutByTime)}, []int{30, 0})
 }
 
+func TestCoverageTakesFewSeeds(t *testing.T) {
+	longtest.AtNight(t, "it builds a module twice")
+	endtoend.Test(t)
+	unused := "package frames\n"
+	for i := range 1000 {
+		unused += fmt.Sprintf("func F%d() int { return 0 }\n", i)
+	}
+	fakebin.EnterModule(t, "frames", map[string]string{"unused.go": unused, "a_test.go": `package frames
+
+import (
+	"math/rand/v2"
+	"testing"
+)
+
+func TestExchange(*testing.T) {
+	link := make(chan int)
+	go func() { link <- rand.Int() }()
+	<-link
+}
+`})
+	seeds := func(flags ...string) uint64 {
+		r, err := Run(t.Context(), &Config{
+			Patterns: []string{"."}, Build: flags, Vet: "off", First: 1, Count: 1e6, Budget: 2 * time.Second, Workers: 1,
+			Timeout: time.Minute,
+		})
+		check.Must(t, err)
+		return r.Seeds
+	}
+	if plain, covered := seeds(), seeds("-cover"); 4*covered < 3*plain {
+		t.Errorf("%d seeds, and %d with -cover", plain, covered)
+	}
+}
+
 func TestSetupCanMakeATestDependOnTheSeed(t *testing.T) {
 	longtest.BeforeMerge(t, "it builds a module of its own")
 	endtoend.Test(t)

@@ -149,6 +149,7 @@ type packageRecord struct {
 	messages  map[string][]string     // those with which each check has failed; guarded by subject.mu
 	announced []string                // the symptoms that Config.Failing has received; guarded by subject.reporter
 	explained atomic.Bool             // the explanation of some failure has begun
+	causes    []*investigate.Failure  // one that needs no delay for each explanation so far; guarded by subject.mu
 	impact    impact.Impact           // that of the change on its tests
 	cacheFile string                  // its entry in the cache, which need not exist; empty if the cache is not used
 	cached    *cacheEntry             // the content of that file, if it is up to date

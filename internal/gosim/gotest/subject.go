@@ -36,6 +36,9 @@ type testCase struct {
 
 	surroundings *surroundings.Record // of the run that has failed, or in which the saved schedule is replayed
 
+	sharesCauseOf *investigate.Failure // the earlier failure whose interruption breaks this test too, or nil
+
+	needsNewFile   bool // it is the replay of a file that no longer fits the code, or was not shrunk
 	explained      bool // findDecidingOrder has been called
 	explanationCut bool // time has ended an experiment that tells a race from a timing assumption
 
@@ -60,7 +63,8 @@ func (s *subject) newCampaign() *campaign.Campaign[*testCase] {
 	c := &campaign.Campaign[*testCase]{
 		Subject: s, Files: s.savedFiles(), Workers: s.Workers, For: s.For, Timing: s.Timing, Accept: s.Accept,
 		ExplainKnown: s.ExplainKnown, Refresh: true, DeferTiming: true, Drafts: true, Found: s.announceFinding,
-		Shrunk: func(f *runFailure) { s.search.AddHintsOf(f.Case.failure) },
+		OneAtATime: true,
+		Shrunk:     func(f *runFailure) { s.search.AddHintsOf(f.Case.failure) },
 	}
 	switch {
 	case s.FailFast && s.OnlyNew:
@@ -225,6 +229,7 @@ func (s *subject) HasCause(_ context.Context, f *runFailure, cause finding.Cause
 
 // Shrink finds the fewest tests, preemptions and delays that a failure needs.
 func (s *subject) Shrink(ctx context.Context, f *runFailure, _ func()) {
+	f.Case.needsNewFile = f.Case.run.Saved
 	s.shrinkCase(ctx, f.Case, investigate.ShrinkPart)
 	s.tellRaceFromTiming(ctx, f)
 	if c := f.Case; c.failure.Delay() > 0 && c.isUnclassified() {
@@ -264,7 +269,36 @@ func (s *subject) Explain(ctx context.Context, f *runFailure) {
 		s.shrinkCase(ctx, f.Case, investigate.Shrink)
 	}
 	s.explainCase(ctx, f.Case)
-	f.Deciding = f.Case.failure.DecidingOperations()
+	c := f.Case
+	f.Deciding = c.failure.DecidingOperations()
+	switch {
+	case c.sharesCauseOf != nil && f.Deciding == nil:
+		f.Deciding = c.sharesCauseOf.DecidingOperations()
+	case f.Deciding == nil:
+		c.failure.Unexplained = c.explanationCut && len(c.failure.Switches) > 0
+	case !c.failure.Hinted && runner.TotalDelay(c.failure.Switches) == 0:
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		s.of(c.test.Package).causes = append(s.of(c.test.Package).causes, new(*c.failure))
+	}
+}
+
+// tryEarlierCauses returns a short run of t that fails as r does for the reason of one of the first failures that were
+// explained in its package, or nil. That takes few runs, so only a time limit prevents it.
+func (s *subject) tryEarlierCauses(w *runner.Worker, c *testCase, t runner.Test, r *runner.FailedRun) *runner.FailedRun {
+	const maxCauses = 3
+	s.mu.Lock()
+	causes := s.of(t.Package).causes
+	s.mu.Unlock()
+	defer func(previous time.Time) { w.Cutoff = previous }(w.Cutoff)
+	w.Cutoff = c.time.SaveCutoff
+	for _, earlier := range causes[:min(len(causes), maxCauses)] {
+		if found := investigate.TryCauseOf(w, earlier, t, r, w.OutOfTime); found != nil {
+			c.sharesCauseOf = earlier
+			return found
+		}
+	}
+	return nil
 }
 
 // Path returns the path for the schedule of a failure, in the directory of its test. The file is named after the cause,
@@ -335,7 +369,7 @@ func export(f *runFailure) *investigate.Failure {
 // shrinkCase shrinks the schedule of a failed run, and formats the result for saving. It sets c.failure.
 func (s *subject) shrinkCase(ctx context.Context, c *testCase, shrink investigate.Shrinker) {
 	c.time = s.search.PlanInvestigation(s.Config.Shrink)
-	if c.run.Saved { // What a saved file takes comes on top of the time limit.
+	if c.needsNewFile { // A time limit must not make a saved file worse, so this comes on top of it.
 		c.time = search.Investigation{ShrinkEnd: time.Now().Add(s.Config.Shrink)}
 	}
 	w, release := s.search.AcquireToInvestigate(c.state, c.test, search.Shrinking, c.time.SaveCutoff)
@@ -361,8 +395,14 @@ func (s *subject) shrinkCase(ctx context.Context, c *testCase, shrink investigat
 		r = new(*r)
 		r.Saved = false
 	}
+	if !r.Saved {
+		if short := s.tryEarlierCauses(w, c, t, r); short != nil {
+			r, shrink = short, investigate.Shrink
+		}
+	}
 	c.failure = shrink(w, t, r, outOfTime)
 	c.failure.RecordOrigin(c.run)
+	c.failure.Hinted = c.failure.Hinted || c.sharesCauseOf != nil
 	w.Cutoff = c.time.SaveCutoff
 	reproducer := investigate.WithMargin(w, c.failure.Test, c.failure).Reproducer()
 	reproducer.OutOfTime = isOver
@@ -405,14 +445,17 @@ func (s *subject) findDecidingOrder(ctx context.Context, w *runner.Worker, c *te
 	}
 	defer func() { c.explained = true }()
 	least := minCPU
-	if f.IsGenerated() { // Its input explains much, and one type may have many findings.
+	switch {
+	case c.sharesCauseOf != nil: // It has an explanation already.
+		least = 0
+	case f.IsGenerated(): // Its input explains much, and one type may have many findings.
 		least /= 6
-	} else if isFirst := !s.of(f.Package).explained.Swap(true); isFirst {
+	case !s.of(f.Package).explained.Swap(true):
 		least = minCPUOfFirst
 	}
 	investigationEnds := s.investigationEnds(ctx, c, search.Explaining, c.time.ShrinkEnd)
 	outOfTime := func() bool {
-		hasHadMinimum := w.CPU-usedBefore > least || len(f.Switches) > schedule.MaxSavedSwitches
+		hasHadMinimum := w.CPU-usedBefore >= least || len(f.Switches) > schedule.MaxSavedSwitches
 		return ctx.Err() != nil || w.OutOfTime() || hasHadMinimum && investigationEnds()
 	}
 	// A changed schedule can make the test spin, so the deadline must also stop a run.

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unique"
 )
 
 // PointLogging says which points a replay logs. A run that logs points records no trace.
@@ -108,7 +109,7 @@ func (b *SharedMem) PointLog() (points []Point) {
 			goroutine, _ := strconv.ParseUint(columns[1], 10, 32)
 			operation, _ := strconv.ParseUint(columns[2], 10, 32)
 			value, _ := strconv.ParseUint(columns[4], 10, 64)
-			kind := PointKind(columns[0])
+			kind := PointKind(unique.Make(columns[0]).Value()) // A part of text would keep all of it alive.
 			points = append(points, Point{kind, uint32(goroutine), uint32(operation), stacks[columns[3]], value})
 		}
 	}

@@ -27,7 +27,14 @@ func (c *Command) Failure(w io.Writer, f *investigate.Failure) {
 	if c.printed == nil {
 		c.printed = map[string]bool{}
 	}
+	isFirst := len(c.printed) == 0
 	c.printed[key] = true
+	if f.Unexplained && f.SavedTo != "" && !isFirst && !c.Verbose {
+		header, _, _ := strings.Cut(headerAndMessages(f, c.Color), "\n")
+		fmt.Fprintf(w, "%s: %s\n", header, redact.Text(f.Summary()))
+		fmt.Fprintf(w, "    No time was left to explain it. Continue: %s\n\n", c.reproduceCommand(f))
+		return
+	}
 	fmt.Fprintln(w, redact.Text(headerAndMessages(f, c.Color)))
 	if f.SameAs != "" {
 		fmt.Fprintf(w, "    The same operations decide it as the failure of %s above.\n", f.SameAs)

@@ -25,13 +25,13 @@ func isDelay(s overlay.Switch) bool {
 }
 
 // trySwitches makes the switches those of f if the test still fails in the same way with them.
-func trySwitches(w *runner.Worker, t runner.Test, f *Failure, switches []overlay.Switch) bool {
-	return trySchedule(w, t, f, *f.WithSwitches(switches))
+func (s shrinker) trySwitches(f *Failure, switches []overlay.Switch) bool {
+	return s.trySchedule(f, *f.WithSwitches(switches))
 }
 
 // trySchedule makes candidate the schedule of f if the test still fails in the same way under it.
-func trySchedule(w *runner.Worker, t runner.Test, f *Failure, candidate schedule.Schedule) bool {
-	o := w.Run(t, candidate.RunConfig())
+func (s shrinker) trySchedule(f *Failure, candidate schedule.Schedule) bool {
+	o := s.w.Run(f.Test, candidate.RunConfig())
 	if o.Symptom != f.Symptom {
 		return false
 	}
@@ -46,23 +46,23 @@ func trySchedule(w *runner.Worker, t runner.Test, f *Failure, candidate schedule
 // It steers a run towards the interleaving of the failing one. Starting from the default schedule, it finds the first
 // point at which the two runs execute different goroutines, adds the switch that corrects this, and runs again.
 // That ends when the test fails, or when the goroutine that should run cannot, because it waits for time to pass.
-func replaceDelays(w *runner.Worker, t runner.Test, f *Failure, outOfTime func() bool) bool {
+func (s shrinker) replaceDelays(f *Failure) bool {
 	const maxSwitches = 40
 	// Rerun the failure, and log which goroutine runs at each scheduling point. Plain memory accesses are logged only if
-	// the schedule switches at one. The log is in the worker's shared memory (w.board).
+	// the schedule switches at one. The log is in the worker's shared memory.
 	config := f.RunConfig()
 	config.PointLog = overlay.LogSyncPoints
 	if slices.ContainsFunc(f.Switches, overlay.Switch.IsPlain) {
 		config.PointLog = overlay.LogAllPoints
 	}
-	w.Run(t, config)
-	want := orderWithoutDelays(w.Board.PointLog(), f.Switches)
+	s.w.Run(f.Test, config)
+	want := orderWithoutDelays(s.w.Board.PointLog(), f.Switches)
 	config.Switches = nil
-	for tries := 0; tries <= maxSwitches && !outOfTime(); tries++ {
-		if o := w.Run(t, config); o.Symptom == f.Symptom {
-			return trySwitches(w, t, f, o.Switches)
+	for tries := 0; tries <= maxSwitches && !s.outOfTime(); tries++ {
+		if o := s.w.Run(f.Test, config); o.Symptom == f.Symptom {
+			return s.trySwitches(f, o.Switches)
 		}
-		correction, ok := correctingSwitch(w.Board.PointLog(), want)
+		correction, ok := correctingSwitch(s.w.Board.PointLog(), want)
 		if !ok || slices.Contains(config.Switches, correction) {
 			return false
 		}
@@ -121,7 +121,7 @@ func correctingSwitch(log []overlay.Point, want []uint32) (s overlay.Switch, ok 
 
 // mergeDelays tries a single long delay in the place of several, and reports whether that still fails. A seed that
 // starves a goroutine delays it often and briefly, so none of its delays can be removed alone.
-func mergeDelays(w *runner.Worker, t runner.Test, f *Failure, outOfTime func() bool) bool {
+func (s shrinker) mergeDelays(f *Failure) bool {
 	const maxTries = 12
 	original, delays := f.Switches, indicesOfDelays(f.Switches)
 	if len(delays) < 2 {
@@ -131,17 +131,17 @@ func mergeDelays(w *runner.Worker, t runner.Test, f *Failure, outOfTime func() b
 	// twice the total of all, and the others are dropped.
 	for _, kept := range slices.Backward(delays[max(0, len(delays)-maxTries):]) {
 		var merged []overlay.Switch
-		for i, s := range original {
+		for i, sw := range original {
 			if i == kept {
-				merged = append(merged, withDelay(s, 2*runner.TotalDelay(original)))
-			} else if !isDelay(s) {
-				merged = append(merged, s)
+				merged = append(merged, withDelay(sw, 2*runner.TotalDelay(original)))
+			} else if !isDelay(sw) {
+				merged = append(merged, sw)
 			}
 		}
-		if outOfTime() {
+		if s.outOfTime() {
 			break
 		}
-		if trySwitches(w, t, f, merged) {
+		if s.trySwitches(f, merged) {
 			return true
 		}
 	}
@@ -159,29 +159,29 @@ func indicesOfDelays(switches []overlay.Switch) (indices []int) {
 
 // shortenDelays makes the delays of f as short as the failure allows. It first scales all of them, and then each alone
 // if there are few.
-func shortenDelays(w *runner.Worker, t runner.Test, f *Failure, outOfTime func() bool) {
+func (s shrinker) shortenDelays(f *Failure) {
 	const maxSeparate = 3
-	bisectDelays(w, t, f, func(int) bool { return true }, outOfTime)
+	s.bisectDelays(f, func(int) bool { return true })
 	delays := indicesOfDelays(f.Switches)
 	if len(delays) > 1 && len(delays) <= maxSeparate {
 		for _, index := range delays {
-			bisectDelays(w, t, f, func(i int) bool { return i == index }, outOfTime)
+			s.bisectDelays(f, func(i int) bool { return i == index })
 		}
 	}
 }
 
 // bisectDelays scales down the delays of f at the selected indices, until the longest of them is the shortest of
 // roundDelays with which the test still fails.
-func bisectDelays(w *runner.Worker, t runner.Test, f *Failure, selected func(index int) bool, outOfTime func() bool) {
+func (s shrinker) bisectDelays(f *Failure, selected func(index int) bool) {
 	original, longest := f.Switches, time.Duration(0)
-	for i, s := range original {
-		if d, _ := s.Delay(); selected(i) {
+	for i, sw := range original {
+		if d, _ := sw.Delay(); selected(i) {
 			longest = max(longest, d)
 		}
 	}
-	for candidates := roundDelays(longest); len(candidates) > 0 && !outOfTime(); {
+	for candidates := roundDelays(longest); len(candidates) > 0 && !s.outOfTime(); {
 		middle := len(candidates) / 2
-		if trySwitches(w, t, f, scaleDelays(original, selected, float64(candidates[middle])/float64(longest))) {
+		if s.trySwitches(f, scaleDelays(original, selected, float64(candidates[middle])/float64(longest))) {
 			candidates = candidates[:middle]
 		} else {
 			candidates = candidates[middle+1:]

@@ -77,8 +77,8 @@ func TestDelayBecomesAPreemptionAtTheSameOperation(t *testing.T) {
 	for name, operation := range map[string]uint32{"send": fakebin.AtSend, "plain access": fakebin.AtPlain} {
 		f.Set(fakebin.Racing(operation))
 		failure := failureOf(f.Test, fakebin.DelayAt(operation, time.Second))
-		check.Equal(t, name+": out of time", replaceDelays(f.Worker, f.Test, failure, already), false)
-		check.Equal(t, name+": replaced", replaceDelays(f.Worker, f.Test, failure, never), true)
+		check.Equal(t, name+": out of time", shrinker{f.Worker, already}.replaceDelays(failure), false)
+		check.Equal(t, name+": replaced", shrinker{f.Worker, never}.replaceDelays(failure), true)
 		check.Equal(t, name, failure.Switches, fakebin.Switches{fakebin.SwitchAt(1, operation, 2)})
 		check.Equal(t, name+": plain accesses are logged", f.Asked()[0].PointLog == overlay.LogAllPoints, operation == fakebin.AtPlain)
 	}
@@ -89,8 +89,8 @@ func TestDelayStaysIfPreemptionsHaveNoEffect(t *testing.T) {
 		r.Switches = slices.DeleteFunc(r.Switches, func(s overlay.Switch) bool { return !isDelay(s) })
 		return fakebin.Racing(fakebin.AtSend)(r)
 	})
-	check.Equal(t, "replaced", replaceDelays(f.Worker, f.Test,
-		failureOf(f.Test, fakebin.DelayAt(fakebin.AtSend, time.Second)), never), false)
+	check.Equal(t, "replaced", shrinker{f.Worker, never}.replaceDelays(
+		failureOf(f.Test, fakebin.DelayAt(fakebin.AtSend, time.Second))), false)
 	check.Equal(t, "the runs with the delay, without it, and with one correction", len(f.Asked()), 3)
 }
 
@@ -112,7 +112,7 @@ func TestOneLongDelayReplacesSeveral(t *testing.T) {
 	} {
 		f.Set(c.behavior)
 		failure := failureOf(f.Test, c.original...)
-		check.Equal(t, name+": merged", mergeDelays(f.Worker, f.Test, failure, c.outOfTime), len(c.want) < len(c.original))
+		check.Equal(t, name+": merged", shrinker{f.Worker, c.outOfTime}.mergeDelays(failure), len(c.want) < len(c.original))
 		check.Equal(t, name, failure.Switches, c.want)
 	}
 }
@@ -125,9 +125,9 @@ func TestUpToThreeDelaysAreShortenedOneByOne(t *testing.T) {
 		2: {all[0], fakebin.DelayAt(2, short)}, 3: {all[0], fakebin.DelayAt(2, short), fakebin.DelayAt(3, short)}, 4: all,
 	} {
 		failure := failureOf(f.Test, all[:n]...)
-		shortenDelays(f.Worker, f.Test, failure, already)
+		shrinker{f.Worker, already}.shortenDelays(failure)
 		check.Equal(t, "out of time", failure.Switches, all[:n])
-		shortenDelays(f.Worker, f.Test, failure, never)
+		shrinker{f.Worker, never}.shortenDelays(failure)
 		check.Equal(t, "shortened", failure.Switches, want)
 	}
 }
@@ -189,7 +189,7 @@ func TestDelayIsReplacedByPreemptions(t *testing.T) {
 		if f.Outcome = w.Run(test, f.RunConfig()); !f.Failed {
 			continue
 		}
-		if f.Rank() != finding.Timing || !replaceDelays(w, test, f, func() bool { return false }) {
+		if f.Rank() != finding.Timing || !(shrinker{w, never}).replaceDelays(f) {
 			t.Fatalf("the delay stays: %+v", f.Triggers())
 		}
 		if f.Rank() != finding.Violation || !f.Failed {

@@ -54,7 +54,9 @@ type Failure struct {
 	// MayNeedNoDelay means that it has delays, and that time ran out before it was clear whether it is a timing
 	// assumption. Until then it is not excused as one.
 	MayNeedNoDelay bool
-	SameAs         string // the test of a failure that has been reported, and has the same deciding operations; or empty
+	// Unexplained means that time ran out before its schedule was short, or its deciding operations were known.
+	Unexplained bool
+	SameAs      string // the test of a failure that has been reported, and has the same deciding operations; or empty
 
 	failingTrace []event
 	passingTrace []event                  // that of the first passing schedule in Evidence

@@ -1,12 +1,12 @@
 package investigate
 
 import (
+	"math"
 	"slices"
 	"strings"
 
 	"gyre/harness"
 	"gyre/internal/gosim/gotest/runner"
-	"gyre/internal/gosim/overlay"
 )
 
 // memberList is a group's members as a candidate for harness.Search.
@@ -26,7 +26,7 @@ func ShrinkGroup(
 		Fails: func(m *memberList) (*memberList, bool) {
 			fewer := group
 			fewer.Together = m.names
-			found := findSameFailure(w, fewer, r, outOfTime)
+			found := shrinker{w, outOfTime}.findSameFailure(fewer, r)
 			if found != nil {
 				r = found // keep the run of the smallest group that fails
 			}
@@ -53,46 +53,20 @@ func ShrinkGroup(
 // findSameFailure looks for a run of a group of tests that fails with the same symptom as r, a run of a larger group.
 // It returns nil if it finds none. With fewer tests the schedule of r may mean something else, so it also tries other
 // seeds. Small groups get more of them, because they are cheap, and because their verdict is the one that is reported.
-func findSameFailure(
-	w *runner.Worker, group runner.Test, r *runner.FailedRun, outOfTime func() bool,
-) *runner.FailedRun {
+func (s shrinker) findSameFailure(group runner.Test, r *runner.FailedRun) *runner.FailedRun {
 	const processes, testsPerProcess = 8, 100
 	// A single test may use this many steps. If it fails by itself, all further runs are far cheaper than the group's.
 	const stepsAlone = 4_000_000
 	if len(group.Together) == 0 {
 		return nil
 	}
-	// try returns the run under a schedule if it shows the symptom, and otherwise nil.
-	try := func(schedule overlay.RunConfig) *runner.FailedRun {
-		if !runner.InjectsDelays(r.Schedule) { // a race condition must not turn into a timing assumption
-			schedule.Modes &^= runner.DelayModes
-		}
-		if o := w.Run(group, schedule); o.Symptom == r.Outcome.Symptom {
-			return &runner.FailedRun{Schedule: schedule, Outcome: o}
-		}
-		return nil
-	}
-	if found := try(r.Schedule); found != nil || group.RealTime {
+	q := seedsAfter(group, r, math.MaxUint32)
+	if found := s.runFor(q, r.Schedule); found != nil || group.RealTime {
 		return found
 	}
-
-	// Run the following seeds in batches, each in one process that stops at the first failure. That failure counts only
-	// if its seed shows the symptom by itself too.
-	seed := r.Schedule.Seed + 1
-	seedsPerProcess := uint64(max(1, testsPerProcess/len(group.Together)))
-	end := w.Steps
+	q.batch, q.processes = uint64(max(1, testsPerProcess/len(group.Together))), processes
 	if len(group.Together) == 1 {
-		end += stepsAlone
+		q.steps = stepsAlone
 	}
-	for i := 0; (i < processes || w.Steps < end) && !outOfTime(); i++ {
-		passed, last := w.RunInOneProcess(group, seed, seedsPerProcess)
-		seed += passed
-		if last.Failed {
-			if found := try(group.SeededSchedule(seed)); found != nil {
-				return found
-			}
-			seed++
-		}
-	}
-	return nil
+	return s.findAgain(q)
 }

@@ -38,14 +38,14 @@ func TestSmallerGroupIsTriedWithTheFollowingSeeds(t *testing.T) {
 	})
 	group := fakerun.GroupOf(f.Test.Package, "TestA", "TestB")
 	first := &runner.FailedRun{Schedule: overlay.Seeded(0), Outcome: fakerun.OutcomeFor(fakebin.FailsAt(4), group)}
-	check.Equal(t, "delays", findSameFailure(f.Worker, group, first, never).Schedule.Modes&runner.DelayModes, 0)
+	check.Equal(t, "delays", shrinker{f.Worker, never}.findSameFailure(group, first).Schedule.Modes&runner.DelayModes, 0)
 	check.Equal(t, "processes", f.History(), "0 1-2 2 3-4 4")
 	first.Schedule.Modes = runner.DelayModes
-	check.Equal(t, "delays if it had some", findSameFailure(f.Worker, group, first, never).Schedule, group.SeededSchedule(4))
+	check.Equal(t, "delays if it had some", shrinker{f.Worker, never}.findSameFailure(group, first).Schedule, group.SeededSchedule(4))
 	f.Set(fakebin.Passes)
-	findSameFailure(f.Worker, group, first, already)
-	findSameFailure(f.Worker, fakerun.GroupOf(group.Package), first, never)
-	findSameFailure(f.Worker, group, first, never)
+	shrinker{f.Worker, already}.findSameFailure(group, first)
+	shrinker{f.Worker, never}.findSameFailure(fakerun.GroupOf(group.Package), first)
+	shrinker{f.Worker, never}.findSameFailure(group, first)
 	check.Equal(t, "processes", f.History(), "0 0 1-50 51-100 101-150 151-200 201-250 251-300 301-350 351-400")
 }
 
@@ -55,7 +55,7 @@ func TestSingleMemberGetsMoreSeedsThanAGroup(t *testing.T) {
 	})
 	alone := fakerun.GroupOf(f.Test.Package, "TestA")
 	first := &runner.FailedRun{Schedule: overlay.Seeded(0), Outcome: fakerun.OutcomeFor(fakebin.FailsAt(4), alone)}
-	if found := findSameFailure(f.Worker, alone, first, never); found == nil || found.Schedule.Seed != 850 {
+	if found := (shrinker{f.Worker, never}).findSameFailure(alone, first); found == nil || found.Schedule.Seed != 850 {
 		t.Errorf("got %+v after the processes %s", found, f.History())
 	}
 }

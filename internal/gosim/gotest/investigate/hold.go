@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strconv"
 
-	"gyre/internal/gosim/gotest/runner"
 	"gyre/internal/gosim/gotest/schedule"
 	"gyre/internal/gosim/overlay"
 )
@@ -16,7 +15,7 @@ import (
 
 // replaceByHold tries to reproduce f with a hold in the place of its switches, or of the last ones. It reports whether
 // it has given f a simpler schedule.
-func replaceByHold(w *runner.Worker, t runner.Test, f *Failure, outOfTime func() bool) bool {
+func (s shrinker) replaceByHold(f *Failure) bool {
 	const maxTails = 8
 	if isSimple(f.Switches) {
 		return false
@@ -27,22 +26,22 @@ func replaceByHold(w *runner.Worker, t runner.Test, f *Failure, outOfTime func()
 		base.Modes = base.Modes&^(overlay.Exhaustive|overlay.UniformSteps|overlay.FairYield) |
 			overlay.PreemptAllSync | overlay.AllPoints
 	}
-	for _, hold := range holdCandidates(w, t, f, base) {
-		if outOfTime() {
+	for _, hold := range s.holdCandidates(f, base) {
+		if s.outOfTime() {
 			return false
 		}
-		if trySchedule(w, t, f, *base.WithSwitches([]overlay.Switch{hold})) {
-			preferPreemption(w, t, f)
+		if s.trySchedule(f, *base.WithSwitches([]overlay.Switch{hold})) {
+			s.preferPreemption(f)
 			return true
 		}
 	}
 	if f.FoundExhaustively() {
 		return false
 	}
-	for i, s := range f.Switches[:min(len(f.Switches), maxTails)] {
-		isSimpler := i+1 < len(f.Switches) || isDelay(s)
-		s.Next = overlay.Hold
-		if isSimpler && !outOfTime() && trySwitches(w, t, f, append(slices.Clone(f.Switches[:i]), s)) {
+	for i, sw := range f.Switches[:min(len(f.Switches), maxTails)] {
+		isSimpler := i+1 < len(f.Switches) || isDelay(sw)
+		sw.Next = overlay.Hold
+		if isSimpler && !s.outOfTime() && s.trySwitches(f, append(slices.Clone(f.Switches[:i]), sw)) {
 			return true
 		}
 	}
@@ -51,27 +50,27 @@ func replaceByHold(w *runner.Worker, t runner.Test, f *Failure, outOfTime func()
 
 // preferPreemption replaces the only switch of f, a hold, with a preemption if that suffices. A preemption says more,
 // since it names the goroutine that does the harm.
-func preferPreemption(w *runner.Worker, t runner.Test, f *Failure) {
+func (s shrinker) preferPreemption(f *Failure) {
 	if len(f.Switches) != 1 || len(f.Stops) != 1 {
 		return
 	}
 	if next, err := strconv.ParseUint(f.Stops[0].Next.Number, 10, 32); err == nil {
 		preemption := f.Switches[0]
 		preemption.Next = uint32(next)
-		trySwitches(w, t, f, []overlay.Switch{preemption})
+		s.trySwitches(f, []overlay.Switch{preemption})
 	}
 }
 
 // holdCandidates returns the holds that may make the schedule base fail as f does, the likeliest first. Those are the
 // ones in the code under test, at the points where a goroutine waits while others run in f.
-func holdCandidates(w *runner.Worker, t runner.Test, f *Failure, base schedule.Schedule) (holds []overlay.Switch) {
+func (s shrinker) holdCandidates(f *Failure, base schedule.Schedule) (holds []overlay.Switch) {
 	const maxCandidates = 24
 	logging := overlay.LogSyncPoints
 	if slices.ContainsFunc(f.Switches, overlay.Switch.IsPlain) {
 		logging = overlay.LogAllPoints
 	}
-	waits := schedule.RunAnchored(w, t, f.Schedule, logging).Waits()
-	undisturbed := schedule.RunAnchored(w, t, base, logging)
+	waits := schedule.RunAnchored(s.w, f.Test, f.Schedule, logging).Waits()
+	undisturbed := schedule.RunAnchored(s.w, f.Test, base, logging)
 	slices.SortStableFunc(waits, func(a, b schedule.Wait) int {
 		return cmp.Or(cmp.Compare(min(len(b.Code), 1), min(len(a.Code), 1)), cmp.Compare(b.Length, a.Length))
 	})

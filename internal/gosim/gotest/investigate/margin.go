@@ -18,8 +18,9 @@ import (
 // then. With the shortest delays, any edit that takes a microsecond of virtual time could make the schedule pass.
 func WithMargin(w *runner.Worker, t runner.Test, f *Failure) *Failure {
 	saved := *f
+	saved.Test = t
 	if runner.TotalDelay(f.Switches) > 0 {
-		trySwitches(w, t, &saved, scaleDelays(f.Switches, func(int) bool { return true }, 2))
+		shrinker{w: w}.trySwitches(&saved, scaleDelays(f.Switches, func(int) bool { return true }, 2))
 	}
 	return &saved
 }

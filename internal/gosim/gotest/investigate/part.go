@@ -7,7 +7,6 @@ import (
 	"gyre/internal/gosim/gotest/runner"
 	"gyre/internal/gosim/gotest/schedule"
 	"gyre/internal/gosim/gotest/triage"
-	"gyre/internal/gosim/overlay"
 )
 
 // ShrinkPart is like Shrink, but first looks for the subtest or spec that fails in the same way by itself. If there is
@@ -17,15 +16,16 @@ func ShrinkPart(w *runner.Worker, t runner.Test, r *runner.FailedRun, outOfTime 
 	if t.RealTime || t.IsGroup() || t.After != "" || r.Outcome.Stopped() || r.UnderGoTest && r.Constant && !t.IsSuite() {
 		return Shrink(w, t, r, outOfTime)
 	}
+	s := shrinker{w, outOfTime}
 	var parts []runner.Test
-	for _, part := range failedParts(w, t, r, outOfTime) {
+	for _, part := range s.failedParts(t, r) {
 		// The user may have selected still less than a subtest, or only some of its subtests.
 		if alone := t.Only(part); t.Selects(alone, nil) {
 			parts = append(parts, alone)
 		}
 	}
 	for _, part := range parts {
-		if found := findInPart(w, part, r, outOfTime); found != nil && isSameBug(w, part, r, found) {
+		if found := s.findInPart(part, r); found != nil && isSameBug(w, part, r, found) {
 			return Shrink(w, part, found, outOfTime)
 		}
 	}
@@ -48,7 +48,7 @@ func ShrinkPart(w *runner.Worker, t runner.Test, r *runner.FailedRun, outOfTime 
 }
 
 // failedParts returns the parts of t that may suffice for the failure r, the smallest first.
-func failedParts(w *runner.Worker, t runner.Test, r *runner.FailedRun, outOfTime func() bool) (parts []runner.Part) {
+func (s shrinker) failedParts(t runner.Test, r *runner.FailedRun) (parts []runner.Part) {
 	symptom := r.Outcome.Described()
 	for name := symptom.Test; strings.Contains(name, "/"); name = name[:strings.LastIndex(name, "/")] {
 		parts = append(parts, runner.Part{Subtest: strings.TrimPrefix(name, t.Name+"/")})
@@ -56,10 +56,10 @@ func failedParts(w *runner.Worker, t runner.Test, r *runner.FailedRun, outOfTime
 	if len(parts) > 0 || !t.IsSuite() || len(t.Specs) > 0 {
 		return parts
 	}
-	specs := w.ListSpecs(t)
+	specs := s.w.ListSpecs(t)
 	i := specs.OfSymptom(symptom)
 	if i < 0 && specs != nil && r.Outcome.Crash != diagnose.NoCrash && !r.Outcome.OnlyLeaked() {
-		i = crashingSpec(w, t, r, specs, outOfTime)
+		i = s.crashingSpec(t, r, specs)
 	}
 	if i < 0 {
 		return nil
@@ -70,61 +70,41 @@ func failedParts(w *runner.Worker, t runner.Test, r *runner.FailedRun, outOfTime
 
 // crashingSpec returns the index of the spec during which the process of r has ended, or -1. Ginkgo has had no chance
 // to report it, so the failure must be found again in a run that names each spec beforehand.
-func crashingSpec(
-	w *runner.Worker, t runner.Test, r *runner.FailedRun, specs diagnose.Specs, outOfTime func() bool,
-) int {
+func (s shrinker) crashingSpec(t runner.Test, r *runner.FailedRun, specs diagnose.Specs) int {
 	const maxSeeds = 30
-	config := NewFailure(t, r).RunConfig()
-	for seed, limit := r.Schedule.Seed, w.Steps+maxPartSteps; seed <= r.Schedule.Seed+maxSeeds; seed++ {
-		if w.Steps > limit || outOfTime() {
-			break
-		}
-		if o := w.Run(t, config, runner.NameSpecs); o.Symptom == r.Outcome.Symptom {
-			return specs.Running(&o)
-		}
-		config = t.SeededSchedule(seed)
+	q := seedSearch{
+		test: t, symptom: r.Outcome.Symptom, args: []string{runner.NameSpecs},
+		from: r.Schedule.Seed, seeds: maxSeeds, steps: maxPartSteps,
 	}
-	return -1
+	found := s.runFor(q, NewFailure(t, r).RunConfig())
+	if found == nil {
+		found = s.findAgain(q)
+	}
+	if found == nil {
+		return -1
+	}
+	return specs.Running(&found.Outcome)
 }
 
 // maxPartSteps limits the cost of finding a failure again in one part.
 const maxPartSteps = 8_000_000
 
 // findInPart looks for a run of part that fails as r, a run of the whole test, does. It returns nil if it finds none.
-func findInPart(w *runner.Worker, part runner.Test, r *runner.FailedRun, outOfTime func() bool) *runner.FailedRun {
+func (s shrinker) findInPart(part runner.Test, r *runner.FailedRun) *runner.FailedRun {
 	const maxSeeds, seedsPerProcess = 1000, 20
-	try := func(config overlay.RunConfig) (found *runner.FailedRun, ranNothing bool) {
-		o := w.Run(part, config)
-		if o.Symptom == r.Outcome.Symptom {
-			found = &runner.FailedRun{Schedule: config, Outcome: o}
-		}
-		return found, o.RanNothing()
+	switch o := s.w.Run(part, r.Schedule); {
+	case o.Symptom == r.Outcome.Symptom:
+		return &runner.FailedRun{Schedule: r.Schedule, Outcome: o}
+	case o.RanNothing(), r.ByDefault: // A subtest whose name is random cannot be selected.
+		return nil
 	}
-	// A subtest whose name is random cannot be selected.
-	found, ranNothing := try(r.Schedule)
-	if found != nil || ranNothing || r.ByDefault {
-		return found
+	q := seedsAfter(part, r, maxSeeds)
+	q.steps = maxPartSteps
+	// The first seeds have a process each, because a failure may need one in which nothing has run before.
+	if part.IsRepeatable() {
+		q.batch, q.alone = seedsPerProcess, seedsPerProcess
 	}
-	limit := w.Steps + maxPartSteps
-	for seed := r.Schedule.Seed + 1; seed <= r.Schedule.Seed+maxSeeds && w.Steps < limit && !outOfTime(); seed++ {
-		// The first seeds have a process each, because a failure may need one in which nothing has run before.
-		if part.IsRepeatable() && seed > r.Schedule.Seed+seedsPerProcess {
-			passed, last := w.RunInOneProcess(part, seed, seedsPerProcess)
-			if !last.Failed {
-				seed += seedsPerProcess - 1
-				continue
-			}
-			seed += passed
-		}
-		config := part.SeededSchedule(seed)
-		if !runner.InjectsDelays(r.Schedule) { // A race condition must not turn into a timing assumption.
-			config.Modes &^= runner.DelayModes
-		}
-		if found, _ := try(config); found != nil {
-			return found
-		}
-	}
-	return nil
+	return s.findAgain(q)
 }
 
 // isSameBug reports whether found, a run of part, fails for the reason for which the whole test does in r. A part that

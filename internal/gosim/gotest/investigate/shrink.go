@@ -23,15 +23,15 @@ func Shrink(w *runner.Worker, t runner.Test, r *runner.FailedRun, outOfTime func
 		f.Schedule = f.original
 		return f
 	}
-	t, r = withSmallestInput(w, t, r, outOfTime)
+	s := shrinker{w, outOfTime}
+	t, r = s.withSmallestInput(t, r)
 	f := NewFailure(t, r)
-	if near := findInWindow(w, t, r, outOfTime); near != nil {
+	if near := s.findInWindow(t, r); near != nil {
 		short := NewFailure(t, near)
 		f.Schedule, f.Outcome = short.Schedule, short.Outcome
 	}
 	// Check that the recorded switches reproduce the failure. If not, only the seed can, and there is nothing to shrink.
-	symptom := r.Outcome.Symptom
-	if again := w.Run(t, f.RunConfig()); again.Symptom == symptom {
+	if again := w.Run(t, f.RunConfig()); again.Symptom == f.Symptom {
 		f.Outcome = again
 	} else if len(r.Outcome.Switches) > 0 { // the run may have made more switches than the runtime records
 		f.Schedule, f.TriedNoDelay = f.original, !again.OutOfTime // More time would not help.
@@ -41,21 +41,21 @@ func Shrink(w *runner.Worker, t runner.Test, r *runner.FailedRun, outOfTime func
 	// A saved timing assumption stays one, since it may have been accepted as such.
 	mayHold := !r.Saved || f.Rank() != finding.Timing
 	unshrunk := *f
-	minimize(w, t, f, mayHold, outOfTime)
-	if !stillHangs(w, t, f) {
+	s.minimize(f, mayHold)
+	if !s.stillHangs(f) {
 		f.Schedule, f.Outcome = unshrunk.Schedule, unshrunk.Outcome
 	}
-	checkReplays(w, t, f, symptom, outOfTime)
+	s.checkReplays(f)
 	return f
 }
 
 // stillHangs reports false if the run of f was cut short as a hang, but ends when it is given more time. Otherwise f
 // gets the output of the longer run, which says how long the test has waited.
-func stillHangs(w *runner.Worker, t runner.Test, f *Failure) bool {
+func (s shrinker) stillHangs(f *Failure) bool {
 	if !runner.WasCutShort(&f.Outcome) {
 		return true
 	}
-	long := w.Run(t.Patient(), f.RunConfig())
+	long := s.w.Run(f.Test.Patient(), f.RunConfig())
 	if long.Symptom == f.Symptom {
 		f.Output, f.Ending, f.Symptoms, f.Reports = long.Output, long.Ending, long.Symptoms, long.Reports
 	}
@@ -78,44 +78,44 @@ func NewFailure(t runner.Test, r *runner.FailedRun) *Failure {
 // minimize simplifies the schedule of f as far as the test still fails in the same way. A failure that needs no delay
 // must not be reported as a timing assumption, so it first tries to do without delays, and only then shortens those
 // that remain. Each change of the delays may make further switches needless.
-func minimize(w *runner.Worker, t runner.Test, f *Failure, mayHold bool, outOfTime func() bool) {
+func (s shrinker) minimize(f *Failure, mayHold bool) {
 	const enough = uint64(4 * time.Second / runner.StepTime) // Steps, unlike times, are the same on every machine.
-	symptom, start := f.Symptom, w.Steps
+	start := s.w.Steps
 	hasDelays := func() bool { return runner.TotalDelay(f.Switches) > 0 }
 	// Without delays, another schedule would only be shorter. If runs are costly, the explanation needs the time more.
-	isGoodEnough := func() bool { return outOfTime() || !hasDelays() && w.Steps-start > enough }
-	removeSwitches(w, t, f, symptom, outOfTime)
+	thrifty := shrinker{s.w, func() bool { return s.outOfTime() || !hasDelays() && s.w.Steps-start > enough }}
+	s.removeSwitches(f)
 	if hasDelays() {
-		if replaced := replaceDelays(w, t, f, outOfTime); replaced { // Preemptions have replaced the delays.
-			removeSwitches(w, t, f, symptom, outOfTime)
+		if replaced := s.replaceDelays(f); replaced { // Preemptions have replaced the delays.
+			s.removeSwitches(f)
 		}
 	}
-	if mayHold && !isGoodEnough() && replaceByHold(w, t, f, isGoodEnough) {
-		removeSwitches(w, t, f, symptom, outOfTime)
+	if mayHold && !thrifty.outOfTime() && thrifty.replaceByHold(f) {
+		s.removeSwitches(f)
 	}
-	shrinkFromOtherSeeds(w, t, f, symptom, isGoodEnough)
-	f.TriedNoDelay = !w.OutOfTime() && !outOfTime()
+	thrifty.shrinkFromOtherSeeds(f)
+	f.TriedNoDelay = !s.w.OutOfTime() && !s.outOfTime()
 	if hasDelays() {
-		if merged := mergeDelays(w, t, f, outOfTime); merged { // One long delay has replaced several.
-			removeSwitches(w, t, f, symptom, outOfTime)
+		if merged := s.mergeDelays(f); merged { // One long delay has replaced several.
+			s.removeSwitches(f)
 		}
-		shortenDelays(w, t, f, outOfTime)
+		s.shortenDelays(f)
 	}
 }
 
 // shrinkFromOtherSeeds starts afresh from a few other seeds, since shrinking one schedule can get stuck. A failure that
 // they find has no delays, so it replaces f's schedule if it is shorter or if f still needs a delay.
-func shrinkFromOtherSeeds(w *runner.Worker, t runner.Test, f *Failure, symptom string, outOfTime func() bool) {
+func (s shrinker) shrinkFromOtherSeeds(f *Failure) {
 	const attempts = 3
 	for attempt := range uint64(attempts) {
-		if f.FoundExhaustively() || isSimple(f.Switches) || outOfTime() {
+		if f.FoundExhaustively() || isSimple(f.Switches) || s.outOfTime() {
 			return
 		}
-		other := findSparserFailure(w, t, *f, attempt, symptom, outOfTime)
+		other := s.findSparserFailure(f, attempt)
 		if other == nil {
 			continue
 		}
-		removeSwitches(w, t, other, symptom, outOfTime)
+		s.removeSwitches(other)
 		if len(other.Switches) < len(f.Switches) || runner.TotalDelay(f.Switches) > 0 {
 			f.Schedule, f.Outcome = other.Schedule, other.Outcome
 		}
@@ -124,15 +124,15 @@ func shrinkFromOtherSeeds(w *runner.Worker, t runner.Test, f *Failure, symptom s
 
 // checkReplays finds out whether f's schedule gives the same interleaving and symptom when it is replayed. It replays
 // the schedule twice, or only once if time has run out. A replay that is stopped shows nothing.
-func checkReplays(w *runner.Worker, t runner.Test, f *Failure, symptom string, outOfTime func() bool) {
+func (s shrinker) checkReplays(f *Failure) {
 	for range 2 {
-		again := w.Run(t, f.RunConfig())
+		again := s.w.Run(f.Test, f.RunConfig())
 		if again.OutOfTime {
 			return
 		}
-		f.Diverged = f.Diverged || again.Hash != f.Hash || again.Symptom != symptom
+		f.Diverged = f.Diverged || again.Hash != f.Hash || again.Symptom != f.Symptom
 		f.Reproducible = !f.Diverged
-		if outOfTime() {
+		if s.outOfTime() {
 			return
 		}
 	}
@@ -144,33 +144,33 @@ func isSimple(switches []overlay.Switch) bool {
 }
 
 // removeSwitches removes from f's schedule every switch (departure from the default scheduling choice) without which
-// the test still fails with the given symptom: first in chunks, and then one at a time with the roles of two goroutines
+// the test still fails in the same way: first in chunks, and then one at a time with the roles of two goroutines
 // swapped. It updates f.Schedule and f.Outcome.
-func removeSwitches(w *runner.Worker, t runner.Test, f *Failure, symptom string, outOfTime func() bool) {
+func (s shrinker) removeSwitches(f *Failure) {
 	// The shrinker keeps the smallest failing schedule in Best. Fails returns the switches that the run really made.
 	search := harness.Search[*schedule.Schedule]{
 		Best: &f.Schedule,
-		Clone: func(s *schedule.Schedule) *schedule.Schedule {
-			return s.WithSwitches(slices.Clone(s.Switches))
+		Clone: func(c *schedule.Schedule) *schedule.Schedule {
+			return c.WithSwitches(slices.Clone(c.Switches))
 		},
-		Fails: func(s *schedule.Schedule) (*schedule.Schedule, bool) {
-			o := w.Run(t, s.RunConfig())
-			if o.Symptom != symptom {
+		Fails: func(c *schedule.Schedule) (*schedule.Schedule, bool) {
+			o := s.w.Run(f.Test, c.RunConfig())
+			if o.Symptom != f.Symptom {
 				return nil, false
 			}
 			f.Outcome = o
-			return s.WithSwitches(o.Switches), true
+			return c.WithSwitches(o.Switches), true
 		},
-		Over: outOfTime,
+		Over: s.outOfTime,
 	}
 	// Drop needs to know how to count the switches, and how to delete a range of them.
-	search.Drop(func(s *schedule.Schedule) int { return len(s.Switches) }, func(s *schedule.Schedule, from, to int) {
-		s.Switches = append(s.Switches[:from], s.Switches[to:]...)
+	search.Drop(func(c *schedule.Schedule) int { return len(c.Switches) }, func(c *schedule.Schedule, from, to int) {
+		c.Switches = append(c.Switches[:from], c.Switches[to:]...)
 	})
 	for i := len(search.Best.Switches) - 1; i >= 0; i-- {
 		// A successful try may have shortened the schedule by more than one switch.
 		if i < len(search.Best.Switches) {
-			search.Try(func(s *schedule.Schedule) { s.Switches = dropAndSwap(s.Switches, i) })
+			search.Try(func(c *schedule.Schedule) { c.Switches = dropAndSwap(c.Switches, i) })
 		}
 	}
 	f.Schedule = *search.Best
@@ -180,45 +180,23 @@ func removeSwitches(w *runner.Worker, t runner.Test, f *Failure, symptom string,
 // delays. It tries some seeds at ever lower probabilities of a preemption, until none of them fails, and returns the
 // last failure that it found, or nil. Shrinking that one may get further than shrinking f did. Each value of attempt
 // selects different seeds.
-func findSparserFailure(
-	w *runner.Worker, t runner.Test, f Failure, attempt uint64, symptom string, outOfTime func() bool,
-) (best *Failure) {
-	const minChance = 0.0005
+func (s shrinker) findSparserFailure(f *Failure, attempt uint64) (best *Failure) {
+	const minChance, tries = 0.0005, 6
+	// MostlyFIFO keeps to the default order of goroutines, except with the given probability.
+	modes, seed := f.Modes&^runner.DelayModes|overlay.MostlyFIFO, f.Seed
 	for chance := 0.1; chance > minChance; chance /= 4 {
-		found := findFailureAtChance(w, t, &f, chance, attempt, symptom, outOfTime)
+		found := s.findAgain(seedSearch{
+			test: f.Test, symptom: f.Symptom, from: seed + attempt*tries, seeds: tries, mustReplay: true,
+			schedule: func(seed uint64) overlay.RunConfig {
+				return overlay.RunConfig{Seed: seed, PreemptProb: chance, Modes: modes}
+			},
+		})
 		if found == nil {
 			break
 		}
-		best = found
+		best, seed = NewFailure(f.Test, found), found.Schedule.Seed
 	}
 	return best
-}
-
-// findFailureAtChance looks for a run that fails with symptom, has no delays, and preempts with the probability chance.
-// It tries a few seeds from f.Seed on; each attempt has its own range of them. It returns the first such failure that a
-// replay reproduces, or nil.
-//
-// f is the caller's scratch copy. It takes on the schedule of each failing run, so that the next call continues from
-// that seed.
-func findFailureAtChance(
-	w *runner.Worker, t runner.Test, f *Failure, chance float64, attempt uint64, symptom string, outOfTime func() bool,
-) *Failure {
-	const tries = 6
-	modes := f.Modes &^ runner.DelayModes
-	first := f.Seed + attempt*tries
-	for seed := first; seed < first+tries && !outOfTime(); seed++ {
-		// MostlyFIFO keeps to the default order of goroutines, except with the given probability.
-		o := w.Run(t, overlay.RunConfig{Seed: seed, PreemptProb: chance, Modes: modes | overlay.MostlyFIFO})
-		if o.Symptom != symptom {
-			continue
-		}
-		f.Schedule = schedule.Schedule{Seed: seed, Modes: modes, Switches: o.Switches}
-		if replayed := w.Run(t, f.RunConfig()); replayed.Symptom == symptom {
-			f.Outcome = replayed
-			return &Failure{Test: t, Schedule: f.Schedule, Outcome: replayed}
-		}
-	}
-	return nil
 }
 
 // dropAndSwap returns a schedule without its i-th switch (a departure from the default scheduling choice). Without that

@@ -93,7 +93,7 @@ func TestOtherSeedReplacesALongerScheduleOrOneWithADelay(t *testing.T) {
 		failure := failureOf(f.Test, c.original...)
 		failure.Modes = c.modes
 		afterOneAttempt := func() bool { return len(f.Asked()) > 12 }
-		shrinkFromOtherSeeds(f.Worker, f.Test, failure, fakebin.InFirst, afterOneAttempt)
+		shrinker{f.Worker, afterOneAttempt}.shrinkFromOtherSeeds(failure)
 		check.Equal(t, name, failure.Switches, c.want)
 		check.Equal(t, name+": the switches of the outcome", failure.Outcome.Switches, c.want)
 	}
@@ -103,7 +103,7 @@ func TestSparserFailureIsSoughtAtEverLowerChances(t *testing.T) {
 	f := fakerun.New(t, fakebin.Always(fakebin.FailsAt(4)))
 	failure := failureOf(f.Test)
 	failure.Seed, failure.Modes = 100, runner.DelayModes|overlay.PoolsDrop
-	found := findSparserFailure(f.Worker, f.Test, *failure, 1, fakebin.InFirst, never)
+	found := shrinker{f.Worker, never}.findSparserFailure(failure, 1)
 	check.Equal(t, "processes", f.History(), "106 replay 112 replay 118 replay 124 replay")
 	check.Equal(t, "schedule", found.Schedule, schedule.Schedule{Seed: 124, Modes: overlay.PoolsDrop})
 	for i, want := range []float64{0.1, 0.025, 0.00625, 0.0015625} {
@@ -113,8 +113,8 @@ func TestSparserFailureIsSoughtAtEverLowerChances(t *testing.T) {
 	}
 
 	f.Set(fakebin.FailsIf(func(r fakebin.Run) bool { return r.Seed == 101 && !r.Replay }))
-	check.Equal(t, "a failure that does not replay", findSparserFailure(f.Worker, f.Test, *failure, 0, fakebin.InFirst, never), nil)
-	check.Equal(t, "out of time", findSparserFailure(f.Worker, f.Test, *failure, 0, fakebin.InFirst, already), nil)
+	check.Equal(t, "a failure that does not replay", shrinker{f.Worker, never}.findSparserFailure(failure, 0), nil)
+	check.Equal(t, "out of time", shrinker{f.Worker, already}.findSparserFailure(failure, 0), nil)
 	check.Equal(t, "processes", f.History(), "100 101 replay 102 103 104 105")
 }
 
@@ -135,7 +135,7 @@ func TestReproducibleMeansTheSameInterleavingAndSymptomTwice(t *testing.T) {
 	} {
 		f.Set(fakebin.InTurn(c.first, c.second))
 		failure := failureOf(f.Test)
-		checkReplays(f.Worker, f.Test, failure, fakebin.InFirst, c.outOfTime)
+		shrinker{f.Worker, c.outOfTime}.checkReplays(failure)
 		check.Equal(t, fmt.Sprint("case ", i), []bool{failure.Reproducible, failure.Diverged}, []bool{c.want, !c.want})
 	}
 }
@@ -152,7 +152,7 @@ func TestGoroutinesTradePlacesAfterADroppedSwitch(t *testing.T) {
 
 	f := fakerun.New(t, fakebin.Needs(swapped[0]))
 	failure := failureOf(f.Test, dropped, later[0])
-	removeSwitches(f.Worker, f.Test, failure, fakebin.InFirst, never)
+	shrinker{f.Worker, never}.removeSwitches(failure)
 	check.Equal(t, "the shrunk schedule", failure.Switches, swapped[:1])
 }
 
@@ -162,6 +162,6 @@ func TestInterruptedReplayIsNoDivergence(t *testing.T) {
 	f.Interrupted = ctx
 	interrupt()
 	failure := failureOf(f.Test)
-	checkReplays(f.Worker, f.Test, failure, fakebin.InFirst, f.OutOfTime)
+	shrinker{f.Worker, f.OutOfTime}.checkReplays(failure)
 	check.Equal(t, "reproducible, diverged", []bool{failure.Reproducible, failure.Diverged}, []bool{false, false})
 }

@@ -12,32 +12,26 @@ import (
 
 // findInWindow returns a run that fails as r does and has switches only in a window, or nil if it finds none. It tries
 // the steps before the failure most often, and otherwise windows throughout the run.
-func findInWindow(w *runner.Worker, t runner.Test, r *runner.FailedRun, outOfTime func() bool) *runner.FailedRun {
+func (s shrinker) findInWindow(t runner.Test, r *runner.FailedRun) *runner.FailedRun {
 	const tries, otherWindows = 120, 40
 	if r.Schedule.Replay || len(r.Outcome.Switches) <= schedule.MaxSavedSwitches {
 		return nil
 	}
 	undisturbed := r.Schedule
 	undisturbed.Replay = true
-	length := min(w.Run(t, undisturbed).Points, r.Outcome.Points)
-	for n := uint64(0); n < tries && !outOfTime(); n++ {
+	length := min(s.w.Run(t, undisturbed).Points, r.Outcome.Points)
+	inWindow := func(seed uint64) overlay.RunConfig {
+		n := seed - r.Schedule.Seed
 		size, end := [...]uint64{50, 200, 1000, 200}[n%4], length+1
 		if n%3 == 2 {
 			end = length * (n/3 + 1) / otherWindows
 		}
-		config := overlay.Seeded(r.Schedule.Seed + n)
+		config := overlay.Seeded(seed)
 		config.PreemptProb = [...]float64{0.5, 0.1}[n/4%2]
 		config.Modes, config.Window = r.Schedule.Modes, overlay.Window{From: end - min(end, size), To: max(end, 1)}
-		o := w.Run(t, config)
-		if o.Symptom != r.Outcome.Symptom {
-			continue
-		}
-		// The seed alone does not give this run, so its switches must.
-		config.Replay, config.Switches, config.Window = true, o.Switches, overlay.Window{}
-		o = w.Run(t, config)
-		if o.Symptom == r.Outcome.Symptom {
-			return &runner.FailedRun{Schedule: config, Outcome: o}
-		}
+		return config
 	}
-	return nil
+	return s.findAgain(seedSearch{
+		test: t, symptom: r.Outcome.Symptom, from: r.Schedule.Seed, seeds: tries, schedule: inWindow, mustReplay: true,
+	})
 }

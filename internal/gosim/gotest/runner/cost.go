@@ -49,9 +49,28 @@ func (w *Worker) chargeSteps(p *build.Package, runs uint64) {
 	steps := slowdown(p) *
 		(StepsPerProcess + runs*StepsPerRun + b.Points() + stepsPerSwitch*b.Progress() + stepsOf(b.Work()))
 	w.Steps += steps
+	if profile := w.Pool.dirOf(p).profileSteps.Load(); steps >= ProcessSteps(p)+profile { // A crash writes none.
+		w.Steps -= profile
+	}
 	if w.Account == nil {
 		w.Pool.Steps(p).Add(steps)
 	}
+}
+
+// MeasureProfile finds out, once for a package that is built with -cover, what it costs a process to write its
+// coverage profile. That is then left out of Worker.Steps, so that the flag takes no seeds from the tests.
+func (w *Worker) MeasureProfile(p *build.Package) {
+	if p.Coverage == nil {
+		return
+	}
+	dir := w.Pool.dirOf(p)
+	dir.measuresProfile.Do(func() {
+		defer func(seen Observations) { w.Seen = seen }(w.Seen)
+		none, before := Test{Package: p, WholeProcess: true}, w.Steps
+		w.Run(none, none.DefaultSchedule())
+		steps := w.Steps - before
+		dir.profileSteps.Store(steps - min(steps, ProcessSteps(p)+w.Seen.SetupSteps))
+	})
 }
 
 // chargeCPU adds the CPU time of a process that has ended to that of the worker, and of the package or w.account.

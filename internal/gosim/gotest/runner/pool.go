@@ -21,8 +21,10 @@ type packageDir struct {
 	dirEntered, dirLeft atomic.Uint64 // how often dirLock has been acquired and released as a shared lock
 	cpu                 atomic.Int64
 	steps               atomic.Uint64
-	hangs               sync.Map // the names of the symptoms that runProcess has proven
-	unproven            sync.Map // an UnprovenHang for each name whose proof has run out of time
+	measuresProfile     sync.Once
+	profileSteps        atomic.Uint64 // see Worker.MeasureProfile
+	hangs               sync.Map      // the names of the symptoms that runProcess has proven
+	unproven            sync.Map      // an UnprovenHang for each name whose proof has run out of time
 }
 
 // LockDir waits until a test may run in the directory of a package; see packageDir.lock.

@@ -128,6 +128,7 @@ func (r *anchoredRun) anchorPoints(log []locatedPoint) {
 		place     place
 	}
 	visits := map[visitor]int{}
+	r.Points = make([]anchoredPoint, 0, len(log))
 	for _, p := range log {
 		if p.Kind == overlay.PointStart {
 			continue

@@ -19,10 +19,20 @@ type follower struct {
 	origins map[string]anchor // by the goroutine's name in the file
 	logging overlay.PointLogging
 
-	known  map[string]*anchoredRun // by schedule, because the schedules of a search share their beginnings
-	runs   []*anchoredRun          // the values of known, in chronological order
-	points int                     // the number of points in all runs
+	// The schedules of a search share their beginnings, so the latest runs are kept, by schedule.
+	known       map[string]*anchoredRun
+	knownOrder  []string // the keys of known, the oldest first
+	knownPoints int
+
+	failed []*anchoredRun // the runs that have failed, in chronological order and without their points
+	runs   int            // the number of all runs
+	steps  uint64         // their cost, including that of their logs
 }
+
+const (
+	maxKnownPoints   = 100_000 // about 10 MB
+	loggedPointSteps = 30      // the cost of logging a point and finding it in the source
+)
 
 // newFollower returns a follower, which replays the saved schedule s on t even if the code has been edited since. The
 // replay needs a log of the points at which goroutines can be preempted. Plain reads and writes of memory are very
@@ -41,14 +51,34 @@ func newFollower(w *runner.Worker, t runner.Test, s Saved) *follower {
 	return f
 }
 
-// run runs the test under a schedule, unless it has done so before.
+// run runs the test under a schedule, unless it has done so lately.
 func (f *follower) run(s Schedule) *anchoredRun {
 	key := s.String()
-	if f.known[key] == nil {
-		r := RunAnchored(f.worker, f.test, s, f.logging)
-		f.known[key], f.runs, f.points = r, append(f.runs, r), f.points+len(r.Points)
+	if r := f.known[key]; r != nil {
+		return r
 	}
-	return f.known[key]
+	before := f.worker.Steps
+	r := RunAnchored(f.worker, f.test, s, f.logging)
+	f.runs++
+	f.steps += f.worker.Steps - before + loggedPointSteps*uint64(len(r.Points))
+	if r.outcome.Failed {
+		f.failed = append(f.failed, &anchoredRun{schedule: r.schedule, outcome: r.outcome})
+	}
+	f.remember(key, r)
+	return r
+}
+
+// remember adds a run to those that are known, and forgets the oldest if they take too much memory.
+func (f *follower) remember(key string, r *anchoredRun) {
+	for i := range r.Points {
+		r.Points[i].Stack = nil // The stacks keep the text of the whole log alive, and the anchors say enough.
+	}
+	f.known[key], f.knownOrder, f.knownPoints = r, append(f.knownOrder, key), f.knownPoints+len(r.Points)
+	for f.knownPoints > maxKnownPoints && len(f.knownOrder) > 1 {
+		f.knownPoints -= len(f.known[f.knownOrder[0]].Points)
+		delete(f.known, f.knownOrder[0])
+		f.knownOrder = f.knownOrder[1:]
+	}
 }
 
 // A detour makes follow place one step at its second best place, its third best, and so on. The zero detour has no

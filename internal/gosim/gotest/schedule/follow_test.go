@@ -190,7 +190,7 @@ func TestReplayThatPassesSaysWhetherThatCanBeTrusted(t *testing.T) {
 		// Every variant counts as run already, so that the search near the schedule starts no process.
 		s := mustParseSchedule(t, schedule)
 		follower, passed := newFollower(f.Worker, f.Test, s), &anchoredRun{}
-		follower.runs = []*anchoredRun{passed}
+		follower.runs = 1
 		for seed := range uint64(121) {
 			follower.known[(&Schedule{Seed: seed}).String()] = passed
 		}

@@ -8,53 +8,55 @@ import (
 	"time"
 
 	"gyre/internal/gosim/gotest/diagnose"
+	"gyre/internal/gosim/gotest/runner"
 	"gyre/internal/gosim/overlay"
 )
 
-// The limits of the search near one saved schedule. The first two give the same verdict on every machine. The time
-// limit is for tests that compute much between few points.
+// The limits of the search near one saved schedule. A file costs minNearbyRuns runs of its test, or more as long as
+// they are as cheap as nearbyProcesses empty ones. That gives the same verdict on every machine. The time limit is for
+// tests that compute much between few points.
 const (
+	minNearbyRuns   = 10
 	maxNearbyRuns   = 120
-	maxNearbyPoints = 1_000_000
+	nearbyProcesses = 200
 	maxNearbyTime   = 30 * time.Second
 )
 
 // searchNear looks for a saved failure that its schedule s does not reproduce, as happens after an edit of the code. It
 // runs variants of s, the most similar first, and returns the first run that fails and that sameCause accepts. It
-// returns nil if there is none within the limits on runs, scheduling points and time. closest is the run that followed
+// returns nil if there is none within the limits on runs, steps and time. closest is the run that followed
 // s as closely as possible.
 func (f *follower) searchNear(s Saved, closest *anchoredRun, sameCause func(*diagnose.Outcome) bool) *anchoredRun {
 	if s.Exactly {
 		return nil
 	}
-	runsBefore, pointsBefore, start := len(f.runs), f.points, time.Now()
+	runsBefore, start := f.runs, time.Now()
 	variants := f.anchoredVariants(s, closest)
 	if !s.Anchored { // It has only the numbers of goroutines and operations, and no source locations.
 		variants = f.numberedVariants(s.Schedule)
 	}
 
-	// A variant may take several runs, and adds them all to f.runs. Each is examined, since a part of the schedule may
-	// suffice.
+	// A variant may take several runs. Each is examined, since a part of the schedule may suffice.
 	examined := 0
 	for runVariant := range variants {
-		exhausted := len(f.runs)-runsBefore >= maxNearbyRuns || f.points-pointsBefore >= maxNearbyPoints ||
-			time.Since(start) > maxNearbyTime
-		if found := firstFailing(f.runs[examined:], sameCause); found != nil {
+		isCostly := f.runs >= minNearbyRuns && f.steps >= nearbyProcesses*runner.StepsPerProcess
+		exhausted := isCostly || f.runs-runsBefore >= maxNearbyRuns || time.Since(start) > maxNearbyTime
+		if found := firstFailing(f.failed[examined:], sameCause); found != nil {
 			return found
 		}
-		examined = len(f.runs)
+		examined = len(f.failed)
 		if exhausted || f.worker.OutOfTime() {
 			return nil
 		}
 		runVariant()
 	}
-	return firstFailing(f.runs[examined:], sameCause)
+	return firstFailing(f.failed[examined:], sameCause)
 }
 
-// firstFailing returns the first of the runs that failed and that sameCause accepts, or nil.
+// firstFailing returns the first of the failed runs that sameCause accepts, or nil.
 func firstFailing(runs []*anchoredRun, sameCause func(*diagnose.Outcome) bool) *anchoredRun {
 	for _, r := range runs {
-		if r.outcome.Failed && sameCause(&r.outcome) {
+		if sameCause(&r.outcome) {
 			return r
 		}
 	}

@@ -2,6 +2,7 @@ package schedule
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -75,4 +76,14 @@ func TestEveryOtherNearbySeedIsTriedWithoutTheSavedRandomNumbers(t *testing.T) {
 	if !r.Searched || r.Failure.Schedule.Seed != 2 {
 		t.Errorf("got %+v", r)
 	}
+}
+
+func TestFixedFileOfACostlyTestTakesTenRunsAndBoundedMemory(t *testing.T) {
+	log := slices.Repeat([]string{fakebin.LogCall(1, 1, "chansend", 4)}, maxKnownPoints/6)
+	f := fakerun.New(t, fakebin.Logging(log...))
+	s := mustParseSchedule(t, fakebin.EmptySchedule)
+	follower := newFollower(f.Worker, f.Test, s)
+	check.Equal(t, "verdict", follower.replay(s, fakerun.AnyFailure).Verdict, Passes)
+	check.Equal(t, "runs", len(f.Asked()), 10)
+	check.Equal(t, "runs that are kept", len(follower.known), 6)
 }

@@ -199,7 +199,7 @@ func (f *follower) otherFailures(shown *runner.FailedRun) (others []*runner.Fail
 	isNew := func(s diagnose.Symptom) bool {
 		return !slices.ContainsFunc(seen, func(old diagnose.Symptom) bool { return old.Name == s.Name })
 	}
-	for _, r := range f.runs {
+	for _, r := range f.failed {
 		if slices.ContainsFunc(r.outcome.Symptoms, isNew) {
 			others = append(others, &runner.FailedRun{Schedule: r.schedule.RunConfig(), Outcome: r.outcome})
 			seen = append(seen, r.outcome.Symptoms...)
@@ -229,7 +229,7 @@ func (f *follower) judgePass(s Saved, closest followedRun) Result {
 		result.Detail = closest.lost.describeLoss(f.origins)
 	default:
 		result.Verdict = Passes
-		result.Detail = fmt.Sprintf("it was followed and passes, and so do %d schedules near it", len(f.runs)-1)
+		result.Detail = fmt.Sprintf("it was followed and passes, and so do %d schedules near it", f.runs-1)
 	}
 	return result
 }

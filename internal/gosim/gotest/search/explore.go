@@ -16,12 +16,10 @@ type exploration struct {
 
 	choices, setupChoices overlay.Choices // those of its first runs
 
-	seen       map[uint64]bool // for the hash of each interleaving, whether it has occurred more than once
-	distinct   int             // the number of interleavings
-	singletons uint64          // the number of those that have occurred once
-	observed   uint64          // the number of seeds whose interleavings are known
-	nextSeed   uint64          // the one after the last of those
-	sinceNew   uint64          // how many of them have come after the last new interleaving
+	seen     map[uint64]bool // the hashes of the interleavings
+	distinct int             // the number of interleavings
+	nextSeed uint64          // the seed after the last one whose interleaving is known
+	sinceNew uint64          // how many seeds have come after the last new interleaving
 }
 
 // classify records what the first runs of a test, r, have shown about its choices. The caller holds Search.mu.
@@ -94,16 +92,12 @@ func (t *State) explore(seen *runner.Observations) {
 		if run.Seed < t.nextSeed { // It is run again, in a process of its own or to confirm a failure.
 			continue
 		}
-		t.nextSeed, t.observed, t.sinceNew = run.Seed+1, t.observed+1, t.sinceNew+1
-		switch again, known := t.seen[run.Hash]; {
-		case !known:
-			t.distinct, t.singletons, t.sinceNew = t.distinct+1, t.singletons+1, 0
+		t.nextSeed, t.sinceNew = run.Seed+1, t.sinceNew+1
+		if !t.seen[run.Hash] {
+			t.distinct, t.sinceNew = t.distinct+1, 0
 			if len(t.seen) < maxHashes {
-				t.seen[run.Hash] = false
+				t.seen[run.Hash] = true
 			}
-		case !again:
-			t.seen[run.Hash] = true
-			t.singletons--
 		}
 	}
 }
@@ -112,7 +106,7 @@ func (t *State) explore(seen *runner.Observations) {
 func (t *State) patience() uint64 {
 	const allStrategies = 3 * 4 * 5 * 7 // see runner.Test.SeededSchedule
 	if t.sequential {
-		return openingSeeds
+		return firstBatch
 	}
 	return allStrategies
 }
@@ -120,22 +114,4 @@ func (t *State) patience() uint64 {
 // isExplored reports whether further seeds are unlikely to bring anything new.
 func (t *State) isExplored() bool {
 	return t.fewChoices && t.sinceNew >= t.patience() && t.completed >= t.patience()
-}
-
-// maxWeight is the weight of a test for which every seed has brought a new interleaving.
-const maxWeight = 32
-
-// weight returns the test's claim on the effort, from 1 to maxWeight. The part of the runs whose interleaving has
-// occurred only once estimates the chance that the next is new (Good and Turing).
-func (t *State) weight() uint64 {
-	const least = maxWeight / 4 // a rare interleaving, a delay or a random number may still fail a concurrent test
-	switch {
-	case t.sequential:
-		return 1
-	case t.Unaffected && t.steps > 0: // Its seeds would have shown at least this.
-		return least
-	case t.observed == 0:
-		return maxWeight
-	}
-	return least + (maxWeight-least)*t.singletons/t.observed
 }

@@ -28,7 +28,7 @@ func TestTestGetsSeedsOnlyForWhatTheyDecide(t *testing.T) {
 		"nothing, for some time": {Config{First: 1, For: time.Hour}, choosing(0, 0), 0},
 		"nothing, named seeds":   {Config{First: 1, Count: 5}, choosing(0, 0), 5},
 		"nothing, repeated":      {Config{First: 1, Count: 300, Budget: time.Minute, Repeat: 3}, choosing(0, 0), 1},
-		"the order of a map":     {byDefault, choosing(overlay.ChoseOrder, 0), openingSeeds + 8},
+		"the order of a map":     {byDefault, choosing(overlay.ChoseOrder, 0), firstBatch + 3},
 		"a random number":        {byDefault, choosing(overlay.ChoseRandom, 0), 300},
 		"only in the setup":      {Config{First: 1, Count: 5, Budget: time.Minute}, choosing(0, overlay.ChoseRandom), 5},
 	} {
@@ -54,15 +54,15 @@ func TestGroupVariesTheSetupForItsMembers(t *testing.T) {
 }
 
 func TestGroupSharesProcessesAfterItsFirstSeeds(t *testing.T) {
-	s, group := oneTest(Config{}, timeShare{freshSeeds: groupSeeds - 1})
+	s, group := oneTest(Config{}, usage{freshSeeds: ampleSeeds - 1})
 	group.Name, group.Together = runner.GroupName, []string{"TestA", "TestB"}
 	check.Equal(t, "at first", s.nextJobKind(group), freshSeeds)
 	group.freshSeeds++
 	check.Equal(t, "later", s.nextJobKind(group), sharedSeeds)
 }
 
-func TestWeightFollowsTheChanceOfANewInterleaving(t *testing.T) {
-	_, test := oneTest(Config{}, timeShare{})
+func TestSeedsSinceTheLastNewInterleavingAreCounted(t *testing.T) {
+	_, test := oneTest(Config{}, usage{})
 	run := func(from uint64, hashes ...uint64) {
 		var seen runner.Observations
 		for i, hash := range hashes {
@@ -71,18 +71,18 @@ func TestWeightFollowsTheChanceOfANewInterleaving(t *testing.T) {
 		test.explore(&seen)
 	}
 	run(1, 10, 11, 12, 13)
-	check.Equal(t, "all are new", test.weight(), maxWeight)
+	check.Equal(t, "all are new", test.sinceNew, 0)
 	run(1, 10, 11)
-	check.Equal(t, "a seed that is run again says nothing", test.weight(), maxWeight)
+	check.Equal(t, "a seed that is run again says nothing", test.sinceNew, 0)
 	run(5, 10, 11, 12, 13)
-	check.Equal(t, "none is new", []uint64{test.weight(), test.sinceNew, uint64(test.distinct)}, []uint64{maxWeight / 4, 4, 4})
+	check.Equal(t, "none is new", []uint64{test.sinceNew, uint64(test.distinct)}, []uint64{4, 4})
 }
 
 func TestGoroutineOfARarePathMakesATestConcurrent(t *testing.T) {
-	_, test := oneTest(Config{}, timeShare{leftovers: leftoverNone, exploration: exploration{sequential: true}})
+	_, test := oneTest(Config{}, usage{leftovers: leftoverNone, exploration: exploration{sequential: true}})
 	test.explore(&runner.Observations{Choices: overlay.ChoseGoroutine})
-	check.Equal(t, "weight, and what is known of leftovers", []any{test.weight(), test.leftovers},
-		[]any{uint64(maxWeight), leftoverUnknown})
+	check.Equal(t, "sequential, and what is known of leftovers", []any{test.sequential, test.leftovers},
+		[]any{false, leftoverUnknown})
 }
 
 func TestInvestigationEndsWithinTheTimeLimit(t *testing.T) {

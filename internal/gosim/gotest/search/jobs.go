@@ -8,7 +8,6 @@ import (
 	"gyre/internal/gosim/dpor"
 	"gyre/internal/gosim/gotest/diagnose"
 	"gyre/internal/gosim/gotest/runner"
-	"gyre/internal/gosim/gotest/schedule"
 	"gyre/internal/gosim/gotest/triage"
 	"gyre/internal/gosim/overlay"
 )
@@ -260,50 +259,6 @@ func checkBatch(w *runner.Worker, t runner.Test, seed, hash uint64) batchResult 
 		return batchFirstDiffers
 	}
 	return batchDiffers
-}
-
-// maxHintSteps is the most that one test spends on one hint.
-const maxHintSteps = 3_000_000
-
-// tryHints tries to make a test fail by preempting or delaying it at the source lines where that made other tests fail
-// (the hints). It returns the failures that it finds. If steps is not 0, the hints whose lines the test passes share so
-// many steps equally.
-func tryHints(w *runner.Worker, t *State, hints []schedule.Hint, steps uint64) *jobResult {
-	result := &jobResult{state: t, test: t.Current()}
-	base, candidates := schedule.PlaceHints(w, result.test, hints)
-	candidates = slices.DeleteFunc(candidates, func(switches []overlay.Switch) bool { return len(switches) == 0 })
-	stepsPerHint := uint64(maxHintSteps)
-	if steps > 0 && len(candidates) > 0 {
-		stepsPerHint = min(stepsPerHint, roundDown(steps/uint64(len(candidates))))
-	}
-	for _, switches := range candidates {
-		tryEachSwitch(w, base, switches, stepsPerHint, result)
-	}
-	for _, failure := range result.seedFailures {
-		failure.Hinted = true
-	}
-	return result
-}
-
-// tryEachSwitch runs a test once for each of the switches (preemptions or delays), with only that one added to base. It
-// stops at the first failure, which it adds to r if it is new, or when the runs have cost more than steps.
-func tryEachSwitch(w *runner.Worker, base schedule.Schedule, switches []overlay.Switch, steps uint64, r *jobResult) {
-	t, limit := r.state, w.Steps+steps
-	for _, s := range switches {
-		if w.Steps > limit || r.hangs || w.OutOfTime() {
-			return
-		}
-		schedule := base.WithSwitches([]overlay.Switch{s}).RunConfig()
-		o := w.Run(r.test, schedule)
-		// A new failure may be due to another test that used the same files at the same time.
-		if o.Failed && !t.hasSeen(schedule, &o) {
-			o = w.ConfirmAlone(r.test, schedule, o)
-		}
-		t.addFailure(r, schedule, o)
-		if o.Failed {
-			return
-		}
-	}
 }
 
 // probeLeftovers finds out whether a run of a test leaves state behind that could hide a bug from later runs in the

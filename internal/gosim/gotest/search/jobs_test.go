@@ -34,7 +34,7 @@ func TestOnlyQuickSimulatedTestsTryHints(t *testing.T) {
 		"out of time": func(s *Search, _ *State) { s.For = 1; startClock(s) },
 		"out of CPU":  func(s *Search, t *State) { s.Budget = 1; s.pool.CPU(t.Package).Store(2) },
 	} {
-		s, test := oneTest(Config{}, timeShare{})
+		s, test := oneTest(Config{}, usage{})
 		s.of(test.Package).hints = []schedule.Hint{{}}
 		change(s, test)
 		check.Equal(t, name, len(s.untriedHints(test)) == 1, name == "tries" || name == "timed")
@@ -77,7 +77,8 @@ func TestConcurrentTestsShareTheStepsForHints(t *testing.T) {
 	for budget, want := range map[time.Duration]uint64{0: 0, 32 * time.Second: 32_000_000} {
 		s := readyTests(Config{Budget: budget}, 3)
 		s.tests[2].sequential = true
-		s.of(s.tests[0].Package).hints, s.seedsDone = []schedule.Hint{{}}, true
+		s.divideBudget()
+		s.of(s.tests[0].Package).hints, s.stage = []schedule.Hint{{}}, hintStage
 		check.Equal(t, fmt.Sprint("with a budget of ", budget), s.assignJob(s.tests[0]).hintSteps, want)
 	}
 }
@@ -252,7 +253,7 @@ func TestUnconfirmedFailureTurnsSeedsIntoAPreview(t *testing.T) {
 	for _, f := range runAll(s, t) {
 		t.Errorf("a failure that no seed reproduces was reported:\n%s", f.Run.Outcome.Output)
 	}
-	const beforeProbe = openingSeeds // these had passed before the test showed any state
+	const beforeProbe = firstBatch // these had passed before the test showed any state
 	if state.isolated.Load() || state.previewed != seeds || state.completed != seeds ||
 		state.freshSeeds != seeds-beforeProbe {
 		t.Errorf("isolated: %v, previewed: %d, completed: %d, fresh: %d; want all seeds previewed and %d of them fresh",

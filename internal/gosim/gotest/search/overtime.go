@@ -69,3 +69,24 @@ func (s *Search) AcquireToInvestigate(
 		release()
 	}
 }
+
+// ShareDeadline returns the time until which one test may occupy a worker, if that many tests still need one. It
+// returns the zero time if the search has no time limit.
+func (s *Search) ShareDeadline(tests int) time.Time {
+	const part = 4 // most tests need far less than an equal share, so one may have a quarter
+	if s.Deadline().IsZero() {
+		return time.Time{}
+	}
+	left := time.Until(s.Deadline())
+	return time.Now().Add(min(left, max(s.For/part, left/time.Duration(tests)*time.Duration(s.Workers))))
+}
+
+// slowAfter returns the CPU time after which the first run of t is given up if the test passes in real time, or 0 for
+// the default. A run that takes over half of the time limit could be followed by one seed at most. But saved
+// schedules need the simulation, however slow it is.
+func (s *Search) slowAfter(t *State) time.Duration {
+	if s.For == 0 || t.HasSavedSchedules {
+		return 0
+	}
+	return max(s.For/2, time.Second)
+}

@@ -2,24 +2,20 @@ package search
 
 import (
 	"cmp"
-	"context"
 	"maps"
 	"slices"
 	"strings"
 	"time"
 
-	"gyre/internal/gosim/gotest/build"
 	"gyre/internal/gosim/gotest/diagnose"
 	"gyre/internal/gosim/gotest/runner"
-	"gyre/internal/gosim/gotest/triage"
 	"gyre/internal/gosim/overlay"
 )
 
-// A test with some costly subtests or specs can afford only a few seeds, and its cheap ones would get no more than
-// that. So those also run without the others, with a share of the budget of their own.
+// Some subtests or specs also run without the others, as entries of the queue. Those that need real time do, since the
+// simulated runs of their test leave them out. So do the cheap ones of a test that can afford only a few seeds.
 
 const (
-	partsShare     = 6   // the cheap parts of all tests get at most one part in so many of their package's steps
 	cheapPartShare = 4   // the cheap parts of a test cost at most one part in so many of the whole, together
 	maxParts       = 100 // for one process, whose arguments name them
 )
@@ -30,68 +26,60 @@ type weighedPart struct {
 	cost uint64
 }
 
-// cheapPartRuns returns the round that searches the cheap parts of each test that cannot afford enough seeds. A search
-// without a budget runs only the seeds that the user has named.
-func (s *Search) cheapPartRuns(ctx context.Context) Round {
-	sharers := map[*build.Package]uint64{}
+// findParts returns the round that adds the parts of all tests to the queue.
+func (s *Search) findParts() Round {
 	tests := slices.DeleteFunc(slices.Clone(s.tests), func(t *State) bool {
-		hasParts := len(cheapParts(t.subtests)) > 0 || t.IsSuite()
-		isSearched := s.Budget > 0 && t.IsReady() && !t.IsStopped() && !t.Current().RealTime && !s.NeedsNoSeeds(t)
-		isCostly := s.enoughSeeds()*t.stepsPerSeed() > firstAllotment*t.allowance
-		return !hasParts || !isSearched || !isCostly || t.After != ""
+		return !t.IsReady() || t.IsStopped() || t.Unaffected || len(t.Apart) == 0 && !s.mayHaveCheapParts(t)
 	})
-	for _, t := range tests {
-		sharers[t.Package]++
-	}
 	return Round{Count: uint64(len(tests)), Run: func(n uint64) Step {
 		t := tests[n]
-		w, release := s.Acquire(t, s.Deadline())
-		defer release()
-		w.OverBudget = func(running time.Duration) bool { return s.packageExceedsBudget(t.Package, running) }
-		start, stepsBefore := time.Now(), w.Steps
-		jobs := s.searchCheapParts(ctx, w, t, stepsBefore+s.packageSteps()/partsShare/sharers[t.Package])
-		steps, took := w.Steps-stepsBefore, time.Since(start)
-		return Step{Merge: func() (failures []Failure) {
-			for _, job := range jobs {
-				failures = append(failures, s.collect(t, job)...)
-			}
+		var parts []*State
+		if s.mayHaveCheapParts(t) {
+			parts = s.cheapPartsOf(t)
+		}
+		if len(t.Apart) > 0 {
+			parts = append(parts, &State{Test: t.RealTimeParts()})
+		}
+		return Step{Merge: func() []Failure {
 			s.mu.Lock()
 			defer s.mu.Unlock()
-			s.of(t.Package).partSteps += steps
-			t.took += took
-			return failures
+			for _, part := range parts {
+				// Its seeds prove nothing about the whole test, so it needs no probe.
+				part.whole, part.ready, part.leftovers, part.sequential = t, true, leftoverNone, t.sequential
+			}
+			s.parts = append(s.parts, parts...)
+			return nil
 		}}
 	}}
 }
 
-// searchCheapParts runs seeds of the cheap parts of t until w has used end steps, and returns the jobs. If some of
-// those are again far cheaper than the rest, they get a part of the steps for themselves.
-func (s *Search) searchCheapParts(ctx context.Context, w *runner.Worker, t *State, end uint64) (jobs []*jobResult) {
-	const maxTiers = 3
+// mayHaveCheapParts reports whether t has subtests or specs, and may get too few seeds from the budget.
+func (s *Search) mayHaveCheapParts(t *State) bool {
+	hasParts := len(cheapParts(t.subtests)) > 0 || t.IsSuite()
+	return hasParts && s.isCostly(t) && !t.Current().RealTime && !s.NeedsNoSeeds(t) && t.After == ""
+}
+
+func (s *Search) isCostly(t *State) bool {
+	return s.Budget > 0 && s.Count/MaxSeedRatio*t.costOfSeed(sharedSeeds) > s.of(t.Package).equalShare
+}
+
+// cheapPartsOf returns the cheap parts of t as one entry. While that is still costly, its own cheap parts are another.
+func (s *Search) cheapPartsOf(t *State) (parts []*State) {
+	w, release := s.Acquire(t, s.Deadline())
+	defer release()
+	w.OverBudget = func(running time.Duration) bool { return s.packageExceedsBudget(t.Package, running) }
 	all := t.subtests
 	if t.IsSuite() {
-		all = weighSpecs(w, t, end)
+		all = weighSpecs(w, t, w.Steps+s.packageSteps()/smallShare)
 	}
-	var tiers [][]weighedPart
-	for tier := cheapParts(all); len(tier) > 0 && len(tiers) < maxTiers; tier = cheapParts(tier) {
-		tiers = append(tiers, tier)
-	}
-	for i, tier := range tiers {
-		part := runAlone(w, t, tier, all)
-		if part == nil {
-			continue
-		}
-		sharers := uint64(len(tiers) - i)
-		isLast := w.Steps+part.stepsToReach(s.enoughSeeds()) <= end // The cheaper ones get enough seeds with these.
-		if isLast {
-			sharers = 1
-		}
-		jobs = append(jobs, s.searchPart(ctx, w, part, w.Steps+(end-min(end, w.Steps))/sharers)...)
-		if isLast {
-			break
+	for tier := cheapParts(all); len(tier) > 0; tier = cheapParts(tier) {
+		if part := runAlone(w, t, tier, all); part != nil {
+			if parts = append(parts, part); !s.isCostly(part) {
+				break
+			}
 		}
 	}
-	return jobs
+	return parts
 }
 
 // weighSubtests returns the innermost subtests of a test that have run, in the order of their names.
@@ -121,10 +109,10 @@ func parentsOf(name string) (parents []string) {
 }
 
 // weighSpecs runs each spec of a suite alone, and returns those that pass. It returns nil if that would take more than
-// half of the steps that w has left until end.
+// the steps that w has left until end.
 func weighSpecs(w *runner.Worker, t *State, end uint64) (parts []weighedPart) {
 	specs, process := w.SpecsOf(t.Test), t.processSteps()
-	if len(specs) < 2 || w.Steps+2*(uint64(len(specs))*process+t.firstSteps) > end {
+	if len(specs) < 2 || w.Steps+uint64(len(specs))*process+t.firstSteps > end {
 		return nil
 	}
 	for _, p := range specs {
@@ -208,29 +196,4 @@ func runAlone(w *runner.Worker, t *State, chosen, all []weighedPart) *State {
 		})
 	}
 	return nil
-}
-
-// searchPart runs seeds of a part until w has used end steps, and returns the jobs. Seeds that pass prove nothing about
-// the whole test, so they are previews.
-func (s *Search) searchPart(ctx context.Context, w *runner.Worker, part *State, end uint64) (jobs []*jobResult) {
-	// The first batch is small, because seeds may cost far more than the default schedule.
-	const firstBatch, maxGrowth = 16, 16
-	start, perSeed := w.Steps, part.firstSteps
-	for done := uint64(0); done < s.Count && w.Steps < end && ctx.Err() == nil && !w.OutOfTime(); {
-		job := seedJob{test: part, kind: freshSeeds, from: s.First + done, n: 1}
-		if part.canBatch() {
-			job.kind = previewSeeds
-			job.n = min(s.Count-done, max(maxGrowth*done, firstBatch), roundDown((end-w.Steps)/perSeed))
-		}
-		r := runJob(w, ctx, job)
-		r.seedFailures = slices.DeleteFunc(r.seedFailures, func(f *runner.FailedRun) bool {
-			return triage.MayBeArtifact(w, r.test, f)
-		})
-		jobs, done = append(jobs, r), done+r.seeds
-		perSeed = max((w.Steps-start)/max(done, 1), 1)
-		if r.hangs || part.canBatch() && w.Steps+2*part.processSteps() > end {
-			break
-		}
-	}
-	return jobs
 }

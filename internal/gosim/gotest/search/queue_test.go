@@ -14,29 +14,117 @@ import (
 	"gyre/internal/testkit/fakerun"
 )
 
-// spendBudget hands out jobs until none is left, and completes them without running anything. A seed of each test costs
-// its firstSteps, and each step takes stepTime.
-func spendBudget(s *Search, stepTime time.Duration) {
-	for _, parts := range []uint64{firstAllotment, 1, 1} {
-		s.allot(parts)
-		spendAllowances(s, stepTime)
+// spend hands out jobs until none is left, and completes them without running anything. A seed of each test costs its
+// firstSteps, and each step takes stepTime.
+func spend(s *Search, stepTime time.Duration) (jobs []seedJob) {
+	s.divideBudget()
+	for s.workRemains() {
+		for _, job := range s.planWave() {
+			steps := job.n*job.test.firstSteps + runner.StepsPerProcess
+			if job.kind == freshSeeds {
+				steps += (job.n - 1) * runner.StepsPerProcess
+			}
+			took := time.Duration(steps) * stepTime
+			s.pool.CPU(job.test.Package).Add(int64(took))
+			s.recordUsage(job, &jobResult{
+				kind: job.kind, test: job.test.Test, seeds: job.n, steps: steps, took: took, cpu: took,
+				shared: job.kind == sharedSeeds || job.kind == previewSeeds, leftovers: leftoverNone,
+			})
+			jobs = append(jobs, job)
+		}
+	}
+	return jobs
+}
+
+// searchOfCosts returns the default search of a package whose tests take so many steps for a seed.
+func searchOfCosts(costs ...uint64) *Search {
+	s := readyTests(Config{First: 1, Count: DefaultSeeds, Budget: DefaultBudget}, len(costs))
+	for i, test := range s.tests {
+		test.firstSteps = costs[i]
+	}
+	return s
+}
+
+// outcomeOf returns the seeds of each test, how many tests have too few, and the steps of all.
+func outcomeOf(s *Search) (seeds []uint64, starved int, steps uint64) {
+	for _, test := range s.tests {
+		seeds, steps = append(seeds, test.completed), steps+test.steps()
+	}
+	for _, n := range seeds {
+		if n < max(MinSeeds, slices.Max(seeds)/MaxSeedRatio) {
+			starved++
+		}
+	}
+	return seeds, starved, steps
+}
+
+func TestFewTestsStarveWithinTheBudget(t *testing.T) {
+	repeat := func(n int, cost uint64) []uint64 { return slices.Repeat([]uint64{cost}, n) }
+	for name, costs := range map[string][]uint64{
+		"half are costly":      slices.Concat(repeat(5, 2000), repeat(5, 100_000)),
+		"a few are costly":     slices.Concat(repeat(7, 2000), repeat(3, 50_000)),
+		"one is beyond help":   slices.Concat(repeat(6, 2000), repeat(3, 80_000), repeat(1, 5_000_000)),
+		"a crowd of all kinds": slices.Concat(repeat(20, 500), repeat(10, 20_000), repeat(5, 200_000)),
+	} {
+		s := searchOfCosts(costs...)
+		spend(s, 0)
+		seeds, starved, steps := outcomeOf(s)
+		if starved > len(costs)/5 || steps > s.packageSteps() || steps < s.packageSteps()*3/4 {
+			t.Errorf("%s: %d tests have too few seeds after %d steps: %d", name, starved, steps, seeds)
+		}
 	}
 }
 
-// spendAllowances is spendBudget for what has been allotted.
-func spendAllowances(s *Search, stepTime time.Duration) {
-	for job, ok := s.nextSeeds(); ok; job, ok = s.nextSeeds() {
-		steps := job.n*job.test.firstSteps + runner.StepsPerProcess
-		if job.kind == freshSeeds {
-			steps += (job.n - 1) * runner.StepsPerProcess
-		}
-		took := time.Duration(steps) * stepTime
-		s.pool.CPU(job.test.Package).Add(int64(took))
-		s.recordUsage(&jobResult{
-			state: job.test, kind: job.kind, test: job.test.Test, seeds: job.n, steps: steps, took: took, cpu: took,
-			shared: job.kind == sharedSeeds || job.kind == previewSeeds, leftovers: leftoverNone,
-		})
+func TestOneCostlyTestDoesNotHoldBackTheOthers(t *testing.T) {
+	s := searchOfCosts(500, 500, 500, 500, 500, 1_000_000)
+	spend(s, 0)
+	seeds, _, _ := outcomeOf(s)
+	check.Equal(t, "seeds of the cheap tests", seeds[:5], slices.Repeat([]uint64{DefaultSeeds}, 5))
+}
+
+func TestOtherEntriesTakeNoSeedsFromAConcurrentTest(t *testing.T) {
+	seedsBeside := func(change func(*Search, *State)) []uint64 {
+		s := searchOfCosts(300_000, 400_000, 50_000)
+		change(s, s.tests[2])
+		spend(s, 1)
+		seeds, _, _ := outcomeOf(s)
+		return seeds[:2]
 	}
+	alone := seedsBeside(func(_ *Search, other *State) { other.Stop() })
+	for name, change := range map[string]func(*Search, *State){
+		"in real time":       func(_ *Search, other *State) { other.RealTime = true },
+		"with one goroutine": func(_ *Search, other *State) { other.sequential = true },
+		"of another package": func(s *Search, other *State) { other.Stop(); addReady(s, 3) },
+	} {
+		check.Equal(t, "beside a test "+name, seedsBeside(change), alone)
+	}
+}
+
+func TestOnlyThePreviewsThatHaveRunCount(t *testing.T) {
+	s := searchOfCosts(100)
+	test := s.tests[0]
+	preview, _ := s.nextJob()
+	s.recordUsage(preview, &jobResult{kind: previewSeeds, test: test.Test, shared: true, seeds: 7, outOfTime: true})
+	probe, _ := s.nextJob()
+	s.recordUsage(probe, &jobResult{kind: probeState, test: test.Test, leftovers: leftoverNone})
+	next, _ := s.nextJob()
+	check.Equal(t, "kinds", []jobKind{preview.kind, probe.kind, next.kind}, []jobKind{previewSeeds, probeState, sharedSeeds})
+	check.Equal(t, "previewed, counted, next seed", []uint64{preview.n, test.completed, next.from}, []uint64{firstBatch, 7, 8})
+}
+
+func TestSlowFirstRunTakesNoSeedsFromATestInRealTime(t *testing.T) {
+	s := searchOfCosts(uint64(300 * time.Millisecond / runner.StepTime))
+	test := s.tests[0]
+	test.RealTime, test.took = true, time.Minute
+	spend(s, runner.StepTime)
+	check.Equal(t, "seeds of 0.3s in 10s", test.completed, 34)
+}
+
+func TestFirstRunIsGivenUpAtHalfTheTimeLimitUnlessSchedulesAreSaved(t *testing.T) {
+	s, test := oneTest(Config{For: 4 * time.Second}, usage{})
+	check.Equal(t, "without files", s.slowAfter(test), 2*time.Second)
+	test.HasSavedSchedules = true
+	check.Equal(t, "with files", s.slowAfter(test), 0)
 }
 
 // newBudgetSearch returns a search of a package with a small test and a heavy one.
@@ -53,7 +141,7 @@ func newBudgetSearch(budget time.Duration) (s *Search, small, heavy *State) {
 func TestBudgetGivesTheSameSeedsOnEveryMachine(t *testing.T) {
 	for _, stepTime := range []time.Duration{10, runner.StepTime, 3 * runner.StepTime} {
 		s, small, heavy := newBudgetSearch(30 * time.Second)
-		spendBudget(s, stepTime)
+		spend(s, stepTime)
 		// The heavy test gets what the small one leaves of 60 million steps.
 		if small.completed != 2000 || heavy.completed != 6 || s.WasCutByTime(small) || s.WasCutByTime(heavy) {
 			t.Errorf("with %s for a step: %d and %d seeds", stepTime, small.completed, heavy.completed)
@@ -67,18 +155,18 @@ func TestBudgetGivesTheSameSeedsOnEveryMachine(t *testing.T) {
 func TestCPUTimeCutsOnlyTheDefaultRun(t *testing.T) {
 	const slow = 10 * runner.StepTime
 	s, small, heavy := newBudgetSearch(30 * time.Second)
-	spendBudget(s, slow)
+	spend(s, slow)
 	if used := time.Duration(s.pool.CPU(heavy.Package).Load()); used > 2*s.Budget || !s.WasCutByTime(heavy) || s.WasCutByTime(small) {
 		t.Errorf("%s for %d and %d seeds", used, small.completed, heavy.completed)
 	}
 	s, _, heavy = newBudgetSearch(30 * time.Second)
 	s.Accepts = true
-	spendBudget(s, slow)
+	spend(s, slow)
 	if s.WasCutByTime(heavy) {
 		t.Errorf("a search that accepts its findings was cut after %d seeds", heavy.completed)
 	}
 	s, small, heavy = newBudgetSearch(0)
-	spendBudget(s, slow)
+	spend(s, slow)
 	if small.completed != 2000 || heavy.completed != 2000 || s.WasCutByTime(heavy) {
 		t.Errorf("without a budget: %d and %d seeds", small.completed, heavy.completed)
 	}
@@ -87,8 +175,8 @@ func TestCPUTimeCutsOnlyTheDefaultRun(t *testing.T) {
 func TestLongSearchKeepsUsingFreshProcesses(t *testing.T) {
 	s, small, _ := newBudgetSearch(0)
 	s.tests, s.Count = s.tests[:1], 1_000_000
-	spendBudget(s, 1)
-	if share := float64(small.freshSeeds*runner.StepsPerProcess) / float64(small.steps); share < 0.2 || share > 0.3 {
+	spend(s, 1)
+	if share := float64(small.freshSeeds*runner.StepsPerProcess) / float64(small.steps()); share < 0.2 || share > 0.3 {
 		t.Errorf("fresh processes had %.2f of the effort", share)
 	}
 }
@@ -99,13 +187,13 @@ func TestOnlyFreshSeedsCountIfStateIsLeftBehind(t *testing.T) {
 		completed, previewed uint64
 	}{
 		{0, 2000, 0},
-		{30 * time.Second, 944, 2000}, // the previews leave 19 million of ampleSteps
+		{30 * time.Second, 948, 2000}, // the previews leave 19 million of ampleSteps
 	} {
 		s, small, _ := newBudgetSearch(c.budget)
 		s.tests, small.leftovers = s.tests[:1], leftoverPossible
-		spendBudget(s, 1)
+		spend(s, 1)
 		if small.completed != c.completed || small.freshSeeds != c.completed || small.previewed != c.previewed {
-			t.Errorf("budget %v: %+v", c.budget, small.timeShare)
+			t.Errorf("budget %v: %+v", c.budget, small.usage)
 		}
 	}
 }
@@ -113,13 +201,13 @@ func TestOnlyFreshSeedsCountIfStateIsLeftBehind(t *testing.T) {
 func TestSeedsAfterAFailureAreNotLost(t *testing.T) {
 	s, small, _ := newBudgetSearch(0)
 	s.tests, s.Count = s.tests[:1], 10
-	job, _ := s.nextSeeds()
+	job, _ := s.nextJob()
 	rest := seedJob{test: small, kind: job.kind, from: 4, n: 7}
-	s.recordUsage(&jobResult{state: small, kind: job.kind, test: small.Test, seeds: 3, rest: &rest})
-	if next, ok := s.nextSeeds(); job.n != 10 || !ok || next.from != 4 || next.n != 7 {
+	s.recordUsage(job, &jobResult{kind: job.kind, test: small.Test, seeds: 3, rest: &rest})
+	if next, ok := s.nextJob(); job.n != 10 || !ok || next.from != 4 || next.n != 7 {
 		t.Errorf("after %+v comes %+v", job, next)
 	}
-	if next, ok := s.nextSeeds(); ok {
+	if next, ok := s.nextJob(); ok {
 		t.Errorf("one job too many: %+v", next)
 	}
 }
@@ -127,12 +215,12 @@ func TestSeedsAfterAFailureAreNotLost(t *testing.T) {
 // TestMoveToRealTimeRestartsSeeds checks that the seeds that a test had in virtual time do not count in real
 // time.
 func TestMoveToRealTimeRestartsSeeds(t *testing.T) {
-	test := &State{Test: runner.Test{Name: "TestX", Package: &build.Package{}}, quick: true, timeShare: timeShare{ready: true}}
+	test := &State{Test: runner.Test{Name: "TestX", Package: &build.Package{}}, quick: true, usage: usage{ready: true}}
 	s := &Search{Config: Config{First: 1, Count: 10}, tests: []*State{test}}
-	first, _ := s.nextSeeds()
+	first, _ := s.nextJob()
 	s.moveToRealTime(test, runner.Test{RealTime: true, Package: test.Package})
-	s.recordUsage(&jobResult{state: test, test: test.Test, seeds: first.n})
-	if next, _ := s.nextSeeds(); next.test != test || next.from != 1 || next.n != 1 || test.completed != 0 {
+	s.recordUsage(first, &jobResult{test: test.Test, seeds: first.n})
+	if next, _ := s.nextJob(); next.test != test || next.from != 1 || next.n != 1 || test.completed != 0 {
 		t.Errorf("%d seeds from %d, after %d", next.n, next.from, test.completed)
 	}
 }
@@ -157,77 +245,33 @@ func addReady(s *Search, n int) {
 }
 
 // oneTest returns a search of one ready test that has had the given share.
-func oneTest(c Config, share timeShare) (*Search, *State) {
+func oneTest(c Config, share usage) (*Search, *State) {
 	s := readyTests(c, 1)
 	share.ready = true
-	s.tests[0].timeShare = share
+	s.tests[0].usage = share
 	return s, s.tests[0]
 }
 
-func TestCostOfASeedLeavesOutItsProcess(t *testing.T) {
+func TestBudgetEndsAtItsLimits(t *testing.T) {
 	for _, c := range []struct {
-		share timeShare
-		want  uint64
-	}{
-		{timeShare{}, 1},
-		{timeShare{firstSteps: 60}, 20},
-		{timeShare{firstSteps: 7000}, 7000 - runner.FirstUseSteps(&build.Package{})},
-		{timeShare{sharedRuns: 4, batches: 2, setupSteps: 9, sharedSteps: 2*runner.StepsPerProcess + 418, firstSteps: 700}, 100},
-		{timeShare{sharedRuns: 1, batches: 2, sharedSteps: 40}, 1},
-	} {
-		if _, test := oneTest(Config{}, c.share); test.stepsPerSeed() != c.want {
-			t.Errorf("%+v: got %d, want %d", c.share, test.stepsPerSeed(), c.want)
-		}
-	}
-	if got := runner.ProcessSteps(&build.Package{Flags: []string{"-race"}}); got != runner.RaceSlowdown*runner.StepsPerProcess {
-		t.Errorf("with -race a process costs %d steps", got)
-	}
-}
-
-func TestAllowanceEndsAtItsLimits(t *testing.T) {
-	const plenty = 2 * ampleSteps
-	for _, c := range []struct {
-		share          timeShare
+		share          usage
+		spent          int64 // of 2 million steps
 		realTime, want bool
 	}{
-		{timeShare{assigned: 1, steps: 69, allowance: 80}, false, true},
-		{timeShare{assigned: 1, steps: 70, allowance: 80}, false, false},
-		{timeShare{steps: 90, allowance: 80}, false, true},
-		{timeShare{completed: ampleSeeds, steps: ampleSteps, allowance: plenty}, false, false},
-		{timeShare{completed: ampleSeeds - 1, steps: ampleSteps, allowance: plenty}, false, true},
-		{timeShare{completed: ampleSeeds, steps: ampleSteps - 1, allowance: plenty}, false, true},
-		{timeShare{took: time.Hour}, true, true},
-		{timeShare{assigned: realTimeSeeds - 1, took: realTimeLimit - 1}, true, true},
-		{timeShare{assigned: realTimeSeeds}, true, false},
-		{timeShare{assigned: 1, took: realTimeLimit}, true, false},
+		{usage{assigned: 1}, 1_749_999, false, true},
+		{usage{assigned: 1}, 1_750_000, false, false},
+		{usage{}, 1e9, false, true},
+		{usage{assigned: 1, completed: ampleSeeds, sharedSteps: ampleSteps}, 0, false, false},
+		{usage{assigned: 1, completed: ampleSeeds - 1, sharedSteps: ampleSteps}, 0, false, true},
+		{usage{assigned: 1, completed: ampleSeeds, sharedSteps: ampleSteps - 1}, 0, false, true},
+		{usage{assigned: realTimeSeeds - 1, seedTime: realTimeLimit - 1}, 1e9, true, true},
+		{usage{assigned: realTimeSeeds}, 0, true, false},
+		{usage{assigned: 1, seedTime: realTimeLimit}, 0, true, false},
 	} {
 		s, test := oneTest(Config{Budget: time.Second}, c.share)
-		test.RealTime = c.realTime
+		test.RealTime, s.of(test.Package).steps = c.realTime, c.spent
 		if got := s.wantsSeeds(test); got != c.want {
 			t.Errorf("%+v: got %v", c, got)
-		}
-	}
-}
-
-func TestStepsAreAllottedToTheTestsThatCanUseThem(t *testing.T) {
-	const million = 1_000_000
-	s := readyTests(Config{Budget: 32 * time.Second, Count: 1000}, 10)
-	s.groups = []*State{{Test: runner.Test{Package: s.tests[0].Package, Together: []string{"A", "B"}}}}
-	s.groups[0].ready, s.groups[0].steps = true, million
-	s.tests[0].steps, s.tests[0].observed = 3*million, 100 // It has only repeated itself.
-	s.tests[2].ready = false
-	s.tests[3].closed.Store(true)
-	s.tests[4].RealTime = true
-	s.tests[5].assigned = 1000
-	s.tests[6].completed, s.tests[6].steps = ampleSeeds, ampleSteps
-	s.tests[7].Deterministic, s.tests[7].sequential, s.tests[8].sequential, s.tests[9].sequential = true, true, true, true
-	addReady(s, 1)
-	s.allot(1)
-	// Of 64 million steps 40 are left. The group gets a quarter, and two tests share the rest by their weights.
-	want := []uint64{9 * million, 24 * million, 0, 0, 0, 0, 0, 0, 4 * million, 4 * million, 64 * million, 11 * million}
-	for i, test := range slices.Concat(s.tests, s.groups) {
-		if test.allowance != want[i] {
-			t.Errorf("test %d may use %d steps, want %d", i, test.allowance, want[i])
 		}
 	}
 }
@@ -261,7 +305,7 @@ func TestSeedsAndShrinkingHaveTheirOwnLimitsOnCPUTime(t *testing.T) {
 }
 
 func TestExplanationsLeaveShrinkingItsTime(t *testing.T) {
-	s, test := oneTest(Config{Budget: 30 * time.Second}, timeShare{})
+	s, test := oneTest(Config{Budget: 30 * time.Second}, usage{})
 	s.idle = make(chan *runner.Worker, 1)
 	s.AddWorker(&runner.Worker{})
 	for _, phase := range []Phase{Shrinking, Explaining} {
@@ -285,9 +329,9 @@ func TestLimitOfAPackageGrowsWithItsSteps(t *testing.T) {
 }
 
 func TestGroupIsOwedASeedWithDelays(t *testing.T) {
-	s, group := oneTest(Config{First: 1, Count: DefaultSeeds, Budget: DefaultBudget}, timeShare{firstSteps: 1e9})
+	s, group := oneTest(Config{First: 1, Count: DefaultSeeds, Budget: DefaultBudget}, usage{firstSteps: 1e9})
 	group.Together = []string{"TestA", "TestB"}
-	spendBudget(s, 0)
+	spend(s, 0)
 	for seed := range group.completed {
 		if runner.InjectsDelays(group.SeededSchedule(s.First+seed)) != (seed == group.completed-1) {
 			t.Fatalf("the group has had %d seeds, but should stop after the first with delays", group.completed)
@@ -298,9 +342,6 @@ func TestGroupIsOwedASeedWithDelays(t *testing.T) {
 
 func TestTestThatOnlyComputesIsCutAlone(t *testing.T) {
 	s := readyTests(Config{Budget: DefaultBudget, Count: 9}, 2)
-	for _, test := range s.tests {
-		test.allowance = 1000
-	}
 	s.tests[0].cpu = 2 * time.Second
 	check.Equal(t, "cut", []bool{s.WasCutByTime(s.tests[0]), s.WasCutByTime(s.tests[1])}, []bool{true, false})
 }
@@ -311,8 +352,8 @@ func TestCutByTimeMeansThatAFasterMachineHadDoneMore(t *testing.T) {
 		want   bool
 	}{
 		"steps are left":      {func(*Search, *State) {}, true},
-		"no steps are left":   {func(_ *Search, t *State) { t.steps, t.assigned, t.completed = 10, 1, 1 }, false},
-		"a job was cut short": {func(_ *Search, t *State) { t.steps, t.assigned = 10, 1 }, true},
+		"no steps are left":   {func(s *Search, t *State) { s.of(t.Package).steps, t.assigned, t.completed = 1e9, 1, 1 }, false},
+		"a job was cut short": {func(s *Search, t *State) { s.of(t.Package).steps, t.assigned = 1e9, 1 }, true},
 		"time is left":        {func(s *Search, t *State) { s.pool.CPU(t.Package).Store(0) }, false},
 		"a job was stopped":   {func(s *Search, t *State) { s.pool.CPU(t.Package).Store(0); t.interrupted = true }, true},
 		"deterministic":       {func(_ *Search, t *State) { t.Deterministic = true }, false},
@@ -323,7 +364,7 @@ func TestCutByTimeMeansThatAFasterMachineHadDoneMore(t *testing.T) {
 		"hints are left":      {func(s *Search, t *State) { t.completed, s.of(t.Package).hints = 5, []schedule.Hint{{}} }, true},
 		"all seeds":           {func(_ *Search, t *State) { t.completed = 5 }, false},
 	} {
-		s, test := oneTest(Config{Budget: time.Second, Count: 5}, timeShare{allowance: 10})
+		s, test := oneTest(Config{Budget: time.Second, Count: 5}, usage{})
 		s.pool.CPU(test.Package).Store(int64(2 * time.Second))
 		c.change(s, test)
 		if got := s.WasCutByTime(test); got != c.want {
@@ -337,38 +378,32 @@ func TestKindOfJobFollowsWhatIsKnownOfLeftovers(t *testing.T) {
 	budget, timed := Config{Budget: time.Second}, Config{For: time.Hour}
 	for i, c := range []struct {
 		config Config
-		share  timeShare
+		share  usage
 		want   jobKind
 	}{
 		// The first 30 seeds get their own processes, and after them a quarter of the steps goes to such seeds.
-		{Config{}, timeShare{leftovers: none, freshSeeds: 29}, freshSeeds},
-		{Config{}, timeShare{leftovers: none, freshSeeds: 30, sharedSteps: 90 * p}, sharedSeeds},
-		{Config{}, timeShare{leftovers: none, freshSeeds: 30, sharedSteps: 90*p + 1}, freshSeeds},
-		{Config{}, timeShare{freshSeeds: 30}, probeState},
-		{Config{}, timeShare{leftovers: leftoverProbing, freshSeeds: 30}, freshSeeds},
-		{Config{Repeat: 1}, timeShare{leftovers: none, freshSeeds: 30}, sharedSeeds},
-		{Config{Repeat: 2}, timeShare{leftovers: none, freshSeeds: 30}, freshSeeds},
-		{Config{}, timeShare{leftovers: none, freshSeeds: 30, firstSteps: 10 * p}, freshSeeds},
-		// With a budget, shared processes come first.
-		{budget, timeShare{allowance: 8 * p}, previewSeeds},
-		{budget, timeShare{allowance: 8 * p, previewed: 1}, probeState},
-		{budget, timeShare{leftovers: none, allowance: 8 * p, sharedSteps: 4*p - 1}, sharedSeeds},
-		{budget, timeShare{leftovers: none, allowance: 8 * p, sharedSteps: 4 * p}, freshSeeds},
-		{budget, timeShare{leftovers: none, allowance: 8 * p, completed: ampleSeeds, freshSeeds: 1}, freshSeeds},
-		{budget, timeShare{leftovers: none, allowance: 8 * p, completed: ampleSeeds, freshSeeds: 2}, sharedSeeds},
-		// Much of a limited effort goes into previews, if they are much cheaper.
-		{Config{}, timeShare{leftovers: possible, steps: 10}, freshSeeds},
-		{timed, timeShare{leftovers: possible, steps: 10, sharedSteps: 4}, previewSeeds},
-		{timed, timeShare{leftovers: possible, steps: 10, sharedSteps: 5}, freshSeeds},
-		{budget, timeShare{leftovers: possible, allowance: 9, sharedSteps: 5}, previewSeeds},
-		{budget, timeShare{leftovers: possible, allowance: 9, sharedSteps: 6}, freshSeeds},
-		// After the first preview, some seeds that count come before the next one.
-		{budget, timeShare{leftovers: possible, allowance: 10, previewed: 25}, freshSeeds},
-		{budget, timeShare{leftovers: possible, allowance: 10, previewed: 25, assigned: 1}, previewSeeds},
-		{timed, timeShare{leftovers: possible, steps: 9 * p, previewed: 1, sharedSteps: p / 2}, previewSeeds},
-		{timed, timeShare{leftovers: possible, steps: 9 * p, previewed: 1, sharedSteps: p/2 + 1}, freshSeeds},
-		{Config{For: time.Hour, Count: 5}, timeShare{leftovers: possible, steps: 10, previewed: 4}, previewSeeds},
-		{Config{For: time.Hour, Count: 5}, timeShare{leftovers: possible, steps: 10, previewed: 5}, freshSeeds},
+		{Config{}, usage{leftovers: none, freshSeeds: 29}, freshSeeds},
+		{Config{}, usage{leftovers: none, freshSeeds: 30, freshSteps: 30 * p, sharedSteps: 90 * p}, sharedSeeds},
+		{Config{}, usage{leftovers: none, freshSeeds: 30, freshSteps: 30 * p, sharedSteps: 90*p + 1}, freshSeeds},
+		{Config{}, usage{freshSeeds: 30}, probeState},
+		{Config{}, usage{leftovers: leftoverProbing, freshSeeds: 30}, freshSeeds},
+		{Config{Repeat: 2}, usage{leftovers: none, freshSeeds: 30}, freshSeeds},
+		{Config{}, usage{leftovers: none, freshSeeds: 30, firstSteps: 10 * p}, freshSeeds},
+		// With a budget, shared processes come first, if they save much.
+		{budget, usage{}, previewSeeds},
+		{budget, usage{previewed: 1}, probeState},
+		{budget, usage{firstSteps: p}, freshSeeds},
+		{budget, usage{firstSteps: p, assigned: MinSeeds, freshSeeds: MinSeeds}, probeState},
+		{budget, usage{leftovers: none, sharedSteps: p, completed: ampleSeeds - 1}, sharedSeeds},
+		{budget, usage{leftovers: none, sharedSteps: p, completed: ampleSeeds}, freshSeeds},
+		// Previews compete with the seeds that count, once there is one of those.
+		{budget, usage{leftovers: possible}, freshSeeds},
+		{timed, usage{leftovers: possible, assigned: 20, freshSteps: 20 * p, previewed: 100, sharedSteps: p}, previewSeeds},
+		{timed, usage{leftovers: possible, assigned: 20, freshSteps: 20 * p, previewed: 400, sharedSteps: 4 * p}, freshSeeds},
+		{timed, usage{leftovers: possible, assigned: 1, freshSteps: p, sharedCost: p}, freshSeeds},
+		{Config{Count: 5}, usage{leftovers: possible, assigned: 1, freshSteps: p}, freshSeeds},
+		{Config{For: time.Hour, Count: 5}, usage{leftovers: possible, assigned: 1, freshSteps: p, previewed: 4}, previewSeeds},
+		{Config{For: time.Hour, Count: 5}, usage{leftovers: possible, assigned: 1, freshSteps: p, previewed: 5}, freshSeeds},
 	} {
 		if s, test := oneTest(c.config, c.share); s.nextJobKind(test) != c.want {
 			t.Errorf("case %d: got kind %d, want %d", i, s.nextJobKind(test), c.want)
@@ -380,7 +415,7 @@ func TestKindOfJobFollowsWhatIsKnownOfLeftovers(t *testing.T) {
 		"isolated":          func(t *State) { t.isolated.Store(true) },
 		"first run differs": func(t *State) { t.firstRunDiffers.Store(true) },
 	} {
-		s, test := oneTest(Config{}, timeShare{leftovers: none, freshSeeds: 99})
+		s, test := oneTest(Config{}, usage{leftovers: none, freshSeeds: 99})
 		change(test)
 		if s.nextJobKind(test) != freshSeeds {
 			t.Errorf("%s: its seeds share a process", name)
@@ -388,67 +423,22 @@ func TestKindOfJobFollowsWhatIsKnownOfLeftovers(t *testing.T) {
 	}
 }
 
-func TestJobsFitTheTimeAndTheStepsThatAreLeft(t *testing.T) {
-	const p = runner.StepsPerProcess
-	budget, sequential := Config{Budget: time.Second}, exploration{sequential: true}
-	for i, c := range []struct {
-		config       Config
-		share        timeShare
-		batch, fresh uint64
-	}{
-		{Config{}, timeShare{}, 25, 10},
-		{Config{}, timeShare{completed: 10}, 80, 10},
-		{Config{}, timeShare{completed: 3, previewed: 1, cpu: batchTime}, 5, 10},
-		{Config{}, timeShare{cpu: time.Hour}, 1, 1},
-		{budget, timeShare{allowance: 18 * p, steps: p, firstSteps: p, leftovers: leftoverNone}, 32, 2},
-		{budget, timeShare{allowance: 18 * p, steps: p, firstSteps: p, leftovers: leftoverNone, completed: 1}, 16, 2},
-		{budget, timeShare{allowance: 18 * p, steps: p, firstSteps: p, leftovers: leftoverPossible, completed: 1}, 8, 2},
-		{budget, timeShare{allowance: 1, firstSteps: p / 4}, 4, 1},
-		{budget, timeShare{allowance: ampleSteps, cpu: time.Hour}, openingSeeds, 8},
-		{budget, timeShare{allowance: 10 * p, firstSteps: 3 * p / 100, exploration: sequential}, 512, 2},
-	} {
-		s, test := oneTest(c.config, c.share)
-		if batch, fresh := s.batchSize(test, test.completed), s.freshJobSize(test); batch != c.batch || fresh != c.fresh {
-			t.Errorf("case %d: %d shared or %d fresh seeds", i, batch, fresh)
-		}
+func TestJobsGrowUpToHalfASecond(t *testing.T) {
+	s := searchOfCosts(250_000)
+	var sizes []uint64
+	for _, job := range spend(s, 0)[:8] {
+		sizes = append(sizes, job.n)
 	}
+	check.Equal(t, "seeds of the jobs", sizes, []uint64{1, 1, 2, 4, 8, 12, 12, 12})
 }
 
-func TestTestsTakeTurns(t *testing.T) {
-	s := readyTests(Config{First: 1, Count: 12}, 3)
-	s.tests[0].seedTime, s.tests[1].cpu = 1, 1
-	for _, want := range [][3]uint64{{2, 1, 10}, {1, 1, 10}, {0, 1, 10}, {2, 11, 2}, {1, 11, 2}, {0, 11, 2}} {
-		job, _ := s.nextSeeds()
-		if got := [3]uint64{uint64(slices.Index(s.tests, job.test)), job.from, job.n}; got != want {
-			t.Fatalf("test, first seed and count are %d, want %d", got, want)
-		}
+func TestEachTestHasSeedsBeforeAnyHasMoreAndTheCheapestIsFirst(t *testing.T) {
+	s := searchOfCosts(9_000_000, 250_000, 1_000_000)
+	var order []int
+	for _, job := range spend(s, 0)[:4] {
+		order = append(order, slices.Index(s.tests, job.test))
 	}
-	if _, ok := s.nextSeeds(); ok || s.seedsRemain() || s.tests[0].freshSeeds != 12 {
-		t.Error("the seeds are not used up")
-	}
-	previewed, counted := timeShare{seedTime: 9, previewed: 25}, timeShare{seedTime: 1, completed: 25}
-	if compareTurns(&State{timeShare: previewed}, &State{timeShare: counted}) >= 0 {
-		t.Error("a test gets more seeds while another has none that count")
-	}
-	group := &State{Test: runner.Test{Together: make([]string, 6)}, timeShare: timeShare{seedTime: 10}}
-	if group.usage() != 5 {
-		t.Errorf("a group of six is entitled to the time of two tests, but its usage is %d of 10", group.usage())
-	}
-}
-
-func TestFinishedJobIsAddedToItsTest(t *testing.T) {
-	s, test := oneTest(Config{}, timeShare{running: 3})
-	s.recordUsage(&jobResult{state: test, seeds: 2, steps: 10, took: 100, cpu: 1000, rest: &seedJob{from: 3}})
-	s.recordUsage(&jobResult{state: test, kind: previewSeeds, shared: true, seeds: 4, steps: 20, took: 200, cpu: 2000})
-	test.previewed = 4
-	if test.completed != 2 || test.steps != 30 || test.sharedSteps != 20 || test.cpu != 3000 || len(test.resumable) != 1 {
-		t.Errorf("after two jobs: %+v", test.timeShare)
-	}
-	s.recordUsage(&jobResult{state: test, kind: probeState, leftovers: leftoverNone, took: 400})
-	if test.completed != 4 || test.assigned != 4 || test.previewed != 0 || test.leftovers != leftoverNone ||
-		test.took != 700 || test.seedTime != 300 || test.running != 0 {
-		t.Errorf("after a probe that lets the previews count: %+v", test.timeShare)
-	}
+	check.Equal(t, "tests", order, []int{1, 2, 0, 1})
 }
 
 func TestSeedRangePrefersSimulatedTestsThatPass(t *testing.T) {
@@ -467,28 +457,20 @@ func TestSeedRangePrefersSimulatedTestsThatPass(t *testing.T) {
 	}
 }
 
-func TestOpeningEndsAfterEnoughSeeds(t *testing.T) {
+func TestOpeningEndsAfterEnoughSeedsOrSteps(t *testing.T) {
 	for _, c := range []struct {
-		previewed     uint64
-		opening, want bool
-	}{{49, true, false}, {50, true, true}, {50, false, false}} {
-		s, test := oneTest(Config{Budget: 100}, timeShare{assigned: ampleSeeds - 50, previewed: c.previewed, allowance: 1})
-		s.opening = c.opening
-		if ended := !s.hasWork(test); ended != c.want {
-			t.Errorf("%+v: got %v", c, ended)
-		}
-	}
-}
-
-func TestSearchWithATimeLimitBeginsWithSeeds(t *testing.T) {
-	for seedTime, wantsSeeds := range map[time.Duration]bool{0: true, batchTime: true, 2 * batchTime: false} {
-		s, _ := oneTest(Config{For: time.Hour}, timeShare{seedTime: seedTime})
-		proposed := false
-		s.propose = func(Round) { proposed, s.ended = true, true }
-		s.runOpeningSeeds(t.Context())
-		if proposed != wantsSeeds {
-			t.Errorf("after %s of seeds, the opening proposes more: %v", seedTime, proposed)
-		}
+		share usage
+		stage stage
+		want  bool
+	}{
+		{usage{assigned: 50, previewed: 49, sharedSteps: maxJobSteps - 1}, openingStage, true},
+		{usage{assigned: 50, previewed: 50}, openingStage, false},
+		{usage{assigned: 1, sharedSteps: maxJobSteps}, openingStage, false},
+		{usage{assigned: 50, previewed: 50}, seedStage, true},
+	} {
+		s, test := oneTest(Config{For: time.Hour}, c.share)
+		s.stage = c.stage
+		check.Equal(t, fmt.Sprintf("%+v has work", c), s.hasWork(test), c.want)
 	}
 }
 
@@ -535,8 +517,11 @@ func TestHintsWaitForTheSeedsOfADefaultRun(t *testing.T) {
 		{Config{Count: 500}, false, false, 1},
 		{Config{Count: 500}, true, true, 0},
 	} {
-		s, test := oneTest(c.config, timeShare{})
-		s.of(test.Package).hints, s.seedsDone, test.Deterministic = []schedule.Hint{{}}, c.seedsDone, c.deterministic
+		s, test := oneTest(c.config, usage{})
+		s.of(test.Package).hints, test.Deterministic = []schedule.Hint{{}}, c.deterministic
+		if c.seedsDone {
+			s.stage = hintStage
+		}
 		if got := len(s.untriedHints(test)); got != c.want {
 			t.Errorf("case %d: %d hints, want %d", i, got, c.want)
 		}
@@ -572,7 +557,7 @@ func TestSearchWouldRepeatOnlyIfNothingInThePackageMayDiffer(t *testing.T) {
 		"unready group":    func(s *Search, t *State) { s.groups = []*State{{Test: t.Test}} },
 		"separated":        func(s *Search, t *State) { s.Separations = []Separation{{Package: t.Package}} },
 	} {
-		s, test := oneTest(Config{Budget: time.Second, Count: 1}, timeShare{})
+		s, test := oneTest(Config{Budget: time.Second, Count: 1}, usage{})
 		other := &build.Package{}
 		s.of(test.Package).ranPlainly, s.of(other).ranPlainly = true, true
 		change(s, test)
@@ -582,9 +567,9 @@ func TestSearchWouldRepeatOnlyIfNothingInThePackageMayDiffer(t *testing.T) {
 }
 
 func TestRestoredTestIsAsItWasSaved(t *testing.T) {
-	s, test := oneTest(Config{Count: 9}, timeShare{})
+	s, test := oneTest(Config{Count: 9}, usage{})
 	test.Seeds = 5
-	later, restored := oneTest(Config{Count: 9}, timeShare{})
+	later, restored := oneTest(Config{Count: 9}, usage{})
 	restored.quick, restored.ready = false, false
 	later.Restore(restored, s.Record(test))
 	check.Equal(t, "quick, ready, seeds", []any{restored.quick, restored.ready, restored.completed}, []any{true, true, uint64(5)})

@@ -1,21 +1,22 @@
 // Package search decides which test runs next and under which schedule, within a budget: first runs, seeds, hints,
 // reversed races, groups and the plain run. It returns the runs that fail, and knows nothing of findings or files.
 //
-// # The budget
+// # The queue
 //
-// Each test first gets up to 210 seeds, from an equal share of half of the budget, or of a small part of it if the test
-// has one goroutine. That shows what its seeds cost. The package then gets a level: the highest number of seeds, up to
-// a tenth of Config.Count, that the budget affords for four concurrent tests in five. Tests below it are lifted to it,
-// the cheapest first. What is left goes to the concurrent tests, up to ten times the level, in shares that are up to
-// four times as large while their seeds keep bringing new interleavings. A test that neither reads the clock nor draws
-// random numbers stops once 420 seeds in a row have brought no new interleaving, or 210 if it has one goroutine.
+// All seeds come from one queue. Its entries are the tests, the cheap subtests of a costly test, and for each package
+// the group of its tests that run together. An entry's rank is the steps that it has spent times the seeds that it has
+// had. The entry with the lowest rank gets the next job, which doubles its steps. So a test that costs a hundred times
+// as much as another gets a tenth of its seeds, which makes the mean rate of the bugs that can be missed the lowest.
 //
-// If a test cannot afford the highest level, its cheap subtests or specs also run without the others. All such parts of
-// a package share a sixth of its budget.
+// The budget, the time limit and a range of seeds only say when to stop. Under the budget, a test that neither reads
+// the clock nor draws random numbers also stops once 420 seeds in a row have brought no new interleaving, or 210 if it
+// has one goroutine.
 //
 // Initialization and TestMain may meet choices that a seed decides. The runs of all tests together vary those, and a
 // test that cannot take part in these runs gets seeds of its own. If initialization or TestMain starts a goroutine in
 // the module, every test counts as concurrent.
+//
+// # The budget
 //
 // The budget of a package is counted in steps: scheduling points, allocations, system calls and processes, weighted
 // by what they usually cost. It amounts to 10 to 25 seconds of CPU time, and does not depend on the speed of the
@@ -49,10 +50,9 @@
 //   - a seed fails in a shared process and passes in its own, or has another interleaving there; or
 //   - its runs cannot be recorded.
 //
-// A seed of such a test counts only once it has had a process of its own. Unless the user names the seeds, up to two
-// thirds of the test's budget go to more seeds in shared processes. The recorded runs cannot show state that only a
-// rarer schedule writes, so in other tests too, 30 seeds and a quarter of the remaining budget get fresh processes,
-// as far as the budget allows.
+// A seed of such a test counts only once it has had a process of its own. Unless the user names the seeds, more
+// seeds run in shared processes. The recorded runs cannot show state that only a rarer schedule writes, so in other
+// tests too, 30 seeds and a quarter of the steps get fresh processes, as far as the budget allows.
 package search
 
 import (
@@ -66,7 +66,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"gyre/internal/campaign"
 	"gyre/internal/gosim/gotest/build"
 	"gyre/internal/gosim/gotest/progress"
 	"gyre/internal/gosim/gotest/runner"
@@ -133,6 +132,7 @@ type Search struct {
 	Separations []Separation         // the packages whose tests could not be searched together
 
 	tests     []*State
+	parts     []*State            // see parts.go
 	groups    []*State            // see together.go
 	listed    []*build.Package    // those whose binaries have been built
 	byPackage sync.Map            // see of
@@ -140,14 +140,12 @@ type Search struct {
 	pool      runner.Pool         // what the workers share
 
 	propose    func(Round)               // has the caller run a round, and returns when that is done
-	spares     bool                      // see Spare
 	ended      bool                      // the caller wants no more rounds
 	ends       atomic.Pointer[time.Time] // see Deadline
 	spentEarly atomic.Int64              // see AcquireToInvestigate
 
-	mu        sync.Mutex // guards the timeShare of each test, and its Test against progress reports
-	opening   bool       // see runOpeningSeeds
-	seedsDone bool       // the budget has been spent, and only hints remain
+	mu    sync.Mutex // guards the usage of each entry, and its Test against progress reports
+	stage stage
 
 	cpuAtStart      time.Duration // Gyre's own CPU time when the search began
 	overheadPercent atomic.Int64  // see measureOverhead
@@ -250,14 +248,16 @@ func (s *Search) runStages(ctx context.Context, deadline func() time.Time) {
 	if s.All {
 		s.propose(s.exhaustiveRuns(ctx))
 	}
-	s.allot(firstAllotment)
-	s.runOpeningSeeds(ctx)
-	s.propose(s.runsApart(ctx))
-	s.propose(s.cheapPartRuns(ctx))
+	s.divideBudget()
+	if !s.namesSeeds() {
+		s.drainQueue(ctx, openingStage)
+	}
+	s.propose(s.findParts())
 	// The first seeds have found the easy bugs. Next, run racing operations in the opposite order. Those failures are
 	// recorded after the remaining seeds, because a failure that a seed finds as well has a better trace.
 	recordReversals := s.reverseRaces(ctx)
-	s.runAllSeeds(ctx)
+	s.drainQueue(ctx, seedStage)
+	s.drainQueue(ctx, hintStage)
 	recordReversals()
 	s.propose(s.PlainRuns())
 }
@@ -265,6 +265,9 @@ func (s *Search) runStages(ctx context.Context, deadline func() time.Time) {
 // Conclude copies what the search has learned about each test into the fields that reports read, and completes the
 // coverage of the packages. No test may be running. It returns the number of runs.
 func (s *Search) Conclude() (runs uint64) {
+	for _, part := range s.parts {
+		part.whole.took += part.took
+	}
 	for _, t := range s.tests {
 		t.Test = t.Current()
 		t.Nondeterministic, t.Seeds, t.Took = t.nondeterministic.Load(), t.completed, t.took
@@ -298,7 +301,7 @@ func (s *Search) Acquire(t *State, deadline time.Time) (*runner.Worker, func()) 
 	occupy := func(workers int) {
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		t.occupied += workers
+		t.owner().occupied += workers
 	}
 	occupy(1)
 	return w, func() {
@@ -325,6 +328,8 @@ func (s *Search) firstRuns() Round {
 		if s.Started != nil {
 			s.Started(t.Test)
 		}
+		w.MeasureProfile(t.Package)
+		w.SlowAfter = s.slowAfter(t)
 		whole := s.Undivided()
 		first := &triage.Triager{Worker: w, ChecksGoTest: s.ChecksGoTest, FirstSeed: whole.First, SeedCount: whole.Count}
 		r := first.FirstRun(t.Test)
@@ -366,24 +371,6 @@ func (s *Search) recordInitialJob(t *State, r *triage.Result, seen *runner.Obser
 	t.assigned, t.completed = r.Seeds, r.Seeds // examining a goroutine leak may have run some seeds already
 }
 
-// seedRuns returns a round of the random search, which goes on until the seeds or the time are used up. Each job runs
-// one test, or a group of tests that share a process, with its next seeds or with hints. A hint is a place in the code
-// at which a preemption or a delay has made another test fail.
-func (s *Search) seedRuns(ctx context.Context) Round {
-	if s.namesSeeds() {
-		return s.nextWave(ctx)
-	}
-	return Round{Count: campaign.Unlimited, Run: func(uint64) Step {
-		job, ok := s.nextSeeds()
-		if !ok {
-			return Step{Last: true}
-		}
-		r := s.runOnWorker(ctx, job.test, job)
-		s.recordUsage(r) // not when it is merged, which waits for all earlier jobs
-		return s.resultOf(job.test, r, nil)
-	}}
-}
-
 // runOnWorker does a job of the test t, and vets its failures.
 func (s *Search) runOnWorker(ctx context.Context, t *State, job seedJob) *jobResult {
 	w, release := s.Acquire(t, s.Deadline())
@@ -408,6 +395,9 @@ func (s *Search) vetFailures(w *runner.Worker, t *State, r *jobResult) {
 		return
 	}
 	r.seedFailures = slices.DeleteFunc(r.seedFailures, func(failure *runner.FailedRun) bool {
+		if t.whole != nil { // Only the runs of the whole test decide how it is run.
+			return !t.RealTime && triage.MayBeArtifact(w, r.test, failure)
+		}
 		confirmed := triage.ConfirmFailure(w, r.test, failure) // may run the test again, in real time
 		if confirmed.Failure != nil || confirmed.OutOfTime {   // What could not be cleared in time stands.
 			return false
@@ -444,7 +434,7 @@ func (s *Search) collect(t *State, r *jobResult) (failures []Failure) {
 		s.Skipped = append(s.Skipped, *r.skipped)
 	}
 	for _, run := range runs {
-		failures = append(failures, Failure{t, r.test, run})
+		failures = append(failures, Failure{t.owner(), r.test, run})
 	}
 	return failures
 }
@@ -481,10 +471,7 @@ func (s *Search) needsNoMoreRuns(t *State) bool {
 	if skippedOrHangs := t.closed.Load(); skippedOrHangs {
 		return true
 	}
-	// Two kinds of tests want no seeds only because they have not got that far.
-	awaitsFirstRun := !t.ready
-	awaitsShareOfBudget := s.Budget > 0 && t.allowance == 0 && t.assigned == 0 && s.hasMoreSeeds(t)
-	return !awaitsFirstRun && !awaitsShareOfBudget && !s.wantsSeeds(t)
+	return t.ready && (t.Unaffected || !s.wantsSeeds(t))
 }
 
 // UnprovenHangs returns the hangs in a package that there was no time to prove.

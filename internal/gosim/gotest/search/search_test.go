@@ -24,7 +24,7 @@ func TestLogIsKeptIfItSaysThatNoSubtestMatched(t *testing.T) {
 }
 
 func TestTestIsSkippedOnceWhateverElseItsJobsFind(t *testing.T) {
-	s, test := oneTest(Config{}, timeShare{})
+	s, test := oneTest(Config{}, usage{})
 	r := &jobResult{skipped: &triage.SkippedTest{Detail: "why"}, failure: &runner.FailedRun{}, nondeterministic: true}
 	for range 2 {
 		check.Equal(t, "failures", s.collect(test, r), nil)
@@ -76,14 +76,14 @@ func TestTestThatAwaitsItsTurnHasNotFinished(t *testing.T) {
 	budget := Config{Budget: time.Second, Count: 9}
 	for name, c := range map[string]struct {
 		config Config
-		share  timeShare
+		share  usage
 		want   bool
 	}{
-		"no share yet":       {budget, timeShare{}, false},
-		"share is left":      {budget, timeShare{allowance: 2, steps: 1}, false},
-		"share is used":      {budget, timeShare{allowance: 1, steps: 1, assigned: 1}, true},
-		"seeds of the cache": {budget, timeShare{assigned: 9}, true},
-		"past the deadline":  {Config{For: 1}, timeShare{}, true},
+		"no share yet":       {budget, usage{}, false},
+		"share is left":      {budget, usage{assigned: 1}, false},
+		"share is used":      {budget, usage{assigned: 1, completed: ampleSeeds, sharedSteps: ampleSteps}, true},
+		"seeds of the cache": {budget, usage{assigned: 9}, true},
+		"past the deadline":  {Config{For: 1}, usage{}, true},
 	} {
 		s, test := oneTest(c.config, c.share)
 		check.Equal(t, name, s.needsNoMoreRuns(test), c.want)

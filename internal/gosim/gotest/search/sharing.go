@@ -63,9 +63,12 @@ func (s *Search) nextJobKind(t *State) jobKind {
 	if t.leftovers == leftoverNone {
 		return sharedSeeds
 	}
+	if s.Budget > 0 && t.previewed == 0 && t.sharingSavesLittle() && t.assigned < MinSeeds { // The probe costs as much.
+		return freshSeeds
+	}
 	// The test has not been probed yet. Many flaky tests fail with one of the first seeds, so a search with a CPU budget
 	// previews those before it pays for the probe.
-	if s.Budget > 0 && t.previewed == 0 {
+	if s.Budget > 0 && t.previewed == 0 && t.freshSeeds == 0 {
 		return previewSeeds
 	}
 	return probeState
@@ -90,61 +93,45 @@ func (t *State) maxBatch() uint64 {
 	return max(1, uint64(math.Sqrt(2*runner.StepsPerProcess/float64(stepsPerTick*t.LeftoverTicks))))
 }
 
+func (t *State) sharingSavesLittle() bool { return 2*t.costOfSeed(sharedSeeds) > t.processSteps() }
+
+// awaitsProbe reports whether t has had a preview, and it is not known yet whether that counts.
+func (t *State) awaitsProbe() bool {
+	return t.leftovers <= leftoverProbing && t.previewed > 0 && t.sharedCost > 0 && t.canBatch()
+}
+
 // wantsPreview reports whether a test that leaves state behind should run its next seeds in a shared process all the
 // same. Such seeds (previews) do not count if they pass. But most bugs do not depend on that state, and previews find
-// them far sooner. So they get two thirds of a CPU budget, or half of the effort if the search has a deadline.
+// them far sooner. So they compete with the seeds that count as if they were another entry of the queue.
 func (s *Search) wantsPreview(t *State) bool {
-	hasPreviewed := t.previewed > 0
-	// Costs are measured in scheduling steps.
-	costInOwnProcess := t.processSteps() + t.firstSteps
-	sharingSavesLittle := hasPreviewed && t.sharedSteps/t.previewed > costInOwnProcess/2
-	previewedAllSeeds := s.Count > 0 && t.previewed >= s.seedLimit(t) || t.quota > 0 && t.previewed >= t.quota
-	if sharingSavesLittle || previewedAllSeeds || t.lifting {
+	hasHadAll := s.Count > 0 && t.previewed >= s.seedLimit(t)
+	if s.namesSeeds() || !t.canBatch() || t.sharingSavesLittle() || hasHadAll || t.isOwedSeeds() {
 		return false
 	}
-	if hasCPUBudget := s.Budget > 0; hasCPUBudget {
-		// After the first preview come seeds that count, in case the budget runs out early.
-		if onlyPreviewsSoFar := hasPreviewed && t.assigned == 0; onlyPreviewsSoFar {
-			return false
-		}
-		availableSteps := min(t.allowance, ampleSteps)
-		return t.sharedSteps < availableSteps-availableSteps/3
-	}
-	hasDeadline := s.For > 0
-	return hasDeadline && t.sharedSteps < t.steps/2
+	return rankOf(t.sharedSteps, t.previewed) <= rankOf(t.freshSteps, t.assigned)
 }
 
-// isDueFreshProcess reports whether the next seed of a test should get a process of its own as a precaution, in case
-// its runs leave state behind that has not been detected. A quota of the first seeds get one. After those, such
-// processes get a quarter of the effort, which is measured in scheduling steps.
+// isDueFreshProcess reports whether the next seeds of a test should get a process each as a precaution, in case its
+// runs leave state behind that has not been detected. Such processes get a quarter of its steps, and some of its first
+// seeds in any case.
 func (s *Search) isDueFreshProcess(t *State) bool {
-	if t.IsGenerated() { // It makes hundreds of instances in a process in any case.
+	const firstSeeds = 30
+	quota := uint64(firstSeeds)
+	switch {
+	case t.IsGenerated(): // It makes hundreds of instances in a process in any case.
 		return false
-	}
 	// Tests most often disturb each other while something is initialized, which happens once in a process.
-	if t.IsGroup() && t.freshSeeds < groupSeeds {
-		return true
-	}
-	// A CPU budget goes further in shared processes, so they come first, with up to half of the test's part of it.
-	sharingComesFirst := s.Budget > 0 && t.completed < ampleSeeds && t.sharedSteps < t.allowance/2
-	// The runs of all tests together take the precaution for one that has a single goroutine and few seeds.
-	isStarved := s.Budget > 0 && t.sequential && !t.IsGroup() && t.completed < s.enoughSeeds()
-	if sharingComesFirst || isStarved || t.lifting {
+	case t.IsGroup():
+		quota = ampleSeeds
+	case s.Budget > 0 && t.completed < ampleSeeds: // A budget goes further in shared processes, so they come first.
 		return false
+	case s.Budget > 0 && t.sequential: // The runs of all tests together take the precaution for it.
+		quota = 0
+	case t.firstRunDiffers.Load(): // Its one-time initialization needs its share of schedules too.
+		quota = ampleSeeds
 	}
-	freshSteps := t.freshSeeds * t.processSteps()
-	belowQuarter := 3*freshSteps < t.sharedSteps // one part of fresh steps to three of shared ones
-	return t.freshSeeds < s.freshSeedQuota(t) || belowQuarter
-}
-
-// freshSeedQuota returns how many seeds of a test get a process of their own, however little the others cost.
-func (s *Search) freshSeedQuota(t *State) uint64 {
-	quota := uint64(30)
-	if t.firstRunDiffers.Load() { // it runs one-time initialization, which needs its share of schedules too
-		quota = 100
+	if s.Budget > 0 && !t.IsGroup() {
+		quota = min(quota, s.of(t.Package).equalShare/smallShare/t.processSteps())
 	}
-	if s.Budget > 0 { // the processes may cost a quarter of the steps that the budget allows the test
-		quota = min(quota, t.allowance/4/t.processSteps())
-	}
-	return quota
+	return t.freshSeeds < quota || 3*t.freshSteps < t.sharedSteps
 }

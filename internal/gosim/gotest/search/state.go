@@ -1,6 +1,7 @@
 package search
 
 import (
+	"cmp"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -9,7 +10,6 @@ import (
 	"gyre/internal/finding"
 	"gyre/internal/gosim/gotest/build"
 	"gyre/internal/gosim/gotest/diagnose"
-	"gyre/internal/gosim/gotest/investigate"
 	"gyre/internal/gosim/gotest/runner"
 	"gyre/internal/gosim/gotest/schedule"
 	"gyre/internal/gosim/gotest/source"
@@ -20,6 +20,8 @@ import (
 // A State is what the search knows about one test. Workers read the atomic fields while they run it.
 type State struct {
 	runner.Test
+	HasSavedSchedules bool // must be set before the first run
+
 	closed           atomic.Bool // the test gets no more jobs: it was skipped, or it hangs
 	isolated         atomic.Bool // each seed needs its own process
 	nondeterministic atomic.Bool // the same seed gave different runs
@@ -30,7 +32,8 @@ type State struct {
 	moved      atomic.Pointer[runner.Test]
 	starvation []overlay.Switch // see starvationDelays
 	subtests   []weighedPart
-	timeShare
+	whole      *State // the test of which it is a part, or nil; see parts.go
+	usage
 
 	sightings sync.Map // the set of its sightings
 
@@ -50,6 +53,9 @@ func (t *State) Current() runner.Test {
 	return t.Test
 }
 
+// owner returns the test or group to which the failures of t belong.
+func (t *State) owner() *State { return cmp.Or(t.whole, t) }
+
 // Stop ends the search of the test: it gets no more jobs.
 func (t *State) Stop() { t.closed.Store(true) }
 
@@ -65,8 +71,9 @@ type packageState struct {
 	hints           []schedule.Hint   // guarded by search.mu
 	sortedHints     int               // see sortNewHints
 	defaultSymptoms sync.Map          // the names of the symptoms that its tests have shown in their first runs
-	level           uint64            // see level.go
-	partSteps       uint64            // what the cheap parts of its tests have used
+	steps           int64             // what its concurrent entries have been charged; guarded by Search.mu
+	sequentialSteps int64             // and those with one goroutine
+	equalShare      uint64            // the budget divided by the number of its concurrent tests
 	ranPlainly      bool
 	untouched       bool                    // see Spare
 	firstRunsCPU    atomic.Int64            // the CPU time that one run of each test under the default schedule took
@@ -102,24 +109,6 @@ func (s *Search) WasSkipped(t *State) bool {
 		return other.Package == t.Package && other.Name == t.Name
 	})
 }
-
-// AddHintsOf adds the hints of a failure that has been shrunk.
-func (s *Search) AddHintsOf(f *investigate.Failure) {
-	if schedule, err := schedule.Parse(f.ScheduleText); err == nil {
-		s.AddHints(f.Package, schedule)
-	}
-}
-
-// AddHints records the lines outside the standard library at which a failing schedule preempts or delays a goroutine.
-// The search later preempts or delays the other tests of p there too.
-func (s *Search) AddHints(p *build.Package, schedule schedule.Saved) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.of(p).hints = schedule.AppendHints(s.of(p).hints)
-}
-
-// HintsOf returns the hints that the tests of a package try. No job may be running.
-func (s *Search) HintsOf(p *build.Package) []schedule.Hint { return s.of(p).hints }
 
 // A Record is a test that has passed or was skipped.
 type Record struct {

@@ -18,12 +18,8 @@ import (
 // one process, where parallel tests share variables, and a goroutine can outlive its test and break the next one. So
 // each package also has a group, which is searched like one more test: a Test whose field Together names the members.
 
-// groupShare is the part of a package's steps, seeds and time that its group gets: one in groupShare.
+// A group gets one in groupShare of the seeds that each of its members may get, but at least ampleSeeds.
 const groupShare = 4
-
-// groupSeeds is the number of seeds that a group gets at least, if its members do and the budget allows it. Each of
-// them has its own process.
-const groupSeeds = 100
 
 // A Separation says why the tests of a package were not searched together, or why a failure there was ignored.
 type Separation struct {
@@ -38,6 +34,9 @@ func (t *State) canJoinGroup() bool {
 	return t.ready && !t.closed.Load() && t.IsRepeatable() && isWhollySimulated(t.Test) &&
 		t.After == "" && t.Sub == "" && t.firstSteps <= maxSteps && t.cpu <= maxTime
 }
+
+// isWhollySimulated reports whether the test can run with others in a process that is simulated as a whole.
+func isWhollySimulated(t runner.Test) bool { return t.WholeProcess && !t.RealTime && len(t.Apart) == 0 }
 
 // canRunWithAll reports whether a test takes part when all tests of its package run in one process. One that skips
 // itself or fails does, since what it has done until then can break a later test.

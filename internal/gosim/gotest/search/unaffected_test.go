@@ -22,10 +22,10 @@ func TestSparingTestsSavesStepsAndTakesNoSeedsFromTheOthers(t *testing.T) {
 			if p := s.listed[0]; spare {
 				s.Spare(p, p.Selected[affected:], false)
 			}
-			spendBudget(s, runner.StepTime)
+			spend(s, runner.StepTime)
 			for i, test := range s.tests {
 				if !test.Unaffected {
-					spent += test.steps
+					spent += test.steps()
 				}
 				if i < affected {
 					seeds[i] = test.completed

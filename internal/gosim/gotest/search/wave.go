@@ -6,14 +6,15 @@ import (
 	"slices"
 	"strings"
 
+	"gyre/internal/gosim/gotest/build"
 	"gyre/internal/gosim/gotest/schedule"
 )
 
-// A range of seeds must give the same search with any number of workers and under any load, although one test may
-// occupy all workers. So its jobs are planned in waves. No job sees what another of its wave has found, and their
-// results are merged in the order of the plan.
+// A search without a time limit must be the same with any number of workers and under any load. So it takes jobs from
+// the queue in waves. No job sees what another of its wave has found, and their results are merged in the order of the
+// plan.
 
-// waveDepth is the most jobs that one test gets in a wave.
+// waveDepth is the most jobs that one test gets in a wave, if the user has named the seeds.
 const waveDepth = 64
 
 // nextWave returns the round with the next jobs of all tests.
@@ -30,28 +31,45 @@ func (s *Search) nextWave(ctx context.Context) Round {
 			job.test = own
 			r = s.runOnWorker(ctx, t, job)
 		}
-		r.state = t
 		if r.rest != nil {
 			r.rest.test = t
 		}
 		return s.resultOf(t, r, func() {
 			t.learnFrom(own)
-			s.recordUsage(r)
+			s.recordUsage(jobs[n], r)
 		})
 	}}
 }
 
-// planWave assigns the jobs of a wave. The tests take turns, so that each has its first seeds early.
+// planWave assigns the jobs of a wave. Under a budget each entry has at most one, because the next depends on its cost.
+// It must be close to the head of its package's queue, which doubles its steps and is then far behind.
 func (s *Search) planWave() (jobs []seedJob) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, p := range s.listed {
 		s.of(p).sortNewHints()
 	}
-	for range waveDepth {
-		for _, t := range slices.Concat(s.tests, s.groups) {
-			if t.leftovers != leftoverProbing && s.hasWork(t) { // The probe decides how the later seeds are run.
-				t.running++
+	depth, heads := waveDepth, map[*build.Package]float64{}
+	if s.Budget > 0 {
+		depth = 1
+	}
+	isDue := func(t *State) bool {
+		if s.Budget == 0 || s.stage == hintStage || t.Current().RealTime {
+			return true
+		}
+		if _, ok := heads[t.Package]; !ok {
+			heads[t.Package] = s.rank(t)
+		}
+		return s.rank(t) <= 2*heads[t.Package]
+	}
+	for range depth {
+		for _, t := range s.queue() {
+			switch {
+			case t.leftovers == leftoverProbing: // The probe decides how the later seeds are run.
+			case !s.hasWork(t) || !isDue(t):
+			case t.Unaffected:
+				s.forgoJob(t)
+			default:
 				jobs = append(jobs, s.assignJob(t))
 			}
 		}
@@ -70,7 +88,7 @@ func (p *packageState) sortNewHints() {
 
 // copyForJob returns what a job needs to know of t, as it is now. No job of t may be running.
 func (t *State) copyForJob() *State {
-	own := &State{Test: t.Current(), quick: t.quick, timeShare: t.timeShare}
+	own := &State{Test: t.Current(), quick: t.quick, usage: t.usage}
 	own.learnFrom(t)
 	return own
 }

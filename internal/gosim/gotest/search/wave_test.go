@@ -48,8 +48,8 @@ func TestShardsTogetherRunTheSeedsOfTheWhole(t *testing.T) {
 	for _, test := range []runner.Test{{Package: p}, fakerun.GroupOf(p, "TestA", "TestB"), {Package: p, Obstructed: true}} {
 		seeds := func(c Config) (all []uint64) {
 			s := New(c)
-			s.tests = []*State{{Test: test, timeShare: timeShare{ready: true}}}
-			for job, ok := s.nextSeeds(); ok; job, ok = s.nextSeeds() {
+			s.tests = []*State{{Test: test, usage: usage{ready: true}}}
+			for job, ok := s.nextJob(); ok; job, ok = s.nextJob() {
 				for i := range job.n {
 					all = append(all, job.from+i)
 				}
