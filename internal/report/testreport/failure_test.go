@@ -94,3 +94,19 @@ func TestRareFailureNamesItsSchedule(t *testing.T) {
 		}
 	}
 }
+
+func TestLaterFailureWithoutAnExplanationIsBrief(t *testing.T) {
+	c := new(Command)
+	textOf := func(name string) string {
+		f := &investigate.Failure{Unexplained: true, SavedTo: "file"}
+		f.Name, f.Seed, f.Package = name, 7, &build.Package{Args: []string{"./pool"}}
+		var b strings.Builder
+		c.Failure(&b, f)
+		return b.String()
+	}
+	first, second := textOf("TestA"), textOf("TestB")
+	const advice = "\n    No time was left to explain it. Continue: gyre test -run '^TestB$' ./pool\n\n"
+	if !strings.Contains(first, "Reproduce:") || !strings.HasSuffix(second, advice) || strings.Count(second, "\n") != 3 {
+		t.Errorf("got\n%s%s", first, second)
+	}
+}

@@ -96,8 +96,8 @@ func (s *Search) isAffordable(t *State) bool {
 	// Each seed of a generated test has new calls, so it never has had enough.
 	case max(t.completed, t.forgone) >= ampleSeeds && t.steps() >= ampleSteps && !t.IsGenerated():
 		return false
-	case t.sequential:
-		return p.sequentialSteps < int64(s.packageSteps()/smallShare)
+	case t.sequential && p.sequentialSteps >= int64(s.packageSteps()/smallShare):
+		return false
 	default:
 		return p.steps < int64(s.packageSteps()-s.packageSteps()/smallShare)
 	}

@@ -100,6 +100,14 @@ func TestOtherEntriesTakeNoSeedsFromAConcurrentTest(t *testing.T) {
 	}
 }
 
+func TestTestWithOneGoroutineDoesNotRunAheadOfTheOthers(t *testing.T) {
+	s := searchOfCosts(append(slices.Repeat([]uint64{10_000}, 30), 1000)...)
+	s.tests[30].sequential = true
+	spend(s, 0)
+	_, starved, _ := outcomeOf(s)
+	check.Equal(t, "tests with too few seeds", starved, 0)
+}
+
 func TestOnlyThePreviewsThatHaveRunCount(t *testing.T) {
 	s := searchOfCosts(100)
 	test := s.tests[0]
