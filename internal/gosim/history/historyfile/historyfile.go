@@ -39,6 +39,9 @@ type Options struct {
 
 // Parse reads the text of a history file. The error has one line for each bad entry, which begins with its place.
 func Parse(text string, o Options) (*File, error) {
+	if err := checkLength(text, history.MaxOps); err != nil {
+		return nil, err
+	}
 	var own ownReader
 	var jepsen jepsenReader
 	var read func(e entry) error
@@ -75,6 +78,37 @@ func Parse(text string, o Options) (*File, error) {
 }
 
 var errTooLong = fmt.Errorf("the history has more than %d operations", history.MaxOps)
+
+// checkLength refuses a text with more than limit operations before they are decoded, which takes far more time and
+// memory. It counts only the entries that are certain to be operations, so the readers check the limit again.
+func checkLength(text string, limit int) error {
+	if strings.Count(text, "{") <= limit {
+		return nil
+	}
+	operations, isFirst, eachIsOne := 0, true, false
+	for e, err := range entries(text) {
+		if err != nil { // Parse reports it.
+			break
+		}
+		if isFirst {
+			isFirst, eachIsOne = false, isOwn(e.text)
+		}
+		if eachIsOne || isSurelyInvocation(e.text) {
+			operations++
+		}
+		if operations > limit {
+			return fmt.Errorf("%s: %w", e.place, errTooLong)
+		}
+	}
+	return nil
+}
+
+// isSurelyInvocation reports whether an entry of Jepsen's is the invocation by a client, as far as its text shows that.
+func isSurelyInvocation(entry string) bool {
+	_, rest, _ := strings.Cut(entry, "type")
+	return strings.HasPrefix(strings.TrimLeft(rest, `": `), "invoke") && !strings.Contains(rest, "type") &&
+		!strings.Contains(entry, "nemesis")
+}
 
 // isOwn reports whether an entry is in the format of gyre run --history, as opposed to one of Jepsen's.
 func isOwn(entry string) bool {

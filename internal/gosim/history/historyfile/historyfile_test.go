@@ -1,6 +1,7 @@
 package historyfile
 
 import (
+	"errors"
 	"fmt"
 	"regexp"
 	"strings"
@@ -256,6 +257,22 @@ func TestTruncatedFilesNeverPanic(t *testing.T) {
 	for n := range len(text) {
 		if _, err := Parse(text[:n], Options{}); err == nil {
 			t.Errorf("%q has no error", text[:n])
+		}
+	}
+}
+
+func TestOperationsAreCountedBeforeTheyAreDecoded(t *testing.T) {
+	for _, operation := range []string{
+		`{"op":"get","call":{"line":1}}`,
+		`{"type": "invoke", "f": "read"} {"type": "ok", "value": "invoke"}`,
+		`{:type :invoke, :f :read} {:error {:type :invoke}, :type :info} {:type :invoke, :process :nemesis}`,
+	} {
+		text := strings.Repeat(operation+"\n", 4)
+		if err := checkLength(text, 4); err != nil {
+			t.Errorf("at the limit, %s: %v", operation, err)
+		}
+		if err := checkLength(text, 3); !errors.Is(err, errTooLong) || !strings.HasPrefix(err.Error(), "line 4: ") {
+			t.Errorf("past the limit, %s: %v", operation, err)
 		}
 	}
 }
