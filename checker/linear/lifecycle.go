@@ -32,8 +32,9 @@ func lifeCycleStep(s state, o *Op, _ Reading) (bool, state) {
 // lifeCycles checks the creates and deletes that the controllers apply against lifeCycleStep.
 type lifeCycles struct {
 	places     map[ledger.Place]*lifeCycle
-	requested  map[attempt]int64 // when a router last asked for a create that has not been applied, on the logical clock
-	writes     uint64            // creates and deletes that were checked
+	requested  map[attempt]int64      // when a router last asked for a create that has not been applied, on the logical clock
+	begun      map[model.TermID]int64 // when a router made an id that has no row yet; its request may wait for a channel
+	writes     uint64                 // creates and deletes that were checked
 	violations violation
 }
 
@@ -75,6 +76,10 @@ func (j *Judge) checkLifeCycle(e *model.Entry, row *ledger.Row, act Act) {
 	}
 	requested, wasRequested := l.requested[attempt{row.Term, row.Gen}]
 	delete(l.requested, attempt{row.Term, row.Gen})
+	if begun, ok := l.begun[row.Term]; ok && act == Create {
+		requested = min(requested, begun)
+		delete(l.begun, row.Term)
+	}
 	l.writes++
 	if act == Remove {
 		x.deletes++

@@ -114,7 +114,9 @@ func New(cfg *model.Config) *Judge {
 	}
 	j.keys.init()
 	j.initNodes(cfg)
-	j.lifeCycles = lifeCycles{places: map[ledger.Place]*lifeCycle{}, requested: map[attempt]int64{}}
+	j.lifeCycles = lifeCycles{
+		places: map[ledger.Place]*lifeCycle{}, requested: map[attempt]int64{}, begun: map[model.TermID]int64{},
+	}
 	j.causes = causes{told: make([]int, len(j.role)), opened: map[[2]sim.NodeID]int{}}
 	j.timeouts = timeouts{unconfirmed: map[bind]*wait{}, givenUp: map[bind]model.ServiceID{}}
 	j.applyGenesis(cfg.Genesis)
@@ -275,13 +277,17 @@ func (j *Judge) trackSend(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	}
 }
 
-// trackNote handles a node's report that it has restored its state up to a log index, that the leader has changed, or
-// that a program has opened or closed a listener.
+// trackNote handles a node's report that it has restored its state up to a log index, that the leader has changed,
+// that a router begins to host, or that a program has opened or closed a listener.
 func (j *Judge) trackNote(s sim.Stamp, m *model.Msg) {
 	switch m.Kind {
 	case model.NoteRestore:
 		if j.hasRole(s.Node, controller) {
 			j.applied[s.Node] = max(j.applied[s.Node], m.Index)
+		}
+	case model.NoteState:
+		if m.From == model.Absent {
+			j.lifeCycles.begun[m.Term] = j.seq
 		}
 	case model.NoteListener:
 		j.listenerChanged(s.Node, m)

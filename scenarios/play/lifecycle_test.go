@@ -48,13 +48,20 @@ func TestBacklogIsNoOscillation(t *testing.T) {
 		router = "service web on rtr1\n"
 	)
 	for name, text := range map[string]string{
-		"late policies":  router + "59s slow controllers->rtr1 by=4s for=1m\n" + toggle,
-		"late requests":  router + "59s stall rtr1->controllers for=9s\n" + toggle,
-		"late edits":     router + "59s slow controllers->rtr1 by=4s for=1m\n1m touch web every=1s until=1m9s\n",
-		"late followers": router + "59s lag followers by=1m for=5m\n59s disconnect rtr1->leader\n1m toggle web on rtr1 every=9s until=2m\n",
-		"late listeners": "sdk web via rtr1\n59s slow sdk1->rtr1 by=4s for=1m\n1m rebind sdk1 every=500ms until=1m3s\n",
+		"late policies":    router + "59s slow controllers->rtr1 by=4s for=1m\n" + toggle,
+		"late requests":    router + "59s stall rtr1->controllers for=9s\n" + toggle,
+		"late edits":       router + "59s slow controllers->rtr1 by=4s for=1m\n1m touch web every=1s until=1m9s\n",
+		"late followers":   router + "59s lag followers by=1m for=5m\n59s disconnect rtr1->leader\n1m toggle web on rtr1 every=9s until=2m\n",
+		"late listeners":   "sdk web via rtr1\n59s slow sdk1->rtr1 by=4s for=1m\n1m rebind sdk1 every=500ms until=1m3s\n",
+		"queued timeouts":  "sdk web via rtr1\n1.5s pause rtr1 for=4m\n",
+		"queued listeners": "sdk web via rtr1\n59s pause rtr1 for=1m\n1m rebind sdk1 every=500ms until=1m3s\n",
+		"queued creates":   "sdk web via rtr1\n59s crash controllers for=5s\n1m rebind sdk1 every=500ms until=1m3s\n",
 	} {
-		p := plantest.Parse(t, "cluster controllers=3 routers=1\n"+text+"settle 1m\n")
+		controllers := "3"
+		if strings.HasPrefix(name, "queued") { // The router's requests wait for its only channel.
+			controllers = "1"
+		}
+		p := plantest.Parse(t, "cluster controllers="+controllers+" routers=1\n"+text+"settle 1m\n")
 		for _, algorithm := range []string{"ziti-2.1.0", "reference", "ideal"} {
 			if p.Plays(plantest.Algorithm(t, algorithm)) != nil {
 				continue
