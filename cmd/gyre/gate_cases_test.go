@@ -39,11 +39,8 @@ func TestGateCases(t *testing.T) {
 	env := append(os.Environ(), "PATH="+bin+":"+os.Getenv("PATH"), "GOPROXY=off", "GOFLAGS=",
 		"GIT_CONFIG_GLOBAL=/dev/null", "GIT_AUTHOR_NAME=a", "GIT_AUTHOR_EMAIL=a@example.com", "GIT_COMMITTER_NAME=a",
 		"GIT_COMMITTER_EMAIL=a@example.com")
-	for i, file := range files {
+	for _, file := range files {
 		t.Run(strings.TrimSuffix(filepath.Base(file), ".txtar"), func(t *testing.T) {
-			if i%6 != 1 {
-				longtest.AtNight(t, "every sixth case is the sample")
-			}
 			t.Parallel()
 			dir := t.TempDir()
 			runGateScript(t, unpackModule(t, file, dir), dir, env)

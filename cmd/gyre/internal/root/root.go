@@ -84,12 +84,12 @@ come from one number, the seed, so every failure can be reproduced. A scenario i
 there are, what happens to them, and what is expected.
 
 ` + command.ExitText,
-		Example: `  gyre run            # show a bug of OpenZiti in every version
-  gyre test ./...     # find a goroutine schedule that fails a test
-  gyre init           # set up Gyre for your module and its CI
-  gyre fuzz SCENARIO  # find faults that break a service or an operator
-  gyre replay         # run the saved failures again
-  gyre check LOGS     # diagnose a real cluster of OpenZiti`,
+		Example: `  gyre run                     # see the spin of OpenZiti, in every version
+  gyre run FILE --seeds 1..50  # run a scenario of your own with many seeds
+  gyre fuzz --for 1h           # search generated scenarios, and save failures
+  gyre replay                  # run the saved failures again
+  gyre compare                 # say what your fix cures, breaks and costs
+  gyre test ./...              # find a schedule that fails your own Go tests`,
 		Version:       cli.Version(),
 		SilenceErrors: true,
 		SilenceUsage:  true,

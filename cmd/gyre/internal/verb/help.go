@@ -53,13 +53,34 @@ func FlagGroups(cmd *cobra.Command) (groups []FlagGroup) {
 	return groups
 }
 
-// groupedFlagUsages formats the flags of a command under their headings, wrapped to width.
+// groupedFlagUsages formats the flags of a command under their headings, wrapped to width. If there are several groups,
+// the flags of its common uses come first.
 func groupedFlagUsages(cmd *cobra.Command, width int) string {
+	groups := FlagGroups(cmd)
+	common := pflag.NewFlagSet("", pflag.ContinueOnError)
 	var sections []string
-	for _, g := range FlagGroups(cmd) {
-		sections = append(sections, g.Heading()+":\n"+g.Flags.FlagUsagesWrapped(width))
+	for _, g := range groups {
+		others := pflag.NewFlagSet("", pflag.ContinueOnError)
+		g.Flags.VisitAll(func(f *pflag.Flag) {
+			if len(groups) > 1 && isInExamples(cmd, f) {
+				common.AddFlag(f)
+			} else {
+				others.AddFlag(f)
+			}
+		})
+		if others.HasFlags() {
+			sections = append(sections, g.Heading()+":\n"+others.FlagUsagesWrapped(width))
+		}
+	}
+	if common.HasFlags() {
+		sections = slices.Insert(sections, 0, "Common flags:\n"+common.FlagUsagesWrapped(width))
 	}
 	return strings.Join(sections, "\n")
+}
+
+func isInExamples(cmd *cobra.Command, f *pflag.Flag) bool {
+	words := strings.Fields(cmd.Example)
+	return slices.Contains(words, "--"+f.Name) || f.Shorthand != "" && slices.Contains(words, "-"+f.Shorthand)
 }
 
 // commandSummary formats a subcommand's entry in the help of its parent, wrapped to width.
