@@ -32,7 +32,7 @@ func lifeCycleStep(s state, o *Op, _ Reading) (bool, state) {
 // lifeCycles checks the creates and deletes that the controllers apply against lifeCycleStep.
 type lifeCycles struct {
 	places     map[ledger.Place]*lifeCycle
-	requested  map[attempt]int64      // when a router last asked for a create that has not been applied, on the logical clock
+	requested  map[attempt]int64      // the logical time of the last request for a create that has not been applied
 	begun      map[model.TermID]int64 // when a router made an id that has no row yet; its request may wait for a channel
 	writes     uint64                 // creates and deletes that were checked
 	violations violation

@@ -285,7 +285,9 @@ func (s *subject) Explain(ctx context.Context, f *runFailure) {
 
 // tryEarlierCauses returns a short run of t that fails as r does for the reason of one of the first failures that were
 // explained in its package, or nil. That takes few runs, so only a time limit prevents it.
-func (s *subject) tryEarlierCauses(w *runner.Worker, c *testCase, t runner.Test, r *runner.FailedRun) *runner.FailedRun {
+func (s *subject) tryEarlierCauses(
+	w *runner.Worker, c *testCase, t runner.Test, r *runner.FailedRun,
+) *runner.FailedRun {
 	const maxCauses = 3
 	s.mu.Lock()
 	causes := s.of(t.Package).causes

@@ -44,7 +44,7 @@ type Worker struct {
 	Coverage    build.CoverageSlot
 	Inputs      *build.InputLog // if set, it learns what simulated runs read, in the place of the log of their package
 	Probing     bool            // stop a run early if the test appears to need real time
-	SlowAfter   time.Duration   // the CPU time after which such a run is too slow, if that is less than stallLimit and not 0
+	SlowAfter   time.Duration   // the CPU time after which such a run is too slow, at most stallLimit; 0 for that
 
 	// OverBudget reports whether a run must be stopped that has used this much CPU time. It is nil if there is no limit.
 	OverBudget func(running time.Duration) bool

@@ -74,7 +74,8 @@ func (s *Search) cheapPartsOf(t *State) (parts []*State) {
 	}
 	for tier := cheapParts(all); len(tier) > 0; tier = cheapParts(tier) {
 		if part := runAlone(w, t, tier, all); part != nil {
-			if parts = append(parts, part); !s.isCostly(part) {
+			parts = append(parts, part)
+			if !s.isCostly(part) {
 				break
 			}
 		}

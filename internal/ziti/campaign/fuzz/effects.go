@@ -59,13 +59,13 @@ func (s *subject) noteLead(effect attribution.Violation, lead listed) {
 }
 
 // earlierLead returns the violation of an earlier seed that has had an effect like one of the given violations.
-func (s *subject) earlierLead(violations []attribution.Violation) (lead listed, ok bool) {
+func (s *subject) earlierLead(violations []attribution.Violation) (listed, bool) {
 	for _, v := range violations {
-		if lead, ok = s.leads[v.Cause()]; ok {
-			break
+		if lead, ok := s.leads[v.Cause()]; ok {
+			return lead, true
 		}
 	}
-	return lead, ok
+	return listed{}, false
 }
 
 // hasFinding reports whether the cause of v has been listed, or has a file.
