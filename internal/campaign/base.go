@@ -1,35 +1,23 @@
 package campaign
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"time"
 
 	"gyre/internal/campaign/rate"
+	"gyre/internal/campaign/rerun"
 )
 
 // A Base is a subject as it is at the base of a change. Its methods are called on the workers, several at a time.
 type Base[C any] interface {
-	// Open prepares the comparison of a failure that has been shrunk. An error says why the base cannot be checked, as a
-	// clause such as "it has no test TestA".
-	Open(ctx context.Context, f *Failure[C]) (Comparison, error)
+	// Open returns the two versions on which a failure that has been shrunk is compared. Their seeds are those of the
+	// search, and the change is only sampled. An error says why the base cannot be checked, as a clause such as "it has
+	// no test TestA".
+	Open(ctx context.Context, f *Failure[C]) (change, base rerun.Version, err error)
 }
-
-// A Comparison runs the cases of one failure on the base and on the change. A run counts as failing only if it has the
-// cause of that failure.
-type Comparison interface {
-	// Reproduce replays the failure on the base and, if that passes, searches around it. It reports whether a run failed.
-	Reproduce(ctx context.Context) (bool, error)
-	// Sample runs the case that the search generates for its n-th seed, counting from 0, on the change and on the base.
-	Sample(ctx context.Context, n int) (changeFails, baseFails bool, err error)
-	// Close releases what the comparison holds.
-	Close()
-}
-
-// ErrBaseAlwaysFails says that the failures of the base are no evidence of one that needs certain schedules or faults.
-// They have another cause, and make the same check fail.
-var ErrBaseAlwaysFails = errors.New("it fails in every run, unlike the change, perhaps for lack of an ignored file")
 
 // The parameters of the test of whether a rate has risen. See README.md.
 const (
@@ -43,27 +31,32 @@ var looks = []int{minSeeds, 100, 400, 1600}
 
 // compareWithBase reports whether f is pre-existing: the base fails in the same way, and the change does not fail
 // clearly more often. evidence says why, or why not.
-func compareWithBase[C any](ctx context.Context, base Base[C], f *Failure[C]) (evidence string, preexisting bool) {
+func compareWithBase[C any](ctx context.Context, b Base[C], f *Failure[C]) (evidence string, preexisting bool) {
 	cannot := func(err error) (string, bool) { return "it was not compared with the base: " + err.Error(), false }
-	comparison, err := base.Open(ctx, f)
+	change, base, err := b.Open(ctx, f)
 	if err != nil {
 		return cannot(err)
 	}
-	defer comparison.Close()
-	reproduced, err := comparison.Reproduce(ctx)
+	outcome, err := base.Replay(ctx)
+	if err == nil && outcome != rerun.Fail {
+		outcome, err = base.Around(ctx)
+	}
 	if err != nil {
 		return cannot(err)
 	}
-	r, err := sampleRates(ctx, comparison, reproduced)
+	reproduced := outcome == rerun.Fail
+	r, err := sampleRates(ctx, change, base, reproduced)
 	if err != nil {
 		return cannot(err)
 	}
 	counts := fmt.Sprintf("%d of %d seeds fail on the base, and %d here", r.base, r.seeds, r.change)
 	switch {
+	case !reproduced && r.unresolved == r.seeds:
+		return cannot(errors.New("each of its runs fails in another way, or has no verdict"))
 	case !reproduced && r.base == 0:
 		return "the base does not fail in this way: " + counts, false
 	case r.base == r.seeds && r.ofBase().PValue(r.ofChange()) < rate.Significance:
-		return cannot(ErrBaseAlwaysFails)
+		return cannot(rerun.ErrAlwaysFails)
 	case r.haveRisen():
 		return "the base has it too, but clearly less often: " + counts, false
 	}
@@ -71,24 +64,27 @@ func compareWithBase[C any](ctx context.Context, base Base[C], f *Failure[C]) (e
 }
 
 // rates counts the seeds that fail with one cause.
-type rates struct{ seeds, change, base int }
+type rates struct {
+	seeds, change, base int
+	unresolved          int // on the base
+}
 
 // sampleRates runs the same seeds on the change and on the base until the answer is clear, or time is up.
-func sampleRates(ctx context.Context, c Comparison, reproduced bool) (r rates, err error) {
+func sampleRates(ctx context.Context, change, base rerun.Version, reproduced bool) (r rates, err error) {
 	began := time.Now()
 	for _, look := range looks {
 		for ; r.seeds < look; r.seeds++ {
 			if r.seeds >= minSeeds && time.Since(began) > samplingTime {
 				return r, nil
 			}
-			change, base, err := c.Sample(ctx, r.seeds)
-			if err == nil {
-				err = ctx.Err()
-			}
-			if err != nil {
+			here, changeErr := change.Sample(ctx, r.seeds, r.seeds+1)
+			there, baseErr := base.Sample(ctx, r.seeds, r.seeds+1)
+			if err := cmp.Or(changeErr, baseErr, ctx.Err()); err != nil {
 				return r, err
 			}
-			r.change, r.base = r.change+count(change), r.base+count(base)
+			r.change += here[rerun.Fail]
+			r.base += there[rerun.Fail]
+			r.unresolved += there[rerun.Unresolved]
 		}
 		if r.isSettled(reproduced) {
 			break

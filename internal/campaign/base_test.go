@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"gyre/internal/campaign/rate"
+	"gyre/internal/campaign/rerun"
 	"gyre/internal/cli"
 )
 
@@ -18,26 +19,46 @@ import (
 type fakeBase struct {
 	change, base float64
 	reproduces   bool
+	panics       bool   // in the runs that would pass
 	lacks        string // a test that cannot be opened
 	err          error  // of Sample
 	cost         time.Duration
 	seed         uint64
 }
 
-func (b fakeBase) Open(_ context.Context, f *Failure[trial]) (Comparison, error) {
+func (b fakeBase) Open(_ context.Context, f *Failure[trial]) (change, base rerun.Version, err error) {
 	if b.lacks != "" && b.lacks == f.Scope.Test {
-		return nil, errors.New("it has no test " + b.lacks)
+		return nil, nil, errors.New("it has no test " + b.lacks)
 	}
-	return b, nil
+	return fakeVersion{b, 0}, fakeVersion{b, 1}, nil
 }
 
-func (b fakeBase) Reproduce(context.Context) (bool, error) { return b.reproduces, nil }
-func (b fakeBase) Close()                                  {}
+type fakeVersion struct {
+	fakeBase
+	side int // 0 for the change, and 1 for the base
+}
 
-func (b fakeBase) Sample(_ context.Context, n int) (change, base bool, err error) {
-	time.Sleep(b.cost)
-	random := rand.New(rand.NewPCG(b.seed, uint64(n)))
-	return random.Float64() < b.change, random.Float64() < b.base, b.err
+func (v fakeVersion) outcome(fails bool) rerun.Outcome {
+	switch {
+	case fails:
+		return rerun.Fail
+	case v.panics:
+		return rerun.Unresolved
+	}
+	return rerun.Pass
+}
+
+func (v fakeVersion) Replay(context.Context) (rerun.Outcome, error) { return v.outcome(false), nil }
+func (v fakeVersion) Around(context.Context) (rerun.Outcome, error) {
+	return v.outcome(v.reproduces), nil
+}
+
+func (v fakeVersion) Sample(ctx context.Context, from, to int) (rerun.Tally, error) {
+	return rerun.Each(ctx, from, to, func(n int) (rerun.Outcome, error) {
+		time.Sleep(v.cost)
+		random := rand.New(rand.NewPCG(v.seed, uint64(n)))
+		return v.outcome([]bool{random.Float64() < v.change, random.Float64() < v.base}[v.side]), v.err
+	})
 }
 
 func against(b fakeBase) option { return func(c *Campaign[trial]) { c.Base = b } }
@@ -61,6 +82,7 @@ func TestFindingStaysNewUnlessTheBaseHasItAsOften(t *testing.T) {
 	for note, b := range map[string]fakeBase{
 		"it fails in every run":     {change: 0.5, base: 1, reproduces: true},
 		"does not fail in this way": {change: 0.2},
+		"fails in another way":      {change: 0.2, panics: true},
 		"clearly less often":        {change: 0.5, base: 0.01, reproduces: true},
 		"it has no test TestA/2":    {change: 0.2, base: 0.2, reproduces: true, lacks: "TestA/2"},
 		"it does not start":         {reproduces: true, err: errors.New("it does not start")},
@@ -92,7 +114,7 @@ func TestPValueIsThatOfFishersExactTest(t *testing.T) {
 		{seeds: 12, change: 9, base: 1}: (220.0*12 + 66) / 1961256,
 		{seeds: 25, change: 0, base: 9}: 1,
 		{seeds: 1600}:                   1,
-		{1600, 1600, 1600}:              1,
+		{1600, 1600, 1600, 0}:           1,
 		{seeds: 1600, change: 2}:        1599.0 / (2 * 3199),
 	} {
 		if got := r.ofChange().PValue(r.ofBase()); math.Abs(got-want) > 1e-9 {
@@ -129,7 +151,7 @@ func TestComparisonRarelyErrs(t *testing.T) {
 func TestSlowComparisonStillTakesItsFirstLook(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := fakeBase{change: 0.1, base: 0.1, cost: time.Minute}
-		if r, err := sampleRates(t.Context(), b, true); r.seeds != minSeeds || err != nil {
+		if r, err := sampleRates(t.Context(), fakeVersion{b, 0}, fakeVersion{b, 1}, true); r.seeds != minSeeds || err != nil {
 			t.Errorf("got %+v, %v", r, err)
 		}
 	})

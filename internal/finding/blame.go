@@ -2,6 +2,7 @@ package finding
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"gyre/internal/cli"
@@ -21,6 +22,45 @@ type Blame struct {
 	Evidence string `json:"evidence,omitempty"` // sentences that say which runs have confirmed them
 	// Difference describes the first step of the failing run that differs without the hunks, if the subject can tell.
 	Difference []string `json:"difference,omitempty"`
+	// Unexplained names the failures of the finding, such as its tests, for which no hunks are known.
+	Unexplained []string `json:"unexplained,omitempty"`
+}
+
+// A NamedBlame is the result for one of several failures of a finding. Blame is nil if that was not tried.
+type NamedBlame struct {
+	Name string
+	*Blame
+}
+
+// JoinBlames returns the result for a whole finding, which has the hunks of all its failures.
+func JoinBlames(results []NamedBlame) *Blame {
+	if len(results) == 0 {
+		return nil
+	}
+	first := results[max(0, slices.IndexFunc(results, NamedBlame.IsKnown))].Blame
+	if len(results) == 1 || first == nil {
+		return first
+	}
+	sum := *first
+	sum.Hunks = nil
+	var evidence []string
+	for _, r := range results {
+		sum.Old = sum.Old && r.Blame != nil && r.Old
+		if !r.IsKnown() {
+			sum.Unexplained = append(sum.Unexplained, r.Name)
+			continue
+		}
+		added := slices.DeleteFunc(slices.Clone(r.Hunks), func(h Hunk) bool { return slices.Contains(sum.Hunks, h) })
+		if len(added) > 0 {
+			sum.Hunks = append(sum.Hunks, added...)
+			evidence = append(evidence, fmt.Sprintf("For %s, it is %s. %s", r.Name, cli.Few(r.names()), r.Evidence))
+		}
+	}
+	if len(evidence) > 1 {
+		sum.Evidence, sum.Difference = cli.Printable(strings.Join(evidence, " ")), nil
+	}
+	sum.Of = max(sum.Of, len(sum.Hunks))
+	return &sum
 }
 
 // A Hunk is an edit that causes a finding.
@@ -65,8 +105,12 @@ func (b *Blame) String() string {
 	if !b.IsKnown() {
 		return "no edit is blamed: " + b.Inconclusive
 	}
-	return fmt.Sprintf("caused by %s (%d of %s since %.8s)", cli.Few(b.names()), len(b.Hunks), cli.Plural(b.Of, "hunk"),
+	text := fmt.Sprintf("caused by %s (%d of %s since %.8s)", cli.Few(b.names()), len(b.Hunks), cli.Plural(b.Of, "hunk"),
 		b.Base)
+	if len(b.Unexplained) > 0 {
+		text += "; for " + cli.Few(b.Unexplained) + ", the cause is not known"
+	}
+	return text
 }
 
 // diff returns the lines of the guilty hunks, each hunk below a heading that names it. Only their context is cut to

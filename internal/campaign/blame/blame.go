@@ -2,11 +2,11 @@
 //
 // It is delta debugging of changes (Zeller, "Yesterday, my program worked. Today, it does not. Why?", 1999). A subject
 // builds the base with a subset of the hunks, and replays the failure there. A subset fails, passes, or is unresolved
-// because it does not build. A set of hunks is blamed only if all of this has been seen:
+// because it does not build or fails in another way. A set of hunks is blamed only if all of this has been seen:
 //
 //   - The whole change fails, and the base passes.
 //   - The base fails with the set alone, and with no smaller part of it that was tried.
-//   - The change passes without the set.
+//   - The change passes without the set, also on fresh seeds, and fails again with it.
 //   - On fresh seeds, the set fails clearly more often than the base, and than each of its parts that builds. A
 //     harmless edit can shift a schedule onto an old bug, and would otherwise take the blame.
 //
@@ -22,27 +22,19 @@ import (
 	"sync/atomic"
 	"time"
 
+	"gyre/internal/campaign/rerun"
 	"gyre/internal/finding"
 	"gyre/internal/gitbase"
 )
 
-// A Case is the failure of one finding, as its subject can run it on other versions of the code.
+// A Case is one failure of a finding, as its subject can run it on other versions of the code.
 type Case interface {
 	// Build returns the version that a subset is. That need only work until the next call. Equal subsets are the same
 	// pointer, for all cases, so a subject can keep what it has built. An error says why there is no such version, as a
-	// clause such as "it does not build: ...".
-	Build(ctx context.Context, s *gitbase.Subset) (Version, error)
-}
-
-// A Version runs a case on one subset of the change. A run counts as failing only if it has the cause of the finding.
-type Version interface {
-	// Replay reports whether the saved case fails.
-	Replay(ctx context.Context) (bool, error)
-	// Around reports whether one of the cases around it does. It is called only after Replay has passed.
-	Around(ctx context.Context) (bool, error)
-	// Sample runs the fresh seeds with the numbers from up to, but not including, to, and returns how many fail. A number
-	// means the same seed in all versions, and none that the campaign has run.
-	Sample(ctx context.Context, from, to int) (int, error)
+	// clause such as "it does not build: ...". The version counts its seeds from FirstFreshSeed.
+	Build(ctx context.Context, s *gitbase.Subset) (rerun.Version, error)
+	// Name tells the case from the others of its finding, as the name of a test does.
+	Name() string
 }
 
 // A Differ is a Case that can say where its run first differs between two versions.
@@ -58,6 +50,7 @@ const FirstFreshSeed = 1 << 40
 const (
 	DefaultLimit = 5 * time.Minute // for all findings together
 	maxFindings  = 20
+	maxCases     = 10 // of one finding
 	maxHunks     = 2000
 )
 
@@ -67,8 +60,9 @@ const LimitVariable = "GYRE_BLAME_TIME"
 // An Experiment finds the guilty hunks of the findings of one campaign.
 type Experiment struct {
 	Bases []FindBase // They are tried in order, until a failure passes on one.
-	// CaseOf returns the failure of a finding that fails the run, or nil if it needs no experiment.
-	CaseOf func(f *finding.Finding) Case
+	// CasesOf returns the failures of a finding that fails the run, or nil if it needs no experiment. Each may have
+	// other guilty hunks.
+	CasesOf func(f *finding.Finding) []Case
 	// Role says what becomes of the hunks of a file. If it is nil, all are suspects.
 	Role func(c *gitbase.Change, f *gitbase.File) Role
 	// Dir is the directory to which the paths of hunks are relative. If it is empty, that is the working directory.
@@ -127,26 +121,41 @@ func (e *Experiment) Run(ctx context.Context, findings []finding.Finding) {
 	for _, f := range findings {
 		e.saved = append(e.saved, f.Files...)
 	}
-	tried := 0
+	tried, all := 0, make([][]Case, len(findings))
 	for i := range findings {
 		f := &findings[i]
 		if !f.Fails {
 			continue
 		}
-		switch c := e.CaseOf(f); {
-		case c == nil:
+		switch cases := e.CasesOf(f); {
+		case len(cases) == 0:
 		case err != nil:
 			f.Blame = &finding.Blame{Inconclusive: err.Error()}
 		case tried == maxFindings:
 			f.Blame = &finding.Blame{Inconclusive: fmt.Sprintf("only the first %d findings get an experiment", maxFindings)}
 		default:
 			tried++
-			f.Blame = e.blame(ctx, c, tried)
+			f.Blame, all[i] = e.blame(ctx, cases[0], i+1), cases
 		}
+	}
+	// One finding with many failures must not take the time of the others.
+	for i, cases := range all {
+		if len(cases) < 2 {
+			continue
+		}
+		results := []finding.NamedBlame{{Name: cases[0].Name(), Blame: findings[i].Blame}}
+		for _, c := range cases[1:] {
+			result := finding.NamedBlame{Name: c.Name()}
+			if len(results) < maxCases {
+				result.Blame = e.blame(ctx, c, i+1)
+			}
+			results = append(results, result)
+		}
+		findings[i].Blame = finding.JoinBlames(results)
 	}
 }
 
-// blame tries the bases for the n-th case.
+// blame tries the bases for a case of the n-th finding.
 func (e *Experiment) blame(ctx context.Context, c Case, n int) *finding.Blame {
 	b := &finding.Blame{}
 	var seen []string // the commits
@@ -159,7 +168,7 @@ func (e *Experiment) blame(ctx context.Context, c Case, n int) *finding.Blame {
 		}
 		if err == nil {
 			seen, b.Base = append(seen, ch.commit), ch.commit
-			s := &search{change: ch, c: c, ctx: ctx, trials: map[*gitbase.Subset]*trial{}}
+			s := &search{change: ch, c: c, ctx: ctx, isCommitted: older.certain, trials: map[*gitbase.Subset]*trial{}}
 			s.progress = func(step string) { e.step.Store(new(fmt.Sprintf("finding %d: %s", n, step))) }
 			if err = s.run(b, e.Dir); err == nil {
 				b.Inconclusive = ""
@@ -189,7 +198,7 @@ func (e *Experiment) blame(ctx context.Context, c Case, n int) *finding.Blame {
 // An olderError says that the cause of a failure may be older than a base.
 type olderError struct {
 	error
-	certain bool // the base fails without any part of the change
+	certain bool // no edit since the base is needed for it
 }
 
 // change returns the change since the i-th base, which it reads only once.

@@ -11,11 +11,13 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 
+	"gyre/internal/campaign/rerun"
 	"gyre/internal/finding"
 	"gyre/internal/gitbase"
 )
@@ -23,7 +25,8 @@ import (
 type outcome int
 
 const (
-	passes outcome = iota
+	failsOtherwise outcome = iota - 1
+	passes
 	failsNearby
 	fails
 )
@@ -31,7 +34,8 @@ const (
 // A fake is a subject whose build is Go's type checker, and whose runs look at the source.
 type fake struct {
 	replay func(code string) outcome
-	rate   func(code string) int // in percent of the seeds; if it is nil, all fail where the replay does
+	rate   func(code string) int  // in percent of the seeds; if it is nil, all fail where the replay does
+	panics func(code string) bool // in every run
 	before func(ctx context.Context)
 	built  map[*gitbase.Subset]bool
 	around int // the calls of Around
@@ -49,7 +53,7 @@ func (*fake) Import(path string) (*types.Package, error) {
 	return new(types.Config).Check(path, fset, []*ast.File{f}, nil)
 }
 
-func (c *fake) Build(ctx context.Context, s *gitbase.Subset) (Version, error) {
+func (c *fake) Build(ctx context.Context, s *gitbase.Subset) (rerun.Version, error) {
 	c.built[s] = true
 	if c.before != nil {
 		c.before(ctx)
@@ -69,35 +73,53 @@ func (c *fake) Build(ctx context.Context, s *gitbase.Subset) (Version, error) {
 	return fakeVersion{c, code}, err
 }
 
-func (v fakeVersion) Replay(context.Context) (bool, error) { return v.replay(v.code) == fails, nil }
+func (*fake) Name() string { return "TestFake" }
 
-func (v fakeVersion) Around(context.Context) (bool, error) {
-	v.around++
-	return v.replay(v.code) == failsNearby, nil
+func (v fakeVersion) outcome(fails bool) (rerun.Outcome, error) {
+	switch {
+	case v.panics != nil && v.panics(v.code):
+		return rerun.Unresolved, nil
+	case fails:
+		return rerun.Fail, nil
+	}
+	return rerun.Pass, nil
 }
 
-func (v fakeVersion) Sample(_ context.Context, from, to int) (hits int, _ error) {
+func (v fakeVersion) Replay(context.Context) (rerun.Outcome, error) {
+	if v.replay(v.code) == failsOtherwise {
+		return rerun.Unresolved, nil
+	}
+	return v.outcome(v.replay(v.code) == fails)
+}
+
+func (v fakeVersion) Around(context.Context) (rerun.Outcome, error) {
+	v.around++
+	return v.outcome(v.replay(v.code) == failsNearby)
+}
+
+func (v fakeVersion) Sample(ctx context.Context, from, to int) (rerun.Tally, error) {
 	percent := 100 * int(v.replay(v.code)/fails)
 	if v.rate != nil {
 		percent = v.rate(v.code)
 	}
-	for n := from; n < to; n++ {
-		if n*37%100 < percent {
-			hits++
-		}
+	return rerun.Each(ctx, from, to, func(n int) (rerun.Outcome, error) { return v.outcome(n*37%100 < percent) })
+}
+
+// has returns whether some code has all the words, except those after an exclamation mark, which it must lack.
+func has(words string) func(code string) bool {
+	return func(code string) bool {
+		return !slices.ContainsFunc(strings.Fields(words), func(word string) bool {
+			word, lacks := strings.CutPrefix(word, "!")
+			return strings.Contains(code, word) == lacks
+		})
 	}
-	return hits, nil
 }
 
 // failsWith returns a replay that fails if the code has all the words of one of the alternatives.
 func failsWith(alternatives ...string) func(string) outcome {
 	return func(code string) outcome {
 		for _, words := range alternatives {
-			hasAll := true
-			for word := range strings.FieldsSeq(words) {
-				hasAll = hasAll && strings.Contains(code, word)
-			}
-			if hasAll {
+			if has(words)(code) {
 				return fails
 			}
 		}
@@ -173,9 +195,9 @@ func experiment(revisions []string, cases ...*fake) *Experiment {
 		}
 		return Suspect
 	}}
-	e.CaseOf = func(*finding.Finding) (c Case) {
+	e.CasesOf = func(*finding.Finding) (c []Case) {
 		cases[0].built = map[*gitbase.Subset]bool{}
-		c, cases = cases[0], cases[1:]
+		c, cases = []Case{cases[0]}, cases[1:]
 		return c
 	}
 	for _, ref := range revisions {
@@ -194,6 +216,9 @@ func blameOf(ctx context.Context, c *fake, revisions ...string) *finding.Blame {
 var harmless = []string{`"a0"`, `"x0"`, `"b1"`, `"x1"`, `"a8"`, `"x8"`, `"b9"`, `"x9"`}
 
 func edited(edits ...string) files { return files{"p.go": program(append(edits, harmless...)...)} }
+
+// halves has the two hunks ONE and TWO of a refactoring, and a third one.
+func halves(third string) files { return edited(`"a2"`, `"ONE"`, `"a3"`, `"TWO"`, `"b6"`, third) }
 
 func (all files) and(name, text string) files {
 	all[name] = text
@@ -246,7 +271,23 @@ func TestGuiltyHunks(t *testing.T) {
 			replay: func(code string) outcome { return min(failsNearby, failsWith("BUG")(code)) }}, "p.go:20 in f3"},
 		{"a base that rarely fails nearby", edited(`"a3"`, bug), fake{rate: rates("BUG", 80, 2),
 			replay: func(code string) outcome { return max(failsNearby, failsWith("BUG")(code)) }}, "p.go:20 in f3"},
+		{"beside a refactoring of which one half fails alike", halves(bug), fake{replay: failsWith("ONE !TWO", "BUG")},
+			"p.go:37 in f6"},
+		{"and the other half panics", halves(bug), fake{replay: failsWith("ONE !TWO", "BUG"), panics: has("TWO !ONE")},
+			"p.go:37 in f6"},
+		{"a refactoring whose second half fails to make up for the first", halves(`"b6"`),
+			fake{replay: failsWith("ONE"), panics: has("TWO !ONE")}, "p.go:15 in f2\np.go:20 in f3"},
+		{"a new test that panics without a harmless hunk", halves(bug).and("new_test.go", "package p // TEST\n"),
+			fake{replay: failsWith("BUG TEST"), panics: has("TEST !ONE")}, "p.go:37 in f6"},
 
+		{"a base that always fails otherwise", halves(bug), fake{replay: failsWith("ONE"), panics: has("!ONE")},
+			"least of the change that works"},
+		{"an old bug with a new message", halves(bug), fake{replay: func(code string) outcome {
+			return map[bool]outcome{true: fails, false: failsOtherwise}[has("ONE")(code)]
+		}}, "cannot be checked: it fails in another way"},
+		{"a second cause that the saved case misses", halves(bug), fake{replay: failsWith("BUG"),
+			rate: func(code string) int { return 20 * int(failsWith("BUG", "ONE")(code)) }}, "with the whole change"},
+		{"an old bug beside a new test", edited().and("new_test.go", "package p\n"), fake{replay: failsWith("f3")}, "fails too"},
 		{"a shift onto an old bug", edited(), fake{replay: failsWith("x8"), rate: rates("x8", 6, 4)}, "onto an older bug"},
 		{"a shift onto a very rare bug", edited(), fake{replay: failsWith("x8"), rate: rates("", 0, 0)}, "(0 of 1600)"},
 		{"an old bug", edited(), fake{replay: failsWith("f3")}, "fails too"},
@@ -264,7 +305,7 @@ func TestGuiltyHunks(t *testing.T) {
 			!isBlamed && (b.IsKnown() || !strings.Contains(b.Inconclusive, c.want)) {
 			t.Errorf("%s: got %v, want %q", c.name, b, c.want)
 		}
-		if want := c.name == "an old bug" || c.name == "no change"; b.Old != want {
+		if want := c.want == "fails too" || c.name == "no change"; b.Old != want {
 			t.Errorf("%s: Old is %t", c.name, b.Old)
 		}
 	}
@@ -344,5 +385,40 @@ func TestExperimentThatIsCutShortBlamesNothing(t *testing.T) {
 	t.Setenv(LimitVariable, "0")
 	if b := blameOf(t.Context(), whole); b != nil {
 		t.Errorf("without time, got %v", b)
+	}
+}
+
+func TestEachFailureOfAFindingHasItsOwnExperiment(t *testing.T) {
+	enterRepository(t)
+	halves(`"b6"`).write(t)
+	e, findings := experiment([]string{"HEAD"}), []finding.Finding{{Fails: true}}
+	e.CasesOf = func(*finding.Finding) (cases []Case) {
+		for _, word := range []string{"f0", "ONE", "TWO", "ONE"} {
+			cases = append(cases, &fake{replay: failsWith(word), built: map[*gitbase.Subset]bool{}})
+		}
+		return cases
+	}
+	e.Run(t.Context(), findings)
+	if b := findings[0].Blame; b.Key() != "p.go:15 in f2\np.go:20 in f3" || b.Old || strings.Count(b.Evidence, "For ") != 2 ||
+		!strings.HasSuffix(b.String(), "; for TestFake, the cause is not known") {
+		t.Errorf("got %v: %s", b, b.Evidence)
+	}
+}
+
+func TestFailureOfAnUnchangedCheckoutIsOldIfTheOldCodeHasIt(t *testing.T) {
+	enterRepository(t)
+	edited().and("p_test.go", oldTest+"const check = 1\n").and("fixture.go", "package p\nvar _ = check\n").write(t)
+	git(t, "add", ".")
+	git(t, "commit", "--message", "a fixture that needs the new tests")
+	c, findings := &fake{replay: failsWith("f3")}, []finding.Finding{{Fails: true}}
+	e := experiment([]string{"HEAD", "HEAD~"}, c)
+	e.Role = func(_ *gitbase.Change, f *gitbase.File) Role {
+		return map[string]Role{"p_test.go": Test, "fixture.go": Fixture}[f.Path()]
+	}
+	var steps []string
+	c.before = func(context.Context) { steps = append(steps, *e.step.Load()) }
+	e.Run(t.Context(), findings)
+	if b := findings[0].Blame; !b.Old || steps[0] != "finding 1: 4 of 4 hunks" {
+		t.Errorf("got %v after %q", b, steps)
 	}
 }

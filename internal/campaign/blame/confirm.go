@@ -1,12 +1,13 @@
 package blame
 
 import (
-	"errors"
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
 	"gyre/internal/campaign/rate"
+	"gyre/internal/campaign/rerun"
 	"gyre/internal/cli"
 )
 
@@ -18,23 +19,23 @@ var looks = []int{10, 30, 100, 400, 1600}
 // DecisiveSeeds is the number of seeds after which a comparison goes on only if the base has never failed.
 const DecisiveSeeds = 100
 
-// sample returns how often the floor fails with the given hunks, up to a look.
+// sample returns how often the floor fails with the given hunks, up to a look. Unresolved runs do not count.
 func (s *search) sample(hunks set, look int) (rate.Count, error) {
 	t := s.trial(hunks)
 	for len(t.samples) <= look && s.build(hunks) {
-		var sum rate.Count
-		if len(t.samples) > 0 {
-			sum = t.samples[len(t.samples)-1]
+		next, from, sum := len(t.samples), 0, rerun.Tally{}
+		if next > 0 {
+			from, sum = looks[next-1], t.samples[next-1]
 		}
-		seeds := looks[len(t.samples)]
-		s.progress(fmt.Sprintf("%d fresh seeds", seeds))
-		hits, err := s.version.Sample(s.ctx, sum.Runs, seeds)
-		t.samples, t.err = append(t.samples, rate.Count{Hits: sum.Hits + hits, Runs: seeds}), errors.Join(err, s.ctx.Err())
+		s.progress(fmt.Sprintf("%d fresh seeds", looks[next]))
+		tally, err := s.version.Sample(s.ctx, from, looks[next])
+		t.samples, t.err = append(t.samples, sum.Plus(tally)), cmp.Or(err, s.ctx.Err())
 	}
 	if t.err != nil {
 		return rate.Count{}, fmt.Errorf("fresh seeds cannot be run: %w", t.err)
 	}
-	return t.samples[look], nil
+	sum := t.samples[look]
+	return rate.Count{Hits: sum[rerun.Fail], Runs: sum[rerun.Fail] + sum[rerun.Pass]}, nil
 }
 
 // A comparison has the rates of two subsets on the same seeds.
@@ -74,32 +75,51 @@ func (s *search) confirm(hunks set) (set, error) {
 			cli.Plural(len(hunks), "hunk"), c.more, s.commit, c.fewer)}
 	}
 	// A hunk may be there only because the saved case depends on its timing.
-	for _, part := range slices.DeleteFunc(s.parts(hunks), func(part set) bool { return !s.builds(part) }) {
+	for _, part := range slices.DeleteFunc(s.parts(hunks), func(part set) bool { return !s.works(part) }) {
 		if c, err = s.compare(hunks, part); err != nil {
 			return nil, err
 		}
-		if !c.isClear() {
+		if !c.isClear() && c.fewer.Hits > 0 {
 			return s.confirm(part)
 		}
 	}
 	return hunks, s.ctx.Err()
 }
 
-// evidence says which runs have confirmed the guilty sets.
-func (s *search) evidence(guilty []set) string {
+// confirmCure returns an error unless the whole change fails clearly more often than rest, which lacks the guilty
+// hunks. The saved case may merely miss the bug there.
+func (s *search) confirmCure(whole, rest set) error {
+	c, err := s.compare(whole, rest)
+	if err == nil && !c.isClear() {
+		err = fmt.Errorf("fresh seeds do not fail clearly more often with the whole change (%v) than without the hunks "+
+			"that the saved case needs (%v)", c.more, c.fewer)
+	}
+	return err
+}
+
+// evidence says which runs have confirmed the causes, whose hunks are the guilty ones.
+func (s *search) evidence(causes []cause, guilty set) string {
 	var with, base []string
-	for _, hunks := range guilty {
-		c, _ := s.compare(hunks, nil) // These runs have been made.
+	var reverted set
+	for _, cause := range causes {
+		c, _ := s.compare(cause.failing, nil) // These runs have been made.
 		with, base = append(with, c.more.String()), append(base, c.fewer.String())
+		reverted = union(reverted, cause.reverted)
 	}
 	subject, object := "this hunk alone", "it"
-	switch {
+	switch failing := causes[0].failing; {
+	case len(causes) > 1:
+		subject, object = fmt.Sprintf("each of %d separate parts of these hunks", len(causes)), "them"
+	case len(failing) < len(guilty):
+		subject, object = fmt.Sprintf("%d of these hunks, on which the rest depends", len(failing)), "them"
 	case len(guilty) > 1:
-		subject, object = fmt.Sprintf("each of %d separate parts of these hunks", len(guilty)), "them"
-	case len(guilty[0]) > 1:
 		subject, object = "these hunks together, and with no part of them that was tried", "them"
 	}
+	without := object
+	if kept := guilty.without(reverted); len(kept) > 0 {
+		without = fmt.Sprint(len(guilty)-len(kept), " of them")
+	}
 	return fmt.Sprintf("The base fails with %s, and the change passes without %s. Of fresh seeds, %s fail with %s, "+
-		"and %s on the base.", subject, object, strings.Join(with, " and "), object,
+		"and %s on the base.", subject, without, strings.Join(with, " and "), object,
 		strings.Join(slices.Compact(base), " and "))
 }

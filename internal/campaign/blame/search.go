@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"slices"
 
-	"gyre/internal/campaign/rate"
+	"gyre/internal/campaign/rerun"
 	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/gitbase"
@@ -20,21 +20,22 @@ type search struct {
 	ctx      context.Context
 	progress func(step string)
 
+	isCommitted bool // a later base has the failure too
+
 	floor set // the hunks that are in every subset
 	// onlyExact means that the floor fails around the saved case, so that such failures say nothing about a subset.
 	onlyExact bool
 
 	trials  map[*gitbase.Subset]*trial
 	built   *gitbase.Subset // what version is
-	version Version
+	version rerun.Version
 }
 
 // A trial is what is known about one subset.
 type trial struct {
-	err           error // why it is unresolved
-	builds        bool
-	exact, around *bool        // the results of Replay and Around; nil until they are needed
-	samples       []rate.Count // for each look so far
+	err           error          // why none of its runs counts
+	exact, around *rerun.Outcome // the results of Replay and Around; nil until they are needed
+	samples       []rerun.Tally  // for each look so far
 }
 
 // trial returns the record of the floor with the given hunks.
@@ -53,34 +54,62 @@ func (s *search) build(hunks set) bool {
 		t.err = s.ctx.Err()
 	}
 	if t.err == nil && s.built != subset {
-		s.progress(fmt.Sprintf("%d of %s", len(hunks), cli.Plural(len(s.suspects), "hunk")))
+		applied := union(s.floor, hunks).without(s.tests)
+		s.progress(fmt.Sprintf("%d of %s", len(applied), cli.Plural(len(s.suspects), "hunk")))
 		s.built = subset
 		s.version, t.err = s.c.Build(s.ctx, subset)
-		t.builds = t.err == nil
 	}
 	return t.err == nil
 }
 
-func (s *search) builds(hunks set) bool { return s.trial(hunks).builds || s.build(hunks) }
-
-// ask returns the result of a replay of the floor with the given hunks, which it makes only once. It is false if that
-// subset is unresolved.
-func (s *search) ask(hunks set, result **bool, replay func(Version, context.Context) (bool, error)) bool {
+// ask returns the outcome of a replay of the floor with the given hunks, which it makes only once.
+func (s *search) ask(
+	hunks set, result **rerun.Outcome, replay func(rerun.Version, context.Context) (rerun.Outcome, error),
+) rerun.Outcome {
 	t := s.trial(hunks)
 	if *result == nil && s.build(hunks) {
-		fails, err := replay(s.version, s.ctx)
-		*result, t.err = &fails, errors.Join(err, s.ctx.Err()) // A run that was cut short has not passed.
+		outcome, err := replay(s.version, s.ctx)
+		*result, t.err = &outcome, cmp.Or(err, s.ctx.Err()) // A run that was cut short has not passed.
 	}
-	return t.err == nil && **result
+	if t.err != nil {
+		return rerun.Unresolved
+	}
+	return **result
 }
 
-func (s *search) failsExactly(hunks set) bool {
-	return s.ask(hunks, &s.trial(hunks).exact, Version.Replay)
+// replay returns the outcome of the saved case.
+func (s *search) replay(hunks set) rerun.Outcome {
+	return s.ask(hunks, &s.trial(hunks).exact, rerun.Version.Replay)
 }
 
-// fails reports whether the saved case or one around it fails.
-func (s *search) fails(hunks set) bool {
-	return s.failsExactly(hunks) || !s.onlyExact && s.ask(hunks, &s.trial(hunks).around, Version.Around)
+// outcome returns Fail if the saved case or one around it fails, and Pass only if the saved case itself passes.
+func (s *search) outcome(hunks set) rerun.Outcome {
+	exact := s.replay(hunks)
+	if exact == rerun.Fail || s.onlyExact || !s.works(hunks) {
+		return exact
+	}
+	if around := s.ask(hunks, &s.trial(hunks).around, rerun.Version.Around); around != rerun.Pass {
+		return around
+	}
+	return exact
+}
+
+func (s *search) failsExactly(hunks set) bool { return s.replay(hunks) == rerun.Fail }
+func (s *search) fails(hunks set) bool        { return s.outcome(hunks) == rerun.Fail }
+func (s *search) passes(hunks set) bool       { return s.outcome(hunks) == rerun.Pass }
+
+// works reports whether a subset builds and has a run that is resolved. Half of a refactoring often has none.
+func (s *search) works(hunks set) bool {
+	if s.replay(hunks) != rerun.Unresolved {
+		return true
+	}
+	resolved, _ := s.sample(hunks, 0) // After an error there are no runs.
+	return resolved.Runs > 0
+}
+
+// whyUnresolved returns a clause about a subset that neither passes nor fails.
+func (s *search) whyUnresolved(hunks set) error {
+	return cmp.Or(s.trial(hunks).err, errors.New("it fails in another way, or has no verdict"))
 }
 
 // run fills in b, or returns a clause that says why the experiment is inconclusive. Paths are relative to dir.
@@ -89,10 +118,10 @@ func (s *search) run(b *finding.Blame, dir string) error {
 	if len(all) == 0 {
 		return olderError{error: fmt.Errorf("the code has not changed since %.8s", s.commit), certain: true}
 	}
-	switch fails, t := s.fails(all), s.trial(all); {
-	case t.err != nil:
-		return fmt.Errorf("the working tree cannot be checked: %w", t.err)
-	case !fails:
+	if s.outcome(all) == rerun.Unresolved {
+		return fmt.Errorf("the working tree cannot be checked: %w", s.whyUnresolved(all))
+	}
+	if s.passes(all) {
 		return errors.New("the failure does not occur in a fresh build of the working tree, " +
 			"so what has failed may have been built from other source")
 	}
@@ -100,16 +129,21 @@ func (s *search) run(b *finding.Blame, dir string) error {
 		return err
 	}
 	suspects := all.without(s.floor)
-	guilty, rest, err := s.isolate(suspects)
+	causes, rest, err := s.isolate(suspects)
+	if err == nil {
+		err = s.confirmCure(suspects, rest)
+	}
 	if err != nil {
 		return err
 	}
-	for _, hunks := range guilty {
-		if !slices.ContainsFunc(s.guilty, func(known set) bool { return slices.Equal(known, hunks) }) {
-			s.guilty = append(s.guilty, hunks)
+	var guilty set
+	for _, c := range causes {
+		guilty = union(guilty, c.failing, c.reverted.without(s.tests))
+		if !slices.ContainsFunc(s.guilty, func(known set) bool { return slices.Equal(known, c.failing) }) {
+			s.guilty = append(s.guilty, c.failing)
 		}
 	}
-	b.Hunks, b.Of, b.Evidence = s.describe(union(guilty...), dir), len(s.suspects), s.evidence(guilty)
+	b.Hunks, b.Of, b.Evidence = s.describe(guilty, dir), len(s.suspects), s.evidence(causes, guilty)
 	b.Of = max(b.Of, len(b.Hunks))
 	if differ, ok := s.c.(Differ); ok {
 		b.Difference = differ.FirstDifference(s.ctx, s.subset(all), s.subset(union(s.floor, rest)))
@@ -118,61 +152,97 @@ func (s *search) run(b *finding.Blame, dir string) error {
 }
 
 // chooseFloor finds the smallest subset, which must pass. It is the base with the tests of the change, and with the
-// hunks without which these or the fixtures do not build.
+// hunks without which these or the fixtures do not work.
 func (s *search) chooseFloor() error {
-	s.floor = s.tests
 	var needed set
-	if !s.builds(nil) {
-		needed = s.minimize(s.suspects, s.builds)
+	if !s.works(s.tests) {
+		needed = s.minimize(s.suspects, func(hunks set) bool { return s.works(union(s.tests, hunks)) })
 	}
-	s.floor = union(s.tests, needed)
-	if s.failsExactly(nil) && needed != nil && s.tests != nil {
-		// The hunks that some new test needs may be the ones that break an old test.
-		withTests := s.floor
-		s.floor = nil
-		if s.failsExactly(nil) || s.trial(nil).err != nil {
-			s.floor = withTests
-		}
+	floor := union(s.tests, needed)
+	if needed != nil && s.failsExactly(floor) && s.replay(nil) == rerun.Pass {
+		floor = nil // The hunks that some new test needs may be the ones that break an old test.
 	}
-	s.onlyExact = s.fails(nil)
-	switch floor := s.trial(nil); {
-	case floor.err != nil:
-		return fmt.Errorf("%.8s cannot be checked: %w", s.commit, floor.err)
-	case !s.failsExactly(nil) && s.fails(union(s.suspects, s.tests)):
+	s.onlyExact = s.fails(floor)
+	switch {
+	case !s.onlyExact && !s.passes(floor):
+		return fmt.Errorf("%.8s cannot be checked: %w", s.commit, s.whyUnresolved(floor))
+	case s.passes(floor) && s.fails(union(s.suspects, s.tests)):
+		s.floor = floor
 		return nil
-	case needed != nil:
-		return fmt.Errorf("it fails with the least of the change that builds, which has %s",
-			cli.Plural(len(needed), "hunk"))
-	case s.tests != nil:
-		return olderError{error: fmt.Errorf("%.8s fails too once it has the tests of the change, "+
-			"so the cause is older or lies in these tests", s.commit)}
 	}
-	return olderError{error: fmt.Errorf("%.8s fails too", s.commit), certain: true}
+	s.onlyExact = false
+	return s.whyFloorFails(needed)
+}
+
+// whyFloorFails returns the result of a search whose smallest subset fails. That has the tests and the needed hunks.
+func (s *search) whyFloorFails(needed set) error {
+	switch {
+	case s.fails(nil):
+		return olderError{error: fmt.Errorf("%.8s fails too", s.commit), certain: true}
+	case needed != nil:
+		return fmt.Errorf("it fails with the least of the change that works, which has %s",
+			cli.Plural(len(needed), "hunk"))
+	case s.isCommitted && s.trial(nil).err != nil: // Only the present tests can check the old code.
+		return olderError{error: fmt.Errorf("%.8s fails too, with the present tests", s.commit), certain: true}
+	}
+	return olderError{error: fmt.Errorf("%.8s fails too once it has the tests of the change, "+
+		"so the cause is older or lies in these tests", s.commit)}
 }
 
 // maxSets is the number of independent causes of one failure that a search looks for.
 const maxSets = 3
 
-// isolate returns the sets of hunks of which each makes the floor fail, and the other hunks, with which it passes.
-func (s *search) isolate(suspects set) (guilty []set, rest set, err error) {
-	for rest = suspects; len(guilty) < maxSets; {
-		hunks, err := s.confirm(s.smallest(rest))
+// A cause is a part of the change that suffices for the failure. Its two sets differ if other hunks depend on it.
+type cause struct {
+	failing  set // the floor fails with these hunks
+	reverted set // the change is rid of this cause without these
+}
+
+// isolate returns the causes of the failure, and the hunks that are left when these are reverted, which pass.
+func (s *search) isolate(suspects set) (causes []cause, rest set, err error) {
+	for rest = suspects; s.fails(rest); {
+		if len(causes) == maxSets {
+			return nil, nil, fmt.Errorf("the change still fails without %d sets of hunks that fail by themselves", maxSets)
+		}
+		failing, err := s.confirm(s.smallest(rest))
 		if err != nil {
 			return nil, nil, err
 		}
-		guilty, rest = append(guilty, hunks), rest.without(hunks)
-		if !s.builds(rest) { // Some of the others need what the guilty hunks declare, and must go too.
-			others := rest
-			rest = others.without(s.minimize(others, func(gone set) bool { return s.builds(others.without(gone)) }))
-		}
-		switch fails, t := s.fails(rest), s.trial(rest); {
-		case t.err != nil:
-			return nil, nil, fmt.Errorf("the change cannot be checked without the hunks that fail: %w", t.err)
-		case !fails:
-			return guilty, rest, nil
+		reverted := s.revert(rest, failing)
+		causes, rest = append(causes, cause{failing, reverted}), rest.without(reverted)
+	}
+	if !s.passes(rest) {
+		return nil, nil, fmt.Errorf("the change cannot be checked without the hunks that fail: %w", s.whyUnresolved(rest))
+	}
+	// Half of a correct refactoring may fail by itself, but does not beside its other half.
+	var confirmed []cause
+	for _, c := range causes {
+		switch with := union(rest, c.reverted); s.outcome(with) {
+		case rerun.Fail:
+			confirmed = append(confirmed, c)
+		case rerun.Pass:
+			rest = with
+		case rerun.Unresolved:
+			return nil, nil, fmt.Errorf("a part of the change that fails cannot be checked beside the others: %w",
+				s.whyUnresolved(with))
 		}
 	}
-	return nil, nil, fmt.Errorf("the change still fails without %d sets of hunks that fail by themselves", maxSets)
+	return confirmed, rest, nil
+}
+
+// revert returns the hunks that must be taken from all to undo the failing ones, so that what is left works.
+func (s *search) revert(all, failing set) set {
+	others := all.without(failing)
+	if s.works(others) {
+		return failing
+	}
+	// The others need some of the failing hunks, such as a declaration. Either those stay, or their users go too.
+	for _, kept := range s.parts(failing) {
+		if s.passes(union(others, kept)) {
+			return failing.without(kept)
+		}
+	}
+	return union(failing, s.minimize(others, func(gone set) bool { return s.works(others.without(gone)) }))
 }
 
 // smallest returns a small part of hunks that fails as they do. One mistake often has many findings, so it begins with

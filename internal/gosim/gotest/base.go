@@ -1,14 +1,13 @@
 package gotest
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"slices"
 	"sync"
 	"time"
 
-	"gyre/internal/campaign"
+	"gyre/internal/campaign/rerun"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/gotest/build"
 	"gyre/internal/gosim/gotest/diagnose"
@@ -16,147 +15,158 @@ import (
 	"gyre/internal/gosim/gotest/runner"
 	"gyre/internal/gosim/gotest/schedule"
 	"gyre/internal/gosim/gotest/search"
-	"gyre/internal/gosim/overlay"
 )
 
-// Open prepares the comparison of a failure with the base. It occupies a worker until it is closed.
-func (b *baseVersion) Open(ctx context.Context, f *runFailure) (campaign.Comparison, error) {
-	failure := f.Case.failure
+// Open implements campaign.Base.
+func (b *baseVersion) Open(ctx context.Context, f *runFailure) (change, base rerun.Version, err error) {
+	if f.Case.failure == nil { // It is the replay of a saved schedule.
+		b.subject.shrinkCase(ctx, f.Case, investigate.Shrink)
+	}
+	failure, first := f.Case.failure, b.subject.search.Undivided().First
 	compile, _ := b.builds.LoadOrStore(failure.Package, sync.OnceValues(func() (*build.Package, error) {
 		defer b.subject.reporter.StartActivity("compiling " + failure.Package.Path + " as it is at the base")()
 		return b.build(ctx, failure.Package)
 	}))
-	base, err := compile.(func() (*build.Package, error))()
+	p, err := compile.(func() (*build.Package, error))()
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	c, err := b.compare(failure, base)
-	if err != nil {
-		return nil, err
-	}
-	c.acquire(ctx, f.Case.state)
-	return c, nil
+	base, err = b.subject.versionOf(failure, p, first)
+	return &testVersion{b.subject, failure, failure.Test, first}, base, err
 }
 
-// compare returns the comparison of a failure with another version of its package. It has no worker yet.
-func (b *baseVersion) compare(failure *investigate.Failure, base *build.Package) (*comparison, error) {
+// versionOf returns the test of a failure in p, which is another version of its package.
+func (s *subject) versionOf(failure *investigate.Failure, p *build.Package, firstSeed uint64) (rerun.Version, error) {
 	for _, name := range append([]string{failure.Name}, failure.Together...) {
-		if !slices.Contains(base.TestNames, name) {
+		if !slices.Contains(p.TestNames, name) {
 			return nil, errors.New("it has no test " + name)
 		}
 	}
-	c := &comparison{version: b, failure: failure, baseTest: failure.Test, firstSeed: b.subject.search.Undivided().First}
-	c.baseTest.Package = base
-	return c, nil
+	v := &testVersion{s, failure, failure.Test, firstSeed}
+	v.test.Package = p
+	return v, nil
 }
 
-// acquire occupies a worker for a test, which may be nil, until Close.
-func (c *comparison) acquire(ctx context.Context, t *search.State) {
-	// Old bugs must not use up the budget with which the search would find a new one.
-	c.worker, c.release = c.version.subject.search.AcquireOutsideBudget(cmp.Or(t, new(search.State)))
-	c.worker.OverBudget = func(time.Duration) bool { return ctx.Err() != nil }
-}
-
-// A comparison runs the schedules of one failure on the base and on the change.
-type comparison struct {
-	version   *baseVersion
+// A testVersion runs the schedules of one failure on one version of its test.
+type testVersion struct {
+	subject   *subject
 	failure   *investigate.Failure
-	baseTest  runner.Test
+	test      runner.Test
 	firstSeed uint64
-	worker    *runner.Worker
-	release   func()
+}
+
+// acquire returns a worker. Old bugs must not use up the budget with which the search would find a new one.
+func (v *testVersion) acquire(ctx context.Context) (w *runner.Worker, release func()) {
+	w, release = v.subject.search.AcquireOutsideBudget(new(search.State))
+	w.OverBudget = func(time.Duration) bool { return ctx.Err() != nil }
+	return w, release
 }
 
 // excludesDelays reports whether the failure has no delay, and a delay could imitate it. A race may have one too, if
 // nothing else lets it meet a timer.
-func (c *comparison) excludesDelays() bool {
-	f := c.failure
+func (v *testVersion) excludesDelays() bool {
+	f := v.failure
 	return f.Described().MayBeTiming && f.Rank() != finding.Timing && runner.TotalDelay(f.Outcome.Switches) == 0
 }
 
-// failsOnBase reports whether a run of the base has the failure. If the change needs no delay for it, a run that had
-// one does not count.
-func (c *comparison) failsOnBase(o *diagnose.Outcome) bool {
-	sym := c.failure.Described()
-	if c.excludesDelays() && runner.TotalDelay(o.Switches) > 0 {
+// fails reports whether a run has the failure. If the change needs no delay for it, a run that had one does not count.
+func (v *testVersion) fails(o *diagnose.Outcome) bool {
+	if v.excludesDelays() && runner.TotalDelay(o.Switches) > 0 {
 		return false
 	}
-	return o.FocusOn(func(other diagnose.Symptom) bool {
-		return diagnose.FailsAlike(&c.failure.Package.Tree, sym, &c.baseTest.Package.Tree, other)
-	})
+	return o.FocusOn(func(s diagnose.Symptom) bool { return v.isAlike(v.failure.Described(), s) })
 }
 
-// Reproduce implements campaign.Comparison.
-func (c *comparison) Reproduce(context.Context) (bool, error) {
-	r, err := c.replayOnBase(false)
-	if r.Failure != nil && !c.baseTest.RealTime && c.onlyBaseAlwaysFails() {
-		return false, because(campaign.ErrBaseAlwaysFails, c.version.subject.Base.Lacks())
+func (v *testVersion) isAlike(ofChange, s diagnose.Symptom) bool {
+	return diagnose.FailsAlike(&v.failure.Package.Tree, ofChange, &v.test.Package.Tree, s)
+}
+
+// outcomeOf classifies a run. Another symptom makes it unresolved, unless the failure's own run shows that the two can
+// occur together, as with an old data race in every run.
+func (v *testVersion) outcomeOf(o *diagnose.Outcome) rerun.Outcome {
+	mayHide := func(s diagnose.Symptom) bool {
+		return !slices.ContainsFunc(v.failure.Symptoms, func(own diagnose.Symptom) bool {
+			return own.Name != v.failure.Symptom && v.isAlike(own, s)
+		})
 	}
-	return r.Failure != nil, err
+	switch {
+	case o == nil || o.OutOfTime || o.RanNothing():
+		return rerun.Unresolved
+	case v.fails(o):
+		return rerun.Fail
+	case slices.ContainsFunc(o.Symptoms, mayHide):
+		return rerun.Unresolved
+	}
+	return rerun.Pass
 }
 
-// replayOnBase follows the schedule of the failure on the base, as it would a saved one. Unless exactly is set, it
-// also searches near it.
-func (c *comparison) replayOnBase(exactly bool) (r schedule.Result, err error) {
-	sched, err := schedule.Parse(c.failure.ScheduleText)
+// Replay implements rerun.Version.
+func (v *testVersion) Replay(ctx context.Context) (rerun.Outcome, error) { return v.follow(ctx, true) }
+
+// Around implements rerun.Version.
+func (v *testVersion) Around(ctx context.Context) (rerun.Outcome, error) { return v.follow(ctx, false) }
+
+// follow follows the schedule of the failure as it would a saved one. Unless exactly is set, it also searches near it.
+func (v *testVersion) follow(ctx context.Context, exactly bool) (rerun.Outcome, error) {
+	sched, err := schedule.Parse(v.failure.ScheduleText)
 	if err != nil {
-		return r, err
+		return rerun.Unresolved, err
 	}
-	if c.baseTest.RealTime {
-		return schedule.ReplayInRealTime(c.worker, c.baseTest, sched.Seed, c.failsOnBase), nil
+	w, release := v.acquire(ctx)
+	defer release()
+	var r schedule.Result
+	if v.test.RealTime {
+		r = schedule.ReplayInRealTime(w, v.test, sched.Seed, v.fails)
+	} else {
+		v.test.Sub, v.test.Specs = v.test.Package.Subtests[v.test.Name], nil // The schedule names its own.
+		sched.Exactly = exactly
+		r = schedule.ReplaySaved(w, v.test, sched, v.fails)
+		v.test.Sub, v.test.Specs = r.Test.Sub, r.Test.Specs
 	}
-	c.baseTest.Sub, c.baseTest.Specs = c.baseTest.Package.Subtests[c.baseTest.Name], nil // The schedule names its own.
-	sched.Exactly = exactly
-	r = schedule.ReplaySaved(c.worker, c.baseTest, sched, c.failsOnBase)
-	c.baseTest.Sub, c.baseTest.Specs = r.Test.Sub, r.Test.Specs
-	return r, nil
+	if r.Failure != nil {
+		r.Closest = &r.Failure.Outcome
+	}
+	outcome := v.outcomeOf(r.Closest)
+	if outcome == rerun.Fail && !v.test.RealTime && v.alwaysFailsUnlikeTheChange(w) {
+		return rerun.Unresolved, because(rerun.ErrAlwaysFails, v.subject.Base.Lacks())
+	}
+	return outcome, v.subject.checkInputs(ctx, v.test.Package)
 }
 
-// onlyBaseAlwaysFails reports whether the change passes under the default schedule, while the base fails under that
-// and with each of some seeds. The rates cannot show that if every seed hits a race in a long loop.
-func (c *comparison) onlyBaseAlwaysFails() bool {
+// alwaysFailsUnlikeTheChange reports whether the change passes under the default schedule, while this version fails
+// under that and with each of some seeds. The rates cannot show that if every seed hits a race in a long loop.
+func (v *testVersion) alwaysFailsUnlikeTheChange(w *runner.Worker) bool {
 	const seeds = 20
-	t := c.failure.Test
+	t := v.failure.Test
 	for n := range uint64(seeds + 1) {
 		schedule := t.DefaultSchedule()
 		if n > 0 {
 			schedule = t.SeededSchedule(n)
 			schedule.Modes &^= runner.DelayModes
 		}
-		if base := c.worker.Run(c.baseTest, schedule); !c.failsOnBase(&base) || base.Stopped() {
+		if o := w.Run(v.test, schedule); !v.fails(&o) || o.Stopped() {
 			return false
 		}
 	}
-	return c.worker.Run(t, t.DefaultSchedule()).Symptom != c.failure.Symptom
+	return w.Run(t, t.DefaultSchedule()).Symptom != v.failure.Symptom
 }
 
-// Sample runs one seed on the change and on the base.
-func (c *comparison) Sample(ctx context.Context, n int) (changeFails, baseFails bool, err error) {
-	schedule := c.scheduleOf(c.firstSeed + uint64(n))
-	change := c.worker.Run(c.failure.Test, schedule)
-	base, err := c.runOnBase(schedule)
-	if err != nil {
-		return false, false, err
-	}
-	return change.Symptom == c.failure.Symptom, c.failsOnBase(&base), c.version.checkInputs(ctx, c.baseTest.Package)
+// Sample implements rerun.Version.
+func (v *testVersion) Sample(ctx context.Context, from, to int) (rerun.Tally, error) {
+	w, release := v.acquire(ctx)
+	defer release()
+	return rerun.Each(ctx, from, to, func(n int) (rerun.Outcome, error) {
+		schedule := v.failure.SeededSchedule(v.firstSeed + uint64(n))
+		if v.excludesDelays() {
+			schedule.Modes &^= runner.DelayModes
+		}
+		o := w.Run(v.test, schedule)
+		switch {
+		case v.test.Package == v.failure.Package: // This is the change itself.
+			return v.outcomeOf(&o), nil
+		case o.Stopped() && !v.failure.Stopped(): // Each further run could take as long as the timeout.
+			return rerun.Unresolved, errors.New("the test does not end there: " + o.StopReason.Error())
+		}
+		return v.outcomeOf(&o), v.subject.checkInputs(ctx, v.test.Package)
+	})
 }
-
-// scheduleOf returns the schedule of a seed. It has no delays if the failure needs none and they could imitate it.
-func (c *comparison) scheduleOf(seed uint64) overlay.RunConfig {
-	schedule := c.failure.SeededSchedule(seed)
-	if c.excludesDelays() {
-		schedule.Modes &^= runner.DelayModes
-	}
-	return schedule
-}
-
-func (c *comparison) runOnBase(schedule overlay.RunConfig) (diagnose.Outcome, error) {
-	base := c.worker.Run(c.baseTest, schedule)
-	if base.Stopped() && !c.failure.Stopped() { // Each further run could take as long as the timeout.
-		return base, errors.New("the test does not end there: " + base.StopReason.Error())
-	}
-	return base, nil
-}
-
-// Close releases the worker.
-func (c *comparison) Close() { c.release() }

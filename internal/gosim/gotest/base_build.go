@@ -154,12 +154,12 @@ func (b *baseVersion) runOnce(ctx context.Context, dir string, command []string,
 }
 
 // checkInputs returns an error if the tests of base have read a file of the working tree that is not theirs too.
-func (b *baseVersion) checkInputs(ctx context.Context, base *build.Package) error {
+func (s *subject) checkInputs(ctx context.Context, base *build.Package) error {
 	for _, path := range base.Inputs.Seen(overlay.InputOpen) {
-		if !filepath.IsAbs(path) || !b.subject.Base.InWorkingTree(path) {
+		if !filepath.IsAbs(path) || !s.Base.InWorkingTree(path) {
 			continue
 		}
-		copied, _ := b.subject.Base.Dir(ctx, path)
+		copied, _ := s.Base.Dir(ctx, path)
 		old, errOld := os.ReadFile(copied)
 		if text, err := os.ReadFile(path); err == nil && (errOld != nil || !bytes.Equal(old, text)) {
 			return fmt.Errorf("its test reads %s of the working tree", path)

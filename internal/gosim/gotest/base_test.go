@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"gyre/internal/campaign/rerun"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/gotest/build"
 	"gyre/internal/gosim/gotest/investigate"
@@ -92,36 +93,32 @@ func TestRunOfTheBaseCountsOnlyIfItFailsAsEasily(t *testing.T) {
 	for name, c := range map[string]struct {
 		needs fakebin.Switches
 		base  fakebin.Result
-		want  bool
+		want  rerun.Outcome
 	}{
-		"passes":                {nil, fakebin.Result{}, false},
-		"fails":                 {nil, fakebin.FailsAt(4), true},
-		"fails elsewhere":       {nil, fakebin.FailsAt(5), false},
-		"fails there too":       {nil, both, true},
-		"only it needs a delay": {nil, fakebin.FailsAt(4).After(delay), false},
-		"both need a delay":     {fakebin.Switches{delay}, fakebin.FailsAt(4).After(delay), true},
-		"it needs no delay":     {fakebin.Switches{delay}, fakebin.FailsAt(4), true},
+		"passes":                {nil, fakebin.Result{}, rerun.Pass},
+		"fails":                 {nil, fakebin.FailsAt(4), rerun.Fail},
+		"fails elsewhere":       {nil, fakebin.FailsAt(5), rerun.Unresolved},
+		"fails there too":       {nil, both, rerun.Fail},
+		"only it needs a delay": {nil, fakebin.FailsAt(4).After(delay), rerun.Unresolved},
+		"both need a delay":     {fakebin.Switches{delay}, fakebin.FailsAt(4).After(delay), rerun.Fail},
+		"it needs no delay":     {fakebin.Switches{delay}, fakebin.FailsAt(4), rerun.Fail},
 	} {
-		compared := &comparison{failure: failureOf(test, c.needs...), baseTest: test}
-		check.Equal(t, name, compared.failsOnBase(new(fakerun.OutcomeFor(c.base, test))), c.want)
+		compared := &testVersion{failure: failureOf(test, c.needs...), test: test}
+		check.Equal(t, name, compared.outcomeOf(new(fakerun.OutcomeFor(c.base, test))), c.want)
 	}
 }
 
-func TestSampleRunsOneSeedOnBothVersions(t *testing.T) {
+func TestSampleHasDelaysOnlyIfTheFailureHasOne(t *testing.T) {
 	f := fakerun.New(t, fakebin.Passes)
+	s, _ := subjectOn(f, Config{}, "TestA")
 	const seed = 12 // it injects delays
 	for delays, made := range map[overlay.Modes]fakebin.Switches{0: nil, runner.DelayModes: {fakebin.DelayAt(1, time.Second)}} {
-		c := &comparison{failure: failureOf(f.Test, made...), baseTest: f.Test, firstSeed: seed - 2, worker: f.Worker}
-		c.failure.Focus = fakebin.InFirst
-		for _, failing := range []int{0, 1} {
-			f.Set(fakebin.FailsIf(func(r fakebin.Run) bool { return r.Number == failing }))
-			change, base, err := c.Sample(t.Context(), 2)
-			check.Must(t, err)
-			check.Equal(t, "the change and the base fail", []bool{change, base}, []bool{failing == 0, failing == 1})
-			check.Equal(t, "processes", f.History(), "12 12")
-			check.Equal(t, "delays", []overlay.Modes{f.Asked()[0].Modes & runner.DelayModes, f.Asked()[1].Modes & runner.DelayModes},
-				[]overlay.Modes{delays, delays})
-		}
+		f.Set(fakebin.FailsIf(func(r fakebin.Run) bool { return r.Number == 1 }))
+		tally, err := (&testVersion{s.subject, failureOf(f.Test, made...), f.Test, seed - 2}).Sample(t.Context(), 2, 4)
+		check.Must(t, err)
+		check.Equal(t, "outcomes", tally, rerun.Tally{rerun.Pass: 1, rerun.Fail: 1})
+		check.Equal(t, "processes", f.History(), "12 13")
+		check.Equal(t, "delays", f.Asked()[0].Modes&runner.DelayModes, delays)
 	}
 }
 
@@ -130,13 +127,12 @@ func TestComparisonLeavesTheBudgetToTheSearch(t *testing.T) {
 	s, _ := subjectOn(f, Config{}, "TestA")
 	p, base := f.Test.Package, &baseVersion{subject: s.subject}
 	base.builds.Store(p, func() (*build.Package, error) { return p, nil })
-	c, err := base.Open(t.Context(), &runFailure{Case: &testCase{state: s.test(0), failure: failureOf(f.Test)}})
+	_, c, err := base.Open(t.Context(), &runFailure{Case: &testCase{state: s.test(0), failure: failureOf(f.Test)}})
 	check.Must(t, err)
 	for n := 0; f.CPU == 0; n++ { // The clock may be too coarse for one process.
-		_, _, err := c.Sample(t.Context(), n)
+		_, err := c.Sample(t.Context(), n, n+1)
 		check.Must(t, err)
 	}
-	c.Close()
 	check.Equal(t, "the CPU time of the package", f.Pool.CPU(p).Load(), 0)
 	w, release := s.search.Acquire(s.test(0), time.Time{})
 	defer release()
@@ -148,7 +144,7 @@ func TestBaseMayHaveDelaysIfTheRaceHasOne(t *testing.T) {
 	delayed := fakebin.FailsAt(4).After(fakebin.DelayAt(1, time.Millisecond))
 	for want, result := range map[bool]fakebin.Result{true: delayed, false: fakebin.FailsAt(4)} {
 		race := &investigate.Failure{Test: test, Outcome: fakerun.OutcomeFor(result, test), InBetween: want}
-		c := &comparison{failure: race, baseTest: test}
-		check.Equal(t, "a delayed run of the base counts", c.failsOnBase(new(fakerun.OutcomeFor(delayed, test))), want)
+		c := &testVersion{failure: race, test: test}
+		check.Equal(t, "a delayed run of the base counts", c.fails(new(fakerun.OutcomeFor(delayed, test))), want)
 	}
 }

@@ -219,7 +219,7 @@ func (s *subject) runTests(ctx context.Context) (*Result, error) {
 		s.Reach = s.measureReach(ctx, change)
 	}
 	if err = cmp.Or(ctx.Err(), err); err == nil {
-		s.findGuiltyHunks(ctx)
+		s.findGuiltyHunks(ctx, report)
 	}
 	return &s.Result, err
 }

@@ -4,10 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 
 	"gyre/internal/campaign"
+	"gyre/internal/campaign/rerun"
 	"gyre/internal/finding"
+	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/sim"
 )
@@ -21,37 +24,29 @@ type Checkout struct {
 
 // A baseOfChange runs a scenario with the programs of a change and with those of its base.
 type baseOfChange struct {
-	checkout     Checkout
-	change, base Search
+	checkout Checkout
+	search   Search
 
-	prepare       sync.Once
-	withoutFaults trial // the run of the base
-	err           error
+	prepare      sync.Once
+	change, base programVersion // without a failure
+	err          error
 }
 
 // Open implements campaign.Base.
-func (b *baseOfChange) Open(ctx context.Context, f *campaign.Failure[*Case]) (campaign.Comparison, error) {
-	b.prepare.Do(func() { b.err = b.prepareSearches(ctx) })
+func (b *baseOfChange) Open(ctx context.Context, f *campaign.Failure[*Case]) (change, base rerun.Version, err error) {
+	b.prepare.Do(func() {
+		b.base, b.err = b.checkout.version(ctx, b.search)
+		if b.err == nil {
+			b.change, b.err = newVersion(ctx, b.search)
+		}
+	})
 	if b.err != nil {
-		return nil, b.err
+		return nil, nil, b.err
 	}
-	onBase, err := planIn(b.base.Base, f.Case.Plan)
-	if err != nil {
-		return nil, err
-	}
-	if len(f.Cause.Needs) > 0 && b.withoutFaults.shows(f.Cause) {
-		return nil, errors.New("it fails in this way without any fault, unlike the change")
-	}
-	return &comparison{b, onBase, f.Cause}, nil
-}
-
-// planIn returns a plan of the change as one of the scenario of another version.
-func planIn(version, p *scenario.Plan) (*scenario.Plan, error) {
-	fitted := refit(version, p)
-	if fitted.obsolete {
-		return nil, errors.New("its scenario lacks these hosts, or does not allow these faults")
-	}
-	return fitted.Plan, nil
+	own := b.change
+	own.plan, own.cause = f.Case.Plan, f.Cause
+	base, err = b.base.of(f)
+	return own, base, err
 }
 
 // readScenario returns the scenario of the checkout, or a clause that says why it cannot be run.
@@ -72,83 +67,83 @@ func (c Checkout) readScenario() (*scenario.Plan, error) {
 	return p.WithTarget(finding.Cause{}).CollectingAll(), nil
 }
 
-// prepareSearches reads the scenario of the base, and lets both sides learn to generate plans.
-func (b *baseOfChange) prepareSearches(ctx context.Context) (err error) {
-	if b.base.Base, err = b.checkout.readScenario(); err != nil {
-		return err
+// version returns the programs of the checkout, to be searched like s.
+func (c Checkout) version(ctx context.Context, s Search) (v programVersion, err error) {
+	if s.Base, err = c.readScenario(); err != nil {
+		return v, err
 	}
-	if _, err := b.change.learn(ctx); err != nil {
-		return err
-	}
-	b.withoutFaults, err = b.base.learn(ctx)
-	return err
+	s.ops, s.learned = nil, nil // They are those of the whole change.
+	return newVersion(ctx, s)
 }
 
-// learn makes the run without faults, from which the search learns to generate plans.
-func (s *Search) learn(ctx context.Context) (trial, error) {
+// A programVersion runs the plans of one failure with one version of the programs.
+type programVersion struct {
+	search        *Search
+	withoutFaults trial
+	plan          *scenario.Plan // that of the failure, in the scenario of this version
+	cause         finding.Cause
+	ofChange      trial // the run of the failure with all its violations, or zero
+}
+
+// newVersion makes the run without faults, from which a search learns to generate plans.
+func newVersion(ctx context.Context, s Search) (programVersion, error) {
 	t, err := s.runBaseline(ctx)
 	if err := (trial{err: err}).fatal(); err != nil {
-		return t, fmt.Errorf("the run without faults has no verdict: %w", err)
+		return programVersion{}, fmt.Errorf("the run without faults has no verdict: %w", err)
 	}
 	if t.err == nil {
 		s.ops = t.Ops
 	}
-	return t, ctx.Err()
+	return programVersion{search: &s, withoutFaults: t}, ctx.Err()
 }
 
-// A comparison looks for one cause on both sides.
-type comparison struct {
-	*baseOfChange
-	plan  *scenario.Plan // that of the failure, in the scenario of the base
-	cause finding.Cause
-}
-
-// Reproduce implements campaign.Comparison.
-func (c *comparison) Reproduce(ctx context.Context) (bool, error) {
-	if fails, err := c.base.planFails(ctx, c.plan, c.cause); fails || err != nil {
-		return fails, err
+// of returns the version for a failure of the change.
+func (v programVersion) of(f *campaign.Failure[*Case]) (rerun.Version, error) {
+	fitted := refit(v.search.Base, f.Case.Plan)
+	switch {
+	case fitted.obsolete:
+		return nil, errors.New("its scenario lacks these hosts, or does not allow these faults")
+	case len(f.Cause.Needs) > 0 && v.withoutFaults.shows(f.Cause):
+		return nil, errors.New("it fails in this way without any fault, unlike the change")
 	}
-	return c.base.neighborFails(ctx, c.plan, c.cause)
+	v.plan, v.cause = fitted.Plan, f.Cause
+	return v, nil
 }
 
-// Sample implements campaign.Comparison.
-func (c *comparison) Sample(ctx context.Context, n int) (changeFails, baseFails bool, err error) {
-	seed := c.change.First + sim.Seed(n)
-	if changeFails, err = c.change.seedFails(ctx, seed, c.cause); err == nil {
-		baseFails, err = c.base.seedFails(ctx, seed, c.cause)
+// Replay implements rerun.Version.
+func (v programVersion) Replay(ctx context.Context) (rerun.Outcome, error) {
+	return v.outcomeOf(ctx, v.search.try(ctx, v.plan.WithTarget(v.cause)))
+}
+
+// Around implements rerun.Version.
+func (v programVersion) Around(ctx context.Context) (rerun.Outcome, error) {
+	return rerun.UntilFailure(neighbors, func(n int) (rerun.Outcome, error) {
+		return v.outcomeOf(ctx, v.search.try(ctx, v.search.neighbor(v.plan, n).WithTarget(v.cause)))
+	})
+}
+
+// Sample implements rerun.Version.
+func (v programVersion) Sample(ctx context.Context, from, to int) (rerun.Tally, error) {
+	return rerun.Each(ctx, from, to, func(n int) (rerun.Outcome, error) {
+		return v.outcomeOf(ctx, v.search.trySeed(ctx, v.search.First+sim.Seed(n), v.cause)...)
+	})
+}
+
+// outcomeOf classifies the runs of one case. A violation that the change has in the same run hides nothing.
+func (v programVersion) outcomeOf(ctx context.Context, trials ...trial) (rerun.Outcome, error) {
+	mayHide := func(other *expect.Violation) bool {
+		return v.ofChange.Outcome == nil || !v.ofChange.shows(other.Cause) || v.cause.SameSymptom(other.Cause)
 	}
-	return changeFails, baseFails, err
-}
-
-// planFails reports whether a plan of the search fails with the cause.
-func (s *Search) planFails(ctx context.Context, p *scenario.Plan, cause finding.Cause) (bool, error) {
-	return s.anyFails(ctx, cause, s.try(ctx, p.WithTarget(cause)))
-}
-
-// neighborFails is like planFails for the plans around p.
-func (s *Search) neighborFails(ctx context.Context, p *scenario.Plan, cause finding.Cause) (fails bool, err error) {
-	for i := 0; i < neighbors && !fails && err == nil; i++ {
-		fails, err = s.planFails(ctx, s.neighbor(p, i), cause)
-	}
-	return fails, err
-}
-
-// seedFails is like planFails for the plans of a seed.
-func (s *Search) seedFails(ctx context.Context, seed sim.Seed, cause finding.Cause) (bool, error) {
-	return s.anyFails(ctx, cause, s.trySeed(ctx, seed, cause)...)
-}
-
-func (s *Search) anyFails(ctx context.Context, cause finding.Cause, trials ...trial) (bool, error) {
+	var tally rerun.Tally
 	for _, t := range trials {
-		if t.err != nil && !t.hitLimit() {
-			return false, t.err
-		}
-		if t.shows(cause) && s.failsWithOnly(ctx, t.plan, cause) {
-			return true, nil
+		switch {
+		case t.err != nil && !t.hitLimit():
+			return rerun.Unresolved, t.err
+		case t.shows(v.cause) && v.search.failsWithOnly(ctx, t.plan, v.cause):
+			return rerun.Fail, nil
+		case t.err == nil && t.Unknown() == "" && !slices.ContainsFunc(t.Violations, mayHide):
+			tally[rerun.Pass]++
 		}
 	}
-	return false, nil
+	return tally.Outcome(), nil
 }
-
-// Close implements campaign.Comparison.
-func (c *comparison) Close() {}

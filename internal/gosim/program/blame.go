@@ -2,27 +2,26 @@ package program
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
+	"gyre/internal/campaign"
 	"gyre/internal/campaign/blame"
+	"gyre/internal/campaign/rerun"
 	"gyre/internal/finding"
 	"gyre/internal/gitbase"
-	"gyre/internal/gosim/program/scenario"
-	"gyre/sim"
 )
 
-// BlameCases returns the CaseOf of an experiment with the findings of r. build returns a checkout of a subset of the
+// BlameCases returns the CasesOf of an experiment with the findings of r. build returns a checkout of a subset of the
 // change, with its programs built.
 func (s *Subject) BlameCases(
 	r *Result, build func(context.Context, *gitbase.Subset) Checkout,
-) func(*finding.Finding) blame.Case {
-	return func(f *finding.Finding) blame.Case {
+) func(*finding.Finding) []blame.Case {
+	return func(f *finding.Finding) []blame.Case {
 		failure := r.Examples[f.ID]
 		if failure == nil || failure.Cause.Unshrunk {
 			return nil
 		}
-		return &blameCase{s.Search, failure.Case.Plan, failure.Cause, build}
+		return []blame.Case{&blameCase{search: s.Search, failure: failure, build: build}}
 	}
 }
 
@@ -35,56 +34,24 @@ func (s *Subject) Runs(path string) bool {
 
 // A blameCase is a failing plan as package blame sees it.
 type blameCase struct {
-	search Search
-	plan   *scenario.Plan
-	cause  finding.Cause
-	build  func(context.Context, *gitbase.Subset) Checkout
+	search   Search
+	failure  *campaign.Failure[*Case]
+	build    func(context.Context, *gitbase.Subset) Checkout
+	ofChange trial // zero until the first build
 }
+
+// Name implements blame.Case.
+func (c *blameCase) Name() string { return c.failure.Subject }
 
 // Build implements blame.Case.
-func (c *blameCase) Build(ctx context.Context, subset *gitbase.Subset) (blame.Version, error) {
-	v := &subsetPrograms{search: c.search, cause: c.cause}
-	var err error
-	if v.search.Base, err = c.build(ctx, subset).readScenario(); err != nil {
+func (c *blameCase) Build(ctx context.Context, subset *gitbase.Subset) (rerun.Version, error) {
+	v, err := c.build(ctx, subset).version(ctx, c.search)
+	if err != nil {
 		return nil, err
 	}
-	v.search.ops, v.search.learned = nil, nil // They are those of the whole change.
-	v.plan, err = planIn(v.search.Base, c.plan)
-	return v, err
-}
-
-// A subsetPrograms runs plans with the programs of one subset.
-type subsetPrograms struct {
-	search Search
-	plan   *scenario.Plan
-	cause  finding.Cause
-}
-
-// Replay implements blame.Version.
-func (v *subsetPrograms) Replay(ctx context.Context) (bool, error) {
-	return v.search.planFails(ctx, v.plan, v.cause)
-}
-
-// Around implements blame.Version.
-func (v *subsetPrograms) Around(ctx context.Context) (bool, error) {
-	return v.search.neighborFails(ctx, v.plan, v.cause)
-}
-
-// Sample implements blame.Version.
-func (v *subsetPrograms) Sample(ctx context.Context, from, to int) (hits int, err error) {
-	if v.search.learned == nil {
-		if _, err := v.search.learn(ctx); err != nil {
-			return 0, err
-		}
+	if c.ofChange.plan == nil {
+		c.ofChange = c.search.try(ctx, c.failure.Case.Plan.CollectingAll())
 	}
-	for n := from; n < to; n++ {
-		fails, err := v.search.seedFails(ctx, blame.FirstFreshSeed+sim.Seed(n), v.cause)
-		if err != nil {
-			return 0, fmt.Errorf("a run has no verdict: %w", err)
-		}
-		if fails {
-			hits++
-		}
-	}
-	return hits, nil
+	v.search.First, v.ofChange = blame.FirstFreshSeed, c.ofChange
+	return v.of(c.failure)
 }

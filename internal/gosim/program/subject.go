@@ -344,5 +344,5 @@ func (s *Subject) Unfinished() []campaign.Problem {
 // BaseAt returns the subject as it is in a checkout, for Campaign.Base. Call it after NewCampaign, and before Run.
 func (s *Subject) BaseAt(checkout Checkout) campaign.Base[*Case] {
 	// Both sides get searches of their own, because a replay can need them before the subject's has begun.
-	return &baseOfChange{checkout: checkout, change: s.Search, base: s.Search}
+	return &baseOfChange{checkout: checkout, search: s.Search}
 }

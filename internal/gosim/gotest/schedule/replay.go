@@ -31,6 +31,7 @@ type Result struct {
 	Test    runner.Test         // the test as it was run, with the subtests that the schedule names
 	Failure *runner.FailedRun   // the run that failed, if the verdict is Reproduced
 	Others  []*runner.FailedRun // a run for each other way in which the test has failed meanwhile
+	Closest *diagnose.Outcome   // without a Failure, that of the run that came closest to the schedule, if any
 	Refused string              // what one of the runs was refused because it ran offline
 	Detail  string              // for Passes and NotFollowed, a clause that tells the user why
 
@@ -211,7 +212,7 @@ func (f *follower) otherFailures(shown *runner.FailedRun) (others []*runner.Fail
 // judgePass decides whether the failure of the saved schedule s is fixed, given that neither closest, the run that
 // followed s best, nor any run near it has reproduced the failure. That proves a fix only if s still fits the code.
 func (f *follower) judgePass(s Saved, closest followedRun) Result {
-	result := Result{Verdict: NotFollowed, Test: f.test}
+	result := Result{Verdict: NotFollowed, Test: f.test, Closest: &closest.outcome}
 	switch {
 	case f.worker.OutOfTime():
 		result.Verdict = OutOfTime
@@ -249,8 +250,10 @@ func (st step) describeLoss(origins map[string]anchor) string {
 // never show that the failure is fixed.
 func ReplayInRealTime(w *runner.Worker, t runner.Test, seed uint64, sameCause func(*diagnose.Outcome) bool) Result {
 	const maxRuns, maxTime = 20, 5 * time.Second
+	var o diagnose.Outcome
 	for n, start := 0, time.Now(); n < maxRuns && time.Since(start) < maxTime; n++ {
-		switch o := w.RunInRealTime(t, seed, w.Timeout); {
+		o = w.RunInRealTime(t, seed, w.Timeout)
+		switch {
 		case o.OutOfTime:
 			return Result{Verdict: OutOfTime, Test: t}
 		case o.Failed && sameCause(&o):
@@ -258,7 +261,7 @@ func ReplayInRealTime(w *runner.Worker, t runner.Test, seed uint64, sameCause fu
 			return Result{Verdict: Reproduced, Test: t, Failure: failure}
 		}
 	}
-	return Result{Verdict: NotFollowed, Test: t, Detail: "the test runs in real time"}
+	return Result{Verdict: NotFollowed, Test: t, Closest: &o, Detail: "the test runs in real time"}
 }
 
 // replayPlainly repeats a plain run that has failed. Such a failure occurs every time, so one run tells.

@@ -14,7 +14,7 @@ import (
 	"strings"
 	"sync"
 
-	"gyre/internal/campaign"
+	"gyre/internal/campaign/rerun"
 	"gyre/internal/parallel"
 	"gyre/internal/shard"
 	"gyre/internal/ziti/campaign/attribution"
@@ -89,14 +89,21 @@ func (c *comparer) close() {
 }
 
 // Open implements campaign.Base.
-func (c *comparer) Open(ctx context.Context, f *failure) (campaign.Comparison, error) {
+func (c *comparer) Open(ctx context.Context, f *failure) (change, base rerun.Version, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if err := c.build(ctx); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	e, err := c.config.entryOf(f.Case)
-	return &comparison{comparer: c, entry: e, cause: f.Case.Cause()}, err
+	cause := f.Case.Cause()
+	if test := f.Case.test; test != nil {
+		e, cause = test.Entry, f.Cause.Kind
+		if e.Limits != "" {
+			err = errors.New("its test is about a limit, and not a property")
+		}
+	}
+	return &version{c, 0, e, cause}, &version{c, 1, e, cause}, err
 }
 
 // build builds the base, unless that has been tried. The caller holds c.mu.
@@ -213,58 +220,71 @@ func (c *comparer) runCampaign(
 	return c.run(ctx, append(args, flags...)...)
 }
 
-// A comparison compares one finding with the base.
-type comparison struct {
+// A version runs one finding on the base, or samples it on the change.
+type version struct {
 	*comparer
+	side  int // the index into a sample
 	entry *corpusfile.Entry
 	cause string
 }
 
-// Sample implements campaign.Comparison.
-func (c *comparison) Sample(ctx context.Context, n int) (changeFails, baseFails bool, err error) {
-	s, err := c.sample(ctx, n)
-	return slices.Contains(s[0], c.cause), slices.Contains(s[1], c.cause), err
+// Sample implements rerun.Version.
+func (c *version) Sample(ctx context.Context, from, to int) (rerun.Tally, error) {
+	return rerun.Each(ctx, from, to, func(n int) (rerun.Outcome, error) {
+		s, err := c.sample(ctx, n)
+		return c.outcomeOf(s[c.side]), err
+	})
 }
 
-// Close implements campaign.Comparison.
-func (*comparison) Close() {}
-
-// Reproduce implements campaign.Comparison. It has the base replay the finding with its own seed and its neighbours.
-func (c *comparison) Reproduce(ctx context.Context) (bool, error) {
-	for n := range sim.Seed(1 + corpus.SeedsAround) {
-		if same, err := c.replayOnBase(ctx, c.entry.Plan.Seed+n); same || err != nil {
-			return same, err
-		}
+func (c *version) outcomeOf(seen causes) rerun.Outcome {
+	switch {
+	case slices.Contains(seen, c.cause):
+		return rerun.Fail
+	case len(seen) == 0:
+		return rerun.Pass
 	}
-	return false, nil
+	return rerun.Unresolved
 }
 
-// replayOnBase reports whether the scenario of the finding has the same cause on the base, with the given seed.
-func (c *comparison) replayOnBase(ctx context.Context, seed sim.Seed) (bool, error) {
+// Replay implements rerun.Version.
+func (c *version) Replay(ctx context.Context) (rerun.Outcome, error) {
+	return c.replayOnBase(ctx, c.entry.Plan.Seed)
+}
+
+// Around implements rerun.Version.
+func (c *version) Around(ctx context.Context) (rerun.Outcome, error) {
+	return rerun.UntilFailure(corpus.SeedsAround, func(n int) (rerun.Outcome, error) {
+		return c.replayOnBase(ctx, c.entry.Plan.Seed+1+sim.Seed(n))
+	})
+}
+
+// replayOnBase runs the scenario of the finding on the base, with the given seed. The replay of a recording does not
+// say whether the run has other violations, so it never counts as a pass.
+func (c *version) replayOnBase(ctx context.Context, seed sim.Seed) (rerun.Outcome, error) {
 	dir, err := os.MkdirTemp(c.dir, "replay")
 	if err != nil {
-		return false, err
+		return rerun.Unresolved, err
 	}
 	e := *c.entry
 	e.Plan, e.Seed, e.Notes = reseed(e.Plan, seed), seed.String(), nil
 	e.Version = corpusfile.Version // Every base reads recordings.
 	path, nothingKnown := filepath.Join(dir, "finding"+corpus.Extension), filepath.Join(dir, "known")
 	if err := errors.Join(os.WriteFile(path, []byte(e.String()), 0o666), os.Mkdir(nothingKnown, 0o777)); err != nil {
-		return false, err
+		return rerun.Unresolved, err
 	}
 	// A replay takes the evidence and the class of a cause from the file, so the base must first write its own there.
 	r, err := c.replay(ctx, "--update", path)
 	if err != nil || r.Status != "as recorded" && r.Status != "updated" {
-		return false, err
+		return rerun.Unresolved, err
 	}
 	r, err = c.replay(ctx, "--known", nothingKnown, path) // This has it attribute the violation.
-	return r.Cause == c.cause, err
+	return c.outcomeOf(causes{r.Cause}), err
 }
 
 // replayed is what a comparison needs of a line of gyre replay --json.
 type replayed struct{ Status, Cause string }
 
-func (c *comparison) replay(ctx context.Context, args ...string) (r replayed, err error) {
+func (c *version) replay(ctx context.Context, args ...string) (r replayed, err error) {
 	output, err := c.run(ctx, append([]string{"replay", "--json"}, args...)...)
 	if err == nil && json.Unmarshal(output, &r) != nil {
 		err = errors.New("its gyre replay --json has printed no result")

@@ -1,6 +1,7 @@
 package fuzz
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"iter"
@@ -91,11 +92,11 @@ func (r *Result) FindGuiltyHunks(ctx context.Context, o guilty.Options) {
 	guilty.Find(ctx, all, o)
 	for i := range r.Verdict.Findings {
 		state := &r.Verdict.Findings[i]
+		var results []finding.NamedBlame
 		for _, f := range byFinding[state.ID] {
-			if state.Blame == nil || !state.Blame.IsKnown() && f.Blame.IsKnown() {
-				state.Blame = f.Blame
-			}
+			results = append(results, finding.NamedBlame{Name: cmp.Or(f.File, f.Sign), Blame: f.Blame})
 		}
+		state.Blame = finding.JoinBlames(results)
 	}
 	for _, test := range r.Tests {
 		if test.Failure != nil {

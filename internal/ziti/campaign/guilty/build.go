@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"gyre/internal/campaign/blame"
+	"gyre/internal/campaign/rerun"
 	"gyre/internal/gitbase"
 	"gyre/internal/ziti/campaign/checkout"
 	"gyre/internal/ziti/campaign/corpus"
@@ -99,8 +100,11 @@ type failure struct {
 	described probe.Failure // zero until the first build
 }
 
+// Name implements blame.Case.
+func (f *failure) Name() string { return f.File }
+
 // Build implements blame.Case.
-func (f *failure) Build(ctx context.Context, s *gitbase.Subset) (_ blame.Version, err error) {
+func (f *failure) Build(ctx context.Context, s *gitbase.Subset) (_ rerun.Version, err error) {
 	if f.described.Algorithm == "" {
 		if f.described, err = describe(f.Failure); err != nil {
 			return nil, err
@@ -116,30 +120,30 @@ type version struct {
 	program program
 }
 
-func (v version) count(ctx context.Context, runs ...probe.Run) (int, error) {
+func (v version) count(ctx context.Context, runs ...probe.Run) (rerun.Tally, error) {
 	reply, err := v.program.ask(ctx, probe.Request{Failure: v.described, Runs: runs})
-	return reply.Failures, err
+	return reply.Outcomes, err
 }
 
-// Replay implements blame.Version.
-func (v version) Replay(ctx context.Context) (bool, error) {
-	n, err := v.count(ctx, probe.Run{Seed: v.Plan.Seed})
-	return n > 0, err
+// Replay implements rerun.Version.
+func (v version) Replay(ctx context.Context) (rerun.Outcome, error) {
+	tally, err := v.count(ctx, probe.Run{Seed: v.Plan.Seed})
+	return tally.Outcome(), err
 }
 
-// Around implements blame.Version.
-func (v version) Around(ctx context.Context) (bool, error) {
+// Around implements rerun.Version.
+func (v version) Around(ctx context.Context) (rerun.Outcome, error) {
 	var runs []probe.Run
 	for n := range sim.Seed(corpus.SeedsAround) {
 		runs = append(runs, probe.Run{Seed: v.Plan.Seed + 1 + n, Single: true})
 	}
-	n, err := v.count(ctx, runs...)
-	return n > 0, err
+	tally, err := v.count(ctx, runs...)
+	return tally.Outcome(), err
 }
 
-// Sample implements blame.Version. The first seeds also vary the times of the scenario, which gives an old bug its
+// Sample implements rerun.Version. The first seeds also vary the times of the scenario, which gives an old bug its
 // chance on the base. The later ones keep them, for a failure that needs its exact times.
-func (v version) Sample(ctx context.Context, from, to int) (int, error) {
+func (v version) Sample(ctx context.Context, from, to int) (rerun.Tally, error) {
 	var runs []probe.Run
 	for n := from; n < to; n++ {
 		seed := blame.FirstFreshSeed + sim.Seed(n)

@@ -63,13 +63,13 @@ func Find(ctx context.Context, failures []*explanation.Failure, o Options) {
 	for i, f := range failures {
 		findings[i] = finding.Finding{ID: strconv.Itoa(i), Fails: o.Base != nil || isUnexpected(f)}
 	}
-	e.CaseOf = func(f *finding.Finding) blame.Case {
+	e.CasesOf = func(f *finding.Finding) []blame.Case {
 		if o.Begin != nil {
 			o.Begin()
 			o.Begin = nil
 		}
 		i, _ := strconv.Atoi(f.ID) // See above.
-		return &failure{builder: b, Failure: failures[i]}
+		return []blame.Case{&failure{builder: b, Failure: failures[i]}}
 	}
 	e.Run(ctx, findings)
 	for i, f := range failures {

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 
+	"gyre/internal/campaign/rerun"
 	"gyre/internal/parallel"
 	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/compare"
@@ -49,7 +50,7 @@ type Run struct {
 
 // A Reply has the results of a Request.
 type Reply struct {
-	Failures int // the number of runs that have failed in the same way
+	Outcomes rerun.Tally // of the runs
 	Steps    []decision.Step
 
 	Observations []compare.Observation // of the cases
@@ -98,13 +99,12 @@ func Answer(r Request) (reply Reply, err error) {
 	if err != nil {
 		return reply, fmt.Errorf("it cannot read the scenario: %w", err)
 	}
-	for fails, err := range parallel.Try(len(r.Runs), func(i int) (bool, error) { return r.fails(p, a, r.Runs[i]) }) {
+	run := func(i int) (rerun.Outcome, error) { return r.run(p, a, r.Runs[i]) }
+	for outcome, err := range parallel.Try(len(r.Runs), run) {
 		if err != nil {
 			return reply, err
 		}
-		if fails {
-			reply.Failures++
-		}
+		reply.Outcomes[outcome]++
 	}
 	if r.Steps {
 		log, o := &decision.Log{}, options(a)
@@ -115,7 +115,8 @@ func Answer(r Request) (reply Reply, err error) {
 	return reply, err
 }
 
-func (f *Failure) fails(p *plan.Plan, a model.Algorithm, run Run) (bool, error) {
+// run runs a variant of the scenario. As in a campaign, a run that has only documented bugs passes.
+func (f *Failure) run(p *plan.Plan, a model.Algorithm, run Run) (rerun.Outcome, error) {
 	p = p.Clone()
 	p.Seed, p.Expect = run.Seed, nil
 	if f.Limits != "" {
@@ -124,26 +125,53 @@ func (f *Failure) fails(p *plan.Plan, a model.Algorithm, run Run) (bool, error) 
 			e.Limits = regression.ForOneRun(f.Limits)
 		}
 		r, err := regression.Check(e, play.Run)
-		return r.Sign == f.Sign, err
+		return outcomeOf(r.Sign == f.Sign, r.Sign == "" && r.Doubt == ""), err
 	}
 	if run.Retime {
 		retime(p)
 	}
-	cause, err := CauseOf(p, a, f.Sign)
+	o, err := play.Run(p, options(a))
 	if run.Retime && err != nil { // Two of its faults may now overlap in a way that no scenario may have.
-		return false, nil
+		return rerun.Unresolved, nil
+	} else if err != nil {
+		return rerun.Unresolved, err
 	}
-	return cause == f.Cause, err
+	if causeIn(o, f.Sign) == f.Cause {
+		return rerun.Fail, nil
+	}
+	passes := o.Limit == nil && o.Fault == nil
+	if passes && attribution.Covers(a) { // The bugs of other algorithms are not documented one by one.
+		_, others := attribution.Violations(o, o.Violated(), runBounded)
+		passes = len(slices.DeleteFunc(others, attribution.Violation.IsDocumented)) == 0
+	}
+	return outcomeOf(false, passes), nil
+}
+
+func outcomeOf(fails, passes bool) rerun.Outcome {
+	switch {
+	case fails:
+		return rerun.Fail
+	case passes:
+		return rerun.Pass
+	}
+	return rerun.Unresolved
 }
 
 // CauseOf runs a scenario, and returns the cause for which it violates a property, or "" if it does not.
 func CauseOf(p *plan.Plan, a model.Algorithm, property string) (string, error) {
 	o, err := play.Run(p, options(a))
-	if err != nil || !slices.Contains(o.Violated(), property) {
+	if err != nil {
 		return "", err
 	}
+	return causeIn(o, property), nil
+}
+
+func causeIn(o *play.Outcome, property string) string {
+	if !slices.Contains(o.Violated(), property) {
+		return ""
+	}
 	_, violations := attribution.Violations(o, []string{property}, runBounded)
-	return violations[0].Cause(), nil
+	return violations[0].Cause()
 }
 
 // retime multiplies each gap between the directives of p by a factor from 0.5 to 2. Shrinking has tuned their times to
