@@ -133,7 +133,7 @@ func (b *binary) checkPackage(p *pkg, other *binary) error {
 	}
 	symbols, isNew := p.declarations().symbols, other.byPath[p.path] != p
 	// Such files can include any other.
-	isForeign := len(p.CgoFiles)+len(p.foreignFiles()) > 0 && (isNew || !p.isImmutable() && b.harmful&opensFiles != 0)
+	isForeign := len(p.CgoFiles)+len(p.foreignFiles()) > 0 && (isNew || !p.isImmutable() && b.harmful&includesFiles != 0)
 	if isForeign || isNew && symbols != "" {
 		return cmp.Or(p.err, fmt.Errorf("%s has cgo, assembly or a linkname", p.path))
 	}

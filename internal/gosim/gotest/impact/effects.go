@@ -12,6 +12,7 @@ const (
 	opensFiles effects = 1 << iota
 	startsProcesses
 	looksUpMethods // through package reflect
+	includesFiles  // in C or assembly
 )
 
 // systemCalls has the effects of the functions through which all others reach the operating system. The syscall

@@ -8,8 +8,8 @@
 // reached and either its name is selected somewhere, or an interface has a method like it, or reflection looks up
 // methods. The analysis needs no types: where a name is ambiguous, it stands for everything that it may mean.
 //
-// The source does not say which files a test reads. So a test that can open a file is affected by every changed file
-// that is not Go code, and one that can start a process is affected by every change.
+// The source does not say which files a test reads. It may read Go code as data, or an ignored file that changed code
+// has generated. So a test that can open a file or start a process is affected by every change.
 //
 // All tests of a binary are affected if the change touches its modules or its initialization, or a package that has
 // cgo, assembly or a linkname, and if either version cannot be read.
@@ -112,7 +112,13 @@ func impactOn(p *build.Package, before, after *pkg, change *gitbase.Change) Impa
 	if file := current.changedModuleFile(change); file != "" {
 		return Impact{Reason: file + " has changed"}
 	}
-	harmful := effectsOf(change)
+	var harmful effects
+	for _, f := range change.Files {
+		harmful |= opensFiles | startsProcesses
+		if path.Ext(f.Path()) != ".go" {
+			harmful |= includesFiles
+		}
+	}
 	if err := errors.Join(old.compareWith(current, harmful), current.compareWith(old, harmful)); err != nil {
 		return Impact{Reason: source.FirstError(err.Error())}
 	}
@@ -130,19 +136,6 @@ func impactOn(p *build.Package, before, after *pkg, change *gitbase.Change) Impa
 	// A test that is gone, or runs at another time, may have left something behind for the others.
 	impact.Untouched = len(impact.Unaffected) == len(p.Selected) && slices.Equal(old.testOrder(), current.testOrder())
 	return impact
-}
-
-// effectsOf returns the effects through which a test can notice the change without executing changed code.
-func effectsOf(change *gitbase.Change) (harmful effects) {
-	for _, f := range change.Files {
-		harmful |= startsProcesses
-		for _, name := range []string{f.OldPath, f.NewPath} {
-			if name != "" && (path.Ext(name) != ".go" || strings.Contains("/"+name, "/testdata/")) {
-				harmful |= opensFiles
-			}
-		}
-	}
-	return harmful
 }
 
 // changedModuleFile returns a changed file that describes a module or the workspace of the binary, or "".
