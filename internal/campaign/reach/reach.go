@@ -28,9 +28,9 @@ type Subject interface {
 	Go(ctx context.Context, verb string, args ...string) ([]byte, error)
 	// Select returns those of the changed packages that the campaign is about. They are named by their import paths.
 	Select(ctx context.Context, packages []string) ([]string, error)
-	// Repeat builds the subject with counters in the packages and repeats the runs of the campaign, the most promising
-	// first. It yields what they have covered at least once for each build.
-	Repeat(ctx context.Context, packages []string) iter.Seq2[Coverage, error]
+	// Repeat builds the subject with counters for the statements and repeats the runs of the campaign, the most
+	// promising first. It yields what they have covered at least once for each build.
+	Repeat(ctx context.Context, changed []Statement) iter.Seq2[Coverage, error]
 }
 
 // A Coverage is what some runs have executed.
@@ -64,7 +64,7 @@ func Measure(ctx context.Context, change *gitbase.Change, s Subject) *Report {
 	r := &Report{Changed: len(changed), Unreached: changed}
 	if err == nil && len(changed) > 0 {
 		var last Coverage
-		r.Unreached, last, err = subtract(changed, s.Repeat(ctx, packagesOf(changed)))
+		r.Unreached, last, err = subtract(changed, s.Repeat(ctx, changed))
 		r.Repeated, r.Seeds = last.Repeated, last.Seeds
 	}
 	switch {
@@ -118,20 +118,27 @@ func changedStatements(ctx context.Context, change *gitbase.Change, s Subject) (
 	for _, statement := range all {
 		dirs = append(dirs, filepath.Dir(statement.File))
 	}
-	paths, err := importPaths(ctx, s, slices.Compact(dirs))
+	listed, err := listPackages(ctx, s, slices.Compact(dirs))
 	if err != nil {
 		return nil, err
 	}
 	for i := range all {
-		all[i].Package = paths[filepath.Dir(all[i].File)]
+		p := listed[filepath.Dir(all[i].File)]
+		all[i].Package, all[i].compiled = p.ImportPath, filepath.Join(p.Dir, filepath.Base(all[i].File))
 	}
 	all = slices.DeleteFunc(all, func(s Statement) bool { return s.Package == "" })
-	selected, err := s.Select(ctx, packagesOf(all))
+	selected, err := s.Select(ctx, PackagesOf(all))
 	return slices.DeleteFunc(all, func(s Statement) bool { return !slices.Contains(selected, s.Package) }), err
 }
 
-// importPaths returns the import paths of directories. It leaves out those of modules that are not part of the build.
-func importPaths(ctx context.Context, s Subject, dirs []string) (map[string]string, error) {
+// A listing is what go list says about a directory.
+type listing struct {
+	ImportPath, Dir string
+	Match           []string
+}
+
+// listPackages returns the packages in directories. It leaves out those of modules that are not part of the build.
+func listPackages(ctx context.Context, s Subject, dirs []string) (map[string]listing, error) {
 	// The go command knows the working directory by the name that it has in $PWD, which may lead through a link.
 	here, _ := filepath.Abs(".") // Without a working directory, git has failed already.
 	here, err := filepath.EvalSymlinks(here)
@@ -154,24 +161,22 @@ func importPaths(ctx context.Context, s Subject, dirs []string) (map[string]stri
 	if err != nil {
 		return nil, err
 	}
-	paths := map[string]string{}
+	listed := map[string]listing{}
 	for d := json.NewDecoder(bytes.NewReader(out)); ; {
-		var p struct {
-			ImportPath, Dir string
-			Match           []string
-		}
+		var p listing
 		if err := d.Decode(&p); errors.Is(err, io.EOF) {
-			return paths, nil
+			return listed, nil
 		} else if err != nil {
 			return nil, fmt.Errorf("go list: %w", err)
 		}
 		if p.Dir != "" && len(p.Match) > 0 {
-			paths[dirOf[p.Match[0]]] = p.ImportPath
+			listed[dirOf[p.Match[0]]] = p
 		}
 	}
 }
 
-func packagesOf(statements []Statement) (paths []string) {
+// PackagesOf returns the import paths of the statements.
+func PackagesOf(statements []Statement) (paths []string) {
 	for _, s := range statements {
 		paths = append(paths, s.Package)
 	}
@@ -187,7 +192,7 @@ func subtract(statements []Statement, runs iter.Seq2[Coverage, error]) (left []S
 		executed := executedBlocks(last.Profile)
 		left = slices.DeleteFunc(left, func(s Statement) bool {
 			contains := func(b block) bool { return b.from.compare(s.counted) <= 0 && s.counted.compare(b.to) <= 0 }
-			return slices.ContainsFunc(executed[s.Package+"/"+filepath.Base(s.File)], contains)
+			return slices.ContainsFunc(executed[s.fileInProfile()], contains)
 		})
 		if err != nil || len(left) == 0 {
 			break

@@ -90,15 +90,58 @@ func (goTest) Go(ctx context.Context, verb string, args ...string) ([]byte, erro
 
 func (goTest) Select(_ context.Context, packages []string) ([]string, error) { return packages, nil }
 
-func (s goTest) Repeat(ctx context.Context, packages []string) iter.Seq2[Coverage, error] {
+func (s goTest) Repeat(ctx context.Context, changed []Statement) iter.Seq2[Coverage, error] {
 	return func(yield func(Coverage, error) bool) {
-		_, err := s.Go(ctx, "test", "-vet=off", "-coverprofile=profile", "-coverpkg="+strings.Join(packages, ","), ".")
+		_, err := s.Go(ctx, "test", "-vet=off", "-coverprofile=profile", "-coverpkg="+strings.Join(PackagesOf(changed), ","), ".")
 		profile, readErr := os.ReadFile("profile")
 		yield(Coverage{Profile: string(profile)}, errors.Join(err, readErr))
 	}
 }
 
-func TestUnreachedStatementsAreThoseThatTheGoCommandCountsAsSuch(t *testing.T) {
+// probedTest is like goTest, but has the probes of Instrument.
+type probedTest struct{ goTest }
+
+func (s probedTest) Repeat(ctx context.Context, changed []Statement) iter.Seq2[Coverage, error] {
+	return func(yield func(Coverage, error) bool) {
+		for path, text := range Instrument(changed, func(line string) string { return line }) {
+			os.WriteFile(path, []byte(text), 0o666)
+		}
+		out, err := s.Go(ctx, "test", "-vet=off", "-v", ".")
+		yield(Coverage{Profile: string(out)}, err)
+	}
+}
+
+// cutShort has blocks that begin but do not end, and statements before which no probe can simply be inserted.
+const cutShort = `
+func init() {
+	started := make(chan bool)
+	go func(c chan int) {
+		c <- sign(0, started)
+		println() // never
+	}(nil)
+	<-started
+	defer func() { recover() }()
+	(*new(map[int]int))[0] = 0
+	println() // never
+}
+
+func sign(n int, done chan bool) int {
+	defer close(done)
+loop:
+	for {
+		break loop
+	}
+	if n < 0 {
+		return -1 // never
+	} else if m := n; m == 0 {
+		return 0
+	} else {
+		return 1 // never
+	}
+}
+`
+
+func TestUnreachedStatementsAreThoseThatHaveNotRun(t *testing.T) {
 	longtest.BeforeMerge(t, "it builds a test")
 	const source = `package p
 
@@ -137,6 +180,11 @@ end:
 	n++ // never
 }
 `
+	checkUnreached(t, source, goTest{})
+	checkUnreached(t, source+cutShort, probedTest{})
+}
+
+func checkUnreached(t *testing.T, source string, s Subject) {
 	root, err := filepath.EvalSymlinks(t.TempDir())
 	check.Must(t, err)
 	t.Chdir(root)
@@ -152,7 +200,7 @@ end:
 			want = append(want, strings.TrimSpace(line))
 		}
 	}
-	r := Measure(t.Context(), change, goTest{})
+	r := Measure(t.Context(), change, s)
 	check.Must(t, r.Err)
 	check.Equal(t, "unreached", codeOf(r.Unreached), want)
 }

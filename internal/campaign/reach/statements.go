@@ -7,6 +7,7 @@ import (
 	"go/scanner"
 	"go/token"
 	"path"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -22,8 +23,14 @@ type Statement struct {
 	Code         string // that line, without its indentation
 
 	// The statement has been executed if the block of a coverage profile has been that contains this position.
-	counted position
+	counted  position
+	source   *gitbase.File
+	compiled string // File as the go command names it
+	offset   int    // at which Instrument inserts its probe
+	isElseIf bool
 }
+
+func (s Statement) fileInProfile() string { return s.Package + "/" + filepath.Base(s.File) }
 
 // A position is a line and a column, as in a coverage profile.
 type position struct{ line, column int }
@@ -46,6 +53,7 @@ func statementsOf(change *gitbase.Change) (all []Statement) {
 
 // A finder finds the changed statements of one file.
 type finder struct {
+	source *gitbase.File
 	file   *token.File
 	lines  [][]byte
 	edited map[int]bool // the lines that are new
@@ -59,7 +67,9 @@ func statementsIn(f *gitbase.File, name string) []Statement {
 	if f.Opaque || err != nil { // Such a file is part of no green build.
 		return nil
 	}
-	x := &finder{file: files.File(syntax.Pos()), lines: gitbase.Lines(f.New), edited: map[int]bool{}, gaps: map[int]bool{}}
+	x := &finder{
+		source: f, file: files.File(syntax.Pos()), lines: gitbase.Lines(f.New), edited: map[int]bool{}, gaps: map[int]bool{},
+	}
 	oldCode, newCode := linesWithCode(f.Old), linesWithCode(f.New)
 	for _, h := range f.Hunks {
 		addsCode, deletesCode := false, false
@@ -90,6 +100,7 @@ func (x *finder) visit(n ast.Node) bool {
 	case *ast.IfStmt:
 		if next, ok := n.Else.(*ast.IfStmt); ok && x.isEdited(next) {
 			x.add(next.Pos(), next.Pos())
+			x.found[len(x.found)-1].isElseIf = true
 		}
 	}
 	return true
@@ -126,8 +137,12 @@ func entryOf(s ast.Stmt) (counted token.Pos, isClause bool) {
 		return s.Colon + 1, true
 	case *ast.CommClause:
 		return s.Colon + 1, true
-	case *ast.LabeledStmt: // A goto enters a block that begins after the label.
-		counted, _ = entryOf(s.Stmt)
+	case *ast.LabeledStmt:
+		switch s.Stmt.(type) {
+		case *ast.ForStmt, *ast.RangeStmt, *ast.SwitchStmt, *ast.TypeSwitchStmt, *ast.SelectStmt:
+			return s.Pos(), false // For a break, nothing may come between the label and these.
+		}
+		counted, _ = entryOf(s.Stmt) // A goto enters a block that begins after the label.
 		return counted, false
 	}
 	return s.Pos(), false
@@ -195,7 +210,7 @@ func (x *finder) add(begin, counted token.Pos) {
 	at, inProfile := x.file.PositionFor(begin, false), x.file.Position(counted)
 	x.found = append(x.found, Statement{
 		File: at.Filename, Line: at.Line, Column: at.Column, Code: strings.TrimSpace(string(x.lines[at.Line-1])),
-		counted: position{inProfile.Line, inProfile.Column},
+		counted: position{inProfile.Line, inProfile.Column}, source: x.source, offset: x.file.Offset(counted),
 	})
 }
 

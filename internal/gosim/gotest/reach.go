@@ -16,6 +16,7 @@ import (
 	"gyre/internal/gosim/gotest/runner"
 	"gyre/internal/gosim/gotest/schedule"
 	"gyre/internal/gosim/gotest/search"
+	"gyre/internal/gosim/overlay"
 )
 
 // A repetition repeats the runs of a search with counters of coverage. It is the reach.Subject of Go tests.
@@ -56,11 +57,11 @@ func (r *repetition) Select(ctx context.Context, paths []string) (selected []str
 }
 
 // Repeat implements reach.Subject.
-func (r *repetition) Repeat(ctx context.Context, paths []string) iter.Seq2[reach.Coverage, error] {
-	s := r.subject
+func (r *repetition) Repeat(ctx context.Context, changed []reach.Statement) iter.Seq2[reach.Coverage, error] {
+	s, files := r.subject, reach.Instrument(changed, overlay.ProbeRecord)
 	return func(yield func(reach.Coverage, error) bool) {
-		for _, p := range r.packagesThatLink(paths) {
-			covered, err := build.WithCounters(ctx, *s.forBuild(), p, paths, s.tempDir)
+		for _, p := range r.packagesThatLink(reach.PackagesOf(changed)) {
+			covered, err := build.WithProbes(ctx, *s.forBuild(), p, files, s.tempDir)
 			if err != nil {
 				yield(reach.Coverage{}, err)
 				return
@@ -127,7 +128,7 @@ func (r *repetition) repeatSeeds(ctx context.Context, yield func(reach.Coverage,
 	}
 }
 
-// forEach calls run for each of the tests, on all workers, and collects what their processes have covered.
+// forEach calls run for each of the tests, on all workers.
 func (r *repetition) forEach(tests []*search.State, run func(*runner.Worker, *search.State)) {
 	var running sync.WaitGroup
 	for _, t := range tests {
@@ -135,7 +136,6 @@ func (r *repetition) forEach(tests []*search.State, run func(*runner.Worker, *se
 		running.Go(func() {
 			defer release()
 			run(w, t)
-			w.Coverage.Collect()
 		})
 	}
 	running.Wait()

@@ -61,6 +61,9 @@ const (
 	inputRecordMax = 4096
 )
 
+// ProbeRecord returns what instrumented code prints so that an InputFilter finds text as the name of an input.
+func ProbeRecord(text string) string { return inputPrefix + "probe " + text + "\x00" }
+
 // An InputFilter is a writer that separates the reports of inputs from the other output of a test process. If the
 // output ends with what could be the beginning of a report, such as a zero byte, those bytes are dropped.
 type InputFilter struct {

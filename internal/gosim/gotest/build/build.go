@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"go/version"
+	"maps"
 	"os"
 	"path"
 	"path/filepath"
@@ -35,6 +36,8 @@ type Config struct {
 	FullPaths bool     // printed paths are absolute
 	KeepIn    string   // the directory in which test binaries are kept for the next build; empty for none
 	dir       string   // where the go command runs; empty for the working directory
+
+	probed map[string]string // see WithProbes
 }
 
 // A Package is a Go package that the user has named, and its test binaries.
@@ -98,6 +101,7 @@ func Packages(ctx context.Context, c *Config, dir string, reporter *progress.Rep
 		if err := p.selectTests(c); err != nil {
 			return nil, err
 		}
+		maps.Copy(p.overlaid, c.probed)
 	}
 
 	activity := "compiling the tests; the first run also compiles the standard library"

@@ -41,12 +41,11 @@ func Linked(ctx context.Context, c *Config, packages []*Package) (map[*Package][
 	}
 }
 
-// WithCounters builds the tests of p again, into a new directory in tempDir, so that they record their coverage of the
-// packages with the given import paths. c is the configuration with which p was built.
-func WithCounters(ctx context.Context, c Config, p *Package, paths []string, tempDir string) (*Package, error) {
+// WithProbes builds the tests of p again, into a new directory in tempDir, with other texts for some files. Those print
+// the lines of their Coverage with overlay.ProbeRecord. c is the configuration with which p was built.
+func WithProbes(ctx context.Context, c Config, p *Package, files map[string]string, tempDir string) (*Package, error) {
 	c.Flags = slices.DeleteFunc(slices.Clone(c.Flags), func(flag string) bool { return strings.HasPrefix(flag, "-cover") })
-	c.Flags = append(c.Flags, "-cover", "-coverpkg="+strings.Join(paths, ","))
-	c.Patterns, c.Vet, c.Full = p.Args, "off", false
+	c.Patterns, c.Vet, c.Full, c.KeepIn, c.probed = p.Args, "off", false, "", files
 	dir, err := os.MkdirTemp(tempDir, "cover")
 	if err != nil {
 		return nil, err
@@ -56,7 +55,8 @@ func WithCounters(ctx context.Context, c Config, p *Package, paths []string, tem
 		err = errors.New(firstBuildError(packages[0].Err))
 	}
 	if err != nil {
-		return nil, fmt.Errorf("%s does not build with -cover: %w", p.Path, err)
+		return nil, fmt.Errorf("%s does not build with probes: %w", p.Path, err)
 	}
+	packages[0].Coverage = &Profile{fromProbes: true}
 	return packages[0], nil
 }

@@ -13,6 +13,8 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+
+	"gyre/internal/gosim/overlay"
 )
 
 // With -cover, each test process writes a profile of its runs when it ends, and the search adds these up. As under go
@@ -23,6 +25,8 @@ type Profile struct {
 	mu     sync.Mutex
 	mode   string            // set, count or atomic; empty until something is merged
 	blocks map[string]*block // by their place, as in example.com/p/a.go:3.14,5.2
+
+	fromProbes bool // see WithProbes
 }
 
 type block struct {
@@ -110,7 +114,10 @@ type CoverageSlot struct {
 // Attach makes c write its profile to the slot. The previous process that was attached must have ended.
 func (s *CoverageSlot) Attach(c *exec.Cmd, p *Package, worker int) {
 	s.Collect()
-	if p.Coverage != nil {
+	if p.Coverage != nil && p.Coverage.fromProbes {
+		filter := &overlay.InputFilter{Output: c.Stdout, Found: func(in overlay.Input) { p.Coverage.Merge(in.Name) }}
+		c.Stdout, c.Stderr = filter, filter
+	} else if p.Coverage != nil {
 		s.file, s.pending = fmt.Sprintf("%s.cover%d", p.Binary, worker), p.Coverage
 		c.Args = slices.Insert(c.Args, 1, "-test.coverprofile="+s.file)
 	}

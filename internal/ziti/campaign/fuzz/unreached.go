@@ -107,12 +107,13 @@ func (x *repetition) Select(ctx context.Context, packages []string) ([]string, e
 
 func (x *repetition) program() string { return filepath.Join(x.temp, "gyre.exe") } // Windows needs the extension.
 
-// Repeat implements reach.Subject. A run is a function of its seed, so the counters do not change it.
-func (x *repetition) Repeat(ctx context.Context, packages []string) iter.Seq2[reach.Coverage, error] {
+// Repeat implements reach.Subject. A run is a function of its seed, so the counters do not change it. Those of
+// the go command suffice, since the model never waits, nor panics in a campaign that passes.
+func (x *repetition) Repeat(ctx context.Context, changed []reach.Statement) iter.Seq2[reach.Coverage, error] {
 	return func(yield func(reach.Coverage, error) bool) {
 		// Only a main package that has counters itself writes any.
 		_, err := x.goIn(ctx, x.root, "build", "-buildvcs=false", "-ldflags=-s -w", "-covermode=set",
-			"-coverpkg=./cmd/gyre,"+strings.Join(packages, ","), "-o", x.program(), "./cmd/gyre")
+			"-coverpkg=./cmd/gyre,"+strings.Join(reach.PackagesOf(changed), ","), "-o", x.program(), "./cmd/gyre")
 		if err != nil {
 			yield(reach.Coverage{}, err)
 			return
