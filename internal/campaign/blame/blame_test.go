@@ -36,6 +36,7 @@ type fake struct {
 	replay func(code string) outcome
 	rate   func(code string) int  // in percent of the seeds; if it is nil, all fail where the replay does
 	panics func(code string) bool // in every run
+	other  func(code string) int  // like rate, for another failure in the other seeds
 	before func(ctx context.Context)
 	built  map[*gitbase.Subset]bool
 	around int // the calls of Around
@@ -102,7 +103,12 @@ func (v fakeVersion) Sample(ctx context.Context, from, to int) (rerun.Tally, err
 	if v.rate != nil {
 		percent = v.rate(v.code)
 	}
-	return rerun.Each(ctx, from, to, func(n int) (rerun.Outcome, error) { return v.outcome(n*37%100 < percent) })
+	return rerun.Each(ctx, from, to, func(n int) (rerun.Outcome, error) {
+		if v.other != nil && n*37%100 >= 100-v.other(v.code) {
+			return rerun.Unresolved, nil
+		}
+		return v.outcome(n*37%100 < percent)
+	})
 }
 
 // has returns whether some code has all the words, except those after an exclamation mark, which it must lack.
@@ -228,6 +234,9 @@ func (all files) and(name, text string) files {
 func TestGuiltyHunks(t *testing.T) {
 	enterRepository(t)
 	const bug, helper = `"BUG"`, "package p\n\nfunc helper() string { return \"\" }\n"
+	otherwiseWithoutOne := func(code string) outcome {
+		return map[bool]outcome{true: fails, false: failsOtherwise}[has("ONE")(code)]
+	}
 	for _, c := range []struct {
 		name   string
 		change files
@@ -279,12 +288,15 @@ func TestGuiltyHunks(t *testing.T) {
 			fake{replay: failsWith("ONE"), panics: has("TWO !ONE")}, "p.go:15 in f2\np.go:20 in f3"},
 		{"a new test that panics without a harmless hunk", halves(bug).and("new_test.go", "package p // TEST\n"),
 			fake{replay: failsWith("BUG TEST"), panics: has("TEST !ONE")}, "p.go:37 in f6"},
+		{"beside an old bug that the saved case meets on the base", halves(bug),
+			fake{replay: otherwiseWithoutOne, rate: rates("ONE", 20, 0), other: rates("", 10, 10)}, "p.go:15 in f2"},
+		{"a changed test that fails on the base", halves(bug).and("new_test.go", "package p // TEST\n"),
+			fake{replay: failsWith("BUG", "TEST !ONE")}, "p.go:37 in f6"},
 
 		{"a base that always fails otherwise", halves(bug), fake{replay: failsWith("ONE"), panics: has("!ONE")},
 			"least of the change that works"},
-		{"an old bug with a new message", halves(bug), fake{replay: func(code string) outcome {
-			return map[bool]outcome{true: fails, false: failsOtherwise}[has("ONE")(code)]
-		}}, "cannot be checked: it fails in another way"},
+		{"an old bug with a new message", halves(bug), fake{replay: otherwiseWithoutOne, rate: rates("ONE", 20, 0),
+			other: rates("ONE", 10, 30)}, "cannot be checked: it fails in another way"},
 		{"a second cause that the saved case misses", halves(bug), fake{replay: failsWith("BUG"),
 			rate: func(code string) int { return 20 * int(failsWith("BUG", "ONE")(code)) }}, "with the whole change"},
 		{"an old bug beside a new test", edited().and("new_test.go", "package p\n"), fake{replay: failsWith("f3")}, "fails too"},

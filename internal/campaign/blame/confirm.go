@@ -49,6 +49,7 @@ func (s *search) compare(more, fewer set) (c comparison, err error) {
 		if c.more, err = s.sample(more, look); err != nil {
 			return c, err
 		}
+		c.more.Runs = seeds // An unresolved run is no evidence against the hunks, on either side.
 		// While too few seeds fail for any rate to be clearly lower, the other set need not be built.
 		if !c.more.ClearlyExceeds(rate.Count{Runs: seeds}, len(looks)) && seeds != DecisiveSeeds && look < len(looks)-1 {
 			continue
@@ -86,6 +87,22 @@ func (s *search) confirm(hunks set) (set, error) {
 	return hunks, s.ctx.Err()
 }
 
+// lacksFailure reports whether a subset passes, or the saved case merely meets another bug there, as fresh seeds show:
+// the subset fails clearly less often than the whole change, and has not traded that for other failures.
+func (s *search) lacksFailure(hunks set) bool {
+	if outcome := s.outcome(hunks); outcome != rerun.Unresolved || !s.works(hunks) {
+		return outcome == rerun.Pass
+	}
+	all := union(s.suspects, s.tests)
+	c, err := s.compare(all, hunks)
+	if err != nil || !c.isClear() {
+		return false
+	}
+	look := slices.Index(looks, c.more.Runs)
+	traded := s.trial(hunks).samples[look][rerun.Unresolved] - s.trial(all).samples[look][rerun.Unresolved]
+	return traded < c.more.Hits/rate.MinOddsRatio
+}
+
 // confirmCure returns an error unless the whole change fails clearly more often than rest, which lacks the guilty
 // hunks. The saved case may merely miss the bug there.
 func (s *search) confirmCure(whole, rest set) error {
@@ -98,7 +115,7 @@ func (s *search) confirmCure(whole, rest set) error {
 }
 
 // evidence says which runs have confirmed the causes, whose hunks are the guilty ones.
-func (s *search) evidence(causes []cause, guilty set) string {
+func (s *search) evidence(causes []cause, guilty, rest set) string {
 	var with, base []string
 	var reverted set
 	for _, cause := range causes {
@@ -107,19 +124,25 @@ func (s *search) evidence(causes []cause, guilty set) string {
 		reverted = union(reverted, cause.reverted)
 	}
 	subject, object := "this hunk alone", "it"
-	switch failing := causes[0].failing; {
+	switch dependents := len(guilty.without(causes[0].failing)); {
 	case len(causes) > 1:
 		subject, object = fmt.Sprintf("each of %d separate parts of these hunks", len(causes)), "them"
-	case len(failing) < len(guilty):
-		subject, object = fmt.Sprintf("%d of these hunks, on which the rest depends", len(failing)), "them"
+	case dependents > 0:
+		subject, object = "the first of these hunks, on which the others depend", "them"
+		if n := len(guilty) - dependents; n > 1 {
+			subject = fmt.Sprintf("the first %d of these hunks, on which the others depend", n)
+		}
 	case len(guilty) > 1:
 		subject, object = "these hunks together, and with no part of them that was tried", "them"
 	}
-	without := object
+	without, passes := object, "passes"
+	if !s.passes(rest) {
+		passes = "has only its other failures"
+	}
 	if kept := guilty.without(reverted); len(kept) > 0 {
 		without = fmt.Sprint(len(guilty)-len(kept), " of them")
 	}
-	return fmt.Sprintf("The base fails with %s, and the change passes without %s. Of fresh seeds, %s fail with %s, "+
-		"and %s on the base.", subject, without, strings.Join(with, " and "), object,
+	return fmt.Sprintf("The base fails with %s, and the change %s without %s. Of fresh seeds, %s fail with %s, "+
+		"and %s on the base.", subject, passes, without, strings.Join(with, " and "), object,
 		strings.Join(slices.Compact(base), " and "))
 }

@@ -22,6 +22,7 @@ type search struct {
 
 	isCommitted bool // a later base has the failure too
 
+	tests set // those of the change, or none if the search uses the tests of the base
 	floor set // the hunks that are in every subset
 	// onlyExact means that the floor fails around the saved case, so that such failures say nothing about a subset.
 	onlyExact bool
@@ -114,6 +115,22 @@ func (s *search) whyUnresolved(hunks set) error {
 
 // run fills in b, or returns a clause that says why the experiment is inconclusive. Paths are relative to dir.
 func (s *search) run(b *finding.Blame, dir string) error {
+	s.tests = s.change.tests
+	err := s.blame(b, dir)
+	if err == nil || s.tests == nil {
+		return err
+	}
+	// A changed test may demand what only the change provides, and so fail on the base. The old test can still tell.
+	s.floor, s.onlyExact, s.tests = nil, false, nil
+	if s.fails(s.change.tests) && s.passes(nil) && s.blame(b, dir) == nil {
+		b.Evidence += " These runs have the tests of the base."
+		return nil
+	}
+	return err
+}
+
+// blame is like run, with the tests that s has.
+func (s *search) blame(b *finding.Blame, dir string) error {
 	all := union(s.suspects, s.tests)
 	if len(all) == 0 {
 		return olderError{error: fmt.Errorf("the code has not changed since %.8s", s.commit), certain: true}
@@ -136,15 +153,19 @@ func (s *search) run(b *finding.Blame, dir string) error {
 	if err != nil {
 		return err
 	}
-	var guilty set
+	var guilty, failing set
 	for _, c := range causes {
-		guilty = union(guilty, c.failing, c.reverted.without(s.tests))
+		guilty, failing = union(guilty, c.failing, c.reverted), union(failing, c.failing)
 		if !slices.ContainsFunc(s.guilty, func(known set) bool { return slices.Equal(known, c.failing) }) {
 			s.guilty = append(s.guilty, c.failing)
 		}
 	}
-	b.Hunks, b.Of, b.Evidence = s.describe(guilty, dir), len(s.suspects), s.evidence(causes, guilty)
-	b.Of = max(b.Of, len(b.Hunks))
+	if code := guilty.without(s.tests); len(code) > 0 { // The tests have only had to follow it.
+		guilty = code
+	}
+	dependents := guilty.without(failing)
+	b.Hunks = append(s.describe(guilty.without(dependents), dir), s.describe(dependents, dir)...)
+	b.Of, b.Evidence = max(len(s.suspects), len(guilty)), s.evidence(causes, guilty, rest)
 	if differ, ok := s.c.(Differ); ok {
 		b.Difference = differ.FirstDifference(s.ctx, s.subset(all), s.subset(union(s.floor, rest)))
 	}
@@ -164,9 +185,9 @@ func (s *search) chooseFloor() error {
 	}
 	s.onlyExact = s.fails(floor)
 	switch {
-	case !s.onlyExact && !s.passes(floor):
+	case !s.onlyExact && !s.lacksFailure(floor):
 		return fmt.Errorf("%.8s cannot be checked: %w", s.commit, s.whyUnresolved(floor))
-	case s.passes(floor) && s.fails(union(s.suspects, s.tests)):
+	case s.lacksFailure(floor) && s.fails(union(s.suspects, s.tests)):
 		s.floor = floor
 		return nil
 	}
@@ -211,7 +232,7 @@ func (s *search) isolate(suspects set) (causes []cause, rest set, err error) {
 		reverted := s.revert(rest, failing)
 		causes, rest = append(causes, cause{failing, reverted}), rest.without(reverted)
 	}
-	if !s.passes(rest) {
+	if !s.lacksFailure(rest) {
 		return nil, nil, fmt.Errorf("the change cannot be checked without the hunks that fail: %w", s.whyUnresolved(rest))
 	}
 	// Half of a correct refactoring may fail by itself, but does not beside its other half.
