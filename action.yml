@@ -98,6 +98,13 @@ runs:
       shell: bash
       run: sudo sysctl --ignore kernel.apparmor_restrict_unprivileged_userns=0
 
+    - name: Trust the checkout
+      # In a container it belongs to another user, so git refuses it, also when go build asks for its revision.
+      if: job.container.id != ''
+      shell: bash
+      run: |
+        if command -v git >/dev/null; then git config --global --add safe.directory '*'; fi
+
     - name: Fetch the base
       if: inputs.base != ''
       shell: bash
@@ -115,9 +122,16 @@ runs:
         base=refs/remotes/origin/$BASE
         for depth in 100 10000 2147483647; do
           [ "$(git rev-parse --is-shallow-repository)" = true ] || depth= # a complete history stays complete
-          git fetch --quiet --no-tags ${depth:+--depth "$depth"} origin "$(git rev-parse HEAD)" "+refs/heads/$BASE:$base"
+          git fetch --quiet --no-tags --no-recurse-submodules ${depth:+--depth "$depth"} \
+            origin "$(git rev-parse HEAD)" "+refs/heads/$BASE:$base"
           if git merge-base HEAD "$base"; then break; fi
         done
+        # A shallow submodule lacks the commit that the base has. Gyre says so if it needs one that cannot be fetched.
+        git update-ref refs/gyre/base "$(git merge-base HEAD "$base")" && git submodule --quiet foreach --recursive '
+          old=$(git -C "$toplevel" config --blob refs/gyre/base:.gitmodules "submodule.$name.path") &&
+            commit=$(git -C "$toplevel" rev-parse "refs/gyre/base:$old") &&
+            { git cat-file -e "$commit" || git fetch --quiet --no-tags --no-recurse-submodules --depth 1 origin "$commit"; } &&
+            git update-ref refs/gyre/base "$commit" || true' || true
 
     - name: Run Gyre
       shell: bash

@@ -37,9 +37,15 @@ gyre-test:
       fi
       for depth in ${base:+100 10000 2147483647}; do
         [ "$(git rev-parse --is-shallow-repository)" = true ] || depth= # a complete history stays complete
-        git fetch --quiet --no-tags ${depth:+--depth "$depth"} origin "$(git rev-parse HEAD)" "$base"
+        git fetch --quiet --no-tags --no-recurse-submodules ${depth:+--depth "$depth"} origin "$(git rev-parse HEAD)" "$base"
         if git merge-base HEAD "$base"; then break; fi
       done
+      # A shallow submodule lacks the commit that the base has. Gyre says so if it needs one that cannot be fetched.
+      [ -n "$base" ] && git update-ref refs/gyre/base "$(git merge-base HEAD "$base")" && git submodule --quiet foreach --recursive '
+        old=$(git -C "$toplevel" config --blob refs/gyre/base:.gitmodules "submodule.$name.path") &&
+          commit=$(git -C "$toplevel" rev-parse "refs/gyre/base:$old") &&
+          { git cat-file -e "$commit" || git fetch --quiet --no-tags --no-recurse-submodules --depth 1 origin "$commit"; } &&
+          git update-ref refs/gyre/base "$commit" || true' || true
     - first=${CI_PIPELINE_IID}000000 # each scheduled pipeline has seeds of its own
     - gyre test -race --timing=warn --junit "$CI_PROJECT_DIR/gyre.xml" ${base:+--base "$base"} ${GYRE_FOR:+--for "$GYRE_FOR" --seeds "$first..$((first + 999999))"} ./...
   artifacts:

@@ -12,16 +12,20 @@ import (
 )
 
 // layout makes the repository "origin". Its module api has an old bug, and needs a workspace, a submodule and an ignored
-// file that is generated. The script expects the test with that bug in $TOP/count_test.go.
+// file that is generated. The script expects the test with that bug in $TOP/count_test.go. The branch topic moves the
+// submodule on, and the branch bug also adds a new bug.
 const layout = `git init -q -b main lib; cd lib
 	printf 'module lib\ngo 1.26\n' >go.mod; printf 'package lib\nconst One = 1\n' >lib.go
 	git add -A; git commit -qm lib
 	git init -q -b master ../origin; cd ../origin
-	git submodule -q add "$TOP/lib" lib; mkdir api; printf 'go 1.26\nuse ./api\nuse ./lib\n' >go.work
+	git submodule -q add "file://$TOP/lib" lib; mkdir api; printf 'go 1.26\nuse ./api\nuse ./lib\n' >go.work
 	printf 'module api\ngo 1.26\n' >api/go.mod; cp ../count_test.go api; echo step.go >.gitignore
 	printf 'package api\nimport "lib"\nconst step = lib.One\n' >api/step.in; cp api/step.in api/step.go
+	printf 'package api\nimport "sync/atomic"\nfunc add(n *atomic.Int32) { n.Add(1) }\n' >api/add.go
 	gyre init api; printf 'lint: {script: [make]}\n' >.gitlab-ci.yml; gyre init api
-	git add -A; git commit -qm base; git checkout -qb topic; echo '// A remark.' >>api/count_test.go; git commit -qam change`
+	git add -A; git commit -qm base; git checkout -qb topic; echo '// A remark.' >>api/count_test.go
+	echo '// A remark.' >>../lib/lib.go; git -C ../lib commit -qam next; git -C lib pull -q; git commit -qam change
+	git checkout -qb bug; sed -i 's/n.Add(1)/n.Store(n.Load() + 1)/' api/add.go; git commit -qam bug`
 
 const countTest = `package api
 
@@ -44,6 +48,18 @@ func TestCount(t *testing.T) {
 		t.Error("an update is lost")
 	}
 }
+
+func TestAdd(t *testing.T) {
+	var n atomic.Int32
+	var wg sync.WaitGroup
+	for range 2 {
+		wg.Go(func() { add(&n) })
+	}
+	wg.Wait()
+	if n.Load() != 2 {
+		t.Error("the sum is wrong")
+	}
+}
 `
 
 func TestWorkflowsOfInitRunInAShallowCloneOfTheirRepository(t *testing.T) {
@@ -62,8 +78,10 @@ func TestWorkflowsOfInitRunInAShallowCloneOfTheirRepository(t *testing.T) {
 	check.Must(t, os.WriteFile(s.dir+"/count_test.go", []byte(countTest), 0o666))
 	s.run("git config --global user.name a; git config --global user.email a@example.com\n"+
 		"git config --global protocol.file.allow always\n"+layout, 0)
-	checkOut := func() *job {
-		s.run(`rm -rf clone; git clone -q --depth 1 --recurse-submodules --branch topic "file://$TOP/origin" clone`, 0)
+	goCache, err := exec.Command("go", "env", "GOCACHE").Output()
+	check.Must(t, err)
+	checkOut := func(branch string) *job {
+		s.run(`rm -rf clone; git clone -q --depth 1 --recurse-submodules --shallow-submodules --branch `+branch+` "file://$TOP/origin" clone`, 0)
 		env := map[string]string{}
 		for _, entry := range os.Environ() { // The real Gyre needs the caches of Go.
 			if name, value, _ := strings.Cut(entry, "="); !strings.HasPrefix(name, "GITHUB_") {
@@ -71,22 +89,36 @@ func TestWorkflowsOfInitRunInAShallowCloneOfTheirRepository(t *testing.T) {
 			}
 		}
 		env["PATH"], env["TOP"], env["GOFLAGS"] = s.dir+"/bin:"+env["PATH"], s.dir, " "
+		env["GIT_ALLOW_PROTOCOL"], env["GYRE_BLAME_TIME"], env["GOCACHE"] = "file", "1h", strings.TrimSpace(string(goCache))
 		return newJob(t, s.dir+"/clone", env)
 	}
 
-	j := checkOut()
-	j.context["github.event_name"], j.context["github.base_ref"] = "pull_request", "master"
-	j.runWorkflow(j.workspace+"/.github/workflows/gyre-test.yml", "file://"+s.dir+"/gyre")
-	j.expect(0, "^Findings: 1 pre-existing")
+	const onlyOld, newBesideOld = "^Findings: 1 pre-existing", `(?s)^Findings: 1 new, 1 pre-existing.*add.go:3 in add \(1 of 2 hunks`
+	for code, c := range []struct{ branch, want string }{{"topic", onlyOld}, {"bug", newBesideOld}} {
+		j := checkOut(c.branch)
+		j.context["github.event_name"], j.context["github.base_ref"] = "pull_request", "master"
+		j.runWorkflow(j.workspace+"/.github/workflows/gyre-test.yml", "file://"+s.dir+"/gyre")
+		j.expect(code, c.want)
+	}
 
-	var pipeline map[string]struct{ Script []string }
+	var pipeline map[string]struct {
+		Script    []string
+		Variables map[string]string
+	}
 	readYAML(t, s.dir+"/origin/.gitlab/gyre-test.yml", &pipeline)
 	const installing = 2 // the number of commands that install Gyre
-	for branch, code := range map[string]int{"master": 0, "topic": 1} {
-		j = checkOut()
-		j.env["CI_PROJECT_DIR"], j.env["CI_COMMIT_BRANCH"], j.env["CI_DEFAULT_BRANCH"] = j.workspace, "topic", branch
+	for _, c := range []struct {
+		branch, target, want string
+		code                 int
+	}{{"topic", "master", onlyOld, 0}, {"bug", "master", newBesideOld, 1}, {"topic", "topic", "^Findings: 1 new$", 1}} {
+		j := checkOut(c.branch)
+		j.env["CI_PROJECT_DIR"], j.env["CI_COMMIT_BRANCH"], j.env["CI_DEFAULT_BRANCH"] = j.workspace, c.branch, c.target
+		for name, value := range pipeline["gyre-test"].Variables {
+			j.env[name] = strings.ReplaceAll(value, "$CI_PROJECT_DIR", j.workspace)
+		}
+		j.runScript(step{Run: `mkdir -p "$GOMODCACHE/lib"; touch "$GOMODCACHE/lib/go.work"`}) // as the installation does
 		j.runScript(step{Run: strings.Join(pipeline["gyre-test"].Script[installing:], "\n")})
-		j.expect(code, "an update is lost")
+		j.expect(c.code, c.want)
 		if _, err := os.Stat(filepath.Join(j.workspace, "gyre.xml")); err != nil {
 			t.Error(err)
 		}

@@ -13,11 +13,13 @@ import (
 
 // A Base is a subject as it is at the base of a change. Its methods are called on the workers, several at a time.
 type Base[C any] interface {
-	// Open returns the two versions on which a failure that has been shrunk is compared. Their seeds are those of the
-	// search, and the change is only sampled. An error says why the base cannot be checked, as a clause such as "it has
-	// no test TestA".
+	// Open returns the two versions on which a failure is compared. Their seeds are those of the search, and the change
+	// is only sampled. An error says why the base cannot be checked, as a clause such as "it has no test TestA".
 	Open(ctx context.Context, f *Failure[C]) (change, base rerun.Version, err error)
 }
+
+// ErrUnshrunk is the error of a Base that must know what a failure needs, if time has run out before that was clear.
+var ErrUnshrunk = errors.New("the failure has not been shrunk yet, which the next run continues")
 
 // The parameters of the test of whether a rate has risen. See README.md.
 const (

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"math"
 	"math/rand/v2"
+	"os/exec"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -13,6 +14,7 @@ import (
 	"gyre/internal/campaign/rate"
 	"gyre/internal/campaign/rerun"
 	"gyre/internal/cli"
+	"gyre/internal/testkit/need"
 )
 
 // A fakeBase fails at given rates, independently on the base and on the change.
@@ -76,6 +78,9 @@ func TestPreexistingFindingIsShownButNotSaved(t *testing.T) {
 	}
 	s := newFake(t, bug{name: "a", seeds: on(1, 2), delay: time.Second})
 	s.expect(cli.Holds, "a[delay]: pre-existing", against(sameBase), deferTiming, stopAtFirst)
+	s = newFake(t, bug{name: "a", seeds: on(1, 2), needs: "delay"})
+	s.onShrink = func(context.Context, *Failure[trial], func()) bool { return false }
+	s.expect(cli.Holds, "a [not shrunk]: pre-existing", against(sameBase))
 }
 
 func TestFindingStaysNewUnlessTheBaseHasItAsOften(t *testing.T) {
@@ -93,6 +98,25 @@ func TestFindingStaysNewUnlessTheBaseHasItAsOften(t *testing.T) {
 		}
 		s.expect(cli.Violated, "a: still failing", against(sameBase))
 	}
+}
+
+func TestSavedFindingIsComparedAgainUntilItIsCommitted(t *testing.T) {
+	need.Programs(t, "git")
+	s := newFake(t, bug{name: "a", seeds: on(1), test: "TestA/1"}, bug{name: "a", seeds: on(2), test: "TestA/2"})
+	t.Chdir(s.dir)
+	git := func(args ...string) {
+		if out, err := exec.Command("git", args...).CombinedOutput(); err != nil {
+			t.Fatalf("%v: %s", err, out)
+		}
+	}
+	git("init")
+	s.expect(cli.Violated, "a: new", against(fakeBase{err: errors.New("the clone is shallow")}))
+	s.expect(cli.Holds, "a: pre-existing", against(sameBase))
+	s.expect(cli.Violated, "a: still failing", against(fakeBase{change: 0.2}))
+	s.expect(cli.Violated, "a: still failing", against(fakeBase{change: 0.2, base: 0.2, lacks: "TestA/2"}))
+	s.expect(cli.Violated, "a: still failing")
+	git("add", "--force", ".")
+	s.expect(cli.Violated, "a: still failing", against(sameBase))
 }
 
 func TestBaseDoesNotExcuseWhatFailsUnderGoTest(t *testing.T) {

@@ -8,6 +8,7 @@ import (
 
 	"gyre/internal/cli"
 	"gyre/internal/finding"
+	"gyre/internal/gitbase"
 	"gyre/internal/surroundings"
 )
 
@@ -40,6 +41,10 @@ func (c *Campaign[C]) load() {
 		var decoded C
 		if err == nil {
 			decoded, err = c.Subject.Decode(&file)
+		}
+		// An earlier run may have saved the file only because it could not compare the failure with the base.
+		if c.Base != nil && !file.Cause.IsZero() && file.Accepted+file.Known == "" {
+			file.Untracked = gitbase.IsUntracked(c.ctx, file.Path)
 		}
 		switch {
 		case errors.Is(err, ErrForeign):

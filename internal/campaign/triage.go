@@ -284,13 +284,19 @@ func (c *Campaign[C]) topicOf(f *Failure[C]) topic {
 	state := c.ledger.Judge(f.Occurrence).State
 	t := topic{cause: f.Cause.String(), pkg: f.Package, known: state == finding.Known}
 	t.test, _, _ = strings.Cut(f.Scope.Test, "/")
-	if c.Base != nil && !f.UnderGoTest && (state == finding.New || state == finding.Preexisting) {
+	if c.baseCanExcuse(f.Occurrence) {
 		t.test, t.compared = f.Scope.Test, true
 	}
 	if c.Accept != "" && c.ledger.NeedsAcceptance(f.Occurrence) {
 		t.known = false
 	}
 	return t
+}
+
+// baseCanExcuse reports whether a failure would be pre-existing if the base had it too.
+func (c *Campaign[C]) baseCanExcuse(o finding.Occurrence) bool {
+	o.OnBase = true
+	return c.Base != nil && c.ledger.Judge(o).State == finding.Preexisting
 }
 
 func (c *Campaign[C]) needsInvestigation(q *inquiry[C]) bool {
@@ -343,8 +349,8 @@ func (c *Campaign[C]) examine(q *inquiry[C]) {
 		return
 	}
 	f := c.ledger.Judge(q.Occurrence)
-	isComparable := !q.UnderGoTest && !q.Cause.Unshrunk && !q.IsRate() && !c.keepsFile(q)
-	if c.Base != nil && f.State == finding.New && isComparable {
+	isComparable := !q.IsRate() && (!c.keepsFile(q) || q.file.Untracked)
+	if isComparable && f.State != finding.Preexisting && c.baseCanExcuse(q.Occurrence) {
 		q.Base, q.OnBase = compareWithBase(c.ctx, c.Base, q.Failure)
 	}
 	if f.State != finding.Known || c.ExplainKnown {
@@ -359,7 +365,8 @@ func (c *Campaign[C]) conclude(q *inquiry[C]) {
 	}
 	if q.Cause.Unshrunk && !c.ReplayOnly {
 		q.needsRepeat()
-		if q.file == nil && q.draft == "" && c.knowsSymptom(q.Failure) {
+		isOld := c.ledger.Judge(q.Occurrence).State == finding.Preexisting
+		if q.file == nil && q.draft == "" && !isOld && c.knowsSymptom(q.Failure) {
 			c.noteUnclear(q)
 			return
 		}

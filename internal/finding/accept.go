@@ -80,8 +80,9 @@ func (l *Ledger) judge(s *sighting) Finding {
 	for _, file := range files {
 		f.Files = addSorted(f.Files, file.Path)
 	}
+	isOld := o.OnBase && !o.UnderGoTest
 	excuse, unaccepted := l.excuseOf(o, files), slices.IndexFunc(files, func(file *Saved) bool {
-		return file.reason() == "" && !file.Unreported
+		return file.reason() == "" && !file.Unreported && !(file.Untracked && isOld)
 	})
 	switch {
 	case excuse != nil: // The finding has the cause of its file, so that one of an earlier release keeps its ID.
@@ -92,12 +93,15 @@ func (l *Ledger) judge(s *sighting) Finding {
 		f.State, f.Cause = StillFailing, files[unaccepted].Cause.String()
 	case o.IsRate() && l.isUnaccepted(o.File):
 		f.State = StillFailing
-	case o.OnBase && !o.UnderGoTest:
+	case isOld:
 		f.State = Preexisting
 	}
 	tolerated := o.Rank == Timing && l.Timing == TimingWarn && !o.UnderGoTest || o.OnlyWarns
 	f.ID, f.Fails = ID(f.Cause), (f.State == New || f.State == StillFailing) && !tolerated
 	f.Notes = append(slices.Clone(o.Counts), l.notes(o, files, excuse)...)
+	if f.State == Preexisting && slices.ContainsFunc(files, func(file *Saved) bool { return file.Untracked }) {
+		f.Notes = append(f.Notes, "an earlier run has saved it: remove that file, which fails the run once it is committed")
+	}
 	return f
 }
 

@@ -25,6 +25,8 @@ type Source struct {
 	ReadOnly bool // Gyre must not change the file
 	// Unreported makes the finding count as new although it has this file, as when a resumed campaign saved it itself.
 	Unreported bool
+	// Untracked means that git does not have the file. It is no regression test yet, so the base can excuse its finding.
+	Untracked bool
 }
 
 // A Saved is a reproducer that was read from a file.

@@ -22,7 +22,7 @@ const (
 )
 
 // A Change is the difference between the base and the working tree, whether it is committed, staged or neither. It has
-// the untracked files, except those that git ignores.
+// the untracked files, except those that git ignores and those in the caches of Go and of the user.
 type Change struct {
 	Root  string  // the top of the working tree, without symbolic links
 	Files []*File // sorted by path
@@ -117,7 +117,11 @@ func (b *Base) suspects(ctx context.Context) (inBase, submodules map[string]bool
 	if err != nil {
 		return nil, nil, err
 	}
-	untracked, err := rawGit(ctx, b.root, nil, nil, "ls-files", "-z", "--others", "--exclude-standard")
+	args := []string{"ls-files", "-z", "--others", "--exclude-standard", "--", "."}
+	for _, dir := range b.caches() {
+		args = append(args, ":(exclude,literal)"+dir)
+	}
+	untracked, err := rawGit(ctx, b.root, nil, nil, args...)
 	inBase, submodules = map[string]bool{}, map[string]bool{}
 	for name := range strings.SplitSeq(string(untracked), "\x00") {
 		if path, isRepository := strings.CutSuffix(name, "/"); path != "" {
@@ -135,13 +139,13 @@ func (b *Base) suspects(ctx context.Context) (inBase, submodules map[string]bool
 // checkOutSome writes those of the paths that the base has to dir. A checkout converts line endings and applies filters
 // as it has done for the working tree.
 func (b *Base) checkOutSome(ctx context.Context, dir, index string, inBase map[string]bool) error {
-	var list bytes.Buffer
+	var list []string
 	for path, has := range inBase {
 		if has {
-			list.WriteString(path + "\x00")
+			list = append(list, path)
 		}
 	}
-	if list.Len() == 0 {
+	if len(list) == 0 {
 		return nil
 	}
 	env := []string{"GIT_INDEX_FILE=" + index}
@@ -149,8 +153,7 @@ func (b *Base) checkOutSome(ctx context.Context, dir, index string, inBase map[s
 		return err
 	}
 	prefix := "--prefix=" + filepath.ToSlash(dir) + "/"
-	_, err := rawGit(ctx, b.root, env, &list, append(ownIndex(), "checkout-index", "-z", "--stdin", prefix)...)
-	return err
+	return checkOut(ctx, b.root, env, list, prefix)
 }
 
 // A version is a file as it is on one side of a change.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 )
 
@@ -38,14 +39,24 @@ func (b *Base) copyCommit(ctx context.Context, gitDir, commit, rel string) error
 		return err
 	}
 	env := []string{"GIT_DIR=" + gitDir, "GIT_WORK_TREE=" + dir, "GIT_INDEX_FILE=" + index}
-	var entries string
-	for _, args := range [][]string{{"read-tree", commit}, {"checkout-index", "--all"}, {"ls-files", "--stage", "-z"}} {
-		var err error
-		if entries, err = git(ctx, dir, env, append(ownIndex(), args...)...); err != nil {
-			return err
+	if _, err := git(ctx, dir, env, append(ownIndex(), "read-tree", commit)...); err != nil {
+		return err
+	}
+	entries, err := rawGit(ctx, dir, env, nil, append(ownIndex(), "ls-files", "--stage", "-z")...)
+	if err != nil {
+		return err
+	}
+	var list []string
+	copied := b.copyLargeFiles(ctx, commit, rel)
+	for _, entry := range paths(entries) { // MODE OBJECT STAGE, a tab and the path
+		if _, path, _ := strings.Cut(entry, "\t"); !copied[path] {
+			list = append(list, path)
 		}
 	}
-	for entry := range strings.SplitSeq(entries, "\x00") { // MODE OBJECT STAGE, a tab and the path
+	if err := checkOut(ctx, dir, env, list); err != nil {
+		return err
+	}
+	for _, entry := range paths(entries) {
 		fields, path, _ := strings.Cut(entry, "\t")
 		if object, isSubmodule := strings.CutPrefix(fields, "160000 "); isSubmodule {
 			object, _, _ = strings.Cut(object, " ")
@@ -55,6 +66,47 @@ func (b *Base) copyCommit(ctx context.Context, gitDir, commit, rel string) error
 		}
 	}
 	return nil
+}
+
+// checkOut writes some files of the index that env names. A large file that cannot be downloaded stays a pointer, since
+// the base may not need it.
+func checkOut(ctx context.Context, dir string, env, files []string, flags ...string) error {
+	command := []string{"-c", "filter.lfs.required=false", "checkout-index", "-z", "--stdin"}
+	_, err := rawGit(ctx, dir, append(slices.Clip(env), "GIT_LFS_SKIP_DOWNLOAD_ERRORS=1"),
+		strings.NewReader(strings.Join(files, "\x00")), slices.Concat(ownIndex(), command, flags)...)
+	return err
+}
+
+// copyLargeFiles copies the files of git-lfs that have not changed since a commit from the directory rel of the working
+// tree, and returns their names. So nothing is downloaded for them, and both versions have a pointer or neither has.
+func (b *Base) copyLargeFiles(ctx context.Context, commit, rel string) (copied map[string]bool) {
+	const pathspec = ":(attr:filter=lfs)"
+	dir := filepath.Join(b.root, rel)
+	all, listErr := rawGit(ctx, dir, nil, nil, "ls-files", "-z", "--", pathspec)
+	out, diffErr := rawGit(ctx, dir, nil, nil, "diff-index", "--name-only", "-z", "--no-renames", commit, "--")
+	if listErr != nil || diffErr != nil { // The change may have removed this submodule.
+		return nil
+	}
+	copied, changed := map[string]bool{}, paths(out)
+	for _, name := range paths(all) {
+		copied[name] = !slices.Contains(changed, name) && b.copyFromWorkingTree(filepath.Join(rel, name)) == nil
+	}
+	return copied
+}
+
+// copyFromWorkingTree adds a regular file to the copy. It is an error if that has the file already.
+func (b *Base) copyFromWorkingTree(rel string) error {
+	from := filepath.Join(b.root, rel)
+	info, err := os.Lstat(from)
+	if err != nil || !info.Mode().IsRegular() {
+		return fmt.Errorf("%s is no regular file", from)
+	}
+	root, err := os.OpenRoot(b.tree())
+	if err != nil {
+		return err
+	}
+	err = root.MkdirAll(filepath.Dir(rel), 0o777)
+	return errors.Join(err, copyFile(root, rel, from, info.Mode().Perm()), root.Close())
 }
 
 // ownIndex returns the options with which git keeps a temporary index complete, and in one file.
@@ -85,6 +137,6 @@ func (b *Base) copySubmodule(ctx context.Context, gitDir, commit, rel, path stri
 			return b.copyCommit(ctx, dir, commit, rel)
 		}
 	}
-	b.lacks = append(b.lacks, fmt.Sprintf("the commit %.12s of its submodule %s has not been fetched", commit, rel))
+	b.lacks = append(b.lacks, fmt.Sprintf("its submodule %s lacks a commit: run git fetch origin %s there", rel, commit))
 	return nil
 }

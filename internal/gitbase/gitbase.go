@@ -4,12 +4,11 @@
 package gitbase
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"io"
+	"go/build"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -30,6 +29,9 @@ type Base struct {
 	checkoutErr error
 	lacks       []string // see Lacks
 	isPatched   bool     // Apply has changed the copy
+
+	borrowing sync.Mutex
+	borrowed  []string // see BorrowEmbedded
 }
 
 // Find returns the merge base of HEAD and ref in the repository that has the working directory. It is an error if there
@@ -126,10 +128,33 @@ func resolve(path string) string {
 	return filepath.Join(resolve(filepath.Dir(path)), filepath.Base(path))
 }
 
-// InWorkingTree reports whether a path leads to the working tree, and not to the copy. Call it after Dir.
+// InWorkingTree reports whether a path leads to the working tree, and neither to the copy nor to a cache. Call it after
+// Dir.
 func (b *Base) InWorkingTree(path string) bool {
 	_, ok := b.relative(path)
-	return ok && !strings.HasPrefix(resolve(path), resolve(b.temp)+string(filepath.Separator))
+	return ok && !slices.ContainsFunc(append(b.caches(), resolve(b.temp)), func(dir string) bool {
+		return strings.HasPrefix(resolve(path), dir+string(filepath.Separator))
+	})
+}
+
+// caches returns the directories for caches and temporary files that lie in the working tree, as they must for GitLab.
+func (b *Base) caches() (dirs []string) {
+	user, _ := os.UserCacheDir() // It is empty if there is none.
+	for _, dir := range []string{
+		user, os.TempDir(), os.Getenv("GOCACHE"), os.Getenv("GOMODCACHE"), filepath.Join(build.Default.GOPATH, "pkg"),
+	} {
+		if rel, ok := b.relative(dir); ok && rel != "." && filepath.IsAbs(dir) {
+			dirs = append(dirs, resolve(dir))
+		}
+	}
+	return dirs
+}
+
+// IsUntracked reports whether a file lies in the checkout of the working directory, and is neither committed nor
+// staged.
+func IsUntracked(ctx context.Context, path string) bool {
+	out, _ := git(ctx, ".", nil, "--literal-pathspecs", "ls-files", "--others", "--", resolve(path))
+	return out != "" // After an error, the file may well be committed.
 }
 
 // Ignored returns those of the files that git ignores in the working tree. No commit has them.
@@ -164,33 +189,6 @@ func (b *Base) Close() {
 		_ = os.RemoveAll(b.temp) // leftover temporary files do no harm
 	}
 }
-
-// git runs git in dir, with additions to the environment, and returns its output without the final line break.
-func git(ctx context.Context, dir string, env []string, args ...string) (string, error) {
-	out, err := rawGit(ctx, dir, env, nil, args...)
-	return strings.TrimSpace(string(out)), err
-}
-
-// rawGit is like git, but has an input, which may be nil, and returns the output as it is.
-func rawGit(ctx context.Context, dir string, env []string, input io.Reader, args ...string) ([]byte, error) {
-	c := exec.CommandContext(ctx, "git", args...)
-	var problems bytes.Buffer
-	c.Dir, c.Env, c.Stdin, c.Stderr = dir, append(os.Environ(), env...), input, &problems
-	out, err := c.Output()
-	if line, _, _ := strings.Cut(strings.TrimSpace(problems.String()), "\n"); err != nil && line != "" {
-		err = gitError{line, err}
-	}
-	return out, err
-}
-
-// A gitError is the first line that git has written before it failed.
-type gitError struct {
-	line string
-	exit error
-}
-
-func (e gitError) Error() string { return e.line }
-func (e gitError) Unwrap() error { return e.exit }
 
 // Temp returns the directory that Close removes, for a caller that hands the copy over to another process. It is empty
 // before the first call of Dir.

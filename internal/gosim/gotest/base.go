@@ -1,12 +1,14 @@
 package gotest
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
 	"sync"
 	"time"
 
+	"gyre/internal/campaign"
 	"gyre/internal/campaign/rerun"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/gotest/build"
@@ -19,6 +21,10 @@ import (
 
 // Open implements campaign.Base.
 func (b *baseVersion) Open(ctx context.Context, f *runFailure) (change, base rerun.Version, err error) {
+	// A failure that may not need its delays is compared with them. The seeds that inject none would show it as another.
+	if f.Cause.Unshrunk && f.Case.test.Input.Calls != "" {
+		return nil, nil, campaign.ErrUnshrunk
+	}
 	if f.Case.failure == nil { // It is the replay of a saved schedule.
 		b.subject.shrinkCase(ctx, f.Case, investigate.Shrink)
 	}
@@ -31,6 +37,7 @@ func (b *baseVersion) Open(ctx context.Context, f *runFailure) (change, base rer
 	if err != nil {
 		return nil, nil, err
 	}
+	f.Note = cmp.Or(b.subject.Base.Borrowed(), f.Note)
 	base, err = b.subject.versionOf(failure, p, first)
 	return &testVersion{b.subject, failure, failure.Test, first}, base, err
 }

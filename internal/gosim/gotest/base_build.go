@@ -2,6 +2,7 @@ package gotest
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -130,6 +131,8 @@ func (b *baseVersion) writeIgnored(ctx context.Context, p *build.Package) (lacks
 	}
 	if len(missing) > 0 {
 		lacks = append(lacks, "git ignores "+cli.Few(missing)+", which go generate does not write")
+		_, err := b.subject.Base.BorrowEmbedded(ctx)
+		failure = cmp.Or(failure, err)
 	}
 	if failure != nil {
 		lacks = append(lacks, source.FirstError(failure.Error()))

@@ -1,6 +1,7 @@
 package program
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -20,6 +21,7 @@ type Checkout struct {
 	Dir      string // the copy lies at or below it
 	Scenario string // the path of the scenario in the copy
 	Unusable string // a clause that says why there is nothing to compare with, or empty
+	Borrowed string // see gitbase.Base.Borrowed
 }
 
 // A baseOfChange runs a scenario with the programs of a change and with those of its base.
@@ -34,6 +36,9 @@ type baseOfChange struct {
 
 // Open implements campaign.Base.
 func (b *baseOfChange) Open(ctx context.Context, f *campaign.Failure[*Case]) (change, base rerun.Version, err error) {
+	if f.Cause.Unshrunk {
+		return nil, nil, campaign.ErrUnshrunk
+	}
 	b.prepare.Do(func() {
 		b.base, b.err = b.checkout.version(ctx, b.search)
 		if b.err == nil {
@@ -43,6 +48,7 @@ func (b *baseOfChange) Open(ctx context.Context, f *campaign.Failure[*Case]) (ch
 	if b.err != nil {
 		return nil, nil, b.err
 	}
+	f.Note = cmp.Or(b.checkout.Borrowed, f.Note)
 	own := b.change
 	own.plan, own.cause = f.Case.Plan, f.Cause
 	base, err = b.base.of(f)

@@ -61,7 +61,7 @@ func checkOutBase(cmd *cobra.Command, f *subject.FuzzFlags, scenario string) (*p
 		base.Close()
 		return nil, cli.Exit(cli.Interrupted, nil)
 	}
-	checkout.Dir = base.Temp()
+	checkout.Dir, checkout.Borrowed = base.Temp(), base.Borrowed()
 	text, _ := json.Marshal(checkout) // it has only strings
 	return checkout, os.Setenv(checkoutVariable, string(text))
 }
@@ -111,13 +111,31 @@ func buildBase(ctx context.Context, base *gitbase.Base, file, command string) (s
 	if err != nil {
 		return "", fmt.Errorf("it has no scenario %s", file)
 	}
+	err = runInBase(ctx, base, command)
+	switch borrowed, borrowErr := base.BorrowEmbedded(ctx); {
+	case borrowed:
+		err = runInBase(ctx, base, command)
+	case err != nil && borrowErr != nil:
+		err = fmt.Errorf("%w; %w", err, borrowErr)
+	}
+	if err != nil {
+		return "", err
+	}
+	if p, err := scenario.Parse(path, string(text)); err == nil { // The comparison reports mistakes in the scenario.
+		return path, buildControlPlane(p)
+	}
+	return path, nil
+}
+
+// runInBase runs the command that builds the programs in the copy of the working directory.
+func runInBase(ctx context.Context, base *gitbase.Base, command string) (err error) {
 	build := exec.CommandContext(ctx, "sh", "-c", command)
 	if build.Dir, err = base.Dir(ctx, "."); err != nil {
-		return "", err
+		return err
 	}
 	bin, err := linkGyre(base.Temp())
 	if err != nil {
-		return "", err
+		return err
 	}
 	build.Env = append(build.Environ(), "PATH="+bin+string(os.PathListSeparator)+os.Getenv("PATH"))
 	build.WaitDelay = time.Second // The children of a shell that was killed may keep its output open.
@@ -125,12 +143,9 @@ func buildBase(ctx context.Context, base *gitbase.Base, file, command string) (s
 		const maxLines = 5
 		lines := strings.Split(strings.TrimSpace(string(out)), "\n")
 		last := cli.Printable(strings.Join(lines[max(0, len(lines)-maxLines):], "; "))
-		return "", fmt.Errorf("it does not build (%w): %s", err, strings.Join(append([]string{last}, base.Lacks()...), "; "))
+		return fmt.Errorf("it does not build (%w): %s", err, strings.Join(append([]string{last}, base.Lacks()...), "; "))
 	}
-	if p, err := scenario.Parse(path, string(text)); err == nil { // The comparison reports mistakes in the scenario.
-		return path, buildControlPlane(p)
-	}
-	return path, nil
+	return nil
 }
 
 // linkGyre returns a new directory in parent in which this program has the name gyre, whatever its own name is.
