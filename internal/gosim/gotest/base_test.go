@@ -10,6 +10,7 @@ import (
 
 	"gyre/internal/campaign/rerun"
 	"gyre/internal/finding"
+	"gyre/internal/gitbase"
 	"gyre/internal/gosim/gotest/build"
 	"gyre/internal/gosim/gotest/investigate"
 	"gyre/internal/gosim/gotest/runner"
@@ -125,6 +126,7 @@ func TestSampleHasDelaysOnlyIfTheFailureHasOne(t *testing.T) {
 func TestComparisonLeavesTheBudgetToTheSearch(t *testing.T) {
 	f := fakerun.New(t, fakebin.Passes)
 	s, _ := subjectOn(f, Config{}, "TestA")
+	s.Base = new(gitbase.Base)
 	p, base := f.Test.Package, &baseVersion{subject: s.subject}
 	base.builds.Store(p, func() (*build.Package, error) { return p, nil })
 	_, c, err := base.Open(t.Context(), &runFailure{Case: &testCase{state: s.test(0), failure: failureOf(f.Test)}})
