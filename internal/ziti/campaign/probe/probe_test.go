@@ -3,6 +3,7 @@ package probe
 import (
 	"testing"
 
+	"gyre/internal/campaign/rerun"
 	"gyre/internal/ziti/campaign/corpus"
 	"gyre/internal/ziti/testkit/plantest"
 	"gyre/sim"
@@ -30,8 +31,8 @@ func TestRunFailsOnlyWithTheCauseOfTheFailure(t *testing.T) {
 	} {
 		c.Scenario, c.Sign = e.Plan.String(), e.Property
 		got, err := Answer(Request{Failure: c.Failure, Runs: []Run{{Seed: e.Plan.Seed, Single: true}}})
-		if got.Failures != c.want || err != nil {
-			t.Errorf("%s, %s%s: %d runs fail (%v)", c.Algorithm, c.Cause, c.Limits, got.Failures, err)
+		if got.Outcomes[rerun.Fail] != c.want || err != nil {
+			t.Errorf("%s, %s%s: %d runs fail (%v)", c.Algorithm, c.Cause, c.Limits, got.Outcomes[rerun.Fail], err)
 		}
 	}
 }
