@@ -21,18 +21,18 @@ func TestRunFailsOnlyWithTheCauseOfTheFailure(t *testing.T) {
 	const manySeeds = "baseline events=1000000 seeds=16 first=1 allowed=15"
 	for _, c := range []struct {
 		Failure
-		want int
+		want rerun.Outcome
 	}{
-		{Failure{Algorithm: e.Algorithm, Cause: cause}, 1},
-		{Failure{Algorithm: e.Algorithm, Cause: "another"}, 0},
-		{Failure{Algorithm: "ziti-2.1.0", Cause: cause}, 0},
-		{Failure{Algorithm: e.Algorithm, Limits: manySeeds}, 1},
-		{Failure{Algorithm: "ziti-2.1.0", Limits: manySeeds}, 0},
+		{Failure{Algorithm: e.Algorithm, Cause: cause}, rerun.Fail},
+		{Failure{Algorithm: e.Algorithm, Cause: "another"}, rerun.Unresolved},
+		{Failure{Algorithm: "ziti-2.1.0", Cause: cause}, rerun.Pass},
+		{Failure{Algorithm: e.Algorithm, Limits: manySeeds}, rerun.Fail},
+		{Failure{Algorithm: "ziti-2.1.0", Limits: manySeeds}, rerun.Pass},
 	} {
 		c.Scenario, c.Sign = e.Plan.String(), e.Property
 		got, err := Answer(Request{Failure: c.Failure, Runs: []Run{{Seed: e.Plan.Seed, Single: true}}})
-		if got.Outcomes[rerun.Fail] != c.want || err != nil {
-			t.Errorf("%s, %s%s: %d runs fail (%v)", c.Algorithm, c.Cause, c.Limits, got.Outcomes[rerun.Fail], err)
+		if got.Outcomes[c.want] != 1 || err != nil {
+			t.Errorf("%s, %s%s: the outcomes are %v (%v)", c.Algorithm, c.Cause, c.Limits, got.Outcomes, err)
 		}
 	}
 }
