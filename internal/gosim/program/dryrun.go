@@ -32,9 +32,25 @@ func (d Draft) Unknown() string {
 
 // DryRun tries the plan's files of requests, if it has any, with one client and no faults. It returns an error if one
 // of them does not fit the service, or if the service does not start. It leaves a violation to the runs that follow,
-// which can explain it.
+// which can explain it. It adds to p the traits that p lacks.
 func DryRun(ctx context.Context, p *scenario.Plan) (Draft, error) {
 	return (&Search{Base: p}).dryRun(ctx)
+}
+
+// tryDryRun makes the dry run, and completes the traits of the search's scenario with those that it shows.
+func (s *Search) tryDryRun(ctx context.Context) trial {
+	t := s.try(ctx, s.Base.DryRun())
+	if t.err == nil && s.Base.LacksTraits() {
+		s.Base.Traits = s.Base.Traits.Or(t.Traits)
+	}
+	return t
+}
+
+// learnTraits makes the dry run if the scenario needs it for its traits. The run that follows reports any error.
+func (s *Search) learnTraits(ctx context.Context) {
+	if s.Base.LacksTraits() {
+		s.tryDryRun(ctx)
+	}
 }
 
 func (s *Search) dryRun(ctx context.Context) (d Draft, err error) {
@@ -46,7 +62,7 @@ func (s *Search) dryRun(ctx context.Context) (d Draft, err error) {
 			d.Todos = append(d.Todos, cli.Printable(fmt.Sprintf("%s: TODO: %s", f.Place(todo.Line), todo.Text)))
 		}
 	}
-	t := s.try(ctx, s.Base.DryRun())
+	t := s.tryDryRun(ctx)
 	if t.err != nil || t.failed() {
 		return d, t.err
 	}

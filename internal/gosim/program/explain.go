@@ -35,6 +35,9 @@ func Explain(ctx context.Context, p *scenario.Plan, o *expect.Outcome, progress 
 		return &explain.Explanation{Summary: summary, Reruns: x.runs}
 	}
 
+	if hasOutwaited(p, o, shortPatience) {
+		x.patience = shortPatience
+	}
 	preemption := x.decidingSwitch(p)
 
 	const reserve = 6 // for the two runs that are compared, and for the last one of the search, which may all be repeated
@@ -55,9 +58,13 @@ type explainer struct {
 	ctx      context.Context
 	progress func(runs int)
 	runs     int
+	patience sim.Duration // of the clients, if it is shortened
 }
 
 func (x *explainer) run(p *scenario.Plan, observers ...sim.Observer[world.Message]) (*expect.Outcome, error) {
+	if x.patience > 0 {
+		p = p.WithPatience(x.patience)
+	}
 	o, err := kindOf(p).Run(x.ctx, p, observers...)
 	x.runs++
 	if err == nil && p.HasRealServers() && !nearest.Passes(o) { // The world has repeated the run, to confirm it.
@@ -86,6 +93,9 @@ func (x *explainer) compare(failing *story.Run, found nearest.Result) (*explain.
 		return nil, nil
 	}
 	result := &explain.Passing{Condition: found.Condition, Scenario: passingText(found.Passing)}
+	if x.patience > 0 {
+		result.Condition += " (in runs that wait only " + x.patience.String() + " for the service)"
+	}
 	passing := x.record(found.Passing)
 	if passing != nil && !nearest.Passes(passing.Outcome) {
 		return nil, nil

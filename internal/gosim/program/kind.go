@@ -54,8 +54,9 @@ func kindOf(p *scenario.Plan) kind {
 	return &programs{}
 }
 
-// Run runs a plan of either kind, as world.Run describes it.
+// Run runs a plan of either kind, as world.Run describes it. It first adds to p the traits that p lacks.
 func Run(p *scenario.Plan, observers ...sim.Observer[world.Message]) (*expect.Outcome, error) {
+	(&Search{Base: p}).learnTraits(context.Background())
 	return kindOf(p).Run(context.Background(), p, observers...)
 }
 

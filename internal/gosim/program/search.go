@@ -188,6 +188,7 @@ func (s *Search) trySeed(ctx context.Context, seed sim.Seed, target finding.Caus
 // runBaseline runs the scenario once without faults, to learn when faults are worth injecting, and returns that trial.
 // The error says why no search is possible.
 func (s *Search) runBaseline(ctx context.Context) (trial, error) {
+	s.learnTraits(ctx)
 	k, g := kindOf(s.Base), s.generator()
 	t := s.try(ctx, k.Baseline(g))
 	err := k.Learn(ctx, g, t.plan, t.Outcome, t.err)
@@ -212,8 +213,57 @@ func (s *Search) Unmet() []assertion.Assertion {
 // Reduce shrinks the plan of f in place. A smaller plan must violate the same property and, if the plan records a
 // symptom, show that too. Reduce repeatedly drops directives and simplifies numbers and times, until nothing changes,
 // ctx ends or the budget of runs is used up. Then it omits the hosts that the failure does not need.
+//
+// If the clients have long waited in vain, it shrinks with a short wait, and confirms the result with the full one. The
+// smaller plan may only be slow to recover, and then it begins again with a longer wait.
 func (s *Search) Reduce(ctx context.Context, f *Finding) {
-	property, target := f.Violation.Property, f.Plan.Target
+	for _, patience := range []sim.Duration{shortPatience, 5 * shortPatience} {
+		if hasOutwaited(f.Plan, f.Outcome, patience) && s.reduceWithPatience(ctx, f, patience) {
+			return
+		}
+	}
+	s.reduce(ctx, f)
+}
+
+// shortPatience is how long the clients wait for the service in the runs that shrink and explain a failure.
+const shortPatience = sim.Minute
+
+// hasOutwaited reports whether the clients of a run have waited at least twice as long as patience.
+func hasOutwaited(p *scenario.Plan, o *expect.Outcome, patience sim.Duration) bool {
+	return p.HasRequests() && min(p.Patience(), o.Virtual-p.End().Sub(0)-p.TimeToSettle()) >= 2*patience
+}
+
+// reduceWithPatience reports whether it has shrunk f. Until that is confirmed f keeps its plan, since it may be saved.
+func (s *Search) reduceWithPatience(ctx context.Context, f *Finding, patience sim.Duration) bool {
+	f.Stopped = true
+	f.Runs++
+	t := s.try(ctx, f.Plan.WithPatience(patience))
+	if !f.recursIn(t) {
+		return false
+	}
+	draft, search := *f, *s
+	draft.Plan, draft.Outcome = t.plan, t.Outcome
+	search.Smaller = func(*Finding) {
+		f.Runs = draft.Runs
+		if s.Smaller != nil {
+			s.Smaller(f)
+		}
+	}
+	search.reduce(ctx, &draft)
+	t, f.Runs = s.try(ctx, draft.Plan.WithPatience(0)), draft.Runs+1
+	if !f.recursIn(t) {
+		return false
+	}
+	f.Plan, f.Outcome, f.Stopped, f.minimal = t.plan, t.Outcome, draft.Stopped, draft.minimal
+	return true
+}
+
+// recursIn reports whether a run fails in the same way as f.
+func (f *Finding) recursIn(t trial) bool {
+	return t.failed() && t.Violation.Property == f.Violation.Property && (f.Plan.Target.IsZero() || t.shows(f.Plan.Target))
+}
+
+func (s *Search) reduce(ctx context.Context, f *Finding) {
 	// The callback s.Smaller gets f after each run, and may save it. Until the end, f counts as not fully shrunk.
 	f.Stopped = true
 	isValid := f.validCandidates()
@@ -227,7 +277,7 @@ func (s *Search) Reduce(ctx context.Context, f *Finding) {
 		}
 		f.Runs++
 		t := s.try(ctx, p)
-		fails := t.failed() && t.Violation.Property == property && (target.IsZero() || t.shows(target))
+		fails := f.recursIn(t)
 		if fails {
 			f.Outcome, f.Plan = t.Outcome, p
 		}

@@ -265,3 +265,48 @@ func TestUpdatesAndDeletesAreChecked(t *testing.T) {
 	scenario("sync")
 	p.gyre("run s.txt", command.ExitViolated, "violated a deleted object stays gone")
 }
+
+// forgetfulReplica tells the hosts in PEERS of each note, but only once.
+const forgetfulReplica = `package main
+
+import (
+	"net/http"
+	"os"
+	"strings"
+	"time"
+)
+
+func main() {
+	os.Mkdir("notes", 0o777)
+	peers := http.Client{Timeout: time.Second, Transport: &http.Transport{DisableKeepAlives: true}}
+	http.HandleFunc("/notes/", func(w http.ResponseWriter, r *http.Request) {
+		os.WriteFile("."+r.URL.Path, nil, 0o666)
+		for _, peer := range strings.Fields(os.Getenv("PEERS")) {
+			if r.Method == "PUT" {
+				go peers.Post("http://"+peer+r.URL.Path, "", nil)
+			}
+		}
+	})
+	http.Handle("GET /notes/", http.FileServer(http.Dir(".")))
+	panic(http.ListenAndServe(":80", nil))
+}
+`
+
+func TestOnlyReplicasMustAgree(t *testing.T) {
+	p, _ := notesProject(t)
+	p.write("main.go", forgetfulReplica)
+	p.write("requests.hurl", notesByName)
+	p.gyre("build -ldflags=-w -o notes .", command.ExitOK, "")
+	scenario := func(peers, line string) {
+		p.write("s.txt", "host n1,n2 runs PEERS='"+peers+"' ./notes\nclient c1 sends requests.hurl to http://n1\n"+
+			"client c2 sends requests.hurl to http://n2\n"+line+"\n500ms cut n1 | n2 for=2s\nsettle 1s\n")
+	}
+	scenario("n1 n2", "")
+	p.gyre("run s.txt --no-explain", command.ExitViolated, "violated replicas agree in the end")
+	scenario("n2", "")
+	p.gyre("run s.txt", command.ExitOK, "not compared")
+	scenario("", "expect linearizable")
+	p.gyre("run s.txt", command.ExitOK, "not compared")
+	scenario("", "replicas http://n1..n2")
+	p.gyre("run s.txt --no-explain", command.ExitViolated, "missing")
+}

@@ -106,6 +106,7 @@ func (j *Judge) RunFinalChecks(hosts Finale) error {
 			j.violate(e.String(), "", "no program printed a matching line after the last fault"+j.earlyMatchHint(e))
 		case e.NamesHosts():
 			j.checkHostsMatched(e)
+		case j.plan.IsAboutRequests(e) && !j.hasOwnClients(): // checkRequests has checked it.
 		case e.IsAboutHistory():
 			j.checkHistory(e)
 		case e.Kind == scenario.KindSucceeds:

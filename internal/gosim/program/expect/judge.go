@@ -66,7 +66,9 @@ func New(p *scenario.Plan, k Kernel) *Judge {
 		quiescence: map[scenario.Expectation]*quiescenceCheck{},
 	}
 	for _, file := range p.RequestFiles() {
-		j.senders = append(j.senders, requests.NewChecker(file))
+		c := requests.NewChecker(file)
+		c.AllowsStaleReads = p.AllowsStaleReads(file)
+		j.senders = append(j.senders, c)
 	}
 	for _, e := range p.Expect {
 		if e.HasPattern() {

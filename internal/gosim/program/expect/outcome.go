@@ -14,6 +14,7 @@ import (
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/gosim/program/assertion"
 	"gyre/internal/gosim/program/requests"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/redact"
 	"gyre/sim"
 )
@@ -49,6 +50,7 @@ type Outcome struct {
 	// RefusedWrites has those that the service has not acknowledged again after the faults.
 	RefusedWrites []requests.Mismatch `json:"-"`
 	// These are the results of a dry run. NotStarted is the evidence that the service never answers, if it does not.
+	Traits     scenario.Traits     `json:"-"`
 	Mismatches []requests.Mismatch `json:"-"`
 	NotStarted string              `json:"-"`
 

@@ -55,7 +55,14 @@ func (j *Judge) Struck(kind requests.FaultKind) {
 // checkRequests checks what the clients that send files of requests have seen. They have had their time to finish.
 func (j *Judge) checkRequests() {
 	for _, c := range j.senders {
+		// Replicas that take no writes may have no leader, and so cannot catch up. That is a failure to recover.
+		isCreate := func(m requests.Mismatch) bool { return m.Entry.Role == hurl.Write }
+		mayBeBehind := c.AllowsStaleReads &&
+			slices.ContainsFunc(requests.Unexcused(c.Refusals(), j.excusedRefusals), isCreate)
 		for _, found := range c.Violations() {
+			if mayBeBehind && found.Property != requests.WritesOnce && found.Property != requests.OneClaimWins {
+				continue
+			}
 			v := &Violation{Property: found.Property, Host: found.Client, Text: found.Text, Class: found.Class, OfHistory: true}
 			v.Because = found.Lines
 			for _, op := range found.Ops {
@@ -64,6 +71,7 @@ func (j *Judge) checkRequests() {
 			j.Violate(v)
 			v.At = found.At // Violate has set the present time, which is the end of the run
 		}
+		j.noteExemptions(c)
 		if c.Undecided != "" {
 			j.Outcome.leaveUndecided("undecided-linearizable", c.Undecided)
 		}
@@ -86,6 +94,12 @@ func (j *Judge) checkRequests() {
 			j.violateRecovery(c, m, "; without faults it is acknowledged")
 		}
 	}
+}
+
+// hasOwnClients reports whether a program of the user has printed a history, or is there to do so.
+func (j *Judge) hasOwnClients() bool {
+	return len(j.history.Ops) > 0 ||
+		slices.ContainsFunc(j.plan.Groups, func(g scenario.Group) bool { return g.Client && g.Requests == nil })
 }
 
 func (j *Judge) violateRecovery(c *requests.Checker, m requests.Mismatch, remark string) {
@@ -174,6 +188,7 @@ func (j *Judge) lastWords() (lines []string) {
 
 // finishDryRun puts into the outcome what the file of requests and the service disagree about.
 func (j *Judge) finishDryRun() {
+	j.Outcome.Traits = j.traits()
 	for _, c := range j.senders {
 		j.Outcome.Mismatches = append(j.Outcome.Mismatches, c.Mismatches...)
 	}

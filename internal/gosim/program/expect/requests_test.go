@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"gyre/internal/gosim/program/requests"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/testkit/check"
 )
@@ -51,4 +52,19 @@ func TestLastWordsHaveNoColors(t *testing.T) {
 	w.advance("1s")
 	check.Equal(t, "last words", strings.Join(w.lastWords(), "\n"),
 		"a: exit status 1; last output: FTL no config\nb: last output: waiting")
+}
+
+func TestReplicasThatTakeNoWritesMayBeBehind(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "requests.hurl")
+	const text = "# gyre: write k\nPUT {{service}}\nHTTP 200\n# gyre: read k\nGET {{service}}\nHTTP 200"
+	check.Must(t, os.WriteFile(file, []byte(text), 0o666))
+	for last, want := range map[string]string{"done": requests.WritesStay, "refused 2 gets 400": requests.Recovers} {
+		w := newStubWorld(t, "host a,b runs ./a\nclient c sends "+file+" to http://a,http://b\nsettle 5s")
+		w.script("1s c | call write k u1r1x line=2; 2s c | return ok; 3s c | call read k u1r1x line=5; " +
+			"4s c | return everywhere missing; 4s c | " + last)
+		w.advance("4s")
+		w.EndFaults()
+		w.checkRequests()
+		check.Equal(t, last, w.Outcome.Violations[0].Property, want)
+	}
 }

@@ -101,13 +101,14 @@ func (c *Checker) observeFields(s *clientState, at sim.Time, w *write, assignmen
 // and a presence after the object is known to be gone.
 func (c *Checker) observeExistence(s *clientState, at sim.Time, w *write, isThere bool) {
 	unique, isAcknowledged := w.deletion.unique, w.deletion.Status == history.Completed
+	if !isThere && isAcknowledged && !w.isDeleteRead {
+		w.isDeleteRead = true
+		c.tally.Deletes++
+	}
 	switch {
 	case isThere && (isAcknowledged || len(w.missedBy) > 0):
 		c.complete(c.access(s, "get", unique, "", unique), at)
 	case !isThere && !w.missedBy[s.entry]:
-		if isAcknowledged && len(w.missedBy) == 0 {
-			c.tally.Deletes++
-		}
 		w.missedBy[s.entry] = true
 		c.complete(c.access(s, "get", unique, "", ""), at)
 	}
@@ -151,7 +152,7 @@ func (c *Checker) historyOf(accesses []*access) (*history.History, map[*history.
 	var moments []*history.Moment
 	for _, a := range accesses {
 		o := a.Op
-		if within := sim.Duration(a.entry.Within.Microseconds()); within > 0 {
+		if within := sim.Duration(a.entry.Within.Microseconds()); within > 0 && !c.AllowsStaleReads {
 			// As for writes, the time begins no earlier than the recovery. Until then a read may see anything old.
 			if c.recovered == 0 || o.Call.At.Sub(c.recovered) < within {
 				continue
@@ -176,7 +177,8 @@ func (c *Checker) historyOf(accesses []*access) (*history.History, map[*history.
 // violateByChange reports a read that no order of the accesses to its register explains. It is among them.
 func (c *Checker) violateByChange(read *access, accesses []*access) {
 	const maxListed = 8
-	slices.SortStableFunc(accesses, func(a, b *access) int { return a.Call.Line - b.Call.Line })
+	byCall := func(a, b *access) int { return a.Call.Line - b.Call.Line }
+	slices.SortStableFunc(accesses, byCall)
 	property, text := UpdatesStay, fmt.Sprintf("%s in %s %s", read.action(), read.entry.Object, read.unique)
 	if read.field == "" {
 		property, text = DeletesStay, fmt.Sprintf("finds %s %s", read.entry.Object, read.unique)
@@ -196,6 +198,15 @@ func (c *Checker) violateByChange(read *access, accesses []*access) {
 		text += fmt.Sprintf(", although line %d %s at %s", evidence.entry.Line, evidence.action(),
 			explain.At(evidence.Return.At))
 		ops = append(ops, &evidence.Op)
+	}
+	if deletion := c.writes[objectID{read.entry.Object, read.unique}].deletion; read.field == "" {
+		for _, a := range c.accesses { // An update that overlaps the delete may have undone it.
+			if a.entry.Role == hurl.Update && a.entry.Object == read.entry.Object && a.unique == read.unique &&
+				a.Status == history.Completed && a.Return.Line > deletion.Call.Line {
+				accesses, ops = append(accesses, a), append(ops, &a.Op)
+			}
+		}
+		slices.SortStableFunc(accesses, byCall)
 	}
 	var lines []string
 	for _, a := range accesses[max(0, len(accesses)-maxListed):] {

@@ -188,8 +188,8 @@ func TestViolationListsTheRequestsThatContradictEachOther(t *testing.T) {
 		got = append(got, request)
 	}
 	check.Equal(t, "requests", got, []string{
-		"f:2: POST /cards creates it", "f:23: DELETE /cards/{id} deletes it", "f:30: GET /cards misses it",
-		"f:30: GET /cards finds it",
+		"f:2: POST /cards creates it", "f:23: DELETE /cards/{id} deletes it", "f:16: GET /cards/{id} misses it",
+		"f:30: GET /cards misses it", "f:30: GET /cards finds it",
 	})
 }
 

@@ -30,6 +30,7 @@ const (
 	DeletesStay    = "a deleted object stays gone"
 	WritesOnce     = "a write takes effect once"
 	OneClaimWins   = "at most one claim wins"
+	ReplicasAgree  = "replicas agree in the end"
 	Recovers       = "the service recovers"
 	ResponsesMatch = "responses match without faults"
 )
@@ -42,6 +43,7 @@ func Properties() [][2]string {
 		{DeletesStay, "No read finds an object after its delete was acknowledged or seen."},
 		{WritesOnce, "The attempts of an idempotent write get the same answer, and no list has an object twice."},
 		{OneClaimWins, "Of the concurrent copies of a claim, at most one is acknowledged."},
+		{ReplicasAgree, "After the faults, all nodes that serve reads come to give the same answer for each object."},
 		{Recovers, "After the faults, the service lets its clients log in, serves their requests and takes writes."},
 		{ResponsesMatch, "In a run without faults, a request that has matched its entry goes on doing so."},
 	}
@@ -73,6 +75,12 @@ type Checker struct {
 	Mismatches []Mismatch
 	Undecided  string // why Violations has not been able to check everything, or ""
 
+	// AllowsStaleReads makes only those reads count on which the replicas have agreed in the end.
+	AllowsStaleReads bool
+	Unserved         []string // the nodes that have not served one of those reads
+	// These have what the experiments of a dry run have shown, by client.
+	Replicas, FinalDeletes map[string][]string
+
 	clients      map[string]*clientState
 	histories    map[*hurl.Entry]*history.History // of each read and each complete list, as operations on sets
 	writes       map[objectID]*write
@@ -93,6 +101,7 @@ type clientState struct {
 	called       sim.Time
 	calledAtLine int
 	changes      []*access // of the pending call
+	answers      []answer  // likewise
 	waiting      *Mismatch
 	done         bool
 
@@ -113,6 +122,7 @@ type write struct {
 	unreadUpdates []string             // the fields of those that were acknowledged
 	deletion      *access              // nil unless a delete has been sent
 	missedBy      map[*hurl.Entry]bool // since then
+	isDeleteRead  bool                 // a read has missed it after the delete was acknowledged
 }
 
 type fault struct {
@@ -124,7 +134,7 @@ type fault struct {
 func NewChecker(file *hurl.File) *Checker {
 	c := &Checker{
 		File: file, clients: map[string]*clientState{}, histories: map[*hurl.Entry]*history.History{},
-		writes: map[objectID]*write{},
+		writes: map[objectID]*write{}, Replicas: map[string][]string{}, FinalDeletes: map[string][]string{},
 	}
 	for _, e := range file.Entries {
 		if e.Role == hurl.Read || e.Complete {
@@ -154,23 +164,41 @@ func (c *Checker) FailingSince(name string, e *hurl.Entry) (at sim.Time, ok bool
 	return at, ok
 }
 
-// Record takes a line that a client has printed. Package client describes them.
-func (c *Checker) Record(name string, at sim.Time, line string) {
-	s := c.clients[name]
+// state returns the state of a client. Each tag of its overlapping operations is a further client to the histories.
+func (c *Checker) state(name, tag string) *clientState {
+	s := c.clients[name+tag]
 	if s == nil {
 		s = &clientState{
 			Client: history.Client{ID: len(c.clients), Name: name}, failingSince: map[*hurl.Entry]sim.Time{},
 			writes: map[*hurl.Entry]int{}, refused: map[*hurl.Entry]Mismatch{},
 		}
-		c.clients[name] = s
+		c.clients[name+tag] = s
+		if tag != "" {
+			s.failingSince = c.state(name, "").failingSince
+		}
 	}
+	return s
+}
+
+// CutTag splits the line of an overlapping operation before its tag. Other lines have none.
+func CutTag(line string) (rest, tag string) {
+	if i := strings.LastIndex(line, " "+client.OpTag); i >= 0 && history.IsEvent(line) {
+		return line[:i], line[i:]
+	}
+	return line, ""
+}
+
+// Record takes a line that a client has printed. Package client describes them.
+func (c *Checker) Record(name string, at sim.Time, line string) {
+	line, tag := CutTag(line)
+	s := c.state(name, tag)
 	c.lines++
 	verb, rest, _ := strings.Cut(line, " ")
 	words := strings.Fields(rest)
 	switch {
 	case verb == "call" && len(words) > 2:
 		s.entry, s.unique, s.called = c.entry(strings.TrimPrefix(words[len(words)-1], "line=")), words[len(words)-2], at
-		s.calledAtLine = c.lines
+		s.calledAtLine, s.answers = c.lines, nil
 		c.recordCall(s, words)
 		if _, isFailing := s.failingSince[s.entry]; !isFailing {
 			s.failingSince[s.entry] = at
@@ -179,6 +207,14 @@ func (c *Checker) Record(name string, at sim.Time, line string) {
 		c.recordReturn(s, at, words)
 		delete(s.failingSince, s.entry)
 		s.entry = nil
+	case verb == "answer" || verb == "unserved":
+		c.recordAnswer(s, rest, verb == "answer")
+	case verb == "probing":
+		s.waiting = nil
+	case verb == "replicas":
+		c.Replicas[name] = words
+	case verb == "final":
+		c.FinalDeletes[name] = append(c.FinalDeletes[name], rest)
 	case verb == "setup":
 		c.Setup = rest
 	case (verb == "mismatch" || verb == "waiting" || verb == "refused") && len(words) > 1:
@@ -217,12 +253,12 @@ func (c *Checker) entry(line string) *hurl.Entry {
 func (c *Checker) describe(e *hurl.Entry) string { return c.File.Place(e.Line) + ": " + e.Route() }
 
 // eachHistory calls record for the histories that the pending call of s belongs to. For a read each object is a set of
-// its own, and for a list all are one.
+// its own, and for a list all are one, unless the list is read back for each object.
 func (c *Checker) eachHistory(s *clientState, record func(h *history.History, key string)) {
 	for e, h := range c.histories {
 		switch {
 		case e != s.entry && (s.entry.Role != hurl.Write || s.entry.Object != e.Object):
-		case e.Role == hurl.List:
+		case e.Role == hurl.List && !c.AllowsStaleReads:
 			record(h, e.Object)
 		default:
 			record(h, s.unique)
@@ -269,14 +305,35 @@ func (c *Checker) recordReturn(s *clientState, at sim.Time, words []string) {
 		}
 	case hurl.Update, hurl.Delete:
 		c.acknowledgeChanges(s, at, words)
-	case hurl.Read:
-		members = c.recordRead(s, at, words)
-	case hurl.List:
-		members = c.recordList(s, at, c.checkList(e, op, words))
+	case hurl.Read, hurl.List:
+		var counts bool
+		members, counts = c.recordReading(s, op, words)
+		if !counts {
+			return
+		}
 	default:
 		c.checkClaim(e, op, words)
 	}
 	c.eachHistory(s, func(h *history.History, _ string) { h.Record(s.Client, at, "return "+strings.Join(members, " ")) })
+}
+
+// recordReading takes the return of a read or a list, and reports whether it counts for the histories.
+func (c *Checker) recordReading(s *clientState, op *history.Op, words []string) (members []string, counts bool) {
+	switch at := op.Return.At; {
+	case slices.Contains(words, client.Differently):
+		c.violateAgreement(s, op)
+	case slices.Contains(words, client.Everywhere):
+		if c.AllowsStaleReads { // Otherwise an ordinary read follows.
+			return c.recordRead(s, at, words[1:]), true
+		}
+	case s.entry.Role == hurl.List:
+		if listed := c.checkList(s.entry, op, words); !c.AllowsStaleReads {
+			return c.recordList(s, at, listed), true
+		}
+	case !c.AllowsStaleReads:
+		return c.recordRead(s, at, words), true
+	}
+	return nil, false
 }
 
 // recordRead and recordList return the members for the history of a set. An object whose delete has been sent always
@@ -370,7 +427,7 @@ func (c *Checker) Violations() []*Violation {
 			continue
 		}
 		options := ""
-		if e.Within > 0 {
+		if e.Within > 0 && !c.AllowsStaleReads { // The client has waited that long before a read that counts.
 			options = fmt.Sprintf("within=%dus", e.Within.Microseconds())
 		}
 		checker, err := sets.NewChecker(options)

@@ -151,11 +151,18 @@ func verdict(c *Checker) (text string) {
 }
 
 // sendTo runs a client with a file of requests against the service that start returns.
-func sendTo(t *testing.T, text string, isDryRun bool, start func() http.RoundTripper) (c *Checker) {
+func sendTo(t *testing.T, text string, isDryRun bool, start func() http.RoundTripper) *Checker {
+	return sendWith(t, text, isDryRun, client.System{Nodes: []string{"http://a"}}, start)
+}
+
+func sendWith(t *testing.T, text string, isDryRun bool, system client.System,
+	start func() http.RoundTripper,
+) (c *Checker) {
 	synctest.Test(t, func(t *testing.T) {
 		file, err := hurl.Parse("f", text)
 		check.Must(t, err)
 		c = NewChecker(file)
+		c.AllowsStaleReads = system.AllowsStaleReads
 		c.Fault(sim.Time(4500*sim.Millisecond), Crash)
 		s, began := start(), time.Now()
 		out := lineWriter(func(line string) {
@@ -167,8 +174,8 @@ func sendTo(t *testing.T, text string, isDryRun bool, start func() http.RoundTri
 		settled, done := make(chan struct{}), make(chan struct{})
 		go func() {
 			defer close(done)
-			config := client.Config{Source: file.Source, Service: "http://svc", ID: 1, DryRun: isDryRun}
-			config.Patience = 20 * time.Minute
+			config := client.Config{Source: file.Source, Service: "http://a", ID: 1, DryRun: isDryRun, System: system}
+			config.Patience, config.TimeLimit = 20*time.Minute, 20*time.Minute
 			check.Equal(t, "error", client.Run(config, s, settled, out), nil)
 		}()
 		time.Sleep(12500 * time.Millisecond)
@@ -200,7 +207,6 @@ func TestOnlyFaultyServicesViolate(t *testing.T) {
 		{trait: "has a lease"},
 		{trait: "keeps a lock", want: `refuses: f:6: POST /notes gets 409 "locked"`},
 		{"keeps a lock", "# gyre: write", "# TODO\n# gyre: write", "refuses: f:7: POST /notes"},
-		{"keeps a lock", "claims/{{unique}}", "claims/{{id}}", "cannot be sent, because line 6"},
 		{trait: "sells no more", want: "refuses: f:24: POST /claims/{unique} gets 409"},
 	} {
 		got := verdict(send(t, c.trait, c.old, c.replacement, false))
@@ -208,6 +214,11 @@ func TestOnlyFaultyServicesViolate(t *testing.T) {
 			t.Errorf("a service that %s, with %q: got %q, want %q", c.trait, c.replacement, got, c.want)
 		}
 	}
+}
+
+func TestRefusedWriteIsOneRefusal(t *testing.T) {
+	c := send(t, "keeps a lock", "claims/{{unique}}", "claims/{{id}}", false)
+	check.Equal(t, "verdict", verdict(c), `refuses: f:6: POST /notes gets 409 "locked", but expects HTTP 201`+"\n")
 }
 
 func TestCheckerKnowsSinceWhenAnEntryFails(t *testing.T) {

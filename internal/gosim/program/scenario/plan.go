@@ -58,7 +58,8 @@ type Plan struct {
 	Expect  []Expectation
 	Bin     string // has the programs of commands that name a directory, see Build
 
-	ClientModel  string // FirstClientModel, or else LatestClientModel or empty
+	ClientModel  string // from FirstClientModel to LatestClientModel, or empty for that
+	Traits       Traits
 	Preparations []Preparation
 	Assumptions  []string // how the scenario differs from the deployment, or may
 	Interleaved  []string // the hosts that are busy, so that their handlers overlap
@@ -70,6 +71,8 @@ type Plan struct {
 
 	MaxOutage  sim.Duration // the longest outage that a search may inject; 0 leaves that to the search
 	MaxBackoff sim.Duration // see BackoffAfter
+
+	shortPatience sim.Duration // see WithPatience
 
 	Rules ClusterRules
 
@@ -205,6 +208,7 @@ func (p *Plan) String() string {
 	if p.Disk != "" {
 		fmt.Fprintln(&b, "disk", p.Disk)
 	}
+	b.WriteString(p.Traits.String())
 	b.WriteString(p.formatModels())
 	b.WriteString(p.Rules.String())
 	for _, r := range p.FaultRules {

@@ -23,7 +23,7 @@ import (
 
 // This file has the lines with which a scenario gives its service a file of requests as its workload.
 
-const sendsUsage = "client NODES [at TIME] sends PATH to URL [with NAME=VALUE ...]"
+const sendsUsage = "client NODES [at TIME] sends PATH to URLS [with NAME=VALUE ...]"
 
 // requestClient stands for Gyre's own client in the command of a group that sends requests.
 const requestClient = "gyre:requests"
@@ -32,21 +32,31 @@ const requestClient = "gyre:requests"
 type Requests struct {
 	File      *hurl.File  // shared by the groups that name the same path
 	Source    hurl.Source // with the variables of this group
-	URL       string
-	Variables string // as they are written
+	URL       string      // as it is written
+	Nodes     []string    // the URLs that it stands for
+	Variables string      // as they are written
 }
 
-// Host returns the name of the host in the URL.
-func (r *Requests) Host() string {
-	u, _ := url.Parse(r.URL) // parseSends has checked it.
-	return u.Hostname()
+// GoTo reports whether one of the URLs names a host.
+func (r *Requests) GoTo(host string) bool {
+	return slices.ContainsFunc(r.Nodes, func(node string) bool {
+		u, _ := url.Parse(node) // parseSends has checked it.
+		return u.Hostname() == host
+	})
 }
 
 // The words of a client-model line. To the clients of the first model, a service has recovered once it answers.
+// Those of the second compare no replicas, and overlap only updates.
 const (
 	FirstClientModel  = "1"
-	LatestClientModel = "2"
+	LatestClientModel = "3"
 )
+
+// ClientVersion returns the number of the clients' model.
+func (p *Plan) ClientVersion() int {
+	n, _ := strconv.Atoi(cmp.Or(p.ClientModel, LatestClientModel))
+	return n
+}
 
 // defaultClientModel sets the model of the clients, unless the plan has one or sends no requests.
 func (p *Plan) defaultClientModel(model string) {
@@ -66,11 +76,15 @@ func requestDeclarations() []declaration {
 				}
 				return nil
 			}},
-		{"client-model 1|2", "How they behave: 2, except in findings saved by earlier releases.",
+		{"replicas URLS|none", "These nodes must agree in the end. By default a run without faults shows which do.",
+			(*Plan).parseReplicas},
+		{"final-deletes NAMES|none", "No update brings these objects back. By default that run shows this too.",
+			(*Plan).parseFinalDeletes},
+		{"client-model 1|2|3", "How they behave: 3, except in findings saved by earlier releases.",
 			func(p *Plan, rest string) error {
 				p.ClientModel = rest
-				if rest != FirstClientModel && rest != LatestClientModel {
-					return errors.New("client-model: write client-model 2 (the default) or client-model 1")
+				if rest != FirstClientModel && rest != "2" && rest != LatestClientModel {
+					return errors.New("client-model: write client-model 3 (the default), 2 or 1")
 				}
 				return nil
 			}},
@@ -94,10 +108,11 @@ func (p *Plan) parseSends(rest string) error {
 		return err
 	}
 	path, address := m[2], strings.TrimSuffix(m[3], "/")
-	if u, err := url.Parse(address); err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
-		return fmt.Errorf("client: bad URL %q (write http://svc:8080)", address)
+	nodes, err := parseURLs(address)
+	if err != nil {
+		return fmt.Errorf("client: %w", err)
 	}
-	r := &Requests{URL: address, Variables: m[4]}
+	r := &Requests{URL: address, Nodes: nodes, Variables: m[4]}
 	variables, err := parseVariables(r.Variables)
 	if err != nil {
 		return fmt.Errorf("client: %w", err)
@@ -206,7 +221,15 @@ func (p *Plan) Patience() sim.Duration {
 	if p.IsDryRun {
 		return 5 * sim.Minute
 	}
-	return cmp.Or(p.MaxBackoff, DefaultMaxBackoff)
+	return cmp.Or(p.shortPatience, p.MaxBackoff, DefaultMaxBackoff)
+}
+
+// WithPatience returns a copy of the plan whose clients wait only so long, or with 0 as long as the scenario says. The
+// text of the plan does not record that.
+func (p *Plan) WithPatience(patience sim.Duration) *Plan {
+	c := p.Clone()
+	c.shortPatience = patience
+	return c
 }
 
 // PatienceForWrites is the part of Patience in which the clients repeat a write that the service refuses. The rest is

@@ -49,6 +49,34 @@ func TestClientsSendAFileOfRequests(t *testing.T) {
 	}
 }
 
+func TestClientsKnowSeveralNodes(t *testing.T) {
+	dir := t.TempDir()
+	check.Must(t, os.WriteFile(filepath.Join(dir, "r.hurl"), []byte("GET {{service}}/"), 0o666))
+	for lines, want := range map[string]string{
+		"http://n1..n2:80/v1,http://b/":      "[http://n1:80/v1 http://n2:80/v1 http://b] [] stale=true",
+		"http://a/x,y":                       "[http://a/x,y] [] stale=false",
+		"http://n1\nreplicas http://n1..n2":  "[http://n1] [[http://n1 http://n2]] stale=true",
+		"http://n1..n2\nexpect linearizable": "stale=false",
+		"http://n1..n2\nclient-model 2":      "stale=false",
+		"http://n1\nreplicas http://m1..m2":  "one of them as in an earlier client line",
+		"http://a,b":                         "bad URL",
+		"http://n3..n1":                      "bad URL",
+		"http://n1..n99999999999999999999":   "at most 32 nodes",
+	} {
+		p, err := Parse(filepath.Join(dir, "s.txt"), "host a runs ./a\nclient c sends r.hurl to "+lines+"\nsettle 1s")
+		got := fmt.Sprint(err)
+		if err == nil {
+			p, err = Parse(p.File, p.String())
+			check.Must(t, err)
+			r := p.Groups[1].Requests
+			got = fmt.Sprint(r.Nodes, p.Traits.Replicas, " stale=", p.AllowsStaleReads(r.File))
+		}
+		if !strings.Contains(got, want) {
+			t.Errorf("%s: got %s, want %s", lines, got, want)
+		}
+	}
+}
+
 func TestFindingsKeepTheModelOfTheirClients(t *testing.T) {
 	dir := t.TempDir()
 	check.Must(t, os.WriteFile(filepath.Join(dir, "r.hurl"), []byte("GET {{service}}/"), 0o666))

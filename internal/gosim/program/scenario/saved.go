@@ -135,6 +135,10 @@ func (p *Plan) Refit(old *Plan) (plan *Plan, misfit string, obsolete bool) {
 	plan.Omitted, plan.MaxBackoff = nil, cmp.Or(p.MaxBackoff, old.MaxBackoff)
 	plan.Omit(old.Omitted)
 	plan.Rounds, plan.Interleaved, plan.ClientModel = old.Rounds, old.Interleaved, old.ClientModel
+	plan.Traits = old.Traits
+	if !slices.Equal(old.NodesOf(old.RequestFiles()...), p.NodesOf(p.RequestFiles()...)) {
+		plan.Traits.Replicas = p.Traits.Replicas
+	}
 	plan.Target, plan.Accepted, plan.Timers = old.Target, old.Accepted, old.Timers
 	plan.Story, plan.laterComments, plan.hasSeedLine = old.Story, old.laterComments, old.hasSeedLine
 	// An upgrade names a further program, so the executables must be checked again.

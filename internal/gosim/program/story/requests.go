@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"gyre/internal/gosim/program/flow"
+	"gyre/internal/gosim/program/requests"
 	"gyre/internal/gosim/program/requests/hurl"
 )
 
@@ -34,6 +35,7 @@ func (r *Run) pointToRequests() {
 		if sends == nil {
 			continue
 		}
+		a.text, a.tag = requests.CutTag(a.text)
 		if m := entryLine.FindStringSubmatch(a.text); m != nil {
 			line, _ := strconv.Atoi(m[1])
 			pending[a.Host] = sends.File.At(line)
@@ -61,4 +63,14 @@ func (r *Run) pointToRequests() {
 			a.Stack = []flow.Frame{{File: r.Plan.Path(sends.File.Name), Line: source.Line}}
 		}
 	}
+}
+
+// owns reports whether a later act of a client belongs to a, the call of an operation that overlaps others, or ends it.
+func (a *act) owns(later *act, hasRequest bool) bool {
+	if later.isOperation() {
+		return later.tag == a.tag || later.tag == ""
+	}
+	value := updatedValue.FindStringSubmatch(a.text)
+	isOfOther := value != nil && updatedValue.MatchString(later.text) && !strings.Contains(later.text, value[2])
+	return !hasRequest && a.route.MatchString(later.Text) && !isOfOther
 }

@@ -54,6 +54,7 @@ type act struct {
 	helpers int  // how many of its innermost frames say nothing about it
 
 	route *regexp.Regexp // matches the requests of a call, if that is of an entry in a file of requests
+	tag   string         // of the call or the return of an operation that overlaps others of its client
 
 	// These are set for the writes and failed requests of a cluster.
 	object protocol.Object

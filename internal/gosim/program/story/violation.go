@@ -89,7 +89,7 @@ func (t *teller) pickOperation(call *act) {
 	var requests []*act
 	end := t.Violation.At
 	for _, a := range t.between(call.At, end) {
-		if a.Host != call.Host || a.Index <= call.Index {
+		if a.Host != call.Host || a.Index <= call.Index || call.tag != "" && !call.owns(a, len(requests) > 0) {
 			continue
 		}
 		if a.isOperation() {

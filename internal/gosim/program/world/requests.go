@@ -22,10 +22,17 @@ func (w *world) requestsEnv(h *host, life uint32) []string {
 		return nil
 	}
 	config := client.Config{
-		Source: r.Source, Service: r.URL, Name: h.name, Rounds: w.plan.Rounds, DryRun: w.plan.IsDryRun,
+		Source: r.Source, Service: r.Nodes[0], Name: h.name, Rounds: w.plan.Rounds, DryRun: w.plan.IsDryRun,
 		ID:           int(h.number) + int(life-1)*len(w.plan.Cast()),
 		Patience:     time.Duration(w.plan.PatienceForWrites()) * time.Microsecond,
 		IsFirstModel: w.plan.ClientModel == scenario.FirstClientModel,
+	}
+	if w.plan.ClientVersion() >= 3 {
+		config.System = client.System{
+			Nodes: r.Nodes, TimeLimit: time.Duration(w.plan.Patience()) * time.Microsecond,
+			Candidates: w.plan.NodesOf(r.File), Replicas: w.plan.ReplicasOf(r.Nodes...),
+			AllowsStaleReads: w.plan.AllowsStaleReads(r.File), FinalDeletes: w.plan.Traits.FinalDeletes,
+		}
 	}
 	config.Setup, _ = w.judge.Setup(h.judged)
 	return config.Env()
@@ -92,7 +99,7 @@ func (w *world) ReadBack() error {
 // eighth. Other servers keep their period, since the run does not wait for them, and would find them down at its end.
 func (w *world) crashLoopBackoff(p *process) sim.Duration {
 	const longest = 30 * sim.Second
-	isItsClient := func(g scenario.Group) bool { return g.Requests != nil && g.Requests.Host() == p.host.name }
+	isItsClient := func(g scenario.Group) bool { return g.Requests != nil && g.Requests.GoTo(p.host.name) }
 	if !w.isReadingBack || p.exit != expect.ExitError || w.plan.ClientModel == scenario.FirstClientModel ||
 		!slices.ContainsFunc(w.plan.Groups, isItsClient) {
 		return 0

@@ -14,12 +14,21 @@
 //	recovered                       after the faults, the service has served a whole round
 //	refused N TEXT                  since then, it has not acknowledged the write at line N
 //	resumed N                       now it has
+//	answer URL TEXT                 a node has answered the pending read like this, and another differently
+//	unserved URL TEXT               a node has not served it
+//	probing                         a dry run has tried the file, and begins its experiments
+//	replicas URL...                 in a dry run, these nodes have all of the client's objects
+//	final NAME                      in a dry run, an update of such an object has had no effect after its delete
 //	sent N STATUS COUNT             the number of such responses since the last line like this
 //	done
 //
-// An operation that has shown nothing has no return.
+// An operation that has shown nothing has no return. The calls and returns of overlapping operations end in OpTag and a
+// number. A read or a list that has gone to all replicas returns Differently, or Everywhere and what a read would.
 //
 // The package is compiled with Gyre's standard library, and may import only that and package hurl.
+//
+// In the simulation, each lock that a goroutine takes and each map that it makes shifts its random numbers. Saved
+// findings depend on those, so what a released model executes must keep such steps as they are.
 package client
 
 import (
@@ -48,6 +57,10 @@ const (
 	Initial = "initial"
 	Won     = "won"
 	Lost    = "lost"
+
+	Everywhere  = "everywhere"
+	Differently = "differently"
+	OpTag       = "#"
 )
 
 // Main runs the program. A line on standard input says that the time to settle is over.
@@ -75,6 +88,11 @@ type client struct {
 	transport http.RoundTripper
 	out       io.Writer
 	timeout   time.Duration
+	end       time.Time // of the TimeLimit
+
+	node         int                 // the index of the one that gets the next request
+	homes        map[objectID]string // the node that has got each write
+	startupWaits int                 // how often all nodes have refused a request of the setup or of a dry run
 
 	base     hurl.Vars // Gyre's variables, and what the setup has captured
 	session  hurl.Vars // what the login has captured
@@ -83,8 +101,9 @@ type client struct {
 	loggedIn bool
 	rounds   int
 
-	isRecovering bool // the faults are over
-	triesDeletes bool // in the rounds after the faults
+	isEarlierModel bool // it has got no System
+	isRecovering   bool // the faults are over
+	triesDeletes   bool // in the rounds after the faults
 
 	readings     []*reading
 	acknowledged map[*hurl.Entry]bool
@@ -107,6 +126,11 @@ func Run(config Config, transport http.RoundTripper, settled <-chan struct{}, ou
 		acknowledged: map[*hurl.Entry]bool{},
 		served:       map[*hurl.Entry]bool{}, matched: map[*hurl.Entry]bool{}, reported: map[*hurl.Entry]bool{},
 	}
+	if config.Nodes == nil {
+		c.isEarlierModel, c.Nodes = true, []string{config.Service}
+	} else {
+		c.homes = map[objectID]string{}
+	}
 	c.base = hurl.Vars{hurl.Service: config.Service, hurl.Client: config.Name, hurl.Unique: c.unique(0)}
 	switch {
 	case !c.setUp():
@@ -123,6 +147,9 @@ func Run(config Config, transport http.RoundTripper, settled <-chan struct{}, ou
 
 // finish checks the service after the faults.
 func (c *client) finish() {
+	if c.comparesReplicas() {
+		c.end = time.Now().Add(c.TimeLimit)
+	}
 	if c.Patience == 0 {
 		c.awaitRecovery()
 		c.readBack()
@@ -195,7 +222,7 @@ func (c *client) setUp() bool {
 // clients begin their rounds together, so that their requests overlap.
 func (c *client) work(settled <-chan struct{}) {
 	const longestPause = 8 * time.Second
-	c.timeout = usualTimeout
+	c.timeout, c.node = usualTimeout, c.ID%len(c.Nodes)
 	for pause := time.Second; c.Rounds == 0 || c.rounds < c.Rounds; {
 		if c.round().answered {
 			pause = time.Second

@@ -14,7 +14,7 @@ import (
 // A Config says what one client does.
 type Config struct {
 	Source  hurl.Source
-	Service string
+	Service string // the URL of the first node
 	Name    string
 	ID      int    // differs for each start of each client
 	Rounds  int    // after so many it only waits for the end; 0 is no limit
@@ -25,6 +25,20 @@ type Config struct {
 	Patience time.Duration
 	// IsFirstModel makes it send what the clients of earlier releases did: all cookies, and Accept-Encoding.
 	IsFirstModel bool
+
+	System `json:"-"`
+}
+
+// A System is what a client of the latest model knows about its service. It is zero for the earlier models, whose
+// clients have one node and overlap only updates.
+type System struct {
+	Nodes     []string      // the URLs to which the client sends its rounds
+	TimeLimit time.Duration // how long the simulator waits for the client after the time to settle
+
+	Candidates       []string // the nodes that may be replicas, for a dry run
+	Replicas         []string // the nodes that are
+	AllowsStaleReads bool     // until the replicas are compared
+	FinalDeletes     []string // the kinds of objects whose updates may overlap their delete
 }
 
 // The program gets its Config as JSON, in several variables, since Linux limits the length of each.
@@ -36,6 +50,10 @@ const (
 // Env returns the variables that give the program its Config.
 func (c Config) Env() (env []string) {
 	text, _ := json.Marshal(c) // It has only strings, bytes and numbers.
+	if c.Nodes != nil {
+		system, _ := json.Marshal(c.System)
+		text = slices.Concat(text, []byte("\n"), system)
+	}
 	for part := range slices.Chunk(text, maxEnvLength) {
 		env = append(env, fmt.Sprintf(configEnv+"=%s", len(env), part))
 	}
@@ -47,6 +65,9 @@ func configFromEnv() (c Config, err error) {
 	for i := 0; text.Len() == i*maxEnvLength; i++ {
 		text.WriteString(os.Getenv(fmt.Sprintf(configEnv, i)))
 	}
-	err = json.Unmarshal([]byte(text.String()), &c)
+	config, system, hasSystem := strings.Cut(text.String(), "\n")
+	if err = json.Unmarshal([]byte(config), &c); err == nil && hasSystem {
+		err = json.Unmarshal([]byte(system), &c.System)
+	}
 	return c, err
 }

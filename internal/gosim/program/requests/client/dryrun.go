@@ -17,13 +17,16 @@ import (
 func (c *client) dryRun() {
 	c.round()
 	time.Sleep(time.Second)
-	c.round()
+	last := c.round()
 	for _, again := range c.readings {
 		// A change that was seen and is now undone is no mistake in the file. The runs that follow report it.
 		clear(again.object.fields)
 		if !again.object.isGone {
 			c.tryReading(again)
 		}
+	}
+	if !c.isEarlierModel {
+		c.probe(last)
 	}
 }
 
@@ -39,16 +42,16 @@ func (c *client) tryReadingsOf(o *object) {
 // tryReading runs a read or a list, and reports a mismatch unless it can tell a written object from a lost one.
 func (c *client) tryReading(again *reading) *reply {
 	e, vars := again.entry, c.vars(again.vars)
-	r := c.sendRead(e, vars)
-	for deadline := time.Now().Add(e.Within); again.misfit(r) != "" && time.Now().Before(deadline); {
-		time.Sleep(e.Within / 8)
-		r = c.sendRead(e, vars)
+	r := c.send(e, vars)
+	for deadline := time.Now().Add(c.lag(e)); again.misfit(r) != "" && time.Now().Before(deadline); {
+		time.Sleep(c.lag(e) / 8)
+		r = c.send(e, vars)
 	}
 	switch misfit := again.misfit(r); {
 	case !again.object.acknowledged: // The write has been reported.
 	case misfit != "":
 		c.mismatch(e, misfit)
-	case e.Role == hurl.Read && c.exchange(e, c.vars(c.unwritten(again.vars))).ok():
+	case e.Role == hurl.Read && c.exchange(e, c.vars(c.unwritten(again.vars)), r.node).ok():
 		c.mismatch(e, "also passes for a value that was never written: assert that the response has {{unique}}")
 	}
 	return r

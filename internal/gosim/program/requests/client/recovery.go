@@ -18,6 +18,9 @@ func (c *client) awaitRecovery() (r *round) {
 	c.retry(func() *reply {
 		c.loggedIn = false
 		r = c.round()
+		if r.obstacle != nil {
+			c.moveOn()
+		}
 		return r.obstacle
 	})
 	c.say("recovered")
@@ -32,14 +35,17 @@ func (c *client) awaitWrites(r *round, deadline time.Time) {
 	})
 	for pause := time.Second; len(refused) > 0; pause *= 2 {
 		c.sayTotals() // The simulator may not wait for the end.
-		for _, e := range refused {
-			c.say("refused", e.Line, r.whyRefused(e))
+		for i, e := range refused {
+			if i == 0 || r.replies[e] != nil || c.isEarlierModel { // What an earlier refusal keeps from being sent adds nothing.
+				c.say("refused", e.Line, r.whyRefused(e))
+			}
 		}
 		left := time.Until(deadline)
 		if left <= 0 {
 			return
 		}
 		time.Sleep(min(pause, left))
+		c.moveOn()
 		c.readings, c.loggedIn = nil, false
 		c.triesDeletes = slices.ContainsFunc(refused, func(e *hurl.Entry) bool { return e.Role == hurl.Delete })
 		r = c.round()

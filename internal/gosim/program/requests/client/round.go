@@ -31,10 +31,16 @@ type object struct {
 	acknowledged bool
 	// These say that an attempt to write it, or an update, has got no answer and may yet take effect.
 	mayBeRewritten, mayBeUpdated bool
+	mayBeGone                    bool // its delete has been sent
 	isGone                       bool // its delete has been acknowledged
 
 	updates int               // that have been sent
 	fields  map[string]string // the values that were last acknowledged
+	// These have words FIELD=VALUE: those that were acknowledged, and those that a later update has replaced.
+	assigned, overwritten []string
+
+	lastUpdate request
+	lastRead   *reading
 }
 
 // A reading is a read or a list that can be repeated after the faults.
@@ -45,7 +51,7 @@ type reading struct {
 	seen   bool
 }
 
-func (c *client) round() *round {
+func (c *client) roundAtNode() *round {
 	c.rounds++
 	r := &round{
 		vars: hurl.Vars{hurl.Unique: c.unique(c.rounds)}, objects: map[string]*object{}, replies: map[*hurl.Entry]*reply{},
@@ -105,7 +111,7 @@ func (c *client) perform(e *hurl.Entry, r *round) *reply {
 		return c.update(e, vars, r)
 	case hurl.Delete:
 		result := c.remove(e, vars, r)
-		r.lacksDelete = r.lacksDelete || result == nil
+		r.lacksDelete = r.lacksDelete || result == nil || c.pattern() != sequential && !result.ok()
 		return result
 	case hurl.Read, hurl.List:
 		if r.objects[e.Object] == nil {
@@ -113,6 +119,9 @@ func (c *client) perform(e *hurl.Entry, r *round) *reply {
 		}
 		again := &reading{entry: e, vars: maps.Clone(r.vars), object: r.objects[e.Object]}
 		c.readings = append(c.readings, again)
+		if e.Role == hurl.Read {
+			again.object.lastRead = again
+		}
 		if c.DryRun {
 			return c.tryReading(again)
 		}
@@ -132,7 +141,8 @@ func (c *client) sendInRound(e *hurl.Entry, vars hurl.Vars) (r *reply) {
 		r = c.send(e, vars)
 	}
 	hasWorked := e.Role == hurl.Load && !e.IsDraft && c.matched[e] && r.response != nil && c.loggedIn
-	if !r.ok() && (c.DryRun || hasWorked) {
+	mayBeStale := c.AllowsStaleReads && e.Method == http.MethodGet && r.isServed()
+	if !r.ok() && (c.DryRun || hasWorked && !mayBeStale) {
 		c.mismatch(e, r.String())
 	}
 	c.matched[e] = c.matched[e] || r.ok()
@@ -140,8 +150,16 @@ func (c *client) sendInRound(e *hurl.Entry, vars hurl.Vars) (r *reply) {
 }
 
 func (c *client) call(e *hurl.Entry, vars hurl.Vars, assignments ...string) {
+	c.say(callLine(e, vars, assignments...))
+}
+
+func callLine(e *hurl.Entry, vars hurl.Vars, assignments ...string) string {
 	what := strings.Join(append([]string{string(e.Role), e.Object}, assignments...), " ")
-	c.say("call", strings.TrimSpace(what), vars[hurl.Unique], fmt.Sprint("line=", e.Line))
+	return fmt.Sprintf("call %s %s line=%d", strings.TrimSpace(what), vars[hurl.Unique], e.Line)
+}
+
+func returnLine(words []string) string {
+	return strings.Join(append([]string{"return"}, words...), " ")
 }
 
 // write returns the first attempt that is acknowledged, or else the last one.
@@ -168,7 +186,7 @@ func (c *client) write(e *hurl.Entry, vars hurl.Vars, o *object) *reply {
 	}
 	words := []any{"return"}
 	for _, r := range attempts {
-		o.acknowledged, o.mayBeRewritten = true, o.mayBeRewritten || !r.isServed()
+		o.acknowledged, o.mayBeRewritten = true, o.mayBeRewritten || c.isInDoubt(r)
 		words = append(words, r.receipt())
 	}
 	c.say(words...)
@@ -192,21 +210,30 @@ func (r *reply) receipt() string {
 func (c *client) read(again *reading, mustTell bool) *reply {
 	e, vars := again.entry, c.vars(again.vars)
 	c.call(e, vars)
-	r := c.sendRead(e, vars)
+	offset := 0
+	if !c.AllowsStaleReads { // Every node must have the latest change, so they take turns.
+		offset = c.rounds
+	}
+	r := c.sendAll([]request{{e, vars, c.route(e, vars, offset)}})[0]
 	switch {
 	case r.ok() && e.Role == hurl.List:
-		c.say(strings.Join(append([]string{"return"}, r.listed()...), " "))
+		c.say(returnLine(r.listed()))
 	case r.ok():
 		again.seen = true
-		words := []any{"return", Found}
-		for _, name := range e.Fields {
-			words = append(words, name+"="+r.field(name))
-		}
-		c.say(words...)
+		c.say("return", r.found())
 	case e.Role == hurl.Read && r.showsAbsence() && (!e.IsDraft || mustTell):
 		c.say("return", Missing)
 	}
 	return r
+}
+
+// found returns the words for a read that has found its object.
+func (r *reply) found() string {
+	words := []string{Found}
+	for _, name := range r.entry.Fields {
+		words = append(words, name+"="+r.field(name))
+	}
+	return strings.Join(words, " ")
 }
 
 var uniqueValue = regexp.MustCompile(`u\d+r\d+x`)
@@ -265,6 +292,12 @@ func (c *client) readBack() {
 		within, last[again.entry] = max(within, again.entry.Within), again
 	}
 	time.Sleep(within + time.Millisecond)
+	if c.comparesReplicas() {
+		c.compareReplicas()
+	}
+	if c.AllowsStaleReads {
+		return
+	}
 	began := time.Now()
 	for _, again := range c.readings {
 		e := again.entry

@@ -1,11 +1,10 @@
 package client
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"maps"
-	"net"
 	"net/http"
 	"regexp"
 	"slices"
@@ -29,6 +28,13 @@ type reply struct {
 	response *hurl.Response // nil if there is an error
 	err      error
 	hurl.Match
+
+	node         string
+	object       objectID
+	earlier      *reply // of the node that was tried before
+	namesUnique  bool   // the request or the response has the unique value of the round
+	isRedirected bool
+	cookies      []*http.Cookie // that its redirects have set
 }
 
 func (r *reply) status() int {
@@ -75,7 +81,7 @@ func (c *client) send(e *hurl.Entry, vars hurl.Vars) *reply { return c.sendAtOnc
 func (c *client) sendAtOnce(e *hurl.Entry, copies ...hurl.Vars) []*reply {
 	var all []request
 	for _, vars := range copies {
-		all = append(all, request{e, vars})
+		all = append(all, request{entry: e, vars: vars})
 	}
 	return c.sendAll(all)
 }
@@ -83,6 +89,7 @@ func (c *client) sendAtOnce(e *hurl.Entry, copies ...hurl.Vars) []*reply {
 type request struct {
 	entry *hurl.Entry
 	vars  hurl.Vars
+	nodes []string // at which it is tried; nil for the usual ones
 }
 
 // sendAll sends requests concurrently.
@@ -90,9 +97,9 @@ func (c *client) sendAll(all []request) []*reply {
 	replies := make([]*reply, len(all))
 	var senders sync.WaitGroup
 	for i := 1; i < len(all); i++ {
-		senders.Go(func() { replies[i] = c.exchange(all[i].entry, all[i].vars) })
+		senders.Go(func() { replies[i] = c.deliver(all[i]) })
 	}
-	replies[0] = c.exchange(all[0].entry, all[0].vars)
+	replies[0] = c.deliver(all[0])
 	senders.Wait()
 	for _, r := range replies {
 		c.learn(r)
@@ -112,7 +119,11 @@ func (c *client) sendOnceUp(e *hurl.Entry, vars hurl.Vars) (r *reply) {
 				return r
 			}
 		}
-		if failed := new(net.OpError); errors.As(r.err, &failed) && failed.Op == "dial" {
+		if !r.ok() && len(c.Nodes) > 1 && c.startupWaits < attemptsWhileUnavailable { // They may have no leader yet.
+			c.startupWaits++
+			return r
+		}
+		if r.isUnsent() {
 			return r
 		}
 		return nil
@@ -121,8 +132,8 @@ func (c *client) sendOnceUp(e *hurl.Entry, vars hurl.Vars) (r *reply) {
 }
 
 // exchange makes a request. It changes nothing in c, so that several can run at once.
-func (c *client) exchange(e *hurl.Entry, vars hurl.Vars) *reply {
-	request, err := e.Request(vars)
+func (c *client) exchange(e *hurl.Entry, vars hurl.Vars, node string) *reply {
+	request, err := c.requestAt(node, e, vars)
 	if err != nil {
 		return &reply{entry: e, err: err}
 	}
@@ -136,30 +147,46 @@ func (c *client) exchange(e *hurl.Entry, vars hurl.Vars) *reply {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), c.timeout)
 	defer cancel()
-	response, err := c.transport.RoundTrip(request.WithContext(ctx))
-	if err != nil {
-		return &reply{entry: e, err: err}
+	r := &reply{entry: e}
+	var response *http.Response
+	if e.FollowsRedirects || e.TrustsRedirects {
+		response, r.err = c.follow(request.WithContext(ctx), r)
+	} else {
+		response, r.err = c.transport.RoundTrip(request.WithContext(ctx))
+	}
+	if r.err != nil {
+		return r
 	}
 	defer func() { _ = response.Body.Close() }()
-	response.Request = request
+	response.Request = cmp.Or(response.Request, request)
 	whole, err := hurl.ReadResponse(response)
 	if err != nil {
-		return &reply{entry: e, err: err}
+		r.err = err
+		return r
 	}
 	if e.IsTimed {
 		whole.Duration = time.Since(began)
 	}
-	return &reply{entry: e, response: whole, Match: e.Check(whole, vars)}
+	r.response, r.Match = whole, e.Check(whole, vars)
+	unique := hurl.Text(vars[hurl.Unique])
+	r.namesUnique = e.Sends(hurl.Unique) || strings.Contains(whole.Text, unique) ||
+		strings.Contains(request.URL.String(), unique)
+	return r
 }
 
 // learn counts a reply, keeps its cookies, and notices if the session has ended.
 func (c *client) learn(r *reply) {
+	if r.earlier != nil {
+		c.learn(r.earlier)
+	}
+	c.learnNode(r)
 	status := Unknown
 	if r.response != nil {
 		status = strconv.Itoa(r.status())
-		for _, cookie := range r.response.Cookies() {
-			c.cookies.store(cookie)
-		}
+		r.cookies = append(r.cookies, r.response.Cookies()...)
+	}
+	for _, cookie := range r.cookies {
+		c.cookies.store(cookie)
 	}
 	c.sent[fmt.Sprint(r.entry.Line, " ", status)]++
 	c.served[r.entry] = c.served[r.entry] || r.isServed()

@@ -75,6 +75,9 @@ type Entry struct {
 	Delay       time.Duration // before it is sent
 	IsTimed     bool          // it asks for the duration of its request
 
+	FollowsRedirects bool
+	TrustsRedirects  bool // its credentials follow them to other hosts
+
 	headers, query, form, cookies, basicAuth []pair
 	parts                                    []part
 	body                                     any // a template, bytes or nil
@@ -132,6 +135,20 @@ func (f *File) At(line int) *Entry {
 	return nil
 }
 
+// From returns the entries that begin with e.
+func (f *File) From(e *Entry) []*Entry { return f.Entries[slices.Index(f.Entries, e):] }
+
+// UpdatedAndDeleted returns the kinds of objects that have both changes.
+func (f *File) UpdatedAndDeleted() (names []string) {
+	for _, e := range f.Entries {
+		isUpdate := func(other *Entry) bool { return other.Role == Update && other.Object == e.Object }
+		if e.Role == Delete && slices.ContainsFunc(f.Entries, isUpdate) {
+			names = append(names, e.Object)
+		}
+	}
+	return names
+}
+
 // Place returns the name of the file with a line.
 func (f *File) Place(line int) string { return fmt.Sprintf("%s:%d", f.Name, line) }
 
@@ -144,6 +161,11 @@ func (e *Entry) Route() string {
 // Sends reports whether the request of the entry has a variable.
 func (e *Entry) Sends(name string) bool {
 	return slices.ContainsFunc(e.uses, func(u use) bool { return u.name == name && !u.inResponse })
+}
+
+// UsesCaptureOf reports whether the entry uses a variable that another captures.
+func (e *Entry) UsesCaptureOf(other *Entry) bool {
+	return slices.ContainsFunc(e.uses, func(u use) bool { return other.captures(u.name) })
 }
 
 // Lacks returns a variable that the entry uses and that has no value, or "".

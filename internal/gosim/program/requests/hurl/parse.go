@@ -223,10 +223,11 @@ func (e *Entry) setOption(name, value string) (err error) {
 	switch name {
 	case "verbose", "very-verbose", "insecure": // The trace has everything, and no certificate is checked.
 	case "skip":
-		e.isSkipped = value == "true"
-		if !e.isSkipped && value != "false" {
-			return errors.New("the option skip must be true or false")
-		}
+		e.isSkipped, err = parseSwitch(name, value)
+	case "location":
+		e.FollowsRedirects, err = parseSwitch(name, value)
+	case "location-trusted":
+		e.TrustsRedirects, err = parseSwitch(name, value)
 	case "user":
 		user, password, _ := strings.Cut(value, ":")
 		e.basicAuth = []pair{{user, password}}
@@ -238,9 +239,16 @@ func (e *Entry) setOption(name, value string) (err error) {
 			return errors.New("the option delay must be a duration, such as 500ms")
 		}
 	default:
-		return fmt.Errorf("the option %s is not supported (have delay, skip, user)", name)
+		return fmt.Errorf("the option %s is not supported (have delay, location, location-trusted, skip, user)", name)
 	}
-	return nil
+	return err
+}
+
+func parseSwitch(option, value string) (bool, error) {
+	if value != "true" && value != "false" {
+		return false, fmt.Errorf("the option %s must be true or false", option)
+	}
+	return value == "true", nil
 }
 
 func (p *parser) noteUses(template string) {
