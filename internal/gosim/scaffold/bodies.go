@@ -158,6 +158,9 @@ func (c *command) functionOf(e ast.Expr) ast.Node {
 		}
 		return c.functionOf(e.Fun)
 	}
+	if function, ok := c.declarationOf(e).(*ast.FuncDecl); ok {
+		return function
+	}
 	var best ast.Node // Each layer may have a method of that name. The handler is the one that has a request.
 	for function := range nodes[*ast.FuncDecl](c) {
 		if function.Name.Name == lastName(e) && (best == nil || !mentionsHTTP(best) && mentionsHTTP(function)) {
@@ -199,12 +202,8 @@ func (d *draft) structIn(declaration ast.Node) *ast.StructType {
 		if literal, ok := n.(*ast.StructType); ok {
 			return literal
 		}
-		name, isName := n.(*ast.Ident)
-		if spec, ok := declaration.(*ast.ValueSpec); !isName || ok && name == spec.Names[0] {
-			continue
-		}
-		for spec := range nodes[*ast.TypeSpec](d.command) {
-			if named, ok := spec.Type.(*ast.StructType); ok && spec.Name.Name == name.Name {
+		if name, isName := n.(*ast.Ident); isName {
+			if named, ok := d.declarationOf(name).(*ast.StructType); ok {
 				return named
 			}
 		}
@@ -225,7 +224,7 @@ func (d *draft) bodyOf(of *ast.StructType, depth int) (b body) {
 		if pointer, ok := fieldType.(*ast.StarExpr); ok {
 			fieldType, isPointer = pointer.X, true
 		}
-		if len(declared.Names) == 0 && !isForeign(fieldType) {
+		if len(declared.Names) == 0 {
 			b.fields = append(b.fields, d.bodyOf(d.structIn(fieldType), depth+1).fields...)
 		}
 		_, isList := fieldType.(*ast.ArrayType)
@@ -246,7 +245,7 @@ func (d *draft) bodyOf(of *ast.StructType, depth int) (b body) {
 	return b
 }
 
-// isForeign reports whether a type is gorm.Model, whose name a module often gives to a type of its own.
+// isForeign reports whether a type is gorm.Model, whose fields the source does not show.
 func isForeign(e ast.Expr) bool {
 	name, ok := e.(*ast.SelectorExpr)
 	return ok && lastName(name.X) == "gorm"

@@ -23,6 +23,7 @@ type composeFile struct {
 type composeService struct {
 	isActive            bool // docker compose up starts it, since it needs no profile
 	runsOnce            bool // its policy says that it is not restarted when it succeeds
+	replicas            int
 	image, workDir      string
 	build               *imageBuild // nil if it has none
 	entrypoint, command []string    // nil if they are those of the image

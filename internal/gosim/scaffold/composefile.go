@@ -297,7 +297,7 @@ func (r *composeReader) convert(project *types.Project, from types.ServiceConfig
 	s := &composeService{
 		image: from.Image, workDir: from.WorkingDir, entrypoint: from.Entrypoint, command: from.Command,
 		exposed: from.Expose, aliases: []string{from.Name, from.ContainerName, from.Hostname}, tmpfs: from.Tmpfs,
-		runsOnce: from.Restart == "no" || strings.HasPrefix(from.Restart, "on-failure"),
+		runsOnce: from.Restart == "no" || strings.HasPrefix(from.Restart, "on-failure"), replicas: from.GetScale(),
 	}
 	if b := from.Build; b != nil {
 		s.build = &imageBuild{inline: b.DockerfileInline, target: b.Target, args: b.Args.ToMapping()}
@@ -324,8 +324,8 @@ func (r *composeReader) convert(project *types.Project, from types.ServiceConfig
 			s.volumes = append(s.volumes, mount{r.relative(file), c.Target})
 		}
 	}
-	for _, network := range from.Networks {
-		if network != nil {
+	for _, name := range slices.Sorted(maps.Keys(from.Networks)) {
+		if network := from.Networks[name]; network != nil {
 			s.aliases = append(s.aliases, network.Aliases...)
 		}
 	}

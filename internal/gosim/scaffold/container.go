@@ -333,7 +333,9 @@ func (s *serviceProject) composeDatabase(name string) (d database, schema, scrip
 func (s *serviceProject) noteOtherContainers() {
 	simulated := slices.Concat([]string{s.composeName, s.postgresName, s.redisName}, s.named.databases,
 		s.compose.jobsBefore(s.composeName))
-	others := slices.DeleteFunc(s.compose.names(), func(name string) bool { return slices.Contains(simulated, name) })
+	others := slices.DeleteFunc(s.compose.names(), func(name string) bool {
+		return slices.Contains(simulated, name) || s.nodeCalled(name) != nil
+	})
 	if len(others) > 0 {
 		s.note("The scenario leaves out these services of %s: %s.", s.compose.name,
 			strings.Join(others[:min(len(others), 20)], ", "))

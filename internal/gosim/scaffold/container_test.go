@@ -196,12 +196,13 @@ func TestBodiesAreGuessedFromHelpers(t *testing.T) {
 	for _, register := range []string{
 		`r.Post("/books", func(c *routing.Context) { var in book; c.Read(&in) })`,
 		`r.Post("/books", func(w W, r R) { in, err := readJSON[*book](r) })`,
-		`r.With(middleware.Validate[form.book](v)).Post("/books", f)`,
+		`r.With(middleware.Validate[form.Book](v)).Post("/books", f)`,
 		`r.Post("/books", logged(func(w W, r R) { var in book; decode(r, &in) }).ServeHTTP)`,
 	} {
 		p, err := Propose(writeProject(t, map[string]string{
-			"main.go": mainWith("", register+`; r.Get("/books", f); http.ListenAndServe(":80", r)`) +
-				"type book struct { Title string }",
+			"main.go": `package main; import "example.com/shop/form"; type book struct { Title string }; func main() {` +
+				register + `; r.Get("/books", f); http.ListenAndServe(":80", r) }`,
+			"form/form.go": "package form; type Book struct { Title string }",
 		}), io.Discard)
 		check.Must(t, err)
 		if text := p.Files[1].Text; !strings.Contains(text, `{"Title": "{{unique}}"}`) {

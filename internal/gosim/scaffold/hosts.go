@@ -59,8 +59,8 @@ func (s *serviceProject) placeHost(one setting, value, host, port string) (newHo
 	isPostgres := postgresImage.MatchString(imageName(service.image))
 	isRedis := redisImage.MatchString(imageName(service.image))
 	switch {
-	case name != "" && name == s.composeName:
-		return serviceHost, port
+	case s.nodeCalled(name) != nil:
+		return s.nodeCalled(name).hosts[0], port
 	case isPostgres || isRedis:
 		s.named.databases, host = append(s.named.databases, name), hostName(name)
 	case service.image != "" && service.build == nil && port != postgresPort && port != redisPort: // It is something else.

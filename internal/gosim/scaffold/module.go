@@ -4,7 +4,6 @@ import (
 	"go/ast"
 	"go/build"
 	"go/parser"
-	"go/token"
 	"io"
 	"io/fs"
 	"maps"
@@ -16,14 +15,15 @@ import (
 	"strings"
 )
 
-// A module is the parsed source of a Go module. It has no types, so that reading it needs neither its dependencies nor
-// a build.
+// A module is the parsed source of a Go module. It has the types of its own packages only, so that reading it needs
+// neither its dependencies nor a build.
 type module struct {
 	dir      string
 	files    fs.FS
 	path     string
 	packages map[string][]*ast.File // by directory, without tests
 	hasTests bool
+	names    *resolver
 }
 
 var modulePath = regexp.MustCompile(`(?m)^module\s+"?([^\s"]+)`)
@@ -38,6 +38,7 @@ func readModule(dir string) *module {
 		return nil
 	}
 	m := &module{dir: dir, files: files, path: string(found[1]), packages: map[string][]*ast.File{}}
+	m.names = newResolver(m)
 	linux := build.Default
 	linux.GOOS, linux.JoinPath = "linux", path.Join
 	linux.OpenFile = func(name string) (io.ReadCloser, error) { return files.Open(name) }
@@ -51,7 +52,7 @@ func readModule(dir string) *module {
 			return
 		}
 		text, _ := fs.ReadFile(files, name)
-		f, err := parser.ParseFile(token.NewFileSet(), name, text, parser.ParseComments|parser.SkipObjectResolution)
+		f, err := parser.ParseFile(m.names.positions, name, text, parser.ParseComments|parser.SkipObjectResolution)
 		if err == nil {
 			m.packages[dir] = append(m.packages[dir], f)
 		}
@@ -82,10 +83,10 @@ func (m *module) has(name string) bool {
 
 // A command is a main package, together with the packages of the module that it imports.
 type command struct {
-	dir       string
-	files     []*ast.File
-	imports   []string          // from other modules and the standard library
-	constants map[string]string // the values of names that are declared with a literal
+	dir     string
+	files   []*ast.File
+	imports []string // from other modules and the standard library
+	*resolver
 }
 
 var auxiliaryDir = regexp.MustCompile(`(^|/)(examples?|docs?|tools|hack|scripts|tests?|e2e|gyreclient)(/|$)`)
@@ -101,7 +102,8 @@ func (m *module) commands() (commands []*command) {
 }
 
 func (m *module) command(dir string) *command {
-	c := &command{dir: dir, constants: map[string]string{}}
+	c := &command{dir: dir, resolver: m.names}
+	m.names.check(dir)
 	for dirs, i := []string{dir}, 0; i < len(dirs); i++ {
 		for _, f := range m.packages[dirs[i]] {
 			c.files = append(c.files, f)
@@ -114,13 +116,6 @@ func (m *module) command(dir string) *command {
 				} else if !slices.Contains(dirs, below) {
 					dirs = append(dirs, below)
 				}
-			}
-		}
-	}
-	for spec := range nodes[*ast.ValueSpec](c) {
-		for i, value := range spec.Values {
-			if _, isTaken := c.constants[spec.Names[i].Name]; !isTaken && c.text(value) != "" {
-				c.constants[spec.Names[i].Name] = c.text(value)
 			}
 		}
 	}
@@ -138,27 +133,6 @@ func nodes[T ast.Node](c *command) func(yield func(T) bool) {
 			}
 		}
 	}
-}
-
-// text returns the value of a string or an integer that is a literal or names one, or else "".
-func (c *command) text(e ast.Expr) string {
-	switch e := e.(type) {
-	case *ast.BasicLit:
-		if e.Kind == token.INT {
-			return e.Value
-		}
-		text, _ := strconv.Unquote(e.Value)
-		return text
-	case *ast.Ident:
-		return c.constants[e.Name]
-	case *ast.SelectorExpr:
-		return c.constants[e.Sel.Name]
-	case *ast.BinaryExpr:
-		if x, y := c.text(e.X), c.text(e.Y); e.Op == token.ADD && x != "" && y != "" {
-			return x + y
-		}
-	}
-	return ""
 }
 
 // literals returns the command's literals that match a pattern.

@@ -34,14 +34,8 @@ func (r route) isSimple() bool {
 // routes returns the routes that a command registers with net/http or a router such as chi, gin, echo or gorilla/mux.
 func (c *command) routes() []route {
 	f := routeFinder{command: c, functions: map[string][]*ast.FuncDecl{}, groups: map[*ast.FuncDecl]map[string]string{}}
-	for _, file := range c.files {
-		for _, declaration := range file.Decls {
-			if function, ok := declaration.(*ast.FuncDecl); ok {
-				for _, name := range []string{function.Name.Name, file.Name.Name + "." + function.Name.Name} {
-					f.functions[name] = append(f.functions[name], function)
-				}
-			}
-		}
+	for function := range nodes[*ast.FuncDecl](c) {
+		f.functions[function.Name.Name] = append(f.functions[function.Name.Name], function)
 	}
 	// Each pass follows the groups of routes into one more level of calls.
 	const passes = 3
@@ -97,7 +91,7 @@ func (m *module) routesOf(c *command) []route {
 
 type routeFinder struct {
 	*command
-	functions map[string][]*ast.FuncDecl          // by their names, with and without that of the package
+	functions map[string][]*ast.FuncDecl          // by their names
 	groups    map[*ast.FuncDecl]map[string]string // the prefixes of the parameters that are groups of routes
 	function  *ast.FuncDecl                       // that is being searched
 	found     []route
@@ -114,12 +108,13 @@ func (f *routeFinder) setGroup(function *ast.FuncDecl, name, prefix string) {
 	f.groups[function][name] = prefix
 }
 
-// callee returns the function of the module that a call calls, or nil if its name does not tell.
+// callee returns the function of the module that a call calls, or nil. A method of an interface or of an unknown
+// type is taken for the only function with its name.
 func (f *routeFinder) callee(call *ast.CallExpr) *ast.FuncDecl {
-	callees := f.functions[types.ExprString(call.Fun)]
-	if len(callees) == 0 {
-		callees = f.functions[lastName(call.Fun)]
+	if function, ok := f.declarationOf(call.Fun).(*ast.FuncDecl); ok {
+		return function
 	}
+	callees := f.functions[lastName(call.Fun)]
 	if len(callees) != 1 {
 		return nil
 	}

@@ -3,9 +3,9 @@ package scaffold
 import (
 	"cmp"
 	"fmt"
+	"go/ast"
 	"io"
 	"io/fs"
-	"maps"
 	"path"
 	"regexp"
 	"slices"
@@ -37,6 +37,7 @@ type serviceProject struct {
 
 	isComposeUnread bool
 
+	nodes      []*node
 	named      namedHosts
 	servers    []string // the hosts that run a database
 	steps      []step
@@ -101,6 +102,8 @@ func (s *serviceProject) propose(commands []*command) *Proposal {
 	for i, one := range s.unset {
 		s.unset[i].example = cmp.Or(one.example, examples[one.name])
 	}
+	s.findNodes(commands, args)
+	otherNodes := s.followNodes()
 	s.followContainer(args)
 	s.comment("The service recovers from crashes and from faults of the network.")
 	s.lines = append(s.lines, "")
@@ -116,11 +119,11 @@ func (s *serviceProject) propose(commands []*command) *Proposal {
 	routes := s.module.routesOf(s.command)
 	isHTTP := s.command.isServer() &&
 		(len(routes) > 0 || s.command.calls(speaksHTTP) || s.command.importsAny(httpFramework))
-	address := s.chooseAddress()
-	emptyDotEnv := s.addEmptyDotEnv()
-	s.addService()
 	s.Commands = []string{s.buildCommand(s.command.dir)}
-	s.addSteps()
+	urls, emptyDotEnv := s.addNodes(otherNodes)
+	if len(s.skipped) > 0 {
+		s.assume("the service works without what runs before it: %s", strings.Join(slices.Compact(s.skipped), ", "))
+	}
 	others := slices.DeleteFunc(commands, func(c *command) bool {
 		return c == s.command || slices.ContainsFunc(s.steps, func(one step) bool { return one.dir == c.dir })
 	})
@@ -133,7 +136,7 @@ func (s *serviceProject) propose(commands []*command) *Proposal {
 	}
 	var files []File
 	if isHTTP {
-		s.addClients(address)
+		s.addClients(urls)
 		files = append(files, draftRequests(s.command, routes))
 	} else {
 		s.addPlaceForClient()
@@ -199,20 +202,24 @@ func hostName(dir string) string {
 	return cmp.Or(strings.Trim(name, "-"), "main")
 }
 
-func (s *serviceProject) addService() {
+func (s *serviceProject) describeService() {
 	s.comment(`"every 2s" restarts the service when it exits, as a supervisor would.`)
 	if names := s.variablesWithoutValue(); len(names) > 0 {
 		s.comment("It also reads %s. Put what it needs before the program, as NAME=VALUE.",
 			strings.Join(names[:min(len(names), 12)], ", "))
 	}
+}
+
+func (s *serviceProject) addService(hosts string) {
 	if len(s.arguments) == 0 {
 		s.arguments = strings.Fields(s.command.subcommand())
 	}
 	words := slices.Concat(s.variables, []string{s.program(s.command.dir)}, s.arguments, s.flags)
-	s.add("host %s every 2s runs %s", serviceHost, strings.Join(words, " "))
+	s.add("host %s every 2s runs %s", hosts, strings.Join(words, " "))
 	if len(s.ownFiles) > 0 {
-		s.add("files %s on %s", strings.Join(s.ownFiles, ","), serviceHost)
+		s.add("files %s on %s", strings.Join(s.ownFiles, ","), hosts)
 	}
+	s.addSteps(hosts)
 }
 
 // findOwnFiles returns the files and directories of the module, other than source, that the command's literals name.
@@ -275,10 +282,10 @@ var (
 	otherPort = regexp.MustCompile(`:(5432|6379|3306|27017|5672|9092|4222|4317|4318|11211|6060|25|587)$`)
 )
 
-// chooseAddress returns the address at which clients reach the service, and sets it if a setting allows that.
-func (s *serviceProject) chooseAddress() string {
+// choosePort returns the port at which clients reach the service, and sets it if a setting allows that.
+func (s *serviceProject) choosePort() (port string, isLoopback bool) {
 	if !s.command.isServer() {
-		return ""
+		return "", false
 	}
 	owner := `^(` + ownPrefix(s.command.settings()) + `)?((APP|API|HTTP|WEB|SERVER|SERVICE|LISTEN|BIND)_?)*`
 	portKey := owner + `PORT$|_(HTTP|SERVER|LISTEN)_PORT$`
@@ -288,20 +295,29 @@ func (s *serviceProject) chooseAddress() string {
 	for _, one := range slices.Concat(addresses, ports) {
 		known = append(known, one.byDefault, ":"+one.byDefault)
 	}
+	firstGuess := len(known)
+	for call := range nodes[*ast.CallExpr](s.command) {
+		if speaksHTTP.MatchString(lastName(call.Fun)) && len(call.Args) > 0 {
+			known = append(known, s.command.text(call.Args[0]))
+		}
+	}
 	// An address without a host is more likely one to listen on.
 	known = slices.Concat(known, s.command.literals(regexp.MustCompile(`^(0\.0\.0\.0)?:\d+$`)),
 		s.command.literals(listenAddress))
-	for _, name := range slices.Sorted(maps.Keys(s.command.constants)) {
-		if strings.HasSuffix(strings.ToLower(name), "port") && portNumber.MatchString(s.command.constants[name]) {
-			known = append(known, ":"+s.command.constants[name])
+	for name := range nodes[*ast.Ident](s.command) {
+		if strings.HasSuffix(strings.ToLower(name.Name), "port") && portNumber.MatchString(s.command.text(name)) {
+			known = append(known, ":"+s.command.text(name))
 		}
 	}
-	port := "8080"
-	i := slices.IndexFunc(known, func(a string) bool { return listenAddress.MatchString(a) && !otherPort.MatchString(a) })
+	port = "8080"
+	isOwn := func(a string) bool { return listenAddress.MatchString(a) && !otherPort.MatchString(a) }
+	i := slices.IndexFunc(known, isOwn)
 	if i >= 0 {
 		port = listenAddress.FindStringSubmatch(known[i])[2]
-	} else if len(ports)+len(addresses) == 0 {
-		s.note("The source does not show on which port the service listens. The scenario assumes %s.", port)
+	}
+	isRival := func(a string) bool { return isOwn(a) && !strings.HasSuffix(a, ":"+port) }
+	if len(ports)+len(addresses) == 0 && (i < 0 || i >= firstGuess && slices.ContainsFunc(known, isRival)) {
+		s.todo("the source does not show on which port the service listens. The scenario assumes %s.", port)
 	}
 	for _, one := range slices.Concat(addresses, ports) {
 		// The default tells a port from an address better than the name does. An address may also be a host alone.
@@ -314,16 +330,13 @@ func (s *serviceProject) chooseAddress() string {
 			s.set([]setting{one}, ":"+port)
 		}
 	}
-	// Another host reaches a server on the loopback interface as localhost, and in no other way.
-	if i >= 0 && len(addresses) == 0 && (strings.HasPrefix(known[i], "localhost") || strings.HasPrefix(known[i], "127.")) {
-		return "localhost:" + port
-	}
-	return serviceHost + ":" + port
+	return port, i >= 0 && len(addresses) == 0 &&
+		(strings.HasPrefix(known[i], "localhost") || strings.HasPrefix(known[i], "127."))
 }
 
 // addClients adds the clients of an HTTP service. Their requests bring the checks with them.
-func (s *serviceProject) addClients(address string) {
-	s.add("client c1,c2 sends %s to http://%s", requestsFile, address)
+func (s *serviceProject) addClients(urls []string) {
+	s.add("client c1,c2 sends %s to %s", requestsFile, strings.Join(urls, ","))
 	s.add("")
 	s.comment("After the faults, the clients wait for the service to recover, and read their writes back.")
 	s.add("settle 5s")

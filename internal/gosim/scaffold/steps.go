@@ -38,6 +38,11 @@ func (s *serviceProject) findSteps() {
 		s.steps, s.skipped, s.ownFiles = other.steps, other.skipped, other.ownFiles
 		s.withheld, s.named = other.withheld, other.named
 	}
+	s.findOwnSteps()
+}
+
+// findOwnSteps finds those that its container runs.
+func (s *serviceProject) findOwnSteps() {
 	_, before := s.container.commandLine()
 	for _, words := range before {
 		s.addStep(words, false)
@@ -113,20 +118,18 @@ func (s *serviceProject) addStep(words []string, isOnce bool) {
 }
 
 // addSteps adds the lines of the steps, which follow that of the service's host.
-func (s *serviceProject) addSteps() {
+func (s *serviceProject) addSteps(hosts string) {
 	for _, one := range s.steps {
 		own := slices.DeleteFunc(slices.Clone(one.variables), func(v string) bool { return slices.Contains(s.variables, v) })
-		when := ""
+		on := hosts
 		if one.isOnce {
-			when = " once"
+			first, _, _ := strings.Cut(hosts, ",")
+			on = first + " once"
 		}
 		words := slices.Concat(own, []string{s.program(one.dir)}, one.arguments)
-		s.add("before %s%s runs %s", serviceHost, when, strings.Join(words, " "))
+		s.add("before %s runs %s", on, strings.Join(words, " "))
 		if build := s.buildCommand(one.dir); !slices.Contains(s.Commands, build) {
 			s.Commands = append(s.Commands, build)
 		}
-	}
-	if len(s.skipped) > 0 {
-		s.assume("the service works without what runs before it: %s", strings.Join(slices.Compact(s.skipped), ", "))
 	}
 }
