@@ -66,6 +66,8 @@ func (c *cluster) RoundTrip(r *http.Request) (*http.Response, error) {
 	switch isRead := r.Method == http.MethodGet; {
 	case node == "a" && leader == "b" && (age < 7*time.Second || c.trait == "loses a node"):
 		return nil, &net.OpError{Op: "dial", Err: errors.New("refused")}
+	case c.trait == "elects late" && !isRead && leader == "b" && age < 17*time.Minute:
+		w.WriteHeader(http.StatusBadRequest)
 	case node != leader && c.trait == "redirects":
 		http.Redirect(w, r, "http://"+leader+r.URL.RequestURI(), http.StatusTemporaryRedirect)
 	case node != leader && (!isRead || c.trait == "reads at the leader"), c.trait == "elects nobody" && leader == "b":
@@ -89,6 +91,7 @@ func (c *cluster) dataAt(node string, age time.Duration) map[string]string {
 		case c.trait == "lags" && node == "c" && age < e.at+time.Minute:
 		case c.trait == "skips "+e.method && node == "c" && isOld:
 		case c.trait == "forgets" && isOld, c.trait == "replays slowly" && isOld && age < time.Minute:
+		case c.trait == "elects late" && isOld && age < 17*time.Minute:
 		case c.trait == "shares nothing" && node != e.node:
 		case c.trait == "has a shard" && node == "c" && i%8 < 2:
 		case e.method == http.MethodDelete:
@@ -128,6 +131,7 @@ func TestOnlyFaultyClustersViolate(t *testing.T) {
 		{"lags", listed, eventual, ""},
 		{"lags", keyWorkload, strict, WritesStay},
 		{"lags", strings.Replace(keyWorkload, "read key", "read key within=5s", 1), eventual, ReplicasAgree},
+		{"elects late", keyWorkload, eventual, ""},
 		{"replays slowly", keyWorkload, eventual, ""},
 		{"forgets", keyWorkload, eventual, WritesStay},
 		{"forgets", listed, eventual, WritesStay},

@@ -157,6 +157,9 @@ func (c *client) finish() {
 	}
 	deadline := time.Now().Add(c.Patience)
 	r := c.awaitRecovery()
+	if c.AllowsStaleReads {
+		r = c.awaitLeader(r, deadline.Add(-c.Patience/20)) // The rest is for reading back.
+	}
 	if c.file.Has(hurl.Delete) { // The object of r has stayed, to be read back.
 		c.triesDeletes = true
 		for e, reply := range c.round().replies {

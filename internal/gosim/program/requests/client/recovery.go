@@ -27,6 +27,22 @@ func (c *client) awaitRecovery() (r *round) {
 	return r
 }
 
+// awaitLeader runs rounds after r until one creates an object, or until the deadline, and returns the last. Replicas
+// that answer but take no writes may have no leader, without which they cannot catch up.
+func (c *client) awaitLeader(r *round, deadline time.Time) *round {
+	const longestPause = 30 * time.Second
+	creates := func(e *hurl.Entry) bool { return e.Role == hurl.Write && r.acknowledged(e) }
+	for pause := time.Second; slices.ContainsFunc(c.readings, (*reading).canShowLoss); pause *= 2 {
+		pause = min(pause, longestPause, time.Until(deadline))
+		if pause <= 0 || slices.ContainsFunc(c.file.Entries, creates) {
+			break
+		}
+		time.Sleep(pause)
+		r = c.round()
+	}
+	return r
+}
+
 // awaitWrites runs further rounds until each write that r lacks has been acknowledged and read back, or until the
 // deadline.
 func (c *client) awaitWrites(r *round, deadline time.Time) {
