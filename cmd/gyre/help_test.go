@@ -56,6 +56,7 @@ func TestHelpGroupsFlagsBySubject(t *testing.T) {
 		{"run", "Flags for real programs and the model of OpenZiti:", "twice"}, {"trace", programs, "full"},
 		{"shrink", model, "holds"}, {"report", model, "algorithm"}, {"replay", model, "update"},
 		{"debug", "Flags for Go tests:", "settings"}, {"replay", "Flags for Go tests and simtest:", "tags"},
+		{"run", "Common flags:", "seeds"}, {"run", "Common flags:", "algorithm"},
 	} {
 		if have := flagsUnder(t, c.command, c.heading); !slices.Contains(have, c.flag) {
 			t.Errorf("gyre %s --help: %s %q, want %s among them", c.command, c.heading, have, c.flag)

@@ -54,23 +54,18 @@ func FlagGroups(cmd *cobra.Command) (groups []FlagGroup) {
 }
 
 // groupedFlagUsages formats the flags of a command under their headings, wrapped to width. If there are several groups,
-// the flags of its common uses come first.
+// the flags of its common uses also come first. They stay in their groups, which say what takes them.
 func groupedFlagUsages(cmd *cobra.Command, width int) string {
 	groups := FlagGroups(cmd)
 	common := pflag.NewFlagSet("", pflag.ContinueOnError)
 	var sections []string
 	for _, g := range groups {
-		others := pflag.NewFlagSet("", pflag.ContinueOnError)
 		g.Flags.VisitAll(func(f *pflag.Flag) {
 			if len(groups) > 1 && isInExamples(cmd, f) {
 				common.AddFlag(f)
-			} else {
-				others.AddFlag(f)
 			}
 		})
-		if others.HasFlags() {
-			sections = append(sections, g.Heading()+":\n"+others.FlagUsagesWrapped(width))
-		}
+		sections = append(sections, g.Heading()+":\n"+g.Flags.FlagUsagesWrapped(width))
 	}
 	if common.HasFlags() {
 		sections = slices.Insert(sections, 0, "Common flags:\n"+common.FlagUsagesWrapped(width))
