@@ -162,9 +162,14 @@ func (m *limitMachine) end(now sim.Time, slot hosting.Slot, good, counts bool) {
 		return
 	}
 	most := sampleMax + map[string]int{"one more outcome": 1, "one outcome less": -1}[m.wrong]
-	m.outcomes = m.outcomes[max(0, len(m.outcomes)+1-most):]
-	m.outcomes = append(m.outcomes, outcome{expiresAt: now.Add(exponential(&m.chance, sampleLife)), success: good})
-	slices.SortStableFunc(m.outcomes, func(a, b outcome) int { return cmp.Compare(a.expiresAt, b.expiresAt) })
+	added := outcome{expiresAt: now.Add(exponential(&m.chance, sampleLife)), place: uint8(len(m.outcomes)), success: good}
+	if len(m.outcomes) == most {
+		added.place, m.outcomes = m.outcomes[0].place, m.outcomes[1:]
+	}
+	m.outcomes = append(m.outcomes, added)
+	slices.SortFunc(m.outcomes, func(a, b outcome) int { // The place decides between two that expire at the same instant.
+		return cmp.Or(cmp.Compare(a.expiresAt, b.expiresAt), cmp.Compare(a.place, b.place))
+	})
 	rate := 0.0
 	for _, o := range m.outcomes {
 		if o.success {
