@@ -127,11 +127,14 @@ runs:
           if git merge-base HEAD "$base"; then break; fi
         done
         # A shallow submodule lacks the commit that the base has. Gyre says so if it needs one that cannot be fetched.
-        git update-ref refs/gyre/base "$(git merge-base HEAD "$base")" && git submodule --quiet foreach --recursive '
-          old=$(git -C "$toplevel" config --blob refs/gyre/base:.gitmodules "submodule.$name.path") &&
-            commit=$(git -C "$toplevel" rev-parse "refs/gyre/base:$old") &&
-            { git cat-file -e "$commit" || git fetch --quiet --no-tags --no-recurse-submodules --depth 1 origin "$commit"; } &&
-            git update-ref refs/gyre/base "$commit" || true' || true
+        if git update-ref refs/gyre/base "$(git merge-base HEAD "$base")"; then
+          # shellcheck disable=SC2016 # git sets these variables in each submodule
+          git submodule --quiet foreach --recursive '
+            old=$(git -C "$toplevel" config --blob refs/gyre/base:.gitmodules "submodule.$name.path") &&
+              commit=$(git -C "$toplevel" rev-parse "refs/gyre/base:$old") &&
+              { git cat-file -e "$commit" || git fetch --quiet --no-tags --no-recurse-submodules --depth 1 origin "$commit"; } &&
+              git update-ref refs/gyre/base "$commit" || true' || true
+        fi
 
     - name: Run Gyre
       shell: bash
