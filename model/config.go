@@ -110,6 +110,10 @@ type SDKHost struct {
 	Client  Client     // its SDK
 	Max     int        // it binds at so many of the routers, and at others if these are away; 0: at all
 	Probes  bool       // its latency probes are simulated
+
+	// ForgetsSpares is set for saved runs of the first revision, in which a program that has moved away from a router
+	// never dials it again.
+	ForgetsSpares bool
 }
 
 // Identities returns the nodes that may host: routers, then SDK hosts.

@@ -109,6 +109,19 @@ func TestOldCSDKHostsAtOneRouter(t *testing.T) {
 	}
 }
 
+func TestProgramReturnsToARouterThatItHasMovedAwayFrom(t *testing.T) {
+	const faults = "1m cut sdk1<->rtr1 for=5m\n10m crash rtr2\nsettle 10m without=rtr2\n"
+	for program, returns := range map[string]bool{
+		"max=1": true, "max=1 client=ziti-sdk-c-1.5.0": true, "client=ziti-sdk-c-0.32.8": true,
+		"max=1\nmodel 1": false,
+	} {
+		o := runText(t, oneController+"sdk web via rtr1,rtr2 "+program+"\n"+faults)
+		if hasReturned := o.Report.Creates == 3; hasReturned != returns {
+			t.Errorf("%s: %d creates", program, o.Report.Creates)
+		}
+	}
+}
+
 func TestSavedFailureKeepsItsRevisionOfTheModel(t *testing.T) {
 	// Each scenario fails in only one revision.
 	for text, namesRevision := range map[string]bool{

@@ -79,6 +79,13 @@ func (h *Host) replaceUnreachableRouters() {
 	}
 }
 
+// needsSpare reports whether a chosen router cannot be reached. Then the SDK also dials the spare routers that it has
+// failed to reach before: while sdk-golang lacks a bind, makeMoreListeners dials every router of the session.
+func (h *Host) needsSpare() bool {
+	isLost := func(r router) bool { return r.chosen && !r.reachable() }
+	return !h.config.ForgetsSpares && slices.ContainsFunc(h.routers, isLost)
+}
+
 // updateNoUsableRouter maintains h.noUsableRouter, which is set while a program that binds at only a limited number of
 // routers (config.Max) can reach none at all. While that is so, the checker is told to expect a terminator at every
 // router. Otherwise the checker would miss a program whose chosen routers are down and that fails to find the others.
@@ -96,13 +103,14 @@ func (h *Host) updateNoUsableRouter() {
 }
 
 // eachMissing calls visit for each pair of an active listener and a router at which it should be bound but is not.
-// It skips routers that are unknown, given up, being dialed or not chosen, and listeners without a session.
+// It skips routers that are unknown, given up, being dialed or not needed, and listeners without a session.
 // sdk-golang also skips a listener while a refresh of its session is due. Nothing is visited after the login has
 // ended, because routers refuse its connections.
 func (h *Host) eachMissing(visit func(l *listener, r *router)) {
 	if h.loginEnded() {
 		return
 	}
+	needsSpare := h.needsSpare()
 	for i := range h.listeners {
 		l := &h.listeners[i]
 		awaitsRefresh := h.isGoSDK() && l.refreshAt <= h.now
@@ -111,7 +119,7 @@ func (h *Host) eachMissing(visit func(l *listener, r *router)) {
 		}
 		for k := range h.routers {
 			r := &h.routers[k]
-			wanted := r.chosen && r.listed && !r.givenUp
+			wanted := (r.chosen || needsSpare && r.failedDials > 0) && r.listed && !r.givenUp
 			if wanted && !r.dialing && !h.isBound(l, r.node) {
 				visit(l, r)
 			}

@@ -81,9 +81,9 @@ func TestProgramWithALimitReplacesARouterThatItCannotReach(t *testing.T) {
 	r.want(t, "0s listener on=false", "0s listener on=true", "0s dial")
 	fail(2, sim.Second)
 	r.want(t, "1s listener on=false", "1s listener on=true", "1s dial")
-	fail(4, 2*sim.Second) // Neither router is usable, so a terminator counts as wanted at both.
-	r.want(t, "2s listener on=true", "2s listener on=true", "2s dial")
-	if want := []sim.NodeID{2, 4, 4}; !slices.Equal(r.dialed, want) {
+	fail(4, 2*sim.Second) // Neither router is usable, so a terminator counts as wanted at both, and both are dialed.
+	r.want(t, "2s listener on=true", "2s listener on=true", "2s dial", "2s dial")
+	if want := []sim.NodeID{2, 4, 2, 4}; !slices.Equal(r.dialed, want) {
 		t.Errorf("dialed %v, want %v", r.dialed, want)
 	}
 }

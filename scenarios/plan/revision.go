@@ -1,11 +1,17 @@
 package plan
 
-import "slices"
+import (
+	"cmp"
+	"slices"
+
+	"gyre/model"
+)
 
 // A correction of the model changes runs, but a saved failure must replay as it was recorded. So a scenario can name a
 // revision of the model. Revision 1 lacks the TCP keep-alive of routers, the client fault hangs-without-controllers,
-// and the limit of old C SDKs to one router. A scenario that names no revision means the latest. In a saved file it
-// means the first, because releases that had only that one did not write the line.
+// the limit of old C SDKs to one router, and the return of a program to a router that it has moved away from. A
+// scenario that names no revision means the latest. In a saved file it means the first, because releases that had only
+// that one did not write the line.
 const firstRevision, latestRevision = 1, 2
 
 func (p *parser) readRevision(args []string) {
@@ -42,7 +48,11 @@ func (p *Plan) withDefaultRevision(from, to int) *Plan {
 // dependsOnRevision reports whether the revisions can differ in a run of p. If not, its saved file names none, and
 // earlier releases can read it.
 func (p *Plan) dependsOnRevision() bool {
-	namesClient := func(s SDKs) bool { return s.Client != "" }
+	differs := func(s SDKs) bool {
+		const noLeader = 0
+		hasSpare := cmp.Or(s.Max, model.MaxTerminators) < len(p.Resolve(s.Via, noLeader))
+		return s.Client != "" || hasSpare
+	}
 	silences := func(d Directive) bool { return d.Verb == "cut" || d.Verb == "stall" || d.Verb == "half-open" }
-	return slices.ContainsFunc(p.SDKs, namesClient) || len(p.SDKs) > 0 && slices.ContainsFunc(p.Steps, silences)
+	return slices.ContainsFunc(p.SDKs, differs) || len(p.SDKs) > 0 && slices.ContainsFunc(p.Steps, silences)
 }

@@ -96,6 +96,7 @@ func sdkHosts(p *plan.Plan, services map[string]model.ServiceID, release model.R
 		hosts = append(hosts, model.SDKHost{
 			Service: services[s.Service], Index: model.SDKIndex + uint16(len(hosts)), Via: routers,
 			Issuer: sessionIssuer(p, s, release), Client: client, Max: maxTerminators, Probes: needsProbes,
+			ForgetsSpares: p.UsesFirstRevision(),
 		})
 	})
 	return hosts
