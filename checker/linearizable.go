@@ -19,7 +19,9 @@ func (linearizable) verdict(c *Checker, e *endState) verdict.Verdict {
 		return c.gossip.notApplicableVerdict()
 	}
 	answers, _ := c.linear.Finish(c.convergenceDue(e))
-	if lifeCycles := c.linear.LifeCycles(); lifeCycles.Violated() && !answers.Violated() {
+	lifeCycles := c.linear.LifeCycles()
+	e.IllegalLifeCycle = lifeCycles.Violated()
+	if lifeCycles.Violated() && !answers.Violated() {
 		v := answerVerdict(&lifeCycles)
 		v.Problem = verdict.Oscillates
 		return v

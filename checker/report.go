@@ -16,6 +16,10 @@ type Report struct {
 	Needed  uint64 // creates and deletes that changes of policy made necessary
 	Causes  uint64 // outside events: directives, faults, commands
 
+	// IllegalLifeCycle is set if the log has a delete that nothing explains. The verdict of linearizable says so only
+	// if no answer was wrong.
+	IllegalLifeCycle bool `json:"-"`
+
 	Dark []model.ServiceID // services that somebody should host and no client can reach at the end, ascending
 
 	Requests uint64          // create and remove requests that routers sent

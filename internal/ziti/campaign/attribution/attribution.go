@@ -349,6 +349,10 @@ func (e *experiment) holds(property string, key trialKey) bool {
 	if o == nil || o.Fault != nil || o.Limit != nil {
 		return false
 	}
+	// A wrong answer in the trial is another violation than the illegal life cycle of the failed run, which had none.
+	if property == "linearizable" && e.failed.Report.Verdict(property).Problem == verdict.Oscillates {
+		return !o.Report.IllegalLifeCycle
+	}
 	onlyLacksQuorum := o.Report.Verdict(property).NoQuorum && e.failed.Report.Verdict(property).Rung != verdict.Deadline
 	return Holds(o, property) || onlyLacksQuorum
 }

@@ -322,3 +322,20 @@ func TestControllerThatLeavesWhileAProgramHosts(t *testing.T) {
 		}
 	}
 }
+
+// With the fix for S45, these seeds give the lookup a wrong answer, which is S36.
+func TestWrongAnswerDoesNotSpeakAgainstTheFixOfALifeCycle(t *testing.T) {
+	got := attribute(t, "ziti-2.1.0", `cluster controllers=2 routers=1
+services 29 on rtr1
+seed 3
+set latency=200ms jitter=200ms forward-workers=1
+30s half-open rtr1->ctl1
+38s restart rtr1 down=200ms
+49s lookup svc2 at ctl2
+51s touch-identity rtr1
+settle 1m
+`)
+	if want := "linearizable=S45"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
