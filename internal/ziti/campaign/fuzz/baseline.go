@@ -293,12 +293,13 @@ func (s *subject) regressions(ctx context.Context) []*baseline.Regression {
 
 func isNew(r *baseline.Regression) bool { return !r.OnBase }
 
-// withoutPriceOfFix returns the regressions, unless only costs have risen and the edit cures a documented bug. Tests of
-// those costs would forbid the fix, so the campaign saves none, and fails with a problem that says where a fix belongs.
+// withoutPriceOfFix returns the regressions, unless the edit cures a documented bug and only makes more work. Tests of
+// that work would forbid the fix, so the campaign saves none, and fails with a problem that says where a fix belongs.
+// More time in a wrong state stays a regression: a mistake that slows the controllers down can hide a race, too.
 func (s *subject) withoutPriceOfFix(all []*baseline.Regression) []*baseline.Regression {
 	var costs []string
 	for _, r := range all {
-		if cost := baseline.CostOf(r.Sign()); cost != nil && isNew(r) {
+		if cost := baseline.CostOf(r.Sign()); cost != nil && cost.Span == nil && isNew(r) {
 			costs = append(costs, cost.Title)
 		}
 	}
