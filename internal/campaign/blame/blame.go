@@ -182,6 +182,8 @@ func (e *Experiment) blame(ctx context.Context, c Case, n int) *finding.Blame {
 		case ctx.Err() != nil:
 			b.Inconclusive = context.Cause(ctx).Error()
 			return b
+		case older.certain && errors.Is(err, errUnchanged): // That includes what the later bases have shown.
+			b.Inconclusive = ""
 		case b.Inconclusive != "":
 			b.Inconclusive += ", and "
 		}
@@ -200,6 +202,10 @@ type olderError struct {
 	error
 	certain bool // no edit since the base is needed for it
 }
+
+func (e olderError) Unwrap() error { return e.error }
+
+var errUnchanged = errors.New("the code has not changed")
 
 // change returns the change since the i-th base, which it reads only once.
 func (e *Experiment) change(ctx context.Context, i int) *change {

@@ -133,7 +133,7 @@ func (s *search) run(b *finding.Blame, dir string) error {
 func (s *search) blame(b *finding.Blame, dir string) error {
 	all := union(s.suspects, s.tests)
 	if len(all) == 0 {
-		return olderError{error: fmt.Errorf("the code has not changed since %.8s", s.commit), certain: true}
+		return olderError{error: fmt.Errorf("%w since %.8s", errUnchanged, s.commit), certain: true}
 	}
 	if s.outcome(all) == rerun.Unresolved {
 		return fmt.Errorf("the working tree cannot be checked: %w", s.whyUnresolved(all))
