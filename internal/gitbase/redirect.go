@@ -7,10 +7,11 @@ import (
 	"errors"
 	"io/fs"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"gyre/internal/gocmd"
 )
 
 // The copy lies elsewhere than the working tree. So a relative path that leaves the repository leads nowhere, and an
@@ -118,9 +119,8 @@ type moduleFile struct {
 func (b *Base) redirectModules(ctx context.Context, original, path string) {
 	edit := func(args ...string) []byte {
 		kind := strings.TrimPrefix(filepath.Ext(path), ".")
-		c := exec.CommandContext(ctx, "go", slices.Concat([]string{kind, "edit"}, args, []string{path})...)
-		c.Dir, c.Env = b.temp, append(os.Environ(), "GOFLAGS= ", "GOWORK=off", "GOTOOLCHAIN=local")
-		out, _ := c.Output()
+		c := gocmd.New(ctx, b.temp, slices.Concat([]string{kind, "edit"}, args, []string{path})...)
+		out, _ := c.With("GOFLAGS= ", "GOWORK=off", "GOTOOLCHAIN=local").Output()
 		return out
 	}
 	var file moduleFile

@@ -1,15 +1,17 @@
 package surroundings
 
 import (
+	"context"
 	"flag"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"runtime/debug"
 	"slices"
 	"strings"
 	"sync"
+
+	"gyre/internal/gocmd"
 )
 
 // OfThisTest returns the surroundings of the test binary that calls it, which must be in the directory of its package.
@@ -59,9 +61,8 @@ func readPackage(tags string) (p testPackage) {
 		}
 	}
 	p.variables = slices.DeleteFunc(p.variables, func(name string) bool { return strings.HasPrefix(name, "GYRE_") })
-	list := exec.Command("go", slices.Concat([]string{"list", "-tags=" + tags}, ListFlags(), []string{"."})...)
-	list.Env = append(os.Environ(), "GOPROXY=off")
-	out, _ := list.Output()
+	args := slices.Concat([]string{"list", "-tags=" + tags}, ListFlags(), []string{"."})
+	out, _ := gocmd.New(context.Background(), "", args...).With("GOPROXY=off").Output()
 	sources, _ := ParseSources(out)
 	p.code = Code(sources)
 	return p

@@ -19,6 +19,7 @@ import (
 	"gyre/internal/campaign"
 	"gyre/internal/cli"
 	"gyre/internal/finding"
+	"gyre/internal/gocmd"
 	"gyre/sim"
 )
 
@@ -214,13 +215,13 @@ func (j Job) goTest(ctx context.Context, dir string, result *Result, flags ...st
 		flags = append(flags, "-failfast")
 	}
 	args := slices.Concat([]string{"test", "-count=1", "-timeout=0"}, j.Flags, flags, []string{"."}, j.Args)
-	cmd := exec.CommandContext(ctx, "go", args...)
-	cmd.Dir = dir
-	cli.WaitForOutput(cmd, func() error { return j.Kill(cmd.Process) })
-	cmd.Env = append(cmd.Environ(), requestVariable+"="+string(request), "GYRE_ACCEPT="+j.Accept)
-	output, testErr := cmd.CombinedOutput()
+	cmd := gocmd.New(ctx, dir, args...).With(requestVariable+"="+string(request), "GYRE_ACCEPT="+j.Accept)
+	cli.WaitForOutput(cmd.Cmd, func() error { return j.Kill(cmd.Process) })
+	var output strings.Builder
+	cmd.Stdout, cmd.Stderr = &output, &output
+	testErr := cmd.Run()
 
-	p := Package{Dir: dir, Output: string(output)}
+	p := Package{Dir: dir, Output: output.String()}
 	if p.Answers, err = readAnswers(j.AnswerDir, dir); err != nil {
 		return nil, err
 	}

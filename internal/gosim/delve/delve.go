@@ -22,6 +22,7 @@ import (
 	"strconv"
 	"strings"
 
+	"gyre/internal/gocmd"
 	"gyre/internal/install"
 )
 
@@ -35,14 +36,11 @@ var ErrNotInstalled = errors.New("Delve is not installed. To install it:\n" +
 // Find returns the path of dlv. It looks in the PATH and then where go install, and so VS Code, puts programs.
 func Find() (string, error) {
 	candidates := []string{"dlv"}
-	if out, err := exec.Command("go", "env", "GOBIN", "GOPATH").Output(); err == nil {
-		gobin, gopath, _ := strings.Cut(strings.TrimRight(string(out), "\n"), "\n")
-		if gobin != "" {
-			candidates = append(candidates, filepath.Join(gobin, "dlv"))
-		}
-		for _, dir := range filepath.SplitList(gopath) {
-			candidates = append(candidates, filepath.Join(dir, "bin", "dlv"))
-		}
+	if dir := gocmd.Getenv("GOBIN"); dir != "" {
+		candidates = append(candidates, filepath.Join(dir, "dlv"))
+	}
+	for _, dir := range filepath.SplitList(gocmd.Getenv("GOPATH")) {
+		candidates = append(candidates, filepath.Join(dir, "bin", "dlv"))
 	}
 	for _, name := range candidates {
 		if path, err := exec.LookPath(name); err == nil {

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"gyre/internal/cli"
+	"gyre/internal/gocmd"
 	"gyre/internal/gosim/gotest/build"
 	"gyre/internal/gosim/gotest/source"
 	"gyre/internal/gosim/overlay"
@@ -35,8 +36,7 @@ func fetchBase(ctx context.Context, c *Config) {
 	if c.Base == nil {
 		return
 	}
-	module, _ := build.Go(ctx, []string{"env", "GOMOD"})
-	vendor := filepath.Join(filepath.Dir(string(module)), "vendor", "modules.txt")
+	vendor := filepath.Join(filepath.Dir(gocmd.Getenv("GOMOD")), "vendor", "modules.txt")
 	ignoresVendor := len(c.Base.Ignored(ctx, []string{vendor})) > 0
 	if !ignoresVendor && !c.Base.IsPartial(ctx) && !c.Base.Differs(ctx, "go.mod", "go.sum", "go.work") {
 		return
@@ -45,7 +45,7 @@ func fetchBase(ctx context.Context, c *Config) {
 	if err == nil && ignoresVendor {
 		_, _ = build.Go(ctx, []string{"mod", "vendor", "-C", dir})
 	} else if err == nil {
-		_, _ = build.Go(ctx, slices.Concat([]string{"list", "-C", dir, "-e", "-test", "-deps"}, c.Build, c.Patterns))
+		_, _ = build.Go(ctx, []string{"list", "-C", dir, "-e", "-test", "-deps"}, c.Build, c.Patterns)
 	}
 }
 
@@ -61,7 +61,7 @@ func (b *baseVersion) build(ctx context.Context, p *build.Package) (*build.Packa
 	if _, err := os.Stat(dir); err != nil {
 		return nil, because(errors.New("it does not have the package"), s.Base.Lacks())
 	}
-	if err := b.checkSettings(ctx); err != nil {
+	if err := b.checkSettings(); err != nil {
 		return nil, err
 	}
 	lacks := b.writeIgnored(ctx, p)
@@ -88,13 +88,10 @@ func because(err error, clauses []string) error {
 }
 
 // checkSettings returns an error if the go command would take the modules or the files of the base from the change.
-func (b *baseVersion) checkSettings(ctx context.Context) error {
-	goFlags, _ := build.Go(ctx, []string{"env", "GOFLAGS"}) // The build reports an error.
-	for _, setting := range slices.Concat(b.subject.Build, strings.Fields(string(goFlags)),
-		[]string{"GOWORK=" + os.Getenv("GOWORK")}) {
-		name, path, _ := strings.Cut(setting, "=")
-		decidesFiles := slices.Contains([]string{"modfile", "overlay", "GOWORK"}, strings.TrimLeft(name, "-"))
-		if decidesFiles && filepath.IsAbs(path) && b.subject.Base.InWorkingTree(path) {
+func (b *baseVersion) checkSettings() error {
+	for _, f := range append(gocmd.Flags(b.subject.Build), gocmd.Flag{Name: "GOWORK", Value: os.Getenv("GOWORK")}) {
+		name := map[string]string{"modfile": "-modfile", "overlay": "-overlay", "GOWORK": "GOWORK"}[f.Name]
+		if name != "" && filepath.IsAbs(f.Value) && b.subject.Base.InWorkingTree(f.Value) {
 			return fmt.Errorf("%s names a file of the working tree", name)
 		}
 	}

@@ -1,7 +1,6 @@
 package gotest
 
 import (
-	"context"
 	"crypto/sha256"
 	"encoding/json"
 	"errors"
@@ -13,10 +12,10 @@ import (
 	"path/filepath"
 	"reflect"
 	"slices"
-	"strings"
 	"time"
 
 	"gyre/internal/campaign"
+	"gyre/internal/gocmd"
 	"gyre/internal/gosim/gotest/build"
 	"gyre/internal/gosim/gotest/runner"
 	"gyre/internal/gosim/gotest/search"
@@ -53,11 +52,11 @@ func (c *Config) usesCache() bool {
 // loadCache looks up the results of each package in the cache. The tests of a package that it finds are marked as
 // closed, so that the search does not run them. The other packages get a log of the inputs that their tests read, which
 // is needed to cache them later. Without a usable cache, all tests just run.
-func (s *subject) loadCache(ctx context.Context) {
+func (s *subject) loadCache() {
 	if !s.usesCache() {
 		return
 	}
-	common, err := s.describeSearch(ctx)
+	common, err := s.describeSearch()
 	if err != nil {
 		return
 	}
@@ -84,13 +83,13 @@ func (s *subject) loadCache(ctx context.Context) {
 // describeSearch returns the part of the cache key that all packages share. It is a hash of what decides their results:
 // Gyre's own executable, the time of the last go clean -testcache, today's date, the state of the sandbox, and the
 // configuration.
-func (s *subject) describeSearch(ctx context.Context) (string, error) {
+func (s *subject) describeSearch() (string, error) {
 	gyre, err := os.Executable()
 	if err != nil {
 		return "", err
 	}
 	h := sha256.New()
-	goCache, goErr := build.Go(ctx, []string{"env", "GOCACHE"})
+	env, goErr := gocmd.Env("", "GOCACHE")
 	// The executable is large. These two checksums have 64 bits together, and processors compute them at once.
 	ieee, castagnoli := crc32.NewIEEE(), crc32.New(crc32.MakeTable(crc32.Castagnoli))
 	if err := errors.Join(goErr, build.CopyFile(io.MultiWriter(ieee, castagnoli), gyre)); err != nil {
@@ -98,7 +97,7 @@ func (s *subject) describeSearch(ctx context.Context) (string, error) {
 	}
 	fmt.Fprintln(h, ieee.Sum32(), castagnoli.Sum32())
 	// The file has the time of the last go clean -testcache, if there was one.
-	cleaned, _ := os.ReadFile(filepath.Join(strings.TrimSpace(string(goCache)), "testexpire.txt"))
+	cleaned, _ := os.ReadFile(filepath.Join(env["GOCACHE"], "testexpire.txt"))
 	// Tests start at a time that depends on today's date.
 	fmt.Fprintln(h, cleaned, overlay.Modes(0).WithDay(runner.Today()), sandbox.Inside(), sandbox.Offline())
 

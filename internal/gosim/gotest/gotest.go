@@ -28,7 +28,6 @@ import (
 	"fmt"
 	"os"
 	"regexp"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -204,7 +203,7 @@ func (s *subject) runTests(ctx context.Context) (*Result, error) {
 	if change != nil && s.sparesUnaffected() && !s.searchesAll {
 		s.spareUnaffected(ctx, change)
 	}
-	s.loadCache(ctx)
+	s.loadCache()
 	started := time.Now()
 	s.campaign = s.newCampaign()
 	stopReporting := progress.EverySecond(s.reportProgress)
@@ -237,7 +236,7 @@ func Fetch(c *Config) error {
 	defer (&progress.Reporter{Show: c.Show}).StartActivity("downloading the modules that the tests need")()
 	fetchBase(context.Background(), c)
 	// With -e, a broken package does not stop the others. Its error recurs when it is built.
-	_, err := build.Go(context.Background(), slices.Concat([]string{"list", "-e", "-test", "-deps"}, c.Build, c.Patterns))
+	_, err := build.Go(context.Background(), []string{"list", "-e", "-test", "-deps"}, c.Build, c.Patterns)
 	return err
 }
 

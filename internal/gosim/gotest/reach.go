@@ -42,7 +42,7 @@ func (s *subject) measureReach(ctx context.Context, change *gitbase.Change) *rea
 
 // Go implements reach.Subject.
 func (r *repetition) Go(ctx context.Context, verb string, args ...string) ([]byte, error) {
-	return build.Go(ctx, slices.Concat([]string{verb}, r.subject.Build, args))
+	return build.Go(ctx, []string{verb}, r.subject.Build, args)
 }
 
 // Select returns the packages that the user has named, and those that their tests import.

@@ -3,6 +3,7 @@ package kube
 import (
 	"bytes"
 	"cmp"
+	"context"
 	"crypto/sha256"
 	"embed"
 	"errors"
@@ -11,7 +12,6 @@ import (
 	"io/fs"
 	"maps"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -161,12 +161,12 @@ func build(w io.Writer, executable string) error {
 	statusLine := cli.NewLive(w, true)
 	defer statusLine.Clear()
 	goCommand := func(verb string, onLine func(string), args ...string) (string, error) {
-		c := exec.Command("go", slices.Concat([]string{verb, "-mod=readonly", "-buildvcs=false"},
+		c := overlay.Command(context.Background(), dir, slices.Concat([]string{verb, "-mod=readonly", "-buildvcs=false"},
 			overlay.ProgramFlags(overlayFile, nil), compilerFlags(), args, []string{"."})...)
 		stdout, stderr := &bytes.Buffer{}, &lineWriter{onLine: onLine}
-		c.Dir, c.Stdout, c.Stderr = dir, stdout, stderr
-		c.Env = []string{"GOGC=800", "GOMEMLIMIT=1500MiB"} // less garbage collection saves a fifth of the time
-		if err := overlay.Go(c); err != nil {
+		c.Stdout, c.Stderr = stdout, stderr
+		// Less garbage collection saves a fifth of the time.
+		if err := c.WithDefaults("GOGC=800", "GOMEMLIMIT=1500MiB").Run(); err != nil {
 			return "", fmt.Errorf("go %s in %s: %w\n%s", verb, dir, err, strings.Join(stderr.problems, "\n"))
 		}
 		return stdout.String(), nil

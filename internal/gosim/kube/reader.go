@@ -2,6 +2,7 @@ package kube
 
 import (
 	"bytes"
+	"context"
 	"crypto/sha256"
 	"embed"
 	"encoding/json"
@@ -16,6 +17,7 @@ import (
 	"strings"
 	"time"
 
+	"gyre/internal/gocmd"
 	"gyre/internal/safefile"
 )
 
@@ -69,10 +71,9 @@ func BuildReader(w io.Writer) error {
 	// Another process may be building or running the same file, so it appears all at once.
 	unfinished := fmt.Sprintf("%s.%d", executable, os.Getpid())
 	defer func() { _ = os.Remove(unfinished) }()
-	c := exec.Command("go", "build", "-mod=readonly", "-buildvcs=false", "-ldflags=-w", "-o", unfinished, ".")
-	c.Dir, c.Env = dir, append(os.Environ(), "GOWORK=off", "GOOS="+runtime.GOOS, "GOARCH="+runtime.GOARCH)
-	if out, err := c.CombinedOutput(); err != nil {
-		return fmt.Errorf("building the reader of manifests: go build in %s: %w\n%s", dir, err, bytes.TrimSpace(out))
+	c := gocmd.New(context.Background(), dir, "build", "-mod=readonly", "-buildvcs=false", "-ldflags=-w", "-o", unfinished)
+	if _, err := c.With("GOWORK=off", "GOOS="+runtime.GOOS, "GOARCH="+runtime.GOARCH).Output(); err != nil {
+		return fmt.Errorf("building the reader of manifests: go build in %s:\n%w", dir, err)
 	}
 	return os.Rename(unfinished, executable)
 }

@@ -3,8 +3,6 @@ package overlay_test
 import (
 	"fmt"
 	"maps"
-	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -26,9 +24,7 @@ func TestWithoutEach(t *testing.T) {
 		{"build", "-overlay", list, "-o", dir, "../program/testdata/toy"},
 		slices.Concat([]string{"test", "-overlay", functions}, with, []string{"-c", "-o", dir, "./testdata/toy"}),
 	} {
-		c := exec.Command("go", args...)
-		c.Stdout, c.Stderr = os.Stdout, os.Stderr
-		if err := overlay.Go(c); err != nil {
+		if _, err := overlay.Go(t.Context(), "", args...); err != nil {
 			t.Fatal(err)
 		}
 	}

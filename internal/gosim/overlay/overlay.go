@@ -10,6 +10,8 @@ package overlay
 
 import (
 	"bytes"
+	"cmp"
+	"context"
 	"crypto/sha256"
 	"embed"
 	"errors"
@@ -25,10 +27,10 @@ import (
 	"path"
 	"path/filepath"
 	"regexp"
-	"runtime"
 	"slices"
 	"strings"
 
+	"gyre/internal/gocmd"
 	"gyre/internal/install"
 )
 
@@ -47,37 +49,35 @@ func Cached() (string, error) {
 // cgo is the environment variable that allows the go command to use a C compiler.
 const cgo = "CGO_ENABLED"
 
-// Go runs a go command that builds with the overlay. The command is killed when this process ends, however that
-// happens. The variables in c.Env are defaults, which those of this process override.
-func Go(c *exec.Cmd) error {
-	runtime.LockOSThread() // the parent-death signal is tied to this thread
-	defer runtime.UnlockOSThread()
-	c.Env, c.SysProcAttr = append(c.Env, buildEnv(c.Args)...), dieWithParent()
-	return c.Run()
+// Command returns a go command in dir, with the environment for a build with the overlay.
+func Command(ctx context.Context, dir string, args ...string) gocmd.Cmd {
+	return gocmd.New(ctx, dir, args...).With(cgoSetting(args))
 }
 
-// buildEnv returns the environment for a go command with the given flags. It turns cgo off, because the overlay
-// cannot make C code deterministic, unless the user has set CGO_ENABLED or the race detector needs it.
-func buildEnv(flags []string) []string {
-	race := slices.ContainsFunc(flags, func(f string) bool { return strings.TrimLeft(f, "-") == "race" })
-	switch {
-	case race:
-		return append(os.Environ(), cgo+"=1")
-	case os.Getenv(cgo) == "":
-		return append(os.Environ(), cgo+"=0")
+// Go runs a Command and returns its standard output. An error has its standard error, and perhaps a CgoHint.
+func Go(ctx context.Context, dir string, args ...string) ([]byte, error) {
+	// Less garbage collection saves the go command and its tools a sixth of their time.
+	out, err := Command(ctx, dir, args...).WithDefaults("GOGC=300").Output()
+	if err != nil {
+		return nil, fmt.Errorf("%w%s", err, CgoHint(err.Error()))
 	}
-	return os.Environ()
+	return out, nil
+}
+
+// cgoSetting returns the variable CGO_ENABLED for a go command with the given flags. It turns cgo off, because the
+// overlay cannot make C code deterministic, unless the user has set it or the race detector needs it.
+func cgoSetting(flags []string) string {
+	if slices.ContainsFunc(flags, func(f string) bool { return strings.TrimLeft(f, "-") == "race" }) {
+		return cgo + "=1"
+	}
+	return cgo + "=" + cmp.Or(os.Getenv(cgo), "0")
 }
 
 // HasRaceDetector reports whether the go command can build with -race, which takes a C compiler.
 func HasRaceDetector() bool {
-	out, _ := exec.Command("go", "env", "CGO_ENABLED", "CC").Output() // If go does not work, the build reports that.
-	words := strings.Fields(string(out))
-	if len(words) < 2 || words[0] != "1" {
-		return false
-	}
-	_, err := exec.LookPath(words[1])
-	return err == nil
+	env, _ := gocmd.Env("", cgo, "CC") // If go does not work, the build reports that.
+	_, err := exec.LookPath(append(gocmd.Split(env["CC"]), "")[0])
+	return env[cgo] == "1" && err == nil
 }
 
 var lacksCCompiler = regexp.MustCompile(`C compiler ".*" not found|running \S*(cc|clang) failed: exec: |` +
@@ -129,20 +129,19 @@ func checkGoVersion(goVersion string) error {
 // flag. The patched files go into a directory below dir that is named by a hash of their sources, so an existing one is
 // reused. It fails if the Go version or platform is unsupported, or if an edit does not apply.
 func Write(dir string) (string, error) {
-	out, err := exec.Command("go", "env", "GOROOT", "GOVERSION", "GOOS", "GOARCH", "GOMODCACHE").Output()
+	env, err := gocmd.Env("", "GOROOT", "GOVERSION", "GOOS", "GOARCH", "GOMODCACHE")
 	if err != nil {
-		return "", fmt.Errorf("go env: %w", err)
+		return "", err
 	}
-	env := strings.Split(strings.TrimSpace(string(out)), "\n")
-	goroot, version, goos, goarch, moduleCache := env[0], env[1], env[2], env[3], env[4]
+	goroot, version, goos := env["GOROOT"], env["GOVERSION"], env["GOOS"]
 	if err := checkGoVersion(version); err != nil {
 		return "", err
 	}
-	if platform := goos + "/" + goarch; !slices.Contains(supportedPlatforms, platform) {
+	if platform := goos + "/" + env["GOARCH"]; !slices.Contains(supportedPlatforms, platform) {
 		return "", fmt.Errorf("Gyre supports %s, but not %s", strings.Join(supportedPlatforms, ", "), platform)
 	}
 	// The go command refuses to overlay files in the module cache, where downloaded toolchains are.
-	if strings.HasPrefix(goroot, moduleCache+string(filepath.Separator)) {
+	if strings.HasPrefix(goroot, env["GOMODCACHE"]+string(filepath.Separator)) {
 		if goroot, err = linkToolchain(dir, goroot); err != nil {
 			return "", err
 		}

@@ -245,8 +245,7 @@ func TestCgoIsOffUnlessTheUserOrTheRaceDetectorWantsIt(t *testing.T) {
 		{"", "-v", "0"}, {"1", "-v", "1"}, {"", "-race", "1"}, {"0", "--race", "1"},
 	} {
 		t.Setenv(cgo, c.setting)
-		// Environ keeps the last of several values.
-		if env := (&exec.Cmd{Env: buildEnv([]string{c.flag})}).Environ(); !slices.Contains(env, cgo+"="+c.want) {
+		if !slices.Contains(Command(t.Context(), "", c.flag).Environ(), cgo+"="+c.want) {
 			t.Errorf("%+v: %s has another value", c, cgo)
 		}
 	}

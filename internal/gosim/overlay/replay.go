@@ -193,11 +193,7 @@ func ForDebugging(list, modulePath string, race, optimized bool) (overlayFile st
 // Gyre's overlay by hand. These are the setting of cgo and, if Gyre has selected a toolchain, the variables that select
 // it.
 func BuildSettings(flags []string) (env []string) {
-	for _, setting := range buildEnv(flags) {
-		if strings.HasPrefix(setting, cgo+"=") {
-			env = []string{setting} // the last one counts
-		}
-	}
+	env = []string{cgoSetting(flags)}
 	// An overlay cannot replace files in the module cache, so linkToolchain points GOROOT at a symbolic link to a
 	// toolchain that lies there. The user's go command must go through the same link.
 	if info, err := os.Lstat(os.Getenv("GOROOT")); err == nil && info.Mode()&os.ModeSymlink != 0 {

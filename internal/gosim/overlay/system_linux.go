@@ -12,9 +12,6 @@ import (
 	"unsafe"
 )
 
-// dieWithParent returns the attributes with which Linux kills a process when the thread that started it ends.
-func dieWithParent() *syscall.SysProcAttr { return &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL} }
-
 // A handoffSocket is one end of a socket on which two processes hand control back and forth, one byte at a time.
 type handoffSocket int
 

@@ -6,16 +6,12 @@ import (
 	"errors"
 	"io/fs"
 	"os"
-	"syscall"
 	"time"
 )
 
 // Only Linux simulates hosts and their programs. These stubs let the packages for that compile elsewhere.
 
 var errNoHosts = errors.New("real programs are simulated on Linux only")
-
-// dieWithParent returns no attributes, because only Linux has such a one.
-func dieWithParent() *syscall.SysProcAttr { return nil }
 
 // StdinPipe returns an error.
 func StdinPipe() (input, keyboard *os.File, err error) { return nil, nil, errNoHosts }

@@ -6,12 +6,12 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"runtime"
 	"slices"
 	"strings"
-	"unicode"
+
+	"gyre/internal/gocmd"
 )
 
 // atomicFiles turn the operations of sync/atomic into function calls. They work only with the compiler flags for
@@ -103,16 +103,7 @@ func WithoutDebugInfo(userFlags []string) []string {
 
 // userSets reports whether the flag with a name is among userFlags or in GOFLAGS.
 func userSets(name string, userFlags []string) bool {
-	return slices.ContainsFunc(slices.Concat(userFlags, defaultFlags()), func(flag string) bool {
-		flag, _, _ = strings.Cut(flag, "=")
-		return flag == "-"+name || flag == "--"+name
-	})
-}
-
-// defaultFlags returns the words of GOFLAGS, which is set in the environment or with go env -w.
-func defaultFlags() []string {
-	out, _ := exec.Command("go", "env", "GOFLAGS").Output() // if go does not work, the build reports that
-	return strings.FieldsFunc(string(out), func(r rune) bool { return unicode.IsSpace(r) || r == '"' || r == '\'' })
+	return slices.ContainsFunc(gocmd.Flags(userFlags), func(f gocmd.Flag) bool { return f.Name == name })
 }
 
 // ExceptBelow returns a flag to add to those of Instrumented. It exempts the packages below a relative directory from

@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"gyre/internal/cli"
+	"gyre/internal/gocmd"
 )
 
 // A Build is the way in which the go command has to build and run a replay.
@@ -71,30 +72,12 @@ func (b Build) EditorEnv(gyre, goflags string) ([]string, error) {
 	if err := os.WriteFile(rulesFile, []byte(strings.Join(rules, "\n")), 0o666); err != nil {
 		return nil, err
 	}
-	toolexec, err := joinForGo([]string{gyre, ToolexecCommand, rulesFile})
+	toolexec, err := gocmd.Join([]string{gyre, ToolexecCommand, rulesFile})
 	if err != nil {
 		return nil, err
 	}
-	added, err := joinForGo(append(flags, "-toolexec="+toolexec))
+	added, err := gocmd.Join(append(flags, "-toolexec="+toolexec))
 	return append(slices.Clone(b.Env), "GOFLAGS="+strings.TrimSpace(goflags+" "+added)), err
-}
-
-// joinForGo joins words so that the go command splits them again. It knows two kinds of quotes and no escapes, and
-// treats a quote as such only at the start of a word.
-func joinForGo(words []string) (string, error) {
-	words = slices.Clone(words)
-	for i, word := range words {
-		switch {
-		case !strings.ContainsAny(word, " \t\r\n"):
-		case !strings.Contains(word, "'"):
-			words[i] = "'" + word + "'"
-		case !strings.Contains(word, `"`):
-			words[i] = `"` + word + `"`
-		default:
-			return "", fmt.Errorf("GOFLAGS cannot hold %s, which has spaces and both kinds of quotes", word)
-		}
-	}
-	return strings.Join(words, " "), nil
 }
 
 // VSCode returns the content of a settings.json that gives tests the environment variables.

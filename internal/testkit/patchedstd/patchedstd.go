@@ -5,8 +5,8 @@
 package patchedstd
 
 import (
+	"context"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"sync"
@@ -28,5 +28,6 @@ var Compile = sync.OnceFunc(func() {
 	defer turn.Close()
 	lock(turn)
 	packages := []string{"testing/internal/testdeps", "net/http"}
-	_ = overlay.Go(exec.Command("go", slices.Concat([]string{"build"}, overlay.ProgramFlags(list, nil), packages)...))
+	args := slices.Concat([]string{"build"}, overlay.ProgramFlags(list, nil), packages)
+	_, _ = overlay.Go(context.Background(), "", args...)
 })

@@ -10,7 +10,6 @@ import (
 	"os/exec"
 	"os/signal"
 	"slices"
-	"strings"
 	"syscall"
 	"text/tabwriter"
 
@@ -19,6 +18,7 @@ import (
 	"gyre/cmd/gyre/internal/command"
 	"gyre/cmd/gyre/internal/subject"
 	"gyre/internal/cli"
+	"gyre/internal/gocmd"
 	"gyre/internal/gosim/delve"
 	"gyre/internal/gosim/gotest/progress"
 	"gyre/internal/gosim/gotest/standalone"
@@ -149,11 +149,7 @@ func (f *ScheduleFlags) printSettings(cmd *cobra.Command, replay *standalone.Rep
 	if err != nil {
 		return err
 	}
-	goflags, err := exec.Command("go", "env", "GOFLAGS").Output()
-	if err != nil {
-		return fmt.Errorf("go env: %w", err)
-	}
-	env, err := build.EditorEnv(gyre, strings.TrimSpace(string(goflags)))
+	env, err := build.EditorEnv(gyre, gocmd.Getenv("GOFLAGS"))
 	if err != nil {
 		return err
 	}

@@ -4,15 +4,13 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
-	"regexp"
-	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
 	"gyre/internal/cli"
+	"gyre/internal/gocmd"
 )
 
 // A goEnvironment is the working directory and the value of GOFLAGS with which gyre test runs the go command.
@@ -23,9 +21,6 @@ type goEnvironment struct {
 	warnings []string // about the words that are ignored
 }
 
-// goFlagsWord matches a word of GOFLAGS, which has spaces only if it is quoted as a whole.
-var goFlagsWord = regexp.MustCompile(`"[^"]*"|'[^']*'|\S+`)
-
 // readEnvironment interprets -C, -p and GOFLAGS. It sets the flags of cmd for which GOFLAGS has a default.
 func (f *testFlags) readEnvironment(cmd *cobra.Command) (*goEnvironment, error) {
 	env := &goEnvironment{}
@@ -35,9 +30,7 @@ func (f *testFlags) readEnvironment(cmd *cobra.Command) (*goEnvironment, error) 
 			return nil, cli.Usage("-C %s: %w", f.dir, err)
 		}
 	}
-	// The go command also knows what go env -w has stored. If it cannot run, the next step says why.
-	out, _ := exec.Command("go", "env", "GOFLAGS").Output()
-	env.applyGoFlags(cmd, string(out))
+	env.applyGoFlags(cmd, gocmd.Getenv("GOFLAGS"))
 	if cmd.Flags().Changed("p") {
 		env.goFlags, env.changed = append(env.goFlags, fmt.Sprint("-p=", f.programs)), true
 	}
@@ -49,7 +42,7 @@ func (f *testFlags) readEnvironment(cmd *cobra.Command) (*goEnvironment, error) 
 func (env *goEnvironment) applyGoFlags(cmd *cobra.Command, text string) {
 	onCommandLine := map[string]bool{}
 	cmd.Flags().Visit(func(f *pflag.Flag) { onCommandLine[f.Name] = true })
-	for _, word := range goFlagsWord.FindAllString(text, -1) {
+	for _, word := range gocmd.Split(text) {
 		if consumed := env.applyGoFlag(cmd, word, onCommandLine); consumed {
 			env.changed = true
 		} else {
@@ -62,11 +55,7 @@ func (env *goEnvironment) applyGoFlags(cmd *cobra.Command, text string) {
 // its name. One that Gyre cannot support is ignored with a warning. Both kinds are consumed, that is, the caller must
 // remove them from GOFLAGS. All other words stay there for the go command. So does -C: Gyre implements it, but takes it
 // only from the command line.
-func (env *goEnvironment) applyGoFlag(cmd *cobra.Command, word string, onCommandLine map[string]bool) (consumed bool) {
-	arg := word
-	if quoted := len(word) > 1 && strings.ContainsAny(word[:1], `"'`); quoted {
-		arg = word[1 : len(word)-1]
-	}
+func (env *goEnvironment) applyGoFlag(cmd *cobra.Command, arg string, onCommandLine map[string]bool) (consumed bool) {
 	if !IsFlag(arg) { // the go command will complain
 		return false
 	}
@@ -108,7 +97,8 @@ func (env *goEnvironment) during(work func() error) error {
 	}
 	if env.changed {
 		// The trailing space keeps the value from being empty, in which case the go command would use that of go env -w.
-		defer setenv("GOFLAGS", strings.Join(env.goFlags, " ")+" ")()
+		text, _ := gocmd.Join(env.goFlags) // What has been split can be joined.
+		defer setenv("GOFLAGS", text+" ")()
 	}
 	return work()
 }

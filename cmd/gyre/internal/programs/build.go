@@ -2,10 +2,10 @@ package programs
 
 import (
 	"bytes"
+	"context"
 	"fmt"
 	"io"
 	"os"
-	"os/exec"
 	"slices"
 	"strings"
 
@@ -84,10 +84,10 @@ func goBuild(args []string) error {
 		chdirArgs = 1
 	}
 	goArgs := slices.Concat([]string{"build"}, args[:chdirArgs], overlay.ProgramFlags(overlayFile, args), args[chdirArgs:])
-	c := exec.Command("go", goArgs...)
+	c := overlay.Command(context.Background(), "", goArgs...)
 	var stderr bytes.Buffer
 	c.Stdout, c.Stderr = os.Stdout, io.MultiWriter(os.Stderr, &stderr)
-	if err := overlay.Go(c); err != nil {
+	if err := c.Run(); err != nil {
 		return cli.Exit(cli.BadUsage, fmt.Errorf("go build: %w%s", err, overlay.CgoHint(stderr.String())))
 	}
 	return nil

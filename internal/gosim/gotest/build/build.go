@@ -17,6 +17,7 @@ import (
 	"slices"
 	"strings"
 
+	"gyre/internal/gocmd"
 	"gyre/internal/gosim/gotest/generated/typecheck"
 	"gyre/internal/gosim/gotest/progress"
 	"gyre/internal/gosim/gotest/source"
@@ -141,7 +142,7 @@ func At(ctx context.Context, c Config, dir, tempDir string) (*Package, error) {
 	c.Vet, c.KeepIn = "off", ""
 	buildTests(ctx, &c, packages, overlayFile, outDir)
 	if p.Err != nil {
-		return nil, fmt.Errorf("it does not build: %s", firstBuildError(p.Err))
+		return nil, fmt.Errorf("it does not build: %s", gocmd.FirstProblem(p.Err.Error()))
 	}
 	return p, nil
 }
@@ -162,7 +163,7 @@ func buildTests(ctx context.Context, c *Config, packages []*Package, overlayFile
 		}
 		return isForCompiler
 	})
-	overlayJSON, err := WithGeneratedTests(ctx, overlayJSON, dir, packages...)
+	overlayJSON, err := WithGeneratedTests(overlayJSON, dir, packages...)
 	if err != nil {
 		for _, p := range packages {
 			p.Err = err
@@ -171,7 +172,7 @@ func buildTests(ctx context.Context, c *Config, packages []*Package, overlayFile
 	}
 	// Dependencies are not instrumented even if the module cache is inside the project, or a seed would give another
 	// schedule there.
-	if dir, ok := moduleCacheInProject(ctx, packages); ok {
+	if dir, ok := moduleCacheInProject(packages); ok {
 		overlayFlags = append(overlayFlags, overlay.ExceptBelow(dir))
 	}
 	args := slices.Concat(inDir("test", packages[0].goDir), []string{"-c", "-overlay", overlayJSON}, overlayFlags,
@@ -240,7 +241,7 @@ func buildInto(ctx context.Context, outDir string, packages []*Package, args []s
 		}
 	}
 	for _, p := range packages {
-		if _, err := Go(ctx, slices.Concat(args, []string{"-o", p.Binary}, p.Args)); err != nil {
+		if _, err := Go(ctx, args, []string{"-o", p.Binary}, p.Args); err != nil {
 			p.Binary, p.Err = "", err
 		}
 	}
@@ -266,13 +267,12 @@ func instrumentedModules(packages []*Package, flags []string) (dirs []string) {
 
 // moduleCacheInProject returns the module cache, relative to the working directory, if it is inside the module of one
 // of the packages. That is where GitLab's jobs must keep it.
-func moduleCacheInProject(ctx context.Context, packages []*Package) (dir string, ok bool) {
-	out, goErr := Go(ctx, []string{"env", "GOMODCACHE"})
-	cache := strings.TrimSpace(string(out))
+func moduleCacheInProject(packages []*Package) (dir string, ok bool) {
+	cache := gocmd.Getenv("GOMODCACHE")
 	here, hereErr := filepath.Abs(packages[0].goDir)
 	dir, relErr := filepath.Rel(here, cache)
 	holdsCache := func(p *Package) bool { return IsBelow(cache, p.ModuleDir) }
-	ok = errors.Join(goErr, hereErr, relErr) == nil && slices.ContainsFunc(packages, holdsCache)
+	ok = errors.Join(hereErr, relErr) == nil && slices.ContainsFunc(packages, holdsCache)
 	return "./" + filepath.ToSlash(dir), ok
 }
 
@@ -312,7 +312,7 @@ func (p *Package) buildFully(ctx context.Context, overlayFile string) {
 		overlayJSON, flags := overlay.FullyInstrumented(overlayFile)
 		binary := p.Binary + ".full"
 		args := []string{"test", "-c", "-vet=off", "-overlay", overlayJSON, "-o", binary}
-		if _, err := Go(ctx, slices.Concat(args, flags, overlay.WithoutDebugInfo(p.Flags), p.Flags, p.Args)); err != nil {
+		if _, err := Go(ctx, args, flags, overlay.WithoutDebugInfo(p.Flags), p.Flags, p.Args); err != nil {
 			p.FullBuildErr = fmt.Errorf("its dependencies do not compile with instrumentation: %w", err)
 			return
 		}

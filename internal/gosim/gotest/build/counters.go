@@ -11,12 +11,13 @@ import (
 	"slices"
 	"strings"
 
+	"gyre/internal/gocmd"
 	"gyre/internal/gosim/gotest/progress"
 )
 
 // Linked returns, for each of the packages, the import paths of all that its test binary is built from.
 func Linked(ctx context.Context, c *Config, packages []*Package) (map[*Package][]string, error) {
-	out, err := Go(ctx, slices.Concat([]string{"list", "-e", "-test", "-json=ImportPath,Deps"}, c.Flags, c.Patterns))
+	out, err := Go(ctx, []string{"list", "-e", "-test", "-json=ImportPath,Deps"}, c.Flags, c.Patterns)
 	if err != nil {
 		return nil, err
 	}
@@ -52,7 +53,7 @@ func WithProbes(ctx context.Context, c Config, p *Package, files map[string]stri
 	}
 	packages, err := Packages(ctx, &c, dir, new(progress.Reporter))
 	if err == nil && packages[0].Err != nil {
-		err = errors.New(firstBuildError(packages[0].Err))
+		err = errors.New(gocmd.FirstProblem(packages[0].Err.Error()))
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%s does not build with probes: %w", p.Path, err)

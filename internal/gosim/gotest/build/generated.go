@@ -1,15 +1,14 @@
 package build
 
 import (
-	"context"
 	"encoding/json"
 	"fmt"
 	"maps"
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 
+	"gyre/internal/gocmd"
 	"gyre/internal/gosim/gotest/generated"
 	"gyre/internal/gosim/gotest/generated/typecheck"
 	"gyre/internal/gosim/gotest/workload"
@@ -51,7 +50,7 @@ func (p *Package) HasTests() bool { return len(p.TestFiles)+len(p.Generators) > 
 
 // WithGeneratedTests returns an overlay file that has the entries of overlayFile and the generated tests of the
 // packages. It stores what it writes in dir.
-func WithGeneratedTests(ctx context.Context, overlayFile, dir string, packages ...*Package) (string, error) {
+func WithGeneratedTests(overlayFile, dir string, packages ...*Package) (string, error) {
 	files := map[string]string{}
 	for _, p := range packages {
 		maps.Copy(files, p.overlaid)
@@ -59,11 +58,11 @@ func WithGeneratedTests(ctx context.Context, overlayFile, dir string, packages .
 	if len(files) == 0 {
 		return overlayFile, nil
 	}
-	goroot, err := Go(ctx, append(inDir("env", packages[0].goDir), "GOROOT"))
+	env, err := gocmd.Env(packages[0].goDir, "GOROOT")
 	if err != nil {
 		return "", err
 	}
-	maps.Copy(files, generated.Library(strings.TrimSpace(string(goroot))))
+	maps.Copy(files, generated.Library(env["GOROOT"]))
 	var list struct{ Replace map[string]string }
 	text, err := os.ReadFile(overlayFile)
 	if err != nil {

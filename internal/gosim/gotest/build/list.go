@@ -55,7 +55,7 @@ func listPackages(ctx context.Context, c *Config) ([]*Package, error) {
 			continue
 		}
 		pkg := p.toPackage(c, workDir)
-		pkg.synctest, pkg.frameworks, pkg.loader, pkg.native.interrupted = synctest, frameworks, loader, ctx.Done()
+		pkg.synctest, pkg.frameworks, pkg.loader, pkg.native.ctx = synctest, frameworks, loader, ctx
 		patternIndex[pkg] = slices.Index(c.Patterns, p.Match[0])
 		packages = append(packages, pkg)
 	}

@@ -1,15 +1,15 @@
 package build
 
 import (
-	"bytes"
-	"cmp"
+	"context"
 	"fmt"
 	"os"
-	"os/exec"
 	"slices"
 	"strings"
 	"sync"
 
+	"gyre/internal/cli"
+	"gyre/internal/gocmd"
 	"gyre/internal/gosim/gotest/source"
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/gosim/sandbox"
@@ -21,8 +21,7 @@ type nativeBinary struct {
 	build sync.Once
 	file  string
 	err   error
-
-	interrupted <-chan struct{} // closing it stops the build
+	ctx   context.Context // its end stops the build
 }
 
 // Native returns the path of a test binary that behaves as under plain go test. On first use it builds one without
@@ -42,12 +41,14 @@ func (p *Package) Native() (string, error) {
 	o.build.Do(func() {
 		o.file = p.Binary + ".ordinary"
 		args := []string{"test", "-c", "-vet=off", "-o", o.file}
-		c := exec.Command("go", slices.Concat(args, overlay.WithoutDebugInfo(p.Flags), p.Flags, p.Args)...)
+		c := gocmd.New(o.ctx, "", slices.Concat(args, overlay.WithoutDebugInfo(p.Flags), p.Flags, p.Args)...)
 		c.SysProcAttr = OwnProcessGroup()
-		var out bytes.Buffer
-		c.Stdout, c.Stderr = &out, &out
-		if err := runUntil(c, o.interrupted); err != nil {
-			o.err = fmt.Errorf("go test cannot build it: %s", cmp.Or(source.FirstError(out.String()), err.Error()))
+		cli.WaitForOutput(c.Cmd, func() error {
+			KillProcessGroup(c.Process.Pid)
+			return c.Process.Kill() // Windows has no groups.
+		})
+		if _, err := c.Output(); err != nil {
+			o.err = fmt.Errorf("go test cannot build it: %s", source.FirstError(err.Error()))
 		}
 	})
 	return o.file, o.err
@@ -59,23 +60,6 @@ func (p *Package) UseNative(file string, err error) {
 	p.native.file, p.native.err = file, err
 }
 
-// runUntil runs a command that has its own process group, and kills the group if interrupted is closed meanwhile.
-func runUntil(c *exec.Cmd, interrupted <-chan struct{}) error {
-	if err := c.Start(); err != nil {
-		return err
-	}
-	exited := make(chan error, 1)
-	go func() { exited <- c.Wait() }()
-	select {
-	case err := <-exited:
-		return err
-	case <-interrupted:
-		KillProcessGroup(c.Process.Pid)
-		_ = c.Process.Kill() // Windows has no groups
-		return <-exited
-	}
-}
-
 // CgoDependency returns a dependency that go test builds with cgo and Gyre builds without, or "" if there is none.
 // Such a package can explain why a test fails only under Gyre.
 func (p *Package) CgoDependency() string {
@@ -83,8 +67,8 @@ func (p *Package) CgoDependency() string {
 	if os.Getenv("CGO_ENABLED") != "" || p.DetectsRaces() {
 		return ""
 	}
-	c := exec.Command("go", slices.Concat([]string{"list", "-test", "-deps", "-f", format}, p.Flags, p.Args)...)
-	out, _ := c.Output() // after an error there is no hint to give
+	args := slices.Concat([]string{"list", "-test", "-deps", "-f", format}, p.Flags, p.Args)
+	out, _ := gocmd.New(context.Background(), "", args...).Output() // after an error there is no hint to give
 	first, _, _ := strings.Cut(strings.TrimSpace(string(out)), "\n")
 	return first
 }

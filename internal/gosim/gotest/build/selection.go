@@ -5,11 +5,12 @@ import (
 	"go/build"
 	"math/rand"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
+
+	"gyre/internal/gocmd"
 )
 
 // This file decides which tests run, and in which order, as go test does with -run, -skip, -shuffle and -list.
@@ -152,7 +153,7 @@ func (p *Package) CgoOnlyTests(c *Config) (names []string) {
 		return nil
 	}
 	// Without a C compiler, go test does not use cgo either.
-	if enabled, _ := exec.Command("go", "env", "CGO_ENABLED").Output(); strings.TrimSpace(string(enabled)) != "1" {
+	if gocmd.Getenv("CGO_ENABLED") != "1" {
 		return nil
 	}
 	run, _ := parsePattern(c.Run) // selectTests has checked both

@@ -23,9 +23,9 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"gyre/internal/gitbase"
+	"gyre/internal/gocmd"
 	"gyre/internal/gosim/gotest/build"
 	"gyre/internal/gosim/gotest/source"
 )
@@ -61,7 +61,7 @@ func listVersions(
 	ctx context.Context, base *gitbase.Base, packages []*build.Package,
 ) (before, after map[string]*pkg, err error) {
 	flags := packages[0].Flags
-	if err := checkFlags(ctx, flags); err != nil {
+	if err := checkFlags(flags); err != nil {
 		return nil, nil, err
 	}
 	baseDir, err := base.Dir(ctx, ".")
@@ -87,15 +87,13 @@ func listVersions(
 }
 
 // checkFlags returns an error if the compiler may see other files than the go command lists.
-func checkFlags(ctx context.Context, flags []string) error {
-	goFlags, err := build.Go(ctx, []string{"env", "GOFLAGS"})
-	for _, flag := range slices.Concat(flags, strings.Fields(string(goFlags))) {
-		name, _, _ := strings.Cut(strings.TrimLeft(flag, "-"), "=")
-		if name == "overlay" || name == "toolexec" || name == "modfile" {
-			return fmt.Errorf("-%s can change what is compiled", name)
+func checkFlags(flags []string) error {
+	for _, f := range gocmd.Flags(flags) {
+		if f.Name == "overlay" || f.Name == "toolexec" || f.Name == "modfile" {
+			return fmt.Errorf("-%s can change what is compiled", f.Name)
 		}
 	}
-	return err
+	return nil
 }
 
 // impactOn compares two versions of the main package of a test binary. Either may be nil.

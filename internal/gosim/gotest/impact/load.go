@@ -82,7 +82,7 @@ func (known loader) list(
 		return listed, nil
 	}
 	command := []string{"list", "-C", dir, "-e", "-test", "-deps", listedFields}
-	out, err := build.Go(ctx, slices.Concat(command, flags, paths))
+	out, err := build.Go(ctx, command, flags, paths)
 	if err != nil {
 		return nil, err
 	}

@@ -131,7 +131,7 @@ func (p *preparer) locate(ctx context.Context) error {
 		p.Build = append(slices.Clip(p.Build), "-tags="+then.Tags)
 	}
 	const nameAndModule = "{{.Name}} {{with .Module}}{{.Path}}{{end}}"
-	out, err := build.Go(ctx, slices.Concat([]string{"list", "-f", nameAndModule}, p.Build, []string{p.packageDir}))
+	out, err := build.Go(ctx, []string{"list", "-f", nameAndModule}, p.Build, []string{p.packageDir})
 	p.packageName, p.modulePath, _ = strings.Cut(strings.TrimSpace(string(out)), " ")
 	return err
 }
@@ -317,7 +317,7 @@ func (p *preparer) compile(ctx context.Context, r *Replay, replay *overlay.Repla
 	if err := os.MkdirAll(dir, 0o777); err != nil {
 		return err
 	}
-	baseOverlay, err = build.WithGeneratedTests(ctx, baseOverlay, dir, r.Package)
+	baseOverlay, err = build.WithGeneratedTests(baseOverlay, dir, r.Package)
 	if err != nil {
 		return err
 	}
@@ -328,7 +328,7 @@ func (p *preparer) compile(ctx context.Context, r *Replay, replay *overlay.Repla
 		return err
 	}
 	args := []string{"test", "-c", "-vet=off", "-overlay", r.Overlay, "-o", r.Binary}
-	_, err = build.Go(ctx, slices.Concat(args, r.BuildFlags, []string{r.Package.Path}))
+	_, err = build.Go(ctx, args, r.BuildFlags, []string{r.Package.Path})
 	return err
 }
 

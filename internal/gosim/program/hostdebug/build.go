@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -52,11 +51,8 @@ func buildUnoptimized(ctx context.Context, executable string) (string, error) {
 	}
 	built := filepath.Join(dir, filepath.Base(executable)) // The program can see its own name.
 	args := slices.Concat([]string{"build", "-overlay", overlayFile, "-o", built}, flags, []string{info.Path})
-	build := exec.CommandContext(ctx, "go", args...)
-	var output strings.Builder
-	build.Dir, build.Stdout, build.Stderr = sourceDir(executable), &output, &output
-	if err := overlay.Go(build); err != nil {
-		return "", fmt.Errorf("go build: %w: %s", err, strings.Join(strings.Fields(output.String()), " "))
+	if _, err := overlay.Go(ctx, sourceDir(executable), args...); err != nil {
+		return "", fmt.Errorf("go build: %s", strings.Join(strings.Fields(err.Error()), " "))
 	}
 	return built, nil
 }

@@ -1,7 +1,7 @@
 package scenario
 
 import (
-	"bytes"
+	"context"
 	"crypto/sha256"
 	"debug/buildinfo"
 	"encoding/hex"
@@ -11,13 +11,13 @@ import (
 	"io/fs"
 	"maps"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 
 	"gyre/internal/cli"
+	"gyre/internal/gocmd"
 	"gyre/internal/gosim/kube"
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/gosim/program/assertion"
@@ -60,9 +60,7 @@ func listSourceFiles(dir string, flags []string) ([]string, error) {
 	const path = `{{$.Dir}}/{{.}}{{"\n"}}`
 	const files = `{{if not .Standard}}{{range .GoFiles}}` + path + `{{end}}{{range .CgoFiles}}` + path + `{{end}}` +
 		`{{range .EmbedFiles}}` + path + `{{end}}{{end}}`
-	list := exec.Command("go", slices.Concat([]string{"list", "-deps", "-f", files}, flags)...)
-	list.Dir = dir
-	out, err := list.Output()
+	out, err := gocmd.New(context.Background(), dir, append([]string{"list", "-deps", "-f", files}, flags...)...).Output()
 	if err != nil {
 		return nil, fmt.Errorf("go list in %s: %w", dir, err)
 	}
@@ -76,11 +74,9 @@ func Go(dir string, args ...string) error {
 	if err != nil {
 		return err
 	}
-	c := exec.Command("go", slices.Concat(args[:1], overlay.ProgramFlags(list, args), args[1:])...)
-	var out bytes.Buffer
-	c.Dir, c.Stdout, c.Stderr = dir, &out, &out
-	if err := overlay.Go(c); err != nil {
-		return fmt.Errorf("go %s in %s: %w\n%s", args[0], dir, err, strings.TrimSpace(out.String()))
+	args = slices.Concat(args[:1], overlay.ProgramFlags(list, args), args[1:])
+	if _, err := overlay.Go(context.Background(), dir, args...); err != nil {
+		return fmt.Errorf("go %s in %s:\n%w", args[0], dir, err)
 	}
 	return nil
 }

@@ -10,11 +10,12 @@ import (
 	"io/fs"
 	"maps"
 	"os"
-	"os/exec"
 	"path"
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"gyre/internal/gocmd"
 )
 
 // Root returns the top of the checkout of Gyre that has the working directory, without symbolic links. An error is
@@ -38,15 +39,13 @@ func IsRoot(dir string) bool {
 	return err == nil && slices.Contains(lines, "module gyre")
 }
 
-// FirstProblem returns the first line of a failed command's output that is neither a heading nor a report of progress.
-func FirstProblem(output []byte, err error) string {
-	for line := range strings.Lines(string(output)) {
-		line = strings.TrimSpace(line)
-		if line != "" && line[0] != '#' && !strings.HasPrefix(line, "go: downloading ") {
-			return line
-		}
+// Go runs the go command in a checkout or a copy of one, whatever workspace that lies in. An error has only one line.
+func Go(c gocmd.Cmd) ([]byte, error) {
+	out, err := c.With("GOWORK=off").Output()
+	if err != nil {
+		return nil, errors.New(gocmd.FirstProblem(err.Error()))
 	}
-	return err.Error()
+	return out, nil
 }
 
 // Build builds the command gyre from the checkout, and returns its path in the cache of the go command.
@@ -58,12 +57,8 @@ func Build(ctx context.Context) (string, error) {
 	var output []byte
 	// If go tool -n has to link the program, it may print a temporary path. The next call prints the cached one.
 	for range 2 {
-		var problems bytes.Buffer
-		c := exec.CommandContext(ctx, "go", "tool", "-n", "gyre")
-		c.Dir, c.Stderr = root, &problems
-		c.Env = append(c.Environ(), "GOWORK=off")
-		if output, err = c.Output(); err != nil {
-			return "", errors.New(FirstProblem(problems.Bytes(), err))
+		if output, err = Go(gocmd.New(ctx, root, "tool", "-n", "gyre")); err != nil {
+			return "", err
 		}
 		output = bytes.TrimSpace(output)
 		if _, err = os.Stat(string(output)); err == nil {

@@ -15,6 +15,7 @@ import (
 	"sync"
 
 	"gyre/internal/campaign/rerun"
+	"gyre/internal/gocmd"
 	"gyre/internal/parallel"
 	"gyre/internal/shard"
 	"gyre/internal/ziti/campaign/attribution"
@@ -49,10 +50,9 @@ func BuildIn(copyOf func(ctx context.Context, path string) (string, error)) *Bas
 			return "", errors.New("it has no cmd/gyre")
 		}
 		program := filepath.Join(dir, "gyre.exe") // Windows needs the extension, and others do not mind it.
-		build := exec.CommandContext(ctx, "go", "build", "-buildvcs=false", "-o", program, "./cmd/gyre")
-		build.Dir, build.Env = sources, append(os.Environ(), "GOWORK=off")
-		if output, err := build.CombinedOutput(); err != nil {
-			return "", fmt.Errorf("it does not build: %s", checkout.FirstProblem(output, err))
+		build := gocmd.New(ctx, sources, "build", "-buildvcs=false", "-o", program, "./cmd/gyre")
+		if _, err := checkout.Go(build); err != nil {
+			return "", fmt.Errorf("it does not build: %w", err)
 		}
 		return program, nil
 	}}
@@ -126,7 +126,7 @@ func (c *comparer) run(ctx context.Context, args ...string) ([]byte, error) {
 	cmd.Env = append(cmd.Environ(), c.env...)
 	output, err := cmd.Output()
 	if code := cmd.ProcessState.ExitCode(); code < 0 || code == exitBadUsage || code > exitInternalError {
-		return nil, fmt.Errorf("its gyre %s fails: %s", args[0], checkout.FirstProblem(problems.Bytes(), err))
+		return nil, fmt.Errorf("its gyre %s fails: %s", args[0], gocmd.FirstProblem(problems.String()+"\n"+err.Error()))
 	}
 	return output, nil
 }

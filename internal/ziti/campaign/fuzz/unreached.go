@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"iter"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -19,6 +18,7 @@ import (
 	"gyre/internal/campaign/reach"
 	"gyre/internal/cli"
 	"gyre/internal/gitbase"
+	"gyre/internal/gocmd"
 	"gyre/internal/ziti/campaign/checkout"
 	"gyre/model"
 )
@@ -87,13 +87,9 @@ func (x *repetition) Go(ctx context.Context, verb string, args ...string) ([]byt
 }
 
 func (x *repetition) goIn(ctx context.Context, dir string, args ...string) ([]byte, error) {
-	var problems bytes.Buffer
-	c := exec.CommandContext(ctx, "go", args...)
-	c.Dir, c.Stderr = dir, &problems
-	c.Env = append(c.Environ(), "GOWORK=off")
-	out, err := c.Output()
+	out, err := checkout.Go(gocmd.New(ctx, dir, args...))
 	if err != nil {
-		return nil, fmt.Errorf("go %s: %s", args[0], checkout.FirstProblem(problems.Bytes(), err))
+		return nil, fmt.Errorf("go %s: %w", args[0], err)
 	}
 	return out, nil
 }

@@ -14,6 +14,7 @@ import (
 	"gyre/internal/campaign/blame"
 	"gyre/internal/campaign/rerun"
 	"gyre/internal/gitbase"
+	"gyre/internal/gocmd"
 	"gyre/internal/ziti/campaign/checkout"
 	"gyre/internal/ziti/campaign/corpus"
 	"gyre/internal/ziti/campaign/decision"
@@ -68,12 +69,10 @@ func (b *builder) build(ctx context.Context, s *gitbase.Subset) (path string, er
 	}
 	path = filepath.Join(dir, "probe.exe") // Windows needs the extension, and others do not mind it.
 	// This overlay replaces one in GOFLAGS. Without symbols, linking takes half the time.
-	build := exec.CommandContext(ctx, "go", "build", "-buildvcs=false", "-overlay", overlay, "-ldflags=-s -w", "-o", path,
+	build := gocmd.New(ctx, b.root, "build", "-buildvcs=false", "-overlay", overlay, "-ldflags=-s -w", "-o", path,
 		"./internal/ziti/campaign/probe/program")
-	build.Dir = b.root
-	build.Env = append(build.Environ(), "GOWORK=off", "GOTMPDIR="+dir)
-	if output, err := build.CombinedOutput(); err != nil {
-		return "", fmt.Errorf("it does not build: %s", checkout.FirstProblem(output, err))
+	if _, err := checkout.Go(build.With("GOTMPDIR=" + dir)); err != nil {
+		return "", fmt.Errorf("it does not build: %w", err)
 	}
 	return path, nil
 }
@@ -88,7 +87,7 @@ func (p program) ask(ctx context.Context, request probe.Request) (reply probe.Re
 	c.Dir, c.Stdin, c.Stderr = p.dir, bytes.NewReader(input), &problems
 	output, err := c.Output()
 	if err != nil {
-		return reply, errors.New(checkout.FirstProblem(problems.Bytes(), err))
+		return reply, errors.New(gocmd.FirstProblem(problems.String() + "\n" + err.Error()))
 	}
 	return reply, json.Unmarshal(output, &reply)
 }

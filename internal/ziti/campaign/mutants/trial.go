@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"time"
 
+	"gyre/internal/gocmd"
 	"gyre/internal/mutantrun"
 	"gyre/internal/ziti/campaign/corpus"
 )
@@ -178,11 +179,10 @@ func (t *trial) build(ctx context.Context, sources map[string]string, program st
 	if err := os.WriteFile(overlay, data, 0o666); err != nil {
 		return err
 	}
-	cmd := exec.CommandContext(ctx, "go", t.check.build...)
+	cmd := gocmd.New(ctx, t.root, t.check.build...)
 	cmd.Args = append(cmd.Args, "-overlay", overlay, "-buildvcs=false", "-ldflags=-s -w", "-o", program, t.check.pkg)
-	cmd.Dir = t.root
-	if output, err := cmd.CombinedOutput(); err != nil {
-		return fmt.Errorf("the build fails: %w\n%s", err, output)
+	if _, err := cmd.Output(); err != nil {
+		return fmt.Errorf("the build fails:\n%w", err)
 	}
 	return nil
 }

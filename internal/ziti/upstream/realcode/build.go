@@ -1,6 +1,7 @@
 package realcode
 
 import (
+	"context"
 	"crypto/sha256"
 	"debug/buildinfo"
 	_ "embed"
@@ -12,6 +13,7 @@ import (
 	"regexp"
 	"strings"
 
+	"gyre/internal/gocmd"
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/gosim/sandbox"
@@ -112,13 +114,7 @@ func buildCheckout(path string) (string, error) {
 	}
 
 	// Ask for the import path of the package that holds the version, in order to set that with -X.
-	list := exec.Command("go", "list", "./common/version")
-	list.Dir = path
-	versionPackage, err := list.Output()
-	var exit *exec.ExitError
-	if errors.As(err, &exit) { // such as: go.mod requires go >= 1.28
-		err = errors.New(strings.TrimSpace(string(exit.Stderr)))
-	}
+	versionPackage, err := gocmd.New(context.Background(), path, "list", "./common/version").Output()
 	if err != nil {
 		return "", fmt.Errorf("%s: go list ./common/version: %w", path, err)
 	}
