@@ -287,7 +287,7 @@ func (s *subject) checkArgs() error {
 	w, release := s.search.Acquire(new(search.State), time.Time{})
 	defer release()
 	for _, p := range s.search.Packages() {
-		none := runner.Test{Package: p, WholeProcess: true}
+		none := runner.Test{Package: p, Options: runner.Options{WholeProcess: true}}
 		if m := undefinedFlag.FindStringSubmatch(w.Run(none, none.DefaultSchedule()).Output); m != nil {
 			return &UndefinedFlagError{p.Path, source.Printable(m[1])}
 		}

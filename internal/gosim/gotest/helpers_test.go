@@ -39,7 +39,7 @@ func newFakeSubject(c Config, p *build.Package, names ...string) (s *fakeSubject
 
 func namedTests(p *build.Package, names []string) (tests []runner.Test) {
 	for _, name := range names {
-		tests = append(tests, runner.Test{Package: p, Name: name, WholeProcess: true})
+		tests = append(tests, runner.Test{Package: p, Name: name, Options: runner.Options{WholeProcess: true}})
 	}
 	return tests
 }

@@ -31,8 +31,10 @@ func TestEachTestIsCountedOnce(t *testing.T) {
 	report.Findings = []finding.Finding{isNew, known}
 	report.Examples = map[string]*runFailure{"new": report.Failures[0], "known": report.Failures[1]}
 	s.test(2).Stop()
-	passed := runner.Test{Package: p, Name: "Passes", WholeProcess: true, Seeds: 4}
-	moved := runner.Test{Package: p, Name: "Moved", RealTime: true}
+	passed := runner.Test{
+		Package: p, Name: "Passes", Options: runner.Options{WholeProcess: true}, Summary: runner.Summary{Seeds: 4},
+	}
+	moved := runner.Test{Package: p, Name: "Moved", Options: runner.Options{RealTime: true}}
 	s.search.Restore(s.test(3), search.Record{Test: passed})
 	s.search.Restore(s.test(4), search.Record{Test: moved})
 	f := fakerun.New(t, fakebin.Passes)
@@ -47,7 +49,7 @@ func TestEachTestIsCountedOnce(t *testing.T) {
 	check.Equal(t, "not reached", s.NotReached, []runner.Test{s.test(5).Test})
 	check.Equal(t, "seeds and runs", []uint64{s.Seeds, s.MostSeeds, s.Runs}, []uint64{4, 4, 1})
 	check.Equal(t, "kinds", []int{s.InRealTime(), s.Nondeterministic(), s.Leaking(), s.Cached()}, []int{1, 0, 0, 0})
-	check.Equal(t, "nondeterministic", (&Result{Passed: []runner.Test{{Nondeterministic: true}, {}}}).Nondeterministic(), 1)
+	check.Equal(t, "nondeterministic", (&Result{Passed: []runner.Test{{Summary: runner.Summary{Nondeterministic: true}}, {}}}).Nondeterministic(), 1)
 	check.Equal(t, "packages", s.Packages, []PackageResult{{Package: p, HasTestFiles: true, Selected: p.Selected}})
 	check.Equal(t, "a package without tests", packageResult(new(build.Package), false).HasTestFiles, false)
 }
@@ -59,7 +61,7 @@ func TestSkippedTestsAreCountedByReason(t *testing.T) {
 
 func TestLeaksAreGroupedInOrderOfAppearance(t *testing.T) {
 	send, lock := diagnose.Leak{Reason: diagnose.WaitSend}, diagnose.Leak{Reason: diagnose.WaitLock}
-	r := Result{Passed: []runner.Test{{Name: "A", Leaked: []diagnose.Leak{send}}, {Name: "B", Leaked: []diagnose.Leak{lock, send}}}}
+	r := Result{Passed: []runner.Test{{Name: "A", Options: runner.Options{Leaked: []diagnose.Leak{send}}}, {Name: "B", Options: runner.Options{Leaked: []diagnose.Leak{lock, send}}}}}
 	leaks, names := r.Leaks()
 	check.Equal(t, "leaks", leaks, []diagnose.Leak{send, lock})
 	check.Equal(t, "names", names, map[diagnose.Leak][]string{send: {"A", "B"}, lock: {"B"}})

@@ -19,8 +19,8 @@ func TestSummaryCountsAffectedAndUnaffectedTests(t *testing.T) {
 	r := &gotest.Result{
 		Seeds: 100, MostSeeds: 100, Runs: 110, SparesUnaffected: true, Affected: 1, Reach: &reach.Report{Changed: 4},
 		Passed: []runner.Test{
-			{Package: a, Name: "TestA", Seeds: 100},
-			{Package: a, Name: "TestB", Unaffected: true}, {Package: a, Name: "TestC", Unaffected: true},
+			{Package: a, Name: "TestA", Summary: runner.Summary{Seeds: 100}},
+			{Package: a, Name: "TestB", Summary: runner.Summary{Unaffected: true}}, {Package: a, Name: "TestC", Summary: runner.Summary{Unaffected: true}},
 		},
 		Packages: []gotest.PackageResult{{Package: a}, {Package: b, AllAffected: "go.mod has changed"}},
 	}

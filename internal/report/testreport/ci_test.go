@@ -19,7 +19,7 @@ import (
 func TestFactsOfACIReport(t *testing.T) {
 	const seeds, realTime = "seeds of each test that passed", "tests in real time, which may have fewer seeds"
 	test := runner.Test{Package: &build.Package{}}
-	slow := runner.Test{Package: test.Package, RealTime: true}
+	slow := runner.Test{Package: test.Package, Options: runner.Options{RealTime: true}}
 	for _, c := range []struct {
 		result gotest.Result
 		want   [][2]string // besides the runs and the time
@@ -41,7 +41,7 @@ func TestCIReportShowsWhatWasNotSearchedCompletely(t *testing.T) {
 	p := &build.Package{}
 	var report ci.Report
 	new(Command).Fill(&report, &gotest.Result{
-		Passed:     []runner.Test{{Package: p, Exhaustive: &exhaustive.Result{Obstacle: errors.New("why")}}},
+		Passed:     []runner.Test{{Package: p, Summary: runner.Summary{Exhaustive: &exhaustive.Result{Obstacle: errors.New("why")}}}},
 		NotReached: []runner.Test{{Package: p}},
 		Verdict:    campaign.Verdict{Problems: []campaign.Problem{{Name: "TestLate"}}},
 		Broken:     []error{errors.New("no build")},

@@ -21,7 +21,7 @@ func shopTypes() *gotest.Result {
 	test := func(name string, covered workload.Summary) runner.Test {
 		covered.Type, covered.Constructor = name, constructor(name)
 		p.Generators["Concurrent"+name] = struct{ workload.Generator }{}
-		return runner.Test{Package: p, Name: "Concurrent" + name, Workload: covered}
+		return runner.Test{Package: p, Name: "Concurrent" + name, Summary: runner.Summary{Workload: covered}}
 	}
 	p.Omissions = []workload.Omission{
 		{Type: "Price", Reason: "it has no lock"},

@@ -33,17 +33,21 @@ func TestTestsWithFewSeedsAreExceptionsToTheEstimate(t *testing.T) {
 		seeds, most uint64
 		want        string
 	}{
-		{runner.Test{Seeds: 9}, 9, 9, ""},
-		{runner.Test{Seeds: 9}, 9, 50, partly("6%") + fewer + "(9)."},
-		{runner.Test{Seeds: 29}, 29, 300, partly("1%") + fewer + "(29)."},
-		{runner.Test{Seeds: 30}, 30, 300, estimate("10%")},
-		{runner.Test{Seeds: 30}, 50, 50, estimate("10%")},
-		{runner.Test{Seeds: 30, RealTime: true}, 50, 50, partly("6%") + fewer + "(30)."},
-		{runner.Test{Seeds: 50, RealTime: true}, 50, 50, estimate("6%")},
+		{runner.Test{Summary: runner.Summary{Seeds: 9}}, 9, 9, ""},
+		{runner.Test{Summary: runner.Summary{Seeds: 9}}, 9, 50, partly("6%") + fewer + "(9)."},
+		{runner.Test{Summary: runner.Summary{Seeds: 29}}, 29, 300, partly("1%") + fewer + "(29)."},
+		{runner.Test{Summary: runner.Summary{Seeds: 30}}, 30, 300, estimate("10%")},
+		{runner.Test{Summary: runner.Summary{Seeds: 30}}, 50, 50, estimate("10%")},
+		{runner.Test{
+			Options: runner.Options{RealTime: true}, Summary: runner.Summary{Seeds: 30},
+		}, 50, 50, partly("6%") + fewer + "(30)."},
+		{runner.Test{
+			Options: runner.Options{RealTime: true}, Summary: runner.Summary{Seeds: 50},
+		}, 50, 50, estimate("6%")},
 	} {
 		c.test.Name = "TestA"
-		r := &gotest.Result{Passed: []runner.Test{c.test, {Seeds: c.most}}, Seeds: c.seeds, MostSeeds: c.most,
-			Searched: 30 * time.Second}
+		r := &gotest.Result{Passed: []runner.Test{c.test, {Summary: runner.Summary{Seeds: c.most}}},
+			Seeds: c.seeds, MostSeeds: c.most, Searched: 30 * time.Second}
 		if got := estimateOf(r); got != c.want {
 			t.Errorf("got %q, want %q", got, c.want)
 		}
@@ -129,7 +133,9 @@ func TestFailureSaysWhatBecameOfItsFile(t *testing.T) {
 }
 
 func TestDeterministicTestsAreCountedApartFromSeeds(t *testing.T) {
-	plain, seeded := runner.Test{Name: "TestA", Deterministic: true}, runner.Test{Name: "TestB", Seeds: 30, Interleavings: 7}
+	plain, seeded := runner.Test{Name: "TestA", Summary: runner.Summary{Deterministic: true}}, runner.Test{
+		Name: "TestB", Summary: runner.Summary{Seeds: 30, Interleavings: 7},
+	}
 	r := &gotest.Result{Passed: []runner.Test{plain}}
 	check.Equal(t, "alone", []string{summary(r), estimateOf(r)}, []string{"1 test run: 0 failed, 1 deterministic (0 runs, " + cli.Wall(0) + ")", ""})
 	r = &gotest.Result{Passed: []runner.Test{plain, seeded}, Seeds: 30, MostSeeds: 30, Searched: time.Hour}
@@ -158,7 +164,7 @@ func TestSummarySaysWhatWasNotChecked(t *testing.T) {
 		want       string
 	}{{[]string{"-race"}, false, few}, {[]string{"-race"}, true, ""}, {nil, true, noRaces}} {
 		p := &build.Package{Flags: c.flags, Args: []string{"./p"}}
-		r := &gotest.Result{Passed: []runner.Test{{Package: p, Name: "TestA", Seeds: 3}}, Seeds: 3, MostSeeds: 3}
+		r := &gotest.Result{Passed: []runner.Test{{Package: p, Name: "TestA", Summary: runner.Summary{Seeds: 3}}}, Seeds: 3, MostSeeds: 3}
 		var b strings.Builder
 		(&Command{NamesSeeds: c.namesSeeds}).printSummary(&b, r)
 		_, got, _ := strings.Cut(b.String(), "\n")

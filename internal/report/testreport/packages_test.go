@@ -22,8 +22,8 @@ import (
 
 func TestPackageLineHasTheFormOfGoTest(t *testing.T) {
 	passed := []*testVerdict{
-		{Test: runner.Test{Took: time.Second}, action: diagnose.ActionPass},
-		{Test: runner.Test{Took: time.Second / 2}, action: diagnose.ActionSkip},
+		{Test: runner.Test{Summary: runner.Summary{Took: time.Second}}, action: diagnose.ActionPass},
+		{Test: runner.Test{Summary: runner.Summary{Took: time.Second / 2}}, action: diagnose.ActionSkip},
 	}
 	failed := []*testVerdict{{action: diagnose.ActionFail}}
 	profile := &build.Profile{}

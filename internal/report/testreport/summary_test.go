@@ -28,8 +28,8 @@ func sampleResult() *gotest.Result {
 	return &gotest.Result{
 		Seeds: 100, MostSeeds: 120, Runs: 260, Failed: 1,
 		Passed: []runner.Test{
-			{Package: p, Name: "TestA", Seeds: 100, Took: time.Second, LockInversions: inversions},
-			{Package: p, Name: "TestB", Seeds: 120, LockInversions: inversions},
+			{Package: p, Name: "TestA", Summary: runner.Summary{Seeds: 100, Took: time.Second, LockInversions: inversions}},
+			{Package: p, Name: "TestB", Summary: runner.Summary{Seeds: 120, LockInversions: inversions}},
 		},
 		Skipped: []triage.SkippedTest{
 			{Test: runner.Test{Package: p, Name: "TestC"}, Reason: triage.FailsOnlyInGyre},
@@ -84,9 +84,9 @@ func TestMissedBugsAfterLongSearch(t *testing.T) {
 func TestExhaustiveVerdicts(t *testing.T) {
 	var b strings.Builder
 	new(Command).printExhaustive(&b, &gotest.Result{Passed: []runner.Test{
-		{Name: "TestA", Exhaustive: &exhaustive.Result{Result: dpor.Result{Complete: true, Distinct: 40}}},
-		{Name: "TestB", Exhaustive: &exhaustive.Result{Result: dpor.Result{Bound: 1, NextPercent: 60, Runs: 900}}},
-		{Name: "TestC", Exhaustive: &exhaustive.Result{Result: dpor.Result{Complete: true}, Obstacle: errors.New("why")}},
+		{Name: "TestA", Summary: runner.Summary{Exhaustive: &exhaustive.Result{Result: dpor.Result{Complete: true, Distinct: 40}}}},
+		{Name: "TestB", Summary: runner.Summary{Exhaustive: &exhaustive.Result{Result: dpor.Result{Bound: 1, NextPercent: 60, Runs: 900}}}},
+		{Name: "TestC", Summary: runner.Summary{Exhaustive: &exhaustive.Result{Result: dpor.Result{Complete: true}, Obstacle: errors.New("why")}}},
 	}})
 	const want = `ok         TestA: all 40 interleavings pass
 INCOMPLETE TestB: all schedules with at most 1 preemption pass, and 60% of those

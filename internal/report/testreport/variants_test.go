@@ -96,9 +96,9 @@ func TestRestNamesCaveatsOfPassingTests(t *testing.T) {
 			{Package: &build.Package{Tree: source.Tree{Path: "q"}}, HasTestFiles: true, BuildErr: broken},
 		},
 		Passed: []runner.Test{
-			{Package: p, Name: "TestA", AlwaysLeaks: true, Nondeterministic: true},
+			{Package: p, Name: "TestA", Options: runner.Options{AlwaysLeaks: true}, Summary: runner.Summary{Nondeterministic: true}},
 			{Package: p, Name: "TestB", After: "TestA"},
-			{Package: p, Name: "TestC", RealTime: true, RealTimeReason: "why", Seeds: 1},
+			{Package: p, Name: "TestC", Options: runner.Options{RealTime: true}, Summary: runner.Summary{RealTimeReason: "why", Seeds: 1}},
 		},
 		Broken: []error{broken}, NotReached: []runner.Test{{Package: p, Name: "TestD"}, {Package: p, Name: "TestE"}},
 	}

@@ -56,7 +56,7 @@ func checkImpact(t *testing.T, p *build.Package, got Impact) {
 
 func TestEveryTestIsAffectedIfFlagsReplaceFiles(t *testing.T) {
 	for flag, refused := range map[string]bool{"-overlay=a.json": true, "--toolexec=x": true, "-modfile=a.mod": true, "-race": false} {
-		check.Equal(t, flag, checkFlags(t.Context(), []string{flag}) != nil, refused)
+		check.Equal(t, flag, checkFlags([]string{flag}) != nil, refused)
 	}
 	t.Setenv("GOFLAGS", "-overlay=a.json")
 	check.Equal(t, "GOFLAGS", checkFlags(t.Context(), nil) != nil, true)

@@ -133,8 +133,10 @@ func TestFailedSubtestsComeBeforeTheirParents(t *testing.T) {
 // TestGinkgoSuiteShowsItsFailedSpecs checks that a Ginkgo suite gets no flag that it refuses, and that only its failed specs
 // are shown.
 func TestGinkgoSuiteShowsItsFailedSpecs(t *testing.T) {
-	test := runner.Test{Package: &build.Package{Tree: source.Tree{Path: "m", ModuleDir: "/m"}, Ginkgo: true},
-		Name: "TestSuite", WholeProcess: true}
+	test := runner.Test{
+		Package: &build.Package{Tree: source.Tree{Path: "m", ModuleDir: "/m"}, Ginkgo: true}, Name: "TestSuite",
+		Options: runner.Options{WholeProcess: true},
+	}
 	o := test.Target().Outcome(fakebin.ReportResult("TestSuite", "fail")+`Running Suite: Internal Suite
 Will run 3 of 3 specs
 ••

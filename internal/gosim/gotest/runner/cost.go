@@ -66,7 +66,7 @@ func (w *Worker) MeasureProfile(p *build.Package) {
 	dir := w.Pool.dirOf(p)
 	dir.measuresProfile.Do(func() {
 		defer func(seen Observations) { w.Seen = seen }(w.Seen)
-		none, before := Test{Package: p, WholeProcess: true}, w.Steps
+		none, before := Test{Package: p, Options: Options{WholeProcess: true}}, w.Steps
 		w.Run(none, none.DefaultSchedule())
 		steps := w.Steps - before
 		dir.profileSteps.Store(steps - min(steps, ProcessSteps(p)+w.Seen.SetupSteps))

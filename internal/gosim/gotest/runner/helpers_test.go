@@ -26,7 +26,9 @@ func newFake(t *testing.T, b fakebin.Behavior) *fakeBinary {
 	p.Binary = process.Path
 	p.UseNative(p.Binary, nil)
 	w := &Worker{Board: process.Shared, Timeout: time.Minute, Repeat: 1, Pool: new(Pool)}
-	return &fakeBinary{Worker: w, Process: process, test: Test{Package: p, Name: "TestA", WholeProcess: true}}
+	return &fakeBinary{Worker: w, Process: process, test: Test{
+		Package: p, Name: "TestA", Options: Options{WholeProcess: true},
+	}}
 }
 
 // fakePackage returns a package whose file a_test.go has fakebin.Source, and makes its directory the working directory.

@@ -29,7 +29,7 @@ func TestArgumentsOfPartsAreMergedWithTheUsers(t *testing.T) {
 		"-test.skip=A/c|^TestA$/^a$/^b$":        {test: Test{Apart: []Part{{Subtest: "a/b"}}}, user: "-test.skip A/c"},
 		"-rapid.shrinktime=0 -rapid.nofailfile": {rapid: true, user: "-rapid.shrinktime=1s"},
 		"-rapid.nofailfile -rapid.shrinktime=1s": {
-			test: Test{RapidShrinks: true}, rapid: true, user: "-rapid.shrinktime=1s",
+			test: Test{Options: Options{RapidShrinks: true}}, rapid: true, user: "-rapid.shrinktime=1s",
 		},
 	} {
 		c.test.Package, c.test.Name = &build.Package{Rapid: c.rapid}, "TestA"

@@ -48,7 +48,7 @@ func TestLeakOnLockTurnsLeakCheckOff(t *testing.T) {
 	} {
 		p := &build.Package{}
 		leaks := diagnose.ParseLeaks(&p.Tree, "goroutine 7 ["+state+"]:\nm.work()\n\t/m/the lock/a.go:3 +0x1\n")
-		test := Test{Package: p, WholeProcess: true, AlwaysLeaks: true, Leaked: leaks}
+		test := Test{Package: p, Options: Options{WholeProcess: true, AlwaysLeaks: true, Leaked: leaks}}
 		if got := test.leakModes(); got != want {
 			t.Errorf("%s: modes %b, want %b", state, got, want)
 		}
@@ -69,15 +69,19 @@ func TestSeedSelectsAStrategy(t *testing.T) {
 	} {
 		common := overlay.AllPoints.WithDay(Today())
 		check.Equal(t, "in a bubble", Test{}.SeededSchedule(c.seed).Modes, common|c.bubble)
-		check.Equal(t, "without", Test{WholeProcess: true}.SeededSchedule(c.seed).Modes, common|sync|leaks|c.whole)
+		check.Equal(t, "without", Test{
+			Options: Options{WholeProcess: true},
+		}.SeededSchedule(c.seed).Modes, common|sync|leaks|c.whole)
 	}
 }
 
 func TestLeakCheckIsAsStrictAsTheTestAllows(t *testing.T) {
 	for want, test := range map[overlay.Modes]Test{
 		0: {Together: []string{"TestA", "TestB"}},
-		overlay.CheckLeaks | overlay.LockLeaksOnly: {AlwaysLeaks: true, Leaked: []diagnose.Leak{{Reason: diagnose.WaitSend}}},
-		overlay.CheckLeaks | overlay.ActiveLeaks:   {FailOnLeak: true},
+		overlay.CheckLeaks | overlay.LockLeaksOnly: {
+			Options: Options{AlwaysLeaks: true, Leaked: []diagnose.Leak{{Reason: diagnose.WaitSend}}},
+		},
+		overlay.CheckLeaks | overlay.ActiveLeaks: {Options: Options{FailOnLeak: true}},
 	} {
 		test.WholeProcess = true
 		check.Equal(t, "modes", test.leakModes(), want)

@@ -14,57 +14,61 @@ import (
 	"gyre/internal/gosim/overlay"
 )
 
-// A Test is a test function, fuzz test or example, together with what the search has learned about it.
+// A Test is a test function, fuzz test or example. Its own fields say what is run.
 type Test struct {
-	Package      *build.Package
-	Name         string
-	Sub          string   // the subtests to run, as in -run; empty for all
-	Specs        []string // the specs to run, if it is a Ginkgo suite; nil for all
-	WholeProcess bool     // the test opens no synctest bubble, so its whole process is simulated
-	After        string   // the earlier tests whose side effects it needs, as in -run; they run first in its process
-	Together     []string // the tests that run in its process as under go test, itself included; nil if it runs alone
-	FailOnLeak   bool     // a leak is a failure even if it occurs under every schedule
-	Focus        string   // the name of the symptom that is being investigated; see Outcome.symptom
+	Package  *build.Package
+	Name     string
+	Sub      string   // the subtests to run, as in -run; empty for all
+	Specs    []string // the specs to run, if it is a Ginkgo suite; nil for all
+	Apart    []Part   // the parts that alone need real time, and that its other runs leave out
+	After    string   // the earlier tests whose side effects it needs, as in -run; they run first in its process
+	Together []string // the tests that run in its process as under go test, itself included; nil if it runs alone
+	Input    Input
 
+	Options
+	Summary
+}
+
+// Options say how a test is run, and what counts as its failure.
+type Options struct {
+	WholeProcess  bool // the test opens no synctest bubble, so its whole process is simulated
+	RealTime      bool // the test cannot be simulated, and runs in real time
+	Plain         bool // it runs in real time and with the other tests, as under go test
+	Count         int  // the value of -test.count in that run
 	SeesInternals bool // it counts goroutines or reaches into the runtime, so its runs have overlay.VaryInternals
 
-	Plain bool // it runs in real time and with the other tests, as under go test
-	Count int  // the value of -test.count in that run
+	Setting   *Setting // that in which a saved schedule has failed; nil for the one that the user has given
+	IdleLimit uint64   // see hang.go; 0 for none
+	isPatient bool
 
-	RealTime       bool   // the test cannot be simulated, and runs in real time
-	RealTimeReason string // how it fails in virtual time, for the report
-	Apart          []Part // the parts that alone need real time, and that its other runs leave out
+	RapidShrinks bool   // package rapid may shrink the input of a property that fails
+	rapidDir     string // if it is set, the test runs there, and package rapid may write to it
 
+	Focus       string          // the name of the symptom that is being investigated; see Outcome.symptom
+	FailOnLeak  bool            // a leak is a failure even if it occurs under every schedule
+	AlwaysLeaks bool            // the test leaks goroutines under every schedule, which is tolerated
+	Leaked      []diagnose.Leak // where those goroutines are blocked
 	// Obstructed means that the test needs something that Gyre does not offer, and so has no verdict. Only the failures
 	// that cannot be due to that count: those before it, and those of its other subtests.
 	Obstructed bool
+}
 
-	Input    Input
-	rapidDir string // if it is set, the test runs there, and package rapid may write to it
+// A Summary is what the search has learned about a test. No run depends on it.
+type Summary struct {
+	RealTimeReason string                   // how it fails in virtual time
+	Serial         []string                 // the names of the symptoms that it shows only for lack of real parallelism
+	Workload       workload.Summary         // see Covered
+	LeftoverTicks  uint64                   // how many timers fire soon after its end, under the default schedule
+	LockInversions []diagnose.LockInversion // seen under the default schedule
+	RawLog         string                   // the output under the default schedule, if that passed; see Log
 
-	Workload workload.Summary // see Covered
-
-	Setting *Setting // that in which a saved schedule has failed; nil for the one that the user has given
-
-	IdleLimit     uint64 // see hang.go; 0 for none
-	isPatient     bool
-	LeftoverTicks uint64 // how many timers fire in the seconds after its end, under the default schedule
-
-	RapidShrinks bool     // package rapid may shrink the input of a property that fails
-	Serial       []string // the names of the symptoms that it shows only for lack of real parallelism
-
-	AlwaysLeaks      bool                     // the test leaks goroutines under every schedule, which is tolerated
-	Leaked           []diagnose.Leak          // where those goroutines are blocked
-	LockInversions   []diagnose.LockInversion // seen under the default schedule
-	Nondeterministic bool                     // the same seed gave different runs
-	Exhaustive       proof                    // the result of the exhaustive search; nil without Config.All
-	RawLog           string                   // the output under the default schedule, if that passed; see Log
-
-	Deterministic bool          // its run under the default schedule has met nothing that a seed could decide
-	Unaffected    bool          // the change cannot affect it, so it gets no seeds
-	Seeds         uint64        // the number of seeds that it has completed
-	Interleavings int           // the number of distinct interleavings that its seeds have had
-	Took          time.Duration // the time that workers have spent on it
+	Nondeterministic bool          // the same seed gave different runs
+	Deterministic    bool          // its run under the default schedule has met nothing that a seed could decide
+	Unaffected       bool          // the change cannot affect it, so it gets no seeds
+	Exhaustive       proof         // the result of the exhaustive search; nil without Config.All
+	Seeds            uint64        // the number of seeds that it has completed
+	Interleavings    int           // the number of distinct interleavings that its seeds have had
+	Took             time.Duration // the time that workers have spent on it
 }
 
 // A proof is what an exhaustive search has shown about a test in which it found no failure.
@@ -82,7 +86,9 @@ func TestsOf(p *build.Package) (tests []Test) {
 	for _, name := range p.Selected {
 		// A test that does not use testing/synctest has its whole process simulated.
 		wholeProcess := !p.OpensBubble[name] || p.Generators[name] != nil
-		tests = append(tests, Test{Package: p, Name: name, Sub: p.Subtests[name], WholeProcess: wholeProcess})
+		tests = append(tests, Test{
+			Package: p, Name: name, Sub: p.Subtests[name], Options: Options{WholeProcess: wholeProcess},
+		})
 	}
 	return tests
 }

@@ -26,7 +26,9 @@ func TestRunPatternNamesTheTestAndItsSubtests(t *testing.T) {
 }
 
 func TestLogHasTheLinesOfOneTest(t *testing.T) {
-	test := Test{Package: &build.Package{}, Name: "TestA", RawLog: `-test.shuffle 1
+	test := Test{
+		Package: &build.Package{}, Name: "TestA",
+		Summary: Summary{RawLog: `-test.shuffle 1
 === RUN   TestEarlier
     a_test.go:1: earlier
 --- PASS: TestEarlier (0.00s)
@@ -40,7 +42,8 @@ func TestLogHasTheLinesOfOneTest(t *testing.T) {
 no break--- PASS: TestA (0.00s)
     --- SKIP: TestA/b (0.00s)
 goroutine leak: 1 goroutine
-`}
+`},
+	}
 	var have []string
 	for _, line := range test.Log() {
 		have = append(have, line.Test+" "+string(line.Action)+": "+strings.TrimSpace(line.Text))

@@ -20,7 +20,9 @@ import (
 )
 
 func TestGinkgoSuiteGetsNoParallelFlag(t *testing.T) {
-	c, _ := new(Worker).testCommand(Test{Package: &build.Package{Ginkgo: true}, Name: "TestSuite", WholeProcess: true})
+	c, _ := new(Worker).testCommand(Test{
+		Package: &build.Package{Ginkgo: true}, Name: "TestSuite", Options: Options{WholeProcess: true},
+	})
 	if slices.Contains(c.Args, "-test.parallel") {
 		t.Error(c.Args)
 	}
@@ -139,7 +141,7 @@ func TestCommandDependsOnWhatIsSimulated(t *testing.T) {
 		{true, true, "0 -test.benchtime 100x -extra -own"},
 	} {
 		p := &build.Package{Tree: source.Tree{Dir: "dir"}, Binary: "m.test", Ginkgo: c.ginkgo}
-		cmd, _ := w.testCommand(Test{Package: p, Name: "TestA", WholeProcess: c.whole}, "-extra")
+		cmd, _ := w.testCommand(Test{Package: p, Name: "TestA", Options: Options{WholeProcess: c.whole}}, "-extra")
 		check.Equal(t, "arguments", strings.Join(cmd.Args, " "), common+c.want)
 		check.Equal(t, "directory", cmd.Dir, "dir")
 		check.Equal(t, "process group", cmd.SysProcAttr, build.OwnProcessGroup())

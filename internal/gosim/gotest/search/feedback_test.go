@@ -51,7 +51,7 @@ func TestReversedRaceCountsIfItFailsAgainByItself(t *testing.T) {
 
 func TestReversedRaceIsDroppedAfterAMoveToRealTime(t *testing.T) {
 	s := readyTests(Config{Workers: 1}, 2)
-	s.moveToRealTime(s.tests[0], runner.Test{RealTime: true})
+	s.moveToRealTime(s.tests[0], runner.Test{Options: runner.Options{RealTime: true}})
 	failed := []*jobResult{{state: s.tests[0], failure: &runner.FailedRun{}}, {state: s.tests[1], failure: &runner.FailedRun{}}}
 	recorded := runRound(Round{Count: 2, Run: func(n uint64) Step { return s.resultOfReversal(failed[n]) }})
 	check.Equal(t, "recorded", len(recorded), 1)

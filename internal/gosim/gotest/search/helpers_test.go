@@ -16,7 +16,7 @@ func searchOn(f *fakerun.Binary, c Config, names ...string) *Search {
 	c.Workers, f.Test.Package.Selected = 1, names
 	s := New(c)
 	for _, name := range names {
-		s.AddTest(runner.Test{Package: f.Test.Package, Name: name, WholeProcess: true})
+		s.AddTest(runner.Test{Package: f.Test.Package, Name: name, Options: runner.Options{WholeProcess: true}})
 	}
 	s.AddPackage(f.Test.Package)
 	s.AddWorker(f.Worker)

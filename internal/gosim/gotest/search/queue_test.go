@@ -226,7 +226,7 @@ func TestMoveToRealTimeRestartsSeeds(t *testing.T) {
 	test := &State{Test: runner.Test{Name: "TestX", Package: &build.Package{}}, quick: true, usage: usage{ready: true}}
 	s := &Search{Config: Config{First: 1, Count: 10}, tests: []*State{test}}
 	first, _ := s.nextJob()
-	s.moveToRealTime(test, runner.Test{RealTime: true, Package: test.Package})
+	s.moveToRealTime(test, runner.Test{Package: test.Package, Options: runner.Options{RealTime: true}})
 	s.recordUsage(first, &jobResult{test: test.Test, seeds: first.n})
 	if next, _ := s.nextJob(); next.test != test || next.from != 1 || next.n != 1 || test.completed != 0 {
 		t.Errorf("%d seeds from %d, after %d", next.n, next.from, test.completed)
@@ -246,7 +246,7 @@ func addReady(s *Search, n int) {
 	p := &build.Package{}
 	s.listed = append(s.listed, p)
 	for i := range n {
-		s.AddTest(runner.Test{Name: fmt.Sprint("Test", i), Package: p, WholeProcess: true})
+		s.AddTest(runner.Test{Name: fmt.Sprint("Test", i), Package: p, Options: runner.Options{WholeProcess: true}})
 		t := s.tests[len(s.tests)-1]
 		t.quick, t.ready, p.Selected = true, true, append(p.Selected, t.Name)
 	}
@@ -546,12 +546,12 @@ func TestConclusionFillsInWhatReportsRead(t *testing.T) {
 	s := readyTests(Config{}, 2)
 	s.tests[0].completed, s.tests[0].took = 4, time.Minute
 	s.tests[0].nondeterministic.Store(true)
-	s.moveToRealTime(s.tests[1], runner.Test{Name: "Moved", RealTime: true})
+	s.moveToRealTime(s.tests[1], runner.Test{Name: "Moved", Options: runner.Options{RealTime: true}})
 	s.pool.Runs.Store(8)
 	check.Equal(t, "runs", s.Conclude(), 8)
 	check.Equal(t, "tests", []runner.Test{s.tests[0].Test, s.tests[1].Test}, []runner.Test{
-		{Package: s.listed[0], Name: "Test0", WholeProcess: true, Seeds: 4, Took: time.Minute, Nondeterministic: true},
-		{Name: "Moved", RealTime: true},
+		{Package: s.listed[0], Name: "Test0", Options: runner.Options{WholeProcess: true}, Summary: runner.Summary{Seeds: 4, Took: time.Minute, Nondeterministic: true}},
+		{Name: "Moved", Options: runner.Options{RealTime: true}},
 	})
 }
 
@@ -585,6 +585,8 @@ func TestRestoredTestIsAsItWasSaved(t *testing.T) {
 }
 
 func TestGinkgoSuiteIsNotRepeatedInOneProcess(t *testing.T) {
-	suite := &State{Test: runner.Test{Package: &build.Package{Ginkgo: true}, Name: "TestSuite", WholeProcess: true}, quick: true}
+	suite := &State{Test: runner.Test{
+		Package: &build.Package{Ginkgo: true}, Name: "TestSuite", Options: runner.Options{WholeProcess: true},
+	}, quick: true}
 	check.Equal(t, "it can share a process", suite.canBatch(), false)
 }

@@ -63,7 +63,9 @@ func (s *Search) formGroups() {
 		if s.of(p).untouched {
 			continue
 		}
-		group := &State{Test: runner.Test{Package: p, Name: runner.GroupName, WholeProcess: true}, quick: true}
+		group := &State{Test: runner.Test{
+			Package: p, Name: runner.GroupName, Options: runner.Options{WholeProcess: true},
+		}, quick: true}
 		all := &State{Test: group.Test, runsOnce: true}
 		var members []*State
 		for _, name := range p.Selected {
@@ -249,7 +251,9 @@ func (s *Search) plainRunOf(p *build.Package) (group *State, took time.Duration)
 		}
 	}
 	slices.SortStableFunc(fit, func(a, b *State) int { return cmp.Compare(a.waits, b.waits) })
-	group = &State{Test: runner.Test{Package: p, Name: MainTest, RealTime: true, Count: s.plainCount(fit)}}
+	group = &State{Test: runner.Test{
+		Package: p, Name: MainTest, Options: runner.Options{RealTime: true, Count: s.plainCount(fit)},
+	}}
 	waits, chosen := time.Duration(0), map[string]bool{}
 	for _, t := range fit {
 		waits += t.waits * time.Duration(group.Count)
@@ -275,7 +279,9 @@ func (s *Search) plainCount(tests []*State) int {
 // checkTimeout notes a problem if the user has given a timeout that the tests of p exceed together under go test, which
 // applies it to the whole process. It runs go test only if they may wait for longer than that in all.
 func (s *Search) checkTimeout(w *runner.Worker, p *build.Package) {
-	all, waits := runner.Test{Package: p, Name: runner.GroupName, Count: s.Repeat}, time.Duration(0)
+	all, waits := runner.Test{
+		Package: p, Name: runner.GroupName, Options: runner.Options{Count: s.Repeat},
+	}, time.Duration(0)
 	s.mu.Lock()
 	for _, name := range p.Selected {
 		if t := s.of(p).states[name]; t.canRunWithAll() && t.waits <= s.Timeout { // A longer one is a problem by itself.

@@ -45,7 +45,7 @@ func TestRangeOfSeedsGivesTheSameSearchInAnyOrderOfItsJobs(t *testing.T) {
 
 func TestShardsTogetherRunTheSeedsOfTheWhole(t *testing.T) {
 	p := fakerun.Package(t)
-	for _, test := range []runner.Test{{Package: p}, fakerun.GroupOf(p, "TestA", "TestB"), {Package: p, Obstructed: true}} {
+	for _, test := range []runner.Test{{Package: p}, fakerun.GroupOf(p, "TestA", "TestB"), {Package: p, Options: runner.Options{Obstructed: true}}} {
 		seeds := func(c Config) (all []uint64) {
 			s := New(c)
 			s.tests = []*State{{Test: test, usage: usage{ready: true}}}

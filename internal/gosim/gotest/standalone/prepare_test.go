@@ -64,7 +64,7 @@ func TestCompiledReplayRunsItsTestOnce(t *testing.T) {
 		" [test.shuffle off]]":                   {whole: true, arg: "-test.gyre.parallel=2"},
 	} {
 		p := &preparer{Config: &Config{Args: []string{c.arg}}}
-		test := runner.Test{Package: &build.Package{}, Name: "TestA", WholeProcess: c.whole}
+		test := runner.Test{Package: &build.Package{}, Name: "TestA", Options: runner.Options{WholeProcess: c.whole}}
 		r := p.numberedReplay(test, overlay.Seeded(1))
 		check.Equal(t, "flags", fmt.Sprint(r.Flags), common+want)
 		check.Equal(t, "it has a start time", !r.Config.StandaloneStart.IsZero(), c.whole)

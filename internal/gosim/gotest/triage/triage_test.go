@@ -53,7 +53,9 @@ func TestDefiniteBugIsReportedWithoutAnotherRun(t *testing.T) {
 		{diagnose.Diagnosis{Crash: diagnose.CrashLeak}, false, false},
 		{diagnose.Diagnosis{BlockedForever: true}, true, false},
 	} {
-		test, first := runner.Test{FailOnLeak: c.failOnLeak}, &runner.FailedRun{Outcome: diagnose.Outcome{Diagnosis: c.Diagnosis}}
+		test, first := runner.Test{
+			Options: runner.Options{FailOnLeak: c.failOnLeak},
+		}, &runner.FailedRun{Outcome: diagnose.Outcome{Diagnosis: c.Diagnosis}}
 		if got := IsDefiniteBug(&first.Outcome, test); got != c.want {
 			t.Errorf("%+v: got %v", c, got)
 		}
@@ -107,7 +109,9 @@ func TestSimulationProblemNamesTheMostSpecificCause(t *testing.T) {
 
 func TestRefusalIsAnArtifactOnlyInVirtualTime(t *testing.T) {
 	refused := &runner.FailedRun{Outcome: diagnose.Outcome{Refused: "a socket"}}
-	if w := new(runner.Worker); !MayBeArtifact(w, runner.Test{}, refused) || MayBeArtifact(w, runner.Test{RealTime: true}, refused) {
+	if w := new(runner.Worker); !MayBeArtifact(w, runner.Test{}, refused) || MayBeArtifact(w, runner.Test{
+		Options: runner.Options{RealTime: true},
+	}, refused) {
 		t.Error("the refusal is misjudged")
 	}
 }
@@ -276,8 +280,10 @@ func TestRealTimeIsTriedWithoutTheLeaksOfVirtualTime(t *testing.T) {
 	f := fakerun.New(t, fakebin.InTurn(fakebin.Result{}, fakebin.FailsAt(4)))
 	f.Test.AlwaysLeaks, f.Test.Leaked = true, []diagnose.Leak{{}}
 	o := fakerun.OutcomeFor(fakebin.FailsAt(4), f.Test)
-	want := runner.Test{Package: f.Test.Package, Name: "TestA", WholeProcess: true, RealTime: true,
-		RealTimeReason: fakebin.WrongInFirst}
+	want := runner.Test{
+		Package: f.Test.Package, Name: "TestA", Options: runner.Options{WholeProcess: true, RealTime: true},
+		Summary: runner.Summary{RealTimeReason: fakebin.WrongInFirst},
+	}
 	r := tryRealTime(f.Worker, f.Test, &o)
 	check.Equal(t, "passes", r, &Result{Test: want, Waits: r.Waits})
 	check.Equal(t, "it is timed", r.Waits > 0, true)
@@ -379,7 +385,10 @@ func TestLong(t *testing.T) {
 	}
 	defer board.Close()
 	p := &runner.Worker{Board: board, Timeout: time.Minute, Pool: new(runner.Pool)}
-	test := runner.Test{Package: &build.Package{Tree: source.Tree{Dir: dir}}, Name: "TestLong", WholeProcess: true}
+	test := runner.Test{
+		Package: &build.Package{Tree: source.Tree{Dir: dir}}, Name: "TestLong",
+		Options: runner.Options{WholeProcess: true},
+	}
 	test.Package.UseNative(binary, nil)
 	a, _ := classifyConstantFailure(p, test, &diagnose.Outcome{Failed: true, StopReason: runner.ErrSpins})
 	if a == nil || a.Reason != FailsOnlyInGyre || a.Detail != runner.ErrSpins.Error() {
