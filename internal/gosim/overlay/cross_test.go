@@ -1,7 +1,6 @@
 package overlay
 
 import (
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -26,11 +25,8 @@ func TestPatchedTestsLinkForOtherSystems(t *testing.T) {
 		const tests = "../gotest/testdata/portable"
 		instrumented, flags := Instrumented(list, tests)
 		args := []string{"test", "-c", "-vet=off", "-o", filepath.Join(dir, "tests"), "-overlay", instrumented}
-		c := exec.Command("go", slices.Concat(args, flags, []string{tests})...)
-		var out strings.Builder
-		c.Stdout, c.Stderr = &out, &out
-		if err := Go(c); err != nil {
-			t.Errorf("%s: %v\n%s", platform, err, &out)
+		if _, err := Go(t.Context(), "", slices.Concat(args, flags, []string{tests})...); err != nil {
+			t.Errorf("%s: %v", platform, err)
 		}
 	}
 }

@@ -191,9 +191,9 @@ func TestFindsAndReplaysRaceCondition(t *testing.T) {
 // A go command ends when the process that runs it is killed. Here cat stands in for it, which only a signal ends.
 func TestGoCommandDiesWithParent(t *testing.T) {
 	if os.Getenv("KILLED") != "" {
-		c := exec.Command("cat")
-		c.Stdin, c.Stdout = os.Stdin, os.Stdout
-		t.Fatal(Go(c))
+		c, cat := Command(t.Context(), ""), exec.Command("cat")
+		c.Path, c.Args, c.Stdin, c.Stdout = cat.Path, cat.Args, os.Stdin, os.Stdout
+		t.Fatal(c.Run())
 	}
 	c := exec.Command(os.Args[0], "-test.run", "^TestGoCommandDiesWithParent$")
 	c.Env = append(os.Environ(), "KILLED=1")

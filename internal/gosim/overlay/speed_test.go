@@ -4,6 +4,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"testing"
 	"time"
 )
@@ -18,9 +19,8 @@ func BenchmarkOverhead(b *testing.B) {
 	}
 	simulated, plain := filepath.Join(b.TempDir(), "played"), filepath.Join(b.TempDir(), "plain")
 	for _, args := range [][]string{{"-overlay", list, "-o", simulated}, {"-o", plain}} {
-		c := exec.Command("go", append(append([]string{"test", "-c"}, args...), "./testdata/toy")...)
-		c.Stdout, c.Stderr = os.Stdout, os.Stderr
-		if err := Go(c); err != nil {
+		args = slices.Concat([]string{"test", "-c"}, args, []string{"./testdata/toy"})
+		if _, err := Go(b.Context(), "", args...); err != nil {
 			b.Fatal(err)
 		}
 	}

@@ -2,7 +2,6 @@ package overlay
 
 import (
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -71,13 +70,12 @@ func TestProgramsAndTestsShareCompiledDependencies(t *testing.T) {
 		}
 	}
 	compiled := func(flags []string) string {
-		c := exec.Command("go", slices.Concat([]string{"list", "-export", "-f={{.Export}}"}, flags, []string{"dep"})...)
-		var out strings.Builder
-		c.Dir, c.Stdout, c.Stderr = filepath.Join(dir, "app"), &out, os.Stderr
-		if err := Go(c); err != nil {
+		args := slices.Concat([]string{"list", "-export", "-f={{.Export}}"}, flags, []string{"dep"})
+		out, err := Go(t.Context(), filepath.Join(dir, "app"), args...)
+		if err != nil {
 			t.Fatal(err)
 		}
-		return strings.TrimSpace(out.String())
+		return strings.TrimSpace(string(out))
 	}
 	overlayFile, testFlags := Instrumented(list, ".")
 	forTests, forPrograms := compiled(append(testFlags, "-overlay", overlayFile)), compiled(ProgramFlags(list, nil))
