@@ -129,8 +129,8 @@ func TestBuildPassesItsFlagsOnAndReportsFailures(t *testing.T) {
 		t.Errorf("the go commands were:\n%s", log)
 	}
 	for subcommand, want := range map[string]string{
-		"build": "go build in " + dir + "/kv: exit status 1\nno such package",
-		"list":  "go list in " + dir + "/kv: exit status 1",
+		"build": "go build in " + dir + "/kv:\nno such package",
+		"list":  "go list in " + dir + "/kv: no such package",
 	} {
 		t.Setenv("FAIL", subcommand)
 		if err := p.Build(); err == nil || err.Error() != want {

@@ -15,7 +15,7 @@ import (
 
 // ClusterRules say how the runs of a cluster are generated and checked. A saved finding keeps its own.
 type ClusterRules struct {
-	// Checks is the version of the checks, from FirstChecks to LatestChecks. Empty stands for the latter.
+	// Checks is the version of the checks; see revisedRules.
 	Checks string
 	// MaxPeriod is the longest period of a loop that a run must see. 0 leaves that to the run.
 	MaxPeriod sim.Duration
@@ -23,31 +23,23 @@ type ClusterRules struct {
 	Vary []string
 }
 
-// The words of a checks line. The first version knows no slow loops, unready objects, panics or fresh objects, and its
-// garbage collector takes no time. The second exempts by names and words. A finding keeps the version that has recorded
-// it, since it might not reproduce otherwise.
-const (
-	FirstChecks  = "1"
-	LatestChecks = "3"
-)
+// LatestChecks is the revision of the checks in a new scenario.
+const LatestChecks = "3"
 
 // Version returns the version of the checks as a number.
 func (r ClusterRules) Version() int {
-	version, _ := strconv.Atoi(cmp.Or(r.Checks, LatestChecks)) // parseChecks has checked it
+	version, _ := strconv.Atoi(cmp.Or(r.Checks, LatestChecks)) // The parser has checked it.
 	return version
 }
 
 // HasFirstChecks reports whether a run is checked as in the earliest releases.
-func (r ClusterRules) HasFirstChecks() bool { return r.Checks == FirstChecks }
+func (r ClusterRules) HasFirstChecks() bool { return r.Checks == FirstModel }
 
 // HasLatestChecks reports whether a run is checked as a new scenario is.
 func (r ClusterRules) HasLatestChecks() bool { return r.Version() == kube.LatestVersion }
 
-// String formats the rules as lines of a scenario.
+// String formats the rules other than Checks as lines of a scenario.
 func (r ClusterRules) String() (text string) {
-	if r.Checks != "" {
-		text += "checks " + r.Checks + "\n"
-	}
 	if r.MaxPeriod > 0 {
 		text += fmt.Sprintln("periods up to", r.MaxPeriod)
 	}
@@ -62,8 +54,6 @@ func clusterRuleDeclarations() []declaration {
 		{"vary KINDS", "The workloads that gyre fuzz generates for an operator: all, or some of " +
 			strings.Join(workload.Kinds(), ", ") + ".", (*Plan).parseVary},
 		{"periods up to SPAN", "The slowest loop of an operator that a run must see, by default 30m.", (*Plan).parsePeriods},
-		{"checks 1|2|3", "The version of the checks of operators: 3, except in findings saved by earlier releases.",
-			(*Plan).parseChecks},
 	}
 }
 
@@ -94,22 +84,4 @@ func (p *Plan) parsePeriods(rest string) (err error) {
 	}
 	p.Rules.MaxPeriod, err = parseUpTo("periods", rest)
 	return err
-}
-
-func (p *Plan) parseChecks(version string) error {
-	switch {
-	case !p.HasCluster():
-		return fmt.Errorf("checks: %w", errNoCluster)
-	case !slices.Contains([]string{FirstChecks, "2", LatestChecks}, version):
-		return errors.New("checks: write checks 3 (the default), checks 2 or checks 1")
-	}
-	p.Rules.Checks = version
-	return nil
-}
-
-// defaultChecks sets the version of the checks, unless the plan has one or has no cluster.
-func (p *Plan) defaultChecks(version string) {
-	if p.HasCluster() {
-		p.Rules.Checks = cmp.Or(p.Rules.Checks, version)
-	}
 }

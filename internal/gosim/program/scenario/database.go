@@ -1,8 +1,6 @@
 package scenario
 
 import (
-	"errors"
-
 	"gyre/harness"
 	"gyre/sim"
 )
@@ -37,18 +35,4 @@ const OrdinaryOverlap = 10 * sim.Millisecond
 
 func isOrdinaryOverlap(d harness.Directive) bool {
 	return d.Verb == Overlap && d.Span <= OrdinaryOverlap
-}
-
-// The values of Plan.Timers.
-const (
-	TimersExact  = "exact"
-	TimersPolled = "polled"
-)
-
-func (p *Plan) parseTimers(how string) error {
-	p.Timers = how
-	if how != TimersExact && how != TimersPolled {
-		return errors.New("timers: write timers exact (the default) or timers polled")
-	}
-	return nil
 }

@@ -12,9 +12,9 @@ func TestOnlyFindingsOfEarlierReleasesHavePolledTimers(t *testing.T) {
 	const rest = "clock moves\nseed 2\nsettle 1s\n"
 	path := filepath.Join(t.TempDir(), "jobs.txt")
 	for _, c := range []struct{ text, parsed, saved string }{
-		{database + rest, "", TimersExact},
+		{database + rest, "", "exact"},
 		{header + database + rest, TimersPolled, TimersPolled},
-		{header + database + "timers exact\n" + rest, TimersExact, TimersExact},
+		{header + database + "timers exact\n" + rest, "exact", "exact"},
 		{header + program + rest, "", ""},
 	} {
 		p, err := Parse(path, c.text)

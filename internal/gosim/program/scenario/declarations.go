@@ -68,20 +68,6 @@ func declarations() []declaration {
 				}
 				return nil
 			}},
-		{"disk-model 1|2", "How disks fail. Findings that earlier releases saved use 1.",
-			func(p *Plan, rest string) error {
-				p.HasFirstDiskModel, p.hasDiskModelLine = rest == "1", true
-				if rest != "1" && rest != "2" {
-					return errors.New("disk-model: write disk-model 2 (the default) or disk-model 1")
-				}
-				return nil
-			}},
-		{"clock moves|stands",
-			"Whether time passes while a program runs. It does, except in findings saved by earlier releases.",
-			(*Plan).parseClock},
-		{"timers exact|polled",
-			"Whether the timers of Postgres and Redis fire on time. They do, except in findings saved by earlier releases.",
-			(*Plan).parseTimers},
 		{faultsUsage, "The faults that gyre fuzz may inject. KINDS are verbs, network, default or none.",
 			(*Plan).parseFaults},
 		{"down N of NODES", "Lets gyre fuzz leave up to N of these hosts down for good.", (*Plan).parseDown},
@@ -102,7 +88,7 @@ func declarations() []declaration {
 			(*Plan).parseOrigin},
 		{"expect", "", (*Plan).parseExpect}, // see Expectations
 	}, requestDeclarations(), processDeclarations(), fileDeclarations(), clusterDeclarations(),
-		clusterRuleDeclarations())
+		clusterRuleDeclarations(), revisionDeclarations())
 }
 
 func (p *Plan) parseDate(text string) (err error) {

@@ -85,23 +85,8 @@ func ParseIn(dir, path, text string) (*Plan, error) {
 			errs = append(errs, fmt.Errorf("%s:%d: %w", path, i+1, err))
 		}
 	}
-	// A finding without a clock line was saved by an earlier release, in which time stood still while programs ran.
-	if p.Clock == "" && slices.ContainsFunc(p.Story, p.isGeneratedHeader) {
-		p.Clock = ClockStands
-	}
-	// Likewise, one without a timers line was saved when the timers of real servers were polled.
-	if len(errs) == 0 && p.Timers == "" && p.IsFinding() && p.HasRealServers() {
-		p.Timers = TimersPolled
-	}
-	if !p.hasDiskModelLine && p.IsFinding() && p.hasDiskFault() {
-		p.HasFirstDiskModel = true
-	}
-	if p.IsFinding() {
-		p.defaultChecks(FirstChecks)
-		p.defaultClientModel(FirstClientModel)
-	}
-	if !p.hasStopModelLine && p.IsFinding() && p.HasDirective("stop") && p.SupervisesStops() {
-		p.HasFirstStopModel = true
+	if len(errs) == 0 && p.IsFinding() {
+		p.assumeFirstRevisions()
 	}
 	switch {
 	case len(errs) > 0: // a faulty line may be the one that seems to be missing
@@ -435,14 +420,6 @@ func (p *Plan) parsePlainTimedLine(n int, line string) error {
 		return errors.New("write a time and a directive, as in 5s crash n1")
 	}
 	return p.parseStep(n, words[0], words[1:])
-}
-
-func (p *Plan) parseClock(how string) error {
-	p.Clock = how
-	if how != ClockMoves && how != ClockStands {
-		return errors.New("clock: write clock moves (the default) or clock stands")
-	}
-	return nil
 }
 
 // parseRole parses the rest of a role line, "NAME says REGEXP", and adds the role to p.

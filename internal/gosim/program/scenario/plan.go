@@ -35,21 +35,13 @@ type Plan struct {
 	HostFiles []HostPaths // further initial files
 	Schemas   []Schema
 	// directory that receives the hosts' files after the run; empty to discard them
-	Keep   string
-	Groups []Group
-	Roles  []Role
-	Links  []Link
-	Seed   sim.Seed
-	Date   time.Time // on the programs' clocks when the run begins
-	Disk   string    // "strict", or "ext4" or empty for the default file system
-	// HasFirstDiskModel is set for a finding that an earlier release saved, and that needs its disks to reproduce.
-	HasFirstDiskModel bool
-	hasDiskModelLine  bool
-	HasFirstStopModel bool // likewise, for a finding in which a stop is only a signal
-	hasStopModelLine  bool
-	// "stands", or "moves" or empty if time passes while programs run
-	Clock   string
-	Timers  string              // of real servers: "polled", or "exact" or empty
+	Keep    string
+	Groups  []Group
+	Roles   []Role
+	Links   []Link
+	Seed    sim.Seed
+	Date    time.Time           // on the programs' clocks when the run begins
+	Disk    string              // "strict", or "ext4" or empty for the default file system
 	Steps   []harness.Directive // in order of time
 	Settle  sim.Duration
 	Without []string // the hosts that are down while the others settle
@@ -58,7 +50,8 @@ type Plan struct {
 	Expect  []Expectation
 	Bin     string // has the programs of commands that name a directory, see Build
 
-	ClientModel  string // from FirstClientModel to LatestClientModel, or empty for that
+	DiskModel, StopModel, ClientModel, Clock, Timers string // see revisedRules
+
 	Traits       Traits
 	Preparations []Preparation
 	Assumptions  []string // how the scenario differs from the deployment, or may
@@ -209,7 +202,11 @@ func (p *Plan) String() string {
 		fmt.Fprintln(&b, "disk", p.Disk)
 	}
 	b.WriteString(p.Traits.String())
-	b.WriteString(p.formatModels())
+	for _, r := range p.revisedRules() {
+		if *r.field != "" {
+			fmt.Fprintln(&b, r.verb, *r.field)
+		}
+	}
 	b.WriteString(p.Rules.String())
 	for _, r := range p.FaultRules {
 		fmt.Fprintln(&b, r)
@@ -229,31 +226,6 @@ func (p *Plan) String() string {
 	}
 	for _, e := range p.Expect {
 		fmt.Fprintln(&b, e)
-	}
-	return b.String()
-}
-
-// formatModels returns the lines that say by the rules of which release the plan runs.
-func (p *Plan) formatModels() string {
-	var b strings.Builder
-	if p.HasFirstDiskModel {
-		fmt.Fprintln(&b, "disk-model 1")
-	} else if p.hasDiskModelLine {
-		fmt.Fprintln(&b, "disk-model 2")
-	}
-	if p.HasFirstStopModel {
-		fmt.Fprintln(&b, "stop-model 1")
-	} else if p.hasStopModelLine {
-		fmt.Fprintln(&b, "stop-model 2")
-	}
-	if p.ClientModel != "" {
-		fmt.Fprintln(&b, "client-model", p.ClientModel)
-	}
-	if p.Clock != "" {
-		fmt.Fprintln(&b, "clock", p.Clock)
-	}
-	if p.Timers != "" {
-		fmt.Fprintln(&b, "timers", p.Timers)
 	}
 	return b.String()
 }
@@ -339,14 +311,6 @@ func (p *Plan) CollectingAll() *Plan {
 
 // StrictDisk names the disk model in which only what POSIX guarantees for a sync survives a power loss.
 const StrictDisk = "strict"
-
-// The words of a clock line. By default, time advances whenever a program reads the clock or makes a system call, and
-// no two programs start at the same instant. In earlier releases time was frozen while a program ran. Their findings
-// are still run that way, since they would not reproduce otherwise.
-const (
-	ClockMoves  = "moves"
-	ClockStands = "stands"
-)
 
 // Role is an alias for the host whose program last printed a matching line, such as the leader of a cluster. The
 // role is vacant once that program has ended.

@@ -35,7 +35,9 @@ func generalDirectives() [][2]string {
 	for _, r := range clusterDirectives[harness.World]() {
 		kubernetes = append(kubernetes, string(r.Usage))
 	}
-	return slices.DeleteFunc(Directives(), func(d [2]string) bool { return slices.Contains(kubernetes, d[0]) })
+	return slices.DeleteFunc(Directives(), func(d [2]string) bool {
+		return slices.Contains(kubernetes, d[0]) || strings.HasPrefix(d[0], "checks ")
+	})
 }
 
 func TestReferenceHasTheFormsOfTheParser(t *testing.T) {

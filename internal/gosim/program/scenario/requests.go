@@ -45,24 +45,13 @@ func (r *Requests) GoTo(host string) bool {
 	})
 }
 
-// The words of a client-model line. To the clients of the first model, a service has recovered once it answers.
-// Those of the second compare no replicas, and overlap only updates.
-const (
-	FirstClientModel  = "1"
-	LatestClientModel = "3"
-)
+// LatestClientModel is the revision of the clients in a new scenario.
+const LatestClientModel = "3"
 
 // ClientVersion returns the number of the clients' model.
 func (p *Plan) ClientVersion() int {
 	n, _ := strconv.Atoi(cmp.Or(p.ClientModel, LatestClientModel))
 	return n
-}
-
-// defaultClientModel sets the model of the clients, unless the plan has one or sends no requests.
-func (p *Plan) defaultClientModel(model string) {
-	if p.HasRequests() {
-		p.ClientModel = cmp.Or(p.ClientModel, model)
-	}
 }
 
 func requestDeclarations() []declaration {
@@ -80,14 +69,6 @@ func requestDeclarations() []declaration {
 			(*Plan).parseReplicas},
 		{"final-deletes NAMES|none", "No update brings these objects back. By default that run shows this too.",
 			(*Plan).parseFinalDeletes},
-		{"client-model 1|2|3", "How they behave: 3, except in findings saved by earlier releases.",
-			func(p *Plan, rest string) error {
-				p.ClientModel = rest
-				if rest != FirstClientModel && rest != "2" && rest != LatestClientModel {
-					return errors.New("client-model: write client-model 3 (the default), 2 or 1")
-				}
-				return nil
-			}},
 	}
 }
 
@@ -235,7 +216,7 @@ func (p *Plan) WithPatience(patience sim.Duration) *Plan {
 // PatienceForWrites is the part of Patience in which the clients repeat a write that the service refuses. The rest is
 // for their last attempt. It is 0 if the run need not show that writes work again.
 func (p *Plan) PatienceForWrites() sim.Duration {
-	if p.ClientModel == FirstClientModel || !p.HasFaults() && !p.HasTest() && !p.IsReferenceRun {
+	if p.ClientModel == FirstModel || !p.HasFaults() && !p.HasTest() && !p.IsReferenceRun {
 		return 0
 	}
 	return p.Patience() - min(p.Patience()/10, 10*sim.Second)

@@ -130,16 +130,18 @@ func (p *Plan) HasFoundName() bool { return foundName.MatchString(p.Name) }
 func (p *Plan) Refit(old *Plan) (plan *Plan, misfit string, obsolete bool) {
 	plan = p.CollectingAll()
 	// From the finding, take what defines its run, why it failed, and what is needed to write its file again.
-	plan.Seed, plan.Steps, plan.Without, plan.Clock = old.Seed, old.Steps, old.Without, old.Clock
-	plan.HasFirstDiskModel, plan.HasFirstStopModel, plan.Rules = old.HasFirstDiskModel, old.HasFirstStopModel, old.Rules
+	plan.Seed, plan.Steps, plan.Without, plan.Rules = old.Seed, old.Steps, old.Without, old.Rules
+	for i, r := range old.revisedRules() {
+		*plan.revisedRules()[i].field = *r.field
+	}
 	plan.Omitted, plan.MaxBackoff = nil, cmp.Or(p.MaxBackoff, old.MaxBackoff)
 	plan.Omit(old.Omitted)
-	plan.Rounds, plan.Interleaved, plan.ClientModel = old.Rounds, old.Interleaved, old.ClientModel
+	plan.Rounds, plan.Interleaved = old.Rounds, old.Interleaved
 	plan.Traits = old.Traits
 	if !slices.Equal(old.NodesOf(old.RequestFiles()...), p.NodesOf(p.RequestFiles()...)) {
 		plan.Traits.Replicas = p.Traits.Replicas
 	}
-	plan.Target, plan.Accepted, plan.Timers = old.Target, old.Accepted, old.Timers
+	plan.Target, plan.Accepted = old.Target, old.Accepted
 	plan.Story, plan.laterComments, plan.hasSeedLine = old.Story, old.laterComments, old.hasSeedLine
 	// An upgrade names a further program, so the executables must be checked again.
 	plan.Programs.Checked = plan.Programs.Checked && !plan.HasDirective("upgrade")
@@ -182,15 +184,7 @@ func exists(path string) bool {
 // looked up beside the scenario, so a file in another directory also records the relative path of that (its origin).
 func (p *Plan) TextAt(path string, comments []string) string {
 	p = p.Clone()
-	// State the clock mode even if it is the default, since findings of earlier releases need another one.
-	p.Clock = cmp.Or(p.Clock, ClockMoves)
-	if p.HasRealServers() {
-		p.Timers = cmp.Or(p.Timers, TimersExact)
-	}
-	p.hasDiskModelLine = p.hasDiskFault() // for the same reason
-	p.hasStopModelLine = p.HasDirective("stop") && p.SupervisesStops()
-	p.defaultChecks(LatestChecks)
-	p.defaultClientModel(LatestClientModel)
+	p.stateRevisions()
 	p.Story = comments
 
 	dir, _ := filepath.Abs(filepath.Dir(path))

@@ -45,7 +45,7 @@ func TestNumbersOfStoredFindings(t *testing.T) {
 }
 
 func TestClockMovesUnlessThePlanSaysOtherwise(t *testing.T) {
-	for clock, moving := range map[string]bool{"": true, scenario.ClockMoves: true, scenario.ClockStands: false} {
+	for clock, moving := range map[string]bool{"": true, "moves": true, scenario.ClockStands: false} {
 		if (runConfig(&scenario.Plan{Clock: clock}, 1).Modes == overlay.CurrentClock) != moving {
 			t.Errorf("clock %q: moving should be %t", clock, moving)
 		}

@@ -175,7 +175,7 @@ func TestFindingsKeepTheirDiskModel(t *testing.T) {
 		p := programtest.MustParse(t, text)
 		saved := programtest.MustParse(t, p.TextAt(p.File, []string{header[2 : len(header)-1]}))
 		refitted, _, _ := programtest.MustParse(t, scenario).Refit(saved)
-		if p.HasFirstDiskModel != isFirst || saved.HasFirstDiskModel != isFirst || refitted.HasFirstDiskModel != isFirst {
+		if (p.DiskModel == "1") != isFirst || (saved.DiskModel == "1") != isFirst || (refitted.DiskModel == "1") != isFirst {
 			t.Errorf("want the first model: %t, for\n%s\nwhich is saved as\n%s", isFirst, text, saved)
 		}
 	}

@@ -80,7 +80,8 @@ func (w *world) addMachine(h *host) sim.NodeID {
 		h.disk = disk.New(disk.Config{
 			LiveDir: h.home(), DurableDir: filepath.Join(w.dir, h.name+"+synced"), FS: h.fs,
 			Strict: w.plan.Disk == scenario.StrictDisk, NoWriteback: w.plan.IsFromEarlierRelease(), Clock: w.Now,
-			FirstModel: w.plan.HasFirstDiskModel, PowerFailsBy: func(t sim.Time) bool { return w.powerFailsBy(h, t) },
+			FirstModel:   w.plan.DiskModel == scenario.FirstModel,
+			PowerFailsBy: func(t sim.Time) bool { return w.powerFailsBy(h, t) },
 		})
 	}
 	w.resetDisk(h)

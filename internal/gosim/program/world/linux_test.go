@@ -140,7 +140,7 @@ func TestProcessesAndFilesBehaveAsOnLinux(t *testing.T) {
 
 // The disk is in memory, so a large reservation takes no room. Failures of earlier releases are run as they were.
 func TestReservesNoMemory(t *testing.T) {
-	for clock, want := range map[string]string{scenario.ClockMoves: "1 <nil> 67108864 0", scenario.ClockStands: "1 <nil> 67108864 131072"} {
+	for clock, want := range map[string]string{"moves": "1 <nil> 67108864 0", scenario.ClockStands: "1 <nil> 67108864 131072"} {
 		if _, lines := runScenario(t, programtest.Toy(t), "client c runs ./toy reserve\nsettle 1s\nclock "+clock); lines[0] != want {
 			t.Errorf("clock %s: want %s, have %q", clock, want, lines)
 		}

@@ -25,6 +25,7 @@ import (
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/flow"
 	"gyre/internal/gosim/program/network"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/gosim/server"
 	"gyre/sim"
 )
@@ -428,7 +429,7 @@ func (p *process) sendMachineSettings() {
 func (p *process) sendDiskFaults() {
 	home := p.host.machine
 	faults := home.faults
-	if p.world.plan.HasFirstDiskModel {
+	if p.world.plan.DiskModel == scenario.FirstModel {
 		faults |= overlay.FirstModel
 	}
 	p.control.SetDiskFaults(faults, time.Duration(home.syncDelay)*time.Microsecond)

@@ -25,7 +25,7 @@ func (w *world) requestsEnv(h *host, life uint32) []string {
 		Source: r.Source, Service: r.Nodes[0], Name: h.name, Rounds: w.plan.Rounds, DryRun: w.plan.IsDryRun,
 		ID:           int(h.number) + int(life-1)*len(w.plan.Cast()),
 		Patience:     time.Duration(w.plan.PatienceForWrites()) * time.Microsecond,
-		IsFirstModel: w.plan.ClientModel == scenario.FirstClientModel,
+		IsFirstModel: w.plan.ClientModel == scenario.FirstModel,
 	}
 	if w.plan.ClientVersion() >= 3 {
 		config.System = client.System{
@@ -100,7 +100,7 @@ func (w *world) ReadBack() error {
 func (w *world) crashLoopBackoff(p *process) sim.Duration {
 	const longest = 30 * sim.Second
 	isItsClient := func(g scenario.Group) bool { return g.Requests != nil && g.Requests.GoTo(p.host.name) }
-	if !w.isReadingBack || p.exit != expect.ExitError || w.plan.ClientModel == scenario.FirstClientModel ||
+	if !w.isReadingBack || p.exit != expect.ExitError || w.plan.ClientModel == scenario.FirstModel ||
 		!slices.ContainsFunc(w.plan.Groups, isItsClient) {
 		return 0
 	}
