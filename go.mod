@@ -21,6 +21,7 @@ require (
 	go.etcd.io/raft/v3 v3.7.0 // the controllers' log; pinned, for its determinism rests on what it does
 	go.opentelemetry.io/proto/otlp v1.9.0 // tests: a reader of exported traces
 	go.yaml.in/yaml/v3 v3.0.5 // the manifests of Kubernetes scenarios, with their line numbers
+	golang.org/x/mod v0.38.0 // gyre init reads go.mod and go.work as the go command does
 	golang.org/x/net v0.57.0 // the frames of HTTP/2 in traces
 	golang.org/x/sys v0.50.0 // on Windows, ends test processes with gyre test; in tests, drops the capabilities of root
 	golang.org/x/term v0.47.0 // is it a terminal, and how wide

@@ -13,6 +13,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"golang.org/x/mod/modfile"
 )
 
 // A module is the parsed source of a Go module. It has the types of its own packages only, so that reading it needs
@@ -26,18 +28,16 @@ type module struct {
 	names    *resolver
 }
 
-var modulePath = regexp.MustCompile(`(?m)^module\s+"?([^\s"]+)`)
-
 // readModule parses the files that a build for Linux would use. It returns nil if there is no go.mod. A file that does
 // not parse is left to the compiler to report.
 func readModule(dir string) *module {
 	files := os.DirFS(dir)
 	goMod, _ := fs.ReadFile(files, "go.mod")
-	found := modulePath.FindSubmatch(goMod)
-	if found == nil {
+	modulePath := modfile.ModulePath(goMod)
+	if modulePath == "" {
 		return nil
 	}
-	m := &module{dir: dir, files: files, path: string(found[1]), packages: map[string][]*ast.File{}}
+	m := &module{dir: dir, files: files, path: modulePath, packages: map[string][]*ast.File{}}
 	m.names = newResolver(m)
 	linux := build.Default
 	linux.GOOS, linux.JoinPath = "linux", path.Join

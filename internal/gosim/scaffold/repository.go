@@ -1,6 +1,7 @@
 package scaffold
 
 import (
+	"cmp"
 	"go/version"
 	"os"
 	"os/exec"
@@ -11,6 +12,7 @@ import (
 	"strings"
 
 	"go.yaml.in/yaml/v3"
+	"golang.org/x/mod/modfile"
 )
 
 // A repository is the root of the git repository that a workflow must fit. There may be none there yet.
@@ -87,7 +89,26 @@ func (r repository) workspace(dir string) string {
 	return path.Join(dir, "go.work")
 }
 
-var goLine = regexp.MustCompile(`(?m)^go (\S+)`)
+// directives returns the version of Go in a go.mod or a go.work, and the directories that it uses or replaces modules
+// with. A file that does not parse has none.
+func (r repository) directives(name string) (goVersion string, dirs []string) {
+	text := []byte(r.read(name))
+	var file modfile.WorkFile
+	if work, err := modfile.ParseWork(name, text, nil); err == nil {
+		file = *work
+	} else if module, err := modfile.Parse(name, text, nil); err == nil {
+		file.Go, file.Replace = module.Go, module.Replace
+	}
+	for _, use := range file.Use {
+		dirs = append(dirs, use.Path)
+	}
+	for _, replace := range file.Replace {
+		if replace.New.Version == "" {
+			dirs = append(dirs, replace.New.Path)
+		}
+	}
+	return cmp.Or(file.Go, &modfile.Go{}).Version, dirs
+}
 
 // goFile returns the file that says which Go the module in dir needs, or "" if Gyre needs a later one.
 func (r repository) goFile(dir string) string {
@@ -95,7 +116,7 @@ func (r repository) goFile(dir string) string {
 	if work := r.workspace(dir); work != "" && len(r.ignored(".", work)) == 0 {
 		file = work // Its version is at least that of each module.
 	}
-	if m := goLine.FindStringSubmatch(r.read(file)); m == nil || version.Compare("go"+m[1], "go"+oldestGo) < 0 {
+	if needed, _ := r.directives(file); version.Compare("go"+needed, "go"+oldestGo) < 0 {
 		return ""
 	}
 	return file
@@ -123,8 +144,6 @@ func (r repository) otherModules(dir string) (dirs []string) {
 	return dirs
 }
 
-var localPath = regexp.MustCompile(`(?m)(?:=>|^use|^)[ \t]+"?((?:\.\.?)?/[^\s"]*|\.\.)`)
-
 // missingInCI returns what the module in dir is built with, and what a checkout of the repository lacks.
 func (r repository) missingInCI(dir string) (paths []string) {
 	files := []string{path.Join(dir, "go.mod")}
@@ -137,9 +156,10 @@ func (r repository) missingInCI(dir string) (paths []string) {
 		files = append(files, work)
 	}
 	for _, file := range files {
-		for _, m := range localPath.FindAllStringSubmatch(r.read(file), -1) {
-			if !strings.HasPrefix(m[1], "//") && (path.IsAbs(m[1]) || !filepath.IsLocal(path.Join(path.Dir(file), m[1]))) {
-				paths = append(paths, m[1])
+		_, dirs := r.directives(file)
+		for _, dir := range dirs {
+			if path.IsAbs(dir) || !filepath.IsLocal(path.Join(path.Dir(file), dir)) {
+				paths = append(paths, dir)
 			}
 		}
 	}

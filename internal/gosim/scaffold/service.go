@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"gyre/internal/cli"
+	"gyre/internal/wrap"
 )
 
 const (
@@ -155,7 +156,7 @@ func (s *serviceProject) add(format string, args ...any) {
 
 func (s *serviceProject) comment(format string, args ...any) {
 	const width = 74 // gyre init prints the scenario with an indentation
-	for _, line := range cli.Wrap(fmt.Sprintf(format, args...), width) {
+	for _, line := range wrap.Words(fmt.Sprintf(format, args...), width) {
 		s.add("# %s", line)
 	}
 }
