@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"gyre/internal/wrap"
 )
 
 func TestFormattingAtTheBoundaries(t *testing.T) {
@@ -21,7 +23,7 @@ func TestFormattingAtTheBoundaries(t *testing.T) {
 		{Bar(2), "[####################] 100%"},
 		{Remaining(0.05, time.Second), "about 19s left"},
 		{dropPartsToFit("ab  cd", 6), "ab  cd"},
-		{strings.Join(Wrap("ab cd ef", 5), "|"), "ab cd|ef"},
+		{strings.Join(wrap.Words("ab cd ef", 5), "|"), "ab cd|ef"},
 		{LayOut(nil, 80, nil), ""},
 		{LayOut([][]string{{"ab", "cd"}}, 6, nil), "ab  cd\n"},
 		{LayOut([][]string{{"ab", "cd"}, {"e", ""}}, 5, nil), "ab\n    cd\ne\n"},

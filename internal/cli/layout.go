@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"unicode/utf8"
+
+	"gyre/internal/wrap"
 )
 
 // Align formats rows as columns that are two spaces apart, without trailing spaces. If color is not nil, it may
@@ -86,7 +88,7 @@ func alignAndWrapBelow(rows [][]string, fitting, width int, color func(row, colu
 	var b strings.Builder
 	for i, line := range strings.Split(strings.TrimSuffix(Align(fittingCells, color), "\n"), "\n") {
 		b.WriteString(line + "\n")
-		for _, text := range Wrap(strings.Join(rows[i][fitting:], " "), max(width-indent, minWrapWidth)) {
+		for _, text := range wrap.Words(strings.Join(rows[i][fitting:], " "), max(width-indent, minWrapWidth)) {
 			if text != "" {
 				b.WriteString("    " + text + "\n")
 			}
@@ -126,7 +128,7 @@ func wrapLastColumn(rows [][]string, width int) [][]string {
 	var wrapped [][]string
 	for _, row := range rows {
 		row := slices.Clone(row)
-		for i, text := range Wrap(row[last], width) {
+		for i, text := range wrap.Words(row[last], width) {
 			if i > 0 {
 				row = make([]string, last+1)
 			}
@@ -137,31 +139,13 @@ func wrapLastColumn(rows [][]string, width int) [][]string {
 	return wrapped
 }
 
-// Wrap breaks text at spaces into lines of at most width runes. A longer word gets a line of its own. An empty
-// text gives one empty line.
-func Wrap(text string, width int) []string {
-	lines := []string{""}
-	for _, word := range strings.Fields(text) {
-		line := &lines[len(lines)-1]
-		switch {
-		case *line == "":
-			*line = word
-		case utf8.RuneCountInString(*line)+1+utf8.RuneCountInString(word) <= width:
-			*line += " " + word
-		default:
-			lines = append(lines, word)
-		}
-	}
-	return lines
-}
-
 // WrapBelow lays out text that does not fit into its column of a table, on lines of its own. They begin at that column,
 // or at leftmost if only that keeps the text in one piece or leaves it enough room. Longer text is wrapped.
 func WrapBelow(text string, column, leftmost, width int) []string {
 	if n := utf8.RuneCountInString(text); column+n > width && (leftmost+n <= width || column > width/2) {
 		column = leftmost
 	}
-	lines := Wrap(text, width-column)
+	lines := wrap.Words(text, width-column)
 	for i, line := range lines {
 		lines[i] = strings.Repeat(" ", column) + line
 	}
@@ -170,5 +154,5 @@ func WrapBelow(text string, column, leftmost, width int) []string {
 
 // Hang wraps a paragraph and indents all lines but the first.
 func Hang(text string, width, indent int) string {
-	return strings.Join(Wrap(text, max(width-indent, minWrapWidth)), "\n"+strings.Repeat(" ", indent)) + "\n"
+	return strings.Join(wrap.Words(text, max(width-indent, minWrapWidth)), "\n"+strings.Repeat(" ", indent)) + "\n"
 }

@@ -10,6 +10,7 @@ import (
 
 	"gyre/internal/cli"
 	"gyre/internal/redact"
+	"gyre/internal/wrap"
 )
 
 // MaxLines is the number of lines to which [Explanation.Lines] abridges an explanation, before long lines are wrapped.
@@ -88,9 +89,9 @@ func (t *table) sentence(text string, stepsFollow bool) []string {
 	case text == "":
 		return nil
 	case stepsFollow:
-		return t.counted(wrap(text+":", t.width), 3)
+		return t.counted(linesOf(text+":", t.width), 3)
 	}
-	return t.counted(wrap(text+".", t.width), 3)
+	return t.counted(linesOf(text+".", t.width), 3)
 }
 
 // counted returns the lines of one part, or at most n of them if the table has only the first lines.
@@ -265,7 +266,7 @@ func withoutKnownCallers(s *Step, earlier []Step) []Frame {
 
 // describe returns what stands in the last column for a step, which is at least one line.
 func (t *table) describe(s *Step) (rows []row) {
-	text := func(text string, width int) []string { return t.counted(wrap(text, width), 2) }
+	text := func(text string, width int) []string { return t.counted(linesOf(text, width), 2) }
 	add := func(lines []string) {
 		for _, line := range lines {
 			rows = append(rows, row{{text: line}})
@@ -330,40 +331,9 @@ func (t *table) fitPosition(f Frame, width int) string {
 	return t.shortPosition(f)
 }
 
-// wrap breaks text into lines.
-func wrap(text string, width int) (lines []string) {
-	for rest := []rune(printable(text)); len(rest) > 0; {
-		if len(rest) <= width {
-			return append(lines, string(rest))
-		}
-		end := width
-		for end > 0 && rest[end] != ' ' {
-			end--
-		}
-		next := end + 1
-		// Much of this text is SQL, JSON or a URL. A word is split if it fits on no line, and would leave half of this
-		// one empty.
-		word, _, _ := strings.Cut(string(rest[next:]), " ")
-		if end == 0 || end < width/2 && length(word) > width {
-			end = width
-			if comma := lastComma(rest[:width]); comma >= width/2 { // A number should stay whole.
-				end = comma + 1
-			}
-			next = end
-		}
-		lines, rest = append(lines, string(rest[:end])), rest[next:]
-	}
-	return lines
-}
-
-// lastComma returns the index of the last comma in text, or -1.
-func lastComma(text []rune) int {
-	for i, r := range slices.Backward(text) {
-		if r == ',' {
-			return i
-		}
-	}
-	return -1
+// linesOf returns the printable lines of text. An empty text has none.
+func linesOf(text string, width int) []string {
+	return slices.DeleteFunc(wrap.Code(printable(text), width), func(line string) bool { return line == "" })
 }
 
 // printable returns text as one line that has no credentials and cannot control a terminal.

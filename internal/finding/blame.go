@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"gyre/internal/cli"
+	"gyre/internal/wrap"
 )
 
 // A Blame is the result of the experiment that looks for the hunks of a change that cause a finding. It explains the
@@ -135,7 +136,7 @@ func (b *Blame) Details(width int) []string {
 	if !b.IsKnown() {
 		return nil
 	}
-	lines := append(b.diff(width), cli.Wrap(b.Evidence, width)...)
+	lines := append(b.diff(width), wrap.Words(b.Evidence, width)...)
 	for _, line := range b.Difference {
 		lines = append(lines, cli.Printable(line))
 	}

@@ -7,6 +7,7 @@ import (
 
 	"gyre/internal/cli"
 	"gyre/internal/display"
+	"gyre/internal/wrap"
 )
 
 // Count summarizes findings by state, as in "2 new, 1 known". It returns "no findings" if there are none.
@@ -41,7 +42,7 @@ func List(findings []Finding, width int) string {
 	for _, f := range findings {
 		var lines []string
 		for _, paragraph := range append([]string{f.Title()}, f.Remarks()...) {
-			lines = append(lines, cli.Wrap(oneLine(paragraph), max(width-len(indent), minTextWidth))...)
+			lines = append(lines, wrap.Words(oneLine(paragraph), max(width-len(indent), minTextWidth))...)
 		}
 		if len(f.Files) > 0 {
 			lines = append(lines, describeFiles(f.Files))

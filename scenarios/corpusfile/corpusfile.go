@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"gyre/checker/verdict"
+	"gyre/internal/wrap"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -152,7 +153,7 @@ func (e *Entry) String() string {
 		fmt.Fprintf(&b, "%-*s%s\n", keyWidth, kindKey, kindTest)
 	}
 	for _, f := range e.headerFields() {
-		lines := wrapWords(*f.value, textMax-keyWidth)
+		lines := wrap.Words(*f.value, textMax-keyWidth)
 		if !f.multiline {
 			lines = []string{*f.value}
 		}
@@ -212,24 +213,6 @@ func (e *Entry) headerFields() []field {
 
 // textMax is how long a line of prose may be.
 const textMax = 110
-
-// wrapWords breaks text at spaces into lines of at most width bytes; a longer word gets a line of its own. It
-// returns at least one line.
-func wrapWords(text string, width int) []string {
-	lines := []string{""}
-	for _, word := range strings.Fields(text) {
-		last := &lines[len(lines)-1]
-		switch {
-		case *last == "":
-			*last = word
-		case len(*last)+1+len(word) <= width:
-			*last += " " + word
-		default:
-			lines = append(lines, word)
-		}
-	}
-	return lines
-}
 
 // Replayed is the result of replaying an entry.
 type Replayed struct {

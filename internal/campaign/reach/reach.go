@@ -14,11 +14,9 @@ import (
 	"io"
 	"iter"
 	"path/filepath"
-	"regexp"
 	"slices"
-	"strconv"
-	"strings"
 
+	"gyre/internal/coverprofile"
 	"gyre/internal/gitbase"
 )
 
@@ -204,19 +202,13 @@ func subtract(statements []Statement, runs iter.Seq2[Coverage, error]) (left []S
 // A block is a sequence of statements without a branch.
 type block struct{ from, to position }
 
-var executedBlock = regexp.MustCompile(`^(.+):(\d+)\.(\d+),(\d+)\.(\d+) \d+ [1-9]\d*\n`)
-
 // executedBlocks returns the blocks of a profile that have been executed, by the import path and the name of their
 // file.
 func executedBlocks(profile string) map[string][]block {
 	blocks := map[string][]block{}
-	for line := range strings.Lines(profile) {
-		if m := executedBlock.FindStringSubmatch(line); m != nil {
-			number := func(i int) int {
-				n, _ := strconv.Atoi(m[i]) // It consists of digits.
-				return n
-			}
-			blocks[m[1]] = append(blocks[m[1]], block{position{number(2), number(3)}, position{number(4), number(5)}})
+	for b := range coverprofile.Blocks(profile) {
+		if file, from, to, err := b.Span(); err == nil && b.Count > 0 {
+			blocks[file] = append(blocks[file], block{position{from[0], from[1]}, position{to[0], to[1]}})
 		}
 	}
 	return blocks

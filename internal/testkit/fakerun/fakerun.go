@@ -33,7 +33,9 @@ func New(t *testing.T, b fakebin.Behavior) *Binary {
 	p.Binary = process.Path
 	p.UseNative(p.Binary, nil)
 	w := &runner.Worker{Board: process.Shared, Timeout: time.Minute, Repeat: 1, Pool: new(runner.Pool)}
-	return &Binary{Worker: w, Process: process, Test: runner.Test{Package: p, Name: "TestA", WholeProcess: true}}
+	return &Binary{Worker: w, Process: process, Test: runner.Test{
+		Package: p, Name: "TestA", Options: runner.Options{WholeProcess: true},
+	}}
 }
 
 // Package returns a package whose file a_test.go has fakebin.Source, and makes its directory the working directory.
@@ -85,5 +87,7 @@ func AnyFailure(o *diagnose.Outcome) bool { return o.Failed }
 
 // GroupOf returns the group of some tests of a package.
 func GroupOf(p *build.Package, members ...string) runner.Test {
-	return runner.Test{Package: p, Name: "(together)", WholeProcess: true, Together: members}
+	return runner.Test{
+		Package: p, Name: "(together)", Together: members, Options: runner.Options{WholeProcess: true},
+	}
 }

@@ -21,7 +21,8 @@ var (
 		"gyre/internal/finding", "gyre/internal/campaign", "gyre/internal/gitbase", "gyre/internal/shard",
 		"gyre/internal/samestate", "gyre/internal/trace", "gyre/internal/explain", "gyre/internal/display",
 		"gyre/internal/install", "gyre/internal/redact", "gyre/internal/surroundings", "gyre/examples",
-		"gyre/internal/mermaid", "gyre/internal/mutantrun", "gyre/deploy",
+		"gyre/internal/mermaid", "gyre/internal/mutantrun", "gyre/deploy", "gyre/internal/gocmd",
+		"gyre/internal/wrap", "gyre/internal/coverprofile",
 	}
 	zitiPackages = []string{
 		"gyre/model", "gyre/checker", "gyre/scenarios", "gyre/corpus", "gyre/docs", "gyre/internal/ziti",

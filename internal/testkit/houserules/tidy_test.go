@@ -47,8 +47,9 @@ var (
 		"scenarios/play":    {"gyre/sim", "gyre/model/...", "gyre/checker/...", "gyre/harness", "gyre/scenarios/cluster", "gyre/scenarios/plan"},
 		"scenarios/generate": {"gyre/sim", "gyre/model", "gyre/checker/...", "gyre/harness",
 			"gyre/scenarios/cluster", "gyre/scenarios/plan"},
-		"scenarios/shrink":     {"gyre/sim", "gyre/checker/verdict", "gyre/model", "gyre/harness", "gyre/scenarios/plan", "gyre/scenarios/play"},
-		"scenarios/corpusfile": {"gyre/model", "gyre/checker/...", "gyre/scenarios/plan", "gyre/scenarios/play"},
+		"scenarios/shrink": {"gyre/sim", "gyre/checker/verdict", "gyre/model", "gyre/harness", "gyre/scenarios/plan", "gyre/scenarios/play"},
+		"scenarios/corpusfile": {"gyre/model", "gyre/checker/...", "gyre/scenarios/plan", "gyre/scenarios/play",
+			"gyre/internal/wrap"},
 	}
 )
 

@@ -5,8 +5,8 @@ import (
 	"io"
 	"strings"
 
-	"gyre/internal/cli"
 	"gyre/internal/gosim/sandbox"
+	"gyre/internal/wrap"
 )
 
 const networkUsage = "run without the sandbox, and let tests use the real network as go test does"
@@ -25,7 +25,7 @@ func isolateTests(stderr io.Writer, allowNetwork bool) (cleanup func(), err erro
 	const width = 80
 	notice := fmt.Sprintf("gyre: running without a sandbox (%v). Tests that need real time, a real socket or a "+
 		"child process get no verdict; --network runs them too.", whyUnavailable)
-	fmt.Fprintln(stderr, strings.Join(cli.Wrap(notice, width), "\n"))
+	fmt.Fprintln(stderr, strings.Join(wrap.Words(notice, width), "\n"))
 	if advice := sandbox.Advice(); advice != "" {
 		fmt.Fprintln(stderr, advice)
 	}

@@ -12,6 +12,7 @@ import (
 	"gyre/cmd/gyre/internal/command"
 	"gyre/internal/cli"
 	"gyre/internal/gosim/scaffold"
+	"gyre/internal/wrap"
 )
 
 // InitCommand returns the command gyre init.
@@ -61,7 +62,7 @@ func applyProposal(w io.Writer, dir string, p *scaffold.Proposal) error {
 		path := cli.Printable(filepath.Join(dir, f.Path))
 		switch {
 		case f.Summary != "" && created:
-			fmt.Fprintln(w, strings.Join(cli.Wrap("Wrote "+path+", which "+f.Summary+".", width), "\n"))
+			fmt.Fprintln(w, strings.Join(wrap.Words("Wrote "+path+", which "+f.Summary+".", width), "\n"))
 		case f.Summary != "":
 			fmt.Fprintf(w, "%s exists, and stays as it is.\n", path)
 		case created:
@@ -74,7 +75,7 @@ func applyProposal(w io.Writer, dir string, p *scaffold.Proposal) error {
 		}
 	}
 	for _, note := range p.Notes {
-		fmt.Fprintf(w, "%s\n\n", strings.Join(cli.Wrap(cli.Printable(note), width), "\n"))
+		fmt.Fprintf(w, "%s\n\n", strings.Join(wrap.Words(cli.Printable(note), width), "\n"))
 	}
 	fmt.Fprint(w, "Next, run:\n\n")
 	if filepath.Clean(dir) != "." {

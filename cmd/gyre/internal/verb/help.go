@@ -12,6 +12,7 @@ import (
 
 	"gyre/cmd/gyre/internal/subject"
 	"gyre/internal/cli"
+	"gyre/internal/wrap"
 )
 
 // A FlagGroup is the flags of a command that the same subjects take.
@@ -90,7 +91,7 @@ var addTemplateFuncs = sync.OnceFunc(func() {
 	cobra.AddTemplateFunc("commandSummary", commandSummary)
 	cobra.AddTemplateFunc("description", description)
 	cobra.AddTemplateFunc("wrapSummary", func(text string, width int) string {
-		return strings.Join(cli.Wrap(text+".", width), "\n")
+		return strings.Join(wrap.Words(text+".", width), "\n")
 	})
 })
 
@@ -131,7 +132,7 @@ func wrapHelp(cmd *cobra.Command, width int) {
 	paragraphs := strings.Split(cmp.Or(cmd.Long, cmd.Short), "\n\n")
 	for i, p := range paragraphs {
 		if !strings.Contains("\n"+p, "\n ") { // A paragraph with indented lines is a table.
-			paragraphs[i] = strings.Join(cli.Wrap(p, width), "\n")
+			paragraphs[i] = strings.Join(wrap.Words(p, width), "\n")
 		}
 	}
 	cmd.Long = strings.Join(paragraphs, "\n\n")

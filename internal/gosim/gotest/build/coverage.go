@@ -10,10 +10,10 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
 
+	"gyre/internal/coverprofile"
 	"gyre/internal/gosim/overlay"
 )
 
@@ -42,35 +42,18 @@ func (p *Profile) Merge(text string) {
 	if p.blocks == nil {
 		p.blocks = map[string]*block{}
 	}
-	completeLines := text[:strings.LastIndexByte(text, '\n')+1]
-	for line := range strings.Lines(completeLines) {
-		// The first line is "mode: MODE", and each other is "PLACE STATEMENTS COUNT".
-		rest, last := cutLastWord(strings.TrimSuffix(line, "\n"))
-		if rest == "mode:" {
-			p.mode = last
-			continue
-		}
-		place, size := cutLastWord(rest)
-		statements, sizeErr := strconv.Atoi(size)
-		count, countErr := strconv.ParseUint(last, 10, 64)
-		if sizeErr != nil || countErr != nil {
-			continue
-		}
-		b := p.blocks[place]
+	p.mode = cmp.Or(coverprofile.Mode(text), p.mode)
+	for read := range coverprofile.Blocks(text) {
+		b := p.blocks[read.Place]
 		if b == nil {
-			b = &block{statements: statements}
-			p.blocks[strings.Clone(place)] = b
+			b = &block{statements: read.Statements}
+			p.blocks[strings.Clone(read.Place)] = b
 		}
-		b.count += count
+		b.count += read.Count
 		if p.mode == "set" { // this mode only says whether a block has run
 			b.count = min(b.count, 1)
 		}
 	}
-}
-
-func cutLastWord(text string) (rest, word string) {
-	space := strings.LastIndexByte(text, ' ')
-	return text[:max(space, 0)], text[space+1:]
 }
 
 // String returns the profile in the format of go test -coverprofile, which go tool cover reads.

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"gyre/internal/cli"
+	"gyre/internal/wrap"
 )
 
 func title(measure string) string {
@@ -40,7 +41,7 @@ func Table(rows []Row, color bool) string {
 	for _, r := range rows {
 		code := map[Verdict]string{Cured: cli.Green, Saves: cli.Green, Costs: cli.Bold, Broken: cli.BoldRed}[r.Verdict]
 		lines = append(lines, cli.Paint(color && code != "", code, fmt.Sprintf(format, r.cells()...)))
-		for _, line := range append(cli.Wrap(cli.Printable(r.Note), cli.PageWidth-len(indent)), r.Command) {
+		for _, line := range append(wrap.Words(cli.Printable(r.Note), cli.PageWidth-len(indent)), r.Command) {
 			if line != "" {
 				lines = append(lines, indent+cli.Paint(color, cli.Dim, line))
 			}

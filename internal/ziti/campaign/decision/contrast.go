@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"gyre/internal/cli"
+	"gyre/internal/wrap"
 )
 
 // Width is the number of columns that the lines of a difference take at most. Reports indent them by up to ten.
@@ -29,7 +30,7 @@ func Contrast(with, without []Step, locate func(Place) Place) []string {
 	}
 	var lines []string
 	say := func(format string, args ...any) {
-		lines = append(lines, cli.Wrap(fmt.Sprintf(format, args...), Width)...)
+		lines = append(lines, wrap.Words(fmt.Sprintf(format, args...), Width)...)
 	}
 	const isTheSame = "Without the edit, this run is the same until"
 	if i < common && with[i].hasTriggerOf(&without[i]) {
@@ -88,7 +89,7 @@ func (a Action) isBookkeeping() bool {
 func actionLines(subject string, actions []Action, locate func(Place) Place) (lines []string) {
 	var above []Place
 	for _, a := range actions[:min(len(actions), maxActions)] {
-		for _, line := range cli.Wrap(subject+" "+a.String(), Width-2) {
+		for _, line := range wrap.Words(subject+" "+a.String(), Width-2) {
 			lines = append(lines, "  "+line)
 		}
 		for _, p := range a.deciding() {

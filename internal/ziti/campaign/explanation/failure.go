@@ -14,6 +14,7 @@ import (
 	"gyre/internal/display"
 	"gyre/internal/explain"
 	"gyre/internal/finding"
+	"gyre/internal/wrap"
 	"gyre/internal/ziti/campaign/baseline"
 	"gyre/model"
 	"gyre/model/router"
@@ -159,7 +160,7 @@ func (c Cause) Text(width int) string {
 	text, events := f.describe()
 	var b strings.Builder
 	paragraph := func(text string) {
-		for _, line := range cli.Wrap(cli.Printable(text), width-len(indent)) {
+		for _, line := range wrap.Words(cli.Printable(text), width-len(indent)) {
 			b.WriteString(indent + line + "\n")
 		}
 	}
