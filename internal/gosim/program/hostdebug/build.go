@@ -3,8 +3,6 @@ package hostdebug
 import (
 	"context"
 	"debug/buildinfo"
-	"debug/elf"
-	"debug/gosym"
 	"errors"
 	"fmt"
 	"os"
@@ -69,17 +67,7 @@ func sourceDir(executable string) string {
 
 // mainFile returns the file of a program's function main as the compiler has recorded it, or "".
 func mainFile(executable string) string {
-	f, err := elf.Open(executable)
-	if err != nil {
-		return ""
-	}
-	defer func() { _ = f.Close() }()
-	lines, text := f.Section(".gopclntab"), f.Section(".text")
-	if lines == nil || text == nil {
-		return ""
-	}
-	data, _ := lines.Data() // Without data, the table has no functions.
-	table, err := gosym.NewTable(nil, gosym.NewLineTable(data, text.Addr))
+	table, err := overlay.Symbols(executable)
 	if err != nil || table.LookupFunc("main.main") == nil {
 		return ""
 	}
