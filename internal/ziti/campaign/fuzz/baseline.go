@@ -293,21 +293,21 @@ func (s *subject) regressions(ctx context.Context) []*baseline.Regression {
 
 func isNew(r *baseline.Regression) bool { return !r.OnBase }
 
-// withoutPriceOfFix returns the regressions, unless the edit cures a documented bug and only makes more work. Tests of
-// that work would forbid the fix, so the campaign saves none, and fails with a problem that says where a fix belongs.
-// More time in a wrong state stays a regression: a mistake that slows the controllers down can hide a race, too.
+// withoutPriceOfFix returns the regressions, unless only costs have risen and the edit cures a documented bug. Tests of
+// those costs would forbid the fix, so the campaign saves none, and fails with a problem that says where a fix belongs.
 func (s *subject) withoutPriceOfFix(all []*baseline.Regression) []*baseline.Regression {
 	var costs []string
 	for _, r := range all {
-		if cost := baseline.CostOf(r.Sign()); cost != nil && cost.Span == nil && isNew(r) {
+		if cost := baseline.CostOf(r.Sign()); cost != nil && isNew(r) {
 			costs = append(costs, cost.Title)
 		}
 	}
 	if len(all) == 0 || len(costs) < len(all) {
 		return all
 	}
-	w, cured := s.watch, drift.Cured(play.Run)
-	if cured == nil {
+	w := s.watch
+	cured := slices.DeleteFunc(drift.Cured(play.Run), w.recoversLater)
+	if len(cured) == 0 {
 		return all
 	}
 	w.problems = slices.DeleteFunc(w.problems, func(p campaign.Problem) bool { return p.Remedy == FallenRemedy })
@@ -316,6 +316,21 @@ func (s *subject) withoutPriceOfFix(all []*baseline.Regression) []*baseline.Regr
 		Reason: "the baseline cannot weigh a cure against a rise in " + strings.Join(costs, " and "),
 	})
 	return nil
+}
+
+// recoversLater reports whether the named built-in scenario stays in a wrong state for longer than in the baseline. If
+// its bug is gone, that is no cure: a mistake that slows the controllers down can hide a race, too.
+func (w *watch) recoversLater(name string) bool {
+	i := slices.IndexFunc(w.maker.Scenarios, func(s baseline.Scenario) bool { return s.Plan.Name == name })
+	if i < 0 || w.Entry(w.maker.Scenarios[i].Hash) == nil {
+		return false
+	}
+	scenario := w.maker.Scenarios[i]
+	check, err := w.meter.Check(scenario, w.Entry(scenario.Hash))
+	return err != nil || slices.ContainsFunc(check.Rises, func(r baseline.Rise) bool {
+		cost := baseline.CostOf(r.Sign)
+		return cost != nil && cost.Span != nil
+	})
 }
 
 // Conclude implements campaign.Concluder. It returns a failure for each regression.

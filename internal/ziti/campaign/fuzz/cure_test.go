@@ -1,0 +1,28 @@
+package fuzz
+
+import (
+	"testing"
+
+	"gyre/internal/testkit/check"
+	"gyre/internal/ziti/campaign/baseline"
+	"gyre/scenarios/play"
+)
+
+// A lower limit in the baseline stands for an edit that raises the cost.
+func TestOnlyALaterRecoverySpeaksAgainstACure(t *testing.T) {
+	const name = "S33-allowed-too-late"
+	all, err := baseline.Scenarios(nil)
+	check.Must(t, err)
+	for cost, want := range map[string]bool{"creates": false, "missing-ms": true} {
+		b, err := baseline.Read("../../../../corpus/baseline")
+		check.Must(t, err)
+		for _, s := range all {
+			if s.Name == name {
+				b.Entry(s.Hash).Usual[cost] = 1
+			}
+		}
+		w := &watch{Baseline: b, meter: baseline.Meter{Algorithm: baseline.Newest(), Run: play.Run}}
+		w.maker.Scenarios = all
+		check.Equal(t, cost, w.recoversLater(name), want)
+	}
+}
