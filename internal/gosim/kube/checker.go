@@ -12,7 +12,7 @@
 //     timers of many objects leave no pause, that is no loop.
 //   - reversal.go and slowloop.go find the loops outside the status that end by chance or that have pauses.
 //   - endstate.go compares what three runs without faults agree on, and fresh.go what fresh objects end with.
-//     comparison.go has the evidence by which either lets a difference pass.
+//     comparison.go has the evidence by which either lets a difference pass. screen.go only finds suspects.
 //   - reference.go limits children to the most that any run without faults has had.
 //   - stale.go finds the writes that undo one which the operator has not seen.
 //   - unreconciled.go finds the work that is undone when the longest backoff is over, and needless.go the requests
@@ -93,7 +93,7 @@ func (i Ignore) covers(id protocol.Object, path string) bool {
 }
 
 // LatestVersion is the version of the checks that new runs have.
-const LatestVersion = 3
+const LatestVersion = 4
 
 // A Checker follows one run of a cluster. Its caller passes it the records of the control plane in order.
 type Checker struct {
@@ -130,8 +130,8 @@ type Checker struct {
 	warnings, unreconciledWarnings, comparisonWarnings Warnings
 
 	// See progress.go.
-	sizes        map[protocol.Object]int // of the user's objects
-	size         int                     // their sum
+	sizes        map[protocol.Object]size // of the user's objects
+	size         size                     // their sum
 	lastProgress sim.Time
 
 	// See exercise.go and obstacle.go.
@@ -180,7 +180,7 @@ func NewChecker(reference *Reference, ignores []Ignore) *Checker {
 	c := &Checker{
 		reference: reference, ignores: ignores, objects: map[protocol.Object]*object{},
 		deleted: map[protocol.Object]bool{}, generated: generatedNames{},
-		dependents: map[dependentSet]int{}, sizes: map[protocol.Object]int{}, blockages: map[requestTarget]blockage{},
+		dependents: map[dependentSet]int{}, sizes: map[protocol.Object]size{}, blockages: map[requestTarget]blockage{},
 		lacks: map[string]*lack{}, revisions: map[protocol.Object]revisionState{}, Version: LatestVersion,
 		exercise: exercise{
 			byID: map[protocol.Object]*workloadObject{}, byUID: map[string]*workloadObject{}, writes: map[string]int{},

@@ -241,6 +241,10 @@ func (k *comparison) isRelabeledChild(d difference) bool {
 	return i >= 0 && k.refusals[i].at >= d.write.At && !k.reference.recreated[d.member.id]
 }
 
+func (k *comparison) isEditedPod(d difference) bool {
+	return k.Version > 3 && d.member.resource == "pods" && d.path != "" && d.isTampered()
+}
+
 func (k *comparison) isAtRest(d difference) bool {
 	return k.anyOwner(d, func(o *workloadObject) bool {
 		current := k.Checker.objects[o.id]

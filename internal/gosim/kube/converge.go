@@ -32,11 +32,15 @@ type activity struct {
 	lastAt         sim.Time                // of the last write or input
 	state          uint64                  // the sum of the fingerprints of all objects
 	states         harness.Loop
+
+	// The objects that burst has worked on: those of the user and the operator, and those of the cluster's controllers.
+	ownObjects, derivedObjects map[protocol.Object]bool
 }
 
 func (a *activity) beginBurst() {
 	a.burst, a.operatorWrites, a.objectWrites = nil, 0, map[protocol.Object]int{}
 	a.creations, a.steps, a.stretches = 0, map[protocol.Object]int{}, map[stretchKey]stretch{}
+	a.ownObjects, a.derivedObjects = map[protocol.Object]bool{}, map[protocol.Object]bool{}
 	a.states.Reset()
 }
 

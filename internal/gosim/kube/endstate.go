@@ -189,7 +189,7 @@ func (c *Checker) differences() []difference {
 	// Both runs have the same workload, so what the operator makes of a spec excuses nothing.
 	traces := []Exemption{
 		finishedWork, servedRequest, oldRevision, keptData, generatedSecret, immutableField, unownedObject, bookkeeping,
-		statusHistory,
+		statusHistory, editedPod,
 	}
 	k := c.compare(c.reference)
 	return k.exempt(k.all, func(e Exemption, d difference) bool {

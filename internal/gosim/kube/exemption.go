@@ -15,10 +15,11 @@ type Exemption string
 // The exemptions. Their names are part of the language of scenarios.
 const (
 	otherSpec       Exemption = "other-spec"
-	inactiveSpec    Exemption = "inactive-spec"
+	InactiveSpec    Exemption = "inactive-spec"
 	refusedEdit     Exemption = "refused-edit"
 	reportedChild   Exemption = "reported-child"
 	relabeledChild  Exemption = "relabeled-child"
+	editedPod       Exemption = "edited-pod"
 	atRest          Exemption = "at-rest"
 	finishedWork    Exemption = "finished-work"
 	servedRequest   Exemption = "served-request"
@@ -55,7 +56,7 @@ type exemptionRow struct {
 var exemptions = []exemptionRow{
 	{otherSpec, "The two runs ask for different things, as when a default is derived from an earlier spec.",
 		"the operator reverts an edit of the spec", (*comparison).hasOtherSpec},
-	{inactiveSpec, "A fresh object with this spec does not run either, so the spec may be suspended or invalid.",
+	{InactiveSpec, "A fresh object with this spec does not run either, so the spec may be suspended or invalid.",
 		"a child outlasts the setting that asked for it", (*comparison).hasInactiveSpec},
 	{refusedEdit, "The operator has answered the edit in its status, and may have refused it.",
 		"the API server refuses the operator's update for ever", (*comparison).isRefusedEdit},
@@ -63,6 +64,8 @@ var exemptions = []exemptionRow{
 		"an edited child is never repaired, and its owner stays unready", (*comparison).isReportedChild},
 	{relabeledChild, "The operator tries to create the child again, so it may find its children by that label.",
 		"a label is not restored although the operator still sees the child", (*comparison).isRelabeledChild},
+	{editedPod, "The controllers of Kubernetes do not repair a running pod that somebody has edited either.",
+		"a pod keeps the image of an earlier spec", (*comparison).isEditedPod},
 	{atRest, "The object has completed, or the operator has scaled it to zero of its own accord.",
 		"an object is not resumed after it was suspended", (*comparison).isAtRest},
 	{finishedWork, "Work that runs to completion need not be done again, nor follow an edit.",

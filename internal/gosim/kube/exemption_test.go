@@ -137,7 +137,7 @@ var allowed = map[Exemption]map[string]episode{
 	otherSpec: {"a default from the earlier spec": edited(statefulSet, func(s *script) {
 		s.put("op1", "orders/a", `{'spec': {'size': 1, 'derived': 2}, 'status': {%s}}`, isReady)
 	})},
-	inactiveSpec: {
+	InactiveSpec: {
 		"KubeRay's RayJob goes on with a spec that a fresh one may not have": func(s *script) *Violation {
 			s.order("user", 2, "")
 			s.child("op1", "rayclusters.ray.io/a", "")
@@ -176,6 +176,8 @@ var allowed = map[Exemption]map[string]episode{
 	})},
 	relabeledChild: {"its cache selects by the label": tampered(func(s *script, _ int) { labeled("op1", "a")(s) },
 		func(s *script) { labeled("user", "b")(s); s.answer("create", "services/a", 409) })},
+	editedPod: {"it only replaces missing pods": tampered(withContent("pods/a", `'spec': {'image': 'a'}`),
+		func(s *script) { s.child("user", "pods/a", `'spec': {'image': 'b'}`) })},
 	atRest: {"an idle object hibernates": tampered(statefulSet, func(s *script) {
 		statefulSet(s, 0)
 		s.order("op1", 1, unreadyFor("Idle"))
@@ -256,7 +258,7 @@ var allowed = map[Exemption]map[string]episode{
 // planted has the bugs that the rows of the table name.
 var planted = map[Exemption]episode{
 	otherSpec: edited(statefulSet, func(s *script) { s.order("op1", 2, isReady) }),
-	inactiveSpec: edited(func(s *script, size int) {
+	InactiveSpec: edited(func(s *script, size int) {
 		if size == 2 {
 			s.child("op1", "services/a", "")
 		}
@@ -270,6 +272,7 @@ var planted = map[Exemption]episode{
 		s.order("op1", 1, unreadyFor("Drift"))
 	}),
 	relabeledChild: tampered(func(s *script, _ int) { labeled("op1", "a")(s) }, labeled("user", "b")),
+	editedPod:      edited(withContent("pods/a", `'spec': {'image': 'vSIZE'}`), nothing),
 	atRest: tampered(statefulSet, func(s *script) {
 		s.order("user", 0, isReady)
 		statefulSet(s, 0)

@@ -33,7 +33,8 @@ func (s *Summary) BusyAfter(since sim.Time) sim.Duration {
 // IsInOrder reports whether the run has ended without an object that is not ready, and without a reconciler that fails.
 func (s *Summary) IsInOrder() bool { return s.isInOrder }
 
-func (c *Checker) isInOrder(now sim.Time) bool {
+// IsInOrder reports whether no object is unready, and no reconciler fails.
+func (c *Checker) IsInOrder(now sim.Time) bool {
 	isUnready := func(o *workloadObject) bool {
 		return o.isManaged && !o.isGone && (o.state == notReady || o.problem != "")
 	}
@@ -58,17 +59,43 @@ func (c *Checker) CheckAgainstFresh(now sim.Time, fresh *Reference, earlier *Sum
 	}
 	v := c.describeDifferences(found)
 	v.Property, v.Evidence, v.Surplus = EndsAsIfFresh, evidence.Deadline, ""
-	// An operator that never updates a child has one bug, and not one for each field. Images and data keep the classes
-	// by which users have accepted their findings.
-	if d := found[0]; !c.hasOldChecks() && d.isTampered() && d.path != "" && !strings.HasSuffix(d.path, ".image") &&
-		!isAtOrBelow(d.path, ".data") {
-		v.Class = d.member.resource + " stay edited"
-	}
+	v.Class = c.classOf(found[0])
 	if step := c.exercise.lastChange; step != nil && !slices.Contains(v.Writes, step) {
 		v.Writes = append(v.Writes, step)
 		slices.SortStableFunc(v.Writes, func(a, b *Write) int { return int(a.At - b.At) })
 	}
 	return v
+}
+
+// classOf returns the class of a difference from fresh objects. An operator that does not update a child has one bug,
+// and not one for each field.
+func (c *Checker) classOf(d difference) string {
+	isUnanswered := func(edit *Write) bool {
+		return edit.At > d.write.At && !slices.ContainsFunc(c.Writes, func(w *Write) bool {
+			return w.cause == edit && w.Object == d.member.id && c.isSubstantial(w)
+		})
+	}
+	switch {
+	case c.hasOldChecks() || d.path == "" || !d.isOfChild():
+	case c.Version == 3 && (!d.isTampered() || strings.HasSuffix(d.path, ".image") || isAtOrBelow(d.path, ".data")):
+	case d.isTampered():
+		return d.member.resource + " stay edited"
+	case slices.ContainsFunc(c.exercise.edits, isUnanswered):
+		return c.roleOf(d) + " is not updated"
+	}
+	return d.class
+}
+
+// roleOf names a child without its namespace and the name of its owner, as in configmaps/*-env, so that the children
+// of two objects have the same role.
+func (c *Checker) roleOf(d difference) string {
+	name, owner := "-"+d.family[strings.LastIndex(d.family, "/")+1:]+"-", "-*-"
+	for _, o := range c.exercise.objects {
+		if part := "-" + o.id.Name + "-"; o.isManaged && len(part) >= len(owner) && strings.Contains(name, part) {
+			owner = part
+		}
+	}
+	return d.member.resource + "/" + strings.Trim(strings.Replace(name, owner, "-*-", 1), "-")
 }
 
 // HasExemptDifferences reports whether the last comparison of end states has relied on an exemption.

@@ -99,13 +99,54 @@ func TestUnrepairedFieldsOfAChildAreOneFinding(t *testing.T) {
 	}
 	for spec, want := range map[string]string{
 		`'port': 81, 'app': 'a', 'image': 'a'`: "services stay edited", `'port': 80, 'app': 'b', 'image': 'a'`: "services stay edited",
-		`'port': 80, 'app': 'a', 'image': 'b'`: "services .spec.image",
+		`'port': 80, 'app': 'a', 'image': 'b'`: "services stay edited",
 	} {
 		s := newScript(t, nil)
 		fresh(s, 0)
 		s.child("user", "services/a", `'spec': {`+spec+`}`)
 		if v := s.verdictBeside(fresh); v == nil || v.Class != want {
 			t.Errorf("%s: got %+v, want the class %q", spec, v, want)
+		}
+	}
+}
+
+func TestAChildThatIsNotUpdatedIsOneFinding(t *testing.T) {
+	const both = `'data': {'x': 'SIZE', 'y': 'SIZE'}`
+	half := func(s *script) { s.child("op1", "configmaps/a", `'data': {'x': '1', 'y': '2'}`) }
+	for _, c := range []struct {
+		version        int
+		child, content string
+		react          func(*script)
+		want           string
+	}{
+		{4, "configmaps/a", both, nothing, "configmaps/* is not updated"},
+		{4, "configmaps/a", `'data': {'z': 'SIZE'}`, nothing, "configmaps/* is not updated"},
+		{4, "configmaps/data-a", both, nothing, "configmaps/data-* is not updated"},
+		{4, "configmaps/a", both, half, "configmaps .data.y"},
+		{3, "configmaps/a", both, nothing, "configmaps .data.x"},
+	} {
+		s := newScript(t, nil)
+		s.Version = c.version
+		if v := edited(withContent(c.child, c.content), c.react)(s); v == nil || v.Class != c.want {
+			t.Errorf("got %+v, want the class %q", v, c.want)
+		}
+	}
+}
+
+func TestScreenSuspectsAllButRandomValues(t *testing.T) {
+	play := func(size int) func(*script, int) {
+		return func(s *script, run int) {
+			sized(size, withContent("secrets/a", fmt.Sprintf(`'data': {'size': 'SIZE', 'key': 'k%d'}`, run)))(s, 0)
+		}
+	}
+	samples, fresh := referenceOf(t, play(1)), newScript(t, nil)
+	play(2)(fresh, 4)
+	for size, want := range map[int]bool{2: false, 1: true} {
+		s := newScript(t, nil)
+		play(size)(s, 5)
+		s.order("user", 2, isReady)
+		if got := s.Screen(s.now, NewReference([]*Summary{fresh.Summary()}), samples); (got != Suspicion{}) != want {
+			t.Errorf("a Secret of size %d: got %+v", size, got)
 		}
 	}
 }

@@ -63,7 +63,7 @@ func (c *Checker) isTraceOfHistory(d difference) bool {
 
 // oldDifferencesFromFresh returns the differences that CheckAgainstFresh reports.
 func (c *Checker) oldDifferencesFromFresh(now sim.Time, fresh *Reference, earlier *Summary) []difference {
-	if !c.isInOrder(now) || c.exercise.hasOtherUser || c.EditedOneTimeWork() != "" {
+	if !c.IsInOrder(now) || c.exercise.hasOtherUser || c.EditedOneTimeWork() != "" {
 		return nil
 	}
 	unexplained := func(objects snapshot) []difference {

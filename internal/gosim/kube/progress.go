@@ -24,6 +24,14 @@ const (
 	maxOvertime, overtimePerUnit = 2 * sim.Minute, 2 * sim.Second
 )
 
+// What a mere number in a spec adds to the limits of a burst: some units at once, one more for each timePerGuessedUnit,
+// since slow work costs little to wait for, and some creations.
+const (
+	maxGuessedUnits     = 25
+	timePerGuessedUnit  = objectWritesPerUnit * sim.Second
+	maxGuessedCreations = 3000
+)
+
 // maxCount is the highest number in a spec that is taken for a number of objects.
 const maxCount = 10_000
 
@@ -31,10 +39,14 @@ const maxCount = 10_000
 var noCount = regexp.MustCompile(
 	`((?i)port|user|group|[ug]id|mode|bytes|seconds|millis|timeout|interval|period|(?-i)Ms)$`)
 
-// sizeOf returns how many objects the spec of a user's object may ask for: its highest number, or the length of its
-// longest list. It is a guess, which only decides how much patience the checks have.
-func sizeOf(o *object) int {
-	size := 1
+// A size says how many objects some specs ask for. It only decides how much patience the checks have.
+type size struct {
+	listed  int // the length of the longest list, and at least 1
+	guessed int // that, or the highest number, which may as well be a limit of connections
+}
+
+func sizeOf(o *object) size {
+	s := size{1, 1}
 	for path, value := range o.fields {
 		if !strings.HasPrefix(path, ".spec.") {
 			continue
@@ -42,20 +54,22 @@ func sizeOf(o *object) int {
 		n, err := strconv.Atoi(value)
 		switch {
 		case strings.HasSuffix(path, orderSuffix):
-			size = max(size, strings.Count(value, ",")+1)
+			s.listed = max(s.listed, strings.Count(value, ",")+1)
 		case err == nil && n <= maxCount && !noCount.MatchString(path):
-			size = max(size, n)
+			s.guessed = max(s.guessed, n)
 		}
 	}
-	return size
+	return size{s.listed, max(s.listed, s.guessed)}
 }
 
 // noteSize adds an object that the user has written to the size of the workload. That never shrinks, since it takes as
 // much work to remove children as to create them.
 func (c *Checker) noteSize(o *object) {
-	growth := max(0, sizeOf(o)-c.sizes[o.id])
-	c.sizes[o.id] += growth
-	c.size += growth
+	old, s := c.sizes[o.id], sizeOf(o)
+	s = size{max(s.listed, old.listed), max(s.guessed, old.guessed)}
+	c.sizes[o.id] = s
+	c.size.listed += s.listed - old.listed
+	c.size.guessed += s.guessed - old.guessed
 }
 
 // A stretch is a series of writes without a pause, either to one object or to the children of one owner.
@@ -72,9 +86,19 @@ func (c *Checker) noteProgress(w *Write, o *object) {
 	a := &c.activity
 	if c.isSubstantial(w) {
 		a.steps[w.Object]++
-		if a.steps[w.Object] <= maxSteps+stepsPerUnit*c.size {
+		if a.steps[w.Object] <= maxSteps+stepsPerUnit*c.size.guessed {
 			c.lastProgress = w.At
 		}
+	}
+	// A loop may make new objects in each turn, which must not raise its limit: those that go again, and revisions.
+	switch {
+	case w.Effect == Deletes && o.creation.At >= a.burst[0].At:
+		delete(a.ownObjects, w.Object)
+		delete(a.derivedObjects, w.Object)
+	case o.creation.Writer.Role != protocol.Cluster:
+		a.ownObjects[w.Object] = true
+	case w.Object.Resource != "replicasets" && w.Object.Resource != "controllerrevisions":
+		a.derivedObjects[w.Object] = true
 	}
 	key := stretchKey{Object: w.Object}
 	if w.Effect != Updates {
@@ -99,10 +123,19 @@ func (c *Checker) isSubstantial(w *Write) bool {
 // workload and the objects of that burst can explain.
 func (c *Checker) exceedsLimits(w *Write) bool {
 	a := &c.activity
-	units := c.size + max(0, len(a.steps)-1)
+	guess := c.size.guessed - c.size.listed
+	units := c.size.listed + max(0, len(a.ownObjects)-1) +
+		min(guess, maxGuessedUnits+int(w.At.Sub(a.burst[0].At)/timePerGuessedUnit))
+	if !w.changesBelow(".spec") { // A status may follow each pod, but a spec is what makes more of them.
+		units += len(a.derivedObjects)
+	}
+	creations := creationsPerUnit*c.size.listed + min(creationsPerUnit*guess, maxGuessedCreations)
+	if c.Version <= 3 {
+		units, creations = c.size.guessed+max(0, len(a.steps)-1), creationsPerUnit*c.size.guessed
+	}
 	return a.operatorWrites >= maxOperatorWrites+operatorWritesPerUnit*units ||
 		a.objectWrites[w.Object] >= maxObjectWrites+objectWritesPerUnit*units ||
-		a.creations >= maxCreations+creationsPerUnit*c.size
+		a.creations >= maxCreations+creations
 }
 
 // LastProgress returns the time of the last write that took an object a step further.
@@ -112,7 +145,9 @@ func (c *Checker) LastProgress() sim.Time { return c.lastProgress }
 func (c *Checker) IsProgressing(now sim.Time) bool { return now.Sub(c.lastProgress) < QuietPeriod }
 
 // Overtime returns for how long a run should go on beyond its time, as long as it is progressing.
-func (c *Checker) Overtime() sim.Duration { return maxOvertime + overtimePerUnit*sim.Duration(c.size) }
+func (c *Checker) Overtime() sim.Duration {
+	return maxOvertime + overtimePerUnit*sim.Duration(c.size.guessed)
+}
 
 // IsLooping reports whether some object, or the set of children of some owner, has been written without a pause for
 // QuietPeriod, and still is. The timers of many objects can keep a cluster from being quiet without that.

@@ -43,6 +43,20 @@ func TestWorkThatGrowsWithTheWorkloadIsNoLoop(t *testing.T) {
 				s.put("op1", fmt.Sprint("pods/a-", i), `{}`)
 			}
 		},
+		"a status that follows the pods of a Deployment": func(s *script) {
+			s.put("user", "widgets/a", `{'spec':{'n':500}}`)
+			for i := range 500 {
+				s.put("kubelet", fmt.Sprint("pods/a-", i), `{}`)
+				s.put("op1", "widgets/a", `{'spec':{'n':500},'status':{'ready':%d}}`, i)
+			}
+		},
+		"as many slow steps as the spec says": func(s *script) {
+			s.put("user", "widgets/a", `{'spec':{'steps':500}}`)
+			for i := range 500 {
+				s.now = s.now.Add(sim.Second)
+				s.put("op1", "configmaps/a", flippedData, i)
+			}
+		},
 		"a rolling restart": func(s *script) {
 			const pod = `{'metadata':{'generateName':'a-'}}`
 			for i := range 2 * maxRecurrences {
@@ -100,6 +114,38 @@ func TestTimersOfManyObjectsAreToldFromALoop(t *testing.T) {
 		}
 		if isNoted := s.PeriodicWrite(0) != nil; isNoted == c.loops {
 			t.Errorf("%+v: a periodic write is noted: %v", c, isNoted)
+		}
+	}
+}
+
+func TestLargeNumbersAndNewObjectsDoNotHideAHotLoop(t *testing.T) {
+	count := func(s *script, i int) { s.put("op1", "widgets/a", `{'status':{'n':%d}}`, i) }
+	for name, turn := range map[string]func(s *script, i int){
+		"a counter": count,
+		"a child with a new name": func(s *script, i int) {
+			s.put("op1", fmt.Sprint("secrets/a", i), `{}`)
+			s.remove("op1", fmt.Sprint("secrets/a", i))
+			count(s, i)
+		},
+		"a rollout": func(s *script, i int) {
+			s.put("kubelet", fmt.Sprint("replicasets/a", i), `{}`)
+			count(s, i)
+		},
+		"one more replica": func(s *script, i int) {
+			s.put("op1", "deployments/a", `{'spec':{'replicas':%d}}`, i)
+			s.put("kubelet", fmt.Sprint("pods/a", i), `{}`)
+		},
+	} {
+		for version, want := range map[int]bool{LatestVersion: true, 3: false} {
+			s := newScript(t, nil)
+			s.Version = version
+			s.put("user", "widgets/a", `{'spec':{'maxConnections':1024}}`)
+			for i := 0; s.first() == nil && i < 2*maxObjectWrites; i++ {
+				turn(s, i)
+			}
+			if got := s.first() != nil; got != want {
+				t.Errorf("%s, checks %d: the loop is found: %t", name, version, got)
+			}
 		}
 	}
 }

@@ -47,7 +47,7 @@ type timedRequest struct {
 func (c *Checker) Summary() *Summary {
 	s := c.summary
 	s.end, s.writes, s.isIdle = c.snapshot(), c.Writes, c.Idle() != ""
-	s.children, s.isInOrder, s.unrepaired = c.children(), c.isInOrder(s.LastWrite()), c.unrepaired()
+	s.children, s.isInOrder, s.unrepaired = c.children(), c.IsInOrder(s.LastWrite()), c.unrepaired()
 	s.isReady, s.hasChangedChild = map[string]bool{}, len(c.exercise.tried.Effective) > 0
 	for _, o := range c.exercise.objects {
 		if o.isManaged && !o.isGone {

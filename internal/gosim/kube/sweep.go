@@ -38,7 +38,6 @@ func IsCommand(verb string) bool { return verb == Kubectl || verb == Neighbor ||
 type Trial struct {
 	Workload, Faults []harness.Directive
 	IsGenerated      bool // its workload is not the scenario's own
-	IsTour           bool // see workload.Generator
 }
 
 // Steps returns the directives of the trial in order. A fault comes before the workload of the same time.

@@ -177,7 +177,7 @@ func (c *Checker) UnreconciledBeside(now sim.Time, fresh *Reference) *Unreconcil
 				return false
 			}
 			u.Doubt = ""
-			return c.exemptInto(&c.unreconciledWarnings, inactiveSpec, u.Text)
+			return c.exemptInto(&c.unreconciledWarnings, InactiveSpec, u.Text)
 		case k != nil && k.excuses(u):
 			return true
 		}
@@ -194,7 +194,7 @@ func (k *comparison) excuses(u *Unreconciled) bool {
 		if !o.isManaged || o.isGone || u.object != nil && u.object != o {
 			continue
 		}
-		if k.isInactiveWhenFresh(o) && !k.failures.isRefusedByServer() && exempt(inactiveSpec) ||
+		if k.isInactiveWhenFresh(o) && !k.failures.isRefusedByServer() && exempt(InactiveSpec) ||
 			k.reportedChangeOf(o) != nil && exempt(reportedChild) {
 			return true
 		}
@@ -306,7 +306,7 @@ func (c *Checker) isExemptFromReadiness(now sim.Time, u *Unreconciled, graph own
 	case !o.wasReady && !o.isBehind && o.statusWrite != nil && !graph.runsPods(current) && !c.failures.isDue(now) &&
 		len(c.waits(now)) == 0: // It is fresh itself, and the operator neither runs anything for it nor tries to.
 		u.Doubt = ""
-		return exempt(inactiveSpec)
+		return exempt(InactiveSpec)
 	}
 	return false
 }

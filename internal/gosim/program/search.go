@@ -11,6 +11,7 @@ import (
 	"gyre/internal/gosim/program/assertion"
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/generate"
+	"gyre/internal/gosim/program/operator"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/gosim/program/world"
 	"gyre/sim"
@@ -165,6 +166,12 @@ func (s *Search) generatePlan(seed sim.Seed) *scenario.Plan {
 // trySeed runs the plans of a seed: the one with random faults, which is the first trial, and any aimed ones. Unless
 // target is zero, each run ends when it shows that symptom.
 func (s *Search) trySeed(ctx context.Context, seed sim.Seed, target finding.Cause) (trials []trial) {
+	if k, ok := s.kind().(*operator.Subject); ok {
+		k.RunSeed(ctx, s.generator(), seed, target, func(p *scenario.Plan, o *expect.Outcome, err error) {
+			trials = append(trials, trial{Outcome: o, plan: p, err: err})
+		})
+		return trials
+	}
 	plans := []*scenario.Plan{s.generatePlan(seed)}
 	if k, ok := s.kind().(*programs); ok && !s.OnlyRandom {
 		plans = append(plans, k.aimed(s.generator(), seed)...)

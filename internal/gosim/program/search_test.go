@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -298,7 +299,7 @@ func TestShrinkingAndNeighborsKeepTheWorkloadOfACluster(t *testing.T) {
 		t.Errorf("shrunk to:\n%s", f.Plan.Timeline())
 	}
 	for i := range neighbors {
-		if near := s.kind().Neighbor(p, i); !s.kind().MayShrink(p, near) || near.Seed == p.Seed {
+		if near := s.kind().Neighbor(p, i); !reflect.DeepEqual(near.Workload(), p.Workload()) || near.Seed == p.Seed {
 			t.Errorf("neighbor %d is:\n%s", i, near.Timeline())
 		}
 	}

@@ -20,18 +20,24 @@ type schema struct {
 	Enum                  []any
 	Default               any
 	Minimum, Maximum      *float64
-	MinItems              int
+	MinItems, MaxLength   int
 	IntOrString           bool `json:"x-kubernetes-int-or-string"`
 	// AdditionalProperties is a schema or a boolean.
 	AdditionalProperties any
 }
 
-// property returns the schema of a field of an object. It is empty if the field is not declared.
-func (s *schema) property(name string) *schema { return cmp.Or(s.Properties[name], &schema{}) }
+// property returns the schema of a field of an object, or of a value of a map. It is empty if none is declared.
+func (s *schema) property(name string) *schema {
+	var values schema
+	if s.AdditionalProperties != nil {
+		_ = json.Unmarshal([]byte(encode(s.AdditionalProperties)), &values) // A boolean says nothing about them.
+	}
+	return cmp.Or(s.Properties[name], &values)
+}
 
-// edits returns the values that differ from value, which has the given name, in one place. That may be a whole section
+// edits returns the values that differ from value in one place. That may be a whole section
 // that value lacks. Changes of what is there come before additions.
-func (s *schema) edits(name string, value any) (all []any) {
+func (s *schema) edits(value any) (all []any) {
 	if s.Enum != nil {
 		return s.otherChoices(value)
 	}
@@ -43,7 +49,7 @@ func (s *schema) edits(name string, value any) (all []any) {
 			all = append(all, value[:len(value)-1])
 		}
 		if len(value) > 0 {
-			for _, first := range cmp.Or(s.Items, &schema{}).edits(name, value[0]) {
+			for _, first := range cmp.Or(s.Items, &schema{}).edits(value[0]) {
 				all = append(all, append([]any{first}, value[1:]...))
 			}
 		}
@@ -54,9 +60,7 @@ func (s *schema) edits(name string, value any) (all []any) {
 			return s.neighborsOf(n)
 		}
 	case string:
-		if name != "name" { // By the conventions of the API, that identifies an entry or refers to an object.
-			return s.matching(nextTexts(value))
-		}
+		return s.otherTexts(value)
 	}
 	return all
 }
@@ -95,11 +99,39 @@ func nextTexts(text string) (all []string) {
 	return nil
 }
 
-// matching returns the texts that have the schema's pattern. One that Go cannot compile is left to the API server.
+// similarTexts returns texts that are likely to be as valid as the given one, the likeliest first. A file gets an
+// empty line, since most formats allow one.
+func similarTexts(text string) []string {
+	if strings.ContainsAny(text, "\n{") {
+		return []string{text + "\n"}
+	}
+	all := []string{text + "2", text + "x", "x" + text}
+	for i := len(text) - 1; i >= 0; i-- { // These keep the length, and the class of each character.
+		for _, class := range []string{"1023456789", "abcdefghijklmnopqrstuvwxyz", "ABCDEFGHIJKLMNOPQRSTUVWXYZ"} {
+			if k := strings.IndexByte(class, text[i]); k >= 0 {
+				all = append(all, text[:i]+string(class[1-min(k, 1)])+text[i+1:])
+			}
+		}
+	}
+	return all
+}
+
+// otherTexts returns the next quantities or version, or else one similar text, as far as the schema allows them.
+func (s *schema) otherTexts(text string) []any {
+	if next := s.matching(nextTexts(text)); next != nil {
+		return next
+	}
+	similar := slices.DeleteFunc(similarTexts(text), func(t string) bool { return s.Format != "" && len(t) != len(text) })
+	all := s.matching(similar)
+	return all[:min(len(all), 1)]
+}
+
+// matching returns the texts that have the schema's pattern and length. A pattern that Go cannot compile is left to
+// the API server.
 func (s *schema) matching(texts []string) (all []any) {
 	pattern, err := regexp.Compile(s.Pattern)
 	for _, text := range texts {
-		if err != nil || pattern.MatchString(text) {
+		if (err != nil || pattern.MatchString(text)) && (s.MaxLength == 0 || len(text) <= s.MaxLength) {
 			all = append(all, text)
 		}
 	}
@@ -129,7 +161,7 @@ func (s *schema) editsOfMap(value map[string]any) (all []any) {
 		if !slices.Contains(s.Required, key) {
 			all = append(all, with(value, key, nil))
 		}
-		for _, field := range s.property(key).edits(key, value[key]) {
+		for _, field := range s.property(key).edits(value[key]) {
 			all = append(all, with(value, key, field))
 		}
 	}
@@ -220,7 +252,7 @@ func (s *schema) examples(depth int) (all []any) {
 func (s *schema) exampleTexts() []any {
 	switch text, hasDefault := s.Default.(string); {
 	case hasDefault && text != "":
-		return s.matching(nextTexts(text))
+		return s.otherTexts(text)
 	case s.IntOrString && s.Pattern == "": // a port, or a number of pods
 		return []any{json.Number("1")}
 	case s.Format == "duration":
@@ -233,12 +265,10 @@ func (s *schema) exampleTexts() []any {
 
 // exampleMaps returns values for a map with keys of the user's choice, such as labels or the limits of a container.
 func (s *schema) exampleMaps(depth int) (all []any) {
-	var values schema
-	if json.Unmarshal([]byte(encode(s.AdditionalProperties)), &values) != nil {
-		return nil
-	}
-	key := invented
+	key, values := invented, s.property(invented)
 	switch {
+	case s.AdditionalProperties == nil:
+		return nil
 	case values.IntOrString:
 		key = "memory"
 	case values.Type == "string" && values.Pattern == "" && values.Enum == nil:

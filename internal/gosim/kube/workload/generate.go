@@ -19,22 +19,21 @@ func Kinds() []string {
 // A Variation is something that happens to the samples once the operator is done with them. It has one or more phases,
 // between which the operator gets time to react.
 type Variation struct {
-	phases   [][]harness.Directive
-	isFinal  bool                // it deletes the samples
-	isEdit   bool                // it is a single edit of a spec
-	reversal []harness.Directive // of that edit
+	Kind    string // one of Kinds
+	Phases  [][]harness.Directive
+	isFinal bool // it deletes the samples
+	isEdit  bool // it is a single edit of a spec
 }
 
 // A Generator varies a workload.
 type Generator struct {
 	Base       []harness.Directive // applies the samples
 	Variations []Variation         // those of different kinds take turns
-	// Tours make many edits in one run, and then delete the samples. They show early whether one makes the operator
-	// crash, but not whether it is carried out, since a later edit may make up for it.
-	Tours []Variation
+	Tours      []Tour
+	Deletion   []harness.Directive // of the custom objects among the samples
+	Pause      sim.Duration        // between phases
 
-	begin sim.Time     // of the first variation
-	pause sim.Duration // between phases
+	begin sim.Time // of the first variation
 }
 
 // Samples returns the steps of a workload before its first deletion.
@@ -69,8 +68,8 @@ func (p *Project) NewGenerator(kinds []string, base []harness.Directive, run *ku
 	}
 	const unit, longest = 10 * sim.Second, 2 * sim.Minute
 	last := base[len(base)-1].At
-	g := &Generator{Base: base, pause: min(longest, (run.BusyAfter(last)/unit+1)*unit)}
-	g.begin = last.Add(g.pause)
+	g := &Generator{Base: base, Pause: min(longest, (run.BusyAfter(last)/unit+1)*unit)}
+	g.begin = last.Add(g.Pause)
 
 	byKind := map[string]func() []Variation{
 		"spec": c.editsOfSpecs, "children": c.drifts, "neighbors": c.neighbors, "deletion": c.deletions,
@@ -79,11 +78,20 @@ func (p *Project) NewGenerator(kinds []string, base []harness.Directive, run *ku
 	var lists [][]Variation
 	for _, kind := range Kinds() {
 		if slices.Contains(kinds, kind) {
-			lists = append(lists, byKind[kind]())
+			list := byKind[kind]()
+			for i := range list {
+				list[i].Kind = kind
+			}
+			lists = append(lists, list)
 		}
 	}
 	g.Variations = Interleave(lists)
 	g.Tours = c.tours(g.Variations)
+	for _, o := range slices.Backward(c.samples) {
+		if c.specSchemaOf(o) != nil {
+			g.Deletion = append(g.Deletion, typed(c.commandFor(kubectl.Delete, o))...)
+		}
+	}
 	return g, nil
 }
 
@@ -104,12 +112,12 @@ func Interleave[T any](lists [][]T) (all []T) {
 func (g *Generator) Steps(variations ...Variation) (steps []harness.Directive, phases []sim.Time) {
 	steps, at := slices.Clone(g.Base), g.begin
 	for _, v := range variations {
-		for _, phase := range v.phases {
+		for _, phase := range v.Phases {
 			for _, d := range phase {
 				d.At = at
 				steps = append(steps, d)
 			}
-			phases, at = append(phases, at), at.Add(g.pause)
+			phases, at = append(phases, at), at.Add(g.Pause)
 		}
 	}
 	return steps, phases
@@ -145,7 +153,7 @@ func (g *Generator) AddEdit(rng *sim.Stream, picked []Variation, changesChild fu
 	return picked
 }
 
-func phases(steps ...[]harness.Directive) Variation { return Variation{phases: steps} }
+func phases(steps ...[]harness.Directive) Variation { return Variation{Phases: steps} }
 
 func typed(c kubectl.Command) []harness.Directive { return []harness.Directive{Step(kube.Kubectl, c)} }
 
@@ -277,7 +285,7 @@ func (c *cluster) deletions() (all []Variation) {
 	for _, o := range c.subjects() {
 		again = append(again, o.applyStep())
 	}
-	all = []Variation{{phases: [][]harness.Directive{foreground}, isFinal: true}, phases(background, again)}
+	all = []Variation{{Phases: [][]harness.Directive{foreground}, isFinal: true}, phases(background, again)}
 	if copies := c.inOtherNamespace(); copies != nil {
 		namespace := protocol.Object{Resource: "namespace", Name: otherNamespace}
 		all = append(all, phases(copies, typed(command(kubectl.Delete, namespace))))
@@ -306,7 +314,7 @@ func (c *cluster) copies() (all []Variation) {
 			name := o.id.Name + "-" + strings.Repeat("x", missing-1)
 			long := o.patched(map[string]any{"metadata": map[string]any{"name": name}})
 			steps := [][]harness.Directive{typed(c.commandFor(kubectl.Delete, o)), {long.applyStep()}}
-			all = append(all, Variation{phases: steps, isFinal: true})
+			all = append(all, Variation{Phases: steps, isFinal: true})
 		}
 	}
 	return all

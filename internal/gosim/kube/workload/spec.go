@@ -29,69 +29,33 @@ func (c *cluster) patchStep(o *object, patch map[string]any) []harness.Directive
 	return typed(command)
 }
 
-// editsOfSpecs returns each edit of a spec, and each with its reversal. The reversal of an addition follows that at
-// once, since an operator is more likely to forget a removal than an addition. The others come last.
+// editsOfSpecs returns each edit of a spec, and each with its reversal. A text or an entry of a map that the edit adds
+// gets another value in between, since an operator may only fill in what is missing.
 func (c *cluster) editsOfSpecs() []Variation {
-	var early, late [][]Variation
+	var lists [][]Variation
 	for _, o := range c.subjects() {
-		spec := o.spec()
-		var first, last []Variation
-		seen := map[string]bool{}
+		step := func(from, to any) []harness.Directive {
+			return c.patchStep(o, map[string]any{"spec": mergePatch(from, to)})
+		}
+		spec, seen := o.spec(), map[string]bool{}
+		var list []Variation
 		for _, edited := range c.editedSpecs(o) {
-			patch, back := mergePatch(spec, edited), mergePatch(edited, spec)
-			edit, reversal := c.patchStep(o, map[string]any{"spec": patch}), c.patchStep(o, map[string]any{"spec": back})
+			edit, reversal := step(spec, edited), step(edited, spec)
 			if edit == nil || reversal == nil || seen[edit[0].Word] {
 				continue
 			}
 			seen[edit[0].Word] = true
-			edit = append(referredObjects(o, spec, edited), edit...)
-			first = append(first, Variation{phases: [][]harness.Directive{edit}, isEdit: true, reversal: reversal})
-			if removesField(back) {
-				first = append(first, phases(edit, reversal))
-			} else {
-				last = append(last, phases(edit, reversal))
-			}
+			steps := [][]harness.Directive{append(referredObjects(o, spec, edited), edit...)}
+			walk(mergePatch(spec, edited), nil, func(keys []any, leaf any) {
+				if len(steps) == 1 && (len(keys) == 1 && leaf == invented || keys[len(keys)-1] == invented && leaf == "value") {
+					steps = append(steps, step(edited, replaced(edited, keys, "edited")))
+				}
+			})
+			list = append(list, Variation{Phases: steps[:1], isEdit: true}, phases(append(steps, reversal)...))
 		}
-		early, late = append(early, first), append(late, last)
+		lists = append(lists, list)
 	}
-	return append(Interleave(early), Interleave(late)...)
-}
-
-// The limits of the tours. A search soon reaches each of a few edits on its own.
-const minTourEdits, maxTours = 12, 5
-
-// editsPerTour returns the length of a tour. An edit may replace every child, so with many of them it is shorter.
-func (c *cluster) editsPerTour() int {
-	const least, most, replacements = 5, 30, 300
-	return min(max(replacements/max(len(c.children), 1), least), most)
-}
-
-// tours returns the variations that make each of the single edits in turn, and take it back before the next.
-func (c *cluster) tours(variations []Variation) (tours []Variation) {
-	edits := slices.DeleteFunc(slices.Clone(variations), func(v Variation) bool { return !v.isEdit })
-	if len(edits) < minTourEdits {
-		return nil
-	}
-	var deletion []harness.Directive
-	for _, o := range slices.Backward(c.subjects()) {
-		deletion = append(deletion, typed(c.commandFor(kubectl.Delete, o))...)
-	}
-	length := c.editsPerTour()
-	for part := range slices.Chunk(edits[:min(len(edits), maxTours*length)], length) {
-		tour := Variation{isFinal: true}
-		var reversal []harness.Directive
-		for _, edit := range part {
-			tour.phases, reversal = append(tour.phases, slices.Concat(reversal, edit.phases[0])), edit.reversal
-		}
-		tour.phases = append(tour.phases, reversal, deletion)
-		tours = append(tours, tour)
-	}
-	return tours
-}
-
-func removesField(patch any) (removes bool) {
-	walk(patch, nil, func(_ []any, leaf any) { removes = removes || leaf == nil })
-	return removes
+	return Interleave(lists)
 }
 
 // editedSpecs returns the edits of a sample's spec, in the order in which they are tried. The fields of the spec take
@@ -100,7 +64,7 @@ func removesField(patch any) (removes bool) {
 func (c *cluster) editedSpecs(o *object) []any {
 	spec := o.spec()
 	var changes, additions, loans []any
-	for _, edited := range c.specSchemaOf(o).edits("spec", spec) {
+	for _, edited := range c.specSchemaOf(o).edits(spec) {
 		if spec[changedKey(spec, edited)] == nil {
 			additions = append(additions, edited)
 		} else {
@@ -239,18 +203,11 @@ func (c *cluster) isReferredTo(id protocol.Object) (found bool) {
 	return found
 }
 
-// editedEntry returns another value for an entry of a Secret or a ConfigMap, which is likely to be as valid. A file
-// gets an empty line, since most formats allow one.
+// editedEntry returns another value for an entry of a Secret or a ConfigMap, which is likely to be as valid.
 func editedEntry(text string, isBase64 bool) string {
 	if isBase64 {
 		plain, _ := base64.StdEncoding.DecodeString(text) // The API server has accepted it.
 		return base64.StdEncoding.EncodeToString([]byte(editedEntry(string(plain), false)))
 	}
-	if next := nextTexts(text); next != nil {
-		return next[0]
-	}
-	if strings.ContainsAny(text, "\n{") {
-		return text + "\n"
-	}
-	return text + "2"
+	return append(nextTexts(text), similarTexts(text)...)[0]
 }

@@ -131,11 +131,13 @@ func TestVariationsFollowTheSchemaAndTheChildren(t *testing.T) {
 		return line
 	}
 	// A child shows the port, so the other fields come first.
-	edits := []string{
-		edit("size:1"), edit("port:90"), edit("mode:b"), edit("mode:b", "mode:null"), edit("tags:null"), edit("tls:true"),
-		edit("tls:true", "tls:null"), edit("port:81"), edit("tags:[x]"), edit("port:79"),
-		edit("size:1", "size:2"), edit("port:90", "port:80"), edit("tags:null", "tags:[x,y]"), edit("port:81", "port:80"),
-		edit("tags:[x]", "tags:[x,y]"), edit("port:79", "port:80"),
+	var edits []string
+	for _, pair := range [][2]string{
+		{"mapName:m2", "mapName:m"}, {"port:90", "port:80"}, {"mode:b", "mode:null"}, {"size:1", "size:2"},
+		{"tls:true", "tls:null"}, {"tags:null", "tags:[x,y]"}, {"port:81", "port:80"}, {"tags:[x]", "tags:[x,y]"},
+		{"port:79", "port:80"}, {"tags:[x2,y]", "tags:[x,y]"},
+	} {
+		edits = append(edits, edit(pair[0]), edit(pair[0], pair[1]))
 	}
 	const labeled = "20s patch geese/a '{metadata:{annotations:{example.net/edited:true},labels:{example.net/edited:true}}}'"
 	relabeled := func(value string) string { return labeled + "; 30s" + strings.ReplaceAll(labeled[3:], "true", value) }
@@ -195,14 +197,19 @@ func TestEditsReachAbsentSectionsQuantitiesAndVersions(t *testing.T) {
 		{``, `{"n": "1.5Gi"}`, `{} {n:3Gi}`},
 		{``, `{"image": "db:7.2-alpine"}`, `{} {image:db:7.3-alpine}`},
 		{``, `{"version": "1.9"}`, `{} {version:1.10}`},
-		{``, `{"name": "1"}`, `{}`},
+		{``, `{"image": "db:latest"}`, `{} {image:db:latest2}`},
+		{``, `{"labels": {"name": "a"}}`, `{} {labels:{}} {labels:{name:a2}}`},
+		{`"m": {"additionalProperties": {"enum": ["x", "y"]}}`, `{"m": {"k": "x"}}`, `{} {m:{}} {m:{k:y}}`},
+		{`"color": {"pattern": "^#[0-9a-f]{3}$"}`, `{"color": "#fff"}`, `{} {color:#ffa}`},
+		{`"land": {"maxLength": 2}`, `{"land": "CA"}`, `{} {land:CB}`},
+		{`"title": {"type": "string", "default": "hi"}`, `{}`, `{title:hi2}`},
 	} {
 		var s schema
 		if err := json.Unmarshal([]byte(`{"properties": {`+c.properties+`}}`), &s); err != nil {
 			t.Fatal(err)
 		}
 		var got []string
-		for _, edited := range s.edits("spec", decodeTree([]byte(c.spec))) {
+		for _, edited := range s.edits(decodeTree([]byte(c.spec))) {
 			got = append(got, strings.ReplaceAll(encode(edited), `"`, ""))
 		}
 		if strings.Join(got, " ") != c.want {
@@ -265,13 +272,13 @@ func TestDriftReachesWhatTheOperatorHasSetAndNoDefault(t *testing.T) {
 
 func TestCombinationsPreferAnEditThatHasChangedNoChild(t *testing.T) {
 	edit := func(word string) Variation {
-		return Variation{phases: [][]harness.Directive{{{Word: word}}}, isEdit: true}
+		return Variation{Phases: [][]harness.Directive{{{Word: word}}}, isEdit: true}
 	}
 	g, added := &Generator{Variations: []Variation{edit("seen"), edit("unseen"), {}}}, map[string]int{}
 	for seed := range sim.Seed(20) {
 		rng := seed.Stream("test")
-		for _, v := range g.AddEdit(&rng, nil, func(v Variation) bool { return v.phases[0][0].Word == "seen" }) {
-			added[v.phases[0][0].Word]++
+		for _, v := range g.AddEdit(&rng, nil, func(v Variation) bool { return v.Phases[0][0].Word == "seen" }) {
+			added[v.Phases[0][0].Word]++
 		}
 	}
 	if added["seen"] > 0 || added["unseen"] < 10 {
@@ -279,36 +286,25 @@ func TestCombinationsPreferAnEditThatHasChangedNoChild(t *testing.T) {
 	}
 }
 
-func TestToursTakeEachEditBackAndEndWithADeletion(t *testing.T) {
+func TestToursHaveEachEditOnceAndTakeItBack(t *testing.T) {
 	p := newProject(t)
-	r, err := p.replay(stepsOf("apply " + goose("a", `{"size":2}`)))
-	if err != nil {
-		t.Fatal(err)
+	p.Installed = manifestsOf(t, strings.Replace(crd, `"type": "array"`, `"additionalProperties": {"type": "string"}`, 1))
+	base := stepsOf("apply " + goose("a", `{"size":1,"port":80,"a":"b","c":"d"}`))
+	g, err := p.NewGenerator(Kinds(), base, kube.NewChecker(nil, nil).Summary(), nil)
+	if err != nil || len(g.Tours) != 2 {
+		t.Fatalf("got %+v and the error %v", g, err)
 	}
-	c := &cluster{Project: p, samples: r.live}
-	editsPerTour := c.editsPerTour()
-	if busy := (&cluster{children: make([]kube.Child, 50)}).editsPerTour(); editsPerTour != 30 || busy != 6 {
-		t.Errorf("a tour has %d edits without children, and %d with fifty", editsPerTour, busy)
-	}
-	edits := func(count int) (all []Variation) {
-		for i := range count {
-			edit, reversal := harness.Directive{Word: fmt.Sprint("+", i)}, harness.Directive{Word: fmt.Sprint("-", i)}
-			all = append(all, phases([]harness.Directive{{Word: "no edit"}}),
-				Variation{phases: [][]harness.Directive{{edit}}, isEdit: true, reversal: []harness.Directive{reversal}})
-		}
-		return all
-	}
-	for count, want := range map[int]int{minTourEdits - 1: 0, minTourEdits: 1, editsPerTour + 1: 2, 1000: maxTours} {
-		if got := len(c.tours(edits(count))); got != want {
-			t.Errorf("%d edits give %d tours, want %d", count, got, want)
+	all := slices.Concat(g.Tours...)
+	for _, v := range all {
+		steps, _ := g.Steps(v)
+		if direct, _ := p.Direct(steps); !strings.Contains(direct[0].Word, `"spec":{"a":"b","c":"d","port":80,"size":1}`) {
+			t.Errorf("%v ends with %s", v, direct[0].Word)
 		}
 	}
-	steps, _ := (&Generator{pause: sim.Second}).Steps(c.tours(edits(editsPerTour + 2))[1])
-	got := ""
-	for _, d := range steps {
-		got += fmt.Sprint(d.At, " ", d.Word, "; ")
-	}
-	if want := "0s +30; 1s -30; 1s +31; 2s -31; 3s delete geese/a; "; got != want {
-		t.Errorf("got %q, want %q", got, want)
+	steps, _ := g.Steps(all...)
+	for _, edit := range []string{`{"size":2}`, `{"c":"d2"}`, `{"tags":{"example":"edited"}}`, `{"mapName":"edited"}`} {
+		if n := strings.Count(fmt.Sprint(steps), edit); n != 1 {
+			t.Errorf("the tours have %s %d times", edit, n)
+		}
 	}
 }

@@ -37,6 +37,14 @@ type sites struct {
 	frames      map[uint64][]Frame
 	byStack     map[uint64]*site
 	byCalls     map[string]*site
+	functions   map[string]function // by name; most of them are in many stacks
+}
+
+// A function is what the name of one says about it.
+type function struct {
+	pkg               string
+	isOwn, isStandard bool
+	rank              int // see rankAsSender
 }
 
 var unknownSite = &site{}
@@ -45,6 +53,7 @@ var unknownSite = &site{}
 // its module.
 func newSites(executable string) *sites {
 	s := &sites{frames: map[uint64][]Frame{}, byStack: map[uint64]*site{}, byCalls: map[string]*site{}}
+	s.functions = map[string]function{}
 	if info, err := buildinfo.ReadFile(executable); err == nil {
 		s.own = []string{info.Main.Path}
 		for _, dep := range info.Deps {
@@ -117,14 +126,24 @@ func isMachinery(pkg string) bool {
 		strings.HasPrefix(pkg, "internal/")
 }
 
+func (s *sites) function(name string) function {
+	f, ok := s.functions[name]
+	if !ok {
+		f.pkg = packageOf(name)
+		own, other := longestPrefix(s.own, f.pkg), longestPrefix(s.others, f.pkg)
+		first, _, _ := strings.Cut(f.pkg, "/")
+		f.isOwn = f.pkg == "main" || own > other
+		f.isStandard, f.rank = !f.isOwn && other == 0 && !strings.Contains(first, "."), rankAsSender(name, f.isOwn)
+		s.functions[name] = f
+	}
+	return f
+}
+
 func (s *sites) newSite(callee string, frames []Frame) *site {
 	result, bestRank := &site{callee: callee}, 0
 	for i, f := range frames {
-		pkg := packageOf(f.Function)
-		own, other := longestPrefix(s.own, pkg), longestPrefix(s.others, pkg)
-		isOwn := pkg == "main" || own > other
-		first, _, _ := strings.Cut(pkg, "/")
-		isStandard := !isOwn && other == 0 && !strings.Contains(first, ".")
+		fn := s.function(f.Function)
+		pkg, isStandard := fn.pkg, fn.isStandard
 		if i == 0 {
 			result.pkg, result.standard = pkg, isStandard
 			result.inHTTP2Loop = strings.Contains(pkg, "http") && strings.HasSuffix(f.Function, "serverConn).serve")
@@ -132,11 +151,11 @@ func (s *sites) newSite(callee string, frames []Frame) *site {
 		if !isStandard && result.caller == (Frame{}) {
 			result.caller = f
 		}
-		if isOwn {
+		if fn.isOwn {
 			result.own = append(result.own, f)
 		}
-		if rank := rankAsSender(f.Function, isOwn); !isStandard && rank > bestRank {
-			result.sender, bestRank = f.Function[strings.LastIndex(pkg, "/")+1:], rank
+		if !isStandard && fn.rank > bestRank {
+			result.sender, bestRank = f.Function[strings.LastIndex(pkg, "/")+1:], fn.rank
 		}
 	}
 	return result

@@ -155,15 +155,19 @@ func needControlPlane(t *testing.T) {
 }
 
 func TestGeneratedWorkloadsFindPlantedBugs(t *testing.T) {
-	longtest.AtNight(t, "it runs two searches with the control plane of Kubernetes")
+	longtest.AtNight(t, "it runs searches with the control plane of Kubernetes")
 	needControlPlane(t)
 	dir := prepareCases(t)
-	for _, c := range []struct{ operator, kind, want string }{
+	for _, c := range longtest.Tonight(2, []struct{ operator, kind, want string }{
 		{"once", "children", "services/a .spec.ports[0].port is 81, as user wrote it"},
 		{"byname", "deletion", "orders/a was applied again, but the operator has not written its status"},
-	} {
+		{"entries", "spec", "configmaps/a .data.k0 is set"},
+		{"deaf", "spec", "configmaps/a .data.size is 4"},
+		{"events", "spec,children", ""},
+		{"refuse", "spec", ""},
+	}) {
 		p, err := scenario.Parse(filepath.Join(dir, "case.txt"), fmt.Sprintf("kubernetes 1.37 with crd.yaml\n"+
-			"operator op1 runs ./op %s\n10s apply a.yaml\nvary %s\nperiods up to 30s\nsettle 30s\n", c.operator, c.kind))
+			"operator op1 runs ./op %s\n10s apply a.yaml\nvary %s\nperiods up to 30s\nsettle 30s\nfaults none\n", c.operator, c.kind))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -172,10 +176,19 @@ func TestGeneratedWorkloadsFindPlantedBugs(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		got := ""
-		search.Found = func(f *campaign.Failure[*program.Case]) { got += f.Case.Violation.Text + "\n" }
-		if _, err := s.Run(t.Context()); err != nil || !strings.Contains(got, c.want) {
-			t.Errorf("%s: got the error %v and the findings:\n%s", c.operator, err, got)
+		var found []*program.Finding
+		search.Found = func(f *campaign.Failure[*program.Case]) { found = append(found, f.Case.Finding) }
+		if _, err := s.Run(t.Context()); err != nil || len(found) != min(len(c.want), 1) {
+			t.Errorf("%s: got the error %v and %d findings", c.operator, err, len(found))
+		}
+		for _, f := range found {
+			saved, err := scenario.Parse(p.File, f.Text())
+			if err != nil {
+				t.Fatal(err)
+			}
+			if o, err := program.Run(saved); err != nil || o.Violation == nil || !strings.Contains(o.Violation.Text, c.want) {
+				t.Errorf("%s: this finding does not replay with %q (%v):\n%s", c.operator, c.want, err, f.Text())
+			}
 		}
 	}
 }

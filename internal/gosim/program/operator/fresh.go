@@ -15,7 +15,7 @@ import (
 // has dropped. It reports whether the run goes on, and returns the work that is undone so far, or nil.
 func (c *clusterRun) checkWorkUntouched() (undone *kube.Unreconciled, goesOn bool, err error) {
 	w := c.world
-	if !c.plan.Rules.HasLatestChecks() || !c.seeksLateViolation() || w.Judge.Outcome.Undecided != "" {
+	if c.plan.Rules.HasOldChecks() || !c.seeksLateViolation() || w.Judge.Outcome.Undecided != "" {
 		return nil, true, nil
 	}
 	undone, err = c.findUndoneWork()
@@ -66,7 +66,7 @@ func (c *clusterRun) findUndoneWork() (*kube.Unreconciled, error) {
 	}
 	// One run of fresh objects is enough to show that nothing differs. It takes more to tell what is left to chance.
 	count := 1
-	if undone != nil && c.plan.Rules.HasLatestChecks() {
+	if undone != nil && !c.plan.Rules.HasOldChecks() {
 		count = referenceSeeds
 	}
 	fresh, hasRun, err := c.runFresh(count)
@@ -107,7 +107,7 @@ func (c *clusterRun) awaitRepair(undone *kube.Unreconciled) (*kube.Unreconciled,
 	limit, writes := w.Now().Add(wait), len(c.checker.Writes)
 	find := func() (*kube.Unreconciled, error) {
 		u, err := c.findUndoneWork()
-		if u != nil && u.Property != kube.EndsAsIfFresh && !c.plan.Rules.HasLatestChecks() {
+		if u != nil && u.Property != kube.EndsAsIfFresh && c.plan.Rules.HasOldChecks() {
 			u = nil // Earlier checks look only for differences here.
 		}
 		return u, err
@@ -172,9 +172,10 @@ func (c *clusterRun) runFresh(count int) (_ *kube.Reference, hasRun bool, _ erro
 	switch {
 	case err != nil:
 		return nil, false, err
-	case runs.summaries != nil && runs.undecided == "" && runs.summaries[0].IsInOrder():
+	case runs.isInOrder():
 		return kube.NewReference(runs.summaries), true, nil
 	}
-	c.world.Judge.AddCaveat("an end state was not compared with that of a fresh apply, since that does not succeed")
+	c.world.Judge.AddCaveat("an end state was not compared with that of a fresh apply, since that does not succeed: " +
+		unreadyRemedy)
 	return nil, runs.summaries != nil, nil
 }

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"time"
 
+	"gyre/harness"
 	"gyre/internal/gosim/hostfs"
 	"gyre/internal/gosim/kube"
 	"gyre/internal/gosim/kube/protocol"
@@ -82,7 +83,7 @@ const collectorDelay = 50 * time.Millisecond
 
 // prepare loads the manifests and files that a run of a Kubernetes scenario needs, and encodes the configuration of its
 // control plane in c.setup.
-func (c *clusterRun) prepare() error {
+func (c *clusterRun) prepare(later []harness.Directive) error {
 	p := c.plan
 	in, err := p.Installation()
 	if err != nil {
@@ -110,7 +111,7 @@ func (c *clusterRun) prepare() error {
 	}
 
 	// Include the manifests that the timeline applies or deletes.
-	for _, d := range p.Steps {
+	for _, d := range slices.Concat(p.Steps, later) {
 		manifests, err := p.ManifestsOf(&d)
 		if err != nil {
 			return err

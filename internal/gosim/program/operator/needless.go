@@ -25,7 +25,7 @@ const (
 // once, which shows how many requests a pass has.
 func (c *clusterRun) countPasses() error {
 	w, paths := c.world, c.checker.PassPaths()
-	if !c.plan.Rules.HasLatestChecks() || len(paths) == 0 || countedPasses*len(paths) > maxProbeTouches {
+	if c.plan.Rules.HasOldChecks() || len(paths) == 0 || countedPasses*len(paths) > maxProbeTouches {
 		return nil
 	}
 	c.trace("probe: the objects of the workload are touched, to count the requests of a pass")

@@ -4,9 +4,9 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"gyre/harness"
 	"gyre/internal/gosim/kube"
@@ -51,29 +51,67 @@ func TestASearchThatCannotStartDoesNotAskForAVaryLineThatIsThere(t *testing.T) {
 	}
 }
 
-func TestVariationsPrecedeTheRunsThatIdleLongAndThenTakeTurnsWithFaults(t *testing.T) {
-	for staysUnready, rest := range map[bool]string{false: "0v1v2", true: "vv012"} {
-		s := Subject{
-			trials: []kube.Trial{{}, {Faults: make([]harness.Directive, 1)}, {Faults: make([]harness.Directive, 2)}},
-			variations: &workload.Generator{
-				Variations: make([]workload.Variation, earlyVariations+2), Tours: make([]workload.Variation, 2),
-			},
-			staysUnready: staysUnready,
+func TestSweepMixesFaultsInFromTheStartAndSaysWhatItHasCovered(t *testing.T) {
+	fault, edit := kube.Trial{Faults: make([]harness.Directive, 1)}, workload.Variation{Kind: "spec", Phases: make([][]harness.Directive, 2)}
+	s := Subject{trials: []kube.Trial{{}, fault, fault}, whyUnready: "it lacks a Secret", variations: &workload.Generator{
+		Variations: []workload.Variation{edit, {Kind: "neighbors"}, {Kind: "deletion"}}, Tours: []workload.Tour{{edit}, {edit, edit}},
+	}}
+	s.sweep = s.arrange()
+	var got []topic
+	for _, e := range s.sweep {
+		got = append(got, e.topic)
+	}
+	if want := []topic{faults, edits, fights, loops, faults, deletions, edits}; !slices.Equal(got, want) {
+		t.Errorf("got the order %v, want %v", got, want)
+	}
+	s.sweep[0].took, s.sweep[1].took, s.sweep[1].undecided = 50*time.Second, 100*time.Second, 1
+	notes := strings.Join(s.Notes(2, true), "\n")
+	for _, want := range []string{
+		"loops: 0 of 1", "panics: 2 of 6 edits, 1 without a verdict", "crash safety: 1 of 2 faults", "--seeds 3..7",
+		"about 7 minutes", "stale children is off", "it lacks a Secret", "a role",
+	} {
+		if !strings.Contains(notes, want) {
+			t.Errorf("the notes lack %q:\n%s", want, notes)
 		}
-		s.addVariations()
-		got := ""
-		for _, trial := range s.trials {
-			switch {
-			case trial.IsTour:
-				got += "t"
-			case trial.IsGenerated:
-				got += "v"
-			default:
-				got += strconv.Itoa(len(trial.Faults))
-			}
+	}
+}
+
+func TestASuspectThatPassesStandsOnlyForThoseWithItsSymptoms(t *testing.T) {
+	var tr tour
+	for _, s := range [][3]string{
+		{"passes", "x", "a"}, {"same", "x", "a"}, {"fails", "y", "a"}, {"alike", "z", "a"}, {"other", "w", "b"}, {"1"}, {"2"},
+	} {
+		tr.suspect(kube.Suspicion{Symptoms: s[1], Classes: s[2]}, []harness.Directive{{Word: s[0]}})
+	}
+	got := ""
+	alike := tr.confirm(func(steps []harness.Directive) *expect.Outcome {
+		got += steps[0].Word + " "
+		if v := (&expect.Violation{Property: kube.EndsAsIfFresh}); steps[0].Word == "fails" {
+			return &expect.Outcome{Violation: v, Violations: []*expect.Violation{v}}
 		}
-		if want := "tvt" + strings.Repeat("v", earlyVariations-1) + rest; got != want {
-			t.Errorf("got the order %s, want %s", got, want)
+		return &expect.Outcome{}
+	})
+	if got != "passes fails other 1 2 " || alike != 2 {
+		t.Errorf("it has run %q, and left out %d", got, alike)
+	}
+}
+
+func TestShrinkingSkipsRunsThatCannotHelp(t *testing.T) {
+	const apply, edit, fault = "10s apply a.yaml\n", "20s kubectl delete pods/a\n", "10s reject pods after=2\n"
+	parse := func(text string) *scenario.Plan {
+		p, err := programtest.ParseCluster(t, programtest.ClusterHead+text)
+		if err != nil {
+			t.Fatal(err)
+		}
+		p.IsOfSweep, p.SkipsProbe = true, !p.HasFaults()
+		return p
+	}
+	for c, want := range map[[2]string]bool{
+		{apply + edit, apply}: false, {apply + edit + edit, apply + edit}: true, {fault + apply, apply}: true,
+		{fault + apply, "seed 2\n" + apply}: false, {fault + apply, "10s reject pods\n" + apply}: false,
+	} {
+		if got := new(Subject).MayShrink(parse(c[0]), parse(c[1])); got != want {
+			t.Errorf("%q: got %t", c, got)
 		}
 	}
 }

@@ -33,6 +33,11 @@ type referenceResult struct {
 	undecided string          // why one of them has no verdict, or ""
 }
 
+// isInOrder reports whether the runs have got far enough to show what fresh objects end with.
+func (r referenceResult) isInOrder() bool {
+	return r.summaries != nil && r.undecided == "" && r.summaries[0].IsInOrder()
+}
+
 // A comparison is what a run with faults is held against.
 type comparison struct {
 	*kube.Reference // nil if the run has no faults, or if its workload fails even without them

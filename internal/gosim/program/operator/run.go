@@ -29,7 +29,7 @@ func (*Subject) Run(ctx context.Context, p *scenario.Plan,
 	observers ...sim.Observer[world.Message],
 ) (*expect.Outcome, error) {
 	o, checker, err := run(ctx, p, nil, observers...)
-	if err == nil {
+	if err == nil && !p.SkipsProbe {
 		o.Warnings.Add(needlessWork(ctx, p, checker)...)
 	}
 	return o, err
@@ -102,8 +102,11 @@ type clusterRun struct {
 }
 
 // newClusterRun returns the state of the Kubernetes cluster for a run of p in w.
-// reference is what runs without faults did, for comparison. The first replica starts out as the leader.
-func newClusterRun(ctx context.Context, w world.Control, p *scenario.Plan, reference comparison) (*clusterRun, error) {
+// reference is what runs without faults did, for comparison. The first replica starts out as the leader. later has
+// the steps that may be added to the timeline.
+func newClusterRun(ctx context.Context, w world.Control, p *scenario.Plan, reference comparison,
+	later ...harness.Directive,
+) (*clusterRun, error) {
 	declared := p.Cluster()
 	c := &clusterRun{
 		Cluster: declared, plan: p, world: w, checker: kube.NewChecker(reference.Reference, declared.Ignores),
@@ -125,7 +128,7 @@ func newClusterRun(ctx context.Context, w world.Control, p *scenario.Plan, refer
 	if replicas := p.Operators(); len(replicas) > 0 {
 		c.setLeader(replicas[0])
 	}
-	if err := c.prepare(); err != nil {
+	if err := c.prepare(later); err != nil {
 		return nil, err
 	}
 	c.routes = c.newRouteTable()

@@ -45,9 +45,7 @@ func (c *clusterRun) Finish(end sim.Time) error {
 			outcome.Exercised = c.checker.Exercised()
 		}
 		c.doubtMissingObject()
-		if !c.plan.IsTour { // Its edits must not pass for checked.
-			outcome.Tried.Add(c.checker.Tried())
-		}
+		outcome.Tried.Add(c.checker.Tried())
 		outcome.Tried.Actions[kube.Admitting] = c.hasAdmitted
 		if project, err := c.plan.Project(); err == nil && !c.plan.IsReferenceRun {
 			outcome.Tried.Declared = project.SpecFields(c.plan.Steps)
@@ -272,6 +270,10 @@ func (c *clusterRun) checkFaultFreeEnd() error {
 	if !goesOn {
 		return err
 	}
+	// A run that skips the probe either ends here or goes on like any other, so its violations need no such mark.
+	if c.plan.SkipsProbe && undone == nil && !c.needsMoreTime() {
+		return nil
+	}
 	before := outcome.Undecided
 	err = c.probe()
 	c.probing, c.circumstance = "", ""
@@ -283,6 +285,14 @@ func (c *clusterRun) checkFaultFreeEnd() error {
 		return err
 	}
 	return c.checkWork(undone)
+}
+
+// needsMoreTime reports whether there are signs of a slow loop, or of work that is undone.
+func (c *clusterRun) needsMoreTime() bool {
+	now := c.world.Now()
+	isUndone := c.world.Judge.Outcome.Undecided != "" || c.checker.MayYetFinish(now) || c.checker.Unreconciled(now) != nil
+	return c.plan.Rules.HasOldChecks() || isUndone && !c.waitsInVain() ||
+		c.checker.MayLoopSlowly(now, periodsToSuspect*variedMaxPeriod+kube.QuietPeriod)
 }
 
 func isLoop(v *expect.Violation) bool { return v.Property == kube.Converges }

@@ -7,9 +7,12 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
+	"time"
 
 	"gyre/harness"
 	"gyre/internal/cli"
+	"gyre/internal/finding"
 	"gyre/internal/gosim/kube"
 	"gyre/internal/gosim/kube/workload"
 	"gyre/internal/gosim/program/expect"
@@ -23,9 +26,12 @@ import (
 // is ready to use, and has an empty sweep until Learn is called.
 type Subject struct {
 	trials            []kube.Trial
+	mu                sync.Mutex          // guards the results in sweep
+	sweep             []entry             // by seed, from 1 on
 	variations        *workload.Generator // nil if there are none
 	asksForVariations bool
 	staysUnready      bool                          // see scenario.Plan
+	whyUnready        string                        // why nothing can be compared with the samples, or ""
 	changesChild      func(workload.Variation) bool // runs a variation, once, to tell
 	tried             kube.Tried
 	warnings          kube.Warnings
@@ -58,6 +64,9 @@ func (s *Subject) Learn(ctx context.Context, g *generate.Generator, p *scenario.
 	if o.ClusterSummary != nil {
 		o.Unjudged = slices.Insert(o.Unjudged, 0, "without faults, "+strings.Join(o.Exercised, "; "))
 	}
+	if o.UndecidedKind == expect.Untested && !s.asksForVariations {
+		s.whyUnready = o.Undecided
+	}
 	summary := o.ClusterSummary
 	if p.Seed != 1 {
 		summary, err = summaryOfSeedOne(ctx, p)
@@ -78,10 +87,10 @@ func (s *Subject) Learn(ctx context.Context, g *generate.Generator, p *scenario.
 	switch {
 	case variations != nil && len(variations.Variations) > 0:
 		s.variations, s.changesChild = variations, childProbe(ctx, p, variations)
-		s.addVariations()
 	case s.asksForVariations:
 		o.Unjudged = slices.Insert(o.Unjudged, 0, "no workload was generated: the samples fail, or have nothing to vary")
 	}
+	s.sweep = s.arrange()
 	return err
 }
 
@@ -100,9 +109,53 @@ func (s *Subject) Plan(g *generate.Generator, seed sim.Seed) *scenario.Plan {
 	return p
 }
 
+// RunSeed runs the plan of a seed, or its tour and then the suspects of that. It calls report after each. Unless target
+// is zero, a run ends when it shows that symptom.
+func (s *Subject) RunSeed(ctx context.Context, g *generate.Generator, seed sim.Seed, target finding.Cause,
+	report func(*scenario.Plan, *expect.Outcome, error),
+) {
+	p, e, began := s.Plan(g, seed), &entry{}, time.Now()
+	if !target.IsZero() {
+		p = p.WithTarget(target)
+	}
+	if p.IsOfSweep {
+		e = &s.sweep[seed-1]
+	}
+	run := func(steps []harness.Directive) *expect.Outcome {
+		p := p.Clone()
+		p.Steps = steps
+		o, err := s.Run(ctx, p)
+		report(p, o, err)
+		if errors.As(err, new(sim.Limit)) {
+			return &expect.Outcome{Undecided: err.Error()}
+		}
+		return o
+	}
+	undecided, alike := 0, 0
+	if e.tour == nil {
+		if o := run(p.Steps); o == nil || o.Undecided != "" && o.Violation == nil {
+			undecided = 1
+		}
+	} else if t, err := runTour(ctx, p, s.variations, e.tour); err != nil {
+		report(p, nil, err)
+		return
+	} else {
+		report(p, &t.outcome, nil)
+		alike = t.confirm(run)
+		undecided = t.undecided
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if ctx.Err() == nil {
+		e.took, e.undecided, e.alike = time.Since(began), undecided, alike
+	}
+}
+
 func (s *Subject) planOfSeed(g *generate.Generator, seed sim.Seed) *scenario.Plan {
-	if seed >= 1 && seed <= sim.Seed(len(s.trials)) {
-		return planOf(g.Base, 1, s.trials[seed-1])
+	if seed >= 1 && seed <= sim.Seed(len(s.sweep)) {
+		p := planOf(g.Base, 1, s.sweep[seed-1].Trial)
+		p.IsOfSweep = true
+		return p
 	}
 
 	rng := seed.Stream("plan")
@@ -120,7 +173,7 @@ func (s *Subject) planOfSeed(g *generate.Generator, seed sim.Seed) *scenario.Pla
 	combined.Faults = slices.DeleteFunc(combined.Faults, func(d harness.Directive) bool { return !g.Base.Allows(d) })
 	plan := planOf(g.Base, seed, combined)
 	if len(combined.Faults) == 0 { // The sweep has waited for slower loops.
-		plan.Rules.MaxPeriod = variedMaxPeriod
+		plan.Rules.MaxPeriod, plan.SkipsProbe = variedMaxPeriod, true
 	}
 	return plan
 }
@@ -139,7 +192,7 @@ func (s *Subject) Tally(o *expect.Outcome) {
 // Notes say what a campaign has tried, and how far it has come after the given number of seeds. It first runs the
 // sweep, and then combinations. It may run all seeds from 1 on, or only some.
 func (s *Subject) Notes(seeds uint64, runsAllSeeds bool) []string {
-	notes, size, sweep := append(s.warnings.Notes(), s.tried.Lines()...), uint64(len(s.trials)), s.sweepName()
+	notes, size := append(s.warnings.Notes(), s.tried.Lines()...), uint64(len(s.sweep))
 	if s.untested > 0 {
 		notes = append(notes, fmt.Sprintf("%s had no verdict and did not count, the first because %s",
 			cli.Plural(s.untested, "run"), s.whyUntested))
@@ -147,17 +200,31 @@ func (s *Subject) Notes(seeds uint64, runsAllSeeds bool) []string {
 	if !s.asksForVariations {
 		notes = append(notes, "to generate edits, deletions, further objects and neighbors, write: vary all")
 	}
-	switch {
-	case size == 0:
-		return notes
-	case !runsAllSeeds:
-		return append(notes, fmt.Sprintf("seeds 1 to %d are %s; later ones combine faults", size, sweep))
-	case seeds < size:
-		return append(notes, fmt.Sprintf("%s stopped after %d of %d runs; finish it with --seeds %d..%d", sweep, seeds,
-			size, seeds+1, size))
+	if s.whyUnready != "" {
+		notes = append(notes, "a sample is not ready, so the check for stale children is off"+
+			detail(fmt.Sprintf("Runs with faults cannot pass either, since %.500s", s.whyUnready))+
+			detail("To turn these checks on, "+unreadyRemedy))
 	}
-	return append(notes, fmt.Sprintf("%s is complete (%d runs), and %d more runs combined faults", sweep, size,
-		seeds-size))
+	if size == 0 {
+		return notes
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	covered, rest := coverage(s.sweep, func(i int) bool {
+		return runsAllSeeds && uint64(i) < seeds || !runsAllSeeds && s.sweep[i].took > 0
+	})
+	state := fmt.Sprintf("the sweep stopped after %d of %d runs; finish it with --seeds %d..%d",
+		seeds, size, seeds+1, size)
+	switch {
+	case !runsAllSeeds:
+		state = fmt.Sprintf("seeds 1 to %d are the sweep; later ones combine faults", size)
+	case seeds >= size:
+		state = fmt.Sprintf("the sweep is complete (%d runs), and %d more runs combined faults", size, seeds-size)
+	}
+	if rest > 0 {
+		state += detail("The rest would take about " + cli.Plural(int(rest/time.Minute)+1, "minute") + " with one worker.")
+	}
+	return append(notes, covered, state)
 }
 
 // Neighbor returns the i-th plan around that of a cluster. Faults that are placed by traffic do not move with
@@ -176,6 +243,14 @@ func (*Subject) Neighbor(p *scenario.Plan, i int) *scenario.Plan {
 
 // MayShrink reports whether a smaller plan has the hosts of p, and its workload except for some kubectl commands. Each
 // other workload needs reference runs of its own, so the times stay as they are.
+//
+// Runs are costly, so it also rules out what is of no use: another seed, other numbers for a fault of the sweep, and
+// the bare samples, which the search runs anyway.
 func (*Subject) MayShrink(p, smaller *scenario.Plan) bool {
+	isRetuned := len(smaller.Steps) == len(p.Steps) && slices.Equal(smaller.FaultKinds(), p.FaultKinds())
+	hasCommands := slices.ContainsFunc(smaller.Steps, func(d harness.Directive) bool { return kube.IsCommand(d.Verb) })
+	if smaller.Seed != p.Seed || p.IsOfSweep && isRetuned || p.SkipsProbe && !hasCommands {
+		return false
+	}
 	return keepsWorkload(p.Workload(), smaller.Workload()) && slices.Equal(p.Omitted, smaller.Omitted)
 }

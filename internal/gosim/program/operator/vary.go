@@ -1,8 +1,8 @@
 package operator
 
 import (
+	"cmp"
 	"context"
-	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -17,9 +17,8 @@ import (
 // This file adds generated workloads to the search of a scenario that has a vary line.
 
 const (
-	// earlyVariations come before the sweep, whose first runs idle for an hour and cost as much as ten of them. The
-	// others take turns with its runs, since a large schema has hundreds.
-	earlyVariations = 24
+	// runsPerTour is how many other runs of the sweep come between two tours. They cost about as much as one.
+	runsPerTour = 6
 	// variedMaxPeriod is the period of the loops that a generated workload waits for. A longer wait in each would take
 	// most of the search's time.
 	variedMaxPeriod = 30 * sim.Second
@@ -34,11 +33,15 @@ func (s *Subject) newVariations(ctx context.Context, p *scenario.Plan) (*workloa
 	if len(p.Rules.Vary) == 0 || len(samples.Steps) == 0 {
 		return nil, nil
 	}
-	summary, err := summaryOfSeedOne(ctx, samples)
-	if summary == nil {
+	runs, err := runWithoutFaults(ctx, samples, 1)
+	if runs.summaries == nil {
 		return nil, err
 	}
+	summary := runs.summaries[0]
 	s.staysUnready = !summary.IsInOrder()
+	if !runs.isInOrder() {
+		s.whyUnready = cmp.Or(runs.undecided, "an object is not ready, or its reconciler keeps failing")
+	}
 	project, err := p.Project()
 	if err != nil {
 		return nil, err
@@ -73,23 +76,46 @@ func otherSamples(p *scenario.Plan) (manifests []kube.Manifest) {
 	return manifests
 }
 
-// addVariations adds a trial without faults for each tour and each variation to the sweep. If the samples stay unready,
-// runs with faults have no verdict unless the operator crashes, so they come last.
-func (s *Subject) addVariations() {
-	trialsOf := func(variations []workload.Variation, areTours bool) (trials []kube.Trial) {
-		for _, v := range variations {
-			steps, _ := s.variations.Steps(v)
-			trials = append(trials, kube.Trial{Workload: steps, IsGenerated: true, IsTour: areTours})
+// arrange returns the sweep. After a fault and a tour, the kinds of faults, other workloads and tours take turns.
+// If the samples stay unready, runs with faults have no verdict unless the operator crashes, so the tours come sooner.
+func (s *Subject) arrange() []entry {
+	var probed, withFault, varied, tours []entry
+	for _, t := range s.trials {
+		if len(t.Faults) == 0 {
+			probed = append(probed, entry{Trial: t, topic: loops})
+		} else {
+			withFault = append(withFault, entry{Trial: t, topic: faults})
 		}
-		return trials
 	}
-	tours, single := trialsOf(s.variations.Tours, true), trialsOf(s.variations.Variations, false)
-	trials := workload.Interleave([][]kube.Trial{tours, single})
-	early := min(len(trials), len(s.variations.Tours)+earlyVariations)
+	g := s.variations
+	if g == nil {
+		return append(probed, withFault...)
+	}
+	topics := map[string]topic{"neighbors": fights, "deletion": deletions, "objects": copies}
+	for _, v := range g.Variations {
+		if steps, _ := g.Steps(v); !v.IsInTour() {
+			t := kube.Trial{Workload: steps, IsGenerated: true}
+			varied = append(varied, entry{Trial: t, topic: cmp.Or(topics[v.Kind], edits)})
+		}
+	}
+	for _, tour := range g.Tours {
+		tours = append(tours, entry{Trial: kube.Trial{Workload: g.Base, IsGenerated: true}, tour: tour, topic: edits})
+	}
+	var byKind [][]entry
+	for i, e := range withFault {
+		if i == 0 || e.Faults[0].Verb != withFault[i-1].Faults[0].Verb {
+			byKind = append(byKind, nil)
+		}
+		byKind[len(byKind)-1] = append(byKind[len(byKind)-1], e)
+	}
+	sweep, gap := workload.Interleave([][]entry{workload.Interleave(byKind), varied, probed}), runsPerTour
 	if s.staysUnready {
-		early = len(trials)
+		gap = 1
 	}
-	s.trials = slices.Concat(trials[:early], workload.Interleave([][]kube.Trial{s.trials, trials[early:]}))
+	for i, tour := range tours {
+		sweep = slices.Insert(sweep, min(1+i*(gap+1), len(sweep)), tour)
+	}
+	return sweep
 }
 
 // childProbe returns a function that reports whether a variation of the scenario p makes the operator write a child.
@@ -125,7 +151,7 @@ func planOf(base *scenario.Plan, seed sim.Seed, t kube.Trial) *scenario.Plan {
 	p := base.Clone()
 	p.Seed, p.Steps, p.Without, p.Rules.Vary = seed, t.Steps(), nil, nil
 	if t.IsGenerated {
-		p.IsTour = t.IsTour
+		p.SkipsProbe = len(t.Faults) == 0
 		p.Rules.MaxPeriod = variedMaxPeriod
 		// These describe the end of the workload as it is written.
 		p.Expect = slices.DeleteFunc(slices.Clone(p.Expect), func(e scenario.Expectation) bool {
@@ -145,13 +171,4 @@ func keepsWorkload(steps, smaller []harness.Directive) bool {
 		}
 	}
 	return len(smaller) == 0
-}
-
-// sweepName says what the sweep has.
-func (s *Subject) sweepName() string {
-	if s.variations == nil {
-		return "the sweep of single faults"
-	}
-	count := len(s.variations.Tours) + len(s.variations.Variations)
-	return fmt.Sprintf("the sweep of single faults and %d generated workloads", count)
 }

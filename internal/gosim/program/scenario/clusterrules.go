@@ -8,7 +8,6 @@ import (
 	"strconv"
 	"strings"
 
-	"gyre/internal/gosim/kube"
 	"gyre/internal/gosim/kube/workload"
 	"gyre/sim"
 )
@@ -24,7 +23,7 @@ type ClusterRules struct {
 }
 
 // LatestChecks is the revision of the checks in a new scenario.
-const LatestChecks = "3"
+const LatestChecks = "4"
 
 // Version returns the version of the checks as a number.
 func (r ClusterRules) Version() int {
@@ -35,8 +34,8 @@ func (r ClusterRules) Version() int {
 // HasFirstChecks reports whether a run is checked as in the earliest releases.
 func (r ClusterRules) HasFirstChecks() bool { return r.Checks == FirstModel }
 
-// HasLatestChecks reports whether a run is checked as a new scenario is.
-func (r ClusterRules) HasLatestChecks() bool { return r.Version() == kube.LatestVersion }
+// HasOldChecks reports whether a run is checked by the first or the second version.
+func (r ClusterRules) HasOldChecks() bool { return r.Version() < 3 }
 
 // String formats the rules other than Checks as lines of a scenario.
 func (r ClusterRules) String() (text string) {

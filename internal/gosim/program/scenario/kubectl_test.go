@@ -30,7 +30,7 @@ settle 2m
 		"1s kubectl delete pods/a --now=true": "write kubectl delete",
 		"vary pods":                           "vary: write vary all, or some of spec,",
 		"periods up to 200h":                  "at most 24h",
-		"checks 4":                            "checks: write checks 3",
+		"checks 5":                            "checks: write checks 4",
 		"strict hashes":                       "strict: write strict all, or some of other-spec, ",
 		"ignore pods/A":                       "ignore: write",
 	} {
@@ -48,15 +48,15 @@ func TestFindingsKeepTheChecksThatRecordedThem(t *testing.T) {
 		t.Fatal(err)
 	}
 	saved := p.TextAt(p.File, []string{header})
-	for want, line := range map[int]string{3: "checks 3\n", 2: "checks 2\n", 1: ""} {
-		text := strings.Replace(saved, "checks 3\n", line, 1)
+	for want, line := range map[int]string{4: "checks 4\n", 3: "checks 3\n", 2: "checks 2\n", 1: ""} {
+		text := strings.Replace(saved, "checks 4\n", line, 1)
 		found, err := scenario.Parse(p.File, text)
 		if err != nil {
 			t.Fatal(err)
 		}
 		refitted, _, _ := p.Refit(found)
 		again, err := scenario.Parse(p.File, refitted.TextAt(p.File, []string{header}))
-		if err != nil || again.Rules.Version() != want || !p.Rules.HasLatestChecks() {
+		if err != nil || again.Rules.Version() != want || p.Rules.Version() != 4 {
 			t.Errorf("got the rules %+v and the error %v for:\n%s", again.Rules, err, text)
 		}
 	}

@@ -86,7 +86,8 @@ type Plan struct {
 	Baseline         *Activity // collects event times from the run; nil except in a baseline run
 	IsReferenceRun   bool      // runs with faults will be compared with this one
 	StaysUnready     bool      // a search has seen that an operator leaves the samples unready, however long it waits
-	IsTour           bool      // its edits of an operator's objects are only tried for crashes
+	SkipsProbe       bool      // another run of the search probes the operator, so this one may end if all is in order
+	IsOfSweep        bool      // its fault is aimed at a request of an operator, and as simple as it can be
 	IsDryRun         bool      // see DryRun
 	EventBudget      uint64    // give up after so many events; 0 is the limit of the simulator
 

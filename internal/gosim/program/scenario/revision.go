@@ -39,8 +39,9 @@ func (p *Plan) revisedRules() []revisedRule {
 		{"timers", "Whether the timers of Postgres and Redis fire on time.", []string{TimersPolled, "exact"}, &p.Timers,
 			p.HasRealServers},
 		// The first checks know no slow loops, unready objects, panics or fresh objects, and their garbage collector takes
-		// no time. The second exempt by names and words.
-		{"checks", "How operators are checked.", []string{FirstModel, "2", LatestChecks}, &p.Rules.Checks, p.HasCluster},
+		// no time. The second exempt by names and words. The third have a finding for each stale field.
+		{"checks", "How operators are checked.", []string{FirstModel, "2", "3", LatestChecks}, &p.Rules.Checks,
+			p.HasCluster},
 	}
 }
 
