@@ -59,22 +59,29 @@ func TestVariantDoesNotLoseTheBaselineSilently(t *testing.T) {
 	}
 }
 
-// The working tree is this source, in a repository of its own. Its HEAD repeats refused creates, so S33 is a new bug.
-func TestEditIsComparedWithHEAD(t *testing.T) {
-	longtest.AtNight(t, "it builds the model of another revision")
-	need.Programs(t, "git", "sh")
+// enterCopy changes to a copy of this source, in a repository of its own. edits is a shell script in which
+// "inHEAD FILE FILTER..." gives HEAD another version of a file.
+func enterCopy(t *testing.T, edits string) {
+	t.Helper()
+	need.Programs(t, "git", "sh", "tar")
 	root, err := checkout.Root()
 	check.Must(t, err)
-	t.Chdir(root)
-	t.Setenv("GIT_DIR", t.TempDir())
-	t.Setenv("GIT_WORK_TREE", root)
-	t.Setenv("GYRE_BASE", "")
-	const script = `git init -q; git add -A; f=model/controller/fixes.go
-		git update-index --cacheinfo "100644,$(sed 's/!c.applies(fix)/fix == 0/' $f | git hash-object -w --stdin),$f"
+	t.Chdir(t.TempDir())
+	t.Setenv("GOFLAGS", "-trimpath") // Go's cache then serves every copy.
+	const script = `tar -C "$0" --exclude=./.git -cf - . | tar -xf -; git init -q; git add -A
+		inHEAD() { f=$1; shift; git update-index --cacheinfo "100644,$("$@" <$f | git hash-object -w --stdin),$f"; }
+		eval "$1"
 		git -c user.name=a -c user.email=a@a -c maintenance.auto=false commit -qm base`
-	if out, err := exec.Command("sh", "-ec", script).CombinedOutput(); err != nil {
+	if out, err := exec.Command("sh", "-ec", script, root, edits).CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
+}
+
+// HEAD repeats refused creates, so S33 is a new bug.
+func TestEditIsComparedWithHEAD(t *testing.T) {
+	longtest.AtNight(t, "it builds the model of another revision")
+	enterCopy(t, `inHEAD model/controller/fixes.go sed 's/!c.applies(fix)/fix == 0/'`)
+	t.Setenv("GYRE_BASE", "")
 	const scenario = "S33-allowed-too-late"
 	expectOutput(t, []string{"compare", scenario}, command.ExitViolated, "broken reachable 0 16")
 	for name, replayed := range map[string]int{scenario: command.ExitViolated, "S03-deleted-for-ever": command.ExitOK} {
