@@ -17,16 +17,16 @@ type Tour []Variation
 func (c *cluster) tours(variations []Variation) []Tour {
 	const shortest, longest, replacements = 8, 24, 400
 	length := min(max(replacements/max(len(c.children), 1), shortest), longest)
+	var first []Tour
 	var lists [][]Tour
 	for _, kind := range []string{"spec", "children"} {
 		all := slices.DeleteFunc(slices.Clone(Tour(variations)), func(v Variation) bool { return v.Kind != kind || v.isEdit })
-		var tours []Tour
 		if kind == "spec" && len(all) > shortest {
-			tours, all = []Tour{all[:shortest]}, all[shortest:]
+			first, all = []Tour{all[:shortest]}, all[shortest:]
 		}
-		lists = append(lists, slices.AppendSeq(tours, slices.Chunk(all, length)))
+		lists = append(lists, slices.Collect(slices.Chunk(all, length)))
 	}
-	return Interleave(lists)
+	return append(first, Interleave(lists)...)
 }
 
 // IsInTour reports whether a tour has the variation, or a longer one that begins with it.

@@ -79,13 +79,17 @@ func otherSamples(p *scenario.Plan) (manifests []kube.Manifest) {
 // arrange returns the sweep. After a fault and a tour, the kinds of faults, other workloads and tours take turns.
 // If the samples stay unready, runs with faults have no verdict unless the operator crashes, so the tours come sooner.
 func (s *Subject) arrange() []entry {
-	var probed, withFault, varied, tours []entry
+	var probed, withFault, varied, tours, last []entry
 	for _, t := range s.trials {
+		e, list := entry{Trial: t, topic: faults}, &withFault
 		if len(t.Faults) == 0 {
-			probed = append(probed, entry{Trial: t, topic: loops})
-		} else {
-			withFault = append(withFault, entry{Trial: t, topic: faults})
+			e.topic, list = loops, &probed
 		}
+		// Without all samples the operator may have nothing to do, and a run then sits out its backoff for no verdict.
+		if s.variations != nil && len(t.Workload) < len(s.variations.Base) {
+			list = &last
+		}
+		*list = append(*list, e)
 	}
 	g := s.variations
 	if g == nil {
@@ -115,7 +119,7 @@ func (s *Subject) arrange() []entry {
 	for i, tour := range tours {
 		sweep = slices.Insert(sweep, min(1+i*(gap+1), len(sweep)), tour)
 	}
-	return sweep
+	return append(sweep, last...)
 }
 
 // childProbe returns a function that reports whether a variation of the scenario p makes the operator write a child.
