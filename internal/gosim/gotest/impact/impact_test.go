@@ -59,7 +59,7 @@ func TestEveryTestIsAffectedIfFlagsReplaceFiles(t *testing.T) {
 		check.Equal(t, flag, checkFlags([]string{flag}) != nil, refused)
 	}
 	t.Setenv("GOFLAGS", "-overlay=a.json")
-	check.Equal(t, "GOFLAGS", checkFlags(t.Context(), nil) != nil, true)
+	check.Equal(t, "GOFLAGS", checkFlags(nil) != nil, true)
 }
 
 // analyze commits the old version of an archive, and returns the impact of the new one on each package that has tests.
