@@ -92,15 +92,8 @@ func (e *experiment) bugs(property string) []string {
 		return regressions.Names()
 	}
 	// 4. With OpenZiti's bugs ruled out, what remains is a bug of a client or a limit of the design.
-	faults, fixedClientsHold := e.clientFaults(property)
-	if faults != nil {
+	if faults := e.clientFaults(property); faults != nil {
 		return faults
-	}
-	// The neighbouring seeds may have spoken against a fix of the release only because they meet a bug of a client.
-	if fixedClientsHold {
-		if fix, ok := e.fixForThisSeed(property, e.available(e.fixesFor(property))); ok {
-			return fix.Names()
-		}
 	}
 	return e.designLimits(property)
 }

@@ -2,13 +2,12 @@ package attribution
 
 import "gyre/model"
 
-// clientFaults returns the names of the bugs in the scenario's client programs that cause the violation of property.
-// ok is false if fixing all of them does not make it hold for all seeds. If ok is true and there are no names, only the
-// neighbouring seeds fail because of a client.
+// clientFaults returns the names of the bugs in the scenario's client programs that cause the violation of property. If
+// only the neighbouring seeds fail because of a client, it returns the bug of the release that this seed has met.
 //
 // Only documented bugs of a client's version are simulated, so all of them are known. The bugs of the OpenZiti release
 // are fixed in the trials, because they have been ruled out as the only cause.
-func (e *experiment) clientFaults(property string) (names []string, ok bool) {
+func (e *experiment) clientFaults(property string) []string {
 	// Begin with all bugs of all clients fixed.
 	var key trialKey
 	for _, program := range e.failed.Plan.SDKs {
@@ -17,17 +16,22 @@ func (e *experiment) clientFaults(property string) (names []string, ok bool) {
 		}
 	}
 	if key.clientFixes.Empty() {
-		return nil, false
+		return nil
 	}
 	withReleaseFixed, ok := e.holdsWithSomeFixSet(property, key)
 	if ok {
-		names = e.neededClientFixes(property, withReleaseFixed)
+		if names := e.neededClientFixes(property, withReleaseFixed); names != nil {
+			return names
+		}
+		if fix, ok := e.fixForThisSeed(property, e.available(e.fixesFor(property))); ok {
+			return fix.Names()
+		}
 	}
 	// The release's fixes may hide the client's bug with this seed, by shifting its timing.
-	if names == nil && e.holdsForAllSeeds(property, key) {
-		return e.neededClientFixes(property, key), true
+	if e.holdsForAllSeeds(property, key) {
+		return e.neededClientFixes(property, key)
 	}
-	return names, ok
+	return nil
 }
 
 // neededClientFixes takes back one of the client fixes of key after another, and returns the names of those without

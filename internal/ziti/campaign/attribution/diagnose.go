@@ -75,8 +75,7 @@ func (e *experiment) bugsOfFrozenRelease(property string) []string {
 	if bugs := e.switchedBugsBehind(property, trialKey{}); !bugs.Empty() && e.failsForMostNeighbours(property) {
 		return bugs.Names()
 	}
-	faults, _ := e.clientFaults(property)
-	return faults
+	return e.clientFaults(property)
 }
 
 // diagnosisOf describes the bug with a name.
