@@ -31,7 +31,7 @@ func pathWithGo(t *testing.T, version string) string {
 	check.Must(t, err)
 	dir := t.TempDir()
 	script := "#!/bin/sh\n[ \"$1\" = env ] || exec " + real + " \"$@\"\n" +
-		real + " \"$@\" | sed 's/^go1.*/" + version + "/'\n"
+		real + ` "$@" | sed '/GOVERSION/s/go1[^"]*/` + version + "/'\n"
 	check.Must(t, os.WriteFile(filepath.Join(dir, "go"), []byte(script), 0o777))
 	return "PATH=" + dir + ":" + os.Getenv("PATH")
 }
