@@ -2,9 +2,9 @@
 // OpenZiti. It loads the saved files, replays them, searches, has failures shrunk and explained, saves them, keeps the
 // journal from which it can be resumed, and derives the verdict.
 //
-//	Subject.Rounds -> failures -> triage -> shrink -> base -> explain -> file -> finding.Ledger -> Report.Outcome
-//	Subject.Replay ------^                                                 |
-//	       ^---------------------------------------------------------------+
+//	Searcher.Rounds -> failures -> triage -> shrink -> base -> explain -> file -> finding.Ledger -> Report.Outcome
+//	Subject.Replay -------^                                                 |
+//	       ^----------------------------------------------------------------+
 //
 // A campaign is green only if it has done all that it owed and every failure that it saw is excused. Whatever it owed
 // and has not done is a [Problem].
@@ -13,6 +13,7 @@ package campaign
 import (
 	"context"
 	"errors"
+	"fmt"
 	"sync"
 	"time"
 
@@ -67,10 +68,11 @@ type Campaign[C any] struct {
 	Saved    func(f *Failure[C]) error          // is called when a new file has been written or renamed
 	Replayed func(what string, done, total int) // reports the progress of the replays
 
-	ledger finding.Ledger
-	report Report[C]
-	err    error
-	saved  []*savedCase[C]
+	searcher Searcher[C] // the subject, or nil if that can only replay
+	ledger   finding.Ledger
+	report   Report[C]
+	err      error
+	saved    []*savedCase[C]
 	triager[C]
 
 	journal   *journal.File // nil unless OpenJournal was called
@@ -98,6 +100,10 @@ var (
 // Run runs the campaign. Canceling ctx ends it early. The report has what was learned until the end, even if there is
 // an error.
 func (c *Campaign[C]) Run(ctx context.Context) (*Report[C], error) {
+	c.searcher, _ = c.Subject.(Searcher[C])
+	if c.searcher == nil && !c.ReplayOnly {
+		panic(fmt.Sprintf("campaign: %T is not a Searcher", c.Subject))
+	}
 	c.ctx = ctx
 	c.searchCtx, c.endSearch = context.WithCancelCause(ctx)
 	c.shrinkCtx, c.endShrink = context.WithCancel(ctx)
@@ -125,7 +131,7 @@ func (c *Campaign[C]) search() {
 	if c.ReplayOnly {
 		return
 	}
-	for round := range c.Subject.Rounds(c.searchCtx) {
+	for round := range c.searcher.Rounds(c.searchCtx) {
 		if !round.First {
 			endOwed()
 		}

@@ -1,6 +1,7 @@
 package campaign
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -37,7 +38,7 @@ func (c *Campaign[C]) saveDraft(q *inquiry[C]) {
 	if q.SaveErr != nil {
 		return // The error will recur after shrinking.
 	}
-	q.draft, q.draftName = q.File, c.Subject.Path(q.Failure)
+	q.draft, q.draftName = q.File, c.searcher.Path(q.Failure)
 	c.noteSaved(q.Failure)
 	if isHeldBack := c.DeferTiming && q.Rank == finding.Timing; !q.Cause.Unshrunk && !isHeldBack {
 		c.observe(q)
@@ -127,7 +128,7 @@ func (c *Campaign[C]) outdatedFileOf(f *Failure[C]) *savedCase[C] {
 	if !c.Refresh || c.ReplayOnly {
 		return nil
 	}
-	dir := filepath.Dir(c.Subject.Path(f))
+	dir := filepath.Dir(c.searcher.Path(f))
 	for _, s := range c.saved {
 		isAbout := s.Package == f.Package && s.Cause.Covers(f.Cause) && filepath.Dir(s.Path) == dir
 		// The case of a failure that the file's acceptance does not cover needs a file of its own.
@@ -155,7 +156,7 @@ func (c *Campaign[C]) hasFile(f *Failure[C]) bool {
 // hasUnselectedFile reports whether a file of the test of f is about f, and may well reproduce it: the user has not
 // asked for its replay.
 func (c *Campaign[C]) hasUnselectedFile(f *Failure[C]) bool {
-	dir := filepath.Dir(c.Subject.Path(f))
+	dir := filepath.Dir(c.searcher.Path(f))
 	return slices.ContainsFunc(c.savedCauses, func(s finding.Saved) bool {
 		selected := slices.ContainsFunc(c.saved, func(other *savedCase[C]) bool { return other.Path == s.Path })
 		return !selected && s.Accepted == "" && s.Cause.Covers(f.Cause) && filepath.Dir(s.Path) == dir
@@ -191,12 +192,16 @@ func (c *Campaign[C]) encode(f *Failure[C], file File) (string, error) {
 	if s, ok := c.Subject.(Surrounded[C]); ok {
 		file.Record.Surroundings = s.SurroundingsOf(f)
 	}
-	return c.Subject.Encode(f, file)
+	return c.searcher.Encode(f, file)
 }
 
 // create writes f to a new file. If that fails, f gets the text, so that the finding is not lost.
 func (c *Campaign[C]) create(f *Failure[C]) {
-	path := c.Subject.Path(f)
+	if c.searcher == nil { // A replay has shown another failure than that of its file, and is to accept it.
+		f.File, f.SaveErr = "", fmt.Errorf("%s has no file, and a replay saves none (gyre shrink does)", f.Cause)
+		return
+	}
+	path := c.searcher.Path(f)
 	text, err := c.encode(f, File{Path: path, Record: recordOf(f)})
 	f.File, f.Saving, f.UnsavedFile, f.UnsavedText = "", NotSaved, "", ""
 	if err == nil {
@@ -214,7 +219,7 @@ func (c *Campaign[C]) create(f *Failure[C]) {
 // has completed, the file gets another name.
 func (c *Campaign[C]) replaceDraft(q *inquiry[C]) {
 	if c.isRecorded[topic{cause: q.Cause.String(), pkg: q.Package, test: q.Scope.Test}] ||
-		c.Subject.Path(q.Failure) == q.draftName {
+		c.searcher.Path(q.Failure) == q.draftName {
 		q.File = q.draft
 		_, q.SaveErr = c.rewrite(q.Failure, q.draft, recordOf(q.Failure))
 		c.noteSaved(q.Failure)

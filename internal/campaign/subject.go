@@ -10,11 +10,11 @@ import (
 )
 
 // A Subject is what a campaign tests. C is its type of case: all that is needed to repeat one run, such as a scenario
-// or a schedule. A subject proposes cases and smaller cases, and runs them. It neither touches the saved files nor
-// decides what is excused.
+// or a schedule. A subject runs cases. It neither touches the saved files nor decides what is excused. Unless the
+// campaign is ReplayOnly, its subject must be a [Searcher].
 //
-// Replay, Shrink, Explain and the Run functions of rounds are called on the workers, several at a time, and so is
-// Encode if Shrink calls its checkpoint. Calls of the other methods never overlap with each other.
+// Replay and the Run functions of rounds are called on the workers, several at a time. Calls of the other methods never
+// overlap with each other.
 type Subject[C any] interface {
 	// Decode returns the case in a saved file. An error means that the file is damaged, unless it is ErrNotSelected or
 	// ErrForeign. A case that is intact but no longer fits the code is no error: its replay has a Doubt. Decode may
@@ -25,6 +25,14 @@ type Subject[C any] interface {
 	// Around proposes cases like a saved one whose replay has not shown its finding. A small change of the code can make
 	// the saved case just miss the bug, so they must pass too before it counts as fixed.
 	Around(ctx context.Context, saved C) Round[C]
+	// Unfinished returns what the subject owed and has not done. It is called once, after the search.
+	Unfinished() []Problem
+}
+
+// A Searcher is a subject that also proposes new cases, and turns their failures into files. Shrink and Explain are
+// called on the workers, and so is Encode if Shrink calls its checkpoint.
+type Searcher[C any] interface {
+	Subject[C]
 
 	// Rounds proposes the cases of the search. The campaign finishes each round before it asks for the next. ctx ends
 	// when the search must.
@@ -43,9 +51,6 @@ type Subject[C any] interface {
 	Path(f *Failure[C]) string
 	// Encode returns the text of the file for f.
 	Encode(f *Failure[C], file File) (string, error)
-
-	// Unfinished returns what the subject owed and has not done. It is called once, after the search.
-	Unfinished() []Problem
 }
 
 // Surrounded is implemented by subjects whose runs depend on more than their case. Their files record on what, and a

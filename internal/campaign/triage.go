@@ -98,7 +98,7 @@ func (c *causes) add(o *finding.Occurrence) {
 	}
 }
 
-// Candidates returns the causes about which Subject.HasCause may be asked for o. A worker may call it, to prepare the
+// Candidates returns the causes about which Searcher.HasCause may be asked for o. A worker may call it, to prepare the
 // answers in parallel.
 func (c *Campaign[C]) Candidates(o finding.Occurrence) (all []finding.Cause) {
 	for _, earlier := range c.seen.of(&o) {
@@ -199,7 +199,7 @@ func (c *Campaign[C]) triage(q *inquiry[C]) {
 		c.wait(q, awaitingReplay)
 		return
 	}
-	if q.file == nil && q.Cause.Unshrunk && !busy {
+	if q.file == nil && q.Cause.Unshrunk && !busy && c.searcher != nil {
 		c.attribute(q.Failure)
 	}
 	// The failure that is being investigated must be recorded first, and a draft already is.
@@ -259,7 +259,7 @@ func (c *Campaign[C]) triageWaiting() {
 // attribute gives f, whose cause is Unshrunk, a cause that has been seen before, if the subject confirms one.
 func (c *Campaign[C]) attribute(f *Failure[C]) {
 	for _, earlier := range c.seen.of(&f.Occurrence) {
-		if c.Subject.HasCause(c.shrinkCtx, f, earlier.Cause) {
+		if c.searcher.HasCause(c.shrinkCtx, f, earlier.Cause) {
 			f.Cause.Needs, f.Cause.Unshrunk, f.Rank, f.Delay = earlier.Cause.Needs, false, earlier.Rank, earlier.Delay
 			return
 		}
@@ -271,7 +271,7 @@ func (c *Campaign[C]) attribute(f *Failure[C]) {
 	for _, s := range c.savedCauses {
 		cause := f.Cause
 		cause.Needs, cause.Unshrunk = s.Cause.Needs, false
-		if s.Cause.Covers(cause) && c.Subject.HasCause(c.shrinkCtx, f, cause) {
+		if s.Cause.Covers(cause) && c.searcher.HasCause(c.shrinkCtx, f, cause) {
 			f.Cause = cause
 			return
 		}
@@ -342,7 +342,7 @@ func (c *Campaign[C]) investigate(q *inquiry[C]) {
 func (c *Campaign[C]) examine(q *inquiry[C]) {
 	needsShrinking := q.file == nil || q.Cause.Unshrunk || q.Outdated || q.Renamed
 	if needsShrinking && !c.ReplayOnly {
-		c.Subject.Shrink(c.shrinkCtx, q.Failure, func() { c.checkpoint(q) })
+		c.searcher.Shrink(c.shrinkCtx, q.Failure, func() { c.checkpoint(q) })
 		q.shrunk = true
 	}
 	if c.ledger.Ignores(&q.Occurrence) {
@@ -353,8 +353,8 @@ func (c *Campaign[C]) examine(q *inquiry[C]) {
 	if isComparable && f.State != finding.Preexisting && c.baseCanExcuse(q.Occurrence) {
 		q.Base, q.OnBase = compareWithBase(c.ctx, c.Base, q.Failure)
 	}
-	if f.State != finding.Known || c.ExplainKnown {
-		c.Subject.Explain(c.shrinkCtx, q.Failure)
+	if c.searcher != nil && (f.State != finding.Known || c.ExplainKnown) {
+		c.searcher.Explain(c.shrinkCtx, q.Failure)
 	}
 }
 

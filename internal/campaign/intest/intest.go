@@ -16,17 +16,14 @@ import (
 	"gyre/internal/surroundings"
 )
 
-// A Subject is a campaign.Subject without the methods that place and frame files, which are the same for all tests, and
-// with those that describe its results.
+// A Subject is a campaign.Searcher without the methods that place and frame files, which are the same for all tests,
+// and with those that describe its results.
 type Subject[C any] interface {
-	Decode(file *finding.Saved) (C, error)
-	Replay(ctx context.Context, saved C) campaign.Result[C]
-	Around(ctx context.Context, saved C) campaign.Round[C]
+	campaign.Subject[C]
 	Rounds(ctx context.Context) iter.Seq[campaign.Round[C]]
 	HasCause(ctx context.Context, f *campaign.Failure[C], cause finding.Cause) bool
 	Shrink(ctx context.Context, f *campaign.Failure[C], checkpoint func())
 	Explain(ctx context.Context, f *campaign.Failure[C])
-	Unfinished() []campaign.Problem
 
 	// Scenario returns the text that Decode turns into the case of f.
 	Scenario(f *campaign.Failure[C]) string
@@ -73,7 +70,7 @@ func OneByOne[C any](runs iter.Seq[func() campaign.Result[C]]) iter.Seq[campaign
 	}
 }
 
-// A testSubject completes a Subject to a campaign.Subject.
+// A testSubject completes a Subject to a campaign.Searcher.
 type testSubject[C any] struct {
 	Subject[C]
 	*Options

@@ -221,8 +221,8 @@ func (s *Subject) notef(format string, args ...any) {
 	s.result.Notes = append(s.result.Notes, fmt.Sprintf(format, args...))
 }
 
-// Path implements campaign.Subject. In a corpus the name has a hash of the cause, so that the files of different shards
-// can be copied into one directory.
+// Path implements campaign.Searcher. In a corpus the name has a hash of the cause, so that the files of different
+// shards can be copied into one directory.
 func (s *Subject) Path(f *campaign.Failure[*Case]) string {
 	if s.Corpus != "" {
 		return filepath.Join(s.Corpus, s.Base.Name+"-"+f.Cause.ID()[:8]+".txt")
@@ -230,7 +230,7 @@ func (s *Subject) Path(f *campaign.Failure[*Case]) string {
 	return strings.TrimSuffix(s.Scenario, ".txt") + scenario.FoundSuffix
 }
 
-// Encode implements campaign.Subject. The case has the notes of the file that it came from.
+// Encode implements campaign.Searcher. The case has the notes of the file that it came from.
 func (s *Subject) Encode(f *campaign.Failure[*Case], file campaign.File) (string, error) {
 	return file.Record.Insert(f.Case.bodyAt(file.Path)), nil
 }

@@ -24,9 +24,9 @@ type (
 	failure    = campaign.Failure[*Case]
 )
 
-// Rounds implements campaign.Subject. The first run has no faults. It shows where faults are likely to matter and which
-// operations a test program offers. The second is the scenario as written, whose faults the generated plans do not
-// have. The time limit applies to both, since a scenario can be of any length.
+// Rounds implements campaign.Searcher. The first run has no faults. It shows where faults are likely to matter and
+// which operations a test program offers. The second is the scenario as written, whose faults the generated plans do
+// not have. The time limit applies to both, since a scenario can be of any length.
 func (s *Subject) Rounds(ctx context.Context) iter.Seq[caseRound] {
 	once := func(run func(context.Context) caseResult) caseRound {
 		return caseRound{Count: 1, Run: func(uint64) caseResult { return run(ctx) }}
@@ -254,7 +254,7 @@ func (s *Subject) newFailure(t trial, v *expect.Violation) *failure {
 	return f
 }
 
-// HasCause implements campaign.Subject.
+// HasCause implements campaign.Searcher.
 func (s *Subject) HasCause(ctx context.Context, f *campaign.Failure[*Case], cause finding.Cause) bool {
 	has, asked := f.Case.hasCause[cause.String()]
 	if !asked {
@@ -266,8 +266,8 @@ func (s *Subject) HasCause(ctx context.Context, f *campaign.Failure[*Case], caus
 	return has
 }
 
-// Shrink implements campaign.Subject. It leaves alone a failure whose cause is settled, which is a variant of a finding
-// that has been shrunk before.
+// Shrink implements campaign.Searcher. It leaves alone a failure whose cause is settled, which is a variant of a
+// finding that has been shrunk before.
 func (s *Subject) Shrink(ctx context.Context, f *campaign.Failure[*Case], checkpoint func()) {
 	if !f.Cause.Unshrunk {
 		return
@@ -292,7 +292,7 @@ func (s *Subject) Shrink(ctx context.Context, f *campaign.Failure[*Case], checkp
 	}
 }
 
-// Explain implements campaign.Subject.
+// Explain implements campaign.Searcher.
 func (s *Subject) Explain(ctx context.Context, f *campaign.Failure[*Case]) {
 	if !s.NoExplain && s.runPlan == nil {
 		f.Case.Explanation = Explain(ctx, f.Case.Plan, f.Case.Outcome, s.Explaining)

@@ -116,10 +116,10 @@ func (c *Config) entryOf(f *Finding) (*corpusfile.Entry, error) {
 	return e, nil
 }
 
-// HasCause implements campaign.Subject. It is never asked, because attribution settles a cause before shrinking.
+// HasCause implements campaign.Searcher. It is never asked, because attribution settles a cause before shrinking.
 func (*subject) HasCause(context.Context, *failure, finding.Cause) bool { return false }
 
-// Shrink implements campaign.Subject. If ctx ends first, the finding keeps the progress so far and is not marked as
+// Shrink implements campaign.Searcher. If ctx ends first, the finding keeps the progress so far and is not marked as
 // shrunk, so that a resumed campaign continues the work.
 func (s *subject) Shrink(ctx context.Context, failed *failure, _ func()) {
 	c, f := s.config, failed.Case
@@ -172,10 +172,10 @@ func (c *Config) shrinkBudget(f *Finding) int {
 	return int(min(max(events/f.events, fewest), most))
 }
 
-// Explain implements campaign.Subject. Attribution has explained the violation already.
+// Explain implements campaign.Searcher. Attribution has explained the violation already.
 func (*subject) Explain(context.Context, *failure) {}
 
-// Path implements campaign.Subject.
+// Path implements campaign.Searcher.
 func (s *subject) Path(failed *failure) string {
 	f := failed.Case
 	if f.rise != nil {
@@ -206,7 +206,7 @@ func (s *subject) pathOfTest(e *corpusfile.Entry) string {
 	return path + corpus.Extension
 }
 
-// Encode implements campaign.Subject.
+// Encode implements campaign.Searcher.
 func (s *subject) Encode(failed *failure, file campaign.File) (string, error) {
 	if f := failed.Case; f.rise != nil && f.err == nil {
 		return f.rise.Test.String(), nil // It has a cause of its own.

@@ -20,7 +20,7 @@ type (
 	runResult = campaign.Result[*Finding]
 )
 
-// Rounds implements campaign.Subject. A resumed campaign first makes up for what its journal cannot vouch for.
+// Rounds implements campaign.Searcher. A resumed campaign first makes up for what its journal cannot vouch for.
 func (s *subject) Rounds(ctx context.Context) iter.Seq[round] {
 	return func(yield func(round) bool) {
 		s.restoreViolations()

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"iter"
 	"maps"
 	"slices"
 	"time"
@@ -255,19 +254,4 @@ func (s *subject) Unfinished() (problems []campaign.Problem) {
 		}
 	}
 	return append(problems, s.damaged...)
-}
-
-// Rounds implements campaign.Subject. A replay has no search, and so nothing to shrink, explain or save.
-func (*subject) Rounds(context.Context) iter.Seq[campaign.Round[*File]] {
-	return slices.Values([]campaign.Round[*File]{})
-}
-
-func (*subject) HasCause(context.Context, *failure, finding.Cause) bool { return false }
-func (*subject) Shrink(context.Context, *failure, func())               {}
-func (*subject) Explain(context.Context, *failure)                      {}
-func (*subject) Path(f *failure) string                                 { return f.Case.File }
-
-// Encode implements campaign.Subject. It is asked only for the violation of another property that is to be accepted.
-func (*subject) Encode(f *failure, _ campaign.File) (string, error) {
-	return "", fmt.Errorf("%s has no file, and a replay saves none (gyre shrink does)", f.Cause)
 }

@@ -129,7 +129,7 @@ type subject struct {
 	seen     map[string]bool // the kinds of failure that have occurred
 }
 
-// Rounds implements campaign.Subject.
+// Rounds implements campaign.Searcher.
 func (s *subject) Rounds(context.Context) iter.Seq[campaign.Round[*Finding]] {
 	return slices.Values([]campaign.Round[*Finding]{{Count: cmp.Or(s.Count, campaign.Unlimited), Run: s.runSeed}})
 }
@@ -180,7 +180,7 @@ func (s *subject) Unfinished() []campaign.Problem {
 	}}
 }
 
-// Shrink implements campaign.Subject.
+// Shrink implements campaign.Searcher.
 func (s *subject) Shrink(ctx context.Context, f *failure, _ func()) {
 	f.Case = s.shrink(ctx, f.Case.Scenario, f.Case.Failure)
 }
@@ -189,12 +189,12 @@ func (s *subject) Shrink(ctx context.Context, f *failure, _ func()) {
 // kindPrefix.
 const filePrefix, kindPrefix = "code-", "Kind: "
 
-// Path implements campaign.Subject.
+// Path implements campaign.Searcher.
 func (s *subject) Path(f *failure) string {
 	return filepath.Join(s.Corpus, filePrefix+f.Case.Scenario.Seed.String()+".txt")
 }
 
-// Encode implements campaign.Subject.
+// Encode implements campaign.Searcher.
 func (*subject) Encode(f *failure, _ campaign.File) (string, error) {
 	return f.Case.Scenario.String(), nil
 }
