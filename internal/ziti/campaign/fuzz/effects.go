@@ -48,6 +48,11 @@ func (s *subject) listAll(violations []attribution.Violation) []listed {
 			all[i] = s.list(v)
 		}
 	}
+	for _, l := range all {
+		if !l.known && !l.isEffect && !slices.Contains(s.order, l.match.Cause) {
+			s.order = append(s.order, l.match.Cause)
+		}
+	}
 	return all
 }
 

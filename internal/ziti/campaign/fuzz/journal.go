@@ -44,7 +44,6 @@ type Journal struct {
 	header      header
 	seeds       []seedRecord
 	findings    map[string]findingRecord // the latest record of each finding, by cause
-	order       []string                 // their causes, in the order of their first records
 	build       buildRecord              // the latest
 	validBytes  int                      // offset of the end of the last valid line
 	damagedLine int                      // number of the first invalid line, or 0
@@ -288,13 +287,7 @@ func (j *Journal) addLine(line []byte) bool {
 	return true
 }
 
-func (j *Journal) addFinding(f findingRecord) {
-	cause := f.Violation.Cause()
-	if _, ok := j.findings[cause]; !ok {
-		j.order = append(j.order, cause)
-	}
-	j.findings[cause] = f
-}
+func (j *Journal) addFinding(f findingRecord) { j.findings[f.Violation.Cause()] = f }
 
 // encode returns the first two lines of a journal: the version and the header.
 func (h header) encode() string {

@@ -89,6 +89,7 @@ func (s *subject) variantResult(f *Finding, out *play.Outcome, doubt string) run
 			if variant := failed.Case; variant.Cause() == f.Cause() {
 				variant.File, variant.Drawn, variant.story = f.File, f.Drawn, f.story
 				failed.Outdated, failed.Command = true, f.Command()
+				f.awaitsSeed = false // The journal gets the variant instead.
 			}
 		}
 		// The journal has counted the run that showed f.

@@ -37,7 +37,7 @@ type Result struct {
 	Excused   uint64 // seeds that have violations, all of which belong to documented bugs
 	Porcupine uint64 // runs in which porcupine has confirmed that linearizable holds
 
-	Findings []*Finding       // those that were not known, ordered by seed
+	Findings []*Finding       // those that were not known, ordered by seed, once the campaign has ended
 	Known    []*KnownFinding  // ordered by cause
 	Verdict  campaign.Verdict // has the states of both, once the campaign has ended
 	// Unaccepted has the files that earlier campaigns have saved in the corpus, and that nobody has accepted. Their
@@ -96,6 +96,9 @@ func (r *Result) News() int {
 	}
 	return n
 }
+
+// Found returns the number of causes in the finished seeds that were not known.
+func (r *Result) Found() int { return len(r.runs) }
 
 // Violated reports whether some run of an algorithm has violated a property.
 func (r *Result) Violated(algorithm, property string) bool {
@@ -176,13 +179,4 @@ func (r *Result) countExcused(violations []listed) {
 	if len(violations) > 0 && !slices.ContainsFunc(violations, func(l listed) bool { return !l.IsDocumented() }) {
 		r.Excused++
 	}
-}
-
-// adopt makes f the case that stands for its cause.
-func (r *Result) adopt(f *Finding) {
-	if i := slices.IndexFunc(r.Findings, func(old *Finding) bool { return old.Cause() == f.Cause() }); i >= 0 {
-		r.Findings[i] = f
-		return
-	}
-	r.Findings = append(r.Findings, f)
 }

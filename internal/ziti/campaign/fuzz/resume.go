@@ -2,7 +2,6 @@ package fuzz
 
 import (
 	"bytes"
-	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -113,14 +112,6 @@ func (s *subject) restoreFindings(j *Journal, files []corpus.File) (others []cor
 			awaitsSeed: !journaled, effects: corpus.Effects(e),
 		})
 	}
-	// The findings are listed in the order in which they were made.
-	order := slices.Clone(j.order)
-	for _, f := range s.earlier.findings {
-		order = append(order, f.Cause())
-	}
-	position := func(f *Finding) int { return slices.Index(order, f.Cause()) }
-	slices.SortStableFunc(s.earlier.findings, func(a, b *Finding) int { return cmp.Compare(position(a), position(b)) })
-	s.result.Findings = slices.Clone(s.earlier.findings)
 	return others
 }
 
@@ -158,13 +149,11 @@ func (s *subject) unjournaledFinding(j *Journal, file corpus.File) (findingRecor
 // called before the other findings of that seed are recorded, since the killed campaign had saved these first.
 func (s *subject) catchUp(record *seedRecord) error {
 	for _, v := range record.Violations {
-		r := s.result
-		i := slices.IndexFunc(r.Findings, func(f *Finding) bool { return f.awaitsSeed && f.Cause() == v.Cause() })
+		i := slices.IndexFunc(s.earlier.findings, func(f *Finding) bool { return f.awaitsSeed && f.Cause() == v.Cause() })
 		if i < 0 {
 			continue
 		}
-		f := r.Findings[i]
-		r.Findings = append(slices.Delete(r.Findings, i, i+1), f)
+		f := s.earlier.findings[i]
 		f.awaitsSeed, f.journaled = false, findingRecord{}
 		if err := s.recordFinding(f); err != nil {
 			return err

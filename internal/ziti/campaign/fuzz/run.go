@@ -1,9 +1,11 @@
 package fuzz
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -36,6 +38,7 @@ type subject struct {
 	entries map[string]corpus.File // the recordings that excuse violations, by path
 	index   corpus.Index           // the same, by what they are about
 	causes  map[string]bool        // those that have occurred, and were not known
+	order   []string               // the same, by seed and then as the run has them
 	leads   map[string]listed      // by the cause of one of their effects
 
 	limits     map[sim.Seed][]string // see seedRecord.Limits
@@ -154,7 +157,7 @@ func (s *subject) addFiles(known []corpus.File) {
 	}
 }
 
-// saved notes a new file in the result and in the journal.
+// saved notes a new file in its case and in the journal.
 func (s *subject) saved(f *failure) error {
 	if r := f.Case.rise; r != nil {
 		r.File, r.Example = f.File, r.Test.Plan
@@ -163,7 +166,6 @@ func (s *subject) saved(f *failure) error {
 	}
 	f.Case.File = f.File
 	f.Command = f.Case.Command()
-	s.result.adopt(f.Case)
 	return s.recordFinding(f.Case)
 }
 
@@ -179,11 +181,6 @@ func (s *subject) found(failed *failure) {
 		f.Diagram = explanation.Diagram(f.witness.Outcome, f.Property)
 		f.Explanation = explanation.Of(f.witness.Outcome, f.Property)
 	}
-	s.result.adopt(f)
-	s.report(f)
-}
-
-func (s *subject) report(f *Finding) {
 	if f.File != "" {
 		s.err = errors.Join(s.err, s.recordFinding(f))
 	}
@@ -202,14 +199,15 @@ func (s *subject) complete(report *campaign.Report[*Finding]) {
 			r.violated[[2]string{test.Algorithm, test.Failure.Sign}] = true
 		}
 	}
-	// A campaign that is interrupted at once does not get to the findings of its earlier runs.
-	r.Findings = slices.DeleteFunc(r.Findings, func(f *Finding) bool { return r.Lookup(f.Cause()).ID == "" })
+	r.Findings = s.casesOf(report)
 	for _, f := range r.Findings {
 		state := r.Lookup(f.Cause())
 		f.Count = r.runs[f.Cause()]
 		if !f.Gone && !state.State.Occurred() {
-			f.Gone, f.State, f.restored = true, state.State, false
-			s.report(f)
+			f.Gone, f.State = true, state.State
+			if s.config.Found != nil {
+				s.config.Found(f)
+			}
 		}
 		if f.Property == verdict.Fault && state.Fails && r.Diverged == "" {
 			r.Verdict.Problems = append(r.Verdict.Problems, campaign.Problem{
@@ -224,4 +222,25 @@ func (s *subject) complete(report *campaign.Report[*Finding]) {
 			return r.Lookup(corpus.Cause(s.entries[path].Entry)).ID != ""
 		})
 	}
+}
+
+// casesOf returns a case for each finding of the report that this run or an earlier run of the campaign has found.
+// Their order is that of the search, so it depends neither on the workers nor on interruptions.
+func (s *subject) casesOf(report *campaign.Report[*Finding]) []*Finding {
+	byCause := map[string]*Finding{}
+	add := func(f *Finding) {
+		if isOwn := f.File != "" || f.State != ""; isOwn { // See saved and found.
+			byCause[f.Cause()] = f
+		}
+	}
+	for _, gone := range report.Gone {
+		add(gone.Case)
+	}
+	for _, failed := range report.Failures {
+		add(failed.Case)
+	}
+	position := func(f *Finding) int { return slices.Index(s.order, f.Cause()) }
+	return slices.SortedFunc(maps.Values(byCause), func(a, b *Finding) int {
+		return cmp.Or(cmp.Compare(a.Seed, b.Seed), position(a)-position(b), cmp.Compare(a.Cause(), b.Cause()))
+	})
 }

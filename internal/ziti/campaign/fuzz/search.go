@@ -167,7 +167,7 @@ func (s *subject) Unfinished() (problems []campaign.Problem) {
 			Outcome: cli.Inconclusive, Reason: "only another build of Gyre has run the seeds",
 			Remedy: "Give the campaign more time.",
 		})
-	case len(r.Findings) == 0:
+	case len(s.causes) == 0:
 		problems = append(problems, campaign.Problem{
 			Outcome: cli.Inconclusive, Reason: "no seed has finished", Remedy: "Give the campaign more time or more seeds.",
 		})

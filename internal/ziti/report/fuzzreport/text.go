@@ -183,7 +183,7 @@ func (p *Printer) progressLine(r *fuzz.Result) string {
 	seconds := max((r.Wall - p.beforeSearch).Seconds(), 0.001) // never divide by zero
 	return fmt.Sprintf("%s  %s seeds  %.1f runs/s  %s events/s  %s virtual  %d transitions  %d new, %d known",
 		cli.Bar(share), count, float64(r.Plays-p.plays)/seconds, abbreviate(float64(r.Events-p.events)/seconds),
-		hours(r.Virtual), transitions, len(r.Findings), len(r.Known))
+		hours(r.Virtual), transitions, r.Found(), len(r.Known))
 }
 
 // abbreviate renders a large number in few digits.
