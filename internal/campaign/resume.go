@@ -1,25 +1,63 @@
 package campaign
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
 	"path/filepath"
+	"strings"
 
 	"gyre/internal/campaign/journal"
+	"gyre/internal/cli"
+	"gyre/internal/shard"
 )
 
 // A Resumable is a subject whose campaigns keep a journal. The subject says what the records are. The campaign locks
-// the file, protects an unfinished campaign, says when a run counts (see Result.Commit), and records the end.
+// the file, decides whether it may be resumed or replaced, says when a run counts (see Result.Commit), and records the
+// end.
 type Resumable interface {
-	// Begin returns the header of a new journal, which is to replace the text old. If old is of a campaign that has not
-	// ended, progress says how far that has come, as in "with 7 seeds done". An error means that old must be kept.
-	Begin(old []byte) (header, progress string, err error)
-	// Restore takes up the campaign whose journal has the given text. The journal goes on with the first keep bytes of
-	// that text, followed by more.
-	Restore(text []byte) (keep int, more string, err error)
+	// Header returns the beginning of a new journal, and the identity of the code that it tests. That is empty if it is
+	// not known.
+	Header() (text, build string)
+	// ReadJournal parses a journal. One that it cannot parse may be replaced, unless the error is ErrJournalVersion.
+	ReadJournal(text []byte) (*Journal, error)
 	// ResumeCommand returns the shell command that continues the campaign.
 	ResumeCommand() string
 	// EndRecord returns the last record of a campaign that was not interrupted, or nil if that is to be resumed even so.
 	EndRecord() any
+}
+
+// ErrJournalVersion means that a journal has a format which this release does not know.
+var ErrJournalVersion = errors.New("unsupported journal version")
+
+// A Journal is what an earlier campaign has recorded, in terms that do not depend on its subject.
+type Journal struct {
+	Flags      []string // of its command
+	Seeds      int      // that it has finished
+	Unfinished bool     // it has made progress, and has not ended
+	Matches    bool     // each of its seeds generates the same cases as in this campaign
+	Build      string   // see Resumable.Header
+
+	// Restore takes up that campaign. Unless sameBuild is set, its seeds say nothing about the present code. The journal
+	// goes on with the first keep bytes of its text, followed by more.
+	Restore func(sameBuild bool) (keep int, more string)
+}
+
+// ResumeCommand returns the shell command that continues one shard of a campaign. The paths of the scenario and of the
+// corpus are empty if they are the defaults.
+func ResumeCommand(scenario, corpus string, part shard.Shard) string {
+	command := "gyre fuzz"
+	if scenario != "" {
+		command += " " + cli.QuotePath(scenario)
+	}
+	command += " --resume"
+	if corpus != "" {
+		command += " --corpus " + cli.QuotePath(corpus)
+	}
+	if part.Count > 1 {
+		command += fmt.Sprintf(" --shard %d/%d", part.Index, part.Count)
+	}
+	return command
 }
 
 // OpenJournal opens the journal at path, and either resumes its campaign or begins a new one. If there is no error, the
@@ -42,27 +80,39 @@ func (c *Campaign[C]) OpenJournal(path string, resume bool, subject Resumable) e
 	return nil
 }
 
-func begin(file *journal.File, old []byte, subject Resumable) error {
-	header, progress, err := subject.Begin(old)
-	switch {
-	case err != nil:
+func begin(file *journal.File, text []byte, subject Resumable) error {
+	switch old, err := subject.ReadJournal(text); {
+	case errors.Is(err, ErrJournalVersion) && len(text) > 0:
 		return err
-	case progress != "":
-		return fmt.Errorf("corpus %s: an unfinished campaign is here, %s\nto resume it, run: %s\nto start over, remove %s",
-			filepath.Dir(file.Path()), progress, subject.ResumeCommand(), file.Path())
+	case err == nil && old.Unfinished:
+		return fmt.Errorf("corpus %s: an unfinished campaign is here, with %s done\n%s", filepath.Dir(file.Path()),
+			cli.Plural(old.Seeds, "seed"), choices(file, old, subject))
 	}
+	header, _ := subject.Header()
 	return file.Truncate(0, header)
 }
 
 func restore(file *journal.File, text []byte, subject Resumable) error {
-	keep, more, err := subject.Restore(text)
-	switch {
-	case err != nil:
-		return err
-	case keep == 0: // A crash must not lose the progress that more carries over.
+	old, err := subject.ReadJournal(text)
+	if err != nil {
+		return fmt.Errorf("--resume: %w", err)
+	}
+	if !old.Matches {
+		return fmt.Errorf("--resume: a flag or the scenario has changed since the campaign began\n%s",
+			choices(file, old, subject))
+	}
+	_, build := subject.Header()
+	keep, more := old.Restore(build != "" && build == old.Build)
+	if keep == 0 { // A crash must not lose the progress that more carries over.
 		return file.Replace(more)
 	}
 	return file.Truncate(keep, more)
+}
+
+// choices tells the user what to do with a journal that is in the way.
+func choices(file *journal.File, old *Journal, subject Resumable) string {
+	return fmt.Sprintf("its flags: %s\nto resume it unchanged, run: %s\nto start over, remove %s",
+		cmp.Or(strings.Join(old.Flags, " "), "none"), subject.ResumeCommand(), file.Path())
 }
 
 // Log appends a record to the journal, if there is one.

@@ -55,6 +55,14 @@ func Quote(word string) string {
 	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
 }
 
+// QuotePath quotes a path for a shell, in a way that Gyre does not take for a flag.
+func QuotePath(path string) string {
+	if len(path) > 1 && path[0] == '-' {
+		path = "./" + path
+	}
+	return Quote(path)
+}
+
 // Shrunk says what shrinking has done to the number of a scenario's directives.
 func Shrunk(before, after int) string {
 	if before == after {

@@ -62,15 +62,7 @@ func exists(path string) bool {
 }
 
 // RunCommand returns the shell command that runs a scenario file.
-func RunCommand(path string) string { return "gyre run " + QuotePath(path) }
-
-// QuotePath quotes a path for a shell, in a way that Gyre does not take for a flag.
-func QuotePath(path string) string {
-	if len(path) > 1 && path[0] == '-' {
-		path = "./" + path
-	}
-	return cli.Quote(path)
-}
+func RunCommand(path string) string { return "gyre run " + cli.QuotePath(path) }
 
 // bodyAt is like TextAt, but leaves out the record.
 func (f *Finding) bodyAt(path string) string {

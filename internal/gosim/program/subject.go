@@ -143,9 +143,9 @@ func (s *Subject) NewCampaign() (*campaign.Campaign[*Case], error) {
 }
 
 func (s *Subject) acceptCommand(reason string) string {
-	command := "gyre fuzz " + QuotePath(s.Scenario)
+	command := "gyre fuzz " + cli.QuotePath(s.Scenario)
 	if s.Corpus != "" {
-		command += " --corpus " + QuotePath(s.Corpus)
+		command += " --corpus " + cli.QuotePath(s.Corpus)
 	}
 	return command + " --accept " + cli.Quote(reason)
 }
@@ -187,7 +187,7 @@ func (s *Subject) describe(f *finding.Finding) {
 	case c.varied: // No command reproduces a variant that has no file.
 		s.notef("%s passes, but fails with this timeline:\n%s", c.file, display.Scenario(c.Plan.Timeline()))
 	case c.file != "" && s.campaign.ReplayOnly:
-		f.Command = "gyre replay " + QuotePath(c.file)
+		f.Command = "gyre replay " + cli.QuotePath(c.file)
 	}
 }
 

@@ -6,8 +6,8 @@ import (
 	"path/filepath"
 	"slices"
 
+	"gyre/internal/campaign"
 	"gyre/internal/campaign/journal"
-	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/program/assertion"
 	"gyre/internal/gosim/program/requests"
@@ -85,7 +85,7 @@ func parseJournal(path string, text []byte) (header journalHeader, lines []progr
 		return valid
 	})
 	if header.Schema != journalSchema || validBytes == 0 {
-		return header, nil, 0, fmt.Errorf("%s is no journal of this version of Gyre (remove it to start over)", path)
+		return header, nil, 0, fmt.Errorf("%s: %w (remove it to start over)", path, campaign.ErrJournalVersion)
 	}
 	return header, lines, validBytes, nil
 }
@@ -94,81 +94,71 @@ func (s *Subject) journalPath() string {
 	return filepath.Join(s.Corpus, s.Shard.JournalName(s.Base.Name))
 }
 
-// Restore implements campaign.Resumable. It fails if the journal belongs to another scenario or first seed.
-func (s *Subject) Restore(text []byte) (keep int, more string, err error) {
+// ReadJournal implements campaign.Resumable.
+func (s *Subject) ReadJournal(text []byte) (*campaign.Journal, error) {
 	have, lines, validBytes, err := parseJournal(s.journalPath(), text)
 	if err != nil {
-		return 0, "", err
+		return nil, err
 	}
-	want := s.newJournalHeader()
-	if have.First != want.First || have.Scenario != want.Scenario {
-		return 0, "", fmt.Errorf("--resume: the scenario or the first seed has changed (remove %s to start over)",
-			s.journalPath())
+	ended := len(lines) > 0 && lines[len(lines)-1].Ended
+	j := &campaign.Journal{
+		Flags: have.Flags, Unfinished: len(lines) > 0 && !ended, Build: have.Programs,
+		Matches: have.First == s.First && have.Scenario == s.scenarioID(),
 	}
-	// Seeds that ran on other programs say nothing about these. Only the saved findings stay.
-	var why string
-	switch {
-	case have.Programs == "":
-		why = "the journal is from an earlier release, and does not say which programs it ran"
-	case have.Programs != want.Programs:
-		why = "the programs have changed since the campaign began"
-	case seedsIn(lines) >= s.Shard.Size(s.Count) && len(lines) > 0 && lines[len(lines)-1].Ended:
-		why = "the campaign has finished" // Programs may read more than the journal knows of.
-	default:
-		s.restore(lines)
-		return validBytes, "", nil
-	}
-	s.notef("%s, so its seeds are run again", why)
-	lines = slices.DeleteFunc(lines, func(p progress) bool { return p.Saved == "" })
-	s.restore(lines)
-	more = journal.Lines(want)
 	for _, p := range lines {
-		more += journal.Lines(p)
+		j.Seeds += int(p.Seeds)
 	}
-	return 0, more, nil
+	j.Restore = func(sameBuild bool) (int, string) {
+		switch {
+		case have.Programs == "":
+			return 0, s.startOver(lines, "the journal is from an earlier release, and does not say which programs it ran")
+		case !sameBuild:
+			return 0, s.startOver(lines, "the programs have changed since the campaign began")
+		case ended && uint64(j.Seeds) >= s.Shard.Size(s.Count): // Programs may read more than the journal knows of.
+			return 0, s.startOver(lines, "the campaign has finished")
+		}
+		s.restore(lines...)
+		return validBytes, ""
+	}
+	return j, nil
 }
 
-// Begin implements campaign.Resumable. It keeps a file that has something other than a journal in it.
-func (s *Subject) Begin(old []byte) (header, done string, err error) {
-	_, lines, _, err := parseJournal(s.journalPath(), old)
-	if err != nil && len(old) > 0 {
-		return "", "", err
+// startOver restores only the saved findings of a journal, and returns a new journal that has these.
+func (s *Subject) startOver(lines []progress, why string) string {
+	s.notef("%s, so its seeds are run again", why)
+	text, _ := s.Header()
+	for _, p := range lines {
+		if p.Saved != "" {
+			s.restore(p)
+			text += journal.Lines(p)
+		}
 	}
-	if len(lines) > 0 && !lines[len(lines)-1].Ended {
-		done = "with " + cli.Plural(int(seedsIn(lines)), "seed") + " done"
-	}
-	return journal.Lines(s.newJournalHeader()), done, nil
+	return text
+}
+
+// Header implements campaign.Resumable.
+func (s *Subject) Header() (text, build string) {
+	build = s.Base.Fingerprint()
+	return journal.Lines(journalHeader{journalSchema, s.Flags, s.First, s.scenarioID(), build}), build
 }
 
 // EndRecord implements campaign.Resumable.
 func (*Subject) EndRecord() any { return progress{Ended: true} }
 
-func seedsIn(lines []progress) (seeds uint64) {
-	for _, p := range lines {
-		seeds += p.Seeds
-	}
-	return seeds
-}
-
-// newJournalHeader returns the header that identifies the campaign. It leaves out the scenario's comments, so that
-// editing them does not prevent resuming.
-func (s *Subject) newJournalHeader() journalHeader {
+// scenarioID returns a hash of the scenario without its comments, so that editing them does not prevent resuming.
+func (s *Subject) scenarioID() string {
 	uncommented := s.Base.Clone()
 	uncommented.Story = nil
-	return journalHeader{journalSchema, s.Flags, s.First, finding.ID(uncommented.String()), s.Base.Fingerprint()}
+	return finding.ID(uncommented.String())
 }
 
-// ResumeCommand returns the shell command that continues the campaign.
+// ResumeCommand implements campaign.Resumable.
 func (s *Subject) ResumeCommand() string {
-	command := fmt.Sprintf("gyre fuzz %s --resume --corpus %s", QuotePath(s.Scenario), QuotePath(s.Corpus))
-	if s.Shard.Count > 1 {
-		command += fmt.Sprintf(" --shard %d/%d", s.Shard.Index, s.Shard.Count)
-	}
-	return command
+	return campaign.ResumeCommand(s.Scenario, s.Corpus, s.Shard)
 }
 
 // restore adds the progress that an interrupted campaign recorded in its journal to this one's totals.
-func (s *Subject) restore(lines []progress) {
+func (s *Subject) restore(lines ...progress) {
 	for _, p := range lines {
 		s.result.Seeds += p.Seeds
 		s.result.Virtual += p.Virtual

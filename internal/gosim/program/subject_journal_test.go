@@ -72,7 +72,7 @@ func TestOnlyAnEndedOrEmptyJournalIsOverwritten(t *testing.T) {
 		emptyJournal: "",
 		emptyJournal + "{}\n" + `{"ended":true}` + "\n": "",
 		emptyJournal + `{"ended":true}` + "\n{}\n":      "an unfinished campaign",
-		"notes\n": "no journal of this version",
+		"notes\n": "unsupported journal version",
 	} {
 		p := newProject(t)
 		p.write(name, text)

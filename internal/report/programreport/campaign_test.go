@@ -62,7 +62,7 @@ func TestFoundPrintsTheScenarioAndWhatToDoNext(t *testing.T) {
 		want    string
 	}{
 		{"f.txt", false, "reproduce it with: " + program.RunCommand("f.txt")},
-		{"f.txt", true, "shrinking stopped early\ncontinue with: gyre shrink " + program.QuotePath("f.txt")},
+		{"f.txt", true, "shrinking stopped early\ncontinue with: gyre shrink " + cli.QuotePath("f.txt")},
 		{"", true, "it could not be saved\nTo reproduce it, copy the lines above into a file beside the programs."},
 	} {
 		r := shrunkFinding(t)

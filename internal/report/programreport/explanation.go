@@ -8,7 +8,6 @@ import (
 
 	"gyre/internal/cli"
 	"gyre/internal/explain"
-	"gyre/internal/gosim/program"
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/redact"
@@ -59,7 +58,7 @@ func WithDebug(e *explain.Explanation, p *scenario.Plan, file string, flags ...s
 	if best == nil {
 		return e
 	}
-	words := slices.Concat([]string{"gyre debug", program.QuotePath(file)}, flags,
+	words := slices.Concat([]string{"gyre debug", cli.QuotePath(file)}, flags,
 		[]string{"--host", best.Actor, "--at", best.At.String()})
 	if len(best.Stack) > 0 {
 		words = append(words, "--break", cli.Quote(best.Stack[0].Position()))

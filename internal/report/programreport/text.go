@@ -36,7 +36,7 @@ func Shrunk(w io.Writer, f *program.Finding, file string) {
 	if file == "" {
 		text, end = f.Text(), "it could not be saved\n"+copyAdvice
 	} else if f.Stopped {
-		end = "shrinking stopped early\ncontinue with: gyre shrink " + program.QuotePath(file)
+		end = "shrinking stopped early\ncontinue with: gyre shrink " + cli.QuotePath(file)
 	}
 	printShrunk(w, f, text, end)
 }

@@ -118,7 +118,7 @@ func Fuzz(cmd *cobra.Command, f *FuzzFlags) error {
 // runCampaign runs a campaign on the model, prints its progress and its result, and writes the reports for CI.
 // base is nil without --base.
 func (f *FuzzFlags) runCampaign(cmd *cobra.Command, config fuzz.Config, base *gitbase.Base, color bool) error {
-	ctx, stop := cli.Interruptible(cmd.ErrOrStderr(), "finishing the current runs", fuzzreport.Saved(config.Corpus))
+	ctx, stop := cli.Interruptible(cmd.ErrOrStderr(), "finishing the current runs", fuzzreport.Saved(&config))
 	defer stop()
 	start := time.Now()
 	printer := &fuzzreport.Printer{
@@ -150,7 +150,7 @@ func (f *FuzzFlags) runCampaign(cmd *cobra.Command, config fuzz.Config, base *gi
 	}
 
 	// If an error has ended the campaign, the findings until then are still printed.
-	exitErr := f.campaignExit(result, err)
+	exitErr := campaignExit(&config, result, err)
 	if !f.JSON {
 		printer.Summary(result)
 	} else if err := printer.Encode(result); err != nil {
@@ -175,13 +175,13 @@ func withRelease(cmd *cobra.Command, release string) string {
 }
 
 // campaignExit returns the error that sets the exit code. The findings decide it, unless err has ended the campaign.
-func (f *FuzzFlags) campaignExit(result *fuzz.Result, err error) error {
+func campaignExit(config *fuzz.Config, result *fuzz.Result, err error) error {
 	switch {
 	case errors.As(err, new(sim.Fault)): // a bug in Gyre
 		return cli.Exit(cli.InternalError, err)
 	case err != nil:
 		return cli.Exit(cli.BadUsage, fmt.Errorf("%w\nthe campaign ended early: resume it with %s", err,
-			fuzzreport.Resume(f.Corpus)))
+			config.ResumeCommand()))
 	}
 	return fuzzreport.Exit(result)
 }

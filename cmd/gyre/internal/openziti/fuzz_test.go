@@ -221,7 +221,7 @@ func TestFuzzInterruptTwice(t *testing.T) {
 		t.Errorf("%d files", len(all))
 	}
 	if _, errs, code := cmdtest.Run(t, "fuzz", "--scenario", "testdata/endless.txt", "-a", "ziti-2.1.0", "--seeds", "1..4", "--corpus", dir,
-		"--resume", "--for", "1ms", "--strategy", "uniform"); code != command.ExitBadUsage || !strings.Contains(errs, "belongs to a campaign with other flags: gyre fuzz --algorithm=ziti-2.1.0 --scenario=") {
+		"--resume", "--for", "1ms", "--strategy", "uniform"); code != command.ExitBadUsage || !strings.Contains(errs, "has changed since the campaign began\ngyre: its flags: --algorithm=ziti-2.1.0 --scenario=") {
 		t.Errorf("exit code %d, %s", code, errs)
 	}
 }

@@ -134,7 +134,7 @@ func (s *programsScenario) printVerdict(w io.Writer, run *programreport.Run, f *
 	if v := outcome.Violation; v != nil {
 		fmt.Fprintf(w, "%s  %s  %s\n  %s\n", p.Name, cli.PaintVerdict(color, "violated"), v.Proven(), v)
 		programreport.Because(w, v, run.Explanation)
-		fmt.Fprintf(w, "  run hash %016x; see: gyre trace %s --seed %s\n", outcome.Digest, program.QuotePath(s.name),
+		fmt.Fprintf(w, "  run hash %016x; see: gyre trace %s --seed %s\n", outcome.Digest, cli.QuotePath(s.name),
 			p.Seed)
 		if f.DiskStates > 0 {
 			fmt.Fprintln(w, "  --disk-states: no other state was tried, since this one already fails")

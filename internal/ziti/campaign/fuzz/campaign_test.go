@@ -299,7 +299,7 @@ func TestBadCorpusIsReportedAndUnchanged(t *testing.T) {
 		{"other journal", func(t *testing.T, dir string) {
 			write(t, dir, "campaign.journal", "gyre campaign 2 | ziti-1.0.0 from 1 shard 1/1 portfolio scenario - limits 0,0,0,0 "+
 				"without  events 0\n[]\n")
-		}, true, "belongs to a campaign with other flags"},
+		}, true, "a flag or the scenario has changed"},
 		{"newer journal", func(t *testing.T, dir string) {
 			write(t, dir, "campaign.journal", "gyre campaign 9 | x\n")
 		}, true, "unsupported journal version"},

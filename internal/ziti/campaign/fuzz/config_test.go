@@ -1,6 +1,7 @@
 package fuzz
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"math"
@@ -121,7 +122,12 @@ func TestOnlyAnUnfinishedOrNewerJournalIsProtected(t *testing.T) {
 		head + `{"seed":2}` + "\n": false, head + `{"seed":1}`: false,
 		journalMagic + "0\n": true, fmt.Sprint(journalMagic, journalVersion+1, "\n"): true,
 	} {
-		if _, progress, err := newSubject(&Config{}).Begin([]byte(text)); (err != nil || progress != "") != protected {
+		c := config(t, "ziti-2.1.0", 1)
+		c.Corpus = t.TempDir()
+		write(t, c.Corpus, "campaign.journal", text)
+		ctx, cancel := context.WithCancel(t.Context())
+		cancel()
+		if _, err := Run(ctx, c); (err != nil) != protected {
 			t.Errorf("%q: got %v, want protected %t", text, err, protected)
 		}
 	}
@@ -140,6 +146,17 @@ func TestSweepGetsOneSeedPerSiteUnlessItHasALimit(t *testing.T) {
 		}
 		if c.Count != want {
 			t.Errorf("%s: got %d seeds, want %d", name, c.Count, want)
+		}
+	}
+}
+
+func TestResumeCommandSelectsTheJournal(t *testing.T) {
+	for want, c := range map[string]Config{
+		"gyre fuzz --resume":                            {Corpus: "corpus", Shard: 1, Shards: 1},
+		"gyre fuzz --resume --corpus 'a b' --shard 2/8": {Corpus: "a b", Shard: 2, Shards: 8},
+	} {
+		if got := c.ResumeCommand(); got != want {
+			t.Errorf("got %q, want %q", got, want)
 		}
 	}
 }

@@ -3,7 +3,6 @@ package fuzz
 import (
 	"bytes"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"hash/crc32"
 	"io"
@@ -13,6 +12,7 @@ import (
 	"strings"
 	"sync"
 
+	"gyre/internal/campaign"
 	"gyre/internal/campaign/journal"
 	"gyre/internal/shard"
 	"gyre/internal/ziti/campaign/attribution"
@@ -30,8 +30,6 @@ const (
 	endedRecord    = "ended"
 	endedLine      = `"` + endedRecord + `"` + "\n"
 )
-
-var errVersion = errors.New("unsupported journal version")
 
 // A Journal is the parsed progress log of a campaign.
 type Journal struct {
@@ -143,14 +141,6 @@ func (h header) equivalent(other header) bool {
 	return errA == nil && errB == nil && bytes.Equal(a, b)
 }
 
-// foreignSeeds returns how many of the finished seeds, from the first on, have not been run by the given build.
-func (j *Journal) foreignSeeds(build string) int {
-	if build == "" || build != j.build.ID {
-		return j.Seeds
-	}
-	return min(max(0, j.build.From), j.Seeds)
-}
-
 // ownBuild identifies the running executable by its size and checksum. It is empty if that cannot be read. The commit
 // would not do, since the tree may have been modified.
 var ownBuild = sync.OnceValue(func() string {
@@ -233,11 +223,14 @@ func (j *Journal) parseHeader(text []byte) error {
 	if !complete {
 		return fmt.Errorf("%s:1: truncated journal: no seed had finished (omit --resume)", j.Path)
 	}
+	if !bytes.HasPrefix(first, []byte(journalMagic)) {
+		return fmt.Errorf("%s:1: invalid journal header (omit --resume)", j.Path)
+	}
 	version, legacyHeaderText, _ := strings.Cut(strings.TrimPrefix(string(first), journalMagic), " | ")
 	var err error
 	if j.version, err = strconv.Atoi(version); err != nil || j.version < 1 || j.version > journalVersion {
 		return fmt.Errorf("%s:1: %w: this gyre reads versions up to %d (use the gyre that wrote it, or another "+
-			"--corpus)", j.Path, errVersion, journalVersion)
+			"--corpus)", j.Path, campaign.ErrJournalVersion, journalVersion)
 	}
 	j.validBytes = len(first) + 1
 	if j.version < 3 && !j.header.parseLegacy(legacyHeaderText) {
@@ -275,8 +268,11 @@ func (j *Journal) addLine(line []byte) bool {
 		return true
 	}
 	if b := read.Build; b != nil {
+		if b.From < 0 || b.From > j.Seeds {
+			return false
+		}
 		j.build = *b
-		return 0 <= b.From && b.From <= j.Seeds
+		return true
 	}
 	// Seeds are dealt to the shards round-robin, and shards count from 1.
 	if read.Seed != j.header.First+sim.Seed(j.Seeds*j.header.Shards+j.header.Shard-1) {

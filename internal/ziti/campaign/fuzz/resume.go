@@ -1,17 +1,13 @@
 package fuzz
 
 import (
-	"bytes"
-	"errors"
-	"fmt"
 	"maps"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"gyre/harness"
+	"gyre/internal/campaign"
 	"gyre/internal/campaign/journal"
-	"gyre/internal/cli"
 	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/corpus"
 )
@@ -30,27 +26,27 @@ func (e *earlier) hasFinding(cause string) bool {
 	return slices.ContainsFunc(e.findings, func(f *Finding) bool { return f.Cause() == cause })
 }
 
-// Begin implements campaign.Resumable. It keeps a journal of an unknown version, but not one that is too damaged to be
-// resumed.
-func (s *subject) Begin(old []byte) (header, progress string, err error) {
-	switch j, err := parseJournal(s.config.journalPath(), old); {
-	case errors.Is(err, errVersion) && bytes.HasPrefix(old, []byte(journalMagic)):
-		return "", "", err
-	case err == nil && !j.Ended && j.Seeds > 0:
-		progress = fmt.Sprintf("with %s done: gyre fuzz %s", cli.Plural(j.Seeds, "seed"), strings.Join(j.Flags, " "))
-	}
+// Header implements campaign.Resumable.
+func (s *subject) Header() (text, build string) {
 	h := s.config.header()
 	for _, f := range s.own {
 		if f.Origin != nil {
 			h.Had = append(h.Had, filepath.Base(f.Path))
 		}
 	}
-	return h.encode(), progress, nil
+	return h.encode(), h.Build
 }
 
 // ResumeCommand implements campaign.Resumable.
-func (s *subject) ResumeCommand() string {
-	return "gyre fuzz --resume --corpus " + cli.Quote(s.config.Corpus)
+func (s *subject) ResumeCommand() string { return s.config.ResumeCommand() }
+
+// ResumeCommand returns the shell command that continues the campaign.
+func (c *Config) ResumeCommand() string {
+	dir := c.Corpus
+	if dir == corpus.Dir {
+		dir = ""
+	}
+	return campaign.ResumeCommand("", dir, c.shard())
 }
 
 // EndRecord implements campaign.Resumable.
@@ -61,34 +57,39 @@ func (s *subject) EndRecord() any {
 	return endedRecord
 }
 
-// Restore implements campaign.Resumable. The flags of the journal must match. One of an older format is rewritten.
-func (s *subject) Restore(text []byte) (keep int, more string, err error) {
-	c, path := s.config, s.config.journalPath()
-	j, err := parseJournal(path, text)
+// ReadJournal implements campaign.Resumable.
+func (s *subject) ReadJournal(text []byte) (*campaign.Journal, error) {
+	j, err := parseJournal(s.config.journalPath(), text)
 	if err != nil {
-		return 0, "", fmt.Errorf("--resume: %w", err)
+		return nil, err
 	}
-	if !c.header().equivalent(j.header) {
-		return 0, "", fmt.Errorf("--resume: %s belongs to a campaign with other flags: gyre fuzz %s\n"+
-			"to resume it, omit all flags except --resume and --corpus", path, strings.Join(j.Flags, " "))
+	return &campaign.Journal{
+		Flags: j.Flags, Seeds: j.Seeds, Unfinished: !j.Ended && j.Seeds > 0, Build: j.build.ID,
+		Matches: s.config.header().equivalent(j.header),
+		Restore: func(sameBuild bool) (int, string) { return s.restore(j, sameBuild) },
+	}, nil
+}
+
+// restore implements campaign.Journal.Restore. A journal of an older format is rewritten.
+func (s *subject) restore(j *Journal, sameBuild bool) (keep int, more string) {
+	c := s.config
+	if !sameBuild {
+		j.build = buildRecord{ID: c.build, From: j.Seeds}
+		more = journal.Lines(buildLine{&j.build})
 	}
 	if j.damagedLine > 0 {
-		c.warnf("%s:%d: damaged line: the seeds from there on will run again", path, j.damagedLine)
+		c.warnf("%s:%d: damaged line: the seeds from there on will run again", j.Path, j.damagedLine)
 	}
 	j.recoverLegacyFindings(s.own)
 	s.own = s.restoreFindings(j, s.own)
 	s.restoreSeeds(j)
 
-	keep = j.validBytes
 	if j.version < journalVersion {
 		h := c.header()
 		h.Build = ""
-		keep, more = 0, h.encode()+j.encodeRecords()
+		return 0, h.encode() + j.encodeRecords() + more
 	}
-	if j.build.ID != c.build {
-		more += journal.Lines(buildLine{&buildRecord{ID: c.build, From: j.Seeds}})
-	}
-	return keep, more, nil
+	return j.validBytes, more
 }
 
 // restoreFindings takes the findings that the campaign has saved itself from among the files in its corpus, and returns
@@ -167,7 +168,7 @@ func (s *subject) catchUp(record *seedRecord) error {
 func (s *subject) restoreSeeds(j *Journal) {
 	r := s.result
 	s.earlier.seeds = j.seeds
-	r.Resumed, r.Foreign = uint64(j.Seeds), uint64(j.foreignSeeds(s.config.build))
+	r.Resumed, r.Foreign = uint64(j.Seeds), uint64(j.build.From)
 	s.feedback.keepBefore = r.Resumed/harness.Epoch + 1
 	for n := range r.Resumed {
 		record := &j.seeds[n]

@@ -94,7 +94,7 @@ func (p *Printer) printNext(r *fuzz.Result) {
 	say := func(text string) { fmt.Fprint(p.Out, cli.Hang(text, cli.Width(cli.PageWidth), 0)) }
 	switch hasTests := slices.ContainsFunc(r.Findings, isTest) || len(r.Tests) > 0; {
 	case r.Verdict.Interrupted && c.Corpus != "":
-		fmt.Fprintf(p.Out, "\ninterrupted: resume with %s\n", Resume(c.Corpus))
+		fmt.Fprintf(p.Out, "\ninterrupted: resume with %s\n", c.ResumeCommand())
 	case r.News() > 0 && len(r.Regressions) > 0:
 		say("Fix the model, and keep the files as regression tests. If the change is intended, delete them and run: " +
 			"gyre corpus baseline")

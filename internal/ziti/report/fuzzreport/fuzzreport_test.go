@@ -193,8 +193,9 @@ func TestSummarySaysWhatIsLeftToDo(t *testing.T) {
 			t.Errorf("case %d: want %q and not %q in:\n%s", i, c.has, c.lacks, got)
 		}
 	}
-	if Saved("") != nothingSaved || !strings.HasSuffix(Saved(corpus.Dir), "resume with gyre fuzz --resume") {
-		t.Errorf("without a corpus: %q; with the default one: %q", Saved(""), Saved(corpus.Dir))
+	if Saved(&fuzz.Config{}) != nothingSaved ||
+		!strings.HasSuffix(Saved(&fuzz.Config{Corpus: corpus.Dir}), "resume with gyre fuzz --resume") {
+		t.Errorf("without a corpus: %q; with the default one: %q", Saved(&fuzz.Config{}), Saved(&fuzz.Config{Corpus: corpus.Dir}))
 	}
 }
 

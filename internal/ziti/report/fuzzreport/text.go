@@ -16,7 +16,6 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/display"
 	"gyre/internal/finding"
-	"gyre/internal/ziti/campaign/corpus"
 	"gyre/internal/ziti/campaign/explanation"
 	"gyre/internal/ziti/campaign/fuzz"
 	"gyre/sim"
@@ -87,11 +86,11 @@ func (p *Printer) Head() {
 const nothingSaved = "nothing is saved (gyre fuzz --corpus DIR saves the findings)"
 
 // Saved says whether the findings of an aborted campaign are saved, and how to resume it.
-func Saved(dir string) string {
-	if dir == "" {
+func Saved(c *fuzz.Config) string {
+	if c.Corpus == "" {
 		return nothingSaved
 	}
-	return "the findings are saved; resume with " + Resume(dir)
+	return "the findings are saved; resume with " + c.ResumeCommand()
 }
 
 // printField prints a label and its text, which is wrapped.
@@ -354,7 +353,7 @@ func (p *Printer) printUnshrunk(r *fuzz.Result) {
 			why = "it was interrupted"
 		}
 		fmt.Fprintf(p.Out, "\n%s not shrunk: %s\nto shrink all: %s\n"+
-			"to shrink one: gyre shrink FILE\n", cli.Plural(unshrunk, "finding"), why, Resume(p.Config.Corpus))
+			"to shrink one: gyre shrink FILE\n", cli.Plural(unshrunk, "finding"), why, p.Config.ResumeCommand())
 	}
 }
 
@@ -366,14 +365,6 @@ func (p *Printer) printUnsaved(r *fuzz.Result) {
 				display.Scenario(f.Plan.String()))
 		}
 	}
-}
-
-// Resume returns the command line that resumes the campaign in a corpus directory.
-func Resume(dir string) string {
-	if dir == corpus.Dir {
-		return "gyre fuzz --resume"
-	}
-	return "gyre fuzz --resume --corpus " + cli.Quote(dir)
 }
 
 // Exit returns the error that sets the exit code of a campaign, or nil if it is green. An interrupted campaign says so
