@@ -2,6 +2,7 @@ package program
 
 import (
 	"errors"
+	"slices"
 
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
@@ -52,101 +53,60 @@ func Recover(p *scenario.Plan, limit int, progress func()) ([]Recovery, error) {
 // survive). For a batch of crash points it first runs state 0, which reveals how many states each point has, and then
 // the other states. It stops when the program performs no further disk operation.
 func exploreCrashStates(p *scenario.Plan, step, limit int, progress func(), result *Recovery) error {
-	const batchSize = 8               // crash points that are run in parallel
-	batchStart := p.Steps[step].Count // the directive's after=N, a number of disk operations
-	for result.Tried < limit {
-		result.All = false
-		batch, err := runFirstStates(p, step, batchStart, min(batchSize, limit-result.Tried), progress, result)
-		if err != nil {
-			return err
+	const batchSize = 8            // crash points that are run in parallel
+	written := p.Steps[step].Count // the directive's after=N, a number of disk operations
+	next, isLast := written, false
+	var queue []Failure // the variants that are known and have not been run; only After and State are set
+	for result.Tried < limit && !result.All {
+		if len(queue) == 0 {
+			for range batchSize {
+				queue = append(queue, Failure{After: next})
+				next++
+			}
 		}
-		withinLimit := batch.untried[:min(len(batch.untried), limit-result.Tried)]
-		result.All = batch.isLast && len(withinLimit) == len(batch.untried)
-		if err := runOtherStates(p, step, withinLimit, progress, result); err != nil {
-			return err
+		batch := queue[:min(len(queue), limit-result.Tried)]
+		run := func(i int) (*expect.Outcome, error) { return runCrashState(p, step, batch[i]) }
+		for o, err := range parallel.Try(len(batch), run) {
+			progress()
+			if err != nil {
+				return err
+			}
+			variant := queue[0]
+			queue = queue[1:]
+			if variant.State == 0 {
+				// The point that the scenario itself names is explored even if its disk operation never came.
+				states, operationNeverCame := crashStateCount(o, step)
+				isLast = states == 0 || operationNeverCame && variant.After > written
+				if isLast {
+					queue = slices.DeleteFunc(slices.Clone(queue), func(later Failure) bool { return later.State == 0 })
+					break
+				}
+				for state := 1; state < states; state++ {
+					queue = append(queue, Failure{After: variant.After, State: state})
+				}
+			}
+			result.add(variant, o.Violation)
 		}
-		if result.All || batch.points == 0 {
-			break
-		}
-		batchStart += batch.points
+		result.All = isLast && len(queue) == 0
 	}
 	return nil
 }
 
-// A crashBatch is what the runs of state 0 have revealed about consecutive crash points.
-type crashBatch struct {
-	points  int       // how many of the crash points exist
-	isLast  bool      // no crash point follows them
-	untried []Failure // their other states; only After and State are set
-}
-
-// runFirstStates begins to explore the power loss at p.Steps[step] for up to count crash points, from start on. A crash
-// point is the number of the disk operation during which the power fails. Each can leave the disk in several states,
-// and only a run tells how many. So it runs state 0 of each point, adds those runs to result, and returns the other
-// states as a batch that remains to be tried. It stops at the first point that the program does not reach.
-func runFirstStates(p *scenario.Plan, step, start, count int, progress func(), result *Recovery) (crashBatch, error) {
-	var batch crashBatch
-	runPoint := func(k int) runResult { return runCrashState(p, step, start+k, 0) }
-	for run := range parallel.Each(count, runPoint) {
-		progress()
-		if run.err != nil {
-			return batch, run.err
-		}
-		point := start + batch.points
-		stateCount, operationNeverCame := crashStateCount(run.Outcome, step)
-		// The point that the scenario itself names is explored even if its disk operation never came.
-		isLaterThanWritten := point > p.Steps[step].Count
-		powerNeverFailed := stateCount == 0
-		if operationNeverCame && isLaterThanWritten || powerNeverFailed {
-			batch.isLast = true
-			break
-		}
-		result.add(run, point, 0)
-		for state := 1; state < stateCount; state++ {
-			batch.untried = append(batch.untried, Failure{After: point, State: state})
-		}
-		batch.points++
-	}
-	return batch, nil
-}
-
-// runOtherStates runs the given variants of the power loss at p.Steps[step], and adds the runs to result.
-func runOtherStates(p *scenario.Plan, step int, variants []Failure, progress func(), result *Recovery) error {
-	runVariant := func(k int) runResult { return runCrashState(p, step, variants[k].After, variants[k].State) }
-	done := 0
-	for run := range parallel.Each(len(variants), runVariant) {
-		progress()
-		if run.err != nil {
-			return run.err
-		}
-		result.add(run, variants[done].After, variants[done].State)
-		done++
-	}
-	return nil
-}
-
-// add counts one run, and records it as a failure if it has a violation.
-func (r *Recovery) add(o runResult, after, state int) {
+// add counts the run of a variant, and records it as a failure if it has a violation.
+func (r *Recovery) add(variant Failure, v *expect.Violation) {
 	r.Tried++
-	r.After = max(r.After, after)
-	if o.Violation != nil {
-		r.Failed = append(r.Failed, Failure{o.Violation, after, state})
+	r.After = max(r.After, variant.After)
+	if v != nil {
+		r.Failed = append(r.Failed, Failure{v, variant.After, variant.State})
 	}
 }
 
-// runResult is the outcome of a run, or the error that prevented one.
-type runResult struct {
-	*expect.Outcome
-	err error
-}
-
-// runCrashState runs a copy of the plan in which the unplug at index step has the given after= and state= options.
-func runCrashState(p *scenario.Plan, step, after, state int) runResult {
+// runCrashState runs a copy of the plan in which the unplug at index step has the after= and state= of a variant.
+func runCrashState(p *scenario.Plan, step int, variant Failure) (*expect.Outcome, error) {
 	other := p.Clone()
 	other.CountCrashStates = true
-	other.Steps[step].Count, other.Steps[step].State = after, state
-	o, err := Run(other)
-	return runResult{o, err}
+	other.Steps[step].Count, other.Steps[step].State = variant.After, variant.State
+	return Run(other)
 }
 
 // crashStateCount returns how many disk states the unplug at index step could leave, and whether the power failed

@@ -161,7 +161,7 @@ func (s *Subject) listFiles() ([]finding.Source, error) {
 		return nil, err
 	}
 	for _, path := range own {
-		isListed := func(source finding.Source) bool { return source.Path == path || sameFile(source.Path, path) }
+		isListed := func(source finding.Source) bool { return source.Path == path || finding.SameFile(source.Path, path) }
 		if !slices.ContainsFunc(sources, isListed) {
 			sources = append(sources, finding.Source{Path: path})
 		}
@@ -236,7 +236,7 @@ func (s *Subject) ownerOf(path string) owner {
 		return anotherScenario
 	case p.Origin != "" && exists(p.Origin):
 		// The campaign may itself run on a saved finding, whose origin is then the scenario.
-		return is(sameFile(p.Origin, cmp.Or(s.Base.Origin, s.Base.File)))
+		return is(finding.SameFile(p.Origin, cmp.Or(s.Base.Origin, s.Base.File)))
 	case name == s.Base.Name:
 		return thisScenario
 	case name == "":
@@ -262,7 +262,7 @@ func (s *Subject) noteLeftBehind(sources []finding.Source) {
 	out, _ := list.Output() // Without git or a repository there is nowhere else to look.
 	for name := range strings.SplitSeq(string(out), "\x00") {
 		path := filepath.Join(dir, name)
-		isListed := func(source finding.Source) bool { return sameFile(source.Path, path) }
+		isListed := func(source finding.Source) bool { return finding.SameFile(source.Path, path) }
 		if !exists(path) || !isFoundFile(path) || slices.ContainsFunc(sources, isListed) {
 			continue
 		}
@@ -279,10 +279,4 @@ func (s *Subject) noteOrphan(path, remedy string) {
 		Outcome: cli.Inconclusive, Name: path, Reason: "their scenario has been renamed, moved or removed", Remedy: remedy,
 		Waiver: s.waiver(s.Base, oneWord("orphan "+filepath.Base(path))),
 	})
-}
-
-func sameFile(a, b string) bool {
-	infoA, errA := os.Stat(a)
-	infoB, errB := os.Stat(b)
-	return errA == nil && errB == nil && os.SameFile(infoA, infoB)
 }
