@@ -3,13 +3,13 @@
 //	go run ./internal/testkit/mutate -n 50 -seed 1
 //
 // It draws mutants uniformly from all places in the committed product code, and tests them in a temporary clone. To
-// avoid a compilation for each mutant, it compiles all of them into the code at once, each behind a switch (mutant
-// schemata; Untch, Offutt and Harrold, 1993). To avoid a run of the tests for each mutant, it runs them once, with all
-// mutants on that have not been caught yet. Only a test that fails is repeated: first without mutants, then with each
-// mutant that it reaches. A mutant is caught if a test passes without it and fails with it alone.
+// avoid a compilation for each mutant, it compiles all of them into the code at once, with package mutation. To avoid
+// a run of the tests for each mutant, it runs them once, with all mutants on that have not been caught yet. Only a test
+// that fails is repeated: first without mutants, then with each mutant that it reaches.
 //
-// A mutant that does not change the program's behaviour counts as a survivor, and so does one whose effect another
-// mutant hides. The score is therefore a lower bound.
+// A mutant is caught if a test passes without it and fails with it alone. One that does not change the program's
+// behaviour counts as a survivor, and so does one whose effect another mutant hides. The score is therefore a lower
+// bound.
 //
 // The weekly sample fails below 55%. The score of 50 mutants varies by about 7 points from sample to sample, so a
 // higher threshold would fail by chance.

@@ -3,26 +3,25 @@ package main
 import (
 	"fmt"
 	"go/ast"
-	"go/parser"
 	"go/token"
 	"math/rand/v2"
 	"path"
 	"slices"
 	"strings"
+
+	"gyre/internal/mutation"
 )
 
 // A mutant replaces one boolean expression, or deletes one statement.
 type mutant struct {
-	file        string
-	line        int
-	start, end  int // byte offsets of the original
-	original    string
+	ast.Node    // the original
+	file        *mutation.File
 	replacement string // empty if the original is a statement that is deleted
 }
 
 // String returns the place and the change in one line.
 func (m mutant) String() string {
-	text := fmt.Sprintf("%s:%d: %.60s => %.60s", m.file, m.line, m.original, m.replacement)
+	text := fmt.Sprintf("%s:%d: %.60s => %.60s", m.file.Path, m.file.Line(m.Pos()), m.file.Text(m), m.replacement)
 	if m.replacement == "" {
 		text += "(deleted)"
 	}
@@ -31,35 +30,30 @@ func (m mutant) String() string {
 
 // pkg returns the directory of the package that the mutant is compiled into, or embedded in.
 func (m mutant) pkg() string {
-	if inStandardLibrary(m.file) {
-		return overlayDir
+	if mutation.InStandardLibrary(m.file.Path) {
+		return mutation.OverlayDir
 	}
-	return path.Dir(m.file)
+	return path.Dir(m.file.Path)
 }
 
 // guarded returns code that behaves as the mutant if the expression on is true, and as the original otherwise.
 func (m mutant) guarded(on string) string {
 	if m.replacement == "" {
-		return fmt.Sprintf("if !%s { %s }", on, m.original)
+		return fmt.Sprintf("if !%s { %s }", on, m.file.Text(m))
 	}
-	return fmt.Sprintf("(%s && (%s) || !%s && (%s))", on, m.replacement, on, m.original)
+	return fmt.Sprintf("(%s && (%s) || !%s && (%s))", on, m.replacement, on, m.file.Text(m))
 }
 
 // findMutants returns the mutants of one source file: each condition of an if statement negated, each && and || reduced
 // to either operand, each < <= > >= moved by one, and each assignment or call statement deleted.
 func findMutants(name string, source []byte) ([]mutant, error) {
-	fset := token.NewFileSet()
-	file, err := parser.ParseFile(fset, name, source, parser.ParseComments|parser.SkipObjectResolution)
-	if err != nil || ast.IsGenerated(file) {
+	file, err := mutation.Parse(name, string(source))
+	if err != nil || ast.IsGenerated(file.File) {
 		return nil, err
 	}
-	offset := fset.File(file.Pos()).Offset
-	text := func(n ast.Node) string { return string(source[offset(n.Pos()):offset(n.End())]) }
+	text := file.Text
 	var mutants []mutant
-	add := func(n ast.Node, replacement string) {
-		line := fset.Position(n.Pos()).Line
-		mutants = append(mutants, mutant{name, line, offset(n.Pos()), offset(n.End()), text(n), replacement})
-	}
+	add := func(n ast.Node, replacement string) { mutants = append(mutants, mutant{n, file, replacement}) }
 	addDeletions := func(statements []ast.Stmt) {
 		for _, s := range statements {
 			if deletable(s) {
@@ -68,7 +62,7 @@ func findMutants(name string, source []byte) ([]mutant, error) {
 		}
 	}
 	boundary := map[token.Token]string{token.LSS: " <= ", token.LEQ: " < ", token.GTR: " >= ", token.GEQ: " > "}
-	ast.Inspect(file, func(n ast.Node) bool {
+	ast.Inspect(file.File, func(n ast.Node) bool {
 		switch n := n.(type) {
 		case *ast.GenDecl:
 			// Skip constants. A mutant is turned on at run time (see guarded), so it cannot be part of one.
@@ -118,7 +112,7 @@ func sample(all []mutant, n int, rng *rand.Rand) (chosen []mutant) {
 			break
 		}
 		m := all[i]
-		overlaps := func(c mutant) bool { return c.file == m.file && c.start < m.end && m.start < c.end }
+		overlaps := func(c mutant) bool { return c.file == m.file && c.Pos() < m.End() && m.Pos() < c.End() }
 		if !slices.ContainsFunc(chosen, overlaps) {
 			chosen = append(chosen, m)
 		}
@@ -126,35 +120,10 @@ func sample(all []mutant, n int, rng *rand.Rand) (chosen []mutant) {
 	return chosen
 }
 
-// withSwitches returns the source of the file name, rewritten so that each of its mutants can be switched on at run
-// time. The code of a mutant is guarded by a call On(id), where id is its index in mutants.
-func withSwitches(name string, source []byte, mutants []mutant) (string, error) {
-	fset := token.NewFileSet()
-	file, err := parser.ParseFile(fset, name, source, parser.PackageClauseOnly)
-	if err != nil {
-		return "", err
+// schemaOf returns the schema in which each mutant has its index as its number.
+func schemaOf(mutants []mutant) (s mutation.Schema) {
+	for _, m := range mutants {
+		s = append(s, []mutation.Edit{{File: m.file, From: m.Pos(), To: m.End(), Guarded: m.guarded}})
 	}
-	var ids []int
-	for id, m := range mutants {
-		if m.file == name {
-			ids = append(ids, id)
-		}
-	}
-	// Replacing from the end keeps the offsets of the earlier mutants valid.
-	slices.SortFunc(ids, func(a, b int) int { return mutants[b].start - mutants[a].start })
-	// The function On comes from a package of its own. The patched standard library cannot import that, and uses a copy
-	// in package runtime.
-	isOn, importDecl := "mutantswitch.On(%d)", `; import "gyre/`+switchDir+`"`
-	if path.Dir(name) == runtimeDir {
-		isOn, importDecl = "On(%d)", ""
-	} else if inStandardLibrary(name) {
-		importDecl = `; import mutantswitch "runtime"`
-	}
-	text := string(source)
-	for _, id := range ids {
-		m := mutants[id]
-		text = text[:m.start] + m.guarded(fmt.Sprintf(isOn, id)) + text[m.end:]
-	}
-	afterPackageName := fset.Position(file.Name.End()).Offset
-	return text[:afterPackageName] + importDecl + text[afterPackageName:], nil
+	return s
 }

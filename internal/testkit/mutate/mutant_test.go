@@ -49,17 +49,14 @@ func TestFindMutantsAppliesEachOperator(t *testing.T) {
 func TestSampleHasNoOverlappingMutants(t *testing.T) {
 	for seed := range uint64(20) {
 		got := sample(programMutants(t), 5, rand.New(rand.NewPCG(seed, 0)))
-		if len(got) != 2 || got[0].line == got[1].line {
+		if len(got) != 2 || got[0].file.Line(got[0].Pos()) == got[1].file.Line(got[1].Pos()) {
 			t.Errorf("seed %d: got %v, want one mutant of each line", seed, got)
 		}
 	}
 }
 
-func TestWithSwitchesGuardsEachMutantByItsNumber(t *testing.T) {
-	got, err := withSwitches("p.go", []byte(program), programMutants(t)[3:])
-	if err != nil {
-		t.Fatal(err)
-	}
+func TestSchemaGuardsEachMutantByItsNumber(t *testing.T) {
+	got := schemaOf(programMutants(t)[3:]).Sources()["p.go"]
 	for _, want := range []string{
 		`package p; import "gyre/internal/mutantswitch"`,
 		"if (mutantswitch.On(0) && (a <= b) || !mutantswitch.On(0) && (a < b)) && b != 0 {",

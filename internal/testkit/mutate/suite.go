@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"gyre/internal/mutantrun"
+	"gyre/internal/mutation"
 )
 
 // A suite is the tests of one package.
@@ -97,7 +97,7 @@ func (w *workspace) run(ctx context.Context, s suite, tests, env []string, stall
 	}
 	running, kill := context.WithCancel(ctx)
 	defer kill()
-	cmd := mutantrun.Command(running, w.testBinary(),
+	cmd := mutation.Command(running, w.testBinary(),
 		"-test.v=test2json", "-test.parallel=1", "-test.paniconexit0", "-test.run=^("+strings.Join(tests, "|")+")$")
 	cmd.Dir, cmd.Env = filepath.Join(w.clone, s.pkg), env
 	stdout, err := cmd.StdoutPipe()

@@ -6,6 +6,8 @@ import (
 	"io"
 	"slices"
 	"time"
+
+	"gyre/internal/mutation"
 )
 
 const (
@@ -105,7 +107,7 @@ func (t *trial) blame(ctx context.Context, s suite, test string) error {
 	for _, id := range slices.Clone(t.alive) {
 		m := t.mutants[id]
 		// It is not recorded which mutants of the patched standard library are reached, so try all that the suite may use.
-		mayReachUnseen := inStandardLibrary(m.file) && slices.Contains(s.deps, overlayDir)
+		mayReachUnseen := mutation.InStandardLibrary(m.file.Path) && slices.Contains(s.deps, mutation.OverlayDir)
 		if mayReach := slices.Contains(baseline.reached, id) || mayReachUnseen; !mayReach {
 			continue
 		}
@@ -129,7 +131,7 @@ func (t *trial) blame(ctx context.Context, s suite, test string) error {
 
 // run runs tests with the given mutants on, and remembers which mutants they reach.
 func (t *trial) run(ctx context.Context, s suite, tests []string, on []int, stallLimit time.Duration) (outcome, error) {
-	o, err := t.w.run(ctx, s, tests, t.w.environment(t.mutants, on), stallLimit)
+	o, err := t.w.run(ctx, s, tests, t.w.environment(on), stallLimit)
 	for _, id := range o.reached {
 		t.reached[id] = true
 	}
@@ -139,7 +141,7 @@ func (t *trial) run(ctx context.Context, s suite, tests []string, on []int, stal
 func (t *trial) printSurvivors() {
 	for _, id := range t.alive {
 		m, verdict := t.mutants[id], "SURVIVED"
-		if !t.reached[id] && !inStandardLibrary(m.file) {
+		if !t.reached[id] && !mutation.InStandardLibrary(m.file.Path) {
 			verdict += ": no test reaches it"
 		}
 		fmt.Fprintf(t.out, "%s\n    %s\n", m, verdict)

@@ -5,11 +5,9 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
 
@@ -72,21 +70,10 @@ func remembering(side compare.Side) compare.Side {
 func sideWith(b *testing.B, m *mutant) compare.Side {
 	top, err := checkout.Root()
 	must(b, err)
-	changes, err := m.changes(top)
-	must(b, err)
-	dir, replace := b.TempDir(), map[string]string{}
-	for file, c := range changes {
-		name := filepath.Join(dir, strconv.Itoa(len(replace)))
-		replace[filepath.Join(top, file)] = name
-		must(b, os.WriteFile(name, []byte(c.after), 0o666))
-	}
-	overlay, program := filepath.Join(dir, "overlay.json"), filepath.Join(dir, "probe.exe")
-	text, _ := json.Marshal(map[string]any{"Replace": replace})
-	must(b, os.WriteFile(overlay, text, 0o666))
-	build := exec.Command("go", "build", "-overlay", overlay, "-o", program, "../probe/program")
-	if out, err := build.CombinedOutput(); err != nil {
-		b.Fatalf("%v: %s", err, out)
-	}
+	t := &trial{root: top, scratch: b.TempDir()}
+	t.check = check{build: []string{"build"}, pkg: "./internal/ziti/campaign/probe/program"}
+	program := filepath.Join(t.scratch, "probe.exe")
+	must(b, t.buildAlone(b.Context(), m, program))
 	return func(ctx context.Context, cases []compare.Case) ([]compare.Observation, error) {
 		input, _ := json.Marshal(probe.Request{Failure: probe.Failure{Algorithm: baseline.Newest().Name}, Cases: cases})
 		c := exec.CommandContext(ctx, program)

@@ -25,11 +25,7 @@ func TestCommittedMutantsApply(t *testing.T) {
 			t.Errorf("%s: -update would change more than its results", s.path)
 		}
 		for _, m := range s.mutants {
-			changes, err := m.changes("../../../..")
-			if err == nil {
-				_, err = new(schema).add(changes)
-			}
-			if err != nil {
+			if _, err := m.switched("../../../.."); err != nil {
 				t.Errorf("%s: %v", s.path, err)
 			}
 		}
@@ -91,7 +87,7 @@ func measureToy(t *testing.T, program, text string, update bool) (out, after str
 		t.Fatal(err)
 	}
 	for name, text := range map[string]string{
-		"go.mod": "module toy\n\ngo 1.26\n", "cmd/gyre/main.go": program, "set.txt": "# Toys.\n\n" + text,
+		"go.mod": "module gyre\n\ngo 1.26\n", "cmd/gyre/main.go": program, "set.txt": "# Toys.\n\n" + text,
 	} {
 		if err := os.WriteFile(name, []byte(text), 0o666); err != nil {
 			t.Fatal(err)

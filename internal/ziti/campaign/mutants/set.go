@@ -1,11 +1,14 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"gyre/internal/mutation"
 )
 
 // A set is a file of mutants. An empty line ends its opening comment and each mutant:
@@ -155,6 +158,24 @@ func (m *mutant) changes(root string) (map[string]change, error) {
 		changes[e.file] = c
 	}
 	return changes, nil
+}
+
+// switched returns the edits that put the mutant into a schema, or nil if it cannot be switched at run time.
+func (m *mutant) switched(root string) (all []mutation.Edit, err error) {
+	changes, err := m.changes(root)
+	for name, c := range changes {
+		before, beforeErr := mutation.Parse(name, c.before)
+		after, afterErr := mutation.Parse(name, c.after)
+		if err := errors.Join(beforeErr, afterErr); err != nil {
+			return nil, err
+		}
+		edits := mutation.SwitchBodies(before, after)
+		if edits == nil {
+			return nil, nil
+		}
+		all = append(all, edits...)
+	}
+	return all, err
 }
 
 // without returns the lines of the edit that do not have the given mark. A newline precedes and follows each, so that

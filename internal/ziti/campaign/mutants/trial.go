@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"gyre/internal/gocmd"
-	"gyre/internal/mutantrun"
+	"gyre/internal/mutation"
 	"gyre/internal/ziti/campaign/corpus"
 )
 
@@ -21,23 +21,24 @@ type trial struct {
 	root, scratch string
 	check         check
 
+	schema  mutation.Schema
 	shared  string          // the program with the schema
-	numbers map[*mutant]int // in the schema; 0 for a mutant that needs a build of its own
+	numbers map[*mutant]int // in the schema, which lacks the mutants that need a build of their own
 	limit   time.Duration   // for a run with a mutant, which may loop without end
 }
 
 // prepare builds the program that has all of the mutants that can be switched.
 func (t *trial) prepare(ctx context.Context, sets []*set) error {
-	var all schema
 	t.numbers = map[*mutant]int{}
 	for _, s := range sets {
 		for _, m := range s.mutants {
-			changes, err := m.changes(t.root)
-			if err == nil {
-				t.numbers[m], err = all.add(changes)
-			}
+			edits, err := m.switched(t.root)
 			if err != nil {
 				return fmt.Errorf("%s: %w", s.path, err)
+			}
+			if edits != nil {
+				t.numbers[m] = len(t.schema)
+				t.schema = append(t.schema, edits)
 			}
 		}
 	}
@@ -49,7 +50,7 @@ func (t *trial) prepare(ctx context.Context, sets []*set) error {
 		return err
 	}
 	t.shared = filepath.Join(t.scratch, "shared")
-	return t.build(ctx, all.sources(), t.shared)
+	return t.build(ctx, t.schema.Sources(), t.shared)
 }
 
 // workDir returns the directory in which the check runs. It is in a tree that has nothing but a copy of the corpus.
@@ -80,7 +81,7 @@ func copyWithoutTests(from, to string) error {
 // control checks that the program passes with all mutants off. Otherwise it would seem to catch every one of them.
 func (t *trial) control(ctx context.Context) error {
 	start := time.Now()
-	output, code, err := t.run(ctx, t.shared, 0, t.check.args(t.scratch))
+	output, code, err := t.run(ctx, t.shared, nil, t.check.args(t.scratch))
 	if err == nil && code != 0 {
 		err = fmt.Errorf("the check fails without a mutant (exit code %d):\n%s", code, output)
 	}
@@ -101,17 +102,9 @@ type verdict struct {
 // try runs the check with one mutant. A mutant that does not compile is an error.
 func (t *trial) try(ctx context.Context, m *mutant) (verdict, error) {
 	program := t.shared
-	if t.numbers[m] == 0 {
-		changes, err := m.changes(t.root)
-		if err != nil {
-			return verdict{}, err
-		}
-		sources := map[string]string{}
-		for name, c := range changes {
-			sources[name] = c.after
-		}
+	if _, isSwitched := t.numbers[m]; !isSwitched {
 		program = filepath.Join(t.scratch, "single")
-		if err := t.build(ctx, sources, program); err != nil {
+		if err := t.buildAlone(ctx, m, program); err != nil {
 			return verdict{}, fmt.Errorf("%s: %w", m.name, err)
 		}
 	}
@@ -123,7 +116,7 @@ func (t *trial) try(ctx context.Context, m *mutant) (verdict, error) {
 		return verdict{}, err
 	}
 	defer os.RemoveAll(dir)
-	output, code, err := t.run(limited, program, t.numbers[m], t.check.args(dir))
+	output, code, err := t.run(limited, program, m, t.check.args(dir))
 	switch finding := t.check.finding(output); {
 	case ctx.Err() != nil:
 		return verdict{}, ctx.Err()
@@ -135,21 +128,21 @@ func (t *trial) try(ctx context.Context, m *mutant) (verdict, error) {
 		return verdict{detail: fmt.Sprintf("exit code %d without a finding", code)}, nil
 	default:
 		v := verdict{caught: true, detail: finding}
-		return v, t.follow(ctx, &v, output, program, t.numbers[m])
+		return v, t.follow(ctx, &v, output, program, m)
 	}
 }
 
 // follow runs the commands in the output of a check that has caught a mutant, with the mutant and without it.
-func (t *trial) follow(ctx context.Context, v *verdict, output []byte, program string, number int) error {
+func (t *trial) follow(ctx context.Context, v *verdict, output []byte, program string, m *mutant) error {
 	if t.check.commands == nil {
 		return nil
 	}
 	for _, args := range t.check.commands(output) {
-		shown, with, err := t.run(ctx, program, number, args)
+		shown, with, err := t.run(ctx, program, m, args)
 		if err != nil {
 			return err
 		}
-		clean, without, err := t.run(ctx, t.shared, 0, args)
+		clean, without, err := t.run(ctx, t.shared, nil, args)
 		if err != nil {
 			return err
 		}
@@ -162,6 +155,19 @@ func (t *trial) follow(ctx context.Context, v *verdict, output []byte, program s
 		}
 	}
 	return nil
+}
+
+// buildAlone compiles the check's program with one mutant, which has no switch.
+func (t *trial) buildAlone(ctx context.Context, m *mutant, program string) error {
+	changes, err := m.changes(t.root)
+	if err != nil {
+		return err
+	}
+	sources := map[string]string{}
+	for name, c := range changes {
+		sources[name] = c.after
+	}
+	return t.build(ctx, sources, program)
 }
 
 // build compiles the check's program with some files replaced or added. The repository stays as it is.
@@ -187,11 +193,13 @@ func (t *trial) build(ctx context.Context, sources map[string]string, program st
 	return nil
 }
 
-// run runs a program with the mutant of the given number switched on, and returns its output and exit code.
-func (t *trial) run(ctx context.Context, program string, number int, args []string) ([]byte, int, error) {
-	cmd := mutantrun.Command(ctx, program, args...)
+// run runs a program with the mutant m switched on, or none if it is nil, and returns its output and exit code.
+func (t *trial) run(ctx context.Context, program string, m *mutant, args []string) ([]byte, int, error) {
+	cmd := mutation.Command(ctx, program, args...)
 	cmd.Dir = t.workDir()
-	cmd.Env = append(os.Environ(), switchVariable+"="+strconv.Itoa(number))
+	if number, ok := t.numbers[m]; ok {
+		cmd.Env = append(os.Environ(), t.schema.Env([]int{number}, "")...)
+	}
 	output, err := cmd.CombinedOutput()
 	if exit, ok := errors.AsType[*exec.ExitError](err); ok {
 		return output, exit.ExitCode(), nil

@@ -1,6 +1,6 @@
 //go:build unix
 
-package mutantrun
+package mutation
 
 import (
 	"os/exec"

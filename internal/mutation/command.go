@@ -1,5 +1,4 @@
-// Package mutantrun runs a check that has been built with mutants, for both tools that do mutation testing.
-package mutantrun
+package mutation
 
 import (
 	"context"
