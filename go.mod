@@ -26,6 +26,7 @@ require (
 	golang.org/x/sys v0.50.0 // on Windows, ends test processes with gyre test; in tests, drops the capabilities of root
 	golang.org/x/term v0.47.0 // is it a terminal, and how wide
 	golang.org/x/text v0.41.0 // event logs in UTF-16, as PowerShell writes them
+	golang.org/x/tools v0.48.0 // tests: txtar archives
 	google.golang.org/protobuf v1.36.11 // raft's messages, and those of gRPC in traces
 	olympos.io/encoding/edn v0.0.0-20201019073823-d3554ca0b0a3 // the values in Jepsen's histories
 	pgregory.net/rapid v1.3.0 // tests: properties over generated input

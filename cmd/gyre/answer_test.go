@@ -18,31 +18,25 @@ import (
 	"gyre/internal/testkit/longtest"
 )
 
-// printed is the output of a command and its exit code.
-type printed struct {
-	stdout, stderr string
-	code           int
-}
-
 // firstScreen runs gyre run, once for all tests that look at it.
-var firstScreen = sync.OnceValue(func() printed {
+var firstScreen = sync.OnceValue(func() cmdtest.Printed {
 	var out, errs bytes.Buffer
 	code := root.Run([]string{"run"}, &out, &errs)
-	return printed{out.String(), errs.String(), code}
+	return cmdtest.Printed{Stdout: out.String(), Stderr: errs.String(), Code: code}
 })
 
 // TestDefaultRunFitsASmallTerminal: gyre run says first which released versions spin. All of it fits a small terminal.
 func TestDefaultRunFitsASmallTerminal(t *testing.T) {
 	longtest.BeforeMerge(t, "it runs a long spin in every release")
 	run := firstScreen()
-	stdout := run.stdout
-	if run.code != command.ExitOK || run.stderr != "" || !strings.Contains(stdout, `
+	stdout := run.Stdout
+	if run.Code != command.ExitOK || run.Stderr != "" || !strings.Contains(stdout, `
 
 OpenZiti spins      up to 1.2.2 (from 1.1.8 on only without ha.enabled)
          converges  from 1.3.0 on
 
 1.2.2: `) {
-		t.Errorf("exit code %d\n%s%s", run.code, stdout, run.stderr)
+		t.Errorf("exit code %d\n%s%s", run.Code, stdout, run.Stderr)
 	}
 	if lines := strings.Count(stdout, "\n"); lines > 30 {
 		t.Errorf("%d lines, want at most 30", lines)

@@ -35,10 +35,8 @@ type documentedCommand struct {
 var (
 	directoryMark = regexp.MustCompile(`<!-- in: (.*?) -->`)
 	needsMark     = regexp.MustCompile(`<!-- (page )?needs: (.*?) -->`)
-	// A section is a fenced block with the comments directly above it, a row of a table, or a paragraph.
-	pageSection = regexp.MustCompile("(?m)(?:^ *<!--.*-->\n)*^ *```(\\w*)\n((?s).*?)^ *```$|^\\|.*|(?:^ *[^\\s|].*\n?)+")
-	inlineCode  = regexp.MustCompile("`([^`]+)`")
-	commandLine = regexp.MustCompile(`^(cd \S+ && )?(\w+=\S+ )*(gyre |go test |go run )`)
+	inlineCode    = regexp.MustCompile("`([^`]+)`")
+	commandLine   = regexp.MustCompile(`^(cd \S+ && )?(\w+=\S+ )*(gyre |go test |go run )`)
 	// A placeholder is a word in capitals. The name of a variable is none.
 	placeholder = regexp.MustCompile(`(^|[ =/.[^])([A-Z]{3,}|N)($|[ ./'$\]])| \.\.\.( |$)`)
 )
@@ -189,7 +187,7 @@ func unknownWord(args []string) string {
 // shellPrelude limits gyre, and the tests and programs that the go command runs, to LIMIT seconds each. Builds get the
 // time that they need, because the commands after them use their results. With -trimpath, Go's cache serves the copy of
 // the repository wherever it is.
-const shellPrelude = `set -o pipefail
+const shellPrelude = `exec 2>&1
 gyre() {
 	if [ "$1" = build ]; then command gyre "$@"; else "$LIMITED" gyre "$@"; fi
 }
@@ -280,43 +278,38 @@ var shellBlock = regexp.MustCompile("(?ms)^```sh$.*?^```$")
 
 // A documentedShell runs commands in a copy of the repository.
 type documentedShell struct {
+	*cmdtest.Shell
 	root    string
 	stopped string // the file STOPPED of limitedExec
-	env     []string
 }
 
 func newDocumentedShell(t *testing.T) documentedShell {
-	root, bin := t.TempDir(), t.TempDir()
-	if output, err := exec.Command("go", "build", "-o", bin, "./cmd/gyre").CombinedOutput(); err != nil {
+	s := cmdtest.NewShell(t, "TMPDIR="+t.TempDir(), longtest.Variable+"=", cmdtest.BeGyre+"=")
+	// Some commands run these tests, which would take BeGyre for themselves. So gyre must be the real program.
+	check.Must(t, os.Remove(filepath.Join(s.Bin, "gyre")))
+	if output, err := exec.Command("go", "build", "-o", s.Bin, "./cmd/gyre").CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, output)
 	}
-	limited, stopped := filepath.Join(bin, "limited"), filepath.Join(bin, "stopped")
-	check.Must(t, os.CopyFS(root, os.DirFS(".")))
+	limited, stopped := filepath.Join(s.Bin, "limited"), filepath.Join(s.Bin, "stopped")
+	check.Must(t, os.CopyFS(s.Dir, os.DirFS(".")))
 	check.Must(t, os.WriteFile(limited, []byte(limitedExec), 0o755))
-	env := append(os.Environ(), "LIMITED="+limited, "STOPPED="+stopped, "TMPDIR="+t.TempDir(), longtest.Variable+"=",
-		cmdtest.BeGyre+"=", "PATH="+bin+string(os.PathListSeparator)+os.Getenv("PATH"))
-	return documentedShell{root, stopped, env}
+	s.Env = append(s.Env, "LIMITED="+limited, "STOPPED="+stopped)
+	return documentedShell{s, s.Dir, stopped}
 }
 
-// run runs a command for at most limit seconds, and returns what outcomeOf does.
+// run runs a command for at most limit seconds, and says how it has ended, which is "" for exit code 0.
 func (s documentedShell) run(t *testing.T, documented documentedCommand, limit string) (outcome, output string) {
 	// An unfinished campaign leaves a journal, and whatever it had time to find. Neither may affect the next command.
 	corpus := filepath.Join(s.root, "corpus")
 	check.Must(t, errors.Join(os.RemoveAll(corpus), os.CopyFS(corpus, os.DirFS("corpus")), os.RemoveAll(s.stopped)))
-	shell := exec.Command("bash", "-c", shellPrelude+documented.line)
-	shell.Dir, shell.Env = filepath.Join(s.root, documented.dir), append(slices.Clip(s.env), "LIMIT="+limit)
-	return outcomeOf(shell, s.stopped)
-}
-
-// outcomeOf runs a documented command and says how it has ended, which is "" for exit code 0.
-func outcomeOf(shell *exec.Cmd, stopped string) (outcome, output string) {
-	printed, err := shell.CombinedOutput()
-	output = string(printed)
-	_, notStopped := os.Stat(stopped)
-	isBenchmark := strings.Contains(shell.Args[2], "-bench")
+	s.Dir = filepath.Join(s.root, documented.dir)
+	printed := s.Run(t, "export LIMIT="+limit+"\n"+shellPrelude+documented.line)
+	output = printed.Stdout
+	_, notStopped := os.Stat(s.stopped)
+	isBenchmark := strings.Contains(documented.line, "-bench")
 	switch {
-	case err != nil:
-		return err.Error(), output
+	case printed.Code != 0:
+		return fmt.Sprint("exit status ", printed.Code), output
 	case notStopped == nil:
 		return stillRunning, output
 	case strings.Contains(output, "no tests to run") && !isBenchmark:

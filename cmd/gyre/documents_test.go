@@ -9,8 +9,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
-
 	"gyre/cmd/gyre/internal/cmdtest"
 	"gyre/cmd/gyre/internal/command"
 	"gyre/cmd/gyre/internal/verb"
@@ -20,11 +18,11 @@ import (
 
 // example finds the blocks of a document that show a command and its output: a comment <!-- gyre ARGS -->, then a
 // fenced block whose first line is the command as people type it. ARGS may end with "| head -20" or "| tail -1".
-var example = regexp.MustCompile("(?m)^<!-- gyre (.*?)( \\| (head|tail) -(\\d+))? -->\n```text\n((?s).*?)```$")
+var example = regexp.MustCompile(`<!-- gyre (.*?)( \| (head|tail) -(\d+))? -->`)
 
 // quoted finds the blocks of a document that show a file of the repository: a comment <!-- file PATH -->, then a fenced
 // block.
-var quoted = regexp.MustCompile("(?m)^<!-- file (.*) -->\n```(\\w+)\n((?s).*?)^```$")
+var quoted = regexp.MustCompile(`<!-- file (.*) -->`)
 
 // wallTime matches the wall times, which differ from run to run.
 var wallTime = regexp.MustCompile(`(?m)^((?:ziti-|reference|ideal)\S* +(?:\d+[hms]+)+ +)[\d.]+(?:µs|ms|s) *( \d+)`)
@@ -64,29 +62,31 @@ func TestDocuments(t *testing.T) {
 
 // runExamples runs the examples of one document and returns how many there are.
 func runExamples(t *testing.T, file string) (played int) {
-	before, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	after := example.ReplaceAllStringFunc(string(before), func(block string) string {
+	after, err := rewriteBlocks(cmdtest.ContentOf(t, file), func(block fencedBlock) (string, error) {
+		if found := quoted.FindStringSubmatch(block.opening); found != nil {
+			return cmdtest.ContentOf(t, found[1]), nil
+		}
+		found := example.FindStringSubmatch(block.opening)
+		if found == nil {
+			return block.content, nil
+		}
 		played++
-		found := example.FindStringSubmatch(block)
 		args, pipe := found[1], found[2]
 		few := !*golden.Update && file != "README.md" && played%8 > 0
 		isSlow := strings.HasPrefix(args, "matrix") || strings.HasPrefix(args, "sweep") || args == "calibrate --brief"
 		if (few || isSlow) && !longtest.On() {
-			return block
+			return block.content, nil
 		}
-		var run printed
+		var run cmdtest.Printed
 		if args == "run" {
 			run = firstScreen()
 		} else {
-			run.stdout, run.stderr, run.code = cmdtest.Run(t, strings.Fields(args)...)
+			run.Stdout, run.Stderr, run.Code = cmdtest.Run(t, strings.Fields(args)...)
 		}
-		if run.code > command.ExitViolated {
-			t.Errorf("%s: gyre %s: exit %d: %s", file, args, run.code, run.stderr)
+		if run.Code > command.ExitViolated {
+			t.Errorf("%s: gyre %s: exit %d: %s", file, args, run.Code, run.Stderr)
 		}
-		masked := wallHead.ReplaceAllString(wallTime.ReplaceAllString(run.stdout, "$1...  $2"), "$1  ")
+		masked := wallHead.ReplaceAllString(wallTime.ReplaceAllString(run.Stdout, "$1...  $2"), "$1  ")
 		if n, err := strconv.Atoi(found[4]); err == nil {
 			lines := strings.SplitAfter(strings.TrimSuffix(masked, "\n"), "\n")
 			n = min(n, len(lines))
@@ -95,26 +95,12 @@ func runExamples(t *testing.T, file string) (played int) {
 			}
 			masked = strings.TrimSuffix(strings.Join(lines[:n], ""), "\n") + "\n"
 		}
-		return "<!-- gyre " + args + pipe + " -->\n```text\n$ gyre " + args + pipe + "\n" + run.stderr + masked + "```"
+		return cmdtest.Transcript{{Command: "gyre " + args + pipe, Output: run.Stderr + masked}}.String(), nil
 	})
-	after = quoted.ReplaceAllStringFunc(after, func(block string) string {
-		found := quoted.FindStringSubmatch(block)
-		text, err := os.ReadFile(found[1])
-		if err != nil {
-			t.Errorf("%s: %v", file, err)
-		}
-		return "<!-- file " + found[1] + " -->\n```" + found[2] + "\n" + string(text) + "```"
-	})
-	switch {
-	case after == string(before):
-	case *golden.Update:
-		if err := os.WriteFile(file, []byte(after), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	default:
-		t.Errorf("%s shows something else (-want +got; -update accepts it):\n%s",
-			file, cmp.Diff(strings.Split(string(before), "\n"), strings.Split(after, "\n")))
+	if err != nil {
+		t.Fatalf("%s: %v", file, err)
 	}
+	golden.CheckFile(t, file, after)
 	return played
 }
 

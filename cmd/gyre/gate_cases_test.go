@@ -1,16 +1,17 @@
 package main
 
 import (
-	"errors"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strconv"
 	"strings"
 	"testing"
 
+	"golang.org/x/tools/txtar"
+
 	"gyre/cmd/gyre/internal/cmdtest"
+	"gyre/internal/testkit/check"
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/testkit/need"
 )
@@ -32,18 +33,11 @@ func TestGateCases(t *testing.T) {
 	if err != nil || len(files) == 0 {
 		t.Fatal("there are no cases:", err)
 	}
-	bin := t.TempDir()
-	if err := os.Symlink(cmdtest.Binary, filepath.Join(bin, "gyre")); err != nil {
-		t.Fatal(err)
-	}
-	env := append(os.Environ(), "PATH="+bin+":"+os.Getenv("PATH"), "GOPROXY=off", "GOFLAGS=",
-		"GIT_CONFIG_GLOBAL=/dev/null", "GIT_AUTHOR_NAME=a", "GIT_AUTHOR_EMAIL=a@example.com", "GIT_COMMITTER_NAME=a",
-		"GIT_COMMITTER_EMAIL=a@example.com")
 	for _, file := range files {
 		t.Run(strings.TrimSuffix(filepath.Base(file), ".txtar"), func(t *testing.T) {
 			t.Parallel()
-			dir := t.TempDir()
-			runGateScript(t, unpackModule(t, file, dir), dir, env)
+			shell := cmdtest.NewShell(t, "GOPROXY=off", "GOFLAGS=")
+			runGateScript(t, unpackModule(t, file, shell.Dir), shell)
 		})
 	}
 }
@@ -51,24 +45,17 @@ func TestGateCases(t *testing.T) {
 // unpackModule writes the files of a txtar archive, and a go.mod, into dir. It returns the comment of the archive.
 func unpackModule(t *testing.T, archive, dir string) (comment string) {
 	t.Helper()
-	text, err := os.ReadFile(archive)
-	header := regexp.MustCompile(`(?m)^-- (.+) --\n`)
-	whole := string(text) + "-- go.mod --\nmodule example.com/m\n\ngo 1.26\n"
-	contents := header.Split(whole, -1)
-	for i, match := range header.FindAllStringSubmatch(whole, -1) {
-		file := filepath.Join(dir, match[1])
-		err = errors.Join(err, os.MkdirAll(filepath.Dir(file), 0o777), os.WriteFile(file, []byte(contents[i+1]), 0o666))
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	return contents[0]
+	parsed := txtar.Parse([]byte(cmdtest.ContentOf(t, archive) + "-- go.mod --\nmodule example.com/m\n\ngo 1.26\n"))
+	files, err := txtar.FS(parsed)
+	check.Must(t, err)
+	check.Must(t, os.CopyFS(dir, files))
+	return string(parsed.Comment)
 }
 
 // runGateScript runs the commands of a script, up to the first one that does not end as it should.
-func runGateScript(t *testing.T, script, dir string, env []string) {
+func runGateScript(t *testing.T, script string, shell *cmdtest.Shell) {
 	t.Helper()
-	var out []byte
+	var last cmdtest.Printed
 	for line := range strings.Lines(script) {
 		first, rest, _ := strings.Cut(strings.TrimSpace(line), " ")
 		switch first {
@@ -78,18 +65,16 @@ func runGateScript(t *testing.T, script, dir string, env []string) {
 				return
 			}
 		case "+", "-":
-			if regexp.MustCompile("(?m)"+rest).Match(out) != (first == "+") {
+			if regexp.MustCompile("(?m)"+rest).MatchString(last.Stdout) != (first == "+") {
 				t.Errorf("the output contradicts %s %s", first, rest)
 			}
 		default:
 			if t.Failed() {
 				return
 			}
-			cmd := exec.Command("bash", "-e", "-o", "pipefail", "-c", rest)
-			cmd.Dir, cmd.Env = dir, env
-			out, _ = cmd.CombinedOutput()
-			t.Logf("$ %s\n%s", rest, out)
-			if code := strconv.Itoa(cmd.ProcessState.ExitCode()); code != first {
+			last = shell.Run(t, "(set -e; "+rest+"\n) 2>&1") // Each command begins in the root of the module.
+			t.Logf("$ %s\n%s", rest, last.Stdout)
+			if code := strconv.Itoa(last.Code); code != first {
 				t.Errorf("the exit code is %s, want %s", code, first)
 			}
 		}

@@ -1,19 +1,18 @@
 package main
 
 import (
-	"bytes"
-	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 
 	"gyre/cmd/gyre/internal/cmdtest"
 	"gyre/internal/cli"
+	"gyre/internal/testkit/check"
 	"gyre/internal/testkit/golden"
 	"gyre/internal/testkit/longtest"
 )
@@ -65,54 +64,44 @@ func checkTranscripts(t *testing.T, name string, masks []cmdtest.Mask, moreDirs 
 	for _, file := range files {
 		t.Run(strings.TrimSuffix(filepath.Base(file), ".session"), func(t *testing.T) {
 			t.Parallel()
-			dir := t.TempDir()
-			want, err := os.ReadFile(file)
+			shell := cmdtest.NewShell(t)
 			for _, from := range append([]string{source}, moreDirs...) {
-				err = errors.Join(err, os.CopyFS(dir, os.DirFS(from)))
+				check.Must(t, os.CopyFS(shell.Dir, os.DirFS(from)))
 			}
-			if err != nil {
-				t.Fatal(err)
+			steps := cmdtest.ParseTranscript(cmdtest.ContentOf(t, file))
+			for i, step := range steps {
+				output := strings.ReplaceAll(runTranscriptCommand(t, shell, step.Command), shell.Dir, "DIR")
+				steps[i].Output = cmdtest.Abbreviate(cmdtest.ApplyMasks(output, slices.Concat(clockMasks, masks))) + "\n"
 			}
-			var have strings.Builder
-			for line := range strings.Lines(string(want)) {
-				if command, ok := strings.CutPrefix(line, "$ "); ok {
-					output := strings.ReplaceAll(runTranscriptCommand(t, dir, strings.Fields(command)), dir, "DIR")
-					have.WriteString(line + cmdtest.Abbreviate(cmdtest.ApplyMasks(cmdtest.ApplyMasks(output, clockMasks), masks)) + "\n")
-				}
-			}
-			golden.CheckFile(t, file, strings.TrimSuffix(have.String(), "\n"))
+			golden.CheckFile(t, file, strings.TrimSuffix(steps.String(), "\n"))
 		})
 	}
 }
 
-// runTranscriptCommand runs one command in dir and returns what the transcript shows of it.
-func runTranscriptCommand(t *testing.T, dir string, words []string) string {
+// runTranscriptCommand runs one command and returns what the transcript shows of it.
+func runTranscriptCommand(t *testing.T, shell *cmdtest.Shell, command string) string {
 	t.Helper()
-	if words[0] == "cat" {
-		text, err := os.ReadFile(filepath.Join(dir, words[1]))
+	if file, ok := strings.CutPrefix(command, "cat "); ok {
+		text, err := os.ReadFile(filepath.Join(shell.Dir, file))
 		if err != nil {
 			return "[no such file]\n"
 		}
-		if strings.HasSuffix(words[1], ".html") {
+		if strings.HasSuffix(file, ".html") {
 			return cmdtest.PageContent(t, string(text))
 		}
 		return strings.TrimSuffix(string(text), "\n") + "\n"
 	}
-	cmd := exec.Command(cmdtest.Binary, words[1:]...)
-	var out, errs bytes.Buffer
-	cmd.Dir, cmd.Stdout, cmd.Stderr = dir, &out, &errs
-	if err := cmd.Run(); cmd.ProcessState == nil {
-		t.Fatal(err)
-	}
-	for line := range strings.Lines(errs.String()) {
+	printed := shell.Run(t, command)
+	out := printed.Stdout
+	for line := range strings.Lines(printed.Stderr) {
 		if strings.HasPrefix(line, "gyre: ") { // The other lines show progress, which depends on the machine's speed.
-			out.WriteString("! " + line)
+			out += "! " + line
 		}
 	}
-	if code := cmd.ProcessState.ExitCode(); code != 0 {
-		fmt.Fprintf(&out, "[exit %d]\n", code)
+	if printed.Code != 0 {
+		out += fmt.Sprintf("[exit %d]\n", printed.Code)
 	}
-	return out.String()
+	return out
 }
 
 const anyDuration = `[0-9][0-9.hmµn]*s`

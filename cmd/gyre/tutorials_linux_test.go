@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strconv"
@@ -13,6 +12,7 @@ import (
 	"testing"
 
 	"gyre/cmd/gyre/internal/cmdtest"
+	"gyre/internal/cli"
 	"gyre/internal/testkit/check"
 	"gyre/internal/testkit/golden"
 	"gyre/internal/testkit/longtest"
@@ -42,7 +42,7 @@ func TestTutorials(t *testing.T) {
 			if filepath.Base(page) == "openziti.md" {
 				r.cloneTree(t, root)
 			} else {
-				check.Must(t, os.Symlink(root, filepath.Join(r.dir, "gyre")))
+				check.Must(t, os.Symlink(root, filepath.Join(r.Dir, "gyre")))
 			}
 			updated, err := r.follow(string(text))
 			check.Must(t, err)
@@ -63,31 +63,22 @@ func TestTutorials(t *testing.T) {
 // Any other block consists of commands after the prompt "$ ", each followed by its standard output. In output and in
 // parts of files, a line "..." stands for any number of lines.
 type tutorialReader struct {
-	dir     string // the working directory
-	dirFile string // where each shell leaves its last working directory
-	env     []string
+	*cmdtest.Shell
+	t       *testing.T
 	updates bool // whether to correct the output that a page shows
 }
 
 func newTutorialReader(t *testing.T) *tutorialReader {
-	need.Programs(t, "bash")
-	bin := t.TempDir()
-	check.Must(t, os.Symlink(cmdtest.Binary, filepath.Join(bin, "gyre")))
-	gitConfig := filepath.Join(bin, "gitconfig")
-	check.Must(t, os.WriteFile(gitConfig, []byte("[user]\nname = reader\nemail = reader@example.com\n"), 0o666))
-	env := append(os.Environ(), "PATH="+bin+":"+os.Getenv("PATH"), "GIT_CONFIG_GLOBAL="+gitConfig, "COLUMNS=80",
-		"GYRE_BLAME_TIME=")
-	return &tutorialReader{dir: t.TempDir(), dirFile: filepath.Join(bin, "dir"), env: env}
+	return &tutorialReader{Shell: cmdtest.NewShell(t, "COLUMNS=80", "GYRE_BLAME_TIME="), t: t}
 }
 
 // cloneTree gives the reader a repository with the files below root, for a tutorial that edits Gyre itself.
 func (r *tutorialReader) cloneTree(t *testing.T, root string) {
 	need.Programs(t, "git", "tar")
-	clone := exec.Command("bash", "-o", "pipefail", "-ec", `mkdir gyre && cd gyre
-		tar -C "$0" --exclude .git --exclude ./bin -c . | tar -x && git init -q && git add -A && git commit -qm clone`, root)
-	clone.Dir, clone.Env = r.dir, r.env
-	if output, err := clone.CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, output)
+	clone := r.Run(t, "(mkdir gyre && cd gyre && tar -C "+cli.Quote(root)+" --exclude .git --exclude ./bin -c . | tar -x"+
+		" && git init -q && git add -A && git commit -qm clone)")
+	if clone.Code != 0 {
+		t.Fatal(clone.Stderr)
 	}
 }
 
@@ -96,32 +87,19 @@ var blockMark = regexp.MustCompile(`<!-- (write|edit|shows|exit): (\S+) -->`)
 // follow carries out the blocks of a page up to the first that fails. It returns the page, with corrected output if
 // the reader updates.
 func (r *tutorialReader) follow(page string) (string, error) {
-	var updated strings.Builder
-	done := 0
-	for _, at := range pageSection.FindAllStringSubmatchIndex(page, -1) {
-		begin, end := at[4], at[5]
-		if begin < 0 {
-			continue // It is no block.
-		}
-		block, kind, operand := page[begin:end], "exit", "0"
-		if mark := blockMark.FindStringSubmatch(page[at[0]:begin]); mark != nil {
+	return rewriteBlocks(page, func(block fencedBlock) (string, error) {
+		kind, operand := "exit", "0"
+		if mark := blockMark.FindStringSubmatch(block.opening); mark != nil {
 			kind, operand = mark[1], mark[2]
 		}
-		var err error
-		if kind == "exit" {
-			block, err = r.typeCommands(block, operand)
-		} else if strings.Contains(page[done:at[0]], "`"+operand+"`") {
-			err = useFile(kind, filepath.Join(r.dir, operand), block)
-		} else {
-			err = fmt.Errorf("the text above the block does not name %s, and readers do not see comments", operand)
+		switch {
+		case kind == "exit":
+			return r.typeCommands(block.content, operand)
+		case strings.Contains(block.prose, "`"+operand+"`"):
+			return block.content, useFile(kind, filepath.Join(r.Dir, operand), block.content)
 		}
-		if err != nil {
-			return "", fmt.Errorf("line %d: %w", strings.Count(page[:begin], "\n"), err)
-		}
-		updated.WriteString(page[done:begin] + block)
-		done = end
-	}
-	return updated.String() + page[done:], nil
+		return "", fmt.Errorf("the text above the block does not name %s, and readers do not see comments", operand)
+	})
 }
 
 // useFile writes a file, edits it, or checks that it has what a block shows.
@@ -172,33 +150,23 @@ func (r *tutorialReader) typeCommands(block, lastCode string) (string, error) {
 	if !strings.HasPrefix(block, "$ ") {
 		return "", errors.New("the block has neither commands nor a comment that names its file, so nothing checks it")
 	}
-	commands := regexp.MustCompile(`(?m)^\$ `).Split(block, -1)[1:]
-	for i, command := range commands {
-		line, shown, _ := strings.Cut(command, "\n")
-		var stderr strings.Builder
-		shell := exec.Command("bash", "-o", "pipefail", "-c", `trap 'pwd >"$0"' EXIT; `+line, r.dirFile)
-		shell.Dir, shell.Env, shell.Stderr = r.dir, r.env, &stderr
-		out, err := shell.Output()
-		wantCode := "0"
-		if i == len(commands)-1 {
+	steps := cmdtest.ParseTranscript(block)
+	for i, step := range steps {
+		have, wantCode := r.Run(r.t, step.Command), "0"
+		if i == len(steps)-1 {
 			wantCode = lastCode
 		}
-		if code := strconv.Itoa(shell.ProcessState.ExitCode()); code != wantCode {
-			return "", fmt.Errorf("%s: exit code %s (%v), want %s:\n%s%s", line, code, err, wantCode, out, &stderr)
+		if code := strconv.Itoa(have.Code); code != wantCode {
+			return "", fmt.Errorf("%s: exit code %s, want %s:\n%s%s", step.Command, code, wantCode, have.Stdout, have.Stderr)
 		}
-		if !isAbridged(cmdtest.ApplyMasks(shown, tutorialMasks), cmdtest.ApplyMasks(string(out), tutorialMasks)) {
+		if !isAbridged(cmdtest.ApplyMasks(step.Output, tutorialMasks), cmdtest.ApplyMasks(have.Stdout, tutorialMasks)) {
 			if !r.updates {
-				return "", fmt.Errorf("%s: the page shows\n%s\nbut it prints\n%s", line, shown, out)
+				return "", fmt.Errorf("%s: the page shows\n%s\nbut it prints\n%s", step.Command, step.Output, have.Stdout)
 			}
-			commands[i] = line + "\n" + string(out)
+			steps[i].Output = have.Stdout
 		}
-		dir, err := os.ReadFile(r.dirFile)
-		if err != nil {
-			return "", err
-		}
-		r.dir = strings.TrimSpace(string(dir))
 	}
-	return "$ " + strings.Join(commands, "$ "), nil
+	return steps.String(), nil
 }
 
 // isAbridged reports whether shown is text, in which lines "..." may have replaced any number of lines.

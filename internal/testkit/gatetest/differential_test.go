@@ -11,6 +11,8 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"golang.org/x/tools/txtar"
+
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/testkit/need"
 )
@@ -142,17 +144,15 @@ func TestWhatFailsInGosOwnScriptsIsNotGreen(t *testing.T) {
 	}
 }
 
-var fileMarker = regexp.MustCompile(`(?m)^-- (.+) --\n`)
-
 // splitArchive returns the leading text of a txtar archive, and those of its files that lie below its directory.
 func splitArchive(text string) (script string, files map[string]string) {
-	parts, files := fileMarker.Split(text, -1), map[string]string{}
-	for i, m := range fileMarker.FindAllStringSubmatch(text, -1) {
-		if name := strings.TrimSpace(m[1]); filepath.IsLocal(name) && !strings.Contains(name, "$") {
-			files[name] = parts[i+1]
+	archive, files := txtar.Parse([]byte(text)), map[string]string{}
+	for _, f := range archive.Files {
+		if filepath.IsLocal(f.Name) && !strings.Contains(f.Name, "$") {
+			files[f.Name] = string(f.Data)
 		}
 	}
-	return parts[0], files
+	return string(archive.Comment), files
 }
 
 // A scriptCommand is a call of go test in a script.

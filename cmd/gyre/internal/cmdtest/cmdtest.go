@@ -72,12 +72,6 @@ func PipedRun(t *testing.T, stdin string, args ...string) (stdout, stderr string
 	t.Helper()
 	cmd := exec.Command(Binary, args...)
 	cmd.Stdin = strings.NewReader(stdin)
-	var out, errs bytes.Buffer
-	cmd.Stdout, cmd.Stderr = &out, &errs
-	err := cmd.Run()
-	var exit *exec.ExitError
-	if err != nil && !errors.As(err, &exit) {
-		t.Fatal(err)
-	}
-	return out.String(), errs.String(), cmd.ProcessState.ExitCode()
+	printed := capture(t, cmd)
+	return printed.Stdout, printed.Stderr, printed.Code
 }
