@@ -4,13 +4,11 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"crypto/sha256"
 	"embed"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
-	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -20,6 +18,7 @@ import (
 	"time"
 
 	"gyre/internal/cli"
+	"gyre/internal/gosim/embedded"
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/safefile"
 )
@@ -30,40 +29,21 @@ const (
 	patchVersion = Version + ".2"
 )
 
-// The go command ignores a directory whose name begins with an underscore, and cannot embed one that has a go.mod.
-//
-//go:embed _plane/*.go _plane/*.txt protocol/*.go proxy/*.go
-var embedded embed.FS
+const packageDir = "internal/gosim/kube"
 
-// moduleFiles returns the files of the control plane's module, by path. That module is named like Gyre's, so that the
-// packages which both have keep their import paths.
-var moduleFiles = sync.OnceValue(func() map[string]string {
-	files := map[string]string{}
-	names, _ := fs.Glob(embedded, "*/*") // the pattern is valid
-	for _, name := range slices.DeleteFunc(names, func(name string) bool { return strings.HasSuffix(name, "_test.go") }) {
-		text, _ := embedded.ReadFile(name) // it has just been listed
-		if inRoot, ok := strings.CutPrefix(name, "_plane/"); ok {
-			files[strings.TrimSuffix(inRoot, ".txt")] = string(text)
-		} else {
-			files["internal/gosim/kube/"+name] = string(text)
-		}
-	}
-	return files
-})
+//go:embed _plane/*.go _plane/*.txt protocol/*.go proxy/*.go
+var planeSources embed.FS
+
+var planeModule = sync.OnceValue(func() embedded.Module { return embedded.Read(planeSources, packageDir) })
 
 // ControlPlane returns the path of the control plane's executable in the user's cache, whether or not it has been
-// built. The path changes with the sources and with overlay.Revision, so a file there needs no further check.
+// built.
 func ControlPlane() (string, error) {
 	cache, err := os.UserCacheDir()
 	if err != nil {
 		return "", fmt.Errorf("there is no place for the control plane of Kubernetes: %w", err)
 	}
-	sum, files := sha256.New(), moduleFiles()
-	fmt.Fprintln(sum, overlay.Revision())
-	for _, name := range slices.Sorted(maps.Keys(files)) {
-		fmt.Fprintf(sum, "%s %d %s", name, len(files[name]), files[name])
-	}
-	return filepath.Join(cache, "gyre", fmt.Sprintf("kubernetes-%s-%x", Version, sum.Sum(nil)[:8]), "control-plane"), nil
+	return filepath.Join(planeModule().Dir(cache, "kubernetes-"+Version, overlay.Revision()), "control-plane"), nil
 }
 
 // BuildControlPlane builds the control plane unless the cache has it, and shows its progress on w. It may download
@@ -74,17 +54,14 @@ func BuildControlPlane(w io.Writer) error {
 	if err != nil {
 		return err
 	}
-	dir, now := filepath.Dir(executable), time.Now()
-	if IsControlPlane(executable) {
-		_ = os.Chtimes(dir, now, now) // for removeUnused; the cache may be read-only
-		return nil
+	if !embedded.IsBuilt(executable) {
+		defer awaitOtherBuilds(w, filepath.Dir(executable))()
 	}
-	defer awaitOtherBuilds(w, dir)()
-	if IsControlPlane(executable) {
-		return nil
-	}
-	removeUnused(filepath.Dir(dir), now)
-	if err := build(w, executable); err != nil {
+	err = planeModule().Build(executable, func(dir, output string) error {
+		removeUnused(filepath.Dir(dir), time.Now())
+		return compile(w, dir, output)
+	})
+	if err != nil {
 		return fmt.Errorf("building the control plane of Kubernetes: %w", err)
 	}
 	return nil
@@ -107,11 +84,8 @@ func awaitOtherBuilds(w io.Writer, dir string) (unlock func()) {
 
 // IsControlPlane reports whether path is the control plane's executable, and has been built.
 func IsControlPlane(path string) bool {
-	if executable, err := ControlPlane(); err != nil || path != executable {
-		return false
-	}
-	info, err := os.Stat(path)
-	return err == nil && info.Size() > 0
+	executable, err := ControlPlane()
+	return err == nil && path == executable && embedded.IsBuilt(path)
 }
 
 // The cache keeps what a command has used within keepUnused. Of the control planes, which have 150 MB each, it keeps
@@ -144,15 +118,11 @@ func removeUnused(cache string, now time.Time) {
 	}
 }
 
-// build writes the embedded sources of the control plane into the directory of executable, and compiles them there with
-// Gyre's standard library overlay. It shows the progress on w.
-func build(w io.Writer, executable string) error {
+// compile compiles the sources of the control plane in dir with Gyre's standard library overlay. It shows the progress
+// on w.
+func compile(w io.Writer, dir, output string) error {
 	overlayFile, err := overlay.Cached()
 	if err != nil {
-		return err
-	}
-	dir := filepath.Dir(executable)
-	if err := writeModule(dir); err != nil {
 		return err
 	}
 
@@ -179,27 +149,8 @@ func build(w io.Writer, executable string) error {
 		return err
 	}
 	showPackage := packageProgress(statusLine, len(strings.Fields(stale)))
-	// Another process may be building or running the same file, so it appears all at once.
-	unfinished := fmt.Sprintf("%s.%d", executable, os.Getpid())
-	defer func() { _ = os.Remove(unfinished) }()
-	if _, err := goCommand("build", showPackage, "-v", "-ldflags", linkerFlags(), "-o", unfinished); err != nil {
-		return err
-	}
-	return os.Rename(unfinished, executable)
-}
-
-// writeModule writes the embedded sources of the control plane into dir.
-func writeModule(dir string) error {
-	for name, text := range moduleFiles() {
-		path := filepath.Join(dir, name)
-		if err := os.MkdirAll(filepath.Dir(path), 0o777); err != nil {
-			return err
-		}
-		if err := safefile.Replace(path, text); err != nil {
-			return err
-		}
-	}
-	return nil
+	_, err = goCommand("build", showPackage, "-v", "-ldflags", linkerFlags(), "-o", output)
+	return err
 }
 
 // packageProgress returns a function that advances a progress bar on statusLine. It is to be called for each of total

@@ -12,7 +12,7 @@ import (
 )
 
 func TestModuleHasAllSourcesAndTheVersionThatGyreClaims(t *testing.T) {
-	files := moduleFiles()
+	files := planeModule()
 	shared, _ := filepath.Glob("pro*/*.go")
 	if len(shared) == 0 {
 		t.Fatal("the shared sources have moved")

@@ -3,22 +3,18 @@ package kube
 import (
 	"bytes"
 	"context"
-	"crypto/sha256"
 	"embed"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"runtime"
-	"strings"
-	"time"
 
 	"gyre/internal/gocmd"
-	"gyre/internal/safefile"
+	"gyre/internal/gosim/embedded"
 )
 
 // The reader is the program that reads manifests with the libraries of kubectl. See _reader/main.go.
@@ -26,25 +22,14 @@ import (
 //go:embed _reader/*.go _reader/*.txt
 var readerSources embed.FS
 
-// readerFiles calls visit for each file of the reader's module, in the order of their names.
-func readerFiles(visit func(name string, text []byte)) {
-	names, _ := fs.Glob(readerSources, "_reader/*") // the pattern is valid
-	for _, name := range names {
-		text, _ := readerSources.ReadFile(name) // it has just been listed
-		visit(strings.TrimSuffix(strings.TrimPrefix(name, "_reader/"), ".txt"), text)
-	}
-}
-
 // readerPath returns the path of the reader's executable in the user's cache, which changes with its sources.
 func readerPath() (string, error) {
 	cache, err := os.UserCacheDir()
 	if err != nil {
 		return "", fmt.Errorf("there is no place for the reader of manifests: %w", err)
 	}
-	sum := sha256.New()
-	readerFiles(func(name string, text []byte) { fmt.Fprintf(sum, "%s %d %s", name, len(text), text) })
-	dir := fmt.Sprintf("kubernetes-reader-%x", sum.Sum(nil)[:8])
-	return filepath.Join(cache, "gyre", dir, "reader-"+runtime.GOARCH+".exe"), nil // only Windows needs the extension
+	dir := embedded.Read(readerSources, packageDir).Dir(cache, "kubernetes-reader")
+	return filepath.Join(dir, "reader-"+runtime.GOARCH+".exe"), nil // only Windows needs the extension
 }
 
 // BuildReader builds the program that ReadManifests needs, unless the cache has it, and says so on w. It may download
@@ -54,28 +39,14 @@ func BuildReader(w io.Writer) error {
 	if err != nil {
 		return err
 	}
-	dir, now := filepath.Dir(executable), time.Now()
-	if _, err := os.Stat(executable); err == nil {
-		_ = os.Chtimes(dir, now, now) // for removeUnused; the cache may be read-only
+	return embedded.Read(readerSources, packageDir).Build(executable, func(dir, output string) error {
+		fmt.Fprintln(w, "Building the libraries with which kubectl reads manifests, once.")
+		c := gocmd.New(context.Background(), dir, "build", "-mod=readonly", "-buildvcs=false", "-ldflags=-w", "-o", output)
+		if _, err := c.With("GOWORK=off", "GOOS="+runtime.GOOS, "GOARCH="+runtime.GOARCH).Output(); err != nil {
+			return fmt.Errorf("building the reader of manifests: go build in %s:\n%w", dir, err)
+		}
 		return nil
-	}
-	fmt.Fprintln(w, "Building the libraries with which kubectl reads manifests, once.")
-	err = os.MkdirAll(dir, 0o777)
-	readerFiles(func(name string, text []byte) {
-		err = errors.Join(err, safefile.Replace(filepath.Join(dir, name), string(text)))
 	})
-	if err != nil {
-		return err
-	}
-
-	// Another process may be building or running the same file, so it appears all at once.
-	unfinished := fmt.Sprintf("%s.%d", executable, os.Getpid())
-	defer func() { _ = os.Remove(unfinished) }()
-	c := gocmd.New(context.Background(), dir, "build", "-mod=readonly", "-buildvcs=false", "-ldflags=-w", "-o", unfinished)
-	if _, err := c.With("GOWORK=off", "GOOS="+runtime.GOOS, "GOARCH="+runtime.GOARCH).Output(); err != nil {
-		return fmt.Errorf("building the reader of manifests: go build in %s:\n%w", dir, err)
-	}
-	return os.Rename(unfinished, executable)
 }
 
 // ReadManifests reads the objects at a path, which is relative to dir, as kubectl does. A directory stands for the
