@@ -28,6 +28,7 @@ require (
 	golang.org/x/text v0.41.0 // event logs in UTF-16, as PowerShell writes them
 	golang.org/x/tools v0.48.0 // tests: txtar archives
 	google.golang.org/protobuf v1.36.11 // raft's messages, and those of gRPC in traces
+	mvdan.cc/sh/v3 v3.14.1 // gyre init reads the shell scripts of containers
 	olympos.io/encoding/edn v0.0.0-20201019073823-d3554ca0b0a3 // the values in Jepsen's histories
 	pgregory.net/rapid v1.3.0 // tests: properties over generated input
 )

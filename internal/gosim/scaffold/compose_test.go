@@ -239,7 +239,7 @@ func TestOnlyTheCommandCompilesTheReadersOfContainers(t *testing.T) {
 	var users []string
 	for line := range strings.Lines(string(out)) {
 		name, _, _ := strings.Cut(line, " ")
-		if !strings.Contains(name, "/internal/") && regexp.MustCompile(`compose-go|buildkit`).MatchString(line) {
+		if !strings.Contains(name, "/internal/") && regexp.MustCompile(`compose-go|buildkit|mvdan`).MatchString(line) {
 			users = append(users, name)
 		}
 	}

@@ -226,7 +226,10 @@ func (r *composeReader) Load(context.Context, string) (string, error) { return "
 // Dir implements loader.ResourceLoader.
 func (r *composeReader) Dir(string) string { return "" }
 
-var lineNumber = regexp.MustCompile(`line \d+`)
+var (
+	lineNumber  = regexp.MustCompile(`line \d+`)
+	commentLine = regexp.MustCompile(`(?m)^\s*#.*\n?`)
+)
 
 // readVariables adds the variables of a file to values, if the checkout has that file or an example of it. isPrivate
 // reports whether it is the file itself. The values of outer take precedence in references.

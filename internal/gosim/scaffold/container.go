@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	"mvdan.cc/sh/v3/syntax"
+
 	"gyre/internal/cli"
 	"gyre/internal/gosim/server"
 )
@@ -45,29 +47,20 @@ func (s *serviceProject) containerOf(service *composeService) *container {
 	if service != nil {
 		s.compose.apply(s.module.files, service, c)
 	}
+	c.followShell()
 	c.followScript(s.module.dir)
 	return c
 }
 
-// commandLine returns the words with which the container starts its last program, and the commands before that.
-func (c *container) commandLine() (words []string, before [][]string) {
-	words = slices.Concat(c.entrypoint, c.command)
-	if i := slices.Index(words, "-c"); i > 0 && i+1 < len(words) && strings.HasSuffix(words[i-1], "sh") {
-		words = shellWords(interpolate(words[i+1], c.values()))
-	}
-	commands := splitCommands(words)
-	if len(commands) == 0 {
-		return nil, nil
-	}
-	return commands[len(commands)-1], slices.Concat(c.earlier, commands[:len(commands)-1])
-}
+// commandLine returns the words with which the container starts its last program.
+func (c *container) commandLine() []string { return slices.Concat(c.entrypoint, c.command) }
 
-var notTheProgram = regexp.MustCompile(`(\.sh|entrypoint|^(ba)?sh|^air|^make|^tini|^dumb-init|^CompileDaemon)$`)
+var notTheProgram = regexp.MustCompile(`(\.sh|entrypoint|^air|^make|^tini|^dumb-init|^CompileDaemon)$`)
 
 // findProgram returns which of the commands the container runs, or nil if that is not known, and its arguments. ok
 // reports whether those are known.
 func (s *serviceProject) findProgram(commands []*command) (found *command, args []string, ok bool) {
-	words, _ := s.container.commandLine()
+	words := s.container.commandLine()
 	found, args = s.matchProgram(words, commands)
 	if args != nil {
 		return found, args, true
@@ -119,7 +112,7 @@ func commandIn(commands []*command, dir string) *command {
 }
 
 func isWrapper(word string) bool {
-	return notTheProgram.MatchString(path.Base(word)) || word == "exec" || strings.Contains(word, "wait")
+	return isShell(word) || notTheProgram.MatchString(path.Base(word)) || word == "exec" || strings.Contains(word, "wait")
 }
 
 // followContainer gives the service the arguments, variables and files of its container.
@@ -140,7 +133,7 @@ func (s *serviceProject) followContainer(args []string) {
 
 func (s *serviceProject) adoptVariables() {
 	for _, v := range s.container.variables {
-		if !environmentName.MatchString(v.name) || ofToolchain.MatchString(v.name) {
+		if !syntax.ValidName(v.name) || ofToolchain.MatchString(v.name) {
 			continue
 		}
 		if word, ok := s.adopt(setting{name: v.name}, v.value, v.isPrivate); ok {
@@ -167,8 +160,7 @@ func (s *serviceProject) adoptArguments(args []string) {
 }
 
 var (
-	environmentName = regexp.MustCompile(`^[A-Za-z_]\w*$`)
-	ofToolchain     = regexp.MustCompile(
+	ofToolchain = regexp.MustCompile(
 		`^(PATH|HOME|GO(PATH|OS|ARCH|PROXY|FLAGS|MAXPROCS|DEBUG|111MODULE|EXPERIMENT)|CGO_\w+)$`)
 	secretName = regexp.MustCompile(
 		`PASS|PWD|(^|_)(PW|PIN|SK|P)$|SECRET|TOKEN|KEY|CRED|PRIVATE|SALT|PEPPER|AUTH|SIGN|HASH|COOKIE|LICEN[CS]E|WEBHOOK`)
@@ -261,7 +253,7 @@ func (s *serviceProject) addMounts() {
 	c := s.container
 	mounts := slices.Clone(c.mounts)
 	// Of a project that is copied whole, the service needs what its settings name.
-	words, _ := c.commandLine()
+	words := c.commandLine()
 	for _, v := range c.variables {
 		words = append(words, v.value)
 	}

@@ -60,11 +60,12 @@ var (
 func (s *serviceProject) followServer(service *composeService) (d deployedServer) {
 	c := &container{workDir: "/"}
 	s.compose.apply(s.module.files, service, c)
-	words, before := c.commandLine()
+	c.followShell()
+	words := c.commandLine()
 	for len(words) > 0 && serverProgram.MatchString(path.Base(words[0])) {
 		words = words[1:]
 	}
-	if len(before) > 0 {
+	if len(c.earlier) > 0 || c.hasLogic {
 		d.leftOut = append(d.leftOut, "the commands before it")
 	}
 	var overrides []string
@@ -152,9 +153,9 @@ func (s *serviceProject) addServer(host, command string, service *composeService
 	}
 }
 
-// canQuote reports whether a text can be a word of a command in a scenario.
+// canQuote reports whether a text is known, and can be a word of a command in a scenario.
 func canQuote(text string) bool {
-	return !strings.ContainsAny(text, "\r\n") && (!strings.Contains(text, `"`) || !strings.Contains(text, "'"))
+	return !strings.ContainsAny(text, "\r\n"+unknown) && (!strings.Contains(text, `"`) || !strings.Contains(text, "'"))
 }
 
 // quote returns such a text as one word.

@@ -18,6 +18,7 @@ import (
 	"github.com/moby/buildkit/frontend/dockerfile/linter"
 	"github.com/moby/buildkit/frontend/dockerfile/parser"
 	"github.com/moby/buildkit/frontend/dockerfile/shell"
+	"mvdan.cc/sh/v3/syntax"
 
 	"gyre/internal/safefile"
 	"gyre/internal/textfile"
@@ -267,23 +268,28 @@ func wordsOf(line instructions.ShellDependantCmdLine) []string {
 	return line.CmdLine
 }
 
-// run notes what a RUN compiles.
+// run notes what a RUN compiles, under any condition.
 func (d *dockerfile) run(line instructions.ShellDependantCmdLine) {
-	words := line.CmdLine
-	if line.PrependShell {
-		script := strings.Join(line.CmdLine, " ")
-		if len(line.Files) == 1 && runsHereDocument.MatchString(script) {
-			script = continuesBelow.ReplaceAllString(commentLine.ReplaceAllString(line.Files[0].Data, ""), " ")
-		}
-		values := maps.Clone(d.stage.args)
-		maps.Copy(values, d.stage.values())
-		words = shellWords(interpolate(strings.ReplaceAll(script, "\n", " ; "), values))
+	if !line.PrependShell {
+		d.noteCommand(line.CmdLine)
+		return
 	}
-	d.noteBuilds(words)
-	d.noteExperiments(words)
+	text := strings.Join(line.CmdLine, " ")
+	words := strings.Fields(text)
+	for _, file := range line.Files {
+		text += "\n" + file.Data + file.Name
+	}
+	if len(line.Files) == 1 && (len(words) == 1 || slices.ContainsFunc(words, isShell)) { // It runs a here-document.
+		text = line.Files[0].Data
+	}
+	s := &script{values: maps.Clone(d.stage.args)}
+	maps.Copy(s.values, d.stage.values())
+	syntax.Walk(parseScript(text), func(node syntax.Node) bool { return !s.runSimple(node) })
+	d.noteExperiments(s.exported)
+	for _, command := range s.commands {
+		d.noteCommand(command)
+	}
 }
-
-var runsHereDocument = regexp.MustCompile(`^(\S*sh( -\w+)* )?<<\S+( \S*sh( -\w+)*)?$`)
 
 // copy notes the files of the project that a COPY puts into the stage, directly or through an earlier one.
 func (d *dockerfile) copy(files instructions.SourcesAndDest, stage string) {
@@ -351,32 +357,31 @@ func (d *dockerfile) noteExperiments(words []string) {
 	}
 }
 
-// noteBuilds notes the programs that the words of a RUN compile.
-func (d *dockerfile) noteBuilds(words []string) {
-	for _, command := range splitCommands(words) {
-		i := slices.Index(command, "go")
-		if i < 0 || i+1 == len(command) || command[i+1] != "build" && command[i+1] != "install" {
-			continue
-		}
-		b := goBuild{dir: "."}
-		for args := command[i+2:]; len(args) > 0; args = args[1:] {
-			flag, value, hasValue := strings.Cut(args[0], "=")
-			if !hasValue && len(args) > 1 && regexp.MustCompile(`^--?(o|tags|ldflags|gcflags|mod)$`).MatchString(flag) {
-				args, value = args[1:], args[1]
-			}
-			switch {
-			case flag == "-o":
-				b.program = path.Base(value)
-			case strings.TrimLeft(flag, "-") == "tags":
-				b.tags = strings.Join(strings.Fields(value), ",")
-			case !strings.HasPrefix(flag, "-"):
-				b.dir = packageDir(flag)
-			}
-		}
-		b.dir = cmp.Or(d.stage.projectPath(within(d.stage.workDir, b.dir)), b.dir)
-		b.program = cmp.Or(b.program, path.Base(b.dir))
-		d.builds = append(d.builds, b)
+// noteCommand notes the program that a command compiles, if any.
+func (d *dockerfile) noteCommand(command []string) {
+	d.noteExperiments(command)
+	i := slices.Index(command, "go")
+	if i < 0 || i+1 == len(command) || command[i+1] != "build" && command[i+1] != "install" {
+		return
 	}
+	b := goBuild{dir: "."}
+	for args := command[i+2:]; len(args) > 0; args = args[1:] {
+		flag, value, hasValue := strings.Cut(args[0], "=")
+		if !hasValue && len(args) > 1 && regexp.MustCompile(`^--?(o|tags|ldflags|gcflags|mod)$`).MatchString(flag) {
+			args, value = args[1:], args[1]
+		}
+		switch {
+		case flag == "-o":
+			b.program = path.Base(value)
+		case strings.TrimLeft(flag, "-") == "tags":
+			b.tags = strings.Join(strings.Fields(value), ",")
+		case !strings.HasPrefix(flag, "-"):
+			b.dir = packageDir(flag)
+		}
+	}
+	b.dir = cmp.Or(d.stage.projectPath(within(d.stage.workDir, b.dir)), b.dir)
+	b.program = cmp.Or(b.program, path.Base(b.dir))
+	d.builds = append(d.builds, b)
 }
 
 // packageDir returns the directory of an argument of the go command, which is a package or a file.

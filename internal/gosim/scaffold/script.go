@@ -2,51 +2,51 @@ package scaffold
 
 import (
 	"cmp"
+	"io"
+	"path"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
+
+	"mvdan.cc/sh/v3/expand"
+	"mvdan.cc/sh/v3/syntax"
 
 	"gyre/internal/textfile"
 )
 
-// This file reads the shell script with which a container starts. It follows only what happens unconditionally.
+// This file reads the shell scripts with which an image is built and a container starts.
 
-var (
-	opensBlock   = regexp.MustCompile(`^(if|case|for|while|until)\s|\{$`)
-	closesBlock  = regexp.MustCompile(`(^|;\s*)(fi|esac|done|\})\s*($|[;<>|#])`)
-	setsVariable = regexp.MustCompile(`^(export\s+|readonly\s+)?([A-Za-z_]\w*)=(\S*|"[^"]*"|'[^']*')$`)
-	// isComputed matches what only a shell can evaluate.
-	isComputed   = regexp.MustCompile("`|\\$\\(|\\||^eval\\s|&$|\\$\\{[^}]*[#%/=]").MatchString
-	hasNoEffect  = regexp.MustCompile(`^(set|echo|printf|sleep)\s`).MatchString
-	redirection  = regexp.MustCompile(`\s(\d?>>?|&>|<)\s*\S+`)
-	allArguments = regexp.MustCompile(`"?\$(@|\{@\}|\*)"?`)
-)
+// maxScriptSize limits a script, and also what its variables expand to.
+const maxScriptSize = 64 << 10
+
+// unknown stands in a word for what only a running shell can compute, such as the output of a command.
+const unknown = "\uFFFD"
+
+func isShell(program string) bool {
+	return slices.Contains([]string{"sh", "ash", "bash", "dash", "ksh", "zsh"}, path.Base(program))
+}
+
+// followShell replaces a command line such as sh -c SCRIPT by the last command of that script.
+func (c *container) followShell() {
+	words := c.commandLine()
+	if i := slices.Index(words, "-c"); i > 0 && i+1 < len(words) && isShell(words[i-1]) {
+		c.follow(words[i+1], nil, nil)
+	}
+}
 
 // followScript adds the last command of the container's script, if it has one, to the command line. The script stays
 // in front of it as a wrapper, so that the rest counts only if it names the program.
 func (c *container) followScript(dir string) {
-	words, before := c.commandLine()
-	if len(words) > 1 && slices.Contains([]string{"sh", "bash", "/bin/sh", "/bin/bash"}, words[0]) {
+	words := c.commandLine()
+	if len(words) > 1 && isShell(words[0]) {
 		words = words[1:]
 	}
-	if len(words) == 0 || !isWrapper(words[0]) {
-		return
-	}
-	text := cmp.Or(c.script(dir, within(c.workDir, words[0])), c.script(dir, within("/usr/local/bin", words[0])))
-	commands, exported, hasLogic := scriptCommands(text, c.values(), words[1:])
-	if len(commands) == 0 {
-		return
-	}
-	last := len(commands) - 1
-	c.entrypoint, c.command = slices.Concat(words[:1], commands[last]), nil
-	c.earlier, c.hasLogic = append(before, commands[:last]...), hasLogic
-	for _, v := range exported {
-		c.setVariable(v)
+	if len(words) > 0 && isWrapper(words[0]) {
+		text := cmp.Or(c.script(dir, within(c.workDir, words[0])), c.script(dir, within("/usr/local/bin", words[0])))
+		c.follow(text, words[:1], words[1:])
+		c.followShell()
 	}
 }
-
-const maxScriptSize = 64 << 10
 
 // script returns the text of a file of the container, or "" if it is not known or too long to be a script.
 func (c *container) script(dir, name string) string {
@@ -57,103 +57,166 @@ func (c *container) script(dir, name string) string {
 	return text
 }
 
-// scriptCommands returns the commands that a script always runs, or nil if its last is not known, and the variables
-// that it exports. hasLogic reports whether it has other commands that may matter.
-func scriptCommands(script string, values map[string]string, args []string) (
-	commands [][]string, exported []variable, hasLogic bool) {
-	var words []string // of the latest line
-	const arguments = "\x00"
-	depth := 0
-	for line := range strings.Lines(continuesBelow.ReplaceAllString(commentLine.ReplaceAllString(script, ""), " ")) {
-		line, _, _ = strings.Cut(strings.TrimSpace(line), " #")
-		if line == "" {
+// follow makes the container start with the last command of a script, behind a wrapper. It changes nothing if that
+// command is not known, or if the script takes its arguments apart itself, as one that waits for a database does.
+func (c *container) follow(text string, wrapper, args []string) {
+	s := &script{values: c.values(), args: args}
+	for _, statement := range parseScript(text).Stmts {
+		s.run(statement)
+	}
+	if !s.endsInCommand || len(args) > 0 && !s.passesArgs {
+		return
+	}
+	last := len(s.commands) - 1
+	c.entrypoint, c.command = wrapper, s.commands[last][len(s.assigned):]
+	c.earlier, c.hasLogic = append(c.earlier, s.commands[:last]...), c.hasLogic || s.hasLogic
+	for _, assignment := range slices.Concat(s.exported, s.assigned) {
+		name, value, _ := strings.Cut(assignment, "=")
+		c.setVariable(variable{name: name, value: value})
+	}
+}
+
+// parseScript returns the syntax tree of a script. It is empty if the text is too long, or does not parse.
+func parseScript(text string) *syntax.File {
+	if len(text) <= maxScriptSize {
+		if file, err := syntax.NewParser().Parse(strings.NewReader(text), ""); err == nil {
+			return file
+		}
+	}
+	return &syntax.File{}
+}
+
+// A script is the state of a shell that runs nothing. It never looks at Gyre's own environment, which may have secrets.
+type script struct {
+	values   map[string]string
+	args     []string
+	expanded int
+	usedArgs bool // in the words that were expanded last
+
+	commands [][]string // each begins with the variables that only it gets
+	exported []string   // as NAME=VALUE
+	hasLogic bool       // it has other commands that may matter
+
+	// These describe the latest statement that may run a program.
+	endsInCommand, passesArgs bool
+	assigned                  []string // the variables with which it begins
+}
+
+// run follows a statement as far as it is unconditional. It assumes that every command but a test succeeds.
+func (s *script) run(statement *syntax.Stmt) {
+	list, isList := statement.Cmd.(*syntax.BinaryCmd)
+	isList = isList && !statement.Background && !hasTest(list.X)
+	switch {
+	case isList && list.Op == syntax.AndStmt:
+		s.run(list.X)
+		s.run(list.Y)
+	case isList && list.Op == syntax.OrStmt:
+		s.run(list.X)
+		s.hasLogic = true
+	case statement.Background || !s.runSimple(statement.Cmd):
+		s.hasLogic, s.endsInCommand = true, false
+	}
+}
+
+// hasTest reports whether a statement is a test such as [ -f a ], or a list that has one.
+func hasTest(statement *syntax.Stmt) bool {
+	switch command := statement.Cmd.(type) {
+	case *syntax.BinaryCmd:
+		return hasTest(command.X) || hasTest(command.Y)
+	case *syntax.CallExpr:
+		return len(command.Args) > 0 && (command.Args[0].Lit() == "[" || command.Args[0].Lit() == "test")
+	}
+	_, isTest := statement.Cmd.(*syntax.TestClause)
+	return isTest
+}
+
+// runSimple follows a simple command or an assignment. It reports false for any other node.
+func (s *script) runSimple(node syntax.Node) bool {
+	switch node := node.(type) {
+	case *syntax.DeclClause:
+		if assigned := s.assign(node.Args, s.values); node.Variant.Value == "export" {
+			s.exported = append(s.exported, assigned...)
+		}
+	case *syntax.CallExpr:
+		switch words := s.fields(node.Args); {
+		case len(words) == 0:
+			s.assign(node.Assigns, s.values)
+		case words[0] == "eval" || strings.Contains(words[0], unknown):
+			return false
+		case !slices.Contains([]string{":", "set", "echo", "printf", "sleep"}, words[0]):
+			s.endsInCommand, s.passesArgs = true, s.usedArgs
+			s.assigned = s.assign(node.Assigns, map[string]string{})
+			s.commands = append(s.commands, slices.Concat(s.assigned, words))
+		}
+	default:
+		return false
+	}
+	return true
+}
+
+// assign sets some variables in values, and returns them as NAME=VALUE.
+func (s *script) assign(assignments []*syntax.Assign, values map[string]string) (assigned []string) {
+	for _, a := range assignments {
+		if a.Name == nil { // as in export $(cat .env)
+			s.hasLogic = true
 			continue
 		}
-		if words != nil {
-			commands, words = append(commands, splitCommands(words)...), nil
+		value, err := expand.Literal(s.config(), a.Value)
+		switch {
+		case err != nil || a.Array != nil:
+			value = unknown
+		case a.Naked || a.Append:
+			value = s.values[a.Name.Value] + value
 		}
-		if opensBlock.MatchString(line) {
-			depth++
-		}
-		switch m := setsVariable.FindStringSubmatch(line); {
-		case hasNoEffect(line):
-		case depth > 0 || isComputed(line):
-			hasLogic = true
-		case m != nil:
-			values[m[2]] = strings.Join(shellWords(interpolate(m[3], values)), " ")
-			if strings.HasPrefix(m[1], "export") {
-				exported = append(exported, variable{name: m[2], value: values[m[2]]})
-			}
-		default:
-			line = allArguments.ReplaceAllString(redirection.ReplaceAllString(line, ""), arguments)
-			words = shellWords(interpolate(line, values))
-		}
-		if closesBlock.MatchString(line) {
-			depth = max(0, depth-1)
-		}
+		values[a.Name.Value], assigned = value, append(assigned, a.Name.Value+"="+value)
+		s.hasLogic = s.hasLogic || strings.Contains(value, unknown)
 	}
-	if i := slices.Index(words, arguments); i >= 0 {
-		words = slices.Replace(words, i, i+1, args...)
-	} else if len(args) > 0 { // The script takes them apart itself, as one that waits for a database does.
-		return nil, nil, false
-	}
-	if words == nil {
-		return nil, nil, false
-	}
-	return append(commands, splitCommands(words)...), exported, hasLogic
+	return assigned
 }
 
-var (
-	shellWord      = regexp.MustCompile(`&&|;|(?:"(?:\\.|[^"\\])*"|'[^']*'|\\.|[^\s"'\\;])+`)
-	shellQuoting   = regexp.MustCompile(`"(?:\\.|[^"\\])*"|'[^']*'|\\.`)
-	shellVariable  = regexp.MustCompile(`\$\$|\$(\w+)|\$\{(\w+)(?::?([-?+])([^{}]*))?\}`)
-	commentLine    = regexp.MustCompile(`(?m)^\s*#.*\n?`)
-	continuesBelow = regexp.MustCompile(`\\[ \t\r]*\n`)
-)
-
-// shellWords splits a command line as a shell does.
-func shellWords(line string) []string {
-	words := shellWord.FindAllString(line, -1)
-	for i := range words {
-		words[i] = shellQuoting.ReplaceAllStringFunc(words[i], func(quoted string) string {
-			if quoted[0] == '\\' {
-				return quoted[1:]
-			}
-			return strings.ReplaceAll(quoted[1:len(quoted)-1], `\"`, `"`)
-		})
-	}
-	return words
-}
-
-// interpolate replaces $NAME and ${NAME:-DEFAULT}, as long as the result is not too long for a script. It never looks
-// at Gyre's own environment, which may have secrets.
-func interpolate(text string, values map[string]string) string {
-	size := 0
-	return shellVariable.ReplaceAllStringFunc(text, func(match string) string {
-		m := shellVariable.FindStringSubmatch(match)
-		size += len(values[m[1]+m[2]])
-		switch value := values[m[1]+m[2]]; {
-		case size > maxScriptSize:
-			return ""
-		case match == "$$":
-			return "$"
-		case m[3] == "-" && value == "", m[3] == "+" && value != "":
-			return m[4]
-		default:
-			return value
-		}
-	})
-}
-
-// splitCommands splits the words of a script at && and ;.
-func splitCommands(words []string) [][]string {
-	commands := [][]string{nil}
+// fields expands the words of a command.
+func (s *script) fields(words []*syntax.Word) (all []string) {
+	s.usedArgs = false
 	for _, word := range words {
-		if word == "&&" || word == ";" {
-			commands = append(commands, nil)
-		} else {
-			commands[len(commands)-1] = append(commands[len(commands)-1], word)
+		fields, err := expand.Fields(s.config(), word)
+		if err != nil {
+			fields = []string{unknown}
 		}
+		all = append(all, fields...)
 	}
-	return slices.DeleteFunc(commands, func(command []string) bool { return len(command) == 0 })
+	return all
 }
+
+func (s *script) config() *expand.Config {
+	return &expand.Config{
+		Env:       s,
+		ProcSubst: func(*syntax.ProcSubst) (string, error) { return unknown, nil },
+		CmdSubst: func(w io.Writer, _ *syntax.CmdSubst) error {
+			_, err := io.WriteString(w, unknown)
+			return err
+		},
+	}
+}
+
+// Get implements expand.Environ.
+func (s *script) Get(name string) expand.Variable {
+	value, isSet := s.values[name]
+	s.expanded += len(value)
+	switch {
+	case name == "@" || name == "*":
+		s.usedArgs = true
+		return expand.Variable{Set: true, Kind: expand.Indexed, List: append([]string{}, s.args...)}
+	case isSet && s.expanded > maxScriptSize, strings.HasPrefix(name, "HOME "): // ~name is no user of this machine.
+		value, isSet = unknown, true
+	}
+	return expand.Variable{Set: isSet, Kind: expand.String, Str: value}
+}
+
+// Set implements expand.WriteEnviron, for ${NAME:=DEFAULT}.
+func (s *script) Set(name string, v expand.Variable) error {
+	s.values[name] = v.String()
+	return nil
+}
+
+// Each implements expand.Environ. Only ${!PREFIX*} needs it.
+func (*script) Each(func(string, expand.Variable) bool) {}

@@ -27,13 +27,15 @@ func (s *serviceProject) findSteps() {
 			continue
 		}
 		c := s.containerOf(job)
-		last, before := c.commandLine()
 		other := *s // The job has settings of its own, but the same files and hosts.
 		other.container, other.invocation = c, invocation{}
 		other.addMounts()
 		other.adoptVariables()
-		for _, words := range append(before, last) {
+		for _, words := range append(c.earlier, c.commandLine()) {
 			other.addStep(words, true)
+		}
+		if c.hasLogic {
+			other.skipped = append(other.skipped, "the conditions and loops of the job "+name)
 		}
 		s.steps, s.skipped, s.ownFiles = other.steps, other.skipped, other.ownFiles
 		s.withheld, s.named = other.withheld, other.named
@@ -43,8 +45,7 @@ func (s *serviceProject) findSteps() {
 
 // findOwnSteps finds those that its container runs.
 func (s *serviceProject) findOwnSteps() {
-	_, before := s.container.commandLine()
-	for _, words := range before {
+	for _, words := range s.container.earlier {
 		s.addStep(words, false)
 	}
 	if s.container.hasLogic {
@@ -95,7 +96,7 @@ func (s *serviceProject) followForeignJob(name string, job *composeService) {
 
 // addStep adds a command of the container as a step, if it runs a program of the module.
 func (s *serviceProject) addStep(words []string, isOnce bool) {
-	if len(words) == 0 || hasNoEffect(words[0]+" ") {
+	if len(words) == 0 {
 		return
 	}
 	found, args := s.matchProgram(words, s.module.commands())
