@@ -13,8 +13,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-
-	"golang.org/x/mod/modfile"
 )
 
 // A module is the parsed source of a Go module. It has the types of its own packages only, so that reading it needs
@@ -28,15 +26,10 @@ type module struct {
 	names    *resolver
 }
 
-// readModule parses the files that a build for Linux would use. It returns nil if there is no go.mod. A file that does
-// not parse is left to the compiler to report.
-func readModule(dir string) *module {
+// readModule parses the files below dir that a build for Linux would use. A file that does not parse is left to the
+// compiler to report. Without the path of the module, its packages cannot import each other.
+func readModule(dir, modulePath string) *module {
 	files := os.DirFS(dir)
-	goMod, _ := fs.ReadFile(files, "go.mod")
-	modulePath := modfile.ModulePath(goMod)
-	if modulePath == "" {
-		return nil
-	}
 	m := &module{dir: dir, files: files, path: modulePath, packages: map[string][]*ast.File{}}
 	m.names = newResolver(m)
 	linux := build.Default
@@ -67,14 +60,14 @@ func (m *module) walk(root string, visit func(name string)) {
 		case err != nil: // What cannot be read is not proposed.
 		case e.Type().IsRegular():
 			visit(name)
-		case e.IsDir() && name != root && (foreignDir.MatchString(e.Name()) || m.has(name+"/go.mod")):
+		case e.IsDir() && name != root && (isOutsideModule(e.Name()+"/") || m.has(name+"/go.mod")):
 			return fs.SkipDir
 		}
 		return nil
 	})
 }
 
-var foreignDir = regexp.MustCompile(`^([._].*|testdata|vendor|node_modules)$`)
+var isOutsideModule = regexp.MustCompile(`(^|/)(testdata|vendor|node_modules|[._][^/]*)/`).MatchString
 
 func (m *module) has(name string) bool {
 	_, err := fs.Stat(m.files, name)
@@ -89,12 +82,27 @@ type command struct {
 	*resolver
 }
 
+// mainPackages returns the directories of the module's programs, in order, as far as a scenario can name them.
+func (m *module) mainPackages() (dirs []string) {
+	isMain := func(d ast.Decl) bool {
+		function, ok := d.(*ast.FuncDecl)
+		return ok && function.Name.Name == "main"
+	}
+	hasMain := func(f *ast.File) bool { return f.Name.Name == "main" && slices.ContainsFunc(f.Decls, isMain) }
+	for _, dir := range slices.Sorted(maps.Keys(m.packages)) {
+		if isWord(dir) && slices.ContainsFunc(m.packages[dir], hasMain) {
+			dirs = append(dirs, dir)
+		}
+	}
+	return dirs
+}
+
 var auxiliaryDir = regexp.MustCompile(`(^|/)(examples?|docs?|tools|hack|scripts|tests?|e2e|gyreclient)(/|$)`)
 
 // commands returns the module's main packages in the order of their directories, without examples and tools.
 func (m *module) commands() (commands []*command) {
-	for _, dir := range slices.Sorted(maps.Keys(m.packages)) {
-		if m.packages[dir][0].Name.Name == "main" && isWord(dir) && !auxiliaryDir.MatchString(dir) {
+	for _, dir := range m.mainPackages() {
+		if !auxiliaryDir.MatchString(dir) {
 			commands = append(commands, m.command(dir))
 		}
 	}

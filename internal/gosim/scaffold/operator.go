@@ -107,7 +107,9 @@ func (o *operatorProject) addPrograms(manifests []kube.Manifest, paths []string)
 		o.note("Gyre cannot read the Dockerfile, so the scenario does not follow it: %s.", withoutPasswords(err.Error()))
 	}
 	deployments, err := pod.Deployments(manifests, "default")
-	dirs := slices.DeleteFunc(mainPackages(o.files), func(dir string) bool { return !isWord(dir) })
+	dirs := slices.DeleteFunc(readModule(o.dir, "").mainPackages(), func(dir string) bool {
+		return dir != "." && dir != "cmd" && path.Dir(dir) != "cmd"
+	})
 	deployments = slices.DeleteFunc(deployments, func(d *pod.Deployment) bool { return !isWord(d.Name) })
 	switch {
 	case err != nil:
@@ -140,7 +142,7 @@ func (o *operatorProject) addPrograms(manifests []kube.Manifest, paths []string)
 			o.note("%s is assumed to run ./%s. The project's commands are %s.", d.Name, dir, cli.Few(dirs))
 		}
 		program := programDir + "/" + programName(dir, d)
-		build := "gyre build -o " + program + " " + strings.TrimSuffix("./"+dir, "/.")
+		build := "gyre build -o " + program + " " + packagePath(dir)
 		if !slices.Contains(o.Commands, build) {
 			o.Commands = append(o.Commands, build)
 		}

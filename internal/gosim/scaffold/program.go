@@ -1,37 +1,10 @@
 package scaffold
 
 import (
-	"go/parser"
-	"go/token"
 	"io/fs"
 	"path"
 	"slices"
-	"strings"
 )
-
-// mainPackages returns the directories of a project's commands, in the places in which projects usually keep them.
-// Those that are nearer to the root come first.
-func mainPackages(project fs.FS) (dirs []string) {
-	for _, pattern := range []string{"*.go", "cmd/*.go", "cmd/*/*.go"} {
-		names, _ := fs.Glob(project, pattern) // the pattern is valid
-		for _, name := range names {
-			if dir := path.Dir(name); !slices.Contains(dirs, dir) && isMainFile(project, name) {
-				dirs = append(dirs, dir)
-			}
-		}
-	}
-	return dirs
-}
-
-// isMainFile reports whether a file has the function main of a command, and is no script for go generate.
-func isMainFile(project fs.FS, name string) bool {
-	text, err := fs.ReadFile(project, name)
-	if err != nil || strings.HasSuffix(name, "_test.go") || strings.Contains(string(text), "//go:build ignore") {
-		return false
-	}
-	f, err := parser.ParseFile(token.NewFileSet(), name, text, parser.PackageClauseOnly)
-	return err == nil && f.Name.Name == "main" && strings.Contains(string(text), "\nfunc main()")
-}
 
 // packageFor returns which of the main packages in dirs is most likely that of a program which goes by one of the given
 // names. It reports false if that is a guess.

@@ -131,8 +131,6 @@ func (r repository) generates(dir string) bool {
 		len(r.git("grep", "--untracked", "--files-with-matches", "^//go:generate ", "--", path.Join(dir, "*.go"))) > 0
 }
 
-var isOutsideModule = regexp.MustCompile(`(^|/)(testdata|vendor|node_modules|[._][^/]*)/`).MatchString
-
 // otherModules returns the directories of the modules below dir, whose tests the pattern ./... does not reach.
 func (r repository) otherModules(dir string) (dirs []string) {
 	files := r.git("ls-files", "--cached", "--others", "--exclude-standard", "--", path.Join(dir, "*/go.mod"))

@@ -57,6 +57,7 @@ func TestScenarioFollowsTheProject(t *testing.T) {
 	}{
 		"as kubebuilder makes it": {map[string]string{
 			"cmd/main.go": mainFile, "tools.go": "//go:build ignore\n\n" + mainFile,
+			"gen.go": "//go:build generate\n\n" + mainFile, "doc.go": "package main\n/*\nfunc main()\n*/",
 			"config/default/kustomization.yaml": definition + deployment("shop-controller-manager", "command: [/manager], args: [--leader-elect]"),
 			"config/samples/kustomization.yaml": order,
 		}, `kubernetes 1.37 with config/default

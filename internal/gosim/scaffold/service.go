@@ -6,10 +6,13 @@ import (
 	"go/ast"
 	"io"
 	"io/fs"
+	"os"
 	"path"
 	"regexp"
 	"slices"
 	"strings"
+
+	"golang.org/x/mod/modfile"
 
 	"gyre/internal/cli"
 	"gyre/internal/wrap"
@@ -72,10 +75,12 @@ func (c *command) rank() (rank int) {
 
 // proposeForModule proposes a scenario for the service of a Go module. If it has none, it proposes only gyre test.
 func proposeForModule(dir string, _ io.Writer) (*Proposal, error) {
-	m := readModule(dir)
-	if m == nil {
+	goMod, _ := fs.ReadFile(os.DirFS(dir), "go.mod")
+	modulePath := modfile.ModulePath(goMod)
+	if modulePath == "" {
 		return nil, nil
 	}
+	m := readModule(dir, modulePath)
 	commands := slices.DeleteFunc(m.commands(), func(c *command) bool { return c.rank() == 0 })
 	slices.SortStableFunc(commands, func(a, b *command) int { return b.rank() - a.rank() })
 	switch {
