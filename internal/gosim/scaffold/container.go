@@ -40,10 +40,7 @@ func (s *serviceProject) containerOf(service *composeService) *container {
 	if service != nil {
 		build = cmp.Or(service.build, build)
 	}
-	c, err := readDockerfile(s.module.dir, *build)
-	if err != nil {
-		s.note("Gyre cannot read the Dockerfile, so the scenario does not follow it: %s.", withoutPasswords(err.Error()))
-	}
+	c := s.readImage(s.module.dir, *build)
 	if service != nil {
 		s.compose.apply(s.module.files, service, c)
 	}

@@ -136,7 +136,11 @@ func (d *deployedServer) overrideConfig(project fs.FS, file string) (args []stri
 // addServer adds a host with a command, and with the options of a service of the compose file, which may be nil.
 func (s *serviceProject) addServer(host, command string, service *composeService, leftOut ...string) {
 	var d deployedServer
-	s.servers = append(s.servers, host)
+	debianPackage := "postgresql"
+	if strings.HasPrefix(command, "redis-server") {
+		debianPackage = "redis-server"
+	}
+	s.servers, s.packages = append(s.servers, host), append(s.packages, debianPackage)
 	if name := s.compose.serviceCalled(host); service == nil && name != s.composeName { // Its image may be the user's own.
 		service = s.compose.services[name]
 	}

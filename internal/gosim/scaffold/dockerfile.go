@@ -98,6 +98,15 @@ type dockerfile struct {
 	experiments string
 }
 
+// readImage is like readDockerfile, but turns an error into a note.
+func (p *Proposal) readImage(dir string, b imageBuild) *container {
+	c, err := readDockerfile(dir, b)
+	if err != nil {
+		p.note("Gyre cannot read the Dockerfile, so the scenario does not follow it: %s.", withoutPasswords(err.Error()))
+	}
+	return c
+}
+
 // readDockerfile returns the container of an image that is built from the module in dir. It is empty if there is no
 // Dockerfile, or with an error.
 func readDockerfile(dir string, b imageBuild) (c *container, err error) {

@@ -129,7 +129,7 @@ func (s *serviceProject) addNodes(others []*serviceProject) (urls []string, file
 	}
 	for i, one := range append([]*serviceProject{s}, others...) {
 		n := s.nodes[i]
-		one.Proposal, one.lines = s.Proposal, s.lines
+		one.Proposal = s.Proposal
 		port, isLoopback := one.choosePort()
 		if empty := one.addEmptyDotEnv(); empty != nil {
 			files = empty
@@ -138,7 +138,7 @@ func (s *serviceProject) addNodes(others []*serviceProject) (urls []string, file
 			s.describeService()
 		}
 		one.addService(strings.Join(n.hosts, ","))
-		s.Proposal, s.lines = one.Proposal, one.lines
+		s.Proposal = one.Proposal
 		if len(n.hosts) > 1 && s.nodesMention(n.name) {
 			s.todo("no name stands for all replicas of %s. If they find each other by it, list their hosts.", n.name)
 		}

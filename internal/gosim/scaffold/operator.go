@@ -31,7 +31,6 @@ type operatorProject struct {
 	files fs.FS
 	dir   string
 	read  func(path string) ([]kube.Manifest, error)
-	lines []string // of the scenario
 }
 
 func proposeForOperator(dir string, w io.Writer) (*Proposal, error) {
@@ -83,17 +82,9 @@ func (o *operatorProject) propose() (*Proposal, error) {
 		return nil, err
 	}
 	o.addWorkload(definedKinds(manifests))
-	o.Files = []File{{Path: operatorScenario, Text: strings.Join(o.lines, "\n") + "\n"}}
+	o.Files = []File{o.scenarioFile(operatorScenario)}
 	o.Commands = append(o.Commands, "gyre fuzz "+operatorScenario+" --for 10m")
 	return &o.Proposal, nil
-}
-
-func (o *operatorProject) add(format string, args ...any) {
-	o.lines = append(o.lines, fmt.Sprintf(format, args...))
-}
-
-func (o *operatorProject) note(format string, args ...any) {
-	o.Notes = append(o.Notes, fmt.Sprintf(format, args...))
 }
 
 // isWord reports whether a name from the project can stand in a scenario as it is.
@@ -102,10 +93,7 @@ var isWord = regexp.MustCompile(`^[\w/.][\w./+@-]*$`).MatchString
 // addPrograms adds an operator line for each Deployment that runs a command of the project, and the command that builds
 // it.
 func (o *operatorProject) addPrograms(manifests []kube.Manifest, paths []string) error {
-	image, err := readDockerfile(o.dir, usualBuild)
-	if err != nil {
-		o.note("Gyre cannot read the Dockerfile, so the scenario does not follow it: %s.", withoutPasswords(err.Error()))
-	}
+	image := o.readImage(o.dir, usualBuild)
 	deployments, err := pod.Deployments(manifests, "default")
 	dirs := slices.DeleteFunc(readModule(o.dir, "").mainPackages(), func(dir string) bool {
 		return dir != "." && dir != "cmd" && path.Dir(dir) != "cmd"

@@ -8,6 +8,8 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 
 	"gyre/internal/safefile"
 )
@@ -17,6 +19,23 @@ type Proposal struct {
 	Files    []File   // the scenario, if there is one, comes first
 	Notes    []string // what Gyre has had to guess or leave out
 	Commands []string // to run next, in the project's directory
+
+	lines    []string // of the scenario
+	packages []string // of Debian, for its real servers
+}
+
+func (p *Proposal) add(format string, args ...any) {
+	p.lines = append(p.lines, fmt.Sprintf(format, args...))
+}
+
+func (p *Proposal) note(format string, args ...any) {
+	if text := fmt.Sprintf(format, args...); !slices.Contains(p.Notes, text) {
+		p.Notes = append(p.Notes, text)
+	}
+}
+
+func (p *Proposal) scenarioFile(path string) File {
+	return File{Path: path, Text: strings.Join(p.lines, "\n") + "\n"}
 }
 
 // A File is a file to be created.

@@ -31,7 +31,6 @@ type serviceProject struct {
 	command *command
 	invocation
 	ownFiles []string // that the command names by a relative path
-	lines    []string // of the scenario
 
 	container               *container
 	compose                 *composeFile
@@ -150,25 +149,15 @@ func (s *serviceProject) propose(commands []*command) *Proposal {
 	files = append(append(files, emptyDotEnv...), File{
 		Path: programDir + "/.gitignore", Text: "*\n!.gitignore\n", Summary: "keeps the programs out of git",
 	})
-	s.Files = append([]File{{Path: serviceScenario, Text: strings.Join(s.lines, "\n") + "\n"}}, files...)
+	s.Files = append([]File{s.scenarioFile(serviceScenario)}, files...)
 	s.Commands = append(s.Commands, "gyre run "+serviceScenario, "gyre fuzz "+serviceScenario+" --for 1m")
 	return &s.Proposal
-}
-
-func (s *serviceProject) add(format string, args ...any) {
-	s.lines = append(s.lines, fmt.Sprintf(format, args...))
 }
 
 func (s *serviceProject) comment(format string, args ...any) {
 	const width = 74 // gyre init prints the scenario with an indentation
 	for _, line := range wrap.Words(fmt.Sprintf(format, args...), width) {
 		s.add("# %s", line)
-	}
-}
-
-func (s *serviceProject) note(format string, args ...any) {
-	if text := fmt.Sprintf(format, args...); !slices.Contains(s.Notes, text) {
-		s.Notes = append(s.Notes, text)
 	}
 }
 

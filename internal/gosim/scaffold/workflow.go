@@ -106,7 +106,7 @@ const gyreBuild = "gyre build "
 
 // job returns what CI has to do for the proposal's scenario, which is its first file.
 func (p *Proposal) job(dir string) job {
-	j := job{dir: dir}
+	j := job{dir: dir, packages: slices.Compact(slices.Sorted(slices.Values(p.packages)))}
 	if len(p.Files) == 0 {
 		return j
 	}
@@ -114,11 +114,6 @@ func (p *Proposal) job(dir string) job {
 	for _, line := range p.Commands {
 		if strings.Contains(line, gyreBuild) {
 			j.builds = append(j.builds, line)
-		}
-	}
-	for _, server := range [][2]string{{"postgres", "postgresql"}, {"redis-server", "redis-server"}} {
-		if regexp.MustCompile(`(?m)^host \S+ runs (\S+=\S+ )*` + server[0] + `\b`).MatchString(p.Files[0].Text) {
-			j.packages = append(j.packages, server[1])
 		}
 	}
 	return j
