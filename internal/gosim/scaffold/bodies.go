@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"go/ast"
+	"go/types"
 	"reflect"
 	"regexp"
 	"slices"
@@ -75,7 +76,6 @@ var (
 	readsForm   = regexp.MustCompile(`^(Post)?Form(Value)?$`)
 	setByServer = regexp.MustCompile(`(?i)^(uu)?id$|^(creat|updat|delet)ed|^-$`)
 	isFieldName = regexp.MustCompile(`^[\w-]+$`).MatchString
-	isNumber    = regexp.MustCompile(`^(u?int|float)\d*$`).MatchString
 )
 
 // guessBody returns the body of a route, from the struct that its handler decodes or the form that it reads. It has no
@@ -243,6 +243,13 @@ func (d *draft) bodyOf(of *ast.StructType, depth int) (b body) {
 		return inner
 	}
 	return b
+}
+
+// isNumber reports whether a name is that of a predeclared numeric type.
+func isNumber(name string) bool {
+	return slices.ContainsFunc(types.Typ, func(t *types.Basic) bool {
+		return t.Name() == name && t.Info()&(types.IsInteger|types.IsFloat) != 0
+	})
 }
 
 // isForeign reports whether a type is gorm.Model, whose fields the source does not show.

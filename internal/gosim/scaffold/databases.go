@@ -2,6 +2,7 @@ package scaffold
 
 import (
 	"cmp"
+	"go/ast"
 	"io/fs"
 	"net/url"
 	"path"
@@ -16,6 +17,7 @@ import (
 
 var (
 	postgresDriver = regexp.MustCompile(`lib/pq$|jackc/pgx|gorm.*/postgres|go-pg/pg|bun/driver/pgdriver`)
+	sqliteDriver   = regexp.MustCompile(`sqlite`)
 	redisClient    = regexp.MustCompile(`go-redis|redigo|rueidis|valkey-go|mediocregopher/radix|hibiken/asynq`)
 	postgresDSN    = regexp.MustCompile(`postgres(?:ql)?://[^\s"']+|^[\w=. -]*\bdbname=[\w-]+[\w=. -]*$`)
 	dsnKeyword     = regexp.MustCompile(`\b(host|user|dbname)=(\S+)`)
@@ -105,7 +107,7 @@ func (s *serviceProject) addPostgres() {
 	if isNamed {
 		d, schema, scripts = s.composeDatabase(s.postgresName)
 	}
-	if !isNamed && s.composeName != "" && s.named.postgres == "" && s.command.importsAny(regexp.MustCompile(`sqlite`)) {
+	if !isNamed && s.composeName != "" && s.named.postgres == "" && s.command.importsAny(sqliteDriver) {
 		return // The service can use either, and its authors run it without Postgres.
 	}
 	if !isNamed {
@@ -162,7 +164,7 @@ var (
 	migrationLibrary = regexp.MustCompile(`golang-migrate/migrate|pressly/goose|sql-migrate|jackc/tern|dbmate|bun/migrate`)
 	createsTable     = regexp.MustCompile(`(?i)\bCREATE\s+TABLE\b`)
 	otherSQL         = regexp.MustCompile(`(?i)mysql|sqlite|mssql|clickhouse|(^|/)(examples?|docs?|tests?|e2e)/`)
-	embedsSQL        = regexp.MustCompile(`^//go:embed .*(\.sql|migrat|schema)`)
+	namesSQL         = regexp.MustCompile(`\.sql|migrat|schema`)
 )
 
 // migratesItself reports whether a command appears to create its own tables.
@@ -170,14 +172,15 @@ func (c *command) migratesItself() bool {
 	for _, f := range c.files {
 		for _, group := range f.Comments {
 			for _, comment := range group.List {
-				if embedsSQL.MatchString(comment.Text) {
+				d, _ := ast.ParseDirective(comment.Slash, comment.Text)
+				if d.Tool == "go" && d.Name == "embed" && namesSQL.MatchString(d.Args) {
 					return true
 				}
 			}
 		}
 	}
 	return c.importsAny(migrationLibrary) || len(c.literals(createsTable)) > 0 ||
-		len(c.literals(regexp.MustCompile(`^[\w./-]+\.sql$`))) > 0 || c.calls(regexp.MustCompile(`^AutoMigrate$`))
+		len(c.literals(regexp.MustCompile(`^[\w./-]+\.sql$`))) > 0 || c.calls("AutoMigrate")
 }
 
 // addSchema makes sure that the database has its tables: either the service creates them, or a schema line does.
@@ -251,7 +254,7 @@ func (s *serviceProject) addRedis() {
 	if len(ports) == 0 && !appendsPort { // The host is then the whole address.
 		addresses, hosts = append(addresses, hosts...), nil
 	}
-	if !s.command.calls(regexp.MustCompile(`^(Must)?ParseURL$|^DialURL|^ParseRedisURI$`)) {
+	if !s.command.calls("ParseURL", "MustParseURL", "DialURL", "DialURLContext", "ParseRedisURI") {
 		urls, addresses = nil, append(addresses, urls...)
 	}
 	address := host + ":6379"
@@ -274,7 +277,7 @@ func (s *serviceProject) addRedis() {
 // addSQLite gives a file to a service whose setting for SQLite has no value. It would otherwise keep its data in
 // memory, or not start.
 func (s *serviceProject) addSQLite() {
-	if !s.command.importsAny(regexp.MustCompile(`sqlite`)) || s.command.importsAny(postgresDriver) {
+	if !s.command.importsAny(sqliteDriver) || s.command.importsAny(postgresDriver) {
 		return
 	}
 	namesFile := regexp.MustCompile(`(^|_)(DB|DATABASE|SQLITE)(_?PATH)?$`).MatchString
@@ -302,7 +305,7 @@ func (s *serviceProject) noteOtherServers() {
 		s.note("The service also has a client for %s. A host runs only Go programs, Postgres and Redis, so turn that "+
 			"part off, or add a host with a server or a fake that is written in Go.", cli.Few(names))
 	}
-	if s.command.importsAny(regexp.MustCompile(`^C$|mattn/go-sqlite3`)) {
+	if s.command.importsAny(needsCgo) {
 		s.note("The service uses cgo. Set CGO_ENABLED=1 for gyre build.")
 	}
 }

@@ -157,10 +157,10 @@ func (c *command) importsAny(pattern *regexp.Regexp) bool {
 	return slices.ContainsFunc(c.imports, pattern.MatchString)
 }
 
-// calls reports whether the command calls a function or a method whose name matches a pattern.
-func (c *command) calls(pattern *regexp.Regexp) bool {
+// calls reports whether the command calls a function or a method with one of some names.
+func (c *command) calls(names ...string) bool {
 	for call := range nodes[*ast.CallExpr](c) {
-		if pattern.MatchString(lastName(call.Fun)) {
+		if slices.Contains(names, lastName(call.Fun)) {
 			return true
 		}
 	}

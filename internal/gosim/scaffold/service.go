@@ -48,14 +48,13 @@ type serviceProject struct {
 	skipped    []string // what runs before the service, but not in the scenario
 }
 
-var (
-	listens    = regexp.MustCompile(`^(ListenAndServe(TLS)?|Listen(TCP|UDP|Packet)?)$`)
-	speaksHTTP = regexp.MustCompile(`^ListenAndServe$`)
-	// These frameworks listen in a method with a common name, such as Run or Start.
-	httpFramework = regexp.MustCompile(`gin-gonic/gin$|labstack/echo|gofiber/fiber|beego|kataras/iris|go-fuego`)
-)
+// These frameworks listen in a method with a common name, such as Run or Start.
+var httpFramework = regexp.MustCompile(`gin-gonic/gin$|labstack/echo|gofiber/fiber|beego|kataras/iris|go-fuego`)
 
-func (c *command) isServer() bool { return c.calls(listens) || c.importsAny(httpFramework) }
+func (c *command) isServer() bool {
+	return c.calls("ListenAndServe", "ListenAndServeTLS", "Listen", "ListenTCP", "ListenUDP", "ListenPacket") ||
+		c.importsAny(httpFramework)
+}
 
 // rank says how likely a command is the module's service. It is 0 for one that a scenario has no use for.
 func (c *command) rank() (rank int) {
@@ -123,7 +122,7 @@ func (s *serviceProject) propose(commands []*command) *Proposal {
 	s.noteOtherContainers()
 	routes := s.module.routesOf(s.command)
 	isHTTP := s.command.isServer() &&
-		(len(routes) > 0 || s.command.calls(speaksHTTP) || s.command.importsAny(httpFramework))
+		(len(routes) > 0 || s.command.calls("ListenAndServe") || s.command.importsAny(httpFramework))
 	s.Commands = []string{s.buildCommand(s.command.dir)}
 	urls, emptyDotEnv := s.addNodes(otherNodes)
 	if len(s.skipped) > 0 {
@@ -193,7 +192,7 @@ var (
 
 // hostName returns a name for the host that runs the command in dir.
 func hostName(dir string) string {
-	name := regexp.MustCompile(`[^a-z0-9]+`).ReplaceAllString(strings.ToLower(strings.TrimPrefix(dir, "cmd/")), "-")
+	name := notAlphanumeric.ReplaceAllString(strings.ToLower(strings.TrimPrefix(dir, "cmd/")), "-")
 	return cmp.Or(strings.Trim(name, "-"), "main")
 }
 
@@ -292,7 +291,7 @@ func (s *serviceProject) choosePort() (port string, isLoopback bool) {
 	}
 	firstGuess := len(known)
 	for call := range nodes[*ast.CallExpr](s.command) {
-		if speaksHTTP.MatchString(lastName(call.Fun)) && len(call.Args) > 0 {
+		if lastName(call.Fun) == "ListenAndServe" && len(call.Args) > 0 {
 			known = append(known, s.command.text(call.Args[0]))
 		}
 	}

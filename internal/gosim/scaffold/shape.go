@@ -1,6 +1,8 @@
 package scaffold
 
 import (
+	"encoding/base64"
+	"encoding/hex"
 	"net/url"
 	"regexp"
 	"strings"
@@ -62,21 +64,21 @@ const placeholder = "gyre-placeholder-for-any-secrets"
 var (
 	digit     = regexp.MustCompile(`\d`)
 	isNumeric = regexp.MustCompile(`^\d+[a-z]{0,2}$`).MatchString
-	isHex     = regexp.MustCompile(`^([0-9a-fA-F]{2}){8,}$`).MatchString
-	isBase64  = regexp.MustCompile(`^([A-Za-z0-9+/]{4}){4,}([A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$`).MatchString
 	urlOrigin = regexp.MustCompile(`^\w[\w+.-]*://[\w.@:-]+`)
 )
 
 // placeholderFor returns a value that has the shape of a secret, and nothing else of it.
 func placeholderFor(secret string) string {
+	const shortestKey = 16
+	_, hexErr := hex.DecodeString(secret)
+	decoded, base64Err := base64.StdEncoding.DecodeString(secret)
 	switch origin := urlOrigin.FindString(withoutPasswords(secret)); {
-	case isHex(secret):
+	case hexErr == nil && len(secret) >= shortestKey:
 		return strings.Repeat("a", len(secret))
 	case isNumeric(secret):
 		return digit.ReplaceAllString(secret, "1")
-	case isBase64(secret):
-		data := strings.TrimRight(secret, "=")
-		return strings.Repeat("A", len(data)) + secret[len(data):]
+	case base64Err == nil && len(decoded) >= base64.StdEncoding.DecodedLen(shortestKey):
+		return base64.StdEncoding.EncodeToString(make([]byte, len(decoded)))
 	case origin == secret && !looksRandom(origin):
 		return secret
 	case origin != "" && !looksRandom(origin):

@@ -9,6 +9,8 @@ import (
 	"strconv"
 	"strings"
 
+	"go.yaml.in/yaml/v3"
+
 	"gyre/deploy"
 	"gyre/internal/cli"
 )
@@ -71,13 +73,27 @@ func (p *Proposal) addWorkflow(dir string) error {
 	return nil
 }
 
-// testedDir matches what names the directory of a job in a workflow.
-var testedDir = regexp.MustCompile(`(?m)(?:^\s+directory: |gyre test -C )(\S+)`)
-
 // isIn reports whether a workflow that Gyre has written tests the directory of j.
 func (j job) isIn(file string) bool {
-	dirs := testedDir.FindAllStringSubmatch(j.repository.read(file), -1)
-	return len(dirs) == 0 && j.dir == "." || slices.ContainsFunc(dirs, func(m []string) bool { return m[1] == j.dir })
+	var workflow yaml.Node
+	_ = yaml.Unmarshal([]byte(j.repository.read(file)), &workflow) // One that does not parse names no directory.
+	dirs := testedDirs(&workflow)
+	return len(dirs) == 0 && j.dir == "." || slices.Contains(dirs, j.dir)
+}
+
+// testedDirs returns the directories that a part of a workflow gives to Gyre's action, or to gyre test.
+func testedDirs(node *yaml.Node) (dirs []string) {
+	for _, rest := range strings.Split(node.Value, "gyre test -C ")[1:] {
+		words := strings.Fields(rest)
+		dirs = append(dirs, words[:min(len(words), 1)]...)
+	}
+	for i, child := range node.Content {
+		if node.Kind == yaml.MappingNode && i%2 == 1 && node.Content[i-1].Value == "directory" {
+			dirs = append(dirs, child.Value)
+		}
+		dirs = append(dirs, testedDirs(child)...)
+	}
+	return dirs
 }
 
 // notes returns what the user has to do for the workflow in a file.
@@ -156,8 +172,7 @@ func (j job) github() string {
 	if len(j.packages) > 0 {
 		text += indent(6, "- name: Install the servers of the scenario", afterFailureToo, "  run: "+j.install("sudo "))
 	}
-	actions := regexp.MustCompile(`- uses: .*`).FindAllString(deploy.GitHubWorkflow, -1)
-	text += indent(6, actions[len(actions)-1], afterFailureToo)
+	text += indent(6, "- uses: ./.git/gyre", afterFailureToo)
 	var variables, builds []string
 	for _, build := range j.builds {
 		assignments, args, _ := strings.Cut(build, gyreBuild)
@@ -184,7 +199,8 @@ func replaceLine(template, prefix string, lines ...string) string {
 
 // scalar returns a name as YAML takes it for a string.
 func scalar(name string) string {
-	if regexp.MustCompile(`^\.?[a-zA-Z][\w./-]*$`).MatchString(name) {
+	var plain []any
+	if yaml.Unmarshal([]byte("["+name+"]"), &plain) == nil && slices.Equal(plain, []any{name}) {
 		return name
 	}
 	return strconv.Quote(name)

@@ -62,7 +62,11 @@ func TestWorkflowFitsItsRepository(t *testing.T) {
 	}{
 		{"module .", ".", "branches: [main]|go-version-file: go.mod\n", "submodules|generate|lacks|only this module"},
 		{"git checkout -qb master; module .; commit; git checkout -qb topic", ".", "branches: [master]", ""},
-		{"git checkout -qb 1.x; module .", ".", `branches: ["1.x"]`, ""},
+		{"git checkout -qb 1.x; module .", ".", `branches: [1.x]`, ""},
+		{"git checkout -qb 1.20; module .", ".", `branches: ["1.20"]`, ""},
+		{"git checkout -qb null; module .", ".", `branches: ["null"]`, ""},
+		{"git checkout -qb a,b; module .", ".", `branches: ["a,b"]`, ""},
+		{`module a; mkdir -p .github/workflows; echo 'with: {directory: "a"}' >` + githubWorkflow, "a", githubWorkflow, ""},
 		{"module .; commit; git checkout -qb stable; git clone -q . c", "c", "branches: [stable]", ""},
 		{"module . 1.21", ".", `go-version: "1.26"`, "go-version-file:"},
 		{"module a 1.27", "a", "go-version-file: a/go.mod|directory: a", ""},
