@@ -105,32 +105,20 @@ func trustAuthority(m Manifest) (_ Manifest, hosts []string) {
 	if !isDefinition && m.Kind != "APIService" && !strings.HasSuffix(m.Kind, "WebhookConfiguration") {
 		return m, nil
 	}
-	var object map[string]any
-	decoder := json.NewDecoder(strings.NewReader(string(m.Content)))
-	decoder.UseNumber() // a schema may have integers that no float64 holds
-	if decoder.Decode(&object) != nil {
-		return m, nil
+	object := DecodeTree(m.Content)
+	configs := []map[string]any{
+		ObjectAt(object, "spec"), ObjectAt(object, "spec", "conversion", "webhook", "clientConfig"),
 	}
-	configs := []map[string]any{below(object, "spec"), below(object, "spec", "conversion", "webhook", "clientConfig")}
 	webhooks, _ := object["webhooks"].([]any)
 	for _, webhook := range webhooks {
-		configs = append(configs, below(webhook, "clientConfig"))
+		configs = append(configs, ObjectAt(webhook, "clientConfig"))
 	}
 	for _, config := range configs {
-		if service := below(config, "service"); service != nil {
+		if service := ObjectAt(config, "service"); service != nil {
 			config["caBundle"], _ = certificate()
 			hosts = append(hosts, fmt.Sprintf("%v.%v.svc", service["name"], service["namespace"]))
 		}
 	}
 	m.Content, _ = json.Marshal(object) // it has come from JSON
 	return m, hosts
-}
-
-// below returns the JSON object at a path of keys below value, or nil.
-func below(value any, keys ...string) map[string]any {
-	object, _ := value.(map[string]any)
-	for _, key := range keys {
-		object, _ = object[key].(map[string]any)
-	}
-	return object
 }

@@ -1,7 +1,6 @@
 package kube
 
 import (
-	"bytes"
 	"encoding/json"
 	"slices"
 	"strings"
@@ -52,10 +51,6 @@ type Field struct {
 // Fields returns the fields that the operator's writes have given the child, without its status, its identity and
 // timestamps. They include the defaults that the API server has added to those writes.
 func (c Child) Fields() (all []Field) {
-	var tree map[string]any
-	decoder := json.NewDecoder(bytes.NewReader(c.Content))
-	decoder.UseNumber()
-	_ = decoder.Decode(&tree) // Store has parsed it before.
 	var walk func(path string, keys []any, value any)
 	walk = func(path string, keys []any, value any) {
 		switch value := value.(type) {
@@ -75,7 +70,7 @@ func (c Child) Fields() (all []Field) {
 			}
 		}
 	}
-	walk("", nil, tree)
+	walk("", nil, DecodeTree(c.Content))
 	return all
 }
 

@@ -79,18 +79,30 @@ const (
 	leaderPath = ".metadata.annotations.control-plane.alpha.kubernetes.io/leader"
 )
 
+// DecodeTree decodes a JSON object, or returns nil. Numbers keep their text, since no float64 holds every integer.
+func DecodeTree(content []byte) (tree map[string]any) {
+	decoder := json.NewDecoder(bytes.NewReader(content))
+	decoder.UseNumber()
+	_ = decoder.Decode(&tree)
+	return tree
+}
+
+// ObjectAt returns the JSON object at a path of keys below value, or nil.
+func ObjectAt(value any, keys ...string) map[string]any {
+	object, _ := value.(map[string]any)
+	for _, key := range keys {
+		object, _ = object[key].(map[string]any)
+	}
+	return object
+}
+
 // parseObject parses the JSON of a Kubernetes object into its header and a flat map of its fields. The map omits the
 // object's identity, and what the server changes with every write.
 func parseObject(content []byte) (h header, f fields, err error) {
-	var tree map[string]any
-	decoder := json.NewDecoder(bytes.NewReader(content))
-	decoder.UseNumber()
-	if err := decoder.Decode(&tree); err != nil {
-		return h, nil, err
-	}
+	tree := DecodeTree(content)
 	delete(tree, "apiVersion")
 	delete(tree, "kind")
-	metadata, _ := tree["metadata"].(map[string]any)
+	metadata := ObjectAt(tree, "metadata")
 	for _, key := range []string{
 		"name", "namespace", "uid", "creationTimestamp", "resourceVersion", "generation", "managedFields", "finalizers",
 		"deletionGracePeriodSeconds",

@@ -117,12 +117,10 @@ func Encode(manifests []Manifest, defaultNamespace string) (list []protocol.Mani
 // withoutNulls returns an object without the fields that are null, such as a key in YAML that has only a comment below
 // it. To a plain kubectl apply they are absent, but server-side apply refuses them in custom objects.
 func withoutNulls(object json.RawMessage) json.RawMessage {
-	var tree any
-	decoder := json.NewDecoder(bytes.NewReader(object))
-	decoder.UseNumber()
-	if !bytes.Contains(object, []byte("null")) || decoder.Decode(&tree) != nil {
+	if !bytes.Contains(object, []byte("null")) {
 		return object
 	}
+	tree := DecodeTree(object)
 	deleteNulls(tree)
 	pruned, _ := json.Marshal(tree) // what was decoded can be encoded
 	return pruned

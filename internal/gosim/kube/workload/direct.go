@@ -91,7 +91,7 @@ func (r *replay) run(c kubectl.Command) {
 	r.isIncomparable = r.isIncomparable || slices.ContainsFunc(r.installed, isNamed)
 	if c.Verb != kubectl.Delete {
 		if i := slices.IndexFunc(r.live, isNamed); i >= 0 {
-			r.live[i] = r.live[i].patched(decodeTree([]byte(c.Call().Patch)))
+			r.live[i] = r.live[i].patched(kube.DecodeTree([]byte(c.Call().Patch)))
 		} else if c.Verb != kubectl.Patch { // A label or an annotation on a child may stay.
 			r.isIncomparable = true
 		}

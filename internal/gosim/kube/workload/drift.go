@@ -31,7 +31,7 @@ func (c *cluster) drifts() []Variation {
 
 // editsOfChild returns a variation for each field of a child that can drift. Labels and annotations come last.
 func (c *cluster) editsOfChild(child kube.Child) []Variation {
-	tree := decodeTree(child.Content)
+	tree := kube.DecodeTree(child.Content)
 	if tree["immutable"] == true {
 		return nil
 	}
@@ -127,16 +127,13 @@ var immutablePaths = []string{
 func isFixed(child kube.Child, tree map[string]any, field kube.Field) bool {
 	path, name := pathOf(field), fmt.Sprint(field.Keys[len(field.Keys)-1])
 	_, isInEntry := field.Keys[max(0, len(field.Keys)-2)].(int)
-	spec, _ := tree["spec"].(map[string]any)
-	selector, _ := spec["selector"].(map[string]any)
-	selected, _ := selector["matchLabels"].(map[string]any)
 	switch {
 	case child.Resource == "pods": // Other labels would release a pod from its controller.
 		return !strings.HasSuffix(path, ".image") && !strings.HasPrefix(path, ".metadata.annotations.")
 	case child.Resource == "persistentvolumeclaims" || child.Resource == "persistentvolumes":
 		return field.Keys[0] != "metadata"
 	case strings.HasPrefix(path, ".spec.template.metadata.labels."):
-		return selected[name] != nil
+		return kube.ObjectAt(tree, "spec", "selector", "matchLabels")[name] != nil
 	case isInEntry && (name == "name" || isKeyOfAppliedList(tree, name)):
 		return true
 	}
@@ -148,8 +145,7 @@ func isFixed(child kube.Child, tree map[string]any, field kube.Field) bool {
 // isKeyOfAppliedList reports whether server-side apply identifies the entries of a list by a field with this name. It
 // takes an entry with another key for somebody else's, and keeps it.
 func isKeyOfAppliedList(tree map[string]any, name string) (isKey bool) {
-	metadata, _ := tree["metadata"].(map[string]any)
-	managers, _ := metadata["managedFields"].([]any)
+	managers, _ := kube.ObjectAt(tree, "metadata")["managedFields"].([]any)
 	key := regexp.MustCompile(`"k:\{[^}]*\\"` + regexp.QuoteMeta(name) + `\\":`)
 	return slices.ContainsFunc(managers, func(manager any) bool {
 		entry, _ := manager.(map[string]any)

@@ -226,7 +226,7 @@ func (c *cluster) neighbors() (all []Variation) {
 	var defaults []harness.Directive
 	for _, child := range c.someChildren(mustReturn) {
 		patch := childCommand(kubectl.Patch, child)
-		patch.JSON = defaultFor(child.Resource, decodeTree(child.Content))
+		patch.JSON = defaultFor(child.Resource, kube.DecodeTree(child.Content))
 		if patch.JSON != "" {
 			defaults = append(defaults, Step(kube.Neighbor, patch))
 		}

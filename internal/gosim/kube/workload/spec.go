@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"gyre/harness"
+	"gyre/internal/gosim/kube"
 	"gyre/internal/gosim/kube/kubectl"
 	"gyre/internal/gosim/kube/protocol"
 )
@@ -15,8 +16,7 @@ import (
 // This file has the variations in which users edit their own objects.
 
 func (o *object) spec() map[string]any {
-	spec, _ := o.tree["spec"].(map[string]any)
-	return with(spec, "", nil) // a copy that is not nil
+	return with(kube.ObjectAt(o.tree, "spec"), "", nil) // a copy that is not nil
 }
 
 // patchStep returns the step that applies a merge patch to a sample, or nil if the patch is too large.
@@ -157,9 +157,8 @@ func (c *cluster) editsOfMetadata() (all []Variation) {
 		add := set(key, "true", "labels", "annotations")
 		all = append(all, phases(add, set(key, "false", "labels", "annotations")),
 			phases(add, set(key, nil, "labels", "annotations")))
-		metadata, _ := o.tree["metadata"].(map[string]any)
 		for _, field := range []string{"labels", "annotations"} {
-			if entries, _ := metadata[field].(map[string]any); len(entries) > 0 {
+			if entries := kube.ObjectAt(o.tree, "metadata", field); len(entries) > 0 {
 				all = append(all, phases(set(slices.Min(slices.Collect(maps.Keys(entries))), nil, field)))
 			}
 		}

@@ -3,7 +3,6 @@
 package workload
 
 import (
-	"bytes"
 	"cmp"
 	"encoding/json"
 	"maps"
@@ -99,17 +98,9 @@ func (p *Project) decode(manifests []kube.Manifest) (objects []*object) {
 		}
 		namespace := cmp.Or(m.Namespace, "default")
 		id := protocol.Object{Group: m.Group, Resource: plurals[kind], Namespace: namespace, Name: m.Name}
-		objects = append(objects, &object{id, m.Kind, decodeTree(m.Content)})
+		objects = append(objects, &object{id, m.Kind, kube.DecodeTree(m.Content)})
 	}
 	return objects
-}
-
-// decodeTree decodes an object whose JSON has been checked. Numbers keep their text.
-func decodeTree(content []byte) (tree map[string]any) {
-	decoder := json.NewDecoder(bytes.NewReader(content))
-	decoder.UseNumber()
-	_ = decoder.Decode(&tree)
-	return tree
 }
 
 func encode(tree any) string {

@@ -209,7 +209,7 @@ func TestEditsReachAbsentSectionsQuantitiesAndVersions(t *testing.T) {
 			t.Fatal(err)
 		}
 		var got []string
-		for _, edited := range s.edits(decodeTree([]byte(c.spec))) {
+		for _, edited := range s.edits(kube.DecodeTree([]byte(c.spec))) {
 			got = append(got, strings.ReplaceAll(encode(edited), `"`, ""))
 		}
 		if strings.Join(got, " ") != c.want {
@@ -219,7 +219,7 @@ func TestEditsReachAbsentSectionsQuantitiesAndVersions(t *testing.T) {
 }
 
 func TestAnInventedReferenceGetsItsObject(t *testing.T) {
-	edited := decodeTree([]byte(`{"tls": {"secretName": "example"}}`))
+	edited := kube.DecodeTree([]byte(`{"tls": {"secretName": "example"}}`))
 	steps := referredObjects(&object{id: protocol.Object{Namespace: "shop"}}, nil, edited)
 	const want = `"kind":"Secret","metadata":{"name":"example","namespace":"shop"},"stringData":{"example":"value"}`
 	if len(steps) != 1 || !strings.Contains(steps[0].Word, want) {
