@@ -117,7 +117,7 @@ type Checker struct {
 	reversals reversals
 	slow      slowLoops
 	summary   Summary
-	refusals  []refusal // the operator's failed requests, other than those that a fault has struck
+	refusals  []timedRequest // the operator's failed requests, other than those that a fault has struck
 	// errorsInjected is set once a fault has struck a request. The operator then has reasons to change its mind.
 	errorsInjected bool
 	replicaNames   *regexp.Regexp       // nil unless SetReplicas was called
@@ -169,7 +169,7 @@ type object struct {
 	formerValues map[fieldValue]bool
 }
 
-type refusal struct {
+type timedRequest struct {
 	at sim.Time
 	*protocol.Request
 }
@@ -385,13 +385,13 @@ func (c *Checker) Request(at sim.Time, r *protocol.Request) *Violation {
 	case r.NeedsContainer(): // It is no write, so no fault can be placed on it.
 		c.noteAnswer(at, r)
 	case r.IsRead(): // Failing to find an object is no obstacle.
-		c.summary.reads = append(c.summary.reads, timedRequest{at, r.Target(), r.Verb, r.Code})
+		c.summary.reads = append(c.summary.reads, timedRequest{at, r})
 	default:
 		c.noteAnswer(at, r)
 		c.noOps.noteRequest(at, r)
-		c.summary.requests = append(c.summary.requests, timedRequest{at, r.Target(), r.Verb, r.Code})
+		c.summary.requests = append(c.summary.requests, timedRequest{at, r})
 		if r.Code >= http.StatusBadRequest {
-			c.refusals = append(c.refusals, refusal{at, r})
+			c.refusals = append(c.refusals, timedRequest{at, r})
 		}
 	}
 	return nil

@@ -235,7 +235,7 @@ func (k *comparison) isRelabeledChild(d difference) bool {
 	if !d.isTampered() || !isAtOrBelow(d.path, ".metadata.labels") {
 		return false
 	}
-	i := slices.IndexFunc(k.refusals, func(r refusal) bool {
+	i := slices.IndexFunc(k.refusals, func(r timedRequest) bool {
 		return r.Object == d.member.id && r.repeats(d.member.creation)
 	})
 	return i >= 0 && k.refusals[i].at >= d.write.At && !k.reference.recreated[d.member.id]

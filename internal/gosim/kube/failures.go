@@ -58,7 +58,7 @@ func (c *Checker) hasLostRace(now sim.Time) bool {
 }
 
 // repeats reports whether the request tries to create an object again, and too late for a stale cache to explain that.
-func (r refusal) repeats(creation *Write) bool {
+func (r timedRequest) repeats(creation *Write) bool {
 	return r.Verb == "create" && r.Code == http.StatusConflict && r.at.Sub(creation.At) >= sim.Second
 }
 

@@ -17,15 +17,9 @@ import (
 // minNoOps is how often a request must change nothing to count. A stale cache explains a single one.
 const minNoOps = 3
 
-// A noOp is a write request that has changed nothing.
-type noOp struct {
-	at sim.Time
-	*protocol.Request
-}
-
 // noOpLog has the requests that have changed nothing since the first call of BeginPass.
 type noOpLog struct {
-	requests []noOp
+	requests []timedRequest
 	passes   []sim.Time               // when each counted pass began, and when the last one ended
 	stored   map[protocol.Object]bool // the objects that the operator has changed with a request that is not reported yet
 }
@@ -62,7 +56,7 @@ func (l *noOpLog) noteRequest(at sim.Time, r *protocol.Request) {
 	}
 	delete(l.stored, r.Object)
 	if isNoOp {
-		l.requests = append(l.requests, noOp{at, r})
+		l.requests = append(l.requests, timedRequest{at, r})
 	}
 }
 

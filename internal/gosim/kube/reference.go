@@ -37,12 +37,6 @@ type Summary struct {
 // IsIdle reports whether the operator has stored nothing in response to the workload.
 func (s *Summary) IsIdle() bool { return s.isIdle }
 
-type timedRequest struct {
-	at           sim.Time
-	target, verb string
-	code         int
-}
-
 // Summary returns the summary of the run so far.
 func (c *Checker) Summary() *Summary {
 	s := c.summary

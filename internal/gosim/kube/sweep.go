@@ -131,8 +131,8 @@ func (run *Summary) writeFaults(kind protocol.FaultKind, times int) func(stage) 
 			fault.Times = times
 		}
 		return s.aimAtEach(fault, run.requests, func(r timedRequest) bool {
-			suitsVerb := kind != protocol.Conflict || r.verb == "update" || r.verb == "patch"
-			return r.code < http.StatusBadRequest && suitsVerb
+			suitsVerb := kind != protocol.Conflict || r.Verb == "update" || r.Verb == "patch"
+			return r.Code < http.StatusBadRequest && suitsVerb
 		})
 	}
 }
@@ -140,7 +140,7 @@ func (run *Summary) writeFaults(kind protocol.FaultKind, times int) func(stage) 
 // readFaults lists a fault for each read that the operator made in a stage, whether or not it found the object.
 func (run *Summary) readFaults(s stage) []harness.Directive {
 	return s.aimAtEach(harness.Directive{Verb: string(protocol.FailRead)}, run.reads, func(r timedRequest) bool {
-		return r.code < http.StatusBadRequest || r.code == http.StatusNotFound
+		return r.Code < http.StatusBadRequest || r.Code == http.StatusNotFound
 	})
 }
 
@@ -153,10 +153,10 @@ func (s stage) aimAtEach(fault harness.Directive, requests []timedRequest, suits
 		if !s.contains(r.at) {
 			continue
 		}
-		earlier := requestTimes[r.target]
-		requestTimes[r.target] = append(earlier, r.at)
+		earlier := requestTimes[r.Target()]
+		requestTimes[r.Target()] = append(earlier, r.at)
 		if suits(r) && len(earlier) < maxPerStage {
-			fault.Word = r.target
+			fault.Word = r.Target()
 			fault.At, fault.Count = s.aimAt(r.at, earlier)
 			faults = append(faults, fault)
 		}

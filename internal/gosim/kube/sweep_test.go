@@ -87,7 +87,9 @@ func TestFaultOfALateWriteBeginsJustBeforeIt(t *testing.T) {
 	at := func(ms sim.Duration) sim.Time { return sim.Time(ms * sim.Millisecond) }
 	run := &Summary{}
 	for _, ms := range []sim.Duration{10_005, 12_000, 60_000, 60_005, 60_010} {
-		run.requests = append(run.requests, timedRequest{at: at(ms), target: "jobs", verb: "create"})
+		run.requests = append(run.requests, timedRequest{
+			at(ms), &protocol.Request{Object: protocol.Object{Resource: "jobs"}, Verb: "create"},
+		})
 	}
 	var got []string
 	for _, trial := range Sweep([]harness.Directive{{At: at(10_000), Verb: Apply}}, run) {
