@@ -105,8 +105,8 @@ func (d difference) mayHaveBeenSkipped() bool {
 
 // anyOwner reports whether an object of the workload to which a difference may belong has some property.
 func (k *comparison) anyOwner(d difference, has func(*workloadObject) bool) bool {
-	return slices.ContainsFunc(k.exercise.objects, func(o *workloadObject) bool {
-		return o.isManaged && !o.isGone && d.member.mayBelongTo(o.id) && has(o)
+	return slices.ContainsFunc(k.managed(), func(o *workloadObject) bool {
+		return d.member.mayBelongTo(o.id) && has(o)
 	})
 }
 

@@ -47,6 +47,16 @@ type exercise struct {
 	hasOtherUser bool                     // a program other than the operator has written
 }
 
+// managed returns the objects of the workload that the operator may still work on.
+func (c *Checker) managed() []*workloadObject {
+	return slices.DeleteFunc(slices.Clone(c.exercise.objects), func(o *workloadObject) bool {
+		return !o.isManaged || o.isGone
+	})
+}
+
+// HasManagedObjects reports whether there is such an object.
+func (c *Checker) HasManagedObjects() bool { return len(c.managed()) > 0 }
+
 // noteExercise records the write w. updated is the version of its object that results, or nil.
 func (c *Checker) noteExercise(w *Write, updated *object) {
 	e := &c.exercise

@@ -35,11 +35,9 @@ func (s *Summary) IsInOrder() bool { return s.isInOrder }
 
 // IsInOrder reports whether no object is unready, and no reconciler fails.
 func (c *Checker) IsInOrder(now sim.Time) bool {
-	isUnready := func(o *workloadObject) bool {
-		return o.isManaged && !o.isGone && (o.state == notReady || o.problem != "")
-	}
+	isUnready := func(o *workloadObject) bool { return o.state == notReady || o.problem != "" }
 	isFailing := c.failures.count >= minFailures && c.failures.isDue(now)
-	return !isFailing && !slices.ContainsFunc(c.exercise.objects, isUnready)
+	return !isFailing && !slices.ContainsFunc(c.managed(), isUnready)
 }
 
 // CheckAgainstFresh returns a violation if the objects differ from those at the end of the runs that apply them at

@@ -88,7 +88,7 @@ func (c *Checker) NeedlessWork(sourceOf func(sim.Time, *protocol.Request) string
 		times[key][r.Object] = append(times[key][r.Object], r.at)
 	}
 	pass := "each pass"
-	if n := len(c.PassPaths()); n > 1 {
+	if n := len(c.managed()); n > 1 {
 		pass = fmt.Sprintf("each pass over %d objects", n)
 	}
 	for _, key := range slices.SortedFunc(maps.Keys(times), func(a, b call) int {
@@ -118,10 +118,8 @@ func (c *Checker) NeedlessWork(sourceOf func(sim.Time, *protocol.Request) string
 
 // PassPaths returns the URL paths of the objects of the workload that the operator reconciles.
 func (c *Checker) PassPaths() (paths []string) {
-	for _, o := range c.exercise.objects {
-		if o.isManaged && !o.isGone {
-			paths = append(paths, c.objects[o.id].urlPath())
-		}
+	for _, o := range c.managed() {
+		paths = append(paths, c.objects[o.id].urlPath())
 	}
 	return paths
 }

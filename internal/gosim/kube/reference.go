@@ -43,10 +43,8 @@ func (c *Checker) Summary() *Summary {
 	s.end, s.writes, s.isIdle = c.snapshot(), c.Writes, c.Idle() != ""
 	s.children, s.isInOrder, s.unrepaired = c.children(), c.IsInOrder(s.LastWrite()), c.unrepaired()
 	s.isReady, s.hasChangedChild = map[string]bool{}, len(c.exercise.tried.Effective) > 0
-	for _, o := range c.exercise.objects {
-		if o.isManaged && !o.isGone {
-			s.isReady[o.id.String()] = o.state == ready
-		}
+	for _, o := range c.managed() {
+		s.isReady[o.id.String()] = o.state == ready
 	}
 	s.recreated = map[protocol.Object]bool{}
 	for _, r := range c.refusals {

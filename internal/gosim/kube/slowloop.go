@@ -191,13 +191,3 @@ func (c *Checker) TakeSlowLoop() *Violation {
 func (c *Checker) MayLoopSlowly(now sim.Time, within sim.Duration) bool {
 	return c.slow.lastSign != 0 && now.Sub(c.slow.lastSign) <= within
 }
-
-// HasManagedObjects reports whether the workload has left an object that the operator may still work on.
-func (c *Checker) HasManagedObjects() bool {
-	for _, o := range c.exercise.objects {
-		if o.isManaged && !o.isGone {
-			return true
-		}
-	}
-	return false
-}

@@ -142,8 +142,8 @@ func (c *Checker) problemOf(tracked *workloadObject, o *object) (problem string,
 
 // MayYetFinish reports whether the operator has work undone for which its longest backoff is not over.
 func (c *Checker) MayYetFinish(now sim.Time) bool {
-	for _, o := range c.exercise.objects {
-		if o.isManaged && !o.isGone && o.problem != "" && now.Sub(o.since.At) <= MaxBackoff+QuietPeriod {
+	for _, o := range c.managed() {
+		if o.problem != "" && now.Sub(o.since.At) <= MaxBackoff+QuietPeriod {
 			return true
 		}
 	}
@@ -190,8 +190,8 @@ func (c *Checker) UnreconciledBeside(now sim.Time, fresh *Reference) *Unreconcil
 // excuses reports whether an exemption covers work that is undone although fresh objects come into order.
 func (k *comparison) excuses(u *Unreconciled) bool {
 	exempt := func(e Exemption) bool { return k.exemptInto(&k.unreconciledWarnings, e, u.Text) }
-	for _, o := range k.exercise.objects {
-		if !o.isManaged || o.isGone || u.object != nil && u.object != o {
+	for _, o := range k.managed() {
+		if u.object != nil && u.object != o {
 			continue
 		}
 		if k.isInactiveWhenFresh(o) && !k.failures.isRefusedByServer() && exempt(InactiveSpec) ||
@@ -319,9 +319,8 @@ func (c *Checker) lastingFailure() *Unreconciled {
 			display.Time(roughly(f.last.Sub(f.first))), f.text),
 	}}
 	isInvalid := f.isRefusedByServer() && f.lastRefused.Code == http.StatusUnprocessableEntity
-	for _, o := range c.exercise.objects {
+	for _, o := range c.managed() {
 		switch {
-		case !o.isManaged || o.isGone:
 		case isInvalid && o.hasPredecessor && o.lastEdit == nil && !o.dependencyChanged:
 			u.Doubt, u.FollowsEdit, u.HasControl = "", false, true
 			u.Notes = []string{"an earlier object with the same spec as " + o.id.String() + " had no such problem"}

@@ -267,7 +267,7 @@ func (r *tourRun) perform(steps, alone []harness.Directive) bool {
 
 // clear deletes the custom objects among the samples, and then the children that these leave behind.
 func (r *tourRun) clear() bool {
-	if len(r.checker.PassPaths()) > 0 {
+	if r.checker.HasManagedObjects() {
 		r.perform(r.Deletion, nil)
 	}
 	if left := workload.Deletion(r.checker.Summary().Children()); left != nil {
