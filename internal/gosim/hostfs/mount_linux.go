@@ -12,7 +12,6 @@ import (
 	"strings"
 	"sync"
 	"syscall"
-	"unsafe"
 
 	"gyre/internal/gosim/sandbox"
 )
@@ -184,9 +183,9 @@ func (m *mounter) mirror(path string, kind fs.FileMode) error {
 	}
 	switch {
 	case path == "/proc":
-		return errors.Join(bind(path, m.Path+path, syscall.MS_REC), m.bindReadOnly("/proc/sys"))
+		return errors.Join(bind(path, m.Path+path, syscall.MS_REC), sandbox.BindReadOnly("/proc/sys", m.Path+"/proc/sys"))
 	case path == "/sys":
-		return m.bindReadOnly(path)
+		return sandbox.BindReadOnly(path, m.Path+path)
 	case path == "/dev":
 		return m.mirrorDevices()
 	// An overlay does not show the mounts below its lower layer, and in a user namespace it may not even hide them.
@@ -201,7 +200,7 @@ func (m *mounter) mirror(path string, kind fs.FileMode) error {
 
 	// The directory cannot be overlaid, so the host may only read it.
 	m.Shared = append(m.Shared, path)
-	_ = m.bindReadOnly(path) // if that fails too, the host has an empty directory
+	_ = sandbox.BindReadOnly(path, m.Path+path) // if that fails too, the host has an empty directory
 	return nil
 }
 
@@ -260,7 +259,7 @@ func (m *mounter) mirrorFile(path string) error {
 		}
 		return nil
 	}
-	return errors.Join(os.WriteFile(m.Own+path, nil, 0o444), m.bindReadOnly(path))
+	return errors.Join(os.WriteFile(m.Own+path, nil, 0o444), sandbox.BindReadOnly(path, m.Path+path))
 }
 
 // mirrorDevices fills the simulated host's /dev with the harmless devices that a container has, and none of the
@@ -287,34 +286,4 @@ func (m *mounter) mirrorDevices() (err error) {
 
 func bind(from, to string, flags uintptr) error {
 	return os.NewSyscallError("mount", syscall.Mount(from, to, "", syscall.MS_BIND|flags, ""))
-}
-
-// bindReadOnly gives the host a path of the machine, with all mounts below it, for reading only. If it cannot be made
-// read-only, the host does not get it.
-func (m *mounter) bindReadOnly(path string) error {
-	const mountSetattr, readOnly, recursive = 442, 1, 0x8000 // see mount_setattr(2)
-	to, err := syscall.BytePtrFromString(m.Path + path)
-	if err != nil {
-		return err
-	}
-	if err := bind(path, m.Path+path, syscall.MS_REC); err != nil {
-		return err
-	}
-
-	attributes := struct{ set, clear, propagation, userNamespace uint64 }{set: readOnly}
-	_, _, errno := syscall.Syscall6(mountSetattr, 0, uintptr(unsafe.Pointer(to)), recursive,
-		uintptr(unsafe.Pointer(&attributes)), unsafe.Sizeof(attributes), 0)
-	if errno == 0 {
-		return nil
-	}
-	// Before Linux 5.12 only the topmost mount can be changed, and it must keep its other restrictions.
-	const restrictions = syscall.MS_NOSUID | syscall.MS_NODEV | syscall.MS_NOEXEC // statfs(2) has the same bits
-	var status syscall.Statfs_t
-	if err = syscall.Statfs(path, &status); err == nil {
-		err = bind("", m.Path+path, syscall.MS_REMOUNT|syscall.MS_RDONLY|uintptr(status.Flags)&restrictions)
-	}
-	if err != nil {
-		return errors.Join(err, syscall.Unmount(m.Path+path, syscall.MNT_DETACH))
-	}
-	return nil
 }

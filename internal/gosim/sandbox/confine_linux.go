@@ -68,10 +68,10 @@ func changeRoot() error {
 		return os.NewSyscallError("mount", err)
 	}
 	for _, path := range systemFiles {
-		err = errors.Join(err, bind(root, path, syscall.MS_RDONLY))
+		err = errors.Join(err, expose(root, path, BindReadOnly))
 	}
 	for _, path := range append(devices, "/proc", temp) { // The race detector reads its options from /proc.
-		err = errors.Join(err, bind(root, path, 0))
+		err = errors.Join(err, expose(root, path, bindTree))
 	}
 	if err != nil {
 		return err
@@ -79,8 +79,8 @@ func changeRoot() error {
 	return errors.Join(os.NewSyscallError("chroot", syscall.Chroot(root)), syscall.Chdir("/"))
 }
 
-// bind makes a file or directory, if it exists, appear at the same path below root.
-func bind(root, path string, flags uintptr) error {
+// expose makes a file or directory, if it exists, appear at the same path below root.
+func expose(root, path string, bind func(from, to string) error) error {
 	info, err := os.Stat(path)
 	if err != nil {
 		return nil //nolint:nilerr // Each system has only some of the paths.
@@ -92,15 +92,7 @@ func bind(root, path string, flags uintptr) error {
 		err = errors.Join(os.MkdirAll(filepath.Dir(target), 0o777), os.WriteFile(target, nil, 0o666))
 	}
 	if err == nil {
-		err = syscall.Mount(path, target, "", syscall.MS_BIND|syscall.MS_REC, "")
-	}
-	if err == nil && flags != 0 {
-		// A user namespace may not drop the restrictions that the mount has.
-		const restrictions = syscall.MS_NOSUID | syscall.MS_NODEV | syscall.MS_NOEXEC
-		var fs syscall.Statfs_t
-		err = syscall.Statfs(target, &fs)
-		flags |= syscall.MS_BIND | syscall.MS_REMOUNT | uintptr(fs.Flags)&restrictions
-		err = errors.Join(err, syscall.Mount("", target, "", flags, ""))
+		err = bind(path, target)
 	}
 	if err != nil {
 		return fmt.Errorf("cannot mount %s: %w", path, err)

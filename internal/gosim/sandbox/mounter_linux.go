@@ -10,6 +10,8 @@ import (
 	"strconv"
 	"sync"
 	"syscall"
+
+	"golang.org/x/sys/unix"
 )
 
 // An overlay file system does its work with the credentials of the process that mounted it, and these must include
@@ -67,10 +69,9 @@ func splitOffMounter() error {
 	if err != nil {
 		return err
 	}
-	const ambient, lower = 47, 3 // PR_CAP_AMBIENT and PR_CAP_AMBIENT_LOWER, which apply to this thread
-	runtime.LockOSThread()
-	if _, _, errno := syscall.RawSyscall6(syscall.SYS_PRCTL, ambient, lower, capDACOverride, 0, 0, 0); errno != 0 {
-		return errno
+	runtime.LockOSThread() // Capabilities belong to a thread.
+	if err := unix.Prctl(unix.PR_CAP_AMBIENT, unix.PR_CAP_AMBIENT_LOWER, unix.CAP_DAC_OVERRIDE, 0, 0); err != nil {
+		return err
 	}
 	return syscall.Exec("/proc/self/exe", os.Args, append(os.Environ(), mounterEnv+"="+strconv.Itoa(inherited)))
 }

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"golang.org/x/sys/unix"
 )
 
 // printAvailability prints the result of Available after imposing a restriction. It runs as root of a user namespace.
@@ -34,7 +36,7 @@ func printAvailability(restriction string) {
 		fmt.Print(string(out))
 		return
 	case "no NET_ADMIN":
-		_, _, _ = syscall.RawSyscall(syscall.SYS_PRCTL, syscall.PR_CAPBSET_DROP, capNetAdmin, 0)
+		_, _, _ = syscall.RawSyscall(syscall.SYS_PRCTL, syscall.PR_CAPBSET_DROP, unix.CAP_NET_ADMIN, 0)
 	}
 	fmt.Print(Available())
 }

@@ -15,7 +15,8 @@ import (
 	"runtime"
 	"strings"
 	"syscall"
-	"unsafe"
+
+	"golang.org/x/sys/unix"
 )
 
 // marker is the environment variable that tells a process that it was started in the sandbox.
@@ -79,11 +80,11 @@ func Command(name string, args ...string) *exec.Cmd {
 		attr.Cloneflags |= syscall.CLONE_NEWUSER
 		attr.UidMappings = []syscall.SysProcIDMap{{ContainerID: uid, HostID: uid, Size: 1}}
 		attr.GidMappings = []syscall.SysProcIDMap{{ContainerID: gid, HostID: gid, Size: 1}}
-		attr.AmbientCaps = []uintptr{capNetAdmin, capSysAdmin, capSysChroot}
+		attr.AmbientCaps = []uintptr{unix.CAP_NET_ADMIN, unix.CAP_SYS_ADMIN, unix.CAP_SYS_CHROOT}
 		// Mounting overlays takes one more capability. Only this program gets it, because it passes it to a helper process
 		// (the mounter) and then gives it up.
 		if name == "/proc/self/exe" {
-			attr.AmbientCaps = append(attr.AmbientCaps, capDACOverride)
+			attr.AmbientCaps = append(attr.AmbientCaps, unix.CAP_DAC_OVERRIDE)
 			cmd.Env = append(cmd.Env, mounterEnv+"="+startMounter)
 		}
 	}
@@ -129,14 +130,6 @@ func reexecInside() error {
 	return nil
 }
 
-// Capabilities, see capabilities(7).
-const (
-	capDACOverride = 1
-	capNetAdmin    = 12
-	capSysChroot   = 18
-	capSysAdmin    = 21
-)
-
 // mountPrivateTemp mounts an empty tmpfs over /dev/shm and binds the scratch directory to /dev/shm/tmp, which
 // becomes TMPDIR, so that temporary paths are the same in each run. If /dev/shm is missing, or the mount would
 // hide the working or scratch directory, it only sets TMPDIR.
@@ -154,8 +147,7 @@ func mountPrivateTemp() error {
 	if err := errors.Join(os.Mkdir(shmTemp, 0o700), os.Setenv("TMPDIR", shmTemp)); err != nil {
 		return err
 	}
-	// In a user namespace, Linux refuses to bind a directory without the mounts below it.
-	return os.NewSyscallError("mount", syscall.Mount(scratch, shmTemp, "", syscall.MS_BIND|syscall.MS_REC, ""))
+	return bindTree(scratch, shmTemp)
 }
 
 // mountPrivateProc keeps later mounts from propagating out of the sandbox and mounts a /proc for the new PID
@@ -179,16 +171,9 @@ func raiseLoopback() error {
 		return err
 	}
 	defer func() { _ = syscall.Close(s) }()
-	request := struct { // struct ifreq
-		name  [syscall.IFNAMSIZ]byte
-		flags uint16
-		_     [22]byte
-	}{name: [syscall.IFNAMSIZ]byte{'l', 'o'}, flags: syscall.IFF_UP}
-	_, _, errno := syscall.Syscall(syscall.SYS_IOCTL, uintptr(s), syscall.SIOCSIFFLAGS, uintptr(unsafe.Pointer(&request)))
-	if errno != 0 {
-		return os.NewSyscallError("switch loopback on", errno)
-	}
-	return nil
+	request, _ := unix.NewIfreq(lo.Name) // The name is short enough.
+	request.SetUint16(unix.IFF_UP)
+	return os.NewSyscallError("switch loopback on", unix.IoctlIfreq(s, unix.SIOCSIFFLAGS, request))
 }
 
 // checkIsolated returns an error if any network interface other than loopback is up, so that a packet could leave.

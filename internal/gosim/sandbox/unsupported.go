@@ -3,6 +3,8 @@ package sandbox
 import (
 	"fmt"
 	"strings"
+
+	"gyre/internal/cli"
 )
 
 // unsupportedOSError returns the error for an operating system that cannot simulate real programs. It shows how to
@@ -10,10 +12,7 @@ import (
 func unsupportedOSError(system string, args []string) error {
 	quoted := make([]string, len(args))
 	for i, arg := range args {
-		quoted[i] = arg
-		if strings.ContainsAny(arg, " \t\n\"'$`\\&|;<>()*?[]#~!{}") {
-			quoted[i] = "'" + strings.ReplaceAll(arg, "'", `'\''`) + "'"
-		}
+		quoted[i] = cli.Quote(arg)
 	}
 	const docker = `docker run --rm -it --cap-add SYS_ADMIN --cap-add NET_ADMIN --security-opt apparmor=unconfined` +
 		` -v "$PWD:/src" -w /src -v CLONE:/gyre golang:1.26` +
