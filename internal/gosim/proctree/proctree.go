@@ -181,11 +181,22 @@ func (p Process) Name() string {
 
 // InnerPID returns the PID that p has in its own PID namespace, or 0 if p is gone.
 func (p Process) InnerPID() int {
-	status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", p.PID))
-	_, line, _ := strings.Cut(string(status), "\nNSpid:")
-	line, _, _ = strings.Cut(line, "\n")
-	pid, _ := strconv.Atoi(line[strings.LastIndexByte(line, '\t')+1:]) // The outermost namespace comes first.
+	pid, _ := strconv.Atoi(lastOfStatus(fmt.Sprint("/proc/", p.PID), "NSpid")) // The outermost namespace comes first.
 	return pid
+}
+
+// IsTraced reports whether a debugger has attached to all threads of a process.
+func IsTraced(pid int) bool {
+	p, _ := Find(pid)
+	return !slices.ContainsFunc(p.threadDirs(), func(dir string) bool { return lastOfStatus(dir, "TracerPid") == "0" })
+}
+
+// lastOfStatus returns the last value of a field in the status file of a process or thread, or "" if that is gone.
+func lastOfStatus(dir, field string) string {
+	status, _ := os.ReadFile(dir + "/status")
+	_, line, _ := strings.Cut(string(status), "\n"+field+":")
+	line, _, _ = strings.Cut(line, "\n")
+	return line[strings.LastIndexByte(line, '\t')+1:]
 }
 
 // Signal sends a signal to p, unless p is gone.

@@ -147,3 +147,15 @@ func TestChildrenAreReadAgainUnlessTheProcessCannotHaveAny(t *testing.T) {
 		}
 	}
 }
+
+func TestStatusFieldMatchesWholeNames(t *testing.T) {
+	dir := t.TempDir()
+	if err := os.WriteFile(dir+"/status", []byte("Name:\tdb\nTracerPid:\t0\nPid:\t812\nNSpid:\t812\t7\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	for name, want := range map[string]string{"Pid": "812", "NSpid": "7", "TracerPid": "0", "PPid": ""} {
+		if got := lastOfStatus(dir, name); got != want {
+			t.Errorf("%s is %q, want %q", name, got, want)
+		}
+	}
+}

@@ -141,18 +141,6 @@ func TestAdvanceFailsWithoutAResult(t *testing.T) {
 	}
 }
 
-func TestStatusFieldMatchesWholeNames(t *testing.T) {
-	file := filepath.Join(t.TempDir(), "status")
-	if err := os.WriteFile(file, []byte("Name:\tdb\nTracerPid:\t0\nPid:\t812\nNSpid:\t812\t7\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	for name, want := range map[string][]int{"Pid": {812}, "NSpid": {812, 7}, "TracerPid": {0}, "PPid": nil} {
-		if got := statusField(file, name); !slices.Equal(got, want) {
-			t.Errorf("%s is %d, want %d", name, got, want)
-		}
-	}
-}
-
 func TestScriptIsNotBuiltAgain(t *testing.T) {
 	script := filepath.Join(t.TempDir(), "script")
 	if err := os.WriteFile(script, []byte("#!/bin/sh\n"), 0o600); err != nil {

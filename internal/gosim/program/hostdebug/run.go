@@ -9,12 +9,9 @@ import (
 	"io"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"runtime"
-	"slices"
-	"strconv"
-	"strings"
 
+	"gyre/internal/gosim/proctree"
 	"gyre/internal/gosim/sandbox"
 	"gyre/sim"
 )
@@ -76,32 +73,10 @@ func (r *run) advance(until sim.Time) (got reply, err error) {
 
 // visiblePID returns the ID that this process has for a child of parent, given the ID that it has in the sandbox.
 func visiblePID(parent, inner int) (int, error) {
-	files, _ := filepath.Glob("/proc/[0-9]*/status")
-	for _, file := range files {
-		// NSpid has the IDs in each namespace, outermost first.
-		ids := statusField(file, "NSpid")
-		if len(ids) > 1 && ids[len(ids)-1] == inner && slices.Equal(statusField(file, "PPid"), []int{parent}) {
-			return ids[0], nil
+	for _, p := range proctree.List(parent) {
+		if p.Parent == parent && p.InnerPID() == inner {
+			return p.PID, nil
 		}
 	}
 	return 0, errors.New("/proc does not show the process of the program")
-}
-
-// isTraced reports whether a debugger has attached to all threads of a process.
-func isTraced(pid int) bool {
-	threads, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/status", pid))
-	isFree := func(file string) bool { return slices.Equal(statusField(file, "TracerPid"), []int{0}) }
-	return !slices.ContainsFunc(threads, isFree)
-}
-
-// statusField returns the numbers in a line of /proc/PID/status, or nil if the process is gone.
-func statusField(file, name string) (numbers []int) {
-	text, _ := os.ReadFile(file)
-	_, rest, _ := strings.Cut(string(text), "\n"+name+":")
-	line, _, _ := strings.Cut(rest, "\n")
-	for field := range strings.FieldsSeq(line) {
-		n, _ := strconv.Atoi(field)
-		numbers = append(numbers, n)
-	}
-	return numbers
 }

@@ -16,6 +16,7 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/explain"
 	"gyre/internal/gosim/delve"
+	"gyre/internal/gosim/proctree"
 	"gyre/sim"
 )
 
@@ -158,7 +159,7 @@ func (s *Session) Run(ctx context.Context) error {
 		// The run may go on once Delve has the program, which stays stopped until the user continues it.
 		for delveRuns.Err() == nil && !attached.Load() {
 			time.Sleep(5 * time.Millisecond)
-			attached.Store(isTraced(h.PID))
+			attached.Store(proctree.IsTraced(h.PID))
 		}
 		if h.Last { // The program must last as long as Delve.
 			<-delveRuns.Done()
