@@ -18,7 +18,6 @@ import (
 	"slices"
 	"strings"
 	"syscall"
-	"time"
 
 	"gyre/internal/install"
 )
@@ -52,11 +51,12 @@ type Kind struct {
 	isReady func(s *Server) bool
 }
 
+// keepAlive has the options of a connection, laid out as in _preload/shared.h and in a SetKeepAlive record.
 type keepAlive struct {
-	idle, interval time.Duration
-	probes         int
-	userTimeout    time.Duration
-	disabled       bool
+	enabled        int32
+	idle, interval int32 // in seconds
+	probes         int32
+	userTimeout    int32 // in milliseconds
 }
 
 var kinds = []*Kind{&postgres, &redis}

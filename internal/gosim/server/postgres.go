@@ -51,7 +51,7 @@ var postgres = Kind{
 		return slices.Concat(defaults, user, []string{"-D", postgresData, "-h", "", "-k", runDir, "-p", "5432"})
 	},
 	keepAlive: func([]string) keepAlive { // the defaults of Linux
-		return keepAlive{idle: 2 * time.Hour, interval: 75 * time.Second, probes: 9}
+		return keepAlive{enabled: 1, idle: 7200, interval: 75, probes: 9}
 	},
 	prepare: preparePostgres,
 	isReady: func(s *Server) bool { // as pg_ctl finds out

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strconv"
 	"syscall"
-	"time"
 
 	"gyre/internal/install"
 )
@@ -42,8 +41,5 @@ func redisKeepAlive(user []string) keepAlive {
 			seconds, _ = strconv.Atoi(user[i]) // Redis rejects any other text.
 		}
 	}
-	return keepAlive{
-		idle: time.Duration(seconds) * time.Second, interval: time.Duration(max(1, seconds/3)) * time.Second,
-		probes: 3, disabled: seconds == 0,
-	}
+	return keepAlive{enabled: flag(seconds != 0), idle: int32(seconds), interval: int32(max(1, seconds/3)), probes: 3}
 }

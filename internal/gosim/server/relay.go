@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/binary"
 	"slices"
-	"time"
 
 	"gyre/internal/gosim/overlay"
 )
@@ -71,15 +70,8 @@ func (s *Server) accept(id, port uint64) {
 }
 
 // encode returns the form that overlay.ParseKeepAlive reads.
-func (k keepAlive) encode() (b []byte) {
-	enabled := 1
-	if k.disabled {
-		enabled = 0
-	}
-	idle, interval := int(k.idle/time.Second), int(k.interval/time.Second)
-	for _, word := range []int{enabled, idle, interval, k.probes, int(k.userTimeout / time.Millisecond)} {
-		b = binary.LittleEndian.AppendUint32(b, uint32(word))
-	}
+func (k keepAlive) encode() []byte {
+	b, _ := binary.Append(nil, binary.LittleEndian, k) // Its size is fixed.
 	return b
 }
 

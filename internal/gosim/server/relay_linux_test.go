@@ -7,7 +7,6 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 
 	"gyre/internal/gosim/overlay"
 )
@@ -152,7 +151,7 @@ func TestOnlyThePortOfAListeningServerAccepts(t *testing.T) {
 }
 
 func TestKeepAliveIsEncodedInSeconds(t *testing.T) {
-	on, idle, interval, count, timeout := overlay.ParseKeepAlive(keepAlive{idle: time.Minute, interval: 5 * time.Second, probes: 3}.encode())
+	on, idle, interval, count, timeout := overlay.ParseKeepAlive(keepAlive{enabled: 1, idle: 60, interval: 5, probes: 3}.encode())
 	if !on || idle != 60 || interval != 5 || count != 3 || timeout != 0 {
 		t.Errorf("got %v, %d, %d, %d, %d", on, idle, interval, count, timeout)
 	}

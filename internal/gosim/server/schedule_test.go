@@ -68,8 +68,8 @@ func TestLatestKeepAliveOfEachConnectionCounts(t *testing.T) {
 		k.connection, k.enabled, k.idle, k.userTimeout = s.keepAliveCount%2, s.keepAliveCount%2, s.keepAliveCount, 5
 	}
 	got := s.takeKeepAlives()
-	even := keepAlive{idle: 68 * time.Second, userTimeout: 5 * time.Millisecond, disabled: true}
-	if got[0] != even || got[1].idle != 69*time.Second || got[1].disabled || s.takeKeepAlives() != nil {
+	even := keepAlive{idle: 68, userTimeout: 5}
+	if got[0] != even || got[1].idle != 69 || got[1].enabled != 1 || s.takeKeepAlives() != nil {
 		t.Errorf("%+v", got)
 	}
 }

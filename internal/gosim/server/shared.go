@@ -23,7 +23,10 @@ type shared struct {
 	actsAsTCP      int32 // Connections have the options of TCP.
 	_              int32 // The library counts connections here.
 	keepAliveCount int32 // It may exceed the size of keepAlives, which is a ring.
-	keepAlives     [64]struct{ connection, enabled, idle, interval, probes, userTimeout int32 }
+	keepAlives     [64]struct {
+		connection int32
+		keepAlive
+	}
 
 	_ int32 // Some processors would not pad here.
 
@@ -63,10 +66,7 @@ func (s *shared) takeKeepAlives() map[int32]keepAlive {
 	changed, size := map[int32]keepAlive{}, int32(len(s.keepAlives))
 	for i := max(0, s.keepAliveCount-size); i < s.keepAliveCount; i++ {
 		k := s.keepAlives[i%size]
-		changed[k.connection] = keepAlive{
-			idle: time.Duration(k.idle) * time.Second, interval: time.Duration(k.interval) * time.Second,
-			probes: int(k.probes), userTimeout: time.Duration(k.userTimeout) * time.Millisecond, disabled: k.enabled == 0,
-		}
+		changed[k.connection] = k.keepAlive
 	}
 	s.keepAliveCount = 0
 	return changed
