@@ -136,7 +136,7 @@ func (c *change) persistedIf(data bool) persisted {
 // unsynced changes has persisted, and is changed in place.
 func (d *Disk) normalizeCrashState(parts []persisted) {
 	d.dropImpossibleChanges(parts)
-	if !d.strict { // a strict disk, unlike ext4, guarantees no order
+	if !d.Strict { // a strict disk, unlike ext4, guarantees no order
 		d.persistDataBeforeRenames(parts)
 	}
 	d.dropChangesOfUnnamedFiles(parts)
@@ -146,7 +146,7 @@ func (d *Disk) normalizeCrashState(parts []persisted) {
 // journal entry i persisted. Changes lost to a failed sync never persist, and only writes that span sectors can be
 // torn. On ext4, losing a change of metadata loses all later ones, and losing a resize loses the file's later writes.
 func (d *Disk) dropImpossibleChanges(parts []persisted) {
-	isExt4 := !d.strict
+	isExt4 := !d.Strict
 	metadataLost, resizeLost := false, map[*file]bool{}
 	for i := range d.journal {
 		c := &d.journal[i]
@@ -265,7 +265,7 @@ type sector struct {
 // newestWritesOnDisk returns for each sector the number of the newest write to it that persists in a crash state. Linux
 // writes a sector from its cache, so the sector then has the older writes, too. POSIX does not promise that.
 func (d *Disk) newestWritesOnDisk(parts CrashState) map[sector]int {
-	if d.strict || d.firstModel {
+	if d.Strict || d.FirstModel {
 		return nil
 	}
 	newest := map[sector]int{}
@@ -334,11 +334,11 @@ func (d *Disk) rebuildLiveDir() error {
 		f.links = 0 // restore counts the names again
 	}
 	d.inodes = map[uint64]*file{}
-	entries, removeErr := os.ReadDir(d.liveDir)
+	entries, removeErr := os.ReadDir(d.LiveDir)
 	for _, e := range entries {
-		removeErr = errors.Join(removeErr, hostfs.RemoveAll(filepath.Join(d.liveDir, e.Name())))
+		removeErr = errors.Join(removeErr, hostfs.RemoveAll(filepath.Join(d.LiveDir, e.Name())))
 	}
-	return errors.Join(removeErr, d.restore(d.root, d.liveDir))
+	return errors.Join(removeErr, d.restore(d.root, d.LiveDir))
 }
 
 // String describes a lost metadata change for the trace, as the object of "loses".
@@ -417,5 +417,5 @@ func (d *Disk) restoreContents(f *file, path string) error {
 	if durableCopy == "" {
 		return os.WriteFile(path, nil, 0o600)
 	}
-	return copyFile(path, filepath.Join(d.durableDir, durableCopy))
+	return copyFile(path, filepath.Join(d.DurableDir, durableCopy))
 }

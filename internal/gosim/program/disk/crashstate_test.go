@@ -25,8 +25,8 @@ func diskAfter(t *testing.T, strict bool, operations string) *Disk {
 		t.Skip("the model of a disk needs the inode numbers of Linux")
 	}
 	dir, now := t.TempDir(), sim.Time(0)
-	d := &Disk{liveDir: dir + "/live", durableDir: dir + "/durable", strict: strict, clock: func() sim.Time { return now }}
-	err := errors.Join(os.Mkdir(d.liveDir, 0o777), os.WriteFile(d.liveDir+"/old", []byte("OLD"), 0o666), d.Load())
+	d := New(Config{LiveDir: dir + "/live", DurableDir: dir + "/durable", Strict: strict, Clock: func() sim.Time { return now }})
+	err := errors.Join(os.Mkdir(d.LiveDir, 0o777), os.WriteFile(d.LiveDir+"/old", []byte("OLD"), 0o666), d.Load())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -98,9 +98,9 @@ func cutPower(t *testing.T, d *Disk, state string) (files string, lost []string)
 	if err != nil || len(d.journal) > 0 || d.dirtyBytes != 0 {
 		t.Fatalf("%v; %d changes with %d bytes are left", err, len(d.journal), d.dirtyBytes)
 	}
-	entries, _ := os.ReadDir(d.liveDir)
+	entries, _ := os.ReadDir(d.LiveDir)
 	for _, e := range entries {
-		data, _ := os.ReadFile(filepath.Join(d.liveDir, e.Name()))
+		data, _ := os.ReadFile(filepath.Join(d.LiveDir, e.Name()))
 		files += fmt.Sprintf(" %s=%s", e.Name(), data)
 	}
 	return strings.TrimSpace(files), lost
@@ -172,8 +172,8 @@ func TestPowerLossSaysWhatItDropped(t *testing.T) {
 func TestTornWrite(t *testing.T) {
 	old, young := strings.Repeat("o", 512), strings.Repeat("y", 512)
 	for p, want := range []string{persistedNone: old + old, persistedAll: young + young, persistedHead: young + old, persistedTail: old + young} {
-		d := &Disk{liveDir: t.TempDir(), durableDir: t.TempDir()}
-		path := filepath.Join(d.liveDir, "a")
+		d := New(Config{LiveDir: t.TempDir(), DurableDir: t.TempDir()})
+		path := filepath.Join(d.LiveDir, "a")
 		if err := errors.Join(os.WriteFile(path, []byte(old+old), 0o666), d.Load()); err != nil {
 			t.Fatal(err)
 		}

@@ -32,7 +32,7 @@ func (d *Disk) journalDiff(f *file) error {
 		liveLen, err := io.ReadFull(live, livePage[:])
 		durableLen, _ := io.ReadFull(durable, durablePage[:])
 		if liveLen > 0 && !bytes.Equal(livePage[:liveLen], durablePage[:durableLen]) {
-			write := change{file: f, offset: offset, data: slices.Clone(livePage[:liveLen]), when: d.clock()}
+			write := change{file: f, offset: offset, data: slices.Clone(livePage[:liveLen]), when: d.Clock()}
 			if err := d.journalChange(write); err != nil {
 				return err
 			}
@@ -40,7 +40,7 @@ func (d *Disk) journalDiff(f *file) error {
 		switch {
 		case errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF):
 			f.size = -1 // so that the size counts as changed
-			return d.journalChange(change{file: f, size: offset + int64(liveLen), when: d.clock()})
+			return d.journalChange(change{file: f, size: offset + int64(liveLen), when: d.Clock()})
 		case err != nil:
 			return err
 		}

@@ -19,16 +19,10 @@ import (
 // A Disk models what would survive of a host's files after a power loss. It keeps the durable state, and a journal
 // of the later changes, which may or may not have reached the disk.
 type Disk struct {
-	liveDir       string // the host's directory, as programs see it
-	durableDir    string // holds the durable contents of each file
-	strict        bool   // only what a sync guarantees is durable
-	noWriteback   bool   // the system never writes changes back by itself
-	firstModel    bool   // see Config
-	powerFailsBy  func(sim.Time) bool
+	Config
 	root          *file                  // the working directory
 	outside       *file                  // the root directory, as far as the host has touched it
 	adopted       []*file                // the machine's files below outside
-	fs            *hostfs.Root           // nil if the model covers only liveDir
 	inodes        map[uint64]*file       // the live files
 	journal       []change               // oldest first
 	dirtyBytes    int                    // bytes of data in the journal
@@ -36,8 +30,7 @@ type Disk struct {
 	syncs         map[uint64]pendingSync // by their tickets
 	syncedUnnamed map[uint64]bool        // the inodes that were synced before they had a name
 	mapped        []*file                // the files that a program has mapped, shared and writable
-	clock         func() sim.Time
-	count         int // files in durableDir
+	count         int                    // files in DurableDir
 }
 
 // Config describes the disk of a host.
@@ -55,12 +48,7 @@ type Config struct {
 }
 
 // New returns the model of a disk. Call Load before its first use.
-func New(c Config) *Disk {
-	return &Disk{
-		liveDir: c.LiveDir, durableDir: c.DurableDir, fs: c.FS, strict: c.Strict, noWriteback: c.NoWriteback,
-		firstModel: c.FirstModel, clock: c.Clock, powerFailsBy: c.PowerFailsBy,
-	}
-}
+func New(c Config) *Disk { return &Disk{Config: c} }
 
 // maxDirtyBytes limits the unsynced data in the journal. Linux, too, starts writeback when there is too much.
 const maxDirtyBytes = 64 << 20
@@ -70,7 +58,7 @@ type file struct {
 	mode  fs.FileMode       // the durable one
 	attrs map[string][]byte // its extended attributes when the power last failed
 	time  time.Time         // when it was changed, if that is known
-	// name of its durable contents in durableDir, if any; for a symlink, the target
+	// name of its durable contents in DurableDir, if any; for a symlink, the target
 	data         string
 	size         int64            // as the program sees it
 	durableNames map[string]*file // the durable entries of a directory
@@ -123,9 +111,9 @@ func (d *Disk) Load() error {
 	d.inodes = map[uint64]*file{}
 	d.forgetVolatile()
 	d.forgetOutside()
-	err := errors.Join(os.RemoveAll(d.durableDir), os.Mkdir(d.durableDir, 0o777))
+	err := errors.Join(os.RemoveAll(d.DurableDir), os.Mkdir(d.DurableDir, 0o777))
 	if err == nil {
-		d.root, err = d.loadTree(d.liveDir)
+		d.root, err = d.loadTree(d.LiveDir)
 	}
 	return err
 }
@@ -179,7 +167,7 @@ func (d *Disk) durablePath(f *file) string {
 		d.count++
 		f.data = strconv.Itoa(d.count)
 	}
-	return filepath.Join(d.durableDir, f.data)
+	return filepath.Join(d.DurableDir, f.data)
 }
 
 // link points name in directory f at target, or removes the name if target is nil. It changes only what the program
@@ -213,13 +201,13 @@ func (d *Disk) ApplyRecord(kind overlay.Kind, inode uint64, body []byte) error {
 	case f == nil: // a file that the model does not track, such as one that a native child has made
 	case kind == overlay.Wrote:
 		offset, data := int64(binary.LittleEndian.Uint64(body)), body[8:]
-		return d.journalChange(change{file: f, offset: offset, data: slices.Clone(data), when: d.clock()})
+		return d.journalChange(change{file: f, offset: offset, data: slices.Clone(data), when: d.Clock()})
 	case kind == overlay.Resized:
 		return d.applyResize(f, int64(binary.LittleEndian.Uint64(body)))
 	case kind == overlay.ModeChanged:
 		d.applyMode(f, overlay.FileMode(binary.LittleEndian.Uint64(body)))
 	case kind == overlay.Mapped && !f.isMapped:
-		f.isMapped, f.scanned, d.mapped = true, d.clock(), append(d.mapped, f)
+		f.isMapped, f.scanned, d.mapped = true, d.Clock(), append(d.mapped, f)
 	case kind == overlay.Changed:
 		return d.applyChanged(f, inode)
 	case kind == overlay.SyncFailed:
@@ -230,11 +218,11 @@ func (d *Disk) ApplyRecord(kind overlay.Kind, inode uint64, body []byte) error {
 
 // applyMode journals that f has a new mode.
 func (d *Disk) applyMode(f *file, mode fs.FileMode) {
-	if d.firstModel { // Another entry in the journal would change the numbers of the crash states.
+	if d.FirstModel { // Another entry in the journal would change the numbers of the crash states.
 		f.mode = mode
 		return
 	}
-	d.append(change{file: f, mode: &mode, when: d.clock()})
+	d.append(change{file: f, mode: &mode, when: d.Clock()})
 }
 
 func (d *Disk) append(c change) {
@@ -252,7 +240,7 @@ func (d *Disk) applyResize(f *file, size int64) error {
 		d.noteClose(f)
 	case size != f.size:
 		f.truncated = size == 0
-		return d.journalChange(change{file: f, size: size, when: d.clock()})
+		return d.journalChange(change{file: f, size: size, when: d.Clock()})
 	}
 	return nil
 }
@@ -348,7 +336,7 @@ func (d *Disk) journalNames(body []byte) {
 		entry, body = overlay.NextEntry(body)
 		d.addNameUpdate(&c, entry)
 	}
-	c.when = d.clock()
+	c.when = d.Clock()
 	if len(c.names) > 0 {
 		d.append(c)
 	}

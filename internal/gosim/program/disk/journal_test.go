@@ -12,8 +12,8 @@ import (
 
 // The only page of the file is short. Journaling it exceeds the limit of dirty data, and the writeback fails.
 func TestJournalDiffReportsAnErrorOnTheLastPage(t *testing.T) {
-	d := &Disk{liveDir: t.TempDir(), durableDir: t.TempDir(), clock: func() sim.Time { return 0 }}
-	if err := os.WriteFile(filepath.Join(d.liveDir, "a"), []byte("short"), 0o644); err != nil {
+	d := New(Config{LiveDir: t.TempDir(), DurableDir: t.TempDir(), Clock: func() sim.Time { return 0 }})
+	if err := os.WriteFile(filepath.Join(d.LiveDir, "a"), []byte("short"), 0o644); err != nil {
 		t.Fatal(err)
 	}
 	unwritable := &file{data: "missing/1"}

@@ -99,16 +99,16 @@ func (d *Disk) adopt(dir *file, name string) {
 // restoreOutside rebuilds the host's files outside its working directory after a power loss. It reverts them to those
 // of the real machine, and then repeats the changes that were durable.
 func (d *Disk) restoreOutside() error {
-	if d.fs == nil { // the host has no file system of its own
+	if d.FS == nil { // the host has no file system of its own
 		return nil
 	}
 	for _, f := range d.adopted {
 		f.links = 0 // the names of files from the real machine are counted again below
 	}
-	if err := d.fs.Revert(); err != nil {
+	if err := d.FS.Revert(); err != nil {
 		return err
 	}
-	return d.restoreMachineDir(d.outside, d.fs.Path)
+	return d.restoreMachineDir(d.outside, d.FS.Path)
 }
 
 // restoreMachineDir repeats, after a power loss, the host's durable changes to a directory that also exists on the real
@@ -160,15 +160,15 @@ func (f *file) path() string {
 // realPath returns the real path at which the simulator sees a path of the model as the host does.
 func (d *Disk) realPath(name string) string {
 	if isOutside(name) {
-		return d.fs.Path + name
+		return d.FS.Path + name
 	}
-	return path.Join(d.liveDir, name)
+	return path.Join(d.LiveDir, name)
 }
 
 // ownCopyPath returns where the host's own copy is of the file at a path that realPath returned.
 func (d *Disk) ownCopyPath(visible string) string {
-	if d.fs != nil && strings.HasPrefix(visible, d.fs.Path) {
-		return d.fs.Own + visible[len(d.fs.Path):]
+	if d.FS != nil && strings.HasPrefix(visible, d.FS.Path) {
+		return d.FS.Own + visible[len(d.FS.Path):]
 	}
 	return visible
 }

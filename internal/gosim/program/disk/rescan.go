@@ -28,9 +28,9 @@ func (d *Disk) HasMapped() bool { return len(d.mapped) > 0 }
 // BeforeRun must be called before a program of the host resumes. It finds out which mapped pages have become dirty, in
 // time for their writeback. Long before a power loss that is not needed, since all of them will have expired by then.
 func (d *Disk) BeforeRun() error {
-	now := d.clock()
+	now := d.Clock()
 	isDue := func(f *file) bool { return now.Sub(f.scanned) >= scanInterval }
-	if !slices.ContainsFunc(d.mapped, isDue) || d.powerFailsBy != nil && !d.powerFailsBy(now.Add(dirtyExpiry)) {
+	if !slices.ContainsFunc(d.mapped, isDue) || d.PowerFailsBy != nil && !d.PowerFailsBy(now.Add(dirtyExpiry)) {
 		return nil
 	}
 	return d.Writeback()
@@ -51,7 +51,7 @@ func (d *Disk) ScanMapped() (err error) {
 
 // applyChanged handles a report that f, which has the given inode, has changed in unknown places.
 func (d *Disk) applyChanged(f *file, inode uint64) error {
-	if d.firstModel {
+	if d.FirstModel {
 		return d.journalDiff(f)
 	}
 	err := d.rescan(f)
@@ -65,7 +65,7 @@ func (d *Disk) applyChanged(f *file, inode uint64) error {
 // rescan journals how the live file f differs from what the model knows of it. Mapped pages count as dirty since the
 // previous scan, so that none is lost which Linux would have written back.
 func (d *Disk) rescan(f *file) error {
-	now, dirtySince := d.clock(), d.clock()
+	now, dirtySince := d.Clock(), d.Clock()
 	if f.isMapped {
 		dirtySince, f.scanned = f.scanned, now
 	}

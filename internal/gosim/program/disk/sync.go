@@ -51,7 +51,7 @@ func (d *Disk) coveredBySync(c *change, f *file) bool {
 	switch {
 	case c.file == f:
 		return true
-	case d.strict:
+	case d.Strict:
 		return slices.ContainsFunc(c.names, func(e dirUpdate) bool { return e.dir == f })
 	}
 	return c.data == nil || c.ordered // ext4 has one journal for all metadata
@@ -60,11 +60,11 @@ func (d *Disk) coveredBySync(c *change, f *file) bool {
 // failSync handles a failed sync of f. Linux marks the dirty pages as clean, so their data never becomes durable, even
 // if a later sync succeeds. Metadata, and data that was written back before, are not affected.
 func (d *Disk) failSync(f *file) (err error) {
-	if !d.firstModel {
+	if !d.FirstModel {
 		err = d.writeExpired()
 	}
 	for i := range d.journal {
-		if c := &d.journal[i]; c.file == f && (c.data != nil || d.firstModel) {
+		if c := &d.journal[i]; c.file == f && (c.data != nil || d.FirstModel) {
 			c.lost = true
 		}
 	}

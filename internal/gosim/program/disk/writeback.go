@@ -16,7 +16,7 @@ const (
 func (d *Disk) orderBeforeCommit(f *file) {
 	for i := range d.journal {
 		if c := &d.journal[i]; c.file == f && c.data != nil {
-			c.ordered = !d.strict && !d.noWriteback
+			c.ordered = !d.Strict && !d.NoWriteback
 		}
 	}
 }
@@ -41,10 +41,10 @@ func (d *Disk) Writeback() error {
 
 // writeExpired is Writeback for the changes that are in the journal.
 func (d *Disk) writeExpired() error {
-	if d.strict || d.noWriteback {
+	if d.Strict || d.NoWriteback {
 		return nil
 	}
-	now := d.clock()
+	now := d.Clock()
 	d.markExpiredData(now)
 	committedUntil := sim.Time(-1) // the time of the newest change of metadata that is due, if any
 	resized := map[*file]sim.Time{}
@@ -57,7 +57,7 @@ func (d *Disk) writeExpired() error {
 		switch {
 		case c.data == nil && now.Sub(c.when) >= commitInterval:
 			committedUntil = max(committedUntil, c.when)
-		case c.expired && wasResized && !d.firstModel: // An older truncation must not undo the write later.
+		case c.expired && wasResized && !d.FirstModel: // An older truncation must not undo the write later.
 			committedUntil = max(committedUntil, at)
 		}
 	}

@@ -60,7 +60,7 @@ func TestWhatSyncsAndTimeMakeDurable(t *testing.T) {
 
 func TestFindingsOfEarlierReleasesHaveNoWriteback(t *testing.T) {
 	d := diskAfter(t, false, "write old new; wait 1h")
-	d.noWriteback = true
+	d.NoWriteback = true
 	d.orderBeforeCommit(d.root.names["old"])
 	if err := d.Writeback(); err != nil || len(d.journal) != 1 || d.journal[0].ordered {
 		t.Errorf("%v; the journal is %+v", err, d.journal)
