@@ -5,10 +5,7 @@ import (
 
 	"gyre/internal/cli"
 	"gyre/internal/gosim/kube/route"
-	"gyre/internal/gosim/program/world"
 )
-
-var _ world.Router = (*clusterRun)(nil)
 
 // maxRouteNotes is for how many Services and pods a run says that they have no fake.
 const maxRouteNotes = 5

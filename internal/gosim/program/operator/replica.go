@@ -63,7 +63,7 @@ func (c *clusterRun) addReplicas(in *kube.Installation, setup *protocol.Setup) e
 	return nil
 }
 
-// Launch implements world.Launcher. It starts a replica as its Deployment says, once all that this names exists.
+// Launch implements world.Extension. It starts a replica as its Deployment says, once all that this names exists.
 func (c *clusterRun) Launch(h world.Machine, program string) (world.Launch, error) {
 	r := c.replicas[h.Name]
 	if r == nil {
@@ -89,7 +89,7 @@ func (c *clusterRun) Launch(h world.Machine, program string) (world.Launch, erro
 
 func isMissing(err error) bool { return errors.As(err, new(*pod.MissingError)) }
 
-// WritableDirs implements world.Launcher. A volume may lie below a directory of root, such as /etc/ssl/certs.
+// WritableDirs implements world.Extension. A volume may lie below a directory of root, such as /etc/ssl/certs.
 func (c *clusterRun) WritableDirs() (dirs []string) {
 	for _, r := range c.replicas {
 		for _, dir := range r.deployment.MountPaths() {

@@ -9,8 +9,14 @@ import (
 
 // An Extension adds a system of its own, such as a Kubernetes cluster, to one run.
 type Extension interface {
+	Router
 	// Boot prepares a machine whose program is about to start, and returns further variables for its environment.
 	Boot(m Machine) (env []string, err error)
+	// Launch is called after Boot, and decides how the program starts, as a kubelet does for a container. program is the
+	// first word of the machine's command.
+	Launch(m Machine, program string) (Launch, error)
+	// WritableDirs returns the directories in which Launch may create files, whoever owns them on the real machine.
+	WritableDirs() []string
 	// Translate returns what the trace shows for a line that a host of the group has printed, and false for nothing.
 	Translate(g scenario.Group, line string) (string, bool, error)
 	// Direct carries out a directive that is not among the general ones. It returns why that has no effect, or "".

@@ -92,8 +92,8 @@ func (w *world) addMachine(h *host) sim.NodeID {
 			h.preparation.boot()
 		}
 		ownLife := life - h.preparation.boots
-		extraEnv, launch := w.bootExtension(h), w.launch(h)
-		argv, env := w.commandLine(h, ownLife, slices.Concat(extraEnv, launch.Env, w.requestsEnv(h, life)))
+		launch := w.launch(h)
+		argv, env := w.commandLine(h, ownLife, slices.Concat(launch.Env, w.requestsEnv(h, life)))
 		seed := stream.At(uint64(life)) // life counts the boots of the host, so each boot has its own seed
 		node := w.prepareProcess(h, argv, env, seed)
 		if h.preparation.step() == nil {
@@ -108,18 +108,6 @@ func (w *world) addMachine(h *host) sim.NodeID {
 // keepsUnsyncedData reports whether a power loss leaves the files of h as they are, because Gyre cannot tell what has
 // been synced.
 func (h *host) keepsUnsyncedData() bool { return h.hasRealDisk() || h.syncsInC }
-
-// bootExtension lets the run's extension, if it has one, prepare h for a boot. It returns the variables that this adds.
-func (w *world) bootExtension(h *host) []string {
-	if w.extension == nil {
-		return nil
-	}
-	env, err := w.extension.Boot(Machine{Name: h.name, Group: h.group, Home: h.home(), Root: h.fs.Path})
-	if err != nil {
-		panic(systemError{err})
-	}
-	return env
-}
 
 // commandLine returns the arguments and the environment of the program that h runs at its boot number life, with
 // placeholders such as {host} filled in. extraEnv holds the variables that an extension adds, if any.
@@ -155,7 +143,9 @@ func (w *world) prepareProcess(h *host, argv, env []string, seed uint64) sim.Nod
 	if adopted := h.adoptExecProcess(runConfig(w.plan, seed)); adopted {
 		return h.proc
 	}
-	env = append(env, w.routerEnv()...)
+	if w.extension != nil {
+		env = append(env, "GYRE_ROUTER=1") // The program then consults the Router.
+	}
 
 	// Make hosts differ in their clocks and ephemeral ports. Earlier releases of Gyre did not, and a finding that one of
 	// them saved must replay as it ran.

@@ -9,14 +9,6 @@ import (
 	"gyre/sim"
 )
 
-// A Launcher is an Extension that decides how some programs start, as a kubelet does for a container.
-type Launcher interface {
-	// Launch is called after Boot. program is the first word of the machine's command.
-	Launch(m Machine, program string) (Launch, error)
-	// WritableDirs returns the directories in which Launch may create files, whoever owns them on the real machine.
-	WritableDirs() []string
-}
-
 // A Launch adds to the command of a host. The zero value adds nothing.
 type Launch struct {
 	Args []string // they take the place of scenario.ArgsPlaceholder, or else follow the program
@@ -26,26 +18,31 @@ type Launch struct {
 	Wait bool
 }
 
-// launch asks the run's extension, if it is a Launcher, how the program of h starts.
+// launch lets the run's extension, if it has one, prepare h for a boot, and asks it how the program starts.
 func (w *world) launch(h *host) Launch {
-	launcher, ok := w.extension.(Launcher)
-	if !ok {
+	if w.extension == nil {
 		return Launch{}
 	}
-	_, words, _ := scenario.SplitCommand(h.group.Command) // validated by Parse
-	l, err := launcher.Launch(Machine{Name: h.name, Group: h.group, Home: h.home(), Root: h.fs.Path}, words[0])
+	m := Machine{Name: h.name, Group: h.group, Home: h.home(), Root: h.fs.Path}
+	env, err := w.extension.Boot(m)
 	if err != nil {
 		panic(systemError{err})
 	}
+	_, words, _ := scenario.SplitCommand(h.group.Command) // validated by Parse
+	l, err := w.extension.Launch(m, words[0])
+	if err != nil {
+		panic(systemError{err})
+	}
+	l.Env = append(env, l.Env...)
 	return l
 }
 
-// openRoot returns a file system for a machine, in which it may write to the scenario's directory and to those that a
-// Launcher needs.
+// openRoot returns a file system for a machine, in which it may write to the scenario's directory and to those that the
+// extension needs.
 func (w *world) openRoot() (*hostfs.Root, error) {
 	var dirs []string
-	if launcher, ok := w.extension.(Launcher); ok {
-		dirs = launcher.WritableDirs()
+	if w.extension != nil {
+		dirs = w.extension.WritableDirs()
 	}
 	return hostfs.Open(w.plan.Programs.Version+strings.Join(dirs, "\n"), append(dirs, w.plan.Dir))
 }

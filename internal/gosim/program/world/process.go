@@ -58,7 +58,7 @@ type process struct {
 	began          sim.Time      // when it started
 	needsStdin     bool          // the plan may send it lines of input
 	alreadyStarted bool          // the OS process already exists: it is a child, or has called exec
-	waits          bool          // a Launcher keeps it from starting
+	waits          bool          // the extension keeps it from starting
 	execs          bool          // it is about to exec another simulated program
 	restartPeriod  sim.Duration  // measured from began; 0 means no restart
 	shutdown       shutdown

@@ -8,8 +8,8 @@ import (
 	"gyre/internal/gosim/overlay"
 )
 
-// A Router is an Extension that has names and IPv4 addresses besides those of the hosts. Its methods get the name of
-// the host that asks. If they report false, the name or address counts as a feature that is not simulated.
+// A Router has names and IPv4 addresses besides those of the hosts. Its methods get the name of the host that asks. If
+// they report false, the name or address counts as a feature that is not simulated.
 type Router interface {
 	// Resolve returns the addresses of a name in lower case. If there are none, the name does not exist.
 	Resolve(from, name string) (addresses []netip.Addr, known bool)
@@ -17,19 +17,11 @@ type Router interface {
 	Route(from string, to netip.AddrPort) (host string, port uint16, known bool)
 }
 
-// routerEnv returns the variables that make a program consult the run's Router, if it has one.
-func (w *world) routerEnv() []string {
-	if _, ok := w.extension.(Router); ok {
-		return []string{"GYRE_ROUTER=1"}
-	}
-	return nil
-}
-
 // askRouter returns the answer to a query of the kind overlay.Resolve or overlay.Route.
 func (p *process) askRouter(kind overlay.Kind, arg uint64, body []byte) uint64 {
 	const unknown, noMore = 0, 1
-	router, ok := p.world.extension.(Router)
-	if !ok {
+	router := p.world.extension
+	if router == nil {
 		return unknown
 	}
 	from := p.host.machine

@@ -33,8 +33,10 @@ func (*tableRouter) Route(_ string, to netip.AddrPort) (string, uint16, bool) {
 	return "", 0, netip.MustParsePrefix("10.96.0.0/16").Contains(to.Addr())
 }
 
-func (*tableRouter) Boot(world.Machine) ([]string, error) { return nil, nil }
-func (*tableRouter) Direct(*harness.Directive) string     { return "" }
+func (*tableRouter) Boot(world.Machine) ([]string, error)               { return nil, nil }
+func (*tableRouter) Launch(world.Machine, string) (world.Launch, error) { return world.Launch{}, nil }
+func (*tableRouter) WritableDirs() []string                             { return nil }
+func (*tableRouter) Direct(*harness.Directive) string                   { return "" }
 
 func (r *tableRouter) Translate(_ scenario.Group, line string) (string, bool, error) {
 	r.lines = append(r.lines, line)
