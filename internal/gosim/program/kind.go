@@ -69,7 +69,7 @@ type programs struct {
 func (*programs) Run(ctx context.Context, p *scenario.Plan,
 	observers ...sim.Observer[world.Message],
 ) (*expect.Outcome, error) {
-	return world.RunContext(ctx, p, observers...)
+	return world.Run(ctx, p, nil, observers...)
 }
 
 func (*programs) Baseline(g *generate.Generator) *scenario.Plan { return g.Baseline() }

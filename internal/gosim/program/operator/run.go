@@ -23,7 +23,7 @@ import (
 	"gyre/sim"
 )
 
-// Run runs a plan that has a cluster, as world.RunContext runs any other. If the plan has faults, the run is compared
+// Run runs a plan that has a cluster, as world.Run runs any other. If the plan has faults, the run is compared
 // with runs without them.
 func (*Subject) Run(ctx context.Context, p *scenario.Plan,
 	observers ...sim.Observer[world.Message],
@@ -45,7 +45,7 @@ func run(ctx context.Context, p *scenario.Plan, soughtWork kube.Warnings, observ
 	if err != nil {
 		return nil, nil, err
 	}
-	o, err = world.RunExtended(ctx, p, func(w world.Control) (world.Extension, error) {
+	o, err = world.Run(ctx, p, func(w world.Control) (world.Extension, error) {
 		c, err := newClusterRun(ctx, w, p, reference)
 		if err == nil {
 			c.soughtWork, checker = soughtWork, c.checker

@@ -51,7 +51,7 @@ func runTour(ctx context.Context, p *scenario.Plan, g *workload.Generator, varia
 	for err == nil && len(t.toVisit) > 0 {
 		left := len(t.toApply) + len(t.toVisit)
 		var o *expect.Outcome
-		o, err = world.RunExtended(ctx, p.CollectingAll(), func(w world.Control) (world.Extension, error) {
+		o, err = world.Run(ctx, p.CollectingAll(), func(w world.Control) (world.Extension, error) {
 			c, err := newClusterRun(ctx, w, p, comparison{}, t.steps()...)
 			return &tourRun{clusterRun: c, tour: t, pause: g.Pause, history: p.Workload()}, err
 		})

@@ -57,7 +57,7 @@ func relayScenario(seed uint64) (text string, exact bool) {
 func runLogged(t *testing.T, dir, text string, observers ...sim.Observer[Message]) (*expect.Outcome, []*flow.Event) {
 	t.Helper()
 	log := new(EventLog)
-	outcome, err := Run(planIn(t, dir, text), append(observers, log)...)
+	outcome, err := Run(t.Context(), planIn(t, dir, text), nil, append(observers, log)...)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -159,7 +159,7 @@ func TestCausesIncludeTheSenderAndNoBystander(t *testing.T) {
 			t.Errorf("the clients have printed %d answers, want %d\n%s", answers, want, text)
 		}
 		if seed%4 == 1 { // A sample will do.
-			if plain, err := Run(planIn(t, dir, text)); err != nil || plain.Digest != outcome.Digest {
+			if plain, err := Run(t.Context(), planIn(t, dir, text), nil); err != nil || plain.Digest != outcome.Digest {
 				t.Errorf("following the causes changes the run (%v)\n%s", err, text)
 			}
 		}

@@ -34,14 +34,14 @@ func TestHostsWithChildrenReproduceExactly(t *testing.T) {
 				t.Fatal(err)
 			}
 			log, out := NewRunLog(p), &outputLog{}
-			first, err := Run(p, log, out)
+			first, err := Run(t.Context(), p, nil, log, out)
 			if err != nil || first.Violation != nil || !slices.Contains(out.lines, "1 exit status 0") {
 				t.Fatalf("%v, %+v\n%s", err, first, strings.Join(out.lines, "\n"))
 			}
 			var runs sync.WaitGroup
 			for range 4 {
 				runs.Go(func() {
-					if where, err := log.Again(Run, p.Clone(), first); where != "" || err != nil {
+					if where, err := log.Again(runner(t), p.Clone(), first); where != "" || err != nil {
 						t.Errorf("%v\n%s", err, where)
 					}
 				})
@@ -133,7 +133,7 @@ func TestCancellationEndsAStepThatIsStuck(t *testing.T) {
 			t.Fatal(err)
 		}
 		ctx, cancel := context.WithTimeout(t.Context(), 500*time.Millisecond)
-		if _, err := RunContext(ctx, p); !errors.Is(err, ErrCanceled) {
+		if _, err := Run(ctx, p, nil); !errors.Is(err, ErrCanceled) {
 			t.Errorf("%s: %v", part, err)
 		}
 		cancel()

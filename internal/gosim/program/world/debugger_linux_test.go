@@ -53,14 +53,14 @@ func TestDebuggerMayStopAProgramWithoutChangingTheRun(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	want, err := Run(p)
+	want, err := Run(t.Context(), p, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer func(d time.Duration) { stepTimeout = d }(stepTimeout)
 	stepTimeout = 100 * time.Millisecond
 	d := &slowDebugger{pause: 5 * stepTimeout}
-	got, err := Run(p, d)
+	got, err := Run(t.Context(), p, nil, d)
 	if err != nil || got.Digest != want.Digest {
 		t.Fatalf("with a debugger the run is %+v, %v; want the digest %x", got, err, want.Digest)
 	}

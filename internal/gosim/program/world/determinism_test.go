@@ -108,7 +108,7 @@ func TestPrintsAtItsTime(t *testing.T) {
 		t.Fatal(err)
 	}
 	c := clocks{start: p.Date}
-	if _, err := Run(p, &c); err != nil || c.right != 20 || len(c.wrong) > 0 {
+	if _, err := Run(t.Context(), p, nil, &c); err != nil || c.right != 20 || len(c.wrong) > 0 {
 		t.Errorf("%v; %d lines are right, these are not: %s", err, c.right, c.wrong)
 	}
 }
@@ -168,7 +168,7 @@ func TestRunsAreDeterministicUnderLoad(t *testing.T) {
 	for name, run := range map[string]func(*overlay.SharedMem) (uint64, string){
 		"program": func(*overlay.SharedMem) (uint64, string) {
 			var out outputLog
-			o, err := Run(p.Clone(), &out)
+			o, err := Run(t.Context(), p.Clone(), nil, &out)
 			if err != nil {
 				return 0, err.Error()
 			}

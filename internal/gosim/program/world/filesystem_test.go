@@ -70,7 +70,7 @@ func TestNextRunDoesNotSeeWhatAHostWrote(t *testing.T) {
 	}
 	for range 2 {
 		var out outputLog
-		if _, err := Run(p, &out); err != nil || strings.Join(out.lines, ", ") != "1 a=old, 1 x=-" {
+		if _, err := Run(t.Context(), p, nil, &out); err != nil || strings.Join(out.lines, ", ") != "1 a=old, 1 x=-" {
 			t.Errorf("%q, %v", out.lines, err)
 		}
 	}
@@ -111,7 +111,7 @@ func TestVerdictSaysWhatAPowerLossDropped(t *testing.T) {
 func TestPlanWithoutADirectoryRuns(t *testing.T) {
 	command := filepath.Join(programtest.Toy(t), "toy") + " says hello"
 	var out outputLog
-	_, err := Run(&scenario.Plan{Groups: []scenario.Group{{Names: []string{"n1"}, Command: command}}, Date: scenario.DefaultDate, Settle: 1000}, &out)
+	_, err := Run(t.Context(), &scenario.Plan{Groups: []scenario.Group{{Names: []string{"n1"}, Command: command}}, Date: scenario.DefaultDate, Settle: 1000}, nil, &out)
 	if err != nil || len(out.lines) == 0 || out.lines[0] != "1 hello" {
 		t.Errorf("%q, %v", out.lines, err)
 	}

@@ -41,7 +41,7 @@ func runScenario(t *testing.T, dir, text string) (*expect.Outcome, []string) {
 		t.Fatal(err)
 	}
 	var out outputLog
-	o, err := Run(p, &out)
+	o, err := Run(t.Context(), p, nil, &out)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -278,7 +278,7 @@ func TestInitialFilesAreRestoredAfterWipe(t *testing.T) {
 		t.Fatal(err)
 	}
 	var out outputLog
-	if _, err := Run(p, &out); err != nil {
+	if _, err := Run(t.Context(), p, nil, &out); err != nil {
 		t.Fatal(err)
 	}
 	all := strings.Join(out.lines, "\n") + "\n"
@@ -301,7 +301,7 @@ func TestStartFailureIsNotAnInternalFault(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, err = Run(p)
+	_, err = Run(t.Context(), p, nil)
 	if fault := (sim.Fault{}); errors.As(err, &fault) || err == nil ||
 		!strings.Contains(err.Error(), "starting ./locked: ") {
 		t.Errorf("have %v", err)
@@ -438,13 +438,13 @@ func TestTwiceShowsWhereTheRunsPart(t *testing.T) {
 		t.Fatal(err)
 	}
 	log := NewRunLog(p)
-	first, err := Run(p, log)
+	first, err := Run(t.Context(), p, nil, log)
 	if err != nil {
 		t.Fatal(err)
 	}
 	_ = os.WriteFile(dir+"/a", []byte("new"), 0o666)
 	defer os.WriteFile(dir+"/a", []byte("old"), 0o666)
-	if where, err := log.Again(Run, p, first); err != nil || !strings.Contains(where, "| a=old\n") || !strings.Contains(where, "| a=new\n") {
+	if where, err := log.Again(runner(t), p, first); err != nil || !strings.Contains(where, "| a=old\n") || !strings.Contains(where, "| a=new\n") {
 		t.Errorf("%s, %v", where, err)
 	}
 }
@@ -477,9 +477,15 @@ func TestOrdinaryProgramIsRefused(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := Run(p); err == nil || !strings.Contains(err.Error(), "would run for real") {
+	if _, err := Run(t.Context(), p, nil); err == nil || !strings.Contains(err.Error(), "would run for real") {
 		t.Errorf("want an error, have %v", err)
 	}
 }
 
 func TestMain(m *testing.M) { os.Exit(programtest.Main(m)) }
+
+func runner(t *testing.T) Runner {
+	return func(p *scenario.Plan, observers ...sim.Observer[Message]) (*expect.Outcome, error) {
+		return Run(t.Context(), p, nil, observers...)
+	}
+}

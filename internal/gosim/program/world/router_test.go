@@ -64,7 +64,7 @@ func TestRouterOwnsFurtherNamesAndAddresses(t *testing.T) {
 			t.Fatal(err)
 		}
 		router := &tableRouter{}
-		o, err := world.RunExtended(t.Context(), p, func(c world.Control) (world.Extension, error) {
+		o, err := world.Run(t.Context(), p, func(c world.Control) (world.Extension, error) {
 			router.Control = c
 			return router, nil
 		})

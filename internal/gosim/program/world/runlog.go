@@ -11,7 +11,7 @@ import (
 	"gyre/sim"
 )
 
-// A Runner runs a plan, as Run does.
+// A Runner runs a plan with some observers.
 type Runner func(*scenario.Plan, ...sim.Observer[Message]) (*expect.Outcome, error)
 
 // maxLogSize bounds the memory of a RunLog, in bytes. Later events are not compared.

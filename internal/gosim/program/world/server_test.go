@@ -106,11 +106,11 @@ func expectReproducible(t *testing.T, dir, text string) []string {
 		t.Fatal(err)
 	}
 	log, out := NewRunLog(p), &outputLog{}
-	first, err := Run(p, log, out)
+	first, err := Run(t.Context(), p, nil, log, out)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if where, err := log.Again(Run, p, first); where != "" || err != nil {
+	if where, err := log.Again(runner(t), p, first); where != "" || err != nil {
 		t.Errorf("seed %v: %v\n%s", p.Seed, err, where)
 	}
 	return out.lines
@@ -151,7 +151,7 @@ func TestServersAreCheckedBeforeTheRun(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, err := Run(p); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := Run(t.Context(), p, nil); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v", command, err)
 		}
 	}

@@ -91,28 +91,20 @@ func (w *world) abortIfCanceled() {
 	}
 }
 
-// Run executes a plan in a temporary directory and stops at the first violation or, if the plan records a cause, at the
-// first with that symptom. All processes are killed before it returns. An error means that there is no verdict; if it
-// is a sim.Fault, it is a bug in Gyre.
-func Run(p *scenario.Plan, observers ...sim.Observer[Message]) (*expect.Outcome, error) {
-	return RunContext(context.Background(), p, observers...)
-}
-
-// RunContext is like Run, but gives up when ctx ends.
-func RunContext(ctx context.Context, p *scenario.Plan, observers ...sim.Observer[Message]) (*expect.Outcome, error) {
-	if p.HasCluster() {
-		return nil, errors.New("a scenario with a cluster needs package operator")
-	}
-	return RunExtended(ctx, p, nil, observers...)
-}
-
 // An Extender returns the extension for a run that has no hosts yet.
 type Extender func(Control) (Extension, error)
 
-// RunExtended is like RunContext, but the run has an extension unless extend is nil.
-func RunExtended(ctx context.Context, p *scenario.Plan, extend Extender,
+// Run executes a plan in a temporary directory and stops at the first violation or, if the plan records a cause, at the
+// first with that symptom. All processes are killed before it returns. An error means that there is no verdict; if it
+// is a sim.Fault, it is a bug in Gyre.
+//
+// The run gives up when ctx ends. It has an extension unless extend is nil.
+func Run(ctx context.Context, p *scenario.Plan, extend Extender,
 	observers ...sim.Observer[Message],
 ) (*expect.Outcome, error) {
+	if p.HasCluster() && extend == nil {
+		return nil, errors.New("a scenario with a cluster needs package operator")
+	}
 	o, err := runOnce(ctx, p, extend, observers)
 	if err != nil {
 		return nil, err
