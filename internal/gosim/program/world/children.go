@@ -62,7 +62,7 @@ func (p *process) registerChild(pid int) int {
 	// What the child is can be decided only once it is blocked, since a shell may be about to exec a simulated program.
 	w.awaitIdle(machine)
 	if !w.joinListener.IsWaiting(pid) {
-		w.hadNativeChildren = true
+		w.judge.Outcome.HadNativeChildren = true
 		p.awaitNativeChildren()
 		return number
 	}
@@ -231,15 +231,11 @@ func (w *world) partitionChildren(from, to sim.NodeID, cut bool) {
 // nativeTimeout is the real time for which processes outside the simulation may run without all of them blocking.
 const nativeTimeout = 2 * time.Minute
 
-// busyError is the error of a run in which processes outside the simulation never block. Like the kernel's limits, it
-// leaves the run without a verdict.
-type busyError struct{ host string }
-
-func (e busyError) Error() string {
-	return fmt.Sprintf("%s: a process that Gyre does not simulate has run for %s without waiting", e.host, nativeTimeout)
+// abortAsBusy ends a run in which processes of h that are outside the simulation never block.
+func abortAsBusy(h *host) {
+	abortRun(h.name, limitError(fmt.Sprintf("a process that Gyre does not simulate has run for %s without waiting",
+		nativeTimeout)))
 }
-
-func (busyError) Unwrap() error { return sim.Limit{} }
 
 // awaitIdle waits in real time, while virtual time is frozen, until all OS processes of a machine are blocked. It
 // records them in machine.processes, and those that are not simulated, such as a shell, in machine.native.
@@ -254,7 +250,7 @@ func (w *world) awaitIdle(machine *host) {
 	machine.processes, machine.native = tree, slices.DeleteFunc(slices.Clone(tree), isSimulated)
 	w.abortIfCanceled()
 	if err != nil {
-		panic(systemError{busyError{machine.name}})
+		abortAsBusy(machine)
 	}
 	for _, p := range machine.native {
 		if p.Sleeps && w.realSleep == "" {

@@ -86,15 +86,11 @@ func (m Message) format(whole bool) string {
 		return fmt.Sprintf("datagram of %d bytes%s", len(payload), excerpt([]byte(payload), whole))
 	}
 	// The remaining kind is traffic on a connection: list its control records, and sum up its data.
-	var data []byte
 	words := []string{}
 	for rest := []byte(m.Text); len(rest) >= overlay.HeaderSize; {
-		var kind overlay.Kind
-		var body []byte
-		kind, _, body, rest = overlay.NextRecord(rest)
+		kind, _, _, next := overlay.NextRecord(rest)
+		rest = next
 		switch kind {
-		case overlay.Data:
-			data = append(data, body...)
 		case overlay.Fin:
 			words = append(words, "end")
 		case overlay.Reset:
@@ -107,7 +103,7 @@ func (m Message) format(whole bool) string {
 			words = append(words, "nobody answers")
 		}
 	}
-	if len(data) > 0 {
+	if data := m.data(); len(data) > 0 {
 		words = append(words, fmt.Sprintf("%d bytes%s", len(data), excerpt(data, whole)))
 	}
 	return strings.Join(words, ", ")

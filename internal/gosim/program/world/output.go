@@ -15,17 +15,6 @@ const (
 	maxOutputSize = 1 << 30 // of all programs in one run
 )
 
-// outputLimitError is the error of a run whose programs print too much. Like the kernel's limits, it leaves the run
-// without a verdict.
-type outputLimitError struct{ host string }
-
-func (e outputLimitError) Error() string {
-	return fmt.Sprintf("%s: the programs have printed more than %d MB, which is the limit of a run (log less)", e.host,
-		maxOutputSize>>20)
-}
-
-func (outputLimitError) Unwrap() error { return sim.Limit{} }
-
 // output is a file in memory to which the programs of a host write lines.
 type output struct {
 	file    *os.File
@@ -41,7 +30,8 @@ func (p *process) collectOutput(out *sim.Outbox[Message]) {
 	p.output.readLines(func(line string) {
 		w.outputSize += len(line) + len("\n")
 		if w.outputSize > maxOutputSize {
-			panic(systemError{outputLimitError{p.host.name}})
+			const format = "the programs have printed more than %d MB, which is the limit of a run (log less)"
+			abortRun(p.host.name, limitError(fmt.Sprintf(format, maxOutputSize>>20)))
 		}
 		if line, ok := p.translate(line); ok {
 			out.Note(Message{Kind: Output, Text: line})

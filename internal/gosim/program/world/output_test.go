@@ -70,7 +70,7 @@ func TestLongLinesAreSplit(t *testing.T) {
 	if want := []int{1, 0, MaxLineSize, MaxLineSize, 2}; !slices.Equal(sizes, want) || string(o.line) != "d" {
 		t.Errorf("lines of %v bytes, want %v; %q is left", sizes, want, o.line)
 	}
-	if !errors.As(outputLimitError{}, new(sim.Limit)) {
+	if !errors.As(limitError(""), new(sim.Limit)) {
 		t.Error("too much output is not a limit")
 	}
 }

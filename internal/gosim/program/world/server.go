@@ -106,7 +106,7 @@ func (n serverNode) runServer(ctx context.Context, now server.Clocks, timerFired
 	p.input, p.signal = p.input[:0], 0
 	n.world.abortIfCanceled()
 	if errors.Is(err, context.DeadlineExceeded) { // The server did not finish its step in time.
-		panic(systemError{busyError{p.host.name}})
+		abortAsBusy(p.host)
 	} else if err != nil {
 		abortRun("running "+n.kind.Name+" on "+p.host.name, err)
 	}

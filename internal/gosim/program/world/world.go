@@ -46,8 +46,7 @@ type world struct {
 
 	heldForSetup []*host // clients that start once another has run the setup of their file of requests
 
-	hadNativeChildren bool   // some program has started a process that Gyre does not simulate
-	realSleep         string // says which of them was first seen to sleep in real time, if any
+	realSleep string // says which native child was first seen to sleep in real time, if any
 
 	extension Extension // nil if the run has none
 	debugger  Debugger  // one of the observers, or nil
@@ -64,6 +63,12 @@ var defaultLink = sim.Link{Latency: sim.Millisecond, Jitter: sim.Millisecond, Qu
 type systemError struct{ error }
 
 func abortRun(doing string, err error) { panic(systemError{fmt.Errorf("%s: %w", doing, err)}) }
+
+// A limitError says which limit a run has exceeded. Like the kernel's limits, it leaves the run without a verdict.
+type limitError string
+
+func (e limitError) Error() string { return string(e) }
+func (limitError) Unwrap() error   { return sim.Limit{} }
 
 // ErrCanceled is the error of a run whose context ended before it did.
 var ErrCanceled = errors.New("the run was canceled")
@@ -169,7 +174,6 @@ func runOnce(ctx context.Context, p *scenario.Plan, extend Extender,
 	o = w.judge.Finish(runErr != nil)
 	w.withholdVerdict(o)
 	w.reportRealSleep(o)
-	o.HadNativeChildren = w.hadNativeChildren
 	o.Digest, o.Events, o.Virtual = w.Digest(), w.Events(), w.Now().Sub(0)
 	return o, nil
 }
