@@ -206,18 +206,6 @@ func (p *Plan) parseOperator(rest string) error {
 	return nil
 }
 
-// operatorLine formats a group of replicas as a line of a scenario.
-func (g Group) operatorLine() string {
-	start := ""
-	if g.At != operatorStart {
-		start = " at " + g.At.String()
-	}
-	if g.Deployment != "" {
-		start += " as " + g.Deployment
-	}
-	return "operator " + harness.Join(g.Names) + start + " runs " + g.Command
-}
-
 // Operators returns the names of the operator's replicas.
 func (p *Plan) Operators() (names []string) {
 	for _, g := range p.Groups {

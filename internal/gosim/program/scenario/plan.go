@@ -255,29 +255,33 @@ func (p *Plan) Timeline() string {
 	return b.String() + "\n"
 }
 
-// String formats the group as a host, client or test line of a scenario.
+// String formats the group as a line of a scenario.
 func (g Group) String() string {
-	text := "host "
+	verb, usualStart := "host", sim.Time(0)
 	switch {
 	case g.Cluster != nil:
 		return g.Cluster.String()
 	case g.Operator:
-		return g.operatorLine()
+		verb, usualStart = "operator", operatorStart
 	case g.StandsFor != nil:
 		return g.fakeLine()
-	case g.Requests != nil:
-		return g.sendsLine()
 	case g.Test:
-		text = "test "
+		verb = "test"
 	case g.Client:
-		text = "client "
+		verb = "client"
 	}
-	text += harness.Join(g.Names)
-	if g.At > 0 {
+	text := verb + " " + harness.Join(g.Names)
+	if g.At != usualStart {
 		text += " at " + g.At.String()
 	}
-	if g.Every > 0 {
+	if g.Every > 0 && !g.Operator {
 		text += " every " + g.Every.String()
+	}
+	if g.Deployment != "" {
+		text += " as " + g.Deployment
+	}
+	if r := g.Requests; r != nil {
+		return text + " sends " + r.File.Name + " to " + r.URL + strings.TrimSuffix(" with "+r.Variables, " with ")
 	}
 	return text + " runs " + g.Command
 }

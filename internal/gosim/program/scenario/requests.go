@@ -13,7 +13,6 @@ import (
 	"strconv"
 	"strings"
 
-	"gyre/harness"
 	"gyre/internal/gosim/program/requests"
 	"gyre/internal/gosim/program/requests/hurl"
 	"gyre/internal/safefile"
@@ -154,19 +153,6 @@ func parseVariables(text string) (map[string]string, error) {
 		variables[name] = value
 	}
 	return variables, nil
-}
-
-// sendsLine formats a group that sends requests.
-func (g Group) sendsLine() string {
-	text := "client " + harness.Join(g.Names)
-	if g.At > 0 {
-		text += " at " + g.At.String()
-	}
-	text += " sends " + g.Requests.File.Name + " to " + g.Requests.URL
-	if g.Requests.Variables != "" {
-		text += " with " + g.Requests.Variables
-	}
-	return text
 }
 
 // RequestFiles returns the files of requests that the plan's clients send.
