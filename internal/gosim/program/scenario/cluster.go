@@ -93,6 +93,9 @@ func (p *Plan) Cluster() *Cluster {
 // HasCluster reports whether the plan runs a Kubernetes cluster.
 func (p *Plan) HasCluster() bool { return p.Cluster() != nil }
 
+// clusterSettings are the keywords of the lines that are parsed only if the plan has a cluster.
+var clusterSettings = []string{"ignore", "strict", "copy", "exec", "vary", "periods", "checks"}
+
 var errNoCluster = errors.New("it needs a cluster (begin with: kubernetes " + kube.Version + " with config/crd)")
 
 // parseKubernetes parses the rest of a kubernetes line, "VERSION [full] [with PATHS]". It adds the host that runs the
@@ -228,12 +231,9 @@ func (p *Plan) parseIgnore(rest string) error {
 		field = words[1]
 	}
 	plural, name, hasName := strings.Cut(resource, "/")
-	switch {
-	case len(words) > 2, !isResourceName(plural), hasName && !protocol.Pattern(name).IsValid(),
-		field != "" && field[0] != '.':
+	if len(words) > 2 || !isResourceName(plural) || hasName && !protocol.Pattern(name).IsValid() ||
+		field != "" && field[0] != '.' {
 		return errors.New("ignore: write " + ignoreUsage + ", as in ignore widgets .status.lastSync")
-	case !p.HasCluster():
-		return fmt.Errorf("ignore: %w", errNoCluster)
 	}
 	c := p.Cluster()
 	c.Ignores = append(c.Ignores, kube.Ignore{Resource: resource, Field: field})
@@ -242,9 +242,6 @@ func (p *Plan) parseIgnore(rest string) error {
 
 // parseStrict parses the rest of a strict line: the names of exemptions, or the word all.
 func (p *Plan) parseStrict(rest string) error {
-	if !p.HasCluster() {
-		return fmt.Errorf("strict: %w", errNoCluster)
-	}
 	var known []string
 	for _, e := range kube.Exemptions() {
 		known = append(known, string(e))
@@ -266,11 +263,8 @@ func (p *Plan) parseStrict(rest string) error {
 // reads the files at once, so that an error names this line.
 func (p *Plan) parseCopy(rest string) error {
 	words := strings.Fields(rest)
-	switch {
-	case len(words) != 2 || !path.IsAbs(words[1]):
+	if len(words) != 2 || !path.IsAbs(words[1]) {
 		return errors.New("copy: write " + copyUsage + ", as in copy config/templates /templates")
-	case !p.HasCluster():
-		return fmt.Errorf("copy: %w", errNoCluster)
 	}
 	c := p.Cluster()
 	c.copies = append(c.copies, imageCopy{words[0], words[1]})

@@ -67,10 +67,7 @@ func (r ClusterRules) VariedKinds() []string {
 func (p *Plan) parseVary(rest string) error {
 	kinds := strings.FieldsFunc(rest, func(r rune) bool { return r == ',' || r == ' ' })
 	isUnknown := func(kind string) bool { return kind != "all" && !slices.Contains(workload.Kinds(), kind) }
-	switch {
-	case !p.HasCluster():
-		return fmt.Errorf("vary: %w", errNoCluster)
-	case len(kinds) == 0 || slices.ContainsFunc(kinds, isUnknown):
+	if len(kinds) == 0 || slices.ContainsFunc(kinds, isUnknown) {
 		return errors.New("vary: write vary all, or some of " + strings.Join(workload.Kinds(), ","))
 	}
 	p.Rules.Vary = append(p.Rules.Vary, kinds...)
@@ -78,9 +75,6 @@ func (p *Plan) parseVary(rest string) error {
 }
 
 func (p *Plan) parsePeriods(rest string) (err error) {
-	if !p.HasCluster() {
-		return fmt.Errorf("periods: %w", errNoCluster)
-	}
 	p.Rules.MaxPeriod, err = parseUpTo("periods", rest)
 	return err
 }

@@ -65,9 +65,6 @@ func (p *Plan) parseExec(rest string) error {
 	default:
 		return errUsage
 	}
-	if !p.HasCluster() {
-		return fmt.Errorf("exec: %w", errNoCluster)
-	}
 	if line.file != "" {
 		path, err := filepath.Abs(p.Path(line.file)) // so that "-" is a file, and not standard input
 		if err == nil {

@@ -118,6 +118,9 @@ func (p *Plan) parseLine(n int, line string) error {
 	if blank := strings.IndexAny(line, " \t"); blank >= 0 {
 		verb, rest = line[:blank], line[blank+1:]
 	}
+	if slices.Contains(clusterSettings, verb) && !p.HasCluster() {
+		return fmt.Errorf("%s: %w", verb, errNoCluster)
+	}
 	for _, decl := range declarations() {
 		if verb == decl.verb() {
 			// Strip a trailing comment and extra blanks, unless the line has a command, a path or a regular expression.

@@ -50,10 +50,8 @@ func (r revisedRule) latest() string { return r.revisions[len(r.revisions)-1] }
 func revisionDeclarations() (all []declaration) {
 	for i, r := range new(Plan).revisedRules() {
 		read := func(p *Plan, revision string) error {
-			switch earlier := strings.Join(r.revisions[:len(r.revisions)-1], " or "); {
-			case r.verb == "checks" && !p.HasCluster():
-				return fmt.Errorf("checks: %w", errNoCluster)
-			case !slices.Contains(r.revisions, revision):
+			if !slices.Contains(r.revisions, revision) {
+				earlier := strings.Join(r.revisions[:len(r.revisions)-1], " or ")
 				return fmt.Errorf("%s: write %[1]s %s (the default) or %s", r.verb, r.latest(), earlier)
 			}
 			*p.revisedRules()[i].field = revision
