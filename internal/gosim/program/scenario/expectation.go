@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -116,13 +117,14 @@ func (e Expectation) Pattern() string {
 	return e.Text
 }
 
-// checkGroupCount rejects an "expect agree" whose regular expression has too few capture groups.
-func (e Expectation) checkGroupCount(groups int) error {
-	if e.Kind == KindAgree && groups < 2 {
+// checkPattern rejects an invalid regular expression, and one of "expect agree" that has too few capture groups.
+func (e Expectation) checkPattern() error {
+	r, err := regexp.Compile(e.Pattern())
+	if err == nil && e.Kind == KindAgree && r.NumSubexp() < 2 {
 		return fmt.Errorf(`expect agree: %q needs two groups (write expect agree term (\d+) has leader (\S+))`,
 			strings.TrimSpace(e.Text))
 	}
-	return nil
+	return err
 }
 
 // IsAboutHistory reports whether the expectation names a consistency model.

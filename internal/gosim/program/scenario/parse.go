@@ -284,16 +284,15 @@ func (p *Plan) parseExpect(rest string) error {
 	case e.NamesHosts(): // text is "NODES says REGEXP"
 		_, err = p.ParseNodesSays(text)
 	case e.HasPattern() && text != "": // text is a regular expression
-		var r *regexp.Regexp
-		if r, err = regexp.Compile(text); err == nil {
-			err = e.checkGroupCount(r.NumSubexp())
-		}
 	default:
 		var usages []string
 		for _, usageAndHelp := range Expectations() {
 			usages = append(usages, usageAndHelp[0])
 		}
 		err = fmt.Errorf("expect: write one of: %s", strings.Join(usages, ", "))
+	}
+	if err == nil && e.HasPattern() {
+		err = e.checkPattern()
 	}
 	p.Expect = append(p.Expect, e)
 	return err
@@ -558,23 +557,19 @@ func (p *Plan) parseSettle(rest string) (err error) {
 	return nil
 }
 
-// ParseNodesSays validates the text of an "each" or "some" expectation, "NODES says REGEXP", and returns the host
+// ParseNodesSays parses the text of an "each" or "some" expectation, "NODES says REGEXP", and returns the host
 // names.
 func (p *Plan) ParseNodesSays(text string) ([]string, error) {
 	nodes, pattern, ok := strings.Cut(text, " says ")
 	if !ok || strings.TrimSpace(pattern) == "" {
 		return nil, errors.New("write expect each c1..c4 says done, or expect some n1..n3 says leader")
 	}
-	names, err := harness.Names("NODES", strings.TrimSpace(nodes), p.Hosts())
-	if err == nil {
-		_, err = regexp.Compile(strings.TrimSpace(pattern))
-	}
-	return names, err
+	return harness.Names("NODES", strings.TrimSpace(nodes), p.Hosts())
 }
 
 // ParseProgress parses the text of an "expect progress" line; see progressUsage.
 func (p *Plan) ParseProgress(text string) (r ProgressRule, err error) {
-	condition, pattern, _ := strings.Cut(text, " says ")
+	condition, _, _ := strings.Cut(text, " says ")
 	words := harness.Words(condition)
 	if len(words) == 8 && words[6] == "despite" && words[7] == "stalls" {
 		r.DespiteStalls, words = true, words[:6]
@@ -591,6 +586,5 @@ func (p *Plan) ParseProgress(text string) (r ProgressRule, err error) {
 	if r.Within < sim.Millisecond || len(r.Hosts) > maxQuorumHosts {
 		return r, fmt.Errorf("expect progress needs at least 1ms, and takes at most %d hosts", maxQuorumHosts)
 	}
-	_, err = regexp.Compile(strings.TrimSpace(pattern))
-	return r, err
+	return r, nil
 }

@@ -76,7 +76,6 @@ func TestBadOptionOfACheckerNamesItsLine(t *testing.T) {
 }
 
 func TestProgressRuleIsValidated(t *testing.T) {
-	p := programtest.MustParse(t, "host n1..n13 runs ./kv\nsettle 1s")
 	for text, want := range map[string]string{
 		"within 1ms while 1 of n1..n12":  "",
 		"within 999us while 1 of n1":     "at least 1ms",
@@ -90,7 +89,7 @@ func TestProgressRuleIsValidated(t *testing.T) {
 		"within 1s while 2 of n1":        "no number from 1 to 1",
 		"within 1s while 1 of n1 says (": "missing closing )",
 	} {
-		_, err := p.ParseProgress(text)
+		_, err := scenario.Parse("a.txt", "host n1..n13 runs ./kv\nsettle 1s\nexpect progress "+text)
 		programtest.WantError(t, text, err, want)
 	}
 }
