@@ -6,7 +6,6 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
-	"maps"
 	"os"
 	"path"
 	"slices"
@@ -20,7 +19,9 @@ import (
 // reports only assertions that a run reaches, so unreached ones would otherwise go unnoticed. Source files that no
 // longer exist are skipped.
 func Declared(program string) (all []Assertion) {
-	for _, file := range sourceFiles(program) {
+	files, _ := overlay.SourceFiles(program) // A run reports a program that cannot be read.
+	slices.Sort(files)
+	for _, file := range files {
 		text, err := os.ReadFile(file)
 		if err != nil || !bytes.Contains(text, []byte(sdkModule+"/assert")) {
 			continue
@@ -75,13 +76,4 @@ func parseAssertCall(n ast.Node, name string) (a Assertion, ok bool) {
 		}
 	}
 	return a, false
-}
-
-// sourceFiles returns the files from which a program was built.
-func sourceFiles(program string) []string {
-	table, err := overlay.Symbols(program)
-	if err != nil {
-		return nil
-	}
-	return slices.Sorted(maps.Keys(table.Files))
 }
