@@ -100,8 +100,8 @@ type clientState struct {
 	unique       string
 	called       sim.Time
 	calledAtLine int
-	changes      []*access // of the pending call
-	answers      []answer  // likewise
+	changes      []*access  // of the pending call
+	answers      [][]string // likewise: each has a node, and what it has said
 	waiting      *Mismatch
 	done         bool
 

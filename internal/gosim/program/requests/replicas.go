@@ -5,16 +5,14 @@ import (
 	"slices"
 	"strings"
 
+	"gyre/internal/cli"
 	"gyre/internal/explain"
 	"gyre/internal/gosim/history"
 )
 
-// An answer is what one node has said to a read that all have got.
-type answer struct{ node, text string }
-
 func (c *Checker) recordAnswer(s *clientState, line string, isServed bool) {
 	node, text, _ := strings.Cut(line, " ")
-	s.answers = append(s.answers, answer{node, text})
+	s.answers = append(s.answers, []string{node, text})
 	if !isServed && !slices.Contains(c.Unserved, node) {
 		c.Unserved = append(c.Unserved, node)
 	}
@@ -32,11 +30,5 @@ func (c *Checker) violateAgreement(s *clientState, read *history.Op) {
 	}
 	v := c.violate(ReplicasAgree, e, fmt.Sprintf("differs between the nodes for %s %s, whose last acknowledged change "+
 		"%s at %s", e.Object, s.unique, action, explain.At(last.Return.At)), read, last)
-	width := 0
-	for _, a := range s.answers {
-		width = max(width, len(a.node))
-	}
-	for _, a := range s.answers {
-		v.Lines = append(v.Lines, fmt.Sprintf("%-*s  %s", width, a.node, a.text))
-	}
+	v.Lines = strings.Split(strings.TrimSuffix(cli.Align(s.answers, nil), "\n"), "\n")
 }
