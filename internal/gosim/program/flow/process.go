@@ -69,7 +69,7 @@ type Process struct {
 	now   uint64 // the number of the current observation
 	parts []Part // of the current step
 
-	Started, Exited *Event
+	Started *Event
 
 	goroutines map[uint64]*goroutine
 	runtime    *goroutine
@@ -234,8 +234,7 @@ func (p *Process) Exit(how string) {
 		a = unobserved
 	}
 	a.order = p.now + 1
-	part := p.newPart(Exit, how, a)
-	p.parts, p.Exited = append(p.parts, part), part.Event
+	p.parts = append(p.parts, p.newPart(Exit, how, a))
 }
 
 // Command adds a signal or a line of input that the scenario gives to the process.

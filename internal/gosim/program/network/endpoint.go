@@ -59,9 +59,6 @@ func (e *Endpoint) Closed(conn uint64, byNetwork bool) bool {
 	return true
 }
 
-// IsOpen reports whether the endpoint has a connection.
-func (e *Endpoint) IsOpen(conn uint64) bool { return e.peer(conn) != nil }
-
 // PeerOf returns the host at the other end of a connection, or 0 if the endpoint has no such connection.
 func (e *Endpoint) PeerOf(conn uint64) sim.NodeID {
 	if peer := e.peer(conn); peer != nil {

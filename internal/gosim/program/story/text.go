@@ -122,16 +122,12 @@ func (r *Run) delayNote(a *act) string {
 	if late.ArrivedAt == sim.Never {
 		return subject + "never arrives"
 	}
-	return subject + "is delayed until " + duration(late.ArrivedAt).Round(time.Millisecond).String()
-}
-
-func duration[T sim.Time | sim.Duration](microseconds T) time.Duration {
-	return time.Duration(microseconds) * time.Microsecond
+	return subject + "is delayed until " + explain.At(late.ArrivedAt).Round(time.Millisecond).String()
 }
 
 // step returns an act as a step of an explanation.
 func (a *act) step() explain.Step {
-	s := explain.Step{Kind: a.kind, At: duration(a.At), Actor: a.Host, Peer: a.Peer, Text: a.fullText(), Note: a.note}
+	s := explain.Step{Kind: a.kind, At: explain.At(a.At), Actor: a.Host, Peer: a.Peer, Text: a.fullText(), Note: a.note}
 	// A terminal cuts a long text short, and the response often matters more than the end of the request.
 	if response := a.response(); len(s.Text) > longText && response != "" {
 		s.Text, s.Note = a.text, "-> "+response

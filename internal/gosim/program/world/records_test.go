@@ -23,8 +23,8 @@ func TestTrafficOfOneConnectionIsSentAsOneMessage(t *testing.T) {
 		{Kind: sim.Send, Conn: 1, Msg: Message{Text: first}}, {Kind: sim.Send, Conn: 2, Msg: Message{Text: second}},
 		{Kind: sim.Close, Conn: 2}, {Kind: sim.Note, Msg: Message{Kind: Missing, Text: "mmap"}},
 	}
-	if !slices.Equal(out.Effects(), want) || p.conns.IsOpen(2) {
-		t.Errorf("the closed connection is open: %t\nhave %+v\nwant %+v", p.conns.IsOpen(2), out.Effects(), want)
+	if !slices.Equal(out.Effects(), want) || p.conns.PeerOf(2) != 0 {
+		t.Errorf("the closed connection is open: %t\nhave %+v\nwant %+v", p.conns.PeerOf(2) != 0, out.Effects(), want)
 	}
 	if !ahead || !due.Equal(overlay.TimerDeadline(1000)) || p.applied != len(step) || p.schedule != 42 {
 		t.Errorf("ahead: %t, due %v, %d of %d bytes applied, schedule %d", ahead, due, p.applied, len(step), p.schedule)

@@ -54,7 +54,7 @@ func TestWhenAProgramLearnsOfALostConnection(t *testing.T) {
 		}
 		w.advance("1h")
 		programtest.WantList(t, c.faults+", sending at "+c.sends, w.received, c.want)
-		if open, intact := p.conns.IsOpen(1), p.conns.IsOpen(2) && p.conns.Closed(2, false); open != (c.want == "") || !intact {
+		if open, intact := p.conns.PeerOf(1) != 0, p.conns.PeerOf(2) != 0 && p.conns.Closed(2, false); open != (c.want == "") || !intact {
 			t.Errorf("%q: open: %t; the other connection is intact: %t", c.faults, open, intact)
 		}
 	}
