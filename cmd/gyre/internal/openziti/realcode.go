@@ -138,14 +138,18 @@ func (f *RunFlags) runModelAndCode(cmd *cobra.Command, p *plan.Plan, o play.Opti
 	const logWithoutTerminal = false
 	progress := cli.NewLive(cmd.ErrOrStderr(), logWithoutTerminal)
 	defer progress.Clear()
-	both, err := realcode.RunBoth(p, o, ziti, dir, &programProgress{live: progress})
+	observers, runLog := []sim.Observer[world.Message]{&programProgress{live: progress}}, new(world.RunLog)
+	if f.Twice {
+		observers = append(observers, runLog)
+	}
+	both, err := realcode.RunBoth(p, o, ziti, dir, observers...)
 	if err != nil {
 		return nil, command.ClassifyRunError(err)
 	}
 	if !f.Twice {
 		return both, nil
 	}
-	divergence, err := world.Again(program.Run, both.Stage.Plan, both.Code.Outcome, &programProgress{live: progress})
+	divergence, err := runLog.Again(program.Run, both.Stage.Plan, both.Code.Outcome, &programProgress{live: progress})
 	if err != nil || divergence == "" {
 		return both, err
 	}

@@ -76,7 +76,7 @@ func (s *programsScenario) runOnce(cmd *cobra.Command, f *subject.RunFlags, obse
 		return nil, err
 	}
 	observers = append(observers, files.observers()...)
-	runLog := world.NewRunLog(p) // With --twice, the second run is compared with this log of the first.
+	runLog := new(world.RunLog) // With --twice, the second run is compared with this log of the first.
 	if f.Twice {
 		observers = append(observers, runLog)
 	}

@@ -33,7 +33,7 @@ func TestHostsWithChildrenReproduceExactly(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			log, out := NewRunLog(p), &outputLog{}
+			log, out := new(RunLog), &outputLog{}
 			first, err := Run(t.Context(), p, nil, log, out)
 			if err != nil || first.Violation != nil || !slices.Contains(out.lines, "1 exit status 0") {
 				t.Fatalf("%v, %+v\n%s", err, first, strings.Join(out.lines, "\n"))
@@ -224,7 +224,7 @@ func TestChildrenShareTheFateOfTheirMachine(t *testing.T) {
 func TestObserversSeeMachinesInPlaceOfChildren(t *testing.T) {
 	w := newStubWorld(t, programtest.TwoServers)
 	child := w.addChild("b").id
-	log := NewRunLog(w.plan)
+	log := new(RunLog)
 	m := machineObserver{w.world, log}
 	for _, id := range []sim.NodeID{1, child} {
 		at := sim.Stamp{Node: id}
@@ -237,7 +237,7 @@ func TestObserversSeeMachinesInPlaceOfChildren(t *testing.T) {
 	}
 	var seen []string
 	for i := range log.events {
-		seen = append(seen, log.format(&log.events[i]))
+		seen = append(seen, log.events[i].format(w.plan.Cast()))
 	}
 	programtest.WantList(t, "events", seen, "0s a receives (b); 0s a is told signal 15; 0s a sets a timer for 1s; "+
 		"0s a reports | hi; 0s a reports ended; 0s b reports | hi")

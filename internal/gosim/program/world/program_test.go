@@ -437,7 +437,7 @@ func TestTwiceShowsWhereTheRunsPart(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	log := NewRunLog(p)
+	log := new(RunLog)
 	first, err := Run(t.Context(), p, nil, log)
 	if err != nil {
 		t.Fatal(err)

@@ -31,9 +31,8 @@ var (
 )
 
 // A RunLog is an observer that remembers the events of a run, so that a later run can be compared with it. The cause of
-// nondeterminism may not come back, so the very run that differed must have been logged.
+// nondeterminism may not come back, so the very run that differed must have been logged. The zero value is empty.
 type RunLog struct {
-	names  []string
 	events []loggedEvent
 	first  *RunLog      // what to compare with; nil in the log of a first run
 	count  int          // of the events logged or compared
@@ -43,22 +42,15 @@ type RunLog struct {
 
 // A loggedEvent is an input or an effect of a program.
 type loggedEvent struct {
-	at   sim.Time
-	node sim.NodeID
-	what string
-	msg  Message
+	at         sim.Time
+	node, from sim.NodeID
+	what       string
+	msg        Message
 }
-
-// NewRunLog returns an empty log for a run of p.
-func NewRunLog(p *scenario.Plan) *RunLog { return &RunLog{names: p.Cast()} }
 
 // Input implements sim.Observer.
 func (l *RunLog) Input(s sim.Stamp, in *sim.Input[Message]) {
-	what := inputWords[in.Kind]
-	if in.From != 0 {
-		what += " (" + l.names[in.From-1] + ")"
-	}
-	l.add(loggedEvent{s.At, s.Node, what, in.Msg})
+	l.add(loggedEvent{s.At, s.Node, in.From, inputWords[in.Kind], in.Msg})
 }
 
 // Effect implements sim.Observer.
@@ -67,7 +59,7 @@ func (l *RunLog) Effect(s sim.Stamp, e *sim.Effect[Message]) {
 	if e.Kind == sim.Arm {
 		what += " for " + display.Time(e.After)
 	}
-	l.add(loggedEvent{s.At, s.Node, what, e.Msg})
+	l.add(loggedEvent{s.At, s.Node, 0, what, e.Msg})
 }
 
 // Event implements sim.Observer.
@@ -90,19 +82,24 @@ func (l *RunLog) add(e loggedEvent) {
 	l.size += overhead + len(e.msg.Text)
 }
 
-func (l *RunLog) format(e *loggedEvent) string {
+func (e *loggedEvent) format(hosts harness.Cast) string {
 	if e == nil {
 		return "(the run has ended)"
 	}
-	payload := e.msg.format(true)
-	return strings.TrimSpace(fmt.Sprintf("%s %s %s %s", display.Time(e.at), l.names[e.node-1], e.what, payload))
+	what, payload := e.what, e.msg.format(true)
+	if e.from != 0 {
+		what += " (" + hosts.HostName(e.from) + ")"
+	}
+	return strings.TrimSpace(fmt.Sprintf("%s %s %s %s", display.Time(e.at), hosts.HostName(e.node), what, payload))
 }
 
 // Again checks determinism by running p a second time. l is the log of the first run, and first is its outcome. It
 // returns "" if the digests of the two runs match, and otherwise describes the first event in which they differ.
-func (l *RunLog) Again(run Runner, p *scenario.Plan, first *expect.Outcome) (string, error) {
-	secondLog := &RunLog{names: l.names, first: l} // it compares each event with the one in l
-	second, err := run(p, secondLog)
+func (l *RunLog) Again(run Runner, p *scenario.Plan, first *expect.Outcome,
+	observers ...sim.Observer[Message],
+) (string, error) {
+	secondLog := &RunLog{first: l} // it compares each event with the one in l
+	second, err := run(p, append(observers, secondLog)...)
 	if err != nil || second.Digest == first.Digest {
 		return "", err
 	}
@@ -118,22 +115,6 @@ func (l *RunLog) Again(run Runner, p *scenario.Plan, first *expect.Outcome) (str
 		return fmt.Sprintf("  the first %d events of the hosts' main programs are the same;\n"+
 			"  the difference comes later, or is in a child process or in the schedule of goroutines", common), nil
 	}
-	d := harness.Difference{One: l.format(inFirst), Other: l.format(inSecond)}
+	d := harness.Difference{One: inFirst.format(p.Cast()), Other: inSecond.format(p.Cast())}
 	return fmt.Sprintf("%s\n  The %d events before are the same.", &d, common), nil
-}
-
-// Again checks determinism by running the plan a second time, with the given observers. first is the outcome of the
-// first run. It returns "" if the digests of the two runs match, and otherwise a description of the difference. The
-// events of the first run were not logged, so it locates the difference by comparing the second run with a third.
-func Again(run Runner, p *scenario.Plan, first *expect.Outcome, observers ...sim.Observer[Message]) (string, error) {
-	log := NewRunLog(p)
-	second, err := run(p, append(observers, log)...)
-	if err != nil || second.Digest == first.Digest {
-		return "", err
-	}
-	where, err := log.Again(run, p, second)
-	if where == "" {
-		where = "  only the first run differed; two further runs were identical"
-	}
-	return where, err
 }

@@ -105,7 +105,7 @@ func expectReproducible(t *testing.T, dir, text string) []string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	log, out := NewRunLog(p), &outputLog{}
+	log, out := new(RunLog), &outputLog{}
 	first, err := Run(t.Context(), p, nil, log, out)
 	if err != nil {
 		t.Fatal(err)
