@@ -12,14 +12,6 @@ import (
 	"gyre/sim"
 )
 
-// A historyRecorder collects the call and return lines of all programs.
-type historyRecorder struct {
-	history.History
-	clientIDs map[*process]int
-	// tentative has the last line of each server that began with "call" but may be a log message.
-	tentative map[*process]printedLine
-}
-
 type printedLine struct {
 	at   sim.Time
 	text string
@@ -48,45 +40,41 @@ func (j *Judge) recordHistory(h *Host, at sim.Time, line string) {
 	if !history.IsEvent(line) {
 		return
 	}
-	recorder, hasModel := &j.history, len(models(j.plan)) > 0
+	hasModel := len(models(j.plan)) > 0
 	if !hasModel && !hasOwnChecker(j.plan) {
 		return
 	}
-	if recorder.clientIDs == nil {
-		recorder.clientIDs, recorder.tentative = map[*process]int{}, map[*process]printedLine{}
-	}
-	if id, isClient := recorder.clientIDs[h.proc]; isClient {
-		recorder.Record(history.Client{ID: id, Name: h.name}, at, line)
+	if client := h.proc.client; client != nil {
+		j.history.Record(*client, at, line)
 		return
 	}
 
 	// A server may log "call to n2 failed". So its call of an unknown operation is held back until a return follows.
 	isCall := strings.Fields(line)[0] == "call"
 	mayBeLogLine := isCall && hasModel && !h.group.Client && !history.IsKnownCall(line)
-	heldBackCall, hasHeldBackCall := recorder.tentative[h.proc]
 	switch {
 	case mayBeLogLine:
-		recorder.tentative[h.proc] = printedLine{at, line}
+		h.proc.heldBackCall = &printedLine{at, line}
 	case isCall:
-		recorder.addClient(h, printedLine{at, line})
-	case hasHeldBackCall: // this line is its return
-		recorder.addClient(h, heldBackCall, printedLine{at, line})
+		j.addClient(h, printedLine{at, line})
+	case h.proc.heldBackCall != nil: // this line is its return
+		j.addClient(h, *h.proc.heldBackCall, printedLine{at, line})
 	}
 }
 
 // addClient makes the current process of h a client, and records the first lines of its history.
-func (r *historyRecorder) addClient(h *Host, lines ...printedLine) {
-	client := history.Client{ID: len(r.clientIDs), Name: h.name}
-	r.clientIDs[h.proc] = client.ID
+func (j *Judge) addClient(h *Host, lines ...printedLine) {
+	h.proc.client = &history.Client{ID: j.clients, Name: h.name}
+	j.clients++
 	for _, line := range lines {
-		r.Record(client, line.at, line.text)
+		j.history.Record(*h.proc.client, line.at, line.text)
 	}
 }
 
 // checkHistory checks the clients' recorded operations against the consistency model that e names, at the end of a run.
 // It records a violation or, in the outcome, why there is no verdict.
 func (j *Judge) checkHistory(e scenario.Expectation) {
-	recorded, outcome := &j.history.History, &j.Outcome
+	recorded, outcome := &j.history, &j.Outcome
 	checker, _ := e.Checker() // validated by Parse
 	checker.FaultsEnd = j.faultsEnd
 	if j.faultsEnd != sim.Never {
@@ -137,7 +125,7 @@ func (j *Judge) violateHistory(e scenario.Expectation, v *history.Violation) {
 func (j *Judge) summarizeHistory() {
 	j.Outcome.Answered = j.history.Share()
 	if j.plan.KeepHistory {
-		j.Outcome.History = &j.history.History
+		j.Outcome.History = &j.history
 	}
 }
 

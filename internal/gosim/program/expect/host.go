@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"strings"
 
+	"gyre/internal/gosim/history"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/sim"
 )
@@ -40,6 +41,9 @@ type process struct {
 	began   sim.Time
 	exit    ExitKind // set when it has ended
 	listens bool
+
+	client       *history.Client // nil until it has printed a call
+	heldBackCall *printedLine    // the last line of a server that began with "call" but may be a log message
 }
 
 // Started notes that a program begins to run on the host, in a new process or after an exec.

@@ -11,6 +11,7 @@ import (
 	"gyre/harness"
 	"gyre/internal/cli"
 	"gyre/internal/explain"
+	"gyre/internal/gosim/history"
 	"gyre/internal/gosim/program/requests"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/sim"
@@ -51,7 +52,8 @@ type Judge struct {
 	lastMatch  map[scenario.Expectation]map[string]sim.Time // when each host last printed a matching line
 	quiescence map[scenario.Expectation]*quiescenceCheck
 	health     health
-	history    historyRecorder
+	history    history.History
+	clients    int                 // of the history
 	senders    []*requests.Checker // one for each file of requests
 
 	excusedRefusals []requests.Mismatch // see CompareRefusals
