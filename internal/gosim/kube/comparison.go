@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"gyre/internal/gosim/kube/protocol"
@@ -324,30 +323,14 @@ func (k *comparison) isImmutableField(d difference) bool {
 	switch d.member.resource {
 	case "persistentvolumeclaims":
 		if d.path == ".spec.resources.requests.storage" { // A claim can only grow.
-			return bytesOf(d.have) > bytesOf(d.want)
+			have, want := ParseQuantity(d.have), ParseQuantity(d.want)
+			return have != nil && (want == nil || have.Cmp(want) > 0)
 		}
 		return d.isOfChild() && isAtOrBelow(d.path, ".spec")
 	case "deployments", "statefulsets", "daemonsets", "replicasets":
 		return d.isOfChild() && (isAtOrBelow(d.path, ".spec.selector") || isAtOrBelow(d.path, ".spec.volumeClaimTemplates"))
 	}
 	return false
-}
-
-// bytesOf returns the value of a quantity in its canonical form, such as 512Mi or 2G, or 0 for any other text.
-func bytesOf(quantity string) float64 {
-	unit := strings.TrimLeft(quantity, "0123456789.")
-	n, _ := strconv.ParseFloat(strings.TrimSuffix(quantity, unit), 64)
-	if unit == "" {
-		return n
-	}
-	base := 1000.0
-	if strings.HasSuffix(unit, "i") {
-		base = 1024
-	}
-	for range strings.Index("KMGTPE", strings.ToUpper(unit[:1])) + 1 {
-		n *= base
-	}
-	return n
 }
 
 func (k *comparison) isUnowned(d difference) bool {

@@ -224,6 +224,11 @@ var allowed = map[Exemption]map[string]episode{
 	}},
 	immutableField: {
 		"a claim template": edited(withContent("statefulsets/a", `'spec': {'volumeClaimTemplates': [{'size': SIZE}]}`), nothing),
+		"a smaller claim that is no whole number of bytes": edited(func(s *script, size int) {
+			s.child("op1", "persistentvolumeclaims/a", fmt.Sprintf(
+				`'spec': {'resources': {'requests': {'storage': '%s'}}}, 'status': {'phase': 'Bound'}`,
+				map[int]string{2: "2Gi", 1: "1181116006400m"}[size])) // as the API server stores 1.1Gi
+		}, nothing),
 		"a smaller claim": edited(withContent("persistentvolumeclaims/a",
 			`'spec': {'resources': {'requests': {'storage': 'SIZEGi'}}}, 'status': {'phase': 'Bound'}`), nothing),
 	},

@@ -6,9 +6,10 @@ import (
 	"fmt"
 	"maps"
 	"math/big"
-	"regexp"
 	"slices"
 	"strings"
+
+	"gyre/internal/gosim/kube"
 )
 
 // A downward selects something about the pod itself, for a variable or a file.
@@ -38,7 +39,7 @@ func (r *Replica) downwardValue(d downward) (string, error) {
 	if quantity == "" && bound == "limits" { // It is then that of the node, here the simulated machine.
 		quantity = map[string]string{"cpu": "1", "memory": "8Gi", "ephemeral-storage": "100Gi"}[resource]
 	}
-	amount, divisor := parseQuantity(cmp.Or(quantity, "0")), parseQuantity(cmp.Or(ref.Divisor, "1"))
+	amount, divisor := kube.ParseQuantity(cmp.Or(quantity, "0")), kube.ParseQuantity(cmp.Or(ref.Divisor, "1"))
 	if amount == nil || divisor == nil {
 		return "", fmt.Errorf("%s: cannot divide %q by %q", ref.Resource, quantity, ref.Divisor)
 	}
@@ -80,24 +81,4 @@ func (r *Replica) field(path string) string {
 		return r.pod.Status.HostIP
 	}
 	return r.address // status.podIP and status.podIPs remain. A program can listen only on the address of its host.
-}
-
-var quantityPattern = regexp.MustCompile(`^([+\d.]+(?:[eE][-+]?\d{1,2})?)([A-Za-z]*)$`)
-
-// parseQuantity returns the value of a quantity such as 500m or 128Mi, or nil.
-func parseQuantity(text string) *big.Rat {
-	factors := map[string]string{
-		"": "1", "n": "1e-9", "u": "1e-6", "m": "1e-3", "k": "1e3", "M": "1e6", "G": "1e9", "T": "1e12", "P": "1e15",
-		"E": "1e18", "Ki": "0x1p10", "Mi": "0x1p20", "Gi": "0x1p30", "Ti": "0x1p40", "Pi": "0x1p50", "Ei": "0x1p60",
-	}
-	match := quantityPattern.FindStringSubmatch(text)
-	if match == nil {
-		return nil
-	}
-	number, isNumber := new(big.Rat).SetString(match[1])
-	factor, isFactor := new(big.Rat).SetString(factors[match[2]])
-	if !isNumber || !isFactor {
-		return nil
-	}
-	return number.Mul(number, factor)
 }
