@@ -115,9 +115,10 @@ func privateValues(variables map[string]string) (values []string) {
 	return values
 }
 
-// hasPrivate reports whether a text has a value of the .env that may be secret.
-func (f *composeFile) hasPrivate(text string) bool {
-	return slices.ContainsFunc(f.private, func(value string) bool { return strings.Contains(text, value) })
+// hasPrivate reports whether a text from the container c has a value of a .env that may be secret.
+func (s *serviceProject) hasPrivate(c *container, text string) bool {
+	isInText := func(value string) bool { return strings.Contains(text, value) }
+	return slices.ContainsFunc(slices.Concat(s.compose.private, c.private), isInText)
 }
 
 // apply adds what the compose file says of a service to the container of its image.

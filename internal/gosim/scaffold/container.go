@@ -179,7 +179,7 @@ var (
 // the source then leaves that setting alone. It reports false for a value that must be left out.
 func (s *serviceProject) adopt(one setting, value string, isPrivate bool) (word string, ok bool) {
 	key := one.key()
-	isPrivate = isPrivate || s.compose.hasPrivate(withoutPasswords(value))
+	isPrivate = isPrivate || s.hasPrivate(s.container, withoutPasswords(value))
 	isSwitch := slices.Contains([]string{"true", "false", "0", "1"}, value)
 	isSecret := secretName.MatchString(key) && !isSwitch && (!measureName.MatchString(key) || !harmless.MatchString(value))
 	isSecret = isSecret && !aboutSecret.MatchString(key)

@@ -26,6 +26,8 @@ import (
 
 // A container says how the authors of a service start it.
 type container struct {
+	private []string // the values that may be secret, of the variables that its script reads
+
 	sources             []string // the files that say so
 	entrypoint, command []string
 	variables           []variable

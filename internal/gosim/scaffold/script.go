@@ -67,6 +67,13 @@ func (c *container) follow(text string, wrapper, args []string) {
 	if !s.endsInCommand || len(args) > 0 && !s.passesArgs {
 		return
 	}
+	for _, v := range c.variables {
+		if v.isPrivate && slices.Contains(s.used, v.name) { // The shell may have split it into words.
+			for _, value := range privateValues(map[string]string{v.name: v.value}) {
+				c.private = append(c.private, strings.Fields(value)...)
+			}
+		}
+	}
 	last := len(s.commands) - 1
 	c.entrypoint, c.command = wrapper, s.commands[last][len(s.assigned):]
 	c.earlier, c.hasLogic = append(c.earlier, s.commands[:last]...), c.hasLogic || s.hasLogic
@@ -80,6 +87,7 @@ func (c *container) follow(text string, wrapper, args []string) {
 func parseScript(text string) *syntax.File {
 	if len(text) <= maxScriptSize {
 		if file, err := syntax.NewParser().Parse(strings.NewReader(text), ""); err == nil {
+			syntax.Walk(file, hideAlteredValues)
 			return file
 		}
 	}
@@ -90,8 +98,9 @@ func parseScript(text string) *syntax.File {
 type script struct {
 	values   map[string]string
 	args     []string
-	expanded int
-	usedArgs bool // in the words that were expanded last
+	used     []string // the names of the variables that it has read
+	expanded int      // the length of their values
+	usedArgs bool     // in the words that were expanded last
 
 	commands [][]string // each begins with the variables that only it gets
 	exported []string   // as NAME=VALUE
@@ -166,7 +175,7 @@ func (s *script) assign(assignments []*syntax.Assign, values map[string]string) 
 		case err != nil || a.Array != nil:
 			value = unknown
 		case a.Naked || a.Append:
-			value = s.values[a.Name.Value] + value
+			value = s.Get(a.Name.Value).Str + value
 		}
 		values[a.Name.Value], assigned = value, append(assigned, a.Name.Value+"="+value)
 		s.hasLogic = s.hasLogic || strings.Contains(value, unknown)
@@ -187,6 +196,16 @@ func (s *script) fields(words []*syntax.Word) (all []string) {
 	return all
 }
 
+// hideAlteredValues makes an expansion such as ${NAME%.yml} unknown. Its result could reveal most of a secret, and
+// would not be recognized as one. The operators up to := only choose between the value and another word.
+func hideAlteredValues(node syntax.Node) bool {
+	p, ok := node.(*syntax.ParamExp)
+	if ok && (p.Slice != nil || p.Repl != nil || p.Exp != nil && p.Exp.Op > syntax.AssignUnsetOrNull) {
+		*p = syntax.ParamExp{Param: &syntax.Lit{Value: unknown}}
+	}
+	return true
+}
+
 func (s *script) config() *expand.Config {
 	return &expand.Config{
 		Env:       s,
@@ -201,12 +220,13 @@ func (s *script) config() *expand.Config {
 // Get implements expand.Environ.
 func (s *script) Get(name string) expand.Variable {
 	value, isSet := s.values[name]
-	s.expanded += len(value)
+	s.used, s.expanded = append(s.used, name), s.expanded+len(value)
 	switch {
 	case name == "@" || name == "*":
 		s.usedArgs = true
 		return expand.Variable{Set: true, Kind: expand.Indexed, List: append([]string{}, s.args...)}
-	case isSet && s.expanded > maxScriptSize, strings.HasPrefix(name, "HOME "): // ~name is no user of this machine.
+	case name == unknown, isSet && s.expanded > maxScriptSize,
+		strings.HasPrefix(name, "HOME "): // ~name is no user of this machine.
 		value, isSet = unknown, true
 	}
 	return expand.Variable{Set: isSet, Kind: expand.String, Str: value}

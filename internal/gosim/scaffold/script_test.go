@@ -17,7 +17,7 @@ func TestScriptsAreReadAsAShellDoes(t *testing.T) {
 		`/shop --title "a # b" --sep '|' --price '$A'`:     {`service --title "a # b" --sep | --price $A` + "\n"},
 		"cat >a <<END\n/shop wrong\nEND\n/shop \"$@\"":     {"service\n", "!wrong"},
 		"A=1; export A B=2\r\nC=3 /shop\r\n":               {"A=1 B=2 C=3 "},
-		`: ${A:=b.yml}; /shop ${A%.yml} ${B:-${A}}`:        {"service b b.yml\n", "!" + logic},
+		`: ${A:=b.yml}; /shop $A ${B:-${A}}`:               {"service b.yml b.yml\n", "!" + logic},
 		"[ -f a ] && export A=1\n/shop":                    {logic, "!A=1"},
 		"until nc db; do sleep 1; done && /shop a":         {logic, "service a\n"},
 		"f() { /shop a; }\n/shop b &\n/shop c":             {logic, "service c\n", "!before svc"},
@@ -51,4 +51,18 @@ func TestBuildsAreFoundInAnyCommandOfARun(t *testing.T) {
 		check.Must(t, err)
 		check.Equal(t, run, fmt.Sprint(c.builds), "[{b a }]")
 	}
+}
+
+func TestScriptsRevealNoPartOfAPrivateValue(t *testing.T) {
+	cases := map[string]projectCase{}
+	for _, text := range []string{
+		"/shop --a=${OWNER%-x}", "export B=${OWNER:1}; /shop", "B=${C:-${OWNER/x/y}} /shop", "/shop ${OWNER^}",
+		"export OWNER; /shop", "/shop --a=to:$OWNER", "C=$OWNER; B=$C /shop", ": ${C:=${OWNER#a}}; /shop $C",
+	} {
+		cases[text] = projectCase{map[string]string{
+			"Dockerfile": "FROM x\nCOPY . /\nCMD /go.sh", "go.sh": text, ".env": "OWNER=a-customer@b.test-x\n",
+			".gitignore": ".env\n", "compose.yaml": "services: {shop: {build: ., env_file: .env}}",
+		}, []string{"!customer", "OWNER"}}
+	}
+	checkProposals(t, cases)
 }
