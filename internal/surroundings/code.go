@@ -3,14 +3,13 @@ package surroundings
 import (
 	"bytes"
 	"crypto/sha256"
-	"encoding/json"
-	"errors"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"gyre/internal/gocmd"
 )
 
 // A Source is a package that a test binary is built from, and that people can edit.
@@ -28,38 +27,14 @@ func ListFlags() []string {
 
 // ParseSources returns the listed packages outside the standard library and the module cache.
 func ParseSources(list []byte) (all []Source, err error) {
-	for d := json.NewDecoder(bytes.NewReader(list)); ; {
-		var p struct {
-			ImportPath, Name, Dir                         string
-			Standard                                      bool
-			GoFiles, CgoFiles, CFiles, SFiles, EmbedFiles []string
-			IgnoredGoFiles, IgnoredOtherFiles             []string
-			Module                                        struct {
-				Version, Dir string
-				Replace      *struct{ Version string }
-			}
+	packages, err := gocmd.ParsePackages(list)
+	for _, p := range packages {
+		if !p.IsImmutable() && !p.IsTestMain() {
+			all = append(all, Source{p.Module.Dir, p.Paths(p.GoFiles, p.CgoFiles, p.CFiles, p.SFiles, p.EmbedFiles),
+				p.Paths(p.IgnoredGoFiles, p.IgnoredOtherFiles)})
 		}
-		if err := d.Decode(&p); errors.Is(err, io.EOF) {
-			return all, nil
-		} else if err != nil {
-			return nil, fmt.Errorf("go list: %w", err)
-		}
-		if p.Module.Replace != nil {
-			p.Module.Version = p.Module.Replace.Version
-		}
-		isGenerated := p.Name == "main" && strings.HasSuffix(p.ImportPath, ".test")
-		if p.Standard || isGenerated || p.Module.Version != "" && p.Module.Dir != "" {
-			continue
-		}
-		paths := func(lists ...[]string) (paths []string) {
-			for _, name := range slices.Concat(lists...) {
-				paths = append(paths, filepath.Join(p.Dir, name))
-			}
-			return paths
-		}
-		all = append(all, Source{p.Module.Dir, paths(p.GoFiles, p.CgoFiles, p.CFiles, p.SFiles, p.EmbedFiles),
-			paths(p.IgnoredGoFiles, p.IgnoredOtherFiles)})
 	}
+	return all, err
 }
 
 // Code returns a digest of the files of some packages and of the requirements of their modules, or "" if there are

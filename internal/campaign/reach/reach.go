@@ -6,18 +6,14 @@
 package reach
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
-	"errors"
-	"fmt"
-	"io"
 	"iter"
 	"path/filepath"
 	"slices"
 
 	"gyre/internal/coverprofile"
 	"gyre/internal/gitbase"
+	"gyre/internal/gocmd"
 )
 
 // A Subject is what a campaign has tested.
@@ -129,14 +125,8 @@ func changedStatements(ctx context.Context, change *gitbase.Change, s Subject) (
 	return slices.DeleteFunc(all, func(s Statement) bool { return !slices.Contains(selected, s.Package) }), err
 }
 
-// A listing is what go list says about a directory.
-type listing struct {
-	ImportPath, Dir string
-	Match           []string
-}
-
 // listPackages returns the packages in directories. It leaves out those of modules that are not part of the build.
-func listPackages(ctx context.Context, s Subject, dirs []string) (map[string]listing, error) {
+func listPackages(ctx context.Context, s Subject, dirs []string) (map[string]gocmd.Package, error) {
 	// The go command knows the working directory by the name that it has in $PWD, which may lead through a link.
 	here, _ := filepath.Abs(".") // Without a working directory, git has failed already.
 	here, err := filepath.EvalSymlinks(here)
@@ -159,18 +149,14 @@ func listPackages(ctx context.Context, s Subject, dirs []string) (map[string]lis
 	if err != nil {
 		return nil, err
 	}
-	listed := map[string]listing{}
-	for d := json.NewDecoder(bytes.NewReader(out)); ; {
-		var p listing
-		if err := d.Decode(&p); errors.Is(err, io.EOF) {
-			return listed, nil
-		} else if err != nil {
-			return nil, fmt.Errorf("go list: %w", err)
-		}
+	listed := map[string]gocmd.Package{}
+	packages, err := gocmd.ParsePackages(out)
+	for _, p := range packages {
 		if p.Dir != "" && len(p.Match) > 0 {
 			listed[dirOf[p.Match[0]]] = p
 		}
 	}
+	return listed, err
 }
 
 // PackagesOf returns the import paths of the statements.

@@ -25,7 +25,6 @@ import (
 // search has taken, but for at least two seconds and at most a minute. Seeds in real time cannot be repeated.
 type repetition struct {
 	subject *subject
-	linked  map[*build.Package][]string // see build.Linked
 
 	tests    []*search.State
 	covered  map[*build.Package]*build.Package // the build with counters of each package
@@ -46,14 +45,14 @@ func (r *repetition) Go(ctx context.Context, verb string, args ...string) ([]byt
 }
 
 // Select returns the packages that the user has named, and those that their tests import.
-func (r *repetition) Select(ctx context.Context, paths []string) (selected []string, err error) {
-	r.linked, err = build.Linked(ctx, r.subject.forBuild(), r.subject.listed)
-	for _, path := range paths {
-		if slices.ContainsFunc(r.subject.listed, func(p *build.Package) bool { return slices.Contains(r.linked[p], path) }) {
-			selected = append(selected, path)
+func (r *repetition) Select(_ context.Context, paths []string) ([]string, error) {
+	linked := map[string]bool{}
+	for _, p := range r.subject.listed {
+		for _, path := range p.Linked() {
+			linked[path] = true
 		}
 	}
-	return selected, err
+	return slices.DeleteFunc(slices.Clone(paths), func(path string) bool { return !linked[path] }), nil
 }
 
 // Repeat implements reach.Subject.
@@ -90,7 +89,7 @@ func (r *repetition) packagesThatLink(paths []string) []*build.Package {
 	for _, p := range r.subject.search.Packages() {
 		if isChanged(p.Path) {
 			changed = append(changed, p)
-		} else if slices.ContainsFunc(r.linked[p], isChanged) {
+		} else if slices.ContainsFunc(p.Linked(), isChanged) {
 			importers = append(importers, p)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"gyre/internal/gocmd"
 	"gyre/internal/gosim/gotest/source"
 	"gyre/internal/testkit/check"
 )
@@ -23,12 +24,12 @@ func TestPackageIsNamedAsTheUserWouldNameIt(t *testing.T) {
 		{"x.org/v", "vendor/v", false, "x.org/v"},
 		{"command-line-arguments", ".", true, "a.go"},
 	} {
-		entry := goListEntry{ImportPath: p.path, Dir: filepath.Join(work, p.dir)}
+		entry := gocmd.Package{ImportPath: p.path, Dir: filepath.Join(work, p.dir)}
 		entry.Module.Main = p.main
-		check.Equal(t, p.path, entry.toPackage(c, work).Args, []string{p.want})
+		check.Equal(t, p.path, toPackage(&entry, c, work).Args, []string{p.want})
 	}
-	entry := goListEntry{Dir: work, XTestGoFiles: []string{"a"}}
-	p := entry.toPackage(&Config{FullPaths: true}, work)
+	entry := gocmd.Package{Dir: work, XTestGoFiles: []string{"a"}}
+	p := toPackage(&entry, &Config{FullPaths: true}, work)
 	check.Equal(t, "package", []any{p.WorkDir, p.TestFiles}, []any{"", []string{filepath.Join(work, "a")}})
 }
 

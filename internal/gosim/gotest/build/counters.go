@@ -1,12 +1,9 @@
 package build
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"slices"
 	"strings"
@@ -15,31 +12,14 @@ import (
 	"gyre/internal/gosim/gotest/progress"
 )
 
-// Linked returns, for each of the packages, the import paths of all that its test binary is built from.
-func Linked(ctx context.Context, c *Config, packages []*Package) (map[*Package][]string, error) {
-	out, err := Go(ctx, []string{"list", "-e", "-test", "-json=ImportPath,Deps"}, c.Flags, c.Patterns)
-	if err != nil {
-		return nil, err
+// Linked returns the import paths of all that the test binary of p is built from.
+func (p *Package) Linked() []string {
+	// With generated tests, the go command may know of no test binary.
+	paths := append(p.loader.Dependencies(p.Path), p.Path)
+	for _, path := range p.loader.Dependencies(p.Path + ".test") {
+		paths = append(paths, plainPath(path))
 	}
-	linked := map[*Package][]string{}
-	for d := json.NewDecoder(bytes.NewReader(out)); ; {
-		var listed struct {
-			ImportPath string
-			Deps       []string
-		}
-		if err := d.Decode(&listed); errors.Is(err, io.EOF) {
-			return linked, nil
-		} else if err != nil {
-			return nil, fmt.Errorf("go list: %w", err)
-		}
-		// With generated tests, the go command may know of no test binary.
-		isListed := func(p *Package) bool { return listed.ImportPath == p.Path || listed.ImportPath == p.Path+".test" }
-		if i := slices.IndexFunc(packages, isListed); i >= 0 {
-			for _, path := range append(listed.Deps, packages[i].Path) {
-				linked[packages[i]] = append(linked[packages[i]], plainPath(path))
-			}
-		}
-	}
+	return paths
 }
 
 // WithProbes builds the tests of p again, into a new directory in tempDir, with other texts for some files. Those print

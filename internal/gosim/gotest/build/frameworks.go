@@ -8,6 +8,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"gyre/internal/gocmd"
 )
 
 // A frameworkIndex says which packages lead to the test frameworks that need special treatment. It must be given each
@@ -37,7 +39,7 @@ func importsAny(imports []string, packages map[string]bool) bool {
 	return slices.ContainsFunc(imports, func(path string) bool { return packages[plainPath(path)] })
 }
 
-func (x *frameworkIndex) add(p *goListEntry) {
+func (x *frameworkIndex) add(p *gocmd.Package) {
 	path := plainPath(p.ImportPath)
 	if path == p.ForTest { // It includes test files, which no other package sees.
 		return

@@ -14,14 +14,6 @@ import (
 	"gyre/internal/gosim/gotest/workload"
 )
 
-// sources returns what it takes to check the types of a package.
-func (p *goListEntry) sources() typecheck.Sources {
-	return typecheck.Sources{
-		Name: p.Name, Dir: p.Dir, Files: slices.Concat(p.GoFiles, p.CgoFiles), Imports: p.Imports, ImportMap: p.ImportMap,
-		InModule: p.Module.Main,
-	}
-}
-
 // findGenerated sets p.Generators and the files that the overlay needs for them, and returns their names. With types,
 // those are made from the exported types and replace the test files.
 func (p *Package) findGenerated(types bool) (names []string, err error) {

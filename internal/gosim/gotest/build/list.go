@@ -1,18 +1,15 @@
 package build
 
 import (
-	"bytes"
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
-	"fmt"
-	"io"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 
+	"gyre/internal/gocmd"
 	"gyre/internal/gosim/gotest/generated/typecheck"
 	"gyre/internal/gosim/gotest/source"
 )
@@ -26,8 +23,7 @@ func listPackages(ctx context.Context, c *Config) ([]*Package, error) {
 	if err != nil {
 		return nil, err
 	}
-	args := slices.Concat(inDir("list", c.dir), []string{"-e", "-test", "-deps", fields}, c.Flags, c.Patterns)
-	out, err := Go(ctx, args)
+	listed, err := GoList(ctx, inDir("list", c.dir), []string{"-e", "-test", "-deps", fields}, c.Flags, c.Patterns)
 	if err != nil {
 		return nil, err
 	}
@@ -36,25 +32,19 @@ func listPackages(ctx context.Context, c *Config) ([]*Package, error) {
 	// synctest has testing/synctest and the packages that import it. All results share it while it is being filled.
 	synctest := map[string]bool{"testing/synctest": true}
 	frameworks, loader := newFrameworkIndex(), typecheck.NewLoader()
-	for d := json.NewDecoder(bytes.NewReader(out)); ; {
-		var p goListEntry
-		if err := d.Decode(&p); errors.Is(err, io.EOF) {
-			break
-		} else if err != nil {
-			return nil, fmt.Errorf("go list: %w", err)
-		}
+	for _, p := range listed {
+		loader.Listed[p.ImportPath] = p
 		frameworks.add(&p)
 		if p.ForTest != "" { // a variant of a package that go list adds for tests
 			continue
 		}
-		loader.Listed[p.ImportPath] = p.sources()
 		if slices.Contains(p.Imports, "testing/synctest") {
 			synctest[p.ImportPath] = true
 		}
 		if len(p.Match) == 0 { // a mere dependency
 			continue
 		}
-		pkg := p.toPackage(c, workDir)
+		pkg := toPackage(&p, c, workDir)
 		pkg.synctest, pkg.frameworks, pkg.loader, pkg.native.ctx = synctest, frameworks, loader, ctx
 		patternIndex[pkg] = slices.Index(c.Patterns, p.Match[0])
 		packages = append(packages, pkg)
@@ -65,24 +55,8 @@ func listPackages(ctx context.Context, c *Config) ([]*Package, error) {
 	return packages, nil
 }
 
-// A goListEntry is what go list -json says about one package.
-type goListEntry struct {
-	ImportPath, Dir, ForTest           string
-	Name                               string
-	GoFiles, CgoFiles, IgnoredGoFiles  []string
-	ImportMap                          map[string]string
-	Error                              *struct{ Err string }
-	Match                              []string
-	Imports, TestGoFiles, XTestGoFiles []string
-	TestImports, XTestImports          []string
-	Module                             struct {
-		Dir, Path string
-		Main      bool
-	}
-}
-
 // toPackage returns the Package that p describes. WorkDir is the directory in which go list has run.
-func (p *goListEntry) toPackage(c *Config, workDir string) *Package {
+func toPackage(p *gocmd.Package, c *Config, workDir string) *Package {
 	pkg := &Package{
 		Tree: source.Tree{
 			Path: p.ImportPath, Dir: p.Dir, ModuleDir: p.Module.Dir, ModulePath: p.Module.Path, WorkDir: workDir, Name: p.Name,
@@ -101,18 +75,13 @@ func (p *goListEntry) toPackage(c *Config, workDir string) *Package {
 		pkg.WorkDir = ""
 	}
 	pkg.imports = slices.Concat(p.Imports, p.TestImports, p.XTestImports)
-	for _, f := range p.GoFiles {
-		pkg.goFiles = append(pkg.goFiles, filepath.Join(p.Dir, f))
-	}
+	pkg.goFiles, pkg.TestFiles = p.Paths(p.GoFiles), p.Paths(p.TestGoFiles, p.XTestGoFiles)
 	// Args names the package on a command line. A package that was given as a list of files is named by those, and one of
 	// the main module below the working directory by its relative directory.
 	if givenAsFiles := p.ImportPath == "command-line-arguments"; givenAsFiles {
 		pkg.Args = c.Patterns
 	} else if rel, err := filepath.Rel(workDir, p.Dir); err == nil && p.Module.Main && filepath.IsLocal(rel) {
 		pkg.Args = []string{strings.TrimSuffix("./"+filepath.ToSlash(rel), "/.")}
-	}
-	for _, f := range slices.Concat(p.TestGoFiles, p.XTestGoFiles) {
-		pkg.TestFiles = append(pkg.TestFiles, filepath.Join(p.Dir, f))
 	}
 	return pkg
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"gyre/internal/gocmd"
 	"gyre/internal/gosim/gotest/generated/typecheck"
 	"gyre/internal/gosim/gotest/generated/values"
 	"gyre/internal/testkit/check"
@@ -20,10 +21,10 @@ func writePackage(t *testing.T, text string, tests ...string) (l *typecheck.Load
 	for _, path := range []string{"sync", "sync/atomic"} {
 		p, err := build.Import(path, "", 0)
 		check.Must(t, err)
-		l.Listed[path] = typecheck.Sources{Name: p.Name, Dir: p.Dir, Files: p.GoFiles}
+		l.Listed[path] = gocmd.Package{Name: p.Name, Dir: p.Dir, GoFiles: p.GoFiles}
 	}
-	l.Listed["m/p"] = typecheck.Sources{
-		Name: "p", Dir: dir, Files: []string{"p.go"}, Imports: []string{"sync", "sync/atomic"}, InModule: true,
+	l.Listed["m/p"] = gocmd.Package{
+		Name: "p", Dir: dir, GoFiles: []string{"p.go"}, Imports: []string{"sync", "sync/atomic"}, Module: gocmd.Module{Main: true},
 	}
 	check.Must(t, os.WriteFile(filepath.Join(dir, "p.go"), []byte("package p\n"+
 		`import ("sync"; "sync/atomic")`+"\n"+text), 0o666))

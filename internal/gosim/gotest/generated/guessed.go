@@ -265,7 +265,7 @@ func (g guesser) synchronizes(named *types.Named) bool {
 	contains = func(t types.Type, isPart bool) bool {
 		if named, ok := types.Unalias(t).(*types.Named); ok {
 			from := named.Obj().Pkg()
-			isOwn := from != nil && (from == g.tested.Package || isPart && g.loader.Listed[from.Path()].InModule)
+			isOwn := from != nil && (from == g.tested.Package || isPart && g.loader.Listed[from.Path()].Module.Main)
 			if !isOwn || !isPart && len(g.functionsThatReturn(named)) > 0 && named.Obj().Exported() {
 				_, isStruct := named.Underlying().(*types.Struct)
 				return locks.Synchronizes(named) && (!isOwn || !isStruct)

@@ -82,7 +82,7 @@ func (b *binary) compareWith(other *binary, harmful effects) error {
 		if counterpart == nil || counterpart == p {
 			continue
 		}
-		if p.isImmutable() || counterpart.isImmutable() {
+		if p.IsImmutable() || counterpart.IsImmutable() {
 			return fmt.Errorf("%s or one of its dependencies has changed", p.path)
 		}
 		b.changed[p] = true
@@ -133,7 +133,7 @@ func (b *binary) checkPackage(p *pkg, other *binary) error {
 	}
 	symbols, isNew := p.declarations().symbols, other.byPath[p.path] != p
 	// Such files can include any other.
-	isForeign := len(p.CgoFiles)+len(p.foreignFiles()) > 0 && (isNew || !p.isImmutable() && b.harmful&includesFiles != 0)
+	isForeign := len(p.CgoFiles)+len(p.foreignFiles()) > 0 && (isNew || !p.IsImmutable() && b.harmful&includesFiles != 0)
 	if isForeign || isNew && symbols != "" {
 		return cmp.Or(p.err, fmt.Errorf("%s has cgo, assembly or a linkname", p.path))
 	}

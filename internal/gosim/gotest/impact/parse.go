@@ -186,7 +186,7 @@ func (f *file) add(d *decl, text []byte, names ...*ast.Ident) {
 			p.parsed.byName[name.Name] = append(p.parsed.byName[name.Name], d)
 		}
 	}
-	if p.isImmutable() {
+	if p.IsImmutable() {
 		return
 	}
 	h := sha256.New()

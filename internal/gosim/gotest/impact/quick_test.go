@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"gyre/internal/gitbase"
+	"gyre/internal/gocmd"
 	"gyre/internal/gosim/gotest/build"
 	"gyre/internal/testkit/check"
 )
@@ -100,30 +101,30 @@ func (l *lister) binary(importPath string) *pkg {
 		return nil
 	}
 	clear(l.listed)
-	l.add(listing{
+	l.add(gocmd.Package{
 		ImportPath: importPath, Name: p.Name, Dir: p.Dir, GoFiles: append(p.GoFiles, p.TestGoFiles...), CgoFiles: p.CgoFiles,
 		SFiles: p.SFiles, Imports: append(p.Imports, p.TestImports...), EmbedFiles: embedded(p),
 	})
-	l.add(listing{ImportPath: importPath + "_test", Dir: p.Dir, GoFiles: p.XTestGoFiles, Imports: p.XTestImports})
-	main := listing{ImportPath: importPath + ".test", Name: "main", Imports: []string{importPath, importPath + "_test"}}
+	l.add(gocmd.Package{ImportPath: importPath + "_test", Dir: p.Dir, GoFiles: p.XTestGoFiles, Imports: p.XTestImports})
+	main := gocmd.Package{ImportPath: importPath + ".test", Name: "main", Imports: []string{importPath, importPath + "_test"}}
 	for _, d := range p.TestDirectives {
 		main.DefaultGODEBUG += d.Text
 	}
 	return l.add(main)
 }
 
-func (l *lister) add(entry listing) *pkg {
+func (l *lister) add(entry gocmd.Package) *pkg {
 	for _, name := range entry.Imports {
 		switch {
 		case l.listed[name] != nil || name == "C":
 		case strings.HasPrefix(name, "m/"):
 			p := l.read(name)
-			l.add(listing{
+			l.add(gocmd.Package{
 				ImportPath: name, Name: p.Name, Dir: p.Dir, GoFiles: p.GoFiles, CgoFiles: p.CgoFiles, SFiles: p.SFiles, Imports: p.Imports,
 			})
 		default:
 			p := importDir(filepath.Join(l.std, name))
-			l.add(listing{ImportPath: name, Name: path.Base(name), Dir: p.Dir, GoFiles: p.GoFiles, Imports: p.Imports, Standard: true})
+			l.add(gocmd.Package{ImportPath: name, Name: path.Base(name), Dir: p.Dir, GoFiles: p.GoFiles, Imports: p.Imports, Standard: true})
 		}
 	}
 	p := newPackage(entry, l.listed)

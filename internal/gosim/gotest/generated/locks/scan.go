@@ -400,7 +400,7 @@ func (s *scanner) targetsOf(callee *types.Func) (targets []*function) {
 	}
 	// An interface of another module, such as io.Closer, says too little about what stands behind it.
 	receiver := callee.Signature().Recv()
-	if receiver == nil || callee.Pkg() == nil || !s.loader.Listed[callee.Pkg().Path()].InModule {
+	if receiver == nil || callee.Pkg() == nil || !s.loader.Listed[callee.Pkg().Path()].Module.Main {
 		return nil
 	}
 	for _, method := range s.methodsNamed[callee.Name()] {

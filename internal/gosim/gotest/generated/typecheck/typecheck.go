@@ -14,19 +14,14 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"gyre/internal/gocmd"
 )
 
-// Sources is what go list says about a package.
-type Sources struct {
-	Name, Dir      string
-	Files, Imports []string
-	ImportMap      map[string]string
-	InModule       bool // it belongs to the module under test, so the bodies of its functions are checked too
-}
-
-// A Loader checks each package once. It is not safe for concurrent use.
+// A Loader checks each package once, and the bodies of functions only in the module under test. It is not safe for
+// concurrent use.
 type Loader struct {
-	Listed    map[string]Sources // by import path
+	Listed    map[string]gocmd.Package // by import path
 	Positions *token.FileSet
 
 	loaded map[string]*Package
@@ -43,7 +38,7 @@ type Package struct {
 // NewLoader returns a loader that knows no package yet.
 func NewLoader() *Loader {
 	return &Loader{
-		Listed: map[string]Sources{}, Positions: token.NewFileSet(),
+		Listed: map[string]gocmd.Package{}, Positions: token.NewFileSet(),
 		loaded: map[string]*Package{}, docs: map[token.Pos]*ast.CommentGroup{},
 	}
 }
@@ -80,10 +75,15 @@ func (l *Loader) IsInTest(pos token.Pos) bool {
 	return f != nil && strings.HasSuffix(f.Name(), "_test.go")
 }
 
+func (l *Loader) filesOf(path string) []string {
+	p := l.Listed[path]
+	return p.Paths(p.GoFiles, p.CgoFiles)
+}
+
 // SyntaxOf returns the files of a package, without its tests.
 func (l *Loader) SyntaxOf(path string) (files []*ast.File) {
-	for _, name := range l.Listed[path].Files {
-		files = append(files, l.Parse(filepath.Join(l.Listed[path].Dir, name), nil))
+	for _, name := range l.filesOf(path) {
+		files = append(files, l.Parse(name, nil))
 	}
 	return files
 }
@@ -131,9 +131,9 @@ func (l *Loader) load(path string) *Package {
 		return p
 	}
 	l.loaded[path] = &Package{Package: l.empty(path)} // for a cycle of imports
-	if sources := l.Listed[path]; sources.InModule {
+	if l.Listed[path].Module.Main {
 		l.loaded[path] = l.Check(path, l.SyntaxOf(path), nil, nil)
-	} else if len(sources.Files) > 0 {
+	} else if len(l.filesOf(path)) > 0 {
 		l.loaded[path] = l.checkDeclarations(path)
 	}
 	return l.loaded[path]
@@ -154,8 +154,8 @@ func (l *Loader) empty(path string) *types.Package {
 func (l *Loader) checkDeclarations(path string) *Package {
 	var files []*ast.File
 	needed := map[string]bool{}
-	for _, name := range l.Listed[path].Files {
-		f, _ := parser.ParseFile(l.Positions, filepath.Join(l.Listed[path].Dir, name), nil, parser.SkipObjectResolution)
+	for _, name := range l.filesOf(path) {
+		f, _ := parser.ParseFile(l.Positions, name, nil, parser.SkipObjectResolution)
 		if f == nil {
 			continue
 		}
@@ -217,7 +217,7 @@ func (l *Loader) Dependencies(path string) []string {
 func (l *Loader) Module(p *Package) []*Package {
 	all := []*Package{p}
 	for _, path := range l.Dependencies(p.Path()) {
-		if l.Listed[path].InModule {
+		if l.Listed[path].Module.Main {
 			all = append(all, l.load(path))
 		}
 	}

@@ -244,7 +244,7 @@ func (c *collector) isTested(t types.Type) bool {
 }
 
 func (w *Writer) isInModule(p *types.Package) bool {
-	return p != nil && (p == w.module[0].Package || w.loader.Listed[p.Path()].InModule)
+	return p != nil && (p == w.module[0].Package || w.loader.Listed[p.Path()].Module.Main)
 }
 
 // isSealed reports whether only its own package can implement an interface, as is usual for options.

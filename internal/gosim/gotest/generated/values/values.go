@@ -132,10 +132,10 @@ func (w *Writer) mayImport(imported string) bool {
 		return false
 	}
 	sources, isListed := w.loader.Listed[imported]
-	isStandard := isListed && !strings.Contains(strings.Split(imported, "/")[0], ".") && !sources.InModule
+	isStandard := isListed && !strings.Contains(strings.Split(imported, "/")[0], ".") && !sources.Module.Main
 	return imported == tested || slices.Contains(w.dependencies, imported) && !strings.HasPrefix(imported, "vendor/") ||
 		isStandard && !strings.HasPrefix(imported, "vendor/") ||
-		sources.InModule && !slices.Contains(w.loader.Dependencies(imported), tested)
+		sources.Module.Main && !slices.Contains(w.loader.Dependencies(imported), tested)
 }
 
 // Verify finds the functions so far that would not compile beside some files, and has Literal leave them out. One such
