@@ -3,7 +3,6 @@ package gitbase
 import (
 	"bytes"
 	"context"
-	"encoding/json"
 	"errors"
 	"io"
 	"io/fs"
@@ -11,6 +10,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
+
+	"gyre/internal/gocmd"
 )
 
 // A Subset is the base with some of the hunks of a change.
@@ -51,23 +52,19 @@ func (s Subset) File(f *File) (path string, text []byte) {
 // Overlay writes a file for go build -overlay to the empty directory dir, and returns its path. With it, the go command
 // sees the subset in place of the working tree, and reuses what it has compiled. Opaque files stay as they are.
 func (s Subset) Overlay(dir string) (string, error) {
-	replace := map[string]string{}
-	var err error
-	for i, f := range s.Change.Files {
+	files, hidden := map[string]string{}, []string(nil)
+	for _, f := range s.Change.Files {
 		if f.Opaque || s.hasAll(f) {
 			continue
 		}
 		if f.NewPath != "" {
-			replace[s.Change.Abs(f.NewPath)] = ""
+			hidden = append(hidden, s.Change.Abs(f.NewPath))
 		}
 		if path, text := s.File(f); path != "" {
-			name := filepath.Join(dir, strconv.Itoa(i))
-			replace[s.Change.Abs(path)], err = name, errors.Join(err, os.WriteFile(name, text, 0o666))
+			files[s.Change.Abs(path)] = string(text)
 		}
 	}
-	text, _ := json.Marshal(map[string]any{"Replace": replace}) // It has only strings.
-	path := filepath.Join(dir, "overlay.json")
-	return path, errors.Join(err, os.WriteFile(path, text, 0o666))
+	return gocmd.WriteOverlay(dir, "", files, hidden...)
 }
 
 // Apply turns the copy of the base, to which Dir leads, into a subset. All calls must be for the same change, and

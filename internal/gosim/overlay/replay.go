@@ -1,13 +1,14 @@
 package overlay
 
 import (
-	"encoding/json"
 	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
+
+	"gyre/internal/gocmd"
 )
 
 // A Replay is a schedule to be compiled into a test binary, which then replays it without a driver. Its fields, and
@@ -148,20 +149,8 @@ var gyreReplay = &runtime.GyreReplay{
 // Write writes a file for go build -overlay to dir and returns its name. It has the replacements of the overlay file
 // base, and adds a generated test file, which holds the schedule r, to the package in packageDir.
 func (r *Replay) Write(dir, base, packageDir, packageName string) (string, error) {
-	var files struct{ Replace map[string]string }
-	text, err := os.ReadFile(base)
-	if err != nil {
-		return "", err
-	}
-	if err := json.Unmarshal(text, &files); err != nil {
-		return "", fmt.Errorf("%s: %w", base, err)
-	}
-	source, list := filepath.Join(dir, "replay_test.go"), filepath.Join(dir, "overlay.json")
-	if err := os.WriteFile(source, []byte(r.Source(packageName)), 0o666); err != nil {
-		return "", err
-	}
-	files.Replace[filepath.Join(packageDir, "gyre_generated_replay_test.go")] = source
-	return list, writeList(list, files.Replace)
+	path := filepath.Join(packageDir, "gyre_generated_replay_test.go")
+	return gocmd.WriteOverlay(dir, base, map[string]string{path: r.Source(packageName)})
 }
 
 // ReplayDiverged reports whether the output of a test binary with a Replay says that it did not reproduce the failure.

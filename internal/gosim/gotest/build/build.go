@@ -66,7 +66,8 @@ type Package struct {
 	Generators map[string]workload.Generator // for the tests that have one, which are the last of TestNames
 	OnlyTypes  bool                          // those are made from exported types, and replace the test files
 	Omissions  []workload.Omission           // the types that then get no test
-	overlaid   map[string]string             // the text of the files that they need, by path; empty for one that must go
+	overlaid   map[string]string             // the text of the files that they need, by path
+	hidden     []string                      // the test files that they replace
 	loader     *typecheck.Loader             // it knows this package and all others that go list has named
 
 	Binary       string // the test binary with the overlay; empty if it does not build

@@ -1,12 +1,8 @@
 package build
 
 import (
-	"encoding/json"
-	"fmt"
 	"maps"
-	"os"
 	"path/filepath"
-	"slices"
 
 	"gyre/internal/gocmd"
 	"gyre/internal/gosim/gotest/generated"
@@ -23,9 +19,7 @@ func (p *Package) findGenerated(types bool) (names []string, err error) {
 	tests, err := find(p.loader, p.Path, p.TestFiles)
 	p.Generators, p.Omissions, p.overlaid = map[string]workload.Generator{}, tests.Omissions, map[string]string{}
 	if types {
-		for _, file := range p.TestFiles {
-			p.overlaid[file] = ""
-		}
+		p.hidden = p.TestFiles
 		p.TestFiles, p.OnlyTypes, p.Rapid, p.Ginkgo = nil, true, false, false
 	}
 	for name, text := range tests.Files {
@@ -43,11 +37,12 @@ func (p *Package) HasTests() bool { return len(p.TestFiles)+len(p.Generators) > 
 // WithGeneratedTests returns an overlay file that has the entries of overlayFile and the generated tests of the
 // packages. It stores what it writes in dir.
 func WithGeneratedTests(overlayFile, dir string, packages ...*Package) (string, error) {
-	files := map[string]string{}
+	files, hidden := map[string]string{}, []string(nil)
 	for _, p := range packages {
 		maps.Copy(files, p.overlaid)
+		hidden = append(hidden, p.hidden...)
 	}
-	if len(files) == 0 {
+	if len(files)+len(hidden) == 0 {
 		return overlayFile, nil
 	}
 	env, err := gocmd.Env(packages[0].goDir, "GOROOT")
@@ -55,29 +50,5 @@ func WithGeneratedTests(overlayFile, dir string, packages ...*Package) (string, 
 		return "", err
 	}
 	maps.Copy(files, generated.Library(env["GOROOT"]))
-	var list struct{ Replace map[string]string }
-	text, err := os.ReadFile(overlayFile)
-	if err != nil {
-		return "", err
-	}
-	if err := json.Unmarshal(text, &list); err != nil {
-		return "", fmt.Errorf("%s: %w", overlayFile, err)
-	}
-	dir = filepath.Join(dir, "generated")
-	if err := os.MkdirAll(dir, 0o777); err != nil {
-		return "", err
-	}
-	for n, path := range slices.Sorted(maps.Keys(files)) {
-		text := files[path]
-		list.Replace[path] = "" // The go command takes that for a file that does not exist.
-		if text != "" {
-			list.Replace[path] = filepath.Join(dir, fmt.Sprint(n, "_", filepath.Base(path)))
-			if err := os.WriteFile(list.Replace[path], []byte(text), 0o666); err != nil {
-				return "", err
-			}
-		}
-	}
-	text, _ = json.Marshal(list) // It has only strings.
-	overlayFile = filepath.Join(dir, "overlay.json")
-	return overlayFile, os.WriteFile(overlayFile, text, 0o666)
+	return gocmd.WriteOverlay(filepath.Join(dir, "generated"), overlayFile, files, hidden...)
 }

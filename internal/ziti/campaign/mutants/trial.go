@@ -2,13 +2,11 @@ package main
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strconv"
 	"time"
 
 	"gyre/internal/gocmd"
@@ -172,17 +170,12 @@ func (t *trial) buildAlone(ctx context.Context, m *mutant, program string) error
 
 // build compiles the check's program with some files replaced or added. The repository stays as it is.
 func (t *trial) build(ctx context.Context, sources map[string]string, program string) error {
-	replace := map[string]string{}
+	files := map[string]string{}
 	for name, text := range sources {
-		file := filepath.Join(t.scratch, strconv.Itoa(len(replace))+".go")
-		if err := os.WriteFile(file, []byte(text), 0o666); err != nil {
-			return err
-		}
-		replace[filepath.Join(t.root, name)] = file
+		files[filepath.Join(t.root, name)] = text
 	}
-	overlay := filepath.Join(t.scratch, "overlay.json")
-	data, _ := json.Marshal(map[string]any{"Replace": replace}) // Maps of strings cannot fail.
-	if err := os.WriteFile(overlay, data, 0o666); err != nil {
+	overlay, err := gocmd.WriteOverlay(t.scratch, "", files)
+	if err != nil {
 		return err
 	}
 	cmd := gocmd.New(ctx, t.root, t.check.build...)
