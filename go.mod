@@ -23,7 +23,7 @@ require (
 	go.yaml.in/yaml/v3 v3.0.5 // the manifests of Kubernetes scenarios, with their line numbers
 	golang.org/x/mod v0.38.0 // gyre init reads go.mod and go.work as the go command does
 	golang.org/x/net v0.57.0 // the frames of HTTP/2 in traces
-	golang.org/x/sys v0.50.0 // the system calls of the sandbox; on Windows, ends test processes with gyre test
+	golang.org/x/sys v0.50.0 // the system calls that package syscall lacks
 	golang.org/x/term v0.47.0 // is it a terminal, and how wide
 	golang.org/x/text v0.41.0 // event logs in UTF-16, as PowerShell writes them
 	golang.org/x/tools v0.48.0 // tests: txtar archives

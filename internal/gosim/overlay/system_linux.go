@@ -10,6 +10,8 @@ import (
 	"syscall"
 	"time"
 	"unsafe"
+
+	"golang.org/x/sys/unix"
 )
 
 // A handoffSocket is one end of a socket on which two processes hand control back and forth, one byte at a time.
@@ -71,32 +73,23 @@ func (g handoffSocket) send(b []byte) bool {
 // AwaitExit blocks until a process can be reaped or the timeout has passed. It polls a pidfd, because the state in
 // /proc shows the exit slightly before wait4 does.
 func AwaitExit(pid int, timeout time.Duration) {
-	const sysPidfdOpen, pollIn = 434, 1 // pidfd_open(2) is not in package syscall
-	fd, _, err := syscall.Syscall(sysPidfdOpen, uintptr(pid), 0, 0)
-	if err != 0 {
+	fd, err := unix.PidfdOpen(pid, 0)
+	if err != nil {
 		return // somebody has waited for it already
 	}
-	defer func() { _ = syscall.Close(int(fd)) }()
-	pollfd := struct {
-		fd            int32
-		events, found int16
-	}{int32(fd), pollIn, 0}
+	defer func() { _ = syscall.Close(fd) }()
 	// Poll again after an interruption. The system call updates limit to the time that is left.
-	limit := syscall.NsecToTimespec(int64(timeout))
-	for {
-		_, _, err = syscall.Syscall6(syscall.SYS_PPOLL, uintptr(unsafe.Pointer(&pollfd)), 1,
-			uintptr(unsafe.Pointer(&limit)), 0, 0, 0)
-		if err != syscall.EINTR {
-			return
-		}
+	limit := unix.NsecToTimespec(int64(timeout))
+	for err = unix.EINTR; errors.Is(err, unix.EINTR); {
+		_, err = unix.Ppoll([]unix.PollFd{{Fd: int32(fd), Events: unix.POLLIN}}, &limit, nil)
 	}
 }
 
 // CPUTime returns the CPU time that all threads of a process have used, or 0 if that is unknown.
 func CPUTime(pid int) time.Duration {
 	const scheduled = 2 // see clock_getcpuclockid(3)
-	var t syscall.Timespec
-	_, _, _ = syscall.RawSyscall(syscall.SYS_CLOCK_GETTIME, uintptr(^pid<<3|scheduled), uintptr(unsafe.Pointer(&t)), 0)
+	var t unix.Timespec
+	_ = unix.ClockGettime(int32(^pid<<3|scheduled), &t)
 	return time.Duration(t.Nano())
 }
 
@@ -148,38 +141,22 @@ var pinned atomic.Uint32
 // Pin binds the calling goroutine's thread, and the processes that it starts, to one CPU until unpin is called.
 // Processes that run in lockstep are twice as fast on one CPU. Successive callers get different CPUs.
 func Pin() (unpin func()) {
+	const callingThread = 0
 	runtime.LockOSThread()
-	var allowed cpuSet
-	allowed.affinityCall(syscall.SYS_SCHED_GETAFFINITY)
-	cpus := allowed.list()
-	if len(cpus) == 0 { // the system call has failed
+	var allowed, chosen unix.CPUSet
+	if unix.SchedGetaffinity(callingThread, &allowed) != nil {
 		return runtime.UnlockOSThread
 	}
-	cpu := cpus[int(pinned.Add(1))%len(cpus)]
-	var chosen cpuSet
-	chosen[cpu/64] = 1 << (cpu % 64)
-	chosen.affinityCall(syscall.SYS_SCHED_SETAFFINITY)
-	return func() {
-		allowed.affinityCall(syscall.SYS_SCHED_SETAFFINITY)
-		runtime.UnlockOSThread()
-	}
-}
-
-// A cpuSet has a bit for each CPU.
-type cpuSet [16]uint64
-
-// affinityCall calls sched_getaffinity(2) or sched_setaffinity(2) with s for the calling thread. It ignores errors.
-func (s *cpuSet) affinityCall(trap uintptr) {
-	const callingThread = 0
-	_, _, _ = syscall.RawSyscall(trap, callingThread, unsafe.Sizeof(*s), uintptr(unsafe.Pointer(s)))
-}
-
-// list returns the numbers of the CPUs in s, in ascending order.
-func (s *cpuSet) list() (cpus []int) {
-	for i := range 64 * len(s) {
-		if s[i/64]>>(i%64)&1 == 1 {
-			cpus = append(cpus, i)
+	var cpus []int
+	for cpu := 0; len(cpus) < allowed.Count(); cpu++ {
+		if allowed.IsSet(cpu) {
+			cpus = append(cpus, cpu)
 		}
 	}
-	return cpus
+	chosen.Set(cpus[int(pinned.Add(1))%len(cpus)])
+	_ = unix.SchedSetaffinity(callingThread, &chosen) // An error only costs time.
+	return func() {
+		_ = unix.SchedSetaffinity(callingThread, &allowed)
+		runtime.UnlockOSThread()
+	}
 }
