@@ -5,7 +5,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 
 	"gyre/internal/gocmd"
@@ -74,28 +73,15 @@ type ReplayStep struct {
 	Random    uint64
 }
 
-// runtimeTypes turns the names of this file's types, as %#v prints them, into those of the patched runtime.
-var runtimeTypes = strings.NewReplacer(
-	"overlay.ReplayGoroutine{", "runtime.GyreGoroutine{", "overlay.ReplayStep{", "runtime.GyreStep{",
-	"overlay.Place{", "runtime.GyrePlace{",
-)
-
-// literal returns value as a Go literal for the generated replay file. That is its %#v form, with the names of this
-// package's types replaced by those of the matching types in the patched runtime. Nothing is replaced inside quoted
-// strings, since they hold the user's code.
+// literal returns a struct as a composite literal without its type, which has another name in the patched runtime.
 func literal(value any) string {
-	var b strings.Builder
-	for text := fmt.Sprintf("%#v", value); text != ""; {
-		// Each iteration copies the text up to the next quoted string, and then that string.
-		quote := strings.IndexByte(text, '"')
-		if quote < 0 {
-			quote = len(text)
-		}
-		quoted, _ := strconv.QuotedPrefix(text[quote:]) // it is empty at the end of the text
-		b.WriteString(runtimeTypes.Replace(text[:quote]) + quoted)
-		text = text[quote+len(quoted):]
-	}
-	return b.String()
+	return strings.TrimPrefix(fmt.Sprintf("%#v", value), fmt.Sprintf("%T", value))
+}
+
+// GoString returns p as a literal of the patched runtime's type.
+func (p Place) GoString() string {
+	type withoutMethods Place
+	return "runtime.GyrePlace" + literal(withoutMethods(p))
 }
 
 // Source returns the text of a Go file that compiles r into the tests of the package with the given name. The file
