@@ -121,15 +121,3 @@ func TestAddressIsReadFromTheBanner(t *testing.T) {
 		}
 	}
 }
-
-func TestPrefixRecorderTakesAllAndKeepsTheBeginning(t *testing.T) {
-	var r prefixRecorder
-	for _, letter := range []string{"a", "b", "c"} {
-		if n, err := r.Write([]byte(strings.Repeat(letter, 1500))); n != 1500 || err != nil {
-			t.Errorf("wrote %d, %v", n, err)
-		}
-	}
-	if string(r.text) != strings.Repeat("a", 1500)+strings.Repeat("b", 500) {
-		t.Errorf("it has kept %d bytes", len(r.text))
-	}
-}

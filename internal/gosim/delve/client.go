@@ -45,14 +45,13 @@ func (p *Program) serve(ctx context.Context, out io.Writer, flags ...string) (*s
 	s, lines := &server{process: cmd, copied: make(chan struct{})}, bufio.NewReader(output)
 	var diagnostics bytes.Buffer // what Delve prints before it accepts a client, which explains why it does not
 	s.address, err = readAddress(lines, &diagnostics)
-	laterOutput := s.forwardOutput(lines, out)
-
 	if err == nil {
 		err = s.connect()
 	}
 	if err != nil {
 		_ = cmd.Cancel() // it has usually exited
-		diagnostics.Write(<-laterOutput)
+		rest, _ := io.ReadAll(lines)
+		fmt.Fprintf(&diagnostics, "%.2000s", rest)
 		err = errors.Join(err, cmd.Wait())
 		reason := cmp.Or(strings.TrimSpace(diagnostics.String()), err.Error())
 		if p.PID != 0 {
@@ -60,20 +59,11 @@ func (p *Program) serve(ctx context.Context, out io.Writer, flags ...string) (*s
 		}
 		return nil, fmt.Errorf("dlv could not start the test: %s", reason)
 	}
-	return s, nil
-}
-
-// forwardOutput copies Delve's output to out in the background. When the output ends, the returned channel delivers its
-// beginning, for an error message, and s.copied is closed.
-func (s *server) forwardOutput(output io.Reader, out io.Writer) <-chan []byte {
-	beginning := make(chan []byte, 1)
 	go func() {
 		defer close(s.copied)
-		prefix := &prefixRecorder{}
-		_, _ = io.Copy(io.MultiWriter(prefix, out), output) // the end of the process shows any error
-		beginning <- prefix.text
+		_, _ = io.Copy(out, lines) // the end of the process shows any error
 	}()
-	return beginning
+	return s, nil
 }
 
 // readAddress reads Delve's output up to the line that says where it listens, and copies the other lines to skipped.
@@ -99,15 +89,6 @@ func (s *server) connect() (err error) {
 	}
 	// Delve listens before it starts the program, so only a call shows that this has worked.
 	return s.Call("RPCServer.ProcessPid", struct{}{}, new(any))
-}
-
-// A prefixRecorder keeps the beginning of what is written to it.
-type prefixRecorder struct{ text []byte }
-
-func (r *prefixRecorder) Write(b []byte) (int, error) {
-	const limit = 2000
-	r.text = append(r.text, b[:min(len(b), limit-len(r.text))]...)
-	return len(b), nil
 }
 
 // wait waits until Delve has exited.
