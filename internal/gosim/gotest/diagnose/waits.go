@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"gyre/internal/gosim/gotest/source"
 	"gyre/internal/gosim/overlay"
@@ -134,25 +135,54 @@ func (o *Outcome) StepOfFailure(steps []overlay.Step) int {
 	return len(steps)
 }
 
-// A Timeout is a timer that a test has set for itself, and that has fired. Both fields are indices of steps.
-type Timeout struct{ Set, Fired int }
+// A Firing is a timer that has fired, or the end of a sleep or a delay.
+type Firing struct {
+	Set, Fired int           // indices of steps
+	Length     time.Duration // as its goroutine has announced it; 0 for a sleep or a delay
+}
+
+// Firings pairs each timer that fires in a trace with the step that has set it, if the trace has that step.
+func Firings(steps []overlay.Step) (firings []Firing) {
+	pending := map[uint64]Firing{}        // by the address of the timer
+	lengths := map[string]time.Duration{} // of the timer that each goroutine is about to set
+	for i, s := range steps {
+		switch {
+		case s.Event == overlay.EventDuration:
+			lengths[s.Number] = s.After
+		case s.Event == overlay.EventTimerSet && SetsSleep(steps, i):
+			pending[s.Object] = Firing{Set: i}
+		case s.Event == overlay.EventTimerSet:
+			pending[s.Object] = Firing{Set: i, Length: lengths[s.Number]}
+			delete(lengths, s.Number)
+		case s.Event == overlay.EventTimerFire:
+			if f, ok := pending[s.Object]; ok {
+				firings = append(firings, Firing{f.Set, i, f.Length})
+			}
+		}
+	}
+	return firings
+}
+
+// RoundTimeout removes from a timer's duration the nanoseconds that passed while it was computed from a deadline.
+func RoundTimeout(d time.Duration) time.Duration {
+	if d < time.Millisecond/2 {
+		return d
+	}
+	return d.Round(10 * time.Microsecond)
+}
 
 // LastTimers returns the index of the step with which the clock has last advanced, or 0 if it never has. Nothing could
 // run then. If a timer of the test itself has fired at that moment, other than a sleep, it returns that too.
-func LastTimers(p *source.Tree, steps []overlay.Step) (advance int, timeout *Timeout) {
-	set := map[uint64]int{} // by the address of the timer
+func LastTimers(p *source.Tree, steps []overlay.Step) (advance int, timeout *Firing) {
 	for i, s := range steps {
-		switch s.Event {
-		case overlay.EventTimerSet:
-			set[s.Object] = i
-		case overlay.EventTimerFire:
-			if i == 0 || steps[i-1].Number != s.Number {
-				advance, timeout = i, nil
-			}
-			j, ok := set[s.Object]
-			if ok && !SetsSleep(steps, j) && strings.Contains(Innermost(p.OwnPositions(steps[j].At)), "_test.go:") {
-				timeout = &Timeout{Set: j, Fired: i}
-			}
+		if s.Event == overlay.EventTimerFire && (i == 0 || steps[i-1].Number != s.Number) {
+			advance = i
+		}
+	}
+	for _, f := range Firings(steps) {
+		if f.Fired >= advance && !SetsSleep(steps, f.Set) &&
+			strings.Contains(Innermost(p.OwnPositions(steps[f.Set].At)), "_test.go:") {
+			timeout = &f
 		}
 	}
 	return advance, timeout

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"gyre/internal/gosim/gotest/diagnose"
 	"gyre/internal/gosim/gotest/runner"
 	"gyre/internal/gosim/gotest/source"
 	"gyre/internal/gosim/overlay"
@@ -83,47 +84,35 @@ func RecordTraces(w *runner.Worker, t runner.Test, f *Failure) {
 // innermost frame in the module under test, and drops steps that have none. Consecutive operations of a goroutine on
 // one line become one event.
 //
-// A timer takes three steps: its duration is announced, it is set, and it fires. The firing is attributed to the line
-// that set the timer, and is dropped if that is not known.
+// The firing of a timer is attributed to the line that set it. That of a sleep or of a timer outside the module is not
+// shown.
 func events(p *source.Tree, steps []overlay.Step) (trace []event) {
-	timers := map[uint64]action{}             // the action for the firing of each timer, by its address
-	nextTimeout := map[string]time.Duration{} // of the timer that each goroutine is about to set
+	timers := map[int]action{} // by the step at which they fire
+	for _, f := range diagnose.Firings(steps) {
+		if at := diagnose.Innermost(p.OwnPositions(steps[f.Set].At)); at != "" && f.Length > 0 {
+			timers[f.Fired] = action{eventTimer, p.Locate(at), diagnose.RoundTimeout(f.Length)}
+		}
+	}
 	for i, s := range steps {
 		e := event{number: s.Number, id: s.ID}
 		moduleFrame := slices.IndexFunc(s.At, p.InModule)
 		switch {
 		case s.Event == overlay.EventTimerFire:
-			firing, ok := timers[s.Object]
+			firing, ok := timers[i]
 			if !ok {
 				continue
 			}
 			e.action = firing
-		case s.Event == overlay.EventDuration:
-			nextTimeout[s.Number] = s.After
-			continue
 		// The runtime records the exit of a goroutine as blocking without a reason.
 		case s.Event == overlay.EventBlock && s.Why == "":
 			e.kind = eventExit
-		case s.Event == overlay.EventTimerSet && (moduleFrame < 0 || nextTimeout[s.Number] <= 0):
-			// The firing of a sleep or of a timer outside the module is not shown. Either may have the address of an
-			// earlier timer, which must not seem to fire.
-			delete(timers, s.Object)
-			delete(nextTimeout, s.Number)
-			if moduleFrame < 0 {
-				continue
-			}
-			e.at = p.Locate(s.At[moduleFrame])
-		case moduleFrame < 0:
+		case moduleFrame < 0 || s.Event == overlay.EventDuration:
 			continue
 		default:
 			e.at = p.Locate(s.At[moduleFrame])
 			e.blocks = s.Event == overlay.EventBlock
 			// The runtime records each time that a goroutine blocks, so any other end of its turn is a preemption.
 			e.preempted = s.Event == overlay.EventOperation && i+1 < len(steps) && steps[i+1].Number != s.Number
-			if s.Event == overlay.EventTimerSet {
-				timers[s.Object] = action{eventTimer, e.at, roundTimeout(nextTimeout[s.Number])}
-				delete(nextTimeout, s.Number)
-			}
 		}
 		trace = appendOrMergeEvent(trace, e)
 	}
@@ -137,14 +126,6 @@ func appendOrMergeEvent(trace []event, e event) []event {
 		return trace
 	}
 	return append(trace, e)
-}
-
-// roundTimeout removes from a timer's duration the nanoseconds that passed while it was computed from a deadline.
-func roundTimeout(d time.Duration) time.Duration {
-	if d < time.Millisecond/2 {
-		return d
-	}
-	return d.Round(10 * time.Microsecond)
 }
 
 // HasTrace reports whether a trace of the failing run was recorded.

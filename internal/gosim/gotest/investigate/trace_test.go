@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"gyre/internal/gosim/gotest/diagnose"
 	"gyre/internal/gosim/gotest/source"
 	"gyre/internal/gosim/gotest/why"
 	"gyre/internal/gosim/overlay"
@@ -54,7 +55,7 @@ func TestStepsBecomeEventsInTheModule(t *testing.T) {
 		{Who: "g8", Side: source.Both, Location: source.Location{}, Note: "exits"},
 	})
 	check.Equal(t, "has a trace", []bool{f.HasTrace(), new(Failure).HasTrace()}, []bool{true, false})
-	check.Equal(t, "a short timeout", roundTimeout(499999), 499999)
+	check.Equal(t, "a short timeout", diagnose.RoundTimeout(499999), 499999)
 }
 
 func TestPassingTraceIsThatOfTheEvidence(t *testing.T) {

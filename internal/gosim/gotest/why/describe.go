@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"gyre/internal/explain"
+	"gyre/internal/gosim/gotest/diagnose"
 	"gyre/internal/gosim/gotest/source"
 	"gyre/internal/gosim/overlay"
 )
@@ -143,12 +143,7 @@ func (s *search) explainTimer(c claim) *explain.Explanation {
 	}
 	fires := explain.Step{Number: 1, Kind: explain.Timer, Actor: "timer", Stack: s.frames(frames)}
 	what := "a timer fire"
-	// A timer that is set for a deadline lacks the nanoseconds that it took to compute its length.
-	length := c.timer.length
-	if length > time.Millisecond/2 {
-		length = length.Round(10 * time.Microsecond)
-	}
-	fires.Text = fmt.Sprintf("fires after %s", length)
+	fires.Text = fmt.Sprintf("fires after %s", diagnose.RoundTimeout(c.timer.length))
 	if c.timer.sleeper != "" {
 		fires.Actor, fires.Text, what = c.timer.sleeper, "wakes up", c.timer.sleeper+" wake up"
 	}

@@ -111,26 +111,13 @@ func (r *run) standsAt(st *step) (from, to int) {
 
 // timersIn returns the timers that fire between two indices of a trace, except those that end a delay.
 func timersIn(trace []overlay.Step, from, to int) (fired []timer) {
-	set := map[uint64]timer{}             // by address
-	lengths := map[string]time.Duration{} // of the timer that each goroutine is about to set
-	for i, e := range trace[:to] {
-		switch e.Event {
-		case overlay.EventDuration:
-			lengths[e.Number] = e.After
-		case overlay.EventTimerFire:
-			if t, ok := set[e.Object]; ok && i >= from {
-				fired = append(fired, t)
-			}
-		case overlay.EventTimerSet:
-			switch {
-			case !diagnose.SetsSleep(trace, i):
-				set[e.Object] = timer{stack: e.At, length: cmp.Or(lengths[e.Number], e.After)}
-				delete(lengths, e.Number)
-			case diagnose.SetsDelay(trace, i):
-				delete(set, e.Object)
-			default:
-				set[e.Object] = timer{stack: e.At, sleeper: source.GoroutineName(e.ID)}
-			}
+	for _, f := range diagnose.Firings(trace[:to]) {
+		switch set := trace[f.Set]; {
+		case f.Fired < from || diagnose.SetsDelay(trace, f.Set):
+		case diagnose.SetsSleep(trace, f.Set):
+			fired = append(fired, timer{stack: set.At, sleeper: source.GoroutineName(set.ID)})
+		default:
+			fired = append(fired, timer{stack: set.At, length: cmp.Or(f.Length, set.After)})
 		}
 	}
 	return fired
