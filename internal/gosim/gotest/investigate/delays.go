@@ -2,6 +2,7 @@ package investigate
 
 import (
 	"slices"
+	"sort"
 	"time"
 
 	"gyre/internal/gosim/gotest/runner"
@@ -179,14 +180,10 @@ func (s shrinker) bisectDelays(f *Failure, selected func(index int) bool) {
 			longest = max(longest, d)
 		}
 	}
-	for candidates := roundDelays(longest); len(candidates) > 0 && !s.outOfTime(); {
-		middle := len(candidates) / 2
-		if s.trySwitches(f, scaleDelays(original, selected, float64(candidates[middle])/float64(longest))) {
-			candidates = candidates[:middle]
-		} else {
-			candidates = candidates[middle+1:]
-		}
-	}
+	candidates := roundDelays(longest)
+	_ = sort.Search(len(candidates), func(i int) bool { // f keeps the last schedule that has failed.
+		return !s.outOfTime() && s.trySwitches(f, scaleDelays(original, selected, float64(candidates[i])/float64(longest)))
+	})
 }
 
 // roundDelays returns the whole numbers of microseconds below limit that have at most two significant digits,

@@ -20,6 +20,7 @@ package why
 import (
 	"cmp"
 	"slices"
+	"sort"
 	"time"
 
 	"gyre/internal/explain"
@@ -191,13 +192,5 @@ func (c claim) repeats(other claim) bool {
 // bisect returns an index i in [-1, n) such that holds(i) is true and holds(i+1) is false. It takes holds(-1) for true
 // and holds(n) for false. The last true and the last false result of holds are those for i and i+1.
 func bisect(n int, holds func(i int) bool) int {
-	low, high := -1, n
-	for high-low > 1 {
-		if middle := (low + high) / 2; holds(middle) {
-			low = middle
-		} else {
-			high = middle
-		}
-	}
-	return low
+	return n - 1 - sort.Search(n, func(fromEnd int) bool { return holds(n - 1 - fromEnd) })
 }
