@@ -19,6 +19,15 @@ const (
 	LogClockPoints              // those of LogSyncPoints, and the uses of the clock
 )
 
+// LoggingFor returns the logging that has the points of all the switches. Plain memory accesses are very many, so they
+// are logged only if a switch is at one.
+func LoggingFor(switches []Switch) PointLogging {
+	if slices.ContainsFunc(switches, Switch.IsPlain) {
+		return LogAllPoints
+	}
+	return LogSyncPoints
+}
+
 // A PointKind says what a schedule can do at a Point. The values are those that the runtime passes to gyreLogPoint.
 type PointKind string
 

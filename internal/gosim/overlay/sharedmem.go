@@ -165,6 +165,12 @@ func (s Switch) Delay() (d time.Duration, all bool) {
 	return time.Duration(s.Next&(pauseBit-1)) * time.Microsecond, s.Next&pauseBit != 0
 }
 
+// IsDelay reports whether s delays a goroutine or pauses the process.
+func (s Switch) IsDelay() bool {
+	d, _ := s.Delay()
+	return d > 0
+}
+
 // EncodeDelay returns the Switch.Next that delays a goroutine for d, or with all the whole process. d is rounded down
 // to microseconds, and must not exceed MaxDelay.
 func EncodeDelay(d time.Duration, all bool) uint32 {

@@ -32,7 +32,7 @@ func TryCauseOf(
 		test: t, symptom: r.Outcome.Symptom, seeds: uint64(len(switches)),
 		schedule: func(i uint64) overlay.RunConfig {
 			only := switches[i]
-			if isDelay(only) {
+			if only.IsDelay() {
 				only.Next = overlay.Hold
 			}
 			return base.WithSwitches([]overlay.Switch{only}).RunConfig()

@@ -20,11 +20,6 @@ func withDelay(s overlay.Switch, d time.Duration) overlay.Switch {
 	return s
 }
 
-func isDelay(s overlay.Switch) bool {
-	d, _ := s.Delay()
-	return d > 0
-}
-
 // trySwitches makes the switches those of f if the test still fails in the same way with them.
 func (s shrinker) trySwitches(f *Failure, switches []overlay.Switch) bool {
 	return s.trySchedule(f, *f.WithSwitches(switches))
@@ -49,13 +44,9 @@ func (s shrinker) trySchedule(f *Failure, candidate schedule.Schedule) bool {
 // That ends when the test fails, or when the goroutine that should run cannot, because it waits for time to pass.
 func (s shrinker) replaceDelays(f *Failure) bool {
 	const maxSwitches = 40
-	// Rerun the failure, and log which goroutine runs at each scheduling point. Plain memory accesses are logged only if
-	// the schedule switches at one. The log is in the worker's shared memory.
+	// Rerun the failure, and log which goroutine runs at each scheduling point. The log is in the worker's shared memory.
 	config := f.RunConfig()
-	config.PointLog = overlay.LogSyncPoints
-	if slices.ContainsFunc(f.Switches, overlay.Switch.IsPlain) {
-		config.PointLog = overlay.LogAllPoints
-	}
+	config.PointLog = overlay.LoggingFor(f.Switches)
 	s.w.Run(f.Test, config)
 	want := orderWithoutDelays(s.w.Board.PointLog(), f.Switches)
 	config.Switches = nil
@@ -135,7 +126,7 @@ func (s shrinker) mergeDelays(f *Failure) bool {
 		for i, sw := range original {
 			if i == kept {
 				merged = append(merged, withDelay(sw, 2*runner.TotalDelay(original)))
-			} else if !isDelay(sw) {
+			} else if !sw.IsDelay() {
 				merged = append(merged, sw)
 			}
 		}
@@ -151,7 +142,7 @@ func (s shrinker) mergeDelays(f *Failure) bool {
 
 func indicesOfDelays(switches []overlay.Switch) (indices []int) {
 	for i, s := range switches {
-		if isDelay(s) {
+		if s.IsDelay() {
 			indices = append(indices, i)
 		}
 	}

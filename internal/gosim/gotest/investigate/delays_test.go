@@ -86,7 +86,7 @@ func TestDelayBecomesAPreemptionAtTheSameOperation(t *testing.T) {
 
 func TestDelayStaysIfPreemptionsHaveNoEffect(t *testing.T) {
 	f := fakerun.New(t, func(r fakebin.Run) fakebin.Result {
-		r.Switches = slices.DeleteFunc(r.Switches, func(s overlay.Switch) bool { return !isDelay(s) })
+		r.Switches = slices.DeleteFunc(r.Switches, func(s overlay.Switch) bool { return !s.IsDelay() })
 		return fakebin.Racing(fakebin.AtSend)(r)
 	})
 	check.Equal(t, "replaced", shrinker{f.Worker, never}.replaceDelays(

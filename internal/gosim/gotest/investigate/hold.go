@@ -39,7 +39,7 @@ func (s shrinker) replaceByHold(f *Failure) bool {
 		return false
 	}
 	for i, sw := range f.Switches[:min(len(f.Switches), maxTails)] {
-		isSimpler := i+1 < len(f.Switches) || isDelay(sw)
+		isSimpler := i+1 < len(f.Switches) || sw.IsDelay()
 		sw.Next = overlay.Hold
 		if isSimpler && !s.outOfTime() && s.trySwitches(f, append(slices.Clone(f.Switches[:i]), sw)) {
 			return true
@@ -65,10 +65,7 @@ func (s shrinker) preferPreemption(f *Failure) {
 // ones in the code under test, at the points where a goroutine waits while others run in f.
 func (s shrinker) holdCandidates(f *Failure, base schedule.Schedule) (holds []overlay.Switch) {
 	const maxCandidates = 24
-	logging := overlay.LogSyncPoints
-	if slices.ContainsFunc(f.Switches, overlay.Switch.IsPlain) {
-		logging = overlay.LogAllPoints
-	}
+	logging := overlay.LoggingFor(f.Switches)
 	waits := schedule.RunAnchored(s.w, f.Test, f.Schedule, logging).Waits()
 	undisturbed := schedule.RunAnchored(s.w, f.Test, base, logging)
 	slices.SortStableFunc(waits, func(a, b schedule.Wait) int {

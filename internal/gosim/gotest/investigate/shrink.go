@@ -205,7 +205,7 @@ func (s shrinker) findSparserFailure(f *Failure, attempt uint64) (best *Failure)
 func dropAndSwap(switches []overlay.Switch, i int) []overlay.Switch {
 	chosen, byDefault := switches[i].Next, switches[i].Instead
 	// A delay or a hold chooses no goroutine, so there is nothing to swap.
-	if isDelay(switches[i]) || chosen == overlay.Hold {
+	if switches[i].IsDelay() || chosen == overlay.Hold {
 		return slices.Delete(slices.Clone(switches), i, i+1)
 	}
 	swap := func(g uint32) uint32 {

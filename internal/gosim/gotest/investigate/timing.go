@@ -55,7 +55,7 @@ func waitsInVain(w *runner.Worker, f *Failure) bool {
 	if run(slices.Clone(f.Switches)).Symptom != f.Symptom {
 		return false
 	}
-	control := run(slices.DeleteFunc(slices.Clone(f.Switches), isDelay))
+	control := run(slices.DeleteFunc(slices.Clone(f.Switches), overlay.Switch.IsDelay))
 	return !control.Failed && !control.OutOfTime
 }
 

@@ -111,6 +111,15 @@ func StartTime(o overlay.RunConfig) time.Time {
 	return tomorrow.Add(time.Hour + offset%(22*time.Hour)) // between 01:00 and 23:00
 }
 
+// withClock returns a schedule with the settings of the virtual clock for a run of t.
+func (t Test) withClock(schedule overlay.RunConfig) overlay.RunConfig {
+	schedule.IdleLimit = t.IdleLimit
+	if t.WholeProcess {
+		schedule.StandaloneStart = StartTime(schedule)
+	}
+	return schedule
+}
+
 // hashSeed scrambles a seed, so that consecutive seeds give unrelated numbers.
 func hashSeed(seed uint64) uint64 {
 	const goldenRatio = 0x9e3779b97f4a7c15

@@ -31,11 +31,7 @@ type Session struct {
 func (w *Worker) NewSession(t Test, modes overlay.Modes) *Session {
 	schedule := t.DefaultSchedule()
 	schedule.Modes = schedule.Modes&^overlay.PreemptAllSync | overlay.Exhaustive | overlay.UniformSteps | modes
-	schedule.IdleLimit = t.IdleLimit
-	if t.WholeProcess {
-		schedule.StandaloneStart = StartTime(schedule)
-	}
-	return &Session{worker: w, test: t, Config: schedule, Timeout: w.Timeout}
+	return &Session{worker: w, test: t, Config: t.withClock(schedule), Timeout: w.Timeout}
 }
 
 // Run runs one schedule, and makes sure that earlier runs have not influenced it. It is a dpor.Runner.

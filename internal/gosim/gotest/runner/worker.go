@@ -142,10 +142,7 @@ func (w *Worker) runOnce(t Test, schedule overlay.RunConfig, args ...string) dia
 	if hasPassed(w.Cutoff) && !w.confirming || w.isInterrupted() {
 		return diagnose.Outcome{OutOfTime: true}
 	}
-	schedule.IdleLimit = t.IdleLimit
-	if t.WholeProcess {
-		schedule.StandaloneStart = StartTime(schedule)
-	}
+	schedule = t.withClock(schedule)
 	c, output := w.testCommand(t, args...)
 	w.Board.Attach(c, schedule) // the board is the memory that the worker shares with the process
 	w.Pool.Runs.Add(1)
@@ -293,12 +290,7 @@ func (w *Worker) runBatch(t Test, from, n uint64) (passed uint64, last diagnose.
 func (w *Worker) executeBatch(t Test, from, n uint64, args ...string) (string, error) {
 	var schedules []overlay.RunConfig
 	for seed := from; seed < from+n; seed++ {
-		o := t.SeededSchedule(seed)
-		o.IdleLimit = t.IdleLimit
-		if t.WholeProcess {
-			o.StandaloneStart = StartTime(o)
-		}
-		schedules = append(schedules, o)
+		schedules = append(schedules, t.withClock(t.SeededSchedule(seed)))
 	}
 	c, output := w.testCommand(t, append(args, "-test.count", fmt.Sprint(len(schedules)))...)
 	w.Board.AttachBatch(c, schedules)

@@ -66,11 +66,8 @@ func numbered(f *Reproducer) Saved {
 // default schedule) by goroutine and operation numbers. The result has steps instead, which name a place in the source.
 // It also reports whether following those steps reproduces f.
 func anchorSchedule(w *runner.Worker, f *Reproducer, s Saved) (Saved, bool) {
-	// Rerun the schedule, and log where each scheduling point is. Log plain memory accesses only if a switch is at one.
-	logging := overlay.LogSyncPoints
-	if slices.ContainsFunc(s.Switches, overlay.Switch.IsPlain) {
-		logging = overlay.LogAllPoints
-	}
+	// Rerun the schedule, and log where each scheduling point is.
+	logging := overlay.LoggingFor(s.Switches)
 	failsAlike := func(o *diagnose.Outcome) bool { return o.Failed && o.Symptom == f.Symptom }
 	run := RunAnchored(w, f.Test, s.Schedule, logging)
 	if !failsAlike(&run.outcome) {

@@ -44,11 +44,7 @@ type placer struct {
 func placeSteps(w *runner.Worker, t runner.Test, numbered overlay.Replay) (*overlay.Replay, []Stop, bool) {
 	const maxStops = 10
 	config := numbered.Config
-	config.PointLog = overlay.LogSyncPoints
-	// A switch at a memory access without synchronization needs the larger log.
-	if slices.ContainsFunc(config.Switches, overlay.Switch.IsPlain) {
-		config.PointLog = overlay.LogAllPoints
-	}
+	config.PointLog = overlay.LoggingFor(config.Switches)
 	// The outcome lists the switches that were really made, in the order of the points.
 	switches := w.Run(t, config).Switches
 	if len(switches) > schedule.MaxSavedSwitches {

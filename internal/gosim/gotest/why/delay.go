@@ -18,7 +18,7 @@ import (
 func (s *search) searchDelays() {
 	f := s.failure
 	delays := slices.DeleteFunc(slices.Clone(f.schedule.Switches), func(sw overlay.Switch) bool {
-		return !isDelay(sw) || !s.mayChange(sw)
+		return !sw.IsDelay() || !s.mayChange(sw)
 	})
 	var prompt *run
 	last := bisect(len(delays), func(n int) bool {

@@ -19,7 +19,7 @@ func (s *search) searchSwitches() {
 		if s.done() {
 			return
 		}
-		if isDelay(sw) || sw.Selects() || !s.mayChange(sw) {
+		if sw.IsDelay() || sw.Selects() || !s.mayChange(sw) {
 			continue
 		}
 		without := s.run(f.without(pointOf(sw)))

@@ -23,7 +23,7 @@ func (s *search) refine(coarse *run) *run {
 	fine := s.run(sched)
 	for _, sw := range coarse.schedule.Switches {
 		i := slices.IndexFunc(coarse.steps, func(st step) bool { return isAt(sw, st.decision) })
-		if i < 1 || coarse.steps[i-1].g != sw.Goroutine || isDelay(sw) {
+		if i < 1 || coarse.steps[i-1].g != sw.Goroutine || sw.IsDelay() {
 			return coarse
 		}
 		p, ok := fine.endOf(coarse, i-1)

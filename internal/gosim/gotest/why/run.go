@@ -360,13 +360,8 @@ func isAt(s overlay.Switch, p overlay.Point) bool {
 	return s.Goroutine == p.Goroutine && s.Operation == p.Operation
 }
 
-func isDelay(s overlay.Switch) bool {
-	d, _ := s.Delay()
-	return d > 0
-}
-
 func (r *run) delaysAt(p overlay.Point) bool {
-	return slices.ContainsFunc(r.schedule.Switches, func(s overlay.Switch) bool { return isAt(s, p) && isDelay(s) })
+	return slices.ContainsFunc(r.schedule.Switches, func(s overlay.Switch) bool { return isAt(s, p) && s.IsDelay() })
 }
 
 // without returns the schedule of r without its switch at p, if it has one.
