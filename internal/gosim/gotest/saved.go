@@ -13,7 +13,6 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/gotest/build"
-	"gyre/internal/gosim/gotest/diagnose"
 	"gyre/internal/gosim/gotest/investigate"
 	"gyre/internal/gosim/gotest/runner"
 	"gyre/internal/gosim/gotest/schedule"
@@ -275,36 +274,4 @@ func (r passedReplay) result() runResult {
 		return runResult{Doubt: "the test fails in another way under it"}
 	}
 	return runResult{Doubt: r.Detail}
-}
-
-// A SavedSchedule says how to get a saved schedule replayed.
-type SavedSchedule struct {
-	Path, Dir string // of the file and of its package, both absolute
-	Test      string
-	OfTypes   bool   // its test exists only with Config.Types
-	NeedsRace bool   // only the race detector sees its failure
-	Tags      string // the build tags with which it was saved
-}
-
-// Locate reads a saved schedule, and derives its test and package from its path, which must have the form
-// PACKAGE/testdata/gyre/TEST/FILE.
-func Locate(path string) (s SavedSchedule, err error) {
-	saved, err := finding.Read(path)
-	if err != nil {
-		return s, err
-	}
-	sched, err := schedule.Parse(saved.Body)
-	if err != nil {
-		return s, fmt.Errorf("%s:%w", path, err)
-	}
-	s.OfTypes = sched.OfTypes
-	if s.Path, err = filepath.Abs(path); err != nil {
-		return s, err
-	}
-	s.NeedsRace = saved.Cause.IsKind(diagnose.KindRace)
-	if saved.Surroundings != nil {
-		s.Tags = saved.Surroundings.Tags
-	}
-	s.Dir, s.Test, err = schedule.TestOf(path)
-	return s, err
 }

@@ -88,11 +88,13 @@ func batchOfTests(arg string) subject.BatchKey {
 		dir, _ := subject.SplitPattern(arg)
 		return subject.BatchKey{Module: subject.OtherModule(dir)}
 	}
-	s, err := gotest.Locate(arg)
+	s, err := schedule.Read(arg)
 	if err != nil {
 		return subject.BatchKey{Damaged: arg}
 	}
-	return subject.BatchKey{Module: subject.OtherModule(s.Dir), Race: s.NeedsRace, Types: s.OfTypes, Tags: s.Tags}
+	return subject.BatchKey{
+		Module: subject.OtherModule(s.Dir), Race: s.NeedsRace(), Types: s.Schedule.OfTypes, Tags: s.Tags(),
+	}
 }
 
 // A testCommandLine is the command gyre test that carries out another verb.
@@ -149,7 +151,7 @@ func (t *testCommandLine) runOneSeed() error {
 func newSearchOfSchedules(cmd *cobra.Command, paths []string) (*testCommandLine, error) {
 	var dirs, tests []string
 	for _, path := range paths {
-		s, err := gotest.Locate(path)
+		s, err := schedule.Read(path)
 		if err != nil {
 			return nil, cli.Exit(cli.BadUsage, err)
 		}
@@ -168,7 +170,7 @@ func newReplayOfSchedules(cmd *cobra.Command, paths []string) (*testCommandLine,
 		return nil, err
 	}
 	for _, path := range paths {
-		absolute, _ := filepath.Abs(path) // gotest.Locate has done the same.
+		absolute, _ := filepath.Abs(path) // schedule.Read has done the same.
 		t.saved = append(t.saved, absolute)
 	}
 	t.explainKnown = len(paths) == 1

@@ -1,6 +1,7 @@
 package schedule
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"go/version"
@@ -15,16 +16,38 @@ import (
 	"unicode/utf8"
 
 	"gyre/internal/finding"
+	"gyre/internal/gosim/gotest/diagnose"
 	"gyre/internal/gosim/gotest/runner"
 	"gyre/internal/gosim/gotest/source"
 	"gyre/internal/gosim/overlay"
+	"gyre/internal/surroundings"
 )
 
 // A File is the reproducer of a finding that an earlier search has saved.
 type File struct {
 	finding.Saved // its Path is relative to the working directory, as it is printed
 	Schedule      Saved
+	Dir, Test     string // the results of TestOf; only Read sets them
 }
+
+// Read reads a saved schedule, and derives its package and its test from its path.
+func Read(path string) (file *File, err error) {
+	file = new(File)
+	if file.Saved, err = finding.Read(path); err != nil {
+		return nil, err
+	}
+	if file.Schedule, err = Parse(file.Body); err != nil {
+		return nil, fmt.Errorf("%s:%w", path, err)
+	}
+	file.Dir, file.Test, err = TestOf(path)
+	return file, err
+}
+
+// NeedsRace reports whether only the race detector sees the saved failure.
+func (file *File) NeedsRace() bool { return file.Cause.IsKind(diagnose.KindRace) }
+
+// Tags returns the build tags with which the file was saved.
+func (file *File) Tags() string { return cmp.Or(file.Surroundings, new(surroundings.Record)).Tags }
 
 // A schedule file looks like this:
 //

@@ -14,7 +14,7 @@ func logDraw(draw uint32, state uint64, line int) string {
 }
 
 func fileOf(t *testing.T, cause finding.Cause, sched string) *File {
-	return &File{finding.Saved{Record: finding.Record{Cause: cause}}, mustParseSchedule(t, sched)}
+	return &File{Saved: finding.Saved{Record: finding.Record{Cause: cause}}, Schedule: mustParseSchedule(t, sched)}
 }
 
 func mustParseSchedule(t *testing.T, text string) Saved {

@@ -282,7 +282,7 @@ func replayPlainly(w *runner.Worker, t runner.Test, sameCause func(*diagnose.Out
 // arguments for the test binary.
 func (file *File) AppliesTo(t runner.Test, args []string) bool {
 	p := t.Package
-	lacksDetector := file.Cause.IsKind(diagnose.KindRace) && !p.DetectsRaces()
+	lacksDetector := file.NeedsRace() && !p.DetectsRaces()
 	otherSubtests := !t.Selects(runner.Test{Sub: file.Schedule.Sub, Specs: file.Schedule.Specs}, args)
 	skipsCompanion := slices.ContainsFunc(file.Schedule.together, func(name string) bool {
 		return slices.Contains(p.Skipped, name)

@@ -13,9 +13,7 @@ import (
 	"strings"
 	"time"
 
-	"gyre/internal/finding"
 	"gyre/internal/gosim/gotest/build"
-	"gyre/internal/gosim/gotest/diagnose"
 	"gyre/internal/gosim/gotest/progress"
 	"gyre/internal/gosim/gotest/runner"
 	"gyre/internal/gosim/gotest/schedule"
@@ -66,10 +64,8 @@ type preparer struct {
 	*Config
 	file        *schedule.File
 	absFile     string
-	packageDir  string
 	packageName string
 	modulePath  string
-	testName    string
 	worker      *runner.Worker
 }
 
@@ -104,34 +100,25 @@ func Prepare(ctx context.Context, c *Config) (*Replay, error) {
 
 // locate reads the schedule file, and finds its test, package and module from its path, which has the form
 // PACKAGE/testdata/gyre/TEST/FILE. If the saved failure is a data race, it adds -race to the build flags.
-func (p *preparer) locate(ctx context.Context) error {
-	saved, err := finding.Read(p.File)
-	if err != nil {
+func (p *preparer) locate(ctx context.Context) (err error) {
+	if p.file, err = schedule.Read(p.File); err != nil {
 		return err
 	}
-	sched, err := schedule.Parse(saved.Body)
-	if err != nil {
-		return fmt.Errorf("%s:%w", p.File, err)
-	}
-	p.file = &schedule.File{Saved: saved, Schedule: sched}
-	if sched.OfTypes { // Nothing would confine its calls.
+	if p.file.Schedule.OfTypes { // Nothing would confine its calls.
 		return fmt.Errorf("%s was found with --types: to debug it, write its constructor and run gyre test", p.File)
 	}
 	if p.absFile, err = filepath.Abs(p.File); err != nil {
 		return err
 	}
-	if p.packageDir, p.testName, err = schedule.TestOf(p.File); err != nil {
-		return err
-	}
-	if p.file.Cause.IsKind(diagnose.KindRace) && !slices.Contains(p.Build, "-race") {
+	if p.file.NeedsRace() && !slices.Contains(p.Build, "-race") {
 		p.Build = append(slices.Clip(p.Build), "-race")
 	}
 	namesTags := func(flag string) bool { return strings.HasPrefix(flag, "-tags=") }
-	if then := p.file.Surroundings; then != nil && then.Tags != "" && !slices.ContainsFunc(p.Build, namesTags) {
-		p.Build = append(slices.Clip(p.Build), "-tags="+then.Tags)
+	if tags := p.file.Tags(); tags != "" && !slices.ContainsFunc(p.Build, namesTags) {
+		p.Build = append(slices.Clip(p.Build), "-tags="+tags)
 	}
 	const nameAndModule = "{{.Name}} {{with .Module}}{{.Path}}{{end}}"
-	out, err := build.Go(ctx, []string{"list", "-f", nameAndModule}, p.Build, []string{p.packageDir})
+	out, err := build.Go(ctx, []string{"list", "-f", nameAndModule}, p.Build, []string{p.file.Dir})
 	p.packageName, p.modulePath, _ = strings.Cut(strings.TrimSpace(string(out)), " ")
 	return err
 }
@@ -220,7 +207,7 @@ func (p *preparer) compileAndCheck(
 // build compiles the test with the given flags.
 func (p *preparer) build(ctx context.Context, flags []string) (runner.Test, error) {
 	c := &build.Config{
-		Patterns: []string{p.packageDir}, Flags: flags, Vet: "off", Run: "^" + regexp.QuoteMeta(p.testName) + "$",
+		Patterns: []string{p.file.Dir}, Flags: flags, Vet: "off", Run: "^" + regexp.QuoteMeta(p.file.Test) + "$",
 	}
 	packages, err := build.Packages(ctx, c, p.Dir, &progress.Reporter{Show: p.Show})
 	var tests []runner.Test
@@ -232,7 +219,7 @@ func (p *preparer) build(ctx context.Context, flags []string) (runner.Test, erro
 	}
 	if len(tests) == 0 {
 		return runner.Test{}, fmt.Errorf("%s: its package has no test %s. If you have renamed the test, rename the "+
-			"directory too. If it is behind a build tag, name that with -tags", p.File, source.Printable(p.testName))
+			"directory too. If it is behind a build tag, name that with -tags", p.File, source.Printable(p.file.Test))
 	}
 	return tests[0], nil
 }
