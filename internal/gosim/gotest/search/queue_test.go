@@ -9,6 +9,7 @@ import (
 	"gyre/internal/gosim/gotest/build"
 	"gyre/internal/gosim/gotest/runner"
 	"gyre/internal/gosim/gotest/schedule"
+	"gyre/internal/gosim/gotest/triage"
 	"gyre/internal/testkit/check"
 	"gyre/internal/testkit/fakebin"
 	"gyre/internal/testkit/fakerun"
@@ -582,6 +583,15 @@ func TestRestoredTestIsAsItWasSaved(t *testing.T) {
 	later.Restore(restored, s.Record(test))
 	check.Equal(t, "quick, ready, seeds", []any{restored.quick, restored.ready, restored.completed}, []any{true, true, uint64(5)})
 	check.Equal(t, "it wants seeds", later.wantsSeeds(restored), false)
+}
+
+func TestRestoredSkippedTestKeepsItsFailedChecks(t *testing.T) {
+	s, test := oneTest(Config{}, usage{})
+	s.Skipped = []triage.SkippedTest{{Test: test.Test, Fails: []string{"check"}, Messages: []string{"no such host"}}}
+	later, restored := oneTest(Config{}, usage{})
+	later.Restore(restored, s.Record(test))
+	check.Equal(t, "it was skipped", later.WasSkipped(restored), true)
+	check.Equal(t, "checks", append(later.Skipped[0].Fails, later.Skipped[0].Messages...), []string{"check", "no such host"})
 }
 
 func TestGinkgoSuiteIsNotRepeatedInOneProcess(t *testing.T) {

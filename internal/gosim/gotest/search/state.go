@@ -113,11 +113,8 @@ func (s *Search) WasSkipped(t *State) bool {
 // A Record is a test that has passed or was skipped.
 type Record struct {
 	runner.Test
-	Quick      bool
-	Skipped    bool
-	SkipReason triage.SkipReason
-	SkipDetail string
-	SkipFails  []string
+	Quick   bool
+	Skipped *triage.SkippedTest // nil if it has passed; its Test is empty
 }
 
 // Record returns the result of a test in the form that the cache stores.
@@ -127,8 +124,8 @@ func (s *Search) Record(t *State) Record {
 
 	for _, skipped := range s.Skipped {
 		if skipped.Package == t.Package && skipped.Name == t.Name {
-			saved.Skipped, saved.SkipReason, saved.SkipDetail = true, skipped.Reason, skipped.Detail
-			saved.SkipFails = skipped.Fails
+			skipped.Test = runner.Test{}
+			saved.Skipped = &skipped
 		}
 	}
 	return saved
@@ -151,11 +148,10 @@ func (s *Search) Restore(t *State, saved Record) {
 	t.Test, t.quick, t.ready = saved.Test, saved.Quick, true
 	t.completed, t.assigned = saved.Seeds, s.Count // it wants no more seeds
 	s.mu.Unlock()
-	t.closed.Store(saved.Skipped) // a skipped test gets no more jobs of any kind
-	if saved.Skipped {
-		s.Skipped = append(s.Skipped, triage.SkippedTest{
-			Test: t.Test, Reason: saved.SkipReason, Detail: saved.SkipDetail, Fails: saved.SkipFails,
-		})
+	t.closed.Store(saved.Skipped != nil) // a skipped test gets no more jobs of any kind
+	if saved.Skipped != nil {
+		saved.Skipped.Test = t.Test
+		s.Skipped = append(s.Skipped, *saved.Skipped)
 	}
 }
 
