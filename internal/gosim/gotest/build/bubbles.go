@@ -89,40 +89,28 @@ func bubbleOpeners(files []*ast.File, packages map[string]bool) map[string]bool 
 // usersOf returns the top-level names in the files whose declarations use one of the packages or a name that isWanted
 // accepts, directly or through other declarations. packages has their names, by import path.
 func usersOf(files []*ast.File, packages map[string]string, isWanted func(name string) bool) map[string]bool {
-	uses := map[string]map[string]bool{} // names that a declaration uses, by its own name
-	users := map[string]bool{}
+	usedBy := map[string][]string{} // for each identifier, the declarations that have it in their body or value
+	var found []string
 	for _, file := range files {
 		imported := localImportNames(file, packages)
 		anyNameMayBeImported := imported["."]
-		for _, d := range file.Decls {
-			for declared, names := range identifiersUsed(d) {
-				if uses[declared] == nil {
-					uses[declared] = map[string]bool{}
-				}
-				for n := range names {
-					uses[declared][n] = true
-					users[declared] = users[declared] || imported[n] || anyNameMayBeImported || isWanted(n)
+		visitDefinitions(file, func(declared string, code ast.Node) {
+			for n := range ast.Preorder(code) {
+				if id, ok := n.(*ast.Ident); ok && (imported[id.Name] || anyNameMayBeImported || isWanted(id.Name)) {
+					found = append(found, declared)
+				} else if ok {
+					usedBy[id.Name] = append(usedBy[id.Name], declared)
 				}
 			}
+		})
+	}
+	users := map[string]bool{}
+	for ; len(found) > 0; found = found[1:] {
+		if name := found[0]; !users[name] {
+			users[name], found = true, append(found, usedBy[name]...)
 		}
 	}
-	markUsers(users, uses)
 	return users
-}
-
-// markUsers marks each declaration that uses a marked name, directly or through others. uses has the names that each
-// declaration uses.
-func markUsers(marked map[string]bool, uses map[string]map[string]bool) {
-	for changed := true; changed; {
-		changed = false
-		for declared, names := range uses {
-			for n := range names {
-				if marked[n] && !marked[declared] {
-					marked[declared], changed = true, true
-				}
-			}
-		}
-	}
 }
 
 // localImportNames returns the names under which file imports any of the packages, which are as for usersOf.
@@ -140,33 +128,21 @@ func localImportNames(file *ast.File, packages map[string]string) map[string]boo
 	return names
 }
 
-// identifiersUsed maps each function, variable or constant that d declares to the set of identifiers in its body
-// or value.
-func identifiersUsed(d ast.Decl) map[string]map[string]bool {
-	all := map[string]map[string]bool{}
-	add := func(declared string, n ast.Node) {
-		names := map[string]bool{}
-		ast.Inspect(n, func(n ast.Node) bool {
-			if id, ok := n.(*ast.Ident); ok {
-				names[id.Name] = true
+// visitDefinitions calls visit with the body or value of each top-level function, variable and constant of a file.
+func visitDefinitions(file *ast.File, visit func(name string, code ast.Node)) {
+	ast.Inspect(file, func(n ast.Node) (descend bool) {
+		switch n := n.(type) {
+		case *ast.FuncDecl:
+			if n.Body != nil {
+				visit(n.Name.Name, n.Body)
 			}
+		case *ast.ValueSpec:
+			for _, name := range n.Names {
+				visit(name.Name, n)
+			}
+		default:
 			return true
-		})
-		all[declared] = names
-	}
-	switch d := d.(type) {
-	case *ast.FuncDecl:
-		if d.Body != nil {
-			add(d.Name.Name, d.Body)
 		}
-	case *ast.GenDecl:
-		for _, s := range d.Specs {
-			if v, ok := s.(*ast.ValueSpec); ok {
-				for _, n := range v.Names {
-					add(n.Name, v)
-				}
-			}
-		}
-	}
-	return all
+		return false
+	})
 }

@@ -158,21 +158,16 @@ func isLock(t types.Type) bool {
 }
 
 func (a *Analysis) findGuards() {
-	var markLocked func(fn *function)
-	markLocked = func(fn *function) {
-		if !fn.runsUnderLock {
-			fn.runsUnderLock = true
-			for _, c := range fn.calls {
-				markLocked(c.callee)
-			}
-		}
-	}
+	underLock := new(function) // It makes all calls that are made under a lock.
 	for _, fn := range a.all {
 		for _, c := range fn.calls {
 			if c.guarded {
-				markLocked(c.callee)
+				underLock.calls = append(underLock.calls, c)
 			}
 		}
+	}
+	for _, fn := range underLock.reachable() {
+		fn.runsUnderLock = true
 	}
 	// A write under a lock says most about what its author has meant.
 	for _, least := range []accessKind{updates, reads} {
