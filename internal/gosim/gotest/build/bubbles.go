@@ -7,9 +7,8 @@ import (
 	"go/token"
 	"path"
 	"strconv"
-	"strings"
-	"unicode"
-	"unicode/utf8"
+
+	"gyre/internal/gosim/gotest/source"
 )
 
 // parseFiles parses Go files, with the comments that hold the output of examples.
@@ -34,7 +33,7 @@ func testNames(files []*ast.File) (names []string) {
 				continue
 			}
 			name, param := fn.Name.Name, testParameterType(fn)
-			if param == "T" && hasTestPrefix(name, "Test") || param == "F" && hasTestPrefix(name, "Fuzz") {
+			if param == "T" && source.HasWord(name, "Test") || param == "F" && source.HasWord(name, "Fuzz") {
 				names = append(names, name)
 			}
 		}
@@ -64,14 +63,6 @@ func testParameterType(fn *ast.FuncDecl) string {
 		return t.Name
 	}
 	return ""
-}
-
-// hasTestPrefix reports whether name is prefix followed by anything but a lower-case letter, as go test requires:
-// TestCache is a test, and Tester is not.
-func hasTestPrefix(name, prefix string) bool {
-	rest, ok := strings.CutPrefix(name, prefix)
-	first, _ := utf8.DecodeRuneInString(rest)
-	return ok && (rest == "" || !unicode.IsLower(first))
 }
 
 // bubbleOpeners returns the top-level names in the files that may call testing/synctest, and so open a bubble (a group

@@ -10,9 +10,7 @@ import (
 	"go/version"
 	"maps"
 	"os"
-	"path"
 	"path/filepath"
-	"regexp"
 	"runtime"
 	"slices"
 	"strings"
@@ -289,15 +287,6 @@ func (p *Package) Executable() string {
 		return p.ShortName() + ".test.exe"
 	}
 	return p.ShortName() + ".test"
-}
-
-// ShortName returns the last element of the package's import path, or the one before it if that is a major version.
-func (p *Package) ShortName() string {
-	name := path.Base(p.Path)
-	if regexp.MustCompile(`^v[0-9]+$`).MatchString(name) && name != p.Path {
-		return path.Base(path.Dir(p.Path))
-	}
-	return name
 }
 
 // buildFully compiles the binary in which an exhaustive search sees the variables of all modules and of the standard

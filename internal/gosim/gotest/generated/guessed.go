@@ -11,6 +11,7 @@ import (
 	"gyre/internal/gosim/gotest/generated/locks"
 	"gyre/internal/gosim/gotest/generated/typecheck"
 	"gyre/internal/gosim/gotest/generated/values"
+	"gyre/internal/gosim/gotest/source"
 	"gyre/internal/gosim/gotest/workload"
 )
 
@@ -152,7 +153,8 @@ func (g guesser) constructs(fn *types.Func, named *types.Named) bool {
 func (g guesser) functionsThatReturn(named *types.Named) []*types.Func {
 	list := slices.DeleteFunc(slices.Clone(g.functions), func(fn *types.Func) bool { return !g.constructs(fn, named) })
 	key := func(fn *types.Func) []int {
-		isUsual := hasWord(fn.Name(), "New") || hasWord(fn.Name(), "Make") || hasWord(fn.Name(), "Create")
+		isUsual := source.HasWord(fn.Name(), "New") || source.HasWord(fn.Name(), "Make") ||
+			source.HasWord(fn.Name(), "Create")
 		return []int{map[bool]int{false: 1}[isUsual], len(fn.Name()), fn.Signature().Params().Len(), int(fn.Pos())}
 	}
 	slices.SortFunc(list, func(a, b *types.Func) int { return slices.Compare(key(a), key(b)) })

@@ -11,11 +11,10 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"unicode"
-	"unicode/utf8"
 
 	"gyre/internal/gosim/gotest/generated/typecheck"
 	"gyre/internal/gosim/gotest/generated/values"
+	"gyre/internal/gosim/gotest/source"
 )
 
 // Written returns a test for each function of the form
@@ -134,20 +133,13 @@ func functionsOf(files ...*ast.File) (functions []*ast.FuncDecl) {
 	return functions
 }
 
-// hasWord reports whether a name is prefix followed by anything but a lower-case letter.
-func hasWord(name, prefix string) bool {
-	rest, ok := strings.CutPrefix(name, prefix)
-	next, _ := utf8.DecodeRuneInString(rest)
-	return ok && !unicode.IsLower(next)
-}
-
 func isWrittenConstructor(fn *ast.FuncDecl) bool {
 	t := fn.Type
 	if fn.Recv != nil || fn.Body == nil || t.TypeParams != nil || t.Params.NumFields() != 1 || t.Results == nil {
 		return false
 	}
 	param, isPointer := t.Params.List[0].Type.(*ast.StarExpr)
-	return hasWord(fn.Name.Name, prefix) && t.Results.NumFields() > 0 && isPointer &&
+	return source.HasWord(fn.Name.Name, prefix) && t.Results.NumFields() > 0 && isPointer &&
 		strings.HasSuffix("."+types.ExprString(param.X), ".T")
 }
 

@@ -12,6 +12,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"gyre/internal/gosim/gotest/generated/typecheck"
 )
 
 // The declarations of a package.
@@ -136,7 +138,7 @@ func (f *file) addFunc(fn *ast.FuncDecl, text []byte) {
 		f.add(d, text, fn.Name)
 		return
 	}
-	if name, ok := withoutDecoration(fn.Recv.List[0].Type).(*ast.Ident); ok {
+	if name, ok := typecheck.Undecorated(fn.Recv.List[0].Type).(*ast.Ident); ok {
 		d.receiver = name.Name
 	}
 	f.pkg.parsed.methods[d.receiver] = append(f.pkg.parsed.methods[d.receiver], d)
@@ -208,19 +210,4 @@ func (f *file) add(d *decl, text []byte, names ...*ast.Ident) {
 		}
 	}
 	d.digest = digest(h.Sum(nil))
-}
-
-// withoutDecoration returns an expression such as *T[K] without its parentheses, stars and type arguments.
-func withoutDecoration(e ast.Expr) ast.Expr {
-	switch e := e.(type) {
-	case *ast.ParenExpr:
-		return withoutDecoration(e.X)
-	case *ast.StarExpr:
-		return withoutDecoration(e.X)
-	case *ast.IndexExpr:
-		return withoutDecoration(e.X)
-	case *ast.IndexListExpr:
-		return withoutDecoration(e.X)
-	}
-	return e
 }

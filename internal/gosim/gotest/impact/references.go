@@ -6,6 +6,8 @@ import (
 	"go/token"
 	"slices"
 	"strconv"
+
+	"gyre/internal/gosim/gotest/generated/typecheck"
 )
 
 // A reference is a name that may be that of a top-level declaration.
@@ -139,7 +141,7 @@ func (f *file) initializerOf(spec *ast.ValueSpec) (in initializer) {
 		case *ast.UnaryExpr:
 			in.isUnclear = in.isUnclear || n.Op == token.ARROW
 		case *ast.CallExpr:
-			switch callee := withoutDecoration(n.Fun).(type) {
+			switch callee := typecheck.Undecorated(n.Fun).(type) {
 			case *ast.ArrayType, *ast.ChanType, *ast.FuncType, *ast.InterfaceType, *ast.MapType, *ast.StructType:
 			default:
 				meanings := f.meaningsOf(callee)

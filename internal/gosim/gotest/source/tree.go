@@ -12,6 +12,9 @@ import (
 	"strings"
 	"sync"
 	"unicode"
+	"unicode/utf8"
+
+	"gyre/internal/cli"
 )
 
 // A Tree is the source of a package and of the module around it.
@@ -124,12 +127,21 @@ func TopLevel(test string) string {
 	return name
 }
 
-var colorCode = regexp.MustCompile("\x1b\\[[0-9;]*m")
+// HasWord reports whether name is prefix followed by anything but a lower-case letter, as go test requires: TestCache
+// is a test, and Tester is not.
+func HasWord(name, prefix string) bool {
+	rest, ok := strings.CutPrefix(name, prefix)
+	next, _ := utf8.DecodeRuneInString(rest)
+	return ok && !unicode.IsLower(next)
+}
+
+// ShortName returns the last element of the package's import path, or the one before it if that is a major version.
+func (p *Tree) ShortName() string { return lastElement(p.Path) }
 
 // Printable makes the output of a test safe for terminals and reports. It drops color codes, and writes other control
 // characters as escape sequences of Go.
 func Printable(text string) string {
-	text = strings.ReplaceAll(colorCode.ReplaceAllString(text, ""), "\r\n", "\n")
+	text = strings.ReplaceAll(cli.WithoutColors(text), "\r\n", "\n")
 	var b strings.Builder
 	for _, r := range text { // invalid UTF-8 becomes U+FFFD
 		if unicode.IsControl(r) && r != '\n' && r != '\t' {

@@ -283,9 +283,6 @@ func (e *execution) constructInBackground() (reflect.Value, error) {
 
 // baseName returns the name of a type, or of what it points to, without its package and its type arguments.
 func baseName(t reflect.Type) string {
-	if t.Kind() == reflect.Pointer {
-		t = t.Elem()
-	}
-	name, _, _ := strings.Cut(t.Name(), "[")
+	name, _, _ := strings.Cut(indirect(t).Name(), "[")
 	return name
 }

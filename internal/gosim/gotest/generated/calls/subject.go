@@ -187,12 +187,7 @@ func (s *subject) methodsOfHandle(m *method) (methods []*method) {
 	})
 }
 
-func packageOf(t reflect.Type) string {
-	if t.Kind() == reflect.Pointer {
-		t = t.Elem()
-	}
-	return t.PkgPath()
-}
+func packageOf(t reflect.Type) string { return indirect(t).PkgPath() }
 
 // isSelf reports whether an instance is the natural value of type t.
 func (s *subject) isSelf(t reflect.Type) bool {

@@ -371,14 +371,7 @@ func (s *scanner) followLocks(callee *types.Func, receiver ast.Expr, known []*fu
 
 // calleeOf returns what a call names, if anything, and the receiver if that is a method.
 func (s *scanner) calleeOf(n *ast.CallExpr) (callee types.Object, receiver ast.Expr) {
-	fun := ast.Unparen(n.Fun)
-	switch generic := fun.(type) {
-	case *ast.IndexExpr:
-		fun = generic.X
-	case *ast.IndexListExpr:
-		fun = generic.X
-	}
-	switch fun := fun.(type) {
+	switch fun := typecheck.Undecorated(n.Fun).(type) {
 	case *ast.Ident:
 		return s.info.Uses[fun], nil
 	case *ast.SelectorExpr:

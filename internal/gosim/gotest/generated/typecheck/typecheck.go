@@ -245,3 +245,18 @@ func Methods(t types.Type) (methods []*types.Func) {
 	}
 	return methods
 }
+
+// Undecorated returns an expression such as *T[K] without its parentheses, stars and type arguments.
+func Undecorated(e ast.Expr) ast.Expr {
+	switch e := e.(type) {
+	case *ast.ParenExpr:
+		return Undecorated(e.X)
+	case *ast.StarExpr:
+		return Undecorated(e.X)
+	case *ast.IndexExpr:
+		return Undecorated(e.X)
+	case *ast.IndexListExpr:
+		return Undecorated(e.X)
+	}
+	return e
+}

@@ -123,11 +123,7 @@ func (c *copier) constructs(e ast.Expr, t *types.Named, allows func(*types.Func)
 }
 
 func calleeName(fun ast.Expr) *ast.Ident {
-	switch fun := ast.Unparen(fun).(type) {
-	case *ast.IndexExpr:
-		return calleeName(fun.X)
-	case *ast.IndexListExpr:
-		return calleeName(fun.X)
+	switch fun := typecheck.Undecorated(fun).(type) {
 	case *ast.SelectorExpr:
 		return fun.Sel
 	case *ast.Ident:
