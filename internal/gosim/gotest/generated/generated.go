@@ -141,7 +141,6 @@ func (p *pkg) newTest(name string, typ types.Type, implementations []*types.Name
 
 // fileFor returns the text of the file that adds some tests to the package target.
 func fileFor(w *values.Writer, target *typecheck.Package, tests []*Test) string {
-	file := w.NewFile()
 	var b strings.Builder
 	for _, t := range tests {
 		fmt.Fprintf(&b, `gyrecalls.Add(gyretesting.GyreCalls(), gyrecalls.Test{
@@ -152,10 +151,10 @@ Examples: %s,
 Implementations: %#v, Skip: %#v,
 SetupOnly: %#v, Serial: %#v, Weak: %#v, Atomic: %t, Source: %q, Imports: %#v,
 })
-`, t.Name, target.Name(), target.Path(), file.Literal(t.constructors), file.Literal(t.makers), file.Literal(t.examples),
+`, t.Name, target.Name(), target.Path(), w.Literal(t.constructors), w.Literal(t.makers), w.Literal(t.examples),
 			t.implementations, t.skip, t.setupOnly, t.serial, t.weak, t.atomic, t.source, t.imports)
 	}
-	return file.Text(b.String())
+	return w.Text(b.String())
 }
 
 //go:embed calls/*.go

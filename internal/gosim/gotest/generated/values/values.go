@@ -51,6 +51,8 @@ type Writer struct {
 	stubs        map[string]*Function
 	used         []string // the imports of the function that is being written
 	written      []*Function
+
+	imports, declarations map[string]bool // those that the results of Literal need
 }
 
 // NewWriter returns a writer of a file of target. tested is the package under test, with its internal tests, and
@@ -59,6 +61,7 @@ func NewWriter(l *typecheck.Loader, tested, external, target *typecheck.Package)
 	return &Writer{
 		loader: l, module: l.Module(tested), tests: []*typecheck.Package{external, tested}, target: target,
 		dependencies: l.Dependencies(tested.Path()), names: map[string]string{}, stubs: map[string]*Function{},
+		imports: map[string]bool{}, declarations: map[string]bool{},
 	}
 }
 
@@ -169,25 +172,15 @@ func Valid(functions []*Function) []*Function {
 	return slices.DeleteFunc(slices.Clone(functions), func(f *Function) bool { return f.Value == "" })
 }
 
-// A File is the text that a Writer has written for some tests.
-type File struct {
-	w            *Writer
-	imports      map[string]bool
-	declarations map[string]bool
-}
-
-// NewFile returns an empty file.
-func (w *Writer) NewFile() *File { return &File{w, map[string]bool{}, map[string]bool{}} }
-
 // Literal returns a literal of type []calls.Function, and adds what that needs to the file.
-func (file *File) Literal(functions []*Function) string {
+func (w *Writer) Literal(functions []*Function) string {
 	var b strings.Builder
 	b.WriteString("[]gyrecalls.Function{\n")
 	for _, f := range Valid(functions) {
 		var shown []string // the imports of a test that calls it
 		for _, imported := range f.imports {
-			name, spec := file.w.names[imported], strconv.Quote(imported)
-			file.imports[name+" "+spec] = true
+			name, spec := w.names[imported], strconv.Quote(imported)
+			w.imports[name+" "+spec] = true
 			if name != path.Base(imported) {
 				spec = name + " " + spec
 			}
@@ -195,7 +188,7 @@ func (file *File) Literal(functions []*Function) string {
 				shown = append(shown, spec)
 			}
 		}
-		file.declarations[f.declaration] = true
+		w.declarations[f.declaration] = true
 		fmt.Fprintf(&b, "{Name: %q, Parts: %#v, IsStub: %t, For: %q, Imports: %#v, Value: %s},\n",
 			f.Name, f.Parts, f.IsStub, f.For, shown, f.Value)
 	}
@@ -206,15 +199,15 @@ func (file *File) Literal(functions []*Function) string {
 //
 // Its constraint gives it the same version of the language in any module. Its positions are outside the module, so that
 // no failure is blamed on it.
-func (file *File) Text(statements string) string {
+func (w *Writer) Text(statements string) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "//go:build go1.26\n\npackage %s\n\n", file.w.target.Name())
+	fmt.Fprintf(&b, "//go:build go1.26\n\npackage %s\n\n", w.target.Name())
 	fmt.Fprintf(&b, "import gyretesting \"testing\"\nimport gyrecalls %q\n", CallsPath)
-	for _, spec := range slices.Sorted(maps.Keys(file.imports)) {
+	for _, spec := range slices.Sorted(maps.Keys(w.imports)) {
 		fmt.Fprintf(&b, "import %s\n", spec)
 	}
 	fmt.Fprintf(&b, "\n//line /gyre/generated.go:1\ntype %s = gyrecalls.Stub\n", stubField)
-	for _, declaration := range slices.Sorted(maps.Keys(file.declarations)) {
+	for _, declaration := range slices.Sorted(maps.Keys(w.declarations)) {
 		b.WriteString(declaration + "\n")
 	}
 	return b.String() + "func init() {\n" + statements + "}\n"
