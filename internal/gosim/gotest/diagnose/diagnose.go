@@ -94,7 +94,7 @@ var (
 	exampleFailure = regexp.MustCompile(`(?m)^--- FAIL: Example.*\ngot:\n(.*)`)
 	// assertionError matches the messages of testify.
 	assertionError = regexp.MustCompile(`^\n\s+Error Trace:.*\n(?:.*\.go:\d+\n)*\s+Error:\s+(.*)(?:\n\s+(.*))?`)
-	raceReport     = regexp.MustCompile(`(?ms)^(?:={18}\n)?WARNING: DATA RACE\n(.*?)^={18}$\n?`)
+	raceReport     = regexp.MustCompile(`(?ms)^(?:={18}\n)?WARNING: DATA RACE\n.*?^={18}$\n?`)
 	racePosition   = regexp.MustCompile(`(?m)^ {6}(.+\.go:\d+)`)
 )
 
@@ -137,20 +137,16 @@ func assertionMessage(text string) string {
 	return line
 }
 
-// parseRaceReports returns the stacks of the two accesses in each report of the race detector, as positions.
-func parseRaceReports(output string) (reports [][2][]string) {
-	for _, report := range raceReport.FindAllStringSubmatch(output, -1) {
-		var accesses [2][]string
-		// Blank lines separate the stacks. Those of the go statements follow those of the accesses.
-		stacks := strings.Split(report[1], "\n\n")
-		for i, stack := range stacks[:min(len(stacks), len(accesses))] {
-			for _, m := range racePosition.FindAllStringSubmatch(stack, -1) {
-				accesses[i] = append(accesses[i], m[1])
-			}
+// parseRaceReport returns the stacks of the two accesses in a report of the race detector, as positions.
+func parseRaceReport(report string) (accesses [2][]string) {
+	// Blank lines separate the stacks. Those of the go statements follow those of the accesses.
+	stacks := strings.Split(report, "\n\n")
+	for i, stack := range stacks[:min(len(stacks), len(accesses))] {
+		for _, m := range racePosition.FindAllStringSubmatch(stack, -1) {
+			accesses[i] = append(accesses[i], m[1])
 		}
-		reports = append(reports, accesses)
 	}
-	return reports
+	return accesses
 }
 
 // Skipped reports whether the named test has called Skip in a run with -test.v.

@@ -108,7 +108,7 @@ func (t Test) Outcome(output string, err error) Outcome {
 	}
 	// Runs are compared by one symptom: the one under investigation (t.focus) if it is present, or else the first.
 	o.Symptom = o.Symptoms[0].Name
-	if slices.ContainsFunc(o.Symptoms, func(s Symptom) bool { return s.Name == t.Focus }) {
+	if o.Shows(t.Focus) {
 		o.Symptom = t.Focus
 	}
 	return o
@@ -133,6 +133,11 @@ func (o *Outcome) Described() Symptom {
 		return o.Symptoms[i]
 	}
 	return Symptom{}
+}
+
+// Shows reports whether the run has the symptom with the given name.
+func (o *Outcome) Shows(name string) bool {
+	return slices.ContainsFunc(o.Symptoms, func(s Symptom) bool { return s.Name == name })
 }
 
 // FocusOn makes the first symptom that matches the one by which the run is compared, and reports whether there is one.

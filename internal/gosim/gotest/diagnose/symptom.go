@@ -351,10 +351,10 @@ func (t Test) raceSymptoms(o *Outcome) (all []Symptom) {
 	}); i >= 0 {
 		test = o.Reports.Failures[i].Test
 	}
-	texts := raceReport.FindAllString(o.Output, -1)
-	for i, accesses := range parseRaceReports(o.Output) {
+	for _, report := range raceReport.FindAllString(o.Output, -1) {
+		accesses := parseRaceReport(report)
 		s := t.newSymptom(KindRace, test, KindRace, accesses[0], accesses[1])
-		s.raceReport = texts[i]
+		s.raceReport = report
 		if len(s.stacks) > 1 && s.stacks[1][0] != s.At {
 			s.Message += " with " + t.Package.DisplayPath(s.stacks[1][0])
 		}

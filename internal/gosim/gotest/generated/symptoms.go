@@ -49,7 +49,7 @@ func (t *Test) Revise(target diagnose.Test, o *diagnose.Outcome) {
 	}
 	o.Symptoms = nil
 	for _, s := range slices.Concat(others, races) {
-		if !slices.ContainsFunc(o.Symptoms, func(other diagnose.Symptom) bool { return other.Name == s.Name }) {
+		if !o.Shows(s.Name) {
 			o.Symptoms = append(o.Symptoms, s)
 		}
 	}

@@ -105,7 +105,7 @@ func (w *Worker) SurroundingsOf(
 	failsWithout := func(names []string) bool {
 		t.Setting = &Setting{without(s.Env, names), s.Args, s.Flags}
 		again := w.Run(t, schedule)
-		return again.FocusOn(func(s diagnose.Symptom) bool { return s.Name == o.Symptom })
+		return again.Shows(o.Symptom)
 	}
 	isRepeatable := failsWithout(nil) && !o.Stopped() // Each further run of a hang would take as long as the timeout.
 	read := slices.DeleteFunc(log.Seen(overlay.InputGetenv), isOwnVariable)

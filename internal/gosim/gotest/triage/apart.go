@@ -30,9 +30,7 @@ func (w *Triager) setApart(t runner.Test, o *diagnose.Outcome) *Result {
 	waits := time.Since(start)
 	t.Apart, t.RealTimeReason = slices.Concat(t.Apart, parts), cmp.Or(t.RealTimeReason, SimulationProblem(o, t))
 	r := w.runUnseeded(t, true)
-	isNew := func(s diagnose.Symptom) bool {
-		return !slices.ContainsFunc(o.Symptoms, func(old diagnose.Symptom) bool { return old.Name == s.Name })
-	}
+	isNew := func(s diagnose.Symptom) bool { return !o.Shows(s.Name) }
 	missesParts := r.Failure != nil && r.Failure.Constant && slices.ContainsFunc(r.Failure.Outcome.Symptoms, isNew)
 	if r.Test.RealTime || r.Skipped != nil || missesParts || r.ranNoPart {
 		return nil

@@ -27,10 +27,9 @@ func serialSymptoms(w *runner.Worker, t runner.Test, o *diagnose.Outcome) (names
 			}
 			again := w.Run(t, config)
 			names = slices.DeleteFunc(names, func(name string) bool {
-				shows := again.FocusOn(func(s diagnose.Symptom) bool { return s.Name == name })
 				// A run that has ended early may not have got to the check.
 				isCut := again.OutOfTime || again.Stopped() || again.Reports.End == overlay.Crashed
-				return isCut || shows != (config.PreemptProb == 0)
+				return isCut || again.Shows(name) != (config.PreemptProb == 0)
 			})
 		}
 	}

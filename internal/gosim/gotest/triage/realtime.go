@@ -31,9 +31,8 @@ func tryRealTime(w *runner.Worker, t runner.Test, o *diagnose.Outcome) *Result {
 	t.AlwaysLeaks, t.Leaked = false, nil
 	start := time.Now()
 	again := w.RunInRealTime(t, 0, RealTimeLimit(w, o))
-	isSame := func(s diagnose.Symptom) bool { return s.Name == o.Symptom }
 	switch {
-	case t.Obstructed && !again.OutOfTime && !again.FocusOn(isSame): // It fails in real time anyway, for its obstacle.
+	case t.Obstructed && !again.OutOfTime && !again.Shows(o.Symptom): // It fails in real time anyway, for its obstacle.
 		return &Result{Test: t, Skipped: skip(t, FailsOnlyInGyre, t.RealTimeReason, o)}
 	case !again.Failed:
 		return &Result{Test: t, OutOfTime: again.OutOfTime, Waits: time.Since(start)}

@@ -355,9 +355,7 @@ func SomeSeedAvoids(w *runner.Worker, t runner.Test, symptoms []diagnose.Symptom
 			schedule = t.DefaultSchedule()
 		}
 		o := w.Run(t, schedule)
-		constant = slices.DeleteFunc(constant, func(sym diagnose.Symptom) bool {
-			return !o.FocusOn(func(other diagnose.Symptom) bool { return other.Name == sym.Name })
-		})
+		constant = slices.DeleteFunc(constant, func(sym diagnose.Symptom) bool { return !o.Shows(sym.Name) })
 	}
 	return len(constant) == 0
 }
