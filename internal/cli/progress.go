@@ -97,18 +97,29 @@ func (l *Live) IsTerminal() bool { return l.tty }
 // work that is done, from another goroutine. stop waits until the bar is cleared.
 func (l *Live) Watch(share func() float64) (stop func()) {
 	l.lastShown = time.Now().Add(time.Second) // Show nothing for a second, so that short runs get no bar.
-	start, done, stopped := time.Now(), make(chan struct{}), make(chan struct{})
+	start := time.Now()
+	stopShowing := Every(l.interval, func() {
+		l.Show(func() string { return Bar(share()) + "  " + Remaining(share(), time.Since(start)) })
+	})
+	return func() {
+		stopShowing()
+		l.Clear()
+	}
+}
+
+// Every calls report in the background after each pause of the given length, until stop is called. No call is under
+// way once stop has returned.
+func Every(pause time.Duration, report func()) (stop func()) {
+	done := make(chan bool)
 	go func() {
-		defer close(stopped)
 		for {
 			select {
 			case <-done:
-				l.Clear()
 				return
-			case <-time.After(l.interval):
-				l.Show(func() string { return Bar(share()) + "  " + Remaining(share(), time.Since(start)) })
+			case <-time.After(pause):
+				report()
 			}
 		}
 	}()
-	return func() { close(done); <-stopped }
+	return func() { done <- true }
 }

@@ -23,6 +23,7 @@ import (
 	"time"
 
 	"gyre/internal/campaign/rerun"
+	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/gitbase"
 )
@@ -217,19 +218,11 @@ func (e *Experiment) change(ctx context.Context, i int) *change {
 
 // reportProgress calls e.Progress once a second, until the returned function is called.
 func (e *Experiment) reportProgress() (stop func()) {
-	done, began := make(chan bool), time.Now()
-	go func() {
-		for tick := time.Tick(time.Second); ; {
-			select {
-			case <-done:
-				return
-			case <-tick:
-			}
-			if step := e.step.Load(); step != nil && e.Progress != nil {
-				e.Progress(fmt.Sprintf("looking for the guilty hunks  %v of at most %v  %s",
-					time.Since(began).Round(time.Second), e.limit, *step))
-			}
+	began := time.Now()
+	return cli.Every(time.Second, func() {
+		if step := e.step.Load(); step != nil && e.Progress != nil {
+			e.Progress(fmt.Sprintf("looking for the guilty hunks  %v of at most %v  %s",
+				time.Since(began).Round(time.Second), e.limit, *step))
 		}
-	}()
-	return func() { done <- true }
+	})
 }

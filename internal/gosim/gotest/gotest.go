@@ -206,7 +206,7 @@ func (s *subject) runTests(ctx context.Context) (*Result, error) {
 	s.loadCache()
 	started := time.Now()
 	s.campaign = s.newCampaign()
-	stopReporting := progress.EverySecond(s.reportProgress)
+	stopReporting := cli.Every(time.Second, s.reportProgress)
 	report, err := s.campaign.Run(ctx)
 	stopReporting()
 	s.Searched = time.Since(started)

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"sync"
 	"time"
+
+	"gyre/internal/cli"
 )
 
 // Status says how far a search has come.
@@ -41,26 +43,10 @@ func (r *Reporter) Report(p Status) {
 	}
 }
 
-// EverySecond calls report once a second, until the returned function is called.
-func EverySecond(report func()) (done func()) {
-	stop := make(chan bool)
-	go func() {
-		for tick := time.Tick(time.Second); ; {
-			select {
-			case <-stop:
-				return
-			case <-tick:
-				report()
-			}
-		}
-	}()
-	return func() { stop <- true }
-}
-
 // StartActivity reports an activity and its elapsed time once a second, until the returned function is called.
 func (r *Reporter) StartActivity(activity string) (done func()) {
 	start := time.Now()
-	return EverySecond(func() {
+	return cli.Every(time.Second, func() {
 		r.Report(Status{Activity: fmt.Sprintf("%s  %s", activity, time.Since(start).Round(time.Second))})
 	})
 }

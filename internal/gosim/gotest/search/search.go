@@ -66,6 +66,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"gyre/internal/cli"
 	"gyre/internal/gosim/gotest/build"
 	"gyre/internal/gosim/gotest/progress"
 	"gyre/internal/gosim/gotest/runner"
@@ -221,7 +222,7 @@ func (s *Search) Rounds(ctx context.Context, deadline func() time.Time) iter.Seq
 	return func(yield func(Round) bool) {
 		s.propose = func(r Round) { s.ended = s.ended || !yield(r) }
 		s.cpuAtStart = overlay.CPUTime(os.Getpid())
-		defer progress.EverySecond(s.measureOverhead)()
+		defer cli.Every(time.Second, s.measureOverhead)()
 		s.runStages(ctx, deadline)
 	}
 }
