@@ -17,7 +17,7 @@ var withoutReport = []model.ClientFault{
 	model.DropsUnlisted, model.ForgetsRefused, model.KeepsToken, model.KeepsFirstLogin,
 }
 
-// TestEachFaultOfAClientIsComplete names the step of CONTRIBUTING.md that was left out.
+// TestEachFaultOfAClientIsComplete names the step of internal/ziti/README.md that was left out.
 func TestEachFaultOfAClientIsComplete(t *testing.T) {
 	constants := regexp.MustCompile(`(?s)BindsOnce ClientFault = iota(.*?)\)`).FindStringSubmatch(read(t, "../clientfaults.go"))
 	if constants == nil {

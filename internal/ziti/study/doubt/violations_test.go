@@ -20,6 +20,10 @@ func TestViolationThatDependsOnAGapIsNotKnown(t *testing.T) {
 		halfOpen = "1m half-open ctl1->rtr1\n2m host db on rtr1\nsettle 25m\n"
 		flagOff  = "10s tunneler-off rtr2\n20s restart rtr2\n40s tunneler-on rtr2\n"
 		proxy    = "set keep-alive=0s\n"
+
+		droppedDelete = "# test\ncluster controllers=2 routers=1\nseed 3\nconnect manual\n0s connect rtr1->ctl2\n" +
+			"0s allow web on rtr1\n5s bind web on rtr1\n5s40ms lag ctl1 by=5s\n5s40ms unbind web on rtr1\n" +
+			"5s540ms disconnect rtr1->ctl1\nsettle 20m\n"
 	)
 	for _, c := range []struct{ version, scenario, want string }{
 		{"2.0.3", web + halfOpen, "TCP ends"},
@@ -28,6 +32,8 @@ func TestViolationThatDependsOnAGapIsNotKnown(t *testing.T) {
 		{"2.0.3", "sdk web via rtr1 x=2\n1m stall sdk1<->rtr1\nsettle 45m without=sdk1\n", "silent for a minute"},
 		{"1.6.9", "# test\ncluster controllers=3 routers=1\nsdk web via rtr1\n5m cut sdk1<->controllers\n" +
 			"10m unbind web on sdk1\n40m touch web\nsettle 45m without=sdk1\n", "its login expires"},
+		{"1.6.9", droppedDelete, "real elections"}, // A real cluster may have no leader yet.
+		{"1.6.9", strings.ReplaceAll(droppedDelete, "\n5s", "\n25s"), ""},
 		{"1.3.3", "left-behind", "has fixed B19"},
 		{"1.1.15", web + proxy + flagOff + halfOpen, ""},
 		{"1.1.15", web + proxy + strings.ReplaceAll(flagOff, "rtr2", "rtr1") + halfOpen, "ziti#2238"},
