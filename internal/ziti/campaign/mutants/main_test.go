@@ -83,6 +83,7 @@ func measureToy(t *testing.T, program, text string, update bool) (out, after str
 		t.Skip("it builds programs, and limits their memory with ulimit")
 	}
 	t.Chdir(t.TempDir())
+	t.Setenv("GYRE_MUTANTS", "1") // as when these tests are themselves measured with mutants
 	if err := errors.Join(os.MkdirAll("cmd/gyre", 0o777), os.Mkdir("corpus", 0o777)); err != nil {
 		t.Fatal(err)
 	}

@@ -94,7 +94,7 @@ type verdict struct {
 	detail string
 	// wrong says which of the printed commands does not tell the mutant from the unchanged source, or is empty.
 	wrong string
-	shown []byte // what the first of these commands prints with the mutant
+	shown []byte // what the first of these commands prints with the mutant, or a check that fails without a finding
 }
 
 // try runs the check with one mutant. A mutant that does not compile is an error.
@@ -123,7 +123,7 @@ func (t *trial) try(ctx context.Context, m *mutant) (verdict, error) {
 	case err != nil || code == 0:
 		return verdict{}, err
 	case code != 1 || finding == "":
-		return verdict{detail: fmt.Sprintf("exit code %d without a finding", code)}, nil
+		return verdict{detail: fmt.Sprintf("exit code %d without a finding", code), shown: output}, nil
 	default:
 		v := verdict{caught: true, detail: finding}
 		return v, t.follow(ctx, &v, output, program, m)
@@ -190,9 +190,11 @@ func (t *trial) build(ctx context.Context, sources map[string]string, program st
 func (t *trial) run(ctx context.Context, program string, m *mutant, args []string) ([]byte, int, error) {
 	cmd := mutation.Command(ctx, program, args...)
 	cmd.Dir = t.workDir()
+	var on []int
 	if number, ok := t.numbers[m]; ok {
-		cmd.Env = append(os.Environ(), t.schema.Env([]int{number}, "")...)
+		on = []int{number}
 	}
+	cmd.Env = append(os.Environ(), t.schema.Env(on, "")...) // This process may itself run with mutants.
 	output, err := cmd.CombinedOutput()
 	if exit, ok := errors.AsType[*exec.ExitError](err); ok {
 		return output, exit.ExitCode(), nil
