@@ -33,6 +33,7 @@ type watch struct {
 	samples  map[baseline.Group]*baseline.Sample
 	rises    []baseline.Rise // of the fixed scenarios
 	problems []campaign.Problem
+	cured    func() []string // returns the scenarios of documented bugs that an edit of the model has fixed
 
 	mu      sync.Mutex // guards maker and hasRead
 	maker   regression.Maker
@@ -69,6 +70,7 @@ func (s *subject) openBaseline(known []corpus.File) error {
 		Baseline: b, meter: baseline.Meter{Algorithm: a, Run: c.runPlan, Depth: c.Depth},
 		entries: map[*plan.Plan]string{}, samples: map[baseline.Group]*baseline.Sample{}, warnf: c.warnf,
 	}
+	w.cured = sync.OnceValue(func() []string { return slices.DeleteFunc(drift.Cured(play.Run), w.recoversLater) })
 	s.watch, s.result.Baseline = w, &Compared{Path: b.Path}
 	if !b.IsFor(a.Name) {
 		w.Baseline = &baseline.Baseline{} // None of its counts is comparable.
@@ -192,9 +194,13 @@ func (s *subject) checkRound() round {
 }
 
 // stopsAtRise reports whether the fixed scenarios have shown the first finding of a campaign that ends at that. A
-// resumed campaign has stopped for it once already.
+// resumed campaign has stopped for it once already. A cost that may be the price of a fix is no finding, and only the
+// remaining runs can show that the edit does no other harm.
 func (s *subject) stopsAtRise() bool {
-	return s.config.StopFirst && !s.config.Resume && len(s.watch.rises) > 0
+	w := s.watch
+	isViolation := func(r baseline.Rise) bool { return baseline.CostOf(r.Sign) == nil }
+	return s.config.StopFirst && !s.config.Resume && len(w.rises) > 0 &&
+		(slices.ContainsFunc(w.rises, isViolation) || len(w.cured()) == 0)
 }
 
 // ratedKinds are the kinds of generated scenarios whose rates are compared. The first includes the others.
@@ -306,7 +312,7 @@ func (s *subject) withoutPriceOfFix(all []*baseline.Regression) []*baseline.Regr
 		return all
 	}
 	w := s.watch
-	cured := slices.DeleteFunc(drift.Cured(play.Run), w.recoversLater)
+	cured := w.cured()
 	if len(cured) == 0 {
 		return all
 	}

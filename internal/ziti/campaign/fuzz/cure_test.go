@@ -26,3 +26,20 @@ func TestOnlyALaterRecoverySpeaksAgainstACure(t *testing.T) {
 		check.Equal(t, cost, w.recoversLater(name), want)
 	}
 }
+
+func TestCampaignGoesOnAfterWhatMayBeThePriceOfAFix(t *testing.T) {
+	cost, violation := baseline.Rise{Sign: "more-creates"}, baseline.Rise{Sign: "converges"}
+	for name, c := range map[string]struct {
+		rises []baseline.Rise
+		cured []string
+		stops bool
+	}{
+		"a cost":            {[]baseline.Rise{cost}, nil, true},
+		"a cost and a cure": {[]baseline.Rise{cost}, []string{"S33"}, false},
+		"also a violation":  {[]baseline.Rise{cost, violation}, []string{"S33"}, true},
+	} {
+		s := newSubject(&Config{StopFirst: true})
+		s.watch = &watch{rises: c.rises, cured: func() []string { return c.cured }}
+		check.Equal(t, name, s.stopsAtRise(), c.stops)
+	}
+}
