@@ -68,7 +68,7 @@ func NewIn(m *Memory, cfg *model.Config) *Checker {
 	}
 	c.linear = linear.New(cfg)
 	c.view = view.New(cfg)
-	c.linear.WatchFaults(c.view.HasFault)
+	c.linear.WatchFaultsOf(c.view.FaultsOf(cfg))
 	c.members.init(cfg)
 
 	// A property that implements follower also receives the events of the run.

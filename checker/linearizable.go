@@ -12,21 +12,45 @@ type linearizable struct{}
 
 func (linearizable) name() string { return "linearizable" }
 
-// verdict returns the result of package linear. A wrong answer comes before an illegal life cycle.
-// Gossip does not promise linearizability.
+// verdict returns the result of package linear. An illegal life cycle fails the run. A wrong answer alone is advisory,
+// because controllers answer from their own copies by design. Gossip does not promise linearizability.
 func (linearizable) verdict(c *Checker, e *endState) verdict.Verdict {
 	if c.view.Gossip != nil {
 		return c.gossip.notApplicableVerdict()
 	}
+	if c.faultsOver {
+		c.linear.ExpectConvergence(e.Bound.Length, e.Exempt)
+	}
 	answers, _ := c.linear.Finish(c.convergenceDue(e))
 	lifeCycles := c.linear.LifeCycles()
-	e.IllegalLifeCycle = lifeCycles.Violated()
-	if lifeCycles.Violated() && !answers.Violated() {
-		v := answerVerdict(&lifeCycles)
-		v.Problem = verdict.Oscillates
+	e.Answers, e.LifeCycles = answerVerdict(&answers), answerVerdict(&lifeCycles)
+	e.LifeCycles.Advisory, e.IllegalLifeCycle = false, lifeCycles.Violated()
+
+	v := e.Answers
+	if !e.IllegalLifeCycle {
+		if v.Status == verdict.Holds && c.deletes > 0 {
+			v.Remark("%s", lifeCycles.Text)
+		}
 		return v
 	}
-	return answerVerdict(&answers)
+	e.LifeCycles.Problem = verdict.Oscillates
+	// A verdict stands for one finding. That is the life cycle, unless another property reports it already.
+	if answers.Violated() && e.HasNeedlessDeletes() {
+		v.Advisory = false
+		v.Remark("%s", lifeCycles.Parts.What)
+		return v
+	}
+	v = e.LifeCycles
+	if answers.Violated() {
+		v.Remark("an answer is wrong, too: %s", answers.Parts.What)
+	}
+	return v
+}
+
+// HasNeedlessDeletes reports whether the run violates one of the properties that find by causes what an illegal life
+// cycle shows by counting.
+func (r *Report) HasNeedlessDeletes() bool {
+	return r.Verdict("no-spin").Status == verdict.Violated || r.Verdict("stays-converged").Status == verdict.Violated
 }
 
 // Recorder makes the checker keep the operations of routers and clients for an independent judge. Call it before the

@@ -16,8 +16,9 @@ type Report struct {
 	Needed  uint64 // creates and deletes that changes of policy made necessary
 	Causes  uint64 // outside events: directives, faults, commands
 
-	// IllegalLifeCycle is set if the log has a delete that nothing explains. The verdict of linearizable says so only
-	// if no answer was wrong.
+	// Answers and LifeCycles are the two parts of the verdict on linearizable. They have no Property and no causes.
+	Answers, LifeCycles verdict.Verdict `json:"-"`
+	// IllegalLifeCycle is set if the log has a delete that nothing explains, so that LifeCycles is violated.
 	IllegalLifeCycle bool `json:"-"`
 
 	Dark []model.ServiceID // services that somebody should host and no client can reach at the end, ascending

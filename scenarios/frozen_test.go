@@ -168,8 +168,11 @@ func frozenRun(t *testing.T, p *plan.Plan, a model.Algorithm) string {
 	line := fmt.Sprintf("%s %s %016x %d", p.Name, a.Name, o.Digest, o.Events)
 	for i := range o.Report.Verdicts {
 		v := &o.Report.Verdicts[i]
-		isLeftOut := v.Property == "reachable" || v.Problem == verdict.Oscillates
-		if !isLeftOut && (v.Status == verdict.Violated || v.Status == verdict.Unknown) {
+		if v.Property == play.Linearizable { // Only the answers are pinned.
+			v = new(o.Report.Answers)
+			v.Property = play.Linearizable
+		}
+		if v.Property != "reachable" && (v.Status == verdict.Violated || v.Status == verdict.Unknown) {
 			subject := strings.ReplaceAll(play.Subject(o.Names, v.Subject), " ", "_")
 			line += fmt.Sprintf(" %s=%s/%s/%s@%d", v.Property, v.Status, v.Rung, subject, v.At)
 		}

@@ -2,6 +2,7 @@ package linear
 
 import (
 	"fmt"
+	"slices"
 
 	"gyre/checker/ledger"
 	"gyre/model"
@@ -45,6 +46,7 @@ type register struct {
 	count     int64 // rows
 	wanted    int64
 	tolerated int64
+	routers   []sim.NodeID // that a policy has ever named as its hosts, ascending
 	credit    credit
 	writes    int64 // of the operator that are under way
 	floor     uint64
@@ -154,6 +156,9 @@ func (h *hosting) applyPolicy(j *Judge, change *ledger.Fact) {
 	}
 	id := change.Row.Service
 	service := h.service(id)
+	if i, found := slices.BinarySearch(service.routers, change.Row.Router); !found {
+		service.routers = slices.Insert(service.routers, i, change.Row.Router)
+	}
 	before := service.credit
 	// Go through the terminators that the old policy (Was) or the new one (Now) covers.
 	for n := range max(change.Was.Count, change.Now.Count) {

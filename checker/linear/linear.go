@@ -1,6 +1,7 @@
 package linear
 
 import (
+	"gyre/checker/internal/scope"
 	"gyre/checker/ledger"
 	"gyre/checker/verdict"
 	"gyre/model"
@@ -28,6 +29,7 @@ type Judge struct {
 	lifeCycles        lifeCycles
 	causes            causes
 	timeouts          timeouts
+	convergence       convergence
 	session           session
 	registryViolation violation // of the registry
 	outcomes          outcomes
@@ -116,9 +118,10 @@ func New(cfg *model.Config) *Judge {
 	j.initNodes(cfg)
 	j.lifeCycles = lifeCycles{
 		places: map[ledger.Place]*lifeCycle{}, requested: map[attempt]int64{}, begun: map[model.TermID]int64{},
+		explainedAt: map[Mark]int{},
 	}
-	j.causes = causes{told: make([]int, len(j.role)), opened: map[[2]sim.NodeID]int{}}
-	j.timeouts = timeouts{unconfirmed: map[bind]*wait{}, givenUp: map[bind]model.ServiceID{}}
+	j.causes = newCauses(cfg, len(j.role))
+	j.timeouts = timeouts{unconfirmed: map[bind]*wait{}, givenUp: map[bind]scope.Scope{}}
 	j.applyGenesis(cfg.Genesis)
 	return j
 }
@@ -273,7 +276,7 @@ func (j *Judge) trackSend(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	case carriesReplicatedState(m.Kind) && j.hasRole(s.Node, controller):
 		j.connections.pushIndex(e.Conn, j.applied[s.Node])
 	case m.Kind == model.SDKBind || m.Kind == model.SDKBindSuccess || m.Kind == model.SDKUnbind:
-		j.timeouts.sent(s.At, e.Conn, m)
+		j.bindMessageSent(s.Node, e.Conn, m)
 	}
 }
 
@@ -304,15 +307,16 @@ func (j *Judge) trackNote(s sim.Stamp, m *model.Msg) {
 func (j *Judge) Event(at sim.Time, e sim.Outside) {
 	j.at = at
 	switch e.Kind() {
-	case sim.Commanded, sim.Restarted: // These are not faults.
-		return
 	case sim.Invoked: // A client calls an operation.
 		j.hosting.call(at, j.tick())
-		return
 	case sim.Crashed:
 		j.processEnded(e.Node)
 	}
-	fault := j.addCause(0, Mark{Name: e.Name, Node: e.Node, Peer: e.Peer})
+	reaches, ok := j.causes.cluster.OfEvent(e)
+	if !ok {
+		return
+	}
+	fault := j.addCause(reaches, Mark{Name: e.Name, Node: e.Node, Peer: e.Peer})
 	if j.record != nil {
 		j.record.mark(fault)
 	}

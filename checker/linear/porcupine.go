@@ -344,19 +344,33 @@ func (r *Recorder) confirm(list []History, i int, recorded bool, steps int) (*Hi
 	return nil, Undecided
 }
 
-// Verify lets porcupine check a run that has passed. All histories share the steps. It returns the first illegal
-// history, if there is one. The ruling is Legal only if every history is complete and legal. An incomplete one is not
-// checked, because it may lack the write that explains a read.
+// Verify lets porcupine check a run that has passed. It returns the first illegal history, if there is one.
+//
+// The life cycles are always decided, so Undecided is only about the answers. Their histories share the steps, and none
+// gets more than Steps. An incomplete one is not checked, because it may lack the write that explains a read.
 func (r *Recorder) Verify(steps int) (*History, Ruling) {
-	b, isComplete := &budget{left: steps}, !r.full
-	for _, h := range r.all() {
-		if h.Cut {
-			isComplete = false
-		} else if h.check(Ordered, b) == Illegal {
-			return h, Illegal
+	if h := r.VerifyLifeCycles(); h != nil {
+		return h, Illegal
+	}
+	isDecided := !r.full
+	for i := range r.histories {
+		switch h := &r.histories[i]; {
+		case h.isUnread:
+		case h.Cut:
+			isDecided = false
+		default:
+			granted := min(steps, Steps)
+			b := &budget{left: granted}
+			if h.check(Ordered, b) == Illegal {
+				return h, Illegal
+			}
+			if b.out {
+				return nil, Undecided
+			}
+			steps -= granted - b.left
 		}
 	}
-	if b.out || !isComplete {
+	if !isDecided {
 		return nil, Undecided
 	}
 	return nil, Legal
@@ -374,7 +388,9 @@ func (r *Recorder) WriteHTML(w interface{ Write([]byte) (int, error) }, h *Histo
 	const noTimeout = 0 // the budget of steps ends the search
 	_, info := porcupine.CheckOperationsVerbose(specification, ops, noTimeout)
 	notes := r.annotations(ops, clients, names)
-	if h.isExcerpt { // Each fault takes a column, so many of them would push the operations out of sight.
+	if h.Register == LifeCycle { // The faults that reach the terminator are among its operations.
+		notes = notes[:len(clients)]
+	} else if h.isExcerpt { // Each fault takes a column, so many of them would push the operations out of sight.
 		const latestMarks = 3
 		notes = slices.Delete(notes, len(clients), max(len(clients), len(notes)-latestMarks))
 	}

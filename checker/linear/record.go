@@ -15,19 +15,25 @@ type Recorder struct {
 	terms     map[model.TermID]int
 	services  map[model.ServiceID]int
 	marks     []Mark
+	keysMax   int // limits histories
 	full      bool
 
 	lifeCycles []History
 	places     map[ledger.Place]int // indexes lifeCycles
 }
 
-// Limits of a recording: porcupine's cost is quadratic in the operations of a key.
+// Limits of the recorded answers: porcupine's cost is quadratic in the operations of a key. Life cycles have no limit.
 const (
-	OpsMax       = 1000 // operations of one key
-	HistoriesMax = 2000 // keys
-	MarksMax     = 2000
-	unitsMax     = 16 // ups or downs recorded for one write
+	OpsMax   = 1000    // operations of one key
+	KeysMax  = 200_000 // terminator ids and services
+	MarksMax = 2000
+	unitsMax = 16 // ups or downs recorded for one write
 )
+
+// HistoriesMax limits nothing.
+//
+// Deprecated: Use [KeysMax].
+const HistoriesMax = 2000
 
 // Register says which kind of register a history is of.
 type Register uint8
@@ -52,6 +58,8 @@ type History struct {
 	// omitsWrites is set if a write allowed more ups or downs than were recorded. Such a history may be illegal although
 	// the run was not.
 	omitsWrites bool
+	isUnread    bool // it is of a service that no client has looked up, so any order of its writes is legal
+	isRejected  bool // it is a segment of a life cycle that porcupine has found illegal
 	isExcerpt   bool // it is a result of Contradiction
 }
 
@@ -118,7 +126,7 @@ type Mark struct {
 // run.
 func (j *Judge) Record() *Recorder {
 	j.record = &Recorder{terms: map[model.TermID]int{}, services: map[model.ServiceID]int{},
-		places: map[ledger.Place]int{}}
+		places: map[ledger.Place]int{}, keysMax: KeysMax}
 	// Record the terminators and policies that exist already as if they had just been written.
 	for i := range j.keys.list {
 		term := &j.keys.list[i]
@@ -153,44 +161,35 @@ func (r *Recorder) all() (all []*History) {
 // Marks returns faults and changes of leader.
 func (r *Recorder) Marks() []Mark { return r.marks }
 
-// Full reports whether there were more keys than HistoriesMax.
+// Full reports whether there were more keys than KeysMax.
 func (r *Recorder) Full() bool { return r.full }
 
 func (r *Recorder) term(id model.TermID) *History {
-	return historyOf(r, &r.histories, r.terms, id, History{Register: Registry, Term: id})
+	return historyOf(r, r.terms, id, History{Register: Registry, Term: id})
 }
 
 func (r *Recorder) service(id model.ServiceID) *History {
-	return historyOf(r, &r.histories, r.services, id, History{Register: Hosting, Service: id})
+	return historyOf(r, r.services, id, History{Register: Hosting, Service: id, isUnread: true})
 }
 
-// historyOf returns the history of a key, whose place in list is in index.
+// historyOf returns the history of a key, whose place in r.histories is in index.
 // If there is none, it adds empty. It returns nil if there is no room for another operation.
-func historyOf[K comparable](r *Recorder, list *[]History, index map[K]int, key K, empty History) *History {
+func historyOf[K comparable](r *Recorder, index map[K]int, key K, empty History) *History {
 	i, ok := index[key]
 	if !ok {
-		if len(*list) >= HistoriesMax {
+		if len(r.histories) >= r.keysMax {
 			r.full = true
 			return nil
 		}
-		i, index[key] = len(*list), len(*list)
-		*list = append(*list, empty)
+		i, index[key] = len(r.histories), len(r.histories)
+		r.histories = append(r.histories, empty)
 	}
-	h := &(*list)[i]
+	h := &r.histories[i]
 	if len(h.Ops) >= OpsMax {
 		h.Cut = true
 		return nil
 	}
 	return h
-}
-
-// addToLifeCycle adds o to the life cycle of a terminator. If o is its first operation, the history begins in the state
-// before.
-func (r *Recorder) addToLifeCycle(p ledger.Place, before state, o *Op) {
-	empty := History{Register: LifeCycle, Service: p.Service, Router: p.Router, initial: before}
-	if h := historyOf(r, &r.lifeCycles, r.places, p, empty); h != nil {
-		h.Ops = append(h.Ops, *o)
-	}
 }
 
 // addRouterOp adds a create or remove request of a router (node) to the history of its terminator, once the request has
@@ -294,6 +293,9 @@ func (r *Recorder) addCopies(s model.ServiceID, count int64, op Op) {
 func (r *Recorder) lookup(j *Judge, s model.ServiceID, controllerID sim.NodeID, m *model.Msg, callTime int64,
 	stateNumber uint64) {
 	h := r.service(s)
+	if i, ok := r.services[s]; ok {
+		r.histories[i].isUnread = false
+	}
 	if h == nil {
 		return
 	}

@@ -101,14 +101,16 @@ func TestRecordingHasLimits(t *testing.T) {
 	expect(t, "cut beyond the limit", r.Histories()[0].Cut, true)
 	expect(t, "operations", len(r.Histories()[0].Ops), OpsMax)
 
-	for serial := range uint32(HistoriesMax - 1) {
+	expect(t, "limit", r.keysMax, KeysMax)
+	r.keysMax = 50
+	for serial := range uint32(r.keysMax - 1) {
 		s.read(ctl1, model.CreateRequest, model.NewTermID(rtr1, 2, serial), model.Busy)
 	}
 	expect(t, "full at the limit", r.Full(), false)
 	s.create(term2)
 	s.lookup(ctl1, s.index, 1)
 	expect(t, "full beyond the limit", r.Full(), true)
-	expect(t, "histories", len(r.Histories()), HistoriesMax)
+	expect(t, "histories", len(r.Histories()), r.keysMax)
 
 	for range MarksMax + 1 {
 		r.mark(Mark{})

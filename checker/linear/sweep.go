@@ -110,9 +110,11 @@ func (h *hosting) checkConverged(j *Judge, id model.ServiceID, deadline sim.Time
 		return
 	}
 	latest := &service.window[len(service.window)-1]
-	lastReadAt := latest.last
-	readAfterDeadline := latest.reads > 0 && lastReadAt >= deadline
-	if !readAfterDeadline {
+	if latest.reads == 0 {
+		return
+	}
+	lastReadAt, deadline := latest.last, min(deadline, j.deadlineOf(id))
+	if lastReadAt < deadline {
 		return
 	}
 	if j.record != nil { // The history is being recorded for a linearizability checker, which needs this lookup too.

@@ -1,6 +1,7 @@
 package linear
 
 import (
+	"gyre/checker/internal/scope"
 	"gyre/model"
 	"gyre/sim"
 )
@@ -11,9 +12,9 @@ const longWait = sim.Minute
 // timeouts finds the binds that programs give up because of a fault that lasts, such as a stalled link. Each of them is
 // a cause: the program cannot know of its terminator, so one fault can have it deleted every minute.
 type timeouts struct {
-	hasFault    func() bool // nil if that is not known
+	hasFault    func(router, program sim.NodeID) bool // nil if that is not known
 	unconfirmed map[bind]*wait
-	givenUp     map[bind]model.ServiceID // until the router hears of it
+	givenUp     map[bind]scope.Scope // until the router hears of it
 }
 
 // A bind identifies a program's request for a terminator.
@@ -24,30 +25,44 @@ type bind struct {
 
 // A wait is that of a program for the confirmation of a bind.
 type wait struct {
-	service      model.ServiceID
+	listener     scope.Scope
 	since        sim.Time
 	beganInFault bool
 	// inTransit says that the network has the bind or its confirmation. A link can hold them long after its repair.
 	inTransit bool
 }
 
-// WatchFaults gives the judge a function that reports whether a fault is in force. Without one, only a message
-// that is still in the network explains why a program gives up.
-func (j *Judge) WatchFaults(inForce func() bool) { j.timeouts.hasFault = inForce }
+// WatchFaultsOf gives the judge a function that reports whether a fault is in force that reaches the terminators of a
+// program on a router. Without one, only a message that is still in the network explains why a program gives up.
+func (j *Judge) WatchFaultsOf(inForce func(router, program sim.NodeID) bool) {
+	j.timeouts.hasFault = inForce
+}
 
-// sent handles the sending of a bind, of its confirmation, or of an unbind.
-func (t *timeouts) sent(now sim.Time, conn sim.ConnID, m *model.Msg) {
-	b, hasFault := bind{conn, m.Req}, t.hasFault != nil && t.hasFault()
+// WatchFaults is like WatchFaultsOf, but every fault reaches every terminator.
+//
+// Deprecated: Use [Judge.WatchFaultsOf].
+func (j *Judge) WatchFaults(inForce func() bool) {
+	j.WatchFaultsOf(func(_, _ sim.NodeID) bool { return inForce != nil && inForce() })
+}
+
+func (t *timeouts) faultReaches(listener scope.Scope) bool {
+	return t.hasFault != nil && t.hasFault(listener.Router, listener.Program)
+}
+
+// bindMessageSent handles the sending of a bind, of its confirmation, or of an unbind.
+func (j *Judge) bindMessageSent(node sim.NodeID, conn sim.ConnID, m *model.Msg) {
+	t, b := &j.timeouts, bind{conn, m.Req}
 	switch w := t.unconfirmed[b]; {
 	case m.Kind == model.SDKBind:
-		t.unconfirmed[b] = &wait{service: m.Service, since: now, beganInFault: hasFault, inTransit: true}
+		listener := scope.Scope{Router: j.connections.peer(conn, node), Program: node, Service: m.Service}
+		t.unconfirmed[b] = &wait{listener: listener, since: j.at, beganInFault: t.faultReaches(listener), inTransit: true}
 	case w == nil:
 	case m.Kind == model.SDKBindSuccess:
 		w.inTransit = true
 	default:
 		delete(t.unconfirmed, b)
-		if now.Sub(w.since) >= longWait && (w.beganInFault || hasFault || w.inTransit) {
-			t.givenUp[b] = w.service
+		if j.at.Sub(w.since) >= longWait && (w.beganInFault || t.faultReaches(w.listener) || w.inTransit) {
+			t.givenUp[b] = w.listener
 		}
 	}
 }
@@ -60,13 +75,13 @@ func (j *Judge) bindMessageArrived(node sim.NodeID, in *sim.Input[model.Msg]) {
 		if w := t.unconfirmed[b]; w != nil {
 			w.inTransit = false
 		}
-		j.bindArrived(in.From, node, in.Msg.Service)
+		j.bindArrived(scope.Scope{Router: node, Program: in.From, Service: in.Msg.Service})
 	case model.SDKBindSuccess, model.SDKClosed:
 		delete(t.unconfirmed, b)
 	case model.SDKUnbind:
-		if service, ok := t.givenUp[b]; ok {
+		if listener, ok := t.givenUp[b]; ok {
 			delete(t.givenUp, b)
-			j.addCause(service, Mark{Name: "a timeout of", Node: in.From})
+			j.addCause(listener, Mark{Name: "a timeout of", Node: in.From})
 		}
 	default:
 	}

@@ -61,8 +61,8 @@ type Verdict struct {
 	Dispute *Dispute // of a spin: one cycle of it
 }
 
-// Oscillates is the Problem of a violation of linearizable in which every answer fits the log, but the log creates and
-// deletes a terminator more often than changes and faults explain.
+// Oscillates is the Problem of a violation of linearizable in which the log creates and deletes a terminator more
+// often than changes and faults explain.
 const Oscillates = "oscillates"
 
 // Loop says when the state of the world repeated.

@@ -55,7 +55,7 @@ func Mismatches(o *Outcome) []Mismatch {
 func (o *Outcome) ExpectsOnlyAnswers() bool {
 	line, _ := o.Plan.Want(Linearizable, o.Algorithm.Name)
 	return o.Fault == nil && o.Limit == nil && line.Text == verdict.Holds.String() &&
-		o.Report.Verdict(Linearizable).Problem == verdict.Oscillates
+		o.Report.IllegalLifeCycle && o.Report.Answers.Status != verdict.Violated
 }
 
 // matchesExpectation reports whether a summary meets an expectation. The expectation may leave out details at the end.

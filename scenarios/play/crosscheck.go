@@ -1,6 +1,8 @@
 package play
 
 import (
+	"math"
+
 	"gyre/checker/linear"
 	"gyre/checker/verdict"
 	"gyre/sim"
@@ -15,24 +17,30 @@ const Linearizable = "linearizable"
 // Unless the run had Options.Record, CrossCheck repeats it for a violation, and returns any other outcome unchanged.
 func (o *Outcome) CrossCheck() *Outcome {
 	v, checked := o.Report.Verdict(Linearizable), *o
+	var overlooked *linear.History
 	switch {
 	case o.Fault != nil:
 		return o
 	case v.Status == verdict.Violated:
 		checked.Recorder = o.history()
-		_, checked.Porcupine = counterexample(checked.Recorder, &v)
-		if checked.Porcupine == linear.Legal {
+		_, checked.Porcupine = checked.counterexample()
+		isContradicted := checked.Porcupine == linear.Legal
+		if !o.Report.IllegalLifeCycle {
+			overlooked = checked.Recorder.VerifyLifeCycles()
+		} else if answers := &o.Report.Answers; answers.Status == verdict.Violated && !isContradicted {
+			isContradicted = checked.Recorder.Confirm(linear.About(answers.Subject), linear.Steps) == linear.Legal
+		}
+		if isContradicted {
 			checked.Fault = &sim.Fault{Text: "porcupine finds the history linearizable, but Gyre's checker says: " + v.Text}
 		}
 	case v.Status == verdict.Holds && o.Recorder != nil:
-		var illegal *linear.History
-		illegal, checked.Porcupine = o.Recorder.Verify(int(min(stepsPerEvent*o.Events, linear.Steps)))
-		if illegal != nil {
-			checked.Fault = &sim.Fault{Text: "porcupine finds that the history of " + illegal.Name(o.Names) +
-				" is not linearizable, but Gyre's checker says: " + v.Text}
-		}
+		overlooked, checked.Porcupine = o.Recorder.Verify(int(min(stepsPerEvent*o.Events, math.MaxInt32)))
 	default:
 		return o
+	}
+	if overlooked != nil {
+		checked.Fault = &sim.Fault{Text: "porcupine finds that the history of " + overlooked.Name(o.Names) +
+			" is not linearizable, but Gyre's checker says: " + v.Text}
 	}
 	return &checked
 }
@@ -46,16 +54,17 @@ func (o *Outcome) Contradiction() *linear.History {
 	if o.Porcupine != linear.Illegal || o.Fault != nil || o.Recorder == nil {
 		return nil
 	}
-	illegal, _ := counterexample(o.Recorder, new(o.Report.Verdict(Linearizable)))
+	illegal, _ := o.counterexample()
 	return illegal.Contradiction()
 }
 
-// counterexample lets porcupine check the histories that a violation of linearizable is about.
-func counterexample(r *linear.Recorder, v *verdict.Verdict) (*linear.History, linear.Ruling) {
-	if v.Problem == verdict.Oscillates {
-		return r.Oscillation(linear.About(v.Subject), linear.Steps)
+// counterexample lets porcupine check the histories that a violation of linearizable is about. An illegal life cycle
+// comes before a wrong answer.
+func (o *Outcome) counterexample() (*linear.History, linear.Ruling) {
+	if o.Report.IllegalLifeCycle {
+		return o.Recorder.Oscillation(linear.About(o.Report.LifeCycles.Subject), linear.Steps)
 	}
-	return r.Counterexample(linear.About(v.Subject), linear.Steps)
+	return o.Recorder.Counterexample(linear.About(o.Report.Verdict(Linearizable).Subject), linear.Steps)
 }
 
 // history returns the operations of the run. If they were not recorded, it repeats the run.

@@ -112,7 +112,7 @@ func TestCrossCheckTurnsAFalsePassIntoAFault(t *testing.T) {
 func TestContradictionHasOnlyTheOperationsThatMatter(t *testing.T) {
 	staleYes, _ := scenarios.AtPath("scenarios/suspects/S12-stale-yes.txt")
 	for _, c := range []struct{ scenario, algorithm, want string }{
-		{watchedSpin, "ziti-1.0.0", "host one more; lookup: 1; lookup: 0"},
+		{watchedSpin, "ziti-1.0.0", "a policy reaches rtr1; create rtr1#1; delete rtr1#1; create rtr1#1; delete rtr1#1"},
 		{unwatchedSpin, "ziti-1.0.0", "a policy reaches rtr1; create rtr1#1; delete rtr1#1; create rtr1#1; delete rtr1#1"},
 		{staleYes, "ziti-2.1.0", "remove: ok (change 2 of the row); create: ok (wrote nothing)"},
 	} {

@@ -138,9 +138,17 @@ func (o *Outcome) Violated() []string {
 	return names
 }
 
+// CountsAsFailure reports whether v belongs in a count of failures: it is not advisory, and it is not linearizable in a
+// run whose oscillation another property reports. A property that the scenario has expectations for always counts.
+func (o *Outcome) CountsAsFailure(v *verdict.Verdict) bool {
+	isRepeated := v.Property == Linearizable && o.Report.IllegalLifeCycle && o.Report.HasNeedlessDeletes() &&
+		!o.Plan.Expects(Linearizable)
+	return !v.Advisory && !isRepeated
+}
+
 // repeatsOscillation reports whether v is an illegal life cycle in a run that fails for needless deletes anyway.
 func (o *Outcome) repeatsOscillation(v *verdict.Verdict) bool {
-	return v.Problem == verdict.Oscillates && (o.Breaks("no-spin") || o.Breaks("stays-converged"))
+	return v.Problem == verdict.Oscillates && o.Report.HasNeedlessDeletes()
 }
 
 // Reproduces reports whether an outcome has a violation in a bucket. If property and rung agree, it explains the

@@ -31,9 +31,11 @@ func TestSpinIsNotLinearizableWhateverElseHappens(t *testing.T) {
 		"nothing":                 "",
 		"many changes before":     "4s toggle web on rtr1 every=100ms until=7s\n8s host web on rtr1\n",
 		"many faults before":      "2s skew ctl2 by=1ms for=5ms every=10ms until=5s\n",
+		"clients call":            "2s call web at ctl1 every=50ms until=15s\n",
+		"another router restarts": "2s restart rtr2 down=20ms every=50ms until=15s\n",
 		"another service changes": "2s allow db on rtr1\n9s touch db every=50ms until=15s\n",
 	} {
-		p := plantest.Parse(t, strings.Replace(unwatchedSpin, "settle 15s", steps+"15s settle 1ms", 1))
+		p := plantest.Parse(t, strings.NewReplacer("settle 15s", steps+"15s settle 1ms", "routers=1", "routers=2").Replace(unwatchedSpin))
 		o := plantest.Play(t, p, "ziti-1.0.0", quickly).CrossCheck()
 		if v := o.Report.Verdict(play.Linearizable); v.Problem != verdict.Oscillates || o.Porcupine != linear.Illegal {
 			t.Errorf("%s: %d deletes, porcupine finds them %s: %s", name, o.Report.Deletes, o.Porcupine, v.Text)
@@ -157,4 +159,31 @@ func TestReplayedChangesExplainDeletes(t *testing.T) {
 	if o := plantest.Play(t, p, "reference", quickly); o.Report.Deletes < 3 || o.Breaks(play.Linearizable) {
 		t.Errorf("%d deletes: %s", o.Report.Deletes, o.Why(play.Linearizable))
 	}
+}
+
+// At this latency a cycle takes two seconds, so only a few fit between two causes.
+func TestSlowSpinFailsTheRunBetweenCausesThatReachIt(t *testing.T) {
+	for _, step := range []string{"touch web", "transfer", "restart leader down=1s"} {
+		p := plantest.Parse(t, "cluster controllers=3 routers=1\nservice web on rtr1\nset latency=300ms\n"+
+			"link ctl1<->rtr1 latency=200ms\n0s crash rtr1\n1m start rtr1\n1m "+step+" every=10s until=5m\n5m settle 1ms\n")
+		o := plantest.Play(t, p, "ziti-1.1.8", quickly)
+		if !o.Report.IllegalLifeCycle || o.Report.Verdict(play.Linearizable).Advisory {
+			t.Errorf("%s: %d deletes pass: %s", step, o.Report.Deletes, o.Why(play.Linearizable))
+		}
+		check.Equal(t, step+" in the reference", plantest.Play(t, p, "reference", quickly).Breaks(play.Linearizable), false)
+	}
+}
+
+func TestIllegalLifeCycleIsNotAdvisoryBesideAWrongAnswer(t *testing.T) {
+	r := plantest.Play(t, plantest.Parse(t, watchedSpin), "ziti-1.0.0", quickly).Report
+	check.Equal(t, "answers", r.Answers.Status, verdict.Violated)
+	if v := r.Verdict(play.Linearizable); v.Advisory || !strings.Contains(v.Text, "was deleted 2 times") {
+		t.Errorf("advisory %t: %s", v.Advisory, v.Text)
+	}
+}
+
+func TestPorcupineDecidesAServiceOnManyRouters(t *testing.T) {
+	p := plantest.Parse(t, "cluster controllers=1 routers=20\nservice web on routers\nsettle 20s\n")
+	o := plantest.Play(t, p, "ziti-2.1.0", play.Options{Record: true}).CrossCheck()
+	check.Equal(t, "ruling", o.Porcupine, linear.Legal)
 }

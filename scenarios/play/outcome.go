@@ -111,7 +111,8 @@ type Outcome struct {
 	Recorder  *linear.Recorder // nil unless asked for
 	Reading   *gauge.Reading   // nil unless asked for
 	Window    Window           // of Options.Order
-	// Porcupine is the second opinion on linearizable. It is zero until CrossCheck has asked for it.
+	// Porcupine is the second opinion on linearizable. It is zero until CrossCheck has asked for it. Undecided means
+	// that the life cycles are legal, and that there were too many answers.
 	Porcupine linear.Ruling
 	Acted     model.Switches // the fixes of suspects that have acted
 	FixesRan  model.Suspects // those of Acted that fit

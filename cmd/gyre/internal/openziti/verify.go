@@ -130,7 +130,8 @@ func (f *RunFlags) writeLinearHTML(r *runreport.Report) (string, error) {
 	}
 	text := "--linear-html: every recorded history is linearizable; nothing was written"
 	if undecided > 0 {
-		text = fmt.Sprintf("--linear-html: porcupine could not decide %s; nothing was written", cli.Plural(undecided, "run"))
+		text = fmt.Sprintf("--linear-html: porcupine could not decide the answers of %s; nothing was written",
+			cli.Plural(undecided, "run"))
 	}
 	return text + gossipNote, nil
 }

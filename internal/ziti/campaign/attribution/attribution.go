@@ -342,7 +342,7 @@ func (e *experiment) holds(property string, key trialKey) bool {
 	if o == nil || o.Fault != nil || o.Limit != nil {
 		return false
 	}
-	// A wrong answer in the trial is another violation than the illegal life cycle of the failed run, which had none.
+	// A wrong answer in the trial is another violation than the illegal life cycle of the failed run.
 	if property == "linearizable" && e.failed.Report.Verdict(property).Problem == verdict.Oscillates {
 		return !o.Report.IllegalLifeCycle
 	}

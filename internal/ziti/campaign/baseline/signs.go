@@ -82,7 +82,7 @@ func usualCosts(readings []*gauge.Reading) map[string]int {
 func SignsOf(o *play.Outcome, usual map[string]int) []string {
 	// The stored counts of linearizable are those of wrong answers. Those of no-spin stand for oscillations.
 	signs := slices.DeleteFunc(o.Violated(), func(property string) bool {
-		return o.Report.Verdict(property).Problem == verdict.Oscillates
+		return o.Report.Verdict(property).Problem == verdict.Oscillates && o.Report.Answers.Status != verdict.Violated
 	})
 	lacksVerdict := func(v verdict.Verdict) bool { return v.Status == verdict.Unknown }
 	if len(signs) == 0 && (o.Limit != nil || slices.ContainsFunc(o.Report.Verdicts, lacksVerdict)) {

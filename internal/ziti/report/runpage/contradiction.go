@@ -20,6 +20,9 @@ func contradictionOf(e runreport.Example) *page.Contradiction {
 		Subject: h.Name(e.Names), Text: new(e.Report.Verdict(play.Linearizable)).Sentence().What,
 		Earlier: max(0, len(h.Ops)-operationsShown), Picture: e.Command + " --linear-html porcupine.html",
 	}
+	if e.Report.IllegalLifeCycle {
+		c.Text = e.Report.LifeCycles.Sentence().What
+	}
 	for i := c.Earlier; i < len(h.Ops); i++ {
 		client, text := h.Describe(i, e.Names)
 		c.Operations = append(c.Operations, explain.Step{At: explain.At(h.Ops[i].CallAt), Actor: client, Text: text})

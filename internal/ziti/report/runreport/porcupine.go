@@ -32,10 +32,21 @@ func (r *Report) printSecondOpinions() {
 	}
 	add(linear.Legal, "linearizable")
 	add(linear.Illegal, "not linearizable")
-	add(linear.Undecided, "too large to decide")
+	add(linear.Undecided, "linearizable in all creates and deletes (too many answers for a second check)")
 	if parts != nil {
-		r.printRemark("checked", "porcupine finds "+strings.Join(parts, "; "))
+		text := "porcupine finds " + strings.Join(parts, "; ")
+		if runs := r.all(); len(runs) == 1 && runs[0].Report.IllegalLifeCycle {
+			text += ": " + runs[0].Report.LifeCycles.Sentence().What
+		}
+		r.printRemark("checked", text)
 	}
+	r.printPerRun("note", r.all(), func(o Run) []string {
+		if !o.Breaks(play.Linearizable) || !o.Report.Verdict(play.Linearizable).Advisory {
+			return nil
+		}
+		return []string{"only an answer is not linearizable (-v shows it). That is advisory: controllers may answer " +
+			`from stale copies, and every delete has a cause. "expect linearizable" makes it count`}
+	})
 	r.printPerRun("note", r.Runs, func(o Run) []string {
 		if !r.checksExpectations() || r.Update || !o.ExpectsOnlyAnswers() {
 			return nil

@@ -33,8 +33,11 @@ func Summarize(o *play.Outcome, mainProperty string) Result {
 		byRank := func(a, b verdict.Verdict) int { return rank(a, mainProperty) - rank(b, mainProperty) }
 		slices.SortStableFunc(violations, byRank)
 		words := verdict.About(violations[0].Property).Fails
-		if violations[0].Problem == late {
+		switch violations[0].Problem {
+		case late:
 			words = "converges too late"
+		case verdict.Oscillates:
+			words = "oscillates"
 		}
 		return Result{Words: words, Fails: true, Main: violations[0], Also: violations[1:]}
 	}

@@ -65,8 +65,9 @@ func TestEachCaveatIsPrintedOnceWithTheRunsThatHaveIt(t *testing.T) {
 		"idle ziti-1.0.0, ziti-2.1.0: line 4",
 		"idle ziti-1.4.0: line 5")
 	wantPrinted(t, r, r.printCaveats,
-		"checked porcupine finds 1 run not linearizable: ziti-2.1.0; 1 run too large to",
-		"decide: ziti-1.4.0",
+		"checked porcupine finds 1 run not linearizable: ziti-2.1.0; 1 run linearizable",
+		"in all creates and deletes (too many answers for a second check):",
+		"ziti-1.4.0",
 		"skipped ziti-gossip: it has no log")
 }
 

@@ -87,7 +87,7 @@ func locateViolations(o *play.Outcome) ([]Failed, error) {
 	var times []sim.Time
 	for i := range o.Report.Verdicts {
 		v := &o.Report.Verdicts[i]
-		relevant := !v.Advisory || o.Plan.Expects(v.Property)
+		relevant := o.CountsAsFailure(v) || o.Plan.Expects(v.Property)
 		if v.Status == verdict.Violated && relevant {
 			list = append(list, Failed{Property: v.Property, Rung: v.Rung.String()})
 			times = append(times, v.At)

@@ -130,7 +130,7 @@ func (a *ablation) addOutcome(variant, conditions int, o *play.Outcome) {
 	a.logEntries[variant] += o.Report.Creates + o.Report.Deletes + o.Report.NoOps
 	for i := range o.Report.Verdicts {
 		v := &o.Report.Verdicts[i]
-		if v.Status != verdict.Violated || v.Advisory {
+		if v.Status != verdict.Violated || !o.CountsAsFailure(v) {
 			continue
 		}
 		a.violated[variant][v.Property]++

@@ -56,7 +56,7 @@ func (t *Votes) Add(o *play.Outcome, doubts ...doubt.Doubt) {
 	for i := range o.Report.Verdicts {
 		v := &o.Report.Verdicts[i]
 		switch {
-		case v.Advisory: // not counted
+		case !o.CountsAsFailure(v):
 		case v.Status == verdict.Unknown:
 			unknown = true
 		case doubt.Status(v, doubts) == verdict.Violated:
