@@ -8,13 +8,37 @@ import (
 
 // linearizable compares every answer of a controller with the log, and the log with the changes and faults that could
 // explain it. Package linear does the work.
-type linearizable struct{}
+type linearizable struct {
+	// These explain an illegal life cycle, and have no part in finding it.
+	lastDelete []verdict.Undo // by place
+	evidence   verdict.Evidence
+}
 
 func (linearizable) name() string { return "linearizable" }
 
+// follow keeps the steps that have led to the first illegal delete.
+func (x *linearizable) follow(c *Checker, e *event) {
+	if e.kind != rowDeleted {
+		return
+	}
+	for int(e.place) >= len(x.lastDelete) {
+		x.lastDelete = append(x.lastDelete, verdict.Undo{})
+	}
+	previous, undo := x.lastDelete[e.place], c.undoEvidence(e.stamp, e.term, verdict.RowDeleted)
+	x.lastDelete[e.place] = undo
+	if !c.linear.IsFirstIllegalDelete(e.stamp.Step, e.term.ID) {
+		return
+	}
+	x.evidence = verdict.Evidence{Kind: verdict.OfUndo, Undo: undo}
+	if c.history(e.term).causality.byCreate && previous.Decided != 0 {
+		undo.Before, undo.Row = previous.Decided, previous.Term
+		x.evidence.Cycle = undo
+	}
+}
+
 // verdict returns the result of package linear. An illegal life cycle fails the run. A wrong answer alone is advisory,
 // because controllers answer from their own copies by design. Gossip does not promise linearizability.
-func (linearizable) verdict(c *Checker, e *endState) verdict.Verdict {
+func (x *linearizable) verdict(c *Checker, e *endState) verdict.Verdict {
 	if c.view.Gossip != nil {
 		return c.gossip.notApplicableVerdict()
 	}
@@ -34,6 +58,9 @@ func (linearizable) verdict(c *Checker, e *endState) verdict.Verdict {
 		return v
 	}
 	e.LifeCycles.Problem = verdict.Oscillates
+	if x.evidence.Undo.Decided != 0 {
+		e.LifeCycles.Evidence = x.evidence
+	}
 	// A verdict stands for one finding. That is the life cycle, unless another property reports it already.
 	if answers.Violated() && e.HasNeedlessDeletes() {
 		v.Advisory = false

@@ -38,7 +38,7 @@ func properties(c *Checker) []property {
 		&neverGivesUp{},
 		&validDelete{},
 		&ownDelete{},
-		linearizable{},
+		&linearizable{},
 		sessionReads{},
 		reachable{},
 	}

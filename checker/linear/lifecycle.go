@@ -144,6 +144,12 @@ func (l *lifeCycles) describeExplained(names *model.Names) string {
 	return "changes and faults explain every delete: " + strings.Join(parts, ", ")
 }
 
+// IsFirstIllegalDelete reports whether the delete of a row in a step is the one that LifeCycles describes.
+func (j *Judge) IsFirstIllegalDelete(step uint64, id model.TermID) bool {
+	v := &j.lifeCycles.violations
+	return v.count > 0 && v.step == step && v.about.Term == id
+}
+
 // LifeCycles returns the result of checking the creates and deletes that the controllers have applied so far.
 func (j *Judge) LifeCycles() Finding {
 	v := &j.lifeCycles.violations

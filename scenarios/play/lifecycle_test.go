@@ -187,3 +187,11 @@ func TestPorcupineDecidesAServiceOnManyRouters(t *testing.T) {
 	o := plantest.Play(t, p, "ziti-2.1.0", play.Options{Record: true}).CrossCheck()
 	check.Equal(t, "ruling", o.Porcupine, linear.Legal)
 }
+
+func TestIllegalLifeCycleIsExplainedByItsCycle(t *testing.T) {
+	o := plantest.Play(t, plantest.Parse(t, unwatchedSpin), "ziti-1.0.0", quickly).Explain(play.Linearizable)
+	if cycle := o.Report.Verdict(play.Linearizable).Dispute; cycle == nil || cycle.Stale == nil {
+		t.Errorf("the cycle is %+v, want one that begins with a stale answer", cycle)
+	}
+	check.Equal(t, "class", o.Buckets[0].Class, verdict.Oscillates)
+}

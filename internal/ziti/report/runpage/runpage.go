@@ -127,8 +127,9 @@ func selectVerdicts(o *play.Outcome, property string) []page.Verdict {
 // passing. Among its equals, that on the named property comes first.
 func rankedVerdicts(o *play.Outcome, property string) []page.Verdict {
 	var list []page.Verdict
+	isShown := func(v *verdict.Verdict) bool { return o.CountsAsFailure(v) || v.Property == property && !v.Advisory }
 	for i := range o.Report.Verdicts {
-		if v := &o.Report.Verdicts[i]; v.Status != verdict.NotJudged && !v.Advisory {
+		if v := &o.Report.Verdicts[i]; v.Status != verdict.NotJudged && isShown(v) {
 			list = append(list, pageVerdict(o, v))
 		}
 	}

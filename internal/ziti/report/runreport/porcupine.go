@@ -34,11 +34,7 @@ func (r *Report) printSecondOpinions() {
 	add(linear.Illegal, "not linearizable")
 	add(linear.Undecided, "linearizable in all creates and deletes (too many answers for a second check)")
 	if parts != nil {
-		text := "porcupine finds " + strings.Join(parts, "; ")
-		if runs := r.all(); len(runs) == 1 && runs[0].Report.IllegalLifeCycle {
-			text += ": " + runs[0].Report.LifeCycles.Sentence().What
-		}
-		r.printRemark("checked", text)
+		r.printRemark("checked", "porcupine finds "+strings.Join(parts, "; "))
 	}
 	r.printPerRun("note", r.all(), func(o Run) []string {
 		if !o.Breaks(play.Linearizable) || !o.Report.Verdict(play.Linearizable).Advisory {

@@ -26,7 +26,11 @@ func Summarize(o *play.Outcome, mainProperty string) Result {
 	var violations []verdict.Verdict
 	for i := range o.Report.Verdicts {
 		if v := &o.Report.Verdicts[i]; v.Status == verdict.Violated && (!v.Advisory || v.Property == mainProperty) {
-			violations = append(violations, *v)
+			shown := *v
+			if v.Property == play.Linearizable && o.Report.IllegalLifeCycle && v.Property != mainProperty {
+				shown.Say(o.Report.LifeCycles.Parts) // A wrong answer beside it is not what fails the run.
+			}
+			violations = append(violations, shown)
 		}
 	}
 	if len(violations) > 0 {

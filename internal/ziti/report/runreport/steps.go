@@ -38,6 +38,9 @@ func (r *Report) printStepsNotDone() {
 // earlyFailure returns the failure from before the first step that one of a run's violations belongs to, or nil.
 func earlyFailure(o *play.Outcome, result Result) *coldstart.Failure {
 	for _, v := range append([]verdict.Verdict{result.Main}, result.Also...) {
+		if v.Property != result.Main.Property && !o.CountsAsFailure(&v) {
+			continue
+		}
 		if f := coldstart.Of(o, &v); f != nil {
 			return f
 		}
