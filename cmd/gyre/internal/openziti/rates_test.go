@@ -20,7 +20,11 @@ import (
 	"gyre/scenarios"
 )
 
-// leaderDies spins in 1.1.15 with some seeds, but not with seed 0.
+// sometimesSpins spins in 1.1.15 with the seeds 2 and 3, and passes with 0 and 1.
+const sometimesSpins = "cluster controllers=2 routers=1\nservice web on rtr1\nset latency=200ms\n" +
+	"link ctl1<->rtr1 latency=5ms\n10m crash leader for=30s\nsettle 45m\n"
+
+// leaderDies has several results in 1.1.15, depending on the seed.
 const leaderDies = "cluster controllers=5 routers=1\nservice web on rtr1\nset latency=200ms\n10m crash leader for=30s\nsettle 45m\n"
 
 func saveScenario(t *testing.T, text string) string {
@@ -40,13 +44,13 @@ func runAsJSON(t *testing.T, args ...string) (run runreport.RunJSON, code int) {
 }
 
 func TestEverySeedOfARangeDecidesTheExitCode(t *testing.T) {
-	run, code := runAsJSON(t, "run", saveScenario(t, leaderDies), "-a", "1.1.15", "--seeds", "1..2")
+	run, code := runAsJSON(t, "run", saveScenario(t, sometimesSpins), "-a", "1.1.15", "--seeds", "1..2")
 	check.Equal(t, "exit code, status and seed", fmt.Sprint(code, " ", run.Status, " ", run.Seed), "1 violated 2")
 }
 
 func TestRatesAreThoseOfSingleRuns(t *testing.T) {
 	longtest.BeforeMerge(t, "it makes fifty runs")
-	file, spins := saveScenario(t, leaderDies), 0
+	file, spins := saveScenario(t, sometimesSpins), 0
 	for seed := range 10 {
 		stdout, _, _ := cmdtest.Run(t, "run", file, "-a", "1.1.15", "--seed", strconv.Itoa(seed))
 		spins += strings.Count(stdout, "spins  1.1.15")
@@ -98,7 +102,7 @@ var printedCommand = regexp.MustCompile(`(?m)^(replay|page|trace|debug) +gyre (.
 // TestPrintedCommandsLeadToTheRunThatWasShown pastes the commands that gyre run prints.
 func TestPrintedCommandsLeadToTheRunThatWasShown(t *testing.T) {
 	longtest.BeforeMerge(t, "it runs scenarios in every version")
-	cases := []string{"testdata/quiet.txt -a 0.30.0", saveScenario(t, leaderDies) + " -a 1.1.15", "late-policy"}
+	cases := []string{"testdata/quiet.txt -a 0.30.0", saveScenario(t, sometimesSpins) + " -a 1.1.15", "late-policy"}
 	if longtest.IsNight() {
 		cases = append(cases, saveScenario(t, leaderDies))
 		for _, f := range longtest.Tonight(14, slices.Concat(scenarios.Builtin(), scenarios.BugStories())) {
