@@ -86,6 +86,7 @@ func TestRouterThatCannotLearnOfARejoinedControllerIsExcused(t *testing.T) {
 			b.input(rtr1, 0, sim.Input[model.Msg]{Kind: sim.Command, Msg: model.Msg{Kind: model.OpDisconnect, Peer: ctl1}})
 			b.channel(rtr1, ctl1, false)
 		}
+		b.note(ctl1, model.Msg{Kind: model.NoteLeader, Flags: model.On, Index: 1})
 		b.member(ctl2, 0)
 		b.link(20*sim.Second, ctl2, false)
 		b.member(ctl2, model.On)

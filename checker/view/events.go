@@ -40,6 +40,9 @@ func (v *View) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	if e.Kind == sim.Exit {
 		v.Crash(s.Node)
 	}
+	if e.Kind == sim.Send && e.Msg.Kind == model.CtrlAddresses {
+		v.Listed(&e.Msg)
+	}
 	if e.Kind != sim.Note {
 		return
 	}
@@ -77,6 +80,9 @@ func (v *View) Event(at sim.Time, e sim.Outside) {
 
 // Lead handles a controller's note that it became the leader or stepped down.
 func (v *View) Lead(s sim.Stamp, m *model.Msg) {
+	if m.Flags&model.On != 0 {
+		v.dropPendingJoins(s.Node)
+	}
 	was := v.Leader.Node
 	v.Leader.Note(s.At, s.Node, m)
 	if v.Leader.Node != was {

@@ -104,7 +104,7 @@ func TestNewMembersStoreCountsOnceAPeerHasConnected(t *testing.T) {
 	c.store(ctl, 2)
 	c.store(ctl2, 2)
 	c.store(spare, 3)
-	member(model.On)
+	joinSpare(c)
 	c.input(spare, sim.Input[model.Msg]{Kind: sim.Up, From: rtr1})
 	check("a router has connected", 2, ctl)
 	c.input(spare, sim.Input[model.Msg]{Kind: sim.Up, From: ctl})

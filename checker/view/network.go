@@ -19,6 +19,8 @@ type network struct {
 	ctls    []sim.NodeID
 	up      controllers
 	members controllers
+	// joining has the controllers that a leader was asked to add, and that nobody has listed as members yet.
+	joining controllers
 	// left has the controllers that the operator has ever removed, and rejoining those of them that it has added again.
 	left, rejoining controllers
 	listIndex       uint64 // of the newest list of members that a leader has sent
@@ -204,15 +206,14 @@ func (v *View) Told(node sim.NodeID, m *model.Msg) {
 			v.updateRoutableFrom(i)
 		}
 	case model.OpMember:
-		joins := m.Flags&model.On != 0
-		net.members.put(net.bitOf(m.Peer), joins)
-		net.rejoining.put(net.bitOf(m.Peer)&net.left, joins)
-		v.updateServingControllers()
-		if joins {
-			// A router's channel to a controller outside the cluster counts as a fault, which ends when that joins.
-			v.endNonMemberChannels(m.Peer)
+		if m.Flags&model.On != 0 {
+			v.askedToAdd(node, m.Peer)
 			break
 		}
+		for _, set := range []*controllers{&net.members, &net.joining, &net.rejoining} {
+			set.put(net.bitOf(m.Peer), false)
+		}
+		v.updateServingControllers()
 		net.left |= net.bitOf(m.Peer)
 		for i := range v.Routers {
 			v.Routers[i].retired |= net.bitOf(m.Peer)

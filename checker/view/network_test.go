@@ -146,7 +146,7 @@ func TestAvoidableOutageExcludesFaultsAndRestartsAtDisturbances(t *testing.T) {
 		{"controller crashes before the first election", event(sim.Crashed, ctl2, 0), event(sim.Crashed, rtr2, 0), 10},
 		{"channel to a non-member", toSpare, nothing, 10},
 		{"closed channel to a non-member", toSpare, func(c *cluster) { c.link(spare, 0) }, 60},
-		{"non-member joins", toSpare, command(ctl, model.Msg{Kind: model.OpMember, Peer: spare, Flags: model.On}), 60},
+		{"non-member joins", toSpare, joinSpare, 60},
 		{"non-member stays out", toSpare, command(ctl, model.Msg{Kind: model.OpMember, Peer: spare}), 10},
 		{"router with a channel to a non-member crashes",
 			note(rtr2, model.Msg{Kind: model.NoteChannel, Peer: spare, Flags: model.On}), event(sim.Crashed, rtr2, 0), 60},
@@ -188,7 +188,7 @@ func TestWhoseClientsAreCutOff(t *testing.T) {
 		{"no channel to one that is down", []step{closed, event(sim.Crashed, ctl2, 0)}, nil},
 		{"no channel to one that is paused", []step{closed, event(sim.Paused, ctl2, 0)}, nil},
 		{"no channel to one that has left", []step{closed, command(ctl, model.Msg{Kind: model.OpMember, Peer: ctl2})}, nil},
-		{"a new member", []step{command(ctl, model.Msg{Kind: model.OpMember, Peer: spare, Flags: model.On})},
+		{"a new member", []step{joinSpare},
 			[]sim.NodeID{spare}},
 		{"program paused", []step{event(sim.Paused, sdk, 0)}, both},
 		{"program resumed", []step{event(sim.Paused, sdk, 0), event(sim.Resumed, sdk, 0)}, nil},
@@ -263,4 +263,45 @@ func TestPausedProgramIsExcusedOnlyForAMissingRow(t *testing.T) {
 	c.wrong(1, "it has a row that nobody hosts")
 	c.fault(sim.Crashed, sdk, 0)
 	expect(t, "paused after a crash", c.Hangs(sdk), false)
+}
+
+// joinSpare makes ctl the leader, and asks it to add the spare.
+func joinSpare(c *cluster) {
+	c.report(ctl, model.Msg{Kind: model.NoteLeader, Flags: model.On, Index: 1})
+	c.command(ctl, model.Msg{Kind: model.OpMember, Peer: spare, Flags: model.On})
+}
+
+// The router has no channel to the spare, so the spare's clients are cut off exactly if it counts as a member.
+func TestSpareHasClientsOnlyIfItsJoinCanHaveSucceeded(t *testing.T) {
+	elect := func(node sim.NodeID) step {
+		return note(node, model.Msg{Kind: model.NoteLeader, Flags: model.On, Index: 2})
+	}
+	list := func(nodes ...sim.NodeID) step {
+		m := model.Msg{Kind: model.CtrlAddresses, Body: &model.NodeList{Nodes: nodes}}
+		return func(c *cluster) { c.Effect(sim.Stamp{Node: ctl}, &sim.Effect[model.Msg]{Kind: sim.Send, Msg: m}) }
+	}
+	ask := command(ctl, model.Msg{Kind: model.OpMember, Peer: spare, Flags: model.On})
+	leave := command(ctl, model.Msg{Kind: model.OpMember, Peer: spare})
+	for _, x := range []struct {
+		name     string
+		steps    []step
+		isMember bool
+	}{
+		{"nobody leads", []step{ask}, false},
+		{"a follower is asked", []step{elect(ctl2), ask}, false},
+		{"the leader ignores the request", []step{joinSpare, list(ctl, ctl2)}, true},
+		{"an election loses it", []step{joinSpare, elect(ctl2), list(ctl, ctl2)}, false},
+		{"it is listed before an election", []step{joinSpare, list(ctl, spare), elect(ctl2)}, true},
+		{"it is listed after an election", []step{joinSpare, elect(ctl2), list(ctl, spare)}, true},
+		{"it wins the election", []step{joinSpare, elect(spare)}, true},
+		{"a second join is lost", []step{joinSpare, leave, ask, list(ctl, spare), elect(spare)}, false},
+		{"it is listed after it has left", []step{joinSpare, leave, list(ctl, spare)}, false},
+	} {
+		c := newPair(t, model.Ziti210)
+		c.serve(7, 0)
+		for _, step := range x.steps {
+			step(c)
+		}
+		expect(t, x.name, len(c.Blind(web)) > 0, x.isMember)
+	}
 }

@@ -20,16 +20,55 @@ func (v *View) trackNonMemberChannel(router, ctl sim.NodeID, open bool) {
 	}
 }
 
-// endNonMemberChannels ends the faults of a router that has crashed, or of a controller that has joined.
-func (v *View) endNonMemberChannels(node sim.NodeID) {
-	if v.Router(node) >= 0 {
-		for _, ctl := range v.net.ctls {
-			v.trackNonMemberChannel(node, ctl, false)
-		}
+// endNonMemberChannels ends the faults of a router that has crashed.
+func (v *View) endNonMemberChannels(router sim.NodeID) {
+	for _, ctl := range v.net.ctls {
+		v.trackNonMemberChannel(router, ctl, false)
+	}
+}
+
+// askedToAdd handles the operator's request that node add ctl to the cluster. Only the leader can do that. Its answer
+// does not count, so a leader that wrongly refuses or ignores the request is not excused.
+func (v *View) askedToAdd(node, ctl sim.NodeID) {
+	if node != v.Leader.Node {
 		return
 	}
+	bit := v.net.bitOf(ctl)
+	v.net.rejoining |= bit & v.net.left
+	v.net.joining |= bit &^ v.net.members
+	v.setMember(ctl, true)
+}
+
+// dropPendingJoins handles an election, which may have lost the joins that were not committed. Those controllers are
+// members again once they are listed.
+func (v *View) dropPendingJoins(leader sim.NodeID) {
+	if v.net.left&v.net.bitOf(leader) == 0 { // A controller can win before it has applied its own removal.
+		v.confirmJoin(leader)
+	}
+	for k, ctl := range v.net.ctls {
+		if v.net.joining.has(k) {
+			v.setMember(ctl, false)
+		}
+	}
+}
+
+func (v *View) confirmJoin(ctl sim.NodeID) {
+	if bit := v.net.bitOf(ctl); v.net.joining&bit != 0 {
+		v.net.joining &^= bit
+		v.setMember(ctl, true)
+	}
+}
+
+// setMember records whether a controller is a member, and so whether the routers' channels to it are faults.
+func (v *View) setMember(ctl sim.NodeID, isMember bool) {
+	v.net.members.put(v.net.bitOf(ctl), isMember)
+	v.updateServingControllers()
 	for i := range v.Routers {
-		v.trackNonMemberChannel(v.Routers[i].Node, node, false)
+		for _, c := range v.Routers[i].channels {
+			if c.peer == ctl {
+				v.trackNonMemberChannel(v.Routers[i].Node, ctl, true)
+			}
+		}
 	}
 }
 
@@ -38,7 +77,15 @@ func (v *View) endNonMemberChannels(node sim.NodeID) {
 // member only while the leader lists it.
 func (v *View) Listed(m *model.Msg) {
 	list, ok := m.Body.(*model.NodeList)
-	if !ok || m.Flags&model.IsLeader == 0 || m.Index <= v.net.listIndex {
+	if !ok {
+		return
+	}
+	for _, ctl := range list.Nodes {
+		if predatesRemoval := v.net.left&v.net.bitOf(ctl) != 0 && m.Index <= v.net.listIndex; !predatesRemoval {
+			v.confirmJoin(ctl)
+		}
+	}
+	if m.Flags&model.IsLeader == 0 || m.Index <= v.net.listIndex {
 		return
 	}
 	v.net.listIndex = m.Index
