@@ -34,6 +34,7 @@ func (k alarmFreeKind) plan(seed sim.Seed) *plan.Plan {
 		c = generate.Config{}
 	}
 	c.FaultFree, c.OneRelease, c.Settle = k.faultFree, true, model.Ideal
+	c.Busy = seed%3 == 0
 	return generate.Plan(seed, c)
 }
 

@@ -24,6 +24,7 @@ type Config struct {
 	SDKs        bool          // some scenarios have processes with SDKs, which not every release can run
 	OneRelease  bool          // no scenario has an upgrade, which not every algorithm can run
 	Without     []string      // directives that no scenario has, so that known problems do not hide others
+	Busy        bool          // faults recur, beside steady calls and edits
 	FaultFree   bool          // only writes of the operator: no process and no link fails
 	Settle      model.Release // the settle phase suits this release; 0 is every release
 	Cluster     sim.Seed      // draws the nodes and first services; 0: the seed of the scenario does
@@ -74,6 +75,9 @@ func Plan(seed sim.Seed, config Config) *plan.Plan {
 	}
 	if config.Depth > 0 {
 		g.addPrioritySchedule(seed.Stream("priorities"))
+	}
+	if config.Busy {
+		g.makeBusy()
 	}
 	g.writeDescription()
 	p := g.plan

@@ -21,6 +21,7 @@ type generator struct {
 	timelineStart, timelineEnd sim.Time // of the timeline
 	constraints                constraints
 	episodeNames               []string // episodeNames lists the episodes that were added, for the description.
+	committed                  []*draft // the episodes that were added
 	sparesJoined               int
 	newServices                int  // services declared by the timeline
 	memberLeaves               bool // a controller leaves
@@ -85,7 +86,7 @@ func (g *generator) commit(d *draft) bool {
 	if g.conflictsOverNode(d, &all) || !g.leaderSuffices(d, &all) {
 		return false
 	}
-	g.constraints = all
+	g.constraints, g.committed = all, append(g.committed, d)
 	g.plan.Steps = append(g.plan.Steps, d.steps...)
 	return true
 }

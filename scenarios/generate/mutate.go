@@ -63,10 +63,10 @@ func mutateOnce(p *plan.Plan, other *plan.Plan, rng *sim.Stream) {
 		}
 		p.Steps = append(p.Steps, again)
 	case nudge:
-		shift(p, d, rng.Between(-5*sim.Second, 5*sim.Second))
+		shift(d, rng.Between(-5*sim.Second, 5*sim.Second))
 	case moveNextToOther:
 		to := &p.Steps[rng.Below(n)]
-		shift(p, d, to.At.Sub(d.At)+rng.Between(0, 200*sim.Millisecond))
+		shift(d, to.At.Sub(d.At)+rng.Between(0, 200*sim.Millisecond))
 	case changeNumbers:
 		mutateNumbers(d, rng)
 	case changeNodes:
@@ -75,7 +75,7 @@ func mutateOnce(p *plan.Plan, other *plan.Plan, rng *sim.Stream) {
 }
 
 // shift moves a directive in time.
-func shift(p *plan.Plan, d *plan.Directive, by sim.Duration) {
+func shift(d *plan.Directive, by sim.Duration) {
 	at := max(0, d.At.Add(by))
 	if d.Until > 0 {
 		d.Until += at - d.At
@@ -159,7 +159,7 @@ func spliceFrom(p *plan.Plan, other *plan.Plan, rng *sim.Stream) {
 			}
 			d.Service = services[rng.Below(uint64(len(services)))]
 		}
-		shift(p, &d, offset)
+		shift(&d, offset)
 		p.Steps = append(p.Steps, d)
 	}
 }

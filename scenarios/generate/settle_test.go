@@ -39,7 +39,7 @@ func TestShiftKeepsLengthOfRepetition(t *testing.T) {
 	} {
 		p := parse(t, "10s toggle web on rtr1 every=5s until=90s\n")
 		d := &p.Steps[0]
-		shift(p, d, by)
+		shift(d, by)
 		if d.At != sim.Time(want[0]) || d.Until != sim.Time(want[1]) {
 			t.Errorf("moved by %s: from %s until %s, want %s", by, d.At, d.Until, want)
 		}

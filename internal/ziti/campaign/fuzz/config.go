@@ -64,6 +64,7 @@ type Config struct {
 	Note     func(text string)
 
 	sites         []generate.Site // of Scenario, for a sweep
+	predatesBusy  bool            // the campaign resumes a journal whose portfolio lacks the strategy busy
 	baseScenarios []*plan.Plan    // the built-in scenarios that the strategy "stories" mutates
 	excluded      string          // name of a built-in scenario that is not used
 	build         string          // identifies the running build of Gyre
@@ -77,6 +78,7 @@ func Strategies() [][2]string {
 		{"portfolio", "a random mix of the other strategies"},
 		{"uniform", "generate every scenario from scratch"},
 		{"coverage", "mutate scenarios that reached new states"},
+		{"busy", "generate scenarios with repeated faults and steady calls and edits"},
 		{"priority", "a random latency per link direction, changed at a few points (PCT)"},
 		{"stories", "mutate the built-in scenarios and those of known bugs"},
 		{"sweep", "a crash before and after each effect, a stale answer to each request, each message lost; " +

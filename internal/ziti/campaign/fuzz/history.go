@@ -30,7 +30,7 @@ func ReadHistory(dir string) (*campaign.History, error) {
 		if err != nil {
 			return nil, err
 		}
-		strategy = j.header.Strategy
+		strategy = mixOf(j.header.Strategy, j.header.Busy)
 		all = append(all, j.seeds...)
 	}
 	slices.SortStableFunc(all, func(a, b seedRecord) int { return cmp.Compare(a.Seed, b.Seed) })
@@ -98,8 +98,14 @@ func shareOfStrategy(h *campaign.History, name string) *campaign.StrategyShare {
 // further choices.
 func strategyOf(strategy string, seed sim.Seed) (string, sim.Stream) {
 	s := seed.Stream("strategy")
-	if strategy == "portfolio" {
-		strategy = portfolio[s.Below(uint64(len(portfolio)))]
+	if strategy != "portfolio" && strategy != earlierPortfolio {
+		return strategy, s
 	}
-	return strategy, s
+	chosen := portfolio[s.Below(uint64(len(portfolio)))]
+	// The strategy busy takes its seeds from those that mutate, because baselines have recorded the runs of the others.
+	mutates, share := chosen == "coverage" || chosen == "stories", seed.Stream("busy")
+	if strategy == "portfolio" && mutates && share.Chance(1, 3) {
+		return "busy", s
+	}
+	return chosen, s
 }

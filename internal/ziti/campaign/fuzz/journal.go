@@ -56,6 +56,7 @@ type header struct {
 	Shard      int      `json:"shard"`
 	Shards     int      `json:"shards"`
 	Strategy   string   `json:"strategy"`
+	Busy       bool     `json:"busy,omitempty"`     // the portfolio includes that strategy
 	Scenario   string   `json:"scenario,omitempty"` // its name
 	Text       string   `json:"text,omitempty"`     // of the scenario; journals before version 3 have none
 	Without    []string `json:"without,omitempty"`
@@ -118,6 +119,7 @@ func (c *Config) header() header {
 	h := header{
 		Flags: c.Flags, Holds: c.Holds.Name, First: c.First, Shard: c.Shard, Shards: c.Shards, Strategy: c.Strategy,
 		Without: c.Generate.Without, FaultFree: c.Generate.FaultFree, Set: c.Set, Events: c.Events, Build: c.build,
+		Busy: c.hasBusySeeds(),
 	}
 	for _, a := range c.Algorithms {
 		h.Algorithms = append(h.Algorithms, a.Name)
@@ -136,6 +138,7 @@ func (h header) equivalent(other header) bool {
 	}
 	h.Flags, h.Build, h.Had = nil, "", nil
 	other.Flags, other.Build, other.Had = nil, "", nil
+	h.Busy = other.Busy // A resumed campaign takes its portfolio from the journal.
 	a, errA := json.Marshal(h)
 	b, errB := json.Marshal(other)
 	return errA == nil && errB == nil && bytes.Equal(a, b)

@@ -46,6 +46,24 @@ var portfolio = []string{
 	"uniform", "uniform", "coverage", "coverage", "priority", "priority", "stories", "stories", "sweep",
 }
 
+// earlierPortfolio is the portfolio without the strategy busy. A campaign that began with it keeps it.
+const earlierPortfolio = "earlier portfolio"
+
+// mix returns the name that strategyOf takes for the campaign.
+func (c *Config) mix() string { return mixOf(c.Strategy, c.hasBusySeeds()) }
+
+func mixOf(strategy string, hasBusySeeds bool) string {
+	if strategy == "portfolio" && !hasBusySeeds {
+		return earlierPortfolio
+	}
+	return strategy
+}
+
+// hasBusySeeds reports whether the campaign's portfolio includes the strategy busy.
+func (c *Config) hasBusySeeds() bool {
+	return c.Strategy == "portfolio" && c.Scenario == nil && !c.predatesBusy
+}
+
 // planFor returns the scenario of a seed. It depends only on the configuration, the seed and the pool.
 func (c *Config) planFor(seed sim.Seed, p pool) *plan.Plan {
 	drawn := c.generatePlan(seed, p)
@@ -80,13 +98,14 @@ func (c *Config) applySettings(p *plan.Plan) *plan.Plan {
 //   - "stories" mutates a built-in scenario.
 //   - Otherwise a scenario is generated from scratch.
 func (c *Config) generatePlan(seed sim.Seed, mutationPool pool) *plan.Plan {
-	strategy, rng := strategyOf(c.Strategy, seed)
+	strategy, rng := strategyOf(c.mix(), seed)
 	// In a mix of strategies, the injection sites of the user's scenario are not collected, so it is mutated instead.
 	canSweep := c.Scenario == nil || len(c.sites) > 0
 	if strategy == "sweep" && canSweep {
 		return c.sweepPlan(seed, &rng)
 	}
 	genConfig := c.generatorConfig()
+	genConfig.Busy = genConfig.Busy || strategy == "busy"
 	if strategy == "priority" {
 		// Depth turns on scheduling by random priorities.
 		genConfig.Depth = priorityDepth
