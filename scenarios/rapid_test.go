@@ -47,8 +47,18 @@ func (s rapidSource) Some(most int, label string, draw func(drill.Source)) {
 // the corpus as a regression test, in place of rapid's own file. The command in internal/ziti/campaign/mutants measures which
 // mistakes it finds, and reads the first line of its failure.
 func TestRapidNewestRelease(t *testing.T) {
-	planted.FixSeed(t)
 	plantest.Few(t, longtest.Or(30, 600))
+	checkDrills(t, drill.Draw)
+}
+
+// TestRapidRepeatedDrills does the same with drills that repeat a fault.
+func TestRapidRepeatedDrills(t *testing.T) {
+	plantest.Few(t, longtest.Or(5, 300))
+	checkDrills(t, drill.DrawRepeated)
+}
+
+func checkDrills(t *testing.T, draw func(drill.Source) *drill.Drill) {
+	planted.FixSeed(t)
 	release := plantest.Algorithm(t, "ziti-2.1.0")
 	checked := map[string]*drill.Failure{} // Most attempts at shrinking give a scenario that has run before.
 	planted.NoFailFile(t)
@@ -61,7 +71,7 @@ func TestRapidNewestRelease(t *testing.T) {
 		}
 	})
 	rapid.Check(t, func(t *rapid.T) {
-		d := drill.Draw(rapidSource{t})
+		d := draw(rapidSource{t})
 		text := d.Plan.String()
 		failure, ok := checked[text]
 		if !ok {

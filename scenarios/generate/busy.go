@@ -85,7 +85,7 @@ func (d *draft) delayed(by sim.Duration) *draft {
 	return later
 }
 
-// periodFor returns the shortest period, in whole seconds, with which something happens at most so many times in a span.
+// periodFor returns a period, in whole seconds, with which something happens at most so many times in a span.
 func periodFor(span, times sim.Duration) sim.Duration {
 	return (span/times/sim.Second + 1) * sim.Second
 }

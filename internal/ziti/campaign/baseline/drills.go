@@ -13,10 +13,21 @@ const drillSeries, drillsPerSeries = 20, 75
 // briefDrills is the number of drills in a brief check. Later ones seldom catch a mistake that these have missed.
 const briefDrills = 8 * drillsPerSeries
 
+// repeatedSeries is the number of series of repeated drills, and briefRepeated that of those drills in a brief check.
+const repeatedSeries, briefRepeated = 4, 2 * drillsPerSeries
+
+// isBrief reports whether a brief check runs the series that begins with the given drill.
+func isBrief(first sim.Seed) bool {
+	return first <= briefDrills || first >= drill.FirstRepeated && first < drill.FirstRepeated+briefRepeated
+}
+
 // drillScenarios returns a Scenario for each series of drills. Its seeds are the drills, and its signs their failures.
 func drillScenarios() (all []Scenario) {
-	for n := range sim.Seed(drillSeries) {
+	for n := range sim.Seed(drillSeries + repeatedSeries) {
 		first := 1 + n*drillsPerSeries
+		if n >= drillSeries {
+			first = drill.FirstRepeated + (n-drillSeries)*drillsPerSeries
+		}
 		p := drill.FromSeed(first).Plan
 		all = append(all, Scenario{
 			Name: fmt.Sprintf("drills-%04d", first), Hash: shortHash("drills " + Hash(p)), Plan: p, firstDrill: first,

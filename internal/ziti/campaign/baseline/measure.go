@@ -46,7 +46,7 @@ const (
 
 // Includes reports whether a check of this depth runs the scenario.
 func (d Depth) Includes(s Scenario) bool {
-	return d == Full || d == Brief && s.firstDrill <= briefDrills
+	return d == Full || d == Brief && isBrief(s.firstDrill)
 }
 
 func (m Meter) run(p *plan.Plan, measure bool) (*play.Outcome, error) {

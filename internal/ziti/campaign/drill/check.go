@@ -10,6 +10,7 @@ import (
 	"gyre/internal/display"
 	"gyre/internal/ziti/campaign/attribution"
 	"gyre/model"
+	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 	"gyre/sim"
 )
@@ -32,6 +33,7 @@ const MaxEvents = 300_000
 // LimitNames has the names of the failures that are about a limit of a drill.
 var LimitNames = []string{
 	"recovers-in-time", "comes-to-rest", "keeps-terminators", "asks-once", "answers-calls", "obeys-operator", "reconnects",
+	"recovers-again",
 }
 
 // lasting are the properties that no mere delay violates.
@@ -42,9 +44,21 @@ var lasting = []string{"converges", "no-missing", "no-orphan", "no-duplicate", "
 // A failure counts only if the drill also fails with the fixes of the documented bugs that its moves can provoke,
 // with its own seed and the next two. Unlike attribution, it does not try other fixes, which could hide a regression.
 func (d *Drill) Check(a model.Algorithm, run attribution.RunFunc) (*Failure, error) {
-	found, err := d.runOnce(run, a, d.Plan.Seed)
-	if found == nil {
+	o, w, err := d.observe(run, a, d.Plan, d.Plan.Seed)
+	if err != nil {
 		return nil, err
+	}
+	found, err := d.confirm(run, a, d.checkRun(o, w))
+	if found != nil || err != nil || d.lastRound == 0 || !d.checks("recovers-again") {
+		return found, err
+	}
+	return d.checkLastRecovery(run, a, recoveryOf(o, w))
+}
+
+// confirm returns found, or nil if a documented bug or chance explains that failure.
+func (d *Drill) confirm(run attribution.RunFunc, a model.Algorithm, found *Failure) (*Failure, error) {
+	if found == nil {
+		return nil, nil
 	}
 	fixes := d.provokes
 	if slices.Contains(lasting, found.Name) {
@@ -55,24 +69,28 @@ func (d *Drill) Check(a model.Algorithm, run attribution.RunFunc) (*Failure, err
 		return nil, err
 	}
 	for n := range sim.Seed(3) {
-		if again, err := d.runOnce(run, fixed, d.Plan.Seed+n); again == nil {
+		if o, w, err := d.observe(run, fixed, d.Plan, d.Plan.Seed+n); err != nil || d.checkRun(o, w) == nil {
 			return nil, err
 		}
 	}
 	return found, nil
 }
 
-func (d *Drill) runOnce(run attribution.RunFunc, a model.Algorithm, seed sim.Seed) (*Failure, error) {
+// observe runs p, which is the drill's scenario or a variant of it.
+func (d *Drill) observe(
+	run attribution.RunFunc, a model.Algorithm, p *plan.Plan, seed sim.Seed,
+) (*play.Outcome, *watch, error) {
 	w := &watch{calmFrom: d.calmFrom}
 	w.Restart()
-	o, err := run(d.Plan, play.Options{
+	o, err := run(p, play.Options{
 		Algorithm: a, Seed: &seed, Observers: []sim.Observer[model.Msg]{w}, Events: MaxEvents,
 		NoDigest: true, Lean: true, Hush: true, // shortcuts that make the run faster
 	})
-	if err != nil {
-		return nil, err
-	}
-	return cmp.Or(d.checkProperties(o), d.checkLimits(o, w), d.checkChannels(w)), nil
+	return o, w, err
+}
+
+func (d *Drill) checkRun(o *play.Outcome, w *watch) *Failure {
+	return cmp.Or(d.checkProperties(o), d.checkLimits(o, w), d.checkChannels(w))
 }
 
 func (d *Drill) checks(name string) bool { return !slices.Contains(d.Tolerate, name) }

@@ -25,6 +25,12 @@ func drawCluster(s Source, needs feature) cluster {
 		latency:  pick[sim.Duration](s, "latency", 10, 10, 50, 100) * sim.Millisecond,
 		client:   pick(s, "client", "sdk-golang", "ziti-edge-tunnel", "ziti-tunnel", "sdk-golang-1.5.3"),
 	}
+	c.provide(needs)
+	return c
+}
+
+// provide changes the cluster so that it has the given features.
+func (c *cluster) provide(needs feature) {
 	atLeast := func(f feature, n *int, least int) {
 		if needs&f != 0 {
 			*n = max(*n, least)
@@ -45,7 +51,6 @@ func drawCluster(s Source, needs feature) cluster {
 	if needs&tunnelers != 0 {
 		c.client = "ziti-edge-tunnel"
 	}
-	return c
 }
 
 func (c *cluster) header() (lines []string) {

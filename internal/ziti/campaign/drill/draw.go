@@ -17,6 +17,10 @@
 //   - answers-calls, obeys-operator: calls and writes succeed where nothing stands in their way.
 //   - reconnects: at the end each router has a channel to each controller.
 //
+// A repeated drill makes one move several times, often beside steady calls and edits. It has one more limit:
+//
+//   - recovers-again: the last recovery is not clearly slower than it is without the earlier rounds.
+//
 // To rule out documented bugs, Gyre reruns a failing drill with the fixes of those that its moves can provoke. The
 // failure counts only if the drill still fails, with its own seed and with the next two.
 package drill
@@ -38,9 +42,13 @@ type Source interface {
 	Some(most int, label string, draw func(Source))
 }
 
-// FromSeed returns the drill of a seed.
-func FromSeed(seed sim.Seed) *Drill {
-	d := Draw(&seeded{seed.Stream("drill")})
+// FromSeed returns the drill of a seed. From FirstRepeated on, that is a repeated drill.
+func FromSeed(seed sim.Seed) (d *Drill) {
+	if s := (&seeded{seed.Stream("drill")}); seed < FirstRepeated {
+		d = Draw(s)
+	} else {
+		d = DrawRepeated(&enumerated{Source: s, number: uint64(seed - FirstRepeated), left: mainChoices})
+	}
 	d.Seed = seed
 	return d
 }
@@ -72,6 +80,7 @@ type Drill struct {
 	maySkip   bool           // a call may fail, or a fault outlast the patience of the operator
 	goodCalls []sim.Time     // when calls are made that must succeed
 	longest   sim.Duration   // of the rounds, with the recovery
+	lastRound sim.Time       // when the last round of a repeated drill begins; 0 in other drills
 }
 
 // maxMoves is the most moves that a drill has.
@@ -82,7 +91,10 @@ const maxMoves = 4
 // Its timeline consists of rounds, between which the cluster has time to recover. A round is a situation, or a fault
 // and changes that overlap with it. Only the recovery from the last round is timed, but that also shows any lasting
 // harm that an earlier one has done.
-func Draw(s Source) *Drill {
+func Draw(s Source) *Drill { return record(s, draw) }
+
+// record draws a drill, and keeps its choices for Shrink.
+func record(s Source, draw func(Source) *Drill) *Drill {
 	r := &recorder{Source: s, choices: &choices{}}
 	d := draw(r)
 	d.choices = r.choices

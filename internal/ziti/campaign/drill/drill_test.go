@@ -52,8 +52,11 @@ func TestReleasePassesEachMove(t *testing.T) {
 
 // TestReleasePassesDrillsWithOtherSeeds shows that a change of timing alone does not fail the drills of a campaign.
 func TestReleasePassesDrillsWithOtherSeeds(t *testing.T) {
-	longtest.AtNight(t, "it runs 1,500 drills")
-	for seed := range sim.Seed(1500) {
+	longtest.AtNight(t, "it runs 1,800 drills")
+	for seed := range sim.Seed(1800) {
+		if seed >= 1500 {
+			seed += FirstRepeated - 1501
+		}
 		d := FromSeed(seed + 1)
 		d.Plan.Seed += 1000
 		if name := check(t, d, "ziti-2.1.0"); name != "" {

@@ -26,6 +26,9 @@ func (d *Drill) Limits() string {
 	for _, node := range d.lost {
 		words = append(words, "lost="+node)
 	}
+	if d.lastRound != 0 {
+		words = append(words, "last-round="+sim.Duration(d.lastRound).String())
+	}
 	if d.maySkip {
 		words = append(words, "may-skip=true")
 	}
@@ -69,6 +72,9 @@ func (d *Drill) setLimit(name, value string) (err error) {
 	case "calm-from":
 		span, err = sim.ParseDuration(value)
 		d.calmFrom = sim.Time(span)
+	case "last-round":
+		span, err = sim.ParseDuration(value)
+		d.lastRound = sim.Time(span)
 	case "good-call":
 		span, err = sim.ParseDuration(value)
 		d.goodCalls = append(d.goodCalls, sim.Time(span))

@@ -18,6 +18,7 @@ type move struct {
 	last     bool   // it leaves the cluster in a state for which the other moves have no limits
 	answers  bool   // the calls of its last step must succeed
 	alone    bool   // no other move may overlap with it
+	repeats  bool   // it is a change or situation that repeated drills make, and restores what it alters
 }
 
 // A feature is something that a cluster needs for a move.
@@ -69,6 +70,7 @@ const (
 	sdkRedial   = 10 * sim.Second  // the C SDK waits before it dials a router again
 	sdkPoll     = 50 * sim.Second  // ziti-edge-tunnel asks for its services every 15s, and backs off for up to 32s
 	renewal     = 30 * sim.Second  // a router renews its subscription late, and hears of no change meanwhile
+	sdkRenewal  = 25 * sim.Minute  // a login lasts for 30m, and an SDK renews it shortly before
 	sdkRetry    = 60 * sim.Second  // an SDK backs off, or refreshes its list of routers
 )
 
@@ -133,7 +135,7 @@ var faults = []move{
 var changes = []move{
 	{steps: "host {new} on {rtr}"},
 	{steps: "retire web on {home}", deletes: ofWeb},
-	{steps: "retire web on {home}; wait {gap}; host web on {home}", deletes: ofWeb},
+	{steps: "retire web on {home}; wait {gap}; host web on {home}", deletes: ofWeb, repeats: true},
 	{steps: "host {new} on {home}; wait {gap}; retire {new} on {home}", deletes: ofWeb},
 	{steps: "bind {new} on {home}; wait 1s; allow {new} on {home}"},
 	{steps: "bind {new} on {home}; wait {span}; allow {new} on {home}", recovery: 10 * sim.Second, provokes: "S33"},
@@ -144,24 +146,24 @@ var changes = []move{
 	},
 	{
 		steps:    "deny web on {home}; wait 1s; touch web; wait {span}; allow web on {home}",
-		recovery: 10 * sim.Second, deletes: ofWeb, provokes: "S33",
+		recovery: 10 * sim.Second, deletes: ofWeb, provokes: "S33", repeats: true,
 	},
 	{steps: "host web on {home} terminators={few}", deletes: ofWeb},
 	{steps: "touch web", deletes: ofWeb},
-	{steps: "touch-identity {home}", deletes: ofRouters},
-	{steps: "tunneler-off {home}; wait {gap}; tunneler-on {home}", deletes: ofRouters},
+	{steps: "touch-identity {home}", deletes: ofRouters, repeats: true},
+	{steps: "tunneler-off {home}; wait {gap}; tunneler-on {home}", deletes: ofRouters, repeats: true},
 	{steps: "call web at controllers"},
 
 	{steps: "unlisten {sdk}", needs: programs, deletes: ofProgram},
-	{steps: "unlisten sdks; wait {gap}; listen sdks", needs: programs, deletes: ofPrograms},
+	{steps: "unlisten sdks; wait {gap}; listen sdks", needs: programs, deletes: ofPrograms, repeats: true},
 	{steps: "rebind {sdk}", needs: programs, deletes: ofProgram},
 	{steps: "restart {sdk}", needs: programs, recovery: sdkLogin, deletes: ofProgram},
 	{steps: "call app at controllers", needs: programs},
-	{steps: "touch app", needs: programs | tunnelers, deletes: ofPrograms, recovery: sdkPoll},
+	{steps: "touch app", needs: programs | tunnelers, deletes: ofPrograms, recovery: sdkPoll, repeats: true},
 	{steps: "unbind app on {sdk}", needs: programs, deletes: ofProgram, provokes: "S41"},
 	{
 		steps: "unbind app on {sdk}; wait {gap}; bind app on {sdk}", needs: programs | tunnelers,
-		recovery: sdkPoll, deletes: ofProgram, provokes: "S41",
+		recovery: sdkPoll, deletes: ofProgram, provokes: "S41", repeats: true,
 	},
 }
 
@@ -170,7 +172,7 @@ var changes = []move{
 var situations = []move{
 	{ // A router finds a terminator gone when its leader is back.
 		steps:    "cut {home}<->controllers for=3s; break {home}<->controllers; wait 100ms; delete web on {home}",
-		recovery: reestablish, deletes: ofWeb,
+		recovery: reestablish, deletes: ofWeb, repeats: true,
 	},
 	{ // The same, through a follower that has not seen the delete.
 		steps: "disconnect {home}->ctl1,{home}->ctl3; wait 30s; lag ctl2 by=30s for=40s; delete web on {home}; " +
@@ -232,7 +234,7 @@ var situations = []move{
 	},
 	{ // The deletes of a validation are refused at first.
 		steps:    "read-only on for=50s; wait 1s; restart {home}",
-		recovery: 3 * scan, deletes: ofAll, again: 3, provokes: ofLink,
+		recovery: 3 * scan, deletes: ofAll, again: 3, provokes: ofLink, repeats: true,
 	},
 	{ // Writes outlast their slots in the limiters.
 		steps: "touch-identity {home}; wait 1s; lag {ctls} by=35s for=70s", needs: services,

@@ -33,6 +33,9 @@ type step struct {
 	text string
 }
 
+// electionLead is how long before a round ctl3 is elected, if the round needs that.
+const electionLead = 30 * sim.Second
+
 // newTimeline returns a timeline whose first round is the start of the cluster.
 func newTimeline(c cluster) *timeline {
 	return &timeline{Drill: Drill{recovery: election}, cluster: c, mostOfWeb: c.webTerminators}
@@ -48,7 +51,7 @@ func (t *timeline) add(m drawnMove) {
 		t.recovery, t.hasFault, t.calmFrom = 0, false, sim.Time(t.start)
 	}
 	if m.needs&ledByCtl3 != 0 {
-		t.steps = append(t.steps, step{t.start - 30*sim.Second, "elect ctl3"})
+		t.steps = append(t.steps, step{t.start - electionLead, "elect ctl3"})
 	}
 	at := t.start + m.offset
 	for directive := range strings.SplitSeq(t.fill(m), "; ") {

@@ -17,6 +17,7 @@ type watch struct {
 	asked    map[model.TermID]model.Kind // the latest request since calmFrom
 	repeated sim.Time                    // when one was repeated; 0 if none was
 	calls    []call
+	reached  [stages]sim.Time // when the work of each stage of a recovery was last done
 
 	connected map[channel]bool
 	forgotten map[channel]bool // by order of the operator
@@ -65,9 +66,14 @@ func (w *watch) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	switch m.Kind {
 	case model.NoteChannel:
 		w.connected[channel{s.Node, m.Peer}] = m.Flags&model.On != 0
+		w.reached[connected] = s.At
 	case model.CreateRequest, model.RemoveRequest:
 		w.noteRequest(s.At, m)
-	case model.ValidateRequest, model.SDKBind, model.SDKInspect, model.NoteLeader:
+	case model.SDKBind:
+		w.reached[bound] = s.At
+	case model.NoteLeader:
+		w.reached[elected] = s.At
+	case model.ValidateRequest, model.SDKInspect:
 	default:
 		return
 	}

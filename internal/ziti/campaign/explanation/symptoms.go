@@ -29,6 +29,7 @@ var symptoms = []symptom{
 	{"A router does not reconnect to a controller", []string{"reconnects"}, false},
 	{"A command of the operator has no effect", []string{"obeys-operator"}, false},
 	{"Terminators take too long to follow a change", []string{"recovers-in-time", "more-missing-ms"}, false},
+	{"The cluster recovers more slowly when a fault comes again", []string{"recovers-again"}, false},
 	{"A terminator that nobody hosts stays for too long", []string{"more-orphan-ms"}, false},
 	{"The cluster keeps working although nothing changes", []string{"comes-to-rest"}, true},
 	{"Controllers get needless requests", []string{"asks-once", "more-creates", "more-removes", "more-refusals"}, true},
