@@ -78,7 +78,8 @@ func (c *controller) handleRouteReply(m *model.Msg) {
 	}
 	call := c.pendingDials[i]
 	c.pendingDials = slices.Delete(c.pendingDials, i, i+1)
-	if m.Code == model.NotFound {
+	// In the reference only the owner deletes a row: a delete without a generation could remove its successor.
+	if m.Code == model.NotFound && c.release != model.Reference {
 		c.deleteUnknownTerminator(call)
 	}
 	if isFirstAttempt := call.firstFailure == model.None; isFirstAttempt && m.Code != model.OK {
