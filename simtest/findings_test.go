@@ -2,6 +2,7 @@ package simtest_test
 
 import (
 	"cmp"
+	"encoding/json"
 	"errors"
 	"flag"
 	"fmt"
@@ -10,7 +11,9 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
+	"gyre/internal/campaign/viatest"
 	"gyre/sim"
 	"gyre/simtest"
 )
@@ -307,6 +310,15 @@ func TestFaultThatOnlyProlongsTheRunIsNoCause(t *testing.T) {
 			b.Always("early", when(&late))
 		})
 	}).expect(t, true, "Findings: 1 new new early: wrong (needs: no fault)")
+}
+
+func TestTimedSearchLosesDatagramsWithAnySeeds(t *testing.T) {
+	request, err := json.Marshal(viatest.Request{AnswerDir: t.TempDir(), For: time.Hour})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("GYRE_REQUEST", string(request))
+	volumes{waitsForever: true}.test(t, t.TempDir(), "gyre.seed", "1", "gyre.seeds", "100").expect(t, true, " -gyre.lose")
 }
 
 func TestNamedSeedsLoseDatagramsOnlyOnRequest(t *testing.T) {

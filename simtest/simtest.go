@@ -19,11 +19,15 @@ import (
 // accepted, and if a saved file cannot be read or has lost its test. The package's documentation lists the flags.
 func Test[M sim.Canonical](t testing.TB, c Config, build func(*Bed[M])) {
 	t.Helper()
-	if err := intest.ApplySeeds(&c.First, &c.Seeds); err != nil {
-		t.Fatal(err)
-	}
 	options, err := intest.ReadOptions(t, c.Dir)
 	if err != nil {
+		t.Fatal(err)
+	}
+	// The first seed of a timed search only makes it new, so it has the faults of a plain go test.
+	if options.Request != nil && options.Request.For > 0 && c.Faults == nil {
+		c.Faults = c.defaultFaults()
+	}
+	if err := intest.ApplySeeds(&c.First, &c.Seeds); err != nil {
 		t.Fatal(err)
 	}
 	c = c.withDefaults()

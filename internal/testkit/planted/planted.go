@@ -11,13 +11,15 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"gyre/internal/testkit/longtest"
 )
 
 // Found fails the test unless rapid finds the mistake that was planted into a property. The examples are the same in
 // every run, unless -rapid.seed asks for others. Found neither shrinks nor saves them.
 func Found(t *testing.T, mistake string, property func(*rapid.T)) {
 	t.Run(mistake, func(t *testing.T) {
-		FixSeed(t)
+		fixSeedOfMistake(t)
 		setFlagIfDefault(t, "rapid.nofailfile", "false", "true")
 		setFlagIfDefault(t, "rapid.shrinktime", flag.Lookup("rapid.shrinktime").DefValue, "0s")
 		undoShortMode(t)
@@ -35,7 +37,7 @@ func Found(t *testing.T, mistake string, property func(*rapid.T)) {
 // one, so the caller can save that counterexample during the property's last failing call.
 func Shrunk(t *testing.T, property func(*rapid.T)) {
 	t.Helper()
-	FixSeed(t)
+	fixSeedOfMistake(t)
 	setFlagIfDefault(t, "rapid.nofailfile", "false", "true")
 	// Shrinking must end because nothing smaller fails, and not because the machine is slow.
 	setFlagIfDefault(t, "rapid.shrinktime", flag.Lookup("rapid.shrinktime").DefValue, "1h")
@@ -47,8 +49,22 @@ func Shrunk(t *testing.T, property func(*rapid.T)) {
 	}
 }
 
-// FixSeed makes rapid try the same examples in every run of the test, unless -rapid.seed asks for others.
-func FixSeed(t *testing.T) { setFlagIfDefault(t, "rapid.seed", "0", "1") }
+// FixSeed makes rapid try the same examples in every run of the test, unless -rapid.seed asks for others. Each night
+// has examples of its own.
+func FixSeed(t *testing.T) { setFlagIfDefault(t, "rapid.seed", "0", seedOfNight()) }
+
+// seedOfNight is 1 by day. Rapid counts upwards from its seed, so those of two nights are far apart. .ci/nightly
+// computes the same.
+func seedOfNight() string {
+	night, _ := longtest.NightNumber()
+	return strconv.FormatUint(uint64(night)<<32+1, 10)
+}
+
+// fixSeedOfMistake is like FixSeed, but keeps the examples at night too, since others may miss a planted mistake.
+func fixSeedOfMistake(t *testing.T) {
+	FixSeed(t)
+	setFlagIfDefault(t, "rapid.seed", seedOfNight(), "1")
+}
 
 // NoFailFile keeps rapid from saving a failure of the test, for a test that saves it in another way.
 func NoFailFile(t *testing.T) { setFlagIfDefault(t, "rapid.nofailfile", "false", "true") }

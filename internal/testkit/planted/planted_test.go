@@ -26,3 +26,21 @@ func TestFound(t *testing.T) {
 		}
 	}
 }
+
+func TestEachNightHasItsOwnSeed(t *testing.T) {
+	seed := flag.Lookup("rapid.seed").Value
+	for night, want := range map[string]string{"": "1", "1": "4294967297", "2": "8589934593"} {
+		t.Run(night, func(t *testing.T) {
+			t.Setenv("GYRE_NIGHT", night)
+			setFlagIfDefault(t, "rapid.seed", seed.String(), "0")
+			FixSeed(t)
+			if seed.String() != want {
+				t.Errorf("a property has the seed %s, want %s", seed, want)
+			}
+			fixSeedOfMistake(t)
+			if seed.String() != "1" {
+				t.Errorf("a planted mistake has the seed %s, want 1", seed)
+			}
+		})
+	}
+}
