@@ -116,6 +116,9 @@ type Report struct {
 	Home    string // a file of the repository, such as the scenario, for alerts that have no file of their own
 	Tests   bool   // the cases are Go tests: the class of a bucket is the test, and its algorithm the package
 
+	Seeds uint64 // how many a search has run, summed over its tests
+	Night *Night // set if the report joins the shards of a campaign
+
 	// GitHubDir is set in a job of GitHub. It leads from the root of the repository to the directory to which the paths
 	// of the report are relative.
 	GitHubDir string
@@ -228,6 +231,7 @@ func (r *Report) Merge(other *Report) {
 	}
 	r.Cases, r.Notices = append(r.Cases, other.Cases...), append(r.Notices, other.Notices...)
 	r.Causes = append(r.Causes, other.Causes...)
+	r.Seeds += other.Seeds
 	for _, rule := range other.Rules {
 		if !slices.Contains(r.Rules, rule) {
 			r.Rules = append(r.Rules, rule)

@@ -52,7 +52,11 @@ func Summary(r *Report) string {
 	if r.Failed() {
 		mark = "❌"
 	}
-	w.add(fmt.Sprintf("## %s %s: %s\n\n", mark, escapeMarkdown(r.Tool), r.Outcome()))
+	if r.Night != nil {
+		w.add(r.Night.Markdown() + "---\n\n")
+	} else {
+		w.add(fmt.Sprintf("## %s %s: %s\n\n", mark, escapeMarkdown(r.Tool), r.Outcome()))
+	}
 	for i, n := range r.AllNotices() {
 		if i == rowsMax || !w.add(fmt.Sprintf("> %s\n\n", escapeMarkdown(n.Text))) {
 			break

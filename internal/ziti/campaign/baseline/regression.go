@@ -27,6 +27,7 @@ type Regression struct {
 	Algorithm string
 	Rises     []Rise     // the most telling one first
 	Example   *plan.Plan // a run that has the sign
+	Effects   []string   // the other signs that have risen, and whose examples have this sign too
 	File      string     // empty if it is not saved
 	// Test is the regression test in File. It is nil if there is none, and for a file that ends in Extension.
 	Test *corpusfile.Entry
@@ -51,6 +52,12 @@ func Regressions(algorithm string, rises []Rise) (all []*Regression) {
 
 // Sign returns what has become more frequent.
 func (r *Regression) Sign() string { return r.Rises[0].Sign }
+
+// SharesRunWith reports whether the example of r is also that of one of the rises of other.
+func (r *Regression) SharesRunWith(other *Regression) bool {
+	run := r.Example.String()
+	return slices.ContainsFunc(other.Rises, func(rise Rise) bool { return rise.Example.Plan.String() == run })
+}
 
 // Bucket names the regression in tables and CI reports.
 func (r *Regression) Bucket() verdict.Bucket {
@@ -99,6 +106,9 @@ func (r *Regression) Occurrence() finding.Occurrence {
 	}
 	if more := len(r.Rises) - maxCounts; more > 0 {
 		o.Counts = append(o.Counts, fmt.Sprintf("and in %s more", cli.Plural(more, "group")))
+	}
+	if len(r.Effects) > 0 {
+		o.Counts = append(o.Counts, "together with "+strings.Join(r.Effects, ", "))
 	}
 	return o
 }

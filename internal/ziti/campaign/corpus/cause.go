@@ -74,6 +74,28 @@ func SetEffects(e *corpusfile.Entry, properties []string) {
 	}
 }
 
+const companionNote = "# found together with: "
+
+// Companions returns the other causes that were new in the run in which a recording was found. The recording makes them
+// known too, although its shrunk scenario may lack them.
+func Companions(e *corpusfile.Entry) (causes []string) {
+	for _, note := range e.Notes {
+		if cause, ok := strings.CutPrefix(note, companionNote); ok && !e.IsTest() {
+			causes = append(causes, cause)
+		}
+	}
+	return causes
+}
+
+// AddCompanions adds to what Companions returns, unless the entry is accepted.
+func AddCompanions(e *corpusfile.Entry, causes []string) {
+	for _, cause := range causes {
+		if Record(e).Accepted == "" && !slices.Contains(e.Notes, companionNote+cause) {
+			e.Notes = append(e.Notes, companionNote+cause)
+		}
+	}
+}
+
 // Attribute replays an entry and attributes its violation. It returns nothing if the entry does not reproduce.
 func Attribute(e *corpusfile.Entry) []attribution.Violation {
 	if e.Plan == nil {
@@ -96,15 +118,16 @@ func isAttributable(e *corpusfile.Entry) bool {
 // An Index finds the corpus file that is about a violation. A file that records no cause is about every violation in
 // its bucket. The zero Index has no files. Lookup may be called concurrently, once all files are added.
 type Index struct {
-	byCause  map[string]File // the files that record a cause other than their bucket
-	byBucket map[verdict.Bucket]File
+	byCause     map[string]File // the files that record a cause other than their bucket
+	byBucket    map[verdict.Bucket]File
+	byCompanion map[string]File
 }
 
 // Add adds a file and reports whether it is about any violation. One that shows a documented bug is not: it must not
 // hide a violation that looks the same, but that the bug's fix does not remove. Finding that out takes several runs.
 func (x *Index) Add(f File) bool {
 	if x.byCause == nil {
-		x.byCause, x.byBucket = map[string]File{}, map[verdict.Bucket]File{}
+		x.byCause, x.byBucket, x.byCompanion = map[string]File{}, map[verdict.Bucket]File{}, map[string]File{}
 	}
 	switch bucket, cause := f.Entry.Bucket(), Cause(f.Entry); {
 	case cause != bucket.String() || f.Entry.IsTest():
@@ -113,6 +136,9 @@ func (x *Index) Add(f File) bool {
 		return false
 	default:
 		x.byBucket[bucket] = preferred(x.byBucket[bucket], f)
+	}
+	for _, cause := range Companions(f.Entry) {
+		x.byCompanion[cause] = preferred(x.byCompanion[cause], f)
 	}
 	return true
 }
@@ -141,6 +167,9 @@ func (x *Index) Lookup(v attribution.Violation) (m Match, ok bool) {
 	}
 	if f, ok := x.byBucket[v.Bucket]; ok && v.Symptom != attribution.OnlyWithEdits {
 		return Match{Cause: v.Bucket.String(), File: f.Path}, true
+	}
+	if f, ok := x.byCompanion[v.Cause()]; ok {
+		return Match{Cause: Cause(f.Entry), File: f.Path}, true
 	}
 	return Match{Cause: v.Cause()}, false
 }

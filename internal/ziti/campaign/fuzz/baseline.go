@@ -349,10 +349,10 @@ func (s *subject) Conclude(ctx context.Context) (result runResult) {
 	r.Regressions = s.withoutPriceOfFix(s.regressions(ctx))
 	for _, rise := range r.Regressions {
 		r.violated[[2]string{rise.Algorithm, rise.Sign()}] = true
-		test := s.findTest(func(test *replay.File) bool {
-			return test.Failure != nil && test.Algorithm == rise.Algorithm && test.Failure.Sign == rise.Sign()
-		})
-		if test != nil && isNew(rise) && c.Corpus != "" {
+	}
+	r.Regressions = s.foldRises(r.Regressions)
+	for _, rise := range r.Regressions {
+		if test := s.testOfRise(rise); test != nil && isNew(rise) && c.Corpus != "" {
 			rise.File, rise.Test = test.File, test.Entry
 		}
 		result.Failures = append(result.Failures,
@@ -372,6 +372,13 @@ func (s *subject) Conclude(ctx context.Context) (result runResult) {
 		s.err = errors.Join(s.err, c.removeRisenFiles())
 	}
 	return result
+}
+
+// testOfRise returns a regression test that fails with the sign of r, or nil.
+func (s *subject) testOfRise(r *baseline.Regression) *replay.File {
+	return s.findTest(func(test *replay.File) bool {
+		return test.Failure != nil && test.Algorithm == r.Algorithm && test.Failure.Sign == r.Sign()
+	})
 }
 
 // makeTest makes the regression test for a rise, if that needs one.

@@ -3,7 +3,9 @@ package fuzz
 import (
 	"slices"
 
+	"gyre/checker/verdict"
 	"gyre/internal/ziti/campaign/attribution"
+	"gyre/internal/ziti/campaign/baseline"
 	"gyre/internal/ziti/campaign/corpus"
 	"gyre/internal/ziti/campaign/explanation"
 	"gyre/model"
@@ -15,6 +17,9 @@ import (
 //
 // Another run of the same mistake may violate only some of those properties. If one of its violations looks like an
 // effect of a finding that fails the campaign, it belongs to that finding too.
+//
+// An old release has many bugs at once. The new violations of one of its runs share a recording too, but that stands
+// only for their exact causes, its companions.
 
 // listAll lists the violations of one seed. The calls must be in the order of the seeds.
 func (s *subject) listAll(violations []attribution.Violation) []listed {
@@ -36,6 +41,10 @@ func (s *subject) listAll(violations []attribution.Violation) []listed {
 	earlier, hasEarlier := s.earlierLead(violations)
 	for n, i := range order {
 		v := violations[i]
+		if lead, ok := s.shareRecording(v, all); ok {
+			all[i] = listed{Violation: v, match: lead.match, isEffect: true}
+			continue
+		}
 		switch k := slices.IndexFunc(order[:n], func(j int) bool { return s.isEffectOf(v, all[j]) }); {
 		case k >= 0:
 			lead := &all[order[k]]
@@ -54,6 +63,64 @@ func (s *subject) listAll(violations []attribution.Violation) []listed {
 		}
 	}
 	return all
+}
+
+// shareRecording returns the violation whose new recording stands for v too, if there is one. sameSeed has the
+// violations of the seed that have been listed so far.
+func (s *subject) shareRecording(v attribution.Violation, sameSeed []listed) (listed, bool) {
+	if lead, ok := s.recordedWith[v.Cause()]; ok {
+		return lead, true
+	}
+	isRecorded := func(v attribution.Violation) bool {
+		return v.Property != verdict.Fault && v.Symptom != attribution.OnlyWithEdits
+	}
+	a, _ := s.config.algorithm(v.Algorithm)
+	if attribution.Covers(a) || !isRecorded(v) || s.hasFinding(v) || s.config.Base != nil || s.config.Accept != "" {
+		return listed{}, false
+	}
+	for i := range sameSeed {
+		lead := &sameSeed[i]
+		if lead.isFirst && lead.Algorithm == v.Algorithm && isRecorded(lead.Violation) && s.canRecord(*lead, v) {
+			lead.effects, lead.companions = append(lead.effects, v.Property), append(lead.companions, v.Cause())
+			s.recordedWith[v.Cause()] = *lead
+			return *lead, true
+		}
+	}
+	return listed{}, false
+}
+
+// canRecord reports whether the file of lead has yet to be written, or has v as a companion.
+func (s *subject) canRecord(lead listed, v attribution.Violation) bool {
+	return !slices.ContainsFunc(s.earlier.findings, func(f *Finding) bool {
+		return f.Cause() == lead.Cause() && !slices.Contains(corpus.Companions(f.Entry), v.Cause())
+	})
+}
+
+// foldRises makes one regression of the new ones that the same run shows. One that has a failing test leads, and
+// otherwise the most telling.
+func (s *subject) foldRises(all []*baseline.Regression) []*baseline.Regression {
+	var tested, untested []*baseline.Regression
+	for _, r := range all {
+		switch {
+		case !isNew(r):
+		case s.testOfRise(r) != nil:
+			tested = append(tested, r)
+		default:
+			untested = append(untested, r)
+		}
+	}
+	slices.SortStableFunc(untested, func(a, b *baseline.Regression) int {
+		return explanation.CompareSigns(a.Sign(), b.Sign())
+	})
+	leads := tested
+	for _, r := range untested {
+		if i := slices.IndexFunc(leads, r.SharesRunWith); i >= 0 {
+			leads[i].Effects = append(leads[i].Effects, r.Sign())
+		} else {
+			leads = append(leads, r)
+		}
+	}
+	return slices.DeleteFunc(all, func(r *baseline.Regression) bool { return isNew(r) && !slices.Contains(leads, r) })
 }
 
 // noteLead remembers that effect has occurred together with lead, unless the finding of that is accepted.
@@ -84,7 +151,7 @@ func (s *subject) isEffectOf(v attribution.Violation, lead listed) bool {
 	if lead.isEffect || v.Algorithm != lead.Algorithm || v.Bug != "" || lead.Bug != "" || s.hasFinding(v) {
 		return false
 	}
-	// Other algorithms have many bugs at once, and their files are recordings, each of which excuses one violation.
+	// Other algorithms have many bugs at once, and their files are recordings: see shareRecording.
 	a, _ := s.config.algorithm(v.Algorithm)
 	if !attribution.Covers(a) || !a.Switches().OfKind(model.KnownBug).Empty() {
 		return false

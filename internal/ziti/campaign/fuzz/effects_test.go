@@ -8,8 +8,12 @@ import (
 
 	"gyre/internal/testkit/check"
 	"gyre/internal/ziti/campaign/attribution"
+	"gyre/internal/ziti/campaign/baseline"
 	"gyre/internal/ziti/campaign/corpus"
 	"gyre/internal/ziti/campaign/replay"
+	"gyre/model"
+	"gyre/scenarios/plan"
+	"gyre/sim"
 )
 
 func TestRunThatViolatesSeveralPropertiesIsOneFinding(t *testing.T) {
@@ -70,4 +74,53 @@ func TestSeedIsExcusedOnceAndOnlyIfAllItsViolationsAre(t *testing.T) {
 		r.countExcused(violations)
 	}
 	check.Equal(t, "excused seeds", r.Excused, 1)
+}
+
+func TestRunOfAnOldReleaseSavesOneRecording(t *testing.T) {
+	old, err := plan.Algorithm("ziti-1.0.0")
+	check.Must(t, err)
+	c := Config{Algorithms: []model.Algorithm{old}, First: 1, Count: 4, Shrink: -1, Corpus: t.TempDir()}
+	seeds, companions := map[sim.Seed]bool{}, 0
+	for _, f := range run(t, c).Findings {
+		seeds[f.Seed] = true
+		companions += len(corpus.Companions(f.Entry))
+	}
+	check.Equal(t, "files", len(corpusFiles(t, c.Corpus)), len(seeds))
+	check.Equal(t, "some run has several violations", companions > 0, true)
+	check.Equal(t, "findings of the next campaign", run(t, c).News(), 0)
+}
+
+func TestRisesThatOneRunShowsAreOneRegression(t *testing.T) {
+	c := guarded(t, "no-goodbye", 2)
+	var rises []baseline.Rise
+	for sign, seed := range map[string]sim.Seed{"converges": 1, "no-missing": 1, "no-orphan": 2} {
+		rise := baseline.Rise{Sign: sign}
+		rise.Example.Plan = reseed(c.Scenario, seed)
+		rises = append(rises, rise)
+	}
+	effects := map[string][]string{}
+	for _, r := range newSubject(&c).foldRises(baseline.Regressions(c.Algorithms[0].Name, rises)) {
+		effects[r.Sign()] = r.Effects
+	}
+	check.Equal(t, "effects", effects, map[string][]string{"no-missing": {"converges"}, "no-orphan": nil})
+}
+
+func TestSeedIsNamedOnlyIfItGivesItsScenarioAlone(t *testing.T) {
+	c := Config{Algorithms: []model.Algorithm{baseline.Newest()}, First: 1000, Shard: 2, Shards: 3}
+	check.Must(t, c.validate())
+	s := newSubject(&c)
+	for n := range uint64(160) {
+		seed := c.seed(n)
+		if strategy, _ := strategyOf(c.Strategy, seed); strategy == "sweep" { // That takes a run, and has no pool.
+			s.feedback.learn(n, &seedRecord{}, nil)
+			continue
+		}
+		p := c.planFor(seed, s.feedback.poolFor(n))
+		s.feedback.learn(n, &seedRecord{New: []int{1}}, p)
+		f, want := Finding{Seed: seed, File: "a.trace", Derived: c.isDerived(seed)}, "a.trace"
+		if p.String() == c.planFor(seed, nil).String() {
+			want = "seed " + seed.String()
+		}
+		check.Equal(t, "the source", f.Source(), want)
+	}
 }

@@ -7,6 +7,7 @@ import (
 	"gyre/harness"
 	"gyre/scenarios/generate"
 	"gyre/scenarios/plan"
+	"gyre/sim"
 )
 
 // feedback is what later seeds learn from earlier ones: the state transitions that have been reached, and the scenarios
@@ -73,3 +74,9 @@ func (f *feedback) learn(n uint64, record *seedRecord, p *plan.Plan) {
 }
 
 func endsEpoch(n uint64) bool { return n%harness.Epoch == harness.Epoch-1 }
+
+// isDerived reports whether the scenario of a seed may depend on earlier seeds. The first two epochs have no pool.
+func (c *Config) isDerived(seed sim.Seed) bool {
+	strategy, _ := strategyOf(c.Strategy, seed)
+	return strategy == "coverage" && uint64(seed-c.First)/uint64(max(c.Shards, 1)) >= 2*harness.Epoch
+}

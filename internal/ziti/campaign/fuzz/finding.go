@@ -41,6 +41,9 @@ type Finding struct {
 	Count  uint64     // runs in which it occurred
 	Gone   bool       // an earlier run found it, and the model does not violate it any more
 
+	// Derived means that Seed alone does not give the scenario, which mutates those of earlier seeds.
+	Derived bool
+
 	State   finding.State     // when it was passed to Config.Found
 	Diagram string            // of the dispute, in Mermaid; empty if there is none
 	Entry   *corpusfile.Entry // as it was last saved; nil if it was not
@@ -55,6 +58,8 @@ type Finding struct {
 	events     uint64          // of the run in which it was found; 0 if an earlier run of the campaign has found it
 	story      []string        // the description with which its scenario was generated
 	effects    []string        // the other properties that its cause violates in the run of Plan
+	companions []string        // see corpus.Companions
+	search     string          // the command of the shortest campaign that finds it again
 	journaled  findingRecord   // what the journal says about it
 	restored   bool            // an earlier run of the campaign has reported it, and nothing has changed since
 	awaitsSeed bool            // the journal lacks it, and gets it with its seed
@@ -73,12 +78,36 @@ func newFinding(v attribution.Violation, seed sim.Seed, p *plan.Plan, w *corpus.
 }
 
 // Command returns the command that reproduces a finding: a replay of its file if it was saved, and otherwise a
-// campaign of its one seed.
+// campaign of the seeds that it needs.
 func (f *Finding) Command() string {
 	if f.File != "" {
 		return "gyre replay " + cli.Quote(f.File)
 	}
-	return fmt.Sprintf("gyre fuzz --seeds %s..%s --algorithm %s", f.Seed, f.Seed, f.Algorithm)
+	return cmp.Or(f.search, fmt.Sprintf("gyre fuzz --seeds %s..%s --algorithm %s", f.Seed, f.Seed, f.Algorithm))
+}
+
+// searchCommand returns the command of the shortest campaign in which a seed has the same scenario as in c.
+func (c *Config) searchCommand(seed sim.Seed) string {
+	first, shaping := seed, []string{"--strategy", "--scenario", "--set", "--leave-out", "--fault-free", "--holds"}
+	if c.isDerived(seed) {
+		first, shaping = c.First, append(shaping, "--shard")
+	}
+	command := fmt.Sprintf("gyre fuzz --seeds %s..%s --algorithm %s", first, seed,
+		cli.Quote(strings.Join(c.header().Algorithms, ",")))
+	for _, flag := range c.Flags {
+		if name, _, _ := strings.Cut(flag, "="); slices.Contains(shaping, name) {
+			command += " " + cli.Quote(flag)
+		}
+	}
+	return command
+}
+
+// Source names what shows the violation by itself: its seed if that is enough, and otherwise its file.
+func (f *Finding) Source() string {
+	if f.Derived {
+		return cmp.Or(f.File, "a mutation of earlier scenarios")
+	}
+	return "seed " + f.Seed.String()
 }
 
 func (f *Finding) record() findingRecord {
@@ -218,7 +247,10 @@ func (s *subject) Encode(failed *failure, file campaign.File) (string, error) {
 	if old, err := corpus.Parse(file.Path, file.Old); err == nil {
 		e.Notes = failed.Case.notesIn(old)
 	}
-	corpus.SetEffects(e, failed.Case.effects)
+	if len(failed.Case.companions) == 0 {
+		corpus.SetEffects(e, failed.Case.effects)
+	}
+	corpus.AddCompanions(e, failed.Case.companions)
 	corpus.SetCause(e, file.Record.Cause.String())
 	return e.String(), nil
 }

@@ -2,13 +2,10 @@ package fuzz
 
 import (
 	"cmp"
-	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 
 	"gyre/internal/campaign"
-	"gyre/internal/safefile"
 	"gyre/sim"
 )
 
@@ -22,11 +19,7 @@ func ReadHistory(dir string) (*campaign.History, error) {
 	var all []seedRecord
 	strategy := ""
 	for _, path := range paths {
-		text, err := os.ReadFile(path)
-		if err != nil {
-			return nil, fmt.Errorf("%s: %w", path, safefile.Reason(err))
-		}
-		j, err := parseJournal(path, text)
+		j, err := ReadJournal(path)
 		if err != nil {
 			return nil, err
 		}

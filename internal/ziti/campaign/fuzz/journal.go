@@ -14,6 +14,7 @@ import (
 
 	"gyre/internal/campaign"
 	"gyre/internal/campaign/journal"
+	"gyre/internal/safefile"
 	"gyre/internal/shard"
 	"gyre/internal/ziti/campaign/attribution"
 	"gyre/model"
@@ -195,6 +196,20 @@ func FindJournal(dir string, part shard.Shard) (*Journal, error) {
 		return nil, err
 	}
 	return parseJournal(path, text)
+}
+
+// ReadJournal reads the journal at path.
+func ReadJournal(path string) (*Journal, error) {
+	text, err := os.ReadFile(path)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", path, safefile.Reason(err))
+	}
+	return parseJournal(path, text)
+}
+
+// Search returns the first seed of the campaign, and the names of its algorithms.
+func (j *Journal) Search() (first sim.Seed, algorithms []string) {
+	return j.header.First, j.header.Algorithms
 }
 
 // parseJournal parses a campaign's journal (its progress log), of the current or an earlier version. It ignores an

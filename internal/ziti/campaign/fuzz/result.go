@@ -81,6 +81,8 @@ type KnownFinding struct {
 	Seed    sim.Seed                  // of First
 	Count   uint64                    // runs in which it occurred
 	Buckets map[verdict.Bucket]uint64 // the same for each kind of violation
+
+	Derived bool // as in Finding
 }
 
 // Lookup returns the finding with the given cause, once the campaign has ended. It is zero if there is none.
@@ -143,6 +145,9 @@ type listed struct {
 
 	isEffect bool     // match and known are those of another violation of its run
 	effects  []string // the properties of the violations for which it stands
+
+	isFirst    bool     // no earlier run or file has its cause
+	companions []string // see corpus.Companions
 }
 
 // count adds the violations of one seed. A cause counts once for a run, however many properties it breaks there.

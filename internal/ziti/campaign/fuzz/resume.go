@@ -111,7 +111,7 @@ func (s *subject) restoreFindings(j *Journal, files []corpus.File) (others []cor
 		s.earlier.findings = append(s.earlier.findings, &Finding{
 			Violation: record.Violation, Seed: record.Seed, Drawn: record.Drawn, Shrunk: record.Shrunk, Gone: record.Gone,
 			File: file.Path, Entry: e, Plan: e.Plan, Text: e.Why, story: e.Plan.Story, journaled: record, restored: true,
-			awaitsSeed: !journaled, effects: corpus.Effects(e),
+			awaitsSeed: !journaled, effects: corpus.Effects(e), Derived: s.config.isDerived(record.Seed),
 		})
 	}
 	return others

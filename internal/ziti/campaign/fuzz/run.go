@@ -40,6 +40,8 @@ type subject struct {
 	causes  map[string]bool        // those that have occurred, and were not known
 	order   []string               // the same, by seed and then as the run has them
 	leads   map[string]listed      // by the cause of one of their effects
+	// recordedWith has the violations whose new recordings stand for other causes too, by those causes.
+	recordedWith map[string]listed
 
 	limits     map[sim.Seed][]string // see seedRecord.Limits
 	decided    bool                  // a run of this build has reached a verdict
@@ -83,7 +85,7 @@ func newSubject(c *Config) *subject {
 		},
 		feedback: feedback{coverage: make([]generate.Coverage, len(c.Algorithms)), pools: map[uint64]pool{}},
 		entries:  map[string]corpus.File{}, causes: map[string]bool{}, limits: map[sim.Seed][]string{},
-		leads: map[string]listed{},
+		leads: map[string]listed{}, recordedWith: map[string]listed{},
 	}
 	s.campaign = &campaign.Campaign[*Finding]{
 		Subject: s, Workers: c.Workers, For: c.For, Grace: c.Grace(), Accept: c.Accept, ReplayFirst: true,
@@ -199,6 +201,9 @@ func (s *subject) complete(report *campaign.Report[*Finding]) {
 			r.violated[[2]string{test.Algorithm, test.Failure.Sign}] = true
 		}
 	}
+	for _, k := range r.Known {
+		k.Derived = s.config.isDerived(k.Seed)
+	}
 	r.Findings = s.casesOf(report)
 	for _, f := range r.Findings {
 		state := r.Lookup(f.Cause())
@@ -211,8 +216,8 @@ func (s *subject) complete(report *campaign.Report[*Finding]) {
 		}
 		if f.Property == verdict.Fault && state.Fails && r.Diverged == "" {
 			r.Verdict.Problems = append(r.Verdict.Problems, campaign.Problem{
-				Outcome: cli.InternalError, Name: "seed " + f.Seed.String(),
-				Detail: fmt.Sprintf("internal error, seed %s, %s: %s", f.Seed, f.Algorithm, f.Text),
+				Outcome: cli.InternalError, Name: f.Source(),
+				Detail: fmt.Sprintf("internal error, %s, %s: %s", f.Source(), f.Algorithm, f.Text),
 				Reason: "an assertion of the simulation has failed", Remedy: "Report this bug in Gyre, with the saved file.",
 			})
 		}

@@ -101,8 +101,11 @@ func (s *subject) addFailures(r *runResult, runs *seedResult) (all []listed) {
 			if l.isEffect {
 				continue
 			}
-			failed := s.failureOf(l, newFinding(l.Violation, runs.seed, runs.plan, witness))
-			failed.NeedsNoFile, failed.Case.effects = s.config.Corpus == "", l.effects
+			f := newFinding(l.Violation, runs.seed, runs.plan, witness)
+			f.effects, f.companions = l.effects, l.companions
+			f.Derived, f.search = s.config.isDerived(f.Seed), s.config.searchCommand(f.Seed)
+			failed := s.failureOf(l, f)
+			failed.NeedsNoFile = s.config.Corpus == ""
 			r.Failures = append(r.Failures, failed)
 		}
 	}
@@ -119,8 +122,9 @@ func (s *subject) list(v attribution.Violation) listed {
 	if known && !s.causes[v.Cause()] {
 		return listed{Violation: v, match: match, known: true}
 	}
+	isFirst := !s.causes[v.Cause()]
 	s.causes[v.Cause()] = true
-	return listed{Violation: v, match: corpus.Match{Cause: v.Cause()}}
+	return listed{Violation: v, match: corpus.Match{Cause: v.Cause()}, isFirst: isFirst}
 }
 
 // failureOf returns the failure for a violation, with the case f.
@@ -149,8 +153,12 @@ func (s *subject) noteVerdict(record *seedRecord) {
 // cluster its quorum. So that is no problem, unless it is true of every run.
 func (s *subject) Unfinished() (problems []campaign.Problem) {
 	for _, seed := range slices.Sorted(maps.Keys(s.limits)) {
+		detail := strings.Join(s.limits[seed], "; ")
+		if s.config.isDerived(seed) {
+			detail += " (only after the earlier seeds: " + s.config.searchCommand(seed) + ")"
+		}
 		problems = append(problems, campaign.Problem{
-			Outcome: cli.Inconclusive, Name: "seed " + seed.String(), Detail: strings.Join(s.limits[seed], "; "),
+			Outcome: cli.Inconclusive, Name: "seed " + seed.String(), Detail: detail,
 			Reason: "they have reached a limit of the simulator",
 			Remedy: "Make the scenario smaller or shorter, or report the seed if Gyre has generated the scenario.",
 		})

@@ -4,10 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 
-	"gyre/internal/safefile"
 	"gyre/internal/ziti/campaign/baseline"
 	"gyre/internal/ziti/campaign/corpus"
 	"gyre/scenarios/plan"
@@ -57,11 +55,7 @@ func compareCampaign(ctx context.Context, c Config, shards []*Journal) ([]*basel
 // journal for each shard, so that no seed counts twice.
 func readShards(paths []string) (campaigns [][]*Journal, err error) {
 	for _, path := range paths {
-		text, err := os.ReadFile(path)
-		if err != nil {
-			return nil, fmt.Errorf("%s: %w", path, safefile.Reason(err))
-		}
-		j, err := parseJournal(path, text)
+		j, err := ReadJournal(path)
 		if err != nil {
 			return nil, err
 		}

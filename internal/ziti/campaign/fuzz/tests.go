@@ -117,6 +117,12 @@ func (f *Finding) describe(state finding.Finding) *explanation.Failure {
 		d.Bug = bug.Name + ": " + bug.Title
 	}
 	d.Notes = []string{"Seed " + f.Seed.String() + " has found it."}
+	if f.Derived {
+		d.Notes[0] = "Its scenario mutates those of earlier seeds, so no seed alone shows it."
+		if f.File != "" {
+			d.Notes[0] += " It is saved in " + f.File + "."
+		}
+	}
 	if len(f.effects) > 0 {
 		d.Notes[0] += " The run also violates " + strings.Join(f.effects, ", ") + "."
 	}
@@ -143,6 +149,9 @@ func describeRegression(r *baseline.Regression, blame *finding.Blame) *explanati
 		rise.Before)}
 	if rise.Example.Drill != nil {
 		d.Notes = []string{"It comes from a drill, one of the short scenarios that passed in the baseline."}
+	}
+	if len(r.Effects) > 0 {
+		d.Notes[0] += " The same run also shows a rise of " + strings.Join(r.Effects, ", ") + "."
 	}
 	if r.Base != "" {
 		d.Notes = append(d.Notes, explanation.Sentence(r.Base))

@@ -69,6 +69,7 @@ func addCampaignFacts(report *ci.Report, r *fuzz.Result, c *fuzz.Config) {
 	if c.Shards > 1 {
 		shard = fmt.Sprintf("%d/%d", c.Shard, c.Shards)
 	}
+	report.Seeds = r.Seeds
 	report.Facts = [][2]string{
 		{"first seed", c.First.String()}, {"seeds", fmt.Sprint(r.Seeds)}, {"shard", shard}, {"strategy", c.Strategy},
 		{"runs", fmt.Sprint(r.Plays)}, {"events", fmt.Sprint(r.Events)}, {"virtual time", hours(r.Virtual)},
@@ -108,6 +109,6 @@ func findingCase(f *fuzz.Finding) ci.Case {
 	} else {
 		c.Text, c.Plan, c.Size, c.Diagram = f.Text, f.Plan.String(), len(f.Plan.Steps), f.Diagram
 	}
-	c.Bucket, c.Seed, c.Explanation = f.Labelled(), f.Seed.String(), f.Explanation
+	c.Bucket, c.Seed, c.Explanation = f.Labelled(), seedAlone(f.Seed, f.Derived), f.Explanation
 	return c
 }

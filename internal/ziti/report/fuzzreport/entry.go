@@ -40,6 +40,9 @@ func ReplayCase(r *replay.File) ci.Case {
 	}
 	if r.State != "" {
 		c.SetFinding(r.Finding)
+		if r.Failure != nil && r.Failure.Blame != nil {
+			c.Finding.Blame = r.Failure.Blame
+		}
 	}
 	if r.Problem != nil && r.Problem.Outcome != cli.Violated {
 		c.SetProblem(*r.Problem)

@@ -29,6 +29,7 @@ type findingJSON struct {
 	Class      string `json:"class,omitempty"`
 	Runs       uint64 `json:"runs,omitempty"`
 	Seed       string `json:"seed,omitempty"`
+	Derived    bool   `json:"derived,omitempty"` // the seed shows it only after the earlier ones
 	Directives int    `json:"directives,omitempty"`
 	Drawn      int    `json:"drawn,omitempty"`
 	File       string `json:"file,omitempty"`
@@ -78,7 +79,8 @@ func findingOf(f *fuzz.Finding) findingJSON {
 	j := findingJSON{
 		Schema: Schema, Kind: "new", Algorithm: b.Algorithm, Property: b.Property, Rung: b.Rung, Class: b.Class,
 		Seed: f.Seed.String(), Directives: len(f.Plan.Steps), Drawn: f.Drawn, File: f.File, Text: f.Text,
-		Gone: f.Gone, Cause: f.Cause(), Bug: f.Bug, Explanation: f.Explanation,
+		Derived: f.Derived,
+		Gone:    f.Gone, Cause: f.Cause(), Bug: f.Bug, Explanation: f.Explanation,
 	}
 	if f.State == finding.Preexisting {
 		j.Kind = string(f.State)

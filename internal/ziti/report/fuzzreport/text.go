@@ -109,7 +109,11 @@ func (p *Printer) Found(f *fuzz.Finding) {
 	if f.Gone { // The list at the end says so.
 		return
 	}
-	text := fmt.Sprintf("%s, seed %s, %s %s", display.Bucket(f.Labelled()), f.Seed,
+	origin := f.Source()
+	if f.Derived { // The line ends with the file.
+		origin = "mutated"
+	}
+	text := fmt.Sprintf("%s, %s, %s %s", display.Bucket(f.Labelled()), origin,
 		cli.Plural(len(f.Plan.Steps), "directive"), cmp.Or(f.File, "not saved"))
 	if symptom := fmt.Sprintln(f.State, explanation.Symptom(f.Property)); !p.Verbose {
 		run := fmt.Sprintln(f.State, f.Algorithm, f.Seed)
@@ -117,7 +121,7 @@ func (p *Printer) Found(f *fuzz.Finding) {
 			return
 		}
 		p.announced += symptom + run
-		text = fmt.Sprintf("seed %s violates %s in %s", f.Seed, f.Property, f.Algorithm)
+		text = fmt.Sprintf("%s violates %s in %s", f.Source(), f.Property, f.Algorithm)
 	}
 	label := fmt.Sprintf("%-8s", f.State)
 	fmt.Fprintf(p.Out, "%s %s", cli.Paint(p.Color && f.State == finding.New, cli.BoldRed, label),
@@ -305,6 +309,14 @@ func unaccepted(r *fuzz.Result, c *fuzz.Config) string {
 		cli.Quote(c.Corpus))
 }
 
+// seedAlone returns the seed of a finding, or "" if that does not show it by itself.
+func seedAlone(seed fmt.Stringer, isDerived bool) string {
+	if isDerived {
+		return ""
+	}
+	return seed.String()
+}
+
 // printFindings prints the table of findings, new ones before known ones.
 func (p *Printer) printFindings(r *fuzz.Result) {
 	rows := [][]string{{"", "runs", "algorithm", "property", "evidence", "size", "seed", "class", "file"}}
@@ -315,12 +327,12 @@ func (p *Printer) printFindings(r *fuzz.Result) {
 			size += " not shrunk"
 		}
 		rows = append(rows, []string{state(f.Cause()), fmt.Sprint(f.Count), b.Algorithm, b.Property,
-			display.Evidence(b.Rung), size, f.Seed.String(), b.Class, f.File})
+			display.Evidence(b.Rung), size, seedAlone(f.Seed, f.Derived), b.Class, f.File})
 	}
 	for _, k := range r.Known {
 		b := k.First.Labelled()
 		rows = append(rows, []string{state(k.Cause), fmt.Sprint(k.Count), b.Algorithm, b.Property,
-			display.Evidence(b.Rung), "", k.Seed.String(), b.Class, k.File})
+			display.Evidence(b.Rung), "", seedAlone(k.Seed, k.Derived), b.Class, k.File})
 	}
 	if len(rows) == 1 { // There is only the heading.
 		return
@@ -361,7 +373,7 @@ func (p *Printer) printUnshrunk(r *fuzz.Result) {
 func (p *Printer) printUnsaved(r *fuzz.Result) {
 	for _, f := range r.Findings {
 		if f.File == "" && (p.Verbose || r.Lookup(f.Cause()).State != finding.Preexisting) {
-			fmt.Fprintf(p.Out, "\nnot saved: %s, seed %s: %s\n%s", display.Bucket(f.Bucket), f.Seed, f.Text,
+			fmt.Fprintf(p.Out, "\nnot saved: %s, %s: %s\n%s", display.Bucket(f.Bucket), f.Source(), f.Text,
 				display.Scenario(f.Plan.String()))
 		}
 	}

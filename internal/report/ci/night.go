@@ -1,0 +1,93 @@
+package ci
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"gyre/internal/cli"
+)
+
+// A Night is the overview with which the report of a merged campaign begins.
+type Night struct {
+	Outcome  cli.Outcome
+	Headline string
+	Ran      string   // a sentence about seeds and shards
+	Notes    []string // what has no verdict, and what was left out
+	Items    []NightItem
+
+	RunURL, FilesURL string // empty outside of CI
+	Fetch            string // the command that downloads the files; may be empty
+}
+
+// A NightItem is a finding that is open, or has been until this night.
+type NightItem struct {
+	Label   string // such as "new" or "open since 2026-01-31"
+	Title   string
+	Origin  string // whether an edit has caused it; empty if it no longer fails
+	Command string
+}
+
+// These limits keep the overview on one screen, and far below the 65,536 characters of an issue.
+const (
+	nightItemsMax = 6
+	nightNotesMax = 5
+)
+
+// shown returns the notes and the items that fit, and a sentence about the others.
+func (n *Night) shown() (notes []string, items []NightItem, rest string) {
+	notes, items = n.Notes[:min(len(n.Notes), nightNotesMax)], n.Items[:min(len(n.Items), nightItemsMax)]
+	if more := len(n.Notes) - len(notes) + len(n.Items) - len(items); more > 0 {
+		rest = fmt.Sprintf("The run's summary.md and night.json have %d more.", more)
+	}
+	return notes, items, rest
+}
+
+// Markdown renders the overview for the summary of a job, or for an issue.
+func (n *Night) Markdown() string {
+	mark := cmp.Or(map[cli.Outcome]string{cli.Holds: "✅", cli.Violated: "❌"}[n.Outcome], "⚠️")
+	text := func(s string) string { return escapeMarkdown(truncate(s, itemMax)) }
+	var b strings.Builder
+	fmt.Fprintf(&b, "## %s gyre: %s\n\n%s", mark, text(n.Headline), text(n.Ran))
+	if n.RunURL != "" {
+		link := strings.NewReplacer("(", "%28", ")", "%29", " ", "%20", "<", "%3C", "\n", "").Replace
+		fmt.Fprintf(&b, " See [the run](%s) and [its files](%s).", link(n.RunURL), link(n.FilesURL))
+	}
+	b.WriteString("\n\n")
+	notes, items, rest := n.shown()
+	for _, note := range notes {
+		fmt.Fprintf(&b, "> %s\n\n", text(note))
+	}
+	if n.Fetch != "" {
+		b.WriteString("Get the files first:\n" + codeBlock("sh", truncate(n.Fetch, textMax)))
+	}
+	for _, item := range items {
+		fmt.Fprintf(&b, "**%s**: %s. %s\n\n", text(item.Label), text(item.Title), text(item.Origin))
+		if item.Command != "" {
+			b.WriteString(codeBlock("sh", truncate(item.Command, textMax)))
+		}
+	}
+	if rest != "" {
+		b.WriteString(rest + "\n\n")
+	}
+	return b.String()
+}
+
+// Text renders the overview for a terminal. It never wraps a command.
+func (n *Night) Text(width int) string {
+	var b strings.Builder
+	notes, items, rest := n.shown()
+	for _, line := range append([]string{"Result: " + n.Headline + ".", n.Ran}, notes...) {
+		b.WriteString(cli.Hang(cli.Printable(line), width, 0))
+	}
+	for _, item := range items {
+		b.WriteString("\n" + cli.Hang(cli.Printable(item.Label+": "+item.Title+". "+item.Origin), width, 2))
+		if item.Command != "" {
+			fmt.Fprintf(&b, "  %s\n", cli.Printable(item.Command))
+		}
+	}
+	if rest != "" {
+		b.WriteString("\n" + rest + "\n")
+	}
+	return b.String()
+}
