@@ -23,11 +23,16 @@ inputs:
   for:
     description: How long to search, as in 1h. Each run of the workflow then has seeds of its own.
     default: ""
+  remember:
+    description: >-
+      With true, a search with the input "for" also replays what earlier ones have found, until that is fixed or committed.
+      It needs gh, and the permission actions: read.
+    default: "false"
   base:
     description: The branch whose bugs do not fail the job. The default is the target of the pull request.
     default: ${{ github.base_ref }}
   token:
-    description: The token with which to fetch that branch. The code under test does not get it.
+    description: The token with which to fetch that branch, and earlier findings. The code under test does not get it.
     default: ${{ github.token }}
   name:
     description: The name of the artifact. Each use of the action in a workflow needs its own.
@@ -56,7 +61,7 @@ runs:
         esac
         reports=$RUNNER_TEMP/gyre-reports
         [ -d "$reports" ] || echo first=true >>"$GITHUB_OUTPUT"
-        rm -rf "$reports" "$RUNNER_TEMP/gyre-began"
+        rm -rf "$reports" "$RUNNER_TEMP/gyre-began" "$RUNNER_TEMP/gyre-night"
         mkdir "$reports"
         printf '%s\n' "reports=$reports" "key=gyre-$GITHUB_JOB-$RUNNER_OS-$RUNNER_ARCH-$(go env GOVERSION)" \
           "caches<<END" "$(go env GOCACHE GOMODCACHE)" "$cache/gyre" END >>"$GITHUB_OUTPUT"
@@ -136,6 +141,20 @@ runs:
               git update-ref refs/gyre/base "$commit" || true' || true
         fi
 
+    - name: Restore the findings of earlier nights
+      id: night
+      if: inputs.remember == 'true' && inputs.for != ''
+      shell: bash
+      working-directory: ${{ inputs.directory }}
+      env:
+        GH_TOKEN: ${{ inputs.token }}
+        GH_REPO: ${{ github.repository }}
+        NAME: ${{ inputs.name }}
+      run: |
+        workflow=${GITHUB_WORKFLOW_REF%%@*}
+        "$GITHUB_ACTION_PATH/.ci/earlier-nights" github "$RUNNER_TEMP/gyre-night/earlier" "${workflow##*/}" "$NAME"
+        "$GITHUB_ACTION_PATH/deploy/night" begin "$RUNNER_TEMP/gyre-night"
+
     - name: Run Gyre
       shell: bash
       working-directory: ${{ inputs.directory }}
@@ -157,6 +176,7 @@ runs:
           first=${GITHUB_RUN_NUMBER}000000
           flags+=(--for "$GYRE_ACTION_FOR" --seeds "$first..$((first + 999999))")
         fi
+        [ ! -d "$RUNNER_TEMP/gyre-night" ] || flags+=(--partial-report "$RUNNER_TEMP/gyre-night/shard/report.json")
 
         build_base=
         while IFS= read -r line; do
@@ -174,6 +194,18 @@ runs:
         # If the job is canceled, only this process gets the signal with which Gyre saves what it has found.
         exec gyre "${words[0]}" "${flags[@]}" "${words[@]:1}"
 
+    - name: Compare with earlier nights
+      if: always() && steps.night.outcome == 'success'
+      shell: bash
+      working-directory: ${{ inputs.directory }}
+      env:
+        NAME: ${{ inputs.name }}
+      run: |
+        reports=$RUNNER_TEMP/gyre-reports
+        trap 'cp "$reports/night/summary.md" "$reports/gyre.md"' EXIT
+        "$GITHUB_ACTION_PATH/deploy/night" end "$RUNNER_TEMP/gyre-night" --out "$reports/night" \
+          --fetch "d=\$(mktemp -d) && gh run download $GITHUB_RUN_ID --name ${NAME// /\\ } --dir \$d && cp -R \$d/night/found/. ."
+
     - name: Collect the summary and the saved failures
       if: always() && steps.install.outcome == 'success'
       shell: bash
@@ -183,7 +215,7 @@ runs:
         # A search that was killed has written no reports, but its failures are saved.
         [ ! -f "$reports/gyre.md" ] || cat "$reports/gyre.md" >>"$GITHUB_STEP_SUMMARY"
         find . -name .git -prune -o -type f -newer "$RUNNER_TEMP/gyre-began" \
-          \( -path '*/testdata/gyre/*' -o -name '*-found*.txt' -o -path '*/corpus/*' \) -print |
+          \( -path '*/testdata/gyre/*' -o -path '*/testdata/simtest/*' -o -name '*-found*.txt' -o -path '*/corpus/*' \) -print |
           while IFS= read -r file; do
             mkdir -p "$reports/${file%/*}"
             cp "$file" "$reports/$file"

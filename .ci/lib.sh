@@ -33,6 +33,9 @@ prepare_tests() {
 	need_package redis-server
 	need_package chromium
 	need_package cmark-gfm
+	need_package jq
+	need_package curl
+	need_package unzip
 	need_tool github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
 	download_test_modules
 	build_control_plane

@@ -13,8 +13,8 @@ import (
 func TestMergeOfShardsKeepsTheWorstExitCode(t *testing.T) {
 	longtest.BeforeMerge(t, "it runs the script for many shards")
 	s := newShell(t, `case $1 in
-		list | corpus) exit ;;
-		fuzz) echo \"ended\" >"$GYRE_OUT/found/campaign.journal" ;;
+		list) exit ;;
+		corpus) exec '`+realGyre(t)+`' "$@" ;;
 		esac
 		for name in junit.xml gyre.sarif summary.md; do echo "code $CODE" >"$GYRE_OUT/$name"; done
 		exit $CODE`)
@@ -37,7 +37,7 @@ func TestMergeOfShardsKeepsTheWorstExitCode(t *testing.T) {
 			}
 			s.run(env+"GYRE_OUT=merged deploy/campaign merge shard-*", c.merged)
 			if c.merged == 1 || c.merged == 3 {
-				s.run(fmt.Sprintf("grep -x 'code %d' merged/junit.xml", c.merged), 0)
+				s.run("grep '<error .*' merged/junit.xml && grep 'the shard in shard' merged/summary.md", 0)
 			}
 			s.run("rm -r shard-* merged", 0)
 		}
@@ -64,9 +64,9 @@ const searchingGyre = `[ "$1" = fuzz ] || [ "$1" = test ] || exit 0
 	for name in junit.xml gyre.sarif summary.md; do echo "code ${CODE:-0}" >"$GYRE_OUT/$name"; done
 	exit "${CODE:-0}"`
 
-// newCluster returns a shell whose directory has the files for campaigns, and searchingGyre.
+// newCluster returns a shell whose directory has the files for campaigns, and searchingGyre with the real merge.
 func newCluster(t *testing.T) shell {
-	s := newShell(t, searchingGyre)
+	s := newShell(t, `[ "$1" != corpus ] || exec '`+realGyre(t)+`' "$@"; `+searchingGyre)
 	if err := errors.Join(os.CopyFS(s.dir+"/deploy", os.DirFS(".")), os.CopyFS(s.dir+"/.ci", os.DirFS("../.ci"))); err != nil {
 		t.Fatal(err)
 	}
@@ -74,7 +74,7 @@ func newCluster(t *testing.T) shell {
 }
 
 // clusterVariables are those of searchingGyre. The name of the subject follows.
-const clusterVariables = "export GYRE=gyre GYRE_ALGORITHM=reference GYRE_TARGET=kv.txt GYRE_SUBJECT="
+const clusterVariables = "mkdir -p corpus; export GYRE=gyre GYRE_ALGORITHM=reference GYRE_TARGET=kv.txt GYRE_SUBJECT="
 
 func TestMergeNeedsEveryShardOfOneCampaign(t *testing.T) {
 	longtest.BeforeMerge(t, "it runs the script for many shards")
@@ -93,8 +93,8 @@ func TestMergeNeedsEveryShardOfOneCampaign(t *testing.T) {
 		}{
 			{"shard 0 7 100; merge shard-0 shard-0", 2, "shard 2 of 2 is missing"},
 			{"shard 1 7 100; merge shard-*", 0, "2 shards found nothing new"},
-			{"GYRE_SEED=10 merge shard-*", 2, "but GYRE_SEED is 10"}, // No shard of the next campaign has started.
-			{"GYRE_RUN=8 merge shard-*", 2, "but GYRE_RUN is 8"},
+			{"GYRE_SEED=10 merge shard-*", 2, "but the first seed is 10"}, // No shard of the next campaign has started.
+			{"GYRE_RUN=8 merge shard-*", 2, "but the run is 8"},
 			{"shard 0 8 100; merge shard-*", 2, "and not of"},
 			{"shard 0 7 200; merge shard-*", 2, "and not of"},
 			{"CODE=130 shard 1 7 150 || test ! -e shard-1/summary.md; merge shard-*", 2, "has not finished"},
@@ -124,7 +124,7 @@ func TestWorkflowsMergeNeedsEveryShardOfOneCampaign(t *testing.T) {
 	if out := s.run(functions+"shard 1 200; merge", 2); !strings.Contains(out, "is missing from the campaign whose first") {
 		t.Errorf("the merge says:\n%s", out)
 	}
-	s.run("test ! -e merged/summary.md", 0)
+	s.run("grep 'no verdict' merged/summary.md", 0)
 	s.run(functions+"shard 2 200; merge", 0)
 }
 
@@ -168,45 +168,6 @@ func TestInstructionsForClustersCanBeFollowedAgain(t *testing.T) {
 		s.run("grep '2 shards found nothing new' campaign/merged/summary.md", 0)
 		s.run(`sed -i 's/GYRE_SEED: "/&5/' deploy/kubernetes.yaml`, 0)
 		s.run("export CODE=3\n"+follow+" || exit 1", 1)
-		s.run("grep -x 'code 3' campaign/merged/summary.md", 0)
-	}
-}
-
-// fakeGH has the artifacts of each night in a directory below "artifacts", and their list in the file "runs".
-const fakeGH = `#!/bin/sh
-	case $2 in
-	list) cat "$TOP/runs" ;;
-	download) test -d "$TOP/artifacts/$3" && mkdir -p "$5" && cp -R "$TOP/artifacts/$3/." "$5" ;;
-	esac`
-
-func TestCancelledNightsForgetNoFinding(t *testing.T) {
-	// Every file still fails, and a merge copies the files that it is given.
-	s := newShell(t, `case $1:$2 in
-		replay:--json) echo '{"replay":"as recorded","state":"new"}' ;;
-		replay:*) echo >campaign/summary.md; exit 1 ;;
-		corpus:merge) [ ! -f "$5" ] || cp "$5" "$4" ;;
-		esac`)
-	if err := errors.Join(os.CopyFS(s.dir+"/.ci", os.DirFS("../.ci")), os.WriteFile(s.dir+"/bin/gh", []byte(fakeGH), 0o777)); err != nil {
-		t.Fatal(err)
-	}
-	s.run(`save() { mkdir -p "${1%/*}"; echo "$2" >"$1"; }
-		printf '%s\n' '6 cancelled' '5 cancelled' '4 cancelled' '3 failure' '2 failure' '1 failure' >runs
-		save artifacts/5/shard-1/found/unmerged.trace
-		save artifacts/4/nightly/found/half-merged.trace
-		save artifacts/3/shard-1/found/merge-never-ran.trace
-		save artifacts/2/nightly/found/merged.trace
-		save artifacts/1/nightly/found/fixed-since.trace
-		save shards/shard-1/found/campaign.journal '"ended"'`, 0)
-
-	var workflow struct {
-		Jobs map[string]struct{ Steps []step }
-	}
-	readYAML(t, "../.github/workflows/nightly.yml", &workflow)
-	j := newJob(t, s.dir, map[string]string{"PATH": s.dir + "/bin:" + os.Getenv("PATH"), "TOP": s.dir, "GYRE": "gyre"})
-	j.runSteps(workflow.Jobs["merge"].Steps)
-	j.expect(1, "the night 6 has nothing to download")
-	const want = "half-merged.trace merge-never-ran.trace merged.trace unmerged.trace\n"
-	if got := s.run("cd campaign/found; echo *", 0); got != want {
-		t.Errorf("the night passes on %q, want %q", got, want)
+		s.run("grep 'without a verdict' campaign/merged/summary.md", 0)
 	}
 }

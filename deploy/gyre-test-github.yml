@@ -2,7 +2,8 @@
 # git URL of Gyre. The job is red if a finding is new or still failing, or if a test has no verdict.
 #
 # A pull request is compared with its base, so that a bug which the base has too does not turn it red. A push gets the
-# same search without that excuse, and each night gets an hour of new seeds.
+# same search without that excuse, and each night gets an hour of new seeds. What a night finds keeps later nights red
+# until it is fixed or accepted.
 name: gyre-test
 
 on:
@@ -15,6 +16,7 @@ on:
 
 permissions:
   contents: read
+  actions: read # the findings of earlier nights
 
 concurrency:
   group: ${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}
@@ -26,7 +28,7 @@ env:
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 100
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -41,3 +43,11 @@ jobs:
         with:
           args: test -race --timing=warn ./...
           for: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && '1h' || '' }}
+          remember: true
+      - uses: ./.git/gyre # gyre test varies the schedules of goroutines, and not the seeds of tests that use simtest
+        if: ${{ !cancelled() && (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') }}
+        with:
+          name: gyre-simtest
+          args: fuzz --simtest ./...
+          for: 10m
+          remember: true

@@ -4,6 +4,10 @@
 # A branch is compared with its base, so that a bug which the base has too does not turn it red. The default branch gets
 # the same search without that excuse, and a scheduled pipeline gets an hour of new seeds.
 #
+# What a night finds keeps later nights red until it is fixed or accepted. Set the masked variable GYRE_TOKEN to an access
+# token with the scope read_api, so that findings come from the artifacts of earlier pipelines. Without it they come from
+# the cache, whose loss looks like a first night.
+#
 # The job has no rules, and so runs in the pipelines that you have. A rule for merge requests would create a pipeline
 # with only this job, which then decides alone whether a request may be merged. Add one only if your own jobs have it.
 #
@@ -13,19 +17,22 @@
 gyre-test:
   stage: test # it must be one of your stages, if you list them
   image: golang:1.26
-  timeout: 90 minutes
+  timeout: 100 minutes
   variables:
     GYRE: https://git.example.com/you/gyre.git
     XDG_CACHE_HOME: $CI_PROJECT_DIR/.cache # the first run compiles the standard library
     GOMODCACHE: $CI_PROJECT_DIR/.cache/mod
     GOTOOLCHAIN: auto # lets go.mod select the toolchain, which the image forbids
-    RUNNER_SCRIPT_TIMEOUT: 85m # a job that runs into its own timeout uploads nothing
+    RUNNER_SCRIPT_TIMEOUT: 95m # a job that runs into its own timeout uploads nothing
   cache:
-    key: gyre-test
-    paths: [.cache]
-    when: always # a red job has compiled just as much
+    - key: gyre-test
+      paths: [.cache]
+      when: always # a red job has compiled just as much
+    - key: $CI_JOB_NAME_SLUG-$CI_PIPELINE_SOURCE-$CI_COMMIT_REF_SLUG
+      paths: [.gyre-night]
+      when: always
   script:
-    - rm -rf /tmp/gyre && git clone --quiet --depth 1 "$GYRE" /tmp/gyre
+    - rm -rf /tmp/gyre ${GYRE_TOKEN:+.gyre-night} && git clone --quiet --depth 1 "$GYRE" /tmp/gyre
     - (cd /tmp/gyre && go install ./cmd/gyre)
     # A fork has the base of a merge request too, even if its copy of the target branch is old.
     - base=${CI_MERGE_REQUEST_TARGET_BRANCH_SHA:-$CI_MERGE_REQUEST_DIFF_BASE_SHA}
@@ -47,12 +54,22 @@ gyre-test:
           { git cat-file -e "$commit" || git fetch --quiet --no-tags --no-recurse-submodules --depth 1 origin "$commit"; } &&
           git update-ref refs/gyre/base "$commit" || true' || true
     - first=${CI_PIPELINE_IID}000000 # each scheduled pipeline has seeds of its own
-    - gyre test -race --timing=warn --junit "$CI_PROJECT_DIR/gyre.xml" ${base:+--base "$base"} ${GYRE_FOR:+--for "$GYRE_FOR" --seeds "$first..$((first + 999999))"} ./...
+    - |
+      code=0
+      search() { # NAME COMMAND...: the other searches run even if this one fails
+        if [ -n "$GYRE_FOR" ]; then /tmp/gyre/deploy/night gitlab "$@"; else GYRE_TOKEN= "${@:2}"; fi || code=$?
+      }
+    - search tests gyre test -race --timing=warn --junit "$CI_PROJECT_DIR/gyre.xml" ${base:+--base "$base"} ${GYRE_FOR:+--for "$GYRE_FOR" --seeds "$first..$((first + 999999))"} ./...
+    # gyre test varies the schedules of goroutines, and not the seeds of tests that use simtest.
+    - test -z "$GYRE_FOR" || search simtest gyre fuzz --simtest --for 10m --seeds "$first..$((first + 999999))" ./...
+    - exit "$code"
   artifacts:
     when: always
     paths:
       - gyre.xml
       - "**/testdata/gyre/**" # schedules that failed, to be committed
+      - "**/testdata/simtest/**"
+      - .gyre-night # the summary and the open findings of each search
     exclude:
       - ".cache/**/*"
     reports:

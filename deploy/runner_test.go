@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -46,6 +47,9 @@ type job struct {
 	used      map[string]map[string]string // the inputs of other actions, by names such as actions/cache/save
 	output    string
 	code      int // the exit code of the first step that has failed
+
+	actions map[string]func(inputs map[string]string) (script string) // stand-ins for the actions of others
+	done    []string                                                  // the names of the steps whose work the test has done
 }
 
 // newJob returns a job for a push. It has only the given environment, since the test may itself run in a job.
@@ -53,6 +57,7 @@ func newJob(t *testing.T, workspace string, env map[string]string) *job {
 	j := &job{t: t, workspace: workspace, temp: t.TempDir(), env: env, used: map[string]map[string]string{}}
 	maps.Copy(env, map[string]string{
 		"RUNNER_OS": "Linux", "RUNNER_TEMP": j.temp, "GITHUB_RUN_NUMBER": "7", "GITHUB_SERVER_URL": "https://example.test",
+		"GITHUB_REF_NAME": "main", "GITHUB_WORKFLOW_REF": "a/b/.github/workflows/gyre-test.yml@refs/heads/main",
 		"GITHUB_OUTPUT": j.temp + "/output", "GITHUB_PATH": j.temp + "/path", "GITHUB_STEP_SUMMARY": j.temp + "/summary",
 	})
 	j.context = map[string]string{
@@ -89,12 +94,21 @@ func (j *job) runAction(dir string, inputs map[string]string) {
 	}
 	maps.DeleteFunc(j.context, func(name, _ string) bool { return strings.HasPrefix(name, "steps.") })
 	j.env["GITHUB_ACTION_PATH"] = dir
+	before := j.code // The steps of an action have a status of their own.
+	j.code = 0
 	j.runSteps(a.Runs.Steps)
+	j.code = cmp.Or(before, j.code)
+}
+
+// runs reports whether a step or a job with this condition runs, unless the workflow is cancelled.
+func (j *job) runs(condition string, afterFailure bool) bool {
+	condition = strings.NewReplacer("${{", "", "}}", "", "!cancelled()", "always()").Replace(condition)
+	return (!afterFailure || strings.Contains(condition, "always()")) && j.evaluate(cmp.Or(condition, "always()")) != ""
 }
 
 func (j *job) runSteps(steps []step) {
 	for _, s := range steps {
-		if j.code != 0 && !strings.Contains(s.If, "always()") || j.evaluate(cmp.Or(s.If, "always()")) == "" {
+		if !j.runs(s.If, j.code != 0) {
 			continue
 		}
 		inputs := map[string]string{}
@@ -102,6 +116,10 @@ func (j *job) runSteps(steps []step) {
 			inputs[name] = j.expand(value)
 		}
 		switch name, _, _ := strings.Cut(s.Uses, "@"); {
+		case slices.Contains(j.done, s.Name):
+			j.context["steps."+s.ID+".outcome"] = "success"
+		case j.actions[name] != nil:
+			j.runScript(step{Run: j.actions[name](inputs)})
 		case s.Run != "":
 			j.runScript(s)
 		case strings.HasPrefix(name, "./"):

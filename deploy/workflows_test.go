@@ -14,7 +14,7 @@ import (
 // fakeGyre prints its arguments and the merge base, writes the reports, saves two failures and exits with 3.
 const fakeGyre = `echo "gyre $(printf '<%s>' "$@") in ${PWD##*/}"
 	env | grep the-token
-	case $1 in version | build) exit 0 ;; esac
+	case $1 in version | build | corpus) exit 0 ;; esac
 	while [ $# -gt 0 ]; do
 		case $1 in
 		--base) echo "merge base: $(git log -1 --format=%s "$(git merge-base HEAD "$2")")" ;;
@@ -44,6 +44,7 @@ func newRepositories(t *testing.T) shell {
 		t.Fatal(err)
 	}
 	s.run(`mv bin/gyre fake; git init -q -b main gyre; cd gyre; cp '`+action+`' .
+		(cd '`+checkout+`'; cp --parents .ci/earlier-nights deploy/night "$TOP/gyre"); ln -s /bin/true ../bin/gh
 		for v in v1 v2; do
 			echo $v >version; git add .; git -c user.name=a -c user.email=a@example.com commit -qm $v; git tag $v
 		done`, 0)
@@ -73,7 +74,7 @@ func TestGitHubTemplateSearchesAsTheEventRequires(t *testing.T) {
 		{"pull_request", "pull/1/merge", "main", `<--base><\S+><-race><--timing=warn><./...> in clone\nmerge base: a120$`},
 		{"pull_request", "pull/1/head", "main", `<--base><\S+><-race><--timing=warn><./...> in clone\nmerge base: fork$`},
 		{"push", "heads/main", "", `^gyre <test>.*gyre.md><-race><--timing=warn><./...> in clone$`},
-		{"schedule", "heads/main", "", `gyre.md><--for><1h><--seeds><7000000..7999999><-race><--timing=warn><./...> in clone$`},
+		{"schedule", "heads/main", "", `gyre.md><--for><1h><--seeds><7000000..7999999><--partial-report><\S+><-race><--timing=warn><./...> in clone$`},
 	} {
 		j := s.checkOut(c.ref)
 		j.context["github.event_name"], j.context["github.base_ref"] = c.event, c.base
@@ -91,7 +92,8 @@ func TestGitLabTemplateSearchesAsTheEventRequires(t *testing.T) {
 	var pipeline map[string]struct{ Script []string }
 	readYAML(t, "gyre-test-gitlab.yml", &pipeline)
 	const installing = 2 // the number of commands that install Gyre
-	script := "CI_PIPELINE_IID=7 CI_PROJECT_DIR=$PWD CI_DEFAULT_BRANCH=main\n" + strings.Join(pipeline["gyre-test"].Script[installing:], "\n")
+	script := "export CI_PIPELINE_IID=7 CI_PROJECT_DIR=$PWD CI_DEFAULT_BRANCH=main\n" + strings.Join(pipeline["gyre-test"].Script[installing:], "\n")
+	script = strings.ReplaceAll(script, "/tmp/gyre", "$TOP/gyre")
 	s.run("mv fake bin/gyre", 0)
 	const forked = "CI_MERGE_REQUEST_DIFF_BASE_SHA=$(git -C ../origin rev-parse fork) "
 	for _, c := range []struct{ ref, variables, want string }{
@@ -100,7 +102,8 @@ func TestGitLabTemplateSearchesAsTheEventRequires(t *testing.T) {
 			`<--base><\S+><./...> in clone\nmerge base: a120\n`},
 		{"pull/1/head", "CI_COMMIT_BRANCH=topic", `<--base><\S+><./...> in clone\nmerge base: fork\n`},
 		{"heads/main", "CI_COMMIT_BRANCH=main", `/clone/gyre.xml><./...> in clone\n`},
-		{"heads/main", "CI_PIPELINE_SOURCE=schedule CI_COMMIT_BRANCH=topic", `/clone/gyre.xml><--for><1h><--seeds><7000000..7999999><./...> in clone\n`},
+		{"heads/main", "CI_PIPELINE_SOURCE=schedule CI_COMMIT_BRANCH=topic", `/clone/gyre.xml><--for><1h><--seeds><7000000..7999999><./...> in clone\n` +
+			`gyre <corpus>.*\n.*<--simtest><--for><10m><--seeds><7000000..7999999><./...> in clone\ngyre <corpus>.*\n`},
 	} {
 		s.checkOut(c.ref)
 		if out := s.run("cd clone\n"+c.variables+"\n"+script, 3); !regexp.MustCompile(c.want + "$").MatchString(out) {

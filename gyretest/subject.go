@@ -212,6 +212,8 @@ func (s *hostingSubject) Record(f *hostingFailure) *handover.Run {
 
 func (s *hostingSubject) Totals() string { return s.report.String() }
 
+func (s *hostingSubject) SeedsRun() uint64 { return uint64(s.report.Seeds) }
+
 func (s *hostingSubject) Unfinished() []campaign.Problem { return nil }
 
 // occurrence names the cause of a violation: the property, and the class of the anomaly, such as the state in which a

@@ -176,6 +176,8 @@ func (s *clusterSubject) Totals() string {
 	return strings.Join(append([]string{totals}, notes...), "\nnote: ")
 }
 
+func (s *clusterSubject) SeedsRun() uint64 { return s.result.Seeds }
+
 // describeProgramFailure reruns a failure to collect the last lines of its trace, and formats it.
 func describeProgramFailure(found *program.Finding, tailLines int) string {
 	v := found.Violation

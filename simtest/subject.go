@@ -259,6 +259,8 @@ func (*planSubject[M]) SurroundingsNow(*planCase, *surroundings.Record) *surroun
 
 func (s *planSubject[M]) Totals() string { return s.report.String() }
 
+func (s *planSubject[M]) SeedsRun() uint64 { return uint64(s.report.Seeds) }
+
 // Unfinished returns the problems that no acceptance of a finding can excuse.
 func (s *planSubject[M]) Unfinished() (problems []campaign.Problem) {
 	if s.limited > 0 && s.limited >= s.report.Seeds+s.report.Lossy {

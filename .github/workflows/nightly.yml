@@ -1,8 +1,8 @@
 # A campaign every night. What it finds keeps it red until that is fixed or accepted, also once its file is in the
 # corpus. By default one machine runs for twenty minutes, which is some 900 minutes a month. For more, set the
 # repository's variables GYRE_SHARDS, as in [1,2,3,4,5,6,7,8], and GYRE_FOR, as in 4h. With the variable GYRE_ISSUES,
-# true, a night that finds something files an issue, unless its last one is open. An alert closes with the first night
-# that no longer has the failure.
+# true, a red night files an issue, later nights keep it current, and a green one closes it. An alert closes with the
+# first night that no longer has the failure.
 name: nightly
 
 on:
@@ -78,19 +78,16 @@ jobs:
         with:
           pattern: shard-*
           path: shards
-      - name: Findings of the last night # and of the cancelled ones since, back to one whose merge has run
+      - name: Findings of earlier nights
+        if: always() && !cancelled() # also if the shards could not be downloaded
         env:
           GH_TOKEN: ${{ github.token }}
-        run: |
-          gh run list --workflow nightly.yml --branch "$GITHUB_REF_NAME" --status completed --limit 30 \
-            --json databaseId,conclusion --jq '.[] | "\(.databaseId) \(.conclusion)"' >nights
-          while read -r run conclusion; do
-            gh run download "$run" --dir "earlier/$run" </dev/null || echo "the night $run has nothing to download"
-            if [ -d "earlier/$run/nightly" ] && [ "$conclusion" != cancelled ]; then break; fi
-          done <nights
+        run: .ci/earlier-nights github earlier nightly.yml
       - name: Merge
+        if: always() && !cancelled()
         env:
           GYRE_EARLIER: earlier
+          GYRE_FETCH: gh run download ${{ github.run_id }} --name nightly --dir campaign
         run: .ci/campaign merge shards
       - name: Findings
         if: always()
@@ -110,7 +107,7 @@ jobs:
 
   issue:
     needs: merge
-    if: failure() && needs.merge.result == 'failure' && vars.GYRE_ISSUES == 'true'
+    if: always() && !cancelled() && vars.GYRE_ISSUES == 'true' && (github.event_name == 'schedule' || github.ref_name == github.event.repository.default_branch)
     runs-on: ubuntu-24.04
     timeout-minutes: 5
     permissions:
@@ -121,11 +118,20 @@ jobs:
           name: nightly
           path: campaign
       - name: Issue
-        if: hashFiles('campaign/issue.md') != ''
         env:
           GH_TOKEN: ${{ github.token }}
           GH_REPO: ${{ github.repository }}
+          MERGE: ${{ needs.merge.result }}
+          RUN: ${{ github.server_url }}/${{ github.repository }}/actions/runs/${{ github.run_id }}
         run: |
-          if [ -z "$(gh issue list --state open --search '"Found by the night of" in:title' --json number --jq '.[].number')" ]; then
-            gh issue create --title "Found by the night of $(date -u +%F)" --body-file campaign/issue.md
+          issue=$(gh issue list --state open --search '"Found by the night of" in:title' --json number --jq '.[0].number // empty')
+          if [ -z "$issue" ]; then
+            [ ! -f campaign/issue.md ] || gh issue create --title "Found by the night of $(date -u +%F)" --body-file campaign/issue.md
+            exit
+          fi
+          [ ! -f campaign/news.md ] || gh issue comment "$issue" --body-file campaign/news.md
+          if [ -f campaign/issue.md ]; then
+            gh issue edit "$issue" --body-file campaign/issue.md
+          elif [ "$MERGE" = success ]; then
+            gh issue close "$issue" --comment "The night is green: $RUN"
           fi

@@ -37,6 +37,7 @@ jobs:
           if [ -n "$run" ]; then
             gh run download "$run" --name nightly --dir nights || echo "that night has no findings to download"
           fi
+          rm -rf nights/fixed
       - name: Prune
         run: .ci/campaign prune nights || [ $? -eq 1 ] # The pull request shows the regression tests that fail.
       - name: Pull request

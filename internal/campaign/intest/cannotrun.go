@@ -32,3 +32,5 @@ func (unrunnable) Rounds(context.Context) iter.Seq[campaign.Round[struct{}]] {
 func (u unrunnable) Unfinished() []campaign.Problem { return []campaign.Problem{u.problem} }
 
 func (unrunnable) Totals() string { return "" }
+
+func (unrunnable) SeedsRun() uint64 { return 0 }

@@ -31,6 +31,8 @@ type Subject[C any] interface {
 	Details(f *campaign.Failure[C]) string
 	// Totals says how much the search has run.
 	Totals() string
+	// SeedsRun returns how many seeds the search has run.
+	SeedsRun() uint64
 }
 
 // maxNew is the number of new findings at which the search of a test ends.

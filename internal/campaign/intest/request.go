@@ -72,7 +72,7 @@ func (c Campaign[C]) answer(found []*campaign.Failure[C], r *campaign.Report[C],
 		Stale: map[string]string{},
 	}
 	if !s.OnlyReplays() {
-		a.Totals = s.Totals()
+		a.Totals, a.Seeds = s.Totals(), s.SeedsRun()
 	}
 	if err != nil {
 		a.Outcome = cli.Worse(a.Outcome, cli.BadUsage)

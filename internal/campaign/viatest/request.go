@@ -45,6 +45,7 @@ type Answer struct {
 	Test     string
 	Outcome  cli.Outcome
 	Totals   string
+	Seeds    uint64
 	Findings []finding.Finding
 	Problems []campaign.Problem
 	Errors   []string

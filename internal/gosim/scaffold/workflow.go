@@ -150,19 +150,20 @@ const (
 	searchOfNight  = "20m"
 )
 
-// minutesWithScenario is the time limit of a job that has a scenario. To the 90 minutes of the templates, which are for
+// minutesWithScenario is the time limit of a job that has a scenario. To the 100 minutes of the templates, for
 // the tests, it adds the search of a night, and an hour to build the programs and an operator's control plane without a
 // cache. The runners of gitlab.com allow three hours.
-const minutesWithScenario = 170
+const minutesWithScenario = 180
 
-// github returns the workflow for GitHub. The template ends with the inputs of Gyre's action, and a second use of that
+// github returns the workflow for GitHub. The template ends with the inputs of Gyre's action, and another use of that
 // action is appended for the scenario.
 func (j job) github() string {
 	directory := ""
 	if j.dir != "." {
 		directory = indent(10, "directory: "+j.dir)
 	}
-	text := j.fitGitHub(deploy.GitHubWorkflow) + directory
+	remember := indent(10, "remember: true")
+	text := strings.ReplaceAll(j.fitGitHub(deploy.GitHubWorkflow), remember, remember+directory)
 	if j.scenario == "" {
 		return text
 	}
@@ -185,7 +186,7 @@ func (j job) github() string {
 		text += indent(8, "env:") + indent(10, variables...)
 	}
 	text += indent(8, "with:") + indent(10, "name: gyre-scenario", "build: |") + indent(12, builds...)
-	return text + directory + indent(10,
+	return text + remember + directory + indent(10,
 		"args: fuzz "+j.scenario+" ${{ !"+isNight+" && '"+searchOfChange+"' || '' }}",
 		"for: ${{ "+isNight+" && '"+searchOfNight+"' || '' }}")
 }
@@ -246,8 +247,8 @@ func (j job) fitGitLab(text string) string {
 	return text
 }
 
-// gitlab returns the pipeline for GitLab. The script of the template's job is followed by its artifacts, and sets the
-// variables base and first.
+// gitlab returns the pipeline for GitLab. The script of the template's job sets the variables base and first,
+// and defines the function search.
 func (j job) gitlab() string {
 	text := j.fitGitLab(deploy.GitLabPipeline)
 	var script []string
@@ -255,26 +256,23 @@ func (j job) gitlab() string {
 		script = append(script, j.install(""))
 	}
 	if j.dir != "." {
-		text = strings.Replace(text, "- gyre test ", "- gyre test -C "+j.dir+" ", 1)
-		script = append(script, "cd "+j.dir)
+		text = strings.Replace(text, "gyre test -race", "gyre test -C "+j.dir+" -race", 1)
+		text = replaceLine(text, "# gyre test varies", "- cd "+j.dir, "$0")
 	}
 	if j.scenario == "" {
 		return text
 	}
 	const report = "gyre-scenario.xml"
 	script = append(script, "build="+cli.Quote(strings.Join(j.builds, " && ")), `sh -c "$build"`,
-		"search=("+searchOfChange+")",
-		`if [ -n "$GYRE_FOR" ]; then search=(--for `+searchOfNight+` --seeds "$first..$((first + 999999))"); fi`,
-		"gyre fuzz "+j.scenario+` --junit "$CI_PROJECT_DIR/`+report+`" "${search[@]}" `+
-			`${base:+--base "$base" --build "$build"}`,
-		`exit "$tests_exit_code"`)
-	// The scenario is searched even if the tests fail.
-	text = replaceLine(text, "- gyre test ", "- tests_exit_code=0", "$0 || tests_exit_code=$?")
+		"seeds=("+searchOfChange+")",
+		`if [ -n "$GYRE_FOR" ]; then seeds=(--for `+searchOfNight+` --seeds "$first..$((first + 999999))"); fi`,
+		"search scenario gyre fuzz "+j.scenario+` --junit "$CI_PROJECT_DIR/`+report+`" "${seeds[@]}" `+
+			`${base:+--base "$base" --build "$build"}`)
 	text = replaceLine(text, "timeout: ", fmt.Sprintf("timeout: %d minutes", minutesWithScenario))
-	text = strings.Replace(text, "_TIMEOUT: 85m", fmt.Sprintf("_TIMEOUT: %dm", minutesWithScenario-5), 1)
+	text = strings.Replace(text, "_TIMEOUT: 95m", fmt.Sprintf("_TIMEOUT: %dm", minutesWithScenario-5), 1)
 	text = replaceLine(text, "junit: ", "junit: [gyre.xml, "+report+"]")
 	findings := path.Join(j.dir, strings.TrimSuffix(j.scenario, ".txt")+"-found*.txt")
 	text = replaceLine(text, "- gyre.xml", "$0", "- "+report, "- "+findings)
-	const artifacts = "  artifacts:\n"
-	return strings.Replace(text, artifacts, indent(4, "- |")+indent(6, script...)+artifacts, 1)
+	const exit = "    - exit "
+	return strings.Replace(text, exit, indent(4, "- |")+indent(6, script...)+exit, 1)
 }

@@ -130,7 +130,9 @@ func TestGitHubWorkflowUsesTheActionForTheScenario(t *testing.T) {
 	text, err := os.ReadFile("../../../action.yml")
 	check.Must(t, errors.Join(err, yaml.Unmarshal(text, &action), yaml.Unmarshal([]byte(shopJob.github()), &workflow)))
 	steps := workflow.Jobs["test"].Steps
-	tests, servers, search := steps[len(steps)-3], steps[len(steps)-2], steps[len(steps)-1]
+	tests, servers, search := steps[len(steps)-4], steps[len(steps)-2], steps[len(steps)-1]
+	check.Equal(t, "the directory of simtest", steps[len(steps)-3].With["directory"], "shop")
+	check.Equal(t, "the scenario's findings stay", search.With["remember"], "true")
 	if !strings.HasPrefix(tests.With["args"], "test ") || tests.With["directory"] != "shop" ||
 		!strings.HasSuffix(servers.Run, "gcc postgresql") || search.Uses != tests.Uses || search.With["directory"] != "shop" ||
 		!strings.HasPrefix(search.With["args"], "fuzz service.txt ") || search.With["build"] != "-o a .\n-o b ./b\n" {
@@ -150,7 +152,7 @@ func TestGitLabPipelineSearchesTheScenario(t *testing.T) {
 	need.Programs(t, "bash")
 	var pipeline map[string]struct {
 		Script    []string
-		Cache     struct{ When string }
+		Cache     []struct{ When string }
 		Artifacts struct {
 			Paths   []string
 			Reports struct{ JUnit []string }
@@ -161,10 +163,10 @@ func TestGitLabPipelineSearchesTheScenario(t *testing.T) {
 	if !slices.Contains(j.Artifacts.Paths, "shop/service-found*.txt") {
 		t.Errorf("GitLab keeps only %q", j.Artifacts.Paths)
 	}
-	if !slices.Equal(j.Artifacts.Reports.JUnit, []string{"gyre.xml", "gyre-scenario.xml"}) || j.Cache.When != "always" {
-		t.Errorf("GitLab reports %q, and saves the cache %q", j.Artifacts.Reports.JUnit, j.Cache.When)
+	if !slices.Equal(j.Artifacts.Reports.JUnit, []string{"gyre.xml", "gyre-scenario.xml"}) || j.Cache[0].When != "always" {
+		t.Errorf("GitLab reports %q, and saves the cache %q", j.Artifacts.Reports.JUnit, j.Cache[0].When)
 	}
-	if text := shopJob.gitlab(); !strings.Contains(text, "timeout: 170 minutes") || !strings.Contains(text, "TIMEOUT: 165m") {
+	if text := shopJob.gitlab(); !strings.Contains(text, "timeout: 180 minutes") || !strings.Contains(text, "TIMEOUT: 175m") {
 		t.Errorf("the job has no time for the scenario:\n%s", text)
 	}
 	dir := t.TempDir()
@@ -174,6 +176,8 @@ func TestGitLabPipelineSearchesTheScenario(t *testing.T) {
 		check.Must(t, os.WriteFile(filepath.Join(dir, name), []byte(script), 0o777))
 	}
 	const installing = 2 // the number of commands that install Gyre
+	commands := `night() { "${@:3}"; }; ` +
+		strings.ReplaceAll(strings.Join(j.Script[installing:], "\n"), "/tmp/gyre/deploy/", "")
 	const built = "gcc,postgresql\nshop: build,-o,a,.\nshop: build,-o,b,./b\nshop: fuzz,service.txt,--junit,/top/gyre-scenario.xml,"
 	for variable, want := range map[string]string{
 		"CI=true":                          "--seeds,1..100\n",
@@ -181,7 +185,7 @@ func TestGitLabPipelineSearchesTheScenario(t *testing.T) {
 		"CI_MERGE_REQUEST_DIFF_BASE_SHA=x": "--seeds,1..100,--base,x,--build,gyre build -o a . && gyre build -o b ./b\n",
 	} {
 		for _, fails := range []string{"test", "fuzz", "nothing"} {
-			shell := exec.Command("bash", "-e", "-c", strings.Join(j.Script[installing:], "\n"))
+			shell := exec.Command("bash", "-e", "-c", commands)
 			shell.Dir, shell.Env = dir, []string{
 				variable, "FAILS=" + fails, "CI_PIPELINE_IID=7", "CI_PROJECT_DIR=/top", "PATH=" + dir + ":" + os.Getenv("PATH"),
 			}

@@ -129,7 +129,7 @@ func (c *Files) writeAll(r *ci.Report) error {
 		write("--"+f.flag, f.path, func() string { return f.render(redact.Value(r)) })
 	}
 	write("the partial report", c.Part, func() string {
-		text, err := json.Marshal(r)
+		text, err := json.Marshal(redact.Value(r))
 		errs = append(errs, err)
 		return string(text)
 	})

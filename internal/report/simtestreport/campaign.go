@@ -155,6 +155,7 @@ func CI(report *ci.Report, r *viatest.Result) *ci.Report {
 	report.Tests, report.Rules = true, append(report.Rules, rule)
 	for _, p := range r.Packages {
 		for _, a := range answersWithResults(p) {
+			report.Seeds += a.Seeds
 			bucket := evidence.Bucket{Algorithm: p.Dir, Property: rule.ID, Class: a.Test}
 			for _, f := range a.Findings {
 				failure := failureOf(a, f)

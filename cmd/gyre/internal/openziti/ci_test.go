@@ -322,7 +322,7 @@ func TestCampaignScript(t *testing.T) {
 		t.Errorf("exit code %d\n%s", code, text)
 	}
 	for _, file := range []string{summary, filepath.Join(out, "merged", "issue.md")} {
-		if text, err := os.ReadFile(file); err != nil || !strings.Contains(string(text), "❌ gyre replay: ") {
+		if text, err := os.ReadFile(file); err != nil || !strings.Contains(string(text), "❌ gyre: ") {
 			t.Errorf("%s: %v\n%s", file, err, text)
 		}
 	}

@@ -3,8 +3,6 @@ package openziti
 import (
 	"fmt"
 	"io"
-	"path/filepath"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -12,7 +10,6 @@ import (
 	"gyre/cmd/gyre/internal/command"
 	"gyre/internal/cli"
 	"gyre/internal/ziti/campaign/corpus"
-	"gyre/internal/ziti/campaign/fuzz"
 )
 
 // corpusCommand returns the command gyre corpus, which only groups its subcommands.
@@ -28,7 +25,7 @@ func corpusCommand() *cobra.Command {
 
 		DisableFlagsInUseLine: true,
 	}
-	cmd.AddCommand(statsCommand(), onModel(minimiseCommand()), onModel(mergeCommand()), onModel(baselineCommand()))
+	cmd.AddCommand(statsCommand(), onModel(minimiseCommand()), onModel(baselineCommand()))
 	return cmd
 }
 
@@ -111,74 +108,4 @@ If that file no longer violates its property, it stays for you to inspect, and t
 	}
 	cmd.Flags().BoolVarP(&dryRun, "dry-run", "n", false, "only print what would be deleted")
 	return cmd
-}
-
-// mergeCommand returns the command gyre corpus merge, which copies findings from other corpora.
-func mergeCommand() *cobra.Command {
-	var into string
-	var known []string
-	cmd := &cobra.Command{
-		Use:   "merge PATH...",
-		Short: "Copy the files of other corpora into one, without overwriting any",
-		Long: `Merge copies corpus files to the directory --into, by default ` + corpus.Dir + `/. It skips findings that are
-already there. If a file name is taken, it adds a hash of the finding. Run minimise afterwards to drop redundant
-files.
-
-With --known it also adds up the runs of the shards whose journals it finds, and compares their rates with the
-baseline, as one campaign would have. For each rate that has risen it saves a regression test, which gyre replay
-then reports.`,
-		Example: `  gyre corpus merge shard-1 shard-2
-  gyre corpus merge --into nightly artifacts/*/corpus`,
-		Args: cobra.ArbitraryArgs,
-		RunE: func(cmd *cobra.Command, args []string) error {
-			if len(args) == 0 {
-				return cli.Usage("gyre corpus merge needs directories or files to merge (see gyre corpus merge --help)")
-			}
-			if len(known) > 0 {
-				if err := compareShards(cmd, args, known, into); err != nil {
-					return err
-				}
-				if paths, _ := corpus.Find(args); len(paths) == 0 { // Shards that have found nothing have only journals.
-					return nil
-				}
-			}
-			files, unreadable, err := readCorpus(args, cmd.ErrOrStderr())
-			if err != nil {
-				return err
-			}
-			if err := corpus.Merge(cmd.OutOrStdout(), into, files); err != nil {
-				return err
-			}
-			return unreadableError(unreadable)
-		},
-	}
-	cmd.Flags().StringVar(&into, "into", corpus.Dir, "directory to merge into; it is created if necessary")
-	cmd.Flags().StringArrayVar(&known, "known", nil, "`DIR` with the baseline, as given to the shards of gyre fuzz")
-	return cmd
-}
-
-// compareShards saves a regression test in the directory into for each rate that has risen in the sum of the shards
-// below dirs. The baseline is in one of the directories known.
-func compareShards(cmd *cobra.Command, dirs, known []string, into string) error {
-	if _, err := corpus.Find(known); err != nil { // A mistyped directory must not pass for one without a baseline.
-		return cli.Exit(cli.BadUsage, err)
-	}
-	b, err := readBaseline("", known)
-	if err != nil || b == nil {
-		return err
-	}
-	journals, err := corpus.FindExtension(dirs, ".journal")
-	if err != nil {
-		return cli.Exit(cli.BadUsage, err)
-	}
-	isOther := func(path string) bool { return !strings.HasPrefix(filepath.Base(path), "campaign-") }
-	journals = slices.DeleteFunc(journals, isOther)
-	regressions, err := fuzz.CompareShards(cmd.Context(), fuzz.Config{Baseline: b, Known: known, Corpus: into}, journals)
-	if err != nil {
-		return cli.Exit(cli.BadUsage, err)
-	}
-	for _, r := range regressions {
-		fmt.Fprintf(cmd.OutOrStdout(), "%s has risen in the sum of the shards (%s): %s\n", r.Sign(), r.Rises[0], r.File)
-	}
-	return nil
 }

@@ -149,6 +149,7 @@ func (s *programsScenario) Fuzz(cmd *cobra.Command, f *subject.FuzzFlags) error 
 
 	// The CI report lists the properties of the searched scenario as passing, unless the search did not get far enough.
 	report, searched := reportfile.New("gyre fuzz", printer.Start), s.plan
+	report.Seeds = result.Seeds
 	report.Facts = [][2]string{{"ran", printer.Totals(result)}}
 	if result.Seeds == 0 || runErr != nil || outcome == cli.Inconclusive {
 		searched = nil

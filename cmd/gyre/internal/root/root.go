@@ -105,6 +105,9 @@ there are, what happens to them, and what is expected.
 	root.AddCommand(verb.RunCommand(), verb.FuzzCommand(), verb.ReplayCommand(), verb.ShrinkCommand())
 	root.AddCommand(verb.TraceCommand(), verb.DebugCommand(), verb.ReportCommand())
 	root.AddCommand(openziti.Commands()...)
+	if corpus, _, err := root.Find([]string{"corpus"}); err == nil {
+		corpus.AddCommand(verb.MergeCommand())
+	}
 	programs.ReferHistories(root)
 	groupCommands(root)
 	verb.LayOutHelp(root, cli.Width(cli.PageWidth))

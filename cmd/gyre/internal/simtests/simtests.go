@@ -31,7 +31,7 @@ var Subject = &subject.Subject{
 	Name: "simtest",
 	Flags: map[string]string{
 		"run":    subject.GoTestFlagNames + " run",
-		"fuzz":   subject.GoTestFlagNames + " run",
+		"fuzz":   subject.GoTestFlagNames + " run simtest",
 		"replay": subject.GoTestFlagNames,
 		"shrink": subject.GoTestFlagNames,
 		"trace":  subject.GoTestFlagNames + " from to at near",

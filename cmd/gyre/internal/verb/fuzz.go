@@ -70,6 +70,7 @@ func registerFuzzFlags(cmd *cobra.Command, f *subject.FuzzFlags) {
 	flags.StringVar(&f.Corpus, "corpus", openziti.DefaultCorpus, "directory of known findings, to which new ones are "+
 		"saved; the default is only for the model")
 	flags.String("run", "", gotests.RunUsage)
+	flags.Bool("simtest", false, "search only the packages that use simtest, if there are any")
 	gotests.RegisterGoTestFlags(cmd)
 	flags.BoolVar(&f.NoExplain, "no-explain", false, programs.NoExplainUsage)
 	flags.StringVar(&f.Build, "build", "", programs.BuildUsage)

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -20,6 +21,8 @@ import (
 	"gyre/internal/campaign/viatest"
 	"gyre/internal/cli"
 	"gyre/internal/gosim/gotest/build"
+	"gyre/internal/report/ci"
+	"gyre/internal/report/reportfile"
 	"gyre/internal/safefile"
 )
 
@@ -242,6 +245,15 @@ func runOrFuzz(cmd *cobra.Command, names []string, files *command.CIFlags, do fu
 	all, err := packageBatches(cmd, names)
 	if err != nil {
 		return err
+	}
+	if command.IsOn(cmd, "simtest") {
+		all = slices.DeleteFunc(all, func(b subject.Batch) bool { return b.Subject != simtests.Subject })
+		if len(all) == 0 {
+			report := reportfile.New(cmd.CommandPath(), time.Now())
+			report.Tests, report.Notices = true, []ci.Notice{{Text: "no package has tests that use simtest"}}
+			fmt.Fprintln(cmd.ErrOrStderr(), report.Notices[0].Text)
+			return files.Finish(report, nil)
+		}
 	}
 	if err := CheckFlags(cmd, strings.Join(names, " "), all.subjects()...); err != nil {
 		return err

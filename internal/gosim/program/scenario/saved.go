@@ -197,6 +197,21 @@ func (p *Plan) TextAt(path string, comments []string) string {
 	return p.String()
 }
 
+// Moved returns the text for a copy, in the directory to, of the finding at path. It differs only in the path of its
+// origin, and not at all if that cannot be found.
+func Moved(path, text, to string) string {
+	p, err := Parse(path, text)
+	if err != nil || !exists(p.Origin) {
+		return text
+	}
+	to, _ = filepath.Abs(to)
+	relative, err := filepath.Rel(to, p.Origin)
+	if err != nil {
+		return text
+	}
+	return strings.Replace(text, "\nscenario "+p.originLine+"\n", "\nscenario "+filepath.ToSlash(relative)+"\n", 1)
+}
+
 // Notes returns the comments that people have written into the plan's file. generated are the lines that Gyre may have
 // written below the header of a finding.
 func (p *Plan) Notes(generated []string) (notes []string) {

@@ -1,0 +1,100 @@
+package openziti
+
+import (
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"gyre/internal/cli"
+	"gyre/internal/report/night"
+	"gyre/internal/ziti/campaign/corpus"
+	"gyre/internal/ziti/campaign/fuzz"
+	"gyre/scenarios/corpusfile"
+)
+
+// MergeCorpora copies the corpus files that args names to the directory into.
+func MergeCorpora(cmd *cobra.Command, args, known []string, into string) error {
+	return namingModel(cmd, func() error {
+		if len(known) > 0 {
+			if err := CompareShards(cmd, args, known, into); err != nil {
+				return err
+			}
+			if paths, _ := corpus.Find(args); len(paths) == 0 { // Shards that have found nothing have only journals.
+				return nil
+			}
+		}
+		files, unreadable, err := readCorpus(args, cmd.ErrOrStderr())
+		if err != nil {
+			return err
+		}
+		if err := corpus.Merge(cmd.OutOrStdout(), into, files); err != nil {
+			return err
+		}
+		return unreadableError(unreadable)
+	})
+}
+
+// CompareShards saves a regression test in the directory into for each rate that has risen in the sum of the shards
+// below dirs. The baseline is in one of the directories known.
+func CompareShards(cmd *cobra.Command, dirs, known []string, into string) error {
+	if _, err := corpus.Find(known); err != nil { // A mistyped directory must not pass for one without a baseline.
+		return cli.Exit(cli.BadUsage, err)
+	}
+	b, err := readBaseline("", known)
+	if err != nil || b == nil {
+		return err
+	}
+	journals, err := corpus.FindExtension(dirs, ".journal")
+	if err != nil {
+		return cli.Exit(cli.BadUsage, err)
+	}
+	isOther := func(path string) bool { return !strings.HasPrefix(filepath.Base(path), "campaign-") }
+	journals = slices.DeleteFunc(journals, isOther)
+	regressions, err := fuzz.CompareShards(cmd.Context(), fuzz.Config{Baseline: b, Known: known, Corpus: into}, journals)
+	if err != nil {
+		return cli.Exit(cli.BadUsage, err)
+	}
+	for _, r := range regressions {
+		fmt.Fprintf(cmd.OutOrStdout(), "%s has risen in the sum of the shards (%s): %s\n", r.Sign(), r.Rises[0], r.File)
+	}
+	return nil
+}
+
+// ReadJournal returns the progress of a shard.
+func ReadJournal(path string) (night.Journal, error) {
+	j, err := fuzz.ReadJournal(path)
+	if err != nil {
+		return night.Journal{}, err
+	}
+	first, algorithms := j.Search()
+	return night.Journal{First: first.String(), Seeds: uint64(j.Seeds), Ended: j.Ended, Versions: algorithms}, nil
+}
+
+// RecordedVersion returns the algorithm of a recording, and "" for another file of the model. An error means that the
+// file is damaged.
+func RecordedVersion(path, text string) (string, error) {
+	if !HasCorpusExtension(path) {
+		return "", nil
+	}
+	e, err := corpus.Parse(path, text)
+	if stale, ok := corpusfile.Stale(err); ok {
+		e, err = stale.Entry, nil
+	}
+	if err != nil || e.IsTest() {
+		return "", err
+	}
+	return e.Algorithm, nil
+}
+
+// RegressionTests returns the corpus files in dirs that are no recordings. That includes damaged ones.
+func RegressionTests(dirs []string) []string {
+	paths, _ := corpus.Find(dirs) // CompareShards reports the error.
+	return slices.DeleteFunc(paths, func(path string) bool {
+		text, _ := corpus.Text(path)
+		version, _ := RecordedVersion(path, text)
+		return version != ""
+	})
+}

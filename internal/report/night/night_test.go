@@ -1,0 +1,142 @@
+package night
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"gyre/internal/cli"
+	"gyre/internal/finding"
+	"gyre/internal/report/ci"
+	"gyre/internal/testkit/check"
+)
+
+// fake is a subject whose files end in .bug and begin with their cause. It maps causes to states, by default to new.
+type fake map[string]finding.State
+
+func (fake) ReadJournal(string) (Journal, error) {
+	return Journal{First: "1", Seeds: 5, Ended: true}, nil
+}
+
+func (fake) Conclude([]string, string) error { return nil }
+
+func (fake) Load(path, _ string) (*File, error) {
+	if filepath.Ext(path) != ".bug" {
+		return nil, nil
+	}
+	text, err := readText(path)
+	return &File{Text: text}, err
+}
+
+func (states fake) Replay(paths []string) (*ci.Report, cli.Outcome) {
+	r := new(ci.Report)
+	for _, path := range paths {
+		text, _ := readText(path)
+		cause, _, _ := strings.Cut(text, ",")
+		f := finding.Finding{ID: cause, Cause: cause, State: states[cause]}
+		if f.State == "crash" {
+			return new(ci.Report), cli.InternalError
+		} else if f.State == "" {
+			f.State, f.Fails = finding.New, true
+			f.Blame = &finding.Blame{Hunks: []finding.Hunk{{File: "a.go", Line: 7}}}
+		}
+		c := ci.Case{File: path}
+		c.SetFinding(f)
+		r.Cases = append(r.Cases, c)
+	}
+	return r, cli.Holds
+}
+
+func write(t *testing.T, path, text string) {
+	t.Helper()
+	check.Must(t, os.MkdirAll(filepath.Dir(path), 0o777))
+	check.Must(t, os.WriteFile(path, []byte(text), 0o666))
+}
+
+// mergeOn merges a shard with files of the given texts, on a day of January. It returns the directory and the overview.
+func mergeOn(t *testing.T, day int, earlier string, states fake, texts ...string) (string, *ci.Night) {
+	t.Helper()
+	shard, out, report := t.TempDir(), t.TempDir(), new(ci.Report)
+	write(t, shard+"/found/campaign.journal", "")
+	for i, text := range texts {
+		write(t, fmt.Sprint(shard, "/found/", i, ".bug"), text)
+	}
+	c := Config{Shards: []string{shard}, Earlier: earlier, Out: out, Now: time.Date(2026, 1, day, 0, 0, 0, 0, time.UTC)}
+	_, err := Merge(c, states, report)
+	check.Must(t, err)
+	return out, report.Night
+}
+
+func TestDamagedHistoryIsNeverGreenAndIsReadAgain(t *testing.T) {
+	for name, damage := range map[string]func(dir string){
+		"a lost file":       func(dir string) { check.Must(t, os.Remove(dir+"/found/0.bug")) },
+		"a lost record":     func(dir string) { check.Must(t, os.Remove(dir+"/night.json")) },
+		"half a record":     func(dir string) { write(t, dir+"/night.json", "{") },
+		"a newer record":    func(dir string) { write(t, dir+"/night.json", `{"schema": "gyre.night/2"}`) },
+		"a failed download": func(dir string) { write(t, dir+"/7.unread", "") },
+	} {
+		first, _ := mergeOn(t, 1, "", nil, "a")
+		check.Equal(t, "the first night is complete", exists(first+"/night.complete"), true)
+		damage(first)
+		second, n := mergeOn(t, 2, first, fake{"a": finding.Fixed})
+		check.Equal(t, name, n.Outcome, cli.Inconclusive)
+		check.Equal(t, name+" is complete", exists(second+"/night.complete"), false)
+	}
+}
+
+func TestFindingKeepsItsDateThroughANightWithoutHistory(t *testing.T) {
+	earlier := t.TempDir()
+	for day, name := range map[int]string{1: "9", 2: "10"} {
+		out, _ := mergeOn(t, day, "", nil, "a")
+		check.Must(t, os.Rename(out, filepath.Join(earlier, name)))
+	}
+	_, n := mergeOn(t, 3, earlier, nil, "b") // Its file has the same name.
+	check.Equal(t, "the headline", n.Headline, "1 new, 1 open")
+	check.Equal(t, "the old finding", n.Items[1].Label+": "+n.Items[1].Title, "open since 2026-01-01: a")
+	check.Equal(t, "it names the edit", strings.Contains(n.Items[0].Origin, "caused by a.go:7"), true)
+}
+
+func TestOnlyAResultClosesAFinding(t *testing.T) {
+	dir, _ := mergeOn(t, 1, "", nil, "a")
+	for day, step := range []struct {
+		state finding.State
+		want  string
+	}{
+		{"crash", "no verdict, 1 open"},
+		{finding.Fixed, "1 shard found nothing new, 1 fixed"},
+		{finding.Fixed, "1 shard found nothing new"},
+		{"", "1 back"},
+		{finding.Known, "1 shard found nothing new, 1 known"},
+		{finding.Known, "1 shard found nothing new"},
+	} {
+		var n *ci.Night
+		dir, n = mergeOn(t, 2+day, dir, fake{"a": step.state})
+		check.Equal(t, fmt.Sprint("night ", 2+day), n.Headline, step.want)
+	}
+}
+
+func TestFilesOfOneCauseDoNotPileUp(t *testing.T) {
+	dir := ""
+	for day := 1; day < 8; day++ {
+		dir, _ = mergeOn(t, day, dir, nil, fmt.Sprint("a,", day))
+	}
+	files, err := filesBelow(dir + "/found")
+	check.Must(t, err)
+	check.Equal(t, "files", len(files), filesPerFinding+1)
+}
+
+func TestOverviewOfManyFindingsFitsAScreenAndStaysText(t *testing.T) {
+	var texts []string
+	for i := range 12 {
+		texts = append(texts, fmt.Sprint("![x](y)\x1b[2J", i))
+	}
+	_, n := mergeOn(t, 1, "", nil, texts...)
+	text := n.Markdown()
+	if strings.Count(text, "\n") > 24 || !strings.Contains(text, "6 more") || strings.Contains(text, "![x]") ||
+		strings.Contains(text+n.Text(80), "\x1b") {
+		t.Error(text)
+	}
+}

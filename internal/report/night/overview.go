@@ -1,0 +1,96 @@
+package night
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"gyre/internal/cli"
+	"gyre/internal/finding"
+	"gyre/internal/report/ci"
+)
+
+func (m *merge) overview() *ci.Night {
+	n := &ci.Night{Outcome: m.outcome(), Ran: m.ran(), RunURL: m.RunURL, FilesURL: m.FilesURL}
+	for _, c := range m.report.Cases {
+		if c.Problem != nil && c.Status.Failed() {
+			n.Notes = append(n.Notes, "No verdict: "+cmp.Or(c.Problem.Detail, c.Problem.String())+".")
+		}
+	}
+	n.Headline = m.headline(n.Outcome, len(n.Notes) > 0)
+	n.Notes = append(n.Notes, m.notes...)
+	if aside := slices.DeleteFunc(slices.Clone(m.files), func(f *File) bool { return !f.aside }); len(aside) > 0 {
+		n.Notes = append(n.Notes, fmt.Sprintf("%s/ keeps %s of versions that this night has not searched, such as %s.",
+			otherDir, cli.Plural(len(aside), "finding"), aside[0].Version))
+	}
+	for _, c := range m.changes {
+		item := ci.NightItem{Label: c.kind.String(), Title: c.Title, Origin: c.origin}
+		if c.kind == stillOpen {
+			item.Label += " since " + describeNight(c.Since, c.Commit)
+		}
+		if c.isOpen() {
+			item.Command, n.Fetch = c.Command, m.Fetch
+		}
+		n.Items = append(n.Items, item)
+	}
+	return n
+}
+
+func (m *merge) headline(outcome cli.Outcome, hasProblems bool) string {
+	var parts []string
+	switch {
+	case outcome == cli.Holds:
+		parts = append(parts, cli.Plural(len(m.shards), "shard")+" found nothing new")
+	case hasProblems:
+		parts = append(parts, "no verdict")
+	}
+	var counts [stale + 1]int
+	for _, c := range m.changes {
+		counts[c.kind]++
+	}
+	for kind, n := range counts {
+		if n > 0 {
+			parts = append(parts, fmt.Sprintf("%d %s", n, changeKind(kind)))
+		}
+	}
+	return cmp.Or(strings.Join(parts, ", "), m.report.Outcome())
+}
+
+// ran says how much the night has searched.
+func (m *merge) ran() string {
+	seeds, ended, planned := uint64(0), 0, max(len(m.shards), m.Count, 1)
+	for _, s := range m.shards {
+		seeds, planned = seeds+s.Seeds, max(planned, s.count)
+		if s.Ended {
+			ended++
+		}
+	}
+	text := fmt.Sprintf("%s ran on %s, and %d of %s finished.", cli.Plural(int(seeds), "seed"),
+		describeNight(m.Now, m.Commit), ended, cli.Plural(planned, "shard"))
+	if m.nights == 0 && m.Earlier != "" {
+		text += " There is no record of an earlier night."
+	}
+	return text
+}
+
+func describeNight(t time.Time, commit string) string {
+	if commit == "" {
+		return t.UTC().Format(time.DateOnly)
+	}
+	return fmt.Sprintf("%s at %.8s", t.UTC().Format(time.DateOnly), commit)
+}
+
+// originOf says whether an edit has caused a finding.
+func originOf(b *finding.Blame) string {
+	switch {
+	case b.IsKnown():
+		return "It is " + b.String() + "."
+	case b == nil:
+		return "Whether an edit has caused it is not known."
+	case b.Old:
+		return fmt.Sprintf("No recent edit has caused it: %.8s has it too.", b.Base)
+	}
+	return "Whether an edit has caused it is not known: " + b.Inconclusive + "."
+}
