@@ -134,13 +134,6 @@ func TestWeekOfNightsInGitHub(t *testing.T) {
 		reader.runScript(step{Run: strings.Join(commands, "\n"), Env: map[string]string{"GH_TOKEN": "own"}})
 		reader.expect(code, "^1 file: ")
 	}
-
-	s = newService(t, briefGyre)
-	for _, n := range append(slices.Clone(oddNights), night{
-		name: "no shard arrives", mistake: true, broken: "download-artifact", code: 1, summary: `no verdict, \d open`, issues: "closed open",
-	}) {
-		n.runInGitHub(s)
-	}
 }
 
 func (n night) runInGitLab(s *service, token string) {
@@ -168,18 +161,25 @@ func (n night) runInGitLab(s *service, token string) {
 func TestWeekOfNightsInGitLab(t *testing.T) {
 	longtest.BeforeMerge(t, "it builds gyre with and without a mistake")
 	t.Parallel()
-	for _, c := range []struct {
-		token  string
-		nights []night
-	}{
-		{"the-token", week},
-		{"the-token", oddNights},
-		{"", []night{week[0], week[1], week[3]}}, // It has only the cache.
-	} {
-		s := newService(t, briefGyre)
-		for _, n := range c.nights {
-			n.runInGitLab(s, c.token)
-		}
+	s := newService(t, briefGyre)
+	for _, n := range week {
+		n.runInGitLab(s, "the-token")
+	}
+}
+
+func TestOddNightsForgetNoFinding(t *testing.T) {
+	longtest.AtNight(t, "it runs two more weeks of nights")
+	t.Parallel()
+	github, gitlab, onlyCache := newService(t, briefGyre), newService(t, briefGyre), newService(t, briefGyre)
+	for _, n := range oddNights {
+		n.runInGitHub(github)
+		n.runInGitLab(gitlab, "the-token")
+	}
+	night{
+		name: "no shard arrives", mistake: true, broken: "download-artifact", code: 1, summary: `no verdict, \d open`, issues: "closed open",
+	}.runInGitHub(github)
+	for _, n := range []night{week[0], week[1], week[3]} {
+		n.runInGitLab(onlyCache, "")
 	}
 }
 

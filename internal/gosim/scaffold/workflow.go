@@ -186,9 +186,9 @@ func (j job) github() string {
 		text += indent(8, "env:") + indent(10, variables...)
 	}
 	text += indent(8, "with:") + indent(10, "name: gyre-scenario", "build: |") + indent(12, builds...)
-	return text + remember + directory + indent(10,
+	return text + directory + indent(10,
 		"args: fuzz "+j.scenario+" ${{ !"+isNight+" && '"+searchOfChange+"' || '' }}",
-		"for: ${{ "+isNight+" && '"+searchOfNight+"' || '' }}")
+		"for: ${{ "+isNight+" && '"+searchOfNight+"' || '' }}") + remember
 }
 
 // replaceLine returns a template in which some lines take the place of the first that begins with prefix, after its

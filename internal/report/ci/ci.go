@@ -116,7 +116,7 @@ type Report struct {
 	Home    string // a file of the repository, such as the scenario, for alerts that have no file of their own
 	Tests   bool   // the cases are Go tests: the class of a bucket is the test, and its algorithm the package
 
-	Seeds uint64 // how many a search has run, summed over its tests
+	Seeds uint64 // how many a search has run; under gyre test, the most of any test that has passed
 	Night *Night // set if the report joins the shards of a campaign
 
 	// GitHubDir is set in a job of GitHub. It leads from the root of the repository to the directory to which the paths

@@ -118,6 +118,13 @@ func TestOnlyAResultClosesAFinding(t *testing.T) {
 	}
 }
 
+func TestFindingOfARunWithoutAMergeIsRecovered(t *testing.T) {
+	earlier := t.TempDir()
+	write(t, earlier+"/5/shard-1/found/0.bug", "a")
+	_, n := mergeOn(t, 2, earlier, nil)
+	check.Equal(t, "the outcome", n.Outcome, cli.Violated)
+}
+
 func TestFilesOfOneCauseDoNotPileUp(t *testing.T) {
 	dir := ""
 	for day := 1; day < 8; day++ {

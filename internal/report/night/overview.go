@@ -67,7 +67,11 @@ func (m *merge) ran() string {
 			ended++
 		}
 	}
-	text := fmt.Sprintf("%s ran on %s, and %d of %s finished.", cli.Plural(int(seeds), "seed"),
+	what := cli.Plural(int(seeds), "seed")
+	if seeds == 0 && m.report.Tests { // Tests that fail or are deterministic count none.
+		what = "The search"
+	}
+	text := fmt.Sprintf("%s ran on %s, and %d of %s finished.", what,
 		describeNight(m.Now, m.Commit), ended, cli.Plural(planned, "shard"))
 	if m.nights == 0 && m.Earlier != "" {
 		text += " There is no record of an earlier night."

@@ -23,7 +23,7 @@ const AnyOrder = "any-order"
 // Fill adds the result of a search to a CI report: a case for each finding, one for each problem, and one for each test
 // that has neither.
 func (c *Command) Fill(report *ci.Report, r *gotest.Result) {
-	report.Tests, report.Seeds = true, uint64(r.Runs)
+	report.Tests, report.Seeds = true, r.MostSeeds
 	report.Facts = [][2]string{{"runs", fmt.Sprint(r.Runs)}, {"time", cli.Wall(r.Wall)}}
 	if len(r.Passed) > r.Deterministic()+r.Unaffected() {
 		seeds := fmt.Sprint(r.Seeds)

@@ -25,7 +25,7 @@ const Rule = "baseline"
 // A Regression is the finding for all rises of one sign.
 type Regression struct {
 	Algorithm string
-	Rises     []Rise     // the most telling one first
+	Rises     []Rise     // the most telling one first, and those of Effects last
 	Example   *plan.Plan // a run that has the sign
 	Effects   []string   // the other signs that have risen, and whose examples have this sign too
 	File      string     // empty if it is not saved
@@ -53,10 +53,15 @@ func Regressions(algorithm string, rises []Rise) (all []*Regression) {
 // Sign returns what has become more frequent.
 func (r *Regression) Sign() string { return r.Rises[0].Sign }
 
+// OwnRises returns the rises without those of the effects.
+func (r *Regression) OwnRises() []Rise {
+	return slices.DeleteFunc(slices.Clone(r.Rises), func(rise Rise) bool { return rise.Sign != r.Sign() })
+}
+
 // SharesRunWith reports whether the example of r is also that of one of the rises of other.
 func (r *Regression) SharesRunWith(other *Regression) bool {
 	run := r.Example.String()
-	return slices.ContainsFunc(other.Rises, func(rise Rise) bool { return rise.Example.Plan.String() == run })
+	return slices.ContainsFunc(other.OwnRises(), func(rise Rise) bool { return rise.Example.Plan.String() == run })
 }
 
 // Bucket names the regression in tables and CI reports.
@@ -101,10 +106,11 @@ func (r *Regression) Occurrence() finding.Occurrence {
 		Cause: finding.Cause{Kind: r.Cause()}, Summary: r.Title(), File: r.File, Command: r.Command(),
 		Base: r.Base, OnBase: r.OnBase,
 	}
-	for _, rise := range r.Rises[:min(len(r.Rises), maxCounts)] {
+	rises := r.OwnRises()
+	for _, rise := range rises[:min(len(rises), maxCounts)] {
 		o.Counts = append(o.Counts, cli.Printable(rise.String()))
 	}
-	if more := len(r.Rises) - maxCounts; more > 0 {
+	if more := len(rises) - maxCounts; more > 0 {
 		o.Counts = append(o.Counts, fmt.Sprintf("and in %s more", cli.Plural(more, "group")))
 	}
 	if len(r.Effects) > 0 {

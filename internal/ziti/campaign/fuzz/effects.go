@@ -115,7 +115,7 @@ func (s *subject) foldRises(all []*baseline.Regression) []*baseline.Regression {
 	leads := tested
 	for _, r := range untested {
 		if i := slices.IndexFunc(leads, r.SharesRunWith); i >= 0 {
-			leads[i].Effects = append(leads[i].Effects, r.Sign())
+			leads[i].Effects, leads[i].Rises = append(leads[i].Effects, r.Sign()), append(leads[i].Rises, r.Rises...)
 		} else {
 			leads = append(leads, r)
 		}

@@ -19,6 +19,7 @@ import (
 func TestFailedSaveRerunsSeedOnResume(t *testing.T) {
 	longtest.BeforeMerge(t, "it plays the same seeds several times, with the goroutines of TestWorkers")
 	c := config(t, "ziti-1.1.8", 60)
+	c.Algorithms = append(c.Algorithms, config(t, "ziti-1.0.0", 1).Algorithms...) // Each run has one finding.
 	c.Corpus = filepath.Join(t.TempDir(), "corpus")
 	aside := c.Corpus + "-aside"
 	c.Workers = 1
@@ -98,6 +99,7 @@ func TestKilledBeforeJournal(t *testing.T) {
 func TestKilledAmongFindingsOfOneSeed(t *testing.T) {
 	longtest.BeforeMerge(t, "it resumes a campaign once for each of its findings")
 	c := config(t, "ziti-1.0.0", 2)
+	c.Algorithms = append(c.Algorithms, config(t, "ziti-1.1.8", 1).Algorithms...) // Each run has one finding.
 	c.Corpus = t.TempDir()
 	whole := run(t, c)
 	if len(whole.Findings) <= int(whole.Seeds) {

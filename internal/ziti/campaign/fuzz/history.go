@@ -6,6 +6,8 @@ import (
 	"slices"
 
 	"gyre/internal/campaign"
+	"gyre/internal/ziti/campaign/attribution"
+	"gyre/internal/ziti/campaign/corpus"
 	"gyre/sim"
 )
 
@@ -24,6 +26,7 @@ func ReadHistory(dir string) (*campaign.History, error) {
 			return nil, err
 		}
 		strategy = mixOf(j.header.Strategy, j.header.Busy)
+		j.dropCompanions()
 		all = append(all, j.seeds...)
 	}
 	slices.SortStableFunc(all, func(a, b seedRecord) int { return cmp.Compare(a.Seed, b.Seed) })
@@ -31,6 +34,20 @@ func ReadHistory(dir string) (*campaign.History, error) {
 		return nil, nil
 	}
 	return buildHistory(strategy, all), nil
+}
+
+// dropCompanions removes the violations for which the recording of another finding stands.
+func (j *Journal) dropCompanions() {
+	var causes []string
+	for _, f := range j.findings {
+		if e, err := corpus.Read(filepath.Join(filepath.Dir(j.Path), f.File)); err == nil { // It may have been moved.
+			causes = append(causes, corpus.Companions(e)...)
+		}
+	}
+	isCompanion := func(v attribution.Violation) bool { return slices.Contains(causes, v.Cause()) }
+	for i := range j.seeds {
+		j.seeds[i].Violations = slices.DeleteFunc(j.seeds[i].Violations, isCompanion)
+	}
 }
 
 // buildHistory summarizes a campaign's journal records, given in seed order, for its report: how coverage (the

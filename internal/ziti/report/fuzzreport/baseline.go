@@ -18,7 +18,7 @@ func RegressionCase(r *baseline.Regression) ci.Case {
 		Bucket: r.Bucket(), File: r.File, First: 1, Repeat: r.Command(), Text: r.Title(),
 		Seed: r.Example.Seed.String(), Plan: r.Example.String(), Size: len(r.Example.Steps),
 	}
-	for _, rise := range r.Rises {
+	for _, rise := range r.OwnRises() {
 		c.Runs += uint64(rise.Now.Hits)
 	}
 	return c
