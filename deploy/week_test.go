@@ -183,12 +183,11 @@ func TestOddNightsForgetNoFinding(t *testing.T) {
 	}
 }
 
-// rareTest fails if $MISTAKE is true, but only with the seeds of the second night.
+// rareTest fails if MISTAKE is replaced by true, but only with the seeds of the second night.
 const rareTest = `package rare
 
 import (
 	"errors"
-	"os"
 	"testing"
 
 	"gyre/sim"
@@ -207,7 +206,7 @@ func TestRare(t *testing.T) {
 	simtest.Test(t, simtest.Config{}, func(b *simtest.Bed[msg]) {
 		b.AddHost("a", nil, func(uint32) sim.Node[msg] { return node{} })
 		b.Always("rare", func() error {
-			if b.Seed/1_000_000 == 2 && os.Getenv("MISTAKE") == "true" {
+			if b.Seed/1_000_000 == 2 && MISTAKE {
 				return errors.New("a new seed")
 			}
 			return nil
@@ -238,8 +237,9 @@ func (n night) checkOutModule(s *service) *job {
 			j.env[name] = value
 		}
 	}
-	j.env["BUILD"], j.env["MISTAKE"], j.env["GOPROXY"] = realGyre(s.t), fmt.Sprint(n.mistake), "off"
-	j.runScript(step{Env: map[string]string{"FROM": checkout, "TEST": rareTest}, Run: `mkdir .git empty rare
+	j.env["BUILD"], j.env["GOPROXY"] = realGyre(s.t), "off"
+	source := strings.Replace(rareTest, "MISTAKE", fmt.Sprint(n.mistake), 1)
+	j.runScript(step{Env: map[string]string{"FROM": checkout, "TEST": source}, Run: `mkdir .git empty rare
 		ln -s "$FROM" .git/gyre; cp "$FROM/go.sum" .; echo "$TEST" >rare/a_test.go; echo package empty >empty/a_test.go
 		module=$(sed -n 's/^module //p' "$FROM/go.mod")
 		{ sed 's/^module .*/module example.com/; /^tool /d' "$FROM/go.mod"; echo "require $module v0.0.0"; echo "replace $module => $FROM"; } >go.mod`})

@@ -43,7 +43,7 @@ func TestCampaignResumesAfterFullDisk(t *testing.T) {
 		}
 	}
 	const full = "no space left on device (make room, or name another place)\n"
-	fuzz := []string{"fuzz", "--scenario", spinScenario(t), "-a", "ziti-1.0.0", "--seeds", "12..13", "--no-shrink", "--corpus"}
+	fuzz := []string{"fuzz", "--scenario", spinScenario(t), "-a", "ziti-1.0.0,ziti-1.1.8", "--seeds", "12..13", "--no-shrink", "--corpus"}
 	if _, stderr, code := cmdtest.Run(t, append(fuzz, wide)...); code != command.ExitViolated {
 		t.Fatal(code, stderr)
 	}
