@@ -65,12 +65,15 @@ func longestSingleWait(cfg *model.Config, lastEvent sim.Time) sim.Duration {
 // Converge returns the deadline for the desired set, counted from the last outside event: the reaction bound plus, for
 // each of keys terminators, one remove and one create, one after the other, as if every window had shrunk to one.
 func Converge(cfg *model.Config, quiet sim.Time, keys int) Bound {
-	p := &cfg.Params
-	hops := 8 * (p.Latency + p.Jitter) // request, forward, append, acknowledge, and back
-	each := 2 * (hops + p.HandlerMax + p.ApplyCost)
 	return maxOverReleases(cfg, func(r model.Release) []boundTerm {
-		return append(reactionTimeouts(cfg, r, quiet), boundTerm{"one by one", sim.Duration(keys) * each})
+		return append(reactionTimeouts(cfg, r, quiet), boundTerm{"one by one", oneByOne(&cfg.Params, keys)})
 	})
+}
+
+// oneByOne returns the time for removing and creating some terminators, one after the other.
+func oneByOne(p *model.Params, terminators int) sim.Duration {
+	hops := 8 * (p.Latency + p.Jitter) // request, forward, append, acknowledge, and back
+	return sim.Duration(terminators) * 2 * (hops + p.HandlerMax + p.ApplyCost)
 }
 
 // maxOverReleases returns the largest bound among the releases that take part in a run.

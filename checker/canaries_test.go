@@ -93,11 +93,11 @@ var canaries = []canary{
 		b.settle()
 		return b.finish(long)
 	}},
-	{"no-spin", "twice in a row, then something from outside", Holds, None, func(b *tale) checker.Report {
+	{"no-spin", "twice in a row between faults, without end", Violated, Closure, func(b *tale) checker.Report {
 		a := b.up()
 		for range 5 {
 			a = b.cycle(b.cycle(a, id(rtr1, 1), web, 0), id(rtr1, 1), web, 0)
-			b.event("slow", rtr2)
+			b.event("slow", rtr1)
 		}
 		b.settle()
 		return b.finish(long)
@@ -387,8 +387,9 @@ var canaries = []canary{
 		return b.finish(long)
 	}},
 
-	{"no-storm", "a late request every minute", Violated, Deadline, func(b *tale) checker.Report {
-		a := b.up()
+	{"no-storm", "a late request every minute, for a row that is missing", Violated, Deadline, func(b *tale) checker.Report {
+		b.bind(rtr1, web, 1)
+		a := b.host(b.step, id(rtr1, 1), web, 0)
 		b.settle()
 		b.pass(long)
 		for range 5 {
@@ -447,7 +448,8 @@ var canaries = []canary{
 		return b.finish(sim.Second)
 	}},
 	{"no-storm", "still busy, and too early to tell", Unknown, None, func(b *tale) checker.Report {
-		a := b.up()
+		b.bind(rtr1, web, 1)
+		a := b.host(b.step, id(rtr1, 1), web, 0)
 		b.settle()
 		b.pass(sim.Minute)
 		b.request(a, id(rtr1, 1), web, 0)

@@ -1,6 +1,7 @@
 package checker
 
 import (
+	"gyre/checker/internal/scope"
 	"gyre/checker/ledger"
 	"gyre/checker/linear"
 	"gyre/checker/verdict"
@@ -13,8 +14,8 @@ import (
 // constant work for each event, allocates nothing in steady state, and its memory grows with the objects of the
 // run, not with its length.
 //
-// It keeps what several properties need: the state of the cluster, the causes of recent steps, and the time of the
-// last outside event. Each property is a type of its own: see properties.
+// It keeps what several properties need: the state of the cluster, the causes of recent steps, and the quiet
+// phases. Each property is a type of its own: see properties.
 type Checker struct {
 	cfg       *model.Config
 	names     *model.Names
@@ -32,16 +33,20 @@ type Checker struct {
 	event      event      // event is the event that is being dispatched.
 	spin       *noSpin    // spin is also in properties; other properties consult it.
 
+	scopes           scope.Cluster
+	quiet            quietPhases
+	reactions        map[sim.Time]sim.Duration // see reactionAfter
+	shortestReaction sim.Duration              // that to an event at the start of the run, when no backoff has grown
+
 	faultsOver    bool
 	now           sim.Time // now is the time of the latest event.
-	quietSince    sim.Time // quietSince is the time of the latest outside event.
+	quietSince    sim.Time // quietSince is the time of the latest outside event in the whole cluster.
 	outsideEvents uint64   // outsideEvents counts the outside events so far.
 	// convergedAt is when the cluster first converged after quietSince, or Never.
-	convergedAt  sim.Time
-	divergedAt   sim.Time // divergedAt is since when some place has been wrong, or Never.
-	recoveredAt  sim.Time // recoveredAt is when the last wrong place most recently became right.
-	reactionsEnd sim.Time // until then a departure may be a reaction to the last outside event; known once settled
-	deadline     sim.Time // by then the desired set must be reached; known once settled
+	convergedAt sim.Time
+	divergedAt  sim.Time // divergedAt is since when some place has been wrong, or Never.
+	recoveredAt sim.Time // recoveredAt is when the last wrong place most recently became right.
+	deadline    sim.Time // by then the desired set must be reached; known once settled
 
 	// lastBusy is when something other than a heartbeat, poll or lease last happened.
 	lastBusy  sim.Time
@@ -61,8 +66,10 @@ func New(cfg *model.Config) *Checker { return NewIn(new(Memory), cfg) }
 // NewIn returns a checker for one run of cfg that reuses m, the memory of a checker whose run has ended. It creates the
 // properties to check, and applies cfg.Genesis, the log entries that precede the run.
 func NewIn(m *Memory, cfg *model.Config) *Checker {
-	c := &Checker{cfg: cfg, names: cfg.Names, reactionsEnd: sim.Never, deadline: sim.Never, convergedAt: sim.Never,
-		divergedAt: sim.Never, steps: steps{Memory: m}, withdrawn: map[model.TermID]bool{}}
+	c := &Checker{cfg: cfg, names: cfg.Names, deadline: sim.Never, convergedAt: sim.Never,
+		divergedAt: sim.Never, steps: steps{Memory: m}, withdrawn: map[model.TermID]bool{},
+		scopes: scope.NewCluster(cfg), quiet: quietPhases{byScope: map[scope.Scope]quietPhase{}},
+		reactions: map[sim.Time]sim.Duration{}, shortestReaction: Reaction(cfg, 0).Length}
 	if c.names == nil {
 		c.names = &model.Names{}
 	}
@@ -75,7 +82,7 @@ func NewIn(m *Memory, cfg *model.Config) *Checker {
 	c.properties = properties(c)
 	if cfg.Gossips() {
 		c.properties = append(c.properties, gossipProperties()...)
-		c.gossip.overdue = map[appearance]bool{}
+		c.gossip.overdue, c.gossip.routerChanged = map[appearance]bool{}, map[sim.NodeID]sim.Time{}
 	}
 	for _, p := range c.properties {
 		if f, ok := p.(follower); ok {
@@ -101,7 +108,7 @@ func Interest() sim.Interest {
 
 // Input observes the input with which a node begins a step (see sim.Observer). It records the cause of every step,
 // and passes on the inputs that matter to the properties. An outside event, such as an operator's command,
-// restarts the quiet phase (the time since the last outside event).
+// restarts the quiet phase of the terminators that it reaches.
 func (c *Checker) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 	c.trackConvergence()
 	c.now, c.view.Now = s.At, s.At
@@ -114,9 +121,24 @@ func (c *Checker) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 		// For timers, internal work and background traffic, the linearizability check only advances its clock.
 		c.linear.Pass(s)
 	}
-	fromOutside, isLookup := s.Cause == 0, in.Kind == sim.Command && in.Msg.Kind == model.OpLookup
-	if fromOutside && !isLookup { // a read disturbs nothing
-		c.restartQuietPhase(s.At)
+	if s.Cause == 0 {
+		c.handleOutsideInput(s, in)
+	}
+}
+
+// handleOutsideInput handles a command, or the input by which a node notices a fault, such as a broken connection.
+func (c *Checker) handleOutsideInput(s sim.Stamp, in *sim.Input[model.Msg]) {
+	if in.Kind != sim.Command {
+		c.disturb(s.At, c.scopes.OfLink(s.Node, in.From), faultEvent)
+		return
+	}
+	switch reached, ok := c.scopes.OfCommand(s.Node, &in.Msg); {
+	case ok && in.Msg.Kind == model.OpEntry:
+		c.disturb(s.At, reached, editEvent)
+	case ok:
+		c.disturb(s.At, reached, faultEvent)
+	case in.Msg.Kind != model.OpLookup: // A lookup leaves no trace in the state of the world.
+		c.restartClusterPhase(s.At)
 	}
 }
 
@@ -242,10 +264,11 @@ func (c *Checker) handleNote(s sim.Stamp, note *model.Msg) {
 		c.handleStoreNote(s, note)
 	case model.NoteChannel:
 		c.view.Channel(s.Node, note)
+		c.dispatch(event{kind: connectivityChanged, peer: s.Node})
 	case model.NoteListener:
 		// A listener that changes which terminators should exist counts as an outside event.
 		if changed := c.view.Listen(s.Node, note); changed {
-			c.restartQuietPhase(s.At)
+			c.disturb(s.At, scope.OfListener(s.Node, note), editEvent)
 		}
 	// These notes change no state, but a violation at the end of the run cites the last step with any activity.
 	case model.NoteWhy, model.NoteSession:
@@ -261,6 +284,7 @@ func (c *Checker) handleNote(s sim.Stamp, note *model.Msg) {
 		c.dispatch(event{kind: refusalsSkipped, stamp: s, msg: note})
 	case model.NoteLeader:
 		c.view.Lead(s, note)
+		c.dispatch(event{kind: connectivityChanged})
 	case model.NoteRestore:
 		c.members.restored(s.Node, note.Index)
 		c.dispatch(event{kind: restored, stamp: s, msg: note})
@@ -283,12 +307,13 @@ func (c *Checker) handleQueuedDelete(s sim.Stamp, id model.TermID) {
 }
 
 // Event observes an outside event, such as an injected fault (see sim.Observer). It updates the cluster state and
-// restarts the quiet phase, the time since the last outside event. It ignores the restart of a process that exited by
+// restarts the quiet phase of the terminators that it reaches. It ignores the restart of a process that exited by
 // itself, because that is the system's own doing. It also ignores commands and clients' operations: Input handles those
 // when they arrive, and can then tell a harmless lookup from a change.
 func (c *Checker) Event(at sim.Time, e sim.Outside) {
 	c.linear.Event(at, e)
-	if e.Kind() == sim.Restarted || e.Kind() == sim.Commanded || e.Kind() == sim.Invoked {
+	reached, ok := c.scopes.OfEvent(e)
+	if !ok {
 		return
 	}
 	c.trackConvergence()
@@ -305,7 +330,7 @@ func (c *Checker) Event(at sim.Time, e sim.Outside) {
 	if !firstStart {
 		c.countCause(e.Root)
 	}
-	c.restartQuietPhase(at)
+	c.disturb(at, reached, faultEvent)
 }
 
 // handleExit handles the crash or exit of a process. The deletes that it had queued are lost with it.
@@ -328,28 +353,6 @@ func (c *Checker) Settle(now sim.Time) {
 	c.now = max(c.now, now)
 	c.faultsOver = true
 	c.updateDeadlines()
-}
-
-// restartQuietPhase handles an outside event, such as a fault or a command. Liveness is checked only in the quiet
-// phase, the time since the last such event. So the evidence collected so far is discarded and the deadlines are
-// recomputed.
-func (c *Checker) restartQuietPhase(at sim.Time) {
-	c.outsideEvents++
-	c.quietSince = at
-	c.convergedAt = sim.Never
-	c.lasso.reset()
-	c.gossip.afterDeadline = violation{}
-	c.dispatch(event{kind: outsideEvent, stamp: sim.Stamp{At: at}})
-	if c.faultsOver {
-		c.updateDeadlines()
-	}
-}
-
-// updateDeadlines computes when reactions must be over and when the desired set must be reached.
-func (c *Checker) updateDeadlines() {
-	c.reactionsEnd = c.quietSince.Add(Reaction(c.cfg, c.quietSince).Length)
-	c.deadline = c.quietSince.Add(Converge(c.cfg, c.quietSince, len(c.view.Places)).Length)
-	c.idleLimit = longestSingleWait(c.cfg, c.quietSince)
 }
 
 // countCause counts an outside event once, as the denominator of Report.Churn.
@@ -391,6 +394,6 @@ func (c *Checker) trackConvergence() {
 // is an outside event of its own.
 func (c *Checker) handlePolicyChange(s sim.Stamp, f *ledger.Fact) {
 	if c.view.Rule(f) && f.Was != f.Now {
-		c.restartQuietPhase(s.At)
+		c.disturb(s.At, c.scopes.OfService(f.Row.Service, f.Row.Router), editEvent)
 	}
 }

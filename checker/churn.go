@@ -7,32 +7,33 @@ import (
 	"gyre/sim"
 )
 
-// churn counts how often each wanted terminator has been deleted since the last outside event, whatever the cause.
-// Such deletes prove a spin only once all reactions to that event are over. A run that ends sooner, while they go on,
-// does not show that no-spin holds.
+// churn counts how often each wanted terminator has been deleted in its quiet phase, whatever the cause.
+// Such deletes prove a spin only once all reactions to outside events are over. A run that ends sooner, while they go
+// on, does not show that no-spin holds.
 type churn struct {
-	places map[int32]deleteSeries
+	series []deleteSeries // by place
 }
 
 // A deleteSeries describes the deletes of one terminator.
 type deleteSeries struct {
+	phase      uint64 // the event that began the quiet phase
 	count      uint64
 	last       sim.Time
 	longestGap sim.Duration
 }
 
-func (x *churn) reset() { clear(x.places) }
-
-func (x *churn) recordDelete(place int32, at sim.Time) {
-	if x.places == nil {
-		x.places = map[int32]deleteSeries{}
+func (x *churn) recordDelete(c *Checker, place int32) {
+	for int(place) >= len(x.series) {
+		x.series = append(x.series, deleteSeries{})
 	}
-	s := x.places[place]
+	s := &x.series[place]
+	if phase := c.phaseOf(place).event; s.phase != phase {
+		*s = deleteSeries{phase: phase}
+	}
 	if s.count > 0 {
-		s.longestGap = max(s.longestGap, at.Sub(s.last))
+		s.longestGap = max(s.longestGap, c.now.Sub(s.last))
 	}
-	s.count, s.last = s.count+1, at
-	x.places[place] = s
+	s.count, s.last = s.count+1, c.now
 }
 
 // mayGoOn reports whether the deletes are more than one outside event usually causes, and have not clearly ended.
@@ -43,7 +44,10 @@ func (s deleteSeries) mayGoOn(now sim.Time) bool {
 // verdict returns an unknown verdict if the run has ended too early to tell whether one of the places spins.
 func (x *churn) verdict(c *Checker, places []int32) (v verdict.Verdict, undecided bool) {
 	for _, place := range places {
-		if s := x.places[place]; s.mayGoOn(c.now) {
+		if int(place) >= len(x.series) {
+			continue
+		}
+		if s := x.series[place]; s.mayGoOn(c.now) && s.phase == c.phaseOf(place).event {
 			text := fmt.Sprintf("%s was deleted %d times since the last outside event, and the run ended too early to "+
 				"tell whether that stops: settle for longer", c.placeName(place), s.count)
 			return verdict.Verdict{Status: verdict.Unknown, Text: text}, true

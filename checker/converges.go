@@ -8,7 +8,7 @@ import (
 )
 
 // converges is the liveness property that the cluster reaches the desired set within the bound after the last
-// outside event.
+// outside event, and each terminator within the bound after the last one that reaches it.
 type converges struct{}
 
 func (converges) name() string { return "converges" }
@@ -20,6 +20,38 @@ func (converges) verdict(c *Checker, e *endState) verdict.Verdict {
 	if v, done := c.trivialVerdict(e); done {
 		return v
 	}
+	v := c.clusterVerdict(e)
+	if v.Status != verdict.Violated {
+		for _, place := range e.sortedPlaces {
+			if late, ok := c.latePlaceVerdict(e, place); ok {
+				return late
+			}
+		}
+	}
+	return v
+}
+
+// latePlaceVerdict returns a violation if a place has been wrong for longer than the bound in its own quiet phase.
+func (c *Checker) latePlaceVerdict(e *endState, place int32) (v verdict.Verdict, violated bool) {
+	p := &c.view.Places[place]
+	from, until := c.view.LastWrong(p)
+	from = max(from, c.phaseOf(place).since)
+	if until.Sub(from) <= e.Bound.Length {
+		return v, false
+	}
+	v = verdict.Verdict{Status: verdict.Violated, Rung: verdict.Deadline, At: from.Add(e.Bound.Length),
+		Subject: c.subject(place, p.Newest), Problem: problemLate,
+		Text: fmt.Sprintf("%s was wrong for %s from %s, although no change or fault concerned it in that time",
+			c.placeName(place), formatSpan(until.Sub(from)), formatTime(from))}
+	if p.Wrong {
+		v.Text += ", and still " + describeProblem(p)
+		c.setSubject(&v, []finding{{place: place, problem: problemCode(p)}})
+	}
+	return withBound(&e.Bound, v), true
+}
+
+// clusterVerdict checks that all places were right at the same time, soon enough after the last outside event.
+func (c *Checker) clusterVerdict(e *endState) verdict.Verdict {
 	livelock := c.lasso.found()
 	switch {
 	case c.convergedAt != sim.Never:

@@ -58,8 +58,16 @@
 // # The quiet phase
 //
 // Outside events are faults, repairs and commands of the operator, and also the moment when such a command takes
-// effect. A lookup is not one, because it disturbs nothing. The quiet phase begins after the last outside event. The
-// checker does not know which one is the last until the runner calls Settle, so it starts again after each.
+// effect. Each reaches only some terminators, and excuses nothing about the others. An edit reaches the terminators of
+// its service, a fault of a router or a program those that it hosts, and a fault of a controller all of them. A call or
+// a lookup reaches none. The table is in internal/scope.
+//
+// The quiet phase of a terminator begins after the last event that reaches it, and its deadlines count from there.
+// Repeated events would hide everything, so an event also explains only a bounded amount: one cycle of a spin, or the
+// time for one delete and one create of an outage.
+//
+// The quiet phase of the whole cluster begins after the last event of any kind. Only in that phase can the state of the
+// world repeat. Report.Quiet is its start.
 //
 // # Did the system undo its own work?
 //
@@ -67,8 +75,8 @@
 // may delete its rows some time later and create them again. That is a reaction to the connection. It is a violation
 // if a row is undone with no outside event as the reason. There are two proofs:
 //
-//	by cause  The decision to undo the row was caused by the create of that row, and no outside event came in between.
-//	by time   The last outside event is so long ago that all reactions to it must be over. Reaction computes that time
+//	by cause  The decision to undo the row was caused by the create of that row, and no event has reached it since.
+//	by time   The last such event is so long ago that all reactions to it must be over. Reaction computes that time
 //	          from the timeouts in the configuration.
 //
 // The proof by cause walks backwards. Every step of the simulation names the step that scheduled it. The walk starts

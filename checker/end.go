@@ -280,8 +280,8 @@ func (c *Checker) tooShortVerdict(r *Report, found string) verdict.Verdict {
 
 // endStateVerdict returns the verdict for a property that must hold at the end of the run. numChecked counts the
 // terminators that were checked, and findings lists those that break the property. adjective describes them, as in
-// "2 missing". They are a violation only if the system has had enough time (e.Bound) since the last outside event,
-// such as a fault. emptyText is the verdict's text if there was nothing to check.
+// "2 missing". They are a violation only if the system has had enough time (e.Bound) since the last outside event
+// that reached them. emptyText is the verdict's text if there was nothing to check.
 func (c *Checker) endStateVerdict(e *endState, numChecked int, findings []finding,
 	adjective, emptyText string) verdict.Verdict {
 	// Of the reasons why nothing can be said, give the most basic one.
@@ -299,15 +299,22 @@ func (c *Checker) endStateVerdict(e *endState, numChecked int, findings []findin
 		return verdict.Verdict{Status: verdict.Holds,
 			Text: fmt.Sprintf("none at the end, %s after the last outside event", formatSpan(quietFor))}
 	}
-	if quietFor < e.Bound.Length {
+	var overdue []finding
+	var since sim.Time
+	for _, f := range findings {
+		if from, ok := c.overdue(e, c.scopeOf(f.place), 0); ok {
+			overdue, since = append(overdue, f), max(since, from)
+		}
+	}
+	if len(overdue) == 0 {
 		return c.tooShortVerdict(e.Report, fmt.Sprintf("%d %s so far: %s", len(findings), adjective, joinFindings(findings)))
 	}
 	v := verdict.Verdict{
-		Status: verdict.Violated, Rung: verdict.Deadline, At: c.quietSince.Add(e.Bound.Length),
-		Text: fmt.Sprintf("%d %s %s after the last outside event: %s", len(findings), adjective, formatSpan(quietFor),
-			joinFindings(findings)),
+		Status: verdict.Violated, Rung: verdict.Deadline, At: since.Add(e.Bound.Length),
+		Text: fmt.Sprintf("%d %s %s after the last outside event: %s", len(overdue), adjective, formatSpan(c.now.Sub(since)),
+			joinFindings(overdue)),
 	}
-	c.setSubject(&v, findings)
+	c.setSubject(&v, overdue)
 	return v
 }
 

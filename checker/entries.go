@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"gyre/checker/internal/scope"
 	"gyre/checker/verdict"
 	"gyre/checker/view"
 	"gyre/model"
@@ -14,6 +15,7 @@ import (
 // transient is a state that may occur but must not last longer than the bound, such as a half-created terminator.
 type transient struct {
 	since   sim.Time
+	scope   scope.Scope  // an event that reaches this scope restarts the time
 	text    string       // what is wrong: "has no row"
 	name    string       // of the subject
 	problem string       // in a word
@@ -45,17 +47,22 @@ func (c *Checker) findEntryProblems(check func(t *view.Term) (text string, since
 }
 
 // newTransient returns the record of a problem of terminator t that is acceptable only for a limited time. It began at
-// since, but time before the last outside event, such as a fault, does not count. text says what is wrong.
+// since, and text says what is wrong.
 //
 // The record also says where the terminator is. Its place (router, service and index) can be known from its router's
 // registry, which is preferred, or from its database row.
 func (c *Checker) newTransient(t *view.Term, since sim.Time, text string) transient {
-	problem := transient{since: max(since, c.quietSince), text: text, problem: text, term: t.ID, place: noPlace}
+	problem := transient{since: since, text: text, problem: text, term: t.ID, place: noPlace}
 	switch {
 	case t.EntryPlace != noPlace:
 		problem.place = t.EntryPlace
 	case t.Row: // it has a database row
 		problem.place = t.Place
+	}
+	if problem.place != noPlace {
+		problem.scope = c.scopeOf(problem.place)
+	} else {
+		problem.scope = scope.Scope{Router: c.view.Routers[t.Host].Node}
 	}
 	switch {
 	// No router has the terminator in its registry.
@@ -90,13 +97,14 @@ func (c *Checker) transientVerdict(e *endState, problems []transient, holdsText 
 	overdueTexts, since := []string{}, c.now
 	for i := range problems {
 		problem := &problems[i]
-		if c.now.Sub(problem.since) < bound.Length {
+		from, overdue := c.overdue(e, problem.scope, problem.since)
+		if !overdue {
 			continue
 		}
 		if firstOverdue == nil {
 			firstOverdue = problem
 		}
-		since = min(since, problem.since)
+		since = min(since, from)
 		overdueTexts = append(overdueTexts, problem.name+" "+problem.text)
 	}
 

@@ -10,21 +10,24 @@ import (
 
 // episode holds the statistics of consecutive create-and-delete cycles of one spinning terminator.
 type episode struct {
-	firstDelete       sim.Time // first delete
-	lastChange        sim.Time // newest create or delete
-	creates           uint64
-	deletes           uint64
-	lateDeletes       uint64 // deletes without a known cause, but too late to be a reaction to an outside event
-	indirectDeletes   uint64 // deletes caused by the create, but not by the answer to it
-	proven            bool
-	outsideEventsSeen uint64 // number of outside events at the newest delete
-	lastCreate        sim.Time
-	longestPeriod     sim.Duration // between two creates
-	periods           sample
-	ratios            sample       // of each period to the previous one, in thousandths
-	lastPeriod        sim.Duration // period
-	undo              verdict.Undo // of the first delete
-	resumedAt         sim.Time     // when the spin began again after this episode and a pause; 0 if it did not
+	firstDelete     sim.Time // first delete
+	lastChange      sim.Time // newest create or delete
+	creates         uint64
+	deletes         uint64
+	lateDeletes     uint64 // deletes without a known cause, but too late to be a reaction to an outside event
+	indirectDeletes uint64 // deletes caused by the create, but not by the answer to it
+	otherDeletes    uint64 // deletes between two cycles that had another cause, such as an edit
+	interruptions   uint64 // such deletes since the newest cycle; they count once another cycle follows
+	proven          bool
+	phase           uint64   // the event that began the quiet phase of the newest cycle
+	lastDelete      sim.Time // that ended a cycle
+	lastCreate      sim.Time
+	longestPeriod   sim.Duration // between two creates
+	periods         sample
+	ratios          sample       // of each period to the previous one, in thousandths
+	lastPeriod      sim.Duration // period
+	undo            verdict.Undo // of the first delete
+	resumedAt       sim.Time     // when the spin began again after this episode and a pause; 0 if it did not
 }
 
 // worseThan reports whether e is a better example of a spin: a proven episode wins, and then the one with more
@@ -113,8 +116,8 @@ func median(spans []sim.Duration) sim.Duration {
 }
 
 // describe says how often and how fast a terminator spun (was created and deleted over and over), for how long,
-// and how the spin ended. endedWrong is set if the terminator is not in the desired state at the end.
-func (e *episode) describe(c *Checker, endedWrong bool) string {
+// and how the spin ended.
+func (e *episode) describe(c *Checker, place int32) string {
 	text := "deleted " + times(e.deletes) + " and created again " + times(e.creates)
 	if e.creates == e.deletes {
 		text = "created and deleted " + times(e.deletes) + " each"
@@ -141,11 +144,11 @@ func (e *episode) describe(c *Checker, endedWrong bool) string {
 	case e.stillGoing(c.now):
 		text += ", and it was still going at the end"
 	// An outside event came after the last delete, and may have ended the spin.
-	case e.outsideEventsSeen != c.outsideEvents:
+	case e.phase != c.phaseOf(place).event:
 		text += ", then it stopped"
 	default:
 		text += ", then it stopped by itself"
-		if endedWrong {
+		if c.view.Places[place].Wrong {
 			text += ", and not in the desired set"
 		}
 	}
@@ -157,6 +160,8 @@ func (e *episode) describe(c *Checker, endedWrong bool) string {
 // after all reactions to outside events must have ended.
 func (e *episode) describeCause() string {
 	switch {
+	case e.otherDeletes > 0:
+		return fmt.Sprintf("changes or faults explain only %d of the deletes", e.otherDeletes)
 	case e.lateDeletes == e.deletes:
 		return "no outside event was left that could have caused it"
 	case e.lateDeletes == 0 && e.indirectDeletes == 0:

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"gyre/checker/internal/scope"
 	"gyre/checker/ledger"
 	"gyre/checker/verdict"
 	"gyre/model"
@@ -29,9 +30,11 @@ func PropertiesOf(release model.Release) []verdict.Property {
 
 // gossipState holds the gossip statistics that several properties share.
 type gossipState struct {
-	messages           uint64    // changes and digests between routers and controllers
-	lastMessageAt      sim.Time  // when the newest arrived
-	afterDeadline      violation // those that came when all should have been at rest
+	messages           uint64                  // changes and digests between routers and controllers
+	lastMessageAt      sim.Time                // when the newest arrived
+	afterDeadline      violation               // those that came when all should have been at rest
+	lateByRouter       perPhase[violation]     // those that came when their router should have been at rest
+	routerChanged      map[sim.NodeID]sim.Time // the newest change in the registry of each router
 	lateKind           model.Kind
 	lastApplyStep      uint64   // the newest step in which a controller applied an entry of the log
 	lastRegistryChange sim.Time // the newest change in the registry of a router
@@ -121,6 +124,11 @@ func (c *Checker) countGossip(s sim.Stamp, in *sim.Input[model.Msg]) {
 	}
 	g.messages++
 	g.lastMessageAt, c.lastBusy = s.At, s.At
+	if own := (scope.Scope{Router: router}); c.pastDeadline(max(c.quiet.of(own).since, g.routerChanged[router])) {
+		if first := g.lateByRouter.of(c, own).record(s, router, noPlace, noTerm); first && !g.afterDeadline.found {
+			g.lateKind = in.Msg.Kind
+		}
+	}
 	followsRegistryChange := in.Msg.Kind == model.GossipChange && s.At.Sub(g.lastRegistryChange) <= maxInFlight
 	if !c.faultsOver || s.At <= c.deadline || followsRegistryChange {
 		return
@@ -144,16 +152,21 @@ func (c *Checker) storesQuiescent() bool {
 func (g *gossipState) stormVerdict(c *Checker, e *endState) verdict.Verdict {
 	quietFor := c.quietFor()
 	sentRecently := g.lastMessageAt > c.quietSince.Add(quietFor/2) // in the second half of the time since the event
+	late := &g.afterDeadline
+	for ofRouter := range g.lateByRouter.all(c) {
+		if !late.found {
+			late = ofRouter
+		}
+	}
 	switch {
 	case !c.faultsOver:
 		return verdict.Verdict{Status: verdict.Unknown, Text: "the run had no quiet phase"}
-	case g.afterDeadline.found:
-		v := g.afterDeadline.verdict(c, verdict.Deadline)
+	case late.found:
+		v := late.verdict(c, verdict.Deadline)
 		v.Problem = g.lateKind.String()
 		v.Text = fmt.Sprintf("digests and changes do not end: %d came more than %s after the last outside event, the "+
-			"first at %s with %s and the newest at %s", g.afterDeadline.count, formatSpan(e.Bound.Length),
-			formatTime(g.afterDeadline.at),
-			c.nodeName(g.afterDeadline.node), formatTime(g.lastMessageAt))
+			"first at %s with %s and the newest at %s", late.count, formatSpan(e.Bound.Length),
+			formatTime(late.at), c.nodeName(late.node), formatTime(g.lastMessageAt))
 		return v
 		// Digests are a minute apart, so a late one shows only if the run lasts a minute beyond the deadline.
 	case quietFor < e.Bound.Length+sim.Minute && sentRecently:

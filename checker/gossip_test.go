@@ -57,6 +57,8 @@ func TestControllersMayDifferForTenMinutes(t *testing.T) {
 	v = b.says(t, "same-view", Violated, differed+allowed)
 	equal(t, "agreed too late", []any{v.Problem, v.Over}, []any{"late", true})
 	b.event("break", rtr2)
+	b.says(t, "same-view", Violated, differed+allowed)
+	b.event("break", rtr1)
 	b.says(t, "same-view", Holds, "controllers differed for 0s")
 
 	b = apart()

@@ -60,10 +60,8 @@ func TestRepeatedStateIsLasso(t *testing.T) {
 				b.row(3, id(rtr2, uint32(n)), db, 0)
 			}
 		}, Closure, ""},
-		{"something from outside in each cycle", 20, constant, constant, func(b *tale, n int) {
-			if n%3 == 2 {
-				b.event("slow", rtr2)
-			}
+		{"something from outside in each cycle", 20, constant, constant, func(b *tale, _ int) {
+			b.event("slow", rtr2)
 		}, Closure, ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {

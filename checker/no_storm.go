@@ -9,12 +9,14 @@ import (
 )
 
 // noStorm counts the create and remove requests that the routers send, and what programs ask of routers in vain. Polls,
-// leases and heartbeats do not count: they go on for ever by design.
+// leases and heartbeats do not count: they go on for ever by design. Confirmations count only toward the rate.
 type noStorm struct {
 	meters         []meter // by router and kind of request
 	hasNewRequests bool    // a request was counted since the measurement started again
 	loops          retryLoops
-	minLatency     sim.Duration // the shortest time that a message took so far, or Never
+	confirmations  confirmations
+	late           perPhase[lateRequests] // by terminator
+	minLatency     sim.Duration           // the shortest time that a message took so far, or Never
 
 	// The most requests in one second before this quiet phase: the limiter has to work during faults, too.
 	peak      uint64
@@ -50,7 +52,36 @@ type meter struct {
 	peak          uint64 // in one second of this quiet phase
 	peakAt        sim.Time
 	lastAt        sim.Time
-	afterDeadline violation // requests sent when the system should have come to rest
+	afterDeadline lateRequests // sent when the whole cluster should have converged
+}
+
+// lateRequests are requests that were sent after a deadline for converging.
+type lateRequests struct {
+	violation
+	kind   request // of the first
+	lastAt sim.Time
+}
+
+func (l *lateRequests) add(s sim.Stamp, kind request, n uint64, place int32, term model.TermID) {
+	if first := l.record(s, s.Node, place, term); first {
+		l.kind = kind
+	}
+	l.count += n - 1 // record has counted one.
+	l.lastAt = s.At
+}
+
+func (l *lateRequests) verdict(c *Checker, bound *Bound) verdict.Verdict {
+	v := l.violation.verdict(c, verdict.Deadline)
+	if l.place == noPlace { // The terminator is not known, so name only the router.
+		v.Subject = verdict.Subject{Router: l.node}
+	}
+	when := "at " + formatTime(l.at)
+	if l.count > 1 {
+		when = "the first " + when + " and the newest at " + formatTime(l.lastAt)
+	}
+	v.Text = fmt.Sprintf("%s sent %s more than %s after the last outside event, %s", c.nodeName(l.node),
+		count(l.count, l.kind.String()+" request"), formatSpan(bound.Length), when)
+	return withBound(bound, v)
 }
 
 func (*noStorm) name() string { return "no-storm" }
@@ -67,6 +98,8 @@ func (x *noStorm) follow(c *Checker, e *event) {
 		if e.msg.Code == model.WhyHost || e.msg.Code == model.WhyClose {
 			x.loops.end(e.msg.Term)
 		}
+	case connectivityChanged:
+		x.confirmations.reconnected[e.peer] = c.now
 	case bindSent:
 		x.loops.handleBind(c, e)
 	case bindClosed:
@@ -75,7 +108,8 @@ func (x *noStorm) follow(c *Checker, e *event) {
 		x.handleRequest(c, e.stamp, e.msg)
 	// The router sent msg.N more creates, which were refused and not simulated one by one.
 	case refusalsSkipped:
-		x.count(c, e.stamp, createRequest, uint64(e.msg.N), noPlace, e.msg.Term)
+		x.count(c, e.stamp, createRequest, uint64(e.msg.N))
+		x.checkDeadline(c, e.stamp, createRequest, uint64(e.msg.N), noPlace, e.msg.Term)
 	case messageArrived:
 		if e.msg.Kind == model.ValidateRequest {
 			return // Only the round trips of creates and removes limit their rate.
@@ -127,17 +161,32 @@ func (x *noStorm) handleRequest(c *Checker, s sim.Stamp, m *model.Msg) {
 		place = c.view.Terms[i].Place
 	}
 	const requests = 1
-	x.count(c, s, kind, requests, place, m.Term)
+	x.count(c, s, kind, requests)
+	if x.confirmations.add(c, s.Node, m) {
+		return
+	}
+	x.checkDeadline(c, s, kind, requests, place, m.Term)
+	eachTerm(m, func(id model.TermID) {
+		if i := c.view.Term(id); i >= 0 && kind == removeRequest {
+			place = max(c.view.Terms[i].Place, c.view.Terms[i].EntryPlace)
+		}
+		if place != noPlace && c.pastDeadline(c.phaseOf(place).since) {
+			x.late.of(c, c.scopeOf(place)).add(s, kind, requests, place, id)
+		}
+	})
 }
 
-// count adds n requests to the meter of the router that sent them in step s, and updates its peak per second. It
-// records a violation, about the given place and terminator, if they were sent after the deadline for convergence.
-func (x *noStorm) count(c *Checker, s sim.Stamp, kind request, n uint64, place int32, term model.TermID) {
+// meterOf returns the meter of a router for one kind of request.
+func (x *noStorm) meterOf(c *Checker, router sim.NodeID, kind request) *meter {
 	if x.meters == nil {
 		x.meters = make([]meter, len(c.view.Routers)*int(routerRequestKinds))
 	}
-	// Each router has one meter for each kind of request.
-	m := &x.meters[int(c.view.Router(s.Node))*int(routerRequestKinds)+int(kind)]
+	return &x.meters[int(c.view.Router(router))*int(routerRequestKinds)+int(kind)]
+}
+
+// count adds n requests to the meter of the router that sent them in step s, and updates its peak per second.
+func (x *noStorm) count(c *Checker, s sim.Stamp, kind request, n uint64) {
+	m := x.meterOf(c, s.Node, kind)
 	m.total += n
 	x.hasNewRequests = true
 	if second := int64(s.At) / int64(sim.Second); second != m.second {
@@ -147,11 +196,15 @@ func (x *noStorm) count(c *Checker, s sim.Stamp, kind request, n uint64, place i
 	if m.count > m.peak {
 		m.peak, m.peakAt = m.count, s.At
 	}
+}
+
+// checkDeadline records a violation, about the given place and terminator, if n requests are sent in step s although
+// the whole cluster should have converged.
+func (x *noStorm) checkDeadline(c *Checker, s sim.Stamp, kind request, n uint64, place int32, term model.TermID) {
+	m := x.meterOf(c, s.Node, kind)
 	m.lastAt = s.At
 	if c.faultsOver && s.At > c.deadline {
-		m.afterDeadline.record(s, s.Node, place, term)
-		// record has counted one of the n requests.
-		m.afterDeadline.count += n - 1
+		m.afterDeadline.add(s, kind, n, place, term)
 	}
 }
 
@@ -243,22 +296,15 @@ func (x *noStorm) lateVerdict(c *Checker, report *Report, lastRequest sim.Time, 
 	}
 	// Each router has one meter for each kind of request. Report the first that has counted a late request.
 	for i := range x.meters {
-		m := &x.meters[i]
-		if !m.afterDeadline.found {
-			continue
+		if late := &x.meters[i].afterDeadline; late.found {
+			return late.verdict(c, &report.Bound)
 		}
-		v := m.afterDeadline.verdict(c, verdict.Deadline)
-		// The terminator is not known, so name only the router.
-		if m.afterDeadline.place == noPlace {
-			v.Subject = c.sender(i)
+	}
+	for late := range x.late.all(c) {
+		if late.found {
+			bound := Converge(c.cfg, c.phaseOf(late.place).since, len(c.view.Places))
+			return late.verdict(c, &bound)
 		}
-		kind, when := request(i%int(routerRequestKinds)), "at "+formatTime(m.afterDeadline.at)
-		if m.afterDeadline.count > 1 {
-			when = "the first " + when + " and the newest at " + formatTime(m.lastAt)
-		}
-		v.Text = fmt.Sprintf("%s sent %s more than %s after the last outside event, %s", c.nodeName(m.afterDeadline.node),
-			count(m.afterDeadline.count, kind.String()+" request"), formatSpan(report.Bound.Length), when)
-		return withBound(&report.Bound, v)
 	}
 	quietFor := c.quietFor()
 	stillSending := lastRequest > c.quietSince.Add(quietFor/2) // in the second half of the time since the event
@@ -266,9 +312,12 @@ func (x *noStorm) lateVerdict(c *Checker, report *Report, lastRequest sim.Time, 
 		return c.tooShortVerdict(report, "requests were still being sent at "+formatTime(lastRequest))
 	}
 	text := "no request after the last outside event"
-	if busiestMeter >= 0 {
+	if busiestMeter >= 0 && lastRequest >= c.quietSince {
 		text = fmt.Sprintf("the last request came at %s, the most in one second was %d", formatTime(lastRequest),
 			x.meters[busiestMeter].peak)
+	}
+	if x.confirmations.count > 0 {
+		text += "; besides, " + count(x.confirmations.count, "slow request") + " only confirmed what the controllers had"
 	}
 	return verdict.Verdict{Status: verdict.Holds, Text: text}
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"gyre/checker/internal/scope"
 	"gyre/checker/verdict"
 	"gyre/checker/view"
 	"gyre/model"
@@ -115,8 +116,7 @@ func (c *Checker) queuedDeletes() []transient {
 	return list
 }
 
-// unanswered returns the validation requests that connected routers have not answered yet, each with the time since
-// when it has been open in the quiet phase (the time since the last outside event).
+// unanswered returns the validation requests that connected routers have not answered yet.
 func (x *noStuck) unanswered(c *Checker) []transient {
 	var list []transient
 	for i := range c.view.Routers {
@@ -126,7 +126,7 @@ func (x *noStuck) unanswered(c *Checker) []transient {
 		}
 		for controller, validation := range x.validationsOf(c, int32(i)) {
 			if isOpen := validation.conn != 0; isOpen {
-				list = append(list, transient{since: max(validation.at, c.quietSince), step: validation.step,
+				list = append(list, transient{since: validation.at, scope: scope.Scope{Router: router.Node}, step: validation.step,
 					problem: "unanswered", place: noPlace,
 					text: "owes " + c.nodeName(c.members.list[controller].node) + " an answer to its validation",
 					name: c.nodeName(router.Node)})

@@ -1,8 +1,6 @@
 package checker
 
 import (
-	"fmt"
-
 	"gyre/checker/ledger"
 	"gyre/checker/verdict"
 	"gyre/checker/view"
@@ -12,8 +10,9 @@ import (
 
 // How many cycles in a row prove a spin. It takes one more if a timer that may be a ticker took part in one of them.
 const (
-	cyclesToProveQuiet = 2 // after the last outside event
-	cyclesToProveBusy  = 3 // between any two outside events
+	cyclesToProveQuiet  = 2 // after the last outside event that reaches the terminator
+	cyclesToProveBusy   = 3 // between any two such events
+	cyclesToProveAcross = 4 // with such events among them
 )
 
 // noSpin is the check for oscillation, which OpenZiti calls a spin. It finds terminators that are created and deleted
@@ -22,26 +21,54 @@ const (
 // It counts cycles. In a cycle a wanted row is created and then deleted. The delete must be caused by the create, or
 // come at a time when all reactions to outside events are over. A new cycle begins only after the previous one has
 // ended.
+//
+// Outside events that cannot reach the terminator play no part. One that can explains at most the cycle in which it
+// comes: see explainedByEvent.
 type noSpin struct {
 	spins         []*spinState // by place; nil until the terminator first undoes itself
-	busiestPlace  int32        // the place with most cycles in this quiet phase, or -1
+	busiestPlace  int32        // the place with most cycles since the last outside event, or -1
 	busiestCycles uint64
 	churn         churn
+	reasons       deleteReasons
 }
 
 func (*noSpin) name() string { return "no-spin" }
 
 // spinState tracks a place whose row has been undone at least once because it was created.
 type spinState struct {
-	cycles            uint64 // in a row, since outside event number outsides
-	viaTicker         bool   // the cause of one of them passed a timer that may be a ticker
-	outsideEventsSeen uint64
-	lastCycleEnd      uint64       // step in which the newest cycle ended
-	lastDecision      uint64       // step with the decision to delete the row
-	lastRow           model.TermID // the row it deleted
-	exampleCycle      verdict.Undo // the first cycle whose decision is known and that follows another cycle
-	current           episode
-	worstEnded        episode // the worst episode that is over
+	inPhase cycleCount // the cycles in a row in one quiet phase
+	phase   uint64     // the event that began that phase
+	// phaseEpisode is the worst episode of that phase that has ended, and that is proven if the phase is the last.
+	phaseEpisode episode
+	across       cycleCount   // the cycles that no event explains, since a row last survived
+	lastEdit     uint64       // the newest edit at the end of the newest cycle
+	longestLife  sim.Duration // of the rows that have undone themselves since a row last survived
+
+	lastCycleEnd uint64       // step in which the newest cycle ended
+	lastDecision uint64       // step with the decision to delete the row
+	lastRow      model.TermID // the row it deleted
+	exampleCycle verdict.Undo // the first cycle whose decision is known and that follows another cycle
+	current      episode
+	worstEnded   episode // the worst episode that is over
+}
+
+// A cycleCount counts cycles toward the proof of a spin.
+type cycleCount struct {
+	cycles    uint64
+	viaTicker bool // the cause of one of them passed a timer that may be a ticker
+}
+
+func (n *cycleCount) add(viaTicker bool) {
+	n.cycles, n.viaTicker = n.cycles+1, n.viaTicker || viaTicker
+}
+
+// proves reports whether there are enough cycles. One more is needed if a cycle relies on a causal path through a
+// periodic timer, which may be a coincidence.
+func (n cycleCount) proves(needed uint64) bool {
+	if n.viaTicker {
+		needed++
+	}
+	return n.cycles >= needed
 }
 
 // stateOf returns the spin of a place, or nil.
@@ -58,7 +85,7 @@ func (x *noSpin) hasUndone(place int32) bool { return x.stateOf(place) != nil }
 // undoneThisPhase reports whether a terminator has undone itself before in this quiet phase.
 func (x *noSpin) undoneThisPhase(c *Checker, place int32) bool {
 	p := x.stateOf(place)
-	return p != nil && p.outsideEventsSeen == c.outsideEvents && p.cycles > 0
+	return p != nil && p.phase == c.phaseOf(place).event && p.inPhase.cycles > 0
 }
 
 // follow looks for spins: terminators that are created and deleted over and over. It counts the create-and-delete
@@ -69,7 +96,6 @@ func (x *noSpin) follow(c *Checker, e *event) {
 	switch e.kind {
 	case outsideEvent:
 		x.busiestPlace, x.busiestCycles = noPlace, 0
-		x.churn.reset()
 	case rowCreated:
 		if state := x.stateOf(e.place); state != nil {
 			state.recordCreate(e.stamp.At)
@@ -79,9 +105,12 @@ func (x *noSpin) follow(c *Checker, e *event) {
 			c.lasso.requestState(e.place)
 		}
 	case rowDeleted:
+		x.reasons.add(c, e)
 		if c.view.Places[e.place].Want == ledger.Wanted {
 			x.countCycle(c, e.stamp, e.term)
-			x.churn.recordDelete(e.place, e.stamp.At)
+			x.churn.recordDelete(c, e.place)
+		} else if state := x.stateOf(e.place); state != nil && state.survived(c, e.term) {
+			state.across, state.longestLife = cycleCount{}, 0
 		}
 		c.lasso.recordAction(e.stamp.At, e.place, true /* deleted */)
 	}
@@ -92,13 +121,13 @@ func (x *noSpin) follow(c *Checker, e *event) {
 //
 // The delete is part of one if no outside event, such as a fault, can be blamed: either the row's own create caused it,
 // or it comes too late to be a reaction to such an event. Enough consecutive cycles of this kind prove a spin. Any
-// other delete ends the series (the episode).
+// other delete interrupts the series (the episode).
 func (x *noSpin) countCycle(c *Checker, s sim.Stamp, t *view.Term) {
 	history := c.history(t)
-	causedByCreate, tooLateForReaction := history.causality.byCreate, c.faultsOver && s.At > c.reactionsEnd
+	causedByCreate, tooLateForReaction := history.causality.byCreate, c.reactionsOver(t.Place)
 	if !causedByCreate && !tooLateForReaction {
 		if state := x.stateOf(t.Place); state != nil {
-			state.endEpisode()
+			state.interrupt(c, t)
 		}
 		return
 	}
@@ -111,49 +140,44 @@ func (x *noSpin) countCycle(c *Checker, s sim.Stamp, t *view.Term) {
 }
 
 // endCycle records that the delete of row t has completed a create-and-delete cycle, and counts the cycle toward the
-// proof of a spin. tooLateForReaction is set if all reactions to outside events must be over. Otherwise such an event
-// between the create and the delete may be the real cause, and the cycle is not counted.
+// proof of a spin. tooLateForReaction is set if all reactions to outside events must be over.
 func (x *noSpin) endCycle(c *Checker, s sim.Stamp, t *view.Term, tooLateForReaction bool) {
 	state, history := x.stateOf(t.Place), c.history(t)
 	prevDecision, prevRow := state.lastDecision, state.lastRow
 	state.lastCycleEnd, state.lastDecision, state.lastRow = s.Step, history.decisionStep, t.ID
-	state.restartAfterOutsideEvent(c.outsideEvents)
-	if disturbed := history.outsideEventsAtCreate != c.outsideEvents; disturbed && !tooLateForReaction {
-		return
+	phase := c.phaseOf(t.Place)
+	if state.phase != phase.event {
+		state.phase, state.inPhase, state.phaseEpisode = phase.event, cycleCount{}, episode{}
 	}
+	reliesOnTicker := history.causality.viaTicker && !tooLateForReaction
+	if tooLateForReaction || !c.disturbedSinceCreate(t) {
+		state.inPhase.add(reliesOnTicker)
+	}
+	if tooLateForReaction || !state.explainedByEvent(c, t) {
+		state.across.add(reliesOnTicker)
+	}
+	state.lastEdit = phase.edit
 
-	state.cycles++
+	provenAcross := state.across.proves(cyclesToProveAcross)
+	if provenAcross || state.inPhase.proves(cyclesToProveBusy) || c.faultsOver && state.inPhase.proves(cyclesToProveQuiet) {
+		state.current.proven = true
+	}
 	// Keep the first cycle that follows another one as the example for the explanation.
-	if hasExample := state.exampleCycle.Decided != 0; !hasExample && state.cycles >= cyclesToProveQuiet {
+	if state.exampleCycle.Decided == 0 && (provenAcross || state.inPhase.cycles >= cyclesToProveQuiet) {
 		state.exampleCycle = c.undoEvidence(s, t, verdict.RowDeleted)
 		state.exampleCycle.Before, state.exampleCycle.Row = prevDecision, prevRow
 	}
-	reliesOnTicker := history.causality.viaTicker && !tooLateForReaction
-	state.updateProof(reliesOnTicker, c.faultsOver)
 	// Remember the terminator with the most cycles, for the livelock detector.
-	if state.cycles > x.busiestCycles {
-		x.busiestPlace, x.busiestCycles = t.Place, state.cycles
+	if state.inPhase.cycles > x.busiestCycles {
+		x.busiestPlace, x.busiestCycles = t.Place, state.inPhase.cycles
 	}
 }
 
-// restartAfterOutsideEvent restarts the count of consecutive cycles if there has been an outside event since the
-// previous cycle. outsideEvents is the number of such events so far.
-func (p *spinState) restartAfterOutsideEvent(outsideEvents uint64) {
-	if p.outsideEventsSeen != outsideEvents {
-		p.outsideEventsSeen, p.cycles, p.viaTicker = outsideEvents, 0, false
-	}
-}
-
-// updateProof marks the current episode as a proven spin if the cycle that was just counted makes enough of them. Fewer
-// suffice once faults are over. One more is needed if a cycle relies on a causal path through a periodic timer, which
-// may be a coincidence.
-func (p *spinState) updateProof(reliesOnTicker, faultsOver bool) {
-	if reliesOnTicker {
-		p.viaTicker = true
-	}
-	if p.proves(cyclesToProveBusy) || faultsOver && p.proves(cyclesToProveQuiet) {
-		p.current.proven = true
-	}
+// explainedByEvent reports whether an outside event may be the real reason for the delete of row t, although its chain
+// of causes leads to its create. That chain is certain unless it passes a ticker, or the router has merely waited for
+// the answer to the create before it carried out an edit.
+func (p *spinState) explainedByEvent(c *Checker, t *view.Term) bool {
+	return c.phaseOf(t.Place).edit != p.lastEdit || c.history(t).causality.viaTicker && c.disturbedSinceCreate(t)
 }
 
 func (x *noSpin) ensureState(place int32) *spinState {
@@ -170,6 +194,9 @@ func (x *noSpin) ensureState(place int32) *spinState {
 // separately the deletes that were not caused by the answer to the row's create.
 func (p *spinState) recordDelete(c *Checker, s sim.Stamp, t *view.Term) {
 	current := &p.current
+	if current.interruptions > 0 && s.At.Sub(current.lastDelete) > maxInterruption {
+		p.endEpisode()
+	}
 	if current.hasPaused(s.At) { // The cycles still count as a series, so this does not change the verdict.
 		current.resumedAt = s.At
 		p.keepIfWorst()
@@ -178,8 +205,11 @@ func (p *spinState) recordDelete(c *Checker, s sim.Stamp, t *view.Term) {
 		current.firstDelete = s.At
 		current.undo = c.undoEvidence(s, t, verdict.RowDeleted) // the steps that created and deleted the row
 	}
-	current.deletes++
-	current.lastChange, current.outsideEventsSeen = s.At, c.outsideEvents
+	current.deletes += 1 + current.interruptions
+	current.otherDeletes += current.interruptions
+	current.interruptions, current.lastChange, current.lastDelete = 0, s.At, s.At
+	current.phase = c.phaseOf(t.Place).event
+	p.longestLife = max(p.longestLife, s.At.Sub(c.history(t).createdAt))
 	switch cause := c.history(t).causality; {
 	case !cause.byCreate: // It counts only because it is too late to be a reaction to an outside event.
 		current.lateDeletes++
@@ -198,10 +228,35 @@ func (c *Checker) undoEvidence(s sim.Stamp, t *view.Term, how verdict.Departure)
 	}
 }
 
+// maxInterruption is how soon a terminator must undo itself again after other deletes, for that to be the same spin.
+const maxInterruption = sim.Minute
+
+// interrupt handles a delete of row t that is no cycle. The episode is over if the row has survived. Otherwise an
+// outside event may just have been quicker than the spin, and the episode goes on if another cycle follows.
+func (p *spinState) interrupt(c *Checker, t *view.Term) {
+	if p.inPhase.proves(cyclesToProveQuiet) && p.current.worseThan(&p.phaseEpisode) {
+		p.phaseEpisode = p.current
+	}
+	p.inPhase = cycleCount{}
+	if p.current.deletes == 0 || p.survived(c, t) {
+		p.endEpisode()
+		return
+	}
+	if p.current.worseThan(&p.worstEnded) {
+		p.worstEnded = p.current
+	}
+	p.current.interruptions++
+}
+
+// survived reports whether row t has lived much longer than the rows that have undone themselves.
+func (p *spinState) survived(c *Checker, t *view.Term) bool {
+	return c.now.Sub(c.history(t).createdAt) > 2*p.longestLife
+}
+
 // endEpisode ends an episode and its series of cycles, and keeps it if it is the worst of the terminator.
 func (p *spinState) endEpisode() {
 	p.keepIfWorst()
-	p.cycles, p.viaTicker = 0, false
+	p.across, p.longestLife = cycleCount{}, 0
 }
 
 func (p *spinState) keepIfWorst() {
@@ -209,14 +264,6 @@ func (p *spinState) keepIfWorst() {
 		p.worstEnded = p.current
 	}
 	p.current = episode{}
-}
-
-// proves reports whether the cycles in a row are enough.
-func (p *spinState) proves(cycles uint64) bool {
-	if p.viaTicker {
-		cycles++
-	}
-	return p.cycles >= cycles
 }
 
 // recordCreate counts a create of a terminator that is being created and deleted over and over. It samples the
@@ -241,15 +288,20 @@ func (p *spinState) recordCreate(at sim.Time) {
 	series.lastCreate, series.lastChange = at, at
 }
 
-// worstEpisode returns the worst episode of the terminator. settled tells whether the quiet phase has begun.
-func (p *spinState) worstEpisode(settled bool, outsides uint64) *episode {
-	if settled && p.outsideEventsSeen == outsides && p.proves(cyclesToProveQuiet) {
-		p.current.proven = true
+// worstEpisode returns the worst episode of the terminator. phaseIsLast reports whether the faults are over, and no
+// event has reached the terminator since its last cycle.
+func (p *spinState) worstEpisode(phaseIsLast bool) *episode {
+	if phaseIsLast {
+		p.current.proven = p.current.proven || p.inPhase.proves(cyclesToProveQuiet)
+		p.phaseEpisode.proven = p.phaseEpisode.deletes > 0
 	}
-	if p.current.worseThan(&p.worstEnded) {
-		return &p.current
+	worst := &p.worstEnded
+	for _, e := range []*episode{&p.phaseEpisode, &p.current} {
+		if e.worseThan(worst) {
+			worst = e
+		}
 	}
-	return &p.worstEnded
+	return worst
 }
 
 // verdict reports the worst proven spin, a terminator that is created and deleted over and over. The verdict's Rung
@@ -265,8 +317,7 @@ func (x *noSpin) verdict(c *Checker, end *endState) verdict.Verdict {
 		if v, undecided := x.churn.verdict(c, end.sortedPlaces); undecided {
 			return v
 		}
-		return verdict.Verdict{Status: verdict.Holds, Text: fmt.Sprintf(
-			"%s and %s, and no terminator kept undoing itself", count(c.creates, "create"), count(c.deletes, "delete"))}
+		return verdict.Verdict{Status: verdict.Holds, Text: x.reasons.describe(c.creates, c.deletes)}
 	}
 
 	v := verdict.Verdict{
@@ -276,7 +327,7 @@ func (x *noSpin) verdict(c *Checker, end *endState) verdict.Verdict {
 		Subject:  c.subject(worstPlace, c.view.Places[worstPlace].Newest),
 		Evidence: verdict.Evidence{Kind: verdict.OfUndo, Undo: worst.undo, Cycle: x.spins[worstPlace].exampleCycle},
 	}
-	v.Say(verdict.Sentence{Who: c.placeName(worstPlace), What: worst.describe(c, c.view.Places[worstPlace].Wrong)})
+	v.Say(verdict.Sentence{Who: c.placeName(worstPlace), What: worst.describe(c, worstPlace)})
 	v.Remark("%s", worst.describeCause())
 
 	c.addRecurrence(&v, worstPlace)
@@ -317,7 +368,7 @@ func (x *noSpin) worstSpin(c *Checker, places []int32) (worst *episode, worstPla
 		if state == nil {
 			continue
 		}
-		spin := state.worstEpisode(c.faultsOver, c.outsideEvents)
+		spin := state.worstEpisode(c.faultsOver && state.phase == c.phaseOf(place).event)
 		if !spin.proven {
 			continue
 		}

@@ -31,7 +31,7 @@ func properties(c *Checker) []property {
 		noOrphan{},
 		noMissing{},
 		noDuplicate{},
-		&noStorm{minLatency: sim.Duration(sim.Never)},
+		&noStorm{minLatency: sim.Duration(sim.Never), confirmations: newConfirmations()},
 		agree{},
 		&replicated{},
 		&noStuck{},
@@ -76,26 +76,28 @@ type event struct {
 type eventKind uint8
 
 const (
-	rowCreated         eventKind = iota // [term, place]
-	rowDeleting                         // the row is about to be deleted [term, place, entry]
-	rowDeleted                          // [term, place, entry]
-	placeWentWrong                      // a place went from right to wrong, but not through a policy [term, place, how]
-	entryNoted                          // a router changed its registry [msg]
-	gaveUp                              // a router gave up a terminator for good [place, msg]
-	requestSent                         // a request to create or remove left its router [msg]
-	refusalsSkipped                     // a router had refusals that were not simulated: model.NoteRefused [msg]
-	messageArrived                      // a request, a reply or a validation reached its destination [msg, conn, peer]
-	bindSent                            // a program asked a router to host for it [msg, conn]
-	bindClosed                          // a router refused or ended a program's bind [msg, conn, peer=router]
-	validationClosed                    // a validation was answered, or its connection is gone [conn]
-	applied                             // a controller applied an entry [msg, index]
-	genesisApplied                      // an entry was in the log before the run
-	restored                            // a controller restored a snapshot [msg]
-	visibilityChanging                  // a store is about to show a terminator, or to hide it [msg]
-	entriesStored                       // a store took entries [msg]
-	precedenceChanged                   // a store changed the precedence with which it shows a terminator [msg]
-	processEnded                        // a process ended
-	outsideEvent                        // something came from outside
+	rowCreated          eventKind = iota // [term, place]
+	rowDeleting                          // the row is about to be deleted [term, place, entry]
+	rowDeleted                           // [term, place, entry]
+	placeWentWrong                       // a place went from right to wrong, but not through a policy [term, place, how]
+	entryNoted                           // a router changed its registry [msg]
+	gaveUp                               // a router gave up a terminator for good [place, msg]
+	requestSent                          // a request to create or remove left its router [msg]
+	refusalsSkipped                      // a router had refusals that were not simulated: model.NoteRefused [msg]
+	messageArrived                       // a request, a reply or a validation reached its destination [msg, conn, peer]
+	bindSent                             // a program asked a router to host for it [msg, conn]
+	bindClosed                           // a router refused or ended a program's bind [msg, conn, peer=router]
+	validationClosed                     // a validation was answered, or its connection is gone [conn]
+	applied                              // a controller applied an entry [msg, index]
+	genesisApplied                       // an entry was in the log before the run
+	restored                             // a controller restored a snapshot [msg]
+	visibilityChanging                   // a store is about to show a terminator, or to hide it [msg]
+	entriesStored                        // a store took entries [msg]
+	precedenceChanged                    // a store changed the precedence with which it shows a terminator [msg]
+	connectivityChanged                  // the leader changed, or the channels of a router did [peer=router or 0]
+	processEnded                         // a process ended
+	outsideEvent                         // something came from outside
+	disturbed                            // and it can reach some terminators
 )
 
 // dispatch passes an event to every property that follows events, and records it as the latest activity.

@@ -15,7 +15,8 @@ import (
 // reachable-within, that is the limit, and an outage counts whatever its cause.
 //
 // Otherwise the limit is defaultOutageLimit, and only time without faults counts: see View.Late. The property is
-// then also violated if a controller has permanently lost its connection to the routers of a service.
+// then also violated if repeated events do not explain an outage (View.Persistent), or
+// if a controller has permanently lost its connection to the routers of a service.
 type reachable struct{}
 
 // defaultOutageLimit is how long a service may be unreachable after an outside event.
@@ -43,11 +44,11 @@ func (x *outages) add(s model.ServiceID, list []view.Outage) {
 
 // verdict checks that no service was unreachable for too long. If the scenario sets the parameter
 // reachable-within, every outage is compared with that limit. Otherwise only two kinds of outage count: those that
-// no fault explains, and those of a controller that never reconnected to the routers.
+// faults and changes do not explain, and those of a controller that never reconnected to the routers.
 func (reachable) verdict(c *Checker, e *endState) verdict.Verdict {
 	// Find the worst outage of each kind: of any kind, while no fault was in force, and while a controller had no
 	// connection to the routers. Lamps has the reachability state of each service.
-	var all, avoidable, disconnected outages
+	var all, avoidable, persistent, disconnected outages
 	for i := range c.view.Lamps {
 		service := model.ServiceID(i)
 		reachability := &c.view.Lamps[i]
@@ -55,15 +56,13 @@ func (reachable) verdict(c *Checker, e *endState) verdict.Verdict {
 			continue
 		}
 		all.add(service, reachability.Outages(c.now))
-		avoidable.add(service, c.view.Late(service))         // no fault was in force
+		avoidable.add(service, c.view.Late(service)) // no fault was in force
+		persistent.add(service, c.view.Persistent(service))
 		disconnected.add(service, c.view.Estranged(service)) // a controller has no connection to the routers
 	}
 
 	limit := c.cfg.Params.ReachableWithin
 	hasLimit := limit > 0
-	// A controller counts as never reconnecting once the time allowed for convergence (e.Bound) has passed, since both the
-	// last outside event and the start of the outage.
-	neverReconnected := disconnected.found && c.now.Sub(max(c.quietSince, disconnected.worst.From)) >= e.Bound.Length
 	switch {
 	case !all.found:
 		return verdict.Verdict{Status: verdict.NotJudged, Text: "no router that was up, and knew a controller, should have " +
@@ -72,8 +71,10 @@ func (reachable) verdict(c *Checker, e *endState) verdict.Verdict {
 		return c.outageVerdict(&all, limit, "")
 	case !hasLimit && avoidable.worst.Span > defaultOutageLimit:
 		return c.outageVerdict(&avoidable, defaultOutageLimit, ", although no fault prevented it")
-	case !hasLimit && neverReconnected:
+	case !hasLimit && disconnected.found && c.neverReconnected(e, &disconnected):
 		return c.outageVerdict(&disconnected, defaultOutageLimit, ": no router that should host it has a control channel")
+	case !hasLimit && persistent.worst.Span > 0:
+		return c.outageVerdict(&persistent, defaultOutageLimit, ", although changes and faults left time for a repair")
 	}
 	text := "the longest outage of a service took " + formatSpan(all.worst.Span)
 	if !hasLimit && all.worst.Span > defaultOutageLimit {
@@ -81,6 +82,19 @@ func (reachable) verdict(c *Checker, e *endState) verdict.Verdict {
 			"(set reachable-within=1m judges that, too)"
 	}
 	return verdict.Verdict{Status: verdict.Holds, Text: text}
+}
+
+// neverReconnected reports whether all routers that should host a service have had the time allowed for convergence to
+// connect to the controller whose clients have the worst of these outages.
+func (c *Checker) neverReconnected(e *endState, x *outages) bool {
+	for i := range c.view.Places {
+		if p := &c.view.Places[i]; p.Service == x.service && p.Want == ledger.Wanted {
+			if _, overdue := c.overdue(e, c.scopes.OfNode(p.Router), x.worst.From); !overdue {
+				return false
+			}
+		}
+	}
+	return true
 }
 
 // outageVerdict returns the violation for a service that clients could not reach for longer than limit. suffix is

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"gyre/checker/internal/scope"
 	"gyre/checker/ledger"
 	"gyre/checker/verdict"
 	"gyre/model"
@@ -198,7 +199,8 @@ func (x *replicated) verdict(c *Checker, e *endState) verdict.Verdict {
 	}
 	newest, genesisIndex := c.view.Log.Index(), uint64(len(c.cfg.Genesis))
 	live, lagging, laggingSince := x.laggards(c)
-	lasted := c.now.Sub(min(laggingSince, c.now))
+	laggingSince, overdue := c.overdue(e, scope.All(), min(laggingSince, c.now))
+	lasted := c.now.Sub(laggingSince)
 	switch {
 	case live < 2 || newest == genesisIndex:
 		return verdict.Verdict{Status: verdict.NotJudged, Text: "no two live members had an entry to apply"}
@@ -208,7 +210,7 @@ func (x *replicated) verdict(c *Checker, e *endState) verdict.Verdict {
 		return verdict.Verdict{Status: verdict.Holds, Text: fmt.Sprintf(
 			"%d live members applied the same %d entries%s", live, newest-genesisIndex,
 			x.describeSnapshots())}
-	case lasted >= e.Bound.Length:
+	case overdue:
 		return withBound(&e.Bound, verdict.Verdict{
 			Status: verdict.Violated, Rung: verdict.Deadline, At: laggingSince.Add(e.Bound.Length),
 			Text: fmt.Sprintf("%s lacked entries for the last %s", joinFirstFew(lagging), formatSpan(lasted))})
@@ -221,8 +223,7 @@ func (x *replicated) verdict(c *Checker, e *endState) verdict.Verdict {
 }
 
 // laggards counts the controllers that are running members of the cluster, and returns the names of those that have not
-// applied the whole log. earliest is when the first of them fell behind, but not before the last outside event; it is
-// Never if none lags.
+// applied the whole log. earliest is when the first of them fell behind, or Never if none lags.
 func (x *replicated) laggards(c *Checker) (live int, names []string, earliest sim.Time) {
 	earliest = sim.Never
 	for i := range c.members.list {
@@ -233,7 +234,7 @@ func (x *replicated) laggards(c *Checker) (live int, names []string, earliest si
 		}
 		live++
 		if since := x.laggingSince(ctl, c.view.Log.Index()); since != sim.Never {
-			earliest = min(earliest, max(since, c.quietSince))
+			earliest = min(earliest, since)
 			names = append(names, c.nodeName(ctl.node))
 		}
 	}

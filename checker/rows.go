@@ -100,7 +100,7 @@ func (c *Checker) handleDelete(s sim.Stamp, entry *model.Entry, fact *ledger.Fac
 		return
 	}
 	if entry.Origin == model.ByOperator {
-		c.restartQuietPhase(s.At) // The delete takes effect only now, some time after the command.
+		c.disturb(s.At, c.scopeOf(t.Place), editEvent) // The delete takes effect only now, some time after the command.
 	}
 	c.dispatch(event{kind: rowDeleting, stamp: s, term: t, place: t.Place, entry: entry})
 	wentWrong := c.view.Delete(t.At)
@@ -114,7 +114,9 @@ func (c *Checker) handleDelete(s sim.Stamp, entry *model.Entry, fact *ledger.Fac
 // handleEntryState handles a router's report m that a terminator has changed state in its registry, the router's own
 // table of what it hosts. It updates the checker's view of the cluster and notifies the properties.
 func (c *Checker) handleEntryState(s sim.Stamp, m *model.Msg) {
-	c.gossip.lastRegistryChange = s.At
+	if c.view.Gossip != nil {
+		c.gossip.lastRegistryChange, c.gossip.routerChanged[s.Node] = s.At, s.At
+	}
 	c.dispatch(event{kind: entryNoted, stamp: s, msg: m})
 	// Noted looks the terminator up; Enter, below, stores its new state.
 	i := c.view.Noted(s.Node, m)
@@ -205,9 +207,14 @@ func (c *Checker) recordUndo(s sim.Stamp, t *view.Term, by verdict.Decision) {
 	if c.withdrawn[t.ID] {
 		return // A change of policy is the cause. The delete has merely waited for the answer to the create.
 	}
-	// After an outside event, such as a fault, the create is suspected only if the terminator has undone itself before.
-	undisturbedSinceCreate := history.outsideEventsAtCreate == c.outsideEvents
-	if undisturbedSinceCreate || c.spin.hasUndone(t.Place) {
-		history.causality = c.steps.traceToCreate(s.Step, t.ID, &history.undo)
+	history.causality = c.steps.traceToCreate(s.Step, t.ID, &history.undo)
+	// After an outside event, a path through a ticker counts only if the terminator has undone itself before.
+	if history.causality.viaTicker && c.disturbedSinceCreate(t) && !c.spin.hasUndone(t.Place) {
+		history.causality = causality{}
 	}
+}
+
+// disturbedSinceCreate reports whether an outside event has reached t since its row was created.
+func (c *Checker) disturbedSinceCreate(t *view.Term) bool {
+	return c.phaseOf(t.Place).event > c.history(t).outsideEventsAtCreate
 }

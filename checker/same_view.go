@@ -5,14 +5,28 @@ import (
 	"strings"
 
 	"gyre/checker/verdict"
+	"gyre/model"
 	"gyre/model/gossip"
 	"gyre/sim"
 )
 
 // sameView finds controllers whose stores show different terminators for too long.
 type sameView struct {
-	longest sim.Duration // that they differed in this quiet phase
+	disagreement // the longest about any terminators, since the last outside event in the whole cluster
+	byTerminator perPhase[disagreement]
+}
+
+// A disagreement is the longest interval in which controllers have differed.
+type disagreement struct {
+	longest sim.Duration
 	from    sim.Time
+}
+
+// keepLonger replaces d with the interval from from until now, if that is longer.
+func (d *disagreement) keepLonger(from, now sim.Time) {
+	if from != sim.Never && now.Sub(from) > d.longest {
+		d.longest, d.from = now.Sub(from), from
+	}
 }
 
 // maxDisagreement is how long they may differ. A round asks one peer by chance, so no time is certain to be enough.
@@ -25,13 +39,27 @@ func (x *sameView) follow(c *Checker, e *event) {
 	case outsideEvent:
 		x.longest = 0
 	case visibilityChanging:
-		x.measure(c)
+		x.keepLonger(max(c.view.Gossip.Apart, c.quietSince), c.now)
+		x.measureTerminator(c, e.msg.Term)
 	}
 }
 
-func (x *sameView) measure(c *Checker) {
-	if from := max(c.view.Gossip.Apart, c.quietSince); from != sim.Never && c.now.Sub(from) > x.longest {
-		x.longest, x.from = c.now.Sub(from), from
+func (x *sameView) measureTerminator(c *Checker, id model.TermID) {
+	if t, since := c.row(id), c.view.DisputedSince(id); t != nil && since < c.now.Add(-maxDisagreement) {
+		x.byTerminator.of(c, c.scopeOf(t.Place)).keepLonger(max(since, c.phaseOf(t.Place).since), c.now)
+	}
+}
+
+// finish includes the disagreements that are still going on, and those that unrelated events have interrupted.
+func (x *sameView) finish(c *Checker) {
+	x.keepLonger(max(c.view.Gossip.Apart, c.quietSince), c.now)
+	for i := range c.view.Terms {
+		x.measureTerminator(c, c.view.Terms[i].ID)
+	}
+	for d := range x.byTerminator.all(c) {
+		if x.longest <= maxDisagreement && d.longest > maxDisagreement {
+			x.disagreement = *d
+		}
 	}
 }
 
@@ -45,7 +73,7 @@ func (x *sameView) verdict(c *Checker, e *endState) verdict.Verdict {
 	if stores, meshed := c.view.Stores(); len(stores) < 2 || !meshed {
 		return verdict.Verdict{Status: verdict.NotJudged, Text: "it takes several controllers that gossip with each other"}
 	}
-	x.measure(c) // Include a disagreement that is still going on.
+	x.finish(c)
 	v := verdict.Verdict{Status: verdict.Holds,
 		Text: fmt.Sprintf("controllers differed for %s after the last outside event", formatSpan(x.longest))}
 	disputed, lacking := c.view.Disputed() // nil if all controllers list the same terminators now

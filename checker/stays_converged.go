@@ -7,40 +7,61 @@ import (
 	"gyre/sim"
 )
 
-// staysConverged finds terminators that were right after the last outside event and went wrong without an outside
-// cause. It keeps the first one of each quiet phase.
+// staysConverged finds terminators that were right and went wrong without an outside cause.
 type staysConverged struct {
+	// latest is the first departure since the last outside event in the whole cluster. It is the easiest to explain.
+	latest departure
+	// inPhase has the first departure of each terminator in its quiet phase.
+	inPhase perPhase[departure]
+	// whileHealthy is the first departure while no fault was in force, which no later event can excuse.
+	whileHealthy departure
+}
+
+// A departure describes how a terminator went wrong by itself.
+type departure struct {
 	found     bool
 	byCreate  bool // the create of the row caused the decision to undo it
 	byAnswer  bool // by way of the answer to that create
 	place     int32
 	at        sim.Time
 	createdAt sim.Time // when the row had been created
+	lastEvent sim.Time // the start of its quiet phase
 	undo      verdict.Undo
 }
 
 func (*staysConverged) name() string { return "stays-converged" }
 
-// follow watches for the first terminator of a connected router that leaves the desired state by itself, and records it
-// in x. A change is spontaneous if the terminator's own create set it off, or if the last outside event (a fault or a
-// command) is so long ago that all reactions to it must be over. A new outside event discards the record.
+// follow watches for terminators of connected routers that leave the desired state by themselves. A change is
+// spontaneous if the terminator's own create set it off, or if the last outside event that reached the terminator is so
+// long ago that all reactions to it must be over.
 func (x *staysConverged) follow(c *Checker, e *event) {
 	if e.kind == outsideEvent {
-		x.found = false
+		x.latest.found = false
 		return
 	}
-	if e.kind != placeWentWrong || x.found || !c.routerConnected(e.place) {
+	if e.kind != placeWentWrong || x.latest.found && x.whileHealthy.found || !c.routerConnected(e.place) {
+		return
+	}
+	byCreate := c.causedByOwnCreate(e)
+	if !byCreate && !c.reactionsOver(e.place) {
 		return
 	}
 
-	byCreate := c.causedByOwnCreate(e)
-	tooLateForReaction := c.faultsOver && e.stamp.At > c.reactionsEnd
-	if byCreate || tooLateForReaction {
-		history := c.history(e.term)
-		*x = staysConverged{
-			found: true, byCreate: byCreate, byAnswer: history.causality.byAnswer, place: e.place,
-			at: e.stamp.At, createdAt: history.createdAt, undo: c.undoEvidence(e.stamp, e.term, e.how),
-		}
+	history := c.history(e.term)
+	d := departure{
+		found: true, byCreate: byCreate, byAnswer: history.causality.byAnswer, place: e.place, at: e.stamp.At,
+		createdAt: history.createdAt, lastEvent: c.phaseOf(e.place).since, undo: c.undoEvidence(e.stamp, e.term, e.how),
+	}
+	x.latest.keepFirst(&d)
+	x.inPhase.of(c, c.scopeOf(e.place)).keepFirst(&d)
+	if c.view.Healthy(&c.view.Places[e.place]) {
+		x.whileHealthy.keepFirst(&d)
+	}
+}
+
+func (x *departure) keepFirst(d *departure) {
+	if !x.found {
+		*x = *d
 	}
 }
 
@@ -49,29 +70,36 @@ func (x *staysConverged) follow(c *Checker, e *event) {
 func (c *Checker) causedByOwnCreate(e *event) bool {
 	history := c.history(e.term)
 	undoesCreate := e.how != verdict.RowAppeared // A database row that appears undoes nothing.
-	undisturbed := history.outsideEventsAtCreate == c.outsideEvents
 	// A periodic timer may have been armed by an unrelated step. So a chain of causes through one counts only if this
 	// terminator's create has led to its delete before.
 	mayBeCoincidence := history.causality.viaTicker && !c.spin.undoneThisPhase(c, e.place)
-	return undoesCreate && history.causality.byCreate && undisturbed && !mayBeCoincidence
+	return undoesCreate && history.causality.byCreate && !c.disturbedSinceCreate(e.term) && !mayBeCoincidence
 }
 
-// verdict reports a violation if follow has found a terminator that left the desired state by itself, after the last
-// outside event (a fault or a command). The text says when and how it went wrong, and why that event is no excuse.
+// verdict reports a violation if follow has found a terminator that left the desired state by itself.
 func (x *staysConverged) verdict(c *Checker, e *endState) verdict.Verdict {
 	if v, done := c.trivialVerdict(e); done {
 		return v
 	}
-	if !x.found {
-		if e.wantedAndRight == 0 && c.convergedAt == sim.Never {
-			return verdict.Verdict{Status: verdict.NotJudged, Text: "nothing was ever right that could have gone wrong"}
-		}
-		return verdict.Verdict{Status: verdict.Holds, Text: fmt.Sprintf(
-			"nothing went wrong without a cause in the %s after the last outside event", formatSpan(c.quietFor()))}
+	d := x.latest
+	d.keepFirst(&x.whileHealthy)
+	for other := range x.inPhase.all(c) {
+		d.keepFirst(other)
 	}
+	switch {
+	case d.found:
+		return d.verdict(c)
+	case e.wantedAndRight == 0 && c.convergedAt == sim.Never:
+		return verdict.Verdict{Status: verdict.NotJudged, Text: "nothing was ever right that could have gone wrong"}
+	}
+	return verdict.Verdict{Status: verdict.Holds, Text: fmt.Sprintf(
+		"nothing went wrong without a cause in the %s after the last outside event", formatSpan(c.quietFor()))}
+}
 
+// verdict says when and how the terminator went wrong, and why no outside event is an excuse.
+func (x *departure) verdict(c *Checker) verdict.Verdict {
 	how := x.describeHow()
-	since := fmt.Sprintf("%s after the last outside event", formatSpan(x.at.Sub(c.quietSince)))
+	since := fmt.Sprintf("%s after the last outside event", formatSpan(x.at.Sub(x.lastEvent)))
 	if x.byCreate {
 		since = fmt.Sprintf("%s after it had been created", formatSpan(x.at.Sub(x.createdAt)))
 	}
@@ -82,13 +110,14 @@ func (x *staysConverged) verdict(c *Checker, e *endState) verdict.Verdict {
 	v.Say(verdict.Sentence{Who: c.placeName(x.place),
 		What: fmt.Sprintf("went wrong at %s, %s: %s", formatTime(x.at), since, how)})
 	if !x.byCreate {
-		v.Remark("reactions to that event are over after %s: %s", formatSpan(e.Reaction.Length), e.Reaction.Text)
+		reaction := Reaction(c.cfg, x.lastEvent)
+		v.Remark("reactions to that event are over after %s: %s", formatSpan(reaction.Length), reaction.Text)
 	}
 	return v
 }
 
 // describeHow says in what way the terminator went wrong and, if its own create caused that, by which path.
-func (x *staysConverged) describeHow() string {
+func (x *departure) describeHow() string {
 	how := "its row was deleted"
 	switch x.undo.How {
 	case verdict.EntryLeft:

@@ -18,7 +18,7 @@ func TestGoingWrongIsAReactionUntilTheReactionBound(t *testing.T) {
 		for late, status := range []Status{Holds, Violated} {
 			b := exactTale()
 			b.up()
-			b.event("break", rtr2)
+			b.event("break", rtr1)
 			b.settle()
 			b.pass(b.finish(0).Reaction.Length + sim.Duration(late))
 			b.tick(rtr1, 1)
@@ -28,8 +28,8 @@ func TestGoingWrongIsAReactionUntilTheReactionBound(t *testing.T) {
 			if status == Violated && !strings.Contains(v.Text, want) {
 				t.Errorf("%q lacks %q", v.Text, want)
 			}
-			b.event("break", rtr2)
-			b.says(t, "stays-converged", NotJudged, "nothing was ever right")
+			b.event("break", rtr1) // A later fault explains nothing.
+			b.says(t, "stays-converged", []Status{NotJudged, Violated}[late], "")
 		}
 	}
 }

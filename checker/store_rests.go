@@ -24,7 +24,7 @@ func (*storeRests) name() string { return "store-rests" }
 // change in a router's registry.
 func (x *storeRests) follow(_ *Checker, e *event) {
 	switch e.kind {
-	case outsideEvent, entryNoted:
+	case disturbed, entryNoted: // All terminators share the stores.
 		x.lastChangeAt, x.acceptedLate = e.stamp.At, violation{}
 	case entriesStored:
 		x.lastAcceptedAt = e.stamp.At

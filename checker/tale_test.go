@@ -38,6 +38,7 @@ type tale struct {
 	root  uint32
 	index uint64
 	hop   sim.Duration // between a step and the next
+	noise func()       // if set, it is called before each step and while time passes
 }
 
 // taleConfig has two controllers, two routers and a program.
@@ -72,7 +73,7 @@ func begin(b *tale) *tale {
 
 // input adds a step; cause 0 is an outside event. It returns the number of the step.
 func (b *tale) input(node sim.NodeID, cause uint64, in sim.Input[model.Msg]) uint64 {
-	b.at = b.at.Add(b.hop)
+	b.pass(b.hop)
 	b.step++
 	b.in = in
 	b.c.Input(b.stamp(node, b.step, cause), &b.in)
@@ -141,7 +142,7 @@ func (b *tale) channel(router, ctl sim.NodeID, on bool) {
 // command adds an operator's command with an entry that is applied at once.
 func (b *tale) command(e model.Entry) {
 	b.event("command", ctl1)
-	step := b.input(ctl1, 0, sim.Input[model.Msg]{Kind: sim.Command, Msg: model.Msg{Kind: model.OpEntry}})
+	step := b.input(ctl1, 0, sim.Input[model.Msg]{Kind: sim.Command, Msg: model.Msg{Kind: model.OpEntry, Body: &e}})
 	e.Origin = model.ByOperator
 	b.apply(step, e, model.OK)
 }
@@ -251,7 +252,14 @@ func (b *tale) refused(times int, wait sim.Duration) {
 }
 
 // pass lets time pass.
-func (b *tale) pass(d sim.Duration) { b.at = b.at.Add(d) }
+func (b *tale) pass(d sim.Duration) {
+	end := b.at.Add(d)
+	for b.noise != nil && b.at < end {
+		b.noise()
+		b.at = b.at.Add(20 * sim.Second)
+	}
+	b.at = end
+}
 
 // settle begins the quiet phase.
 func (b *tale) settle() { b.c.Settle(b.at) }

@@ -30,7 +30,7 @@ var (
 	saveTo    = flag.String("gyre.corpus", corpusDir, "directory in which failures are saved as regression tests")
 )
 
-func parseFirstSeed(t *testing.T) sim.Seed {
+func parseFirstSeed(t testing.TB) sim.Seed {
 	t.Helper()
 	first, err := sim.ParseSeed(cmp.Or(*firstSeed, "1"))
 	if err != nil {

@@ -34,7 +34,7 @@ func declared() []Property {
 			Why: "no terminator is created and deleted over and over because it was created"},
 		{Name: "no-storm", Mode: Always, Fails: "keeps repeating requests", Mark: Storms,
 			Why: "routers and programs do not repeat without a pause, in a tight loop, what is refused; a router sends no " +
-				"more requests than its limiter allows, and none once all has converged"},
+				"more requests than its limiter allows, and only slow confirmations once all has converged"},
 		{Name: "never-gives-up", Mode: Always, Fails: "gives up", Mark: Behind,
 			Why: "no router abandons a terminator that it should still host"},
 		{Name: "valid-delete", Mode: Always, Fails: "deletes a terminator that is needed", Mark: Other,

@@ -3,6 +3,7 @@ package view
 import (
 	"slices"
 
+	"gyre/checker/internal/scope"
 	"gyre/checker/ledger"
 	"gyre/model"
 	"gyre/sim"
@@ -86,7 +87,7 @@ func (v *View) Lead(s sim.Stamp, m *model.Msg) {
 	was := v.Leader.Node
 	v.Leader.Note(s.At, s.Node, m)
 	if v.Leader.Node != was {
-		v.restartAvoidableOutages()
+		v.leaderChanged()
 	}
 }
 
@@ -180,7 +181,7 @@ func (v *View) Delete(term int32) (wentWrong bool) {
 // reports whether the node is part of the cluster.
 func (v *View) Rule(change *ledger.Fact) (known bool) {
 	if change.Was != change.Now {
-		v.restartAvoidableOutages() // The change is a disturbance, which excuses outages for a while.
+		v.disturb(v.scopes.OfService(change.Row.Service, change.Row.Router))
 	}
 	if r := v.Router(change.Row.Router); r >= 0 {
 		// Count is how many terminators the policy binds; Was and Now are the policy before and after.
@@ -294,7 +295,7 @@ func (v *View) Listen(host sim.NodeID, m *model.Msg) (changed bool) {
 	p := v.SDKs.Listen(host, m)
 	changed = v.updateWant(v.Place(r, p.Service, p.Index))
 	if changed {
-		v.restartAvoidableOutages() // The change is a disturbance, which excuses outages for a while.
+		v.disturb(scope.OfListener(host, m))
 	}
 	return changed
 }
@@ -347,6 +348,7 @@ func (r *Router) closeChannel(ctl sim.NodeID, epoch uint64) {
 func (v *View) updateConnected(r *Router, wasConnected bool) {
 	switch isConnected := r.Connected(); {
 	case isConnected && !wasConnected:
+		r.connectedSince = v.Now
 		v.Connected++
 		v.Wrong += r.Wrong
 	case wasConnected && !isConnected:

@@ -31,6 +31,7 @@ type Gossip struct {
 type copies struct {
 	place    ledger.Place
 	listedAt controllers
+	changed  sim.Time // when listedAt last changed from a set on which the controllers agreed
 }
 
 func newGossip(cfg *model.Config) *Gossip {
@@ -70,6 +71,9 @@ func (v *View) Show(node sim.NodeID, m *model.Msg) ledger.Fact {
 	}
 	// g.disputed counts the terminators that only some controllers list. Take this one out, update it, and count it again.
 	g.disputed -= g.disagreement(term.listedAt)
+	if g.disagreement(term.listedAt) == 0 {
+		term.changed = v.Now
+	}
 	term.listedAt.put(v.net.bitOf(node), m.Kind == model.NoteShown)
 	g.disputed += g.disagreement(term.listedAt)
 	g.trackDivergence(v.Now)
@@ -206,6 +210,12 @@ func (v *View) Disputed() (t *Term, lacking []sim.NodeID) {
 		}
 	}
 	return nil, nil
+}
+
+// DisputedSince returns since when only some controllers have shown a terminator, or Never if they agree.
+func (v *View) DisputedSince(id model.TermID) sim.Time {
+	term := v.Gossip.copies[id]
+	return nowOrNever(v.Gossip.disagreement(term.listedAt) == 1, max(term.changed, v.Gossip.Apart))
 }
 
 // Withholds reports whether a controller shows nothing of what is hosted at a place, in a run with gossip.

@@ -3,6 +3,7 @@ package view
 import (
 	"slices"
 
+	"gyre/checker/internal/scope"
 	"gyre/model"
 	"gyre/sim"
 )
@@ -13,6 +14,8 @@ import (
 
 // controllers is a set of controllers, by their position in Config.Controllers and then Config.Spares.
 type controllers uint16
+
+const maxControllers = 16
 
 // network holds the faults and cluster membership that decide whether clients can reach routers and programs.
 type network struct {
@@ -28,12 +31,9 @@ type network struct {
 	links           map[[2]sim.NodeID]linkState // links has an element for each direction of a link that is faulty.
 	faults          map[fault]bool              // in force
 	// unaware has the pairs of controllers of which the first may still hold a half-open connection to the second.
-	unaware [][2]sim.NodeID
-	// calmSince is since when there has been a leader, no fault and no outside event, or Never.
-	calmSince  sim.Time
+	unaware    [][2]sim.NodeID
 	clockSkew  map[sim.NodeID]sim.Duration
-	ctlCrashed bool     // a controller has crashed
-	skewEnds   sim.Time // skewEnds is when the delays caused by a clock jump are over.
+	ctlCrashed bool // a controller has crashed
 	// keepAlive is set if routers drop the terminators of a program from which they are partitioned.
 	keepAlive bool
 }
@@ -135,7 +135,7 @@ func (v *View) peerGreeted(receiver, sender sim.NodeID) {
 		return pair == [2]sim.NodeID{receiver, sender}
 	})
 	if len(v.net.unaware) < before {
-		v.restartAvoidableOutages()
+		v.disturb(scope.All())
 	}
 }
 
@@ -165,7 +165,7 @@ func (v *View) Outside(at sim.Time, e sim.Outside) {
 			net.unaware = append(net.unaware, [2]sim.NodeID{e.Peer, e.Node})
 		}
 	case sim.LinkSlowed:
-		staysInForce = e.Span > 0
+		staysInForce = e.Span > maxMildDelay
 		net.updateLink(e.Node, e.Peer, func(l *linkState) { l.delay = e.Span })
 	case sim.Paused, sim.Resumed:
 		f.kind, staysInForce = sim.Paused, e.Kind() == sim.Paused
@@ -174,12 +174,16 @@ func (v *View) Outside(at sim.Time, e sim.Outside) {
 	case sim.Skewed:
 		staysInForce = e.Span != 0
 		jump := e.Span - net.clockSkew[e.Node]
-		net.skewEnds = max(net.skewEnds, at.Add(max(jump, -jump)))
+		v.disturbUntil(v.scopes.OfNode(e.Node), at.Add(max(jump, -jump)))
 		net.clockSkew[e.Node] = e.Span
 	case sim.Crashed:
 		if isController := net.bitOf(e.Node) != 0; isController {
 			net.ctlCrashed = true // From now on, even the first election excuses an outage.
+			v.leaderChanged()
 		}
+	case sim.Cloned:
+		reached, _ := v.scopes.OfEvent(e)
+		v.disturb(reached)
 	case sim.Overloaded:
 		slowdown := e.Count
 		staysInForce = slowdown > 1
@@ -193,12 +197,17 @@ func (v *View) Outside(at sim.Time, e sim.Outside) {
 }
 
 // Told updates the view when an operator's command arrives at a node. The command may connect or disconnect a router,
-// change the raft membership, or switch lag or read-only mode. Every command except a lookup or a call restarts the
-// time since the last disturbance. Lag and read-only mode also count as faults for as long as they are on.
+// change the raft membership, or switch lag or read-only mode. It ends the calm period of the places that it
+// reaches. Lag and read-only mode also count as faults for as long as they are on.
 func (v *View) Told(node sim.NodeID, m *model.Msg) {
+	reached, ok := v.scopes.OfCommand(node, m)
+	if !ok {
+		return
+	}
 	net, staysInForce := &v.net, false
 	switch m.Kind {
-	case model.OpLookup, model.OpCall:
+	case model.OpEntry:
+		v.disturb(reached)
 		return
 	case model.OpConnect, model.OpDisconnect:
 		if i := v.Router(node); i >= 0 {
@@ -219,8 +228,8 @@ func (v *View) Told(node sim.NodeID, m *model.Msg) {
 			v.Routers[i].retired |= net.bitOf(m.Peer)
 		}
 	case model.OpLag:
-		applyDelay := m.Aux
-		staysInForce = applyDelay > 0
+		applyDelay := sim.Duration(m.Aux)
+		staysInForce = applyDelay > maxMildDelay
 	case model.OpReadOnly:
 		staysInForce = m.Flags&model.On != 0
 	default:
@@ -232,23 +241,31 @@ func (v *View) Told(node sim.NodeID, m *model.Msg) {
 func kindOf(command model.Kind) sim.OutsideKind { return sim.OutsideKind(command.String()) }
 
 // endProcessFaults ends the faults that end with a process.
-func (x *network) endProcessFaults(node sim.NodeID) {
+func (v *View) endProcessFaults(node sim.NodeID) {
 	for _, kind := range []sim.OutsideKind{sim.Paused, kindOf(model.OpLag), kindOf(model.OpReadOnly)} {
-		delete(x.faults, fault{kind, node, 0})
+		if f := (fault{kind, node, 0}); v.net.faults[f] {
+			v.setFault(f, false)
+		}
 	}
 }
 
 // HasFault reports whether a fault is in force.
 func (v *View) HasFault() bool { return len(v.net.faults) > 0 }
 
-// setFault records whether a fault is in force from now on, and restarts the calm period.
+// setFault records whether a fault is in force from now on, and ends the calm period of the places that it reaches.
 func (v *View) setFault(f fault, lasts bool) {
-	if lasts {
+	reached := v.scopes.OfLink(f.node, f.peer)
+	v.disturb(reached)
+	d := v.calm.byScope[reached]
+	switch {
+	case lasts && !v.net.faults[f]:
 		v.net.faults[f] = true
-	} else {
+		d.faults++
+	case !lasts && v.net.faults[f]:
 		delete(v.net.faults, f)
+		d.faults--
 	}
-	v.restartAvoidableOutages()
+	v.calm.byScope[reached] = d
 }
 
 // setPaused records that a process was paused or resumed, and updates what depends on it: a router's connections, the
@@ -307,10 +324,16 @@ func (v *View) linkChanged(a, b sim.NodeID) {
 // working link, unless the router is paused. router is an index into v.Routers.
 func (v *View) updateRoutableFrom(router int32) {
 	r := &v.Routers[router]
+	before := r.routableFrom
 	r.routableFrom = 0 // a set with one bit for each controller
 	for _, c := range r.channels {
 		if !v.net.paused[r.Node] && v.net.passesMessages(r.Node, c.peer) {
 			r.routableFrom |= v.net.bitOf(c.peer)
+		}
+	}
+	for k := range v.net.ctls {
+		if r.routableFrom.has(k) && !before.has(k) {
+			r.routableSince[k] = v.Now
 		}
 	}
 	// Whether clients can reach the router's terminators (its places) depends on that set.

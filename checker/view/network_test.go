@@ -105,7 +105,7 @@ func TestAvoidableOutageExcludesFaultsAndRestartsAtDisturbances(t *testing.T) {
 			c.input(to, sim.Input[model.Msg]{Kind: sim.Deliver, From: from, Msg: model.Msg{Kind: model.PeerHello}})
 		}
 	}
-	lag := command(ctl2, model.Msg{Kind: model.OpLag, Aux: 1})
+	lag := command(ctl2, model.Msg{Kind: model.OpLag, Aux: uint64(sim.Second)})
 	readOnly := command(ctl2, model.Msg{Kind: model.OpReadOnly, Flags: model.On})
 	leads := note(ctl2, model.Msg{Kind: model.NoteLeader, Index: 1, Flags: model.On})
 	toSpare := func(c *cluster) { c.link(spare, model.On) }
@@ -122,8 +122,10 @@ func TestAvoidableOutageExcludesFaultsAndRestartsAtDisturbances(t *testing.T) {
 		{"healed partition", event(sim.LinkCut, ctl, ctl2), event(sim.LinkMended, ctl, ctl2), 60},
 		{"stall", event(sim.LinkStalled, ctl, ctl2), nothing, 10},
 		{"ended stall", event(sim.LinkStalled, ctl, ctl2), event(sim.LinkUnstalled, ctl, ctl2), 60},
-		{"delay", slow(1), nothing, 10},
-		{"ended delay", slow(1), slow(0), 60},
+		{"delay", slow(sim.Second), nothing, 10},
+		{"delay that is only high latency", slow(300 * sim.Millisecond), nothing, 70},
+		{"partition of another router", event(sim.LinkCut, ctl, rtr2), nothing, 80},
+		{"ended delay", slow(sim.Second), slow(0), 60},
 		{"pause", event(sim.Paused, ctl2, 0), nothing, 10},
 		{"ended pause", event(sim.Paused, ctl2, 0), event(sim.Resumed, ctl2, 0), 60},
 		{"overload", load(2), nothing, 10},
@@ -137,22 +139,24 @@ func TestAvoidableOutageExcludesFaultsAndRestartsAtDisturbances(t *testing.T) {
 		{"lag that ends with its process", lag, func(c *cluster) { exits(c); leads(c) }, 60},
 		{"half-open until a hello", event(sim.HalfOpened, ctl, ctl2), hello(ctl2, ctl), 60},
 		{"half-open and a hello the other way", event(sim.HalfOpened, ctl, ctl2), hello(ctl, ctl2), 70},
-		{"half-open to a router", event(sim.HalfOpened, ctl, rtr2), hello(rtr2, ctl), 70},
-		{"half-open from a router", event(sim.HalfOpened, rtr2, ctl), hello(ctl, rtr2), 70},
+		{"half-open to another router", event(sim.HalfOpened, ctl, rtr2), hello(rtr2, ctl), 80},
+		{"half-open from another router", event(sim.HalfOpened, rtr2, ctl), hello(ctl, rtr2), 80},
 		{"the same leader again", leads, leads, 70},
 		{"leader steps down", leads, note(ctl2, model.Msg{Kind: model.NoteLeader}), 10},
 		{"leader exits", leads, exits, 10},
-		{"router crashes before the first election", event(sim.Crashed, rtr2, 0), nothing, 70},
+		{"another router crashes before the first election", event(sim.Crashed, rtr2, 0), nothing, 80},
 		{"controller crashes before the first election", event(sim.Crashed, ctl2, 0), event(sim.Crashed, rtr2, 0), 10},
 		{"channel to a non-member", toSpare, nothing, 10},
 		{"closed channel to a non-member", toSpare, func(c *cluster) { c.link(spare, 0) }, 60},
 		{"non-member joins", toSpare, joinSpare, 60},
 		{"non-member stays out", toSpare, command(ctl, model.Msg{Kind: model.OpMember, Peer: spare}), 10},
-		{"router with a channel to a non-member crashes",
-			note(rtr2, model.Msg{Kind: model.NoteChannel, Peer: spare, Flags: model.On}), event(sim.Crashed, rtr2, 0), 60},
+		{"another router with a channel to a non-member crashes",
+			note(rtr2, model.Msg{Kind: model.NoteChannel, Peer: spare, Flags: model.On}), event(sim.Crashed, rtr2, 0), 80},
+		{"policy of another router",
+			func(c *cluster) { c.commit(model.Entry{Verb: model.Allow, Service: web, Router: rtr2}) }, nothing, 80},
 		{"policy that changes, and one that does not",
-			func(c *cluster) { c.commit(model.Entry{Verb: model.Allow, Service: web, Router: rtr2}) },
-			func(c *cluster) { c.commit(model.Entry{Verb: model.Allow, Service: web, Router: rtr2}) }, 70},
+			func(c *cluster) { c.commit(model.Entry{Verb: model.Bind, Service: web, Router: rtr, N: 2}) },
+			func(c *cluster) { c.commit(model.Entry{Verb: model.Bind, Service: web, Router: rtr, N: 2}) }, 70},
 	} {
 		c := newPair(t, model.Ziti210)
 		c.serve(7, 0)

@@ -25,12 +25,12 @@ func (v *View) Boot(node sim.NodeID) {
 func (v *View) Crash(node sim.NodeID) {
 	if v.Leader.Node == node {
 		v.Leader.Lose(v.Now, node)
-		v.restartAvoidableOutages() // Outages do not count as avoidable while there is no leader.
+		v.leaderChanged()
 	}
 	v.net.up &^= v.net.bitOf(node)
 	v.setPaused(node, false)
 	v.updateServingControllers()
-	v.net.endProcessFaults(node)
+	v.endProcessFaults(node)
 	if hasSDK := v.SDKs.HangUp(node); hasSDK {
 		v.updateListenerWants(node)
 	}

@@ -59,6 +59,12 @@ type route struct {
 	avoidableSince   sim.Time // avoidableSince is the same while a router that should host is connected.
 	longestOutage    Outage   // longestOutage is the longest outage that has ended.
 	longestAvoidable Outage   // longestAvoidable is the longest avoidable outage that has ended.
+
+	// avoidableSum is the avoidable time, beyond what events explain, since a client last reached the service. It covers
+	// the interval from sumSince to countedUntil.
+	avoidableSum           sim.Duration
+	sumSince, countedUntil sim.Time
+	longestPersistent      Outage
 }
 
 // Outage is a stretch of time in which the clients of one controller could not reach a service.
@@ -84,7 +90,7 @@ func (v *View) reachabilityOf(s model.ServiceID) *Lamp {
 		routes := make([]route, len(v.net.ctls))
 		for i, at := range v.net.ctls {
 			routes[i] = route{outageSince: sim.Never, avoidableSince: sim.Never, longestOutage: Outage{At: at},
-				longestAvoidable: Outage{At: at}}
+				longestAvoidable: Outage{At: at}, longestPersistent: Outage{At: at}}
 		}
 		v.Lamps = append(v.Lamps, Lamp{Since: sim.Never, state: &routes})
 	}
@@ -105,6 +111,9 @@ func (v *View) updateReachability(i int32) {
 		return
 	}
 
+	if was.connected&^now.connected != 0 {
+		v.countCalmPeriod(p)
+	}
 	p.routes = now
 	service := v.reachabilityOf(p.Service)
 	service.wanted = service.wanted || now.expected != 0
@@ -116,7 +125,7 @@ func (v *View) updateReachability(i int32) {
 		counters.expected += bitDelta(was.expected, now.expected, k)
 		counters.connected += bitDelta(was.connected, now.connected, k)
 		counters.reachable += bitDelta(was.reachable, now.reachable, k)
-		v.updateOutageTimers(counters, k)
+		v.updateOutageTimers(p.Service, k)
 	}
 }
 
@@ -150,20 +159,27 @@ const bootTime = 10 * sim.Second
 // reach a service. One times every outage: the controller is serving and a router should host the service, but its
 // clients reach nothing. The other times only avoidable outages, in which such a router is also connected, and the
 // cluster is not just starting.
-func (v *View) updateOutageTimers(state *route, k int) {
+func (v *View) updateOutageTimers(s model.ServiceID, k int) {
+	state := &v.Lamps[s].routes()[k]
 	outage := v.serving.has(k) && state.expected > 0 && state.reachable == 0
+	state.updateBooting(outage, v.Now)
+	avoidable := outage && state.connected > 0 && !state.booting
+	switch wasAvoidable := state.avoidableSince != sim.Never; {
+	case avoidable && !wasAvoidable:
+		state.avoidableSince = v.Now
+		v.calm.outages++
+	case wasAvoidable && !avoidable:
+		v.countCalmPeriods(state, s, k)
+		state.avoidableSince = sim.Never
+		v.calm.outages--
+	}
+	if state.reachable > 0 {
+		state.avoidableSum = 0
+	}
+
 	if wasOutage := state.outageSince != sim.Never; wasOutage != outage {
 		state.longestOutage.keepLonger(state.outageSince, v.Now)
 		state.outageSince = nowOrNever(outage, v.Now)
-	}
-
-	state.updateBooting(outage, v.Now)
-	avoidable := outage && state.connected > 0 && !state.booting
-	if wasAvoidable := state.avoidableSince != sim.Never; wasAvoidable != avoidable {
-		// The cluster is to blame only for the time in which it has had a leader, and no fault or outside event.
-		blamedSince := max(state.avoidableSince, v.net.calmSince)
-		state.longestAvoidable.keepLonger(blamedSince, v.Now)
-		state.avoidableSince = nowOrNever(avoidable, v.Now)
 	}
 }
 
@@ -187,33 +203,15 @@ func nowOrNever(on bool, now sim.Time) sim.Time {
 func (v *View) updateServingControllers() {
 	if now := v.net.servingControllers(); now != v.serving {
 		v.serving = now
-		v.eachRoute(v.updateOutageTimers)
+		for s := range v.Lamps {
+			for k := range v.net.ctls {
+				v.updateOutageTimers(model.ServiceID(s), k)
+			}
+		}
 	}
 	if v.Gossip != nil {
 		v.updateStores(v.Gossip.running & v.net.up)
 	}
-}
-
-func (v *View) eachRoute(visit func(x *route, k int)) {
-	for i := range v.Lamps {
-		for k := range v.Lamps[i].routes() {
-			visit(&v.Lamps[i].routes()[k], k)
-		}
-	}
-}
-
-// negligibleOutage is the length below which an interrupted outage is not worth recording.
-const negligibleOutage = 10 * sim.Second
-
-// restartAvoidableOutages handles an outside event or a change of leader. It records the avoidable outages so far, and
-// counts them anew from now, or not at all while a fault is in force or there is no leader.
-func (v *View) restartAvoidableOutages() {
-	if x := &v.net; x.calmSince != sim.Never && v.Now.Sub(x.calmSince) >= negligibleOutage {
-		v.eachRoute(func(x *route, _ int) { x.longestAvoidable.keepLonger(max(x.avoidableSince, v.net.calmSince), v.Now) })
-	}
-	// The first election does not excuse an outage, unless a controller has crashed.
-	led := v.Leader.Node != 0 || v.Leader.Term == 0 && !v.net.ctlCrashed
-	v.net.calmSince = nowOrNever(len(v.net.faults) == 0 && led, max(v.Now, v.net.skewEnds))
 }
 
 // Outages returns the longest outages of a service up to now, one for each controller that clients may have asked.
@@ -222,20 +220,6 @@ func (l *Lamp) Outages(now sim.Time) []Outage {
 	for i := range l.routes() {
 		o := l.routes()[i].longestOutage
 		o.keepLonger(l.routes()[i].outageSince, now)
-		list = append(list, o)
-	}
-	return list
-}
-
-// Late returns the longest avoidable outage of a service for each controller. It is like Lamp.Outages, but
-// excludes the time in which a fault was in force, the controller was connected to no router that should host the
-// service, or there was no leader. Each outside event restarts the timer.
-func (v *View) Late(s model.ServiceID) []Outage {
-	var list []Outage
-	for i := range v.Lamps[s].routes() {
-		x := &v.Lamps[s].routes()[i]
-		o := x.longestAvoidable
-		o.keepLonger(max(x.avoidableSince, v.net.calmSince), v.Now)
 		list = append(list, o)
 	}
 	return list

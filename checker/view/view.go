@@ -8,6 +8,7 @@ package view
 import (
 	"slices"
 
+	"gyre/checker/internal/scope"
 	"gyre/checker/ledger"
 	"gyre/model"
 	"gyre/sim"
@@ -32,13 +33,16 @@ type View struct {
 	Changed func(place int32)
 
 	net     network
+	scopes  scope.Cluster
+	calm    calm
 	serving controllers // that clients ask now
 
-	byNode    []int32 // position in Routers plus one, by NodeID
-	byPlace   map[ledger.Place]int32
-	byTerm    map[model.TermID]int32
-	sdkPlaces [][]int32 // places of SDK terminators, by index less model.SDKIndex
-	freeTerms []int32   // unused positions in Terms
+	byNode        []int32 // position in Routers plus one, by NodeID
+	byPlace       map[ledger.Place]int32
+	byTerm        map[model.TermID]int32
+	sdkPlaces     [][]int32 // places of SDK terminators, by index less model.SDKIndex
+	servicePlaces map[model.ServiceID][]int32
+	freeTerms     []int32 // unused positions in Terms
 }
 
 // Router is the state of one router.
@@ -54,6 +58,9 @@ type Router struct {
 	known        controllers // and was not told to forget
 	retired      controllers // known ones that have left the cluster since, which makes a router drop them
 	routableFrom controllers // that can lead a call to it
+
+	routableSince  [maxControllers]sim.Time // by controller, for those in routableFrom
+	connectedSince sim.Time
 }
 
 type channel struct {
@@ -95,6 +102,9 @@ type Place struct {
 	Creates uint64
 	Deletes uint64
 	Newest  model.TermID // its newest terminator id
+
+	wantedSince           sim.Time // when Want last changed
+	wrongFrom, wrongUntil sim.Time // see LastWrong
 }
 
 // Reached reports whether clients reach the place, by whatever controller.
@@ -134,7 +144,8 @@ type Term struct {
 // cfg.Genesis with Begin.
 func New(cfg *model.Config) *View {
 	v := &View{Log: ledger.New(), byPlace: map[ledger.Place]int32{}, byTerm: map[model.TermID]int32{},
-		SDKs: ledger.Listeners{Hosts: cfg.SDKs}, net: newNetwork(cfg), Gossip: newGossip(cfg)}
+		SDKs: ledger.Listeners{Hosts: cfg.SDKs}, net: newNetwork(cfg), Gossip: newGossip(cfg),
+		scopes: scope.NewCluster(cfg), calm: newCalm(&cfg.Params), servicePlaces: map[model.ServiceID][]int32{}}
 	for _, node := range cfg.Routers {
 		for int(node) >= len(v.byNode) {
 			v.byNode = append(v.byNode, 0)
@@ -164,6 +175,7 @@ func (v *View) Place(router int32, service model.ServiceID, index uint16) int32 
 	v.Places = append(v.Places, Place{Place: key, Owner: router})
 	v.byPlace[key] = i
 	v.Routers[router].places = append(v.Routers[router].places, i)
+	v.servicePlaces[service] = append(v.servicePlaces[service], i)
 	// Indexes from SDKIndex on belong to programs with SDKs, whose places are also listed by program.
 	if index >= model.SDKIndex {
 		for int(index-model.SDKIndex) >= len(v.sdkPlaces) {
@@ -231,14 +243,29 @@ func (v *View) updateWrong(i int32) {
 	}
 	p.Wrong = wrong
 	delta := int64(1)
-	if !wrong {
-		delta = -1
+	if wrong {
+		p.wrongFrom = v.Now
+	} else {
+		p.wrongUntil, delta = v.Now, -1
 	}
 	r := &v.Routers[p.Owner]
 	r.Wrong += delta
 	if r.Connected() {
 		v.Wrong += delta
 	}
+}
+
+// LastWrong returns the latest interval in which p was wrong and its router connected. If p is still wrong, the
+// interval ends now. It is empty if until is not after from.
+func (v *View) LastWrong(p *Place) (from, until sim.Time) {
+	r := &v.Routers[p.Owner]
+	switch {
+	case !r.Connected():
+		return 0, 0
+	case p.Wrong:
+		return max(p.wrongFrom, r.connectedSince), v.Now
+	}
+	return max(p.wrongFrom, r.connectedSince), p.wrongUntil
 }
 
 // updateWant recomputes what the policies and listeners want of place i (a router's slot for one terminator), and
@@ -253,7 +280,8 @@ func (v *View) updateWant(i int32) (changed bool) {
 	if needsCreate || needsDelete {
 		v.Needed++
 	}
-	p.Want = want
+	v.countCalmPeriod(p)
+	p.Want, p.wantedSince = want, v.Now
 	v.updateWrong(i)
 	return true
 }

@@ -123,8 +123,11 @@ func (c Cluster) OfCommand(node sim.NodeID, m *model.Msg) (Scope, bool) {
 }
 
 // OfEntry returns what an operator's entry in the log reaches.
-func (c Cluster) OfEntry(e *model.Entry) Scope {
-	s := c.OfNode(e.Router) // A policy for a program names it in this field, too.
-	s.Service = e.Service
+func (c Cluster) OfEntry(e *model.Entry) Scope { return c.OfService(e.Service, e.Router) }
+
+// OfService returns the terminators of a service on a host, which is a router or a program. Zero stands for all.
+func (c Cluster) OfService(service model.ServiceID, host sim.NodeID) Scope {
+	s := c.OfNode(host)
+	s.Service = service
 	return s
 }
