@@ -10,7 +10,7 @@ import (
 	"gyre/sim"
 )
 
-// Faults of a program that hosts nothing come before each step of each canary, and until its end. They change no
+// Faults of a program that hosts nothing come between the steps of each canary, and until its end. They change no
 // verdict, except that they can leave too little quiet time for a pass.
 func TestUnrelatedFaultsChangeNoVerdict(t *testing.T) {
 	const bystander = sdk1 + 1
@@ -18,7 +18,13 @@ func TestUnrelatedFaultsChangeNoVerdict(t *testing.T) {
 		cfg := taleConfig()
 		cfg.SDKs, cfg.Names.Nodes = append(cfg.SDKs, bystander), append(cfg.Names.Nodes, "sdk2")
 		b := begin(&tale{c: checker.New(cfg)})
-		b.noise = func() { b.event("pause", bystander) }
+		var next sim.Time
+		b.noise = func() {
+			if b.at >= next {
+				b.event("pause", bystander)
+				next = b.at.Add(sim.Millisecond)
+			}
+		}
 		report := c.tell(b)
 		if v := report.Verdict(c.property); (v.Status == verdict.Violated) != (c.status == verdict.Violated) {
 			t.Errorf("%s/%s: %v beside unrelated faults, but %v alone: %s", c.property, c.name, v.Status, c.status, v.Text)

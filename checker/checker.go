@@ -36,6 +36,7 @@ type Checker struct {
 	scopes           scope.Cluster
 	quiet            quietPhases
 	reactions        map[sim.Time]sim.Duration // see reactionAfter
+	registryChanged  []sim.Time                // by router: the newest change in its registry
 	shortestReaction sim.Duration              // that to an event at the start of the run, when no backoff has grown
 
 	faultsOver    bool
@@ -77,12 +78,13 @@ func NewIn(m *Memory, cfg *model.Config) *Checker {
 	c.view = view.New(cfg)
 	c.linear.WatchFaultsOf(c.view.FaultsOf(cfg))
 	c.members.init(cfg)
+	c.registryChanged = make([]sim.Time, len(cfg.Routers))
 
 	// A property that implements follower also receives the events of the run.
 	c.properties = properties(c)
 	if cfg.Gossips() {
 		c.properties = append(c.properties, gossipProperties()...)
-		c.gossip.overdue, c.gossip.routerChanged = map[appearance]bool{}, map[sim.NodeID]sim.Time{}
+		c.gossip.overdue = map[appearance]bool{}
 	}
 	for _, p := range c.properties {
 		if f, ok := p.(follower); ok {

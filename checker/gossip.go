@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 
-	"gyre/checker/internal/scope"
 	"gyre/checker/ledger"
 	"gyre/checker/verdict"
 	"gyre/model"
@@ -30,11 +29,10 @@ func PropertiesOf(release model.Release) []verdict.Property {
 
 // gossipState holds the gossip statistics that several properties share.
 type gossipState struct {
-	messages           uint64                  // changes and digests between routers and controllers
-	lastMessageAt      sim.Time                // when the newest arrived
-	afterDeadline      violation               // those that came when all should have been at rest
-	lateByRouter       perPhase[violation]     // those that came when their router should have been at rest
-	routerChanged      map[sim.NodeID]sim.Time // the newest change in the registry of each router
+	messages           uint64              // changes and digests between routers and controllers
+	lastMessageAt      sim.Time            // when the newest arrived
+	afterDeadline      violation           // those that came when all should have been at rest
+	lateByRouter       perPhase[violation] // those that came when their router should have been at rest
 	lateKind           model.Kind
 	lastApplyStep      uint64   // the newest step in which a controller applied an entry of the log
 	lastRegistryChange sim.Time // the newest change in the registry of a router
@@ -124,7 +122,7 @@ func (c *Checker) countGossip(s sim.Stamp, in *sim.Input[model.Msg]) {
 	}
 	g.messages++
 	g.lastMessageAt, c.lastBusy = s.At, s.At
-	if own := (scope.Scope{Router: router}); c.pastDeadline(max(c.quiet.of(own).since, g.routerChanged[router])) {
+	if own := c.scopes.OfNode(router); c.routerPastDeadline(router) {
 		if first := g.lateByRouter.of(c, own).record(s, router, noPlace, noTerm); first && !g.afterDeadline.found {
 			g.lateKind = in.Msg.Kind
 		}
@@ -153,7 +151,7 @@ func (g *gossipState) stormVerdict(c *Checker, e *endState) verdict.Verdict {
 	quietFor := c.quietFor()
 	sentRecently := g.lastMessageAt > c.quietSince.Add(quietFor/2) // in the second half of the time since the event
 	late := &g.afterDeadline
-	for ofRouter := range g.lateByRouter.all(c) {
+	for _, ofRouter := range g.lateByRouter.all(c) {
 		if !late.found {
 			late = ofRouter
 		}

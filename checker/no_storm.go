@@ -110,6 +110,7 @@ func (x *noStorm) follow(c *Checker, e *event) {
 	case refusalsSkipped:
 		x.count(c, e.stamp, createRequest, uint64(e.msg.N))
 		x.checkDeadline(c, e.stamp, createRequest, uint64(e.msg.N), noPlace, e.msg.Term)
+		x.checkOwnDeadline(c, e.stamp, createRequest, uint64(e.msg.N), noPlace, e.msg.Term)
 	case messageArrived:
 		if e.msg.Kind == model.ValidateRequest {
 			return // Only the round trips of creates and removes limit their rate.
@@ -124,7 +125,7 @@ func (x *noStorm) follow(c *Checker, e *event) {
 	}
 }
 
-// restart resets the meters for a new quiet phase (the time since the last outside event), keeping their totals and the
+// restart resets the meters for a new quiet phase (the time since the last outside event), keeping their counts and the
 // highest rate seen so far.
 func (x *noStorm) restart() {
 	if !x.hasNewRequests { // Nothing has been counted since the last reset.
@@ -136,7 +137,7 @@ func (x *noStorm) restart() {
 		if m.peak > x.peak {
 			x.peak, x.peakAt, x.peakMeter = m.peak, m.peakAt, i
 		}
-		*m = meter{total: m.total, lastAt: m.lastAt}
+		m.peak, m.afterDeadline = 0, lateRequests{}
 	}
 }
 
@@ -170,10 +171,18 @@ func (x *noStorm) handleRequest(c *Checker, s sim.Stamp, m *model.Msg) {
 		if i := c.view.Term(id); i >= 0 && kind == removeRequest {
 			place = max(c.view.Terms[i].Place, c.view.Terms[i].EntryPlace)
 		}
-		if place != noPlace && c.pastDeadline(c.phaseOf(place).since) {
-			x.late.of(c, c.scopeOf(place)).add(s, kind, requests, place, id)
-		}
+		x.checkOwnDeadline(c, s, kind, requests, place, id)
 	})
+}
+
+// checkOwnDeadline is like checkDeadline, for the quiet phase of the place or, if there is none, of the router.
+func (x *noStorm) checkOwnDeadline(c *Checker, s sim.Stamp, kind request, n uint64, place int32, term model.TermID) {
+	switch {
+	case place == noPlace && c.routerPastDeadline(s.Node):
+		x.late.of(c, c.scopes.OfNode(s.Node)).add(s, kind, n, place, term)
+	case place != noPlace && c.pastDeadline(c.phaseOf(place).since):
+		x.late.of(c, c.scopeOf(place)).add(s, kind, n, place, term)
+	}
 }
 
 // meterOf returns the meter of a router for one kind of request.
@@ -257,7 +266,7 @@ func (x *noStorm) busiestMeter() int {
 	for i := range x.meters {
 		m := &x.meters[i]
 		higherPeak := busiest < 0 || m.peak > x.meters[busiest].peak
-		if usedSinceLastEvent := m.count > 0; usedSinceLastEvent && higherPeak {
+		if usedSinceLastEvent := m.peak > 0; usedSinceLastEvent && higherPeak {
 			busiest = i
 		}
 	}
@@ -300,9 +309,9 @@ func (x *noStorm) lateVerdict(c *Checker, report *Report, lastRequest sim.Time, 
 			return late.verdict(c, &report.Bound)
 		}
 	}
-	for late := range x.late.all(c) {
+	for s, late := range x.late.all(c) {
 		if late.found {
-			bound := Converge(c.cfg, c.phaseOf(late.place).since, len(c.view.Places))
+			bound := Converge(c.cfg, c.quiet.of(s).since, len(c.view.Places))
 			return late.verdict(c, &bound)
 		}
 	}

@@ -106,6 +106,12 @@ func (c *Checker) pastDeadline(event sim.Time) bool {
 	return c.pastReaction(event, oneByOne(&c.cfg.Params, len(c.view.Places)))
 }
 
+// routerPastDeadline is like pastDeadline, for what a router does about no particular terminator. Any change in its
+// registry can explain that, too.
+func (c *Checker) routerPastDeadline(router sim.NodeID) bool {
+	return c.pastDeadline(max(c.quiet.of(c.scopes.OfNode(router)).since, c.registryChanged[c.view.Router(router)]))
+}
+
 // pastReaction reports whether the time that Reaction allows after an outside event, and some extra time, has passed.
 func (c *Checker) pastReaction(event sim.Time, extra sim.Duration) bool {
 	elapsed := c.now.Sub(event) - extra
@@ -164,10 +170,10 @@ func (p *perPhase[T]) of(c *Checker, s scope.Scope) *T {
 }
 
 // all yields the values whose phases still last, in a fixed order.
-func (p *perPhase[T]) all(c *Checker) iter.Seq[*T] {
-	return func(yield func(*T) bool) {
+func (p *perPhase[T]) all(c *Checker) iter.Seq2[scope.Scope, *T] {
+	return func(yield func(scope.Scope, *T) bool) {
 		for i := range p.entries {
-			if e := &p.entries[i]; e.event == c.quiet.of(e.scope).event && !yield(&e.value) {
+			if e := &p.entries[i]; e.event == c.quiet.of(e.scope).event && !yield(e.scope, &e.value) {
 				return
 			}
 		}

@@ -114,8 +114,9 @@ func (c *Checker) handleDelete(s sim.Stamp, entry *model.Entry, fact *ledger.Fac
 // handleEntryState handles a router's report m that a terminator has changed state in its registry, the router's own
 // table of what it hosts. It updates the checker's view of the cluster and notifies the properties.
 func (c *Checker) handleEntryState(s sim.Stamp, m *model.Msg) {
-	if c.view.Gossip != nil {
-		c.gossip.lastRegistryChange, c.gossip.routerChanged[s.Node] = s.At, s.At
+	c.gossip.lastRegistryChange = s.At
+	if router := c.view.Router(s.Node); router >= 0 {
+		c.registryChanged[router] = s.At
 	}
 	c.dispatch(event{kind: entryNoted, stamp: s, msg: m})
 	// Noted looks the terminator up; Enter, below, stores its new state.

@@ -56,7 +56,7 @@ func (x *sameView) finish(c *Checker) {
 	for i := range c.view.Terms {
 		x.measureTerminator(c, c.view.Terms[i].ID)
 	}
-	for d := range x.byTerminator.all(c) {
+	for _, d := range x.byTerminator.all(c) {
 		if x.longest <= maxDisagreement && d.longest > maxDisagreement {
 			x.disagreement = *d
 		}

@@ -83,7 +83,7 @@ func (x *staysConverged) verdict(c *Checker, e *endState) verdict.Verdict {
 	}
 	d := x.latest
 	d.keepFirst(&x.whileHealthy)
-	for other := range x.inPhase.all(c) {
+	for _, other := range x.inPhase.all(c) {
 		d.keepFirst(other)
 	}
 	switch {

@@ -256,7 +256,7 @@ func (b *tale) pass(d sim.Duration) {
 	end := b.at.Add(d)
 	for b.noise != nil && b.at < end {
 		b.noise()
-		b.at = b.at.Add(20 * sim.Second)
+		b.at = b.at.Add(max(20*sim.Second, d/30))
 	}
 	b.at = end
 }

@@ -32,10 +32,11 @@ type busyCase struct {
 	concernsWeb bool
 }
 
-// The faults that cause the damage are over at troubleEnds. The activity lasts until activityEnds.
+// The faults that cause the damage are over at troubleEnds, and a restart may repair it at repairAt. The activity lasts
+// throughout, so that no check finds its evidence in a quiet moment.
 const (
-	troubleEnds  = sim.Time(3 * sim.Minute)
-	activityEnds = sim.Time(14 * sim.Minute)
+	troubleEnds = sim.Time(3 * sim.Minute)
+	repairAt    = sim.Time(14 * sim.Minute)
 )
 
 func busyCases(algorithms ...string) *rapid.Generator[busyCase] {
@@ -50,17 +51,17 @@ func busyCases(algorithms ...string) *rapid.Generator[busyCase] {
 				"link controllers<->rtr1 latency=300ms\nlink ctl1<->rtr1 latency=150ms"),
 		}
 		for range rapid.IntRange(1, 3).Draw(t, "activities") {
-			lines = append(lines, fmt.Sprintf("1m %s every=%s until=14m", pick("activity",
+			lines = append(lines, fmt.Sprintf("5s %s every=%s until=14m30s", pick("activity",
 				"call web at ctl1", "call db at ctl2", "lookup web at ctl3", "touch db", "touch mail", "toggle db on rtr2",
 				"delete db on rtr2", "touch-identity rtr2", "restart rtr3 down=1s", "break rtr3<->ctl1", "pause rtr3 for=1s"),
 				pick("period", "30s", "7s", "2s")))
 		}
 		if step := pick("related activity", "", "", "touch web", "transfer follower"); step != "" {
 			c.concernsWeb = true
-			lines = append(lines, fmt.Sprintf("1m %s every=%s until=14m", step, pick("period", "10s", "45s")))
+			lines = append(lines, fmt.Sprintf("5s %s every=%s until=14m30s", step, pick("period", "10s", "45s")))
 		}
 		lines = append(lines, pick("trouble", "2m restart rtr1", "2m crash leader for=30s", "2m break rtr1<->ctl2",
-			"2m delete web on rtr1\n14m restart rtr1"), "settle 1m")
+			"2m delete web on rtr1\n14m restart rtr1"), "settle 1s")
 		c.text = strings.Join(lines, "\n")
 		return c
 	})
@@ -73,7 +74,7 @@ type damage struct {
 	index   uint64
 	rows    map[model.TermID]bool
 	deletes []sim.Time
-	// longestGap is the longest time without a row, between troubleEnds and activityEnds.
+	// longestGap is the longest time without a row, between troubleEnds and repairAt.
 	longestGap sim.Duration
 	emptySince sim.Time
 }
@@ -103,7 +104,7 @@ func (d *damage) Effect(s sim.Stamp, effect *sim.Effect[model.Msg]) {
 
 func (d *damage) measureGap(now sim.Time) {
 	if len(d.rows) == 0 {
-		d.longestGap = max(d.longestGap, min(now, activityEnds).Sub(max(d.emptySince, troubleEnds)))
+		d.longestGap = max(d.longestGap, min(now, repairAt).Sub(max(d.emptySince, troubleEnds)))
 	}
 }
 
@@ -134,7 +135,7 @@ func (c busyCase) compare(tb testing.TB) (list []comparison, o *play.Outcome) {
 	if err != nil || o.Fault != nil || o.Limit != nil {
 		tb.Fatalf("the run did not finish: %v\n%s", err, c.text)
 	}
-	d.measureGap(activityEnds)
+	d.measureGap(repairAt)
 
 	spinFrom, outageFrom := 8, 2*sim.Minute
 	if c.concernsWeb {

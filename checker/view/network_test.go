@@ -155,8 +155,8 @@ func TestAvoidableOutageExcludesFaultsAndRestartsAtDisturbances(t *testing.T) {
 		{"policy of another router",
 			func(c *cluster) { c.commit(model.Entry{Verb: model.Allow, Service: web, Router: rtr2}) }, nothing, 80},
 		{"policy that changes, and one that does not",
-			func(c *cluster) { c.commit(model.Entry{Verb: model.Bind, Service: web, Router: rtr, N: 2}) },
-			func(c *cluster) { c.commit(model.Entry{Verb: model.Bind, Service: web, Router: rtr, N: 2}) }, 70},
+			func(c *cluster) { c.commit(model.Entry{Verb: model.Bind, Service: web, Router: rtr1, N: 2}) },
+			func(c *cluster) { c.commit(model.Entry{Verb: model.Bind, Service: web, Router: rtr1, N: 2}) }, 70},
 	} {
 		c := newPair(t, model.Ziti210)
 		c.serve(7, 0)
