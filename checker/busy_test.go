@@ -116,6 +116,8 @@ var busyCanaries = []canary{
 		outageWith(370*sim.Second, func(b *tale) { b.order(model.OpTransfer) })},
 	{"reachable", "the only other host is paused", verdict.Violated, verdict.Deadline,
 		outageWith(70*sim.Second, func(b *tale) { b.bind(rtr2, web, 1); b.event("pause", rtr2) })},
+	{"reachable", "never hosted since the start of the cluster", verdict.Violated, verdict.Deadline,
+		func(b *tale) checker.Report { b.bind(rtr1, web, 1); b.settle(); return b.finish(7 * sim.Minute) }},
 	{"converges", "repaired too late, while clients call", verdict.Violated, verdict.Deadline,
 		outageWith(sim.Hour, func(b *tale) { b.order(model.OpCall) })},
 

@@ -152,8 +152,12 @@ func (v *View) currentRoutes(p *Place) placeRoutes {
 func bitDelta(was, is controllers, k int) int32 { return int32(is>>k&1) - int32(was>>k&1) }
 
 // bootTime is how long the start of a run takes, in which all processes boot at once. Real clusters do not start like
-// that, so a service that nobody has reached yet since then is not late.
-const bootTime = 10 * sim.Second
+// that, so a service that nobody has reached yet since then is not late before bootRepaired, which leaves time for
+// a retry in any release.
+const (
+	bootTime     = 10 * sim.Second
+	bootRepaired = sim.Time(5 * sim.Minute)
+)
 
 // updateOutageTimers starts or stops the two timers that measure how long the clients of the k-th controller cannot
 // reach a service. One times every outage: the controller is serving and a router should host the service, but its
@@ -163,10 +167,13 @@ func (v *View) updateOutageTimers(s model.ServiceID, k int) {
 	state := &v.Lamps[s].routes()[k]
 	outage := v.serving.has(k) && state.expected > 0 && state.reachable == 0
 	state.updateBooting(outage, v.Now)
-	avoidable := outage && state.connected > 0 && !state.booting
+	avoidable := outage && state.connected > 0
 	switch wasAvoidable := state.avoidableSince != sim.Never; {
 	case avoidable && !wasAvoidable:
 		state.avoidableSince = v.Now
+		if state.booting {
+			state.avoidableSince = max(v.Now, bootRepaired)
+		}
 		v.calm.outages++
 	case wasAvoidable && !avoidable:
 		v.countCalmPeriods(state, s, k)
