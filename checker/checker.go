@@ -76,7 +76,7 @@ func NewIn(m *Memory, cfg *model.Config) *Checker {
 	}
 	c.linear = linear.New(cfg)
 	c.view = view.New(cfg)
-	c.linear.WatchFaultsOf(c.view.FaultsOf(cfg))
+	c.linear.WatchFaultsOf(c.view.HasFaultFor)
 	c.members.init(cfg)
 	c.registryChanged = make([]sim.Time, len(cfg.Routers))
 

@@ -62,6 +62,16 @@ func (v *View) Healthy(p *Place) bool {
 	return v.serving == v.net.members && v.calmSince(scope.OfPlace(p.Place, &v.SDKs)) <= v.Now
 }
 
+// HasFaultFor reports whether a fault is in force that reaches the terminators of a program on a router.
+func (v *View) HasFaultFor(router, program sim.NodeID) bool {
+	for enclosing := range (scope.Scope{Router: router, Program: program}).Enclosing {
+		if v.calm.byScope[enclosing].faults > 0 {
+			return true
+		}
+	}
+	return false
+}
+
 // disturb handles an event that reaches the places in s: it ends their calm periods.
 func (v *View) disturb(s scope.Scope) { v.disturbUntil(s, v.Now) }
 
