@@ -95,6 +95,11 @@ var busyCanaries = []canary{
 		spinWith(1, func(b *tale, a uint64) uint64 { b.touch(db); return a })},
 	{"no-spin", "a change of leader in each cycle", verdict.Violated, verdict.Closure,
 		spinWith(1, func(b *tale, a uint64) uint64 { b.order(model.OpTransfer); return a })},
+	{"no-spin", "the operator tries to delete the row in each cycle", verdict.Violated, verdict.Closure,
+		spinWith(1, func(b *tale, a uint64) uint64 {
+			b.command(model.Entry{Verb: model.DeleteTerms, Service: web, Router: rtr1})
+			return a
+		})},
 	{"no-spin", "an edit of the service for each cycle", verdict.Holds, verdict.None,
 		spinWith(1, func(b *tale, a uint64) uint64 { b.touch(web); return a })},
 	{"no-spin", "an edit replaces every third row", verdict.Violated, verdict.Closure,

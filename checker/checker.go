@@ -135,10 +135,8 @@ func (c *Checker) handleOutsideInput(s sim.Stamp, in *sim.Input[model.Msg]) {
 		return
 	}
 	switch reached, ok := c.scopes.OfCommand(s.Node, &in.Msg); {
-	case ok && in.Msg.Kind == model.OpEntry:
-		c.disturb(s.At, reached, editEvent)
 	case ok:
-		c.disturb(s.At, reached, faultEvent)
+		c.disturb(s.At, reached, classOf(&in.Msg))
 	case in.Msg.Kind != model.OpLookup: // A lookup leaves no trace in the state of the world.
 		c.restartClusterPhase(s.At)
 	}
@@ -309,9 +307,8 @@ func (c *Checker) handleQueuedDelete(s sim.Stamp, id model.TermID) {
 }
 
 // Event observes an outside event, such as an injected fault (see sim.Observer). It updates the cluster state and
-// restarts the quiet phase of the terminators that it reaches. It ignores the restart of a process that exited by
-// itself, because that is the system's own doing. It also ignores commands and clients' operations: Input handles those
-// when they arrive, and can then tell a harmless lookup from a change.
+// restarts the quiet phase of the terminators that the event reaches. Commands and clients' operations are left to
+// Input, which can tell a harmless lookup from a change.
 func (c *Checker) Event(at sim.Time, e sim.Outside) {
 	c.linear.Event(at, e)
 	reached, ok := c.scopes.OfEvent(e)

@@ -159,7 +159,8 @@ func (x *noSpin) endCycle(c *Checker, s sim.Stamp, t *view.Term, tooLateForReact
 	state.lastEdit = phase.edit
 
 	provenAcross := state.across.proves(cyclesToProveAcross)
-	if provenAcross || state.inPhase.proves(cyclesToProveBusy) || c.faultsOver && state.inPhase.proves(cyclesToProveQuiet) {
+	provenQuiet := c.faultsOver && state.inPhase.proves(cyclesToProveQuiet)
+	if provenAcross || provenQuiet || state.inPhase.proves(cyclesToProveBusy) {
 		state.current.proven = true
 	}
 	// Keep the first cycle that follows another one as the example for the explanation.

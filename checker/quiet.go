@@ -4,6 +4,7 @@ import (
 	"iter"
 
 	"gyre/checker/internal/scope"
+	"gyre/model"
 	"gyre/sim"
 )
 
@@ -20,9 +21,16 @@ type quietPhase struct {
 type eventClass uint8
 
 const (
-	faultEvent eventClass = iota // a fault or its repair, or a command to a router or a controller
+	faultEvent eventClass = iota // a fault or its repair, an operator's delete, or a command to a process
 	editEvent                    // a change of what a router should host
 )
+
+func classOf(command *model.Msg) eventClass {
+	if e, ok := command.Body.(*model.Entry); ok && e.Verb != model.DeleteTerms {
+		return editEvent
+	}
+	return faultEvent
+}
 
 // quietPhases finds the quiet phase of any terminator.
 type quietPhases struct {

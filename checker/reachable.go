@@ -15,8 +15,8 @@ import (
 // reachable-within, that is the limit, and an outage counts whatever its cause.
 //
 // Otherwise the limit is defaultOutageLimit, and only time without faults counts: see View.Late. The property is
-// then also violated if repeated events do not explain an outage (View.Persistent), or
-// if a controller has permanently lost its connection to the routers of a service.
+// then also violated if repeated events do not explain an outage (View.Persistent), or if a controller has
+// permanently lost its connection to the routers of a service.
 type reachable struct{}
 
 // defaultOutageLimit is how long a service may be unreachable after an outside event.

@@ -100,7 +100,7 @@ func (c *Checker) handleDelete(s sim.Stamp, entry *model.Entry, fact *ledger.Fac
 		return
 	}
 	if entry.Origin == model.ByOperator {
-		c.disturb(s.At, c.scopeOf(t.Place), editEvent) // The delete takes effect only now, some time after the command.
+		c.disturb(s.At, c.scopeOf(t.Place), faultEvent) // The delete takes effect only now, some time after the command.
 	}
 	c.dispatch(event{kind: rowDeleting, stamp: s, term: t, place: t.Place, entry: entry})
 	wentWrong := c.view.Delete(t.At)

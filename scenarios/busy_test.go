@@ -73,7 +73,8 @@ type damage struct {
 	service model.ServiceID
 	index   uint64
 	rows    map[model.TermID]bool
-	deletes []sim.Time
+	deletes []sim.Time // that directly follow a create, which leaves out the cleanup of old rows
+	created bool       // the last change was a create
 	// longestGap is the longest time without a row, between troubleEnds and repairAt.
 	longestGap sim.Duration
 	emptySince sim.Time
@@ -91,12 +92,15 @@ func (d *damage) Effect(s sim.Stamp, effect *sim.Effect[model.Msg]) {
 	switch {
 	case e.Verb == model.CreateTerm && e.Router == d.router && e.Service == d.service && effect.Msg.Code == model.OK:
 		d.measureGap(s.At)
-		d.rows[e.Term] = true
+		d.rows[e.Term], d.created = true, true
 	case e.Verb == model.DeleteTerm || e.Verb == model.DeleteTerms:
 		for _, id := range append([]model.TermID{e.Term}, e.Terms...) {
 			if d.rows[id] {
 				delete(d.rows, id)
-				d.deletes, d.emptySince = append(d.deletes, s.At), s.At
+				if d.created {
+					d.deletes = append(d.deletes, s.At)
+				}
+				d.created, d.emptySince = false, s.At
 			}
 		}
 	}
