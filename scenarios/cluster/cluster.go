@@ -15,6 +15,8 @@ import (
 type Cluster struct {
 	*sim.World[model.Msg]
 	Timeline *harness.Timeline[*Cluster]
+	// FailedCalls has the entries of Timeline.Skipped that are calls which were made, and reached no terminator.
+	FailedCalls []string
 
 	config      *model.Config
 	nextConfig  []*model.Config // by node: the configuration of its next process

@@ -175,4 +175,5 @@ func (c *Cluster) reportFailedCall(op sim.OpID) {
 		why = "service has no terminators"
 	}
 	c.Timeline.Skip("call", why)
+	c.FailedCalls = append(c.FailedCalls, c.Timeline.Skipped[len(c.Timeline.Skipped)-1])
 }

@@ -49,10 +49,15 @@ func (o *Outcome) CrossCheck() *Outcome {
 const stepsPerEvent = 10
 
 // Contradiction returns the few operations that violate linearizable. It returns nil unless CrossCheck has confirmed
-// such a violation.
+// such a violation. If a terminator spins, they are its creates and deletes.
 func (o *Outcome) Contradiction() *linear.History {
 	if o.Porcupine != linear.Illegal || o.Fault != nil || o.Recorder == nil {
 		return nil
+	}
+	if spin := o.Report.Verdict("no-spin"); spin.Status == verdict.Violated {
+		if illegal, _ := o.Recorder.Oscillation(linear.About(spin.Subject), linear.Steps); illegal != nil {
+			return illegal.Contradiction()
+		}
 	}
 	illegal, _ := o.counterexample()
 	return illegal.Contradiction()

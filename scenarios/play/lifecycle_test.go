@@ -195,3 +195,11 @@ func TestIllegalLifeCycleIsExplainedByItsCycle(t *testing.T) {
 	}
 	check.Equal(t, "class", o.Buckets[0].Class, verdict.Oscillates)
 }
+
+func TestContradictionIsAboutTheTerminatorThatSpins(t *testing.T) {
+	p := plantest.Parse(t, "cluster controllers=3 routers=2\nservice web on rtr1\nservice db on rtr2\nseed 1\n"+
+		"set latency=300ms\nlink ctl1<->rtr1 latency=200ms\n1s elect ctl1\n1s crash rtr1\n1m start rtr1\nsettle 3m\n")
+	o := plantest.Play(t, p, "ziti-1.1.8", quickly).CrossCheck()
+	check.Equal(t, "the first illegal delete", play.Subject(o.Names, o.Report.LifeCycles.Subject), "rtr2 db")
+	check.Equal(t, "the contradiction", o.Contradiction().Name(o.Names), "web on rtr1")
+}

@@ -111,6 +111,8 @@ type Outcome struct {
 	Recorder  *linear.Recorder // nil unless asked for
 	Reading   *gauge.Reading   // nil unless asked for
 	Window    Window           // of Options.Order
+	// FailedCalls has the entries of Skipped that are calls which were made, and reached no terminator.
+	FailedCalls []string
 	// Porcupine is the second opinion on linearizable. It is zero until CrossCheck has asked for it. Undecided means
 	// that the life cycles are legal, and that there were too many answers.
 	Porcupine linear.Ruling
@@ -130,4 +132,17 @@ func (o *Outcome) Why(property string) string {
 		return o.Fault.Text
 	}
 	return o.Report.Verdict(property).Text
+}
+
+// NotCarriedOut returns Skipped without FailedCalls.
+func (o *Outcome) NotCarriedOut() (steps []string) {
+	calls := o.FailedCalls // They are in the same order.
+	for _, step := range o.Skipped {
+		if len(calls) > 0 && calls[0] == step {
+			calls = calls[1:]
+		} else {
+			steps = append(steps, step)
+		}
+	}
+	return steps
 }

@@ -403,7 +403,7 @@ func (r *runner) outcome() *Outcome {
 	}
 	o.options.Memory = nil // Another run may reuse that memory, so a replay must not.
 	if r.timeline != nil {
-		o.Skipped, o.Idle = r.timeline.Skipped, r.timeline.Idle
+		o.Skipped, o.Idle, o.FailedCalls = r.timeline.Skipped, r.timeline.Idle, r.cluster.FailedCalls
 	}
 	if w := r.cluster.World; w != nil && r.fault != nil {
 		o.Digest, o.Events, o.Virtual = w.Digest(), w.Events(), w.Now().Sub(0)

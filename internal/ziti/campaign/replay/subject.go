@@ -118,7 +118,7 @@ func (s *subject) compare(r *File) (result runResult) {
 		return runResult{Doubt: "it cannot be run"}
 	}
 	r.Digest, r.Events, r.VirtualMS = fmt.Sprintf("%016x", run.Digest), run.Events, run.Virtual.Milliseconds()
-	for _, skipped := range run.Skipped {
+	for _, skipped := range run.NotCarriedOut() {
 		r.addText("not carried out: %s", skipped)
 	}
 	r.compareWithRecording(e, run)

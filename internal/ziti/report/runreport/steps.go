@@ -1,38 +1,95 @@
 package runreport
 
 import (
+	"fmt"
 	"io"
 	"slices"
+	"strings"
 
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
 	"gyre/internal/display"
 	"gyre/internal/ziti/study/coldstart"
 	"gyre/scenarios/play"
+	"gyre/sim"
 )
 
 // This file says beside a verdict how far it is about the steps of the scenario.
 
-// StepsNotDone returns a sentence for each step of a scenario that a run could not carry out, or that changed nothing.
-func StepsNotDone(o *play.Outcome) (sentences []string) {
-	for _, step := range display.Directives(o.Skipped) {
-		sentences = append(sentences, "Skipped: "+step+".")
+// stepKinds are the ways in which a step can come to nothing, with their names in the terminal and on pages.
+var stepKinds = []struct {
+	label, heading string
+	of             func(*play.Outcome) []string
+}{
+	{"skipped", "Skipped", (*play.Outcome).NotCarriedOut},
+	{"failed", "Failed", func(o *play.Outcome) []string { return o.FailedCalls }},
+	{"idle", "Without effect", func(o *play.Outcome) []string { return o.Idle }},
+}
+
+// A repeatedStep stands for the reports about a step that differ only in their times.
+type repeatedStep struct {
+	first  string
+	runs   []int
+	counts []int // of each of runs
+}
+
+func (s *repeatedStep) String() string {
+	text, most := display.Directive(s.first), slices.Max(s.counts)
+	switch {
+	case most == 1:
+		return text
+	case slices.Min(s.counts) < most:
+		return fmt.Sprintf("%s (up to %d times)", text, most)
 	}
-	for _, step := range display.Directives(o.Idle) {
-		sentences = append(sentences, "Without effect: "+step+".")
+	return fmt.Sprintf("%s (%d times)", text, most)
+}
+
+// groupSteps merges the repetitions among the reports of the runs. A report may begin with its time.
+func groupSteps(runs []Run, reports func(*play.Outcome) []string) (steps []*repeatedStep) {
+	byText := map[string]*repeatedStep{}
+	for run, o := range runs {
+		for _, report := range reports(o.Outcome) {
+			at, text, _ := strings.Cut(report, " ")
+			if _, err := sim.ParseDuration(at); err != nil {
+				text = report
+			}
+			s := byText[text]
+			if s == nil {
+				s = &repeatedStep{first: report}
+				byText[text], steps = s, append(steps, s)
+			}
+			if !slices.Contains(s.runs, run) {
+				s.runs, s.counts = append(s.runs, run), append(s.counts, 0)
+			}
+			s.counts[len(s.counts)-1]++
+		}
+	}
+	return steps
+}
+
+// StepsNotDone returns a sentence for each step of a scenario that a run could not carry out, that failed, or that
+// changed nothing.
+func StepsNotDone(o *play.Outcome) (sentences []string) {
+	for _, kind := range stepKinds {
+		for _, step := range groupSteps([]Run{{Outcome: o}}, kind.of) {
+			sentences = append(sentences, kind.heading+": "+step.String()+".")
+		}
 	}
 	return sentences
 }
 
-// printStepsNotDone names the steps that any run could not carry out, and those that changed nothing.
+// printStepsNotDone prints the steps of StepsNotDone for all runs, each of them once.
 func (r *Report) printStepsNotDone() {
-	runs := r.all()
-	if !slices.ContainsFunc(runs, func(o Run) bool { return len(o.Skipped)+len(o.Idle) > 0 }) {
-		return
+	hasPrinted := false
+	for _, kind := range stepKinds {
+		for _, step := range groupSteps(r.all(), kind.of) {
+			r.printRemark(kind.label, r.namesOf(step.runs)+": "+PlainVersions(step.String()))
+			hasPrinted = true
+		}
 	}
-	r.printPerRun("skipped", runs, func(o Run) []string { return display.Directives(o.Skipped) })
-	r.printPerRun("idle", runs, func(o Run) []string { return display.Directives(o.Idle) })
-	io.WriteString(r.W, "\n")
+	if hasPrinted {
+		io.WriteString(r.W, "\n")
+	}
 }
 
 // earlyFailure returns the failure from before the first step that one of a run's violations belongs to, or nil.

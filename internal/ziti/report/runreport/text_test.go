@@ -182,3 +182,14 @@ func TestNumbersAreRoundedForDisplay(t *testing.T) {
 		}
 	}
 }
+
+func TestRepeatedStepsArePrintedOnceWithACount(t *testing.T) {
+	old, recent := craftedRun(t, "ziti-1.0.0"), craftedRun(t, "ziti-2.1.0")
+	old.Skipped = []string{"1s call: refused", "2s transfer: nobody leads", "2s5ms call: refused", "4s transfer: nobody leads"}
+	old.FailedCalls = []string{old.Skipped[0], old.Skipped[2]}
+	recent.Skipped, recent.FailedCalls = []string{"3s call: refused"}, []string{"3s call: refused"}
+	r := reportOf(old, recent)
+	wantPrinted(t, r, r.printStepsNotDone,
+		"skipped ziti-1.0.0: 2s transfer: nobody leads (2 times)",
+		"failed ziti-1.0.0, ziti-2.1.0: 1s call: refused (up to 2 times)")
+}
