@@ -151,6 +151,18 @@ func (o *Outcome) repeatsOscillation(v *verdict.Verdict) bool {
 	return v.Problem == verdict.Oscillates && o.Report.HasNeedlessDeletes()
 }
 
+// BeginsWithStaleAnswer reports whether the violation of a property is part of a cycle of creates and deletes that a
+// stale answer has started. A single relapse has no cycle of its own, but the same delete may be illegal in a life
+// cycle.
+func (o *Outcome) BeginsWithStaleAnswer(property string) bool {
+	created := o.Report.Verdict(property).Evidence.Undo.Created
+	if property == "stays-converged" && created != 0 && created == o.Report.LifeCycles.Evidence.Undo.Created {
+		property = Linearizable
+	}
+	cycle := o.Explain(property).Report.Verdict(property).Dispute
+	return cycle != nil && cycle.Stale != nil
+}
+
 // Reproduces reports whether an outcome has a violation in a bucket. If property and rung agree, it explains the
 // violation to compare the causes.
 func Reproduces(o *Outcome, b verdict.Bucket) bool {

@@ -193,6 +193,7 @@ func TestIllegalLifeCycleIsExplainedByItsCycle(t *testing.T) {
 	if cycle := o.Report.Verdict(play.Linearizable).Dispute; cycle == nil || cycle.Stale == nil {
 		t.Errorf("the cycle is %+v, want one that begins with a stale answer", cycle)
 	}
+	check.Equal(t, "the relapse", o.BeginsWithStaleAnswer("stays-converged"), true)
 	check.Equal(t, "class", o.Buckets[0].Class, verdict.Oscillates)
 }
 

@@ -68,7 +68,7 @@ func Diagnose(failed *play.Outcome, property string, run RunFunc) (list []Diagno
 // bugsOfFrozenRelease is bugs for a release that has no fixes as switches.
 func (e *experiment) bugsOfFrozenRelease(property string) []string {
 	// No release can switch B01 off. It is the belief in the stale answer with which such a cycle begins.
-	if cycle := e.failed.Explain(property).Report.Verdict(property).Dispute; cycle != nil && cycle.Stale != nil {
+	if e.failed.BeginsWithStaleAnswer(property) {
 		return []string{model.B01.String()}
 	}
 	// If other seeds pass anyway, a switch may remove the violation merely by shifting the timing.

@@ -53,13 +53,13 @@ func violatedEarlier(o *play.Outcome, v *verdict.Verdict, firstStep sim.Time) *F
 	if control == nil || !control.Breaks(v.Property) {
 		return nil
 	}
-	alone := control.Explain(v.Property).Report.Verdict(v.Property)
+	alone := control.Report.Verdict(v.Property)
 	f := &Failure{FirstStep: firstStep, What: v.Property + " was violated", From: v.At, Until: sim.Never}
 	if alone.Length > 0 && !alone.Going {
 		f.Until = alone.At.Add(alone.Length)
 	}
 	f.Bug = switchBehind(o, func(other *play.Outcome) bool { return !other.Breaks(v.Property) })
-	if f.Bug == nil && alone.Dispute != nil && alone.Dispute.Stale != nil {
+	if f.Bug == nil && control.BeginsWithStaleAnswer(v.Property) {
 		f.Bug = model.B01 // No release can switch it off. It is the belief in such an answer.
 	}
 	return f
