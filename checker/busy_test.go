@@ -56,6 +56,17 @@ func spinWith(cycles int, happen func(b *tale, answer uint64) uint64) func(*tale
 	}
 }
 
+// undoneBeforeFault returns a history in which web is created at some time, and undoes itself once. A fault follows.
+func undoneBeforeFault(start sim.Duration) func(*tale) checker.Report {
+	return func(b *tale) checker.Report {
+		b.pass(start)
+		b.cycle(b.up(), id(rtr1, 1), web, 0)
+		b.order(model.OpTransfer)
+		b.settle()
+		return b.finish(long)
+	}
+}
+
 // outageWith returns a history in which web has no row for some time, while something happens every ten seconds.
 func outageWith(length sim.Duration, happen func(*tale)) func(*tale) checker.Report {
 	return func(b *tale) checker.Report {
@@ -110,6 +121,9 @@ var busyCanaries = []canary{
 			b.order(model.OpTransfer)
 			return b.cycle(b.step, id(rtr1, 1), web, 0)
 		})},
+
+	{"stays-converged", "undone once, before a fault", verdict.Violated, verdict.Closure, undoneBeforeFault(sim.Minute)},
+	{"stays-converged", "undone once at the start, before a fault", verdict.Holds, verdict.None, undoneBeforeFault(0)},
 
 	{"reachable", "edits of another service", verdict.Violated, verdict.Deadline,
 		outageWith(70*sim.Second, func(b *tale) { b.touch(db) })},

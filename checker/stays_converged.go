@@ -54,7 +54,10 @@ func (x *staysConverged) follow(c *Checker, e *event) {
 	}
 	x.latest.keepFirst(&d)
 	x.inPhase.of(c, c.scopeOf(e.place)).keepFirst(&d)
-	if c.view.Healthy(&c.view.Places[e.place]) {
+	// Real clusters do not start all processes at once, so that start explains one departure unless the scenario is
+	// about nothing else.
+	onceAtStart := d.lastEvent < sim.Time(sim.Second) && byCreate && !c.spin.undoneThisPhase(c, e.place)
+	if !onceAtStart && c.view.Healthy(&c.view.Places[e.place]) {
 		x.whileHealthy.keepFirst(&d)
 	}
 }
