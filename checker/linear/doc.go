@@ -55,10 +55,10 @@
 // # Life cycles: one register for each terminator of a service on a router
 //
 // This register needs no client. Its operations are the creates and deletes that the controllers apply, under whichever
-// ids, and their causes: the faults, commands and changes that can reach this terminator. Calls, lookups, edits of other
-// services and faults of other routers and programs cannot. A cause explains the delete of each row that exists or is
-// being created, and of one more. A further delete before the next cause is illegal: the terminator oscillates. So
-// ordinary recovery, which replaces a row once, is legal.
+// ids, and their causes: the faults, commands and changes that can reach this terminator. Calls, lookups, edits of
+// other services and faults of other routers and programs cannot. A cause explains the delete of each row that exists
+// or is being created, and of one more. A further delete before the next cause is illegal: the terminator oscillates.
+// So ordinary recovery, which replaces a row once, is legal.
 //
 // The property no-spin proves a spin in another way, by following each delete back to a create. The two share only the
 // table of what an event can reach. A terminator that is deleted at most twice between its causes is legal here,
