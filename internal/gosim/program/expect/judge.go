@@ -69,7 +69,7 @@ func New(p *scenario.Plan, k Kernel) *Judge {
 	}
 	for _, file := range p.RequestFiles() {
 		c := requests.NewChecker(file)
-		c.AllowsStaleReads = p.AllowsStaleReads(file)
+		c.AllowsStaleReads, c.ReadsAtHome = p.AllowsStaleReads(file), p.ReadsAtHome(file)
 		j.senders = append(j.senders, c)
 	}
 	for _, e := range p.Expect {

@@ -64,7 +64,7 @@ func (j *Judge) checkRequests() {
 				continue
 			}
 			v := &Violation{Property: found.Property, Host: found.Client, Text: found.Text, Class: found.Class, OfHistory: true}
-			v.Because = found.Lines
+			v.Text, v.Because = v.Text+j.staleReadAdvice(c, found), found.Lines
 			for _, op := range found.Ops {
 				v.Involved = append(v.Involved, Moment{op.Client.Name, op.Call.At}, Moment{op.Client.Name, op.Return.At})
 			}

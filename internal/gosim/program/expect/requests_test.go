@@ -59,7 +59,8 @@ func TestReplicasThatTakeNoWritesMayBeBehind(t *testing.T) {
 	const text = "# gyre: write k\nPUT {{service}}\nHTTP 200\n# gyre: read k\nGET {{service}}\nHTTP 200"
 	check.Must(t, os.WriteFile(file, []byte(text), 0o666))
 	for last, want := range map[string]string{"done": requests.WritesStay, "refused 2 gets 400": requests.Recovers} {
-		w := newStubWorld(t, "host a,b runs ./a\nclient c sends "+file+" to http://a,http://b\nsettle 5s")
+		w := newStubWorld(t, "host a,b runs ./a\nclient c sends "+file+" to http://a,http://b\n"+
+			"replicas http://a,http://b\nsettle 5s")
 		w.script("1s c | call write k u1r1x line=2; 2s c | return ok; 3s c | call read k u1r1x line=5; " +
 			"4s c | return everywhere missing; 4s c | " + last)
 		w.advance("4s")
@@ -67,4 +68,22 @@ func TestReplicasThatTakeNoWritesMayBeBehind(t *testing.T) {
 		w.checkRequests()
 		check.Equal(t, last, w.Outcome.Violations[0].Property, want)
 	}
+}
+
+func TestStaleReadNamesTheLineThatAllowsIt(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "requests.hurl")
+	const text = "# gyre: write k\nPUT {{service}}\nHTTP 200\n# gyre: read k\nGET {{service}}\nHTTP 200"
+	check.Must(t, os.WriteFile(file, []byte(text), 0o666))
+	violations := func(line string) []*Violation {
+		w := newStubWorld(t, "host a,b runs ./a\nclient c sends "+file+" to http://a\nclient d sends "+file+
+			" to http://b\n"+line+"\nsettle 5s")
+		w.script("1s c | call write k u1r1x line=2; 2s c | return ok; 3s c | call read k u1r1x line=5; " +
+			"4s c | return missing; 4s c | done")
+		w.advance("4s")
+		w.EndFaults()
+		w.checkRequests()
+		return w.Outcome.Violations
+	}
+	_, advice, _ := strings.Cut(violations("seen-replicas http://a,http://b")[0].Text, "add the line ")
+	check.Equal(t, "violations with "+advice, len(violations(strings.Trim(advice, `"`))), 0)
 }

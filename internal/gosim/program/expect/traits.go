@@ -41,7 +41,19 @@ func (j *Judge) traits() (t scenario.Traits) {
 			}
 		}
 	}
+	if j.plan.ClientVersion() >= 4 {
+		t.Replicas, t.SeenReplicas = nil, t.Replicas
+	}
 	return t
+}
+
+// staleReadAdvice returns the end of a violation's text if a line of the scenario would allow its read, or else "".
+func (j *Judge) staleReadAdvice(c *requests.Checker, v *requests.Violation) string {
+	aboutReads := []string{requests.WritesStay, requests.UpdatesStay, requests.DeletesStay}
+	if !slices.Contains(aboutReads, v.Property) || !j.plan.LeavesConsistencyOpen(c.File) {
+		return ""
+	}
+	return `; if reads may be stale, add the line "replicas ` + strings.Join(j.plan.NodesOf(c.File), ",") + `"`
 }
 
 // noteExemptions tells the user which checks the traits of the service have turned off.
@@ -58,6 +70,9 @@ func (j *Judge) noteExemptions(c *requests.Checker) {
 	}
 	for _, node := range c.Unserved {
 		j.AddCaveat(cli.Printable(node) + " is not compared where it serves no read after the faults")
+	}
+	if c.ReadsAtHome && len(alone) < len(nodes) {
+		j.AddCaveat(`until the end, objects are read only where they were changed, unless you add "expect linearizable"`)
 	}
 	if c.AllowsStaleReads {
 		j.AddCaveat(`reads may be stale until the end, unless you add "expect linearizable"`)

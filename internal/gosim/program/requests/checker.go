@@ -78,6 +78,8 @@ type Checker struct {
 	// AllowsStaleReads makes only those reads count on which the replicas have agreed in the end.
 	AllowsStaleReads bool
 	Unserved         []string // the nodes that have not served one of those reads
+	// ReadsAtHome makes a list count only for the object of its round, since other nodes may have the others.
+	ReadsAtHome bool
 	// These have what the experiments of a dry run have shown, by client.
 	Replicas, FinalDeletes map[string][]string
 
@@ -258,7 +260,7 @@ func (c *Checker) eachHistory(s *clientState, record func(h *history.History, ke
 	for e, h := range c.histories {
 		switch {
 		case e != s.entry && (s.entry.Role != hurl.Write || s.entry.Object != e.Object):
-		case e.Role == hurl.List && !c.AllowsStaleReads:
+		case e.Role == hurl.List && !c.AllowsStaleReads && !c.ReadsAtHome:
 			record(h, e.Object)
 		default:
 			record(h, s.unique)
@@ -325,6 +327,14 @@ func (c *Checker) recordReading(s *clientState, op *history.Op, words []string) 
 	case slices.Contains(words, client.Everywhere):
 		if c.AllowsStaleReads { // Otherwise an ordinary read follows.
 			return c.recordRead(s, at, words[1:]), true
+		}
+	case s.entry.Role == hurl.List && c.ReadsAtHome:
+		answer := client.Missing
+		if slices.Contains(c.checkList(s.entry, op, words), s.unique) {
+			answer = client.Found
+		}
+		if s.entry.Complete {
+			return c.recordRead(s, at, []string{answer}), true
 		}
 	case s.entry.Role == hurl.List:
 		if listed := c.checkList(s.entry, op, words); !c.AllowsStaleReads {

@@ -162,7 +162,7 @@ func sendWith(t *testing.T, text string, isDryRun bool, system client.System,
 		file, err := hurl.Parse("f", text)
 		check.Must(t, err)
 		c = NewChecker(file)
-		c.AllowsStaleReads = system.AllowsStaleReads
+		c.AllowsStaleReads, c.ReadsAtHome = system.AllowsStaleReads, system.ReadsAtHome
 		c.Fault(sim.Time(4500*sim.Millisecond), Crash)
 		s, began := start(), time.Now()
 		out := lineWriter(func(line string) {

@@ -89,6 +89,7 @@ func (c *cluster) dataAt(node string, age time.Duration) map[string]string {
 	for i, e := range c.log {
 		switch isOld := e.at < 4*time.Second && age > 5*time.Second; {
 		case c.trait == "lags" && node == "c" && age < e.at+time.Minute:
+		case c.trait == "lags everywhere" && age < min(e.at+time.Second, 3*time.Second):
 		case c.trait == "skips "+e.method && node == "c" && isOld:
 		case c.trait == "forgets" && isOld, c.trait == "replays slowly" && isOld && age < time.Minute:
 		case c.trait == "elects late" && isOld && age < 17*time.Minute:
@@ -113,6 +114,9 @@ func sendToCluster(t *testing.T, trait, text string, system client.System) *Chec
 func TestOnlyFaultyClustersViolate(t *testing.T) {
 	eventual := client.System{Nodes: clusterNodes, Replicas: clusterNodes, AllowsStaleReads: true}
 	strict, one := client.System{Nodes: clusterNodes, Replicas: clusterNodes}, client.System{Nodes: clusterNodes[:1]}
+	shards := client.System{Nodes: clusterNodes, Rules: client.Rules{IsFourthModel: true, ReadsAtHome: true}}
+	unstated := shards
+	unstated.Replicas = clusterNodes
 	write, _, _ := strings.Cut(keyWorkload, "\n\n")
 	listed := write + "\n# gyre: list key complete\nGET {{service}}/\nHTTP 200\n[Captures]\nkey: body"
 	for i, c := range []struct {
@@ -131,6 +135,14 @@ func TestOnlyFaultyClustersViolate(t *testing.T) {
 		{"lags", listed, eventual, ""},
 		{"lags", keyWorkload, strict, WritesStay},
 		{"lags", strings.Replace(keyWorkload, "read key", "read key within=5s", 1), eventual, ReplicasAgree},
+		{"lags", keyWorkload, unstated, ""},
+		{"lags", listed, unstated, ""},
+		{"loses a node", keyWorkload, unstated, ""},
+		{"lags everywhere", keyWorkload, eventual, ""},
+		{"lags everywhere", keyWorkload, unstated, WritesStay},
+		{"lags everywhere", listed, unstated, WritesStay},
+		{"shares nothing", listed, shards, ""},
+		{"forgets", listed, shards, WritesStay},
 		{"elects late", keyWorkload, eventual, ""},
 		{"replays slowly", keyWorkload, eventual, ""},
 		{"forgets", keyWorkload, eventual, WritesStay},

@@ -45,7 +45,7 @@ func (r *Requests) GoTo(host string) bool {
 }
 
 // LatestClientModel is the revision of the clients in a new scenario.
-const LatestClientModel = "3"
+const LatestClientModel = "4"
 
 // ClientVersion returns the number of the clients' model.
 func (p *Plan) ClientVersion() int {
@@ -64,8 +64,12 @@ func requestDeclarations() []declaration {
 				}
 				return nil
 			}},
-		{"replicas URLS|none", "These nodes must agree in the end. By default a run without faults shows which do.",
-			(*Plan).parseReplicas},
+		{"replicas URLS|none", "These nodes must agree in the end. Until then their reads may be stale.",
+			func(p *Plan, rest string) error { return p.parseReplicas("replicas", rest, &p.Traits.Replicas) }},
+		{"seen-replicas URLS|none", "Without that line, a finding records which nodes share writes without faults.",
+			func(p *Plan, rest string) error {
+				return p.parseReplicas("seen-replicas", rest, &p.Traits.SeenReplicas)
+			}},
 		{"final-deletes NAMES|none", "No update brings these objects back. By default that run shows this too.",
 			(*Plan).parseFinalDeletes},
 	}

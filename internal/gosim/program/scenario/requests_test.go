@@ -53,15 +53,18 @@ func TestClientsKnowSeveralNodes(t *testing.T) {
 	dir := t.TempDir()
 	check.Must(t, os.WriteFile(filepath.Join(dir, "r.hurl"), []byte("GET {{service}}/"), 0o666))
 	for lines, want := range map[string]string{
-		"http://n1..n2:80/v1,http://b/":      "[http://n1:80/v1 http://n2:80/v1 http://b] [] stale=true",
-		"http://a/x,y":                       "[http://a/x,y] [] stale=false",
-		"http://n1\nreplicas http://n1..n2":  "[http://n1] [[http://n1 http://n2]] stale=true",
-		"http://n1..n2\nexpect linearizable": "stale=false",
-		"http://n1..n2\nclient-model 2":      "stale=false",
-		"http://n1\nreplicas http://m1..m2":  "one of them as in an earlier client line",
-		"http://a,b":                         "bad URL",
-		"http://n3..n1":                      "bad URL",
-		"http://n1..n99999999999999999999":   "at most 32 nodes",
+		"http://n1..n2:80/v1,http://b/":                          "[http://n1:80/v1 http://n2:80/v1 http://b] [] stale=false",
+		"http://n1..n2\nclient-model 3":                          "stale=true",
+		"http://n1..n2\nreplicas none":                           "stale=false",
+		"http://n1\nseen-replicas http://n1..n2":                 "stale=false",
+		"http://a/x,y":                                           "[http://a/x,y] [] stale=false",
+		"http://n1\nreplicas http://n1..n2":                      "[http://n1] [[http://n1 http://n2]] stale=true",
+		"http://n1\nreplicas http://n1..n2\nexpect linearizable": "stale=false",
+		"http://n1..n2\nclient-model 2":                          "stale=false",
+		"http://n1\nreplicas http://m1..m2":                      "one of them as in an earlier client line",
+		"http://a,b":                                             "bad URL",
+		"http://n3..n1":                                          "bad URL",
+		"http://n1..n99999999999999999999":                       "at most 32 nodes",
 	} {
 		p, err := Parse(filepath.Join(dir, "s.txt"), "host a runs ./a\nclient c sends r.hurl to "+lines+"\nsettle 1s")
 		got := fmt.Sprint(err)
@@ -114,5 +117,29 @@ func TestFilesOfRequestsAreReadWithinLimits(t *testing.T) {
 		if want == "" && err != nil || !strings.Contains(fmt.Sprint(err), want) {
 			t.Errorf("%.60q: got %v, want %q", text, err, want)
 		}
+	}
+}
+
+func TestFindingFollowsThePromiseOfItsScenario(t *testing.T) {
+	dir := t.TempDir()
+	check.Must(t, os.WriteFile(filepath.Join(dir, "r.hurl"), []byte("GET {{service}}/"), 0o666))
+	parse := func(lines string) *Plan {
+		p, err := Parse(filepath.Join(dir, "s.txt"), "host a runs ./a\nclient c sends r.hurl to http://n1\n"+lines+"settle 1s")
+		check.Must(t, err)
+		return p
+	}
+	const stated = "replicas http://n1..n2\n"
+	for _, c := range []struct {
+		finding, scenario string
+		stale, fits       bool
+	}{
+		{"seen-" + stated, "", false, true},
+		{"seen-" + stated, stated, true, false},
+		{stated, stated, true, true},
+		{stated, "", false, false},
+		{stated + "client-model 3\n", "", true, true},
+	} {
+		p, misfit, _ := parse(c.scenario).Refit(parse(c.finding))
+		check.Equal(t, fmt.Sprint(c), []bool{p.AllowsStaleReads(p.RequestFiles()[0]), misfit == ""}, []bool{c.stale, c.fits})
 	}
 }

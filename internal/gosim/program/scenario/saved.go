@@ -137,10 +137,7 @@ func (p *Plan) Refit(old *Plan) (plan *Plan, misfit string, obsolete bool) {
 	plan.Omitted, plan.MaxBackoff = nil, cmp.Or(p.MaxBackoff, old.MaxBackoff)
 	plan.Omit(old.Omitted)
 	plan.Rounds, plan.Interleaved = old.Rounds, old.Interleaved
-	plan.Traits = old.Traits
-	if !slices.Equal(old.NodesOf(old.RequestFiles()...), p.NodesOf(p.RequestFiles()...)) {
-		plan.Traits.Replicas = p.Traits.Replicas
-	}
+	plan.Traits = p.refitTraits(old)
 	plan.Target, plan.Accepted = old.Target, old.Accepted
 	plan.Story, plan.laterComments, plan.hasSeedLine = old.Story, old.laterComments, old.hasSeedLine
 	// An upgrade names a further program, so the executables must be checked again.
@@ -162,7 +159,8 @@ func (p *Plan) Refit(old *Plan) (plan *Plan, misfit string, obsolete bool) {
 		misfit, obsolete = "its faults name hosts that the scenario no longer has", true
 	case slices.ContainsFunc(plan.Steps, forbidden) || tooLong || !p.mayLeaveDown(plan.Without):
 		misfit, obsolete = "the scenario no longer allows its faults", true
-	case slices.ContainsFunc(old.Expect, dropped) || old.setup() != plan.setup():
+	case slices.ContainsFunc(old.Expect, dropped) || old.setup() != plan.setup(),
+		old.Traits.String() != plan.Traits.String():
 		misfit = "the scenario has changed since it was saved"
 	}
 	return plan, misfit, obsolete

@@ -16,16 +16,12 @@ import (
 // scenario does not state, and a finding records them. A field is nil while it is not known.
 type Traits struct {
 	Replicas     [][]string // the sets of nodes that have the same data, as URLs
+	SeenReplicas [][]string // those that a dry run has found, which allow no stale reads
 	FinalDeletes []string   // the kinds of objects for which an update after the delete has no effect
 }
 
 func (t Traits) String() (text string) {
-	for _, nodes := range t.Replicas {
-		text += "replicas " + strings.Join(nodes, ",") + "\n"
-	}
-	if t.Replicas != nil && len(t.Replicas) == 0 {
-		text += "replicas none\n"
-	}
+	text = formatSets("replicas", t.Replicas) + formatSets("seen-replicas", t.SeenReplicas)
 	switch {
 	case len(t.FinalDeletes) > 0:
 		text += "final-deletes " + strings.Join(t.FinalDeletes, ",") + "\n"
@@ -35,10 +31,28 @@ func (t Traits) String() (text string) {
 	return text
 }
 
+func formatSets(verb string, sets [][]string) (text string) {
+	if sets != nil && len(sets) == 0 {
+		return verb + " none\n"
+	}
+	for _, nodes := range sets {
+		text += verb + " " + strings.Join(nodes, ",") + "\n"
+	}
+	return text
+}
+
+// ReplicaSets returns the sets of nodes that must agree in the end.
+func (t Traits) ReplicaSets() [][]string {
+	if t.Replicas != nil {
+		return t.Replicas
+	}
+	return t.SeenReplicas
+}
+
 // Or returns t, with the traits of other in place of those that are not known.
 func (t Traits) Or(other Traits) Traits {
-	if t.Replicas == nil {
-		t.Replicas = other.Replicas
+	if t.ReplicaSets() == nil {
+		t.Replicas, t.SeenReplicas = other.Replicas, other.SeenReplicas
 	}
 	if t.FinalDeletes == nil {
 		t.FinalDeletes = other.FinalDeletes
@@ -49,24 +63,24 @@ func (t Traits) Or(other Traits) Traits {
 // LacksTraits reports whether the run of the plan depends on a trait that is not known.
 func (p *Plan) LacksTraits() bool {
 	return p.ClientVersion() >= 3 && slices.ContainsFunc(p.RequestFiles(), func(f *hurl.File) bool {
-		return p.Traits.Replicas == nil && len(p.NodesOf(f)) > 1 ||
+		return p.Traits.ReplicaSets() == nil && len(p.NodesOf(f)) > 1 ||
 			p.Traits.FinalDeletes == nil && len(f.UpdatedAndDeleted()) > 0
 	})
 }
 
-func (p *Plan) parseReplicas(rest string) error {
+func (p *Plan) parseReplicas(verb, rest string, sets *[][]string) error {
 	if rest == "none" {
-		p.Traits.Replicas = [][]string{}
+		*sets = [][]string{}
 		return nil
 	}
 	nodes, err := parseURLs(rest)
 	if err != nil {
-		return fmt.Errorf("replicas: %w", err)
+		return fmt.Errorf("%s: %w", verb, err)
 	}
 	if len(nodes) < 2 || !intersect(p.NodesOf(p.RequestFiles()...), nodes) {
-		return errors.New("replicas: name at least two URLs, one of them as in an earlier client line")
+		return errors.New(verb + ": name at least two URLs, one of them as in an earlier client line")
 	}
-	p.Traits.Replicas = append(p.Traits.Replicas, nodes)
+	*sets = append(*sets, nodes)
 	return nil
 }
 
@@ -130,7 +144,7 @@ func (p *Plan) NodesOf(files ...*hurl.File) (nodes []string) {
 
 // ReplicasOf returns the first set of replicas that has one of some nodes, or nil.
 func (p *Plan) ReplicasOf(nodes ...string) []string {
-	for _, replicas := range p.Traits.Replicas {
+	for _, replicas := range p.Traits.ReplicaSets() {
 		if intersect(replicas, nodes) && p.ClientVersion() >= 3 {
 			return replicas
 		}
@@ -138,13 +152,52 @@ func (p *Plan) ReplicasOf(nodes ...string) []string {
 	return nil
 }
 
-// AllowsStaleReads reports whether the reads of a file need to be right only in the end. That is so for a service with
-// several nodes, unless the scenario promises more.
-func (p *Plan) AllowsStaleReads(f *hurl.File) bool {
-	return !slices.ContainsFunc(p.Expect, p.IsAboutRequests) && slices.ContainsFunc(p.Groups, func(g Group) bool {
-		r := g.Requests
-		return r != nil && r.File == f && p.ClientVersion() >= 3 && (len(r.Nodes) > 1 || p.ReplicasOf(r.Nodes...) != nil)
+// anyClient reports whether a condition holds for the nodes of some line that sends a file.
+func (p *Plan) anyClient(f *hurl.File, holds func(nodes []string) bool) bool {
+	return slices.ContainsFunc(p.Groups, func(g Group) bool {
+		return g.Requests != nil && g.Requests.File == f && holds(g.Requests.Nodes)
 	})
+}
+
+// AllowsStaleReads reports whether the reads of a file need to be right only in the end. That is so if the scenario
+// says that all its clients talk to replicas, and promises no more.
+func (p *Plan) AllowsStaleReads(f *hurl.File) bool {
+	switch {
+	case slices.ContainsFunc(p.Expect, p.IsAboutRequests):
+		return false
+	case p.ClientVersion() == 3:
+		return p.anyClient(f, func(nodes []string) bool { return len(nodes) > 1 || p.ReplicasOf(nodes...) != nil })
+	}
+	return p.Traits.Replicas != nil && !p.anyClient(f, func(nodes []string) bool { return p.ReplicasOf(nodes...) == nil })
+}
+
+// LeavesConsistencyOpen reports whether a file goes to several nodes, of which the scenario says neither that their
+// reads may be stale nor that they are linearizable.
+func (p *Plan) LeavesConsistencyOpen(f *hurl.File) bool {
+	return p.ClientVersion() >= 4 && len(p.NodesOf(f)) > 1 && !p.AllowsStaleReads(f) &&
+		!slices.ContainsFunc(p.Expect, p.IsAboutRequests)
+}
+
+// ReadsAtHome reports whether clients that have a choice read each object at the node that has last changed it.
+func (p *Plan) ReadsAtHome(f *hurl.File) bool {
+	return p.LeavesConsistencyOpen(f) && p.anyClient(f, func(nodes []string) bool { return len(nodes) > 1 })
+}
+
+// refitTraits returns the traits with which a finding runs in the scenario p.
+func (p *Plan) refitTraits(old *Plan) Traits {
+	t := old.Traits
+	hasSameNodes := slices.Equal(old.NodesOf(old.RequestFiles()...), p.NodesOf(p.RequestFiles()...))
+	switch {
+	case old.ClientVersion() < 4:
+		if !hasSameNodes {
+			t.Replicas = p.Traits.ReplicaSets()
+		}
+	case !hasSameNodes || p.Traits.Replicas != nil:
+		t.Replicas, t.SeenReplicas = p.Traits.Replicas, p.Traits.SeenReplicas
+	default:
+		t.Replicas, t.SeenReplicas = nil, t.ReplicaSets()
+	}
+	return t
 }
 
 // IsAboutRequests reports whether e promises that no read of a file of requests is stale.

@@ -34,6 +34,9 @@ func (w *world) requestsEnv(h *host, life uint32) []string {
 			AllowsStaleReads: w.plan.AllowsStaleReads(r.File), FinalDeletes: w.plan.Traits.FinalDeletes,
 		}
 	}
+	if w.plan.ClientVersion() >= 4 {
+		config.Rules = client.Rules{IsFourthModel: true, ReadsAtHome: w.plan.ReadsAtHome(r.File)}
+	}
 	config.Setup, _ = w.judge.Setup(h.judged)
 	return config.Env()
 }

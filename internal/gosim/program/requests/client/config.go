@@ -29,7 +29,7 @@ type Config struct {
 	System `json:"-"`
 }
 
-// A System is what a client of the latest model knows about its service. It is zero for the earlier models, whose
+// A System is what a client knows about its service. It is zero for the first two models, whose
 // clients have one node and overlap only updates.
 type System struct {
 	Nodes     []string      // the URLs to which the client sends its rounds
@@ -39,6 +39,15 @@ type System struct {
 	Replicas         []string // the nodes that are
 	AllowsStaleReads bool     // until the replicas are compared
 	FinalDeletes     []string // the kinds of objects whose updates may overlap their delete
+
+	Rules `json:"-"`
+}
+
+// Rules are what the fourth model adds. They are encoded apart, since decoding them would shift the random numbers of
+// the earlier models.
+type Rules struct {
+	IsFourthModel bool
+	ReadsAtHome   bool // an object is read at the node that has last changed it
 }
 
 // The program gets its Config as JSON, in several variables, since Linux limits the length of each.
@@ -54,6 +63,10 @@ func (c Config) Env() (env []string) {
 		system, _ := json.Marshal(c.System)
 		text = slices.Concat(text, []byte("\n"), system)
 	}
+	if c.IsFourthModel {
+		rules, _ := json.Marshal(c.Rules)
+		text = slices.Concat(text, []byte("\n"), rules)
+	}
 	for part := range slices.Chunk(text, maxEnvLength) {
 		env = append(env, fmt.Sprintf(configEnv+"=%s", len(env), part))
 	}
@@ -65,9 +78,11 @@ func configFromEnv() (c Config, err error) {
 	for i := 0; text.Len() == i*maxEnvLength; i++ {
 		text.WriteString(os.Getenv(fmt.Sprintf(configEnv, i)))
 	}
-	config, system, hasSystem := strings.Cut(text.String(), "\n")
-	if err = json.Unmarshal([]byte(config), &c); err == nil && hasSystem {
-		err = json.Unmarshal([]byte(system), &c.System)
+	targets := []any{&c, &c.System, &c.Rules}
+	for i, line := range strings.SplitN(text.String(), "\n", len(targets)) {
+		if err == nil {
+			err = json.Unmarshal([]byte(line), targets[i])
+		}
 	}
 	return c, err
 }

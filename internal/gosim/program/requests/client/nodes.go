@@ -55,6 +55,12 @@ func (c *client) holders(id objectID) []string {
 // route returns the nodes at which to try a request, beginning so many places after the current one.
 func (c *client) route(e *hurl.Entry, vars hurl.Vars, offset int) []string {
 	first, holders := (c.node+offset)%len(c.Nodes), c.holders(idOf(e, vars))
+	if home, ok := c.homes[idOf(e, vars)]; ok && c.ReadsAtHome && !e.Role.Writes() {
+		if !c.isRecovering { // After the faults, that node may be gone for good.
+			return []string{home}
+		}
+		first = slices.Index(c.Nodes, home)
+	}
 	return slices.DeleteFunc(slices.Concat(c.Nodes[first:], c.Nodes[:first]), func(node string) bool {
 		return !slices.Contains(holders, node)
 	})
@@ -103,6 +109,9 @@ func (c *client) isInDoubt(r *reply) bool {
 // learnNode notes where an object has been written, and which node is to get the next request.
 func (c *client) learnNode(r *reply) {
 	if !c.isEarlierModel && r.entry.Role == hurl.Write && (r.ok() || !c.DryRun && !r.isUnprocessed()) {
+		c.homes[r.object] = r.node
+	}
+	if c.ReadsAtHome && r.ok() && (r.entry.Role == hurl.Update || r.entry.Role == hurl.Delete) {
 		c.homes[r.object] = r.node
 	}
 	switch {

@@ -303,7 +303,7 @@ func (c *client) readBack() {
 		e := again.entry
 		isOwed := again.seen || again.object.acknowledged && !e.IsDraft
 		if e.Role == hurl.List {
-			isOwed = last[e] == again && !e.IsDraft
+			isOwed = last[e] == again && !e.IsDraft || c.ReadsAtHome && again.canShowLoss()
 		}
 		if !isOwed {
 			continue
