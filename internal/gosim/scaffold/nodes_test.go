@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"gyre/internal/gosim/program/requests/hurl"
 	"gyre/internal/testkit/check"
 )
 
@@ -13,15 +14,18 @@ func TestEachNodeGetsAHost(t *testing.T) {
 		`{kv_a: {build: ., image: kv, environment: {PORT: 81, PEER: "kv_b:82"}},
 		kv_b: {image: kv, environment: {PORT: 82, PEER: "kv_a:81"}}}`: `host kv-a: PEER=kv-b:82 PORT=81 bin/gyre/service
 host kv-b: PEER=kv-a:81 PORT=82 bin/gyre/service
-client c1,c2: http://kv-a:81,http://kv-b:82`,
+client c1,c2: http://kv-a:81,http://kv-b:82
+replicas http://kv-a:81,http://kv-b:82`,
 
 		`{kv: {build: ., deploy: {replicas: 2}}, spare: {build: ., profiles: [x]}}`: `host kv-1,kv-2: bin/gyre/service
-client c1,c2: http://kv-1:80,http://kv-2:80`,
+client c1,c2: http://kv-1:80,http://kv-2:80
+replicas http://kv-1:80,http://kv-2:80`,
 
 		`{a: {build: ., hostname: one, command: "-peers 2=two:7"},
 		b: {build: ., container_name: two, command: "-peers 1=one:7"}}`: `host one: bin/gyre/service -peers 2=two:7
 host two: bin/gyre/service -peers 1=one:7
-client c1,c2: http://one:80,http://two:80`,
+client c1,c2: http://one:80,http://two:80
+replicas http://one:80,http://two:80`,
 
 		`{api: {build: ., command: serve, expose: [80]},
 		worker: {build: ., command: work}}`: `host api: bin/gyre/service serve
@@ -51,6 +55,23 @@ func main() { a.H{}.Add(r.Group("/x")); b.H{}.Add(r.Group("/y")); http.ListenAnd
 		for _, want := range []string{want, "route GET /x/a", "route GET /y/b"} {
 			if text := p.Files[0].Text + p.Files[1].Text; !strings.Contains(text, want) {
 				t.Errorf("%s: %s is missing:\n%s", address, want, text)
+			}
+		}
+	}
+}
+
+func TestRedirectAcknowledgesNoDraftedChange(t *testing.T) {
+	p, err := Propose(writeProject(t, map[string]string{"main.go": mainWith("", `http.HandleFunc("PUT /notes/{id}", f)
+http.HandleFunc("GET /notes/{id}", f); http.HandleFunc("DELETE /notes/{id}", f); http.ListenAndServe(":80", nil)`),
+	}), io.Discard)
+	check.Must(t, err)
+	file, err := hurl.Parse("f", p.Files[1].Text)
+	check.Must(t, err)
+	check.Equal(t, "has a delete", file.Has(hurl.Delete), true)
+	for _, e := range file.Entries {
+		for _, status := range []int{200, 204, 301, 302, 303, 307, 308} {
+			if e.Role.Writes() && e.Expects(status) != (status < 300) {
+				t.Errorf("%s is wrong about the status %d", e.Route(), status)
 			}
 		}
 	}

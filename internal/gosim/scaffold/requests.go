@@ -101,7 +101,12 @@ func draftRequests(c *command, routes []route) File {
 	return File{Path: requestsFile, Text: strings.TrimSpace(d.file.String()) + "\n", Summary: summary}
 }
 
-const succeeds = "HTTP *\n[Asserts]\nstatus < 400"
+// A redirect acknowledges no change, since a follower sends one in place of making it. Only the forms for signing up
+// and logging in may end in one, and not in a 307 or 308, which ask for the request to be repeated.
+const (
+	succeeds = "HTTP *\n[Asserts]\nstatus < 300"
+	admits   = "HTTP *\n[Asserts]\nstatus < 304"
+)
 
 func (d *draft) addLogin() {
 	isPlain := func(pattern *regexp.Regexp) func(string) bool {
@@ -118,7 +123,7 @@ func (d *draft) addLogin() {
 	if ok {
 		d.setup = register
 		d.add("# gyre: setup", "# TODO: check the body that creates a user.", "POST {{service}}"+register.path,
-			d.guessBody(register).format("gyreuser", ""), succeeds)
+			d.guessBody(register).format("gyreuser", ""), admits)
 	}
 	capture := "" // Without a token, the session is in a cookie.
 	if scheme := d.authorizationScheme(); scheme != "" {
@@ -127,7 +132,7 @@ func (d *draft) addLogin() {
 		capture = captureFirst("token", append(inMaps, d.guessKey(body{}, "accesstoken", "token"))[0])
 	}
 	d.add("# gyre: login", "# TODO: log in as a user that exists.", "POST {{service}}"+login.path,
-		d.guessBody(login).format("gyreuser", ""), succeeds, capture)
+		d.guessBody(login).format("gyreuser", ""), admits, capture)
 }
 
 // authorizationScheme returns the word that the service expects before a token, or "" if it seems to have no tokens.

@@ -331,6 +331,12 @@ func (s *serviceProject) choosePort() (port string, isLoopback bool) {
 // addClients adds the clients of an HTTP service. Their requests bring the checks with them.
 func (s *serviceProject) addClients(urls []string) {
 	s.add("client c1,c2 sends %s to %s", requestsFile, strings.Join(urls, ","))
+	if len(urls) > 1 {
+		s.add("")
+		s.comment("These nodes must agree in the end. If they are shards, write %q. If no read may ever be stale, add %q.",
+			"replicas none", "expect linearizable")
+		s.add("replicas %s", strings.Join(urls, ","))
+	}
 	s.add("")
 	s.comment("After the faults, the clients wait for the service to recover, and read their writes back.")
 	s.add("settle 5s")

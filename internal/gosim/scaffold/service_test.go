@@ -35,7 +35,7 @@ func mainWith(imports, body string) string {
 }
 
 var (
-	describesProject = regexp.MustCompile(`(?m)^(host|schema|files|before|assume|client|expect set|# host) .*\n`)
+	describesProject = regexp.MustCompile(`(?m)^(host|schema|files|before|assume|client|replicas|expect set|# host) .*\n`)
 	activeRequest    = regexp.MustCompile(`(?m)^([A-Z]+) \{\{service\}\}(.*)`)
 )
 
