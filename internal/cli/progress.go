@@ -54,6 +54,14 @@ func (l *Live) Show(line func() string) {
 	fmt.Fprint(l.w, eraseLine+text)
 }
 
+// ShowIfIdle is like Show, but only once an update is some seconds overdue.
+func (l *Live) ShowIfIdle(line func() string) {
+	const grace = 5 * time.Second
+	if time.Since(l.lastShown) >= l.interval+grace {
+		l.Show(line)
+	}
+}
+
 // dropPartsToFit shortens a progress line to width by dropping parts from its end. It truncates the first part if
 // even that is too long.
 func dropPartsToFit(line string, width int) string {

@@ -23,10 +23,21 @@ const (
 // progress, unless that is nil, after each run. It returns nil if the first of them has no outcome, as when ctx ends.
 // If ctx ends later, the explanation says less.
 func Explain(ctx context.Context, p *scenario.Plan, o *expect.Outcome, progress func(runs int)) *explain.Explanation {
+	return explainRun(ctx, p, o, nil, progress)
+}
+
+// explainRun is Explain for a run whose events may have been recorded already.
+func explainRun(ctx context.Context, p *scenario.Plan, o *expect.Outcome, log *world.EventLog, progress func(runs int),
+) *explain.Explanation {
 	p = p.WithTarget(o.Violation.Cause)
 	p.Keep, p.Baseline, p.KeepHistory = "", nil, false
 	x := &explainer{ctx: ctx, progress: progress}
-	failing := x.record(p)
+	var failing *story.Run
+	if log != nil {
+		failing = story.NewRun(p, o, log.Events)
+	} else {
+		failing = x.record(p)
+	}
 	if failing == nil {
 		return nil
 	}

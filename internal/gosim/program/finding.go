@@ -11,6 +11,7 @@ import (
 	"gyre/internal/finding"
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/gosim/program/world"
 )
 
 // A saved finding is a scenario like any other, with a generated comment that describes the violation, the cause line
@@ -90,9 +91,10 @@ type Finding struct {
 
 	Explanation *explain.Explanation // nil unless a campaign has explained it
 
-	Notes    []string       // people's comments in the file that is being shrunk
-	recorded finding.Record // of that file
-	minimal  bool           // shrinking has run to its end
+	Notes    []string        // people's comments in the file that is being shrunk
+	recorded finding.Record  // of that file
+	minimal  bool            // shrinking has run to its end
+	events   *world.EventLog // of the run that has confirmed Plan with the full wait, until it is explained; or nil
 }
 
 // Cause returns the identity of the finding. Two failures are the same finding if they have the same symptom and need

@@ -15,7 +15,7 @@ import (
 // tryInterleaved runs a plan that a search has made to interleave handlers. It is there to expose races, and
 // lacks the timeline that its scenario may need to get anywhere, so that something is late or missing does not count.
 func (s *Search) tryInterleaved(ctx context.Context, p *scenario.Plan) trial {
-	t := s.try(ctx, p)
+	t := s.tryBriefly(ctx, p)
 	if t.failed() {
 		t.ignore(func(v *expect.Violation) bool { return p.IsLiveness(v.Property) })
 	}

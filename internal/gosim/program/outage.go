@@ -50,7 +50,7 @@ func (s *Search) tryLongOutage(ctx context.Context, p *scenario.Plan) []trial {
 // tryWithinBudget runs a plan with one long outage. If that takes more events than the plan's budget, it runs the plan
 // again with an outage that fits. The plan of the trial has no budget, so that it can be shrunk and saved.
 func (s *Search) tryWithinBudget(ctx context.Context, p *scenario.Plan) trial {
-	t := s.try(ctx, p)
+	t := s.tryBriefly(ctx, p)
 	var over world.OverBudget
 	if errors.As(t.err, &over) {
 		p = p.Clone()
@@ -58,7 +58,7 @@ func (s *Search) tryWithinBudget(ctx context.Context, p *scenario.Plan) trial {
 		// Leave half of the events for the recovery.
 		d.For = harness.RoundDown(min(d.For, over.At.Sub(d.At)) / 2)
 		if d.For > scenario.ShortOutage {
-			t = s.try(ctx, p)
+			t = s.tryBriefly(ctx, p)
 		}
 	}
 	t.plan.EventBudget = 0

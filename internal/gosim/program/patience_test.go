@@ -8,6 +8,7 @@ import (
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/requests"
 	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/gosim/program/world"
 	"gyre/internal/testkit/check"
 	"gyre/sim"
 )
@@ -38,4 +39,44 @@ func TestFailureToRecoverIsShrunkWithAShortWait(t *testing.T) {
 		check.Equal(t, "the wait of the result", f.Plan.Patience(), scenario.DefaultMaxBackoff)
 		check.Equal(t, "runs with the full wait", fullRuns, wantFullRuns)
 	}
+}
+
+func TestSearchWaitsInFullOnlyForWhatIsNew(t *testing.T) {
+	// search returns the number of findings, and of the runs that have waited for more than the short time.
+	search := func(recovery sim.Duration, accept string) (findings, longWaits int) {
+		p := newProject(t)
+		p.write("r.hurl", "GET {{service}}/")
+		base, err := scenario.Parse(p.path("s.txt"), "host a runs ./a\nclient c sends r.hurl to http://a\n"+
+			"faults crash,pause\n1s crash a for=1s\nsettle 5s")
+		check.Must(t, err)
+		base.Programs.Checked = true
+		run := func(plan *scenario.Plan) (*expect.Outcome, error) {
+			j, wait := expect.New(plan, sim.New[world.Message](sim.Config{})), sim.Duration(0)
+			if plan.HasDirective("crash") {
+				wait = min(recovery, plan.Patience())
+			}
+			if wait > shortPatience {
+				longWaits++
+			}
+			if wait == plan.Patience() {
+				j.Violate(&expect.Violation{Property: requests.Recovers, Host: "c", Class: "GET /"})
+			}
+			o := j.Finish(false)
+			o.Virtual = plan.End().Sub(0) + plan.TimeToSettle() + wait
+			return o, nil
+		}
+		c := &testCampaign{Accept: accept, Subject: Subject{
+			Search: Search{Base: base, First: 1, Count: 10, Workers: 1, runPlan: run}, Scenario: p.path("s.txt"),
+		}}
+		r, err := c.Run(t.Context())
+		check.Must(t, err)
+		return len(r.Findings), longWaits
+	}
+	findings, longWaits := search(sim.Hour, "")
+	check.Equal(t, "findings of a dead service", findings, 1)
+	check.Equal(t, "full waits, for the cause and for its shrunk scenario", longWaits, 2)
+	findings, _ = search(5*sim.Minute, "")
+	check.Equal(t, "findings of a slow service", findings, 0)
+	_, longWaits = search(sim.Hour, "known")
+	check.Equal(t, "each excused failure has had the full wait", longWaits > 5, true)
 }

@@ -42,6 +42,9 @@ type Search struct {
 	ops     []expect.Op                                     // operations that test programs offer
 	learned kind                                            // with what the baseline run has shown; nil before that run
 	runPlan func(p *scenario.Plan) (*expect.Outcome, error) // replaces real runs in tests
+	// failsAnyway reports whether a violation needs no confirmation by the full wait. If it is nil, all runs have that.
+	failsAnyway func(context.Context, trial, *expect.Violation) bool
+	keepsEvents bool // see Finding.events
 }
 
 // A trial is a plan with the outcome of its run, or with the error that prevented one.
@@ -49,6 +52,8 @@ type trial struct {
 	*expect.Outcome
 	plan *scenario.Plan
 	err  error
+
+	hasCause map[string]bool // as in Case; may be nil
 
 	isLongOutage  bool // it is one of the runs of Search.tryLongOutage
 	isInterleaved bool // it is that of Search.tryInterleaved
@@ -186,7 +191,7 @@ func (s *Search) trySeed(ctx context.Context, seed sim.Seed, target finding.Caus
 		case len(p.Interleaved) > len(s.Base.Interleaved):
 			trials = append(trials, s.tryInterleaved(ctx, p))
 		default:
-			trials = append(trials, s.try(ctx, p))
+			trials = append(trials, s.tryBriefly(ctx, p))
 		}
 	}
 	return trials
@@ -232,12 +237,12 @@ func (s *Search) Reduce(ctx context.Context, f *Finding) {
 	s.reduce(ctx, f)
 }
 
-// shortPatience is how long the clients wait for the service in the runs that shrink and explain a failure.
+// shortPatience is how long the clients wait for the service in the runs that find, shrink and explain a failure.
 const shortPatience = sim.Minute
 
 // hasOutwaited reports whether the clients of a run have waited at least twice as long as patience.
 func hasOutwaited(p *scenario.Plan, o *expect.Outcome, patience sim.Duration) bool {
-	return p.HasRequests() && min(p.Patience(), o.Virtual-p.End().Sub(0)-p.TimeToSettle()) >= 2*patience
+	return p.HasRequests() && min(p.Patience(), waited(p, o)) >= 2*patience
 }
 
 // reduceWithPatience reports whether it has shrunk f. Until that is confirmed f keeps its plan, since it may be saved.
@@ -257,11 +262,17 @@ func (s *Search) reduceWithPatience(ctx context.Context, f *Finding, patience si
 		}
 	}
 	search.reduce(ctx, &draft)
-	t, f.Runs = s.try(ctx, draft.Plan.WithPatience(0)), draft.Runs+1
+	var observers []sim.Observer[world.Message]
+	if s.keepsEvents {
+		draft.events = new(world.EventLog)
+		observers = append(observers, draft.events)
+	}
+	t, f.Runs = s.try(ctx, draft.Plan.WithPatience(0), observers...), draft.Runs+1
 	if !f.recursIn(t) {
 		return false
 	}
 	f.Plan, f.Outcome, f.Stopped, f.minimal = t.plan, t.Outcome, draft.Stopped, draft.minimal
+	f.events = draft.events
 	return true
 }
 

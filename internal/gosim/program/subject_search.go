@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"iter"
+	"maps"
 	"slices"
 
 	"gyre/internal/campaign"
@@ -31,6 +32,7 @@ func (s *Subject) Rounds(ctx context.Context) iter.Seq[caseRound] {
 	once := func(run func(context.Context) caseResult) caseRound {
 		return caseRound{Count: 1, Run: func(uint64) caseResult { return run(ctx) }}
 	}
+	s.failsAnyway = s.repeatsFailingCause
 	rounds := []caseRound{once(s.runWithoutFaults)}
 	if s.kind().HasTimeline(s.Base) {
 		rounds = append(rounds, once(s.runAsWritten))
@@ -87,7 +89,7 @@ func (s *Subject) runWithoutFaults(ctx context.Context) caseResult {
 }
 
 func (s *Subject) runAsWritten(ctx context.Context) caseResult {
-	t := s.try(ctx, s.Base.Clone())
+	t := s.tryBriefly(ctx, s.Base.Clone())
 	return caseResult{Failures: s.failuresOf(ctx, t), Merge: func(*caseResult) error {
 		if ctx.Err() == nil {
 			s.gaps = append(s.gaps, t.gaps("the scenario as written")...)
@@ -247,6 +249,7 @@ func (s *Subject) newFailure(t trial, v *expect.Violation) *failure {
 		found.Plan.Origin = cmp.Or(found.Plan.Origin, found.Plan.File)
 	}
 	f := &failure{Case: &Case{Finding: found, hasCause: map[string]bool{}}}
+	maps.Copy(f.Case.hasCause, t.hasCause)
 	f.Cause, f.Subject, f.Package = v.Cause, t.plan.ScenarioName(), s.groupOf(t.plan)
 	if v.Property == scenario.Failed {
 		f.Rank = finding.Crash
@@ -258,7 +261,9 @@ func (s *Subject) newFailure(t trial, v *expect.Violation) *failure {
 func (s *Subject) HasCause(ctx context.Context, f *campaign.Failure[*Case], cause finding.Cause) bool {
 	has, asked := f.Case.hasCause[cause.String()]
 	if !asked {
-		has = s.failsWithOnly(ctx, f.Case.Plan, cause)
+		p := f.Case.Plan
+		mayHurry := canHurry(p) && f.Case.file == "" && s.failsCampaign(f, cause)
+		has = mayHurry && s.failsWithOnly(ctx, p.WithPatience(shortPatience), cause) || s.failsWithOnly(ctx, p, cause)
 		if ctx.Err() == nil { // Otherwise the run may have been canceled.
 			f.Case.hasCause[cause.String()] = has
 		}
@@ -273,7 +278,7 @@ func (s *Subject) Shrink(ctx context.Context, f *campaign.Failure[*Case], checkp
 		return
 	}
 	written := f.Case.Plan
-	search := Search{Budget: s.Budget, Reseed: s.Reseed, runPlan: s.runPlan}
+	search := Search{Budget: s.Budget, Reseed: s.Reseed, runPlan: s.runPlan, keepsEvents: !s.NoExplain}
 	search.Smaller = func(found *Finding) {
 		if s.Smaller != nil {
 			s.Smaller(found)
@@ -295,6 +300,7 @@ func (s *Subject) Shrink(ctx context.Context, f *campaign.Failure[*Case], checkp
 // Explain implements campaign.Searcher.
 func (s *Subject) Explain(ctx context.Context, f *campaign.Failure[*Case]) {
 	if !s.NoExplain && s.runPlan == nil {
-		f.Case.Explanation = Explain(ctx, f.Case.Plan, f.Case.Outcome, s.Explaining)
+		f.Case.Explanation = explainRun(ctx, f.Case.Plan, f.Case.Outcome, f.Case.events, s.Explaining)
 	}
+	f.Case.events = nil
 }

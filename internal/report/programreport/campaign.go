@@ -53,6 +53,15 @@ func (p *Printer) Progress(r *program.Result) {
 	})
 }
 
+// KeepAlive shows the elapsed time while a long run leaves nothing else to show, until stop is called.
+func (p *Printer) KeepAlive() (stop func()) {
+	return cli.Every(time.Second, func() {
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		p.Live.ShowIfIdle(func() string { return "a long run is under way  " + cli.Wall(time.Since(p.Start)) })
+	})
+}
+
 // Replayed updates the progress line while saved findings are replayed.
 func (p *Printer) Replayed(what string, done, total int) {
 	p.mu.Lock()
@@ -117,7 +126,7 @@ func (p *Printer) Campaign(s *program.Search, r *program.Result, outcome cli.Out
 	case outcome == cli.BadUsage || outcome == cli.InternalError:
 		verdict = "error"
 	}
-	fmt.Fprintf(p.out, "%s  %s  %s\n", s.Base.Name, cli.PaintVerdict(p.Color, verdict), p.Totals(r))
+	fmt.Fprintf(p.out, "%s  %s  %s\n", s.Base.Name, cli.PaintVerdict(p.Color, verdict), p.Totals(r)+Unchecked(&r.Requests))
 	Requests(p.out, s.Base, &r.Requests)
 	printUnmet(p.out, s)
 	fmt.Fprint(p.out, Findings(r))

@@ -3,6 +3,7 @@ package programreport
 import (
 	"fmt"
 	"io"
+	"strings"
 
 	"gyre/internal/cli"
 	"gyre/internal/gosim/program/requests"
@@ -24,6 +25,14 @@ func Requests(w io.Writer, p *scenario.Plan, t *requests.Tally) {
 			fmt.Fprintln(w, " ", line)
 		}
 	}
+}
+
+// Unchecked returns the end of a verdict's line, which names the checks that the service's behaviour has turned off.
+func Unchecked(t *requests.Tally) string {
+	if t == nil || len(t.Unchecked) == 0 {
+		return ""
+	}
+	return "; not checked: " + cli.Printable(redact.Text(strings.Join(t.Unchecked, ", ")))
 }
 
 // Unknown returns why a run without a violation is inconclusive, or "" if its expectations hold. Requests that have

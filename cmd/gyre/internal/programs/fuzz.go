@@ -128,7 +128,9 @@ func (s *programsScenario) Fuzz(cmd *cobra.Command, f *subject.FuzzFlags) error 
 	if base != nil {
 		c.Base = subject.BaseAt(*base)
 	}
+	stopProgress := printer.KeepAlive()
 	result, runErr := subject.Run(ctx)
+	stopProgress()
 	if base != nil && runErr == nil {
 		findGuiltyHunks(ctx, f, subject, result, printer.Live)
 	}
@@ -184,7 +186,9 @@ func replayPrograms(cmd *cobra.Command, f *subject.ReplayFlags, files []string) 
 	// An explanation takes dozens of runs, which the known findings of a whole corpus are not worth.
 	const maxExplained = 3
 	c.ExplainKnown = f.Verbose || len(files) <= maxExplained
+	stopProgress := printer.KeepAlive()
 	result, err := subject.Run(ctx)
+	stopProgress()
 	printer.Live.Clear()
 	if err != nil {
 		return command.ClassifyRunError(err)

@@ -99,6 +99,8 @@ func TestServiceRecoversOnlyIfItTakesWritesAgain(t *testing.T) {
 	p.gyre("run s.txt", command.ExitOK, "409:")
 	scenario("QUOTA=1", "5500ms crash svc for=1s")
 	p.gyre("run s.txt", command.ExitOK, "PUT /notes/{unique} ceases to be acknowledged even without faults")
+	scenario("QUOTA=1", "quota none\n5500ms crash svc for=1s")
+	p.gyre("run s.txt --no-explain", command.ExitViolated, "violated the service recovers")
 	scenario("QUOTA=1 LOCK=1", "rounds 2\n5500ms crash svc for=1s")
 	p.gyre("run s.txt --no-explain", command.ExitViolated, "violated the service recovers")
 }
@@ -304,7 +306,7 @@ func TestOnlyReplicasMustAgree(t *testing.T) {
 	scenario("n1 n2", "")
 	p.gyre("run s.txt --no-explain", command.ExitViolated, "violated replicas agree in the end")
 	scenario("n2", "")
-	p.gyre("run s.txt", command.ExitOK, "not compared")
+	p.gyre("run s.txt --no-explain", command.ExitViolated, "violated replicas agree in the end")
 	scenario("", "expect linearizable")
 	p.gyre("run s.txt", command.ExitOK, "not compared")
 	scenario("", "replicas http://n1..n2")

@@ -16,6 +16,7 @@ import (
 	"gyre/internal/display"
 	"gyre/internal/gosim/program"
 	"gyre/internal/gosim/program/world"
+	"gyre/internal/gosim/sandbox"
 	"gyre/internal/report/programreport"
 	"gyre/internal/report/reportfile"
 	"gyre/internal/textfile"
@@ -87,7 +88,15 @@ func (s *programsScenario) runOnce(cmd *cobra.Command, f *subject.RunFlags, obse
 	if run.Draft, err = dryRun(cmd.Context(), p); err != nil {
 		return nil, err
 	}
-	if run.Outcome, err = runPrograms(p, observers...); err != nil {
+	if err := sandbox.Enter(); err != nil { // Only the process in the sandbox shows progress.
+		return nil, cli.Exit(cli.BadUsage, err)
+	}
+	progress := programreport.NewPrinter(io.Discard, cli.NewLive(cmd.ErrOrStderr(), p.HasRequests()), f.JSON)
+	stopProgress := progress.KeepAlive()
+	run.Outcome, err = runPrograms(p, observers...)
+	stopProgress()
+	progress.Live.Clear()
+	if err != nil {
 		return nil, err
 	}
 	if !f.NoExplain {
@@ -147,8 +156,9 @@ func (s *programsScenario) printVerdict(w io.Writer, run *programreport.Run, f *
 		programreport.Exercised(w, outcome)
 		return cli.Exit(cli.Inconclusive, nil)
 	}
-	fmt.Fprintf(w, "%s  %s  %s in %d events, seed %s, run hash %016x\n",
-		p.Name, cli.PaintVerdict(color, "holds"), display.Time(outcome.Virtual), outcome.Events, p.Seed, outcome.Digest)
+	fmt.Fprintf(w, "%s  %s  %s in %d events, seed %s, run hash %016x%s\n",
+		p.Name, cli.PaintVerdict(color, "holds"), display.Time(outcome.Virtual), outcome.Events, p.Seed, outcome.Digest,
+		programreport.Unchecked(outcome.Requests))
 	programreport.Requests(w, p, outcome.Requests)
 	programreport.Exercised(w, outcome)
 	return nil

@@ -104,6 +104,8 @@ func (j *Judge) RunFinalChecks(hosts Finale) error {
 			// Note whether the only thing wrong so far is that the line came before the faults had ended.
 			j.Outcome.MatchedTooEarly = len(j.lastMatch[e]) > 0 && len(j.Outcome.Violations) == 0
 			j.violate(e.String(), "", "no program printed a matching line after the last fault"+j.earlyMatchHint(e))
+		case e.Kind == scenario.KindProgress:
+			j.requireSomeProgress(e)
 		case e.NamesHosts():
 			j.checkHostsMatched(e)
 		case j.plan.IsAboutRequests(e) && !j.hasOwnClients(): // checkRequests has checked it.

@@ -234,3 +234,12 @@ func (j *Judge) WatchProgress(until sim.Time) {
 		}
 	}
 }
+
+// requireSomeProgress keeps programs that hang from the start from passing a run without faults that is too short for
+// the deadline of e.
+func (j *Judge) requireSomeProgress(e scenario.Expectation) {
+	if len(j.lastMatch[e]) == 0 && len(j.Outcome.Violations) == 0 && !j.plan.HasFaults() && !j.plan.HasTest() {
+		j.Outcome.leaveUndecided("no-progress", "there was no progress at all, but the run ended before any was due. "+
+			"Give it more time to settle.")
+	}
+}

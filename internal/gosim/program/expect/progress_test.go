@@ -75,6 +75,9 @@ func TestProgressIsNotCheckedInAShorterRun(t *testing.T) {
 	w := newStubWorld(t, "host a,b,c runs ./kv\nsettle 1s\n"+needsTwo)
 	w.play("")
 	programtest.WantList(t, "unjudged", w.Outcome.Unjudged, needsTwo+": not checked: the run is shorter than that")
+	if w.Outcome.Unknown() == "" {
+		t.Error("a run without any progress holds")
+	}
 }
 
 func TestWhichFaultsExcuseALackOfProgress(t *testing.T) {

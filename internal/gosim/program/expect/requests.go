@@ -65,6 +65,11 @@ func (j *Judge) checkRequests() {
 			}
 			v := &Violation{Property: found.Property, Host: found.Client, Text: found.Text, Class: found.Class, OfHistory: true}
 			v.Text, v.Because = v.Text+j.staleReadAdvice(c, found), found.Lines
+			if found.Property == requests.Recovers {
+				v.Text += fmt.Sprintf(", even %s after the last fault", display.Time(found.At.Sub(j.faultsEnd)))
+				v.Because = append(j.lastWords(), "If it need not serve reads, name those that do in a readers line.")
+				v.OfHistory = false
+			}
 			for _, op := range found.Ops {
 				v.Involved = append(v.Involved, Moment{op.Client.Name, op.Call.At}, Moment{op.Client.Name, op.Return.At})
 			}
@@ -89,9 +94,13 @@ func (j *Judge) checkRequests() {
 	if h, m := j.waitingClient(); h != nil {
 		j.violateRecovery(j.checkerOf(h), *m, "")
 	}
+	remark := "; without faults it is acknowledged"
+	if j.plan.Traits.HasNoQuota {
+		remark = ""
+	}
 	for _, c := range j.senders {
 		for _, m := range requests.Unexcused(c.Refusals(), j.excusedRefusals) {
-			j.violateRecovery(c, m, "; without faults it is acknowledged")
+			j.violateRecovery(c, m, remark)
 		}
 	}
 }
@@ -121,6 +130,10 @@ func (j *Judge) CompareRefusals(run func(*scenario.Plan) (*Outcome, error)) erro
 	if len(refusals) == 0 || j.plan.IsReferenceRun || !j.Running() {
 		return nil
 	}
+	if j.plan.Traits.HasNoQuota {
+		j.excusedRefusals = nil
+		return nil
+	}
 	unknown := cli.Printable(refusals[0].Text) + " after the faults, and no run without faults shows whether it should"
 	if j.plan.HasTest() || j.plan.HasCluster() { // Their faults are not only those of the plan.
 		j.Outcome.leaveUndecided("read-back", unknown)
@@ -142,7 +155,7 @@ func (j *Judge) CompareRefusals(run func(*scenario.Plan) (*Outcome, error)) erro
 		j.excusedRefusals = reference.RefusedWrites
 		for _, m := range reference.RefusedWrites {
 			j.AddCaveat(cli.Printable(m.Entry.Route()) + " ceases to be acknowledged even without faults, so from then on " +
-				"it does not show whether the service recovers")
+				`it does not show whether the service recovers, unless you add "quota none"`)
 		}
 	}
 	return nil
@@ -227,6 +240,7 @@ func (j *Judge) tallyRequests() {
 	}
 	for _, c := range j.senders {
 		j.Outcome.Requests.Add(c.Tally())
+		j.Outcome.Requests.Add(&requests.Tally{Unchecked: j.unchecked(c)})
 	}
 }
 

@@ -9,8 +9,8 @@ import (
 	"gyre/internal/gosim/program/scenario"
 )
 
-// traits returns what the experiments of a dry run have shown. A trait counts only if all clients that it concerns have
-// seen it, so nodes that copy data in one direction are no replicas.
+// traits returns what the experiments of a dry run have shown. A final delete, or a replica in the third model, counts
+// only if all clients that it concerns have seen it.
 func (j *Judge) traits() (t scenario.Traits) {
 	clients := slices.DeleteFunc(slices.Clone(j.hosts), func(h *Host) bool {
 		return h.group.Requests == nil || j.StaysDown(h)
@@ -41,10 +41,82 @@ func (j *Judge) traits() (t scenario.Traits) {
 			}
 		}
 	}
-	if j.plan.ClientVersion() >= 4 {
-		t.Replicas, t.SeenReplicas = nil, t.Replicas
+	if j.plan.ClientVersion() >= 4 && slices.ContainsFunc(j.senders, j.hasSeveralNodes) {
+		t.Replicas, t.SeenReplicas = nil, j.seenReplicas()
+		t.Readers = j.readers(j.plan.Traits.Or(t).ReplicaSets())
 	}
 	return t
+}
+
+func (j *Judge) hasSeveralNodes(c *requests.Checker) bool { return len(j.plan.Candidates(c.File)) > 1 }
+
+// seenReplicas returns the sets of nodes that are connected by shared writes.
+func (j *Judge) seenReplicas() [][]string {
+	sets := [][]string{}
+	for _, c := range j.senders {
+		for _, nodes := range c.Shares {
+			sets = slices.DeleteFunc(sets, func(set []string) bool {
+				overlaps := slices.ContainsFunc(set, func(node string) bool { return slices.Contains(nodes, node) })
+				if overlaps {
+					nodes = slices.Concat(nodes, set)
+				}
+				return overlaps
+			})
+			sets = append(sets, slices.Compact(slices.Sorted(slices.Values(nodes))))
+		}
+	}
+	return sets
+}
+
+// readers returns the replicas that must serve reads. Only a refusal excuses one, and silence does not. Nor does a
+// refusal if the scenario names the replicas and several of them serve reads, since those cannot all be leaders.
+func (j *Judge) readers(sets [][]string) []string {
+	declines := func(node string) bool {
+		return j.plan.MayBeDown(node) ||
+			slices.ContainsFunc(j.senders, func(c *requests.Checker) bool { return slices.Contains(c.Decliners, node) })
+	}
+	all := []string{}
+	for _, set := range sets {
+		readers := slices.DeleteFunc(slices.Clone(set), declines)
+		if len(readers) > 1 && j.plan.Traits.Replicas != nil {
+			readers = set
+		}
+		all = append(all, readers...)
+	}
+	return all
+}
+
+// uncompared returns the nodes of a file whose data is compared with that of no other.
+func (j *Judge) uncompared(c *requests.Checker) []string {
+	p := j.plan
+	if p.ClientVersion() < 4 || !j.hasSeveralNodes(c) {
+		return nil
+	}
+	return slices.DeleteFunc(p.Candidates(c.File), func(node string) bool {
+		replicas := p.ReplicasOf(node)
+		readers := p.Traits.ReadersAmong(replicas)
+		return replicas == nil && p.Traits.Replicas != nil || len(readers) > 1 && slices.Contains(readers, node)
+	})
+}
+
+// unchecked names the checks that the behaviour of the service has turned off. A bug could behave in the same way, so
+// the verdict names them.
+func (j *Judge) unchecked(c *requests.Checker) (checks []string) {
+	t := j.plan.Traits
+	if nodes := j.uncompared(c); len(nodes) == len(j.plan.Candidates(c.File)) {
+		checks = append(checks, "replication")
+	} else if len(nodes) > 0 {
+		checks = append(checks, "replication to "+strings.Join(nodes, ","))
+	}
+	for _, name := range c.File.UpdatedAndDeleted() {
+		if t.HasLearnedDeletes() && !slices.Contains(t.FinalDeletes, name) {
+			checks = append(checks, "updates after deletes")
+		}
+	}
+	if len(j.excusedRefusals) > 0 {
+		checks = append(checks, "recovery of writes")
+	}
+	return checks
 }
 
 // staleReadAdvice returns the end of a violation's text if a line of the scenario would allow its read, or else "".
@@ -64,12 +136,13 @@ func (j *Judge) noteExemptions(c *requests.Checker) {
 	}
 	nodes := p.NodesOf(c.File)
 	alone := slices.DeleteFunc(slices.Clone(nodes), func(node string) bool { return p.ReplicasOf(node) != nil })
-	if len(nodes) > 1 && len(alone) > 0 {
+	if len(nodes) > 1 && len(alone) > 0 && (p.ClientVersion() == 3 || p.Traits.Replicas == nil) {
 		j.AddCaveat("not compared, since they are not seen to share their data without faults (a replicas line says " +
 			"that they must): " + cli.Printable(strings.Join(alone, ", ")))
 	}
 	for _, node := range c.Unserved {
-		j.AddCaveat(cli.Printable(node) + " is not compared where it serves no read after the faults")
+		j.AddCaveat(cli.Printable(node) + " is not compared where it serves no read after the faults (a readers " +
+			"line says that it must)")
 	}
 	if c.ReadsAtHome && len(alone) < len(nodes) {
 		j.AddCaveat(`until the end, objects are read only where they were changed, unless you add "expect linearizable"`)
@@ -80,7 +153,7 @@ func (j *Judge) noteExemptions(c *requests.Checker) {
 	for _, name := range c.File.UpdatedAndDeleted() {
 		if !slices.Contains(p.Traits.FinalDeletes, name) {
 			j.AddCaveat("no update of " + name + " overlaps its delete, since it may rightly create the object again or " +
-				"reach another")
+				"reach another (a final-deletes line says that it must not)")
 		}
 	}
 }

@@ -82,6 +82,8 @@ type Checker struct {
 	ReadsAtHome bool
 	// These have what the experiments of a dry run have shown, by client.
 	Replicas, FinalDeletes map[string][]string
+	Shares                 [][]string // each has nodes with a write in common
+	Decliners              []string   // the nodes that refuse or redirect reads
 
 	clients      map[string]*clientState
 	histories    map[*hurl.Entry]*history.History // of each read and each complete list, as operations on sets
@@ -211,6 +213,12 @@ func (c *Checker) Record(name string, at sim.Time, line string) {
 		s.entry = nil
 	case verb == "answer" || verb == "unserved":
 		c.recordAnswer(s, rest, verb == "answer")
+	case verb == "failing" && s.entry != nil:
+		c.violateDuty(s, at, rest)
+	case verb == "shares":
+		c.Shares = append(c.Shares, words)
+	case verb == "declines":
+		c.Decliners = append(c.Decliners, rest)
 	case verb == "probing":
 		s.waiting = nil
 	case verb == "replicas":

@@ -152,7 +152,8 @@ func verdict(c *Checker) (text string) {
 
 // sendTo runs a client with a file of requests against the service that start returns.
 func sendTo(t *testing.T, text string, isDryRun bool, start func() http.RoundTripper) *Checker {
-	return sendWith(t, text, isDryRun, client.System{Nodes: []string{"http://a"}}, start)
+	system := client.System{Nodes: []string{"http://a"}, Rules: client.Rules{IsFourthModel: true}}
+	return sendWith(t, text, isDryRun, system, start)
 }
 
 func sendWith(t *testing.T, text string, isDryRun bool, system client.System,

@@ -90,6 +90,7 @@ func (c *cluster) dataAt(node string, age time.Duration) map[string]string {
 		switch isOld := e.at < 4*time.Second && age > 5*time.Second; {
 		case c.trait == "lags" && node == "c" && age < e.at+time.Minute:
 		case c.trait == "lags everywhere" && age < min(e.at+time.Second, 3*time.Second):
+		case c.trait == "ignores a late "+e.method && node == "c" && e.at > 4*time.Second && e.key < "/u01r0007x":
 		case c.trait == "skips "+e.method && node == "c" && isOld:
 		case c.trait == "forgets" && isOld, c.trait == "replays slowly" && isOld && age < time.Minute:
 		case c.trait == "elects late" && isOld && age < 17*time.Minute:
@@ -117,6 +118,9 @@ func TestOnlyFaultyClustersViolate(t *testing.T) {
 	shards := client.System{Nodes: clusterNodes, Rules: client.Rules{IsFourthModel: true, ReadsAtHome: true}}
 	unstated := shards
 	unstated.Replicas = clusterNodes
+	stated, led := eventual, eventual
+	stated.Rules = client.Rules{IsFourthModel: true, MustServe: clusterNodes}
+	led.Rules = client.Rules{IsFourthModel: true, MustRespond: clusterNodes}
 	write, _, _ := strings.Cut(keyWorkload, "\n\n")
 	listed := write + "\n# gyre: list key complete\nGET {{service}}/\nHTTP 200\n[Captures]\nkey: body"
 	for i, c := range []struct {
@@ -143,6 +147,17 @@ func TestOnlyFaultyClustersViolate(t *testing.T) {
 		{"lags everywhere", listed, unstated, WritesStay},
 		{"shares nothing", listed, shards, ""},
 		{"forgets", listed, shards, WritesStay},
+		{"is correct", keyWorkload, stated, ""},
+		{"lags", keyWorkload, stated, ""},
+		{"loses a node", keyWorkload, stated, "at the replica http://a gets no response"},
+		{"loses a node", keyWorkload, led, "at the replica http://a gets no response"},
+		{"reads at the leader", keyWorkload, stated, "at the replica http://a gets 503"},
+		{"reads at the leader", keyWorkload, led, ""},
+		{"ignores a late DELETE", keyWorkload, eventual, ""},
+		{"ignores a late DELETE", keyWorkload, stated, "whose last acknowledged change deletes it"},
+		{"ignores a late PUT", keyWorkload, eventual, ""},
+		{"ignores a late PUT", keyWorkload, stated, "whose last acknowledged change sets v="},
+		{"skips PUT", keyWorkload, stated, "whose last acknowledged change sets v="},
 		{"elects late", keyWorkload, eventual, ""},
 		{"replays slowly", keyWorkload, eventual, ""},
 		{"forgets", keyWorkload, eventual, WritesStay},
@@ -173,4 +188,17 @@ func TestDryRunFindsOutTheTraitsOfAService(t *testing.T) {
 		check.Equal(t, trait, fmt.Sprint(c.Replicas["c"], c.FinalDeletes["c"]), want)
 	}
 	check.Equal(t, "final deletes with reused IDs", len(sendChanges(t, "is correct", true).FinalDeletes), 0)
+}
+
+func TestNodesThatShareAnyWriteAreReplicas(t *testing.T) {
+	for trait, want := range map[string]string{
+		"lags":                "[[a b c]] []",
+		"has a shard":         "[[a b c]] []",
+		"reads at the leader": "[[a b c]] [b c]",
+		"shares nothing":      "[] []",
+	} {
+		system := client.System{Nodes: clusterNodes, Candidates: clusterNodes, Rules: client.Rules{IsFourthModel: true}}
+		c := sendToCluster(t, trait, keyWorkload, system)
+		check.Equal(t, trait, strings.ReplaceAll(fmt.Sprint(c.Shares, c.Decliners), "http://", ""), want)
+	}
 }

@@ -34,6 +34,8 @@ type Tally struct {
 	Claims       int                       `json:"claims"`            // that had one winner
 	Updates      int                       `json:"updates,omitempty"` // acknowledged, and then read back
 	Deletes      int                       `json:"deletes,omitempty"` // likewise
+	// Unchecked names the checks that the behaviour of the service has turned off, and not its scenario.
+	Unchecked []string `json:"unchecked,omitempty"`
 }
 
 func (t *Tally) count(route, status string, n int) {
@@ -68,6 +70,7 @@ func (t *Tally) Add(other *Tally) {
 	t.Claims += other.Claims
 	t.Updates += other.Updates
 	t.Deletes += other.Deletes
+	t.Unchecked = slices.Compact(slices.Sorted(slices.Values(slices.Concat(t.Unchecked, other.Unchecked))))
 }
 
 // Tally returns what the run has exercised.

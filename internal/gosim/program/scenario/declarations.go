@@ -28,7 +28,7 @@ func (h declaration) hasVerbatimText() bool {
 	normalized := []string{
 		"link", "seed", "date", "disk", "clock", "settle", "faults", "down", "omit", "kubernetes", "ignore", "copy",
 		"exec", "outages", "backoff", "timers", "disk-model", "stop-model", "rounds", "interleave", "periods", "checks",
-		"vary", "client-model", "final-deletes",
+		"vary", "client-model", "final-deletes", "quota",
 	}
 	return !slices.Contains(normalized, h.verb())
 }

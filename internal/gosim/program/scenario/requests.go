@@ -70,6 +70,10 @@ func requestDeclarations() []declaration {
 			func(p *Plan, rest string) error {
 				return p.parseReplicas("seen-replicas", rest, &p.Traits.SeenReplicas)
 			}},
+		{"readers URLS|none", "These replicas must serve reads in the end. By default a run without faults shows which.",
+			(*Plan).parseReaders},
+		{"quota none", "Writes must be acknowledged in the end, even if they cease to be without faults.",
+			(*Plan).parseQuota},
 		{"final-deletes NAMES|none", "No update brings these objects back. By default that run shows this too.",
 			(*Plan).parseFinalDeletes},
 	}
@@ -203,10 +207,13 @@ func (p *Plan) WithPatience(patience sim.Duration) *Plan {
 	return c
 }
 
+// IsHurried reports whether WithPatience has shortened the wait.
+func (p *Plan) IsHurried() bool { return p.shortPatience > 0 }
+
 // PatienceForWrites is the part of Patience in which the clients repeat a write that the service refuses. The rest is
 // for their last attempt. It is 0 if the run need not show that writes work again.
 func (p *Plan) PatienceForWrites() sim.Duration {
-	if p.ClientModel == FirstModel || !p.HasFaults() && !p.HasTest() && !p.IsReferenceRun {
+	if p.ClientModel == FirstModel || !p.HasFaults() && !p.HasTest() && !p.IsReferenceRun && !p.Traits.HasNoQuota {
 		return 0
 	}
 	return p.Patience() - min(p.Patience()/10, 10*sim.Second)

@@ -29,7 +29,7 @@ func (p *Plan) revisedRules() []revisedRule {
 		{"stop-model", "Whether stop is only a signal, or acts as a supervisor.", []string{FirstModel, "2"}, &p.StopModel,
 			func() bool { return p.HasDirective("stop") && p.SupervisesStops() }},
 		// To the first clients, a service has recovered once it answers. The second compare no replicas, and overlap only
-		// updates. The third allow stale reads wherever there are several nodes.
+		// updates. The third allow stale reads wherever there are several nodes, and change no old object.
 		{"client-model", "How clients send requests.", []string{FirstModel, "2", "3", LatestClientModel}, &p.ClientModel,
 			p.HasRequests},
 		// A clock that moves does so whenever a program reads it or makes a system call, and no two programs start at the

@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"net/url"
@@ -18,10 +19,21 @@ type Traits struct {
 	Replicas     [][]string // the sets of nodes that have the same data, as URLs
 	SeenReplicas [][]string // those that a dry run has found, which allow no stale reads
 	FinalDeletes []string   // the kinds of objects for which an update after the delete has no effect
+	// Readers are the replicas that serve reads. If a set has only one, that is its leader, which may change.
+	Readers    []string
+	HasNoQuota bool // writes must be acknowledged however many there have been; this is never learned
+
+	learnedDeletes, learnedReaders bool // the scenario does not state them
 }
 
 func (t Traits) String() (text string) {
 	text = formatSets("replicas", t.Replicas) + formatSets("seen-replicas", t.SeenReplicas)
+	if t.Readers != nil {
+		text += "readers " + cmp.Or(strings.Join(t.Readers, ","), "none") + "\n"
+	}
+	if t.HasNoQuota {
+		text += "quota none\n"
+	}
 	switch {
 	case len(t.FinalDeletes) > 0:
 		text += "final-deletes " + strings.Join(t.FinalDeletes, ",") + "\n"
@@ -55,15 +67,27 @@ func (t Traits) Or(other Traits) Traits {
 		t.Replicas, t.SeenReplicas = other.Replicas, other.SeenReplicas
 	}
 	if t.FinalDeletes == nil {
-		t.FinalDeletes = other.FinalDeletes
+		t.FinalDeletes, t.learnedDeletes = other.FinalDeletes, true
+	}
+	if t.Readers == nil {
+		t.Readers, t.learnedReaders = other.Readers, true
 	}
 	return t
+}
+
+// HasLearnedDeletes reports whether FinalDeletes comes from a dry run.
+func (t Traits) HasLearnedDeletes() bool { return t.learnedDeletes }
+
+// ReadersAmong returns those of some nodes that serve reads.
+func (t Traits) ReadersAmong(nodes []string) []string {
+	return slices.DeleteFunc(slices.Clone(nodes), func(node string) bool { return !slices.Contains(t.Readers, node) })
 }
 
 // LacksTraits reports whether the run of the plan depends on a trait that is not known.
 func (p *Plan) LacksTraits() bool {
 	return p.ClientVersion() >= 3 && slices.ContainsFunc(p.RequestFiles(), func(f *hurl.File) bool {
 		return p.Traits.ReplicaSets() == nil && len(p.NodesOf(f)) > 1 ||
+			p.Traits.Readers == nil && p.ClientVersion() >= 4 && len(p.Candidates(f)) > 1 ||
 			p.Traits.FinalDeletes == nil && len(f.UpdatedAndDeleted()) > 0
 	})
 }
@@ -81,6 +105,32 @@ func (p *Plan) parseReplicas(verb, rest string, sets *[][]string) error {
 		return errors.New(verb + ": name at least two URLs, one of them as in an earlier client line")
 	}
 	*sets = append(*sets, nodes)
+	return nil
+}
+
+func (p *Plan) parseReaders(rest string) error {
+	if rest == "none" {
+		p.Traits.Readers = []string{}
+		return nil
+	}
+	nodes, err := parseURLs(rest)
+	if err != nil {
+		return fmt.Errorf("readers: %w", err)
+	}
+	for _, node := range nodes {
+		if !slices.Contains(slices.Concat(p.Traits.ReplicaSets()...), node) {
+			return fmt.Errorf("readers: %q is not in an earlier replicas line", node)
+		}
+	}
+	p.Traits.Readers = append(p.Traits.Readers, nodes...)
+	return nil
+}
+
+func (p *Plan) parseQuota(rest string) error {
+	if rest != "none" {
+		return errors.New("quota: write quota none, or leave the line out")
+	}
+	p.Traits.HasNoQuota = true
 	return nil
 }
 
@@ -142,6 +192,38 @@ func (p *Plan) NodesOf(files ...*hurl.File) (nodes []string) {
 	return slices.Compact(nodes)
 }
 
+// Candidates returns the nodes of a file together with their replicas, sorted.
+func (p *Plan) Candidates(f *hurl.File) []string {
+	nodes := p.NodesOf(f)
+	for _, node := range p.NodesOf(f) {
+		nodes = append(nodes, p.ReplicasOf(node)...)
+	}
+	slices.Sort(nodes)
+	return slices.Compact(nodes)
+}
+
+// MayBeDown reports whether the plan itself may keep a node from answering in the end. A name such as localhost can
+// stand for any server.
+func (p *Plan) MayBeDown(node string) bool {
+	u, _ := url.Parse(node) // parseURLs has checked it.
+	return slices.ContainsFunc(slices.Concat(p.Without, p.Omitted), func(host string) bool {
+		return host == u.Hostname() || !slices.Contains(p.Cast(), u.Hostname()) && !p.GroupOf(host).Client
+	})
+}
+
+// OwedReads returns the replicas that must serve reads after the faults, and those that must at least respond, because
+// only their leader serves reads.
+func (p *Plan) OwedReads() (serve, respond []string) {
+	for _, replicas := range p.Traits.ReplicaSets() {
+		if readers := p.Traits.ReadersAmong(replicas); len(readers) == 1 {
+			respond = append(respond, replicas...)
+		} else {
+			serve = append(serve, readers...)
+		}
+	}
+	return slices.DeleteFunc(serve, p.MayBeDown), slices.DeleteFunc(respond, p.MayBeDown)
+}
+
 // ReplicasOf returns the first set of replicas that has one of some nodes, or nil.
 func (p *Plan) ReplicasOf(nodes ...string) []string {
 	for _, replicas := range p.Traits.ReplicaSets() {
@@ -192,11 +274,20 @@ func (p *Plan) refitTraits(old *Plan) Traits {
 		if !hasSameNodes {
 			t.Replicas = p.Traits.ReplicaSets()
 		}
+		return t
 	case !hasSameNodes || p.Traits.Replicas != nil:
 		t.Replicas, t.SeenReplicas = p.Traits.Replicas, p.Traits.SeenReplicas
 	default:
 		t.Replicas, t.SeenReplicas = nil, t.ReplicaSets()
 	}
+	if p.Traits.Readers != nil && !p.Traits.learnedReaders {
+		t.Readers = p.Traits.Readers
+	}
+	replicas := slices.Concat(t.ReplicaSets()...)
+	t.Readers = slices.DeleteFunc(slices.Clone(t.Readers), func(node string) bool {
+		return !slices.Contains(replicas, node)
+	})
+	t.HasNoQuota = p.Traits.HasNoQuota
 	return t
 }
 

@@ -35,7 +35,12 @@ func (w *world) requestsEnv(h *host, life uint32) []string {
 		}
 	}
 	if w.plan.ClientVersion() >= 4 {
-		config.Rules = client.Rules{IsFourthModel: true, ReadsAtHome: w.plan.ReadsAtHome(r.File)}
+		config.Rules = client.Rules{
+			IsFourthModel: true, ReadsAtHome: w.plan.ReadsAtHome(r.File), ReplicaSets: w.plan.Traits.ReplicaSets(),
+			IsHurried: w.plan.IsHurried(), KeepsOldObjects: w.plan.IsReferenceRun,
+		}
+		config.Candidates = w.plan.Candidates(r.File)
+		config.MustServe, config.MustRespond = w.plan.OwedReads()
 	}
 	config.Setup, _ = w.judge.Setup(h.judged)
 	return config.Env()

@@ -109,7 +109,13 @@ func (c *client) remove(e *hurl.Entry, vars hurl.Vars, r *round) *reply {
 		read := c.overlappingRead(deletion[0], o)
 		return c.overlap(o, read, deletion)[len(read)]
 	default:
-		return c.change(o, deletion)[0]
+		result := c.change(o, deletion)[0]
+		isFinal := c.IsFourthModel && !c.DryRun && slices.Contains(c.FinalDeletes, e.Object)
+		if isFinal && result.ok() && update != nil { // An update that always undoes a delete needs no race to show.
+			update[0].nodes = []string{result.node}
+			c.overlap(o, update)
+		}
+		return result
 	}
 }
 

@@ -16,8 +16,11 @@
 //	resumed N                       now it has
 //	answer URL TEXT                 a node has answered the pending read like this, and another differently
 //	unserved URL TEXT               a node has not served it
+//	failing URL TEXT                that node had to
 //	probing                         a dry run has tried the file, and begins its experiments
-//	replicas URL...                 in a dry run, these nodes have all of the client's objects
+//	replicas URL...                 in a dry run, these nodes have all of the client's objects (third model)
+//	shares URL...                   in a dry run, these nodes have a write in common
+//	declines URL                    in a dry run, this node refuses or redirects reads
 //	final NAME                      in a dry run, an update of such an object has had no effect after its delete
 //	sent N STATUS COUNT             the number of such responses since the last line like this
 //	done
@@ -105,6 +108,9 @@ type client struct {
 	isRecovering   bool // the faults are over
 	triesDeletes   bool // in the rounds after the faults
 
+	survivors int // the rounds that have deleted nothing
+	revisits  []revisit
+
 	readings     []*reading
 	acknowledged map[*hurl.Entry]bool
 	served       map[*hurl.Entry]bool // it has had a status below 500
@@ -160,6 +166,7 @@ func (c *client) finish() {
 	if c.AllowsStaleReads {
 		r = c.awaitLeader(r, deadline.Add(-c.Patience/20)) // The rest is for reading back.
 	}
+	c.revisitAfterFaults()
 	if c.file.Has(hurl.Delete) { // The object of r has stayed, to be read back.
 		c.triesDeletes = true
 		for e, reply := range c.round().replies {
@@ -227,8 +234,10 @@ func (c *client) work(settled <-chan struct{}) {
 	const longestPause = 8 * time.Second
 	c.timeout, c.node = usualTimeout, c.ID%len(c.Nodes)
 	for pause := time.Second; c.Rounds == 0 || c.rounds < c.Rounds; {
-		if c.round().answered {
+		if r := c.round(); r.answered {
 			pause = time.Second
+			c.planRevisit(r)
+			c.revisitDue()
 		}
 		select {
 		case <-settled:

@@ -48,6 +48,12 @@ type System struct {
 type Rules struct {
 	IsFourthModel bool
 	ReadsAtHome   bool // an object is read at the node that has last changed it
+	IsHurried     bool // the TimeLimit is too short for patient requests
+	// KeepsOldObjects is for the run that shows whether a quota is reached, in which no late delete may make room.
+	KeepsOldObjects bool
+
+	ReplicaSets            [][]string
+	MustServe, MustRespond []string // the replicas that owe that to each read after the faults
 }
 
 // The program gets its Config as JSON, in several variables, since Linux limits the length of each.

@@ -42,9 +42,12 @@ func (c *client) round() (r *round) {
 
 // holders returns the nodes that must have an object: the one that has taken its write, and the replicas of that one.
 func (c *client) holders(id objectID) []string {
-	switch home, isWritten := c.homes[id]; {
+	home, isWritten := c.homes[id]
+	switch set := slices.IndexFunc(c.ReplicaSets, func(nodes []string) bool { return slices.Contains(nodes, home) }); {
 	case !isWritten:
 		return c.Nodes
+	case set >= 0:
+		return c.ReplicaSets[set]
 	case slices.Contains(c.Replicas, home):
 		return c.Replicas
 	default:

@@ -34,7 +34,11 @@ func (c *client) probe(deleted *round) {
 	if len(c.file.UpdatedAndDeleted()) > 0 {
 		c.probeDeletes(deleted, c.round())
 	}
-	if len(c.Candidates) > 1 {
+	switch {
+	case len(c.Candidates) < 2:
+	case c.IsFourthModel:
+		c.probeSharing()
+	default:
 		c.probeReplicas()
 	}
 }
@@ -63,7 +67,7 @@ func (c *client) probeDeletes(deleted, next *round) {
 }
 
 // probeReplicas writes objects, and prints the nodes that miss none of them in the end. One of the client's own nodes
-// may also refuse the reads, as a follower does.
+// may also refuse the reads, as a follower does. Only the third model uses it.
 func (c *client) probeReplicas() {
 	// A node that has two thirds of all objects has so many by chance in one of 16,000 services.
 	const objects, patience = 24, 2 * time.Minute
@@ -93,4 +97,89 @@ func (c *client) probeReplicas() {
 		}
 	}
 	c.say("replicas", strings.Join(replicas, " "))
+}
+
+// probeSharing writes objects at each node that takes them, and prints which nodes come to have any of them and which
+// decline to serve them. A bug that loses most copies thus cannot pass for sharding.
+func (c *client) probeSharing() {
+	const objects, patience = 24, 2 * time.Minute
+	c.timeout = hurriedTimeout // Several nodes may hang.
+	for i := range c.Nodes {
+		for range max(2, objects/len(c.Nodes)) {
+			c.node = i
+			if r := c.roundAtNode(); !slices.ContainsFunc(c.file.Entries, r.creates) {
+				break
+			}
+		}
+	}
+	c.timeout = usualTimeout
+	deadline := time.Now().Add(patience)
+	for _, home := range c.Nodes {
+		seen := c.survey(home)
+		isInDoubt := func(node string) bool { return !seen[node].finds || seen[node].refuses }
+		for pause := time.Second; len(seen) > 0 && slices.ContainsFunc(c.Candidates, isInDoubt); pause *= 4 {
+			if !time.Now().Before(deadline) {
+				break
+			}
+			time.Sleep(min(pause, time.Until(deadline)))
+			seen = c.survey(home)
+		}
+		c.saySharing(home, seen)
+	}
+}
+
+// A conduct says what a node has done for at least one of some reads.
+type conduct struct{ finds, misses, refuses, wantsLogin, redirects, hangs bool }
+
+// survey reads the objects of one node at all candidates.
+func (c *client) survey(home string) map[string]conduct {
+	seen := map[string]conduct{}
+	for _, again := range c.readings {
+		nodes := slices.DeleteFunc(slices.Clone(c.Candidates), func(node string) bool { return seen[node].hangs })
+		if !again.canShowLoss() || again.object.mayBeGone || c.homes[idOf(again.entry, again.vars)] != home ||
+			len(nodes) == 0 {
+			continue
+		}
+		c.logIn() // The session may have expired during the wait.
+		for _, r := range c.poll(again, nodes).replies {
+			node := seen[r.node]
+			switch answer := again.answer(r); {
+			case r.response == nil:
+				node.hangs = !r.isUnsent()
+			case answer == "":
+				node.refuses, node.wantsLogin = true, c.asksForLogin(r)
+			case answer != Missing && r.namesUnique:
+				node.finds = true
+			default:
+				node.misses = true
+			}
+			node.redirects = node.redirects || r.isRedirected && r.response != nil &&
+				!strings.Contains(r.node+"/", "//"+r.response.Request.URL.Host+"/")
+			seen[r.node] = node
+		}
+	}
+	return seen
+}
+
+// saySharing prints the result of a survey. One of the client's own nodes that serves no reads counts as a follower,
+// unless the service has shards, to any of which it might belong.
+func (c *client) saySharing(home string, seen map[string]conduct) {
+	hasShards := slices.ContainsFunc(c.Nodes, func(node string) bool { return seen[node].misses && !seen[node].finds })
+	var sharers []string
+	for _, name := range c.Candidates {
+		node := seen[name]
+		follows := (node.hangs || node.refuses && !node.wantsLogin) && !hasShards && slices.Contains(c.Nodes, name)
+		if name == home || node.finds || follows {
+			sharers = append(sharers, name)
+		}
+		isStated := slices.ContainsFunc(c.ReplicaSets, func(set []string) bool {
+			return slices.Contains(set, home) && slices.Contains(set, name)
+		})
+		if (node.refuses || node.redirects) && (isStated || c.ReplicaSets == nil && slices.Contains(sharers, name)) {
+			c.say("declines", name)
+		}
+	}
+	if len(sharers) > 1 {
+		c.say("shares", strings.Join(sharers, " "))
+	}
 }

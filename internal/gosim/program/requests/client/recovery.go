@@ -14,7 +14,7 @@ import (
 
 // awaitRecovery runs rounds until the service answers one without errors of its own, and returns that round.
 func (c *client) awaitRecovery() (r *round) {
-	c.timeout, c.isRecovering = patientTimeout, true
+	c.timeout, c.isRecovering = c.recoveryTimeout(), true
 	c.retry(func() *reply {
 		c.loggedIn = false
 		r = c.round()
@@ -31,10 +31,9 @@ func (c *client) awaitRecovery() (r *round) {
 // that answer but take no writes may have no leader, without which they cannot catch up.
 func (c *client) awaitLeader(r *round, deadline time.Time) *round {
 	const longestPause = 30 * time.Second
-	creates := func(e *hurl.Entry) bool { return e.Role == hurl.Write && r.acknowledged(e) }
 	for pause := time.Second; slices.ContainsFunc(c.readings, (*reading).canShowLoss); pause *= 2 {
 		pause = min(pause, longestPause, time.Until(deadline))
-		if pause <= 0 || slices.ContainsFunc(c.file.Entries, creates) {
+		if pause <= 0 || slices.ContainsFunc(c.file.Entries, r.creates) {
 			break
 		}
 		time.Sleep(pause)
@@ -79,6 +78,8 @@ func (c *client) awaitWrites(r *round, deadline time.Time) {
 }
 
 func (r *round) acknowledged(e *hurl.Entry) bool { return r.replies[e] != nil && r.replies[e].ok() }
+
+func (r *round) creates(e *hurl.Entry) bool { return e.Role == hurl.Write && r.acknowledged(e) }
 
 // whyRefused says what has become of an entry that the round has not seen acknowledged.
 func (r *round) whyRefused(e *hurl.Entry) string {

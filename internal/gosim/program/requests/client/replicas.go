@@ -68,8 +68,8 @@ func (c *client) compareReplicas() {
 	const startupTime = 15 * time.Second // for a node that does not serve reads yet
 	began, patience := time.Now(), time.Until(c.end)/2
 	isSilent := map[string]bool{} // Each further request to such a node could cost a timeout.
-	c.timeout = usualTimeout
-	defer func() { c.timeout = patientTimeout }()
+	c.timeout = min(usualTimeout, c.recoveryTimeout())
+	defer func() { c.timeout = c.recoveryTimeout() }()
 	for _, again := range c.readings {
 		if !again.canShowLoss() {
 			continue
@@ -81,17 +81,25 @@ func (c *client) compareReplicas() {
 			switch {
 			case e.Within == 0 && (len(answers) > 1 || again.object.isBehind(answers[0])):
 				limit = patience
+			case len(answers) == 1 && !again.object.isBehind(answers[0]) && slices.ContainsFunc(p.replies, c.failsDuty):
+				limit = patience
 			case slices.ContainsFunc(p.replies, func(r *reply) bool { return !r.isServed() }):
 				limit = min(startupTime, patience)
 			}
 			left := limit - time.Since(began)
 			if left <= 0 {
-				c.sayPoll(p, isSilent)
+				c.sayPoll(p, isSilent, limit == patience)
 				break
 			}
 			time.Sleep(min(pause, left))
 		}
 	}
+}
+
+// failsDuty reports whether a node has done less for a read than it must after the faults.
+func (c *client) failsDuty(r *reply) bool {
+	return !r.isAnswer() && slices.Contains(c.MustServe, r.node) ||
+		r.response == nil && slices.Contains(c.MustRespond, r.node)
 }
 
 // pollUntilServed repeats a poll until some node serves it. Only its first attempt leaves out the silent nodes.
@@ -116,11 +124,13 @@ func (c *client) pollUntilServed(again *reading, holders []string, isSilent map[
 }
 
 // sayPoll prints the last poll of a reading, and notes which nodes have been silent in it.
-func (c *client) sayPoll(p poll, isSilent map[string]bool) {
+func (c *client) sayPoll(p poll, isSilent map[string]bool, hasWaited bool) {
 	answers := p.answers()
 	for _, r := range p.replies {
 		isSilent[r.node] = r.response == nil
-		if answer := p.answer(r); answer == "" {
+		if answer := p.answer(r); hasWaited && c.failsDuty(r) {
+			c.say("failing", r.node, r)
+		} else if answer == "" {
 			c.say("unserved", r.node, r)
 		} else if len(answers) > 1 {
 			c.say("answer", r.node, answer)

@@ -23,7 +23,8 @@ type round struct {
 
 	replies      map[*hurl.Entry]*reply
 	firstFailure *reply
-	lacksDelete  bool // one has been left out
+	lacksDelete  bool      // one has been left out
+	deletes      []request // those that are left for later, with the captures that they would have had
 }
 
 // An object is what one write may have created.
@@ -83,6 +84,9 @@ func (c *client) roundAtNode() *round {
 		last, r.answered = result, r.answered || result.response != nil
 		// A draft that changes something may fail for reasons of its own, such as a value that must not repeat.
 		isOwed := c.served[e] && (!e.IsDraft || e.Method == http.MethodGet) || !e.IsDraft && e.Role != hurl.Load
+		// A fault may strike before the first response, but the dry run has shown that such an entry is served.
+		isOwed = isOwed || c.IsFourthModel && !e.IsDraft && e.Method == http.MethodGet && e.Expects(http.StatusOK) &&
+			!e.Expects(result.status())
 		if isOwed && !result.isServed() {
 			r.obstacle = cmp.Or(r.obstacle, result)
 		}
@@ -110,6 +114,9 @@ func (c *client) perform(e *hurl.Entry, r *round) *reply {
 	case hurl.Update:
 		return c.update(e, vars, r)
 	case hurl.Delete:
+		if c.IsFourthModel && !c.deletes() {
+			r.deletes = append(r.deletes, request{entry: e, vars: maps.Clone(r.vars)})
+		}
 		result := c.remove(e, vars, r)
 		r.lacksDelete = r.lacksDelete || result == nil || c.pattern() != sequential && !result.ok()
 		return result

@@ -16,11 +16,20 @@ import (
 	"gyre/internal/gosim/program/requests/hurl"
 )
 
-// The time limits of a request: while faults may strike, and otherwise.
+// The time limits of a request: while faults may strike, otherwise, and if the whole wait is short.
 const (
 	usualTimeout   = 10 * time.Second
 	patientTimeout = time.Minute
+	hurriedTimeout = 5 * time.Second
 )
+
+// recoveryTimeout returns the time limit of a request after the faults.
+func (c *client) recoveryTimeout() time.Duration {
+	if c.IsHurried {
+		return hurriedTimeout
+	}
+	return patientTimeout
+}
 
 // A reply is the outcome of a request.
 type reply struct {

@@ -1,0 +1,82 @@
+package programs_test
+
+import (
+	"fmt"
+	"os"
+	"runtime"
+	"strings"
+	"testing"
+
+	"gyre/cmd/gyre/internal/cmdtest"
+	"gyre/cmd/gyre/internal/command"
+	"gyre/internal/testkit/check"
+	"gyre/internal/testkit/longtest"
+)
+
+const statedReplicas = "replicas http://n1..n3\n"
+
+// mirrorProject returns a built copy of testdata/mirror, and a function that writes a scenario for it as s.txt.
+func mirrorProject(t *testing.T) (p userProject, scenario func(variables, lines string)) {
+	longtest.BeforeMerge(t, "it builds and runs programs")
+	cmdtest.NeedSandbox(t)
+	t.Parallel()
+	p = userProject{t, t.TempDir()}
+	check.Must(t, os.CopyFS(p.dir, os.DirFS("testdata/mirror")))
+	p.write("go.mod", "module mirror\n\ngo 1.26\n")
+	p.gyre("build -ldflags=-w -o mirror .", command.ExitOK, "")
+	return p, func(variables, lines string) {
+		p.write("s.txt", "host n1..n3 runs "+variables+" ./mirror\nclient c1 sends requests.hurl to http://n1..n3\n"+
+			"backoff up to 3m\n"+lines+"\nsettle 12s\n")
+	}
+}
+
+func TestVerdictNamesWhatOnlyAPromiseWouldCheck(t *testing.T) {
+	p, scenario := mirrorProject(t)
+	for _, c := range []struct{ variables, lines, unchecked, promise, violated string }{
+		{"BUG=copies-nothing ON=n2,n3", "", "replication", statedReplicas, "replicas agree"},
+		{"BUG=refuses ON=n2,n3", statedReplicas, "replication", "readers http://n1..n3", "the service recovers"},
+		{"BUG=upserts ON=n1", "", "updates after deletes", "final-deletes note", "a deleted object stays gone"},
+	} {
+		scenario(c.variables, c.lines)
+		p.gyre("run s.txt", command.ExitOK, "; not checked: "+c.unchecked)
+		scenario(c.variables, c.lines+c.promise)
+		p.gyre("run s.txt --no-explain", command.ExitViolated, "violated "+c.violated)
+	}
+}
+
+func TestWorseReplicasNeverHold(t *testing.T) {
+	longtest.AtNight(t, "it has dozens of runs")
+	p, scenario := mirrorProject(t)
+	for _, lines := range []string{"", statedReplicas} {
+		scenario("", lines+"faults cut,pause\nfaults crash on n2,n3")
+		if out := p.gyre("fuzz s.txt --seeds 1..3", command.ExitOK, ""); strings.Contains(out, "not checked") {
+			t.Errorf("correct replicas:\n%s", out)
+		}
+		for _, bug := range strings.Fields("copies-some copies-nothing keeps-deleted keeps-old-text hangs refuses") {
+			for _, degree := range []string{"ON=n3 FROM=5s", "ON=n3", "ON=n2,n3"} {
+				// Shards behave in the same way, and so do followers that leave reads to their leader.
+				mayBeRight := !strings.Contains(degree, "FROM") && bug == "copies-nothing" && lines == "" ||
+					bug == "refuses" && (lines == "" || degree == "ON=n2,n3")
+				t.Log(lines, bug, degree)
+				scenario("BUG="+bug+" "+degree, lines)
+				if mayBeRight {
+					p.gyre("run s.txt", command.ExitOK, "; not checked: replication")
+				} else {
+					p.gyre("run s.txt --no-explain", command.ExitViolated, "")
+				}
+			}
+		}
+	}
+}
+
+// Saved findings depend on each step of their client. Revision 126bc327 prints the same hashes for its three models.
+func TestModelsOfTheClientKeepTheirRuns(t *testing.T) {
+	p, scenario := mirrorProject(t)
+	for i, hash := range []string{"329a3f91f013ac0c", "02ad560440c68d73", "1325e9b35e693021", "cb1c53e9b28679a7"} {
+		if !strings.HasPrefix(runtime.Version(), "go1.26") { // Another net/http takes other steps.
+			hash = ""
+		}
+		scenario("", fmt.Sprintf("client-model %d\n2500ms cut c1<->n1 for=2s", i+1))
+		p.gyre("run s.txt", command.ExitOK, "run hash "+hash)
+	}
+}
