@@ -46,9 +46,10 @@ func checkExpectations(t *testing.T, o *play.Outcome) {
 	was, is := expectedResults(o)
 	carriesOutAll := func(p *plan.Plan) bool {
 		o := runBuiltin(t, p, o.Algorithm, p.Seed, true)
-		return len(o.Skipped)+len(o.Idle) == 0
+		return len(o.Skipped)+len(o.Idle) == len(o.FailedCalls)
 	}
-	if len(o.Skipped) > 0 || len(o.Idle) > 0 && (was == is || !withSomeSeed(p, carriesOutAll)) {
+	// Skipped also lists the calls that were made and have failed.
+	if len(o.Skipped) > len(o.FailedCalls) || len(o.Idle) > 0 && (was == is || !withSomeSeed(p, carriesOutAll)) {
 		t.Errorf("%s: not carried out: %s", algorithm, append(o.Skipped, o.Idle...))
 	}
 	for _, e := range p.Expect {
