@@ -10,6 +10,7 @@ import (
 	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/compare"
 	"gyre/model"
+	"gyre/model/hosting"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 	"gyre/sim"
@@ -20,6 +21,9 @@ import (
 
 // controlSeeds is the number of seeds of the control. Another registry shifts the timing of a run, as a seed does.
 const controlSeeds = 3
+
+// operatorDeletes names the cost of a control that counts the rows which the operator has deleted.
+const operatorDeletes = "operator-deletes"
 
 // A trial is a run of a scenario, with what its registry has repeated.
 type trial struct {
@@ -116,6 +120,7 @@ func (s *hostingSearch) releaseSide(p *plan.Plan) compare.Side {
 			for kind, e := range excesses {
 				o.Costs[e.class] = uint64(t.repeats.most[kind])
 			}
+			o.Costs[operatorDeletes] = uint64(len(t.repeats.deletedByOperator))
 			all = append(all, o)
 		}
 		return all, nil
@@ -123,9 +128,12 @@ func (s *hostingSearch) releaseSide(p *plan.Plan) compare.Side {
 }
 
 // documentedBugs returns the documented bugs that explain the violation of a property, or nil. The fix of a bug may be
-// broad enough to cover up a mistake of the registry too, so the control must also violate the property.
+// broad enough to cover up a mistake of the registry too, so the control must also violate the property, unless
+// it cannot be expected to.
 func (r *review) documentedBugs(property string) []attribution.Violation {
-	if isShared, _ := r.control.Fails(context.Background(), property); !isShared {
+	isShared, _ := r.control.Fails(context.Background(), property)
+	excusesAnyBug := isShared || r.isBeyondRegistry(property)
+	if !excusesAnyBug && !r.controlEscapesDelete() {
 		return nil
 	}
 	withRegistry := func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
@@ -133,16 +141,74 @@ func (r *review) documentedBugs(property string) []attribution.Violation {
 		return play.Run(p, o)
 	}
 	_, bugs := attribution.Violations(r.Outcome, []string{property}, withRegistry)
-	if slices.ContainsFunc(bugs, func(v attribution.Violation) bool { return !v.IsDocumented() }) {
-		return nil
+	for _, v := range bugs {
+		if !v.IsDocumented() || !excusesAnyBug && v.Bug != untoldDelete {
+			return nil
+		}
 	}
 	return bugs
+}
+
+// untoldDelete is the bug that no controller tells a router of an operator's delete.
+const untoldDelete = "S03"
+
+// controlEscapesDelete reports whether the operator deletes fewer rows in the control. The release's registry waits
+// before it creates a row, so a delete can miss that and hit the row of a faster registry.
+func (r *review) controlEscapesDelete() bool {
+	own, _ := r.control.Own(context.Background())
+	return own.Costs[operatorDeletes] < uint64(len(r.repeats.deletedByOperator))
+}
+
+// isBeyondRegistry reports whether a violation concerns only the controllers' duties: to answer correctly and to delete
+// the rows of a router's earlier process, whose ids the registry does not know. The control may hold merely because it
+// sends its requests at other times.
+func (r *review) isBeyondRegistry(property string) bool {
+	v, orphan := r.Report.Verdict(property), r.Report.Verdict("no-orphan")
+	switch {
+	case property == "linearizable":
+		return !r.Report.IllegalLifeCycle
+	case property == "no-orphan", property == "converges" && v.Problem == orphan.Problem:
+		return r.repeats.hasRowOfEarlierProcess(hosted{orphan.Subject.Router, orphan.Subject.Service})
+	}
+	return false
+}
+
+// A closeWatcher tells a repeatCounter which terminators the router has closed.
+type closeWatcher struct {
+	hosting.Registry
+	counter *repeatCounter
+}
+
+func (w closeWatcher) Close(key hosting.Key) {
+	w.Entries(func(id model.TermID, k hosting.Key, _ model.State) {
+		if k == key {
+			w.counter.closed[id] = true
+		}
+	})
+	w.Registry.Close(key)
+}
+
+// unaskedRecreations counts the recreations without those that the router has asked for, as it does after an edit. No
+// message shows those, and the watcher hides the optional methods of a registry, so this takes a run of its own.
+func (r *review) unaskedRecreations() int {
+	counter, o := newRepeatCounter(), r.search.options
+	o.Observers = []sim.Observer[model.Msg]{counter}
+	o.Registry = func(release model.Release, env hosting.Env) hosting.Registry {
+		return closeWatcher{r.search.options.Registry(release, env), counter}
+	}
+	if out, err := play.Run(r.Plan, o); err != nil || out.Digest != r.Digest {
+		return r.repeats.most[recreations]
+	}
+	return counter.most[recreations]
 }
 
 // addExcesses adds the kinds of needless work that the registry does far more of than the control.
 func (r *review) addExcesses() {
 	for kind, e := range excesses {
 		count, usual := r.repeats.most[kind], 0
+		if excess(kind) == recreations && count > e.slack && r.search.options.Registry != nil {
+			count = r.unaskedRecreations()
+		}
 		if count <= e.slack || r.search.tolerates(e.property) {
 			continue
 		}

@@ -42,6 +42,11 @@ type repeatCounter struct {
 	places   map[model.TermID]creation
 	deletes  map[place]int
 	changes  map[hosted]int // how often the router has learned of a change of the service
+
+	closed            map[model.TermID]bool // by the router, and not yet deleted; only with a closeWatcher
+	deletedByOperator map[model.TermID]bool
+	hasRow            map[model.TermID]bool // the log has its create, and no delete
+	lives             map[sim.NodeID]uint32 // how often each host has started
 }
 
 type hosted struct {
@@ -52,7 +57,8 @@ type hosted struct {
 // A creation is the latest create request for a terminator.
 type creation struct {
 	place
-	changes   int // of its service, until then
+	changes   int    // of its service, until then
+	life      uint32 // of its router
 	isDeleted bool
 }
 
@@ -75,7 +81,8 @@ type history struct {
 func newRepeatCounter() *repeatCounter {
 	return &repeatCounter{
 		requests: map[request]*history{}, places: map[model.TermID]creation{}, deletes: map[place]int{},
-		changes: map[hosted]int{},
+		changes: map[hosted]int{}, closed: map[model.TermID]bool{}, deletedByOperator: map[model.TermID]bool{},
+		lives: map[sim.NodeID]uint32{}, hasRow: map[model.TermID]bool{},
 	}
 }
 
@@ -88,6 +95,9 @@ func (*repeatCounter) Event(sim.Time, sim.Outside) {}
 // Input implements sim.Observer.
 func (c *repeatCounter) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 	m := &in.Msg
+	if in.Kind == sim.Boot {
+		c.lives[s.Node] = in.Life
+	}
 	if in.Kind != sim.Deliver || m.Kind != model.CreateReply && m.Kind != model.RemoveReply {
 		return
 	}
@@ -110,6 +120,9 @@ func (c *repeatCounter) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	m := &e.Msg
 	if e.Kind == sim.Note && m.Kind == model.NoteDesired {
 		c.changes[hosted{s.Node, m.Service}]++
+	}
+	if e.Kind == sim.Note && m.Kind == model.NoteApplied {
+		c.noteApplied(m)
 	}
 	if e.Kind != sim.Send || m.Kind != model.CreateRequest && m.Kind != model.RemoveRequest {
 		return
@@ -146,20 +159,55 @@ func (c *repeatCounter) noteCreate(id model.TermID, p place) {
 		delete(c.requests, request{id, false})
 		delete(c.requests, request{id, true})
 	}
-	c.places[id] = creation{place: p, changes: c.changes[p.hosted]}
+	c.places[id] = creation{place: p, changes: c.changes[p.hosted], life: c.lives[p.router]}
 }
 
 // noteDelete counts the first delete after each create of a place, whose terminators may have different ids. A delete
 // that follows a change of the service is a reaction to that, and does not count.
 func (c *repeatCounter) noteDelete(id model.TermID) {
 	last, ok := c.places[id]
+	wasClosed := c.closed[id]
+	delete(c.closed, id)
 	if !ok || last.isDeleted || last.changes != c.changes[last.hosted] {
 		return
 	}
 	last.isDeleted = true
 	c.places[id] = last
+	if wasClosed {
+		return
+	}
 	c.deletes[last.place]++
 	c.most[recreations] = max(c.most[recreations], c.deletes[last.place])
+}
+
+// noteApplied records the rows that a log entry creates or deletes.
+func (c *repeatCounter) noteApplied(m *model.Msg) {
+	e, _ := m.Body.(*model.Entry)
+	if e == nil {
+		return
+	}
+	if _, isKnown := c.hasRow[e.Term]; !isKnown { // Each controller applies the create, some of them late.
+		c.hasRow[e.Term] = true
+	}
+	if e.Verb != model.DeleteTerms {
+		return
+	}
+	for _, id := range e.Terms {
+		c.hasRow[id] = false
+		if e.Origin == model.ByOperator {
+			c.deletedByOperator[id] = true
+		}
+	}
+}
+
+// hasRowOfEarlierProcess reports whether a row remains whose router has restarted since it last asked for it.
+func (c *repeatCounter) hasRowOfEarlierProcess(h hosted) bool {
+	for id, last := range c.places {
+		if last.hosted == h && c.hasRow[id] && last.life < c.lives[h.router] {
+			return true
+		}
+	}
+	return false
 }
 
 func (c *repeatCounter) count(kind excess, n *int) {

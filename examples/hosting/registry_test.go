@@ -1,6 +1,7 @@
 package hosting
 
 import (
+	"flag"
 	"testing"
 
 	"gyre/gyretest"
@@ -9,6 +10,21 @@ import (
 
 func TestRegistry(t *testing.T) {
 	gyretest.TestHosting(t, gyretest.Hosting{}, newRegistry)
+}
+
+// TestRegistryIsNotBlamedForTheControllers runs seeds in which only its timing provokes a bug of the controllers, and one
+// in which the router closes a terminator many times.
+func TestRegistryIsNotBlamedForTheControllers(t *testing.T) {
+	for _, seed := range []string{"1129", "1177", "1225", "1664"} {
+		t.Run(seed, func(t *testing.T) {
+			f := flag.Lookup("gyre.seed")
+			defer f.Value.Set(f.Value.String())
+			if err := f.Value.Set(seed); err != nil {
+				t.Fatal(err)
+			}
+			gyretest.TestHosting(t, gyretest.Hosting{Dir: t.TempDir()}, newRegistry)
+		})
+	}
 }
 
 // TestRelease tests the registry of OpenZiti 2.1.0.
