@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"gyre/harness"
-	"gyre/internal/samestate"
 	"gyre/sim"
 )
 
@@ -25,10 +24,18 @@ type Bed[M sim.Canonical] struct {
 	scheduled  []scheduledCall
 	always     []check
 	eventually []check
+	histories  []*History
 
 	unchecked bool // an operation has run since the invariants were last checked
 
-	canonCheck *samestate.Steps[M] // detects incomplete Canon methods; nil except in runs made for that
+	operations int  // calls of the functions of Op and At so far
+	commands   int  // received by nodes so far
+	lacksCanon bool // a node or the message type embeds NoCanon
+
+	random      randomSource
+	crashPoints []*crashPoint // those that have not been reached
+	interrupted sim.NodeID    // the host that has just reached one, or 0
+	usage       *usage        // nil unless the run records it
 }
 
 type hostInfo struct {
@@ -63,15 +70,34 @@ func (b *Bed[M]) AddHost(name string, lanes []sim.Lane, boot func(life uint32) s
 	b.checkName("host", name)
 	var id sim.NodeID
 	id = b.World.AddHost(name, lanes, func(life uint32) sim.Node[M] {
-		// Wrap the node in order to check its Canon method, which fingerprints its state.
-		if b.canonCheck != nil {
-			return b.canonCheck.Wrap(id, boot(life), nil)
-		}
-		return boot(life)
+		b.random.host = id
+		n := boot(life)
+		b.lacksCanon = b.lacksCanon || embedsNoCanon(n)
+		return &hostedNode[M]{n, b, id}
 	})
 	hasLanes := len(lanes) > 0
 	b.hosts = append(b.hosts, hostInfo{name, id, hasLanes})
 	return id
+}
+
+// A hostedNode shows the steps of a user's node to its Bed, before their effects are applied.
+type hostedNode[M sim.Canonical] struct {
+	sim.Node[M]
+	bed *Bed[M]
+	id  sim.NodeID
+}
+
+func (n *hostedNode[M]) Step(now sim.Time, in *sim.Input[M], out *sim.Outbox[M]) {
+	b := n.bed
+	b.random.host = n.id
+	if in.Kind == sim.Command {
+		b.commands++
+	}
+	n.Node.Step(now, in, out)
+	if b.usage != nil {
+		recordUsage(b.usage, n.id, out.Effects())
+	}
+	b.crashAtWrite(n.id, out.Effects())
 }
 
 // Op adds a user operation, such as "scale". The plan decides when do is called, and with which n in [0, below).
@@ -96,7 +122,8 @@ func (b *Bed[M]) Always(name string, holds func() error) {
 }
 
 // Eventually adds a liveness check. It must become true within Config.Settle after the last fault has ended, and
-// then stay true. A typical one is that the actual state equals the desired state.
+// then stay true. A typical one is that the actual state equals the desired state. Before that deadline it must not
+// oscillate: see Config.Relapses.
 func (b *Bed[M]) Eventually(name string, holds func() error) {
 	b.eventually = append(b.eventually, check{name, holds})
 }
@@ -161,6 +188,7 @@ func (b *Bed[M]) directives() []harness.Row[*Bed[M]] {
 			Usage: opUsage(o.name),
 			On: func(_ *Bed[M], d *harness.Directive, _ harness.Target) string {
 				b.unchecked = true
+				b.operations++
 				o.do(d.Count)
 				return ""
 			},

@@ -88,7 +88,7 @@ func (p *Plan) beginningAt(start sim.Time) *Plan {
 // dependsOnFaults reports whether the faults of a plan are part of the cause of v. The other violations are faults of
 // the test's own code, which any plan may reveal, and are expensive to reproduce.
 func (v *violation) dependsOnFaults() bool {
-	return !slices.Contains([]string{Determinism, Incomplete, Stuck, Limit}, v.property)
+	return !slices.Contains([]string{Determinism, Stuck, Limit}, v.property)
 }
 
 // dropNeedlessClasses removes from p each class of faults (all crashes, all delays and so on) without which it still

@@ -3,6 +3,7 @@ package simtest
 import (
 	"cmp"
 	"slices"
+	"sync"
 	"time"
 
 	"gyre/harness"
@@ -11,8 +12,8 @@ import (
 
 // Config configures a test. The zero value is a good start.
 type Config struct {
-	// First is the first seed; 0 is 1. Seeds that are named, here or with -gyre.seed, always stand for the same runs.
-	// So they lose datagrams only if Faults lists "lose", or with the flag -gyre.lose.
+	// First is the first seed; 0 is 1. Seeds that are named, here or with -gyre.seed, lose datagrams only if Faults lists
+	// "lose", or with the flag -gyre.lose.
 	First sim.Seed
 	Seeds int // number of seeds; 0 is 100, and 10 for programs
 
@@ -25,6 +26,9 @@ type Config struct {
 	// Settle is the time in which every Eventually must become true, after the last fault has ended and every host is up.
 	// It must then stay true for as long again. 0 is two minutes, and half a minute for programs.
 	Settle sim.Duration
+	// Relapses is how often an Eventually check may pass and fail again before that deadline, while no fault is in force,
+	// beyond two times for each host, fault and operation. More is an oscillation. 0 is 10. Programs ignore it.
+	Relapses int
 
 	// default link; zero latency is 5ms. If it has no jitter, some plans add one
 	Link     sim.Link
@@ -57,8 +61,7 @@ func (c Config) withDefaults() Config {
 	return c
 }
 
-// defaultFaults returns every kind of fault except wipe. If the user has named a seed, lose is omitted as well, so that
-// the seed stands for exactly one plan.
+// defaultFaults returns every kind of fault except wipe. If the user has named a seed, lose is omitted as well.
 func (c Config) defaultFaults() (verbs []string) {
 	for _, k := range faultKinds() {
 		if verb := k.Usage.Verb(); verb != "wipe" {
@@ -76,14 +79,19 @@ type faultKind = harness.Row[harness.World]
 
 // faultRows returns the directives that begin or end a fault, except lose, which no timeline carries out.
 func faultRows[W harness.World]() []harness.Row[W] {
-	return append(harness.Faults[W](), harness.Wipe[W]("NODES"))
+	rows := append(harness.Faults[W](), harness.Wipe[W]("NODES"))
+	crash := &rows[slices.IndexFunc(rows, func(r harness.Row[W]) bool { return r.Usage.Verb() == "crash" })]
+	crash.Usage = crashUsage
+	crash.Text += " With " + beforeSave + " or " + afterSend + ", restarts them just before a write to the disk."
+	return rows
 }
 
 // faultKinds returns the faults from which the plan of a seed is generated. Plan generation depends on their order.
-func faultKinds() []faultKind {
+// Every run needs the list, so it is shared, and must not be changed.
+var faultKinds = sync.OnceValue(func() []faultKind {
 	// Generated plans end their faults with for=.
-	return slices.DeleteFunc(faultRows[harness.World](), func(k faultKind) bool { return k.Ends != "" })
-}
+	return slices.Clip(filter(faultRows[harness.World](), func(k faultKind) bool { return k.Ends == "" }))
+})
 
 // Faults lists the kinds of faults, one line of text each. Their names can be used in Config.Faults.
 func Faults() []string {

@@ -1,6 +1,13 @@
 package simtest
 
-import "gyre/harness/evidence"
+import (
+	"fmt"
+	"slices"
+
+	"gyre/harness/evidence"
+	"gyre/internal/display"
+	"gyre/sim"
+)
 
 // explain returns the finding for a violation of a plan, after shrinking the plan with at most budget runs.
 func (s *subject[M]) explain(p *Plan, v *violation, budget int) *Finding {
@@ -25,10 +32,7 @@ func (s *subject[M]) shrink(p *Plan, v *violation, budget int) (*Plan, int) {
 
 // failsLike reports whether a plan fails in the same way as v.
 func (s *subject[M]) failsLike(p *Plan, v *violation) bool {
-	switch v.property {
-	case Incomplete:
-		return s.findIncompleteCanon(p) != ""
-	case Determinism:
+	if v.property == Determinism {
 		return !s.runOnce(p, runOptions[M]{}).same(s.runOnce(p, runOptions[M]{}))
 	}
 	return s.matches(s.runOnce(p, s.runUntil(v)).last(), v)
@@ -42,12 +46,14 @@ func (s *subject[M]) matches(got, want *violation) bool {
 
 // runUntil returns the options for a run that is to end with the failure v.
 func (s *subject[M]) runUntil(v *violation) runOptions[M] {
-	return runOptions[M]{stopAt: func(got *violation) bool { return !s.continuesAfterFailure || s.matches(got, v) }}
+	return runOptions[M]{
+		stopAt:      func(got *violation) bool { return !s.continuesAfterFailure || s.matches(got, v) },
+		relapseMode: v.relapseMode,
+	}
 }
 
 // describe reruns a failing plan with tracing, and returns the finding. The rerun also validates the failure: it
-// becomes a Determinism finding if it does not reproduce, and an Incomplete finding if it rests on a state fingerprint
-// (a node's Canon method) that omits something.
+// becomes a Determinism finding if it does not reproduce.
 func (s *subject[M]) describe(p *Plan, v *violation) *Finding {
 	// From is the number of directives before shrinking.
 	f := &Finding{Seed: p.Seed, From: len(p.Steps), Plan: p, Property: v.property, Text: v.text, Stack: v.stack}
@@ -56,6 +62,12 @@ func (s *subject[M]) describe(p *Plan, v *violation) *Finding {
 	}
 	tracer, observe := traceTail[M](s.config.Tail)
 	options := s.runUntil(v)
+	// A history is checked at the end, but its trace should end where the contradiction shows.
+	var repeated *violation
+	if v.revealedIn > 0 {
+		repeated = s.runOnce(p, options).last()
+		options.until = func(b *Bed[M]) bool { return repeated != nil && b.Events() == repeated.revealedIn }
+	}
 	var causes *causeLog[M]
 	options.watch = func(b *Bed[M]) func() {
 		causes = logCauses(b)
@@ -63,26 +75,44 @@ func (s *subject[M]) describe(p *Plan, v *violation) *Finding {
 	}
 	rerun := s.runOnce(p, options)
 	f.At, f.Event, f.Digest, f.Trace = rerun.at, rerun.events, rerun.digest, tracer.last()
-	switch repeated := rerun.last(); {
-	// A single run cannot show these two failures, so their details come from further runs.
+	if repeated == nil {
+		repeated = rerun.last()
+	}
+	switch {
+	// A single run cannot show this failure, so its details come from further runs.
 	case v.property == Determinism:
 		f.Text = s.describeDivergence(p)
-	case v.property == Incomplete:
-		f.Text = s.findIncompleteCanon(p)
 	case !s.matches(repeated, v):
-		f.Property, f.Text = Determinism, "the failure ("+v.property+": "+v.text+") did not reproduce"
+		f.Property, f.Text = Determinism, "the failure ("+v.property+": "+v.text+") did not reproduce\n"+nondeterminismAdvice
 	default:
 		f.Rung, f.Text, f.Stack = repeated.rung, repeated.text, repeated.stack
 		// Any other failure is that something has not happened, which the last step says nothing about.
 		if causes != nil && (repeated.is(Panic) || repeated.rung == evidence.Witness.String()) {
 			f.explanation = causes.explanation()
 		}
-		// A recurring state proves a livelock only if the fingerprints are complete.
-		if stateRecurred := rerun.looped; stateRecurred {
-			if omission := s.findIncompleteCanon(p); omission != "" {
-				f.Property, f.Rung, f.Text = Incomplete, "", omission
-			}
+		if repeated.revealedIn > 0 {
+			f.Text += "\n" + s.decidingFault(p, v, f.At)
 		}
 	}
 	return f
+}
+
+// decidingFault names the latest fault of p, up to the time of the failure v, without which v does not occur.
+func (s *subject[M]) decidingFault(p *Plan, v *violation, at sim.Time) string {
+	verdict := "no fault comes before this failure"
+	for i, d := range slices.Backward(p.Steps) {
+		if _, isFault := classOf(&d); !isFault || d.At > at {
+			continue
+		}
+		without := p.clone()
+		without.Steps[i] = directive{At: p.end(), Verb: "heal"} // The run must last as long as before.
+		without.sort()
+		if !s.failsLike(without, v) {
+			kind, _ := findFault(d.Verb)
+			return fmt.Sprintf("deciding fault: %s %s (the failure does not occur without it)",
+				display.Time(d.At), kind.Usage.Print(&d))
+		}
+		verdict = "no single fault decides: the failure also occurs without any one of them"
+	}
+	return verdict
 }

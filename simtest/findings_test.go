@@ -300,9 +300,9 @@ func TestFailuresThatNeedOnlyADelayFollowTheTimingFlag(t *testing.T) {
 	goTest(t, body).expect(t, true, "still failing nobody pays twice: paid N times, asked for N (needs: delay)")
 }
 
-// A run without a liveness check ends with its last directive, so any late fault is enough to reach the failure.
+// The run ends soon after its last directive, so any late fault is enough to reach the failure.
 func TestFaultThatOnlyProlongsTheRunIsNoCause(t *testing.T) {
-	c := simtest.Config{Dir: t.TempDir(), Seeds: 30}
+	c := simtest.Config{Dir: t.TempDir(), Seeds: 30, Settle: sim.Second}
 	goTest(t, func(tb testing.TB) {
 		simtest.Test(tb, c, func(b *simtest.Bed[word]) {
 			late := false
@@ -318,7 +318,8 @@ func TestTimedSearchLosesDatagramsWithAnySeeds(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Setenv("GYRE_REQUEST", string(request))
-	volumes{waitsForever: true}.test(t, t.TempDir(), "gyre.seed", "1", "gyre.seeds", "100").expect(t, true, " -gyre.lose")
+	volumes{waitsForever: true}.test(t, t.TempDir(), "gyre.seed", "1", "gyre.seeds", "100").
+		expect(t, true, "100 rerun with lost datagrams", lostReply)
 }
 
 func TestNamedSeedsLoseDatagramsOnlyOnRequest(t *testing.T) {

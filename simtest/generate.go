@@ -73,3 +73,39 @@ func faultTargets[M sim.Canonical](c *Config, b *Bed[M], k faultKind) []string {
 	}
 	return list
 }
+
+// replaceWastedFaults replaces each fault of p that has nothing to act on by one that has, or else removes it. u is the
+// usage of a run of p itself, so a connection that is dialed only after another fault or an operation counts.
+func replaceWastedFaults[M sim.Canonical](c *Config, b *Bed[M], p *Plan, u *usage) {
+	kinds := filter(faultKinds(), func(k faultKind) bool {
+		if !slices.Contains(c.Faults, k.Usage.Verb()) {
+			return false
+		}
+		if k.Usage.Links() {
+			return len(u.pairs(k.Usage.Verb())) > 0
+		}
+		return len(faultTargets(c, b, k)) > 0
+	})
+	// Prefer the kinds that the plan has already, so that it still omits the others.
+	inPlan := filter(kinds, func(k faultKind) bool {
+		return slices.ContainsFunc(p.Steps, func(d directive) bool { return d.Verb == k.Usage.Verb() })
+	})
+	if len(inPlan) > 0 {
+		kinds = inPlan
+	}
+	rng := p.Seed.Stream("plan/replace")
+	for i := range p.Steps {
+		if d := &p.Steps[i]; u.isWasted(*d) && len(kinds) > 0 {
+			kind := pick(&rng, kinds)
+			*d = directive{At: d.At}
+			harness.DrawFault(&rng, d, kind.Usage, u.hosts, faultTargets(c, b, kind), c.Longest)
+			if u.isWasted(*d) {
+				used := pick(&rng, u.pairs(d.Verb))
+				d.Pairs[0].From, d.Pairs[0].To = used.From, used.To
+			}
+		}
+	}
+	p.Steps = slices.DeleteFunc(p.Steps, u.isWasted)
+}
+
+func pick[T any](rng *sim.Stream, list []T) T { return list[rng.Below(uint64(len(list)))] }

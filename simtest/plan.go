@@ -50,6 +50,7 @@ func (p *Plan) clone() *Plan {
 	c.Steps = slices.Clone(p.Steps)
 	for i := range c.Steps {
 		c.Steps[i].Nodes, c.Steps[i].Pairs = slices.Clone(c.Steps[i].Nodes), slices.Clone(c.Steps[i].Pairs)
+		c.Steps[i].Groups = slices.Clone(c.Steps[i].Groups) // A group is replaced, and never changed in place.
 	}
 	return &c
 }

@@ -21,7 +21,7 @@ func TestDirectivesDecideWhichDatagramsArrive(t *testing.T) {
 		"0s lose 1\n0s partition 0":                  "LPabcabcabc",
 	} {
 		var got *strings.Builder
-		f, err := simtest.Replay(simtest.Config{}, plan+"\n2500ms heal", func(b *simtest.Bed[word]) {
+		f, err := simtest.Replay(simtest.Config{Settle: sim.Millisecond}, plan+"\n2500ms heal", func(b *simtest.Bed[word]) {
 			got = &strings.Builder{}
 			y := host(b, "y", node{step: func(_ sim.Time, in *sim.Input[word], _ *sim.Outbox[word]) { got.WriteString(string(in.Msg)) }})
 			host(b, "x", every(sim.Second, func(_ sim.Time, out *sim.Outbox[word]) {

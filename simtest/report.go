@@ -23,22 +23,35 @@ type Report struct {
 	Lossy   int            // runs that repeated the plan of a seed with some datagrams lost
 	Drawn   map[string]int // how often each kind of fault and operation was injected, by its verb
 	Finding *Finding       // the first one; nil if there is none
+
+	outages                     int // runs of the second plan of a seed
+	histories, checkedHistories int
+	omission                    string // see subject.omission
 }
 
 // String formats the report in two lines: totals, and how often each fault and operation was injected. The second
-// line reveals kinds that were never exercised.
+// line reveals kinds that were never exercised. A third says so if a Canon has turned out to omit state.
 func (r *Report) String() string {
 	var drawn []string
 	for _, verb := range slices.Sorted(maps.Keys(r.Drawn)) {
 		drawn = append(drawn, fmt.Sprintf("%s %d", verb, r.Drawn[verb]))
 	}
-	lossy := ""
-	if r.Lossy > 0 {
-		lossy = fmt.Sprintf(", %d rerun with lost datagrams", r.Lossy)
+	further, note := "", ""
+	if r.outages > 0 {
+		further = fmt.Sprintf(", %d rerun with outages", r.outages)
 	}
-	return fmt.Sprintf("%s, %d events in %s of virtual time, %d converged, %d run twice%s\ninjected: %s",
-		cli.Plural(r.Seeds, "seed"), r.Events, display.Time(r.Virtual), r.Resting, r.Twice, lossy,
-		strings.Join(drawn, ", "))
+	if r.Lossy > 0 {
+		further += fmt.Sprintf(", %d rerun with lost datagrams", r.Lossy)
+	}
+	if r.histories > 0 {
+		further += fmt.Sprintf(", %d of %d histories had results to check", r.checkedHistories, r.histories)
+	}
+	if r.omission != "" {
+		note = "\n" + r.omission
+	}
+	return fmt.Sprintf("%s, %d events in %s of virtual time, %d converged, %d run twice%s\ninjected: %s%s",
+		cli.Plural(r.Seeds, "seed"), r.Events, display.Time(r.Virtual), r.Resting, r.Twice, further,
+		strings.Join(drawn, ", "), note)
 }
 
 // Finding is a plan that makes a check fail.

@@ -10,8 +10,6 @@ import (
 
 	"gyre/harness"
 	"gyre/harness/evidence"
-	"gyre/internal/cli"
-	"gyre/internal/display"
 	"gyre/sim"
 )
 
@@ -28,6 +26,9 @@ type violation struct {
 	function string // the one that panicked
 	class    string // relapse, or empty
 	anyClass bool   // in a violation that is looked for: the class does not matter
+
+	relapseMode relapseMode // of an oscillation: the mode of a run that ends with it
+	revealedIn  uint64      // of a history: the event in which the contradicting operation returned
 }
 
 func (v *violation) sameSymptom(w *violation) bool {
@@ -48,9 +49,13 @@ const (
 	Panic       = "panic"       // a node, an operation or a check panicked, or the simulator refused a call
 	Determinism = "determinism" // two runs of one plan differ
 	Stuck       = "stuck"       // a step did not end within Config.Patience
-	Incomplete  = "canon"       // Canon omits what a node depends on, so a state that comes back proves nothing
 	Limit       = "limit"       // the run had more events than Config.Events, or exceeded a limit of the simulator
 )
+
+// Incomplete was the property of a Canon method that omits state.
+//
+// Deprecated: No finding has it. An omission only prevents the proof of livelocks, and the report says so.
+const Incomplete = "canon"
 
 // outcome is the result of one run of a plan.
 type outcome struct {
@@ -63,7 +68,13 @@ type outcome struct {
 	events    uint64
 	at        sim.Time
 	converged bool // nothing can change any more
-	looped    bool // the state recurred, so the run ended early
+	looped    bool // the state recurred
+
+	livelocks []livelock
+	liveness  []livenessState // per Eventually, if the faults have ended
+	usage     *usage          // only with runOptions.recordUsage
+
+	histories, checkedHistories int // all, and those with results
 
 	checks    []string       // the names of the world's checks
 	missed    []string       // the lose directives whose datagram was never sent
@@ -93,6 +104,12 @@ type runOptions[M sim.Canonical] struct {
 	// watch, if not nil, is called before the run, and the function that it returns is called afterwards.
 	watch           func(*Bed[M]) func()
 	recordDatagrams bool
+	recordUsage     bool
+	// until, if not nil, is called after each event. If it returns true, the run ends without further verdicts.
+	until         func(*Bed[M]) bool
+	skipsSettle   bool // the run ends with its last fault or operation
+	ignoresCycles bool
+	relapseMode   relapseMode
 }
 
 // runInline builds a world and runs a plan (a schedule of faults and operations) in the calling goroutine, turning a
@@ -107,7 +124,12 @@ func runInline[M sim.Canonical](s *subject[M], p *Plan, options runOptions[M], e
 		}
 		o.digest, o.events, o.at = b.Digest(), b.Events(), b.Now()
 	}()
+	defer cryptoReader.use(&b.random)()
 	b.populate(s.config, s.build)
+	if options.recordUsage {
+		b.usage = newUsage(b.hostNames())
+		o.usage = b.usage
+	}
 	if options.watch != nil {
 		stopWatching := options.watch(b)
 		defer stopWatching()
@@ -134,7 +156,8 @@ func panicViolation(v any, hosts []string) *violation {
 
 // newBed makes an empty world for a plan.
 func newBed[M sim.Canonical](c *Config, p *Plan) *Bed[M] {
-	b := &Bed[M]{Seed: p.Seed}
+	var message M
+	b := &Bed[M]{Seed: p.Seed, random: randomSource{seed: p.Seed}, lacksCanon: embedsNoCanon(message)}
 	link := c.Link
 	link.Jitter = max(link.Jitter, p.Jitter)
 	b.World = sim.New[M](sim.Config{Seed: p.Seed, Names: b, Events: c.Events, Shuffle: p.Shuffle, Link: link})
@@ -159,6 +182,12 @@ type runner[M sim.Canonical] struct {
 	pastDeadline bool            // Settle is over: every Eventually must hold from now on
 	liveness     []livenessState // per Eventually
 	failures     []int           // per Eventually: the number of events after which it failed
+
+	draws                 uint64 // random numbers so far
+	lastDraw, lastFailure uint64 // the latest events with a draw, and with a failed Eventually
+
+	relapses     []relapseCount // per Eventually
+	oscillations []func() bool  // each records a violation that waits for the end of the run
 }
 
 // livenessState is what a run has seen of one Eventually check since the faults ended.
@@ -166,6 +195,7 @@ type livenessState struct {
 	current  error    // its error after the latest event; nil if it holds
 	errors   []streak // its errors, in order
 	heldAt   sim.Time // until when it last held
+	failedAt sim.Time // when it last failed
 	reported string   // the text of the error that was last examined
 	violated bool     // it has its first verdict
 }
@@ -178,30 +208,46 @@ type streak struct {
 }
 
 // run starts all hosts and executes the plan, checking the invariants after every event. After the plan's last action
-// it ends all faults, and checks liveness.
+// it ends all faults, lets the world settle, and checks the histories.
 func (r *runner[M]) run() {
 	network := newLossyNetwork(r.bed, r.plan)
 	if r.recordDatagrams {
 		network.recordUntil(sim.Time(r.config.Span))
 	}
 	r.invariantErrors = make([]string, len(r.bed.always))
+	r.relapses = make([]relapseCount, len(r.bed.eventually))
 	r.startAllHosts()
 
 	end := r.scheduleActions()
 	r.timeline.Add(end, func() {
 		network.endLosses()
+		r.bed.crashPoints = nil
 		everyFault := func(harness.Target) bool { return true }
 		r.timeline.End(everyFault)
 		r.startAllHosts()
 	})
-	goesOn := r.advance(end, r.checkInvariants)
-	if goesOn && len(r.bed.eventually) > 0 {
+	goesOn := r.advance(end, func() bool {
+		return r.checkInvariants() && (r.relapseMode != countFromStart || r.countEarlyRelapses())
+	})
+	if r.skipsSettle {
+		return
+	}
+	if goesOn {
 		r.checkLiveness()
 	}
 	// An operation may leave an invariant broken until its command arrives, so the next event checks it, if there is one.
 	if !r.outcome.stopped && r.bed.unchecked {
 		r.checkInvariants()
 	}
+	for _, record := range r.oscillations {
+		if r.outcome.stopped || !record() {
+			break
+		}
+	}
+	if !r.outcome.stopped {
+		r.checkHistories()
+	}
+	r.outcome.converged = (r.outcome.looped || r.bed.Pending() == 0) && len(r.outcome.violations) == 0
 
 	r.outcome.datagrams, r.outcome.lost, r.outcome.missed = network.sent, network.lost, network.missed()
 	for _, c := range slices.Concat(r.bed.always, r.bed.eventually) {
@@ -223,13 +269,17 @@ func (r *runner[M]) scheduleActions() (end sim.Time) {
 	for _, call := range r.bed.scheduled {
 		r.timeline.Add(call.at, func() {
 			r.bed.unchecked = true
+			r.bed.operations++
 			call.do()
 		})
 		end = max(end, call.at)
 	}
 	for i := range r.plan.Steps {
-		// The loss of a datagram is no timed action: lossyNetwork decides on it when the datagram is sent.
-		if d := &r.plan.Steps[i]; !isLoss(d) {
+		switch d := &r.plan.Steps[i]; {
+		case isLoss(d): // lossyNetwork decides on it when the datagram is sent.
+		case isCrashPoint(d):
+			r.armCrashPoints(d)
+		default:
 			r.timeline.Direct(d)
 		}
 	}
@@ -246,16 +296,24 @@ func (r *runner[M]) violate(like violation, err error, remark string) (proceed b
 	for _, text := range failuresIn(err) {
 		v := like
 		v.text, v.message = text+remark, withoutData(text, r.bed.hostNames())
-		switch {
-		case r.stopAt(&v):
-			r.outcome.stopWith(&v)
+		if !r.record(&v) {
 			return false
-		case slices.ContainsFunc(r.outcome.violations, v.sameSymptom):
-		case len(r.outcome.violations) == maxViolations:
-			r.outcome.overflowed = true
-		default:
-			r.outcome.violations = append(r.outcome.violations, &v)
 		}
+	}
+	return true
+}
+
+// record adds v to the outcome unless that has its symptom already, and reports whether the run continues.
+func (r *runner[M]) record(v *violation) (proceed bool) {
+	switch {
+	case r.stopAt(v):
+		r.outcome.stopWith(v)
+		return false
+	case slices.ContainsFunc(r.outcome.violations, v.sameSymptom):
+	case len(r.outcome.violations) == maxViolations:
+		r.outcome.overflowed = true
+	default:
+		r.outcome.violations = append(r.outcome.violations, v)
 	}
 	return true
 }
@@ -282,10 +340,16 @@ func failuresIn(err error) []string {
 }
 
 // advance runs the world up to a time, calling afterEvent after each event, and reports whether the run continues.
-// Exceeding a limit of the simulator is a violation.
+// Exceeding a limit of the simulator is a violation, unless the run has only been repeating itself.
 func (r *runner[M]) advance(to sim.Time, afterEvent func() bool) bool {
-	on, err := r.timeline.Advance(to, afterEvent)
-	if err != nil {
+	on, err := r.timeline.Advance(to, func() bool {
+		if !r.bed.restartInterrupted() && !afterEvent() {
+			return false
+		}
+		r.outcome.stopped = r.outcome.stopped || r.until != nil && r.until(r.bed)
+		return !r.outcome.stopped
+	})
+	if err != nil && !r.outcome.looped {
 		r.outcome.stopWith(builtinViolation(Limit, err.Error()+": raise Config.Events, or look for a runaway loop"))
 	}
 	return on
@@ -312,12 +376,13 @@ func (r *runner[M]) checkInvariants() bool {
 }
 
 // checkLiveness runs the world after the faults have ended. Every Eventually check must become true within
-// Config.Settle, and then stay true for as long again. The run ends early if its state recurs.
+// Config.Settle, and then stay true for as long again. The run ends early at a livelock.
 func (r *runner[M]) checkLiveness() {
 	faultsEnd := r.bed.Now()
 	end := faultsEnd.Add(2 * r.config.Settle)
 	r.deadline = faultsEnd.Add(r.config.Settle)
 	r.liveness, r.failures = make([]livenessState, len(r.bed.eventually)), make([]int, len(r.bed.eventually))
+	r.outcome.liveness = r.liveness
 
 	if goesOn := r.runChecked(r.deadline); !goesOn {
 		return
@@ -326,9 +391,7 @@ func (r *runner[M]) checkLiveness() {
 		return
 	}
 	r.pastDeadline = true // From here on, a check that fails is a violation at once.
-	if reachedEnd := r.runChecked(end); reachedEnd {
-		r.outcome.converged = r.bed.Pending() == 0 && len(r.outcome.violations) == 0
-	}
+	r.runChecked(end)
 }
 
 // reportMissedDeadlines records a violation for each Eventually check that still fails when its time is up. It reports
@@ -363,7 +426,9 @@ func (r *runner[M]) violateLiveness(i int, rung evidence.Rung) bool {
 // runChecked runs the world up to a time, evaluating all checks and looking for a cycle after each event. It
 // reports whether the run continues.
 func (r *runner[M]) runChecked(to sim.Time) bool {
-	r.evalEventually()
+	if !r.evalEventually() {
+		return false
+	}
 	return r.advance(to, func() bool { return r.checkInvariants() && r.evalEventually() && r.checkForCycle() })
 }
 
@@ -378,9 +443,13 @@ func (r *runner[M]) evalEventually() bool {
 		if held || l.current == nil {
 			l.heldAt = r.bed.Now()
 		}
+		if !r.countRelapse(i, l.current) {
+			return false
+		}
 		if l.current == nil {
 			continue
 		}
+		l.failedAt, r.lastFailure = r.bed.Now(), r.bed.Events()
 		r.failures[i]++
 		text := l.noteFailure(r.failures[i])
 		if !r.pastDeadline || !held && text == l.reported {
@@ -406,50 +475,4 @@ func (l *livenessState) noteFailure(n int) string {
 		l.errors = append(l.errors, now)
 	}
 	return now.text
-}
-
-// checkForCycle ends the run early if it has entered an endless cycle, and reports whether the run continues. A world
-// that returns to an earlier state with no random choice in between will repeat forever (a lasso), so the result is
-// known: a livelock if an Eventually check fails anywhere in the cycle, and convergence otherwise. The checks are
-// judged in the second round of the cycle, because one that keeps state of its own may behave differently in the first.
-func (r *runner[M]) checkForCycle() bool {
-	here := harness.Mark{At: r.bed.Now(), Events: r.bed.Events(), Draws: r.bed.Draws(), Counts: r.failures}
-	if provenToRepeat := r.loop.Closed(r.bed.State(), here); !provenToRepeat {
-		return true
-	}
-	r.outcome.looped = true
-	if r.bed.canonCheck != nil {
-		return true // This run exists to check that the state fingerprints are complete, and must go on for that.
-	}
-	r.judgeCycle(here)
-	return false
-}
-
-// judgeCycle records the result of a run that repeats forever, and has just completed a cycle at here. Each Eventually
-// check that failed during that cycle is a livelock. A run without any violation has converged.
-func (r *runner[M]) judgeCycle(here harness.Mark) {
-	cycleStart := r.loop.Again
-	events := int(here.Events - cycleStart.Events)
-	for i, liveness := range r.bed.eventually {
-		failed := r.failures[i] - cycleStart.Counts[i] // after how many of those events the check failed
-		if failed == 0 || r.liveness[i].violated {
-			continue
-		}
-		v, how := violation{property: liveness.name, rung: evidence.Lasso.String(), class: relapse}, "repeatedly"
-		if failed == events {
-			v.class, how = "", "forever"
-		}
-		remark := fmt.Sprintf(
-			", %s: livelock: from %s on the same state recurs every %s (%s), with no randomness or external input",
-			how, display.Time(r.loop.From.At), display.Time(r.loop.Period), cli.Plural(events, "event"))
-		for _, e := range slices.Backward(r.liveness[i].errors) {
-			if e.failures <= cycleStart.Counts[i] {
-				break
-			}
-			if !r.violate(v, e.err, remark) {
-				return
-			}
-		}
-	}
-	r.outcome.converged = len(r.outcome.violations) == 0
 }

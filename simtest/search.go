@@ -6,8 +6,6 @@ import (
 	"slices"
 
 	"gyre/harness"
-	"gyre/harness/evidence"
-	"gyre/internal/samestate"
 	"gyre/sim"
 )
 
@@ -22,20 +20,27 @@ const lossBatch = 1000
 type trial = func() (*Plan, *outcome)
 
 // search proposes the runs of Test and Run, which count themselves in report. Each must be made before the next is
-// asked for. There is one for the plan of each seed. If the loss of datagrams is enabled, each plan that sends some is
-// run a second time with a few of them lost. Those second runs are collected, and made in batches.
+// asked for. Each seed has a plan of scattered faults and, if the faults allow it, one of outages. If the loss of
+// datagrams is enabled, the former is run again with a few of them lost. Those runs are collected, and made in batches.
 func (s *subject[M]) search(report *Report) iter.Seq[trial] {
 	return func(yield func(trial) bool) {
 		var lossy []*Plan // the current batch
 		for n := range s.config.Seeds {
+			var outages *Plan
 			ofSeed := func() (*Plan, *outcome) {
-				p, o, hosts := s.runSeed(s.config.First+sim.Seed(n), n%determinismCheckEvery == 0, report)
+				p, o, b := s.runSeed(s.config.First+sim.Seed(n), n%determinismCheckEvery == 0, report)
 				if len(o.datagrams) > 0 {
-					lossy = append(lossy, withLosses(p, o.datagrams, hosts))
+					lossy = append(lossy, withLosses(p, o.datagrams, b.hostNames()))
+				}
+				if o.usage != nil {
+					outages = generateOutages(s.config, p, o.usage, b.ops)
 				}
 				return p, o
 			}
 			if !yield(ofSeed) {
+				return
+			}
+			if outages != nil && !yield(func() (*Plan, *outcome) { return outages, s.runOutages(outages, report) }) {
 				return
 			}
 			if len(lossy) < lossBatch && n < s.config.Seeds-1 {
@@ -51,104 +56,102 @@ func (s *subject[M]) search(report *Report) iter.Seq[trial] {
 	}
 }
 
-// runSeed generates the plan of a seed, runs it, and counts the run in report. It also returns the names of the hosts
-// of that seed's world. If the world cannot be built, the plan is empty and the outcome has the reason.
-func (s *subject[M]) runSeed(seed sim.Seed, checkDeterminism bool, report *Report) (*Plan, *outcome, []string) {
+// runSeed generates the first plan of a seed, runs it, and counts the run in report. It also returns
+// that seed's world. If the world cannot be built, the plan is empty and the outcome has the reason.
+func (s *subject[M]) runSeed(seed sim.Seed, checkDeterminism bool, report *Report) (*Plan, *outcome, *Bed[M]) {
 	b, buildFailure := s.buildWorld(seed)
 	if buildFailure != nil {
 		return &Plan{Seed: seed}, &outcome{violations: []*violation{buildFailure}, stopped: true}, nil
 	}
 	p := generatePlan(s.config, b, seed)
-	o := s.check(p, checkOptions{twice: checkDeterminism, recordDatagrams: slices.Contains(s.config.Faults, loseVerb)})
-	report.addSeed(p, o, checkDeterminism)
-	return p, o, b.hostNames()
+	o := s.aimFaults(p, b)
+	if o == nil {
+		o = s.check(p, checkOptions{twice: checkDeterminism, record: true})
+	}
+	report.Seeds++
+	if o.converged {
+		report.Resting++
+	}
+	if checkDeterminism && len(o.violations) == 0 {
+		report.Twice++
+	}
+	s.count(report, p.Steps, o)
+	return p, o, b
 }
 
-// runLossy runs a plan that loses datagrams, and counts the run in report.
+// aimFaults runs p until it knows which of its faults have nothing to act on, and replaces those. If that run cannot be
+// completed, as after a panic, it leaves p alone. It returns an outcome only if the run is stuck.
+func (s *subject[M]) aimFaults(p *Plan, b *Bed[M]) *outcome {
+	if !slices.ContainsFunc(p.Steps, func(d directive) bool { return len(d.Pairs) > 0 }) {
+		return nil
+	}
+	probe := s.runOnce(p, runOptions[M]{
+		recordUsage: true, skipsSettle: true, stopAt: func(*violation) bool { return false },
+		until: func(b *Bed[M]) bool { return b.Events()%64 == 0 && !slices.ContainsFunc(p.Steps, b.usage.isWasted) },
+	})
+	if probe.last().is(Stuck) {
+		return probe
+	}
+	if !probe.stopped {
+		replaceWastedFaults(s.config, b, p, probe.usage)
+	}
+	return nil
+}
+
+// runOutages runs the second plan of a seed, and counts the run in report.
+func (s *subject[M]) runOutages(p *Plan, report *Report) *outcome {
+	o := s.check(p, checkOptions{})
+	report.outages++
+	s.count(report, p.Steps, o)
+	return o
+}
+
+// runLossy runs a plan that loses datagrams, and counts the run in report. Its other directives have been counted with
+// its seed.
 func (s *subject[M]) runLossy(p *Plan, report *Report) *outcome {
 	o := s.check(p, checkOptions{})
-	report.addLossy(p, o)
+	report.Lossy++
+	s.count(report, filter(p.Steps, func(d directive) bool { return isLoss(&d) }), o)
 	return o
 }
 
 func newReport() *Report { return &Report{Drawn: map[string]int{}} }
 
-// addSeed adds the run of a seed's plan p, with outcome o, to the report's statistics. ranTwice says that the plan was
-// run a second time to check that it is deterministic.
-func (r *Report) addSeed(p *Plan, o *outcome, ranTwice bool) {
-	r.Seeds++
+// count adds a run to the totals of r.
+func (s *subject[M]) count(r *Report, injected []directive, o *outcome) {
 	r.Events += o.events
 	r.Virtual += o.at.Sub(0)
-	for i := range p.Steps {
-		r.Drawn[p.Steps[i].Verb]++ // how often each kind of fault or operation was injected
-	}
-	if o.converged {
-		r.Resting++
-	}
-	if ranTwice && len(o.violations) == 0 {
-		r.Twice++
-	}
-}
-
-// addLossy counts a run with lost datagrams. Its other directives have been counted with its seed.
-func (r *Report) addLossy(p *Plan, o *outcome) {
-	r.Lossy++
-	r.Events += o.events
-	r.Virtual += o.at.Sub(0)
-	for i := range p.Steps {
-		if isLoss(&p.Steps[i]) {
-			r.Drawn[loseVerb]++
-		}
+	r.histories += o.histories
+	r.checkedHistories += o.checkedHistories
+	r.omission = s.omission
+	for _, d := range injected {
+		r.Drawn[d.Verb]++
 	}
 }
 
 type checkOptions struct {
-	twice           bool // check that a second run is identical, and that the fingerprints of the nodes are complete
-	recordDatagrams bool
+	twice  bool // check that a second run is identical
+	record bool // record what the further plans of the seed are generated from
 }
 
 // check runs a plan and returns its outcome. Further runs may add a violation: that a second run differs from the
-// first, or that a node's state fingerprint (its Canon method) is incomplete, so that a recurring state proves nothing.
+// first, or that a check oscillates between the faults.
 func (s *subject[M]) check(p *Plan, options checkOptions) *outcome {
-	o := s.runOnce(p, runOptions[M]{recordDatagrams: options.recordDatagrams})
-	if o.stopped {
-		return o
+	early := s.runBetweenFaults(p)
+	if early.last().is(Stuck) {
+		return early
 	}
-	if options.twice && !o.same(s.runOnce(p, runOptions[M]{})) {
+	o := s.runOnce(p, runOptions[M]{
+		recordUsage: options.record, recordDatagrams: options.record && slices.Contains(s.config.Faults, loseVerb),
+	})
+	switch {
+	case o.stopped:
+	case options.twice && !o.same(s.runOnce(p, runOptions[M]{})):
 		o.stopWith(builtinViolation(Determinism, s.describeDivergence(p)))
-		return o
-	}
-	if stateRecurred := o.looped; !stateRecurred {
-		return o
-	}
-	// Verifying the fingerprints costs another run. Do it if a livelock rests on them, or thorough checks were asked for.
-	isLivelock := func(v *violation) bool { return v.rung == evidence.Lasso.String() }
-	if options.twice || slices.ContainsFunc(o.violations, isLivelock) {
-		if omission := s.findIncompleteCanon(p); omission != "" {
-			o.violations = slices.DeleteFunc(o.violations, isLivelock) // They are not proven.
-			o.stopWith(builtinViolation(Incomplete, omission))
-		}
+	default:
+		o.addOscillations(early)
 	}
 	return o
-}
-
-// findIncompleteCanon checks that the nodes' Canon methods, which fingerprint their state, omit nothing. It runs a plan
-// to its end, even if the state recurs, and looks for two steps of a node that differ although fingerprint and input
-// were equal. It describes the first such pair, or returns "".
-func (s *subject[M]) findIncompleteCanon(p *Plan) string {
-	var hosts []hostInfo
-	steps := samestate.New[M]()
-	// watch is called before the run, and installs the recorder of steps. There is nothing to do after the run.
-	s.runOnce(p, runOptions[M]{watch: func(b *Bed[M]) func() {
-		b.canonCheck, hosts = steps, b.hosts
-		return func() {}
-	}})
-	if len(steps.Differed) == 0 {
-		return ""
-	}
-	d := steps.Differed[0]
-	return fmt.Sprintf("Canon of host %s omits state that its steps depend on, such as a counter or the position "+
-		"in a random stream: %s", hosts[d.Node-1].name, d)
 }
 
 // describeDivergence reruns a nondeterministic plan several times and describes the first difference between the
@@ -159,9 +162,8 @@ func (s *subject[M]) describeDivergence(p *Plan) string {
 		return nil
 	})
 	if d != nil {
-		return fmt.Sprintf("two runs of one scenario diverge at line %d of the trace:\n    %s\n    %s\n"+
-			"(look for map iteration, a real clock, or randomness that is not from b.Seed)", d.Line, d.One, d.Other)
+		return fmt.Sprintf("two runs of one scenario diverge at line %d of the trace:\n    %s\n    %s\n%s",
+			d.Line, d.One, d.Other, nondeterminismAdvice)
 	}
-	return "two runs of one scenario have equal traces, but the state of some node differs " +
-		"(look for map iteration, a real clock, or randomness that is not from b.Seed)"
+	return "two runs of one scenario have equal traces, but the state of some node differs\n" + nondeterminismAdvice
 }

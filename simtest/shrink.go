@@ -1,6 +1,8 @@
 package simtest
 
 import (
+	"slices"
+
 	"gyre/harness"
 	"gyre/sim"
 )
@@ -28,6 +30,7 @@ func shrinkPlan[M sim.Canonical](p *Plan, b *Bed[M], budget int, fails func(p *P
 		s.DropSteps()
 		s.Try(func(p *Plan) { p.Jitter = 0 })
 		s.Try(func(p *Plan) { p.Shuffle = false })
+		tryFewerHosts(&s)
 		tryOneDirection(&s)
 		s.Numbers(harness.Shortest) // lowers counts and shortens durations
 		s.Times(nil)                // closes the gaps between directives
@@ -36,6 +39,25 @@ func shrinkPlan[M sim.Canonical](p *Plan, b *Bed[M], budget int, fails func(p *P
 		}
 	}
 	return s.Best, runs
+}
+
+// tryFewerHosts is a shrinking step. It tries to leave out each host and link of a fault that has several.
+func tryFewerHosts(s *harness.Search[*Plan]) {
+	for i := range s.Best.Steps {
+		dropElements(s, 1, func(p *Plan) *[]string { return &p.Steps[i].Nodes })
+		dropElements(s, 1, func(p *Plan) *[]harness.Pair { return &p.Steps[i].Pairs })
+		dropElements(s, 2, func(p *Plan) *[][]string { return &p.Steps[i].Groups })
+		for g := range s.Best.Steps[i].Groups {
+			dropElements(s, 1, func(p *Plan) *[]string { return &p.Steps[i].Groups[g] })
+		}
+	}
+}
+
+// dropElements tries to remove each element of a list in the plan, while it has more than keep.
+func dropElements[T any](s *harness.Search[*Plan], keep int, list func(*Plan) *[]T) {
+	for i := len(*list(s.Best)) - 1; i >= 0 && len(*list(s.Best)) > keep; i-- {
+		s.Try(func(p *Plan) { *list(p) = slices.Delete(slices.Clone(*list(p)), i, i+1) })
+	}
 }
 
 // tryOneDirection is a shrinking step. It tries to restrict each two-way link fault that has a duration to one

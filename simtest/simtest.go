@@ -12,7 +12,7 @@ import (
 )
 
 // Test runs deterministic simulation tests on the world that build creates. It first replays the failures that earlier
-// runs of the test have saved. Then it generates a plan of faults and operations from each seed and runs it.
+// runs of the test have saved. Then it generates plans of faults and operations from each seed and runs them.
 //
 // Failures with the same cause are one finding. Test shrinks a new finding, saves it in Config.Dir, and prints it with
 // the end of its trace and the command that reproduces it. The test fails if a finding occurs that has not been
@@ -49,7 +49,7 @@ func Test[M sim.Canonical](t testing.TB, c Config, build func(*Bed[M])) {
 }
 
 // Run is like Test, but returns a report instead of failing a test. It ignores the flags, and neither reads nor writes
-// files. It runs one plan per seed until a check fails or the seeds are used up.
+// files. It runs the plans of each seed until a check fails or the seeds are used up.
 func Run[M sim.Canonical](c Config, build func(*Bed[M])) *Report {
 	c = c.withDefaults()
 	s := &subject[M]{config: &c, build: build}
@@ -88,6 +88,9 @@ type subject[M sim.Canonical] struct {
 	build  func(*Bed[M])
 	// continuesAfterFailure makes a run continue after a check has failed, so that one failure cannot hide another.
 	continuesAfterFailure bool
+	// omission says how a run has shown that the fingerprints are incomplete. It is empty until one has.
+	omission string
+	work     uint64 // the events of all runs so far
 }
 
 // buildWorld builds the world of a seed without running it, to learn its hosts and operations. If building panics, it
@@ -99,6 +102,7 @@ func (s *subject[M]) buildWorld(seed sim.Seed) (b *Bed[M], v *violation) {
 			v = panicViolation(value, b.hostNames())
 		}
 	}()
+	defer cryptoReader.use(&b.random)()
 	b.populate(s.config, s.build)
 	return b, nil
 }

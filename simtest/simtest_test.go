@@ -113,13 +113,6 @@ func TestEachKindOfViolationIsReported(t *testing.T) {
 			*wrong = true
 			host(b, "a", restarts(30, wrong))
 		}},
-		{"well after a count that Canon leaves out", simtest.Incomplete, "", "at 1s and at 9s its state was the same",
-			func(b *simtest.Bed[word], wrong *bool) {
-				*wrong = true
-				n := every(sim.Second, func(now sim.Time, _ *sim.Outbox[word]) { *wrong = now < sim.Time(9*sim.Second) })
-				n.state = func(c *sim.Canon) { c.Flag("wrong", *wrong) }
-				host(b, "a", n)
-			}},
 		{"no end", simtest.Limit, "", "more than 10000 events", func(b *simtest.Bed[word], _ *bool) {
 			host(b, "a", every(0, func(sim.Time, *sim.Outbox[word]) {}))
 		}},
@@ -135,7 +128,7 @@ func TestEachKindOfViolationIsReported(t *testing.T) {
 			r := simtest.Run(simtest.Config{Seeds: 1, Faults: []string{}, Events: 10_000}, func(b *simtest.Bed[word]) {
 				wrong := false
 				c.build(b, &wrong)
-				if c.property == "" || c.property == "settled" || c.property == simtest.Incomplete {
+				if c.property == "" || c.property == "settled" {
 					b.Eventually("settled", when(&wrong))
 				}
 			})
@@ -414,7 +407,7 @@ func TestPlanErrors(t *testing.T) {
 		"seed x":                       `plan:1: bad seed "x"`,
 		"seed 1\nonce crash a":         `plan:2: "once" is neither seed, jitter, shuffle nor a time`,
 		"1s":                           "plan:1: a directive is missing after 1s",
-		"1s crash":                     "plan:1: crash: write TIME crash NODES [after=N] [for=SPAN]",
+		"1s crash":                     "plan:1: crash: write TIME crash NODES [before-save|after-send] [after=N] [for=SPAN]",
 		"1s crash a for=1":             `plan:1: crash: for: bad duration "1"`,
 		"1s crash a by=1s":             `plan:1: crash: unknown option "by" (have after, for)`,
 		"1s crash a after=0":           `plan:1: crash: after: bad count "0"`,

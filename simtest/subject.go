@@ -29,6 +29,9 @@ type planSubject[M sim.Canonical] struct {
 	report     *Report
 	limited    int  // the runs of the search that have reached a limit
 	overflowed bool // a run had more violations than it could record
+
+	failing []*violation // of the findings that are certain to fail the test
+	skipped int          // further failures with their symptoms
 }
 
 // A planCase is a plan that was saved, or that fails.
@@ -136,6 +139,7 @@ func (s *planSubject[M]) resultOfSeed(p *Plan, o *outcome) planResult {
 	if o.last().is(Limit) {
 		s.limited++
 	}
+	s.skipRepeatedSymptoms(o)
 	r := s.result(p, o, nil)
 	for _, f := range r.Failures {
 		f.Command = s.options.SeedCommand(p.Seed)
@@ -144,6 +148,29 @@ func (s *planSubject[M]) resultOfSeed(p *Plan, o *outcome) planResult {
 		}
 	}
 	return r
+}
+
+// thoroughEvents is the work after which a test that fails anyway no longer looks for further causes of one symptom.
+const thoroughEvents = 1_000_000
+
+// skipRepeatedSymptoms removes from o what only repeats the symptom of a finding that fails the test. In a large world,
+// one bug shows with many combinations of faults, and each would take hundreds of runs to shrink.
+func (s *planSubject[M]) skipRepeatedSymptoms(o *outcome) {
+	if s.work < thoroughEvents || o.last().is(Stuck) {
+		return
+	}
+	others := filter(o.violations, func(v *violation) bool { return !slices.ContainsFunc(s.failing, v.sameSymptom) })
+	s.skipped += len(o.violations) - len(others)
+	o.violations = others
+}
+
+// noteIfFailing records f, whose cause is final, if nothing can excuse it. A command of gyre may do that later.
+func (s *planSubject[M]) noteIfFailing(f *planFailure) {
+	mayBeExcused := s.options.Accept != "" || s.options.Request != nil ||
+		f.Rank == finding.Timing && s.options.Timing != "" && s.options.Timing != finding.TimingFail
+	if !mayBeExcused && s.campaign.Judge(f.Occurrence).State != finding.Known {
+		s.failing = append(s.failing, f.Case.violation)
+	}
 }
 
 // result converts the outcome of plan p. saved is the case whose replay that was, or nil. It identifies each violation
@@ -162,6 +189,9 @@ func (s *planSubject[M]) result(p *Plan, o *outcome, saved *planCase) (r planRes
 		isOfFile := saved != nil && (saved.cause.Covers(f.Cause) || saved.cause.IsZero() && i == 0)
 		if v.dependsOnFaults() && !isOfFile && s.campaign.Judge(f.Occurrence).State != finding.Known {
 			f.Cause.Needs, f.Cause.Unshrunk = nil, true
+		}
+		if isOfFile {
+			s.noteIfFailing(f)
 		}
 		r.Failures = append(r.Failures, f)
 	}
@@ -204,6 +234,7 @@ func (s *planSubject[M]) Shrink(_ context.Context, f *planFailure, _ func()) {
 	o := occurrence(small, c.violation)
 	o.Subject, o.Command = f.Subject, f.Command
 	f.Occurrence = o
+	s.noteIfFailing(f)
 }
 
 // shrinkWithinCause shrinks plan p while it still has violation v, and returns the number of runs too. essential is p
@@ -257,13 +288,19 @@ func (*planSubject[M]) SurroundingsNow(*planCase, *surroundings.Record) *surroun
 	return surroundings.OfThisTest()
 }
 
-func (s *planSubject[M]) Totals() string { return s.report.String() }
+func (s *planSubject[M]) Totals() string {
+	if s.skipped == 0 {
+		return s.report.String()
+	}
+	return fmt.Sprintf("%s\nnot examined: %s with the symptom of a finding that fails the test", s.report,
+		cli.Plural(s.skipped, "more failure"))
+}
 
 func (s *planSubject[M]) SeedsRun() uint64 { return uint64(s.report.Seeds) }
 
 // Unfinished returns the problems that no acceptance of a finding can excuse.
 func (s *planSubject[M]) Unfinished() (problems []campaign.Problem) {
-	if s.limited > 0 && s.limited >= s.report.Seeds+s.report.Lossy {
+	if s.limited > 0 && s.limited >= s.report.Seeds+s.report.outages+s.report.Lossy {
 		problems = append(problems, campaign.Problem{
 			Outcome: cli.Inconclusive, Reason: "every run reached a limit",
 			Remedy: "Raise Config.Events, or look for a runaway loop.",
@@ -271,6 +308,13 @@ func (s *planSubject[M]) Unfinished() (problems []campaign.Problem) {
 	}
 	if s.report.Seeds == 0 && !s.options.OnlyReplays() && s.campaign.TimeIsUp() {
 		problems = append(problems, campaign.NoSeedInTime)
+	}
+	// The plans of a single seed may well have no operation.
+	if s.report.Seeds > 1 && s.report.histories > 0 && s.report.checkedHistories == 0 {
+		problems = append(problems, campaign.Problem{
+			Outcome: cli.Inconclusive, Remedy: "Let the clients read, and record each answer with Call.Return.",
+			Reason: "linearizability was not checked: no read returned in any run",
+		})
 	}
 	if s.overflowed {
 		problems = append(problems, campaign.Problem{
@@ -293,6 +337,9 @@ func (o *outcome) doubt(cause finding.Cause) string {
 	builtin := []string{Panic, Determinism, Incomplete, Stuck, Limit}
 	if !cause.IsZero() && !slices.ContainsFunc(slices.Concat(o.checks, builtin), cause.IsKind) {
 		return "the test no longer has the check that failed"
+	}
+	if cause.IsKind(linearizable) && o.histories > 0 && o.checkedHistories == 0 {
+		return "no read returned"
 	}
 	if len(o.missed) > 0 {
 		return "a directive had no effect: " + o.missed[0]

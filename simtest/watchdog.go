@@ -12,9 +12,9 @@ import (
 // instead of elapsed time tolerates a machine that is slow or was suspended.
 const watchdogTicks = 20
 
-// runOnce runs a plan in a new goroutine, under a watchdog. If no event finishes within Config.Patience, it
+// runWatched runs a plan in a new goroutine, under a watchdog. If no event finishes within Config.Patience, it
 // returns a Stuck violation with that goroutine's stack, and leaks the goroutine, which cannot be stopped.
-func (s *subject[M]) runOnce(p *Plan, options runOptions[M]) *outcome {
+func (s *subject[M]) runWatched(p *Plan, options runOptions[M]) *outcome {
 	if options.stopAt == nil {
 		options.stopAt = func(*violation) bool { return !s.continuesAfterFailure }
 	}
@@ -34,6 +34,7 @@ func (s *subject[M]) runOnce(p *Plan, options runOptions[M]) *outcome {
 			if o == nil { // the goroutine ended early, as t.Fatal makes it do
 				runtime.Goexit()
 			}
+			s.work += o.events
 			return o
 		case <-ticker.C:
 			count := events.Load()

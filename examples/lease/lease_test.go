@@ -25,6 +25,7 @@ func TestLeaseWithoutFencingAllowsStaleWrites(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	f.Trace = nil // The README omits it.
 	if !strings.Contains(string(readme), f.String()) {
 		t.Errorf("the README shows something else than what is found now:\n%s", f)
 	}

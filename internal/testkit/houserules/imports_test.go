@@ -32,6 +32,7 @@ var (
 	joiningPackages = []string{
 		"gyre/cmd", "gyre/gyretest", "gyre/internal/testkit/apicompat/released", "gyre/internal/testkit/gatetest",
 		"gyre/" + "examples/hosting", // A move of the module would keep the name of this nested one, but renames its key.
+		"gyre/" + "examples/rawnode", // It has nothing of OpenZiti, but uses the same raft library.
 	}
 )
 
