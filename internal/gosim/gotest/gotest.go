@@ -114,7 +114,8 @@ type subject struct {
 	listed    []*build.Package // all that match the patterns
 	byPackage sync.Map         // see of
 	reporter  progress.Reporter
-	published atomic.Int64 // counts the findings that have been reported
+	published atomic.Int64  // counts the findings that have been reported
+	shown     []*runFailure // see announceFinding, whose calls never overlap
 	tempDir   string
 	began     time.Time // when Run was called
 	taken     []string  // the saved schedules that the campaign is to replay

@@ -51,6 +51,10 @@ var (
 		"Run go test on the package, raise --timeout" + orWaive}
 	mayHang = obstacle{"", "they seem to hang, and time ran out before that was proven",
 		"Run them with that --seed, and without --for."}
+	crowdedOut = obstacle{"", "time went into investigating failures, and ran out before they had a seed",
+		"Give more time with --for, or leave it out."}
+	leaksUnchecked = obstacle{"leaks", "they need real time, in which Gyre cannot check for leaks",
+		"Run them without --leaks" + orWaive}
 	tooManyMessages = obstacle{"", "one of their checks fails with too many different messages to tell them apart",
 		"Print the data of the check with %q or in brackets."}
 	needsCgo = obstacle{kindEnvironment, "their files are built only with cgo, which Gyre turns off by default",
@@ -121,6 +125,12 @@ func (s *subject) Unfinished() (problems []campaign.Problem) {
 		if !t.IsReady() && !t.IsStopped() {
 			problems = append(problems, s.problem(t.Test, notReached, ""))
 		}
+		if s.search.WasCrowdedOut(t) && !s.hasFailed(t.Test) {
+			problems = append(problems, s.problem(t.Test, crowdedOut, ""))
+		}
+		if now := t.Current(); now.FailOnLeak && (now.RealTime || len(now.Apart) > 0) && !s.search.WasSkipped(t) {
+			problems = append(problems, s.problem(now, leaksUnchecked, now.RealTimeReason))
+		}
 	}
 	problems = append(problems, s.withoutCalls()...)
 	for _, p := range s.listed {
@@ -133,6 +143,13 @@ func (s *subject) Unfinished() (problems []campaign.Problem) {
 		problems = append(problems, campaign.NoSeedInTime)
 	}
 	return slices.Concat(problems, s.problems, s.notTaken())
+}
+
+// hasFailed reports whether a finding has been shown for t that fails the run, and is not about to be accepted.
+func (s *subject) hasFailed(t runner.Test) bool {
+	return s.Accept == "" && slices.ContainsFunc(s.shown, func(f *runFailure) bool {
+		return f.Package == t.Package.Dir && f.Subject == s.nameOf(t) && s.campaign.Judge(f.Occurrence).Fails
+	})
 }
 
 // withoutCalls returns the generated tests of which no input has run. With Config.Types the summary lists those, and it

@@ -115,8 +115,7 @@ func (s *subject) Decode(saved *finding.Saved) (*testCase, error) {
 	c := &testCase{file: &schedule.File{Saved: *saved, Schedule: sched}, state: s.search.StateOf(test), test: test,
 		subject: s.nameOf(test)}
 	switch {
-	case c.state != nil && c.file.AppliesTo(c.state.Test, s.Args):
-		c.state.HasSavedSchedules = true
+	case c.state != nil && c.file.AppliesTo(c.state.Test, s.Args): // It is replayed.
 	case c.state == nil && sched.OfTypes != s.Types:
 		return nil, campaign.ErrNotSelected
 	// The test may have been renamed or deleted. That is reported only if -run does not select among the tests.

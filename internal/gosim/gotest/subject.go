@@ -345,6 +345,7 @@ func FileText(f *investigate.Failure, record finding.Record, old string) string 
 // announceFinding passes the first failure of a finding to s.Found.
 func (s *subject) announceFinding(f *runFailure) {
 	s.published.Add(1)
+	s.shown = append(s.shown, f)
 	s.reporter.Lock()
 	defer s.reporter.Unlock()
 	s.Found(export(f))

@@ -158,7 +158,7 @@ func circumstances(f *investigate.Failure, verbose bool) (all []paragraph) {
 	}
 	if f.MayNeedNoDelay {
 		add("Time ran out before it was clear whether this is a race or a timing assumption. The next run goes on from " +
-			"the saved file; --shrink gives it more time.")
+			"the saved file.")
 	}
 	if f.Diverged {
 		add("A replay ran differently: the test depends on something that the seed does not control.")

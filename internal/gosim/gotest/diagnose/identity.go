@@ -84,7 +84,7 @@ func IsRenamed(p *source.Tree, s Symptom, saved finding.Cause, searched bool) bo
 // functions that only one version has.
 func FailsAlike(p *source.Tree, s Symptom, base *source.Tree, other Symptom) bool {
 	a, b := s.Cause, other.Cause
-	if a.Kind != b.Kind || a.Message != b.Message || !areNested(s.Test, other.Test) || len(a.Places) != len(b.Places) {
+	if a.Kind != b.Kind || a.Message != b.Message || !AreNested(s.Test, other.Test) || len(a.Places) != len(b.Places) {
 		return false
 	}
 	inChange, inBase := treeAround(p, other, base), treeAround(base, s, p)

@@ -67,6 +67,19 @@ type Outcome struct {
 	ExitErr    error  // how the process exited, if it failed without reporting a failure of the test
 	Alone      bool   // no other test of the package ran at the same time
 	OutOfTime  bool   // the worker's deadline passed during the run, which neither passed nor failed
+	// Unconfirmed is what had already gone wrong in a run that is OutOfTime. A search must repeat such a run to its end.
+	Unconfirmed []Symptom
+}
+
+// FailuresBeforeStop returns the failed checks and the data races of a run that Gyre has stopped. The reason for the
+// stop does not explain them. It leaves out those that may be due to something that is not simulated.
+func (o *Outcome) FailuresBeforeStop() []Symptom {
+	if !o.Stopped() {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(o.Symptoms), func(s Symptom) bool {
+		return s.Cause.Kind == KindHang || s.Obstructed || s.Cause.Kind != KindRace && o.MayTalkToChild()
+	})
 }
 
 // Stopped reports whether the process did not exit by itself.

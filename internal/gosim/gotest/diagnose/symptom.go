@@ -130,13 +130,13 @@ func markObstructed(symptoms []Symptom, o *Outcome, checks int) {
 	for i, s := range symptoms {
 		symptoms[i].Obstructed = slices.ContainsFunc(o.Reports.Obstacles, func(obstacle overlay.Obstacle) bool {
 			isOfOtherTest := source.TopLevel(obstacle.Test) != source.TopLevel(s.Test) // It has prepared this one.
-			return obstacle.After <= checks && (isOfOtherTest || areNested(obstacle.Test, s.Test))
+			return obstacle.After <= checks && (isOfOtherTest || AreNested(obstacle.Test, s.Test))
 		})
 	}
 }
 
-// areNested reports whether two tests are the same, or one is a subtest of the other.
-func areNested(a, b string) bool {
+// AreNested reports whether two tests are the same, or one is a subtest of the other.
+func AreNested(a, b string) bool {
 	return strings.HasPrefix(a+"/", b+"/") || strings.HasPrefix(b+"/", a+"/")
 }
 

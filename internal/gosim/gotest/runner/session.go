@@ -82,7 +82,7 @@ func (r *Session) Confirm() (*FailedRun, error) {
 	o := w.Confirm(r.test, schedule)
 	o = w.ConfirmAlone(r.test, schedule, o) // rules out interference from other tests
 	switch {
-	case o.Stopped() || o.OutOfTime:
+	case o.Stopped() && len(o.FailuresBeforeStop()) == 0 || o.OutOfTime:
 		return nil, errRunTooLong
 	case o.Failed:
 		return &FailedRun{Schedule: schedule, Outcome: o}, nil

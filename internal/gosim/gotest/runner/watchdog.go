@@ -1,7 +1,6 @@
 package runner
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"os/exec"
@@ -122,7 +121,7 @@ func (w *Worker) watch(pid int, start time.Time, exited chan bool) error {
 			return ErrChildSockets // a child process cannot reach simulated sockets
 		case spent > w.Timeout:
 			return timeoutError(w.Timeout)
-		case w.Probing && now.CPU > min(cmp.Or(w.SlowAfter, stallLimit), stallLimit) && progressed:
+		case w.Probing && now.CPU > stallLimit && progressed:
 			return ErrSlow // it advances, but real time may be faster
 		case progressed:
 			lastProgress = now

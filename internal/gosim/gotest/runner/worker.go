@@ -44,7 +44,6 @@ type Worker struct {
 	Coverage    build.CoverageSlot
 	Inputs      *build.InputLog // if set, it learns what simulated runs read, in the place of the log of their package
 	Probing     bool            // stop a run early if the test appears to need real time
-	SlowAfter   time.Duration   // the CPU time after which such a run is too slow, at most stallLimit; 0 for that
 
 	// OverBudget reports whether a run must be stopped that has used this much CPU time. It is nil if there is no limit.
 	OverBudget func(running time.Duration) bool
@@ -151,7 +150,7 @@ func (w *Worker) runOnce(t Test, schedule overlay.RunConfig, args ...string) dia
 	const runsInProcess = 1
 	w.chargeSteps(t.Package, runsInProcess)
 	if errors.Is(err, errOutOfTime) {
-		return diagnose.Outcome{OutOfTime: true}
+		return t.outOfTime(output.String())
 	}
 	o := t.Target().Outcome(output.String(), err)
 	// usedAfterEnd means that a goroutine used its testing.T after the test had completed.
@@ -173,6 +172,15 @@ func (w *Worker) runOnce(t Test, schedule overlay.RunConfig, args ...string) dia
 		o.Notes = append(o.Notes, diagnose.ParseNote(line))
 	}
 	return o
+}
+
+// outOfTime returns the outcome of a simulated run of t that a limit has ended after it had printed output.
+func (t Test) outOfTime(output string) diagnose.Outcome {
+	if t.IsGenerated() { // Its generator judges only whole runs.
+		return diagnose.Outcome{OutOfTime: true}
+	}
+	o := t.Target().Outcome(output, errOutOfTime)
+	return diagnose.Outcome{OutOfTime: true, Unconfirmed: o.FailuresBeforeStop()}
 }
 
 // testCommand returns the command that runs a test with extraArgs, and the buffer that receives its output.
@@ -276,7 +284,9 @@ func (w *Worker) runBatch(t Test, from, n uint64) (passed uint64, last diagnose.
 		last.Hash = runs[n-1].Hash
 	case errors.Is(err, errOutOfTime): // The process may have been about to report a failure.
 		isUnclear = passed < uint64(len(runs))
-		last.OutOfTime = !isUnclear
+		if !isUnclear {
+			last = t.outOfTime(output)
+		}
 	case w.Board.Uses().Has(overlay.UsedAllIdles):
 		isUnclear = true
 	default:
@@ -328,14 +338,22 @@ func (w *Worker) RunInRealTime(t Test, seed uint64, timeout time.Duration) diagn
 	output, err := w.runBinary(t, t.Package.Binary, timeout, overlay.RealDelayEnv(seed), gorace+os.Getenv("GORACE"),
 		"GINKGO_NO_COLOR=1")
 	if !diagnose.ExitedByItself(err) {
-		if w.OutOfTime() {
-			return diagnose.Outcome{OutOfTime: true}
-		}
 		// The process was stopped by a signal. Drop the register dump that came with its stacks.
 		output = registers.ReplaceAllString(output, "")
 	}
 	o := t.Target().Outcome(output, err)
 	o.Alone = true
+	if !diagnose.ExitedByItself(err) && w.OutOfTime() {
+		// The run has not hung. But it cannot be repeated, so what has failed until now counts.
+		o.Symptoms = o.FailuresBeforeStop()
+		if len(o.Symptoms) == 0 || w.isInterrupted() {
+			return diagnose.Outcome{OutOfTime: true}
+		}
+		o.StopReason, o.Output = errOutOfTime, strings.TrimSuffix(o.Output, o.Ending)
+		if !o.Shows(o.Symptom) {
+			o.Symptom = o.Symptoms[0].Name
+		}
+	}
 	return o
 }
 

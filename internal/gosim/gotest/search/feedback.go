@@ -177,10 +177,14 @@ func (s *Search) starveGoroutines(t *State, allowance uint64) *runner.FailedRun 
 		schedule := t.DefaultSchedule()
 		schedule.Switches = []overlay.Switch{delay}
 		o := w.Run(t.Test, schedule)
+		if t.wasCutWhileFailing(schedule, &o) {
+			o = w.Confirm(t.Test, schedule)
+		}
 		o = w.ConfirmAlone(t.Test, schedule, o) // repeats a failed run, in case concurrent tests have disturbed it
 		failure := &runner.FailedRun{Schedule: schedule, Outcome: o, Starved: true}
-		// A failure does not count if Gyre had to stop the run, or if the simulation itself may have caused it.
-		if o.Failed && !o.Stopped() && !triage.MayBeArtifact(w, t.Test, failure) {
+		// It is no failure that Gyre had to stop the run, nor is what the simulation itself may have caused.
+		wasOnlyStopped := o.Stopped() && len(o.FailuresBeforeStop()) == 0
+		if o.Failed && !wasOnlyStopped && !triage.MayBeArtifact(w, t.Test, failure) {
 			return failure
 		}
 	}

@@ -88,6 +88,9 @@ func (t *State) tryEachSwitch(
 		}
 		schedule := base.WithSwitches([]overlay.Switch{s}).RunConfig()
 		o := w.Run(r.test, schedule)
+		if t.wasCutWhileFailing(schedule, &o) {
+			o = w.Confirm(r.test, schedule)
+		}
 		// A new failure may be due to another test that used the same files at the same time.
 		if o.Failed && !t.hasSeen(schedule, &o) {
 			o = w.ConfirmAlone(r.test, schedule, o)

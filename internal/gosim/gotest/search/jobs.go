@@ -55,6 +55,11 @@ func (t *State) hasSeen(schedule overlay.RunConfig, o *diagnose.Outcome) bool {
 	})
 }
 
+// wasCutWhileFailing reports whether a limit has ended a run in which something new had already gone wrong.
+func (t *State) wasCutWhileFailing(schedule overlay.RunConfig, o *diagnose.Outcome) bool {
+	return !t.hasSeen(schedule, &diagnose.Outcome{Symptoms: o.Unconfirmed})
+}
+
 // addFailure adds a failed seed to the result r of a job, unless the test has already shown all that it shows.
 func (t *State) addFailure(r *jobResult, schedule overlay.RunConfig, o diagnose.Outcome) {
 	if !t.hasSeen(schedule, &o) {
@@ -145,6 +150,9 @@ func runFresh(w *runner.Worker, t *State, seed uint64, r *jobResult) bool {
 		before := w.Steps
 		o := w.Run(r.test, schedule)
 		r.steps += w.Steps - before
+		if t.wasCutWhileFailing(schedule, &o) {
+			o = w.Confirm(r.test, schedule)
+		}
 		// A new failure may be due to another test that used the same files at the same time.
 		if o.Failed && !t.hasSeen(schedule, &o) {
 			o = w.ConfirmAlone(r.test, schedule, o)
@@ -192,6 +200,7 @@ func runBatched(w *runner.Worker, ctx context.Context, job seedJob, r *jobResult
 		wanted := nextBatchSize(job, r)
 		passed, last := runBatch(w, job, wanted, r)
 		switch {
+		case job.test.wasCutWhileFailing(test.SeededSchedule(job.from+r.seeds), &last): // It is repeated below.
 		case last.OutOfTime:
 			return batchMatches
 		// All seeds are done. Repeat the last one to check that the runs before it did not influence its interleaving.

@@ -61,6 +61,9 @@ func (s *Search) AcquireToInvestigate(
 ) (*runner.Worker, func()) {
 	w, release := s.Acquire(t, time.Time{})
 	w.Cutoff, w.Account = cutoff, &s.of(test.Package).investigatedCPU[phase]
+	if time.Now().Before(cutoff) {
+		s.sharedTime.Store(true)
+	}
 	start := time.Now()
 	return w, func() {
 		if !cutoff.IsZero() && s.Deadline().IsZero() {
@@ -81,12 +84,10 @@ func (s *Search) ShareDeadline(tests int) time.Time {
 	return time.Now().Add(min(left, max(s.For/part, left/time.Duration(tests)*time.Duration(s.Workers))))
 }
 
-// slowAfter returns the CPU time after which the first run of t is given up if the test passes in real time, or 0 for
-// the default. A run that takes over half of the time limit could be followed by one seed at most. But saved
-// schedules need the simulation, however slow it is.
-func (s *Search) slowAfter(t *State) time.Duration {
-	if s.For == 0 || t.HasSavedSchedules {
-		return 0
-	}
-	return max(s.For/2, time.Second)
+// WasCrowdedOut reports whether the time limit has passed before t had a seed that it needs, and the investigation of
+// some failure has had a part of that time.
+func (s *Search) WasCrowdedOut(t *State) bool {
+	isProven := t.Exhaustive != nil && t.Exhaustive.Proven()
+	needsSeeds := t.ready && !t.IsStopped() && !isProven && (t.assigned > 0 || s.hasMoreSeeds(t))
+	return s.sharedTime.Load() && s.isPastDeadline() && needsSeeds && t.seedTime == 0 && t.completed == 0
 }

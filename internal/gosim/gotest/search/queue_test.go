@@ -129,13 +129,6 @@ func TestSlowFirstRunTakesNoSeedsFromATestInRealTime(t *testing.T) {
 	check.Equal(t, "seeds of 0.3s in 10s", test.completed, 34)
 }
 
-func TestFirstRunIsGivenUpAtHalfTheTimeLimitUnlessSchedulesAreSaved(t *testing.T) {
-	s, test := oneTest(Config{For: 4 * time.Second}, usage{})
-	check.Equal(t, "without files", s.slowAfter(test), 2*time.Second)
-	test.HasSavedSchedules = true
-	check.Equal(t, "with files", s.slowAfter(test), 0)
-}
-
 // newBudgetSearch returns a search of a package with a small test and a heavy one.
 func newBudgetSearch(budget time.Duration) (s *Search, small, heavy *State) {
 	p := &build.Package{}

@@ -144,6 +144,7 @@ type Search struct {
 	ended      bool                      // the caller wants no more rounds
 	ends       atomic.Pointer[time.Time] // see Deadline
 	spentEarly atomic.Int64              // see AcquireToInvestigate
+	sharedTime atomic.Bool               // an investigation has had a part of Config.For
 
 	mu    sync.Mutex // guards the usage of each entry, and its Test against progress reports
 	stage stage
@@ -330,7 +331,6 @@ func (s *Search) firstRuns() Round {
 			s.Started(t.Test)
 		}
 		w.MeasureProfile(t.Package)
-		w.SlowAfter = s.slowAfter(t)
 		whole := s.Undivided()
 		first := &triage.Triager{Worker: w, ChecksGoTest: s.ChecksGoTest, FirstSeed: whole.First, SeedCount: whole.Count}
 		r := first.FirstRun(t.Test)

@@ -145,6 +145,9 @@ func (s *Search) vetGroupFailures(w *runner.Worker, group *State, r *jobResult) 
 // therefore counts only if plain go test has it too. If go test gives no answer, that is a problem.
 func (s *Search) doubtAbout(w *runner.Worker, group runner.Test, failure *runner.FailedRun) string {
 	o := &failure.Outcome
+	if len(o.FailuresBeforeStop()) > 0 {
+		return ""
+	}
 	victim := group.AsVictim(o)
 	if !o.Stopped() && triage.MayBeArtifact(w, group, failure) {
 		return triage.SimulationProblem(o, group)

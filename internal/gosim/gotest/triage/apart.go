@@ -23,13 +23,16 @@ func (w *Triager) setApart(t runner.Test, o *diagnose.Outcome) *Result {
 	w.apartRounds++
 	defer func() { w.apartRounds-- }()
 	start := time.Now()
-	parts := w.passingInRealTime(t, w.partsToBlame(t, o), RealTimeLimit(w.Worker, o))
+	parts := w.passingInRealTime(t, w.partsToExcuse(t, o), RealTimeLimit(w.Worker, o))
 	if len(parts) == 0 {
 		return nil
 	}
 	waits := time.Since(start)
 	t.Apart, t.RealTimeReason = slices.Concat(t.Apart, parts), cmp.Or(t.RealTimeReason, SimulationProblem(o, t))
 	r := w.runUnseeded(t, true)
+	if r.Test.RealTime && len(o.FailuresBeforeStop()) > 0 { // Those have now been traced to the simulation.
+		return r
+	}
 	isNew := func(s diagnose.Symptom) bool { return !o.Shows(s.Name) }
 	missesParts := r.Failure != nil && r.Failure.Constant && slices.ContainsFunc(r.Failure.Outcome.Symptoms, isNew)
 	if r.Test.RealTime || r.Skipped != nil || missesParts || r.ranNoPart {
@@ -54,6 +57,30 @@ func (w *Triager) passingInRealTime(t runner.Test, parts []runner.Part, limit ti
 		return nil
 	}
 	return slices.DeleteFunc(parts, func(p runner.Part) bool { return fail(p) })
+}
+
+// partsToExcuse is partsToBlame, but keeps simulating what has failed before the run was stopped: no seed has shown
+// yet whether that depends on the schedule.
+func (w *Triager) partsToExcuse(t runner.Test, o *diagnose.Outcome) []runner.Part {
+	failures, rest := o.FailuresBeforeStop(), *o
+	rest.Symptoms = slices.DeleteFunc(slices.Clone(o.Symptoms), func(s diagnose.Symptom) bool {
+		return slices.ContainsFunc(failures, func(f diagnose.Symptom) bool { return f.Name == s.Name })
+	})
+	parts := w.partsToBlame(t, &rest)
+	if len(failures) > 0 && t.IsSuite() {
+		specs := w.ListSpecs(t)
+		return slices.DeleteFunc(parts, func(p runner.Part) bool {
+			return slices.ContainsFunc(failures, func(f diagnose.Symptom) bool {
+				i := specs.OfSymptom(f)
+				return i < 0 || slices.Contains(p.Specs, specs[i].Name)
+			})
+		})
+	}
+	return slices.DeleteFunc(parts, func(p runner.Part) bool {
+		return slices.ContainsFunc(failures, func(f diagnose.Symptom) bool {
+			return diagnose.AreNested(f.Test, t.Name+"/"+p.Subtest)
+		})
+	})
 }
 
 // partsToBlame returns the parts of t in which the run o, which had -test.v, has failed or was stopped. It returns nil

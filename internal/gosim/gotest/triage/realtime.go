@@ -18,7 +18,7 @@ import (
 // the failure stands.
 func tryRealTime(w *runner.Worker, t runner.Test, o *diagnose.Outcome) *Result {
 	switch {
-	case IsDefiniteBug(o, t): // A pass in real time would not excuse it.
+	case IsDefiniteBug(o, t), len(o.FailuresBeforeStop()) > 0: // A pass in real time would not excuse it.
 		return nil
 	case sandbox.Offline(): // Without a sandbox, a test that needs real time is skipped rather than marked.
 		return skipIfNeedsRealMachine(w, t, o)
@@ -71,6 +71,9 @@ func SimulationProblem(o *diagnose.Outcome, t runner.Test) string {
 		return runner.ErrChildSockets.Error()
 	case len(o.Unsupported) > 0:
 		return "it needs " + strings.Join(o.Unsupported, ", ")
+	case len(o.FailuresBeforeStop()) > 0:
+		return source.Printable(fmt.Sprintf("%v, after it had failed: %.150s", o.StopReason,
+			o.FailuresBeforeStop()[0].Message))
 	case o.Stopped():
 		return o.StopReason.Error()
 	case o.ExitErr != nil && o.Crash == diagnose.NoCrash:
@@ -96,7 +99,7 @@ func MayBeArtifact(w *runner.Worker, t runner.Test, r *runner.FailedRun) bool {
 		return true
 	// A goroutine that spins while others could run is an artifact, since Go's own scheduler would have preempted it.
 	case o.Stopped():
-		return errors.Is(o.StopReason, runner.ErrSpins) && o.OthersRunnable
+		return errors.Is(o.StopReason, runner.ErrSpins) && o.OthersRunnable && len(o.FailuresBeforeStop()) == 0
 	case o.Uses.Has(overlay.UsedChild): // a child process runs in real time, which the schedule does not control
 		return !scheduleDecides(w, t, r.Schedule)
 	}

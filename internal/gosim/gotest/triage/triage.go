@@ -254,22 +254,29 @@ func (w *Triager) triage(t runner.Test, first *runner.FailedRun) *Result {
 	o := &first.Outcome
 	// A definite bug, such as a data race, needs no passing seed, unless the test used something that is not simulated.
 	isReportedAnyway := IsDefiniteBug(o, t) && len(o.Unsupported) == 0
-	if !o.Stopped() {
-		if isOrdinary := isReportedAnyway || !failsWithEverySeed(w.Worker, t); isOrdinary {
-			return ConfirmFailure(w.Worker, t, first)
-		}
+	seeds := seedTrial{w: w.Worker, test: t}
+	if !o.Stopped() && (isReportedAnyway || seeds.onePassesSoon()) {
+		return ConfirmFailure(w.Worker, t, first)
+	}
+	const probing = false
+	if runner.StoppedAsSlow(o) && t.FailOnLeak { // Only the end of a simulated run shows leaks.
+		return w.runUnseeded(t, probing)
 	}
 
 	// The simulation may be at fault. What passes in real time keeps running that way: some parts, or the whole test.
-	if r := w.setApart(t, o); r != nil {
-		return r
+	r := w.setApart(t, o)
+	if r == nil {
+		r = tryRealTime(w.Worker, t, o)
 	}
-	if r := tryRealTime(w.Worker, t, o); r != nil {
+	if r != nil {
+		// That excuses the failure, which must not be easier for a slow test than for a fast one.
+		if mayDependOnSchedule(o) && seeds.onePasses() {
+			return ConfirmFailure(w.Worker, t, first)
+		}
 		return r
 	}
 	// The run was cut short to try real time, which did not help. Simulate it again, this time to its end.
 	if runner.StoppedAsSlow(o) {
-		const probing = false
 		return w.runUnseeded(t, probing)
 	}
 	skipped, underGoTest := classifyConstantFailure(w.Worker, t, o) // may run plain go test
@@ -277,19 +284,41 @@ func (w *Triager) triage(t runner.Test, first *runner.FailedRun) *Result {
 	return &Result{Test: t, Failure: first, Skipped: skipped}
 }
 
-// failsWithEverySeed reports whether a test fails with seeds 1 to 20. If the test is slow, it tries fewer, but at least
-// three. The seeds run without delays, with which a test that expects its work to take time would sometimes pass.
-func failsWithEverySeed(w *runner.Worker, t runner.Test) bool {
-	const minSeeds, maxSeeds, budget = 3, 20, 2 * time.Second
-	start := w.CPU
-	for seed := uint64(1); seed <= minSeeds || seed <= maxSeeds && w.CPU-start < budget; seed++ {
-		schedule := t.SeededSchedule(seed)
+// mayDependOnSchedule reports whether a run has failed by itself, had a choice of goroutines, and has met nothing that
+// the simulation lacks.
+func mayDependOnSchedule(o *diagnose.Outcome) bool {
+	return !o.Stopped() && o.Choices&overlay.ChoseGoroutine != 0 && len(o.Unsupported) == 0 && !o.MayTalkToChild()
+}
+
+// A seedTrial looks for one of the seeds 1 to 20 with which a test passes. They run without delays, with which a test
+// that expects its work to take time would sometimes pass.
+type seedTrial struct {
+	w     *runner.Worker
+	test  runner.Test
+	tried uint64
+}
+
+// onePassesSoon is onePasses, but tries fewer seeds if the test is slow, and at least three.
+func (s *seedTrial) onePassesSoon() bool {
+	const minSeeds, budget = 3, 2 * time.Second
+	start := s.w.CPU
+	return s.onePassesWhile(func() bool { return s.tried < minSeeds || s.w.CPU-start < budget })
+}
+
+// onePasses reports whether the test passes with one of the seeds that have not been tried yet.
+func (s *seedTrial) onePasses() bool { return s.onePassesWhile(func() bool { return true }) }
+
+func (s *seedTrial) onePassesWhile(goesOn func() bool) bool {
+	const maxSeeds = 20
+	for s.tried < maxSeeds && goesOn() {
+		s.tried++
+		schedule := s.test.SeededSchedule(s.tried)
 		schedule.Modes &^= runner.DelayModes
-		if o := w.Run(t, schedule); !o.Failed && !o.OutOfTime {
-			return false
+		if o := s.w.Run(s.test, schedule); !o.Failed && !o.OutOfTime {
+			return true
 		}
 	}
-	return true
+	return false
 }
 
 // IsDefiniteBug reports whether the failure is a bug even if it occurs under every schedule, whatever go test

@@ -221,7 +221,7 @@ func TestSeedsThatShowOnlyTheUsualLeakCount(t *testing.T) {
 
 func TestConstantFailureIsTriedWithTwentySeedsWithoutDelays(t *testing.T) {
 	f := fakerun.New(t, fakebin.FailsIf(func(r fakebin.Run) bool { return r.Modes&runner.DelayModes == 0 }))
-	check.Equal(t, "fails with every seed", failsWithEverySeed(f.Worker, f.Test), true)
+	check.Equal(t, "a seed passes", (&seedTrial{w: f.Worker, test: f.Test}).onePassesSoon(), false)
 	check.Equal(t, "runs", len(f.Asked()), 20)
 }
 
@@ -422,4 +422,45 @@ func TestRelock(t *testing.T) {
 	if r := (&Triager{Worker: w}).FirstRun(tests[0]); r.Failure == nil || r.Skipped != nil || r.Test.RealTime {
 		t.Errorf("failure %v, skipped %v, real time %v", r.Failure != nil, r.Skipped, r.Test.RealTime)
 	}
+}
+
+func TestRealTimeDoesNotExcuseWhatFailedBeforeAStop(t *testing.T) {
+	f := fakerun.New(t, fakebin.FailsIf(func(r fakebin.Run) bool { return r.Kind == "simulated" && r.Replay }))
+	for _, reason := range []error{runner.ErrSlow, runner.ErrSpins, runner.ErrIdle} {
+		for _, failed := range []string{"", "TestA", "TestA/sub"} {
+			output := "=== RUN   TestA\n=== RUN   TestA/sub\n"
+			if failed != "" {
+				output += fakebin.ReportFailure(failed, fakebin.WrongInFirst, fakebin.LineAt(4))
+			}
+			o := f.Test.Target().Outcome(output, reason)
+			o.OthersRunnable = true
+			run, name := &runner.FailedRun{Outcome: o}, fmt.Sprintf("%v, with a failure in %q", reason, failed)
+			r := triagerOf(f, 0).triage(f.Test, run)
+			check.Equal(t, name+": real time", r.Test.RealTime || len(r.Test.Apart) > 0, failed == "")
+			if failed != "" {
+				check.Equal(t, name+": it is kept", r.Failure != nil, true)
+				check.Equal(t, name+": artifact", MayBeArtifact(f.Worker, f.Test, run), false)
+			}
+		}
+	}
+}
+
+func TestSlowTestIsSimulatedToItsEndIfLeaksFail(t *testing.T) {
+	f := fakerun.New(t, func(r fakebin.Run) fakebin.Result {
+		return map[string]fakebin.Result{"simulated": fakebin.LeaksIn("select")}[r.Kind]
+	})
+	f.Test.FailOnLeak = true
+	r := triagerOf(f, 0).triage(f.Test, &runner.FailedRun{Outcome: f.Test.Target().Outcome("", runner.ErrSlow)})
+	check.Equal(t, "it fails by a leak", r.Failure != nil && r.Failure.Outcome.OnlyLeaked(), true)
+}
+
+func TestSlowTestGetsAllSeedsBeforeRealTimeExcusesIt(t *testing.T) {
+	f := fakerun.New(t, fakebin.Passes)
+	f.Set(fakebin.FailsIf(func(r fakebin.Run) bool {
+		f.Pool.Runs.Load() // synchronizes with the worker
+		f.CPU += time.Second
+		return r.Kind == "simulated" && r.Seed != 5
+	}))
+	r := triagerOf(f, 0).FirstRun(f.Test)
+	check.Equal(t, "it fails", r.Failure != nil && !r.Test.RealTime, true)
 }
