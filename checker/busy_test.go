@@ -67,6 +67,22 @@ func undoneBeforeFault(start sim.Duration) func(*tale) checker.Report {
 	}
 }
 
+// denied returns a history in which a router asks a program about a new terminator, and replaces it after the answer.
+func denied(gaveUp bool) func(*tale) checker.Report {
+	return func(b *tale) checker.Report {
+		answer := b.up()
+		b.settle()
+		if gaveUp {
+			b.tick(sdk1, 1)
+			b.sends(sdk1, model.Msg{Kind: model.SDKUnbind, Req: 7})
+		}
+		asked := b.got(sdk1, answer, model.Msg{Kind: model.SDKInspect, Req: 7})
+		b.sends(sdk1, model.Msg{Kind: model.SDKInspected, Req: 7})
+		b.cycle(asked, id(rtr1, 1), web, 0)
+		return b.finish(long)
+	}
+}
+
 // outageWith returns a history in which web has no row for some time, while something happens every ten seconds.
 func outageWith(length sim.Duration, happen func(*tale)) func(*tale) checker.Report {
 	return func(b *tale) checker.Report {
@@ -124,6 +140,8 @@ var busyCanaries = []canary{
 
 	{"stays-converged", "undone once, before a fault", verdict.Violated, verdict.Closure, undoneBeforeFault(sim.Minute)},
 	{"stays-converged", "undone once at the start, before a fault", verdict.Holds, verdict.None, undoneBeforeFault(0)},
+	{"stays-converged", "a program denies what it has asked for", verdict.Violated, verdict.Closure, denied(false)},
+	{"stays-converged", "a program has given up just before it is asked", verdict.Holds, verdict.None, denied(true)},
 
 	{"reachable", "edits of another service", verdict.Violated, verdict.Deadline,
 		outageWith(70*sim.Second, func(b *tale) { b.touch(db) })},
@@ -166,7 +184,7 @@ func TestPassSaysWhatExplainsItsDeletes(t *testing.T) {
 	b.unbind(rtr1, web)
 	b.undo(b.step, id(rtr1, 1))
 	b.settle()
-	b.says(t, "no-spin", verdict.Holds, "4 creates and 4 deletes: 1 by the operator; "+
+	b.says(t, "no-spin", verdict.Holds, "nothing spins in 4 creates and 4 deletes: 1 by the operator; "+
 		"1 of a terminator that was no longer wanted; 1 after a change or a fault that concerned the terminator; "+
 		"1 caused by the preceding create, but too few in a row for a spin")
 }

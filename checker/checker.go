@@ -68,8 +68,9 @@ func New(cfg *model.Config) *Checker { return NewIn(new(Memory), cfg) }
 // properties to check, and applies cfg.Genesis, the log entries that precede the run.
 func NewIn(m *Memory, cfg *model.Config) *Checker {
 	c := &Checker{cfg: cfg, names: cfg.Names, deadline: sim.Never, convergedAt: sim.Never,
-		divergedAt: sim.Never, steps: steps{Memory: m}, withdrawn: map[model.TermID]bool{},
-		scopes: scope.NewCluster(cfg), quiet: quietPhases{byScope: map[scope.Scope]quietPhase{}},
+		divergedAt: sim.Never, steps: steps{Memory: m, unbinds: map[bindKey]uint64{}},
+		withdrawn: map[model.TermID]bool{},
+		scopes:    scope.NewCluster(cfg), quiet: quietPhases{byScope: map[scope.Scope]quietPhase{}},
 		reactions: map[sim.Time]sim.Duration{}, shortestReaction: Reaction(cfg, 0).Length}
 	if c.names == nil {
 		c.names = &model.Names{}
@@ -167,6 +168,8 @@ func (c *Checker) handleInput(s sim.Stamp, in *sim.Input[model.Msg]) {
 			c.handleDelivery(s, in)
 		case model.Digest, model.GossipChange:
 			c.countGossip(s, in)
+		case model.SDKUnbind:
+			delete(c.steps.unbinds, bindKey{in.Conn, in.Msg.Req})
 		case model.SDKClosed:
 			c.dispatch(event{kind: bindClosed, stamp: s, msg: &in.Msg, conn: in.Conn, peer: in.From})
 		}
@@ -231,6 +234,10 @@ func (c *Checker) handleEffect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 			c.dispatch(event{kind: requestSent, stamp: s, msg: m})
 		case model.SDKBind:
 			c.dispatch(event{kind: bindSent, stamp: s, msg: m, conn: e.Conn})
+		case model.SDKUnbind:
+			c.steps.unbinds[bindKey{e.Conn, m.Req}] = s.Step
+		case model.SDKInspected:
+			c.steps.handleInspected(s.Step, bindKey{e.Conn, m.Req})
 		case model.RemoveRequest:
 			c.dispatch(event{kind: requestSent, stamp: s, msg: m})
 			// Remember this step as the decision to delete each terminator, so that its cause can be traced.

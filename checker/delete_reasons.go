@@ -42,7 +42,7 @@ func (r *deleteReasons) describe(creates, deletes uint64) string {
 	add(r.afterEvent, "after a change or a fault that concerned the terminator")
 	add(r.ownCreate, "caused by the preceding create, but too few in a row for a spin")
 	add(r.unknown, "without a known cause, but too few in a row for a spin")
-	text := count(creates, "create") + " and " + count(deletes, "delete")
+	text := "nothing spins in " + count(creates, "create") + " and " + count(deletes, "delete")
 	if len(parts) == 0 {
 		return text
 	}

@@ -12,6 +12,14 @@ import (
 type steps struct {
 	*Memory
 	newest uint64
+	// unbinds has the steps in which programs have given up binds, until their routers hear of it.
+	unbinds map[bindKey]uint64
+}
+
+// A bindKey identifies a program's request for a terminator.
+type bindKey struct {
+	conn sim.ConnID
+	id   uint64
 }
 
 // Memory is the largest table of a checker. A checker whose run has ended can leave it to another one.
@@ -80,6 +88,14 @@ func (x *steps) add(s sim.Stamp, in *sim.Input[model.Msg]) {
 		if record.kind != otherStep {
 			record.term = soleTerm(&in.Msg)
 		}
+	}
+}
+
+// handleInspected handles a program's answer to a router that asks whether it still listens. If the program has given
+// up the bind already, the answer only reports that decision, so the decision is its cause and the question is not.
+func (x *steps) handleInspected(step uint64, bind bindKey) {
+	if gaveUp, ok := x.unbinds[bind]; ok && gaveUp < step {
+		x.find(step).causeDistance = uint32(step - gaveUp)
 	}
 }
 
