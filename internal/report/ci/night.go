@@ -3,6 +3,7 @@ package ci
 import (
 	"cmp"
 	"fmt"
+	"net/url"
 	"strings"
 
 	"gyre/internal/cli"
@@ -49,9 +50,8 @@ func (n *Night) Markdown() string {
 	text := func(s string) string { return escapeMarkdown(truncate(s, itemMax)) }
 	var b strings.Builder
 	fmt.Fprintf(&b, "## %s gyre: %s\n\n%s", mark, text(n.Headline), text(n.Ran))
-	if n.RunURL != "" {
-		link := strings.NewReplacer("(", "%28", ")", "%29", " ", "%20", "<", "%3C", "\n", "").Replace
-		fmt.Fprintf(&b, " See [the run](%s) and [its files](%s).", link(n.RunURL), link(n.FilesURL))
+	if run, files := linkTarget(n.RunURL), linkTarget(n.FilesURL); run != "" {
+		fmt.Fprintf(&b, " See [the run](%s) and [its files](%s).", run, cmp.Or(files, run))
 	}
 	b.WriteString("\n\n")
 	notes, items, rest := n.shown()
@@ -71,6 +71,15 @@ func (n *Night) Markdown() string {
 		b.WriteString(rest + "\n\n")
 	}
 	return b.String()
+}
+
+// linkTarget returns a web address as the destination of a Markdown link, or "" if address is none.
+func linkTarget(address string) string {
+	u, err := url.Parse(address)
+	if err != nil || u.Host == "" || u.Scheme != "https" && u.Scheme != "http" || len(address) > textMax {
+		return ""
+	}
+	return strings.NewReplacer("(", "%28", ")", "%29", " ", "%20", "<", "%3C", `\`, "%5C", "`", "%60").Replace(u.String())
 }
 
 // Text renders the overview for a terminal. It never wraps a command.

@@ -53,7 +53,7 @@ func Summary(r *Report) string {
 		mark = "❌"
 	}
 	if r.Night != nil {
-		w.add(r.Night.Markdown() + "---\n\n")
+		w.add(r.Night.Markdown() + "### Details\n\n")
 	} else {
 		w.add(fmt.Sprintf("## %s %s: %s\n\n", mark, escapeMarkdown(r.Tool), r.Outcome()))
 	}

@@ -105,6 +105,9 @@ func drawReport(t *rapid.T) (*ci.Report, filling) {
 	fill(reflect.ValueOf(r.Cases[0].Finding.Blame).Elem(), f.text)
 	r.GitHubDir = "" // It is put in front of each path, and is no text for a reader.
 	r.Tests = rapid.Bool().Draw(t, "tests")
+	if rapid.Bool().Draw(t, "not merged") {
+		r.Night = nil
+	}
 	plain := r.Cases[0]
 	plain.Finding, plain.Problem = nil, nil
 	found, open := plain, plain

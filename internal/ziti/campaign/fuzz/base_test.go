@@ -86,7 +86,9 @@ func alwaysSpinning(t *testing.T) Config {
 func TestNewFindingIsExcusedOnlyIfTheBaseHasItAboutAsOften(t *testing.T) {
 	longtest.BeforeMerge(t, "it runs several campaigns")
 	var violations []attribution.Violation
-	for _, f := range run(t, alwaysSpinning(t)).Findings {
+	separate := alwaysSpinning(t)
+	separate.Accept = "each violation gets a finding of its own, as with a base"
+	for _, f := range run(t, separate).Findings {
 		violations = append(violations, f.Violation)
 	}
 	for note, c := range map[string]struct {
