@@ -9,7 +9,7 @@ import (
 // This file measures the part of an outage that the cluster could have avoided. A place is calm while there is a leader
 // and no fault that reaches the place is in force. Each outside event that reaches it begins a new calm period. An
 // outage is avoidable during the calm periods of any place that could end it: one that is wanted, on a router that is
-// connected to the clients' controller.
+// connected to the clients' controller, and to the issuer of a legacy session.
 
 const (
 	// minEventCost is the least time by which one outside event may delay a repair. See eventCost.
@@ -132,7 +132,19 @@ func (v *View) avoidableThrough(p *Place, k int) sim.Time {
 	if since == sim.Never || !p.routes.connected.has(k) {
 		return sim.Never
 	}
+	since = max(since, v.reachesIssuerSince(p))
 	return max(since, p.wantedSince, v.Routers[p.Owner].routableSince[k], v.calmSince(scope.OfPlace(p.Place, &v.SDKs)))
+}
+
+// reachesIssuerSince returns since when the router of p has been connected to the controller that has issued the legacy
+// session of p's program, or Never. No other controller can verify that session. Without such a session it returns 0.
+func (v *View) reachesIssuerSince(p *Place) sim.Time {
+	k, isLegacy := v.net.issuers[p.Index]
+	if !isLegacy {
+		return 0
+	}
+	r := &v.Routers[p.Owner]
+	return nowOrNever(r.routableFrom.has(k), r.routableSince[k])
 }
 
 // countCalmPeriods adds the current calm periods of all places of a service to x, its route for the k-th controller.

@@ -36,6 +36,8 @@ type network struct {
 	ctlCrashed bool // a controller has crashed
 	// keepAlive is set if routers drop the terminators of a program from which they are partitioned.
 	keepAlive bool
+	// issuers maps the index of a listener with a legacy session to the position of its issuer in ctls.
+	issuers map[uint16]int
 }
 
 // linkState is one direction between two nodes.
@@ -55,6 +57,12 @@ func newNetwork(cfg *model.Config) network {
 	x := network{members: 1<<len(cfg.Controllers) - 1, paused: map[sim.NodeID]bool{}, links: map[[2]sim.NodeID]linkState{},
 		faults: map[fault]bool{}, clockSkew: map[sim.NodeID]sim.Duration{}, keepAlive: cfg.Params.KeepAlive > 0}
 	x.ctls = append(append(x.ctls, cfg.Controllers...), cfg.Spares...)
+	x.issuers = map[uint16]int{}
+	for i := range cfg.Hosted {
+		if k := slices.Index(x.ctls, cfg.Hosted[i].Issuer); k >= 0 {
+			x.issuers[cfg.Hosted[i].Index] = k
+		}
+	}
 	return x
 }
 
