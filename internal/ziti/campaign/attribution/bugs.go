@@ -65,9 +65,9 @@ var suspects = []suspect{
 	{16, missing, "a router does not notice that the leader is back"},
 	{32, missing + " " + staleAnswer, "a follower confirms a program's terminator that is gone"},
 	{47, missing, "a program keeps asking a controller that has left the cluster"},
-	{48, missing + " no-stuck", "a legacy session outlives the membership of its controller"},
+	{48, missing + " no-stuck", "a legacy session outlives the membership of its controller (withdrawn)"},
 	{49, "reachable", "a program waits for minutes before it dials a router that is back"},
-	{50, storm + " " + leftOver, "forwarded writes time out in the leader's queue, and their repetitions keep it long"},
+	{50, storm + " " + leftOver, "with one worker, forwarded writes time out in the leader's queue (withdrawn)"},
 	{51, missing, "a router deletes the terminator of a silent program, and does not tell it"},
 }
 
