@@ -32,6 +32,11 @@ type Config struct {
 	Hosted      []SDKHost    // by SDK host: what it hosts
 	Genesis     []Entry      // entries that every controller has applied before the run, as indexes 1, 2, ...
 	LeanRaft    bool         // controllers do without etcd's raft library: the same run, but faster
+	Standalone  bool         // the only controller has no raft
+
+	// OneForwardQueue is set for saved runs of the first two revisions, in which all followers share one queue at the
+	// leader, and a full queue drops a write without an answer.
+	OneForwardQueue bool
 
 	// Experiments suppose these, to see whether a result depends on a gap of the model.
 	LoginsEnd    bool // see ClosesExpiredLogins

@@ -23,7 +23,7 @@ type Params struct {
 	ForwardTimeout sim.Duration // how long a follower waits for the leader's reply
 	ConnectPeer    sim.Duration // GetOrConnectPeer: how long it waits for a connection
 	WaitForIndex   sim.Duration // how long a controller waits to apply an entry that the leader has applied
-	ForwardQueue   int64        // commands that followers have forwarded and the leader has not started
+	ForwardQueue   int64        // commands that one follower has forwarded and the leader has not started
 	ForwardWorkers int64        // 1 before ffe6e16b7 (ziti#3318), 64 since
 	SnapshotEvery  int64        // number of entries after which the log is compacted (threshold 500 since v1.5.0)
 	PreVote        int64        // 1: a candidate first asks whether it would get votes (hashicorp/raft 1.7, v1.1.4)

@@ -93,10 +93,12 @@ func (r Release) SDKBugs() Bugs {
 // OnlySDKs returns the bugs that make no difference where no program hosts with an SDK.
 func OnlySDKs() Bugs { return BugsOf(B31, B38, B48, B53, B54, B55) }
 
-// Inspectable marks a bind whose SDK answers whether it listens. StartOver marks a refusal that ends the session.
+// Inspectable marks a bind whose SDK answers whether it listens. StartOver marks a refusal that ends the session, and
+// NotRetriable one that ends the listener.
 const (
-	Inspectable Flags = 1 << 6
-	StartOver   Flags = 1 << 7
+	Inspectable  Flags = 1 << 6
+	StartOver    Flags = 1 << 7
+	NotRetriable Flags = Identity // No refusal has another use for that bit.
 )
 
 // DialWait is how long a router waits for the answer of a program to a call (Dial in router/xgress_edge/dialer.go).

@@ -142,3 +142,18 @@ func TestSavedFailureKeepsItsRevisionOfTheModel(t *testing.T) {
 		}
 	}
 }
+
+func TestSavedClusterKeepsItsForwardQueue(t *testing.T) {
+	// Each router writes through another follower.
+	const text = "cluster controllers=3 routers=2\nset forward-workers=1\n1s elect ctl1\n" +
+		"10s disconnect routers->ctl1\n10s disconnect rtr1->ctl2\n10s disconnect rtr2->ctl3\n" +
+		"20s host web on routers terminators=9\n30s settle 1s\n"
+	p := plantest.Parse(t, text)
+	old, current := p.FromSaved(), p.ToSaved().FromSaved()
+	if old.Revision != 2 || old.ToSaved().String() != p.String() || current.String() != p.String() {
+		t.Fatalf("an old file means\n%s\nand a new one\n%s", old, current)
+	}
+	if runTextWith(t, "ziti-2.1.0", old.String()).Digest == runTextWith(t, "ziti-2.1.0", current.String()).Digest {
+		t.Error("the revisions have the same run")
+	}
+}

@@ -98,13 +98,15 @@ func (c *controller) canonOps(v *sim.Canon) {
 		op.requester.msg.Canon(v)
 	}
 	v.Int("waiters", int64(len(c.waiters)))
-	v.Int("working", c.forwards.busyWorkers)
-	for i := c.forwards.head; i < len(c.forwards.queue); i++ {
-		forwarded := &c.forwards.queue[i]
-		v.Node("from", forwarded.from)
-		forwarded.body.Canon(v)
-		if c.has(fixDropExpiredForwards) {
-			v.When("expires", forwarded.expires)
+	_, working := c.forwardLoad()
+	v.Int("working", working)
+	for _, q := range c.forwards {
+		for _, forwarded := range q.queue[q.head:] {
+			v.Node("from", forwarded.from)
+			forwarded.body.Canon(v)
+			if c.has(fixDropExpiredForwards) {
+				v.When("expires", forwarded.expires)
+			}
 		}
 	}
 }

@@ -37,8 +37,8 @@ type controller struct {
 	deadlines       model.Heap[deadline]
 	deadlineTimerAt sim.Time // when timerDeadline fires; Never if it is not armed
 	limiter         limiter
-	forwards        forwardQueue
-	forcedReadOnly  bool // the operator says that the mesh has another version
+	forwards        []forwardQueue // see forwardsOf
+	forcedReadOnly  bool           // the operator says that the mesh has another version
 
 	peers            []peer // ascending by node
 	meshTick         sim.Time
@@ -98,6 +98,9 @@ func newController(cfg *model.Config, self sim.NodeID) *controller {
 		c.release, c.db.ideal = model.Ziti210, true
 	}
 	c.limiter.init(c.params, c.newWaitPool())
+	if cfg.Standalone {
+		c.limiter.fixWindow(standaloneWindow)
+	}
 	return c
 }
 
@@ -337,7 +340,7 @@ func (c *controller) drainCompletions() {
 			c.wakeIndexWaiters()
 		case c.canAdmitParked(): // a write that waits for the rate limiter can go on
 			c.admitParked()
-		case c.forwards.ready(): // a worker is free for a write that a follower has forwarded
+		case c.readyForwards() != nil: // a worker is free for a write that a follower has forwarded
 			c.serveForward()
 		default:
 			return

@@ -310,12 +310,15 @@ func (c *controller) refuseByPolicy(m *model.Msg, why model.Code) {
 	c.refuse(m, why)
 }
 
-// retryHint returns the retry hint of a refusal (controller/handler_edge_ctrl, errors.go). If policies forbid the
-// terminator, the client must not retry with the same session. Other errors have no hint. Only binds of SDKs use it.
+// retryHint returns the retry hint of a refusal (controller/handler_edge_ctrl, errors.go). Only binds of SDKs use it.
+// An unknown service would not be retriable, but CreateTerminatorV2 checks the session and the access to the router
+// first, and those errors say to start over. That leaves the conflict of ids in validateExistingTerminator.
 func retryHint(why model.Code) model.Flags {
 	switch why {
-	case model.NotFound, model.InvalidService, model.AccessDenied, model.Mismatch:
+	case model.NotFound, model.InvalidService, model.AccessDenied:
 		return model.StartOver
+	case model.Mismatch:
+		return model.NotRetriable
 	default:
 		return 0
 	}

@@ -196,6 +196,35 @@ func TestForwardsAreLimitedByWorkers(t *testing.T) {
 	}
 }
 
+func TestFullQueueOfAFollowerRefusesOnlyThatFollower(t *testing.T) {
+	for _, test := range []struct {
+		release           model.Release
+		oneQueue, refuses bool
+		waiting, working  int64
+	}{
+		{model.Ziti210, false, true, 250, 65},
+		{model.Ziti210, true, false, 250, 64},
+		{model.Ziti140, false, true, 251, 1},
+		{model.Ziti100, false, false, 251, 1},
+	} {
+		r := newRig(t, test.release)
+		r.cfg.OneForwardQueue = test.oneQueue
+		r.lead()
+		r.connect(ctl1)
+		r.connect(ctl3)
+		r.forwardIn(400)
+		write := model.Msg{Kind: model.Forward, Req: 401, Body: &model.Entry{Verb: model.Nothing}}
+		reply := r.sent(r.deliver(ctl1, write), ctl1, model.ForwardReply)
+		if refused := reply != nil && reply.Code == model.RateLimited && reply.Req == 401; refused != test.refuses {
+			t.Errorf("%+v: the reply is %+v", test, reply)
+		}
+		r.deliver(ctl3, write)
+		if waiting, working := r.c.forwardLoad(); waiting != test.waiting || working != test.working {
+			t.Errorf("%+v: %d writes wait, and %d have a worker", test, waiting, working)
+		}
+	}
+}
+
 func TestLimiterAdaptsItsWindow(t *testing.T) {
 	r := newRig(t, model.Ziti210)
 	r.lead()

@@ -35,6 +35,12 @@ func (l *limiter) init(p *model.Params, c waitPool) {
 	l.window = l.high
 }
 
+// standaloneWindow is how many writes a standalone controller accepts: the one that it applies, and a queue of 100
+// (DefaultRateLimiter). That limit does not adapt, and its slots do not expire.
+const standaloneWindow = 1 + 100
+
+func (l *limiter) fixWindow(size int64) { l.low, l.high, l.window = size, size, size }
+
 // record adds a result to the ring buffer of recent results, and keeps the count of good ones up to date.
 func (l *limiter) record(good bool) {
 	if l.recentLen == len(l.recent) {
@@ -100,7 +106,8 @@ const (
 func (c *controller) Load(report func(what string, n int64)) {
 	report("writes at once", c.limiter.window)
 	report("writes under way", c.limiter.inFlight)
-	report("requests in the queue", int64(len(c.forwards.queue)-c.forwards.head))
+	waiting, _ := c.forwardLoad()
+	report("requests in the queue", waiting)
 	report("requests that wait for the log", int64(len(c.waiters)))
 	readOnly := int64(0)
 	if c.readOnly() {
@@ -117,7 +124,7 @@ func (c *controller) acquireSlot() bool {
 		return false
 	}
 	l.inFlight++
-	if !l.sweepArmed {
+	if !l.sweepArmed && !c.cfg.Standalone {
 		l.sweepArmed = true
 		c.out.Arm(timerSweep, c.params.RaftSlotAge)
 	}

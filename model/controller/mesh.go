@@ -79,10 +79,6 @@ func (c *controller) meshBackoffMax() sim.Duration {
 }
 
 func (c *controller) bootMesh() {
-	c.forwards.init(c.params, c.profile)
-	if c.db.ideal { // or repeated requests would keep a single worker busy for ever
-		c.forwards.workers = max(c.forwards.workers, model.DefaultParams().ForwardWorkers)
-	}
 	c.meshTick = c.now.Add(c.params.HeartbeatEvery)
 	c.dialMembers()
 }

@@ -203,6 +203,12 @@ func (c *controller) flushBacklogs() {
 // (byMembers). Releases with the mode withLead send the same message as after a membership change, which also says
 // whether this controller is the leader.
 func (c *controller) sendInitialAddresses(ch *channel) {
+	if c.cfg.Standalone && c.cfg.Release < model.ZitiGossip {
+		// Without raft OpenZiti sends no list, so its routers never learn of a leader (NewController in
+		// controller/controller.go). This message only completes the handshake.
+		c.send(ch, model.Msg{Kind: model.CtrlAddresses, Body: c.members})
+		return
+	}
 	switch c.profile.listIndex {
 	case byCommand:
 		m := model.Msg{Kind: model.CtrlAddresses, Index: c.lastCommandIndex, Body: c.members}

@@ -130,3 +130,13 @@ func TestSessionsEnd(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyAConflictOfIDsIsNotRetriable(t *testing.T) {
+	for why, want := range map[model.Code]model.Flags{
+		model.Mismatch: model.NotRetriable, model.InvalidService: model.StartOver, model.LeadershipLost: 0,
+	} {
+		if got := retryHint(why); got != want {
+			t.Errorf("%v has the hint %v, want %v", why, got, want)
+		}
+	}
+}

@@ -42,7 +42,7 @@ func (c *controller) refuseOrPark(op *writeOp, reason model.Code) {
 	c.limiter.pool.ops = append(c.limiter.pool.ops, op.id)
 	c.setDeadline(op, maxPoolWait)
 	if op.requester.purpose == forForward {
-		c.forwards.busyWorkers-- // free the worker of a forwarded write, as the real refusal would
+		c.forwardsOf(op.requester.msg.Peer).busyWorkers-- // free the worker, as the real refusal would
 	}
 }
 
@@ -53,7 +53,7 @@ func (c *controller) unpark(op *writeOp) {
 	op.requester.waited = c.now.Sub(op.submittedAt)
 	op.stage, op.index = stageFree, 0
 	if op.requester.purpose == forForward {
-		c.forwards.busyWorkers++ // a follower's write gave up its worker while it waited, and now takes one again
+		c.forwardsOf(op.requester.msg.Peer).busyWorkers++ // the write gave up its worker while it waited
 	}
 }
 

@@ -74,12 +74,12 @@ func TestParkedForwardFreesItsWorker(t *testing.T) {
 	r.connect(ctl1)
 	e := createEntry(term(2), ctl1)
 	r.deliver(ctl1, model.Msg{Kind: model.Forward, Req: 7, Body: &e})
-	if len(r.c.limiter.pool.ops) != 1 || r.c.forwards.busyWorkers != 0 {
-		t.Fatalf("%d wait, %d workers", len(r.c.limiter.pool.ops), r.c.forwards.busyWorkers)
+	if len(r.c.limiter.pool.ops) != 1 || r.c.forwardsOf(ctl1).busyWorkers != 0 {
+		t.Fatalf("%d wait, %d workers", len(r.c.limiter.pool.ops), r.c.forwardsOf(ctl1).busyWorkers)
 	}
 	m := r.sent(r.expire(timerDeadline, maxPoolWait), ctl1, model.ForwardReply)
-	if m == nil || m.Code != model.RateLimited || m.N != 1000 || r.c.forwards.busyWorkers != 0 {
-		t.Errorf("answer %+v with %d workers, want rate-limited", m, r.c.forwards.busyWorkers)
+	if m == nil || m.Code != model.RateLimited || m.N != 1000 || r.c.forwardsOf(ctl1).busyWorkers != 0 {
+		t.Errorf("answer %+v with %d workers, want rate-limited", m, r.c.forwardsOf(ctl1).busyWorkers)
 	}
 }
 

@@ -329,9 +329,10 @@ func TestClusterLeaderChanges(t *testing.T) {
 				t.Errorf("controller %d: an operation waits in stage %d", id, o.stage)
 			}
 		}
-		if node(id).limiter.inFlight != 0 || len(node(id).tickets) != 0 || node(id).forwards.busyWorkers != 0 {
+		_, working := node(id).forwardLoad()
+		if node(id).limiter.inFlight != 0 || len(node(id).tickets) != 0 || working != 0 {
 			t.Errorf("controller %d: %d slots, %d tickets, %d workers are taken", id, node(id).limiter.inFlight,
-				len(node(id).tickets), node(id).forwards.busyWorkers)
+				len(node(id).tickets), working)
 		}
 	}
 }

@@ -77,8 +77,11 @@ type peer struct {
 }
 
 // New returns the log of a controller. It does nothing before Boot. It calls host's methods during its own. It uses the
-// initial members, the parameters and the seed in cfg.
+// initial members, the parameters and the seed in cfg. If cfg.Standalone is set, the log has no raft.
 func New(self sim.NodeID, cfg *model.Config, host Host) Log {
+	if cfg.Standalone {
+		return &local{self: self, params: &cfg.Params, host: host}
+	}
 	return &replica{self: self, cfg: cfg, host: host}
 }
 

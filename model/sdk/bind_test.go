@@ -87,3 +87,13 @@ func TestProgramWithALimitReplacesARouterThatItCannotReach(t *testing.T) {
 		t.Errorf("dialed %v, want %v", r.dialed, want)
 	}
 }
+
+func TestRefusalThatIsNotRetriableEndsTheListenerUnlessHintsAreIgnored(t *testing.T) {
+	for binds, r := range map[int]*rig{1: newRig(), 2: newRig(model.IgnoresHints)} {
+		r.up(5)
+		r.deliver(5, model.Msg{Kind: model.SDKClosed, Req: 1, Code: model.WhyRefused, Flags: model.NotRetriable})
+		if got := len(r.sentOf(model.SDKBind)); got != binds {
+			t.Errorf("%d binds, want %d", got, binds)
+		}
+	}
+}

@@ -21,6 +21,10 @@ func (h *Host) handleBindClosed(r *router, b *bind, m *model.Msg) {
 	case model.CClient:
 		h.rebindLikeC(l, r, b)
 	default:
+		if m.Flags&model.NotRetriable != 0 && !h.has(model.IgnoresHints) {
+			h.endListener(l, m.Code)
+			return
+		}
 		sessionEnded := m.Code == model.WhySession || m.Flags&model.StartOver != 0
 		isCurrentSession := b.session == l.session
 		h.rebindLikeGo(r, sessionEnded && isCurrentSession)

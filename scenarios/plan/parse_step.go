@@ -12,6 +12,10 @@ func (p *parser) parseStep(at sim.Time, form *harness.Form, args []string) {
 	errorsBefore := len(p.errs)
 	d := Directive{At: at, Verb: form.Usage.Verb(), Line: p.line}
 	p.checkTime(d.Verb, at)
+	if p.plan.Standalone && needsRaft(d) {
+		p.errorf(d.Verb, "a standalone controller has no raft (remove this step, or the line standalone)")
+		return
+	}
 	if err := form.Usage.Read(&d, args, nameChecker{p.plan}); err != nil {
 		if joinsUnknownNode := d.Verb == "join" && d.Nodes == nil; joinsUnknownNode && p.plan.Spares == 0 {
 			err = fmt.Errorf("%w; spares=1 in the cluster line adds one that can join", err)

@@ -30,9 +30,10 @@ type Plan struct {
 	Name  string
 	Story []string // lines of the first comment paragraph, without the #
 
-	Controllers int // members at the start
-	Voters      int // how many of them vote: the first ones
-	Spares      int // controllers that are down, and not members, until they join
+	Controllers int  // members at the start
+	Voters      int  // how many of them vote: the first ones
+	Spares      int  // controllers that are down, and not members, until they join
+	Standalone  bool // the only controller has no raft
 	Routers     int
 	Services    []Service // hosted from the start
 	SDKs        []SDKs    // processes that host through an SDK

@@ -60,6 +60,9 @@ func (p *Plan) printHeader(b *strings.Builder) {
 		fmt.Fprintf(b, " spares=%d", p.Spares)
 	}
 	b.WriteByte('\n')
+	if p.Standalone {
+		b.WriteString("standalone\n")
+	}
 	for i := range p.Services {
 		s := &p.Services[i]
 		// A line declares either one named service or Count numbered ones.

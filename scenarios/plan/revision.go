@@ -9,14 +9,14 @@ import (
 
 // A correction of the model changes runs, but a saved failure must replay as it was recorded. So a scenario can name a
 // revision of the model. Revision 1 lacks the TCP keep-alive of routers, the client fault hangs-without-controllers,
-// the limit of old C SDKs to one router, and the return of a program to a router that it has moved away from. A
-// scenario that names no revision means the latest. In a saved file it means the first, because releases that had only
-// that one did not write the line.
-const firstRevision, latestRevision = 1, 2
+// the limit of old C SDKs to one router, and the return of a program to a router that it has moved away from.
+// Revisions 1 and 2 have one queue for the writes that all followers forward. A scenario that names no revision means
+// the latest. A saved file that names none has the runs of the first, because that one did not write the line.
+const firstRevision, secondRevision, latestRevision = 1, 2, 3
 
 func (p *parser) readRevision(args []string) {
 	if len(args) != 1 || Serial(args[0], "") < firstRevision || Serial(args[0], "") > latestRevision {
-		p.errorf("model", "write model 2 (the default) or model 1; any later revision needs a newer gyre")
+		p.errorf("model", "write model 3 (the default), 2 or 1; any later revision needs a newer gyre")
 		return
 	}
 	p.checkOnlyLine("model")
@@ -26,17 +26,22 @@ func (p *parser) readRevision(args []string) {
 // UsesFirstRevision reports whether the scenario runs in the model as it was before its first correction.
 func (p *Plan) UsesFirstRevision() bool { return p.Revision == firstRevision }
 
+// HasOneForwardQueue reports whether the scenario runs in a revision that needs model.Config.OneForwardQueue.
+func (p *Plan) HasOneForwardQueue() bool {
+	return p.Revision == firstRevision || p.Revision == secondRevision
+}
+
 // ToSaved returns the scenario as a corpus file or a certificate has it. FromSaved is its inverse.
-func (p *Plan) ToSaved() *Plan { return p.withDefaultRevision(latestRevision, firstRevision) }
+func (p *Plan) ToSaved() *Plan { return p.withDefaultRevision(latestRevision, p.savedDefault()) }
 
 // FromSaved returns the scenario that p means if it was read from a corpus file or a certificate.
-func (p *Plan) FromSaved() *Plan { return p.withDefaultRevision(firstRevision, latestRevision) }
+func (p *Plan) FromSaved() *Plan { return p.withDefaultRevision(p.savedDefault(), latestRevision) }
 
 // withDefaultRevision translates p from a text whose default revision is from to one whose default is to.
 func (p *Plan) withDefaultRevision(from, to int) *Plan {
 	translated := *p
 	switch {
-	case !p.dependsOnRevision():
+	case from == to:
 	case p.Revision == 0:
 		translated.Revision = from
 	case p.Revision == to:
@@ -45,9 +50,20 @@ func (p *Plan) withDefaultRevision(from, to int) *Plan {
 	return &translated
 }
 
-// dependsOnRevision reports whether the revisions can differ in a run of p. If not, its saved file names none, and
-// earlier releases can read it.
-func (p *Plan) dependsOnRevision() bool {
+// savedDefault returns the revision of a saved file that names none: the latest in which p runs as in the first.
+func (p *Plan) savedDefault() int {
+	switch {
+	case p.changesInSecondRevision():
+		return firstRevision
+	case p.Controllers+p.Spares > 1:
+		return secondRevision
+	default:
+		return latestRevision
+	}
+}
+
+// changesInSecondRevision reports whether the first two revisions can differ in a run of p.
+func (p *Plan) changesInSecondRevision() bool {
 	differs := func(s SDKs) bool {
 		const noLeader = 0
 		hasSpare := cmp.Or(s.Max, model.MaxTerminators) < len(p.Resolve(s.Via, noLeader))

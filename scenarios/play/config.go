@@ -25,7 +25,8 @@ func buildConfig(p *plan.Plan, algorithm model.Algorithm, params model.Params, s
 		Release: algorithm.Release, Others: p.OtherReleases(algorithm.Release, &params),
 		Params: params, Seed: seed, Names: names, Voters: p.Voters,
 		FixesRan: new(model.Suspects), Acted: new(model.Switches), Genesis: initialPolicies(p, services),
-		Hosted: sdkHosts(p, services, algorithm.Release),
+		Hosted:     sdkHosts(p, services, algorithm.Release),
+		Standalone: p.Standalone, OneForwardQueue: p.HasOneForwardQueue(),
 	}
 	c.SetSwitches(algorithm.Switches())
 	// If the scenario names OpenZiti versions for some nodes, the others get the algorithm's version, as a number that can

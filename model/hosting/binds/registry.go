@@ -148,10 +148,15 @@ func (r *registry) CreateReply(m *model.Msg) {
 const maxRefusals = 3
 
 // handleRefusal decides what becomes of terminator t after the controller's reply m has refused to create it. Normally
-// the periodic retry scan tries again. The router gives up if the SDK needs a new session, or after maxRefusals
+// the periodic retry scan tries again. The router gives up if the refusal has a retry hint, or after maxRefusals
 // refusals in a row: it then tells the SDK and drops t. No remove request is sent: if the controller has stored t after
 // all, its validation will find that.
 func (r *registry) handleRefusal(t *terminator, m *model.Msg) {
+	if m.Flags&model.NotRetriable != 0 && !r.has(bugFirstRefusalEndsBind) { // Routers with that bug predate hints.
+		r.notifyRefused(t, model.WhyRefused, model.NotRetriable)
+		r.remove(t, model.WhyRefused)
+		return
+	}
 	needsNewSession := m.Flags&model.StartOver != 0
 	giveUp := needsNewSession || r.has(bugFirstRefusalEndsBind)
 	if !giveUp {

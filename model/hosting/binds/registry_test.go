@@ -150,7 +150,11 @@ func TestThirdRefusalEndsBind(t *testing.T) {
 		flags   model.Flags
 		creates int
 		at      sim.Duration
-	}{{0, 3, 6 * sim.Minute}, {model.StartOver, 1, 1050 * sim.Millisecond}} {
+	}{
+		{0, 3, 6 * sim.Minute},
+		{model.StartOver, 1, 1050 * sim.Millisecond},
+		{model.NotRetriable, 1, 1050 * sim.Millisecond},
+	} {
 		f := newRig()
 		f.Replies = false
 		f.Answer = func(w hostingtest.Request) {

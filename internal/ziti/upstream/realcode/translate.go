@@ -42,6 +42,8 @@ func CheckSupported(p *plan.Plan) error {
 		why = "processes with an SDK"
 	case p.Voters < p.Controllers:
 		why = "controllers without a vote"
+	case p.Standalone:
+		why = "a standalone controller"
 	case len(p.Twins) > 0:
 		why = "two routers with one identity"
 	case namesFollowers(p):
