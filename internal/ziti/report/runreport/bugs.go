@@ -49,4 +49,5 @@ func (r *Report) printBugs(g *runGroup) {
 	if err != nil && !r.Verbose {
 		r.printRemark("  bug", "not named: "+err.Error()+".")
 	}
+	r.printNeedOfRaft(g.run)
 }

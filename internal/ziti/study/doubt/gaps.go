@@ -15,7 +15,7 @@ import (
 type gap struct {
 	reports []string // the rows of scenarios/reports.table that it covers, by their first issue
 	why     string   // follows "But"
-	breaks  []string // the properties that it can change
+	breaks  []string // the properties that it can change; none: all
 	touches func(s *situation) bool
 }
 
@@ -36,6 +36,8 @@ var timedProperties = []string{"converges", "no-missing", "no-orphan", "no-dupli
 // gaps lists what the model lacks and a scenario can ask for. The test of this file has the reports that no scenario
 // can touch, each with the reason.
 var gaps = []gap{{
+	why: legacyInCluster, touches: (*situation).hasLegacyInCluster,
+}, {
 	reports: []string{"ziti-sdk-c#965"},
 	why: "a program's login expires and is not renewed. Its SDK may then close the connection, which the model keeps " +
 		"open unless the router checks when logins expire",

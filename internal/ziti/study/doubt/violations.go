@@ -45,6 +45,7 @@ func Violations(o *play.Outcome, tested string) (doubts []Doubt) {
 	}
 	for _, find := range []func() []Doubt{
 		s.afterFaults, s.fromSurplusBugs, s.fromUnreadVersion, s.fromRestore, s.fromCountedRefusals, s.fromSuppositions,
+		s.fromLegacySessions,
 	} {
 		if Violates(o, doubts) {
 			doubts = append(doubts, find()...)
