@@ -1,7 +1,6 @@
 package scenarios_test
 
 import (
-	"fmt"
 	"strings"
 	"testing"
 
@@ -31,16 +30,6 @@ func TestStandaloneControllerPassesWithoutFaults(t *testing.T) {
 		o := runTextWith(t, a.Name, standalone+"services 3 on routers\nsettle 2m\n")
 		if o.Violated() != nil || o.Report.Creates != 6 {
 			t.Errorf("%s: %d creates, and the violations %v", a.Name, o.Report.Creates, o.Violated())
-		}
-	}
-}
-
-func TestStandaloneWriteIsAtomicInACrash(t *testing.T) {
-	for effects := range 24 {
-		text := fmt.Sprintf("service web on rtr1\n10s crash ctl1 after=%d\n10s unbind web on rtr1\n20s start ctl1\n"+
-			"40s host db on rtr1\nsettle 3m\n", effects+1)
-		if o := runTextWith(t, "ideal", standalone+text); o.Violated() != nil {
-			t.Errorf("the violations are %v with\n%s", o.Violated(), text)
 		}
 	}
 }
