@@ -86,6 +86,8 @@ func (l *lateRequests) verdict(c *Checker, bound *Bound) verdict.Verdict {
 
 func (*noStorm) name() string { return "no-storm" }
 
+func (x *noStorm) hasWitness() bool { return x.loops.firstLoop.found }
+
 // follow watches for request storms. It passes each request, reply and bind (a program's request to host a
 // service) to the rate meters and to the detector of retry loops. It also measures the lowest message latency,
 // which limits how fast a well-behaved router can send (see maxRate).

@@ -20,6 +20,22 @@ type follower interface {
 	follow(c *Checker, e *event)
 }
 
+// witnessed is a property with violations that nothing later in the run can take back.
+type witnessed interface {
+	hasWitness() bool
+}
+
+// Witness returns a function that reports whether the run so far violates the named property whatever follows. It
+// returns nil for a property that is decided only at the end.
+func (c *Checker) Witness(name string) func() bool {
+	for _, p := range c.properties {
+		if w, ok := p.(witnessed); ok && p.name() == name {
+			return w.hasWitness
+		}
+	}
+	return nil
+}
+
 // properties returns new instances of the properties that every run has, in the order of Report.Verdicts. Add a
 // new property here.
 func properties(c *Checker) []property {

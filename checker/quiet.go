@@ -39,6 +39,17 @@ type quietPhases struct {
 	// Consecutive questions are usually about the same terminator, so the last answer is kept.
 	cached      quietPhase
 	cachedScope scope.Scope
+
+	// A storm asks about many terminators in turn, so their answers are kept until the next event.
+	byPlace []placePhase
+	newest  uint64 // the number of the newest event
+}
+
+// A placePhase is the phase of a place's scope, as of some event.
+type placePhase struct {
+	scope scope.Scope
+	asOf  uint64
+	phase quietPhase
 }
 
 // add records the outside event with the given number.
@@ -50,7 +61,7 @@ func (q *quietPhases) add(s scope.Scope, class eventClass, number uint64, at sim
 		}
 		return phase
 	}
-	q.byScope[s] = update(q.byScope[s])
+	q.byScope[s], q.newest = update(q.byScope[s]), number
 	if s.Contains(q.cachedScope) {
 		q.cached = update(q.cached)
 	}
@@ -101,7 +112,17 @@ func (c *Checker) scopeOf(place int32) scope.Scope {
 }
 
 // phaseOf returns the current quiet phase of a place.
-func (c *Checker) phaseOf(place int32) quietPhase { return c.quiet.of(c.scopeOf(place)) }
+func (c *Checker) phaseOf(place int32) quietPhase {
+	q, s := &c.quiet, c.scopeOf(place)
+	for int(place) >= len(q.byPlace) {
+		q.byPlace = append(q.byPlace, placePhase{})
+	}
+	known := &q.byPlace[place]
+	if known.asOf != q.newest || known.scope != s {
+		*known = placePhase{s, q.newest, q.of(s)}
+	}
+	return known.phase
+}
 
 // reactionsOver reports whether the last outside event that reached a place is so long ago that nothing can be a
 // reaction to it any more. A fault that is still in force can have new effects at any time.

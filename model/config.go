@@ -6,8 +6,8 @@ import (
 	"gyre/sim"
 )
 
-// Config has everything that nodes are created with. All nodes of a run share it, and it does not change during the
-// run.
+// Config has everything that nodes are created with. All nodes of a run share it, and only the records FixesRan,
+// Acted and Consulted change during the run.
 type Config struct {
 	Release     Release
 	Others      []Release // other releases that nodes have at some time of the run, ascending
@@ -19,7 +19,8 @@ type Config struct {
 	Without     Cures     // cures of the reference that are switched off
 	Cured       Suspects  // suspects of ziti-2.1.0 that are cured
 	FixesRan    *Suspects // like Acted, for the suspects that fit
-	Acted       *Switches // if not nil, Applies adds the fixes that have acted; it is the only part that changes
+	Acted       *Switches // if not nil, Applies adds the fixes that have acted
+	Consulted   *Switches // if not nil, On adds the bugs and fixes that it is asked about
 	Params      Params
 	Seed        sim.Seed
 	Names       *Names
@@ -51,11 +52,16 @@ func (c *Config) HasFixed(b Bug) bool { return slices.Contains(c.fixed, b) }
 
 // On reports whether a switch is on in a node with this configuration. The faults of a client belong to the program
 // that uses it: see Client.Switches.
+//
+// A node must learn of bugs and fixes only through On and Applies. Experiments rely on that: they do not repeat a run
+// to change a switch that it has not consulted.
 func (c *Config) On(s Switch) bool {
 	switch s := s.(type) {
 	case Bug:
+		c.consult(s.position())
 		return c.Bugs.Has(s) || s > BugsMax && c.rest.Has(s)
 	case Suspect:
+		c.consult(s.position())
 		return c.Cured.Has(s) || s > BugsMax && c.rest.Has(s)
 	case Cure:
 		return c.Without.Has(s)
@@ -63,6 +69,12 @@ func (c *Config) On(s Switch) bool {
 		return c.Mended(s)
 	}
 	return false
+}
+
+func (c *Config) consult(p position) {
+	if c.Consulted != nil {
+		c.Consulted.add(p)
+	}
 }
 
 // Switches returns the switches that the node has from its algorithm, and the supposed races that it has.

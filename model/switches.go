@@ -186,11 +186,12 @@ type Switches struct {
 func SwitchesOf(list ...Switch) Switches {
 	var s Switches
 	for _, x := range list {
-		p := x.position()
-		s.words[p.of][p.number/64] |= 1 << (p.number % 64)
+		s.add(x.position())
 	}
 	return s
 }
+
+func (s *Switches) add(p position) { s.words[p.of][p.number/64] |= 1 << (p.number % 64) }
 
 // Has reports whether a switch is in the set.
 func (s Switches) Has(x Switch) bool { return s.has(x.position()) }

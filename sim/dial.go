@@ -3,7 +3,7 @@ package sim
 // abandonDial fails a dial, after a timeout, because a partition blocked the answer. The acceptor's end stays
 // open.
 func (w *World[M]) abandonDial(c *conn[M], i int) {
-	c.ends[i].state, c.halfOpen = endClosed, true
+	c.ends[i].state, c.halfOpen, w.hadHalfOpen = endClosed, true, true
 	in := Input[M]{Kind: DialFailed, Network: true, From: c.ends[1-i].node, Msg: c.tag}
 	dialer := w.hosts[c.ends[i].node]
 	w.schedule(w.now.Add(dialTimeout), evInput, dialer.id, w.storePayload(in, dialer.life), outerSource(dialer.id))

@@ -146,7 +146,7 @@ func (w *World[M]) HalfOpen(told, untold NodeID) {
 	w.recordExternal(HalfOpened, told, untold)
 	w.eachDirection(told, untold, func(c *conn[M], i int) {
 		w.reportBroken(c, i)
-		c.halfOpen = true
+		c.halfOpen, w.hadHalfOpen = true, true
 		w.closeEnd(c, i, false)
 	})
 	w.updateSilences(told, untold)

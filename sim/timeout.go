@@ -25,6 +25,10 @@ func (w *World[M]) SetConnTimeouts(timeouts func(node, peer NodeID) ConnTimeouts
 	w.connTimeouts = timeouts
 }
 
+// HadHalfOpen reports whether a connection has ever been left open at one end only, by HalfOpen or by a partition
+// during its handshake. No repair ends the silence of such a connection.
+func (w *World[M]) HadHalfOpen() bool { return w.hadHalfOpen }
+
 // updateSilences starts or stops the timeouts of the connections between two hosts, after a fault or its repair.
 func (w *World[M]) updateSilences(a, b NodeID) {
 	if w.connTimeouts == nil || w.connTimeouts(a, b).Idle == 0 && w.connTimeouts(b, a).Idle == 0 {

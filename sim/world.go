@@ -22,6 +22,7 @@ type World[M Canonical] struct {
 	connFree      []int32
 	connTimeouts  func(node, peer NodeID) ConnTimeouts // see SetConnTimeouts; nil means none
 	nextTimeout   Time                                 // no connection times out before this time
+	hadHalfOpen   bool
 	out           Outbox[M]
 	stamp         Stamp    // of the present step
 	expired       Input[M] // the input of a timer, which has no payload

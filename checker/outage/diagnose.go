@@ -37,9 +37,14 @@ func (w *Watch) Unreachable() []model.ServiceID { return w.view.Unreachable() }
 // Explain diagnoses why clients cannot reach the given services. It returns an obstacle for each host that should
 // serve one, with routers that are down last, and omits services that nobody should host.
 func (w *Watch) Explain(services []model.ServiceID) []Service {
+	places := map[model.ServiceID][]int{}
+	for i := range w.view.Places {
+		s := w.view.Places[i].Service
+		places[s] = append(places[s], i)
+	}
 	var list []Service
 	for _, s := range services {
-		if service := w.diagnoseService(s); len(service.Hosts) > 0 {
+		if service := w.diagnoseService(s, places[s]); len(service.Hosts) > 0 {
 			list = append(list, service)
 		}
 	}
@@ -48,16 +53,13 @@ func (w *Watch) Explain(services []model.ServiceID) []Service {
 
 // diagnoseService explains why clients cannot reach service s. It returns the error that they get from OpenZiti (Says),
 // which depends on whether their controller lists any terminator, and an obstacle for each host that should serve s.
-func (w *Watch) diagnoseService(s model.ServiceID) Service {
+func (w *Watch) diagnoseService(s model.ServiceID, places []int) Service {
 	service := Service{Service: s, Says: "has no terminators"}
 	failingCtls := w.view.Blind(s) // the controllers whose clients cannot reach the service
 	var down []Obstacle            // These come last, because a router that is up and hosts nothing is more surprising.
 	// A place is a router's slot for one terminator.
-	for i := range w.view.Places {
+	for _, i := range places {
 		target := &w.view.Places[i]
-		if target.Service != s {
-			continue
-		}
 		if w.isListed(target, failingCtls) {
 			service.Says = "has no online terminators"
 		}

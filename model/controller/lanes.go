@@ -38,6 +38,13 @@ const (
 // Heartbeats returns the timers that send heartbeats or wait for them.
 func Heartbeats() []sim.TimerID { return append(raftlog.Heartbeats(), timerMesh, timerSilence) }
 
+// HeartbeatTimeout is raftlog.HeartbeatTimeout for a process that New has returned.
+func HeartbeatTimeout(process sim.Node[model.Msg]) sim.Duration {
+	c, ok := process.(*controller)
+	sim.Assert(ok, "the process is no controller")
+	return raftlog.HeartbeatTimeout(c.log)
+}
+
 // Lanes returns the lanes the host of a controller needs (controller/config/config_network.go: the pool of
 // RouterMessaging has 100 workers and a queue of 100; its event queue holds 16; HEAD).
 func Lanes(p *model.Params) []sim.Lane {

@@ -253,20 +253,20 @@ func Known(program, version string) (nearest string, status Knowledge) {
 	if wanted == nil { // no version at all
 		return "", Newer
 	}
-	for tag := range strings.FieldsSeq(Tags(program)) { // oldest first
-		tagNumbers := Numbers(tag)
-		switch order := slices.Compare(tagNumbers, wanted); {
-		case order < 0:
-			nearest = tag
-		case order == 0:
-			return tag, Released
-		case mayBeReleasedLater(program, wanted, tagNumbers):
-			return nearest, Newer
-		default:
-			return nearest, Missing
-		}
+	all := strings.Fields(Tags(program)) // oldest first
+	i, found := slices.BinarySearchFunc(all, wanted, func(tag string, v []uint64) int {
+		return slices.Compare(Numbers(tag), v)
+	})
+	if found {
+		return all[i], Released
 	}
-	return nearest, Newer
+	if i > 0 {
+		nearest = all[i-1]
+	}
+	if i == len(all) || mayBeReleasedLater(program, wanted, Numbers(all[i])) {
+		return nearest, Newer
+	}
+	return nearest, Missing
 }
 
 // mayBeReleasedLater reports whether a version that program has no tag for may still appear, although the higher
@@ -306,7 +306,7 @@ func Numbers(version string) []uint64 {
 	if isPrerelease {
 		parts = append(parts, strings.TrimLeft(suffix, "abcdefghijklmnopqrstuvwxyz"))
 	}
-	var list []uint64
+	list := make([]uint64, 0, 4)
 	for _, p := range parts {
 		n, err := strconv.ParseUint(p, 10, 32)
 		if err != nil {

@@ -39,6 +39,19 @@ func (l *replica) resetHeartbeatTimeout() {
 	l.electionDeadline = l.now.Add(l.cfg.Params.RaftHeartbeat + l.jitter)
 }
 
+// HeartbeatTimeout returns how long a member waits for a heartbeat, as it has drawn that for its present leader. The
+// result is 0 if it knows no leader, and infinite for the leader itself.
+func HeartbeatTimeout(log Log) sim.Duration {
+	l, ok := log.(*replica)
+	switch {
+	case log.IsLeader():
+		return sim.Duration(sim.Never)
+	case !ok || l.Leader() == 0:
+		return 0
+	}
+	return l.cfg.Params.RaftHeartbeat + l.jitter
+}
+
 // resetElectionTimeout starts the wait of a candidate for votes.
 func (l *replica) resetElectionTimeout() {
 	wait := l.cfg.Params.RaftElection

@@ -41,10 +41,11 @@ const suspendThreshold = 40 * sim.Second
 // Host is one life of a process that hosts with an SDK. It implements sim.Node.
 type Host struct {
 	applies func(model.Suspect) bool // model.Config.Applies
+	on      func(model.Switch) bool  // model.Config.On
 
 	self            sim.NodeID
 	config          model.SDKHost
-	switches        model.Switches // those of the run, and the faults of its client
+	switches        model.Switches // the fixes of ziti-gossip, and the faults of its client
 	names           *model.Names
 	rng             sim.Stream
 	out             *sim.Outbox[model.Msg]
@@ -91,8 +92,8 @@ func New(cfg *model.Config, self sim.NodeID) sim.Node[model.Msg] {
 		startOverAt: sim.Never}
 	var fixes model.Mends // in a run with ziti-gossip
 	h.config, fixes = cfg.Program(i)
-	h.switches = cfg.Switches().Union(fixes.Switches()).Union(h.config.Client.Switches())
-	h.applies = cfg.Applies // tells whether an optional fix is switched on
+	h.switches = fixes.Switches().Union(h.config.Client.Switches())
+	h.on, h.applies = cfg.On, cfg.Applies
 	h.closesExpiredLogin = cfg.ClosesExpiredLogins(h.config)
 	h.api.init(cfg, i, h.config.Issuer)
 	for k, node := range h.config.Via {
@@ -160,7 +161,13 @@ func (h *Host) routerOf(node sim.NodeID) *router {
 	return nil
 }
 
-func (h *Host) has(s model.Switch) bool { return h.switches.Has(s) }
+func (h *Host) has(s model.Switch) bool {
+	switch s.(type) {
+	case model.Bug, model.Suspect:
+		return h.on(s)
+	}
+	return h.switches.Has(s)
+}
 
 func (h *Host) isGoSDK() bool { return h.config.Client.Kind == model.GoClient }
 

@@ -26,7 +26,7 @@ func buildConfig(p *plan.Plan, algorithm model.Algorithm, params model.Params, s
 		Params: params, Seed: seed, Names: names, Voters: p.Voters,
 		FixesRan: new(model.Suspects), Acted: new(model.Switches), Genesis: initialPolicies(p, services),
 		Hosted:     sdkHosts(p, services, algorithm.Release),
-		Standalone: p.Standalone, OneForwardQueue: p.HasOneForwardQueue(),
+		Standalone: p.Standalone, OneForwardQueue: p.HasOneForwardQueue(), Consulted: new(model.Switches),
 	}
 	c.SetSwitches(algorithm.Switches())
 	// If the scenario names OpenZiti versions for some nodes, the others get the algorithm's version, as a number that can
@@ -211,11 +211,23 @@ func (s Supposed) apply(c *model.Config) {
 
 // Supposing reruns the outcome's scenario under the assumption that the bugs in s trigger.
 func (o *Outcome) Supposing(s Supposed) (*Outcome, error) {
-	return Run(o.Plan, Options{
+	if s.TCPTimeouts && o.Trials != nil && !o.hasLongSilence() {
+		// Only a half-open connection can time out. The run without timeouts, which is often known, shows if there is one.
+		plain := s
+		plain.TCPTimeouts = false
+		if same, err := o.Supposing(plain); err != nil || !same.hadHalfOpen {
+			return same, err
+		}
+	}
+	run, untilRest, hush := Run, o.options.endsEarly(), o.options.maySkipHeartbeats()
+	if o.Trials != nil {
+		run, untilRest, hush = o.Trials.Run, true, !o.options.forceHeartbeats
+	}
+	return run(o.Plan, Options{
 		Algorithm: o.Algorithm, Seed: &o.Seed, Set: o.options.Set, Events: o.options.Events, Supposed: s, NoDigest: true,
 		Lean: true, Shuffle: o.options.Shuffle,
 		// The shortcuts do not wait for TCP's timeouts.
-		UntilRest: o.options.endsEarly() && !s.TCPTimeouts, Hush: o.options.maySkipHeartbeats() && !s.TCPTimeouts,
+		UntilRest: untilRest && !s.TCPTimeouts, Hush: hush && !s.TCPTimeouts,
 	})
 }
 

@@ -76,7 +76,7 @@ func (o *Outcome) replayAndExplain(verdicts []verdict.Verdict) (digest uint64) {
 	wantDigest := lacksDigest && needsMostOfRun && !o.endedEarly
 	enough := func() bool { return !wantDigest && recording.complete() }
 
-	digest = o.replay(replayOptions{observer: record, enough: enough, digest: wantDigest})
+	digest = o.replay(replayOptions{observer: record, enough: enough, digest: wantDigest, lean: true}).digest
 	recording.Explain(verdicts)
 	return digest
 }
@@ -186,21 +186,20 @@ type replayOptions struct {
 	observer func(cfg *model.Config) sim.Observer[model.Msg] // returns the only observer of the replay
 	enough   func() bool                                     // ends the replay by returning true; may be nil
 	digest   bool                                            // compute the hash of the run
+	lean     bool                                            // use the lightweight raft, unless there is a hash
 
 	// remedy, if not nil, is an extra directive at the end of the scenario. The run goes on for remedyWatchTime after it.
 	remedy *plan.Directive
 }
 
-// replay runs the outcome's scenario again with the same seed, so that a new observer can watch it. It returns the hash
-// of the run if how asks for it. A replay that is seen to diverge from the first run is an assertion failure.
-func (o *Outcome) replay(how replayOptions) uint64 {
+// replay runs the outcome's scenario again with the same seed, so that a new observer can watch it. The result has a
+// hash if how asks for it. A replay that is seen to diverge from the first run is an assertion failure.
+func (o *Outcome) replay(how replayOptions) finalState {
 	options := o.options
 	options.Seed = &o.Seed
 	options.Enough = how.enough
 	options.NoDigest = !how.digest
-	if how.digest {
-		options.Lean = false // Compute the hash with the real raft library, not the lightweight one.
-	}
+	options.Lean = (options.Lean || how.lean) && !how.digest // A hash is computed with the real raft library.
 	// Do not repeat the checks, the callback and the measurements of the first run.
 	options.NoChecks, options.After = true, nil
 	options.Measure, options.Record, options.Reconfirm = false, false, false
@@ -214,5 +213,5 @@ func (o *Outcome) replay(how replayOptions) uint64 {
 		sim.Assert(r.final.events == o.Events, "the run had %d events, and %d when it was run again", o.Events,
 			r.final.events)
 	}
-	return r.final.digest
+	return r.final
 }

@@ -8,7 +8,6 @@ import (
 	"gyre/model/controller"
 	"gyre/model/raftlog"
 	"gyre/model/router"
-	"gyre/scenarios/plan"
 	"gyre/sim"
 )
 
@@ -30,6 +29,8 @@ type heartbeatSkip struct {
 	lastFullStep uint64   // lastFullStep is the last step that ran with heartbeats.
 	// invalidated is set if there was activity after the heartbeats were muted.
 	invalidated bool
+	// dependsOnDraws is set if a follower with the shortest possible timeout could miss a heartbeat, as up to v1.2.0.
+	dependsOnDraws bool
 }
 
 // newHeartbeatSkip returns the observer that decides when an idle cluster's heartbeats can be turned off to save
@@ -37,7 +38,9 @@ type heartbeatSkip struct {
 // timeout, in which case they do matter. delay is the longest one-way delay of a message.
 func newHeartbeatSkip(p *model.Params, now sim.Time, delay sim.Duration) *heartbeatSkip {
 	roundTrip := 2 * delay
-	raftMayTimeOut := raftlog.Tick+roundTrip >= min(p.RaftHeartbeat, p.RaftLease)
+	dependsOnDraws := raftlog.Tick+roundTrip >= min(p.RaftHeartbeat, p.RaftLease)
+	// However short its lease, a leader keeps it if each heartbeat is answered before the next.
+	raftMayTimeOut := dependsOnDraws && roundTrip >= raftlog.Tick
 	mayLookUnresponsive := roundTrip >= p.Unresponsive
 	mayLookSilent := p.HeartbeatEvery+p.HeartbeatCheck+roundTrip >= min(p.CloseSilent, p.LeaseSilent)
 	if p.HeartbeatEvery == 0 || raftMayTimeOut || mayLookUnresponsive || mayLookSilent {
@@ -46,7 +49,7 @@ func newHeartbeatSkip(p *model.Params, now sim.Time, delay sim.Duration) *heartb
 	// The cluster must be idle until every timeout that heartbeats could prevent has had time to expire. The factor is 2
 	// because a controller gives a new channel twice CloseSilent, and a raft candidate may wait twice its timeout.
 	idleNeeded := 2*max(p.CloseSilent, p.RaftHeartbeat+p.RaftElection) + roundTrip + p.HeartbeatCheck
-	return &heartbeatSkip{idleNeeded: idleNeeded, lastActivity: now}
+	return &heartbeatSkip{idleNeeded: idleNeeded, lastActivity: now, dependsOnDraws: dependsOnDraws}
 }
 
 func (h *heartbeatSkip) noteActivity(at sim.Time) { h.lastActivity, h.invalidated = at, h.muted }
@@ -128,12 +131,17 @@ func (r *runner) skipWasUnsound() bool {
 }
 
 // rerunWithHeartbeats resets the observers and runs the scenario again with all heartbeats.
-func rerunWithHeartbeats(p *plan.Plan, o Options) (*Outcome, error) {
+func (r *runner) rerunWithHeartbeats() (*Outcome, error) {
+	o := r.options
 	for _, x := range o.Observers {
 		x.(Restarter).Restart()
 	}
 	o.forceHeartbeats = true
-	return Run(p, o)
+	outcome, err := Run(r.plan, o)
+	if err == nil { // A switch of the first attempt may have been the reason for the second.
+		outcome.Consulted = outcome.Consulted.Union(*r.config.Consulted)
+	}
+	return outcome, err
 }
 
 // maybeSkipHeartbeats saves simulation time by turning off heartbeats in an idle cluster. It is called after each event
@@ -153,6 +161,10 @@ func (r *runner) maybeSkipHeartbeats() {
 	if hasLeader := r.cluster.Leader() != 0; !hasLeader || !r.checker.Converged() {
 		return
 	}
+	if r.skip.dependsOnDraws && r.followerMayTimeOut() {
+		r.skip.noteActivity(r.cluster.Now()) // Look again later, when an election may have drawn other timeouts.
+		return
+	}
 	r.skip.muted = true
 	for id := sim.NodeID(1); int(id) <= r.cluster.Hosts(); id++ {
 		switch {
@@ -162,4 +174,16 @@ func (r *runner) maybeSkipHeartbeats() {
 			r.cluster.Mute(id, router.Heartbeats(r.plan.Controllers+r.plan.Spares)...)
 		}
 	}
+}
+
+// followerMayTimeOut reports whether some controller can miss its leader in an idle cluster. Heartbeats are sent a tick
+// apart, so they arrive at most a tick and the jitter of their link apart.
+func (r *runner) followerMayTimeOut() bool {
+	jitter := r.config.Params.Jitter
+	for _, link := range r.plan.Links {
+		jitter = max(jitter, link.Jitter)
+	}
+	return slices.ContainsFunc(r.controllers, func(process sim.Node[model.Msg]) bool {
+		return process != nil && controller.HeartbeatTimeout(process) <= raftlog.Tick+jitter
+	})
 }

@@ -22,7 +22,8 @@ var shortCuts = flag.Uint64("gyre.shortcuts", 0, "how many generated plans TestS
 // TestShortCuts: the lean raft gives the run that the library gives, and skipping heartbeats leaves out nothing that
 // anybody notes.
 func TestShortCuts(t *testing.T) {
-	releases := []string{"ziti-2.1.0", "ziti-1.8.0", "ziti-2.1.0", "ziti-1.4.0", "ziti-2.1.0", "reference", "ideal"}
+	releases := []string{"ziti-2.1.0", "ziti-1.8.0", "ziti-2.1.0", "ziti-1.4.0", "ziti-2.1.0", "reference", "ideal",
+		"ziti-1.0.0", "ziti-1.1.0", "ziti-1.1.8", "ziti-1.1.0"}
 	whole, part := uint64(0), uint64(0)
 	for seed := range max(*shortCuts, longtest.OrAtNight[uint64](3, 100)) {
 		p := generate.Plan(sim.Seed(seed), generate.Config{Controllers: longtest.OrAtNight(3, 0), Routers: longtest.OrAtNight(3, 0),
@@ -101,5 +102,22 @@ func TestHeartbeatsAreSkippedOnlyWhenIdle(t *testing.T) {
 		if (hushed < rest/2 || n.restarts > 0) != c.hushed || !c.hushed && hushed != rest || n.restarts != c.restarts {
 			t.Errorf("%s: %d of %d events, run again %d times", c.name, hushed, rest, n.restarts)
 		}
+	}
+}
+
+// Up to v1.2.0 a follower may draw a timeout that a late heartbeat exceeds, perhaps only after many minutes.
+func TestHeartbeatsAreNotSkippedIfAFollowerCanMissOne(t *testing.T) {
+	longtest.BeforeMerge(t, "it makes 64 runs")
+	p := plantest.Parse(t, "cluster controllers=3 routers=1\nservice web on rtr1\nset ha=1\nset pre-vote=0\n"+
+		"set jitter=400ms\nsettle 15m\n")
+	skipped := 0
+	for seed := range sim.Seed(16) {
+		p.Seed = seed
+		if rest, hushed := compareOptimizations(t, p, "ziti-1.1.8"); hushed < rest/2 {
+			skipped++
+		}
+	}
+	if skipped == 0 {
+		t.Error("heartbeats were never skipped")
 	}
 }

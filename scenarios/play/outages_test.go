@@ -82,3 +82,23 @@ func TestRemedyThatHelpsSomeClientsNamesTheirController(t *testing.T) {
 		t.Errorf("got %+v, want %q", got, want)
 	}
 }
+
+func TestOneReplayOfARemedyAnswersForEachService(t *testing.T) {
+	p := plantest.Parse(t, "cluster controllers=1 routers=1\nservices 3 on rtr1\n1m delete services on rtr1\nsettle 20m\n")
+	d := play.DiagnoseOutages(plantest.Play(t, p, "ziti-2.1.0", play.Options{}))
+	budget := uint64(1) // One replay can begin.
+	for i, c := range []struct {
+		budget   *uint64
+		complete bool
+		want     string
+	}{
+		{nil, true, "touch svc1 (simulated: helps), or restart rtr1 (simulated: helps)"},
+		{&budget, true, "touch svc2 (simulated: helps), or restart rtr1 (simulated: helps)"},
+		{&budget, false, "touch svc3 (not simulated), or restart rtr1 (simulated: helps)"},
+	} {
+		complete := d.TryRemedies(i, c.budget)
+		if got := d.Services[i].Hosts[0].Played; got != c.want || complete != c.complete {
+			t.Errorf("got %q, %t; want %q, %t", got, complete, c.want, c.complete)
+		}
+	}
+}

@@ -63,6 +63,14 @@ type Options struct {
 	Settle sim.Duration // least length of the settle phase, if the scenario's is shorter
 	After  func(World)  // called after every event
 	Enough func() bool  // called after every event; true ends the run; nil runs all of it
+
+	// StopAt names a property. The run may end as soon as that is violated for certain: see Outcome.Stopped.
+	StopAt string
+}
+
+// A Runner runs scenarios like Run. It may remember outcomes, or refuse a run.
+type Runner interface {
+	Run(p *plan.Plan, options Options) (*Outcome, error)
 }
 
 // World is what can be read of the simulated world during a run. An interface with sim.World itself would make every
@@ -118,13 +126,31 @@ type Outcome struct {
 	Porcupine linear.Ruling
 	Acted     model.Switches // the fixes of suspects that have acted
 	FixesRan  model.Suspects // those of Acted that fit
+	// Consulted has the bugs and fixes that some node has asked about. No other can change the events that were run.
+	Consulted model.Switches
+	// Stopped is set if Options.StopAt has ended the run. The verdicts on all other properties are then unknown.
+	Stopped bool
+	// Trials, if it is set, makes the reruns of Supposing, which then skip their idle ends.
+	Trials Runner
 
 	options Options // options are those of the run, for replays.
 	// endedEarly is set if the idle end of the run was skipped; see Options.UntilRest.
-	endedEarly bool
-	params     model.Params
-	explained  []string // properties
+	endedEarly  bool
+	hadHalfOpen bool
+	params      model.Params
+	explained   []string // properties
 }
+
+// As returns a copy of the outcome for another algorithm and other assumptions, which replays then use. The caller
+// must know that they give the same run: see Consulted.
+func (o *Outcome) As(a model.Algorithm, s Supposed) *Outcome {
+	c := *o
+	c.Algorithm, c.options.Algorithm, c.options.Supposed = a, a, s
+	return &c
+}
+
+// Observers returns those of the run's options.
+func (o *Outcome) Observers() []sim.Observer[model.Msg] { return o.options.Observers }
 
 // Why returns the text of the verdict on a property, or of the assertion that failed.
 func (o *Outcome) Why(property string) string {

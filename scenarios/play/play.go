@@ -11,6 +11,7 @@ import (
 	"gyre/checker"
 	"gyre/checker/gauge"
 	"gyre/checker/linear"
+	"gyre/checker/verdict"
 	"gyre/harness"
 	"gyre/model"
 	"gyre/model/controller"
@@ -40,7 +41,7 @@ func Run(p *plan.Plan, options Options) (*Outcome, error) {
 	r.fault = r.catchFault(r.run)
 	// Heartbeats were turned off to save time, but the cluster was not idle after all.
 	if r.skipWasUnsound() {
-		return rerunWithHeartbeats(p, options)
+		return r.rerunWithHeartbeats()
 	}
 	outcome := r.outcome()
 	// Rerun with other network delays, to see how much the violation depends on timing.
@@ -105,9 +106,14 @@ type runner struct {
 	gauge    *gauge.Gauge     // nil unless asked for
 	reading  *gauge.Reading
 
+	hasWitness       func() bool // for Options.StopAt; may be nil
+	stoppedAtWitness bool
+
 	remedy    *plan.Directive // carried out at the end of the scenario; see remedy.go
 	scheduler *scheduler      // nil without Options.Order
 	window    Window
+
+	controllers []sim.Node[model.Msg] // the newest process of each, in the order of their ids
 
 	skip *heartbeatSkip // skip is nil unless heartbeats may be skipped.
 	// skipPending is set if the options allow skipping heartbeats and skip has not been created yet.
@@ -133,6 +139,7 @@ func newRunner(p *plan.Plan, o Options, params model.Params) *runner {
 	// Two optional shortcuts make the run faster: a lightweight raft, and no heartbeats once the cluster is idle.
 	r.config.LeanRaft = o.Lean
 	r.skipPending = o.maySkipHeartbeats()
+	r.controllers = make([]sim.Node[model.Msg], p.Controllers+p.Spares)
 	r.cluster = cluster.New(r.config)
 	for _, v := range p.Versions {
 		for _, id := range p.Members(v.Nodes) {
@@ -206,6 +213,7 @@ func (r *runner) addObservers(w *sim.World[model.Msg]) {
 			r.recorder = r.checker.Recorder()
 		}
 		w.ObserveOnly(r.checker, checker.Interest())
+		r.hasWitness = r.checker.Witness(r.options.StopAt)
 	}
 	if r.options.Measure {
 		r.gauge = gauge.New(r.config)
@@ -230,6 +238,9 @@ type NodeObserver interface {
 func (r *runner) wrapBoot(self sim.NodeID, boot func(uint32) sim.Node[model.Msg]) func(uint32) sim.Node[model.Msg] {
 	return func(life uint32) sim.Node[model.Msg] {
 		process := boot(life)
+		if r.plan.IsController(self) {
+			r.controllers[self-1] = process
+		}
 		for _, o := range r.options.Observers {
 			if o, ok := o.(NodeObserver); ok {
 				o.Booted(self, process)
@@ -319,11 +330,15 @@ func (r *runner) fillTimeline() (end sim.Time) {
 // reconfirm a missed deadline.
 func (r *runner) collectVerdicts(now sim.Time) {
 	r.report = r.checker.Finish(now)
-	if r.options.Reconfirm && r.limit == nil {
+	if r.options.Reconfirm && r.limit == nil && !r.stoppedAtWitness {
 		r.reconfirm()
 	}
 	for i := range r.report.Verdicts {
 		v := &r.report.Verdicts[i]
+		if r.stoppedAtWitness && v.Property != r.options.StopAt {
+			*v = verdict.Verdict{Property: v.Property, Status: verdict.Unknown, Advisory: v.Advisory,
+				Text: "the run was stopped when it violated " + r.options.StopAt}
+		}
 		// An advisory verdict decides nothing, unless the scenario has an expectation for the property.
 		v.Advisory = v.Advisory && !r.plan.Expects(v.Property)
 	}
@@ -363,7 +378,8 @@ func (r *runner) afterEvent() bool {
 		r.options.After(r.cluster.World)
 	}
 	r.shortenIdleEnd()
-	if r.stoppedIdle {
+	r.stoppedAtWitness = r.hasWitness != nil && r.hasWitness()
+	if r.stoppedIdle || r.stoppedAtWitness {
 		return false
 	}
 	callerHasEnough := r.options.Enough != nil && r.options.Enough()
@@ -398,12 +414,13 @@ func (r *runner) outcome() *Outcome {
 		Plan: r.plan, Algorithm: r.options.Algorithm, Seed: r.config.Seed, Report: r.report, Names: r.config.Names,
 		Limit: r.limit, Fault: r.fault, Recorder: r.recorder, Reading: r.reading, Window: r.window,
 		Digest: r.final.digest, Events: r.final.events, Virtual: r.final.virtual,
-		Acted: *r.config.Acted, FixesRan: *r.config.FixesRan,
+		Acted: *r.config.Acted, FixesRan: *r.config.FixesRan, Consulted: *r.config.Consulted, Stopped: r.stoppedAtWitness,
 		options: r.options, endedEarly: r.stoppedIdle || heartbeatsMuted, params: r.config.Params,
 	}
 	o.options.Memory = nil // Another run may reuse that memory, so a replay must not.
 	if r.timeline != nil {
 		o.Skipped, o.Idle, o.FailedCalls = r.timeline.Skipped, r.timeline.Idle, r.cluster.FailedCalls
+		o.hadHalfOpen = r.cluster.HadHalfOpen()
 	}
 	if w := r.cluster.World; w != nil && r.fault != nil {
 		o.Digest, o.Events, o.Virtual = w.Digest(), w.Events(), w.Now().Sub(0)

@@ -20,3 +20,17 @@ func (r *runner) connTimeouts(node, peer sim.NodeID) sim.ConnTimeouts {
 	}
 	return sim.ConnTimeouts{Idle: (1 + keepAliveProbes) * r.config.Params.KeepAlive, Unacked: retransmitTimeout}
 }
+
+// hasLongSilence reports whether the cuts and stalls of the scenario may last as long as one of TCP's timeouts.
+func (o *Outcome) hasLongSilence() bool {
+	from, until := sim.Never, sim.Time(0)
+	for i := range o.Plan.Steps {
+		if d := &o.Plan.Steps[i]; d.Verb == "cut" || d.Verb == "stall" {
+			if d.For == 0 || d.Until != 0 {
+				return true
+			}
+			from, until = min(from, d.At), max(until, d.At.Add(d.For))
+		}
+	}
+	return from < until && until.Sub(from) >= min((1+keepAliveProbes)*o.params.KeepAlive, retransmitTimeout)
+}

@@ -15,9 +15,11 @@
 package attribution
 
 import (
+	"cmp"
 	"slices"
 
 	"gyre/checker/verdict"
+	"gyre/internal/ziti/trial"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -40,8 +42,9 @@ type RunFunc func(p *plan.Plan, o play.Options) (*play.Outcome, error)
 // concurrent use.
 type experiment struct {
 	failed *play.Outcome
-	run    RunFunc
-	trials map[trialKey]*play.Outcome // nil for a trial that could not run
+	trials *trial.Cache
+	budget *trial.Budget
+	plans  map[*designLimit]*plan.Plan // the scenario without each limit
 
 	neighbours int // for how many further seeds a fix has to work
 }
@@ -57,16 +60,24 @@ type trialKey struct {
 
 // newExperiment returns the experiment for a run that did not use play.Options.Set. It makes its trials with run.
 func newExperiment(failed *play.Outcome, run RunFunc) *experiment {
-	return &experiment{failed: failed, run: run, trials: map[trialKey]*play.Outcome{}, neighbours: neighbours}
+	budget := trial.NewBudget(failed, run)
+	return &experiment{failed: failed, trials: trial.NewCache(budget.Run), budget: budget, neighbours: neighbours,
+		plans: map[*designLimit]*plan.Plan{nil: failed.Plan}}
 }
 
 // bugs names the bugs that cause the violation of a property. There are several if it takes the fixes of all of them to
-// remove it, and none if it is unexplained.
-//
-// It reruns the scenario with possible causes removed. The causes are regressions (bugs that were switched on for this
+// remove it, and none if it is unexplained. Nothing follows from a trial that the budget has refused.
+func (e *experiment) bugs(property string) []string {
+	if names := e.blame(property); !e.budget.Exhausted() {
+		return names
+	}
+	return nil
+}
+
+// blame reruns the scenario with possible causes removed. These are regressions (bugs that were switched on for this
 // run), the release's documented bugs, bugs of the clients, and limits of the design. The first that explains the
 // violation is blamed.
-func (e *experiment) bugs(property string) []string {
+func (e *experiment) blame(property string) []string {
 	if !Covers(e.failed.Algorithm) || e.failed.Fault != nil {
 		return nil
 	}
@@ -153,7 +164,7 @@ func (e *experiment) switchedBugsBehind(property string, base trialKey) model.Sw
 func (e *experiment) failsForMostNeighbours(property string) bool {
 	failures := 0
 	for n := range sim.Seed(neighbours) {
-		if o := e.trial(trialKey{neighbour: n + 1}); o != nil && o.Breaks(property) {
+		if o := e.trialUntil(property, trialKey{neighbour: n + 1}); o != nil && o.Breaks(property) {
 			failures++
 		}
 	}
@@ -171,7 +182,7 @@ func (e *experiment) fixesThatRemove(property string) model.Switches {
 	// One run with many fixes at once shows which candidates the scenario reaches. Try each of those alone.
 	var reached model.Switches
 	if all := e.allFixes(); e.holds(property, all) {
-		reached = e.trial(all).Acted.Intersect(candidates)
+		reached = e.acted(all).Intersect(candidates)
 	}
 	if fix, ok := e.singleFix(property, reached); ok {
 		return fix
@@ -205,7 +216,9 @@ func (e *experiment) fixesForOtherSeed(property string) model.Switches {
 		if failsToo := o != nil && o.Fault == nil && o.Breaks(property); !failsToo {
 			continue
 		}
-		if fixes := newExperiment(o, e.run).fixesThatRemove(property); !fixes.Empty() {
+		other := *e // It shares the trials and their budget.
+		other.failed, other.neighbours = o, neighbours
+		if fixes := other.fixesThatRemove(property); !fixes.Empty() {
 			return fixes
 		}
 	}
@@ -261,7 +274,7 @@ func (e *experiment) fixForThisSeed(property string, candidates model.Switches) 
 
 // actsAndHolds reports whether the property holds in a trial in which the fix for s has acted.
 func (e *experiment) actsAndHolds(property string, key trialKey, s model.Suspect) bool {
-	return e.holds(property, key) && e.trial(key).Acted.Has(s)
+	return e.holds(property, key) && e.acted(key).Has(s)
 }
 
 // neededFixes reduces a set of fixes with which the property holds to those that it needs. It switches off one fix
@@ -274,7 +287,7 @@ func (e *experiment) neededFixes(
 ) model.Switches {
 	var needed model.Switches
 	for {
-		ran := e.trial(trialKey{fixes: fixes}).Acted.Intersect(fixes)
+		ran := e.acted(trialKey{fixes: fixes}).Intersect(fixes)
 		untried := ran.Minus(needed)
 		if untried.Empty() {
 			return ran
@@ -331,14 +344,14 @@ func (e *experiment) holdsForAllSeeds(property string, key trialKey) bool {
 
 // lacksQuorum reports whether a trial leaves the property undecided because its cluster has lost the quorum.
 func (e *experiment) lacksQuorum(property string, key trialKey) bool {
-	o := e.trial(key)
+	o := e.trialUntil(property, key)
 	return o != nil && o.Fault == nil && o.Limit == nil && o.Report.Verdict(property).NoQuorum
 }
 
 // holds reports whether a trial is free of the violation. If the scenario costs the cluster its quorum, no fix can meet
 // a deadline. That leaves a missed deadline undecided, but not a violation that the run has shown in another way.
 func (e *experiment) holds(property string, key trialKey) bool {
-	o := e.trial(key)
+	o := e.trialUntil(property, key)
 	if o == nil || o.Fault != nil || o.Limit != nil {
 		return false
 	}
@@ -360,24 +373,26 @@ func Holds(o *play.Outcome, property string) bool {
 }
 
 // trial returns the outcome of the failed scenario when it is run with the changes that key describes, or nil if it
-// cannot be run like that. Outcomes are cached.
-func (e *experiment) trial(key trialKey) *play.Outcome {
-	o, done := e.trials[key]
-	if done {
-		return o
+// cannot be run like that.
+func (e *experiment) trial(key trialKey) *play.Outcome { return e.trialUntil("", key) }
+
+// acted returns the fixes that have acted in a trial.
+func (e *experiment) acted(key trialKey) model.Switches {
+	return cmp.Or(e.trial(key), &play.Outcome{}).Acted
+}
+
+// trialUntil is trial for a caller that looks at only one property. The run may stop once that is violated.
+func (e *experiment) trialUntil(property string, key trialKey) *play.Outcome {
+	algorithm, err := e.failed.Algorithm.WithSwitches(e.failed.Algorithm.Switches().Minus(key.bugsOff).Union(key.fixes))
+	if err != nil {
+		return nil
 	}
-	algorithm, seed := e.failed.Algorithm, e.failed.Seed+key.neighbour
-	algorithm, err := algorithm.WithSwitches(algorithm.Switches().Minus(key.bugsOff).Union(key.fixes))
-	scenario := e.failed.Plan
-	if key.lifted != nil { // Change the scenario so that it avoids this limit of the design.
-		scenario = key.lifted.lift(scenario)
+	if _, ok := e.plans[key.lifted]; !ok {
+		e.plans[key.lifted] = key.lifted.lift(e.failed.Plan)
 	}
-	if err == nil {
-		o, _ = e.run(scenario, play.Options{
-			Algorithm: algorithm, Seed: &seed, Supposed: play.Supposed{Fixed: key.clientFixes},
-			NoDigest: true, Lean: true, Hush: true, // shortcuts that make the run faster
-		})
-	}
-	e.trials[key] = o
+	o, _ := e.trials.Run(e.plans[key.lifted], play.Options{
+		Algorithm: algorithm, Seed: new(e.failed.Seed + key.neighbour), Supposed: play.Supposed{Fixed: key.clientFixes},
+		NoDigest: true, Lean: true, Hush: true, StopAt: property,
+	})
 	return o
 }

@@ -11,6 +11,7 @@ import (
 	"gyre/checker"
 	"gyre/checker/verdict"
 	"gyre/internal/testkit/longtest"
+	"gyre/internal/ziti/testkit/plantest"
 	"gyre/model"
 	"gyre/scenarios"
 	"gyre/scenarios/plan"
@@ -337,5 +338,17 @@ settle 1m
 `)
 	if want := "linearizable=S45"; got != want {
 		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestExhaustedBudgetBlamesNoBug(t *testing.T) {
+	failed := plantest.Play(t, plantest.Parse(t, readSuspect(t, "S33")), "ziti-2.1.0", play.Options{Hush: true})
+	_, got := Violations(failed, []string{"reachable"}, func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
+		huge, err := play.Run(p, o)
+		huge.Events = 1 << 40
+		return huge, err
+	})
+	if len(got) != 1 || got[0].Bug != "" || got[0].Symptom != "cause-unknown" {
+		t.Errorf("got %+v", got)
 	}
 }

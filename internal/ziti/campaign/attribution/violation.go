@@ -91,6 +91,9 @@ func Violations(failed *play.Outcome, properties []string, run RunFunc) (*play.O
 		}
 		for _, name := range names {
 			v := Violation{Bucket: b, Bug: name}
+			if experiment.budget.Exhausted() {
+				v.Symptom = "cause-unknown"
+			}
 			if _, known := v.KnownBug(); known {
 				v.Rung = failed.Report.Verdict(property).Rung.String() // the kind of evidence, which needs no replay
 			} else {
@@ -130,7 +133,7 @@ func (v *Violation) describe(e play.Explained) {
 			v.Bucket = b
 		}
 	}
-	if v.Bug == "" && v.Property == "reachable" && Covers(e.Algorithm) {
+	if v.Bug == "" && v.Symptom == "" && v.Property == "reachable" && Covers(e.Algorithm) {
 		v.Symptom = outageSymptom(e.Outcome)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"gyre/checker/outage"
 	"gyre/checker/verdict"
@@ -26,39 +27,95 @@ type outageGroup struct {
 	exampleFor string // the name of its service
 	services   []string
 	runs       []int
-	times      int // pairs of a service and a run
+	members    []*serviceOutage
 }
 
-// groupOutages collects the services that clients cannot reach at the end of each run, and groups those that have the
-// same causes and remedies. The most frequent group comes first.
-func (r *Report) groupOutages() []*outageGroup {
-	var groups []*outageGroup
-	byCauses := map[string]*outageGroup{}
+// A serviceOutage is one service that clients cannot reach at the end of one run.
+type serviceOutage struct {
+	diagnosis *play.OutageDiagnosis
+	index     int // in diagnosis.Services
+	run       int
+	name      string
+
+	asked     bool // its remedies were to be simulated
+	simulated bool // the budget has sufficed for that
+}
+
+func (o *serviceOutage) simulate(budget *uint64) {
+	o.asked, o.simulated = true, o.diagnosis.TryRemedies(o.index, budget)
+}
+
+// explainOutages groups the services that clients cannot reach at the end of each run, and simulates the remedies of
+// the groups that will be printed. The first groupsShown examples are always simulated, and the rest within a budget.
+func (r *Report) explainOutages() []*outageGroup {
+	var all []*serviceOutage
 	for run, o := range r.all() {
-		for _, s := range play.Outages(o.Outcome) {
-			// The key of a group is the error that clients get (Says), and for each host the cause and what would end it.
-			name, causes := o.Names.Services[s.Service], s.Says
-			for _, h := range s.Hosts {
-				causes += fmt.Sprintf(" %q %q %q", h.Host, h.Cause, h.Ends)
-			}
-			// For some services the remedies were also tried in a simulation. If they turned out differently here than for the
-			// group's example, the results become part of the key, which makes a separate group.
-			group := byCauses[causes]
-			if results := remedyResults(&s); group != nil && results != "" && results != remedyResults(&group.example) {
-				causes += results
-				group = byCauses[causes]
-			}
-			if group == nil {
-				group = &outageGroup{example: s, exampleFor: name}
-				byCauses[causes], groups = group, append(groups, group)
-			}
-			group.services = appendNew(group.services, name)
-			group.runs = appendNew(group.runs, run)
-			group.times++
+		d := play.DiagnoseOutages(o.Outcome)
+		for i, s := range d.Services {
+			all = append(all, &serviceOutage{diagnosis: d, index: i, run: run, name: o.Names.Services[s.Service]})
 		}
 	}
-	slices.SortStableFunc(groups, func(a, b *outageGroup) int { return b.times - a.times })
+	budget := uint64(play.RemedyEvents)
+	for { // Different results split a group, and another group may then take its place.
+		groups, done := groupOutages(all), true
+		for i, group := range groups {
+			for k, o := range group.members {
+				switch {
+				case i < groupsShown && k == 0 && !o.simulated:
+					o.simulate(nil)
+					done = false
+				case (i < groupsShown || r.Verbose) && !o.asked:
+					o.simulate(&budget)
+					done = false
+				}
+			}
+		}
+		if done {
+			return groups
+		}
+	}
+}
+
+// groupOutages groups the outages that have the same causes and remedies. The most frequent group comes first.
+func groupOutages(all []*serviceOutage) []*outageGroup {
+	var groups []*outageGroup
+	byCauses, listed := map[string]*outageGroup{}, map[[2]string]bool{}
+	for _, o := range all {
+		// The key of a group is the error that clients get (Says), and for each host the cause and what would end it.
+		s := &o.diagnosis.Services[o.index]
+		var key strings.Builder
+		for _, h := range s.Hosts {
+			fmt.Fprintf(&key, " %q %q %q", h.Host, h.Cause, h.Ends)
+		}
+		causes := s.Says + key.String()
+		// If the remedies turned out differently here than for the group's example, the results become part of the key,
+		// which makes a separate group.
+		group := byCauses[causes]
+		if results := remedyResults(s); group != nil && o.simulated && results != remedyResults(&group.example) {
+			causes += results
+			group = byCauses[causes]
+		}
+		if group == nil {
+			group = &outageGroup{example: *s, exampleFor: o.name}
+			byCauses[causes], groups = group, append(groups, group)
+		}
+		if entry := [2]string{causes, o.name}; !listed[entry] {
+			listed[entry], group.services = true, append(group.services, o.name)
+		}
+		group.runs, group.members = appendNew(group.runs, o.run), append(group.members, o)
+	}
+	slices.SortStableFunc(groups, func(a, b *outageGroup) int { return len(b.members) - len(a.members) })
 	return groups
+}
+
+// simulatedRuns returns the runs in which the remedies of the group were simulated.
+func (g *outageGroup) simulatedRuns() (runs []int) {
+	for _, o := range g.members {
+		if o.simulated {
+			runs = appendNew(runs, o.run)
+		}
+	}
+	return runs
 }
 
 // remedyResults returns the results of the remedies that were tried for a service, or "" if none was.
@@ -79,15 +136,18 @@ func appendNew[T comparable](list []T, name T) []T {
 // printOutages explains why clients cannot reach a service at the end of a run. Services and runs with the same causes
 // share one explanation.
 func (r *Report) printOutages() {
-	groups := r.groupOutages()
+	groups := r.explainOutages()
 	for i, group := range groups {
 		if i == groupsShown && !r.Verbose {
 			fmt.Fprintf(r.W, "-v explains %s\n", cli.Plural(len(groups)-i, "more outage"))
 			break
 		}
 		where := "in " + r.namesOf(group.runs)
-		if group.times < len(group.services)*len(group.runs) {
+		if len(group.members) < len(group.services)*len(group.runs) {
 			where += ", though not every service in each"
+		}
+		if runs := group.simulatedRuns(); len(runs) > 0 && len(runs) < len(group.runs) {
+			where += "; remedies were simulated only in " + r.namesOf(runs)
 		}
 		fmt.Fprintf(r.W, "%s  %s", outageText(group), cli.Hang(where, cli.Width(cli.PageWidth), 4))
 	}

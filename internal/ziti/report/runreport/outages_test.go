@@ -1,12 +1,15 @@
 package runreport
 
 import (
+	"fmt"
 	"testing"
 
 	"gyre/checker/outage"
 	"gyre/checker/verdict"
+	"gyre/internal/ziti/testkit/plantest"
 	"gyre/model"
 	"gyre/scenarios/plan"
+	"gyre/scenarios/play"
 )
 
 func TestOutageNamesTheRemedyOfItsFirstThreeHosts(t *testing.T) {
@@ -55,6 +58,22 @@ func TestOutageCountsOnlyIfTheRunWouldOtherwisePass(t *testing.T) {
 		}
 		if got := r.mayEndInUnjudgedOutage(run); got != c.want {
 			t.Errorf("%s: got %t", name, got)
+		}
+	}
+}
+
+func TestOnlyPrintedRemediesAreSimulated(t *testing.T) {
+	p := plantest.Parse(t, "cluster controllers=1 routers=1\nservices 5 on rtr1\n1m delete services on rtr1\nsettle 20m\n")
+	run := Run{Outcome: plantest.Play(t, p, "ziti-2.1.0", play.Options{})}
+	r := &Report{Plan: p, Runs: []Run{run, run}}
+	for verbose, want := range map[bool]string{false: "[[0 1] [0 1] [0 1] [] []]", true: "[[0 1] [0 1] [0 1] [0 1] [0 1]]"} {
+		r.Verbose = verbose
+		var got [][]int
+		for _, group := range r.explainOutages() {
+			got = append(got, group.simulatedRuns())
+		}
+		if fmt.Sprint(got) != want {
+			t.Errorf("verbose %t: simulated in the runs %v, want %s", verbose, got, want)
 		}
 	}
 }

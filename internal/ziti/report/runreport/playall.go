@@ -10,6 +10,7 @@ import (
 
 	"gyre/internal/parallel"
 	"gyre/internal/ziti/campaign/fuzz"
+	"gyre/internal/ziti/study/doubt"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -56,6 +57,7 @@ func PlayAll(plan *plan.Plan, options []play.Options, checkDeterminism bool) ite
 // made, and its result after that.
 func (r *Report) Execute(all []play.Options, requested int, watch func([]play.Options) (stop func())) error {
 	r.planned, r.examples = all, map[runKey]*Report{}
+	r.trials = doubt.NewTrials()
 	defer r.Live.Clear()
 	if r.Seeds.Count > 0 {
 		r.rates = &rates{Seeds: Seeds{First: r.Seeds.First}, byRun: make([][]tally, len(all))}
@@ -74,6 +76,7 @@ func (r *Report) Execute(all []play.Options, requested int, watch func([]play.Op
 		if run.Err != nil {
 			return run.Err
 		}
+		run.Trials = r.trials
 		r.Add(run)
 	}
 	r.Runs, r.Others = r.Runs[:requested:requested], r.Runs[requested:]

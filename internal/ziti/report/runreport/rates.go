@@ -126,14 +126,10 @@ func (r *Report) countSeeds(n, total int) error {
 // runQuickly makes a planned run with another seed, and with the shortcuts that change no verdict.
 func (r *Report) runQuickly(run int, seed sim.Seed) (*play.Outcome, error) {
 	planned := r.planned[run]
-	o, err := play.Run(r.Plan, play.Options{
+	return r.trials.Run(r.Plan, play.Options{
 		Algorithm: planned.Algorithm, Set: planned.Set, Events: planned.Events, Seed: &seed,
 		NoDigest: true, Lean: true, Hush: true, Record: true,
 	})
-	if err != nil || o.Breaks(play.Linearizable) { // A violation is confirmed if it is shown.
-		return o, err
-	}
-	return o.CrossCheck(), nil
 }
 
 // tallyOf returns the result of o, which is a planned run with some seed. It is safe for concurrent use.

@@ -62,6 +62,7 @@ type Report struct {
 
 	// skippedRuns names the algorithms that cannot run the scenario, and says why.
 	skippedRuns string
+	trials      *doubt.Trials         // shared by all versions and seeds
 	doubted     map[int][]doubt.Doubt // by run
 	outages     map[int][]string      // by run; see unjudgedOutage
 }

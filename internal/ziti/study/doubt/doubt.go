@@ -34,8 +34,10 @@ func Of(o *play.Outcome, tested string) []Doubt {
 	if Violates(o, nil) {
 		return Violations(o, tested)
 	}
-	return slices.Concat(UnknownVersions(o.Plan, tested), Faults(o, tested), Lacking(o, tested), Gaps(o.Plan, o, tested),
-		Races(o.Plan, o, tested))
+	return withinBudget(o, func(o *play.Outcome) []Doubt {
+		return slices.Concat(UnknownVersions(o.Plan, tested), Faults(o, tested), Lacking(o, tested),
+			Gaps(o.Plan, o, tested), Races(o.Plan, o, tested))
+	})
 }
 
 // About is Of for the version that the algorithm of the run names.

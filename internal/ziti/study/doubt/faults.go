@@ -76,7 +76,7 @@ var faults = []fault{{
 	lastExit: func(r *process) sim.Time { return r.connected },
 	inRouter: func(h *history, r *process) string {
 		waited := min(r.connected, r.ended, h.now).Sub(r.started)
-		simulated := r.cfg.On(model.B46)
+		simulated := r.cfg.Switches().Has(model.B46) // On would write to the record of a run that others may share.
 		return when(r.dialed && waited > startupTimeout && !simulated, "exits if it reaches no controller in its first "+
 			"30 seconds, and hosts only if something starts it again")
 	},

@@ -225,28 +225,47 @@ func (s *situation) keepsExpiredLogin() bool {
 	if len(s.plan.SDKs) == 0 || len(s.plan.Steps) == 0 {
 		return false
 	}
-	logins := &loginWatch{asked: map[sim.NodeID]model.Code{}, renewed: map[sim.NodeID]sim.Time{}}
-	// Replay the whole run with logins as its observer, and keep the configuration that the replay was given.
-	var cfg *model.Config
-	play.Watch(s.outcome, func(c *model.Config) sim.Observer[model.Msg] {
-		cfg = c
-		return logins
-	}, nil)
-	for i, node := range cfg.SDKs {
-		at, loggedIn := logins.renewed[node]
-		expired := loggedIn && sim.Time(s.outcome.Virtual).Sub(at) > model.APISessionTimeout
-		if expired && !cfg.ClosesExpiredLogins(cfg.Hosted[i]) {
+	end := sim.Time(s.outcome.Virtual)
+	// The run itself may have skipped renewals in its idle end, so it can only show that no login has expired.
+	if seen, ok := observerOf[*loginWatch](s.outcome); ok && !seen.hasExpiredLogin(end) {
+		return false
+	}
+	logins := newLoginWatch()
+	play.Watch(s.outcome, func(*model.Config) sim.Observer[model.Msg] { return logins }, nil)
+	return logins.hasExpiredLogin(end)
+}
+
+// A loginWatch observes when each program that hosts a service last got or renewed its login.
+type loginWatch struct {
+	staysOpen map[sim.NodeID]bool       // its channels outlive its login
+	asked     map[sim.NodeID]model.Code // the request that is under way
+	renewed   map[sim.NodeID]sim.Time
+}
+
+func newLoginWatch() *loginWatch {
+	return &loginWatch{asked: map[sim.NodeID]model.Code{}, renewed: map[sim.NodeID]sim.Time{},
+		staysOpen: map[sim.NodeID]bool{}}
+}
+
+// hasExpiredLogin reports whether, without further renewals, some program has open channels and no valid login at end.
+func (w *loginWatch) hasExpiredLogin(end sim.Time) bool {
+	for node, at := range w.renewed {
+		if end.Sub(at) > model.APISessionTimeout && w.staysOpen[node] {
 			return true
 		}
 	}
 	return false
 }
 
-// A loginWatch observes when each program that hosts a service last got or renewed its login.
-type loginWatch struct {
-	asked   map[sim.NodeID]model.Code // the request that is under way
-	renewed map[sim.NodeID]sim.Time
+// NewProcess implements play.ProcessObserver.
+func (w *loginWatch) NewProcess(node sim.NodeID, cfg *model.Config) {
+	if i, ok := slices.BinarySearch(cfg.SDKs, node); ok {
+		w.staysOpen[node] = !cfg.ClosesExpiredLogins(cfg.Hosted[i])
+	}
 }
+
+// Restart implements play.Restarter.
+func (w *loginWatch) Restart() { *w = *newLoginWatch() }
 
 // Input implements sim.Observer.
 func (w *loginWatch) Input(s sim.Stamp, in *sim.Input[model.Msg]) {

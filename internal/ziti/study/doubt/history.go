@@ -54,15 +54,15 @@ func mayHaveFact(version, id string) bool {
 	return f.Has(version) || !f.WasRead(version) && !facts.Older(version, facts.OldestRead("ziti"))
 }
 
-// A history observes a replay, and records its processes.
+// A history observes a run until shortly after its timeline, and records its processes.
 type history struct {
 	plan        *plan.Plan
-	versionOf   func(*model.Config) string
+	until       sim.Time
 	now         sim.Time
 	controllers []*process
 	routers     []*process
 	programs    []*process
-	current     map[sim.NodeID]*process
+	current     []*process             // by node
 	noIdentity  map[[2]sim.NodeID]bool // by controller and router: in that database the router is no tunneler
 
 	allDown bool // at some time no controller was running
@@ -71,19 +71,55 @@ type history struct {
 // aftermath is how long a history goes on after the last directive. It covers the timeouts of a starting router.
 const aftermath = 2 * sim.Minute
 
-// historyOf replays a run until shortly after its timeline. Most events of a run come later, so that is cheap.
+func newHistory(p *plan.Plan) *history {
+	end := p.SettleAt
+	for i := range p.Steps {
+		end = max(end, endOf(&p.Steps[i]))
+	}
+	return &history{
+		plan: p, until: end.Add(aftermath),
+		current: make([]*process, len(p.Names().Nodes)), noIdentity: map[[2]sim.NodeID]bool{},
+	}
+}
+
+func (h *history) isOver() bool { return h.now > h.until }
+
+// Restart implements play.Restarter.
+func (h *history) Restart() { *h = *newHistory(h.plan) }
+
+// Interest limits the effects that the history is shown.
+func (*history) Interest() sim.Interest {
+	return sim.Interest{Effects: []sim.EffectKind{sim.Note, sim.Send}}
+}
+
+// historyOf returns the history of a run. That takes a replay, unless Trials has watched the run.
 func historyOf(o *play.Outcome, tested string) *history {
-	h := &history{
-		plan: o.Plan, versionOf: versionResolver(o, tested),
-		current: map[sim.NodeID]*process{}, noIdentity: map[[2]sim.NodeID]bool{},
+	h, ok := observerOf[*history](o)
+	if !ok {
+		h = newHistory(o.Plan)
+		play.Watch(o, func(*model.Config) sim.Observer[model.Msg] { return h }, h.isOver)
 	}
-	end := o.Plan.SettleAt
-	for i := range o.Plan.Steps {
-		end = max(end, endOf(&o.Plan.Steps[i]))
+	return h.withVersions(versionResolver(o, tested))
+}
+
+// withVersions returns a copy of the history in which each process has its version.
+func (h *history) withVersions(versionOf func(*model.Config) string) *history {
+	copies := map[*process]*process{}
+	var copyAll func([]*process) []*process
+	copyAll = func(processes []*process) (list []*process) {
+		for _, p := range processes {
+			if copies[p] == nil {
+				c := new(*p)
+				copies[p] = c
+				c.version, c.peers = versionOf(p.cfg), copyAll(p.peers)
+			}
+			list = append(list, copies[p])
+		}
+		return list
 	}
-	play.Watch(o, func(*model.Config) sim.Observer[model.Msg] { return h },
-		func() bool { return h.now > end.Add(aftermath) })
-	return h
+	c := *h
+	c.controllers, c.routers, c.programs, c.current = copyAll(h.controllers), copyAll(h.routers), copyAll(h.programs), nil
+	return &c
 }
 
 // endOf returns when a directive ends.
@@ -91,7 +127,7 @@ func endOf(d *plan.Directive) sim.Time { return max(d.Until, d.At.Add(max(d.For,
 
 // versionResolver returns a function that tells from the configuration of a process which version of OpenZiti it runs.
 func versionResolver(o *play.Outcome, tested string) func(*model.Config) string {
-	named := VersionsIn(o.Plan, "")
+	named, own := VersionsIn(o.Plan, ""), versionOrSource(tested, o.Algorithm.Release)
 	return func(cfg *model.Config) string {
 		for _, version := range named {
 			if _, number, _ := model.RunAs(version); number == cfg.Version {
@@ -100,7 +136,7 @@ func versionResolver(o *play.Outcome, tested string) func(*model.Config) string 
 		}
 		underTest := cfg.Release == o.Algorithm.Release || cfg.Release == cfg.Params.Tunneler(o.Algorithm.Release)
 		if underTest {
-			return versionOrSource(tested, o.Algorithm.Release)
+			return own
 		}
 		return versionOrSource("", cfg.Release)
 	}
@@ -126,8 +162,11 @@ func SourceOf(r model.Release) string {
 
 // NewProcess implements play.ProcessObserver.
 func (h *history) NewProcess(node sim.NodeID, cfg *model.Config) {
+	if h.isOver() {
+		return
+	}
 	p := &process{
-		node: node, version: h.versionOf(cfg), cfg: cfg,
+		node: node, cfg: cfg,
 		ended: sim.Never, connected: sim.Never, firstLogin: sim.Never, firstCounted: sim.Never,
 	}
 	h.current[node] = p
@@ -143,6 +182,9 @@ func (h *history) NewProcess(node sim.NodeID, cfg *model.Config) {
 
 // Input implements sim.Observer.
 func (h *history) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
+	if h.isOver() {
+		return
+	}
 	h.now = s.At
 	switch p := h.current[s.Node]; {
 	case p == nil:
@@ -159,6 +201,9 @@ func (h *history) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 
 // Effect implements sim.Observer.
 func (h *history) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
+	if s.At > h.now { // The history is over.
+		return
+	}
 	switch p, m := h.current[s.Node], &e.Msg; {
 	case p == nil || e.Kind != sim.Note && e.Kind != sim.Send:
 	case m.Kind == model.NoteChannel && m.Flags&model.On != 0:
@@ -198,7 +243,7 @@ func (h *history) noteLogin(s sim.Stamp, router *process) {
 
 // Event implements sim.Observer.
 func (h *history) Event(at sim.Time, e sim.Outside) {
-	if p := h.current[e.Node]; p != nil && e.Kind() == sim.Crashed {
+	if p := h.current[e.Node]; p != nil && e.Kind() == sim.Crashed && !h.isOver() {
 		p.ended = min(p.ended, at)
 		if h.plan.IsController(e.Node) && !slices.ContainsFunc(h.controllers, (*process).runs) {
 			h.allDown = true

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 
 	"gyre/checker/verdict"
 	"gyre/model"
@@ -79,17 +80,22 @@ func Races(p *plan.Plan, o *play.Outcome, version string) []Doubt {
 		return nil
 	}
 
-	// Try all bugs together first. Usually they break nothing, and this one rerun is enough.
 	var all play.Supposed
 	for _, bug := range bugs {
 		all.Races = all.Races.Union(bug.Races)
 		all.LegacyLogin = all.LegacyLogin || bug.LegacyLogin
 	}
-	if len(newlyViolatedWith(o, all, version)) == 0 {
+	// A race whose code the run has not reached cannot change it.
+	bugs = slices.DeleteFunc(bugs, func(bug latentBug) bool {
+		return !bug.LegacyLogin && bug.Races.Intersect(o.Consulted).Empty()
+	})
+	// Usually all bugs together break nothing, and this one rerun saves the others.
+	areHarmless := sync.OnceValue(func() bool { return len(newlyViolatedWith(o, all, version)) == 0 })
+	if len(bugs) > 1 && areHarmless() {
 		return nil
 	}
 	for _, bug := range bugs {
-		if properties := newlyViolatedWith(o, bug.Supposed, version); len(properties) > 0 {
+		if properties := newlyViolatedWith(o, bug.Supposed, version); len(properties) > 0 && !areHarmless() {
 			why := bug.says + ". That breaks " + strings.Join(properties, ", ")
 			return []Doubt{{RunAs: "without bad luck", Why: why, Breaks: properties}}
 		}

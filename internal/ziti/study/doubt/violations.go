@@ -35,7 +35,11 @@ var suppositions = []struct {
 
 // Violations returns a doubt for each gap of the model on which a violation of run o depends. tested is the version
 // under test. A run without a real version has none, because its violations are statements about the model.
-func Violations(o *play.Outcome, tested string) (doubts []Doubt) {
+func Violations(o *play.Outcome, tested string) []Doubt {
+	return withinBudget(o, func(o *play.Outcome) []Doubt { return gapsBehindViolations(o, tested) })
+}
+
+func gapsBehindViolations(o *play.Outcome, tested string) (doubts []Doubt) {
 	if o.Plan == nil || o.Fault != nil || !Violates(o, nil) {
 		return nil
 	}
