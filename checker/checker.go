@@ -104,6 +104,13 @@ func NewIn(m *Memory, cfg *model.Config) *Checker {
 	return c
 }
 
+// Focus makes each verdict describe a violation at or after a time, if there is one, and otherwise marks it as Early.
+// It changes no verdict's status. Call it before the run.
+func (c *Checker) Focus(from sim.Time) {
+	c.view.Focus = from
+	c.linear.Focus(from)
+}
+
 // Interest returns what a checker looks at: every input, and these effects.
 func Interest() sim.Interest {
 	return sim.Interest{Effects: []sim.EffectKind{sim.Send, sim.Close, sim.Reply, sim.Note, sim.Exit, sim.Refused}}

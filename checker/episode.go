@@ -19,6 +19,7 @@ type episode struct {
 	otherDeletes    uint64 // deletes between two cycles that had another cause, such as an edit
 	interruptions   uint64 // such deletes since the newest cycle; they count once another cycle follows
 	proven          bool
+	inFocus         bool     // it has several deletes, and the last is not before the time of Checker.Focus
 	phase           uint64   // the event that began the quiet phase of the newest cycle
 	lastDelete      sim.Time // that ended a cycle
 	lastCreate      sim.Time
@@ -30,11 +31,14 @@ type episode struct {
 	resumedAt       sim.Time     // when the spin began again after this episode and a pause; 0 if it did not
 }
 
-// worseThan reports whether e is a better example of a spin: a proven episode wins, and then the one with more
-// deletes.
+// worseThan reports whether e is a better example of a spin: a proven episode wins, then one in focus, and then
+// the one with more deletes.
 func (e *episode) worseThan(than *episode) bool {
 	if e.proven != than.proven {
 		return e.proven
+	}
+	if e.inFocus != than.inFocus {
+		return e.inFocus
 	}
 	return e.deletes > than.deletes
 }

@@ -57,13 +57,13 @@ func (x *linearizable) verdict(c *Checker, e *endState) verdict.Verdict {
 		}
 		return v
 	}
-	e.LifeCycles.Problem = verdict.Oscillates
+	e.LifeCycles.Problem, e.LifeCycles.Early = verdict.Oscillates, lifeCycles.At < c.view.Focus
 	if x.evidence.Undo.Decided != 0 {
 		e.LifeCycles.Evidence = x.evidence
 	}
 	// A verdict stands for one finding. That is the life cycle, unless another property reports it already.
 	if answers.Violated() && e.HasNeedlessDeletes() {
-		v.Advisory = false
+		v.Advisory, v.Early = false, e.LifeCycles.Early
 		v.Remark("%s", lifeCycles.Parts.What)
 		return v
 	}

@@ -209,7 +209,7 @@ func (p *spinState) recordDelete(c *Checker, s sim.Stamp, t *view.Term) {
 	current.deletes += 1 + current.interruptions
 	current.otherDeletes += current.interruptions
 	current.interruptions, current.lastChange, current.lastDelete = 0, s.At, s.At
-	current.phase = c.phaseOf(t.Place).event
+	current.phase, current.inFocus = c.phaseOf(t.Place).event, s.At >= c.view.Focus && current.deletes > 1
 	p.longestLife = max(p.longestLife, s.At.Sub(c.history(t).createdAt))
 	switch cause := c.history(t).causality; {
 	case !cause.byCreate: // It counts only because it is too late to be a reaction to an outside event.
@@ -324,7 +324,7 @@ func (x *noSpin) verdict(c *Checker, end *endState) verdict.Verdict {
 	v := verdict.Verdict{
 		Status: verdict.Violated, Rung: verdict.Closure, At: worst.firstDelete, Period: worst.periods.median(),
 		Length: worst.lastChange.Sub(worst.firstDelete), Creates: worst.creates, Deletes: worst.deletes,
-		Going: worst.stillGoing(c.now), Growth: worst.growthRatio(),
+		Going: worst.stillGoing(c.now), Growth: worst.growthRatio(), Early: worst.lastDelete < c.view.Focus,
 		Subject:  c.subject(worstPlace, c.view.Places[worstPlace].Newest),
 		Evidence: verdict.Evidence{Kind: verdict.OfUndo, Undo: worst.undo, Cycle: x.spins[worstPlace].exampleCycle},
 	}
@@ -361,7 +361,7 @@ func (c *Checker) addRecurrence(v *verdict.Verdict, place int32) {
 }
 
 // worstSpin picks the spin (a terminator that is created and deleted over and over) to report, among those of the given
-// places. It prefers the one that is a proven livelock, and otherwise takes the one with the most deletes. spinning is
+// places. It prefers the one that is a proven livelock, and otherwise takes the worst episode. spinning is
 // the number of places with a proven spin; worst is nil if there is none.
 func (x *noSpin) worstSpin(c *Checker, places []int32) (worst *episode, worstPlace int32, spinning int) {
 	for _, place := range places {
@@ -377,7 +377,7 @@ func (x *noSpin) worstSpin(c *Checker, places []int32) (worst *episode, worstPla
 		if livelockChosen := worst != nil && c.lasso.foundAt(worstPlace); livelockChosen {
 			continue // Only one place can have the proven livelock, and nothing is worse.
 		}
-		if worst == nil || c.lasso.foundAt(place) || spin.deletes > worst.deletes {
+		if worst == nil || c.lasso.foundAt(place) || spin.worseThan(worst) {
 			worst, worstPlace = spin, place
 		}
 	}

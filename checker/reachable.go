@@ -48,7 +48,7 @@ func (x *outages) add(s model.ServiceID, list []view.Outage) {
 func (reachable) verdict(c *Checker, e *endState) verdict.Verdict {
 	// Find the worst outage of each kind: of any kind, while no fault was in force, and while a controller had no
 	// connection to the routers. Lamps has the reachability state of each service.
-	var all, avoidable, persistent, disconnected outages
+	var all, inFocus, avoidable, persistent, disconnected outages
 	for i := range c.view.Lamps {
 		service := model.ServiceID(i)
 		reachability := &c.view.Lamps[i]
@@ -56,6 +56,7 @@ func (reachable) verdict(c *Checker, e *endState) verdict.Verdict {
 			continue
 		}
 		all.add(service, reachability.Outages(c.now))
+		inFocus.add(service, reachability.OutagesInFocus(c.now))
 		avoidable.add(service, c.view.Late(service)) // no fault was in force
 		persistent.add(service, c.view.Persistent(service))
 		disconnected.add(service, c.view.Estranged(service)) // a controller has no connection to the routers
@@ -67,8 +68,12 @@ func (reachable) verdict(c *Checker, e *endState) verdict.Verdict {
 	case !all.found:
 		return verdict.Verdict{Status: verdict.NotJudged, Text: "no router that was up, and knew a controller, should have " +
 			"hosted anything"}
+	case hasLimit && inFocus.worst.Span > limit:
+		return c.outageVerdict(&inFocus, limit, "")
 	case hasLimit && all.worst.Span > limit:
-		return c.outageVerdict(&all, limit, "")
+		v := c.outageVerdict(&all, limit, "")
+		v.Early = true
+		return v
 	case !hasLimit && avoidable.worst.Span > defaultOutageLimit:
 		return c.outageVerdict(&avoidable, defaultOutageLimit, ", although no fault prevented it")
 	case !hasLimit && disconnected.found && c.neverReconnected(e, &disconnected):

@@ -188,7 +188,7 @@ func (l *retryLoops) verdict(c *Checker) verdict.Verdict {
 	v.Text = fmt.Sprintf("%s sent %s again and again, each time less than %s after it was refused, %d "+
 		"times from %s for %s", who, what, formatSpan(c.minBackoff()), l.longestRetries, formatTime(l.longestFrom),
 		formatSpan(length))
-	v.Remark("with %s to ask and a request-timeout of %s, after which it would repeat what is not answered, it should "+
-		"be %d at most", count(c.controllers(), "controller"), formatSpan(c.cfg.Params.RequestTimeout), c.maxRetries(length))
+	v.Remark("at most %d requests were expected", c.maxRetries(length))
+	v.Early = v.Early && l.longestTo < c.view.Focus
 	return v
 }

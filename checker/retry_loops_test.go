@@ -154,8 +154,7 @@ func TestRetryLoopVerdictExplainsBound(t *testing.T) {
 	b.tape.Explain(r.Verdicts)
 	v := expect(t, r, "no-storm", Violated, Witness)
 	want := "rtr1 sent the remove request for rtr1#1 again and again, each time less than 500ms after it was " +
-		"refused, 6000 times from 0.090s for 59.99s; with 2 controllers to ask and a request-timeout of 5s, after which it " +
-		"would repeat what is not answered, it should be 13 at most"
+		"refused, 6000 times from 0.090s for 59.99s; at most 13 requests were expected"
 	if v.Text != want {
 		t.Errorf("got  %s\nwant %s", v.Text, want)
 	}

@@ -20,6 +20,7 @@ type staysConverged struct {
 // A departure describes how a terminator went wrong by itself.
 type departure struct {
 	found     bool
+	early     bool // before the time of Checker.Focus
 	byCreate  bool // the create of the row caused the decision to undo it
 	byAnswer  bool // by way of the answer to that create
 	place     int32
@@ -39,7 +40,8 @@ func (x *staysConverged) follow(c *Checker, e *event) {
 		x.latest.found = false
 		return
 	}
-	if e.kind != placeWentWrong || x.latest.found && x.whileHealthy.found || !c.routerConnected(e.place) {
+	hasBoth := x.latest.found && !x.latest.early && x.whileHealthy.found && !x.whileHealthy.early
+	if e.kind != placeWentWrong || hasBoth || !c.routerConnected(e.place) {
 		return
 	}
 	byCreate := c.causedByOwnCreate(e)
@@ -51,6 +53,7 @@ func (x *staysConverged) follow(c *Checker, e *event) {
 	d := departure{
 		found: true, byCreate: byCreate, byAnswer: history.causality.byAnswer, place: e.place, at: e.stamp.At,
 		createdAt: history.createdAt, lastEvent: c.phaseOf(e.place).since, undo: c.undoEvidence(e.stamp, e.term, e.how),
+		early: e.stamp.At < c.view.Focus,
 	}
 	x.latest.keepFirst(&d)
 	x.inPhase.of(c, c.scopeOf(e.place)).keepFirst(&d)
@@ -62,8 +65,9 @@ func (x *staysConverged) follow(c *Checker, e *event) {
 	}
 }
 
+// keepFirst keeps the first departure that is not early, or else the first of all.
 func (x *departure) keepFirst(d *departure) {
-	if !x.found {
+	if !x.found || x.early && d.found && !d.early {
 		*x = *d
 	}
 }
@@ -108,7 +112,7 @@ func (x *departure) verdict(c *Checker) verdict.Verdict {
 	}
 	v := verdict.Verdict{
 		Status: verdict.Violated, Rung: verdict.Closure, At: x.at, Subject: c.subject(x.place, x.undo.Term),
-		Evidence: verdict.Evidence{Kind: verdict.OfUndo, Undo: x.undo},
+		Evidence: verdict.Evidence{Kind: verdict.OfUndo, Undo: x.undo}, Early: x.early,
 	}
 	v.Say(verdict.Sentence{Who: c.placeName(x.place),
 		What: fmt.Sprintf("went wrong at %s, %s: %s", formatTime(x.at), since, how)})

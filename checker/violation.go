@@ -14,6 +14,7 @@ type violation struct {
 	found bool
 	count uint64
 	at    sim.Time
+	last  sim.Time
 	step  uint64
 	node  sim.NodeID
 	place int32 // concerned, or -1
@@ -23,7 +24,7 @@ type violation struct {
 
 // record counts a violation, keeps its details if it is the first, and reports whether it is.
 func (b *violation) record(s sim.Stamp, node sim.NodeID, place int32, term model.TermID) (first bool) {
-	b.count++
+	b.count, b.last = b.count+1, s.At
 	if b.found {
 		return false
 	}
@@ -34,7 +35,7 @@ func (b *violation) record(s sim.Stamp, node sim.NodeID, place int32, term model
 // verdict returns the verdict for the first violation, with its evidence and subject. The caller adds the text.
 func (b *violation) verdict(c *Checker, rung verdict.Rung) verdict.Verdict {
 	v := verdict.Verdict{Status: verdict.Violated, Rung: rung, At: b.at, Step: b.step, Breaches: b.count,
-		Evidence: verdict.Evidence{Kind: verdict.AtStep, Step: b.step, Term: b.term}}
+		Evidence: verdict.Evidence{Kind: verdict.AtStep, Step: b.step, Term: b.term}, Early: b.last < c.view.Focus}
 	if b.undo.Applied != 0 {
 		v.Evidence = verdict.Evidence{Kind: verdict.OfUndo, Undo: b.undo}
 	}

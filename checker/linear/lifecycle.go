@@ -9,6 +9,7 @@ import (
 	"gyre/checker/internal/scope"
 	"gyre/checker/ledger"
 	"gyre/model"
+	"gyre/sim"
 )
 
 // lifeCycleStep is the sequential specification of the life cycle of one terminator, under whichever ids. It reports
@@ -40,6 +41,7 @@ type lifeCycles struct {
 	begun      map[model.TermID]int64 // when a router made an id that has no row yet; its request may wait for a channel
 	writes     uint64                 // creates and deletes that were checked
 	violations violation
+	focus      sim.Time
 
 	explained   []explanation // in the order of their first deletes
 	explainedAt map[Mark]int  // indexes explained
@@ -105,6 +107,9 @@ func (j *Judge) checkLifeCycle(e *model.Entry, row *ledger.Row, act Act) {
 		}
 		return
 	}
+	if l.violations.at < l.focus && j.at >= l.focus {
+		l.violations = violation{}
+	}
 	l.violations.add(j.step, j.step, j.at, About{row.Router, row.Service, row.Index, row.Term}, func() string {
 		return fmt.Sprintf("%s on %s was deleted %d times by %s, but its last change or fault (%s at %s) explains only %d",
 			j.serviceName(row.Service), j.nodeName(row.Router), x.deletes, formatTime(j.at), x.cause.describe(j.names),
@@ -143,6 +148,9 @@ func (l *lifeCycles) describeExplained(names *model.Names) string {
 	}
 	return "changes and faults explain every delete: " + strings.Join(parts, ", ")
 }
+
+// Focus makes LifeCycles describe only the illegal deletes at or after a time, if there are any.
+func (j *Judge) Focus(from sim.Time) { j.lifeCycles.focus = from }
 
 // IsFirstIllegalDelete reports whether the delete of a row in a step is the one that LifeCycles describes.
 func (j *Judge) IsFirstIllegalDelete(step uint64, id model.TermID) bool {

@@ -158,6 +158,9 @@ func (w *Watch) diagnoseHost(state *view.Place, history *place) (o Obstacle) {
 		o.Why, o.Since, o.Ends = routerName+" is down", max(history.since, history.droppedAt), "start "+routerName
 	case w.view.Hangs(router.Node):
 		o.Why, o.Since, o.Ends = routerName+" hangs", w.connectedChanged[state.Owner], "resume "+routerName
+	case !router.Connected() && w.gotEmptyList[router.Node]:
+		o.Why = routerName + " has no control channel, and its last list of controllers was empty"
+		o.Since, o.Ends = w.connectedChanged[state.Owner], "give "+routerName+" the addresses of its controllers again"
 	case !router.Connected():
 		o.Why, o.Since = routerName+" has no control channel to any controller", w.connectedChanged[state.Owner]
 		o.Ends = "a controller that " + routerName + " knows and reaches"

@@ -20,6 +20,7 @@ type Watch struct {
 	closedBySDK      map[sim.NodeID]refusal    // listeners that an SDK has given up
 	routerLists      map[sim.NodeID]listing    // what controllers have told programs
 	staleFrom        map[sim.NodeID]sim.NodeID // by router: the controller whose stale data model it has (B57)
+	gotEmptyList     map[sim.NodeID]bool       // routers whose last list of controllers was empty (ziti#2692)
 }
 
 // place is what the view does not know of a place.
@@ -52,7 +53,7 @@ type listing struct {
 func New(cfg *model.Config) *Watch {
 	w := &Watch{cfg: cfg, view: view.New(cfg), connectedChanged: make([]sim.Time, len(cfg.Routers)),
 		closedBySDK: map[sim.NodeID]refusal{}, routerLists: map[sim.NodeID]listing{},
-		staleFrom: map[sim.NodeID]sim.NodeID{}}
+		staleFrom: map[sim.NodeID]sim.NodeID{}, gotEmptyList: map[sim.NodeID]bool{}}
 	w.view.Changed = func(i int32) {
 		if p, now := w.place(i), w.view.Places[i].Want; now != p.want {
 			p.want, p.since, p.refusals = now, w.view.Now, refusal{}
@@ -98,6 +99,9 @@ func (w *Watch) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 		w.staleFrom[s.Node] = in.From
 	case in.Kind == sim.Deliver && m.Kind == model.DataState:
 		delete(w.staleFrom, s.Node)
+	case in.Kind == sim.Deliver && m.Kind == model.CtrlAddresses:
+		list, ok := m.Body.(*model.NodeList)
+		w.gotEmptyList[s.Node] = ok && list != nil && len(list.Nodes) == 0 && m.Flags&model.Full != 0
 	}
 }
 

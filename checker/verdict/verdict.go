@@ -51,6 +51,9 @@ type Verdict struct {
 	// decides nothing about a run and is shown only on request, unless a scenario expects something of the property.
 	Advisory bool
 
+	// Early is set if the property was violated only before the time that was given to Checker.Focus.
+	Early bool `json:"-"`
+
 	// NoQuorum is set if the status is Unknown because a deadline was missed while the cluster could write nothing.
 	NoQuorum bool
 

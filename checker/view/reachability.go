@@ -58,6 +58,7 @@ type route struct {
 	outageSince      sim.Time // outageSince is when the current outage began, or Never.
 	avoidableSince   sim.Time // avoidableSince is the same while a router that should host is connected.
 	longestOutage    Outage   // longestOutage is the longest outage that has ended.
+	longestInFocus   Outage   // longestInFocus is the longest outage that has ended after View.Focus.
 	longestAvoidable Outage   // longestAvoidable is the longest avoidable outage that has ended.
 
 	// avoidableSum is the avoidable time, beyond what events explain, since a client last reached the service. It covers
@@ -90,7 +91,7 @@ func (v *View) reachabilityOf(s model.ServiceID) *Lamp {
 		routes := make([]route, len(v.net.ctls))
 		for i, at := range v.net.ctls {
 			routes[i] = route{outageSince: sim.Never, avoidableSince: sim.Never, longestOutage: Outage{At: at},
-				longestAvoidable: Outage{At: at}, longestPersistent: Outage{At: at}}
+				longestInFocus: Outage{At: at}, longestAvoidable: Outage{At: at}, longestPersistent: Outage{At: at}}
 		}
 		v.Lamps = append(v.Lamps, Lamp{Since: sim.Never, state: &routes})
 	}
@@ -186,6 +187,9 @@ func (v *View) updateOutageTimers(s model.ServiceID, k int) {
 
 	if wasOutage := state.outageSince != sim.Never; wasOutage != outage {
 		state.longestOutage.keepLonger(state.outageSince, v.Now)
+		if v.Now > v.Focus {
+			state.longestInFocus.keepLonger(state.outageSince, v.Now)
+		}
 		state.outageSince = nowOrNever(outage, v.Now)
 	}
 }
@@ -228,6 +232,15 @@ func (l *Lamp) Outages(now sim.Time) []Outage {
 		o := l.routes()[i].longestOutage
 		o.keepLonger(l.routes()[i].outageSince, now)
 		list = append(list, o)
+	}
+	return list
+}
+
+// OutagesInFocus is like Outages, but leaves out the outages that were over by View.Focus.
+func (l *Lamp) OutagesInFocus(now sim.Time) (list []Outage) {
+	for _, r := range l.routes() {
+		r.longestInFocus.keepLonger(r.outageSince, now)
+		list = append(list, r.longestInFocus)
 	}
 	return list
 }

@@ -25,9 +25,10 @@ type View struct {
 	Terms     []Term // in use are those with a row or an entry
 	Lamps     []Lamp // by service
 	Now       sim.Time
-	Wrong     int64  // wrong places of connected routers
-	Connected int    // routers that are up and have a channel
-	Needed    uint64 // creates and deletes that the changes of policy asked for
+	Focus     sim.Time // see Lamp.OutagesInFocus
+	Wrong     int64    // wrong places of connected routers
+	Connected int      // routers that are up and have a channel
+	Needed    uint64   // creates and deletes that the changes of policy asked for
 
 	// Changed is called after a change of what a place has, of what is wanted of it, or of its router. It may be nil.
 	Changed func(place int32)

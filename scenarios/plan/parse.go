@@ -267,7 +267,7 @@ func (p *parser) checkComplete() {
 	case !p.sawCluster:
 		p.errorf("cluster", "missing line (write cluster controllers=3 routers=2)")
 	case !p.sawSettle:
-		p.errorf("settle", "missing line: it must end the timeline (write settle 10m)")
+		p.errorf("settle", "missing line: it must end the timeline (write settle 45m)")
 	}
 }
 
@@ -283,7 +283,7 @@ func (p *parser) parseSettle(at sim.Time, args []string) {
 		}
 	}
 	if len(args) != 1 {
-		p.errorf("settle", "expected one duration (write settle 10m), optionally followed by without=ctl3")
+		p.errorf("settle", "expected one duration (write settle 45m), optionally followed by without=ctl3")
 		return
 	}
 	length, err := sim.ParseDuration(args[0])

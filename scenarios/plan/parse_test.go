@@ -39,7 +39,7 @@ func TestParseErrorSaysWhereAndHowToFix(t *testing.T) {
 		{"# s\ncluster controllers=0 routers=1\nsettle 1m", "cluster: controllers: bad count \"0\": write a whole number"},
 		{"# s\ncluster controllers=3 routers=1 voters=4\nsettle 1m", "cluster: voters: 4 is too many (at most 3)"},
 		{head + "cluster controllers=3 routers=1\nsettle 1m", "bad.txt:5: cluster: cluster is on line 3 already"},
-		{head, "bad.txt:4: settle: missing line: it must end the timeline (write settle 10m)"},
+		{head, "bad.txt:4: settle: missing line: it must end the timeline (write settle 45m)"},
 		{head + "settle 10", `settle: bad duration "10": it lacks a unit (h, m, s, ms, us)`},
 		{head + "settle 0s", "settle: the duration must be longer than 0s"},
 		{head + "settle 1m\nsettle 1m", "bad.txt:6: settle: settle is on line 5 already"},

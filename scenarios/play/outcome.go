@@ -30,6 +30,9 @@ type Options struct {
 	Measure bool   // measure the run: Outcome.Reading
 	Record  bool   // keep the operations of routers and clients in Outcome.Recorder
 
+	// Focus makes the verdicts describe what happens from this time on: see checker.Checker.Focus.
+	Focus sim.Time
+
 	// Reconfirm continues a run that missed a deadline, up to 16 times the deadline. Digest, Events and Virtual are those
 	// at the end of the scenario. Observers see the continuation, too.
 	Reconfirm bool

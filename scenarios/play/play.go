@@ -209,6 +209,7 @@ func (r *runner) addObservers(w *sim.World[model.Msg]) {
 	w.ObserveOnly(r.cluster.Observer(), cluster.Interest())
 	if !r.options.NoChecks {
 		r.checker = checker.NewIn(cmp.Or(r.options.Memory, new(checker.Memory)), r.config)
+		r.checker.Focus(r.options.Focus)
 		if r.options.Record && !r.config.Gossips() { // With gossip there is no log order to check a history against.
 			r.recorder = r.checker.Recorder()
 		}
