@@ -55,12 +55,19 @@ func TestHelpGroupsFlagsBySubject(t *testing.T) {
 		{"fuzz", model, "strategy"}, {"run", model, "forks"}, {"run", programs, "disk-states"}, {"run", "Flags:", "junit"},
 		{"run", "Flags for real programs and the model of OpenZiti:", "twice"}, {"trace", programs, "full"},
 		{"shrink", model, "holds"}, {"report", model, "algorithm"}, {"replay", model, "update"},
-		{"debug", "Flags for Go tests:", "settings"}, {"replay", "Flags for Go tests and simtest:", "tags"},
+		{"debug", "Flags for Go tests:", "network"}, {"replay", "Flags for Go tests and simtest:", "tags"},
 		{"run", "Common flags:", "seeds"}, {"run", "Common flags:", "algorithm"},
 	} {
 		if have := flagsUnder(t, c.command, c.heading); !slices.Contains(have, c.flag) {
 			t.Errorf("gyre %s --help: %s %q, want %s among them", c.command, c.heading, have, c.flag)
 		}
+	}
+}
+
+func TestHelpListsEachFlagOnce(t *testing.T) {
+	stdout, _, _ := cmdtest.Run(t, "run", "--help")
+	if n := strings.Count(stdout, "--seeds string"); n != 1 {
+		t.Errorf("--seeds is listed %d times", n)
 	}
 }
 

@@ -225,7 +225,7 @@ func (o *Outcome) Supposing(s Supposed) (*Outcome, error) {
 	}
 	return run(o.Plan, Options{
 		Algorithm: o.Algorithm, Seed: &o.Seed, Set: o.options.Set, Events: o.options.Events, Supposed: s, NoDigest: true,
-		Lean: true, Shuffle: o.options.Shuffle,
+		Lean: true, Shuffle: o.options.Shuffle, Focus: o.options.Focus,
 		// The shortcuts do not wait for TCP's timeouts.
 		UntilRest: untilRest && !s.TCPTimeouts, Hush: hush && !s.TCPTimeouts,
 	})

@@ -53,6 +53,7 @@ type setup struct {
 	cures    model.Cures
 	supposed play.Supposed
 	events   uint64
+	focus    sim.Time
 
 	hasBugs bool // the checker then waits longer before it ends an idle run
 
@@ -116,6 +117,7 @@ func newEntry(p *plan.Plan, o play.Options) (e *entry, ok bool) {
 	described := play.Options{
 		Algorithm: o.Algorithm, Seed: o.Seed, Set: o.Set, Supposed: o.Supposed, Events: o.Events, StopAt: o.StopAt,
 		Shuffle: o.Shuffle, Record: o.Record, NoDigest: o.NoDigest, Lean: o.Lean, UntilRest: o.UntilRest, Hush: o.Hush,
+		Focus: o.Focus,
 	}
 	if p == nil || o.Seed == nil || !reflect.DeepEqual(o, described) || p.Plays(o.Algorithm) != nil {
 		return nil, false
@@ -128,7 +130,7 @@ func newEntry(p *plan.Plan, o play.Options) (e *entry, ok bool) {
 
 	s := setup{
 		seed: *o.Seed, release: o.Algorithm.Release, plan: p, set: strings.Join(o.Set, "\n"), cures: node.Without,
-		supposed: o.Supposed, events: o.Events,
+		supposed: o.Supposed, events: o.Events, focus: o.Focus,
 		hasBugs: !node.Switches().OfKind(model.KnownBug, model.UpstreamFix).Empty(),
 		shuffle: o.Shuffle, noDigest: o.NoDigest, lean: o.Lean, untilRest: o.UntilRest || o.Hush, hush: o.Hush,
 	}

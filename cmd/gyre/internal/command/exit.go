@@ -20,7 +20,7 @@ const (
 
 // ExitText is the table of exit codes in the help.
 const ExitText = `Exit codes:
-  0    every property holds, or everything is as expected
+  0    no run that counts has failed, or everything is as expected
   1    a property is violated, a test fails, or something is not as expected
   2    bad usage or input
   3    inconclusive: for example, a limit was reached before a verdict

@@ -23,7 +23,7 @@ func TestLastLineAgreesWithTheExitCode(t *testing.T) {
 		settle      = "settle 45m\n"
 		noRouter    = router + "5m crash rtr1\nsettle 45m without=rtr1\n"
 		expectation = "expect no-spin\n----\nziti-2.1.0 holds\n"
-		outage      = "not known: no client reaches web at the end"
+		outage      = "unknown: no client reaches web at the end"
 		noReason    = "more this is one seed"
 	)
 	for _, c := range []struct {
@@ -31,9 +31,9 @@ func TestLastLineAgreesWithTheExitCode(t *testing.T) {
 		code                    int
 		end                     string // begins the last paragraph, or its last line
 	}{
-		{"a settle phase that is too short", router + "settle 15s\n", "ziti-2.1.0", command.ExitInconclusive, "not known: no-stuck is undecided"},
+		{"a settle phase that is too short", router + "settle 15s\n", "ziti-2.1.0", command.ExitInconclusive, "unknown: no-stuck could not be decided"},
 		{"an expectation that is met", router + settle + expectation, "2.1.0-pre2", command.ExitOK, "as expected"},
-		{"the same in an unknown version", router + settle + expectation, "2.1.0", command.ExitInconclusive, "not known: 2.1.0 is newer"},
+		{"the same in an unknown version", router + settle + expectation, "2.1.0", command.ExitInconclusive, "unknown: 2.1.0 is newer"},
 
 		{"a router that stays down", noRouter, "2.0.3", command.ExitInconclusive, outage},
 		{"the same with another expectation", noRouter + expectation, "ziti-2.1.0", command.ExitInconclusive, outage},
@@ -45,25 +45,25 @@ func TestLastLineAgreesWithTheExitCode(t *testing.T) {
 
 		{"a login that stays expired", tunneler + "1.18.1\n" + cutOff + settle, "2.0.3", command.ExitViolated, noReason},
 		{"the same at an older router", tunneler + "1.18.1\n" + cutOff + settle, "1.6.20", command.ExitInconclusive,
-			"not known: a program's login expires"},
+			"unknown: a program's login expires"},
 		{"a program that logs in again", "cluster controllers=3 routers=1\nsdk web via rtr1\n" + cutOff + settle, "2.0.3", command.ExitOK, noReason},
 		{"events that can change places", router + "5m delete web on rtr1\n6m break rtr1<->leader\n" + settle, "2.1.0-pre2",
-			command.ExitInconclusive, "not known: 2.1.0-pre2 has a race (B56, ziti#4369)"},
+			command.ExitInconclusive, "unknown: 2.1.0-pre2 has a race (B56, ziti#4369)"},
 		{"the same with a later edit", router + "5m delete web on rtr1\n6m break rtr1<->leader\n7m touch web\n" + settle, "2.1.0-pre2",
 			command.ExitOK, noReason},
 		{"one of two programs that stays down", "cluster controllers=1 routers=1\nsdk web via rtr1 x=2\n5m crash sdk2\n" +
 			"settle 45m without=sdk2\n", "2.0.3", command.ExitOK, noReason},
 		{"a limit that a slower election exceeds", router + "seed 1\nset reachable-within=5s\n" + election + settle, "2.1.0-pre2",
-			command.ExitInconclusive, "not known: real elections can take"},
+			command.ExitInconclusive, "unknown: real elections can take"},
 		{"a limit that it keeps", router + "seed 1\nset reachable-within=20s\n" + election + settle, "2.1.0-pre2", command.ExitOK, noReason},
 		{"a leader that dies in a router's first second", "cluster controllers=3 routers=1\nservices 5 on rtr1\nseed 5\n1s elect ctl1\n" +
 			"1m restart rtr1 down=1s\n1m1.9s crash ctl1\n2m leave ctl1\n" + settle, "2.1.0-pre2", command.ExitInconclusive,
-			"not known: a real router hosts nothing in its first second"},
+			"unknown: a real router hosts nothing in its first second"},
 		{"a restart without that", router + "1m restart rtr1 down=1s\n" + settle, "2.1.0-pre2", command.ExitOK, noReason},
 		{"a restore before its command", router + "20m restore ctl1 by=5m\n" + settle, "1.3.3", command.ExitInconclusive,
-			"not known: this version has no command"},
+			"unknown: this version has no command"},
 		{"a tunneler at a router of the report", tunneler + "1.18.1\n" + settle, "2.0.0", command.ExitInconclusive,
-			"not known: routers of this version deleted"},
+			"unknown: routers of this version deleted"},
 	} {
 		if plan.LacksSeed(c.scenario) {
 			c.scenario = strings.Replace(c.scenario, "\n", "\nseed 0\n", 1)
@@ -74,7 +74,7 @@ func TestLastLineAgreesWithTheExitCode(t *testing.T) {
 		if code != c.code || !strings.Contains(last, c.end) {
 			t.Errorf("%s: exit code %d, want %d and %q at the end\n%s%s", c.name, code, c.code, c.end, stdout, stderr)
 		}
-		if strings.Count(stdout, "not known") > 1 {
+		if strings.Count(stdout, "\nunknown") > 1 {
 			t.Errorf("%s: it says twice that the result is not known\n%s", c.name, stdout)
 		}
 	}

@@ -65,6 +65,11 @@ func (o *Overrides) execute(cmd *cobra.Command, r *runreport.Report, runs []play
 		runs[i].Reconfirm = true // Check that a missed deadline is also missed with a much longer one.
 	}
 	allReleasesUnchanged := o.algorithm == "all" && len(o.bugs) == 0 && len(o.without) == 0
+	if hasRates := r.Sample || r.Seeds.Count > 0; allReleasesUnchanged && r.JSON && requested > 1 && hasRates {
+		if err := o.countEveryVersion(cmd, r, runs); err != nil {
+			return err
+		}
+	}
 	if allReleasesUnchanged && !r.JSON && requested > 1 {
 		runs = append(runs, r.WithVersions(runs)...)
 	}
@@ -73,6 +78,16 @@ func (o *Overrides) execute(cmd *cobra.Command, r *runreport.Report, runs []play
 		return cli.Exit(cli.BadUsage, err)
 	}
 	return nil
+}
+
+// countEveryVersion gives a report in JSON the rates that its text would have.
+func (o *Overrides) countEveryVersion(cmd *cobra.Command, r *runreport.Report, runs []play.Options) error {
+	text, runs := *r, slices.Clone(runs)
+	text.JSON, text.Twice, r.EveryVersion = false, false, &text
+	for i := range runs {
+		runs[i].Observers, runs[i].Forks = nil, 0
+	}
+	return o.execute(cmd, &text, runs)
 }
 
 // evaluate returns the report that gyre run would print with the same flags. But by default, a saved failure runs only

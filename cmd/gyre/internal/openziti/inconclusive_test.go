@@ -32,7 +32,7 @@ func TestUnknownVersionOrClientIsInconclusive(t *testing.T) {
 		{"testdata/quiet.txt", "2.0.3", command.ExitOK, "converges  2.0.3"},
 		{"testdata/quiet.txt", "2.0.8", command.ExitInconclusive, "Run as OpenZiti 2.0.3 with later fixes, it converges."},
 		{"no-goodbye", "2.0.4", command.ExitInconclusive, "the sources of 2.0.4 (ziti#4313) could not be read"},
-		{"testdata/quiet.txt", "2.1.0", command.ExitInconclusive, "not known: 2.1.0 is newer"},
+		{"testdata/quiet.txt", "2.1.0", command.ExitInconclusive, "unknown: 2.1.0 is newer"},
 		{scenario("sdk-golang-1.9.0"), "2.0.3", command.ExitOK, "converges"},
 		{scenario("sdk-golang-9.9.9"), "2.0.3", command.ExitInconclusive, "sdk-golang-9.9.9 is newer"},
 		{"sdk-golang-813", "1.6.8", command.ExitViolated, "with sdk-golang-1.2.8 no-storm holds. sdk-golang-1.2.7 goes on binding"},

@@ -16,7 +16,7 @@ func TestAlgorithmOfVersion(t *testing.T) {
 	if err != nil || len(chosen) != 2 || chosen[1].Name != "ziti-1.4.0" {
 		t.Errorf("%v, %v", chosen, err)
 	}
-	if want := "1.6.8 is run as ziti-1.4.0 (with --set snapshot-every=500 --set\n  leader-confirms=1)\n"; notes.String() != want {
+	if want := "1.6.8 is run as ziti-1.4.0\n"; notes.String() != want {
 		t.Errorf("have %q, want %q", notes.String(), want)
 	}
 }

@@ -129,7 +129,7 @@ func parseAlgorithmOrVersion(name string, set []string, notes io.Writer) (model.
 	if a, ok := model.LookupAlgorithm(name); ok {
 		return a, nil
 	}
-	a, note, isVersion := model.ForVersion(name, set...)
+	a, _, isVersion := model.ForVersion(name, set...)
 	if !isVersion {
 		candidates := append(listedAlgorithmNames(), "all", "ziti-gossip")
 		return model.Algorithm{}, cli.Usage("unknown algorithm %q%s", name, cli.Near(name, candidates,
@@ -144,6 +144,8 @@ func parseAlgorithmOrVersion(name string, set []string, notes io.Writer) (model.
 		}
 		return model.Algorithm{}, cli.Usage("--algorithm: there is no OpenZiti %s (%s)", version, help)
 	}
+	// The note leaves out the settings that the version implies, which gyre list versions has.
+	_, note, _ := model.ForVersion(name, slices.Concat(set, model.SettingsOf(a.Version))...)
 	const indent = 2
 	fmt.Fprint(notes, cli.Hang(runreport.PlainVersions(note), cli.Width(cli.PageWidth), indent))
 	return a, nil

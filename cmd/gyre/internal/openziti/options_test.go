@@ -79,9 +79,9 @@ func TestCampaignOfVersion(t *testing.T) {
 func TestRunReportsWhatWasNotChecked(t *testing.T) {
 	const head = "# s: a test.\n\ncluster controllers=1 routers=1\n"
 	for text, want := range map[string]string{
-		head + "service web on rtr1\n1m disconnect rtr1->ctl1\nsettle 45m\n": "7 of 16 properties, because every " +
+		head + "service web on rtr1\n1m disconnect rtr1->ctl1\nsettle 45m\n": "7 of 16 properties were not checked, because every " +
 			"router with terminators is down",
-		head + "settle 45m\n":                      "properties, because no terminator was ever wanted",
+		head + "settle 45m\n":                      "properties were not checked, because no terminator was ever wanted",
 		head + "sdk web via rtr1\nsettle 45m\n":    "skipped reference: ",
 		head + "service web on rtr1\nsettle 45m\n": "",
 	} {
@@ -90,7 +90,7 @@ func TestRunReportsWhatWasNotChecked(t *testing.T) {
 			t.Fatal(err)
 		}
 		stdout, stderr, _ := cmdtest.Run(t, "run", path, "-a", "ziti-1.1.8,ziti-2.1.0,reference")
-		if stdout == "" || !strings.Contains(strings.Join(strings.Fields(stdout), " "), want) || want == "" && strings.Contains(stdout, "unjudged") {
+		if stdout == "" || !strings.Contains(strings.Join(strings.Fields(stdout), " "), want) || want == "" && strings.Contains(stdout, "not checked") {
 			t.Errorf("%s\nno %q:\n%s%s", text, want, stdout, stderr)
 		}
 	}

@@ -125,7 +125,7 @@ func followCommands(t *testing.T, operands []string) {
 	}
 	flags := commands["page"][1:]
 	shown, codeOfShown := runAsJSON(t, append([]string{"run"}, flags...)...)
-	if strings.Contains(stdout, "The exit code is that of seed") {
+	if strings.Contains(stdout, "This command counts them all") {
 		code = codeOfShown
 	}
 	if !slices.Equal(commands["replay"][1:], operands) {
@@ -153,4 +153,31 @@ func followCommands(t *testing.T, operands []string) {
 	check.Equal(t, "flags of debug", commands["debug"][1:], flags)
 	trace, _, _ := cmdtest.Run(t, append(commands["trace"], "--from", "2000h")...)
 	wantPhrases(t, trace, "run hash "+shown.Digest)
+}
+
+func TestEveryReportHasTheSameRatesAndDecidingSeed(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs ten seeds twice")
+	dir, args := t.TempDir(), []string{"run", saveScenario(t, sometimesSpins), "-a", "1.1.15,1.5.4"}
+	asJSON, _, _ := cmdtest.Run(t, append(args, "--json")...)
+	var run runreport.RunJSON
+	check.Must(t, json.NewDecoder(strings.NewReader(asJSON)).Decode(&run))
+	if len(run.Rates.Summary) < 2 {
+		t.Fatalf("rates: %+v", run.Rates)
+	}
+	want := []string{"The exit code is that of seed " + run.Rates.Deciding}
+	for _, rate := range run.Rates.Summary {
+		want = append(want, rate.Text)
+	}
+	formats := []string{"summary", "junit", "sarif", "html"}
+	for _, format := range formats {
+		args = append(args, "--"+format, filepath.Join(dir, format))
+	}
+	stdout, _, code := cmdtest.Run(t, args...)
+	check.Equal(t, "exit code", code, command.ExitOK)
+	wantPhrases(t, stdout, want...)
+	for _, format := range formats {
+		text := cmdtest.ContentOf(t, filepath.Join(dir, format))
+		wantPhrases(t, text, want...)
+		check.Equal(t, format+" says that nothing is violated", strings.Contains(text, "nothing is violated"), false)
+	}
 }

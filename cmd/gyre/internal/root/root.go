@@ -86,7 +86,7 @@ there are, what happens to them, and what is expected.
 ` + command.ExitText,
 		Example: `  gyre run                     # see the spin of OpenZiti, in every version
   gyre run FILE --seeds 1..50  # run a scenario of your own with many seeds
-  gyre fuzz --for 1h           # search generated scenarios, and save failures
+  gyre fuzz --for 1h --seed 1  # search, and save failures; vary the seed
   gyre replay                  # run the saved failures again
   gyre compare                 # say what your fix cures, breaks and costs
   gyre test ./...              # find a schedule that fails your own Go tests`,

@@ -55,18 +55,27 @@ func FlagGroups(cmd *cobra.Command) (groups []FlagGroup) {
 }
 
 // groupedFlagUsages formats the flags of a command under their headings, wrapped to width. If there are several groups,
-// the flags of its common uses also come first. They stay in their groups, which say what takes them.
+// the flags of its common uses come first instead, each with the subjects that take it.
 func groupedFlagUsages(cmd *cobra.Command, width int) string {
 	groups := FlagGroups(cmd)
 	common := pflag.NewFlagSet("", pflag.ContinueOnError)
 	var sections []string
 	for _, g := range groups {
+		others := pflag.NewFlagSet("", pflag.ContinueOnError)
 		g.Flags.VisitAll(func(f *pflag.Flag) {
-			if len(groups) > 1 && isInExamples(cmd, f) {
-				common.AddFlag(f)
+			if len(groups) == 1 || !isInExamples(cmd, f) {
+				others.AddFlag(f)
+				return
 			}
+			shown := *f
+			if len(g.owners) > 0 {
+				shown.Usage = "for " + namesOf(g.owners) + ": " + f.Usage
+			}
+			common.AddFlag(&shown)
 		})
-		sections = append(sections, g.Heading()+":\n"+g.Flags.FlagUsagesWrapped(width))
+		if others.HasFlags() {
+			sections = append(sections, g.Heading()+":\n"+others.FlagUsagesWrapped(width))
+		}
 	}
 	if common.HasFlags() {
 		sections = slices.Insert(sections, 0, "Common flags:\n"+common.FlagUsagesWrapped(width))

@@ -18,8 +18,8 @@ func RunCommand() *cobra.Command {
 	var f subject.RunFlags
 	cmd := &cobra.Command{
 		Use:   "run [SCENARIO | FILE | PACKAGE...]",
-		Short: "Run a scenario, a saved failure or tests once",
-		Long: `Run runs something once, and prints the verdict. A saved failure of a test or of real programs fails the run if
+		Short: "Run a scenario, a saved failure or tests",
+		Long: `Run prints a verdict, without a search. A saved failure of a test or of real programs fails the run if
 it occurs, even if it is accepted. For scenarios of your own programs, see gyre build --help.
 
 The tests of packages replay their saved failures, and run with one seed, by default 1; gyre fuzz and gyre test try
@@ -30,7 +30,8 @@ only one release, it runs in that one. SCENARIO is a built-in name (see gyre lis
 gyre fuzz has saved, or - for standard input.
 
 If neither the scenario nor a flag names a seed, it runs with ten, or fewer if it is large, and Gyre prints how often
-each version fails. The exit code is then that of seed 0 alone. With --seeds, every seed counts.
+each version fails. The exit code is then that of seed 0 alone. With --seeds, every seed counts. An upgrade
+is advised only after Gyre has simulated it.
 
 If the scenario has expectations, the exit code says whether they are met. If it has none, or if --seed, --seeds, --set,
 --events or --forks change the run, the exit code says whether a property was violated.

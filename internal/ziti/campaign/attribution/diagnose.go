@@ -2,21 +2,11 @@ package attribution
 
 import (
 	"errors"
-	"slices"
-	"strings"
 
 	"gyre/model"
-	"gyre/model/facts"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 )
-
-// A Diagnosis describes a documented bug to a user whose run has met it.
-type Diagnosis struct {
-	Name  string `json:"name"`
-	Cause string `json:"cause"`
-	Fix   string `json:"fix,omitempty"`
-}
 
 const (
 	// carefulNeighbours replaces neighbours in a diagnosis. A user acts on it, and a fix that merely lowers the rate of a
@@ -30,9 +20,9 @@ const (
 // ErrTooLarge says that a diagnosis was given up.
 var ErrTooLarge = errors.New("the run is too long to try the fixes of the documented bugs; gyre shrink shortens it")
 
-// Diagnose returns the documented bugs behind the violation of a property. Unlike Violations, it also takes the frozen
+// Diagnose names the documented bugs behind the violation of a property. Unlike Violations, it also takes the frozen
 // releases, as far as their bugs can be switched off or show in the chain of causes.
-func Diagnose(failed *play.Outcome, property string, run RunFunc) (list []Diagnosis, err error) {
+func Diagnose(failed *play.Outcome, property string, run RunFunc) (names []string, err error) {
 	events := failed.Events
 	e := newExperiment(failed, func(p *plan.Plan, options play.Options) (*play.Outcome, error) {
 		if events+failed.Events > diagnosisEvents {
@@ -49,7 +39,7 @@ func Diagnose(failed *play.Outcome, property string, run RunFunc) (list []Diagno
 	if !Covers(failed.Algorithm) {
 		find = e.bugsOfFrozenRelease
 	}
-	names := find(property)
+	names = find(property)
 	if err != nil { // A trial that was refused says nothing about its fix.
 		return nil, err
 	}
@@ -59,10 +49,7 @@ func Diagnose(failed *play.Outcome, property string, run RunFunc) (list []Diagno
 			names = better
 		}
 	}
-	for _, name := range names {
-		list = append(list, diagnosisOf(name))
-	}
-	return list, nil
+	return names, nil
 }
 
 // bugsOfFrozenRelease is bugs for a release that has no fixes as switches.
@@ -76,34 +63,4 @@ func (e *experiment) bugsOfFrozenRelease(property string) []string {
 		return bugs.Names()
 	}
 	return e.clientFaults(property)
-}
-
-// diagnosisOf describes the bug with a name.
-func diagnosisOf(name string) Diagnosis {
-	d := Diagnosis{Name: name, Cause: Named(name).Title}
-	rows := model.SwitchTable(model.KnownBug, model.SuspectFix)
-	i := slices.IndexFunc(rows, func(row model.SwitchInfo) bool { return row.Name == name })
-	switch {
-	case i < 0: // a fault of a client, or a limit of the design
-	case rows[i].Kind == model.SuspectFix:
-		d.Fix = rows[i].What + " (in no release yet; --without " + name + " tries it)"
-	default:
-		d.Cause, d.Fix = "OpenZiti assumes that "+rows[i].What, upstreamFix(name)
-	}
-	return d
-}
-
-// upstreamFix says which versions of OpenZiti have fixed a bug. It returns "" if Gyre knows of none.
-func upstreamFix(name string) string {
-	for _, f := range facts.All() {
-		if f.ID != name || len(f.Fixed) == 0 {
-			continue
-		}
-		text := "upgrade to " + strings.Join(f.Fixed, " or ") + ", or later"
-		if f.Issue != "" && f.Issue != "none" {
-			text += " (" + f.Issue + ")"
-		}
-		return text
-	}
-	return ""
 }

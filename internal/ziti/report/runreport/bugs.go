@@ -1,53 +1,102 @@
 package runreport
 
 import (
+	"cmp"
 	"errors"
+	"slices"
+	"strings"
 
 	"gyre/checker/verdict"
-	"gyre/internal/ziti/campaign/attribution"
-	"gyre/scenarios/plan"
-	"gyre/scenarios/play"
+	"gyre/internal/ziti/study/advice"
+	"gyre/model"
 )
 
-// bugsOf returns the documented bugs behind the violation that describes a run best. If the run has a violation and
-// no bug was found, the error says why.
-func (r *Report) bugsOf(run int) ([]attribution.Diagnosis, error) {
+// adviceOn returns the advice on the violation that describes a run best. It is empty if the run has none.
+func (r *Report) adviceOn(run int) advice.Advice {
 	summary := r.summarizeWithCaveats(run, r.mainProperty())
 	if !summary.Fails || summary.Main.Status != verdict.Violated || r.planned == nil {
-		return nil, nil
+		return advice.Advice{}
 	}
-	planned := r.planned[run]
+	planned, o, version := r.planned[run], r.all()[run].Outcome, r.version(run)
 	if planned.Order != nil {
-		return nil, errors.New("the schedule of --order fits no run with a fix")
+		return advice.Advice{Unnamed: errors.New("the schedule of --order fits no run with a fix")}
 	}
-	rerun := func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
-		o.Set, o.Events = planned.Set, planned.Events
-		return play.Run(p, o)
+	if a, ok := r.advised[o]; ok {
+		return a
 	}
-	bugs, err := attribution.Diagnose(r.all()[run].Outcome, summary.Main.Property, rerun)
-	if bugs == nil && err == nil {
-		err = errors.New("no experiment has confirmed a documented bug")
+	isImplied := func(setting string) bool { return slices.Contains(model.SettingsOf(version, r.Set...), setting) }
+	a := r.adviser.Advise(advice.Failure{Outcome: o, Property: summary.Main.Property, Version: version,
+		Set: slices.DeleteFunc(slices.Clone(planned.Set), isImplied)})
+	for i := range a.Bugs {
+		a.Bugs[i].Fix = PlainVersions(a.Bugs[i].Fix)
 	}
-	for i := range bugs {
-		bugs[i].Fix = PlainVersions(bugs[i].Fix)
+	if a.Upgrade != nil {
+		a.Upgrade.Text = PlainVersions(a.Upgrade.Text)
 	}
-	return bugs, err
+	r.advised[o] = a
+	return a
+}
+
+// describeAdvice returns a text for each bug, and for each distinct fix.
+func describeAdvice(a advice.Advice) (bugs, fixes []string) {
+	if a.Upgrade != nil {
+		fixes = append(fixes, a.Upgrade.Text+".")
+	}
+	for i, b := range a.Bugs {
+		text := b.Name + ": " + b.Cause
+		if strings.Replace(b.Issue, "#", "-", 1) == b.Name {
+			text = b.Issue + ": " + b.Cause
+		} else if b.Issue != "" {
+			text += " (" + b.Issue + ")"
+		}
+		switch {
+		case b.Inferred == "" || i < len(a.Bugs)-1:
+		case i == 0:
+			text += ". This is inferred: " + b.Inferred
+		default:
+			text += ". These are candidates. For each, " + b.Inferred
+		}
+		bugs = append(bugs, text+".")
+		if b.Fix != "" {
+			fixes = appendNew(fixes, b.Fix+".")
+		}
+	}
+	return bugs, fixes
+}
+
+// adviceSentences returns the advice on a run for pages and for CI.
+func (r *Report) adviceSentences(run int) (sentences []string) {
+	bugs, fixes := describeAdvice(r.adviceOn(run))
+	for _, text := range bugs {
+		sentences = append(sentences, "The bug is "+text)
+	}
+	for _, text := range fixes {
+		sentences = append(sentences, "The fix: "+text)
+	}
+	return sentences
 }
 
 // printBugs names the documented bugs behind the failure of a group, with their causes and fixes.
 func (r *Report) printBugs(g *runGroup) {
-	bugs, err := r.bugsOf(g.run)
-	for _, b := range bugs {
-		if r.Verbose { // The failure itself is not described above.
-			b.Name += " in " + g.name
-		}
-		r.printRemark("  bug", b.Name+": "+b.Cause+".")
-		if b.Fix != "" {
-			r.printRemark("  fix", b.Fix+".")
-		}
+	a, where := r.adviceOn(g.run), ""
+	bugs, fixes := describeAdvice(a)
+	if r.Verbose { // The failure itself is not described above.
+		where = "in " + g.name + ", "
 	}
-	if err != nil && !r.Verbose {
-		r.printRemark("  bug", "not named: "+err.Error()+".")
+	if a.Unnamed != nil && (!r.Verbose || fixes != nil) {
+		bugs = []string{"not named: " + a.Unnamed.Error() + "."}
+	}
+	if whole, all := cmp.Or(r.whole, r), slices.Concat(bugs, fixes); all != nil {
+		if a.Bugs != nil && slices.Equal(all, whole.lastAdvice) {
+			bugs, fixes = []string{"the same, with the same fix."}, nil
+		}
+		whole.lastAdvice = all
+	}
+	for _, text := range bugs {
+		r.printRemark("  bug", where+text)
+	}
+	for _, text := range fixes {
+		r.printRemark("  fix", text)
 	}
 	r.printNeedOfRaft(g.run)
 }

@@ -1,7 +1,11 @@
 package runreport
 
 import (
+	"cmp"
+	"slices"
+
 	"gyre/checker/verdict"
+	"gyre/internal/cli"
 	"gyre/internal/report/ci"
 	"gyre/internal/ziti/campaign/explanation"
 	"gyre/internal/ziti/study/doubt"
@@ -38,9 +42,45 @@ func (r *Report) AddTo(report *ci.Report) {
 				c.Text, c.Plan, c.Size = v.Text, r.Plan.String(), len(r.Plan.Steps)
 				c.Repeat, c.Explanation = r.commandFor("run", run, o.Seed), explanation.Of(o.Outcome, v.Property)
 			case verdict.Unknown:
-				c.Status, c.Detail, c.Text = ci.LeftOut, "undecided", v.Text
+				c.Status, c.Detail, c.Text = ci.LeftOut, notKnown, v.Text
 			}
 			report.Cases = append(report.Cases, c)
 		}
+	}
+	r.addAnswerTo(report)
+}
+
+// addAnswerTo adds the rates and the deciding seed to a CI report.
+func (r *Report) addAnswerTo(report *ci.Report) {
+	seed, _ := r.decidingSeed()
+	report.Facts = append(report.Facts, [2]string{"deciding seed", seed.String()})
+	if outcome, why := r.conclude(); outcome == cli.Inconclusive && !r.Update {
+		report.Notices = append(report.Notices, ci.Notice{Error: true, Text: notKnown + ": " + PlainVersions(why)})
+	}
+	for _, text := range r.rateSentences() {
+		report.Notices = append(report.Notices, ci.Notice{Text: text})
+	}
+	if r.rates != nil {
+		cmp.Or(r.EveryVersion, r).addOtherSeedsTo(report)
+	}
+}
+
+// addOtherSeedsTo adds a case for each bad or unknown result that only seeds without a say in the exit code have. It
+// does not fail the job, but keeps the report from saying that nothing is violated.
+func (r *Report) addOtherSeedsTo(report *ci.Report) {
+	for _, g := range r.groupByOutcome() {
+		isListed := func(c ci.Case) bool { return c.Status >= ci.Recorded && c.Bucket.Property == g.Main.Property }
+		if g.isClean() || g.Fails && slices.ContainsFunc(report.Cases, isListed) {
+			continue
+		}
+		c := ci.Case{
+			Bucket: verdict.Bucket{Algorithm: r.all()[g.run].Algorithm.Label(), Property: g.Main.Property, Class: "sample"},
+			Status: ci.LeftOut, Detail: g.Words, Runs: uint64(r.rates.find(g.run, g.Words).count), Seed: g.seed.String(),
+			Repeat: r.commandFor("run", g.run, g.seed),
+		}
+		if g.Fails {
+			c.Status, c.Text = ci.Warning, g.Main.Text
+		}
+		report.Cases = append(report.Cases, c)
 	}
 }

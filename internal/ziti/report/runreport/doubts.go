@@ -1,6 +1,7 @@
 package runreport
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"slices"
@@ -11,7 +12,7 @@ import (
 
 // These are said of a run that violates nothing.
 const (
-	notKnown     = "not known" // there is a doubt about it
+	notKnown     = "unknown" // there is a doubt about it
 	endsInOutage = "ends in an outage"
 )
 
@@ -75,12 +76,27 @@ func (r *Report) soleDoubt() string {
 	if _, why := r.conclude(); why != sole.Why || summary.Fails || r.unjudgedOutage(0) != nil {
 		return ""
 	}
-	return fmt.Sprintf("%s. Run %s, it %s.", sole.Why, sole.RunAs, summary.Words)
+	return r.withResult(sole.Why)
 }
+
+// withResult adds to the reason for an unknown result what the first run with that doubt has shown.
+func (r *Report) withResult(why string) string {
+	for run, o := range r.all() {
+		for _, d := range r.doubted[run] {
+			if d.Why == why {
+				return fmt.Sprintf("%s. Run %s, it %s.", why, d.RunAs, Summarize(o.Outcome, r.mainProperty()).Words)
+			}
+		}
+	}
+	return why
+}
+
+// isSaidLast reports whether the last lines of the text give this reason, so that no other line should.
+func (r *Report) isSaidLast(why string) bool { return why == cmp.Or(r.whole, r).lastWhy }
 
 // printDoubts prints each distinct doubt (a reason to distrust a run's result) once: what was simulated, its
 // result, and why that may not apply. groups are the runs grouped by outcome. When all versions are compared, only
-// the newest run of each group is considered. It reports whether there was any.
+// the newest run of each group is considered. It reports whether it has printed any.
 func (r *Report) printDoubts(groups []*runGroup) bool {
 	property, printed := r.mainProperty(), map[string]bool{}
 	for _, g := range groups {
@@ -92,7 +108,7 @@ func (r *Report) printDoubts(groups []*runGroup) bool {
 			for _, d := range r.doubts(run) {
 				result := Summarize(r.all()[run].Outcome, property).Words
 				text := fmt.Sprintf("Run %s, it %s. But %s.", d.RunAs, result, d.Why)
-				if !printed[text] {
+				if !printed[text] && !r.isSaidLast(d.Why) {
 					printed[text] = true
 					io.WriteString(r.W, cli.Hang(PlainVersions(text), cli.Width(cli.PageWidth), 2))
 				}

@@ -30,7 +30,7 @@ func TestSoleDoubtIsTheWholeResultOfOnePassingRun(t *testing.T) {
 		if name == "one doubt" {
 			want = "why. Run so, it converges."
 			wantPrinted(t, r, r.printSummary)
-			wantPrinted(t, r, r.printConclusion, "not known: "+want)
+			wantPrinted(t, r, r.printConclusion, "unknown: "+want)
 		}
 		if got := r.soleDoubt(); got != want {
 			t.Errorf("%s: got %q, want %q", name, got, want)
@@ -43,7 +43,7 @@ func TestDoubtOfSeveralRunsIsPrintedOnce(t *testing.T) {
 	shared, own := doubt.Doubt{RunAs: "so", Why: "shared"}, doubt.Doubt{RunAs: "so", Why: "own"}
 	r := reportOf(run, run, run)
 	r.doubted, r.outages = map[int][]doubt.Doubt{0: {own, shared}, 1: {shared}}, map[int][]string{2: {"web"}}
-	wantPrinted(t, r, r.printSummary, "not known reference, reference", "ends in an outage reference",
+	wantPrinted(t, r, r.printSummary, "unknown reference, reference", "ends in an outage reference",
 		"Run so, it converges. But own.", "Run so, it converges. But shared.")
 
 	groups := r.groupByOutcome()

@@ -15,7 +15,7 @@ import (
 type Example struct {
 	Run
 	Name     string   // its version or model, and its seed
-	Remarks  []string // sentences on how often its result occurs, and on the bugs behind it
+	Remarks  []string // sentences on the bugs behind it, and on the rates of the whole report
 	Command  string   // the gyre run that repeats it
 	Property string   // whose verdict describes it best
 }
@@ -28,29 +28,19 @@ func (r *Report) Example() Example {
 		Property: g.Main.Property}
 	e.Outcome = new(*e.Outcome)
 	e.Algorithm.Version = r.version(g.run)
-	if r.rates != nil {
-		e.Remarks = []string{"Over " + r.rates.describe() + ": " +
-			r.rates.phrase(g.Words, r.rates.find(g.run, g.Words).count) + "."}
-	}
-	bugs, _ := alone.bugsOf(0) // Only the text says why there is none.
-	for _, b := range bugs {
-		e.Remarks = append(e.Remarks, "The bug is "+b.Name+": "+b.Cause+".")
-		if b.Fix != "" {
-			e.Remarks = append(e.Remarks, "The fix: "+b.Fix+".")
-		}
-	}
+	e.Remarks = append(alone.adviceSentences(0), r.rateSentences()...)
 	return e
 }
 
-// featuredGroup returns the group whose newest run a report explains: a spin, or else the failure of the newest
-// version, or else a doubtful result, or else a pass.
+// featuredGroup returns the group whose newest run a report explains: the most harmful failure, or else a doubtful
+// result, or else a pass. Among equals, it takes a spin, and then the newest version.
 func featuredGroup(groups []*runGroup) *runGroup {
 	interest := func(g *runGroup) []int {
 		switch {
-		case g.Fails && g.violates("no-spin"):
-			return []int{3, g.order}
+		case g.Fails && g.Main.Property == "no-spin" && g.violates("no-spin"):
+			return []int{2, int(g.harm), 1, g.order}
 		case g.Fails:
-			return []int{2, g.order}
+			return []int{2, int(g.harm), 0, g.order}
 		case !g.isClean():
 			return []int{1, g.order}
 		}
@@ -63,7 +53,7 @@ func featuredGroup(groups []*runGroup) *runGroup {
 func (r *Report) alone(run int, o Run) *Report {
 	one := &Report{
 		Plan: r.Plan, Scenario: r.Scenario, Recorded: r.Recorded, Chosen: r.Chosen, Set: r.Set, Forks: r.Forks,
-		W: r.W, Color: r.Color, Settings: r.Settings, Command: r.Command,
+		W: r.W, Color: r.Color, Settings: r.Settings, Command: r.Command, adviser: r.adviser, advised: r.advised, whole: r,
 		planned: r.planned[run : run+1], skippedRuns: r.skippedRuns, label: r.nameOf(run) + ", seed " + o.Seed.String(),
 	}
 	if v, ok := r.newestVersion(run); ok {

@@ -125,7 +125,7 @@ func describeUndecided(o Run, v *verdict.Verdict) string {
 		text = text[:max(strings.LastIndex(text[:longest], ": "), strings.LastIndex(text[:longest], "; "), 0)]
 		text += " (-v has the rest)"
 	}
-	return fmt.Sprintf("%s is undecided in %s: %s", v.Property, Name(o.Algorithm), text)
+	return fmt.Sprintf("%s could not be decided in %s: %s", v.Property, Name(o.Algorithm), text)
 }
 
 // checksExpectations reports whether the outcome depends on the scenario's expectations instead of on the verdicts. For

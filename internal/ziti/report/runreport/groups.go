@@ -104,8 +104,8 @@ func (g *runGroup) outcomeColor() string {
 // isClean reports whether the runs of a group pass without a caveat.
 func (g *runGroup) isClean() bool { return !g.Fails && g.Words != notKnown && g.Words != endsInOutage }
 
-// groupByOutcome groups the runs by their summary phrase, such as "converges", failures first. Each group is
-// represented by its newest run. With several seeds, a run may be in several groups.
+// groupByOutcome groups the runs by their summary phrase, such as "converges", the most harmful first. Each
+// group is represented by its newest run. With several seeds, a run may be in several groups.
 func (r *Report) groupByOutcome() []*runGroup {
 	var failing, passing []*runGroup
 	order := 0
@@ -122,6 +122,9 @@ func (r *Report) groupByOutcome() []*runGroup {
 	var ofVersions []int
 	hasResult := map[string]bool{}
 	for _, v := range r.Versions {
+		if r.repeatsRelease(v) {
+			continue
+		}
 		for _, run := range slices.Compact([]int{v.On, v.Off}) {
 			ofVersions = append(ofVersions, run)
 			for _, t := range r.resultsOf(run) {
@@ -142,6 +145,7 @@ func (r *Report) groupByOutcome() []*runGroup {
 			add(run, t)
 		}
 	}
+	slices.SortStableFunc(failing, func(a, b *runGroup) int { return int(b.harm - a.harm) })
 	return append(failing, passing...)
 }
 
@@ -216,9 +220,9 @@ func (r *Report) unreleased(run int) bool {
 func (r *Report) describeVersions(g *runGroup) string {
 	var names []string
 	inGroup := func(run int) bool { return slices.Contains(g.runs, run) }
-	// A version has a run with ha.enabled and one without. For bad or doubtful news, one of them is enough to name it.
-	oneRunSuffices := !g.isClean()
-	if where := Where(r.Versions, inGroup, oneRunSuffices); where != "" {
+	// A version has a run with ha.enabled and one without. A pass counts if it needs no such change of the default.
+	included := func(v Version) bool { return inGroup(v.Off) || inGroup(v.On) && !g.isClean() }
+	if where := describeIncluded(r.Versions, included, inGroup); where != "" {
 		names = append(names, where)
 	}
 	for i, o := range r.Runs {
@@ -257,12 +261,12 @@ func (r *Report) printGroup(g *runGroup) {
 	switch {
 	case len(r.all()) == 1 && r.label == "":
 		for _, v := range verdicts {
-			printWrapped(v.Property + ": " + brief(v))
+			printWrapped(nameViolation(v) + ": " + brief(v))
 		}
 	case g.Main.Status == verdict.Violated:
 		var names []string
 		for _, v := range verdicts {
-			names = append(names, v.Property)
+			names = append(names, nameViolation(v))
 		}
 		printWrapped(g.name + ": " + brief(g.Main) + ". Violates " + strings.Join(names, ", ") + ".")
 	default:
@@ -270,10 +274,23 @@ func (r *Report) printGroup(g *runGroup) {
 	}
 }
 
+// nameViolation returns the property of a verdict, and says so if the scenario's steps have no part in its violation.
+func nameViolation(v verdict.Verdict) string {
+	if v.Early {
+		return v.Property + " (at the start)"
+	}
+	return v.Property
+}
+
 // briefVerdict returns a short text for a verdict. names has the names of the run's nodes and services.
 func (r *Report) briefVerdict(v verdict.Verdict, names sim.Namer) string {
 	if r.Forks { // the result of reruns with other random numbers ends the text, so keep all of it
 		return v.Text
+	}
+	if v.Property == "no-orphan" && v.Status == verdict.Violated && v.Subject.Service != 0 {
+		return fmt.Sprintf("at the end the controllers still list a terminator of %s that %s no longer hosts "+
+			"(-v counts them)", names.Name(model.ClassService, uint64(v.Subject.Service)),
+			names.Name(sim.Nodes, uint64(v.Subject.Router)))
 	}
 	s := v.Sentence()
 	// Name a router's first terminator for a service simply as "SERVICE on ROUTER".
@@ -293,7 +310,17 @@ func (r *Report) printFixed() {
 		var bugs []string
 		for _, b := range v.SurplusBugs() {
 			// v.Off is the version's run without the setting ha.enabled.
-			mayShowBug := func(g *runGroup) bool { return slices.Contains(g.runs, v.Off) && g.violates(b.Info().Property) }
+			mayShowBug := func(g *runGroup) bool {
+				property := b.Info().Property
+				if !slices.Contains(g.runs, v.Off) || !g.violates(property) {
+					return false
+				}
+				o := *r.all()[v.Off].Outcome
+				if r.rates != nil {
+					o.Seed = r.rates.find(v.Off, g.Words).seed
+				}
+				return !failsWithoutSurplusBugs(&o, v.Last, property)
+			}
 			if slices.ContainsFunc(groups, mayShowBug) {
 				bugs = append(bugs, b.String())
 			}
@@ -309,7 +336,7 @@ func (r *Report) printFixed() {
 	const indent = len("note     ")
 	for _, bugs := range order {
 		versions := strings.Join(versionsByBugs[bugs], ", ")
-		text := fmt.Sprintf("%s may do better: they have no %s, the model has", versions, bugs)
+		text := fmt.Sprintf("the model still has %s, which OpenZiti has fixed in %s", bugs, versions)
 		fmt.Fprintf(r.W, "note     %s", cli.Hang(text, cli.Width(cli.PageWidth), indent))
 	}
 }

@@ -108,7 +108,7 @@ func TestVersionsThatHaveFixedTheViolatedBugShareANote(t *testing.T) {
 		v := model.Versions{First: name, Last: name, Release: r.Runs[0].Algorithm.Release, Fixed: model.BugsOf(model.B01)}
 		r.Versions = append(r.Versions, Version{v, i % 2, i % 2})
 	}
-	wantPrinted(t, r, r.printFixed, "note 1.0.0, 1.0.2 may do better: they have no B01, the model has")
+	wantPrinted(t, r, r.printFixed, "note the model still has B01, which OpenZiti has fixed in 1.0.0, 1.0.2")
 	r.Runs[0].Report.Verdicts[0] = violated("another")
 	wantPrinted(t, r, r.printFixed)
 }

@@ -7,8 +7,8 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/explain"
-	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/explanation"
+	"gyre/internal/ziti/study/advice"
 	"gyre/internal/ziti/study/coldstart"
 	"gyre/internal/ziti/study/doubt"
 	"gyre/model"
@@ -50,8 +50,9 @@ type RunJSON struct {
 	Digest    string        `json:"digest"`
 	Replay    string        `json:"replay"`
 
-	Rates     *ratesJSON              `json:"rates,omitempty"`     // if several seeds were run
-	Diagnosis []attribution.Diagnosis `json:"diagnosis,omitempty"` // the documented bugs behind the main violation
+	Rates     *ratesJSON         `json:"rates,omitempty"`     // if several seeds were run
+	Diagnosis []advice.Diagnosis `json:"diagnosis,omitempty"` // the documented bugs behind the main violation
+	Upgrade   *advice.Upgrade    `json:"upgrade,omitempty"`
 }
 
 // outageJSON says why clients cannot reach a service.
@@ -198,7 +199,7 @@ func (r *Report) printJSON(run int) error {
 		Measure: toMeasureJSON(o.Reading, o.Names), Outages: outagesOf(o), Notes: r.notes(o), Clients: r.diagnoseClients(o),
 		Replay: r.commandFor("run", run, o.Seed), Rates: r.toRatesJSON(run),
 	}
-	j.Diagnosis, _ = r.bugsOf(run) // Only the text says why there is none.
+	j.Diagnosis, j.Upgrade = r.adviceOn(run).Bugs, r.adviceOn(run).Upgrade
 	j.Status = overallStatus(o, doubts)
 	for i := range o.Report.Verdicts {
 		v := &o.Report.Verdicts[i]

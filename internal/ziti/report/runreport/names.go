@@ -26,11 +26,18 @@ func PlainVersions(text string) string { return versionTag.ReplaceAllString(text
 // newestVersion returns the newest range of versions that a run stands for.
 func (r *Report) newestVersion(run int) (Version, bool) {
 	for _, v := range slices.Backward(r.Versions) {
-		if v.Off == run || v.On == run {
+		if (v.Off == run || v.On == run) && !r.repeatsRelease(v) {
 			return v, true
 		}
 	}
 	return Version{}, false
+}
+
+// repeatsRelease reports whether v is a prerelease that shares its run with a stable version. That one then names the
+// run, since it is what users have.
+func (r *Report) repeatsRelease(v Version) bool {
+	return !released(v.First) && !released(v.Last) &&
+		slices.ContainsFunc(r.Versions, func(other Version) bool { return released(other.Last) && other.Off == v.Off })
 }
 
 // nameOf returns the newest version that a run stands for, or else its model.

@@ -10,6 +10,7 @@ import (
 
 	"gyre/internal/parallel"
 	"gyre/internal/ziti/campaign/fuzz"
+	"gyre/internal/ziti/study/advice"
 	"gyre/internal/ziti/study/doubt"
 	"gyre/model"
 	"gyre/scenarios/plan"
@@ -58,6 +59,7 @@ func PlayAll(plan *plan.Plan, options []play.Options, checkDeterminism bool) ite
 func (r *Report) Execute(all []play.Options, requested int, watch func([]play.Options) (stop func())) error {
 	r.planned, r.examples = all, map[runKey]*Report{}
 	r.trials = doubt.NewTrials()
+	r.prepareAdvice()
 	defer r.Live.Clear()
 	if r.Seeds.Count > 0 {
 		r.rates = &rates{Seeds: Seeds{First: r.Seeds.First}, byRun: make([][]tally, len(all))}
@@ -72,16 +74,33 @@ func (r *Report) Execute(all []play.Options, requested int, watch func([]play.Op
 	stop := watch(all)
 	runs := slices.Collect(PlayAll(r.Plan, all, r.Twice))
 	stop()
-	for _, run := range runs {
+	for i, run := range runs {
 		if run.Err != nil {
 			return run.Err
 		}
 		run.Trials = r.trials
 		r.Add(run)
+		r.adviser.Learn(run.Outcome, all[i].Set)
 	}
 	r.Runs, r.Others = r.Runs[:requested:requested], r.Runs[requested:]
 	if r.Sample {
 		return r.sample()
 	}
 	return nil
+}
+
+// prepareAdvice creates the adviser, and makes the verdicts of the planned runs describe what happens from the first
+// step on. Expectations and saved failures have recorded the verdicts on the whole run, and keep those.
+func (r *Report) prepareAdvice() {
+	r.adviser = &advice.Adviser{Plan: r.Plan, FirstSeed: r.Plan.Seed, Events: r.planned[0].Events, Trials: r.trials}
+	r.advised = map[*play.Outcome]advice.Advice{}
+	if r.Seeds.Count > 0 {
+		r.adviser.FirstSeed = r.Seeds.First
+	}
+	if r.mainProperty() == "" {
+		r.adviser.Focus = firstStep(r.Plan)
+	}
+	for i := range r.planned {
+		r.planned[i].Focus = r.adviser.Focus
+	}
 }

@@ -22,6 +22,8 @@ func (r *Report) printSecondOpinions() {
 	add := func(ruling linear.Ruling, words string) {
 		switch runs := byRuling[ruling]; {
 		case runs == nil:
+		case r.label != "":
+			parts = append(parts, "the run "+words+": "+r.label)
 		case len(r.all()) == 1:
 			parts = append(parts, "this run "+words)
 		case ruling == linear.Legal:

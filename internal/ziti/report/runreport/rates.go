@@ -51,6 +51,9 @@ func byGravity(a, b tally) int {
 	return cmp.Compare(slices.Index(order, a.outcome), slices.Index(order, b.outcome))
 }
 
+// byHarm is byGravity, but orders equal outcomes by their harm.
+func byHarm(a, b tally) int { return cmp.Or(byGravity(a, b), cmp.Compare(a.harm, b.harm)) }
+
 // add counts the result of one seed.
 func (x *rates) add(run int, t tally) {
 	i := slices.IndexFunc(x.byRun[run], func(old tally) bool { return old.Words == t.Words })
@@ -60,8 +63,8 @@ func (x *rates) add(run int, t tally) {
 	}
 	old := &x.byRun[run][i]
 	old.count++
-	if byGravity(t, *old) > 0 {
-		old.seed, old.outcome = t.seed, t.outcome
+	if byHarm(t, *old) > 0 {
+		old.Result, old.seed, old.outcome = t.Result, t.seed, t.outcome
 	}
 }
 
@@ -74,7 +77,7 @@ func (x *rates) find(run int, words string) tally {
 }
 
 // gravest returns the result of a run that would decide the exit code.
-func (x *rates) gravest(run int) tally { return slices.MaxFunc(x.byRun[run], byGravity) }
+func (x *rates) gravest(run int) tally { return slices.MaxFunc(x.byRun[run], byHarm) }
 
 // sample counts the results of the runs that the report has, and of the same runs with the next seeds.
 func (r *Report) sample() error {
@@ -95,8 +98,8 @@ func (r *Report) sample() error {
 func (r *Report) countSeeds(n, total int) error {
 	type counted struct {
 		tally
-		events uint64
-		err    error
+		run *play.Outcome
+		err error
 	}
 	x, runs := r.rates, len(r.planned)
 	first, done := x.First+sim.Seed(x.Count), 0
@@ -105,13 +108,14 @@ func (r *Report) countSeeds(n, total int) error {
 		if err != nil {
 			return counted{err: err}
 		}
-		return counted{tally: r.tallyOf(i%runs, o), events: o.Events}
+		return counted{tally: r.tallyOf(i%runs, o), run: o}
 	}) {
 		if c.err != nil {
 			return c.err
 		}
 		x.add(done%runs, c.tally)
-		x.events += c.events
+		x.events += c.run.Events
+		r.adviser.Learn(c.run, r.planned[done%runs].Set)
 		done++
 		if done%runs == 0 {
 			x.Count++
@@ -127,7 +131,7 @@ func (r *Report) countSeeds(n, total int) error {
 func (r *Report) runQuickly(run int, seed sim.Seed) (*play.Outcome, error) {
 	planned := r.planned[run]
 	return r.trials.Run(r.Plan, play.Options{
-		Algorithm: planned.Algorithm, Set: planned.Set, Events: planned.Events, Seed: &seed,
+		Algorithm: planned.Algorithm, Set: planned.Set, Events: planned.Events, Focus: planned.Focus, Seed: &seed,
 		NoDigest: true, Lean: true, Hush: true, Record: true,
 	})
 }
@@ -150,6 +154,10 @@ type ratesJSON struct {
 	First   string      `json:"first_seed"`
 	Count   int         `json:"seeds"`
 	Results []tallyJSON `json:"results"`
+
+	// These are about the whole command, and the same in each line.
+	Summary  []rate `json:"summary"`
+	Deciding string `json:"deciding_seed"`
 }
 
 type tallyJSON struct {
@@ -168,7 +176,8 @@ func (r *Report) toRatesJSON(run int) *ratesJSON {
 	statuses := map[cli.Outcome]string{
 		cli.Holds: "holds", cli.Violated: "violated", cli.Inconclusive: "unknown", cli.InternalError: "fault",
 	}
-	j := &ratesJSON{First: r.rates.First.String(), Count: r.rates.Count}
+	seed, _ := r.decidingSeed()
+	j := &ratesJSON{First: r.rates.First.String(), Count: r.rates.Count, Summary: r.listRates(), Deciding: seed.String()}
 	for _, t := range r.rates.byRun[run] {
 		result := tallyJSON{Result: t.Words, Status: statuses[t.outcome], Count: t.count,
 			Replay: r.commandFor("run", run, t.seed)}

@@ -3,7 +3,6 @@ package runreport
 import (
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 
 	"gyre/internal/cli"
@@ -18,12 +17,19 @@ func (r *Report) printRates() {
 		heading = "OpenZiti, with "
 	}
 	fmt.Fprintf(r.W, "%s%s:\n", heading, r.rates.describe())
-	for _, g := range groups {
-		r.printRatesOf(g)
+	for _, x := range r.listRates() {
+		text := cli.Hang(x.Text, cli.Width(cli.PageWidth)-2, 4)
+		io.WriteString(r.W, "  "+strings.Replace(text, x.Result, cli.Paint(r.Color, x.group.outcomeColor(), x.Result), 1))
 	}
 	io.WriteString(r.W, "\n")
 
 	featured := featuredGroup(groups)
+	example := r.exampleOf(featured)
+	example.printExample()
+	if g := example.groupByOutcome()[0]; g.Main.Dispute != nil && !r.Verbose {
+		example.printCycle(g)
+	}
+	io.WriteString(r.W, "\n")
 	for _, g := range groups {
 		if g != featured && !g.isClean() {
 			r.exampleOf(g).printExample()
@@ -31,12 +37,6 @@ func (r *Report) printRates() {
 			io.WriteString(r.W, "\n")
 		}
 	}
-	example := r.exampleOf(featured)
-	example.printExample()
-	if g := example.groupByOutcome()[0]; g.Main.Dispute != nil && !r.Verbose {
-		example.printCycle(g)
-	}
-	io.WriteString(r.W, "\n")
 	if r.Verbose && r.Seeds.Count == 0 {
 		fmt.Fprintf(r.W, "Each model, with seed %s:\n", r.rates.First)
 	}
@@ -57,30 +57,6 @@ func (x *rates) describe() string {
 	return fmt.Sprintf("the seeds %s to %s", x.First, x.last())
 }
 
-// printRatesOf prints a line for each number of seeds with which some versions have the result of a group, the highest
-// first. A clean pass is listed only for the versions that have it with every seed.
-func (r *Report) printRatesOf(g *runGroup) {
-	countOf := func(run int) int { return r.rates.find(run, g.Words).count }
-	var counts []int
-	for _, run := range g.runs {
-		counts = append(counts, countOf(run))
-	}
-	slices.Sort(counts)
-	for _, count := range slices.Backward(slices.Compact(counts)) {
-		row := *g
-		row.runs = slices.DeleteFunc(slices.Clone(g.runs), func(run int) bool { return countOf(run) != count })
-		if versions := r.describeVersions(&row); versions != "" && (!g.isClean() || count == r.rates.Count) {
-			text := cli.Hang(r.rates.phrase(g.Words, count)+": "+r.withPinned(versions), cli.Width(cli.PageWidth)-2, 4)
-			io.WriteString(r.W, "  "+strings.Replace(text, g.Words, cli.Paint(r.Color, g.outcomeColor(), g.Words), 1))
-		}
-	}
-}
-
-// phrase returns a rate in words, as in "spins with 4 of 10 seeds".
-func (x *rates) phrase(result string, count int) string {
-	return fmt.Sprintf("%s with %d of %s", result, count, cli.Plural(x.Count, "seed"))
-}
-
 // printExample describes the only run of a report.
 func (r *Report) printExample() {
 	groups := r.groupByOutcome()
@@ -89,29 +65,31 @@ func (r *Report) printExample() {
 	r.printEarlyFailure(groups[0])
 	r.printBugs(groups[0])
 	if !r.printDoubts(groups) {
-		if outcome, why := r.conclude(); outcome == cli.Inconclusive && r.Runs[0].Limit == nil {
+		if outcome, why := r.conclude(); outcome == cli.Inconclusive && r.Runs[0].Limit == nil && !r.isSaidLast(why) {
 			io.WriteString(r.W, cli.Hang("But "+PlainVersions(why)+".", cli.Width(cli.PageWidth), 2))
 		}
 	}
 }
 
-// printSampleLimits says what the default sample of seeds leaves open, and gives the command that counts more.
+// printSampleLimits says which seed decides the exit code. For the default sample of seeds, it gives
+// the command that counts more.
 func (r *Report) printSampleLimits() {
+	_, decision := r.decidingSeed()
 	if r.Seeds.Count > 0 {
+		r.printRemark("seeds", decision)
 		return
 	}
 	var own tally
 	own.outcome, _ = r.conclude()
-	text, more := "A rarer failure needs more seeds:", Seeds{r.rates.First, 10 * r.rates.Count}
+	text, more := "A rarer failure needs more:", Seeds{r.rates.First, 10 * r.rates.Count}
 	for run := range r.planned {
 		if byGravity(r.rates.gravest(run), own) > 0 {
-			text = fmt.Sprintf("The exit code is that of seed %s alone. This command counts them all:", r.rates.First)
-			more = r.rates.Seeds
+			text, more = "This command counts them all:", r.rates.Seeds
 		}
 	}
 	if r.rates.Count < sampleSeeds {
 		text = fmt.Sprintf("The scenario has too many events for the usual %d seeds. %s", sampleSeeds, text)
 	}
-	r.printRemark("seeds", text)
+	r.printRemark("seeds", decision+" "+text)
 	r.printField("", r.repeatWith(more))
 }

@@ -12,6 +12,7 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/display"
 	"gyre/internal/trace"
+	"gyre/internal/ziti/study/advice"
 	"gyre/internal/ziti/study/doubt"
 	"gyre/model"
 	"gyre/scenarios/plan"
@@ -54,6 +55,15 @@ type Report struct {
 	// Settings returns all settings for an algorithm. Command formats a command line.
 	Settings func(model.Algorithm) []string
 	Command  func(Command) string
+
+	// EveryVersion, if set, is the report whose rates this one shows. JSON has runs of the models only.
+	EveryVersion *Report
+
+	adviser    *advice.Adviser
+	advised    map[*play.Outcome]advice.Advice
+	whole      *Report  // of which this report is a part, or nil
+	lastAdvice []string // the bugs and fixes that the text has named last
+	lastWhy    string   // the reason that the last lines of the text give for an unknown result
 
 	planned  []play.Options // of Runs and Others
 	rates    *rates         // nil for a single seed
@@ -113,6 +123,9 @@ func (r *Report) printText() {
 		title := cli.Hang(r.Plan.Name+": "+Headline(r.Plan), cli.Width(cli.PageWidth), 0)
 		fmt.Fprintf(r.W, "%s\n", strings.Replace(title, r.Plan.Name, cli.Paint(r.Color, cli.Bold, r.Plan.Name), 1))
 	}
+	if r.Sound() && !r.Update {
+		_, r.lastWhy = r.conclude()
+	}
 	if r.rates != nil {
 		r.printRates()
 	} else {
@@ -166,7 +179,7 @@ func (r *Report) printConclusion() {
 	switch outcome, why := r.conclude(); {
 	case !r.Sound(): // Exit reports it
 	case outcome == cli.Inconclusive && !r.Update:
-		text := cli.Hang(notKnown+": "+PlainVersions(cmp.Or(r.soleDoubt(), why)), cli.Width(cli.PageWidth), 2)
+		text := cli.Hang(notKnown+": "+PlainVersions(r.withResult(why)), cli.Width(cli.PageWidth), 2)
 		fmt.Fprintf(r.W, "\n%s", strings.Replace(text, notKnown, cli.Paint(r.Color, cli.Yellow, notKnown), 1))
 	case r.checksExpectations():
 		r.printExpected()
@@ -198,7 +211,7 @@ func (r *Report) printTable() {
 // printCaveats prints what limits the results: unchecked properties, differences between a version and its model,
 // client bugs, and algorithms that could not run.
 func (r *Report) printCaveats() {
-	r.printPerRun("unjudged", r.all(), r.uncheckedWarning)
+	r.printPerRun("note", r.all(), r.uncheckedWarning)
 	r.printSecondOpinions()
 	r.printClientFault()
 	r.printPerRun("note", r.Runs, r.notes)
@@ -266,8 +279,8 @@ func (r *Report) uncheckedWarning(o Run) []string {
 			unchecked++
 		}
 	}
-	return []string{fmt.Sprintf("%d of %d properties, because %s (-v shows them)", unchecked, len(o.Report.Verdicts),
-		convergence.Text)}
+	return []string{fmt.Sprintf("%d of %d properties were not checked, because %s (-v shows them)", unchecked,
+		len(o.Report.Verdicts), convergence.Text)}
 }
 
 // printExpected prints where the verdicts differ from the scenario's expectations, and which properties have no
@@ -353,6 +366,9 @@ func (r *Report) verdictRows(o Run, doubts []doubt.Doubt) [][]string {
 // evidence, when, churn, what happened.
 func verdictRow(o Run, v *verdict.Verdict, doubts []doubt.Doubt) []string {
 	status := doubt.Status(v, doubts).String()
+	if v.Status == verdict.NotJudged {
+		status = "not checked"
+	}
 	row := []string{Name(o.Algorithm), v.Property, status, "", "", thousandths(o.Report.Churn), v.Text}
 	if v.Status == verdict.Violated {
 		row[whenColumn] = trace.Clock(v.At)

@@ -127,7 +127,7 @@ func TestLongReasonForAnUndecidedVerdictIsCutAtAClause(t *testing.T) {
 	longest := "short; " + strings.Repeat("x", 193)
 	for text, want := range map[string]string{longest: longest, longest + "x": "short (-v has the rest)"} {
 		got := describeUndecided(craftedRun(t, "reference"), &verdict.Verdict{Property: "converges", Text: text})
-		if got != "converges is undecided in reference: "+want {
+		if got != "converges could not be decided in reference: "+want {
 			t.Errorf("got %q, want it to end in %q", got, want)
 		}
 	}
@@ -175,6 +175,7 @@ func TestLargeScenarioGetsFewerSeeds(t *testing.T) {
 		o.Events = events
 		r := &Report{Plan: p, Runs: []Run{{Outcome: o}}, planned: []play.Options{{Algorithm: o.Algorithm}},
 			Live: cli.NewLive(io.Discard, false)}
+		r.prepareAdvice()
 		if err := r.sample(); err != nil || r.rates.Count != want {
 			t.Errorf("%d events: %d seeds, want %d (%v)", events, r.rates.Count, want, err)
 		}

@@ -2,7 +2,6 @@ package runreport
 
 import (
 	"cmp"
-	"slices"
 
 	"gyre/checker/verdict"
 	"gyre/scenarios/play"
@@ -14,14 +13,16 @@ type Result struct {
 	Fails bool              // something is violated, or nobody knows
 	Main  verdict.Verdict   // the violation that describes the run best, or else what the scenario is about
 	Also  []verdict.Verdict // the other violations
+
+	harm harm // of Main, if the run fails
 }
 
-// Summarize sums up a run in a few words, based on the violation that describes it best. mainProperty is the property
+// Summarize sums up a run in a few words, based on its most harmful violation. mainProperty is the property
 // that the scenario is meant to test, or empty. A violation of it comes first, even if it is advisory and would
 // otherwise be ignored.
 func Summarize(o *play.Outcome, mainProperty string) Result {
 	if o.Fault != nil {
-		return Result{Words: "hits an internal error", Fails: true}
+		return Result{Words: "hits an internal error", Fails: true, harm: wrongState}
 	}
 	var violations []verdict.Verdict
 	for i := range o.Report.Verdicts {
@@ -34,22 +35,16 @@ func Summarize(o *play.Outcome, mainProperty string) Result {
 		}
 	}
 	if len(violations) > 0 {
-		byRank := func(a, b verdict.Verdict) int { return rank(a, mainProperty) - rank(b, mainProperty) }
-		slices.SortStableFunc(violations, byRank)
-		words := verdict.About(violations[0].Property).Fails
-		switch violations[0].Problem {
-		case late:
-			words = "converges too late"
-		case verdict.Oscillates:
-			words = "oscillates"
-		}
-		return Result{Words: words, Fails: true, Main: violations[0], Also: violations[1:]}
+		sortByHarm(violations, mainProperty, firstStep(o.Plan))
+		result := Result{Words: describeFailure(o, violations[0]), Fails: true, Main: violations[0], Also: violations[1:]}
+		result.harm, _ = harmOf(result.Main, firstStep(o.Plan))
+		return result
 	}
 	main := o.Report.Verdict(cmp.Or(mainProperty, "no-spin"))
 	convergence := o.Report.Verdict("converges").Status
 	switch {
 	case o.Limit != nil:
-		return Result{Words: "is undecided", Fails: true, Main: main}
+		return Result{Words: "reaches a limit", Fails: true, Main: main, harm: briefFlap}
 	case convergence == verdict.Holds:
 		return Result{Words: "converges", Main: main}
 	case convergence == verdict.NotJudged:
@@ -58,17 +53,22 @@ func Summarize(o *play.Outcome, mainProperty string) Result {
 	return Result{Words: "shows no failure", Main: main}
 }
 
+// describeFailure returns the words for a run whose most harmful violation is v.
+func describeFailure(o *play.Outcome, v verdict.Verdict) string {
+	switch {
+	case v.Early && len(o.Report.Dark) > 0:
+		return "fails at the start, and " + endsInOutage
+	case v.Early && (o.Limit != nil || firstVerdict(Run{Outcome: o}, verdict.Unknown) != nil):
+		return "fails at the start, and the rest is " + notKnown
+	case v.Early:
+		return "fails only before the first step"
+	case v.Problem == late:
+		return "converges too late"
+	case v.Problem == verdict.Oscillates:
+		return "oscillates"
+	}
+	return verdict.About(v.Property).Fails
+}
+
 // late is the problem of a system that has come to rest, but not in time.
 const late = "late"
-
-// rank orders violations: first that of the property that the scenario is about. Requests that come late are no storm,
-// but a sign that the system has not come to rest.
-func rank(v verdict.Verdict, about string) int {
-	switch {
-	case v.Property == about:
-		return -1
-	case v.Property == "no-storm" && v.Rung == verdict.Deadline:
-		return 2*verdict.About("converges").Rank + 1
-	}
-	return 2 * verdict.About(v.Property).Rank
-}

@@ -26,6 +26,9 @@ var stepKinds = []struct {
 	{"idle", "Without effect", func(o *play.Outcome) []string { return o.Idle }},
 }
 
+// stepsShown limits the steps of each kind, so that the verdict stays on the screen.
+const stepsShown = 5
+
 // A repeatedStep stands for the reports about a step that differ only in their times.
 type repeatedStep struct {
 	first  string
@@ -82,7 +85,12 @@ func StepsNotDone(o *play.Outcome) (sentences []string) {
 func (r *Report) printStepsNotDone() {
 	hasPrinted := false
 	for _, kind := range stepKinds {
-		for _, step := range groupSteps(r.all(), kind.of) {
+		steps := groupSteps(r.all(), kind.of)
+		for i, step := range steps {
+			if i == stepsShown && !r.Verbose {
+				r.printRemark(kind.label, fmt.Sprintf("and %d more (-v shows them)", len(steps)-i))
+				break
+			}
 			r.printRemark(kind.label, r.namesOf(step.runs)+": "+PlainVersions(step.String()))
 			hasPrinted = true
 		}
@@ -95,7 +103,7 @@ func (r *Report) printStepsNotDone() {
 // earlyFailure returns the failure from before the first step that one of a run's violations belongs to, or nil.
 func earlyFailure(o *play.Outcome, result Result) *coldstart.Failure {
 	for _, v := range append([]verdict.Verdict{result.Main}, result.Also...) {
-		if v.Property != result.Main.Property && !o.CountsAsFailure(&v) {
+		if v.Property != result.Main.Property && (v.Early || !o.CountsAsFailure(&v)) {
 			continue
 		}
 		if f := coldstart.Of(o, &v); f != nil {

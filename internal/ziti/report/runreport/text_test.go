@@ -80,7 +80,7 @@ func TestRunWithNothingToCheckSaysHowManyPropertiesThatAffects(t *testing.T) {
 		verdict.Verdict{Property: "no-orphan", Status: verdict.Holds, Text: why})
 	r := reportOf(run)
 	wantPrinted(t, r, r.printCaveats,
-		"unjudged ziti-1.0.0: 2 of 4 properties, because nothing is hosted (-v shows", "them)")
+		"note ziti-1.0.0: 2 of 4 properties were not checked, because nothing is", "hosted (-v shows them)")
 	run.Report.Verdicts[0].Status = verdict.Holds
 	wantPrinted(t, r, r.printCaveats)
 }

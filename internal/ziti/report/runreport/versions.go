@@ -51,9 +51,9 @@ func Versions(p *plan.Plan, all []play.Options, set []string, options func(model
 	}
 	userSetHA := slices.ContainsFunc(set, func(s string) bool { return strings.HasPrefix(s, "ha=") })
 	table := splitByExposure(p, model.AllVersions())
-	for i, v := range table {
-		// Skip ranges of pre-releases, except the newest, and versions that cannot run the scenario.
-		isOldPreRelease := !released(v.First) && !released(v.Last) && i < len(table)-1
+	for _, v := range table {
+		// Skip ranges of pre-releases that a stable version has followed, and versions that cannot run the scenario.
+		isOldPreRelease := !released(v.First) && !released(v.Last) && facts.Older(v.Last, facts.Read("ziti").Stable)
 		if isOldPreRelease || p.Plays(v.Algorithm()) != nil {
 			continue
 		}
@@ -121,10 +121,15 @@ func (v Version) last() string { return strings.TrimPrefix(v.Last, "v") }
 // without ha.enabled)". Each version has a run without (Off) and with (On) the ha.enabled setting. A version in
 // which only one of the two matches is included only if partly is set.
 func Where(versions []Version, matches func(run int) bool, partly bool) string {
-	var parts []string
 	included := func(v Version) bool {
 		return matches(v.Off) && matches(v.On) || partly && (matches(v.Off) || matches(v.On))
 	}
+	return describeIncluded(versions, included, matches)
+}
+
+// describeIncluded is Where for the versions that the caller includes.
+func describeIncluded(versions []Version, included func(Version) bool, matches func(run int) bool) string {
+	var parts []string
 	// Describe each stretch of consecutive included versions.
 	for start := 0; start < len(versions); {
 		end := start

@@ -1,0 +1,133 @@
+// Package advice tells an operator which bug is behind a failure of the OpenZiti model, and what to upgrade to.
+//
+// Advice is simulated before it is given. The advised version has passed the scenario with several seeds, and a rolling
+// upgrade to it has left the scenario's cluster working.
+package advice
+
+import (
+	"errors"
+	"slices"
+
+	"gyre/checker/verdict"
+	"gyre/internal/ziti/campaign/attribution"
+	"gyre/internal/ziti/study/doubt"
+	"gyre/model"
+	"gyre/scenarios/plan"
+	"gyre/scenarios/play"
+	"gyre/sim"
+)
+
+// An Adviser advises on the failures of one scenario, which share its trial runs. It is not safe for concurrent use.
+type Adviser struct {
+	Plan      *plan.Plan
+	FirstSeed sim.Seed      // of the seeds that a version has to pass
+	Focus     sim.Time      // as in the play.Options of the failures
+	Events    uint64        // likewise
+	Trials    *doubt.Trials // the caller's cache of runs, or nil
+
+	results  map[setupKey]map[sim.Seed]result
+	doubts   map[doubtKey]string
+	openBugs map[string][]string // by property
+	spent    uint64              // events of the trials
+}
+
+// A Failure is a run of the scenario that violates a property.
+type Failure struct {
+	*play.Outcome
+	Property string
+	Version  string   // that the run stands for, or empty if it is only a release of the model
+	Set      []string // the settings of the run, without those that Version implies
+}
+
+// A Diagnosis describes a documented bug to a user whose run has met it.
+type Diagnosis struct {
+	Name  string `json:"name"`
+	Issue string `json:"issue,omitempty"`
+	Cause string `json:"cause"`
+	Fix   string `json:"fix,omitempty"`
+	// Inferred gives the evidence for a bug that the failing version cannot switch off, and that is only likely.
+	Inferred string `json:"inferred,omitempty"`
+}
+
+// Advice is what can be said about a failure.
+type Advice struct {
+	Bugs    []Diagnosis
+	Unnamed error    // why Bugs is empty
+	Upgrade *Upgrade // nil if later versions have no bearing on the failure, or there are none
+}
+
+// olderRelease is all that attribution can say about a bug in a pinned node.
+const olderRelease = "older-release"
+
+// Advise names the bugs behind a failure, and looks for a version without it.
+func (a *Adviser) Advise(f Failure) (advice Advice) {
+	var names []string
+	if a.Plan.OwnVersion() == "" || !attribution.Covers(f.Algorithm) { // Switches have no effect on pinned nodes.
+		names, advice.Unnamed = attribution.Diagnose(f.Outcome, f.Property, a.rerun(f, f.settingsOf(f.Version)))
+	}
+	advice.Bugs = describe(names, "")
+	if version := f.releasedAs(); version != "" && !areClientFaults(names) {
+		s := &search{Adviser: a, failure: f, version: version}
+		advice.Upgrade = s.findUpgrade()
+		if names == nil || slices.Contains(names, olderRelease) {
+			if inferred := s.inferBugs(advice.Upgrade); inferred != nil {
+				advice.Bugs = inferred
+			}
+		}
+	}
+	for i := range advice.Bugs {
+		advice.Bugs[i].Fix = fixOf(advice.Bugs[i], advice.Upgrade)
+	}
+	if advice.Bugs != nil {
+		advice.Unnamed = nil
+	} else if advice.Unnamed == nil {
+		advice.Unnamed = errors.New("no experiment has confirmed a documented bug")
+	}
+	return advice
+}
+
+// rerun returns the function that makes the trials of an attribution. A fix for a failure after the first step need not
+// cure the start of the cluster, too.
+func (a *Adviser) rerun(f Failure, set []string) attribution.RunFunc {
+	return func(p *plan.Plan, options play.Options) (*play.Outcome, error) {
+		options.Set, options.Events, options.Focus = set, a.Events, a.Focus
+		o, err := play.Run(p, options)
+		if err == nil && o.Stopped && sim.Time(o.Virtual) < a.Focus && !f.isEarly() {
+			options.StopAt = ""
+			o, err = play.Run(p, options)
+		}
+		if err != nil || f.isEarly() {
+			return o, err
+		}
+		for i, v := range o.Report.Verdicts {
+			if v.Early {
+				o.Report.Verdicts[i] = verdict.Verdict{Property: v.Property, Status: verdict.Holds}
+			}
+		}
+		o.Report.IllegalLifeCycle = o.Report.IllegalLifeCycle && !o.Report.LifeCycles.Early
+		return o, nil
+	}
+}
+
+func (f Failure) isEarly() bool { return f.Report.Verdict(f.Property).Early }
+
+// settingsOf returns the user's settings, and those that a version implies.
+func (f Failure) settingsOf(version string) []string {
+	return append(model.SettingsOf(version, f.Set...), f.Set...)
+}
+
+// releasedAs returns the version that has failed. It returns "" for a design, and for a release with switches that the
+// user has added, since nobody runs those.
+func (f Failure) releasedAs() string {
+	version := f.Version
+	if own := f.Plan.OwnVersion(); own != "" {
+		return versionOf(own)
+	} else if version == "" {
+		version = versionOf(f.Algorithm.Name)
+	}
+	released, _, ok := model.ForVersion(version)
+	if !ok || released.Release != f.Algorithm.Release || !f.Algorithm.Switches().Minus(released.Switches()).Empty() {
+		return ""
+	}
+	return version
+}

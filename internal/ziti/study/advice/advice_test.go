@@ -1,0 +1,89 @@
+package advice
+
+import (
+	"strings"
+	"testing"
+
+	"gyre/internal/testkit/check"
+	"gyre/internal/testkit/longtest"
+	"gyre/internal/ziti/testkit/plantest"
+	"gyre/model"
+	"gyre/scenarios"
+	"gyre/scenarios/plan"
+	"gyre/scenarios/play"
+)
+
+// failureOf runs a scenario in a version, and returns its violation of a property.
+func failureOf(t *testing.T, p *plan.Plan, version, property string) Failure {
+	t.Helper()
+	a, _, _ := model.RunAs(version)
+	o, err := play.Run(p, play.Options{Algorithm: a, Set: model.SettingsOf(a.Version), NoDigest: true, Lean: true})
+	check.Must(t, err)
+	if !o.Breaks(property) {
+		t.Fatalf("%s does not violate %s", version, property)
+	}
+	return Failure{Outcome: o, Property: property, Version: a.Version}
+}
+
+func TestAdviceNamesTheBugAndAVersionThatPasses(t *testing.T) {
+	longtest.BeforeMerge(t, "it tries many versions")
+	for _, c := range []struct{ scenario, version, property, bug, to, text string }{
+		{"leader-spin", "1.2.2", "no-spin", "B01", "1.3.2", "ends in an outage (ziti#2692)"},
+		{"ziti-2692", "1.2.2", "reachable", "ziti-2692", "1.3.3", "instead"}, // Routers of 1.3.2 have ziti#2694.
+		{"ziti-4145", "1.6.12", "reachable", "B55", "2.0.3", "instead"},
+		{"ziti-3021", "1.7.2", "no-missing", "ziti-3021", "2.0.0", "passes with 10 seeds"},
+		{"three-of-one", "1.6.8", "no-missing", "B27", "1.6.10", "passes with 10 seeds"},
+		{"late-policy", "1.3.3", "never-gives-up", "B08", "", "1.4.0 does not have this failure"},
+	} {
+		t.Run(c.scenario, func(t *testing.T) {
+			file, _ := scenarios.Load(c.scenario)
+			p := plantest.Parse(t, file.Text)
+			got := (&Adviser{Plan: p, FirstSeed: p.Seed}).Advise(failureOf(t, p, c.version, c.property))
+			names := ""
+			for _, bug := range got.Bugs {
+				names += bug.Name + " "
+			}
+			if !strings.Contains(names, c.bug) || len(got.Bugs) > 2 {
+				t.Errorf("the bugs are %q, want %s and at most one more", names, c.bug)
+			}
+			if got.Upgrade.To != c.to || !strings.Contains(got.Upgrade.Text, c.text) {
+				t.Errorf("got %+v, want %q and %q", got.Upgrade, c.to, c.text)
+			}
+		})
+	}
+}
+
+func TestVersionThatHasFailedWithAnySeedIsNotAdvised(t *testing.T) {
+	longtest.BeforeMerge(t, "it tries many versions")
+	p := plantest.Builtin(t, "three-of-one")
+	a, f := &Adviser{Plan: p}, failureOf(t, p, "1.6.8", "no-missing")
+	rare := *f.Outcome
+	rare.Algorithm, _, _ = model.ForVersion("1.6.10")
+	rare.Seed = 77
+	a.Learn(&rare, nil)
+	check.Equal(t, "version", a.Advise(f).Upgrade.To, "1.6.15")
+}
+
+func TestNoVersionIsAdvisedWithoutTrials(t *testing.T) {
+	p := plantest.Builtin(t, "three-of-one")
+	got := (&Adviser{Plan: p, spent: totalEvents + 1}).Advise(failureOf(t, p, "1.6.8", "no-missing"))
+	if got.Upgrade.To != "" || !strings.HasPrefix(got.Upgrade.Text, "unknown") || got.Bugs != nil {
+		t.Errorf("got %+v and %v", got.Upgrade, got.Bugs)
+	}
+}
+
+func TestRollingUpgradeTakesControllersFirstAndDowngradesNothing(t *testing.T) {
+	const head = "# a\ncluster controllers=2 routers=4 spares=1\nversion rtr2 2.0.3\n"
+	p := plantest.Parse(t, head+"set reachable-within=1s\n1m crash ctl1\nsettle 1m without=ctl1\n")
+	want := plantest.Parse(t, head+"service web on routers\n10m upgrade ctl1 1.4.0 down=1s\n12m upgrade ctl2 1.4.0 down=1s\n"+
+		"14m upgrade rtr1 1.4.0 down=1s\n16m upgrade rtr3,rtr4 1.4.0 down=1s\nsettle 45m\n")
+	check.Equal(t, "scenario", rollingUpgrade(p, "v1.2.2", "v1.4.0").String(), want.String())
+}
+
+func TestEveryKnownBugHasACause(t *testing.T) {
+	for _, row := range model.SwitchTable(model.KnownBug) {
+		if causes[row.Name] == "" {
+			t.Errorf("%s needs a sentence in causes", row.Name)
+		}
+	}
+}

@@ -1,0 +1,175 @@
+package advice
+
+import (
+	"slices"
+
+	"gyre/checker/verdict"
+	"gyre/internal/ziti/campaign/attribution"
+	"gyre/internal/ziti/study/coldstart"
+	"gyre/model"
+	"gyre/model/facts"
+	"gyre/scenarios"
+	"gyre/scenarios/plan"
+)
+
+// emptyList is the bug that makes an upgrade disconnect the routers.
+const emptyList = "ziti-2692"
+
+// candidatesMax is how many bugs the weakest evidence may name.
+const candidatesMax = 3
+
+// reportedBugs are simulated, but have no row in the model's catalogue. Each needs a certain kind of scenario.
+var reportedBugs = []struct {
+	id       string // in package facts
+	concerns func(p *plan.Plan) bool
+}{
+	{emptyList, func(p *plan.Plan) bool { return uses(p, "upgrade") }},
+	{"ziti-3021", func(p *plan.Plan) bool { return uses(p, "restore") }},
+	{"ziti-4018", func(p *plan.Plan) bool {
+		return len(p.SDKs) > 0 && (len(p.Versions) > 0 || uses(p, "upgrade"))
+	}},
+}
+
+func uses(p *plan.Plan, verb string) bool {
+	return slices.ContainsFunc(p.Steps, func(d plan.Directive) bool { return d.Verb == verb })
+}
+
+// inferBugs names the bugs of a version that attribution cannot switch off. It tries the strongest evidence first, and
+// needs the results of findUpgrade.
+func (s *search) inferBugs(upgrade *Upgrade) []Diagnosis {
+	if start := coldstart.Of(s.failure.Outcome, new(s.failure.Report.Verdict(s.failure.Property))); start != nil &&
+		start.Bug != nil {
+		return describe([]string{start.Bug.String()}, "")
+	}
+	if s.cured == "" {
+		return describe(s.bugsOfNewest(), "the newest release fails in the same way, and this fix cures it there")
+	}
+	if names := s.switchesOfNamedVersions(); names != nil {
+		return describe(names, "")
+	}
+	boundary := "the failure ends with " + plain(s.cured) + ", which has the fix"
+	for _, bug := range reportedBugs {
+		if fact := facts.Of(bug.id); bug.concerns(s.Plan) && fact.Has(s.lastFailing) && !fact.Has(s.cured) {
+			return describe([]string{bug.id}, boundary)
+		}
+	}
+	if names := s.fixedBugs(s.showsElsewhere); names != nil {
+		return describe(names, "a release that passes fails in the same way if it is given the bug")
+	}
+	if names := s.fixedBugs(s.fitsBoundary); names != nil || upgrade == nil || upgrade.To == "" {
+		return describe(names, boundary)
+	}
+	// The first version without the failure may only have other timeouts, and an outage is often a missing terminator.
+	s.lastFailing, s.cured = s.from, "v"+upgrade.To
+	names := s.fixedBugs(func(bug model.BugInfo) bool {
+		return s.fitsBoundary(bug) || bug.Property == "no-missing" && s.failure.Property == "reachable"
+	})
+	if len(names) > candidatesMax {
+		return nil
+	}
+	return describe(names, upgrade.To+" has the fix, and passes")
+}
+
+// fixedBugs names the bugs that meet a condition, among those that the failing version has and the cured one lacks.
+func (s *search) fixedBugs(meets func(model.BugInfo) bool) (names []string) {
+	for _, bug := range model.Catalogue() {
+		fact, lacksSDK := facts.Of(bug.Bug.String()), len(s.Plan.SDKs) == 0 && model.OnlySDKs().Has(bug.Bug)
+		isFixed := fact.In == "ziti" && fact.Has(s.from) && !fact.Has(s.cured)
+		modelsAgree := slices.Contains(slices.Concat(model.LackingBugs(s.from), model.SurplusBugs(s.cured)), bug.Bug)
+		if isFixed && !lacksSDK && !modelsAgree && meets(bug) {
+			names = append(names, fact.ID)
+		}
+	}
+	return names
+}
+
+// switchesOfNamedVersions returns a minimal set of bugs that must be switched off, in a version which the scenario
+// names, for the failure to vanish.
+func (s *search) switchesOfNamedVersions() []string {
+	failing, _, _ := model.ForVersion(s.from)
+	without := func(off model.Switches) setup {
+		a, _ := failing.WithSwitches(failing.Switches().Minus(off)) // Turning switches off cannot fail.
+		rename := func(name string) string {
+			if versionOf(name) == s.from {
+				return a.Name
+			}
+			return name
+		}
+		return s.setupOf(rename, rename)
+	}
+	blamed := failing.Switches()
+	if !s.Plan.NamesVersions() || blamed.Empty() || !s.differ(without(model.Switches{}), without(blamed)) {
+		return nil
+	}
+	for _, bug := range blamed.List() {
+		fewer := without(blamed.Without(bug))
+		passes := func(r result) bool { return r.isFreeOf(s.isFailure) }
+		if passes(s.try(fewer, s.failure.Seed)) && s.always(fewer, fewSeeds, passes) {
+			blamed = blamed.Without(bug)
+		}
+	}
+	return blamed.Names()
+}
+
+// showsElsewhere reports whether a bug causes the failure in a release that has it as a switch.
+func (s *search) showsElsewhere(bug model.BugInfo) bool {
+	if bug.Releases == nil || bug.Scenario == "" {
+		return false
+	}
+	return s.differ(s.allAt(bug.ShownIn()), s.allAt(bug.HoldsIn()))
+}
+
+// allAt returns the scenario with every node at one release of the model.
+func (s *search) allAt(algorithm string) setup {
+	rename := func(string) string { return algorithm }
+	return s.setupOf(rename, rename)
+}
+
+// differ reports whether the failure occurs with a bug, for its own seed or the next, and for no seed without the bug.
+func (s *search) differ(with, without setup) bool {
+	seed := s.failure.Seed
+	return (s.try(with, seed).violates(s.isFailure) || s.try(with, seed+1).violates(s.isFailure)) &&
+		s.isFreeOf(without, s.isFailure)
+}
+
+// fitsBoundary reports whether the model loses a bug just where it loses the failure, and the bug is documented to
+// violate a property that the run violates.
+func (s *search) fitsBoundary(bug model.BugInfo) bool {
+	fact := facts.Of(bug.Bug.String())
+	if !fact.Has(s.lastFailing) && !slices.Contains(model.SurplusBugs(s.lastFailing), bug.Bug) {
+		return false
+	}
+	violates := func(property string) bool {
+		v := s.failure.Report.Verdict(property)
+		return v.Status == verdict.Violated && v.Early == s.failure.isEarly()
+	}
+	return bug.Rung != "score" && violates(bug.Property) ||
+		slices.ContainsFunc(scenarios.Reports(), func(r scenarios.Report) bool {
+			return r.Fact == fact.ID && violates(r.Property)
+		})
+}
+
+// bugsOfNewest attributes the same failure in the newest release, which has its fixes as switches. It leaves out the
+// bugs that are known to be younger than the failing version.
+func (s *search) bugsOfNewest() []string {
+	if attribution.Covers(s.failure.Algorithm) && !s.Plan.NamesVersions() {
+		return nil // Attribution has tried these fixes already.
+	}
+	property := s.failure.Property
+	names, ok := s.openBugs[property]
+	if !ok {
+		newest, _, _ := model.ForVersion(facts.Read("ziti").Newest)
+		in := s.allAt(newest.Name)
+		if o := s.run(in, s.failure.Seed); o != nil && resultOf(o).violates(s.isFailure) {
+			names, _ = attribution.Diagnose(o, property, s.rerun(s.failure, in.set)) // Too large a run gets no name.
+		}
+		if s.openBugs == nil {
+			s.openBugs = map[string][]string{}
+		}
+		s.openBugs[property] = names
+	}
+	return slices.DeleteFunc(slices.Clone(names), func(name string) bool {
+		fact := facts.Of(name)
+		return fact.In == "ziti" && !fact.Unknown && !slices.ContainsFunc(s.versions(), fact.Has)
+	})
+}

@@ -1,0 +1,174 @@
+package advice
+
+import (
+	"slices"
+	"strings"
+
+	"gyre/checker/verdict"
+	"gyre/internal/ziti/study/doubt"
+	"gyre/model"
+	"gyre/scenarios/plan"
+	"gyre/scenarios/play"
+	"gyre/sim"
+)
+
+const (
+	scenarioSeeds = 10 // with which a version has to pass the scenario
+	fewSeeds      = 3  // for an upgrade, and for a comparison with and without a bug
+
+	// A setup gets a third and further seeds only within setupEvents. No trial begins after totalEvents.
+	setupEvents = 2_000_000
+	totalEvents = 10_000_000
+
+	// learnedMax bounds the results that Learn keeps of one setup.
+	learnedMax = 10 * scenarioSeeds
+)
+
+// A setup is all that decides a run, except the seed.
+type setup struct {
+	plan      *plan.Plan
+	algorithm model.Algorithm
+	set       []string
+	focus     sim.Time
+}
+
+// Setups with the same key have the same results.
+type setupKey struct {
+	plan, algorithm, set string
+	focus                sim.Time
+}
+
+func (a *Adviser) keyOf(s setup) setupKey {
+	if len(s.plan.SDKs) == 0 { // Turning switches off cannot fail.
+		s.algorithm, _ = s.algorithm.WithSwitches(s.algorithm.Switches().Minus(model.OnlySDKs().Switches()))
+	}
+	key := setupKey{algorithm: s.algorithm.Name, set: strings.Join(slices.Sorted(slices.Values(s.set)), " "),
+		focus: s.focus}
+	if s.plan != a.Plan {
+		key.plan = s.plan.String()
+	}
+	if s.plan.NamesVersions() { // Only then do the nodes know their version.
+		key.algorithm += s.algorithm.Version
+	}
+	return key
+}
+
+// A result is what advice needs of a run. The zero value stands for a run that was not made, or was cut short.
+type result struct {
+	complete bool
+	problems []verdict.Verdict // violated or unknown
+	dark     bool              // some clients cannot reach a service at the end
+	events   uint64
+}
+
+func resultOf(o *play.Outcome) result {
+	r := result{complete: o.Fault == nil && o.Limit == nil, dark: len(o.Report.Dark) > 0, events: o.Events}
+	for _, v := range o.Report.Verdicts {
+		if v.Status == verdict.Violated || v.Status == verdict.Unknown {
+			r.problems = append(r.problems, v)
+		}
+	}
+	return r
+}
+
+// violates reports whether the run has a violation that meets a condition.
+func (r result) violates(meets func(verdict.Verdict) bool) bool {
+	return slices.ContainsFunc(r.problems, func(v verdict.Verdict) bool {
+		return v.Status == verdict.Violated && meets(v)
+	})
+}
+
+// isFreeOf reports whether the run is complete, and has no problem that meets a condition.
+func (r result) isFreeOf(meets func(verdict.Verdict) bool) bool {
+	return r.complete && !slices.ContainsFunc(r.problems, meets)
+}
+
+func isBinding(v verdict.Verdict) bool { return !v.Advisory }
+
+// Learn records a run of the scenario that the caller has made with these settings. That saves a trial, and a version
+// that has failed with any seed is not advised.
+func (a *Adviser) Learn(o *play.Outcome, set []string) {
+	known, r := a.resultsOf(setup{a.Plan, o.Algorithm, set, a.Focus}), resultOf(o)
+	if len(known) < scenarioSeeds || len(known) < learnedMax && !r.isFreeOf(isBinding) {
+		known[o.Seed] = r
+	}
+}
+
+func (a *Adviser) resultsOf(s setup) map[sim.Seed]result {
+	if a.results == nil {
+		a.results, a.doubts = map[setupKey]map[sim.Seed]result{}, map[doubtKey]string{}
+	}
+	key := a.keyOf(s)
+	if a.results[key] == nil {
+		a.results[key] = map[sim.Seed]result{}
+	}
+	return a.results[key]
+}
+
+// run makes a trial. It returns nil if the budget is used up, or the setup cannot run.
+func (a *Adviser) run(s setup, seed sim.Seed) *play.Outcome {
+	if a.spent > totalEvents {
+		return nil
+	}
+	o, err := a.Trials.Run(s.plan, play.Options{
+		Algorithm: s.algorithm, Set: s.set, Focus: s.focus, Seed: &seed, Events: a.Events,
+		NoDigest: true, Lean: true, Hush: true,
+	})
+	if err != nil {
+		return nil
+	}
+	a.spent += o.Events
+	return o
+}
+
+// try returns the result of a setup with a seed, and runs it if necessary.
+func (a *Adviser) try(s setup, seed sim.Seed) result {
+	known := a.resultsOf(s)
+	if _, ok := known[seed]; !ok {
+		known[seed] = result{}
+		if o := a.run(s, seed); o != nil {
+			known[seed] = resultOf(o)
+		}
+	}
+	return known[seed]
+}
+
+// always reports whether a condition holds for all results of a setup: those that are known, and those of n seeds.
+func (a *Adviser) always(s setup, n sim.Seed, holds func(result) bool) bool {
+	for _, r := range a.resultsOf(s) {
+		if !holds(r) {
+			return false
+		}
+	}
+	var events uint64
+	for i := sim.Seed(0); i < n && (i < 2 || events < setupEvents); i++ {
+		r := a.try(s, a.FirstSeed+i)
+		if !holds(r) {
+			return false
+		}
+		events += r.events
+	}
+	return true
+}
+
+// Versions that the model does not tell apart can differ in their doubts.
+type doubtKey struct {
+	setupKey
+	version string
+}
+
+// doubtAbout returns the first reason that find has to distrust the first seed of a setup, or "".
+func (a *Adviser) doubtAbout(s setup, find func(o *play.Outcome, version string) []doubt.Doubt) string {
+	key := doubtKey{a.keyOf(s), s.algorithm.Version}
+	why, ok := a.doubts[key]
+	if ok {
+		return why
+	}
+	if o := a.run(s, a.FirstSeed); o == nil {
+		why = "the scenario is too large to look for gaps of the model"
+	} else if doubts := find(o, key.version); len(doubts) > 0 {
+		why = doubts[0].Why
+	}
+	a.doubts[key] = why
+	return why
+}

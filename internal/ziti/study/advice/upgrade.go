@@ -1,0 +1,243 @@
+package advice
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"gyre/checker/verdict"
+	"gyre/internal/cli"
+	"gyre/internal/ziti/study/doubt"
+	"gyre/model"
+	"gyre/model/facts"
+	"gyre/scenarios/play"
+	"gyre/sim"
+)
+
+// An Upgrade is the result of the search for a later version.
+type Upgrade struct {
+	To    string `json:"to,omitempty"`    // empty if no version can be advised
+	Seeds int    `json:"seeds,omitempty"` // with which it has passed
+	Text  string `json:"text"`
+
+	hasCaveat bool
+}
+
+// caveatsMax is how many passing versions are examined for one without a caveat, besides the newest stable one.
+const caveatsMax = 3
+
+// A search tries later versions for one failure.
+type search struct {
+	*Adviser
+	failure Failure
+	version string // of the nodes that the scenario does not pin
+
+	// cured is the first version that does not show the failure, though it may show another. from is the version that it
+	// replaces, and lastFailing the one that was tried before it.
+	from, lastFailing, cured string
+	fatal                    []span // versions that pass, but whose upgrade does lasting damage
+}
+
+// A route is a way to bring a later version into the scenario.
+type route struct {
+	from     string // the oldest version that it replaces
+	setup    func(version string) setup
+	isTarget bool // it replaces only the targets of the scenario's own upgrades
+}
+
+// findUpgrade returns the advice on later versions, or nil if there are none. If the scenario is itself an upgrade, it
+// first tries other targets for that.
+func (s *search) findUpgrade() *Upgrade {
+	targets, lastUpgrade := upgradesIn(s.Plan)
+	if targets != nil {
+		retarget := route{from: slices.MinFunc(targets, compareVersions), isTarget: true, setup: func(version string) setup {
+			in := s.setupOf(unchanged, atLeast(version))
+			in.focus = lastUpgrade
+			return in
+		}}
+		if in := retarget.setup(retarget.from); s.failure.Report.Verdict(s.failure.Property).At < lastUpgrade &&
+			s.isFreeOf(in, s.outlastsUpgrade) {
+			return s.recommend(retarget, retarget.from)
+		}
+		if u := s.follow(retarget); u != nil {
+			return u
+		}
+	}
+	oldest := slices.MinFunc(s.versions(), compareVersions)
+	if u := s.follow(route{from: oldest, setup: func(v string) setup {
+		return s.setupOf(atLeast(v), atLeast(v))
+	}}); u != nil {
+		return u
+	}
+	switch {
+	case !facts.Older(oldest, facts.Read("ziti").Newest):
+		return nil
+	case s.spent > totalEvents:
+		return &Upgrade{Text: "unknown: the scenario is too large to try all later versions; gyre shrink shortens it"}
+	case s.fatal != nil:
+		return &Upgrade{Text: "later versions pass, but none can be advised" + s.warning()}
+	case s.cured != "":
+		return &Upgrade{Text: plain(s.cured) + " does not have this failure, but no later version passes the whole scenario"}
+	}
+	return &Upgrade{Text: "no later version passes this scenario"}
+}
+
+// versions returns the versions that the nodes of the failed run have at some time.
+func (s *search) versions() []string {
+	all, _ := upgradesIn(s.Plan)
+	for _, v := range s.Plan.Versions {
+		all = append(all, versionOf(v.Release))
+	}
+	return slices.Compact(append(all, s.version))
+}
+
+// setupOf returns the scenario with other initial versions, and other targets of its upgrades.
+func (s *search) setupOf(initial, target renaming) setup {
+	algorithm, _, _ := model.RunAs(initial(s.version))
+	return setup{withVersions(s.Plan, initial, target), algorithm, s.failure.settingsOf(algorithm.Version), s.Focus}
+}
+
+// follow returns the oldest version on a route that can be advised, preferring one without a caveat, or nil.
+func (s *search) follow(r route) (best *Upgrade) {
+	isProblem := func(v verdict.Verdict) bool { return isBinding(v) || s.isFailure(v) }
+	if r.isTarget {
+		isProblem = s.outlastsUpgrade
+	}
+	previous, caveats := r.from, 0
+	for _, versions := range spansAfter(s.Plan, r.from) {
+		version, isPrerelease := versions.first, strings.Contains(versions.first, "-")
+		if best != nil && (isPrerelease || s.spent > setupEvents) {
+			break
+		}
+		if caveats >= caveatsMax && versions.last != facts.Read("ziti").Stable {
+			continue
+		}
+		in := r.setup(version)
+		if s.cured == "" && s.isFreeOf(in, s.isFailure) {
+			s.from, s.lastFailing, s.cured = r.from, previous, version
+		}
+		previous = versions.last
+		if !s.isFreeOf(in, isProblem) {
+			continue
+		}
+		if !r.isTarget && !s.always(s.upgradeTo(version), fewSeeds, survives) {
+			if s.try(s.upgradeTo(version), s.FirstSeed).complete {
+				s.fatal = append(s.fatal, versions)
+			}
+			continue
+		}
+		u := s.recommend(r, version)
+		if !u.hasCaveat {
+			return u
+		}
+		best, caveats = cmp.Or(best, u), caveats+1
+	}
+	return best
+}
+
+// isFreeOf reports whether a setup has no such problem, with the seed of the failure and with others.
+func (s *search) isFreeOf(in setup, isProblem func(verdict.Verdict) bool) bool {
+	passes := func(r result) bool { return r.isFreeOf(isProblem) }
+	return passes(s.try(in, s.failure.Seed)) && s.always(in, scenarioSeeds, passes)
+}
+
+// isFailure reports whether a verdict of a trial shows the failure in question.
+func (s *search) isFailure(v verdict.Verdict) bool {
+	own := s.failure.Report.Verdict(s.failure.Property)
+	isOnlyAnswer := v.Advisory && own.Problem == verdict.Oscillates
+	isOnlyAtStart := v.Early && v.At < s.Focus && !own.Early
+	isMilder := own.Going && !v.Going && v.Status == verdict.Violated
+	return v.Property == own.Property && !isOnlyAnswer && !isOnlyAtStart && !isMilder
+}
+
+// outlastsUpgrade reports whether a problem counts against the target of the scenario's upgrade. No target can keep the
+// old version from failing while that still runs, but an outage during the upgrade counts.
+func (s *search) outlastsUpgrade(v verdict.Verdict) bool {
+	return isBinding(v) && (!v.Early || v.Property == "reachable" && v.At >= s.Focus)
+}
+
+// upgradeTo returns the setup of a rolling upgrade from the failing versions.
+func (s *search) upgradeTo(version string) setup {
+	in := s.setupOf(unchanged, unchanged)
+	in.plan = rollingUpgrade(s.Plan, s.version, version)
+	in.set = slices.DeleteFunc(in.set, func(setting string) bool { return strings.HasPrefix(setting, outageLimit+"=") })
+	_, in.focus = upgradesIn(in.plan)
+	return in
+}
+
+// survives reports whether an upgrade has left the cluster working.
+func survives(r result) bool {
+	return r.complete && !r.dark && !r.violates(func(v verdict.Verdict) bool {
+		return v.Going || v.Property == "no-missing"
+	})
+}
+
+// recommend returns the advice to take a version that has passed, with the first caveat that there is.
+func (s *search) recommend(r route, version string) *Upgrade {
+	in := r.setup(version)
+	u := &Upgrade{To: plain(version), Seeds: len(s.resultsOf(in))}
+	name, seeds, caveat := u.To, cli.Plural(u.Seeds, "seed"), ""
+	if strings.Contains(name, "-") {
+		name = "the prerelease " + name
+	}
+	if r.isTarget {
+		u.Text, caveat = "upgrade to "+name+" instead", s.doubtAbout(in, doubt.Faults)
+		if version == r.from {
+			u.Text = "finish the upgrade"
+		}
+		u.Text += fmt.Sprintf(". With %s, nothing fails once that upgrade is complete", seeds)
+		if !s.isFreeOf(in, isBinding) {
+			u.Text += "; until then, the old version still can"
+		}
+	} else {
+		u.Text = fmt.Sprintf("upgrade to %s, controllers first. It passes with %s", name, seeds)
+		caveat = s.upgradeCaveat(version)
+		if why := s.doubtAbout(in, doubt.Of); why != "" {
+			caveat = strings.TrimSuffix(why+"; and "+caveat, "; and ")
+		}
+	}
+	if caveat != "" {
+		u.Text, u.hasCaveat = u.Text+". But "+caveat, true
+	}
+	u.Text += s.warning()
+	return u
+}
+
+// upgradeCaveat says what harm an upgrade does that the cluster survives. It returns "" if there is none.
+func (s *search) upgradeCaveat(version string) string {
+	in := s.upgradeTo(version)
+	isHarm := func(v verdict.Verdict) bool {
+		return v.Status == verdict.Violated && v.At >= sim.Time(upgradeStart) && s.outlastsUpgrade(v)
+	}
+	for seed := s.FirstSeed; seed != s.FirstSeed+fewSeeds; seed++ {
+		problems := s.resultsOf(in)[seed].problems
+		if i := slices.IndexFunc(problems, isHarm); i >= 0 {
+			return "the upgrade itself can fail: " + problems[i].Sentence().Brief()
+		}
+	}
+	return s.doubtAbout(in, func(o *play.Outcome, from string) []doubt.Doubt {
+		anyway := doubt.Faults(s.failure.Outcome, from)
+		return slices.DeleteFunc(doubt.Faults(o, from), func(d doubt.Doubt) bool {
+			return slices.ContainsFunc(anyway, func(old doubt.Doubt) bool { return old.Why == d.Why })
+		})
+	})
+}
+
+// warning returns a further sentence about the versions to avoid, or "".
+func (s *search) warning() string {
+	if s.fatal == nil {
+		return ""
+	}
+	var names []string
+	bug, isThatBug := facts.Of(emptyList), true
+	for _, v := range s.fatal {
+		names = append(names, strings.Join(slices.Compact([]string{plain(v.first), plain(v.last)}), "-"))
+		isThatBug = isThatBug && bug.Has(v.first)
+	}
+	text := ". An upgrade to " + strings.Join(names, " or ") + " ends in an outage"
+	if isThatBug {
+		text += " (" + bug.Issue + ")"
+	}
+	return text
+}
