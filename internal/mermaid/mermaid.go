@@ -24,6 +24,11 @@ func (s *Sequence) Message(from, to, label string) {
 	s.add("%s->>%s: %s", identifier(from), identifier(to), escape(label))
 }
 
+// Lost adds an arrow that ends in a cross, for a message that does not arrive.
+func (s *Sequence) Lost(from, to, label string) {
+	s.add("%s-x%s: %s", identifier(from), identifier(to), escape(label))
+}
+
 // Note adds a note that spans the columns from first to last, which may be the same.
 func (s *Sequence) Note(first, last, label string) {
 	over := identifier(first)

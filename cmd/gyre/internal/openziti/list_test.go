@@ -14,8 +14,9 @@ func TestListShowsTheNamedItems(t *testing.T) {
 		lines      int
 	}{
 		{"bugs S24", "versions of ziti: all. Not fixed by", 1},
-		{"bugs S33", "versions: not known", 1},
+		{"bugs S43", "versions: not known", 1},
 		{"bugs S06", "a restarted router makes new ids", 1},
+		{"bugs S33", "since v1.4.0", 1},
 		{"suspects S24", "gyre run scenarios/suspects/S24-twins.txt", 1},
 		{"bugs b24 B01", "ziti#3609", 2},
 		{"bugs ziti#1936 --json", `"name":"B01"`, 1},

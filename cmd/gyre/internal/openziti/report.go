@@ -2,16 +2,22 @@ package openziti
 
 import (
 	"fmt"
+	"io"
+	"os"
+	"regexp"
 
 	"github.com/spf13/cobra"
 
 	"gyre/cmd/gyre/internal/command"
 	"gyre/internal/cli"
 	"gyre/internal/report/reportfile"
+	"gyre/internal/safefile"
 	"gyre/internal/ziti/campaign/corpus"
 	"gyre/internal/ziti/campaign/fuzz"
+	"gyre/internal/ziti/report/bugreport"
 	"gyre/internal/ziti/report/runpage"
 	"gyre/internal/ziti/report/runreport"
+	"gyre/internal/ziti/study/catalogue"
 	"gyre/scenarios/play"
 )
 
@@ -73,4 +79,42 @@ func ReportSaved(path, output string) error {
 	page := runpage.Build(example)
 	page.Command = "gyre replay " + cli.Quote(path)
 	return reportfile.SavePage(output, page)
+}
+
+var bugName = regexp.MustCompile(`^[BbSs]\d+$`)
+
+// IsBugName reports whether an argument names an open bug or looks like S33 or B24, and is not the name of a file.
+func IsBugName(name string) bool {
+	if _, err := os.Stat(name); err == nil {
+		return false
+	}
+	_, err := catalogue.FindOpenBug(name)
+	return err == nil || bugName.MatchString(name)
+}
+
+// ReportBug prints the report on an open bug of OpenZiti, or writes it to the file that --output names.
+func ReportBug(cmd *cobra.Command, name, output string) error {
+	if err := command.AllowOnlyFlags(cmd, "does not apply to a bug report", []string{"output"}); err != nil {
+		return err
+	}
+	bug, err := catalogue.FindOpenBug(name)
+	if err != nil {
+		return cli.Usage("%w", err)
+	}
+	text, err := bugreport.Markdown(bug)
+	if err != nil {
+		return err
+	}
+	if !cmd.Flags().Changed("output") {
+		_, err := io.WriteString(cmd.OutOrStdout(), text)
+		return err
+	}
+	if err := reportfile.Writable([][2]string{{"--output", output}}); err != nil {
+		return err
+	}
+	if err := safefile.Replace(output, text); err != nil {
+		return err
+	}
+	fmt.Fprintf(cmd.OutOrStdout(), "written to %s\n", output)
+	return nil
 }

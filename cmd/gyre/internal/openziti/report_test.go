@@ -43,3 +43,31 @@ func TestReport(t *testing.T) {
 		}
 	}
 }
+
+func TestReportOnAnOpenBugIsMarkdown(t *testing.T) {
+	printed, stderr, code := cmdtest.Run(t, "report", "s3")
+	if code != command.ExitOK || !strings.HasPrefix(printed, "# ") || !strings.Contains(printed, "gyre report S03") {
+		t.Fatalf("exit %d: %s%s", code, printed, stderr)
+	}
+	file := filepath.Join(t.TempDir(), "S03.md")
+	cmdtest.Run(t, "report", "S03", "-o", file)
+	if written, err := os.ReadFile(file); err != nil || string(written) != printed {
+		t.Errorf("the file differs from what was printed (%v):\n%s", err, written)
+	}
+	for args, want := range map[string]string{
+		"S99": "gyre list suspects", "B24": "gyre list bugs", "S07": "no harm", "S03 --seed 2": "--seed does not apply",
+	} {
+		if _, stderr, code := cmdtest.Run(t, strings.Fields("report "+args)...); code != command.ExitBadUsage ||
+			!strings.Contains(strings.Join(strings.Fields(stderr), " "), want) {
+			t.Errorf("gyre report %s: exit %d, want %q in: %s", args, code, want, stderr)
+		}
+	}
+}
+
+func TestMermaidExportDrawsAFailureThatIsNoSpin(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "bug.mmd")
+	cmdtest.Run(t, "run", "scenarios/suspects/S33-allowed-too-late.txt", "-a", "ziti-2.1.0", "--export", "mermaid="+file)
+	if diagram, err := os.ReadFile(file); err != nil || !strings.Contains(string(diagram), "create t1: failed") {
+		t.Errorf("%v:\n%s", err, diagram)
+	}
+}

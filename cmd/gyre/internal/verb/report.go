@@ -13,21 +13,26 @@ import (
 	"gyre/internal/report/reportfile"
 )
 
-// ReportCommand returns the command gyre report, which writes an HTML report of a run, a sweep or a campaign.
+// ReportCommand returns the command gyre report, which writes an HTML report of a run, a sweep or a campaign, or a
+// bug report for OpenZiti.
 func ReportCommand() *cobra.Command {
 	var f subject.ReportFlags
 	cmd := &cobra.Command{
-		Use:   "report SCENARIO | FILE | DIR [EARLIER DIR]",
-		Short: "Write an HTML report of a run",
+		Use:   "report SCENARIO | FILE | DIR [EARLIER DIR] | BUG",
+		Short: "Write an HTML report of a run, or a bug report for OpenZiti",
 		Long: `Report runs a scenario and writes a self-contained HTML file with the verdict, the command that reproduces the
 run, and charts of what happened. It also takes any saved failure, and a map that gyre sweep has saved.
 
 Given a directory, it replays all failures in it, and exits as gyre replay does. If gyre fuzz has written the directory,
-the report also shows how the coverage of that search grew. Given a second directory, it compares the two searches.`,
+the report also shows how the coverage of that search grew. Given a second directory, it compares the two searches.
+
+Given an open bug of OpenZiti (gyre list suspects), it prints a bug report in Markdown: the symptom, the versions, the
+deciding lines of OpenZiti's source, a scenario with its sequence diagram, and a fix. It sends nothing.`,
 		Example: `  gyre report FILE                      # a saved failure
   gyre report leader-spin -o spin.html  # a scenario, to this file
   gyre report DIR                       # all failures that a search has saved
-  gyre report DIR OLDER                 # and what is new since OLDER`,
+  gyre report DIR OLDER                 # and what is new since OLDER
+  gyre report S33 -o S33.md             # an open bug of OpenZiti`,
 		Args:              cobra.ArbitraryArgs,
 		ValidArgsFunction: openziti.CompleteScenario,
 		RunE:              func(cmd *cobra.Command, _ []string) error { return writeReport(cmd, &f) },
@@ -52,6 +57,8 @@ func writeReport(cmd *cobra.Command, f *subject.ReportFlags) error {
 		return cli.Usage("gyre report %s %s: only the directories of two campaigns can be compared", names[0], names[1])
 	case len(names) == 1 && openziti.IsSweepMap(names[0]):
 		return openziti.ReportSweepMap(names[0], f.Output)
+	case len(names) == 1 && openziti.IsBugName(names[0]):
+		return openziti.ReportBug(cmd, names[0], f.Output)
 	}
 	t, err := openOperand(cmd)
 	if err != nil {

@@ -34,6 +34,11 @@ const (
 // suspects lists the bugs that docs/openziti/open-bugs.md documents. If several fixes remove a violation, the first
 // one counts, so narrow fixes come before those that include them.
 var suspects = []suspect{
+	{4, missing, "a router takes a controller's question for proof that a terminator exists"},
+	{12, missing + " " + staleAnswer, "a controller confirms a create from its own row after the write has failed"},
+	{42, staleAnswer, "a leader that is behind its log confirms a terminator that is gone"},
+	{16, missing, "a router does not notice that the leader is back"},
+	{32, missing + " " + staleAnswer, "a follower confirms a program's terminator that is gone"},
 	{3, missing, "a terminator that an operator has deleted stays away"},
 	{11, storm + " " + leftOver, "a refused delete is sent again at once"},
 	{5, leftOver, "a new leader does not know which terminators are still to be validated"},
@@ -52,18 +57,13 @@ var suspects = []suspect{
 	{34, delayed, "a create that gets no answer waits for minutes"},
 	{38, delayed, "a router sends few creates at a time, long after the controllers were busy"},
 	{27, delayed, "a repeated create keeps the slot of its earlier attempt for up to a minute"},
-	{39, delayed, "a controller drops changes of policy that wait for a full send queue"},
+	{39, delayed, "a controller drops changes of policy that wait for a full send queue (withdrawn)"},
 	{30, delayed, "a delete that found no controller sleeps on"},
 	{40, missing + " no-storm", "a program does not host while the controller that it asks has no channel to its router"},
 	{44, missing, "a program does not listen again when it may host its service again"},
 	{45, "no-spin", "late copies of a forwarded create bring a deleted terminator back"},
 	{46, "no-storm", "a router ignores the leader after a restarted follower has sent a higher index"},
 	{41, "no-storm", "a program repeats a refused bind at once"},
-	{4, missing, "a router takes a controller's question for proof that a terminator exists"},
-	{12, missing + " " + staleAnswer, "a controller confirms a create from its own row after the write has failed"},
-	{42, staleAnswer, "a leader that is behind its log confirms a terminator that is gone"},
-	{16, missing, "a router does not notice that the leader is back"},
-	{32, missing + " " + staleAnswer, "a follower confirms a program's terminator that is gone"},
 	{47, missing, "a program keeps asking a controller that has left the cluster"},
 	{48, missing + " no-stuck", "a legacy session outlives the membership of its controller (withdrawn)"},
 	{49, "reachable", "a program waits for minutes before it dials a router that is back"},
@@ -103,7 +103,7 @@ func Named(name string) Bug {
 	if name == "" {
 		return Bug{}
 	}
-	for _, s := range suspects {
+	for _, s := range append(slices.Clip(suspects), sharedIdentity) {
 		if s.id.String() == name {
 			return Bug{Name: name, Title: s.title,
 				Known: "the release is documented to have it, in docs/openziti/open-bugs.md"}

@@ -35,6 +35,9 @@ func Diagnose(failed *play.Outcome, property string, run RunFunc) (names []strin
 		}
 		return o, err
 	})
+	if e.isDueToTwins(property) && err == nil {
+		return []string{sharedIdentity.id.String()}, nil
+	}
 	find := e.bugs
 	if !Covers(failed.Algorithm) {
 		find = e.bugsOfFrozenRelease

@@ -17,6 +17,7 @@ import (
 	"gyre/internal/ziti/clusterlog/modellog"
 	"gyre/internal/ziti/report/clusterrecording"
 	"gyre/internal/ziti/report/runreport"
+	"gyre/internal/ziti/report/sequence"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -43,9 +44,8 @@ func formats() []format {
 		all = append(all, format{f.Name, "FILE", f.Help, toFile(f)})
 	}
 	return append(all,
-		format{"mermaid", "FILE", "one cycle of a spin, or why programs have failed, as a sequence diagram",
-			spinDiagram((*verdict.Dispute).Mermaid)},
-		format{"sequence", "FILE", "one cycle of a spin as a picture, in SVG", spinDiagram(Sequence)})
+		format{"mermaid", "FILE", "the steps of a failure, as a sequence diagram", toDiagram(mermaidDiagram)},
+		format{"sequence", "FILE", "one cycle of a spin as a picture, in SVG", toDiagram(svgDiagram)})
 }
 
 // Usage is the help of --export.
@@ -152,19 +152,53 @@ func toFile(f export.Format) func(string, *plan.Plan, []play.Options) (finishFun
 	}
 }
 
-// spinDiagram turns a drawing function into an export format. The export draws one cycle (a Dispute) of the first
-// spin, that is, of a terminator that is created and deleted over and over. It fails if no run has such a cycle.
-func spinDiagram(draw func(*verdict.Dispute) string) func(string, *plan.Plan, []play.Options) (finishFunc, error) {
+// A drawFunc draws a failure in some runs. Its error says what the runs lack.
+type drawFunc func([]runreport.Run) (string, error)
+
+// toDiagram turns a drawing function into an export format.
+func toDiagram(draw drawFunc) func(string, *plan.Plan, []play.Options) (finishFunc, error) {
 	return func(path string, _ *plan.Plan, _ []play.Options) (finishFunc, error) {
 		return func(runs []runreport.Run) error {
-			for _, r := range runs {
-				for i := range r.Report.Verdicts {
-					if d := r.Report.Verdicts[i].Dispute; d != nil {
-						return safefile.Replace(path, draw(d))
-					}
-				}
+			diagram, err := draw(runs)
+			if err != nil {
+				return fmt.Errorf("%s: %w, so there is nothing to draw", path, err)
 			}
-			return fmt.Errorf("%s: nothing spins, so there is nothing to draw", path)
+			return safefile.Replace(path, diagram)
 		}, safefile.Writable(path)
 	}
+}
+
+// firstCycle returns one cycle of the first spin, or nil if nothing spins.
+func firstCycle(runs []runreport.Run) *verdict.Dispute {
+	for _, r := range runs {
+		for i := range r.Report.Verdicts {
+			if d := r.Report.Verdicts[i].Dispute; d != nil {
+				return d
+			}
+		}
+	}
+	return nil
+}
+
+func svgDiagram(runs []runreport.Run) (string, error) {
+	if cycle := firstCycle(runs); cycle != nil {
+		return Sequence(cycle), nil
+	}
+	return "", errors.New("nothing spins")
+}
+
+// mermaidDiagram draws one cycle of a spin, or else the first violation.
+func mermaidDiagram(runs []runreport.Run) (string, error) {
+	if cycle := firstCycle(runs); cycle != nil {
+		return cycle.Mermaid(), nil
+	}
+	for _, r := range runs {
+		for i := range r.Report.Verdicts {
+			v := &r.Report.Verdicts[i]
+			if r.Fault == nil && v.Status == verdict.Violated && (r.CountsAsFailure(v) || r.Plan.Expects(v.Property)) {
+				return sequence.Mermaid(r.Outcome, v.Subject, v.At), nil
+			}
+		}
+	}
+	return "", errors.New("nothing is violated")
 }

@@ -1,5 +1,6 @@
-// Package catalogue demonstrates the bugs in model.Catalogue. It runs the scenario of each bug twice: with an
-// algorithm that has the bug, and with one that does not.
+// Package catalogue describes and demonstrates OpenZiti's bugs: those of its history, which model.Catalogue lists, and
+// the open ones in open.yaml. It runs the scenario of each bug twice: with an algorithm that has the bug, and with one
+// that does not.
 package catalogue
 
 import (
@@ -61,13 +62,19 @@ func Show(bug model.BugInfo) (*Shown, error) {
 	return shown, shown.check()
 }
 
-// runWith runs p with the named algorithm. An internal fault or an exceeded limit is returned as an error.
+// runWith runs p with the named algorithm.
 func runWith(p *plan.Plan, algorithm string) (*play.Outcome, error) {
 	a, err := plan.Algorithm(algorithm)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", p.Name, err)
 	}
-	o, err := play.Run(p, play.Options{Algorithm: a})
+	return runToEnd(p, play.Options{Algorithm: a})
+}
+
+// runToEnd is like play.Run, but returns an internal fault or an exceeded limit as an error.
+func runToEnd(p *plan.Plan, options play.Options) (*play.Outcome, error) {
+	algorithm := options.Algorithm.Name
+	o, err := play.Run(p, options)
 	switch {
 	case err != nil:
 		return nil, err

@@ -61,7 +61,7 @@ func (d *Derived) versionStatement(labelBefore, marker string) (string, error) {
 			return "", fmt.Errorf("facts.table has no %s", id)
 		}
 		text := d.history(f).Versions(f)
-		// The bold label, **Versions**, is used on the page about open bugs, which gives only the affected range.
+		// The bold label, **Versions**, gives only the affected range.
 		if isBold := strings.HasPrefix(labelBefore, "*"); isBold {
 			text = d.history(f).Span(f) + "."
 		}

@@ -1,0 +1,101 @@
+package bugreport
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"gyre/internal/testkit/check"
+	"gyre/internal/testkit/golden"
+	"gyre/internal/testkit/longtest"
+	"gyre/internal/ziti/study/catalogue"
+)
+
+func reportOn(t *testing.T, name string) string {
+	t.Helper()
+	bug, err := catalogue.FindOpenBug(name)
+	check.Must(t, err)
+	text, err := Markdown(bug)
+	check.Must(t, err)
+	return text
+}
+
+// These are a full report, one with only the lines and preconditions, one without a demonstration, a withdrawn one,
+// and one from the real code.
+func TestReportsMatchGoldenFiles(t *testing.T) {
+	for _, name := range []string{"S15", "S43", "S10", "S39", "raft-log"} {
+		golden.CheckFile(t, "testdata/"+name+".golden", reportOn(t, name))
+	}
+}
+
+func TestTheBugsThatMatterMostHaveFullReports(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs ten scenarios three times")
+	for _, name := range []string{"S03", "S05", "S06", "S09", "S11", "S15", "S24", "S33", "S34", "S36"} {
+		text := reportOn(t, name)
+		for _, want := range []string{
+			"Still in v", "## Preconditions", "#L", "## On a real cluster", "\ncluster controllers=", "sequenceDiagram", "->>",
+			"## Proposed fix", "| with the fix |\n|---|--:|--:|\n| ", "The fix removes", "**Limits:**", "## Related issues",
+		} {
+			if !strings.Contains(text, want) {
+				t.Errorf("the report on %s lacks %q", name, want)
+			}
+		}
+	}
+}
+
+// table returns the rows of the index for the bugs that need a manual delete, or for the others. Only a bug whose fix
+// removes outages, or that a real cluster has shown, gets a row of its own.
+func table(manualDelete bool) string {
+	bugs := slices.DeleteFunc(slices.Clone(catalogue.OpenBugs().Bugs), func(b *catalogue.OpenBug) bool {
+		return b.ManualDelete != manualDelete || b.Withdrawn != "" || b.RealCode
+	})
+	outages := func(b *catalogue.OpenBug) catalogue.Outages { return *cmp.Or(b.Outages, &catalogue.Outages{}) }
+	slices.SortStableFunc(bugs, func(a, b *catalogue.OpenBug) int {
+		return outages(b).Removed - outages(b).Added - (outages(a).Removed - outages(a).Added)
+	})
+	text := "| bug | what goes wrong | outages removed | added | real cluster |\n|---|---|--:|--:|---|\n"
+	var rest []string
+	for _, b := range bugs {
+		o, seen := outages(b), "not tried"
+		if b.Unconfirmed {
+			seen = "not confirmed"
+		} else if b.Seen != "" {
+			seen = "seen"
+		}
+		if o.Removed < 2 && seen != "seen" || b.FixedBy != "" {
+			rest = append(rest, b.Name)
+			continue
+		}
+		text += fmt.Sprintf("| %s | %s | %d | %d | %s |\n", b.Name, b.Title, o.Removed, o.Added, seen)
+	}
+	slices.Sort(rest)
+	return text + "\nAlso: " + strings.Join(rest, ", ") + ".\n"
+}
+
+func TestIndexAgreesWithTheCatalogue(t *testing.T) {
+	const path = "../../../../docs/openziti/open-bugs.md"
+	data, err := os.ReadFile(path)
+	check.Must(t, err)
+	const opening, closing = "<!-- index -->\n", "<!-- /index -->\n"
+	parts := strings.Split(string(data), opening)
+	check.Equal(t, "tables in the page", len(parts)-1, 2)
+	page := parts[0]
+	for i, part := range parts[1:] {
+		_, after, _ := strings.Cut(part, closing)
+		page += opening + table(i == 1) + closing + after
+	}
+	golden.CheckFile(t, path, page)
+
+	for _, bug := range catalogue.OpenBugs().Bugs {
+		if !strings.Contains(page, bug.Name) {
+			t.Errorf("the page does not name %s", bug.Name)
+		}
+	}
+	sample := catalogue.OpenBugs().Sample
+	if want := fmt.Sprintf("%d of %d have an outage", sample.Outages, sample.Scenarios); !strings.Contains(page, want) {
+		t.Errorf("the page does not say that %s", want)
+	}
+}

@@ -1,0 +1,92 @@
+package catalogue
+
+import (
+	"fmt"
+	"strings"
+
+	"gyre/checker/verdict"
+	"gyre/internal/ziti/campaign/compare"
+	"gyre/model"
+	"gyre/model/facts"
+	"gyre/scenarios"
+	"gyre/scenarios/plan"
+	"gyre/scenarios/play"
+	"gyre/sim"
+)
+
+// NewestVersion returns the version of OpenZiti in which open bugs are demonstrated.
+func NewestVersion() string { return strings.TrimPrefix(facts.Read("ziti").Newest, "v") }
+
+// A Demonstration is the scenario of an open bug, run in the newest version without the bug's fix and with it.
+type Demonstration struct {
+	Bug          *OpenBug
+	Buggy, Fixed *play.Outcome
+}
+
+// Demonstrate runs the scenario of a bug whose Shows is set. It returns an error if the scenario does not show the bug,
+// or if the fix does not remove it.
+func Demonstrate(bug *OpenBug) (*Demonstration, error) {
+	text, ok := scenarios.AtPath(bug.Scenario)
+	if !ok {
+		return nil, fmt.Errorf("%s: there is no scenario %s", bug.Name, bug.Scenario)
+	}
+	p, err := plan.Parse(bug.Scenario, text)
+	if err != nil {
+		return nil, err
+	}
+	fix, err := model.ParseSwitches(bug.FixName(), model.SuspectFix)
+	if err != nil {
+		return nil, err
+	}
+	d := &Demonstration{Bug: bug}
+	if d.Buggy, err = runNewest(p, model.Switches{}); err != nil {
+		return nil, err
+	}
+	if d.Fixed, err = runNewest(p, fix); err != nil {
+		return nil, err
+	}
+	if err := d.check(fix); err != nil {
+		return nil, fmt.Errorf("%s, in %s: %w", bug.Name, bug.Scenario, err)
+	}
+	return d, nil
+}
+
+func runNewest(p *plan.Plan, fixes model.Switches) (*play.Outcome, error) {
+	newest, _, _ := model.ForVersion(NewestVersion())
+	a, err := newest.WithSwitches(newest.Switches().Union(fixes))
+	if err != nil {
+		return nil, err
+	}
+	return runToEnd(p, play.Options{Algorithm: a, Set: model.SettingsOf(NewestVersion()), Measure: true, Lean: true})
+}
+
+// check verifies that the bug does its harm, and that the harm goes away because the fix acts.
+func (d *Demonstration) check(fix model.Switches) error {
+	shows := d.Bug.Shows
+	if cost := compare.CostNamed(shows); cost != nil {
+		// Chance moves a cost by a few percent, so the fix has to save a third.
+		buggy, fixed := cost.Of(d.Buggy.Reading), cost.Of(d.Fixed.Reading)
+		if buggy == 0 || 3*fixed > 2*buggy {
+			return fmt.Errorf("the %s is %s, and %s with the fix", cost.Title, cost.Format(buggy), cost.Format(fixed))
+		}
+	} else {
+		buggy, fixed := d.Buggy.Report.Verdict(shows).Status, d.Fixed.Report.Verdict(shows).Status
+		if buggy != verdict.Violated || fixed != verdict.Holds {
+			return fmt.Errorf("the verdict on %s is %s, and %s with the fix", shows, buggy, fixed)
+		}
+	}
+	if d.Fixed.Acted.Intersect(fix).Empty() {
+		return fmt.Errorf("the fix for %s has not acted", fix)
+	}
+	return nil
+}
+
+// Harm returns the terminator that the bug harms, and a time at which it does so.
+func (d *Demonstration) Harm() (verdict.Subject, sim.Time) {
+	if cost := compare.CostNamed(d.Bug.Shows); cost != nil && cost.Span != nil {
+		span := cost.Span(d.Buggy.Reading)
+		return verdict.Subject{Router: span.Router, Service: span.Service}, span.From
+	}
+	v := d.Buggy.Report.Verdict(d.Bug.Shows)
+	return v.Subject, v.At
+}

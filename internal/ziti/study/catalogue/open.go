@@ -1,0 +1,154 @@
+package catalogue
+
+import (
+	"cmp"
+	_ "embed" // for open.yaml
+	"fmt"
+	"regexp"
+	"strconv"
+	"strings"
+	"sync"
+
+	"go.yaml.in/yaml/v3"
+)
+
+// An OpenBug is a bug that the newest version of OpenZiti still has. Its texts are Markdown for OpenZiti's maintainers.
+type OpenBug struct {
+	Name          string
+	Title         string
+	Symptom       string // what a user sees
+	Preconditions []string
+	ManualDelete  bool `yaml:"manual-delete"` // it does harm only after an operator has deleted a terminator
+	Source        []Lines
+
+	// Facts are the rows of package facts that have the affected versions, each with the part of OpenZiti that it is
+	// of, if there are several. Bugs that came with the same commit share a row.
+	Facts    []struct{ ID, Of string }
+	Versions string // a remark on them
+
+	Scenario string // a path in the repository
+	// Shows is the property that the scenario violates, or else the cost of gyre compare that the bug raises.
+	Shows   string
+	FixedBy string `yaml:"fixed-by"` // the bug whose fix removes this one, if it has none of its own
+	// NotShown says why the scenario does not demonstrate the bug, if Shows is empty.
+	NotShown string `yaml:"not-shown"`
+	// RealCode is set if the scenario shows the bug in OpenZiti's own code (gyre run --code), and not in the model.
+	RealCode bool `yaml:"real-code"`
+
+	Steps string // how to try it on a real cluster
+	Seen  string // what a real cluster did; empty if it was not tried
+	// Unconfirmed is set if that trial has not shown the bug.
+	Unconfirmed bool
+
+	Fix      string // in OpenZiti's terms; the model's table of switches has a line for every fix
+	Drawback string
+	Outages  *Outages
+	Upstream []string // what OpenZiti's issues, commits and comments say; empty if nobody has looked
+
+	Withdrawn string // why it is no bug of OpenZiti after all
+}
+
+// Outages is the effect of a fix on generated scenarios, as gyre compare --fixes has measured it.
+type Outages struct {
+	Removed, Added int
+	Cost           string // empty if no cost rises significantly
+}
+
+// Lines are lines of OpenZiti's source that decide a bug.
+type Lines struct {
+	At   string // repository/path:first-last
+	What string
+
+	Repository, Commit, Path string `yaml:"-"`
+	First, Last              int    `yaml:"-"`
+}
+
+// Permalink returns the address of the lines at the commit that was read.
+func (l Lines) Permalink() string {
+	return fmt.Sprintf("https://github.com/openziti/%s/blob/%s/%s#L%d-L%d", l.Repository, l.Commit, l.Path, l.First,
+		l.Last)
+}
+
+// FixName returns the name of the switch that removes the bug.
+func (b *OpenBug) FixName() string { return cmp.Or(b.FixedBy, b.Name) }
+
+// Command returns the command that runs the bug's scenario.
+func (b *OpenBug) Command() string {
+	if b.RealCode {
+		return "gyre run " + b.Scenario + " --code CHECKOUT"
+	}
+	return "gyre run " + b.Scenario + " -a " + NewestVersion()
+}
+
+// Open is the content of open.yaml.
+type Open struct {
+	Commits map[string]string // that were read, by repository
+	// Sample is what gyre compare --fixes has run to measure OpenBug.Outages.
+	Sample struct{ Scenarios, Outages int }
+	// Harmless has the weaknesses whose scenarios, in scenarios/suspects/scenes, have shown no harm.
+	Harmless []string
+	Bugs     []*OpenBug
+}
+
+//go:embed open.yaml
+var openYAML string
+
+// OpenBugs returns the catalogue of open bugs, which the caller must not change.
+var OpenBugs = sync.OnceValue(func() *Open {
+	open, err := parseOpen(openYAML)
+	if err != nil {
+		panic("open.yaml: " + err.Error()) // The file is part of the program.
+	}
+	return open
+})
+
+var linesSyntax = regexp.MustCompile(`^([\w-]+)/(\S+):(\d+)-(\d+)$`)
+
+func parseOpen(text string) (*Open, error) {
+	var open Open
+	decoder := yaml.NewDecoder(strings.NewReader(text))
+	decoder.KnownFields(true)
+	if err := decoder.Decode(&open); err != nil {
+		return nil, err
+	}
+	for _, bug := range open.Bugs {
+		for i := range bug.Source {
+			l := &bug.Source[i]
+			m := linesSyntax.FindStringSubmatch(l.At)
+			if m == nil {
+				return nil, fmt.Errorf("%s: %q is not of the form repository/path:first-last", bug.Name, l.At)
+			}
+			l.Repository, l.Commit, l.Path = m[1], open.Commits[m[1]], m[2]
+			l.First, _ = strconv.Atoi(m[3]) // An overflow fails the check of the range.
+			l.Last, _ = strconv.Atoi(m[4])
+			const commitLength, maxLines = 40, 50
+			if len(l.Commit) != commitLength {
+				return nil, fmt.Errorf("%s: commits has no full commit for %s", bug.Name, l.Repository)
+			}
+			if l.First < 1 || l.Last < l.First || l.Last-l.First >= maxLines {
+				return nil, fmt.Errorf("%s: %s is not a range of 1 to %d lines", bug.Name, l.At, maxLines)
+			}
+		}
+	}
+	return &open, nil
+}
+
+// FindOpenBug returns the open bug with a name. Case does not matter, and S3 means S03.
+func FindOpenBug(name string) (*OpenBug, error) {
+	if len(name) == len("S3") {
+		name = name[:1] + "0" + name[1:]
+	}
+	for _, bug := range OpenBugs().Bugs {
+		if strings.EqualFold(bug.Name, name) {
+			return bug, nil
+		}
+	}
+	for _, harmless := range OpenBugs().Harmless {
+		if strings.EqualFold(harmless, name) {
+			return nil, fmt.Errorf("there is nothing to report: %s has done no harm in scenarios/suspects/scenes/%[1]s.txt",
+				harmless)
+		}
+	}
+	return nil, fmt.Errorf("%s is not in the catalogue of open bugs (all: gyre list suspects; history: gyre list bugs)",
+		name)
+}

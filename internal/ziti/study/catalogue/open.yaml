@@ -1,0 +1,945 @@
+# The bugs that the newest version of OpenZiti still has. OpenBug in open.go explains the fields, and gyre report S33
+# renders an entry. The texts are for OpenZiti's maintainers, and use their terms: an ER/T is a router that hosts services
+# itself. Read every line that you link to, and every issue that you cite.
+
+commits:
+  ziti: 804f55abb3694c4fc1fd46a685df3a7775ee2414
+  sdk-golang: 9abff670f3cc2f5a7496c387579680c590827b9a
+  ziti-sdk-c: abc980ea56abf74ac8491a41fd386ac91b2acdde
+  channel: bee0793d7dfad4a4d16978890e1a26d75cff3194
+
+sample: {scenarios: 2000, outages: 174}
+
+harmless: [S07, S08, S13, S17, S20, S21, S22, S23, S25, S26, S28]
+
+bugs:
+  - name: S01
+    title: A router sends creates to a leader that it knows to be disconnected
+    symptom: >-
+      A service that a router begins to host just after the leader has died has no terminator for two to three minutes,
+      although the router is connected to healthy controllers.
+    preconditions:
+      - A cluster whose leader has died or hangs, and a router that has not heard of the next leader yet.
+      - >-
+        The iteration over the router's map of controllers begins with the old leader. With three controllers the chance
+        is one in eight, or six in eight if the router connected to the leader first.
+    source:
+      - at: ziti/router/env/ctrls.go:689-702
+        what: >-
+          `GetModelUpdateCtrlChannel` takes the first entry of the map without a check. If that is the leader, no more
+          responsive controller can replace it.
+      - &scan
+        at: ziti/router/xgress_edge_tunnel/hosted.go:475-493
+        what: >-
+          `scanForRetries` runs once a minute, and retries only what was last attempted more than two minutes ago.
+    facts: [{id: S01}]
+    scenario: scenarios/suspects/S01-dead-leader.txt
+    shows: reachable
+    outages: {removed: 3, added: 0}
+    steps: Stop the leader with `kill -STOP`, and block a router's connection to the next leader.
+    unconfirmed: true
+    seen: >-
+      with a frozen leader all creates were 138 to 148 seconds late, but the routers had not heard of the
+      new leader.
+    fix: If the leader is disconnected or unresponsive, choose a controller as if there were no leader.
+
+  - name: S02
+    title: A late announcement of a leader makes a router follow the wrong leader
+    symptom: >-
+      A router does not re-establish its terminators when the true leader goes, so one that was deleted by hand stays away.
+    preconditions:
+      - Leadership moves twice, and the first new leader's message reaches the router last.
+      - An operator has deleted a terminator.
+    manual-delete: true
+    source:
+      - at: ziti/controller/raft/raft.go:1110-1112
+        what: The event for gained leadership is made without an index.
+      - at: ziti/controller/controller.go:767-771
+        what: "`UpdateClusterLeader` copies that index, which is zero."
+      - at: ziti/router/handler_ctrl/update_cluster_leader.go:41-47
+        what: While the stored index is zero, the router accepts every such message, however old.
+    scenario: scenarios/suspects/S02-late-word.txt
+    shows: no-missing
+    fixed-by: S03
+
+  - name: S03
+    title: An ER/T never recreates a terminator that was deleted through the API
+    symptom: >-
+      After `ziti fabric delete terminator`, the service has no terminator on that router, and its dials fail. The router
+      still takes the terminator for established. It stays that way until the router loses its connection
+      to the leader; an orderly transfer of leadership does not help. Editing the service's host configuration brings the
+      terminator back.
+    preconditions:
+      - An operator or a script deletes a terminator that a router still hosts. No fault is needed.
+    manual-delete: true
+    source:
+      - at: ziti/controller/internal/routes/terminator_router.go:95-97
+        what: The API deletes the terminator like any other entity.
+      - at: ziti/controller/network/router_messaging.go:76-76
+        what: "`RouterMessaging` listens for created terminators only, so the router is not told."
+      - at: ziti/controller/network/network.go:411-425
+        what: Validation starts from the controller's own terminators, and so never finds one that is missing there.
+      - at: ziti/router/xgress_edge_tunnel/hosted.go:659-673
+        what: "`NotifyOfCtrlChange` re-establishes terminators only after the connection to the leader was lost."
+    facts: [{id: S03}]
+    versions: In the versions between, the terminator stays away too, but any reconnect of the router brings it back.
+    scenario: scenarios/suspects/S03-deleted-for-ever.txt
+    shows: no-missing
+    outages: {removed: 83, added: 0, cost: "create requests from 6 to 8, validations from 7 to 10, writes from 2 to 3"}
+    steps: Let an ER/T host a service, run `ziti fabric delete terminator ID`, and watch `ziti fabric list terminators`.
+    seen: the terminator was missing for 13m51s, until there was a new leader.
+    fix: >-
+      Controllers tell the router of a delete that it has not asked for, and the router creates the terminator again. They
+      keep the notice in their database until then, because the router may be away and the controller may restart. This also
+      removes the outages of S02, S04, S12, S16, S32 and S42, in which a re-establishment fails to repair such a delete.
+    drawback: >-
+      It needs a new control message and stored state. An operator can then no longer take a terminator out of service by
+      deleting it, so whether this is a bug is a question of design.
+    upstream:
+      - >-
+        In edge#522, a maintainer left these terminators open to the REST API in case they needed manual cleanup. It does
+        not discuss deleting one that is in use.
+      - A search of the issues found no report of this symptom.
+
+  - name: S04
+    title: A validation request cancels the re-establishment of a terminator that is gone
+    symptom: A terminator that was deleted by hand stays away even though its router has lost the leader and found it again.
+    preconditions:
+      - An operator deletes a terminator.
+      - A controller that has not applied the delete yet validates it while the router waits to re-establish it.
+    manual-delete: true
+    source:
+      - at: ziti/router/xgress_edge_tunnel/dialer.go:35-42
+        what: "`IsTerminatorValid` marks the terminator as established because a controller has asked about it."
+      - at: ziti/router/xgress_edge_tunnel/hosted.go:648-655
+        what: After ten seconds, the router sends creates only for terminators that are still establishing.
+    scenario: scenarios/suspects/S04-asked-is-not-told.txt
+    shows: no-missing
+    outages: {removed: 1, added: 0}
+
+  - name: S05
+    title: Stale terminators stay if the leader dies before it has validated them
+    symptom: >-
+      After a router has restarted, each of its services has two terminators, and dials that pick the old one fail. The old
+      ones stay until the router connects again to the leader, or to the controller that created them.
+    preconditions:
+      - A cluster, and a router that comes back with new terminator ids. Every restart of an ER/T does that (S06).
+      - The leader dies after the router has connected and before the router has answered its validation, about a second.
+      - The dead leader had created the terminators, and stays away.
+    source:
+      - at: ziti/controller/network/network.go:407-425
+        what: A controller queues the validation of a router's terminators when that router connects, and only in memory.
+      - at: ziti/controller/network/router_messaging.go:312-329
+        what: >-
+          A follower drops the queued validations of terminators that another controller has created. Nothing queues them
+          again when it becomes the leader.
+      - at: ziti/router/xgress_edge_tunnel/dialer.go:35-37
+        what: The router answers only once its tunneler has started, which widens the window.
+    facts: [{id: S05}]
+    scenario: scenarios/suspects/S05-forgotten-validation.txt
+    shows: no-orphan
+    outages: {removed: 0, added: 0, cost: "validations from 11 to 15"}
+    steps: Restart an ER/T, kill the leader within a second of the router's return, and leave the leader dead.
+    seen: five terminators outlived their router by 10m28s. They were deleted 19 seconds after the dead leader was back.
+    fix: A controller that becomes the leader validates the terminators of every router that is connected to it.
+    drawback: >-
+      Every election then costs one validation for each terminator. A router that is connected only to followers is still
+      not asked (S43). Saving the ids (S06) avoids this scenario, but not that of a router that has lost its disk.
+    upstream:
+      - fabric#76 introduced the validation when a router connects.
+      - A search of the issues found no report of this case.
+
+  - name: S06
+    title: The terminator id cache is saved empty, so a restarted ER/T replaces all its terminators
+    symptom: >-
+      After every restart of an ER/T, all its terminators are deleted and created again under new ids. Each service is
+      unreachable through that router for two more seconds, and costs two writes. If the validation is lost, the old
+      terminators stay (S05).
+    preconditions:
+      - An ER/T that hosts a service restarts. No fault is needed.
+    source:
+      - at: ziti/tunnel/intercept/hosting.go:171-173
+        what: The key of the cache is the service's id, a dot, and the terminator's index.
+      - at: ziti/common/router_data_model.go:1980-1984
+        what: >-
+          When the data model is saved, an entry is kept only if its whole key is the id of a service. No key is, so every
+          entry is dropped.
+      - at: ziti/router/xgress_edge_tunnel/fabric.go:150-152
+        what: After the restart, `HostService` finds no cached id and uses a random one.
+    facts: [{id: S06}]
+    scenario: scenarios/suspects/S06-unsaved-ids.txt
+    shows: outage-ms
+    outages: {removed: 6, added: 0}
+    steps: >-
+      Note the ids in `ziti fabric list terminators`, wait until the ER/T has saved its data model, restart it, and list the
+      terminators again.
+    seen: >-
+      these steps were not tried by themselves, but in the trial for S05 a restarted router left five terminators with old
+      ids behind.
+    fix: When saving the cache, look up the part of the key before its last dot.
+    drawback: >-
+      A router that starts from a copy of another router's disk then asks for that router's ids every three minutes, is
+      refused, and never makes new ones (`scenarios/suspects/scenes/S22.txt`).
+    upstream:
+      - ziti#2807 added the cache, so that a restart need not delete and recreate terminators.
+      - >-
+        The fix for ziti#3420, commit 67ee98c73cd299ce5c669315da0dd4cb14c414d7, added the index to the key and left the
+        filter as it was.
+      - A search of the issues found no report of the regression.
+
+  - name: S09
+    title: A terminator create that meets a change of leader is not retried for two to three minutes
+    symptom: >-
+      A service that an ER/T begins to host during a change of leader has no terminator for two to three minutes, although
+      the cluster has a leader again within seconds. The router logs
+      `controller rejected create terminator, will retry on the next scan (in 2-3 minutes)`.
+    preconditions:
+      - A cluster.
+      - >-
+        A create reaches the leader while it transfers or loses leadership. A router that starts with many services is the
+        likeliest to hit that window. A create during an upgrade, while the cluster is read-only, takes the same path.
+    source:
+      - at: ziti/controller/raft/raft.go:574-589
+        what: >-
+          Only `ErrNotLeader` and `ErrEnqueueTimeout` become retriable errors. `ErrLeadershipTransferInProgress` and
+          `ErrLeadershipLost` pass through unchanged.
+      - at: ziti/controller/handler_edge_ctrl/create_tunnel_terminator_v2.go:151-158
+        what: The handler answers such an error as an internal error, not as busy.
+      - &refused
+        at: ziti/router/xgress_edge_tunnel/hosted.go:587-603
+        what: The router does not requeue a create after any answer other than success or busy.
+      - *scan
+    facts: [{id: S09}]
+    scenario: scenarios/suspects/S09-hand-over.txt
+    shows: reachable
+    outages: {removed: 11, added: 0}
+    steps: Restart an ER/T that hosts many services, and kill the leader two seconds later.
+    seen: a terminator came 2m56s late. After an orderly change of leader, none was late.
+    fix: >-
+      Answer busy for both errors of raft, as for a cluster without a leader. Let the router repeat a create after ten
+      seconds if its write has failed for another reason.
+    drawback: >-
+      After `ErrLeadershipLost` the write may have been committed. The retry is safe because it carries the same terminator
+      id. A busy answer is retried without a pause (S10).
+    upstream:
+      - >-
+        ziti#4160, fixed by ziti#4162, describes the same symptom for a cluster without a leader. That fix covers
+        `ClusterHasNoLeader` only; this is the remainder.
+
+  - name: S10
+    title: A create that is answered busy is repeated without a pause
+    symptom: While a cluster has no leader, a router repeats its creates as fast as the answers come back.
+    preconditions:
+      - A router has a terminator to create, and its controller has no leader or is rate limited.
+    source:
+      - at: ziti/router/xgress_edge_tunnel/hosted.go:578-585
+        what: A busy answer shrinks the limiter's window, which bounds concurrency but not the rate, and requeues at once.
+    scenario: scenarios/stories/leaderless-minute.txt
+    not-shown: The model has no fix to compare with.
+
+  - name: S11
+    title: A refused terminator removal is retried without a pause, which floods the controllers during an upgrade
+    symptom: >-
+      While controllers of two versions are in the cluster, a router that has terminators to remove sends thousands of
+      requests and logs `remove terminator failed` for each terminator in each of them. In the model, many routers that do so
+      over slow links keep the leader too busy to accept any removal. The storm then sustains itself, the terminators stay,
+      and creates wait behind the removals.
+    preconditions:
+      - A cluster that refuses writes. Every rolling upgrade has such a time.
+      - A router has terminators to remove then, because a service was edited or taken away, or a hosting program has ended.
+    source:
+      - at: ziti/controller/raft/raft.go:326-328
+        what: With mixed versions, `Dispatch` fails at once.
+      - at: ziti/router/xgress_edge_tunnel/hosted.go:301-313
+        what: The ER/T requeues every terminator of the failed batch. The error is no rate limit, so nothing backs off.
+      - at: ziti/router/xgress_edge_tunnel/hosted.go:447-453
+        what: Requeueing puts the terminator straight back into the delete set.
+      - at: ziti/router/xgress_edge_tunnel/hosted.go:149-155
+        what: The same turn of the loop sends that set again.
+      - at: ziti/router/xgress_edge/hosted.go:257-268
+        what: The registry for SDKs does the same.
+    facts: [{id: S11, of: ER/T}, {id: S11-programs, of: SDK hosting}]
+    scenario: scenarios/suspects/S11-delete-storm.txt
+    shows: no-storm
+    outages: {removed: 0, added: 0}
+    steps: Take a hundred services from an ER/T, and upgrade one controller.
+    seen: >-
+      839,268 removals in 75 seconds, each refused with `In a readonly state: different versions detected in cluster`. The
+      router's log grew by 663 MB. The storm ended when the last controller was upgraded.
+    fix: A refused removal waits for `scanForRetries`, as a refused create does.
+    drawback: >-
+      The last terminators are then removed two minutes after the upgrade. The fix ends the storm only. With or without it,
+      refused creates wait for the scan (S09), so the scenario still leaves clients without service.
+    upstream:
+      - ziti#4156 reports the storm for SDK terminators under rate limiting. Its description names neither the ER/T nor upgrades.
+      - >-
+        The unmerged branch `fix-sdk-terminator-congestion-collapse` (a16d722e2bef88f63d9d6f3c9ad1336b6510b0f8) adds a
+        backoff, but leaves `router/xgress_edge_tunnel` unchanged. Gyre runs it as `ziti-next`: when ten programs end during
+        an upgrade, it sends 130 removals instead of 45,000 (`gyre run sdk-upgrade --measure`). `--bug backoff` gives the
+        ER/T the same pause.
+      - >-
+        In the model, that branch loses removals when a leader dies (`gyre run scenarios/next-release/lost-removal.txt`), and
+        a new leader may skip one (`gyre run scenarios/next-release/hasty-leader.txt`).
+
+  - name: S12
+    title: A follower confirms a create from its own stale row after the write has failed
+    symptom: A router believes in a terminator that the controllers have deleted, and never creates it again.
+    preconditions:
+      - An operator deletes a terminator.
+      - The router re-establishes it through a follower that has not applied the delete, and the forwarded write fails.
+    manual-delete: true
+    source:
+      - at: ziti/controller/handler_edge_ctrl/create_tunnel_terminator_v2.go:143-150
+        what: After any error, the handler reads its own database, and reports success if the terminator is there.
+    scenario: scenarios/suspects/S12-stale-yes.txt
+    shows: no-missing
+    outages: {removed: 0, added: 0}
+
+  - name: S14
+    title: A create that finds no controller waits for the next full minute
+    symptom: A router is connected again, and its terminators come up to a minute later.
+    preconditions:
+      - A router has no controller at the moment of a create.
+    source:
+      - at: ziti/router/xgress_edge_tunnel/hosted.go:223-228
+        what: A create that cannot be sent is requeued, but no timer is set.
+      - at: ziti/router/xgress_edge_tunnel/hosted.go:122-135
+        what: The loop then sleeps until an unrelated event or its one-minute ticker.
+    facts: [{id: S09}]
+    versions: The scenario depends on the two seconds that a create waits since v2.1.0-pre2.
+    scenario: scenarios/suspects/S14-no-wake-up.txt
+    shows: missing-ms
+    outages: {removed: 0, added: 0}
+    steps: Restart an ER/T that hosts many services, and kill the leader two seconds later.
+    seen: terminators came up to a minute late.
+    fix: A failed attempt sets the timer of half a second that the settle window already uses.
+
+  - name: S15
+    title: A terminator create that is in flight when its controller dies is not retried for two to three minutes
+    symptom: >-
+      A service that an ER/T begins to host as the leader dies has no terminator for two to three minutes, although the
+      cluster has a new leader within seconds. The router logs `sending create tunnel terminator v2 request`, and no error
+      about that terminator.
+    preconditions:
+      - A control channel breaks, or its controller dies, between a create and its answer.
+    source:
+      - &unanswered
+        at: ziti/router/xgress_edge_tunnel/hosted.go:546-553
+        what: A create is handed to the channel with `TrySend`. Nothing waits for the answer, or remembers the channel.
+      - at: ziti/router/xgress_edge_tunnel/hosted.go:637-646
+        what: >-
+          When a leader is back, `HandleReestablish` collects only terminators that are established. One whose create was
+          lost is still establishing, and is skipped.
+      - *scan
+    facts: [{id: S09}]
+    versions: The scenario is timed for the two seconds that a create waits since v2.1.0-pre2.
+    scenario: scenarios/suspects/S15-lost-on-the-way.txt
+    shows: reachable
+    outages: {removed: 9, added: 0, cost: "create requests from 2139 to 2901, refused requests from 7 to 11"}
+    steps: Restart an ER/T that hosts many services, and kill the leader two seconds later.
+    seen: a terminator came 2m48s late.
+    fix: When a control channel is lost, requeue the creates that are waiting for an answer.
+    drawback: >-
+      Some of these creates have been committed, so the repeat is a wasted request. It is safe because it carries the same
+      terminator id. A create that is queued on a channel that is already down needs a timeout instead (S34).
+    upstream:
+      - &timeout >-
+        Before ziti#2806 (commit ec57c80ff75b00e420cbd2714efb114a586da8e8), the ER/T waited ten seconds for an answer and
+        then retried with a backoff.
+      - &silence >-
+        ziti#4160 describes the same wait after a controller had not answered. Its fix makes that controller answer, and
+        leaves the router as it was.
+
+  - name: S16
+    title: A router misses the return of the leader if its listener runs before the channel counts as connected
+    symptom: A router reconnects to the leader and does not re-establish its terminators, so a deleted one stays away.
+    preconditions:
+      - The router's channel to the leader is closed and dialed anew, and a goroutine wins a race.
+      - An operator has deleted a terminator.
+    manual-delete: true
+    source:
+      - at: ziti/router/env/ctrls.go:407-412
+        what: "`Add` fires `ControllerAdded` from the bind handler, before `UnderlayAdded`."
+      - at: ziti/common/ctrlchan/channel.go:309-322
+        what: The channel counts as connected only after `UnderlayAdded`.
+      - at: ziti/router/xgress_edge_tunnel/hosted.go:659-673
+        what: A listener that runs in between finds no leader connected, and ignores the event.
+    scenario: scenarios/suspects/S16-unseen-leader.txt
+    shows: no-missing
+    outages: {removed: 2, added: 0}
+
+  - name: S18
+    title: An edit of an ER/T's default hosting cost replaces all its terminators
+    symptom: Each such edit takes all services of the router away for two seconds. Edits of role attributes and tags do not.
+    preconditions:
+      - An operator edits the default hosting cost of a router's identity.
+    source:
+      - at: ziti/router/xgress_edge_tunnel/tunneler.go:157-164
+        what: An updated identity removes every service and adds it again.
+      - &settle
+        at: ziti/router/xgress_edge_tunnel/hosted.go:196-203
+        what: A new terminator waits two seconds before its first create, while removals are sent at once.
+    facts: [{id: S31}]
+    versions: &before Before, the new terminators come at once, after 0.04 to 0.5 seconds in the model.
+    scenario: scenarios/suspects/S18-identity-edits.txt
+    shows: outage-ms
+    fixed-by: S31
+    steps: Run `ziti edge update identity ROUTER --default-hosting-cost 5`.
+    seen: the terminators were missing for 2.0 seconds after each edit.
+    fix: &keep The router removes the old terminator only if the service is not hosted again within the two seconds.
+
+  - name: S19
+    title: A create that a lagging follower refuses is not retried for two to three minutes
+    symptom: A new service has no terminator for two to three minutes, and a controller logs `service not found`.
+    preconditions:
+      - A router hears of a new service from one controller, and sends the create to another that has not applied it yet.
+    source:
+      - at: ziti/controller/handler_edge_ctrl/common_tunnel.go:186-196
+        what: A controller looks the service up in its own database, and answers that it is invalid.
+      - *refused
+    scenario: scenarios/suspects/S19-ahead-of-its-controller.txt
+    shows: reachable
+    outages: {removed: 0, added: 0}
+
+  - name: S24
+    title: Two router processes with one identity delete each other's terminators for ever
+    symptom: >-
+      All terminators of a router are deleted and created again about once a minute, and its services fail for up to a minute
+      at a time. The controllers log `router already connected, but churn threshold met. replacing connection`.
+    preconditions:
+      - >-
+        Two processes run with the same router identity, as when a virtual machine is restored while the old one still runs,
+        or a container is copied with its keys. This is a misconfiguration, and the warning above is the only sign of it.
+    source:
+      - at: ziti/controller/handler_ctrl/connect.go:91-93
+        what: A connection is protected by its age alone, one minute by default, however healthy it is.
+      - at: ziti/controller/handler_ctrl/connect.go:127-135
+        what: After that, the other process may displace it.
+      - at: ziti/controller/network/network.go:407-425
+        what: The controller asks the newcomer about all terminators of the identity.
+      - at: ziti/controller/network/router_messaging.go:558-570
+        what: It deletes those that the newcomer does not know. The first process reconnects, and creates them again.
+    facts: [{id: S24}]
+    scenario: scenarios/suspects/S24-twins.txt
+    shows: no-spin
+    outages: {removed: 0, added: 0}
+    steps: Copy the keys of an ER/T, and start a second process with them.
+    seen: >-
+      each of five services was created and deleted 18 to 24 times in 22 minutes, and was down for up to 65 seconds at a
+      time. The routers caught 21 panics, from a nil pointer in `syncRequiredLinkStates`.
+    fix: A controller refuses a new connection if it has heard from the established one within thirty seconds.
+    drawback: >-
+      The second process then wrongly believes that it has terminators. A router whose old connection is half open may have
+      to wait for those thirty seconds.
+    upstream:
+      - >-
+        The comment on `RouterConnectChurnLimit` says that the takeover is intended, and that the limit is there to keep a
+        flapping router from tearing down a working channel.
+      - edge#526 dealt with a second router process that made the first one count as offline.
+      - A search of the issues found no report of the effect on terminators.
+
+  - name: S27
+    title: A repeated create leaks the rate limiter slot of its earlier attempt
+    symptom: After lost answers, a router can send fewer creates at a time, for up to a minute.
+    preconditions:
+      - A create is repeated while its earlier attempt has had no answer.
+    source:
+      - at: ziti/router/xgress_edge_tunnel/fabric.go:332-336
+        what: The new attempt overwrites the control of the earlier one, which stays taken until it expires.
+    scenario: scenarios/suspects/scenes/S27.txt
+    not-shown: No scenario is known in which this alone does harm.
+    outages: {removed: 0, added: 0}
+    upstream:
+      - ziti#4155 and its pull request ziti#4158 resolve a superseded attempt's control. A review takes the ER/T as out of scope.
+
+  - name: S29
+    title: Every loss of the leader makes a router send all its creates again
+    symptom: With a flapping connection to the leader, a router repeats all its creates, and followers write each to the log.
+    preconditions:
+      - A router's connection to the leader breaks repeatedly.
+    source:
+      - at: ziti/router/xgress_edge_tunnel/hosted.go:637-655
+        what: Every terminator that no controller validates within ten seconds is created again.
+      - at: ziti/controller/handler_edge_ctrl/create_tunnel_terminator_v2.go:118-124
+        what: Only the leader answers for an existing terminator without a write.
+    scenario: scenarios/suspects/S29-flapping-leader.txt
+    not-shown: The model has no fix to compare with.
+
+  - name: S30
+    title: Removals that found no controller sleep on after it is back
+    symptom: Terminators of services that were taken away stay for up to a minute after the router has reconnected.
+    preconditions:
+      - A router has terminators to remove while it has no controller.
+    source:
+      - at: ziti/router/env/ctrls.go:725-738
+        what: "`AnyValidCtrlChannel` polls with a delay that doubles up to a minute, and no reconnect wakes it."
+      - at: ziti/router/xgress_edge_tunnel/hosted.go:355-361
+        what: A batch of removals waits there.
+    scenario: scenarios/suspects/S30-sleeping-deletes.txt
+    shows: orphan-ms
+    outages: {removed: 0, added: 0}
+
+  - name: S31
+    title: An edit of a service's configuration takes its terminators away for two seconds
+    symptom: After each edit of a hosted service's configuration, its dials fail for two seconds.
+    preconditions:
+      - An operator edits the configuration of a service that an ER/T hosts. No fault is needed.
+    source:
+      - at: ziti/tunnel/intercept/svcpoll.go:161-166
+        what: A changed service is removed and added again.
+      - at: ziti/router/xgress_edge_tunnel/fabric.go:267-276
+        what: Closing the terminator forgets its id, and queues its removal.
+      - *settle
+    facts: [{id: S31}]
+    versions: *before
+    scenario: scenarios/suspects/S31-edit-gap.txt
+    shows: outage-ms
+    outages: {removed: 2, added: 4}
+    steps: Edit the service's host configuration, or run `ziti edge update identity ROUTER --default-hosting-cost 5`.
+    seen: the terminators were missing for 2.0 seconds after each edit.
+    fix: *keep
+    upstream:
+      - ziti#4194 added the two seconds as a stopgap for ziti#4193.
+
+  - name: S32
+    title: A follower confirms an SDK's terminator from its own stale row
+    symptom: A program believes that it hosts, while the controllers have deleted its terminator.
+    preconditions:
+      - An operator deletes the terminator of a program.
+      - The router re-establishes it through a follower that has not applied the delete.
+    manual-delete: true
+    source:
+      - at: ziti/controller/handler_edge_ctrl/create_terminator_v2.go:103-108
+        what: Any controller that finds the terminator in its own database answers without a write.
+      - at: ziti/controller/handler_edge_ctrl/create_tunnel_terminator_v2.go:118-119
+        what: The handler for the ER/T does that only on the leader.
+    scenario: scenarios/suspects/S32-a-followers-word.txt
+    shows: no-missing
+    outages: {removed: 0, added: 0}
+
+  - name: S33
+    title: An ER/T hosts a service two to three minutes late if its edge router policies come after the bind policy
+    symptom: >-
+      All policies are in place, and the service has no terminator for another two to three minutes. The router logs
+      `controller rejected create terminator, will retry on the next scan (in 2-3 minutes)`. Creating the bind policy last
+      avoids it.
+    preconditions:
+      - >-
+        An ER/T gets bind access to a service more than two seconds before the edge router policy or the service edge router
+        policy that it needs. No fault is needed, and one controller is enough.
+    source:
+      - at: ziti/router/xgress_edge_tunnel/hosted.go:43-53
+        what: The router cannot see those policies, so it waits a fixed two seconds and then sends the create.
+      - at: ziti/controller/handler_edge_ctrl/create_tunnel_terminator_v2.go:101-107
+        what: The controller refuses it while a policy is missing.
+      - *refused
+      - *scan
+    facts: [{id: S09}]
+    versions: Before v2.1.0-pre2, any delay between the policies is enough.
+    scenario: scenarios/suspects/S33-allowed-too-late.txt
+    shows: reachable
+    outages: {removed: 53, added: 0}
+    steps: >-
+      Create a service with a host configuration and a bind policy for an ER/T. Five seconds later, create its service edge
+      router policy, and watch `ziti fabric list terminators`.
+    fix: If a create was denied for lack of an edge router policy, repeat it every ten seconds.
+    drawback: >-
+      A lasting misconfiguration then costs one refused request for each service every ten seconds, and as many warnings.
+      Putting the policies into the router data model, as OpenZiti plans, would need no polling.
+    upstream:
+      - >-
+        This is known. ziti#4193 reports it, and was closed by ziti#4194, which added the two seconds as a stopgap until the
+        router data model has these policies. This report measures what the stopgap leaves.
+
+  - name: S34
+    title: A terminator create has no timeout, so one that is never answered waits two to three minutes
+    symptom: >-
+      A router has been connected again for a minute or more, and a service that it began to host while the controller was away
+      still has no terminator. The router logs `sending create tunnel terminator v2 request`, and no error about that
+      terminator.
+    preconditions:
+      - A router sends a create while its control channel has lost its connection, but is still registered.
+      - That channel is closed before it reconnects, which discards its queue.
+    source:
+      - at: ziti/router/env/ctrls.go:689-702
+        what: "`GetModelUpdateCtrlChannel` returns a channel even if none is connected."
+      - *unanswered
+      - *scan
+    facts: [{id: S09}]
+    scenario: scenarios/suspects/S34-unanswered-create.txt
+    shows: reachable
+    outages: {removed: 8, added: 0}
+    steps: >-
+      Give an ER/T a new service, and kill its only controller a second later. Start the controller again after a minute.
+    fix: Repeat a create that has had no answer for fifteen seconds.
+    drawback: >-
+      A controller that is merely slow gets each create again every fifteen seconds. The repeat is safe because it carries
+      the same terminator id.
+    upstream:
+      - *timeout
+      - *silence
+
+  - name: S35
+    title: A leader that lags resets a router to an older data model
+    symptom: A router hosts a service again for a moment after it was taken away.
+    preconditions:
+      - A router has heard of a change from a follower, and then subscribes at a leader that has not applied it yet.
+    source:
+      - at: ziti/controller/sync_strats/rtx.go:301-308
+        what: The leader sends its full, older state to a router whose index is ahead of its own.
+    scenario: scenarios/suspects/S35-older-policies.txt
+    shows: session-reads
+    outages: {removed: 0, added: 0}
+
+  - name: S36
+    title: A router that starts without its terminator ids has its terminators deleted before their replacements exist
+    symptom: >-
+      A router is back, and for two seconds its services have no terminator at all, although no policy has changed. If the
+      new creates meet another fault, that becomes minutes (S09, S15, S34).
+    preconditions:
+      - >-
+        An ER/T starts without its saved data model, as a container without a volume does. Until S06 is fixed, every restart
+        is such a start.
+    source:
+      - at: ziti/router/xgress_edge_tunnel/fabric.go:150-152
+        what: Without a cached id, a terminator gets a random one.
+      - at: ziti/router/xgress_edge_tunnel/dialer.go:35-42
+        what: The router denies the old id as soon as its tunneler has started.
+      - at: ziti/controller/network/router_messaging.go:558-570
+        what: The controller then deletes the old terminator.
+      - *settle
+    facts: [{id: S31}]
+    versions: Older versions replace the terminators too, but send the creates at once.
+    scenario: scenarios/suspects/S36-lost-ids.txt
+    shows: linearizable
+    outages: {removed: 13, added: 2}
+    steps: >-
+      Stop an ER/T, delete its saved data model, and start it again. Meanwhile run `ziti fabric list terminators` twice a
+      second.
+    fix: >-
+      Derive a terminator's id from the router, the service and the index, and answer no validation before the data model has
+      arrived. The id cache is then no longer needed.
+    drawback: >-
+      A service that is taken away and given back gets the same id, so a late removal can hit the new terminator. Random ids
+      rule that out.
+    upstream:
+      - ziti#2807 added the id cache for the same purpose. It needs the router's disk.
+      - ziti#4194 added the two seconds as a stopgap for ziti#4193.
+
+  - name: S37
+    title: A removal whose answer takes longer than the request timeout is repeated for ever
+    symptom: A router keeps asking to remove a terminator that is long gone.
+    preconditions:
+      - Every round trip of a removal takes longer than the router's request timeout. The scenario lowers that to a second.
+    source:
+      - at: ziti/router/xgress_edge_tunnel/hosted.go:361-364
+        what: The router waits for the answer only until the timeout.
+      - at: ziti/router/xgress_edge_tunnel/hosted.go:301-313
+        what: It then requeues the removal, with the same timeout.
+    scenario: scenarios/suspects/S37-late-answer.txt
+    shows: no-stuck
+    outages: {removed: 0, added: 0}
+    upstream:
+      - ziti#4156 proposes an asynchronous removal, for SDK terminators.
+
+  - name: S38
+    title: A router's rate limiter stays narrow long after the controllers were busy
+    symptom: After a few seconds without a leader, a router with many services needs minutes to create their terminators.
+    preconditions:
+      - Many creates are answered busy, and writes are slow. The scenario has 200 services, and 400 ms between controllers.
+    source:
+      - at: ziti/controller/command/rate_limiter.go:665-691
+        what: Busy answers shrink the window.
+      - at: ziti/controller/command/rate_limiter.go:651-662
+        what: It grows again only with the number of successes, which a narrow window keeps low.
+    scenario: scenarios/suspects/S38-narrow-window.txt
+    shows: reachable
+    outages: {removed: 1, added: 0}
+
+  - name: S39
+    title: A controller drops data model changes that wait for a full send queue
+    withdrawn: Only the model drops a change after five seconds. OpenZiti waits for room in the queue.
+    preconditions:
+      - A router's connection stalls while more changes are made than its send queue holds.
+    source:
+      - at: ziti/controller/sync_strats/rtx.go:271-298
+        what: A change is sent without a timeout, and a failed send leads to a full state.
+      - at: channel/senders.go:108-126
+        what: Without a timeout, `Send` blocks until there is room or the channel closes.
+    scenario: scenarios/suspects/S39-dropped-changes.txt
+
+  - name: S40
+    title: A program never hosts if the controller that it asks is not connected to its router
+    symptom: A program with an SDK runs without a terminator, although its router is online at the other controllers.
+    preconditions:
+      - A cluster in which the program's controller has no channel to the program's router, for as long as that lasts.
+    source:
+      - at: ziti/controller/internal/routes/session_api_model.go:159-170
+        what: The addresses of a session's routers come from this controller's own state of each router.
+      - at: ziti/controller/sync_strats/sync_instant.go:334-336
+        what: That state exists only for routers that are connected to it.
+      - at: sdk-golang/ziti/ziti.go:2919-2925
+        what: The SDK dials only the addresses in its session.
+    scenario: scenarios/suspects/S40-unlisted-router.txt
+    shows: no-missing
+    outages: {removed: 1, added: 0}
+
+  - name: S41
+    title: sdk-golang repeats a refused bind without a pause
+    symptom: A program sends its router dozens of binds a second.
+    preconditions:
+      - A program hosts with sdk-golang, and its router has no controller.
+    source:
+      - at: ziti/router/xgress_edge/listener.go:1313-1322
+        what: The router refuses the bind at once.
+      - at: sdk-golang/ziti/ziti.go:3087-3102
+        what: The SDK reacts to a failed listen by calling `makeMoreListeners` right away.
+    scenario: scenarios/suspects/S41-bind-storm.txt
+    shows: no-storm
+    outages: {removed: 0, added: 0}
+
+  - name: S42
+    title: A new leader that lags confirms a terminator that is gone
+    symptom: A router believes in a terminator that the controllers have deleted, and never creates it again.
+    preconditions:
+      - An operator deletes a terminator.
+      - A controller that has not applied the delete becomes the leader, and still lags when the router asks eleven seconds later.
+    manual-delete: true
+    source:
+      - at: ziti/controller/handler_edge_ctrl/create_tunnel_terminator_v2.go:118-124
+        what: The leader answers from its own database, without waiting until it has applied its log.
+    scenario: scenarios/suspects/S42-leader-behind.txt
+    shows: linearizable
+    outages: {removed: 0, added: 0, cost: "writes from 16 to 21"}
+
+  - name: S43
+    title: Nobody validates the terminators of a router that is connected only to followers
+    symptom: A service has a stale terminator beside its new one.
+    preconditions:
+      - A router comes back with new ids, and reaches neither the leader nor the controller that created its terminators.
+    source:
+      - at: ziti/controller/network/router_messaging.go:312-329
+        what: A follower drops the validations of terminators that another controller has created.
+    scenario: scenarios/suspects/S43-only-followers.txt
+    shows: no-orphan
+    outages: {removed: 1, added: 0, cost: "validations from 14 to 43, writes from 36 to 43"}
+
+  - name: S44
+    title: sdk-golang does not listen again when bind access returns
+    symptom: A program that has lost its bind permission for a few seconds never hosts again.
+    preconditions:
+      - A program hosts with sdk-golang and loses bind access for a moment.
+      - The application does not call `Listen` again when its listener is closed. Tunnelers do.
+    source:
+      - at: sdk-golang/ziti/ziti.go:2955-2964
+        what: The SDK deliberately closes the listener when access is lost, and leaves the rest to the application.
+    scenario: scenarios/suspects/S44-ended-listener.txt
+    shows: no-missing
+    outages: {removed: 0, added: 0}
+
+  - name: S45
+    title: Late copies of a forwarded create bring a deleted terminator back
+    symptom: A terminator that was deleted comes back, and is deleted again.
+    preconditions:
+      - >-
+        Forwarded writes wait at the leader for more than five seconds. The scenario gets there with one worker; OpenZiti has
+        64 for each follower, so it would take far more load.
+      - The terminator is deleted while repeats of its create are still queued.
+    source:
+      - at: ziti/controller/raft/raft.go:356-363
+        what: A follower gives up after five seconds and answers busy, so the router repeats the create.
+      - at: ziti/controller/handler_peer_ctrl/command.go:136-149
+        what: The leader applies every queued write, however long it has waited.
+    scenario: scenarios/suspects/S45-late-copies.txt
+    shows: no-spin
+    outages: {removed: 0, added: 0}
+
+  - name: S46
+    title: A router ignores the leader after a restarted follower has sent a higher index
+    symptom: A router knows no leader, and sends all its creates again whenever a controller reconnects.
+    preconditions:
+      - A follower has restarted, and a router hears from it before it hears from the leader.
+      - For a lasting storm, the follower is so slow that these creates make it need another snapshot.
+    source:
+      - at: ziti/controller/raft/fsm.go:197-202
+        what: After a restart, the list of members carries the last applied index, not that of the last change of members.
+      - at: ziti/router/handler_ctrl/update_ctrl_addresses.go:110-113
+        what: The router believes a leader only if its index is at least the highest that the router has seen.
+    scenario: scenarios/suspects/S46-ignored-leader.txt
+    shows: no-storm
+    outages: {removed: 0, added: 0}
+
+  - name: S47
+    title: A program keeps asking a controller that was removed from the cluster
+    symptom: A program with ziti-sdk-c never hears of later changes, and so does not host a service that it is given.
+    preconditions:
+      - The program's controller is removed from the cluster, and keeps running.
+    source:
+      - at: ziti/controller/raft/member.go:176-191
+        what: A removal changes only raft's configuration, so the removed controller goes on serving its old database.
+      - at: ziti-sdk-c/library/ziti_ctrl.c:168-190
+        what: The SDK turns to another controller only when a request gets no response.
+    scenario: scenarios/suspects/S47-removed-controller.txt
+    shows: no-missing
+    outages: {removed: 0, added: 0}
+
+  - name: S48
+    title: A router cannot create a terminator whose legacy session is from a removed controller
+    withdrawn: >-
+      OpenZiti does not support legacy sessions in a cluster, and a real router closes such a program's connection within a
+      minute. Only the model repeats the create for ever.
+    preconditions:
+      - A program has a legacy session in a cluster, and the controller that issued it is removed.
+    source:
+      - at: ziti/router/state/token.go:168-171
+        what: The create for a legacy session goes only to its issuer.
+    scenario: scenarios/suspects/S48-removed-issuer.txt
+
+  - name: S49
+    title: ziti-sdk-c may wait more than two minutes before it dials a router that is back
+    symptom: A router is back, and a program that hosts through it has no terminator for up to 160 seconds.
+    preconditions:
+      - A program hosts with ziti-sdk-c, its router is away for about a minute, and the program dials no service meanwhile.
+    source:
+      - at: ziti-sdk-c/library/channel.c:974-985
+        what: The pause before a reconnect is random, and its limit doubles with each attempt.
+      - at: ziti-sdk-c/library/channel.c:37-38
+        what: The limit of 160 seconds is deliberate.
+    scenario: scenarios/suspects/S49-slow-redial.txt
+    shows: reachable
+    outages: {removed: 0, added: 0}
+
+  - name: S50
+    title: Forwarded writes time out in the leader's queue for ever
+    withdrawn: The scenario needs a single worker. With the 64 that each follower has, it converges.
+    preconditions:
+      - The leader has one worker for forwarded writes, and its queue takes longer than five seconds.
+    source:
+      - at: ziti/controller/handler_peer_ctrl/command.go:33-39
+        what: The pool has 64 workers, which no configuration changes.
+    scenario: scenarios/suspects/S50-standing-queue.txt
+
+  - name: S51
+    title: A router removes the terminator of a silent program, and does not tell it
+    symptom: A program that was suspended believes that it hosts, and has no terminator.
+    preconditions:
+      - A router inspects a program's bind, and the program answers nothing for ten minutes while its connection stays open.
+    source:
+      - at: ziti/router/xgress_edge/hosted.go:668-679
+        what: The router removes the terminator, but closes neither the bind nor the connection.
+    scenario: scenarios/suspects/S51-silent-removal.txt
+    shows: no-missing
+    outages: {removed: 0, added: 0}
+
+  # These were found by running OpenZiti's own code in virtual time. Their scenarios have the steps and the fixes.
+
+  - name: no-controllers
+    title: A router that has lost its controllers burns a whole core
+    symptom: A router uses a whole core from its next metrics report on, until a controller is back.
+    preconditions:
+      - A router has no control channel left. Since v2.1.0-pre2 it closes one after thirty silent seconds.
+    source:
+      - at: ziti/router/ctrl_reporter.go:36-72
+        what: Only a send removes a report from the queue, so without a controller the outer loop never ends or pauses.
+    facts: [{id: no-controllers}]
+    scenario: scenarios/openziti-code/no-controllers.txt
+    real-code: true
+
+  - name: skipped-change
+    title: A router misses a data model change, and asks for it without end
+    symptom: A router logs `gap detected` without end, and hosts nothing new.
+    preconditions:
+      - A router gets the full data model from a controller that has just restarted.
+      - It moves to another controller before there is another change.
+    source:
+      - at: ziti/controller/sync_strats/rtx.go:244-249
+        what: The controller skips the first replayed change without checking that the router has it.
+      - at: ziti/router/state/dataStateChangeSetEvent.go:56-62
+        what: The router notices the gap and subscribes again, with the same result.
+    facts: [{id: skipped-change}]
+    scenario: scenarios/openziti-code/skipped-change.txt
+    real-code: true
+
+  - name: cut-off-controller
+    title: A router keeps listening to a controller that is cut off from the cluster
+    symptom: A router hears of no change, although it is connected to controllers that have it.
+    preconditions:
+      - The controller to which a router subscribes is cut off from the other controllers, but not from the router.
+    source:
+      - at: ziti/router/state/manager.go:702-727
+        what: The router chooses its source by connection and latency alone, never by how new its data is.
+    facts: [{id: cut-off-controller}]
+    scenario: scenarios/openziti-code/cut-off-controller.txt
+    real-code: true
+
+  - name: late-renewal
+    title: A router renews its data model subscription only after it has expired
+    symptom: Every five minutes, a router hears of no change for up to half a minute.
+    preconditions:
+      - A change is made between the end of a subscription and its renewal. No fault is needed.
+    source:
+      - at: ziti/router/state/manager.go:757-760
+        what: The router plans the renewal for the moment at which the subscription ends.
+      - at: ziti/router/state/manager.go:657-659
+        what: It checks that only every thirty seconds.
+      - at: ziti/controller/sync_strats/rtx.go:222-225
+        what: Meanwhile the controller sends nothing.
+    facts: [{id: late-renewal}]
+    scenario: scenarios/openziti-code/late-renewal.txt
+    real-code: true
+
+  - name: clock-step
+    title: A clock that is set forward closes control channels
+    symptom: A router or a controller closes healthy connections, and logs that a heartbeat has not come in time.
+    preconditions:
+      - The clock of its machine is set forward by more than thirty seconds.
+    source:
+      - at: ziti/router/env/ctrl.go:173-175
+        what: The router measures silence with the wall clock.
+      - at: ziti/controller/handler_ctrl/bind.go:145-157
+        what: So does the controller.
+    facts: [{id: clock-step, of: controllers}, {id: clock-step-routers, of: routers}]
+    scenario: scenarios/openziti-code/clock-step.txt
+    real-code: true
+
+  - name: moved-controller
+    title: A router dials the old address of a controller for ever
+    symptom: A router never connects to a controller that has moved, until the router is restarted.
+    preconditions:
+      - A controller gets a new address while a router is already dialing it.
+    source:
+      - at: ziti/router/env/ctrls.go:201-208
+        what: An update leaves out the controllers that are being dialed.
+      - at: ziti/router/env/ctrls.go:294-297
+        what: The retry loop keeps the endpoints with which it began.
+    facts: [{id: moved-controller}]
+    scenario: scenarios/openziti-code/moved-controller.txt
+    real-code: true
+
+  - name: closed-database
+    title: A controller that is sent a snapshot burns a whole core
+    symptom: A controller uses a whole core for up to five seconds before it restarts.
+    preconditions:
+      - A running controller restores a snapshot, and the posture cache's ticker fires before it exits.
+    source:
+      - at: ziti/controller/raft/fsm.go:421-443
+        what: "`Restore` closes the database, and exits five seconds later."
+      - at: ziti/controller/model/posture_response_model.go:112-140
+        what: "`evaluate` ignores the error of `View`, so its loop never ends."
+    facts: [{id: closed-database}]
+    scenario: scenarios/openziti-code/closed-database.txt
+    real-code: true
+
+  - name: raft-log
+    title: Controllers no longer log raft's events
+    symptom: No election, lost leader or failed snapshot appears in a controller's log.
+    preconditions:
+      - A controller runs with raft. No fault is needed.
+    source:
+      - at: ziti/common/logging/bridge.go:119-129
+        what: "`logging.Install` routes logrus through a hook, and gives it a formatter that writes nothing."
+      - at: ziti/controller/raft/hclog_adapter.go:32-39
+        what: Raft's logger copies that formatter, but not the hook.
+    facts: [{id: raft-log}]
+    scenario: scenarios/openziti-code/raft-log.txt
+    real-code: true
