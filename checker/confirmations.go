@@ -15,7 +15,7 @@ const minConfirmationPeriod = 10 * sim.Second
 // The same requests are a storm if they react to a cluster that keeps losing connections or leaders by itself, because
 // they may be what keeps it from recovering.
 type confirmations struct {
-	count   uint64
+	times   []sim.Time // of the requests that were confirmations
 	periods map[requestKey]confirmationPeriod
 	// reconnected says when the channels of each router last changed. Under the key 0 is the last change of leader.
 	reconnected map[sim.NodeID]sim.Time
@@ -40,7 +40,7 @@ func (x *confirmations) add(c *Checker, router sim.NodeID, request *model.Msg) b
 		confirms = confirms && x.addTerminator(c, requestKey{term: id, kind: requestOf(request)})
 	})
 	if confirms {
-		x.count++
+		x.times = append(x.times, c.now)
 	}
 	return confirms
 }

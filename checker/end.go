@@ -262,7 +262,7 @@ func (c *Checker) trivialVerdict(e *endState) (verdict.Verdict, bool) {
 	case len(c.view.Places) == 0:
 		return verdict.Verdict{Status: verdict.NotJudged, Text: "no terminator was ever wanted or created"}, true
 	case e.checkedPlaces == 0:
-		return verdict.Verdict{Status: verdict.NotJudged,
+		return verdict.Verdict{Status: verdict.NotJudged, Unchecked: true,
 			Text: "every router with terminators is down or has no control channel"}, true
 	case !c.faultsOver:
 		return verdict.Verdict{Status: verdict.Unknown, Text: "the run had no quiet phase"}, true

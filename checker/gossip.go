@@ -181,5 +181,5 @@ func (g *gossipState) notApplicableVerdict() verdict.Verdict {
 		text += fmt.Sprintf(": a controller showed a terminator %s after its router had called it established",
 			formatSpan(g.lag))
 	}
-	return verdict.Verdict{Status: verdict.NotJudged, Advisory: true, Text: text}
+	return verdict.Verdict{Status: verdict.NotJudged, Unchecked: true, Advisory: true, Text: text}
 }

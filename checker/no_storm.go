@@ -240,6 +240,7 @@ func (x *noStorm) verdict(c *Checker, e *endState) verdict.Verdict {
 // above what the rate limiter allows, and requests after the deadline for convergence. It also adds the number of
 // requests to the report.
 func (x *noStorm) requestVerdict(c *Checker, e *endState) verdict.Verdict {
+	e.Confirmations = x.confirmations.times
 	lastRequest := sim.Time(0)
 	for i := range x.meters { // Each router has a meter for each kind of request.
 		if m := &x.meters[i]; m.total > 0 {
@@ -327,8 +328,8 @@ func (x *noStorm) lateVerdict(c *Checker, report *Report, lastRequest sim.Time, 
 		text = fmt.Sprintf("the last request came at %s, the most in one second was %d", formatTime(lastRequest),
 			x.meters[busiestMeter].peak)
 	}
-	if x.confirmations.count > 0 {
-		text += "; besides, " + count(x.confirmations.count, "slow request") + " only confirmed what the controllers had"
+	if n := uint64(len(x.confirmations.times)); n > 0 {
+		text += "; besides, " + count(n, "slow request") + " only confirmed what the controllers had"
 	}
 	return verdict.Verdict{Status: verdict.Holds, Text: text}
 }

@@ -29,6 +29,9 @@ type Report struct {
 	Worst    verdict.Subject // the terminator with most creates and deletes
 	WorstOps uint64
 
+	// Confirmations has the times of the requests that only confirm terminators, slowly. They are a cost, and no storm.
+	Confirmations []sim.Time `json:"-"`
+
 	Quiet       sim.Time     // the last outside event
 	convergedAt sim.Time     // first time in the desired set since Quiet
 	Recovered   sim.Time     `json:"-"` // the latest return to the desired set, which a reaction may leave at first

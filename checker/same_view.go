@@ -71,7 +71,8 @@ func (x *sameView) verdict(c *Checker, e *endState) verdict.Verdict {
 		return v
 	}
 	if stores, meshed := c.view.Stores(); len(stores) < 2 || !meshed {
-		return verdict.Verdict{Status: verdict.NotJudged, Text: "it takes several controllers that gossip with each other"}
+		return verdict.Verdict{Status: verdict.NotJudged, Unchecked: true,
+			Text: "it takes several controllers that gossip with each other"}
 	}
 	x.finish(c)
 	v := verdict.Verdict{Status: verdict.Holds,

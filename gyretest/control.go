@@ -1,14 +1,12 @@
 package gyretest
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"slices"
 
 	"gyre/checker/verdict"
 	"gyre/internal/ziti/campaign/attribution"
-	"gyre/internal/ziti/campaign/compare"
 	"gyre/model"
 	"gyre/model/hosting"
 	"gyre/scenarios/plan"
@@ -21,9 +19,6 @@ import (
 
 // controlSeeds is the number of seeds of the control. Another registry shifts the timing of a run, as a seed does.
 const controlSeeds = 3
-
-// operatorDeletes names the cost of a control that counts the rows which the operator has deleted.
-const operatorDeletes = "operator-deletes"
 
 // A trial is a run of a scenario, with what its registry has repeated.
 type trial struct {
@@ -39,8 +34,8 @@ type review struct {
 	// isLikeRelease means that the run is the same as with the release's own registry.
 	isLikeRelease bool
 
-	search  *hostingSearch
-	control compare.Control
+	search   *hostingSearch
+	controls []trial // with the seed of the run and the following ones, as far as they were needed
 }
 
 // An ownFailure is a failure that is blamed on the registry.
@@ -65,14 +60,13 @@ func (s *hostingSearch) review(p *plan.Plan) (*review, error) {
 		return nil, err
 	}
 	r := &review{trial: t, search: s}
-	r.control = compare.Control{Side: s.releaseSide(p), Case: compare.Case{Seed: t.Seed}, Seeds: controlSeeds}
 	violated := slices.DeleteFunc(t.Violated(), s.tolerates)
 	isUndecided := func(v verdict.Verdict) bool { return v.Status == verdict.Unknown }
 	needsControl := len(violated) > 0 || t.Limit != nil || slices.ContainsFunc(t.Report.Verdicts, isUndecided)
 	// Only the newest release has documented bugs. Those of an older one are what its registry is tested for.
 	canExcuse := attribution.Covers(t.Algorithm) && t.Fault == nil
 	if canExcuse && needsControl {
-		own, _ := r.control.Own(context.Background())
+		own := r.control(0)
 		r.isLikeRelease = own.Digest == t.Digest && own.Events == t.Events
 	}
 	for _, property := range violated {
@@ -107,31 +101,33 @@ func (s *hostingSearch) reviewTwice(p *plan.Plan) (*review, error) {
 
 func (s *hostingSearch) tolerates(property string) bool { return slices.Contains(s.Tolerate, property) }
 
-// releaseSide returns the side that runs p with the release's own registry. Its costs are the excesses, and it never
-// returns an error.
-func (s *hostingSearch) releaseSide(p *plan.Plan) compare.Side {
-	return func(_ context.Context, cases []compare.Case) (all []compare.Observation, _ error) {
-		for _, c := range cases {
-			options := s.options
-			options.Registry, options.Seed = nil, &c.Seed
-			t, err := s.runTrial(p, options)
-			sim.Assert(err == nil, "a scenario that has just run: %v", err)
-			o := compare.ObservationOf(t.Outcome)
-			for kind, e := range excesses {
-				o.Costs[e.class] = uint64(t.repeats.most[kind])
-			}
-			o.Costs[operatorDeletes] = uint64(len(t.repeats.deletedByOperator))
-			all = append(all, o)
-		}
-		return all, nil
+// control returns the run with the release's own registry and the n-th seed after that of the review.
+func (r *review) control(n int) trial {
+	for len(r.controls) <= n {
+		options := r.search.options
+		options.Registry, options.Seed = nil, new(r.Seed+sim.Seed(len(r.controls)))
+		t, err := r.search.runTrial(r.Plan, options)
+		sim.Assert(err == nil, "a scenario that has just run: %v", err)
+		r.controls = append(r.controls, t)
 	}
+	return r.controls[n]
+}
+
+// someControl reports whether one of the controls meets a condition.
+func (r *review) someControl(meets func(trial) bool) bool {
+	for n := range controlSeeds {
+		if meets(r.control(n)) {
+			return true
+		}
+	}
+	return false
 }
 
 // documentedBugs returns the documented bugs that explain the violation of a property, or nil. The fix of a bug may be
 // broad enough to cover up a mistake of the registry too, so the control must also violate the property, unless
 // it cannot be expected to.
 func (r *review) documentedBugs(property string) []attribution.Violation {
-	isShared, _ := r.control.Fails(context.Background(), property)
+	isShared := r.someControl(func(t trial) bool { return t.Breaks(property) })
 	excusesAnyBug := isShared || r.isBeyondRegistry(property)
 	if !excusesAnyBug && !r.controlEscapesDelete() {
 		return nil
@@ -155,8 +151,7 @@ const untoldDelete = "S03"
 // controlEscapesDelete reports whether the operator deletes fewer rows in the control. The release's registry waits
 // before it creates a row, so a delete can miss that and hit the row of a faster registry.
 func (r *review) controlEscapesDelete() bool {
-	own, _ := r.control.Own(context.Background())
-	return own.Costs[operatorDeletes] < uint64(len(r.repeats.deletedByOperator))
+	return len(r.control(0).repeats.deletedByOperator) < len(r.repeats.deletedByOperator)
 }
 
 // isBeyondRegistry reports whether a violation concerns only the controllers' duties: to answer correctly and to delete
@@ -212,11 +207,11 @@ func (r *review) addExcesses() {
 		if count <= e.slack || r.search.tolerates(e.property) {
 			continue
 		}
-		alike, _ := r.control.Find(context.Background(), func(o *compare.Observation) bool {
-			usual = max(usual, int(o.Costs[e.class]))
+		isAlike := r.someControl(func(t trial) bool {
+			usual = max(usual, t.repeats.most[kind])
 			return count <= 3*usual+e.slack
 		})
-		if alike == nil {
+		if !isAlike {
 			text := fmt.Sprintf(e.text+"; with the registry of %s, at most %d", count, r.Algorithm.Name, usual)
 			r.own = append(r.own, ownFailure{e.property, e.class, text})
 		}

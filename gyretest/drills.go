@@ -9,6 +9,7 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/ziti/campaign/compare"
 	"gyre/internal/ziti/campaign/drill"
+	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/campaign/suite"
 	"gyre/model"
 	"gyre/scenarios/plan"
@@ -35,7 +36,7 @@ func (s *hostingSearch) testDrills(t testing.TB, count int) {
 		return play.Run(p, o)
 	}
 	c := compare.Config{
-		Old: compare.InProcess(a, play.Run), New: compare.InProcess(a, withRegistry), Budget: compare.DefaultBudget,
+		Old: judge.InProcess(a, play.Run), New: judge.InProcess(a, withRegistry), Budget: compare.DefaultBudget,
 	}
 	for n := range sim.Seed(count) {
 		k := suite.Drill(n + 1)
@@ -51,6 +52,9 @@ func (s *hostingSearch) testDrills(t testing.TB, count int) {
 	}
 	for i, row := range r.Rows {
 		r.Rows[i].Note = strings.TrimSpace(fmt.Sprintf("%s See %s with seed %s.", row.Note, row.Scenario, row.Seed))
+	}
+	for i, w := range r.Worse {
+		r.Worse[i].Command = "seed " + w.Seed
 	}
 	text := fmt.Sprintf("the drills, with the registry of %s (old) and with yours (new)\n", a.Name) +
 		"A recovery may take three times the usual limit; a repeated request is a cost.\n" + r.Text(false)

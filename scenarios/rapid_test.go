@@ -10,6 +10,7 @@ import (
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/testkit/planted"
 	"gyre/internal/ziti/campaign/drill"
+	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/campaign/regression"
 	"gyre/internal/ziti/testkit/plantest"
 	"gyre/scenarios/corpusfile"
@@ -76,7 +77,7 @@ func checkDrills(t *testing.T, draw func(drill.Source) *drill.Drill) {
 		failure, ok := checked[text]
 		if !ok {
 			var err error
-			if failure, err = d.Check(release, play.Run); err != nil {
+			if failure, _, err = judge.Drill(d, release, play.Run); err != nil {
 				t.Fatal(err)
 			}
 			checked[text] = failure

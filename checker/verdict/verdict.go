@@ -54,6 +54,10 @@ type Verdict struct {
 	// Early is set if the property was violated only before the time that was given to Checker.Focus.
 	Early bool `json:"-"`
 
+	// Unchecked is set if the status is NotJudged although the run may have had what the property forbids. Otherwise
+	// that status means that nothing happened which could have violated the property.
+	Unchecked bool `json:"-"`
+
 	// NoQuorum is set if the status is Unknown because a deadline was missed while the cluster could write nothing.
 	NoQuorum bool
 

@@ -1,5 +1,6 @@
-// Package trial makes the reruns of experiments on the model of OpenZiti. A [Cache] leaves out those whose outcome is
-// known, and a [Budget] bounds the others.
+// Package trial makes experiments on the model of OpenZiti. [StatusOf] reads one run, and [Differs] decides from
+// several whether a change removes a violation. A [Cache] leaves out the reruns whose outcome is known, and a [Budget]
+// bounds the others.
 package trial
 
 import (

@@ -19,8 +19,9 @@ import (
 	"gyre/internal/ziti/campaign/checkout"
 	"gyre/internal/ziti/campaign/compare"
 	"gyre/internal/ziti/campaign/guilty"
-	"gyre/internal/ziti/campaign/regression"
+	"gyre/internal/ziti/campaign/judge"
 	"gyre/model"
+	"gyre/scenarios/play"
 )
 
 // The model is compiled into Gyre, so an edit of a checkout has no effect on an installed command. This file keeps the
@@ -126,9 +127,9 @@ const baseVariable = "GYRE_BASE"
 
 // openUnedited returns the model without the edits since the merge base of HEAD and ref, which may be empty. It returns
 // nil if there are no such edits. The caller must call done.
-func openUnedited(ctx context.Context, ref string) (u regression.Unedited, done func()) {
+func openUnedited(ctx context.Context, ref string) (unedited judge.Base, done func()) {
 	done, setting := func() {}, os.Getenv(baseVariable)
-	if _, err := checkout.Root(); err != nil || setting == "none" {
+	if _, err := checkout.Root(); err != nil || setting == "none" && ref == "" {
 		return nil, done
 	}
 	revision, err := gitbase.Find(ctx, cmp.Or(ref, setting, "HEAD"))
@@ -141,11 +142,21 @@ func openUnedited(ctx context.Context, ref string) (u regression.Unedited, done 
 	}
 	switch {
 	case err != nil: // That matters only once a violation has to be compared.
-		return func(model.Algorithm) compare.Side {
-			return func(context.Context, []compare.Case) ([]compare.Observation, error) { return nil, err }
-		}, done
+		return func(model.Algorithm) compare.Side { return failingSide(err) }, done
 	case len(base.Files) == 0:
 		return nil, done
 	}
 	return base.Side, base.Close
+}
+
+// unchangedModel is the base of a change that does not edit the model.
+func unchangedModel(a model.Algorithm) compare.Side {
+	if _, err := checkout.Root(); err != nil {
+		return failingSide(err)
+	}
+	return judge.InProcess(a, play.Run)
+}
+
+func failingSide(err error) compare.Side {
+	return func(context.Context, []compare.Case) ([]compare.Observation, error) { return nil, err }
 }

@@ -19,6 +19,7 @@ import (
 	"gyre/internal/ziti/campaign/compare"
 	"gyre/internal/ziti/campaign/corpus"
 	"gyre/internal/ziti/campaign/guilty"
+	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/campaign/probe"
 	"gyre/internal/ziti/campaign/regression"
 	"gyre/internal/ziti/campaign/suite"
@@ -50,15 +51,20 @@ func compareCommand() *cobra.Command {
 working tree, with the fixes switched on that the working tree adds. The scenarios are drills, the fixed ones and
 generated ones, unless you name some, or directories of them. That takes less than a CPU minute after the builds.
 
-An edit shifts schedules, so some runs always differ. A line is printed only if far more pairs of runs differ in one
-direction than in the other, and fresh seeds confirm that. Its command shows one such pair. A long table only
-names some of the improvements; --json and --summary have all rows.
+An edit that changes the reference, or only an older release, is compared there too. If it changes no run at all,
+there is no verdict.
+
+An edit shifts schedules, so some runs always differ. A measure gets a row only if far more pairs of runs differ in one
+direction than in the other, in all scenarios together or with fresh seeds of one. The row counts all pairs, and its
+command shows one. Below the rows, each scenario that got worse appears once, with its cause. A long report is
+shortened; --json and --summary have all of it.
 
 Exit codes: 0 nothing is broken, whatever it costs; 1 something is broken; 2 bad usage; 3 no verdict; 130 interrupted.`,
 		Example: `  gyre compare
   gyre compare --base main --summary summary.md
   gyre compare -a ziti-1.8.0,ziti-2.1.0
   gyre compare late-policy --without S33
+  gyre compare --set request-timeout=10s
   gyre compare --fixes`,
 		Args: cobra.ArbitraryArgs,
 		ValidArgsFunction: func(cmd *cobra.Command, _ []string, typed string) ([]cobra.Completion, cobra.ShellCompDirective) {
@@ -71,6 +77,8 @@ Exit codes: 0 nothing is broken, whatever it costs; 1 something is broken; 2 bad
 	flags.Lookup("algorithm").Usage = "two algorithms or versions, as OLD,NEW, or the one that you have edited"
 	flags.Lookup("without").Usage = "compare the algorithm with itself plus these fixes, as in S11,S33 or P1"
 	flags.Lookup("bug").Usage = "compare the algorithm with itself plus these bugs, as in B24"
+	flags.StringSliceVar(&f.set, "set", nil, "change a setting on the new side, as in request-timeout=10s")
+	command.RegisterCompletion(cmd, "set", completeSettings)
 	flags.StringVar(&f.base, "base", "HEAD", "compare the working tree with the merge base of HEAD and `REF`")
 	flags.IntVar(&f.seeds, "seeds", 0, fmt.Sprintf("run so many generated scenarios (default %d), or seeds of each "+
 		"named one (%d), however long it takes", suite.DefaultSize, namedSeeds))
@@ -110,6 +118,12 @@ func (f *compareFlags) run(cmd *cobra.Command, args []string) error {
 // check refuses bad flags before anything is built.
 func (f *compareFlags) check(cmd *cobra.Command, args []string) error {
 	given := cmd.Flags().Changed
+	for _, setting := range f.set {
+		name, value, _ := strings.Cut(setting, "=")
+		if err := new(model.DefaultParams()).Set(name, value); err != nil {
+			return cli.Usage("--set %s: %w", setting, err)
+		}
+	}
 	switch _, err := cli.Colorful(f.color); {
 	case err != nil:
 		return err
@@ -144,27 +158,95 @@ func (f *compareFlags) compare(ctx context.Context, cmd *cobra.Command, progress
 	if cmd.Flags().Changed("seed") {
 		return c, f.showPair(ctx, c, cases)
 	}
+	if err := f.compareSides(ctx, cmd, c, cases, progress); err != nil {
+		return nil, err
+	}
+	if c.base != nil && !cmd.Flags().Changed("algorithm") {
+		return f.compareOthers(ctx, cmd, c, cases, progress)
+	}
+	if c.base != nil && c.Differ == 0 {
+		c.Outcome = cli.Inconclusive
+	}
+	return c, nil
+}
+
+// compareSides runs the cases on both sides of c. extra are flags that the commands of the result need.
+func (f *compareFlags) compareSides(
+	ctx context.Context, cmd *cobra.Command, c *comparison, cases []compare.Case, progress func(string), extra ...string,
+) (err error) {
 	config := compare.Config{Old: c.before, New: c.after(), Cases: cases, NameBugs: true, Progress: progress}
 	if f.seeds == 0 {
 		config.Budget = compare.DefaultBudget
 	}
 	if c.Result, err = compare.Run(ctx, config); err != nil {
-		return nil, err
+		return err
 	}
 	c.Outcome = c.Result.Outcome()
-	choosesSides := func(flag string) bool { return slices.Contains(strings.Fields("algorithm bug without base"), flag) }
-	setCommands(c.Rows, command.GivenFlags(cmd, choosesSides)...)
-	return c, nil
+	sideFlags := []string{"algorithm", "bug", "without", "set", "base"}
+	flags := append(command.GivenFlags(cmd, func(flag string) bool { return slices.Contains(sideFlags, flag) }), extra...)
+	setCommands(c.Rows, flags...)
+	for i, w := range c.Worse {
+		c.Worse[i].Command = pairCommand(w.Scenario, w.Seed, flags)
+	}
+	return nil
+}
+
+// otherSample is the number of cases that show whether an edit changes the runs of another algorithm.
+const otherSample = 64
+
+// compareOthers completes the comparison of an edit in the newest release. It also compares the reference, if the edit
+// changes its runs. If the edit has changed neither, it compares the first other algorithm that is changed. The result
+// is the comparison with the worst outcome, and has the other one.
+func (f *compareFlags) compareOthers(
+	ctx context.Context, cmd *cobra.Command, newest *comparison, cases []compare.Case, progress func(string),
+) (*comparison, error) {
+	others := model.Algorithms()
+	slices.Reverse(others) // The reference comes first.
+	for _, a := range append(others, model.NextAlgorithm(), model.GossipAlgorithm()) {
+		if a.Name == baseline.Newest().Name {
+			if newest.Differ > 0 {
+				break
+			}
+			continue
+		}
+		progress("looking for the edit in " + a.Name)
+		c := &comparison{algorithm: a, base: newest.base, before: newest.base.Side(a)}
+		c.nameRevisions(a)
+		pairs, err := compare.RunPairs(ctx, c.before, c.after(), cases[:min(len(cases), otherSample)])
+		if err == nil && !slices.ContainsFunc(pairs, (*compare.Pair).Differs) {
+			continue
+		}
+		if err == nil {
+			err = f.compareSides(ctx, cmd, c, cases, progress, "-a", a.Name)
+		}
+		switch {
+		case newest.Differ == 0:
+			return c, err
+		case newest.Outcome == cli.Violated || c.Outcome == cli.Holds:
+			newest.Also = c
+			return newest, err
+		}
+		c.Also = newest
+		return c, err
+	}
+	if newest.Differ == 0 {
+		newest.Outcome = cli.Inconclusive
+	}
+	return newest, nil
 }
 
 // setCommands gives each row the command that shows its example. flags choose the two sides.
 func setCommands(rows []compare.Row, flags ...string) {
+	for i, row := range rows {
+		rows[i].Command = pairCommand(row.Scenario, row.Seed, flags)
+	}
+}
+
+func pairCommand(scenario, seed string, flags []string) string {
 	if i := slices.Index(flags, "--algorithm"); i >= 0 {
 		flags[i] = "-a"
 	}
-	for i, row := range rows {
-		rows[i].Command = command.Line([]string{"compare", row.Scenario, "--seed", row.Seed}, flags)
-	}
+	return command.Line([]string{"compare", scenario, "--seed", seed}, flags)
 }
 
 // cases returns the runs of the named scenarios, which take turns, or else those of the suite.
@@ -215,14 +297,21 @@ func (f *compareFlags) chooseSides(ctx context.Context, cmd *cobra.Command, c *c
 		return err
 	case len(chosen) > 2 || len(chosen) == 1 && strings.Contains(f.algorithm, ","):
 		return cli.Usage("-a: name two different algorithms, or one and its --without or --bug")
+	case len(chosen) == 1 && f.set != nil:
+		chosen = append(chosen, chosen[0])
 	case len(chosen) == 1:
 		c.algorithm = chosen[0]
 		return c.openBase(ctx, f.base)
-	case cmd.Flags().Changed("base"):
-		return cli.Usage("--base compares one algorithm with its edited self: name only one")
 	}
-	c.before, c.algorithm = compare.InProcess(chosen[0], play.Run), chosen[1]
+	if cmd.Flags().Changed("base") {
+		return cli.Usage("--base compares one algorithm with its edited self: name only one, and omit --set")
+	}
+	c.before, c.algorithm = judge.InProcess(chosen[0], play.Run), chosen[1]
 	c.Old, c.New = fullName(chosen[0]), fullName(chosen[1])
+	c.set = f.set
+	if c.set != nil {
+		c.New += " with " + strings.Join(c.set, ", ")
+	}
 	return nil
 }
 
@@ -258,8 +347,12 @@ func (c *comparison) openBase(ctx context.Context, ref string) (err error) {
 		}
 		c.before = c.base.Side(old)
 	}
-	c.Old, c.New = fmt.Sprintf("%s at %.8s", fullName(old), c.base.Commit), fullName(c.algorithm)+" in the working tree"
+	c.nameRevisions(old)
 	return nil
+}
+
+func (c *comparison) nameRevisions(old model.Algorithm) {
+	c.Old, c.New = fmt.Sprintf("%s at %.8s", fullName(old), c.base.Commit), fullName(c.algorithm)+" in the working tree"
 }
 
 // showPair runs the one scenario among the cases with the seed of --seed.
@@ -291,7 +384,7 @@ func (f *compareFlags) rank(ctx context.Context, progress func(string)) (*compar
 		Fixes: probe.Fixes().List(), Size: cmp.Or(f.seeds, ranking.DefaultSize), Progress: progress,
 		With: func(fixes model.Switches) compare.Side {
 			a, _ := newest.WithSwitches(fixes) // They are its own.
-			return compare.InProcess(a, play.Run)
+			return judge.InProcess(a, play.Run)
 		},
 	})
 	if err != nil {

@@ -15,8 +15,10 @@ import (
 	"gyre/internal/ziti/campaign/baseline"
 	"gyre/internal/ziti/campaign/compare"
 	"gyre/internal/ziti/campaign/guilty"
+	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/study/ranking"
 	"gyre/model"
+	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 )
 
@@ -36,13 +38,21 @@ type comparison struct {
 	Ranking *ranking.Ranking `json:"ranking,omitempty"`
 
 	Advice string `json:"advice,omitempty"`
+	// Also is the comparison of the same edit in another algorithm. Its outcome is no worse than that of this one.
+	Also *comparison `json:"also,omitempty"`
 
 	before    compare.Side
 	algorithm model.Algorithm // of the new side
+	set       []string        // settings of the new side
 	base      *guilty.Base    // nil unless the sides are two revisions
 }
 
-func (c *comparison) after() compare.Side { return compare.InProcess(c.algorithm, play.Run) }
+func (c *comparison) after() compare.Side {
+	return judge.InProcess(c.algorithm, func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
+		o.Set = slices.Concat(o.Set, c.set)
+		return play.Run(p, o)
+	})
+}
 
 func (c *comparison) close() {
 	if c.base != nil {
@@ -50,11 +60,9 @@ func (c *comparison) close() {
 	}
 }
 
-// print writes the summary and the output, and returns the error that sets the exit code.
-func (f *compareFlags) print(w io.Writer, c *comparison) (err error) {
+// render returns the comparison for a terminal and as Markdown.
+func (c *comparison) render(color bool) (text, markdown string) {
 	c.Schema, c.Advice = compareSchema, c.advice()
-	color, _ := cli.Colorful(f.color) // The flag has been checked.
-	var text, markdown string
 	switch {
 	case c.Result != nil:
 		text, markdown = c.Text(color), c.Markdown()
@@ -68,13 +76,25 @@ func (f *compareFlags) print(w io.Writer, c *comparison) (err error) {
 		text, markdown = text+"\n"+c.Advice, markdown+"\n```text\n"+c.Advice+"```\n"
 	}
 	heading := "old: " + c.Old + "; new: " + c.New
+	text, markdown = cli.Hang(heading, cli.PageWidth, 2)+text, heading+"\n\n"+markdown
+	if c.Also != nil { // The one that decides comes last, where a terminal keeps it in view.
+		otherText, otherMarkdown := c.Also.render(color)
+		text, markdown = otherText+"\n"+text, markdown+"\n"+otherMarkdown
+	}
+	return text, markdown
+}
+
+// print writes the summary and the output, and returns the error that sets the exit code.
+func (f *compareFlags) print(w io.Writer, c *comparison) (err error) {
+	color, _ := cli.Colorful(f.color) // The flag has been checked.
+	text, markdown := c.render(color)
 	if f.summary != "" {
-		err = safefile.Replace(f.summary, "## gyre compare\n\n"+heading+"\n\n"+markdown)
+		err = safefile.Replace(f.summary, "## gyre compare\n\n"+markdown)
 	}
 	if f.json {
 		err = errors.Join(err, json.NewEncoder(w).Encode(c))
 	} else {
-		fmt.Fprint(w, cli.Hang(heading, cli.PageWidth, 2), text)
+		fmt.Fprint(w, text)
 	}
 	if err != nil || c.Outcome == cli.Holds {
 		return err
@@ -89,6 +109,9 @@ func (c *comparison) advice() string {
 	case c.Pair != nil:
 		k := c.Pair.Case
 		trace := command.Line([]string{"trace", k.Name, "--seed", k.Seed.String(), "-a", c.algorithm.Label()})
+		if c.set != nil {
+			trace += " --set " + cli.Quote(strings.Join(c.set, ","))
+		}
 		if c.base != nil || os.Getenv(rebuiltVariable) != "" {
 			trace = "go tool " + trace
 		}
@@ -101,8 +124,9 @@ func (c *comparison) advice() string {
 	case slices.ContainsFunc(c.base.Files, isOfChecker):
 		return "The edit changes the checker, so the two sides were judged by different rules.\n"
 	case c.Differ == 0:
-		return "These runs may not execute the edit. If it is in another release, or in a fix\n" +
-			"that is switched off, name that algorithm with -a.\n"
+		return "No verdict: the edit changes no run that was tried, so none may execute it.\n" +
+			"If it is in a fix that is switched off, name that algorithm with -a.\n" +
+			"gyre fuzz --base HEAD lists the changed statements that no run reaches.\n"
 	case c.Outcome != cli.Holds || c.algorithm.Name != baseline.Newest().Name:
 		return ""
 	}

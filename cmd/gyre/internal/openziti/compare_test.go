@@ -20,8 +20,8 @@ func TestCompareFindsAFixAndItsLoss(t *testing.T) {
 	summary := filepath.Join(t.TempDir(), "summary.md")
 	args := []string{"compare", "S33-allowed-too-late", "--seeds", "2"}
 	expectOutput(t, append(args, "--without", "S33", "--summary", summary), command.ExitOK,
-		"cured reachable 16 0", "saves time without terminator", "S33 failed 2 runs, now 0")
-	expectFileHas(t, summary, "| cured | reachable | 16 | 0 |")
+		"cured reachable 2 0 2 0 2", "saves time without terminator", "S33 failed 2 runs, now 0")
+	expectFileHas(t, summary, "| cured | reachable | 2 | 0 |")
 
 	stdout, _, code := cmdtest.Run(t, append(args, "-a", "ziti-2.1.0-S33,ziti-2.1.0", "--json")...)
 	var result struct {
@@ -34,6 +34,13 @@ func TestCompareFindsAFixAndItsLoss(t *testing.T) {
 	expectOutput(t, strings.Fields(last.Command)[1:], command.ExitViolated, "reachable passes fails")
 }
 
+func TestCompareTriesASettingOnTheNewSide(t *testing.T) {
+	t.Parallel()
+	args := []string{"compare", "leader-spin", "--seeds", "2", "--set", "latency=2s"}
+	expectOutput(t, args, command.ExitViolated, "new: ziti-2.1.0 with latency=2s", "broken converges 0 2 0 2 2",
+		"1 scenario got worse: leader-spin, worse with 16 of 16 seeds: converges,", "--set latency=2s")
+}
+
 func TestCompareRefusesWhatIsNoComparison(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for args, want := range map[string]string{
@@ -43,6 +50,8 @@ func TestCompareRefusesWhatIsNoComparison(t *testing.T) {
 		"edits --without S33 --base main": "name only one",
 		"ziti-1.8.0 ziti-2.1.0":           "gyre compare -a ziti-1.8.0,ziti-2.1.0",
 		"--seed 1":                        "name one scenario",
+		"--set request-timeout=soon":      "--set request-timeout=soon",
+		"--set latency=1s --base main":    "omit --set",
 		"--seeds 0":                       "from 1 to",
 		"--fixes --without S33":           "cannot be combined",
 	} {
@@ -83,7 +92,8 @@ func TestEditIsComparedWithHEAD(t *testing.T) {
 	enterCopy(t, `inHEAD model/controller/fixes.go sed 's/!c.applies(fix)/fix == 0/'`)
 	t.Setenv("GYRE_BASE", "")
 	const scenario = "S33-allowed-too-late"
-	expectOutput(t, []string{"compare", scenario}, command.ExitViolated, "broken reachable 0 16")
+	expectOutput(t, []string{"compare", scenario}, command.ExitViolated, "broken reachable 0 64",
+		"1 scenario got worse", "the fix of S33 removes that")
 	for name, replayed := range map[string]int{scenario: command.ExitViolated, "S03-deleted-for-ever": command.ExitOK} {
 		file := filepath.Join(t.TempDir(), "case.trace")
 		expectOutput(t, []string{"shrink", name, "-a", "ziti-2.1.0", "-o", file}, command.ExitOK)
@@ -95,4 +105,18 @@ func TestEditIsComparedWithHEAD(t *testing.T) {
 			command.ExitViolated, "the unedited model passes")
 		expectOutput(t, []string{"replay", found}, command.ExitViolated)
 	}
+}
+
+// In HEAD the reference sends each audit twice. No release executes that code.
+func TestEditOfTheReferenceIsComparedThere(t *testing.T) {
+	longtest.AtNight(t, "it builds the model of another revision")
+	enterCopy(t, `inHEAD model/hosting/reference/audit.go sed 's/; code == model.OK {/&\n r.env.Send(ctrl, m)/'`)
+	expectOutput(t, []string{"compare", "leader-spin", "--seeds", "4"}, command.ExitOK, "new: reference in the working tree",
+		"audits")
+}
+
+func TestEditThatChangesNoRunHasNoVerdict(t *testing.T) {
+	longtest.AtNight(t, "it builds the model of another revision")
+	enterCopy(t, `inHEAD model/hosting/sessions/session.go sed '$a // A comment.'`)
+	expectOutput(t, []string{"compare", "leader-spin", "--seeds", "1"}, command.ExitInconclusive, "changes no run")
 }

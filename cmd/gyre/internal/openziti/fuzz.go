@@ -105,13 +105,16 @@ func Fuzz(cmd *cobra.Command, f *FuzzFlags) error {
 	if err != nil {
 		return err
 	}
+	var done func()
+	config.Base, done = openUnedited(cmd.Context(), f.Base)
+	defer done()
 	if base != nil {
 		defer base.Close()
-		config.Base = fuzz.BuildIn(base.Dir)
+		config.AgainstBase = true
+		if config.Base == nil {
+			config.Base = unchangedModel
+		}
 	}
-	var done func()
-	config.Unedited, done = openUnedited(cmd.Context(), f.Base)
-	defer done()
 	return f.runCampaign(cmd, config, base, color)
 }
 

@@ -97,7 +97,7 @@ func (f *ShrinkFlags) runJob(cmd *cobra.Command, file string, job *shrinkfile.Jo
 	}
 	job.Budget, job.Holds, job.To = f.Budget, holds, cmp.Or(f.Output, shrinkfile.Beside(file))
 	var done func()
-	job.Unedited, done = openUnedited(cmd.Context(), "")
+	job.Base, done = openUnedited(cmd.Context(), "")
 	defer done()
 	return job.Run(cmd.OutOrStdout(), cmd.ErrOrStderr())
 }

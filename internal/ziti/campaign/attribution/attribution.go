@@ -26,17 +26,8 @@ import (
 	"gyre/sim"
 )
 
-const (
-	// neighbours is the number of further seeds for which a fix has to work. They follow the seed of the violation.
-	neighbours = 2
-
-	// A seed with which the cluster loses its quorum for good shows nothing about a fix, and the next one takes its
-	// place. farthestNeighbour limits that.
-	farthestNeighbour = 12
-)
-
 // A RunFunc runs a scenario like play.Run.
-type RunFunc func(p *plan.Plan, o play.Options) (*play.Outcome, error)
+type RunFunc = trial.RunFunc
 
 // An experiment attributes the violations of one run. Its properties share the trial runs. It is not safe for
 // concurrent use.
@@ -46,7 +37,7 @@ type experiment struct {
 	budget *trial.Budget
 	plans  map[*designLimit]*plan.Plan // the scenario without each limit
 
-	neighbours int // for how many further seeds a fix has to work
+	effort trial.Effort // with which a fix has to work
 }
 
 // A trialKey says how a trial differs from the run that failed.
@@ -61,7 +52,7 @@ type trialKey struct {
 // newExperiment returns the experiment for a run that did not use play.Options.Set. It makes its trials with run.
 func newExperiment(failed *play.Outcome, run RunFunc) *experiment {
 	budget := trial.NewBudget(failed, run)
-	return &experiment{failed: failed, trials: trial.NewCache(budget.Run), budget: budget, neighbours: neighbours,
+	return &experiment{failed: failed, trials: trial.NewCache(budget.Run), budget: budget, effort: trial.Quick,
 		plans: map[*designLimit]*plan.Plan{nil: failed.Plan}}
 }
 
@@ -81,11 +72,9 @@ func (e *experiment) blame(property string) []string {
 	if !Covers(e.failed.Algorithm) || e.failed.Fault != nil {
 		return nil
 	}
-	// 1. A regression, if other seeds fail too. Otherwise it may have merely shifted the timing of this seed, and so
-	// provoked a documented bug.
-	noFixes := trialKey{}
-	regressions := e.switchedBugsBehind(property, noFixes)
-	if !regressions.Empty() && e.failsForMostNeighbours(property) {
+	// 1. A regression.
+	regressions := e.switchedBugsBehind(property, trialKey{})
+	if e.isRegression(property, regressions) {
 		return regressions.Names()
 	}
 	// 2. A documented bug, as this seed shows or, if this seed cannot tell, a neighbouring one.
@@ -160,15 +149,11 @@ func (e *experiment) switchedBugsBehind(property string, base trialKey) model.Sw
 	return blamed
 }
 
-// failsForMostNeighbours reports whether at least half of the neighbouring seeds violate the property, too.
-func (e *experiment) failsForMostNeighbours(property string) bool {
-	failures := 0
-	for n := range sim.Seed(neighbours) {
-		if o := e.trialUntil(property, trialKey{neighbour: n + 1}); o != nil && o.Breaks(property) {
-			failures++
-		}
-	}
-	return 2*failures >= neighbours
+// isRegression reports whether other seeds confirm that the given bugs, which were switched on, cause the violation.
+// If they do not, those bugs may merely have shifted the timing of this seed, and so provoked a documented bug.
+func (e *experiment) isRegression(property string, bugs model.Switches) bool {
+	with, without := e.side(property, trialKey{}), e.side(property, trialKey{bugsOff: bugs})
+	return !bugs.Empty() && trial.Differs(with, without, e.effort) == trial.Yes
 }
 
 // fixesThatRemove returns a minimal set of fixes that removes the violation, or the empty set if it finds none. The
@@ -207,17 +192,16 @@ func (e *experiment) fixesThatRemove(property string) model.Switches {
 // cases it returns the empty set.
 func (e *experiment) fixesForOtherSeed(property string) model.Switches {
 	candidates := e.available(e.fixesFor(property))
-	undecided := !candidates.Empty() && e.lacksQuorum(property, trialKey{fixes: candidates})
-	if !undecided {
+	if candidates.Empty() || !e.lacksQuorum(property, trialKey{fixes: candidates}) {
 		return model.Switches{}
 	}
-	for n := sim.Seed(1); n <= farthestNeighbour; n++ {
+	for n := sim.Seed(1); n < sim.Seed(trial.Quick.Seeds); n++ {
 		o := e.trial(trialKey{neighbour: n})
-		if failsToo := o != nil && o.Fault == nil && o.Breaks(property); !failsToo {
+		if trial.StatusOf(o, property) != trial.Violated {
 			continue
 		}
 		other := *e // It shares the trials and their budget.
-		other.failed, other.neighbours = o, neighbours
+		other.failed, other.effort = o, trial.Quick
 		if fixes := other.fixesThatRemove(property); !fixes.Empty() {
 			return fixes
 		}
@@ -324,22 +308,25 @@ func (e *experiment) holdsWithSomeFixSet(property string, key trialKey) (found t
 }
 
 // holdsForAllSeeds reports whether the changes in key make the property hold, both for the failed seed and for a few of
-// the seeds that follow it (its neighbours). One seed is not enough, since any change may hide a violation by shifting
-// the timing. A neighbour with which the cluster loses its quorum shows nothing, and the next one takes its place.
+// the seeds that follow it (its neighbours).
 func (e *experiment) holdsForAllSeeds(property string, key trialKey) bool {
 	key.neighbour = 0
-	if !e.holds(property, key) {
-		return false
-	}
-	confirmed := 0
-	for key.neighbour = 1; key.neighbour <= farthestNeighbour && confirmed < e.neighbours; key.neighbour++ {
-		if e.holds(property, key) {
-			confirmed++
-		} else if !e.lacksQuorum(property, key) {
-			return false
+	return e.holds(property, key) && trial.Differs(nil, e.side(property, key), e.effort) == trial.Yes
+}
+
+// side returns the trials with the changes in key. A seed with which the cluster loses its quorum shows nothing, and
+// any other run in which the property does not hold counts against the changes.
+func (e *experiment) side(property string, key trialKey) trial.Side {
+	return func(n int) trial.Status {
+		key.neighbour = sim.Seed(n)
+		switch {
+		case e.holds(property, key):
+			return trial.Holds
+		case e.lacksQuorum(property, key):
+			return trial.Undecided
 		}
+		return trial.Violated
 	}
-	return confirmed == e.neighbours
 }
 
 // lacksQuorum reports whether a trial leaves the property undecided because its cluster has lost the quorum.
@@ -360,16 +347,7 @@ func (e *experiment) holds(property string, key trialKey) bool {
 		return !o.Report.IllegalLifeCycle
 	}
 	onlyLacksQuorum := o.Report.Verdict(property).NoQuorum && e.failed.Report.Verdict(property).Rung != verdict.Deadline
-	return Holds(o, property) || onlyLacksQuorum
-}
-
-// Holds reports whether a run came to its end without violating the property. An unknown verdict is no evidence.
-func Holds(o *play.Outcome, property string) bool {
-	if o.Fault != nil || o.Limit != nil {
-		return false
-	}
-	status := o.Report.Verdict(property).Status
-	return status == verdict.Holds || status == verdict.NotJudged || property == verdict.Fault
+	return trial.StatusOf(o, property) == trial.Holds || onlyLacksQuorum
 }
 
 // trial returns the outcome of the failed scenario when it is run with the changes that key describes, or nil if it

@@ -110,6 +110,7 @@ func TestRowsLeftByADeleteStormBelongToS11(t *testing.T) {
 cluster controllers=3 routers=45
 services 2 on routers
 seed 3022014
+model 2
 set latency=400ms jitter=80ms forward-workers=1
 link ctl1<->routers latency=300ms jitter=30ms
 link ctl2<->routers latency=70ms jitter=7ms

@@ -3,19 +3,14 @@ package attribution
 import (
 	"errors"
 
+	"gyre/internal/ziti/trial"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 )
 
-const (
-	// carefulNeighbours replaces neighbours in a diagnosis. A user acts on it, and a fix that merely lowers the rate of a
-	// failure often works for a few seeds.
-	carefulNeighbours = 9
-
-	// diagnosisEvents bounds the trials of a diagnosis.
-	diagnosisEvents = 20_000_000
-)
+// diagnosisEvents bounds the trials of a diagnosis.
+const diagnosisEvents = 20_000_000
 
 // ErrTooLarge says that a diagnosis was given up.
 var ErrTooLarge = errors.New("the run is too long to try the fixes of the documented bugs; gyre shrink shortens it")
@@ -47,7 +42,7 @@ func Diagnose(failed *play.Outcome, property string, run RunFunc) (names []strin
 		return nil, err
 	}
 	if names != nil {
-		e.neighbours = carefulNeighbours
+		e.effort = trial.Careful // A fix that merely lowers the rate of a failure often works for a few seeds.
 		if better := find(property); better != nil && err == nil {
 			names = better
 		}
@@ -61,8 +56,7 @@ func (e *experiment) bugsOfFrozenRelease(property string) []string {
 	if e.failed.BeginsWithStaleAnswer(property) {
 		return []string{model.B01.String()}
 	}
-	// If other seeds pass anyway, a switch may remove the violation merely by shifting the timing.
-	if bugs := e.switchedBugsBehind(property, trialKey{}); !bugs.Empty() && e.failsForMostNeighbours(property) {
+	if bugs := e.switchedBugsBehind(property, trialKey{}); e.isRegression(property, bugs) {
 		return bugs.Names()
 	}
 	return e.clientFaults(property)

@@ -112,18 +112,15 @@ func Violations(failed *play.Outcome, properties []string, run RunFunc) (*play.O
 	return explained.Outcome, all
 }
 
-// Documented returns the names of the documented bugs behind the violations of a run. Unlike Violations, it spends no
-// time on explaining the others.
-func Documented(failed *play.Outcome, run RunFunc) (names []string) {
+// Bugs returns the names of the bugs behind the violations of a run. Unlike Violations, it spends no time on explaining
+// the others.
+func Bugs(failed *play.Outcome, run RunFunc) (names []string) {
 	experiment := newExperiment(failed, run)
 	for _, property := range failed.Violated() {
-		for _, name := range experiment.bugs(property) {
-			if Named(name).Known != "" && !slices.Contains(names, name) {
-				names = append(names, name)
-			}
-		}
+		names = append(names, experiment.bugs(property)...)
 	}
-	return names
+	slices.Sort(names)
+	return slices.Compact(names)
 }
 
 // describe fills in the bucket and the symptom of a violation whose property has been explained.

@@ -149,7 +149,8 @@ func TestRiseMustBeBothLargeAndSignificant(t *testing.T) {
 func TestOneViolationIsARiseIfNoNeighbourHasHadIt(t *testing.T) {
 	e := Entry{Seeds: Tally{Runs: 128}, Variations: Tally{Runs: 64, Hits: map[string]int{"agree": 1}}}
 	var s Sample
-	s.Add(plantest.Parse(t, "# idle\ncluster controllers=1 routers=1\nsettle 1s\n"), []string{"agree", "no-spin", Undecided, "more-creates"})
+	idle := plantest.Parse(t, "# idle\ncluster controllers=1 routers=1\nsettle 1s\n")
+	s.Add(Example{Plan: idle}, []string{"agree", "no-spin", Undecided, "more-creates"})
 	if rises := e.seedRises(&s); len(rises) != 1 || rises[0].Sign != "no-spin" {
 		t.Errorf("%+v", rises)
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"gyre/internal/ziti/campaign/drill"
+	"gyre/internal/ziti/campaign/judge"
 	"gyre/sim"
 )
 
@@ -36,24 +37,21 @@ func drillScenarios() (all []Scenario) {
 	return all
 }
 
-// runDrills runs a series of drills. If before is not nil, it ends at the first failure that has risen above it.
+// runDrills runs a series of drills. If before is not nil, it may end at the first failure that rises above it.
 func (m Meter) runDrills(s Scenario, before *Entry) (*Sample, error) {
 	sample := &Sample{Group: Group{Scenario: s.Name}}
 	for n := range sim.Seed(drillsPerSeries) {
 		d := drill.FromSeed(s.firstDrill + n)
-		failure, err := d.Check(m.Algorithm, m.Run)
+		failure, _, err := judge.Drill(d, m.Algorithm, m.Run)
 		if err != nil {
 			return nil, err
 		}
 		if failure == nil {
-			sample.Add(d.Plan, nil)
+			sample.Add(Example{d.Plan, d}, nil)
 			continue
 		}
-		sample.Add(d.Plan, []string{failure.Name})
-		if sample.examples[failure.Name].Plan == d.Plan {
-			sample.examples[failure.Name] = Example{Plan: d.Plan, Drill: d}
-		}
-		if before != nil && len(before.seedRises(sample)) > 0 {
+		sample.Add(Example{d.Plan, d}, []string{failure.Name})
+		if before != nil && !m.Complete && len(before.seedRises(sample)) > 0 {
 			break
 		}
 	}

@@ -30,6 +30,8 @@ type Meter struct {
 	Algorithm model.Algorithm
 	Run       attribution.RunFunc
 	Depth     Depth
+	// Complete makes a check go on after its first rise, which the base of a change may excuse.
+	Complete bool
 }
 
 // A Depth says how many runs of the fixed scenarios a check makes.
@@ -153,10 +155,10 @@ func (m Meter) sample(s *Sample, before Tally, runs int, nth func(int) *plan.Pla
 			if err != nil {
 				return err
 			}
-			s.Add(p, SignsOf(o, usual))
+			s.Add(Example{Plan: p}, SignsOf(o, usual))
 		}
 		mayHaveRisen := func(sign string) bool { return s.count(sign).PValue(before.count(sign)) < suspicion }
-		if !slices.ContainsFunc(s.signs(), mayHaveRisen) || len(s.Rises(before)) > 0 {
+		if !slices.ContainsFunc(s.signs(), mayHaveRisen) || !m.Complete && len(s.Rises(before)) > 0 {
 			break
 		}
 	}

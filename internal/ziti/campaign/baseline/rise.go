@@ -68,6 +68,7 @@ type Sample struct {
 	Group
 	Tally
 	examples map[string]Example
+	runs     []Example // the first maxKeptRuns
 }
 
 // An Example is a run that has a sign.
@@ -76,15 +77,21 @@ type Example struct {
 	Drill *drill.Drill // nil unless the run is one
 }
 
-// Add counts a run of p with the given signs.
-func (s *Sample) Add(p *plan.Plan, signs []string) {
+// maxKeptRuns limits the runs of a sample that the base of a change repeats.
+const maxKeptRuns = 2000
+
+// Add counts a run with the given signs.
+func (s *Sample) Add(run Example, signs []string) {
 	s.Tally.Add(signs)
 	if s.examples == nil {
 		s.examples = map[string]Example{}
 	}
+	if len(s.runs) < maxKeptRuns {
+		s.runs = append(s.runs, run)
+	}
 	for _, sign := range signs {
-		if old := s.examples[sign].Plan; old == nil || len(p.Steps) < len(old.Steps) {
-			s.examples[sign] = Example{Plan: p}
+		if old := s.examples[sign].Plan; old == nil || len(run.Plan.Steps) < len(old.Steps) {
+			s.examples[sign] = run
 		}
 	}
 }
@@ -102,7 +109,7 @@ func (s *Sample) Rises(before Tally) (all []Rise) {
 }
 
 func (s *Sample) rise(sign string, before rate.Count) Rise {
-	return Rise{Group: s.Group, Sign: sign, Now: s.count(sign), Before: before, Example: s.examples[sign]}
+	return Rise{Group: s.Group, Sign: sign, Now: s.count(sign), Before: before, Example: s.examples[sign], runs: s.runs}
 }
 
 // A Rise says that a group of runs has a sign which the baseline lacks, or has clearly less often.
@@ -114,6 +121,7 @@ type Rise struct {
 	Searched bool       `json:"searched,omitempty"` // the runs are those of a campaign's search, and not of a Check
 
 	Example Example `json:"-"`
+	runs    []Example
 }
 
 // String gives the counts.

@@ -9,6 +9,7 @@ import (
 	"gyre/checker/gauge"
 	"gyre/checker/verdict"
 	"gyre/internal/ziti/campaign/compare"
+	"gyre/internal/ziti/trial"
 	"gyre/scenarios/play"
 )
 
@@ -84,8 +85,7 @@ func SignsOf(o *play.Outcome, usual map[string]int) []string {
 	signs := slices.DeleteFunc(o.Violated(), func(property string) bool {
 		return o.Report.Verdict(property).Problem == verdict.Oscillates && o.Report.Answers.Status != verdict.Violated
 	})
-	lacksVerdict := func(v verdict.Verdict) bool { return v.Status == verdict.Unknown }
-	if len(signs) == 0 && (o.Limit != nil || slices.ContainsFunc(o.Report.Verdicts, lacksVerdict)) {
+	if len(signs) == 0 && trial.WhyUndecided(o) != "" {
 		signs = append(signs, Undecided)
 	}
 	for _, c := range costs {

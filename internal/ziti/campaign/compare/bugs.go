@@ -29,8 +29,9 @@ func (c *comparison) nameBugs(ctx context.Context) error {
 	var cured []string
 	for _, row := range r.With(Cured) {
 		examples := []*Pair{row.Example}
-		if !row.OneScenario {
-			examples = claim{measure: row.Measure}.candidates(r.Pairs)[:batchSize]
+		if row.isTrend {
+			examples = claim{measure: row.Measure}.candidates(r.Pairs)
+			examples = examples[:min(len(examples), batchSize)]
 		}
 		for _, p := range examples {
 			if k := p.Case.attributed(); !slices.Contains(cases, k) {

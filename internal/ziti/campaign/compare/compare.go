@@ -8,6 +8,8 @@
 //   - It is significant across fresh seeds of one scenario, and different times do not even it out. This finds a rare
 //     bug, and the harm that an edit does to a property which it cures elsewhere.
 //
+// Either way, a measure gets one row, with the counts of all pairs. The scenarios that got worse are listed apart.
+//
 // Budgets count events, so a result is the same on every machine.
 package compare
 
@@ -41,6 +43,8 @@ type comparison struct {
 	Config
 	result *Result
 	done   map[Case]*Pair
+
+	postponed []postponed
 }
 
 func newComparison(config Config) *comparison {
@@ -68,6 +72,9 @@ func Run(ctx context.Context, config Config) (*Result, error) {
 	// Trends are the cheapest to confirm, so they come first.
 	var open []claim
 	for _, cl := range claimsAbout(r.Pairs) {
+		if cl.measure == Undecided && !cl.isWorse {
+			continue
+		}
 		if isSettled, err := c.testAcrossScenarios(ctx, cl); err != nil {
 			return nil, err
 		} else if !isSettled {
@@ -80,11 +87,24 @@ func Run(ctx context.Context, config Config) (*Result, error) {
 			return nil, err
 		}
 	}
-	SortRows(r.Rows)
-	if err := c.nameBugs(ctx); err != nil && !errors.Is(err, errBudget) {
-		return nil, err
+	for _, step := range []func(context.Context) error{c.nameBugs, c.completeWorse} {
+		if err := step(ctx); err != nil && !errors.Is(err, errBudget) {
+			return nil, err
+		}
 	}
+	r.mergeRows()
 	return r, nil
+}
+
+// IsClearlyBroken reports whether fresh seeds of a scenario confirm, within a few seconds, that the new side breaks a
+// check. If they do not, it may still be broken.
+func IsClearlyBroken(ctx context.Context, before, after Side, k Case, check string) (bool, error) {
+	c := newComparison(Config{Old: before, New: after, Budget: DefaultBudget / 4})
+	f, _, err := c.testScenario(ctx, claim{measure: check, isWorse: true}, k)
+	if errors.Is(err, errBudget) {
+		err = nil
+	}
+	return f == confirmed, err
 }
 
 // survey runs each case once.

@@ -10,7 +10,6 @@ import (
 
 	"gyre/internal/cli"
 	"gyre/internal/testkit/check"
-	"gyre/sim"
 )
 
 // A behaviour says whether a run violates reachable, and how many creates it sends. n is the number of its scenario,
@@ -76,12 +75,12 @@ func TestRealDifferencesAreToldFromShiftedSchedules(t *testing.T) {
 		"a common bug is cured":      {except(in(0, 59), nil, nil), "cured reachable"},
 		"a rare bug is cured":        {except(in(3, 3), nil, nil), "cured reachable"},
 		"a rare bug is new":          {except(nil, in(150, 150), nil), "broken reachable"},
-		"a cure outweighs a new bug": {except(in(0, 59), in(150, 150), nil), "cured reachable, broken reachable"},
+		"a cure outweighs a new bug": {except(in(0, 59), in(150, 150), nil), "broken reachable"},
 		"one seed is unlucky":        {except(nil, func(c Case, n int) bool { return n == 150 && c.Seed == 0 }, nil), ""},
 		"a race has moved":           {except(nil, func(c Case, n int) bool { return n == 80 && c.Spread == 0 }, nil), "unclear reachable"},
 		"a trend does not recur":     {except(func(c Case, _ int) bool { return c.Seed == 0 }, nil, nil), "unclear reachable"},
 		"all cost a little more":     {except(nil, nil, func(int) int { return 130 }), "costs creates"},
-		"savings outweigh a storm":   {except(nil, nil, func(n int) int { return 50 + n/199*1000 }), "saves creates, costs creates"},
+		"savings outweigh a storm":   {except(nil, nil, func(n int) int { return 50 + n/199*1000 }), "saves creates"},
 	} {
 		r, err := Run(t.Context(), Config{Old: behaviour(usual).side("old"), New: c.edited.side("new"), Cases: numbered(Generated, 200)})
 		check.Must(t, err)
@@ -100,21 +99,69 @@ func TestOtherLuckIsNoDifference(t *testing.T) {
 	}
 }
 
-func TestEachNamedScenarioThatIsBrokenIsShown(t *testing.T) {
-	r, err := Run(t.Context(), Config{
-		Old: behaviour(usual).side(""), New: except(nil, in(101, 125), nil).side(""), Cases: numbered(Named, 130)[100:],
-	})
-	check.Must(t, err)
-	check.Equal(t, "rows in the text", strings.Count(r.Text(false), "broken   reachable"), 25)
-	check.Equal(t, "rows in the summary", strings.Count(r.Markdown(), "| broken |"), 25)
+func TestEachWorseScenarioIsListedOnceBelowOneRowOverAllPairs(t *testing.T) {
+	storm := func(n int) int { return 100 + n/199*1000 }
+	for name, c := range map[string]struct {
+		kind   Kind
+		edited behaviour
+		row    string // the counts of reachable
+		worse  []int
+	}{
+		"named":               {Named, except(nil, in(101, 103), nil), "0 3 of 200", []int{101, 102, 103}},
+		"a few among many":    {Generated, except(nil, in(101, 103), nil), "0 3 of 200", []int{101, 102, 103}},
+		"beside a cure":       {Generated, except(in(0, 59), in(150, 150), nil), "60 1 of 200", []int{150}},
+		"in two measures":     {Generated, except(nil, in(199, 199), storm), "0 1 of 200", []int{199}},
+		"a storm in another":  {Generated, except(nil, in(150, 150), storm), "0 1 of 200", []int{150, 199}},
+		"too many for chance": {Generated, except(nil, in(100, 114), nil), "0 15 of 200", nil},
+	} {
+		r, err := Run(t.Context(), Config{Old: behaviour(usual).side(""), New: c.edited.side(""), Cases: numbered(c.kind, 200)})
+		check.Must(t, err)
+		row := r.Rows[len(r.Rows)-1]
+		check.Equal(t, name, fmt.Sprint(row.Verdict, " ", row.Better, row.Worse, " of ", row.Runs), "broken "+c.row)
+		check.Equal(t, name+": rows of reachable", strings.Count(verdicts(r.Rows), "reachable"), 1)
+		check.Equal(t, name+": mixed", strings.HasPrefix(r.conclusion(), "mixed"), row.Better > 0)
+		for n := 100; len(c.worse) < row.Worse; n++ {
+			c.worse = append(c.worse, n)
+		}
+		var listed []int
+		for _, w := range r.Worse {
+			n, _ := strconv.Atoi(w.Scenario)
+			listed = append(listed, n)
+		}
+		check.Equal(t, name+": worse", fmt.Sprint(slices.Sorted(slices.Values(listed))), fmt.Sprint(c.worse))
+		check.Equal(t, name+": in the summary", strings.Count(r.Markdown(), ", worse with "), len(c.worse))
+		check.Equal(t, name+": in the text", strings.Count(r.Text(false), ", worse with "), min(len(c.worse), mostShown))
+	}
+}
+
+func always(o Observation) Side {
+	return func(_ context.Context, cases []Case) ([]Observation, error) {
+		return slices.Repeat([]Observation{o}, len(cases)), nil
+	}
+}
+
+func TestRunWithoutAVerdictIsNeitherCuredNorBroken(t *testing.T) {
+	decided := always(Observation{Holds: []string{Undecided}})
+	undecided := always(Observation{Failures: map[string]string{Undecided: ""}})
+	failing := always(Observation{Failures: map[string]string{"linearizable": ""}})
+	for name, c := range map[string]struct {
+		before, after Side
+		rows          string
+		outcome       cli.Outcome
+	}{
+		"more are undecided":  {decided, undecided, "unclear undecided", cli.Inconclusive},
+		"fewer are undecided": {undecided, decided, "", cli.Holds},
+		"no longer checked":   {failing, decided, "", cli.Holds},
+		"not checked before":  {decided, failing, "", cli.Holds},
+	} {
+		r, err := Run(t.Context(), Config{Old: c.before, New: c.after, Cases: numbered(Generated, 40)})
+		check.Must(t, err)
+		check.Equal(t, name, verdicts(r.Rows), c.rows)
+		check.Equal(t, name, r.Outcome(), c.outcome)
+	}
 }
 
 func TestWhatWasNotDecidedDoesNotPass(t *testing.T) {
-	always := func(o Observation) Side {
-		return func(_ context.Context, cases []Case) ([]Observation, error) {
-			return slices.Repeat([]Observation{o}, len(cases)), nil
-		}
-	}
 	for name, c := range map[string]Config{
 		"the budget ends":    {New: except(nil, in(100, 100), nil).side(""), Cases: numbered(Generated, 108)[100:], Budget: 20},
 		"nothing can be run": {New: always(Observation{Skipped: "no"}), Cases: numbered(Generated, 60)},
@@ -125,15 +172,6 @@ func TestWhatWasNotDecidedDoesNotPass(t *testing.T) {
 		if err != nil || r.Outcome() != cli.Inconclusive || len(r.With(Cured))+len(r.With(Saves)) > 0 {
 			t.Errorf("%s: %v: %s", name, err, r.Text(false))
 		}
-	}
-}
-
-func TestControlTriesExactlyItsSeeds(t *testing.T) {
-	for failing, want := range map[sim.Seed]bool{4: false, 5: true, 13: true, 14: false} {
-		b := behaviour(func(c Case, _, _ int) (bool, int) { return c.Seed == failing, 0 })
-		got, err := (&Control{Side: b.side(""), Case: Case{Seed: 5}, Seeds: 9}).Fails(t.Context(), "reachable")
-		check.Must(t, err)
-		check.Equal(t, "seed "+failing.String(), got, want)
 	}
 }
 

@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"math"
 	"slices"
 
 	"gyre/checker/verdict"
+	"gyre/internal/cli"
 	"gyre/internal/ziti/campaign/drill"
 )
 
@@ -53,11 +53,10 @@ func (c *comparison) testAcrossScenarios(ctx context.Context, cl claim) (bool, e
 	}
 	row := cl.row(r.Pairs)
 	if cl.measure == verdict.Fault && row.Old == 0 { // No schedule excuses a failed assertion.
-		r.Rows = append(r.Rows, row)
+		r.addTrend(cl, row)
 		return true, nil
 	}
-	needsOwnRows := row.Verdict == Broken && candidates[0].Case.Kind == Named
-	if needsOwnRows || !cl.tallyByScenario(r.Pairs).isSignificant() {
+	if row.Verdict == Broken && candidates[0].Case.Kind == Named || !cl.tallyByScenario(r.Pairs).isSignificant() {
 		return false, nil
 	}
 	var cases []Case
@@ -76,8 +75,19 @@ func (c *comparison) testAcrossScenarios(ctx context.Context, cl claim) (bool, e
 	case cl.cost == nil: // The best example is one that does not depend on its seed.
 		row.setExample(candidates[slices.IndexFunc(again, func(p *Pair) bool { return cl.vote(p) > 0 })])
 	}
-	r.Rows = append(r.Rows, row)
+	r.addTrend(cl, row)
 	return true, nil
+}
+
+// addTrend adds the row of a claim that is true of the scenarios as a whole.
+func (r *Result) addTrend(cl claim, row Row) {
+	row.isTrend = true
+	r.Rows = append(r.Rows, row)
+	if row.Verdict == Broken {
+		for _, p := range cl.candidates(r.Pairs) {
+			r.addWorse(cl, slices.DeleteFunc(slices.Clone(r.Pairs), func(q *Pair) bool { return q.Case.Name != p.Case.Name }))
+		}
+	}
 }
 
 // A finding is the result of testing a claim in one scenario.
@@ -114,8 +124,8 @@ func (c claim) shortlist(pairs []*Pair) []*Pair {
 	return all[:most]
 }
 
-// testEachScenario adds a row for the first scenario of which a claim is true, or for each such one that the user has
-// named. If there is none, it may add a row that says why the claim is not ruled out.
+// testEachScenario adds the row of a claim if it is true of some scenario. It stops at the first, unless the user has
+// named the scenarios. If there is none, it may add a row that says why the claim is not ruled out.
 func (c *comparison) testEachScenario(ctx context.Context, cl claim) error {
 	r, strict := c.result, cl
 	isNamed := len(r.Pairs) > 0 && r.Pairs[0].Case.Kind == Named
@@ -123,24 +133,35 @@ func (c *comparison) testEachScenario(ctx context.Context, cl claim) error {
 		strict.margin = wideMargin
 	}
 	found := map[finding]*Pair{}
+	var names []string
 	for _, p := range strict.shortlist(r.Pairs) {
+		if names != nil && !isNamed {
+			if cl.verdict() == Broken {
+				c.postponed = append(c.postponed, postponed{cl, p.Case})
+			}
+			continue
+		}
 		f, fresh, err := c.testScenario(ctx, strict, p.Case)
 		if err != nil && !errors.Is(err, errBudget) {
 			return err
 		}
 		found[f] = cmp.Or(found[f], p)
-		if f != confirmed {
-			continue
+		if f == confirmed {
+			names = append(names, p.Case.Name)
 		}
-		row := strict.row(fresh)
-		row.OneScenario = true
-		if t := cl.tally(r.Pairs); !isNamed && cl.cost == nil && t.pro > 1 {
-			row.Note = fmt.Sprintf("Of all %d pairs, %d differ like that, and %d the other way.", len(r.Pairs), t.pro, t.contra)
+		if f == confirmed && cl.isWorse {
+			r.addWorse(strict, fresh)
+		}
+	}
+	if names != nil {
+		row := cl.row(r.Pairs)
+		if cl.cost == nil {
+			row.setExample(found[confirmed])
+		}
+		if slices.ContainsFunc(r.Pairs, func(p *Pair) bool { return p.Case.Name != names[0] }) && !cl.isWorse {
+			row.Note = "Fresh seeds confirm that in " + cli.Few(names) + "."
 		}
 		r.Rows = append(r.Rows, row)
-		if !isNamed {
-			return nil
-		}
 	}
 	c.addDoubt(cl, found, isNamed)
 	return nil

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"gyre/checker/gauge"
-	"gyre/model"
+	"gyre/scenarios/play"
 	"gyre/sim"
 )
 
@@ -87,15 +87,14 @@ func (c *Cost) exceeds(amount, other, margin uint64) bool {
 	return amount > other+other*margin/100+c.Slack
 }
 
-// An auditCounter is an observer that counts the audits with which routers of the reference replace retries.
-type auditCounter uint64
-
-func (n *auditCounter) Restart()                             { *n = 0 }
-func (*auditCounter) Input(sim.Stamp, *sim.Input[model.Msg]) {}
-func (*auditCounter) Event(sim.Time, sim.Outside)            {}
-
-func (n *auditCounter) Effect(_ sim.Stamp, e *sim.Effect[model.Msg]) {
-	if e.Kind == sim.Send && e.Msg.Kind == model.Audit {
-		*n++
+// CostsOf returns the costs of a run that was measured, and in which routers have sent so many audits.
+func CostsOf(o *play.Outcome, sentAudits uint64) map[string]uint64 {
+	amounts := map[string]uint64{}
+	if o.Reading != nil {
+		for _, c := range costs {
+			amounts[c.Name] = c.Of(o.Reading)
+		}
+		amounts[churn], amounts[audits] = o.Report.Creates+o.Report.Deletes, sentAudits
 	}
+	return amounts
 }

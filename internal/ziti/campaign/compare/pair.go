@@ -36,6 +36,12 @@ func RunPairs(ctx context.Context, before, after Side, cases []Case) ([]*Pair, e
 // Skipped says why one of the sides cannot run the case. It is empty if both have run it.
 func (p *Pair) Skipped() string { return cmp.Or(p.Old.Skipped, p.New.Skipped) }
 
+// Differs reports whether the events, the failures or the costs of the two runs differ at all.
+func (p *Pair) Differs() bool {
+	isSame := maps.Equal(p.Old.Costs, p.New.Costs) && maps.Equal(p.Old.Failures, p.New.Failures)
+	return !isSame || p.Old.Events != p.New.Events
+}
+
 func (p *Pair) work() uint64 { return p.Old.Work + p.New.Work }
 
 // A claim is the hypothesis that the new side is worse, or better, in a check or a cost.
@@ -162,6 +168,7 @@ func (t tally) isSignificant() bool {
 func (c claim) row(pairs []*Pair) Row {
 	t, supporters := c.tally(pairs), c.supporters(pairs)
 	r := Row{Verdict: c.verdict(), Measure: c.measure, Runs: len(pairs), Better: t.pro, Worse: t.contra}
+	r.isWorse = c.isWorse
 	if c.isWorse {
 		r.Better, r.Worse = r.Worse, r.Better
 	}

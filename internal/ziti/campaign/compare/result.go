@@ -2,8 +2,8 @@ package compare
 
 import (
 	"cmp"
-	"maps"
 	"slices"
+	"strings"
 
 	"gyre/internal/cli"
 )
@@ -20,7 +20,7 @@ const (
 	Broken  Verdict = "broken" // a check fails more often
 )
 
-// A Row is one difference.
+// A Row is the difference in one measure.
 type Row struct {
 	Verdict Verdict `json:"verdict"`
 	Measure string  `json:"measure"` // a check or a cost
@@ -29,17 +29,18 @@ type Row struct {
 	Old uint64 `json:"old"`
 	New uint64 `json:"new"`
 	// Better and Worse count the pairs that differ, out of Runs.
-	Better int `json:"better"`
-	Worse  int `json:"worse"`
-	Runs   int `json:"runs"`
-	// OneScenario means that the runs are fresh seeds of the example's scenario.
-	OneScenario bool   `json:"one_scenario,omitempty"`
-	Note        string `json:"note,omitempty"`
+	Better int    `json:"better"`
+	Worse  int    `json:"worse"`
+	Runs   int    `json:"runs"`
+	Note   string `json:"note,omitempty"`
 
 	Example  *Pair  `json:"-"`
 	Scenario string `json:"scenario"` // of the example
 	Seed     string `json:"seed"`
 	Command  string `json:"command"` // shows the example; the caller sets it
+
+	isWorse bool // its claim was that the new side is worse
+	isTrend bool // the difference is significant across the scenarios
 }
 
 func (r *Row) setExample(p *Pair) {
@@ -58,6 +59,9 @@ func SortRows(rows []Row) {
 type Result struct {
 	Rows []Row `json:"rows"`
 	Bugs []Bug `json:"bugs,omitempty"`
+	// Worse has each scenario that got worse once. MoreMayBeWorse means that the budget has left others untested.
+	Worse          []Worse `json:"worse,omitempty"`
+	MoreMayBeWorse bool    `json:"more_may_be_worse,omitempty"`
 
 	Pairs   []*Pair      `json:"-"`               // of the cases that both sides have run
 	Kinds   map[Kind]int `json:"pairs,omitempty"` // their number
@@ -72,6 +76,8 @@ type Result struct {
 	Unresolved bool `json:"unresolved"`
 	// Untested has the costs and the cures that the budget has not allowed to test in some single scenario.
 	Untested []string `json:"untested,omitempty"`
+
+	isMixed bool // a check that is broken in some scenarios is cured in others
 }
 
 func (r *Result) add(p *Pair) {
@@ -84,13 +90,41 @@ func (r *Result) add(p *Pair) {
 	}
 	r.Pairs = append(r.Pairs, p)
 	r.Kinds[p.Case.Kind]++
-	isSame := maps.Equal(p.Old.Costs, p.New.Costs) && maps.Equal(p.Old.Failures, p.New.Failures)
-	if !isSame || p.Old.Events != p.New.Events {
+	if p.Differs() {
 		r.Differ++
 	}
 	if p.Old.Cut || p.New.Cut {
 		r.Cut++
 	}
+}
+
+// mergeRows leaves one row for each measure, and sorts the rows. A broken check outweighs a cure elsewhere, and a trend
+// a single scenario. A run without a verdict is no evidence of harm, so more of those only leave the result open.
+func (r *Result) mergeRows() {
+	order := []Verdict{Broken, Costs, Cured, Saves, Unclear}
+	weight := func(row Row) int {
+		if row.isTrend && row.Verdict != Broken {
+			return 1
+		}
+		return 2 * slices.Index(order, row.Verdict)
+	}
+	slices.SortStableFunc(r.Rows, func(a, b Row) int { return weight(a) - weight(b) })
+	merged := []Row{}
+	for _, row := range r.Rows {
+		switch i := slices.IndexFunc(merged, func(kept Row) bool { return kept.Measure == row.Measure }); {
+		case i < 0 && row.Measure == Undecided && row.Verdict == Broken:
+			row.Verdict, row.Note, r.Unresolved = Unclear, "The new side leaves more runs without a verdict.", true
+			fallthrough
+		case i < 0:
+			merged = append(merged, row)
+		case row.Verdict == Cured:
+			merged[i].Note, r.isMixed = "It is cured in other scenarios, such as "+row.Scenario+".", true
+		case row.Verdict == Unclear && row.isWorse && merged[i].Verdict != Broken:
+			merged[i].Note = strings.TrimSpace(merged[i].Note + " It may be worse in " + row.Scenario + ". " + row.Note)
+		}
+	}
+	r.Rows = merged
+	SortRows(r.Rows)
 }
 
 // With returns the rows that have a verdict.

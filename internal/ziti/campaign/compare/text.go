@@ -25,9 +25,6 @@ func (r *Row) cells() []any {
 	if c := CostNamed(r.Measure); c != nil {
 		cells[2], cells[3] = c.Format(r.Old), c.Format(r.New)
 	}
-	if r.OneScenario {
-		cells[6] = cli.Plural(r.Runs, "seed")
-	}
 	return cells
 }
 
@@ -94,6 +91,9 @@ func (r *Result) remarks() (all []string) {
 	if others != nil {
 		all = append(all, "Some cured runs had failed because of "+strings.Join(others, ", ")+".")
 	}
+	if r.MoreMayBeWorse {
+		all = append(all, "More scenarios may have got worse: the budget has left some untested.")
+	}
 	if r.Untested != nil {
 		all = append(all, "Within the budget, some single scenarios were not tested for cures and costs.")
 	}
@@ -105,7 +105,7 @@ func (r *Result) conclusion() string {
 	counts := fmt.Sprintf("%d broken, %d cured, %s higher, %d lower; no other clear difference",
 		len(r.With(Broken)), cured, cli.Plural(costs, "cost"), saves)
 	switch outcome := r.Outcome(); {
-	case outcome == cli.Violated && cured > 0:
+	case outcome == cli.Violated && (cured > 0 || r.isMixed):
 		return "mixed: " + counts
 	case outcome == cli.Violated:
 		return "worse: " + counts
@@ -144,12 +144,38 @@ func fold(all []Row) (rows []Row, sentence string) {
 	return slices.Concat(all[:kept], all[improvements:]), cli.Hang(sentence, cli.PageWidth, 2)
 }
 
+func (w *Worse) heading() string {
+	var titles []string
+	for _, measure := range w.Measures {
+		titles = append(titles, title(measure))
+	}
+	return fmt.Sprintf("%s, %s: %s", cli.Printable(w.Scenario), w.Evidence, strings.Join(titles, ", "))
+}
+
 // Text renders the result for a terminal.
 func (r *Result) Text(color bool) string {
 	text := cli.Hang(r.scope(), cli.PageWidth, 2) + "\n"
 	if len(r.Rows) > 0 {
-		rows, folded := fold(r.Rows)
+		rows, folded := fold(slices.Clone(r.Rows))
+		for i := range rows {
+			if rows[i].Verdict == Broken && r.Worse != nil { // The list below has their examples.
+				rows[i].Command = ""
+			}
+		}
 		text += Table(rows, color) + "\n" + folded
+	}
+	for i, w := range r.Worse[:min(len(r.Worse), mostShown)] {
+		if i == 0 {
+			text += cli.Plural(len(r.Worse), "scenario") + " got worse:\n"
+		}
+		text += "  " + cli.Hang(w.heading(), cli.PageWidth-2, 4) + "    " +
+			cli.Hang(cli.Printable(w.Cause), cli.PageWidth-4, 4) + "    " + cli.Paint(color, cli.Dim, w.Command) + "\n"
+	}
+	if more := len(r.Worse) - mostShown; more > 0 {
+		text += fmt.Sprintf("  and %d more, which --summary and --json list\n", more)
+	}
+	if r.Worse != nil {
+		text += "\n"
 	}
 	for _, remark := range r.remarks() {
 		text += cli.Hang(remark, cli.PageWidth, 2)
@@ -168,6 +194,17 @@ func (r *Result) Markdown() string {
 			example := strings.ReplaceAll("`"+row.Command+"` "+row.Note, "|", `\|`)
 			text += fmt.Sprintf(format, row.cells()...) + " " + example + "|\n"
 		}
+		text += "\n"
+	}
+	for i, w := range r.Worse {
+		if i == 0 {
+			text += "| got worse | cause | example |\n|---|---|---|\n"
+		}
+		cell := strings.NewReplacer("|", `\|`, "<", "&lt;").Replace
+		text += fmt.Sprintf("| %s | %s | `%s` |\n", cell(w.heading()), cell(w.Cause),
+			strings.ReplaceAll(w.Command, "|", `\|`))
+	}
+	if r.Worse != nil {
 		text += "\n"
 	}
 	return text + strings.Join(append(remarks[:len(remarks)-1], r.scope()+"."), "\n\n") + "\n"

@@ -1,7 +1,7 @@
 package corpus
 
 import (
-	"gyre/internal/ziti/campaign/attribution"
+	"gyre/internal/ziti/trial"
 	"gyre/model"
 	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/play"
@@ -9,12 +9,12 @@ import (
 )
 
 // SeedsAround is the number of further seeds with which a scenario is run before its finding is called fixed.
-const SeedsAround = 8
+var SeedsAround = trial.Careful.Holds - 1
 
 // Doubt returns why a replay that lacks the violation of e is no evidence of a fix, or "" if it is.
 func Doubt(e *corpusfile.Entry, replay *play.Outcome) string {
 	switch {
-	case !attribution.Holds(replay, e.Property):
+	case trial.StatusOf(replay, e.Property) != trial.Holds:
 		return "the run does not decide " + e.Property
 	case len(replay.Skipped) > 0:
 		return "a directive was not carried out, so the run may have missed the bug"
@@ -31,14 +31,13 @@ func Doubt(e *corpusfile.Entry, replay *play.Outcome) string {
 func RunAround(e *corpusfile.Entry, a model.Algorithm, n uint64) (o *play.Outcome, doubt string) {
 	p := e.Plan.Clone()
 	p.Seed += 1 + sim.Seed(n)
-	o, err := play.Run(p, play.Options{Algorithm: a, NoDigest: true, Lean: true})
-	switch {
-	case err == nil && attribution.Holds(o, e.Property):
+	o, _ = play.Run(p, play.Options{Algorithm: a, NoDigest: true, Lean: true})
+	switch trial.StatusOf(o, e.Property) {
+	case trial.Holds:
 		return o, ""
-	case err == nil && o.Breaks(e.Property):
+	case trial.Violated:
 		return o, "the run with seed " + p.Seed.String() + " still violates " + e.Property
-	case err != nil:
-		o = nil
+	default:
 	}
 	return o, "the run with seed " + p.Seed.String() + " does not decide " + e.Property
 }

@@ -8,6 +8,7 @@ import (
 	"gyre/checker/verdict"
 	"gyre/internal/finding"
 	"gyre/internal/ziti/campaign/attribution"
+	"gyre/internal/ziti/campaign/judge"
 	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -27,7 +28,7 @@ func KnownBecause(e *corpusfile.Entry) string {
 // SetKind makes e, the entry for the violation v, a regression test unless its bug is there to stay: because it is
 // documented, has been switched on, or is one of an algorithm that can no longer change.
 func SetKind(e *corpusfile.Entry, v attribution.Violation) {
-	if v.Property == verdict.Fault || isAttributable(e) && v.Bug == "" && e.Bugs == "" {
+	if judge.RuleOf(judge.Shrink, v).Counts && (e.Bugs == "" || v.Property == verdict.Fault) {
 		e.Version = corpusfile.TestVersion
 	}
 }

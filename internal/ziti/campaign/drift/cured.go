@@ -9,8 +9,11 @@ import (
 	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/baseline"
 	"gyre/internal/ziti/campaign/compare"
+	"gyre/internal/ziti/campaign/judge"
+	"gyre/internal/ziti/trial"
 	"gyre/scenarios"
 	"gyre/scenarios/plan"
+	"gyre/sim"
 )
 
 // FixAdvice is what every check says when a recorded bug has gone, so that they all lead to the same place.
@@ -38,16 +41,12 @@ func isCured(p *plan.Plan, e plan.Expectation, run attribution.RunFunc) bool {
 	if !slices.ContainsFunc(e.Lines, isViolated) {
 		return false
 	}
-	// The rarest of these bugs are races that need about one seed in a hundred. Others have a window in time, which an
-	// edit may only have moved.
-	for _, sample := range []struct{ spread, seeds int }{{0, 4 * NearbySeeds}, {10, NearbySeeds}, {100, NearbySeeds}} {
+	side := judge.InProcess(newest, run)
+	return trial.Differs(nil, func(n int) trial.Status {
 		c := compare.NewCase(p.Name, compare.Fixed, p)
-		c.Spread = uint64(sample.spread)
-		control := compare.Control{Side: compare.InProcess(newest, run), Case: c, Seeds: sample.seeds}
-		failed, err := control.Find(context.Background(), func(o *compare.Observation) bool { return !o.Passes(e.Property) })
-		if failed != nil || err != nil {
-			return false
-		}
-	}
-	return true
+		// Some bugs have a window in time, which an edit may only have moved.
+		c.Seed, c.Spread = c.Seed+sim.Seed(n), []uint64{0, 0, 10, 0, 0, 100}[n%6]
+		observed, _ := side(context.Background(), []compare.Case{c}) // Only its context can make it fail.
+		return observed[0].Status(e.Property)
+	}, trial.Thorough) == trial.Yes
 }

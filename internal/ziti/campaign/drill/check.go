@@ -8,7 +8,7 @@ import (
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
 	"gyre/internal/display"
-	"gyre/internal/ziti/campaign/attribution"
+	"gyre/internal/ziti/trial"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -39,58 +39,47 @@ var LimitNames = []string{
 // lasting are the properties that no mere delay violates.
 var lasting = []string{"converges", "no-missing", "no-orphan", "no-duplicate", "no-stuck", "agree"}
 
-// Check runs the drill with an algorithm, which is ziti-2.1.0 or a variant of it, and returns its failure or nil.
-//
-// A failure counts only if the drill also fails with the fixes of the documented bugs that its moves can provoke,
-// with its own seed and the next two. Unlike attribution, it does not try other fixes, which could hide a regression.
-func (d *Drill) Check(a model.Algorithm, run attribution.RunFunc) (*Failure, error) {
+// Run runs the drill once with an algorithm, which is ziti-2.1.0 or a variant of it, and returns its first failure or
+// nil. Package judge decides whether that failure counts.
+func (d *Drill) Run(a model.Algorithm, run trial.RunFunc) (*Observed, error) {
 	o, w, err := d.observe(run, a, d.Plan, d.Plan.Seed)
 	if err != nil {
 		return nil, err
 	}
-	found, err := d.confirm(run, a, d.checkRun(o, w))
-	if found != nil || err != nil || d.lastRound == 0 || !d.checks("recovers-again") {
-		return found, err
-	}
-	return d.checkLastRecovery(run, a, recoveryOf(o, w))
+	return &Observed{o, cmp.Or(d.checkProperties(o), d.checkLimits(o, w), d.checkChannels(w)), recoveryOf(o, w)}, nil
 }
 
-// confirm returns found, or nil if a documented bug or chance explains that failure.
-func (d *Drill) confirm(run attribution.RunFunc, a model.Algorithm, found *Failure) (*Failure, error) {
-	if found == nil {
-		return nil, nil
+// Observed is one run of a drill.
+type Observed struct {
+	*play.Outcome
+	Failure *Failure // the first, or nil
+
+	recovery recovery
+}
+
+// Provokes returns the fixes of the documented bugs that the moves of the drill can provoke, and that can cause a
+// failure with the given name. Any other fix could hide a regression.
+func (d *Drill) Provokes(failure string) model.Switches {
+	if slices.Contains(lasting, failure) {
+		return d.provokes.Minus(suspects(onlyDelay))
 	}
-	fixes := d.provokes
-	if slices.Contains(lasting, found.Name) {
-		fixes = fixes.Minus(suspects(onlyDelay))
-	}
-	fixed, err := a.WithSwitches(a.Switches().Union(fixes))
-	if err != nil {
-		return nil, err
-	}
-	for n := range sim.Seed(3) {
-		if o, w, err := d.observe(run, fixed, d.Plan, d.Plan.Seed+n); err != nil || d.checkRun(o, w) == nil {
-			return nil, err
-		}
-	}
-	return found, nil
+	return d.provokes
 }
 
 // observe runs p, which is the drill's scenario or a variant of it.
 func (d *Drill) observe(
-	run attribution.RunFunc, a model.Algorithm, p *plan.Plan, seed sim.Seed,
+	run trial.RunFunc, a model.Algorithm, p *plan.Plan, seed sim.Seed,
 ) (*play.Outcome, *watch, error) {
-	w := &watch{calmFrom: d.calmFrom}
+	w := &watch{}
 	w.Restart()
 	o, err := run(p, play.Options{
 		Algorithm: a, Seed: &seed, Observers: []sim.Observer[model.Msg]{w}, Events: MaxEvents,
 		NoDigest: true, Lean: true, Hush: true, // shortcuts that make the run faster
 	})
+	if err == nil {
+		w.dropConfirmations(o.Report.Confirmations)
+	}
 	return o, w, err
-}
-
-func (d *Drill) checkRun(o *play.Outcome, w *watch) *Failure {
-	return cmp.Or(d.checkProperties(o), d.checkLimits(o, w), d.checkChannels(w))
 }
 
 func (d *Drill) checks(name string) bool { return !slices.Contains(d.Tolerate, name) }
@@ -107,10 +96,8 @@ func (d *Drill) checkProperties(o *play.Outcome) *Failure {
 		return failure("comes-to-rest", "%v", o.Limit)
 	}
 	// A drill leaves the cluster its quorum and time to settle, so every property has to be decided.
-	for _, v := range o.Report.Verdicts {
-		if v.Status == verdict.Unknown {
-			return failure("undecided", "%s is not known: %s", v.Property, v.Text)
-		}
+	if why := trial.WhyUndecided(o); why != "" {
+		return failure("undecided", "%s", why)
 	}
 	return nil
 }
@@ -121,18 +108,19 @@ func (d *Drill) checkLimits(o *play.Outcome, w *watch) *Failure {
 	failedCall := slices.IndexFunc(w.calls, func(c call) bool {
 		return c.result != model.OK && slices.Contains(d.goodCalls, c.at)
 	})
-	switch busy := w.lastWork.Sub(r.Quiet); {
+	last, repeated := w.lastWork(), w.lastRepeat(d.calmFrom)
+	switch busy := last.at.Sub(r.Quiet); {
 	case took > d.recovery && d.checks("recovers-in-time"):
 		return failure("recovers-in-time", "the terminators were right %v after the last step, want at most %v",
 			display.Time(took/sim.Millisecond*sim.Millisecond), display.Time(d.recovery))
 	case busy > d.recovery+guard && d.checks("comes-to-rest"):
-		return failure("comes-to-rest", "%s %v after the last step, want rest after %v", w.describeLastWork(o.Names),
+		return failure("comes-to-rest", "%s %v after the last step, want rest after %v", last.describe(o.Names),
 			display.Time(busy/sim.Millisecond*sim.Millisecond), display.Time(d.recovery+guard))
 	case r.Deletes > uint64(d.deletes) && d.checks("keeps-terminators"):
 		return failure("keeps-terminators", "there were %s, want at most %d", cli.Plural(int(r.Deletes), "delete"), d.deletes)
-	case w.repeated != 0 && d.checks("asks-once"):
+	case repeated != 0 && d.checks("asks-once"):
 		return failure("asks-once", "a router repeated a request at %v, although nothing had failed",
-			display.Time(w.repeated))
+			display.Time(repeated))
 	case failedCall >= 0 && d.checks("answers-calls"):
 		return failure("answers-calls", "a call at %v failed", display.Time(w.calls[failedCall].at))
 	case len(o.Skipped) > 0 && !d.maySkip && d.checks("obeys-operator"):

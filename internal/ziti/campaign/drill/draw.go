@@ -21,8 +21,7 @@
 //
 //   - recovers-again: the last recovery is not clearly slower than it is without the earlier rounds.
 //
-// To rule out documented bugs, Gyre reruns a failing drill with the fixes of those that its moves can provoke. The
-// failure counts only if the drill still fails, with its own seed and with the next two.
+// Slow requests that only confirm terminators are a cost, and exceed no limit.
 package drill
 
 import (

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"gyre/internal/testkit/longtest"
+	"gyre/internal/ziti/trial"
 	"gyre/model"
 	"gyre/scenarios/play"
 	"gyre/sim"
@@ -27,11 +28,14 @@ func drillOf(m move) *Drill {
 	return t.finish(1)
 }
 
+// Judge is judge.Drill without its rulings. Package judge imports this one, so an external test sets it.
+var Judge func(*Drill, model.Algorithm, trial.RunFunc) (*Failure, error)
+
 // check returns the name of the drill's failure, or "".
 func check(t *testing.T, d *Drill, algorithm string) string {
 	t.Helper()
 	a, _ := model.LookupAlgorithm(algorithm)
-	failure, err := d.Check(a, play.Run)
+	failure, err := Judge(d, a, play.Run)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -95,7 +99,7 @@ func TestEachLimitCanBeExceeded(t *testing.T) {
 			t.Errorf("%s: the failure is %q, want %q", c.steps, have, c.want)
 		}
 	}
-	late := &watch{lastWork: sim.Time(long), lastKind: model.NoteChannel, lastNode: 1}
+	late := &watch{work: []work{{at: sim.Time(long), kind: model.NoteChannel, node: 1}}}
 	f := new(Drill).checkLimits(&play.Outcome{Names: &model.Names{Nodes: []string{1: "rtr1"}}}, late)
 	if f == nil || !strings.HasPrefix(f.Text, "rtr1 opened or closed a control channel") {
 		t.Errorf("work long after the last step gives %+v", f)
@@ -110,5 +114,36 @@ func TestOnlyAProvokedBugExcusesAFailure(t *testing.T) {
 	late.provokes = leftOvers + staleReads
 	if check(t, drillOf(late), "ziti-2.1.0") == "" {
 		t.Error("other bugs excuse the delay of S33")
+	}
+}
+
+// With B32, this drill loses a service for good with only some of its seeds.
+func TestFailureCountsAlthoughOtherSeedsPass(t *testing.T) {
+	a, _ := model.LookupAlgorithm("ziti-2.1.0+B32")
+	failed, passed := 0, 0
+	for seed := range sim.Seed(8) {
+		d := FromSeed(15)
+		d.Plan.Seed = seed
+		own, err := d.Run(a, play.Run)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if !own.Breaks("converges") {
+			passed++
+		} else if failed++; check(t, d, a.Name) == "" {
+			t.Errorf("seed %d violates converges, and the drill passes", seed)
+		}
+	}
+	if failed == 0 || passed == 0 {
+		t.Errorf("%d seeds fail and %d pass, want some of each", failed, passed)
+	}
+}
+
+func TestConfirmationsAreNeitherWorkNorRepeats(t *testing.T) {
+	create := func(at sim.Time) work { return work{at: at, kind: model.CreateRequest, terms: []model.TermID{1}} }
+	w := &watch{work: []work{create(1), create(5), {at: 7, kind: model.NoteChannel}, create(7), create(9)}}
+	w.dropConfirmations([]sim.Time{7, 9})
+	if last, repeat := w.lastWork(), w.lastRepeat(0); last.at != 7 || last.kind != model.NoteChannel || repeat != 5 {
+		t.Errorf("the last work is %+v, and the last repeat at %v", last, repeat)
 	}
 }

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"gyre/internal/display"
-	"gyre/internal/ziti/campaign/attribution"
+	"gyre/internal/ziti/trial"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -50,10 +50,11 @@ const pairs, slowRuns = 16, 10
 // isClearlySlower allows for small lasting differences, such as the controller that a node prefers.
 func isClearlySlower(took, control sim.Duration) bool { return took > control*5/4+2*sim.Second }
 
-// checkLastRecovery compares the recovery from the last round with and without the earlier rounds. first is that of the
-// drill's own run, which only decides whether more runs are worth their time.
-func (d *Drill) checkLastRecovery(run attribution.RunFunc, a model.Algorithm, first recovery) (*Failure, error) {
-	if !isClearlySlower(slices.Max(first[:]), 0) {
+// CheckLastRecovery compares the recovery from the last round of a repeated drill with and without the earlier rounds.
+// The drill's own run only decides whether more runs are worth their time. Other drills always pass.
+func (d *Drill) CheckLastRecovery(own *Observed, run trial.RunFunc) (*Failure, error) {
+	a, first := own.Algorithm, own.recovery
+	if d.lastRound == 0 || !d.checks("recovers-again") || !isClearlySlower(slices.Max(first[:]), 0) {
 		return nil, nil
 	}
 	o, w, err := d.observe(run, a, d.variant(0, false), d.Plan.Seed)
@@ -71,7 +72,7 @@ func (d *Drill) checkLastRecovery(run attribution.RunFunc, a model.Algorithm, fi
 }
 
 // compareRecoveries runs the pairs. It ends early once too few of the runs so far are slow.
-func (d *Drill) compareRecoveries(run attribution.RunFunc, a model.Algorithm) (*Failure, error) {
+func (d *Drill) compareRecoveries(run trial.RunFunc, a model.Algorithm) (*Failure, error) {
 	// A restart shifts the phase of a node's periodic timers, so each pair has its last round at another time.
 	const shift = 11_300 * sim.Millisecond
 	var runs []recovery

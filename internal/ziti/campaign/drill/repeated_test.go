@@ -43,7 +43,7 @@ func TestRecoveryIsComparedWithTheLastRoundAlone(t *testing.T) {
 			t.Fatal(err)
 		}
 		a, _ := model.LookupAlgorithm("ziti-2.1.0")
-		f, err := d.Check(a, runWithLastingDelay)
+		f, err := Judge(d, a, runWithLastingDelay)
 		if err != nil || (f == nil) != (want == "") || f != nil && f.Name != want {
 			t.Errorf("%s: got %+v and %v, want %q", earlier, f, err, want)
 		}

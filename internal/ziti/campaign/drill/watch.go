@@ -9,18 +9,20 @@ import (
 
 // A watch observes in a run what the checker's report does not tell.
 type watch struct {
-	calmFrom sim.Time // from then on no request needs to be repeated
-
-	lastWork sim.Time // of the last message that a cluster at rest does not send
-	lastKind model.Kind
-	lastNode sim.NodeID
-	asked    map[model.TermID]model.Kind // the latest request since calmFrom
-	repeated sim.Time                    // when one was repeated; 0 if none was
-	calls    []call
-	reached  [stages]sim.Time // when the work of each stage of a recovery was last done
+	work    []work
+	calls   []call
+	reached [stages]sim.Time // when the work of each stage of a recovery was last done
 
 	connected map[channel]bool
 	forgotten map[channel]bool // by order of the operator
+}
+
+// A work is a message that a cluster at rest does not send.
+type work struct {
+	at    sim.Time
+	kind  model.Kind
+	node  sim.NodeID
+	terms []model.TermID // of a create or remove request
 }
 
 type channel struct{ router, ctrl sim.NodeID }
@@ -33,10 +35,7 @@ type call struct {
 
 // Restart implements play.Restarter.
 func (w *watch) Restart() {
-	*w = watch{
-		calmFrom: w.calmFrom, asked: map[model.TermID]model.Kind{},
-		connected: map[channel]bool{}, forgotten: map[channel]bool{},
-	}
+	*w = watch{connected: map[channel]bool{}, forgotten: map[channel]bool{}}
 }
 
 func (w *watch) Event(sim.Time, sim.Outside) {}
@@ -63,12 +62,16 @@ func (w *watch) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	if e.Kind != sim.Send && e.Kind != sim.Note {
 		return
 	}
+	done := work{at: s.At, kind: m.Kind, node: s.Node}
 	switch m.Kind {
 	case model.NoteChannel:
 		w.connected[channel{s.Node, m.Peer}] = m.Flags&model.On != 0
 		w.reached[connected] = s.At
 	case model.CreateRequest, model.RemoveRequest:
-		w.noteRequest(s.At, m)
+		done.terms = []model.TermID{m.Term}
+		if batch, ok := m.Body.(*model.TermList); ok {
+			done.terms = slices.Clone(batch.Terms)
+		}
 	case model.SDKBind:
 		w.reached[bound] = s.At
 	case model.NoteLeader:
@@ -77,35 +80,52 @@ func (w *watch) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	default:
 		return
 	}
-	w.lastWork, w.lastKind, w.lastNode = s.At, m.Kind, s.Node
+	w.work = append(w.work, done)
 }
 
-// describeLastWork says what was done at lastWork, and by whom.
-func (w *watch) describeLastWork(names *model.Names) string {
-	what := " sent a " + w.lastKind.String()
-	switch w.lastKind {
+// dropConfirmations forgets the requests that were sent at the given times, which are sorted.
+func (w *watch) dropConfirmations(times []sim.Time) {
+	w.work = slices.DeleteFunc(w.work, func(x work) bool {
+		_, found := slices.BinarySearch(times, x.at)
+		return found && x.terms != nil
+	})
+}
+
+// lastWork returns the zero value if there was none.
+func (w *watch) lastWork() (last work) {
+	if len(w.work) > 0 {
+		last = w.work[len(w.work)-1]
+	}
+	return last
+}
+
+// describe says what was done, and by whom.
+func (x work) describe(names *model.Names) string {
+	what := " sent a " + x.kind.String()
+	switch x.kind {
 	case model.NoteChannel:
 		what = " opened or closed a control channel"
 	case model.NoteLeader:
 		what = " gained or lost the leadership"
 	default:
 	}
-	return names.Nodes[w.lastNode] + what
+	return names.Nodes[x.node] + what
 }
 
-func (w *watch) noteRequest(at sim.Time, m *model.Msg) {
-	if at < w.calmFrom {
-		return
-	}
-	ids := []model.TermID{m.Term}
-	if batch, ok := m.Body.(*model.TermList); ok {
-		ids = batch.Terms
-	}
-	for _, id := range ids {
-		// The end of a channel removes a program's terminator once more, if its unbind has not been answered yet.
-		if w.asked[id] == m.Kind && (m.Kind == model.CreateRequest || !id.SDK()) {
-			w.repeated = at
+// lastRepeat returns when a router last repeated a request that it had sent at or after from, or 0 if none has.
+func (w *watch) lastRepeat(from sim.Time) (at sim.Time) {
+	asked := map[model.TermID]model.Kind{}
+	for _, x := range w.work {
+		if x.at < from {
+			continue
 		}
-		w.asked[id] = m.Kind
+		for _, id := range x.terms {
+			// The end of a channel removes a program's terminator once more, if its unbind has not been answered yet.
+			if asked[id] == x.kind && (x.kind == model.CreateRequest || !id.SDK()) {
+				at = x.at
+			}
+			asked[id] = x.kind
+		}
 	}
+	return at
 }

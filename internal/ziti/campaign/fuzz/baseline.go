@@ -67,7 +67,7 @@ func (s *subject) openBaseline(known []corpus.File) error {
 		return nil
 	}
 	w := &watch{
-		Baseline: b, meter: baseline.Meter{Algorithm: a, Run: c.runPlan, Depth: c.Depth},
+		Baseline: b, meter: baseline.Meter{Algorithm: a, Run: c.runPlan, Depth: c.Depth, Complete: c.AgainstBase},
 		entries: map[*plan.Plan]string{}, samples: map[baseline.Group]*baseline.Sample{}, warnf: c.warnf,
 	}
 	w.cured = sync.OnceValue(func() []string { return slices.DeleteFunc(drift.Cured(play.Run), w.recoversLater) })
@@ -173,7 +173,7 @@ func (s *subject) checkRound() round {
 		scenario := w.fixed[n]
 		check, err := w.meter.Check(scenario, w.Entry(scenario.Hash))
 		return runResult{Err: err, Merge: func(r *runResult) error {
-			if s.stopsAtRise() && s.config.Base == nil { // How many more have run depends on the workers.
+			if s.stopsAtRise() && !s.config.AgainstBase { // How many more have run depends on the workers.
 				r.Last = true
 				return nil
 			}
@@ -271,7 +271,7 @@ func (s *subject) observe(record *seedRecord, p *plan.Plan) {
 		if w.samples[g] == nil {
 			w.samples[g] = &baseline.Sample{Group: g}
 		}
-		w.samples[g].Add(p, record.signs(w.meter.Algorithm.Name, g))
+		w.samples[g].Add(baseline.Example{Plan: p}, record.signs(w.meter.Algorithm.Name, g))
 	}
 	if len(groups) > 0 && w.Recorded(groups[0]).Runs > 0 {
 		s.result.Baseline.Searched++
@@ -292,8 +292,10 @@ func (s *subject) regressions(ctx context.Context) []*baseline.Regression {
 		}
 	}
 	all := baseline.Regressions(w.meter.Algorithm.Name, rises)
-	if s.base != nil && len(all) > 0 {
-		s.base.compareRegressions(ctx, all, s.result.Seeds)
+	for _, r := range all {
+		if s.config.AgainstBase {
+			w.CompareWithBase(ctx, r, s.config.Base(w.meter.Algorithm))
+		}
 	}
 	return all
 }

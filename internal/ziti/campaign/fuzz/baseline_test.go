@@ -1,9 +1,6 @@
 package fuzz
 
 import (
-	"context"
-	"encoding/json"
-	"os"
 	"path/filepath"
 	"reflect"
 	"slices"
@@ -16,11 +13,13 @@ import (
 	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/baseline"
 	"gyre/internal/ziti/campaign/corpus"
+	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/testkit/plantest"
 	"gyre/model"
 	"gyre/scenarios"
 	"gyre/scenarios/generate"
 	"gyre/scenarios/plan"
+	"gyre/scenarios/play"
 )
 
 const committedBaseline = "../../../../corpus/" + baseline.FileName
@@ -196,16 +195,12 @@ func TestRegressionIsPreexistingOnlyIfTheBaseHasItToo(t *testing.T) {
 	longtest.BeforeMerge(t, "it runs several campaigns")
 	c := guarded(t, "early-remove", 1)
 	c.Corpus, c.runPlan, c.StopFirst = t.TempDir(), plantest.WithHiddenBugs(model.BugsOf(model.B24)), true
-	var same fakeBase
-	for _, r := range run(t, c).Regressions {
-		same.Risen = append(same.Risen, r.Rises...)
-	}
-	risen, _ := json.Marshal(same)
-	c.Base = &Base{Build: func(context.Context, string) (string, error) { return os.Executable() }}
-	for base, want := range map[string]cli.Outcome{
-		string(risen): cli.Holds, `{}`: cli.Violated, `{"Broken": true}`: cli.Violated,
+	c.AgainstBase = true
+	for base, side := range map[string]judge.Base{
+		"the same": baseWith(c.runPlan), "correct": baseWith(play.Run), "broken": brokenBase,
 	} {
-		t.Setenv(baseVariable, base)
+		want := map[bool]cli.Outcome{true: cli.Holds, false: cli.Violated}[base == "the same"]
+		c.Base = side
 		c.Corpus = t.TempDir()
 		r := run(t, c)
 		saved := corpusFiles(t, c.Corpus)

@@ -10,7 +10,7 @@ import (
 	"gyre/checker"
 	"gyre/internal/shard"
 	"gyre/internal/ziti/campaign/baseline"
-	"gyre/internal/ziti/campaign/regression"
+	"gyre/internal/ziti/campaign/judge"
 	"gyre/model"
 	"gyre/scenarios/generate"
 	"gyre/scenarios/plan"
@@ -53,10 +53,10 @@ type Config struct {
 	// Baseline, if set, says how often the newest release used to fail. What fails clearly more often is a new finding.
 	Baseline *baseline.Baseline
 	Depth    baseline.Depth // of the check of its fixed scenarios
-	// Base, if set, excuses the new findings that the base of a change has too.
-	Base *Base
-	// Unedited is nil unless the model has been edited.
-	Unedited regression.Unedited
+	// Base is nil unless the model has been edited, or AgainstBase is set.
+	Base judge.Base
+	// AgainstBase excuses the new findings that Base has too.
+	AgainstBase bool
 
 	// Found is called for each new finding, Progress after each seed, and Note with each warning. All may be nil.
 	Found    func(f *Finding)

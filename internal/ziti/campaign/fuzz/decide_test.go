@@ -7,11 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"gyre/checker"
-	"gyre/checker/verdict"
 	"gyre/harness"
 	"gyre/internal/ziti/testkit/plantest"
-	"gyre/model"
 	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/generate"
 	"gyre/scenarios/plan"
@@ -77,30 +74,6 @@ func TestBucketInCorpusIsNoFinding(t *testing.T) {
 	}
 	if len(r.Findings) > 0 || len(r.Known) != 2 {
 		t.Errorf("%d findings, %d known", len(r.Findings), len(r.Known))
-	}
-}
-
-// A property counts only if the other algorithm certainly holds it.
-func TestViolationCountsOnlyIfBaselineHolds(t *testing.T) {
-	violated := []string{"no-spin", "no-orphan", "agree", "no-stuck"}
-	c := Config{Holds: model.Algorithm{Name: "other"}}
-	base := &play.Outcome{Report: checker.Report{Verdicts: []verdict.Verdict{
-		{Property: "no-spin", Status: verdict.Violated}, {Property: "no-orphan", Status: verdict.Unknown},
-		{Property: "agree", Status: verdict.Holds}, {Property: "no-stuck", Status: verdict.Holds},
-	}}}
-	c.runPlan = func(*plan.Plan, play.Options) (*play.Outcome, error) { return base, nil }
-	own, err := c.dropShared(&plan.Plan{}, &play.Outcome{}, violated)
-	if err != nil || !slices.Equal(own, violated[2:]) {
-		t.Errorf("%q count, %v", own, err)
-	}
-	own, _ = c.dropShared(&plan.Plan{}, &play.Outcome{Fault: &sim.Fault{}}, violated)
-	if len(own) != 4 {
-		t.Errorf("of a fault only %q count", own)
-	}
-	base.Fault = &sim.Fault{}
-	own, _ = c.dropShared(&plan.Plan{}, &play.Outcome{}, violated)
-	if len(own) != 0 {
-		t.Errorf("%q count, though nobody knows", own)
 	}
 }
 

@@ -75,7 +75,7 @@ func (s *subject) shareRecording(v attribution.Violation, sameSeed []listed) (li
 		return v.Property != verdict.Fault && v.Symptom != attribution.OnlyWithEdits
 	}
 	a, _ := s.config.algorithm(v.Algorithm)
-	if attribution.Covers(a) || !isRecorded(v) || s.hasFinding(v) || s.config.Base != nil || s.config.Accept != "" {
+	if attribution.Covers(a) || !isRecorded(v) || s.hasFinding(v) || s.config.AgainstBase || s.config.Accept != "" {
 		return listed{}, false
 	}
 	for i := range sameSeed {
@@ -160,7 +160,7 @@ func (s *subject) isEffectOf(v attribution.Violation, lead listed) bool {
 	switch {
 	case test != nil && slices.Contains(corpus.Effects(test.Entry), v.Property):
 		return true
-	case s.config.Base != nil || s.config.Accept != "": // Either may yet excuse lead.
+	case s.config.AgainstBase || s.config.Accept != "": // Either may yet excuse lead.
 		return false
 	case test != nil:
 		return test.Worst(s.campaign.Judge).Fails

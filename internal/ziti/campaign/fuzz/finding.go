@@ -177,7 +177,7 @@ func (s *subject) Shrink(ctx context.Context, failed *failure, _ func()) {
 		return
 	}
 	f.Plan, f.restored = small, f.restored && !f.Shrunk
-	if c.Corpus == "" && c.Base == nil {
+	if c.Corpus == "" {
 		return
 	}
 	// The file records the result of a run, which must not have the shortcuts of shrinking.
@@ -265,4 +265,18 @@ func (f *Finding) notesIn(old *corpusfile.Entry) []string {
 		}
 	}
 	return notes
+}
+
+// keepWhileShrinking returns the condition under which a smaller scenario still shows the finding f.
+func (c *Config) keepWhileShrinking(ctx context.Context, f *Finding) func(*play.Outcome) bool {
+	if f.Symptom != attribution.OnlyWithEdits {
+		return attribution.SameCause(f.Property, c.runTrial)
+	}
+	return func(o *play.Outcome) bool {
+		if c.Base == nil { // The campaign was resumed after a commit.
+			return false
+		}
+		isShared, err := c.Base.Has(ctx, o, f.Property)
+		return err == nil && !isShared
+	}
 }

@@ -66,7 +66,7 @@ func (s *subject) Around(_ context.Context, f *Finding) round {
 		return s.tester().Around(f.test, f)
 	}
 	a, _ := s.config.algorithm(f.Algorithm)
-	return round{Count: corpus.SeedsAround, Run: func(n uint64) runResult {
+	return round{Count: uint64(corpus.SeedsAround), Run: func(n uint64) runResult {
 		out, doubt := corpus.RunAround(f.Entry, a, n)
 		if out == nil {
 			return runResult{Doubt: doubt}
@@ -78,12 +78,9 @@ func (s *subject) Around(_ context.Context, f *Finding) round {
 // variantResult returns the result of a run of the scenario of f that differs from the saved one. All its violations
 // count, as in the search. One that has the cause of f replaces the case in its file.
 func (s *subject) variantResult(f *Finding, out *play.Outcome, doubt string) runResult {
-	run := &algorithmRun{outcome: out}
-	properties, err := s.config.dropShared(out.Plan, out, out.Violated())
-	if len(properties) > 0 {
-		run.outcome, run.violations = attribution.Violations(out, properties, s.config.runTrial)
-	}
-	return runResult{Doubt: doubt, Err: err, Merge: func(r *runResult) error {
+	run := new(algorithmRun)
+	s.config.judgeRun(run, out)
+	return runResult{Doubt: doubt, Merge: func(r *runResult) error {
 		violations := s.addFailures(r, &seedResult{seed: f.Seed, plan: out.Plan, runs: []*algorithmRun{run}})
 		for _, failed := range r.Failures {
 			if variant := failed.Case; variant.Cause() == f.Cause() {

@@ -31,8 +31,7 @@ type subject struct {
 	feedback feedback
 	earlier  earlier // what a resumed campaign has done before
 
-	watch *watch    // nil without a baseline
-	base  *comparer // nil without Config.Base
+	watch *watch // nil without a baseline
 
 	own     []corpus.File          // the files in Config.Corpus; a resumed campaign takes out those that it has saved
 	entries map[string]corpus.File // the recordings that excuse violations, by path
@@ -61,10 +60,8 @@ func Run(ctx context.Context, c Config) (*Result, error) {
 	if err := s.open(); err != nil {
 		return nil, err
 	}
-	if c.Base != nil {
-		s.base = &comparer{config: &c}
-		defer s.base.close()
-		s.campaign.Base = s.base
+	if c.AgainstBase {
+		s.campaign.Base = s
 	}
 	return s.run(ctx)
 }

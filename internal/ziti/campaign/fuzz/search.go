@@ -13,6 +13,7 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/corpus"
+	"gyre/sim"
 )
 
 type (
@@ -189,4 +190,19 @@ func (s *subject) Unfinished() (problems []campaign.Problem) {
 		problems = append(problems, s.watch.problems...)
 	}
 	return problems
+}
+
+// reportDoubts says what the judge has left open about a run.
+func (s *subject) reportDoubts(r *runResult, seed sim.Seed, run *algorithmRun) {
+	if run.doubted != nil {
+		s.config.warnf("seed %s violates %s in %s only with the edits; fresh seeds do not confirm that, so it stays known",
+			seed, cli.Few(run.doubted), run.outcome.Algorithm.Name)
+	}
+	if run.judgeErr != nil {
+		r.Problems = append(r.Problems, campaign.Problem{
+			Outcome: cli.Inconclusive, Name: "seed " + seed.String(), Detail: run.judgeErr.Error(),
+			Reason: "it is not known whether they fail without the edits too",
+			Remedy: "Name another revision in GYRE_BASE, or set that to none.",
+		})
+	}
 }

@@ -1,11 +1,13 @@
 package fuzz
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
-	"gyre/checker/verdict"
 	"gyre/internal/ziti/campaign/attribution"
+	"gyre/internal/ziti/campaign/judge"
+	"gyre/internal/ziti/trial"
 	"gyre/model"
 	"gyre/scenarios/generate"
 	"gyre/scenarios/plan"
@@ -23,8 +25,8 @@ type algorithmRun struct {
 	repeated   bool
 	diverged   string
 
-	doubted     []string // the properties of which checkKnown cannot tell whether the edits break them
-	uneditedErr error    // of checkKnown
+	doubted  []string // the properties that judge.Unconfirmed excuses
+	judgeErr error
 	secondOpinion
 }
 
@@ -74,7 +76,7 @@ func (r *seedRecord) addStatistics(run *algorithmRun) {
 	if run.confirmed {
 		r.Porcupine++
 	}
-	if inconclusive(o) {
+	if trial.WhyUndecided(o) != "" {
 		r.Unknown++
 	}
 	if len(o.Skipped) > 0 {
@@ -84,13 +86,6 @@ func (r *seedRecord) addStatistics(run *algorithmRun) {
 	if o.Limit != nil && !o.Breaks("no-storm") && !o.Breaks("no-spin") {
 		r.Limits = append(r.Limits, o.Algorithm.Name+", "+o.Limit.Error())
 	}
-}
-
-// inconclusive reports whether a run hit a limit or has no verdict for some property.
-func inconclusive(o *play.Outcome) bool {
-	return o.Limit != nil || slices.ContainsFunc(o.Report.Verdicts, func(v verdict.Verdict) bool {
-		return v.Status == verdict.Unknown
-	})
 }
 
 // hasVerdict reports whether one of the seed's runs has violated a property or decided all of them.
@@ -123,23 +118,31 @@ func (c *Config) runAlgorithm(p *plan.Plan, a model.Algorithm, seed sim.Seed) (*
 		out.Digest = 0 // A run without the shortcuts has another digest, so this one must not be saved.
 	}
 
-	// Drop the violations that the baseline algorithm has too, and find the bug behind each of the others.
-	violated := out.Violated()
-	notInBaseline, err := c.dropShared(p, out, violated)
-	if err != nil {
-		return nil, err
-	}
-	run.outcome, run.coverage, run.shared = out, coverageObserver.Seen, len(violated)-len(notInBaseline)
-	if len(notInBaseline) > 0 {
-		run.outcome, run.violations = attribution.Violations(out, notInBaseline, c.runTrial)
-		run.uneditedErr = c.checkKnown(context.Background(), run) // A seed that has begun is always finished.
-	}
+	run.coverage = coverageObserver.Seen
+	c.judgeRun(run, out)
 	return run, nil
 }
 
-// runTrial runs a trial of an attribution within the campaign's limit of events.
+// judgeRun stores the violations of o in run, with their causes. A seed that has begun is always finished.
+func (c *Config) judgeRun(run *algorithmRun, o *play.Outcome) {
+	j := judge.Judge{Use: judge.Search, Trial: c.runTrial, Holds: c.Holds, Base: c.Base}.
+		Rule(context.Background(), o, o.Violated()...)
+	run.outcome, run.judgeErr = j.Outcome, j.Err
+	for _, r := range j.Rulings {
+		if r.Rule.Name == judge.Shared {
+			run.shared++
+			continue
+		}
+		run.violations = append(run.violations, r.Violation) // Package campaign counts the excused ones as known.
+		if r.Rule.Name == judge.Unconfirmed && !slices.Contains(run.doubted, r.Property) {
+			run.doubted = append(run.doubted, r.Property)
+		}
+	}
+}
+
+// runTrial makes a rerun within the campaign's limit of events, unless it has a limit of its own.
 func (c *Config) runTrial(p *plan.Plan, o play.Options) (*play.Outcome, error) {
-	o.Events = c.Events
+	o.Events = cmp.Or(o.Events, c.Events)
 	return c.runPlan(p, o)
 }
 
@@ -154,26 +157,4 @@ func (c *Config) repeatRun(first *play.Outcome, o play.Options) string {
 		}
 		return c.runPlan(first.Plan, o)
 	})
-}
-
-// dropShared removes from violated, the properties that run o of scenario p has violated, those that do not tell its
-// algorithm from the baseline algorithm (Config.Holds). It runs the baseline in the same scenario, and removes each
-// property that this violates too or leaves undecided. Nothing is removed if there is no baseline, or if o ended in an
-// internal fault.
-func (c *Config) dropShared(p *plan.Plan, o *play.Outcome, violated []string) ([]string, error) {
-	if c.Holds.Name == "" || o.Fault != nil || len(violated) == 0 {
-		return violated, nil
-	}
-	baseline, err := c.runPlan(p, play.Options{
-		Algorithm: c.Holds, Events: c.Events,
-		NoDigest: true, Lean: true, Hush: true, // shortcuts that make the run faster
-	})
-	if err != nil {
-		return nil, err
-	}
-	mayBeShared := func(property string) bool {
-		status := baseline.Report.Verdict(property).Status
-		return baseline.Fault != nil || status == verdict.Violated || status == verdict.Unknown
-	}
-	return slices.DeleteFunc(slices.Clone(violated), mayBeShared), nil
 }

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"iter"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -21,6 +22,7 @@ import (
 	"gyre/internal/gocmd"
 	"gyre/internal/ziti/campaign/checkout"
 	"gyre/model"
+	"gyre/sim"
 )
 
 // The limits on the runs that measure coverage.
@@ -145,12 +147,10 @@ func (x *repetition) run(
 	if err != nil {
 		return reach.Coverage{}, err
 	}
-	// What it finds is ignored, and so needs no guilty hunks.
-	env := []string{"GOCOVERDIR=" + dir, blame.LimitVariable + "=0"}
-	program := &comparer{config: c, dir: dir, program: x.program(), env: env}
 	shards := max(c.Shards, 1)
-	flags = append(flags, "--for", limit.String(), "--shard", fmt.Sprintf("%d/%d", max(c.Shard, 1), shards))
-	out, err := program.runCampaign(ctx, filepath.Join(dir, "found"), c.First, int(max(seeds, 1))*shards, flags...)
+	flags = append(flags, "--for", limit.String(), "--shard", fmt.Sprintf("%d/%d", max(c.Shard, 1), shards),
+		"--seeds", fmt.Sprintf("%s..%s", c.First, c.First+sim.Seed(max(seeds, 1)*uint64(shards)-1)))
+	out, err := x.runCampaign(ctx, c, dir, flags)
 	if err != nil {
 		return reach.Coverage{}, fmt.Errorf("with counters, %w", err)
 	}
@@ -164,4 +164,37 @@ func (x *repetition) run(
 	}
 	text, err := os.ReadFile(profile)
 	return reach.Coverage{Profile: string(text), Repeated: totals.Seeds, Seeds: x.result.Seeds}, err
+}
+
+// runCampaign has the program run a campaign like c in the directory dir, with more flags. It returns the output, which
+// is JSON. Any verdict is a result.
+func (x *repetition) runCampaign(ctx context.Context, c *Config, dir string, flags []string) ([]byte, error) {
+	h, scenario := c.header(), ""
+	if c.Scenario != nil {
+		scenario = filepath.Join(dir, "scenario.txt")
+		if err := os.WriteFile(scenario, []byte(h.Text), 0o666); err != nil {
+			return nil, err
+		}
+	}
+	args := []string{"fuzz", "--json", "--no-shrink", "--corpus=found", fmt.Sprint("--workers=", c.Workers),
+		"--strategy=" + c.Strategy, fmt.Sprint("--fault-free=", h.FaultFree)}
+	for _, flag := range [][2]string{
+		{"--algorithm", strings.Join(h.Algorithms, ",")}, {"--holds", h.Holds}, {"--scenario", scenario},
+		{"--leave-out", strings.Join(h.Without, ",")}, {"--set", strings.Join(h.Set, ",")},
+	} {
+		if flag[1] != "" {
+			args = append(args, flag[:]...)
+		}
+	}
+	var problems bytes.Buffer
+	cmd := exec.CommandContext(ctx, x.program(), append(args, flags...)...)
+	cmd.Dir, cmd.Stderr = dir, &problems
+	// What it finds is ignored, and so needs no guilty hunks.
+	cmd.Env = append(cmd.Environ(), "GOCOVERDIR="+dir, blame.LimitVariable+"=0")
+	output, err := cmd.Output()
+	const exitBadUsage, exitInternalError = 2, 4
+	if code := cmd.ProcessState.ExitCode(); code < 0 || code == exitBadUsage || code > exitInternalError {
+		return nil, fmt.Errorf("gyre fuzz fails: %s", gocmd.FirstProblem(problems.String()+"\n"+err.Error()))
+	}
+	return output, nil
 }

@@ -84,7 +84,10 @@ func isUnexpected(f *explanation.Failure) bool {
 }
 
 // testDirs has the directories outside the model whose Go files decide whether a run has failed.
-var testDirs = []string{"internal/ziti/campaign/attribution", "internal/ziti/campaign/drill"}
+var testDirs = []string{
+	"internal/ziti/trial", "internal/ziti/campaign/attribution", "internal/ziti/campaign/drill",
+	"internal/ziti/campaign/judge",
+}
 
 // roleOf takes all other files from the working tree, so that a base need not have the present probe.
 func (b *builder) roleOf(c *gitbase.Change, f *gitbase.File) blame.Role {

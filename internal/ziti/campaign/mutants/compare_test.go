@@ -15,6 +15,7 @@ import (
 	"gyre/internal/ziti/campaign/baseline"
 	"gyre/internal/ziti/campaign/checkout"
 	"gyre/internal/ziti/campaign/compare"
+	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/campaign/probe"
 	"gyre/internal/ziti/campaign/suite"
 	"gyre/scenarios/play"
@@ -27,7 +28,7 @@ import (
 func BenchmarkCompare(b *testing.B) {
 	s, err := readSet("testdata/compare/edits.txt")
 	must(b, err)
-	unedited := remembering(compare.InProcess(baseline.Newest(), play.Run))
+	unedited := remembering(judge.InProcess(baseline.Newest(), play.Run))
 	for _, m := range s.mutants {
 		b.Run(m.name, func(b *testing.B) {
 			r, err := compare.Run(b.Context(), compare.Config{

@@ -12,6 +12,7 @@ import (
 	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/compare"
 	"gyre/internal/ziti/campaign/decision"
+	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/campaign/regression"
 	"gyre/model"
 	"gyre/scenarios/corpusfile"
@@ -92,7 +93,7 @@ func Answer(r Request) (reply Reply, err error) {
 	}
 	if r.Cases != nil {
 		a.Version = r.Version
-		reply.Observations, err = compare.InProcess(a, play.Run)(context.Background(), r.Cases)
+		reply.Observations, err = judge.InProcess(a, play.Run)(context.Background(), r.Cases)
 		return reply, err
 	}
 	p, err := plan.Parse("scenario", r.Scenario)
@@ -139,11 +140,8 @@ func (f *Failure) run(p *plan.Plan, a model.Algorithm, run Run) (rerun.Outcome, 
 	if causeIn(o, f.Sign) == f.Cause {
 		return rerun.Fail, nil
 	}
-	passes := o.Limit == nil && o.Fault == nil
-	if passes && attribution.Covers(a) { // The bugs of other algorithms are not documented one by one.
-		_, others := attribution.Violations(o, o.Violated(), runBounded)
-		passes = len(slices.DeleteFunc(others, attribution.Violation.IsDocumented)) == 0
-	}
+	passes := o.Limit == nil &&
+		judge.Judge{Use: judge.Replay, Trial: runBounded}.Rule(context.Background(), o, o.Violated()...).Counting() == nil
 	return outcomeOf(false, passes), nil
 }
 

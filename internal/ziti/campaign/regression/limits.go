@@ -15,6 +15,8 @@ import (
 	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/baseline"
 	"gyre/internal/ziti/campaign/drill"
+	"gyre/internal/ziti/campaign/judge"
+	"gyre/internal/ziti/trial"
 	"gyre/model"
 	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/plan"
@@ -34,6 +36,7 @@ type Result struct {
 	Text    string          // what was exceeded
 	Subject verdict.Subject // the terminator that this is about, or zero if that is not known
 	Doubt   string          // why a run that has not failed is no evidence of a fix
+	Ruling  string          // names the rule that has decided a failure of its own run, if that has one
 }
 
 // Check runs a regression test that has limits. An error means that these are damaged, or that it cannot be run.
@@ -68,12 +71,20 @@ func DrillLimits(e *corpusfile.Entry) string {
 	return ""
 }
 
-func checkDrill(d *drill.Drill, a model.Algorithm, run attribution.RunFunc) (Result, error) {
-	f, err := d.Check(a, run)
-	if f == nil {
-		return Result{}, err
+func checkDrill(d *drill.Drill, a model.Algorithm, run attribution.RunFunc) (r Result, err error) {
+	f, rulings, err := judge.Drill(d, a, run)
+	if f != nil {
+		r = Result{Sign: f.Name, Text: f.Text, Subject: f.Subject}
 	}
-	return Result{Sign: f.Name, Text: f.Text, Subject: f.Subject}, nil
+	if rulings != nil {
+		r.Ruling = rulings[0].String()
+	}
+	return r, err
+}
+
+// Forbid makes e a regression test that fails whenever its property is violated, whatever bug that is attributed to.
+func Forbid(e *corpusfile.Entry) {
+	e.Version, e.Limits = corpusfile.TestVersion, limits{sign: e.Property, seeds: 1, events: plan.EventsMax}.String()
 }
 
 // Cause identifies the finding of a test that fails with the given sign. It names the scenario, so that an acceptance
@@ -172,6 +183,9 @@ func (l limits) check(p *plan.Plan, a model.Algorithm, run attribution.RunFunc) 
 		return failed, nil
 	case hits+doubtful > l.allowed:
 		return Result{Doubt: fmt.Sprintf("%d of its %d seeds do not decide %s", doubtful, l.seeds, l.sign)}, nil
+	case own.Sign != "":
+		return Result{Ruling: fmt.Sprintf("%s: excused by the rule rate (%d of %d seeds fail, and the baseline allows %d)",
+			l.sign, hits, l.seeds, l.allowed)}, nil
 	}
 	return Result{}, nil
 }
@@ -192,26 +206,17 @@ func (l limits) runOnce(p *plan.Plan, seed sim.Seed, a model.Algorithm, run attr
 	switch hasSign := slices.Contains(append(o.Violated(), baseline.SignsOf(o, usual)...), l.sign); {
 	case o.Fault != nil:
 		return Result{Sign: verdict.Fault, Text: o.Fault.Text}, nil
-	case !hasSign && (o.Limit != nil || baseline.IsViolation(l.sign) && !attribution.Holds(o, l.sign)):
+	case !hasSign && (o.Limit != nil || baseline.IsViolation(l.sign) && trial.StatusOf(o, l.sign) != trial.Holds):
 		return Result{Doubt: "the run does not decide " + l.sign}, nil
 	case !hasSign:
 		return Result{}, nil
 	case cost != nil:
 		r.Text, r.Subject = cost.Describe(o.Reading, l.usual)
 	case l.sign == baseline.Undecided:
-		r.Text = whyUndecided(o)
+		r.Text = trial.WhyUndecided(o)
 	default:
 		v := o.Report.Verdict(l.sign)
 		r.Text, r.Subject = v.Sentence().Brief(), v.Subject
 	}
 	return r, nil
-}
-
-func whyUndecided(o *play.Outcome) string {
-	if o.Limit != nil {
-		return o.Limit.Error()
-	}
-	all := o.Report.Verdicts
-	v := all[slices.IndexFunc(all, func(v verdict.Verdict) bool { return v.Status == verdict.Unknown })]
-	return v.Property + " is not known: " + v.Sentence().Brief()
 }

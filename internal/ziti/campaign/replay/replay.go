@@ -76,6 +76,8 @@ type File struct {
 	Cause  string        `json:"cause,omitempty"`
 	Reason string        `json:"reason,omitempty"` // why it is known
 
+	Rulings []string `json:"rulings,omitempty"` // name the rule for each violation in the own run of a regression test
+
 	Problem *campaign.Problem `json:"problem,omitempty"` // why the file fails the command, whatever its finding is
 	// Others has the findings of the other violations in a run that has changed since the file was saved.
 	Others []finding.Finding `json:"others,omitempty"`

@@ -217,7 +217,7 @@ func (s *subject) Around(_ context.Context, r *File) campaign.Round[*File] {
 		return campaign.Round[*File]{}
 	}
 	cause := File{Cause: r.Cause, Algorithm: r.Algorithm, Property: r.Property, Rung: r.Rung, Class: r.Class}
-	return campaign.Round[*File]{Count: corpus.SeedsAround, Run: func(n uint64) runResult {
+	return campaign.Round[*File]{Count: uint64(corpus.SeedsAround), Run: func(n uint64) runResult {
 		o, doubt := corpus.RunAround(r.Entry, a, n)
 		var own attribution.Violation
 		var others []attribution.Violation

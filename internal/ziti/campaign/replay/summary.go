@@ -109,11 +109,15 @@ func (s *Summary) Print(w io.Writer, color, listAll, verbose bool) {
 		fmt.Fprintf(w, "%s\n", cli.LayOut(rows, cli.Width(cli.Unlimited), paintCell))
 	}
 	for _, r := range s.Files {
-		if len(r.Text) == 0 {
+		lines := r.Text
+		if verbose {
+			lines = slices.Concat(lines, r.Rulings)
+		}
+		if len(lines) == 0 {
 			continue
 		}
 		fmt.Fprintf(w, "%s: %s\n", r.File, r.Status)
-		for _, line := range r.Text {
+		for _, line := range lines {
 			fmt.Fprintf(w, "  %s\n", line)
 		}
 		if state := r.Finding.State; r.Status == Lost && !r.fails && r.doubt == "" && state != finding.Fixed {

@@ -1,6 +1,7 @@
 package replay
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"time"
@@ -10,7 +11,9 @@ import (
 	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/corpus"
 	"gyre/internal/ziti/campaign/explanation"
+	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/campaign/regression"
+	"gyre/internal/ziti/trial"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 	"gyre/sim"
@@ -54,6 +57,9 @@ func (t Tester[C]) failures(r *File, c C) (all []*campaign.Failure[C]) {
 
 func (t Tester[C]) checkLimits(r *File) (doubt string, err error) {
 	checked, err := regression.Check(r.Entry, t.Run)
+	if checked.Ruling != "" {
+		r.Rulings = []string{checked.Ruling}
+	}
 	switch {
 	case checked.Doubt != "":
 		r.Status = Unknown
@@ -93,7 +99,7 @@ func (t Tester[C]) checkProperty(r *File) (doubt string, err error) {
 		r.addText("%s", o.Limit.Error())
 		return "it has not run to its end", nil
 	case o.Breaks(r.Property): // Only a documented bug is left.
-	case !attribution.Holds(o, r.Property):
+	case trial.StatusOf(o, r.Property) != trial.Holds:
 		r.doubt = "the run does not decide " + r.Property
 	case !r.changed:
 		r.doubt = "the run has not changed, so the checker has, and not the model"
@@ -101,7 +107,7 @@ func (t Tester[C]) checkProperty(r *File) (doubt string, err error) {
 	return r.doubt, nil
 }
 
-// runTest runs the scenario of a test with a seed, and returns the violations that no documented bug explains.
+// runTest runs the scenario of a test with a seed, and returns the violations that count.
 func (t Tester[C]) runTest(r *File, seed sim.Seed) (*play.Outcome, []attribution.Violation, error) {
 	a, err := plan.Algorithm(r.Algorithm)
 	if err != nil {
@@ -114,12 +120,11 @@ func (t Tester[C]) runTest(r *File, seed sim.Seed) (*play.Outcome, []attribution
 	if err != nil {
 		return nil, nil, err
 	}
-	properties := o.Violated()
-	if !attribution.Covers(a) && o.Fault == nil { // An old release has its bugs, and the test is about an assertion.
-		properties = nil
+	j := judge.Judge{Use: judge.Replay, Trial: t.Run}.Rule(context.Background(), o, o.Violated()...)
+	if !isAround {
+		r.Rulings = j.Lines()
 	}
-	o, violations := attribution.Violations(o, properties, t.Run)
-	return o, slices.DeleteFunc(violations, attribution.Violation.IsDocumented), nil
+	return j.Outcome, j.Counting(), j.Err
 }
 
 // addViolations adds the failures for the undocumented violations in a run of a test. While the run is the saved one,
@@ -155,7 +160,7 @@ func (t Tester[C]) Around(r *File, c C) campaign.Round[C] {
 	if r.Entry.Limits != "" || r.Status != Fixed || r.Failure != nil {
 		return campaign.Round[C]{}
 	}
-	return campaign.Round[C]{Count: corpus.SeedsAround, Run: func(n uint64) campaign.Result[C] {
+	return campaign.Round[C]{Count: uint64(corpus.SeedsAround), Run: func(n uint64) campaign.Result[C] {
 		o, violations, err := t.runTest(r, r.Entry.Plan.Seed+1+sim.Seed(n))
 		return campaign.Result[C]{Err: err, Merge: func(result *campaign.Result[C]) error {
 			if r.Failure == nil {

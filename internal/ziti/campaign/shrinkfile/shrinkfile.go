@@ -22,6 +22,7 @@ import (
 	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/baseline"
 	"gyre/internal/ziti/campaign/corpus"
+	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/campaign/regression"
 	"gyre/model"
 	"gyre/scenarios"
@@ -43,9 +44,9 @@ type Job struct {
 	To      string          // To is the path of the output file.
 	Notes   []string        // Notes are the comment lines of the input that people wrote. The output keeps them.
 
-	Unedited    regression.Unedited // Unedited is nil unless the model has been edited.
-	isNew       bool                // isNew is set if the violation looks known, but needs the edits.
-	uneditedErr error
+	Base    judge.Base   // Base is nil unless the model has been edited.
+	ruling  judge.Ruling // on the violation in the input
+	baseErr error
 
 	from   int    // from is the number of directives before shrinking.
 	origin string // origin is a line in the output file that identifies the input and the algorithm.
@@ -90,15 +91,15 @@ func (s *Job) Run(w, errs io.Writer) error {
 	})
 	progress.Clear()
 	switch {
-	case s.uneditedErr != nil && ctx.Err() != nil:
+	case s.baseErr != nil && ctx.Err() != nil:
 		return cli.Exit(cli.Interrupted, nil)
-	case s.uneditedErr != nil:
+	case s.baseErr != nil:
 		return cli.Exit(cli.Inconclusive, fmt.Errorf("%w\nso it is not known whether the bug is new "+
-			"(GYRE_BASE=none skips this check)", s.uneditedErr))
+			"(GYRE_BASE=none skips this check)", s.baseErr))
 	case err != nil:
 		return cli.Usage("%w", err)
-	case s.isNew:
-		fmt.Fprintf(w, "new: the unedited model passes with this seed and the next %d\n", corpus.SeedsAround)
+	case s.ruling.Rule != nil:
+		fmt.Fprint(w, cli.Hang(s.ruling.String(), cli.Width(cli.PageWidth), 2))
 	}
 	finalSaveErr := s.save(best)
 	if err := cmp.Or(saveErr, finalSaveErr); err != nil {
@@ -119,23 +120,23 @@ func (s *Job) Run(w, errs io.Writer) error {
 // unedited model must also treat the scenario as it does the first: fail with it, or pass.
 func (s *Job) keep(ctx context.Context) func(*play.Outcome) bool {
 	property := s.Bucket.Property
-	sameCause, isFirst, isCompared := attribution.SameCause(property, play.Run), true, false
+	sameCause := attribution.SameCause(property, play.Run)
 	return func(o *play.Outcome) bool {
-		if isFirst && s.Unedited != nil {
-			_, violations := attribution.Violations(o, []string{property}, play.Run)
-			isCompared = regression.WouldBeKnown(o.Algorithm, violations[0])
+		if s.ruling.Rule == nil {
+			j := judge.Judge{Use: judge.Shrink, Trial: play.Run, Base: s.Base}.Rule(ctx, o, property)
+			s.ruling, s.baseErr = j.Rulings[0], j.Err
 		}
-		defer func() { isFirst = false }()
-		if isSame := sameCause(o); !isSame || !isCompared {
+		wouldBeKnown := s.isNew() || !s.ruling.Rule.Counts && s.ruling.Rule.Name != judge.SwitchedOn
+		if isSame := sameCause(o); !isSame || s.Base == nil || !wouldBeKnown {
 			return isSame
 		}
-		isShared, err := s.Unedited.Shares(ctx, o, property)
-		if isFirst {
-			s.isNew, s.uneditedErr = !isShared, err
-		}
-		return err == nil && isShared != s.isNew
+		isShared, err := s.Base.Has(ctx, o, property)
+		return err == nil && isShared != s.isNew()
 	}
 }
+
+// isNew reports whether the violation looks known, but needs the edits.
+func (s *Job) isNew() bool { return s.ruling.Rule != nil && s.ruling.Rule.Name == judge.Edit }
 
 // prepare checks the output path and announces the job on w. If an earlier invocation of the same job has saved a
 // scenario there, the job continues from that.
@@ -287,7 +288,7 @@ func (s *Job) saveCorpusFile(p *plan.Plan) error {
 			output.Notes = slices.DeleteFunc(slices.Clone(s.Notes), finding.IsRecordLine)
 		}
 	}
-	if s.isNew {
+	if s.isNew() {
 		regression.Forbid(output)
 		output.Notes = slices.DeleteFunc(slices.Clone(output.Notes), finding.IsRecordLine)
 		corpus.SetCause(output, regression.Cause(output, output.Property))

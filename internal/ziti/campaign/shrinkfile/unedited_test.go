@@ -9,6 +9,7 @@ import (
 	"gyre/internal/testkit/check"
 	"gyre/internal/ziti/campaign/compare"
 	"gyre/internal/ziti/campaign/corpus"
+	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/campaign/regression"
 	"gyre/internal/ziti/campaign/suite"
 	"gyre/internal/ziti/testkit/plantest"
@@ -32,8 +33,8 @@ func TestBugIsSavedAsKnownOnlyIfTheUneditedModelHasIt(t *testing.T) {
 		job := Job{
 			Plan: p, Options: options, Bucket: o.Explain("reachable").Buckets[0], Budget: 5,
 			To: filepath.Join(t.TempDir(), "case.trace"),
-			Unedited: func(model.Algorithm) compare.Side {
-				return compare.InProcess(plantest.Algorithm(t, c.unedited), play.Run)
+			Base: func(model.Algorithm) compare.Side {
+				return judge.InProcess(plantest.Algorithm(t, c.unedited), play.Run)
 			},
 		}
 		check.Must(t, job.Run(io.Discard, io.Discard))

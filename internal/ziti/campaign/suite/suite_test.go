@@ -12,6 +12,7 @@ import (
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/ziti/campaign/baseline"
 	"gyre/internal/ziti/campaign/compare"
+	"gyre/internal/ziti/campaign/judge"
 	"gyre/model"
 	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/plan"
@@ -83,7 +84,7 @@ func compareWith(t *testing.T, fix model.Suspect, cases []compare.Case) *compare
 	fixed, err := baseline.Newest().WithSwitches(model.SwitchesOf(fix))
 	check.Must(t, err)
 	r, err := compare.Run(t.Context(), compare.Config{
-		Old: compare.InProcess(baseline.Newest(), play.Run), New: compare.InProcess(fixed, play.Run), Cases: cases,
+		Old: judge.InProcess(baseline.Newest(), play.Run), New: judge.InProcess(fixed, play.Run), Cases: cases,
 	})
 	check.Must(t, err)
 	return r

@@ -16,8 +16,10 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/display"
 	"gyre/internal/finding"
+	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/explanation"
 	"gyre/internal/ziti/campaign/fuzz"
+	"gyre/internal/ziti/campaign/judge"
 	"gyre/sim"
 )
 
@@ -319,7 +321,7 @@ func seedAlone(seed fmt.Stringer, isDerived bool) string {
 
 // printFindings prints the table of findings, new ones before known ones.
 func (p *Printer) printFindings(r *fuzz.Result) {
-	rows := [][]string{{"", "runs", "algorithm", "property", "evidence", "size", "seed", "class", "file"}}
+	rows := [][]string{{"", "runs", "algorithm", "property", "evidence", "size", "seed", "class", "rule", "file"}}
 	state := func(cause string) string { return string(r.Lookup(cause).State) }
 	for _, f := range r.Findings {
 		b, size := f.Labelled(), fmt.Sprint(len(f.Plan.Steps))
@@ -327,12 +329,13 @@ func (p *Printer) printFindings(r *fuzz.Result) {
 			size += " not shrunk"
 		}
 		rows = append(rows, []string{state(f.Cause()), fmt.Sprint(f.Count), b.Algorithm, b.Property,
-			display.Evidence(b.Rung), size, seedAlone(f.Seed, f.Derived), b.Class, f.File})
+			display.Evidence(b.Rung), size, seedAlone(f.Seed, f.Derived), b.Class, ruleOf(f.Violation, r.Lookup(f.Cause())),
+			f.File})
 	}
 	for _, k := range r.Known {
 		b := k.First.Labelled()
 		rows = append(rows, []string{state(k.Cause), fmt.Sprint(k.Count), b.Algorithm, b.Property,
-			display.Evidence(b.Rung), "", seedAlone(k.Seed, k.Derived), b.Class, k.File})
+			display.Evidence(b.Rung), "", seedAlone(k.Seed, k.Derived), b.Class, ruleOf(k.First, r.Lookup(k.Cause)), k.File})
 	}
 	if len(rows) == 1 { // There is only the heading.
 		return
@@ -345,6 +348,19 @@ func (p *Printer) printFindings(r *fuzz.Result) {
 		return cli.Paint(p.Color && column == 0, cli.Bold, cell)
 	}
 	fmt.Fprintf(p.Out, "\n%s", cli.LayOut(rows, cli.Width(cli.Unlimited), paint))
+}
+
+// ruleOf names the rule that has decided the finding of a violation. Those of package campaign follow the judge's.
+func ruleOf(v attribution.Violation, f finding.Finding) string {
+	switch rule := judge.RuleOf(judge.Search, v); {
+	case !rule.Counts || f.Fails:
+		return rule.Name
+	case f.State == finding.Preexisting:
+		return "base"
+	case f.State == finding.Known:
+		return "saved"
+	}
+	return ""
 }
 
 func (p *Printer) isUnshrunk(r *fuzz.Result, f *fuzz.Finding) bool {

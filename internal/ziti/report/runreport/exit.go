@@ -80,8 +80,8 @@ func (r *Report) concludeFromExpectations() (outcome cli.Outcome, why string) {
 // concludeFromVerdicts is conclude for a scenario to which no expectations apply.
 func (r *Report) concludeFromVerdicts() (outcome cli.Outcome, why string) {
 	runs := r.all()
-	for run, o := range runs {
-		if firstVerdict(o, verdict.Violated) != nil && doubt.Violates(o.Outcome, r.doubts(run)) {
+	for run := range runs {
+		if r.judgementOf(run).Counting() != nil {
 			return cli.Violated, ""
 		}
 	}

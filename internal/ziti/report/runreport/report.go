@@ -154,6 +154,7 @@ func (r *Report) printDetails(shown *Report) {
 	if r.Verbose {
 		r.printDisputes()
 		r.printChains()
+		r.printRulings()
 	}
 	shown.printCaveats()
 	r.printFixed()

@@ -4,22 +4,15 @@ import (
 	"slices"
 
 	"gyre/checker/verdict"
+	"gyre/internal/ziti/trial"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 	"gyre/sim"
 )
 
-// Any change of a run shifts its schedule, so a violation that only some seeds have may vanish by chance. An experiment
-// therefore runs further seeds in pairs, with and without the gap.
-const (
-	// confirmations is how many of them must fail with the gap before the first fails without it. If the gap makes no
-	// difference, the probability of that is at most 1 in 64.
-	confirmations = 6
-	// maxPairs and maxPairEvents limit the seeds, and the events of their runs with the gap. A violation that is too
-	// rare to be confirmed within them stands.
-	maxPairs      = 32
-	maxPairEvents = 20_000_000
-)
+// maxPairEvents limits the events of the further runs with a gap. A violation that is too rare to be confirmed within
+// them stands.
+const maxPairEvents = 20_000_000
 
 // A variant repeats a run without a gap.
 type variant func(o play.Outcome) (*play.Outcome, error)
@@ -47,22 +40,34 @@ func (s *situation) curedBy(withoutGap variant) []string {
 	if !isComplete(again, err) || violatedWhere(again, isNew) != nil { // To fail in another way is no cure.
 		return nil
 	}
-	cured, confirmed := slices.DeleteFunc(violated, again.Breaks), 0
-	pairs := min(maxPairs, max(confirmations, maxPairEvents/max(1, run.Events)))
-	for n := uint64(1); n <= pairs && len(cured) > 0 && confirmed < confirmations; n++ {
+	cured, effort := slices.DeleteFunc(violated, again.Breaks), trial.Paired
+	effort.Seeds = min(effort.Seeds, max(effort.Violations, 1+int(maxPairEvents/max(1, run.Events))))
+	with := func(n int) trial.Status {
+		if n == 0 {
+			return trial.Violated
+		}
 		run.Seed = s.outcome.Seed + sim.Seed(n)
-		if again, err = withoutGap(run); !isComplete(again, err) {
-			return nil
+		if control, err := run.Supposing(play.Supposed{}); err == nil && slices.ContainsFunc(cured, control.Breaks) {
+			return trial.Violated
+		}
+		return trial.Holds
+	}
+	// The properties share their runs, and one that fails without the gap too drops out.
+	without := func(n int) trial.Status {
+		run.Seed = s.outcome.Seed + sim.Seed(n)
+		if n > 0 {
+			again, err = withoutGap(run)
+		}
+		if !isComplete(again, err) {
+			return trial.Violated
 		}
 		cured = slices.DeleteFunc(cured, again.Breaks)
 		if len(cured) == 0 {
-			return nil
+			return trial.Violated
 		}
-		if control, err := run.Supposing(play.Supposed{}); err == nil && slices.ContainsFunc(cured, control.Breaks) {
-			confirmed++
-		}
+		return trial.Holds
 	}
-	if confirmed < confirmations {
+	if trial.Differs(with, without, effort) != trial.Yes {
 		return nil
 	}
 	return cured

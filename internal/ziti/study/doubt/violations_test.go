@@ -71,7 +71,7 @@ func TestStormIsNotKnownOnceRefusalsWereOnlyCounted(t *testing.T) {
 func TestViolationThatVanishesByChanceStands(t *testing.T) {
 	s := &situation{outcome: runAs(t, plantest.Builtin(t, "no-goodbye"), "2.0.3")}
 	passing := runAs(t, s.outcome.Plan, "ziti-2.1.0")
-	for failsAgainAfter, want := range map[uint64]bool{1: false, confirmations: false, confirmations + 1: true} {
+	for failsAgainAfter, want := range map[uint64]bool{1: false, 6: false, 7: true} {
 		cured := s.curedBy(func(o play.Outcome) (*play.Outcome, error) {
 			if uint64(o.Seed-s.outcome.Seed) == failsAgainAfter {
 				return s.outcome, nil

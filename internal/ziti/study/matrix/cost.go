@@ -8,6 +8,7 @@ import (
 
 	"gyre/internal/cli"
 	"gyre/internal/ziti/campaign/compare"
+	"gyre/internal/ziti/campaign/judge"
 	"gyre/model"
 	"gyre/scenarios"
 	"gyre/scenarios/plan"
@@ -28,7 +29,7 @@ func Cost(ctx context.Context, w io.Writer) error {
 	names := []string{"ziti-2.1.0", "reference"}
 	side := func(name string) compare.Side {
 		a, _ := model.LookupAlgorithm(name)
-		return compare.InProcess(a, func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
+		return judge.InProcess(a, func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
 			o.Hush = false // The audits of an idle cluster count too.
 			return play.Run(p, o)
 		})

@@ -1,0 +1,163 @@
+package judge_test
+
+import (
+	"context"
+	"errors"
+	"strings"
+	"testing"
+
+	"gyre/checker"
+	"gyre/checker/verdict"
+	"gyre/internal/testkit/check"
+	"gyre/internal/ziti/campaign/compare"
+	"gyre/internal/ziti/campaign/judge"
+	"gyre/internal/ziti/testkit/plantest"
+	"gyre/model"
+	"gyre/scenarios/plan"
+	"gyre/scenarios/play"
+	"gyre/sim"
+)
+
+// latePolicy violates reachable with every seed, unless S33 is fixed.
+const latePolicy = `cluster controllers=1 routers=1
+service db on rtr1
+seed 5
+1m bind web on rtr1
+1m5s allow web on rtr1
+settle 30m`
+
+func runLatePolicy(t *testing.T, algorithm string) *play.Outcome {
+	return plantest.Play(t, plantest.Parse(t, latePolicy), algorithm, play.Options{NoDigest: true, Lean: true, Hush: true})
+}
+
+// baseFailing returns a base that violates reachable with the seeds for which fails is true.
+func baseFailing(fails func(sim.Seed) bool) judge.Base {
+	return func(model.Algorithm) compare.Side {
+		return func(_ context.Context, cases []compare.Case) (all []compare.Observation, _ error) {
+			for _, c := range cases {
+				o := compare.Observation{Holds: []string{"reachable"}}
+				if fails(c.Seed) {
+					o = compare.Observation{Failures: map[string]string{"reachable": ""}}
+				}
+				all = append(all, o)
+			}
+			return all, nil
+		}
+	}
+}
+
+func TestFirstRuleThatAppliesDecides(t *testing.T) {
+	passing := baseFailing(func(sim.Seed) bool { return false })
+	failing := baseFailing(func(sim.Seed) bool { return true })
+	luckyNearby := baseFailing(func(seed sim.Seed) bool { return seed > 100 })
+	isDoubted := func(*verdict.Verdict) bool { return true }
+	for _, c := range []struct {
+		algorithm string
+		judge     judge.Judge
+		want      string
+	}{
+		{"ziti-2.1.0", judge.Judge{Use: judge.Run}, "counted by the rule no-excuse"},
+		{"ziti-2.1.0", judge.Judge{Use: judge.Run, IsDoubted: isDoubted}, "excused by the rule gap"},
+		{"ziti-2.1.0", judge.Judge{Use: judge.Search, IsDoubted: isDoubted}, "excused by the rule documented"},
+		{"ziti-2.1.0", judge.Judge{Use: judge.Search, Holds: plantest.Algorithm(t, "ziti-1.8.0")}, "rule shared"},
+		{"ziti-1.8.0", judge.Judge{Use: judge.Search, Holds: plantest.Algorithm(t, "reference")}, "rule no-excuse"},
+		{"ziti-2.1.0", judge.Judge{Use: judge.Search, Base: failing}, "excused by the rule documented"},
+		{"ziti-2.1.0", judge.Judge{Use: judge.Search, Base: passing}, "counted by the rule edit"},
+		{"ziti-1.8.0", judge.Judge{Use: judge.Search, Base: passing}, "counted by the rule edit"},
+		{"ziti-2.1.0", judge.Judge{Use: judge.Search, Base: luckyNearby}, "excused by the rule unconfirmed-edit"},
+		{"ziti-2.1.0", judge.Judge{Use: judge.Shrink, Base: luckyNearby}, "counted by the rule edit"},
+		{"ziti-2.1.0", judge.Judge{Use: judge.Replay, Base: passing}, "documented bug removes it: S33"},
+		{"ziti-1.8.0", judge.Judge{Use: judge.Replay}, "excused by the rule old-release"},
+	} {
+		c.judge.Trial = play.Run
+		j := c.judge.Rule(t.Context(), runLatePolicy(t, c.algorithm), "reachable")
+		check.Must(t, j.Err)
+		if len(j.Rulings) != 1 || !strings.Contains(j.Rulings[0].String(), c.want) {
+			t.Errorf("%s: got %v, want %q", c.algorithm, j.Rulings, c.want)
+			continue
+		}
+		r := j.Rulings[0]
+		check.Equal(t, c.want+": counting", len(j.Counting()) == 1, r.Rule.Counts)
+		if r.Rule.Name == judge.Edit {
+			check.Equal(t, "the bug of an edit", r.Bug, "")
+			check.Equal(t, "the rule in reports", judge.RuleOf(judge.Search, r.Violation).Name, judge.Edit)
+		}
+	}
+}
+
+func TestBaseIsTriedWithExactlyNineSeeds(t *testing.T) {
+	o := runLatePolicy(t, "ziti-2.1.0")
+	for failing, want := range map[sim.Seed]bool{4: false, 5: true, 13: true, 14: false} {
+		got, err := baseFailing(func(seed sim.Seed) bool { return seed == failing }).Has(t.Context(), o, "reachable")
+		check.Must(t, err)
+		check.Equal(t, "seed "+failing.String(), got, want)
+	}
+}
+
+func TestBaseThatCannotBeRunIsAnError(t *testing.T) {
+	for want, side := range map[string]compare.Side{
+		"it does not build": func(context.Context, []compare.Case) ([]compare.Observation, error) {
+			return nil, errors.New("it does not build")
+		},
+		"unknown directive": func(context.Context, []compare.Case) ([]compare.Observation, error) {
+			return []compare.Observation{{Skipped: "unknown directive"}}, nil
+		},
+	} {
+		base := func(model.Algorithm) compare.Side { return side }
+		j := judge.Judge{Use: judge.Shrink, Trial: play.Run, Base: base}.
+			Rule(t.Context(), runLatePolicy(t, "ziti-2.1.0"), "reachable")
+		if j.Err == nil || j.Err.Error() != want || j.Counting() != nil {
+			t.Errorf("got %v and the error %v, want the error %q", j.Rulings, j.Err, want)
+		}
+	}
+}
+
+func TestObservationLacksWhatIsNotChecked(t *testing.T) {
+	c := compare.NewCase("late-policy", compare.Named, plantest.Parse(t, latePolicy))
+	c.Attribute, c.Explain = true, "reachable"
+	observe := func(algorithm string) compare.Observation {
+		all, err := judge.InProcess(plantest.Algorithm(t, algorithm), play.Run)(t.Context(), []compare.Case{c})
+		check.Must(t, err)
+		return all[0]
+	}
+	newest, gossip := observe("ziti-2.1.0"), observe("ziti-gossip")
+	check.Equal(t, "the release passes linearizable", newest.Passes("linearizable"), true)
+	check.Equal(t, "gossip passes linearizable", gossip.Passes("linearizable"), false)
+	check.Equal(t, "bugs", strings.Join(newest.Bugs, ","), "S33")
+	check.Equal(t, "causes", strings.Join(newest.Causes, ","), "ziti-2.1.0 S33")
+}
+
+func TestViolationsThatAreDecidedAlikeShareALine(t *testing.T) {
+	o := plantest.Play(t, plantest.Parse(t, `cluster controllers=1 routers=1
+service web on rtr1
+1m delete web on rtr1
+settle 45m`), "ziti-2.1.0", play.Options{NoDigest: true, Lean: true, Hush: true})
+	lines := judge.Judge{Use: judge.Run}.Rule(t.Context(), o, "converges", "linearizable", "no-missing").Lines()
+	check.Equal(t, "lines", strings.Join(lines, "\n"),
+		"converges, no-missing: counted by the rule no-excuse (no other rule applies)\n"+
+			"linearizable: excused by the rule stale-answer (only a single answer is wrong)")
+}
+
+func TestViolationIsSharedUnlessTheOtherAlgorithmCertainlyPasses(t *testing.T) {
+	with := func(status verdict.Status) *play.Outcome {
+		return &play.Outcome{Report: checker.Report{Verdicts: []verdict.Verdict{{Property: "reachable", Status: status}}}}
+	}
+	failed := runLatePolicy(t, "ziti-1.8.0")
+	for name, c := range map[string]struct {
+		other  *play.Outcome
+		counts bool
+	}{
+		"violated": {with(verdict.Violated), false},
+		"unknown":  {with(verdict.Unknown), false},
+		"crashed":  {&play.Outcome{Fault: &sim.Fault{}}, false},
+		"holds":    {with(verdict.Holds), true},
+	} {
+		j := judge.Judge{Use: judge.Search, Holds: model.Algorithm{Name: "other"}}
+		j.Trial = func(*plan.Plan, play.Options) (*play.Outcome, error) { return c.other, nil }
+		check.Equal(t, name, j.Rule(t.Context(), failed, "reachable").Counting() != nil, c.counts)
+
+		crashed := *failed
+		crashed.Fault = &sim.Fault{Text: "an assertion"}
+		check.Equal(t, name+": an assertion counts", j.Rule(t.Context(), &crashed, verdict.Fault).Counting() != nil, true)
+	}
+}

@@ -1,0 +1,161 @@
+package judge
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+
+	"gyre/checker/verdict"
+	"gyre/internal/parallel"
+	"gyre/internal/ziti/campaign/attribution"
+	"gyre/internal/ziti/campaign/compare"
+	"gyre/internal/ziti/campaign/drill"
+	"gyre/internal/ziti/trial"
+	"gyre/model"
+	"gyre/scenarios/plan"
+	"gyre/scenarios/play"
+	"gyre/sim"
+)
+
+// InProcess returns the side of an algorithm in this program's model. It calls run concurrently.
+func InProcess(a model.Algorithm, run trial.RunFunc) compare.Side {
+	return func(ctx context.Context, cases []compare.Case) (all []compare.Observation, err error) {
+		for o := range parallel.Each(len(cases), func(i int) compare.Observation { return observe(cases[i], a, run) }) {
+			if ctx.Err() != nil {
+				break
+			}
+			all = append(all, o)
+		}
+		return all, ctx.Err()
+	}
+}
+
+func observe(c compare.Case, a model.Algorithm, run trial.RunFunc) compare.Observation {
+	r := runner{Case: c, next: run}
+	o, err := r.observe(a)
+	if err != nil {
+		o = compare.Observation{Skipped: err.Error()}
+	}
+	o.Work = r.work
+	for check := range strings.FieldsSeq(c.Tolerate) {
+		delete(o.Failures, check)
+	}
+	return o
+}
+
+// A runner makes the runs of one observation. It measures the first, and counts the events of all.
+type runner struct {
+	compare.Case
+	next   trial.RunFunc
+	first  *play.Outcome
+	audits auditCounter
+	work   uint64
+}
+
+func (r *runner) run(p *plan.Plan, o play.Options) (*play.Outcome, error) {
+	o.Events, o.Set = r.Events, model.SettingsOf(o.Algorithm.Version)
+	if r.first == nil {
+		o.Measure, o.Observers = true, append(o.Observers, &r.audits)
+	}
+	out, err := r.next(p, o)
+	if err == nil {
+		r.first, r.work = cmp.Or(r.first, out), r.work+out.Events
+	}
+	return out, err
+}
+
+func (r *runner) observe(a model.Algorithm) (o compare.Observation, err error) {
+	p, err := r.Plan()
+	if err == nil && r.Fix != "" {
+		fix, _ := model.ParseSwitches(r.Fix, model.SuspectFix) // A bug of a client has no such fix.
+		a, err = a.WithSwitches(a.Switches().Union(fix))
+	}
+	if err != nil {
+		return o, err
+	}
+	// The limits of a drill are those of the newest release, and fit only the drill's own times.
+	if r.Limits != "" && r.Spread == 0 && a.Release == model.Ziti210 && a.Version == "" {
+		o, err = r.observeDrill(p, a)
+	} else if _, err = r.run(p, play.Options{Algorithm: a, NoDigest: true, Lean: true, Hush: true}); err == nil {
+		o = r.observation()
+	}
+	if err != nil {
+		return o, err
+	}
+	if r.Attribute {
+		o.Bugs = attribution.Bugs(r.first, r.run)
+	}
+	if slices.Contains(r.first.Violated(), r.Explain) {
+		_, violations := attribution.Violations(r.first, []string{r.Explain}, r.run)
+		for _, v := range violations {
+			o.Causes = append(o.Causes, v.Cause())
+		}
+	}
+	return o, nil
+}
+
+func (r *runner) observeDrill(p *plan.Plan, a model.Algorithm) (o compare.Observation, err error) {
+	d, err := drill.Parse(p, r.Limits)
+	if err != nil {
+		return o, err
+	}
+	d.Tolerate = strings.Fields(r.Tolerate)
+	failure, _, err := Drill(d, a, r.run)
+	if err != nil {
+		return o, err
+	}
+	o = r.observation()
+	if failure == nil {
+		o.Holds = append(o.Holds, drill.LimitNames...)
+		return o, nil
+	}
+	o.Drill = failure.Name
+	if slices.Contains(drill.LimitNames, failure.Name) {
+		o.Failures[failure.Name] = failure.Text
+	}
+	return o, nil
+}
+
+// observation returns the verdicts and the costs of the first run.
+func (r *runner) observation() compare.Observation {
+	out := r.first
+	o := compare.Observation{
+		Failures: map[string]string{}, Costs: compare.CostsOf(out, uint64(r.audits)), Events: out.Events,
+		Cut: out.Limit != nil || out.Fault != nil,
+	}
+	if out.Fault != nil {
+		o.Failures[verdict.Fault] = out.Fault.Text
+		return o
+	}
+	o.Holds = []string{verdict.Fault}
+	for _, v := range out.Report.Verdicts {
+		switch trial.StatusOf(out, v.Property) {
+		case trial.Violated:
+			o.Failures[v.Property] = v.Sentence().Brief()
+		case trial.Holds:
+			o.Holds = append(o.Holds, v.Property)
+		default:
+		}
+	}
+	switch why := trial.WhyUndecided(out); {
+	case why != "" && len(o.Failures) == 0:
+		o.Failures[compare.Undecided] = why
+	case why == "" && (r.Events == 0 || o.Events <= r.Events/2): // Otherwise the other side may reach the limit by chance.
+		o.Holds = append(o.Holds, compare.Undecided)
+	}
+	return o
+}
+
+// An auditCounter is an observer that counts the audits with which routers of the reference replace retries.
+type auditCounter uint64
+
+func (n *auditCounter) Restart()                             { *n = 0 }
+func (*auditCounter) Input(sim.Stamp, *sim.Input[model.Msg]) {}
+func (*auditCounter) Event(sim.Time, sim.Outside)            {}
+
+func (n *auditCounter) Effect(_ sim.Stamp, e *sim.Effect[model.Msg]) {
+	if e.Kind == sim.Send && e.Msg.Kind == model.Audit {
+		*n++
+	}
+}
