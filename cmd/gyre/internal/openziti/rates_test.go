@@ -92,6 +92,25 @@ func TestRunNamesTheBugWhoseFixWorks(t *testing.T) {
 	check.Equal(t, "exit code with the fix", code, command.ExitOK)
 }
 
+func TestRatesCountALastingOutageBeforeASpinAtTheStart(t *testing.T) {
+	longtest.BeforeMerge(t, "it tries many versions")
+	text, _ := runOnText(t, "cluster controllers=3 routers=2\nservice web on routers\nversion all 1.1.15\n"+
+		"10m upgrade ctl1 1.3.0\n12m upgrade ctl2,ctl3 1.3.0\nsettle 45m\n", "run", "FILE")
+	wantPhrases(t, text, "leaves clients without service with 10 of 10 seeds: all at 1.1.15 and an upgrade to 1.3.0",
+		"no-spin (at the start)", "bug ziti#2692")
+}
+
+func TestOneControllerWithoutFaultsPassesOrNamesItsBug(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs every version twice")
+	for _, mode := range []string{"", "standalone\n"} {
+		text, _ := runOnText(t, "cluster controllers=1 routers=2\n"+mode+"service web on routers\nsdk db via rtr1\n"+
+			"settle 45m\n", "run", "FILE")
+		wantPhrases(t, text, "bug B03")
+		check.Equal(t, mode+"a bug is not named", strings.Contains(text, "not named"), false)
+		check.Equal(t, mode+"a failure needs raft", strings.Contains(text, "Without raft, the run passes"), mode == "")
+	}
+}
+
 func TestModelSaysHowItDiffersFromItsNamesake(t *testing.T) {
 	stdout, _, _ := cmdtest.Run(t, "run", "testdata/quiet.txt", "-a", "ziti-1.0.0")
 	wantPhrases(t, stdout, "-a 1.0.0, which runs ziti-1.0.0+B03")

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"gyre/internal/cli"
 	"gyre/sim"
@@ -41,7 +42,7 @@ func (r *Report) listRates() (list []rate) {
 			row := *g
 			row.runs = slices.DeleteFunc(slices.Clone(g.runs), func(run int) bool { return countOf(run) != count })
 			if versions := r.describeVersions(&row); versions != "" && (!g.isClean() || count == r.rates.Count) {
-				versions = r.withPinned(versions)
+				versions = strings.TrimPrefix(r.withPinned(versions), "with ")
 				text := fmt.Sprintf("%s with %d of %s: %s", g.Words, count, cli.Plural(r.rates.Count, "seed"), versions)
 				list = append(list, rate{g.Words, count, versions, text, g})
 			}

@@ -83,9 +83,14 @@ func (r *Report) soleDoubt() string {
 func (r *Report) withResult(why string) string {
 	for run, o := range r.all() {
 		for _, d := range r.doubted[run] {
-			if d.Why == why {
-				return fmt.Sprintf("%s. Run %s, it %s.", why, d.RunAs, Summarize(o.Outcome, r.mainProperty()).Words)
+			if d.Why != why {
+				continue
 			}
+			name := "it"
+			if len(r.all()) > 1 {
+				name = r.nameOf(run)
+			}
+			return fmt.Sprintf("%s. Run %s, %s %s.", why, d.RunAs, name, Summarize(o.Outcome, r.mainProperty()).Words)
 		}
 	}
 	return why

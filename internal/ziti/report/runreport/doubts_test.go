@@ -51,6 +51,14 @@ func TestDoubtOfSeveralRunsIsPrintedOnce(t *testing.T) {
 	wantPrinted(t, r, func() { r.printDoubts(groups) }, "Run so, it converges. But shared.")
 }
 
+func TestLastLinesNameTheRunThatADoubtIsAbout(t *testing.T) {
+	r := reportOf(craftedRun(t, "reference", holds("converges")), craftedRun(t, "ziti-1.0.0", violated("no-spin")))
+	r.doubted = map[int][]doubt.Doubt{1: {{RunAs: "so", Why: "why"}}}
+	if got := r.withResult("why"); got != "why. Run so, ziti-1.0.0 spins." {
+		t.Errorf("got %q", got)
+	}
+}
+
 func TestRunStandsForTheNewestVersionThatHasIt(t *testing.T) {
 	r := reportOf(craftedRun(t, "reference"), craftedRun(t, "reference"), craftedRun(t, "reference"))
 	r.Versions = []Version{{model.Versions{Last: "old"}, 0, 1}, {model.Versions{Last: "new"}, 0, 3}}

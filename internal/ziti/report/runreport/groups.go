@@ -282,14 +282,20 @@ func nameViolation(v verdict.Verdict) string {
 	return v.Property
 }
 
+// wrongAtEnd has a sentence about a service and a router for the properties whose verdicts list terminators.
+var wrongAtEnd = map[string]string{
+	"no-orphan":    "at the end the controllers still list a terminator of %s that %s no longer hosts",
+	"no-missing":   "at the end the controllers lack a terminator of %s that %s should host",
+	"no-duplicate": "at the end the controllers list a terminator of %s on %s more than once",
+}
+
 // briefVerdict returns a short text for a verdict. names has the names of the run's nodes and services.
 func (r *Report) briefVerdict(v verdict.Verdict, names sim.Namer) string {
 	if r.Forks { // the result of reruns with other random numbers ends the text, so keep all of it
 		return v.Text
 	}
-	if v.Property == "no-orphan" && v.Status == verdict.Violated && v.Subject.Service != 0 {
-		return fmt.Sprintf("at the end the controllers still list a terminator of %s that %s no longer hosts "+
-			"(-v counts them)", names.Name(model.ClassService, uint64(v.Subject.Service)),
+	if format := wrongAtEnd[v.Property]; format != "" && v.Status == verdict.Violated && v.Subject.Service != 0 {
+		return fmt.Sprintf(format+" (-v counts them)", names.Name(model.ClassService, uint64(v.Subject.Service)),
 			names.Name(sim.Nodes, uint64(v.Subject.Router)))
 	}
 	s := v.Sentence()
@@ -356,6 +362,9 @@ func (r *Report) printCycle(g *runGroup) {
 	turns := g.Main.Dispute.Turns // Each turn of the cycle is one step of one node.
 	omitIDs := countTerminatorsIn(turns) == 1
 	heading := "One cycle of the spin in " + g.name
+	if len(turns) > 0 && turns[len(turns)-1].At < g.Main.At {
+		heading = "One cycle of an earlier spin in " + g.name
+	}
 	var steps []explain.Step
 	if cause, ok := explanation.StaleAnswer(&g.Main, r.Plan.Names()); ok {
 		heading, steps = heading+", after its cause", append(steps, cause)

@@ -7,6 +7,7 @@ import (
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
 	"gyre/internal/ziti/study/doubt"
+	"gyre/internal/ziti/testkit/plantest"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/sim"
@@ -79,6 +80,30 @@ func TestBriefVerdictNamesAFirstTerminatorByItsService(t *testing.T) {
 		if got := (&Report{Forks: c.forks}).briefVerdict(v, names); got != c.want {
 			t.Errorf("got %q, want %q", got, c.want)
 		}
+	}
+}
+
+func TestWrongTerminatorsAreDescribedInASentence(t *testing.T) {
+	for property, want := range map[string]string{
+		"no-orphan":    "still list a terminator of web that rtr1 no longer hosts",
+		"no-missing":   "lack a terminator of web that rtr1 should host",
+		"no-duplicate": "list a terminator of web on rtr1 more than once",
+	} {
+		v := violated(property)
+		v.Subject = verdict.Subject{Router: 2, Service: 1}
+		if got := new(Report).briefVerdict(v, craftedRun(t, "reference").Names); !strings.Contains(got, want) {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestCycleSaysIfItIsFromAnEarlierSpin(t *testing.T) {
+	r := reportOf()
+	r.Plan = plantest.Parse(t, "# a\ncluster controllers=1 routers=1\nsettle 1m\n")
+	for at, want := range map[sim.Time]string{5: "the spin", 20: "an earlier spin"} {
+		spin := verdict.Verdict{At: at, Dispute: &verdict.Dispute{Turns: []verdict.Turn{{At: 4}, {At: 10}}}}
+		wantPrinted(t, r, func() { r.printCycle(&runGroup{Result: Result{Main: spin}, name: "it"}) },
+			"One cycle of "+want+" in it:")
 	}
 }
 

@@ -46,6 +46,11 @@ func TestWhereNamesVersionRanges(t *testing.T) {
 	if have := runreport.Where(versions, holds, false); have != "from 1.3.0 on" {
 		t.Errorf("without what depends: %q", have)
 	}
+	versions[2].Last = versions[2].First
+	matches := func(run int) bool { return slices.Contains([]byte("CdD"), byte(run)) }
+	if have := runreport.Where(versions, matches, true); have != "1.1.8 to 1.2.2 (1.1.8 only with ha.enabled)" {
+		t.Errorf("a condition on one version: %q", have)
+	}
 }
 
 // TestEachPropertyHasItsOwnSummary: each property has words of its own for its violation.

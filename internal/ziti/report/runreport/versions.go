@@ -180,6 +180,8 @@ func describeHADependence(versions []Version, matches func(run int) bool) string
 			return ", " + condition
 		case end == len(versions):
 			parts = append(parts, "from "+versions[start].first()+" on "+condition)
+		case versions[start].first() == versions[end-1].last():
+			parts = append(parts, versions[start].first()+" "+condition)
 		default:
 			parts = append(parts, versions[start].first()+" to "+versions[end-1].last()+" "+condition)
 		}

@@ -67,11 +67,15 @@ func (a *Adviser) Advise(f Failure) (advice Advice) {
 	}
 	advice.Bugs = describe(names, "")
 	if version := f.releasedAs(); version != "" && !areClientFaults(names) {
-		s := &search{Adviser: a, failure: f, version: version}
+		s := &search{Adviser: a, failure: f, version: version, bugs: advice.Bugs}
 		advice.Upgrade = s.findUpgrade()
 		if names == nil || slices.Contains(names, olderRelease) {
-			if inferred := s.inferBugs(advice.Upgrade); inferred != nil {
+			if inferred := s.inferBugs(); inferred != nil {
 				advice.Bugs = inferred
+				s = &search{Adviser: a, failure: f, version: version, bugs: inferred}
+				if u := advice.Upgrade; u != nil && u.To != "" && s.bugCaveat("v"+u.To) != "" {
+					advice.Upgrade = s.findUpgrade()
+				}
 			}
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"gyre/scenarios"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
+	"gyre/sim"
 )
 
 // failureOf runs a scenario in a version, and returns its violation of a property.
@@ -51,6 +52,61 @@ func TestAdviceNamesTheBugAndAVersionThatPasses(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestAdviceOnScenariosOfUsers(t *testing.T) {
+	longtest.BeforeMerge(t, "it tries many versions")
+	const (
+		one     = "cluster controllers=1 routers=1\nservice web on rtr1\n"
+		two     = "cluster controllers=3 routers=2\nservice web on rtr1,rtr2\n"
+		program = two + "sdk db via rtr1\n"
+		rolling = "10m upgrade ctl1 V\n12m upgrade ctl2 V\n14m upgrade ctl3 V\n16m upgrade rtr1 V\n18m upgrade rtr2 V\n"
+		cut     = "cluster controllers=3 routers=2\nservice web on rtr1\nseed 3\n" +
+			"10m cut rtr1<->controllers for=20m\n11m host db on rtr1\n"
+	)
+	upgradeTo := func(version string) string { return strings.ReplaceAll(rolling, "V", version) }
+	for name, c := range map[string]struct{ scenario, version, property, bugs, text string }{
+		"1.7.0 passes, but has the bug": {one + "10m restart ctl1 down=5s\n10m5s restart rtr1\n",
+			"1.6.20", "reachable", "B39", "upgrade to 2.0.3, controllers first"},
+		"B03 causes late requests, and not this storm": {program,
+			"1.0.0", "no-storm", "B01 B50", "upgrade to 1.3.2"},
+		"each fatal upgrade has its own damage": {program + "seed 1\n",
+			"1.2.0", "no-missing", "B01 B02 B50", "1.2.1-1.2.2 can leave terminators missing or spinning. " +
+				"An upgrade to 1.3.0-1.3.1 ends in an outage (ziti#2692)"},
+		"1.2.1 passes, but fixes nothing that fits": {cut,
+			"1.2.0", "reachable", "B01 B02 B50", "upgrade to 1.3.2"},
+		"ziti#4018 needs a newer controller": {program + "version all 1.2.0\nseed 2\n" + upgradeTo("1.2.2"),
+			"1.2.0", "no-missing", "B01 B02 B50", "upgrade to 1.3.2 instead"},
+		"a newer controller shows ziti#4018": {"cluster controllers=1 routers=1\nsdk web via rtr1\nversion rtr1 1.2.2\n",
+			"2.0.3", "no-missing", "ziti-4018", "upgrade to 1.3"},
+		"the target has another failure": {two + "version all 1.2.2\n" + upgradeTo("1.3.2"),
+			"1.2.2", "no-spin", "B01", "The upgrade to 1.3.2 also violates converges, with seed 3"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := plantest.Parse(t, "# a\n"+c.scenario+"settle 45m\n")
+			a := &Adviser{Plan: p, FirstSeed: p.Seed}
+			got := a.Advise(failureOf(t, p, c.version, c.property))
+			var names []string
+			for _, bug := range got.Bugs {
+				names = append(names, bug.Name)
+			}
+			check.Equal(t, "bugs", strings.Join(names, " "), c.bugs)
+			if !strings.Contains(got.Upgrade.Text, c.text) {
+				t.Errorf("no %q in %q", c.text, got.Upgrade.Text)
+			}
+		})
+	}
+}
+
+// Advice tries an upgrade with a few seeds. The one that the README shows has to survive more.
+func TestAdvisedUpgradeFromTheSpinSurvivesTwentySeeds(t *testing.T) {
+	longtest.BeforeMerge(t, "it makes twenty upgrades")
+	p := plantest.Builtin(t, "leader-spin")
+	s := &search{Adviser: &Adviser{Plan: p}, failure: failureOf(t, p, "1.2.2", "no-spin"), version: "v1.2.2"}
+	for seed := range sim.Seed(20) {
+		check.Equal(t, "1.3.2 with seed "+seed.String(), survives(s.try(s.upgradeTo("v1.3.2"), seed)), true)
+	}
+	check.Equal(t, "1.3.1", survives(s.try(s.upgradeTo("v1.3.1"), 0)), false)
 }
 
 func TestVersionThatHasFailedWithAnySeedIsNotAdvised(t *testing.T) {

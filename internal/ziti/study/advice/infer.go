@@ -18,17 +18,19 @@ const emptyList = "ziti-2692"
 // candidatesMax is how many bugs the weakest evidence may name.
 const candidatesMax = 3
 
-// reportedBugs are simulated, but have no row in the model's catalogue. Each needs a certain kind of scenario.
+// reportedBugs are simulated, but have no row in the model's catalogue. Each needs a certain kind of scenario,
+// in which newest is the newest version that a node has.
 var reportedBugs = []struct {
 	id       string // in package facts
-	concerns func(p *plan.Plan) bool
+	concerns func(p *plan.Plan, newest string) bool
 }{
-	{emptyList, func(p *plan.Plan) bool { return uses(p, "upgrade") }},
-	{"ziti-3021", func(p *plan.Plan) bool { return uses(p, "restore") }},
-	{"ziti-4018", func(p *plan.Plan) bool {
-		return len(p.SDKs) > 0 && (len(p.Versions) > 0 || uses(p, "upgrade"))
-	}},
+	{emptyList, func(p *plan.Plan, _ string) bool { return uses(p, "upgrade") && !p.Standalone }},
+	{"ziti-3021", func(p *plan.Plan, _ string) bool { return uses(p, "restore") }},
+	{"ziti-4018", func(p *plan.Plan, newest string) bool { return len(p.SDKs) > 0 && !facts.Older(newest, needsToken) }},
 }
+
+// needsToken is the first version whose controllers need the token that routers with ziti#4018 leave out (bb5cc51a9).
+const needsToken = "v1.7.0"
 
 func uses(p *plan.Plan, verb string) bool {
 	return slices.ContainsFunc(p.Steps, func(d plan.Directive) bool { return d.Verb == verb })
@@ -36,7 +38,7 @@ func uses(p *plan.Plan, verb string) bool {
 
 // inferBugs names the bugs of a version that attribution cannot switch off. It tries the strongest evidence first, and
 // needs the results of findUpgrade.
-func (s *search) inferBugs(upgrade *Upgrade) []Diagnosis {
+func (s *search) inferBugs() []Diagnosis {
 	if start := coldstart.Of(s.failure.Outcome, new(s.failure.Report.Verdict(s.failure.Property))); start != nil &&
 		start.Bug != nil {
 		return describe([]string{start.Bug.String()}, "")
@@ -48,26 +50,58 @@ func (s *search) inferBugs(upgrade *Upgrade) []Diagnosis {
 		return describe(names, "")
 	}
 	boundary := "the failure ends with " + plain(s.cured) + ", which has the fix"
+	newest := slices.MaxFunc(s.versions(), compareVersions)
 	for _, bug := range reportedBugs {
-		if fact := facts.Of(bug.id); bug.concerns(s.Plan) && fact.Has(s.lastFailing) && !fact.Has(s.cured) {
+		if fact := facts.Of(bug.id); bug.concerns(s.Plan, newest) && fact.Has(s.lastFailing) && !fact.Has(s.cured) {
 			return describe([]string{bug.id}, boundary)
 		}
 	}
 	if names := s.fixedBugs(s.showsElsewhere); names != nil {
-		return describe(names, "a release that passes fails in the same way if it is given the bug")
+		return describe(names, elsewhere)
 	}
-	if names := s.fixedBugs(s.fitsBoundary); names != nil || upgrade == nil || upgrade.To == "" {
+	if names := s.fixedBugs(s.fitsBoundary); names != nil {
 		return describe(names, boundary)
 	}
-	// The first version without the failure may only have other timeouts, and an outage is often a missing terminator.
-	s.lastFailing, s.cured = s.from, "v"+upgrade.To
-	names := s.fixedBugs(func(bug model.BugInfo) bool {
+	return s.inferBeyondBoundary()
+}
+
+// elsewhere is the evidence of showsElsewhere.
+const elsewhere = "a release that passes fails in the same way if it is given the bug"
+
+// inferBeyondBoundary looks for bugs that the first version without the failure still has: it may pass only because it
+// has other timeouts.
+func (s *search) inferBeyondBoundary() []Diagnosis {
+	few := func(names []string, evidence string) []Diagnosis {
+		if len(names) > candidatesMax {
+			return nil
+		}
+		return describe(names, evidence)
+	}
+	if s.passing != "" {
+		if bugs := few(s.candidates(s.passing), plain(s.passing)+" has the fix, and passes"); bugs != nil {
+			return bugs
+		}
+	}
+	s.cured = facts.Read("ziti").Newest
+	if names := s.fixedBugs(s.showsElsewhere); names != nil || s.passing == "" {
+		return few(names, elsewhere)
+	}
+	for _, later := range spansAfter(s.Plan, s.passing) {
+		in := s.setupOf(atLeast(later.first), atLeast(later.first))
+		if names := s.candidates(later.first); names != nil && s.isFreeOf(in, s.isFailure) {
+			return few(names, plain(later.first)+" has the fix, and passes")
+		}
+	}
+	return nil
+}
+
+// candidates names the bugs that fit the failure, and that a version has fixed. An outage is often a missing
+// terminator, so the bugs that cause those fit it.
+func (s *search) candidates(version string) []string {
+	s.lastFailing, s.cured = s.from, version
+	return s.fixedBugs(func(bug model.BugInfo) bool {
 		return s.fitsBoundary(bug) || bug.Property == "no-missing" && s.failure.Property == "reachable"
 	})
-	if len(names) > candidatesMax {
-		return nil
-	}
-	return describe(names, upgrade.To+" has the fix, and passes")
 }
 
 // fixedBugs names the bugs that meet a condition, among those that the failing version has and the cured one lacks.
@@ -76,11 +110,22 @@ func (s *search) fixedBugs(meets func(model.BugInfo) bool) (names []string) {
 		fact, lacksSDK := facts.Of(bug.Bug.String()), len(s.Plan.SDKs) == 0 && model.OnlySDKs().Has(bug.Bug)
 		isFixed := fact.In == "ziti" && fact.Has(s.from) && !fact.Has(s.cured)
 		modelsAgree := slices.Contains(slices.Concat(model.LackingBugs(s.from), model.SurplusBugs(s.cured)), bug.Bug)
-		if isFixed && !lacksSDK && !modelsAgree && meets(bug) {
+		if isFixed && !lacksSDK && !modelsAgree && meets(bug) && !s.failsWithout(bug.Bug) {
 			names = append(names, fact.ID)
 		}
 	}
 	return names
+}
+
+// failsWithout reports whether the failing version can switch a bug off, and its seed then fails all the same.
+func (s *search) failsWithout(bug model.Bug) bool {
+	in := s.setupOf(unchanged, unchanged)
+	on := in.algorithm.Switches()
+	if s.Plan.NamesVersions() || !on.Has(bug) {
+		return false
+	}
+	in.algorithm, _ = in.algorithm.WithSwitches(on.Without(bug)) // Turning a switch off cannot fail.
+	return s.try(in, s.failure.Seed).violates(s.isFailure)
 }
 
 // switchesOfNamedVersions returns a minimal set of bugs that must be switched off, in a version which the scenario

@@ -3,6 +3,7 @@ package advice
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -31,12 +32,20 @@ const caveatsMax = 3
 type search struct {
 	*Adviser
 	failure Failure
-	version string // of the nodes that the scenario does not pin
+	version string      // of the nodes that the scenario does not pin
+	bugs    []Diagnosis // behind the failure, as far as they are known
 
 	// cured is the first version that does not show the failure, though it may show another. from is the version that it
 	// replaces, and lastFailing the one that was tried before it.
 	from, lastFailing, cured string
-	fatal                    []span // versions that pass, but whose upgrade does lasting damage
+	passing                  string  // the first version that can be advised, with or without a caveat
+	fatal                    []fatal // versions that pass, but whose upgrade does lasting damage
+}
+
+// A fatal is a series of versions, and the damage that an upgrade to them does.
+type fatal struct {
+	span
+	damage string
 }
 
 // A route is a way to bring a later version into the scenario.
@@ -61,6 +70,7 @@ func (s *search) findUpgrade() *Upgrade {
 			return s.recommend(retarget, retarget.from)
 		}
 		if u := s.follow(retarget); u != nil {
+			u.Text += s.objectionTo(retarget)
 			return u
 		}
 	}
@@ -122,11 +132,12 @@ func (s *search) follow(r route) (best *Upgrade) {
 			continue
 		}
 		if !r.isTarget && !s.always(s.upgradeTo(version), fewSeeds, survives) {
-			if s.try(s.upgradeTo(version), s.FirstSeed).complete {
-				s.fatal = append(s.fatal, versions)
+			if damage := s.damageOfUpgrade(version); damage != "" {
+				s.fatal = append(s.fatal, fatal{versions, damage})
 			}
 			continue
 		}
+		s.passing = cmp.Or(s.passing, version)
 		u := s.recommend(r, version)
 		if !u.hasCaveat {
 			return u
@@ -148,7 +159,10 @@ func (s *search) isFailure(v verdict.Verdict) bool {
 	isOnlyAnswer := v.Advisory && own.Problem == verdict.Oscillates
 	isOnlyAtStart := v.Early && v.At < s.Focus && !own.Early
 	isMilder := own.Going && !v.Going && v.Status == verdict.Violated
-	return v.Property == own.Property && !isOnlyAnswer && !isOnlyAtStart && !isMilder
+	// A storm and a request that merely comes late violate the same property.
+	isOtherKind := v.Property == "no-storm" && v.Status == verdict.Violated &&
+		(v.Rung == verdict.Deadline) != (own.Rung == verdict.Deadline)
+	return v.Property == own.Property && !isOnlyAnswer && !isOnlyAtStart && !isMilder && !isOtherKind
 }
 
 // outlastsUpgrade reports whether a problem counts against the target of the scenario's upgrade. No target can keep the
@@ -173,16 +187,62 @@ func survives(r result) bool {
 	})
 }
 
+// damageOfUpgrade says what is wrong after an upgrade that the cluster has not survived. It returns "" if the trial was
+// cut short.
+func (s *search) damageOfUpgrade(version string) (damage string) {
+	bug := facts.Of(emptyList)
+	for _, r := range s.resultsOf(s.upgradeTo(version)) {
+		switch {
+		case !r.complete || survives(r):
+		case r.dark && bug.Has(version):
+			return "ends in an outage (" + bug.Issue + ")"
+		case r.dark:
+			return "can end in an outage"
+		default:
+			damage = "can leave terminators missing or spinning"
+		}
+	}
+	return damage
+}
+
+// objectionTo returns a further sentence on what is wrong with the scenario's own upgrade, if the failure itself is
+// over when that is complete. Otherwise it returns "".
+func (s *search) objectionTo(retarget route) string {
+	in := retarget.setup(retarget.from)
+	if v := s.failure.Report.Verdict(s.failure.Property); v.Going || v.At >= in.focus {
+		return ""
+	}
+	results := s.resultsOf(in)
+	for _, seed := range slices.Sorted(maps.Keys(results)) {
+		for _, v := range results[seed].problems {
+			if v.Status == verdict.Violated && s.outlastsUpgrade(v) {
+				return fmt.Sprintf(". The upgrade to %s also violates %s, with seed %s", plain(retarget.from), v.Property, seed)
+			}
+		}
+	}
+	return ""
+}
+
+// bugCaveat says so if a version still has one of the bugs behind the failure. Otherwise it returns "".
+func (s *search) bugCaveat(version string) string {
+	for _, bug := range s.bugs {
+		if fact := facts.Of(bug.Name); fact.In == "ziti" && fact.Has(version) {
+			return bug.Name + " is not fully fixed there, so it may pass only because of its timing"
+		}
+	}
+	return ""
+}
+
 // recommend returns the advice to take a version that has passed, with the first caveat that there is.
 func (s *search) recommend(r route, version string) *Upgrade {
 	in := r.setup(version)
 	u := &Upgrade{To: plain(version), Seeds: len(s.resultsOf(in))}
-	name, seeds, caveat := u.To, cli.Plural(u.Seeds, "seed"), ""
+	name, seeds, caveat := u.To, cli.Plural(u.Seeds, "seed"), s.bugCaveat(version)
 	if strings.Contains(name, "-") {
 		name = "the prerelease " + name
 	}
 	if r.isTarget {
-		u.Text, caveat = "upgrade to "+name+" instead", s.doubtAbout(in, doubt.Faults)
+		u.Text, caveat = "upgrade to "+name+" instead", cmp.Or(caveat, s.doubtAbout(in, doubt.Faults))
 		if version == r.from {
 			u.Text = "finish the upgrade"
 		}
@@ -192,7 +252,7 @@ func (s *search) recommend(r route, version string) *Upgrade {
 		}
 	} else {
 		u.Text = fmt.Sprintf("upgrade to %s, controllers first. It passes with %s", name, seeds)
-		caveat = s.upgradeCaveat(version)
+		caveat = cmp.Or(caveat, s.upgradeCaveat(version))
 		if why := s.doubtAbout(in, doubt.Of); why != "" {
 			caveat = strings.TrimSuffix(why+"; and "+caveat, "; and ")
 		}
@@ -224,20 +284,18 @@ func (s *search) upgradeCaveat(version string) string {
 	})
 }
 
-// warning returns a further sentence about the versions to avoid, or "".
-func (s *search) warning() string {
-	if s.fatal == nil {
-		return ""
-	}
-	var names []string
-	bug, isThatBug := facts.Of(emptyList), true
+// warning returns further sentences about the versions to avoid, or "".
+func (s *search) warning() (text string) {
+	var damages []string
+	names := map[string][]string{}
 	for _, v := range s.fatal {
-		names = append(names, strings.Join(slices.Compact([]string{plain(v.first), plain(v.last)}), "-"))
-		isThatBug = isThatBug && bug.Has(v.first)
+		if names[v.damage] == nil {
+			damages = append(damages, v.damage)
+		}
+		names[v.damage] = append(names[v.damage], strings.Join(slices.Compact([]string{plain(v.first), plain(v.last)}), "-"))
 	}
-	text := ". An upgrade to " + strings.Join(names, " or ") + " ends in an outage"
-	if isThatBug {
-		text += " (" + bug.Issue + ")"
+	for _, damage := range damages {
+		text += ". An upgrade to " + strings.Join(names[damage], " or ") + " " + damage
 	}
 	return text
 }
