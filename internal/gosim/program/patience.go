@@ -29,7 +29,27 @@ func (s *Search) tryBriefly(ctx context.Context, p *scenario.Plan) trial {
 	case t.failed() && !slices.ContainsFunc(t.Violations, isNew), !t.failed() && len(t.RefusedWrites) == 0:
 		return t
 	}
+	if t.failed() && s.confirming != nil {
+		confirming, release := s.confirming(ctx)
+		defer release()
+		return s.try(confirming, p)
+	}
 	return s.try(ctx, p)
+}
+
+// pastTimeLimit returns a context that ends with the search, unless the time limit has ended that. It is for the run
+// that decides whether a failure counts: if that were stopped, a failure that has been seen would pass.
+func (s *Subject) pastTimeLimit(campaign, search context.Context) (ctx context.Context, release func()) {
+	ctx, cancel := context.WithCancel(campaign)
+	stop := context.AfterFunc(search, func() {
+		if !s.campaign.TimeIsUp() {
+			cancel()
+		}
+	})
+	return ctx, func() {
+		stop()
+		cancel()
+	}
 }
 
 func canHurry(p *scenario.Plan) bool { return p.HasRequests() && p.Patience() >= 2*shortPatience }

@@ -1,10 +1,14 @@
 package program
 
 import (
+	"context"
 	"os"
 	"path/filepath"
 	"testing"
+	"testing/synctest"
+	"time"
 
+	"gyre/internal/cli"
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/requests"
 	"gyre/internal/gosim/program/scenario"
@@ -39,6 +43,45 @@ func TestFailureToRecoverIsShrunkWithAShortWait(t *testing.T) {
 		check.Equal(t, "the wait of the result", f.Plan.Patience(), scenario.DefaultMaxBackoff)
 		check.Equal(t, "runs with the full wait", fullRuns, wantFullRuns)
 	}
+}
+
+func TestTimeLimitDoesNotStopTheRunThatConfirmsAFailure(t *testing.T) {
+	p := newProject(t)
+	p.write("r.hurl", "GET {{service}}/")
+	base, err := scenario.Parse(p.path("s.txt"), "host a runs ./a\nclient c sends r.hurl to http://a\n"+
+		"faults crash\nsettle 5s")
+	check.Must(t, err)
+	base.Programs.Checked = true
+	synctest.Test(t, func(t *testing.T) {
+		c := &testCampaign{Subject: Subject{Search: Search{Base: base, First: 1, Count: 10, Workers: 1}}}
+		var confirmation context.Context
+		c.runPlan = func(plan *scenario.Plan) (*expect.Outcome, error) {
+			j := expect.New(plan, sim.New[world.Message](sim.Config{}))
+			if plan.HasDirective("crash") {
+				j.Violate(&expect.Violation{Property: requests.Recovers, Host: "c", Class: "GET /"})
+			}
+			if confirmation != nil && plan.Patience() > shortPatience {
+				time.Sleep(time.Minute)
+				check.Equal(t, "its context", confirmation.Err(), nil)
+				confirmation = nil
+			}
+			o := j.Finish(false)
+			o.Virtual = plan.End().Sub(0) + plan.TimeToSettle() + plan.Patience()
+			return o, nil
+		}
+		driver, err := c.NewCampaign()
+		check.Must(t, err)
+		driver.For = time.Second
+		confirmations := 0
+		c.confirming = func(search context.Context) (ctx context.Context, release func()) {
+			confirmation, release = c.pastTimeLimit(t.Context(), search)
+			confirmations++
+			return confirmation, release
+		}
+		r, err := driver.Run(t.Context())
+		check.Must(t, err)
+		check.Equal(t, "confirmed, and the outcome", []any{confirmations > 0, r.Outcome()}, []any{true, cli.Violated})
+	})
 }
 
 func TestSearchWaitsInFullOnlyForWhatIsNew(t *testing.T) {

@@ -44,6 +44,8 @@ type Search struct {
 	runPlan func(p *scenario.Plan) (*expect.Outcome, error) // replaces real runs in tests
 	// failsAnyway reports whether a violation needs no confirmation by the full wait. If it is nil, all runs have that.
 	failsAnyway func(context.Context, trial, *expect.Violation) bool
+	// confirming, which may be nil, returns the context for that confirmation, given that of the search.
+	confirming  func(context.Context) (ctx context.Context, release func())
 	keepsEvents bool // see Finding.events
 }
 

@@ -153,6 +153,7 @@ func (s *Subject) acceptCommand(reason string) string {
 // Run runs the campaign. Canceling ctx ends it early. The result has what was learned until the end, even if there is
 // an error.
 func (s *Subject) Run(ctx context.Context) (*Result, error) {
+	s.confirming = func(search context.Context) (context.Context, func()) { return s.pastTimeLimit(ctx, search) }
 	report, err := s.campaign.Run(ctx)
 	s.result.Report, s.result.Reproducers = *report, map[string]*Reproducer{}
 	for i := range s.result.Findings {

@@ -82,6 +82,14 @@ func (o *Outcome) FailuresBeforeStop() []Symptom {
 	})
 }
 
+// FailuresSoFar returns the failed checks and the data races in the output of a run that a limit has ended. They are
+// not revised, since that takes a whole run.
+func (t Test) FailuresSoFar(output string) []Symptom {
+	t.Revise = nil
+	o := t.Outcome(output, errors.New("the run was ended"))
+	return o.FailuresBeforeStop()
+}
+
 // Stopped reports whether the process did not exit by itself.
 func (o *Outcome) Stopped() bool { return o.StopReason != nil }
 

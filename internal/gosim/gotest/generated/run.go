@@ -188,7 +188,9 @@ func (t *Test) RunSeeds(p workload.Process, input string, from, n uint64) (passe
 		failed, outputs := b.Failed, overlay.SplitAtFact(b.Output, "run")
 		// A process that earlier runs have crowded ends before it begins another.
 		endsBetweenRuns := len(failed) > 0 && len(outputs) == len(failed)
-		if uint64(len(failed)) < size && !b.OutOfTime && !endsBetweenRuns {
+		wasCutWhileFailing := b.OutOfTime && input == "" && len(outputs) > len(failed) &&
+			len(p.Target().FailuresSoFar(outputs[len(failed)])) > 0
+		if uint64(len(failed)) < size && (!b.OutOfTime && !endsBetweenRuns || wasCutWhileFailing) {
 			failed = append(failed, true)
 		}
 		for i, hasFailed := range failed {

@@ -21,6 +21,7 @@ type Session struct {
 	Partial  bool              // the record of the last run is incomplete
 
 	process     *overlay.Runner    // nil if none is running
+	output      *LimitedBuffer     // that of the latest process
 	wait        func()             // waits for the process and releases the package's directory
 	written     dpor.WrittenMemory // what the earlier runs in the process have written
 	runsEarlier int                // the number of those runs
@@ -114,6 +115,10 @@ func (r *Session) RunOnce(schedule []dpor.Switch) (*dpor.Run, error) {
 	if round.ProcessLost || r.Isolated {
 		r.Stop()
 	}
+	// The run has outlasted its time, but that does not undo what had gone wrong in it.
+	if round.ProcessLost && len(r.test.Target().FailuresSoFar(r.output.String())) > 0 {
+		round.Failed = true
+	}
 	switch {
 	case r.worker.isInterrupted():
 		return nil, errRunTooLong
@@ -137,7 +142,8 @@ func (r *Session) startProcess() error {
 	const times, grace = "1000000000", 2 * time.Second
 	const exclusive = false
 	_, unlock := r.worker.Pool.LockDir(r.test.Package, exclusive)
-	c, _ := r.worker.testCommand(r.test, "-test.count", times)
+	c, output := r.worker.testCommand(r.test, "-test.count", times)
+	r.output = output
 	c.Env = append(c.Env, r.Env...)
 	if r.Config.Modes&overlay.LogLibraries != 0 {
 		c.Path = r.test.Package.FullBinary // the binary in which libraries are instrumented too
