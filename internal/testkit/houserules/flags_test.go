@@ -46,3 +46,50 @@ func TestMessagesNameOnlyFlagsThatExist(t *testing.T) {
 		t.Errorf("found only %d flags in messages", checked)
 	}
 }
+
+// TestMessagesNameOnlyCommandsThatExist checks each command line in a string literal: its command must exist, and must
+// take the flags that follow. A literal that has no flag after the word is taken for a command only after "run".
+func TestMessagesNameOnlyCommandsThatExist(t *testing.T) {
+	names := textFiles(t)
+	manual, err := os.ReadFile("docs/commands.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	general, sections, _ := strings.Cut(string(manual), "\n## gyre ")
+	_, general, _ = strings.Cut(general, "\n## General flags")
+	flagsOf := map[string]string{} // the text on each command, with its subcommands
+	for section := range strings.SplitSeq(sections, "\n## gyre ") {
+		flagsOf[strings.Fields(section)[0]] += section
+	}
+	commandLine := regexp.MustCompile(`([Rr]un:? |")?\bgyre ([a-z]+)((?: (?:--?[a-z][-a-z]*(?:=\S+)?|[A-Z%0-9.][^ ,;:]*))*)`)
+	flag, checked := regexp.MustCompile(` (--[a-z][a-z-]*)`), 0
+	for _, name := range names {
+		if !strings.HasSuffix(name, ".go") || strings.HasSuffix(name, "_test.go") || strings.Contains(name, "/testdata/") {
+			continue
+		}
+		text, err := os.ReadFile(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var s scanner.Scanner
+		file := token.NewFileSet().AddFile(name, -1, len(text))
+		s.Init(file, text, nil, 0)
+		for pos, kind, literal := s.Scan(); kind != token.EOF; pos, kind, literal = s.Scan() {
+			for _, m := range commandLine.FindAllStringSubmatch(literal, -1) {
+				flags := flag.FindAllStringSubmatch(m[3], -1)
+				if flagsOf[m[2]] == "" && m[2] != "help" && (len(m[1]) > 1 || len(flags) > 0) {
+					t.Errorf("%s: there is no command gyre %s", file.Position(pos), m[2])
+				}
+				for _, f := range flags {
+					checked++
+					if !regexp.MustCompile(f[1]+"[ `]").MatchString(flagsOf[m[2]]+general) && f[1] != "--help" {
+						t.Errorf("%s: gyre %s has no flag %s", file.Position(pos), m[2], f[1])
+					}
+				}
+			}
+		}
+	}
+	if checked < 30 {
+		t.Errorf("found only %d flags in command lines", checked)
+	}
+}
