@@ -2,9 +2,9 @@
 // OpenZiti. It loads the saved files, replays them, searches, has failures shrunk and explained, saves them, keeps the
 // journal from which it can be resumed, and derives the verdict.
 //
-//	Searcher.Rounds -> failures -> triage -> shrink -> base -> explain -> file -> finding.Ledger -> Report.Outcome
-//	Subject.Replay -------^                                                 |
-//	       ^----------------------------------------------------------------+
+//	Searcher.Rounds -> failures -> draft -> shrink -> base -> explain -> file -> finding.Ledger -> Report.Outcome
+//	Subject.Replay -------^                                                |
+//	       ^---------------------------------------------------------------+
 //
 // A campaign is green only if it has done all that it owed and every failure that it saw is excused. Whatever it owed
 // and has not done is a [Problem].
@@ -31,6 +31,7 @@ type Campaign[C any] struct {
 	Workers int              // with at most one, everything runs on the goroutine that calls Run
 
 	// For limits the search, or is 0. It begins when the first runs and the replays are done, since these are owed.
+	// Comparisons with the base do not count towards it, nor does anything else that is spent on a pre-existing failure.
 	For time.Duration
 	// Grace is how long shrinking may go on after For. If it is 0, there is no limit.
 	Grace time.Duration
@@ -51,8 +52,8 @@ type Campaign[C any] struct {
 	ReplayOnly   bool // there is no search, nothing is shrunk, and no file is written but for Accept
 	ReplayFirst  bool // the saved files are replayed before the subject is asked for any round
 	ExplainKnown bool // known findings are explained and passed to Found too
-	// Drafts saves a new finding before it is shrunk, in case the process is killed. Shrinking must then not change a
-	// cause that is not Unshrunk.
+	// Drafts saves a new finding as soon as it is seen, so that its investigation can wait for the end of the search.
+	// Shrinking must then not change a cause that is not Unshrunk.
 	Drafts bool
 	// Refresh gives a saved file a new case if its own no longer fits the code. Otherwise a new file is added.
 	Refresh bool
@@ -83,13 +84,12 @@ type Campaign[C any] struct {
 	ctx       context.Context // that of Run
 	searchCtx context.Context // it also ends with the search
 	endSearch context.CancelCauseFunc
-	shrinkCtx context.Context
-	endShrink context.CancelFunc
-	deadline  time.Time
-	timers    []*time.Timer
+	clock     clock
+	aftermath *time.Timer
 	hunt      *harness.Hunt[Result[C]] // that of the round in progress
 
 	wasCutShort bool // the search has ended before its last round did
+	concluding  bool // see concludeSearch
 }
 
 var (
@@ -106,7 +106,6 @@ func (c *Campaign[C]) Run(ctx context.Context) (*Report[C], error) {
 	}
 	c.ctx = ctx
 	c.searchCtx, c.endSearch = context.WithCancelCause(ctx)
-	c.shrinkCtx, c.endShrink = context.WithCancel(ctx)
 	defer c.release()
 	c.ledger.Timing, c.ledger.AcceptCommand = c.Timing, c.AcceptCommand
 	c.report.Examples, c.report.Gone = map[string]*Failure[C]{}, map[string]Gone[C]{}
@@ -118,6 +117,7 @@ func (c *Campaign[C]) Run(ctx context.Context) (*Report[C], error) {
 	}
 	c.search()
 	c.wasCutShort = c.searchCtx.Err() != nil
+	c.beginSecondPhase()
 	c.concludeSearch()
 	c.finish()
 	c.endJournal()
@@ -135,6 +135,9 @@ func (c *Campaign[C]) search() {
 		if !round.First {
 			endOwed()
 		}
+		if round.AfterInvestigations {
+			c.beginSecondPhase()
+		}
 		c.runRound(round, c.record)
 		if c.searchCtx.Err() != nil {
 			break
@@ -149,17 +152,17 @@ func (c *Campaign[C]) concludeSearch() {
 	if !ok {
 		return
 	}
-	c.searchCtx, c.shrinkCtx = context.WithoutCancel(c.ctx), c.ctx
+	c.searchCtx, c.concluding = context.WithoutCancel(c.ctx), true
 	c.stopped, c.StopsAt = false, nil
 	c.runRound(Round[C]{Count: 1, Run: func(uint64) Result[C] { return subject.Conclude(c.ctx) }}, c.record)
 }
 
 func (c *Campaign[C]) release() {
 	c.endSearch(errStopped)
-	c.endShrink()
 	c.journal.Close()
-	for _, t := range c.timers {
-		t.Stop()
+	c.clock.stop()
+	if c.aftermath != nil {
+		c.aftermath.Stop()
 	}
 }
 
@@ -168,29 +171,19 @@ func (c *Campaign[C]) replayAndStartClock() {
 	if !c.replaysDone {
 		c.replayAll()
 	}
-	if c.For == 0 {
-		return
-	}
-	c.deadline = time.Now().Add(c.For)
-	c.endSearchAfter(c.For)
-	if c.TimeIsUp() { // The first run would race with the timer.
-		c.endSearch(errOutOfTime)
-	}
-	if c.Grace > 0 {
-		c.timers = append(c.timers, time.AfterFunc(c.For+c.Grace, c.endShrink))
+	if c.For != 0 {
+		c.clock.start(c.For, c.runOutOfTime)
 	}
 }
 
-func (c *Campaign[C]) endSearchAfter(d time.Duration) {
-	c.timers = append(c.timers, time.AfterFunc(d, func() { c.endSearch(errOutOfTime) }))
-}
+func (c *Campaign[C]) runOutOfTime() { c.endSearch(errOutOfTime) }
 
-// Deadline returns the time at which the search ends. It is zero if there is no limit, and while the campaign does
-// what it owes. The subject may call it from any of its methods.
-func (c *Campaign[C]) Deadline() time.Time { return c.deadline }
+// Deadline returns the time at which the search ends, which a comparison with the base postpones. It is zero if there
+// is no limit, and while the campaign does what it owes. The subject may call it from any of its methods.
+func (c *Campaign[C]) Deadline() time.Time { return c.clock.end() }
 
 // TimeIsUp reports whether the deadline has passed.
-func (c *Campaign[C]) TimeIsUp() bool { return !c.deadline.IsZero() && !time.Now().Before(c.deadline) }
+func (c *Campaign[C]) TimeIsUp() bool { return c.clock.hasAtMost(0) || c.clock.hasExpired() }
 
 // Judge returns the finding that a failure would be. The subject may call it from any of its methods, to spend less on
 // a failure that is known.
@@ -203,7 +196,7 @@ func (c *Campaign[C]) stop(err error) {
 }
 
 // runRound does the runs of a round on the workers, and passes their results to take in order. It returns when the
-// failures among them have been investigated.
+// failures among them have been investigated, or are in the backlog.
 func (c *Campaign[C]) runRound(round Round[C], take func(n uint64, r *Result[C])) {
 	if round.From >= round.Count || c.searchCtx.Err() != nil {
 		return
@@ -222,6 +215,9 @@ func (c *Campaign[C]) runRound(round Round[C], take func(n uint64, r *Result[C])
 		}
 		c.report.Problems = append(c.report.Problems, r.Problems...)
 		take(n, &r)
+		if c.leavesTime() {
+			c.startBacklog()
+		}
 		if r.Halt {
 			c.endSearch(errStopped)
 		}
@@ -230,6 +226,11 @@ func (c *Campaign[C]) runRound(round Round[C], take func(n uint64, r *Result[C])
 		}
 		return !c.stopped
 	}
+	c.work()
+}
+
+// work does the jobs of c.hunt on the workers. Once the search has ended, it begins only those that investigate.
+func (c *Campaign[C]) work() {
 	if c.Workers > 1 {
 		parallel.Run(c.searchCtx, c.hunt, c.Workers)
 		return
@@ -265,4 +266,5 @@ func (c *Campaign[C]) finish() {
 	c.report.Findings = c.ledger.Findings()
 	c.listFailures()
 	c.mergeGroups()
+	c.removeEmptyDirs()
 }

@@ -2,7 +2,6 @@ package campaign
 
 import (
 	"cmp"
-	"os"
 	"slices"
 	"strings"
 
@@ -51,14 +50,6 @@ func (c *Campaign[C]) sharesFile(q *inquiry[C]) bool {
 	return true
 }
 
-// removeDraft removes the draft of a failure that turns out to need no file.
-func (c *Campaign[C]) removeDraft(q *inquiry[C]) {
-	if q.draft != "" && os.Remove(q.draft) == nil {
-		c.removedDrafts = append(c.removedDrafts, q.draft)
-		q.draft, q.File, q.Saving = "", "", NotSaved
-	}
-}
-
 // mergeGroups merges the findings of each group in the report into the one that comes first.
 func (c *Campaign[C]) mergeGroups() {
 	groups := c.groupsByFinding()
@@ -72,15 +63,44 @@ func (c *Campaign[C]) mergeGroups() {
 			merged = append(merged, f)
 			continue
 		}
-		merged[i].Absorb(f)
-		delete(c.report.Examples, f.ID)
-		for _, failure := range c.recorded {
-			if failure.Finding.ID == f.ID {
-				failure.Finding.ID = merged[i].ID
-			}
-		}
+		c.absorb(&merged[i], f)
 	}
 	c.report.Findings = append(c.report.Findings[:0], merged...)
+	c.mergeUnshrunk()
+}
+
+// mergeUnshrunk lists a failure that has not been shrunk with a shrunk one that has its symptom, if they are excused
+// alike. Its file stays, so that a later campaign can tell whether it has another cause.
+func (c *Campaign[C]) mergeUnshrunk() {
+	all := c.report.Findings
+	var absorbed []string
+	for _, f := range all {
+		draft := c.report.Examples[f.ID]
+		if draft == nil || !draft.Cause.Unshrunk {
+			continue
+		}
+		i := slices.IndexFunc(all, func(main finding.Finding) bool {
+			shrunk := c.report.Examples[main.ID]
+			return shrunk != nil && !shrunk.Cause.Unshrunk && shrunk.Package == draft.Package &&
+				shrunk.Cause.SameSymptom(draft.Cause) && areAlike(main, f)
+		})
+		if i >= 0 {
+			c.absorb(&all[i], f)
+			absorbed = append(absorbed, f.ID)
+		}
+	}
+	c.report.Findings = slices.DeleteFunc(all, func(f finding.Finding) bool { return slices.Contains(absorbed, f.ID) })
+}
+
+// absorb makes f and its failures a part of main.
+func (c *Campaign[C]) absorb(main *finding.Finding, f finding.Finding) {
+	main.Absorb(f)
+	delete(c.report.Examples, f.ID)
+	for _, failure := range c.recorded {
+		if failure.Finding.ID == f.ID {
+			failure.Finding.ID = main.ID
+		}
+	}
 }
 
 // groupsByFinding returns the first failure of the group of each finding, by its ID. That is nil for a finding whose

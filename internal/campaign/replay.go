@@ -157,6 +157,7 @@ func (c *Campaign[C]) searchAround(s *savedCase[C]) {
 	switch {
 	case shown: // This matters only if the failure turns out to have another cause.
 		s.doubt = cmp.Or(s.doubt, "a similar run fails in much the same way")
+		c.clearBacklog()
 	case done < round.Count:
 		s.doubt = cmp.Or(s.doubt, fmt.Sprintf("only %d of the %d runs around it were made", done, round.Count))
 	}

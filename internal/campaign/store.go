@@ -1,10 +1,12 @@
 package campaign
 
 import (
+	"context"
 	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"gyre/internal/finding"
 	"gyre/internal/safefile"
@@ -22,27 +24,81 @@ func recordOf[C any](f *Failure[C]) finding.Record {
 	return r
 }
 
-// saveDraft saves a failure before it is shrunk, if it is new whatever shrinking shows. One whose cause is settled
-// counts as recorded from then on.
+// saveDraft saves a failure before it is investigated, unless a file may excuse it. With a base, a run that a journal
+// counts gets no draft: the journal would name a file that the comparison may remove, and it has the run repeated.
 func (c *Campaign[C]) saveDraft(q *inquiry[C]) {
-	if !c.Drafts || c.ReplayOnly || c.Base != nil || q.file != nil || q.NeedsNoFile || q.IsRate() {
+	if !c.Drafts || c.ReplayOnly || q.draft != "" || q.file != nil || q.NeedsNoFile || q.IsRate() {
 		return
 	}
-	if c.outdatedFileOf(q.Failure) != nil || c.hasUnselectedFile(q.Failure) {
+	if c.Base != nil && q.run.commit != nil || c.outdatedFileOf(q.Failure) != nil || c.hasUnselectedFile(q.Failure) {
 		return
 	}
 	if q.Cause.Unshrunk && c.knowsSymptom(q.Failure) || c.ledger.Judge(q.Occurrence).State != finding.New {
 		return
 	}
+	path := c.searcher.Path(q.Failure)
+	c.draftDirs = append(c.draftDirs, missingDirs(filepath.Dir(path))...)
 	c.create(q.Failure)
 	if q.SaveErr != nil {
 		return // The error will recur after shrinking.
 	}
-	q.draft, q.draftName = q.File, c.searcher.Path(q.Failure)
+	c.supersedeDraft(q)
+	q.draft, q.draftName, c.drafted[draftTopic(q.Failure)] = q.File, c.searcher.Path(q.Failure), q
 	c.noteSaved(q.Failure)
-	if isHeldBack := c.DeferTiming && q.Rank == finding.Timing; !q.Cause.Unshrunk && !isHeldBack {
-		c.observe(q)
-		q.close()
+}
+
+// draftTopic returns the set of failures for which the draft of f stands until f has been investigated.
+func draftTopic[C any](f *Failure[C]) topic {
+	test, _, _ := strings.Cut(f.Scope.Test, "/")
+	return topic{cause: f.Cause.Symptom(), pkg: f.Package, test: test}
+}
+
+// unshrunkDraftFor returns an earlier failure with the symptom and the test of q whose shrinking has ended before its
+// cause was known, or nil.
+func (c *Campaign[C]) unshrunkDraftFor(q *inquiry[C]) *inquiry[C] {
+	earlier := c.drafted[draftTopic(q.Failure)]
+	if earlier == nil || !earlier.isSettled || !earlier.Cause.Unshrunk || earlier.File == "" {
+		return nil
+	}
+	return earlier
+}
+
+// supersedeDraft removes the file of such an earlier failure, if it has the cause of q, which has just been saved.
+func (c *Campaign[C]) supersedeDraft(q *inquiry[C]) {
+	earlier := c.unshrunkDraftFor(q)
+	if earlier == nil || q.Cause.Unshrunk || c.Base != nil || !areAlike(c.Judge(q.Occurrence), earlier.Finding) {
+		return
+	}
+	c.withinGrace(func(ctx context.Context) {
+		if earlier.File == earlier.draft && c.searcher.HasCause(ctx, earlier.Failure, q.Cause) {
+			c.removeDraft(earlier)
+		}
+	})
+}
+
+// missingDirs returns dir and its parents, as far as they do not exist. The outermost comes first.
+func missingDirs(dir string) []string {
+	if _, err := os.Lstat(dir); !os.IsNotExist(err) || dir == filepath.Dir(dir) {
+		return nil
+	}
+	return append(missingDirs(filepath.Dir(dir)), dir)
+}
+
+// removeDraft removes the draft of a failure that turns out to need no file. It may have none.
+func (c *Campaign[C]) removeDraft(q *inquiry[C]) {
+	if q.draft == "" {
+		return
+	}
+	if err := os.Remove(q.draft); err == nil || os.IsNotExist(err) {
+		c.removedDrafts = append(c.removedDrafts, q.draft)
+		q.draft, q.File, q.Saving = "", "", NotSaved
+	}
+}
+
+// removeEmptyDirs removes the directories that were created only for drafts that are gone.
+func (c *Campaign[C]) removeEmptyDirs() {
+	for _, dir := range slices.Backward(c.draftDirs) {
+		_ = os.Remove(dir) // This fails if it has a file.
 	}
 }
 
@@ -85,16 +141,19 @@ func (c *Campaign[C]) store(q *inquiry[C]) {
 	}
 	state := c.ledger.Judge(q.Occurrence).State
 	isExcused := state == finding.Known || state == finding.Preexisting
+	needsFile := !isExcused || c.Accept != "" && c.ledger.NeedsAcceptance(q.Occurrence)
 	switch outdated := c.outdatedFileOf(q.Failure); {
 	case c.ReplayOnly && c.Accept == "":
 	case c.sharesFile(q), q.IsRate() && q.File != "":
+	case q.draft != "" && !needsFile:
+		c.removeDraft(q)
 	case q.draft != "":
 		c.replaceDraft(q)
 	case q.NeedsNoFile && (c.Accept == "" || !c.ledger.NeedsAcceptance(q.Occurrence)):
 	case outdated != nil:
 		c.refresh(q.Failure, outdated, outdated.Record)
 	case c.hasFile(q.Failure), c.Accept == "" && c.hasUnselectedFile(q.Failure):
-	case !isExcused || c.Accept != "" && c.ledger.NeedsAcceptance(q.Occurrence):
+	case needsFile:
 		c.create(q.Failure)
 		c.noteSaved(q.Failure)
 	}
@@ -213,6 +272,7 @@ func (c *Campaign[C]) create(f *Failure[C]) {
 		return
 	}
 	f.Saving = NewlySaved
+	c.removedDrafts = slices.DeleteFunc(c.removedDrafts, func(removed string) bool { return removed == f.File })
 }
 
 // replaceDraft saves a shrunk failure in the place of its draft. If files are named after their cause, which shrinking

@@ -85,6 +85,9 @@ type Round[C any] struct {
 	// First marks the rounds with the runs that every campaign owes, such as the first run of each test. They come before
 	// all others and, without Campaign.ReplayFirst, before the replays. The time limit does not apply to them.
 	First bool
+	// AfterInvestigations marks a round that builds on what investigating the earlier failures shows. From this round on,
+	// failures no longer wait for the end of the search.
+	AfterInvestigations bool
 }
 
 // Unlimited is the Count of a round that ends only with a result that is Last, or with the search.

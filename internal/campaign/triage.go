@@ -2,11 +2,12 @@ package campaign
 
 import (
 	"cmp"
+	"context"
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"gyre/internal/cli"
 	"gyre/internal/finding"
@@ -14,7 +15,7 @@ import (
 
 // This file turns failures into findings. A search goes on after a failure, so most failures have a cause that has
 // been seen before, and are only counted. The others are investigated on a worker: shrunk, compared with the base and
-// explained. Everything else here runs between jobs, one call at a time.
+// explained; phases.go says when. Everything else here runs between jobs, one call at a time.
 
 // A stage says how far a failure has come. One that needs no investigation is settled at once.
 //
@@ -25,7 +26,7 @@ const (
 	arrived        stage = iota
 	awaitingReplay       // a saved file may be about it, and has not been replayed yet
 	parked               // another failure with its symptom is being examined
-	examining            // it belongs to a worker, which shrinks it, compares it with the base and explains it
+	examining            // it is in the backlog, or a worker shrinks it, compares it with the base and explains it
 	held                 // see Campaign.DeferTiming
 	settled              // the ledger has it, or it is ignored
 )
@@ -43,6 +44,11 @@ type triager[C any] struct {
 	// repeatsRest means that a resumed campaign must repeat the first of runs and all later ones, so none is committed.
 	repeatsRest bool
 
+	backlog       []*inquiry[C] // the failures that are to be examined, and that no worker has been given yet
+	investigating bool          // the second phase has begun, in which the backlog stays empty
+	// investigatedFor is the part of Campaign.For that has gone into investigations, divided by the number of workers.
+	investigatedFor time.Duration
+
 	waiting       []*inquiry[C]    // the failures that are awaitingReplay, parked or held, in the order of their arrival
 	busy          map[symptom]bool // those of the failures that are being examined
 	investigated  map[topic]bool
@@ -50,7 +56,9 @@ type triager[C any] struct {
 	news          map[string]bool // the IDs of the new findings
 	recorded      []*Failure[C]   // one for each cause in each test
 	isRecorded    map[topic]bool
-	removedDrafts []string // the ledger may still list them
+	removedDrafts []string              // the ledger may still list them
+	draftDirs     []string              // the directories that were created for drafts, each after its parent
+	drafted       map[topic]*inquiry[C] // the latest failure that has got a draft, for each symptom in each test
 
 	seen *causes
 }
@@ -58,7 +66,8 @@ type triager[C any] struct {
 func newTriager[C any]() triager[C] {
 	return triager[C]{
 		busy: map[symptom]bool{}, investigated: map[topic]bool{}, isRecorded: map[topic]bool{},
-		shown: map[string]bool{}, news: map[string]bool{}, seen: &causes{bySymptom: map[symptom][]finding.Occurrence{}},
+		drafted: map[topic]*inquiry[C]{},
+		shown:   map[string]bool{}, news: map[string]bool{}, seen: &causes{bySymptom: map[symptom][]finding.Occurrence{}},
 	}
 }
 
@@ -125,6 +134,8 @@ type inquiry[C any] struct {
 	draft, draftName string // the file that holds it while it is shrunk, and the path that was proposed for that
 	investigated     bool
 	shrunk           bool
+	isSettled        bool
+	took             time.Duration // the time of its examination
 }
 
 // record records the failures of a result of the search.
@@ -200,17 +211,38 @@ func (c *Campaign[C]) triage(q *inquiry[C]) {
 		return
 	}
 	if q.file == nil && q.Cause.Unshrunk && !busy && c.searcher != nil {
-		c.attribute(q.Failure)
+		c.withinGrace(func(ctx context.Context) { c.attribute(ctx, q.Failure) })
+		if !q.Cause.Unshrunk { // The name and the record of a draft lack the cause.
+			c.removeDraft(q)
+		}
 	}
 	// The failure that is being investigated must be recorded first, and a draft already is.
 	hasDraft := c.Drafts && c.isRecorded[topic{cause: q.Cause.String(), pkg: q.Package, test: q.Scope.Test}]
 	switch {
 	case mayBeDropped, busy && (!hasDraft || q.file != nil):
-		c.wait(q, parked)
+		c.park(q)
+	case q.Cause.Unshrunk && q.file == nil && c.unshrunkDraftFor(q) != nil: // There is no more time for this one.
+		q.needsRepeat()
+		c.removeDraft(q)
+		c.settle(q)
 	case !c.needsInvestigation(q):
+		c.removeDraft(q)
 		c.settle(q)
 	default:
 		c.investigate(q)
+	}
+}
+
+// park puts a failure aside until the one with the same key has been investigated. If q can wait for the end of the
+// search, it is saved meanwhile.
+func (c *Campaign[C]) park(q *inquiry[C]) {
+	c.wait(q, parked)
+	earlier := c.drafted[draftTopic(q.Failure)]
+	if (earlier == nil || earlier.isSettled) && c.StopsAt == nil && c.needsInvestigation(q) {
+		c.saveDraft(q)
+	}
+	if !c.mayWait(q) {
+		c.startBacklog()
 	}
 }
 
@@ -257,9 +289,9 @@ func (c *Campaign[C]) triageWaiting() {
 }
 
 // attribute gives f, whose cause is Unshrunk, a cause that has been seen before, if the subject confirms one.
-func (c *Campaign[C]) attribute(f *Failure[C]) {
+func (c *Campaign[C]) attribute(ctx context.Context, f *Failure[C]) {
 	for _, earlier := range c.seen.of(&f.Occurrence) {
-		if c.searcher.HasCause(c.shrinkCtx, f, earlier.Cause) {
+		if c.searcher.HasCause(ctx, f, earlier.Cause) {
 			f.Cause.Needs, f.Cause.Unshrunk, f.Rank, f.Delay = earlier.Cause.Needs, false, earlier.Rank, earlier.Delay
 			return
 		}
@@ -271,7 +303,7 @@ func (c *Campaign[C]) attribute(f *Failure[C]) {
 	for _, s := range c.savedCauses {
 		cause := f.Cause
 		cause.Needs, cause.Unshrunk = s.Cause.Needs, false
-		if s.Cause.Covers(cause) && c.searcher.HasCause(c.shrinkCtx, f, cause) {
+		if s.Cause.Covers(cause) && c.searcher.HasCause(ctx, f, cause) {
 			f.Cause = cause
 			return
 		}
@@ -305,44 +337,42 @@ func (c *Campaign[C]) needsInvestigation(q *inquiry[C]) bool {
 		return true
 	case q.Cause.Unshrunk:
 		return !c.ReplayOnly
-	case q.File != "" || c.ledger.Ignores(&q.Occurrence):
+	case q.File != q.draft || c.ledger.Ignores(&q.Occurrence):
 		return false
 	}
 	t := c.topicOf(q.Failure)
 	return !c.investigated[t] && (!t.known || c.ExplainKnown || c.Refresh)
 }
 
-// investigate has a worker shrink and explain a failure, and records it afterwards. Until then, failures with the same
-// symptom are parked.
+// investigate saves a failure, and puts it into the backlog. Until a worker has examined it, failures with the same key
+// are parked.
 func (c *Campaign[C]) investigate(q *inquiry[C]) {
 	c.busy[q.key], q.investigated = true, true
 	if !q.Cause.Unshrunk {
 		c.investigated[c.topicOf(q.Failure)] = true
 	}
 	c.saveDraft(q)
-	q.stage = examining
-	c.hunt.After(func() { c.examine(q) }, func() {
-		q.stage = arrived
-		if !c.drops(q) || q.draft != "" || q.file != nil {
-			c.conclude(q)
-		}
-		delete(c.busy, q.key)
-		for _, next := range c.take(parked, q.key) {
-			if !c.drops(next) {
-				c.triage(next)
-			} else if next.file != nil {
-				next.file.replayed = false
-			}
-		}
-		c.commitRuns()
-	})
+	isHeldBack := c.DeferTiming && q.Rank == finding.Timing
+	if q.draft != "" && !q.Cause.Unshrunk && !isHeldBack && c.Base == nil { // No investigation can change its state.
+		c.observe(q)
+		q.close()
+	}
+	q.stage, c.backlog = examining, append(c.backlog, q)
+	if !c.mayWait(q) {
+		c.startBacklog()
+	}
 }
 
 // examine is the part of an investigation that runs on a worker.
 func (c *Campaign[C]) examine(q *inquiry[C]) {
+	began := time.Now()
+	defer func() { q.took = time.Since(began) }()
+	if c.baseCanExcuse(q.Occurrence) { // An old bug must not use up the time in which the search would find a new one.
+		defer c.clock.hold()()
+	}
 	needsShrinking := q.file == nil || q.Cause.Unshrunk || q.Outdated || q.Renamed
 	if needsShrinking && !c.ReplayOnly {
-		c.searcher.Shrink(c.shrinkCtx, q.Failure, func() { c.checkpoint(q) })
+		c.withinGrace(func(ctx context.Context) { c.searcher.Shrink(ctx, q.Failure, func() { c.checkpoint(q) }) })
 		q.shrunk = true
 	}
 	if c.ledger.Ignores(&q.Occurrence) {
@@ -351,11 +381,37 @@ func (c *Campaign[C]) examine(q *inquiry[C]) {
 	f := c.ledger.Judge(q.Occurrence)
 	isComparable := !q.IsRate() && (!c.keepsFile(q) || q.file.Untracked)
 	if isComparable && f.State != finding.Preexisting && c.baseCanExcuse(q.Occurrence) {
+		uncounted := time.Now()
 		q.Base, q.OnBase = compareWithBase(c.ctx, c.Base, q.Failure)
+		if q.OnBase {
+			uncounted = began
+			defer c.clock.refund(began) // for the explanation
+		}
+		c.clock.refund(uncounted)
 	}
 	if c.searcher != nil && (f.State != finding.Known || c.ExplainKnown) {
-		c.searcher.Explain(c.shrinkCtx, q.Failure)
+		c.withinGrace(func(ctx context.Context) { c.searcher.Explain(ctx, q.Failure) })
 	}
+}
+
+// afterExamining records a failure that a worker has examined, and takes up those that were parked behind it.
+func (c *Campaign[C]) afterExamining(q *inquiry[C]) {
+	q.stage = arrived
+	if !q.OnBase && !c.Deadline().IsZero() {
+		c.investigatedFor += q.took / time.Duration(max(c.Workers, 1))
+	}
+	if !c.drops(q) || q.draft != "" || q.file != nil {
+		c.conclude(q)
+	}
+	delete(c.busy, q.key)
+	for _, next := range c.take(parked, q.key) {
+		if !c.drops(next) {
+			c.triage(next)
+		} else if next.file != nil {
+			next.file.replayed = false
+		}
+	}
+	c.commitRuns()
 }
 
 // conclude records a failure that has been examined.
@@ -392,16 +448,14 @@ func (c *Campaign[C]) knowsSymptom(f *Failure[C]) bool {
 // settle records a failure whose cause is as clear as it will get, or holds it back.
 func (c *Campaign[C]) settle(q *inquiry[C]) {
 	defer q.close()
-	q.stage = settled
+	q.stage, q.isSettled = settled, true
 	c.seen.add(&q.Occurrence)
 	if q.investigated {
 		c.investigated[c.topicOf(q.Failure)] = true
 	}
 	switch {
 	case c.ledger.Ignores(&q.Occurrence):
-		if q.draft != "" {
-			_ = os.Remove(q.draft) // if it stays, its replay is ignored too
-		}
+		c.removeDraft(q) // If it stays, its replay is ignored too.
 	case c.DeferTiming && q.Rank == finding.Timing && !q.Cause.Unshrunk:
 		c.wait(q, held)
 		if q.investigated { // The ledger does not yet know what the base has shown about the others.
@@ -423,6 +477,7 @@ func (c *Campaign[C]) releaseHeld() {
 		q.stage = settled
 		if easiest := c.seen.of(&q.Occurrence)[0]; easiest.Rank != finding.Timing && q.file == nil {
 			q.Cause, q.Rank, q.Delay, q.investigated = easiest.Cause, easiest.Rank, 0, false
+			c.removeDraft(q)
 		}
 		c.publish(q)
 	}
@@ -484,7 +539,7 @@ func (c *Campaign[C]) react(q *inquiry[C], f finding.Finding) {
 		}
 	}
 	if f.Fails && !c.failing && c.Aftermath > 0 && c.Accept == "" {
-		c.endSearchAfter(c.Aftermath)
+		c.aftermath = time.AfterFunc(c.Aftermath, c.runOutOfTime)
 		c.endsAtFinding = true
 	}
 	c.failing = c.failing || f.Fails

@@ -226,12 +226,13 @@ func randomBugs(random *rand.Rand) (bugs []bug) {
 func TestResultDoesNotDependOnTheWorkers(t *testing.T) {
 	for seed := range longtest.OrAtNight[uint64](40, 600) {
 		random := rand.New(rand.NewPCG(seed, 0))
-		bugs, options := randomBugs(random), [][]option{{}, {drafts}, {refresh}, {stopAtFirst}}[seed%4]
+		bugs, options := randomBugs(random), [][]option{{}, {drafts}, {refresh}, {stopAtFirst}, {likeGoTests}}[seed%5]
 		var results []string
 		for _, n := range []int{1, 8} {
 			s := newFake(t, bugs[:2]...)
 			s.run(workers(1), accept)
 			s.bugs, s.first = bugs, seed%3
+			s.countRuns(0, seed%5 < 4)
 			r := s.run(append(options, workers(n))...)
 			results = append(results, fmt.Sprint(r.Outcome(), states(r), s.files(), s.committed))
 		}
@@ -243,8 +244,9 @@ func TestResultDoesNotDependOnTheWorkers(t *testing.T) {
 
 func TestOneAcceptExcusesAllThatWasSeenAndNoMore(t *testing.T) {
 	for seed := range longtest.OrAtNight[uint64](30, 600) {
-		bugs, options := randomBugs(rand.New(rand.NewPCG(seed, 1))), [][]option{{}, {drafts}, {refresh}}[seed%3]
+		bugs, options := randomBugs(rand.New(rand.NewPCG(seed, 1))), [][]option{{}, {drafts}, {refresh}, {likeGoTests}}[seed/4%4]
 		s := newFake(t, bugs[:5]...)
+		s.countRuns(0, seed/4%4 < 3)
 		s.first = seed % 2
 		if seed%4 < 2 {
 			s.run(options...)

@@ -18,6 +18,9 @@ type Blame struct {
 	// Old means that the finding needs no edit: Base, the oldest commit that was to be tried, has it too.
 	Old bool `json:"old,omitempty"`
 
+	// Deciding means that there was no experiment. Each of Hunks is a changed line at which the failure is decided.
+	Deciding bool `json:"deciding,omitempty"`
+
 	Hunks    []Hunk `json:"hunks,omitempty"`
 	Of       int    `json:"of,omitempty"`       // the number of hunks among which they were sought
 	Evidence string `json:"evidence,omitempty"` // sentences that say which runs have confirmed them
@@ -101,6 +104,12 @@ func (b *Blame) names() (names []string) {
 	return names
 }
 
+// isNearlyAll reports whether so many of the hunks are blamed that a list of them would only repeat the change.
+func (b *Blame) isNearlyAll() bool {
+	const fewHunks = 3
+	return !b.Deciding && len(b.Hunks) > fewHunks && 5*len(b.Hunks) >= 4*b.Of
+}
+
 // String sums up the result in a clause.
 func (b *Blame) String() string {
 	if !b.IsKnown() {
@@ -108,6 +117,13 @@ func (b *Blame) String() string {
 	}
 	text := fmt.Sprintf("caused by %s (%d of %s since %.8s)", cli.Few(b.names()), len(b.Hunks), cli.Plural(b.Of, "hunk"),
 		b.Base)
+	switch {
+	case b.Deciding:
+		text = fmt.Sprintf("decided at %s (changed since %.8s)", cli.Few(b.names()), b.Base)
+	case b.isNearlyAll():
+		text = fmt.Sprintf("caused by the change since %.8s, which cannot be narrowed down to fewer than %d of its %s",
+			b.Base, len(b.Hunks), cli.Plural(b.Of, "hunk"))
+	}
 	if len(b.Unexplained) > 0 {
 		text += "; for " + cli.Few(b.Unexplained) + ", the cause is not known"
 	}
@@ -131,9 +147,9 @@ func (b *Blame) diff(width int) (lines []string) {
 }
 
 // Details returns the lines that follow the summary: the diff, the evidence and the first difference. There are none
-// if b, which may be nil, blames nothing.
+// if b, which may be nil, blames nothing or nearly everything.
 func (b *Blame) Details(width int) []string {
-	if !b.IsKnown() {
+	if !b.IsKnown() || b.isNearlyAll() {
 		return nil
 	}
 	lines := append(b.diff(width), wrap.Words(b.Evidence, width)...)

@@ -44,6 +44,13 @@ type Differ interface {
 	FirstDifference(ctx context.Context, with, without *gitbase.Subset) []string
 }
 
+// A Located is a Case that knows at which lines its failure is decided. If the change has edited one of them, that says
+// more than hunks do, and so there is no experiment unless the user has set LimitVariable.
+type Located interface {
+	// ChangedLines returns those of the lines that the change has edited; see ChangedLine.
+	ChangedLines() []finding.Hunk
+}
+
 // FirstFreshSeed is the seed from which subjects count fresh ones. It is far above those that campaigns are given.
 const FirstFreshSeed = 1 << 40
 
@@ -128,8 +135,11 @@ func (e *Experiment) Run(ctx context.Context, findings []finding.Finding) {
 		if !f.Fails {
 			continue
 		}
-		switch cases := e.CasesOf(f); {
+		cases := e.CasesOf(f)
+		switch located := e.locate(ctx, cases); {
 		case len(cases) == 0:
+		case located != nil:
+			f.Blame = located
 		case err != nil:
 			f.Blame = &finding.Blame{Inconclusive: err.Error()}
 		case tried == maxFindings:
@@ -156,6 +166,34 @@ func (e *Experiment) Run(ctx context.Context, findings []finding.Finding) {
 	}
 }
 
+// locate returns the changed lines at which the cases of a finding are decided, or nil if it needs an experiment.
+func (e *Experiment) locate(ctx context.Context, cases []Case) *finding.Blame {
+	if os.Getenv(LimitVariable) != "" {
+		return nil
+	}
+	b := &finding.Blame{Deciding: true}
+	for _, c := range cases {
+		var lines []finding.Hunk
+		if located, ok := c.(Located); ok {
+			lines = located.ChangedLines()
+		}
+		if len(lines) == 0 && !slices.Contains(b.Unexplained, c.Name()) {
+			b.Unexplained = append(b.Unexplained, c.Name())
+		}
+		for _, line := range lines {
+			if !slices.Contains(b.Hunks, line) {
+				b.Hunks = append(b.Hunks, line)
+			}
+		}
+	}
+	if len(b.Hunks) == 0 {
+		return nil
+	}
+	b.Base = e.change(ctx, 0).commit
+	b.Evidence = fmt.Sprintf("To test the hunks of the change too, set %s=5m.", LimitVariable)
+	return b
+}
+
 // blame tries the bases for a case of the n-th finding.
 func (e *Experiment) blame(ctx context.Context, c Case, n int) *finding.Blame {
 	b := &finding.Blame{}
@@ -164,12 +202,13 @@ func (e *Experiment) blame(ctx context.Context, c Case, n int) *finding.Blame {
 	for i := range e.Bases {
 		ch := e.change(ctx, i)
 		err := ch.err
+		var s *search
 		if err == nil && slices.Contains(seen, ch.commit) {
 			continue
 		}
 		if err == nil {
 			seen, b.Base = append(seen, ch.commit), ch.commit
-			s := &search{change: ch, c: c, ctx: ctx, isCommitted: older.certain, trials: map[*gitbase.Subset]*trial{}}
+			s = &search{change: ch, c: c, ctx: ctx, isCommitted: older.certain, trials: map[*gitbase.Subset]*trial{}}
 			s.progress = func(step string) { e.step.Store(new(fmt.Sprintf("finding %d: %s", n, step))) }
 			if err = s.run(b, e.Dir); err == nil {
 				b.Inconclusive = ""
@@ -178,10 +217,10 @@ func (e *Experiment) blame(ctx context.Context, c Case, n int) *finding.Blame {
 		}
 		switch {
 		case errors.Is(context.Cause(ctx), context.Canceled):
-			b.Inconclusive = "the experiment was interrupted"
+			b.Inconclusive = "the experiment was interrupted" + s.progressSoFar(e.Dir)
 			return b
 		case ctx.Err() != nil:
-			b.Inconclusive = context.Cause(ctx).Error()
+			b.Inconclusive = context.Cause(ctx).Error() + s.progressSoFar(e.Dir)
 			return b
 		case older.certain && errors.Is(err, errUnchanged): // That includes what the later bases have shown.
 			b.Inconclusive = ""

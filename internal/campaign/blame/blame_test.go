@@ -382,8 +382,14 @@ func TestExperimentThatIsCutShortBlamesNothing(t *testing.T) {
 				cancel()
 			}
 		}
-		if b := blameOf(ctx, c); b.Inconclusive != "the experiment was interrupted" || len(c.built) != builds+1 {
+		b := blameOf(ctx, c)
+		reason, progress, _ := strings.Cut(b.Inconclusive, "; ")
+		if reason != "the experiment was interrupted" || b.IsKnown() || len(c.built) != builds+1 {
 			t.Errorf("interrupted in build %d: got %v after %d builds", builds+1, b, len(c.built))
+		}
+		isLast := builds == len(whole.built)-1
+		if builds < 2 && progress != "" || isLast && !strings.HasSuffix(progress, "yet to confirm: p.go:20 in f3") {
+			t.Errorf("interrupted in build %d, its progress is %q", builds+1, progress)
 		}
 		cancel()
 	}
@@ -397,6 +403,54 @@ func TestExperimentThatIsCutShortBlamesNothing(t *testing.T) {
 	t.Setenv(LimitVariable, "0")
 	if b := blameOf(t.Context(), whole); b != nil {
 		t.Errorf("without time, got %v", b)
+	}
+}
+
+// A locatedFake is decided at a line of p.go.
+type locatedFake struct {
+	*fake
+	change *gitbase.Change
+	line   int
+}
+
+func (c locatedFake) ChangedLines() []finding.Hunk {
+	i := slices.IndexFunc(c.change.Files, func(f *gitbase.File) bool { return f.Path() == "p.go" })
+	if line, ok := ChangedLine(c.change.Files[i], "p.go", c.line); ok {
+		return []finding.Hunk{line}
+	}
+	return nil
+}
+
+func TestFailureAtAChangedLineNeedsNoExperiment(t *testing.T) {
+	enterRepository(t)
+	edited(`"a3"`, `"BUG"`).write(t)
+	for _, c := range []struct {
+		line        int
+		limit, want string
+	}{{20, "", "decided"}, {19, "", "caused"}, {21, "", "caused"}, {20, "1h", "caused"}} {
+		t.Setenv(LimitVariable, c.limit)
+		subject := &fake{replay: failsWith("BUG"), built: map[*gitbase.Subset]bool{}}
+		e, findings := experiment([]string{"HEAD"}), []finding.Finding{{Fails: true}}
+		e.CasesOf = func(*finding.Finding) []Case {
+			return []Case{locatedFake{subject, e.change(t.Context(), 0).Change, c.line}}
+		}
+		e.Run(t.Context(), findings)
+		b := findings[0].Blame
+		if !strings.HasPrefix(b.String(), c.want) || b.Key() != "p.go:20 in f3" || b.Deciding != (len(subject.built) == 0) {
+			t.Errorf("%+v: got %v after %d builds", c, b, len(subject.built))
+		}
+	}
+}
+
+func TestBlameOfNearlyAllHunksIsOneSentence(t *testing.T) {
+	for _, c := range []struct {
+		hunks, of int
+		isBrief   bool
+	}{{16, 16, true}, {4, 5, true}, {4, 6, false}, {3, 3, false}} {
+		b := &finding.Blame{Hunks: slices.Repeat([]finding.Hunk{{File: "p.go", Diff: "+x\n"}}, c.hunks), Of: c.of}
+		if (b.Details(80) == nil) != c.isBrief || strings.Contains(b.String(), "p.go") == c.isBrief {
+			t.Errorf("%+v: got %v and %q", c, b, b.Details(80))
+		}
 	}
 }
 

@@ -40,6 +40,21 @@ func (c *change) describe(hunks set, dir string) (all []finding.Hunk) {
 	return all
 }
 
+// ChangedLine describes a line of the file f, which reports call path, as a hunk of its own. It reports false unless
+// the change has edited or added that line.
+func ChangedLine(f *gitbase.File, path string, line int) (finding.Hunk, bool) {
+	lines := gitbase.Lines(f.New)
+	hasLine := func(h *gitbase.Hunk) bool { return h.New.Start <= line && line < h.New.End }
+	if line > len(lines) || !slices.ContainsFunc(f.Hunks, hasLine) {
+		return finding.Hunk{}, false
+	}
+	return finding.Hunk{
+		File: filepath.ToSlash(path), Line: line, EndLine: line,
+		Function: parse(f.New).function(gitbase.Span{Start: line, End: line + 1}),
+		Diff:     "+" + strings.ToValidUTF8(strings.TrimRight(string(lines[line-1]), "\r\n"), "\uFFFD") + "\n",
+	}, true
+}
+
 // functionOf returns the function that a hunk edits, adds or removes, or "".
 func functionOf(h *gitbase.Hunk) string {
 	if h.Kind != gitbase.Edit || path.Ext(h.File.Path()) != ".go" {

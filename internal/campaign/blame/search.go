@@ -22,10 +22,13 @@ type search struct {
 
 	isCommitted bool // a later base has the failure too
 
-	tests set // those of the change, or none if the search uses the tests of the base
-	floor set // the hunks that are in every subset
+	tests    set  // those of the change, or none if the search uses the tests of the base
+	floor    set  // the hunks that are in every subset
+	hasFloor bool // the floor is known to lack the failure
 	// onlyExact means that the floor fails around the saved case, so that such failures say nothing about a subset.
 	onlyExact bool
+
+	fewest set // the smallest set so far with which the saved case fails on the floor
 
 	trials  map[*gitbase.Subset]*trial
 	built   *gitbase.Subset // what version is
@@ -80,7 +83,25 @@ func (s *search) ask(
 
 // replay returns the outcome of the saved case.
 func (s *search) replay(hunks set) rerun.Outcome {
-	return s.ask(hunks, &s.trial(hunks).exact, rerun.Version.Replay)
+	outcome := s.ask(hunks, &s.trial(hunks).exact, rerun.Version.Replay)
+	if outcome == rerun.Fail && s.hasFloor && len(hunks) > 0 && (s.fewest == nil || len(hunks) < len(s.fewest)) {
+		s.fewest = slices.Clone(hunks)
+	}
+	return outcome
+}
+
+// progressSoFar returns a clause, after a semicolon, that says how far a search has come that was cut short. It returns
+// "" if s is nil, or has ruled out nothing.
+func (s *search) progressSoFar(dir string) string {
+	if s == nil || s.fewest == nil || len(s.fewest) >= len(s.suspects) {
+		return ""
+	}
+	var names []string
+	for _, h := range s.describe(s.fewest, dir) {
+		names = append(names, h.String())
+	}
+	return fmt.Sprintf("; so far, the saved case fails with only %d of %s, which fresh seeds have yet to confirm: %s",
+		len(s.fewest), cli.Plural(len(s.suspects), "hunk"), cli.Few(names))
 }
 
 // outcome returns Fail if the saved case or one around it fails, and Pass only if the saved case itself passes.
@@ -121,7 +142,7 @@ func (s *search) run(b *finding.Blame, dir string) error {
 		return err
 	}
 	// A changed test may demand what only the change provides, and so fail on the base. The old test can still tell.
-	s.floor, s.onlyExact, s.tests = nil, false, nil
+	s.floor, s.hasFloor, s.onlyExact, s.tests = nil, false, false, nil
 	if s.fails(s.change.tests) && s.passes(nil) && s.blame(b, dir) == nil {
 		b.Evidence += " These runs have the tests of the base."
 		return nil
@@ -188,7 +209,7 @@ func (s *search) chooseFloor() error {
 	case !s.onlyExact && !s.lacksFailure(floor):
 		return fmt.Errorf("%.8s cannot be checked: %w", s.commit, s.whyUnresolved(floor))
 	case s.lacksFailure(floor) && s.fails(union(s.suspects, s.tests)):
-		s.floor = floor
+		s.floor, s.hasFloor = floor, true
 		return nil
 	}
 	s.onlyExact = false

@@ -49,7 +49,7 @@ type Campaign[C any] struct {
 func Configure[C any](c *campaign.Campaign[C], o *Options, s Subject[C]) Campaign[C] {
 	subject := &testSubject[C]{Subject: s, Options: o}
 	c.Subject, c.Files = subject, subject.listFiles()
-	c.Timing, c.Accept, c.MaxNew = o.Timing, o.Accept, maxNew
+	c.Timing, c.Accept, c.MaxNew, c.Drafts = o.Timing, o.Accept, maxNew, true
 	c.ExplainKnown = o.OneSeed || o.ReplayOnly != "" // the user has asked for this very run
 	if r := o.Request; r != nil {
 		c.For, c.StopsAt, c.ExplainKnown = r.For, r.Stop.Func(), c.ExplainKnown || r.ExplainKnown

@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"os"
+	"path/filepath"
+	"slices"
 	"strings"
 
 	"gyre/internal/campaign"
@@ -13,6 +15,7 @@ import (
 	"gyre/internal/gitbase"
 	"gyre/internal/gosim/gotest/build"
 	"gyre/internal/gosim/gotest/progress"
+	"gyre/internal/gosim/gotest/source"
 )
 
 // findGuiltyHunks adds to the findings of a search that has ended which hunks of the change cause them. It turns the
@@ -38,6 +41,28 @@ func (s *subject) findGuiltyHunks(ctx context.Context, report *campaign.Report[*
 	for i := range s.Details {
 		s.Details[i].Blame = s.Findings[i].Blame
 	}
+}
+
+// changedLines returns the lines outside of tests that the change has edited, among those at which the operations race.
+func (s *subject) changedLines(operations []finding.Operation) (lines []finding.Hunk) {
+	if s.change == nil {
+		return nil
+	}
+	for _, o := range operations {
+		for _, position := range o.Stack[:min(len(o.Stack), max(o.Depth, 1))] {
+			path, number := source.SplitPosition(position)
+			for _, file := range s.change.Files {
+				isIt := filepath.Base(path) == filepath.Base(file.Path()) && finding.SameFile(path, s.change.Abs(file.Path()))
+				if !isIt || roleOf(s.change, file) != blame.Suspect {
+					continue
+				}
+				if line, ok := blame.ChangedLine(file, path, number); ok && !slices.Contains(lines, line) {
+					lines = append(lines, line)
+				}
+			}
+		}
+	}
+	return lines
 }
 
 // roleOf keeps the files that only go test reads in every subset.
@@ -94,6 +119,14 @@ type blameCase struct {
 
 // Name implements blame.Case.
 func (c *blameCase) Name() string { return c.Scope.Test }
+
+// ChangedLines implements blame.Located.
+func (c *blameCase) ChangedLines() []finding.Hunk {
+	if c.Case.failure == nil {
+		return nil
+	}
+	return c.Case.failure.Changed
+}
 
 // Build implements blame.Case.
 func (c *blameCase) Build(ctx context.Context, subset *gitbase.Subset) (rerun.Version, error) {

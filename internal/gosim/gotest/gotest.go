@@ -61,7 +61,7 @@ type Config struct {
 	Workers  int           // the number of test processes that run at a time
 	Timeout  time.Duration // the limit for one run, in real time
 	Repeat   int           // how often to run each seed; 0 means once
-	Shrink   time.Duration // the time limit for shrinking one failure
+	Shrink   time.Duration // the work for shrinking one failure; see search.Search.InvestigationWork
 	FailFast bool          // stop at the first finding that fails the run
 	OnlyNew  bool          // with FailFast, go on after findings that were saved before
 	All      bool          // search the interleavings of each test exhaustively before running seeds
@@ -111,6 +111,7 @@ type subject struct {
 
 	campaign  *campaign.Campaign[*testCase]
 	search    *search.Search
+	change    *gitbase.Change  // since Base; nil if it is not known
 	listed    []*build.Package // all that match the patterns
 	byPackage sync.Map         // see of
 	reporter  progress.Reporter
@@ -201,6 +202,7 @@ func (s *subject) runTests(ctx context.Context) (*Result, error) {
 		}
 	}
 	change := s.readChange(ctx)
+	s.change = change
 	if change != nil && s.sparesUnaffected() && !s.searchesAll {
 		s.spareUnaffected(ctx, change)
 	}

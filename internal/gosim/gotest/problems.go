@@ -80,7 +80,7 @@ func waiverFile(p *build.Package) string { return filepath.Join(scheduleRoot(p),
 // problem returns the problem of a test that has no verdict.
 func (s *subject) problem(t runner.Test, o obstacle, detail string) campaign.Problem {
 	name := s.nameOf(t)
-	if t.Name == runner.GroupName && o == notReached {
+	if t.Name == runner.GroupName && (o == notReached || o == crowdedOut) {
 		name = "the tests of " + t.Package.ShortName() + " in one process"
 	}
 	return campaign.Problem{
@@ -132,6 +132,11 @@ func (s *subject) Unfinished() (problems []campaign.Problem) {
 			problems = append(problems, s.problem(now, leaksUnchecked, now.RealTimeReason))
 		}
 	}
+	for _, group := range s.search.Groups() {
+		if s.search.WasCrowdedOut(group) && !s.hasFailed(group.Test) {
+			problems = append(problems, s.problem(group.Test, crowdedOut, ""))
+		}
+	}
 	problems = append(problems, s.withoutCalls()...)
 	for _, p := range s.listed {
 		if s.search.OwesPlainRun(p) && !slices.ContainsFunc(s.search.Tests(),
@@ -145,10 +150,12 @@ func (s *subject) Unfinished() (problems []campaign.Problem) {
 	return slices.Concat(problems, s.problems, s.notTaken())
 }
 
-// hasFailed reports whether a finding has been shown for t that fails the run, and is not about to be accepted.
+// hasFailed reports whether a finding has been shown for t that fails the run, and is not about to be accepted. For a
+// group, that of any test in its package counts.
 func (s *subject) hasFailed(t runner.Test) bool {
 	return s.Accept == "" && slices.ContainsFunc(s.shown, func(f *runFailure) bool {
-		return f.Package == t.Package.Dir && f.Subject == s.nameOf(t) && s.campaign.Judge(f.Occurrence).Fails
+		isOfTest := t.IsGroup() || f.Subject == s.nameOf(t)
+		return f.Package == t.Package.Dir && isOfTest && s.campaign.Judge(f.Occurrence).Fails
 	})
 }
 

@@ -30,7 +30,7 @@ type repetition struct {
 	covered  map[*build.Package]*build.Package // the build with counters of each package
 	seeds    uint64                            // those that the tests have had
 	repeated atomic.Uint64
-	cpu      atomic.Int64 // that of the repeated seeds, in nanoseconds
+	cost     runner.Account // that of the repeated seeds
 }
 
 // measureReach finds out which statements of the change the search has executed.
@@ -112,12 +112,12 @@ func (r *repetition) repeatSeeds(ctx context.Context, yield func(reach.Coverage,
 	const firstRound, growth, maxRound = 4, 3, 4096
 	s := r.subject
 	limit := min(max(s.search.CPU()/5, 2*time.Second), time.Minute)
-	isOverBudget := func(running time.Duration) bool { return time.Duration(r.cpu.Load())+running > limit }
+	isOverBudget := func(running time.Duration) bool { return time.Duration(r.cost.CPU.Load())+running > limit }
 	tests := slices.DeleteFunc(slices.Clone(r.tests), func(t *search.State) bool { return t.Current().RealTime })
 	for from, to := uint64(0), uint64(firstRound); ; from, to = to, min(to*growth, to+maxRound) {
 		tests = slices.DeleteFunc(tests, func(t *search.State) bool { return t.SeedsRun() <= from })
 		r.forEach(tests, func(w *runner.Worker, t *search.State) {
-			w.Account, w.OverBudget = &r.cpu, isOverBudget
+			w.Account, w.OverBudget = &r.cost, isOverBudget
 			r.repeated.Add(s.search.RepeatSeeds(w, t, r.covered[t.Package], from, min(to, t.SeedsRun())))
 		})
 		all := r.coverage(slices.Collect(maps.Values(r.covered))...)

@@ -42,7 +42,8 @@ type testCase struct {
 	explained      bool // findDecidingOrder has been called
 	explanationCut bool // time has ended an experiment that tells a race from a timing assumption
 
-	time search.Investigation // when its investigation must end
+	time       search.Investigation // when its investigation must end, however little work it has done
+	workBefore time.Duration        // what the investigations in its package had taken when its own began
 }
 
 // SubjectName returns the name of the test in the list of findings.
@@ -105,7 +106,7 @@ func (s *subject) Rounds(ctx context.Context) iter.Seq[round] {
 
 // roundOf returns a round of the search as one of the campaign.
 func (s *subject) roundOf(r search.Round) round {
-	return round{First: r.First, Count: r.Count, Run: func(n uint64) runResult {
+	run := func(n uint64) runResult {
 		step := r.Run(n)
 		if step.Merge == nil {
 			return runResult{Last: step.Last}
@@ -117,7 +118,8 @@ func (s *subject) roundOf(r search.Round) round {
 			s.reportProgress()
 			return nil
 		}}
-	}}
+	}
+	return round{First: r.First, AfterInvestigations: r.AfterInvestigations, Count: r.Count, Run: run}
 }
 
 // reportProgress tells the user which tests are running, how many have finished, and the numbers of runs and findings.
@@ -268,14 +270,20 @@ func (s *subject) Explain(ctx context.Context, f *runFailure) {
 	if f.Case.failure == nil { // It is the replay of a saved schedule, which is small already.
 		s.shrinkCase(ctx, f.Case, investigate.Shrink)
 	}
-	s.explainCase(ctx, f.Case)
 	c := f.Case
+	// The shrinking of a long schedule was probably cut short, so its file gets what this run has achieved.
+	if saved := len(c.run.Outcome.Switches); c.file != nil && c.file.Accepted == "" && saved > investigate.FewSwitches {
+		f.Outdated = f.Outdated || len(c.failure.Outcome.Switches) < saved
+	}
+	s.search.Postpone(&c.time) // The comparison with the base does not count.
+	s.explainCase(ctx, c)
 	f.Deciding = c.failure.DecidingOperations()
+	defer func() { c.failure.Changed = s.changedLines(f.Deciding) }()
 	switch {
 	case c.sharesCauseOf != nil && f.Deciding == nil:
 		f.Deciding = c.sharesCauseOf.DecidingOperations()
 	case f.Deciding == nil:
-		c.failure.Unexplained = c.explanationCut && len(c.failure.Switches) > 0
+		c.failure.Unexplained = c.failure.Unshrunk || c.explanationCut && len(c.failure.Switches) > 0
 	case !c.failure.Hinted && runner.TotalDelay(c.failure.Switches) == 0:
 		s.mu.Lock()
 		defer s.mu.Unlock()
@@ -371,19 +379,25 @@ func export(f *runFailure) *investigate.Failure {
 
 // shrinkCase shrinks the schedule of a failed run, and formats the result for saving. It sets c.failure.
 func (s *subject) shrinkCase(ctx context.Context, c *testCase, shrink investigate.Shrinker) {
-	c.time = s.search.PlanInvestigation(s.Config.Shrink)
+	// The work decides when shrinking ends. The clock is for runs that wait in real time, which take no steps.
+	const patience = 4
+	limit := patience * s.Config.Shrink
+	if c.test.RealTime {
+		limit = s.Config.Shrink
+	}
+	c.time, c.workBefore = s.search.PlanInvestigation(limit), s.workIn(c)
 	if c.needsNewFile { // A time limit must not make a saved file worse, so this comes on top of it.
-		c.time = search.Investigation{ShrinkEnd: time.Now().Add(s.Config.Shrink)}
+		c.time = search.Investigation{ShrinkEnd: time.Now().Add(limit)}
 	}
 	w, release := s.search.AcquireToInvestigate(c.state, c.test, search.Shrinking, c.time.SaveCutoff)
 	defer release()
-	t, r, isOver := c.test, c.run, s.investigationEnds(ctx, c, search.Shrinking, c.time.ShrinkEnd)
+	t, r, isOver := c.test, c.run, s.investigationEnds(ctx, c, search.Shrinking, 0)
 	// A schedule that is tried may spin, and must be cut off. The replays that confirm the failure must not.
 	w.Cutoff = time.Time{}
-	runsBefore := w.Pool.Runs.Load()
+	runsBefore, wasCut := w.Pool.Runs.Load(), false
 	outOfTime := func() bool {
 		if isOver() || s.ShrinkRuns > 0 && w.Pool.Runs.Load()-runsBefore >= s.ShrinkRuns {
-			w.Cutoff = time.Time{}
+			w.Cutoff, wasCut = time.Time{}, true
 			return true
 		}
 		w.Cutoff = c.time.SaveCutoff
@@ -405,18 +419,20 @@ func (s *subject) shrinkCase(ctx context.Context, c *testCase, shrink investigat
 	}
 	c.failure = shrink(w, t, r, outOfTime)
 	c.failure.RecordOrigin(c.run)
+	wasCut = wasCut || w.OutOfTime()
+	c.failure.Unshrunk = wasCut && len(c.failure.Outcome.Switches) > investigate.FewSwitches
 	c.failure.Hinted = c.failure.Hinted || c.sharesCauseOf != nil
 	w.Cutoff = c.time.SaveCutoff
 	reproducer := investigate.WithMargin(w, c.failure.Test, c.failure).Reproducer()
-	reproducer.OutOfTime = isOver
+	reproducer.OutOfTime, reproducer.Before, reproducer.Listed = isOver, len(r.Outcome.Switches), r.Schedule.Replay
 	c.failure.ScheduleText = schedule.Format(w, reproducer)
 	c.surroundings = w.SurroundingsOf(ctx, c.failure.Test, c.failure.Schedule.RunConfig(), &c.failure.Outcome)
-	investigate.ShrinkInput(w, c.failure, c.time.ShrinkEnd)
+	investigate.ShrinkInput(w, c.failure, time.Now().Add(min(time.Until(c.time.ShrinkEnd), s.Config.Shrink)))
 }
 
 // explainCase explains and traces a failure that has been shrunk, and measures how many seeds show it.
 func (s *subject) explainCase(ctx context.Context, c *testCase) {
-	const minSampleTime = 2 * time.Second
+	const minSampleWork = 2 * time.Second
 	f := c.failure
 	if c.run.UnderGoTest && (c.run.Constant || f.RealTime) && f.Crash != diagnose.CrashHang { // no schedule is to blame
 		return
@@ -428,8 +444,7 @@ func (s *subject) explainCase(ctx context.Context, c *testCase) {
 	// A hinted failure was found by preempting or delaying the test where another one fails. One such place can break
 	// dozens of tests, whose rates would cost more than the search.
 	if !f.Hinted && !isPlainRace(f) {
-		sampleEnd := time.Now().Add(max(time.Until(c.time.ShrinkEnd), minSampleTime))
-		isOver := s.investigationEnds(ctx, c, search.Explaining, sampleEnd)
+		isOver := s.investigationEnds(ctx, c, search.Explaining, minSampleWork)
 		f.Sampled, f.Failing = investigate.FailureRate(w, f.Test, func() bool { return isOver() || w.OutOfTime() })
 	}
 }
@@ -441,28 +456,29 @@ func isPlainRace(f *investigate.Failure) bool { return f.IsGenerated() && len(f.
 // report needs it more than it needs the shortest schedule, unless the schedule is still too long for that to succeed.
 // The first of a package gets enough for a costly test. Only the cutoff of the worker is final.
 func (s *subject) findDecidingOrder(ctx context.Context, w *runner.Worker, c *testCase) {
-	const minCPU, minCPUOfFirst, minTime = 3 * time.Second, 15 * time.Second, 10 * time.Second
-	f, usedBefore := c.failure, w.CPU
+	const minWork, minWorkOfFirst, minTime = 3 * time.Second, 15 * time.Second, 10 * time.Second
+	f, workBefore := c.failure, s.workIn(c)
 	if !f.Reproducible || c.explained || isPlainRace(f) {
 		return
 	}
 	defer func() { c.explained = true }()
-	least := minCPU
+	least := minWork
 	switch {
 	case c.sharesCauseOf != nil: // It has an explanation already.
 		least = 0
 	case f.IsGenerated(): // Its input explains much, and one type may have many findings.
 		least /= 6
 	case !s.of(f.Package).explained.Swap(true):
-		least = minCPUOfFirst
+		least = minWorkOfFirst
 	}
-	investigationEnds := s.investigationEnds(ctx, c, search.Explaining, c.time.ShrinkEnd)
+	investigationEnds := s.investigationEnds(ctx, c, search.Explaining, 0)
 	outOfTime := func() bool {
-		hasHadMinimum := w.CPU-usedBefore >= least || len(f.Switches) > schedule.MaxSavedSwitches
+		hasHadMinimum := s.workIn(c)-workBefore >= least || len(f.Switches) > schedule.MaxSavedSwitches
 		return ctx.Err() != nil || w.OutOfTime() || hasHadMinimum && investigationEnds()
 	}
-	// A changed schedule can make the test spin, so the deadline must also stop a run.
-	defer func(previous time.Time) { w.Deadline = previous }(w.Deadline)
+	// A changed schedule can make the test spin, so its CPU time and the deadline must also stop a run.
+	defer func(previous time.Time) { w.Deadline, w.OverBudget = previous, nil }(w.Deadline)
+	w.OverBudget = func(running time.Duration) bool { return running > max(s.Config.Shrink, minTime) }
 	w.Deadline = time.Now().Add(max(time.Until(c.time.ShrinkEnd), minTime, 2*least))
 	if end, ok := ctx.Deadline(); ok && end.Before(w.Deadline) {
 		w.Deadline = end
@@ -471,15 +487,26 @@ func (s *subject) findDecidingOrder(ctx context.Context, w *runner.Worker, c *te
 	c.explanationCut = f.Explanation == nil && outOfTime()
 }
 
-// investigationEnds returns a function that reports whether a phase of investigating a failure must end. The budget of
-// the package does not apply while the exit code depends on whether the failure is a timing assumption.
-func (s *subject) investigationEnds(ctx context.Context, c *testCase, phase search.Phase, end time.Time) func() bool {
+// workIn returns the work of all investigations in the package of c. They take turns, so the difference between two
+// results is the work for c.
+func (s *subject) workIn(c *testCase) time.Duration {
+	return s.search.InvestigationWork(c.test.Package, search.Explaining)
+}
+
+// investigationEnds returns a function that reports whether a phase of investigating a failure must end. The limits of
+// the failure apply once the least work or time has passed. The budget of the package does not apply while the exit
+// code depends on whether the failure is a timing assumption.
+func (s *subject) investigationEnds(
+	ctx context.Context, c *testCase, phase search.Phase, least time.Duration,
+) func() bool {
 	mayBeExcused := cmp.Or(s.Timing, finding.TimingFail) != finding.TimingFail || s.Accept != ""
 	f := cmp.Or(c.failure, investigate.NewFailure(c.test, c.run))
 	decidesVerdict := mayBeExcused && c.isUnclassified() && !c.explained && f.Delay() > 0
+	lastWork := max(c.workBefore+s.Config.Shrink, s.workIn(c)+least)
+	end := time.Now().Add(max(time.Until(c.time.ShrinkEnd), least))
 	return func() bool {
 		isOverBudget := !decidesVerdict && s.search.ExceedsInvestigationBudget(c.test.Package, phase)
-		return time.Now().After(end) || ctx.Err() != nil || isOverBudget
+		return s.workIn(c) >= lastWork || time.Now().After(end) || ctx.Err() != nil || isOverBudget
 	}
 }
 

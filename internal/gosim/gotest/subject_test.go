@@ -52,6 +52,9 @@ func (s *fakeSubject) record(n int, result fakebin.Result) {
 	s.propose(search.Round{Count: 1, Run: func(uint64) search.Step { return search.Step{Merge: merge} }})
 }
 
+// investigateSoFar has the failures so far investigated, and later ones as soon as they are recorded.
+func (s *fakeSubject) investigateSoFar() { s.propose(search.Round{AfterInvestigations: true}) }
+
 // recordOnly runs a campaign that meets nothing but one run of the first test.
 func (s *fakeSubject) recordOnly(t *testing.T, result fakebin.Result) {
 	t.Helper()
@@ -80,6 +83,7 @@ func TestSymptomIsInvestigatedOnceInEachTestAndReportedOnce(t *testing.T) {
 	s, found := subjectOn(f, Config{}, "TestA", "TestB")
 	s.drive(t, func(context.Context) {
 		s.record(0, both)
+		s.investigateSoFar()
 		f.Set(fakebin.Always(fakebin.FailsIn("TestB", 5)))
 		s.record(0, fakebin.FailsAt(5))
 		check.Equal(t, "processes for the repetition", f.History(), "")
@@ -129,6 +133,7 @@ func TestSymptomWithoutADelaySupersedesTheTimingAssumption(t *testing.T) {
 	s, _ := subjectOn(f, Config{Shrink: time.Hour}, "TestA", "TestB")
 	s.drive(t, func(context.Context) {
 		s.record(0, fakebin.FailsAt(4).After(delay))
+		s.investigateSoFar()
 		f.Set(fakebin.Always(fakebin.FailsIn("TestB", 4)))
 		s.record(1, fakebin.FailsIn("TestB", 4))
 	})
@@ -149,6 +154,7 @@ func TestShortestDelayStandsForItsCause(t *testing.T) {
 				return result
 			})
 			s.record(i, result)
+			s.investigateSoFar()
 		}
 	})
 	check.Equal(t, "findings", listFindings(s), []string{"new: " + fakebin.FirstCause + fakebin.NeedsDelay + ", TestB TestA TestC"})

@@ -12,8 +12,10 @@ import (
 	"gyre/internal/campaign"
 	"gyre/internal/cli"
 	"gyre/internal/finding"
+	"gyre/internal/gosim/gotest/build"
 	"gyre/internal/gosim/gotest/investigate"
 	"gyre/internal/gosim/gotest/runner"
+	"gyre/internal/gosim/gotest/schedule"
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/testkit/check"
 	"gyre/internal/testkit/endtoend"
@@ -79,6 +81,67 @@ func TestFailureIsConfirmedAfterTheDeadline(t *testing.T) {
 	check.Equal(t, "in its own process", f.Confirm(f.Test, schedule).Failed, true)
 	check.Equal(t, "alone", f.ConfirmAlone(f.Test, schedule, seen).Failed, true)
 	check.Equal(t, "any other run is out of time", f.Worker.Run(f.Test, schedule).OutOfTime, true)
+}
+
+func TestRecordedRunThatIsCutOffKeepsItsFailure(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds a module of its own")
+	endtoend.Test(t)
+	fakebin.EnterModule(t, "cut", map[string]string{"a_test.go": `package cut
+
+import "testing"
+
+func TestFails(t *testing.T) {
+	t.Error("wrong")
+	for {
+	}
+}
+
+func TestSpins(t *testing.T) {
+	for {
+	}
+}
+`})
+	tests, w := endtoend.Build(t, build.Config{})
+	for _, test := range tests {
+		session := w.NewSession(test, 0)
+		session.Timeout = time.Millisecond
+		run, err := session.Run(nil)
+		session.Stop()
+		check.Equal(t, test.Name+" fails", err == nil && run.Failed, test.Name == "TestFails")
+	}
+}
+
+func TestShrinkingGoesOnFromWhereItWasCutShort(t *testing.T) {
+	longtest.BeforeMerge(t, "it shrinks a long schedule several times")
+	needed := fakebin.SwitchAt(1, 250, 2)
+	var switches []overlay.Switch
+	for n := range uint32(1000) {
+		switches = append(switches, fakebin.SwitchAt(1, n+1, 2))
+	}
+	f := fakerun.New(t, fakebin.Needs(needed))
+	saved := func(s *fakeSubject) int {
+		file, err := schedule.Read(s.Findings[0].Files[0])
+		check.Must(t, err)
+		return len(file.Schedule.Switches)
+	}
+	var s *fakeSubject
+	var found *[]*investigate.Failure
+	left := len(switches)
+	// The first 120 runs look for the failure in short windows. The loop ends with the first progress.
+	for runs := uint64(123); left == len(switches) && runs < 130; runs++ {
+		forgetSchedules(t)
+		s, found = subjectOn(f, Config{Shrink: time.Hour, ShrinkRuns: runs}, "TestA")
+		s.skipFirstRuns()
+		s.recordOnly(t, fakebin.FailsAt(4).After(switches...))
+		left = len((*found)[0].Switches)
+	}
+	if !(*found)[0].Unshrunk || left <= schedule.MaxSavedSwitches || left >= len(switches) || saved(s) != left {
+		t.Fatalf("%d switches are left, and %d saved; unshrunk: %t", left, saved(s), (*found)[0].Unshrunk)
+	}
+	s, found = subjectOn(f, Config{Shrink: time.Hour}, "TestA")
+	s.replayOnly(t)
+	check.Equal(t, "findings", listFindings(s), []string{"still failing: " + fakebin.FirstCause + ", TestA"})
+	check.Equal(t, "unshrunk, and the file is short", []bool{(*found)[0].Unshrunk, saved(s) <= 1}, []bool{false, true})
 }
 
 func TestRaceWithATimeoutIsNoTimingAssumption(t *testing.T) {

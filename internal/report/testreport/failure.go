@@ -29,13 +29,14 @@ func (c *Command) Failure(w io.Writer, f *investigate.Failure) {
 	}
 	isFirst := len(c.printed) == 0
 	c.printed[key] = true
-	if f.Unexplained && f.SavedTo != "" && !isFirst && !c.Verbose {
+	if f.Unexplained && f.SavedTo != "" && (f.Unshrunk || !isFirst) && !c.Verbose {
 		header, _, _ := strings.Cut(headerAndMessages(f, c.Color), "\n")
 		fmt.Fprintf(w, "%s: %s\n", header, redact.Text(f.Summary()))
 		fmt.Fprintf(w, "    No time was left to explain it. Continue: %s\n\n", c.reproduceCommand(f))
 		return
 	}
 	fmt.Fprintln(w, redact.Text(headerAndMessages(f, c.Color)))
+	printChangedLines(w, f)
 	if f.SameAs != "" {
 		fmt.Fprintf(w, "    The same operations decide it as the failure of %s above.\n", f.SameAs)
 		if blocked := blockedGoroutines(f); len(blocked.rows) > 0 {
@@ -73,6 +74,20 @@ func (c *Command) Failure(w io.Writer, f *investigate.Failure) {
 		fmt.Fprintf(w, "\n%s", s)
 	}
 	fmt.Fprintln(w)
+}
+
+// printChangedLines prints the lines of the change at which a failure is decided, unless it is older than the change.
+func printChangedLines(w io.Writer, f *investigate.Failure) {
+	if len(f.Changed) == 0 || !f.Finding.Fails || f.SameAs != "" {
+		return
+	}
+	p := paragraph{text: "It is decided where the code has changed:"}
+	for _, line := range f.Changed {
+		at := source.Location{Position: fmt.Sprintf("%s:%d", line.File, line.Line), Code: strings.TrimSpace(line.Diff[1:])}
+		at.Code = source.Printable(at.Code)
+		p.rows = append(p.rows, source.Row{Location: at})
+	}
+	p.print(w, 4)
 }
 
 // headerAndMessages returns the "--- FAIL" line and what the test printed. A failure that does not fail the run has
@@ -199,6 +214,12 @@ func explainCause(f *investigate.Failure, verbose bool) paragraph {
 			"It fails in virtual time: " + f.RealTimeReason}
 	case f.ByDefault:
 		return paragraph{text: "It fails under the default schedule, which has no preemptions."}
+	case f.Unshrunk && !verbose:
+		return paragraph{text: "No time was left to shrink its schedule. Reproducing it continues that."}
+	case f.Unshrunk && len(triggers) > 0:
+		p := listTriggers(triggers, verbose)
+		p.text = "No time was left to shrink its schedule, so most of these may be needless:"
+		return p
 	case f.FromSeed: // only the seed reproduces it, and not its list of decisions
 		return paragraph{text: "The schedule could not be shrunk."}
 	case len(triggers) > 0:

@@ -95,6 +95,18 @@ func TestRareFailureNamesItsSchedule(t *testing.T) {
 	}
 }
 
+func TestUnshrunkFailureIsBriefAndClaimsNoTriggers(t *testing.T) {
+	for file, want := range map[string]string{"file": "Continue: gyre test", "": "No time was left to shrink"} {
+		f := &investigate.Failure{Unshrunk: true, Unexplained: true, SavedTo: file}
+		f.Name, f.Seed, f.Package = "TestA", 7, &build.Package{Args: []string{"./pool"}}
+		var b strings.Builder
+		new(Command).Failure(&b, f)
+		if !strings.Contains(b.String(), want) || strings.Contains(b.String(), "trigger") {
+			t.Errorf("saved to %q, it prints\n%s", file, &b)
+		}
+	}
+}
+
 func TestLaterFailureWithoutAnExplanationIsBrief(t *testing.T) {
 	c := new(Command)
 	textOf := func(name string) string {

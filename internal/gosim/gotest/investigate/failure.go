@@ -16,6 +16,9 @@ import (
 	"gyre/internal/gosim/overlay"
 )
 
+// FewSwitches is the length up to which a schedule is worth reading even if it could be shorter.
+const FewSwitches = 8
+
 // A Failure is a test that fails under some schedule, with the results of investigating why.
 type Failure struct {
 	runner.Test
@@ -54,9 +57,14 @@ type Failure struct {
 	// MayNeedNoDelay means that it has delays, and that time ran out before it was clear whether it is a timing
 	// assumption. Until then it is not excused as one.
 	MayNeedNoDelay bool
+	// Unshrunk means that shrinking was cut short with more than FewSwitches left, of which most may be needless.
+	Unshrunk bool
 	// Unexplained means that time ran out before its schedule was short, or its deciding operations were known.
 	Unexplained bool
 	SameAs      string // the test of a failure that has been reported, and has the same deciding operations; or empty
+
+	// Changed has the lines that the change has edited, among those of the deciding operations.
+	Changed []finding.Hunk
 
 	failingTrace []event
 	passingTrace []event                  // that of the first passing schedule in Evidence

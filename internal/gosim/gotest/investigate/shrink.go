@@ -33,6 +33,8 @@ func Shrink(w *runner.Worker, t runner.Test, r *runner.FailedRun, outOfTime func
 	// Check that the recorded switches reproduce the failure. If not, only the seed can, and there is nothing to shrink.
 	if again := w.Run(t, f.RunConfig()); again.Symptom == f.Symptom {
 		f.Outcome = again
+	} else if again.OutOfTime && r.Schedule.Replay { // Its seed does not generate it.
+		return f
 	} else if len(r.Outcome.Switches) > 0 { // the run may have made more switches than the runtime records
 		f.Schedule, f.TriedNoDelay = f.original, !again.OutOfTime // More time would not help.
 		return f

@@ -1,8 +1,8 @@
 package runner
 
 import (
-	"cmp"
 	"os/exec"
+	"sync/atomic"
 	"time"
 
 	"gyre/internal/gosim/gotest/build"
@@ -11,6 +11,12 @@ import (
 
 // StepTime is about the CPU time of a step, on the machines on which the costs were measured.
 const StepTime = 125 * time.Nanosecond
+
+// An Account sums up the cost of runs that are not part of the search.
+type Account struct {
+	Steps atomic.Uint64
+	CPU   atomic.Int64 // in nanoseconds
+}
 
 // The costs of a run, in steps. A step is one scheduling point with the code that leads to it. The others are roughly
 // in proportion to their CPU time.
@@ -54,6 +60,8 @@ func (w *Worker) chargeSteps(p *build.Package, runs uint64) {
 	}
 	if w.Account == nil {
 		w.Pool.Steps(p).Add(steps)
+	} else {
+		w.Account.Steps.Add(steps)
 	}
 }
 
@@ -78,6 +86,10 @@ func (w *Worker) chargeCPU(p *build.Package, c *exec.Cmd) {
 	if c.ProcessState != nil {
 		used := c.ProcessState.UserTime() + c.ProcessState.SystemTime()
 		w.CPU += used
-		cmp.Or(w.Account, w.Pool.CPU(p)).Add(int64(used))
+		if w.Account == nil {
+			w.Pool.CPU(p).Add(int64(used))
+		} else {
+			w.Account.CPU.Add(int64(used))
+		}
 	}
 }

@@ -11,7 +11,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"time"
 
 	"gyre/internal/gosim/gotest/build"
@@ -47,7 +46,7 @@ type Worker struct {
 
 	// OverBudget reports whether a run must be stopped that has used this much CPU time. It is nil if there is no limit.
 	OverBudget func(running time.Duration) bool
-	Account    *atomic.Int64 // if set, it is charged for CPU time in the place of the package
+	Account    *Account      // if set, it is charged in the place of the package
 	Steps      uint64        // the cost of all its simulated processes so far
 	CPU        time.Duration // the CPU time of all its processes so far
 	Seen       Observations  // what they have shown since the caller last cleared this
@@ -176,11 +175,7 @@ func (w *Worker) runOnce(t Test, schedule overlay.RunConfig, args ...string) dia
 
 // outOfTime returns the outcome of a simulated run of t that a limit has ended after it had printed output.
 func (t Test) outOfTime(output string) diagnose.Outcome {
-	if t.IsGenerated() { // Its generator judges only whole runs.
-		return diagnose.Outcome{OutOfTime: true}
-	}
-	o := t.Target().Outcome(output, errOutOfTime)
-	return diagnose.Outcome{OutOfTime: true, Unconfirmed: o.FailuresBeforeStop()}
+	return diagnose.Outcome{OutOfTime: true, Unconfirmed: t.Target().FailuresSoFar(output)}
 }
 
 // testCommand returns the command that runs a test with extraArgs, and the buffer that receives its output.

@@ -16,13 +16,16 @@ type Reproducer struct {
 	Original Schedule // the schedule before shrinking, as its seed
 	Symptom  string   // the name of the symptom that both show
 
+	Before int  // the number of switches before shrinking, or 0 if that has not begun
+	Listed bool // the run before shrinking has followed a list of switches, which its seed does not generate
+
 	// OutOfTime, which may be nil, reports that Format must no longer try to make the file smaller.
 	OutOfTime func() bool
 }
 
 // MaxSavedSwitches is the most switches that a schedule file lists. A longer schedule is saved as the seed that
-// generates it.
-const MaxSavedSwitches = 300
+// generates it, unless that would lose the progress of shrinking. It may then have maxUnfinishedSwitches.
+const MaxSavedSwitches, maxUnfinishedSwitches = 300, 10_000
 
 // maxSavedDraws is the most random streams whose state a schedule file records.
 const maxSavedDraws = 100
@@ -38,7 +41,7 @@ func Format(w *runner.Worker, f *Reproducer) string {
 	const fewSwitches = 30
 	saved := numbered(f)
 	isTooCostly := len(saved.Switches) > fewSwitches && f.OutOfTime != nil && f.OutOfTime()
-	if !saved.FromSeed && !isTooCostly {
+	if !saved.FromSeed && !isTooCostly && len(saved.Switches) <= MaxSavedSwitches {
 		if anchored, ok := anchorSchedule(w, f, saved); ok {
 			return anchored.format()
 		}
@@ -51,7 +54,9 @@ func Draft(f *Reproducer) string { return numbered(f).format() }
 
 func numbered(f *Reproducer) Saved {
 	saved := Saved{Schedule: f.Schedule, version: currentVersion, process: processOf(f.Test)}
-	if len(saved.Switches) > MaxSavedSwitches {
+	n := len(saved.Switches)
+	keepsProgress := n <= maxUnfinishedSwitches && (n < f.Before || f.Listed)
+	if n > MaxSavedSwitches && !keepsProgress {
 		saved.Schedule = f.Original // Save the seed that generates the schedule instead.
 	}
 	saved.Sub, saved.Specs, saved.apart, saved.together = f.Test.Sub, f.Test.Specs, f.Test.Apart, f.Test.Together

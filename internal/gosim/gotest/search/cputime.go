@@ -17,9 +17,10 @@ const headroom = 4
 
 // measureOverhead updates the ratio of Gyre's own CPU time since the build to that of the test processes.
 func (s *Search) measureOverhead() {
-	tests := s.comparisonCPU.Load()
+	tests := s.comparisons.CPU.Load()
 	for _, p := range s.Packages() {
-		tests += s.pool.CPU(p).Load() + s.of(p).investigatedUpTo(Explaining)
+		_, investigated := s.of(p).investigatedUpTo(Explaining)
+		tests += s.pool.CPU(p).Load() + investigated
 	}
 	own := overlay.CPUTime(os.Getpid()) - s.cpuAtStart
 	// The ratio of the first moments says little.
@@ -76,21 +77,6 @@ func (s *Search) exceedsBudget(t *State, running time.Duration) bool {
 	planned := time.Duration(max(min(s.of(t.Package).equalShare, ampleSteps), t.steps())) * runner.StepTime
 	limit := s.stretch() * (headroom*(planned+t.firstCPU) + time.Second)
 	return t.cpu+running > limit || s.packageExceedsBudget(t.Package, running)
-}
-
-// ExceedsInvestigationBudget reports whether a phase of the investigation of failures in a package must end. That has a
-// limit of its own, so that failures do not change the search of the other tests. Explanations do not count against
-// shrinking, because only a shrunk schedule gives hints, which find further failures.
-func (s *Search) ExceedsInvestigationBudget(p *build.Package, phase Phase) bool {
-	return s.Budget > 0 && s.withOverhead(s.of(p).investigatedUpTo(phase)) > s.cpuLimit(p)*2/3
-}
-
-// investigatedUpTo returns the CPU time of a phase and of those before it, in nanoseconds.
-func (p *packageState) investigatedUpTo(last Phase) (cpu int64) {
-	for phase := range last + 1 {
-		cpu += p.investigatedCPU[phase].Load()
-	}
-	return cpu
 }
 
 // WasCutByTime reports whether a test would have had more seeds or hints on a faster machine.

@@ -90,7 +90,7 @@ func TestInvestigationEndsWithinTheTimeLimit(t *testing.T) {
 	s := readyTests(Config{For: limit, Workers: 1}, 1)
 	for _, left := range []time.Duration{limit, limit / 2, 0, -limit / 10} {
 		deadline := time.Now().Add(left)
-		s.ends.Store(&deadline)
+		s.ends.Store(new(func() time.Time { return deadline }))
 		plan := s.PlanInvestigation(10 * limit)
 		inOrder := plan.ShrinkEnd.Before(plan.SaveCutoff) && plan.SaveCutoff.Before(plan.ExplainCutoff)
 		if !inOrder || plan.ExplainCutoff.After(deadline.Add(limit/5)) || !plan.ExplainCutoff.After(deadline) {

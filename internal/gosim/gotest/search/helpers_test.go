@@ -48,7 +48,8 @@ func runAll(s *Search, t *testing.T) (failures []Failure) {
 // startClock gives a search that has a time limit its deadline, as the campaign does after the replays.
 func startClock(s *Search) {
 	if s.For > 0 {
-		s.ends.Store(new(time.Now().Add(s.For - time.Nanosecond)))
+		end := time.Now().Add(s.For - time.Nanosecond)
+		s.ends.Store(new(func() time.Time { return end }))
 	}
 }
 

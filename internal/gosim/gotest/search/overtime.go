@@ -3,6 +3,7 @@ package search
 import (
 	"time"
 
+	"gyre/internal/gosim/gotest/build"
 	"gyre/internal/gosim/gotest/runner"
 )
 
@@ -27,6 +28,17 @@ type Investigation struct {
 	// These are the values of runner.Worker.Cutoff while the failure is shrunk and saved, and while it is explained. They
 	// are zero without Config.For.
 	SaveCutoff, ExplainCutoff time.Time
+
+	deadline time.Time // that of the search when these were set
+}
+
+// Postpone moves the times of an investigation by as much as the deadline of the search has moved since.
+func (s *Search) Postpone(i *Investigation) {
+	if i.deadline.IsZero() {
+		return
+	}
+	d := s.Deadline().Sub(i.deadline)
+	*i = Investigation{i.ShrinkEnd.Add(d), i.SaveCutoff.Add(d), i.ExplainCutoff.Add(d), i.deadline.Add(d)}
 }
 
 // PlanInvestigation returns the time for a failure whose investigation begins now. Shrinking takes at most limit, and
@@ -41,7 +53,8 @@ func (s *Search) PlanInvestigation(limit time.Duration) Investigation {
 	if s.Deadline().IsZero() { // It is the failure of a first run. Those may take half of the time.
 		left, share = s.For/2-time.Duration(s.spentEarly.Load()), s.For/4
 	}
-	return Investigation{now.Add(min(limit, max(share, minTime), left/2)), now.Add(left * 4 / 5), now.Add(left)}
+	shrinkTime := min(limit, max(share, minTime), left/2)
+	return Investigation{now.Add(shrinkTime), now.Add(left * 4 / 5), now.Add(left), s.Deadline()}
 }
 
 // A Phase is a part of the investigation of a failure.
@@ -54,14 +67,38 @@ const (
 	numPhases
 )
 
+// InvestigationWork returns how much work a phase of investigating the failures of a package has taken, together with
+// the phases before it. The unit is the CPU time that so many steps usually take, so that a busy machine gets as far
+// as an idle one. CPU time counts only where it exceeds the headroom, as in code that computes much between two steps.
+func (s *Search) InvestigationWork(p *build.Package, phase Phase) time.Duration {
+	steps, cpu := s.of(p).investigatedUpTo(phase)
+	usual := time.Duration(steps) * runner.StepTime * headroom / 2
+	return max(usual, time.Duration(cpu)-usual)
+}
+
+// ExceedsInvestigationBudget reports whether a phase of the investigation of failures in a package must end. That has a
+// limit of its own, so that failures do not change the search of the other tests. Explanations do not count against
+// shrinking, because only a shrunk schedule gives hints, which find further failures.
+func (s *Search) ExceedsInvestigationBudget(p *build.Package, phase Phase) bool {
+	return s.Budget > 0 && s.InvestigationWork(p, phase) > s.cpuLimit(p)*2/3
+}
+
+// investigatedUpTo returns the steps and the CPU time, in nanoseconds, of a phase and of those before it.
+func (p *packageState) investigatedUpTo(last Phase) (steps uint64, cpu int64) {
+	for phase := range last + 1 {
+		steps, cpu = steps+p.investigated[phase].Steps.Load(), cpu+p.investigated[phase].CPU.Load()
+	}
+	return steps, cpu
+}
+
 // AcquireToInvestigate is like Acquire, for runs that shrink or explain a failure of t in the package of test. If they
 // are bounded by cutoff and the clock of the search does not run yet, their time is deducted from it.
 func (s *Search) AcquireToInvestigate(
 	t *State, test runner.Test, phase Phase, cutoff time.Time,
 ) (*runner.Worker, func()) {
 	w, release := s.Acquire(t, time.Time{})
-	w.Cutoff, w.Account = cutoff, &s.of(test.Package).investigatedCPU[phase]
-	if time.Now().Before(cutoff) {
+	w.Cutoff, w.Account = cutoff, &s.of(test.Package).investigated[phase]
+	if time.Now().Before(cutoff) && !s.isPastDeadline() {
 		s.sharedTime.Store(true)
 	}
 	start := time.Now()
@@ -83,6 +120,9 @@ func (s *Search) ShareDeadline(tests int) time.Time {
 	left := time.Until(s.Deadline())
 	return time.Now().Add(min(left, max(s.For/part, left/time.Duration(tests)*time.Duration(s.Workers))))
 }
+
+// Groups returns the groups of tests that run together.
+func (s *Search) Groups() []*State { return s.groups }
 
 // WasCrowdedOut reports whether the time limit has passed before t had a seed that it needs, and the investigation of
 // some failure has had a part of that time.

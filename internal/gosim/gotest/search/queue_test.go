@@ -290,14 +290,14 @@ func TestSeedsAndShrinkingHaveTheirOwnLimitsOnCPUTime(t *testing.T) {
 		{Config{Budget: 90 * s}, 0, 90 * s, 0, 60 * s, 0, false, false},
 		{Config{Budget: 90 * s}, 0, 90 * s, 1, 0, 0, true, false},
 		{Config{Budget: 90 * s}, 0, 0, 0, time.Hour, 0, false, true},
-		{Config{Budget: 90 * s}, 0, 61 * s, 0, 41 * s, 50, true, true},
+		{Config{Budget: 90 * s}, 0, 61 * s, 0, 41 * s, 50, true, false},
 		{Config{Budget: s}, 100 * s, 300 * s, 0, 0, 0, false, false},
 		{Config{Budget: 90 * s, Accepts: true}, 0, 360 * s, 0, 0, 0, false, false},
 	} {
 		search, p := readyTests(c.config, 0), &build.Package{}
 		search.pool.CPU(p).Store(int64(c.used))
 		search.of(p).firstRunsCPU.Store(int64(c.firstRuns))
-		search.of(p).investigatedCPU[Shrinking].Store(int64(c.shrinking))
+		search.of(p).investigated[Shrinking].CPU.Store(int64(c.shrinking))
 		search.overheadPercent.Store(c.overhead)
 		seeds, shrinking := search.packageExceedsBudget(p, c.active), search.ExceedsInvestigationBudget(p, Shrinking)
 		if seeds != c.seedsEnd || shrinking != c.shrinkingEnds {
@@ -312,11 +312,25 @@ func TestExplanationsLeaveShrinkingItsTime(t *testing.T) {
 	s.AddWorker(&runner.Worker{})
 	for _, phase := range []Phase{Shrinking, Explaining} {
 		w, release := s.AcquireToInvestigate(test, test.Test, phase, time.Time{})
-		w.Account.Add(int64(15 * time.Second))
+		w.Account.CPU.Add(int64(15 * time.Second))
 		release()
 	}
 	check.Equal(t, "shrinking ends", s.ExceedsInvestigationBudget(test.Package, Shrinking), false)
 	check.Equal(t, "explaining ends", s.ExceedsInvestigationBudget(test.Package, Explaining), true)
+}
+
+func TestBudgetOfInvestigationsDoesNotDependOnTheSpeedOfTheMachine(t *testing.T) {
+	const second = uint64(time.Second / runner.StepTime)
+	for steps, want := range map[uint64]bool{9 * second: false, 11 * second: true} {
+		for slowdown := range int64(headroom + 1) {
+			s, p := readyTests(Config{Budget: 30 * time.Second}, 0), &build.Package{}
+			s.of(p).investigated[Shrinking].Steps.Store(steps)
+			s.of(p).investigated[Shrinking].CPU.Store(slowdown * int64(steps) * int64(runner.StepTime))
+			if got := s.ExceedsInvestigationBudget(p, Shrinking); got != want {
+				t.Errorf("after %d steps that took %d times their time, shrinking ends: %t", steps, slowdown, got)
+			}
+		}
+	}
 }
 
 func TestLimitOfAPackageGrowsWithItsSteps(t *testing.T) {

@@ -26,11 +26,11 @@
 // package that takes four times as long as its steps suggest, and names the tests that were cut short. A package gets
 // at least 30 seconds, and at least three times what the first runs of its tests took.
 //
-// Shrinking and explaining may take another two thirds of that least CPU time of a package. Explaining does not count
-// against shrinking, and each finding gets a few seconds for it in any case. With --accept these limits are four
-// times as high, so that a later run on a faster machine does not get further. Trying a finding in other tests has as
-// many steps again as the seeds, in equal shares for the tests. It leaves out a test that has one goroutine and does
-// not use the clock.
+// Shrinking and explaining follow the seeds, and have a budget of their own that is counted in steps too. It amounts
+// to two thirds of that least CPU time of a package. Explaining does not count against shrinking, and each finding
+// gets a few seconds' worth for it in any case. With --accept these limits are four times as high, so that a later run
+// on a faster machine does not get further. Trying a finding in other tests has as many steps again as the seeds, in
+// equal shares for the tests. It leaves out a test that has one goroutine and does not use the clock.
 //
 // # Groups
 //
@@ -140,18 +140,18 @@ type Search struct {
 	idle      chan *runner.Worker // the workers that have no job
 	pool      runner.Pool         // what the workers share
 
-	propose    func(Round)               // has the caller run a round, and returns when that is done
-	ended      bool                      // the caller wants no more rounds
-	ends       atomic.Pointer[time.Time] // see Deadline
-	spentEarly atomic.Int64              // see AcquireToInvestigate
-	sharedTime atomic.Bool               // an investigation has had a part of Config.For
+	propose    func(Round)                      // has the caller run a round, and returns when that is done
+	ended      bool                             // the caller wants no more rounds
+	ends       atomic.Pointer[func() time.Time] // see Deadline
+	spentEarly atomic.Int64                     // see AcquireToInvestigate
+	sharedTime atomic.Bool                      // an investigation has had a part of Config.For
 
 	mu    sync.Mutex // guards the usage of each entry, and its Test against progress reports
 	stage stage
 
-	cpuAtStart      time.Duration // Gyre's own CPU time when the search began
-	overheadPercent atomic.Int64  // see measureOverhead
-	comparisonCPU   atomic.Int64  // see AcquireOutsideBudget; in nanoseconds
+	cpuAtStart      time.Duration  // Gyre's own CPU time when the search began
+	overheadPercent atomic.Int64   // see measureOverhead
+	comparisons     runner.Account // see AcquireOutsideBudget
 }
 
 // A Round is some jobs that may run at the same time.
@@ -159,6 +159,8 @@ type Round struct {
 	First bool   // the jobs are owed, and come before the saved schedules and the time limit
 	Count uint64 // the number of jobs, or campaign.Unlimited
 	Run   func(n uint64) Step
+	// AfterInvestigations means that the failures so far must be investigated first; see campaign.Round.
+	AfterInvestigations bool
 }
 
 // A Step is a job that has been done.
@@ -218,7 +220,8 @@ func (s *Search) Packages() (all []*build.Package) {
 }
 
 // Rounds returns the rounds of all stages. Each must be done before the next is requested. deadline returns the time at
-// which the search ends, or zero. It is called after a round without jobs, in whose place the saved schedules are run.
+// which the search ends, or zero. It is first called after a round without jobs, in whose place the saved schedules
+// are run. Its result may move to a later time.
 func (s *Search) Rounds(ctx context.Context, deadline func() time.Time) iter.Seq[Round] {
 	return func(yield func(Round) bool) {
 		s.propose = func(r Round) { s.ended = s.ended || !yield(r) }
@@ -244,8 +247,8 @@ func (s *Search) runStages(ctx context.Context, deadline func() time.Time) {
 		s.propose(r)
 	}
 	s.propose(Round{}) // the replays, after which the clock of the search runs
-	if end := deadline(); !end.IsZero() {
-		s.ends.Store(new(end.Add(-time.Duration(s.spentEarly.Load()))))
+	if !deadline().IsZero() {
+		s.ends.Store(&deadline)
 	}
 	if s.All {
 		s.propose(s.exhaustiveRuns(ctx))
@@ -259,6 +262,7 @@ func (s *Search) runStages(ctx context.Context, deadline func() time.Time) {
 	// recorded after the remaining seeds, because a failure that a seed finds as well has a better trace.
 	recordReversals := s.reverseRaces(ctx)
 	s.drainQueue(ctx, seedStage)
+	s.propose(Round{AfterInvestigations: true}) // Only a shrunk schedule gives hints.
 	s.drainQueue(ctx, hintStage)
 	recordReversals()
 	s.propose(s.PlainRuns())
@@ -287,7 +291,7 @@ func (s *Search) Conclude() (runs uint64) {
 // Deadline returns the time at which the search ends. It is zero if there is no time limit, or none yet.
 func (s *Search) Deadline() time.Time {
 	if end := s.ends.Load(); end != nil {
-		return *end
+		return (*end)().Add(-time.Duration(s.spentEarly.Load()))
 	}
 	return time.Time{}
 }
@@ -315,7 +319,7 @@ func (s *Search) Acquire(t *State, deadline time.Time) (*runner.Worker, func()) 
 // AcquireOutsideBudget is like Acquire, for runs that have no deadline and are not charged to their package.
 func (s *Search) AcquireOutsideBudget(t *State) (*runner.Worker, func()) {
 	w, release := s.Acquire(t, time.Time{})
-	w.Account = &s.comparisonCPU
+	w.Account = &s.comparisons
 	return w, release
 }
 

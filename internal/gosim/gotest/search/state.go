@@ -74,10 +74,10 @@ type packageState struct {
 	sequentialSteps int64             // and those with one goroutine
 	equalShare      uint64            // the budget divided by the number of its concurrent tests
 	ranPlainly      bool
-	untouched       bool                    // see Spare
-	firstRunsCPU    atomic.Int64            // the CPU time that one run of each test under the default schedule took
-	investigatedCPU [numPhases]atomic.Int64 // that of the runs which have shrunk and explained its failures
-	outOfCPU        atomic.Bool             // see packageExceedsBudget
+	untouched       bool                      // see Spare
+	firstRunsCPU    atomic.Int64              // the CPU time that one run of each test under the default schedule took
+	investigated    [numPhases]runner.Account // the cost of the runs which have shrunk and explained its failures
+	outOfCPU        atomic.Bool               // see packageExceedsBudget
 }
 
 // of returns what the search knows about a package.

@@ -1,0 +1,208 @@
+package campaign
+
+import (
+	"context"
+	"iter"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"gyre/internal/cli"
+	"gyre/internal/testkit/check"
+)
+
+// likeGoTests sets the options with which Go tests are searched.
+func likeGoTests(c *Campaign[trial]) {
+	c.Drafts, c.Refresh, c.DeferTiming, c.OneAtATime = true, true, true, true
+}
+
+func limit(search, grace time.Duration) option {
+	return func(c *Campaign[trial]) { c.For, c.Grace, c.Workers = search, grace, 1 }
+}
+
+// countRuns makes each run of the search take some time, and counts the runs. They are committed only if journaled.
+func (s *fake) countRuns(each time.Duration, journaled bool) *int {
+	runs := new(int)
+	s.onRun = func(_ uint64, r *Result[trial]) {
+		time.Sleep(each)
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		*runs++
+		if !journaled {
+			r.Commit = nil
+		}
+	}
+	return runs
+}
+
+// shrinkFor makes shrinking take some time.
+func (s *fake) shrinkFor(d time.Duration) {
+	s.onShrink = func(ctx context.Context, _ *Failure[trial], _ func()) bool {
+		select {
+		case <-ctx.Done():
+			return false
+		case <-time.After(d):
+			return true
+		}
+	}
+}
+
+func TestEachFailureIsSavedAndEachSeedRunBeforeAnyIsShrunk(t *testing.T) {
+	for name, options := range map[string][]option{"alone": nil, "with a base": {against(fakeBase{change: 0.2})}} {
+		s := newFake(t, bug{name: "a", seeds: on(1, 2), test: "TestA"}, bug{name: "a", seeds: on(3), test: "TestB"},
+			bug{name: "b", seeds: on(4, 5), test: "TestA", needs: "crash"})
+		runs := s.countRuns(0, false)
+		s.onShrink = func(context.Context, *Failure[trial], func()) bool {
+			if s.shrinks == 1 {
+				check.Equal(t, name+": the runs so far", *runs, 20)
+				s.expectFiles("a 1 false, a 3 false, b [not shrunk] 4 false")
+			}
+			return true
+		}
+		s.expect(cli.Violated, "a: new, b[crash]: new", append(options, likeGoTests)...)
+		s.expectFiles("a 1 true, a 3 true, b[crash] 4 true")
+		check.Equal(t, name+": shrunk failures", s.shrinks, 3)
+	}
+}
+
+func TestJournalGoesOnWhileAFailureWaits(t *testing.T) {
+	s := newFake(t, bug{name: "a", seeds: on(1, 2)})
+	s.onShrink = func(context.Context, *Failure[trial], func()) bool {
+		check.Equal(t, "the runs that are committed", len(s.committed), 20)
+		return true
+	}
+	s.expect(cli.Violated, "a: new", drafts)
+}
+
+func TestDraftOfAPreexistingFailureLeavesNothingBehind(t *testing.T) {
+	s := newFake(t, bug{name: "a", seeds: on(1), test: "TestA"}, bug{name: "a", seeds: on(2), test: "TestB"})
+	root := s.dir
+	s.dir = filepath.Join(root, "testdata", "gyre")
+	s.countRuns(0, false)
+	r := s.expect(cli.Holds, "a: pre-existing", likeGoTests, against(sameBase))
+	left, err := os.ReadDir(root)
+	check.Must(t, err)
+	check.Equal(t, "entries on disk, and files in the report", []int{len(left), len(r.Findings[0].Files)}, []int{0, 0})
+}
+
+func TestOldBugTakesNoSeed(t *testing.T) {
+	slowBase := sameBase
+	slowBase.cost = time.Second
+	for name, options := range map[string][]option{
+		"Go tests": {likeGoTests}, "stop at first": {likeGoTests, stopAtFirst}, "journaled": {drafts},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			s := newFake(t, bug{name: "old", seeds: on(1), needs: "crash"})
+			s.seeds = Unlimited
+			runs := s.countRuns(time.Second, name == "journaled")
+			s.shrinkFor(7 * time.Second)
+			s.expect(cli.Holds, "old[crash]: pre-existing",
+				append(options, against(slowBase), limit(19500*time.Millisecond, 4*time.Second))...)
+			check.Equal(t, name+": runs", *runs, 20)
+		})
+	}
+}
+
+func TestInvestigationsShareOnlyTheLastQuarterOfTheTimeLimit(t *testing.T) {
+	for shrinking, want := range map[time.Duration]struct {
+		finding string
+		runs    int
+		took    time.Duration
+	}{
+		2 * time.Second: {"a[crash]: new", 18, 20 * time.Second},
+		time.Hour:       {"a [not shrunk]: new", 15, 23500 * time.Millisecond},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			s, start := newFake(t, bug{name: "a", seeds: on(0), needs: "crash"}), time.Now()
+			s.seeds = Unlimited
+			runs := s.countRuns(time.Second, false)
+			s.shrinkFor(shrinking)
+			s.expect(cli.Violated, want.finding, likeGoTests, limit(19500*time.Millisecond, 4*time.Second))
+			check.Equal(t, "runs and time", []any{*runs, time.Since(start)}, []any{want.runs, want.took})
+		})
+	}
+}
+
+func TestLongSearchInvestigatesEarlyButWithinItsShare(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s, start := newFake(t), time.Now()
+		for seed := range uint64(4) {
+			s.bugs = append(s.bugs, bug{name: strings.Repeat("a", int(seed)+1), seeds: on(seed)})
+		}
+		s.seeds = Unlimited
+		s.countRuns(10*time.Second, false)
+		var began []time.Duration
+		s.onShrink = func(context.Context, *Failure[trial], func()) bool {
+			began = append(began, time.Since(start))
+			time.Sleep(time.Minute)
+			return true
+		}
+		s.run(likeGoTests, limit(7*time.Minute+5*time.Second, time.Hour))
+		const second = time.Second
+		check.Equal(t, "shrinking begins", began, []time.Duration{10 * second, 80 * second, 430 * second, 490 * second})
+	})
+}
+
+func TestFailuresThatThereIsNoTimeToShrinkShareOneFile(t *testing.T) {
+	s := newFake(t, bug{name: "a", seeds: on(1, 2, 3), needs: "crash"})
+	s.countRuns(0, false)
+	s.onShrink = func(context.Context, *Failure[trial], func()) bool { return false }
+	s.expect(cli.Violated, "a [not shrunk]: new", likeGoTests)
+	s.expectFiles("a [not shrunk] 1 false")
+}
+
+func TestStopAtFirstDoesNotWaitForTheSearch(t *testing.T) {
+	s := newFake(t, bug{name: "a", seeds: on(1), needs: "crash"})
+	runs := s.countRuns(0, false)
+	s.expect(cli.Violated, "a[crash]: new", likeGoTests, stopAtFirst, workers(1))
+	check.Equal(t, "runs", *runs, 2)
+}
+
+// A learner is a fake with a last round that needs the results of the investigations.
+type learner struct {
+	*fake
+	last func()
+}
+
+func (s learner) Rounds(ctx context.Context) iter.Seq[Round[trial]] {
+	last := Round[trial]{Count: 1, AfterInvestigations: true, Run: func(uint64) Result[trial] {
+		s.last()
+		return Result[trial]{}
+	}}
+	return slices.Values(append(slices.Collect(s.fake.Rounds(ctx)), last))
+}
+
+func TestRoundCanAskForTheResultsOfInvestigations(t *testing.T) {
+	s, shown := newFake(t, bug{name: "a", seeds: on(1)}, bug{name: "b", seeds: on(2)}), 0
+	s.countRuns(0, false)
+	s.run(likeGoTests, func(c *Campaign[trial]) { c.Subject = learner{s, func() { shown = len(s.found) }} })
+	check.Equal(t, "the findings before that round", shown, 2)
+}
+
+func TestInterruptedSearchKeepsTheFailuresThatWait(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	s := newFake(t, bug{name: "a", seeds: on(1), needs: "crash"}, bug{name: "b", seeds: on(2)})
+	s.onRun = func(seed uint64, r *Result[trial]) {
+		r.Commit = nil
+		if seed == 9 {
+			cancel()
+		}
+	}
+	s.onShrink = func(ctx context.Context, _ *Failure[trial], _ func()) bool { return ctx.Err() == nil }
+	r, err := s.campaign(likeGoTests, workers(1)).Run(ctx)
+	check.Must(t, err)
+	check.Equal(t, "findings", states(r), "a [not shrunk]: new, b: new")
+	s.onRun = nil
+	s.expect(cli.Violated, "a[crash]: still failing, b: still failing", likeGoTests)
+}
+
+func TestUnshrunkFailureIsListedWithItsShrunkForm(t *testing.T) {
+	s := newFake(t, bug{name: "a", seeds: on(1), needs: "crash"}, bug{name: "a", seeds: on(2)})
+	s.onShrink = func(_ context.Context, f *Failure[trial], _ func()) bool { return f.Case.seed == 2 }
+	r := s.expect(cli.Violated, "a: new", drafts)
+	check.Equal(t, "files", len(r.Findings[0].Files), 2)
+}
