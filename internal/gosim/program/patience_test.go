@@ -53,7 +53,9 @@ func TestTimeLimitDoesNotStopTheRunThatConfirmsAFailure(t *testing.T) {
 	check.Must(t, err)
 	base.Programs.Checked = true
 	synctest.Test(t, func(t *testing.T) {
-		c := &testCampaign{Subject: Subject{Search: Search{Base: base, First: 1, Count: 10, Workers: 1}}}
+		c := &testCampaign{Subject: Subject{
+			Search: Search{Base: base, First: 1, Count: 10, Workers: 1}, Scenario: p.path("s.txt"),
+		}}
 		var confirmation context.Context
 		c.runPlan = func(plan *scenario.Plan) (*expect.Outcome, error) {
 			j := expect.New(plan, sim.New[world.Message](sim.Config{}))
