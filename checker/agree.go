@@ -14,9 +14,13 @@ func (agree) name() string { return "agree" }
 
 // verdict reports entries that stayed established without a usable row for longer than the bound.
 func (agree) verdict(c *Checker, e *endState) verdict.Verdict {
-	return c.transientVerdict(e, c.findEntryProblems(func(t *view.Term) (string, sim.Time) {
+	found := c.findEntryProblems(func(t *view.Term) (string, sim.Time) {
 		return c.missingRowReason(t), max(t.Since, t.Gone)
-	}), "everything established has its row")
+	})
+	for i := range found {
+		found[i].text = "is still established at its router, but " + found[i].problem
+	}
+	return c.transientVerdict(e, found, "everything established has its row")
 }
 
 // missingRowReason says why a terminator that its router considers established has no usable row (database record)

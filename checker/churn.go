@@ -48,7 +48,7 @@ func (x *churn) verdict(c *Checker, places []int32) (v verdict.Verdict, undecide
 			continue
 		}
 		if s := x.series[place]; s.mayGoOn(c.now) && s.phase == c.phaseOf(place).event {
-			text := fmt.Sprintf("%s was deleted %d times since the last outside event, and the run ended too early to "+
+			text := fmt.Sprintf("%s was deleted %d times since the last change or fault, and the run ended too early to "+
 				"tell whether that stops: settle for longer", c.placeName(place), s.count)
 			return verdict.Verdict{Status: verdict.Unknown, Text: text}, true
 		}

@@ -57,7 +57,7 @@ func (c *Checker) clusterVerdict(e *endState) verdict.Verdict {
 	case c.convergedAt != sim.Never:
 		return c.convergedVerdict(e)
 	case !livelock && c.quietFor() < e.Bound.Length:
-		return c.tooShortVerdict(e.Report, "not yet in the desired set: "+joinFindings(e.wrong))
+		return c.tooShortVerdict(e.Report, "the terminators are not right yet: "+joinFindings(e.wrong))
 	}
 	return c.neverConvergedVerdict(e)
 }
@@ -71,20 +71,21 @@ func (c *Checker) convergedVerdict(e *endState) verdict.Verdict {
 	switch {
 	case relapsed:
 		v := verdict.Verdict{Status: verdict.Violated, Rung: verdict.Deadline, At: c.divergedAt.Add(bound.Length)}
-		v.Text = fmt.Sprintf("the desired set was reached %s after the last outside event, but since %s it is not: %s",
+		v.Text = fmt.Sprintf("the terminators were right %s after the last change or fault, but not since %s: %s",
 			formatSpan(took), formatTime(c.divergedAt), joinFindings(e.wrong))
 		c.setSubject(&v, e.wrong)
 		return withBound(bound, v)
 	case took == 0:
 		return verdict.Verdict{Status: verdict.Holds, At: c.convergedAt,
-			Text: "the last outside event, at " + formatTime(c.quietSince) + ", left everything in the desired set"}
+			Text: "the last change or fault, at " + formatTime(c.quietSince) + ", left all terminators right"}
 	case took <= bound.Length:
 		return verdict.Verdict{Status: verdict.Holds, At: c.convergedAt, Text: fmt.Sprintf(
-			"in the desired set %s after the last outside event, at %s", formatSpan(took), formatTime(c.convergedAt))}
+			"all terminators were right %s after the last change or fault, at %s", formatSpan(took),
+			formatTime(c.convergedAt))}
 	}
 	return withBound(bound, verdict.Verdict{
 		Status: verdict.Violated, Rung: verdict.Deadline, At: c.quietSince.Add(bound.Length), Problem: problemLate,
-		Text: fmt.Sprintf("it took %s after the last outside event to reach the desired set", formatSpan(took))})
+		Text: fmt.Sprintf("the terminators were right only %s after the last change or fault", formatSpan(took))})
 }
 
 // neverConvergedVerdict returns the violation of a cluster that never reached the desired state, with the strongest
@@ -93,7 +94,7 @@ func (c *Checker) convergedVerdict(e *endState) verdict.Verdict {
 func (c *Checker) neverConvergedVerdict(e *endState) verdict.Verdict {
 	bound, quietFor := &e.Bound, c.quietFor()
 	v := verdict.Verdict{Status: verdict.Violated, At: c.quietSince}
-	alwaysWrong := fmt.Sprintf("some terminator was always wrong in the %s after the last outside event",
+	alwaysWrong := fmt.Sprintf("the terminators were never all right in the %s after the last change or fault",
 		formatSpan(quietFor))
 	switch {
 	// The state recurred with no random draw in between.

@@ -132,7 +132,7 @@ func (c *Checker) collectEndState() *endState {
 				problem = problemUnwanted
 			}
 			id := unhosted[0].ID
-			e.orphans = append(e.orphans, finding{i, id, c.placeName(i) + " " + c.termName(id), problem})
+			e.orphans = append(e.orphans, finding{i, id, c.withID(c.placeName(i), id), problem})
 		}
 	}
 	// Causes counts outside events, Quiet is the time of the last one, and Settled says that the faults are over. Reaction
@@ -273,17 +273,17 @@ func (c *Checker) trivialVerdict(e *endState) (verdict.Verdict, bool) {
 // tooShortVerdict returns the verdict unknown for a problem that was seen in a quiet phase shorter than the bound.
 func (c *Checker) tooShortVerdict(r *Report, found string) verdict.Verdict {
 	v := verdict.Verdict{Status: verdict.Unknown, Text: found}
-	v.Remark("settle too short: %s since the last outside event, bound is %s: %s", formatSpan(c.quietFor()),
+	v.Remark("settle too short: %s since the last change or fault, bound is %s: %s", formatSpan(c.quietFor()),
 		formatSpan(r.Bound.Length), r.Bound.Text)
 	return v
 }
 
 // endStateVerdict returns the verdict for a property that must hold at the end of the run. numChecked counts the
-// terminators that were checked, and findings lists those that break the property. adjective describes them, as in
-// "2 missing". They are a violation only if the system has had enough time (e.Bound) since the last outside event
+// terminators that were checked, and findings lists those that break the property. problem is a clause with a %s for
+// their list. They are a violation only if the system has had enough time (e.Bound) since the last outside event
 // that reached them. emptyText is the verdict's text if there was nothing to check.
 func (c *Checker) endStateVerdict(e *endState, numChecked int, findings []finding,
-	adjective, emptyText string) verdict.Verdict {
+	problem, emptyText string) verdict.Verdict {
 	// Of the reasons why nothing can be said, give the most basic one.
 	reason, uncheckable := c.trivialVerdict(e)
 	switch {
@@ -297,7 +297,7 @@ func (c *Checker) endStateVerdict(e *endState, numChecked int, findings []findin
 	quietFor := c.quietFor()
 	if len(findings) == 0 {
 		return verdict.Verdict{Status: verdict.Holds,
-			Text: fmt.Sprintf("none at the end, %s after the last outside event", formatSpan(quietFor))}
+			Text: fmt.Sprintf("none at the end, %s after the last change or fault", formatSpan(quietFor))}
 	}
 	var overdue []finding
 	var since sim.Time
@@ -307,12 +307,12 @@ func (c *Checker) endStateVerdict(e *endState, numChecked int, findings []findin
 		}
 	}
 	if len(overdue) == 0 {
-		return c.tooShortVerdict(e.Report, fmt.Sprintf("%d %s so far: %s", len(findings), adjective, joinFindings(findings)))
+		return c.tooShortVerdict(e.Report, fmt.Sprintf(problem, joinFindings(findings)))
 	}
 	v := verdict.Verdict{
 		Status: verdict.Violated, Rung: verdict.Deadline, At: since.Add(e.Bound.Length),
-		Text: fmt.Sprintf("%d %s %s after the last outside event: %s", len(overdue), adjective, formatSpan(c.now.Sub(since)),
-			joinFindings(overdue)),
+		Text: formatSpan(c.now.Sub(since)) + " after the last change or fault, " +
+			fmt.Sprintf(problem, joinFindings(overdue)),
 	}
 	c.setSubject(&v, overdue)
 	return v

@@ -55,27 +55,27 @@ func TestProblemIsAViolationFromTheDeadlineOn(t *testing.T) {
 		property, problem, finding string
 		history                    func(b *tale)
 	}{
-		{"converges", "no-row", "rtr1 web.0 has no row", wanted},
-		{"converges", "gave-up", "rtr1 web.0 has no row (the router gave up)", gaveUp},
-		{"converges", "unhosted-row", "rtr1 web.0 has a row that its router does not host", dropped},
-		{"converges", "unwanted-row", "rtr1 web.0 has a row that nobody wants", unwanted},
-		{"converges", "unwanted-row", "rtr1 web.0 has 2 rows that nobody wants",
+		{"converges", "no-row", "web on rtr1 has no row", wanted},
+		{"converges", "gave-up", "web on rtr1 has no row (the router gave up)", gaveUp},
+		{"converges", "unhosted-row", "web on rtr1 has a row that its router does not host", dropped},
+		{"converges", "unwanted-row", "web on rtr1 has a row that nobody wants", unwanted},
+		{"converges", "unwanted-row", "web on rtr1 has 2 rows that nobody wants",
 			func(b *tale) { twice(b); b.unbind(rtr1, web) }},
-		{"converges", "several-rows", "rtr1 web.0 has 2 rows", twice},
-		{"no-missing", "no-row", "rtr1 web.0, rtr1 web.1, rtr1 web.2", func(b *tale) { b.bind(rtr1, web, 3) }},
-		{"no-missing", "no-row", "rtr1 web.2 and 1 more", func(b *tale) { b.bind(rtr1, web, 4) }},
-		{"no-orphan", "unhosted-row", "rtr1 web.0 rtr1#1", dropped},
-		{"no-orphan", "unwanted-row", "rtr1 web.0 rtr1#1", unwanted},
-		{"no-duplicate", "several-rows", "rtr1 web.0 (2 rows)", twice},
-		{"no-stuck", "establishing", "rtr1 web.0 rtr1#1 establishing",
+		{"converges", "several-rows", "web on rtr1 has 2 rows", twice},
+		{"no-missing", "no-row", "web on rtr1, web/1 on rtr1, web/2 on rtr1", func(b *tale) { b.bind(rtr1, web, 3) }},
+		{"no-missing", "no-row", "web/2 on rtr1 and 1 more", func(b *tale) { b.bind(rtr1, web, 4) }},
+		{"no-orphan", "unhosted-row", "web on rtr1 (id rtr1#1)", dropped},
+		{"no-orphan", "unwanted-row", "web on rtr1 (id rtr1#1)", unwanted},
+		{"no-duplicate", "several-rows", "web on rtr1 (2 rows)", twice},
+		{"no-stuck", "establishing", "web on rtr1 (id rtr1#1) is still in the state establishing",
 			func(b *tale) { wanted(b); b.host(b.step, term, web, 0) }},
-		{"no-stuck", "establishing", "rtr1 rtr1#1 establishing", func(b *tale) { wanted(b); b.host(b.step, term, 0, 0) }},
-		{"no-stuck", "queued", "rtr1 web.0 rtr1#2 queued for deletion by ctl2", func(b *tale) {
+		{"no-stuck", "establishing", "rtr1 (id rtr1#1) is still in the state establishing", func(b *tale) { wanted(b); b.host(b.step, term, 0, 0) }},
+		{"no-stuck", "queued", "web on rtr1 (id rtr1#2) is still queued for deletion by ctl2", func(b *tale) {
 			twice(b)
 			b.note(ctl2, model.Msg{Kind: model.NoteValidation, Term: id(rtr1, 2)})
 			b.note(ctl1, model.Msg{Kind: model.NoteValidation, Term: id(rtr1, 2)})
 		}},
-		{"agree", "has no row", "rtr1 web.0 rtr1#1 has no row",
+		{"agree", "has no row", "web on rtr1 (id rtr1#1) is still established at its router, but has no row",
 			func(b *tale) { b.up(); b.remove(b.step, term, model.ByRouter) }},
 		{"replicated", "", "ctl2", func(b *tale) { b.up(); b.alone(model.Entry{Verb: model.Nothing}) }},
 	} {
@@ -102,7 +102,7 @@ func TestConvergingAtTheDeadlineIsInTime(t *testing.T) {
 		b.settle()
 		deadline := b.deadline()
 		b.until(deadline+sim.Duration(late)).create(b.host(b.step, id(rtr1, 1), web, 0), id(rtr1, 1), web, 0)
-		b.says(t, "converges", want, [...]string{"in the desired set ", "it took "}[late])
+		b.says(t, "converges", want, [...]string{"all terminators were right ", "the terminators were right only "}[late])
 		r := b.finish(0)
 		took, converged := r.Took()
 		equal(t, "took", []any{took, converged}, []any{r.Bound.Length + sim.Duration(late), true})
@@ -115,9 +115,9 @@ func TestRelapseIsAViolationOnceItHasLastedForTheBound(t *testing.T) {
 	b.settle()
 	bound := b.finish(0).Bound.Length
 	b.until(sim.Minute).remove(b.step, id(rtr1, 1), model.ByRouter)
-	b.until(sim.Minute+bound-1).says(t, "converges", Holds, "the last outside event, at 1.000s, left everything")
-	v := b.until(sim.Minute+bound).says(t, "converges", Violated, "the desired set was reached 0s after the last outside "+
-		"event, but since 1m00.000s it is not: rtr1 web.0 has no row; bound is ")
+	b.until(sim.Minute+bound-1).says(t, "converges", Holds, "the last change or fault, at 1.000s, left all")
+	v := b.until(sim.Minute+bound).says(t, "converges", Violated, "the terminators were right 0s after the last change "+
+		"or fault, but not since 1m00.000s: web on rtr1 has no row; bound is ")
 	equal(t, "time and subject", []any{v.At, v.Subject},
 		[]any{b.at, Subject{Router: rtr1, Service: web, Term: id(rtr1, 1)}})
 }

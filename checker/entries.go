@@ -74,7 +74,7 @@ func (c *Checker) newTransient(t *view.Term, since sim.Time, text string) transi
 	default:
 		problem.name = c.placeName(t.EntryPlace)
 	}
-	problem.name += " " + c.termName(t.ID)
+	problem.name = c.withID(problem.name, t.ID)
 	return problem
 }
 
@@ -112,14 +112,13 @@ func (c *Checker) transientVerdict(e *endState, problems []transient, holdsText 
 	case firstOverdue != nil:
 		v := withBound(bound, verdict.Verdict{
 			Status: verdict.Violated, Rung: verdict.Deadline, At: since.Add(bound.Length), Problem: firstOverdue.problem,
-			Text: fmt.Sprintf("%s for the last %s: %s", count(uint64(len(overdueTexts)), "problem"),
-				formatSpan(c.now.Sub(since)), joinFirstFew(overdueTexts))})
+			Text: joinFirstFew(overdueTexts) + " after " + formatSpan(c.now.Sub(since))})
 		c.attachTransientEvidence(&v, firstOverdue)
 		return v
 	case len(problems) == 0:
 		return verdict.Verdict{Status: verdict.Holds, Text: holdsText}
 	case c.quietFor() < bound.Length:
-		return c.tooShortVerdict(e.Report, fmt.Sprintf("%d so far: %s %s", len(problems), problems[0].name, problems[0].text))
+		return c.tooShortVerdict(e.Report, problems[0].name+" "+problems[0].text)
 	}
 	return verdict.Verdict{Status: verdict.Holds, Text: fmt.Sprintf(
 		"%d at the end, none for as long as the bound of %s", len(problems), formatSpan(bound.Length))}

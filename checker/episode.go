@@ -167,12 +167,12 @@ func (e *episode) describeCause() string {
 	case e.otherDeletes > 0:
 		return fmt.Sprintf("changes or faults explain only %d of the deletes", e.otherDeletes)
 	case e.lateDeletes == e.deletes:
-		return "no outside event was left that could have caused it"
+		return "no change or fault was left that could have caused it"
 	case e.lateDeletes == 0 && e.indirectDeletes == 0:
 		return "each delete was caused by the answer to the create before it"
 	case e.lateDeletes == 0:
 		return "each delete was a reaction to the create before it"
 	default:
-		return "each delete was a reaction to the create before it, or came when no outside event could have caused it"
+		return "each delete was a reaction to the create before it, or came when no change or fault could have caused it"
 	}
 }

@@ -162,7 +162,7 @@ func (g *gossipState) stormVerdict(c *Checker, e *endState) verdict.Verdict {
 	case late.found:
 		v := late.verdict(c, verdict.Deadline)
 		v.Problem = g.lateKind.String()
-		v.Text = fmt.Sprintf("digests and changes do not end: %d came more than %s after the last outside event, the "+
+		v.Text = fmt.Sprintf("digests and changes do not end: %d came more than %s after the last change or fault, the "+
 			"first at %s with %s and the newest at %s", late.count, formatSpan(e.Bound.Length),
 			formatTime(late.at), c.nodeName(late.node), formatTime(g.lastMessageAt))
 		return v

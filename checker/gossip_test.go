@@ -39,8 +39,8 @@ func (b *tale) show(ctls ...sim.NodeID) {
 
 func TestControllersMayDifferForTenMinutes(t *testing.T) {
 	const limit = sim.Second + 10*sim.Minute
-	const differed, allowed = "controllers differed for 10m0s after the last outside event", "; they may for 10m0s"
-	const still = ", and still do: rtr1 web.0 rtr1#1 is missing at ctl2"
+	const differed, allowed = "controllers differed for 10m0s after the last change or fault", "; they may for 10m0s"
+	const still = ", and still do: web on rtr1 (id rtr1#1) is missing at ctl2"
 	apart := func() *tale {
 		b := newGossipTale()
 		b.show(ctl1)
@@ -196,7 +196,7 @@ func TestTerminatorIsCreatedByTheFirstStoreAndDeletedByTheLast(t *testing.T) {
 	r := b.finish(0)
 	equal(t, "creates and deletes", []uint64{r.Creates, r.Deletes}, []uint64{1, 0})
 	b.store(ctl2, tombstone)
-	b.says(t, "valid-delete", Violated, "rtr1 web.0: at 1.000s a tombstone that ctl2 had made ended rtr1#1")
+	b.says(t, "valid-delete", Violated, "web on rtr1: at 1.000s a tombstone that ctl2 had made ended rtr1#1")
 }
 
 func TestGossipHasItsOwnProperties(t *testing.T) {

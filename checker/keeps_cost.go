@@ -57,11 +57,12 @@ func (x *keepsCost) verdict(c *Checker, e *endState) verdict.Verdict {
 				return c.view.Shows(n, term.ID) && !slices.Contains(listedAsDrainedBy, n)
 			}
 			if slices.ContainsFunc(controllers, lostPrecedence) {
-				findings = append(findings, finding{i, term.ID, c.placeName(i) + " " + c.termName(term.ID), "lost-cost"})
+				findings = append(findings, finding{i, term.ID, c.withID(c.placeName(i), term.ID), "lost-cost"})
 			}
 		}
 	}
-	v := c.endStateVerdict(e, checked, findings, "no longer drained", "no terminator that an operator drained is hosted")
+	v := c.endStateVerdict(e, checked, findings, "a controller sends calls to %s, which an operator has drained",
+		"no terminator that an operator drained is hosted")
 	v.Evidence = verdict.Evidence{} // There is no create or delete whose cause could be traced.
 	return v
 }

@@ -8,5 +8,6 @@ type noDuplicate struct{}
 func (noDuplicate) name() string { return "no-duplicate" }
 
 func (noDuplicate) verdict(c *Checker, e *endState) verdict.Verdict {
-	return c.endStateVerdict(e, e.withRows, e.duplicates, "in several rows", "no connected router ever had a row")
+	return c.endStateVerdict(e, e.withRows, e.duplicates, "the controllers still list %s more than once",
+		"no connected router ever had a row")
 }

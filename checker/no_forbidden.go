@@ -43,11 +43,12 @@ func (x *noForbidden) verdict(c *Checker, e *endState) verdict.Verdict {
 		checked++
 		for _, row := range place.Rows {
 			if id := c.view.Terms[row].ID; x.forbidden[id] {
-				findings = append(findings, finding{i, id, c.placeName(i) + " " + c.termName(id), "forbidden-row"})
+				findings = append(findings, finding{i, id, c.withID(c.placeName(i), id), "forbidden-row"})
 			}
 		}
 	}
-	v := c.endStateVerdict(e, checked, findings, "forbidden", "policies forbid nothing that a connected router hosts")
+	v := c.endStateVerdict(e, checked, findings, "controllers still offer %s, which policies forbid",
+		"policies forbid nothing that a connected router hosts")
 	v.Evidence = verdict.Evidence{} // The cause is a missing check, so there is no step to trace.
 	return v
 }

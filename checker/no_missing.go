@@ -8,5 +8,6 @@ type noMissing struct{}
 func (noMissing) name() string { return "no-missing" }
 
 func (noMissing) verdict(c *Checker, e *endState) verdict.Verdict {
-	return c.endStateVerdict(e, e.wanted, e.missing, "missing", "no connected router should host anything")
+	return c.endStateVerdict(e, e.wanted, e.missing, "the controllers still have no working terminator for %s",
+		"no connected router should host anything")
 }

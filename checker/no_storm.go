@@ -79,7 +79,7 @@ func (l *lateRequests) verdict(c *Checker, bound *Bound) verdict.Verdict {
 	if l.count > 1 {
 		when = "the first " + when + " and the newest at " + formatTime(l.lastAt)
 	}
-	v.Text = fmt.Sprintf("%s sent %s more than %s after the last outside event, %s", c.nodeName(l.node),
+	v.Text = fmt.Sprintf("%s sent %s more than %s after the last change or fault, %s", c.nodeName(l.node),
 		count(l.count, l.kind.String()+" request"), formatSpan(bound.Length), when)
 	return withBound(bound, v)
 }
@@ -323,7 +323,7 @@ func (x *noStorm) lateVerdict(c *Checker, report *Report, lastRequest sim.Time, 
 	if quietFor < report.Bound.Length && stillSending {
 		return c.tooShortVerdict(report, "requests were still being sent at "+formatTime(lastRequest))
 	}
-	text := "no request after the last outside event"
+	text := "no request after the last change or fault"
 	if busiestMeter >= 0 && lastRequest >= c.quietSince {
 		text = fmt.Sprintf("the last request came at %s, the most in one second was %d", formatTime(lastRequest),
 			x.meters[busiestMeter].peak)

@@ -36,7 +36,7 @@ func TestRequestsMustEndByTheDeadline(t *testing.T) {
 	b.ask(b.step, id(rtr1, 1))
 	b.event("break", rtr2)
 	b.settle()
-	b.says(t, "no-storm", Holds, "no request after the last outside event")
+	b.says(t, "no-storm", Holds, "no request after the last change or fault")
 	b.until(11 * sim.Second).skipRefusals(2)
 	b.ask(b.step, id(rtr1, 1))
 	b.until(21*sim.Second-2).says(t, "no-storm", Unknown, "requests were still being sent at 11.000s")

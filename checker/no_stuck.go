@@ -75,6 +75,9 @@ func (x *noStuck) dropValidations(c *Checker, node sim.NodeID) {
 
 func (x *noStuck) verdict(c *Checker, e *endState) verdict.Verdict {
 	found := c.findEntryProblems(c.pendingOperation)
+	for i := range found {
+		found[i].text = "is still in the state " + found[i].problem + " at its router"
+	}
 	found = append(found, c.queuedDeletes()...)
 	return c.transientVerdict(e, append(found, x.unanswered(c)...), "nothing is under way")
 }
@@ -108,7 +111,7 @@ func (c *Checker) queuedDeletes() []transient {
 		if controller := c.members.member(queued.node); controller != nil && controller.left {
 			continue
 		}
-		pending := c.newTransient(t, queued.at, "queued for deletion by "+c.nodeName(queued.node))
+		pending := c.newTransient(t, queued.at, "is still queued for deletion by "+c.nodeName(queued.node))
 		pending.problem = "queued"
 		list = append(list, pending)
 	}
@@ -128,7 +131,7 @@ func (x *noStuck) unanswered(c *Checker) []transient {
 			if isOpen := validation.conn != 0; isOpen {
 				list = append(list, transient{since: validation.at, scope: scope.Scope{Router: router.Node}, step: validation.step,
 					problem: "unanswered", place: noPlace,
-					text: "owes " + c.nodeName(c.members.list[controller].node) + " an answer to its validation",
+					text: "still owes " + c.nodeName(c.members.list[controller].node) + " an answer to its validation",
 					name: c.nodeName(router.Node)})
 			}
 		}

@@ -44,7 +44,7 @@ func TestWhatEndsAValidation(t *testing.T) {
 				b.until(sim.Hour).says(t, "no-stuck", Holds, "nothing is under way")
 				return
 			}
-			v := b.until(sim.Hour).says(t, "no-stuck", Violated, "1 problem for the last 59m59s: rtr2 owes ctl2 an answer")
+			v := b.until(sim.Hour).says(t, "no-stuck", Violated, "rtr2 still owes ctl2 an answer to its validation after 59m59s")
 			equal(t, "evidence", []any{v.Step, v.Evidence}, []any{asked, Evidence{Kind: OfAnswer, Step: asked}})
 		})
 	}

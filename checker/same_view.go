@@ -76,7 +76,7 @@ func (x *sameView) verdict(c *Checker, e *endState) verdict.Verdict {
 	}
 	x.finish(c)
 	v := verdict.Verdict{Status: verdict.Holds,
-		Text: fmt.Sprintf("controllers differed for %s after the last outside event", formatSpan(x.longest))}
+		Text: fmt.Sprintf("controllers differed for %s after the last change or fault", formatSpan(x.longest))}
 	disputed, lacking := c.view.Disputed() // nil if all controllers list the same terminators now
 	if disputed != nil {
 		var names []string
@@ -84,7 +84,7 @@ func (x *sameView) verdict(c *Checker, e *endState) verdict.Verdict {
 			names = append(names, c.nodeName(id))
 		}
 		v.Status = verdict.Unknown
-		v.Text += fmt.Sprintf(", and still do: %s %s is missing at %s", c.placeName(disputed.Place), c.termName(disputed.ID),
+		v.Text += fmt.Sprintf(", and still do: %s is missing at %s", c.withID(c.placeName(disputed.Place), disputed.ID),
 			strings.Join(names, ", "))
 	}
 	v.Text += "; they may for " + formatSpan(maxDisagreement)

@@ -100,13 +100,13 @@ func (x *staysConverged) verdict(c *Checker, e *endState) verdict.Verdict {
 		return verdict.Verdict{Status: verdict.NotJudged, Text: "nothing was ever right that could have gone wrong"}
 	}
 	return verdict.Verdict{Status: verdict.Holds, Text: fmt.Sprintf(
-		"nothing went wrong without a cause in the %s after the last outside event", formatSpan(c.quietFor()))}
+		"nothing went wrong without a cause in the %s after the last change or fault", formatSpan(c.quietFor()))}
 }
 
 // verdict says when and how the terminator went wrong, and why no outside event is an excuse.
 func (x *departure) verdict(c *Checker) verdict.Verdict {
 	how := x.describeHow()
-	since := fmt.Sprintf("%s after the last outside event", formatSpan(x.at.Sub(x.lastEvent)))
+	since := fmt.Sprintf("%s after the last change or fault", formatSpan(x.at.Sub(x.lastEvent)))
 	if x.byCreate {
 		since = fmt.Sprintf("%s after it had been created", formatSpan(x.at.Sub(x.createdAt)))
 	}

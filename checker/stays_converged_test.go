@@ -24,7 +24,7 @@ func TestGoingWrongIsAReactionUntilTheReactionBound(t *testing.T) {
 			b.tick(rtr1, 1)
 			goWrong(b)
 			v := b.says(t, "stays-converged", status, "")
-			want := " after the last outside event: " + how + "; reactions to that event are over after "
+			want := " after the last change or fault: " + how + "; reactions to that event are over after "
 			if status == Violated && !strings.Contains(v.Text, want) {
 				t.Errorf("%q lacks %q", v.Text, want)
 			}

@@ -67,14 +67,22 @@ func times(n uint64) string {
 	}
 }
 
-// placeName renders place i as people know it: "rtr1 web.0".
+// placeName renders place i as people know it: "web on rtr1", or "web/1 on rtr1" for the router's second
+// terminator of that service.
 func (c *Checker) placeName(i int32) string {
 	p := &c.view.Places[i]
 	router, service := c.nodeName(p.Router), c.names.Name(model.ClassService, uint64(p.Service))
 	if host, ok := c.view.SDKs.Host(p.Index); ok {
-		return fmt.Sprintf("%s %s of %s", router, service, c.nodeName(host))
+		service += " of " + c.nodeName(host)
+	} else if p.Index > 0 {
+		service = fmt.Sprintf("%s/%d", service, p.Index)
 	}
-	return fmt.Sprintf("%s %s.%d", router, service, p.Index)
+	return service + " on " + router
+}
+
+// withID adds the id of a terminator to the name of its place or its router.
+func (c *Checker) withID(name string, id model.TermID) string {
+	return name + " (id " + c.termName(id) + ")"
 }
 
 func (c *Checker) nodeName(id sim.NodeID) string { return c.names.Name(sim.Nodes, uint64(id)) }

@@ -9,7 +9,7 @@ import (
 )
 
 func TestFirstViolationIsDescribedAndTheOthersAreCounted(t *testing.T) {
-	const who = "rtr1 web.0: at 1.000s "
+	const who = "web on rtr1: at 1.000s "
 	deletes := func(origin model.Origin) func(*tale, model.TermID) {
 		return func(b *tale, term model.TermID) {
 			b.create(b.host(b.step, term, web, 0), term, web, 0)

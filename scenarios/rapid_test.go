@@ -1,6 +1,7 @@
 package scenarios_test
 
 import (
+	"fmt"
 	"math/bits"
 	"testing"
 
@@ -13,9 +14,48 @@ import (
 	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/campaign/regression"
 	"gyre/internal/ziti/testkit/plantest"
+	"gyre/internal/ziti/trial"
+	"gyre/model"
 	"gyre/scenarios/corpusfile"
+	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 )
+
+// neverSpins is the property that Gyre began with: however many controllers there are, however slow their links, and
+// however often a service or the leader changes, no terminator is created and deleted over and over.
+func neverSpins(algorithm model.Algorithm) func(*rapid.T) {
+	return func(t *rapid.T) {
+		text := fmt.Sprintf("cluster controllers=%d routers=2\nservice web on routers\nseed %d\nset latency=%dms\n",
+			rapid.SampledFrom([]int{2, 3, 5}).Draw(t, "controllers"), rapid.Uint16().Draw(t, "seed"),
+			rapid.IntRange(5, 300).Draw(t, "latency"))
+		step := rapid.SampledFrom([]string{"touch web", "transfer follower", "restart rtr1", "restart leader"})
+		second := 60
+		for _, directive := range rapid.SliceOfN(step, 1, 8).Draw(t, "steps") {
+			second += rapid.IntRange(1, 30).Draw(t, "pause")
+			text += fmt.Sprintf("%ds %s\n", second, directive)
+		}
+		p, err := plan.Parse("rapid", text+"settle 45m")
+		if err != nil {
+			t.Fatal(err)
+		}
+		o, err := play.Run(p, play.Options{Algorithm: algorithm, NoDigest: true, Lean: true, Hush: true})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if trial.StatusOf(o, "no-spin") != trial.Holds || o.Report.IllegalLifeCycle {
+			t.Fatalf("no-spin: %s\nlinearizable: %s\n%s", o.Why("no-spin"), o.Why("linearizable"), p)
+		}
+	}
+}
+
+func TestRapidOnlyAnOldReleaseSpins(t *testing.T) {
+	plantest.Few(t, longtest.Or(30, 1000))
+	planted.FixSeed(t)
+	for _, name := range []string{"ziti-2.1.0", "reference"} {
+		rapid.Check(t, neverSpins(plantest.Algorithm(t, name)))
+	}
+	planted.Found(t, "the spin of ziti-1.0.0", neverSpins(plantest.Algorithm(t, "ziti-1.0.0")))
+}
 
 // A rapidSource lets rapid make the choices of a drill, so that it can shrink them.
 type rapidSource struct{ t *rapid.T }
@@ -44,9 +84,11 @@ func (s rapidSource) Some(most int, label string, draw func(drill.Source)) {
 	rapid.SliceOfN(one, 1, most).Draw(s.t, label)
 }
 
-// TestRapidNewestRelease runs drills on the newest release, with routers and programs as hosts. It saves a failure in
-// the corpus as a regression test, in place of rapid's own file. The command in internal/ziti/campaign/mutants measures which
-// mistakes it finds, and reads the first line of its failure.
+// TestRapidNewestRelease checks a wider property on the newest release, with routers and programs as hosts: after the
+// changes and faults of any drill, every property of the checker holds, and the cluster recovers within the time and
+// the number of deletes that those steps allow. It saves a failure in the corpus as a regression test, in place of
+// rapid's own file. The command in internal/ziti/campaign/mutants measures which mistakes it finds, and reads the first
+// line of its failure.
 func TestRapidNewestRelease(t *testing.T) {
 	plantest.Few(t, longtest.Or(30, 600))
 	checkDrills(t, drill.Draw)

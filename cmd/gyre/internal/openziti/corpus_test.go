@@ -173,7 +173,7 @@ func TestReplayReportsEachResult(t *testing.T) {
 			"the run is the same as when the file was saved, so Gyre has lost a known failure"}, command.ExitViolated},
 		{"stale", change(t, dir, "stale.trace", "settle", "31s      teleport rtr1\nsettle"), []string{"stale",
 			"stale.trace:21: teleport: unknown directive", "1 of 2 directives still apply, those before it",
-			"they violate no-spin anyway (relapse): rtr1 web.0"}, command.ExitViolated},
+			"they violate no-spin anyway (relapse): web on rtr1"}, command.ExitViolated},
 		{"newer", change(t, dir, "newer.trace", "corpus 1", "corpus 3"), []string{"not readable",
 			"newer.trace:1: it has format 3, which is newer than this gyre, which reads up to 2: use a newer gyre"}, command.ExitBadUsage},
 		{"half", change(t, dir, "half.trace", "-- end --\n", ""), []string{"not readable", "it is cut short"}, command.ExitBadUsage},
