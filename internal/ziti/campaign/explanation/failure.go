@@ -236,7 +236,7 @@ func alignDirective(line string) string {
 	return line
 }
 
-var beginsWithName = regexp.MustCompile(`^\S*[0-9:]`)
+var beginsWithName = regexp.MustCompile(`^(\S+ (of \S+ )?on )?\S*[0-9:]`)
 
 // Sentence gives a clause a full stop and, unless it begins with the name of a node or a service, a capital letter.
 func Sentence(clause string) string {

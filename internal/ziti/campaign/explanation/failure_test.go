@@ -79,3 +79,16 @@ func TestFailureToConvergeIsNamedByWhatIsWrong(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+func TestSentenceKeepsTheCaseOfNames(t *testing.T) {
+	for clause, want := range map[string]string{
+		"web on rtr1: deleted":           "web on rtr1: deleted.",
+		"web of sdk1 on rtr1 has no row": "web of sdk1 on rtr1 has no row.",
+		"ctl1 answered":                  "ctl1 answered.",
+		"calls on hold fail":             "Calls on hold fail.",
+	} {
+		if got := Sentence(clause); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
