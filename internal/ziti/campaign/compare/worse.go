@@ -36,6 +36,9 @@ func (r *Result) addWorse(cl claim, pairs []*Pair) {
 		Evidence: fmt.Sprintf("worse with %d of %d seeds", row.Worse, row.Runs),
 		example:  row.Example, rank: verdict.About(cl.measure).Rank,
 	}
+	if row.Runs == 1 {
+		w.Evidence = "worse with its one seed"
+	}
 	if cl.cost != nil {
 		w.Cause = fmt.Sprintf("%s: %s, was %s", cl.cost.Title, cl.cost.Format(row.New), cl.cost.Format(row.Old))
 		w.rank++

@@ -103,19 +103,22 @@ func (d *Drill) checkProperties(o *play.Outcome) *Failure {
 }
 
 func (d *Drill) checkLimits(o *play.Outcome, w *watch) *Failure {
-	r := &o.Report
+	r, recovery := &o.Report, d.recovery
+	if w.overtaken {
+		recovery += validation
+	}
 	took := r.Recovered.Sub(r.Quiet)
 	failedCall := slices.IndexFunc(w.calls, func(c call) bool {
 		return c.result != model.OK && slices.Contains(d.goodCalls, c.at)
 	})
 	last, repeated := w.lastWork(), w.lastRepeat(d.calmFrom)
 	switch busy := last.at.Sub(r.Quiet); {
-	case took > d.recovery && d.checks("recovers-in-time"):
+	case took > recovery && d.checks("recovers-in-time"):
 		return failure("recovers-in-time", "the terminators were right %v after the last step, want at most %v",
-			display.Time(took/sim.Millisecond*sim.Millisecond), display.Time(d.recovery))
-	case busy > d.recovery+guard && d.checks("comes-to-rest"):
+			display.Time(took/sim.Millisecond*sim.Millisecond), display.Time(recovery))
+	case busy > recovery+guard && d.checks("comes-to-rest"):
 		return failure("comes-to-rest", "%s %v after the last step, want rest after %v", last.describe(o.Names),
-			display.Time(busy/sim.Millisecond*sim.Millisecond), display.Time(d.recovery+guard))
+			display.Time(busy/sim.Millisecond*sim.Millisecond), display.Time(recovery+guard))
 	case r.Deletes > uint64(d.deletes) && d.checks("keeps-terminators"):
 		return failure("keeps-terminators", "there were %s, want at most %d", cli.Plural(int(r.Deletes), "delete"), d.deletes)
 	case repeated != 0 && d.checks("asks-once"):

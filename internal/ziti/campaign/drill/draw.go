@@ -10,7 +10,7 @@
 // to hold, none may stay undecided, and the run must keep these limits:
 //
 //   - recovers-in-time: the terminators are right within the time that the last moves allow, which is five seconds
-//     for a plain change in a small cluster.
+//     for a plain change in a small cluster. A delete that overtakes its create adds the time of one validation.
 //   - comes-to-rest: requests, validations and reconnects then end.
 //   - keeps-terminators: no more terminators are deleted than the moves account for.
 //   - asks-once: no request is repeated if nothing has failed.

@@ -147,3 +147,20 @@ func TestConfirmationsAreNeitherWorkNorRepeats(t *testing.T) {
 		t.Errorf("the last work is %+v, and the last repeat at %v", last, repeat)
 	}
 }
+
+func TestOnlyADeleteThatOvertakesItsCreateMayWaitForAValidation(t *testing.T) {
+	d := FromSeed(286)
+	d.Plan.Seed = 2006 // The create and the remove of a terminator reach the leader 2ms apart.
+	a, _ := model.LookupAlgorithm("ziti-2.1.0")
+	own, err := d.Run(a, play.Run)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if took := own.Report.Recovered.Sub(own.Report.Quiet); took <= d.recovery || own.Failure != nil {
+		t.Errorf("the recovery takes %v, with the failure %+v", took, own.Failure)
+	}
+	// With B24 the leader ignores that remove, and the same validation cleans up.
+	if got := check(t, d, "ziti-2.1.0+B24"); got == "" {
+		t.Error("the drill passes with B24")
+	}
+}

@@ -13,6 +13,9 @@ type watch struct {
 	calls   []call
 	reached [stages]sim.Time // when the work of each stage of a recovery was last done
 
+	firstEntry map[model.TermID]loggedEntry
+	overtaken  bool // the log has the delete of a terminator just before its first create
+
 	connected map[channel]bool
 	forgotten map[channel]bool // by order of the operator
 }
@@ -25,6 +28,11 @@ type work struct {
 	terms []model.TermID // of a create or remove request
 }
 
+type loggedEntry struct {
+	verb model.Verb
+	at   sim.Time
+}
+
 type channel struct{ router, ctrl sim.NodeID }
 
 type call struct {
@@ -35,7 +43,7 @@ type call struct {
 
 // Restart implements play.Restarter.
 func (w *watch) Restart() {
-	*w = watch{connected: map[channel]bool{}, forgotten: map[channel]bool{}}
+	*w = watch{firstEntry: map[model.TermID]loggedEntry{}, connected: map[channel]bool{}, forgotten: map[channel]bool{}}
 }
 
 func (w *watch) Event(sim.Time, sim.Outside) {}
@@ -77,10 +85,31 @@ func (w *watch) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	case model.NoteLeader:
 		w.reached[elected] = s.At
 	case model.ValidateRequest, model.SDKInspect:
+	case model.NoteApplied:
+		if entry, ok := m.Body.(*model.Entry); ok {
+			w.noteEntry(s.At, entry)
+		}
+		return
 	default:
 		return
 	}
 	w.work = append(w.work, done)
+}
+
+// noteEntry looks for a delete that has overtaken its create. A controller handles the requests of a router
+// concurrently, so that happens by chance if the two arrive together. Only a validation then removes the terminator.
+func (w *watch) noteEntry(at sim.Time, e *model.Entry) {
+	ids := e.Terms
+	if e.Verb == model.CreateTerm {
+		first := w.firstEntry[e.Term]
+		w.overtaken = w.overtaken || first.verb == model.DeleteTerms && at.Sub(first.at) < sim.Second
+		ids = []model.TermID{e.Term}
+	}
+	for _, id := range ids {
+		if _, ok := w.firstEntry[id]; !ok {
+			w.firstEntry[id] = loggedEntry{e.Verb, at}
+		}
+	}
 }
 
 // dropConfirmations forgets the requests that were sent at the given times, which are sorted.

@@ -38,6 +38,9 @@ func BenchmarkCompare(b *testing.B) {
 			for i, row := range r.Rows {
 				r.Rows[i].Command = row.Scenario + " --seed " + row.Seed
 			}
+			for i, w := range r.Worse {
+				r.Worse[i].Command = w.Scenario + " --seed " + w.Seed
+			}
 			b.Log(r.Text(false))
 			kind, _, _ := strings.Cut(m.name, "-")
 			isRight := map[string]bool{
