@@ -161,3 +161,14 @@ func TestViolationIsSharedUnlessTheOtherAlgorithmCertainlyPasses(t *testing.T) {
 		check.Equal(t, name+": an assertion counts", j.Rule(t.Context(), &crashed, verdict.Fault).Counting() != nil, true)
 	}
 }
+
+func TestRunThatEndsEarlyIsUndecidedUnlessALongerOnePasses(t *testing.T) {
+	for step, want := range map[string]bool{"host db on rtr1": false, "delete web on rtr1": true} {
+		p := plantest.Parse(t, "cluster controllers=1 routers=1\nservice web on rtr1\n1m "+step+"\nsettle 1s")
+		all, err := judge.InProcess(plantest.Algorithm(t, "ziti-2.1.0"), play.Run)(t.Context(),
+			[]compare.Case{compare.NewCase(step, compare.Named, p)})
+		check.Must(t, err)
+		check.Equal(t, step, all[0].Fails(compare.Undecided), want)
+		check.Equal(t, step+": converges holds", all[0].Passes("converges"), false)
+	}
+}

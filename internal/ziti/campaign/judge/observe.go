@@ -83,6 +83,9 @@ func (r *runner) observe(a model.Algorithm) (o compare.Observation, err error) {
 	if err != nil {
 		return o, err
 	}
+	if o.Fails(compare.Undecided) && r.passesLater(p, a) {
+		delete(o.Failures, compare.Undecided)
+	}
 	if r.Attribute {
 		o.Bugs = attribution.Bugs(r.first, r.run)
 	}
@@ -93,6 +96,19 @@ func (r *runner) observe(a model.Algorithm) (o compare.Observation, err error) {
 		}
 	}
 	return o, nil
+}
+
+// longSettle is enough for every deadline of the checker, with the default settings.
+const longSettle = 45 * sim.Minute
+
+// passesLater reports whether the first run lacks a verdict only because its scenario ends early, while something
+// harmless is under way.
+func (r *runner) passesLater(p *plan.Plan, a model.Algorithm) bool {
+	if r.first.Limit != nil || p.Settle >= longSettle {
+		return false
+	}
+	o, err := r.run(p, play.Options{Algorithm: a, Settle: longSettle, NoDigest: true, Lean: true, Hush: true})
+	return err == nil && o.Violated() == nil && trial.WhyUndecided(o) == ""
 }
 
 func (r *runner) observeDrill(p *plan.Plan, a model.Algorithm) (o compare.Observation, err error) {
