@@ -2,6 +2,8 @@
 //
 //	go run ./internal/testkit/mutate -n 50 -seed 1
 //
+// With directories as arguments, it mutates only their packages, and runs only their tests.
+//
 // It draws mutants uniformly from all places in the committed product code, and tests them in a temporary clone. To
 // avoid a compilation for each mutant, it compiles all of them into the code at once, with package mutation. To avoid
 // a run of the tests for each mutant, it runs them once, with all mutants on that have not been caught yet. Only a test
@@ -32,7 +34,7 @@ func main() {
 	minimum := flag.Int("min", 0, "fail if fewer than this `percent` of the mutants are caught")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
-	err := measure(ctx, os.Stdout, ".", *n, *seed, *minimum)
+	err := measure(ctx, os.Stdout, ".", *n, *seed, *minimum, flag.Args()...)
 	stop()
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "mutate:", err)
@@ -43,7 +45,8 @@ func main() {
 // measure finds out how well the tests of the repository in the directory repo catch mutants, which are small
 // deliberate changes of its code. It tests a sample of n mutants, which seed selects, and prints each one as it is
 // caught, then the survivors and the share that was caught. It fails if that share is below minimum percent.
-func measure(ctx context.Context, out io.Writer, repo string, n int, seed uint64, minimum int) error {
+// only, if given, has the directories of the packages to mutate and to test.
+func measure(ctx context.Context, out io.Writer, repo string, n int, seed uint64, minimum int, only ...string) error {
 	if n < 1 {
 		return fmt.Errorf("-n is %d: want at least one mutant", n)
 	}
@@ -56,6 +59,7 @@ func measure(ctx context.Context, out io.Writer, repo string, n int, seed uint64
 	if err != nil {
 		return err
 	}
+	w.only = only
 	all, err := w.listMutants(ctx)
 	if err != nil {
 		return err

@@ -62,7 +62,10 @@ func TestOnlyAMutantThatAloneBreaksAPassingTestIsCaught(t *testing.T) {
 		t.Fatal(err)
 	}
 	var out strings.Builder
-	err := measure(t.Context(), &out, repo, 50, 1, 41)
+	if err := measure(t.Context(), &out, repo, 50, 1, 0, "other"); err == nil {
+		t.Errorf("another directory has mutants:\n%s", &out)
+	}
+	err := measure(t.Context(), &out, repo, 50, 1, 41, "./p/")
 	if err == nil || err.Error() != "fewer than 41% were caught" {
 		t.Errorf("got the error %v, want one about the minimum", err)
 	}

@@ -38,7 +38,7 @@ func (w *workspace) listSuites(ctx context.Context) ([]suite, error) {
 			}
 		}
 		isOurs := strings.HasPrefix(line, "gyre/")
-		if isTestBinary := isOurs && strings.HasSuffix(dirs[0], ".test"); isTestBinary {
+		if isOurs && strings.HasSuffix(dirs[0], ".test") && w.includes(strings.TrimSuffix(dirs[0], ".test")) {
 			suites = append(suites, suite{strings.TrimSuffix(dirs[0], ".test"), dirs[1:]})
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"os/exec"
 	"path"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"gyre/internal/mutation"
@@ -20,6 +21,11 @@ type workspace struct {
 	goCache    string // the user's build cache, which the tests share
 	goFlags    string // the user's GOFLAGS
 	schema     mutation.Schema
+	only       []string // the directories of the packages that are mutated and tested; empty means all
+}
+
+func (w *workspace) includes(dir string) bool {
+	return len(w.only) == 0 || slices.ContainsFunc(w.only, func(arg string) bool { return path.Clean(arg) == dir })
 }
 
 // newWorkspace clones the repository in the directory repo into dir.
@@ -60,7 +66,7 @@ func (w *workspace) listMutants(ctx context.Context) (all []mutant, err error) {
 			return nil, err
 		}
 		// The files of the patched standard library count whatever their build constraints say.
-		if !built && !mutation.InStandardLibrary(name) {
+		if !built && !mutation.InStandardLibrary(name) || !w.includes(path.Dir(name)) {
 			continue
 		}
 		source, err := os.ReadFile(filepath.Join(w.clone, name))
