@@ -3,6 +3,7 @@ package trial
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -180,5 +181,21 @@ func TestBudgetIsExhaustedOnceItRefusesATrial(t *testing.T) {
 	}
 	if want := "[false false false false true true]"; fmt.Sprint(got) != want {
 		t.Errorf("got %v, want %s", got, want)
+	}
+}
+
+func TestCacheKeepsVersionsApartWhoseSurplusBugsDiffer(t *testing.T) {
+	p := plantest.Parse(t, restart)
+	cache, runs := countingCache()
+	if slices.Equal(model.SurplusBugs("1.3.3"), model.SurplusBugs("1.1.8")) {
+		t.Fatal("both versions have the same surplus bugs")
+	}
+	for _, version := range []string{"1.3.3", "1.1.8", "1.3.3"} {
+		options := quick(t, "ziti-1.1.8")
+		options.Supposed = play.Supposed{SurplusFixed: true, Version: version}
+		mustRun(t, cache.Run, p, options)
+	}
+	if *runs != 2 {
+		t.Errorf("there were %d runs, want 2", *runs)
 	}
 }

@@ -127,10 +127,32 @@ func TestEachWorseScenarioIsListedOnceBelowOneRowOverAllPairs(t *testing.T) {
 		for _, w := range r.Worse {
 			n, _ := strconv.Atoi(w.Scenario)
 			listed = append(listed, n)
+			if name == "in two measures" {
+				check.Equal(t, name, strings.Join(w.Measures, " "), "reachable creates")
+			}
 		}
 		check.Equal(t, name+": worse", fmt.Sprint(slices.Sorted(slices.Values(listed))), fmt.Sprint(c.worse))
 		check.Equal(t, name+": in the summary", strings.Count(r.Markdown(), ", worse with "), len(c.worse))
 		check.Equal(t, name+": in the text", strings.Count(r.Text(false), ", worse with "), min(len(c.worse), mostShown))
+	}
+}
+
+func TestCureMentionsAScenarioThatMayBeWorse(t *testing.T) {
+	movedRace := func(c Case, n int) bool { return n == 80 && c.Spread == 0 }
+	r, err := Run(t.Context(), Config{
+		Old: behaviour(usual).side(""), New: except(in(0, 59), movedRace, nil).side(""), Cases: numbered(Generated, 200),
+	})
+	check.Must(t, err)
+	check.Equal(t, "rows", verdicts(r.Rows), "cured reachable")
+	if !strings.HasPrefix(r.Rows[0].Note, "It may be worse in 80.") {
+		t.Errorf("the note is %q", r.Rows[0].Note)
+	}
+}
+
+func TestPairDiffersInItsEventsAlone(t *testing.T) {
+	for events, want := range map[uint64]bool{5: false, 6: true} {
+		p := Pair{Old: Observation{Events: 5}, New: Observation{Events: events}}
+		check.Equal(t, fmt.Sprint(events, " events"), p.Differs(), want)
 	}
 }
 
@@ -162,9 +184,11 @@ func TestRunWithoutAVerdictIsNeitherCuredNorBroken(t *testing.T) {
 }
 
 func TestWhatWasNotDecidedDoesNotPass(t *testing.T) {
+	undecided := Observation{Failures: map[string]string{Undecided: ""}, Costs: map[string]uint64{"creates": 120}}
 	for name, c := range map[string]Config{
 		"the budget ends":    {New: except(nil, in(100, 100), nil).side(""), Cases: numbered(Generated, 108)[100:], Budget: 20},
 		"nothing can be run": {New: always(Observation{Skipped: "no"}), Cases: numbered(Generated, 60)},
+		"no run is decided":  {New: always(undecided), Cases: numbered(Generated, 60)},
 		"all runs are cut":   {New: always(Observation{Cut: true}), Cases: numbered(Generated, 60)},
 	} {
 		c.Old = behaviour(usual).side("")

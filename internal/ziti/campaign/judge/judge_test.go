@@ -10,6 +10,7 @@ import (
 	"gyre/checker/verdict"
 	"gyre/internal/testkit/check"
 	"gyre/internal/ziti/campaign/compare"
+	"gyre/internal/ziti/campaign/drill"
 	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/testkit/plantest"
 	"gyre/model"
@@ -123,6 +124,8 @@ func TestObservationLacksWhatIsNotChecked(t *testing.T) {
 	newest, gossip := observe("ziti-2.1.0"), observe("ziti-gossip")
 	check.Equal(t, "the release passes linearizable", newest.Passes("linearizable"), true)
 	check.Equal(t, "gossip passes linearizable", gossip.Passes("linearizable"), false)
+	c.Fix = "S33"
+	check.Equal(t, "the failures with the fix", len(observe("ziti-2.1.0").Failures), 0)
 	check.Equal(t, "bugs", strings.Join(newest.Bugs, ","), "S33")
 	check.Equal(t, "causes", strings.Join(newest.Causes, ","), "ziti-2.1.0 S33")
 }
@@ -170,5 +173,17 @@ func TestRunThatEndsEarlyIsUndecidedUnlessALongerOnePasses(t *testing.T) {
 		check.Must(t, err)
 		check.Equal(t, step, all[0].Fails(compare.Undecided), want)
 		check.Equal(t, step+": converges holds", all[0].Passes("converges"), false)
+	}
+}
+
+func TestDrillIsExcusedOnlyByTheBugsThatItProvokes(t *testing.T) {
+	for provokes, want := range map[string]string{"": "no-excuse", "provokes=S03": "no-excuse", "provokes=S33": "provoked"} {
+		d, err := drill.Parse(plantest.Parse(t, latePolicy), "recovery=1m "+provokes)
+		check.Must(t, err)
+		failure, rulings, err := judge.Drill(d, plantest.Algorithm(t, "ziti-2.1.0"), play.Run)
+		check.Must(t, err)
+		if len(rulings) != 1 || rulings[0].Rule.Name != want || (failure == nil) != (want == "provoked") {
+			t.Errorf("%q: the failure is %+v, with the rulings %v", provokes, failure, rulings)
+		}
 	}
 }
