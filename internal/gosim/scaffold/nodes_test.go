@@ -2,6 +2,7 @@ package scaffold
 
 import (
 	"io"
+	"net/http"
 	"strings"
 	"testing"
 
@@ -72,6 +73,41 @@ http.HandleFunc("GET /notes/{id}", f); http.HandleFunc("DELETE /notes/{id}", f);
 		for _, status := range []int{200, 204, 301, 302, 303, 307, 308} {
 			if e.Role.Writes() && e.Expects(status) != (status < 300) {
 				t.Errorf("%s is wrong about the status %d", e.Route(), status)
+			}
+		}
+	}
+}
+
+func TestRedirectBackToADraftedFormIsNoSuccess(t *testing.T) {
+	p, err := Propose(writeProject(t, map[string]string{"main.go": mainWith("", `http.HandleFunc("POST /signup", f)
+http.HandleFunc("POST /session", f); http.HandleFunc("GET /login", f); http.ListenAndServe(":80", nil)`),
+	}), io.Discard)
+	check.Must(t, err)
+	file, err := hurl.Parse("f", p.Files[1].Text)
+	check.Must(t, err)
+	for _, c := range []struct {
+		status          int
+		location        string
+		signsUp, logsIn bool
+	}{
+		{200, "", true, true},
+		{303, "/home", true, true},
+		{302, "/home?from=/login", true, true},
+		{302, "/login/done", true, true},
+		{302, "/login", true, false},
+		{303, "login?error=1", true, false},
+		{302, "http://n1:80/session", true, false},
+		{301, "/session/", true, false},
+		{302, "http://n1:80/signup", false, true},
+		{307, "/home", false, false},
+	} {
+		response := &hurl.Response{Response: &http.Response{StatusCode: c.status, Header: http.Header{}}}
+		if c.location != "" {
+			response.Header.Set("Location", c.location)
+		}
+		for i, want := range []bool{c.signsUp, c.logsIn} {
+			if e := file.Entries[i]; (e.Check(response, nil).Mismatch == "") != want {
+				t.Errorf("%s is wrong about %d %s", e.Route(), c.status, c.location)
 			}
 		}
 	}

@@ -3,6 +3,7 @@ package scaffold
 import (
 	"cmp"
 	"fmt"
+	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -16,6 +17,7 @@ import (
 var (
 	healthCheck    = regexp.MustCompile(`/(health|read[iy]|ping$)`)
 	loginRoute     = regexp.MustCompile(`(?i)/((log|sign)[-_]?in|sessions?|tokens?|auth(enticate|entication)?)/?$`)
+	loginPage      = regexp.MustCompile(`(?i)/(log|sign)[-_]?in/?$`)
 	registerRoute  = regexp.MustCompile(`(?i)/(register|sign[-_]?up)/?$`)
 	usersRoute     = regexp.MustCompile(`/users/?$`)
 	verbSegment    = regexp.MustCompile(`(?i)/(create|add|new|get|update|edit|delete|remove)\b`)
@@ -101,12 +103,20 @@ func draftRequests(c *command, routes []route) File {
 	return File{Path: requestsFile, Text: strings.TrimSpace(d.file.String()) + "\n", Summary: summary}
 }
 
-// A redirect acknowledges no change, since a follower sends one in place of making it. Only the forms for signing up
-// and logging in may end in one, and not in a 307 or 308, which ask for the request to be repeated.
-const (
-	succeeds = "HTTP *\n[Asserts]\nstatus < 300"
-	admits   = "HTTP *\n[Asserts]\nstatus < 304"
-)
+// A redirect acknowledges no change, since a follower sends one in place of making it.
+const succeeds = "HTTP *\n[Asserts]\nstatus < 300"
+
+// admits returns the asserts of a form for signing up or logging in, which may end in a redirect to another page. A 307
+// or a 308 asks for the request to be repeated. So does a redirect to one of the form's own paths: a service sends it
+// after a wrong password, and a follower to name its leader. The last segments of the paths have only letters, - and _.
+func admits(ownPaths ...string) string {
+	var names []string
+	for _, own := range ownPaths {
+		names = append(names, path.Base(own))
+	}
+	return fmt.Sprintf("HTTP *\n[Asserts]\nstatus < 304\nheader \"Location\" not matches \"^([^?]*/)?(%s)/?([?]|$)\"",
+		strings.Join(slices.Compact(names), "|"))
+}
 
 func (d *draft) addLogin() {
 	isPlain := func(pattern *regexp.Regexp) func(string) bool {
@@ -123,7 +133,7 @@ func (d *draft) addLogin() {
 	if ok {
 		d.setup = register
 		d.add("# gyre: setup", "# TODO: check the body that creates a user.", "POST {{service}}"+register.path,
-			d.guessBody(register).format("gyreuser", ""), admits)
+			d.guessBody(register).format("gyreuser", ""), admits(register.path))
 	}
 	capture := "" // Without a token, the session is in a cookie.
 	if scheme := d.authorizationScheme(); scheme != "" {
@@ -131,8 +141,12 @@ func (d *draft) addLogin() {
 		inMaps := d.literals(regexp.MustCompile(`^access_?[tT]oken$`))
 		capture = captureFirst("token", append(inMaps, d.guessKey(body{}, "accesstoken", "token"))[0])
 	}
+	pages := []string{login.path}
+	if page, ok := d.find("GET", isPlain(loginPage)); ok {
+		pages = append(pages, page.path)
+	}
 	d.add("# gyre: login", "# TODO: log in as a user that exists.", "POST {{service}}"+login.path,
-		d.guessBody(login).format("gyreuser", ""), admits, capture)
+		d.guessBody(login).format("gyreuser", ""), admits(pages...), capture)
 }
 
 // authorizationScheme returns the word that the service expects before a token, or "" if it seems to have no tokens.

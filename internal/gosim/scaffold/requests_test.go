@@ -10,7 +10,7 @@ import (
 	"gyre/internal/testkit/check"
 )
 
-var boilerplate = regexp.MustCompile(`(?m)^(# (TODO|Each|This|gyre: route).*|HTTP .*|\[[A-Z]\w+\]|status <.*|body contains.*|)\n`)
+var boilerplate = regexp.MustCompile(`(?m)^(# (TODO|Each|This|gyre: route).*|HTTP .*|\[[A-Z]\w+\]|(status|header|body) .*|)\n`)
 
 func TestChangesAreDrafted(t *testing.T) {
 	const decode = "func(w W, r R) { var in book; decode(r, &in, validate) }"
