@@ -133,6 +133,10 @@ type Failure[C any] struct {
 	// Deciding names the operations whose order decides the failure, if Explain has found them.
 	Deciding []finding.Operation
 
+	// Retracted is set by Shrink if the failure came from a cheap form of its run, and the real run does not have it. It
+	// holds what that run has shown instead, of which Failures, Err and Merge count.
+	Retracted *Result[C]
+
 	// These are for the failure of a replay.
 	Outdated bool // the file no longer fits the code exactly, and should get this case
 	Renamed  bool // it is probably the file's finding, although an edit of the code has changed its cause

@@ -375,7 +375,7 @@ func (c *Campaign[C]) examine(q *inquiry[C]) {
 		c.withinGrace(func(ctx context.Context) { c.searcher.Shrink(ctx, q.Failure, func() { c.checkpoint(q) }) })
 		q.shrunk = true
 	}
-	if c.ledger.Ignores(&q.Occurrence) {
+	if q.Retracted != nil || c.ledger.Ignores(&q.Occurrence) {
 		return
 	}
 	f := c.ledger.Judge(q.Occurrence)
@@ -400,7 +400,9 @@ func (c *Campaign[C]) afterExamining(q *inquiry[C]) {
 	if !q.OnBase && !c.Deadline().IsZero() {
 		c.investigatedFor += q.took / time.Duration(max(c.Workers, 1))
 	}
-	if !c.drops(q) || q.draft != "" || q.file != nil {
+	if q.Retracted != nil {
+		c.retract(q)
+	} else if !c.drops(q) || q.draft != "" || q.file != nil {
 		c.conclude(q)
 	}
 	delete(c.busy, q.key)
@@ -412,6 +414,31 @@ func (c *Campaign[C]) afterExamining(q *inquiry[C]) {
 		}
 	}
 	c.commitRuns()
+}
+
+// retract forgets a failure that its subject has taken back, and records the result that replaces it.
+func (c *Campaign[C]) retract(q *inquiry[C]) {
+	defer q.close()
+	q.stage, q.isSettled = settled, true
+	c.removeDraft(q)
+	if c.ctx.Err() != nil { // The real run may have been interrupted.
+		q.needsRepeat()
+	}
+	if c.drops(q) {
+		return
+	}
+	r := q.Retracted
+	if r.Err == nil && r.Merge != nil {
+		r.Err = r.Merge(r)
+	}
+	if r.Err != nil {
+		c.stop(r.Err)
+		return
+	}
+	q.run.open += len(r.Failures)
+	for _, f := range r.Failures {
+		c.triage(&inquiry[C]{Failure: f, run: q.run})
+	}
 }
 
 // conclude records a failure that has been examined.

@@ -2,8 +2,10 @@ package program
 
 import (
 	"context"
+	"fmt"
 	"os"
 	"path/filepath"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -119,9 +121,113 @@ func TestSearchWaitsInFullOnlyForWhatIsNew(t *testing.T) {
 	}
 	findings, longWaits := search(sim.Hour, "")
 	check.Equal(t, "findings of a dead service", findings, 1)
-	check.Equal(t, "full waits, for the cause and for its shrunk scenario", longWaits, 2)
+	check.Equal(t, "full waits for its cause", longWaits, 1)
 	findings, _ = search(5*sim.Minute, "")
 	check.Equal(t, "findings of a slow service", findings, 0)
 	_, longWaits = search(sim.Hour, "known")
 	check.Equal(t, "each excused failure has had the full wait", longWaits > 5, true)
+}
+
+// waitingCampaign returns a campaign whose service, after a crash, is away for the time that recovery returns. If it
+// comes back in time, and afterwards is not nil, that completes the run.
+func waitingCampaign(t *testing.T, recovery func(*scenario.Plan) sim.Duration, afterwards func(*expect.Judge),
+) (c *testCampaign, fullWaits *atomic.Int64) {
+	p := newProject(t)
+	p.write("r.hurl", "GET {{service}}/")
+	base, err := scenario.Parse(p.path("s.txt"), "host a runs ./a\nclient c sends r.hurl to http://a\n"+
+		"faults crash,pause\noutages up to 10s\nsettle 5s")
+	check.Must(t, err)
+	base.Programs.Checked, fullWaits = true, new(atomic.Int64)
+	run := func(plan *scenario.Plan) (*expect.Outcome, error) {
+		j, wait := expect.New(plan, sim.New[world.Message](sim.Config{})), sim.Duration(0)
+		if plan.HasDirective("crash") {
+			wait = min(recovery(plan), plan.Patience())
+		}
+		if wait == scenario.DefaultMaxBackoff {
+			fullWaits.Add(1)
+		}
+		if wait == plan.Patience() {
+			j.Violate(&expect.Violation{Property: requests.Recovers, Host: "c", Class: "GET /"})
+		} else if wait > 0 && afterwards != nil {
+			afterwards(j)
+		}
+		o := j.Finish(false)
+		o.Virtual = plan.End().Sub(0) + plan.TimeToSettle() + wait
+		return o, nil
+	}
+	return &testCampaign{Subject: Subject{
+		Search: Search{Base: base, First: 1, Count: 10, Workers: 4, runPlan: run}, Scenario: p.path("s.txt"),
+	}}, fullWaits
+}
+
+func savedFindings(t *testing.T, c *testCampaign) []string {
+	files, err := filepath.Glob(filepath.Join(filepath.Dir(c.Scenario), "s-found*"))
+	check.Must(t, err)
+	return files
+}
+
+func TestWorkersShareTheFullWaitOfACause(t *testing.T) {
+	c, fullWaits := waitingCampaign(t, func(*scenario.Plan) sim.Duration { return sim.Hour }, nil)
+	r, err := c.Run(t.Context())
+	check.Must(t, err)
+	check.Equal(t, "findings and files", []int{len(r.Findings), len(savedFindings(t, c))}, []int{1, 1})
+	check.Equal(t, "full waits", fullWaits.Load(), int64(1))
+}
+
+func TestFullWaitReplacesWhatTheShortOneHasShown(t *testing.T) {
+	slow := func(*scenario.Plan) sim.Duration { return 3 * sim.Minute }
+	needsPause := func(p *scenario.Plan) sim.Duration {
+		if p.HasDirective("pause") {
+			return sim.Hour
+		}
+		return slow(p)
+	}
+	lose := func(j *expect.Judge) {
+		j.Violate(&expect.Violation{Property: requests.WritesStay, Host: "c", Class: "GET /"})
+	}
+	for name, want := range map[string]struct {
+		recovery   func(*scenario.Plan) sim.Duration
+		afterwards func(*expect.Judge)
+		causes     []string
+		gaps       int
+	}{
+		"a slow service":           {slow, nil, nil, 0},
+		"a loss after a long time": {slow, lose, []string{requests.WritesStay + " [crash]"}, 0},
+		"no verdict in the end":    {slow, func(j *expect.Judge) { j.Outcome.Undecided = "too late" }, nil, 1},
+		"slow only once shrunk":    {needsPause, nil, []string{requests.Recovers + " [crash pause]"}, 0},
+	} {
+		c, _ := waitingCampaign(t, want.recovery, want.afterwards)
+		// Only the scenario as written crashes, so no later run can make up for a mistake in that one.
+		written, err := scenario.Parse(c.Scenario, "host a runs ./a\nclient c sends r.hurl to http://a\n"+
+			"faults none\n1s crash a for=1s\n3s pause a for=1s\nsettle 5s")
+		check.Must(t, err)
+		written.Programs.Checked = true
+		c.Base, c.Count = written, 1
+		r, err := c.Run(t.Context())
+		check.Must(t, err)
+		var causes []string
+		for _, f := range r.Reproducers {
+			causes = append(causes, fmt.Sprintf("%s %v", f.Violation.Property, f.Identity.Needs))
+		}
+		check.Equal(t, name+": causes", causes, want.causes)
+		check.Equal(t, name+": files and gaps", []int{len(savedFindings(t, c)), len(c.gaps)}, []int{len(causes), want.gaps})
+	}
+}
+
+func TestFailureIsConfirmedEvenWithoutTimeToShrinkIt(t *testing.T) {
+	for recovery, findings := range map[sim.Duration]int{sim.Hour: 1, 3 * sim.Minute: 0} {
+		synctest.Test(t, func(t *testing.T) {
+			c, _ := waitingCampaign(t, func(*scenario.Plan) sim.Duration {
+				time.Sleep(time.Minute)
+				return recovery
+			}, nil)
+			c.Workers = 1
+			driver, err := c.NewCampaign()
+			check.Must(t, err)
+			driver.For, driver.Grace = time.Second, time.Second
+			r, err := c.Subject.Run(t.Context())
+			check.Must(t, err)
+			check.Equal(t, "findings and files", []int{len(r.Findings), len(savedFindings(t, c))}, []int{findings, findings})
+		})
+	}
 }

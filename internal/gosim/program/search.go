@@ -44,6 +44,8 @@ type Search struct {
 	runPlan func(p *scenario.Plan) (*expect.Outcome, error) // replaces real runs in tests
 	// failsAnyway reports whether a violation needs no confirmation by the full wait. If it is nil, all runs have that.
 	failsAnyway func(context.Context, trial, *expect.Violation) bool
+	// mayConfirmLater, which may be nil, reports whether that confirmation can wait until the failure has been shrunk.
+	mayConfirmLater func(trial) bool
 	// confirming, which may be nil, returns the context for that confirmation, given that of the search.
 	confirming  func(context.Context) (ctx context.Context, release func())
 	keepsEvents bool // see Finding.events
@@ -55,7 +57,8 @@ type trial struct {
 	plan *scenario.Plan
 	err  error
 
-	hasCause map[string]bool // as in Case; may be nil
+	hasCause    map[string]bool // as in Case; may be nil
+	provisional *provisional    // nil unless its failures have yet to be confirmed
 
 	isLongOutage  bool // it is one of the runs of Search.tryLongOutage
 	isInterleaved bool // it is that of Search.tryInterleaved
@@ -193,7 +196,7 @@ func (s *Search) trySeed(ctx context.Context, seed sim.Seed, target finding.Caus
 		case len(p.Interleaved) > len(s.Base.Interleaved):
 			trials = append(trials, s.tryInterleaved(ctx, p))
 		default:
-			trials = append(trials, s.tryBriefly(ctx, p))
+			trials = append(trials, s.tryProvisionally(ctx, p, "seed "+seed.String()))
 		}
 	}
 	return trials
@@ -231,7 +234,14 @@ func (s *Search) Unmet() []assertion.Assertion {
 // If the clients have long waited in vain, it shrinks with a short wait, and confirms the result with the full one. The
 // smaller plan may only be slow to recover, and then it begins again with a longer wait.
 func (s *Search) Reduce(ctx context.Context, f *Finding) {
-	for _, patience := range []sim.Duration{shortPatience, 5 * shortPatience} {
+	s.reduceWithPatiences(ctx, f, shrinkingPatiences())
+}
+
+func shrinkingPatiences() []sim.Duration { return []sim.Duration{shortPatience, 5 * shortPatience} }
+
+// reduceWithPatiences tries the given waits in turn, and then the full one.
+func (s *Search) reduceWithPatiences(ctx context.Context, f *Finding, patiences []sim.Duration) {
+	for _, patience := range patiences {
 		if hasOutwaited(f.Plan, f.Outcome, patience) && s.reduceWithPatience(ctx, f, patience) {
 			return
 		}

@@ -61,6 +61,7 @@ type Subject struct {
 	answered history.Share     // of the operations in the runs of the seeds
 	seedsOf  map[string]uint64 // how many seeds have shown each finding, by its ID
 
+	waits         confirmations
 	draft         Draft
 	longestOutage sim.Duration // of the long outages whose runs had a verdict
 }
@@ -74,6 +75,8 @@ type Case struct {
 	misfit   string          // why a run proves nothing about the saved finding; empty if that fits the scenario
 	obsolete bool            // it cannot run, since the scenario lacks its hosts or forbids its faults
 	hasCause map[string]bool // the answers of HasCause that a worker has prepared, by the text of the cause
+
+	provisional *provisional // as in trial
 }
 
 // SubjectName implements campaign.Named.
@@ -153,6 +156,7 @@ func (s *Subject) acceptCommand(reason string) string {
 // Run runs the campaign. Canceling ctx ends it early. The result has what was learned until the end, even if there is
 // an error.
 func (s *Subject) Run(ctx context.Context) (*Result, error) {
+	s.waits.ctx, s.mayConfirmLater = ctx, s.canConfirmLater
 	s.confirming = func(search context.Context) (context.Context, func()) { return s.pastTimeLimit(ctx, search) }
 	report, err := s.campaign.Run(ctx)
 	s.result.Report, s.result.Reproducers = *report, map[string]*Reproducer{}
@@ -324,7 +328,7 @@ func (s *Subject) Unfinished() []campaign.Problem {
 	// A search that has ended before its time has done so for a finding or an error, which says more. But a finding that
 	// is then accepted does not.
 	switch {
-	case hasSeeds && !s.decided: // No waiver covers this, because nothing has been checked.
+	case hasSeeds && !s.decided && !s.waits.hasVerdict.Load(): // No waiver covers this, because nothing has been checked.
 		problems = append(problems, campaign.Problem{
 			Outcome: cli.Inconclusive, Reason: "no seed could be checked", Remedy: "Change the scenario or the programs.",
 		})

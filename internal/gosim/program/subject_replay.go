@@ -49,6 +49,7 @@ func (s *Subject) Decode(file *finding.Saved) (*Case, error) {
 		return nil, fmt.Errorf("%s: its cause line is damaged (remove it, and the finding gets a new one)", file.Path)
 	}
 	p.Target, p.Accepted, file.Package = file.Cause, file.Accepted, s.groupOf(p)
+	s.waits.saved = append(s.waits.saved, file.Cause)
 	c := &Case{Finding: &Finding{Plan: p.CollectingAll()}}
 	if s.Base != nil {
 		c = refit(s.Base, p)

@@ -89,7 +89,7 @@ func (s *Subject) runWithoutFaults(ctx context.Context) caseResult {
 }
 
 func (s *Subject) runAsWritten(ctx context.Context) caseResult {
-	t := s.tryBriefly(ctx, s.Base.Clone())
+	t := s.tryProvisionally(ctx, s.Base.Clone(), "the scenario as written")
 	return caseResult{Failures: s.failuresOf(ctx, t), Merge: func(*caseResult) error {
 		if ctx.Err() == nil {
 			s.gaps = append(s.gaps, t.gaps("the scenario as written")...)
@@ -178,7 +178,7 @@ func (s *Subject) tally(seed sim.Seed, trials []trial) progress {
 	added.Seeds, added.Virtual, added.Outage = 1, virtual, outage
 	added.Requests = requestsOf(trials)
 	s.result.Requests.Add(added.Requests)
-	added.Gaps, added.Decided = gaps, trials[0].err == nil && trials[0].Undecided == ""
+	added.Gaps, added.Decided = gaps, trials[0].err == nil && trials[0].Undecided == "" && trials[0].provisional == nil
 	s.longestOutage = max(s.longestOutage, outage)
 	// A seed may have only a part of the workload, or keep the operator from all of it. Whether the whole workload tests
 	// the operator is decided by the scenario as written.
@@ -213,6 +213,7 @@ func (s *Subject) commit(seed sim.Seed, added progress, failures []*failure) err
 			added.Failed = &seed
 		}
 	}
+	added.Decided = added.Decided || s.waits.hasVerdict.Load()
 	s.result.Seeds++
 	s.result.Virtual += added.Virtual
 	s.result.IsUntested = slices.ContainsFunc(s.gaps, func(g gap) bool { return g.Kind == expect.Untested })
@@ -248,7 +249,7 @@ func (s *Subject) newFailure(t trial, v *expect.Violation) *failure {
 	if s.Corpus != "" { // a file in the corpus names the scenario that it comes from
 		found.Plan.Origin = cmp.Or(found.Plan.Origin, found.Plan.File)
 	}
-	f := &failure{Case: &Case{Finding: found, hasCause: map[string]bool{}}}
+	f := &failure{Case: &Case{Finding: found, hasCause: map[string]bool{}, provisional: t.provisional}}
 	maps.Copy(f.Case.hasCause, t.hasCause)
 	f.Cause, f.Subject, f.Package = v.Cause, t.plan.ScenarioName(), s.groupOf(t.plan)
 	if v.Property == scenario.Failed {
@@ -288,7 +289,11 @@ func (s *Subject) Shrink(ctx context.Context, f *campaign.Failure[*Case], checkp
 			checkpoint()
 		}
 	}
-	search.Reduce(ctx, f.Case.Finding)
+	if f.Case.provisional != nil {
+		s.shrinkProvisional(ctx, &search, f)
+	} else {
+		search.Reduce(ctx, f.Case.Finding)
+	}
 	// Only a timeout counts as unfinished. A budget of runs ends at the same plan every time, so the faults of that plan
 	// identify the cause as well as a minimal plan would.
 	f.Case.Stopped = f.Case.Stopped && ctx.Err() != nil
