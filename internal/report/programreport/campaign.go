@@ -82,7 +82,7 @@ func (p *Printer) Shrinking(f *program.Finding) {
 func (p *Printer) Explaining(runs int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	ShowExplaining(p.Live, runs)
+	showExplaining(p.Live, runs)
 }
 
 // Found prints a finding with its explanation. One that has just been shrunk also has its whole scenario, so that it is

@@ -32,8 +32,8 @@ func printExplanation(w io.Writer, e *explain.Explanation) {
 	fmt.Fprint(w, e.Text("  ", cli.Width(cli.PageWidth)))
 }
 
-// ShowExplaining shows the progress of an explanation.
-func ShowExplaining(l *cli.Live, runs int) {
+// showExplaining shows the progress of an explanation.
+func showExplaining(l *cli.Live, runs int) {
 	l.Show(func() string { return "explaining the failure  " + cli.Plural(runs, "run") })
 }
 

@@ -67,7 +67,7 @@ func TestShrinkingSavesEachNewScenarioUntilAnError(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "out")
 	file := filepath.Join(dir, "found.txt")
 	var failed error
-	save := Shrinking(cli.NewLive(io.Discard, false), file, &failed)
+	save := Shrinking(NewPrinter(io.Discard, cli.NewLive(io.Discard, false), false), file, &failed)
 	for _, step := range []struct {
 		name, settle           string
 		hasDir, saved, failing bool

@@ -13,10 +13,10 @@ import (
 
 // Shrinking returns a callback for program.Search.Smaller. It shows progress and saves each smaller scenario to
 // the file to, so that an interrupt loses nothing. The first write error is stored in *failed and ends the saving.
-func Shrinking(l *cli.Live, to string, failed *error) func(f *program.Finding) {
+func Shrinking(p *Printer, to string, failed *error) func(f *program.Finding) {
 	saved := ""
 	return func(f *program.Finding) {
-		showShrinking(l, f)
+		p.Shrinking(f)
 		if text := f.TextAt(to); text != saved && *failed == nil {
 			saved, *failed = text, safefile.Replace(to, text)
 		}

@@ -115,9 +115,10 @@ func (s *programsScenario) explain(cmd *cobra.Command, outcome *expect.Outcome) 
 	}
 	ctx, stop := cli.Interruptible(cmd.ErrOrStderr(), "showing what is known so far", "the failure is not explained")
 	defer stop()
-	progress := cli.NewLive(cmd.ErrOrStderr(), true /* also without a terminal */)
-	defer progress.Clear()
-	e := program.Explain(ctx, s.plan, outcome, func(runs int) { programreport.ShowExplaining(progress, runs) })
+	var e *explain.Explanation
+	withProgress(cmd, true /* also without a terminal */, func(progress *programreport.Printer) {
+		e = program.Explain(ctx, s.plan, outcome, progress.Explaining)
+	})
 	switch {
 	case s.name == textfile.StandardInput:
 		return e

@@ -85,17 +85,14 @@ func (s *programsScenario) runOnce(cmd *cobra.Command, f *subject.RunFlags, obse
 	if s.name != textfile.StandardInput {
 		run.File = s.name
 	}
-	if run.Draft, err = dryRun(cmd.Context(), p); err != nil {
-		return nil, err
-	}
-	if err := sandbox.Enter(); err != nil { // Only the process in the sandbox shows progress.
+	if err := sandbox.Enter(); err != nil {
 		return nil, cli.Exit(cli.BadUsage, err)
 	}
-	progress := programreport.NewPrinter(io.Discard, cli.NewLive(cmd.ErrOrStderr(), p.HasRequests()), f.JSON)
-	stopProgress := progress.KeepAlive()
-	run.Outcome, err = runPrograms(p, observers...)
-	stopProgress()
-	progress.Live.Clear()
+	withProgress(cmd, p.HasRequests(), func(*programreport.Printer) {
+		if run.Draft, err = dryRun(cmd.Context(), p); err == nil {
+			run.Outcome, err = runPrograms(p, observers...)
+		}
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -108,12 +105,24 @@ func (s *programsScenario) runOnce(cmd *cobra.Command, f *subject.RunFlags, obse
 	if !f.Twice {
 		return run, nil
 	}
-	divergence, err := runLog.Again(program.Run, p, run.Outcome)
+	var divergence string
+	withProgress(cmd, p.HasRequests(), func(*programreport.Printer) {
+		divergence, err = runLog.Again(program.Run, p, run.Outcome)
+	})
 	if err == nil && divergence != "" {
 		err = cli.Exit(cli.Nondeterministic,
 			fmt.Errorf("nondeterminism: two runs of %s, seed %s, diverge here:\n%s", p.Name, p.Seed, divergence))
 	}
 	return run, err
+}
+
+// withProgress calls work, and shows the elapsed time whenever that has long shown nothing on its printer. The caller
+// must have entered the sandbox, or else the process that waits outside would show progress too.
+func withProgress(cmd *cobra.Command, alsoWithoutTerminal bool, work func(*programreport.Printer)) {
+	printer := programreport.NewPrinter(io.Discard, cli.NewLive(cmd.ErrOrStderr(), alsoWithoutTerminal), false)
+	defer printer.Live.Clear()
+	defer printer.KeepAlive()()
+	work(printer)
 }
 
 // printLastLines prints the end of a trace, if there is one.

@@ -12,6 +12,7 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/gosim/program"
 	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/gosim/sandbox"
 	"gyre/internal/report/programreport"
 	"gyre/internal/safefile"
 	"gyre/internal/textfile"
@@ -29,13 +30,17 @@ func (ps *programsScenario) Shrink(cmd *cobra.Command, f *subject.ShrinkFlags) e
 	}
 	outPath := shrunkProgramsPath(p, path, f.Out)
 	const alsoWithoutTerminal = true
-	w, progress := cmd.OutOrStdout(), cli.NewLive(cmd.ErrOrStderr(), alsoWithoutTerminal)
+	w := cmd.OutOrStdout()
 	originalSteps := len(p.Steps)
 	p, err := resumeShrinking(p, path, outPath)
 	if err != nil {
 		return err
 	}
-	found, err := reproduceProgramsFailure(p, path)
+	if err := sandbox.Enter(); err != nil {
+		return cli.Exit(cli.BadUsage, err)
+	}
+	var found *program.Finding
+	withProgress(cmd, alsoWithoutTerminal, func(*programreport.Printer) { found, err = reproduceProgramsFailure(p, path) })
 	if err != nil {
 		return err
 	}
@@ -46,11 +51,11 @@ func (ps *programsScenario) Shrink(cmd *cobra.Command, f *subject.ShrinkFlags) e
 	ctx, stop := cli.Interruptible(cmd.ErrOrStderr(), "the best so far is saved", "the best so far is saved")
 	defer stop()
 	var saveErr error
-	showAndSave := programreport.Shrinking(progress, outPath, &saveErr)
-	search := program.Search{Base: p, Budget: f.Budget, Reseed: true}
-	search.Smaller = showAndSave
-	search.Reduce(ctx, found) // shrinks found in place
-	progress.Clear()
+	withProgress(cmd, alsoWithoutTerminal, func(progress *programreport.Printer) {
+		search := program.Search{Base: p, Budget: f.Budget, Reseed: true}
+		search.Smaller = programreport.Shrinking(progress, outPath, &saveErr)
+		search.Reduce(ctx, found) // shrinks found in place
+	})
 	if text := found.TextAt(outPath); saveErr == nil && !hasScenario(outPath, text) {
 		saveErr = safefile.Replace(outPath, text)
 	}
