@@ -33,22 +33,34 @@ func TestWorseBugsOfTheExamplesNeverHold(t *testing.T) {
 		{"checkout", "checkout", "main.go", "key := r.", "<-r.Context().Done(); key := r.",
 			command.ExitInconclusive, "no progress at all"},
 		{"raft", "kv", "server.go", "s.get(rest)", `s.get("")`, command.ExitViolated, "linearizable"},
+		{"raft", "kv", "server.go", "s.values[key] = value", "_, _ = key, value", command.ExitViolated, "linearizable"},
 		{"raft", "kv", "server.go", "r.State() != raft.Leader", "true", command.ExitViolated, "succeeds"},
 		{"outbox", "outbox", "relay.go", "SELECT last_sent", "SELECT last_sent + 1000000", command.ExitViolated, "expect set"},
+		{"tickets", "tickets", "main.go", "buyer IS NULL ORDER", "true ORDER", command.ExitViolated, "at most one claim"},
 	} {
 		t.Run(c.example, func(t *testing.T) {
-			if c.example == "outbox" {
+			if c.example == "outbox" || c.example == "tickets" {
 				programtest.NeedServer(t, "postgres")
 			}
 			p := userProject{t, t.TempDir()}
 			check.Must(t, os.CopyFS(p.dir, os.DirFS(filepath.Join(checkout, "examples", c.example))))
-			replace := func(file, old, replacement string) {
+			replace := func(file, old, replacement string) (found bool) {
 				text, err := os.ReadFile(filepath.Join(p.dir, file))
 				check.Must(t, err)
 				p.write(file, strings.Replace(string(text), old, replacement, 1))
+				return strings.Contains(string(text), old)
 			}
 			replace("go.mod", "=> ../..", "=> "+checkout)
-			replace(c.file, c.old, c.worse)
+			if !replace(c.file, c.old, c.worse) {
+				t.Fatalf("%s no longer has %q", c.file, c.old)
+			}
+			if c.example == "tickets" { // The example has no scenario. In this one, three buyers want the only ticket.
+				replace("schema.sql", "1000", "1")
+				p.write("requests.hurl", "# gyre: claim 3\nPOST {{service}}/buy?buyer={{claimant}}\nHTTP 200\n")
+				p.write("tickets.txt", "host db runs postgres\nschema schema.sql on db\n"+
+					"host svc runs DATABASE_URL=postgres://postgres@db/postgres?sslmode=disable ./tickets\n"+
+					"client c1 sends requests.hurl to http://svc:8080\nsettle 2s\n")
+			}
 			p.gyre("build -ldflags=-w -o "+c.program+" .", command.ExitOK, "")
 			p.gyre("run --no-explain "+c.example+".txt", c.code, c.want)
 		})

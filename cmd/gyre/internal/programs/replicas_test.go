@@ -34,7 +34,6 @@ func TestVerdictNamesWhatOnlyAPromiseWouldCheck(t *testing.T) {
 	p, scenario := mirrorProject(t)
 	for _, c := range []struct{ variables, lines, unchecked, promise, violated string }{
 		{"BUG=copies-nothing ON=n2,n3", "", "replication", statedReplicas, "replicas agree"},
-		{"BUG=refuses ON=n2,n3", statedReplicas, "replication", "readers http://n1..n3", "the service recovers"},
 		{"BUG=upserts ON=n1", "", "updates after deletes", "final-deletes note", "a deleted object stays gone"},
 	} {
 		scenario(c.variables, c.lines)
@@ -42,6 +41,18 @@ func TestVerdictNamesWhatOnlyAPromiseWouldCheck(t *testing.T) {
 		scenario(c.variables, c.lines+c.promise)
 		p.gyre("run s.txt --no-explain", command.ExitViolated, "violated "+c.violated)
 	}
+}
+
+func TestOnlyTheScenarioExcusesNodesThatRefuseReads(t *testing.T) {
+	p, scenario := mirrorProject(t)
+	const refusing, unknown = "BUG=refuses ON=n2,n3", "reads are refused at http://n2, http://n3"
+	scenario(refusing, statedReplicas+"faults pause")
+	p.gyre("run s.txt", command.ExitInconclusive, unknown)
+	p.gyre("fuzz s.txt --seeds 1..1", command.ExitInconclusive, unknown)
+	scenario(refusing, statedReplicas+"readers http://n1")
+	p.gyre("run s.txt", command.ExitOK, "; not checked: replication")
+	scenario(refusing, statedReplicas+"readers http://n1..n3")
+	p.gyre("run s.txt --no-explain", command.ExitViolated, "violated the service recovers")
 }
 
 func TestWorseReplicasNeverHold(t *testing.T) {
@@ -54,14 +65,14 @@ func TestWorseReplicasNeverHold(t *testing.T) {
 		}
 		for _, bug := range strings.Fields("copies-some copies-nothing keeps-deleted keeps-old-text hangs refuses") {
 			for _, degree := range []string{"ON=n3 FROM=5s", "ON=n3", "ON=n2,n3"} {
-				// Shards behave in the same way, and so do followers that leave reads to their leader.
-				mayBeRight := !strings.Contains(degree, "FROM") && bug == "copies-nothing" && lines == "" ||
-					bug == "refuses" && (lines == "" || degree == "ON=n2,n3")
 				t.Log(lines, bug, degree)
 				scenario("BUG="+bug+" "+degree, lines)
-				if mayBeRight {
+				switch {
+				case bug == "copies-nothing" && lines == "" && !strings.Contains(degree, "FROM"): // These may be shards.
 					p.gyre("run s.txt", command.ExitOK, "; not checked: replication")
-				} else {
+				case bug == "refuses" && (lines == "" || degree == "ON=n2,n3"): // These may leave reads to their leader.
+					p.gyre("run s.txt", command.ExitInconclusive, "reads are refused at")
+				default:
 					p.gyre("run s.txt --no-explain", command.ExitViolated, "")
 				}
 			}

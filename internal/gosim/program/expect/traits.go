@@ -86,6 +86,20 @@ func (j *Judge) readers(sets [][]string) []string {
 	return all
 }
 
+// withholders returns the nodes that only their own refusals excuse from serving reads. No experiment tells such a
+// follower from a node that has never worked, so the scenario has to.
+func (j *Judge) withholders(t scenario.Traits) (nodes []string) {
+	if !t.HasLearnedReaders() {
+		return nil
+	}
+	for _, c := range j.senders {
+		nodes = append(nodes, c.Withholders...)
+	}
+	return slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(nodes))), func(node string) bool {
+		return j.plan.MayBeDown(node) || slices.Contains(t.Readers, node)
+	})
+}
+
 // uncompared returns the nodes of a file whose data is compared with that of no other.
 func (j *Judge) uncompared(c *requests.Checker) []string {
 	p := j.plan

@@ -78,6 +78,9 @@ func (t Traits) Or(other Traits) Traits {
 // HasLearnedDeletes reports whether FinalDeletes comes from a dry run.
 func (t Traits) HasLearnedDeletes() bool { return t.learnedDeletes }
 
+// HasLearnedReaders reports whether Readers comes from a dry run.
+func (t Traits) HasLearnedReaders() bool { return t.learnedReaders }
+
 // ReadersAmong returns those of some nodes that serve reads.
 func (t Traits) ReadersAmong(nodes []string) []string {
 	return slices.DeleteFunc(slices.Clone(nodes), func(node string) bool { return !slices.Contains(t.Readers, node) })

@@ -21,6 +21,7 @@
 //	replicas URL...                 in a dry run, these nodes have all of the client's objects (third model)
 //	shares URL...                   in a dry run, these nodes have a write in common
 //	declines URL                    in a dry run, this node refuses or redirects reads
+//	withholds URL                   in a dry run, it refuses them in a way that a broken node would too
 //	final NAME                      in a dry run, an update of such an object has had no effect after its delete
 //	sent N STATUS COUNT             the number of such responses since the last line like this
 //	done

@@ -114,6 +114,7 @@ func (c *client) probeSharing() {
 	}
 	c.timeout = usualTimeout
 	deadline := time.Now().Add(patience)
+	var surveys []map[string]conduct
 	for _, home := range c.Nodes {
 		seen := c.survey(home)
 		isInDoubt := func(node string) bool { return !seen[node].finds || seen[node].refuses }
@@ -125,11 +126,34 @@ func (c *client) probeSharing() {
 			seen = c.survey(home)
 		}
 		c.saySharing(home, seen)
+		surveys = append(surveys, seen)
+	}
+	for _, name := range c.Candidates {
+		if c.withholds(name, surveys) {
+			c.say("withholds", name)
+		}
 	}
 }
 
+// withholds reports whether a node has refused reads without showing that it works. A redirect shows that, and so does
+// a request to log in. A node that is no stated replica may be a shard, so it must have had only errors of its own.
+func (c *client) withholds(name string, surveys []map[string]conduct) bool {
+	ever := func(has func(conduct) bool) bool {
+		return slices.ContainsFunc(surveys, func(seen map[string]conduct) bool { return has(seen[name]) })
+	}
+	if c.ReplicaSets == nil {
+		return ever(func(node conduct) bool { return node.fails }) &&
+			!ever(func(node conduct) bool { return node.finds || node.misses })
+	}
+	return slices.Contains(slices.Concat(c.ReplicaSets...), name) &&
+		ever(func(node conduct) bool { return node.refuses && !node.pointsElsewhere && !node.wantsLogin })
+}
+
 // A conduct says what a node has done for at least one of some reads.
-type conduct struct{ finds, misses, refuses, wantsLogin, redirects, hangs bool }
+type conduct struct {
+	finds, misses, refuses, redirects, hangs bool
+	wantsLogin, pointsElsewhere, fails       bool // how it has refused
+}
 
 // survey reads the objects of one node at all candidates.
 func (c *client) survey(home string) map[string]conduct {
@@ -148,6 +172,7 @@ func (c *client) survey(home string) map[string]conduct {
 				node.hangs = !r.isUnsent()
 			case answer == "":
 				node.refuses, node.wantsLogin = true, c.asksForLogin(r)
+				node.pointsElsewhere, node.fails = r.status()/100 == 3, !r.isServed()
 			case answer != Missing && r.namesUnique:
 				node.finds = true
 			default:
