@@ -160,6 +160,19 @@ func waitingCampaign(t *testing.T, recovery func(*scenario.Plan) sim.Duration, a
 	}}, fullWaits
 }
 
+// onlyAsWritten gives c a crash and a pause, and no other faults, so that no later run can make up for a mistake.
+func onlyAsWritten(t *testing.T, c *testCampaign) {
+	written, err := scenario.Parse(c.Scenario, "host a runs ./a\nclient c sends r.hurl to http://a\n"+
+		"faults none\n1s crash a for=1s\n3s pause a for=1s\nsettle 5s")
+	check.Must(t, err)
+	written.Programs.Checked = true
+	c.Base, c.Count = written, 1
+}
+
+func loseWrite(j *expect.Judge) {
+	j.Violate(&expect.Violation{Property: requests.WritesStay, Host: "c", Class: "GET /"})
+}
+
 func savedFindings(t *testing.T, c *testCampaign) []string {
 	files, err := filepath.Glob(filepath.Join(filepath.Dir(c.Scenario), "s-found*"))
 	check.Must(t, err)
@@ -182,9 +195,6 @@ func TestFullWaitReplacesWhatTheShortOneHasShown(t *testing.T) {
 		}
 		return slow(p)
 	}
-	lose := func(j *expect.Judge) {
-		j.Violate(&expect.Violation{Property: requests.WritesStay, Host: "c", Class: "GET /"})
-	}
 	for name, want := range map[string]struct {
 		recovery   func(*scenario.Plan) sim.Duration
 		afterwards func(*expect.Judge)
@@ -192,17 +202,12 @@ func TestFullWaitReplacesWhatTheShortOneHasShown(t *testing.T) {
 		gaps       int
 	}{
 		"a slow service":           {slow, nil, nil, 0},
-		"a loss after a long time": {slow, lose, []string{requests.WritesStay + " [crash]"}, 0},
+		"a loss after a long time": {slow, loseWrite, []string{requests.WritesStay + " [crash]"}, 0},
 		"no verdict in the end":    {slow, func(j *expect.Judge) { j.Outcome.Undecided = "too late" }, nil, 1},
 		"slow only once shrunk":    {needsPause, nil, []string{requests.Recovers + " [crash pause]"}, 0},
 	} {
 		c, _ := waitingCampaign(t, want.recovery, want.afterwards)
-		// Only the scenario as written crashes, so no later run can make up for a mistake in that one.
-		written, err := scenario.Parse(c.Scenario, "host a runs ./a\nclient c sends r.hurl to http://a\n"+
-			"faults none\n1s crash a for=1s\n3s pause a for=1s\nsettle 5s")
-		check.Must(t, err)
-		written.Programs.Checked = true
-		c.Base, c.Count = written, 1
+		onlyAsWritten(t, c)
 		r, err := c.Run(t.Context())
 		check.Must(t, err)
 		var causes []string
@@ -230,4 +235,45 @@ func TestFailureIsConfirmedEvenWithoutTimeToShrinkIt(t *testing.T) {
 			check.Equal(t, "findings and files", []int{len(r.Findings), len(savedFindings(t, c))}, []int{findings, findings})
 		})
 	}
+}
+
+func TestAcceptedFailureToRecoverHidesNoLoss(t *testing.T) {
+	first, _ := waitingCampaign(t, func(*scenario.Plan) sim.Duration { return sim.Hour }, nil)
+	onlyAsWritten(t, first)
+	first.Accept = "known"
+	_, err := first.Run(t.Context())
+	check.Must(t, err)
+
+	second, _ := waitingCampaign(t, func(p *scenario.Plan) sim.Duration {
+		if p.HasDirective("pause") {
+			return 3 * sim.Minute
+		}
+		return sim.Hour
+	}, loseWrite)
+	second.Scenario = first.Scenario
+	onlyAsWritten(t, second)
+	r, err := second.Run(t.Context())
+	check.Must(t, err)
+	check.Equal(t, "findings and outcome", []any{len(r.Findings), r.Outcome()}, []any{2, cli.Violated})
+}
+
+func TestInterruptionLeavesNoUnconfirmedFinding(t *testing.T) {
+	ctx, interrupt := context.WithCancel(t.Context())
+	defer interrupt()
+	c, _ := waitingCampaign(t, func(*scenario.Plan) sim.Duration { return sim.Hour }, nil)
+	onlyAsWritten(t, c)
+	run := c.runPlan
+	c.runPlan = func(p *scenario.Plan) (*expect.Outcome, error) {
+		if p.HasDirective("crash") && !p.IsHurried() {
+			interrupt()
+			return nil, world.ErrCanceled
+		}
+		return run(p)
+	}
+	r, err := c.Run(ctx)
+	check.Must(t, err)
+	check.Equal(t, "findings and files", []int{len(r.Findings), len(savedFindings(t, c))}, []int{0, 0})
+	check.Equal(t, "notes", r.Notes, []string{
+		"the scenario as written fails with a short wait, and was interrupted before the full wait could confirm that",
+	})
 }
