@@ -32,6 +32,10 @@ type Bed[M sim.Canonical] struct {
 	commands   int  // received by nodes so far
 	lacksCanon bool // a node or the message type embeds NoCanon
 
+	operationEvent uint64 // the latest event in which a node has received a command or recorded a call
+	omission       omission
+	omitted        omitted
+
 	random      randomSource
 	crashPoints []*crashPoint // those that have not been reached
 	interrupted sim.NodeID    // the host that has just reached one, or 0
@@ -89,11 +93,22 @@ type hostedNode[M sim.Canonical] struct {
 
 func (n *hostedNode[M]) Step(now sim.Time, in *sim.Input[M], out *sim.Outbox[M]) {
 	b := n.bed
+	if slices.Contains(b.omitted.clients, n.id) {
+		return
+	}
 	b.random.host = n.id
 	if in.Kind == sim.Command {
 		b.commands++
+		b.operationEvent = b.Events()
 	}
+	calls := b.callCount()
 	n.Node.Step(now, in, out)
+	if b.callCount() > calls {
+		b.operationEvent = b.Events()
+		if b.omission.stopsClient(b.Now()) {
+			b.omitted.clients = append(b.omitted.clients, n.id)
+		}
+	}
 	if b.usage != nil {
 		recordUsage(b.usage, n.id, out.Effects())
 	}

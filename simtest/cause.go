@@ -148,7 +148,7 @@ func (s *subject[M]) retimeWithoutAClass(p *Plan, v *violation) (retimed *Plan, 
 // retimeAtRandom looks for a plan that lacks one of the classes of p's faults and still has the violation v, by moving
 // the remaining faults to random times.
 func (s *subject[M]) retimeAtRandom(p *Plan, classes []faultClass, v *violation) (retimed *Plan, ok bool) {
-	lost := s.runOnce(p, s.runUntil(v)).lost // the kinds of datagrams that p loses
+	lost := s.runOnce(p, s.runUntil(p, v)).lost // the kinds of datagrams that p loses
 	rng := p.Seed.Stream("retime")
 	for attempt := range retimeAttempts {
 		// Datagrams are lost only within Config.Span, so every other attempt moves the plan to the start of the run. The

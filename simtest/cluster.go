@@ -32,6 +32,10 @@ type checkFailure struct {
 
 var wordWithDigit = regexp.MustCompile(`\S*\d\S*`)
 
+func newCheckFailure(name string, rung evidence.Rung, err error) checkFailure {
+	return checkFailure{name, rung, wordWithDigit.ReplaceAllString(err.Error(), "N")}
+}
+
 // Op adds a user operation, such as "put". The plan decides when do is called, and with which n in [0, below).
 // Op panics unless name is one word other than "settle" and below is positive.
 func (k *Cluster) Op(name string, below int, do func(n int)) {
@@ -50,7 +54,7 @@ func (k *Cluster) Always(name string, holds func() error) {
 
 // Eventually adds a liveness check that must become true within Config.Settle after the last fault has ended, and
 // then stay true. It is called every second from the end of the faults, so it may fail at first, for example while
-// it reconnects.
+// it reconnects. It must not oscillate: see Config.Relapses.
 func (k *Cluster) Eventually(name string, holds func() error) {
 	k.eventually = append(k.eventually, check{name, holds})
 }
@@ -63,13 +67,12 @@ func (k *Cluster) Fault(directive string) {
 }
 
 // run is the main loop of the test host. It executes the operations that the simulator sends on standard input,
-// checking the invariants in between, until it is told that the faults have ended. The liveness checks then get
-// one settle period to become true, and must hold throughout a second one.
-func (k *Cluster) run(settle sim.Duration) {
+// checking the invariants in between, until it is told that the faults have ended.
+func (k *Cluster) run(c *Config) {
 	if len(k.ops)+len(k.always)+len(k.eventually) == 0 {
 		return // The test has registered nothing, so it is complete.
 	}
-	k.reported, k.hasHeld = map[checkFailure]bool{}, map[string]bool{}
+	k.reported = map[checkFailure]bool{}
 	commands := make(chan string)
 	go func() {
 		for lines := bufio.NewScanner(os.Stdin); lines.Scan(); {
@@ -78,22 +81,33 @@ func (k *Cluster) run(settle sim.Duration) {
 	}()
 	ticker := time.NewTicker(time.Second)
 	k.executeUntilSettle(commands, ticker.C)
+	k.checkLiveness(c.Settle, c.Relapses, ticker.C)
+}
 
+// checkLiveness gives the liveness checks one settle period to become true, with at most the allowed number of
+// relapses. They must hold throughout a second one.
+func (k *Cluster) checkLiveness(settle sim.Duration, allowed int, ticks <-chan time.Time) {
+	k.hasHeld = map[string]bool{}
 	// checkForPeriod checks the invariants and calls checkLiveness once a second, for one settle period.
 	checkForPeriod := func(checkLiveness func()) {
 		end := time.Now().Add(time.Duration(settle) * time.Microsecond)
 		for time.Now().Before(end) {
 			k.checkInvariants()
 			checkLiveness()
-			<-ticker.C
+			<-ticks
 		}
 	}
 	afterPeriod := settle.String() + " after the last fault had ended"
 
 	// In the first period the liveness checks run, but need not pass before its end.
+	held, relapses := make([]bool, len(k.eventually)), make([][]error, len(k.eventually))
 	checkForPeriod(func() {
-		for _, liveness := range k.eventually {
-			_ = liveness.holds()
+		for i, liveness := range k.eventually {
+			err := liveness.holds()
+			if err != nil && held[i] {
+				relapses[i] = append(relapses[i], err)
+			}
+			held[i] = err == nil
 		}
 	})
 	k.requireConverged(afterPeriod, afterPeriod)
@@ -103,6 +117,24 @@ func (k *Cluster) run(settle sim.Duration) {
 		k.requireConverged(afterPeriod, "the check had passed, then failed again without a fault")
 	})
 	k.requireConverged(afterPeriod, afterPeriod)
+
+	for i, errs := range relapses {
+		if len(errs) > max(allowed, 0) {
+			k.reportOscillation(k.eventually[i].name, errs, allowed)
+		}
+	}
+}
+
+// reportOscillation reports the errors of a check's relapses, except those that have outlasted the deadline and are
+// reported already.
+func (k *Cluster) reportOscillation(name string, relapses []error, allowed int) {
+	remark := fmt.Sprintf(", oscillation: the check passed and failed again %d times, and Config.Relapses allows %d",
+		len(relapses), allowed)
+	for _, err := range relapses[max(allowed, 0):] {
+		if !k.reported[newCheckFailure(name, evidence.Deadline, err)] {
+			k.reportViolation(name, evidence.Closure, err, remark)
+		}
+	}
 }
 
 // executeUntilSettle executes commands, each the name of an operation and its numeric argument, until it receives the
@@ -151,7 +183,7 @@ func (k *Cluster) requireConverged(late, relapsed string) {
 // reportViolation prints a new way in which a check fails, in the form that the simulator parses. The simulator may end
 // the run there. Otherwise the test continues, so that this failure does not hide another.
 func (k *Cluster) reportViolation(name string, rung evidence.Rung, err error, remark string) {
-	failure := checkFailure{name, rung, wordWithDigit.ReplaceAllString(err.Error(), "N")}
+	failure := newCheckFailure(name, rung, err)
 	if k.reported[failure] {
 		return
 	}

@@ -27,7 +27,8 @@ type Config struct {
 	// It must then stay true for as long again. 0 is two minutes, and half a minute for programs.
 	Settle sim.Duration
 	// Relapses is how often an Eventually check may pass and fail again before that deadline, while no fault is in force,
-	// beyond two times for each host, fault and operation. More is an oscillation. 0 is 10. Programs ignore it.
+	// beyond two times for each host, and for each fault and operation that this depends on. More is an oscillation. 0 is
+	// 10. For programs it is 5, and the limit of all relapses after the last fault.
 	Relapses int
 
 	// default link; zero latency is 5ms. If it has no jitter, some plans add one
@@ -57,6 +58,7 @@ func (c Config) withDefaults() Config {
 	c.Span = cmp.Or(c.Span, sim.Minute)
 	c.Longest = cmp.Or(c.Longest, c.Span/2)
 	c.Settle = cmp.Or(c.Settle, 2*sim.Minute)
+	c.Relapses = cmp.Or(c.Relapses, defaultRelapses)
 	c.Link.Latency = cmp.Or(c.Link.Latency, 5*sim.Millisecond)
 	return c
 }

@@ -35,7 +35,11 @@ func (s *subject[M]) failsLike(p *Plan, v *violation) bool {
 	if v.property == Determinism {
 		return !s.runOnce(p, runOptions[M]{}).same(s.runOnce(p, runOptions[M]{}))
 	}
-	return s.matches(s.runOnce(p, s.runUntil(v)).last(), v)
+	if v.relapseMode == withOmission {
+		e := s.omitUnrelated(p, v.check)
+		return e.oscillates() && s.matches(e.last(), v)
+	}
+	return s.matches(s.runOnce(p, s.runUntil(p, v)).last(), v)
 }
 
 // matches reports whether got, which may be nil, is the same failure as want. A search that stops at its first
@@ -44,8 +48,11 @@ func (s *subject[M]) matches(got, want *violation) bool {
 	return got != nil && got.property == want.property && (!s.continuesAfterFailure || got.sameSymptom(want))
 }
 
-// runUntil returns the options for a run that is to end with the failure v.
-func (s *subject[M]) runUntil(v *violation) runOptions[M] {
+// runUntil returns the options for a run of p that is to end with the failure v.
+func (s *subject[M]) runUntil(p *Plan, v *violation) runOptions[M] {
+	if v.relapseMode == withOmission {
+		return experimentOptions[M](v.check, s.omitUnrelated(p, v.check).omission)
+	}
 	return runOptions[M]{
 		stopAt:      func(got *violation) bool { return !s.continuesAfterFailure || s.matches(got, v) },
 		relapseMode: v.relapseMode,
@@ -61,7 +68,7 @@ func (s *subject[M]) describe(p *Plan, v *violation) *Finding {
 		return f
 	}
 	tracer, observe := traceTail[M](s.config.Tail)
-	options := s.runUntil(v)
+	options := s.runUntil(p, v)
 	// A history is checked at the end, but its trace should end where the contradiction shows.
 	var repeated *violation
 	if v.revealedIn > 0 {

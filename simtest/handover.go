@@ -15,7 +15,7 @@ func (s *planSubject[M]) Record(failure *planFailure) *handover.Run {
 		Explanation: f.explanation,
 	}
 	if f.Property != Stuck { // That run would hang again.
-		options := s.runUntil(failure.Case.violation)
+		options := s.runUntil(f.Plan, failure.Case.violation)
 		options.watch = func(b *Bed[M]) func() {
 			run.Hosts = b.hostNames()
 			b.Observe(handover.Observe(run, b, trace.Words[M]{}))

@@ -41,7 +41,7 @@ const confirmationEvents = 250_000
 // runOnce runs a plan. A fingerprint may omit state, so a livelock counts only if a second run, which goes on to its
 // end, bears it out. Otherwise the subject uses no fingerprints from then on.
 func (s *subject[M]) runOnce(p *Plan, options runOptions[M]) *outcome {
-	options.ignoresCycles = s.omission != ""
+	options.ignoresCycles = options.ignoresCycles || s.canonGap != ""
 	o := s.runWatched(p, options)
 	if len(o.livelocks) == 0 || options.watch != nil { // A plan is traced only after it has been run without a trace.
 		return o
@@ -59,7 +59,7 @@ func (s *subject[M]) runOnce(p *Plan, options runOptions[M]) *outcome {
 		}
 		seen := full.liveness[l.check]
 		if l.forever && seen.heldAt > l.at || seen.current == nil && full.at.Sub(seen.failedAt) > 2*l.period {
-			s.omission = fmt.Sprintf("a Canon omits state, so no livelock is proven: with seed %s the state recurred at %s, "+
+			s.canonGap = fmt.Sprintf("a Canon omits state, so no livelock is proven: with seed %s the state recurred at %s, "+
 				"but %q recovered later (complete the Canon, or embed simtest.NoCanon)", p.Seed, display.Time(l.at), l.name)
 			return s.runOnce(p, options)
 		}

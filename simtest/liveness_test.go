@@ -34,15 +34,14 @@ func TestRelapsesBeyondWhatEventsExplainAreAnOscillation(t *testing.T) {
 		relapses, allowed int // ten a second, from the start
 		plan, want        string
 	}{
-		"as many as are allowed":    {14, 0, "", ""},
-		"one more":                  {15, 0, "", "oscillation: the check passed and failed again 15 times"},
-		"allowed by the user":       {50, 50, "", ""},
-		"before an unrelated fault": {50, 0, "30s crash b for=1s", "oscillation"},
-		"between operations":        {50, 0, "1s poke 0\n2s poke 0\n3s poke 0\n4s poke 0\n5s poke 0", "oscillation"},
-		"explained by operations":   {50, 0, strings.Repeat("0s poke 0\n", 18), ""},
-		"during a fault":            {50, 0, "0s cut a->b for=6s", ""},
-		"during delayed messages":   {50, 0, "0s slow a->b by=5s for=1s", ""},
-		"after a fault":             {50, 0, "0s cut a->b for=1s", "oscillation"},
+		"as many as are allowed":     {14, 0, "", ""},
+		"one more":                   {15, 0, "", "oscillation: the check passed and failed again 15 times"},
+		"allowed by the user":        {50, 50, "", ""},
+		"before an unrelated fault":  {50, 0, "30s crash b for=1s", "oscillation"},
+		"between operations":         {50, 0, "1s poke 0\n2s poke 0\n3s poke 0\n4s poke 0\n5s poke 0", "oscillation"},
+		"after unrelated operations": {50, 0, strings.Repeat("0s poke 0\n", 18), "do not depend on (16 operations)"},
+		"during an unrelated fault":  {50, 0, "0s cut a->b for=6s", "do not depend on (1 fault)"},
+		"after a fault":              {50, 0, "0s cut a->b for=1s", "oscillation"},
 	} {
 		config := simtest.Config{Relapses: c.allowed, Settle: 10 * sim.Second}
 		expectFinding(t, name, replay(t, config, c.plan, func(b *simtest.Bed[word]) {

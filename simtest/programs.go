@@ -68,6 +68,7 @@ func TestPrograms(t testing.TB, c Config, hosts string, body func(*Cluster)) {
 	c.Seeds = cmp.Or(c.Seeds, 10)
 	c.Settle = cmp.Or(c.Settle, 30*sim.Second)
 	c.Budget = cmp.Or(c.Budget, 50)
+	c.Relapses = cmp.Or(c.Relapses, defaultRelapsesOfPrograms)
 	if err := intest.ApplySeeds(&c.First, &c.Seeds); err != nil {
 		t.Fatal(err)
 	}
@@ -81,7 +82,7 @@ func TestPrograms(t testing.TB, c Config, hosts string, body func(*Cluster)) {
 	case roleHost: // a simulated host, which the search starts for each plan
 		cluster := &Cluster{}
 		body(cluster)
-		cluster.run(c.Settle)
+		cluster.run(&c)
 	case roleInventory: // a simulated host that only lists the operations and checks of the test
 		cluster := &Cluster{}
 		body(cluster)

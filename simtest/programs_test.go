@@ -145,6 +145,23 @@ func TestBodyCanInjectFaultsItself(t *testing.T) {
 	}
 }
 
+func TestOscillationOfProgramsFailsAlthoughItEnds(t *testing.T) {
+	needsSimulation(t)
+	l := &listener{TB: t}
+	c := simtest.Config{Dir: t.TempDir(), Seeds: 1, Faults: []string{}, Settle: 20 * sim.Second, Budget: 1}
+	simtest.TestPrograms(l, c, server, func(k *simtest.Cluster) {
+		calls, missing := 0, false
+		k.Eventually("registered", func() error {
+			calls++
+			missing = calls <= 16 && calls%2 == 0
+			return when(&missing)()
+		})
+	})
+	if want := "oscillation: the check passed and failed again 8 times"; os.Getenv("GYRE_TEST") == "" && !strings.Contains(l.text, want) {
+		t.Errorf("want %s, have %s", want, l.text)
+	}
+}
+
 func TestTimelineIsDamagedOrStale(t *testing.T) {
 	needsSimulation(t)
 	c := simtest.Config{Dir: t.TempDir(), Seeds: 1, Settle: 2 * sim.Second, Faults: []string{"unplug"}}

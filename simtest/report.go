@@ -26,7 +26,7 @@ type Report struct {
 
 	outages                     int // runs of the second plan of a seed
 	histories, checkedHistories int
-	omission                    string // see subject.omission
+	canonGap                    string // see subject.canonGap
 }
 
 // String formats the report in two lines: totals, and how often each fault and operation was injected. The second
@@ -46,8 +46,8 @@ func (r *Report) String() string {
 	if r.histories > 0 {
 		further += fmt.Sprintf(", %d of %d histories had results to check", r.checkedHistories, r.histories)
 	}
-	if r.omission != "" {
-		note = "\n" + r.omission
+	if r.canonGap != "" {
+		note = "\n" + r.canonGap
 	}
 	return fmt.Sprintf("%s, %d events in %s of virtual time, %d converged, %d run twice%s\ninjected: %s%s",
 		cli.Plural(r.Seeds, "seed"), r.Events, display.Time(r.Virtual), r.Resting, r.Twice, further,

@@ -28,6 +28,7 @@ type violation struct {
 	anyClass bool   // in a violation that is looked for: the class does not matter
 
 	relapseMode relapseMode // of an oscillation: the mode of a run that ends with it
+	check       int         // of an oscillation: the index of its Eventually
 	revealedIn  uint64      // of a history: the event in which the contradicting operation returned
 }
 
@@ -70,9 +71,11 @@ type outcome struct {
 	converged bool // nothing can change any more
 	looped    bool // the state recurred
 
-	livelocks []livelock
-	liveness  []livenessState // per Eventually, if the faults have ended
-	usage     *usage          // only with runOptions.recordUsage
+	livelocks  []livelock
+	liveness   []livenessState // per Eventually, if the faults have ended
+	relapses   []relapseCount  // per Eventually
+	operations int
+	usage      *usage // only with runOptions.recordUsage
 
 	histories, checkedHistories int // all, and those with results
 
@@ -110,6 +113,7 @@ type runOptions[M sim.Canonical] struct {
 	skipsSettle   bool // the run ends with its last fault or operation
 	ignoresCycles bool
 	relapseMode   relapseMode
+	omission      omission // only with the mode withOmission
 }
 
 // runInline builds a world and runs a plan (a schedule of faults and operations) in the calling goroutine, turning a
@@ -122,7 +126,7 @@ func runInline[M sim.Canonical](s *subject[M], p *Plan, options runOptions[M], e
 		if v := recover(); v != nil {
 			o.stopWith(panicViolation(v, b.hostNames()))
 		}
-		o.digest, o.events, o.at = b.Digest(), b.Events(), b.Now()
+		o.digest, o.events, o.at, o.operations = b.Digest(), b.Events(), b.Now(), b.operationCount()
 	}()
 	defer cryptoReader.use(&b.random)()
 	b.populate(s.config, s.build)
@@ -178,6 +182,7 @@ type runner[M sim.Canonical] struct {
 
 	invariantErrors []string // per Always: the text of its latest error, so that a lasting failure is examined once
 
+	faultsEnd    sim.Time        // when the last fault or operation is over
 	deadline     sim.Time        // Settle after the end of the faults
 	pastDeadline bool            // Settle is over: every Eventually must hold from now on
 	liveness     []livenessState // per Eventually
@@ -186,8 +191,7 @@ type runner[M sim.Canonical] struct {
 	draws                 uint64 // random numbers so far
 	lastDraw, lastFailure uint64 // the latest events with a draw, and with a failed Eventually
 
-	relapses     []relapseCount // per Eventually
-	oscillations []func() bool  // each records a violation that waits for the end of the run
+	oscillations []func() bool // each records a violation that waits for the end of the run
 }
 
 // livenessState is what a run has seen of one Eventually check since the faults ended.
@@ -210,24 +214,31 @@ type streak struct {
 // run starts all hosts and executes the plan, checking the invariants after every event. After the plan's last action
 // it ends all faults, lets the world settle, and checks the histories.
 func (r *runner[M]) run() {
+	r.faultsEnd = r.plan.end()
+	for _, call := range r.bed.scheduled {
+		r.faultsEnd = max(r.faultsEnd, call.at)
+	}
+	if r.relapseMode == withOmission {
+		r.applyOmission()
+	}
 	network := newLossyNetwork(r.bed, r.plan)
 	if r.recordDatagrams {
 		network.recordUntil(sim.Time(r.config.Span))
 	}
 	r.invariantErrors = make([]string, len(r.bed.always))
-	r.relapses = make([]relapseCount, len(r.bed.eventually))
+	r.outcome.relapses = r.newRelapseCounts()
 	r.startAllHosts()
 
-	end := r.scheduleActions()
-	r.timeline.Add(end, func() {
+	r.scheduleActions()
+	r.timeline.Add(r.faultsEnd, func() {
 		network.endLosses()
 		r.bed.crashPoints = nil
 		everyFault := func(harness.Target) bool { return true }
 		r.timeline.End(everyFault)
 		r.startAllHosts()
 	})
-	goesOn := r.advance(end, func() bool {
-		return r.checkInvariants() && (r.relapseMode != countFromStart || r.countEarlyRelapses())
+	goesOn := r.advance(r.faultsEnd, func() bool {
+		return r.checkInvariants() && (r.relapseMode < countFromStart || r.countEarlyRelapses())
 	})
 	if r.skipsSettle {
 		return
@@ -244,7 +255,7 @@ func (r *runner[M]) run() {
 			break
 		}
 	}
-	if !r.outcome.stopped {
+	if !r.outcome.stopped && r.relapseMode != withOmission {
 		r.checkHistories()
 	}
 	r.outcome.converged = (r.outcome.looped || r.bed.Pending() == 0) && len(r.outcome.violations) == 0
@@ -262,9 +273,8 @@ func (r *runner[M]) startAllHosts() {
 	}
 }
 
-// scheduleActions creates the timeline, with the actions that the test has scheduled itself and those of the plan. It
-// returns the time at which the last of them ends.
-func (r *runner[M]) scheduleActions() (end sim.Time) {
+// scheduleActions creates the timeline, with the actions that the test has scheduled itself and those of the plan.
+func (r *runner[M]) scheduleActions() {
 	r.timeline = harness.New(r.bed, r.bed.directives(), r.bed.hostNames())
 	for _, call := range r.bed.scheduled {
 		r.timeline.Add(call.at, func() {
@@ -272,7 +282,6 @@ func (r *runner[M]) scheduleActions() (end sim.Time) {
 			r.bed.operations++
 			call.do()
 		})
-		end = max(end, call.at)
 	}
 	for i := range r.plan.Steps {
 		switch d := &r.plan.Steps[i]; {
@@ -283,7 +292,6 @@ func (r *runner[M]) scheduleActions() (end sim.Time) {
 			r.timeline.Direct(d)
 		}
 	}
-	return max(end, r.plan.end())
 }
 
 // maxViolations bounds the violations that one run records, in case a check keeps failing with new words.
@@ -378,13 +386,12 @@ func (r *runner[M]) checkInvariants() bool {
 // checkLiveness runs the world after the faults have ended. Every Eventually check must become true within
 // Config.Settle, and then stay true for as long again. The run ends early at a livelock.
 func (r *runner[M]) checkLiveness() {
-	faultsEnd := r.bed.Now()
-	end := faultsEnd.Add(2 * r.config.Settle)
-	r.deadline = faultsEnd.Add(r.config.Settle)
+	end := r.faultsEnd.Add(2 * r.config.Settle)
+	r.deadline = r.faultsEnd.Add(r.config.Settle)
 	r.liveness, r.failures = make([]livenessState, len(r.bed.eventually)), make([]int, len(r.bed.eventually))
 	r.outcome.liveness = r.liveness
 
-	if goesOn := r.runChecked(r.deadline); !goesOn {
+	if goesOn := r.runChecked(r.deadline); !goesOn || r.relapseMode == withOmission {
 		return
 	}
 	if goesOn := r.reportMissedDeadlines(); !goesOn {

@@ -123,7 +123,7 @@ func (s *subject[M]) count(r *Report, injected []directive, o *outcome) {
 	r.Virtual += o.at.Sub(0)
 	r.histories += o.histories
 	r.checkedHistories += o.checkedHistories
-	r.omission = s.omission
+	r.canonGap = s.canonGap
 	for _, d := range injected {
 		r.Drawn[d.Verb]++
 	}
@@ -135,7 +135,7 @@ type checkOptions struct {
 }
 
 // check runs a plan and returns its outcome. Further runs may add a violation: that a second run differs from the
-// first, or that a check oscillates between the faults.
+// first, or that a check oscillates between the faults or beside unrelated events.
 func (s *subject[M]) check(p *Plan, options checkOptions) *outcome {
 	early := s.runBetweenFaults(p)
 	if early.last().is(Stuck) {
@@ -150,6 +150,7 @@ func (s *subject[M]) check(p *Plan, options checkOptions) *outcome {
 		o.stopWith(builtinViolation(Determinism, s.describeDivergence(p)))
 	default:
 		o.addOscillations(early)
+		s.addHiddenOscillations(p, o, early)
 	}
 	return o
 }

@@ -16,7 +16,7 @@ import (
 //
 // Failures with the same cause are one finding. Test shrinks a new finding, saves it in Config.Dir, and prints it with
 // the end of its trace and the command that reproduces it. The test fails if a finding occurs that has not been
-// accepted, and if a saved file cannot be read or has lost its test. The package's documentation lists the flags.
+// accepted, and if a saved file cannot be read or has lost its test. docs/own-controller.md lists the flags.
 func Test[M sim.Canonical](t testing.TB, c Config, build func(*Bed[M])) {
 	t.Helper()
 	options, err := intest.ReadOptions(t, c.Dir)
@@ -88,8 +88,8 @@ type subject[M sim.Canonical] struct {
 	build  func(*Bed[M])
 	// continuesAfterFailure makes a run continue after a check has failed, so that one failure cannot hide another.
 	continuesAfterFailure bool
-	// omission says how a run has shown that the fingerprints are incomplete. It is empty until one has.
-	omission string
+	// canonGap says how a run has shown that the fingerprints are incomplete. It is empty until one has.
+	canonGap string
 	work     uint64 // the events of all runs so far
 }
 
