@@ -129,7 +129,7 @@ func (r *review) someControl(meets func(trial) bool) bool {
 func (r *review) documentedBugs(property string) []attribution.Violation {
 	isShared := r.someControl(func(t trial) bool { return t.Breaks(property) })
 	excusesAnyBug := isShared || r.isBeyondRegistry(property)
-	if !excusesAnyBug && !r.controlEscapesDelete() {
+	if !excusesAnyBug && !r.controlEscapesDelete(property) {
 		return nil
 	}
 	withRegistry := func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
@@ -148,10 +148,11 @@ func (r *review) documentedBugs(property string) []attribution.Violation {
 // untoldDelete is the bug that no controller tells a router of an operator's delete.
 const untoldDelete = "S03"
 
-// controlEscapesDelete reports whether the operator deletes fewer rows in the control. The release's registry waits
-// before it creates a row, so a delete can miss that and hit the row of a faster registry.
-func (r *review) controlEscapesDelete() bool {
-	return len(r.control(0).repeats.deletedByOperator) < len(r.repeats.deletedByOperator)
+// controlEscapesDelete reports whether the operator deletes fewer rows of a violation's subject in the control. The
+// release's registry waits before it creates a row, so a delete can miss that and hit the row of a faster registry.
+func (r *review) controlEscapesDelete(property string) bool {
+	subject := r.Report.Verdict(property).Subject
+	return r.control(0).repeats.operatorDeletes(subject) < r.repeats.operatorDeletes(subject)
 }
 
 // isBeyondRegistry reports whether a violation concerns only the controllers' duties: to answer correctly and to delete
@@ -163,7 +164,9 @@ func (r *review) isBeyondRegistry(property string) bool {
 	case property == "linearizable":
 		return !r.Report.IllegalLifeCycle
 	case property == "no-orphan", property == "converges" && v.Problem == orphan.Problem:
-		return r.repeats.hasRowOfEarlierProcess(hosted{orphan.Subject.Router, orphan.Subject.Service})
+		// The verdict names one orphan, and the fix for a controller may remove the registry's own too.
+		return r.repeats.hasRowOfEarlierProcess(hosted{orphan.Subject.Router, orphan.Subject.Service}) &&
+			!r.repeats.hasOrphanOfPresentProcess()
 	}
 	return false
 }

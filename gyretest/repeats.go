@@ -1,6 +1,7 @@
 package gyretest
 
 import (
+	"gyre/checker/verdict"
 	"gyre/model"
 	"gyre/sim"
 )
@@ -46,6 +47,7 @@ type repeatCounter struct {
 	closed            map[model.TermID]bool // by the router, and not yet deleted; only with a closeWatcher
 	deletedByOperator map[model.TermID]bool
 	hasRow            map[model.TermID]bool // the log has its create, and no delete
+	isUnhosted        map[model.TermID]bool // the registry is deleting the terminator, or has dropped it
 	lives             map[sim.NodeID]uint32 // how often each host has started
 }
 
@@ -82,7 +84,7 @@ func newRepeatCounter() *repeatCounter {
 	return &repeatCounter{
 		requests: map[request]*history{}, places: map[model.TermID]creation{}, deletes: map[place]int{},
 		changes: map[hosted]int{}, closed: map[model.TermID]bool{}, deletedByOperator: map[model.TermID]bool{},
-		lives: map[sim.NodeID]uint32{}, hasRow: map[model.TermID]bool{},
+		lives: map[sim.NodeID]uint32{}, hasRow: map[model.TermID]bool{}, isUnhosted: map[model.TermID]bool{},
 	}
 }
 
@@ -120,6 +122,9 @@ func (c *repeatCounter) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	m := &e.Msg
 	if e.Kind == sim.Note && m.Kind == model.NoteDesired {
 		c.changes[hosted{s.Node, m.Service}]++
+	}
+	if e.Kind == sim.Note && m.Kind == model.NoteState {
+		c.isUnhosted[m.Term] = m.State == model.Deleting || m.State == model.Absent
 	}
 	if e.Kind == sim.Note && m.Kind == model.NoteApplied {
 		c.noteApplied(m)
@@ -208,6 +213,27 @@ func (c *repeatCounter) hasRowOfEarlierProcess(h hosted) bool {
 		}
 	}
 	return false
+}
+
+// hasOrphanOfPresentProcess reports whether a row remains that the present process of its router has asked for, and no
+// longer hosts.
+func (c *repeatCounter) hasOrphanOfPresentProcess() bool {
+	for id, last := range c.places {
+		if c.hasRow[id] && last.life == c.lives[last.router] && c.isUnhosted[id] {
+			return true
+		}
+	}
+	return false
+}
+
+// operatorDeletes returns how many rows of a subject's service the operator has deleted, on its router if it names one.
+func (c *repeatCounter) operatorDeletes(s verdict.Subject) (n int) {
+	for id := range c.deletedByOperator {
+		if p, ok := c.places[id]; ok && p.service == s.Service && (s.Router == 0 || p.router == s.Router) {
+			n++
+		}
+	}
+	return n
 }
 
 func (c *repeatCounter) count(kind excess, n *int) {

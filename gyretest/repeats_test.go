@@ -1,0 +1,49 @@
+package gyretest
+
+import (
+	"testing"
+
+	"gyre/checker/verdict"
+	"gyre/model"
+	"gyre/sim"
+)
+
+// countedRow returns a counter that has seen router 4 create a row for service 1, and a function that shows it a note.
+func countedRow() (c *repeatCounter, id model.TermID, note func(model.Msg)) {
+	c, id = newRepeatCounter(), model.NewTermID(4, 1, 1)
+	router := sim.Stamp{Node: 4}
+	note = func(m model.Msg) { c.Effect(router, &sim.Effect[model.Msg]{Kind: sim.Note, Msg: m}) }
+	c.Input(router, &sim.Input[model.Msg]{Kind: sim.Boot, Life: 1})
+	c.Effect(router, &sim.Effect[model.Msg]{Kind: sim.Send, Msg: model.Msg{Kind: model.CreateRequest, Term: id, Service: 1}})
+	note(model.Msg{Kind: model.NoteApplied, Body: &model.Entry{Term: id}})
+	return c, id, note
+}
+
+func TestOrphanBelongsToTheRegistryUntilItsRouterRestarts(t *testing.T) {
+	c, id, note := countedRow()
+	note(model.Msg{Kind: model.NoteState, Term: id, State: model.Established})
+	if c.hasOrphanOfPresentProcess() {
+		t.Error("a hosted row is an orphan")
+	}
+	note(model.Msg{Kind: model.NoteState, Term: id, State: model.Absent})
+	if !c.hasOrphanOfPresentProcess() {
+		t.Error("a row that the registry has dropped is no orphan")
+	}
+	c.Input(sim.Stamp{Node: 4}, &sim.Input[model.Msg]{Kind: sim.Boot, Life: 2})
+	if c.hasOrphanOfPresentProcess() {
+		t.Error("the row still belongs to the registry after a restart")
+	}
+}
+
+func TestOperatorsDeleteReachesOnlyItsTerminator(t *testing.T) {
+	c, id, note := countedRow()
+	deletion := &model.Entry{Verb: model.DeleteTerms, Origin: model.ByOperator, Terms: []model.TermID{id}}
+	note(model.Msg{Kind: model.NoteApplied, Body: deletion})
+	for subject, want := range map[verdict.Subject]int{
+		{Router: 4, Service: 1}: 1, {Service: 1}: 1, {Router: 5, Service: 1}: 0, {Router: 4, Service: 2}: 0,
+	} {
+		if got := c.operatorDeletes(subject); got != want {
+			t.Errorf("%+v: %d deletes, want %d", subject, got, want)
+		}
+	}
+}
