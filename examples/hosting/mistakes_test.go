@@ -2,6 +2,7 @@ package hosting
 
 import (
 	"fmt"
+	"maps"
 	"strings"
 	"testing"
 
@@ -100,6 +101,55 @@ func TestMistakes(t *testing.T) {
 			})
 			if !strings.Contains(strings.Join(strings.Fields(r.failure), " "), "new "+m.want) {
 				t.Errorf("want the new finding %q, got:\n%s", m.want, r.failure)
+			}
+		})
+	}
+}
+
+// These make a mistake in the registry of this package. Its symptoms resemble those of the controllers' documented bugs.
+type (
+	sendsDeletesOnce   struct{ *registry }
+	sendsNoDeletes     struct{ *registry }
+	vouchesForOldRows  struct{ *registry }
+	neverConfirmsAgain struct{ *registry }
+)
+
+func (r sendsDeletesOnce) Expire(serial uint32) {
+	r.registry.Expire(serial)
+	if t := r.terms[r.id(serial)]; t != nil && t.state == model.Deleting {
+		delete(r.terms, r.id(serial))
+	}
+}
+
+func (r sendsNoDeletes) Close(key hosting.Key) {
+	maps.DeleteFunc(r.terms, func(_ model.TermID, t *terminator) bool { return t.key == key })
+}
+
+func (r vouchesForOldRows) Valid(id model.TermID) bool {
+	return r.registry.Valid(id) || id != r.id(uint32(id))
+}
+
+func (neverConfirmsAgain) CtrlEvent(hosting.Event, sim.NodeID) {}
+
+func TestBugsOfTheControllersDoNotExcuseSimilarMistakes(t *testing.T) {
+	for name, m := range map[string]struct {
+		wrap func(*registry) hosting.Registry
+		want string
+	}{
+		"sends deletes once":   {func(r *registry) hosting.Registry { return sendsDeletesOnce{r} }, "unwanted-row"},
+		"sends no deletes":     {func(r *registry) hosting.Registry { return sendsNoDeletes{r} }, "several-rows"},
+		"vouches for old rows": {func(r *registry) hosting.Registry { return vouchesForOldRows{r} }, "several-rows"},
+		"never confirms again": {func(r *registry) hosting.Registry { return neverConfirmsAgain{r} }, "no-row"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r, err := gyretest.RunHosting(gyretest.Hosting{Budget: 1}, func(release model.Release, env hosting.Env) hosting.Registry {
+				return m.wrap(newRegistry(release, env).(*registry))
+			})
+			if err != nil || r.Finding == nil {
+				t.Fatalf("no finding (%v)", err)
+			}
+			if got := r.Finding.Bucket.String(); !strings.Contains(got, m.want) {
+				t.Errorf("found %s, want %s", got, m.want)
 			}
 		})
 	}

@@ -37,8 +37,12 @@ func (r *registry) Host(key hosting.Key) {
 	r.Expire(r.serial)
 }
 
+// Close waits before it deletes a terminator that is not confirmed. The delete could overtake the create, and would be
+// confirmed although the row is still to come.
 func (r *registry) Close(key hosting.Key) {
-	r.move(model.Deleting, 0, func(t *terminator) bool { return t.key == key && t.state != model.Deleting })
+	r.move(model.Deleting, 0, func(t *terminator) bool { return t.key == key && t.state == model.Established })
+	isUnconfirmed := func(t *terminator) bool { return t.key == key && t.state == model.Establishing }
+	r.move(model.Deleting, 5*sim.Second, isUnconfirmed)
 }
 
 // CtrlEvent has the terminators confirmed again, since one may have been deleted while the router was away. It waits,

@@ -16,15 +16,20 @@ func TestRegistry(t *testing.T) {
 // in which the router closes a terminator many times.
 func TestRegistryIsNotBlamedForTheControllers(t *testing.T) {
 	for _, seed := range []string{"1129", "1177", "1225", "1664"} {
-		t.Run(seed, func(t *testing.T) {
-			f := flag.Lookup("gyre.seed")
-			defer f.Value.Set(f.Value.String())
-			if err := f.Value.Set(seed); err != nil {
-				t.Fatal(err)
-			}
-			gyretest.TestHosting(t, gyretest.Hosting{Dir: t.TempDir()}, newRegistry)
-		})
+		t.Run(seed, func(t *testing.T) { testSeed(t, seed) })
 	}
+}
+
+func TestDeleteDoesNotOvertakeItsCreate(t *testing.T) { testSeed(t, "700165") }
+
+// testSeed tests the registry with one seed, and without the built-in scenarios.
+func testSeed(t *testing.T, seed string) {
+	f := flag.Lookup("gyre.seed")
+	defer f.Value.Set(f.Value.String())
+	if err := f.Value.Set(seed); err != nil {
+		t.Fatal(err)
+	}
+	gyretest.TestHosting(t, gyretest.Hosting{Dir: t.TempDir()}, newRegistry)
 }
 
 // TestRelease tests the registry of OpenZiti 2.1.0.
