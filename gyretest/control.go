@@ -159,14 +159,17 @@ func (r *review) controlEscapesDelete(property string) bool {
 // the rows of a router's earlier process, whose ids the registry does not know. The control may hold merely because it
 // sends its requests at other times.
 func (r *review) isBeyondRegistry(property string) bool {
-	v, orphan := r.Report.Verdict(property), r.Report.Verdict("no-orphan")
-	switch {
-	case property == "linearizable":
+	if property == "linearizable" {
 		return !r.Report.IllegalLifeCycle
-	case property == "no-orphan", property == "converges" && v.Problem == orphan.Problem:
-		// The verdict names one orphan, and the fix for a controller may remove the registry's own too.
-		return r.repeats.hasRowOfEarlierProcess(hosted{orphan.Subject.Router, orphan.Subject.Service}) &&
-			!r.repeats.hasOrphanOfPresentProcess()
+	}
+	// A row of an earlier process is an orphan, and a duplicate too if the service is hosted again.
+	for _, leftOver := range []string{"no-orphan", "no-duplicate"} {
+		v := r.Report.Verdict(leftOver)
+		if property == leftOver || property == "converges" && r.Report.Verdict(property).Problem == v.Problem {
+			// The verdict names one row, and the fix for a controller may remove the registry's own orphans too.
+			return r.repeats.hasRowOfEarlierProcess(hosted{v.Subject.Router, v.Subject.Service}) &&
+				!r.repeats.hasOrphanOfPresentProcess()
+		}
 	}
 	return false
 }

@@ -15,7 +15,7 @@ func TestRegistry(t *testing.T) {
 // TestRegistryIsNotBlamedForTheControllers runs seeds in which only its timing provokes a bug of the controllers, and one
 // in which the router closes a terminator many times.
 func TestRegistryIsNotBlamedForTheControllers(t *testing.T) {
-	for _, seed := range []string{"1129", "1177", "1225", "1664"} {
+	for _, seed := range []string{"1129", "1177", "1225", "1664", "901467"} {
 		t.Run(seed, func(t *testing.T) { testSeed(t, seed) })
 	}
 }
