@@ -166,7 +166,7 @@ func TestSummarySaysWhatIsLeftToDo(t *testing.T) {
 		change     func(s state)
 		has, lacks string
 	}{
-		{func(state) {}, "new 3 new no-spin livelock 1 not shrunk 7 echo a.trace\n", "done before"},
+		{func(state) {}, "new 3 new no-spin livelock 1 not shrunk 7 echo no-excuse a.trace\n", "done before"},
 		{func(state) {}, "1 finding not shrunk: time ran out", "not saved"},
 		{func(state) {}, run, "shared"},
 		{func(s state) { s.p.Verbose = false }, "new: A terminator is created and deleted over and over", "echo"},
