@@ -115,7 +115,7 @@ func (r *recorder) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 	if in.Kind != sim.Deliver {
 		return
 	}
-	key := message{s.Cause, s.Node, in.Msg.Kind, uint64(in.Msg.Req), in.Msg.Term}
+	key := message{s.Cause, s.Node, in.Msg.Kind, in.Msg.Req, in.Msg.Term}
 	if i, ok := r.inFlight[key]; ok {
 		r.steps[i].pending = false
 		delete(r.inFlight, key)
@@ -141,7 +141,7 @@ func (r *recorder) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	to := r.peers[endpoint{s.Node, e.Conn}]
 	text, terms := r.describeMessage(s.Node, to, m)
 	if to != 0 && text != "" && r.add(step{at: s.At, node: s.Node, to: to, text: text, terms: terms, pending: true}) {
-		r.inFlight[message{s.Step, to, m.Kind, uint64(m.Req), m.Term}] = len(r.steps) - 1
+		r.inFlight[message{s.Step, to, m.Kind, m.Req, m.Term}] = len(r.steps) - 1
 	}
 }
 
