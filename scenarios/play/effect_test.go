@@ -16,6 +16,7 @@ import (
 // that of the first. It shows the effect of the directive, not that the directive was given.
 var effects = []struct{ verb, head, without, with, line string }{
 	{"cluster", "", "cluster controllers=2 routers=1\n", "cluster controllers=3 routers=1\n", `ctl3  < starts`},
+	{"standalone", "", alone, alone + "standalone\n", `^    2\.\d*s  ctl1  ~ applied ok .* create rtr1#1 web`},
 	{"service", "cluster controllers=1 routers=1\n", "", "service web on rtr1 terminators=2\n", `applied ok .* create rtr1#2 web`},
 	{"services", "cluster controllers=1 routers=2\n", "", "services 3 on routers each=2\n", `applied ok .* create rtr2#2 svc[13] `},
 	{"sdk", web, "", "sdk api via rtr2 x=2\n", `ctl1  ~ applied ok .* create rtr2#s2 api`},
@@ -102,6 +103,9 @@ var effects = []struct{ verb, head, without, with, line string }{
 
 // web is the header of most scenarios. ctl1 leads in them.
 const web = "cluster controllers=3 routers=2 spares=1\nservice web on rtr1\n"
+
+// alone has one controller, which needs an election before its first write unless it is standalone.
+const alone = "cluster controllers=1 routers=1\nservice web on rtr1\n"
 
 // hosts is web with two processes with SDKs.
 const hosts = web + "sdk api via rtr1 x=2\n"
