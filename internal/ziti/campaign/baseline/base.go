@@ -9,6 +9,9 @@ import (
 	"gyre/internal/ziti/campaign/compare"
 )
 
+// baseSignificance is larger than that of the baseline, since only the few groups that have risen are compared.
+const baseSignificance = 0.001
+
 // CompareWithBase sets r.OnBase if the base of a change has all of its rises too, and r.Base to the evidence.
 func (b *Baseline) CompareWithBase(ctx context.Context, r *Regression, base compare.Side) {
 	for _, rise := range r.Rises {
@@ -18,8 +21,10 @@ func (b *Baseline) CompareWithBase(ctx context.Context, r *Regression, base comp
 			return
 		}
 		isAbove := onBase.Hits > 0 && (rise.Before.Hits == 0 || hasRisen(onBase, rise.Before))
-		// A drill fails by chance too seldom to need a test of rates.
-		isLess := rise.Now.ClearlyExceeds(onBase, 1) || rise.Example.Drill != nil && onBase.Hits < rise.Now.Hits
+		isLess := rise.Now.OddsExceed(onBase, minOddsRatio) && rise.Now.PValue(onBase) < baseSignificance
+		if rise.Example.Drill != nil { // A drill fails by chance too seldom to need a test of rates.
+			isLess = onBase.Hits < rise.Now.Hits
+		}
 		if !isAbove || isLess {
 			r.Base = "the base does not have it as often in " + rise.Group.String()
 			return
