@@ -97,7 +97,7 @@ func (l *Ledger) judge(s *sighting) Finding {
 		f.State = Preexisting
 	}
 	tolerated := o.Rank == Timing && l.Timing == TimingWarn && !o.UnderGoTest || o.OnlyWarns
-	f.ID, f.Fails = ID(f.Cause), (f.State == New || f.State == StillFailing) && !tolerated
+	f.ID, f.Fails = l.idOf(f.Cause), (f.State == New || f.State == StillFailing) && !tolerated
 	f.Notes = append(slices.Clone(o.Counts), l.notes(o, files, excuse)...)
 	if f.State == Preexisting && slices.ContainsFunc(files, func(file *Saved) bool { return file.Untracked }) {
 		f.Notes = append(f.Notes, "an earlier run has saved it: remove that file, which fails the run once it is committed")
@@ -271,6 +271,7 @@ func (l *Ledger) write(a *acceptance) error {
 // for the same cause stays accepted.
 func (a *acceptance) extending(old Record) Record {
 	r := Record{Cause: a.Cause, Scope: slices.Clone(a.Scope), Accepted: a.Accepted, Surroundings: old.Surroundings}
+	r.Cause.FirstID = old.Cause.FirstID
 	if old.Accepted != "" && !old.Cause.IsLegacy() && old.Cause.Covers(a.Cause) {
 		for _, scope := range old.Scope {
 			if !slices.ContainsFunc(r.Scope, func(s Scope) bool { return s.covers(scope) }) {

@@ -17,6 +17,9 @@ type Cause struct {
 	Needs    []string `json:"needs,omitempty"`   // the kinds of faults without which it does not occur, sorted
 	// Unshrunk means that Needs is not known, because the failure has not been shrunk. Needs is then nil.
 	Unshrunk bool `json:"unshrunk,omitempty"`
+	// FirstID is the ID of a finding that was reported before it was shrunk. Only the cause in a saved file has it, and
+	// it is no part of the text. See Ledger.
+	FirstID string `json:"id,omitempty"`
 
 	// legacy is the symptom of a cause that was read from a file of an earlier release, which has only its text.
 	legacy string
@@ -92,7 +95,7 @@ func (c Cause) String() string {
 	return c.Symptom() + c.needsText()
 }
 
-// ID returns the ID of the finding that has this cause.
+// ID returns the ID of the finding that has this cause, unless a file gives that another one.
 func (c Cause) ID() string { return ID(c.String()) }
 
 // needsText returns the end of the text of c, which follows its symptom.

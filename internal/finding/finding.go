@@ -97,7 +97,7 @@ func (p *TimingPolicy) Set(value string) error {
 
 // A Finding is a cause of failure, with everything that one command has learned about it.
 type Finding struct {
-	ID    string `json:"id"` // a short hash of Cause
+	ID    string `json:"id"` // a short hash of Cause, as it was when the finding was first reported
 	State State  `json:"state"`
 	Fails bool   `json:"fails"` // it fails the run
 	Cause string `json:"cause"`

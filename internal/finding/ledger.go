@@ -145,7 +145,36 @@ func (l *Ledger) NotReproduced(s Saved, subject string, result Replay) (id strin
 	// Of several reasons the greatest wins, so that the choice does not depend on the order of the calls.
 	p.diverged, p.reason = p.diverged || result == Diverged, max(p.reason, s.reason())
 	p.files, p.subjects = addSorted(p.files, s.Path), addSorted(p.subjects, subject)
-	return ID(text)
+	return l.idOf(text)
+}
+
+// idOf returns the ID of the finding whose cause has the given text. One that was first reported unshrunk keeps the ID
+// that it had then, unless another finding has that too. The caller holds l.mu.
+func (l *Ledger) idOf(text string) string {
+	i := slices.IndexFunc(l.files[text], func(s *Saved) bool { return s.Cause.FirstID != "" })
+	if i < 0 {
+		return ID(text)
+	}
+	unshrunk := l.files[text][i].Cause
+	unshrunk.Needs, unshrunk.Unshrunk = nil, true
+	id, isTaken := unshrunk.ID(), l.passed[unshrunk.String()] != nil
+	for site := range l.sites {
+		isTaken = isTaken || site.cause == unshrunk.String()
+	}
+	for other, files := range l.files {
+		isTaken = isTaken || other != text && slices.ContainsFunc(files, func(s *Saved) bool { return s.Cause.FirstID == id })
+	}
+	if isTaken || id != unshrunk.FirstID {
+		return ID(text)
+	}
+	return id
+}
+
+// HasFile reports whether a saved file records a cause.
+func (l *Ledger) HasFile(c Cause) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return len(l.files[c.String()]) > 0
 }
 
 // Observe records a failure. It may be called again for the same failure, for example with its file once that has been
@@ -247,7 +276,7 @@ func (l *Ledger) Findings() []Finding {
 		if occurred[text] {
 			continue
 		}
-		f := Finding{ID: ID(text), State: Fixed, Cause: text, Reason: p.reason}
+		f := Finding{ID: l.idOf(text), State: Fixed, Cause: text, Reason: p.reason}
 		f.Subjects, f.Files = slices.Clone(p.subjects), slices.Clone(p.files)
 		if p.diverged { // one reproducer that was not followed leaves doubt, however many others pass
 			f.State = Stale
