@@ -62,8 +62,7 @@ func (s *subject[M]) runUntil(p *Plan, v *violation) runOptions[M] {
 // describe reruns a failing plan with tracing, and returns the finding. The rerun also validates the failure: it
 // becomes a Determinism finding if it does not reproduce.
 func (s *subject[M]) describe(p *Plan, v *violation) *Finding {
-	// From is the number of directives before shrinking.
-	f := &Finding{Seed: p.Seed, From: len(p.Steps), Plan: p, Property: v.property, Text: v.text, Stack: v.stack}
+	f := newFinding(p, v)
 	if v.property == Stuck { // A step never ended, so a rerun would hang too.
 		return f
 	}
@@ -122,4 +121,9 @@ func (s *subject[M]) decidingFault(p *Plan, v *violation, at sim.Time) string {
 		verdict = "no single fault decides: the failure also occurs without any one of them"
 	}
 	return verdict
+}
+
+// newFinding returns what is known about violation v of plan p without another run.
+func newFinding(p *Plan, v *violation) *Finding {
+	return &Finding{Seed: p.Seed, From: len(p.Steps), Plan: p, Property: v.property, Text: v.text, Stack: v.stack}
 }

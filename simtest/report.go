@@ -72,6 +72,7 @@ type Finding struct {
 	Repeat string   // a command that reproduces it, for String to print; Run and Replay leave it empty
 
 	explanation *explain.Explanation // nil unless the failure shows in a step
+	lacksRerun  bool                 // a stuck step has prevented the run that At and Event come from
 }
 
 // String renders the finding as Test prints it.
@@ -89,7 +90,7 @@ func (f *Finding) format(plan string, steps int) string {
 	}
 	fmt.Fprintf(&b, "seed %s, %s%s: %s\n", f.Seed, f.Property, evidence, f.Text)
 	// A run that hung is neither shrunk nor rerun, so it has no such details.
-	if f.Property != Stuck {
+	if f.Property != Stuck && !f.lacksRerun {
 		fmt.Fprintf(&b, "at %s, event %d", display.Time(f.At), f.Event)
 		if wasShrunk := f.Plays > 0; wasShrunk {
 			fmt.Fprintf(&b, "; %s in %s", cli.Shrunk(f.From, steps), cli.Plural(f.Plays, "run"))

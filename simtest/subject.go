@@ -24,11 +24,13 @@ type planSubject[M sim.Canonical] struct {
 	options  *intest.Options
 	campaign *campaign.Campaign[*planCase]
 
-	legacy []finding.Cause // those of the files that earlier releases have saved
+	saved  []finding.Cause // those of the test's files
+	legacy []finding.Cause // those of them that earlier releases have saved
 
 	report     *Report
 	limited    int  // the runs of the search that have reached a limit
 	overflowed bool // a run had more violations than it could record
+	isStuck    bool // a step has not returned, so no run can follow
 
 	failing []*violation // of the findings that are certain to fail the test
 	skipped int          // further failures with their symptoms
@@ -66,6 +68,7 @@ func (s *planSubject[M]) Decode(file *finding.Saved) (*planCase, error) {
 				need)
 		}
 	}
+	s.saved = append(s.saved, file.Cause)
 	if file.Cause.IsLegacy() {
 		s.legacy = append(s.legacy, file.Cause)
 	}
@@ -146,6 +149,10 @@ func (s *planSubject[M]) resultOfSeed(p *Plan, o *outcome) planResult {
 		if slices.ContainsFunc(p.Steps, func(d directive) bool { return isLoss(&d) }) {
 			f.Command += " -gyre.lose"
 		}
+		isAbout := func(saved finding.Cause) bool { return saved.IsZero() || saved.SameSymptom(f.Cause) }
+		if !slices.ContainsFunc(s.saved, isAbout) { // No acceptance can cover it, whatever shrinking shows.
+			s.noteIfFailing(f)
+		}
 	}
 	return r
 }
@@ -164,12 +171,15 @@ func (s *planSubject[M]) skipRepeatedSymptoms(o *outcome) {
 	o.violations = others
 }
 
-// noteIfFailing records f, whose cause is final, if nothing can excuse it. A command of gyre may do that later.
+// noteIfFailing records f if nothing can excuse it. A command of gyre may do that later.
 func (s *planSubject[M]) noteIfFailing(f *planFailure) {
+	mayBeTiming := f.Rank == finding.Timing || f.Cause.Unshrunk
 	mayBeExcused := s.options.Accept != "" || s.options.Request != nil ||
-		f.Rank == finding.Timing && s.options.Timing != "" && s.options.Timing != finding.TimingFail
-	if !mayBeExcused && s.campaign.Judge(f.Occurrence).State != finding.Known {
-		s.failing = append(s.failing, f.Case.violation)
+		mayBeTiming && s.options.Timing != "" && s.options.Timing != finding.TimingFail
+	v := f.Case.violation
+	isNoted := slices.ContainsFunc(s.failing, v.sameSymptom)
+	if !mayBeExcused && !isNoted && s.campaign.Judge(f.Occurrence).State != finding.Known {
+		s.failing = append(s.failing, v)
 	}
 }
 
@@ -196,6 +206,7 @@ func (s *planSubject[M]) result(p *Plan, o *outcome, saved *planCase) (r planRes
 		r.Failures = append(r.Failures, f)
 	}
 	if o.last().is(Stuck) {
+		s.isStuck = true
 		r.Halt, r.Problems = true, []campaign.Problem{{
 			Outcome: cli.Inconclusive, Remedy: "Make the step return, or raise Config.Patience.",
 			Reason: "the search ended early: a step that does not return cannot be stopped, so no run can follow it",
@@ -216,12 +227,26 @@ func (s *planSubject[M]) legacyOccurrence(c *planCase) (o finding.Occurrence, ok
 	return o, slices.ContainsFunc(s.legacy, func(saved finding.Cause) bool { return saved.Covers(o.Cause) })
 }
 
+// HasCause applies the rule of skipRepeatedSymptoms to the failures that have waited for the end of the search.
 func (s *planSubject[M]) HasCause(_ context.Context, f *planFailure, cause finding.Cause) bool {
-	return cause.Covers(occurrence(f.Case.essential, f.Case.violation).Cause)
+	if cause.Covers(occurrence(f.Case.essential, f.Case.violation).Cause) {
+		return true
+	}
+	o := f.Occurrence
+	o.Cause = cause
+	isRepeated := f.Command != "" && slices.ContainsFunc(s.failing, f.Case.violation.sameSymptom) // Replays have none.
+	if s.work < thoroughEvents || !isRepeated || !s.campaign.Judge(o).Fails {
+		return false
+	}
+	s.skipped++
+	return true
 }
 
 func (s *planSubject[M]) Shrink(_ context.Context, f *planFailure, _ func()) {
 	c := f.Case
+	if s.isStuck {
+		return
+	}
 	small, runs := s.shrinkWithinCause(c.plan, c.essential, c.violation)
 	if !f.Cause.Unshrunk && !f.Cause.Covers(occurrence(small, c.violation).Cause) {
 		return // Other failures have been counted under this cause, so it needs a plan of its own.
@@ -262,7 +287,12 @@ func (s *subject[M]) shrinkWithinCause(p, essential *Plan, v *violation) (small 
 }
 
 func (s *planSubject[M]) Explain(_ context.Context, f *planFailure) {
-	if c := f.Case; c.finding == nil {
+	switch c := f.Case; {
+	case c.finding != nil:
+	case s.isStuck:
+		c.finding = newFinding(c.plan, c.violation)
+		c.finding.lacksRerun = true
+	default:
 		c.finding = s.describe(c.plan, c.violation)
 	}
 }

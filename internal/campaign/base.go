@@ -25,7 +25,9 @@ var ErrUnshrunk = errors.New("the failure has not been shrunk yet, which the nex
 const (
 	enoughHits   = 30 // with so many failures on the base, more seeds would not change the answer
 	minSeeds     = 25 // the first look, which is always owed
-	samplingTime = 30 * time.Second
+	samplingWork = 30 * time.Second
+	// maxSamplingTime is for runs that take far longer than their work suggests, as when they compute between two steps.
+	maxSamplingTime = 10 * samplingWork
 )
 
 // looks are the numbers of seeds after which the rates are compared.
@@ -71,12 +73,13 @@ type rates struct {
 	unresolved          int // on the base
 }
 
-// sampleRates runs the same seeds on the change and on the base until the answer is clear, or time is up.
+// sampleRates runs the same seeds on the change and on the base until the answer is clear, or the budget is spent.
 func sampleRates(ctx context.Context, change, base rerun.Version, reproduced bool) (r rates, err error) {
-	began := time.Now()
+	began, workBefore := time.Now(), base.Work()
 	for _, look := range looks {
 		for ; r.seeds < look; r.seeds++ {
-			if r.seeds >= minSeeds && time.Since(began) > samplingTime {
+			isSpent := change.Work()+base.Work()-workBefore > samplingWork || time.Since(began) > maxSamplingTime
+			if r.seeds >= minSeeds && isSpent {
 				return r, nil
 			}
 			here, changeErr := change.Sample(ctx, r.seeds, r.seeds+1)

@@ -21,10 +21,11 @@ import (
 type fakeBase struct {
 	change, base float64
 	reproduces   bool
-	panics       bool   // in the runs that would pass
-	lacks        string // a test that cannot be opened
-	err          error  // of Sample
-	cost         time.Duration
+	panics       bool          // in the runs that would pass
+	lacks        string        // a test that cannot be opened
+	err          error         // of Sample
+	cost         time.Duration // of a seed, by the clock
+	work         time.Duration // of a seed
 	seed         uint64
 }
 
@@ -32,13 +33,18 @@ func (b fakeBase) Open(_ context.Context, f *Failure[trial]) (change, base rerun
 	if b.lacks != "" && b.lacks == f.Scope.Test {
 		return nil, nil, errors.New("it has no test " + b.lacks)
 	}
-	return fakeVersion{b, 0}, fakeVersion{b, 1}, nil
+	return b.version(0), b.version(1), nil
 }
 
 type fakeVersion struct {
 	fakeBase
-	side int // 0 for the change, and 1 for the base
+	side  int  // 0 for the change, and 1 for the base
+	seeds *int // that it has run
 }
+
+func (b fakeBase) version(side int) fakeVersion { return fakeVersion{b, side, new(int)} }
+
+func (v fakeVersion) Work() time.Duration { return time.Duration(*v.seeds) * v.work }
 
 func (v fakeVersion) outcome(fails bool) rerun.Outcome {
 	switch {
@@ -58,6 +64,7 @@ func (v fakeVersion) Around(context.Context) (rerun.Outcome, error) {
 func (v fakeVersion) Sample(ctx context.Context, from, to int) (rerun.Tally, error) {
 	return rerun.Each(ctx, from, to, func(n int) (rerun.Outcome, error) {
 		time.Sleep(v.cost)
+		*v.seeds++
 		random := rand.New(rand.NewPCG(v.seed, uint64(n)))
 		return v.outcome([]bool{random.Float64() < v.change, random.Float64() < v.base}[v.side]), v.err
 	})
@@ -175,10 +182,21 @@ func TestComparisonRarelyErrs(t *testing.T) {
 func TestSlowComparisonStillTakesItsFirstLook(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := fakeBase{change: 0.1, base: 0.1, cost: time.Minute}
-		if r, err := sampleRates(t.Context(), fakeVersion{b, 0}, fakeVersion{b, 1}, true); r.seeds != minSeeds || err != nil {
+		if r, err := sampleRates(t.Context(), b.version(0), b.version(1), true); r.seeds != minSeeds || err != nil {
 			t.Errorf("got %+v, %v", r, err)
 		}
 	})
+}
+
+func TestBusyMachineComparesAsManySeeds(t *testing.T) {
+	for _, cost := range []time.Duration{0, 100 * time.Millisecond, 900 * time.Millisecond} {
+		synctest.Test(t, func(t *testing.T) {
+			b := fakeBase{cost: cost, work: 100 * time.Millisecond}
+			if r, err := sampleRates(t.Context(), b.version(0), b.version(1), false); r.seeds != 151 || err != nil {
+				t.Errorf("if a seed takes %v, got %+v, %v", cost, r, err)
+			}
+		})
+	}
 }
 
 func TestInterruptedComparisonExcusesNothing(t *testing.T) {

@@ -31,13 +31,13 @@ type Campaign[C any] struct {
 	Workers int              // with at most one, everything runs on the goroutine that calls Run
 
 	// For limits the search, or is 0. It begins when the first runs and the replays are done, since these are owed.
-	// Comparisons with the base do not count towards it, nor does anything else that is spent on a pre-existing failure.
+	// Comparisons with the base do not count towards it. For the other work on a pre-existing failure, see Extension.
 	For time.Duration
 	// Grace is how long shrinking may go on after For. If it is 0, there is no limit.
 	Grace time.Duration
 	// StopsAt, if set, reports whether a finding that fails the run ends the search.
 	StopsAt func(f finding.Finding) bool
-	// Aftermath, unless it is 0, is how long the search goes on after the first finding that fails the run.
+	// Aftermath, unless it is 0, is how long the search goes on after it has seen the first finding that fails the run.
 	Aftermath time.Duration
 	// MaxNew, unless it is 0, is the number of new findings at which the search is given up. A message that quotes its
 	// data in words can give each seed a cause of its own, and each costs a shrinking and a file.
@@ -215,7 +215,7 @@ func (c *Campaign[C]) runRound(round Round[C], take func(n uint64, r *Result[C])
 		}
 		c.report.Problems = append(c.report.Problems, r.Problems...)
 		take(n, &r)
-		if c.leavesTime() {
+		if c.backlogIsDue() {
 			c.startBacklog()
 		}
 		if r.Halt {

@@ -13,7 +13,8 @@ type clock struct {
 	timer    *time.Timer
 	expired  bool
 	holds    int
-	refunded time.Time // no time before this is refunded again
+	refunded time.Time     // no time before this is refunded again
+	extended time.Duration // the sum of what extend has added
 }
 
 // start has expire called once limit has passed, at once if it is that short.
@@ -90,12 +91,32 @@ func (c *clock) hold() (release func()) {
 func (c *clock) refund(since time.Time) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.deadline.IsZero() {
-		return
+	c.deadline = c.deadline.Add(c.claim(since, time.Now()))
+}
+
+// extend is like refund for any period, but all its calls together add no more than limit.
+func (c *clock) extend(from, to time.Time, limit time.Duration) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	d := min(c.claim(from, to), max(limit-c.extended, 0))
+	c.deadline, c.extended = c.deadline.Add(d), c.extended+d
+}
+
+// extension returns the time that extend has added.
+func (c *clock) extension() time.Duration {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.extended
+}
+
+// claim returns the part of a period that has not been refunded yet, and notes that it now is. The caller holds c.mu.
+func (c *clock) claim(from, to time.Time) time.Duration {
+	if c.deadline.IsZero() || to.Before(c.refunded) {
+		return 0
 	}
-	if since.Before(c.refunded) {
-		since = c.refunded
+	if from.Before(c.refunded) {
+		from = c.refunded
 	}
-	c.refunded = time.Now()
-	c.deadline = c.deadline.Add(c.refunded.Sub(since))
+	c.refunded = to
+	return to.Sub(from)
 }

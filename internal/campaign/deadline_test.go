@@ -15,7 +15,7 @@ func TestFailureThatWasSeenIsNeverAPassWhereverTimeEnds(t *testing.T) {
 	oneAtATime := func(c *Campaign[trial]) { c.OneAtATime = true }
 	for name, options := range map[string][]option{
 		"plain": nil, "drafts": {drafts}, "stop at first": {drafts, stopAtFirst},
-		"Go tests": {drafts, refresh, deferTiming, oneAtATime},
+		"programs": {likePrograms}, "Go tests": {drafts, refresh, deferTiming, oneAtATime},
 	} {
 		for _, besideAccepted := range []bool{false, true} {
 			outcomes := map[cli.Outcome]int{}

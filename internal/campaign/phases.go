@@ -1,10 +1,13 @@
 package campaign
 
 import (
+	"cmp"
 	"context"
+	"slices"
 	"time"
 
 	"gyre/harness"
+	"gyre/internal/finding"
 )
 
 // This file decides when a failure is investigated, and for how long. The search comes first: a failure is saved as a
@@ -19,13 +22,38 @@ const (
 	// That is the last part, except in a long search. Nobody wants to wait an hour to learn why a test has failed, so it
 	// begins after a head start there.
 	longSearch, headStart = 2 * time.Minute, 10 * time.Second
+
+	// maxOpenRuns is the number of runs that may wait for an investigation before a journal can count them. It bounds
+	// the memory that their failures take, and the work that a killed process loses.
+	maxOpenRuns = 200
 )
 
 // mayWait reports whether the search goes on without the result of investigating q.
 func (c *Campaign[C]) mayWait(q *inquiry[C]) bool {
-	mayEndSearch := c.StopsAt != nil || c.Aftermath > 0 || c.MaxNew > 0
-	blocksJournal := q.run != nil && q.run.commit != nil
-	return c.Drafts && !c.investigating && !c.leavesTime() && !mayEndSearch && !blocksJournal && q.file == nil
+	// A time limit must not keep a failure from getting the excuse that its cause has.
+	decidesOutcome := c.Grace > 0 && q.Cause.Unshrunk && c.mayBeExcused(q.Failure)
+	return c.Drafts && !c.investigating && c.StopsAt == nil && q.file == nil && !q.Urgent && !decidesOutcome
+}
+
+// mayBeExcused reports whether f, whose cause is Unshrunk, might not fail the run once it has been shrunk.
+func (c *Campaign[C]) mayBeExcused(f *Failure[C]) bool {
+	excusesTiming := cmp.Or(c.Timing, finding.TimingFail) != finding.TimingFail
+	return c.Base != nil || c.Accept != "" || excusesTiming || c.knowsSymptom(f)
+}
+
+// backlogIsDue reports whether the failures in the backlog must be investigated now, although the search goes on.
+func (c *Campaign[C]) backlogIsDue() bool {
+	switch {
+	case len(c.backlog) == 0:
+		return false
+	case c.MaxNew > 0 && len(c.news)+len(c.backlog) >= c.MaxNew:
+		return true
+	case c.Aftermath > 0 && c.aftermath == nil && time.Since(c.backlog[0].queued) >= c.Aftermath:
+		return true
+	case c.commitsRuns && max(len(c.runs), len(c.waiting)) >= maxOpenRuns:
+		return true
+	}
+	return c.leavesTime()
 }
 
 // leavesTime reports whether the search is in the part of its time limit that it leaves to investigations.
@@ -37,11 +65,25 @@ func (c *Campaign[C]) leavesTime() bool {
 
 // startBacklog hands the failures in the backlog to the workers of the round in progress.
 func (c *Campaign[C]) startBacklog() {
-	for _, q := range c.backlog {
-		c.hunt.After(func() { c.examine(q) }, func() { c.afterExamining(q) })
+	for len(c.backlog) > 0 {
+		c.startInvestigation(c.backlog[0].key)
 	}
-	c.backlog = nil
 }
+
+// startInvestigation does that for the failure with the given key, if the backlog has one.
+func (c *Campaign[C]) startInvestigation(key symptom) {
+	i := slices.IndexFunc(c.backlog, func(q *inquiry[C]) bool { return q.key == key })
+	if i < 0 {
+		return
+	}
+	q := c.backlog[i]
+	q.waited, c.backlog = time.Since(q.queued), slices.Delete(c.backlog, i, i+1)
+	c.hunt.After(func() { c.examine(q) }, func() { c.afterExamining(q) })
+}
+
+// Pending returns the failures whose investigation has not ended. The subject may call it from the methods whose calls
+// never overlap, and so may a caller whose goroutine has left Run through runtime.Goexit.
+func (c *Campaign[C]) Pending() []*Failure[C] { return c.pending }
 
 // clearBacklog investigates the failures in the backlog. No round may be in progress.
 func (c *Campaign[C]) clearBacklog() {
@@ -65,11 +107,30 @@ func (c *Campaign[C]) withinGrace(do func(ctx context.Context)) {
 	ctx, cancel := context.WithCancel(c.ctx)
 	defer cancel()
 	if deadline := c.Deadline(); c.Grace > 0 && !deadline.IsZero() && !c.concluding {
-		left := time.Until(deadline) + c.Grace
+		left := time.Until(deadline) - c.Extension() + c.Grace
 		if left <= 0 {
 			cancel()
 		}
 		defer time.AfterFunc(left, cancel).Stop()
 	}
 	do(ctx)
+}
+
+// maxExtension returns how much of the time that pre-existing failures take the search gets back. That time comes out
+// of the grace period, so that the campaign as a whole takes no longer. Go tests keep a grace period of their own.
+func (c *Campaign[C]) maxExtension() time.Duration { return cmp.Or(c.Grace, c.For/5) * 2 / 3 }
+
+// Extension returns the part of the grace period by which the deadline has been postponed.
+func (c *Campaign[C]) Extension() time.Duration { return c.clock.extension() }
+
+// explainPreexisting explains a pre-existing failure, in no more time than the search gets back.
+func (c *Campaign[C]) explainPreexisting(ctx context.Context, f *Failure[C]) {
+	began := time.Now()
+	if !c.Deadline().IsZero() && c.searchCtx.Err() == nil && !c.concluding {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, c.maxExtension()-c.Extension())
+		defer cancel()
+	}
+	c.searcher.Explain(ctx, f)
+	c.clock.extend(began, time.Now(), c.maxExtension())
 }

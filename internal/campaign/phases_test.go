@@ -1,6 +1,7 @@
 package campaign
 
 import (
+	"cmp"
 	"context"
 	"iter"
 	"os"
@@ -12,6 +13,7 @@ import (
 	"time"
 
 	"gyre/internal/cli"
+	"gyre/internal/finding"
 	"gyre/internal/testkit/check"
 )
 
@@ -19,6 +21,9 @@ import (
 func likeGoTests(c *Campaign[trial]) {
 	c.Drafts, c.Refresh, c.DeferTiming, c.OneAtATime = true, true, true, true
 }
+
+// likePrograms sets the options with which programs are searched by default. Their runs are journaled.
+func likePrograms(c *Campaign[trial]) { c.Drafts, c.MaxNew, c.Aftermath = true, 100, time.Hour }
 
 func limit(search, grace time.Duration) option {
 	return func(c *Campaign[trial]) { c.For, c.Grace, c.Workers = search, grace, 1 }
@@ -70,12 +75,72 @@ func TestEachFailureIsSavedAndEachSeedRunBeforeAnyIsShrunk(t *testing.T) {
 }
 
 func TestJournalGoesOnWhileAFailureWaits(t *testing.T) {
-	s := newFake(t, bug{name: "a", seeds: on(1, 2)})
-	s.onShrink = func(context.Context, *Failure[trial], func()) bool {
-		check.Equal(t, "the runs that are committed", len(s.committed), 20)
-		return true
+	for _, options := range [][]option{{drafts}, {drafts, against(fakeBase{change: 0.2})}} {
+		s := newFake(t, bug{name: "a", seeds: on(1, 2)})
+		s.onShrink = func(context.Context, *Failure[trial], func()) bool {
+			check.Equal(t, "the runs that are committed", len(s.committed), 20)
+			s.expectFiles("a 1 false")
+			return true
+		}
+		s.expect(cli.Violated, "a: new", options...)
 	}
-	s.expect(cli.Violated, "a: new", drafts)
+}
+
+func TestWhenAJournaledFailureIsShrunk(t *testing.T) {
+	base := against(fakeBase{change: 0.2})
+	grace := func(c *Campaign[trial]) { c.For, c.Grace = 100*time.Second, time.Hour }
+	for name, c := range map[string]struct {
+		options []option
+		urgent  bool
+		seeds   uint64
+		want    int // the runs before the first shrinking
+	}{
+		"after the search":                   {nil, false, 20, 20},
+		"also with a base":                   {[]option{base}, false, 20, 20},
+		"also with a time limit":             {[]option{grace}, false, 20, 20},
+		"but not with both":                  {[]option{base, grace}, false, 20, 2},
+		"nor if it is to be accepted":        {[]option{accept, grace}, false, 20, 2},
+		"nor if its subject cannot wait":     {nil, true, 20, 2},
+		"before the journal lags far behind": {nil, false, 1000, 1 + maxOpenRuns},
+		"once there may be too many":         {[]option{func(c *Campaign[trial]) { c.MaxNew = 2 }}, false, 20, 6},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			s := newFake(t, bug{name: "a", seeds: on(1, 2), needs: "crash"}, bug{name: "b", seeds: on(5), needs: "cut"})
+			runs, first := 0, 0
+			s.seeds, s.onRun = c.seeds, func(_ uint64, r *Result[trial]) {
+				runs++
+				for _, f := range r.Failures {
+					f.Urgent = c.urgent
+				}
+			}
+			s.onShrink = func(context.Context, *Failure[trial], func()) bool {
+				first = cmp.Or(first, runs)
+				check.Equal(t, name+": it has been saved", len(s.paths()) > 0, true)
+				return true
+			}
+			s.run(append([]option{likePrograms, workers(1)}, c.options...)...)
+			check.Equal(t, name, first, c.want)
+			check.Equal(t, name+": files", len(s.paths()), 2)
+		})
+	}
+}
+
+func TestAftermathComesBeforeTheInvestigation(t *testing.T) {
+	for outcome, want := range map[cli.Outcome]struct {
+		base fakeBase
+		runs int
+	}{cli.Violated: {fakeBase{change: 0.2}, 12}, cli.Holds: {sameBase, 20}} {
+		synctest.Test(t, func(t *testing.T) {
+			s := newFake(t, bug{name: "a", seeds: on(1), needs: "crash"})
+			runs := s.countRuns(time.Second, true)
+			s.onShrink = func(context.Context, *Failure[trial], func()) bool {
+				check.Equal(t, "the runs before shrinking", *runs, 12)
+				return true
+			}
+			r := s.run(drafts, against(want.base), workers(1), func(c *Campaign[trial]) { c.Aftermath = 10 * time.Second })
+			check.Equal(t, "outcome and runs", []any{r.Outcome(), *runs}, []any{outcome, want.runs})
+		})
+	}
 }
 
 func TestDraftOfAPreexistingFailureLeavesNothingBehind(t *testing.T) {
@@ -99,10 +164,34 @@ func TestOldBugTakesNoSeed(t *testing.T) {
 			s := newFake(t, bug{name: "old", seeds: on(1), needs: "crash"})
 			s.seeds = Unlimited
 			runs := s.countRuns(time.Second, name == "journaled")
-			s.shrinkFor(7 * time.Second)
+			s.shrinkFor(2 * time.Second)
 			s.expect(cli.Holds, "old[crash]: pre-existing",
 				append(options, against(slowBase), limit(19500*time.Millisecond, 4*time.Second))...)
 			check.Equal(t, name+": runs", *runs, 20)
+		})
+	}
+}
+
+// A slowExplainer is a fake whose explanations take as long as they may.
+type slowExplainer struct{ *fake }
+
+func (slowExplainer) Explain(ctx context.Context, _ *Failure[trial]) { <-ctx.Done() }
+
+func TestOldBugsDoNotProlongACampaign(t *testing.T) {
+	const search, grace, perRun = 60 * time.Second, 12 * time.Second, 100 * time.Millisecond
+	// The search gets eight seconds back, which the first bug takes. The shrinking of the other two is its loss.
+	for shrinking, leastRuns := range map[time.Duration]int{time.Second: 580, 5 * time.Second: 500, 30 * time.Second: 1} {
+		synctest.Test(t, func(t *testing.T) {
+			s, start := newFake(t), time.Now()
+			s.bugs = []bug{{name: "a", seeds: on(1)}, {name: "b", seeds: on(2)}, {name: "c", seeds: on(3)}}
+			s.seeds = Unlimited
+			runs := s.countRuns(perRun, false)
+			s.shrinkFor(shrinking)
+			s.expect(cli.Holds, "a: pre-existing, b: pre-existing, c: pre-existing", likeGoTests, stopAtFirst,
+				against(sameBase), limit(search, grace), func(c *Campaign[trial]) { c.Subject = slowExplainer{s} })
+			if took := time.Since(start); took > search+grace || *runs < leastRuns {
+				t.Errorf("if shrinking takes %v, there are %d runs in %v", shrinking, *runs, took)
+			}
 		})
 	}
 }
@@ -205,4 +294,37 @@ func TestUnshrunkFailureIsListedWithItsShrunkForm(t *testing.T) {
 	s.onShrink = func(_ context.Context, f *Failure[trial], _ func()) bool { return f.Case.seed == 2 }
 	r := s.expect(cli.Violated, "a: new", drafts)
 	check.Equal(t, "files", len(r.Findings[0].Files), 2)
+}
+
+func TestFindingKeepsItsIDWhenALaterCampaignShrinksIt(t *testing.T) {
+	s := newFake(t, bug{name: "a", seeds: on(1), needs: "crash"})
+	s.onShrink = func(context.Context, *Failure[trial], func()) bool { return false }
+	id := s.expect(cli.Violated, "a [not shrunk]: new", drafts).Findings[0].ID
+	s.onShrink, s.bugs[0].seeds = nil, on(1, 9)
+	for range 2 {
+		check.Equal(t, "shrunk", s.expect(cli.Violated, "a[crash]: still failing", drafts).Findings[0].ID, id)
+	}
+	for _, options := range [][]option{{drafts, accept}, {drafts}, {replayOnly}} {
+		check.Equal(t, "accepted", s.expect(cli.Holds, "a[crash]: known", options...).Findings[0].ID, id)
+	}
+	s.bugs = nil
+	check.Equal(t, "fixed", s.expect(cli.Holds, "a[crash]: fixed", drafts).Findings[0].ID, id)
+}
+
+func TestFirstIDNeverJoinsOrRenamesOtherFindings(t *testing.T) {
+	crash, cut := bug{name: "a", seeds: on(1), needs: "crash"}, bug{name: "a", seeds: on(2), needs: "cut"}
+	unshrunk := crash.cause()
+	unshrunk.Needs, unshrunk.Unshrunk = nil, true
+	draft := func(seed string) string { return finding.Record{Cause: unshrunk}.Insert(seed + " false\n") }
+
+	s := newFake(t, crash, cut)
+	s.write("1.txt", draft("1"))
+	s.write("2.txt", draft("2"))
+	s.expect(cli.Violated, "a[crash]: still failing, a[cut]: still failing", drafts)
+
+	s = newFake(t, crash)
+	s.run(drafts)
+	s.write("1.txt", draft("1"))
+	r := s.expect(cli.Violated, "a[crash]: still failing", drafts)
+	check.Equal(t, "the ID of a finding that was shrunk before", r.Findings[0].ID, crash.cause().ID())
 }

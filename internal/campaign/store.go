@@ -24,13 +24,12 @@ func recordOf[C any](f *Failure[C]) finding.Record {
 	return r
 }
 
-// saveDraft saves a failure before it is investigated, unless a file may excuse it. With a base, a run that a journal
-// counts gets no draft: the journal would name a file that the comparison may remove, and it has the run repeated.
+// saveDraft saves a failure before it is investigated, unless a file may excuse it.
 func (c *Campaign[C]) saveDraft(q *inquiry[C]) {
 	if !c.Drafts || c.ReplayOnly || q.draft != "" || q.file != nil || q.NeedsNoFile || q.IsRate() {
 		return
 	}
-	if c.Base != nil && q.run.commit != nil || c.outdatedFileOf(q.Failure) != nil || c.hasUnselectedFile(q.Failure) {
+	if c.outdatedFileOf(q.Failure) != nil || c.hasUnselectedFile(q.Failure) {
 		return
 	}
 	if q.Cause.Unshrunk && c.knowsSymptom(q.Failure) || c.ledger.Judge(q.Occurrence).State != finding.New {
@@ -44,6 +43,7 @@ func (c *Campaign[C]) saveDraft(q *inquiry[C]) {
 	}
 	c.supersedeDraft(q)
 	q.draft, q.draftName, c.drafted[draftTopic(q.Failure)] = q.File, c.searcher.Path(q.Failure), q
+	q.unsavedCommand, q.draftCause = q.Command, q.Cause
 	c.noteSaved(q.Failure)
 }
 
@@ -91,7 +91,7 @@ func (c *Campaign[C]) removeDraft(q *inquiry[C]) {
 	}
 	if err := os.Remove(q.draft); err == nil || os.IsNotExist(err) {
 		c.removedDrafts = append(c.removedDrafts, q.draft)
-		q.draft, q.File, q.Saving = "", "", NotSaved
+		q.draft, q.File, q.Saving, q.Command = "", "", NotSaved, q.unsavedCommand
 	}
 }
 
@@ -169,7 +169,11 @@ func (c *Campaign[C]) confirmFile(q *inquiry[C]) {
 		if q.Renamed {
 			s.Accepted = ""
 		}
-		s.Cause, s.Scope = q.Cause, recordOf(q.Failure).Scope
+		cause := q.Cause
+		if s.Cause.Unshrunk && !cause.Unshrunk && !s.Unreported && !c.ledger.HasFile(cause) {
+			cause.FirstID = s.Cause.ID()
+		}
+		s.Cause, s.Scope = cause, recordOf(q.Failure).Scope
 		c.ledger.Register(s.Saved)
 		if s.Accepted == "" {
 			record = s.Record
@@ -279,7 +283,7 @@ func (c *Campaign[C]) create(f *Failure[C]) {
 // has completed, the file gets another name.
 func (c *Campaign[C]) replaceDraft(q *inquiry[C]) {
 	if c.isRecorded[topic{cause: q.Cause.String(), pkg: q.Package, test: q.Scope.Test}] ||
-		c.searcher.Path(q.Failure) == q.draftName {
+		q.draftCause.Covers(q.Cause) || c.searcher.Path(q.Failure) == q.draftName {
 		q.File = q.draft
 		_, q.SaveErr = c.rewrite(q.Failure, q.draft, recordOf(q.Failure))
 		c.noteSaved(q.Failure)

@@ -129,6 +129,9 @@ type Failure[C any] struct {
 
 	// NeedsNoFile means that every campaign meets the failure without a search, so that it is saved only to be accepted.
 	NeedsNoFile bool
+	// Urgent means that its investigation must not wait for the end of the search, because each further failure like it
+	// is costly until its cause is known.
+	Urgent bool
 
 	// Deciding names the operations whose order decides the failure, if Explain has found them.
 	Deciding []finding.Operation

@@ -43,8 +43,10 @@ type triager[C any] struct {
 	runs []*run // those that have not been committed, in order
 	// repeatsRest means that a resumed campaign must repeat the first of runs and all later ones, so none is committed.
 	repeatsRest bool
+	commitsRuns bool // some result has had a Commit
 
 	backlog       []*inquiry[C] // the failures that are to be examined, and that no worker has been given yet
+	pending       []*Failure[C] // those, and the ones that are being examined
 	investigating bool          // the second phase has begun, in which the backlog stays empty
 	// investigatedFor is the part of Campaign.For that has gone into investigations, divided by the number of workers.
 	investigatedFor time.Duration
@@ -131,11 +133,14 @@ type inquiry[C any] struct {
 	file *savedCase[C] // the file whose replay it is, or nil
 	key  symptom       // see queueOf
 
-	draft, draftName string // the file that holds it while it is shrunk, and the path that was proposed for that
+	draft, draftName string        // the file that holds it while it is shrunk, and the path that was proposed for that
+	draftCause       finding.Cause // as that file records it
+	unsavedCommand   string        // the command that reproduces it without that file
 	investigated     bool
 	shrunk           bool
 	isSettled        bool
-	took             time.Duration // the time of its examination
+	queued           time.Time     // when it was put into the backlog
+	waited, took     time.Duration // its time there, and that of its examination
 }
 
 // record records the failures of a result of the search.
@@ -149,7 +154,7 @@ func (c *Campaign[C]) record(_ uint64, r *Result[C]) {
 
 func (c *Campaign[C]) beginRun(r *Result[C]) *run {
 	run := &run{open: len(r.Failures), commit: r.Commit}
-	c.runs = append(c.runs, run)
+	c.runs, c.commitsRuns = append(c.runs, run), c.commitsRuns || r.Commit != nil
 	return run
 }
 
@@ -241,8 +246,19 @@ func (c *Campaign[C]) park(q *inquiry[C]) {
 	if (earlier == nil || earlier.isSettled) && c.StopsAt == nil && c.needsInvestigation(q) {
 		c.saveDraft(q)
 	}
+	if latest := c.drafted[draftTopic(q.Failure)]; latest != nil && latest.draft != "" {
+		c.closeIfSaved(q)
+	}
 	if !c.mayWait(q) {
-		c.startBacklog()
+		c.startInvestigation(q.key)
+	}
+}
+
+// closeIfSaved lets a journal count the run of q, whose symptom has a draft, if that draft says all that a resumed
+// campaign needs to know.
+func (c *Campaign[C]) closeIfSaved(q *inquiry[C]) {
+	if !q.Cause.Unshrunk && c.StopsAt == nil && !(c.DeferTiming && q.Rank == finding.Timing) {
+		q.close()
 	}
 }
 
@@ -357,9 +373,14 @@ func (c *Campaign[C]) investigate(q *inquiry[C]) {
 		c.observe(q)
 		q.close()
 	}
-	q.stage, c.backlog = examining, append(c.backlog, q)
-	if !c.mayWait(q) {
-		c.startBacklog()
+	if q.draft != "" {
+		c.closeIfSaved(q)
+	}
+	q.stage, q.queued = examining, time.Now()
+	c.backlog, c.pending = append(c.backlog, q), append(c.pending, q.Failure)
+	blocksJournal := q.draft == "" && q.run != nil && q.run.commit != nil
+	if !c.mayWait(q) || blocksJournal || c.leavesTime() {
+		c.startInvestigation(q.key)
 	}
 }
 
@@ -379,17 +400,20 @@ func (c *Campaign[C]) examine(q *inquiry[C]) {
 		return
 	}
 	f := c.ledger.Judge(q.Occurrence)
-	isComparable := !q.IsRate() && (!c.keepsFile(q) || q.file.Untracked)
+	isComparable := !q.IsRate() && (!c.keepsFile(q) || q.file.Untracked || q.file.Unreported)
 	if isComparable && f.State != finding.Preexisting && c.baseCanExcuse(q.Occurrence) {
-		uncounted := time.Now()
+		shrunk := time.Now()
 		q.Base, q.OnBase = compareWithBase(c.ctx, c.Base, q.Failure)
 		if q.OnBase {
-			uncounted = began
-			defer c.clock.refund(began) // for the explanation
+			c.clock.extend(began, shrunk, c.maxExtension())
 		}
-		c.clock.refund(uncounted)
+		c.clock.refund(shrunk)
 	}
-	if c.searcher != nil && (f.State != finding.Known || c.ExplainKnown) {
+	switch {
+	case c.searcher == nil, f.State == finding.Known && !c.ExplainKnown:
+	case q.OnBase:
+		c.withinGrace(func(ctx context.Context) { c.explainPreexisting(ctx, q.Failure) })
+	default:
 		c.withinGrace(func(ctx context.Context) { c.searcher.Explain(ctx, q.Failure) })
 	}
 }
@@ -397,6 +421,7 @@ func (c *Campaign[C]) examine(q *inquiry[C]) {
 // afterExamining records a failure that a worker has examined, and takes up those that were parked behind it.
 func (c *Campaign[C]) afterExamining(q *inquiry[C]) {
 	q.stage = arrived
+	c.pending = slices.DeleteFunc(c.pending, func(f *Failure[C]) bool { return f == q.Failure })
 	if !q.OnBase && !c.Deadline().IsZero() {
 		c.investigatedFor += q.took / time.Duration(max(c.Workers, 1))
 	}
@@ -459,10 +484,13 @@ func (c *Campaign[C]) conclude(q *inquiry[C]) {
 
 // noteUnclear notes a failure that looks like another finding, and could not be shrunk.
 func (c *Campaign[C]) noteUnclear(q *inquiry[C]) {
-	c.report.Problems = append(c.report.Problems, Problem{
+	p := Problem{
 		Outcome: cli.Inconclusive, Name: q.Subject, Detail: q.Cause.Symptom(), Remedy: "Give the search more time.",
 		Reason: "they fail as another finding does, but time ran out before it was clear whether the cause is the same",
-	})
+	}
+	if !slices.Contains(c.report.Problems, p) {
+		c.report.Problems = append(c.report.Problems, p)
+	}
 }
 
 // knowsSymptom reports whether a finding with the symptom of f was saved before or has occurred.
@@ -566,8 +594,11 @@ func (c *Campaign[C]) react(q *inquiry[C], f finding.Finding) {
 		}
 	}
 	if f.Fails && !c.failing && c.Aftermath > 0 && c.Accept == "" {
-		c.aftermath = time.AfterFunc(c.Aftermath, c.runOutOfTime)
+		c.aftermath = time.AfterFunc(c.Aftermath-q.waited, c.runOutOfTime)
 		c.endsAtFinding = true
+		if q.waited >= c.Aftermath { // The next run would race with the timer.
+			c.runOutOfTime()
+		}
 	}
 	c.failing = c.failing || f.Fails
 }

@@ -36,11 +36,14 @@ type Case interface {
 	Build(ctx context.Context, s *gitbase.Subset) (rerun.Version, error)
 	// Name tells the case from the others of its finding, as the name of a test does.
 	Name() string
+	// Key returns a text that changes whenever the same version of the code could give the case another outcome. The
+	// progress of an unfinished experiment is kept under it.
+	Key() string
 }
 
 // A Differ is a Case that can say where its run first differs between two versions.
 type Differ interface {
-	// FirstDifference returns lines for people, or nil. Both subsets have been built.
+	// FirstDifference returns lines for people, or nil. The first subset has been built.
 	FirstDifference(ctx context.Context, with, without *gitbase.Subset) []string
 }
 
@@ -56,14 +59,10 @@ const FirstFreshSeed = 1 << 40
 
 // The limits of an experiment.
 const (
-	DefaultLimit = 5 * time.Minute // for all findings together
-	maxFindings  = 20
-	maxCases     = 10 // of one finding
-	maxHunks     = 2000
+	maxFindings = 20
+	maxCases    = 10 // of one finding
+	maxHunks    = 2000
 )
-
-// LimitVariable is the environment variable that replaces DefaultLimit. With the value 0 there is no experiment.
-const LimitVariable = "GYRE_BLAME_TIME"
 
 // An Experiment finds the guilty hunks of the findings of one campaign.
 type Experiment struct {
@@ -77,9 +76,12 @@ type Experiment struct {
 	Dir string
 	// Progress, which may be nil, receives a line once a second. Its parts are two spaces apart, as for cli.Live.
 	Progress func(text string)
+	// Resume is the command that continues an unfinished experiment. If it is empty, that is the present command.
+	Resume string
 
-	limit   time.Duration
-	saved   []string // the files of the findings
+	budget  *budget
+	records []*record // of the searches so far
+	saved   []string  // the files of the findings
 	changes []*change
 	step    atomic.Pointer[string] // what it is doing
 }
@@ -102,29 +104,16 @@ func Against(base *gitbase.Base) []FindBase {
 	return []FindBase{func(context.Context) (*gitbase.Base, error) { return base, nil }}
 }
 
-// Limit returns the time that an experiment may take.
-func Limit() (time.Duration, error) {
-	text := os.Getenv(LimitVariable)
-	if text == "" {
-		return DefaultLimit, nil
-	}
-	limit, err := time.ParseDuration(text)
-	if err != nil || limit < 0 {
-		return 0, fmt.Errorf("%s is %q, and not a duration such as 10m, or 0 for no experiment", LimitVariable, text)
-	}
-	return limit, nil
-}
-
 // Run sets the Blame of the findings that fail the run. It returns soon after ctx has ended.
 func (e *Experiment) Run(ctx context.Context, findings []finding.Finding) {
 	var err error
-	e.limit, err = Limit()
-	if e.limit == 0 && err == nil || ctx.Err() != nil {
+	e.budget, err = newBudget()
+	if e.budget.limit == 0 && err == nil || ctx.Err() != nil {
 		return
 	}
-	outOfTime := fmt.Errorf("the experiment has reached its limit of %v (%s sets another)", e.limit, LimitVariable)
-	ctx, cancel := context.WithTimeoutCause(ctx, e.limit, outOfTime)
+	ctx, cancel := e.budget.start(ctx)
 	defer cancel()
+	defer e.discardRecordsIfDone(ctx)
 	defer e.reportProgress()()
 	for _, f := range findings {
 		e.saved = append(e.saved, f.Files...)
@@ -209,6 +198,7 @@ func (e *Experiment) blame(ctx context.Context, c Case, n int) *finding.Blame {
 		if err == nil {
 			seen, b.Base = append(seen, ch.commit), ch.commit
 			s = &search{change: ch, c: c, ctx: ctx, isCommitted: older.certain, trials: map[*gitbase.Subset]*trial{}}
+			s.budget, s.record = e.budget, e.openRecord(ch.commit, c)
 			s.progress = func(step string) { e.step.Store(new(fmt.Sprintf("finding %d: %s", n, step))) }
 			if err = s.run(b, e.Dir); err == nil {
 				b.Inconclusive = ""
@@ -217,10 +207,10 @@ func (e *Experiment) blame(ctx context.Context, c Case, n int) *finding.Blame {
 		}
 		switch {
 		case errors.Is(context.Cause(ctx), context.Canceled):
-			b.Inconclusive = "the experiment was interrupted" + s.progressSoFar(e.Dir)
+			b.Inconclusive = "the experiment was interrupted" + s.progressSoFar(e.Dir) + e.howToGoOn()
 			return b
 		case ctx.Err() != nil:
-			b.Inconclusive = context.Cause(ctx).Error() + s.progressSoFar(e.Dir)
+			b.Inconclusive = context.Cause(ctx).Error() + s.progressSoFar(e.Dir) + e.howToGoOn()
 			return b
 		case older.certain && errors.Is(err, errUnchanged): // That includes what the later bases have shown.
 			b.Inconclusive = ""
@@ -260,8 +250,7 @@ func (e *Experiment) reportProgress() (stop func()) {
 	began := time.Now()
 	return cli.Every(time.Second, func() {
 		if step := e.step.Load(); step != nil && e.Progress != nil {
-			e.Progress(fmt.Sprintf("looking for the guilty hunks  %v of at most %v  %s",
-				time.Since(began).Round(time.Second), e.limit, *step))
+			e.Progress(fmt.Sprintf("looking for the guilty hunks  %s  %s", e.budget.describe(time.Since(began)), *step))
 		}
 	})
 }

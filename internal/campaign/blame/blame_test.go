@@ -11,9 +11,11 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -40,6 +42,10 @@ type fake struct {
 	before func(ctx context.Context)
 	built  map[*gitbase.Subset]bool
 	around int // the calls of Around
+
+	key     string        // if it is empty, no other case has the same
+	runWork time.Duration // of a replay or a seed
+	runs    int
 }
 
 type fakeVersion struct {
@@ -76,7 +82,17 @@ func (c *fake) Build(ctx context.Context, s *gitbase.Subset) (rerun.Version, err
 
 func (*fake) Name() string { return "TestFake" }
 
+func (c *fake) Key() string {
+	if c.key == "" {
+		return fmt.Sprintf("%p", c)
+	}
+	return c.key
+}
+
+func (v fakeVersion) Work() time.Duration { return time.Duration(v.runs) * v.runWork }
+
 func (v fakeVersion) outcome(fails bool) (rerun.Outcome, error) {
+	v.runs++
 	switch {
 	case v.panics != nil && v.panics(v.code):
 		return rerun.Unresolved, nil
@@ -186,11 +202,19 @@ func enterRepository(t *testing.T) {
 	t.Setenv("GIT_CONFIG_GLOBAL", os.DevNull)
 	t.Setenv("GIT_CONFIG_NOSYSTEM", "1")
 	t.Setenv(LimitVariable, "")
+	useEmptyCache(t)
 	t.Chdir(t.TempDir())
 	files{"p.go": program(), "p_test.go": oldTest}.write(t)
 	git(t, "init", "--template=")
 	git(t, "add", ".")
 	git(t, "commit", "--message", "base")
+}
+
+func useEmptyCache(t *testing.T) {
+	dir := t.TempDir()
+	for _, name := range []string{"XDG_CACHE_HOME", "HOME", "LocalAppData"} {
+		t.Setenv(name, dir)
+	}
 }
 
 // experiment returns an experiment against the given revisions, whose findings have the given cases in turn.
@@ -373,17 +397,25 @@ func TestExperimentThatIsCutShortBlamesNothing(t *testing.T) {
 	enterRepository(t)
 	edited(`"a3"`, `"BUG"`).write(t)
 	whole := &fake{replay: failsWith("BUG")}
-	blameOf(t.Context(), whole)
+	want := blameOf(t.Context(), whole)
 	for builds := range len(whole.built) {
 		ctx, cancel := context.WithCancel(t.Context())
-		c := &fake{replay: failsWith("BUG")}
+		c := &fake{replay: failsWith("BUG"), key: "same"}
 		c.before = func(context.Context) {
 			if len(c.built) > builds {
 				cancel()
 			}
 		}
+		useEmptyCache(t)
 		b := blameOf(ctx, c)
-		reason, progress, _ := strings.Cut(b.Inconclusive, "; ")
+		text, canGoOn := strings.CutSuffix(b.Inconclusive, "; to go on from there, run the same command again")
+		reason, progress, _ := strings.Cut(text, "; ")
+		// The next experiment repeats no run, and finds the same.
+		next := &fake{replay: c.replay, key: c.key}
+		if rest := blameOf(t.Context(), next); !reflect.DeepEqual(rest, want) || canGoOn != (builds > 0) ||
+			c.runs+next.runs > whole.runs+1 {
+			t.Errorf("interrupted in build %d: %v after %d runs, then %v after %d", builds+1, b, c.runs, rest, next.runs)
+		}
 		if reason != "the experiment was interrupted" || b.IsKnown() || len(c.built) != builds+1 {
 			t.Errorf("interrupted in build %d: got %v after %d builds", builds+1, b, len(c.built))
 		}
@@ -403,6 +435,33 @@ func TestExperimentThatIsCutShortBlamesNothing(t *testing.T) {
 	t.Setenv(LimitVariable, "0")
 	if b := blameOf(t.Context(), whole); b != nil {
 		t.Errorf("without time, got %v", b)
+	}
+}
+
+func TestBudgetCountsWorkAndEachCommandGetsFurther(t *testing.T) {
+	enterRepository(t)
+	edited(`"a3"`, `"BUG"`).write(t)
+	costly := func() *fake { return &fake{replay: failsWith("BUG"), key: "same", runWork: defaultWork / 8} }
+	first := blameOf(t.Context(), costly())
+	if !strings.HasPrefix(first.Inconclusive, "the experiment has used up its budget") {
+		t.Fatalf("got %v", first)
+	}
+	b := first
+	for i := 0; i < 10 && !b.IsKnown(); i++ {
+		b = blameOf(t.Context(), costly())
+	}
+	if b.Key() != "p.go:20 in f3" {
+		t.Errorf("in the end, got %v", b)
+	}
+	if again := blameOf(t.Context(), costly()); !reflect.DeepEqual(again, first) {
+		t.Errorf("a finished experiment has left answers behind: got %v, want %v", again, first)
+	}
+
+	// What is known about one version of a hunk says nothing about the next.
+	edited(`"a3"`, `"x3"`, `"a8"`, `"BUG"`).write(t)
+	t.Setenv(LimitVariable, "1h") // This replaces the budget.
+	if b := blameOf(t.Context(), costly()); b.Key() != "p.go:45 in f8" {
+		t.Errorf("after an edit, got %v", b)
 	}
 }
 

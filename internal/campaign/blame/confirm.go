@@ -1,7 +1,6 @@
 package blame
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -19,22 +18,30 @@ var looks = []int{10, 30, 100, 400, 1600}
 // DecisiveSeeds is the number of seeds after which a comparison goes on only if the base has never failed.
 const DecisiveSeeds = 100
 
+// maxBatch is the number of seeds after which the progress is saved and the budget is checked.
+const maxBatch = 100
+
 // sample returns how often the floor fails with the given hunks, up to a look. Unresolved runs do not count.
 func (s *search) sample(hunks set, look int) (rate.Count, error) {
 	t := s.trial(hunks)
-	for len(t.samples) <= look && s.build(hunks) {
-		next, from, sum := len(t.samples), 0, rerun.Tally{}
-		if next > 0 {
-			from, sum = looks[next-1], t.samples[next-1]
-		}
-		s.progress(fmt.Sprintf("%d fresh seeds", looks[next]))
-		tally, err := s.version.Sample(s.ctx, from, looks[next])
-		t.samples, t.err = append(t.samples, sum.Plus(tally)), cmp.Or(err, s.ctx.Err())
+	for len(t.Samples) <= look && s.build(hunks) {
+		next := looks[len(t.Samples)]
+		to := min(next, t.Seeds+maxBatch)
+		s.progress(fmt.Sprintf("%d fresh seeds", next))
+		done := s.countWork()
+		tally, err := s.version.Sample(s.ctx, t.Seeds, to)
+		done()
+		s.note(t, err, func() {
+			t.Seeds, t.Sum = to, t.Sum.Plus(tally)
+			if to == next {
+				t.Samples = append(t.Samples, t.Sum)
+			}
+		})
 	}
 	if t.err != nil {
 		return rate.Count{}, fmt.Errorf("fresh seeds cannot be run: %w", t.err)
 	}
-	sum := t.samples[look]
+	sum := t.Samples[look]
 	return rate.Count{Hits: sum[rerun.Fail], Runs: sum[rerun.Fail] + sum[rerun.Pass]}, nil
 }
 
@@ -99,7 +106,7 @@ func (s *search) lacksFailure(hunks set) bool {
 		return false
 	}
 	look := slices.Index(looks, c.more.Runs)
-	traded := s.trial(hunks).samples[look][rerun.Unresolved] - s.trial(all).samples[look][rerun.Unresolved]
+	traded := s.trial(hunks).Samples[look][rerun.Unresolved] - s.trial(all).Samples[look][rerun.Unresolved]
 	return traded < c.more.Hits/rate.MinOddsRatio
 }
 

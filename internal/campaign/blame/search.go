@@ -19,6 +19,8 @@ type search struct {
 	c        Case
 	ctx      context.Context
 	progress func(step string)
+	budget   *budget
+	record   *record
 
 	isCommitted bool // a later base has the failure too
 
@@ -37,16 +39,19 @@ type search struct {
 
 // A trial is what is known about one subset.
 type trial struct {
-	err           error          // why none of its runs counts
-	exact, around *rerun.Outcome // the results of Replay and Around; nil until they are needed
-	samples       []rerun.Tally  // for each look so far
+	*answers
+	err error // why none of its runs counts
 }
 
 // trial returns the record of the floor with the given hunks.
 func (s *search) trial(hunks set) *trial {
 	subset := s.subset(union(s.floor, hunks))
 	if s.trials[subset] == nil {
-		s.trials[subset] = &trial{}
+		t := &trial{answers: s.record.of(s.digest(subset))}
+		if t.Unusable != "" {
+			t.err = errors.New(t.Unusable)
+		}
+		s.trials[subset] = t
 	}
 	return s.trials[subset]
 }
@@ -55,15 +60,42 @@ func (s *search) trial(hunks set) *trial {
 func (s *search) build(hunks set) bool {
 	t, subset := s.trial(hunks), s.subset(union(s.floor, hunks))
 	if t.err == nil {
+		s.budget.endIfSpent()
 		t.err = s.ctx.Err()
 	}
 	if t.err == nil && s.built != subset {
 		applied := union(s.floor, hunks).without(s.tests)
 		s.progress(fmt.Sprintf("%d of %s", len(applied), cli.Plural(len(s.suspects), "hunk")))
 		s.built = subset
-		s.version, t.err = s.c.Build(s.ctx, subset)
+		var err error
+		s.version, err = s.c.Build(s.ctx, subset)
+		s.budget.spendOnBuild(subset, err)
+		if err != nil {
+			s.note(t, err, nil)
+		}
 	}
 	return t.err == nil
+}
+
+// note records the result of a build or of some runs, which is either err or what add puts into t. It records nothing
+// once the experiment has ended, because a run that was cut short has neither passed nor failed.
+func (s *search) note(t *trial, err error, add func()) {
+	t.err = cmp.Or(err, s.ctx.Err())
+	switch {
+	case s.ctx.Err() != nil:
+		return
+	case err != nil:
+		t.Unusable = err.Error()
+	default:
+		add()
+	}
+	s.record.save()
+}
+
+// countWork returns a function that charges the budget with the work that s.version has done since this call.
+func (s *search) countWork() (done func()) {
+	before := s.version.Work()
+	return func() { s.budget.spend(s.version.Work() - before) }
 }
 
 // ask returns the outcome of a replay of the floor with the given hunks, which it makes only once.
@@ -72,8 +104,9 @@ func (s *search) ask(
 ) rerun.Outcome {
 	t := s.trial(hunks)
 	if *result == nil && s.build(hunks) {
+		defer s.countWork()()
 		outcome, err := replay(s.version, s.ctx)
-		*result, t.err = &outcome, cmp.Or(err, s.ctx.Err()) // A run that was cut short has not passed.
+		s.note(t, err, func() { *result = &outcome })
 	}
 	if t.err != nil {
 		return rerun.Unresolved
@@ -83,7 +116,7 @@ func (s *search) ask(
 
 // replay returns the outcome of the saved case.
 func (s *search) replay(hunks set) rerun.Outcome {
-	outcome := s.ask(hunks, &s.trial(hunks).exact, rerun.Version.Replay)
+	outcome := s.ask(hunks, &s.trial(hunks).Exact, rerun.Version.Replay)
 	if outcome == rerun.Fail && s.hasFloor && len(hunks) > 0 && (s.fewest == nil || len(hunks) < len(s.fewest)) {
 		s.fewest = slices.Clone(hunks)
 	}
@@ -110,7 +143,7 @@ func (s *search) outcome(hunks set) rerun.Outcome {
 	if exact == rerun.Fail || s.onlyExact || !s.works(hunks) {
 		return exact
 	}
-	if around := s.ask(hunks, &s.trial(hunks).around, rerun.Version.Around); around != rerun.Pass {
+	if around := s.ask(hunks, &s.trial(hunks).Around, rerun.Version.Around); around != rerun.Pass {
 		return around
 	}
 	return exact
@@ -187,7 +220,7 @@ func (s *search) blame(b *finding.Blame, dir string) error {
 	dependents := guilty.without(failing)
 	b.Hunks = append(s.describe(guilty.without(dependents), dir), s.describe(dependents, dir)...)
 	b.Of, b.Evidence = max(len(s.suspects), len(guilty)), s.evidence(causes, guilty, rest)
-	if differ, ok := s.c.(Differ); ok {
+	if differ, ok := s.c.(Differ); ok && s.build(suspects) {
 		b.Difference = differ.FirstDifference(s.ctx, s.subset(all), s.subset(union(s.floor, rest)))
 	}
 	return nil

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"sync/atomic"
 
 	"gyre/internal/campaign"
 	"gyre/internal/campaign/viatest"
@@ -53,6 +54,7 @@ func Configure[C any](c *campaign.Campaign[C], o *Options, s Subject[C]) Campaig
 	c.ExplainKnown = o.OneSeed || o.ReplayOnly != "" // the user has asked for this very run
 	if r := o.Request; r != nil {
 		c.For, c.StopsAt, c.ExplainKnown = r.For, r.Stop.Func(), c.ExplainKnown || r.ExplainKnown
+		c.Grace = r.For / 5
 	}
 	c.AcceptCommand = func(_ *finding.Occurrence, reason string) string {
 		return o.command() + " -gyre.accept " + cli.Quote(reason)
@@ -76,7 +78,8 @@ func OneByOne[C any](runs iter.Seq[func() campaign.Result[C]]) iter.Seq[campaign
 type testSubject[C any] struct {
 	Subject[C]
 	*Options
-	problems []campaign.Problem // of the test's files
+	problems  []campaign.Problem // of the test's files
+	hasShrunk atomic.Bool
 }
 
 // listFiles returns the files of the test, and those that the user has named. It notes what keeps files from being
@@ -127,6 +130,13 @@ func (s *testSubject[C]) Rounds(ctx context.Context) iter.Seq[campaign.Round[C]]
 		return func(func(campaign.Round[C]) bool) {}
 	}
 	return s.Subject.Rounds(ctx)
+}
+
+// Shrink begins no further shrinking once time is up. One that has begun runs to its end, and so does the first.
+func (s *testSubject[C]) Shrink(ctx context.Context, f *campaign.Failure[C], checkpoint func()) {
+	if isFirst := !s.hasShrunk.Swap(true); isFirst || ctx.Err() == nil {
+		s.Subject.Shrink(ctx, f, checkpoint)
+	}
 }
 
 func (s *testSubject[C]) Path(f *campaign.Failure[C]) string {

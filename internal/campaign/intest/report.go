@@ -48,7 +48,7 @@ func (c Campaign[C]) Test(t testing.TB) {
 	var ending []Message
 	defer func() { // The user's code may end the test with t.Fatal or t.Skip, which must not hide what was found.
 		t.Helper()
-		Print(t, append(c.describeAll(found), ending...))
+		Print(t, slices.Concat(c.describeAll(found), c.describePending(), ending))
 	}()
 	report, err := c.Run(context.Background())
 	ending = append(c.conclusion(report, err), c.sendAnswer(found, report, err)...)
@@ -97,6 +97,19 @@ func (c Campaign[C]) describeAll(found []*campaign.Failure[C]) (messages []Messa
 			text += "reproduce: " + command + "\n"
 		}
 		messages = append(messages, Message{text, f.Finding.Fails})
+	}
+	return messages
+}
+
+// describePending returns a message for each failure that was waiting for its investigation when the test ended.
+func (c Campaign[C]) describePending() (messages []Message) {
+	for _, f := range c.Pending() {
+		state := c.Judge(f.Occurrence)
+		text := cli.Hang(cli.Printable("the test ended before this failure was investigated: "+state.Title()), width, 4)
+		if command := c.replayCommand(f); command != "" {
+			text += "reproduce: " + command + "\n"
+		}
+		messages = append(messages, Message{text, state.Fails})
 	}
 	return messages
 }

@@ -5,6 +5,7 @@ package rerun
 import (
 	"context"
 	"errors"
+	"time"
 )
 
 // An Outcome is the result of running the case of a failure on some version.
@@ -27,6 +28,9 @@ type Version interface {
 	// Sample runs the seeds with the numbers from up to, but not including, to. A number means the same seed in all
 	// versions that are compared.
 	Sample(ctx context.Context, from, to int) (Tally, error)
+	// Work returns the work of its runs so far, as the CPU time that they usually take. It is derived from counts, such
+	// as of runs and steps, so that a budget goes as far on a busy machine as on an idle one.
+	Work() time.Duration
 }
 
 // ErrAlwaysFails says that the failures of a version are no evidence of one that needs certain schedules or faults.

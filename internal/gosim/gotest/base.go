@@ -39,7 +39,7 @@ func (b *baseVersion) Open(ctx context.Context, f *runFailure) (change, base rer
 	}
 	f.Note = cmp.Or(b.subject.Base.Borrowed(), f.Note)
 	base, err = b.subject.versionOf(failure, p, first)
-	return &testVersion{b.subject, failure, failure.Test, first}, base, err
+	return &testVersion{subject: b.subject, failure: failure, test: failure.Test, firstSeed: first}, base, err
 }
 
 // versionOf returns the test of a failure in p, which is another version of its package.
@@ -49,7 +49,7 @@ func (s *subject) versionOf(failure *investigate.Failure, p *build.Package, firs
 			return nil, errors.New("it has no test " + name)
 		}
 	}
-	v := &testVersion{s, failure, failure.Test, firstSeed}
+	v := &testVersion{subject: s, failure: failure, test: failure.Test, firstSeed: firstSeed}
 	v.test.Package = p
 	return v, nil
 }
@@ -60,13 +60,25 @@ type testVersion struct {
 	failure   *investigate.Failure
 	test      runner.Test
 	firstSeed uint64
+	work      time.Duration
 }
 
+// Work implements rerun.Version.
+func (v *testVersion) Work() time.Duration { return v.work }
+
 // acquire returns a worker. Old bugs must not use up the budget with which the search would find a new one.
-func (v *testVersion) acquire(ctx context.Context) (w *runner.Worker, release func()) {
-	w, release = v.subject.search.AcquireOutsideBudget(new(search.State))
+func (v *testVersion) acquire(ctx context.Context) (_ *runner.Worker, release func()) {
+	w, releaseWorker := v.subject.search.AcquireOutsideBudget(new(search.State))
 	w.OverBudget = func(time.Duration) bool { return ctx.Err() != nil }
-	return w, release
+	began, stepsBefore := time.Now(), w.Steps
+	return w, func() {
+		if v.test.RealTime { // It takes no steps.
+			v.work += time.Since(began)
+		} else {
+			v.work += search.WorkOf(w.Steps - stepsBefore)
+		}
+		releaseWorker()
+	}
 }
 
 // excludesDelays reports whether the failure has no delay, and a delay could imitate it. A race may have one too, if

@@ -14,6 +14,7 @@ import (
 	"gyre/internal/gosim/gotest/build"
 	"gyre/internal/gosim/gotest/investigate"
 	"gyre/internal/gosim/gotest/runner"
+	"gyre/internal/gosim/gotest/search"
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/testkit/check"
 	"gyre/internal/testkit/endtoend"
@@ -115,8 +116,10 @@ func TestSampleHasDelaysOnlyIfTheFailureHasOne(t *testing.T) {
 	const seed = 12 // it injects delays
 	for delays, made := range map[overlay.Modes]fakebin.Switches{0: nil, runner.DelayModes: {fakebin.DelayAt(1, time.Second)}} {
 		f.Set(fakebin.FailsIf(func(r fakebin.Run) bool { return r.Number == 1 }))
-		tally, err := (&testVersion{s.subject, failureOf(f.Test, made...), f.Test, seed - 2}).Sample(t.Context(), 2, 4)
+		v := &testVersion{subject: s.subject, failure: failureOf(f.Test, made...), test: f.Test, firstSeed: seed - 2}
+		tally, err := v.Sample(t.Context(), 2, 4)
 		check.Must(t, err)
+		check.Equal(t, "both processes count as work", v.Work() >= search.WorkOf(2*runner.StepsPerProcess), true)
 		check.Equal(t, "outcomes", tally, rerun.Tally{rerun.Pass: 1, rerun.Fail: 1})
 		check.Equal(t, "processes", f.History(), "12 13")
 		check.Equal(t, "delays", f.Asked()[0].Modes&runner.DelayModes, delays)

@@ -3,6 +3,7 @@ package gotest
 import (
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -119,6 +120,15 @@ type blameCase struct {
 
 // Name implements blame.Case.
 func (c *blameCase) Name() string { return c.Scope.Test }
+
+// Key implements blame.Case.
+func (c *blameCase) Key() string {
+	if c.Case.failure == nil {
+		return ""
+	}
+	f := c.Case.failure
+	return fmt.Sprintln(f.Package.Dir, c.builder.Build, c.Scope.Test, c.Cause, f.ScheduleText)
+}
 
 // ChangedLines implements blame.Located.
 func (c *blameCase) ChangedLines() []finding.Hunk {

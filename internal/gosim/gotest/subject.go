@@ -94,6 +94,7 @@ func (s *subject) packageIn(dir string) *build.Package {
 
 // Rounds proposes the runs of all stages.
 func (s *subject) Rounds(ctx context.Context) iter.Seq[round] {
+	s.search.Extension = s.campaign.Extension
 	return func(yield func(round) bool) {
 		for r := range s.search.Rounds(ctx, s.campaign.Deadline) {
 			if !yield(s.roundOf(r)) {

@@ -5,10 +5,12 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"gyre/internal/campaign"
 	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/gotest/build"
@@ -314,6 +316,30 @@ func TestShrinkingGetsAShareOfTheTimeLimit(t *testing.T) {
 		if got := shrinkEnd.Sub(started); got < c.want*9/10-time.Second || time.Until(shrinkEnd) > c.want+time.Second {
 			t.Errorf("%+v: got %v", c, got)
 		}
+	}
+}
+
+func TestGroupWithoutASeedHasNoVerdictIfAnInvestigationTookItsTime(t *testing.T) {
+	for _, investigates := range []bool{false, true} {
+		s, _ := subjectOn(fakerun.New(t, fakebin.Passes), Config{For: time.Hour}, "TestA", "TestB")
+		s.campaign = s.newCampaign()
+		if investigates {
+			_, release := s.search.AcquireToInvestigate(s.test(0), s.test(0).Test, search.Shrinking, time.Now().Add(time.Hour))
+			release()
+		}
+		past := time.Now().Add(-time.Hour)
+		for r := range s.search.Rounds(t.Context(), func() time.Time { return past }) {
+			if !r.First && r.Count > 0 {
+				break
+			}
+			for n := range r.Count {
+				r.Run(n).Merge()
+			}
+		}
+		hasNoVerdict := slices.ContainsFunc(s.Unfinished(), func(p campaign.Problem) bool {
+			return p.Reason == crowdedOut.reason && strings.HasSuffix(p.Name, " in one process")
+		})
+		check.Equal(t, "the group has no verdict", hasNoVerdict, investigates)
 	}
 }
 

@@ -7,11 +7,13 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"time"
 
 	"gyre/internal/campaign"
 	"gyre/internal/campaign/rerun"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/program/expect"
+	"gyre/internal/gosim/program/operator"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/sim"
 )
@@ -52,7 +54,7 @@ func (b *baseOfChange) Open(ctx context.Context, f *campaign.Failure[*Case]) (ch
 	own := b.change
 	own.plan, own.cause = f.Case.Plan, f.Cause
 	base, err = b.base.of(f)
-	return own, base, err
+	return &own, base, err
 }
 
 // readScenario returns the scenario of the checkout, or a clause that says why it cannot be run.
@@ -89,6 +91,23 @@ type programVersion struct {
 	plan          *scenario.Plan // that of the failure, in the scenario of this version
 	cause         finding.Cause
 	ofChange      trial // the run of the failure with all its violations, or zero
+	work          time.Duration
+}
+
+// Work implements rerun.Version.
+func (v *programVersion) Work() time.Duration { return v.work }
+
+// work returns the CPU time that a run of the size of t usually takes.
+func (t trial) work() time.Duration {
+	const perProgram, perEvent, perCluster = 20 * time.Millisecond, 50 * time.Microsecond, time.Second
+	work := time.Duration(len(t.plan.ProgramNames())+1) * perProgram
+	if _, isOperator := kindOf(t.plan).(*operator.Subject); isOperator {
+		work += perCluster
+	}
+	if t.err == nil {
+		work += time.Duration(t.Events) * perEvent
+	}
+	return work
 }
 
 // newVersion makes the run without faults, from which a search learns to generate plans.
@@ -113,35 +132,36 @@ func (v programVersion) of(f *campaign.Failure[*Case]) (rerun.Version, error) {
 		return nil, errors.New("it fails in this way without any fault, unlike the change")
 	}
 	v.plan, v.cause = fitted.Plan, f.Cause
-	return v, nil
+	return &v, nil
 }
 
 // Replay implements rerun.Version.
-func (v programVersion) Replay(ctx context.Context) (rerun.Outcome, error) {
+func (v *programVersion) Replay(ctx context.Context) (rerun.Outcome, error) {
 	return v.outcomeOf(ctx, v.search.try(ctx, v.plan.WithTarget(v.cause)))
 }
 
 // Around implements rerun.Version.
-func (v programVersion) Around(ctx context.Context) (rerun.Outcome, error) {
+func (v *programVersion) Around(ctx context.Context) (rerun.Outcome, error) {
 	return rerun.UntilFailure(neighbors, func(n int) (rerun.Outcome, error) {
 		return v.outcomeOf(ctx, v.search.try(ctx, v.search.neighbor(v.plan, n).WithTarget(v.cause)))
 	})
 }
 
 // Sample implements rerun.Version.
-func (v programVersion) Sample(ctx context.Context, from, to int) (rerun.Tally, error) {
+func (v *programVersion) Sample(ctx context.Context, from, to int) (rerun.Tally, error) {
 	return rerun.Each(ctx, from, to, func(n int) (rerun.Outcome, error) {
 		return v.outcomeOf(ctx, v.search.trySeed(ctx, v.search.First+sim.Seed(n), v.cause)...)
 	})
 }
 
 // outcomeOf classifies the runs of one case. A violation that the change has in the same run hides nothing.
-func (v programVersion) outcomeOf(ctx context.Context, trials ...trial) (rerun.Outcome, error) {
+func (v *programVersion) outcomeOf(ctx context.Context, trials ...trial) (rerun.Outcome, error) {
 	mayHide := func(other *expect.Violation) bool {
 		return v.ofChange.Outcome == nil || !v.ofChange.shows(other.Cause) || v.cause.SameSymptom(other.Cause)
 	}
 	var tally rerun.Tally
 	for _, t := range trials {
+		v.work += t.work()
 		switch {
 		case t.err != nil && !t.hitLimit():
 			return rerun.Unresolved, t.err

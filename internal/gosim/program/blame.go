@@ -2,6 +2,7 @@ package program
 
 import (
 	"context"
+	"fmt"
 	"slices"
 
 	"gyre/internal/campaign"
@@ -42,6 +43,12 @@ type blameCase struct {
 
 // Name implements blame.Case.
 func (c *blameCase) Name() string { return c.failure.Subject }
+
+// Key implements blame.Case.
+func (c *blameCase) Key() string {
+	p := c.failure.Case.Plan
+	return fmt.Sprintln(c.search.Base, c.failure.Cause, p.Seed, p.Omitted, p.Rounds, p.Timeline())
+}
 
 // Build implements blame.Case.
 func (c *blameCase) Build(ctx context.Context, subset *gitbase.Subset) (rerun.Version, error) {

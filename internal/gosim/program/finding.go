@@ -42,7 +42,11 @@ func (f *Finding) Record() finding.Record {
 	case !old.Cause.Unshrunk && (f.Stopped || old.Cause.Covers(f.Cause())):
 		return old
 	}
-	return finding.Record{Cause: f.Cause()}
+	cause := f.Cause()
+	if old.Cause.Unshrunk && !cause.Unshrunk {
+		cause.FirstID = old.Cause.ID()
+	}
+	return finding.Record{Cause: cause}
 }
 
 // NewFinding returns the finding, not yet shrunk, for a run of the scenario p that has ended in a violation. p may

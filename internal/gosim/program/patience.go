@@ -61,11 +61,13 @@ func (s *Search) tryShortWait(ctx context.Context, p *scenario.Plan) (t trial, i
 // tryFullWait repeats a run that the short wait has not settled.
 func (s *Search) tryFullWait(ctx context.Context, short trial) trial {
 	if short.failed() && s.confirming != nil {
-		confirming, release := s.confirming(ctx)
+		var release func()
+		ctx, release = s.confirming(ctx)
 		defer release()
-		return s.try(confirming, short.plan)
 	}
-	return s.try(ctx, short.plan)
+	t := s.try(ctx, short.plan)
+	t.isRepeated = short.failed()
+	return t
 }
 
 // A provisional is a run that has failed with the short wait, and has not had the full one. Its failures share it.
@@ -173,7 +175,7 @@ func (s *Subject) repeatsFailingCause(ctx context.Context, t trial, v *expect.Vi
 	f := s.newFailure(t, v)
 	f.Case.hasCause = t.hasCause // The failures that are recorded get the answers from there.
 	for _, cause := range s.campaign.Candidates(f.Occurrence) {
-		if s.HasCause(ctx, f, cause) {
+		if s.hasCause(ctx, f, cause) {
 			return s.failsCampaign(f, cause)
 		}
 	}

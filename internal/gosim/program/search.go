@@ -59,6 +59,7 @@ type trial struct {
 
 	hasCause    map[string]bool // as in Case; may be nil
 	provisional *provisional    // nil unless its failures have yet to be confirmed
+	isRepeated  bool            // it repeats, with the full wait, a run that has failed with the short one
 
 	isLongOutage  bool // it is one of the runs of Search.tryLongOutage
 	isInterleaved bool // it is that of Search.tryInterleaved
@@ -118,14 +119,14 @@ func (s *Search) merge(asserts []assertion.Assertion, missing []string) {
 // failsWithOnly reports whether a plan that shows the symptom of cause has all the kinds of faults that cause needs,
 // and needs no others. Shrinking would take dozens of runs to tell, and this takes at most one.
 func (s *Search) failsWithOnly(ctx context.Context, p *scenario.Plan, cause finding.Cause) bool {
-	restricted := scenario.RestrictedTo(p.WithTarget(cause), cause.Needs)
-	switch {
-	case !slices.Equal(restricted.FaultKinds(), cause.Needs):
-		return false
-	case slices.Equal(p.FaultKinds(), cause.Needs):
-		return true
-	}
-	return s.try(ctx, restricted).shows(cause)
+	restricted, hasAll := restrictTo(p, cause)
+	return hasAll && (slices.Equal(p.FaultKinds(), cause.Needs) || s.try(ctx, restricted).shows(cause))
+}
+
+// restrictTo returns p with only the kinds of faults that cause needs, and whether it has them all.
+func restrictTo(p *scenario.Plan, cause finding.Cause) (restricted *scenario.Plan, hasAll bool) {
+	restricted = scenario.RestrictedTo(p.WithTarget(cause), cause.Needs)
+	return restricted, slices.Equal(restricted.FaultKinds(), cause.Needs)
 }
 
 // addUnjudged adds the notes that the search lacks.

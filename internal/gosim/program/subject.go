@@ -50,6 +50,7 @@ type Subject struct {
 	savedEarlier  []string   // the findings that the campaign saved before it was resumed
 	failedEarlier []sim.Seed // of the seeds that had finished by then, the first that showed each finding
 	result        Result
+	uncommitted   progress           // the seeds and the virtual time that result has, and the journal does not
 	problems      []campaign.Problem // those that were found among the files
 	unnamed       map[string]bool    // the files that a replay only reads
 
@@ -91,6 +92,7 @@ type Result struct {
 	Virtual     sim.Duration
 	Requests    requests.Tally // what the seeds have exercised, if the scenario has files of requests
 	Notes       []string
+	Pending     int  // the failures that were waiting to be shrunk and explained when the last seed finished
 	IsUntested  bool // the scenario as written does not get the operator far enough, so few seeds will
 }
 
@@ -160,6 +162,10 @@ func (s *Subject) Run(ctx context.Context) (*Result, error) {
 	s.confirming = func(search context.Context) (context.Context, func()) { return s.pastTimeLimit(ctx, search) }
 	report, err := s.campaign.Run(ctx)
 	s.result.Report, s.result.Reproducers = *report, map[string]*Reproducer{}
+	// What a resumed campaign will repeat does not count, nor do the seeds after one that has ended the search.
+	if report.Interrupted && s.Corpus != "" || s.campaign.StopsAt != nil {
+		s.result.Seeds, s.result.Virtual = s.result.Seeds-s.uncommitted.Seeds, s.result.Virtual-s.uncommitted.Virtual
+	}
 	for i := range s.result.Findings {
 		s.describe(&s.result.Findings[i])
 	}
@@ -182,7 +188,7 @@ func (s *Subject) describe(f *finding.Finding) {
 	}
 	example := s.result.Examples[f.ID]
 	r := &Reproducer{Finding: example.Case.Finding, Identity: example.Cause, File: example.File, Seeds: s.seedsOf[f.ID]}
-	if r.Identity.ID() != f.ID { // The finding has the cause in a file of an earlier release.
+	if r.Identity.String() != f.Cause { // The finding has the cause in a file of an earlier release.
 		r.Identity.Class = ""
 	}
 	s.result.Reproducers[f.ID] = r

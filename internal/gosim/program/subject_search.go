@@ -142,6 +142,7 @@ func (s *Subject) runSeed(ctx context.Context, seed sim.Seed) caseResult {
 		}
 		added, failures := s.tally(seed, trials), r.Failures
 		if !s.canceled {
+			s.count(added)
 			r.Commit = func() error { return s.commit(seed, added, failures) }
 		}
 		return nil
@@ -199,7 +200,18 @@ func requestsOf(trials []trial) (sum *requests.Tally) {
 	return sum
 }
 
-// commit counts a seed whose failures have been recorded.
+// count adds a seed that has finished to the result.
+func (s *Subject) count(added progress) {
+	s.result.Seeds, s.result.Virtual = s.result.Seeds+1, s.result.Virtual+added.Virtual
+	s.uncommitted.Seeds, s.uncommitted.Virtual = s.uncommitted.Seeds+1, s.uncommitted.Virtual+added.Virtual
+	s.result.IsUntested = slices.ContainsFunc(s.gaps, func(g gap) bool { return g.Kind == expect.Untested })
+	s.result.Pending = len(s.campaign.Pending())
+	if s.Progress != nil {
+		s.Progress(&s.result)
+	}
+}
+
+// commit enters a seed whose failures have been recorded into the journal.
 func (s *Subject) commit(seed sim.Seed, added progress, failures []*failure) error {
 	counted := map[string]bool{} // Several runs of the seed may show one finding.
 	for _, f := range failures {
@@ -214,12 +226,7 @@ func (s *Subject) commit(seed sim.Seed, added progress, failures []*failure) err
 		}
 	}
 	added.Decided = added.Decided || s.waits.hasVerdict.Load()
-	s.result.Seeds++
-	s.result.Virtual += added.Virtual
-	s.result.IsUntested = slices.ContainsFunc(s.gaps, func(g gap) bool { return g.Kind == expect.Untested })
-	if s.Progress != nil {
-		s.Progress(&s.result)
-	}
+	s.uncommitted.Seeds, s.uncommitted.Virtual = s.uncommitted.Seeds-1, s.uncommitted.Virtual-added.Virtual
 	return s.campaign.Log(added)
 }
 
@@ -232,7 +239,7 @@ func (s *Subject) failuresOf(ctx context.Context, t trial) (all []*failure) {
 		f := s.newFailure(t, v)
 		// The campaign asks HasCause for one failure at a time. Its runs are done here, in parallel.
 		for _, cause := range s.campaign.Candidates(f.Occurrence) {
-			if s.HasCause(ctx, f, cause) {
+			if s.hasCause(ctx, f, cause) {
 				break
 			}
 		}
@@ -250,6 +257,7 @@ func (s *Subject) newFailure(t trial, v *expect.Violation) *failure {
 		found.Plan.Origin = cmp.Or(found.Plan.Origin, found.Plan.File)
 	}
 	f := &failure{Case: &Case{Finding: found, hasCause: map[string]bool{}, provisional: t.provisional}}
+	f.Urgent = t.provisional != nil || t.isRepeated
 	maps.Copy(f.Case.hasCause, t.hasCause)
 	f.Cause, f.Subject, f.Package = v.Cause, t.plan.ScenarioName(), s.groupOf(t.plan)
 	if v.Property == scenario.Failed {
@@ -258,18 +266,42 @@ func (s *Subject) newFailure(t trial, v *expect.Violation) *failure {
 	return f
 }
 
-// HasCause implements campaign.Searcher.
+// HasCause implements campaign.Searcher. When there is no more time for its run, it presumes what it may.
 func (s *Subject) HasCause(ctx context.Context, f *campaign.Failure[*Case], cause finding.Cause) bool {
+	return s.hasCause(ctx, f, cause) || ctx.Err() != nil && s.campaign.TimeIsUp() && s.mayPresume(f, cause)
+}
+
+// hasCause reports whether f has a cause with its symptom. It takes at most two runs, and remembers the answer.
+func (s *Subject) hasCause(ctx context.Context, f *failure, cause finding.Cause) bool {
 	has, asked := f.Case.hasCause[cause.String()]
 	if !asked {
 		p := f.Case.Plan
 		mayHurry := canHurry(p) && f.Case.file == "" && s.failsCampaign(f, cause)
-		has = mayHurry && s.failsWithOnly(ctx, p.WithPatience(shortPatience), cause) || s.failsWithOnly(ctx, p, cause)
+		has = !s.isSampled(p.Seed) && s.mayPresume(f, cause) ||
+			mayHurry && s.failsWithOnly(ctx, p.WithPatience(shortPatience), cause) || s.failsWithOnly(ctx, p, cause)
 		if ctx.Err() == nil { // Otherwise the run may have been canceled.
 			f.Case.hasCause[cause.String()] = has
 		}
 	}
 	return has
+}
+
+// isSampled reports whether the failures of a seed are always run again, to find further causes of their symptoms. If
+// all were, a cluster that fails often would spend half of its search on that.
+func (s *Subject) isSampled(seed sim.Seed) bool {
+	const firstSeeds, oneIn = 32, 8
+	n := uint64(seed-s.First) / uint64(max(s.Shard.Count, 1))
+	return n < firstSeeds || n%oneIn == 0
+}
+
+// mayPresume reports whether f may be taken to have a cause without a run. It must have the faults that the cause
+// needs, and a mistake must not be able to change the outcome of the campaign.
+func (s *Subject) mayPresume(f *failure, cause finding.Cause) bool {
+	if f.Case.file != "" || !s.failsCampaign(f, cause) {
+		return false
+	}
+	_, hasAll := restrictTo(f.Case.Plan, cause)
+	return hasAll
 }
 
 // Shrink implements campaign.Searcher. It leaves alone a failure whose cause is settled, which is a variant of a

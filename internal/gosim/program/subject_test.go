@@ -230,6 +230,51 @@ func TestKnownFindingCostsOneMoreRunPerSeed(t *testing.T) {
 	}
 }
 
+func TestFailingClusterSpendsItsSearchOnNewSeeds(t *testing.T) {
+	const seeds = 160
+	p := newProject(t, restartBug)
+	var shrunkAfter uint64
+	many := func(c *testCampaign) {
+		c.Count, c.Workers = seeds, 1
+		c.Smaller = func(*Finding) { shrunkAfter = cmp.Or(shrunkAfter, c.result.Seeds) }
+		c.Progress = func(r *Result) {
+			if r.Seeds == seeds && r.Pending > 0 && !strings.Contains(p.read("kv-found.txt"), "[not shrunk]") {
+				t.Error("the failure waits without a file")
+			}
+		}
+	}
+	p.fuzz("new: "+lockCause, many)
+	if shrunkAfter != seeds {
+		t.Errorf("shrinking began after %d of %d seeds", shrunkAfter, seeds)
+	}
+	countRuns := func(want string) int64 {
+		p.runs.Store(0)
+		p.fuzz(want, many)
+		return p.runs.Load()
+	}
+	if runs := countRuns("still failing: " + lockCause); runs > seeds*4/3 {
+		t.Errorf("%d seeds took %d runs", seeds, runs)
+	}
+	// An accepted finding is never presumed, because it could hide another.
+	p.fuzz("known: "+lockCause, func(c *testCampaign) { c.Accept = "later" })
+	if runs := countRuns("known: " + lockCause); runs < seeds*3/2 {
+		t.Errorf("beside an accepted finding, %d seeds took only %d runs", seeds, runs)
+	}
+}
+
+func TestSeedsCountAlthoughTheirFailureIsNotShrunk(t *testing.T) {
+	p := newProject(t, restartBug)
+	ctx, interrupt := context.WithCancel(t.Context())
+	defer interrupt()
+	r, err := p.campaign(func(c *testCampaign) { c.Smaller = func(*Finding) { interrupt() } }).Run(ctx)
+	if err != nil || r.Seeds != 20 || describe(r) != "new: lock file N of N [not shrunk]" {
+		t.Fatalf("got %s after %d seeds, %v", describe(r), r.Seeds, err)
+	}
+	if next := p.fuzz("still failing: " + lockCause); next.Findings[0].ID != r.Findings[0].ID {
+		t.Error("shrinking has changed the ID of the finding")
+	}
+}
+
 const savedLock = "cause: expect never BAD: BAD " + lockCause + "\n" +
 	"host n1,n2,n3 runs ./kv\nclock moves\nseed 7\n10s crash n3 for=1s\nsettle 1m\nexpect never BAD\n"
 

@@ -49,6 +49,9 @@ func (p *Printer) Progress(r *program.Result) {
 		if r.IsUntested { // The user should not have to wait for the end to learn that.
 			return p.Totals(r) + "  no verdict: see gyre run"
 		}
+		if r.Pending > 0 {
+			return p.Totals(r) + "  " + cli.Plural(r.Pending, "failure") + " to shrink"
+		}
 		return p.Totals(r)
 	})
 }

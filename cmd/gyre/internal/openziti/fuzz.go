@@ -141,7 +141,14 @@ func (f *FuzzFlags) runCampaign(cmd *cobra.Command, config fuzz.Config, base *gi
 	if err == nil {
 		show := func(text string) { printer.Live.Show(func() string { return text }) }
 		begin := func() { printer.Pending(cmd.ErrOrStderr(), result) }
-		result.FindGuiltyHunks(ctx, guilty.Options{Base: base, Progress: show, Begin: begin})
+		options := guilty.Options{Base: base, Progress: show, Begin: begin}
+		if config.Corpus != "" && !config.NoJournal { // A new campaign would take the saved findings for known ones.
+			options.Resume = config.ResumeCommand()
+			if f.Base != "" { // The journal does not have it.
+				options.Resume += " --base " + cli.Quote(f.Base)
+			}
+		}
+		result.FindGuiltyHunks(ctx, options)
 	}
 	if err == nil && base != nil {
 		printer.Live.Show(func() string { return "checking which changed statements the runs have reached" })

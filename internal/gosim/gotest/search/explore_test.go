@@ -97,6 +97,12 @@ func TestInvestigationEndsWithinTheTimeLimit(t *testing.T) {
 			t.Errorf("with %s left: %+v", left, plan)
 		}
 	}
+	// The search has had a part of the overtime, so the investigation gets that much less.
+	s.Extension = func() time.Duration { return limit / 8 }
+	s.ends.Store(new(func() time.Time { return time.Now() }))
+	if left := time.Until(s.PlanInvestigation(10 * limit).ExplainCutoff); left > limit/5-limit/8 {
+		t.Errorf("after an extension, a failure gets %s", left)
+	}
 	s.ends.Store(nil)
 	s.spentEarly.Store(int64(limit / 4))
 	if left := time.Until(s.PlanInvestigation(10 * limit).ExplainCutoff); left > limit/4 {

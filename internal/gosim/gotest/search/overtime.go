@@ -22,6 +22,15 @@ func (s *Search) overtime(percent time.Duration) time.Time {
 	return s.Deadline().Add(s.For * percent / 100)
 }
 
+// graceBegins returns the time from which the overtime of investigations is counted. It lies before the deadline if the
+// search has been given a part of that overtime.
+func (s *Search) graceBegins() time.Time {
+	if s.Deadline().IsZero() || s.Extension == nil {
+		return s.Deadline()
+	}
+	return s.Deadline().Add(-s.Extension())
+}
+
 // An Investigation is the time that one failure may take.
 type Investigation struct {
 	ShrinkEnd time.Time // when to stop looking for a simpler schedule
@@ -29,7 +38,7 @@ type Investigation struct {
 	// are zero without Config.For.
 	SaveCutoff, ExplainCutoff time.Time
 
-	deadline time.Time // that of the search when these were set
+	deadline time.Time // the result of graceBegins when these were set
 }
 
 // Postpone moves the times of an investigation by as much as the deadline of the search has moved since.
@@ -37,7 +46,7 @@ func (s *Search) Postpone(i *Investigation) {
 	if i.deadline.IsZero() {
 		return
 	}
-	d := s.Deadline().Sub(i.deadline)
+	d := s.graceBegins().Sub(i.deadline)
 	*i = Investigation{i.ShrinkEnd.Add(d), i.SaveCutoff.Add(d), i.ExplainCutoff.Add(d), i.deadline.Add(d)}
 }
 
@@ -49,12 +58,13 @@ func (s *Search) PlanInvestigation(limit time.Duration) Investigation {
 	if s.For == 0 {
 		return Investigation{ShrinkEnd: now.Add(limit)}
 	}
-	left, share := time.Until(s.overtime(investigateOvertime)), time.Until(s.ShareDeadline(len(s.tests)))
+	left := time.Until(s.graceBegins().Add(s.For * investigateOvertime / 100))
+	share := time.Until(s.ShareDeadline(len(s.tests)))
 	if s.Deadline().IsZero() { // It is the failure of a first run. Those may take half of the time.
 		left, share = s.For/2-time.Duration(s.spentEarly.Load()), s.For/4
 	}
 	shrinkTime := min(limit, max(share, minTime), left/2)
-	return Investigation{now.Add(shrinkTime), now.Add(left * 4 / 5), now.Add(left), s.Deadline()}
+	return Investigation{now.Add(shrinkTime), now.Add(left * 4 / 5), now.Add(left), s.graceBegins()}
 }
 
 // A Phase is a part of the investigation of a failure.
@@ -72,9 +82,12 @@ const (
 // as an idle one. CPU time counts only where it exceeds the headroom, as in code that computes much between two steps.
 func (s *Search) InvestigationWork(p *build.Package, phase Phase) time.Duration {
 	steps, cpu := s.of(p).investigatedUpTo(phase)
-	usual := time.Duration(steps) * runner.StepTime * headroom / 2
+	usual := WorkOf(steps)
 	return max(usual, time.Duration(cpu)-usual)
 }
+
+// WorkOf returns the CPU time that so many steps of an investigation usually take.
+func WorkOf(steps uint64) time.Duration { return time.Duration(steps) * runner.StepTime * headroom / 2 }
 
 // ExceedsInvestigationBudget reports whether a phase of the investigation of failures in a package must end. That has a
 // limit of its own, so that failures do not change the search of the other tests. Explanations do not count against

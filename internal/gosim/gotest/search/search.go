@@ -128,6 +128,9 @@ const (
 
 // A Search decides which test runs next and how, and runs it. It knows nothing of findings or saved files.
 type Search struct {
+	// Extension, which may be nil, returns how much of the overtime of investigations has gone to the search.
+	Extension func() time.Duration
+
 	Config
 	Skipped     []triage.SkippedTest // the tests that have no verdict, or skip themselves
 	Separations []Separation         // the packages whose tests could not be searched together

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"time"
 
 	"gyre/internal/campaign/rerun"
 	"gyre/internal/ziti/campaign/compare"
@@ -28,7 +29,7 @@ func (s *subject) Open(_ context.Context, f *failure) (change, base rerun.Versio
 	}
 	onBase := v
 	v.side, onBase.side = judge.InProcess(v.algorithm, c.runPlan), c.Base(v.algorithm)
-	return v, onBase, nil
+	return &v, &onBase, nil
 }
 
 // A version runs one finding on the change or on its base. Both get their scenarios from this program.
@@ -38,22 +39,26 @@ type version struct {
 	algorithm       model.Algorithm
 	plan            *plan.Plan
 	property, cause string
+	work            time.Duration
 }
 
+// Work implements rerun.Version.
+func (v *version) Work() time.Duration { return v.work }
+
 // Replay implements rerun.Version.
-func (v version) Replay(ctx context.Context) (rerun.Outcome, error) {
+func (v *version) Replay(ctx context.Context) (rerun.Outcome, error) {
 	tally, err := v.count(ctx, v.caseOf(v.plan))
 	return tally.Outcome(), err
 }
 
 // Around implements rerun.Version.
-func (v version) Around(ctx context.Context) (rerun.Outcome, error) {
+func (v *version) Around(ctx context.Context) (rerun.Outcome, error) {
 	tally, err := v.count(ctx, v.caseOf(v.plan).Seeds(1 + corpus.SeedsAround)[1:]...)
 	return tally.Outcome(), err
 }
 
 // Sample implements rerun.Version. Its seeds are those of the search, but none mutates an earlier scenario.
-func (v version) Sample(ctx context.Context, from, to int) (rerun.Tally, error) {
+func (v *version) Sample(ctx context.Context, from, to int) (rerun.Tally, error) {
 	var cases []compare.Case
 	for n := from; n < to; n++ {
 		if p := v.config.planFor(v.config.First+sim.Seed(n), nil); !v.config.skips(v.algorithm, p) {
@@ -63,15 +68,17 @@ func (v version) Sample(ctx context.Context, from, to int) (rerun.Tally, error) 
 	return v.count(ctx, cases...)
 }
 
-func (v version) caseOf(p *plan.Plan) compare.Case {
+func (v *version) caseOf(p *plan.Plan) compare.Case {
 	c := compare.NewCase(p.Name, compare.Generated, p)
 	c.Events, c.Explain = v.config.Events, v.property
 	return c
 }
 
-func (v version) count(ctx context.Context, cases ...compare.Case) (t rerun.Tally, err error) {
+func (v *version) count(ctx context.Context, cases ...compare.Case) (t rerun.Tally, err error) {
+	const perCase, perEvent = 5 * time.Millisecond, time.Microsecond
 	all, err := v.side(ctx, cases)
 	for _, o := range all {
+		v.work += perCase + time.Duration(o.Work)*perEvent
 		switch {
 		case o.Skipped != "":
 			return t, errors.New("it cannot run the scenario: " + o.Skipped)

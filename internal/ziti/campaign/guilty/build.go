@@ -10,6 +10,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"time"
 
 	"gyre/internal/campaign/blame"
 	"gyre/internal/campaign/rerun"
@@ -102,6 +103,9 @@ type failure struct {
 // Name implements blame.Case.
 func (f *failure) Name() string { return f.File }
 
+// Key implements blame.Case.
+func (f *failure) Key() string { return fmt.Sprintln(f.Algorithm, f.Sign, f.Limits, f.Plan) }
+
 // Build implements blame.Case.
 func (f *failure) Build(ctx context.Context, s *gitbase.Subset) (_ rerun.Version, err error) {
 	if f.described.Algorithm == "" {
@@ -110,28 +114,33 @@ func (f *failure) Build(ctx context.Context, s *gitbase.Subset) (_ rerun.Version
 		}
 	}
 	p := f.builder.programOf(ctx, s)
-	return version{f, p}, p.err
+	return &version{failure: f, program: p}, p.err
 }
 
 // A version runs a failure with one program.
 type version struct {
 	*failure
 	program program
+	runs    int
 }
 
-func (v version) count(ctx context.Context, runs ...probe.Run) (rerun.Tally, error) {
+// Work implements rerun.Version.
+func (v *version) Work() time.Duration { return time.Duration(v.runs) * 20 * time.Millisecond }
+
+func (v *version) count(ctx context.Context, runs ...probe.Run) (rerun.Tally, error) {
+	v.runs += len(runs)
 	reply, err := v.program.ask(ctx, probe.Request{Failure: v.described, Runs: runs})
 	return reply.Outcomes, err
 }
 
 // Replay implements rerun.Version.
-func (v version) Replay(ctx context.Context) (rerun.Outcome, error) {
+func (v *version) Replay(ctx context.Context) (rerun.Outcome, error) {
 	tally, err := v.count(ctx, probe.Run{Seed: v.Plan.Seed})
 	return tally.Outcome(), err
 }
 
 // Around implements rerun.Version.
-func (v version) Around(ctx context.Context) (rerun.Outcome, error) {
+func (v *version) Around(ctx context.Context) (rerun.Outcome, error) {
 	var runs []probe.Run
 	for n := range sim.Seed(corpus.SeedsAround) {
 		runs = append(runs, probe.Run{Seed: v.Plan.Seed + 1 + n, Single: true})
@@ -142,7 +151,7 @@ func (v version) Around(ctx context.Context) (rerun.Outcome, error) {
 
 // Sample implements rerun.Version. The first seeds also vary the times of the scenario, which gives an old bug its
 // chance on the base. The later ones keep them, for a failure that needs its exact times.
-func (v version) Sample(ctx context.Context, from, to int) (rerun.Tally, error) {
+func (v *version) Sample(ctx context.Context, from, to int) (rerun.Tally, error) {
 	var runs []probe.Run
 	for n := from; n < to; n++ {
 		seed := blame.FirstFreshSeed + sim.Seed(n)

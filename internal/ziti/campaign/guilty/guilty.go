@@ -29,6 +29,7 @@ type Options struct {
 	// FromRoot makes paths relative to the top of the checkout, and not to the working directory.
 	FromRoot bool
 	Progress func(text string) // as in blame.Experiment
+	Resume   string            // as in blame.Experiment
 	// Begin, which may be nil, is called once if there is an experiment, before it takes any time.
 	Begin func()
 }
@@ -48,7 +49,7 @@ func Find(ctx context.Context, failures []*explanation.Failure, o Options) {
 	}
 	e := &blame.Experiment{
 		Bases: []blame.FindBase{lastCommit("."), lastCommit(filepath.Join(corpus.Dir, baseline.FileName))},
-		Role:  b.roleOf, Progress: o.Progress,
+		Role:  b.roleOf, Progress: o.Progress, Resume: o.Resume,
 	}
 	if o.Base != nil && err == nil {
 		e.Bases = blame.Against(o.Base)
