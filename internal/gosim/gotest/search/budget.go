@@ -74,8 +74,10 @@ func (s *Search) hasWork(t *State) bool {
 func (s *Search) hasHadOpening(t *State) bool {
 	seeds := t.assigned + t.previewed + t.forgone
 	isSpent := s.Budget > 0 && seeds > 0 && s.of(t.Package).steps >= int64(s.packageSteps()/smallShare)
+	// Groups wait for the end of the opening, so it may take only half of a time limit.
+	isLate := s.For > 0 && seeds > 0 && !s.Deadline().IsZero() && time.Until(s.Deadline()) < s.For/2
 	// A group would find the bugs of its members too, and shrinking them there costs far more.
-	return t.IsGroup() || seeds >= ampleSeeds || t.steps() >= maxJobSteps || isSpent
+	return t.IsGroup() || seeds >= ampleSeeds || t.steps() >= maxJobSteps || isSpent || isLate
 }
 
 // wantsSeeds reports whether an entry has finished its first run, and has seeds and time left. The caller holds s.mu.

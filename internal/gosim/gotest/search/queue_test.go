@@ -448,6 +448,19 @@ func TestJobsGrowUpToHalfASecond(t *testing.T) {
 	check.Equal(t, "seeds of the jobs", sizes, []uint64{1, 1, 2, 4, 8, 12, 12, 12})
 }
 
+func TestOpeningEndsAfterHalfOfTheTimeLimitOnceATestHasASeed(t *testing.T) {
+	for _, c := range []struct {
+		left  time.Duration
+		seeds uint64
+		want  bool
+	}{{9 * time.Hour, 1, false}, {time.Hour, 1, true}, {time.Hour, 0, false}} {
+		s, test := oneTest(Config{For: 10 * time.Hour}, usage{assigned: c.seeds})
+		deadline := func() time.Time { return time.Now().Add(c.left) }
+		s.ends.Store(&deadline)
+		check.Equal(t, fmt.Sprint(c.left, " left, seeds: ", c.seeds), s.hasHadOpening(test), c.want)
+	}
+}
+
 func TestEachTestHasSeedsBeforeAnyHasMoreAndTheCheapestIsFirst(t *testing.T) {
 	s := searchOfCosts(9_000_000, 250_000, 1_000_000)
 	var order []int
