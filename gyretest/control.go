@@ -128,6 +128,10 @@ func (r *review) someControl(meets func(trial) bool) bool {
 // it cannot be expected to.
 func (r *review) documentedBugs(property string) []attribution.Violation {
 	isShared := r.someControl(func(t trial) bool { return t.Breaks(property) })
+	if r.seesChangeOfIDs(property, isShared) {
+		b := verdict.Bucket{Algorithm: r.Algorithm.Name, Property: property}
+		return []attribution.Violation{{Bucket: b, Bug: forgottenIDs}}
+	}
 	excusesAnyBug := isShared || r.isBeyondRegistry(property)
 	if !excusesAnyBug && !r.controlEscapesDelete(property) {
 		return nil
@@ -145,14 +149,32 @@ func (r *review) documentedBugs(property string) []attribution.Violation {
 	return bugs
 }
 
-// untoldDelete is the bug that no controller tells a router of an operator's delete.
-const untoldDelete = "S03"
+const (
+	untoldDelete = "S03" // No controller tells a router of an operator's delete.
+	forgottenIDs = "S36" // A router starts without the ids of its terminators.
+)
 
-// controlEscapesDelete reports whether the operator deletes fewer rows of a violation's subject in the control. The
-// release's registry waits before it creates a row, so a delete can miss that and hit the row of a faster registry.
+// controlEscapesDelete reports whether an operator's delete of a violation's subject does no harm in the control, merely
+// because of its timing. The release's registry waits before it creates a row, so the delete can miss that row, or come
+// just before a request that creates it again.
 func (r *review) controlEscapesDelete(property string) bool {
 	subject := r.Report.Verdict(property).Subject
-	return r.control(0).repeats.operatorDeletes(subject) < r.repeats.operatorDeletes(subject)
+	own, _ := r.repeats.operatorDeletes(subject)
+	_, harmful := r.control(0).repeats.operatorDeletes(subject)
+	return harmful < own
+}
+
+// seesChangeOfIDs reports whether the first wrong answer is that of a lookup while a restarted router's rows are being
+// replaced. The fix of that bug needs the help of the registry, so a trial may not show it for a custom one.
+//
+// The lookup counts a row twice if the controllers are late with their delete, which no registry can hasten. It misses a
+// row if the registry is late with its create, so that is excused only if the control fails too.
+func (r *review) seesChangeOfIDs(property string, isShared bool) bool {
+	if property != "linearizable" || r.Report.IllegalLifeCycle {
+		return false
+	}
+	id := r.Report.Verdict(property).Subject.Term
+	return r.repeats.cameBesideOldRow[id] || isShared && r.repeats.wentAsOldRow[id]
 }
 
 // isBeyondRegistry reports whether a violation concerns only the controllers' duties: to answer correctly and to delete
@@ -189,26 +211,26 @@ func (w closeWatcher) Close(key hosting.Key) {
 	w.Registry.Close(key)
 }
 
-// unaskedRecreations counts the recreations without those that the router has asked for, as it does after an edit. No
-// message shows those, and the watcher hides the optional methods of a registry, so this takes a run of its own.
-func (r *review) unaskedRecreations() int {
+// unasked counts an excess without the work that the router has asked for, as it does after an edit. No message shows
+// that, and the watcher hides the optional methods of a registry, so this takes a run of its own.
+func (r *review) unasked(kind excess) int {
 	counter, o := newRepeatCounter(), r.search.options
 	o.Observers = []sim.Observer[model.Msg]{counter}
 	o.Registry = func(release model.Release, env hosting.Env) hosting.Registry {
 		return closeWatcher{r.search.options.Registry(release, env), counter}
 	}
 	if out, err := play.Run(r.Plan, o); err != nil || out.Digest != r.Digest {
-		return r.repeats.most[recreations]
+		return r.repeats.most[kind]
 	}
-	return counter.most[recreations]
+	return counter.most[kind]
 }
 
 // addExcesses adds the kinds of needless work that the registry does far more of than the control.
 func (r *review) addExcesses() {
 	for kind, e := range excesses {
 		count, usual := r.repeats.most[kind], 0
-		if excess(kind) == recreations && count > e.slack && r.search.options.Registry != nil {
-			count = r.unaskedRecreations()
+		if count > e.slack && r.search.options.Registry != nil {
+			count = r.unasked(excess(kind))
 		}
 		if count <= e.slack || r.search.tolerates(e.property) {
 			continue

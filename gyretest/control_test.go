@@ -1,6 +1,7 @@
 package gyretest
 
 import (
+	"slices"
 	"testing"
 
 	"gyre/internal/testkit/longtest"
@@ -8,6 +9,7 @@ import (
 	"gyre/model/hosting"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
+	"gyre/sim"
 )
 
 // The router adds the notes that a custom registry leaves out. It must add none to those of a release, or no run would
@@ -44,5 +46,62 @@ func TestOperatorsDeleteIsABugOfTheRelease(t *testing.T) {
 	r, err := s.review(p)
 	if err != nil || len(r.own) > 0 || len(r.known) == 0 || r.known[0].Bug != "S03" {
 		t.Errorf("the registry is blamed for %v, and the release for %v (%v)", r.own, r.known, err)
+	}
+}
+
+// A slowStarter is the release's registry with random ids. After a restart it waits before it hosts.
+type slowStarter struct {
+	hosting.Registry
+	env  hosting.Env
+	wait sim.Duration
+	key  hosting.Key
+}
+
+const startTimer = 30 // The release's registry does not use it.
+
+func (r *slowStarter) Host(key hosting.Key) {
+	if r.key = key; r.env.Life() == 1 {
+		r.Registry.Host(key)
+		return
+	}
+	r.env.Arm(startTimer, r.wait)
+}
+
+func (r *slowStarter) Expire(timer uint32) {
+	if timer == startTimer {
+		r.Registry.Host(r.key)
+		return
+	}
+	r.Registry.Expire(timer)
+}
+
+func TestLookupAfterARestartIsExcusedUnlessOnlyTheRegistryIsLate(t *testing.T) {
+	const restart = "# One.\n\ncluster controllers=3 routers=1\nservice web on rtr1\n\n" +
+		"9s lookup web at ctl2\n10s restart rtr1 down=1s\n"
+	for name, c := range map[string]struct {
+		steps     string
+		wait      sim.Duration
+		isExcused bool
+	}{
+		"two rows":            {"11s crash ctl1\n30s lookup web at ctl2", sim.Millisecond, true},
+		"no row, as in 2.1.0": {"12s lookup web at ctl2", 30 * sim.Second, true},
+		"no row for minutes":  {"15m lookup web at ctl2", 15 * sim.Minute, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s, err := newHostingSearch(Hosting{}, func(r model.Release, env hosting.Env) hosting.Registry {
+				return &slowStarter{Registry: hosting.New(r, struct{ hosting.Env }{env}), env: env, wait: c.wait}
+			})
+			p, parseErr := plan.Parse("restart", restart+c.steps+"\nsettle 1m")
+			if err != nil || parseErr != nil {
+				t.Fatal(err, parseErr)
+			}
+			r, err := s.review(p)
+			if err != nil || !r.Breaks("linearizable") {
+				t.Fatalf("the lookup is right (%v)", err)
+			}
+			if isExcused := !slices.Contains(r.own, ownFailure{property: "linearizable"}); isExcused != c.isExcused {
+				t.Errorf("the registry is blamed for %v, and the release for %v", r.own, r.known)
+			}
+		})
 	}
 }

@@ -44,11 +44,13 @@ type repeatCounter struct {
 	deletes  map[place]int
 	changes  map[hosted]int // how often the router has learned of a change of the service
 
-	closed            map[model.TermID]bool // by the router, and not yet deleted; only with a closeWatcher
-	deletedByOperator map[model.TermID]bool
-	hasRow            map[model.TermID]bool // the log has its create, and no delete
-	isUnhosted        map[model.TermID]bool // the registry is deleting the terminator, or has dropped it
-	lives             map[sim.NodeID]uint32 // how often each host has started
+	closed            map[model.TermID]bool        // by the router, and not requested since; only with a closeWatcher
+	states            map[model.TermID]model.State // in the registry
+	deletesByOperator map[deletion]model.State     // with the terminator's state at the commit
+	hasRow            map[model.TermID]bool        // the log has its create, and no delete
+	cameBesideOldRow  map[model.TermID]bool        // its row came while one of an earlier process had its place
+	wentAsOldRow      map[model.TermID]bool        // its row went after its router had restarted
+	lives             map[sim.NodeID]uint32        // how often each host has started
 }
 
 type hosted struct {
@@ -62,6 +64,11 @@ type creation struct {
 	changes   int    // of its service, until then
 	life      uint32 // of its router
 	isDeleted bool
+}
+
+type deletion struct {
+	index uint64 // in the log
+	term  model.TermID
 }
 
 type request struct {
@@ -83,8 +90,9 @@ type history struct {
 func newRepeatCounter() *repeatCounter {
 	return &repeatCounter{
 		requests: map[request]*history{}, places: map[model.TermID]creation{}, deletes: map[place]int{},
-		changes: map[hosted]int{}, closed: map[model.TermID]bool{}, deletedByOperator: map[model.TermID]bool{},
-		lives: map[sim.NodeID]uint32{}, hasRow: map[model.TermID]bool{}, isUnhosted: map[model.TermID]bool{},
+		changes: map[hosted]int{}, closed: map[model.TermID]bool{}, deletesByOperator: map[deletion]model.State{},
+		lives: map[sim.NodeID]uint32{}, hasRow: map[model.TermID]bool{}, states: map[model.TermID]model.State{},
+		cameBesideOldRow: map[model.TermID]bool{}, wentAsOldRow: map[model.TermID]bool{},
 	}
 }
 
@@ -124,7 +132,7 @@ func (c *repeatCounter) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 		c.changes[hosted{s.Node, m.Service}]++
 	}
 	if e.Kind == sim.Note && m.Kind == model.NoteState {
-		c.isUnhosted[m.Term] = m.State == model.Deleting || m.State == model.Absent
+		c.states[m.Term] = m.State
 	}
 	if e.Kind == sim.Note && m.Kind == model.NoteApplied {
 		c.noteApplied(m)
@@ -157,10 +165,11 @@ func (c *repeatCounter) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	}
 }
 
-// noteCreate starts the counts of an id again if its service has changed, since a registry may use the same id each
-// time that it hosts a service.
+// noteCreate starts the counts of an id again if its service has changed or the router has closed it, since a registry
+// may use the same id each time that it hosts a service.
 func (c *repeatCounter) noteCreate(id model.TermID, p place) {
-	if last, ok := c.places[id]; ok && last.changes != c.changes[p.hosted] {
+	if last, ok := c.places[id]; ok && (last.changes != c.changes[p.hosted] || c.closed[id]) {
+		delete(c.closed, id)
 		delete(c.requests, request{id, false})
 		delete(c.requests, request{id, true})
 	}
@@ -192,23 +201,31 @@ func (c *repeatCounter) noteApplied(m *model.Msg) {
 		return
 	}
 	if _, isKnown := c.hasRow[e.Term]; !isKnown { // Each controller applies the create, some of them late.
+		p, ok := c.places[e.Term]
+		c.cameBesideOldRow[e.Term] = ok && c.lives[p.router] > 1 && !c.isOld(p) && c.hasRowOfEarlierProcess(p.hosted)
 		c.hasRow[e.Term] = true
 	}
 	if e.Verb != model.DeleteTerms {
 		return
 	}
 	for _, id := range e.Terms {
+		if c.hasRow[id] && c.isOld(c.places[id]) {
+			c.wentAsOldRow[id] = true
+		}
 		c.hasRow[id] = false
-		if e.Origin == model.ByOperator {
-			c.deletedByOperator[id] = true
+		if _, isKnown := c.deletesByOperator[deletion{m.Index, id}]; !isKnown && e.Origin == model.ByOperator {
+			c.deletesByOperator[deletion{m.Index, id}] = c.states[id]
 		}
 	}
 }
 
+// isOld reports whether the router has restarted since a create request.
+func (c *repeatCounter) isOld(request creation) bool { return request.life < c.lives[request.router] }
+
 // hasRowOfEarlierProcess reports whether a row remains whose router has restarted since it last asked for it.
 func (c *repeatCounter) hasRowOfEarlierProcess(h hosted) bool {
 	for id, last := range c.places {
-		if last.hosted == h && c.hasRow[id] && last.life < c.lives[h.router] {
+		if last.hosted == h && c.hasRow[id] && c.isOld(last) {
 			return true
 		}
 	}
@@ -219,21 +236,26 @@ func (c *repeatCounter) hasRowOfEarlierProcess(h hosted) bool {
 // longer hosts.
 func (c *repeatCounter) hasOrphanOfPresentProcess() bool {
 	for id, last := range c.places {
-		if c.hasRow[id] && last.life == c.lives[last.router] && c.isUnhosted[id] {
+		state, ok := c.states[id]
+		if c.hasRow[id] && !c.isOld(last) && ok && (state == model.Deleting || state == model.Absent) {
 			return true
 		}
 	}
 	return false
 }
 
-// operatorDeletes returns how many rows of a subject's service the operator has deleted, on its router if it names one.
-func (c *repeatCounter) operatorDeletes(s verdict.Subject) (n int) {
-	for id := range c.deletedByOperator {
-		if p, ok := c.places[id]; ok && p.service == s.Service && (s.Router == 0 || p.router == s.Router) {
-			n++
+// operatorDeletes returns how often the operator has deleted a row of a subject's service, on its router if it names
+// one, and how often the registry had that row as established, so that it had no request under way for it.
+func (c *repeatCounter) operatorDeletes(s verdict.Subject) (all, established int) {
+	for d, state := range c.deletesByOperator {
+		if p, ok := c.places[d.term]; ok && p.service == s.Service && (s.Router == 0 || p.router == s.Router) {
+			all++
+			if state == model.Established {
+				established++
+			}
 		}
 	}
-	return n
+	return all, established
 }
 
 func (c *repeatCounter) count(kind excess, n *int) {

@@ -37,13 +37,27 @@ func TestOrphanBelongsToTheRegistryUntilItsRouterRestarts(t *testing.T) {
 
 func TestOperatorsDeleteReachesOnlyItsTerminator(t *testing.T) {
 	c, id, note := countedRow()
-	deletion := &model.Entry{Verb: model.DeleteTerms, Origin: model.ByOperator, Terms: []model.TermID{id}}
-	note(model.Msg{Kind: model.NoteApplied, Body: deletion})
+	entry := &model.Entry{Verb: model.DeleteTerms, Origin: model.ByOperator, Terms: []model.TermID{id}}
+	note(model.Msg{Kind: model.NoteApplied, Body: entry})
 	for subject, want := range map[verdict.Subject]int{
 		{Router: 4, Service: 1}: 1, {Service: 1}: 1, {Router: 5, Service: 1}: 0, {Router: 4, Service: 2}: 0,
 	} {
-		if got := c.operatorDeletes(subject); got != want {
+		if got, _ := c.operatorDeletes(subject); got != want {
 			t.Errorf("%+v: %d deletes, want %d", subject, got, want)
+		}
+	}
+}
+
+func TestOperatorsDeleteCountsWithTheStateAtItsCommit(t *testing.T) {
+	for state, want := range map[model.State]int{model.Established: 1, model.Establishing: 0} {
+		c, id, note := countedRow()
+		entry := &model.Entry{Verb: model.DeleteTerms, Origin: model.ByOperator, Terms: []model.TermID{id}}
+		note(model.Msg{Kind: model.NoteState, Term: id, State: state})
+		note(model.Msg{Kind: model.NoteApplied, Body: entry})
+		note(model.Msg{Kind: model.NoteState, Term: id, State: model.Deleting})
+		note(model.Msg{Kind: model.NoteApplied, Body: entry}) // by a follower
+		if _, got := c.operatorDeletes(verdict.Subject{Service: 1}); got != want {
+			t.Errorf("%v: %d deletes of an established row, want %d", state, got, want)
 		}
 	}
 }

@@ -19,8 +19,9 @@ type registry struct {
 }
 
 type terminator struct {
-	key   hosting.Key
-	state model.State
+	key          hosting.Key
+	state        model.State
+	isDeleteSent bool
 }
 
 func newRegistry(_ model.Release, env hosting.Env) hosting.Registry {
@@ -31,10 +32,15 @@ func (r *registry) id(serial uint32) model.TermID {
 	return model.NewTermID(r.env.Self(), r.env.Life(), serial)
 }
 
+// Host keeps the key's terminator unless its delete has been sent. To replace it at an edit of the service would show
+// clients two rows, or none, for a moment.
 func (r *registry) Host(key hosting.Key) {
-	r.serial++
-	r.terms[r.id(r.serial)] = &terminator{key, model.Establishing}
-	r.Expire(r.serial)
+	canStay := func(t *terminator) bool { return t.key == key && !t.isDeleteSent }
+	if !slices.ContainsFunc(slices.Collect(maps.Values(r.terms)), canStay) {
+		r.serial++
+		r.terms[r.id(r.serial)] = &terminator{key: key}
+	}
+	r.move(model.Establishing, 0, canStay)
 }
 
 // Close waits before it deletes a terminator that is not confirmed. The delete could overtake the create, and would be
@@ -68,6 +74,7 @@ func (r *registry) Expire(serial uint32) {
 		if t.state == model.Establishing {
 			m.Kind, m.Service, m.N = model.CreateRequest, t.key.Service, t.key.Index
 		}
+		t.isDeleteSent = m.Kind == model.RemoveRequest
 		r.env.Send(r.env.ModelController(), m)
 		r.env.Arm(serial, 5*sim.Second)
 	}

@@ -15,12 +15,16 @@ func TestRegistry(t *testing.T) {
 // TestRegistryIsNotBlamedForTheControllers runs seeds in which only its timing provokes a bug of the controllers, and one
 // in which the router closes a terminator many times.
 func TestRegistryIsNotBlamedForTheControllers(t *testing.T) {
-	for _, seed := range []string{"1129", "1177", "1225", "1664", "901467"} {
+	for _, seed := range []string{"1129", "1177", "1225", "1664", "901467", "31000541", "31000871"} {
 		t.Run(seed, func(t *testing.T) { testSeed(t, seed) })
 	}
 }
 
 func TestDeleteDoesNotOvertakeItsCreate(t *testing.T) { testSeed(t, "700165") }
+
+func TestKeyThatIsHostedTwiceHasOneRow(t *testing.T) { testSeed(t, "31000454") }
+
+func TestEditKeepsTheRow(t *testing.T) { testSeed(t, "47000588") }
 
 // testSeed tests the registry with one seed, and without the built-in scenarios.
 func testSeed(t *testing.T, seed string) {

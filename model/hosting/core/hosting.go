@@ -34,7 +34,8 @@ type Registry interface {
 	// Boot starts the registry with no terminators. idCache is what IDCache returned before the restart; it may be nil.
 	Boot(idCache map[Key]model.TermID)
 	// Host adds a terminator and Close removes it. To close a terminator that is not hosted does nothing. An edit of a
-	// service is a Close and then a Host.
+	// service is a Close and then a Host. A router may also host a key that it hosts already, as when a service and its
+	// policy arrive together. It still wants one terminator for that key.
 	//
 	// The registry chooses the id. With a new one from model.NewTermID, no late delete can hit a later terminator. Clients
 	// notice if a create waits, above all after a restart, when controllers delete the rows of the earlier ids.
