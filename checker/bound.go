@@ -11,7 +11,7 @@ import (
 // Bound is a length of time computed from the configuration, and the sum that it comes from.
 type Bound struct {
 	Length sim.Duration
-	Text   string // "redial 15s + election 16s + ..."
+	Text   string // "dialing again 15s + an election 16s + ..."
 }
 
 // boundTerm is one named timeout in the sum that makes up a Bound.
@@ -66,7 +66,8 @@ func longestSingleWait(cfg *model.Config, lastEvent sim.Time) sim.Duration {
 // each of keys terminators, one remove and one create, one after the other, as if every window had shrunk to one.
 func Converge(cfg *model.Config, quiet sim.Time, keys int) Bound {
 	return maxOverReleases(cfg, func(r model.Release) []boundTerm {
-		return append(reactionTimeouts(cfg, r, quiet), boundTerm{"one by one", oneByOne(&cfg.Params, keys)})
+		creates := boundTerm{"creating all terminators", oneByOne(&cfg.Params, keys)}
+		return append(reactionTimeouts(cfg, r, quiet), creates)
 	})
 }
 
@@ -98,27 +99,28 @@ func reactionTimeouts(cfg *model.Config, release model.Release, lastEvent sim.Ti
 	// Add the timeouts of the mechanisms that repair terminators, which differ between releases. The idealized algorithm
 	// only retries and audits.
 	if cfg.Release == model.Ideal {
-		return append(parts, boundTerm{"ask again", p.RequestTimeout + model.IdealRetry},
-			boundTerm{"audit", model.IdealAudit})
+		return append(parts, boundTerm{"repeating a request", p.RequestTimeout + model.IdealRetry},
+			boundTerm{"an audit", model.IdealAudit})
 	}
-	parts = append(parts, boundTerm{"re-establish", p.ReestablishWait + p.ReestablishDelay})
+	parts = append(parts, boundTerm{"confirming terminators again", p.ReestablishWait + p.ReestablishDelay})
 	if release >= model.Ziti210 {
-		parts = append(parts, boundTerm{"settle", p.Settle + p.SettleCheck})
+		parts = append(parts, boundTerm{"the delay of a new terminator", p.Settle + p.SettleCheck})
 	}
 	if release >= model.Ziti140Pre {
 		parts = append(parts,
-			boundTerm{"slots", p.SlotAge + p.SlotSweep},
-			boundTerm{"operation guard", p.OperationGuard},
-			boundTerm{"retry scan", p.RetryAge + p.Scan})
+			boundTerm{"a free slot in the rate limiter", p.SlotAge + p.SlotSweep},
+			boundTerm{"an earlier request's end", p.OperationGuard},
+			boundTerm{"the scan for retries", p.RetryAge + p.Scan})
 	} else { // Older releases retry with a backoff, which at worst has been growing all along.
 		retryingFor := sim.Duration(lastEvent) + sumTerms(parts).Length
 		backoff := maxBackoff(p.RetryFirst, p.RetryMax, p.RetryJitter, retryingFor)
-		parts = append(parts, boundTerm{"retry", p.CreatedWait + backoff})
+		parts = append(parts, boundTerm{"the next retry", p.CreatedWait + backoff})
 	}
 	if release == model.ZitiGossip {
-		return append(parts, boundTerm{"three digests", 3 * (gossip.Suspicion + gossip.Cooldown) * gossip.CheckEvery})
+		round := (gossip.Suspicion + gossip.Cooldown) * gossip.CheckEvery
+		return append(parts, boundTerm{"three rounds of gossip", 3 * round})
 	}
-	return append(parts, boundTerm{"validation", p.ValidateAge + 2*p.ValidateTick + p.ValidateGuard + p.DeleteGuard})
+	return append(parts, boundTerm{"a validation", p.ValidateAge + 2*p.ValidateTick + p.ValidateGuard + p.DeleteGuard})
 }
 
 // connectivityTimeouts lists the timeouts that can pass until a router is connected again, can write through a leader,
@@ -133,15 +135,15 @@ func connectivityTimeouts(p *model.Params, release model.Release, lastEvent sim.
 	if groupsChannels := release >= model.Ziti210; groupsChannels {
 		redial = max(redial, dialTimeout+maxBackoff(p.GroupRedialMin, p.GroupRedialMax, noJitter, dialingFor))
 	}
-	policyUpdate := boundTerm{"subscription", p.LeaseTime + p.LeaseCheck + p.LeaseSilent}
+	policyUpdate := boundTerm{"renewing policies", p.LeaseTime + p.LeaseCheck + p.LeaseSilent}
 	if pollsPolicies := release < model.Ziti118; pollsPolicies {
-		policyUpdate = boundTerm{"service poll", p.ServicePoll}
+		policyUpdate = boundTerm{"polling for services", p.ServicePoll}
 	}
 	return []boundTerm{
-		{"silence noticed", silenceNoticed},
-		{"redial", redial},
-		{"restart after a snapshot", p.RestartSelf + p.RestartDown},
-		{"election", 2*p.RaftHeartbeat + 2*p.RaftElection},
+		{"noticing a dead connection", silenceNoticed},
+		{"dialing again", redial},
+		{"a restart after a snapshot", p.RestartSelf + p.RestartDown},
+		{"an election", 2*p.RaftHeartbeat + 2*p.RaftElection},
 		{"a write", p.RaftApply + p.ConnectPeer + p.ForwardTimeout + p.WaitForIndex},
 		{"a lost request", p.RequestTimeout},
 		policyUpdate,

@@ -9,15 +9,19 @@ import (
 )
 
 func TestBoundHasTheTimeoutsOfTheRelease(t *testing.T) {
-	const common = 6 // from "silence noticed" to "a lost request"
-	const modern = "subscription, re-establish, settle, slots, operation guard, retry scan, "
+	const common = 6 // from "noticing a dead connection" to "a lost request"
+	const (
+		confirm = "renewing policies, confirming terminators again, "
+		retries = "a free slot in the rate limiter, an earlier request's end, the scan for retries, "
+		modern  = confirm + "the delay of a new terminator, " + retries
+	)
 	for release, want := range map[model.Release]string{
-		model.Ziti100:    "service poll, re-establish, retry, validation",
-		model.Ziti118:    "subscription, re-establish, retry, validation",
-		model.Ziti140Pre: "subscription, re-establish, slots, operation guard, retry scan, validation",
-		model.Ziti210:    modern + "validation",
-		model.ZitiGossip: modern + "three digests",
-		model.Ideal:      "subscription, ask again, audit",
+		model.Ziti100:    "polling for services, confirming terminators again, the next retry, a validation",
+		model.Ziti118:    confirm + "the next retry, a validation",
+		model.Ziti140Pre: confirm + retries + "a validation",
+		model.Ziti210:    modern + "a validation",
+		model.ZitiGossip: modern + "three rounds of gossip",
+		model.Ideal:      "renewing policies, repeating a request, an audit",
 	} {
 		var names []string
 		for _, term := range reactionTimeouts(&model.Config{Release: release}, release, 0)[common:] {

@@ -164,7 +164,7 @@ func (e *endState) addPlace(i int32, place *view.Place, placeName func(int32) st
 		e.withRows++
 	}
 	if len(place.Rows) > 1 {
-		text := fmt.Sprintf("%s (%d rows)", placeName(i), len(place.Rows))
+		text := fmt.Sprintf("%d rows for %s", len(place.Rows), placeName(i))
 		e.duplicates = append(e.duplicates, finding{i, noTerm, text, problemSeveral})
 	}
 	if place.Wrong {
@@ -273,8 +273,8 @@ func (c *Checker) trivialVerdict(e *endState) (verdict.Verdict, bool) {
 // tooShortVerdict returns the verdict unknown for a problem that was seen in a quiet phase shorter than the bound.
 func (c *Checker) tooShortVerdict(r *Report, found string) verdict.Verdict {
 	v := verdict.Verdict{Status: verdict.Unknown, Text: found}
-	v.Remark("settle too short: %s since the last change or fault, bound is %s: %s", formatSpan(c.quietFor()),
-		formatSpan(r.Bound.Length), r.Bound.Text)
+	v.Remark("settle too short: the run ends %s after the last change or fault, and a repair may take %s: %s",
+		formatSpan(c.quietFor()), formatSpan(r.Bound.Length), r.Bound.Text)
 	return v
 }
 

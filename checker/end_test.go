@@ -66,10 +66,10 @@ func TestProblemIsAViolationFromTheDeadlineOn(t *testing.T) {
 		{"no-missing", "no-row", "web/2 on rtr1 and 1 more", func(b *tale) { b.bind(rtr1, web, 4) }},
 		{"no-orphan", "unhosted-row", "web on rtr1 (id rtr1#1)", dropped},
 		{"no-orphan", "unwanted-row", "web on rtr1 (id rtr1#1)", unwanted},
-		{"no-duplicate", "several-rows", "web on rtr1 (2 rows)", twice},
-		{"no-stuck", "establishing", "web on rtr1 (id rtr1#1) is still in the state establishing",
+		{"no-duplicate", "several-rows", "2 rows for web on rtr1", twice},
+		{"no-stuck", "establishing", "web on rtr1 (id rtr1#1) is still marked as establishing",
 			func(b *tale) { wanted(b); b.host(b.step, term, web, 0) }},
-		{"no-stuck", "establishing", "rtr1 (id rtr1#1) is still in the state establishing", func(b *tale) { wanted(b); b.host(b.step, term, 0, 0) }},
+		{"no-stuck", "establishing", "rtr1 (id rtr1#1) is still marked as establishing", func(b *tale) { wanted(b); b.host(b.step, term, 0, 0) }},
 		{"no-stuck", "queued", "web on rtr1 (id rtr1#2) is still queued for deletion by ctl2", func(b *tale) {
 			twice(b)
 			b.note(ctl2, model.Msg{Kind: model.NoteValidation, Term: id(rtr1, 2)})
@@ -117,7 +117,7 @@ func TestRelapseIsAViolationOnceItHasLastedForTheBound(t *testing.T) {
 	b.until(sim.Minute).remove(b.step, id(rtr1, 1), model.ByRouter)
 	b.until(sim.Minute+bound-1).says(t, "converges", Holds, "the last change or fault, at 1.000s, left all")
 	v := b.until(sim.Minute+bound).says(t, "converges", Violated, "the terminators were right 0s after the last change "+
-		"or fault, but not since 1m00.000s: web on rtr1 has no row; bound is ")
+		"or fault, but not since 1m00.000s: web on rtr1 has no row; a repair should take at most ")
 	equal(t, "time and subject", []any{v.At, v.Subject},
 		[]any{b.at, Subject{Router: rtr1, Service: web, Term: id(rtr1, 1)}})
 }

@@ -153,7 +153,7 @@ func (e *episode) describe(c *Checker, place int32) string {
 	default:
 		text += ", then it stopped by itself"
 		if c.view.Places[place].Wrong {
-			text += ", and not in the desired set"
+			text += ", and left the terminator missing or unwanted"
 		}
 	}
 	return text
@@ -167,7 +167,7 @@ func (e *episode) describeCause() string {
 	case e.otherDeletes > 0:
 		return fmt.Sprintf("changes or faults explain only %d of the deletes", e.otherDeletes)
 	case e.lateDeletes == e.deletes:
-		return "no change or fault was left that could have caused it"
+		return "the last change or fault was too long ago to have caused it"
 	case e.lateDeletes == 0 && e.indirectDeletes == 0:
 		return "each delete was caused by the answer to the create before it"
 	case e.lateDeletes == 0:

@@ -39,7 +39,7 @@ func (b *tale) show(ctls ...sim.NodeID) {
 
 func TestControllersMayDifferForTenMinutes(t *testing.T) {
 	const limit = sim.Second + 10*sim.Minute
-	const differed, allowed = "controllers differed for 10m0s after the last change or fault", "; they may for 10m0s"
+	const differed, allowed = "controllers differed for 10m0s after the last change or fault", "; the limit is 10m0s"
 	const still = ", and still do: web on rtr1 (id rtr1#1) is missing at ctl2"
 	apart := func() *tale {
 		b := newGossipTale()
@@ -87,7 +87,7 @@ func TestStoresMustRestAfterTwentyMinutes(t *testing.T) {
 	v := b.until(limit+sim.Hour).says(t, "store-rests", Violated, "ctl2 has 2 tombstones 1h20m0s after the last change")
 	equal(t, "tombstones", []any{v.At, v.Problem, v.Over}, []any{sim.Time(limit), "restless", false})
 	accepts(b, 0, 0)
-	b.says(t, "store-rests", Holds, "no tombstone is left, and a store last took an entry at 20m01.000s")
+	b.says(t, "store-rests", Holds, "no tombstone is left, and a controller last stored an entry at 20m01.000s")
 
 	accepts(b, 1, 0)
 	b.pass(gossip.ReapEvery)

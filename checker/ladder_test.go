@@ -84,9 +84,9 @@ func TestReconfirmTellsSlowFromStuck(t *testing.T) {
 		over   bool
 		text   string
 	}{
-		{"stuck", func(*tale) {}, 16, false, "; still so at 4 times the bound and at 16 times"},
-		{"slow", func(b *tale) { b.create(b.tick(rtr1, b.step), id(rtr1, 1), web, 0) }, 0, true, "; slow, not stuck: at 4 times"},
-		{"disturbed", func(b *tale) { b.event("slow", rtr2) }, 0, true, "something came from outside later"},
+		{"stuck", func(*tale) {}, 16, false, "after 4 times the deadline, nor after 16 times"},
+		{"slow", func(b *tale) { b.create(b.tick(rtr1, b.step), id(rtr1, 1), web, 0) }, 0, true, "not stuck: a run of 4 times"},
+		{"disturbed", func(b *tale) { b.event("slow", rtr2) }, 0, true, "it has another change or fault"},
 	} {
 		b := newTale()
 		b.bind(rtr1, web, 1)

@@ -30,10 +30,10 @@ func (x *neverGivesUp) verdict(c *Checker, _ *endState) verdict.Verdict {
 	switch {
 	case first.found && x.policyWasMissing:
 		return first.witnessVerdict(c, fmt.Sprintf("%s gave up %s, because no edge-router policy lets it host; "+
-			"when the policy comes, nothing is left that would try again", c.nodeName(first.node), c.termName(first.term)))
+			"it will not try again when the policy comes", c.nodeName(first.node), c.termName(first.term)))
 	case first.found:
 		return first.witnessVerdict(c, fmt.Sprintf("%s gave up %s, which it should still host, "+
-			"and nothing is left that would try again",
+			"and will never try again",
 			c.nodeName(first.node), c.termName(first.term)))
 	case c.establishAttempts == 0:
 		return verdict.Verdict{Status: verdict.NotJudged, Text: "no router ever tried to establish a terminator"}

@@ -8,6 +8,6 @@ type noDuplicate struct{}
 func (noDuplicate) name() string { return "no-duplicate" }
 
 func (noDuplicate) verdict(c *Checker, e *endState) verdict.Verdict {
-	return c.endStateVerdict(e, e.withRows, e.duplicates, "the controllers still list %s more than once",
+	return c.endStateVerdict(e, e.withRows, e.duplicates, "the controllers still have %s",
 		"no connected router ever had a row")
 }

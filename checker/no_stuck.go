@@ -76,7 +76,7 @@ func (x *noStuck) dropValidations(c *Checker, node sim.NodeID) {
 func (x *noStuck) verdict(c *Checker, e *endState) verdict.Verdict {
 	found := c.findEntryProblems(c.pendingOperation)
 	for i := range found {
-		found[i].text = "is still in the state " + found[i].problem + " at its router"
+		found[i].text = "is still marked as " + found[i].problem + " at its router"
 	}
 	found = append(found, c.queuedDeletes()...)
 	return c.transientVerdict(e, append(found, x.unanswered(c)...), "nothing is under way")

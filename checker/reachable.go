@@ -114,7 +114,7 @@ func (c *Checker) outageVerdict(serviceOutages *outages, limit sim.Duration, suf
 		text += " to the end"
 	}
 	v := verdict.Verdict{Status: verdict.Violated, Rung: verdict.Deadline, At: outage.From.Add(limit), Length: outage.Span,
-		Going: lastsToEnd, Text: text + suffix,
+		Going: lastsToEnd, Over: !lastsToEnd, Text: text + suffix,
 		Subject: verdict.Subject{Router: c.firstRouter(serviceOutages.service), Service: serviceOutages.service}}
 	return c.gossip.blameIfSlow(v, serviceOutages)
 }

@@ -41,18 +41,18 @@ func (r *Report) Reconfirm(factor uint64, laterReport *Report) {
 		switch {
 		case disturbedAgain:
 			v.Over = true // Later calls skip v.
-			v.Remark("not reconfirmed: something came from outside later")
+			v.Remark("a longer run tells no more, because it has another change or fault")
 		case persists:
 			remarkStillViolated(v, factor)
 		default:
 			v.Over = true
-			v.Remark("slow, not stuck: at %d times the bound it was over", factor)
+			v.Remark("the cluster is slow, but not stuck: a run of %d times the deadline recovers", factor)
 		}
 	}
 }
 
 // problemPersists reports whether the problem behind the missed deadline v is still there at the time of laterReport.
-// later is the verdict of that report on the same property. It usually tells, but two properties stay violated once
+// later is the verdict of that report on the same property. It usually tells, but three properties stay violated once
 // they are late.
 func problemPersists(v, later *verdict.Verdict, laterReport *Report) bool {
 	switch v.Property {
@@ -60,6 +60,8 @@ func problemPersists(v, later *verdict.Verdict, laterReport *Report) bool {
 		return laterReport.convergedAt == sim.Never
 	case "no-storm":
 		return later.Breaches > v.Breaches // More late requests have come.
+	case "reachable":
+		return later.Going
 	}
 	return later.Status == verdict.Violated
 }
@@ -70,11 +72,11 @@ func remarkStillViolated(v *verdict.Verdict, factor uint64) {
 	isFirstCall := v.Factor == 0
 	v.Factor = factor
 	if isFirstCall {
-		v.Remark("still so at %d times the bound", factor)
+		v.Remark("it has not recovered after %d times the deadline", factor)
 		return
 	}
 	sentence := v.Sentence()
-	sentence.More += fmt.Sprintf(" and at %d times", factor)
+	sentence.More += fmt.Sprintf(", nor after %d times", factor)
 	v.Say(sentence)
 }
 
@@ -82,7 +84,7 @@ func remarkStillViolated(v *verdict.Verdict, factor uint64) {
 func (r *Report) Unconfirmed(factor uint64, why string) {
 	for i := range r.Verdicts {
 		if v := &r.Verdicts[i]; isOpenDeadline(v) {
-			v.Remark("not reconfirmed at %d times the bound: %s", factor, why)
+			v.Remark("the run could not go on for %d times the deadline: %s", factor, why)
 		}
 	}
 }

@@ -14,7 +14,8 @@ func missedDeadline(property string) verdict.Verdict {
 func reportOf(verdicts ...verdict.Verdict) *Report { return &Report{Verdicts: verdicts} }
 
 func TestReconfirmTellsStuckFromSlow(t *testing.T) {
-	const stuck, slow = "late; still so at 4 times the bound", "late; slow, not stuck: at 4 times the bound it was over"
+	const stuck = "late; it has not recovered after 4 times the deadline"
+	const slow = "late; the cluster is slow, but not stuck: a run of 4 times the deadline recovers"
 	violated := verdict.Verdict{Status: verdict.Violated, Breaches: 2}
 	more := verdict.Verdict{Status: verdict.Violated, Breaches: 3}
 	for _, c := range []struct {
@@ -28,8 +29,10 @@ func TestReconfirmTellsStuckFromSlow(t *testing.T) {
 		{"converges", reportOf(violated), slow},
 		{"no-storm", reportOf(more), stuck},
 		{"no-storm", reportOf(violated), slow},
+		{"reachable", reportOf(verdict.Verdict{Status: verdict.Violated, Going: true}), stuck},
+		{"reachable", reportOf(violated), slow},
 		{"no-orphan", &Report{Verdicts: []verdict.Verdict{violated}, Quiet: 1},
-			"late; not reconfirmed: something came from outside later"},
+			"late; a longer run tells no more, because it has another change or fault"},
 	} {
 		r := reportOf(missedDeadline(c.property))
 		r.Reconfirm(4, c.later)
@@ -43,11 +46,12 @@ func TestReconfirmTellsStuckFromSlow(t *testing.T) {
 	r.Reconfirm(4, reportOf(violated, more))
 	r.Reconfirm(16, reportOf(violated, more))
 	r.Unconfirmed(64, "too long")
-	const twice = stuck + " and at 16 times; not reconfirmed at 64 times the bound: too long"
+	const twice = stuck + ", nor after 16 times; the run could not go on for 64 times the deadline: too long"
 	if v := r.Verdicts[0]; v.Text != twice || v.Factor != 16 {
 		t.Errorf("stuck twice: %q, factor %d", v.Text, v.Factor)
 	}
-	if v := r.Verdicts[1]; v.Text != stuck+"; slow, not stuck: at 16 times the bound it was over" || v.Factor != 4 {
+	const over = stuck + "; the cluster is slow, but not stuck: a run of 16 times the deadline recovers"
+	if v := r.Verdicts[1]; v.Text != over || v.Factor != 4 {
 		t.Errorf("stuck, then over: %q, factor %d", v.Text, v.Factor)
 	}
 }

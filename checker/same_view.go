@@ -87,7 +87,7 @@ func (x *sameView) verdict(c *Checker, e *endState) verdict.Verdict {
 		v.Text += fmt.Sprintf(", and still do: %s is missing at %s", c.withID(c.placeName(disputed.Place), disputed.ID),
 			strings.Join(names, ", "))
 	}
-	v.Text += "; they may for " + formatSpan(maxDisagreement)
+	v.Text += "; the limit is " + formatSpan(maxDisagreement)
 	if x.longest <= maxDisagreement {
 		return v
 	}

@@ -114,11 +114,11 @@ func (x *departure) verdict(c *Checker) verdict.Verdict {
 		Status: verdict.Violated, Rung: verdict.Closure, At: x.at, Subject: c.subject(x.place, x.undo.Term),
 		Evidence: verdict.Evidence{Kind: verdict.OfUndo, Undo: x.undo}, Early: x.early,
 	}
-	v.Say(verdict.Sentence{Who: c.placeName(x.place),
-		What: fmt.Sprintf("went wrong at %s, %s: %s", formatTime(x.at), since, how)})
+	what := fmt.Sprintf("at %s, %s, %s", formatTime(x.at), since, how)
+	v.Say(verdict.Sentence{Who: c.placeName(x.place), What: what})
 	if !x.byCreate {
 		reaction := Reaction(c.cfg, x.lastEvent)
-		v.Remark("reactions to that event are over after %s: %s", formatSpan(reaction.Length), reaction.Text)
+		v.Remark("that event can cause nothing after %s, the sum of the longest waits: %s", formatSpan(reaction.Length), reaction.Text)
 	}
 	return v
 }
@@ -130,13 +130,13 @@ func (x *departure) describeHow() string {
 	case verdict.EntryLeft:
 		how = "its router dropped it"
 	case verdict.RowAppeared:
-		how = "a row appeared that should not"
+		how = "it got a row that nobody wanted"
 	}
 	switch {
 	case x.byCreate && x.byAnswer:
-		how += ", caused by the answer to its create, with nothing from outside in between"
+		how += " because of the answer to its create, with no change or fault in between"
 	case x.byCreate:
-		how += " in reaction to its create, with nothing from outside in between"
+		how += " in reaction to its create, with no change or fault in between"
 	}
 	return how
 }

@@ -11,9 +11,9 @@ import (
 
 func TestGoingWrongIsAReactionUntilTheReactionBound(t *testing.T) {
 	for how, goWrong := range map[string]func(b *tale){
-		"its row was deleted":            func(b *tale) { b.remove(b.step, id(rtr1, 1), model.ByRouter) },
-		"its router dropped it":          func(b *tale) { b.entry(rtr1, id(rtr1, 1), web, 0, model.Absent) },
-		"a row appeared that should not": func(b *tale) { b.row(b.step, id(rtr1, 2), web, 0) },
+		"its row was deleted":             func(b *tale) { b.remove(b.step, id(rtr1, 1), model.ByRouter) },
+		"its router dropped it":           func(b *tale) { b.entry(rtr1, id(rtr1, 1), web, 0, model.Absent) },
+		"it got a row that nobody wanted": func(b *tale) { b.row(b.step, id(rtr1, 2), web, 0) },
 	} {
 		for late, status := range []Status{Holds, Violated} {
 			b := exactTale()
@@ -24,7 +24,7 @@ func TestGoingWrongIsAReactionUntilTheReactionBound(t *testing.T) {
 			b.tick(rtr1, 1)
 			goWrong(b)
 			v := b.says(t, "stays-converged", status, "")
-			want := " after the last change or fault: " + how + "; reactions to that event are over after "
+			want := " after the last change or fault, " + how + "; that event can cause nothing after "
 			if status == Violated && !strings.Contains(v.Text, want) {
 				t.Errorf("%q lacks %q", v.Text, want)
 			}

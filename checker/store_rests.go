@@ -44,8 +44,8 @@ func (x *storeRests) verdict(c *Checker, _ *endState) verdict.Verdict {
 		tombstonesText = fmt.Sprintf("%s has %s %s after the last change", c.nodeName(controller),
 			count(tombstones, "tombstone"), formatSpan(quietFor))
 	}
-	text := fmt.Sprintf("%s, and a store last took an entry at %s", tombstonesText, formatTime(x.lastAcceptedAt))
-	boundText := "; both must be over after " + formatSpan(restsWithin)
+	text := fmt.Sprintf("%s, and a controller last stored an entry at %s", tombstonesText, formatTime(x.lastAcceptedAt))
+	boundText := "; tombstones and new entries should end within " + formatSpan(restsWithin)
 	tombstonesOverdue := tombstones > 0 && quietFor > restsWithin
 	switch {
 	case x.lastAcceptedAt == 0:

@@ -105,6 +105,6 @@ func joinFirstFew(list []string) string {
 
 // withBound adds to a verdict which bound was missed, and what the bound is made of.
 func withBound(b *Bound, v verdict.Verdict) verdict.Verdict {
-	v.Remark("bound is %s: %s", formatSpan(b.Length), b.Text)
+	v.Remark("a repair should take at most %s, the sum of its longest waits: %s", formatSpan(b.Length), b.Text)
 	return v
 }

@@ -22,10 +22,10 @@ func TestFirstViolationIsDescribedAndTheOthersAreCounted(t *testing.T) {
 		evidence       bool // it is the undoing of a row
 		violate        func(b *tale, term model.TermID)
 	}{
-		{"own-delete", "rtr2 had asked for the delete of rtr1#1, a row of rtr1", true, deletes(model.ByRouter)},
+		{"own-delete", "rtr2 had rtr1#1 deleted, which belongs to rtr1", true, deletes(model.ByRouter)},
 		{"valid-delete", "ctl2 deleted rtr1#1 after a validation, although rtr1 hosted and wanted it when the delete was " +
 			"applied", true, deletes(model.ByValidation)},
-		{"never-gives-up", "rtr1 gave up rtr1#1, which it should still host, and nothing is left that would try again", false,
+		{"never-gives-up", "rtr1 gave up rtr1#1, which it should still host, and will never try again", false,
 			func(b *tale, term model.TermID) {
 				b.giveUp(b.step, term, web, 0)
 				b.command(model.Entry{Verb: model.Deny, Router: rtr1, Service: web}) // This is no excuse for the first.

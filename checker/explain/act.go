@@ -35,13 +35,14 @@ const (
 // actWords are the acts as part of a sentence. Acts without words are not reported.
 var actWords = [...]string{ //tidy:ok constant table
 	actAskedCreate: "asked to create", actAskedRemove: "asked to remove", actCreateConfirmed: "heard of the create of",
-	actRemoveConfirmed: "heard of the delete of", actRefused: "refused", actQueued: "queued the delete of",
+	actRemoveConfirmed: "heard of the delete of", actRefused: "got an error for",
+	actQueued:       "queued the delete of",
 	actGaveUp:       "gave up",
 	actEstablishing: "began to create", actEstablished: "finished creating", actDeleting: "began to delete",
 	actDropped: "forgot", actDied: "crashed while it hosted", actCreated: "applied the create of",
 	actDeleted: "applied the delete of", actOperatorDeleted: "applied the operator's delete of",
-	actValidationDeleted: "applied the delete after a validation of", actWanted: "called for the terminator",
-	actUnwanted: "withdrew the terminator",
+	actValidationDeleted: "deleted, after a validation,", actWanted: "required the terminator",
+	actUnwanted: "no longer required the terminator",
 	actOutside:  "",
 }
 

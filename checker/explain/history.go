@@ -2,6 +2,7 @@ package explain
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -246,18 +247,30 @@ func (r *Recording) addHistory(v *verdict.Verdict, acts history) {
 	for i, a := range acts {
 		parts[i] = r.actText(a) + " at " + a.at.Clock()
 	}
-	v.Remark("how: %s", strings.Join(parts, ", "))
+	v.Remark("before that, %s", strings.Join(parts, ", "))
 	path := r.pathTo(acts[len(acts)-1])
 	if len(path) < 2 {
 		return
 	}
 	// The path is newest first, so its last link is the root cause.
-	rootLink := &path[len(path)-1]
-	var root string
-	if rootLink.action == actOutside {
-		root = r.eventText(r.event(rootLink.root))
-	} else {
-		root = r.name(sim.Nodes, uint64(rootLink.node)) + ": " + r.linkText(rootLink)
+	root := &path[len(path)-1]
+	v.Remark("the last of these steps was set off by %s at %s", r.rootText(root), root.at.Clock())
+}
+
+// rootText names the first link of a causal chain, as a noun phrase.
+func (r *Recording) rootText(l *link) string {
+	switch node := r.node(l.node); {
+	case l.action == actOutside:
+		return fmt.Sprintf("%q", r.eventText(r.event(l.root)))
+	case l.input == sim.Command && l.verb != 0:
+		return fmt.Sprintf("the operator's command %q to %s", l.verb.String(), node)
+	case l.input == sim.Command:
+		return fmt.Sprintf("the operator's command %q to %s", strings.TrimPrefix(l.kind.String(), "op-"), node)
+	case l.input == sim.Expire:
+		return "a " + r.timerText(l.node, l.timer) + " of " + node
+	case l.input == sim.Boot:
+		return "the start of " + node
+	default:
+		return "a step of " + node + " (" + r.inputText(l) + ")"
 	}
-	v.Remark("the last of it goes back to %s, at %s", root, rootLink.at.Clock())
 }

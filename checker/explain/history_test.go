@@ -101,9 +101,9 @@ func TestFinalStateIsExplainedByItsHistory(t *testing.T) {
 	expect(t, "steps needed", Through(verdicts), uint64(5))
 	r.Explain(verdicts)
 
-	how, _, hasRoot := strings.Cut(verdicts[0].Text, "; the last of it goes back to ")
-	expect(t, "history", how, "missing; how: rtr1 finished creating rtr1#1 at 3.000s, ctl1 applied the delete of "+
-		"rtr1#1 at 5.000s")
+	how, _, hasRoot := strings.Cut(verdicts[0].Text, "; the last of these steps was set off by ")
+	expect(t, "history", how, "missing; before that, rtr1 finished creating rtr1#1 at 3.000s, ctl1 applied the "+
+		"delete of rtr1#1 at 5.000s")
 	expect(t, "a root cause is named", hasRoot, true)
 	expect(t, "class and step", []any{verdicts[0].Class, verdicts[0].Step}, []any{"established>deleted", uint64(5)})
 	expect(t, "converges", []any{verdicts[1].Text, verdicts[1].Step}, []any{"missing", uint64(2)})

@@ -305,9 +305,9 @@ func TestInputsAndRefusalsAreDescribed(t *testing.T) {
 		expect(t, want, g.inputText(&link{step: &s}), want)
 	}
 	refused := act{node: rtr1, action: actRefused, code: model.Busy}
-	expect(t, "a refusal", g.actText(&refused), "rtr1 refused ("+model.Busy.String()+")")
+	expect(t, "a refusal", g.actText(&refused), "rtr1 got an error for ("+model.Busy.String()+")")
 	expect(t, "another act with a code", g.actText(&act{node: rtr1, action: actGaveUp, code: model.Busy}), "rtr1 gave up")
-	expect(t, "a policy", g.actText(&act{node: ctl1, action: actUnwanted}), "a policy withdrew the terminator")
+	expect(t, "a policy", g.actText(&act{node: ctl1, action: actUnwanted}), "a policy no longer required the terminator")
 	futile := applies(actCreated, createMine)
 	futile.code = model.Duplicate
 	expect(t, "an apply without effect", g.describeAct(&cycle{Undo: &verdict.Undo{}}, &futile).Rest,

@@ -89,8 +89,9 @@ func TestLookupThatThePoliciesDoNotExplainIsDescribed(t *testing.T) {
 	}{
 		{"web: ctl1 answered 2 at 1.000s, from index 2, where the log has 0", About{Service: web},
 			func(s *script) { s.at(1).lookup(ctl1, 2, 2) }},
-		{"web: ctl1 answered 1 at 1.000s, from index 3; ctl2 answered 0 at 2.000s, from index 4, and no change by the " +
-			"operator explains it: the row of rtr1#1 went at index 4", About{Router: rtr1, Service: web, Term: term1},
+		{"web: ctl1 listed 1 terminator at 1.000s (log index 3); ctl2 listed 0 terminators at 2.000s (log index 4), and " +
+			"no change by the operator explains it: the row of rtr1#1 was deleted at index 4",
+			About{Router: rtr1, Service: web, Term: term1},
 			func(s *script) {
 				s.create(term1)
 				s.at(1).lookup(ctl1, 3, 1)
@@ -98,8 +99,8 @@ func TestLookupThatThePoliciesDoNotExplainIsDescribed(t *testing.T) {
 				s.at(2).lookup(ctl2, 4, 0)
 				s.at(3).lookup(ctl1, 4, 0) // Only the first read of a state is quoted.
 			}},
-		{"web: ctl1 answered 2 at 1.000s, from index 4, and no change by the operator explains it: the row of rtr1#2 " +
-			"came at index 4", About{Router: rtr1, Service: web, Index: 1, Term: term2},
+		{"web: ctl1 listed 2 terminators at 1.000s (log index 4), and no change by the operator explains it: the row " +
+			"of rtr1#2 was created at index 4", About{Router: rtr1, Service: web, Index: 1, Term: term2},
 			func(s *script) {
 				s.create(term1)
 				second := write(model.CreateTerm, term2, ctl1)
@@ -212,10 +213,10 @@ func TestLookupAfterTheDeadlineMustSeeWhatIsWanted(t *testing.T) {
 		want    string
 	}{
 		{"missing, just in time", func(*script) {}, 0, -1, ""},
-		{"missing", func(*script) {}, 0, 0, "web: the answer is still 0 at 9.000s, where 1 was written"},
+		{"missing", func(*script) {}, 0, 0, "web: a lookup still lists 0 terminators at 9.000s"},
 		{"hosted", create, 1, 0, ""},
 		{"tolerated", then(model.Deny), 1, 0, ""},
-		{"unwanted", then(model.Unbind), 1, 0, "web: the answer is still 1 at 9.000s, where 0 was written"},
+		{"unwanted", then(model.Unbind), 1, 0, "web: a lookup still lists 1 terminator at 9.000s"},
 	} {
 		s := newScript()
 		recorder := s.j.Record()

@@ -218,21 +218,20 @@ func (j *Judge) checkDefiniteAnswer(r *client, op *operation, reply *answer) {
 // describeNonlinearizable says why an answer is not linearizable: what the controller claimed, what the log says,
 // and when the router asked.
 func (j *Judge) describeNonlinearizable(r *client, op *operation, term *key, reply *answer) string {
-	claim, truth := "exists", "has no row"
+	claim, truth, change := "exists", "had no row", "deleted"
 	if op.verb == remove {
-		claim, truth = "is gone", "has a row"
+		claim, truth, change = "is gone", "had a row", "created"
 		if reply.m.Code == model.NotFound {
 			claim = "is not there"
 		}
 	}
-	text := fmt.Sprintf("%s told %s at %s that %s %s, but by the log it %s", j.nodeName(reply.by), j.nodeName(r.node),
-		formatTime(reply.at), j.termName(term.id), claim, truth)
+	text := fmt.Sprintf("%s told %s at %s that %s %s, but it %s when %s asked at %s", j.nodeName(reply.by),
+		j.nodeName(r.node), formatTime(reply.at), j.termName(term.id), claim, truth, j.nodeName(r.node), formatTime(op.call))
 	if term.index > 0 {
-		text += fmt.Sprintf(" since index %d, at %s,", term.index, formatTime(term.changed))
+		text += fmt.Sprintf("; the row was %s at %s (log index %d)", change, formatTime(term.changed), term.index)
 	}
-	text += fmt.Sprintf(" and %s had asked at %s", j.nodeName(r.node), formatTime(op.call))
 	if reply.index != noIndex {
-		text += fmt.Sprintf("; it answered from index %d", reply.index)
+		text += fmt.Sprintf("; %s had applied the log up to index %d", j.nodeName(reply.by), reply.index)
 	}
 	return text
 }

@@ -192,20 +192,20 @@ func (x *key) noteFreshAnswer(op *operation, reply *answer) {
 // (op.seen), and the reply, which came from an older log index.
 func (j *Judge) describeStaleRead(r *client, op *operation, reply *answer) string {
 	known, id := &op.seen, j.keys.list[op.key].id
-	did, anomaly := "was told by "+j.nodeName(known.by)+" of "+j.termName(id), "a read went back"
+	did := "was told by " + j.nodeName(known.by) + " of " + j.termName(id)
 	if isOwnWrite := known.mine; isOwnWrite {
 		wrote := "created "
 		if known.verb == remove {
 			wrote = "removed "
 		}
-		did, anomaly = wrote+j.termName(id)+" through "+j.nodeName(known.by), "it does not read its own write"
+		did = wrote + j.termName(id) + " through " + j.nodeName(known.by)
 	}
 	said := "that it exists"
 	if op.verb == remove {
 		said = "that it is gone"
 	}
-	return fmt.Sprintf("%s %s at index %d; at %s %s answered from index %d %s: %s", j.nodeName(r.node), did, known.index,
-		formatTime(reply.at), j.nodeName(reply.by), reply.index, said, anomaly)
+	return fmt.Sprintf("%s %s at log index %d; at %s %s answered from the older index %d %s", j.nodeName(r.node), did,
+		known.index, formatTime(reply.at), j.nodeName(reply.by), reply.index, said)
 }
 
 // granted remembers a token.
@@ -251,7 +251,7 @@ func (j *Judge) checkSessionsGone(r *client, claim *answer) {
 // describeUnsharedToken describes a controller's denial of a session token that another controller had granted.
 func (j *Judge) describeUnsharedToken(r *client, granted *grant, denial *answer) string {
 	token := j.names.Name(model.ClassToken, uint64(granted.token))
-	text := fmt.Sprintf("%s created %s through %s at index %d and got session %s with it; at %s %s answered",
+	text := fmt.Sprintf("%s created %s through %s at log index %d and got session %s with it; at %s %s answered",
 		j.nodeName(r.node), j.termName(granted.term), j.nodeName(granted.by), granted.index, token, formatTime(denial.at),
 		j.nodeName(denial.by))
 	if denial.index != noIndex {
@@ -259,7 +259,7 @@ func (j *Judge) describeUnsharedToken(r *client, granted *grant, denial *answer)
 	}
 	text += " that there is no such session: " + j.nodeName(denial.by) + " never had it"
 	if denial.index != noIndex && denial.index >= granted.index {
-		text += ", for sessions are not in the log (its log was not behind)"
+		text += ", although its log was up to date, because sessions are not replicated"
 	}
 	return text
 }
@@ -329,8 +329,8 @@ func (j *Judge) checkPolicyList(r *client, known *routerSession, list *answer) (
 	}
 	const logStepUnknown = 0
 	j.session.violations.add(j.step, logStepUnknown, list.at, About{Router: r.node}, func() string {
-		return fmt.Sprintf("%s was told by %s of the policies as of index %d; at %s %s answered from index %d: a read "+
-			"went back", j.nodeName(r.node), j.nodeName(seenAtRequest.by), seenAtRequest.index, formatTime(list.at),
+		return fmt.Sprintf("%s had its policies from %s as of log index %d; at %s %s sent it older ones, as of index %d",
+			j.nodeName(r.node), j.nodeName(seenAtRequest.by), seenAtRequest.index, formatTime(list.at),
 			j.nodeName(list.by), list.index)
 	})
 	return true

@@ -8,8 +8,8 @@ import (
 )
 
 func TestStaleAnswerAboutATerminator(t *testing.T) {
-	const lostCreate = "rtr1 created rtr1#1 through ctl1 at index 1; at 0.000s ctl2 answered from index 0 that it is " +
-		"gone: it does not read its own write"
+	const lostCreate = "rtr1 created rtr1#1 through ctl1 at log index 1; at 0.000s ctl2 answered from the older " +
+		"index 0 that it is gone"
 	gone := func(s *script) { s.read(ctl2, model.RemoveRequest, term1, model.NotFound) }
 	exists := func(s *script, ctl sim.NodeID) { s.read(ctl, model.CreateRequest, term1, model.OK) }
 	duplicate := func(source sim.NodeID) func(*script) {
@@ -29,11 +29,11 @@ func TestStaleAnswerAboutATerminator(t *testing.T) {
 		{"another router restarts", lostCreate, func(s *script) { s.create(term1, ctl1); s.boot(rtr2); gone(s) }},
 		{"the router restarts", "2 reads, none older than what the router knew",
 			func(s *script) { s.create(term1, ctl1); s.boot(rtr1); gone(s) }},
-		{"own remove", "rtr1 removed rtr1#1 through ctl1 at index 2; at 0.000s ctl2 answered from index 1 that it " +
-			"exists: it does not read its own write",
+		{"own remove", "rtr1 removed rtr1#1 through ctl1 at log index 2; at 0.000s ctl2 answered from the older " +
+			"index 1 that it exists",
 			func(s *script) { s.create(term1); s.remove(term1, ctl1); exists(s, ctl2) }},
-		{"a change that it was told of", "rtr1 was told by ctl1 of rtr1#1 at index 2; at 0.000s ctl2 answered from index " +
-			"1 that it exists: a read went back", func(s *script) {
+		{"a change that it was told of", "rtr1 was told by ctl1 of rtr1#1 at log index 2; at 0.000s ctl2 answered from " +
+			"the older index 1 that it exists", func(s *script) {
 			s.create(term1)
 			s.commit(write(model.DeleteTerm, term1, ctl1), ctl1)
 			s.read(ctl1, model.RemoveRequest, term1, model.NotFound)
@@ -46,8 +46,8 @@ func TestStaleAnswerAboutATerminator(t *testing.T) {
 			gone(s)
 		}},
 		{"a duplicate that the log confirms", "2 reads, none older than what the router knew", duplicate(ctl2)},
-		{"a duplicate that another controller submitted", "rtr1 created rtr1#1 through ctl1 at index 1; at 0.000s ctl2 " +
-			"answered from index 0 that it exists: it does not read its own write", duplicate(ctl1)},
+		{"a duplicate that another controller submitted", "rtr1 created rtr1#1 through ctl1 at log index 1; at 0.000s " +
+			"ctl2 answered from the older index 0 that it exists", duplicate(ctl1)},
 	} {
 		s := newScript()
 		c.history(s)
@@ -72,7 +72,8 @@ func TestOnlyTheReferenceIgnoresAnswersAboutReplacedDecisions(t *testing.T) {
 }
 
 func TestSessionThatAnotherControllerDenies(t *testing.T) {
-	const denied = "rtr1 created rtr1#1 through ctl1 at index 1 and got session ctl1$1 with it; at 1.000s ctl2 answered"
+	const denied = "rtr1 created rtr1#1 through ctl1 at log index 1 and got session ctl1$1 with it; " +
+		"at 1.000s ctl2 answered"
 	const neverHad = " that there is no such session: ctl2 never had it"
 	token := model.NewToken(ctl1, 1, 1)
 	denial := func(token model.Token) model.Msg {
@@ -83,7 +84,8 @@ func TestSessionThatAnotherControllerDenies(t *testing.T) {
 		history    func(s *script)
 	}{
 		{"behind", denied + " from index 0" + neverHad, func(s *script) { s.tell(ctl2, denial(token)) }},
-		{"not behind", denied + " from index 1" + neverHad + ", for sessions are not in the log (its log was not behind)",
+		{"not behind", denied + " from index 1" + neverHad +
+			", although its log was up to date, because sessions are not replicated",
 			func(s *script) { s.applied(ctl2, &model.Entry{}); s.tell(ctl2, denial(token)) }},
 		{"unknown index", denied + neverHad, func(s *script) { s.reply(rtr1, ctl2, 9, denial(token)) }},
 		{"another token", "", func(s *script) { s.tell(ctl2, denial(token+1)) }},
@@ -132,7 +134,7 @@ func TestWhichEntriesMakeAListOfServicesStale(t *testing.T) {
 		s.tell(ctl2, model.Msg{Kind: model.ServiceList})
 		want := "2 reads, none older than what the router knew"
 		if c.stale {
-			want = "rtr1 was told by ctl1 of the policies as of index 1; at 0.000s ctl2 answered from index 0: a read went back"
+			want = "rtr1 had its policies from ctl1 as of log index 1; at 0.000s ctl2 sent it older ones, as of index 0"
 		}
 		expect(t, c.name, s.reads().Text, want)
 	}

@@ -65,7 +65,8 @@ func (j *Judge) subjectOfState(id model.ServiceID, state *change) About {
 // state, and then the create or delete that led to that state.
 func (j *Judge) describeContradiction(s model.ServiceID, earlier *sweep, state *change) string {
 	firstAnswerFrom := func(c *change) string {
-		return fmt.Sprintf("%s answered %d at %s, from index %d", j.nodeName(c.by), c.count, formatTime(c.when), c.from)
+		return fmt.Sprintf("%s listed %s at %s (log index %d)", j.nodeName(c.by), terminators(c.count), formatTime(c.when),
+			c.from)
 	}
 	text := j.serviceName(s) + ": "
 	if earlier.hasRead {
@@ -73,13 +74,20 @@ func (j *Judge) describeContradiction(s model.ServiceID, earlier *sweep, state *
 	}
 	text += firstAnswerFrom(state) + ", and no change by the operator explains it"
 	if state.term != 0 {
-		cameOrWent := "went"
+		happened := "was deleted"
 		if state.termCreated {
-			cameOrWent = "came"
+			happened = "was created"
 		}
-		text += fmt.Sprintf(": the row of %s %s at index %d", j.termName(state.term), cameOrWent, state.index)
+		text += fmt.Sprintf(": the row of %s %s at index %d", j.termName(state.term), happened, state.index)
 	}
 	return text
+}
+
+func terminators(n int64) string {
+	if n == 1 {
+		return "1 terminator"
+	}
+	return fmt.Sprintf("%d terminators", n)
 }
 
 // finish makes the checks that remain at the end of a run, and adds to h.violations. For each service, it checks the
@@ -124,7 +132,7 @@ func (h *hosting) checkConverged(j *Judge, id model.ServiceID, deadline sim.Time
 		return
 	}
 	h.violations.add(latest.step, latest.logStep, lastReadAt, About{Service: id}, func() string {
-		return fmt.Sprintf("%s: the answer is still %d at %s, where %d was written, past the bound of converge, at %s",
-			j.serviceName(id), latest.count, formatTime(lastReadAt), service.wanted, formatTime(deadline))
+		return fmt.Sprintf("%s: a lookup still lists %s at %s, although the policies ask for %d and the deadline was %s",
+			j.serviceName(id), terminators(latest.count), formatTime(lastReadAt), service.wanted, formatTime(deadline))
 	})
 }

@@ -233,7 +233,8 @@ const tutorialsDir = "docs/tutorials"
 
 // TestDocumentedCommandsRun types the commands of each page, in their order, into a copy of the repository, and checks
 // the exit code of each. It omits the tutorials, the blocks of the README that .ci/readme pastes, synopses, what is
-// marked as needing something that CI lacks, and the commands that run this test.
+// marked as needing something that CI lacks, and the commands that run this test. The exit code must be 0, unless
+// testdata/documented-commands.txt has another, which -update records.
 func TestDocumentedCommandsRun(t *testing.T) {
 	longtest.Weekly(t, "it runs over a hundred commands")
 	pages := slices.DeleteFunc(pagesWithCommands(t), func(page string) bool { return filepath.Dir(page) == tutorialsDir })

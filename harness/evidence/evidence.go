@@ -46,7 +46,7 @@ func (r Rung) String() string { return word(rungWords[:], int(r)) }
 // Proof explains in a sentence what this kind of evidence proves. It is empty if it proves nothing.
 func (r Rung) Proof() string {
 	return [...]string{
-		Deadline:         "it is still wrong after the longest time that a repair may take",
+		Deadline:         "it stayed wrong for longer than a repair may take",
 		Statistical:      "of many runs that differ by chance alone, none recovers",
 		AdversarialLasso: "the system came back to the same state, with the help of chance",
 		Closure:          "no fault was left and all was right, and the system itself made it wrong again",

@@ -31,12 +31,12 @@ func TestReconfirmKeepsOutcomeOfScenario(t *testing.T) {
 		t.Error("continuing the run changed the outcome of the plan")
 	}
 	v := on.Report.Verdict("converges")
-	if v.Factor != 16 || v.Rung != verdict.Deadline || !strings.Contains(v.Text, "at 4 times the bound and at 16 times") {
+	if v.Factor != 16 || v.Rung != verdict.Deadline || !strings.Contains(v.Text, "the deadline, nor after 16 times") {
 		t.Errorf("%d %v %s", v.Factor, v.Rung, v.Text)
 	}
 	short := plantest.Play(t, p, "ziti-1.1.8", play.Options{Reconfirm: true, Events: plain.Events + 1000})
 	v = short.Report.Verdict("converges")
-	if short.Limit != nil || v.Factor != 0 || !strings.Contains(v.Text, "not reconfirmed at 4 times the bound") {
+	if short.Limit != nil || v.Factor != 0 || !strings.Contains(v.Text, "could not go on for 4 times") {
 		t.Errorf("%v %d %s", short.Limit, v.Factor, v.Text)
 	}
 }

@@ -61,9 +61,12 @@ type Verdict struct {
 	Subject  string // affected terminator, as in "web on rtr1"
 	Text     string // what happened, in one sentence
 	More     string // what happened, in detail
-	At       sim.Time
-	Period   sim.Duration // length of one cycle, if the violation is a spin
-	Length   sim.Duration // how long the spin was observed
+
+	TextHasSubject bool // so a headline need not begin with the subject
+
+	At     sim.Time
+	Period sim.Duration // length of one cycle, if the violation is a spin
+	Length sim.Duration // how long the spin was observed
 
 	// Explanation is the story of a violation, or nil. The page opens on the first that it has: the pictures show only
 	// its hosts, in the time in which it happens.

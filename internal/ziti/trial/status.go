@@ -39,7 +39,7 @@ func WhyUndecided(o *play.Outcome) string {
 	}
 	for _, v := range o.Report.Verdicts {
 		if v.Status == verdict.Unknown {
-			return v.Property + " is not known: " + v.Sentence().Brief()
+			return v.Property + " is unknown: " + v.Sentence().Brief()
 		}
 	}
 	return ""

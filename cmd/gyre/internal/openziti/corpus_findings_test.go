@@ -47,9 +47,10 @@ func TestFuzzNamesDocumentedBugInEveryReport(t *testing.T) {
 	files, reports := newCIFiles(t)
 	fuzz := []string{"fuzz", "--scenario", "../../../../scenarios/suspects/S03-deleted-for-ever.txt", "-a", "ziti-2.1.0",
 		"--seeds", "1..3", "--corpus", found}
-	const title = "ziti-2.1.0 S03: a terminator that an operator has deleted stays away"
+	const title = "ziti-2.1.0 S03: a router never recreates a terminator that an operator has deleted"
 	expectOutput(t, append(append(fuzz, reports...), "--html", page), command.ExitOK,
-		"known 1 of 3 seeds (33.3%) excused", "a terminator that an operator has deleted stays away (S03)")
+		"known 1 of 3 seeds (33.3%) excused",
+		"a router never recreates a terminator that an operator has deleted (S03)")
 	for _, path := range []string{files.junit, files.sarif, files.summary, page} {
 		expectFileHas(t, path, "known", title)
 	}
@@ -72,7 +73,7 @@ func TestFuzzRegressionIsNewUntilAccepted(t *testing.T) {
 	found := t.TempDir()
 	fuzz := []string{"fuzz", "--scenario", "early-remove", "--bug", "B24", "--seeds", "1..4", "--no-shrink",
 		"--known", corpusDir, "--corpus", found}
-	expectOutput(t, fuzz, command.ExitViolated, "Findings: 1 new", "It is the catalogued bug B24: it assumes that")
+	expectOutput(t, fuzz, command.ExitViolated, "Findings: 1 new", "It is the catalogued bug B24: the leader drops")
 	expectOutput(t, []string{"replay", "--known", corpusDir, found}, command.ExitViolated, "1 file: 1 new")
 	expectOutput(t, append(fuzz, "--accept", " "), command.ExitBadUsage, "--accept: the reason is empty")
 	expectOutput(t, append(fuzz, "--accept", "see ticket 7", "-v"), command.ExitOK, "accepted: see ticket 7")

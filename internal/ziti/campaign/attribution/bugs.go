@@ -34,12 +34,12 @@ const (
 // suspects lists the bugs that docs/openziti/open-bugs.md documents. If several fixes remove a violation, the first
 // one counts, so narrow fixes come before those that include them.
 var suspects = []suspect{
-	{4, missing, "a router takes a controller's question for proof that a terminator exists"},
-	{12, missing + " " + staleAnswer, "a controller confirms a create from its own row after the write has failed"},
+	{4, missing, "a router considers a terminator created when a controller asks whether it hosts it"},
+	{12, missing + " " + staleAnswer, "a controller confirms a create whose write has failed, because its stale copy has the row"},
 	{42, staleAnswer, "a leader that is behind its log confirms a terminator that is gone"},
 	{16, missing, "a router does not notice that the leader is back"},
 	{32, missing + " " + staleAnswer, "a follower confirms a program's terminator that is gone"},
-	{3, missing, "a terminator that an operator has deleted stays away"},
+	{3, missing, "a router never recreates a terminator that an operator has deleted"},
 	{11, storm + " " + leftOver, "a refused delete is sent again at once"},
 	{5, leftOver, "a new leader does not know which terminators are still to be validated"},
 	{6, leftOver, "a restarted router makes new ids, and its old terminators stay"},
@@ -52,13 +52,13 @@ var suspects = []suspect{
 	{19, delayed, "a create waits for minutes because its controller did not know the service"},
 	{9, delayed, "a create waits for minutes after a failed write"},
 	{15, delayed, "a create that was lost with its connection waits for minutes"},
-	{14, delayed, "a create that found no controller sets no timer"},
+	{14, delayed, "a create that finds no controller waits for the next full minute"},
 	{1, delayed, "a router sends its creates to a leader that is dead"},
 	{34, delayed, "a create that gets no answer waits for minutes"},
 	{38, delayed, "a router sends few creates at a time, long after the controllers were busy"},
 	{27, delayed, "a repeated create keeps the slot of its earlier attempt for up to a minute"},
 	{39, delayed, "a controller drops changes of policy that wait for a full send queue (withdrawn)"},
-	{30, delayed, "a delete that found no controller sleeps on"},
+	{30, delayed, "a delete that found no controller keeps waiting after one is back"},
 	{40, missing + " no-storm", "a program does not host while the controller that it asks has no channel to its router"},
 	{44, missing, "a program does not listen again when it may host its service again"},
 	{45, "no-spin", "late copies of a forwarded create bring a deleted terminator back"},
@@ -119,9 +119,12 @@ func Named(name string) Bug {
 			return Bug{Name: name, Title: "a program " + row.What, Known: "its SDK has this fault: " + row.Versions}
 		}
 	}
-	for _, row := range model.SwitchTable(model.KnownBug, model.UpstreamFix) {
-		if row.Name == name && row.Releases != nil {
-			return Bug{Name: name, Title: "it assumes that " + row.What}
+	if IsCatalogued(name) {
+		return Bug{Name: name, Title: titles[name]}
+	}
+	for _, row := range model.SwitchTable(model.UpstreamFix) {
+		if row.Name == name {
+			return Bug{Name: name, Title: "a part of a fix: " + row.What}
 		}
 	}
 	return Bug{}

@@ -79,7 +79,7 @@ func (r *Regression) Title() string {
 	case CostOf(r.Sign()) != nil:
 		what = CostOf(r.Sign()).what
 	case r.Sign() == Undecided:
-		what = "leaves a property undecided"
+		what = "leaves a property without a verdict"
 	case r.Sign() == verdict.Fault:
 		what = "fails an assertion"
 	case attribution.Named(r.Sign()).Name != "":

@@ -302,7 +302,7 @@ func Describe(o *play.Outcome, sign string, subject verdict.Subject) (text strin
 	log := &eventLog{names: o.Names, until: sim.Never, wholeService: sign == "reachable"}
 	if v := o.Report.Verdict(sign); v.Status == verdict.Violated {
 		text, subject = v.Sentence().Brief(), v.Subject
-		if v.Rung != verdict.Deadline {
+		if v.Rung != verdict.Deadline || sign == "reachable" && !v.Going {
 			log.until = v.At.Add(v.Length)
 		}
 		if sign == "no-storm" { // The repetitions follow the moment of the violation.

@@ -168,7 +168,7 @@ func (s *subject) Unfinished() (problems []campaign.Problem) {
 	case s.decided || problems != nil || s.endedEarly:
 	case r.Seeds > r.Foreign:
 		problems = append(problems, campaign.Problem{
-			Outcome: cli.Inconclusive, Reason: "every run has left a property undecided",
+			Outcome: cli.Inconclusive, Reason: "every run has left a property without a verdict",
 			Remedy: "Run more seeds, or give the scenario more time to settle.",
 		})
 	case r.Seeds > 0:

@@ -128,6 +128,7 @@ func advice(symptoms string, b *known.Bug) {
 			return strings.Join(strings.Fields(text), " ")
 		}
 		b.Why, b.Versions, b.Until = part("**\n", "\n\n"), part("- Versions: ", "\n- "), part("- Until then: ", "\n- ")
+		b.Why = strings.Replace(b.Why, ", "+b.Name, "", 1) // A report has named the bug before it says why.
 		return
 	}
 }

@@ -73,7 +73,7 @@ func (p *Printer) printKnown(r *fuzz.Result) {
 func (p *Printer) printTotals(r *fuzz.Result) {
 	text := fmt.Sprintf("%s, with %s in %s", seeds(r), cli.Plural(int(r.Plays), "run"), cli.Wall(r.Wall))
 	if r.Unknown > 0 {
-		text += fmt.Sprintf(", of which %d left a property undecided", r.Unknown)
+		text += fmt.Sprintf(", of which %d left a property unknown", r.Unknown)
 	}
 	p.printField("seeds", "%s", text)
 	if p.Config.Holds.Name != "" {

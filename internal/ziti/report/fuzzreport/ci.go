@@ -74,7 +74,7 @@ func addCampaignFacts(report *ci.Report, r *fuzz.Result, c *fuzz.Config) {
 		{"first seed", c.First.String()}, {"seeds", fmt.Sprint(r.Seeds)}, {"shard", shard}, {"strategy", c.Strategy},
 		{"runs", fmt.Sprint(r.Plays)}, {"events", fmt.Sprint(r.Events)}, {"virtual time", hours(r.Virtual)},
 		{"wall time", cli.Wall(r.Wall)}, {"replayed to check determinism", fmt.Sprint(r.Twice)},
-		{"with an undecided property", fmt.Sprint(r.Unknown)},
+		{"with an unknown property", fmt.Sprint(r.Unknown)},
 	}
 	label := "known"
 	for i, line := range excused(r) {

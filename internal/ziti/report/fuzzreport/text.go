@@ -281,7 +281,7 @@ func (p *Printer) printStatistics(r *fuzz.Result) {
 		abbreviate(float64(r.Events-p.events)/seconds), hours(r.Virtual), cli.Wall(r.Wall))
 	p.printField("replayed", "%d to check determinism", r.Twice)
 	p.printField("checked", "%d by porcupine, which finds them linearizable", r.Porcupine)
-	p.printField("unknown", "%d with an undecided property, %d with a skipped directive", r.Unknown,
+	p.printField("unknown", "%d with an unknown property, %d with a skipped directive", r.Unknown,
 		r.Skipped)
 	if p.Config.Holds.Name != "" {
 		p.printField("shared", "%s that cannot be told from those of %s", cli.Plural(int(r.Shared), "violation"),

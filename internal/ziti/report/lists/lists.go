@@ -12,6 +12,7 @@ import (
 	"gyre/checker"
 	"gyre/internal/cli"
 	"gyre/internal/display"
+	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/report/runreport"
 	"gyre/internal/ziti/study/catalogue"
 	"gyre/model"
@@ -145,7 +146,7 @@ func listVersions() []Item {
 	for _, u := range facts.UnreadVersions() {
 		a, _, _ := model.ForVersion(u.Version)
 		items = append(items, Item{Name: u.Version, Form: a.Name, versions: facts.Range{First: u.Version, Last: u.Version},
-			Text: "its sources could not be read, so a pass is not known; " + u.Note})
+			Text: "its sources could not be read, so a run that passes has no verdict; " + u.Note})
 	}
 	return items
 }
@@ -167,7 +168,7 @@ func printClientsRead(w io.Writer) error {
 	for _, program := range model.ClientPrograms() {
 		rows = append(rows, []string{"  " + program, facts.OldestRead(program) + " to " + facts.Read(program).Newest})
 	}
-	_, err := fmt.Fprintf(w, "\nThese versions were read. With any other, a pass is not known:\n%s", cli.Align(rows, nil))
+	_, err := fmt.Fprintf(w, "\nThese versions were read. With any other, a run that passes has no verdict:\n%s", cli.Align(rows, nil))
 	return err
 }
 
@@ -254,10 +255,14 @@ func listBugs() []Item {
 	return items
 }
 
-// describeBug describes a bug in one line: the wrong assumption behind it, the real versions that have it, the releases
+// describeBug describes a bug in one line: what goes wrong, the real versions that have it, the releases
 // of the model that can switch it on or always have it, and the scenario that shows it.
 func describeBug(bug *model.BugInfo) string {
-	text := withIssue(bug.Belief, bug.Issue)
+	text := bug.Belief
+	if !bug.Cure {
+		text = attribution.Named(bug.Bug.String()).Title
+	}
+	text = withIssue(text, bug.Issue)
 	// Package facts knows the real versions that have the bug. f.In is the program that they are versions of.
 	if f := facts.Of(bug.Bug.String()); f.In != "" {
 		text += "; versions of " + f.In + ": " + strings.TrimSuffix(f.Versions(), ".")

@@ -37,12 +37,26 @@ func Build(example runreport.Example, others ...runreport.Run) *page.Report {
 		}, nil)
 		verdicts := doubtedVerdicts(o.Outcome, example.Property)
 		verdicts[0].More = strings.TrimSpace(strings.Join(append(runreport.StepsNotDone(o.Outcome), verdicts[0].More), " "))
+		if len(report.Runs) == 0 {
+			addEvents(&verdicts[0], o.Outcome)
+		}
 		report.Runs = append(report.Runs, page.Run{Name: runreport.Name(o.Algorithm) + ", seed " + o.Seed.String(),
 			Verdicts: verdicts, Playback: recorder.Run(sim.Time(o.Virtual))})
 	}
 	first := &report.Runs[0]
 	first.Name, first.Remarks, first.Contradiction = example.Name, example.Remarks, contradictionOf(example)
 	return report
+}
+
+// addEvents explains an outage or a storm by what has happened to its terminator, which takes a replay. An outage has no
+// chain of causes, and that of a storm only repeats one request.
+func addEvents(v *page.Verdict, o *play.Outcome) {
+	if v.Status != verdict.Violated.String() || v.Explanation != nil && v.Property != "no-storm" {
+		return
+	}
+	if _, events := explanation.Describe(o, v.Property, verdict.Subject{}); events != nil {
+		v.Explanation = events
+	}
 }
 
 // eventsKept is how many events of a long run a page has about. More would make it larger than 2 MiB.
@@ -156,6 +170,8 @@ func pageVerdict(o *play.Outcome, v *verdict.Verdict) page.Verdict {
 		p.Subject = clusterrecording.Place(o.Names, ledger.Place{
 			Router: v.Subject.Router, Service: v.Subject.Service, Index: v.Subject.Index,
 		})
+		service := o.Names.Name(model.ClassService, uint64(v.Subject.Service))
+		p.TextHasSubject = slices.Contains(strings.Fields(p.Text), service)
 	}
 	if v.Status != verdict.Violated {
 		return p

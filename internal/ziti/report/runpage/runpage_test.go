@@ -1,6 +1,7 @@
 package runpage
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -11,6 +12,7 @@ import (
 	"gyre/internal/report/debugger"
 	"gyre/internal/report/page"
 	"gyre/internal/report/recording"
+	"gyre/internal/ziti/report/runreport"
 	"gyre/internal/ziti/testkit/plantest"
 	"gyre/model"
 	"gyre/scenarios/play"
@@ -111,5 +113,24 @@ func TestDebuggerGetsViolationsInOrderOfTime(t *testing.T) {
 	want := []debugger.Violation{{At: 3, Text: "d: early"}, {At: 9, Text: "a: late"}, {At: 9, Text: "e: as late"}}
 	if diff := cmp.Diff(want, Record(o).Violations); diff != "" {
 		t.Error(diff)
+	}
+}
+
+func TestPageOfAnOutageOrAStormHasItsEvents(t *testing.T) {
+	const cluster = "# One.\n\ncluster controllers=1 routers=1\n"
+	for property, c := range map[string]struct{ steps, want string }{
+		"reachable": {"1m bind web on rtr1\n1m5s allow web on rtr1\nsettle 10m", "asks to create rtr1#1"},
+		"no-storm": {"service web on rtr1\n1m unbind web on rtr1\n1m10ms read-only on\n70s read-only off\nsettle 1m",
+			"the delete of rtr1#1 has failed"},
+	} {
+		o := plantest.Play(t, plantest.Parse(t, cluster+c.steps), "ziti-2.1.0", play.Options{Reconfirm: true})
+		v := Build(runreport.Example{Run: runreport.Run{Outcome: o}, Property: property}).Runs[0].Verdicts[0]
+		if v.Property != property || v.Explanation == nil || strings.Contains(v.More, "not recovered") {
+			t.Fatalf("%s: %+v", property, v)
+		}
+		hasWant := func(s explain.Step) bool { return strings.Contains(s.Text, c.want) }
+		if !slices.ContainsFunc(v.Explanation.Steps, hasWant) || v.TextHasSubject != (property == "reachable") {
+			t.Errorf("%s: %+v has the steps %+v, want %q", property, v, v.Explanation.Steps, c.want)
+		}
 	}
 }

@@ -33,10 +33,13 @@ func (r *Report) Example() Example {
 }
 
 // featuredGroup returns the group whose newest run a report explains: the most harmful failure, or else a doubtful
-// result, or else a pass. Among equals, it takes a spin, and then the newest version.
+// result, or else a pass. Among equals, it takes a spin, and then the newest version. What still fails with a proposed
+// fix comes after the failures of real versions.
 func featuredGroup(groups []*runGroup) *runGroup {
 	interest := func(g *runGroup) []int {
 		switch {
+		case g.Fails && g.triesFix:
+			return []int{2, -1, int(g.harm), g.order}
 		case g.Fails && g.Main.Property == "no-spin" && g.violates("no-spin"):
 			return []int{2, int(g.harm), 1, g.order}
 		case g.Fails:

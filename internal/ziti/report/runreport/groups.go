@@ -26,6 +26,8 @@ type runGroup struct {
 	seed   sim.Seed // with which it has this outcome
 	order  int      // higher if that run is of a newer version
 	runs   []int
+
+	triesFix bool // that run has one of Gyre's proposed fixes switched on
 }
 
 // WithVersions sets r.Versions and returns the runs that are needed, in addition to all, to cover every released
@@ -112,6 +114,7 @@ func (r *Report) groupByOutcome() []*runGroup {
 	add := func(run int, t tally) {
 		order++
 		member := runGroup{Result: t.Result, run: run, seed: t.seed, name: r.nameOf(run), order: order}
+		member.triesFix = !r.planned[run].Algorithm.Switches().OfKind(model.SuspectFix).Empty()
 		if t.Fails {
 			failing = addToGroup(failing, member)
 		} else {

@@ -6,6 +6,7 @@ import (
 
 	"gyre/internal/testkit/check"
 	"gyre/internal/testkit/longtest"
+	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/testkit/plantest"
 	"gyre/model"
 	"gyre/scenarios"
@@ -138,8 +139,8 @@ func TestRollingUpgradeTakesControllersFirstAndDowngradesNothing(t *testing.T) {
 
 func TestEveryKnownBugHasACause(t *testing.T) {
 	for _, row := range model.SwitchTable(model.KnownBug) {
-		if causes[row.Name] == "" {
-			t.Errorf("%s needs a sentence in causes", row.Name)
+		if !attribution.IsCatalogued(row.Name) {
+			t.Errorf("%s needs a title in package attribution", row.Name)
 		}
 	}
 }
