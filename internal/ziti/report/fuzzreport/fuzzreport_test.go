@@ -259,7 +259,7 @@ func TestSummaryGivesTheExcusedShareAndOmitsPassingTests(t *testing.T) {
 		printed(Printer{Config: c}, func(p *Printer) { p.Summary(r) }), ci.Summary(CI(&ci.Report{}, r, c)),
 	} {
 		for text, want := range map[string]bool{
-			"25 of 200 seeds": true, "12.5%": true, "a terminator that an operator has deleted": true,
+			"25 of 200 seeds": true, "12.5%": true, "never recreates a terminator": true,
 			"repeats a refused bind": true, "leader that is dead": false, "fixed": false,
 		} {
 			if strings.Contains(got, text) != want {

@@ -258,7 +258,7 @@ func listBugs() []Item {
 // describeBug describes a bug in one line: what goes wrong, the real versions that have it, the releases
 // of the model that can switch it on or always have it, and the scenario that shows it.
 func describeBug(bug *model.BugInfo) string {
-	text := bug.Belief
+	text := bug.Belief // For a fix, that says what it changes.
 	if !bug.Cure {
 		text = attribution.Named(bug.Bug.String()).Title
 	}

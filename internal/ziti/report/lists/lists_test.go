@@ -42,9 +42,13 @@ func TestBugSaysWhatShowsIt(t *testing.T) {
 		"; not shown: why":          {Reason: "why"},
 		"; web: no-spin (livelock)": {Scenario: "web", Property: "no-spin", Rung: "lasso"},
 	} {
-		bug.Belief, bug.Issue = "belief", "ziti#1"
-		if got := describeBug(&bug); got != "belief (ziti#1)"+want {
-			t.Errorf("got %q, want it to end in %q", got, want)
+		bug.Bug, bug.Belief, bug.Issue = model.B14, "belief", "ziti#1"
+		what := "a router sends all its creates at once"
+		if bug.Cure {
+			what = bug.Belief
+		}
+		if got := describeBug(&bug); !strings.HasPrefix(got, what+" (ziti#1)") || !strings.HasSuffix(got, want) {
+			t.Errorf("got %q, want it to begin with %q and end in %q", got, what, want)
 		}
 	}
 	if got := namesIn([]model.Release{model.Ziti210, model.Ziti118}); strings.Join(got, " ") != "ziti-1.1.8 ziti-2.1.0" {

@@ -114,7 +114,7 @@ func (r *Report) groupByOutcome() []*runGroup {
 	add := func(run int, t tally) {
 		order++
 		member := runGroup{Result: t.Result, run: run, seed: t.seed, name: r.nameOf(run), order: order}
-		member.triesFix = !r.planned[run].Algorithm.Switches().OfKind(model.SuspectFix).Empty()
+		member.triesFix = r.planned != nil && !r.planned[run].Algorithm.Switches().OfKind(model.SuspectFix).Empty()
 		if t.Fails {
 			failing = addToGroup(failing, member)
 		} else {

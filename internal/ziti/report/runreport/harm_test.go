@@ -63,3 +63,11 @@ func TestStartHidesNoLaterViolationOfTheSameProperty(t *testing.T) {
 		}
 	}
 }
+
+func TestFailureOfAReleaseIsExplainedBeforeOneThatAFixLeaves(t *testing.T) {
+	storm := &runGroup{Result: Result{Fails: true, harm: wrongState}, order: 1}
+	outage := &runGroup{Result: Result{Fails: true, harm: outageThatEnds}, order: 2, triesFix: true}
+	if featuredGroup([]*runGroup{storm, outage}) != storm || featuredGroup([]*runGroup{{order: 3}, outage}) != outage {
+		t.Error("want the release's failure first, then that with the fix, and then a pass")
+	}
+}
