@@ -118,7 +118,8 @@ func (x *departure) verdict(c *Checker) verdict.Verdict {
 	v.Say(verdict.Sentence{Who: c.placeName(x.place), What: what})
 	if !x.byCreate {
 		reaction := Reaction(c.cfg, x.lastEvent)
-		v.Remark("that event can cause nothing after %s, the sum of the longest waits: %s", formatSpan(reaction.Length), reaction.Text)
+		v.Remark("that event can cause nothing after %s, the sum of the longest waits: %s",
+			formatSpan(reaction.Length), reaction.Text)
 	}
 	return v
 }

@@ -154,9 +154,9 @@ const (
 	forgottenIDs = "S36" // A router starts without the ids of its terminators.
 )
 
-// controlEscapesDelete reports whether an operator's delete of a violation's subject does no harm in the control, merely
-// because of its timing. The release's registry waits before it creates a row, so the delete can miss that row, or come
-// just before a request that creates it again.
+// controlEscapesDelete reports whether an operator's delete of a violation's subject does no harm in the control,
+// merely because of its timing. The release's registry waits before it creates a row, so the delete can miss that row,
+// or come just before a request that creates it again.
 func (r *review) controlEscapesDelete(property string) bool {
 	subject := r.Report.Verdict(property).Subject
 	own, _ := r.repeats.operatorDeletes(subject)
@@ -167,8 +167,8 @@ func (r *review) controlEscapesDelete(property string) bool {
 // seesChangeOfIDs reports whether the first wrong answer is that of a lookup while a restarted router's rows are being
 // replaced. The fix of that bug needs the help of the registry, so a trial may not show it for a custom one.
 //
-// The lookup counts a row twice if the controllers are late with their delete, which no registry can hasten. It misses a
-// row if the registry is late with its create, so that is excused only if the control fails too.
+// The lookup counts a row twice if the controllers are late with their delete, which no registry can hasten. It misses
+// a row if the registry is late with its create, so that is excused only if the control fails too.
 func (r *review) seesChangeOfIDs(property string, isShared bool) bool {
 	if property != "linearizable" || r.Report.IllegalLifeCycle {
 		return false

@@ -61,7 +61,7 @@ func TestCrossCheckConfirmsAMissedDeadline(t *testing.T) {
 	p := plantest.Parse(t, "# deleted\ncluster controllers=1 routers=1\nservice web on rtr1\nseed 1\n"+
 		"5m delete web on rtr1\n5m watch web every=1m until=2h\n6m settle 2h\n")
 	o := plantest.Play(t, p, "ziti-1.0.0", play.Options{}).CrossCheck()
-	if why := o.Why(play.Linearizable); !strings.Contains(why, "is still 0") || o.Porcupine != linear.Illegal {
+	if why := o.Why(play.Linearizable); !strings.Contains(why, "still lists 0") || o.Porcupine != linear.Illegal {
 		t.Errorf("the ruling is %v on: %s", o.Porcupine, why)
 	}
 }

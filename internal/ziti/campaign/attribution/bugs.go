@@ -35,7 +35,7 @@ const (
 // one counts, so narrow fixes come before those that include them.
 var suspects = []suspect{
 	{4, missing, "a router considers a terminator created when a controller asks whether it hosts it"},
-	{12, missing + " " + staleAnswer, "a controller confirms a create whose write has failed, because its stale copy has the row"},
+	{12, missing + " " + staleAnswer, "a controller confirms a failed create, because its stale copy has the row"},
 	{42, staleAnswer, "a leader that is behind its log confirms a terminator that is gone"},
 	{16, missing, "a router does not notice that the leader is back"},
 	{32, missing + " " + staleAnswer, "a follower confirms a program's terminator that is gone"},

@@ -168,7 +168,8 @@ func printClientsRead(w io.Writer) error {
 	for _, program := range model.ClientPrograms() {
 		rows = append(rows, []string{"  " + program, facts.OldestRead(program) + " to " + facts.Read(program).Newest})
 	}
-	_, err := fmt.Fprintf(w, "\nThese versions were read. With any other, a run that passes has no verdict:\n%s", cli.Align(rows, nil))
+	const heading = "These versions were read. With any other, a run that passes has no verdict:"
+	_, err := fmt.Fprintf(w, "\n%s\n%s", heading, cli.Align(rows, nil))
 	return err
 }
 

@@ -48,8 +48,8 @@ func Build(example runreport.Example, others ...runreport.Run) *page.Report {
 	return report
 }
 
-// addEvents explains an outage or a storm by what has happened to its terminator, which takes a replay. An outage has no
-// chain of causes, and that of a storm only repeats one request.
+// addEvents explains an outage or a storm by what has happened to its terminator, which takes a replay. An outage has
+// no chain of causes, and that of a storm only repeats one request.
 func addEvents(v *page.Verdict, o *play.Outcome) {
 	if v.Status != verdict.Violated.String() || v.Explanation != nil && v.Property != "no-storm" {
 		return
