@@ -178,12 +178,23 @@ func (e *experiment) fixesThatRemove(property string) model.Switches {
 			continue
 		}
 		if fixes := e.reduceToCandidates(property, start.fixes, candidates); !fixes.Empty() {
-			return fixes
+			return e.preferSingleFix(property, fixes, candidates.Minus(reached))
 		}
 	}
 	// Another fix may have made things worse in all of these sets, so try the remaining candidates alone too.
 	fix, _ := e.singleFix(property, candidates.Minus(reached))
 	return fix
+}
+
+// preferSingleFix replaces a combination of fixes by one of the untried fixes, if that suffices alone. The reduction of
+// a set overlooks such a fix if others in the set keep it from acting.
+func (e *experiment) preferSingleFix(property string, fixes, untried model.Switches) model.Switches {
+	if len(fixes.List()) > 1 {
+		if fix, ok := e.fixForThisSeed(property, untried); ok {
+			return fix
+		}
+	}
+	return fixes
 }
 
 // fixesForOtherSeed is the fallback for fixesThatRemove when the failed seed cannot show whether fixes help. That
