@@ -22,20 +22,35 @@ var shortCuts = flag.Uint64("gyre.shortcuts", 0, "how many generated plans TestS
 // TestShortCuts: the lean raft gives the run that the library gives, and skipping heartbeats leaves out nothing that
 // anybody notes.
 func TestShortCuts(t *testing.T) {
-	releases := []string{"ziti-2.1.0", "ziti-1.8.0", "ziti-2.1.0", "ziti-1.4.0", "ziti-2.1.0", "reference", "ideal",
-		"ziti-1.0.0", "ziti-1.1.0", "ziti-1.1.8", "ziti-1.1.0"}
-	whole, part := uint64(0), uint64(0)
-	for seed := range max(*shortCuts, longtest.OrAtNight[uint64](3, 100)) {
-		p := generate.Plan(sim.Seed(seed), generate.Config{Controllers: longtest.OrAtNight(3, 0), Routers: longtest.OrAtNight(3, 0),
-			SDKs: seed%2 == 0})
+	whole, part := compareOnGeneratedPlans(t, max(*shortCuts, longtest.OrAtNight[uint64](3, 100)),
+		"ziti-2.1.0", "ziti-1.8.0", "ziti-2.1.0", "ziti-1.4.0", "ziti-2.1.0", "reference", "ideal")
+	if part > whole*longtest.OrAtNight[uint64](19, 15)/20 {
+		t.Errorf("%d of %d events were run", part, whole)
+	}
+}
+
+// Up to v1.2.0 a late heartbeat can start an election. Most events of those releases belong to spins, which
+// no short cut leaves out, so they save much less than the later ones.
+func TestShortCutsWithShortRaftTimeouts(t *testing.T) {
+	longtest.AtNight(t, "most of its runs spin")
+	whole, part := compareOnGeneratedPlans(t, max(*shortCuts, 20), "ziti-1.0.0", "ziti-1.1.0", "ziti-1.1.8")
+	if part >= whole {
+		t.Errorf("%d of %d events were run", part, whole)
+	}
+}
+
+// compareOnGeneratedPlans calls compareOptimizations for n plans, with the releases in turn, and adds up its results.
+func compareOnGeneratedPlans(t *testing.T, n uint64, releases ...string) (whole, part uint64) {
+	t.Helper()
+	for seed := range n {
+		size := longtest.OrAtNight(3, 0)
+		p := generate.Plan(sim.Seed(seed), generate.Config{Controllers: size, Routers: size, SDKs: seed%2 == 0})
 		if release := releases[seed%uint64(len(releases))]; p.Plays(plantest.Algorithm(t, release)) == nil {
 			rest, hushed := compareOptimizations(t, p, release)
 			whole, part = whole+rest, part+hushed
 		}
 	}
-	if part > whole*longtest.OrAtNight[uint64](19, 15)/20 {
-		t.Errorf("%d of %d events were run", part, whole)
-	}
+	return whole, part
 }
 
 // compareOptimizations checks that the optimized ways to run a scenario agree with the plain one. It returns the
