@@ -71,7 +71,7 @@ func (c *Checker) convergedVerdict(e *endState) verdict.Verdict {
 	switch {
 	case relapsed:
 		v := verdict.Verdict{Status: verdict.Violated, Rung: verdict.Deadline, At: c.divergedAt.Add(bound.Length)}
-		v.Text = fmt.Sprintf("the terminators were right %s after the last change or fault, but not since %s: %s",
+		v.Text = fmt.Sprintf("the terminators were right %s after the last change or fault, but went wrong at %s: %s",
 			formatSpan(took), formatTime(c.divergedAt), joinFindings(e.wrong))
 		c.setSubject(&v, e.wrong)
 		return withBound(bound, v)

@@ -117,7 +117,7 @@ func TestRelapseIsAViolationOnceItHasLastedForTheBound(t *testing.T) {
 	b.until(sim.Minute).remove(b.step, id(rtr1, 1), model.ByRouter)
 	b.until(sim.Minute+bound-1).says(t, "converges", Holds, "the last change or fault, at 1.000s, left all")
 	v := b.until(sim.Minute+bound).says(t, "converges", Violated, "the terminators were right 0s after the last change "+
-		"or fault, but not since 1m00.000s: web on rtr1 has no row; a repair should take at most ")
+		"or fault, but went wrong at 1m00.000s: web on rtr1 has no row; a repair should take at most ")
 	equal(t, "time and subject", []any{v.At, v.Subject},
 		[]any{b.at, Subject{Router: rtr1, Service: web, Term: id(rtr1, 1)}})
 }

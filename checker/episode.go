@@ -152,8 +152,11 @@ func (e *episode) describe(c *Checker, place int32) string {
 		text += ", then it stopped"
 	default:
 		text += ", then it stopped by itself"
-		if c.view.Places[place].Wrong {
-			text += ", and left the terminator missing or unwanted"
+		switch p := &c.view.Places[place]; {
+		case p.Wrong && len(p.Rows) == 0:
+			text += ", and left the terminator missing"
+		case p.Wrong:
+			text += ", and left a stale terminator behind"
 		}
 	}
 	return text

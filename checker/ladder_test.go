@@ -86,7 +86,7 @@ func TestReconfirmTellsSlowFromStuck(t *testing.T) {
 	}{
 		{"stuck", func(*tale) {}, 16, false, "after 4 times the deadline, nor after 16 times"},
 		{"slow", func(b *tale) { b.create(b.tick(rtr1, b.step), id(rtr1, 1), web, 0) }, 0, true, "not stuck: a run of 4 times"},
-		{"disturbed", func(b *tale) { b.event("slow", rtr2) }, 0, true, "it has another change or fault"},
+		{"disturbed", func(b *tale) { b.event("slow", rtr2) }, 0, true, "another change or fault follows"},
 	} {
 		b := newTale()
 		b.bind(rtr1, web, 1)
@@ -124,7 +124,7 @@ func TestForksGiveConfidenceBound(t *testing.T) {
 		all[i] = 100
 	}
 	r.Forked(100, all)
-	if v := expect(t, r, "converges", Violated, Statistical); !strings.Contains(v.Text, "fewer than 3% do, at 95%") {
+	if v := expect(t, r, "converges", Violated, Statistical); !strings.Contains(v.Text, "fewer than 3% would") {
 		t.Error(v.Text)
 	}
 	r = report()

@@ -38,8 +38,8 @@ func (x *ownDelete) verdict(c *Checker, _ *endState) verdict.Verdict {
 	first := &x.violation
 	switch {
 	case first.found:
-		return first.witnessVerdict(c, fmt.Sprintf("%s had %s deleted, which belongs to %s", c.nodeName(first.node),
-			c.termName(first.term), c.nodeName(c.view.Places[first.place].Router)))
+		return first.witnessVerdict(c, fmt.Sprintf("a request from %s deleted %s, which belongs to %s",
+			c.nodeName(first.node), c.termName(first.term), c.nodeName(c.view.Places[first.place].Router)))
 	case x.checked == 0:
 		return verdict.Verdict{Status: verdict.NotJudged, Text: "no delete was applied that a router had asked for"}
 	}

@@ -41,7 +41,7 @@ func (r *Report) Reconfirm(factor uint64, laterReport *Report) {
 		switch {
 		case disturbedAgain:
 			v.Over = true // Later calls skip v.
-			v.Remark("a longer run tells no more, because it has another change or fault")
+			v.Remark("whether the cluster would recover is not known, because another change or fault follows")
 		case persists:
 			remarkStillViolated(v, factor)
 		default:
@@ -105,14 +105,12 @@ func (r *Report) Forked(runs uint64, violated []uint64) {
 		}
 		// A fork is one rerun. It escapes if it does not violate the property.
 		v.Forks, v.Escaped = runs, runs-violated[i]
-		if v.Escaped > 0 {
-			v.Remark("%d of %d forks with other delays and durations escape", v.Escaped, runs)
-			continue
+		remark := fmt.Sprintf("%d of %d forks (reruns with other timing) pass", v.Escaped, runs)
+		if perMille := 3000 / runs; v.Escaped == 0 && perMille < 1000 { // Three forks or fewer give no bound.
+			remark += fmt.Sprintf(", so fewer than %s%% would (95%% confidence)", decimal(int64(perMille), 10))
 		}
-		maxEscapePerMille := min(1000, 3000/runs) // 3/runs in thousandths; it is printed below as a percentage
-		v.Remark("0 of %d forks with other delays and durations escape: fewer than %s%% do, at 95%%", runs,
-			decimal(int64(maxEscapePerMille), 10))
-		if isOpenDeadline(v) {
+		v.Remark("%s", remark)
+		if v.Escaped == 0 && isOpenDeadline(v) {
 			v.Rung = verdict.Statistical
 		}
 	}

@@ -32,7 +32,7 @@ func TestReconfirmTellsStuckFromSlow(t *testing.T) {
 		{"reachable", reportOf(verdict.Verdict{Status: verdict.Violated, Going: true}), stuck},
 		{"reachable", reportOf(violated), slow},
 		{"no-orphan", &Report{Verdicts: []verdict.Verdict{violated}, Quiet: 1},
-			"late; a longer run tells no more, because it has another change or fault"},
+			"late; whether the cluster would recover is not known, because another change or fault follows"},
 	} {
 		r := reportOf(missedDeadline(c.property))
 		r.Reconfirm(4, c.later)
@@ -57,7 +57,7 @@ func TestReconfirmTellsStuckFromSlow(t *testing.T) {
 }
 
 func TestForksRaiseOnlyAMissedDeadlineThatNoneEscapes(t *testing.T) {
-	const none = "late; 0 of 200 forks with other delays and durations escape: fewer than 1.5% do, at 95%"
+	const none = "late; 0 of 200 forks (reruns with other timing) pass, so fewer than 1.5% would (95% confidence)"
 	for _, c := range []struct {
 		status         verdict.Status
 		rung, want     verdict.Rung
@@ -67,7 +67,8 @@ func TestForksRaiseOnlyAMissedDeadlineThatNoneEscapes(t *testing.T) {
 		{verdict.Violated, verdict.Deadline, verdict.Statistical, 200, 200, none},
 		{verdict.Violated, verdict.Witness, verdict.Witness, 200, 200, none},
 		{verdict.Violated, verdict.Deadline, verdict.Deadline, 200, 199,
-			"late; 1 of 200 forks with other delays and durations escape"},
+			"late; 1 of 200 forks (reruns with other timing) pass"},
+		{verdict.Violated, verdict.Witness, verdict.Witness, 3, 3, "late; 0 of 3 forks (reruns with other timing) pass"},
 		{verdict.Violated, verdict.Deadline, verdict.Deadline, 0, 0, "late"},
 		{verdict.Holds, verdict.None, verdict.None, 200, 0, "late"},
 	} {

@@ -53,10 +53,10 @@ const (
 )
 
 var divergenceText = [...]string{ //tidy:ok constant table
-	differentResult: "applied an entry with another result than the controller before it",
-	differentEntry:  "applied another entry under an index than the controller before it",
-	skippedEntry:    "left out an entry of the log",
-	reappliedEntry:  "applied an entry again",
+	differentResult: "got a different result from a raft entry than another controller",
+	differentEntry:  "applied a different raft entry than another controller did at the same index",
+	skippedEntry:    "skipped an entry of the raft log",
+	reappliedEntry:  "applied an entry of the raft log twice",
 	badSnapshot:     "restored a snapshot whose terminators or policies are not those of the log",
 }
 
@@ -190,7 +190,7 @@ func (x *replicated) verdict(c *Checker, e *endState) verdict.Verdict {
 		v := first.verdict(c, verdict.Witness)
 		v.Text = fmt.Sprintf("%s %s, at %s", c.nodeName(first.node), divergenceText[x.divergence], formatTime(first.at))
 		if first.term != 0 {
-			v.Text += ": " + c.termName(first.term)
+			v.Text += "; the entry is about " + c.termName(first.term)
 		}
 		if x.divergence == badSnapshot {
 			v.Remark("%s", x.difference)
@@ -213,12 +213,12 @@ func (x *replicated) verdict(c *Checker, e *endState) verdict.Verdict {
 	case overdue:
 		return withBound(&e.Bound, verdict.Verdict{
 			Status: verdict.Violated, Rung: verdict.Deadline, At: laggingSince.Add(e.Bound.Length),
-			Text: fmt.Sprintf("%s lacked entries for the last %s", joinFirstFew(lagging), formatSpan(lasted))})
+			Text: fmt.Sprintf("%s stayed behind the raft log for the last %s", joinFirstFew(lagging), formatSpan(lasted))})
 	case c.quietFor() < e.Bound.Length:
 		return c.tooShortVerdict(e.Report, joinFirstFew(lagging)+" not caught up yet")
 	}
 	return verdict.Verdict{Status: verdict.Holds, Text: fmt.Sprintf(
-		"%s lacked entries at the end, but for %s only", joinFirstFew(lagging),
+		"%s ended behind the raft log, but only by %s", joinFirstFew(lagging),
 		formatSpan(lasted))}
 }
 

@@ -28,8 +28,8 @@ func TestEveryFieldOfAnEntryIsCompared(t *testing.T) {
 		for range 2 { // The second apply is a further divergence, which is only counted.
 			b.note(ctl2, model.Msg{Kind: model.NoteApplied, Index: b.index, Code: model.OK, Body: &e})
 		}
-		b.says(t, "replicated", Violated, "ctl2 applied another entry under an index than the controller before it, at "+
-			"1.000s: rtr1#1")
+		b.says(t, "replicated", Violated, "ctl2 applied a different raft entry than another controller did at the same "+
+			"index, at 1.000s; the entry is about rtr1#1")
 	}
 }
 
@@ -69,7 +69,7 @@ func TestShortLagAtTheEndIsNoViolation(t *testing.T) {
 	b.says(t, "replicated", Holds, "2 live members applied the same 3 entries")
 	b.until(b.deadline() - sim.Second).alone(model.Entry{Verb: model.Nothing})
 	b.pass(sim.Second)
-	b.says(t, "replicated", Holds, "ctl2 lacked entries at the end, but for 1s only")
+	b.says(t, "replicated", Holds, "ctl2 ended behind the raft log, but only by 1s")
 }
 
 // The checker remembers 4096 entries.
@@ -81,7 +81,7 @@ func TestWhatIsOlderThanTheRememberedLogIsNotCompared(t *testing.T) {
 	}
 	b.settle()
 	b.note(ctl2, model.Msg{Kind: model.NoteApplied, Index: 4, Code: model.Failed, Body: &model.Entry{}})
-	b.until(sim.Hour).says(t, "replicated", Violated, "ctl2 lacked entries for the last 59m59s")
+	b.until(sim.Hour).says(t, "replicated", Violated, "ctl2 stayed behind the raft log for the last 59m59s")
 	b.note(ctl2, model.Msg{Kind: model.NoteRestore, Index: 5, Body: &model.Rows{}})
 	b.note(ctl2, model.Msg{Kind: model.NoteRestore, Index: b.index})
 	b.says(t, "replicated", Holds, "2 live members applied the same 5003 entries, and 1 restored snapshot came from too "+

@@ -23,13 +23,18 @@ import (
 // This is judged throughout the run: an outside event may be the reason why a request is refused, but not why it is
 // repeated.
 type retryLoops struct {
-	streaks        map[requestKey]*refusalStreak
-	firstLoop      violation // the first loop; the fields below are about the longest one
-	longestKey     requestKey
-	refusingRouter sim.NodeID // the router, if it is about binds
-	longestFrom    sim.Time
-	longestTo      sim.Time
-	longestRetries uint64
+	streaks   map[requestKey]*refusalStreak
+	firstLoop violation
+	// ofFirst is the longest loop of the request that firstLoop is about, and longest that of any request.
+	ofFirst, longest retryLoop
+}
+
+// A retryLoop is a streak that has become a tight loop.
+type retryLoop struct {
+	key      requestKey
+	router   sim.NodeID // that has refused a bind
+	from, to sim.Time
+	retries  uint64
 }
 
 // requestKey is a kind of request about one terminator, whose id names the router; or the binds of a program over one
@@ -118,8 +123,8 @@ func (l *retryLoops) handleRequest(c *Checker, s sim.Stamp, m *model.Msg) {
 func (l *retryLoops) handleBind(c *Checker, e *event) {
 	key := requestKey{kind: bindRequest, host: e.stamp.Node, conn: e.conn}
 	if l.recordRetry(c, e.stamp, key) {
-		l.refusingRouter = l.streaks[key].router
-		l.firstLoop.record(e.stamp, e.stamp.Node, c.view.Place(c.view.Router(l.refusingRouter), e.msg.Service, e.msg.N), 0)
+		router := c.view.Router(l.streaks[key].router)
+		l.firstLoop.record(e.stamp, e.stamp.Node, c.view.Place(router, e.msg.Service, e.msg.N), 0)
 	}
 }
 
@@ -154,8 +159,12 @@ func (l *retryLoops) recordRetry(c *Checker, s sim.Stamp, key requestKey) bool {
 	if span < c.cfg.Params.RequestTimeout || streak.retries <= c.maxRetries(span) {
 		return false
 	}
-	if streak.retries > l.longestRetries {
-		l.longestKey, l.longestFrom, l.longestTo, l.longestRetries = key, streak.firstRefusal, s.At, streak.retries
+	loop := retryLoop{key, streak.router, streak.firstRefusal, s.At, streak.retries}
+	if !l.firstLoop.found || key == l.ofFirst.key && loop.retries > l.ofFirst.retries {
+		l.ofFirst = loop
+	}
+	if loop.retries > l.longest.retries {
+		l.longest = loop
 	}
 	return true
 }
@@ -176,19 +185,27 @@ func (c *Checker) maxRetries(span sim.Duration) uint64 {
 func (c *Checker) controllers() uint64 { return uint64(len(c.cfg.Controllers) + len(c.cfg.Spares)) }
 
 // verdict returns the violation for a tight retry loop, in which a router or a program repeated a refused request
-// without backing off. The text describes the longest such loop, and how many retries would have been acceptable.
+// without backing off. The text describes the request that was the first to loop, which is the verdict's subject.
 func (l *retryLoops) verdict(c *Checker) verdict.Verdict {
-	v := l.firstLoop.verdict(c, verdict.Witness)
-	length := l.longestTo.Sub(l.longestFrom)
-	who, what := c.nodeName(l.longestKey.term.Router()),
-		fmt.Sprintf("the %s request for %s", l.longestKey.kind, c.termName(l.longestKey.term))
-	if l.longestKey.kind == bindRequest {
-		who, what = c.nodeName(l.longestKey.host), "the request to host through "+c.nodeName(l.refusingRouter)
+	v, loop := l.firstLoop.verdict(c, verdict.Witness), &l.ofFirst
+	v.Text = fmt.Sprintf("%s again and again, each time less than %s after it was refused, %s", loop.describeRequest(c),
+		formatSpan(c.minBackoff()), loop.describeExtent())
+	v.Remark("at most %d requests were expected", c.maxRetries(loop.to.Sub(loop.from)))
+	if l.longest.retries > loop.retries {
+		v.Remark("in the longest such loop, %s %s", l.longest.describeRequest(c), l.longest.describeExtent())
 	}
-	v.Text = fmt.Sprintf("%s sent %s again and again, each time less than %s after it was refused, %d "+
-		"times from %s for %s", who, what, formatSpan(c.minBackoff()), l.longestRetries, formatTime(l.longestFrom),
-		formatSpan(length))
-	v.Remark("at most %d requests were expected", c.maxRetries(length))
-	v.Early = v.Early && l.longestTo < c.view.Focus
+	v.Early = v.Early && l.longest.to < c.view.Focus
 	return v
+}
+
+func (l *retryLoop) describeRequest(c *Checker) string {
+	if l.key.kind == bindRequest {
+		return c.nodeName(l.key.host) + " sent the request to host through " + c.nodeName(l.router)
+	}
+	term := l.key.term
+	return fmt.Sprintf("%s sent the %s request for %s", c.nodeName(term.Router()), l.key.kind, c.termName(term))
+}
+
+func (l *retryLoop) describeExtent() string {
+	return fmt.Sprintf("%d times from %s for %s", l.retries, formatTime(l.from), formatSpan(l.to.Sub(l.from)))
 }

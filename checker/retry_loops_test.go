@@ -1,6 +1,7 @@
 package checker_test
 
 import (
+	"strings"
 	"testing"
 
 	"gyre/checker"
@@ -160,5 +161,18 @@ func TestRetryLoopVerdictExplainsBound(t *testing.T) {
 	}
 	if s := v.Subject; s.Router != rtr1 || s.Term != id(rtr1, 1) || len(v.Chain) == 0 {
 		t.Errorf("subject %+v, %d links", s, len(v.Chain))
+	}
+}
+
+func TestRetryLoopVerdictDescribesItsSubjectAndMentionsALongerLoop(t *testing.T) {
+	b := newTale()
+	b.up()
+	b.insist(rtr1, model.Msg{Kind: model.RemoveRequest, Term: id(rtr1, 1)}, model.Failed, 600, never)
+	b.insist(rtr1, model.Msg{Kind: model.RemoveRequest, Term: id(rtr1, 2)}, model.Failed, 900, never)
+	v := expect(t, b.calmly(), "no-storm", Violated, Witness)
+	s := v.Sentence()
+	if v.Subject.Term != id(rtr1, 1) || !strings.Contains(s.What, "rtr1#1 again") ||
+		!strings.Contains(s.What, "600 times") || !strings.Contains(s.More, "rtr1#2 900 times") {
+		t.Errorf("subject %+v: %s", v.Subject, v.Text)
 	}
 }

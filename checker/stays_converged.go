@@ -105,39 +105,41 @@ func (x *staysConverged) verdict(c *Checker, e *endState) verdict.Verdict {
 
 // verdict says when and how the terminator went wrong, and why no outside event is an excuse.
 func (x *departure) verdict(c *Checker) verdict.Verdict {
-	how := x.describeHow()
-	since := fmt.Sprintf("%s after the last change or fault", formatSpan(x.at.Sub(x.lastEvent)))
-	if x.byCreate {
-		since = fmt.Sprintf("%s after it had been created", formatSpan(x.at.Sub(x.createdAt)))
-	}
 	v := verdict.Verdict{
 		Status: verdict.Violated, Rung: verdict.Closure, At: x.at, Subject: c.subject(x.place, x.undo.Term),
 		Evidence: verdict.Evidence{Kind: verdict.OfUndo, Undo: x.undo}, Early: x.early,
 	}
-	what := fmt.Sprintf("at %s, %s, %s", formatTime(x.at), since, how)
+	what := fmt.Sprintf("%s at %s, %s", x.describeHow(), formatTime(x.at), x.describeCause())
 	v.Say(verdict.Sentence{Who: c.placeName(x.place), What: what})
 	if !x.byCreate {
 		reaction := Reaction(c.cfg, x.lastEvent)
-		v.Remark("that event can cause nothing after %s, the sum of the longest waits: %s",
+		v.Remark("the cluster should have finished reacting within %s, the sum of its longest waits: %s",
 			formatSpan(reaction.Length), reaction.Text)
 	}
 	return v
 }
 
-// describeHow says in what way the terminator went wrong and, if its own create caused that, by which path.
+// describeHow says in what way the terminator went wrong.
 func (x *departure) describeHow() string {
-	how := "its row was deleted"
 	switch x.undo.How {
 	case verdict.EntryLeft:
-		how = "its router dropped it"
+		return "the router dropped this terminator"
 	case verdict.RowAppeared:
-		how = "it got a row that nobody wanted"
+		return "an unwanted terminator was created"
 	}
-	switch {
-	case x.byCreate && x.byAnswer:
-		how += " because of the answer to its create, with no change or fault in between"
-	case x.byCreate:
-		how += " in reaction to its create, with no change or fault in between"
+	return "the controllers deleted this terminator"
+}
+
+// describeCause says by which path the terminator's own create set the departure off, or else how long ago the last
+// outside event was.
+func (x *departure) describeCause() string {
+	if !x.byCreate {
+		return formatSpan(x.at.Sub(x.lastEvent)) + " after the last change or fault"
 	}
-	return how
+	cause := "the create itself"
+	if x.byAnswer {
+		cause = "the controller's answer to the create request"
+	}
+	return fmt.Sprintf("%s after it was created, because of %s, with no change or fault in between",
+		formatSpan(x.at.Sub(x.createdAt)), cause)
 }

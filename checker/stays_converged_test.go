@@ -11,9 +11,9 @@ import (
 
 func TestGoingWrongIsAReactionUntilTheReactionBound(t *testing.T) {
 	for how, goWrong := range map[string]func(b *tale){
-		"its row was deleted":             func(b *tale) { b.remove(b.step, id(rtr1, 1), model.ByRouter) },
-		"its router dropped it":           func(b *tale) { b.entry(rtr1, id(rtr1, 1), web, 0, model.Absent) },
-		"it got a row that nobody wanted": func(b *tale) { b.row(b.step, id(rtr1, 2), web, 0) },
+		"the controllers deleted this terminator": func(b *tale) { b.remove(b.step, id(rtr1, 1), model.ByRouter) },
+		"the router dropped this terminator":      func(b *tale) { b.entry(rtr1, id(rtr1, 1), web, 0, model.Absent) },
+		"an unwanted terminator was created":      func(b *tale) { b.row(b.step, id(rtr1, 2), web, 0) },
 	} {
 		for late, status := range []Status{Holds, Violated} {
 			b := exactTale()
@@ -24,9 +24,9 @@ func TestGoingWrongIsAReactionUntilTheReactionBound(t *testing.T) {
 			b.tick(rtr1, 1)
 			goWrong(b)
 			v := b.says(t, "stays-converged", status, "")
-			want := " after the last change or fault, " + how + "; that event can cause nothing after "
-			if status == Violated && !strings.Contains(v.Text, want) {
-				t.Errorf("%q lacks %q", v.Text, want)
+			const why = " after the last change or fault; the cluster should have finished reacting within "
+			if status == Violated && (!strings.Contains(v.Text, ": "+how+" at ") || !strings.Contains(v.Text, why)) {
+				t.Errorf("%q lacks %q or %q", v.Text, how, why)
 			}
 			b.event("break", rtr1) // A later fault explains nothing.
 			b.says(t, "stays-converged", []Status{NotJudged, Violated}[late], "")

@@ -22,7 +22,7 @@ func TestFirstViolationIsDescribedAndTheOthersAreCounted(t *testing.T) {
 		evidence       bool // it is the undoing of a row
 		violate        func(b *tale, term model.TermID)
 	}{
-		{"own-delete", "rtr2 had rtr1#1 deleted, which belongs to rtr1", true, deletes(model.ByRouter)},
+		{"own-delete", "a request from rtr2 deleted rtr1#1, which belongs to rtr1", true, deletes(model.ByRouter)},
 		{"valid-delete", "ctl2 deleted rtr1#1 after a validation, although rtr1 hosted and wanted it when the delete was " +
 			"applied", true, deletes(model.ByValidation)},
 		{"never-gives-up", "rtr1 gave up rtr1#1, which it should still host, and will never try again", false,

@@ -34,7 +34,7 @@ type Algorithm struct {
 	Name    string   // ziti-2.1.0, ziti-2.1.0+B24, reference-sync-order
 	Source  string   // the version, commit and files that the model is based on
 	Belief  string   // the typical wrong assumption in its design, in one sentence
-	Known   string   // the problems it is known for
+	Known   string   // the problems it is known for, as a sentence
 	Bugs    Bugs     // that are switched on: see Switches
 	Without Cures    // cures of the reference that are switched off
 	Cured   Suspects // suspects of ziti-2.1.0 that are cured
@@ -57,21 +57,22 @@ func Algorithms() []Algorithm {
 			Source: "v1.0.0, parent of 4085c3200 (2024-04): router/xgress_edge_tunnel, router/state, " +
 				"controller/handler_edge_ctrl",
 			Belief: "a session has ended everywhere if one controller does not know it",
-			Known:  "the spin (ziti#1936), duplicate listeners, giving up after 15 minutes",
+			Known: "Terminators spin (ziti#1936), because one controller does not know a session that another has issued. " +
+				"Routers also listen twice for a service, and give up hosting after 15 minutes.",
 		},
 		{
 			Release: Ziti110,
 			Name:    "ziti-1.1.0",
 			Source:  "v1.1.0, 4085c3200 (2024-04): router/state/manager.go, controller/raft/raft.go",
 			Belief:  "only the sessions of SDKs spin",
-			Known:   "the spin still, for services that routers host",
+			Known:   "The spin is fixed for services that SDKs host, but not for those that routers host.",
 		},
 		{
 			Release: Ziti118,
 			Name:    "ziti-1.1.8",
 			Source:  "v1.1.8, 094542732 (2024-07): router/xgress_edge_tunnel_v2, common/router_data_model.go",
 			Belief:  "a service with a newer index has changed",
-			Known:   "orphans, giving up after 15 minutes",
+			Known:   "Controllers keep terminators that no router hosts, and routers give up hosting after 15 minutes.",
 		},
 		{
 			Release: Ziti140Pre,
@@ -79,7 +80,7 @@ func Algorithms() []Algorithm {
 			Source: "ec57c80ff (2025-02, before v1.4.0): router/xgress_edge_tunnel_v2/hosted.go, router/env/ctrls.go, " +
 				"controller/handler_ctrl/remove_terminators.go",
 			Belief: "a terminator exists if a follower has it, and does not if the leader has not applied it yet",
-			Known:  "orphans (B24), missing terminators (B26)",
+			Known:  "The leader can drop a delete (B24), and a lagging controller can confirm a deleted terminator (B26).",
 		},
 		{
 			Release: Ziti140,
@@ -87,7 +88,7 @@ func Algorithms() []Algorithm {
 			Source: "v1.4.0, 30da593c1 (2025-02): router/xgress_edge_tunnel_v2/hosted.go and fabric.go, " +
 				"common/router_data_model.go",
 			Belief: "a service has one terminator on a router",
-			Known:  "one terminator instead of several (B27), and all of ziti-1.4.0-pre",
+			Known:  "It has B24 and B26 too, and a router gets one terminator of a service where it needs several (B27).",
 		},
 		{
 			Release: Ziti180,
@@ -95,7 +96,7 @@ func Algorithms() []Algorithm {
 			Source: "v1.8.0-pre3, 67ee98c73 (2025-12): router/xgress_edge_tunnel_v2/hosted.go and fabric.go, " +
 				"controller/handler_peer_ctrl/command.go, controller/settings.go",
 			Belief: "the terminator ids of a router are saved",
-			Known:  "new ids whenever a router restarts (B28), orphans (B24)",
+			Known:  "A restarted router gives its terminators new IDs (B28), and the leader can drop a delete (B24).",
 		},
 		{
 			Release: Ziti210,
@@ -103,14 +104,15 @@ func Algorithms() []Algorithm {
 			Source: "v2.1.0-pre2 and later, 804f55abb (2026-08): router/xgress_edge_tunnel/hosted.go, " +
 				"router/env/ctrls.go, controller/network/router_messaging.go",
 			Belief: "a terminator stays established until the leader is lost",
-			Known:  "repeating refused deletes at once, orphans after router and leader restart",
+			Known: "Routers repeat a refused delete without waiting. If a router and the leader both restart, " +
+				"controllers can keep terminators that no router hosts.",
 		},
 		{
 			Release: Reference,
 			Name:    "reference",
 			Source:  "ours: docs/openziti/reference-algorithm.md",
 			Belief:  "each terminator has one owner, its router, and the log keeps the newest decision",
-			Known:   "keeping every property; each of its four cures can be switched off",
+			Known:   "Gyre's corrected algorithm, which keeps every property. Each of its four cures can be switched off.",
 		},
 	}
 }
@@ -192,7 +194,7 @@ func NextAlgorithm() Algorithm {
 		Source: "branch fix-sdk-terminator-congestion-collapse, a16d722e2 (2026-07-24), which 804f55abb does not have: " +
 			"router/xgress_edge/hosted.go and fabric.go, controller/handler_ctrl/base.go",
 		Belief: "every removal is answered, and a leader has every terminator whose create was answered",
-		Known:  "fixing the storm of removals for services that SDKs host, not for those that routers host",
+		Known:  "A branch that ends the storm of deletes for services that SDKs host, but not for those that routers host.",
 	}
 }
 
@@ -214,7 +216,7 @@ func IdealAlgorithm() Algorithm {
 		Name:    "ideal",
 		Source:  "Gyre's own",
 		Belief:  "nothing: what the log wants is decided where the log is applied",
-		Known:   "the zero line: creates and deletes what is asked for, and nothing else",
+		Known:   "It creates and deletes what is asked for, and nothing else.",
 	}
 }
 

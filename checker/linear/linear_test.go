@@ -177,8 +177,9 @@ func TestRowsOfGenesisAreKnownToAll(t *testing.T) {
 	cfg.Names, cfg.Genesis = nil, []model.Entry{write(model.CreateTerm, term1, ctl1)}
 	s := scriptFor(cfg)
 	s.at(1).read(ctl2, model.RemoveRequest, term1, model.NotFound)
-	expect(t, "not found", s.answers().Text, "node2 told node3 at 1.000s that node3#1 is not there, but it had a row "+
-		"when node3 asked at 1.000s; the row was created at 0.000s (log index 1); node2 had applied the log up to index 1")
+	expect(t, "not found", s.answers().Text, "node2 told node3 at 1.000s that node3#1 is not there, but the cluster "+
+		"had that terminator when node3 asked at 1.000s; it was created at 0.000s (log index 1); node2 had applied the "+
+		"log up to index 1")
 }
 
 func TestSpareControllersApplyEntriesAndOtherNodesDoNot(t *testing.T) {

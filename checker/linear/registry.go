@@ -218,17 +218,18 @@ func (j *Judge) checkDefiniteAnswer(r *client, op *operation, reply *answer) {
 // describeNonlinearizable says why an answer is not linearizable: what the controller claimed, what the log says,
 // and when the router asked.
 func (j *Judge) describeNonlinearizable(r *client, op *operation, term *key, reply *answer) string {
-	claim, truth, change := "exists", "had no row", "deleted"
+	claim, truth, change := "exists", "did not have", "deleted"
 	if op.verb == remove {
-		claim, truth, change = "is gone", "had a row", "created"
+		claim, truth, change = "is gone", "had", "created"
 		if reply.m.Code == model.NotFound {
 			claim = "is not there"
 		}
 	}
-	text := fmt.Sprintf("%s told %s at %s that %s %s, but it %s when %s asked at %s", j.nodeName(reply.by),
-		j.nodeName(r.node), formatTime(reply.at), j.termName(term.id), claim, truth, j.nodeName(r.node), formatTime(op.call))
+	text := fmt.Sprintf("%s told %s at %s that %s %s, but the cluster %s that terminator when %s asked at %s",
+		j.nodeName(reply.by), j.nodeName(r.node), formatTime(reply.at), j.termName(term.id), claim, truth,
+		j.nodeName(r.node), formatTime(op.call))
 	if term.index > 0 {
-		text += fmt.Sprintf("; the row was %s at %s (log index %d)", change, formatTime(term.changed), term.index)
+		text += fmt.Sprintf("; it was %s at %s (log index %d)", change, formatTime(term.changed), term.index)
 	}
 	if reply.index != noIndex {
 		text += fmt.Sprintf("; %s had applied the log up to index %d", j.nodeName(reply.by), reply.index)

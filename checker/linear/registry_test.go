@@ -9,18 +9,18 @@ import (
 
 func TestWrongAnswerIsComparedWithTheLog(t *testing.T) {
 	for want, history := range map[string]func(s *script){
-		"ctl2 told rtr1 at 2.000s that rtr1#1 exists, but it had no row when rtr1 asked at 2.000s; the row was " +
-			"deleted at 1.000s (log index 2); ctl2 had applied the log up to index 1": func(s *script) {
+		"ctl2 told rtr1 at 2.000s that rtr1#1 exists, but the cluster did not have that terminator when rtr1 asked " +
+			"at 2.000s; it was deleted at 1.000s (log index 2); ctl2 had applied the log up to index 1": func(s *script) {
 			s.create(term1)
 			s.at(1).remove(term1, ctl1)
 			s.at(2).read(ctl2, model.CreateRequest, term1, model.OK)
 		},
-		"ctl2 told rtr1 at 2.000s that rtr1#1 is gone, but it had a row when rtr1 asked at 2.000s; the row was " +
-			"created at 1.000s (log index 1); ctl2 had applied the log up to index 0": func(s *script) {
+		"ctl2 told rtr1 at 2.000s that rtr1#1 is gone, but the cluster had that terminator when rtr1 asked " +
+			"at 2.000s; it was created at 1.000s (log index 1); ctl2 had applied the log up to index 0": func(s *script) {
 			s.at(1).create(term1, ctl1)
 			s.at(2).read(ctl2, model.RemoveRequest, term1, model.OK)
 		},
-		"ctl1 told rtr1 at 2.000s that rtr1#1 exists, but it had no row when rtr1 asked " +
+		"ctl1 told rtr1 at 2.000s that rtr1#1 exists, but the cluster did not have that terminator when rtr1 asked " +
 			"at 1.000s": func(s *script) {
 			const unknown = 9 // Neither the peer of this connection is known, nor the index of its answers.
 			req := s.at(1).send(rtr1, unknown, model.Msg{Kind: model.CreateRequest, Term: term1})

@@ -41,8 +41,15 @@ type eventLog struct {
 	applied  uint64 // the highest index that a controller has applied
 	latest   place  // that of the last change of a terminator
 	activity map[place]int
+	refusals map[refusal]model.Code // why controllers have sent the replies that are on their way
 	programLog
 	mentions int // of terminators in the messages so far
+}
+
+// A refusal identifies the reply that a controller has sent about a terminator in one step.
+type refusal struct {
+	step uint64
+	term model.TermID
 }
 
 // maxMentions ends the log of a run whose messages grow without bound, which would take minutes to put into words.
@@ -53,7 +60,7 @@ func (l *eventLog) Restart() {
 	*l = eventLog{
 		names: l.names, until: l.until, wholeService: l.wholeService,
 		byPlace: map[place][]event{}, places: map[model.TermID]place{}, activity: map[place]int{},
-		programLog: newProgramLog(),
+		refusals: map[refusal]model.Code{}, programLog: newProgramLog(),
 	}
 }
 
@@ -130,6 +137,8 @@ func (l *eventLog) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 		})
 	}
 	request := map[model.Kind]string{model.CreateReply: "create", model.RemoveReply: "delete"}[m.Kind]
+	why := l.refusals[refusal{s.Cause, m.Term}]
+	delete(l.refusals, refusal{s.Cause, m.Term})
 	switch {
 	case request == "":
 	case m.Code == model.OK:
@@ -137,10 +146,28 @@ func (l *eventLog) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 	case m.Code == model.Busy:
 		say("hears that %s is too busy for the " + request + " of %s")
 	case m.Code == model.Failed:
-		say("hears from %s that the " + request + " of %s has failed")
+		say("hears from %s that the " + request + " of %s has failed" + describeRefusal(why))
 	default:
 		say("hears from %s that the " + request + " of %s has failed (" + m.Code.String() + ")")
 	}
+}
+
+// describeRefusal returns the end of a sentence that says why a controller has refused a request, which its reply does
+// not. It is empty if the reason is not known.
+func describeRefusal(why model.Code) string {
+	switch why {
+	case model.None:
+		return ""
+	case model.ReadOnly:
+		return ", because the cluster is read-only"
+	case model.Leaderless:
+		return ", because there is no leader"
+	case model.InvalidService:
+		return ", because that controller knows no such service for this router"
+	case model.AccessDenied:
+		return ", because no policy allows it"
+	}
+	return " (" + why.String() + ")"
 }
 
 // eachTerm visits the terminators of a message whose places are known.
@@ -183,6 +210,8 @@ func (l *eventLog) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 		say("asks to create %s")
 	case model.RemoveRequest:
 		say("asks to delete %s")
+	case model.NoteWhy:
+		l.refusals[refusal{s.Step, m.Term}] = m.Code
 	case model.NoteGaveUp:
 		say("gives up %s")
 	case model.NoteValidation:

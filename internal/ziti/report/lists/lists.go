@@ -44,7 +44,7 @@ type List struct {
 func All() []List {
 	return []List{
 		{"scenarios", "built-in scenarios, with a one-line summary", Scenarios},
-		{"algorithms", "releases of OpenZiti, oldest first, and what each assumes", Algorithms},
+		{"algorithms", "releases of OpenZiti, oldest first, and their best-known problems", Algorithms},
 		{"versions", "versions of OpenZiti, and the algorithm that stands for each", listVersions},
 		{"properties", "properties that are checked", Properties},
 		{"bugs", "bugs of the catalogue: which releases can have each, and what shows it", listBugs},
@@ -124,11 +124,10 @@ func title(f scenarios.File) string {
 func Algorithms() []Item {
 	var items []Item
 	for _, a := range append(model.Algorithms(), model.NextAlgorithm()) {
-		items = append(items, Item{Name: a.Name, Text: "assumes that " + a.Belief + "; known for: " + a.Known})
+		items = append(items, Item{Name: a.Name, Text: a.Known})
 	}
 	a := model.GossipAlgorithm()
-	return append(items, Item{Name: a.Name,
-		Text: "a design, not a release, run only when named: assumes that " + a.Belief + "; known for: " + a.Known})
+	return append(items, Item{Name: a.Name, Text: "A design, not a release, which runs only when it is named. " + a.Known})
 }
 
 // listVersions lists the ranges of OpenZiti's versions, each with the algorithm that models it and how the two

@@ -20,7 +20,7 @@ func listSuspects() []Item {
 	for _, bug := range catalogue.OpenBugs().Bugs {
 		item := describeSuspect(bug)
 		if fix := fixes[bug.Name]; fix != "" {
-			item.Text += "; with --without " + bug.Name + ", " + fix
+			item.Text += "; the fix, which --without " + bug.Name + " tries: " + fix
 		}
 		item.Text += "; see it: " + bug.Command() + "; more: gyre report " + bug.Name
 		items = append(items, item)
@@ -31,6 +31,9 @@ func listSuspects() []Item {
 // describeSuspect returns the item of an open bug with what goes wrong, its issue and its versions.
 func describeSuspect(bug *catalogue.OpenBug) Item {
 	what := cmp.Or(attribution.Named(bug.Name).Title, strings.ToLower(bug.Title[:1])+bug.Title[1:])
+	if bug.Withdrawn != "" {
+		return Item{Name: bug.Name, Text: what + "; this is no bug of OpenZiti. " + strings.TrimSuffix(bug.Withdrawn, ".")}
+	}
 	if bug.Facts == nil {
 		return Item{Name: bug.Name, Text: what + "; versions: not known, except that the newest has it"}
 	}

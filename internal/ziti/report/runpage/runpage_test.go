@@ -119,9 +119,9 @@ func TestDebuggerGetsViolationsInOrderOfTime(t *testing.T) {
 func TestPageOfAnOutageOrAStormHasItsEvents(t *testing.T) {
 	const cluster = "# One.\n\ncluster controllers=1 routers=1\n"
 	for property, c := range map[string]struct{ steps, want string }{
-		"reachable": {"1m bind web on rtr1\n1m5s allow web on rtr1\nsettle 10m", "asks to create rtr1#1"},
+		"reachable": {"1m bind web on rtr1\n1m5s allow web on rtr1\nsettle 10m", "has failed, because no policy allows it"},
 		"no-storm": {"service web on rtr1\n1m unbind web on rtr1\n1m10ms read-only on\n70s read-only off\nsettle 1m",
-			"the delete of rtr1#1 has failed"},
+			"the delete of rtr1#1 has failed, because the cluster is read-only"},
 	} {
 		o := plantest.Play(t, plantest.Parse(t, cluster+c.steps), "ziti-2.1.0", play.Options{Reconfirm: true})
 		v := Build(runreport.Example{Run: runreport.Run{Outcome: o}, Property: property}).Runs[0].Verdicts[0]

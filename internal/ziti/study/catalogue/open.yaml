@@ -369,7 +369,7 @@ bugs:
     outages: {removed: 2, added: 0}
 
   - name: S18
-    title: An edit of an ER/T's default hosting cost replaces all its terminators
+    title: An edit of a router's default hosting cost replaces all its terminators
     symptom: Each such edit takes all services of the router away for two seconds. Edits of role attributes and tags do not.
     preconditions:
       - An operator edits the default hosting cost of a router's identity.
