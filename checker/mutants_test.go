@@ -162,7 +162,7 @@ func TestDisputesInRuns(t *testing.T) {
 		params   func(p *model.Params)
 		plant    func(m *mutant)
 	}{
-		{"echo", 1, []string{"reacts to the answer to its own write", "got create-reply"}, nil, func(m *mutant) {
+		{"echo", 1, []string{"the answer to its own create", "got create-reply"}, nil, func(m *mutant) {
 			m.onOK = func(m *mutant, key hosting.Key) { m.anew(key) }
 		}},
 		{"retry storm", 1, []string{"no answer", "asked to remove"}, func(p *model.Params) {
@@ -181,7 +181,7 @@ func TestDisputesInRuns(t *testing.T) {
 				}
 			}
 		}},
-		{"starvation", 4, []string{"refused for want of room", "busy"}, func(p *model.Params) {
+		{"starvation", 4, []string{"a full queue has refused", "busy"}, func(p *model.Params) {
 			p.RaftWindowMin, p.RaftWindowMax, p.WindowMin, p.RaftSlotAge = 1, 1, p.WindowMax, sim.Minute
 			p.ApplyCost = sim.Millisecond / 2 // the first cycle then shows the refusal itself
 		}, func(m *mutant) {
@@ -193,12 +193,12 @@ func TestDisputesInRuns(t *testing.T) {
 				}
 			}
 		}},
-		{"resonance", 1, []string{"a timer of rtr1 comes round", "asked to create"}, nil, func(m *mutant) {
+		{"resonance", 1, []string{"a periodic timer of rtr1 fires", "asked to create"}, nil, func(m *mutant) {
 			m.wait = sim.Minute
 			m.onOK = func(m *mutant, _ hosting.Key) { m.later() }
 			m.onTick = func(m *mutant) { m.anew(m.mine[0]) }
 		}},
-		{"two writers", 1, []string{"undoes what rtr1 writes", "queued its delete"}, nil, func(m *mutant) {
+		{"two writers", 1, []string{"terminators that rtr1 creates", "queued its delete"}, nil, func(m *mutant) {
 			m.valid = func(m *mutant) bool { m.later(); return false }
 			m.wait = 20 * sim.Second
 			m.onTick = func(m *mutant) {

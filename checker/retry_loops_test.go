@@ -172,7 +172,7 @@ func TestRetryLoopVerdictDescribesItsSubjectAndMentionsALongerLoop(t *testing.T)
 	v := expect(t, b.calmly(), "no-storm", Violated, Witness)
 	s := v.Sentence()
 	if v.Subject.Term != id(rtr1, 1) || !strings.Contains(s.What, "rtr1#1 again") ||
-		!strings.Contains(s.What, "600 times") || !strings.Contains(s.More, "rtr1#2 900 times") {
+		!strings.Contains(s.What, "600 times") || !strings.Contains(s.More, "rtr1#2 again and again, 900") {
 		t.Errorf("subject %+v: %s", v.Subject, v.Text)
 	}
 }

@@ -76,26 +76,27 @@ func (r *Recording) classify(spinCycle *cycle) (class, why string) {
 	switch {
 	// A controller queued the delete before it had applied the create, whose log index is spinCycle.Index.
 	case spinCycle.By == verdict.QueuedDelete && appliedIndex < spinCycle.Index:
-		return staleRevert, fmt.Sprintf("%s undoes index %d as of index %d", who, spinCycle.Index, appliedIndex)
+		return staleRevert, fmt.Sprintf("%s deletes the terminator that was created at log index %d, although it has "+
+			"applied the log only up to index %d", who, spinCycle.Index, appliedIndex)
 	// The delete follows from the news that a session has ended.
 	case signs.sessionGone:
-		return staleRevert, fmt.Sprintf("%s undoes index %d because of news that is older than it", who, spinCycle.Index)
+		return staleRevert, fmt.Sprintf("%s deletes each new terminator because of an answer from before its create", who)
 	case decision.node != owner:
-		return twoWriters, fmt.Sprintf("%s undoes what %s writes", who, r.node(owner))
+		return twoWriters, fmt.Sprintf("%s deletes the terminators that %s creates", who, r.node(owner))
 	// A full queue or a rate limiter refused a request.
 	case signs.throttled:
-		return starvation, fmt.Sprintf("%s is refused for want of room, and undoes what it has", who)
+		return starvation, fmt.Sprintf("%s deletes the terminator because a full queue has refused its request", who)
 	// The router began to delete the terminator before its create was applied.
 	case spinCycle.Early:
 		return retryStorm, fmt.Sprintf("no answer came in time: %s had given %s up and tried again before its create "+
 			"was applied", who, r.term(spinCycle.Term))
 	case signs.failed:
-		return retryStorm, fmt.Sprintf("%s undoes and tries again because a request failed", who)
+		return retryStorm, fmt.Sprintf("%s deletes the terminator and starts over because a request failed", who)
 	// A periodic timer lies between the create and the decision to undo it.
 	case spinCycle.Ticker && signs.createAnswered:
-		return resonance, fmt.Sprintf("a timer of %s comes round when its own write has settled, and begins the next", who)
+		return resonance, fmt.Sprintf("a periodic timer of %s fires after each create, and starts the next cycle", who)
 	case signs.createAnswered:
-		return echo, fmt.Sprintf("%s reacts to the answer to its own write", who)
+		return echo, fmt.Sprintf("%s deletes the terminator because of the answer to its own create", who)
 	}
-	return unfollowed, fmt.Sprintf("%s undoes what it has, and what made it do so could not be followed", who)
+	return unfollowed, fmt.Sprintf("%s deletes the terminator, and Gyre could not trace why", who)
 }

@@ -49,11 +49,11 @@ func TestScripts(t *testing.T) {
 		}
 		names := defaultAlgorithms(plan, "ziti-2.1.0")
 		for name := range strings.SplitSeq(names, ",") {
-			a, ok := model.LookupAlgorithm(name)
+			a, _, ok := model.RunAs(name)
 			if !ok {
-				t.Fatal(name)
+				t.Fatalf("%s: %s is neither an algorithm nor a version", file, name)
 			}
-			out, err := play.Run(plan, play.Options{Algorithm: a, Reconfirm: true})
+			out, err := play.Run(plan, play.Options{Algorithm: a, Set: model.SettingsOf(a.Version), Reconfirm: true})
 			if err != nil {
 				t.Fatal(err)
 			}

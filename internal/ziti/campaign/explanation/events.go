@@ -306,7 +306,10 @@ func (l *eventLog) about(subject verdict.Subject, isAboutRequests bool) *explain
 		}
 	}
 	for _, event := range events {
-		if event.repeats > 0 {
+		switch {
+		case event.repeats > 0 && l.mentions > maxMentions:
+			event.Text += fmt.Sprintf(", at least %d times", event.repeats+1)
+		case event.repeats > 0:
 			event.Text += fmt.Sprintf(", %d times in all", event.repeats+1)
 		}
 		e.Steps = append(e.Steps, event.Step)

@@ -2,8 +2,10 @@ package explanation
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
+	"gyre/checker/verdict"
 	"gyre/internal/ziti/testkit/plantest"
 	"gyre/model"
 	"gyre/sim"
@@ -22,5 +24,8 @@ func TestLogOfEventsEndsWhenMessagesGrowWithoutBound(t *testing.T) {
 	}
 	if log.activity[about] != batch {
 		t.Errorf("it has taken %d events, want only the first %d", log.activity[about], batch)
+	}
+	if steps := log.about(verdict.Subject{}, true).Steps; !strings.HasSuffix(steps[0].Text, ", at least 1000 times") {
+		t.Errorf("an incomplete count is given as %q", steps[0].Text)
 	}
 }

@@ -21,7 +21,7 @@ func contradictionOf(e runreport.Example) *page.Contradiction {
 		Earlier: max(0, len(h.Ops)-operationsShown), Picture: e.Command + " --linear-html porcupine.html",
 	}
 	if e.Report.IllegalLifeCycle {
-		c.Text = "The terminator is deleted more often than the last change or fault that reaches it explains."
+		c.Text = "The terminator is deleted too often: the last change or fault cannot explain all of these deletes."
 	}
 	for i := c.Earlier; i < len(h.Ops); i++ {
 		client, text := h.Describe(i, e.Names)

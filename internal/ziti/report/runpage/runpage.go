@@ -171,7 +171,7 @@ func pageVerdict(o *play.Outcome, v *verdict.Verdict) page.Verdict {
 			Router: v.Subject.Router, Service: v.Subject.Service, Index: v.Subject.Index,
 		})
 		service := o.Names.Name(model.ClassService, uint64(v.Subject.Service))
-		p.TextHasSubject = slices.Contains(strings.Fields(p.Text), service)
+		p.TextHasSubject = slices.Contains(strings.Fields(p.Text), service) || strings.HasPrefix(p.Text, service+":")
 	}
 	if v.Status != verdict.Violated {
 		return p
