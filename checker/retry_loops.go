@@ -192,7 +192,7 @@ func (l *retryLoops) verdict(c *Checker) verdict.Verdict {
 		formatSpan(c.minBackoff()), loop.describeExtent())
 	v.Remark("at most %d requests were expected", c.maxRetries(loop.to.Sub(loop.from)))
 	if l.longest.retries > loop.retries {
-		v.Remark("in the longest such loop, %s again and again, %s", l.longest.describeRequest(c), l.longest.describeExtent())
+		v.Remark("in the worst such loop, %s again and again, %s", l.longest.describeRequest(c), l.longest.describeExtent())
 	}
 	v.Early = v.Early && l.longest.to < c.view.Focus
 	return v

@@ -41,7 +41,7 @@ var titles = map[string]string{
 	"B37": "a router deadlocks when it replaces a terminator",
 	"B38": "a router asks a program whether it still hosts, does not understand its yes, and deletes the terminator",
 	"B39": `a router treats "no leader" as a permanent error, and retries only minutes later`,
-	"B40": "a router creates a terminator before the last policy allows it, is refused, and retries minutes later",
+	"B40": "a router sends a create when one of two required policies exists, is refused, and retries minutes later",
 	"B41": "controllers let a router remove the terminators of another",
 	"B42": "the end of an old connection makes a controller take a router for offline",
 	"B43": "a router that has closed a duplicate connection to a controller never dials that controller again",
@@ -57,7 +57,7 @@ var titles = map[string]string{
 	"B53": "a program is offered only its first ten routers, even if they are offline",
 	"B54": "a program that asks for a second session gets an invalid one",
 	"B55": "an upgraded controller cannot read old sessions, and does not say that they are invalid",
-	"B56": "a router handles a disconnect only after the reconnect, ignores it, and does not create terminators again",
+	"B56": "a router ignores a lost connection to its leader if that is already back, and does not repeat its creates",
 	"B57": "a restarted controller gives routers old policies as if they were current",
 
 	"remove-storm": "a router repeats a refused remove at once",
