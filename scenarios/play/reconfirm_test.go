@@ -62,7 +62,8 @@ func TestForksDivergeAfterLastExternalEvent(t *testing.T) {
 		t.Fatal(err)
 	}
 	v := o.Report.Verdict("converges")
-	if v.Rung != verdict.Statistical || v.Forks != 10 || v.Escaped != 0 || !strings.Contains(v.Text, "fewer than 30% do") {
+	if v.Rung != verdict.Statistical || v.Forks != 10 || v.Escaped != 0 ||
+		!strings.Contains(v.Text, "fewer than 30% would") {
 		t.Errorf("%v %d %d %s", v.Rung, v.Forks, v.Escaped, v.Text)
 	}
 }
