@@ -95,11 +95,10 @@ func TestHostingFindingIsSavedAcceptedAndFixed(t *testing.T) {
 // TestHostingOfRelease tests the registries of OpenZiti's releases like one of your own. They violate only the known
 // properties. The sample has the old release only, which fails soon.
 func TestHostingOfRelease(t *testing.T) {
-	if longtest.On() {
-		// A refused delete is repeated at once (S11), and a refused create in the next round, two to three minutes later.
-		known := []string{"no-storm", "reachable"}
-		gyretest.TestHosting(t, gyretest.Hosting{Release: "ziti-2.1.0", Seeds: 2, Tolerate: known}, releases.New)
-	}
+	longtest.BeforeMerge(t, "it runs the built-in scenarios; ExampleRunHosting runs a sample")
+	// A refused delete is repeated at once (S11), and a refused create in the next round, two to three minutes later.
+	known := []string{"no-storm", "reachable"}
+	gyretest.TestHosting(t, gyretest.Hosting{Release: "ziti-2.1.0", Seeds: 2, Tolerate: known}, releases.New)
 	r, err := gyretest.RunHosting(gyretest.Hosting{Release: "ziti-1.0.0", Budget: 1}, releases.New)
 	if err != nil || r.Finding == nil || r.Finding.Bucket.Property != "no-spin" {
 		t.Errorf("%v: %v", err, r.Finding)

@@ -14,6 +14,7 @@ import (
 	"gyre/internal/campaign/rate"
 	"gyre/internal/campaign/rerun"
 	"gyre/internal/cli"
+	"gyre/internal/testkit/longtest"
 	"gyre/internal/testkit/need"
 )
 
@@ -155,6 +156,7 @@ func TestPValueIsThatOfFishersExactTest(t *testing.T) {
 }
 
 func TestComparisonRarelyErrs(t *testing.T) {
+	longtest.BeforeMerge(t, "it makes ten thousand comparisons")
 	const comparisons = 1000
 	for _, c := range []struct{ change, base, least, most float64 }{ // the last two bound the share of alarms
 		{0.002, 0.002, 0, rate.Significance},

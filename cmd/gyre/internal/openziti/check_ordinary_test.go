@@ -8,11 +8,13 @@ import (
 
 	"gyre/cmd/gyre/internal/cmdtest"
 	"gyre/cmd/gyre/internal/command"
+	"gyre/internal/testkit/longtest"
 )
 
 // TestCheckOrdinary: what people paste from ordinary logs gets an answer with a cause, and no accusation beyond what it
 // proves.
 func TestCheckOrdinary(t *testing.T) {
+	longtest.BeforeMerge(t, "it checks many logs")
 	t.Parallel()
 	var router string
 	for i := range 8 {

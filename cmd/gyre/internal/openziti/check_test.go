@@ -19,6 +19,7 @@ import (
 
 	"gyre/cmd/gyre/internal/cmdtest"
 	"gyre/cmd/gyre/internal/command"
+	"gyre/internal/testkit/longtest"
 	"gyre/internal/ziti/clusterlog/eventlog"
 )
 
@@ -46,6 +47,7 @@ func savedLog(t *testing.T, name string) string {
 // TestCheckBadInput damages a log in many ways. Each damage must be reported, with file and line, and the verdict must
 // stay.
 func TestCheckBadInput(t *testing.T) {
+	longtest.BeforeMerge(t, "it checks many logs")
 	t.Parallel()
 	log := savedLog(t, "twins/events-ctrl1")
 	whole, _, _ := cmdtest.PipedRun(t, log, "check", "-")
@@ -96,6 +98,7 @@ func TestCheckBadInput(t *testing.T) {
 // TestCheckIsInconclusiveIfEventsAreLost: nothing is at rest if events could not be read. The answer says which and
 // why. Other files change nothing.
 func TestCheckIsInconclusiveIfEventsAreLost(t *testing.T) {
+	longtest.BeforeMerge(t, "it checks many logs")
 	t.Parallel()
 	const part = `{"namespace":"entityChange","timestamp":"2026-12-17T06:52:00Z","eventType":"deleted",` + "\n"
 	const refused = `{"level":"error","error":"invalid session","msg":"responded with error","file":"ziti/x.go","time":`

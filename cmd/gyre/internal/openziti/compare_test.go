@@ -35,6 +35,7 @@ func TestCompareFindsAFixAndItsLoss(t *testing.T) {
 }
 
 func TestCompareTriesASettingOnTheNewSide(t *testing.T) {
+	longtest.BeforeMerge(t, "it compares many pairs of slow runs")
 	t.Parallel()
 	args := []string{"compare", "leader-spin", "--seeds", "2", "--set", "latency=2s"}
 	expectOutput(t, args, command.ExitViolated, "new: ziti-2.1.0 with latency=2s", "broken converges 0 2 0 2 2",

@@ -10,6 +10,7 @@ import (
 	"gyre/cmd/gyre/internal/cmdtest"
 	"gyre/cmd/gyre/internal/command"
 	"gyre/internal/finding"
+	"gyre/internal/testkit/longtest"
 	"gyre/internal/ziti/campaign/corpus"
 	"gyre/internal/ziti/campaign/replay"
 	"gyre/internal/ziti/report/fuzzreport"
@@ -69,6 +70,7 @@ func TestFuzzNamesDocumentedBugInEveryReport(t *testing.T) {
 }
 
 func TestFuzzRegressionIsNewUntilAccepted(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs several campaigns")
 	t.Parallel()
 	found := t.TempDir()
 	fuzz := []string{"fuzz", "--scenario", "early-remove", "--bug", "B24", "--seeds", "1..4", "--no-shrink",

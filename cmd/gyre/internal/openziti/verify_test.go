@@ -91,6 +91,7 @@ func TestNoCertificate(t *testing.T) {
 // TestViolationIsExplainedInJSON checks the explanation of a violation. The JSON has all of it; the diagram is printed
 // only on request.
 func TestViolationIsExplainedInJSON(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs a long spin several times")
 	cmdtest.OneGoroutine(t, "it runs one run after the other")
 	out, _, _ := cmdtest.Run(t, "run", "spin-high-latency", "-a", "ziti-1.0.0", "--forks", "3", "--json")
 	var run runreport.RunJSON
@@ -122,6 +123,7 @@ func TestViolationIsExplainedInJSON(t *testing.T) {
 
 // The certificate is for the first run with a livelock, even if runs without one come before it.
 func TestCertificateIsWrittenForALaterRun(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs a spin until its state repeats")
 	t.Parallel()
 	cmdtest.OneGoroutine(t, "it runs one release after the other")
 	path := filepath.Join(t.TempDir(), "spin.cert")

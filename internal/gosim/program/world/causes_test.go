@@ -180,6 +180,7 @@ func lastEvent(t *testing.T, events []*flow.Event, host, text string) *flow.Even
 }
 
 func TestCausesOtherThanRequests(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds a program of its own")
 	_, events := runLogged(t, buildRelay(t), "host back runs ./relay back lines\n"+
 		"host front runs ./relay front lines direct lines\nclient c at 100ms runs ./relay react lines\n"+
 		"1s tell c put 7\n1500ms crash back for=1s\n2s stop c for=1h\nsettle 1s")

@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"gyre/internal/testkit/longtest"
 	"gyre/internal/testkit/programtest"
 )
 
@@ -20,6 +21,7 @@ var recordLinux = flag.Bool("gyre.record", false, "run the toy natively, and wri
 // of the toy, run this test with -gyre.record. The part "family ends" is left out, because its native run depends
 // on the load of the machine.
 func TestSimulatedProgramsPrintWhatLinuxPrinted(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs sixteen programs")
 	dir := programtest.Toy(t)
 	for _, part := range []string{
 		"sockets", "parent", "ondisk", "family talks", "family late", "family shells", "family reaps",

@@ -42,6 +42,7 @@ func guarded(t *testing.T, scenario string, seeds uint64) Config {
 
 // TestBugsThatComeBackAreRegressions brings back each catalogued bug, hidden from attribution.
 func TestBugsThatComeBackAreRegressions(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs a campaign for each bug")
 	bugs := slices.DeleteFunc(model.Catalogue(), func(b model.BugInfo) bool {
 		return !b.HasSwitch(baseline.Newest().Release) || b.Cure || b.Scenario == ""
 	})
@@ -171,6 +172,7 @@ func TestBaselineThatPredatesAScenarioComparesTheOthers(t *testing.T) {
 }
 
 func TestShardsCheckEachFixedScenarioOnce(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs several campaigns")
 	c := guarded(t, "early-remove", 1)
 	c.Scenario = nil
 	fixed := func(shard, shards int) (names []string) {

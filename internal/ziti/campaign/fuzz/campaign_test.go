@@ -81,6 +81,7 @@ func TestResultIsIndependentOfWorkerCount(t *testing.T) {
 
 // TestCanary: a campaign must find the spin of ziti-1.0.0. If it does not, it finds nothing.
 func TestCanary(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs a campaign and shrinks its finding")
 	c := config(t, "ziti-1.0.0", 60)
 	c.Corpus = t.TempDir()
 	var spin *Finding
