@@ -18,8 +18,8 @@ var recordLinux = flag.Bool("gyre.record", false, "run the toy natively, and wri
 
 // The files in testdata/linux hold what the toy printed on a real kernel, so Gyre had no part in them. The native runs
 // wait in real time, which makes the tests in linux_test.go long; the simulated runs alone are quick. After a change
-// of the toy, run this test with -gyre.record. The part "family ends" is left out, because its native run depends
-// on the load of the machine.
+// of the toy, run this test with -gyre.long and -gyre.record. The part "family ends" is left out, because its
+// native run depends on the load of the machine.
 func TestSimulatedProgramsPrintWhatLinuxPrinted(t *testing.T) {
 	longtest.BeforeMerge(t, "it runs sixteen programs")
 	dir := programtest.Toy(t)
