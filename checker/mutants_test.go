@@ -181,7 +181,7 @@ func TestDisputesInRuns(t *testing.T) {
 				}
 			}
 		}},
-		{"starvation", 4, []string{"a full queue has refused", "busy"}, func(p *model.Params) {
+		{"starvation", 4, []string{"refused for overload", "busy"}, func(p *model.Params) {
 			p.RaftWindowMin, p.RaftWindowMax, p.WindowMin, p.RaftSlotAge = 1, 1, p.WindowMax, sim.Minute
 			p.ApplyCost = sim.Millisecond / 2 // the first cycle then shows the refusal itself
 		}, func(m *mutant) {

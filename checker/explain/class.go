@@ -85,7 +85,7 @@ func (r *Recording) classify(spinCycle *cycle) (class, why string) {
 		return twoWriters, fmt.Sprintf("%s deletes the terminators that %s creates", who, r.node(owner))
 	// A full queue or a rate limiter refused a request.
 	case signs.throttled:
-		return starvation, fmt.Sprintf("%s deletes the terminator because a full queue has refused its request", who)
+		return starvation, fmt.Sprintf("%s deletes the terminator after a request was refused for overload", who)
 	// The router began to delete the terminator before its create was applied.
 	case spinCycle.Early:
 		return retryStorm, fmt.Sprintf("no answer came in time: %s had given %s up and tried again before its create "+

@@ -161,7 +161,7 @@ func describeRefusal(why model.Code) string {
 	case model.ReadOnly:
 		return ", because the cluster is read-only"
 	case model.Leaderless:
-		return ", because there is no leader"
+		return ", because that controller knows no leader"
 	case model.InvalidService:
 		return ", because that controller knows no such service for this router"
 	case model.AccessDenied:
