@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"gyre/checker/linear"
+	"gyre/checker/verdict"
 	"gyre/model"
 	"gyre/scenarios"
 	"gyre/scenarios/corpusfile"
@@ -58,7 +59,7 @@ func (c *changes) compareGolden(t *testing.T, file string, every int, compute go
 // A result of goldenRun has the digest, the number of events, hashes, and the violations with their evidence.
 var (
 	goldenRunResult = regexp.MustCompile(`^[0-9a-f]{16} (\d+)(?: \w+:[0-9a-f]{8})+ ?(.*)$`)
-	goldenEvidence  = regexp.MustCompile(`/\S+`)
+	goldenEvidence  = regexp.MustCompile(`/\S+| ?\S+\?`)
 )
 
 // parseGoldenRun parses a result of goldenRun. Other results have no verdict.
@@ -67,7 +68,7 @@ func parseGoldenRun(text string) result {
 	if match == nil {
 		return result{text: text}
 	}
-	return result{text: text, events: match[1], verdict: goldenEvidence.ReplaceAllString(match[2], "")}
+	return result{text: text, events: match[1], verdict: strings.TrimSpace(goldenEvidence.ReplaceAllString(match[2], ""))}
 }
 
 // eachGolden calls compute for one in so many lines "INPUT => RESULT" of a file, and for fewer under the race detector.
@@ -210,8 +211,8 @@ func goldenOptions(words []string) (*plan.Plan, play.Options, error) {
 	return p, o, err
 }
 
-// goldenRun returns the complete result of a small run: the digest, the fingerprints of the state, every verdict with
-// its evidence and explanation, the outages, the gauges and the recorded histories. The runs in testdata/runs.txt were
+// goldenRun returns the complete result of a small run: the digest, the fingerprints of the state, the verdicts with
+// their evidence, times and causes, the gauges and the recorded histories. The runs in testdata/runs.txt were
 // chosen so that together they reach as much of the model and the checker as possible in little time.
 //
 // Each line of that file is "SCENARIO ALGORITHM MODE [SETTING...] => RESULT". To add a run, write the left side above
@@ -248,10 +249,14 @@ func goldenRun(t *testing.T, words []string, n sim.Seed) string {
 	return r.text(t)
 }
 
-// addOutcome adds the report and everything that is derived from it, followed by the violations in plain text.
+// addOutcome adds the numbers of the report, and then the verdicts that are violated or unknown, in plain text. It
+// leaves out all sentences, so that rewording one changes no line.
 func (r *goldenResult) addOutcome(o *play.Outcome) {
-	took, rested := o.Report.Took()
-	r.addHash("report", o.Report, took, rested, o.Report.Judged(), o.Reading, o.Virtual, len(o.Skipped), len(o.Idle))
+	p := &o.Report
+	took, rested := p.Took()
+	r.addHash("counts", []uint64{p.Creates, p.Deletes, p.NoOps, p.Needed, p.Causes, p.Requests, p.Churn, p.Waste},
+		p.Worst, p.WorstOps, p.Dropped, p.Dark, p.Exempt, p.Quiet, p.Reaction.Length, p.Bound.Length, took, rested,
+		p.Judged(), o.Reading, o.Virtual, len(o.Skipped), len(o.Idle))
 	if o.Recorder != nil {
 		blind, undecided := o.Recorder.Check(linear.Blind, 2000)
 		ordered, undecidedOrdered := o.Recorder.Check(linear.Ordered, 2000)
@@ -266,17 +271,17 @@ func (r *goldenResult) addOutcome(o *play.Outcome) {
 		return
 	}
 	e := o.Explain()
-	var texts, violated []string
-	for i := range e.Report.Verdicts {
-		v := &e.Report.Verdicts[i]
-		texts = append(texts, play.Summary(e.Outcome, v.Property), v.Sentence().Brief())
-		if v.Dispute != nil {
-			texts = append(append(texts, v.Dispute.Mermaid()), v.Dispute.Words(o.Names)...)
-		}
-		if slices.Contains(e.Violated(), v.Property) {
-			violated = append(violated, v.Property+"/"+v.Rung.String())
+	var causes []any
+	var verdicts []string
+	for _, v := range e.Report.Verdicts {
+		switch {
+		case slices.Contains(e.Violated(), v.Property):
+			causes = append(causes, v.Subject, v.Period, v.Creates, v.Deletes, len(v.Chain))
+			verdicts = append(verdicts, fmt.Sprintf("%s/%s@%ds", v.Property, v.Rung, v.At/sim.Time(sim.Second)))
+		case v.Status == verdict.Unknown:
+			verdicts = append(verdicts, v.Property+"?")
 		}
 	}
-	r.addHash("causes", e.Report.Verdicts, e.Buckets, e.Digest, texts, play.Outages(o))
-	r.parts = append(r.parts, violated...)
+	r.addHash("causes", e.Buckets, e.Digest, causes)
+	r.parts = append(r.parts, verdicts...)
 }
