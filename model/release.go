@@ -57,7 +57,7 @@ func Algorithms() []Algorithm {
 			Source: "v1.0.0, parent of 4085c3200 (2024-04): router/xgress_edge_tunnel, router/state, " +
 				"controller/handler_edge_ctrl",
 			Belief: "a session has ended everywhere if one controller does not know it",
-			Known: "Terminators spin (ziti#1936), because one controller does not know a session that another has issued. " +
+			Known: "Terminators spin (ziti#2121), because one controller does not know a session that another has issued. " +
 				"Routers also listen twice for a service, and give up hosting after 15 minutes.",
 		},
 		{

@@ -322,3 +322,35 @@ func SurplusBugs(version string) []Bug {
 	}
 	return versionsContaining(version).SurplusBugs()
 }
+
+// FullName returns the name by which a user chooses the algorithm: that of its model, such as ziti-1.1.8, or its
+// version and any switches that the version lacks, such as 1.2.2 or 2.0.3+B24. It reads only Name and Version.
+// ByFullName is its inverse.
+func (a Algorithm) FullName() string {
+	if a.Version == "" {
+		return a.Name
+	}
+	named, _ := LookupAlgorithm(a.Name)
+	released, _, _ := ForVersion(a.Version)
+	added, _ := named.WithSwitches(named.Switches().Minus(released.Switches())) // Turning switches off cannot fail.
+	return strings.TrimPrefix(a.Version, "v") + strings.TrimPrefix(added.Name, algorithmOf(added.Release).Name)
+}
+
+// ByFullName returns the model or the version of OpenZiti that has the given FullName.
+func ByFullName(name string) (Algorithm, bool) {
+	if a, ok := LookupAlgorithm(name); ok {
+		return a, true
+	}
+	for i := range len(name) + 1 {
+		if i < len(name) && name[i] != '+' && name[i] != '-' {
+			continue
+		}
+		released, _, isVersion := ForVersion(name[:i])
+		added, hasSwitches := LookupAlgorithm(algorithmOf(released.Release).Name + name[i:])
+		if isVersion && hasSwitches && added.Release == released.Release {
+			a, err := released.WithSwitches(released.Switches().Union(added.Switches()))
+			return a, err == nil
+		}
+	}
+	return Algorithm{}, false
+}

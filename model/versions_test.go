@@ -91,3 +91,20 @@ func TestForVersion(t *testing.T) {
 		}
 	}
 }
+
+func TestFullNameIsWhatTheUserHasWritten(t *testing.T) {
+	names := []string{"reference-sync", "ziti-1.1.8", "ziti-1.4.0-pre", "2.0.3+B24", "2.0.3-S11", "2.1.0-pre1+B24-S03"}
+	for _, v := range AllVersions() {
+		names = append(names, v.First[1:], v.Last[1:])
+	}
+	for _, name := range names {
+		if a, ok := ByFullName(name); !ok || a.FullName() != name {
+			t.Errorf("ByFullName(%q) = %q, %t", name, a.FullName(), ok)
+		}
+	}
+	for _, name := range []string{"", "+B24", "1.2.2-S11", "1.4.0-pre+x", "2.0.3+"} {
+		if a, ok := ByFullName(name); ok {
+			t.Errorf("ByFullName(%q) = %q", name, a.FullName())
+		}
+	}
+}

@@ -23,38 +23,53 @@ import (
 
 // neverSpins is the property that Gyre began with: however many controllers there are, however slow their links, and
 // however often a service or the leader changes, no terminator is created and deleted over and over.
-func neverSpins(algorithm model.Algorithm) func(*rapid.T) {
+func neverSpins(algorithm model.Algorithm, draw func(*rapid.T) *plan.Plan) func(*rapid.T) {
 	return func(t *rapid.T) {
-		text := fmt.Sprintf("cluster controllers=%d routers=2\nservice web on routers\nseed %d\nset latency=%dms\n",
-			rapid.SampledFrom([]int{2, 3, 5}).Draw(t, "controllers"), rapid.Uint16().Draw(t, "seed"),
-			rapid.IntRange(5, 300).Draw(t, "latency"))
-		step := rapid.SampledFrom([]string{"touch web", "transfer follower", "restart rtr1", "restart leader"})
-		second := 60
-		for _, directive := range rapid.SliceOfN(step, 1, 8).Draw(t, "steps") {
-			second += rapid.IntRange(1, 30).Draw(t, "pause")
-			text += fmt.Sprintf("%ds %s\n", second, directive)
+		p := draw(t)
+		if p.Plays(algorithm) != nil {
+			t.Skip("the algorithm cannot run this scenario")
 		}
-		p, err := plan.Parse("rapid", text+"settle 45m")
+		o, err := play.Run(p, play.Options{Algorithm: algorithm, NoDigest: true, Lean: true, Hush: true, StopAt: "no-spin"})
 		if err != nil {
 			t.Fatal(err)
 		}
-		o, err := play.Run(p, play.Options{Algorithm: algorithm, NoDigest: true, Lean: true, Hush: true})
-		if err != nil {
-			t.Fatal(err)
-		}
-		if trial.StatusOf(o, "no-spin") != trial.Holds || o.Report.IllegalLifeCycle {
+		if status := trial.StatusOf(o, "no-spin"); status == trial.Violated {
+			t.Fatalf("no-spin: %s\n%s", o.Why("no-spin"), p)
+		} else if status != trial.Holds || o.Report.IllegalLifeCycle {
 			t.Fatalf("no-spin: %s\nlinearizable: %s\n%s", o.Why("no-spin"), o.Why("linearizable"), p)
 		}
 	}
 }
 
-func TestRapidOnlyAnOldReleaseSpins(t *testing.T) {
-	plantest.Few(t, longtest.Or(30, 1000))
-	planted.FixSeed(t)
-	for _, name := range []string{"ziti-2.1.0", "reference"} {
-		rapid.Check(t, neverSpins(plantest.Algorithm(t, name)))
+// drawChanges draws a cluster, its latency, and some edits, restarts and changes of the leader.
+func drawChanges(t *rapid.T) *plan.Plan {
+	text := fmt.Sprintf("cluster controllers=%d routers=2\nservice web on routers\nseed %d\nset latency=%dms\n",
+		rapid.SampledFrom([]int{2, 3, 5}).Draw(t, "controllers"), rapid.Uint16().Draw(t, "seed"),
+		rapid.IntRange(5, 300).Draw(t, "latency"))
+	step := rapid.SampledFrom([]string{"touch web", "transfer follower", "restart rtr1", "restart leader"})
+	second := 60
+	for _, directive := range rapid.SliceOfN(step, 1, 8).Draw(t, "steps") {
+		second += rapid.IntRange(1, 30).Draw(t, "pause")
+		text += fmt.Sprintf("%ds %s\n", second, directive)
 	}
-	planted.Found(t, "the spin of ziti-1.0.0", neverSpins(plantest.Algorithm(t, "ziti-1.0.0")))
+	p, err := plan.Parse("rapid", text+"settle 45m")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return p
+}
+
+// TestRapidOnlyAnOldReleaseSpins checks neverSpins. With -gyre.algorithm=1.2.2 it fails, and shows the spin.
+func TestRapidOnlyAnOldReleaseSpins(t *testing.T) {
+	plantest.Few(t, longtest.Or(100, 1000))
+	if a, ok := chosenAlgorithm(t); ok {
+		checkNeverSpins(t, a, drawChanges)
+		return
+	}
+	for _, name := range []string{"ziti-2.1.0", "reference"} {
+		checkNeverSpins(t, plantest.Algorithm(t, name), drawChanges)
+	}
+	planted.Found(t, "the spin of ziti-1.0.0", neverSpins(plantest.Algorithm(t, "ziti-1.0.0"), drawChanges))
 }
 
 // A rapidSource lets rapid make the choices of a drill, so that it can shrink them.
@@ -101,8 +116,12 @@ func TestRapidRepeatedDrills(t *testing.T) {
 }
 
 func checkDrills(t *testing.T, draw func(drill.Source) *drill.Drill) {
-	planted.FixSeed(t)
 	release := plantest.Algorithm(t, "ziti-2.1.0")
+	if a, ok := chosenAlgorithm(t); ok && a.Name != release.Name { // The limits of a drill fit only the newest release.
+		checkNeverSpins(t, a, func(t *rapid.T) *plan.Plan { return draw(rapidSource{t}).Plan })
+		return
+	}
+	planted.FixSeed(t)
 	checked := map[string]*drill.Failure{} // Most attempts at shrinking give a scenario that has run before.
 	planted.NoFailFile(t)
 	var smallest *drill.Drill // rapid runs that last

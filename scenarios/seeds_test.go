@@ -10,7 +10,6 @@ import (
 
 	"gyre/internal/campaign"
 	"gyre/internal/cli"
-	"gyre/internal/finding"
 	"gyre/internal/ziti/campaign/baseline"
 	"gyre/internal/ziti/campaign/corpus"
 	"gyre/internal/ziti/campaign/explanation"
@@ -27,6 +26,7 @@ const corpusDir = "../" + corpus.Dir
 var (
 	firstSeed = flag.String("gyre.seed", "", "first seed of TestSeeds: decimal, 0x hex or a commit hash")
 	seedCount = flag.Uint64("gyre.seeds", 0, "how many seeds TestSeeds runs (0: one with -gyre.seed, or else a sample)")
+	chosen    = flag.String("gyre.algorithm", "", "version of OpenZiti, as in 1.2.2, for TestSeeds and the rapid tests")
 	saveTo    = flag.String("gyre.corpus", corpusDir, "directory in which failures are saved as regression tests")
 )
 
@@ -48,10 +48,15 @@ const sampleSeeds = 32
 //	go test ./scenarios -run TestSeeds                                # a sample
 //	go test ./scenarios -run TestSeeds -gyre.seed=47                  # one seed
 //	go test ./scenarios -run TestSeeds -gyre.seed=1 -gyre.seeds=2000  # a range, and all fixed scenarios
+//	go test ./scenarios -run TestSeeds -gyre.algorithm=1.2.2          # another version
 //
 // The sample spends most of its time on the drills and the other fixed scenarios of the baseline, which catch far more
 // mistakes in a second than generated scenarios do. It ends at the first failure.
 func TestSeeds(t *testing.T) {
+	if a, ok := chosenAlgorithm(t); ok {
+		searchVersion(t, a)
+		return
+	}
 	b, err := baseline.Read(filepath.Join(corpusDir, baseline.FileName))
 	if err != nil {
 		t.Fatal(err)
@@ -75,8 +80,9 @@ func TestSeeds(t *testing.T) {
 	if r == nil {
 		return
 	}
-	t.Logf("%s of fixed scenarios, %s: %s", cli.Plural(r.Baseline.Runs, "run"), cli.Plural(int(r.Seeds), "seed"),
-		finding.Count(r.Verdict.Findings))
+	t.Logf("ran %s, %s and %s of the baseline's scenarios", cli.Plural(int(r.Seeds), "seed"),
+		cli.Plural(len(r.Tests), "regression test"), cli.Plural(r.Baseline.Runs, "run"))
+	t.Logf("documented bugs excuse %s", cli.Plural(int(r.Excused), "seed"))
 	t.Logf("porcupine has checked %s", cli.Plural(int(r.Porcupine), "passing run"))
 	if failures := r.Failures(); len(failures) > 0 {
 		reportFailures(t, failures...)
@@ -103,6 +109,11 @@ func reportFailures(t *testing.T, failures ...*explanation.Failure) {
 		t.Log("saved " + f.File)
 	}
 	guilty.InTest(t, failures)
+	t.Error(describeFailures(failures...))
+}
+
+func describeFailures(failures ...*explanation.Failure) string {
 	const goTestIndent = 8
-	t.Error("\n" + strings.TrimSpace(explanation.Text(explanation.Group(failures), cli.PageWidth-goTestIndent, false, false)))
+	text := explanation.Text(explanation.Group(failures), cli.PageWidth-goTestIndent, false, false)
+	return "\n" + strings.TrimSpace(text)
 }

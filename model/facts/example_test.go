@@ -6,7 +6,7 @@ import (
 	"gyre/model/facts"
 )
 
-// A fact knows which versions have a bug. B01 is the spin of ziti#1936.
+// A fact knows which versions have a bug. B01 is the spin of ziti#2121.
 func Example() {
 	spin := facts.Of("B01")
 	fmt.Println(spin.Issue)
@@ -14,7 +14,7 @@ func Example() {
 		fmt.Println(version, spin.Has(version))
 	}
 	// Output:
-	// ziti#1936
+	// ziti#2121, ziti#1936
 	// v1.0.0 true
 	// v1.4.0 false
 }

@@ -7,7 +7,7 @@ package facts
 func All() []Fact {
 	return []Fact{
 		{
-			ID: "B01", In: "ziti", Issue: "ziti#1936", Evidence: "commit", Open: false,
+			ID: "B01", In: "ziti", Issue: "ziti#2121, ziti#1936", Evidence: "commit", Open: false,
 			Ranges: []Range{{"", "v1.2.2"}},
 			Fixed:  []string{"v1.3.0"},
 			Partly: "Fixed earlier for services of programs in v1.1.0, for " +

@@ -30,6 +30,7 @@ type Entry struct {
 	Name      string // of the file, without directory and extension
 	Version   int    // of the format
 	Algorithm string // release or variant, as in ziti-2.1.0+B24
+	OpenZiti  string // the version that Algorithm has run as, such as v1.2.2; empty if the user has named a model
 	Bugs      string // bugs of the algorithm, separated by commas, for people; empty is none
 	Seed      string // as in the scenario
 	Property  string // the violated property, or Fault
@@ -81,10 +82,14 @@ func New(outcome *play.Outcome, bucket verdict.Bucket, howFound string) (*Entry,
 	}
 	p := outcome.Plan.Clone()
 	p.Seed, p.Expect = outcome.Seed, nil
+	// The settings of a version must not follow the scenario into other versions.
+	p.Settings = slices.DeleteFunc(p.Settings, func(s plan.Setting) bool {
+		return slices.Contains(model.SettingsOf(outcome.Algorithm.Version), s.Name+"="+s.Value)
+	})
 	e := &Entry{
 		Name: p.Name, Version: Version, Algorithm: bucket.Algorithm, Seed: outcome.Seed.String(), Property: bucket.Property,
 		Rung: bucket.Rung, Class: bucket.Class, Digest: outcome.Digest, Found: oneLine(howFound),
-		Why: oneLine(explained.Why(bucket.Property)), Plan: p,
+		Why: oneLine(explained.Why(bucket.Property)), Plan: p, OpenZiti: outcome.Algorithm.Version,
 	}
 	if a, err := plan.Algorithm(bucket.Algorithm); err == nil {
 		e.Bugs = a.Switches().OfKind(model.KnownBug, model.UpstreamFix).String()
@@ -100,6 +105,18 @@ func New(outcome *play.Outcome, bucket verdict.Bucket, howFound string) (*Entry,
 
 func oneLine(text string) string { return strings.Join(strings.Fields(text), " ") }
 
+// SavedFor returns the model or the version of OpenZiti that the entry was saved for.
+func (e *Entry) SavedFor() (model.Algorithm, error) {
+	a, err := plan.Algorithm(e.Algorithm)
+	a.Version = e.OpenZiti
+	return a, err
+}
+
+// Label returns the name of that model or version, as the flag --algorithm takes it.
+func (e *Entry) Label() string {
+	return model.Algorithm{Name: e.Algorithm, Version: e.OpenZiti}.FullName()
+}
+
 // Bucket returns the bucket the entry was saved for.
 func (e *Entry) Bucket() verdict.Bucket {
 	return verdict.Bucket{Property: e.Property, Rung: e.Rung, Class: e.Class, Algorithm: e.Algorithm}
@@ -112,7 +129,7 @@ func (e *Entry) Size() (directives, bytes int) { return len(e.Plan.Steps), len(e
 // FileName returns a name for the entry's file: the algorithm, the property, what, and n if it is not the first file
 // with that name.
 func (e *Entry) FileName(what string, n int) string {
-	words := []string{e.Algorithm, e.Property}
+	words := []string{e.Label(), e.Property}
 	what = slug(what)
 	if what != "" {
 		words = append(words, what)
@@ -152,6 +169,9 @@ func (e *Entry) String() string {
 	if e.IsTest() {
 		fmt.Fprintf(&b, "%-*s%s\n", keyWidth, kindKey, kindTest)
 	}
+	if e.OpenZiti != "" {
+		fmt.Fprintf(&b, "%-*s%s\n", keyWidth, versionKey, strings.TrimPrefix(e.OpenZiti, "v"))
+	}
 	for _, f := range e.headerFields() {
 		lines := wrap.Words(*f.value, textMax-keyWidth)
 		if !f.multiline {
@@ -179,9 +199,10 @@ func (e *Entry) String() string {
 }
 
 const (
-	digestKey = "digest"
-	kindKey   = "kind"
-	kindTest  = "regression test"
+	digestKey  = "digest"
+	versionKey = "version"
+	kindKey    = "kind"
+	kindTest   = "regression test"
 )
 
 // field is a key of the header with a text as its value.
@@ -226,7 +247,7 @@ type Replayed struct {
 // whether the saved property is still violated. An error means that the scenario cannot be run.
 func (e *Entry) Replay(options play.Options) (*Replayed, error) {
 	if unset := options.Algorithm.Release == 0; unset {
-		a, err := plan.Algorithm(e.Algorithm)
+		a, err := e.SavedFor()
 		if err != nil {
 			return nil, err
 		}

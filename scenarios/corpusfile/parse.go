@@ -10,6 +10,7 @@ import (
 
 	"gyre/checker"
 	"gyre/checker/verdict"
+	"gyre/model"
 	"gyre/scenarios/plan"
 )
 
@@ -183,6 +184,9 @@ func (r *entryReader) readHeader() error {
 	if err := r.readKind(); err != nil {
 		return err
 	}
+	if err := r.readVersion(); err != nil {
+		return err
+	}
 	lastLine := map[string]int{} // of each field
 	for _, f := range r.entry.headerFields() {
 		if err := r.readField(f.key, f.value, f.multiline); err != nil {
@@ -217,6 +221,26 @@ func (r *entryReader) readKind() error {
 	}
 	r.firstLine++ // The other fields are one line further down than in a recording.
 	return err
+}
+
+// readVersion reads the line that names a version of OpenZiti, if the file has one.
+func (r *entryReader) readVersion() error {
+	r.readNotesInHeader()
+	if r.next == len(r.lines) || !strings.HasPrefix(r.lines[r.next], versionKey) {
+		return nil
+	}
+	const multiline = false
+	version := ""
+	if err := r.readField(versionKey, &version, multiline); err != nil {
+		return err
+	}
+	a, _, ok := model.ForVersion(version)
+	if !ok {
+		return r.errorf(r.next-1, "version: %q is no version of OpenZiti (write it as in 1.2.2)", version)
+	}
+	r.entry.OpenZiti = a.Version
+	r.firstLine++ // The other fields are one line further down.
+	return nil
 }
 
 // readDigest reads the line with the hash of the recorded run, which has 16 hexadecimal digits.
@@ -356,8 +380,13 @@ func (r *entryReader) readTrace() error {
 func (r *entryReader) validateHeader() error {
 	e := r.entry
 	const algorithmLine, seedLine, propertyLine, rungLine = 1, 3, 4, 5 // the order of the fields is fixed
-	if _, err := plan.Algorithm(e.Algorithm); err != nil {
+	a, err := e.SavedFor()
+	if err != nil {
 		return r.errorf(r.firstLine+algorithmLine, "algorithm: %v", err)
+	}
+	if version, _, ok := model.ForVersion(e.OpenZiti); ok && version.Release != a.Release {
+		return r.errorf(r.firstLine, "version: %s does not run %s (gyre run FILE -a VERSION tries another version)",
+			e.Algorithm, e.OpenZiti)
 	}
 	if seed := e.Plan.Seed.String(); e.Seed != seed {
 		return r.errorf(r.firstLine+seedLine, "seed: it says %s, and its plan %s", e.Seed, seed)

@@ -21,7 +21,7 @@ func recipes() []episode {
 }
 
 // spinRecipe returns a directive that breaks a control channel, so that the router reconnects and asks the controller
-// about sessions that it never knew. That made routers create and delete terminators over and over (ziti#1936).
+// about sessions that it never knew. That made routers create and delete terminators over and over (ziti#2121).
 func spinRecipe(g *generator) *draft {
 	router, ctl := g.pickRouter(), g.pickController()
 	at := g.pickTime(0)

@@ -9,6 +9,17 @@ import (
 	"gyre/sim"
 )
 
+// UntilVerdict returns p if its settle phase is long enough for every property to get a verdict in every release, and
+// otherwise a copy in which it is. A shrunk scenario often ends before another release has done anything.
+func UntilVerdict(p *plan.Plan) *plan.Plan {
+	needed := settleDuration(p, anyRelease)
+	if p.Settle < needed {
+		p = p.Clone()
+		p.Settle = needed
+	}
+	return p
+}
+
 // settleDuration returns how long the settle phase (the fault-free end of a run) must be for every property to get a
 // verdict. The operator may go on retrying for a while, and after that the cluster gets the time that the checker
 // allows it for converging. release is the one that will run the scenario, or anyRelease.

@@ -66,6 +66,10 @@ func (p *parser) reportUnknownVerb(verb string) {
 			verbs = append(verbs, d.Verb)
 		}
 	}
+	if len(p.errs) > 0 { // The list takes seven lines of a terminal.
+		p.errorf(verb, "unknown directive (see gyre list faults)")
+		return
+	}
 	p.errorf(verb, "unknown directive (have %s)", strings.Join(verbs, ", "))
 }
 

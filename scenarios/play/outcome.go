@@ -12,6 +12,7 @@ import (
 
 // Options say how a scenario is run.
 type Options struct {
+	// Algorithm is a model or a version of OpenZiti. The settings of a version apply before those of the scenario.
 	Algorithm model.Algorithm
 	Seed      *sim.Seed // instead of the scenario's
 	Set       []string  // name=value, applied after the scenario's settings

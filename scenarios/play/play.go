@@ -27,6 +27,9 @@ import (
 // all outcomes. An error means that the options are invalid, or name a schedule that does not fit this run.
 func Run(p *plan.Plan, options Options) (*Outcome, error) {
 	params := options.Algorithm.Release.Params()
+	if err := setParams(&params, model.SettingsOf(options.Algorithm.Version)); err != nil {
+		return nil, err
+	}
 	if err := overrideParams(&params, p, options.Set); err != nil {
 		return nil, err
 	}
@@ -60,6 +63,10 @@ func overrideParams(params *model.Params, p *plan.Plan, set []string) error {
 			return fmt.Errorf("%s: set: %w", p.Name, err)
 		}
 	}
+	return setParams(params, set)
+}
+
+func setParams(params *model.Params, set []string) error {
 	for _, s := range set {
 		name, value, ok := strings.Cut(s, "=")
 		if !ok {

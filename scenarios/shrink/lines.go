@@ -2,8 +2,10 @@ package shrink
 
 import (
 	"slices"
+	"strings"
 
 	"gyre/harness"
+	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/sim"
 )
@@ -131,4 +133,25 @@ func (s *shrinker) shrinkSeed() {
 			return
 		}
 	}
+}
+
+// keepsVersion reports whether a candidate still runs the version of OpenZiti that the options name, as they configure
+// it. For example, 1.2.2 with ha=1 has another tunneler than without.
+func (s *shrinker) keepsVersion(p *plan.Plan) bool {
+	version := s.runOptions.Algorithm.Version
+	if version == "" {
+		return true
+	}
+	values := map[string]string{}
+	for _, set := range model.SettingsOf(version) {
+		name, value, _ := strings.Cut(set, "=")
+		values[name] = value
+	}
+	for _, set := range p.Settings {
+		values[set.Name] = set.Value
+	}
+	return !slices.ContainsFunc(s.Best.Settings, func(old plan.Setting) bool {
+		isChosen := func(set string) bool { return strings.HasPrefix(set, old.Name+"=") }
+		return slices.ContainsFunc(s.options.Options.Set, isChosen) && values[old.Name] != old.Value
+	})
 }

@@ -189,7 +189,7 @@ const eventSlack = 5_000
 // run.
 func (s *shrinker) stillFails(p *plan.Plan) (*plan.Plan, bool) {
 	parsed, err := plan.Parse(p.Name, p.String())
-	if err != nil {
+	if err != nil || !s.keepsVersion(parsed) {
 		return nil, false
 	}
 	runOptions := s.candidateOptions()

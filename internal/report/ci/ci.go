@@ -100,6 +100,9 @@ func (c *Case) Name() string {
 
 // Report is the result of a command.
 type Report struct {
+	// Tolerates is set if the command reports a violation that need not fail it. Its summary gets no green mark.
+	Tolerates bool
+
 	Tool    string      // name of the command: gyre fuzz
 	Version string      // of Gyre
 	Command string      // the command line

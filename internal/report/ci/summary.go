@@ -51,6 +51,8 @@ func Summary(r *Report) string {
 	mark := "✅"
 	if r.Failed() {
 		mark = "❌"
+	} else if r.Tolerates {
+		mark = "⚠️"
 	}
 	if r.Night != nil {
 		w.add(r.Night.Markdown() + "### Details\n\n")

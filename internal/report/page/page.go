@@ -39,6 +39,7 @@ type Run struct {
 	Playback *recording.Run
 
 	Remarks       []string       // sentences that follow the first verdict
+	Rates         [][]string     // a table that follows them, with its headings first; may be nil
 	Contradiction *Contradiction // nil if the run has none
 }
 

@@ -128,3 +128,10 @@ func (v *recordingTB) Fatal(args ...any)                 { v.Error(args...) }
 func (v *recordingTB) FailNow()                          { v.Fail() }
 func (v *recordingTB) Fail()                             { v.failed = true }
 func (v *recordingTB) Failed() bool                      { return v.failed }
+
+// Check is rapid.Check for a test that describes a failure itself. It returns what rapid would have printed.
+func Check(property func(*rapid.T)) (text string, failed bool) {
+	var result recordingTB
+	rapid.Check(&result, property)
+	return result.text, result.failed
+}

@@ -48,7 +48,7 @@ type setup struct {
 	seed     sim.Seed
 	release  model.Release
 	plan     *plan.Plan
-	version  string // matters only beside other versions
+	version  string // its settings; its name matters only beside other versions
 	set      string
 	surplus  string // the bugs that Supposed.SurplusFixed removes
 	cures    model.Cures
@@ -136,6 +136,7 @@ func newEntry(p *plan.Plan, o play.Options) (e *entry, ok bool) {
 		shuffle: o.Shuffle, noDigest: o.NoDigest, lean: o.Lean, untilRest: o.UntilRest || o.Hush, hush: o.Hush,
 	}
 	s.supposed.Version, s.supposed.Races, s.supposed.Bugs = "", model.Switches{}, 0
+	s.version = strings.Join(model.SettingsOf(o.Algorithm.Version, o.Set...), " ")
 	if p.NamesVersions() {
 		s.version = o.Algorithm.Version
 	}

@@ -7,7 +7,7 @@
 //
 // Until ziti-1.1.8 every terminator belongs to an edge session, which only the controller that created it knows. If any
 // other controller says that it does not know the session, the router removes the terminator and creates it anew. This
-// is the spin of ziti#1936 (B01).
+// is the spin of ziti#2121 (B01).
 //
 // Files: profile.go what differs between the releases, registry.go state and interface, establish.go creating,
 // remove.go closing and removing, session.go edge sessions, reconnect.go what happens when a controller connects,

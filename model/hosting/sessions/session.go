@@ -81,7 +81,7 @@ func (r *registry) addSessionListener(token model.Token, t *term) onClose {
 		return onClose{kind: nothing}
 	case r.recentlyRemoved(token):
 		// The session is remembered as ended, so the re-creation starts at once. The answer to that create may name the same
-		// session, and so on: this is the endless loop of ziti#1936 (bug B01).
+		// session, and so on: this is the endless loop of ziti#2121 (bug B01).
 		r.env.Note(model.Msg{Kind: model.NoteSession, Token: token, Term: t.id, Code: model.WhySession})
 		r.spawn(r.newFiber(removeThenContinue, t))
 		return onClose{kind: nothing}

@@ -9,6 +9,7 @@ import (
 	"gyre/internal/textfile"
 	"gyre/internal/ziti/report/runreport"
 	"gyre/model"
+	"gyre/scenarios/generate"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 )
@@ -23,7 +24,18 @@ func (s *Scenario) chooseRuns(cmd *cobra.Command, o *Overrides) ([]play.Options,
 			o.algorithm = s.impliedAlgorithms(o.algorithm)
 		}
 	}
-	return o.runOptions(cmd)
+	runs, err := o.runOptions(cmd)
+	s.allowVerdict(runs)
+	return runs, err
+}
+
+// allowVerdict lengthens a saved or shrunk scenario if it is to run in another version than its own. It ends as soon as
+// its own version has failed, and another may not even have created a terminator by then.
+func (s *Scenario) allowVerdict(runs []play.Options) {
+	isOther := func(o play.Options) bool { return o.Algorithm.FullName() != s.savedFor }
+	if s.savedFor != "" && slices.ContainsFunc(runs, isOther) {
+		s.plan = generate.UntilVerdict(s.plan)
+	}
 }
 
 // impliedAlgorithms returns the releases in which to run the scenario if the user has chosen none. It returns fallback
@@ -31,9 +43,11 @@ func (s *Scenario) chooseRuns(cmd *cobra.Command, o *Overrides) ([]play.Options,
 func (s *Scenario) impliedAlgorithms(fallback string) string {
 	// A failure that was saved for a variant (a release with extra bugs or fixes, such as ziti-2.1.0+B24) occurs in no
 	// plain release, so run that variant. A regression test is about one release, too.
-	isSavedFailure := s.recorded != ""
-	isItsRelease := func(a model.Algorithm) bool { return a.Name == s.release }
-	if s.test != nil || isSavedFailure && !slices.ContainsFunc(model.Algorithms(), isItsRelease) {
+	saved, _ := model.ByFullName(s.release)
+	released, _, _ := model.ForVersion(saved.Version)
+	isItsRelease := func(a model.Algorithm) bool { return a.Name == saved.Name }
+	isVariant := !slices.ContainsFunc(append(model.Algorithms(), released), isItsRelease)
+	if s.test != nil || s.recorded != "" && isVariant {
 		return s.release
 	}
 	return defaultAlgorithms(s.plan, fallback)

@@ -138,7 +138,7 @@ func (f *FuzzFlags) loadScenarioAndAlgorithms(c *fuzz.Config) (err error) {
 }
 
 // resolveSettings stores in c the settings of the model that the campaign runs with. An OpenZiti version in --algorithm
-// stands for an algorithm plus some settings, so these are stored too, in place of the version.
+// stands for an algorithm plus some settings, which replace those of generated scenarios.
 func (f *FuzzFlags) resolveSettings(cmd *cobra.Command, c *fuzz.Config) (err error) {
 	if err := checkSettings(f.set); err != nil {
 		return err
@@ -149,7 +149,6 @@ func (f *FuzzFlags) resolveSettings(cmd *cobra.Command, c *fuzz.Config) (err err
 	var names []string
 	for i := range c.Algorithms {
 		names = append(names, c.Algorithms[i].Name)
-		c.Algorithms[i].Version = ""
 	}
 	if !cmd.Flags().Changed("algorithm") || f.algorithm == "all" {
 		return nil

@@ -2,6 +2,7 @@ package openziti
 
 import (
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -80,16 +81,44 @@ func parseScenario(file scenarios.File) (*plan.Plan, error) {
 	plan, err := plan.Parse(file.Name, file.Text)
 	if err != nil {
 		if isProse(file.Text) { // The parser would list all directives for each of its lines.
-			return nil, cli.Usage("scenario %s: probably not a scenario: most lines begin with no directive "+
-				"(have: gyre list faults)", file.Name)
+			err = errors.Join(fmt.Errorf("scenario %s: probably not a scenario: no line begins with a directive "+
+				"(have: gyre list faults)", file.Name), mistakesIn(err)[0])
 		}
-		return nil, cli.Exit(cli.BadUsage, err)
+		return nil, cli.Exit(cli.BadUsage, withExample(err))
 	}
 	return plan, nil
 }
 
-// isProse reports whether a text is most likely no scenario at all: at least three of its lines, and more than half of
-// them, begin with neither a directive nor a time and a directive. Comments and expectations do not count.
+const exampleScenario = `a scenario looks like this:
+    cluster controllers=3 routers=1
+    service web on rtr1
+    10m crash leader for=30s
+    11m slow rtr1->ctl1 by=200ms for=1m
+    settle 45m`
+
+func mistakesIn(err error) []error {
+	var joined interface{ Unwrap() []error }
+	if errors.As(err, &joined) {
+		return joined.Unwrap()
+	}
+	return []error{err}
+}
+
+// withExample returns the first few of several mistakes in a scenario, and a correct scenario to start from.
+func withExample(err error) error {
+	const most = 5
+	mistakes := mistakesIn(err)
+	switch {
+	case len(mistakes) == 1:
+		return err
+	case len(mistakes) > most:
+		return fmt.Errorf("%w\nthere are more mistakes; %s", errors.Join(mistakes[:most]...), exampleScenario)
+	}
+	return fmt.Errorf("%w\n%s", err, exampleScenario)
+}
+
+// isProse reports whether a text is most likely no scenario at all: it has at least three lines, and none begins with a
+// directive, or with a time and a directive. Comments and expectations do not count.
 func isProse(text string) bool {
 	verbs := map[string]bool{}
 	for _, d := range plan.Directives() {
@@ -110,7 +139,7 @@ func isProse(text string) bool {
 			others++
 		}
 	}
-	return others >= 3 && others > directives
+	return others >= 3 && directives == 0
 }
 
 // readScenarioFile returns the text of a scenario file or of standard input. If no such file exists, path may name a

@@ -133,12 +133,11 @@ func curesCommand() *cobra.Command {
 		Short: "Run the reference with each combination of its cures, under each combination of conditions",
 		Long: `Cures runs 16 variants of the reference, with each of its four cures on or off, under the eight combinations of
 the conditions in which the spin was reported. Every variant gets the same samples: scenarios generated from the seeds 1
-to --seeds. A cell says in how many samples the variant spins (no-spin is violated) and, after a plus sign, in how many
-more it violates another property.
+to --seeds. The conditions are:
 
-  c  several controllers: 5, not 1, and one applies the log 0.5 to 3 s late
-  f  frequent changes: one service goes and comes every 0.2 to 2 s for a minute
-  l  high latency: 400 to 500 ms one way, instead of 10 to 12 ms
+  several controllers: 5, not 1, and one applies the log 0.5 to 3 s late
+  frequent changes: one service goes and comes every 0.2 to 2 s for a minute
+  high latency: 400 to 500 ms one way, instead of 10 to 12 ms
 
 In every sample the router briefly loses a controller, another router restarts, and the operator deletes a row.
 

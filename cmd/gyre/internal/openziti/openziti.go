@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"gyre/internal/ziti/campaign/baseline"
+	"gyre/internal/ziti/campaign/shrinkfile"
 	"gyre/model"
 	"gyre/scenarios"
 	"gyre/scenarios/corpusfile"
@@ -28,6 +29,8 @@ type Scenario struct {
 	release string // release is the default for commands that show a single release.
 	// recorded is the property whose violation a corpus file records. It is empty for any other scenario.
 	recorded string
+	// savedFor is the model or version for which the scenario was saved or shrunk. It is empty for any other scenario.
+	savedFor string
 	// test is the entry of a regression test, and nil for any other scenario.
 	test *corpusfile.Entry
 	// risen is the rise above the baseline that an earlier release has saved with the scenario, or nil.
@@ -40,10 +43,11 @@ func Open(name string, file scenarios.File, o *Overrides) (*Scenario, error) {
 	if err != nil {
 		return nil, err
 	}
-	m := &Scenario{name: name, plan: p, text: file.Text, release: defaultRelease(p)}
+	m := &Scenario{name: name, plan: p, text: file.Text, release: defaultRelease(p), savedFor: shrinkfile.ShrunkFor(p)}
 	// A saved failure also says in which release it violated which property.
 	if failure, err := corpusfile.Parse(file.Name, file.Text); err == nil {
-		m.release, m.recorded = failure.Algorithm, failure.Property
+		m.release, m.recorded = failure.Label(), failure.Property
+		m.savedFor = m.release
 		if failure.IsTest() {
 			m.test = failure
 		}
@@ -51,6 +55,7 @@ func Open(name string, file scenarios.File, o *Overrides) (*Scenario, error) {
 		m.release, m.risen = risen.Algorithm, risen
 		p.Story = risen.Example.Story // without the counts
 	}
+	o.keepSettings(p, m.savedFor)
 	return m, nil
 }
 

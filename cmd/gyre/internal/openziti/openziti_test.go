@@ -9,14 +9,14 @@ import (
 	"gyre/scenarios/plan"
 )
 
-// TestAlgorithmOfVersion passes an OpenZiti version to -a. A note says which algorithm stands for it.
+// TestAlgorithmOfVersion passes an OpenZiti version to -a. A note says how its model differs from it.
 func TestAlgorithmOfVersion(t *testing.T) {
 	var notes strings.Builder
-	chosen, err := parseAlgorithms("reference, 1.6.8", nil, &notes)
-	if err != nil || len(chosen) != 2 || chosen[1].Name != "ziti-1.4.0" {
+	chosen, err := parseAlgorithms("reference, 1.2.2", nil, &notes)
+	if err != nil || len(chosen) != 2 || chosen[1].Name != "ziti-1.1.8" {
 		t.Errorf("%v, %v", chosen, err)
 	}
-	if want := "1.6.8 is run as ziti-1.4.0\n"; notes.String() != want {
+	if want := "1.2.2: the model still has B19,B20,B23; for ha.enabled, add --set ha=1\n"; notes.String() != want {
 		t.Errorf("have %q, want %q", notes.String(), want)
 	}
 }

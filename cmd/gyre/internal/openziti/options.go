@@ -12,6 +12,7 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/ziti/report/runreport"
 	"gyre/model"
+	"gyre/model/facts"
 	"gyre/scenarios"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -116,7 +117,7 @@ func parseAlgorithms(list string, set []string, notes io.Writer) ([]model.Algori
 		if err != nil {
 			return nil, err
 		}
-		if !slices.ContainsFunc(chosen, func(c model.Algorithm) bool { return c.Label() == a.Label() }) {
+		if !slices.ContainsFunc(chosen, func(c model.Algorithm) bool { return c.FullName() == a.FullName() }) {
 			chosen = append(chosen, a)
 		}
 	}
@@ -129,13 +130,13 @@ func parseAlgorithmOrVersion(name string, set []string, notes io.Writer) (model.
 	if a, ok := model.LookupAlgorithm(name); ok {
 		return a, nil
 	}
-	a, _, isVersion := model.ForVersion(name, set...)
+	a, isVersion := model.ByFullName(name)
 	if !isVersion {
 		candidates := append(listedAlgorithmNames(), "all", "ziti-gossip")
 		return model.Algorithm{}, cli.Usage("unknown algorithm %q%s", name, cli.Near(name, candidates,
 			"have: "+strings.Join(listedAlgorithmNames(), ", ")+", all, and versions as in 1.6.8"))
 	}
-	version := strings.TrimPrefix(strings.TrimPrefix(name, "ziti-"), "v")
+	version := strings.TrimPrefix(a.Version, "v")
 	// Around returns the neighbours of a version that was never released, and nil for any other.
 	if nearest := runreport.Around(version, model.Older); nearest != nil {
 		help := "the nearest are " + strings.Join(nearest, " and ")
@@ -144,11 +145,37 @@ func parseAlgorithmOrVersion(name string, set []string, notes io.Writer) (model.
 		}
 		return model.Algorithm{}, cli.Usage("--algorithm: there is no OpenZiti %s (%s)", version, help)
 	}
-	// The note leaves out the settings that the version implies, which gyre list versions has.
-	_, note, _ := model.ForVersion(name, slices.Concat(set, model.SettingsOf(a.Version))...)
-	const indent = 2
-	fmt.Fprint(notes, cli.Hang(runreport.PlainVersions(note), cli.Width(cli.PageWidth), indent))
+	if note := describeVersion(a.Version, set); note != "" {
+		const indent = 2
+		fmt.Fprint(notes, cli.Hang(runreport.PlainVersions(note), cli.Width(cli.PageWidth), indent))
+	}
 	return a, nil
+}
+
+// describeVersion returns what a user has to know about the simulation of a version, or "". Which model and which
+// settings stand for a released version is left to gyre list versions.
+func describeVersion(version string, set []string) string {
+	_, isUnread := facts.UnreadAt(version)
+	_, known := facts.Known("ziti", version)
+	if isUnread || known != facts.Released || model.Older(version, facts.Releases()[0].First) {
+		_, note, _ := model.ForVersion(version, slices.Concat(set, model.SettingsOf(version))...)
+		return note
+	}
+	var parts []string
+	if surplus := model.SurplusBugs(version); len(surplus) > 0 {
+		parts = append(parts, "the model still has "+strings.ReplaceAll(strings.Trim(fmt.Sprint(surplus), "[]"), " ", ","))
+	}
+	choosesTunneler := slices.ContainsFunc(set, func(s string) bool { return strings.HasPrefix(s, "ha=") })
+	hasChoice := func(v model.Versions) bool {
+		return v.HA && !model.Older(version, v.First) && !model.Older(v.Last, version)
+	}
+	if slices.ContainsFunc(model.AllVersions(), hasChoice) && !choosesTunneler {
+		parts = append(parts, "for ha.enabled, add --set ha=1")
+	}
+	if parts == nil {
+		return ""
+	}
+	return version + ": " + strings.Join(parts, "; ")
 }
 
 // lookupAlgorithm returns the algorithm with this name, or a usage error about the flag.
@@ -326,4 +353,17 @@ func checkSettings(set []string) error {
 		}
 	}
 	return nil
+}
+
+// keepSettings adds to --set the settings with which a saved scenario departs from its version. Those of the version
+// would replace them otherwise.
+func (o *Overrides) keepSettings(p *plan.Plan, savedFor string) {
+	a, _ := model.ByFullName(savedFor)
+	for _, s := range p.Settings {
+		own := s.Name + "=" + s.Value
+		replaces := func(set string) bool { return strings.HasPrefix(set, s.Name+"=") && set != own }
+		if slices.ContainsFunc(model.SettingsOf(a.Version, o.set...), replaces) {
+			o.set = append(o.set, own)
+		}
+	}
 }

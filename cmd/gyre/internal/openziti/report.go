@@ -33,7 +33,7 @@ func (s *Scenario) Report(cmd *cobra.Command, f *Overrides, output string) error
 	}
 	var chosen []runreport.Run
 	if cmd.Flags().Changed("algorithm") {
-		chosen = r.Runs
+		chosen = r.RunsToCompare()
 	}
 	if err := reportfile.SavePage(output, runpage.Build(r.Example(), chosen...)); err != nil {
 		return err
@@ -74,7 +74,7 @@ func ReportSaved(path, output string) error {
 	}
 	run := runreport.Run{Outcome: replayed.Explain().CrossCheck()}
 	run.Require(entry.Property)
-	example := runreport.Example{Run: run, Name: run.Algorithm.Name, Property: entry.Property,
+	example := runreport.Example{Run: run, Name: entry.Label(), Property: entry.Property,
 		Command: new(Overrides).reproduceCommand("run", path, nil, run.Algorithm)}
 	page := runpage.Build(example)
 	page.Command = "gyre replay " + cli.Quote(path)

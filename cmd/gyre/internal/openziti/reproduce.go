@@ -27,6 +27,9 @@ func (o *Overrides) commandLine(scenario, chosen string, c runreport.Command) st
 	}
 	if c.Algorithm.Name != "" {
 		chosen = runreport.Name(c.Algorithm)
+		if len(o.bugs)+len(o.without) == 0 {
+			chosen = c.Algorithm.FullName()
+		}
 	}
 	add("--algorithm", chosen)
 	if nameHasSwitches := c.Algorithm.Name != "" && c.Algorithm.Version == ""; !nameHasSwitches {

@@ -257,7 +257,7 @@ func (f *RunFlags) writeFiles(scenario string, r *runreport.Report, recorders []
 		err = writeSVG(r, f.svg, recorders)
 	}
 	if f.HTML != "" && err == nil {
-		err = reportfile.SavePage(f.HTML, runpage.Build(r.Example(), r.Runs...))
+		err = reportfile.SavePage(f.HTML, runpage.Build(r.Example(), r.RunsToCompare()...))
 	}
 	if f.update && err == nil && r.Sound() {
 		err = note(f.updateExpectations(scenario, r))

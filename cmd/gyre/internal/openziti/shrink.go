@@ -15,6 +15,7 @@ import (
 	"gyre/internal/ziti/report/lists"
 	"gyre/model"
 	"gyre/scenarios"
+	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 )
 
@@ -76,7 +77,11 @@ func ShrinkSaved(cmd *cobra.Command, path string, f *ShrinkFlags) error {
 	if entry.Limits != "" && f.algorithm == "" && f.property == "" {
 		return shrinkfile.ShrinkLimited(cmd.OutOrStdout(), path, entry, cmp.Or(f.Output, shrinkfile.Beside(path)))
 	}
-	f.algorithm = cmp.Or(f.algorithm, entry.Algorithm)
+	f.algorithm = cmp.Or(f.algorithm, entry.Label())
+	f.keepSettings(entry.Plan, entry.Label())
+	if entry.OpenZiti != "" && slices.Contains(entry.Plan.Settings, plan.Setting{Name: "ha", Value: "1"}) {
+		f.set = append([]string{"ha=1"}, f.set...) // Without it, the version has another tunneler, with other bugs.
+	}
 	if entry.Limits == "" {
 		f.property = cmp.Or(f.property, entry.Property)
 	}

@@ -21,7 +21,6 @@ import (
 
 // Trace runs the scenario in one release of the model, without checkers, and prints the events while it runs.
 func (s *Scenario) Trace(cmd *cobra.Command, f *Overrides, filter *command.TraceFilter) error {
-	scenario, plan := s.name, s.plan
 	f.algorithm = cmp.Or(f.algorithm, s.release)
 	releases, err := f.runOptions(cmd)
 	if err != nil {
@@ -31,7 +30,8 @@ func (s *Scenario) Trace(cmd *cobra.Command, f *Overrides, filter *command.Trace
 		return cli.Usage("--algorithm %s: a trace shows one algorithm (have: %s)", f.algorithm,
 			strings.Join(algorithmNames(), ", "))
 	}
-	options := releases[0]
+	s.allowVerdict(releases)
+	scenario, plan, options := s.name, s.plan, releases[0]
 	names := plan.Names()
 	traceOptions, err := filter.Options(cmd, names, names.Nodes[1:]) // Node 0 is the outside world.
 	if err != nil {

@@ -94,7 +94,7 @@ func (f *RunFlags) writeCertificate(r *runreport.Report) (string, error) {
 			if err := safefile.Replace(f.certificate, c.String()); err != nil {
 				return "", cli.Usage("--certificate: %w", err)
 			}
-			return fmt.Sprintf("certificate of %s written to %s; check it with: gyre verify %s", run.Algorithm.Name,
+			return fmt.Sprintf("certificate of %s written to %s; check it with: gyre verify %s", run.Algorithm.FullName(),
 				f.certificate, cli.Quote(f.certificate)), nil
 		}
 	}

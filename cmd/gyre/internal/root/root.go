@@ -50,7 +50,11 @@ func Run(args []string, stdout, stderr io.Writer) int {
 	outcome, err := cli.OutcomeOf(err)
 	if err != nil {
 		for line := range strings.Lines(install.Explain(err).Error()) {
-			fmt.Fprintf(stderr, "gyre: %s\n", strings.TrimSpace(line))
+			prefix := "gyre: "
+			if isExample := strings.HasPrefix(line, "    "); isExample { // It can be pasted.
+				prefix = "    "
+			}
+			fmt.Fprintln(stderr, prefix+strings.TrimSpace(line))
 		}
 	}
 	return command.ExitCode(outcome)

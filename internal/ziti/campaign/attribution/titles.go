@@ -2,7 +2,7 @@ package attribution
 
 // titles says for each known bug what goes wrong. The model's catalogue has the assumption behind it.
 var titles = map[string]string{
-	"B01": "a stale answer makes a router delete its terminator",
+	"B01": "a stale answer makes a router (ER/T) delete its terminator",
 	"B02": "a router registers twice for the end of a session, and then deletes and creates a terminator twice",
 	"B03": "the API session of an idle router expires, and takes its terminators along",
 	"B04": "a router stops hosting a service that one controller does not list",

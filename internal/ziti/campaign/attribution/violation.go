@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"gyre/checker/verdict"
+	"gyre/internal/display"
 	"gyre/internal/finding"
 	"gyre/model"
 	"gyre/scenarios/play"
@@ -18,6 +19,8 @@ type Violation struct {
 	verdict.Bucket
 	Bug     string `json:"bug,omitempty"`     // the name of the bug to which it belongs; empty if it is unexplained
 	Symptom string `json:"symptom,omitempty"` // takes the place of the causal class, for an unexplained outage
+	// Version is the version of OpenZiti that has run, if the user has named one. It is no part of the cause.
+	Version string `json:"version,omitempty"`
 }
 
 // OnlyWithEdits is the symptom of a violation that looks like a known one, but that the unedited model does not have.
@@ -32,17 +35,27 @@ func (v Violation) Cause() string {
 	return strings.TrimSpace(v.Bucket.String() + " " + v.Symptom)
 }
 
+// Label returns the name of the model or version that has run, as the user has written it.
+func (v Violation) Label() string {
+	return model.Algorithm{Name: v.Algorithm, Version: v.Version}.FullName()
+}
+
 // Title returns the cause under which the violation is listed, and what goes wrong if that cause is a bug.
 func (v Violation) Title(cause string) string {
-	if bug := Named(v.Bug); bug.Title != "" && cause == v.Cause() {
-		return cause + ": " + bug.Title
+	title := cause
+	if v.Version != "" {
+		title = strings.Replace(title, v.Bucket.String(), display.Bucket(v.Bucket), 1)
+		title = strings.Replace(title, v.Algorithm, v.Label(), 1)
 	}
-	return cause
+	if bug := Named(v.Bug); bug.Title != "" && cause == v.Cause() {
+		return title + ": " + bug.Title
+	}
+	return title
 }
 
 // Labelled returns the bucket for tables and CI reports, in which the bug or the symptom stands for the causal class.
 func (v Violation) Labelled() verdict.Bucket {
-	v.Class = cmp.Or(v.Bug, v.Symptom, v.Class)
+	v.Algorithm, v.Class = v.Label(), cmp.Or(v.Bug, v.Symptom, v.Class)
 	return v.Bucket
 }
 
@@ -90,7 +103,7 @@ func Violations(failed *play.Outcome, properties []string, run RunFunc) (*play.O
 			names = []string{""} // one violation, without a bug
 		}
 		for _, name := range names {
-			v := Violation{Bucket: b, Bug: name}
+			v := Violation{Bucket: b, Bug: name, Version: failed.Algorithm.Version}
 			if experiment.budget.Exhausted() {
 				v.Symptom = "cause-unknown"
 			}

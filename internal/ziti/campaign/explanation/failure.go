@@ -9,6 +9,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"gyre/checker/linear"
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
 	"gyre/internal/display"
@@ -16,6 +17,7 @@ import (
 	"gyre/internal/finding"
 	"gyre/internal/wrap"
 	"gyre/internal/ziti/campaign/baseline"
+	"gyre/internal/ziti/study/advice"
 	"gyre/model"
 	"gyre/model/router"
 	"gyre/scenarios/corpusfile"
@@ -28,6 +30,7 @@ import (
 type Failure struct {
 	State     finding.State
 	Algorithm string
+	Version   string // of OpenZiti, if the user has named one
 	Sign      string // the property, the limit of a drill or the cost
 	Plan      *plan.Plan
 	File      string // empty if it is not saved
@@ -44,19 +47,40 @@ type Failure struct {
 	Notes []string       // sentences
 	Blame *finding.Blame // nil if no experiment has looked for the hunks of a change that cause it
 
-	outcome *play.Outcome // of the scenario, once it has run
+	inferred string        // the evidence for Bug, if that is only likely
+	fix      string        // the upgrade that removes the failure, or empty
+	outcome  *play.Outcome // of the scenario, once it has run
 }
 
 // OfEntry returns the failure in a saved file.
 func OfEntry(e *corpusfile.Entry, file string, state finding.State) *Failure {
 	f := &Failure{
-		State: state, Algorithm: e.Algorithm, Sign: e.Property, Plan: e.Plan, File: file,
+		State: state, Algorithm: e.Algorithm, Version: e.OpenZiti, Sign: e.Property, Plan: e.Plan, File: file,
 		Command: "gyre replay " + cli.Quote(file), Limits: e.Limits,
 	}
 	if e.Limits != "" {
 		f.Text = e.Why
 	}
 	return f
+}
+
+// Label returns the name of the model or version that fails, as the user has written it.
+func (f *Failure) Label() string {
+	return model.Algorithm{Name: f.Algorithm, Version: f.Version}.FullName()
+}
+
+// SetAdvice records which bugs of an old version are behind the failure, and which version lacks them.
+func (f *Failure) SetAdvice(a advice.Advice) {
+	var bugs []string
+	for _, bug := range a.Bugs {
+		bugs = append(bugs, bug.String())
+	}
+	if bugs != nil {
+		f.Bug, f.inferred = strings.Join(bugs, "; "), a.Bugs[0].Inferred
+	}
+	if a.Upgrade != nil {
+		f.fix = a.Upgrade.Text
+	}
 }
 
 // A Cause is a set of failures that most likely have the same cause. The first is the best one to look at.
@@ -116,8 +140,8 @@ func (f *Failure) looksLike(other *Failure) bool {
 func (c Cause) Title() string {
 	var algorithms []string
 	for _, f := range c {
-		if rankOf(f.Sign) == rankOf(c[0].Sign) && !slices.Contains(algorithms, f.Algorithm) {
-			algorithms = append(algorithms, f.Algorithm)
+		if rankOf(f.Sign) == rankOf(c[0].Sign) && !slices.Contains(algorithms, f.Label()) {
+			algorithms = append(algorithms, f.Label())
 		}
 	}
 	return fmt.Sprintf("%s (%s in %s)", c[0].symptom(), c[0].Sign, cli.Few(algorithms))
@@ -165,10 +189,7 @@ func (c Cause) Text(width int) string {
 		}
 	}
 	paragraph(Sentence(text))
-	if f.Bug != "" {
-		paragraph("It is the catalogued bug " + f.Bug + ".")
-	}
-	for _, note := range f.Notes {
+	for _, note := range slices.Concat(f.secondOpinion(), f.diagnosis(), f.Notes) {
 		paragraph(note)
 	}
 	b.WriteString("\n")
@@ -201,6 +222,37 @@ func (c Cause) Text(width int) string {
 		fmt.Fprintf(&b, "\n%sreproduce: %s\n", indent, cli.Printable(f.Command))
 	}
 	return b.String()
+}
+
+// diagnosis returns the sentences on the bug behind the failure, and on its fix.
+func (f *Failure) diagnosis() (sentences []string) {
+	switch {
+	case f.inferred != "":
+		sentences = append(sentences, "Likely bugs: "+f.Bug+". This is inferred: "+f.inferred+".")
+	case f.Bug != "":
+		sentences = append(sentences, "It is the catalogued bug "+f.Bug+".")
+	}
+	if f.fix != "" {
+		sentences = append(sentences, "Fix: "+f.fix+".")
+	}
+	return sentences
+}
+
+// secondOpinion returns porcupine's verdict on a spin or an illegal history, and nil for any other failure.
+func (f *Failure) secondOpinion() []string {
+	o, err := f.run()
+	if err != nil || o.Recorder == nil || o.Fault != nil {
+		return nil
+	}
+	switch checked := o.CrossCheck(); {
+	case checked.Fault != nil:
+		return []string{Sentence(checked.Fault.Text)}
+	case checked.Porcupine == linear.Illegal:
+		return []string{"Checked by porcupine: the history is not linearizable."}
+	case checked.Porcupine == linear.Legal:
+		return []string{"Checked by porcupine: the history so far is linearizable."}
+	}
+	return []string{"The history is too long for a second check by porcupine."}
 }
 
 // origin says whether an edit has caused a failure.
@@ -276,8 +328,10 @@ func (f *Failure) run() (*play.Outcome, error) {
 	if err != nil {
 		return nil, err
 	}
+	a.Version = f.Version
 	options := play.Options{
 		Algorithm: a, Registry: f.Registry, Events: describedEvents, NoDigest: true, Lean: true, Hush: true,
+		Record: f.Sign == "no-spin" || f.Sign == play.Linearizable,
 	}
 	f.outcome, err = play.Run(f.Plan, options)
 	return f.outcome, err
@@ -327,6 +381,9 @@ func Text(causes []Cause, width int, color, all bool) string {
 		if all || i < maxCauses {
 			b.WriteString(c.Text(width))
 		} else {
+			if c[0].Bug != "" {
+				b.WriteString(indent + cli.Hang(c[0].diagnosis()[0], width, len(indent)))
+			}
 			fmt.Fprintf(&b, "%sreproduce: %s\n", indent, cli.Printable(c[0].Command))
 		}
 		b.WriteString("\n")

@@ -185,3 +185,11 @@ func (c *Config) seedsInShard() uint64 { return c.shard().Size(c.Count) }
 
 // seed returns the n-th seed of this shard.
 func (c *Config) seed(n uint64) sim.Seed { return c.shard().Seed(c.First, n) }
+
+// Labels returns the names of the campaign's models or versions, as the user has written them.
+func (c *Config) Labels() (names []string) {
+	for _, a := range c.Algorithms {
+		names = append(names, a.FullName())
+	}
+	return names
+}

@@ -20,6 +20,7 @@ import (
 	"gyre/internal/ziti/campaign/explanation"
 	"gyre/internal/ziti/campaign/regression"
 	"gyre/internal/ziti/campaign/replay"
+	"gyre/internal/ziti/study/advice"
 	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -49,6 +50,7 @@ type Finding struct {
 	Entry   *corpusfile.Entry // as it was last saved; nil if it was not
 
 	Explanation *explain.Explanation // nil if its causes are not known
+	Advice      advice.Advice        // only for an old version
 
 	// If one of these is set, it is the case, and the other fields are not used.
 	test *replay.File
@@ -83,7 +85,7 @@ func (f *Finding) Command() string {
 	if f.File != "" {
 		return "gyre replay " + cli.Quote(f.File)
 	}
-	return cmp.Or(f.search, fmt.Sprintf("gyre fuzz --seeds %s..%s --algorithm %s", f.Seed, f.Seed, f.Algorithm))
+	return cmp.Or(f.search, fmt.Sprintf("gyre fuzz --seeds %s..%s --algorithm %s", f.Seed, f.Seed, f.Label()))
 }
 
 // searchCommand returns the command of the shortest campaign in which a seed has the same scenario as in c.
@@ -93,7 +95,7 @@ func (c *Config) searchCommand(seed sim.Seed) string {
 		first, shaping = c.First, append(shaping, "--shard")
 	}
 	command := fmt.Sprintf("gyre fuzz --seeds %s..%s --algorithm %s", first, seed,
-		cli.Quote(strings.Join(c.header().Algorithms, ",")))
+		cli.Quote(strings.Join(c.Labels(), ",")))
 	for _, flag := range c.Flags {
 		if name, _, _ := strings.Cut(flag, "="); slices.Contains(shaping, name) {
 			command += " " + cli.Quote(flag)
@@ -161,9 +163,16 @@ func (s *subject) Shrink(ctx context.Context, failed *failure, _ func()) {
 		return
 	}
 	a, _ := c.algorithm(f.Algorithm)
+	// The scenario has the campaign's settings already. Naming them keeps the shrinker from dropping them.
+	var chosen []string
+	for _, s := range f.Plan.Settings {
+		if set := s.Name + "=" + s.Value; a.Version != "" && slices.Contains(c.Set, set) {
+			chosen = append(chosen, set)
+		}
+	}
 	small, stats, err := shrink.Plan(f.Plan, shrink.Options{
 		// Shrinking needs many runs, so they use the lightweight raft (Lean) and skip idle heartbeats (Hush).
-		Options: play.Options{Algorithm: a, Events: c.Events, Lean: true, Hush: true},
+		Options: play.Options{Algorithm: a, Set: chosen, Events: c.Events, Lean: true, Hush: true},
 		Bucket:  f.Bucket, Budget: c.shrinkBudget(f), Holds: c.Holds,
 		Keep: c.keepWhileShrinking(ctx, f), Stop: func() bool { return ctx.Err() != nil },
 	})
@@ -201,8 +210,20 @@ func (c *Config) shrinkBudget(f *Finding) int {
 	return int(min(max(events/f.events, fewest), most))
 }
 
-// Explain implements campaign.Searcher. Attribution has explained the violation already.
-func (*subject) Explain(context.Context, *failure) {}
+// Explain implements campaign.Searcher. It names the bugs of an old version, as gyre run does. That is only for people,
+// and excuses nothing. In the newest release, attribution has named them already.
+func (s *subject) Explain(ctx context.Context, failed *failure) {
+	f := failed.Case
+	a, _ := s.config.algorithm(f.Algorithm)
+	if a.Version == "" || attribution.Covers(a) || f.Symptom == attribution.OnlyWithEdits || ctx.Err() != nil {
+		return
+	}
+	p := f.Plan
+	if f.Entry != nil && f.witness == nil { // Its scenario is free of the version's settings, even if it is not shrunk.
+		p = f.Entry.Plan
+	}
+	f.Advice = advice.On(p, a, f.Property)
+}
 
 // Path implements campaign.Searcher.
 func (s *subject) Path(failed *failure) string {
@@ -210,7 +231,7 @@ func (s *subject) Path(failed *failure) string {
 	if f.rise != nil {
 		return s.pathOfTest(f.rise.Test)
 	}
-	header := corpusfile.Entry{Algorithm: f.Algorithm, Property: f.Property}
+	header := corpusfile.Entry{Algorithm: f.Algorithm, OpenZiti: f.Version, Property: f.Property}
 	// The name ends in the class of the cause, or else in the kind of evidence.
 	path := filepath.Join(s.config.Corpus, header.FileName(cmp.Or(f.Labelled().Class, f.Rung), 1))
 	if _, err := os.Lstat(path); err != nil || s.config.Corpus == "" || f.File != "" || f.IsDocumented() {

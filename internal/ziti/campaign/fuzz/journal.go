@@ -52,6 +52,7 @@ type Journal struct {
 type header struct {
 	Flags      []string `json:"flags"`
 	Algorithms []string `json:"algorithms"`
+	Versions   []string `json:"versions,omitempty"` // of OpenZiti, one for each algorithm, if any was named
 	Holds      string   `json:"holds,omitempty"`
 	First      sim.Seed `json:"first"`
 	Shard      int      `json:"shard"`
@@ -123,7 +124,10 @@ func (c *Config) header() header {
 		Busy: c.hasBusySeeds(),
 	}
 	for _, a := range c.Algorithms {
-		h.Algorithms = append(h.Algorithms, a.Name)
+		h.Algorithms, h.Versions = append(h.Algorithms, a.Name), append(h.Versions, a.Version)
+	}
+	if strings.Join(h.Versions, "") == "" {
+		h.Versions = nil
 	}
 	if c.Scenario != nil {
 		h.Scenario, h.Text = c.Scenario.Name, c.Scenario.String()
@@ -139,7 +143,8 @@ func (h header) equivalent(other header) bool {
 	}
 	h.Flags, h.Build, h.Had = nil, "", nil
 	other.Flags, other.Build, other.Had = nil, "", nil
-	h.Busy = other.Busy // A resumed campaign takes its portfolio from the journal.
+	h.Versions = other.Versions // Algorithms and Set say what they stand for, and older journals have only those.
+	h.Busy = other.Busy         // A resumed campaign takes its portfolio from the journal.
 	a, errA := json.Marshal(h)
 	b, errB := json.Marshal(other)
 	return errA == nil && errB == nil && bytes.Equal(a, b)
@@ -169,10 +174,13 @@ var ownBuild = sync.OnceValue(func() string {
 // written.
 func (j *Journal) Algorithms() ([]model.Algorithm, error) {
 	var all []model.Algorithm
-	for _, name := range j.header.Algorithms {
+	for i, name := range j.header.Algorithms {
 		a, err := plan.Algorithm(name)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", j.Path, err)
+		}
+		if i < len(j.header.Versions) {
+			a.Version = j.header.Versions[i]
 		}
 		all = append(all, a)
 	}

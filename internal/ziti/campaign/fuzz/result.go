@@ -35,6 +35,7 @@ type Result struct {
 	Curve    []int             // transitions reached by all algorithms together, after each epoch
 
 	Excused   uint64 // seeds that have violations, all of which belong to documented bugs
+	Spins     uint64 // seeds that violate no-spin, whether or not that was known
 	Porcupine uint64 // runs in which porcupine has confirmed that linearizable holds
 
 	Findings []*Finding       // those that were not known, ordered by seed, once the campaign has ended
@@ -152,6 +153,9 @@ type listed struct {
 
 // count adds the violations of one seed. A cause counts once for a run, however many properties it breaks there.
 func (r *Result) count(seed sim.Seed, violations []listed) {
+	if slices.ContainsFunc(violations, func(v listed) bool { return v.Property == "no-spin" }) {
+		r.Spins++
+	}
 	counted := map[string]bool{}
 	for _, v := range violations {
 		r.violated[[2]string{v.Algorithm, v.Property}] = true

@@ -108,10 +108,11 @@ func (r *Result) FindGuiltyHunks(ctx context.Context, o guilty.Options) {
 func (f *Finding) describe(state finding.Finding) *explanation.Failure {
 	d := &explanation.Failure{
 		State: state.State, Algorithm: f.Algorithm, Sign: f.Property, Plan: f.Plan, File: f.File, Command: f.Command(),
-		Run: f.Seed.String(), Blame: state.Blame,
+		Run: f.Seed.String(), Blame: state.Blame, Version: f.Version,
 	}
+	d.SetAdvice(f.Advice)
 	if f.File != "" && (f.Entry == nil || !f.Entry.IsTest()) { // The replay of a recording passes, and says little.
-		d.Command = "gyre run " + cli.Quote(f.File) + " -a " + cli.Quote(f.Algorithm)
+		d.Command = "gyre run " + cli.Quote(f.File) + " -a " + cli.Quote(f.Label())
 	}
 	if bug := attribution.Named(f.Bug); bug.Name != "" {
 		d.Bug = bug.Name + ": " + bug.Title

@@ -130,7 +130,7 @@ func (h *hearing) apply(rules []Rule, v attribution.Violation) bool {
 		return false
 	}
 	if rule.Name == Edit { // The bug that it resembles is not its cause.
-		v = attribution.Violation{Bucket: h.Outcome.Explain(v.Property).Buckets[0], Symptom: attribution.OnlyWithEdits}
+		v.Bucket, v.Bug, v.Symptom = h.Outcome.Explain(v.Property).Buckets[0], "", attribution.OnlyWithEdits
 	}
 	if !slices.ContainsFunc(h.Rulings, func(r Ruling) bool { return r.Violation == v }) {
 		h.Rulings = append(h.Rulings, Ruling{v, rule})

@@ -41,7 +41,7 @@ type Result struct {
 
 // Check runs a regression test that has limits. An error means that these are damaged, or that it cannot be run.
 func Check(e *corpusfile.Entry, run attribution.RunFunc) (Result, error) {
-	a, err := plan.Algorithm(e.Algorithm)
+	a, err := e.SavedFor()
 	if err != nil {
 		return Result{}, err
 	}

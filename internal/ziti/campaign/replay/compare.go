@@ -49,7 +49,7 @@ func explainLostViolation(e *corpusfile.Entry, now *corpusfile.Replayed) string 
 		return "the run is the same as when the file was saved, so Gyre has lost a known failure: find out why before " +
 			"you delete the file"
 	}
-	return "the run has changed since the file was saved: the model of " + e.Algorithm + " was corrected, or the " +
+	return "the run has changed since the file was saved: the model of " + e.Label() + " was corrected, or the " +
 		"scenario was edited (if you did neither, find out why before you delete the file)"
 }
 

@@ -25,6 +25,7 @@ import (
 	"gyre/internal/ziti/campaign/corpus"
 	"gyre/internal/ziti/campaign/drift"
 	"gyre/internal/ziti/campaign/explanation"
+	"gyre/model"
 	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/play"
 )
@@ -61,6 +62,7 @@ type File struct {
 	File      string   `json:"file"`
 	Status    string   `json:"status"`
 	Algorithm string   `json:"algorithm"`
+	Version   string   `json:"version,omitempty"` // of OpenZiti, if the file names one
 	Property  string   `json:"property"`
 	Rung      string   `json:"rung"`
 	Class     string   `json:"class"`
@@ -270,7 +272,11 @@ func (r *File) Bucket() verdict.Bucket {
 
 // copyHeader copies the identifying fields of a corpus entry into the result.
 func (r *File) copyHeader(e *corpusfile.Entry) {
-	r.Entry, r.Cause = e, corpus.Cause(e)
+	r.Entry, r.Cause, r.Version = e, corpus.Cause(e), e.OpenZiti
 	r.Algorithm, r.Property, r.Rung, r.Class, r.Seed = e.Algorithm, e.Property, e.Rung, e.Class, e.Seed
 	r.Digest = fmt.Sprintf("%016x", e.Digest)
+}
+
+func (r *File) label() string {
+	return model.Algorithm{Name: r.Algorithm, Version: r.Version}.FullName()
 }

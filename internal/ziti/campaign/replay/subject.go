@@ -17,7 +17,6 @@ import (
 	"gyre/internal/ziti/campaign/explanation"
 	"gyre/model"
 	"gyre/scenarios/corpusfile"
-	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 )
 
@@ -147,7 +146,7 @@ func (s *subject) attribute(r *File, failed *play.Outcome) attribution.Violation
 	// Attribution takes several runs. In a plain replay it serves only to recognize a documented bug.
 	hasAddedBugs := !failed.Algorithm.Switches().OfKind(model.KnownBug, model.UpstreamFix).Empty()
 	if len(s.options.Known) == 0 && (hasAddedBugs || !attribution.Covers(failed.Algorithm)) {
-		return attribution.Violation{Bucket: r.Bucket()}
+		return attribution.Violation{Bucket: r.Bucket(), Version: failed.Algorithm.Version}
 	}
 	_, violations := attribution.Violations(failed, []string{r.Property}, play.Run)
 	// The file is about the bug that it records, if it takes several fixes, and else about one that is not excused.
@@ -195,7 +194,7 @@ func (s *subject) addOthers(result *runResult, r *File, o *play.Outcome, violati
 		match, _ := s.index.Lookup(v)
 		occurrence := v.Occurrence(match.Cause)
 		occurrence.Subject = r.File
-		occurrence.Command = fmt.Sprintf("gyre run %s -a %s --seed %s", cli.Quote(r.File), r.Algorithm, o.Seed)
+		occurrence.Command = fmt.Sprintf("gyre run %s -a %s --seed %s", cli.Quote(r.File), r.label(), o.Seed)
 		result.Failures = append(result.Failures, &failure{Occurrence: occurrence, Case: r})
 		if match.Cause == r.Cause { // The same bug now breaks another property.
 			r.fails = true
@@ -212,10 +211,10 @@ func (s *subject) Around(_ context.Context, r *File) campaign.Round[*File] {
 	if r.isTest() {
 		return s.tester.Around(r, r)
 	}
-	a, err := plan.Algorithm(r.Algorithm)
-	if r.Status != Lost || err != nil {
+	if r.Status != Lost {
 		return campaign.Round[*File]{}
 	}
+	a, _ := r.Entry.SavedFor() // The file has run.
 	cause := File{Cause: r.Cause, Algorithm: r.Algorithm, Property: r.Property, Rung: r.Rung, Class: r.Class}
 	return campaign.Round[*File]{Count: uint64(corpus.SeedsAround), Run: func(n uint64) runResult {
 		o, doubt := corpus.RunAround(r.Entry, a, n)

@@ -90,7 +90,7 @@ func (s *Summary) Print(w io.Writer, color, listAll, verbose bool) {
 	for _, r := range s.Files {
 		counts[r.Status]++
 		if verbose || !r.isTest() && (listAll || r.Status != AsRecorded && r.Status != Known) {
-			rows = append(rows, []string{r.Status, r.Algorithm, r.Property, display.Evidence(r.Rung), r.Digest, r.File})
+			rows = append(rows, []string{r.Status, r.label(), r.Property, display.Evidence(r.Rung), r.Digest, r.File})
 		}
 	}
 	// The header is faint. A status is green if it is fine, and bold red otherwise.

@@ -14,7 +14,6 @@ import (
 	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/campaign/regression"
 	"gyre/internal/ziti/trial"
-	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 	"gyre/sim"
 )
@@ -79,7 +78,7 @@ func (t Tester[C]) checkLimits(r *File) (doubt string, err error) {
 // addFailure adds a failure of the test r, which r.Failure describes.
 func (r *File) addFailure(o finding.Occurrence) {
 	o.File, o.Command = r.File, r.Replay
-	o.Summary = r.Algorithm + ": " + explanation.Symptom(r.Failure.Sign) + " (" + r.Failure.Sign + ")"
+	o.Summary = r.label() + ": " + explanation.Symptom(r.Failure.Sign) + " (" + r.Failure.Sign + ")"
 	r.failed = append(r.failed, o)
 }
 
@@ -109,7 +108,7 @@ func (t Tester[C]) checkProperty(r *File) (doubt string, err error) {
 
 // runTest runs the scenario of a test with a seed, and returns the violations that count.
 func (t Tester[C]) runTest(r *File, seed sim.Seed) (*play.Outcome, []attribution.Violation, error) {
-	a, err := plan.Algorithm(r.Algorithm)
+	a, err := r.Entry.SavedFor()
 	if err != nil {
 		return nil, nil, err
 	}

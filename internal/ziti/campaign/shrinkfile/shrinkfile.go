@@ -147,9 +147,11 @@ func (s *Job) prepare(w io.Writer) error {
 	safefile.SweepFile(s.To) // removes temporary files that an interrupted save has left
 	s.from = len(s.Plan.Steps)
 	// This line goes into the saved file, so that resume can recognise a file that belongs to this job.
-	s.origin = fmt.Sprintf(originPrefix+"%s from the scenario with the digest %016x.", s.Options.Algorithm.Name,
+	shown := s.Bucket
+	shown.Algorithm = s.Options.Algorithm.FullName()
+	s.origin = fmt.Sprintf(originPrefix+"%s from the scenario with the digest %016x.", shown.Algorithm,
 		sim.HashString(fmt.Sprint(s.Plan.WithoutExpectations(), s.Options.Set, s.Options.Seed)))
-	fmt.Fprintf(w, "shrinking %s for %s\n", s.Plan.Name, display.Bucket(s.Bucket))
+	fmt.Fprintf(w, "shrinking %s for %s\n", s.Plan.Name, display.Bucket(shown))
 	return s.resume(w)
 }
 
@@ -201,13 +203,18 @@ func (s *Job) resume(w io.Writer) error {
 	if err != nil {
 		return cli.Usage("%s exists and is not a scenario to resume from (remove it, or save elsewhere with -o)", s.To)
 	}
-	if !slices.Contains(p.Story, s.origin) {
+	// Earlier releases have written the name of the model in place of a version.
+	ofModel := strings.Replace(s.origin, s.Options.Algorithm.FullName(), s.Options.Algorithm.Name, 1)
+	if !slices.Contains(p.Story, s.origin) && !slices.Contains(p.Story, ofModel) {
 		return cli.Usage("%s exists, and was shrunk before the scenario changed or for another algorithm (remove it, or "+
 			"save elsewhere with -o)", s.To)
 	}
 
 	// The file belongs to this job. Continue from it only if it still shows the violation.
 	o := play.Options{Algorithm: s.Options.Algorithm}
+	if o.Algorithm.Version != "" {
+		o.Set = s.Options.Set
+	}
 	out, err := play.Run(p, o)
 	if err != nil {
 		return cli.Usage("%w", err)
@@ -225,6 +232,17 @@ func (s *Job) resume(w io.Writer) error {
 
 // originPrefix begins the line of a description that says from what the scenario was shrunk.
 const originPrefix = "Shrunk for "
+
+// ShrunkFor returns the name of the model or version for which a Job has shrunk p, or "" if none has.
+func ShrunkFor(p *plan.Plan) string {
+	for _, line := range p.Story {
+		if rest, ok := strings.CutPrefix(line, originPrefix); ok {
+			name, _, _ := strings.Cut(rest, " ")
+			return name
+		}
+	}
+	return ""
+}
 
 // NotesOf returns the comments in the text of scenario p, except for its title and for what Gyre has written.
 func NotesOf(p *plan.Plan, text string) (notes []string) {
@@ -317,7 +335,7 @@ func ShrinkLimited(w io.Writer, path string, e *corpusfile.Entry, to string) err
 		return cli.Usage("%s does not fail in %s: there is nothing to shrink", path, e.Algorithm)
 	}
 	fmt.Fprintf(w, "shrinking %s for %s %s\n", e.Name, e.Algorithm, checked.Sign)
-	a, _ := plan.Algorithm(e.Algorithm) // Check has run it.
+	a, _ := e.SavedFor() // Check has run it.
 	small, err := (&regression.Maker{Meter: baseline.Meter{Algorithm: a, Run: play.Run}}).Shrink(e)
 	if err != nil {
 		return cli.Usage("%s: %w", path, err)

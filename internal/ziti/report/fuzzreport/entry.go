@@ -13,6 +13,7 @@ import (
 // FillCase copies the content of a corpus entry into a case.
 func FillCase(c *ci.Case, e *corpusfile.Entry, diagram string) {
 	c.Bucket, c.Seed, c.Text, c.Trace = e.Bucket(), e.Seed, e.Why, e.Trace
+	c.Bucket.Algorithm = e.Label()
 	c.Plan, c.Size = e.Plan.String(), len(e.Plan.Steps)
 	c.First, c.Last = planLines(e)
 	c.Diagram = cmp.Or(diagram, ci.Sequence(e.Trace))
@@ -34,6 +35,9 @@ func ReplayCase(r *replay.File) ci.Case {
 		FillCase(&c, r.Entry, r.Diagram)
 	}
 	c.Bucket, c.Seed = r.Bucket(), r.Seed
+	if r.Entry != nil {
+		c.Bucket.Algorithm = r.Entry.Label()
+	}
 	c.Explanation = r.Explanation
 	if c.Text == "" {
 		c.Text = strings.Join(r.Text, " ")

@@ -13,6 +13,7 @@ import (
 	"gyre/internal/finding"
 	"gyre/internal/ziti/campaign/baseline"
 	"gyre/internal/ziti/campaign/fuzz"
+	"gyre/internal/ziti/study/advice"
 )
 
 // Schema is the version of the format of gyre fuzz --json.
@@ -37,6 +38,8 @@ type findingJSON struct {
 	Gone       bool   `json:"gone,omitempty"` // an earlier run found it, and the model does not violate it any more
 	Plan       string `json:"plan,omitempty"` // only if the finding could not be saved
 
+	Version     string               `json:"version,omitempty"` // of OpenZiti, if the user has named one
+	Bugs        []advice.Diagnosis   `json:"bugs,omitempty"`    // of an old version, as in gyre run
 	Explanation *explain.Explanation `json:"explanation,omitempty"`
 }
 
@@ -52,6 +55,7 @@ type Campaign struct {
 	Unknown     uint64            `json:"unknown"`
 	Skipped     uint64            `json:"skipped"`
 	Shared      uint64            `json:"shared,omitempty"`
+	Spins       uint64            `json:"spins,omitempty"` // seeds that violate no-spin
 	Coverage    []int             `json:"coverage"`
 	Curve       []int             `json:"curve"`
 	New         int               `json:"new"`
@@ -79,8 +83,8 @@ func findingOf(f *fuzz.Finding) findingJSON {
 	j := findingJSON{
 		Schema: Schema, Kind: "new", Algorithm: b.Algorithm, Property: b.Property, Rung: b.Rung, Class: b.Class,
 		Seed: f.Seed.String(), Directives: len(f.Plan.Steps), Drawn: f.Drawn, File: f.File, Text: f.Text,
-		Derived: f.Derived,
-		Gone:    f.Gone, Cause: f.Cause(), Bug: f.Bug, Explanation: f.Explanation,
+		Derived: f.Derived, Version: f.Version, Bugs: f.Advice.Bugs,
+		Gone: f.Gone, Cause: f.Cause(), Bug: f.Bug, Explanation: f.Explanation,
 	}
 	if f.State == finding.Preexisting {
 		j.Kind = string(f.State)
@@ -98,7 +102,7 @@ func (p *Printer) Encode(r *fuzz.Result) error {
 		VirtualMS: r.Virtual.Milliseconds(), Twice: r.Twice, Unknown: r.Unknown, Skipped: r.Skipped, Shared: r.Shared,
 		Coverage: r.Coverage, Curve: append([]int{}, r.Curve...), New: r.News(), Known: []findingJSON{},
 		Interrupted: r.Verdict.Interrupted, Diverged: r.Diverged, WallMS: r.Wall.Milliseconds(), Findings: r.Verdict.Findings,
-		Problems: r.Verdict.Problems, Unaccepted: r.Unaccepted, Foreign: r.Foreign,
+		Problems: r.Verdict.Problems, Unaccepted: r.Unaccepted, Foreign: r.Foreign, Spins: r.Spins,
 		Kinds: map[string]uint64{}, Baseline: r.Baseline, Reach: r.Reach, Uncompared: p.Config.Uncompared(),
 	}
 	for _, kind := range fuzz.Kinds() {

@@ -68,11 +68,7 @@ func (p *Printer) Head() {
 	if hasTimeLimit && shrinkingIsOn && p.Verbose {
 		limit += fmt.Sprintf(" and up to %s more for shrinking", cli.Wall(c.Grace()))
 	}
-	var algorithms []string
-	for _, a := range c.Algorithms {
-		algorithms = append(algorithms, a.Name)
-	}
-	releases := strings.Join(algorithms, ", ")
+	releases := strings.Join(c.Labels(), ", ")
 	if p.Newest && !p.Variant {
 		releases += " (-a all adds older releases)"
 	}
@@ -123,7 +119,7 @@ func (p *Printer) Found(f *fuzz.Finding) {
 			return
 		}
 		p.announced += symptom + run
-		text = fmt.Sprintf("%s violates %s in %s", f.Source(), f.Property, f.Algorithm)
+		text = fmt.Sprintf("%s violates %s in %s", f.Source(), f.Property, f.Label())
 	}
 	label := fmt.Sprintf("%-8s", f.State)
 	fmt.Fprintf(p.Out, "%s %s", cli.Paint(p.Color && f.State == finding.New, cli.BoldRed, label),
@@ -136,7 +132,7 @@ func (p *Printer) Pending(w io.Writer, r *fuzz.Result) {
 	p.Live.Clear()
 	for _, f := range r.Failures() {
 		if f.Run == "" {
-			text := fmt.Sprintf("%s in %s, %s", f.Sign, f.Algorithm, cmp.Or(f.File, "not saved"))
+			text := fmt.Sprintf("%s in %s, %s", f.Sign, f.Label(), cmp.Or(f.File, "not saved"))
 			fmt.Fprintf(w, "%-8s %s", f.State, cli.Hang(cli.Printable(text), cli.Width(cli.Unlimited), 9))
 		}
 	}
@@ -209,6 +205,7 @@ func hours(d sim.Duration) string { return strconv.FormatInt(int64(d/sim.Hour), 
 func (p *Printer) Summary(r *fuzz.Result) {
 	fmt.Fprintln(p.Out)
 	fmt.Fprint(p.Out, explanation.Text(p.causes(r), cli.Width(cli.PageWidth), p.Color, p.Verbose))
+	p.printBugs(r)
 	counted := withoutPassingTests(r)
 	listed := counted
 	if p.Verbose {
@@ -288,7 +285,7 @@ func (p *Printer) printStatistics(r *fuzz.Result) {
 			p.Config.Holds.Name)
 	}
 	for i, a := range p.Config.Algorithms {
-		p.printField("states", "%d transitions of %s", r.Coverage[i], a.Name)
+		p.printField("states", "%d transitions of %s", r.Coverage[i], a.FullName())
 	}
 	if text := compared(r, p.Config); text != "" {
 		p.printField("baseline", "%s", text)

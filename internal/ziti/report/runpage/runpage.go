@@ -45,6 +45,7 @@ func Build(example runreport.Example, others ...runreport.Run) *page.Report {
 	}
 	first := &report.Runs[0]
 	first.Name, first.Remarks, first.Contradiction = example.Name, example.Remarks, contradictionOf(example)
+	first.Rates = example.Rates
 	return report
 }
 

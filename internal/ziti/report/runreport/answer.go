@@ -18,8 +18,6 @@ type rate struct {
 	Count    int    `json:"seeds"`
 	Versions string `json:"versions"`
 	Text     string `json:"text"`
-
-	group *runGroup
 }
 
 // listRates returns a rate for each result and each number of seeds with which some versions have it, the most harmful
@@ -44,7 +42,7 @@ func (r *Report) listRates() (list []rate) {
 			if versions := r.describeVersions(&row); versions != "" && (!g.isClean() || count == r.rates.Count) {
 				versions = strings.TrimPrefix(r.withPinned(versions), "with ")
 				text := fmt.Sprintf("%s with %d of %s: %s", g.Words, count, cli.Plural(r.rates.Count, "seed"), versions)
-				list = append(list, rate{g.Words, count, versions, text, g})
+				list = append(list, rate{g.Words, count, versions, text})
 			}
 		}
 	}
@@ -68,7 +66,7 @@ func (r *Report) decidingSeed() (sim.Seed, string) {
 	return worst.seed, fmt.Sprintf("Every seed counts for the exit code. Seed %s decides it, in %s.", worst.seed, name)
 }
 
-// rateSentences returns the rates and the deciding seed for pages and for CI, or nil for a single seed.
+// rateSentences returns the rates and the deciding seed for CI, or nil for a single seed.
 func (r *Report) rateSentences() (sentences []string) {
 	if r.rates == nil {
 		return nil
@@ -76,6 +74,10 @@ func (r *Report) rateSentences() (sentences []string) {
 	for _, x := range r.listRates() {
 		sentences = append(sentences, x.Text+".")
 	}
+	return append(sentences, r.describeSeeds())
+}
+
+func (r *Report) describeSeeds() string {
 	_, decision := r.decidingSeed()
-	return append(sentences, "Gyre has run "+cmp.Or(r.EveryVersion, r).rates.describe()+". "+decision)
+	return "Gyre has run " + cmp.Or(r.EveryVersion, r).rates.describe() + ". " + decision
 }

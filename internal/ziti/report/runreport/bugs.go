@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"slices"
-	"strings"
 
 	"gyre/checker/verdict"
 	"gyre/internal/ziti/study/advice"
@@ -43,12 +42,7 @@ func describeAdvice(a advice.Advice) (bugs, fixes []string) {
 		fixes = append(fixes, a.Upgrade.Text+".")
 	}
 	for i, b := range a.Bugs {
-		text := b.Name + ": " + b.Cause
-		if strings.Replace(b.Issue, "#", "-", 1) == b.Name {
-			text = b.Issue + ": " + b.Cause
-		} else if b.Issue != "" {
-			text += " (" + b.Issue + ")"
-		}
+		text := b.String()
 		switch {
 		case b.Inferred == "" || i < len(a.Bugs)-1:
 		case i == 0:

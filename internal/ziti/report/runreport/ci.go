@@ -41,6 +41,10 @@ func (r *Report) AddTo(report *ci.Report) {
 				}
 				c.Text, c.Plan, c.Size = v.Text, r.Plan.String(), len(r.Plan.Steps)
 				c.Repeat, c.Explanation = r.commandFor("run", run, o.Seed), explanation.Of(o.Outcome, v.Property)
+			case verdict.Holds:
+				if r.failsWithSomeSeed(run, func(t tally) bool { return t.violates(v.Property) }) {
+					c.Status, c.Detail = ci.LeftOut, "violated with another seed"
+				}
 			case verdict.Unknown:
 				c.Status, c.Detail, c.Text = ci.LeftOut, notKnown, v.Text
 			}
@@ -48,6 +52,7 @@ func (r *Report) AddTo(report *ci.Report) {
 		}
 	}
 	r.addAnswerTo(report)
+	report.Tolerates = slices.ContainsFunc(report.Cases, func(c ci.Case) bool { return c.Status >= ci.Recorded })
 }
 
 // addAnswerTo adds the rates and the deciding seed to a CI report.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"gyre/internal/display"
 	"gyre/model"
 	"gyre/scenarios/play"
 	"gyre/sim"
@@ -14,10 +15,11 @@ import (
 // An Example is the run that a report explains.
 type Example struct {
 	Run
-	Name     string   // its version or model, and its seed
-	Remarks  []string // sentences on the bugs behind it, and on the rates of the whole report
-	Command  string   // the gyre run that repeats it
-	Property string   // whose verdict describes it best
+	Name     string     // its version or model, and its seed
+	Remarks  []string   // sentences on the bugs behind it, and on the seeds of the whole report
+	Rates    [][]string // the number of seeds by version and outcome, below a row of headings; nil for a single seed
+	Command  string     // the gyre run that repeats it
+	Property string     // whose verdict describes it best
 }
 
 // Example returns the run that the text explains.
@@ -28,7 +30,10 @@ func (r *Report) Example() Example {
 		Property: g.Main.Property}
 	e.Outcome = new(*e.Outcome)
 	e.Algorithm.Version = r.version(g.run)
-	e.Remarks = append(alone.adviceSentences(0), r.rateSentences()...)
+	e.Remarks, e.Rates = alone.adviceSentences(0), r.ratesTable()
+	if e.Rates != nil {
+		e.Remarks = append(e.Remarks, r.describeSeeds())
+	}
 	return e
 }
 
@@ -128,7 +133,11 @@ func (r *Report) repeatWith(seeds Seeds) string {
 func (r *Report) printViews(g *runGroup) {
 	r.printField("page", r.commandFor("report", g.run, g.seed))
 	if g.Fails {
-		r.printField("trace", r.commandFor("trace", g.run, g.seed))
+		trace := r.commandFor("trace", g.run, g.seed)
+		if g.Main.Dispute != nil { // The whole trace of a spin has tens of thousands of lines.
+			trace += " --at " + display.Time(sim.Duration(g.Main.At)/sim.Millisecond*sim.Millisecond)
+		}
+		r.printField("trace", trace)
 		r.printField("debug", r.commandFor("debug", g.run, g.seed))
 	}
 }

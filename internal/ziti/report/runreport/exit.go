@@ -95,7 +95,7 @@ func (r *Report) concludeFromVerdicts() (outcome cli.Outcome, why string) {
 		case o.Limit != nil:
 			return cli.Inconclusive, Name(o.Algorithm) + ": " + o.Limit.Error()
 		case unknown != nil:
-			return cli.Inconclusive, describeUndecided(o, unknown)
+			return cli.Inconclusive, describeUndecided(r.nameOf(run), unknown)
 		}
 	}
 	return cli.Holds, ""
@@ -118,14 +118,14 @@ func firstVerdict(o Run, status verdict.Status) *verdict.Verdict {
 }
 
 // describeUndecided says why a verdict is unknown. The sum from which a deadline follows is left to --verbose.
-func describeUndecided(o Run, v *verdict.Verdict) string {
+func describeUndecided(version string, v *verdict.Verdict) string {
 	const longest = 200
 	text := v.Text
 	if len(text) > longest {
 		text = text[:max(strings.LastIndex(text[:longest], ": "), strings.LastIndex(text[:longest], "; "), 0)]
 		text += " (-v has the rest)"
 	}
-	return fmt.Sprintf("%s could not be decided in %s: %s", v.Property, Name(o.Algorithm), text)
+	return fmt.Sprintf("%s could not be decided in %s: %s", v.Property, version, text)
 }
 
 // checksExpectations reports whether the outcome depends on the scenario's expectations instead of on the verdicts. For

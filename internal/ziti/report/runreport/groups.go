@@ -350,7 +350,7 @@ func (r *Report) printFixed() {
 	}
 }
 
-func (g *runGroup) violates(property string) bool {
+func (g Result) violates(property string) bool {
 	return slices.ContainsFunc(append([]verdict.Verdict{g.Main}, g.Also...), func(v verdict.Verdict) bool {
 		return v.Status == verdict.Violated && v.Property == property
 	})

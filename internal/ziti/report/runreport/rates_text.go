@@ -3,7 +3,6 @@ package runreport
 import (
 	"fmt"
 	"io"
-	"strings"
 
 	"gyre/internal/cli"
 )
@@ -12,16 +11,8 @@ import (
 // each failure, and explains one of them in full.
 func (r *Report) printRates() {
 	groups := r.groupByOutcome()
-	heading := "With "
-	if r.Versions != nil {
-		heading = "OpenZiti, with "
-	}
-	fmt.Fprintf(r.W, "%s%s:\n", heading, r.rates.describe())
-	for _, x := range r.listRates() {
-		text := cli.Hang(x.Text, cli.Width(cli.PageWidth)-2, 4)
-		io.WriteString(r.W, "  "+strings.Replace(text, x.Result, cli.Paint(r.Color, x.group.outcomeColor(), x.Result), 1))
-	}
-	io.WriteString(r.W, "\n")
+	fmt.Fprintf(r.W, "Runs by outcome, with %s:\n", r.rates.describe())
+	r.printRatesTable()
 
 	featured := featuredGroup(groups)
 	example := r.exampleOf(featured)

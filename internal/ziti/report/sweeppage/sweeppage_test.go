@@ -37,9 +37,9 @@ func TestPageDescribesEachPointAndOnlyTheFailuresThatOccur(t *testing.T) {
 		"Violations in old. The others pass":                   true,
 		"x=1 y=5: no-spin violated with 2 of 3 seeds":          true,
 		"x=2 y=5: skipped, because the points around it agree": true,
-		"spins: creates and deletes without end":               true,
-		"storms: repeats":                                      false,
-		"x=1 y=10":                                             false, // no point of that row has a mark
+		"spins: creates and deletes over and over":             true,
+		"storms: repeats": false,
+		"x=1 y=10":        false, // no point of that row has a mark
 	} {
 		if bytes.Contains(html, []byte(text)) != want {
 			t.Errorf("%q is on the page: want %t", text, want)

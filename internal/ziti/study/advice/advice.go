@@ -5,8 +5,10 @@
 package advice
 
 import (
+	"cmp"
 	"errors"
 	"slices"
+	"strings"
 
 	"gyre/checker/verdict"
 	"gyre/internal/ziti/campaign/attribution"
@@ -25,10 +27,11 @@ type Adviser struct {
 	Events    uint64        // likewise
 	Trials    *doubt.Trials // the caller's cache of runs, or nil
 
-	results  map[setupKey]map[sim.Seed]result
-	doubts   map[doubtKey]string
-	openBugs map[string][]string // by property
-	spent    uint64              // events of the trials
+	results    map[setupKey]map[sim.Seed]result
+	doubts     map[doubtKey]string
+	openBugs   map[string][]string       // by property
+	lengthened map[*plan.Plan]*plan.Plan // see untilVerdict
+	spent      uint64                    // events of the trials
 }
 
 // A Failure is a run of the scenario that violates a property.
@@ -47,6 +50,27 @@ type Diagnosis struct {
 	Fix   string `json:"fix,omitempty"`
 	// Inferred gives the evidence for a bug that the failing version cannot switch off, and that is only likely.
 	Inferred string `json:"inferred,omitempty"`
+}
+
+// String names the bug and its issue, and says what goes wrong.
+func (d Diagnosis) String() string {
+	switch {
+	case strings.Replace(d.Issue, "#", "-", 1) == d.Name:
+		return d.Issue + ": " + d.Cause
+	case d.Issue != "":
+		return d.Name + ": " + d.Cause + " (" + d.Issue + ")"
+	}
+	return d.Name + ": " + d.Cause
+}
+
+// On runs a scenario in a version of OpenZiti, and advises on its violation of a property.
+func On(p *plan.Plan, a model.Algorithm, property string) Advice {
+	o, err := play.Run(p, play.Options{Algorithm: a, Events: totalEvents, NoDigest: true, Lean: true, Hush: true})
+	if err != nil || !o.Breaks(property) {
+		return Advice{Unnamed: cmp.Or(err, attribution.ErrTooLarge)}
+	}
+	adviser := &Adviser{Plan: p, FirstSeed: p.Seed, Trials: doubt.NewTrials()}
+	return adviser.Advise(Failure{Outcome: o.Explain(property).Outcome, Property: property, Version: a.Version})
 }
 
 // Advice is what can be said about a failure.

@@ -7,6 +7,7 @@ import (
 	"gyre/checker/verdict"
 	"gyre/internal/ziti/study/doubt"
 	"gyre/model"
+	"gyre/scenarios/generate"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 	"gyre/sim"
@@ -89,6 +90,9 @@ func isBinding(v verdict.Verdict) bool { return !v.Advisory }
 // that has failed with any seed is not advised.
 func (a *Adviser) Learn(o *play.Outcome, set []string) {
 	known, r := a.resultsOf(setup{a.Plan, o.Algorithm, set, a.Focus}), resultOf(o)
+	if a.untilVerdict(a.Plan) != a.Plan { // The run may have ended before its failure, or before its repair.
+		return
+	}
 	if len(known) < scenarioSeeds || len(known) < learnedMax && !r.isFreeOf(isBinding) {
 		known[o.Seed] = r
 	}
@@ -105,12 +109,24 @@ func (a *Adviser) resultsOf(s setup) map[sim.Seed]result {
 	return a.results[key]
 }
 
+// untilVerdict returns p with enough time for a verdict. It remembers the result, because the cache of trials compares
+// scenarios by address.
+func (a *Adviser) untilVerdict(p *plan.Plan) *plan.Plan {
+	if a.lengthened == nil {
+		a.lengthened = map[*plan.Plan]*plan.Plan{}
+	}
+	if a.lengthened[p] == nil {
+		a.lengthened[p] = generate.UntilVerdict(p)
+	}
+	return a.lengthened[p]
+}
+
 // run makes a trial. It returns nil if the budget is used up, or the setup cannot run.
 func (a *Adviser) run(s setup, seed sim.Seed) *play.Outcome {
 	if a.spent > totalEvents {
 		return nil
 	}
-	o, err := a.Trials.Run(s.plan, play.Options{
+	o, err := a.Trials.Run(a.untilVerdict(s.plan), play.Options{
 		Algorithm: s.algorithm, Set: s.set, Focus: s.focus, Seed: &seed, Events: a.Events,
 		NoDigest: true, Lean: true, Hush: true,
 	})

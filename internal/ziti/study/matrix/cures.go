@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strconv"
 	"strings"
 
 	"gyre/checker"
@@ -66,8 +67,7 @@ func runAblation(samples int, live *cli.Live) (*ablation, error) {
 	for conditions := range numConditions {
 		for n := range samples {
 			live.Show(func() string {
-				return fmt.Sprintf("%s  conditions %s", cli.Bar(float64(conditions*samples+n)/float64(numConditions*samples)),
-					conditionsName(conditions))
+				return cli.Bar(float64(conditions*samples+n) / float64(numConditions*samples))
 			})
 			plan, err := generateScenario(conditions, sim.Seed(n+1))
 			if err != nil {
@@ -92,7 +92,7 @@ func referenceVariants() ([]play.Options, error) {
 		if err != nil {
 			return nil, err
 		}
-		variants = append(variants, play.Options{Algorithm: variant})
+		variants = append(variants, play.Options{Algorithm: variant, NoDigest: true, Lean: true, Hush: true})
 	}
 	return variants, nil
 }
@@ -205,37 +205,30 @@ func conditionsName(conditions int) string {
 
 // print writes the results of the study, in which each variant is the reference algorithm without some of its
 // cures (fixes): a table of failures per variant and conditions, the properties that each variant violates, and
-// which cures are necessary and sufficient.
+// which cures are sufficient.
 func (a *ablation) print(w io.Writer) {
-	fmt.Fprintf(w, "%s in each cell: spins, + violates something else only; rows moved (came or went) and\n"+
-		"writes (creates and deletes of terminators in the log) are means of all %d samples of a row\n\n",
-		cli.Plural(a.samples, "sample"), numConditions*a.samples)
-	rows := [][]string{{"with", "without"}}
-	for conditions := range numConditions {
-		rows[0] = append(rows[0], conditionsName(conditions))
-	}
-	rows[0] = append(rows[0], "rows moved", "writes")
+	fmt.Fprintf(w, "Gyre's reference algorithm has four cures: sync, order, reliability and\n"+
+		"idempotency. Each row switches some off. Each cell has %s.\n", cli.Plural(a.samples, "run"))
+	a.printCounts(w, "Runs that spin:", &a.spins)
+	a.printCounts(w, "Runs that do not spin, but violate another property:", &a.otherFailures)
+
+	fmt.Fprintf(w, "\nCreates and deletes of terminators, as the mean of all %d runs of a row:\n", numConditions*a.samples)
+	rows := [][]string{{"cures that are off", "written to the log", "with an effect"}}
 	for _, removed := range a.sortedVariants() {
-		kept := ^removed // a set of cures is a bit mask
-		row := []string{cureNames(kept), cureNames(removed)}
-		for conditions := range numConditions {
-			row = append(row, formatCounts(a.spins[removed][conditions], a.otherFailures[removed][conditions]))
-		}
-		row = append(row, a.mean(a.rowsChanged[removed]), a.mean(a.logEntries[removed]))
-		rows = append(rows, row)
+		rows = append(rows, []string{cureNames(removed), a.mean(a.logEntries[removed]), a.mean(a.rowsChanged[removed])})
 	}
 	io.WriteString(w, cli.Align(rows, nil))
 
-	fmt.Fprintf(w, "\nviolated, over all %d samples of a row:\n", numConditions*a.samples)
-	rows = nil
+	fmt.Fprintln(w, "\nRuns that violate each property:")
 	for _, removed := range a.sortedVariants() {
-		rows = append(rows, []string{"without " + cureNames(removed), a.properties(removed)})
+		if len(a.violated[removed]) > 0 {
+			io.WriteString(w, cli.Hang("without "+cureNames(removed)+": "+a.properties(removed), cli.PageWidth, 2))
+		}
 	}
-	io.WriteString(w, cli.Align(rows, nil))
 
 	fmt.Fprintln(w)
 	a.printConclusion(w, "spin", func(removed model.Cures) bool { return sum(a.spins[removed]) > 0 })
-	a.printConclusion(w, "violate anything", func(removed model.Cures) bool {
+	a.printConclusion(w, "violation", func(removed model.Cures) bool {
 		return sum(a.spins[removed])+sum(a.otherFailures[removed]) > 0
 	})
 }
@@ -247,15 +240,31 @@ func (a *ablation) mean(total uint64) string {
 	return fmt.Sprintf("%d.%d", tenths/10, tenths%10)
 }
 
-func formatCounts(spins, fails int) string {
-	text := "-"
-	if spins > 0 {
-		text = fmt.Sprint(spins)
+// printCounts prints a table of variants and conditions. The variants that have only zeros share its last row.
+func (a *ablation) printCounts(w io.Writer, title string, counts *[numVariants][numConditions]int) {
+	rows := [][]string{{"several controllers"}, {"frequent changes"}, {"high latency"}}
+	for i := range rows {
+		for conditions := range numConditions {
+			rows[i] = append(rows[i], []string{"no", "yes"}[conditions>>i&1])
+		}
 	}
-	if fails > 0 {
-		text += fmt.Sprintf("+%d", fails)
+	add := func(name string, cells [numConditions]int) {
+		row := []string{name}
+		for _, n := range cells {
+			row = append(row, strconv.Itoa(n))
+		}
+		rows = append(rows, row)
 	}
-	return text
+	others := 0
+	for _, removed := range a.sortedVariants() {
+		if sum(counts[removed]) == 0 {
+			others++
+		} else {
+			add("without "+cureNames(removed), counts[removed])
+		}
+	}
+	add(cli.Plural(others, "other combination"), [numConditions]int{})
+	fmt.Fprintf(w, "\n%s\n%s", title, cli.Align(rows, nil))
 }
 
 func sum(list [numConditions]int) int {
@@ -285,14 +294,14 @@ func (a *ablation) properties(removed model.Cures) string {
 			list = append(list, fmt.Sprintf("%s %d", p.Name, n))
 		}
 	}
-	if len(list) == 0 {
-		return "nothing"
-	}
 	return strings.Join(list, ", ")
 }
 
 // cureNames names the cures of a set.
 func cureNames(set model.Cures) string {
+	if set == model.AllCures {
+		return "all four"
+	}
 	var names []string
 	for _, c := range (set & model.AllCures).List() {
 		names = append(names, c.String())
@@ -303,21 +312,19 @@ func cureNames(set model.Cures) string {
 	return strings.Join(names, "+")
 }
 
-// printConclusion prints which cures (fixes in the reference algorithm) are necessary to avoid a bad outcome, and
-// the minimal sets of cures that are sufficient. Sets are bit masks. occursWithout reports whether the outcome
+// printConclusion prints the minimal sets of cures (fixes in the reference algorithm) that avoid a bad
+// outcome. Sets are bit masks. occursWithout reports whether the outcome
 // occurred when the given cures were removed.
 func (a *ablation) printConclusion(w io.Writer, outcome string, occursWithout func(without model.Cures) bool) {
-	needed := model.AllCures
 	var sufficient []model.Cures
 	for kept := range model.AllCures + 1 {
 		if occursWithout(model.AllCures &^ kept) {
 			continue
 		}
-		needed &= kept // A cure is necessary if every sufficient set has it.
 		sufficient = append(sufficient, kept)
 	}
 	if len(sufficient) == 0 {
-		fmt.Fprintf(w, "Not to %s: no combination of cures achieved that.\n", outcome)
+		fmt.Fprintf(w, "No combination of cures prevents every %s.\n", outcome)
 		return
 	}
 	var minimal []string
@@ -327,6 +334,5 @@ func (a *ablation) printConclusion(w io.Writer, outcome string, occursWithout fu
 			minimal = append(minimal, cureNames(set))
 		}
 	}
-	fmt.Fprintf(w, "Not to %s in any of these samples: necessary %s, sufficient %s.\n", outcome, cureNames(needed),
-		strings.Join(minimal, " or "))
+	fmt.Fprintf(w, "Enough to prevent every %s in these runs: %s.\n", outcome, strings.Join(minimal, ", or "))
 }

@@ -49,7 +49,7 @@ func TestGridIncludesBothEnds(t *testing.T) {
 
 func TestGridsStandSideBySideIfTheyFit(t *testing.T) {
 	marks := map[Point]byte{{0, 0, 0}: 's', {0, 1, 0}: '.', {0, 0, 1}: '?', {1, 0, 0}: '.', {1, 1, 1}: '.', {1, 1, 0}: '.'}
-	const legend = "from left to right: x\nfrom bottom to top: y\nS  spins: creates and deletes without end\n" +
+	const legend = "from left to right: x\nfrom bottom to top: y\nS  spins: creates and deletes over and over\n" +
 		"?  not violated, but unknown with some seeds\n.  holds\n" +
 		"a capital letter: all seeds from 1 on, 3 of them; lower case: some of them\n"
 	// The labels take 2 columns, and each grid 18.

@@ -213,7 +213,7 @@ type legendEntry struct {
 
 func legendEntries() []legendEntry {
 	return []legendEntry{
-		{verdict.Spins, cli.BoldRed, "spin", "spins: creates and deletes without end"},
+		{verdict.Spins, cli.BoldRed, "spin", "spins: creates and deletes over and over"},
 		{verdict.Storms, cli.BoldMagenta, "storm", "storms: repeats refused requests"},
 		{verdict.Behind, cli.Yellow, "behind", "stays behind: terminators are missing, left over or wrong"},
 		{verdict.Unreachable, cli.BoldYellow, "dark", "clients cannot reach a service"},

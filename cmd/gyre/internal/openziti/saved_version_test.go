@@ -1,0 +1,121 @@
+package openziti_test
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"gyre/cmd/gyre/internal/cmdtest"
+	"gyre/internal/testkit/longtest"
+	"gyre/internal/ziti/campaign/corpus"
+	"gyre/model"
+	"gyre/scenarios/plan"
+	"gyre/scenarios/play"
+)
+
+// mustPrint runs a command, which must have an exit code and print some texts, however they are wrapped.
+func mustPrint(t *testing.T, line string, wantCode int, texts ...string) string {
+	t.Helper()
+	stdout, stderr, code := cmdtest.Run(t, strings.Fields(line)...)
+	printed := strings.Join(strings.Fields(stderr+stdout), " ")
+	lacks := func(text string) bool { return !strings.Contains(printed, text) }
+	if code != wantCode || slices.ContainsFunc(texts, lacks) {
+		t.Errorf("gyre %s: exit code %d, want %d and %q:\n%s%s", line, code, wantCode, texts, stderr, stdout)
+	}
+	return printed
+}
+
+func inDirWithScenario(t *testing.T, text string) {
+	t.Chdir(t.TempDir())
+	if err := os.WriteFile("s.txt", []byte(text), 0o644); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestWhatIsSavedForAVersionFailsInIt(t *testing.T) {
+	// The hash of this run depends on raft's timeouts, which differ between the versions of one model.
+	inDirWithScenario(t, "cluster controllers=3 routers=1\nservice web on rtr1\nseed 1\nset reachable-within=1s\n"+
+		"20s crash leader\n20s restart rtr1\nsettle 20s\n")
+	for _, versions := range longtest.Every(7, model.AllVersions()) {
+		version := versions.Last[1:]
+		file := version + ".trace"
+		printed := mustPrint(t, "shrink s.txt -p reachable -a "+version+" -o "+file, 0)
+		e, err := corpus.Read(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if e.IsTest() {
+			printed += mustPrint(t, "replay "+file, 1, "still failing", "(reachable in "+version+")")
+		} else {
+			printed += mustPrint(t, "replay "+file, 0, "as recorded "+version+" reachable")
+		}
+		if strings.Contains(printed, versions.Algorithm().Name) {
+			t.Errorf("%s is called by the name of its model: %s", version, printed)
+		}
+		a, _, _ := model.ForVersion(version)
+		o, err := play.Run(e.Plan, play.Options{Algorithm: a, Set: versions.Set})
+		if err != nil || !o.Breaks("reachable") || o.Digest != e.Digest {
+			t.Errorf("%s does not have the saved failure (%v):\n%s", version, err, e)
+		}
+	}
+}
+
+func TestSearchOfAVersionNamesItsSpinAndTheFix(t *testing.T) {
+	longtest.BeforeMerge(t, "it shrinks a spin, and simulates an upgrade")
+	t.Chdir(t.TempDir())
+	printed := mustPrint(t, "fuzz -a 1.2.2 --seeds 3..3 --summary s.md --junit j.xml", 1, "(no-spin in 1.2.2)",
+		"porcupine: the history is not linearizable", "bugs B01: 1 finding", "ziti#2121", "spins in 1 of 1 seed")
+	if strings.Contains(printed, "ziti-1.1.8") {
+		t.Errorf("1.2.2 is called by the name of its model: %s", printed)
+	}
+	files, _ := filepath.Glob("corpus/1.2.2-no-spin-*.trace")
+	if len(files) != 1 {
+		t.Fatalf("saved %q", files)
+	}
+	mustPrint(t, "run "+files[0]+" -a 1.2.2", 1, "spins 1.2.2", "upgrade to 1.3.2")
+	mustPrint(t, "run "+files[0]+" -a 1.3.2", 0, "converges 1.3.2", "in 1 create")
+	mustPrint(t, "fuzz --resume", 1, "OpenZiti: 1.2.2", "B01: 1 finding")
+	mustPrint(t, "fuzz -a 1.3.2 --seeds 3..3 --corpus fixed", 0, "no spin in 1 seed")
+}
+
+func TestShrinkingKeepsTheSettingsThatWereChosenForAVersion(t *testing.T) {
+	inDirWithScenario(t, "cluster controllers=1 routers=1\nservice web on rtr1\nseed 1\n1m delete web on rtr1\nsettle 3m\n")
+	mustPrint(t, "shrink s.txt -a 1.2.2 --set ha=1 --set raft-lease=2s -o s.trace", 0, "set ha=1", "set raft-lease=2s")
+	mustPrint(t, "trace s.trace --to 1ms", 0, "1.2.2")
+	mustPrint(t, "shrink s.trace -o again.trace", 0, "set ha=1", "set raft-lease=2s")
+}
+
+func TestShortTraceGetsAVerdictInAnotherVersion(t *testing.T) {
+	longtest.BeforeMerge(t, "it simulates an upgrade")
+	for _, settle := range []string{"45m", "11s"} {
+		inDirWithScenario(t, "cluster controllers=2 routers=1\nservice web on rtr1\nseed 1\nsettle "+settle)
+		mustPrint(t, "run s.txt -a 1.2.0", 1, "upgrade to 1.4.0")
+	}
+	for _, file := range []string{"s.trace", "s.shrunk.txt"} {
+		mustPrint(t, "shrink s.txt -a 1.2.0 -o "+file, 0)
+		mustPrint(t, "run "+file+" -a 1.3.2", 0, "converges 1.3.2")
+	}
+}
+
+func TestManyMistakesGetTheFirstFewAndAnExample(t *testing.T) {
+	inDirWithScenario(t, "cluster controllers=3 routers=1\n"+strings.Repeat("10s kill leader\n", 20))
+	_, stderr, _ := cmdtest.Run(t, "run", "s.txt")
+	mistakes, example, _ := strings.Cut(stderr, "looks like this:\n")
+	if !strings.Contains(mistakes, "s.txt:2: kill") || strings.Count(mistakes, "s.txt:") != 5 {
+		t.Errorf("want five mistakes:\n%s", stderr)
+	}
+	if _, err := plan.Parse("example", example); err != nil {
+		t.Errorf("the example cannot be pasted: %v\n%s", err, stderr)
+	}
+}
+
+func TestSummaryOfAnExpectedSpinHasNoGreenMark(t *testing.T) {
+	inDirWithScenario(t, "cluster controllers=2 routers=1\nservice web on rtr1\nseed 1\nsettle 12s\n\n"+
+		"expect no-spin\n----\nziti-1.1.8 violated\n")
+	mustPrint(t, "run s.txt --summary s.md", 0)
+	if text, err := os.ReadFile("s.md"); err != nil || !strings.HasPrefix(string(text), "## ⚠️") {
+		t.Errorf("%v:\n%s", err, text)
+	}
+}

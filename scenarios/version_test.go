@@ -1,0 +1,120 @@
+package scenarios_test
+
+import (
+	"flag"
+	"fmt"
+	"runtime"
+	"strings"
+	"testing"
+
+	"pgregory.net/rapid"
+
+	"gyre/internal/campaign"
+	"gyre/internal/cli"
+	"gyre/internal/finding"
+	"gyre/internal/testkit/planted"
+	"gyre/internal/ziti/campaign/corpus"
+	"gyre/internal/ziti/campaign/explanation"
+	"gyre/internal/ziti/campaign/fuzz"
+	"gyre/internal/ziti/report/fuzzreport"
+	"gyre/internal/ziti/report/runreport"
+	"gyre/internal/ziti/study/advice"
+	"gyre/model"
+	"gyre/scenarios/plan"
+	"gyre/scenarios/play"
+	"gyre/scenarios/shrink"
+)
+
+// This file has what TestSeeds and the rapid tests do with -gyre.algorithm.
+
+func chosenAlgorithm(t *testing.T) (a model.Algorithm, isChosen bool) {
+	t.Helper()
+	if *chosen == "" {
+		return a, false
+	}
+	a, ok := model.ByFullName(*chosen)
+	if !ok || a.Version != "" && runreport.Around(strings.TrimPrefix(a.Version, "v"), model.Older) != nil {
+		t.Fatalf("-gyre.algorithm: there is no version or model %q (see: go run ./cmd/gyre list versions)", *chosen)
+	}
+	return a, true
+}
+
+// searchVersion runs the seeds of TestSeeds in one version, and describes the worst failure. It reads and writes no
+// corpus, since a recording would make the next run pass. The failures are copied to -gyre.corpus, if that is given.
+func searchVersion(t *testing.T, a model.Algorithm) {
+	c := fuzz.Config{
+		Algorithms: []model.Algorithm{a}, Set: model.SettingsOf(a.Version), First: parseFirstSeed(t),
+		Count: max(*seedCount, 1), Workers: runtime.GOMAXPROCS(0), Twice: true, Corpus: t.TempDir(), NoJournal: true,
+	}
+	if *firstSeed == "" && *seedCount == 0 {
+		c.Count = versionSeeds
+	}
+	r, err := fuzz.Run(t.Context(), c)
+	if err != nil {
+		t.Fatal(err)
+	}
+	causes := explanation.Group(r.Failures())
+	if len(causes) == 0 {
+		t.Log(fuzzreport.Spins(r))
+		if outcome := r.Verdict.Outcome(); outcome != cli.Holds {
+			t.Errorf("the campaign has ended as %s\n%s", outcome, campaign.Summary(r.Verdict.Problems, cli.PageWidth))
+		}
+		return
+	}
+	worst, seeds := causes[0][0], fmt.Sprintf("-gyre.seed=%s -gyre.seeds=%d", c.First, c.Count)
+	for _, f := range r.Findings {
+		if f.File == worst.File && !f.Derived {
+			seeds = "-gyre.seed=" + f.Seed.String()
+		}
+		if *saveTo != corpusDir {
+			path, _, err := corpus.Add(*saveTo, corpus.TestName(f.File), f.Entry)
+			if err != nil {
+				t.Fatal(err)
+			}
+			t.Log("saved " + path)
+		}
+	}
+	worst.Notes, worst.Command = nil, testCommand(t, a, seeds)
+	if len(r.Findings) > 1 || r.Spins == 0 {
+		t.Logf("%s; %s", fuzzreport.Spins(r), fuzzreport.Bugs(r))
+	}
+	t.Error(describeFailures(worst))
+}
+
+// versionSeeds is the size of the sample for an old version, in which about every third seed has a failure to shrink.
+const versionSeeds = 10
+
+func testCommand(t *testing.T, a model.Algorithm, flags string) string {
+	return fmt.Sprintf("go test ./scenarios -run %s -gyre.algorithm=%s %s", t.Name(), a.FullName(), flags)
+}
+
+// checkNeverSpins checks the property neverSpins on the scenarios that draw returns. If one spins, Gyre's shrinker
+// continues where rapid's has ended, because it can also shorten the run.
+func checkNeverSpins(t *testing.T, a model.Algorithm, draw func(*rapid.T) *plan.Plan) {
+	planted.FixSeed(t)
+	planted.NoFailFile(t)
+	var smallest *plan.Plan // rapid runs that last
+	rapidSays, failed := planted.Check(neverSpins(a, func(t *rapid.T) *plan.Plan {
+		smallest = draw(t)
+		return smallest
+	}))
+	if !failed {
+		return
+	}
+	options := play.Options{Algorithm: a, NoDigest: true, Lean: true, Hush: true}
+	o, err := play.Run(smallest, options)
+	if err != nil || !o.Breaks("no-spin") {
+		t.Fatal(rapidSays)
+	}
+	small, _, err := shrink.Plan(smallest, shrink.Options{Options: options, Bucket: o.Explain("no-spin").Buckets[0]})
+	if err != nil {
+		t.Fatalf("%v\n%s", err, rapidSays)
+	}
+	f := &explanation.Failure{
+		State: finding.New, Algorithm: a.Name, Version: a.Version, Sign: "no-spin", Plan: small,
+		Command: testCommand(t, a, fmt.Sprintf("-rapid.seed=%s -rapid.checks=%s",
+			flag.Lookup("rapid.seed").Value, flag.Lookup("rapid.checks").Value)),
+	}
+	f.SetAdvice(advice.On(small, a, f.Sign))
+	t.Error(describeFailures(f))
+}
