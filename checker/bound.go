@@ -30,8 +30,8 @@ func Reaction(cfg *model.Config, quiet sim.Time) Bound {
 	return maxOverReleases(cfg, func(r model.Release) []boundTerm { return reactionTimeouts(cfg, r, quiet) })
 }
 
-// AtRest reports whether the system is quiescent: only heartbeats, polls and leases can follow until the next
-// outside event. That is the case once nothing else has happened for longer than the longest timeout.
+// AtRest reports whether nothing but heartbeats, polls and leases has happened for longer than the longest timeout that
+// the checker knows. A node may have a longer timer, so that is no reason to end a run.
 func (c *Checker) AtRest() bool {
 	return c.faultsOver && c.now.Sub(max(c.quietSince, c.lastBusy)) > c.idleLimit && c.storesQuiescent()
 }

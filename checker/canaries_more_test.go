@@ -161,10 +161,11 @@ var moreCanaries = []canary{
 		b.settle()
 		return b.finish(long)
 	}},
-	{"reachable", "a router that is back", Holds, None, func(b *tale) checker.Report {
+	{"reachable", "a router that is back only after hours", Violated, Deadline, func(b *tale) checker.Report {
 		b.up()
 		b.channel(rtr1, ctl1, false)
 		b.pass(long)
+		b.tick(rtr1, b.step)
 		b.channel(rtr1, ctl1, true)
 		b.settle()
 		return b.finish(long)

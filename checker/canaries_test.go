@@ -314,7 +314,7 @@ var canaries = []canary{
 		b.settle()
 		return b.finish(long)
 	}},
-	{"no-orphan", "the router lost its channel", Holds, None, func(b *tale) checker.Report {
+	{"no-orphan", "the router never gets its channel back", Violated, Deadline, func(b *tale) checker.Report {
 		b.up()
 		b.bind(rtr2, web, 1)
 		b.create(b.host(b.step, id(rtr2, 1), web, 0), id(rtr2, 1), web, 0)
@@ -491,11 +491,12 @@ var canaries = []canary{
 		b.remove(b.tick(ctl1, 3), id(rtr1, 1), model.ByValidation)
 		return b.finish(sim.Second)
 	}},
-	{"agree", "the router has no channel", Holds, None, func(b *tale) checker.Report {
+	{"agree", "the router is cut off", Holds, None, func(b *tale) checker.Report {
 		b.up()
 		b.bind(rtr2, web, 1)
 		b.create(b.host(b.step, id(rtr2, 1), web, 0), id(rtr2, 1), web, 0)
 		b.remove(b.tick(ctl1, 3), id(rtr1, 1), model.ByValidation)
+		b.c.Event(b.at, sim.Outside{Name: "cut", Node: rtr1, Peer: ctl1})
 		b.channel(rtr1, ctl1, false)
 		b.settle()
 		return b.finish(long)
@@ -543,9 +544,9 @@ var canaries = []canary{
 		e := model.Entry{Verb: model.DeleteTerm, Term: id(rtr1, 1)}
 		b.alone(e)
 		b.settle()
-		b.pass(long)
+		b.pass(10 * sim.Minute)
 		b.note(ctl2, model.Msg{Kind: model.NoteApplied, Index: b.index, Code: model.OK, Body: &e})
-		return b.finish(sim.Second)
+		return b.finish(long)
 	}},
 	{"replicated", "applied again after a crash", Holds, None, func(b *tale) checker.Report {
 		b.up()
@@ -567,7 +568,7 @@ var canaries = []canary{
 		b.settle()
 		return b.finish(long)
 	}},
-	{"replicated", "the one that lags has left", Unknown, None, func(b *tale) checker.Report {
+	{"replicated", "lags for long before the settle phase", Violated, Deadline, func(b *tale) checker.Report {
 		b.up()
 		b.alone(model.Entry{Verb: model.Nothing})
 		return b.finish(long)
@@ -593,7 +594,7 @@ var canaries = []canary{
 		b.settle()
 		return b.finish(long)
 	}},
-	{"no-stuck", "established in the end", Holds, None, func(b *tale) checker.Report {
+	{"no-stuck", "established only after its deadline", Violated, Deadline, func(b *tale) checker.Report {
 		b.bind(rtr1, web, 1)
 		b.host(b.step, id(rtr1, 1), web, 0)
 		b.settle()

@@ -1,6 +1,7 @@
 package checker
 
 import (
+	"gyre/checker/internal/liveness"
 	"gyre/checker/internal/scope"
 	"gyre/checker/ledger"
 	"gyre/checker/linear"
@@ -33,8 +34,10 @@ type Checker struct {
 	event      event      // event is the event that is being dispatched.
 	spin       *noSpin    // spin is also in properties; other properties consult it.
 
-	scopes           scope.Cluster
-	quiet            quietPhases
+	monitor          *liveness.Monitor
+	replicated       *replicated // like stuck, it is also in properties; the monitor consults them
+	stuck            *noStuck
+	harm             harmMeter
 	reactions        map[sim.Time]sim.Duration // see reactionAfter
 	registryChanged  []sim.Time                // by router: the newest change in its registry
 	shortestReaction sim.Duration              // that to an event at the start of the run, when no backoff has grown
@@ -42,7 +45,7 @@ type Checker struct {
 	faultsOver    bool
 	now           sim.Time // now is the time of the latest event.
 	quietSince    sim.Time // quietSince is the time of the latest outside event in the whole cluster.
-	outsideEvents uint64   // outsideEvents counts the outside events so far.
+	outsideEvents uint64   // outsideEvents is the number of the clock's newest event.
 	// convergedAt is when the cluster first converged after quietSince, or Never.
 	convergedAt sim.Time
 	divergedAt  sim.Time // divergedAt is since when some place has been wrong, or Never.
@@ -70,13 +73,17 @@ func NewIn(m *Memory, cfg *model.Config) *Checker {
 	c := &Checker{cfg: cfg, names: cfg.Names, deadline: sim.Never, convergedAt: sim.Never,
 		divergedAt: sim.Never, steps: steps{Memory: m, unbinds: map[bindKey]uint64{}},
 		withdrawn: map[model.TermID]bool{},
-		scopes:    scope.NewCluster(cfg), quiet: quietPhases{byScope: map[scope.Scope]quietPhase{}},
 		reactions: map[sim.Time]sim.Duration{}, shortestReaction: Reaction(cfg, 0).Length}
 	if c.names == nil {
 		c.names = &model.Names{}
 	}
 	c.linear = linear.New(cfg)
 	c.view = view.New(cfg)
+	c.monitor = liveness.New(cfg, c.view, monitored{c}, min(c.shortestReaction, 2*sim.Minute))
+	c.view.Changed = func(place int32) {
+		c.monitor.PlaceChanged(place)
+		c.harm.placeChanged(c.view, place)
+	}
 	c.linear.WatchFaultsOf(c.view.HasFaultFor)
 	c.members.init(cfg)
 	c.registryChanged = make([]sim.Time, len(cfg.Routers))
@@ -122,6 +129,12 @@ func Interest() sim.Interest {
 func (c *Checker) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 	c.trackConvergence()
 	c.now, c.view.Now = s.At, s.At
+	c.monitor.Advance(s.At)
+	// A lookup leaves no trace in the state of the world.
+	isOutside := s.Cause == 0 && (in.Kind != sim.Command || in.Msg.Kind != model.OpLookup)
+	if isOutside {
+		c.beforeOutsideEvent()
+	}
 	c.steps.add(s, in)
 	background := in.Kind == sim.Deliver && isBackground(in.Msg.Kind)
 	internal := in.Kind == sim.Expire || in.Kind == sim.Work
@@ -131,22 +144,11 @@ func (c *Checker) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 		// For timers, internal work and background traffic, the linearizability check only advances its clock.
 		c.linear.Pass(s)
 	}
-	if s.Cause == 0 {
-		c.handleOutsideInput(s, in)
-	}
-}
-
-// handleOutsideInput handles a command, or the input by which a node notices a fault, such as a broken connection.
-func (c *Checker) handleOutsideInput(s sim.Stamp, in *sim.Input[model.Msg]) {
-	if in.Kind != sim.Command {
-		c.disturb(s.At, c.scopes.OfLink(s.Node, in.From), faultEvent)
-		return
-	}
-	switch reached, ok := c.scopes.OfCommand(s.Node, &in.Msg); {
-	case ok:
-		c.disturb(s.At, reached, classOf(&in.Msg))
-	case in.Msg.Kind != model.OpLookup: // A lookup leaves no trace in the state of the world.
-		c.restartClusterPhase(s.At)
+	if isOutside {
+		if in.Kind != sim.Command {
+			c.view.Noticed(s.Node, in.From)
+		}
+		c.afterOutsideEvent(s.At)
 	}
 }
 
@@ -282,7 +284,7 @@ func (c *Checker) handleNote(s sim.Stamp, note *model.Msg) {
 	case model.NoteListener:
 		// A listener that changes which terminators should exist counts as an outside event.
 		if changed := c.view.Listen(s.Node, note); changed {
-			c.disturb(s.At, scope.OfListener(s.Node, note), editEvent)
+			c.afterOutsideEvent(s.At)
 		}
 	// These notes change no state, but a violation at the end of the run cites the last step with any activity.
 	case model.NoteWhy, model.NoteSession:
@@ -325,12 +327,12 @@ func (c *Checker) handleQueuedDelete(s sim.Stamp, id model.TermID) {
 // Input, which can tell a harmless lookup from a change.
 func (c *Checker) Event(at sim.Time, e sim.Outside) {
 	c.linear.Event(at, e)
-	reached, ok := c.scopes.OfEvent(e)
-	if !ok {
+	if !scope.IsInjected(e) {
 		return
 	}
 	c.trackConvergence()
 	c.now = at
+	c.beforeOutsideEvent()
 	c.view.Outside(at, e)
 	if e.Kind() == sim.Crashed {
 		c.handleExit(e.Node)
@@ -343,7 +345,7 @@ func (c *Checker) Event(at sim.Time, e sim.Outside) {
 	if !firstStart {
 		c.countCause(e.Root)
 	}
-	c.disturb(at, reached, faultEvent)
+	c.afterOutsideEvent(at)
 }
 
 // handleExit handles the crash or exit of a process. The deletes that it had queued are lost with it.
@@ -407,6 +409,6 @@ func (c *Checker) trackConvergence() {
 // is an outside event of its own.
 func (c *Checker) handlePolicyChange(s sim.Stamp, f *ledger.Fact) {
 	if c.view.Rule(f) && f.Was != f.Now {
-		c.disturb(s.At, c.scopes.OfService(f.Row.Service, f.Row.Router), editEvent)
+		c.afterOutsideEvent(s.At)
 	}
 }

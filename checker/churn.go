@@ -27,7 +27,7 @@ func (x *churn) recordDelete(c *Checker, place int32) {
 		x.series = append(x.series, deleteSeries{})
 	}
 	s := &x.series[place]
-	if phase := c.phaseOf(place).event; s.phase != phase {
+	if phase := c.phaseOf(place).Event; s.phase != phase {
 		*s = deleteSeries{phase: phase}
 	}
 	if s.count > 0 {
@@ -47,7 +47,7 @@ func (x *churn) verdict(c *Checker, places []int32) (v verdict.Verdict, undecide
 		if int(place) >= len(x.series) {
 			continue
 		}
-		if s := x.series[place]; s.mayGoOn(c.now) && s.phase == c.phaseOf(place).event {
+		if s := x.series[place]; s.mayGoOn(c.now) && s.phase == c.phaseOf(place).Event {
 			text := fmt.Sprintf("%s was deleted %d times since the last change or fault, and the run ended too early to "+
 				"tell whether that stops: settle for longer", c.placeName(place), s.count)
 			return verdict.Verdict{Status: verdict.Unknown, Text: text}, true

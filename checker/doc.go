@@ -33,8 +33,8 @@
 //
 // A property is declared by a row in verdict/property.go. Its code is a small type in a file of its own, listed in
 // property.go. The method verdict looks at the end of the run. If the type has a method follow, it also sees each event
-// on the way, such as the create of a row. no_orphan.go is a short example of the first kind, and own_delete.go of the
-// second. Package linear checks linearizability, with porcupine.
+// on the way, such as the create of a row. own_delete.go is a short example. A property with a deadline is a row of the
+// table in internal/liveness. Package linear checks linearizability, with porcupine.
 //
 // The rest of this page explains the terms that the properties share. A row is a terminator in the controllers'
 // database; an entry is a terminator in a router's registry.
@@ -52,8 +52,8 @@
 // registry has an entry with the same id that is being established or is established. A place is right if it has the
 // right number of rows and each of them is hosted.
 //
-// The cluster is in the desired set if every place of every connected router is right. A router without a control
-// channel does not count, because OpenZiti keeps its rows on purpose.
+// The cluster is in the desired set if every place of every connected router is right. Nothing is expected of a router
+// that the scenario keeps away, because OpenZiti keeps its rows on purpose.
 //
 // # The quiet phase
 //
@@ -108,6 +108,9 @@
 // rung adversarial-lasso.
 //
 // # Deadlines
+//
+// Package internal/liveness has the table of what the cluster owes, and of what excuses it. A lasting fault stops the
+// clock only while it leaves no majority that the router can reach. A missed deadline stays a violation.
 //
 // A deadline is the sum of the timeouts that can follow one another. The verdict prints that sum. A missed deadline is
 // the weakest proof. The runner can therefore continue the run to 4 and to 16 times the deadline and ask again

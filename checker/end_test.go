@@ -122,17 +122,16 @@ func TestRelapseIsAViolationOnceItHasLastedForTheBound(t *testing.T) {
 		[]any{b.at, Subject{Router: rtr1, Service: web, Term: id(rtr1, 1)}})
 }
 
-func TestMissedDeadlineIsExcusedOnlyByALongLossOfTheLeader(t *testing.T) {
+func TestLackOfALeaderIsNoExcuseForItself(t *testing.T) {
 	b := exactTale()
-	b.bind(rtr1, web, 1)
-	b.giveUp(b.step, id(rtr1, 1), web, 0)
+	b.up()
 	b.note(ctl1, model.Msg{Kind: model.NoteLeader, Index: 1, Flags: model.On})
 	b.note(ctl1, model.Msg{Kind: model.NoteLeader, Index: 1})
 	b.settle()
-	deadline := b.deadline()
-	b.until(deadline).says(t, "converges", Violated, "")
-	equal(t, "no quorum", b.until(deadline+1).says(t, "converges", Unknown, "nobody has led").NoQuorum, true)
-	b.says(t, "never-gives-up", Violated, "")
+	b.until(10*sim.Minute).says(t, "converges", Unknown, "the cluster has no leader")
+	equal(t, "problem", b.until(sim.Hour).says(t, "converges", Violated, "").Problem, "no-leader")
+	b.event("crash", ctl2)
+	b.until(2*sim.Hour).says(t, "converges", Violated, "at ")
 }
 
 func TestReportCountsWorkAndItsCauses(t *testing.T) {

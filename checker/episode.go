@@ -148,7 +148,7 @@ func (e *episode) describe(c *Checker, place int32) string {
 	case e.stillGoing(c.now):
 		text += ", and it was still going at the end"
 	// An outside event came after the last delete, and may have ended the spin.
-	case e.phase != c.phaseOf(place).event:
+	case e.phase != c.phaseOf(place).Event:
 		text += ", then it stopped"
 	default:
 		text += ", then it stopped by itself"

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"gyre/checker/internal/scope"
 	"gyre/checker/ledger"
 	"gyre/checker/verdict"
 	"gyre/model"
@@ -122,7 +123,7 @@ func (c *Checker) countGossip(s sim.Stamp, in *sim.Input[model.Msg]) {
 	}
 	g.messages++
 	g.lastMessageAt, c.lastBusy = s.At, s.At
-	if own := c.scopes.OfNode(router); c.routerPastDeadline(router) {
+	if own := (scope.Scope{Router: router}); c.routerPastDeadline(router) {
 		if first := g.lateByRouter.of(c, own).record(s, router, noPlace, noTerm); first && !g.afterDeadline.found {
 			g.lateKind = in.Msg.Kind
 		}

@@ -57,7 +57,7 @@ func (x *keepsCost) verdict(c *Checker, e *endState) verdict.Verdict {
 				return c.view.Shows(n, term.ID) && !slices.Contains(listedAsDrainedBy, n)
 			}
 			if slices.ContainsFunc(controllers, lostPrecedence) {
-				findings = append(findings, finding{i, term.ID, c.withID(c.placeName(i), term.ID), "lost-cost"})
+				findings = append(findings, finding{term.ID, "lost-cost"})
 			}
 		}
 	}

@@ -8,15 +8,14 @@ import (
 	"gyre/model"
 )
 
-// TestLostQuorumExcusesDeadlines: if the cluster has had no leader for longer than the bound, missing rows are no
-// violation. If it has a leader, or lost it only recently, they are.
+// TestLostQuorumExcusesDeadlines: while a majority of the voters is down, missing rows are no violation.
 func TestLostQuorumExcusesDeadlines(t *testing.T) {
 	for name, c := range map[string]struct {
 		after func(b *tale)
 		want  Status
 	}{
 		"for good":    {func(*tale) {}, Unknown},
-		"for a while": {func(b *tale) { b.pass(long - 1); lead(b, 2) }, Violated},
+		"for a while": {func(b *tale) { b.pass(long - 1); b.start(ctl2); lead(b, 2) }, Violated},
 	} {
 		b := newTale()
 		lead(b, 1)

@@ -43,7 +43,7 @@ func (x *noForbidden) verdict(c *Checker, e *endState) verdict.Verdict {
 		checked++
 		for _, row := range place.Rows {
 			if id := c.view.Terms[row].ID; x.forbidden[id] {
-				findings = append(findings, finding{i, id, c.withID(c.placeName(i), id), "forbidden-row"})
+				findings = append(findings, finding{id, "forbidden-row"})
 			}
 		}
 	}

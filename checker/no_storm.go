@@ -3,6 +3,8 @@ package checker
 import (
 	"fmt"
 
+	"gyre/checker/internal/clock"
+	"gyre/checker/internal/scope"
 	"gyre/checker/verdict"
 	"gyre/model"
 	"gyre/sim"
@@ -15,8 +17,8 @@ type noStorm struct {
 	hasNewRequests bool    // a request was counted since the measurement started again
 	loops          retryLoops
 	confirmations  confirmations
-	late           perPhase[lateRequests] // by terminator
-	minLatency     sim.Duration           // the shortest time that a message took so far, or Never
+	late           lateRequests // of the first terminator or router that has sent one after its own deadline
+	minLatency     sim.Duration // the shortest time that a message took so far, or Never
 
 	// The most requests in one second before this quiet phase: the limiter has to work during faults, too.
 	peak      uint64
@@ -177,13 +179,14 @@ func (x *noStorm) handleRequest(c *Checker, s sim.Stamp, m *model.Msg) {
 	})
 }
 
-// checkOwnDeadline is like checkDeadline, for the quiet phase of the place or, if there is none, of the router.
+// checkOwnDeadline is like checkDeadline, for the clock of the place or, if there is none, of the router.
 func (x *noStorm) checkOwnDeadline(c *Checker, s sim.Stamp, kind request, n uint64, place int32, term model.TermID) {
-	switch {
-	case place == noPlace && c.routerPastDeadline(s.Node):
-		x.late.of(c, c.scopes.OfNode(s.Node)).add(s, kind, n, place, term)
-	case place != noPlace && c.pastDeadline(c.phaseOf(place).since):
-		x.late.of(c, c.scopeOf(place)).add(s, kind, n, place, term)
+	mustRetry := c.view.Clock.Obstacle(scope.All()) != clock.None
+	if mustRetry || x.late.found && (x.late.place != place || x.late.node != s.Node) {
+		return
+	}
+	if place == noPlace && c.routerPastDeadline(s.Node) || place != noPlace && c.pastDeadline(place) {
+		x.late.add(s, kind, n, place, term)
 	}
 }
 
@@ -214,7 +217,7 @@ func (x *noStorm) count(c *Checker, s sim.Stamp, kind request, n uint64) {
 func (x *noStorm) checkDeadline(c *Checker, s sim.Stamp, kind request, n uint64, place int32, term model.TermID) {
 	m := x.meterOf(c, s.Node, kind)
 	m.lastAt = s.At
-	if c.faultsOver && s.At > c.deadline {
+	if c.faultsOver && s.At > c.deadline && c.view.Clock.Obstacle(scope.All()) == clock.None {
 		m.afterDeadline.add(s, kind, n, place, term)
 	}
 }
@@ -303,20 +306,17 @@ func (x *noStorm) rateVerdict(c *Checker, busiest int) (v verdict.Verdict, viola
 // unknown. lastRequest is the time of the last request. busiestMeter, which is only for the text, is the index in
 // x.meters of the highest rate since that event, or -1.
 func (x *noStorm) lateVerdict(c *Checker, report *Report, lastRequest sim.Time, busiestMeter int) verdict.Verdict {
-	if !c.faultsOver {
-		return verdict.Verdict{Status: verdict.Unknown, Text: "the run had no quiet phase"}
-	}
 	// Each router has one meter for each kind of request. Report the first that has counted a late request.
 	for i := range x.meters {
 		if late := &x.meters[i].afterDeadline; late.found {
 			return late.verdict(c, &report.Bound)
 		}
 	}
-	for s, late := range x.late.all(c) {
-		if late.found {
-			bound := Converge(c.cfg, c.quiet.of(s).since, len(c.view.Places))
-			return late.verdict(c, &bound)
-		}
+	switch {
+	case x.late.found:
+		return x.late.verdict(c, &report.Bound)
+	case !c.faultsOver:
+		return verdict.Verdict{Status: verdict.Unknown, Text: "the run had no quiet phase"}
 	}
 	quietFor := c.quietFor()
 	stillSending := lastRequest > c.quietSince.Add(quietFor/2) // in the second half of the time since the event

@@ -1,12 +1,9 @@
 package checker
 
 import (
-	"cmp"
-	"slices"
-
+	"gyre/checker/internal/liveness"
 	"gyre/checker/internal/scope"
 	"gyre/checker/verdict"
-	"gyre/checker/view"
 	"gyre/model"
 	"gyre/sim"
 )
@@ -74,67 +71,31 @@ func (x *noStuck) dropValidations(c *Checker, node sim.NodeID) {
 }
 
 func (x *noStuck) verdict(c *Checker, e *endState) verdict.Verdict {
-	found := c.findEntryProblems(c.pendingOperation)
-	for i := range found {
-		found[i].text = "is still marked as " + found[i].problem + " at its router"
-	}
-	found = append(found, c.queuedDeletes()...)
-	return c.transientVerdict(e, append(found, x.unanswered(c)...), "nothing is under way")
+	return c.workVerdict(e, x.name(), "nothing is under way")
 }
 
-// pendingOperation says what a router is still doing with an entry, and since when, or returns an empty string.
-func (c *Checker) pendingOperation(t *view.Term) (string, sim.Time) {
-	switch {
-	case t.State == model.Deleting:
-		return "deleting", t.Since
-	case t.State == model.Establishing && (t.EntryPlace == noPlace || !c.createForbidden(t.EntryPlace)):
-		return "establishing", t.Since
-	}
-	return "", 0 // nothing, or a create that the policies do not allow
-}
-
-// queuedDeletes returns the deletes of terminators that controllers have queued and not yet applied, sorted by
-// terminator id. Before OpenZiti 2.1.0 there are none: a controller deletes at once or not at all.
-func (c *Checker) queuedDeletes() []transient {
-	var list []transient
+// queuedDeletes yields the deletes of terminators that controllers have queued and not yet applied. Before OpenZiti
+// 2.1.0 there are none: a controller deletes at once or not at all.
+func (c *Checker) queuedDeletes(yield func(liveness.Lapse)) {
 	for i := range c.view.Terms {
 		t := &c.view.Terms[i]
-		if inDatabase := t.Row; !inDatabase {
-			continue
+		if queued := c.history(t).queuedDelete; t.Row && queued.step != 0 && c.cfg.Release >= model.Ziti210 &&
+			!c.members.member(queued.node).left {
+			l := c.monitor.OfTerm(t, liveness.Queued, max(queued.at, c.phaseOf(t.Place).Since))
+			l.Controller, l.Scope = queued.node, scope.All() // The controller needs no router for it.
+			yield(l)
 		}
-		queued := c.history(t).queuedDelete
-		if queued.step == 0 || c.cfg.Release < model.Ziti210 { // Step 0 means that no delete is queued.
-			continue
-		}
-		// A controller that has left the cluster has no work to finish. If the row should be gone, the property no-orphan
-		// reports it.
-		if controller := c.members.member(queued.node); controller != nil && controller.left {
-			continue
-		}
-		pending := c.newTransient(t, queued.at, "is still queued for deletion by "+c.nodeName(queued.node))
-		pending.problem = "queued"
-		list = append(list, pending)
 	}
-	slices.SortFunc(list, func(a, b transient) int { return cmp.Compare(a.term, b.term) })
-	return list
 }
 
-// unanswered returns the validation requests that connected routers have not answered yet.
-func (x *noStuck) unanswered(c *Checker) []transient {
-	var list []transient
-	for i := range c.view.Routers {
-		router := &c.view.Routers[i]
-		if !router.Connected() {
-			continue
-		}
-		for controller, validation := range x.validationsOf(c, int32(i)) {
-			if isOpen := validation.conn != 0; isOpen {
-				list = append(list, transient{since: validation.at, scope: scope.Scope{Router: router.Node}, step: validation.step,
-					problem: "unanswered", place: noPlace,
-					text: "still owes " + c.nodeName(c.members.list[controller].node) + " an answer to its validation",
-					name: c.nodeName(router.Node)})
-			}
+// unanswered yields the validation requests that routers have not answered yet.
+func (x *noStuck) unanswered(c *Checker, yield func(liveness.Lapse)) {
+	for i, validation := range x.open {
+		if isOpen := validation.conn != 0; isOpen {
+			router, ctl := c.view.Routers[i/len(c.members.list)].Node, c.members.list[i%len(c.members.list)].node
+			l := liveness.At(router, ctl, liveness.Unanswered, validation.at)
+			l.Step = validation.step
+			yield(l)
 		}
 	}
-	return list
 }

@@ -26,7 +26,7 @@ func TestWhatEndsAValidation(t *testing.T) {
 		"router closes the connection":  {does(rtr2, sim.Close, conn, 0), Holds},
 		"controller exits":              {does(ctl2, sim.Exit, 0, 0), Holds},
 		"another controller exits":      {does(ctl1, sim.Exit, 0, 0), Violated},
-		"router has no control channel": {func(b *tale) { b.channel(rtr2, ctl1, false) }, Holds},
+		"router has no control channel": {func(b *tale) { b.channel(rtr2, ctl1, false) }, Violated},
 		"router crashes and reconnects": {func(b *tale) {
 			b.event("crash", rtr2)
 			b.start(rtr2)
@@ -62,7 +62,7 @@ func TestQueuedDeleteCountsOnlyAtAMemberWithAQueue(t *testing.T) {
 		b.up()
 		b.note(ctl2, model.Msg{Kind: model.NoteValidation, Term: id(rtr1, 1)})
 		b.member(ctl2, c.member)
-		b.event("crash", ctl1)
+		b.event("crash", rtr2)
 		b.settle()
 		b.until(sim.Hour).says(t, "no-stuck", c.want, "")
 	}

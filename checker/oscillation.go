@@ -85,7 +85,7 @@ func (x *noSpin) hasUndone(place int32) bool { return x.stateOf(place) != nil }
 // undoneThisPhase reports whether a terminator has undone itself before in this quiet phase.
 func (x *noSpin) undoneThisPhase(c *Checker, place int32) bool {
 	p := x.stateOf(place)
-	return p != nil && p.phase == c.phaseOf(place).event && p.inPhase.cycles > 0
+	return p != nil && p.phase == c.phaseOf(place).Event && p.inPhase.cycles > 0
 }
 
 // follow looks for spins: terminators that are created and deleted over and over. It counts the create-and-delete
@@ -146,8 +146,8 @@ func (x *noSpin) endCycle(c *Checker, s sim.Stamp, t *view.Term, tooLateForReact
 	prevDecision, prevRow := state.lastDecision, state.lastRow
 	state.lastCycleEnd, state.lastDecision, state.lastRow = s.Step, history.decisionStep, t.ID
 	phase := c.phaseOf(t.Place)
-	if state.phase != phase.event {
-		state.phase, state.inPhase, state.phaseEpisode = phase.event, cycleCount{}, episode{}
+	if state.phase != phase.Event {
+		state.phase, state.inPhase, state.phaseEpisode = phase.Event, cycleCount{}, episode{}
 	}
 	reliesOnTicker := history.causality.viaTicker && !tooLateForReaction
 	if tooLateForReaction || !c.disturbedSinceCreate(t) {
@@ -156,7 +156,7 @@ func (x *noSpin) endCycle(c *Checker, s sim.Stamp, t *view.Term, tooLateForReact
 	if tooLateForReaction || !state.explainedByEvent(c, t) {
 		state.across.add(reliesOnTicker)
 	}
-	state.lastEdit = phase.edit
+	state.lastEdit = phase.Edit
 
 	provenAcross := state.across.proves(cyclesToProveAcross)
 	provenQuiet := c.faultsOver && state.inPhase.proves(cyclesToProveQuiet)
@@ -178,7 +178,7 @@ func (x *noSpin) endCycle(c *Checker, s sim.Stamp, t *view.Term, tooLateForReact
 // of causes leads to its create. That chain is certain unless it passes a ticker, or the router has merely waited for
 // the answer to the create before it carried out an edit.
 func (p *spinState) explainedByEvent(c *Checker, t *view.Term) bool {
-	return c.phaseOf(t.Place).edit != p.lastEdit || c.history(t).causality.viaTicker && c.disturbedSinceCreate(t)
+	return c.phaseOf(t.Place).Edit != p.lastEdit || c.history(t).causality.viaTicker && c.disturbedSinceCreate(t)
 }
 
 func (x *noSpin) ensureState(place int32) *spinState {
@@ -209,7 +209,7 @@ func (p *spinState) recordDelete(c *Checker, s sim.Stamp, t *view.Term) {
 	current.deletes += 1 + current.interruptions
 	current.otherDeletes += current.interruptions
 	current.interruptions, current.lastChange, current.lastDelete = 0, s.At, s.At
-	current.phase, current.inFocus = c.phaseOf(t.Place).event, s.At >= c.view.Focus && current.deletes > 1
+	current.phase, current.inFocus = c.phaseOf(t.Place).Event, s.At >= c.view.Focus && current.deletes > 1
 	p.longestLife = max(p.longestLife, s.At.Sub(c.history(t).createdAt))
 	switch cause := c.history(t).causality; {
 	case !cause.byCreate: // It counts only because it is too late to be a reaction to an outside event.
@@ -369,7 +369,7 @@ func (x *noSpin) worstSpin(c *Checker, places []int32) (worst *episode, worstPla
 		if state == nil {
 			continue
 		}
-		spin := state.worstEpisode(c.faultsOver && state.phase == c.phaseOf(place).event)
+		spin := state.worstEpisode(c.faultsOver && state.phase == c.phaseOf(place).Event)
 		if !spin.proven {
 			continue
 		}

@@ -39,18 +39,18 @@ func (c *Checker) Witness(name string) func() bool {
 // properties returns new instances of the properties that every run has, in the order of Report.Verdicts. Add a
 // new property here.
 func properties(c *Checker) []property {
-	c.spin = &noSpin{busiestPlace: noPlace}
+	c.spin, c.replicated, c.stuck = &noSpin{busiestPlace: noPlace}, new(replicated), new(noStuck)
 	return []property{
 		c.spin,
 		converges{},
 		&staysConverged{},
-		noOrphan{},
-		noMissing{},
-		noDuplicate{},
+		noOrphan(),
+		noMissing(),
+		noDuplicate(),
 		&noStorm{minLatency: sim.Duration(sim.Never), confirmations: newConfirmations()},
 		agree{},
-		&replicated{},
-		&noStuck{},
+		c.replicated,
+		c.stuck,
 		&neverGivesUp{},
 		&validDelete{},
 		&ownDelete{},
@@ -112,6 +112,7 @@ const (
 	precedenceChanged                    // a store changed the precedence with which it shows a terminator [msg]
 	connectivityChanged                  // the leader changed, or the channels of a router did [peer=router or 0]
 	processEnded                         // a process ended
+	quietEnded                           // an outside event is about to end a quiet phase in which all reactions were over
 	outsideEvent                         // something came from outside
 	disturbed                            // and it can reach some terminators
 )

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"gyre/checker/internal/clock"
 	"gyre/checker/ledger"
 	"gyre/checker/verdict"
 	"gyre/checker/view"
@@ -14,13 +15,13 @@ import (
 // reachable finds services that clients cannot reach for too long, at any time of the run. If the scenario sets
 // reachable-within, that is the limit, and an outage counts whatever its cause.
 //
-// Otherwise the limit is defaultOutageLimit, and only time without faults counts: see View.Late. The property is
+// Otherwise the limit is defaultOutageLimit, and only time that nothing excuses counts: see View.Late. The property is
 // then also violated if repeated events do not explain an outage (View.Persistent), or if a controller has
 // permanently lost its connection to the routers of a service.
 type reachable struct{}
 
 // defaultOutageLimit is how long a service may be unreachable after an outside event.
-const defaultOutageLimit = 1 * sim.Minute
+const defaultOutageLimit = clock.OutageLimit
 
 func (reachable) name() string { return "reachable" }
 
@@ -48,7 +49,7 @@ func (x *outages) add(s model.ServiceID, list []view.Outage) {
 func (reachable) verdict(c *Checker, e *endState) verdict.Verdict {
 	// Find the worst outage of each kind: of any kind, while no fault was in force, and while a controller had no
 	// connection to the routers. Lamps has the reachability state of each service.
-	var all, inFocus, avoidable, persistent, disconnected outages
+	var all, inFocus, avoidable, persistent outages
 	for i := range c.view.Lamps {
 		service := model.ServiceID(i)
 		reachability := &c.view.Lamps[i]
@@ -59,9 +60,9 @@ func (reachable) verdict(c *Checker, e *endState) verdict.Verdict {
 		inFocus.add(service, reachability.OutagesInFocus(c.now))
 		avoidable.add(service, c.view.Late(service)) // no fault was in force
 		persistent.add(service, c.view.Persistent(service))
-		disconnected.add(service, c.view.Estranged(service)) // a controller has no connection to the routers
 	}
 
+	disconnected := c.outagesWithoutRouter(e)
 	limit := c.cfg.Params.ReachableWithin
 	hasLimit := limit > 0
 	switch {
@@ -76,7 +77,7 @@ func (reachable) verdict(c *Checker, e *endState) verdict.Verdict {
 		return v
 	case !hasLimit && avoidable.worst.Span > defaultOutageLimit:
 		return c.outageVerdict(&avoidable, defaultOutageLimit, ", although no fault prevented it")
-	case !hasLimit && disconnected.found && c.neverReconnected(e, &disconnected):
+	case !hasLimit && disconnected.found:
 		return c.outageVerdict(&disconnected, defaultOutageLimit, ": no router that should host it has a control channel")
 	case !hasLimit && persistent.worst.Span > 0:
 		return c.outageVerdict(&persistent, defaultOutageLimit, ", although changes and faults left time for a repair")
@@ -89,17 +90,20 @@ func (reachable) verdict(c *Checker, e *endState) verdict.Verdict {
 	return verdict.Verdict{Status: verdict.Holds, Text: text}
 }
 
-// neverReconnected reports whether all routers that should host a service have had the time allowed for convergence to
-// connect to the controller whose clients have the worst of these outages.
-func (c *Checker) neverReconnected(e *endState, x *outages) bool {
-	for i := range c.view.Places {
-		if p := &c.view.Places[i]; p.Service == x.service && p.Want == ledger.Wanted {
-			if _, overdue := c.overdue(e, c.scopes.OfNode(p.Router), x.worst.From); !overdue {
-				return false
-			}
+// outagesWithoutRouter returns the outages of a service whose routers have failed to connect to a controller in time.
+func (c *Checker) outagesWithoutRouter(e *endState) (x outages) {
+	miss, ok := c.missedDeadline(e, "reachable", c.monitor.Open("reachable", c.now, false))
+	if !ok {
+		return x
+	}
+	var list []view.Outage
+	for _, l := range miss.lapses {
+		if l.Service == miss.lapses[0].Service {
+			list = append(list, view.Outage{From: l.Outage, Span: miss.until.Sub(l.Outage), At: l.Controller})
 		}
 	}
-	return true
+	x.add(miss.lapses[0].Service, list)
+	return x
 }
 
 // outageVerdict returns the violation for a service that clients could not reach for longer than limit. suffix is

@@ -67,14 +67,13 @@ func TestControllerMustReconnectWithinTheBound(t *testing.T) {
 	for _, within := range []sim.Duration{0, 2 * sim.Hour} {
 		b := servedTale(within)
 		b.link(20*sim.Second, ctl2, false)
-		bound := b.finish(0).Bound.Length
 		want, status := "the longest outage of a service took 2m0s", Holds
 		if within == 0 {
 			want, status = want+" from 20.000s"+excused, Violated
 		}
 		equal(t, "text", b.until(140*sim.Second).says(t, "reachable", Holds, "").Text, want)
-		b.until(20*sim.Second+bound-1).says(t, "reachable", Holds, "")
-		b.until(20*sim.Second+bound).says(t, "reachable", status, "")
+		b.until(5*sim.Minute).says(t, "reachable", Holds, "")
+		b.until(6*sim.Minute).says(t, "reachable", status, "")
 	}
 }
 

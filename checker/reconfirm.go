@@ -4,7 +4,6 @@ import (
 	"fmt"
 
 	"gyre/checker/verdict"
-	"gyre/sim"
 )
 
 // Reconfirms reports whether a deadline was missed and the run should continue, to tell a stuck system from a slow
@@ -33,7 +32,7 @@ func (r *Report) Reconfirm(factor uint64, laterReport *Report) {
 			continue
 		}
 		later := &laterReport.Verdicts[i]
-		persists := problemPersists(v, later, laterReport)
+		persists := problemPersists(v, later)
 		if v.Property == "no-storm" {
 			v.Breaches = later.Breaches // The next call compares with this number of late requests.
 		}
@@ -51,19 +50,16 @@ func (r *Report) Reconfirm(factor uint64, laterReport *Report) {
 	}
 }
 
-// problemPersists reports whether the problem behind the missed deadline v is still there at the time of laterReport.
-// later is the verdict of that report on the same property. It usually tells, but three properties stay violated once
-// they are late.
-func problemPersists(v, later *verdict.Verdict, laterReport *Report) bool {
+// problemPersists reports whether the problem behind the missed deadline v is still there at the time of later, a
+// verdict on the same property.
+func problemPersists(v, later *verdict.Verdict) bool {
 	switch v.Property {
-	case "converges":
-		return laterReport.convergedAt == sim.Never
 	case "no-storm":
 		return later.Breaches > v.Breaches // More late requests have come.
 	case "reachable":
 		return later.Going
 	}
-	return later.Status == verdict.Violated
+	return later.Status == verdict.Violated && !later.Over
 }
 
 // remarkStillViolated notes in v that its problem was still there at factor times the bound. A second call extends the

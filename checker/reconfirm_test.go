@@ -4,7 +4,6 @@ import (
 	"testing"
 
 	"gyre/checker/verdict"
-	"gyre/sim"
 )
 
 func missedDeadline(property string) verdict.Verdict {
@@ -25,8 +24,8 @@ func TestReconfirmTellsStuckFromSlow(t *testing.T) {
 	}{
 		{"no-orphan", reportOf(violated), stuck},
 		{"no-orphan", reportOf(verdict.Verdict{Status: verdict.Holds}), slow},
-		{"converges", &Report{Verdicts: []verdict.Verdict{violated}, convergedAt: sim.Never}, stuck},
-		{"converges", reportOf(violated), slow},
+		{"converges", reportOf(violated), stuck},
+		{"converges", reportOf(verdict.Verdict{Status: verdict.Violated, Over: true}), slow},
 		{"no-storm", reportOf(more), stuck},
 		{"no-storm", reportOf(violated), slow},
 		{"reachable", reportOf(verdict.Verdict{Status: verdict.Violated, Going: true}), stuck},

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 
-	"gyre/checker/internal/scope"
 	"gyre/checker/ledger"
 	"gyre/checker/verdict"
 	"gyre/model"
@@ -181,9 +180,8 @@ func (x *replicated) describeSnapshots() string {
 	return text
 }
 
-// verdict reports the first divergence between controllers, if there was one. Otherwise it checks liveness: no running
-// member may lag behind the log for as long as the bound during the quiet phase (the time since the last outside
-// event).
+// verdict reports the first divergence between controllers, if there was one. Otherwise it says whether the members
+// have caught up in time.
 func (x *replicated) verdict(c *Checker, e *endState) verdict.Verdict {
 	// A divergence is a proof by itself (a witness), so no deadline applies.
 	if first := &x.violation; first.found {
@@ -197,46 +195,36 @@ func (x *replicated) verdict(c *Checker, e *endState) verdict.Verdict {
 		}
 		return v
 	}
-	newest, genesisIndex := c.view.Log.Index(), uint64(len(c.cfg.Genesis))
-	live, lagging, laggingSince := x.laggards(c)
-	laggingSince, overdue := c.overdue(e, scope.All(), min(laggingSince, c.now))
-	lasted := c.now.Sub(laggingSince)
-	switch {
-	case live < 2 || newest == genesisIndex:
+	open := c.monitor.Open(x.name(), c.now, false)
+	if miss, ok := c.missedDeadline(e, x.name(), open); ok {
+		v := c.verdictOn(miss, fmt.Sprintf("%s stayed behind the raft log for %s", c.join(miss.lapses, (*Checker).nameOf),
+			formatSpan(miss.until.Sub(miss.from))))
+		v.Problem = "" // Saved failures have none.
+		return withBound(&e.Bound, v)
+	}
+	entries, live := c.view.Log.Index()-uint64(len(c.cfg.Genesis)), 0
+	for i := range c.members.list {
+		if c.isLive(&c.members.list[i]) {
+			live++
+		}
+	}
+	switch lagging := c.join(open, (*Checker).nameOf); {
+	case live < 2 || entries == 0:
 		return verdict.Verdict{Status: verdict.NotJudged, Text: "no two live members had an entry to apply"}
 	case !c.faultsOver:
 		return verdict.Verdict{Status: verdict.Unknown, Text: "the run had no quiet phase"}
-	case len(lagging) == 0:
+	case open == nil:
 		return verdict.Verdict{Status: verdict.Holds, Text: fmt.Sprintf(
-			"%d live members applied the same %d entries%s", live, newest-genesisIndex,
-			x.describeSnapshots())}
-	case overdue:
-		return withBound(&e.Bound, verdict.Verdict{
-			Status: verdict.Violated, Rung: verdict.Deadline, At: laggingSince.Add(e.Bound.Length),
-			Text: fmt.Sprintf("%s stayed behind the raft log for the last %s", joinFirstFew(lagging), formatSpan(lasted))})
-	case c.quietFor() < e.Bound.Length:
-		return c.tooShortVerdict(e.Report, joinFirstFew(lagging)+" not caught up yet")
+			"%d live members applied the same %d entries%s", live, entries, x.describeSnapshots())}
+	case !c.isRoutine(e, open):
+		return c.openVerdict(e, open, lagging+" not caught up yet")
+	default:
+		return verdict.Verdict{Status: verdict.Holds, Text: fmt.Sprintf(
+			"%s ended behind the raft log, but only by %s", lagging, formatSpan(c.now.Sub(open[0].Since)))}
 	}
-	return verdict.Verdict{Status: verdict.Holds, Text: fmt.Sprintf(
-		"%s ended behind the raft log, but only by %s", joinFirstFew(lagging),
-		formatSpan(lasted))}
 }
 
-// laggards counts the controllers that are running members of the cluster, and returns the names of those that have not
-// applied the whole log. earliest is when the first of them fell behind, or Never if none lags.
-func (x *replicated) laggards(c *Checker) (live int, names []string, earliest sim.Time) {
-	earliest = sim.Never
-	for i := range c.members.list {
-		ctl := &c.members.list[i]
-		isMember := ctl.joined && !ctl.left
-		if !isMember || !ctl.up || c.view.Hangs(ctl.node) {
-			continue
-		}
-		live++
-		if since := x.laggingSince(ctl, c.view.Log.Index()); since != sim.Never {
-			earliest = min(earliest, since)
-			names = append(names, c.nodeName(ctl.node))
-		}
-	}
-	return live, names, earliest
+// isLive reports whether a controller is a running member of the cluster that no fault keeps from the healthy core.
+func (c *Checker) isLive(ctl *member) bool {
+	return ctl.joined && !ctl.left && ctl.up && !c.view.Hangs(ctl.node) && c.monitor.Owes(ctl.node)
 }

@@ -53,6 +53,7 @@ func TestOnlyRunningMembersMustCatchUp(t *testing.T) {
 		{func(b *tale) { b.member(ctl2, 0); b.member(ctl2, model.On); restore(b) }, Violated},
 	} {
 		b := exactTale()
+		b.note(ctl1, model.Msg{Kind: model.NoteLeader, Index: 1, Flags: model.On})
 		b.up()
 		b.alone(model.Entry{Verb: model.Nothing})
 		c.then(b)
@@ -81,7 +82,7 @@ func TestWhatIsOlderThanTheRememberedLogIsNotCompared(t *testing.T) {
 	}
 	b.settle()
 	b.note(ctl2, model.Msg{Kind: model.NoteApplied, Index: 4, Code: model.Failed, Body: &model.Entry{}})
-	b.until(sim.Hour).says(t, "replicated", Violated, "ctl2 stayed behind the raft log for the last 59m59s")
+	b.until(sim.Minute).says(t, "replicated", Unknown, "ctl2 not caught up yet")
 	b.note(ctl2, model.Msg{Kind: model.NoteRestore, Index: 5, Body: &model.Rows{}})
 	b.note(ctl2, model.Msg{Kind: model.NoteRestore, Index: b.index})
 	b.says(t, "replicated", Holds, "2 live members applied the same 5003 entries, and 1 restored snapshot came from too "+

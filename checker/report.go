@@ -21,6 +21,8 @@ type Report struct {
 	// IllegalLifeCycle is set if the log has a delete that nothing explains, so that LifeCycles is violated.
 	IllegalLifeCycle bool `json:"-"`
 
+	Harm Harm `json:"-"`
+
 	Dark []model.ServiceID // services that somebody should host and no client can reach at the end, ascending
 
 	Requests uint64          // create and remove requests that routers sent

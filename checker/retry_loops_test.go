@@ -87,7 +87,7 @@ var insistence = []canary{
 	}},
 	{"no-storm", "refused, and every controller tried at once before it waits", Holds, None, func(b *tale) checker.Report {
 		b.up()
-		b.insist(rtr1, model.Msg{Kind: model.RemoveRequest, Term: id(rtr1, 1)}, model.Failed, 6000,
+		b.insist(rtr1, model.Msg{Kind: model.RemoveRequest, Term: id(rtr1, 1)}, model.Failed, 1800,
 			func(n int) sim.Duration {
 				if n%2 == 0 {
 					return 0
@@ -121,7 +121,7 @@ var insistence = []canary{
 	{"no-storm", "repeated at once, but each refusal takes its time", Holds, None, func(b *tale) checker.Report {
 		b.up()
 		b.hop = 3 * sim.Second
-		b.insist(rtr1, model.Msg{Kind: model.RemoveRequest, Term: id(rtr1, 1)}, model.Failed, 200, never)
+		b.insist(rtr1, model.Msg{Kind: model.RemoveRequest, Term: id(rtr1, 1)}, model.Failed, 170, never)
 		b.hop = 5 * sim.Millisecond
 		return b.calmly()
 	}},

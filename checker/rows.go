@@ -1,6 +1,7 @@
 package checker
 
 import (
+	"gyre/checker/internal/clock"
 	"gyre/checker/ledger"
 	"gyre/checker/verdict"
 	"gyre/checker/view"
@@ -100,9 +101,11 @@ func (c *Checker) handleDelete(s sim.Stamp, entry *model.Entry, fact *ledger.Fac
 		return
 	}
 	if entry.Origin == model.ByOperator {
-		c.disturb(s.At, c.scopeOf(t.Place), faultEvent) // The delete takes effect only now, some time after the command.
+		c.view.Clock.Record(c.scopeOf(t.Place), clock.Fault, s.At) // It takes effect only now, after the command.
+		c.afterOutsideEvent(s.At)
 	}
 	c.dispatch(event{kind: rowDeleting, stamp: s, term: t, place: t.Place, entry: entry})
+	c.harm.deleting(c, t.Place, entry)
 	wentWrong := c.view.Delete(t.At)
 	c.deletes++
 	if wentWrong { // the router's slot for this terminator has left the desired state
@@ -217,5 +220,5 @@ func (c *Checker) recordUndo(s sim.Stamp, t *view.Term, by verdict.Decision) {
 
 // disturbedSinceCreate reports whether an outside event has reached t since its row was created.
 func (c *Checker) disturbedSinceCreate(t *view.Term) bool {
-	return c.phaseOf(t.Place).event > c.history(t).outsideEventsAtCreate
+	return c.phaseOf(t.Place).Event > c.history(t).outsideEventsAtCreate
 }

@@ -46,7 +46,7 @@ func (x *sameView) follow(c *Checker, e *event) {
 
 func (x *sameView) measureTerminator(c *Checker, id model.TermID) {
 	if t, since := c.row(id), c.view.DisputedSince(id); t != nil && since < c.now.Add(-maxDisagreement) {
-		x.byTerminator.of(c, c.scopeOf(t.Place)).keepLonger(max(since, c.phaseOf(t.Place).since), c.now)
+		x.byTerminator.of(c, c.scopeOf(t.Place)).keepLonger(max(since, c.phaseOf(t.Place).Since), c.now)
 	}
 }
 

@@ -13,7 +13,7 @@ type staysConverged struct {
 	latest departure
 	// inPhase has the first departure of each terminator in its quiet phase.
 	inPhase perPhase[departure]
-	// whileHealthy is the first departure while no fault was in force, which no later event can excuse.
+	// whileHealthy is the first departure while its clock was running, which no later event can excuse.
 	whileHealthy departure
 }
 
@@ -36,6 +36,13 @@ func (*staysConverged) name() string { return "stays-converged" }
 // spontaneous if the terminator's own create set it off, or if the last outside event that reached the terminator is so
 // long ago that all reactions to it must be over.
 func (x *staysConverged) follow(c *Checker, e *event) {
+	if e.kind == quietEnded { // A run that had ended here would have failed.
+		for _, d := range x.inPhase.all(c) {
+			if d.found && c.view.Healthy(&c.view.Places[d.place]) {
+				x.whileHealthy.keepFirst(d)
+			}
+		}
+	}
 	if e.kind == outsideEvent {
 		x.latest.found = false
 		return
@@ -52,7 +59,7 @@ func (x *staysConverged) follow(c *Checker, e *event) {
 	history := c.history(e.term)
 	d := departure{
 		found: true, byCreate: byCreate, byAnswer: history.causality.byAnswer, place: e.place, at: e.stamp.At,
-		createdAt: history.createdAt, lastEvent: c.phaseOf(e.place).since, undo: c.undoEvidence(e.stamp, e.term, e.how),
+		createdAt: history.createdAt, lastEvent: c.phaseOf(e.place).Since, undo: c.undoEvidence(e.stamp, e.term, e.how),
 		early: e.stamp.At < c.view.Focus,
 	}
 	x.latest.keepFirst(&d)
@@ -85,7 +92,7 @@ func (c *Checker) causedByOwnCreate(e *event) bool {
 
 // verdict reports a violation if follow has found a terminator that left the desired state by itself.
 func (x *staysConverged) verdict(c *Checker, e *endState) verdict.Verdict {
-	if v, done := c.trivialVerdict(e); done {
+	if v, done := c.trivialVerdict(e); done && !x.whileHealthy.found {
 		return v
 	}
 	d := x.latest

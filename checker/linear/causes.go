@@ -44,6 +44,15 @@ func newCauses(cfg *model.Config, nodes int) causes {
 	}
 }
 
+// noteLeader records whether a node leads, because the faults of a follower reach less.
+func (c *causes) noteLeader(node sim.NodeID, leads bool) {
+	if leads {
+		c.cluster.Leader = node
+	} else if c.cluster.Leader == node {
+		c.cluster.Leader = 0
+	}
+}
+
 // latest returns the latest cause that reaches all terminators of s.
 func (c *causes) latest(s scope.Scope) (latest Mark) {
 	for enclosing := range s.Enclosing {

@@ -295,6 +295,7 @@ func (j *Judge) trackNote(s sim.Stamp, m *model.Msg) {
 	case model.NoteListener:
 		j.listenerChanged(s.Node, m)
 	case model.NoteLeader:
+		j.causes.noteLeader(s.Node, m.Flags&model.On != 0)
 		if j.record != nil {
 			j.seq++ // A recorded history also shows changes of leader, each at a logical time of its own.
 			j.record.leader(j, s.Node, m)
@@ -312,11 +313,15 @@ func (j *Judge) Event(at sim.Time, e sim.Outside) {
 	case sim.Crashed:
 		j.processEnded(e.Node)
 	}
-	reaches, ok := j.causes.cluster.OfEvent(e)
-	if !ok {
+	if !scope.IsInjected(e) {
 		return
 	}
-	fault := j.addCause(reaches, Mark{Name: e.Name, Node: e.Node, Peer: e.Peer})
+	fault := Mark{Name: e.Name, Node: e.Node, Peer: e.Peer}
+	if reaches, ok := j.causes.cluster.OfEvent(e); ok {
+		fault = j.addCause(reaches, fault)
+	} else {
+		fault.At, fault.When = j.tick(), at
+	}
 	if j.record != nil {
 		j.record.mark(fault)
 	}
@@ -331,6 +336,7 @@ func (j *Judge) tick() int64 {
 // processEnded handles the end of a process. A router's open operations get an unknown outcome, and its session
 // ends.
 func (j *Judge) processEnded(node sim.NodeID) {
+	j.causes.noteLeader(node, false)
 	if j.hasRole(node, router) {
 		r := &j.routers[j.routerIndex[node]]
 		for len(r.open) > 0 {

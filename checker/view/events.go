@@ -3,6 +3,7 @@ package view
 import (
 	"slices"
 
+	"gyre/checker/internal/clock"
 	"gyre/checker/internal/scope"
 	"gyre/checker/ledger"
 	"gyre/model"
@@ -28,7 +29,9 @@ func (v *View) Arrived(node sim.NodeID, in *sim.Input[model.Msg]) {
 		v.Told(node, &in.Msg)
 	case sim.Deliver:
 		if in.Msg.Kind == model.PeerHello {
-			v.peerGreeted(node, in.From)
+			v.peerGreeted(node, in.From, in.Msg.Aux)
+		} else if in.Msg.Kind == model.Subscribe || in.Msg.Kind == model.ListServices {
+			v.askedForPolicies(node, in.From)
 		}
 	default:
 	}
@@ -181,7 +184,7 @@ func (v *View) Delete(term int32) (wentWrong bool) {
 // reports whether the node is part of the cluster.
 func (v *View) Rule(change *ledger.Fact) (known bool) {
 	if change.Was != change.Now {
-		v.disturb(v.scopes.OfService(change.Row.Service, change.Row.Router))
+		v.Clock.Record(v.scopes.OfService(change.Row.Service, change.Row.Router), clock.Edit, v.Now)
 	}
 	if r := v.Router(change.Row.Router); r >= 0 {
 		// Count is how many terminators the policy binds; Was and Now are the policy before and after.
@@ -295,7 +298,7 @@ func (v *View) Listen(host sim.NodeID, m *model.Msg) (changed bool) {
 	p := v.SDKs.Listen(host, m)
 	changed = v.updateWant(v.Place(r, p.Service, p.Index))
 	if changed {
-		v.disturb(scope.OfListener(host, m))
+		v.Clock.Record(scope.OfListener(host, m), clock.Edit, v.Now)
 	}
 	return changed
 }
@@ -352,6 +355,7 @@ func (v *View) updateConnected(r *Router, wasConnected bool) {
 		v.Connected++
 		v.Wrong += r.Wrong
 	case wasConnected && !isConnected:
+		r.Lost = v.Now
 		v.Connected--
 		v.Wrong -= r.Wrong
 	default:
@@ -359,5 +363,12 @@ func (v *View) updateConnected(r *Router, wasConnected bool) {
 	}
 	for _, i := range r.places {
 		v.placeChanged(i)
+	}
+}
+
+// Noticed handles an input by which a node learns of a fault, such as a broken connection.
+func (v *View) Noticed(node, peer sim.NodeID) {
+	if !v.scopes.IsAmongFollowers(node, peer) {
+		v.Clock.Record(v.scopes.OfLink(node, peer), clock.Fault, v.Now)
 	}
 }

@@ -1,9 +1,12 @@
 package view
 
 import (
+	"cmp"
 	"slices"
 
+	"gyre/checker/internal/clock"
 	"gyre/checker/internal/scope"
+	"gyre/checker/ledger"
 	"gyre/model"
 	"gyre/sim"
 )
@@ -19,9 +22,12 @@ const maxControllers = 16
 
 // network holds the faults and cluster membership that decide whether clients can reach routers and programs.
 type network struct {
-	ctls    []sim.NodeID
-	up      controllers
-	members controllers
+	ctls      []sim.NodeID
+	up        controllers
+	members   controllers
+	nonVoters controllers
+	founders  int                    // the members at the start, which come first in ctls
+	versions  [maxControllers]uint64 // as in their hellos; 0 is not known
 	// joining has the controllers that a leader was asked to add, and that nobody has listed as members yet.
 	joining controllers
 	// left has the controllers that the operator has ever removed, and rejoining those of them that it has added again.
@@ -30,10 +36,15 @@ type network struct {
 	paused          map[sim.NodeID]bool
 	links           map[[2]sim.NodeID]linkState // links has an element for each direction of a link that is faulty.
 	faults          map[fault]bool              // in force
+	faultsIn        map[scope.Scope]int         // their number
+	killed          map[sim.NodeID]bool         // by the scenario; a process that has exited owes its restart
+	lag             map[sim.NodeID]sim.Duration
+	load            map[sim.NodeID]int
 	// unaware has the pairs of controllers of which the first may still hold a half-open connection to the second.
 	unaware    [][2]sim.NodeID
 	clockSkew  map[sim.NodeID]sim.Duration
-	ctlCrashed bool // a controller has crashed
+	lastRouter sim.NodeID // Programs have higher IDs.
+	ctlCrashed bool       // a controller has crashed
 	// keepAlive is set if routers drop the terminators of a program from which they are partitioned.
 	keepAlive bool
 	// issuers maps the index of a listener with a legacy session to the position of its issuer in ctls.
@@ -57,7 +68,10 @@ func newNetwork(cfg *model.Config) network {
 	x := network{members: 1<<len(cfg.Controllers) - 1, paused: map[sim.NodeID]bool{}, links: map[[2]sim.NodeID]linkState{},
 		faults: map[fault]bool{}, clockSkew: map[sim.NodeID]sim.Duration{}, keepAlive: cfg.Params.KeepAlive > 0}
 	x.ctls = append(append(x.ctls, cfg.Controllers...), cfg.Spares...)
-	x.issuers = map[uint16]int{}
+	x.issuers, x.faultsIn, x.killed = map[uint16]int{}, map[scope.Scope]int{}, map[sim.NodeID]bool{}
+	x.lag, x.load, x.founders = map[sim.NodeID]sim.Duration{}, map[sim.NodeID]int{}, len(cfg.Controllers)
+	x.lastRouter = slices.Max(append([]sim.NodeID{0}, cfg.Routers...))
+	x.nonVoters = x.members &^ (1<<cmp.Or(cfg.Voters, x.founders) - 1)
 	for i := range cfg.Hosted {
 		if k := slices.Index(x.ctls, cfg.Hosted[i].Issuer); k >= 0 {
 			x.issuers[cfg.Hosted[i].Index] = k
@@ -109,8 +123,13 @@ func (x *network) passesMessages(a, b sim.NodeID) bool {
 // canConnect reports whether a new connection between two nodes would carry messages. It is up to them to notice that
 // the present one is dead.
 func (x *network) canConnect(a, b sim.NodeID) bool {
+	if len(x.faults) == 0 {
+		return true
+	}
 	to, from := x.links[[2]sim.NodeID{a, b}], x.links[[2]sim.NodeID{b, a}]
-	stalled := x.faults[fault{sim.LinkStalled, a, b}] || x.faults[fault{sim.LinkStalled, b, a}]
+	// A stall holds up only the present connections, and a router dials a controller again.
+	isControlChannel := x.bitOf(min(a, b)) != 0 && x.bitOf(max(a, b)) == 0 && max(a, b) <= x.lastRouter
+	stalled := (x.faults[fault{sim.LinkStalled, a, b}] || x.faults[fault{sim.LinkStalled, b, a}]) && !isControlChannel
 	return !to.partitioned && !from.partitioned && !stalled && to.delay+from.delay < model.DialWait
 }
 
@@ -137,13 +156,16 @@ func (v *View) reviveLink(a, b sim.NodeID) {
 
 // peerGreeted handles a hello that a controller has received from another one, and so accepted their new connection.
 // While it holds a half-open one, it refuses new ones and may miss the whole log. That fault ends only here.
-func (v *View) peerGreeted(receiver, sender sim.NodeID) {
+func (v *View) peerGreeted(receiver, sender sim.NodeID, version uint64) {
+	if k := slices.Index(v.net.ctls, sender); k >= 0 {
+		v.net.versions[k] = version
+	}
 	before := len(v.net.unaware)
 	v.net.unaware = slices.DeleteFunc(v.net.unaware, func(pair [2]sim.NodeID) bool {
 		return pair == [2]sim.NodeID{receiver, sender}
 	})
-	if len(v.net.unaware) < before {
-		v.disturb(scope.All())
+	if len(v.net.unaware) < before && !v.scopes.IsAmongFollowers(receiver, sender) {
+		v.Clock.Extend(scope.All(), v.Now)
 	}
 }
 
@@ -151,6 +173,10 @@ func (v *View) peerGreeted(receiver, sender sim.NodeID) {
 // and clocks, records whether the fault stays in force, and recomputes the reachability of the nodes involved.
 func (v *View) Outside(at sim.Time, e sim.Outside) {
 	v.Now = at
+	reached, reaches := v.scopes.OfEvent(e)
+	if reaches {
+		v.Clock.Record(reached, clock.Fault, at)
+	}
 	net, staysInForce := &v.net, false
 	// f is the key under which the fault is recorded. A repair takes the kind of its fault, so that it clears that record.
 	f := fault{kind: e.Kind(), node: e.Node, peer: e.Peer}
@@ -173,28 +199,21 @@ func (v *View) Outside(at sim.Time, e sim.Outside) {
 			net.unaware = append(net.unaware, [2]sim.NodeID{e.Peer, e.Node})
 		}
 	case sim.LinkSlowed:
-		staysInForce = e.Span > maxMildDelay
+		staysInForce = e.Span > 0
 		net.updateLink(e.Node, e.Peer, func(l *linkState) { l.delay = e.Span })
 	case sim.Paused, sim.Resumed:
 		f.kind, staysInForce = sim.Paused, e.Kind() == sim.Paused
 		v.setPaused(e.Node, staysInForce)
-	// A clock jump can delay timers by as much as the size of the jump.
 	case sim.Skewed:
 		staysInForce = e.Span != 0
-		jump := e.Span - net.clockSkew[e.Node]
-		v.disturbUntil(v.scopes.OfNode(e.Node), at.Add(max(jump, -jump)))
+		if reaches { // A clock that jumps back delays the timeouts that are running.
+			v.Clock.Extend(reached, at.Add(min(net.clockSkew[e.Node]-e.Span, clock.OutageLimit)))
+		}
 		net.clockSkew[e.Node] = e.Span
 	case sim.Crashed:
-		if isController := net.bitOf(e.Node) != 0; isController {
-			net.ctlCrashed = true // From now on, even the first election excuses an outage.
-			v.leaderChanged()
-		}
-	case sim.Cloned:
-		reached, _ := v.scopes.OfEvent(e)
-		v.disturb(reached)
+		net.killed[e.Node], net.ctlCrashed = true, net.ctlCrashed || net.bitOf(e.Node) != 0
 	case sim.Overloaded:
-		slowdown := e.Count
-		staysInForce = slowdown > 1
+		net.load[e.Node], staysInForce = e.Count, e.Count > 1
 	default:
 	}
 
@@ -208,14 +227,12 @@ func (v *View) Outside(at sim.Time, e sim.Outside) {
 // change the raft membership, or switch lag or read-only mode. It ends the calm period of the places that it
 // reaches. Lag and read-only mode also count as faults for as long as they are on.
 func (v *View) Told(node sim.NodeID, m *model.Msg) {
-	reached, ok := v.scopes.OfCommand(node, m)
-	if !ok {
-		return
+	if reached, ok := v.scopes.OfCommand(node, m); ok {
+		v.Clock.Record(reached, classOf(m), v.Now)
 	}
 	net, staysInForce := &v.net, false
 	switch m.Kind {
-	case model.OpEntry:
-		v.disturb(reached)
+	case model.OpEntry, model.OpLookup, model.OpCall, model.OpSnapshot:
 		return
 	case model.OpConnect, model.OpDisconnect:
 		if i := v.Router(node); i >= 0 {
@@ -224,6 +241,9 @@ func (v *View) Told(node sim.NodeID, m *model.Msg) {
 		}
 	case model.OpMember:
 		if m.Flags&model.On != 0 {
+			if isNew := net.members&net.bitOf(m.Peer) == 0; isNew || m.Flags&model.NonVoter == 0 {
+				net.nonVoters.put(net.bitOf(m.Peer), m.Flags&model.NonVoter != 0)
+			}
 			v.askedToAdd(node, m.Peer)
 			break
 		}
@@ -234,22 +254,29 @@ func (v *View) Told(node sim.NodeID, m *model.Msg) {
 		net.left |= net.bitOf(m.Peer)
 		for i := range v.Routers {
 			v.Routers[i].retired |= net.bitOf(m.Peer)
+			v.updateCutOff(&v.Routers[i])
 		}
 	case model.OpLag:
-		applyDelay := sim.Duration(m.Aux)
-		staysInForce = applyDelay > maxMildDelay
+		net.lag[node], staysInForce = sim.Duration(m.Aux), m.Aux > 0
 	case model.OpReadOnly:
 		staysInForce = m.Flags&model.On != 0
 	default:
 	}
-	// Even a command that does not last restarts the time since the last disturbance.
 	v.setFault(fault{kindOf(m.Kind), node, 0}, staysInForce)
+}
+
+func classOf(command *model.Msg) clock.Class {
+	if e, ok := command.Body.(*model.Entry); ok && e.Verb != model.DeleteTerms {
+		return clock.Edit
+	}
+	return clock.Fault
 }
 
 func kindOf(command model.Kind) sim.OutsideKind { return sim.OutsideKind(command.String()) }
 
 // endProcessFaults ends the faults that end with a process.
 func (v *View) endProcessFaults(node sim.NodeID) {
+	delete(v.net.lag, node)
 	for _, kind := range []sim.OutsideKind{sim.Paused, kindOf(model.OpLag), kindOf(model.OpReadOnly)} {
 		if f := (fault{kind, node, 0}); v.net.faults[f] {
 			v.setFault(f, false)
@@ -260,20 +287,22 @@ func (v *View) endProcessFaults(node sim.NodeID) {
 // HasFault reports whether a fault is in force.
 func (v *View) HasFault() bool { return len(v.net.faults) > 0 }
 
-// setFault records whether a fault is in force from now on, and ends the calm period of the places that it reaches.
+// setFault records whether a fault is in force from now on, and what it prevents.
 func (v *View) setFault(f fault, lasts bool) {
 	reached := v.scopes.OfLink(f.node, f.peer)
-	v.disturb(reached)
-	d := v.calm.byScope[reached]
 	switch {
 	case lasts && !v.net.faults[f]:
 		v.net.faults[f] = true
-		d.faults++
+		v.net.faultsIn[reached]++
 	case !lasts && v.net.faults[f]:
 		delete(v.net.faults, f)
-		d.faults--
+		v.net.faultsIn[reached]--
 	}
-	v.calm.byScope[reached] = d
+	if reached == scope.All() {
+		v.updateCore()
+	} else if i := v.Router(reached.Router); i >= 0 {
+		v.updateCutOff(&v.Routers[i])
+	}
 }
 
 // setPaused records that a process was paused or resumed, and updates what depends on it: a router's connections, the
@@ -332,6 +361,7 @@ func (v *View) linkChanged(a, b sim.NodeID) {
 // working link, unless the router is paused. router is an index into v.Routers.
 func (v *View) updateRoutableFrom(router int32) {
 	r := &v.Routers[router]
+	v.updateCutOff(r)
 	before := r.routableFrom
 	r.routableFrom = 0 // a set with one bit for each controller
 	for _, c := range r.channels {
@@ -340,7 +370,7 @@ func (v *View) updateRoutableFrom(router int32) {
 		}
 	}
 	for k := range v.net.ctls {
-		if r.routableFrom.has(k) && !before.has(k) {
+		if r.routableFrom.has(k) != before.has(k) {
 			r.routableSince[k] = v.Now
 		}
 	}
@@ -367,19 +397,39 @@ func (v *View) Estranged(s model.ServiceID) (list []Outage) {
 	for k, route := range v.Lamps[s].routes() {
 		ctl := v.net.ctls[k]
 		inOutage, hasNoRouter := route.outageSince != sim.Never, route.connected == 0
-		if inOutage && hasNoRouter && v.hostCouldConnect(s, k) {
+		if inOutage && hasNoRouter && v.RouterFor(s, ctl) != 0 {
 			list = append(list, Outage{From: route.outageSince, Span: v.Now.Sub(route.outageSince), At: ctl})
 		}
 	}
 	return list
 }
 
-// hostCouldConnect reports whether some router that should host service s knows the k-th controller, and nothing keeps
-// it from connecting to that controller.
-func (v *View) hostCouldConnect(s model.ServiceID, k int) bool {
-	return slices.ContainsFunc(v.Places, func(p Place) bool {
-		r := &v.Routers[p.Owner]
-		shouldHost := p.Service == s && p.routes.expected != 0
-		return shouldHost && r.mayDial(k) && !v.net.paused[r.Node] && v.net.canConnect(r.Node, v.net.ctls[k])
-	})
+// RouterFor returns a router that should host service s, knows a controller, and that nothing keeps from connecting to
+// it. Of several, it is the one that has been undisturbed for longest. It returns 0 if there is none.
+func (v *View) RouterFor(s model.ServiceID, ctl sim.NodeID) (best sim.NodeID) {
+	k := slices.Index(v.net.ctls, ctl)
+	since := func(router sim.NodeID) sim.Time { return v.Clock.UndisturbedSince(scope.Scope{Router: router}) }
+	for _, i := range v.servicePlaces[s] {
+		r, shouldHost := &v.Routers[v.Places[i].Owner], v.Places[i].routes.expected != 0
+		if shouldHost && k >= 0 && r.mayDial(k) && !v.net.paused[r.Node] && v.net.canConnect(r.Node, ctl) &&
+			(best == 0 || since(r.Node) < since(best)) {
+			best = r.Node
+		}
+	}
+	return best
+}
+
+// UnroutableSince returns since when a controller has had no working channel to a router, given that it has none now.
+func (v *View) UnroutableSince(router, ctl sim.NodeID) sim.Time {
+	return v.Routers[v.Router(router)].routableSince[slices.Index(v.net.ctls, ctl)]
+}
+
+// WithoutRouterSince is UnroutableSince for the last of the routers that should host a service.
+func (v *View) WithoutRouterSince(s model.ServiceID, ctl sim.NodeID) (since sim.Time) {
+	for _, i := range v.servicePlaces[s] {
+		if p := &v.Places[i]; p.Want == ledger.Wanted {
+			since = max(since, v.UnroutableSince(p.Router, ctl))
+		}
+	}
+	return since
 }

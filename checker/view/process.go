@@ -1,6 +1,8 @@
 package view
 
 import (
+	"slices"
+
 	"gyre/model"
 	"gyre/sim"
 )
@@ -9,11 +11,15 @@ import (
 // router starts with an empty registry and no channels.
 func (v *View) Boot(node sim.NodeID) {
 	v.Crash(node)
+	delete(v.net.killed, node)
 	v.net.up |= v.net.bitOf(node)
-	v.updateServingControllers()
+	if v.net.bitOf(node) != 0 {
+		v.updateServingControllers()
+	}
 	if i := v.Router(node); i >= 0 {
 		r := &v.Routers[i]
 		r.Up, r.known = true, 0 // a new process knows the controllers that it is told of
+		v.updateCutOff(r)
 		for _, i := range r.places {
 			v.placeChanged(i)
 		}
@@ -28,8 +34,13 @@ func (v *View) Crash(node sim.NodeID) {
 		v.leaderChanged()
 	}
 	v.net.up &^= v.net.bitOf(node)
+	if k := slices.Index(v.net.ctls, node); k >= 0 {
+		v.net.versions[k] = 0
+	}
 	v.setPaused(node, false)
-	v.updateServingControllers()
+	if v.net.bitOf(node) != 0 {
+		v.updateServingControllers()
+	}
 	v.endProcessFaults(node)
 	if hasSDK := v.SDKs.HangUp(node); hasSDK {
 		v.updateListenerWants(node)

@@ -175,11 +175,11 @@ func (v *View) updateOutageTimers(s model.ServiceID, k int) {
 		if state.booting {
 			state.avoidableSince = max(v.Now, bootRepaired)
 		}
-		v.calm.outages++
+		v.avoidableOutages++
 	case wasAvoidable && !avoidable:
 		v.countCalmPeriods(state, s, k)
 		state.avoidableSince = sim.Never
-		v.calm.outages--
+		v.avoidableOutages--
 	}
 	if state.reachable > 0 {
 		state.avoidableSum = 0
@@ -212,6 +212,7 @@ func nowOrNever(on bool, now sim.Time) sim.Time {
 // updateServingControllers updates all outage timers and the gossip state after a controller has started, stopped,
 // paused, joined or left.
 func (v *View) updateServingControllers() {
+	v.updateCore()
 	if now := v.net.servingControllers(); now != v.serving {
 		v.serving = now
 		for s := range v.Lamps {

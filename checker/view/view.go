@@ -8,6 +8,7 @@ package view
 import (
 	"slices"
 
+	"gyre/checker/internal/clock"
 	"gyre/checker/internal/scope"
 	"gyre/checker/ledger"
 	"gyre/model"
@@ -30,20 +31,25 @@ type View struct {
 	Connected int      // routers that are up and have a channel
 	Needed    uint64   // creates and deletes that the changes of policy asked for
 
+	Clock clock.Clock // for the deadlines of the checker
+
 	// Changed is called after a change of what a place has, of what is wanted of it, or of its router. It may be nil.
 	Changed func(place int32)
 
-	net     network
-	scopes  scope.Cluster
-	calm    calm
-	serving controllers // that clients ask now
+	net      network
+	scopes   scope.Cluster
+	core     core
+	leftCore [maxControllers]sim.Time // when each was last in a core
+	params   *model.Params
+	serving  controllers // that clients ask now
 
-	byNode        []int32 // position in Routers plus one, by NodeID
-	byPlace       map[ledger.Place]int32
-	byTerm        map[model.TermID]int32
-	sdkPlaces     [][]int32 // places of SDK terminators, by index less model.SDKIndex
-	servicePlaces map[model.ServiceID][]int32
-	freeTerms     []int32 // unused positions in Terms
+	byNode           []int32 // position in Routers plus one, by NodeID
+	byPlace          map[ledger.Place]int32
+	byTerm           map[model.TermID]int32
+	sdkPlaces        [][]int32 // places of SDK terminators, by index less model.SDKIndex
+	servicePlaces    map[model.ServiceID][]int32
+	avoidableOutages int     // the number of routes that have one now
+	freeTerms        []int32 // unused positions in Terms
 }
 
 // Router is the state of one router.
@@ -60,8 +66,11 @@ type Router struct {
 	retired      controllers // known ones that have left the cluster since, which makes a router drop them
 	routableFrom controllers // that can lead a call to it
 
-	routableSince  [maxControllers]sim.Time // by controller, for those in routableFrom
+	routableSince  [maxControllers]sim.Time // by controller: when routableFrom has last changed
 	connectedSince sim.Time
+	policySource   sim.NodeID
+	Lost           sim.Time     // when it has last ceased to be Connected
+	delay          sim.Duration // the most that faults add to a hop between it and the core
 }
 
 type channel struct {
@@ -69,7 +78,7 @@ type channel struct {
 	epoch uint64
 }
 
-// Connected reports whether the router is up, does not hang, and has a control channel. Only then it is judged.
+// Connected reports whether the router is up, does not hang, and has a control channel.
 func (r *Router) Connected() bool { return r.Up && !r.paused && len(r.channels) > 0 }
 
 // To reports whether the router has a control channel to a controller.
@@ -146,14 +155,16 @@ type Term struct {
 func New(cfg *model.Config) *View {
 	v := &View{Log: ledger.New(), byPlace: map[ledger.Place]int32{}, byTerm: map[model.TermID]int32{},
 		SDKs: ledger.Listeners{Hosts: cfg.SDKs}, net: newNetwork(cfg), Gossip: newGossip(cfg),
-		scopes: scope.NewCluster(cfg), calm: newCalm(&cfg.Params), servicePlaces: map[model.ServiceID][]int32{}}
+		scopes: scope.NewCluster(cfg), params: &cfg.Params, servicePlaces: map[model.ServiceID][]int32{}}
 	for _, node := range cfg.Routers {
 		for int(node) >= len(v.byNode) {
 			v.byNode = append(v.byNode, 0)
 		}
 		v.Routers = append(v.Routers, Router{Node: node})
 		v.byNode[node] = int32(len(v.Routers)) // the index in Routers plus one, so that 0 means no router
+		v.updateCutOff(&v.Routers[len(v.Routers)-1])
 	}
+	v.Clock.Restarting = v.endCalmPeriods
 	return v
 }
 

@@ -16,8 +16,8 @@ import (
 //
 // Heartbeats detect a lost connection or leader, let a member catch up, and tell a router which controller is
 // nearest. None of that matters once the terminators have converged and the cluster has been idle for longer than
-// every timeout, provided that the network is fast enough. The heartbeat timers are then muted. Scans, leases and
-// sessions still run.
+// every timeout, provided that the network is fast enough. The heartbeat timers are then muted. Every other timer
+// that is armed still fires, up to the end of the run, so no time passes unobserved.
 //
 // If one of those causes new activity, heartbeats might have mattered after all. The run is then discarded and
 // repeated without the optimization.
@@ -106,7 +106,7 @@ func isRoutine(m *model.Msg) bool {
 	case model.RaftPacket:
 		return m.Body.(*raftlog.Packet).Heartbeat()
 	case model.Heartbeat, model.HeartbeatReply, model.Subscribe, model.SDKAccess, model.ListServices, model.SDKAsk,
-		model.SDKAnswer, model.DataState:
+		model.SDKAnswer, model.DataState, model.Audit, model.AuditReply:
 		return true
 	}
 	return false
@@ -119,7 +119,7 @@ type Restarter interface{ Restart() }
 // repeated unnoticed: no callbacks, no explicit schedule, and only observers that can restart.
 func (o *Options) maySkipHeartbeats() bool {
 	fixed := func(x sim.Observer[model.Msg]) bool { _, ok := x.(Restarter); return !ok }
-	return o.Hush && !o.forceHeartbeats && o.After == nil && o.Enough == nil && o.Order == nil &&
+	return o.endsEarly() && !o.forceHeartbeats && o.After == nil && o.Enough == nil && o.Order == nil &&
 		!slices.ContainsFunc(o.Observers, fixed)
 }
 
@@ -130,13 +130,14 @@ func (r *runner) skipWasUnsound() bool {
 	return h != nil && h.muted && (h.invalidated || r.fault != nil || explain.Through(r.report.Verdicts) > h.lastFullStep)
 }
 
-// rerunWithHeartbeats resets the observers and runs the scenario again with all heartbeats.
+// rerunWithHeartbeats resets the observers and runs the scenario again, with heartbeats for longer or to the end.
 func (r *runner) rerunWithHeartbeats() (*Outcome, error) {
 	o := r.options
 	for _, x := range o.Observers {
 		x.(Restarter).Restart()
 	}
-	o.forceHeartbeats = true
+	// Activity that comes once, such as a late redial, still leaves an idle end for a second attempt.
+	o.forceHeartbeats, o.skipFrom = o.skipFrom > 0 || !r.skip.invalidated, r.skip.lastActivity
 	outcome, err := Run(r.plan, o)
 	if err == nil { // A switch of the first attempt may have been the reason for the second.
 		outcome.Consulted = outcome.Consulted.Union(*r.config.Consulted)
@@ -146,7 +147,7 @@ func (r *runner) rerunWithHeartbeats() (*Outcome, error) {
 
 // maybeSkipHeartbeats saves simulation time by turning off heartbeats in an idle cluster. It is called after each event
 // once the timeline is over. The first call starts observing for idleness. When the cluster has been idle long enough,
-// has a leader and has converged, it mutes the heartbeat timers of all controllers and routers.
+// has a leader, and has converged or is stuck, it mutes the heartbeat timers of all controllers and routers.
 func (r *runner) maybeSkipHeartbeats() {
 	if r.skipPending {
 		r.skipPending = false
@@ -155,10 +156,10 @@ func (r *runner) maybeSkipHeartbeats() {
 			r.cluster.Observe(r.skip)
 		}
 	}
-	if r.skip == nil || !r.skip.due(r.cluster.Now()) {
+	if now := r.cluster.Now(); r.skip == nil || !r.skip.due(now) || now <= r.options.skipFrom.Add(r.skip.idleNeeded) {
 		return
 	}
-	if hasLeader := r.cluster.Leader() != 0; !hasLeader || !r.checker.Converged() {
+	if hasLeader := r.cluster.Leader() != 0; !hasLeader || !r.checker.Converged() && !r.checker.AtRest() {
 		return
 	}
 	if r.skip.dependsOnDraws && r.followerMayTimeOut() {

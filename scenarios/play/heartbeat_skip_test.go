@@ -54,7 +54,7 @@ func compareOnGeneratedPlans(t *testing.T, n uint64, releases ...string) (whole,
 }
 
 // compareOptimizations checks that the optimized ways to run a scenario agree with the plain one. It returns the
-// numbers of events up to the idle end, with heartbeats and without.
+// numbers of events, with heartbeats and without.
 func compareOptimizations(t *testing.T, p *plan.Plan, release string) (rest, hushed uint64) {
 	t.Helper()
 	var want, got notes
@@ -62,7 +62,7 @@ func compareOptimizations(t *testing.T, p *plan.Plan, release string) (rest, hus
 	if lean := plantest.Play(t, p, release, play.Options{Lean: true}); lean.Digest != full.Digest {
 		t.Errorf("%s, %s: the lean raft runs another run", p.Name, release)
 	}
-	o := play.Options{NoDigest: true, UntilRest: true, Lean: true, Observers: []sim.Observer[model.Msg]{&want}}
+	o := play.Options{NoDigest: true, Lean: true, Observers: []sim.Observer[model.Msg]{&want}}
 	loud := plantest.Play(t, p, release, o)
 	o.Hush, o.Observers = true, []sim.Observer[model.Msg]{&got}
 	quiet := plantest.Play(t, p, release, o)

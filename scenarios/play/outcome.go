@@ -51,18 +51,17 @@ type Options struct {
 	// Memory of an earlier run, which has ended; nil takes new memory.
 	Memory *checker.Memory
 
-	// UntilRest leaves out the end of a run in which nothing but heartbeats can follow. The verdicts are the same, but a
-	// text may count fewer reads. It has no effect with a digest, which covers every event, or with Reconfirm, which
-	// continues the run.
+	// UntilRest is Hush for a run with NoDigest, and has no effect otherwise.
 	UntilRest bool
 
 	// Lean and Hush are optimizations for campaigns. With Lean, controllers use a lightweight raft instead of etcd's
-	// library; the run and its digest are the same. Hush (heartbeat skipping) implies UntilRest and also skips the
-	// heartbeats of an idle end, if every observer is a Restarter. It works with a digest, too, which then covers only
+	// library; the run and its digest are the same. Hush skips the heartbeats of an idle end, if every observer is a
+	// Restarter, and Reconfirm is not set. All other timers fire, and the verdicts are the same. A digest covers only
 	// the events that ran.
 	Lean, Hush bool
-	// forceHeartbeats marks the second attempt, after skipping heartbeats proved unsound.
+	// forceHeartbeats marks the last attempt, after skipping heartbeats proved unsound.
 	forceHeartbeats bool
+	skipFrom        sim.Time // when an earlier attempt met activity without heartbeats
 
 	Settle sim.Duration // least length of the settle phase, if the scenario's is shorter
 	After  func(World)  // called after every event
@@ -93,7 +92,7 @@ type Fork struct {
 	Seed sim.Seed
 }
 
-// endsEarly reports whether the quiet end of a run is left out.
+// endsEarly reports whether the options ask to skip the heartbeats of an idle end.
 func (o *Options) endsEarly() bool {
 	return (o.UntilRest && o.NoDigest || o.Hush) && !o.Reconfirm && !o.NoChecks
 }
@@ -138,7 +137,7 @@ type Outcome struct {
 	Trials Runner
 
 	options Options // options are those of the run, for replays.
-	// endedEarly is set if the idle end of the run was skipped; see Options.UntilRest.
+	// endedEarly is set if the heartbeats of the idle end were skipped; see Options.Hush.
 	endedEarly  bool
 	hadHalfOpen bool
 	params      model.Params

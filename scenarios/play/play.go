@@ -126,8 +126,6 @@ type runner struct {
 	// skipPending is set if the options allow skipping heartbeats and skip has not been created yet.
 	skipPending bool
 	settling    bool
-	// stoppedIdle is set when nothing but heartbeats can follow, so that the rest of the run is skipped.
-	stoppedIdle bool
 	report      checker.Report
 	limit       *sim.Limit
 	final       finalState
@@ -296,9 +294,6 @@ func (r *runner) run() {
 	r.runUntil(end)
 
 	now := r.cluster.Now()
-	if r.stoppedIdle {
-		now = end // The rest of the run was skipped because only heartbeats could follow, so it counts as complete.
-	}
 	r.final = finalState{r.cluster.Digest(), r.cluster.Events(), now.Sub(0)}
 	if r.gauge != nil {
 		reading := r.gauge.Read(now)
@@ -385,9 +380,12 @@ func (r *runner) afterEvent() bool {
 	if r.options.After != nil {
 		r.options.After(r.cluster.World)
 	}
-	r.shortenIdleEnd()
+	if r.settling && (r.skipPending || r.skip != nil) && r.timeline.Over() {
+		r.maybeSkipHeartbeats()
+	}
 	r.stoppedAtWitness = r.hasWitness != nil && r.hasWitness()
-	if r.stoppedIdle || r.stoppedAtWitness {
+	mutedTooEarly := r.skip != nil && r.skip.invalidated // Run then starts again.
+	if mutedTooEarly || r.stoppedAtWitness {
 		return false
 	}
 	callerHasEnough := r.options.Enough != nil && r.options.Enough()
@@ -403,17 +401,6 @@ func (r *runner) sampleStateForLivelock() {
 	}
 }
 
-// shortenIdleEnd saves time after the last directive, if the options allow it. It turns off the heartbeats of an idle
-// cluster, and stops the run when only heartbeats can follow. It also stops a run whose heartbeats were turned off too
-// early, which Run then repeats.
-func (r *runner) shortenIdleEnd() {
-	if r.settling && r.options.endsEarly() && r.timeline.Over() {
-		r.maybeSkipHeartbeats()
-		mutedTooEarly := r.skip != nil && r.skip.invalidated
-		r.stoppedIdle = r.checker.AtRest() || mutedTooEarly
-	}
-}
-
 // outcome collects the result of the finished run. After a failed assertion, digest, events and time are those at
 // the failure.
 func (r *runner) outcome() *Outcome {
@@ -423,7 +410,7 @@ func (r *runner) outcome() *Outcome {
 		Limit: r.limit, Fault: r.fault, Recorder: r.recorder, Reading: r.reading, Window: r.window,
 		Digest: r.final.digest, Events: r.final.events, Virtual: r.final.virtual,
 		Acted: *r.config.Acted, FixesRan: *r.config.FixesRan, Consulted: *r.config.Consulted, Stopped: r.stoppedAtWitness,
-		options: r.options, endedEarly: r.stoppedIdle || heartbeatsMuted, params: r.config.Params,
+		options: r.options, endedEarly: heartbeatsMuted, params: r.config.Params,
 	}
 	o.options.Memory = nil // Another run may reuse that memory, so a replay must not.
 	if r.timeline != nil {

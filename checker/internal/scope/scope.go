@@ -7,7 +7,9 @@
 //	a program opens or closes a listener                       the terminator of that listener
 //	a fault of a router or a program, or a command to it       the terminators that it hosts
 //	a fault of a link                                          the terminators that depend on the link
-//	a fault of a controller, or a command to it                all terminators
+//	a fault of a link between two followers                    nothing
+//	a follower that lags, is overloaded, or has a wrong clock  nothing
+//	any other fault of a controller, or a command to it        all terminators
 package scope
 
 import (
@@ -59,12 +61,15 @@ func (s Scope) Enclosing(yield func(Scope) bool) {
 
 // A Cluster gives the scopes of the events in one cluster.
 type Cluster struct {
-	byNode []Scope
+	Leader sim.NodeID // The user of a Cluster keeps this current. With 0, no controller counts as a follower.
+
+	byNode  []Scope
+	gossips bool
 }
 
 // NewCluster returns the Cluster that cfg describes.
 func NewCluster(cfg *model.Config) Cluster {
-	var c Cluster
+	c := Cluster{gossips: cfg.Gossips()}
 	set := func(node sim.NodeID, s Scope) {
 		for int(node) >= len(c.byNode) {
 			c.byNode = append(c.byNode, All())
@@ -103,9 +108,24 @@ func (c Cluster) OfEvent(e sim.Outside) (Scope, bool) {
 		return Scope{}, false
 	case sim.Cloned: // Two routers now claim the same terminator ids.
 		return All(), true
+	case sim.Skewed, sim.Overloaded:
+		return c.OfNode(e.Node), !c.isFollower(e.Node)
 	default:
-		return c.OfLink(e.Node, e.Peer), true
+		return c.OfLink(e.Node, e.Peer), !c.IsAmongFollowers(e.Node, e.Peer)
 	}
+}
+
+// IsAmongFollowers reports whether a link joins two followers. No write passes over such a link.
+func (c Cluster) IsAmongFollowers(a, b sim.NodeID) bool { return c.isFollower(a) && c.isFollower(b) }
+
+// isFollower reports whether a node is a controller that gets all terminators from another one. With gossip, none does.
+func (c Cluster) isFollower(node sim.NodeID) bool {
+	return node != 0 && c.Leader != 0 && node != c.Leader && c.OfNode(node) == All() && !c.gossips
+}
+
+// IsInjected reports whether an event is a fault or a repair, whatever it reaches.
+func IsInjected(e sim.Outside) bool {
+	return e.Kind() != sim.Restarted && e.Kind() != sim.Commanded && e.Kind() != sim.Invoked
 }
 
 // OfCommand returns what a command reaches when it arrives at node. It reports false if that is nothing.
@@ -113,6 +133,8 @@ func (c Cluster) OfCommand(node sim.NodeID, m *model.Msg) (Scope, bool) {
 	switch m.Kind {
 	case model.OpLookup, model.OpCall, model.OpSnapshot:
 		return Scope{}, false
+	case model.OpLag:
+		return All(), !c.isFollower(node)
 	case model.OpEntry:
 		if e, ok := m.Body.(*model.Entry); ok {
 			return c.OfEntry(e), true

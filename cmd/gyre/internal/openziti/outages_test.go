@@ -33,3 +33,18 @@ func TestReportedVersion(t *testing.T) {
 		t.Errorf("%+v", run)
 	}
 }
+
+func TestPassShowsTheHarmThatItHasExcused(t *testing.T) {
+	const head = "cluster controllers=1 routers=1\nservice web on rtr1\nservice db on rtr1\nseed 1\n"
+	inDirWithScenario(t, head+"1m cut rtr1<->ctl1 for=5s\n3m touch db\n4m lookup db at ctl1\nsettle 30m")
+	mustPrint(t, "run s.txt -a ziti-2.1.0", 0,
+		"excused web was unreachable for 5s (1m cut rtr1<->ctl1 for=5s); 1 recreation of rtr1 db (3m touch db)")
+	mustPrint(t, "run s.txt -a ziti-2.1.0 --json", 0, `"outage_ms":5000`, `"recreation_steps":["3m touch db"]`)
+
+	inDirWithScenario(t, head+"1m skew ctl1 by=1s\nsettle 30m")
+	for _, flag := range []string{"", "--json"} {
+		if printed := mustPrint(t, "run s.txt -a reference "+flag, 0); strings.Contains(printed, "excused") {
+			t.Errorf("a run without harm has a line for it: %s", printed)
+		}
+	}
+}

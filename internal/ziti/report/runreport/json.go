@@ -52,6 +52,7 @@ type RunJSON struct {
 
 	Rates     *ratesJSON         `json:"rates,omitempty"`     // if several seeds were run
 	Diagnosis []advice.Diagnosis `json:"diagnosis,omitempty"` // the documented bugs behind the main violation
+	Excused   *excused           `json:"excused,omitempty"`   // the worst harm of a run that passes
 	Upgrade   *advice.Upgrade    `json:"upgrade,omitempty"`
 }
 
@@ -197,7 +198,7 @@ func (r *Report) printJSON(run int) error {
 		Churn:  json.Number(fmt.Sprintf("%d.%03d", o.Report.Churn/1000, o.Report.Churn%1000)),
 		Events: o.Events, VirtualMS: o.Virtual.Milliseconds(), Digest: fmt.Sprintf("%016x", o.Digest),
 		Measure: toMeasureJSON(o.Reading, o.Names), Outages: outagesOf(o), Notes: r.notes(o), Clients: r.diagnoseClients(o),
-		Replay: r.commandFor("run", run, o.Seed), Rates: r.toRatesJSON(run),
+		Replay: r.commandFor("run", run, o.Seed), Rates: r.toRatesJSON(run), Excused: excusedIn(o.Outcome),
 	}
 	j.Diagnosis, j.Upgrade = r.adviceOn(run).Bugs, r.adviceOn(run).Upgrade
 	j.Status = overallStatus(o, doubts)

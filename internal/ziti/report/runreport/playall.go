@@ -80,6 +80,7 @@ func (r *Report) Execute(all []play.Options, requested int, watch func([]play.Op
 		}
 		run.Trials = r.trials
 		r.Add(run)
+		r.notePass(i, run.Outcome)
 		r.adviser.Learn(run.Outcome, all[i].Set)
 	}
 	r.Runs, r.Others = r.Runs[:requested:requested], r.Runs[requested:]

@@ -115,6 +115,7 @@ func (r *Report) countSeeds(n, total int) error {
 		}
 		x.add(done%runs, c.tally)
 		x.events += c.run.Events
+		r.notePass(done%runs, c.run)
 		r.adviser.Learn(c.run, r.planned[done%runs].Set)
 		done++
 		if done%runs == 0 {

@@ -60,6 +60,7 @@ type Report struct {
 	EveryVersion *Report
 
 	adviser    *advice.Adviser
+	worstPass  worstPass
 	advised    map[*play.Outcome]advice.Advice
 	whole      *Report  // of which this report is a part, or nil
 	lastAdvice []string // the bugs and fixes that the text has named last
@@ -156,6 +157,7 @@ func (r *Report) printDetails(shown *Report) {
 		r.printChains()
 		r.printRulings()
 	}
+	r.printExcused()
 	shown.printCaveats()
 	r.printFixed()
 	r.printNamesakes()

@@ -32,7 +32,7 @@ func Save(path string, s *sweep.Map, marks map[sweep.Point]byte, command string)
 		Columns: s.X.Values, Rows: s.Y.Values, Seeds: s.Seeds}
 	usedKinds := map[string]bool{}
 	var failing []string
-	for i, name := range s.Algorithms {
+	for i, name := range s.Names() {
 		release := page.MapRelease{Name: name}
 		for _, cell := range s.Cells(i, marks) {
 			release.Cells = append(release.Cells, page.Cell{

@@ -66,6 +66,7 @@ func (s *Map) Resume(path string) error {
 		return fmt.Errorf("--output: %w (name another file)", err)
 	}
 	if old != nil {
+		old.Labels = s.Labels // Earlier releases wrote none.
 		have, _ := json.Marshal(old.Head)
 		want, _ := json.Marshal(s.Head)
 		if string(have) != string(want) {

@@ -18,7 +18,7 @@ func (s *Map) Print(w io.Writer, marks map[Point]byte, width int, color bool) {
 	numReleases, sideBySide := len(s.options), g.gridsThatFit(width)
 	for first := 0; first < numReleases; first += sideBySide {
 		end := min(first+sideBySide, numReleases)
-		g.printHeading(s.Algorithms[first:end])
+		g.printHeading(s.Names()[first:end])
 		g.printRows(first, end)
 		g.printXAxes(end - first)
 	}

@@ -39,10 +39,19 @@ type Head struct {
 	Scenario   string   `json:"scenario"`
 	Text       string   `json:"text"` // of the scenario
 	Algorithms []string `json:"algorithms"`
+	Labels     []string `json:"labels,omitempty"` // of Algorithms, if the user has named a version of OpenZiti
 	First      string   `json:"first_seed"`
 	Seeds      int      `json:"seeds"`
 	X          Axis     `json:"x"`
 	Y          Axis     `json:"y"`
+}
+
+// Names returns the names of the models or versions, as the user has written them.
+func (h *Head) Names() []string {
+	if len(h.Labels) == len(h.Algorithms) {
+		return h.Labels
+	}
+	return h.Algorithms
 }
 
 // A PointResult counts, by property, the seeds with which one release fails at one point of the map.
@@ -71,8 +80,11 @@ func New(p *plan.Plan, head Head, all []play.Options, settings []string) (*Map, 
 		if canRun := p.Plays(o.Algorithm) == nil; canRun {
 			o.Set, o.NoDigest = nil, true
 			s.options = append(s.options, o)
-			s.Algorithms = append(s.Algorithms, o.Algorithm.Name)
+			s.Algorithms, s.Labels = append(s.Algorithms, o.Algorithm.Name), append(s.Labels, o.Algorithm.FullName())
 		}
+	}
+	if slices.Equal(s.Labels, s.Algorithms) {
+		s.Labels = nil
 	}
 	if len(s.options) == 0 {
 		// No release can run the scenario. Report why the first one cannot.

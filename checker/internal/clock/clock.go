@@ -1,0 +1,164 @@
+// Package clock says since when the scenario has left some terminators in peace. Every deadline of the checker counts
+// from that time.
+package clock
+
+import (
+	"gyre/checker/internal/scope"
+	"gyre/sim"
+)
+
+const (
+	// OutageLimit is how long a service may be unreachable after an outside event.
+	OutageLimit = sim.Minute
+	// MinEventCost is the least time by which one outside event may delay a repair.
+	MinEventCost = 5 * sim.Second
+	// Patience is how many times its limit a repair may take in all, beyond the cost of the events, if these keep
+	// restarting the clock. It is more than one because an event can also make a router wait for its next retry.
+	Patience = 3
+)
+
+// A Clock is fed with outside events, and with the obstacles that follow from them. Its zero value has seen none.
+type Clock struct {
+	// Restarting, unless it is nil, is called before the clock of a scope restarts or stops. It also gets the time at
+	// which that has last happened.
+	Restarting func(s scope.Scope, last sim.Time)
+
+	all       entry
+	byRouter  []entry
+	byService []entry
+	others    map[scope.Scope]*entry
+	events    uint64
+	election  sim.Time
+}
+
+type entry struct {
+	Phase
+	effectsEnd sim.Time
+	obstacle   Obstacle
+}
+
+// A Phase describes the last outside event that has reached some terminators.
+type Phase struct {
+	Since sim.Time
+	Event uint64 // its number
+	Edit  uint64 // the number of the last of these events that was an Edit
+}
+
+// A Class tells two kinds of outside events apart.
+type Class uint8
+
+// The classes.
+const (
+	Fault Class = iota // a fault or its repair, an operator's delete, or a command to a process
+	Edit               // a change of what a router should host
+)
+
+// An Obstacle is a reason why no algorithm could repair a terminator. It stops the clock.
+type Obstacle uint8
+
+// The obstacles. The table of exemptions in package liveness explains them.
+const (
+	None Obstacle = iota
+	NoMajority
+	ReadOnly
+	PartialPartition
+	SlowLeader
+	MembershipChange
+	RouterCutOff
+)
+
+func (c *Clock) entryOf(s scope.Scope) *entry {
+	at := func(list *[]entry, i int) *entry {
+		*list = append(*list, make([]entry, max(0, i+1-len(*list)))...)
+		return &(*list)[i]
+	}
+	switch s {
+	case scope.All():
+		return &c.all
+	case scope.Scope{Router: s.Router}:
+		return at(&c.byRouter, int(s.Router))
+	case scope.Scope{Service: s.Service}:
+		return at(&c.byService, int(s.Service))
+	}
+	if c.others == nil {
+		c.others = map[scope.Scope]*entry{}
+	}
+	if c.others[s] == nil {
+		c.others[s] = new(entry)
+	}
+	return c.others[s]
+}
+
+// Record restarts the clock of the terminators in s for an outside event.
+func (c *Clock) Record(s scope.Scope, class Class, at sim.Time) {
+	c.Extend(s, at)
+	c.events++
+	e := c.entryOf(s)
+	e.Since, e.Event = at, c.events
+	if class == Edit {
+		e.Edit = c.events
+	}
+}
+
+// Extend says that an outside event has effects on the terminators in s until a time. Unlike Record, it begins no phase,
+// and so explains no further cycle of a spin.
+func (c *Clock) Extend(s scope.Scope, until sim.Time) {
+	e := c.entryOf(s)
+	if c.Restarting != nil {
+		c.Restarting(s, e.effectsEnd)
+	}
+	e.effectsEnd = max(e.effectsEnd, until)
+}
+
+// AwaitElection keeps all clocks from starting before a time. A call with 0 ends the wait.
+func (c *Clock) AwaitElection(until sim.Time) { c.election = until }
+
+// SetObstacle stops the clock of the terminators in s or, with None, restarts it if it was stopped.
+func (c *Clock) SetObstacle(s scope.Scope, o Obstacle, at sim.Time) {
+	if c.entryOf(s).obstacle != o {
+		c.Extend(s, at)
+		c.entryOf(s).obstacle = o
+	}
+}
+
+// sum combines the entries of all scopes that contain s.
+func (c *Clock) sum(s scope.Scope) entry {
+	sum := c.all
+	add := func(e *entry) {
+		if e != nil {
+			sum.Phase = Phase{max(sum.Since, e.Since), max(sum.Event, e.Event), max(sum.Edit, e.Edit)}
+			sum.effectsEnd, sum.obstacle = max(sum.effectsEnd, e.effectsEnd), max(sum.obstacle, e.obstacle)
+		}
+	}
+	if int(s.Router) < len(c.byRouter) {
+		add(&c.byRouter[s.Router])
+	}
+	if int(s.Service) < len(c.byService) {
+		add(&c.byService[s.Service])
+	}
+	if s.Program == 0 {
+		add(c.others[s])
+		return sum
+	}
+	for enclosing := range s.Enclosing {
+		add(c.others[enclosing])
+	}
+	return sum
+}
+
+// Events returns the number of the newest event.
+func (c *Clock) Events() uint64 { return c.events }
+
+// Phase returns the phase that began with the last event that reached all of s.
+func (c *Clock) Phase(s scope.Scope) Phase { return c.sum(s).Phase }
+
+// Obstacle returns what has stopped the clock of s. That of a router comes before that of the cluster.
+func (c *Clock) Obstacle(s scope.Scope) Obstacle { return c.sum(s).obstacle }
+
+// UndisturbedSince returns since when nothing has excused the terminators in s, or Never if an obstacle does now.
+func (c *Clock) UndisturbedSince(s scope.Scope) sim.Time {
+	if sum := c.sum(s); sum.obstacle == None {
+		return max(sum.effectsEnd, c.election)
+	}
+	return sim.Never
+}

@@ -1,0 +1,248 @@
+package view
+
+import (
+	"cmp"
+	"math/bits"
+	"slices"
+
+	"gyre/checker/internal/clock"
+	"gyre/checker/internal/scope"
+	"gyre/model"
+	"gyre/sim"
+)
+
+// This file derives the healthy core from the scenario's faults: a majority of voters that reach each other. The clock
+// of a router's terminators runs while the router can reach a member of the core, whatever else is broken.
+
+// hopsPerRepair is the number of messages in a delete and a create: request, forward, append, acknowledge, and back.
+const hopsPerRepair = 16
+
+// A core is a set of controllers that owes progress.
+type core struct {
+	members  controllers // without a core, all that run
+	obstacle clock.Obstacle
+	delay    sim.Duration // the most that faults add to one hop within it
+}
+
+// updateCore must be called after each change of the faults, the membership or the leader.
+func (v *View) updateCore() {
+	v.scopes.Leader = v.Leader.Node
+	if found := v.findCore(); found != v.core {
+		v.Clock.Extend(scope.All(), v.Now)
+		for k := range v.net.ctls {
+			if v.core.members.has(k) && v.core.obstacle == clock.None {
+				v.leftCore[k] = v.Now
+			}
+		}
+		v.core = found
+		v.Clock.SetObstacle(scope.All(), found.obstacle, v.Now)
+		for i := range v.Routers {
+			v.updateCutOff(&v.Routers[i])
+		}
+	}
+	// The first election does not excuse an outage, unless a controller has crashed.
+	if v.InCore(v.Leader.Node) || v.Leader.Term == 0 && !v.net.ctlCrashed {
+		v.Clock.AwaitElection(0)
+	} else {
+		v.Clock.AwaitElection(v.electionDue())
+	}
+}
+
+// electionDue returns until when the last fault of a controller explains elections. Later ones are the cluster's own
+// doing.
+func (v *View) electionDue() sim.Time {
+	const attempts = 4
+	attempt := 2*v.params.RaftHeartbeat + 2*v.params.RaftElection
+	return v.Clock.Phase(scope.All()).Since.Add(max(sim.Minute, attempts*attempt))
+}
+
+// leaderChanged handles the election or the loss of a leader.
+func (v *View) leaderChanged() {
+	if v.Now <= v.electionDue() {
+		v.Clock.Extend(scope.All(), v.Now)
+	}
+	v.updateCore()
+}
+
+func (v *View) findCore() core {
+	x := &v.net
+	var running, slow controllers
+	for k, ctl := range x.ctls {
+		running.put(1<<k, x.members.has(k) && !x.killed[ctl] && !x.paused[ctl])
+		slow.put(1<<k, v.delayAt(ctl) >= model.DialWait)
+	}
+	none := func(o clock.Obstacle) core { return core{members: running, obstacle: o} }
+	peers, isPartial := v.peersAmong(running)
+	hasMajority := func(set controllers) bool {
+		voters := x.members &^ x.nonVoters
+		return 2*bits.OnesCount16(uint16(set&voters&^slow)) > bits.OnesCount16(uint16(voters))
+	}
+	isReadOnly := func(ctl sim.NodeID) bool { return x.faults[fault{kindOf(model.OpReadOnly), ctl, 0}] }
+	centre, leader := slices.IndexFunc(peers[:], hasMajority), slices.Index(x.ctls, v.Leader.Node)
+	switch {
+	case slices.ContainsFunc(x.ctls, isReadOnly):
+		return none(clock.ReadOnly)
+	case centre < 0:
+		return none(clock.NoMajority)
+	case leader >= 0 && (slow & running).has(leader):
+		return none(clock.SlowLeader)
+	case leader >= 0 && hasMajority(peers[leader]):
+		centre = leader
+	case isPartial:
+		return none(clock.PartialPartition)
+	case x.left != 0 || x.members >= 1<<x.founders && peers[centre] != x.members:
+		return none(clock.MembershipChange)
+	}
+	found := core{members: peers[centre] &^ slow}
+	for k, ctl := range x.ctls {
+		if found.members.has(k) {
+			found.delay = max(found.delay, v.delayAt(ctl)+x.roundTrip(x.ctls[centre], ctl)/2)
+		}
+	}
+	return found
+}
+
+// peersAmong returns for each of some controllers those with which it can run raft, including itself. isPartial is set
+// unless they fall into groups that hear nothing of each other.
+func (v *View) peersAmong(set controllers) (peers [maxControllers]controllers, isPartial bool) {
+	x, p := &v.net, v.params
+	timeout := cmp.Or(min(p.RaftHeartbeat, p.RaftLease), model.DialWait) - 2*(p.Latency+p.Jitter)
+	for i, a := range x.ctls {
+		for k, b := range x.ctls {
+			switch delay := x.roundTrip(a, b); {
+			case !set.has(i) || !set.has(k):
+			case len(x.faults) == 0 || x.canConnect(a, b) && (delay == 0 || delay < timeout):
+				peers[i] |= 1 << k
+			case !x.links[[2]sim.NodeID{a, b}].partitioned:
+				isPartial = true
+			}
+		}
+	}
+	for i := range x.ctls {
+		for k := range x.ctls {
+			isPartial = isPartial || peers[i].has(k) && peers[i] != peers[k]
+		}
+	}
+	return peers, isPartial
+}
+
+// roundTrip returns what faults add to a round trip between two nodes.
+func (x *network) roundTrip(a, b sim.NodeID) sim.Duration {
+	if len(x.links) == 0 {
+		return 0
+	}
+	return x.links[[2]sim.NodeID{a, b}].delay + x.links[[2]sim.NodeID{b, a}].delay
+}
+
+// delayAt returns what lag and overload add to the work of a node on one message.
+func (v *View) delayAt(node sim.NodeID) sim.Duration {
+	slowdown := sim.Duration(max(0, v.net.load[node]-1))
+	return v.net.lag[node] + slowdown*(v.params.HandlerMax+v.params.ApplyCost)
+}
+
+// updateCutOff stops the clock of a router that the scenario keeps from the core, or restarts it.
+func (v *View) updateCutOff(r *Router) {
+	x, reaches, delay := &v.net, false, sim.Duration(0)
+	for k, ctl := range x.ctls {
+		if x.faults[fault{nonMemberChannel, r.Node, ctl}] {
+			reaches = false
+			break
+		}
+		if v.core.members.has(k) && (r.mayDial(k) || r.To(ctl)) && x.canConnect(r.Node, ctl) {
+			reaches, delay = true, max(delay, x.roundTrip(r.Node, ctl)/2)
+		}
+	}
+	obstacle := clock.None
+	if !reaches || x.killed[r.Node] || x.paused[r.Node] {
+		obstacle = clock.RouterCutOff
+	}
+	v.Clock.SetObstacle(scope.Scope{Router: r.Node}, obstacle, v.Now)
+	r.delay = delay + v.delayAt(r.Node)
+}
+
+// InCore reports whether a controller belongs to the healthy core.
+func (v *View) InCore(ctl sim.NodeID) bool {
+	return v.core.obstacle == clock.None && v.core.members&v.net.bitOf(ctl) != 0
+}
+
+// Slack returns by how much the injected delays lengthen a repair of the terminators in s.
+func (v *View) Slack(s scope.Scope) sim.Duration {
+	delay := v.core.delay
+	if i := v.Router(s.Router); i >= 0 {
+		delay += v.Routers[i].delay
+	}
+	if s.Program != 0 {
+		delay += v.delayAt(s.Program) + v.net.roundTrip(s.Program, s.Router)/2
+	}
+	return hopsPerRepair*delay + v.backlog(s.Router, delay) - v.backlog(s.Router, 0)
+}
+
+// backlog returns how long a router needs to create all its terminators, as many at a time as its limiter allows, if
+// each hop has an extra delay.
+func (v *View) backlog(router sim.NodeID, extra sim.Duration) sim.Duration {
+	i, p := v.Router(router), v.params
+	if i < 0 || p.WindowMax == 0 {
+		return 0
+	}
+	rounds := int64(len(v.Routers[i].places)) / p.WindowMax
+	return sim.Duration(rounds) * hopsPerRepair / 2 * (p.Latency + p.Jitter + extra)
+}
+
+// IsProgramCutOff reports whether the scenario keeps the program of a place from asking for its terminator. The program
+// needs its router, and a controller of the core that knows its session.
+func (v *View) IsProgramCutOff(p *Place) bool {
+	x := &v.net
+	program, ok := v.SDKs.Host(p.Index)
+	if !ok {
+		return false
+	}
+	if x.paused[program] || !x.canConnect(program, p.Router) {
+		return true
+	}
+	serves := func(ctl sim.NodeID) bool { return v.InCore(ctl) && x.canConnect(program, ctl) }
+	if k, isLegacy := x.issuers[p.Index]; isLegacy && x.members.has(k) {
+		return !serves(x.ctls[k]) || !x.canConnect(p.Router, x.ctls[k])
+	}
+	return v.core.obstacle == clock.None && !slices.ContainsFunc(x.ctls, serves)
+}
+
+// HasStalePolicies reports whether the router of a place gets its policies from a member that a fault has kept out of
+// the core since before the last change of the place. OpenZiti's routers subscribe to one controller, and cannot tell
+// that it is behind. Every algorithm of the model shares that code.
+func (v *View) HasStalePolicies(p *Place) bool {
+	k, isStale := v.staleSourceOf(&v.Routers[p.Owner])
+	return isStale && p.wantedSince > 0 && p.wantedSince.Add(v.EventCost()) >= v.leftCore[k]
+}
+
+func (v *View) staleSourceOf(r *Router) (k int, isStale bool) {
+	k = slices.Index(v.net.ctls, r.policySource)
+	return k, k >= 0 && (v.serving &^ v.core.members).has(k) && v.net.canConnect(r.Node, r.policySource)
+}
+
+// askedForPolicies handles a subscription or a poll that has arrived at a controller.
+func (v *View) askedForPolicies(ctl, router sim.NodeID) {
+	if i := v.Router(router); i >= 0 && v.Routers[i].policySource != ctl {
+		r := &v.Routers[i]
+		for _, place := range r.places {
+			if p := &v.Places[place]; v.HasStalePolicies(p) {
+				v.Clock.Extend(scope.OfPlace(p.Place, &v.SDKs), v.Now)
+			}
+		}
+		r.policySource = ctl
+	}
+}
+
+// HasMixedVersions reports whether the running controllers have told each other of different versions. OpenZiti then
+// refuses every write.
+func (v *View) HasMixedVersions() bool {
+	var first uint64
+	for k, version := range v.net.versions {
+		if version != 0 && v.net.up.has(k) && v.net.members.has(k) {
+			first = cmp.Or(first, version)
+			if version != first {
+				return true
+			}
+		}
+	}
+	return false
+}

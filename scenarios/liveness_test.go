@@ -1,0 +1,168 @@
+package scenarios_test
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"pgregory.net/rapid"
+
+	"gyre/checker/verdict"
+	"gyre/checker/view"
+	"gyre/internal/testkit/longtest"
+	"gyre/internal/testkit/planted"
+	"gyre/internal/ziti/testkit/plantest"
+	"gyre/internal/ziti/trial"
+	"gyre/model"
+	"gyre/scenarios/generate"
+	"gyre/scenarios/plan"
+	"gyre/scenarios/play"
+	"gyre/sim"
+)
+
+// This file tests the excuses of the checker on whole runs: a change that cannot cure a failure must not hide it.
+
+func runQuickly(t interface{ Fatal(...any) }, p *plan.Plan, algorithm string, more ...sim.Observer[model.Msg]) *play.Outcome {
+	a, _ := model.ByFullName(algorithm)
+	o, err := play.Run(p, play.Options{Algorithm: a, NoDigest: true, Lean: true, Hush: true, Events: 1_000_000, Observers: more})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return o
+}
+
+func isFailure(v verdict.Verdict) bool { return v.Status == verdict.Violated && !v.Advisory }
+
+// The newest release never recreates a terminator that an operator has deleted (S03), and the reference does at once.
+func TestFaultExcusesOnlyWhatItPrevents(t *testing.T) {
+	for _, c := range longtest.Every(4, []struct{ fault, exemption string }{
+		{"skew ctl5 by=50ms", ""}, {"skew ctl5 by=-2h", ""}, {"skew ctl1 by=2h", ""}, {"skew rtr1 by=-2h", ""},
+		{"crash ctl3,ctl4,ctl5", "no-majority"}, {"lag ctl5 by=500ms", ""}, {"lag ctl5 by=1h", ""}, {"lag ctl1 by=1s", ""},
+		{"cut ctl4,ctl5 | ctl1,ctl2,ctl3", ""}, {"slow ctl4<->ctl5 by=1m", ""}, {"slow rtr1<->controllers by=400ms", ""},
+		{"overload ctl5 x=1000", ""}, {"cut rtr1<->controllers", "router-cut-off"}, {"overload rtr1 x=3", ""},
+		{"pause ctl5", ""}, {"cut ctl4->ctl5", ""}, {"cut rtr1<->ctl1", ""}, {"stall ctl1<->ctl5", ""},
+		{"read-only on", "read-only"}, {"lag ctl1 by=1h", "slow-leader"}, {"break ctl4<->ctl5 every=4s until=29m", ""},
+		{"leave ctl5", ""}, {"crash ctl4,ctl5", ""},
+	}) {
+		p := plantest.Parse(t, "cluster controllers=5 routers=1\nservice web on rtr1\nseed 1\n30s transfer ctl1\n"+
+			"1m delete web on rtr1\n1m1s "+c.fault+"\n30m restart rtr1\nsettle 30m")
+		o := runQuickly(t, p, "ziti-2.1.0")
+		for _, property := range []string{"reachable", "converges", "no-missing", "agree"} {
+			if want := c.exemption == ""; o.Breaks(property) != want && (want || property != "reachable") {
+				t.Errorf("%s: %s: %s", c.fault, property, play.Summary(o, property))
+			}
+		}
+		if h := o.Report.Harm; h.Outage < 28*sim.Minute || c.exemption != "" && !slices.Contains(h.Exemptions, c.exemption) {
+			t.Errorf("%s: the harm is %+v", c.fault, h)
+		}
+		if o := runQuickly(t, p, "reference"); slices.ContainsFunc(o.Report.Verdicts, isFailure) {
+			t.Errorf("%s: the reference violates %v", c.fault, o.Violated())
+		}
+	}
+}
+
+func TestViolationsThatNothingHides(t *testing.T) {
+	const twins = "cluster controllers=5 routers=2\nservice web on rtr1\ntwin rtr2 of rtr1\nseed 2\n20s transfer ctl1\n30s %s " +
+		"every=45s until=39m\n40m crash rtr2\n40m retire web on rtr1\nsettle 1m"
+	const deleted = "cluster controllers=3 routers=2\nservice web on routers\n30s transfer ctl1\n1m delete web on rtr1\n"
+	for _, c := range longtest.Every(3, []struct{ name, algorithm, properties, text string }{
+		{"a router that never reconnects", "ziti-2.1.0+B43", "converges no-missing", "cluster controllers=1 routers=2\n" +
+			"service web on routers\nseed 1\n30s half-open rtr1->ctl1\n5m host db on routers\nsettle 1h"},
+		{"a later loss of the quorum", "ziti-2.1.0", "converges no-missing agree",
+			deleted + "40m crash ctl1,ctl2\nsettle 1h without=ctl1,ctl2"},
+		{"faults that recur before each deadline", "ziti-2.1.0", "converges no-missing agree",
+			deleted + "2m slow rtr1->ctl3 by=1ms for=1s every=5m until=2h\n2h1m restart rtr1\nsettle 30m"},
+		{"resets between followers", "ziti-2.1.0", "no-spin linearizable", fmt.Sprintf(twins, "break ctl4<->ctl5")},
+		{"cuts between followers", "ziti-2.1.0", "no-spin linearizable", fmt.Sprintf(twins, "cut ctl4<->ctl5 for=1s")},
+		{"a follower's clock", "ziti-2.1.0", "no-spin linearizable", fmt.Sprintf(twins, "skew ctl5 by=1ms for=1s")},
+		{"a follower's lag", "ziti-2.1.0", "linearizable", fmt.Sprintf(twins, "lag ctl5 by=1ms for=1s")},
+	}) {
+		o := runQuickly(t, plantest.Parse(t, c.text), c.algorithm)
+		for property := range strings.FieldsSeq(c.properties) {
+			if !isFailure(o.Report.Verdict(property)) {
+				t.Errorf("%s: %s: %s", c.name, property, o.Why(property))
+			}
+		}
+	}
+}
+
+func TestLimitGrowsWithTheWorkThatIsOwed(t *testing.T) {
+	const text = "cluster controllers=2 routers=1\nservices 187 on rtr1 terminators=3\n" +
+		"set latency=400ms request-timeout=1s window-max=1\n30s wipe rtr1\n35s delete svc4 on rtr1\nsettle 3m"
+	if o := runQuickly(t, plantest.Parse(t, text), "reference"); o.Breaks("reachable") || o.Report.Harm.Outage < 2*sim.Minute {
+		t.Errorf("%s; harm: %+v", o.Why("reachable"), o.Report.Harm)
+	}
+}
+
+func drawSmallScenario(t *rapid.T) (p *plan.Plan, algorithm string) {
+	seed := sim.Seed(rapid.Uint32().Draw(t, "seed"))
+	return generate.Plan(seed, generate.Config{Controllers: 3, Routers: 2, Services: 2, Cards: 8, OneRelease: true}),
+		rapid.SampledFrom([]string{"ziti-2.1.0", "1.3.2", "1.6.8", "ziti-2.1.0+B43"}).Draw(t, "algorithm")
+}
+
+func TestAppendingAStepRemovesNoViolation(t *testing.T) {
+	plantest.Few(t, longtest.OrAtNight(longtest.Or(20, 100), 3000))
+	planted.FixSeed(t)
+	rapid.Check(t, func(t *rapid.T) {
+		p, algorithm := drawSmallScenario(t)
+		step := rapid.SampledFrom([]string{"restart routers", "crash controllers", "touch-identity routers"}).Draw(t, "step")
+		// Only the end of a timeline ends the faults that are left, so the two runs can part there.
+		before := runQuickly(t, p, algorithm)
+		if !slices.ContainsFunc(before.Report.Verdicts, isFailure) {
+			return
+		}
+		longer, words := p.Clone(), strings.Fields(step)
+		longer.Steps = append(longer.Steps, plan.Directive{At: sim.Time(before.Virtual), Verb: words[0], Nodes: words[1:]})
+		if stateAt(t, p, before) != stateAt(t, longer, before) {
+			return
+		}
+		after := runQuickly(t, longer, algorithm)
+		for _, v := range before.Report.Verdicts {
+			if isFailure(v) && v.Rung == verdict.Deadline && !before.Report.HasNeedlessDeletes() && !after.Breaks(v.Property) ||
+				!slices.ContainsFunc(after.Report.Verdicts, isFailure) {
+				t.Fatalf("%q has removed the violation of %s:\n%s", step, v.Property, longer)
+			}
+		}
+	})
+}
+
+// stateAt returns the state of the world in a run of p, a second before another run has ended.
+func stateAt(t *rapid.T, p *plan.Plan, other *play.Outcome) (state uint64) {
+	options := play.Options{Algorithm: other.Algorithm, NoChecks: true, NoDigest: true, Lean: true}
+	options.Enough = func() bool { return state != 0 }
+	options.After = func(w play.World) {
+		if w.Now() >= sim.Time(other.Virtual-sim.Second) {
+			state = w.State()
+		}
+	}
+	if _, err := play.Run(p, options); err != nil {
+		t.Fatal(err)
+	}
+	return state
+}
+
+func TestAPassLeavesEveryWantedTerminator(t *testing.T) {
+	plantest.Few(t, longtest.OrAtNight(longtest.Or(10, 100), 3000))
+	planted.FixSeed(t)
+	rapid.Check(t, func(t *rapid.T) {
+		p, algorithm := drawSmallScenario(t)
+		// These may leave a router without a controller that it knows.
+		isolates := func(d plan.Directive) bool { return d.Verb == "disconnect" || d.Verb == "leave" }
+		o := runQuickly(t, p, algorithm)
+		if o.Violated() != nil || trial.WhyUndecided(o) != "" || p.Broken != nil || slices.ContainsFunc(p.Steps, isolates) {
+			return
+		}
+		var v *view.View
+		play.Watch(o, func(cfg *model.Config) sim.Observer[model.Msg] {
+			v = view.New(cfg)
+			for i := range cfg.Genesis {
+				v.Begin(&cfg.Genesis[i])
+			}
+			return v
+		}, nil)
+		if lacking := v.Lacking(); lacking > 0 {
+			t.Fatalf("the run passes, but %d creates or deletes are left:\n%s", lacking, p)
+		}
+	})
+}
