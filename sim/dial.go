@@ -25,14 +25,18 @@ func (w *World[M]) dial(h *host[M], peer NodeID, tag M) {
 // dialer is told after the return trip. A request from a process that has since ended is ignored.
 func (w *World[M]) handleSyn(h *host[M], e *event) {
 	request := w.payloads[e.payload]
-	w.freePayload(e.payload)
 	dialer := w.hosts[request.in.From]
+	cut := w.linkStateOf(dialer.id, h.id).cut || w.linkStateOf(h.id, dialer.id).cut
+	accepts := !cut && !h.paused && h.up
+	if accepts && !h.booted && dialer.runs(request.life) {
+		h.early = append(h.early, *e)
+		return
+	}
+	w.freePayload(e.payload)
 	if !dialer.runs(request.life) {
 		return
 	}
-
-	cut := w.linkStateOf(dialer.id, h.id).cut || w.linkStateOf(h.id, dialer.id).cut
-	if cut || h.paused || !h.up {
+	if !accepts {
 		timesOut := cut || h.up // only a host that is down refuses
 		w.failDial(h, dialer, &request, timesOut)
 		return

@@ -18,6 +18,7 @@ type host[M Canonical] struct {
 	lanes      []lane[M]
 	links      []*link // to each host, by NodeID, as far as used
 	backlog    []event
+	early      []event // datagrams and dials that have arrived between the start of the process and its Boot
 	disk       Disk[M]
 	// its process has exited and restarted by itself, so the disk is part of its state
 	selfRestarts bool
@@ -40,6 +41,15 @@ func (w *World[M]) boot(h *host[M], why OutsideKind) {
 	w.recordExternal(why, h.id, 0)
 	i := w.storePayload(Input[M]{Kind: Boot, Life: h.life, Disk: &h.disk}, h.life)
 	w.schedule(w.now, evInput, h.id, i, outerSource(h.id))
+}
+
+// releaseEarly puts the events that have waited for the host's Boot back into the queue.
+func (w *World[M]) releaseEarly(h *host[M]) {
+	for _, e := range h.early {
+		e.at = w.now
+		w.enqueue(&e, outerSource(h.id))
+	}
+	h.early = nil
 }
 
 // outerSource is the source of the events that reach a host from outside, or from its own dials.
@@ -65,6 +75,7 @@ func (w *World[M]) killProcess(h *host[M]) {
 		}
 	}
 	h.backlog = h.backlog[:0]
+	w.releaseEarly(h)
 	w.closeAllConns(h.id)
 }
 

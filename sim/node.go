@@ -39,7 +39,7 @@ type InputKind uint8
 // The closed set of inputs.
 const (
 	_          InputKind = iota
-	Boot                 // the process starts; Disk holds what was saved, Life counts the starts from 1
+	Boot                 // the first input of a process; Disk holds what was saved, Life counts the starts from 1
 	Deliver              // Msg arrived from From over Conn (0: as a datagram)
 	Expire               // Timer fired and is no longer armed
 	Command              // the world outside asks for Msg; Op is set if it awaits a Reply

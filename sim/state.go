@@ -96,6 +96,9 @@ func (w *World[M]) visitHost(c *Canon, h *host[M]) {
 	for i := range h.backlog {
 		w.visitEvent(c, &h.backlog[i])
 	}
+	for i := range h.early {
+		w.visitEvent(c, &h.early[i])
+	}
 }
 
 // visitConns adds the live connections and their waiting messages to the state fingerprint c. They are ordered by their

@@ -234,12 +234,19 @@ func (w *World[M]) dispatch(h *host[M], e *event) {
 	}
 }
 
-// handleInput delivers the event's input, unless the process that it was meant for has ended.
+// handleInput delivers the event's input, unless the process that it was meant for has ended. An input that has
+// overtaken the Boot of its process waits for it.
 func (w *World[M]) handleInput(h *host[M], e *event) {
-	if life := w.payloads[e.payload].life; h.up && (life == anyLife || life == h.life) {
-		w.deliver(h, e.payload)
-	} else {
+	switch p := &w.payloads[e.payload]; {
+	case !h.up || p.life != anyLife && p.life != h.life:
 		w.freePayload(e.payload)
+	case h.booted:
+		w.deliver(h, e.payload)
+	case p.in.Kind == Boot:
+		w.releaseEarly(h)
+		w.deliver(h, e.payload)
+	default:
+		h.early = append(h.early, *e)
 	}
 }
 
