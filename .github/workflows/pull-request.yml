@@ -27,7 +27,8 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
-          go-version-file: go.mod
+          go-version: "1.26" # its newest patch release, which some nested modules need
+          check-latest: true
       - name: Campaign
         env:
           GYRE_BASE: HEAD^1

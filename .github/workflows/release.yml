@@ -24,7 +24,8 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
-          go-version-file: go.mod
+          go-version: "1.26" # its newest patch release, which some nested modules need
+          check-latest: true
           cache: false
       - name: Allow the user namespaces that buildah and Gyre's sandbox need
         run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0

@@ -37,7 +37,8 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
-          go-version-file: go.mod
+          go-version: "1.26" # its newest patch release, which some nested modules need
+          check-latest: true
       - name: Allow the user namespaces that Gyre's sandbox needs
         run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - run: .ci/run
@@ -70,7 +71,8 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
-          go-version-file: go.mod
+          go-version: "1.26" # its newest patch release, which some nested modules need
+          check-latest: true
       - name: Allow the user namespaces that Gyre's sandbox needs
         run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - run: '".ci/$SCRIPT" ${{ matrix.part }}'
@@ -93,6 +95,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
-          go-version-file: go.mod
+          go-version: "1.26" # its newest patch release, which some nested modules need
+          check-latest: true
       - run: go build -o bin/ ./cmd/gyre
       - run: .ci/smoke "$PWD/bin/gyre"

@@ -26,6 +26,10 @@ func TestWorkflows(t *testing.T) {
 				t.Errorf("%s has no %q", file, want)
 			}
 		}
+		// With a file, setup-go installs exactly the patch release that it names, and forbids a switch to another.
+		if strings.Contains(string(text), "go-version-file:") {
+			t.Errorf("%s: some nested modules need a later Go than go.mod names: use go-version", file)
+		}
 		machines, ends := 0, 0
 		for line := range strings.Lines(string(text)) {
 			line = strings.TrimPrefix(strings.TrimSpace(line), "- ")
