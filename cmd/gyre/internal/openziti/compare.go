@@ -52,7 +52,8 @@ working tree, with the fixes switched on that the working tree adds. The scenari
 generated ones, unless you name some, or directories of them. That takes less than a CPU minute after the builds.
 
 An edit that changes the reference, or only an older release, is compared there too. If it changes no run at all,
-there is no verdict.
+it passes as a refactoring, and the changed statements that no run has executed are listed. If the runs have executed
+none of them, there is no verdict.
 
 An edit shifts schedules, so some runs always differ. A measure gets a row only if far more pairs of runs differ in one
 direction than in the other, in all scenarios together or with fresh seeds of one. The row counts all pairs, and its
@@ -165,7 +166,7 @@ func (f *compareFlags) compare(ctx context.Context, cmd *cobra.Command, progress
 		return f.compareOthers(ctx, cmd, c, cases, progress)
 	}
 	if c.base != nil && c.Differ == 0 {
-		c.Outcome = cli.Inconclusive
+		return c, c.judgeRefactoring(ctx, progress, c.runsOfNewSide(c.Pairs))
 	}
 	return c, nil
 }
@@ -200,6 +201,7 @@ const otherSample = 64
 func (f *compareFlags) compareOthers(
 	ctx context.Context, cmd *cobra.Command, newest *comparison, cases []compare.Case, progress func(string),
 ) (*comparison, error) {
+	unchanged := []probe.Request{newest.runsOfNewSide(newest.Pairs)}
 	others := model.Algorithms()
 	slices.Reverse(others) // The reference comes first.
 	for _, a := range append(others, model.NextAlgorithm(), model.GossipAlgorithm()) {
@@ -214,6 +216,7 @@ func (f *compareFlags) compareOthers(
 		c.nameRevisions(a)
 		pairs, err := compare.RunPairs(ctx, c.before, c.after(), cases[:min(len(cases), otherSample)])
 		if err == nil && !slices.ContainsFunc(pairs, (*compare.Pair).Differs) {
+			unchanged = append(unchanged, c.runsOfNewSide(pairs))
 			continue
 		}
 		if err == nil {
@@ -230,7 +233,7 @@ func (f *compareFlags) compareOthers(
 		return c, err
 	}
 	if newest.Differ == 0 {
-		newest.Outcome = cli.Inconclusive
+		return newest, newest.judgeRefactoring(ctx, progress, unchanged...)
 	}
 	return newest, nil
 }
@@ -328,11 +331,10 @@ func (c *comparison) openBase(ctx context.Context, ref string) (err error) {
 		return command.Refuse("there is no edit to compare: this directory is not in a checkout of Gyre",
 			"gyre compare -a "+baseline.Previous().Name+","+baseline.Newest().Name, "gyre compare --without S33")
 	}
-	revision, err := gitbase.Find(ctx, ref)
-	if err != nil {
+	if c.revision, err = gitbase.Find(ctx, ref); err != nil {
 		return cli.Exit(cli.BadUsage, err)
 	}
-	if c.base, err = guilty.OpenBase(ctx, revision); err != nil {
+	if c.base, err = guilty.OpenBase(ctx, c.revision); err != nil {
 		return err
 	}
 	old := c.algorithm

@@ -10,7 +10,9 @@ import (
 	"strings"
 
 	"gyre/cmd/gyre/internal/command"
+	"gyre/internal/campaign/reach"
 	"gyre/internal/cli"
+	"gyre/internal/gitbase"
 	"gyre/internal/safefile"
 	"gyre/internal/ziti/campaign/baseline"
 	"gyre/internal/ziti/campaign/compare"
@@ -37,6 +39,9 @@ type comparison struct {
 	Pair    *compare.Pair    `json:"pair,omitempty"`
 	Ranking *ranking.Ranking `json:"ranking,omitempty"`
 
+	// Reach says which changed statements the runs have executed. It is measured only if no run differs.
+	Reach *reach.Report `json:"reach,omitempty"`
+
 	Advice string `json:"advice,omitempty"`
 	// Also is the comparison of the same edit in another algorithm. Its outcome is no worse than that of this one.
 	Also *comparison `json:"also,omitempty"`
@@ -45,6 +50,7 @@ type comparison struct {
 	algorithm model.Algorithm // of the new side
 	set       []string        // settings of the new side
 	base      *guilty.Base    // nil unless the sides are two revisions
+	revision  *gitbase.Base
 }
 
 func (c *comparison) after() compare.Side {
@@ -121,12 +127,10 @@ func (c *comparison) advice() string {
 	case c.Result == nil:
 		return "Nothing was run, because both have the same model. --base compares a committed\n" +
 			"edit, -a OLD,NEW two algorithms, and --without a release and its fixes.\n"
+	case c.Differ == 0:
+		return c.refactoringAdvice()
 	case slices.ContainsFunc(c.base.Files, isOfChecker):
 		return "The edit changes the checker, so the two sides were judged by different rules.\n"
-	case c.Differ == 0:
-		return "No verdict: the edit changes no run that was tried, so none may execute it.\n" +
-			"If it is in a fix that is switched off, name that algorithm with -a.\n" +
-			"gyre fuzz --base HEAD lists the changed statements that no run reaches.\n"
 	case c.Outcome != cli.Holds || c.algorithm.Name != baseline.Newest().Name:
 		return ""
 	}

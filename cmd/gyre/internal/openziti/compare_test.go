@@ -116,8 +116,20 @@ func TestEditOfTheReferenceIsComparedThere(t *testing.T) {
 		"audits")
 }
 
-func TestEditThatChangesNoRunHasNoVerdict(t *testing.T) {
+func TestEditThatChangesNoRunPassesUnlessItIsNeverReached(t *testing.T) {
 	longtest.AtNight(t, "it builds the model of another revision")
-	enterCopy(t, `inHEAD model/hosting/sessions/session.go sed '$a // A comment.'`)
-	expectOutput(t, []string{"compare", "leader-spin", "--seeds", "1"}, command.ExitInconclusive, "changes no run")
+	const renames = `inHEAD model/hosting/loop/run.go sed 's/limiterFull/noSlot/g'`
+	for name, c := range map[string]struct {
+		edit, flags, want string
+		code              int
+	}{
+		"a comment":  {`inHEAD model/hosting/loop/run.go sed '$a // A comment.'`, "", "changes no run", command.ExitOK},
+		"a new name": {renames, "", "changed statement", command.ExitOK},
+		"unreached":  {renames, "-a reference", "No verdict", command.ExitInconclusive},
+	} {
+		t.Run(name, func(t *testing.T) {
+			enterCopy(t, c.edit)
+			expectOutput(t, strings.Fields("compare leader-spin --seeds 1 "+c.flags), c.code, c.want)
+		})
+	}
 }

@@ -155,6 +155,7 @@ func (c *comparison) testEachScenario(ctx context.Context, cl claim) error {
 	}
 	if names != nil {
 		row := cl.row(r.Pairs)
+		row.OneScenario = true
 		if cl.cost == nil {
 			row.setExample(found[confirmed])
 		}

@@ -33,6 +33,8 @@ type Row struct {
 	Worse  int    `json:"worse"`
 	Runs   int    `json:"runs"`
 	Note   string `json:"note,omitempty"`
+	// OneScenario means that the verdict rests on fresh seeds of a single scenario, and not on a trend across all.
+	OneScenario bool `json:"one_scenario,omitempty"`
 
 	Example  *Pair  `json:"-"`
 	Scenario string `json:"scenario"` // of the example
