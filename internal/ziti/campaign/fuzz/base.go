@@ -84,6 +84,10 @@ func (v *version) count(ctx context.Context, cases ...compare.Case) (t rerun.Tal
 			return t, errors.New("it cannot run the scenario: " + o.Skipped)
 		case slices.Contains(o.Causes, v.cause):
 			t[rerun.Fail]++
+		case o.Fails(v.property) && len(o.Causes) == 0:
+			// An older release reports only the property. That is too little for an excuse, since many bugs violate it.
+			return t, errors.New("it violates " + v.property + " too, but reports no causes, so it is not known " +
+				"whether that is the same bug")
 		case len(o.Failures) == 0:
 			t[rerun.Pass]++
 		default:

@@ -53,12 +53,22 @@ func TestNewFindingIsExcusedOnlyIfTheBaseHasItAboutAsOften(t *testing.T) {
 		}
 		return inReference(p, o)
 	}
+	withoutCauses := func(a model.Algorithm) compare.Side {
+		return func(ctx context.Context, cases []compare.Case) ([]compare.Observation, error) {
+			all, err := baseWith(spins)(a)(ctx, cases)
+			for i := range all {
+				all[i].Causes = nil
+			}
+			return all, err
+		}
+	}
 	for note, c := range map[string]struct {
 		base judge.Base
 		want finding.State
 	}{
 		"the base has it too: ": {baseWith(spins), finding.Preexisting},
 		"clearly less often":    {baseWith(seldom), finding.New},
+		"it is not known":       {withoutCauses, finding.New},
 		"it does not build":     {brokenBase, finding.New},
 		"the base does not":     {baseWith(inReference), finding.New},
 	} {
