@@ -17,8 +17,6 @@ import (
 type Draft struct {
 	Todos      []string // the comments that say so, with their places
 	Mismatches []string // how the entries below such comments fail
-	// Withholders are the nodes that refuse reads without faults, although the scenario does not say that they may.
-	Withholders []string
 }
 
 // draftRemedy says what to do about Draft.Mismatches.
@@ -26,20 +24,10 @@ const draftRemedy = "Correct or delete these entries, and remove their TODO."
 
 // Unknown returns why the draft keeps a scenario from having a verdict, or "".
 func (d Draft) Unknown() string {
-	switch {
-	case len(d.Mismatches) > 0:
+	if len(d.Mismatches) > 0 {
 		return "some drafted requests do not work yet. " + draftRemedy
-	case len(d.Withholders) > 0:
-		return d.describeWithholders() + ". " + readersRemedy
 	}
 	return ""
-}
-
-// readersRemedy says what to do about Draft.Withholders.
-const readersRemedy = `If that is right, add "readers URLS" after a replicas line. One URL stands for the leader.`
-
-func (d Draft) describeWithholders() string {
-	return "even without faults, reads are refused at " + cli.Printable(strings.Join(d.Withholders, ", "))
 }
 
 // DryRun tries the plan's files of requests, if it has any, with one client and no faults. It returns an error if one
@@ -87,7 +75,6 @@ func (s *Search) dryRun(ctx context.Context) (d Draft, err error) {
 			"was checked:\n%s\nGive it the arguments, variables and files that it needs, and check the port in the "+
 			"scenario", strings.Join(append([]string{t.NotStarted}, t.Missing...), "\n")))
 	}
-	d.Withholders = t.Withholders
 	var mistakes []error
 	for _, m := range t.Mismatches {
 		if m.Entry.IsDraft {
@@ -109,12 +96,6 @@ func (s *Subject) emptyVerdict() (problems []campaign.Problem) {
 		problems = append(problems, campaign.Problem{
 			Outcome: cli.Inconclusive, Name: "draft", Detail: strings.Join(s.draft.Mismatches, "\n"),
 			Reason: "some drafted requests do not work yet", Remedy: draftRemedy, Waiver: s.waiver(s.Base, "draft"),
-		})
-	}
-	if len(s.draft.Withholders) > 0 {
-		problems = append(problems, campaign.Problem{
-			Outcome: cli.Inconclusive, Name: "the replicas (readers)", Reason: s.draft.describeWithholders(),
-			Remedy: readersRemedy, Waiver: s.waiver(s.Base, "readers"),
 		})
 	}
 	if !s.Base.HasRequests() || s.finished+s.result.Resumed == 0 {

@@ -43,12 +43,14 @@ func TestVerdictNamesWhatOnlyAPromiseWouldCheck(t *testing.T) {
 	}
 }
 
-func TestOnlyTheScenarioExcusesNodesThatRefuseReads(t *testing.T) {
+func TestFollowersMayRefuseReadsUnlessTheyHaveServedThemOrAreNamed(t *testing.T) {
 	p, scenario := mirrorProject(t)
-	const refusing, unknown = "BUG=refuses ON=n2,n3", "reads are refused at http://n2, http://n3"
-	scenario(refusing, statedReplicas+"faults pause")
-	p.gyre("run s.txt", command.ExitInconclusive, unknown)
-	p.gyre("fuzz s.txt --seeds 1..1", command.ExitInconclusive, unknown)
+	const refusing, unchecked = "BUG=refuses ON=n2,n3", "; not checked: reads at http://n2,http://n3"
+	scenario(refusing, statedReplicas+"faults pause\n3s crash n2 for=1s")
+	p.gyre("run s.txt", command.ExitOK, unchecked)
+	p.gyre("fuzz s.txt --seeds 1..1", command.ExitOK, unchecked)
+	scenario(refusing+" FROM=5s", "")
+	p.gyre("run s.txt --no-explain", command.ExitViolated, "violated the service recovers")
 	scenario(refusing, statedReplicas+"readers http://n1")
 	p.gyre("run s.txt", command.ExitOK, "; not checked: replication")
 	scenario(refusing, statedReplicas+"readers http://n1..n3")
@@ -70,8 +72,8 @@ func TestWorseReplicasNeverHold(t *testing.T) {
 				switch {
 				case bug == "copies-nothing" && lines == "" && !strings.Contains(degree, "FROM"): // These may be shards.
 					p.gyre("run s.txt", command.ExitOK, "; not checked: replication")
-				case bug == "refuses" && (lines == "" || degree == "ON=n2,n3"): // These may leave reads to their leader.
-					p.gyre("run s.txt", command.ExitInconclusive, "reads are refused at")
+				case bug == "refuses" && (lines == "" && degree == "ON=n3" || degree == "ON=n2,n3"): // These may leave reads to their leader.
+					p.gyre("run s.txt", command.ExitOK, "; not checked: reads at")
 				default:
 					p.gyre("run s.txt --no-explain", command.ExitViolated, "")
 				}

@@ -53,8 +53,6 @@ type Outcome struct {
 	Traits     scenario.Traits     `json:"-"`
 	Mismatches []requests.Mismatch `json:"-"`
 	NotStarted string              `json:"-"`
-	// Withholders are the nodes that refuse reads, and that may be followers as well as broken.
-	Withholders []string `json:"-"`
 
 	ClusterSummary *kube.Summary `json:"-"` // of a cluster that has converged without faults; otherwise nil
 	Exercised      []string      `json:"-"` // what an operator has written, and which objects have become ready

@@ -202,7 +202,6 @@ func (j *Judge) lastWords() (lines []string) {
 // finishDryRun puts into the outcome what the file of requests and the service disagree about.
 func (j *Judge) finishDryRun() {
 	j.Outcome.Traits = j.traits()
-	j.Outcome.Withholders = j.withholders(j.plan.Traits.Or(j.Outcome.Traits))
 	for _, c := range j.senders {
 		j.Outcome.Mismatches = append(j.Outcome.Mismatches, c.Mismatches...)
 	}

@@ -86,17 +86,15 @@ func (j *Judge) readers(sets [][]string) []string {
 	return all
 }
 
-// withholders returns the nodes that only their own refusals excuse from serving reads. No experiment tells such a
-// follower from a node that has never worked, so the scenario has to.
-func (j *Judge) withholders(t scenario.Traits) (nodes []string) {
-	if !t.HasLearnedReaders() {
+// excusedFromReads returns the replicas that only their own behaviour excuses from serving reads. No experiment tells
+// such a follower from a node that has never worked.
+func (j *Judge) excusedFromReads(c *requests.Checker) []string {
+	p := j.plan
+	if p.ClientVersion() < 4 || !p.Traits.HasLearnedReaders() {
 		return nil
 	}
-	for _, c := range j.senders {
-		nodes = append(nodes, c.Withholders...)
-	}
-	return slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(nodes))), func(node string) bool {
-		return j.plan.MayBeDown(node) || slices.Contains(t.Readers, node)
+	return slices.DeleteFunc(p.Candidates(c.File), func(node string) bool {
+		return p.ReplicasOf(node) == nil || p.MayBeDown(node) || slices.Contains(p.Traits.Readers, node)
 	})
 }
 
@@ -117,6 +115,9 @@ func (j *Judge) uncompared(c *requests.Checker) []string {
 // the verdict names them.
 func (j *Judge) unchecked(c *requests.Checker) (checks []string) {
 	t := j.plan.Traits
+	if nodes := j.excusedFromReads(c); len(nodes) > 0 {
+		checks = append(checks, "reads at "+strings.Join(nodes, ","))
+	}
 	if nodes := j.uncompared(c); len(nodes) == len(j.plan.Candidates(c.File)) {
 		checks = append(checks, "replication")
 	} else if len(nodes) > 0 {

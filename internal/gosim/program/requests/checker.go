@@ -84,7 +84,6 @@ type Checker struct {
 	Replicas, FinalDeletes map[string][]string
 	Shares                 [][]string // each has nodes with a write in common
 	Decliners              []string   // the nodes that refuse or redirect reads
-	Withholders            []string   // the nodes that refuse reads as a broken one would
 
 	clients      map[string]*clientState
 	histories    map[*hurl.Entry]*history.History // of each read and each complete list, as operations on sets
@@ -220,8 +219,6 @@ func (c *Checker) Record(name string, at sim.Time, line string) {
 		c.Shares = append(c.Shares, words)
 	case verb == "declines":
 		c.Decliners = append(c.Decliners, rest)
-	case verb == "withholds":
-		c.Withholders = append(c.Withholders, rest)
 	case verb == "probing":
 		s.waiting = nil
 	case verb == "replicas":

@@ -192,14 +192,14 @@ func TestDryRunFindsOutTheTraitsOfAService(t *testing.T) {
 
 func TestNodesThatShareAnyWriteAreReplicas(t *testing.T) {
 	for trait, want := range map[string]string{
-		"lags":                "[[a b c]] [] []",
-		"has a shard":         "[[a b c]] [] []",
-		"reads at the leader": "[[a b c]] [b c] [b c]",
-		"redirects":           "[[a b c]] [b c] []",
-		"shares nothing":      "[] [] []",
+		"lags":                "[[a b c]] []",
+		"has a shard":         "[[a b c]] []",
+		"reads at the leader": "[[a b c]] [b c]",
+		"redirects":           "[[a b c]] [b c]",
+		"shares nothing":      "[] []",
 	} {
 		system := client.System{Nodes: clusterNodes, Candidates: clusterNodes, Rules: client.Rules{IsFourthModel: true}}
 		c := sendToCluster(t, trait, keyWorkload, system)
-		check.Equal(t, trait, strings.ReplaceAll(fmt.Sprint(c.Shares, c.Decliners, c.Withholders), "http://", ""), want)
+		check.Equal(t, trait, strings.ReplaceAll(fmt.Sprint(c.Shares, c.Decliners), "http://", ""), want)
 	}
 }

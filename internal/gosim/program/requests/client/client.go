@@ -21,7 +21,6 @@
 //	replicas URL...                 in a dry run, these nodes have all of the client's objects (third model)
 //	shares URL...                   in a dry run, these nodes have a write in common
 //	declines URL                    in a dry run, this node refuses or redirects reads
-//	withholds URL                   in a dry run, it refuses them in a way that a broken node would too
 //	final NAME                      in a dry run, an update of such an object has had no effect after its delete
 //	sent N STATUS COUNT             the number of such responses since the last line like this
 //	done
@@ -97,6 +96,7 @@ type client struct {
 	node         int                 // the index of the one that gets the next request
 	homes        map[objectID]string // the node that has got each write
 	startupWaits int                 // how often all nodes have refused a request of the setup or of a dry run
+	readers      []string            // in a dry run, the nodes that have served a read which another node has served too
 
 	base     hurl.Vars // Gyre's variables, and what the setup has captured
 	session  hurl.Vars // what the login has captured

@@ -31,6 +31,10 @@ func (c *client) probe(deleted *round) {
 	}
 	c.say("probing")
 	c.DryRun, c.isRecovering = false, true
+	// The experiments take a while, in which a node may break.
+	if c.IsFourthModel && len(c.Candidates) > 1 && len(c.readings) > 0 {
+		c.pollReaders(c.readings[0], c.Candidates)
+	}
 	if len(c.file.UpdatedAndDeleted()) > 0 {
 		c.probeDeletes(deleted, c.round())
 	}
@@ -114,7 +118,6 @@ func (c *client) probeSharing() {
 	}
 	c.timeout = usualTimeout
 	deadline := time.Now().Add(patience)
-	var surveys []map[string]conduct
 	for _, home := range c.Nodes {
 		seen := c.survey(home)
 		isInDoubt := func(node string) bool { return !seen[node].finds || seen[node].refuses }
@@ -126,33 +129,29 @@ func (c *client) probeSharing() {
 			seen = c.survey(home)
 		}
 		c.saySharing(home, seen)
-		surveys = append(surveys, seen)
-	}
-	for _, name := range c.Candidates {
-		if c.withholds(name, surveys) {
-			c.say("withholds", name)
-		}
 	}
 }
 
-// withholds reports whether a node has refused reads without showing that it works. A redirect shows that, and so does
-// a request to log in. A node that is no stated replica may be a shard, so it must have had only errors of its own.
-func (c *client) withholds(name string, surveys []map[string]conduct) bool {
-	ever := func(has func(conduct) bool) bool {
-		return slices.ContainsFunc(surveys, func(seen map[string]conduct) bool { return has(seen[name]) })
+// pollReaders sends a read to some nodes, and returns their replies. If several nodes serve it, they cannot all be the
+// leader, so each of them owes reads from then on.
+func (c *client) pollReaders(again *reading, nodes []string) []*reply {
+	replies := c.poll(again, nodes).replies
+	var serving []string
+	for _, r := range replies {
+		if r.response != nil && again.answer(r) != "" && !r.isRedirected {
+			serving = append(serving, r.node)
+		}
 	}
-	if c.ReplicaSets == nil {
-		return ever(func(node conduct) bool { return node.fails }) &&
-			!ever(func(node conduct) bool { return node.finds || node.misses })
+	if len(serving) > 1 {
+		c.readers = append(c.readers, serving...)
 	}
-	return slices.Contains(slices.Concat(c.ReplicaSets...), name) &&
-		ever(func(node conduct) bool { return node.refuses && !node.pointsElsewhere && !node.wantsLogin })
+	return replies
 }
 
 // A conduct says what a node has done for at least one of some reads.
 type conduct struct {
 	finds, misses, refuses, redirects, hangs bool
-	wantsLogin, pointsElsewhere, fails       bool // how it has refused
+	wantsLogin, fails                        bool // how it has refused
 }
 
 // survey reads the objects of one node at all candidates.
@@ -165,14 +164,13 @@ func (c *client) survey(home string) map[string]conduct {
 			continue
 		}
 		c.logIn() // The session may have expired during the wait.
-		for _, r := range c.poll(again, nodes).replies {
+		for _, r := range c.pollReaders(again, nodes) {
 			node := seen[r.node]
 			switch answer := again.answer(r); {
 			case r.response == nil:
 				node.hangs = !r.isUnsent()
 			case answer == "":
-				node.refuses, node.wantsLogin = true, c.asksForLogin(r)
-				node.pointsElsewhere, node.fails = r.status()/100 == 3, !r.isServed()
+				node.refuses, node.wantsLogin, node.fails = true, c.asksForLogin(r), !r.isServed()
 			case answer != Missing && r.namesUnique:
 				node.finds = true
 			default:
@@ -200,7 +198,9 @@ func (c *client) saySharing(home string, seen map[string]conduct) {
 		isStated := slices.ContainsFunc(c.ReplicaSets, func(set []string) bool {
 			return slices.Contains(set, home) && slices.Contains(set, name)
 		})
-		if (node.refuses || node.redirects) && (isStated || c.ReplicaSets == nil && slices.Contains(sharers, name)) {
+		hasBroken := node.fails && slices.Contains(c.readers, name)
+		declines := (node.refuses || node.redirects) && !hasBroken
+		if declines && (isStated || c.ReplicaSets == nil && slices.Contains(sharers, name)) {
 			c.say("declines", name)
 		}
 	}
