@@ -162,7 +162,11 @@ func newHostingSearch(h Hosting, maker router.Maker) (*hostingSearch, error) {
 			s.builtin = append(s.builtin, p)
 		}
 	}
-	s.builtin = append(s.builtin, large...)
+	warned, err := contractScenarios()
+	if err != nil {
+		return nil, err
+	}
+	s.builtin = slices.Concat(s.builtin, warned, large)
 	return s, nil
 }
 

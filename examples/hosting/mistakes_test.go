@@ -140,6 +140,9 @@ func TestBugsOfTheControllersDoNotExcuseSimilarMistakes(t *testing.T) {
 		"sends no deletes":     {func(r *registry) hosting.Registry { return sendsNoDeletes{r} }, "several-rows"},
 		"vouches for old rows": {func(r *registry) hosting.Registry { return vouchesForOldRows{r} }, "several-rows"},
 		"never confirms again": {func(r *registry) hosting.Registry { return neverConfirmsAgain{r} }, "no-row"},
+		"hosts a key twice":    {func(r *registry) hosting.Registry { return hostsTwice{r} }, "several-rows"},
+		"deletes at once":      {func(r *registry) hosting.Registry { return deletesAtOnce{r} }, "unwanted-row"},
+		"reuses ids":           {func(r *registry) hosting.Registry { return reusesIDs{r} }, "no-row"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r, err := gyretest.RunHosting(gyretest.Hosting{Budget: 1}, func(release model.Release, env hosting.Env) hosting.Registry {
@@ -152,6 +155,41 @@ func TestBugsOfTheControllersDoNotExcuseSimilarMistakes(t *testing.T) {
 				t.Errorf("found %s, want %s", got, m.want)
 			}
 		})
+	}
+}
+
+// These ignore what the contract of a registry warns of.
+type (
+	hostsTwice    struct{ *registry }
+	deletesAtOnce struct{ *registry }
+	reusesIDs     struct{ *registry }
+)
+
+func (r hostsTwice) Host(key hosting.Key) {
+	for _, t := range r.terms {
+		if t.key == key && t.state != model.Deleting {
+			r.serial++
+			r.terms[r.id(r.serial)] = &terminator{key: key}
+			break
+		}
+	}
+	r.registry.Host(key)
+}
+
+func (r deletesAtOnce) Close(key hosting.Key) {
+	r.move(model.Deleting, 0, func(t *terminator) bool { return t.key == key && t.state != model.Deleting })
+}
+
+func (r reusesIDs) Host(key hosting.Key) {
+	for _, t := range r.terms {
+		t.isDeleteSent = t.isDeleteSent && t.key != key
+	}
+	r.registry.Host(key)
+}
+
+func (r reusesIDs) RemoveReply(from sim.NodeID, m *model.Msg) {
+	if t := r.terms[m.Term]; t != nil && t.state == model.Deleting {
+		r.registry.RemoveReply(from, m)
 	}
 }
 
