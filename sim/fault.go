@@ -53,6 +53,10 @@ func (w *World[M]) CrashAfter(id NodeID, effects int) {
 	w.host(id).crashAfter = effects + 1
 }
 
+// Intercept has f called on the stack of a node, each time that it calls Send, Datagram, Save, Erase or Put. f gets the
+// effects of the step so far, and may call CrashAfter for that very step. A world has at most one such function.
+func (w *World[M]) Intercept(f func(effects []Effect[M])) { w.out.intercept = f }
+
 // Pause stops the process as SIGSTOP does: connections stay, inputs and timers wait.
 func (w *World[M]) Pause(id NodeID) {
 	w.recordExternal(Paused, id, 0)

@@ -160,7 +160,7 @@ func (w *World[M]) applyEffect(h *host[M], e *Effect[M]) {
 	case Send:
 		w.send(h, e.Conn, &e.Msg)
 	case Datagram:
-		w.sendDatagram(h, e.Peer, e.Msg)
+		w.sendDatagram(h, e.Peer, e.Msg, e.Op)
 	case Dial:
 		w.dial(h, e.Peer, e.Msg)
 	case Close:

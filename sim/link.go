@@ -76,7 +76,7 @@ func (w *World[M]) LoseDatagrams(loses func(from, to NodeID, msg M) bool) { w.lo
 
 // sendDatagram sends an unreliable message from h to peer. A partition drops it. Otherwise it may be lost or
 // duplicated at the link's rates, and each copy gets its own delay, so datagrams can be reordered.
-func (w *World[M]) sendDatagram(h *host[M], peer NodeID, msg M) {
+func (w *World[M]) sendDatagram(h *host[M], peer NodeID, msg M, tag OpID) {
 	l := w.link(h.id, peer)
 	if l.cut {
 		return
@@ -100,7 +100,7 @@ func (w *World[M]) sendDatagram(h *host[M], peer NodeID, msg M) {
 	}
 	for range copies {
 		// The datagram is for whichever process runs on peer when it arrives (anyLife).
-		slot := w.storePayload(Input[M]{Kind: Deliver, From: h.id, Msg: msg}, anyLife)
+		slot := w.storePayload(Input[M]{Kind: Deliver, From: h.id, Op: tag, Msg: msg}, anyLife)
 		// Simultaneous events keep their order only if they have the same source, and datagrams need not keep theirs.
 		uniqueSource := sourceOuter | w.seq<<16 // The low 16 bits are for host IDs.
 		w.schedule(w.now.Add(w.delay(l)), evInput, peer, slot, uniqueSource)

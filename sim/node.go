@@ -72,7 +72,7 @@ type EffectKind uint8
 const (
 	_        EffectKind = iota
 	Send                // Msg over Conn
-	Datagram            // Msg to Peer, over the lossy link
+	Datagram            // Msg to Peer, over the lossy link; Op is a tag that arrives with it
 	Dial                // a connection to Peer; Msg is a tag that comes back with Up or DialFailed
 	Close               // Conn, at this end, at once
 	Save                // Msg as record Slot of File
@@ -113,6 +113,7 @@ type Outbox[M Canonical] struct {
 	conn       ConnID // the connection of the newest Send of this step
 	sentOnConn int    // how many sends of this step went there
 	tracer     EffectTracer
+	intercept  func([]Effect[M]) // see World.Intercept
 }
 
 // NewOutbox returns an empty outbox. With nil rooms every send queue is endless, which suits unit tests.
@@ -129,7 +130,16 @@ func (o *Outbox[M]) Reset() {
 }
 
 // Put adds an effect as it is. It lets a wrapper around a node forward, drop or reorder effects.
-func (o *Outbox[M]) Put(e Effect[M]) { *o.next(e.Kind) = e }
+func (o *Outbox[M]) Put(e Effect[M]) {
+	*o.next(e.Kind) = e
+	o.announce()
+}
+
+func (o *Outbox[M]) announce() {
+	if o.intercept != nil {
+		o.intercept(o.effects)
+	}
+}
 
 // next returns a fresh effect of the given kind at the end of the list.
 func (o *Outbox[M]) next(kind EffectKind) *Effect[M] {
@@ -163,6 +173,7 @@ func (o *Outbox[M]) Send(conn ConnID, m M) bool {
 	}
 	e := o.next(kind)
 	e.Conn, e.Msg = conn, m
+	o.announce()
 	return kind == Send
 }
 
@@ -180,6 +191,7 @@ func (o *Outbox[M]) recountSends(conn ConnID) {
 func (o *Outbox[M]) Datagram(peer NodeID, m M) {
 	e := o.next(Datagram)
 	e.Peer, e.Msg = peer, m
+	o.announce()
 }
 
 // Dial asks for a connection to peer. Up or DialFailed follows.
@@ -196,12 +208,14 @@ func (o *Outbox[M]) Close(conn ConnID) { o.next(Close).Conn = conn }
 func (o *Outbox[M]) Save(file File, slot uint64, m M) {
 	e := o.next(Save)
 	e.File, e.Slot, e.Msg = file, slot, m
+	o.announce()
 }
 
 // Erase removes a record.
 func (o *Outbox[M]) Erase(file File, slot uint64) {
 	e := o.next(Erase)
 	e.File, e.Slot = file, slot
+	o.announce()
 }
 
 // Arm sets a timer to fire after the given span, at least zero, replacing an earlier setting.

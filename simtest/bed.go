@@ -24,6 +24,7 @@ type Bed[M sim.Canonical] struct {
 	scheduled  []scheduledCall
 	always     []check
 	eventually []check
+	stable     []stableCheck
 	histories  []*History
 
 	unchecked bool // an operation has run since the invariants were last checked
@@ -37,9 +38,14 @@ type Bed[M sim.Canonical] struct {
 	omitted        omitted
 
 	random      randomSource
-	crashPoints []*crashPoint // those that have not been reached
-	interrupted sim.NodeID    // the host that has just reached one, or 0
-	usage       *usage        // nil unless the run records it
+	crashPoints []*crashPoint      // those that have not been reached
+	interrupted sim.NodeID         // the host that has just reached one, or 0
+	usage       *usage             // nil unless the run records it
+	steps       *stepLog           // likewise
+	timers      map[timerName]bool // likewise
+	aliases     *aliasChecker      // nil unless the run checks for aliasing
+	stepping    sim.NodeID         // the host that takes the present step
+	requests    uint64             // of processes so far
 }
 
 type hostInfo struct {
@@ -102,7 +108,14 @@ func (n *hostedNode[M]) Step(now sim.Time, in *sim.Input[M], out *sim.Outbox[M])
 		b.operationEvent = b.Events()
 	}
 	calls := b.callCount()
-	n.Node.Step(now, in, out)
+	b.stepping = n.id
+	if b.aliases != nil {
+		b.aliases.beforeStep(n.id, in.Kind == sim.Deliver, in.Msg)
+	}
+	n.stepUntilCrash(now, in, out)
+	if b.aliases != nil {
+		b.aliases.afterStep(n.id)
+	}
 	if b.callCount() > calls {
 		b.operationEvent = b.Events()
 		if b.omission.stopsClient(b.Now()) {
@@ -112,7 +125,27 @@ func (n *hostedNode[M]) Step(now sim.Time, in *sim.Input[M], out *sim.Outbox[M])
 	if b.usage != nil {
 		recordUsage(b.usage, n.id, out.Effects())
 	}
-	b.crashAtWrite(n.id, out.Effects())
+	if b.steps != nil {
+		logStep(b.steps, n, in, out.Effects())
+	}
+	if _, isProcess := n.Node.(*processNode[M]); b.timers != nil && !isProcess {
+		b.recordTimers(n.id, in, out.Effects())
+	}
+}
+
+// onEffect is called when a node asks for a message or a write, which is the last of the effects.
+func (b *Bed[M]) onEffect(effects []sim.Effect[M]) {
+	e := &effects[len(effects)-1]
+	if isWrite(e.Kind) {
+		b.crashAtWrite(effects)
+	}
+	switch {
+	case b.aliases == nil:
+	case isWrite(e.Kind):
+		b.aliases.saved(b.stepping, diskSlot{e.File, e.Slot}, e.Msg)
+	case e.Kind == sim.Send || e.Kind == sim.Datagram:
+		b.aliases.sent(b.stepping, e.Msg)
+	}
 }
 
 // Op adds a user operation, such as "scale". The plan decides when do is called, and with which n in [0, below).
@@ -137,8 +170,8 @@ func (b *Bed[M]) Always(name string, holds func() error) {
 }
 
 // Eventually adds a liveness check. It must become true within Config.Settle after the last fault has ended, and
-// then stay true. A typical one is that the actual state equals the desired state. Before that deadline it must not
-// oscillate: see Config.Relapses.
+// then stay true. A typical one is that the actual state equals the desired state. Before that deadline it fails
+// only on evidence of an oscillation: see Config.Relapses. Stable states more directly what must not oscillate.
 func (b *Bed[M]) Eventually(name string, holds func() error) {
 	b.eventually = append(b.eventually, check{name, holds})
 }

@@ -54,7 +54,7 @@ func (k *Cluster) Always(name string, holds func() error) {
 
 // Eventually adds a liveness check that must become true within Config.Settle after the last fault has ended, and
 // then stay true. It is called every second from the end of the faults, so it may fail at first, for example while
-// it reconnects. It must not oscillate: see Config.Relapses.
+// it reconnects. Config.Relapses can limit how often it fails again before its deadline.
 func (k *Cluster) Eventually(name string, holds func() error) {
 	k.eventually = append(k.eventually, check{name, holds})
 }
@@ -85,7 +85,7 @@ func (k *Cluster) run(c *Config) {
 }
 
 // checkLiveness gives the liveness checks one settle period to become true, with at most the allowed number of
-// relapses. They must hold throughout a second one.
+// relapses, unless that is 0. They must hold throughout a second one.
 func (k *Cluster) checkLiveness(settle sim.Duration, allowed int, ticks <-chan time.Time) {
 	k.hasHeld = map[string]bool{}
 	// checkForPeriod checks the invariants and calls checkLiveness once a second, for one settle period.
@@ -119,16 +119,23 @@ func (k *Cluster) checkLiveness(settle sim.Duration, allowed int, ticks <-chan t
 	k.requireConverged(afterPeriod, afterPeriod)
 
 	for i, errs := range relapses {
-		if len(errs) > max(allowed, 0) {
-			k.reportOscillation(k.eventually[i].name, errs, allowed)
+		switch name := k.eventually[i].name; {
+		case allowed != 0 && len(errs) > max(allowed, 0):
+			k.reportOscillation(name, errs, allowed)
+		case allowed == 0 && len(errs) > defaultRelapsesOfPrograms:
+			fmt.Printf("caveat %q\n", fmt.Sprintf("%q passed and failed again more than %d times, which may be a workload "+
+				"or an oscillation; to limit that, set Config.Relapses", name, defaultRelapsesOfPrograms))
 		}
 	}
 }
 
+// oscillationMark follows the error of a check in the cause of an oscillation. Saved files have it.
+const oscillationMark = ", oscillation:"
+
 // reportOscillation reports the errors of a check's relapses, except those that have outlasted the deadline and are
 // reported already.
 func (k *Cluster) reportOscillation(name string, relapses []error, allowed int) {
-	remark := fmt.Sprintf(", oscillation: the check passed and failed again %d times, and Config.Relapses allows %d",
+	remark := fmt.Sprintf(oscillationMark+" the check passed and failed again %d times, and Config.Relapses allows %d",
 		len(relapses), allowed)
 	for _, err := range relapses[max(allowed, 0):] {
 		if !k.reported[newCheckFailure(name, evidence.Deadline, err)] {

@@ -12,23 +12,26 @@ import (
 
 // Config configures a test. The zero value is a good start.
 type Config struct {
-	// First is the first seed; 0 is 1. Seeds that are named, here or with -gyre.seed, lose datagrams only if Faults lists
-	// "lose", or with the flag -gyre.lose.
-	First sim.Seed
-	Seeds int // number of seeds; 0 is 100, and 10 for programs
+	First sim.Seed // the first seed; 0 is 1
+	Seeds int      // number of seeds; 0 is 100, and 10 for programs
 
 	Faults     []string     // kinds of faults, see Faults; nil is all but wipe, empty is none
 	Immune     []string     // hosts without faults; their links may still have some
 	Directives int          // maximum number of faults and operations in a plan; 0 is 12
 	Span       sim.Duration // time in which they begin; 0 is one minute
-	Longest    sim.Duration // maximum duration of a fault; 0 is half of Span
+	// Longest is the maximum duration of a fault; 0 is half of Span. If neither is set, a single slow or cut link can
+	// last three minutes.
+	Longest sim.Duration
 
 	// Settle is the time in which every Eventually must become true, after the last fault has ended and every host is up.
 	// It must then stay true for as long again. 0 is two minutes, and half a minute for programs.
 	Settle sim.Duration
-	// Relapses is how often an Eventually check may pass and fail again before that deadline, while no fault is in force,
-	// beyond two times for each host, and for each fault and operation that this depends on. More is an oscillation. 0 is
-	// 10. For programs it is 5, and the limit of all relapses after the last fault.
+	// Relapses limits how often an Eventually check may pass and fail again before that deadline, while no fault is in
+	// force, beyond two times for each host, and for each fault and operation that this depends on. For programs it is the
+	// limit of all relapses after the last fault.
+	//
+	// If it is 0, no count fails a test, since a workload causes relapses too. They then fail it only on evidence, also
+	// during faults: the hosts keep returning to the same state, or the run without faults lacks them.
 	Relapses int
 
 	// default link; zero latency is 5ms. If it has no jitter, some plans add one
@@ -46,7 +49,7 @@ type Config struct {
 // withDefaults returns a copy of c in which each unset field has its documented default.
 func (c Config) withDefaults() Config {
 	if c.Faults == nil {
-		c.Faults = c.defaultFaults()
+		c.Faults = defaultFaults()
 	}
 	c.First = cmp.Or(c.First, 1)
 	c.Patience = cmp.Or(c.Patience, time.Minute)
@@ -58,22 +61,19 @@ func (c Config) withDefaults() Config {
 	c.Span = cmp.Or(c.Span, sim.Minute)
 	c.Longest = cmp.Or(c.Longest, c.Span/2)
 	c.Settle = cmp.Or(c.Settle, 2*sim.Minute)
-	c.Relapses = cmp.Or(c.Relapses, defaultRelapses)
+	c.Relapses = cmp.Or(c.Relapses, toleratedChanges)
 	c.Link.Latency = cmp.Or(c.Link.Latency, 5*sim.Millisecond)
 	return c
 }
 
-// defaultFaults returns every kind of fault except wipe. If the user has named a seed, lose is omitted as well.
-func (c Config) defaultFaults() (verbs []string) {
+// defaultFaults returns every kind of fault except wipe.
+func defaultFaults() (verbs []string) {
 	for _, k := range faultKinds() {
 		if verb := k.Usage.Verb(); verb != "wipe" {
 			verbs = append(verbs, verb)
 		}
 	}
-	if namesSeed := c.First != 0; !namesSeed {
-		verbs = append(verbs, loseVerb)
-	}
-	return verbs
+	return append(verbs, loseVerb)
 }
 
 // faultKind is the syntax and behaviour of one kind of fault.

@@ -31,27 +31,43 @@ func (r *runner[M]) armCrashPoints(d *directive) {
 	}
 }
 
-// crashAtWrite is called between a step of a host and its effects. It cuts them short if a crash point is among them.
-func (b *Bed[M]) crashAtWrite(host sim.NodeID, effects []sim.Effect[M]) {
+// crashed is the value of the panic that ends a step at a crash point.
+type crashed struct{}
+
+// crashAtWrite is called on the stack of a node whose last effect is a write. It does not return if that is a crash
+// point.
+func (b *Bed[M]) crashAtWrite(effects []sim.Effect[M]) {
+	if b.hasCrashed() { // The node has recovered from the panic, or writes in a deferred call.
+		return
+	}
 	for n, c := range b.crashPoints {
-		if c.host != host || b.Now() < c.At || c.For > 0 && b.Now() >= c.At.Add(c.For) {
+		if c.host != b.stepping || b.Now() < c.At || c.For > 0 && b.Now() >= c.At.Add(c.For) {
 			continue
 		}
-		counts := c.Word == beforeSave
-		for i := range effects {
-			counts = counts || isMessage(effects[i].Kind)
-			if !counts || !isWrite(effects[i].Kind) {
-				continue
-			}
-			c.writes++
-			if c.writes > c.Count {
-				b.CrashAfter(host, i)
-				b.interrupted = host
-				b.crashPoints = slices.Delete(b.crashPoints, n, n+1)
-				return
-			}
+		if c.Word == afterSend && !slices.ContainsFunc(effects, func(e sim.Effect[M]) bool { return isMessage(e.Kind) }) {
+			continue
+		}
+		c.writes++
+		if c.writes > c.Count {
+			b.CrashAfter(c.host, len(effects)-1)
+			b.interrupted = c.host
+			b.crashPoints = slices.Delete(b.crashPoints, n, n+1)
+			panic(crashed{})
 		}
 	}
+}
+
+// hasCrashed reports whether the present step has passed a crash point, so that nothing that it does counts any more.
+func (b *Bed[M]) hasCrashed() bool { return b.interrupted != 0 }
+
+// stepUntilCrash lets the user's node take a step, which a crash point may end.
+func (n *hostedNode[M]) stepUntilCrash(now sim.Time, in *sim.Input[M], out *sim.Outbox[M]) {
+	defer func() {
+		if n.bed.hasCrashed() {
+			_ = recover()
+		}
+	}()
+	n.Node.Step(now, in, out)
 }
 
 // restartInterrupted restarts the host that the latest event has crashed at a write, and reports whether there is one.

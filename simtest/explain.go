@@ -1,6 +1,7 @@
 package simtest
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -35,11 +36,20 @@ func (s *subject[M]) failsLike(p *Plan, v *violation) bool {
 	if v.property == Determinism {
 		return !s.runOnce(p, runOptions[M]{}).same(s.runOnce(p, runOptions[M]{}))
 	}
-	if v.relapseMode == withOmission {
-		e := s.omitUnrelated(p, v.check)
-		return e.oscillates() && s.matches(e.last(), v)
+	if v.oscillation != nil {
+		return s.findOscillation(p, v) != nil
 	}
 	return s.matches(s.runOnce(p, s.runUntil(p, v)).last(), v)
+}
+
+// findOscillation returns the oscillation of p that is the same failure as v, or nil.
+func (s *subject[M]) findOscillation(p *Plan, v *violation) *violation {
+	for _, got := range s.omitUnrelated(p, v.check, v.oscillation.byCount).found {
+		if s.matches(got, v) {
+			return got
+		}
+	}
+	return nil
 }
 
 // matches reports whether got, which may be nil, is the same failure as want. A search that stops at its first
@@ -50,12 +60,15 @@ func (s *subject[M]) matches(got, want *violation) bool {
 
 // runUntil returns the options for a run of p that is to end with the failure v.
 func (s *subject[M]) runUntil(p *Plan, v *violation) runOptions[M] {
-	if v.relapseMode == withOmission {
-		return experimentOptions[M](v.check, s.omitUnrelated(p, v.check).omission)
+	if v.oscillation != nil {
+		found := cmp.Or(s.findOscillation(p, v), v).oscillation
+		options := experimentOptions[M](found.omission)
+		options.until = func(b *Bed[M]) bool { return b.Events() >= found.event }
+		return options
 	}
 	return runOptions[M]{
-		stopAt:      func(got *violation) bool { return !s.continuesAfterFailure || s.matches(got, v) },
-		relapseMode: v.relapseMode,
+		stopAt:         func(got *violation) bool { return !s.continuesAfterFailure || s.matches(got, v) },
+		checksAliasing: v.property == Aliasing,
 	}
 }
 
@@ -73,6 +86,9 @@ func (s *subject[M]) describe(p *Plan, v *violation) *Finding {
 	if v.revealedIn > 0 {
 		repeated = s.runOnce(p, options).last()
 		options.until = func(b *Bed[M]) bool { return repeated != nil && b.Events() == repeated.revealedIn }
+	}
+	if v.oscillation != nil {
+		repeated = s.findOscillation(p, v)
 	}
 	var causes *causeLog[M]
 	options.watch = func(b *Bed[M]) func() {
@@ -92,9 +108,10 @@ func (s *subject[M]) describe(p *Plan, v *violation) *Finding {
 		f.Property, f.Text = Determinism, "the failure ("+v.property+": "+v.text+") did not reproduce\n"+nondeterminismAdvice
 	default:
 		f.Rung, f.Text, f.Stack = repeated.rung, repeated.text, repeated.stack
-		// Any other failure is that something has not happened, which the last step says nothing about.
 		if causes != nil && (repeated.is(Panic) || repeated.rung == evidence.Witness.String()) {
 			f.explanation = causes.explanation()
+		} else if repeated.rung != "" {
+			s.explainLiveness(f, repeated, options)
 		}
 		if repeated.revealedIn > 0 {
 			f.Text += "\n" + s.decidingFault(p, v, f.At)

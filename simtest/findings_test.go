@@ -322,18 +322,16 @@ func TestTimedSearchLosesDatagramsWithAnySeeds(t *testing.T) {
 		expect(t, true, "100 rerun with lost datagrams", lostReply)
 }
 
-func TestNamedSeedsLoseDatagramsOnlyOnRequest(t *testing.T) {
+func TestNamedSeedsHaveAllFaults(t *testing.T) {
 	buggy := volumes{waitsForever: true}
-	command := regexp.MustCompile(`-gyre.seed (\d+) -gyre.lose\n`).FindStringSubmatch(buggy.test(t, t.TempDir()).output)
+	command := regexp.MustCompile(`-gyre.seed (\d+)\n`).FindStringSubmatch(buggy.test(t, t.TempDir()).output)
 	if command == nil {
-		t.Fatal("no seed fails by losing a datagram")
+		t.Fatal("no seed fails")
 	}
-	buggy.test(t, t.TempDir(), "gyre.seed", command[1]).expect(t, false, "1 seed,")
-	buggy.test(t, t.TempDir(), "gyre.seed", command[1], "gyre.lose", "true").expect(t, true, lostReply)
-	for _, c := range []simtest.Config{{First: 1, Seeds: 5}, {Faults: []string{"crash"}, Seeds: 5}} {
-		if r := simtest.Run(c, volumes{}.build); r.Lossy != 0 {
-			t.Errorf("%+v: %s", c, r)
-		}
+	buggy.test(t, t.TempDir(), "gyre.seed", command[1]).
+		expect(t, true, lostReply, "1 rerun with lost datagrams", "1 rerun with a lagging link")
+	if r := simtest.Run(simtest.Config{Faults: []string{"crash"}, Seeds: 5}, volumes{}.build); r.Lossy != 0 {
+		t.Error(r)
 	}
 	if r := simtest.Run(simtest.Config{First: 1, Seeds: 5, Faults: []string{"lose"}}, volumes{}.build); r.Lossy != 5 {
 		t.Error(r)

@@ -48,6 +48,7 @@ type History struct {
 	world interface {
 		Now() sim.Time
 		Events() uint64
+		hasCrashed() bool
 	}
 	calls []*Call
 	ended int // this many of the first calls are known to have ended
@@ -148,6 +149,9 @@ func valueOf(v any) string {
 
 // Return records that the client has received the operation's output. It panics if the operation has ended before.
 func (c *Call) Return(output any) {
+	if c.history.world.hasCrashed() {
+		return
+	}
 	c.end(history.Completed)
 	switch {
 	case c.history.model.own != nil:
@@ -162,7 +166,11 @@ func (c *Call) Return(output any) {
 }
 
 // Abort records that the operation has not taken effect, and never will. A timeout does not show that.
-func (c *Call) Abort() { c.end(history.Aborted) }
+func (c *Call) Abort() {
+	if !c.history.world.hasCrashed() {
+		c.end(history.Aborted)
+	}
+}
 
 func (c *Call) end(status history.Status) {
 	sim.Assert(c.op.Status == history.Unanswered, "an operation of %s has ended twice", c.op.Client.Name)

@@ -47,7 +47,7 @@ func (s *subject[M]) runOnce(p *Plan, options runOptions[M]) *outcome {
 		return o
 	}
 	full := s.runWatched(p, runOptions[M]{
-		ignoresCycles: true, stopAt: func(*violation) bool { return false },
+		ignoresCycles: true, stopAt: never,
 		until: func(b *Bed[M]) bool { return b.Events() > o.events+confirmationEvents },
 	})
 	if full.last().is(Stuck) {
@@ -108,7 +108,7 @@ func (r *runner[M]) judgeCycle(here harness.Mark) {
 		if failed == 0 || r.liveness[i].violated {
 			continue
 		}
-		v, how := violation{property: liveness.name, rung: evidence.Lasso.String(), class: relapse}, "repeatedly"
+		v, how := violation{property: liveness.name, rung: evidence.Lasso.String(), class: relapse, check: i}, "repeatedly"
 		if failed == events {
 			v.class, how = "", "forever"
 		}

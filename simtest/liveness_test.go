@@ -43,7 +43,7 @@ func TestRelapsesBeyondWhatEventsExplainAreAnOscillation(t *testing.T) {
 		"during an unrelated fault":  {50, 0, "0s cut a->b for=6s", "do not depend on (1 fault)"},
 		"after a fault":              {50, 0, "0s cut a->b for=1s", "oscillation"},
 	} {
-		config := simtest.Config{Relapses: c.allowed, Settle: 10 * sim.Second}
+		config := simtest.Config{Relapses: max(c.allowed, 10), Settle: 10 * sim.Second}
 		expectFinding(t, name, replay(t, config, c.plan, func(b *simtest.Bed[word]) {
 			ticks, wrong := 0, false
 			host(b, "a", every(50*sim.Millisecond, func(sim.Time, *sim.Outbox[word]) {
@@ -72,7 +72,7 @@ func TestHiddenStateDecidesNoVerdict(t *testing.T) {
 		"flaps for a while":   {isWrong: func(s int) bool { return s < 90 && s%2 == 1 }, want: "oscillation"},
 		"has only invariants": {isWrong: func(s int) bool { return s == 100 }, always: true, want: "at 1m40s"},
 	} {
-		r := simtest.Run(simtest.Config{Seeds: 1, Faults: []string{}}, func(b *simtest.Bed[word]) {
+		r := simtest.Run(simtest.Config{Seeds: 1, Faults: []string{}, Relapses: 10}, func(b *simtest.Bed[word]) {
 			wrong := false
 			host(b, "a", every(sim.Second, func(now sim.Time, _ *sim.Outbox[word]) {
 				wrong = c.isWrong(int(now.Sub(0) / sim.Second))

@@ -12,7 +12,7 @@ import (
 // A partition loses datagrams too, but a random one rarely loses a reply and spares its request. So the plan of a seed
 // is run a second time, with the loss of a few datagrams that the first run has sent. The first run stays what it is.
 
-var loseFlag = flag.Bool("gyre.lose", false, "also lose datagrams with the seeds that -gyre.seed or Config.First names")
+var loseFlag = flag.Bool("gyre.lose", false, "also lose datagrams if Config.Faults does not list that")
 
 const loseVerb = "lose"
 

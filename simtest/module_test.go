@@ -4,6 +4,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -47,6 +48,27 @@ func TestDocumentedExampleWorksInAnotherModule(t *testing.T) {
 	again, err := run(dir, strings.Fields(strings.ReplaceAll(command, "'", ""))...)
 	if err == nil || story(again) != story(out) {
 		t.Errorf("%s: %v\n%s\nwas\n%s", command, err, again, out)
+	}
+}
+
+// The guide shows the example without its fix.
+func TestReconcilerOfTheGuideSpins(t *testing.T) {
+	longtest.AtNight(t, "it builds a test")
+	page := read(t, "..", "docs/own-controller.md")
+	fix := regexp.MustCompile(`\t*(case seen.Version.*\n)`)
+	fixed := read(t, "..", "examples/reconciler/reconciler_test.go")
+	code := fix.ReplaceAllString(fixed, "")
+	if !strings.Contains(page, code) || !strings.Contains(page, fix.FindStringSubmatch(fixed)[1]) {
+		t.Fatal("the page and the example differ")
+	}
+	dir := t.TempDir()
+	write(t, dir, "reconciler_test.go", code)
+	out, err := run(".", "test", filepath.Join(dir, "reconciler_test.go"))
+	_, shown, _ := strings.Cut(page, "```text\n")
+	shown, _, _ = strings.Cut(shown, "```")
+	words := func(text string) string { return strings.Join(strings.Fields(text), " ") }
+	if err == nil || !strings.Contains(words(out), words(shown)) {
+		t.Errorf("the page shows another finding than\n%s", out)
 	}
 }
 

@@ -19,7 +19,8 @@ import (
 // Operations are of one kind if their names differ only in numbers. The first of each kind is always kept, since the
 // world may need it to work at all. A client that records its own calls in a History is stopped after one of them.
 type omission struct {
-	faults []int // indexes in Plan.Steps
+	faults      []int // indexes in Plan.Steps
+	earlyChecks bool  // omits the calls of Eventually checks before the end of the faults, for checks that keep state
 
 	onset    sim.Time // when the relapses began
 	later    bool     // omits the operations after the onset
@@ -32,52 +33,32 @@ type omitted struct {
 	clients            []sim.NodeID
 }
 
-// An experiment is a run with an omission, which ends when one Eventually check oscillates.
-type experiment struct {
-	omission
-	*outcome
-	check int
-}
-
-func (e *experiment) oscillates() bool { return e.stopped && e.last().isOscillationOf(e.check) }
-
-func (v *violation) isOscillationOf(check int) bool {
-	return v.relapseMode == withOmission && v.check == check
-}
-
-// experimentOptions returns the options of an experiment's run.
-func experimentOptions[M sim.Canonical](check int, o omission) runOptions[M] {
-	return runOptions[M]{
-		relapseMode: withOmission, omission: o, ignoresCycles: true,
-		stopAt: func(v *violation) bool { return v.isOscillationOf(check) },
-	}
-}
-
-// omitUnrelated leaves out of p what the relapses of a check do not depend on. It returns the last experiment in which
+// omitUnrelated leaves out of p what the changes of a check do not depend on. It returns the last experiment in which
 // they have remained, and that may have found an oscillation.
-func (s *subject[M]) omitUnrelated(p *Plan, check int) *experiment {
-	run := func(o omission) *experiment {
-		return &experiment{o, s.runOnce(p, experimentOptions[M](check, o)), check}
-	}
-	best := run(omission{})
-	if best.stopped || !best.relapses[check].isSuspect() {
-		return best
-	}
+func (s *subject[M]) omitUnrelated(p *Plan, check int, byCount bool) *experiment {
+	isFinal := func(e *experiment) bool { return len(e.found) > 0 || e.last().is(Stuck) }
+	best := s.experiment(p, check, omission{}, byCount)
 	try := func(change func(*omission)) (remains bool) {
-		if best.stopped {
+		if isFinal(best) {
 			return true
 		}
 		o := best.omission
 		change(&o)
-		e := run(o)
-		remains = e.oscillates() || e.last().is(Stuck) || !e.stopped && e.relapses[check].isSuspect()
+		e := s.experiment(p, check, o, byCount)
+		remains = isFinal(e) || !e.stopped && e.isSuspect()
 		if remains {
 			best = e
 		}
 		return remains
 	}
+	if byCount && !best.isSuspect() {
+		try(func(o *omission) { o.earlyChecks = true })
+	}
+	if best.stopped || !best.isSuspect() {
+		return best
+	}
 	if best.operations > 0 {
-		best.onset = best.relapses[check].onset()
+		best.onset = best.findOnset()
 		withoutLater := try(func(o *omission) { o.later = true })
 		withoutRepeated := try(func(o *omission) { o.repeated = true })
 		if !withoutLater && !withoutRepeated {
@@ -91,27 +72,6 @@ func (s *subject[M]) omitUnrelated(p *Plan, check int) *experiment {
 		}
 	}
 	return best
-}
-
-// addHiddenOscillations adds to o, the outcome of p, the oscillations that unrelated events have excused. early is the
-// outcome of runBetweenFaults.
-func (s *subject[M]) addHiddenOscillations(p *Plan, o, early *outcome) {
-	for i, all := range o.relapses {
-		if i < len(early.relapses) {
-			all.unattributed = slices.Concat(early.relapses[i].unattributed, all.unattributed)
-		}
-		isReported := func(v *violation) bool { return v.class == relapse && v.property == all.name }
-		if !all.isSuspect() || slices.ContainsFunc(o.violations, isReported) {
-			continue
-		}
-		switch e := s.omitUnrelated(p, i); {
-		case e.last().is(Stuck):
-			o.stopWith(e.last())
-			return
-		case e.oscillates():
-			o.violations = append(o.violations, e.last())
-		}
-	}
 }
 
 // A plannedOperation is a directive of the plan, or a call of Bed.At.
@@ -147,7 +107,7 @@ func (o *omission) omits(operations []plannedOperation) []bool {
 // applyOmission removes the faults and operations that the run leaves out, before it begins.
 func (r *runner[M]) applyOmission() {
 	b := r.bed
-	b.omission = r.omission
+	b.omission = *r.omission
 	var planned, scheduled []plannedOperation
 	for _, d := range r.plan.Steps {
 		planned = append(planned, plannedOperation{d.Verb, d.At})

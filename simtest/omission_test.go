@@ -116,7 +116,10 @@ var unrelatedEvents = map[string]struct {
 	"a client and a fault": {"0s pause bystander for=25s", func(c *catalog) { c.addClient(catalogHost, "read") }},
 }
 
-var catalogConfig = simtest.Config{Settle: 25 * sim.Second}
+var (
+	catalogConfig  = simtest.Config{Settle: 25 * sim.Second}
+	countingConfig = simtest.Config{Settle: 25 * sim.Second, Relapses: 10}
+)
 
 func TestUnrelatedEventsDoNotHideAnOscillation(t *testing.T) {
 	// Each bug makes the agent replace the row many times, without a request for each.
@@ -151,7 +154,7 @@ func TestUnrelatedEventsDoNotHideAnOscillation(t *testing.T) {
 		}, "0s crash replica for=1s\n", "oscillation"},
 	} {
 		for name, unrelated := range unrelatedEvents {
-			got := replay(t, catalogConfig, b.plan+unrelated.plan, func(bed *simtest.Bed[word]) {
+			got := replay(t, countingConfig, b.plan+unrelated.plan, func(bed *simtest.Bed[word]) {
 				c := newCatalog(bed, reconciler(b.waitsForTick))
 				b.add(c)
 				unrelated.add(c)
@@ -199,7 +202,7 @@ func TestRelapsesThatFollowEventsAreNoOscillation(t *testing.T) {
 				continue // The world has one client at most.
 			}
 			for _, waitsForTick := range []bool{false, true} {
-				expectFinding(t, cause+", beside "+name, replay(t, catalogConfig, c.plan+unrelated.plan, func(b *simtest.Bed[word]) {
+				expectFinding(t, cause+", beside "+name, replay(t, countingConfig, c.plan+unrelated.plan, func(b *simtest.Bed[word]) {
 					world := newCatalog(b, reconciler(waitsForTick))
 					c.add(world)
 					unrelated.add(world)
@@ -210,7 +213,7 @@ func TestRelapsesThatFollowEventsAreNoOscillation(t *testing.T) {
 }
 
 func TestHiddenOscillationIsShrunkSavedAndReplayed(t *testing.T) {
-	config := simtest.Config{Dir: t.TempDir(), Seeds: 3, Faults: []string{"skew"}, Settle: 25 * sim.Second}
+	config := simtest.Config{Dir: t.TempDir(), Seeds: 3, Faults: []string{"skew"}, Relapses: 10, Settle: 25 * sim.Second}
 	build := func(b *simtest.Bed[word]) {
 		c := newCatalog(b, reconciler(true))
 		c.backlog = 40

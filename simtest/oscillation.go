@@ -1,183 +1,275 @@
 package simtest
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
 	"gyre/harness/evidence"
 	"gyre/internal/display"
+	"gyre/internal/finding"
 	"gyre/sim"
 )
 
-// A relapse is a change of an Eventually check from true to false. A fault explains every relapse while it is in force.
-// Beyond that, each host's start, each fault and each operation explains relapsesPerEvent, and Config.Relapses more are
-// tolerated. A check that exceeds the sum oscillates, even if it holds by its deadline. So that unrelated faults and
-// operations explain nothing, omitUnrelated repeats a suspect run without them.
+// A check oscillates if it changes more often than outside events explain, even if it settles by its deadline. Each
+// host's start, each fault and each operation explains changesPerEvent, and toleratedChanges more are allowed.
+//
+// A workload makes a check change too, and no count tells that from a spin. So a change counts only with evidence: the
+// state recurs, or the run without faults lacks it. Only a test that sets Config.Relapses has a plain count instead.
 const (
-	relapsesPerEvent = 2
-	defaultRelapses  = 10
+	changesPerEvent  = 2
+	toleratedChanges = 10
 	// The checks of programs are called only once a second, so they can relapse 15 times at most by default.
 	defaultRelapsesOfPrograms = 5
 )
 
-// A relapseMode says from when a run counts relapses, and when it reports an oscillation.
-type relapseMode uint8
+// transient is the class of an oscillation. To accept it does not excuse one that outlasts the deadline.
+const transient = "oscillates before its deadline"
 
-const (
-	// reportAtEnd counts after the last fault. It lets a livelock or a missed deadline, which say more, come first.
-	reportAtEnd relapseMode = iota
-	reportAtOnce
-	// countFromStart also counts between the faults, and reports at once. It needs a run of its own, because a check
-	// that keeps state may rely on being first called after the last fault.
-	countFromStart
-	// withOmission is like countFromStart, in an experiment of omitUnrelated.
-	withOmission
-)
-
-// relapseCount is what a run has seen of the relapses of one check.
-type relapseCount struct {
-	name        string
-	held        bool
-	count       int // of those outside faults
-	first, last sim.Time
-	reported    string // the text of the last error that was reported
-
-	// unattributed has the times of the relapses, also during faults, whose own step has not begun an operation.
-	unattributed []sim.Time
-	tolerated    int // in a run without faults and operations
+// An oscillation says how to repeat the experiment that has shown one.
+type oscillation struct {
+	omission
+	byCount bool
+	event   uint64 // of the change that exceeded the limit
 }
 
-// isSuspect reports whether the check oscillates unless its relapses depend on faults or operations.
-func (c *relapseCount) isSuspect() bool { return len(c.unattributed) > c.tolerated }
+// An experiment is a run with an omission, and what it shows about one check.
+type experiment struct {
+	omission
+	*outcome
+	check     int
+	byCount   bool
+	tolerated int // changes, beyond those that outside events explain
 
-// onset returns when the relapses of a suspect check began: after the longest pause that enough of them follow.
-func (c *relapseCount) onset() (onset sim.Time) {
-	previous, longest := sim.Time(0), sim.Duration(0)
-	for _, at := range c.unattributed[:len(c.unattributed)-max(c.tolerated, 0)] {
-		if pause := at.Sub(previous); pause > longest {
-			onset, longest = at, pause
+	suspects []change // those that could count if unrelated events were left out
+	counted  []change
+	evidence string
+	found    []*violation
+}
+
+// addOscillations adds the oscillations of p to its outcome o. Only a check that changes often costs experiments.
+func (s *subject[M]) addOscillations(p *Plan, o *outcome, byCount bool) {
+	if len(o.series) == 0 {
+		return
+	}
+	// This needs a run of its own, because a check that keeps state may rely on being first called after the last fault.
+	early := s.runOnce(p, runOptions[M]{
+		checksEarly: true, skipsSettle: true, stopAt: never, until: func(b *Bed[M]) bool { return len(b.eventually) == 0 },
+	})
+	if early.last().is(Stuck) {
+		o.stopWith(early.last())
+		return
+	}
+	for i, all := range o.series {
+		if !all.isStable && i < len(early.series) {
+			all.changes = slices.Concat(early.series[i].changes, all.changes)
 		}
-		previous = at
+		if e := (experiment{outcome: o, suspects: all.changes, tolerated: s.tolerated(&all)}); !e.isSuspect() {
+			continue
+		}
+		e := s.omitUnrelated(p, i, byCount && !all.isStable)
+		if e.last().is(Stuck) {
+			o.stopWith(e.last())
+			return
+		}
+		for _, v := range e.found {
+			endless := *v
+			endless.class = relapse
+			if !slices.ContainsFunc(o.violations, endless.sameSymptom) {
+				o.violations = append(o.violations, v)
+			}
+		}
+		if len(o.violations) == 0 && !e.byCount && slices.ContainsFunc(e.excess(all.changes), isUnattributed) {
+			o.unproven = append(o.unproven, all)
+		}
+	}
+}
+
+func never(*violation) bool { return false }
+
+func isUnattributed(c change) bool { return !c.byOperation }
+
+func (s *subject[M]) tolerated(of *series) int {
+	if of.isStable {
+		return toleratedChanges
+	}
+	return s.config.Relapses
+}
+
+func experimentOptions[M sim.Canonical](o omission) runOptions[M] {
+	return runOptions[M]{omission: &o, checksEarly: !o.earlyChecks, ignoresCycles: true, stopAt: never}
+}
+
+// experiment runs p with an omission, and decides whether a check oscillates in that run.
+func (s *subject[M]) experiment(p *Plan, check int, o omission, byCount bool) *experiment {
+	e := &experiment{omission: o, outcome: s.runOnce(p, experimentOptions[M](o)), check: check, byCount: byCount}
+	if check >= len(e.series) { // The run is stuck, or has panicked at once.
+		return e
+	}
+	all := &e.series[check]
+	e.suspects, e.tolerated = all.changes, s.tolerated(all)
+	switch {
+	case byCount:
+		e.counted = filter(all.changes, func(c change) bool { return !c.inFault })
+		e.evidence = fmt.Sprintf("Config.Relapses allows %d more", e.tolerated)
+	case e.isSuspect():
+		s.weighEvidence(p, e)
+	}
+	examined := map[string]bool{}
+	for _, c := range e.excess(e.counted) {
+		for _, text := range failuresIn(c.err) {
+			if examined[text] || len(e.found) == maxViolations {
+				continue
+			}
+			examined[text] = true
+			if v := s.withSavedClass(e.violation(c, text)); !slices.ContainsFunc(e.found, v.sameSymptom) {
+				e.found = append(e.found, v)
+			}
+		}
+	}
+	return e
+}
+
+// weighEvidence keeps only those changes of e for which there is evidence that they are no workload.
+func (s *subject[M]) weighEvidence(p *Plan, e *experiment) {
+	all := &e.series[e.check]
+	e.suspects, e.counted = all.recurring(false), all.recurring(true)
+	e.evidence = "the hosts keep returning to the same state"
+	if all.isStable {
+		e.evidence = "it keeps returning to earlier values"
+	}
+	calm, restarts := e.omission, 0
+	calm.faults = nil
+	for i := range p.Steps {
+		class, isFault := classOf(&p.Steps[i])
+		if isFault {
+			calm.faults = append(calm.faults, i)
+		}
+		if (class == classCrash || class == classWipe) && !slices.Contains(e.faults, i) {
+			restarts++
+		}
+	}
+	if len(calm.faults) == len(e.faults) || len(e.excess(e.counted)) > 0 {
+		return
+	}
+	control := s.runOnce(p, experimentOptions[M](calm))
+	if control.last().is(Stuck) {
+		e.stopWith(control.last())
+	}
+	if control.stopped {
+		return
+	}
+	// A restart may repeat the whole workload, and any fault may split its changes.
+	usual := len(control.series[e.check].changes)
+	extra := all.lackingIn(control.steps)
+	e.counted = extra[min(len(extra), (2+restarts)*usual):]
+	e.evidence = fmt.Sprintf("the same run without faults has %d", usual)
+	if len(e.counted) > len(e.suspects) {
+		e.suspects = e.counted
+	}
+}
+
+// recurring returns the changes that lead to a state for at least the third time. If betweenEvents is set, no fault or
+// operation may come between those times, since each can start the same work again.
+func (s *series) recurring(betweenEvents bool) []change {
+	visits, outside := map[uint64]int{}, 0
+	return longestEpoch(filter(s.changes, func(c change) bool {
+		if betweenEvents && c.outside != outside {
+			visits, outside = map[uint64]int{}, c.outside
+		}
+		visits[c.state]++
+		return c.state != 0 && visits[c.state] >= 3
+	}))
+}
+
+// lackingIn returns the changes whose steps another run does not take, and uses up its log. If it does take one, a
+// fault has only made ordinary work visible, as when a slow link leaves a backup further behind after each write.
+func (s *series) lackingIn(other *stepLog) []change {
+	return longestEpoch(filter(s.changes, func(c change) bool {
+		other.counts[c.step]--
+		return other.counts[c.step] < 0 || s.isStable || c.step.isSilentTimer() && !c.inFault
+	}))
+}
+
+// longestEpoch returns the longest sequence of changes during which what is wanted stays the same.
+func longestEpoch(changes []change) (longest []change) {
+	start := 0
+	for i, c := range changes {
+		if c.epoch != changes[start].epoch {
+			start = i
+		}
+		if i+1-start > len(longest) {
+			longest = changes[start : i+1]
+		}
+	}
+	return longest
+}
+
+// excess returns those of the changes that exceed the limit.
+func (e *experiment) excess(changes []change) (over []change) {
+	for i, c := range changes {
+		if i+1-changesPerEvent*c.outside > e.tolerated {
+			over = append(over, c)
+		}
+	}
+	return over
+}
+
+// surplus returns the suspects, except for as many of the last ones as a run without faults and operations may have.
+func (e *experiment) surplus() []change {
+	all := filter(e.suspects, isUnattributed)
+	return all[:min(len(all), max(0, len(all)-changesPerEvent*len(e.hosts)-min(e.tolerated, len(all))))]
+}
+
+// isSuspect reports whether the check oscillates unless its changes depend on faults or operations.
+func (e *experiment) isSuspect() bool { return len(e.surplus()) > 0 }
+
+// findOnset returns when the changes of a suspect check began: after the longest pause that enough of them follow.
+func (e *experiment) findOnset() (onset sim.Time) {
+	previous, longest := sim.Time(0), sim.Duration(0)
+	for _, c := range e.surplus() {
+		if pause := c.at.Sub(previous); pause > longest {
+			onset, longest = c.at, pause
+		}
+		previous = c.at
 	}
 	return onset
 }
 
-// newRelapseCounts returns an empty count for each Eventually check.
-func (r *runner[M]) newRelapseCounts() (counts []relapseCount) {
-	for _, c := range r.bed.eventually {
-		tolerated := r.config.Relapses + relapsesPerEvent*len(r.bed.hosts)
-		counts = append(counts, relapseCount{name: c.name, tolerated: tolerated})
+// violation describes the oscillation up to a change that exceeds the limit. text is one of the errors of that change.
+func (e *experiment) violation(c change, text string) *violation {
+	all, what := &e.series[e.check], "the check passed and failed again"
+	if all.isStable {
+		what = "it changed"
 	}
-	return counts
+	count := 1 + slices.IndexFunc(all.changes, func(other change) bool { return other.at == c.at })
+	return &violation{
+		property: all.name, rung: evidence.Closure.String(), class: transient, message: withoutData(text, e.hosts),
+		check: e.check, oscillation: &oscillation{e.omission, e.byCount, c.event},
+		text: fmt.Sprintf("%s: oscillation: %s %d times from %s to %s; starts, faults and operations explain %d, and %s%s",
+			text, what, count, display.Time(all.changes[0].at), display.Time(c.at), changesPerEvent*c.outside,
+			e.evidence, e.omitted.remark()),
+	}
 }
 
-// countRelapse takes the result of the i-th Eventually check, and reports whether the run continues.
-func (r *runner[M]) countRelapse(i int, err error) bool {
-	c, now := &r.outcome.relapses[i], r.bed.Now()
-	held := c.held
-	c.held = err == nil
-	// A host that resumes works off its whole backlog in one instant, which counts once.
-	if err == nil || !held || now == c.last || r.pastDeadline {
-		return true
+// Earlier releases counted the relapses of every test, and gave an oscillation the class relapse. Their files keep both
+// rules. A file of that class that is saved today has the line rulesLine.
+const rulesLine = "rules 2"
+
+// withSavedClass gives an oscillation the class under which an earlier release has saved its symptom, if one has.
+func (s *subject[M]) withSavedClass(v *violation) *violation {
+	old := *v
+	old.class = relapse
+	if slices.ContainsFunc(s.counted, func(c finding.Cause) bool { return c.SameSymptom(old.cause()) }) {
+		return &old
 	}
-	c.last = now
-	if r.bed.operationEvent != r.bed.Events() {
-		c.unattributed = append(c.unattributed, now)
-	}
-	if r.hasFaultAt(now) {
-		return true
-	}
-	c.count, c.first = c.count+1, cmp.Or(c.first, now)
-	allowed, explained := r.config.Relapses, relapsesPerEvent*r.outsideEvents()
-	if c.count-explained <= allowed || c.reported != "" && c.reported == err.Error() {
-		return true
-	}
-	c.reported = err.Error()
-	v := violation{
-		property: r.bed.eventually[i].name, rung: evidence.Closure.String(), class: relapse,
-		relapseMode: max(r.relapseMode, reportAtOnce), check: i,
-	}
-	remark := fmt.Sprintf(": oscillation: the check passed and failed again %d times from %s to %s; "+
-		"starts, faults and operations explain %d, and Config.Relapses allows %d more%s",
-		c.count, display.Time(c.first), display.Time(now), explained, allowed, r.bed.omitted.remark())
-	if r.relapseMode != reportAtEnd {
-		return r.violate(v, err, remark)
-	}
-	r.oscillations = append(r.oscillations, func() bool { return r.violate(v, err, remark) })
-	return true
+	return v
 }
 
-// outsideEvents returns the number of hosts, and of the faults and operations so far.
-func (r *runner[M]) outsideEvents() int {
-	faults := 0
-	for i := range r.plan.Steps {
-		if _, isFault := classOf(&r.plan.Steps[i]); isFault && r.plan.Steps[i].At <= r.bed.Now() {
-			faults++
-		}
+// adoptRules reports whether a saved file is replayed with a plain count of relapses, and remembers its cause if so.
+func (s *subject[M]) adoptRules(cause finding.Cause, body string) (byCount bool) {
+	byCount = cause.Class == relapse && !hasLine(body, rulesLine)
+	if byCount {
+		s.counted = append(s.counted, cause)
 	}
-	return len(r.bed.hosts) + faults + r.bed.operationCount()
-}
-
-// operationCount returns the number of operations so far. One of them may show in all three counts.
-func (b *Bed[M]) operationCount() int { return max(b.operations, b.commands, b.callCount()) }
-
-// callCount returns the number of calls in all histories.
-func (b *Bed[M]) callCount() (calls int) {
-	for _, h := range b.histories {
-		calls += len(h.calls)
-	}
-	return calls
-}
-
-// hasFaultAt reports whether a fault is in force at a time, or messages that it has delayed are still under way.
-func (r *runner[M]) hasFaultAt(now sim.Time) bool {
-	return slices.ContainsFunc(r.plan.Steps, func(d directive) bool {
-		_, isFault := classOf(&d)
-		isInstant := isLoss(&d) || isCrashPoint(&d) || d.Verb == "break" || d.Verb == "half-open"
-		if !isFault || isInstant || now < d.At {
-			return false
-		}
-		end := d.At.Add(d.For)
-		if d.For == 0 {
-			end = r.faultsEnd
-		}
-		if d.Verb == "slow" {
-			end = end.Add(d.Span)
-		}
-		return now <= end
-	})
-}
-
-// countEarlyRelapses evaluates the Eventually checks before the faults have ended, and reports whether the run
-// continues.
-func (r *runner[M]) countEarlyRelapses() bool {
-	for i, c := range r.bed.eventually {
-		if ok, err := c.try(); ok && !r.countRelapse(i, err) {
-			return false
-		}
-	}
-	return true
-}
-
-// try evaluates a check at a time for which it need not be prepared. ok is false if it panics.
-func (c check) try() (ok bool, err error) {
-	defer func() { _ = recover() }()
-	return true, c.holds()
-}
-
-// runBetweenFaults looks for the oscillations that happen before the last fault or operation of p.
-func (s *subject[M]) runBetweenFaults(p *Plan) *outcome {
-	return s.runOnce(p, runOptions[M]{
-		relapseMode: countFromStart, skipsSettle: true, until: func(b *Bed[M]) bool { return len(b.eventually) == 0 },
-	})
-}
-
-// addOscillations adds those of a run of runBetweenFaults to o, unless it has their symptoms already.
-func (o *outcome) addOscillations(early *outcome) {
-	for _, v := range early.violations {
-		if v.relapseMode == countFromStart && !slices.ContainsFunc(o.violations, v.sameSymptom) {
-			o.violations = append(o.violations, v)
-		}
-	}
+	return byCount
 }

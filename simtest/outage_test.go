@@ -92,3 +92,19 @@ func TestCrashFallsBetweenASendAndASave(t *testing.T) {
 		expectFinding(t, plan, replay(t, c, plan, voter(true)), want)
 	}
 }
+
+func TestOneLinkLagsForMinutesUnlessTheTestLimitsItsFaults(t *testing.T) {
+	build := func(b *simtest.Bed[word]) {
+		heard, restartedMeanwhile := sim.Time(0), false
+		replica := b.AddProcess("replica", func(p *simtest.Process[word]) {
+			p.Receive = func(sim.NodeID, word) { heard, restartedMeanwhile = b.Now(), false }
+		})
+		host(b, "leader", every(sim.Second, func(_ sim.Time, out *sim.Outbox[word]) { out.Datagram(replica, "row") }))
+		b.AddProcess("reader", func(*simtest.Process[word]) { restartedMeanwhile = b.Now() > 0 })
+		b.Always("fresh", func() error { return when(new(restartedMeanwhile && b.Now().Sub(heard) > 2*sim.Minute))() })
+	}
+	expectFinding(t, "defaults", fmt.Sprint(simtest.Run(simtest.Config{Seeds: 10}, build).Finding), "crash reader")
+	if f := simtest.Run(simtest.Config{Seeds: 10, Longest: 30 * sim.Second}, build).Finding; f != nil {
+		t.Error(f)
+	}
+}

@@ -112,6 +112,14 @@ func parsePlanText(text string, findOp opLookup, nouns harness.Nouns) (*Plan, er
 	return p, nil
 }
 
+// hasLine reports whether the text of a plan has a line with the given words.
+func hasLine(text, want string) bool {
+	return slices.ContainsFunc(strings.Split(text, "\n"), func(line string) bool {
+		line, _, _ = strings.Cut(line, "#")
+		return strings.Join(strings.Fields(line), " ") == want
+	})
+}
+
 // parseLine parses the words of one non-empty line into p: a seed, jitter or shuffle setting, or a timed
 // directive.
 func (p *Plan) parseLine(words []string, findOp opLookup, nouns harness.Nouns) (err error) {
@@ -122,6 +130,8 @@ func (p *Plan) parseLine(words []string, findOp opLookup, nouns harness.Nouns) (
 	case words[0] == "jitter" && len(words) == 2:
 		p.Jitter, err = sim.ParseDuration(words[1])
 		return err
+	case strings.Join(words, " ") == rulesLine: // See adoptRules.
+		return nil
 	case words[0] == "shuffle" && len(words) == 1:
 		p.Shuffle = true
 		return nil

@@ -8,23 +8,31 @@ import "gyre/sim"
 type Process[M sim.Canonical] struct {
 	// Receive is called for each datagram, and with from 0 for each Bed.Command. If it is nil, they are dropped.
 	Receive func(from sim.NodeID, m M)
+	// Serve is called for each Request of another process. It may call reply at once, in a later callback, or never.
+	Serve func(from sim.NodeID, m M, reply func(M))
 
-	out     *sim.Outbox[M] // nil between steps
-	now     sim.Time
-	log     []M
-	tickers []ticker
+	bed        *Bed[M]
+	out        *sim.Outbox[M] // nil between steps
+	now        sim.Time
+	log        []M
+	timers     []*processTimer // by ID; nil if the ID is free
+	freeTimers []sim.TimerID
+	pending    map[sim.OpID]func(M) // by the tag of the reply
 }
 
-type ticker struct {
-	period sim.Duration
-	tick   func()
+type processTimer struct {
+	name   timerName
+	period sim.Duration // 0 if it fires once
+	fire   func()
 }
 
 // AddProcess adds a host like AddHost. It calls start with a fresh Process each time the host starts.
 func (b *Bed[M]) AddProcess(name string, start func(p *Process[M])) sim.NodeID {
 	return b.AddHost(name, nil, func(uint32) sim.Node[M] {
 		// The process starts here and not in its first step, so that checks always find what start has built.
-		n := &processNode[M]{process: Process[M]{out: sim.NewOutbox[M](nil), now: b.Now()}}
+		n := &processNode[M]{process: Process[M]{
+			bed: b, out: sim.NewOutbox[M](nil), now: b.Now(), pending: map[sim.OpID]func(M){},
+		}}
 		disk := b.Disk(b.hostNames().Hosts([]string{name})[0])
 		for _, slot := range disk.Slots(0) {
 			record, _ := disk.Get(0, slot)
@@ -42,14 +50,85 @@ func (p *Process[M]) Now() sim.Time { return p.now }
 // Every calls tick periodically until the process crashes.
 func (p *Process[M]) Every(period sim.Duration, tick func()) {
 	sim.Assert(period > 0, "Process.Every: the period must be positive, not %s", period)
-	p.outbox().Arm(sim.TimerID(len(p.tickers)), period)
-	p.tickers = append(p.tickers, ticker{period, tick})
+	p.arm(period, &processTimer{nameOfCallback(tick), period, tick})
+}
+
+// After calls f once after a delay, unless the process has crashed or called stop by then.
+func (p *Process[M]) After(delay sim.Duration, f func()) (stop func()) {
+	return p.arm(delay, &processTimer{name: nameOfCallback(f), fire: f})
+}
+
+func (p *Process[M]) arm(delay sim.Duration, t *processTimer) (stop func()) {
+	if len(p.freeTimers) == 0 {
+		p.freeTimers, p.timers = append(p.freeTimers, sim.TimerID(len(p.timers))), append(p.timers, nil)
+	}
+	id := p.freeTimers[0]
+	p.freeTimers, p.timers[id] = p.freeTimers[1:], t
+	p.outbox().Arm(id, delay)
+	p.bed.recordTimer(t.name, false)
+	return func() {
+		if p.timers[id] == t {
+			p.outbox().Disarm(id)
+			p.release(id)
+		}
+	}
+}
+
+func (p *Process[M]) release(id sim.TimerID) {
+	p.timers[id], p.freeTimers = nil, append(p.freeTimers, id)
+}
+
+func (p *Process[M]) expire(id sim.TimerID) {
+	t := p.timers[id]
+	p.bed.recordTimer(t.name, true)
+	if t.period == 0 {
+		p.release(id)
+	}
+	t.fire()
+	if t.period > 0 {
+		p.out.Arm(id, t.period)
+	}
+}
+
+// Request sends m to the Serve function of another process. Unless this process crashes, it calls done once: with the
+// reply, or with ok false after the timeout. Both messages are datagrams, and nothing is repeated. A request that has
+// timed out may still take effect, but its reply is dropped.
+func (p *Process[M]) Request(to sim.NodeID, m M, timeout sim.Duration, done func(reply M, ok bool)) {
+	sim.Assert(timeout > 0, "Process.Request: the timeout must be positive, not %s", timeout)
+	// A request has an even tag, which is unique in the run, and its reply has the next one.
+	p.bed.requests++
+	tag := sim.OpID(2 * p.bed.requests)
+	p.sendTagged(to, m, tag)
+	stop := p.arm(timeout, &processTimer{name: nameOfCallback(done), fire: func() {
+		var none M
+		delete(p.pending, tag+1)
+		done(none, false)
+	}})
+	p.pending[tag+1] = func(reply M) {
+		stop()
+		delete(p.pending, tag+1)
+		done(reply, true)
+	}
+}
+
+func (p *Process[M]) sendTagged(to sim.NodeID, m M, tag sim.OpID) {
+	p.outbox().Put(sim.Effect[M]{Kind: sim.Datagram, Peer: to, Msg: m, Op: tag})
+}
+
+func (p *Process[M]) receiveTagged(from sim.NodeID, m M, tag sim.OpID) {
+	if tag%2 == 0 {
+		sim.Assert(p.Serve != nil, "a process that gets a Request must set Process.Serve")
+		p.Serve(from, m, func(reply M) { p.sendTagged(from, reply, tag+1) })
+	} else if done := p.pending[tag]; done != nil {
+		done(m)
+	}
 }
 
 // Datagram sends a message, which may be lost or overtaken. Hosts are numbered from 1, in the order of their addition.
 func (p *Process[M]) Datagram(to sim.NodeID, m M) { p.outbox().Datagram(to, m) }
 
-// Append writes a record to the host's disk. A crash can fall between any two calls of Append and Datagram.
+// Append writes a record to the host's disk. If the host crashes just before the write, Append does not return, and
+// the callback ends there. Only the start function always runs to its end, so that checks find what it builds.
 func (p *Process[M]) Append(record M) {
 	p.outbox().Save(0, uint64(len(p.log)), record)
 	p.log = append(p.log, record)
@@ -79,9 +158,9 @@ func (n *processNode[M]) Step(now sim.Time, in *sim.Input[M], out *sim.Outbox[M]
 	n.startEffects = nil
 	switch {
 	case in.Kind == sim.Expire:
-		t := p.tickers[in.Timer]
-		t.tick()
-		out.Arm(in.Timer, t.period)
+		p.expire(in.Timer)
+	case in.Kind == sim.Deliver && in.Op != 0:
+		p.receiveTagged(in.From, in.Msg, in.Op)
 	case (in.Kind == sim.Deliver || in.Kind == sim.Command) && p.Receive != nil:
 		p.Receive(in.From, in.Msg)
 	}

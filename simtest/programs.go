@@ -26,9 +26,10 @@ import (
 // binary for simulation, and prints what the second reports. That one, in a sandbox, runs the campaign. The
 // third is the test as a host of the simulated cluster, once per plan; only it calls body.
 const (
-	roleVariable  = "GYRE_TEST"
-	roleHost      = "host"      // any value but these two is the directory that the first process has filled
-	roleInventory = "inventory" // a host that only lists the operations and checks of the test
+	roleVariable     = "GYRE_TEST"
+	roleHost         = "host"      // any value but these two is the directory that the first process has filled
+	roleCountingHost = "count"     // like roleHost, in the replay of a saved oscillation
+	roleInventory    = "inventory" // a host that only lists the operations and checks of the test
 )
 
 // scenarioName names the scenario of a test in errors.
@@ -68,17 +69,19 @@ func TestPrograms(t testing.TB, c Config, hosts string, body func(*Cluster)) {
 	c.Seeds = cmp.Or(c.Seeds, 10)
 	c.Settle = cmp.Or(c.Settle, 30*sim.Second)
 	c.Budget = cmp.Or(c.Budget, 50)
-	c.Relapses = cmp.Or(c.Relapses, defaultRelapsesOfPrograms)
 	if err := intest.ApplySeeds(&c.First, &c.Seeds); err != nil {
 		t.Fatal(err)
 	}
 	// Leave Faults nil if it is: for programs, that enables more kinds of faults than the default of Test has.
-	faults := c.Faults
+	faults, relapses := c.Faults, c.Relapses
 	c = c.withDefaults()
-	c.Faults = faults
+	c.Faults, c.Relapses = faults, relapses
 
 	// The test function runs in several processes, each of which learns its role from the environment.
 	switch role := os.Getenv(roleVariable); role {
+	case roleCountingHost:
+		c.Relapses = cmp.Or(c.Relapses, defaultRelapsesOfPrograms)
+		fallthrough
 	case roleHost: // a simulated host, which the search starts for each plan
 		cluster := &Cluster{}
 		body(cluster)

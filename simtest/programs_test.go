@@ -145,20 +145,34 @@ func TestBodyCanInjectFaultsItself(t *testing.T) {
 	}
 }
 
-func TestOscillationOfProgramsFailsAlthoughItEnds(t *testing.T) {
+func TestRelapsesOfProgramsFailOnlyWithACountOrASavedFinding(t *testing.T) {
 	needsSimulation(t)
-	l := &listener{TB: t}
-	c := simtest.Config{Dir: t.TempDir(), Seeds: 1, Faults: []string{}, Settle: 20 * sim.Second, Budget: 1}
-	simtest.TestPrograms(l, c, server, func(k *simtest.Cluster) {
-		calls, missing := 0, false
-		k.Eventually("registered", func() error {
-			calls++
-			missing = calls <= 16 && calls%2 == 0
-			return when(&missing)()
+	const oscillation = "oscillation: the check passed and failed again 8 times"
+	dir := t.TempDir()
+	for i, c := range []struct {
+		relapses int
+		want     string
+	}{{0, "may be a workload"}, {5, oscillation}, {0, oscillation}} {
+		t.Run(fmt.Sprint(i), func(t *testing.T) {
+			// Each subtest inherits the files of the one before, if that has saved any.
+			files := filepath.Join(dir, t.Name())
+			_ = os.Rename(strings.TrimSuffix(files, fmt.Sprint(i))+fmt.Sprint(i-1), files)
+			l := &testRun{TB: t, name: t.Name()}
+			config := simtest.Config{Dir: dir, Seeds: 1, Faults: []string{}, Settle: 20 * sim.Second, Budget: 1, Relapses: c.relapses}
+			simtest.TestPrograms(l, config, server, func(k *simtest.Cluster) {
+				calls := 0
+				k.Eventually("registered", func() error {
+					calls++
+					return when(new(calls <= 16 && calls%2 == 0))()
+				})
+			})
+			if os.Getenv("GYRE_TEST") == "" && !strings.Contains(l.output, c.want) {
+				t.Errorf("want %s, have %s", c.want, l.output)
+			}
+			for _, cleanup := range l.cleanups {
+				cleanup()
+			}
 		})
-	})
-	if want := "oscillation: the check passed and failed again 8 times"; os.Getenv("GYRE_TEST") == "" && !strings.Contains(l.text, want) {
-		t.Errorf("want %s, have %s", want, l.text)
 	}
 }
 

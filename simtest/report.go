@@ -25,12 +25,14 @@ type Report struct {
 	Finding *Finding       // the first one; nil if there is none
 
 	outages                     int // runs of the second plan of a seed
+	lagging                     int // runs with a lagging link
+	gaps                        gaps
 	histories, checkedHistories int
 	canonGap                    string // see subject.canonGap
 }
 
 // String formats the report in two lines: totals, and how often each fault and operation was injected. The second
-// line reveals kinds that were never exercised. A third says so if a Canon has turned out to omit state.
+// line reveals kinds that were never exercised. Further lines say what else the search has left untested or undecided.
 func (r *Report) String() string {
 	var drawn []string
 	for _, verb := range slices.Sorted(maps.Keys(r.Drawn)) {
@@ -39,6 +41,9 @@ func (r *Report) String() string {
 	further, note := "", ""
 	if r.outages > 0 {
 		further = fmt.Sprintf(", %d rerun with outages", r.outages)
+	}
+	if r.lagging > 0 {
+		further += fmt.Sprintf(", %d rerun with a lagging link", r.lagging)
 	}
 	if r.Lossy > 0 {
 		further += fmt.Sprintf(", %d rerun with lost datagrams", r.Lossy)
@@ -49,6 +54,9 @@ func (r *Report) String() string {
 	if r.canonGap != "" {
 		note = "\n" + r.canonGap
 	}
+	for _, line := range r.gaps.notes(r.Drawn) {
+		note += "\nnote: " + line
+	}
 	return fmt.Sprintf("%s, %d events in %s of virtual time, %d converged, %d run twice%s\ninjected: %s%s",
 		cli.Plural(r.Seeds, "seed"), r.Events, display.Time(r.Virtual), r.Resting, r.Twice, further,
 		strings.Join(drawn, ", "), note)
@@ -56,7 +64,7 @@ func (r *Report) String() string {
 
 // Finding is a plan that makes a check fail.
 type Finding struct {
-	Property string // name of the check, or Panic, Determinism, Stuck, Limit
+	Property string // name of the check, or Panic, Determinism, Stuck, Limit, Aliasing
 	// kind of evidence: witness, lasso, closure, deadline; empty if the property is not a check
 	Rung   string
 	Text   string // error of the check
@@ -71,7 +79,9 @@ type Finding struct {
 	Stack  string   // only of a panic
 	Repeat string   // a command that reproduces it, for String to print; Run and Replay leave it empty
 
-	explanation *explain.Explanation // nil unless the failure shows in a step
+	explanation *explain.Explanation // the causes of the step in which the failure shows or begins
+	cycle       string               // of a check that keeps changing
+	beginning   []string             // the trace around the beginning of a failure of liveness
 	lacksRerun  bool                 // a stuck step has prevented the run that At and Event come from
 }
 
@@ -98,8 +108,12 @@ func (f *Finding) format(plan string, steps int) string {
 		b.WriteByte('\n')
 	}
 	b.WriteString("\n" + indent(display.Scenario(plan)))
+	b.WriteString(f.cycle)
 	if f.explanation != nil {
 		b.WriteString("\n" + f.explanation.Text("", cli.PageWidth))
+	}
+	if len(f.beginning) > 0 {
+		fmt.Fprintf(&b, "\nWhere it began:\n%s\n\nThe end of the run:", strings.Join(f.beginning, "\n"))
 	}
 	if len(f.Trace) > 0 {
 		fmt.Fprintf(&b, "\n# %s\n%s\n", trace.Legend, strings.Join(f.Trace, "\n"))

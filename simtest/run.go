@@ -24,12 +24,12 @@ type violation struct {
 	// With the property, these are the symptom: what two violations have in common if they may be the same bug.
 	message  string // of a check or a panic, without its data
 	function string // the one that panicked
-	class    string // relapse, or empty
+	class    string // relapse, transient, or empty
 	anyClass bool   // in a violation that is looked for: the class does not matter
 
-	relapseMode relapseMode // of an oscillation: the mode of a run that ends with it
-	check       int         // of an oscillation: the index of its Eventually
-	revealedIn  uint64      // of a history: the event in which the contradicting operation returned
+	check       int          // of an Eventually or a Stable check: the index of its series
+	oscillation *oscillation // nil unless an experiment has shown it
+	revealedIn  uint64       // of a history: the event in which the contradicting operation returned
 }
 
 func (v *violation) sameSymptom(w *violation) bool {
@@ -51,6 +51,7 @@ const (
 	Determinism = "determinism" // two runs of one plan differ
 	Stuck       = "stuck"       // a step did not end within Config.Patience
 	Limit       = "limit"       // the run had more events than Config.Events, or exceeded a limit of the simulator
+	Aliasing    = "aliasing"    // a map or a slice was changed after it had been sent or saved
 )
 
 // Incomplete was the property of a Canon method that omits state.
@@ -70,10 +71,16 @@ type outcome struct {
 	at        sim.Time
 	converged bool // nothing can change any more
 	looped    bool // the state recurred
+	shortened bool // steady traffic has used up Config.Events after the faults, and no check had a deadline
 
 	livelocks  []livelock
 	liveness   []livenessState // per Eventually, if the faults have ended
-	relapses   []relapseCount  // per Eventually
+	series     []series        // per Eventually and Stable
+	unproven   []series        // those that change often, with no evidence of an oscillation
+	hosts      harness.Cast
+	steps      *stepLog // only of an experiment
+	omitted    omitted
+	timers     map[timerName]bool // whether each that was set has fired; only with runOptions.recordTimers
 	operations int
 	usage      *usage // only with runOptions.recordUsage
 
@@ -108,12 +115,16 @@ type runOptions[M sim.Canonical] struct {
 	watch           func(*Bed[M]) func()
 	recordDatagrams bool
 	recordUsage     bool
+	recordTimers    bool
 	// until, if not nil, is called after each event. If it returns true, the run ends without further verdicts.
-	until         func(*Bed[M]) bool
-	skipsSettle   bool // the run ends with its last fault or operation
-	ignoresCycles bool
-	relapseMode   relapseMode
-	omission      omission // only with the mode withOmission
+	until          func(*Bed[M]) bool
+	skipsSettle    bool // the run ends with its last fault or operation
+	ignoresCycles  bool
+	checksEarly    bool // Eventually checks are also evaluated before the faults have ended
+	checksAliasing bool
+	omission       *omission // makes the run an experiment, which ends at the deadline
+	// onChange, if not nil, is called when the result of an Eventually check or a Stable value has changed.
+	onChange func(check int, value string)
 }
 
 // runInline builds a world and runs a plan (a schedule of faults and operations) in the calling goroutine, turning a
@@ -127,12 +138,19 @@ func runInline[M sim.Canonical](s *subject[M], p *Plan, options runOptions[M], e
 			o.stopWith(panicViolation(v, b.hostNames()))
 		}
 		o.digest, o.events, o.at, o.operations = b.Digest(), b.Events(), b.Now(), b.operationCount()
+		o.hosts, o.steps, o.omitted, o.timers = b.hostNames(), b.steps, b.omitted, b.timers
 	}()
 	defer cryptoReader.use(&b.random)()
 	b.populate(s.config, s.build)
 	if options.recordUsage {
 		b.usage = newUsage(b.hostNames())
 		o.usage = b.usage
+	}
+	if options.recordTimers {
+		b.timers = map[timerName]bool{}
+	}
+	if options.checksAliasing {
+		b.aliases = newAliasChecker(b.hostNames())
 	}
 	if options.watch != nil {
 		stopWatching := options.watch(b)
@@ -165,6 +183,7 @@ func newBed[M sim.Canonical](c *Config, p *Plan) *Bed[M] {
 	link := c.Link
 	link.Jitter = max(link.Jitter, p.Jitter)
 	b.World = sim.New[M](sim.Config{Seed: p.Seed, Names: b, Events: c.Events, Shuffle: p.Shuffle, Link: link})
+	b.Intercept(b.onEffect)
 	return b
 }
 
@@ -191,7 +210,7 @@ type runner[M sim.Canonical] struct {
 	draws                 uint64 // random numbers so far
 	lastDraw, lastFailure uint64 // the latest events with a draw, and with a failed Eventually
 
-	oscillations []func() bool // each records a violation that waits for the end of the run
+	nearLimit sim.Time // when the run had used nine tenths of Config.Events
 }
 
 // livenessState is what a run has seen of one Eventually check since the faults ended.
@@ -218,15 +237,16 @@ func (r *runner[M]) run() {
 	for _, call := range r.bed.scheduled {
 		r.faultsEnd = max(r.faultsEnd, call.at)
 	}
-	if r.relapseMode == withOmission {
+	if r.omission != nil {
 		r.applyOmission()
+		r.bed.steps = newStepLog(len(r.bed.hosts))
 	}
 	network := newLossyNetwork(r.bed, r.plan)
 	if r.recordDatagrams {
 		network.recordUntil(sim.Time(r.config.Span))
 	}
 	r.invariantErrors = make([]string, len(r.bed.always))
-	r.outcome.relapses = r.newRelapseCounts()
+	r.outcome.series = r.bed.newSeries()
 	r.startAllHosts()
 
 	r.scheduleActions()
@@ -238,7 +258,11 @@ func (r *runner[M]) run() {
 		r.startAllHosts()
 	})
 	goesOn := r.advance(r.faultsEnd, func() bool {
-		return r.checkInvariants() && (r.relapseMode < countFromStart || r.countEarlyRelapses())
+		goesOn := r.checkInvariants()
+		if goesOn && r.checksEarly {
+			r.recordEarlyResults()
+		}
+		return goesOn
 	})
 	if r.skipsSettle {
 		return
@@ -250,18 +274,16 @@ func (r *runner[M]) run() {
 	if !r.outcome.stopped && r.bed.unchecked {
 		r.checkInvariants()
 	}
-	for _, record := range r.oscillations {
-		if r.outcome.stopped || !record() {
-			break
-		}
-	}
-	if !r.outcome.stopped && r.relapseMode != withOmission {
+	if !r.outcome.stopped && r.omission == nil {
 		r.checkHistories()
 	}
 	r.outcome.converged = (r.outcome.looped || r.bed.Pending() == 0) && len(r.outcome.violations) == 0
 
 	r.outcome.datagrams, r.outcome.lost, r.outcome.missed = network.sent, network.lost, network.missed()
-	for _, c := range slices.Concat(r.bed.always, r.bed.eventually) {
+	for _, s := range r.outcome.series {
+		r.outcome.checks = append(r.outcome.checks, s.name)
+	}
+	for _, c := range r.bed.always {
 		r.outcome.checks = append(r.outcome.checks, c.name)
 	}
 }
@@ -354,16 +376,28 @@ func (r *runner[M]) advance(to sim.Time, afterEvent func() bool) bool {
 		if !r.bed.restartInterrupted() && !afterEvent() {
 			return false
 		}
+		if r.bed.Events() == r.config.Events-r.config.Events/10 {
+			r.nearLimit = r.bed.Now()
+		}
 		r.outcome.stopped = r.outcome.stopped || r.until != nil && r.until(r.bed)
 		return !r.outcome.stopped
 	})
-	if err != nil && !r.outcome.looped {
+	r.outcome.shortened = err != nil && r.mayEndAtLimit()
+	if err != nil && !r.outcome.looped && !r.outcome.shortened {
 		r.outcome.stopWith(builtinViolation(Limit, err.Error()+": raise Config.Events, or look for a runaway loop"))
 	}
 	return on
 }
 
-// checkInvariants evaluates each Always check, records its failure, and reports whether the run continues.
+// mayEndAtLimit reports whether a run that has reached a limit owes nothing more: its faults are over, no check has a
+// deadline, and its last events have come at most ten times as fast as the average, unlike those of a runaway loop.
+func (r *runner[M]) mayEndAtLimit() bool {
+	now := r.bed.Now()
+	return r.bed.Events() >= r.config.Events && now > r.faultsEnd && len(r.outcome.series) == 0 &&
+		now.Sub(r.nearLimit) > now.Sub(0)/100
+}
+
+// checkInvariants evaluates the checks that apply during faults too, and reports whether the run continues.
 func (r *runner[M]) checkInvariants() bool {
 	defer r.events.Add(1) // This runs after every event, and the count tells the watchdog that the run is not stuck.
 	r.bed.unchecked = false
@@ -380,7 +414,12 @@ func (r *runner[M]) checkInvariants() bool {
 			return false
 		}
 	}
-	return true
+	if err := r.bed.aliases.takeError(); err != nil {
+		if !r.violate(violation{property: Aliasing, rung: evidence.Witness.String()}, err, "") {
+			return false
+		}
+	}
+	return r.evalStable()
 }
 
 // checkLiveness runs the world after the faults have ended. Every Eventually check must become true within
@@ -391,7 +430,7 @@ func (r *runner[M]) checkLiveness() {
 	r.liveness, r.failures = make([]livenessState, len(r.bed.eventually)), make([]int, len(r.bed.eventually))
 	r.outcome.liveness = r.liveness
 
-	if goesOn := r.runChecked(r.deadline); !goesOn || r.relapseMode == withOmission {
+	if goesOn := r.runChecked(r.deadline); !goesOn || r.omission != nil {
 		return
 	}
 	if goesOn := r.reportMissedDeadlines(); !goesOn {
@@ -416,7 +455,7 @@ func (r *runner[M]) reportMissedDeadlines() bool {
 // run continues.
 func (r *runner[M]) violateLiveness(i int, rung evidence.Rung) bool {
 	l := &r.liveness[i]
-	v := violation{property: r.bed.eventually[i].name, rung: rung.String()}
+	v := violation{property: r.bed.eventually[i].name, rung: rung.String(), check: i}
 	// What holds just after the faults may only not have felt them yet. A check that flaps, however, is one bug whether
 	// or not the deadline finds it failing.
 	if rung == evidence.Closure || l.heldAt > r.deadline.Add(-r.config.Settle/2) {
@@ -450,9 +489,7 @@ func (r *runner[M]) evalEventually() bool {
 		if held || l.current == nil {
 			l.heldAt = r.bed.Now()
 		}
-		if !r.countRelapse(i, l.current) {
-			return false
-		}
+		r.recordResult(i, l.current)
 		if l.current == nil {
 			continue
 		}

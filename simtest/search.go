@@ -12,46 +12,48 @@ import (
 // determinismCheckEvery is the interval, in seeds, at which a plan is run twice to check determinism.
 const determinismCheckEvery = 8
 
-// lossBatch is the number of plans with lost datagrams that wait until the plans of all their seeds have run. A
-// failure is thus found with the plan of a seed if possible, which the seed alone reproduces.
-const lossBatch = 1000
+// seedsPerBatch is the number of seeds whose plans with lost datagrams or a lagging link wait for their other plans. A
+// failure is thus found with a short and simple plan if possible.
+const seedsPerBatch = 100
 
 // A trial runs one plan of a search, and returns it with its outcome.
 type trial = func() (*Plan, *outcome)
 
 // search proposes the runs of Test and Run, which count themselves in report. Each must be made before the next is
-// asked for. Each seed has a plan of scattered faults and, if the faults allow it, one of outages. If the loss of
-// datagrams is enabled, the former is run again with a few of them lost. Those runs are collected, and made in batches.
+// asked for. Each seed has a plan of scattered faults and, if the faults allow it, one of outages and one with a
+// lagging link. If the loss of datagrams is enabled, the first is run again with a few of them lost. The last two kinds are
+// collected, and made in batches.
 func (s *subject[M]) search(report *Report) iter.Seq[trial] {
 	return func(yield func(trial) bool) {
-		var lossy []*Plan // the current batch
+		var lossy, lagging []trial // the current batch
 		for n := range s.config.Seeds {
 			var outages *Plan
 			ofSeed := func() (*Plan, *outcome) {
 				p, o, b := s.runSeed(s.config.First+sim.Seed(n), n%determinismCheckEvery == 0, report)
 				if len(o.datagrams) > 0 {
-					lossy = append(lossy, withLosses(p, o.datagrams, b.hostNames()))
+					again := withLosses(p, o.datagrams, b.hostNames())
+					lossy = append(lossy, func() (*Plan, *outcome) { return again, s.runLossy(again, report) })
 				}
 				if o.usage != nil {
 					outages = generateOutages(s.config, p, o.usage, b.ops)
+					if lag := s.generateLag(p, o, b.ops); lag != nil {
+						lagging = append(lagging, s.trialOf(lag, report, &report.lagging))
+					}
 				}
 				return p, o
 			}
-			if !yield(ofSeed) {
+			if !yield(ofSeed) || outages != nil && !yield(s.trialOf(outages, report, &report.outages)) {
 				return
 			}
-			if outages != nil && !yield(func() (*Plan, *outcome) { return outages, s.runOutages(outages, report) }) {
-				return
-			}
-			if len(lossy) < lossBatch && n < s.config.Seeds-1 {
+			if (n+1)%seedsPerBatch != 0 && n < s.config.Seeds-1 && !s.isTimed {
 				continue
 			}
-			for _, p := range lossy {
-				if !yield(func() (*Plan, *outcome) { return p, s.runLossy(p, report) }) {
+			for _, run := range slices.Concat(lossy, lagging) {
+				if !yield(run) {
 					return
 				}
 			}
-			lossy = nil
+			lossy, lagging = nil, nil
 		}
 	}
 }
@@ -75,7 +77,7 @@ func (s *subject[M]) runSeed(seed sim.Seed, checkDeterminism bool, report *Repor
 	if checkDeterminism && len(o.violations) == 0 {
 		report.Twice++
 	}
-	s.count(report, p.Steps, o)
+	s.count(report, seed, p.Steps, o)
 	return p, o, b
 }
 
@@ -86,7 +88,7 @@ func (s *subject[M]) aimFaults(p *Plan, b *Bed[M]) *outcome {
 		return nil
 	}
 	probe := s.runOnce(p, runOptions[M]{
-		recordUsage: true, skipsSettle: true, stopAt: func(*violation) bool { return false },
+		recordUsage: true, skipsSettle: true, stopAt: never,
 		until: func(b *Bed[M]) bool { return b.Events()%64 == 0 && !slices.ContainsFunc(p.Steps, b.usage.isWasted) },
 	})
 	if probe.last().is(Stuck) {
@@ -98,12 +100,14 @@ func (s *subject[M]) aimFaults(p *Plan, b *Bed[M]) *outcome {
 	return nil
 }
 
-// runOutages runs the second plan of a seed, and counts the run in report.
-func (s *subject[M]) runOutages(p *Plan, report *Report) *outcome {
-	o := s.check(p, checkOptions{})
-	report.outages++
-	s.count(report, p.Steps, o)
-	return o
+// trialOf returns the run of a further plan of a seed, which counts itself in report and in runs.
+func (s *subject[M]) trialOf(p *Plan, report *Report, runs *int) trial {
+	return func() (*Plan, *outcome) {
+		o := s.check(p, checkOptions{})
+		*runs++
+		s.count(report, p.Seed, p.Steps, o)
+		return p, o
+	}
 }
 
 // runLossy runs a plan that loses datagrams, and counts the run in report. Its other directives have been counted with
@@ -111,14 +115,18 @@ func (s *subject[M]) runOutages(p *Plan, report *Report) *outcome {
 func (s *subject[M]) runLossy(p *Plan, report *Report) *outcome {
 	o := s.check(p, checkOptions{})
 	report.Lossy++
-	s.count(report, filter(p.Steps, func(d directive) bool { return isLoss(&d) }), o)
+	s.count(report, p.Seed, filter(p.Steps, func(d directive) bool { return isLoss(&d) }), o)
 	return o
 }
 
-func newReport() *Report { return &Report{Drawn: map[string]int{}} }
+func newReport() *Report {
+	return &Report{Drawn: map[string]int{}, gaps: gaps{timers: map[timerName]bool{}, unproven: map[string]busiestRun{}}}
+}
 
 // count adds a run to the totals of r.
-func (s *subject[M]) count(r *Report, injected []directive, o *outcome) {
+func (s *subject[M]) count(r *Report, seed sim.Seed, injected []directive, o *outcome) {
+	r.gaps.faults = s.stated.Faults
+	r.gaps.add(seed, o)
 	r.Events += o.events
 	r.Virtual += o.at.Sub(0)
 	r.histories += o.histories
@@ -130,27 +138,24 @@ func (s *subject[M]) count(r *Report, injected []directive, o *outcome) {
 }
 
 type checkOptions struct {
-	twice  bool // check that a second run is identical
-	record bool // record what the further plans of the seed are generated from
+	twice   bool // check that a second run is identical
+	record  bool // record what the further plans of the seed are generated from
+	byCount bool // judge relapses by their count, as the release that has saved the plan did
 }
 
 // check runs a plan and returns its outcome. Further runs may add a violation: that a second run differs from the
-// first, or that a check oscillates between the faults or beside unrelated events.
+// first, or that a check oscillates.
 func (s *subject[M]) check(p *Plan, options checkOptions) *outcome {
-	early := s.runBetweenFaults(p)
-	if early.last().is(Stuck) {
-		return early
-	}
 	o := s.runOnce(p, runOptions[M]{
 		recordUsage: options.record, recordDatagrams: options.record && slices.Contains(s.config.Faults, loseVerb),
+		recordTimers: true, checksAliasing: options.twice || p.Seed%aliasingCheckEvery == 1,
 	})
 	switch {
 	case o.stopped:
 	case options.twice && !o.same(s.runOnce(p, runOptions[M]{})):
 		o.stopWith(builtinViolation(Determinism, s.describeDivergence(p)))
 	default:
-		o.addOscillations(early)
-		s.addHiddenOscillations(p, o, early)
+		s.addOscillations(p, o, options.byCount || s.stated.Relapses != 0)
 	}
 	return o
 }

@@ -23,19 +23,19 @@ func Test[M sim.Canonical](t testing.TB, c Config, build func(*Bed[M])) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// The first seed of a timed search only makes it new, so it has the faults of a plain go test.
-	if options.Request != nil && options.Request.For > 0 && c.Faults == nil {
-		c.Faults = c.defaultFaults()
-	}
 	if err := intest.ApplySeeds(&c.First, &c.Seeds); err != nil {
 		t.Fatal(err)
 	}
-	c = c.withDefaults()
+	s := newSubject(&c, build)
+	s.continuesAfterFailure, s.isTimed = true, options.Request != nil && options.Request.For > 0
+	s.onExit = func(p *Plan) {
+		t.Log(fmt.Sprintf("seed %s: a host, an operation or a check ended the test in this scenario:\n\n%s\nreproduce: %s",
+			p.Seed, indent(p.String()), options.SeedCommand(p.Seed)))
+	}
 	c.Budget = options.ShrinkBudget(c.Budget)
 	if *loseFlag { // -gyre.lose adds the loss of datagrams to the faults
 		c.Faults = append(slices.Clone(c.Faults), loseVerb)
 	}
-	s := &subject[M]{config: &c, build: build, continuesAfterFailure: true}
 	// A world that cannot be built is a mistake in the test, and there is no scenario worth saving.
 	if _, v := s.buildWorld(c.First); v != nil {
 		f := s.explain(&Plan{Seed: c.First}, v, 0)
@@ -51,8 +51,7 @@ func Test[M sim.Canonical](t testing.TB, c Config, build func(*Bed[M])) {
 // Run is like Test, but returns a report instead of failing a test. It ignores the flags, and neither reads nor writes
 // files. It runs the plans of each seed until a check fails or the seeds are used up.
 func Run[M sim.Canonical](c Config, build func(*Bed[M])) *Report {
-	c = c.withDefaults()
-	s := &subject[M]{config: &c, build: build}
+	s := newSubject(&c, build)
 	r := newReport()
 	for run := range s.search(r) {
 		if p, o := run(); o.last() != nil {
@@ -67,14 +66,14 @@ func Run[M sim.Canonical](c Config, build func(*Bed[M])) *Report {
 // checks hold. An error means that the text of the plan is invalid. If the text is that of a file that Test has saved,
 // and several checks fail, Replay returns the failure that the file records.
 func Replay[M sim.Canonical](c Config, plan string, build func(*Bed[M])) (*Finding, error) {
-	c = c.withDefaults()
 	record, _, _ := finding.Split(plan) // parse reports the error
-	s := &subject[M]{config: &c, build: build, continuesAfterFailure: !record.Cause.IsZero()}
+	s := newSubject(&c, build)
+	s.continuesAfterFailure = !record.Cause.IsZero()
 	p, err := s.parse(plan)
 	if err != nil {
 		return nil, err
 	}
-	o := s.check(p, checkOptions{twice: true})
+	o := s.check(p, checkOptions{twice: true, byCount: s.adoptRules(record.Cause, plan)})
 	if len(o.violations) == 0 {
 		return nil, nil
 	}
@@ -85,12 +84,24 @@ func Replay[M sim.Canonical](c Config, plan string, build func(*Bed[M])) (*Findi
 // A subject is what is tested: a configuration and a way to build its world.
 type subject[M sim.Canonical] struct {
 	config *Config
+	stated Config // without the defaults
 	build  func(*Bed[M])
 	// continuesAfterFailure makes a run continue after a check has failed, so that one failure cannot hide another.
 	continuesAfterFailure bool
 	// canonGap says how a run has shown that the fingerprints are incomplete. It is empty until one has.
 	canonGap string
 	work     uint64 // the events of all runs so far
+
+	isTimed bool            // the search may end at any seed, so no kind of plan can wait
+	counted []finding.Cause // of the saved files that count relapses; see rulesLine
+	onExit  func(*Plan)     // if not nil, is called when the user's code ends the test during a run, as t.Fatal does
+}
+
+// newSubject fills in the defaults of c, and returns the subject that has it as its configuration.
+func newSubject[M sim.Canonical](c *Config, build func(*Bed[M])) *subject[M] {
+	s := &subject[M]{config: c, stated: *c, build: build}
+	*c = c.withDefaults()
+	return s
 }
 
 // buildWorld builds the world of a seed without running it, to learn its hosts and operations. If building panics, it

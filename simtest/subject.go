@@ -41,8 +41,9 @@ type planCase struct {
 	plan *Plan
 
 	// These are set for a saved plan.
-	cause  finding.Cause
-	misfit error // why the world of its seed cannot run it
+	cause   finding.Cause
+	misfit  error // why the world of its seed cannot run it
+	byCount bool  // see checkOptions
 
 	// These are set for a failure.
 	violation *violation
@@ -72,7 +73,7 @@ func (s *planSubject[M]) Decode(file *finding.Saved) (*planCase, error) {
 	if file.Cause.IsLegacy() {
 		s.legacy = append(s.legacy, file.Cause)
 	}
-	c := &planCase{plan: p, cause: file.Cause}
+	c := &planCase{plan: p, cause: file.Cause, byCount: s.adoptRules(file.Cause, file.Body)}
 	// If the world cannot be built, the replay fails in the same way.
 	if b, v := s.buildWorld(p.Seed); v == nil {
 		_, c.misfit = readPlan(file.Body, b)
@@ -84,7 +85,7 @@ func (s *planSubject[M]) Replay(_ context.Context, saved *planCase) planResult {
 	if saved.misfit != nil {
 		return planResult{Doubt: saved.misfit.Error()}
 	}
-	o := s.check(saved.plan, checkOptions{twice: true})
+	o := s.check(saved.plan, checkOptions{twice: true, byCount: saved.byCount})
 	r := s.result(saved.plan, o, saved)
 	r.Doubt, r.Evidence = o.doubt(saved.cause), "a run goes on after other checks have failed"
 	return r
@@ -97,7 +98,7 @@ func (s *planSubject[M]) Around(_ context.Context, saved *planCase) campaign.Rou
 	rng := sim.Seed(sim.HashString(saved.cause.String())).Stream("around")
 	return campaign.Round[*planCase]{Count: variantsPerFinding, Run: func(uint64) planResult {
 		p := s.vary(saved.plan, &rng)
-		o := s.check(p, checkOptions{twice: true})
+		o := s.check(p, checkOptions{twice: true, byCount: saved.byCount})
 		r := s.result(p, o, nil)
 		if v := o.last(); v.is(Limit) || v.is(Stuck) {
 			r.Doubt = "a similar run ended early: " + v.property
@@ -146,7 +147,7 @@ func (s *planSubject[M]) resultOfSeed(p *Plan, o *outcome) planResult {
 	r := s.result(p, o, nil)
 	for _, f := range r.Failures {
 		f.Command = s.options.SeedCommand(p.Seed)
-		if slices.ContainsFunc(p.Steps, func(d directive) bool { return isLoss(&d) }) {
+		if *loseFlag {
 			f.Command += " -gyre.lose"
 		}
 		isAbout := func(saved finding.Cause) bool { return saved.IsZero() || saved.SameSymptom(f.Cause) }
@@ -297,7 +298,12 @@ func (s *planSubject[M]) Explain(_ context.Context, f *planFailure) {
 	}
 }
 
-func (s *planSubject[M]) Scenario(f *planFailure) string { return f.Case.plan.String() }
+func (s *planSubject[M]) Scenario(f *planFailure) string {
+	if v := f.Case.violation; v.class == relapse && v.oscillation == nil {
+		return rulesLine + "\n" + f.Case.plan.String()
+	}
+	return f.Case.plan.String()
+}
 
 func (s *planSubject[M]) Details(f *planFailure) string {
 	text := f.Case.finding.String()
@@ -330,7 +336,7 @@ func (s *planSubject[M]) SeedsRun() uint64 { return uint64(s.report.Seeds) }
 
 // Unfinished returns the problems that no acceptance of a finding can excuse.
 func (s *planSubject[M]) Unfinished() (problems []campaign.Problem) {
-	if s.limited > 0 && s.limited >= s.report.Seeds+s.report.outages+s.report.Lossy {
+	if s.limited > 0 && s.limited >= s.report.Seeds+s.report.outages+s.report.lagging+s.report.Lossy {
 		problems = append(problems, campaign.Problem{
 			Outcome: cli.Inconclusive, Reason: "every run reached a limit",
 			Remedy: "Raise Config.Events, or look for a runaway loop.",
@@ -364,7 +370,7 @@ func (o *outcome) doubt(cause finding.Cause) string {
 	if slices.ContainsFunc(o.violations, func(v *violation) bool { return cause.IsKind(v.cause().Kind) }) {
 		return "the same check fails in another way"
 	}
-	builtin := []string{Panic, Determinism, Incomplete, Stuck, Limit}
+	builtin := []string{Panic, Determinism, Incomplete, Stuck, Limit, Aliasing}
 	if !cause.IsZero() && !slices.ContainsFunc(slices.Concat(o.checks, builtin), cause.IsKind) {
 		return "the test no longer has the check that failed"
 	}

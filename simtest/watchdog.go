@@ -32,6 +32,9 @@ func (s *subject[M]) runWatched(p *Plan, options runOptions[M]) *outcome {
 		select {
 		case o := <-done:
 			if o == nil { // the goroutine ended early, as t.Fatal makes it do
+				if s.onExit != nil {
+					s.onExit(p)
+				}
 				runtime.Goexit()
 			}
 			s.work += o.events

@@ -214,6 +214,7 @@ func (j *Judge) recordState(h *Host, state string) {
 //
 //	fault crash n1 for=4s       inject this fault now
 //	violated "NAME" RUNG: TEXT  end the run with a violation
+//	caveat "TEXT"               add a note to the verdict
 //	op NAME N                   the test accepts the input lines "NAME 0" to "NAME N-1"
 //
 // When the timeline is over and all faults have ended, it reads the line "settle SPAN", the time it has left.
@@ -236,6 +237,10 @@ func (j *Judge) handleTestLine(h *Host, line string) {
 		j.injectTestFault(h, line, rest)
 	case verb == "violated":
 		j.recordTestViolation(h, rest)
+	case verb == "caveat":
+		if text, err := strconv.Unquote(rest); err == nil {
+			j.AddCaveat(text)
+		}
 	case verb == "op":
 		j.declareTestOp(h, line, rest)
 	}

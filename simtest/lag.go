@@ -1,0 +1,83 @@
+package simtest
+
+import (
+	"slices"
+
+	"gyre/harness"
+	"gyre/sim"
+)
+
+// A stale read needs a replica that falls behind and still serves, which an outage of a whole host does not bring
+// about. So each seed also has a plan in which one link is slow or cut for a long time, while users go on working and
+// hosts restart and forget what they have seen.
+
+const (
+	longestLag = 3 * sim.Minute // unless the test limits its faults
+	lagEvents  = 100_000        // a busy world gets a shorter lag, with about so many events
+)
+
+// generateLag returns that plan of a seed, given its first plan and the outcome of that. It returns nil if the
+// configuration allows no such fault.
+func (s *subject[M]) generateLag(first *Plan, o *outcome, ops []op) *Plan {
+	c, rng := s.config, first.Seed.Stream("plan/lag")
+	verbs := filter([]string{"cut", "cut", "slow"}, func(verb string) bool { return slices.Contains(c.Faults, verb) })
+	links := o.usage.pairs("cut")
+	if len(verbs) == 0 || len(links) == 0 {
+		return nil
+	}
+	between := func(from, to sim.Duration) sim.Duration {
+		return max(harness.RoundDown(rng.Between(from, to)), sim.Millisecond)
+	}
+	start, longest := between(0, c.Span/2), s.longestLag(o)
+	if rng.Chance(1, 4) { // Some loops have work only at their start.
+		start = 0
+	}
+	lag := directive{At: sim.Time(start), Verb: pick(&rng, verbs), For: between(longest*2/3, longest)}
+	lag.Pairs = []harness.Pair{pick(&rng, links)}
+	lag.Pairs[0].Both = rng.Chance(1, 3)
+	if lag.Verb == "slow" { // Its last messages must arrive well before the deadline.
+		lag.Span = between(0, min(c.Longest, c.Settle)/2)
+	}
+	p := &Plan{Seed: first.Seed, Jitter: first.Jitter, Shuffle: first.Shuffle, Steps: []directive{lag}}
+	end, victims := max(start, min(c.Span, start+lag.For)), except(o.usage.hosts, c.Immune)
+	for range rng.Below(5) {
+		// The ends of the link restart seldom, since a replica may lose its old state then.
+		hosts := filter(victims, func(host string) bool {
+			if host == lag.Pairs[0].From || host == lag.Pairs[0].To {
+				return rng.Chance(1, 8)
+			}
+			return rng.Chance(3, 4)
+		})
+		if slices.Contains(c.Faults, "crash") && len(hosts) > 0 && len(p.Steps) < c.Directives {
+			p.Steps = append(p.Steps, directive{
+				At: sim.Time(between(start+(end-start)/3, end)), Verb: "crash", Nodes: hosts,
+				For: between(0, min(sim.Second, c.Longest)),
+			})
+		}
+	}
+	// Every third operation comes before the lag, so that the replica has an old state to serve.
+	for i := range 1 + rng.Below(uint64(c.Directives)) {
+		if len(ops) == 0 || len(p.Steps) >= c.Directives {
+			break
+		}
+		at, operation := between(start, end), pick(&rng, ops)
+		if i%3 == 1 {
+			at = between(0, start)
+		}
+		n := int(rng.Below(uint64(operation.below)))
+		p.Steps = append(p.Steps, directive{At: sim.Time(at), Verb: operation.name, Count: n})
+	}
+	p.sort()
+	return p
+}
+
+// longestLag returns how long a link may lag in a world that is as busy as in the outcome o. The additional time must
+// not bring a run near the limit of events.
+func (s *subject[M]) longestLag(o *outcome) sim.Duration {
+	if s.stated.Span != 0 || s.stated.Longest != 0 {
+		return s.config.Longest
+	}
+	spare := min(lagEvents, (s.config.Events-o.events)/4)
+	perEvent := o.at.Sub(0) / sim.Duration(o.events+1)
+	return max(s.config.Longest, min(longestLag, min(perEvent, longestLag)*sim.Duration(spare)))
+}

@@ -1,0 +1,113 @@
+package simtest
+
+import (
+	"fmt"
+	"maps"
+	"path/filepath"
+	"reflect"
+	"runtime"
+	"slices"
+
+	"gyre/internal/cli"
+	"gyre/sim"
+)
+
+// gaps collects what a search has not tested or not decided, so that a pass does not mislead.
+type gaps struct {
+	faults    []string              // those that the test has listed itself
+	timers    map[timerName]bool    // whether each has fired in any run
+	unproven  map[string]busiestRun // by the name of the check
+	shortened int                   // see outcome.shortened
+}
+
+// busiestRun is the run in which a check has changed most often, without evidence of an oscillation.
+type busiestRun struct {
+	changes  int
+	seed     sim.Seed
+	isStable bool
+}
+
+func (g *gaps) add(seed sim.Seed, o *outcome) {
+	for name, hasFired := range o.timers {
+		g.timers[name] = g.timers[name] || hasFired
+	}
+	for _, s := range o.unproven {
+		if len(s.changes) > g.unproven[s.name].changes {
+			g.unproven[s.name] = busiestRun{len(s.changes), seed, s.isStable}
+		}
+	}
+	if o.shortened {
+		g.shortened++
+	}
+}
+
+// notes returns a sentence for each gap. injected counts the directives by their verbs.
+func (g *gaps) notes(injected map[string]int) (lines []string) {
+	for _, name := range slices.Sorted(maps.Keys(g.unproven)) {
+		run := g.unproven[name]
+		format := "%q passed and failed again %d times with seed %s, which may be a workload or an oscillation; " +
+			"to decide that, add a Stable check or set Config.Relapses"
+		if run.isStable {
+			format = "%q changed %d times with seed %s, which may be progress or an oscillation"
+		}
+		lines = append(lines, fmt.Sprintf(format, name, run.changes, run.seed))
+	}
+	var idle []string
+	for name, hasFired := range g.timers {
+		if !hasFired {
+			idle = append(idle, name.String())
+		}
+	}
+	if len(idle) > 0 {
+		slices.Sort(idle)
+		lines = append(lines, "set, but never fired in any run: "+cli.Few(slices.Compact(idle)))
+	}
+	if unused := filter(g.faults, func(verb string) bool { return injected[verb] == 0 }); len(unused) > 0 {
+		lines = append(lines, "listed in Config.Faults, but never injected: "+cli.Few(unused)+
+			"; a fault needs a host that is not immune, or a link, connection or lane in use")
+	}
+	if g.shortened > 0 {
+		lines = append(lines, cli.Plural(g.shortened, "run")+" used up Config.Events after the last fault; "+
+			"raise it to check the invariants for longer")
+	}
+	return lines
+}
+
+// A timerName identifies a timer across runs: that of a node by its host and ID, and that of a process by its callback.
+type timerName struct {
+	host     string
+	id       sim.TimerID
+	callback uintptr
+}
+
+func nameOfCallback(f any) timerName { return timerName{callback: reflect.ValueOf(f).Pointer()} }
+
+func (n timerName) String() string {
+	f := runtime.FuncForPC(n.callback)
+	if f == nil {
+		return fmt.Sprintf("timer %d of %s", n.id, n.host)
+	}
+	if file, line := f.FileLine(n.callback); filepath.Ext(file) == ".go" {
+		return fmt.Sprintf("the timer of the callback at %s:%d", filepath.Base(file), line)
+	}
+	return "the timer of " + f.Name() // A method value has no source of its own.
+}
+
+func (b *Bed[M]) recordTimer(name timerName, hasFired bool) {
+	if b.timers != nil && !b.timers[name] {
+		b.timers[name] = hasFired
+	}
+}
+
+// recordTimers records the timers that fire or are set in a step of a node.
+func (b *Bed[M]) recordTimers(host sim.NodeID, in *sim.Input[M], effects []sim.Effect[M]) {
+	name, fires := b.hosts[host-1].name, in.Kind == sim.Expire
+	if fires {
+		b.recordTimer(timerName{host: name, id: in.Timer}, true)
+	}
+	for i := range effects {
+		if e := &effects[i]; e.Kind == sim.Arm && (!fires || e.Timer != in.Timer) {
+			b.recordTimer(timerName{host: name, id: e.Timer}, false)
+		}
+	}
+}

@@ -1,0 +1,110 @@
+package simtest
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"text/tabwriter"
+
+	"gyre/internal/cli"
+	"gyre/internal/display"
+	"gyre/internal/redact"
+	"gyre/sim"
+)
+
+// A failure of liveness is noticed long after its cause, and the last step says nothing about it. This file finds where
+// it began, and one cycle of a check that keeps changing.
+
+// A transition is a change of the result of an Eventually check, or of a Stable value.
+type transition struct {
+	at          sim.Time
+	event, step uint64
+	value       string
+}
+
+// explainLiveness adds that to the finding f, whose violation v is the end of a run with the given options.
+func (s *subject[M]) explainLiveness(f *Finding, v *violation, options runOptions[M]) {
+	var (
+		all    []transition
+		causes *causeLog[M]
+		bed    *Bed[M]
+	)
+	options.checksEarly = options.checksEarly || options.omission == nil
+	options.stopAt, options.ignoresCycles = never, true
+	options.until = func(b *Bed[M]) bool { return b.Events() >= f.Event }
+	options.watch = func(b *Bed[M]) func() {
+		bed, causes = b, logCauses(b)
+		return func() {}
+	}
+	options.onChange = func(check int, value string) {
+		if check == v.check {
+			all = append(all, transition{bed.Now(), bed.Events(), causes.last, value})
+		}
+	}
+	o := s.runOnce(f.Plan, options)
+	// A check that keeps state may behave differently when it is called this early.
+	if o.last().is(Stuck) || len(all) == 0 || v.class == "" && o.series[v.check].held {
+		return
+	}
+	began := all[len(all)-1]
+	summary := "The check has failed since " + display.Time(began.at) + ", after the last of these steps"
+	causes.last = began.step
+	if v.class != "" && len(all) > 3 || o.series[v.check].isStable {
+		began, summary = onsetOf(all), "Each of these steps causes the next, and the last completes that cycle"
+		cycle := lastCycle(all)
+		causes.last = cycle[len(cycle)-1].step
+		f.cycle = fmt.Sprintf("\nThe changes began at %s. One cycle, with the step that makes each change:\n%s",
+			display.Time(began.at), causes.describe(cycle))
+	}
+	f.explanation = causes.explanation()
+	if f.explanation != nil {
+		f.explanation.Summary = summary
+	}
+	// What keeps a check from recovering often comes a little after its first failure.
+	if end := began.event + uint64(s.config.Tail/2); end < f.Event {
+		var lines *tail
+		lines, options.watch = traceTail[M](2 * s.config.Tail)
+		options.onChange, options.until = nil, func(b *Bed[M]) bool { return b.Events() >= end }
+		s.runOnce(f.Plan, options)
+		f.beginning = lines.last()
+	}
+}
+
+// onsetOf returns the first of the final series of transitions, in which no pause is far longer than the last cycle.
+func onsetOf(all []transition) transition {
+	cycle, i := lastCycle(all), len(all)-1
+	for period := all[i].at.Sub(cycle[0].at); i > 0 && all[i].at.Sub(all[i-1].at) <= 4*period; {
+		i--
+	}
+	return all[i]
+}
+
+// lastCycle returns the latest transitions that lead from a value back to it. If no value recurs, it returns three.
+func lastCycle(all []transition) []transition {
+	const longest = 12
+	all = all[max(0, len(all)-longest):]
+	for end, last := range slices.Backward(all) {
+		for start, first := range slices.Backward(all[:end]) {
+			if first.value == last.value {
+				return all[start : end+1]
+			}
+		}
+	}
+	return all[max(0, len(all)-3):]
+}
+
+// describe returns a row for each transition.
+func (l *causeLog[M]) describe(transitions []transition) string {
+	var text strings.Builder
+	table := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
+	for _, t := range transitions {
+		step := l.steps[t.step]
+		actor := l.name(step.Node)
+		if step.kind == sim.Deliver {
+			actor = l.name(step.from) + " > " + actor
+		}
+		fmt.Fprintf(table, "  %s\t%s\t%s\tnow %s\n", display.Time(t.at), actor, step.text, cli.Printable(t.value))
+	}
+	_ = table.Flush() // Writing to a Builder never fails.
+	return redact.Text(text.String())
+}
