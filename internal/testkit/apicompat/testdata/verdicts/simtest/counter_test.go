@@ -69,3 +69,47 @@ func TestLiveness(t *testing.T) {
 		b.Eventually("has every tick", require(func() bool { return *counted == *sent }))
 	})
 }
+
+// A sender counts up to a limit, ten times a second, and sends the first host a tick each time.
+type sender struct {
+	counter
+	limit int64
+}
+
+func (s sender) Step(_ sim.Time, in *sim.Input[tick], out *sim.Outbox[tick]) {
+	if in.Kind != sim.Deliver && *s.n < s.limit {
+		*s.n++
+		out.Datagram(1, tick{})
+		out.Arm(1, 100*sim.Millisecond)
+	}
+}
+
+type receiver struct{ counter }
+
+func (r receiver) Step(_ sim.Time, in *sim.Input[tick], _ *sim.Outbox[tick]) {
+	if in.Kind == sim.Deliver {
+		*r.n++
+	}
+}
+
+// workload tests a correct system, whose check fails for a moment after each tick.
+func workload(t *testing.T, ticks int64) {
+	simtest.Test(t, simtest.Config{Seeds: 10, Faults: []string{"pause", "slow"}}, func(b *simtest.Bed[tick]) {
+		var counted, sent int64
+		b.AddHost("receiver", nil, func(uint32) sim.Node[tick] { return receiver{counter{&counted}} })
+		b.AddHost("sender", nil, func(uint32) sim.Node[tick] { return sender{counter{&sent}, ticks} })
+		b.Eventually("has every tick", require(func() bool { return counted == sent }))
+	})
+}
+
+func TestWorkload(t *testing.T) { workload(t, 10) }
+func TestTenfold(t *testing.T)  { workload(t, 100) }
+
+// After a restart, the check flaps for twenty seconds.
+func TestOscillation(t *testing.T) {
+	simtest.Test(t, simtest.Config{Seeds: 10, Faults: []string{"crash"}}, func(b *simtest.Bed[tick]) {
+		var n int64
+		b.AddHost("sender", nil, func(life uint32) sim.Node[tick] { return sender{counter{&n}, 200 * int64(min(life-1, 1))} })
+		b.Eventually("is even", require(func() bool { return n%2 == 0 }))
+	})
+}

@@ -23,6 +23,12 @@ func TestCorrect(t *testing.T) {
 	}
 }
 
+func TestTenfold(t *testing.T) {
+	for range 10 {
+		TestCorrect(t)
+	}
+}
+
 func TestLostUpdate(t *testing.T) {
 	var mu sync.Mutex
 	n := 0
