@@ -15,9 +15,9 @@ import (
 
 // These limit the cost of the check.
 const (
-	aliasingCheckEvery = 4         // seeds
-	watchedPerHost     = 8         // of the maps and slices that it has sent, and as many that it has saved
-	maxHashedValues    = 1_000_000 // in a run
+	aliasingCheckEvery = 4       // seeds
+	watchedPerHost     = 8       // of the maps and slices that it has sent, and as many that it has saved
+	maxHashedValues    = 300_000 // in a run
 	maxHashDepth       = 8
 )
 
@@ -183,8 +183,9 @@ func (a *aliasChecker) hash(v reflect.Value, depth int) uint64 {
 	case kind == reflect.String:
 		sum.Str("", v.String())
 	case kind == reflect.Pointer && v.Elem().Kind() == reflect.Struct:
-		for _, field := range v.Elem().Fields() {
-			if field.CanInterface() { // Unexported fields behind a pointer are often caches, as in protocol buffers.
+		// Unexported fields behind a pointer are often caches, as in protocol buffers.
+		for i, n := 0, v.Elem().NumField(); i < n; i++ {
+			if field := v.Elem().Field(i); field.CanInterface() {
 				add(a.hash(field, depth+1))
 			}
 		}

@@ -21,8 +21,8 @@ type trial = func() (*Plan, *outcome)
 
 // search proposes the runs of Test and Run, which count themselves in report. Each must be made before the next is
 // asked for. Each seed has a plan of scattered faults and, if the faults allow it, one of outages and one with a
-// lagging link. If the loss of datagrams is enabled, the first is run again with a few of them lost. The last two kinds are
-// collected, and made in batches.
+// lagging link. If the loss of datagrams is enabled, the first is run again with a few of them lost. The last two
+// kinds are collected, and made in batches.
 func (s *subject[M]) search(report *Report) iter.Seq[trial] {
 	return func(yield func(trial) bool) {
 		var lossy, lagging []trial // the current batch
