@@ -24,6 +24,7 @@ type entry struct {
 	id    model.TermID
 	key   hosting.Key
 	state model.State
+	askAt sim.Time // no request is sent before
 }
 
 const (
@@ -34,9 +35,12 @@ const (
 func (o *own) Boot(map[hosting.Key]model.TermID) { o.env.Arm(askTimer, askEvery) }
 
 func (o *own) Host(key hosting.Key) {
+	if slices.ContainsFunc(o.entries, func(e entry) bool { return e.key == key && e.state != model.Deleting }) {
+		return
+	}
 	o.serial++
 	id := model.NewTermID(o.env.Self(), o.env.Life(), o.serial)
-	o.entries = append(o.entries, entry{id, key, 0})
+	o.entries = append(o.entries, entry{id: id, key: key})
 	o.change(id, model.Establishing)
 	o.ask(&o.entries[len(o.entries)-1])
 }
@@ -44,6 +48,9 @@ func (o *own) Host(key hosting.Key) {
 func (o *own) Close(key hosting.Key) {
 	for i := range o.entries {
 		if e := &o.entries[i]; e.key == key && e.state != model.Deleting {
+			if e.state == model.Establishing { // The delete must not overtake the create.
+				e.askAt = o.env.Now().Add(askEvery)
+			}
 			o.change(e.id, model.Deleting)
 			o.ask(e)
 		}
@@ -85,6 +92,9 @@ func (o *own) Expire(uint32) {
 
 // ask requests what an entry needs. It returns false if there is no controller, or its queue is full.
 func (o *own) ask(e *entry) bool {
+	if o.env.Now() < e.askAt {
+		return true
+	}
 	m := model.Msg{Req: o.env.NextReq(), Term: e.id, Service: e.key.Service, N: e.key.Index, Router: o.env.Self()}
 	switch e.state {
 	case model.Establishing, model.Established: // what is there already is confirmed

@@ -145,7 +145,7 @@ func TestBodyCanInjectFaultsItself(t *testing.T) {
 	}
 }
 
-func TestRelapsesOfProgramsFailOnlyWithACountOrASavedFinding(t *testing.T) {
+func TestRelapsesOfProgramsFailOnlyByACount(t *testing.T) {
 	needsSimulation(t)
 	const oscillation = "oscillation: the check passed and failed again 8 times"
 	dir := t.TempDir()
