@@ -32,7 +32,8 @@ type clusterSubject struct {
 	*program.Subject
 	config    *Config
 	options   *intest.Options
-	hostLines func(role string) string
+	hostLines string
+	counting  *scenario.Plan                  // the base scenario, with a test that counts relapses
 	inventory func() (*expect.Outcome, error) // a run that only lists the operations and checks of the test
 	result    *program.Result                 // once the campaign has run
 }
@@ -55,8 +56,10 @@ func searchPrograms(c *Config, hosts, dir string) ([]intest.Message, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &clusterSubject{config: c, options: options}
-	s.hostLines = func(role string) string { return hostLines(options.Test, hosts, dir, role) }
+	s := &clusterSubject{config: c, options: options, hostLines: hostLines(options.Test, hosts, dir, roleHost)}
+	if s.counting, err = baseScenario(c, options.Test, hosts, dir, roleCountingHost); err != nil {
+		return nil, err
+	}
 	// The host named "test", which runs the test function, is immune to faults.
 	s.Subject = &program.Subject{Waivers: options.WaiversFile(), AcceptFlag: "-gyre.accept REASON", Search: program.Search{
 		Base: base, First: c.First, Count: uint64(c.Seeds), Workers: runtime.NumCPU(),
@@ -85,12 +88,8 @@ func (s *clusterSubject) run(ctx context.Context) (_ *campaign.Report[*program.C
 
 // Decode completes the timeline in a file to a scenario.
 func (s *clusterSubject) Decode(file *finding.Saved) (*program.Case, error) {
-	complete, role := *file, roleHost
-	// Earlier releases counted relapses by default, and their files say so only in the message.
-	if strings.Contains(file.Cause.Symptom(), oscillationMark) {
-		role = roleCountingHost
-	}
-	complete.Body = s.hostLines(role) + file.Body + "\n" + settleLine(s.config)
+	complete := *file
+	complete.Body = s.hostLines + file.Body + "\n" + settleLine(s.config)
 	if _, err := scenario.Parse(file.Path, complete.Body); err != nil {
 		// If the file is intact and only its hosts are gone, it parses once they are declared.
 		complete.Body = declareAllNames(file.Body) + "\n" + settleLine(s.config)
@@ -98,6 +97,10 @@ func (s *clusterSubject) Decode(file *finding.Saved) (*program.Case, error) {
 	c, err := s.Subject.Decode(&complete)
 	if err != nil {
 		return nil, err
+	}
+	// Earlier releases counted relapses by default, and their files say so only in the message.
+	if strings.Contains(file.Cause.Symptom(), oscillationMark) {
+		c.Plan.Groups = s.counting.Groups
 	}
 	for _, need := range file.Cause.Needs {
 		isNeeded := func(d directive) bool { return d.Verb == need }

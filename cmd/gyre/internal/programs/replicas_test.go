@@ -48,7 +48,7 @@ func TestFollowersMayRefuseReadsUnlessTheyHaveServedThemOrAreNamed(t *testing.T)
 	const refusing, unchecked = "BUG=refuses ON=n2,n3", "; not checked: reads at http://n2,http://n3"
 	scenario(refusing, statedReplicas+"faults pause\n3s crash n2 for=1s")
 	p.gyre("run s.txt", command.ExitOK, unchecked)
-	p.gyre("fuzz s.txt --seeds 1..1", command.ExitOK, unchecked)
+	p.gyre("fuzz s.txt --seeds 1..2", command.ExitOK, unchecked)
 	scenario(refusing+" FROM=5s", "")
 	p.gyre("run s.txt --no-explain", command.ExitViolated, "violated the service recovers")
 	scenario(refusing, statedReplicas+"readers http://n1")
