@@ -29,8 +29,8 @@ func Test[M sim.Canonical](t testing.TB, c Config, build func(*Bed[M])) {
 	s := newSubject(&c, build)
 	s.continuesAfterFailure, s.isTimed = true, options.Request != nil && options.Request.For > 0
 	s.onExit = func(p *Plan) {
-		t.Log(fmt.Sprintf("seed %s: a host, an operation or a check ended the test in this scenario:\n\n%s\nreproduce: %s",
-			p.Seed, indent(p.String()), options.SeedCommand(p.Seed)))
+		t.Log("seed " + p.Seed.String() + ": a host, an operation or a check ended the test in this scenario:\n\n" +
+			indent(p.String()) + "\nreproduce: " + options.SeedCommand(p.Seed))
 	}
 	c.Budget = options.ShrinkBudget(c.Budget)
 	if *loseFlag { // -gyre.lose adds the loss of datagrams to the faults
