@@ -57,6 +57,11 @@ func (c *Checker) Finish(now sim.Time) Report {
 		report.Verdicts = append(report.Verdicts, v)
 	}
 	report.Harm = c.harm.worst(c)
+	for i := range c.view.Terms {
+		if t := &c.view.Terms[i]; t.Live && t.EntryPlace != noPlace && c.createForbidden(t.EntryPlace) {
+			report.Forbidden = append(report.Forbidden, t.ID)
+		}
+	}
 	return *report
 }
 

@@ -22,6 +22,8 @@ type Report struct {
 	IllegalLifeCycle bool `json:"-"`
 
 	Harm Harm `json:"-"`
+	// Forbidden has the terminators that routers still ask for at the end, and that the policies do not allow.
+	Forbidden []model.TermID `json:"-"`
 
 	Dark []model.ServiceID // services that somebody should host and no client can reach at the end, ascending
 

@@ -38,6 +38,9 @@ type Config struct {
 	// OneForwardQueue is set for saved runs of the first two revisions, in which all followers share one queue at the
 	// leader, and a full queue drops a write without an answer.
 	OneForwardQueue bool
+	// WithdrawnBugs is set for saved runs of the first three revisions, which have S39, S48 and S50. Without it, the
+	// fixes of those never act, and so explain no violation.
+	WithdrawnBugs bool
 
 	// Experiments suppose these, to see whether a result depends on a gap of the model.
 	LoginsEnd    bool // see ClosesExpiredLogins

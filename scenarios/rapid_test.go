@@ -105,13 +105,13 @@ func (s rapidSource) Some(most int, label string, draw func(drill.Source)) {
 // rapid's own file. The command in internal/ziti/campaign/mutants measures which mistakes it finds, and reads the first
 // line of its failure.
 func TestRapidNewestRelease(t *testing.T) {
-	plantest.Few(t, longtest.Or(30, 600))
+	plantest.Few(t, 600)
 	checkDrills(t, drill.Draw)
 }
 
 // TestRapidRepeatedDrills does the same with drills that repeat a fault.
 func TestRapidRepeatedDrills(t *testing.T) {
-	plantest.Few(t, longtest.Or(5, 300))
+	plantest.Few(t, longtest.Or(100, 300))
 	checkDrills(t, drill.DrawRepeated)
 }
 

@@ -38,13 +38,13 @@ func (c *controller) postponesReset() bool {
 	return !c.db.restoredFromOldCopy && c.applies(fixLeaderCatchesUp)
 }
 
-// keepsWaiting fixes S39, also for the reference: a change of the data model that has waited too long for a router's
-// send queue is not dropped. If it were the last one, the router would not see the gap until it renews its lease.
+// keepsWaiting reports whether a message that has waited too long for a router's send queue is kept. A change of the
+// data model has no timeout (controller/sync_strats/rtx.go), and is not dropped, except in earlier revisions (S39).
 // Nor is a notice of the fix for S03, which would only be repeated on the next connection.
 func (c *controller) keepsWaiting(m *model.Msg) bool {
 	if m.Kind == model.TermDeleted {
 		return true
 	}
 	isModel := m.Kind == model.ChangeSet || m.Kind == model.DataState
-	return isModel && (c.release == model.Reference || c.applies(fixKeepModelChanges))
+	return isModel && (!c.cfg.WithdrawnBugs || c.release == model.Reference || c.applies(fixKeepModelChanges))
 }

@@ -41,7 +41,9 @@ func (c *controller) forwardsOf(follower sim.NodeID) *forwardQueue {
 
 func (c *controller) forwardWorkers() int64 {
 	switch {
-	case c.db.ideal: // Repeated requests would keep a single worker busy for ever.
+	// Repeated requests would keep a single worker busy for ever (S50). OpenZiti has no setting for fewer than 64
+	// (controller/handler_peer_ctrl/command.go).
+	case c.db.ideal || c.profile.parallelForwards && !c.cfg.WithdrawnBugs:
 		return max(c.params.ForwardWorkers, model.DefaultParams().ForwardWorkers)
 	case c.profile.parallelForwards:
 		return c.params.ForwardWorkers
@@ -128,7 +130,7 @@ func (c *controller) serveForward() {
 	if c.now > f.expires && c.applies(fixDropExpiredForwards) {
 		return
 	}
-	if c.now.Add(c.params.ForwardTimeout/2) > f.expires && c.applies(fixShedForwards) {
+	if c.cfg.WithdrawnBugs && c.now.Add(c.params.ForwardTimeout/2) > f.expires && c.applies(fixShedForwards) {
 		return
 	}
 	q.busyWorkers++

@@ -67,19 +67,20 @@ func (e *edge) isRemoved(session model.Token) bool {
 	return slices.ContainsFunc(e.removedSessions, func(s removedSession) bool { return s.token == session })
 }
 
-// endSessionsOfRemovedIssuers is the fix for S48. OpenZiti keeps a legacy session whose controller has left the
-// cluster, although no other can create its terminators (SelectModelUpdateCtrlCh in router/state/token.go).
+// endSessionsOfRemovedIssuers ends the legacy sessions whose controller has left the cluster. In OpenZiti the other
+// controllers call such a login removed (controller/handler_edge_ctrl/heartbeat.go). Earlier revisions keep it (S48).
 func (e *edge) endSessionsOfRemovedIssuers() {
-	if e.registry != nil && e.r.has(fixLeaveRemovedIssuer) {
+	if e.registry != nil && (!e.r.cfg.WithdrawnBugs || e.r.has(fixLeaveRemovedIssuer)) {
 		e.sessionsEnded(e.registry.Sessions(e.reportRemovedIssuer))
 	}
 }
 
 // reportRemovedIssuer tells a program if the issuer of its legacy session has left the cluster, and reports whether it
-// did. It does nothing without the fix for S48.
+// did.
 func (e *edge) reportRemovedIssuer(host sim.NodeID, session model.Token) bool {
 	issuer := session.Issuer()
-	if issuer == 0 || issuer == host || !e.r.channelTo(issuer).unlisted || !e.r.applies(fixLeaveRemovedIssuer) {
+	if issuer == 0 || issuer == host || !e.r.channelTo(issuer).unlisted ||
+		e.r.cfg.WithdrawnBugs && !e.r.applies(fixLeaveRemovedIssuer) {
 		return false
 	}
 	for _, c := range e.conns {

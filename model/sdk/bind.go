@@ -286,7 +286,7 @@ func (h *Host) handleRouterMessage(in *sim.Input[model.Msg]) {
 			h.handleBindClosed(r, &b, m)
 			h.makeMoreListeners()
 		}
-	case model.SessionRemoved: // Only a router with the fix for S48 sends that.
+	case model.SessionRemoved: // Its issuer has left the cluster.
 		h.leaveIssuer()
 	case model.Heartbeat:
 		h.out.Send(r.conn, model.Msg{Kind: model.HeartbeatReply})

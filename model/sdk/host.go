@@ -41,7 +41,9 @@ const suspendThreshold = 40 * sim.Second
 // Host is one life of a process that hosts with an SDK. It implements sim.Node.
 type Host struct {
 	applies func(model.Suspect) bool // model.Config.Applies
-	on      func(model.Switch) bool  // model.Config.On
+
+	withdrawnBugs bool                    // as in model.Config
+	on            func(model.Switch) bool // model.Config.On
 
 	self            sim.NodeID
 	config          model.SDKHost
@@ -93,7 +95,7 @@ func New(cfg *model.Config, self sim.NodeID) sim.Node[model.Msg] {
 	var fixes model.Mends // in a run with ziti-gossip
 	h.config, fixes = cfg.Program(i)
 	h.switches = fixes.Switches().Union(h.config.Client.Switches())
-	h.on, h.applies = cfg.On, cfg.Applies
+	h.on, h.applies, h.withdrawnBugs = cfg.On, cfg.Applies, cfg.WithdrawnBugs
 	h.closesExpiredLogin = cfg.ClosesExpiredLogins(h.config)
 	h.api.init(cfg, i, h.config.Issuer)
 	for k, node := range h.config.Via {

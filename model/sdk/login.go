@@ -54,11 +54,11 @@ func (h *Host) logOut() {
 	}
 }
 
-// leaveIssuer handles the news that the controller of a legacy session has been removed. With the fix for S48, the
+// leaveIssuer handles the news that the controller of a legacy session has been removed. Unless it has S48, the
 // program logs in at another one. The model cannot move a legacy session, so the new one is signed.
 func (h *Host) leaveIssuer() {
 	state, issuer := &h.api, h.config.Issuer
-	if issuer == 0 || len(state.cluster) == 1 || !h.applies(fixLeaveRemovedIssuer) {
+	if issuer == 0 || len(state.cluster) == 1 || h.withdrawnBugs && !h.applies(fixLeaveRemovedIssuer) {
 		return
 	}
 	if state.conn != 0 {

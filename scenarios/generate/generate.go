@@ -28,6 +28,8 @@ type Config struct {
 	FaultFree   bool          // only writes of the operator: no process and no link fails
 	Settle      model.Release // the settle phase suits this release; 0 is every release
 	Cluster     sim.Seed      // draws the nodes and first services; 0: the seed of the scenario does
+
+	dense bool // a short timeline, and more often programs: see Dense
 }
 
 // Default limits of generated scenarios.

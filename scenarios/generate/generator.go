@@ -218,6 +218,9 @@ func (g *generator) votersAbsentAtStartOf(absence span, all []span) (gone int, f
 // records that, during the first election, there may be no leader and nothing can be written.
 func (g *generator) chooseTimeRange() {
 	g.timelineEnd = sim.Time([]sim.Duration{1, 2, 2, 3, 5, 10, 20}[g.rng.Below(7)] * sim.Minute)
+	if g.config.dense {
+		g.timelineEnd = min(g.timelineEnd, sim.Time(2*sim.Minute))
+	}
 	g.timelineStart = sim.Time(30 * sim.Second)
 	if g.rng.Chance(1, 4) {
 		g.timelineStart = 0 // faults from the start

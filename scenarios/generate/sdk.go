@@ -12,11 +12,14 @@ import (
 // addSDKs adds, to one scenario in five, processes that host a service through an OpenZiti SDK, and up to four faults
 // of those processes. It does nothing unless Config.SDKs is set.
 func (g *generator) addSDKs(rng sim.Stream) {
-	if !g.config.SDKs || !rng.Chance(1, 5) {
+	if !g.config.SDKs || !rng.Chance(1, 5) && (!g.config.dense || !rng.Chance(1, 3)) {
 		return
 	}
 	p := g.plan
 	hosts := plan.SDKs{Service: "edge", Via: g.pickRouters(&rng), Count: g.skewedSize(&rng, 1, 3, 8, 30)}
+	if g.config.dense {
+		hosts.Count = min(hosts.Count, 2)
+	}
 	if rng.Chance(1, 3) { // a service that routers host as well
 		hosts.Service = p.Services[0].Names()[0]
 	}

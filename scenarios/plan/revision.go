@@ -10,13 +10,14 @@ import (
 // A correction of the model changes runs, but a saved failure must replay as it was recorded. So a scenario can name a
 // revision of the model. Revision 1 lacks the TCP keep-alive of routers, the client fault hangs-without-controllers,
 // the limit of old C SDKs to one router, and the return of a program to a router that it has moved away from.
-// Revisions 1 and 2 have one queue for the writes that all followers forward. A scenario that names no revision means
-// the latest. A saved file that names none has the runs of the first, because that one did not write the line.
-const firstRevision, secondRevision, latestRevision = 1, 2, 3
+// Revisions 1 and 2 have one queue for the writes that all followers forward. Revisions 1 to 3 have the bugs S39, S48
+// and S50, which OpenZiti lacks. A scenario that names no revision means the latest.
+// A saved file that names none has the runs of the first, because that one did not write the line.
+const firstRevision, secondRevision, thirdRevision, latestRevision = 1, 2, 3, 4
 
 func (p *parser) readRevision(args []string) {
 	if len(args) != 1 || Serial(args[0], "") < firstRevision || Serial(args[0], "") > latestRevision {
-		p.errorf("model", "write model 3 (the default), 2 or 1; any later revision needs a newer gyre")
+		p.errorf("model", "write model 4 (the default), 3, 2 or 1; any later revision needs a newer gyre")
 		return
 	}
 	p.checkOnlyLine("model")
@@ -30,6 +31,9 @@ func (p *Plan) UsesFirstRevision() bool { return p.Revision == firstRevision }
 func (p *Plan) HasOneForwardQueue() bool {
 	return p.Revision == firstRevision || p.Revision == secondRevision
 }
+
+// HasWithdrawnBugs reports whether the scenario runs in a revision that needs model.Config.WithdrawnBugs.
+func (p *Plan) HasWithdrawnBugs() bool { return p.Revision != 0 && p.Revision <= thirdRevision }
 
 // ToSaved returns the scenario as a corpus file or a certificate has it. FromSaved is its inverse.
 func (p *Plan) ToSaved() *Plan { return p.withDefaultRevision(latestRevision, p.savedDefault()) }
@@ -58,7 +62,7 @@ func (p *Plan) savedDefault() int {
 	case p.Controllers+p.Spares > 1:
 		return secondRevision
 	default:
-		return latestRevision
+		return thirdRevision
 	}
 }
 

@@ -27,6 +27,7 @@ func buildConfig(p *plan.Plan, algorithm model.Algorithm, params model.Params, s
 		FixesRan: new(model.Suspects), Acted: new(model.Switches), Genesis: initialPolicies(p, services),
 		Hosted:     sdkHosts(p, services, algorithm.Release),
 		Standalone: p.Standalone, OneForwardQueue: p.HasOneForwardQueue(), Consulted: new(model.Switches),
+		WithdrawnBugs: p.HasWithdrawnBugs(),
 	}
 	c.SetSwitches(algorithm.Switches())
 	// If the scenario names OpenZiti versions for some nodes, the others get the algorithm's version, as a number that can

@@ -152,6 +152,9 @@ func (o *Outcome) As(a model.Algorithm, s Supposed) *Outcome {
 	return &c
 }
 
+// Params returns the parameters of the run.
+func (o *Outcome) Params() model.Params { return o.params }
+
 // Observers returns those of the run's options.
 func (o *Outcome) Observers() []sim.Observer[model.Msg] { return o.options.Observers }
 

@@ -4,8 +4,10 @@ import (
 	"slices"
 	"strings"
 
+	"gyre/internal/ziti/trial"
 	"gyre/model"
 	"gyre/scenarios/plan"
+	"gyre/scenarios/play"
 	"gyre/sim"
 )
 
@@ -16,7 +18,9 @@ type designLimit struct {
 	breaks    string // the properties that it can violate, separated by spaces
 	broad     bool   // it can violate nearly every property, so that its experiment needs a control
 	isReached func(p *plan.Plan) bool
-	lift      func(p *plan.Plan) *plan.Plan // returns a copy of the scenario that stays within the limit
+	// control, unless it is nil, has to confirm that the limit is to blame.
+	control func(e *experiment, property string) bool
+	lift    func(p *plan.Plan) *plan.Plan // returns a copy of the scenario that stays within the limit
 }
 
 var limits = []*designLimit{{
@@ -60,6 +64,7 @@ var limits = []*designLimit{{
 		missing, leftOver, staleAnswer, storm, "stays-converged no-spin never-gives-up valid-delete own-delete",
 	}, " "),
 	broad:     true,
+	control:   (*experiment).failsWithoutNewRouters,
 	isReached: func(p *plan.Plan) bool { return slices.ContainsFunc(p.Versions, isOlder) },
 	lift: func(p *plan.Plan) *plan.Plan {
 		p = p.Clone()
@@ -129,7 +134,8 @@ func (e *experiment) designLimits(property string) []string {
 			continue
 		}
 		key, ok := e.holdsWithSomeFixSet(property, trialKey{lifted: limit})
-		if ok && (!limit.broad || e.liftMatters(property, key)) {
+		if ok && (!limit.broad || e.liftMatters(property, key)) &&
+			(limit.control == nil || limit.control(e, property)) {
 			return []string{limit.Name}
 		}
 	}
@@ -140,4 +146,32 @@ func (e *experiment) designLimits(property string) []string {
 // to its fixes. These include fixes of bugs that are not documented to break the property.
 func (e *experiment) liftMatters(property string, key trialKey) bool {
 	return e.holds(property, trialKey{lifted: key.lifted}) || !e.holdsForAllSeeds(property, trialKey{fixes: key.fixes})
+}
+
+// failsWithoutNewRouters reports whether the property is still violated, with the failed seed or a near one, if the
+// routers run the older release too. Starting every node with the newest release also cures a mistake in how a new
+// router treats old controllers, which is no bug of those.
+func (e *experiment) failsWithoutNewRouters(property string) bool {
+	p := e.failed.Plan.Clone()
+	older := p.Versions[slices.IndexFunc(p.Versions, isOlder)].Release
+	names := p.Names().Nodes
+	for _, id := range p.Members([]string{plan.GroupRouters}) {
+		if !slices.ContainsFunc(p.Versions, func(v plan.Version) bool { return slices.Contains(p.Members(v.Nodes), id) }) {
+			p.Versions = append(p.Versions, plan.Version{Nodes: []string{names[id]}, Release: older})
+		}
+	}
+	for i := range p.Steps {
+		d := &p.Steps[i]
+		if nodes := p.Members(d.Nodes); d.Verb == "upgrade" && nodes != nil && !slices.ContainsFunc(nodes, p.IsController) {
+			d.Word = older
+		}
+	}
+	for n := range sim.Seed(trial.Careful.Seeds) {
+		o, err := e.trials.Run(p, play.Options{Algorithm: e.failed.Algorithm, Seed: new(e.failed.Seed + n),
+			NoDigest: true, Lean: true, Hush: true, StopAt: property})
+		if err != nil || o.Breaks(property) {
+			return err == nil
+		}
+	}
+	return false
 }

@@ -19,6 +19,8 @@ type Violation struct {
 	verdict.Bucket
 	Bug     string `json:"bug,omitempty"`     // the name of the bug to which it belongs; empty if it is unexplained
 	Symptom string `json:"symptom,omitempty"` // takes the place of the causal class, for an unexplained outage
+	// Extra is the kind of its scenario, such as dense, if a search has run that beside the scenario of a seed.
+	Extra string `json:"extra,omitempty"`
 	// Version is the version of OpenZiti that has run, if the user has named one. It is no part of the cause.
 	Version string `json:"version,omitempty"`
 }

@@ -3,6 +3,7 @@ package baseline
 import (
 	"fmt"
 
+	"gyre/internal/campaign/rate"
 	"gyre/internal/ziti/campaign/drill"
 	"gyre/internal/ziti/campaign/judge"
 	"gyre/sim"
@@ -56,4 +57,14 @@ func (m Meter) runDrills(s Scenario, before *Entry) (*Sample, error) {
 		}
 	}
 	return sample, nil
+}
+
+// FreshDrills is the group of the drills that a search draws.
+const FreshDrills = "fresh-drills"
+
+// RiseOfDrill returns the rise for a fresh drill that has failed. Every drill has to pass, so one is enough.
+func RiseOfDrill(d *drill.Drill, failure string) Rise {
+	sample := Sample{Group: Group{Scenario: FreshDrills}}
+	sample.Add(Example{d.Plan, d}, []string{failure})
+	return sample.rise(failure, rate.Count{})
 }

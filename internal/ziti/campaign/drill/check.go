@@ -30,6 +30,10 @@ func failure(name, format string, args ...any) *Failure {
 // MaxEvents ends a run in which requests storm.
 const MaxEvents = 300_000
 
+// If the first election is slow, hundreds of creates are refused meanwhile. That leaves a router with one or two requests
+// under way at a time (S38), so each later create waits for the messages of the one before it.
+const narrowingRefusals, messagesPerCreate = 200, 6
+
 // LimitNames has the names of the failures that are about a limit of a drill.
 var LimitNames = []string{
 	"recovers-in-time", "comes-to-rest", "keeps-terminators", "asks-once", "answers-calls", "obeys-operator", "reconnects",
@@ -78,6 +82,10 @@ func (d *Drill) observe(
 	})
 	if err == nil {
 		w.dropConfirmations(o.Report.Confirmations)
+		// If the operator has given up an allow, the router is right to keep asking.
+		w.work = slices.DeleteFunc(w.work, func(x work) bool {
+			return len(o.Skipped) > 0 && x.kind == model.CreateRequest && slices.Contains(o.Report.Forbidden, x.terms[0])
+		})
 	}
 	return o, w, err
 }
@@ -106,6 +114,9 @@ func (d *Drill) checkLimits(o *play.Outcome, w *watch) *Failure {
 	r, recovery := &o.Report, d.recovery
 	if w.overtaken {
 		recovery += validation
+	}
+	if w.refusedAtStart >= narrowingRefusals {
+		recovery += sim.Duration(w.createdSince(r.Quiet)) * messagesPerCreate * o.Params().Latency
 	}
 	took := r.Recovered.Sub(r.Quiet)
 	failedCall := slices.IndexFunc(w.calls, func(c call) bool {

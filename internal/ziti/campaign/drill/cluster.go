@@ -2,6 +2,7 @@ package drill
 
 import (
 	"fmt"
+	"strings"
 
 	"gyre/sim"
 )
@@ -81,7 +82,20 @@ func (c *cluster) header() (lines []string) {
 		add("sdk app via routers x=%d client=%s%s", c.programs, c.client, options)
 	}
 	if c.has&oldRelease != 0 {
-		add("version controllers,routers ziti-1.8.0")
+		add("version %s,routers ziti-1.8.0", c.members())
 	}
 	return lines
+}
+
+// members names the controllers without the spare. A spare of the old release would miss the upgrade, and keep the
+// cluster read-only once it has joined.
+func (c *cluster) members() string {
+	if c.has&spare == 0 {
+		return "controllers"
+	}
+	var names []string
+	for n := range c.controllers {
+		names = append(names, fmt.Sprint("ctl", n+1))
+	}
+	return strings.Join(names, ",")
 }

@@ -10,10 +10,11 @@
 // to hold, none may stay undecided, and the run must keep these limits:
 //
 //   - recovers-in-time: the terminators are right within the time that the last moves allow, which is five seconds
-//     for a plain change in a small cluster. A delete that overtakes its create adds the time of one validation.
+//     for a plain change in a small cluster. A delete that overtakes its create adds the time of one validation,
+//     and a slow first election that of making the creates one by one.
 //   - comes-to-rest: requests, validations and reconnects then end.
 //   - keeps-terminators: no more terminators are deleted than the moves account for.
-//   - asks-once: no request is repeated if nothing has failed.
+//   - asks-once: no request is repeated if nothing has failed, except a remove that the periodic scan finds under way.
 //   - answers-calls, obeys-operator: calls and writes succeed where nothing stands in their way.
 //   - reconnects: at the end each router has a channel to each controller.
 //
@@ -41,11 +42,20 @@ type Source interface {
 	Some(most int, label string, draw func(Source))
 }
 
-// FromSeed returns the drill of a seed. From FirstRepeated on, that is a repeated drill.
+// firstFresh begins the range of seeds that Fresh returns. Every eighth of them is a repeated drill.
+const firstFresh, freshRepeated sim.Seed = 1 << 62, 8
+
+// Fresh draws the seed of a drill that no baseline has recorded.
+func Fresh(rng *sim.Stream) sim.Seed { return firstFresh + sim.Seed(rng.Below(uint64(firstFresh))) }
+
+// FromSeed returns the drill of a seed. From FirstRepeated on, that is a repeated drill, unless Fresh has drawn it.
 func FromSeed(seed sim.Seed) (d *Drill) {
-	if s := (&seeded{seed.Stream("drill")}); seed < FirstRepeated {
+	switch s := (&seeded{seed.Stream("drill")}); {
+	case seed < FirstRepeated || seed >= firstFresh && seed%freshRepeated != 0:
 		d = Draw(s)
-	} else {
+	case seed >= firstFresh:
+		d = DrawRepeated(s)
+	default:
 		d = DrawRepeated(&enumerated{Source: s, number: uint64(seed - FirstRepeated), left: mainChoices})
 	}
 	d.Seed = seed

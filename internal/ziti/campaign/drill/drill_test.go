@@ -164,3 +164,32 @@ func TestOnlyADeleteThatOvertakesItsCreateMayWaitForAValidation(t *testing.T) {
 		t.Error("the drill passes with B24")
 	}
 }
+
+func TestLimitsFollowFromTheWorkThatIsOwed(t *testing.T) {
+	for seed, what := range map[sim.Seed]string{
+		109: "a slow first election", 462: "a slow first election", 1845: "two provoked bugs, one behind the other",
+		2637: "a spare that joins after an upgrade", 5685: "a spare that joins after an upgrade",
+		3985: "a scan during removes", 9383: "a scan during removes", 11869: "a scan during removes",
+	} {
+		if name := check(t, FromSeed(firstFresh+seed), "ziti-2.1.0"); name != "" {
+			t.Errorf("%s: %s", what, name)
+		}
+	}
+}
+
+func TestAScanExplainsARepeatedRemoveAndNoRepeatedCreate(t *testing.T) {
+	for _, c := range []struct {
+		second work
+		want   sim.Time
+	}{
+		{work{kind: model.RemoveRequest, followsScan: true}, 0},
+		{work{kind: model.RemoveRequest}, 5},
+		{work{kind: model.CreateRequest, followsScan: true}, 5},
+	} {
+		c.second.at, c.second.terms = 5, []model.TermID{1}
+		w := &watch{work: []work{{at: 1, kind: c.second.kind, terms: c.second.terms}, c.second}}
+		if got := w.lastRepeat(0); got != c.want {
+			t.Errorf("%+v is a repeat at %v, want %v", c.second, got, c.want)
+		}
+	}
+}

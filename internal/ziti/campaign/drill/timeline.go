@@ -100,7 +100,7 @@ func (t *timeline) limit() sim.Duration {
 	const anyChange = 5 * sim.Second
 	perTerminator := 50 * sim.Millisecond
 	if t.has&(shortQueue|smallWindow) != 0 { // Few requests are under way at a time.
-		perTerminator += 6 * t.latency
+		perTerminator += messagesPerCreate * t.latency
 	}
 	limit := anyChange + sim.Duration(t.count(ofAll))*perTerminator + t.recovery
 	if t.end+limit >= 5*sim.Minute { // The first subscriptions end.

@@ -16,6 +16,9 @@ type watch struct {
 	firstEntry map[model.TermID]loggedEntry
 	overtaken  bool // the log has the delete of a terminator just before its first create
 
+	refusedAtStart int // creates, before the cluster has stored any
+
+	booted    map[sim.NodeID]sim.Time
 	connected map[channel]bool
 	forgotten map[channel]bool // by order of the operator
 }
@@ -26,6 +29,8 @@ type work struct {
 	kind  model.Kind
 	node  sim.NodeID
 	terms []model.TermID // of a create or remove request
+	// followsScan is set if the node's periodic scan has just run. That repeats the removes that are under way.
+	followsScan bool
 }
 
 type loggedEntry struct {
@@ -43,12 +48,18 @@ type call struct {
 
 // Restart implements play.Restarter.
 func (w *watch) Restart() {
-	*w = watch{firstEntry: map[model.TermID]loggedEntry{}, connected: map[channel]bool{}, forgotten: map[channel]bool{}}
+	*w = watch{
+		firstEntry: map[model.TermID]loggedEntry{}, booted: map[sim.NodeID]sim.Time{},
+		connected: map[channel]bool{}, forgotten: map[channel]bool{},
+	}
 }
 
 func (w *watch) Event(sim.Time, sim.Outside) {}
 
 func (w *watch) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
+	if in.Kind == sim.Boot {
+		w.booted[s.Node] = s.At
+	}
 	if in.Kind != sim.Command {
 		return
 	}
@@ -80,6 +91,12 @@ func (w *watch) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 		if batch, ok := m.Body.(*model.TermList); ok {
 			done.terms = slices.Clone(batch.Terms)
 		}
+		done.followsScan = s.At.Sub(w.booted[s.Node])%sim.Minute < 2*sim.Second
+	case model.CreateReply:
+		if m.Code != model.OK && len(w.firstEntry) == 0 {
+			w.refusedAtStart++
+		}
+		return
 	case model.SDKBind:
 		w.reached[bound] = s.At
 	case model.NoteLeader:
@@ -150,11 +167,22 @@ func (w *watch) lastRepeat(from sim.Time) (at sim.Time) {
 		}
 		for _, id := range x.terms {
 			// The end of a channel removes a program's terminator once more, if its unbind has not been answered yet.
-			if asked[id] == x.kind && (x.kind == model.CreateRequest || !id.SDK()) {
+			if asked[id] == x.kind && (x.kind == model.CreateRequest || !id.SDK() && !x.followsScan) {
 				at = x.at
 			}
 			asked[id] = x.kind
 		}
 	}
 	return at
+}
+
+// createdSince counts the terminators that routers have asked to create at or after a time.
+func (w *watch) createdSince(from sim.Time) int {
+	ids := map[model.TermID]bool{}
+	for _, x := range w.work {
+		if x.at >= from && x.kind == model.CreateRequest {
+			ids[x.terms[0]] = true
+		}
+	}
+	return len(ids)
 }

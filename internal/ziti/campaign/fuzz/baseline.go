@@ -58,12 +58,12 @@ const FallenRemedy = drift.FixAdvice + " If the model was wrong about the releas
 
 const recordRemedy = "Run gyre corpus baseline --missing, and review the difference."
 
-// openBaseline prepares the comparison, if there is a baseline and the campaign runs the newest release as it is. known
+// openBaseline prepares the comparison, if the campaign runs the newest release as it is. known
 // are the files of Config.Known.
 func (s *subject) openBaseline(known []corpus.File) error {
 	c, b := s.config, s.config.Baseline
 	a, ok := c.algorithm(baseline.Newest().Name)
-	if b == nil || !ok {
+	if !ok {
 		return nil
 	}
 	w := &watch{
@@ -71,7 +71,12 @@ func (s *subject) openBaseline(known []corpus.File) error {
 		entries: map[*plan.Plan]string{}, samples: map[baseline.Group]*baseline.Sample{}, warnf: c.warnf,
 	}
 	w.cured = sync.OnceValue(func() []string { return slices.DeleteFunc(drift.Cured(play.Run), w.recoversLater) })
-	s.watch, s.result.Baseline = w, &Compared{Path: b.Path}
+	s.watch, w.maker = w, regression.Maker{Meter: w.meter}
+	if b == nil { // Only fresh drills can fail.
+		w.Baseline, w.hasRead = &baseline.Baseline{}, true
+		return nil
+	}
+	s.result.Baseline = &Compared{Path: b.Path}
 	if !b.IsFor(a.Name) {
 		w.Baseline = &baseline.Baseline{} // None of its counts is comparable.
 		w.problems = append(w.problems, campaign.Problem{
@@ -249,7 +254,7 @@ func (r *seedRecord) signs(algorithm string, g baseline.Group) (signs []string) 
 		return nil
 	}
 	for _, v := range r.Violations {
-		if v.Algorithm != algorithm {
+		if v.Algorithm != algorithm || v.Extra != "" {
 			continue
 		}
 		signs = append(signs, v.Property)
@@ -264,6 +269,10 @@ func (r *seedRecord) signs(algorithm string, g baseline.Group) (signs []string) 
 func (s *subject) observe(record *seedRecord, p *plan.Plan) {
 	w := s.watch
 	if w == nil {
+		return
+	}
+	s.observeDrills(record)
+	if s.result.Baseline == nil {
 		return
 	}
 	groups := w.groupsOf(s.config, record.Seed, p)
@@ -359,6 +368,9 @@ func (s *subject) Conclude(ctx context.Context) (result runResult) {
 		}
 		result.Failures = append(result.Failures,
 			&failure{Occurrence: rise.Occurrence(), Case: &Finding{rise: rise}, NeedsNoFile: c.Corpus == ""})
+	}
+	if c.Baseline == nil {
+		return result
 	}
 
 	isExcused := func(k *KnownFinding) bool { return k.First.Algorithm == w.Algorithm && k.First.IsDocumented() }

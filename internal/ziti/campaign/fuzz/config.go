@@ -65,6 +65,7 @@ type Config struct {
 
 	sites         []generate.Site // of Scenario, for a sweep
 	predatesBusy  bool            // the campaign resumes a journal whose portfolio lacks the strategy busy
+	extras        bool            // it was limited by time when it began: see hasExtras
 	baseScenarios []*plan.Plan    // the built-in scenarios that the strategy "stories" mutates
 	excluded      string          // name of a built-in scenario that is not used
 	build         string          // identifies the running build of Gyre
@@ -128,7 +129,7 @@ func (c *Config) validate() error {
 	if err := c.prepareStrategy(); err != nil {
 		return err
 	}
-	c.Workers = max(1, c.Workers)
+	c.Workers, c.extras = max(1, c.Workers), c.For > 0
 	return nil
 }
 

@@ -42,7 +42,7 @@ type Finding struct {
 	Count  uint64     // runs in which it occurred
 	Gone   bool       // an earlier run found it, and the model does not violate it any more
 
-	// Derived means that Seed alone does not give the scenario, which mutates those of earlier seeds.
+	// Derived means that Seed alone does not give the scenario, which mutates those of earlier seeds, or is an extra.
 	Derived bool
 
 	State   finding.State     // when it was passed to Config.Found
@@ -106,6 +106,9 @@ func (c *Config) searchCommand(seed sim.Seed) string {
 
 // Source names what shows the violation by itself: its seed if that is enough, and otherwise its file.
 func (f *Finding) Source() string {
+	if f.Extra != "" {
+		return cmp.Or(f.File, "a "+f.Extra+" scenario")
+	}
 	if f.Derived {
 		return cmp.Or(f.File, "a mutation of earlier scenarios")
 	}

@@ -59,6 +59,7 @@ type header struct {
 	Shards     int      `json:"shards"`
 	Strategy   string   `json:"strategy"`
 	Busy       bool     `json:"busy,omitempty"`     // the portfolio includes that strategy
+	Extras     bool     `json:"extras,omitempty"`   // see Config.hasExtras
 	Scenario   string   `json:"scenario,omitempty"` // its name
 	Text       string   `json:"text,omitempty"`     // of the scenario; journals before version 3 have none
 	Without    []string `json:"without,omitempty"`
@@ -84,6 +85,10 @@ type seedRecord struct {
 	Limits  []string     `json:"limits,omitempty"` // the runs that a limit of the simulator has cut short
 	// Porcupine counts the runs in which porcupine has confirmed that linearizable holds.
 	Porcupine int `json:"porcupine,omitempty"`
+	// Extras and Drills count the runs of extras.go. The other counts leave those out.
+	Extras       int           `json:"extras,omitempty"`
+	Drills       int           `json:"drills,omitempty"`
+	FailedDrills []failedDrill `json:"failed_drills,omitempty"`
 	// Violations have no bug in the journals of earlier releases.
 	Violations []attribution.Violation `json:"buckets,omitempty"`
 }
@@ -121,7 +126,7 @@ func (c *Config) header() header {
 	h := header{
 		Flags: c.Flags, Holds: c.Holds.Name, First: c.First, Shard: c.Shard, Shards: c.Shards, Strategy: c.Strategy,
 		Without: c.Generate.Without, FaultFree: c.Generate.FaultFree, Set: c.Set, Events: c.Events, Build: c.build,
-		Busy: c.hasBusySeeds(),
+		Busy: c.hasBusySeeds(), Extras: c.hasExtras(),
 	}
 	for _, a := range c.Algorithms {
 		h.Algorithms, h.Versions = append(h.Algorithms, a.Name), append(h.Versions, a.Version)
@@ -143,8 +148,8 @@ func (h header) equivalent(other header) bool {
 	}
 	h.Flags, h.Build, h.Had = nil, "", nil
 	other.Flags, other.Build, other.Had = nil, "", nil
-	h.Versions = other.Versions // Algorithms and Set say what they stand for, and older journals have only those.
-	h.Busy = other.Busy         // A resumed campaign takes its portfolio from the journal.
+	h.Versions = other.Versions                 // Algorithms and Set say what they stand for, and older journals have only those.
+	h.Busy, h.Extras = other.Busy, other.Extras // A resumed campaign takes its portfolio from the journal.
 	a, errA := json.Marshal(h)
 	b, errB := json.Marshal(other)
 	return errA == nil && errB == nil && bytes.Equal(a, b)

@@ -36,6 +36,8 @@ type Result struct {
 
 	Excused   uint64 // seeds that have violations, all of which belong to documented bugs
 	Spins     uint64 // seeds that violate no-spin, whether or not that was known
+	Extras    uint64 // dense scenarios and long faults, besides Plays
+	Drills    uint64 // fresh ones, besides Plays
 	Porcupine uint64 // runs in which porcupine has confirmed that linearizable holds
 
 	Findings []*Finding       // those that were not known, ordered by seed, once the campaign has ended
@@ -124,6 +126,8 @@ func (r *Result) addSeed(record *seedRecord, p *plan.Plan) {
 		r.Curve = append(r.Curve, total)
 	}
 	r.Seeds++
+	r.Extras += uint64(record.Extras)
+	r.Drills += uint64(record.Drills)
 	r.Plays += uint64(record.Plays)
 	r.Events += record.Events
 	r.Virtual += record.Virtual

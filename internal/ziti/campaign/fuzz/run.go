@@ -31,7 +31,7 @@ type subject struct {
 	feedback feedback
 	earlier  earlier // what a resumed campaign has done before
 
-	watch *watch // nil without a baseline
+	watch *watch // nil unless the campaign runs the newest release
 
 	own     []corpus.File          // the files in Config.Corpus; a resumed campaign takes out those that it has saved
 	entries map[string]corpus.File // the recordings that excuse violations, by path
@@ -199,7 +199,7 @@ func (s *subject) complete(report *campaign.Report[*Finding]) {
 		}
 	}
 	for _, k := range r.Known {
-		k.Derived = s.config.isDerived(k.Seed)
+		k.Derived = s.config.isDerived(k.Seed) || k.First.Extra != ""
 	}
 	r.Findings = s.casesOf(report)
 	for _, f := range r.Findings {

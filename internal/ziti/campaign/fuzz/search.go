@@ -29,7 +29,7 @@ func (s *subject) Rounds(ctx context.Context) iter.Seq[round] {
 		if s.endedEarly {
 			return
 		}
-		if s.watch != nil {
+		if s.result.Baseline != nil {
 			if !yield(s.checkRound()) {
 				return
 			}
@@ -55,6 +55,7 @@ func (s *subject) searchSeed(n uint64) runResult {
 		record.New = s.feedback.cover(runs.runs)
 		s.feedback.learn(n, &record, runs.plan)
 		violations, p := s.addFailures(r, &runs), runs.plan
+		r.Last = r.Last || s.config.StopFirst && record.FailedDrills != nil && !s.config.AgainstBase
 		r.Commit = func() error {
 			s.result.addSeed(&record, p)
 			s.result.count(record.Seed, violations)
@@ -80,7 +81,7 @@ func (s *subject) progress() {
 
 // addFailures adds the violations in the runs of a seed to r, and returns them with their causes.
 func (s *subject) addFailures(r *runResult, runs *seedResult) (all []listed) {
-	for _, run := range runs.runs {
+	for _, run := range slices.Concat(runs.runs, runs.extras) {
 		// Nondeterminism makes all results unreliable, so the first case of it ends the campaign.
 		if run.diverged != "" && s.result.Diverged == "" {
 			s.result.Diverged = fmt.Sprintf("seed %s, %s: %s", runs.seed, run.outcome.Algorithm.Name, run.diverged)
@@ -102,9 +103,12 @@ func (s *subject) addFailures(r *runResult, runs *seedResult) (all []listed) {
 			if l.isEffect {
 				continue
 			}
-			f := newFinding(l.Violation, runs.seed, runs.plan, witness)
+			f := newFinding(l.Violation, runs.seed, run.outcome.Plan, witness)
 			f.effects, f.companions = l.effects, l.companions
 			f.Derived, f.search = s.config.isDerived(f.Seed), s.config.searchCommand(f.Seed)
+			if f.Extra != "" {
+				f.Derived, f.search = true, f.search+" --for 1h"
+			}
 			failed := s.failureOf(l, f)
 			failed.NeedsNoFile = s.config.Corpus == ""
 			r.Failures = append(r.Failures, failed)

@@ -35,6 +35,10 @@ type seedResult struct {
 	seed sim.Seed
 	plan *plan.Plan
 	runs []*algorithmRun
+
+	extras       []*algorithmRun
+	drills       int
+	failedDrills []failedDrill
 }
 
 // runSeed generates the scenario of a seed and runs it with each algorithm. Workers call it concurrently.
@@ -51,7 +55,11 @@ func (c *Config) runSeed(seed sim.Seed, mutationPool pool) (seedResult, error) {
 		run.algorithm = i
 		result.runs = append(result.runs, run)
 	}
-	return result, nil
+	var err error
+	if c.hasExtras() {
+		err = c.runExtras(&result)
+	}
+	return result, err
 }
 
 // record sums up the runs of a seed for the journal, apart from their coverage.
@@ -61,6 +69,13 @@ func (r *seedResult) record() seedRecord {
 		record.addStatistics(run)
 		record.Violations = append(record.Violations, run.violations...)
 	}
+	var extra seedRecord
+	for _, run := range r.extras {
+		extra.addStatistics(run)
+		record.Violations = append(record.Violations, run.violations...)
+	}
+	record.Limits = append(record.Limits, extra.Limits...)
+	record.Extras, record.Drills, record.FailedDrills = len(r.extras), r.drills, r.failedDrills
 	return record
 }
 
@@ -129,7 +144,7 @@ func (c *Config) judgeRun(run *algorithmRun, o *play.Outcome) {
 		Rule(context.Background(), o, o.Violated()...)
 	run.outcome, run.judgeErr = j.Outcome, j.Err
 	for _, r := range j.Rulings {
-		if r.Rule.Name == judge.Shared {
+		if !r.IsReported() {
 			run.shared++
 			continue
 		}

@@ -36,7 +36,7 @@ func compareCampaign(ctx context.Context, c Config, shards []*Journal) ([]*basel
 	if err == nil {
 		err = s.openBaseline(known)
 	}
-	if err != nil || s.watch == nil {
+	if err != nil || s.result.Baseline == nil {
 		return nil, err
 	}
 	for _, j := range shards {

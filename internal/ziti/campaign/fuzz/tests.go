@@ -120,6 +120,9 @@ func (f *Finding) describe(state finding.Finding) *explanation.Failure {
 	d.Notes = []string{"Seed " + f.Seed.String() + " has found it."}
 	if f.Derived {
 		d.Notes[0] = "Its scenario mutates those of earlier seeds, so no seed alone shows it."
+		if f.Extra != "" {
+			d.Notes[0] = "It comes from a " + f.Extra + " scenario, which only a search with --for runs."
+		}
 		if f.File != "" {
 			d.Notes[0] += " It is saved in " + f.File + "."
 		}
@@ -150,6 +153,9 @@ func describeRegression(r *baseline.Regression, blame *finding.Blame) *explanati
 		rise.Before)}
 	if rise.Example.Drill != nil {
 		d.Notes = []string{"It comes from a drill, one of the short scenarios that passed in the baseline."}
+	}
+	if rise.Scenario == baseline.FreshDrills {
+		d.Notes = []string{"It comes from a drill, a short scenario with tight limits, that this search has drawn."}
 	}
 	if len(r.Effects) > 0 {
 		d.Notes[0] += " The same run also shows a rise of " + strings.Join(r.Effects, ", ") + "."

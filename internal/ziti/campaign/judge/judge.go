@@ -49,6 +49,12 @@ type Ruling struct {
 	Rule *Rule
 }
 
+// IsReported reports whether a search passes the violation on as a finding: a new one if it counts, and otherwise one
+// that is known by its bug or by a recording. Any other excuse drops it.
+func (r Ruling) IsReported() bool {
+	return r.Rule.Counts || r.IsDocumented() || r.Rule.Name == Unconfirmed
+}
+
 // String names the rule, for -v.
 func (r Ruling) String() string { return r.Property + ": " + r.reason() }
 
@@ -129,8 +135,12 @@ func (h *hearing) apply(rules []Rule, v attribution.Violation) bool {
 	if rule == nil {
 		return false
 	}
-	if rule.Name == Edit { // The bug that it resembles is not its cause.
-		v.Bucket, v.Bug, v.Symptom = h.Outcome.Explain(v.Property).Buckets[0], "", attribution.OnlyWithEdits
+	// A violation that counts must not look like a documented bug, which every campaign takes for known.
+	if rule.Name == Edit || rule.Counts && h.Use == Search && (v.IsDocumented() || v.Rung == "") {
+		v.Bucket, v.Bug = h.Outcome.Explain(v.Property).Buckets[0], ""
+	}
+	if rule.Name == Edit {
+		v.Symptom = attribution.OnlyWithEdits
 	}
 	if !slices.ContainsFunc(h.Rulings, func(r Ruling) bool { return r.Violation == v }) {
 		h.Rulings = append(h.Rulings, Ruling{v, rule})

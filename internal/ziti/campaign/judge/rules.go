@@ -112,14 +112,20 @@ func (h *hearing) isShared(v attribution.Violation) bool {
 	return h.succeeded(err) && (status == trial.Violated || status == trial.Undecided)
 }
 
+// isProvoked reruns a drill with the fixes of the bugs that can cause its failure. If that uncovers another failure, it
+// adds the fixes for that one.
 func (h *hearing) isProvoked(v attribution.Violation) bool {
-	a := h.Outcome.Algorithm
-	fixed, err := a.WithSwitches(a.Switches().Union(h.drill.Provokes(v.Property)))
-	if !h.succeeded(err) || fixed.Name == a.Name {
-		return false
+	for a, failure := h.Outcome.Algorithm, v.Property; ; {
+		fixed, err := a.WithSwitches(a.Switches().Union(h.drill.Provokes(failure)))
+		if !h.succeeded(err) || fixed.Name == a.Name {
+			return false
+		}
+		again, err := h.drill.Run(fixed, h.Trial)
+		if !h.succeeded(err) || again.Failure == nil || again.Breaks(v.Property) {
+			return err == nil && again.Failure == nil
+		}
+		a, failure = fixed, again.Failure.Name
 	}
-	again, err := h.drill.Run(fixed, h.Trial)
-	return h.succeeded(err) && again.Failure == nil
 }
 
 // A Base returns the side that runs an algorithm without the edits of a checkout.

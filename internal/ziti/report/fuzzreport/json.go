@@ -56,6 +56,8 @@ type Campaign struct {
 	Skipped     uint64            `json:"skipped"`
 	Shared      uint64            `json:"shared,omitempty"`
 	Spins       uint64            `json:"spins,omitempty"` // seeds that violate no-spin
+	Drills      uint64            `json:"fresh_drills,omitempty"`
+	Extras      uint64            `json:"extra_scenarios,omitempty"` // dense or long
 	Coverage    []int             `json:"coverage"`
 	Curve       []int             `json:"curve"`
 	New         int               `json:"new"`
@@ -103,6 +105,7 @@ func (p *Printer) Encode(r *fuzz.Result) error {
 		Coverage: r.Coverage, Curve: append([]int{}, r.Curve...), New: r.News(), Known: []findingJSON{},
 		Interrupted: r.Verdict.Interrupted, Diverged: r.Diverged, WallMS: r.Wall.Milliseconds(), Findings: r.Verdict.Findings,
 		Problems: r.Verdict.Problems, Unaccepted: r.Unaccepted, Foreign: r.Foreign, Spins: r.Spins,
+		Drills: r.Drills, Extras: r.Extras,
 		Kinds: map[string]uint64{}, Baseline: r.Baseline, Reach: r.Reach, Uncompared: p.Config.Uncompared(),
 	}
 	for _, kind := range fuzz.Kinds() {

@@ -109,7 +109,7 @@ func (p *Printer) Found(f *fuzz.Finding) {
 	}
 	origin := f.Source()
 	if f.Derived { // The line ends with the file.
-		origin = "mutated"
+		origin = cmp.Or(f.Extra, "mutated")
 	}
 	text := fmt.Sprintf("%s, %s, %s %s", display.Bucket(f.Labelled()), origin,
 		cli.Plural(len(f.Plan.Steps), "directive"), cmp.Or(f.File, "not saved"))
@@ -217,6 +217,9 @@ func (p *Printer) Summary(r *fuzz.Result) {
 		listed = slices.DeleteFunc(slices.Clone(listed), func(f finding.Finding) bool {
 			return f.State != finding.Preexisting && f.State != finding.Stale
 		})
+	}
+	if r.Drills > 0 {
+		p.printField("also", "%d fresh drills, and %d dense or long scenarios", r.Drills, r.Extras)
 	}
 	p.printUnshrunk(r)
 	if p.Config.Corpus == "" {

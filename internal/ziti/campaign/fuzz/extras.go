@@ -1,0 +1,109 @@
+package fuzz
+
+import (
+	"slices"
+	"sync"
+
+	"gyre/internal/ziti/campaign/attribution"
+	"gyre/internal/ziti/campaign/baseline"
+	"gyre/internal/ziti/campaign/drill"
+	"gyre/internal/ziti/campaign/judge"
+	"gyre/model"
+	"gyre/scenarios/generate"
+	"gyre/scenarios/plan"
+	"gyre/sim"
+)
+
+// A search of the newest release that is limited by time does more with each seed than run its scenario. It also runs
+// fresh drills, dense scenarios and long faults, which find other bugs, and most mistakes sooner. These extras never
+// change what the seed's own scenario is, nor the rates that are compared with the baseline.
+
+const (
+	drillsPerSeed  = 4
+	densePerSeed   = 4
+	seedsPerLong   = 4
+	referenceEvery = 8 // of the extra scenarios
+)
+
+// hasExtras reports whether the campaign runs them.
+func (c *Config) hasExtras() bool {
+	isNewest := func(a model.Algorithm) bool { return a.Name == baseline.Newest().Name }
+	return c.extras && c.hasBusySeeds() && slices.ContainsFunc(c.Algorithms, isNewest) && c.guardsNewest() &&
+		c.hasDefaultGenerator()
+}
+
+// pastCommonBugs is the newest release with the fixes of S03, S11 and S33. Those three cause most violations of a search.
+// They hide what would have followed them, and attributing them takes a quarter of its time.
+var pastCommonBugs = sync.OnceValue(func() model.Algorithm {
+	a, ok := model.LookupAlgorithm(baseline.Newest().Name + "-S03-S11-S33")
+	sim.Assert(ok, "the newest release lacks one of the common fixes")
+	return a
+})
+
+// A failedDrill is the journal's record of a fresh drill whose failure counts.
+type failedDrill struct {
+	Seed    sim.Seed `json:"seed"`
+	Failure string   `json:"failure"`
+}
+
+// runExtras adds the extras of a seed to its result.
+func (c *Config) runExtras(r *seedResult) error {
+	rng := r.seed.Stream("extras")
+	for range drillsPerSeed {
+		d := drill.FromSeed(drill.Fresh(&rng))
+		failure, _, err := judge.Drill(d, baseline.Newest(), c.runPlan)
+		if err != nil {
+			return err
+		}
+		r.drills++
+		if failure != nil {
+			r.failedDrills = append(r.failedDrills, failedDrill{d.Seed, failure.Name})
+		}
+	}
+	config := generate.Config{SDKs: true, OneRelease: true}
+	for range densePerSeed {
+		if err := c.runExtra(r, "dense", generate.Dense(sim.Seed(rng.Next()>>1), config)); err != nil {
+			return err
+		}
+	}
+	if !rng.Chance(1, seedsPerLong) {
+		return nil
+	}
+	return c.runExtra(r, "long", generate.Long(sim.Seed(rng.Next()>>1), config))
+}
+
+func (c *Config) runExtra(r *seedResult, kind string, p *plan.Plan) error {
+	a := pastCommonBugs()
+	if reference, ok := c.algorithm("reference"); ok && p.Seed%referenceEvery == 0 && !c.skips(reference, p) {
+		a = reference
+	}
+	run, err := c.runAlgorithm(p, a, p.Seed)
+	isNew := func(v attribution.Violation) bool { return !v.IsDocumented() }
+	if err == nil && a.Release != model.Reference && slices.ContainsFunc(run.violations, isNew) {
+		// The campaign is about the release, and not about proposed fixes, so the release has to show it too.
+		newest, _ := c.algorithm(baseline.Newest().Name)
+		run, err = c.runAlgorithm(p, newest, p.Seed)
+	}
+	if err != nil {
+		return err
+	}
+	for i := range run.violations {
+		v := &run.violations[i]
+		v.Extra = kind
+		if v.Algorithm == pastCommonBugs().Name {
+			v.Algorithm = baseline.Newest().Name
+		}
+	}
+	r.extras = append(r.extras, run)
+	return nil
+}
+
+// observeDrills makes a rise of each way in which fresh drills have failed. The merge of shards has their tests already.
+func (s *subject) observeDrills(record *seedRecord) {
+	for _, failed := range record.FailedDrills {
+		rise := baseline.RiseOfDrill(drill.FromSeed(failed.Seed), failed.Failure)
+		if !s.isMerge && !slices.ContainsFunc(s.watch.rises, rise.IsAbout) {
+			s.watch.rises = append(s.watch.rises, rise)
+		}
+	}
+}
