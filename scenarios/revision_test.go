@@ -1,6 +1,7 @@
 package scenarios_test
 
 import (
+	"os"
 	"strings"
 	"testing"
 
@@ -155,5 +156,20 @@ func TestSavedClusterKeepsItsForwardQueue(t *testing.T) {
 	}
 	if runTextWith(t, "ziti-2.1.0", old.String()).Digest == runTextWith(t, "ziti-2.1.0", current.String()).Digest {
 		t.Error("the revisions have the same run")
+	}
+}
+
+func TestOnlyEarlierRevisionsHaveTheWithdrawnBugs(t *testing.T) {
+	for _, name := range []string{"S39-dropped-changes", "S48-removed-issuer", "S50-standing-queue"} {
+		text, err := os.ReadFile("suspects/" + name + ".txt")
+		if err != nil {
+			t.Fatal(err)
+		}
+		if runTextWith(t, "ziti-2.1.0", string(text)).Violated() == nil {
+			t.Errorf("%s passes with model 3", name)
+		}
+		if v := runTextWith(t, "ziti-2.1.0", strings.Replace(string(text), "model 3\n", "", 1)).Violated(); v != nil {
+			t.Errorf("%s violates %v with the latest model", name, v)
+		}
 	}
 }

@@ -187,3 +187,11 @@ func TestDrillIsExcusedOnlyByTheBugsThatItProvokes(t *testing.T) {
 		}
 	}
 }
+
+func TestTheColumnCountsDecidesWhatASearchReports(t *testing.T) {
+	j := judge.Judge{Use: judge.Search, Holds: plantest.Algorithm(t, "ziti-1.8.0"), Trial: play.Run}
+	r := j.Rule(t.Context(), runLatePolicy(t, "ziti-2.1.0"), "reachable").Rulings[0]
+	check.Equal(t, "an excused violation is reported", r.IsReported(), false)
+	r.Rule.Counts = true
+	check.Equal(t, "a counted violation is reported", r.IsReported(), true)
+}
