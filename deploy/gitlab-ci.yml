@@ -9,6 +9,8 @@ variables:
 
 shard:
   stage: campaign
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "schedule"
   image: golang:1.26
   parallel: 2
   script:
@@ -20,6 +22,8 @@ shard:
 
 merge: # red if the shards found something that the corpus does not have
   stage: merge
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "schedule"
   when: always # also if a shard has no verdict
   image: golang:1.26
   resource_group: gyre-night

@@ -12,7 +12,7 @@ import (
 	"gyre/internal/testkit/longtest"
 )
 
-// briefGyre is the program $BUILD, except that a search runs four seeds of $SCENARIO, or of scenarios without faults.
+// briefGyre is the program $BUILD, except that a search runs four seeds of $SCENARIO, or of a scenario that passes.
 const briefGyre = `[ "$1" = fuzz ] || exec "$BUILD" "$@"
 	for word; do
 		shift
@@ -21,7 +21,7 @@ const briefGyre = `[ "$1" = fuzz ] || exec "$BUILD" "$@"
 		case $word in --seed) word=--seeds ;; esac
 		set -- "$@" "$word"
 	done
-	exec "$BUILD" "$@" --no-shrink --strategy uniform ${SCENARIO:+--scenario} "${SCENARIO:---fault-free}"`
+	exec "$BUILD" "$@" --no-shrink --strategy uniform --scenario "${SCENARIO:-early-remove}"`
 
 // A night says what happens to one run of a workflow, and what it must report.
 type night struct {
@@ -29,6 +29,7 @@ type night struct {
 	mistake   bool   // the source has it
 	scenario  string // only no-goodbye meets the mistake, so other nights must remember it
 	algorithm string
+	corpus    string // the directory that is committed; by default it has only the baseline
 	broken    string // the request that fails
 	losesOne  bool   // the second shard uploads nothing
 	cancelled bool   // between the shards and the merge
@@ -63,7 +64,12 @@ var oddNights = []night{
 func (n night) checkOut(s *service) *job {
 	j := s.newJob()
 	check.Must(s.t, os.CopyFS(j.workspace+"/.ci", os.DirFS("../.ci")))
-	j.env["GYRE"], j.env["GYRE_CORPUS"], j.env["SCENARIO"], j.env["BUILD"] = "gyre", s.t.TempDir(), n.scenario, realGyre(s.t)
+	j.env["GYRE"], j.env["SCENARIO"], j.env["BUILD"] = "gyre", n.scenario, realGyre(s.t)
+	files := fmt.Sprintf("%q/corpus/baseline*", checkout)
+	if n.corpus != "" {
+		files = fmt.Sprintf("%q/*", n.corpus)
+	}
+	s.run(fmt.Sprintf("cd %q; mkdir corpus; cp %s corpus", j.workspace, files), 0)
 	j.env["GYRE_ALGORITHM"], j.context["inputs.algorithm"] = n.algorithm, n.algorithm
 	if n.mistake {
 		j.env["BUILD"] = mistakenGyre(s.t)
@@ -128,12 +134,22 @@ func TestWeekOfNightsInGitHub(t *testing.T) {
 	if comments := s.read("issues/1/comments"); strings.Count(comments, "## ") != 1 || !strings.Contains(comments, "**fixed**") {
 		t.Errorf("the first issue should have only the fix as news:\n%s", comments)
 	}
-	commands := regexp.MustCompile(`(?m)^(gh|gyre) .*`).FindAllString(s.read("issues/2/body"), -1)
+	commands := regexp.MustCompile(`(?m)^(gh |gyre replay campaign).*`).FindAllString(s.read("issues/2/body"), -1)
 	for code, mistake := range []bool{false, true} {
 		reader := night{mistake: mistake}.checkOut(s)
 		reader.runScript(step{Run: strings.Join(commands, "\n"), Env: map[string]string{"GH_TOKEN": "own"}})
 		reader.expect(code, "^1 file: ")
 	}
+
+	// The advice closes the carried findings, although they still fail. One scenario is enough to record.
+	next := night{name: "the advice", mistake: true, summary: `nothing new, \d known`, issues: "closed closed"}
+	advice := regexp.MustCompile(`(?m)^(gh |gyre .*corpus).*`).FindAllString(s.read("issues/2/body"), -1)
+	script := strings.Replace(strings.Join(advice, "\n"), "corpus baseline", "corpus baseline no-goodbye", 1)
+	reader := next.checkOut(s)
+	reader.runScript(step{Run: script, Env: map[string]string{"GH_TOKEN": "own"}})
+	reader.expect(0)
+	next.corpus = reader.workspace + "/corpus"
+	next.runInGitHub(s)
 }
 
 func (n night) runInGitLab(s *service, token string) {

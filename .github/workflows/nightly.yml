@@ -113,6 +113,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 5
     permissions:
+      actions: read # whether a later night has run
       issues: write # one open issue at a time, if the repository wants it (variable GYRE_ISSUES)
     steps:
       - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
@@ -126,6 +127,12 @@ jobs:
           MERGE: ${{ needs.merge.result }}
           RUN: ${{ github.server_url }}/${{ github.repository }}/actions/runs/${{ github.run_id }}
         run: |
+          newest=$(gh run list --workflow nightly.yml --branch "$GITHUB_REF_NAME" --status completed --limit 100 \
+            --json databaseId,conclusion --jq 'map(select(.conclusion != "cancelled").databaseId) | max // 0')
+          if [ "$newest" -gt "$GITHUB_RUN_ID" ]; then
+            echo "This repeats an older night, on its commit. The issue stays as run $newest has left it."
+            exit
+          fi
           issue=$(gh issue list --state open --search '"Found by the night of" in:title' --json number --jq '.[0].number // empty')
           if [ -z "$issue" ]; then
             [ ! -f campaign/issue.md ] || gh issue create --title "Found by the night of $(date -u +%F)" --body-file campaign/issue.md

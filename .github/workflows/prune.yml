@@ -33,8 +33,8 @@ jobs:
       - name: Findings of the last night
         run: |
           mkdir -p nights
-          run=$(gh run list --workflow nightly.yml --status completed --limit 30 --json databaseId,conclusion \
-            --jq 'map(select(.conclusion != "cancelled"))[0].databaseId // empty')
+          run=$(gh run list --workflow nightly.yml --branch "$GITHUB_REF_NAME" --status completed --limit 30 \
+            --json databaseId,conclusion --jq 'map(select(.conclusion != "cancelled"))[0].databaseId // empty')
           if [ -n "$run" ]; then
             gh run download "$run" --name nightly --dir nights || echo "that night has no findings to download"
           fi

@@ -132,6 +132,9 @@ type Cause struct {
 	State finding.State
 	Title string
 	Text  string // laid out for a terminal
+
+	Key   string   // identifies it within the report
+	Files []string // of its cases; Text describes the first
 }
 
 // Place is a line of a file.

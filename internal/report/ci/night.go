@@ -16,12 +16,16 @@ type Night struct {
 	Ran      string   // a sentence about seeds and shards
 	Notes    []string // what has no verdict, and what was left out
 	Items    []NightItem
+	Advice   []NightAdvice
 
 	RunURL, FilesURL string // empty outside of CI
 	Fetch            string // the command that downloads the files; may be empty
 }
 
-// A NightItem is a finding that is open, or has been until this night.
+// A NightAdvice is a command, and a sentence without its period that says when to run it.
+type NightAdvice struct{ Text, Command string }
+
+// A NightItem is a cause that is open, or has been until this night.
 type NightItem struct {
 	Label   string // such as "new" or "open since 2026-01-31"
 	Title   string
@@ -70,6 +74,9 @@ func (n *Night) Markdown() string {
 	if rest != "" {
 		b.WriteString(rest + "\n\n")
 	}
+	for _, a := range n.Advice {
+		b.WriteString(text(a.Text) + ":\n" + codeBlock("sh", truncate(a.Command, textMax)))
+	}
 	return b.String()
 }
 
@@ -97,6 +104,9 @@ func (n *Night) Text(width int) string {
 	}
 	if rest != "" {
 		b.WriteString("\n" + rest + "\n")
+	}
+	for _, a := range n.Advice {
+		fmt.Fprintf(&b, "\n%s  %s\n", cli.Hang(a.Text+":", width, 0), cli.Printable(a.Command))
 	}
 	return b.String()
 }

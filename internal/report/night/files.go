@@ -26,7 +26,7 @@ type File struct {
 	Version string
 
 	name     string   // relative to found/, with slashes
-	names    []string // the base names of all its copies
+	copies   []string // the paths from which it was read
 	tonight  bool     // a shard has it
 	replayed bool
 	aside    bool // it belongs into other/
@@ -116,7 +116,7 @@ func (m *merge) copyFrom(root, dir string, tonight bool) {
 			m.problem(campaign.BadFile(path, err))
 		case f == nil, root == m.Earlier && slices.Contains(m.past.Done, f.hash()):
 		default:
-			f.name, f.tonight = nameOf(root, path), tonight
+			f.name, f.copies, f.tonight = nameOf(root, path), []string{path}, tonight
 			err = m.add(f)
 			if err == nil && (dir == fixedDir || dir == otherDir) {
 				err = os.Remove(path)
@@ -128,10 +128,9 @@ func (m *merge) copyFrom(root, dir string, tonight bool) {
 
 // add saves f in found/, unless a copy is there. If its name is taken, it gets another.
 func (m *merge) add(f *File) error {
-	base := filepath.Base(f.name)
 	for _, old := range m.files {
 		if old.Text == f.Text && filepath.Dir(old.name) == filepath.Dir(f.name) {
-			old.names, old.tonight = append(old.names, base), old.tonight || f.tonight
+			old.copies, old.tonight = append(old.copies, f.copies...), old.tonight || f.tonight
 			return nil
 		}
 	}
@@ -141,7 +140,7 @@ func (m *merge) add(f *File) error {
 			return err
 		}
 	}
-	f.name, f.names, m.files = nameOf(m.Out, path), []string{base}, append(m.files, f)
+	f.name, m.files = nameOf(m.Out, path), append(m.files, f)
 	return nil
 }
 
@@ -156,7 +155,7 @@ func (m *merge) replay() {
 			paths = append(paths, m.pathOf(f))
 		}
 	}
-	part, outcome := m.subjects.Replay(paths)
+	part, outcome := m.subjects.Replay(paths, m.shardBlames())
 	isExplained := slices.ContainsFunc(part.Cases, func(c ci.Case) bool { return c.Status.Failed() })
 	if outcome != cli.Holds && (outcome != cli.Violated || !isExplained) {
 		m.problem(campaign.Problem{

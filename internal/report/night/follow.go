@@ -29,8 +29,11 @@ func (k changeKind) String() string {
 
 type change struct {
 	entry
-	kind   changeKind
-	origin string // see ci.NightItem
+	kind      changeKind
+	origin    string // see ci.NightItem
+	isBlamed  bool   // Cause names the guilty hunks
+	isExample bool   // the report describes the cause by this finding
+	others    int    // the further findings with this cause, after groupChanges
 }
 
 // fixedLifetime is how long the file of a fixed finding is replayed, unless somebody commits it.
@@ -52,7 +55,6 @@ func (m *merge) follow() {
 			m.followPast(e, hasVerdict)
 		}
 	}
-	slices.SortStableFunc(m.changes, func(a, b change) int { return cmp.Compare(a.kind, b.kind) })
 
 	// The replay cannot know that a finding is not new.
 	for i := range m.report.Cases {
@@ -78,6 +80,7 @@ func (m *merge) followFailure(c ci.Case, f *File) {
 	now := change{origin: originOf(c.Finding.Blame), entry: entry{
 		ID: c.Finding.ID, Title: c.Finding.Title(), File: f.name, Command: c.Repeat, Since: m.Now, Commit: m.Commit,
 	}}
+	m.setCause(&now, c)
 	if f.Version != "" && !m.Replayed { // The replay of a recording passes.
 		now.Command = "gyre run " + cli.Quote(m.pathOf(f)) + " -a " + cli.Quote(f.Version)
 	}

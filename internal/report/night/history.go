@@ -16,6 +16,7 @@ import (
 const (
 	unreadExtension = ".unread" // the download has failed; the file says why
 	absentExtension = ".absent" // there was nothing to download
+	lostExtension   = ".lost"   // likewise, but the night was red
 )
 
 const schema = "gyre.night/1"
@@ -36,6 +37,7 @@ type entry struct {
 	Title   string    `json:"title"`
 	File    string    `json:"file,omitempty"` // relative to found/
 	Command string    `json:"command,omitempty"`
+	Cause   string    `json:"cause,omitempty"` // the same for findings that are reported as one
 	Since   time.Time `json:"since"`
 	Commit  string    `json:"commit,omitempty"` // of that night
 	Closed  time.Time `json:"closed,omitzero"`
@@ -72,6 +74,13 @@ func (m *merge) readHistory() {
 		case filepath.Ext(name) == unreadExtension:
 			why, _ := readText(path) // The name is enough.
 			m.unread("%s: %s", strings.TrimSuffix(name, unreadExtension), strings.Join(strings.Fields(why), " "))
+		case filepath.Ext(name) == lostExtension:
+			m.incomplete = true
+			m.problem(campaign.Problem{
+				Outcome: cli.Inconclusive, Name: "run " + strings.TrimSuffix(name, lostExtension),
+				Reason: "the files of a red night are gone, so nothing has replayed its findings",
+				Remedy: "Repeat that run, which searches the same seeds. To give up its findings, delete the run.",
+			})
 		case filepath.Ext(name) == absentExtension:
 			absent++
 		case name == completeFile && !exists(filepath.Join(filepath.Dir(path), recordFile)):

@@ -22,6 +22,7 @@ import (
 
 	"gyre/internal/campaign"
 	"gyre/internal/cli"
+	"gyre/internal/finding"
 	"gyre/internal/redact"
 	"gyre/internal/report/ci"
 	"gyre/internal/safefile"
@@ -42,6 +43,7 @@ type Config struct {
 	Shards  []string // directories with the results of shards, at any depth
 	Earlier string   // likewise for earlier nights; it need not exist
 	Out     string
+	Corpus  string // the directory of known findings; may be empty
 	// Replayed means that the shards have replayed the earlier findings themselves, and pass their files on.
 	Replayed bool
 
@@ -62,8 +64,9 @@ type Subjects interface {
 	Load(path, to string) (*File, error)
 	// Conclude saves the failures in dir that only the sum of the journals shows.
 	Conclude(journals []string, dir string) error
-	// Replay replays the files, and the regression tests that are known.
-	Replay(paths []string) (*ci.Report, cli.Outcome)
+	// Replay replays the files, and the regression tests that are known. blames has, by path, the edits that
+	// the shards have blamed, which it need not look for again.
+	Replay(paths []string, blames map[string]*finding.Blame) (*ci.Report, cli.Outcome)
 }
 
 type merge struct {
@@ -95,6 +98,7 @@ func Merge(c Config, subjects Subjects, report *ci.Report) (cli.Outcome, error) 
 	m.replay()
 	m.addShardResults()
 	m.follow()
+	m.groupChanges()
 	m.sortFiles()
 	report.Night = m.overview()
 	return report.Night.Outcome, m.write()

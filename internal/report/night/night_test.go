@@ -1,6 +1,8 @@
 package night
 
 import (
+	"cmp"
+	"encoding/json"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -8,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"gyre/internal/campaign"
 	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/report/ci"
@@ -31,7 +34,7 @@ func (fake) Load(path, _ string) (*File, error) {
 	return &File{Text: text}, err
 }
 
-func (states fake) Replay(paths []string) (*ci.Report, cli.Outcome) {
+func (states fake) Replay(paths []string, blames map[string]*finding.Blame) (*ci.Report, cli.Outcome) {
 	r := new(ci.Report)
 	for _, path := range paths {
 		text, _ := readText(path)
@@ -41,13 +44,17 @@ func (states fake) Replay(paths []string) (*ci.Report, cli.Outcome) {
 			return new(ci.Report), cli.InternalError
 		} else if f.State == "" {
 			f.State, f.Fails = finding.New, true
-			f.Blame = &finding.Blame{Hunks: []finding.Hunk{{File: "a.go", Line: 7}}}
+			f.Blame = cmp.Or(blames[path], blameOf(cause+".go"))
 		}
 		c := ci.Case{File: path}
 		c.SetFinding(f)
 		r.Cases = append(r.Cases, c)
 	}
 	return r, cli.Holds
+}
+
+func blameOf(file string) *finding.Blame {
+	return &finding.Blame{Hunks: []finding.Hunk{{File: file, Line: 7}}}
 }
 
 func write(t *testing.T, path, text string) {
@@ -76,6 +83,7 @@ func TestDamagedHistoryIsNeverGreenAndIsReadAgain(t *testing.T) {
 		"a lost record":     func(dir string) { check.Must(t, os.Remove(dir+"/night.json")) },
 		"half a record":     func(dir string) { write(t, dir+"/night.json", "{") },
 		"a newer record":    func(dir string) { write(t, dir+"/night.json", `{"schema": "gyre.night/2"}`) },
+		"a lost red night":  func(dir string) { write(t, dir+"/7.lost", "") },
 		"a failed download": func(dir string) { write(t, dir+"/7.unread", "") },
 	} {
 		first, _ := mergeOn(t, 1, "", nil, "a")
@@ -96,7 +104,7 @@ func TestFindingKeepsItsDateThroughANightWithoutHistory(t *testing.T) {
 	_, n := mergeOn(t, 3, earlier, nil, "b") // Its file has the same name.
 	check.Equal(t, "the headline", n.Headline, "1 new, 1 open")
 	check.Equal(t, "the old finding", n.Items[1].Label+": "+n.Items[1].Title, "open since 2026-01-01: a")
-	check.Equal(t, "it names the edit", strings.Contains(n.Items[0].Origin, "caused by a.go:7"), true)
+	check.Equal(t, "it names the edit", strings.Contains(n.Items[0].Origin, "caused by b.go:7"), true)
 }
 
 func TestOnlyAResultClosesAFinding(t *testing.T) {
@@ -146,4 +154,36 @@ func TestOverviewOfManyFindingsFitsAScreenAndStaysText(t *testing.T) {
 		strings.Contains(text+n.Text(80), "\x1b") {
 		t.Error(text)
 	}
+}
+
+func TestOverviewHasTheCausesOfTheShards(t *testing.T) {
+	c, states, report := Config{Out: t.TempDir()}, fake{}, new(ci.Report)
+	for edit, files := range map[string]int{"x.go": 8, "y.go": 3} { // Both shards use the same names.
+		shard, part := t.TempDir(), new(ci.Report)
+		for i := range files {
+			id, name := fmt.Sprint("finding ", files, i), fmt.Sprint("/found/", i, ".bug")
+			write(t, shard+name, id)
+			failure := ci.Case{File: "elsewhere" + name}
+			failure.SetFinding(finding.Finding{ID: id, State: finding.New, Fails: true, Blame: blameOf(edit)})
+			part.Cases, states[id] = append(part.Cases, failure), finding.Fixed
+		}
+		text, err := json.Marshal(part)
+		check.Must(t, err)
+		write(t, shard+"/report.json", string(text))
+		c.Shards = append(c.Shards, shard)
+	}
+	_, err := Merge(c, fake{}, report)
+	check.Must(t, err)
+	check.Equal(t, "the headline", report.Night.Headline, "2 new")
+	for _, want := range []string{"7 related findings. It is caused by x.go:7", "2 related findings. It is caused by y.go:7"} {
+		check.Equal(t, want, strings.Contains(report.Night.Text(200), want), true)
+	}
+	_, n := mergeOn(t, 2, c.Out, states)
+	check.Equal(t, "after the fix", n.Headline, "1 shard found nothing new, 2 fixed")
+}
+
+func TestProblemKeepsItsNameReasonAndRemedy(t *testing.T) {
+	var c ci.Case
+	c.SetProblem(campaign.Problem{Name: "restart", Detail: "reachable", Reason: "rates have fallen", Remedy: "Record them."})
+	check.Equal(t, "the note", describeProblem(c), "No verdict, because rates have fallen. Record them. (restart: reachable)")
 }

@@ -3,6 +3,7 @@ package night
 import (
 	"cmp"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -16,7 +17,7 @@ func (m *merge) overview() *ci.Night {
 	n := &ci.Night{Outcome: m.outcome(), Ran: m.ran(), RunURL: m.RunURL, FilesURL: m.FilesURL}
 	for _, c := range m.report.Cases {
 		if c.Problem != nil && c.Status.Failed() {
-			n.Notes = append(n.Notes, "No verdict: "+cmp.Or(c.Problem.Detail, c.Problem.String())+".")
+			n.Notes = append(n.Notes, describeProblem(c))
 		}
 	}
 	n.Headline = m.headline(n.Outcome, len(n.Notes) > 0)
@@ -27,6 +28,9 @@ func (m *merge) overview() *ci.Night {
 	}
 	for _, c := range m.changes {
 		item := ci.NightItem{Label: c.kind.String(), Title: c.Title, Origin: c.origin}
+		if c.others > 0 {
+			item.Title += ", and " + cli.Plural(c.others, "related finding")
+		}
 		if c.kind == stillOpen {
 			item.Label += " since " + describeNight(c.Since, c.Commit)
 		}
@@ -35,7 +39,35 @@ func (m *merge) overview() *ci.Night {
 		}
 		n.Items = append(n.Items, item)
 	}
+	n.Advice = m.advice()
 	return n
+}
+
+// describeProblem says why a case has no verdict, what that is about, and what to do.
+func describeProblem(c ci.Case) string {
+	text := "No verdict, because " + c.Problem.Reason + ". " + c.Problem.Remedy
+	if item := c.ProblemItem(); item != "" { // It comes last, since a long note is cut.
+		text += " (" + item + ")"
+	}
+	return text
+}
+
+// advice returns the ways to a green night that need no fix. They are for the model, whose shards have journals.
+func (m *merge) advice() []ci.NightAdvice {
+	isCarried := func(e entry) bool { return e.isOpen() && slices.Contains(m.next.Files, foundDir+"/"+e.File) }
+	if m.Corpus == "" || !slices.ContainsFunc(m.next.Findings, isCarried) ||
+		!slices.ContainsFunc(m.shards, func(s shard) bool { return s.journal != "" }) {
+		return nil
+	}
+	corpus, found := cli.Quote(m.Corpus), cli.Quote(filepath.Join(m.Out, foundDir))
+	return []ci.NightAdvice{{
+		Text:    "If a rate or a cost has risen on purpose, record the baseline again and commit it",
+		Command: "gyre corpus baseline --corpus " + corpus,
+	}, {
+		Text: "To leave the other findings unfixed, accept them and commit their files. " +
+			"If their bug violates another property too, a later search reports that as new",
+		Command: fmt.Sprintf("gyre replay --accept REASON %s && gyre corpus merge --into %s %[1]s", found, corpus),
+	}}
 }
 
 func (m *merge) headline(outcome cli.Outcome, hasProblems bool) string {

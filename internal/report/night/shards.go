@@ -208,7 +208,8 @@ func (m *merge) addShardResults() {
 
 // isCovered reports whether a case of a shard adds nothing to the report.
 func (m *merge) isCovered(c ci.Case) bool {
-	isReplayed := func(f *File) bool { return f.replayed && slices.Contains(f.names, filepath.Base(c.File)) }
+	hasName := func(path string) bool { return filepath.Base(path) == filepath.Base(c.File) }
+	isReplayed := func(f *File) bool { return f.replayed && slices.ContainsFunc(f.copies, hasName) }
 	if c.Problem == nil && c.File != "" && slices.ContainsFunc(m.files, isReplayed) {
 		return true
 	}

@@ -299,7 +299,7 @@ func TestCampaignScript(t *testing.T) {
 		if err != nil && cmd.ProcessState == nil {
 			t.Fatal(err)
 		}
-		return string(text), cmd.ProcessState.ExitCode()
+		return strings.Join(strings.Fields(string(text)), " "), cmd.ProcessState.ExitCode() // Paths decide where lines wrap.
 	}
 	for i, env := range [][]string{
 		{"GYRE_SHARDS=2", "JOB_COMPLETION_INDEX=0"}, {"SLURM_ARRAY_TASK_ID=8", "SLURM_ARRAY_TASK_MIN=7", "SLURM_ARRAY_TASK_COUNT=2"},

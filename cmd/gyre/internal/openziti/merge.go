@@ -1,7 +1,9 @@
 package openziti
 
 import (
+	"encoding/json"
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -9,8 +11,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"gyre/internal/cli"
+	"gyre/internal/finding"
 	"gyre/internal/report/night"
+	"gyre/internal/textfile"
 	"gyre/internal/ziti/campaign/corpus"
+	"gyre/internal/ziti/campaign/explanation"
 	"gyre/internal/ziti/campaign/fuzz"
 	"gyre/scenarios/corpusfile"
 )
@@ -97,4 +102,33 @@ func RegressionTests(dirs []string) []string {
 		version, _ := RecordedVersion(path, text)
 		return version != ""
 	})
+}
+
+// blamesFile tells the replay of a merge which edits the shards have blamed for each file.
+const blamesFile = "shard-blames.json"
+
+// SaveBlames leaves blames, whose keys are paths, for a replay that has dir among its known directories.
+func SaveBlames(dir string, blames map[string]*finding.Blame) error {
+	text, err := json.Marshal(blames)
+	if err != nil {
+		return err
+	}
+	return os.WriteFile(filepath.Join(dir, blamesFile), text, 0o666)
+}
+
+// restoreBlames gives the failures what SaveBlames has left in dirs, and returns those that still need an experiment.
+func restoreBlames(failures []*explanation.Failure, dirs []string) (rest []*explanation.Failure) {
+	var blames map[string]*finding.Blame
+	for _, dir := range dirs {
+		if text, err := textfile.Read(filepath.Join(dir, blamesFile), finding.MaxFileSize); err == nil {
+			_ = json.Unmarshal([]byte(text), &blames) // The experiment finds whatever is missing.
+		}
+	}
+	for _, f := range failures {
+		f.Blame = blames[f.File]
+		if f.Blame == nil {
+			rest = append(rest, f)
+		}
+	}
+	return rest
 }

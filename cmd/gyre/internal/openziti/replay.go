@@ -69,7 +69,7 @@ func (f *Replay) Run(cmd *cobra.Command, args []string) error {
 	summary, err := replay.All(cmd.Context(), files, options)
 	if err == nil && len(f.Known) > 0 && !f.JSON { // It is a gate, such as the merge of a night's shards.
 		show := func(text string) { live.Show(func() string { return text }) }
-		guilty.Find(cmd.Context(), summary.Failures(), guilty.Options{Progress: show})
+		guilty.Find(cmd.Context(), restoreBlames(summary.Failures(), f.Known), guilty.Options{Progress: show})
 	}
 	live.Clear()
 	if err != nil {
@@ -107,9 +107,11 @@ func (f *Replay) prepare(cmd *cobra.Command, args []string) (files []string, o r
 	if err == nil {
 		o, err = f.options(cmd, files)
 	}
-	if err == nil && len(regressions) > 0 {
+	if err == nil {
 		o.Regressions = regressions
-		o.Baseline, err = readBaseline("", f.Known)
+		if o.Baseline, err = readBaseline("", f.Known); len(regressions) == 0 {
+			err = nil // Regression tests then keep their own limits.
+		}
 	}
 	return files, o, err
 }

@@ -82,6 +82,9 @@ func mergeNight(cmd *cobra.Command, c night.Config, known []string) error {
 	defer stop()
 	cmd.SetContext(ctx)
 	c.Now = time.Now()
+	if len(known) > 0 {
+		c.Corpus = known[0]
+	}
 	if head, err := gitbase.LastCommit(ctx, "."); err == nil {
 		c.Commit = head.Commit
 	}
@@ -150,12 +153,12 @@ func (nightSubjects) Load(path, to string) (*night.File, error) {
 	return f, err
 }
 
-func (n nightSubjects) Replay(paths []string) (*ci.Report, cli.Outcome) {
+func (n nightSubjects) Replay(paths []string, blames map[string]*finding.Blame) (*ci.Report, cli.Outcome) {
 	paths = append(paths, openziti.RegressionTests(n.known)...)
 	if len(paths) == 0 {
 		return new(ci.Report), cli.Holds
 	}
-	part, outcome, err := n.replayInChild(paths)
+	part, outcome, err := n.replayInChild(paths, blames)
 	if err != nil {
 		return &ci.Report{Notices: []ci.Notice{{Error: true, Text: err.Error()}}}, cli.Worse(outcome, cli.Inconclusive)
 	}
@@ -163,12 +166,17 @@ func (n nightSubjects) Replay(paths []string) (*ci.Report, cli.Outcome) {
 }
 
 // replayInChild runs gyre replay in a process of its own, whose crash does not cost the reports.
-func (n nightSubjects) replayInChild(paths []string) (*ci.Report, cli.Outcome, error) {
+func (n nightSubjects) replayInChild(
+	paths []string, blames map[string]*finding.Blame,
+) (*ci.Report, cli.Outcome, error) {
 	temp, err := os.MkdirTemp("", "gyre")
 	if err != nil {
 		return nil, cli.BadUsage, err
 	}
 	defer func() { _ = os.RemoveAll(temp) }()
+	if err := openziti.SaveBlames(temp, blames); err != nil {
+		return nil, cli.BadUsage, err
+	}
 	partFile := filepath.Join(temp, "report")
 	args := []string{"replay", "--" + command.PartFlag, partFile}
 	for _, dir := range append(slices.Clone(n.known), temp) { // With any such directory, recordings count as findings.

@@ -131,7 +131,7 @@ func (m *Maker) ofRise(rise baseline.Rise) (*corpusfile.Entry, error) {
 	if cost := baseline.CostOf(rise.Sign); cost != nil {
 		l.usual = m.Baseline.Entry(s.Hash).Usual[cost.Name]
 	}
-	found := "gyre fuzz, in " + rise.String()
+	found := describeRise(rise)
 	if s != nil && !rise.Varied && !rise.Searched && rise.Before.Hits > 0 {
 		// Some of these seeds have always failed, and any harmless edit changes which.
 		l.seeds, l.first, l.allowed = rise.Now.Runs, s.Plan.Seed, rise.Threshold()

@@ -66,3 +66,11 @@ func (s *Summary) RegressionFile(r *baseline.Regression) *File {
 		Seed: r.Example.Seed.String(), Text: f.Notes, Replay: r.Command(), State: f.State, Cause: f.Cause,
 	}
 }
+
+// baselineOf returns the baseline that may allow the failure of a test, or nil. A test in a corpus keeps its limits.
+func (s *subject) baselineOf(r *File) *baseline.Baseline {
+	if _, isKnown := s.known[r.File]; isKnown {
+		return nil
+	}
+	return s.options.Baseline
+}

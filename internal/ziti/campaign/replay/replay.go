@@ -123,7 +123,8 @@ type Options struct {
 	// Known, unless it is empty, names corpora. The files then count as findings, which are new unless one has them.
 	Known  []string
 	Accept string // unless it is empty, the reason with which findings are accepted that have none yet
-	// Regressions are the paths of files of regressions, which are checked against Baseline unless that is nil.
+	// Regressions are the paths of files of regressions, which are checked against Baseline unless that is nil. So
+	// are the regression tests of rises that Known lacks.
 	Regressions []string
 	Baseline    *baseline.Baseline
 	Stop        campaign.StopRule // with StopAtFailure, a file that is not as recorded ends the replay too
@@ -151,7 +152,7 @@ func All(ctx context.Context, paths []string, o Options) (*Summary, error) {
 		options: o, files: map[string]*File{}, decoded: map[string]bool{}, known: map[string]corpus.File{},
 		algorithms: map[string]bool{},
 	}
-	s.tester = Tester[*File]{Run: o.Run, Index: &s.index}
+	s.tester = Tester[*File]{Run: o.Run, Index: &s.index, baselineOf: s.baselineOf}
 	if o.Run == nil {
 		s.tester.Run = play.Run
 	}

@@ -9,6 +9,7 @@ import (
 	"gyre/internal/campaign"
 	"gyre/internal/finding"
 	"gyre/internal/ziti/campaign/attribution"
+	"gyre/internal/ziti/campaign/baseline"
 	"gyre/internal/ziti/campaign/corpus"
 	"gyre/internal/ziti/campaign/explanation"
 	"gyre/internal/ziti/campaign/judge"
@@ -25,6 +26,8 @@ type Tester[C any] struct {
 	Index *corpus.Index // finds the causes under which other violations than that of a test are listed
 	// Package is that of the failures, and must be that of the files. See finding.Occurrence.
 	Package string
+
+	baselineOf func(*File) *baseline.Baseline // may be nil
 }
 
 // isTest reports whether the file is a regression test that can be run.
@@ -70,7 +73,11 @@ func (t Tester[C]) checkLimits(r *File) (doubt string, err error) {
 		if checked.Sign != r.Property { // An acceptance of the file does not cover another failure.
 			cause = regression.Cause(r.Entry, checked.Sign)
 		}
-		r.addFailure(finding.Occurrence{Cause: finding.Cause{Kind: cause}})
+		o := finding.Occurrence{Cause: finding.Cause{Kind: cause}}
+		if checked.Sign == r.Property && t.baselineOf != nil && regression.IsAllowed(r.Entry, t.baselineOf(r), t.Run) {
+			o.Known = "the baseline allows it now"
+		}
+		r.addFailure(o)
 	}
 	return checked.Doubt, err
 }

@@ -1,6 +1,7 @@
 package fuzzreport
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -58,7 +59,13 @@ const maxCauses = 10
 func AddCauses(report *ci.Report, failures []*explanation.Failure) {
 	causes := explanation.Group(failures)
 	for _, c := range causes[:min(len(causes), maxCauses)] {
-		report.Causes = append(report.Causes, ci.Cause{State: c.State(), Title: c.Title(), Text: c.Text(cli.PageWidth)})
+		cause := ci.Cause{
+			State: c.State(), Title: c.Title(), Text: c.Text(cli.PageWidth), Key: cmp.Or(c[0].Blame.Key(), c[0].File),
+		}
+		for _, f := range c {
+			cause.Files = append(cause.Files, f.File)
+		}
+		report.Causes = append(report.Causes, cause)
 	}
 }
 
