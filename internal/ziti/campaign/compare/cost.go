@@ -29,7 +29,7 @@ const (
 
 var costs = []Cost{
 	{Name: "creates", Title: "create requests", count: func(r *gauge.Reading) uint64 { return r.Creates }},
-	{Name: "removes", Title: "delete requests", count: func(r *gauge.Reading) uint64 { return r.Removes }},
+	{Name: "removes", Title: "ids in delete requests", count: func(r *gauge.Reading) uint64 { return r.Removes }},
 	{Name: "refusals", Title: "refused requests", Slack: 1,
 		count: func(r *gauge.Reading) uint64 { return r.Busy + r.Refused }},
 	{Name: "checks", Title: "validations", Slack: 1, count: func(r *gauge.Reading) uint64 { return r.Checked }},

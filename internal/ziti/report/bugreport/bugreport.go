@@ -176,6 +176,7 @@ func (r *report) scenario() {
 		"t1, t2, … are terminator ids.")
 	subject, at := r.run.Harm()
 	r.code("mermaid", sequence.Mermaid(r.run.Buggy, subject, at))
+	r.paragraph(r.bug.Undrawn)
 }
 
 func (r *report) fix() {
@@ -212,7 +213,7 @@ func (r *report) fix() {
 // effect adds a table that compares the scenario's runs without and with the fix.
 func (r *report) effect() {
 	buggy, fixed, shows := r.run.Buggy, r.run.Fixed, r.bug.Shows
-	table := "| in the whole run of the scenario | today | with the fix |\n|---|--:|--:|\n"
+	table := "| in the scenario | today | with the fix |\n|---|--:|--:|\n"
 	if compare.CostNamed(shows) == nil { // Demonstrate has checked both verdicts.
 		table += fmt.Sprintf("| Gyre's check `%s` | violated | holds |\n", shows)
 	}
@@ -221,8 +222,11 @@ func (r *report) effect() {
 		title := cost.Title
 		if cost.Span != nil {
 			title = "longest " + title
+		} else if r.run.SkipsStart() {
+			title += " from the first step on"
 		}
-		if before, after := cost.Format(cost.Of(buggy.Reading)), cost.Format(cost.Of(fixed.Reading)); before != after {
+		before, after := cost.Format(r.run.Cost(cost, buggy)), cost.Format(r.run.Cost(cost, fixed))
+		if before != after {
 			table += fmt.Sprintf("| %s | %s | %s |\n", strings.ToUpper(title[:1])+title[1:], before, after)
 		}
 	}

@@ -66,13 +66,14 @@ func table(manualDelete bool) string {
 			seen = "seen"
 		}
 		if o.Removed < 2 && seen != "seen" || b.FixedBy != "" {
-			rest = append(rest, b.Name)
+			rest = append(rest, "- "+b.Name+": "+b.Title+".\n")
 			continue
 		}
 		text += fmt.Sprintf("| %s | %s | %d | %d | %s |\n", b.Name, b.Title, o.Removed, o.Added, seen)
 	}
 	slices.Sort(rest)
-	return text + "\nAlso: " + strings.Join(rest, ", ") + ".\n"
+	return text + "\n<details><summary>Bugs that are rarer, or do less harm</summary>\n\n" + strings.Join(rest, "") +
+		"\n</details>\n"
 }
 
 func TestIndexAgreesWithTheCatalogue(t *testing.T) {
@@ -90,12 +91,22 @@ func TestIndexAgreesWithTheCatalogue(t *testing.T) {
 	golden.CheckFile(t, path, page)
 
 	for _, bug := range catalogue.OpenBugs().Bugs {
-		if !strings.Contains(page, bug.Name) {
-			t.Errorf("the page does not name %s", bug.Name)
+		if isOpen := bug.Withdrawn == ""; strings.Contains(page, bug.Name) != isOpen {
+			t.Errorf("%s: the page has to name the open bugs, and no withdrawn one", bug.Name)
 		}
 	}
 	sample := catalogue.OpenBugs().Sample
 	if want := fmt.Sprintf("%d of %d have an outage", sample.Outages, sample.Scenarios); !strings.Contains(page, want) {
 		t.Errorf("the page does not say that %s", want)
+	}
+}
+
+func TestCountsLeaveOutTheStartOfTheCluster(t *testing.T) {
+	i := slices.IndexFunc(catalogue.OpenBugs().Bugs, func(b *catalogue.OpenBug) bool { return b.Name == "S03" })
+	text, err := Markdown(catalogue.OpenBugs().Bugs[i])
+	check.Must(t, err)
+	// The bug is that the router asks for nothing.
+	if want := "| Create requests from the first step on | 0 | 1 |"; !strings.Contains(text, want) {
+		t.Errorf("the report lacks %q:\n%s", want, text)
 	}
 }

@@ -2,8 +2,10 @@ package catalogue
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
+	"gyre/checker/gauge"
 	"gyre/checker/verdict"
 	"gyre/internal/ziti/campaign/compare"
 	"gyre/model"
@@ -21,6 +23,8 @@ func NewestVersion() string { return strings.TrimPrefix(facts.Read("ziti").Newes
 type Demonstration struct {
 	Bug          *OpenBug
 	Buggy, Fixed *play.Outcome
+
+	starts map[*play.Outcome]*gauge.Reading // what each run had cost before its first step
 }
 
 // Demonstrate runs the scenario of a bug whose Shows is set. It returns an error if the scenario does not show the bug,
@@ -48,7 +52,39 @@ func Demonstrate(bug *OpenBug) (*Demonstration, error) {
 	if err := d.check(fix); err != nil {
 		return nil, fmt.Errorf("%s, in %s: %w", bug.Name, bug.Scenario, err)
 	}
-	return d, nil
+	return d, d.measureStarts(p, fix)
+}
+
+// measureStarts runs the scenario up to its first step, unless the start of the cluster is what shows the bug.
+func (d *Demonstration) measureStarts(p *plan.Plan, fix model.Switches) error {
+	first := slices.IndexFunc(p.Steps, func(s plan.Directive) bool { return s.Verb != "elect" })
+	const startTakes = sim.Time(15 * sim.Second)
+	if _, harmed := d.Harm(); first < 0 || p.Steps[first].At < startTakes || harmed < p.Steps[first].At {
+		return nil
+	}
+	start := p.Clone()
+	start.Steps, start.SettleAt, start.Settle = start.Steps[:first], p.Steps[first].At-sim.Time(sim.Second), sim.Second
+	d.starts = map[*play.Outcome]*gauge.Reading{}
+	for run, fixes := range map[*play.Outcome]model.Switches{d.Buggy: {}, d.Fixed: fix} {
+		o, err := runNewest(start, fixes)
+		if err != nil {
+			return err
+		}
+		d.starts[run] = o.Reading
+	}
+	return nil
+}
+
+// SkipsStart reports whether Cost leaves out what was counted before the first step of the scenario.
+func (d *Demonstration) SkipsStart() bool { return d.starts != nil }
+
+// Cost returns a cost of d.Buggy or d.Fixed.
+func (d *Demonstration) Cost(cost *compare.Cost, run *play.Outcome) uint64 {
+	amount := cost.Of(run.Reading)
+	if cost.Span == nil && d.SkipsStart() {
+		amount -= min(amount, cost.Of(d.starts[run]))
+	}
+	return amount
 }
 
 func runNewest(p *plan.Plan, fixes model.Switches) (*play.Outcome, error) {

@@ -10,6 +10,8 @@ import (
 	"sync"
 
 	"go.yaml.in/yaml/v3"
+
+	"gyre/internal/ziti/campaign/compare"
 )
 
 // An OpenBug is a bug that the newest version of OpenZiti still has. Its texts are Markdown for OpenZiti's maintainers.
@@ -32,6 +34,8 @@ type OpenBug struct {
 	FixedBy string `yaml:"fixed-by"` // the bug whose fix removes this one, if it has none of its own
 	// NotShown says why the scenario does not demonstrate the bug, if Shows is empty.
 	NotShown string `yaml:"not-shown"`
+	// Undrawn describes a deciding step that the diagram lacks, because it sends no message.
+	Undrawn string
 	// RealCode is set if the scenario shows the bug in OpenZiti's own code (gyre run --code), and not in the model.
 	RealCode bool `yaml:"real-code"`
 
@@ -77,7 +81,11 @@ func (b *OpenBug) Command() string {
 	if b.RealCode {
 		return "gyre run " + b.Scenario + " --code CHECKOUT"
 	}
-	return "gyre run " + b.Scenario + " -a " + NewestVersion()
+	command := "gyre run " + b.Scenario + " -a " + NewestVersion()
+	if compare.CostNamed(b.Shows) != nil { // The verdict is the same with and without the fix.
+		command += " --measure"
+	}
+	return command
 }
 
 // Open is the content of open.yaml.

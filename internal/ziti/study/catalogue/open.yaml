@@ -120,8 +120,9 @@ bugs:
   - name: S05
     title: Stale terminators stay if the leader dies before it has validated them
     symptom: >-
-      After a router has restarted, each of its services has two terminators, and dials that pick the old one fail. The old
-      ones stay until the router connects again to the leader, or to the controller that created them.
+      After a router has restarted, each of its services has two terminators. An old one stays until a dial picks it, or until
+      the router connects again to the leader or to the controller that created it. Such a dial deletes the terminator,
+      and succeeds at its second attempt.
     preconditions:
       - A cluster, and a router that comes back with new terminator ids. Every restart of an ER/T does that (S06).
       - The leader dies after the router has connected and before the router has answered its validation, about a second.
@@ -135,6 +136,8 @@ bugs:
           again when it becomes the leader.
       - at: ziti/router/xgress_edge_tunnel/dialer.go:35-37
         what: The router answers only once its tunneler has started, which widens the window.
+      - at: ziti/controller/network/routesender.go:163-170
+        what: A dial that the router rejects deletes the stale terminator, which limits the harm.
     facts: [{id: S05}]
     scenario: scenarios/suspects/S05-forgotten-validation.txt
     shows: no-orphan
@@ -173,9 +176,7 @@ bugs:
     steps: >-
       Note the ids in `ziti fabric list terminators`, wait until the ER/T has saved its data model, restart it, and list the
       terminators again.
-    seen: >-
-      these steps were not tried by themselves, but in the trial for S05 a restarted router left five terminators with old
-      ids behind.
+    seen: at every restart of a router, a validation deleted its five terminators, and five with new ids were created.
     fix: When saving the cache, look up the part of the key before its last dot.
     drawback: >-
       A router that starts from a copy of another router's disk then asks for that router's ids every three minutes, is
@@ -191,18 +192,21 @@ bugs:
     title: A terminator create that meets a change of leader is not retried for two to three minutes
     symptom: >-
       A service that an ER/T begins to host during a change of leader has no terminator for two to three minutes, although
-      the cluster has a leader again within seconds. The router logs
-      `controller rejected create terminator, will retry on the next scan (in 2-3 minutes)`.
+      the cluster has a leader again within seconds. Since v2.1.0-pre2, the router logs
+      `controller rejected create terminator, will retry on the next scan (in 2-3 minutes)`. v2.0.3 drops the refusal silently.
     preconditions:
       - A cluster.
       - >-
-        A create reaches the leader while it transfers or loses leadership. A router that starts with many services is the
+        A create reaches the leader while it transfers or loses leadership, or a follower forwards it to a leader that dies.
+        A router that starts with many services is the
         likeliest to hit that window. A create during an upgrade, while the cluster is read-only, takes the same path.
     source:
       - at: ziti/controller/raft/raft.go:574-589
         what: >-
           Only `ErrNotLeader` and `ErrEnqueueTimeout` become retriable errors. `ErrLeadershipTransferInProgress` and
           `ErrLeadershipLost` pass through unchanged.
+      - at: ziti/controller/raft/raft.go:357-364
+        what: When a follower forwards the write, only a timeout becomes retriable. `channel closed` passes through too.
       - at: ziti/controller/handler_edge_ctrl/create_tunnel_terminator_v2.go:151-158
         what: The handler answers such an error as an internal error, not as busy.
       - &refused
@@ -214,7 +218,9 @@ bugs:
     shows: reachable
     outages: {removed: 11, added: 0}
     steps: Restart an ER/T that hosts many services, and kill the leader two seconds later.
-    seen: a terminator came 2m56s late. After an orderly change of leader, none was late.
+    seen: >-
+      a terminator came 2m56s late, after the error `channel closed`, which fits a follower's failed forward. The orderly
+      transfer of the scenario below delayed no terminator in four trials.
     fix: >-
       Answer busy for both errors of raft, as for a cluster without a leader. Let the router repeat a create after ten
       seconds if its write has failed for another reason.
@@ -409,7 +415,8 @@ bugs:
     preconditions:
       - >-
         Two processes run with the same router identity, as when a virtual machine is restored while the old one still runs,
-        or a container is copied with its keys. This is a misconfiguration, and the warning above is the only sign of it.
+        or a container is copied with its keys. This is a misconfiguration. Between the takeovers, the controllers also log
+        the error `router already connected and churn threshold not met`.
     source:
       - at: ziti/controller/handler_ctrl/connect.go:91-93
         what: A connection is protected by its age alone, one minute by default, however healthy it is.
@@ -520,9 +527,9 @@ bugs:
   - name: S33
     title: An ER/T hosts a service two to three minutes late if its edge router policies come after the bind policy
     symptom: >-
-      All policies are in place, and the service has no terminator for another two to three minutes. The router logs
-      `controller rejected create terminator, will retry on the next scan (in 2-3 minutes)`. Creating the bind policy last
-      avoids it.
+      All policies are in place, and the service has no terminator for another two to three minutes. Since v2.1.0-pre2, the
+      router logs `controller rejected create terminator, will retry on the next scan (in 2-3 minutes)`. v2.0.3 drops the
+      refusal silently. Creating the bind policy last avoids the delay.
     preconditions:
       - >-
         An ER/T gets bind access to a service more than two seconds before the edge router policy or the service edge router
@@ -567,6 +574,9 @@ bugs:
       - *scan
     facts: [{id: S09}]
     scenario: scenarios/suspects/S34-unanswered-create.txt
+    undrawn: >-
+      The first create has no arrow, because it never leaves the router. It is queued two seconds after the router gets the
+      service, and is discarded with the old channel.
     shows: reachable
     outages: {removed: 8, added: 0}
     steps: >-
