@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -18,7 +19,7 @@ import (
 
 // example finds the blocks of a document that show a command and its output: a comment <!-- gyre ARGS -->, then a
 // fenced block whose first line is the command as people type it. ARGS may end with "| head -20" or "| tail -1".
-var example = regexp.MustCompile(`<!-- gyre (.*?)( \| (head|tail) -(\d+))? -->`)
+var example = regexp.MustCompile(`<!-- gyre (.*?)( \| (head|tail) -(\d+)| \| grep -A1 (\w+))? -->`)
 
 // quoted finds the blocks of a document that show a file of the repository: a comment <!-- file PATH -->, then a fenced
 // block.
@@ -33,7 +34,7 @@ var wallHead = regexp.MustCompile(`(?m)^( +virtual +wall) +`)
 // documents changes to the root of the repository, where people type the commands, and returns all documents.
 func documents(t *testing.T) []string {
 	t.Chdir("../..")
-	files := []string{"README.md"}
+	files := []string{"README.md", "corpus/README.md"}
 	err := filepath.WalkDir("docs", func(path string, _ fs.DirEntry, err error) error {
 		if filepath.Ext(path) == ".md" {
 			files = append(files, path)
@@ -81,7 +82,11 @@ func runExamples(t *testing.T, file string) (played int) {
 		if args == "run" {
 			run = firstScreen()
 		} else {
-			run.Stdout, run.Stderr, run.Code = cmdtest.Run(t, strings.Fields(args)...)
+			words := strings.Fields(args)
+			if i := slices.Index(words, "--corpus"); i >= 0 {
+				words[i+1] = t.TempDir()
+			}
+			run.Stdout, run.Stderr, run.Code = cmdtest.Run(t, words...)
 		}
 		if run.Code > command.ExitViolated {
 			t.Errorf("%s: gyre %s: exit %d: %s", file, args, run.Code, run.Stderr)
@@ -94,6 +99,9 @@ func runExamples(t *testing.T, file string) (played int) {
 				lines = lines[len(lines)-n:]
 			}
 			masked = strings.TrimSuffix(strings.Join(lines[:n], ""), "\n") + "\n"
+		}
+		if word := found[5]; word != "" {
+			masked = strings.Join(regexp.MustCompile(`.*`+word+`.*\n(.*\n)?`).FindAllString(masked, -1), "")
 		}
 		return cmdtest.Transcript{{Command: "gyre " + args + pipe, Output: run.Stderr + masked}}.String(), nil
 	})

@@ -14,6 +14,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"gyre/internal/testkit/longtest"
 )
 
 // The go command ignores _std, so only a build with the overlay shows a mistake there or in an inserted line. This test
@@ -22,6 +24,7 @@ func TestPatchedLibraryCompiles(t *testing.T) {
 	if runtime.GOOS != "linux" {
 		t.Skip("another test compiles the overlay for other systems")
 	}
+	longtest.BeforeMerge(t, "it compiles the library three times")
 	list, err := Write(overlayDir(t))
 	if err != nil {
 		t.Fatal(err)

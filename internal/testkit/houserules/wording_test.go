@@ -16,10 +16,11 @@ var (
 		`\b(\d+[hms])+\d+[mu]s|\d+ms\d+us`)
 
 	// storedQuote matches what may have such words: a name in code style, a link's target, a path, an attribute of
-	// HTML or XML, a line of JSON, a line of a saved file or of an expect block, and the name of a setting or scenario.
+	// HTML or XML, a line of JSON, a line of a saved file or of an expect block, the name of a setting or scenario, and
+	// a qualified name in Go code.
 	storedQuote = regexp.MustCompile("`[a-z-]+`" + `|\]\([^)]*\)|\S*(/stories|/play|story/)\S*|\b(class|name)="[^"]*"|^\s*[{"].*|` +
 		`^(rung|digest|bucket) .*|^ziti-\S+ +violated  .*|^mends[ =].*|spin-lasso|priority, stories|^\d.*boot life \d$|` +
-		`# Shrunk for .*`)
+		`# Shrunk for .*|\bplay\.[A-Z]`)
 )
 
 // TestTextForPeopleAvoidsStoredWording reads the pages and the recorded output of the commands.
