@@ -100,8 +100,8 @@ func (c *Clock) Record(s scope.Scope, class Class, at sim.Time) {
 	}
 }
 
-// Extend says that an outside event has effects on the terminators in s until a time. Unlike Record, it begins no phase,
-// and so explains no further cycle of a spin.
+// Extend says that an outside event has effects on the terminators in s until a time. Unlike Record, it begins no
+// phase, and so explains no further cycle of a spin.
 func (c *Clock) Extend(s scope.Scope, until sim.Time) {
 	e := c.entryOf(s)
 	if c.Restarting != nil {

@@ -195,8 +195,8 @@ func (m *Monitor) lapsesOf(row int, now sim.Time, sinceEvent bool) (lapses []Lap
 	return lapses
 }
 
-// Open returns the lapses of a property at the end of a run, in the order of the table. With sinceEvent, a condition has
-// to be true by now, however recently it has become false.
+// Open returns the lapses of a property at the end of a run, in the order of the table. With sinceEvent, a condition
+// has to be true by now, however recently it has become false.
 func (m *Monitor) Open(property string, now sim.Time, sinceEvent bool) (lapses []Lapse) {
 	for row, o := range m.table {
 		if o.Property == property {

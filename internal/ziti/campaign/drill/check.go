@@ -30,8 +30,8 @@ func failure(name, format string, args ...any) *Failure {
 // MaxEvents ends a run in which requests storm.
 const MaxEvents = 300_000
 
-// If the first election is slow, hundreds of creates are refused meanwhile. That leaves a router with one or two requests
-// under way at a time (S38), so each later create waits for the messages of the one before it.
+// If the first election is slow, hundreds of creates are refused meanwhile. That leaves a router with one or two
+// requests under way at a time (S38), so each later create waits for the messages of the one before it.
 const narrowingRefusals, messagesPerCreate = 200, 6
 
 // LimitNames has the names of the failures that are about a limit of a drill.

@@ -32,8 +32,8 @@ func (c *Config) hasExtras() bool {
 		c.hasDefaultGenerator()
 }
 
-// pastCommonBugs is the newest release with the fixes of S03, S11 and S33. Those three cause most violations of a search.
-// They hide what would have followed them, and attributing them takes a quarter of its time.
+// pastCommonBugs is the newest release with the fixes of S03, S11 and S33. Those three cause most violations of
+// a search. They hide what would have followed them, and attributing them takes a quarter of its time.
 var pastCommonBugs = sync.OnceValue(func() model.Algorithm {
 	a, ok := model.LookupAlgorithm(baseline.Newest().Name + "-S03-S11-S33")
 	sim.Assert(ok, "the newest release lacks one of the common fixes")
@@ -98,7 +98,8 @@ func (c *Config) runExtra(r *seedResult, kind string, p *plan.Plan) error {
 	return nil
 }
 
-// observeDrills makes a rise of each way in which fresh drills have failed. The merge of shards has their tests already.
+// observeDrills makes a rise of each way in which fresh drills have failed. The merge of shards has their tests
+// already.
 func (s *subject) observeDrills(record *seedRecord) {
 	for _, failed := range record.FailedDrills {
 		rise := baseline.RiseOfDrill(drill.FromSeed(failed.Seed), failed.Failure)

@@ -148,7 +148,8 @@ func (h header) equivalent(other header) bool {
 	}
 	h.Flags, h.Build, h.Had = nil, "", nil
 	other.Flags, other.Build, other.Had = nil, "", nil
-	h.Versions = other.Versions                 // Algorithms and Set say what they stand for, and older journals have only those.
+	// Algorithms and Set say what the versions stand for, and older journals have only those.
+	h.Versions = other.Versions
 	h.Busy, h.Extras = other.Busy, other.Extras // A resumed campaign takes its portfolio from the journal.
 	a, errA := json.Marshal(h)
 	b, errB := json.Marshal(other)

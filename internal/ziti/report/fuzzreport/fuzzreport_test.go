@@ -123,7 +123,7 @@ func TestJSONHasTheScenarioOnlyIfItWasNotSaved(t *testing.T) {
 			Text: "it spins"}
 		gotScenario := got.Plan
 		got.Plan = ""
-		if err != nil || got != want || cmp.Diff(strings.Fields(scenario), strings.Fields(gotScenario)) != "" {
+		if err != nil || !cmp.Equal(got, want) || !cmp.Equal(strings.Fields(scenario), strings.Fields(gotScenario)) {
 			t.Errorf("got %+v with the scenario %q, %v", got, gotScenario, err)
 		}
 	}
