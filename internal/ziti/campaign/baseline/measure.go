@@ -18,7 +18,7 @@ const (
 	maxSeeds, minSeeds = 128, 16
 	seedEvents         = 400_000 // for all seeds of a scenario, unless minSeeds take more
 	variations         = 64
-	variedEvents       = 5_000   // a scenario with more events is not varied
+	variedEvents       = 8_000   // a scenario with more events is not varied
 	largeEvents        = 100_000 // one with more is not run
 
 	// RunEvents is the limit of each run. A regression may turn every scenario into a storm.
