@@ -80,7 +80,9 @@ func TestEveryKnownBugIsDocumented(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, s := range suspects {
-		if !strings.Contains(string(page), s.id.String()) || model.Suspects(0).With(s.id).List() == nil {
+		// Only saved runs of earlier revisions can meet a withdrawn bug, so the page leaves those out.
+		isWithdrawn := strings.HasSuffix(Named(s.id.String()).Title, "(withdrawn)")
+		if strings.Contains(string(page), s.id.String()) == isWithdrawn || model.Suspects(0).With(s.id).List() == nil {
 			t.Errorf("%s needs an entry in docs/openziti/open-bugs.md and a fix in model.SuspectCures", s.id)
 		}
 	}
@@ -172,11 +174,11 @@ func TestOlderReleaseHasNoKnownBugs(t *testing.T) {
 	}
 }
 
-func TestThrottledRouterIsAcceptedByDesign(t *testing.T) {
+func TestRouterWithOneRequestAtATimeNeedsNoExcuse(t *testing.T) {
 	text := header + "services 100 on rtr1\nseed 1\nset latency=400ms\nset window-max=1\n\n" +
 		"3m retire services on rtr1\n10m host services on rtr1\nsettle 1h\n"
 	for _, name := range []string{"ziti-2.1.0", "reference"} {
-		if got := attribute(t, name, text); got != "reachable=throttled" {
+		if got := attribute(t, name, text); got != "" {
 			t.Errorf("%s: got %q", name, got)
 		}
 	}
@@ -301,7 +303,7 @@ func TestOlderNodeExcusesOnlyWhatTheNewestReleaseLacks(t *testing.T) {
 
 // Here late copies bring a terminator back only twice, which no-spin does not call a spin.
 func TestIllegalLifeCycleBelongsToABugThatSpins(t *testing.T) {
-	const scenario = "cluster controllers=2 routers=1\nservices 30 on rtr1\nseed 9003985\n" +
+	const scenario = "cluster controllers=2 routers=1\nservices 30 on rtr1\nseed 9003985\nmodel 3\n" +
 		"set latency=200ms jitter=200ms forward-workers=1\n0s cut ctl2<->rtr1\n0s elect ctl2\n30s wipe rtr1\nsettle 2m\n"
 	if got := attribute(t, "ziti-2.1.0", scenario); !slices.Contains(strings.Fields(got), "linearizable=S45") {
 		t.Errorf("got %q", got)
@@ -309,7 +311,7 @@ func TestIllegalLifeCycleBelongsToABugThatSpins(t *testing.T) {
 }
 
 func TestControllerThatLeavesWhileAProgramHosts(t *testing.T) {
-	const tunneler, legacy = "sdk web via rtr1 client=ziti-edge-tunnel\n", "sdk web via rtr1 legacy=ctl1\n"
+	const tunneler, legacy = "sdk web via rtr1 client=ziti-edge-tunnel\n", "model 3\nsdk web via rtr1 legacy=ctl1\n"
 	for _, c := range []struct{ name, scenario, want string }{
 		{"it never hears of its removal",
 			tunneler + "30s unbind web on sdk1\n35s restart ctl1 down=20s\n45s leave ctl1\n2m bind web on sdk1\n" +
@@ -330,6 +332,7 @@ func TestWrongAnswerDoesNotSpeakAgainstTheFixOfALifeCycle(t *testing.T) {
 	got := attribute(t, "ziti-2.1.0", `cluster controllers=2 routers=1
 services 29 on rtr1
 seed 3
+model 3
 set latency=200ms jitter=200ms forward-workers=1
 30s half-open rtr1->ctl1
 38s restart rtr1 down=200ms

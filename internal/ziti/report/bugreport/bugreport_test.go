@@ -105,8 +105,8 @@ func TestCountsLeaveOutTheStartOfTheCluster(t *testing.T) {
 	i := slices.IndexFunc(catalogue.OpenBugs().Bugs, func(b *catalogue.OpenBug) bool { return b.Name == "S03" })
 	text, err := Markdown(catalogue.OpenBugs().Bugs[i])
 	check.Must(t, err)
-	// The bug is that the router asks for nothing.
-	if want := "| Create requests from the first step on | 0 | 1 |"; !strings.Contains(text, want) {
+	// The bug is that the router asks for nothing. With the fix, each of the three controllers tells it to.
+	if want := "| Create requests from the first step on | 0 | 3 |"; !strings.Contains(text, want) {
 		t.Errorf("the report lacks %q:\n%s", want, text)
 	}
 }
