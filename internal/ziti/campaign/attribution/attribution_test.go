@@ -356,3 +356,22 @@ func TestExhaustedBudgetBlamesNoBug(t *testing.T) {
 		t.Errorf("got %+v", got)
 	}
 }
+
+func TestOlderReleaseDoesNotExcuseANewRouterThatIgnoresOldControllers(t *testing.T) {
+	// If only the controllers are old, the router sends no create for an hour.
+	planted := func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
+		if len(p.Versions) == 1 && isOlder(p.Versions[0]) {
+			o.Set = []string{"settle-time=1h"}
+		}
+		return play.Run(p, o)
+	}
+	p := plantest.Parse(t,
+		"cluster controllers=1 routers=1\nversion controllers ziti-1.8.0\n1m host web on rtr1\nsettle 30m\n")
+	o, err := planted(p, play.Options{Algorithm: algorithm(t, "ziti-2.1.0"), NoDigest: true, Lean: true, Hush: true})
+	if err != nil || !o.Breaks("reachable") {
+		t.Fatalf("the planted mistake causes no outage: %v", err)
+	}
+	if _, got := Violations(o, []string{"reachable"}, planted); len(got) != 1 || got[0].Bug != "" {
+		t.Errorf("got %+v, want one unexplained violation", got)
+	}
+}

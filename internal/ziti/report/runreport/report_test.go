@@ -126,7 +126,7 @@ func TestExpectationsApplyOnlyToTheScenarioAsWritten(t *testing.T) {
 func TestLongReasonForAnUndecidedVerdictIsCutAtAClause(t *testing.T) {
 	longest := "short; " + strings.Repeat("x", 193)
 	for text, want := range map[string]string{longest: longest, longest + "x": "short (-v has the rest)"} {
-		got := describeUndecided(craftedRun(t, "reference"), &verdict.Verdict{Property: "converges", Text: text})
+		got := describeUndecided("reference", &verdict.Verdict{Property: "converges", Text: text})
 		if got != "converges could not be decided in reference: "+want {
 			t.Errorf("got %q, want it to end in %q", got, want)
 		}

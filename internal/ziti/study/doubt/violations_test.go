@@ -26,10 +26,12 @@ func TestViolationThatDependsOnAGapIsNotKnown(t *testing.T) {
 			"5s540ms disconnect rtr1->ctl1\nsettle 20m\n"
 	)
 	for _, c := range []struct{ version, scenario, want string }{
-		{"2.0.3", web + halfOpen, "TCP ends"},
+		{"2.0.3", web + "1m half-open ctl1->rtr1\n2m retire web on rtr1\nsettle 25m\n", "TCP ends"},
+		{"2.0.3", web + halfOpen, ""}, // Clients cannot reach db until TCP ends the connection.
 		{"2.0.3", web + proxy + halfOpen, ""},
 		{"ziti-1.8.0", web + halfOpen, ""},
-		{"2.0.3", "sdk web via rtr1 x=2\n1m stall sdk1<->rtr1\nsettle 45m without=sdk1\n", "silent for a minute"},
+		{"2.0.3", "model 1\nsdk web via rtr1 x=2\n30s stall sdk2<->rtr1\n30.4s break rtr1<->ctl1\n13m settle 25m\n",
+			"silent for a minute"},
 		{"1.6.9", "# test\ncluster controllers=3 routers=1\nsdk web via rtr1\n5m cut sdk1<->controllers\n" +
 			"10m unbind web on sdk1\n40m touch web\nsettle 45m without=sdk1\n", "its login expires"},
 		{"1.6.9", droppedDelete, "real elections"}, // A real cluster may have no leader yet.
