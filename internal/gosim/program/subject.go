@@ -205,6 +205,11 @@ func (s *Subject) describe(f *finding.Finding) {
 // addNotes tells the user what could not be checked, how many operations of clients were answered, and how to continue
 // after an interruption.
 func (s *Subject) addNotes() {
+	for _, e := range s.Base.Expect { // A long outage has checked what the run without faults was too short for.
+		if rule, err := s.Base.ParseProgress(e.Text); err == nil && rule.Within <= s.longestOutage {
+			s.Unjudged = slices.DeleteFunc(s.Unjudged, func(note string) bool { return note == expect.TooShortFor(e) })
+		}
+	}
 	const maxUnjudged = 5
 	r := &s.result
 	r.Notes = slices.Concat(r.Notes, s.draft.Todos, s.Missing, s.Unjudged[:min(len(s.Unjudged), maxUnjudged)])

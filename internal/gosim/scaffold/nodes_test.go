@@ -41,6 +41,26 @@ client c1,c2: http://api:80`,
 	}
 }
 
+func TestScenarioStatesThePromises(t *testing.T) {
+	for replicas, want := range map[string]string{
+		"1": "", "2": "", "13": "",
+		"3": "within 45s while 2 of kv-1,kv-2,kv-3",
+		"4": "within 45s while 3 of kv-1,kv-2,kv-3,kv-4",
+	} {
+		dir := writeProject(t, map[string]string{
+			"main.go": mainWith("", `http.ListenAndServe(":80", nil)`), "Dockerfile": "FROM x\nENTRYPOINT [\"/shop\"]\n",
+			"compose.yaml": "services: {kv: {build: ., deploy: {replicas: " + replicas + "}}}",
+		})
+		p, err := Propose(dir, io.Discard)
+		check.Must(t, err)
+		_, progress, _ := strings.Cut(p.Files[0].Text, "\nexpect progress ")
+		progress, _, _ = strings.Cut(progress, "\n")
+		check.Equal(t, "progress of "+replicas, progress, want)
+		check.Equal(t, "has no quota", strings.Contains(p.Files[0].Text, "\nquota none\n"), true)
+		describeService(t, dir) // It checks that the scenario parses.
+	}
+}
+
 func TestNamesakesAreToldApart(t *testing.T) {
 	const register = `; func (H) Add(r R) { r.Get(base, f) }; type H struct{}`
 	for address, want := range map[string]string{

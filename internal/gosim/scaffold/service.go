@@ -15,6 +15,7 @@ import (
 	"golang.org/x/mod/modfile"
 
 	"gyre/internal/cli"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/wrap"
 )
 
@@ -337,12 +338,33 @@ func (s *serviceProject) addClients(urls []string) {
 			"replicas none", "expect linearizable")
 		s.add("replicas %s", strings.Join(urls, ","))
 	}
+	s.addProgress()
+	s.add("")
+	s.comment("The service must keep accepting writes. Delete this line if it may run out of something, such as seats.")
+	s.add("quota none")
 	s.add("")
 	s.comment("After the faults, the clients wait for the service to recover, and read their writes back.")
 	s.add("settle 5s")
 	s.add("")
 	s.comment("A handler must not crash, even if the server recovers from the panic.")
 	s.add("expect never runtime error:")
+}
+
+// addProgress promises that a cluster takes writes while a minority of its nodes is down. The span leaves a client time
+// for several timeouts, and is shorter than the long outages of a search.
+func (s *serviceProject) addProgress() {
+	var hosts []string
+	for _, n := range s.nodes {
+		if n.isAsked {
+			hosts = append(hosts, n.hosts...)
+		}
+	}
+	if majority := len(hosts)/2 + 1; majority < len(hosts) && len(hosts) <= scenario.MaxQuorumHosts {
+		s.add("")
+		s.comment("Writes must go on while a minority is down. If the service does not fail over, require all %d nodes.",
+			len(hosts))
+		s.add("expect progress within 45s while %d of %s", majority, strings.Join(hosts, ","))
+	}
 }
 
 // addPlaceForClient ends the scenario of a service for which Gyre cannot write a client. Without a history, its

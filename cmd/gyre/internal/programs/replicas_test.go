@@ -61,7 +61,7 @@ func TestWorseReplicasNeverHold(t *testing.T) {
 	longtest.AtNight(t, "it has dozens of runs")
 	p, scenario := mirrorProject(t)
 	for _, lines := range []string{"", statedReplicas} {
-		scenario("", lines+"faults cut,pause\nfaults crash on n2,n3")
+		scenario("", lines+"faults cut,pause\nfaults crash on n2,n3\nexpect progress within 10s while 3 of n1..n3")
 		if out := p.gyre("fuzz s.txt --seeds 1..3", command.ExitOK, ""); strings.Contains(out, "not checked") {
 			t.Errorf("correct replicas:\n%s", out)
 		}

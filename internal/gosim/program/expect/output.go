@@ -55,6 +55,9 @@ func (j *Judge) matchOutput(h *Host, line string) {
 		if !matches || e.IsRefusal(line) { // for "expect progress", an aborted operation is no answer
 			continue
 		}
+		if j.needsWrites(e) && h.group.Requests != nil && !j.checkerOf(h).HasProgressed(h.name) {
+			continue
+		}
 		j.recordMatch(e, h) // even an early line, so that a report can point it out
 		countsOnlyAfterFaults := e.Kind == scenario.KindSays || e.Kind == scenario.KindRests
 		if countsOnlyAfterFaults && j.now() < j.faultsEnd {

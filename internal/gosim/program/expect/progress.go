@@ -205,7 +205,7 @@ func (j *Judge) watchProgress(e scenario.Expectation, until sim.Time) {
 			lastMatch = max(lastMatch, at)
 		}
 		quorum := j.healthyQuorum(rule.Quorum, period{since, rule.DespiteStalls})
-		if lastMatch <= since && quorum != nil {
+		if lastMatch <= since && quorum != nil && j.isProgressAskedFor(e) {
 			excuse := "had no fault"
 			if rule.DespiteStalls && j.health.hasStall(since) {
 				excuse = "could use new connections"
@@ -222,8 +222,25 @@ func (j *Judge) watchProgress(e scenario.Expectation, until sim.Time) {
 	if first := j.now().Add(rule.Within); first <= until {
 		j.timeline.Add(first, check)
 	} else {
-		j.Outcome.Unjudged = append(j.Outcome.Unjudged, e.String()+": not checked: the run is shorter than that")
+		j.Outcome.Unjudged = append(j.Outcome.Unjudged, TooShortFor(e))
 	}
+}
+
+// TooShortFor returns the note of a run that ends before an "expect progress" is first due.
+func TooShortFor(e scenario.Expectation) string {
+	return e.String() + ": not checked: the run is shorter than that"
+}
+
+// needsWrites reports whether e is an "expect progress" for which the writes in files of requests must be acknowledged.
+func (j *Judge) needsWrites(e scenario.Expectation) bool {
+	return e.CountsAnswers() && len(j.senders) > 0 && j.plan.ClientVersion() >= 5
+}
+
+// isProgressAskedFor reports whether some client may still send an operation that would count for e.
+func (j *Judge) isProgressAskedFor(e scenario.Expectation) bool {
+	return !j.needsWrites(e) || j.hasOwnClients() || slices.ContainsFunc(j.hosts, func(h *Host) bool {
+		return h.group.Requests != nil && !j.StaysDown(h) && j.checkerOf(h).AsksForProgress(h.name)
+	})
 }
 
 // WatchProgress schedules the checks of each "expect progress", from now until the given time.
@@ -238,7 +255,8 @@ func (j *Judge) WatchProgress(until sim.Time) {
 // requireSomeProgress keeps programs that hang from the start from passing a run without faults that is too short for
 // the deadline of e.
 func (j *Judge) requireSomeProgress(e scenario.Expectation) {
-	if len(j.lastMatch[e]) == 0 && len(j.Outcome.Violations) == 0 && !j.plan.HasFaults() && !j.plan.HasTest() {
+	if len(j.lastMatch[e]) == 0 && len(j.Outcome.Violations) == 0 && !j.plan.HasFaults() && !j.plan.HasTest() &&
+		j.isProgressAskedFor(e) {
 		j.Outcome.leaveUndecided("no-progress", "there was no progress at all, but the run ended before any was due. "+
 			"Give it more time to settle.")
 	}

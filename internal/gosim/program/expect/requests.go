@@ -1,7 +1,6 @@
 package expect
 
 import (
-	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -94,12 +93,12 @@ func (j *Judge) checkRequests() {
 	if h, m := j.waitingClient(); h != nil {
 		j.violateRecovery(j.checkerOf(h), *m, "")
 	}
-	remark := "; without faults it is acknowledged"
-	if j.plan.Traits.HasNoQuota {
-		remark = ""
-	}
 	for _, c := range j.senders {
 		for _, m := range requests.Unexcused(c.Refusals(), j.excusedRefusals) {
+			remark := "; without faults it is acknowledged"
+			if j.plan.Traits.HasNoQuota && !m.OfOldObject {
+				remark = ""
+			}
 			j.violateRecovery(c, m, remark)
 		}
 	}
@@ -112,60 +111,20 @@ func (j *Judge) hasOwnClients() bool {
 }
 
 func (j *Judge) violateRecovery(c *requests.Checker, m requests.Mismatch, remark string) {
+	if j.failsOnNewObjectsToo(m) {
+		return
+	}
 	text := fmt.Sprintf("%s, even %s after the last fault%s", m.Text, display.Time(j.now().Sub(j.faultsEnd)), remark)
 	v := &Violation{Property: requests.Recovers, Host: m.Client, Text: text, Class: m.Entry.Route()}
+	if m.OfOldObject {
+		v.Class += " " + requests.OfOldObject
+	}
 	v.Because = j.lastWords()
 	if since, ok := c.FailingSince(m.Client, m.Entry); ok {
 		v.Involved = []Moment{{m.Client, since}}
 	}
 	j.Violate(v)
 	v.At = m.At
-}
-
-// CompareRefusals finds out whether the writes that the service refuses after the faults are refused without them too.
-// It calls run, at most once, with the plan for that.
-func (j *Judge) CompareRefusals(run func(*scenario.Plan) (*Outcome, error)) error {
-	refusals := j.refusals()
-	j.excusedRefusals = refusals
-	if len(refusals) == 0 || j.plan.IsReferenceRun || !j.Running() {
-		return nil
-	}
-	if j.plan.Traits.HasNoQuota {
-		j.excusedRefusals = nil
-		return nil
-	}
-	unknown := cli.Printable(refusals[0].Text) + " after the faults, and no run without faults shows whether it should"
-	if j.plan.HasTest() || j.plan.HasCluster() { // Their faults are not only those of the plan.
-		j.Outcome.leaveUndecided("read-back", unknown)
-		return nil
-	}
-	var recovered sim.Time
-	rounds := 1
-	for _, c := range j.senders {
-		at, before := c.Recovery()
-		recovered, rounds = max(recovered, at), max(rounds, before)
-	}
-	reference, err := run(j.plan.ReferenceForWrites(rounds, recovered))
-	switch {
-	case errors.As(err, new(sim.Limit)), err == nil && (reference.Violation != nil || reference.Undecided != ""):
-		j.Outcome.leaveUndecided("read-back", unknown)
-	case err != nil:
-		return err
-	default:
-		j.excusedRefusals = reference.RefusedWrites
-		for _, m := range reference.RefusedWrites {
-			j.AddCaveat(cli.Printable(m.Entry.Route()) + " ceases to be acknowledged even without faults, so from then on " +
-				`it does not show whether the service recovers, unless you add "quota none"`)
-		}
-	}
-	return nil
-}
-
-func (j *Judge) refusals() (all []requests.Mismatch) {
-	for _, c := range j.senders {
-		all = append(all, c.Refusals()...)
-	}
-	return all
 }
 
 // waitingClient returns a client that the service keeps from finishing, and the last response that it has got.

@@ -111,8 +111,8 @@ func (j *Judge) uncompared(c *requests.Checker) []string {
 	})
 }
 
-// unchecked names the checks that the behaviour of the service has turned off. A bug could behave in the same way, so
-// the verdict names them.
+// unchecked names the checks that the behaviour of the service has turned off, or that need a promise which the
+// scenario lacks. A bug could hide behind either, so the verdict names them.
 func (j *Judge) unchecked(c *requests.Checker) (checks []string) {
 	t := j.plan.Traits
 	if nodes := j.excusedFromReads(c); len(nodes) > 0 {
@@ -128,10 +128,23 @@ func (j *Judge) unchecked(c *requests.Checker) (checks []string) {
 			checks = append(checks, "updates after deletes")
 		}
 	}
-	if len(j.excusedRefusals) > 0 {
+	if len(ofAge(j.excusedRefusals, false)) > 0 {
 		checks = append(checks, "recovery of writes")
 	}
+	if len(ofAge(j.excusedRefusals, true)) > 0 {
+		checks = append(checks, "changes of old objects")
+	}
+	if j.lacksProgressRule(c) {
+		checks = append(checks, "writes while a minority is down")
+	}
 	return checks
+}
+
+// lacksProgressRule reports whether a file goes to a cluster that could outlast the loss of a node, although the
+// scenario does not say how many nodes are enough.
+func (j *Judge) lacksProgressRule(c *requests.Checker) bool {
+	p := j.plan
+	return p.ClientVersion() >= 5 && len(p.Candidates(c.File)) >= 3 && len(p.ProgressRules()) == 0
 }
 
 // staleReadAdvice returns the end of a violation's text if a line of the scenario would allow its read, or else "".
@@ -158,6 +171,9 @@ func (j *Judge) noteExemptions(c *requests.Checker) {
 	for _, node := range c.Unserved {
 		j.AddCaveat(cli.Printable(node) + " is not compared where it serves no read after the faults (a readers " +
 			"line says that it must)")
+	}
+	if j.lacksProgressRule(c) {
+		j.AddCaveat(`writes may stop while any node is down, unless you add "expect progress within SPAN while N of NODES"`)
 	}
 	if c.ReadsAtHome && len(alone) < len(nodes) {
 		j.AddCaveat(`until the end, objects are read only where they were changed, unless you add "expect linearizable"`)

@@ -61,7 +61,9 @@ func (c *Checker) recordChange(s *clientState, assignments []string) {
 		}
 		s.changes = append(s.changes, a)
 	}
-	if s.entry.Role == hurl.Delete {
+	if w.deletion != nil && w.deletion.entry == s.entry { // All attempts to delete an object are one operation.
+		s.changes = []*access{w.deletion}
+	} else if s.entry.Role == hurl.Delete {
 		created := c.access(s, "put", s.unique, "", s.unique)
 		created.entry, created.Status, created.Call, created.Return = w.entry, history.Completed, w.op.Call, w.op.Return
 		w.deletion, w.missedBy = c.access(s, "delete", s.unique, "", ""), map[*hurl.Entry]bool{}

@@ -6,7 +6,7 @@
 // The checks are sound under faults. A write is acknowledged only if its response matches its entry. After any other
 // outcome it may take effect at any later time, or never, but once it has been read it must stay. A read shows a loss
 // only by 404 and 410, or else by the response that its role names, and by the expected status with a failing assert.
-// Only idempotent writes are resent.
+// Only idempotent writes and deletes are resent.
 package requests
 
 import (
@@ -66,6 +66,9 @@ type Mismatch struct {
 	Client string
 	At     sim.Time
 	Text   string // with the place of the entry
+
+	OfOldObject bool     // the request was for the object of an earlier round, after that had been read back
+	Since       sim.Time // for a refusal, the time of the first in its series
 }
 
 // A Checker follows the clients of one file through one run.
@@ -94,6 +97,7 @@ type Checker struct {
 	faults       []fault
 	recovered    sim.Time // when the last client has seen that the service works again
 	roundsBefore int      // see Recovery
+	hasChanged   bool     // some change has been acknowledged
 	violations   []*Violation
 	tally        Tally
 }
@@ -109,9 +113,13 @@ type clientState struct {
 	waiting      *Mismatch
 	done         bool
 
+	isIdle, isRevisiting bool // it has printed these lines
+	awaitsWrite          bool // its latest write has not been acknowledged
+	hasProgressed        bool // with its latest return
+
 	failingSince map[*hurl.Entry]sim.Time // the first of its calls that no return has followed
 	writes       map[*hurl.Entry]int      // how often it has called each
-	refused      map[*hurl.Entry]Mismatch
+	refused      map[refusal]Mismatch
 }
 
 type objectID struct{ kind, unique string }
@@ -174,7 +182,7 @@ func (c *Checker) state(name, tag string) *clientState {
 	if s == nil {
 		s = &clientState{
 			Client: history.Client{ID: len(c.clients), Name: name}, failingSince: map[*hurl.Entry]sim.Time{},
-			writes: map[*hurl.Entry]int{}, refused: map[*hurl.Entry]Mismatch{},
+			writes: map[*hurl.Entry]int{}, refused: map[refusal]Mismatch{},
 		}
 		c.clients[name+tag] = s
 		if tag != "" {
@@ -208,6 +216,7 @@ func (c *Checker) Record(name string, at sim.Time, line string) {
 			s.failingSince[s.entry] = at
 		}
 	case verb == "return" && s.entry != nil:
+		c.noteProgress(s, words)
 		c.recordReturn(s, at, words)
 		delete(s.failingSince, s.entry)
 		s.entry = nil
@@ -221,6 +230,10 @@ func (c *Checker) Record(name string, at sim.Time, line string) {
 		c.Decliners = append(c.Decliners, rest)
 	case verb == "probing":
 		s.waiting = nil
+	case verb == "revisiting":
+		s.waiting, s.isRevisiting = nil, true
+	case verb == "idle":
+		s.isIdle = true
 	case verb == "replicas":
 		c.Replicas[name] = words
 	case verb == "final":
@@ -228,18 +241,9 @@ func (c *Checker) Record(name string, at sim.Time, line string) {
 	case verb == "setup":
 		c.Setup = rest
 	case (verb == "mismatch" || verb == "waiting" || verb == "refused") && len(words) > 1:
-		e := c.entry(words[0])
-		m := Mismatch{Entry: e, Client: name, At: at, Text: c.describe(e) + strings.TrimPrefix(rest, words[0])}
-		switch verb {
-		case "waiting":
-			s.waiting = &m
-		case "refused":
-			s.waiting, s.refused[e] = nil, m
-		default:
-			c.Mismatches = append(c.Mismatches, m)
-		}
+		c.recordMismatch(s, at, verb, rest)
 	case verb == "resumed" && len(words) == 1:
-		delete(s.refused, c.entry(words[0]))
+		delete(s.refused, refusal{c.entry(words[0]), s.isRevisiting})
 	case verb == "recovered":
 		c.recovered = at
 		for _, calls := range s.writes {
@@ -250,6 +254,26 @@ func (c *Checker) Record(name string, at sim.Time, line string) {
 		c.tally.count(c.entry(words[0]).Route(), words[1], n)
 	case verb == "done":
 		s.done = true
+	}
+}
+
+// recordMismatch takes a line that begins with mismatch, waiting or refused.
+func (c *Checker) recordMismatch(s *clientState, at sim.Time, verb, rest string) {
+	line, text, _ := strings.Cut(rest, " ")
+	e := c.entry(line)
+	m := Mismatch{Entry: e, Client: s.Name, At: at, OfOldObject: s.isRevisiting && e.Role.Writes()}
+	if m.OfOldObject {
+		text = OfOldObject + " " + text
+	}
+	m.Text = c.describe(e) + " " + text
+	switch key := (refusal{e, m.OfOldObject}); verb {
+	case "waiting":
+		s.waiting = &m
+	case "refused":
+		m.Since = cmp.Or(s.refused[key].Since, at)
+		s.waiting, s.refused[key] = nil, m
+	default:
+		c.Mismatches = append(c.Mismatches, m)
 	}
 }
 
@@ -285,6 +309,7 @@ func (c *Checker) recordCall(s *clientState, words []string) {
 	}
 	isWrite := s.entry.Role == hurl.Write
 	if isWrite {
+		s.awaitsWrite = true
 		c.writes[objectID{s.entry.Object, s.unique}] = &write{entry: s.entry, op: s.op(history.Never)}
 	}
 	c.eachHistory(s, func(h *history.History, key string) {

@@ -152,7 +152,7 @@ func verdict(c *Checker) (text string) {
 
 // sendTo runs a client with a file of requests against the service that start returns.
 func sendTo(t *testing.T, text string, isDryRun bool, start func() http.RoundTripper) *Checker {
-	system := client.System{Nodes: []string{"http://a"}, Rules: client.Rules{IsFourthModel: true}}
+	system := client.System{Nodes: []string{"http://a"}, Rules: client.Rules{IsFourthModel: true, IsFifthModel: true}}
 	return sendWith(t, text, isDryRun, system, start)
 }
 
@@ -167,7 +167,8 @@ func sendWith(t *testing.T, text string, isDryRun bool, system client.System,
 		c.Fault(sim.Time(4500*sim.Millisecond), Crash)
 		s, began := start(), time.Now()
 		out := lineWriter(func(line string) {
-			if time.Since(began) > time.Hour { // as when the simulator runs out of patience
+			// The simulator runs out of patience too. Lines with a tag come from other goroutines than the client's own.
+			if _, tag := CutTag(line); tag == "" && time.Since(began) > time.Hour {
 				runtime.Goexit()
 			}
 			c.Record("c", sim.Time(time.Since(began).Microseconds()), line)

@@ -167,9 +167,12 @@ func TestOnlyFaultyClustersViolate(t *testing.T) {
 		{"skips DELETE", keyWorkload, eventual, "whose last acknowledged change deletes it"},
 		{"shares nothing", keyWorkload, client.System{Nodes: clusterNodes, AllowsStaleReads: true}, ""},
 	} {
-		got := verdict(sendToCluster(t, c.trait, c.text, c.system))
-		if !strings.Contains(got, c.want) || c.want == "" && got != "" {
-			t.Errorf("case %d, a cluster that %s: got %q, want %q", i, c.trait, got, c.want)
+		for _, isFifth := range slices.Compact([]bool{false, c.system.IsFourthModel}) {
+			c.system.IsFifthModel = isFifth
+			got := verdict(sendToCluster(t, c.trait, c.text, c.system))
+			if !strings.Contains(got, c.want) || c.want == "" && got != "" {
+				t.Errorf("case %d (fifth model: %t), a cluster that %s: got %q, want %q", i, isFifth, c.trait, got, c.want)
+			}
 		}
 	}
 	check.Equal(t, "answers", sendToCluster(t, "skips POST", listed, eventual).Violations()[0].Lines,

@@ -40,8 +40,10 @@ const (
 	progressUsage = "progress within SPAN while N of NODES [despite stalls] [says REGEXP]"
 	// answeredPattern matches the line with which a client reports that an operation was answered.
 	answeredPattern = `^return\b`
-	maxQuorumHosts  = 12 // all their subsets are tried
 )
+
+// MaxQuorumHosts limits the hosts of an "expect progress", since all their subsets are tried.
+const MaxQuorumHosts = 12
 
 // Failed is the property that is violated if a server ends by itself with an error.
 const Failed = "no server fails"
@@ -139,9 +141,13 @@ func (e Expectation) Checker() (*history.Checker, error) {
 	return m.NewChecker(e.Text)
 }
 
+// CountsAnswers reports whether e is an "expect progress" with the default pattern.
+func (e Expectation) CountsAnswers() bool {
+	return e.Kind == KindProgress && e.Pattern() == answeredPattern
+}
+
 // IsRefusal reports whether a line that matches the default pattern of "expect progress" says that the operation was
 // aborted. A system that refuses every operation makes no progress.
 func (e Expectation) IsRefusal(line string) bool {
-	return e.Kind == KindProgress && e.Pattern() == answeredPattern &&
-		slices.Equal(strings.Fields(line), []string{"return", string(history.Aborted)})
+	return e.CountsAnswers() && slices.Equal(strings.Fields(line), []string{"return", string(history.Aborted)})
 }

@@ -583,8 +583,8 @@ func (p *Plan) ParseProgress(text string) (r ProgressRule, err error) {
 	if r.Quorum, err = p.parseQuorum(words[3:]); err != nil {
 		return r, err
 	}
-	if r.Within < sim.Millisecond || len(r.Hosts) > maxQuorumHosts {
-		return r, fmt.Errorf("expect progress needs at least 1ms, and takes at most %d hosts", maxQuorumHosts)
+	if r.Within < sim.Millisecond || len(r.Hosts) > MaxQuorumHosts {
+		return r, fmt.Errorf("expect progress needs at least 1ms, and takes at most %d hosts", MaxQuorumHosts)
 	}
 	return r, nil
 }

@@ -45,7 +45,7 @@ func (r *Requests) GoTo(host string) bool {
 }
 
 // LatestClientModel is the revision of the clients in a new scenario.
-const LatestClientModel = "4"
+const LatestClientModel = "5"
 
 // ClientVersion returns the number of the clients' model.
 func (p *Plan) ClientVersion() int {
@@ -225,6 +225,14 @@ func (p *Plan) ReferenceForWrites(rounds int, again sim.Time) *Plan {
 	c := p.CollectingAll()
 	c.Steps, c.Without, c.Expect, c.Baseline, c.Keep, c.Replays = p.Workload(), nil, nil, nil, "", nil
 	c.Rounds, c.Settle, c.IsReferenceRun = rounds, max(sim.Second, again.Sub(c.End())), true
+	return c
+}
+
+// ReferenceForOldObjects is like ReferenceForWrites, but its clients then change their old objects too.
+func (p *Plan) ReferenceForOldObjects(rounds int, again sim.Time) *Plan {
+	const fewestRounds = 4 // They leave one object to update and one to delete.
+	c := p.ReferenceForWrites(max(rounds, fewestRounds), again)
+	c.DefersRevisits = true
 	return c
 }
 

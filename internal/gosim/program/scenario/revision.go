@@ -29,9 +29,10 @@ func (p *Plan) revisedRules() []revisedRule {
 		{"stop-model", "Whether stop is only a signal, or acts as a supervisor.", []string{FirstModel, "2"}, &p.StopModel,
 			func() bool { return p.HasDirective("stop") && p.SupervisesStops() }},
 		// To the first clients, a service has recovered once it answers. The second compare no replicas, and overlap only
-		// updates. The third allow stale reads wherever there are several nodes, and change no old object.
-		{"client-model", "How clients send requests.", []string{FirstModel, "2", "3", LatestClientModel}, &p.ClientModel,
-			p.HasRequests},
+		// updates. The third allow stale reads wherever there are several nodes, and change no old object. The fourth
+		// repeat no delete, let old objects refuse changes, and take any answer for progress.
+		{"client-model", "How clients send requests.", []string{FirstModel, "2", "3", "4", LatestClientModel},
+			&p.ClientModel, p.HasRequests},
 		// A clock that moves does so whenever a program reads it or makes a system call, and no two programs start at the
 		// same instant.
 		{"clock", "Whether time passes while a program runs.", []string{ClockStands, "moves"}, &p.Clock,

@@ -37,7 +37,9 @@ func (w *world) requestsEnv(h *host, life uint32) []string {
 	if w.plan.ClientVersion() >= 4 {
 		config.Rules = client.Rules{
 			IsFourthModel: true, ReadsAtHome: w.plan.ReadsAtHome(r.File), ReplicaSets: w.plan.Traits.ReplicaSets(),
-			IsHurried: w.plan.IsHurried(), KeepsOldObjects: w.plan.IsReferenceRun,
+			IsHurried: w.plan.IsHurried(), KeepsOldObjects: w.plan.IsReferenceRun && !w.plan.DefersRevisits,
+			IsFifthModel: w.plan.ClientVersion() >= 5, DefersRevisits: w.plan.DefersRevisits,
+			HasNoFaults: !w.plan.HasFaults() && !w.plan.HasTest() && !w.plan.IsReferenceRun,
 		}
 		config.Candidates = w.plan.Candidates(r.File)
 		config.MustServe, config.MustRespond = w.plan.OwedReads()

@@ -10,7 +10,7 @@ import (
 	"gyre/internal/gosim/program/requests/hurl"
 )
 
-// This file updates and deletes the object of a round. An update or a delete is never resent. Nor is an object changed
+// This file updates and deletes the object of a round. Neither change is resent in that round. Nor is an object changed
 // while an earlier request for it may still arrive, if that could rightly undo the change: a late write would reset its
 // fields, and a late update could create it again, or reach another object that has got its ID.
 

@@ -14,6 +14,8 @@
 //	recovered                       after the faults, the service has served a whole round
 //	refused N TEXT                  since then, it has not acknowledged the write at line N
 //	resumed N                       now it has
+//	revisiting                      the lines waiting, refused and resumed are about old objects from now on
+//	idle                            the client has run all its rounds, and waits for the end
 //	answer URL TEXT                 a node has answered the pending read like this, and another differently
 //	unserved URL TEXT               a node has not served it
 //	failing URL TEXT                that node had to
@@ -111,6 +113,8 @@ type client struct {
 
 	survivors int // the rounds that have deleted nothing
 	revisits  []revisit
+	// These revisits are left for the end: those of the objects that stay until then, and those that have failed.
+	reserved, failed []revisit
 
 	readings     []*reading
 	acknowledged map[*hurl.Entry]bool
@@ -157,7 +161,7 @@ func (c *client) finish() {
 	if c.comparesReplicas() {
 		c.end = time.Now().Add(c.TimeLimit)
 	}
-	if c.Patience == 0 {
+	if c.Patience == 0 && !c.IsFifthModel {
 		c.awaitRecovery()
 		c.readBack()
 		return
@@ -177,7 +181,12 @@ func (c *client) finish() {
 		}
 	}
 	c.readBack()
+	readings := c.readings
 	c.awaitWrites(r, deadline)
+	if c.IsFifthModel && !c.KeepsOldObjects {
+		c.readings = readings
+		c.awaitOldObjects(deadline)
+	}
 }
 
 func (c *client) sayTotals() {
@@ -238,7 +247,7 @@ func (c *client) work(settled <-chan struct{}) {
 		if r := c.round(); r.answered {
 			pause = time.Second
 			c.planRevisit(r)
-			c.revisitDue()
+			c.revisitDue(r)
 		}
 		select {
 		case <-settled:
@@ -246,6 +255,9 @@ func (c *client) work(settled <-chan struct{}) {
 		case <-time.After(time.Until(time.Now().Truncate(time.Second).Add(pause))):
 		}
 		pause = min(2*pause, longestPause)
+	}
+	if c.IsFifthModel {
+		c.say("idle")
 	}
 	<-settled
 }

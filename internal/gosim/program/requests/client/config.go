@@ -54,6 +54,15 @@ type Rules struct {
 
 	ReplicaSets            [][]string
 	MustServe, MustRespond []string // the replicas that owe that to each read after the faults
+
+	// The fifth model repeats lost deletes, and waits for changes of old objects. Its rules are encoded apart in turn.
+	IsFifthModel   bool `json:"-"`
+	HasNoFaults    bool `json:"-"` // so it does not wait for the end of a refusal to change an old object
+	DefersRevisits bool `json:"-"` // until the end, in the run that shows whether old objects are immutable
+}
+
+func (r *Rules) ofFifthModel() *[3]*bool {
+	return &[...]*bool{&r.IsFifthModel, &r.HasNoFaults, &r.DefersRevisits}
 }
 
 // The program gets its Config as JSON, in several variables, since Linux limits the length of each.
@@ -73,6 +82,10 @@ func (c Config) Env() (env []string) {
 		rules, _ := json.Marshal(c.Rules)
 		text = slices.Concat(text, []byte("\n"), rules)
 	}
+	if c.IsFifthModel {
+		rules, _ := json.Marshal(c.ofFifthModel())
+		text = slices.Concat(text, []byte("\n"), rules)
+	}
 	for part := range slices.Chunk(text, maxEnvLength) {
 		env = append(env, fmt.Sprintf(configEnv+"=%s", len(env), part))
 	}
@@ -84,7 +97,7 @@ func configFromEnv() (c Config, err error) {
 	for i := 0; text.Len() == i*maxEnvLength; i++ {
 		text.WriteString(os.Getenv(fmt.Sprintf(configEnv, i)))
 	}
-	targets := []any{&c, &c.System, &c.Rules}
+	targets := []any{&c, &c.System, &c.Rules, c.ofFifthModel()}
 	for i, line := range strings.SplitN(text.String(), "\n", len(targets)) {
 		if err == nil {
 			err = json.Unmarshal([]byte(line), targets[i])

@@ -81,7 +81,7 @@ func (again *reading) misfit(r *reply) string {
 
 // unwritten returns the variables of a round that has not run. They keep their form, so that the service accepts them.
 func (c *client) unwritten(ofRound hurl.Vars) hurl.Vars {
-	const longestCounter, unusedRound = 15, 9999
+	const unusedRound = 9999
 	vars := maps.Clone(ofRound)
 	for name, value := range vars {
 		switch text := hurl.Text(value); {

@@ -14,13 +14,14 @@ import (
 
 // A revisit is the updates, or the deletes, that the objects of a round are yet to get.
 type revisit struct {
-	round   *round
-	changes []request // in the order of the file
-	due     int       // the number of the round after which they are sent
+	round    *round
+	changes  []request // in the order of the file
+	due      int       // the number of the round after which they are sent
+	isRepeat bool      // the first change is a delete whose answer was lost
 }
 
 // planRevisit decides what becomes of a round that has kept its objects. Of four such rounds, two get their deletes
-// later, one gets updates, and one stays as it is.
+// later, one gets updates, and one stays as it is until it has been read back.
 func (c *client) planRevisit(r *round) {
 	if !c.IsFourthModel || c.KeepsOldObjects || c.deletes() {
 		return
@@ -30,9 +31,10 @@ func (c *client) planRevisit(r *round) {
 	const minAge = 5
 	v := revisit{round: r, due: c.rounds + minAge + c.rounds/4}
 	c.survivors++
+	stays := c.survivors%4 == 0
 	switch {
-	case c.survivors%4 == 0:
-	case c.survivors%2 == 1 && r.deletes != nil:
+	case stays && !c.IsFifthModel:
+	case (c.survivors%2 == 1 || c.survivors%8 == 0) && r.deletes != nil:
 		v.changes = r.deletes
 	default:
 		for _, e := range c.file.Entries {
@@ -45,7 +47,11 @@ func (c *client) planRevisit(r *round) {
 		o := r.objects[q.entry.Object]
 		return o == nil || !o.acknowledged || o.mayBeRewritten || o.mayBeUpdated
 	}
-	if v.changes != nil && !slices.ContainsFunc(v.changes, isUnsafe) {
+	switch {
+	case v.changes == nil || slices.ContainsFunc(v.changes, isUnsafe):
+	case stays || c.DefersRevisits:
+		c.reserved = append(c.reserved, v)
+	default:
 		c.revisits = append(c.revisits, v)
 	}
 }
@@ -63,12 +69,17 @@ func (c *client) mayRepeat(update *hurl.Entry) bool {
 	return !c.feedsLater(update)
 }
 
-func (c *client) revisitDue() {
-	c.revisitFirst(func(v revisit) bool { return v.due <= c.rounds })
+// revisitDue makes the revisits that are due after the round r.
+func (c *client) revisitDue(r *round) {
+	if slices.ContainsFunc(c.file.Entries, r.creates) {
+		c.revisitFirst(func(v revisit) bool { return v.isRepeat && v.due <= c.rounds })
+	}
+	c.revisitFirst(func(v revisit) bool { return !v.isRepeat && v.due <= c.rounds })
 }
 
 // revisitAfterFaults sends the oldest updates and deletes that are left, so that even a short run has some.
 func (c *client) revisitAfterFaults() {
+	c.revisitFirst(func(v revisit) bool { return v.isRepeat })
 	for _, role := range []hurl.Role{hurl.Update, hurl.Delete} {
 		c.revisitFirst(func(v revisit) bool { return v.changes[0].entry.Role == role })
 	}
@@ -88,22 +99,36 @@ func (c *client) revisitFirst(matches func(revisit) bool) {
 		c.revisits = append(c.revisits, v)
 		return
 	}
-	for _, q := range v.changes {
-		o := v.round.objects[q.entry.Object]
-		q.vars = maps.Clone(q.vars)
-		for name := range c.session { // The client may have logged in again.
-			if _, isOfRound := v.round.vars[name]; !isOfRound {
-				delete(q.vars, name)
+	if o := v.round.objects[v.changes[0].entry.Object]; v.isRepeat && o.lastRead != nil {
+		c.read(o.lastRead, false) // The repetition would hide that the object has come back.
+	}
+	for ; len(v.changes) > 0; v.changes = v.changes[1:] {
+		if result := c.changeOld(v.round, v.changes[0]); !result.ok() {
+			switch {
+			case v.isRepeat && result.isServed():
+			case v.isRepeat || !c.planRepeat(v.round, v.changes, result):
+				c.failed = append(c.failed, v)
 			}
-		}
-		q.vars = c.vars(q.vars)
-		if !c.overlap(o, []request{q})[0].ok() {
 			return // The next delete may count on this one.
 		}
-		if o.lastRead != nil {
-			c.read(o.lastRead, false)
+	}
+}
+
+// changeOld sends a change of an object of the earlier round r, and reads the object if that is acknowledged.
+func (c *client) changeOld(r *round, q request) *reply {
+	o := r.objects[q.entry.Object]
+	q.vars = maps.Clone(q.vars)
+	for name := range c.session { // The client may have logged in again.
+		if _, isOfRound := r.vars[name]; !isOfRound {
+			delete(q.vars, name)
 		}
 	}
+	q.vars = c.vars(q.vars)
+	result := c.overlap(o, []request{q})[0]
+	if result.ok() && o.lastRead != nil {
+		c.read(o.lastRead, false)
+	}
+	return result
 }
 
 // isUpToDate reports whether the nodes that answer agree on an object, and have its acknowledged changes. To change it

@@ -16,6 +16,7 @@ import (
 
 // A round is one pass through the file.
 type round struct {
+	number   int
 	vars     hurl.Vars // the unique value, and the captures
 	objects  map[string]*object
 	answered bool   // some request has had a response
@@ -55,7 +56,8 @@ type reading struct {
 func (c *client) roundAtNode() *round {
 	c.rounds++
 	r := &round{
-		vars: hurl.Vars{hurl.Unique: c.unique(c.rounds)}, objects: map[string]*object{}, replies: map[*hurl.Entry]*reply{},
+		number: c.rounds,
+		vars:   hurl.Vars{hurl.Unique: c.unique(c.rounds)}, objects: map[string]*object{}, replies: map[*hurl.Entry]*reply{},
 	}
 	r.obstacle = c.logIn()
 	if r.obstacle != nil {
@@ -118,6 +120,7 @@ func (c *client) perform(e *hurl.Entry, r *round) *reply {
 			r.deletes = append(r.deletes, request{entry: e, vars: maps.Clone(r.vars)})
 		}
 		result := c.remove(e, vars, r)
+		c.planRepeat(r, []request{{entry: e, vars: vars}}, result)
 		r.lacksDelete = r.lacksDelete || result == nil || c.pattern() != sequential && !result.ok()
 		return result
 	case hurl.Read, hurl.List:
