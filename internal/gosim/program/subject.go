@@ -202,13 +202,20 @@ func (s *Subject) describe(f *finding.Finding) {
 	}
 }
 
-// addNotes tells the user what could not be checked, how many operations of clients were answered, and how to continue
-// after an interruption.
-func (s *Subject) addNotes() {
-	for _, e := range s.Base.Expect { // A long outage has checked what the run without faults was too short for.
+// dropNotesOfShortRun drops the notes that the run without faults was too short for what a long outage has checked.
+func (s *Subject) dropNotesOfShortRun() {
+	for _, e := range s.Base.Expect {
 		if rule, err := s.Base.ParseProgress(e.Text); err == nil && rule.Within <= s.longestOutage {
 			s.Unjudged = slices.DeleteFunc(s.Unjudged, func(note string) bool { return note == expect.TooShortFor(e) })
 		}
+	}
+}
+
+// addNotes tells the user what could not be checked, how many operations of clients were answered, and how to continue
+// after an interruption.
+func (s *Subject) addNotes() {
+	if s.longestOutage > 0 {
+		s.dropNotesOfShortRun()
 	}
 	const maxUnjudged = 5
 	r := &s.result

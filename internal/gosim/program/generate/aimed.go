@@ -25,6 +25,7 @@ func (g *Generator) Aimed(seed sim.Seed) (plans []*scenario.Plan) {
 		g.interleavedPlan,
 		g.lostWritePlan,
 		g.failedChangePlan,
+		g.failoverPlan,
 	} {
 		if plan := aim(n, seed); plan != nil {
 			plans = append(plans, plan)

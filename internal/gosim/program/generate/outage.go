@@ -136,6 +136,26 @@ func (g *Generator) stallPlan(n uint64, seed sim.Seed) *scenario.Plan {
 	return g.planWith(d)
 }
 
+// failoverPlan returns the plan in which the n-th seed of a search crashes a node for longer than its service may go
+// without writes, or nil. The nodes take turns in the schedule of the baseline run, so one of them is its leader.
+func (g *Generator) failoverPlan(n uint64, _ sim.Seed) *scenario.Plan {
+	for _, rule := range g.Base.ProgressRules() {
+		if !g.Base.HasRequests() || rule.Size == len(rule.Hosts) || n >= uint64(len(rule.Hosts)) {
+			continue
+		}
+		d := harness.Directive{Verb: "crash", Nodes: []string{rule.Hosts[n]}}
+		d.For = min(rule.Within*3/2, cmp.Or(g.Base.MaxOutage, defaultMaxOutage))
+		// The crash comes late if the scenario allows that, since the cluster must have formed.
+		for at := g.span() / 2; at >= sim.Second && d.For > rule.Within; at /= 2 {
+			d.At = max(sim.Time(at), g.ready)
+			if g.allows(d) {
+				return g.planWith(d)
+			}
+		}
+	}
+	return nil
+}
+
 // shortenOutages lowers each long fault to about the least length with which the plan fails. That makes the further
 // runs cheaper, and tells the user which limit of the programs it exceeds.
 func shortenOutages(search *harness.Search[*scenario.Plan]) {

@@ -118,3 +118,22 @@ func TestEachKindOfChangeFailsBehindTheService(t *testing.T) {
 		programtest.WantList(t, rule, got, want)
 	}
 }
+
+func TestFirstSeedsCrashEachNodeThatProgressMustOutlast(t *testing.T) {
+	const promise = "expect progress within 20s while 2 of n1..n3\n"
+	for lines, want := range map[string]string{
+		promise:                        "[n1] 30s; [n2] 30s; [n3] 30s",
+		promise + "faults crash on n2": "[n2] 30s",
+		promise + "outages up to 20s":  "",
+		"expect progress within 20s while 3 of n1..n3": "",
+	} {
+		g := &Generator{Base: withRequests(t, lines)}
+		var got []string
+		for n := range uint64(5) {
+			if p := g.failoverPlan(n, 1); p != nil {
+				got = append(got, fmt.Sprint(p.Steps[0].Nodes, p.Steps[0].For))
+			}
+		}
+		programtest.WantList(t, lines, got, want)
+	}
+}
