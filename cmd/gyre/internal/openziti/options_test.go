@@ -54,8 +54,7 @@ func TestVersionsDiffer(t *testing.T) {
 	}
 }
 
-// TestCampaignOfVersion fuzzes a version. Its findings are scenarios with the settings of the version, and its journal
-// names the algorithm.
+// TestCampaignOfVersion fuzzes a version. Its findings name the version, and its journal also has the settings.
 func TestCampaignOfVersion(t *testing.T) {
 	dir := t.TempDir()
 	stdout, stderr, code := cmdtest.Run(t, "fuzz", "--scenario", "../../../../scenarios/bug-report/after-lunch.txt", "--seeds", "2..2",
@@ -69,7 +68,11 @@ func TestCampaignOfVersion(t *testing.T) {
 	}
 	for _, file := range files {
 		text, err := os.ReadFile(file)
-		if err != nil || !regexp.MustCompile(`\bha=1`).Match(text) || strings.Contains(string(text), "1.3.3") {
+		want := `(?m)^version +1\.3\.3$`
+		if filepath.Ext(file) == ".journal" {
+			want = `\bha=1.*1\.3\.3`
+		}
+		if err != nil || !regexp.MustCompile(want).Match(text) {
 			t.Errorf("%s: %v\n%s", file, err, text)
 		}
 	}

@@ -43,7 +43,6 @@ func TestBadInput(t *testing.T) {
 	huge, wrong := file("huge.txt", "# "+strings.Repeat("x", 1<<20)), file("wrong.txt", "# wrong: a story.\n\nclutser\n")
 	mute := file("mute.txt", "# mute: asks for nothing.\n\ncluster controllers=1 routers=1\n\nsettle 1s\n")
 	releases := strings.Join(algorithmNames(), ", ")
-	notes := file("notes.md", "# Notes\n\nThis is\nno scenario,\nbut a text.\n")
 	for _, c := range []struct {
 		name, args, want string
 	}{
@@ -52,8 +51,6 @@ func TestBadInput(t *testing.T) {
 		{"swapped", "tset", `unknown command "tset" for gyre (did you mean test? have: build, calibrate, check, compare, completion, corpus, debug, fuzz, ` +
 			`help, history, init, list, matrix, replay, report, run, shrink, sweep, test, trace, verify, version)`},
 		{"version", "run -a 1.9.9", "--algorithm: there is no OpenZiti 1.9.9 (the nearest are 1.8.0-pre5 and 2.0.0-pre1)"},
-		{"another text", "run " + notes, "scenario " + notes + ": probably not a scenario: most lines begin with no directive " +
-			"(have: gyre list faults)"},
 		{"saved failure", "run ../../../../corpus/" + spinFile + " --update", "--update: ../../../../corpus/" + spinFile + " is a saved failure " +
 			"(gyre replay --update accepts what has changed)"},
 		{"flag", "run --jsn", `unknown flag "--jsn" for gyre run (did you mean --json? all: gyre run --help)`},
@@ -424,6 +421,19 @@ func TestListsAndTheirCompletions(t *testing.T) {
 	for _, shell := range []string{"bash", "zsh", "fish", "powershell"} {
 		if stdout, _, code := cmdtest.Run(t, "completion", shell); code != command.ExitOK || stdout == "" {
 			t.Errorf("completion %s: exit code %d", shell, code)
+		}
+	}
+}
+
+func TestTextThatIsNoScenarioGetsOneMistakeAndAnExample(t *testing.T) {
+	notes := filepath.Join(t.TempDir(), "notes.md")
+	if err := os.WriteFile(notes, []byte("# Notes\n\nThis is\nno scenario,\nbut a text.\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	stdout, stderr, code := cmdtest.Run(t, "run", notes)
+	for _, want := range []string{"probably not a scenario", "unknown directive", "cluster controllers=3 routers=1"} {
+		if stdout != "" || code != command.ExitBadUsage || strings.Count(stderr, want) != 1 {
+			t.Errorf("exit code %d, want 2 and %q once:\n%s%s", code, want, stdout, stderr)
 		}
 	}
 }
