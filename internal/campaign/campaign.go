@@ -55,12 +55,16 @@ type Campaign[C any] struct {
 	// Drafts saves a new finding as soon as it is seen, so that its investigation can wait for the end of the search.
 	// Shrinking must then not change a cause that is not Unshrunk.
 	Drafts bool
+	// DropsUncompared saves no failure whose comparison with the base was interrupted. If it is an old bug, its file would
+	// fail the run once it is committed.
+	DropsUncompared bool
 	// Refresh gives a saved file a new case if its own no longer fits the code. Otherwise a new file is added.
 	Refresh bool
 	// DeferTiming holds timing assumptions back until the search ends. One whose symptom has occurred without a delay by
 	// then is no finding of its own.
 	DeferTiming bool
 	// OneAtATime investigates the failures of a package in turn, so that each can use what the earlier ones have shown.
+	// Of the failures that wait, the one with the lowest rank comes first.
 	OneAtATime bool
 
 	// These may be nil, and their calls never overlap.

@@ -78,8 +78,29 @@ func (c *Campaign[C]) startInvestigation(key symptom) {
 	}
 	q := c.backlog[i]
 	q.waited, c.backlog = time.Since(q.queued), slices.Delete(c.backlog, i, i+1)
+	goesFirst := func(other *inquiry[C]) bool { return other.stage == parked && other.key == key && other.Rank < q.Rank }
+	if c.ordersByRank() && slices.ContainsFunc(c.waiting, goesFirst) {
+		c.postpone(q)
+		c.triageParked(key)
+		c.startInvestigation(key)
+		return
+	}
 	c.hunt.After(func() { c.examine(q) }, func() { c.afterExamining(q) })
 }
+
+// postpone parks a failure that has left the backlog, ahead of the others. If its cause is not known, it is triaged
+// anew, because the failure that goes first may have the same cause.
+func (c *Campaign[C]) postpone(q *inquiry[C]) {
+	q.stage, q.postponed, c.waiting = parked, !q.Cause.Unshrunk, slices.Insert(c.waiting, 0, q)
+	if q.Cause.Unshrunk {
+		q.investigated = false
+		c.pending = slices.DeleteFunc(c.pending, func(f *Failure[C]) bool { return f == q.Failure })
+	}
+}
+
+// ordersByRank reports whether races, deadlocks and panics are investigated first, and failures with delays last. The
+// failures of a package share a budget, which should go to those that are most likely bugs.
+func (c *Campaign[C]) ordersByRank() bool { return c.OneAtATime && c.StopsAt == nil }
 
 // Pending returns the failures whose investigation has not ended. The subject may call it from the methods whose calls
 // never overlap, and so may a caller whose goroutine has left Run through runtime.Goexit.

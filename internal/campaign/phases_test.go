@@ -328,3 +328,39 @@ func TestFirstIDNeverJoinsOrRenamesOtherFindings(t *testing.T) {
 	r := s.expect(cli.Violated, "a[crash]: still failing", drafts)
 	check.Equal(t, "the ID of a finding that was shrunk before", r.Findings[0].ID, crash.cause().ID())
 }
+
+func TestLikelyBugsAreInvestigatedFirst(t *testing.T) {
+	s := newFake(t, bug{name: "late", seeds: on(1), delay: time.Second}, bug{name: "check", seeds: on(2, 3)},
+		bug{name: "panic", seeds: on(9)})
+	s.onRun = func(seed uint64, r *Result[trial]) {
+		r.Commit = nil
+		if seed == 9 {
+			r.Failures[0].Rank = finding.Crash
+		}
+	}
+	var order []string
+	s.onShrink = func(_ context.Context, f *Failure[trial], _ func()) bool {
+		order = append(order, f.Cause.Kind)
+		return true
+	}
+	s.run(likeGoTests)
+	check.Equal(t, "the order", order, []string{"panic", "check", "late"})
+	s.expectFiles("check 2 true, late[delay] 1 true, panic 9 true")
+}
+
+func TestInterruptionLeavesNoDraftThatTheBaseMayExcuse(t *testing.T) {
+	s := newFake(t, bug{name: "a", seeds: on(1)}, bug{name: "b", seeds: on(2), needs: "crash"})
+	ctx, interrupt := context.WithCancel(t.Context())
+	defer interrupt()
+	s.countRuns(0, false)
+	s.onShrink = func(context.Context, *Failure[trial], func()) bool {
+		interrupt()
+		return false
+	}
+	c := s.campaign(likeGoTests, against(sameBase))
+	c.DropsUncompared = true
+	report, err := c.Run(ctx)
+	check.Must(t, err)
+	check.Equal(t, "the outcome", report.Outcome(), cli.Violated)
+	s.expectFiles("")
+}

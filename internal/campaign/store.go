@@ -144,6 +144,8 @@ func (c *Campaign[C]) store(q *inquiry[C]) {
 	needsFile := !isExcused || c.Accept != "" && c.ledger.NeedsAcceptance(q.Occurrence)
 	switch outdated := c.outdatedFileOf(q.Failure); {
 	case c.ReplayOnly && c.Accept == "":
+	case q.uncompared && c.DropsUncompared:
+		c.removeDraft(q)
 	case c.sharesFile(q), q.IsRate() && q.File != "":
 	case q.draft != "" && !needsFile:
 		c.removeDraft(q)

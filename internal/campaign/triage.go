@@ -139,6 +139,8 @@ type inquiry[C any] struct {
 	investigated     bool
 	shrunk           bool
 	isSettled        bool
+	uncompared       bool          // its comparison with the base was interrupted
+	postponed        bool          // it has left the backlog to let a failure of a lower rank go first, and is parked
 	queued           time.Time     // when it was put into the backlog
 	waited, took     time.Duration // its time there, and that of its examination
 }
@@ -376,8 +378,14 @@ func (c *Campaign[C]) investigate(q *inquiry[C]) {
 	if q.draft != "" {
 		c.closeIfSaved(q)
 	}
+	c.pending = append(c.pending, q.Failure)
+	c.enqueue(q)
+}
+
+// enqueue puts a failure into the backlog, and has it examined at once unless it can wait.
+func (c *Campaign[C]) enqueue(q *inquiry[C]) {
 	q.stage, q.queued = examining, time.Now()
-	c.backlog, c.pending = append(c.backlog, q), append(c.pending, q.Failure)
+	c.backlog = append(c.backlog, q)
 	blocksJournal := q.draft == "" && q.run != nil && q.run.commit != nil
 	if !c.mayWait(q) || blocksJournal || c.leavesTime() {
 		c.startInvestigation(q.key)
@@ -404,10 +412,18 @@ func (c *Campaign[C]) examine(q *inquiry[C]) {
 	if isComparable && f.State != finding.Preexisting && c.baseCanExcuse(q.Occurrence) {
 		shrunk := time.Now()
 		q.Base, q.OnBase = compareWithBase(c.ctx, c.Base, q.Failure)
+		q.uncompared = !q.OnBase && !q.UnderGoTest && c.ctx.Err() != nil
 		if q.OnBase {
 			c.clock.extend(began, shrunk, c.maxExtension())
 		}
 		c.clock.refund(shrunk)
+	}
+	if base, ok := c.Base.(AcceptingBase[C]); ok && f.State == finding.Known && base.HasAccepted(c.ctx, q.Failure, f) {
+		defer c.clock.hold()()
+		shrunk := time.Now()
+		compareAccepted(c.ctx, c.Base, q.Failure)
+		c.clock.refund(shrunk)
+		f = c.ledger.Judge(q.Occurrence)
 	}
 	switch {
 	case c.searcher == nil, f.State == finding.Known && !c.ExplainKnown:
@@ -430,15 +446,30 @@ func (c *Campaign[C]) afterExamining(q *inquiry[C]) {
 	} else if !c.drops(q) || q.draft != "" || q.file != nil {
 		c.conclude(q)
 	}
-	delete(c.busy, q.key)
-	for _, next := range c.take(parked, q.key) {
-		if !c.drops(next) {
+	c.triageParked(q.key)
+	c.commitRuns()
+}
+
+// triageParked takes up the failures that are parked under a key, for which no other is being examined any more.
+func (c *Campaign[C]) triageParked(key symptom) {
+	delete(c.busy, key)
+	all := c.take(parked, key)
+	if c.ordersByRank() {
+		slices.SortStableFunc(all, func(a, b *inquiry[C]) int { return cmp.Compare(a.Rank, b.Rank) })
+	}
+	for _, next := range all {
+		switch {
+		case next.postponed && c.busy[key]:
+			c.wait(next, parked)
+		case next.postponed:
+			c.busy[key], next.postponed = true, false
+			c.enqueue(next)
+		case !c.drops(next):
 			c.triage(next)
-		} else if next.file != nil {
+		case next.file != nil:
 			next.file.replayed = false
 		}
 	}
-	c.commitRuns()
 }
 
 // retract forgets a failure that its subject has taken back, and records the result that replaces it.
@@ -530,7 +561,9 @@ func (c *Campaign[C]) releaseHeld() {
 	slices.SortStableFunc(all, func(a, b *inquiry[C]) int { return cmp.Compare(a.Delay, b.Delay) })
 	for _, q := range all {
 		q.stage = settled
-		if easiest := c.seen.of(&q.Occurrence)[0]; easiest.Rank != finding.Timing && q.file == nil {
+		isOtherBug := func(o finding.Occurrence) bool { return o.Cause.Variant != q.Cause.Variant }
+		easiest := slices.DeleteFunc(c.seen.of(&q.Occurrence), isOtherBug)[0]
+		if easiest.Rank != finding.Timing && q.file == nil {
 			q.Cause, q.Rank, q.Delay, q.investigated = easiest.Cause, easiest.Rank, 0, false
 			c.removeDraft(q)
 		}

@@ -22,7 +22,7 @@ func (s *Saved) isWiderThan(o *Occurrence) bool {
 // excuses reports whether the file, which is about the cause of o, makes o known.
 func (s *Saved) excuses(o *Occurrence) bool {
 	switch {
-	case s.reason() == "":
+	case s.reason() == "", o.Worsened:
 		return false
 	case s.Cause.IsLegacy():
 		return !o.BeyondLegacy
@@ -141,7 +141,7 @@ func (l *Ledger) notes(o *Occurrence, files []*Saved, excuse *Saved) (notes []st
 	case excuse != nil && excuse.isWiderThan(o) && !excuse.ReadOnly && excuse.Accepted != "" && l.AcceptCommand != nil:
 		notes = append(notes, "this acceptance is from an earlier release, and covers other failures of the same check; "+
 			"to narrow it, run: "+l.AcceptCommand(o, excuse.Accepted))
-	case excuse != nil:
+	case excuse != nil, o.Worsened:
 	case slices.Contains(accepted, o.Scope.Test):
 		notes = append(notes, "it was accepted while "+o.Scope.Test+" passed under the default schedule, which now fails")
 	case len(accepted) > 0:
@@ -271,7 +271,7 @@ func (l *Ledger) write(a *acceptance) error {
 // for the same cause stays accepted.
 func (a *acceptance) extending(old Record) Record {
 	r := Record{Cause: a.Cause, Scope: slices.Clone(a.Scope), Accepted: a.Accepted, Surroundings: old.Surroundings}
-	r.Cause.FirstID = old.Cause.FirstID
+	r.Cause.FirstID, r.Cause.DecidedIn = old.Cause.FirstID, old.Cause.DecidedIn
 	if old.Accepted != "" && !old.Cause.IsLegacy() && old.Cause.Covers(a.Cause) {
 		for _, scope := range old.Scope {
 			if !slices.ContainsFunc(r.Scope, func(s Scope) bool { return s.covers(scope) }) {

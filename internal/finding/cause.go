@@ -21,6 +21,15 @@ type Cause struct {
 	// it is no part of the text. See Ledger.
 	FirstID string `json:"id,omitempty"`
 
+	// Variant tells a failure of a Go test from an accepted one that has the same symptom, but is decided in other
+	// functions. It names the functions of this failure, and is empty unless there has been such an acceptance.
+	Variant string `json:"variant,omitempty"`
+	// DecidedIn has the functions to which an acceptance is limited. Only the cause in a saved file has it, and it is no
+	// part of the text.
+	DecidedIn []string `json:"decidedIn,omitempty"`
+	// Former is the cause that releases up to 1661b26c gave to the same failure, or nil if that is no other.
+	Former *Cause `json:"-"`
+
 	// legacy is the symptom of a cause that was read from a file of an earlier release, which has only its text.
 	legacy string
 	// moved is that text with the import paths of today, if a package that it names has moved. See WithPlacesMoved.
@@ -92,6 +101,9 @@ func (c Cause) String() string {
 	if c.IsZero() {
 		return ""
 	}
+	if c.Variant != "" {
+		return c.Symptom() + " (decided in " + oneLine(c.Variant) + ")" + c.needsText()
+	}
 	return c.Symptom() + c.needsText()
 }
 
@@ -121,11 +133,15 @@ func (c Cause) needsText() string {
 // Covers reports whether a file that records the cause c is about a failure with the cause other. For a cause of this
 // release that means that they are the same. That of an earlier release says less, and so may cover several.
 func (c Cause) Covers(other Cause) bool {
-	return c.SameSymptom(other) && c.Unshrunk == other.Unshrunk && slices.Equal(c.Needs, other.Needs)
+	return c.SameSymptom(other) && c.Unshrunk == other.Unshrunk && slices.Equal(c.Needs, other.Needs) &&
+		c.Variant == other.Variant
 }
 
-// SameSymptom is like Covers, but ignores what the causes need.
+// SameSymptom is like Covers, but ignores what the causes need and where they are decided.
 func (c Cause) SameSymptom(other Cause) bool {
+	if other.Former != nil && c.SameSymptom(*other.Former) {
+		return true
+	}
 	if c.IsLegacy() && !other.IsLegacy() {
 		return other.hasLegacySymptom(cmp.Or(c.moved, c.legacy))
 	}

@@ -22,7 +22,9 @@ type Occurrence struct {
 	// Base says what a comparison with the base of the change has shown, and OnBase that this excuses the failure.
 	Base   string
 	OnBase bool
-	Note   string // anything else that the list of findings should say
+	// Worsened means that the failure is accepted, but clearly more frequent than on the base. That voids the acceptance.
+	Worsened bool
+	Note     string // anything else that the list of findings should say
 
 	// Counts, unless it is nil, makes the failure a rate that has risen, and has a line for each group of runs that
 	// shows this. File is then only an example, with a cause of its own. No file excuses a rate, nor can it be accepted.
@@ -211,6 +213,7 @@ func (l *Ledger) merged(o *Occurrence) *sighting {
 	s.Scope.ByDefault = o.Scope.ByDefault || old.Scope.ByDefault
 	s.UnderGoTest, s.BeyondLegacy = o.UnderGoTest || old.UnderGoTest, o.BeyondLegacy || old.BeyondLegacy
 	s.Base, s.OnBase = max(o.Base, old.Base), o.OnBase || old.OnBase
+	s.Worsened = o.Worsened || old.Worsened
 	s.Known, s.Note = max(o.Known, old.Known), max(o.Note, old.Note)
 	return &s
 }

@@ -42,6 +42,22 @@ func (b *baseVersion) Open(ctx context.Context, f *runFailure) (change, base rer
 	return &testVersion{subject: b.subject, failure: failure, test: failure.Test, firstSeed: first}, base, err
 }
 
+// HasAccepted implements campaign.AcceptingBase.
+func (b *baseVersion) HasAccepted(ctx context.Context, f *runFailure, known finding.Finding) bool {
+	s, t := b.subject, f.Case.test
+	if s.Accept != "" || s.change == nil || len(s.change.Files) == 0 || t.Unaffected || !hasSchedule(t, f.Case.run) {
+		return false
+	}
+	return slices.ContainsFunc(known.Files, func(path string) bool {
+		copied, err := s.Base.Dir(ctx, path)
+		if err != nil {
+			return false
+		}
+		saved, err := finding.Read(copied)
+		return err == nil && saved.Accepted == known.Reason
+	})
+}
+
 // versionOf returns the test of a failure in p, which is another version of its package.
 func (s *subject) versionOf(failure *investigate.Failure, p *build.Package, firstSeed uint64) (rerun.Version, error) {
 	for _, name := range append([]string{failure.Name}, failure.Together...) {

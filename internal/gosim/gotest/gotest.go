@@ -154,6 +154,11 @@ type packageRecord struct {
 	impact    impact.Impact           // that of the change on its tests
 	cacheFile string                  // its entry in the cache, which need not exist; empty if the cache is not used
 	cached    *cacheEntry             // the content of that file, if it is up to date
+
+	// See acceptance.go.
+	bugs           []*bug          // guarded by subject.mu
+	savedCauses    []finding.Cause // of all its files, replayed or not
+	formerSymptoms sync.Map        // by name, a diagnose.Symptom whose former cause is among savedCauses
 }
 
 func (s *subject) of(p *build.Package) *packageRecord {

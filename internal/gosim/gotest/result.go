@@ -239,7 +239,7 @@ func (r *Result) countPassed(matches func(runner.Test) bool) int {
 
 // Leaks returns the distinct leaks of the tests that passed, and for each the names of the tests that have it.
 func (r *Result) Leaks() ([]diagnose.Leak, map[diagnose.Leak][]string) {
-	return groupFindings(r.Passed, func(t runner.Test) []diagnose.Leak { return t.Leaked })
+	return groupFindings(r.Passed, func(t runner.Test) []diagnose.Leak { return diagnose.PlacesOf(t.Leaked) })
 }
 
 // LockInversions returns the distinct lock order inversions of the tests that passed, and for each the names of the

@@ -103,6 +103,7 @@ func (s *subject) Decode(saved *finding.Saved) (*testCase, error) {
 	test := runner.Test{Package: p, Name: filepath.Base(filepath.Dir(saved.Path))}
 	if p != nil {
 		saved.Cause = p.FollowMoves(saved.Cause, test.Name)
+		s.of(p).savedCauses = append(s.of(p).savedCauses, saved.Cause)
 	}
 	isIt := func(path string) bool { return finding.SameFile(path, saved.Path) }
 	if p == nil || p.Binary == "" || len(s.Files) > 0 && !slices.ContainsFunc(s.Files, isIt) {
@@ -116,6 +117,8 @@ func (s *subject) Decode(saved *finding.Saved) (*testCase, error) {
 		subject: s.nameOf(test)}
 	switch {
 	case c.state != nil && c.file.AppliesTo(c.state.Test, s.Args): // It is replayed.
+		c.state.HasSavedSchedules = true
+		s.noteSavedBug(c)
 	case c.state == nil && sched.OfTypes != s.Types:
 		return nil, campaign.ErrNotSelected
 	// The test may have been renamed or deleted. That is reported only if -run does not select among the tests.
@@ -170,6 +173,7 @@ func (s *subject) Replay(ctx context.Context, c *testCase) runResult {
 	if replayed.Verdict == schedule.Passes || replayed.Verdict == schedule.NotFollowed {
 		replayed = s.replayAsSaved(ctx, w, c, replayed)
 	}
+	otherBugs := s.vetReplay(w, c, &replayed)
 	return runResult{Merge: func(r *runResult) error {
 		passed := passedReplay{replayed.Verdict, replayed.Detail}
 		if t.Obstructed && passed.Verdict == schedule.Passes {
@@ -178,6 +182,9 @@ func (s *subject) Replay(ctx context.Context, c *testCase) runResult {
 		s.of(t.Package).replays[c.file.Path] = passed
 		*r = passed.result()
 		r.Failures = s.failuresOfReplay(c, replayed)
+		for _, other := range otherBugs {
+			r.Failures = append(r.Failures, s.failuresAt(t, replayed.Test, other)...)
+		}
 		return nil
 	}}
 }
@@ -245,6 +252,8 @@ func (s *subject) failuresOfReplay(saved *testCase, r schedule.Result) (failures
 				continue
 			}
 			f.Case.file, f.Case.run.Saved = saved.file, true
+			f.Case.variant, f.Case.decidedIn = saved.file.Cause.Variant, saved.decidedIn
+			f.Occurrence = f.Case.withVariant(f.Occurrence)
 			f.Outdated, f.Renamed = r.Outdated, r.Renamed
 			failures = slices.Insert(failures, 0, f)
 		}

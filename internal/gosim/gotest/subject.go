@@ -38,6 +38,12 @@ type testCase struct {
 
 	sharesCauseOf *investigate.Failure // the earlier failure whose interruption breaks this test too, or nil
 
+	// See acceptance.go.
+	bug       *bug     // that of the saved schedule, or nil
+	variant   string   // see finding.Cause
+	decidedIn []string // likewise; nil if its file is to keep what it has
+	unlocated bool     // it may be another bug than the accepted one, so it must not replace the schedule of that
+
 	needsNewFile   bool // it is the replay of a file that no longer fits the code, or was not shrunk
 	explained      bool // findDecidingOrder has been called
 	explanationCut bool // time has ended an experiment that tells a race from a timing assumption
@@ -64,8 +70,8 @@ func (s *subject) newCampaign() *campaign.Campaign[*testCase] {
 	c := &campaign.Campaign[*testCase]{
 		Subject: s, Files: s.savedFiles(), Workers: s.Workers, For: s.For, Timing: s.Timing, Accept: s.Accept,
 		ExplainKnown: s.ExplainKnown, Refresh: true, DeferTiming: true, Drafts: true, Found: s.announceFinding,
-		OneAtATime: true,
-		Shrunk:     func(f *runFailure) { s.search.AddHintsOf(f.Case.failure) },
+		OneAtATime: true, DropsUncompared: true,
+		Shrunk: func(f *runFailure) { s.search.AddHintsOf(f.Case.failure) },
 	}
 	switch {
 	case s.FailFast && s.OnlyNew:
@@ -137,7 +143,13 @@ const maxMessages = 20
 
 // failuresOf returns a failure for each symptom of a failed run. t is the state of the test in the search, and test
 // describes how it was run.
-func (s *subject) failuresOf(t *search.State, test runner.Test, r *runner.FailedRun) (failures []*runFailure) {
+func (s *subject) failuresOf(t *search.State, test runner.Test, r *runner.FailedRun) []*runFailure {
+	return s.failuresAt(t, test, locatedRun{run: r})
+}
+
+// failuresAt is failuresOf for a run whose symptom may have been located.
+func (s *subject) failuresAt(t *search.State, test runner.Test, located locatedRun) (failures []*runFailure) {
+	r := located.run
 	s.search.NoteFailure(test, r)
 	if s.divertFailure != nil { // Benchmarks take the failed runs themselves.
 		s.divertFailure(r)
@@ -151,7 +163,12 @@ func (s *subject) failuresOf(t *search.State, test runner.Test, r *runner.Failed
 		run := *r // Each symptom is investigated with its own copy of the run.
 		test.Focus, run.Outcome.Symptom = sym.Name, sym.Name
 		f := &runFailure{Case: &testCase{state: t, test: test, run: &run}, NeedsNoFile: r.UnderGoTest}
-		f.Occurrence = s.occurrence(investigate.NewFailure(test, &run), &run)
+		var locus investigate.Locus
+		if sym.Name == r.Outcome.Symptom {
+			locus = located.Locus
+		}
+		s.attribute(f.Case, locus)
+		f.Occurrence = f.Case.withVariant(s.occurrence(investigate.NewFailure(test, &run), &run))
 		if len(f.Cause.Needs) > 0 && test.Input.Calls == "" { // Shrinking may show that it needs less.
 			f.Cause.Needs, f.Cause.Unshrunk = nil, true
 		}
@@ -194,7 +211,7 @@ func (s *subject) admits(p *build.Package, sym diagnose.Symptom) bool {
 func (s *subject) occurrence(f *investigate.Failure, r *runner.FailedRun) finding.Occurrence {
 	sym := f.Described()
 	inTest := runner.Test{Package: f.Package, Name: source.TopLevel(sym.Test)}
-	return finding.Occurrence{
+	o := finding.Occurrence{
 		Cause: f.Cause(), Subject: s.nameOf(inTest), Summary: f.Summary(), Rank: f.Rank(), Delay: f.Delay(),
 		Note:      cmp.Or(restoredNote(f.Test), sym.Note),
 		OnlyWarns: sym.OnlyWarns,
@@ -202,6 +219,7 @@ func (s *subject) occurrence(f *investigate.Failure, r *runner.FailedRun) findin
 		// Earlier releases had no finding for a test that always fails, unless it was certainly a concurrency bug.
 		BeyondLegacy: r.UnderGoTest && r.Constant && !r.Outcome.MayHangEverywhere(),
 	}
+	return s.asRecorded(o, f.Test, sym)
 }
 
 // restoredNote says why a test fails that would pass as the user has started it, or returns "".
@@ -225,6 +243,9 @@ func (s *subject) nameOf(t runner.Test) string {
 //
 // It takes a failure of generated calls for one whose methods it has called concurrently too.
 func (s *subject) HasCause(_ context.Context, f *runFailure, cause finding.Cause) bool {
+	if cause.Variant != f.Cause.Variant {
+		return false
+	}
 	methods := f.Case.run.Outcome.Described().Cause.Needs
 	isMissing := func(method string) bool { return !slices.Contains(methods, method) }
 	return cause.Notation != finding.OfCalls || !slices.ContainsFunc(cause.Needs, isMissing)
@@ -238,7 +259,7 @@ func (s *subject) Shrink(ctx context.Context, f *runFailure, _ func()) {
 	if c := f.Case; c.failure.Delay() > 0 && c.isUnclassified() {
 		c.failure.MayNeedNoDelay = !c.failure.TriedNoDelay || c.explanationCut
 	}
-	f.Occurrence = s.occurrence(f.Case.failure, f.Case.run)
+	f.Occurrence = f.Case.withVariant(s.occurrence(f.Case.failure, f.Case.run))
 	// What was not shrunk to the end may need fewer calls.
 	if ctx.Err() != nil && len(f.Cause.Needs) > 0 && f.Case.file == nil {
 		f.Cause.Needs, f.Cause.Unshrunk = nil, true
@@ -278,11 +299,10 @@ func (s *subject) Explain(ctx context.Context, f *runFailure) {
 	}
 	s.search.Postpone(&c.time) // The comparison with the base does not count.
 	s.explainCase(ctx, c)
+	s.limitAcceptance(f)
 	f.Deciding = c.failure.DecidingOperations()
 	defer func() { c.failure.Changed = s.changedLines(f.Deciding) }()
 	switch {
-	case c.sharesCauseOf != nil && f.Deciding == nil:
-		f.Deciding = c.sharesCauseOf.DecidingOperations()
 	case f.Deciding == nil:
 		c.failure.Unexplained = c.failure.Unshrunk || c.explanationCut && len(c.failure.Switches) > 0
 	case !c.failure.Hinted && runner.TotalDelay(c.failure.Switches) == 0:
@@ -320,6 +340,12 @@ func (s *subject) Path(f *runFailure) string {
 
 // Encode returns the text of the schedule file of a failure. What people wrote into an older one stays.
 func (s *subject) Encode(f *runFailure, file campaign.File) (string, error) {
+	if f.Case.unlocated && file.Record.Accepted != "" {
+		return file.Old, nil
+	}
+	if f.Case.decidedIn != nil {
+		file.Record.Cause.DecidedIn = f.Case.decidedIn
+	}
 	return FileText(f.Case.latest(), file.Record, file.Old), nil
 }
 
@@ -465,8 +491,8 @@ func (s *subject) findDecidingOrder(ctx context.Context, w *runner.Worker, c *te
 	defer func() { c.explained = true }()
 	least := minWork
 	switch {
-	case c.sharesCauseOf != nil: // It has an explanation already.
-		least = 0
+	case c.sharesCauseOf != nil: // Its schedule has one switch, and one bug may break many tests.
+		least /= 3
 	case f.IsGenerated(): // Its input explains much, and one type may have many findings.
 		least /= 6
 	case !s.of(f.Package).explained.Swap(true):

@@ -90,6 +90,16 @@ func CutReports(output string) (rest string, r Reports) {
 	return b.String() + output[done:], r
 }
 
+// SplitBeforeEnds splits the output of a process with many runs before each report of a leak or a crash.
+func SplitBeforeEnds(output string) []string {
+	const report = "\x00gyre: end\t"
+	parts := strings.Split(output, report)
+	for i := 1; i < len(parts); i++ {
+		parts[i] = report + parts[i]
+	}
+	return parts
+}
+
 // add adds one report, which was at the given offset of the remaining output.
 func (r *Reports) add(kind string, fields []string, offset int) {
 	switch {

@@ -15,6 +15,34 @@ import (
 	"gyre/internal/redact"
 )
 
+// A failureKind is a set of failures whose reports read alike.
+type failureKind struct {
+	pkg, kind string
+	rank      finding.Rank
+	fails     bool
+}
+
+// Found prints a failure of a search. Without -v, only the first timing assumption of a package and its first three
+// failures of any other kind are printed in full. The others get a line each, with the command that prints the rest.
+func (c *Command) Found(w io.Writer, f *investigate.Failure) {
+	kind, inFull := failureKind{f.Package.Path, f.Cause().Kind, f.Rank(), f.Finding.Fails}, 3
+	if kind.rank == finding.Timing {
+		inFull = 1
+	}
+	if c.kinds == nil {
+		c.kinds = map[failureKind]int{}
+	}
+	if c.kinds[kind] < inFull || c.Verbose || f.SavedTo == "" || f.SaveErr != nil || f.UnderGoTest || f.IsGenerated() {
+		if f.SameAs == "" && !f.UnderGoTest {
+			c.kinds[kind]++
+		}
+		c.Failure(w, f)
+		return
+	}
+	header, _, _ := strings.Cut(headerAndMessages(f, c.Color), "\n")
+	fmt.Fprintf(w, "%s: %s; for details: %s\n", header, redact.Text(f.Summary()), c.reproduceCommand(f))
+}
+
 // Failure prints a failure: how often the test fails, its own messages, its explanation, and the command that
 // reproduces it. The trace follows with -v, and tracebacks come last.
 func (c *Command) Failure(w io.Writer, f *investigate.Failure) {

@@ -35,7 +35,8 @@ type Command struct {
 	NamesSeeds    bool   // the user has said which seeds to run, or which files to replay
 	Color         bool
 
-	printed map[string]bool // the messages of the failures so far, each after the name of its test
+	kinds   map[failureKind]int // how many failures of each kind Found has received
+	printed map[string]bool     // the messages of the failures so far, each after the name of its test
 }
 
 // Rest prints everything that follows the failures in the output of gyre test: notes about tests that did not fail,

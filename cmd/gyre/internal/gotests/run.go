@@ -133,6 +133,7 @@ func (f *testFlags) search(
 		}
 		c.Found = func(failure *investigate.Failure) { reporter.Failure(out, failure) }
 		if len(c.Files) == 0 { // That a saved schedule fails is no news.
+			c.Found = func(failure *investigate.Failure) { reporter.Found(out, failure) }
 			c.Failing = func(test, summary string) {
 				testreport.Failing(clearingWriter{cmd.ErrOrStderr(), progress}, test, summary)
 			}

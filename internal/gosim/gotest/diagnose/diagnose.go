@@ -45,7 +45,7 @@ var (
 		`panic: deadlock: (all goroutines in bubble|main bubble goroutine))`)
 	dataRace       = inLinesWith(`^WARNING: DATA RACE`, "WARNING: DATA RACE")
 	othersRunnable = inLinesWith(`^goroutine \d+ .*\[(runnable|sleep)`, "[runnable", "[sleep")
-	usedAfterEnd   = regexp.MustCompile(`(?m)^panic: \w+ in goroutine after \S+ has completed`)
+	usedAfterEnd   = regexp.MustCompile(`(?m)^panic: \w+ (in goroutine|called) after \S+ has completed`)
 	longSocketPath = inLinesWith(`unix\w* \S{108,}: (bind|connect): invalid argument`, ": invalid argument")
 
 	syncMisuse = regexp.MustCompile(

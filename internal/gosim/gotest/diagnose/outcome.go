@@ -22,6 +22,8 @@ type Test struct {
 	Ginkgo       bool     // it is a Ginkgo suite
 	DetectsRaces bool     // it is built with the race detector
 	Obstructed   bool     // its symptoms do not count if they are Obstructed
+	AlwaysLeaks  bool     // it leaks goroutines under every schedule
+	Leaked       []Leak   // those leaks, which are no failure
 	// Revise, unless it is nil, may change the symptoms of a run, its Output and Unfit. It is called for each run.
 	Revise func(Test, *Outcome)
 }
@@ -99,6 +101,9 @@ func (t Test) Outcome(output string, err error) Outcome {
 	// Separate what Gyre's runtime has printed from the output of the test.
 	output, refused := overlay.CutRefusal(output)
 	output, reports := overlay.CutReports(output)
+	if ExitedByItself(err) && t.hasOnlyUsualLeaks(output, &reports) {
+		output, reports.End, err = output[:reports.EndAt], overlay.NoEnd, nil
+	}
 	o := Outcome{Output: verboseLine.removeLines(output), Verbose: output, Refused: refused, Reports: reports}
 	if err == nil || t.onlyEarlierFailed(&o) && ExitedByItself(err) {
 		t.revise(&o)

@@ -179,31 +179,3 @@ func (s *stack) BlockedAt(p *source.Tree) (at, caller source.Location) {
 	}
 	return p.Locate(frames[0].at), p.Locate(frames[1].at)
 }
-
-// A Leak is a place at which a test leaves goroutines blocked under every schedule.
-type Leak struct {
-	At, Caller source.Location
-	Reason     waitReason
-}
-
-// Rows returns the leak as rows of a table.
-func (l Leak) Rows() []source.Row {
-	rows := []source.Row{{Location: l.At, Note: l.Reason.String()}}
-	if l.Caller != (source.Location{}) {
-		rows = append(rows, source.Row{Location: l.Caller, Note: "caller"})
-	}
-	return rows
-}
-
-// ParseLeaks returns the distinct places at which goroutines are blocked in the output of a run that leaked them.
-func ParseLeaks(p *source.Tree, output string) (leaks []Leak) {
-	_, stacks := SplitStacks(output)
-	for _, s := range stacks {
-		leak := Leak{Reason: s.Reason}
-		leak.At, leak.Caller = s.BlockedAt(p)
-		if s.Reason != WaitOther && !slices.Contains(leaks, leak) {
-			leaks = append(leaks, leak)
-		}
-	}
-	return leaks
-}

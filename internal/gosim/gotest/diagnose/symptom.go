@@ -16,6 +16,8 @@ type Symptom struct {
 	// Cause lacks only whether the failure needs a delay, which takes shrinking to tell.
 	Cause finding.Cause
 	Test  string // the test or subtest in which it happened
+	// FormerTest is the Test that goes with Cause.Former.
+	FormerTest string
 	// Name stands for cause and test together. Two runs fail in the same way if they have a symptom of the same name.
 	Name string
 
@@ -213,6 +215,7 @@ func (t Test) crashSymptom(o *Outcome) Symptom {
 	kind, message, culprit := KindPanic, o.crashLine, (*stack)(nil)
 	switch {
 	case o.Crash == CrashLeak:
+		stacks = slices.DeleteFunc(stacks, func(s stack) bool { return Tolerates(t.Leaked, s.asLeak(t.Package)) })
 		kind, message, culprit = KindLeak, KindLeak, blockedCulprit(t.Package, stacks)
 	case o.Crash == CrashHang:
 		kind, culprit = KindDeadlock, blockedCulprit(t.Package, withoutBystanders(stacks, o))
@@ -226,7 +229,59 @@ func (t Test) crashSymptom(o *Outcome) Symptom {
 	if culprit == nil {
 		return t.newSymptom(kind, "", message)
 	}
-	return t.newSymptom(kind, t.testOf(culprit, o), message, positionsOf(t.Package, culprit))
+	symptomAt := func(culprit *stack) Symptom {
+		return t.newSymptom(kind, t.testOf(culprit, o), message, positionsOf(t.Package, culprit))
+	}
+	s := symptomAt(culprit)
+	former := s
+	switch {
+	case t.Revise != nil: // The generator of the test decides about its causes.
+	case o.UsedAfterEnd:
+		s.SetCause(t.causeOfLateUse(s))
+	case o.Crash == CrashHang:
+		s = symptomAt(cmp.Or(blockedCulprit(t.Package, t.withoutIdleWorkers(withoutBystanders(stacks, o))), culprit))
+	}
+	if s.Cause.Symptom() != former.Cause.Symptom() {
+		s.Cause.Former, s.FormerTest = &former.Cause, former.Test
+	}
+	return s
+}
+
+// causeOfLateUse returns the cause for s, in which a goroutine has used its test after the end. The flaw is that the
+// test does not wait for the goroutine, so the cause has its outermost function, and not what it happened to log.
+func (t Test) causeOfLateUse(s Symptom) finding.Cause {
+	cause := s.Cause
+	cause.Message = "a goroutine uses its test after the end"
+	if len(s.stacks) > 0 {
+		outermost, _ := t.Package.PlaceOfLine(s.stacks[0][len(s.stacks[0])-1])
+		outermost.Code = ""
+		cause.Places = []finding.Place{outermost}
+	}
+	return cause
+}
+
+// withoutIdleWorkers returns the stacks of a hang without the goroutines that would wait in a passing run too.
+func (t Test) withoutIdleWorkers(stacks []stack) []stack {
+	return slices.DeleteFunc(stacks, func(s stack) bool {
+		isIdle := slices.Contains(t.Leaked, s.asLeak(t.Package)) || s.awaitsWork(t.Package)
+		return isIdle && !s.createdBy.hasPrefix("testing")
+	})
+}
+
+// awaitsWork reports whether a goroutine is between two jobs: it waits for an event at the top of its main loop, or the
+// code under test has started it only for that wait. If it has missed its event, the goroutine that waits for the
+// result names the hang.
+func (s *stack) awaitsWork(p *source.Tree) bool {
+	own := positionsOf(p, s)
+	if len(own) == 0 || s.Reason == WaitLock || s.Reason == WaitSend {
+		return false
+	}
+	outermost := own[len(own)-1]
+	isOfTest := strings.Contains(outermost, "_test.go:") || strings.Contains(s.createdBy.at, "_test.go:")
+	if p.IsInOpenLoop(own[0]) {
+		return !isOfTest || p.IsInOpenLoop(outermost)
+	}
+	return !isOfTest && len(own) == 1 && p.InModule(s.createdBy.at)
 }
 
 // onlyTimers ends the runtime's message about a test that hangs beside a ticker.

@@ -63,23 +63,32 @@ func (t Test) ownModes() overlay.Modes {
 }
 
 // leakModes returns the runtime options that say which leaked goroutines make the test fail; 0 means none. A test that
-// uses testing/synctest needs none, because that package checks for leaks itself. If the test always leaks goroutines,
-// only one that waits for a lock counts, and none counts if the usual leaks wait for locks too.
+// uses testing/synctest needs none, because that package checks for leaks itself.
 func (t Test) leakModes() overlay.Modes {
 	switch {
 	case t.IsGroup(): // the runs of each member alone check for leaks
 		return 0
 	case !t.WholeProcess, t.IsGenerated(): // Package synctest or the generator checks for leaks.
 		return 0
-	// a usual leak waits for a lock
-	case slices.ContainsFunc(t.Leaked, func(l diagnose.Leak) bool { return l.Reason == diagnose.WaitLock }):
-		return 0
-	case t.AlwaysLeaks:
-		return overlay.CheckLeaks | overlay.LockLeaksOnly
 	case t.FailOnLeak: // The user has asked for a strict check, in which goroutines that are still active count too.
 		return overlay.CheckLeaks | overlay.ActiveLeaks
 	}
 	return overlay.CheckLeaks
+}
+
+// toleratesLeaks reports whether the runtime reports leaks of t that are no failure. Package diagnose removes them.
+func (t Test) toleratesLeaks() bool { return t.AlwaysLeaks && t.leakModes() != 0 }
+
+// withoutUsualLeaks returns modes in which the runtime itself ignores the tolerated leaks of t, and with them all other
+// leaks of goroutines that wait for the same kind of thing. A Session needs that, because a leak ends its process.
+func (t Test) withoutUsualLeaks(modes overlay.Modes) overlay.Modes {
+	switch {
+	case !t.toleratesLeaks():
+		return modes
+	case slices.ContainsFunc(t.Leaked, func(l diagnose.Leak) bool { return l.Reason == diagnose.WaitLock }):
+		return modes &^ overlay.CheckLeaks
+	}
+	return modes | overlay.LockLeaksOnly
 }
 
 // Today returns the time of its first call, so that all runs of a search agree on the date.

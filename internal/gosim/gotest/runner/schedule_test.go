@@ -41,7 +41,7 @@ func TestStopReasonIgnoresOutput(t *testing.T) {
 }
 
 // Whether a leak waits for a lock depends on the goroutine's state, not on the words in its position.
-func TestLeakOnLockTurnsLeakCheckOff(t *testing.T) {
+func TestLeakOnLockTurnsLeakCheckOfSessionsOff(t *testing.T) {
 	for state, want := range map[string]overlay.Modes{
 		"sync.Mutex.Lock (leaked)": 0,
 		"chan receive (leaked)":    overlay.CheckLeaks | overlay.LockLeaksOnly,
@@ -49,7 +49,7 @@ func TestLeakOnLockTurnsLeakCheckOff(t *testing.T) {
 		p := &build.Package{}
 		leaks := diagnose.ParseLeaks(&p.Tree, "goroutine 7 ["+state+"]:\nm.work()\n\t/m/the lock/a.go:3 +0x1\n")
 		test := Test{Package: p, Options: Options{WholeProcess: true, AlwaysLeaks: true, Leaked: leaks}}
-		if got := test.leakModes(); got != want {
+		if got := test.withoutUsualLeaks(test.leakModes()); got != want {
 			t.Errorf("%s: modes %b, want %b", state, got, want)
 		}
 	}
@@ -78,7 +78,7 @@ func TestSeedSelectsAStrategy(t *testing.T) {
 func TestLeakCheckIsAsStrictAsTheTestAllows(t *testing.T) {
 	for want, test := range map[overlay.Modes]Test{
 		0: {Together: []string{"TestA", "TestB"}},
-		overlay.CheckLeaks | overlay.LockLeaksOnly: {
+		overlay.CheckLeaks: {
 			Options: Options{AlwaysLeaks: true, Leaked: []diagnose.Leak{{Reason: diagnose.WaitSend}}},
 		},
 		overlay.CheckLeaks | overlay.ActiveLeaks: {Options: Options{FailOnLeak: true}},

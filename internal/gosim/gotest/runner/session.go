@@ -32,6 +32,7 @@ type Session struct {
 func (w *Worker) NewSession(t Test, modes overlay.Modes) *Session {
 	schedule := t.DefaultSchedule()
 	schedule.Modes = schedule.Modes&^overlay.PreemptAllSync | overlay.Exhaustive | overlay.UniformSteps | modes
+	schedule.Modes = t.withoutUsualLeaks(schedule.Modes)
 	return &Session{worker: w, test: t, Config: t.withClock(schedule), Timeout: w.Timeout}
 }
 

@@ -121,6 +121,7 @@ func (t Test) Target() diagnose.Test {
 	target := diagnose.Test{
 		Package: &p.Tree, Name: t.Name, After: t.After, Together: t.Together, Plain: t.Plain, Focus: t.Focus,
 		Ginkgo: t.IsSuite() || t.IsGroup() && p.Ginkgo, DetectsRaces: p.DetectsRaces(), Obstructed: t.Obstructed,
+		AlwaysLeaks: t.AlwaysLeaks, Leaked: t.Leaked,
 	}
 	if g := t.generator(); g != nil {
 		target.Revise = g.Revise

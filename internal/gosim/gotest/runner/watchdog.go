@@ -16,6 +16,9 @@ import (
 // long.
 const stallLimit = 8 * time.Second
 
+// SlowLimit is the CPU time after which a run that is Worker.Probing is stopped, to see whether real time is faster.
+const SlowLimit = stallLimit
+
 // The reasons for which the watchdog stops a run. See also timeoutError.
 var (
 	errOutOfTime    = errors.New("no time is left")
@@ -121,7 +124,7 @@ func (w *Worker) watch(pid int, start time.Time, exited chan bool) error {
 			return ErrChildSockets // a child process cannot reach simulated sockets
 		case spent > w.Timeout:
 			return timeoutError(w.Timeout)
-		case w.Probing && now.CPU > stallLimit && progressed:
+		case w.Probing && now.CPU > w.slowLimit() && progressed:
 			return ErrSlow // it advances, but real time may be faster
 		case progressed:
 			lastProgress = now
@@ -131,6 +134,15 @@ func (w *Worker) watch(pid int, start time.Time, exited chan bool) error {
 			return ErrIdle
 		}
 	}
+}
+
+// slowLimit returns SlowLimit, or BusyLimit if that applies to the run in progress.
+func (w *Worker) slowLimit() time.Duration {
+	const longLoop = 100_000 // scheduling points
+	if w.BusyLimit > 0 && w.Board.Points() > longLoop && w.Board.Choices()&overlay.ChoseClock != 0 {
+		return min(w.BusyLimit, SlowLimit)
+	}
+	return SlowLimit
 }
 
 // chargedTime returns how much of an interval of wall time counts against the timeout of a process that has used cpu in

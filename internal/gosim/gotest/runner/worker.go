@@ -43,6 +43,8 @@ type Worker struct {
 	Coverage    build.CoverageSlot
 	Inputs      *build.InputLog // if set, it learns what simulated runs read, in the place of the log of their package
 	Probing     bool            // stop a run early if the test appears to need real time
+	// BusyLimit, unless it is 0, takes the place of SlowLimit for a run that uses the clock and has long loops.
+	BusyLimit time.Duration
 
 	// OverBudget reports whether a run must be stopped that has used this much CPU time. It is nil if there is no limit.
 	OverBudget func(running time.Duration) bool
@@ -249,8 +251,15 @@ func (w *Worker) RunInOneProcess(t Test, from, n uint64) (passed uint64, last di
 		return g.RunSeeds(process{t, w}, t.Input.Calls, from, n)
 	}
 	for passed < n {
-		more, last, isUnclear := w.runBatch(t, from+passed, n-passed)
+		size := n - passed
+		if t.toleratesLeaks() {
+			size = min(size, leakyBatch)
+		}
+		more, last, isUnclear := w.runBatch(t, from+passed, size)
 		passed += more
+		if more == size && passed < n {
+			continue
+		}
 		if !isUnclear {
 			return passed, last
 		}
@@ -267,12 +276,22 @@ func (w *Worker) RunInOneProcess(t Test, from, n uint64) (passed uint64, last di
 	return passed, last
 }
 
+// leakyBatch is the most seeds that share a process if their test has tolerated leaks. To package testing each such run
+// is a failure, so the process must go on after failures, and its runs after a real one are wasted.
+const leakyBatch = 16
+
 // runBatch is RunInOneProcess with one process.
 func (w *Worker) runBatch(t Test, from, n uint64) (passed uint64, last diagnose.Outcome, isUnclear bool) {
-	output, err := w.executeBatch(t, from, n, "-test.failfast")
-	runs := w.Board.Runs()
-	for passed < uint64(len(runs)) && !runs[passed].Failed {
-		passed++
+	var args []string
+	if !t.toleratesLeaks() {
+		args = append(args, "-test.failfast")
+	}
+	output, err := w.executeBatch(t, from, n, args...)
+	runs, tolerated := w.Board.Runs(), t.Target().ToleratedRuns(output)
+	for ; passed < uint64(len(runs)) && (!runs[passed].Failed || tolerated > 0); passed++ {
+		if runs[passed].Failed {
+			tolerated--
+		}
 	}
 	switch {
 	case passed == n:
@@ -282,7 +301,7 @@ func (w *Worker) runBatch(t Test, from, n uint64) (passed uint64, last diagnose.
 		if !isUnclear {
 			last = t.outOfTime(output)
 		}
-	case w.Board.Uses().Has(overlay.UsedAllIdles):
+	case w.Board.Uses().Has(overlay.UsedAllIdles), t.toleratesLeaks():
 		isUnclear = true
 	default:
 		last = t.Target().Outcome(output, err)
@@ -307,7 +326,7 @@ func (w *Worker) executeBatch(t Test, from, n uint64, args ...string) (string, e
 	started := uint64(1)
 	for i, run := range w.Board.Runs() {
 		started = uint64(i) + 1
-		if !run.Failed {
+		if !run.Failed || t.toleratesLeaks() {
 			w.Seen.Interleavings = append(w.Seen.Interleavings, Interleaving{from + uint64(i), run.Interleaving})
 			started = min(started+1, n)
 		}

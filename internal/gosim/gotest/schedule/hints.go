@@ -3,6 +3,7 @@ package schedule
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"gyre/internal/gosim/gotest/runner"
@@ -99,4 +100,16 @@ func (h Hint) visitsIn(run *anchoredRun) (points []anchoredPoint) {
 			source.OccurrenceDistance(b.occurrence, h.occurrence))
 	})
 	return points
+}
+
+// Interrupted returns the functions in which s preempts or delays a goroutine, as a finding.Place names them. A
+// schedule does not say whether a receiver is a pointer, so a method has both names.
+func (s Saved) Interrupted() (functions []string) {
+	for _, h := range s.AppendHints(nil) {
+		functions = append(functions, h.Function)
+		if parts := strings.Split(h.Function, "."); len(parts) == 3 {
+			functions = append(functions, parts[0]+".(*"+parts[1]+")."+parts[2])
+		}
+	}
+	return functions
 }

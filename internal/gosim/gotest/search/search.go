@@ -340,6 +340,9 @@ func (s *Search) firstRuns() Round {
 		w.MeasureProfile(t.Package)
 		whole := s.Undivided()
 		first := &triage.Triager{Worker: w, ChecksGoTest: s.ChecksGoTest, FirstSeed: whole.First, SeedCount: whole.Count}
+		if s.For > 0 && !t.HasSavedSchedules { // After a longer run, at most one seed would fit into the time limit.
+			first.Patience = max(s.For/2, time.Second)
+		}
 		r := first.FirstRun(t.Test)
 		if whole.First != s.First { // The seeds that it has passed are those of another shard.
 			r.Seeds = 0

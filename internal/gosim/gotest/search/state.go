@@ -20,6 +20,7 @@ import (
 // A State is what the search knows about one test. Workers read the atomic fields while they run it.
 type State struct {
 	runner.Test
+	HasSavedSchedules bool // they need the simulation, however slow it is
 
 	closed           atomic.Bool // the test gets no more jobs: it was skipped, or it hangs
 	isolated         atomic.Bool // each seed needs its own process

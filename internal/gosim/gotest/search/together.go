@@ -74,6 +74,7 @@ func (s *Search) formGroups() {
 				group.Together = append(group.Together, t.Name)
 				group.firstSteps += t.firstSteps // the estimated cost of one run
 				group.SeesInternals = group.SeesInternals || t.SeesInternals
+				group.Leaked = append(group.Leaked, t.Leaked...)
 				members = append(members, t)
 			}
 			if t.canRunWithAll() && isWhollySimulated(t.Test) {

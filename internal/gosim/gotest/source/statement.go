@@ -155,3 +155,28 @@ func (p *Tree) IsInSelect(at, begin string) bool {
 		return isSelect && fmt.Sprint(file, ":", s.firstLine(n)) == begin
 	})
 }
+
+// IsInOpenLoop reports whether a position is in a loop of its own function that has no counter, or is the header of a
+// range loop. A goroutine can block at such a header only to receive the next value.
+func (p *Tree) IsInOpenLoop(at string) bool {
+	list, s := p.enclosing(at)
+	_, line := SplitPosition(at)
+	for _, n := range list {
+		switch n := n.(type) {
+		case *ast.GoStmt, *ast.ExprStmt:
+			// Such a statement spans lines if it has a function literal, whose creator runs the loops further out.
+			if s.firstLine(n) < line {
+				return false
+			}
+		case *ast.ForStmt:
+			if n.Post == nil {
+				return true
+			}
+		case *ast.RangeStmt:
+			if s.firstLine(n) == line {
+				return true
+			}
+		}
+	}
+	return false
+}

@@ -22,6 +22,8 @@ type Triager struct {
 	ChecksGoTest bool
 	// The seeds that the search will run. A count of 0 means no limit.
 	FirstSeed, SeedCount uint64
+	// Patience, unless it is 0, is the CPU time after which a first run may be given up early. See stress.go.
+	Patience time.Duration
 
 	apartRounds int // the depth of the calls of setApart
 }
@@ -128,7 +130,7 @@ func (w *Triager) checkTheRest(skipped *Result) *Result {
 // If probing is set, the run is stopped early when the test appears to need real time.
 func (w *Triager) runUnseeded(t runner.Test, probing bool) *Result {
 	var profile defaultRunProfile
-	o := runAndProfile(w.Worker, &t, probing, &profile)
+	o := w.runWithPatience(&t, probing, &profile)
 	// The source suggested that the test uses testing/synctest, but it did not. Simulate its whole process instead.
 	if !t.WholeProcess && o.Bubbles == 0 && !o.OutOfTime {
 		t.WholeProcess = true
@@ -166,12 +168,18 @@ func (w *Triager) runUnseeded(t runner.Test, probing bool) *Result {
 func (w *Triager) judgeFirstRun(t runner.Test, o diagnose.Outcome) *Result {
 	r := &Result{Test: t, OutOfTime: o.OutOfTime}
 	if mayBeTolerated := o.OnlyLeaked() && !t.FailOnLeak; mayBeTolerated && !o.Skipped(t.Name) {
-		r.Test.AlwaysLeaks, r.Seeds = w.leaksWithSeeds(t, diagnose.ParseLeaks(&t.Package.Tree, o.Ending))
+		leaks := diagnose.ParseLeaks(&t.Package.Tree, o.Ending)
+		r.Test.Leaked, r.Test.AlwaysLeaks, r.Seeds = w.leaksWithSeeds(t, leaks)
+		if r.Test.AlwaysLeaks && len(r.Test.Leaked) < len(leaks) { // The other leaks are a failure.
+			t, r.Seeds = r.Test, 0
+			if again := w.Run(t, t.DefaultSchedule()); again.Failed {
+				return w.triage(t, &runner.FailedRun{Schedule: t.DefaultSchedule(), Outcome: again})
+			}
+		}
 	}
 	passedButForLeak := !o.Failed || o.OnlyLeaked()
 	switch {
-	case r.Test.AlwaysLeaks:
-		r.Test.Leaked = diagnose.ParseLeaks(&t.Package.Tree, o.Ending)
+	case r.Test.AlwaysLeaks && passedButForLeak:
 	case passedButForLeak && o.Skipped(t.Name):
 		r.Skipped = &SkippedTest{Test: t, Reason: SkipsItself}
 	case o.Failed:
@@ -216,12 +224,15 @@ func runAndProfile(w *runner.Worker, t *runner.Test, probing bool, profile *defa
 	return o
 }
 
-// leaksWithSeeds finds out whether a test that leaks goroutines under the default schedule does so under any schedule,
-// in which case the leak is tolerated. usual lists the goroutines that it leaked.
+// leaksWithSeeds finds out which of the leaks that a test has under the default schedule occur under any schedule, and
+// are therefore tolerated. always reports whether there are such leaks.
 //
-// It runs the first few seeds of the search, and reports whether the test leaks or fails with each. So that the search
-// need not repeat them, passed says how many in a row, from the first on, showed nothing but the tolerated leak.
-func (w *Triager) leaksWithSeeds(t runner.Test, usual []diagnose.Leak) (always bool, passed uint64) {
+// It runs the first few seeds of the search. So that the search need not repeat them, passed says how many in a row,
+// from the first on, showed nothing but the given leaks.
+func (w *Triager) leaksWithSeeds(
+	t runner.Test, leaks []diagnose.Leak,
+) (usual []diagnose.Leak, always bool, passed uint64) {
+	usual = slices.Clone(leaks)
 	seeds := uint64(3)
 	if w.SeedCount > 0 { // 0 means no limit
 		seeds = min(seeds, w.SeedCount)
@@ -229,22 +240,22 @@ func (w *Triager) leaksWithSeeds(t runner.Test, usual []diagnose.Leak) (always b
 	allPassed := w.Repeat == 1 // a seed that is to be repeated does not pass with a single run
 	for i := range seeds {
 		o := w.Run(t, t.SeededSchedule(w.FirstSeed+i))
-		if !o.Failed && !o.OutOfTime {
-			return false, 0
+		seen := diagnose.ParseLeaks(&t.Package.Tree, o.Ending)
+		if o.OnlyLeaked() {
+			usual = slices.DeleteFunc(usual, func(l diagnose.Leak) bool { return !slices.ContainsFunc(seen, l.SameOrigin) })
 		}
-		allPassed = allPassed && showsOnlyUsualLeak(t, &o, usual)
+		if !o.Failed && !o.OutOfTime {
+			return nil, false, 0
+		}
+		allPassed = allPassed && o.OnlyLeaked() && diagnose.Tolerates(leaks, seen...)
 		if allPassed {
 			passed++
 		}
 	}
-	return true, passed
-}
-
-// showsOnlyUsualLeak reports whether a run failed only by a leak that can be tolerated. A leak cannot be if some
-// goroutine is stuck on a lock and is not among the usual ones.
-func showsOnlyUsualLeak(t runner.Test, o *diagnose.Outcome, usual []diagnose.Leak) bool {
-	isNewLockWait := func(l diagnose.Leak) bool { return l.Reason == diagnose.WaitLock && !slices.Contains(usual, l) }
-	return o.OnlyLeaked() && !slices.ContainsFunc(diagnose.ParseLeaks(&t.Package.Tree, o.Ending), isNewLockWait)
+	if len(usual) == 0 && len(leaks) > 0 {
+		return nil, false, 0
+	}
+	return usual, true, passed
 }
 
 // triage finds out whether the test or the simulation is to blame for first, a failure under the default schedule. If
@@ -254,9 +265,9 @@ func (w *Triager) triage(t runner.Test, first *runner.FailedRun) *Result {
 	o := &first.Outcome
 	// A definite bug, such as a data race, needs no passing seed, unless the test used something that is not simulated.
 	isReportedAnyway := IsDefiniteBug(o, t) && len(o.Unsupported) == 0
-	seeds := seedTrial{w: w.Worker, test: t}
+	seeds := seedTrial{w: w, test: t, hidesLeaks: !o.OnlyLeaked()}
 	if !o.Stopped() && (isReportedAnyway || seeds.onePassesSoon()) {
-		return ConfirmFailure(w.Worker, t, first)
+		return ConfirmFailure(w.Worker, seeds.test, first)
 	}
 	const probing = false
 	if runner.StoppedAsSlow(o) && t.FailOnLeak { // Only the end of a simulated run shows leaks.
@@ -271,7 +282,7 @@ func (w *Triager) triage(t runner.Test, first *runner.FailedRun) *Result {
 	if r != nil {
 		// That excuses the failure, which must not be easier for a slow test than for a fast one.
 		if mayDependOnSchedule(o) && seeds.onePasses() {
-			return ConfirmFailure(w.Worker, t, first)
+			return ConfirmFailure(w.Worker, seeds.test, first)
 		}
 		return r
 	}
@@ -290,12 +301,18 @@ func mayDependOnSchedule(o *diagnose.Outcome) bool {
 	return !o.Stopped() && o.Choices&overlay.ChoseGoroutine != 0 && len(o.Unsupported) == 0 && !o.MayTalkToChild()
 }
 
+// trialSeeds is the number of seeds with which a test must fail before it counts as failing under every schedule.
+const trialSeeds = 20
+
 // A seedTrial looks for one of the seeds 1 to 20 with which a test passes. They run without delays, with which a test
 // that expects its work to take time would sometimes pass.
 type seedTrial struct {
-	w     *runner.Worker
+	w     *Triager
 	test  runner.Test
 	tried uint64
+	// hidesLeaks means that the default schedule fails before the check for leaks. The trial then finds the leaks that
+	// are tolerated, and adds them to test.
+	hidesLeaks bool
 }
 
 // onePassesSoon is onePasses, but tries fewer seeds if the test is slow, and at least three.
@@ -309,12 +326,18 @@ func (s *seedTrial) onePassesSoon() bool {
 func (s *seedTrial) onePasses() bool { return s.onePassesWhile(func() bool { return true }) }
 
 func (s *seedTrial) onePassesWhile(goesOn func() bool) bool {
-	const maxSeeds = 20
-	for s.tried < maxSeeds && goesOn() {
+	for s.tried < trialSeeds && goesOn() {
 		s.tried++
 		schedule := s.test.SeededSchedule(s.tried)
 		schedule.Modes &^= runner.DelayModes
-		if o := s.w.Run(s.test, schedule); !o.Failed && !o.OutOfTime {
+		o := s.w.Run(s.test, schedule)
+		if t := &s.test; s.hidesLeaks && o.OnlyLeaked() {
+			if !t.FailOnLeak {
+				t.Leaked, t.AlwaysLeaks, _ = s.w.leaksWithSeeds(*t, diagnose.ParseLeaks(&t.Package.Tree, o.Ending))
+			}
+			return true
+		}
+		if !o.Failed && !o.OutOfTime {
 			return true
 		}
 	}

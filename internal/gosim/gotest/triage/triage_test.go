@@ -213,7 +213,7 @@ func TestSeedsThatShowOnlyTheUsualLeakCount(t *testing.T) {
 	} {
 		f.Set(c.behavior)
 		f.Repeat = c.repeat
-		always, seeds := triagerOf(f, c.count).leaksWithSeeds(f.Test, diagnose.ParseLeaks(&f.Test.Package.Tree, c.usual.Output))
+		_, always, seeds := triagerOf(f, c.count).leaksWithSeeds(f.Test, diagnose.ParseLeaks(&f.Test.Package.Tree, c.usual.Output))
 		check.Equal(t, name+": always", always, true)
 		check.Equal(t, name+": seeds", seeds, c.seeds)
 	}
@@ -221,7 +221,7 @@ func TestSeedsThatShowOnlyTheUsualLeakCount(t *testing.T) {
 
 func TestConstantFailureIsTriedWithTwentySeedsWithoutDelays(t *testing.T) {
 	f := fakerun.New(t, fakebin.FailsIf(func(r fakebin.Run) bool { return r.Modes&runner.DelayModes == 0 }))
-	check.Equal(t, "a seed passes", (&seedTrial{w: f.Worker, test: f.Test}).onePassesSoon(), false)
+	check.Equal(t, "a seed passes", (&seedTrial{w: triagerOf(f, 0), test: f.Test}).onePassesSoon(), false)
 	check.Equal(t, "runs", len(f.Asked()), 20)
 }
 
@@ -324,6 +324,8 @@ func TestFailureWithAChildCountsIfTheScheduleDecidesIt(t *testing.T) {
 		artifact bool
 	}{
 		"only the seed fails":      {func(r fakebin.Run) bool { return !r.Replay }, false},
+		"its random choices fail":  {func(r fakebin.Run) bool { return r.Seed == 1 }, false},
+		"the seed fails at times":  {func(r fakebin.Run) bool { return !r.Replay && r.Number%4 < 2 }, false},
 		"all runs fail":            {func(fakebin.Run) bool { return true }, true},
 		"the seed fails two times": {func(r fakebin.Run) bool { return !r.Replay && r.Number < 4 }, true},
 	} {
