@@ -56,13 +56,13 @@ func TestRatesAreThoseOfSingleRuns(t *testing.T) {
 		spins += strings.Count(stdout, "spins  1.1.15")
 		if seed == 2 || seed == 3 { // A total alone would not show that the seeds are shifted.
 			stdout, _, _ = cmdtest.Run(t, "run", file, "-a", "1.1.15", "--seeds", fmt.Sprintf("0..%d", seed))
-			wantPhrases(t, stdout, fmt.Sprintf("spins with %d of %d seeds", spins, seed+1))
+			wantPhrases(t, wordsOf(stdout), fmt.Sprintf("version spins converges 1.1.15 %d %d ", spins, seed+1-spins))
 		}
 	}
 	stdout, _, code := cmdtest.Run(t, "run", file, "-a", "1.1.15,1.5.4")
 	check.Equal(t, "exit code", code, command.ExitOK)
-	wantPhrases(t, stdout, fmt.Sprintf("spins with %d of 10 seeds: 1.1.15\n", spins), "converges with 10 of 10 seeds: 1.5.4\n",
-		"B01", "The exit code is that of seed 0 alone", "--seeds 0..9\n")
+	wantPhrases(t, wordsOf(stdout), fmt.Sprintf("version spins first step converges 1.1.15 %d ", spins), " 1.5.4 0 0 10 ")
+	wantPhrases(t, stdout, "B01", "The exit code is that of seed 0 alone", "--seeds 0..9\n")
 
 	sampled, _ := runAsJSON(t, "run", file, "-a", "1.1.15")
 	single, _ := runAsJSON(t, "run", file, "-a", "1.1.15", "--seed", "0")
@@ -96,7 +96,7 @@ func TestRatesCountALastingOutageBeforeASpinAtTheStart(t *testing.T) {
 	longtest.BeforeMerge(t, "it tries many versions")
 	text, _ := runOnText(t, "cluster controllers=3 routers=2\nservice web on routers\nversion all 1.1.15\n"+
 		"10m upgrade ctl1 1.3.0\n12m upgrade ctl2,ctl3 1.3.0\nsettle 45m\n", "run", "FILE")
-	wantPhrases(t, text, "leaves clients without service with 10 of 10 seeds: all at 1.1.15 and an upgrade to 1.3.0",
+	wantPhrases(t, text, "leaves clients without version service all at 1.1.15 and an upgrade to 1.3.0 10 ",
 		"no-spin (at the start)", "bug ziti#2692")
 }
 
@@ -170,7 +170,13 @@ func followCommands(t *testing.T, operands []string) {
 	check.Equal(t, "status of the page", typed[0], shown.Status)
 	check.Equal(t, "status of the run is holds", shown.Status == "holds", false)
 	check.Equal(t, "flags of debug", commands["debug"][1:], flags)
-	trace, _, _ := cmdtest.Run(t, append(commands["trace"], "--from", "2000h")...)
+	whole := commands["trace"]
+	if i := slices.Index(whole, "--at"); i >= 0 {
+		_, _, code = cmdtest.Run(t, whole...)
+		check.Equal(t, "exit code of the trace", code, command.ExitOK)
+		whole = whole[:i]
+	}
+	trace, _, _ := cmdtest.Run(t, append(whole, "--from", "2000h")...)
 	wantPhrases(t, trace, "run hash "+shown.Digest)
 }
 
@@ -193,10 +199,20 @@ func TestEveryReportHasTheSameRatesAndDecidingSeed(t *testing.T) {
 	}
 	stdout, _, code := cmdtest.Run(t, args...)
 	check.Equal(t, "exit code", code, command.ExitOK)
-	wantPhrases(t, stdout, want...)
+	// The terminal and the page have a table in place of the sentences.
+	table := []string{want[0], "converges 1.1.15 5 1 4 1.5.4 0 0 10 "}
+	wantPhrases(t, strings.Join(want, "\n"), "spins with 5 of 10 seeds: 1.1.15", "converges with 10 of 10 seeds: 1.5.4")
+	wantPhrases(t, wordsOf(stdout), table...)
 	for _, format := range formats {
 		text := cmdtest.ContentOf(t, filepath.Join(dir, format))
-		wantPhrases(t, text, want...)
+		if format == "html" {
+			wantPhrases(t, wordsOf(regexp.MustCompile(`<[^<>]*>`).ReplaceAllString(text, " ")), table...)
+		} else {
+			wantPhrases(t, text, want...)
+		}
 		check.Equal(t, format+" says that nothing is violated", strings.Contains(text, "nothing is violated"), false)
 	}
 }
+
+// wordsOf puts one space between the words of a text, so that a row of a table can be searched for.
+func wordsOf(text string) string { return strings.Join(strings.Fields(text), " ") }

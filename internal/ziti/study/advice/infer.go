@@ -10,6 +10,7 @@ import (
 	"gyre/model/facts"
 	"gyre/scenarios"
 	"gyre/scenarios/plan"
+	"gyre/sim"
 )
 
 // emptyList is the bug that makes an upgrade disconnect the routers.
@@ -52,7 +53,10 @@ func (s *search) inferBugs() []Diagnosis {
 	boundary := "the failure ends with " + plain(s.cured) + ", which has the fix"
 	newest := slices.MaxFunc(s.versions(), compareVersions)
 	for _, bug := range reportedBugs {
-		if fact := facts.Of(bug.id); bug.concerns(s.Plan, newest) && fact.Has(s.lastFailing) && !fact.Has(s.cured) {
+		// A version that was only tried as a cure can fail for a bug of its own.
+		fact := facts.Of(bug.id)
+		isPresent := slices.ContainsFunc(s.versions(), fact.Has)
+		if isPresent && bug.concerns(s.Plan, newest) && fact.Has(s.lastFailing) && !fact.Has(s.cured) {
 			return describe([]string{bug.id}, boundary)
 		}
 	}
@@ -72,6 +76,9 @@ const elsewhere = "a release that passes fails in the same way if it is given th
 // has other timeouts.
 func (s *search) inferBeyondBoundary() []Diagnosis {
 	few := func(names []string, evidence string) []Diagnosis {
+		if len(names) > candidatesMax {
+			names = slices.DeleteFunc(names, s.showsOnlyLater)
+		}
 		if len(names) > candidatesMax {
 			return nil
 		}
@@ -93,6 +100,15 @@ func (s *search) inferBeyondBoundary() []Diagnosis {
 		}
 	}
 	return nil
+}
+
+// showsOnlyLater reports whether the property that a bug breaks was violated long after the failure, which makes the
+// bug an unlikely cause of it.
+func (s *search) showsOnlyLater(name string) bool {
+	failedAt := s.failure.Report.Verdict(s.failure.Property).At
+	return slices.ContainsFunc(model.Catalogue(), func(bug model.BugInfo) bool {
+		return bug.Bug.String() == name && s.failure.Report.Verdict(bug.Property).At.Sub(failedAt) > sim.Minute
+	})
 }
 
 // candidates names the bugs that fit the failure, and that a version has fixed. An outage is often a missing
