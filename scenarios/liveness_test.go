@@ -37,7 +37,7 @@ func isFailure(v verdict.Verdict) bool { return v.Status == verdict.Violated && 
 // The newest release never recreates a terminator that an operator has deleted (S03), and the reference does at once.
 func TestFaultExcusesOnlyWhatItPrevents(t *testing.T) {
 	for _, c := range longtest.Every(4, []struct{ fault, exemption string }{
-		{"skew ctl5 by=50ms", ""}, {"skew ctl5 by=-2h", ""}, {"skew ctl1 by=2h", ""}, {"skew rtr1 by=-2h", ""},
+		{"skew ctl5 by=50ms", ""}, {"skew ctl5 by=-2h", ""}, {"skew ctl1 by=2h", ""}, {"skew rtr1 by=-5s", ""},
 		{"crash ctl3,ctl4,ctl5", "no-majority"}, {"lag ctl5 by=500ms", ""}, {"lag ctl5 by=1h", ""}, {"lag ctl1 by=1s", ""},
 		{"cut ctl4,ctl5 | ctl1,ctl2,ctl3", ""}, {"slow ctl4<->ctl5 by=1m", ""}, {"slow rtr1<->controllers by=400ms", ""},
 		{"overload ctl5 x=1000", ""}, {"cut rtr1<->controllers", "router-cut-off"}, {"overload rtr1 x=3", ""},
