@@ -173,3 +173,13 @@ func TestOnlyEarlierRevisionsHaveTheWithdrawnBugs(t *testing.T) {
 		}
 	}
 }
+
+func TestReferenceAuditsPastALaggingFollower(t *testing.T) {
+	const steps = "service web on rtr1\nseed 1\nlink ctl2<->rtr1 latency=5ms\n1s elect ctl1\n1s disconnect rtr1->ctl1\n" +
+		"30s lag ctl2 by=5m\n31s delete web on rtr1\n4m settle 1s\n"
+	for revision, fails := range map[string]bool{"": false, "model 3\n": true} {
+		if o := runTextWith(t, "reference", threeControllers+revision+steps); o.Breaks("reachable") != fails {
+			t.Errorf("%q: %s", revision, o.Why("reachable"))
+		}
+	}
+}

@@ -41,6 +41,24 @@ func (e env) Draw() *sim.Stream { return &e.r.hostingRNG }
 // AnyController implements hosting.Env.
 func (e env) AnyController() sim.NodeID { return controllerOf(e.r.anyChannel()) }
 
+// ControllerAfter returns the next connected controller in a fixed cycle, or 0 if there is no other. The reference has
+// asked for it since the fourth revision, so it returns 0 in earlier ones.
+func (e env) ControllerAfter(ctrl sim.NodeID) (next sim.NodeID) {
+	if e.r.cfg.WithdrawnBugs {
+		return noController
+	}
+	for i := range e.r.channels {
+		switch ch := &e.r.channels[i]; {
+		case !ch.registered || !ch.connected() || ch.ctrl == ctrl:
+		case ch.ctrl > ctrl:
+			return ch.ctrl
+		case next == noController:
+			next = ch.ctrl
+		}
+	}
+	return next
+}
+
 // ModelController implements hosting.Env.
 func (e env) ModelController() sim.NodeID { return controllerOf(e.r.modelUpdateChannel()) }
 

@@ -13,7 +13,7 @@ func (r *registry) startAudit() {
 	checksum := r.auditChecksum()
 	r.auditReq = noRequest
 	m := model.Msg{Kind: model.Audit, Req: r.env.NextReq(), Router: r.env.Self(), Index: checksum}
-	if ctrl := r.chooseController(r.missedAudits); ctrl != 0 { // 0 means that there is none
+	if ctrl := r.controllerToAudit(); ctrl != 0 { // 0 means that there is none
 		if code := r.env.Send(ctrl, m); code == model.OK {
 			r.auditReq = m.Req
 		}
@@ -27,6 +27,27 @@ func (r *registry) startAudit() {
 	} else {
 		r.scheduleAudit(params.ServicePoll)
 	}
+}
+
+// controllerToAudit chooses whom to ask. Without the leader it takes the followers in turn, because one that lags would
+// confirm a deleted terminator for as long as its lag.
+func (r *registry) controllerToAudit() sim.NodeID {
+	next := r.nextFollower
+	r.nextFollower = 0
+	if next == 0 || r.env.LeaderConnected() {
+		return r.chooseController(r.missedAudits)
+	}
+	r.nextFollower = r.followerAfter(next)
+	return next
+}
+
+// followerAfter returns whom to audit after ctrl, or 0 if the usual choice is good.
+func (r *registry) followerAfter(ctrl sim.NodeID) sim.NodeID {
+	env, ok := r.env.(interface{ ControllerAfter(sim.NodeID) sim.NodeID })
+	if !ok || !r.rejectsStale || !r.reliable || r.env.LeaderConnected() || r.auditChecksum() == 0 {
+		return 0
+	}
+	return env.ControllerAfter(ctrl)
 }
 
 // auditChecksum returns the checksum of the established terminators, a sum of hashes of their ids and generations.
@@ -62,7 +83,7 @@ func (r *registry) scheduleAudit(span sim.Duration) {
 //
 // An outdated answer is ignored. With the safeguard r.rejectsStale, that is one from a controller that lags behind what
 // the router has already seen. Without it, it is one to an earlier audit.
-func (r *registry) AuditReply(_ sim.NodeID, m *model.Msg) {
+func (r *registry) AuditReply(ctrl sim.NodeID, m *model.Msg) {
 	ctrlLogIndex := m.Index
 	answersEarlierAudit := !r.rejectsStale && m.Req != r.auditReq
 	controllerLags := r.rejectsStale && ctrlLogIndex < r.seenIndex
@@ -76,7 +97,7 @@ func (r *registry) AuditReply(_ sim.NodeID, m *model.Msg) {
 		}
 		return
 	}
-	r.missedAudits = 0
+	r.missedAudits, r.nextFollower = 0, r.followerAfter(ctrl)
 	r.seenIndex = max(r.seenIndex, ctrlLogIndex)
 
 	repairing := false
@@ -217,6 +238,9 @@ func (r *registry) Canon(c *sim.Canon) {
 	c.Count("seen", r.seenIndex, r.seenIndex) // relative to itself, so that its growth makes no new state
 	c.Flag("audit", r.auditReq != 0)
 	c.Int("misses", int64(r.missedAudits))
+	if r.nextFollower != 0 {
+		c.Int("follower", int64(r.nextFollower))
+	}
 	c.Int("terms", int64(len(r.terms)))
 	for _, t := range r.terms {
 		t.canon(c, newest)

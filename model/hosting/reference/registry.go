@@ -33,6 +33,8 @@ type registry struct {
 	flushAt, dueAt, auditAt sim.Time // when the timers fire; Never: not armed
 	auditReq                uint64   // request under way, or 0
 	missedAudits            int      // audits in a row without a usable answer
+
+	nextFollower sim.NodeID // to be audited, or 0; see controllerToAudit
 }
 
 // entry is the registry's record of one terminator.
