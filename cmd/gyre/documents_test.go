@@ -123,7 +123,7 @@ func TestCommandsInDocsAreValid(t *testing.T) {
 	longtest.BeforeMerge(t, "it runs the command many times")
 	cmdtest.OneGoroutine(t, "it runs one command after the other")
 	tried := map[string]bool{}
-	for _, file := range append(documents(t), "CONTRIBUTING.md", "corpus/README.md") {
+	for _, file := range append(documents(t), "CONTRIBUTING.md") {
 		text, err := os.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)
@@ -137,6 +137,9 @@ func TestCommandsInDocsAreValid(t *testing.T) {
 			args := strings.Fields(m[1])[1:]
 			if tried[m[1]] || regexp.MustCompile(`\b[A-Z]{3,}\b|--update|--svg|--certificate|--linear-html|--code`).MatchString(m[1]) {
 				continue
+			}
+			if file == "README.md" && strings.Contains(m[1], " found/") {
+				continue // An earlier command saves that file. .ci/readme runs them in order.
 			}
 			tried[m[1]] = true
 			if args[0] == "run" {

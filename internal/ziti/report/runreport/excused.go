@@ -109,7 +109,7 @@ func (r *Report) notePass(run int, o *play.Outcome) {
 func (r *Report) printExcused() {
 	w, where := r.worstPass, ""
 	switch {
-	case w.excused == nil:
+	case w.excused == nil, r.IsDemo:
 		return
 	case r.rates != nil:
 		where = fmt.Sprintf("%s, seed %s: ", r.nameOf(w.run), w.seed)

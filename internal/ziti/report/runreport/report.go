@@ -45,6 +45,9 @@ type Report struct {
 	Sample bool  // nothing names a seed, so the results of several are counted
 	Twice  bool  // each run is repeated, to check determinism
 
+	// IsDemo is set for gyre run without arguments, which shows the spin on one screen and leaves out other remarks.
+	IsDemo bool
+
 	W       io.Writer
 	Live    *cli.Live // shows how many seeds have been counted
 	Color   bool
@@ -136,7 +139,7 @@ func (r *Report) printText() {
 		r.printField("seed", r.Runs[0].Seed.String())
 		r.printField("replay", r.Repeat())
 		r.printViews(featuredGroup(r.groupByOutcome()))
-		if !r.Verbose {
+		if !r.Verbose && !r.IsDemo {
 			r.printField("more", "this is one seed: --seeds 1..100 gives rates; -v shows every property")
 		}
 	}
