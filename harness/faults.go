@@ -12,8 +12,9 @@ func Faults[W World]() []Row[W] {
 func hostFaults[W World]() []Row[W] {
 	return []Row[W]{
 		{
-			Usage: "TIME crash NODES [after=N] [for=SPAN]",
-			Text:  "Kills the processes: at once, or in the middle of their next step, after N effects.",
+			Usage:   "TIME crash NODES [after=N] [for=SPAN]",
+			Effects: KillsProcess,
+			Text:    "Kills the processes: at once, or in the middle of their next step, after N effects.",
 			On: func(w W, d *Directive, t Target) string {
 				switch {
 				case !w.Up(t.Host):
@@ -34,8 +35,9 @@ func hostFaults[W World]() []Row[W] {
 			Starts: true,
 		},
 		{
-			Usage: "TIME pause NODES [for=SPAN]",
-			Text:  "Freezes the processes, as SIGSTOP does.",
+			Usage:   "TIME pause NODES [for=SPAN]",
+			Effects: FreezesProcess,
+			Text:    "Freezes the processes, as SIGSTOP does.",
 			On: func(w W, _ *Directive, t Target) string {
 				switch {
 				case !w.Up(t.Host):
@@ -58,18 +60,20 @@ func hostFaults[W World]() []Row[W] {
 			Ends:  "pause",
 		},
 		{
-			Usage: "TIME skew NODES by=[-]SPAN [for=SPAN]",
-			Text:  "Sets the hosts' clocks ahead by this much, or behind (by=-2s); 0s ends it.",
-			On:    func(w W, d *Directive, t Target) string { w.Skew(t.Host, d.Span); return "" },
-			End:   func(w W, t Target) { w.Skew(t.Host, 0) },
-			Level: true,
+			Usage:   "TIME skew NODES by=[-]SPAN [for=SPAN]",
+			Effects: SkewsClock,
+			Text:    "Sets the hosts' clocks ahead by this much, or behind (by=-2s); 0s ends it.",
+			On:      func(w W, d *Directive, t Target) string { w.Skew(t.Host, d.Span); return "" },
+			End:     func(w W, t Target) { w.Skew(t.Host, 0) },
+			Level:   true,
 		},
 		{
-			Usage: "TIME overload NODES x=N [for=SPAN]",
-			Text:  "Makes the hosts' work take N times as long; 1 ends it.",
-			On:    func(w W, d *Directive, t Target) string { w.Overload(t.Host, d.Count); return "" },
-			End:   func(w W, t Target) { w.Overload(t.Host, 1) },
-			Level: true,
+			Usage:   "TIME overload NODES x=N [for=SPAN]",
+			Effects: Delays,
+			Text:    "Makes the hosts' work take N times as long; 1 ends it.",
+			On:      func(w W, d *Directive, t Target) string { w.Overload(t.Host, d.Count); return "" },
+			End:     func(w W, t Target) { w.Overload(t.Host, 1) },
+			Level:   true,
 		},
 	}
 }
@@ -81,11 +85,12 @@ func hostFaults[W World]() []Row[W] {
 func linkFaults[W World]() []Row[W] {
 	return []Row[W]{
 		{
-			Usage: "TIME cut A->B[,C<->D] or cut A,B | C [for=SPAN]",
-			Text:  "Partitions the network on these links or between these groups (also: partition).",
-			On:    func(w W, _ *Directive, t Target) string { w.Cut(t.Host, t.Peer); return "" },
-			End:   func(w W, t Target) { w.Mend(t.Host, t.Peer) },
-			Level: true,
+			Usage:   "TIME cut A->B[,C<->D] or cut A,B | C [for=SPAN]",
+			Effects: SilencesLink,
+			Text:    "Partitions the network on these links or between these groups (also: partition).",
+			On:      func(w W, _ *Directive, t Target) string { w.Cut(t.Host, t.Peer); return "" },
+			End:     func(w W, t Target) { w.Mend(t.Host, t.Peer) },
+			Level:   true,
 		},
 		{
 			Usage: "TIME heal [A->B] or heal A,B | C",
@@ -93,17 +98,19 @@ func linkFaults[W World]() []Row[W] {
 			Ends:  "cut slow stall",
 		},
 		{
-			Usage: "TIME slow A->B by=SPAN [for=SPAN]",
-			Text:  "Messages take this much longer; 0s ends it.",
-			On:    func(w W, d *Directive, t Target) string { w.Slow(t.Host, t.Peer, d.Span); return "" },
-			End:   func(w W, t Target) { w.Slow(t.Host, t.Peer, 0) },
-			Level: true,
+			Usage:   "TIME slow A->B by=SPAN [for=SPAN]",
+			Effects: Delays,
+			Text:    "Messages take this much longer; 0s ends it.",
+			On:      func(w W, d *Directive, t Target) string { w.Slow(t.Host, t.Peer, d.Span); return "" },
+			End:     func(w W, t Target) { w.Slow(t.Host, t.Peer, 0) },
+			Level:   true,
 		},
 		{
-			Usage: "TIME stall A->B [for=SPAN]",
-			Text:  "Existing connections stop delivering, and neither end is told.",
-			On:    func(w W, _ *Directive, t Target) string { w.Stall(t.Host, t.Peer); return "" },
-			End:   func(w W, t Target) { w.Unstall(t.Host, t.Peer) },
+			Usage:   "TIME stall A->B [for=SPAN]",
+			Effects: SilencesLink,
+			Text:    "Existing connections stop delivering, and neither end is told.",
+			On:      func(w W, _ *Directive, t Target) string { w.Stall(t.Host, t.Peer); return "" },
+			End:     func(w W, t Target) { w.Unstall(t.Host, t.Peer) },
 		},
 		{
 			Usage: "TIME unstall A->B",
@@ -111,14 +118,16 @@ func linkFaults[W World]() []Row[W] {
 			Ends:  "stall",
 		},
 		{
-			Usage: "TIME break A<->B",
-			Text:  "The connections break and both ends are told.",
-			On:    func(w W, _ *Directive, t Target) string { w.Break(t.Host, t.Peer); return "" },
+			Usage:   "TIME break A<->B",
+			Effects: BreaksConnections,
+			Text:    "The connections break and both ends are told.",
+			On:      func(w W, _ *Directive, t Target) string { w.Break(t.Host, t.Peer); return "" },
 		},
 		{
-			Usage: "TIME half-open A->B",
-			Text:  "A's ends of the connections to B break; B is told nothing.",
-			On:    func(w W, _ *Directive, t Target) string { w.HalfOpen(t.Host, t.Peer); return "" },
+			Usage:   "TIME half-open A->B",
+			Effects: BreaksOneEnd,
+			Text:    "A's ends of the connections to B break; B is told nothing.",
+			On:      func(w W, _ *Directive, t Target) string { w.HalfOpen(t.Host, t.Peer); return "" },
 		},
 	}
 }
@@ -127,8 +136,9 @@ func linkFaults[W World]() []Row[W] {
 // nodes is the placeholder for its targets in the syntax line, such as ROUTERS.
 func Wipe[W World](nodes string) Row[W] {
 	return Row[W]{
-		Usage: Usage("TIME wipe " + nodes + " [for=SPAN]"),
-		Text:  "Erases the hosts' disks. A running host is killed first, and restarts at once or after for=.",
+		Usage:   Usage("TIME wipe " + nodes + " [for=SPAN]"),
+		Effects: KillsProcess,
+		Text:    "Erases the hosts' disks. A running host is killed first, and restarts at once or after for=.",
 		On: func(w W, d *Directive, t Target) string {
 			up := w.Up(t.Host)
 			if up {

@@ -50,6 +50,8 @@ type Row[W World] struct {
 	Starts   bool   // a host that it took down is started again when for= or down= is over
 	Quiet    bool   // it disturbs nothing, so the settle phase does not wait for it
 	Declares bool   // it may name a new service
+
+	Effects Effects // what it prevents or changes
 }
 
 // Form is the part of a Row that is needed to parse, print and document a directive.
@@ -57,10 +59,11 @@ type Form struct {
 	Usage           Usage
 	Text, Reason    string
 	Quiet, Declares bool
+	Effects         Effects
 }
 
 // Form returns the form of the directive.
-func (r *Row[W]) Form() Form { return Form{r.Usage, r.Text, r.Reason, r.Quiet, r.Declares} }
+func (r *Row[W]) Form() Form { return Form{r.Usage, r.Text, r.Reason, r.Quiet, r.Declares, r.Effects} }
 
 // Target is what a directive applies to: a host, one direction of a link, a service, or a service on a host.
 type Target struct {

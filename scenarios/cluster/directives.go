@@ -231,14 +231,16 @@ func processDirectives() []row {
 			},
 		},
 		{
-			Usage:  "TIME restart NODES [down=SPAN]",
-			Text:   "Kills the processes and starts them again, 1s later unless told.",
-			On:     func(c *Cluster, _ *directive, t target) string { return stopForRestart(c, t) },
-			Starts: true,
+			Usage:   "TIME restart NODES [down=SPAN]",
+			Effects: harness.KillsProcess,
+			Text:    "Kills the processes and starts them again, 1s later unless told.",
+			On:      func(c *Cluster, _ *directive, t target) string { return stopForRestart(c, t) },
+			Starts:  true,
 		},
 		{
-			Usage: "TIME upgrade NODES RELEASE [down=SPAN]",
-			Text:  "A restart as this release or version of OpenZiti, from the same disk; or a downgrade.",
+			Usage:   "TIME upgrade NODES RELEASE [down=SPAN]",
+			Effects: harness.KillsProcess | harness.Reinstalls,
+			Text:    "A restart as this release or version of OpenZiti, from the same disk; or a downgrade.",
 			On: func(c *Cluster, d *directive, t target) string {
 				why := stopForRestart(c, t)
 				// Run only selects the release for the next start.
@@ -250,7 +252,8 @@ func processDirectives() []row {
 			Starts: true,
 		},
 		{
-			Usage: "TIME restore CTL [copied] by=SPAN",
+			Usage:   "TIME restore CTL [copied] by=SPAN",
+			Effects: harness.KillsProcess | harness.Reinstalls,
 			Text: "The cluster gets the database of that long ago, and all controllers restart. copied: somebody has put an " +
 				"old file in place, so routers are not told that it is another one.",
 			Reason: "a report does, ziti-3021",
@@ -260,8 +263,9 @@ func processDirectives() []row {
 		},
 		harness.Wipe[*Cluster]("ROUTERS"),
 		{
-			Usage: "TIME clone ROUTER->ROUTER",
-			Text:  "The second router gets a copy of the first one's disk, with its terminator ids; one that runs is restarted.",
+			Usage:   "TIME clone ROUTER->ROUTER",
+			Effects: harness.KillsProcess | harness.Reinstalls,
+			Text:    "The second router gets a copy of the first one's disk, with its terminator ids; one that runs is restarted.",
 			On: func(c *Cluster, _ *directive, t target) string {
 				up := c.Up(t.Peer)
 				if up {
@@ -283,18 +287,20 @@ func processDirectives() []row {
 func raftDirectives() []row {
 	return []row{
 		{
-			Usage: "TIME lag CTLS by=SPAN [for=SPAN]",
-			Text:  "The controllers apply each log entry this much later; 0s ends it.",
-			On:    func(c *Cluster, d *directive, t target) string { c.lag(t.Host, d.Span); return "" },
-			End:   func(c *Cluster, t target) { c.lag(t.Host, 0) },
-			Boot:  func(c *Cluster, d *directive, id sim.NodeID) { c.lag(id, d.Span) },
-			Level: true,
+			Usage:   "TIME lag CTLS by=SPAN [for=SPAN]",
+			Effects: harness.Delays,
+			Text:    "The controllers apply each log entry this much later; 0s ends it.",
+			On:      func(c *Cluster, d *directive, t target) string { c.lag(t.Host, d.Span); return "" },
+			End:     func(c *Cluster, t target) { c.lag(t.Host, 0) },
+			Boot:    func(c *Cluster, d *directive, id sim.NodeID) { c.lag(id, d.Span) },
+			Level:   true,
 		},
 		{
-			Usage: "TIME read-only on|off [for=SPAN]",
-			Text:  "Another version joins the mesh, so writes are refused; or leaves it.",
-			On:    func(c *Cluster, _ *directive, _ target) string { c.readOnly(model.On); return "" },
-			End:   func(c *Cluster, _ target) { c.readOnly(0) },
+			Usage:   "TIME read-only on|off [for=SPAN]",
+			Effects: harness.RefusesWrites,
+			Text:    "Another version joins the mesh, so writes are refused; or leaves it.",
+			On:      func(c *Cluster, _ *directive, _ target) string { c.readOnly(model.On); return "" },
+			End:     func(c *Cluster, _ target) { c.readOnly(0) },
 			Boot: func(c *Cluster, _ *directive, id sim.NodeID) {
 				if c.isController(id) {
 					c.Command(id, model.Msg{Kind: model.OpReadOnly, Flags: model.On})
@@ -313,17 +319,19 @@ func raftDirectives() []row {
 			On:    func(c *Cluster, _ *directive, t target) string { return c.startElection(t.Host) },
 		},
 		{
-			Usage: "TIME join CTL [non-voter]",
-			Text:  "The controller starts if it is down and becomes a member.",
+			Usage:   "TIME join CTL [non-voter]",
+			Effects: harness.ChangesMembers,
+			Text:    "The controller starts if it is down and becomes a member.",
 			On: func(c *Cluster, d *directive, t target) string {
 				isVoter := d.Word != "non-voter"
 				return c.join(t.Host, isVoter)
 			},
 		},
 		{
-			Usage: "TIME leave CTL",
-			Text:  "The controller is taken out of the membership; its process stays.",
-			On:    func(c *Cluster, _ *directive, t target) string { return c.leave(t.Host) },
+			Usage:   "TIME leave CTL",
+			Effects: harness.ChangesMembers,
+			Text:    "The controller is taken out of the membership; its process stays.",
+			On:      func(c *Cluster, _ *directive, t target) string { return c.leave(t.Host) },
 		},
 		{
 			Usage: "TIME snapshot CTLS",

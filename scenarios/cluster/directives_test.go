@@ -138,3 +138,11 @@ func TestSettleMovesAllControllersToTheNewestReleaseOfAMember(t *testing.T) {
 		expect(t, "ctl1 is restarted", r.Life(ctl1) > life, before != c.want)
 	}
 }
+
+func TestEveryLastingFaultStatesItsEffects(t *testing.T) {
+	for _, r := range Directives() {
+		if isFault := r.End != nil || r.Starts; isFault && r.Effects == 0 {
+			t.Errorf("%s has no Effects, so generators and verdicts would overlook it", r.Usage.Verb())
+		}
+	}
+}

@@ -3,6 +3,7 @@ package generate
 import (
 	"slices"
 
+	"gyre/harness"
 	"gyre/scenarios/plan"
 	"gyre/sim"
 )
@@ -55,12 +56,11 @@ func (g *generator) repeatFault() {
 
 // isRepeatableFault reports whether the episode begins with a fault, and leaves the members of the cluster as they are.
 func (d *draft) isRepeatableFault() bool {
-	faults := []string{
-		"crash", "restart", "pause", "wipe", "skew", "overload", "lag", "read-only",
-		"cut", "slow", "stall", "half-open", "break",
+	if len(d.steps) == 0 {
+		return false
 	}
-	changesMembers := func(s plan.Directive) bool { return s.Verb == "join" || s.Verb == "leave" }
-	return len(d.steps) > 0 && slices.Contains(faults, d.steps[0].Verb) && !slices.ContainsFunc(d.steps, changesMembers)
+	first := plan.EffectsOf(&d.steps[0])
+	return first != 0 && first&harness.Reinstalls == 0 && !plan.HasEffect(d.steps, harness.ChangesMembers)
 }
 
 // delayed returns a copy of the episode that happens later.

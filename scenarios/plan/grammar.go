@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"slices"
 	"strings"
 
 	"gyre/harness"
@@ -47,6 +48,19 @@ func newTimeline() timelineForms {
 
 // Form returns the form of a directive of the timeline, or nil.
 func Form(verb string) *harness.Form { return timeline.byVerb[verb] }
+
+// EffectsOf returns what a directive prevents or changes, according to the row of its verb.
+func EffectsOf(d *Directive) harness.Effects {
+	if form := Form(d.Verb); form != nil {
+		return form.Effects
+	}
+	return 0
+}
+
+// HasEffect reports whether one of the steps has one of the effects.
+func HasEffect(steps []Directive, effects harness.Effects) bool {
+	return slices.ContainsFunc(steps, func(d Directive) bool { return EffectsOf(&d)&effects != 0 })
+}
 
 // Text prints a directive without its time.
 func Text(d *Directive) string {

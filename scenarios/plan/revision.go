@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"gyre/harness"
 	"gyre/model"
 )
 
@@ -73,6 +74,6 @@ func (p *Plan) changesInSecondRevision() bool {
 		hasSpare := cmp.Or(s.Max, model.MaxTerminators) < len(p.Resolve(s.Via, noLeader))
 		return s.Client != "" || hasSpare
 	}
-	silences := func(d Directive) bool { return d.Verb == "cut" || d.Verb == "stall" || d.Verb == "half-open" }
-	return slices.ContainsFunc(p.SDKs, differs) || len(p.SDKs) > 0 && slices.ContainsFunc(p.Steps, silences)
+	return slices.ContainsFunc(p.SDKs, differs) ||
+		len(p.SDKs) > 0 && HasEffect(p.Steps, harness.SilencesLink|harness.BreaksOneEnd)
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"gyre/harness"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/sim"
@@ -122,15 +123,16 @@ func sessionIssuer(p *plan.Plan, line *plan.SDKs, release model.Release) sim.Nod
 func findSilentFaults(p *plan.Plan) (awhile, forGood bool) {
 	mayBeSDK := func(name string) bool { return strings.HasPrefix(name, "sdk") || name == plan.GroupAll }
 	for i := range p.Steps {
-		switch d := &p.Steps[i]; d.Verb {
-		case "half-open":
+		d := &p.Steps[i]
+		switch effects := plan.EffectsOf(d); {
+		case effects&harness.BreaksOneEnd != 0:
 			forGood = forGood || slices.ContainsFunc(d.Pairs, func(pair plan.Pair) bool { return mayBeSDK(pair.To) })
-		case "cut", "stall":
+		case effects&harness.SilencesLink != 0:
 			touchesSDK := func(pair plan.Pair) bool { return mayBeSDK(pair.From) || mayBeSDK(pair.To) }
 			silencesSDK := slices.ContainsFunc(d.Pairs, touchesSDK) || slices.ContainsFunc(slices.Concat(d.Groups...), mayBeSDK)
 			isLong := latestEnd(p, i).Sub(d.At) >= routerPatience
 			awhile, forGood = true, forGood || silencesSDK && isLong && !p.UsesFirstRevision()
-		case "pause":
+		case effects&harness.FreezesProcess != 0:
 			awhile = true
 		}
 	}

@@ -1,6 +1,10 @@
 package play
 
-import "gyre/sim"
+import (
+	"gyre/harness"
+	"gyre/scenarios/plan"
+	"gyre/sim"
+)
 
 // These are the defaults of Linux.
 const (
@@ -25,7 +29,7 @@ func (r *runner) connTimeouts(node, peer sim.NodeID) sim.ConnTimeouts {
 func (o *Outcome) hasLongSilence() bool {
 	from, until := sim.Never, sim.Time(0)
 	for i := range o.Plan.Steps {
-		if d := &o.Plan.Steps[i]; d.Verb == "cut" || d.Verb == "stall" {
+		if d := &o.Plan.Steps[i]; plan.EffectsOf(d)&harness.SilencesLink != 0 {
 			if d.For == 0 || d.Until != 0 {
 				return true
 			}

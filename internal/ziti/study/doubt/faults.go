@@ -6,6 +6,7 @@ import (
 	"iter"
 	"slices"
 
+	"gyre/harness"
 	"gyre/model"
 	"gyre/model/facts"
 	"gyre/scenarios/plan"
@@ -244,7 +245,8 @@ func uses(p *plan.Plan, verbs ...string) bool {
 
 // disturbs reports whether the scenario can end a connection.
 func disturbs(p *plan.Plan) bool {
-	return uses(p, "crash", "restart", "upgrade", "wipe", "pause", "cut", "stall", "break", "half-open")
+	return plan.HasEffect(p.Steps, harness.KillsProcess|harness.FreezesProcess|harness.SilencesLink|
+		harness.BreaksConnections|harness.BreaksOneEnd)
 }
 
 // disturbsMesh reports whether the scenario breaks the connection between two controllers that both go on running, and

@@ -3,6 +3,7 @@ package doubt
 import (
 	"slices"
 
+	"gyre/harness"
 	"gyre/model"
 	"gyre/model/facts"
 	"gyre/scenarios/plan"
@@ -152,11 +153,13 @@ func (s *situation) mayElect() bool {
 func (s *situation) startsSomeRouter() bool { return slices.ContainsFunc(s.plan.Steps, s.startsRouter) }
 
 // maySilence reports whether the scenario can keep a connection from carrying packets without closing it.
-func (s *situation) maySilence() bool { return uses(s.plan, "cut", "stall", "half-open") }
+func (s *situation) maySilence() bool {
+	return plan.HasEffect(s.plan.Steps, harness.SilencesLink|harness.BreaksOneEnd)
+}
 
 // maySilenceProgram reports whether the latency probe of a program can go unanswered.
 func (s *situation) maySilenceProgram() bool {
-	return len(s.plan.SDKs) > 0 && uses(s.plan, "cut", "stall", "pause")
+	return len(s.plan.SDKs) > 0 && plan.HasEffect(s.plan.Steps, harness.SilencesLink|harness.FreezesProcess)
 }
 
 // restoresAsLaterVersions reports whether the scenario restores a database with a command that a version lacks.
@@ -203,7 +206,7 @@ func (s *situation) restartsController(after sim.Duration) bool {
 
 // startsRouter reports whether a directive starts the process of a router.
 func (s *situation) startsRouter(d plan.Directive) bool {
-	starts := slices.Contains([]string{"start", "restart", "crash", "wipe", "upgrade"}, d.Verb)
+	starts := d.Verb == "start" || plan.EffectsOf(&d)&harness.KillsProcess != 0
 	isRouter := func(id sim.NodeID) bool { return !s.plan.IsController(id) && !s.plan.IsSDK(id) }
 	return starts && slices.ContainsFunc(s.plan.Members(d.Nodes), isRouter)
 }
