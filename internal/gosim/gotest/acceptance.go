@@ -21,10 +21,12 @@ import (
 
 // A bug is one reason for a symptom that has been accepted.
 type bug struct {
-	cause   finding.Cause // with Variant and DecidedIn
-	test    string
-	file    *schedule.File // nil if this search has found it
-	present bool           // the code is known to have it; guarded by subject.mu
+	cause finding.Cause // with Variant and DecidedIn
+	test  string
+	file  *schedule.File // nil if this search has found it
+	// present has the symptoms with which the code is known to show it. The cause in a file of an earlier release can
+	// stand for several, such as all hangs beside one idle worker. It is guarded by subject.mu.
+	present []string
 }
 
 // noteSavedBug remembers the bug of a saved schedule that is accepted, or was told apart from an accepted one.
@@ -95,10 +97,18 @@ const (
 	acceptWork = 2 * sampleWork
 )
 
+// sampleLimit returns sampleWork, or less under a short time limit, since these seeds are a search too.
+func (s *subject) sampleLimit() time.Duration {
+	if s.For > 0 {
+		return min(sampleWork, s.For/2)
+	}
+	return sampleWork
+}
+
 // workLimit returns a function that reports whether w has done so much work since this call.
 func workLimit(w *runner.Worker, work time.Duration) func() bool {
 	before := w.Steps
-	return func() bool { return w.OutOfTime() || search.WorkOf(w.Steps-before) > work }
+	return func() bool { return w.OutOfTime() || search.WorkOf(w.Steps-before) >= work }
 }
 
 // bugsWith returns the bugs that have the symptom of a run in its test, and the first that is known to be present.
@@ -109,7 +119,7 @@ func (s *subject) bugsWith(t runner.Test, r *runner.FailedRun) (all []*bug, pres
 	for _, b := range s.of(t.Package).bugs {
 		if b.cause.SameSymptom(sym.Cause) && diagnose.AreNested(b.test, sym.Test) {
 			all = append(all, b)
-			if b.present || isUnchanged(t, b.file) {
+			if slices.Contains(b.present, sym.Cause.Symptom()) || b.file != nil && isUnchanged(t, b.file) {
 				present = cmp.Or(present, b)
 			}
 		}
@@ -144,8 +154,11 @@ func (s *subject) attribute(c *testCase, l investigate.Locus) {
 		found.cause.Variant, found.cause.DecidedIn = strings.Join(l.Functions, ", "), l.Functions
 		s.of(c.test.Package).bugs = append(s.of(c.test.Package).bugs, found)
 	}
-	c.variant, c.unlocated = found.cause.Variant, len(l.Functions) == 0 && len(found.cause.DecidedIn) > 0
-	found.present = found.present || !c.unlocated
+	hasLocus := len(found.cause.DecidedIn) > 0 || needsLocus(c.test, c.run) && len(found.file.Schedule.Interrupted()) > 0
+	c.variant, c.unlocated = found.cause.Variant, len(l.Functions) == 0 && hasLocus
+	if !c.unlocated {
+		found.present = append(found.present, c.run.Outcome.Described().Cause.Symptom())
+	}
 }
 
 // withVariant returns the occurrence of c with its variant, and with a note that explains it.
@@ -174,14 +187,17 @@ func (s *subject) vetReplay(w *runner.Worker, c *testCase, r *schedule.Result) (
 		return nil
 	}
 	known := b.cause.DecidedIn
-	if needsLocus(t, r.Failure) && !isUnchanged(t, c.file) && (len(known) > 0 || r.Outdated) {
+	if needsLocus(t, r.Failure) && !isUnchanged(t, c.file) {
 		defer func(account *runner.Account) { w.Account = account }(w.Account)
 		w.Account = new(runner.Account) // These runs must take no seeds from the search.
 		saved := *r.Failure
 		saved.Saved = true
 		switch l := locate(w, t, &saved, known); {
+		case len(known) == 0 && (!r.Outdated || b.mayExplain(t, r.Failure, l)): // The replay shows what the file lacks.
+			known, c.decidedIn = l.Functions, l.Functions
+			others = sampleOtherBugs(w, t, r.Failure.Outcome.Symptom, known, s.sampleLimit())
 		case b.mayExplain(t, r.Failure, l):
-			others = sampleOtherBugs(w, t, r.Failure.Outcome.Symptom, known, sampleWork)
+			others = sampleOtherBugs(w, t, r.Failure.Outcome.Symptom, known, s.sampleLimit())
 		case len(known) > 0 && !r.Searched && len(existing(t, r.Failure, known)) == 0: // The functions have been renamed.
 			c.decidedIn, r.Outdated = l.Functions, true
 		default:
@@ -192,7 +208,7 @@ func (s *subject) vetReplay(w *runner.Worker, c *testCase, r *schedule.Result) (
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	b.present = true
+	b.present, b.cause.DecidedIn = append(b.present, r.Failure.Outcome.Described().Cause.Symptom()), known
 	return others
 }
 

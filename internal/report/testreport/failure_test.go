@@ -5,7 +5,9 @@ import (
 	"strings"
 	"testing"
 
+	"gyre/internal/finding"
 	"gyre/internal/gosim/gotest/build"
+	"gyre/internal/gosim/gotest/diagnose"
 	"gyre/internal/gosim/gotest/investigate"
 	"gyre/internal/gosim/gotest/source"
 )
@@ -120,5 +122,21 @@ func TestLaterFailureWithoutAnExplanationIsBrief(t *testing.T) {
 	const advice = "\n    No time was left to explain it. Continue: gyre test -run '^TestB$' ./pool\n\n"
 	if !strings.Contains(first, "Reproduce:") || !strings.HasSuffix(second, advice) || strings.Count(second, "\n") != 3 {
 		t.Errorf("got\n%s%s", first, second)
+	}
+}
+
+func TestRepeatsOfOneKindGetALineEach(t *testing.T) {
+	for _, verbose := range []bool{false, true} {
+		c, p := Command{Verbose: verbose}, &build.Package{Tree: source.Tree{Path: "p"}, Args: []string{"."}}
+		for i, kind := range []string{"failure", "failure", "failure", "failure", "deadlock"} {
+			f := &investigate.Failure{Reproducible: true, SavedTo: "file"}
+			f.Package, f.Name, f.Symptoms = p, "TestA", []diagnose.Symptom{{Cause: finding.Cause{Kind: kind}, Message: "wrong"}}
+			var b strings.Builder
+			c.Found(&b, f)
+			isLine := strings.Count(b.String(), "\n") == 1 && strings.Contains(b.String(), "wrong; for details: ")
+			if isLine != (i == 3 && !verbose) {
+				t.Errorf("failure %d, verbose %t:\n%s", i+1, verbose, &b)
+			}
+		}
 	}
 }

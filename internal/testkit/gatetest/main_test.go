@@ -96,6 +96,7 @@ func needSandbox(t *testing.T) {
 type exit struct {
 	code            int
 	command, output string
+	cpu             time.Duration // with that of its children
 }
 
 func (e exit) String() string {
@@ -122,7 +123,8 @@ func execute(dir string, args ...string) exit {
 	if _, ended := errors.AsType[*exec.ExitError](err); !ended {
 		check(err)
 	}
-	return exit{c.ProcessState.ExitCode(), filepath.Base(args[0]) + " " + strings.Join(args[1:], " "), string(out)}
+	state, command := c.ProcessState, filepath.Base(args[0])+" "+strings.Join(args[1:], " ")
+	return exit{state.ExitCode(), command, string(out), state.UserTime() + state.SystemTime()}
 }
 
 // writeFiles writes files below dir.

@@ -26,6 +26,7 @@ var goBugs = map[string]struct{ body, says string }{
 var goNoise = map[string]string{
 	"Child":    `exec.Command("true").Run()`,
 	"Idle":     "defer StartWorker()()",
+	"Sender":   "defer StartSender()()",
 	"Logger":   "StartLogger()",
 	"OldCheck": "if twice(Deposit) != 2 {\nt.Error(\"an old bug\")\n}",
 	"OldHang":  "defer StartWorker()()\nsignal := Signal(0)\n<-signal",
@@ -88,6 +89,12 @@ func StartLogger() {
 	}()
 }
 
+func StartSender() (stop func()) {
+	results := make(chan int)
+	go func() { results <- 1 }()
+	return func() { <-results }
+}
+
 func StartWorker() (stop func()) {
 	cond, stopped := sync.NewCond(new(sync.Mutex)), false
 	go func() {
@@ -142,7 +149,7 @@ func (e exit) expect(t *testing.T, code int, says string) {
 }
 
 func TestNoiseChangesNoVerdictOfGoTests(t *testing.T) {
-	longtest.AtNight(t, "it searches twenty tests three times")
+	longtest.AtNight(t, "it searches 24 tests three times")
 	needSandbox(t)
 	need.Programs(t, "true")
 	dir, tests := t.TempDir(), "import \"os/exec\"\n"
@@ -157,13 +164,135 @@ func TestNoiseChangesNoVerdictOfGoTests(t *testing.T) {
 	gyreTest(dir, "--seeds=1001..1050").expect(t, 0, "8 with excused findings")
 
 	writeGoBugs(dir, tests, true)
-	gyreTest(dir, "--seeds=1..70").expect(t, 1, "20 failed")
+	gyreTest(dir, "--seeds=1..70").expect(t, 1, "24 failed")
 	for name, bug := range goBugs {
 		for noise := range goNoise {
 			if saved := savedFor(dir, "Test"+name+noise); !regexp.MustCompile("cause: .*" + bug.says).MatchString(saved) {
 				t.Errorf("with the noise %s, no file has the cause %q:\n%s", noise, bug.says, saved)
 			}
 		}
+	}
+}
+
+func TestNoiseChangesNoVerdictOfTheExample(t *testing.T) {
+	longtest.AtNight(t, "it searches six tests three times")
+	needSandbox(t)
+	need.Programs(t, "true")
+	read := func(name string) string {
+		text := string(must(os.ReadFile(filepath.Join(checkout, "examples/cache", name))))
+		return strings.NewReplacer("package cache", "package p", "func TestOnce", "func once").Replace(text)
+	}
+	dir, tests, buggy := t.TempDir(), "import \"os/exec\"\n", read("cache.go")
+	fixed := strings.NewReplacer("\tc.mu.Unlock()", "defer c.mu.Unlock()",
+		"c.mu.Lock() //", "//", "\tdefer c.mu.Unlock()", "").Replace(buggy)
+	for _, noise := range slices.Sorted(maps.Keys(goNoise)) {
+		tests += fmt.Sprintf("func Test%s(t *testing.T) {\n%s\nonce(t)\n}\n", noise, goNoise[noise])
+	}
+	writeGoBugs(dir, tests, false)
+	writeFiles(dir, map[string]string{"cache.go": fixed, "cache_test.go": read("cache_test.go")})
+	gyreTest(dir, "--seeds=1..50", "--accept=later", "-run=Old").expect(t, 0, "2 with excused findings")
+	gyreTest(dir, "--seeds=1001..1100").expect(t, 0, "2 with excused findings")
+	writeFiles(dir, map[string]string{"cache.go": buggy})
+	gyreTest(dir, "--seeds=1..70").expect(t, 1, fmt.Sprint(len(goNoise), " failed"))
+	for noise := range goNoise {
+		if saved := savedFor(dir, "Test"+noise); !strings.Contains(saved, "cause: failure in p.once") {
+			t.Errorf("with the noise %s, no file has the bug of the example:\n%s", noise, saved)
+		}
+	}
+}
+
+func TestBystanderNamesNoHang(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds a test")
+	needSandbox(t)
+	dir, tests := t.TempDir(), ""
+	bodies := map[string]string{
+		"TestSend":    "defer StartSender()()\nAwait()",
+		"TestOwnSend": "c := make(chan int)\ngo func() { c <- 1 }()\nAwait()\n<-c",
+		"TestCond": "c := sync.NewCond(new(sync.Mutex))\nc.L.Lock()\ngo func() { c.Wait() }()\n" +
+			"Await()\nc.L.Lock()\nc.Signal()\nc.L.Unlock()",
+		"TestByDefault": "defer StartSender()()\nruntime.Gosched()\nAwaitLate()",
+	}
+	for _, name := range slices.Sorted(maps.Keys(bodies)) {
+		tests += fmt.Sprintf("func %s(t *testing.T) {\n%s\n}\n", name, bodies[name])
+	}
+	writeGoBugs(dir, tests, true, "func Fetch", "func AwaitLate() {\nc := Signal(0)\nruntime.Gosched()\n<-c\n}\nfunc Fetch")
+	gyreTest(dir, "--seeds=1..40").expect(t, 1, "4 failed")
+	for name := range bodies {
+		saved := savedFor(dir, name)
+		if strings.Count(saved, "cause: ") != 1 || !strings.Contains(saved, "cause: deadlock in p.Await") {
+			t.Errorf("%s has these files:\n%s", name, saved)
+		}
+	}
+}
+
+func TestExhaustiveSearchFindsALeakBesideAToleratedOne(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds a test twice")
+	needSandbox(t)
+	const test = `func TestRare(t *testing.T) {
+	StartLogger()
+	var n atomic.Int32
+	go func() {
+		if n.Load() == 3 && n.Load() == 5 && buggy {
+			<-make(chan int)
+		}
+	}()
+	for range 6 {
+		n.Add(1)
+	}
+	time.Sleep(time.Second)
+}`
+	dir := t.TempDir()
+	writeGoBugs(dir, test, false)
+	e := gyreTest(dir, "--all", "--seeds=1..1", "-v")
+	e.expect(t, 0, "interleavings pass")
+	if strings.Contains(e.output, "not checked in all") {
+		t.Error(e)
+	}
+	writeGoBugs(dir, test, true)
+	gyreTest(dir, "--all", "--seeds=1..1").expect(t, 1, "goroutine leak")
+}
+
+// Release 1661b26c has written the files in testdata/accepted. They record no functions, and name the hang after an
+// idle worker.
+func TestEarlierAcceptanceStaysWithItsBug(t *testing.T) {
+	longtest.AtNight(t, "it has eight searches")
+	needSandbox(t)
+	const deposit = "a.balance.Store(a.balance.Load() + 1)"
+	moves := []string{"type ", "// A comment.\n\ntype "}
+	rewrites := []string{deposit, "v := a.balance.Load()\na.balance.Store(v + 1)", "{ <-l.open }", "{\n<-l.open\n}"}
+	fixes := []string{deposit, "a.balance.Add(1)", "chan bool, 0", "chan bool, 1"}
+	breaks := []string{"a.balance.Add(-1)", "a.balance.Store(a.balance.Load() - 1)", "chan int, 1", "chan int, 0"}
+	for name, c := range map[string]struct {
+		edits []string
+		isNew bool
+	}{
+		"its lines move":          {moves, false},
+		"its lines are edited":    {rewrites, false},
+		"another bug replaces it": {slices.Concat(fixes, breaks), true},
+		"another bug joins it":    {breaks, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			const original = "testdata/accepted"
+			dir := t.TempDir()
+			check(os.CopyFS(dir, os.DirFS(original)))
+			for _, file := range []string{"account.go", "service.go"} {
+				text := string(must(os.ReadFile(filepath.Join(dir, file))))
+				writeFiles(dir, map[string]string{file: strings.NewReplacer(c.edits...).Replace(text)})
+			}
+			for _, seeds := range []string{"--seeds=1..40", "--seeds=501..540"} {
+				e := gyreTest(dir, seeds)
+				if !c.isNew {
+					e.expect(t, 0, "2 known")
+					continue
+				}
+				e.expect(t, 1, "2 failed")
+				for test, function := range map[string]string{"TestBalance": "Withdraw", "TestService": "Future"} {
+					if now := savedFor(dir, test); !strings.Contains(now, savedFor(original, test)) || !strings.Contains(now, function) {
+						t.Errorf("want the accepted file as it was, and one for %s:\n%s", function, now)
+					}
+				}
+			}
+		})
 	}
 }
 
@@ -176,7 +305,7 @@ func TestBalance(t *testing.T) {
 `
 
 func TestAcceptanceStaysWithItsBug(t *testing.T) {
-	longtest.BeforeMerge(t, "it builds a test several times")
+	longtest.AtNight(t, "it has nine searches")
 	needSandbox(t)
 	need.Programs(t, "git")
 	const seeds, deposit = "--seeds=1..40", "n.Store(n.Load() + 1)"

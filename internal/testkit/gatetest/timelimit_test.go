@@ -105,3 +105,42 @@ func TestNoTimeLimitLetsAFailingSimtestPass(t *testing.T) {
 			fmt.Sprint("-gyre.seed=", first), fmt.Sprint("-gyre.seeds=", count))
 	})
 }
+
+const stressTests = `import "context"
+
+func churn(t *testing.T) {
+	ctx, cancel := context.WithTimeout(t.Context(), 400*time.Millisecond)
+	defer cancel()
+	var mu sync.Mutex
+	var wg sync.WaitGroup
+	for range 300 {
+		wg.Go(func() {
+			for ctx.Err() == nil {
+				mu.Lock()
+				mu.Unlock()
+			}
+		})
+	}
+	wg.Wait()
+}
+
+func TestA(t *testing.T) { churn(t) }
+func TestB(t *testing.T) { churn(t) }
+func TestC(t *testing.T) { churn(t) }
+func TestEmpty(t *testing.T) {}
+`
+
+// Without a time limit, each of these tests is simulated for eight CPU seconds before it moves to real time. The
+// watchdog counts CPU time, so a slow or busy machine uses no more of it.
+func TestTimeLimitShortensTheFirstRunsOfStressTests(t *testing.T) {
+	longtest.AtNight(t, "it uses ten seconds of CPU time")
+	needSandbox(t)
+	dir := t.TempDir()
+	writeFiles(dir, map[string]string{"go.mod": "module p\n\ngo 1.26\n", "p_test.go": goFile("p", stressTests)})
+	gyreTest(dir, "-run=Empty").mustPass() // The build does not count.
+	e := execute(dir, "env", "GOMAXPROCS=1", gyre(), "test", "-j=1", "--for=2s")
+	t.Log(e.cpu)
+	if e.code != 0 && e.code != 3 || e.cpu > 20*time.Second {
+		t.Errorf("after %v of CPU time:\n%s", e.cpu, e)
+	}
+}

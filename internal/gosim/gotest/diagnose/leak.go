@@ -71,7 +71,12 @@ func Tolerates(usual []Leak, leaks ...Leak) bool {
 	})
 }
 
-// hasOnlyUsualLeaks reports whether a process has failed only because of leaks that t tolerates.
+// HasOnlyUsualLeaks reports whether a process with one run has failed only because of leaks that t tolerates.
+func (t Test) HasOnlyUsualLeaks(output string) bool {
+	output, reports := overlay.CutReports(output)
+	return t.hasOnlyUsualLeaks(output, &reports)
+}
+
 func (t Test) hasOnlyUsualLeaks(output string, r *overlay.Reports) bool {
 	return t.AlwaysLeaks && r.End == overlay.Leaked && len(r.Failures) == 0 &&
 		!(t.DetectsRaces && dataRace.occursIn(output)) && Tolerates(t.Leaked, ParseLeaks(t.Package, output[r.EndAt:])...)

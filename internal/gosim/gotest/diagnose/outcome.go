@@ -24,6 +24,7 @@ type Test struct {
 	Obstructed   bool     // its symptoms do not count if they are Obstructed
 	AlwaysLeaks  bool     // it leaks goroutines under every schedule
 	Leaked       []Leak   // those leaks, which are no failure
+	IdleWaits    IdleWaits
 	// Revise, unless it is nil, may change the symptoms of a run, its Output and Unfit. It is called for each run.
 	Revise func(Test, *Outcome)
 }

@@ -260,30 +260,6 @@ func (t Test) causeOfLateUse(s Symptom) finding.Cause {
 	return cause
 }
 
-// withoutIdleWorkers returns the stacks of a hang without the goroutines that would wait in a passing run too.
-func (t Test) withoutIdleWorkers(stacks []stack) []stack {
-	return slices.DeleteFunc(stacks, func(s stack) bool {
-		isIdle := slices.Contains(t.Leaked, s.asLeak(t.Package)) || s.awaitsWork(t.Package)
-		return isIdle && !s.createdBy.hasPrefix("testing")
-	})
-}
-
-// awaitsWork reports whether a goroutine is between two jobs: it waits for an event at the top of its main loop, or the
-// code under test has started it only for that wait. If it has missed its event, the goroutine that waits for the
-// result names the hang.
-func (s *stack) awaitsWork(p *source.Tree) bool {
-	own := positionsOf(p, s)
-	if len(own) == 0 || s.Reason == WaitLock || s.Reason == WaitSend {
-		return false
-	}
-	outermost := own[len(own)-1]
-	isOfTest := strings.Contains(outermost, "_test.go:") || strings.Contains(s.createdBy.at, "_test.go:")
-	if p.IsInOpenLoop(own[0]) {
-		return !isOfTest || p.IsInOpenLoop(outermost)
-	}
-	return !isOfTest && len(own) == 1 && p.InModule(s.createdBy.at)
-}
-
 // onlyTimers ends the runtime's message about a test that hangs beside a ticker.
 const onlyTimers = "and only timers keep it running"
 

@@ -21,6 +21,8 @@ type Result struct {
 	// fairInterleavings is set for a test that polls. It is the number of interleavings of a complete search in which a
 	// goroutine that yields always lets another one run, or 0 if that search was not complete either.
 	fairInterleavings int
+	// leaksUnchecked means that the test has tolerated leaks, and that the search for its other leaks has not finished.
+	leaksUnchecked bool
 }
 
 // Obstacles to an exhaustive search. The build and the runs report others.
@@ -37,6 +39,13 @@ func (e *Result) Proven() bool { return e.Obstacle == nil && e.Complete }
 
 // String says what the search has shown, or why it could not finish.
 func (e *Result) String() string {
+	if e.leaksUnchecked && (e.Obstacle == nil || e.fairInterleavings > 0) {
+		return e.coverage() + "; not checked in all of them: leaks besides the tolerated ones"
+	}
+	return e.coverage()
+}
+
+func (e *Result) coverage() string {
 	switch {
 	// The test polls, so the search finished only under the assumption that yielding is fair.
 	case e.fairInterleavings > 0:
@@ -83,7 +92,7 @@ func Search(w *runner.Worker, t runner.Test, outOfTime func() bool) (*Result, *r
 	}
 	fair, failed := explore(w, t, overlay.FairYield, outOfTime)
 	if fair.Proven() {
-		e.fairInterleavings = fair.Distinct
+		e.fairInterleavings, e.leaksUnchecked = fair.Distinct, fair.leaksUnchecked
 	}
 	return e, failed
 }
@@ -95,9 +104,9 @@ func explore(w *runner.Worker, t runner.Test, modes overlay.Modes, outOfTime fun
 	if t.Package.FullBinary != "" { // That binary can also log accesses to the variables of libraries.
 		modes |= overlay.LogLibraries
 	}
-	attempt := func(processPerRun bool) (e *Result, failed *runner.FailedRun, err error) {
+	attempt := func(configure func(*runner.Session)) (e *Result, failed *runner.FailedRun, err error) {
 		r := w.NewSession(t, modes)
-		r.Isolated = processPerRun
+		configure(r)
 		found, err := dpor.Search(r.Run, outOfTime)
 		r.Stop()
 		e = &Result{Result: *found, Obstacle: obstacle(t.Package, found), Isolated: r.Isolated}
@@ -108,14 +117,19 @@ func explore(w *runner.Worker, t runner.Test, modes overlay.Modes, outOfTime fun
 		return e, failed, err
 	}
 
-	const sharedProcess, ownProcesses = false, true
-	e, failed, err := attempt(sharedProcess)
+	e, failed, err := attempt(func(*runner.Session) {})
 	if errors.Is(err, dpor.ErrNondeterministic) {
-		e, failed, err = attempt(ownProcesses)
+		e, failed, err = attempt(func(r *runner.Session) { r.Isolated = true })
 	}
 	// The obstacle tells the user why the search is incomplete. A data race is a more useful reason than the error.
 	if err != nil && e.Result.DataRace == nil {
 		e.Obstacle = err
+	}
+	// Telling other leaks from the tolerated ones is slow, so it gets the time that is left.
+	e.leaksUnchecked = t.AlwaysLeaks && t.WholeProcess
+	if e.leaksUnchecked && e.Complete && failed == nil && err == nil {
+		strict, leaked, err := attempt((*runner.Session).CheckAllLeaks)
+		e.leaksUnchecked, failed = err != nil || !strict.Complete, leaked
 	}
 	return e, failed
 }

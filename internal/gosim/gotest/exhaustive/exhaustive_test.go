@@ -22,6 +22,9 @@ func TestExhaustiveResultSaysHowFarTheSearchGot(t *testing.T) {
 		"no time was left for the search":                        {Result: dpor.Result{Bound: -1}},
 		"the schedule with 0 preemptions passes (9 runs)":        {Result: dpor.Result{Runs: 9}},
 		"all schedules with at most 2 preemptions pass (9 runs)": {Result: dpor.Result{Runs: 9, Bound: 2}},
+		"all 2 interleavings pass; not checked in all of them: leaks besides the tolerated ones": {
+			Result: dpor.Result{Complete: true, Distinct: 2}, leaksUnchecked: true,
+		},
 		"it uses X": {Result: dpor.Result{Complete: true}, Obstacle: runner.NoteError{Note: diagnose.Note{Text: "it uses X"}}},
 		"all schedules with at most 1 preemption pass, and 60% of those with 2 (9 runs)": {
 			Result: dpor.Result{Runs: 9, Bound: 1, NextPercent: 60},

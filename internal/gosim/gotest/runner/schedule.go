@@ -80,7 +80,7 @@ func (t Test) leakModes() overlay.Modes {
 func (t Test) toleratesLeaks() bool { return t.AlwaysLeaks && t.leakModes() != 0 }
 
 // withoutUsualLeaks returns modes in which the runtime itself ignores the tolerated leaks of t, and with them all other
-// leaks of goroutines that wait for the same kind of thing. A Session needs that, because a leak ends its process.
+// leaks of goroutines that wait for the same kind of thing. A Session needs that to share a process among runs.
 func (t Test) withoutUsualLeaks(modes overlay.Modes) overlay.Modes {
 	switch {
 	case !t.toleratesLeaks():

@@ -18,6 +18,7 @@ type Session struct {
 	Env      []string          // additions to the environment of its processes
 	Timeout  time.Duration     // the limit for one run, in real time
 	Isolated bool              // each run gets its own process
+	allLeaks bool              // see CheckAllLeaks
 	Partial  bool              // the record of the last run is incomplete
 
 	process     *overlay.Runner    // nil if none is running
@@ -34,6 +35,13 @@ func (w *Worker) NewSession(t Test, modes overlay.Modes) *Session {
 	schedule.Modes = schedule.Modes&^overlay.PreemptAllSync | overlay.Exhaustive | overlay.UniformSteps | modes
 	schedule.Modes = t.withoutUsualLeaks(schedule.Modes)
 	return &Session{worker: w, test: t, Config: t.withClock(schedule), Timeout: w.Timeout}
+}
+
+// CheckAllLeaks makes the session fail for every leak that its test does not tolerate. Only the output tells leaks
+// apart, so each run then needs its own process.
+func (r *Session) CheckAllLeaks() {
+	r.Config.Modes = r.Config.Modes&^overlay.LockLeaksOnly | r.test.leakModes()
+	r.allLeaks, r.Isolated = true, true
 }
 
 // Run runs one schedule, and makes sure that earlier runs have not influenced it. It is a dpor.Runner.
@@ -115,6 +123,9 @@ func (r *Session) RunOnce(schedule []dpor.Switch) (*dpor.Run, error) {
 	r.Partial = len(missing) > 0 || !round.Whole
 	if round.ProcessLost || r.Isolated {
 		r.Stop()
+	}
+	if r.allLeaks && round.Failed && r.test.Target().HasOnlyUsualLeaks(r.output.String()) {
+		round.Failed, round.ProcessLost = false, false
 	}
 	// The run has outlasted its time, but that does not undo what had gone wrong in it.
 	if round.ProcessLost && len(r.test.Target().FailuresSoFar(r.output.String())) > 0 {

@@ -44,10 +44,11 @@ type Options struct {
 	RapidShrinks bool   // package rapid may shrink the input of a property that fails
 	rapidDir     string // if it is set, the test runs there, and package rapid may write to it
 
-	Focus       string          // the name of the symptom that is being investigated; see Outcome.symptom
-	FailOnLeak  bool            // a leak is a failure even if it occurs under every schedule
-	AlwaysLeaks bool            // the test leaks goroutines under every schedule, which is tolerated
-	Leaked      []diagnose.Leak // where those goroutines are blocked
+	Focus       string             // the name of the symptom that is being investigated; see Outcome.symptom
+	FailOnLeak  bool               // a leak is a failure even if it occurs under every schedule
+	AlwaysLeaks bool               // the test leaks goroutines under every schedule, which is tolerated
+	Leaked      []diagnose.Leak    // where those goroutines are blocked
+	IdleWaits   diagnose.IdleWaits `json:"-"` // those of its first runs that have not hung
 	// Obstructed means that the test needs something that Gyre does not offer, and so has no verdict. Only the failures
 	// that cannot be due to that count: those before it, and those of its other subtests.
 	Obstructed bool
@@ -121,7 +122,7 @@ func (t Test) Target() diagnose.Test {
 	target := diagnose.Test{
 		Package: &p.Tree, Name: t.Name, After: t.After, Together: t.Together, Plain: t.Plain, Focus: t.Focus,
 		Ginkgo: t.IsSuite() || t.IsGroup() && p.Ginkgo, DetectsRaces: p.DetectsRaces(), Obstructed: t.Obstructed,
-		AlwaysLeaks: t.AlwaysLeaks, Leaked: t.Leaked,
+		AlwaysLeaks: t.AlwaysLeaks, Leaked: t.Leaked, IdleWaits: t.IdleWaits,
 	}
 	if g := t.generator(); g != nil {
 		target.Revise = g.Revise

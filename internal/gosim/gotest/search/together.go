@@ -63,13 +63,15 @@ func (s *Search) formGroups() {
 		if s.of(p).untouched {
 			continue
 		}
+		idle := diagnose.IdleWaits{}
 		group := &State{Test: runner.Test{
-			Package: p, Name: runner.GroupName, Options: runner.Options{WholeProcess: true},
+			Package: p, Name: runner.GroupName, Options: runner.Options{WholeProcess: true, IdleWaits: idle},
 		}, quick: true}
 		all := &State{Test: group.Test, runsOnce: true}
 		var members []*State
 		for _, name := range p.Selected {
 			t := s.of(p).states[name]
+			idle.Add(t.IdleWaits)
 			if t.canJoinGroup() {
 				group.Together = append(group.Together, t.Name)
 				group.firstSteps += t.firstSteps // the estimated cost of one run

@@ -14,10 +14,12 @@ import (
 	"time"
 
 	"gyre/internal/gosim/gotest/build"
+	"gyre/internal/gosim/gotest/diagnose"
 	"gyre/internal/gosim/gotest/progress"
 	"gyre/internal/gosim/gotest/runner"
 	"gyre/internal/gosim/gotest/schedule"
 	"gyre/internal/gosim/gotest/source"
+	"gyre/internal/gosim/gotest/triage"
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/surroundings"
 )
@@ -230,6 +232,13 @@ func (p *preparer) build(ctx context.Context, flags []string) (runner.Test, erro
 func (p *preparer) follow(ctx context.Context, t runner.Test) (runner.Test, *runner.FailedRun, error) {
 	isAlone := func(name string) bool { return name == t.Name && !t.WholeProcess }
 	r := schedule.ReplayFile(p.worker, t, p.file, isAlone)
+	// Which goroutine stands for a hang or a leak depends on what the first runs of a search have shown.
+	mayHaveOtherName := p.file.Cause.IsKind(diagnose.KindDeadlock) || p.file.Cause.IsKind(diagnose.KindLeak)
+	if r.Failure == nil && len(r.Others) > 0 && mayHaveOtherName && !t.IsGenerated() {
+		known := (&triage.Triager{Worker: p.worker, FirstSeed: 1}).FirstRun(t).Test
+		t.IdleWaits, t.AlwaysLeaks, t.Leaked = known.IdleWaits, known.AlwaysLeaks, known.Leaked
+		r = schedule.ReplayFile(p.worker, t, p.file, isAlone)
+	}
 	// The file does not say whether the test needs those before it. If so, it fails differently without them.
 	if earlier := runner.TestsBefore(t.Name, t.Package.TestNames); r.Failure == nil && len(r.Others) > 0 && earlier != "" {
 		t.After = earlier

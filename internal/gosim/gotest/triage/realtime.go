@@ -101,42 +101,9 @@ func MayBeArtifact(w *runner.Worker, t runner.Test, r *runner.FailedRun) bool {
 	case o.Stopped():
 		return errors.Is(o.StopReason, runner.ErrSpins) && o.OthersRunnable && len(o.FailuresBeforeStop()) == 0
 	case o.Uses.Has(overlay.UsedChild): // a child process runs in real time, which the schedule does not control
-		return !IsDefiniteBug(o, t) && !scheduleDecides(w, t, r.Schedule)
+		return !IsDefiniteBug(o, t) && mayNoticeRealChild(o) && !scheduleDecides(w, t, r)
 	}
 	return false
-}
-
-// scheduleDecides reports whether t fails repeatedly under the given schedule, and passes each time under another one.
-// The failure need not recur in every run, because the moment at which a child process ends can shift the schedule.
-func scheduleDecides(w *runner.Worker, t runner.Test, failing overlay.RunConfig) bool {
-	const recurrences, maxRuns = 3, 10
-	control, ok := passingSchedule(w, t, failing)
-	for runs, failed := 0, 0; ok && runs < maxRuns; runs++ {
-		if w.Run(t, failing).Failed {
-			failed++
-		}
-		if failed == recurrences {
-			return true
-		}
-		ok = !w.Run(t, control).Failed
-	}
-	return false
-}
-
-// passingSchedule looks for a schedule without delays under which t passes. It begins with the seed of the failing one,
-// but that seed alone may cause the failure, for example through the order of a map or through what a sync.Pool drops.
-func passingSchedule(w *runner.Worker, t runner.Test, failing overlay.RunConfig) (overlay.RunConfig, bool) {
-	candidates := []overlay.RunConfig{{Seed: failing.Seed, Modes: failing.Modes, Replay: true}, t.DefaultSchedule()}
-	for seed := range uint64(trialSeeds) {
-		candidates = append(candidates, t.SeededSchedule(seed+1))
-	}
-	for _, schedule := range candidates {
-		schedule.Modes &^= runner.DelayModes
-		if !w.Run(t, schedule).Failed {
-			return schedule, true
-		}
-	}
-	return overlay.RunConfig{}, false
 }
 
 // ConfirmFailure returns the result for a failed run. That is the failure itself, unless it may be an artifact of

@@ -213,7 +213,10 @@ func runAndProfile(w *runner.Worker, t *runner.Test, probing bool, profile *defa
 	if !o.Failed || o.OnlyLeaked() {
 		trace := w.Board.Trace()
 		t.LockInversions = diagnose.LockInversions(&t.Package.Tree, trace)
+		t.IdleWaits = diagnose.IdleWaitsOf(&t.Package.Tree, trace)
 		profile.starvation = starvationDelays(&t.Package.Tree, trace, w.Board.Points())
+	} else if o.Crash == diagnose.NoCrash && !o.Stopped() { // A check has failed, but the test has got past its waits.
+		t.IdleWaits = diagnose.IdleWaitsOf(&t.Package.Tree, w.Board.Trace())
 	}
 
 	// Find out whether a deadlock is due to a cycle of locks now, because a repeated run would overwrite the trace.
@@ -267,7 +270,7 @@ func (w *Triager) triage(t runner.Test, first *runner.FailedRun) *Result {
 	isReportedAnyway := IsDefiniteBug(o, t) && len(o.Unsupported) == 0
 	seeds := seedTrial{w: w, test: t, hidesLeaks: !o.OnlyLeaked()}
 	if !o.Stopped() && (isReportedAnyway || seeds.onePassesSoon()) {
-		return ConfirmFailure(w.Worker, seeds.test, first)
+		return seeds.confirm(first)
 	}
 	const probing = false
 	if runner.StoppedAsSlow(o) && t.FailOnLeak { // Only the end of a simulated run shows leaks.
@@ -282,7 +285,7 @@ func (w *Triager) triage(t runner.Test, first *runner.FailedRun) *Result {
 	if r != nil {
 		// That excuses the failure, which must not be easier for a slow test than for a fast one.
 		if mayDependOnSchedule(o) && seeds.onePasses() {
-			return ConfirmFailure(w.Worker, seeds.test, first)
+			return seeds.confirm(first)
 		}
 		return r
 	}
@@ -342,6 +345,34 @@ func (s *seedTrial) onePassesWhile(goesOn func() bool) bool {
 		}
 	}
 	return false
+}
+
+// idleWaits returns those of the seed that has just passed, and of the next few that pass. One run is not enough, since
+// a seed may hold a worker back until its job is there.
+func (s *seedTrial) idleWaits() diagnose.IdleWaits {
+	const wanted = 4
+	idle := diagnose.IdleWaits{}
+	for seed, passed := s.tried, 0; seed < s.tried+trialSeeds/2 && passed < wanted; seed++ {
+		schedule := s.test.SeededSchedule(seed)
+		schedule.Modes, schedule.Trace = schedule.Modes&^runner.DelayModes, true
+		if o := s.w.Run(s.test, schedule); !o.Failed && !o.OutOfTime || o.OnlyLeaked() {
+			idle.Add(diagnose.IdleWaitsOf(&s.test.Package.Tree, s.w.Board.Trace()))
+			passed++
+		}
+	}
+	return idle
+}
+
+// confirm is ConfirmFailure for the run under the default schedule. A hang is repeated once the idle goroutines are
+// known, so that it has the same cause as in later runs.
+func (s *seedTrial) confirm(first *runner.FailedRun) *Result {
+	if first.Outcome.Crash == diagnose.CrashHang && s.tried > 0 {
+		s.test.IdleWaits = s.idleWaits()
+		if again := s.w.Confirm(s.test, first.Schedule); again.Crash == diagnose.CrashHang {
+			first.Outcome.Symptoms, first.Outcome.Symptom = again.Symptoms, again.Symptom
+		}
+	}
+	return ConfirmFailure(s.w.Worker, s.test, first)
 }
 
 // IsDefiniteBug reports whether the failure is a bug even if it occurs under every schedule, whatever go test

@@ -317,21 +317,39 @@ func TestOfflineTestIsSkippedOnlyWithEvidence(t *testing.T) {
 }
 
 func TestFailureWithAChildCountsIfTheScheduleDecidesIt(t *testing.T) {
+	longtest.BeforeMerge(t, "it starts hundreds of processes")
 	f := fakerun.New(t, fakebin.Passes)
-	r := &runner.FailedRun{Schedule: overlay.Seeded(1), Outcome: diagnose.Outcome{Record: overlay.Record{Uses: overlay.UsedChild}}}
+	r := &runner.FailedRun{Schedule: overlay.Seeded(1), Outcome: diagnose.Outcome{Record: overlay.Record{
+		Uses: overlay.UsedChild, Choices: overlay.ChoseClock, Switches: []overlay.Switch{{Goroutine: 1, Operation: 1, Next: 2}},
+	}}}
+	seeded := 0
 	for name, c := range map[string]struct {
 		fails    func(fakebin.Run) bool
 		artifact bool
 	}{
 		"only the seed fails":      {func(r fakebin.Run) bool { return !r.Replay }, false},
 		"its random choices fail":  {func(r fakebin.Run) bool { return r.Seed == 1 }, false},
-		"the seed fails at times":  {func(r fakebin.Run) bool { return !r.Replay && r.Number%4 < 2 }, false},
+		"only its switches fail":   {func(r fakebin.Run) bool { return len(r.Switches) > 0 }, false},
+		"the seed fails rarely":    {func(r fakebin.Run) bool { return !r.Replay && seeded%12 == 0 }, false},
 		"all runs fail":            {func(fakebin.Run) bool { return true }, true},
-		"the seed fails two times": {func(r fakebin.Run) bool { return !r.Replay && r.Number < 4 }, true},
+		"any run may fail":         {func(r fakebin.Run) bool { return r.Number%7 == 6 }, true},
+		"the seed fails two times": {func(r fakebin.Run) bool { return !r.Replay && seeded <= 2 }, true},
 	} {
-		f.Set(fakebin.FailsIf(c.fails))
+		seeded = 0
+		f.Set(fakebin.FailsIf(func(r fakebin.Run) bool {
+			if !r.Replay {
+				seeded++
+			}
+			return c.fails(r)
+		}))
 		check.Equal(t, name, MayBeArtifact(f.Worker, f.Test, r), c.artifact)
 	}
+}
+
+func TestFailureWithAChildAndNoClockNeedNotRecur(t *testing.T) {
+	f := fakerun.New(t, fakebin.Passes)
+	r := &runner.FailedRun{Outcome: diagnose.Outcome{Record: overlay.Record{Uses: overlay.UsedChild}}}
+	check.Equal(t, "the failure", ConfirmFailure(f.Worker, f.Test, r).Failure, r)
 }
 
 func TestProfiledRunIsAProbeOnlyOnRequest(t *testing.T) {
