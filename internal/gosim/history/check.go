@@ -252,6 +252,22 @@ func IsKnownCall(line string) bool {
 	return len(words) > 1 && words[0] == "call" && validateCall(&Op{Verb: words[1], Args: words[2:]}, Models()) == nil
 }
 
+// IsWriteCall reports whether a line calls an operation of some model that stores or deletes a value. A dequeue is
+// none, since it may find nothing.
+func IsWriteCall(line string) bool {
+	if !IsKnownCall(line) {
+		return false
+	}
+	words := strings.Fields(line)
+	switch words[1] {
+	case verbPut, verbCAS, verbDelete, verbAppend, verbAdd, verbIncr, verbEnqueue:
+		return true
+	case verbTxn:
+		return slices.Contains(txnWords(words[2:]), verbAppend)
+	}
+	return false
+}
+
 // errBadElement explains which words cannot be elements of a set, a queue or a list.
 var errBadElement = errors.New(`an element has no comma or bracket, and is not the word "aborted"`)
 

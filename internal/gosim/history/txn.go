@@ -106,9 +106,14 @@ func parseTxns(ops []*Op) (*txnHistory, error) {
 	return h, nil
 }
 
+// txnWords returns the arguments of a transaction without the separators of its steps.
+func txnWords(args []string) []string {
+	return strings.FieldsFunc(strings.Join(args, " "), func(r rune) bool { return r == ' ' || r == ',' || r == ';' })
+}
+
 // parseSteps parses the call of a transaction, such as "append x 1, read y".
 func (h *txnHistory) parseSteps(t *txn) error {
-	words := strings.FieldsFunc(strings.Join(t.Args, " "), func(r rune) bool { return r == ' ' || r == ',' || r == ';' })
+	words := txnWords(t.Args)
 	for len(words) > 0 {
 		switch {
 		case words[0] == "read" && len(words) >= 2:

@@ -34,6 +34,8 @@ type Host struct {
 
 	exitLine  exitLine // kept for operators, and in a dry run
 	crashLoop crashLoop
+
+	pendingWrite *sim.Time // when it has called a write that has not returned, or nil
 }
 
 // A process is one execution of a program. In a history, each is a client of its own.

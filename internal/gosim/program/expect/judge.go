@@ -56,13 +56,16 @@ type Judge struct {
 	clients    int                 // of the history
 	senders    []*requests.Checker // one for each file of requests
 
+	countsAnswers bool         // see Plan.CountsAnswers
+	writeOutage   *writeOutage // nil if no write awaits an acknowledgement
+
 	excusedRefusals []requests.Mismatch // see CompareRefusals
 }
 
 // New returns the judge of a run that has not begun.
 func New(p *scenario.Plan, k Kernel) *Judge {
 	j := &Judge{
-		Outcome: Outcome{Ready: sim.Never}, plan: p, kernel: k, faultsEnd: sim.Never,
+		Outcome: Outcome{Ready: sim.Never}, plan: p, kernel: k, faultsEnd: sim.Never, countsAnswers: p.CountsAnswers(),
 		patterns: map[scenario.Expectation]*regexp.Regexp{}, satisfied: map[scenario.Expectation]bool{},
 		claims: map[scenario.Expectation]map[string]claim{}, lastMatch: map[scenario.Expectation]map[string]sim.Time{},
 		quiescence: map[scenario.Expectation]*quiescenceCheck{},

@@ -21,6 +21,7 @@ func (j *Judge) Printed(h *Host, at sim.Time, line string) {
 		j.recordRequests(h, at, line)
 	} else {
 		j.recordHistory(h, at, line)
+		j.followWrites(h, line)
 	}
 
 	// Keep what a report on a later failure of h needs.

@@ -204,18 +204,22 @@ func (j *Judge) watchProgress(e scenario.Expectation, until sim.Time) {
 		for _, at := range j.lastMatch[e] {
 			lastMatch = max(lastMatch, at)
 		}
+		lacking, writesFail := "progress", j.writesFailSince(e)
+		if lastMatch > since && writesFail <= since && j.keepsTryingToWrite(rule.Within) {
+			lacking, lastMatch = "acknowledged write", writesFail
+		}
 		quorum := j.healthyQuorum(rule.Quorum, period{since, rule.DespiteStalls})
 		if lastMatch <= since && quorum != nil && j.isProgressAskedFor(e) {
 			excuse := "had no fault"
 			if rule.DespiteStalls && j.health.hasStall(since) {
 				excuse = "could use new connections"
 			}
-			j.violate(e.String(), "", fmt.Sprintf("no progress since %s, although %s %s for %s",
+			j.violate(e.String(), "", fmt.Sprintf("no %s since %s, although %s %s for %s", lacking,
 				explain.At(lastMatch), harness.Join(quorum), excuse, display.Time(rule.Within)))
 			j.Outcome.Violation.Rung = evidence.Deadline.String()
 			return
 		}
-		if next := max(lastMatch.Add(rule.Within), j.now().Add(rule.Within/10)); next <= until {
+		if next := max(min(lastMatch, writesFail).Add(rule.Within), j.now().Add(rule.Within/10)); next <= until {
 			j.timeline.Add(next, check)
 		}
 	}

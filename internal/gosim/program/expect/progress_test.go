@@ -1,6 +1,9 @@
 package expect
 
 import (
+	"cmp"
+	"fmt"
+	"strings"
 	"testing"
 
 	"gyre/internal/gosim/program/scenario"
@@ -93,6 +96,47 @@ func TestWhichFaultsExcuseALackOfProgress(t *testing.T) {
 		w := newStubWorld(t, "host a,b runs ./kv\n"+c.lines+"\nsettle 1m\n"+expectation+c.form)
 		if got := w.play(""); got != expectation+c.form+" (deadline): "+c.want {
 			t.Errorf("%q with%s:\nhave %s\nwant %s", c.lines, c.form, got, c.want)
+		}
+	}
+}
+
+func TestReadsAreNoProgressWhileWritesFail(t *testing.T) {
+	// The host a reads twice a second. b prints the first lines once, and then the others at the same pace.
+	for _, c := range []struct {
+		first, then, lines string
+		fails              bool
+	}{
+		{"", "call put x 1", "", true},
+		{"", "call put x 1/call get x/return", "", true},
+		{"", "call txn read x,append y 1/return aborted", "", true},
+		{"call enqueue q 1", "", "", true},
+		{"", "call put x 1/return", "", false},
+		{"", "call put x 1/call cas x 1 2/return fail", "", false},
+		{"", "call txn read x/return aborted", "", false},
+		{"call put x 1", "call get x/return", "", false},
+		{"call put x 1/return", "", "", false},
+		{"", "call put x 1", "0s cut a<->b,a<->c,b<->c for=5s\nsettle 1s\n", false},
+		{"", "call put x 1", "client-model 4\nsettle 6s\n", false},
+	} {
+		var script []string
+		for at, lines := 500, c.first; at <= 6000; at, lines = at+500, c.then {
+			script = append(script, fmt.Sprintf("%dms a | call get x; %[1]dms a | return", at))
+			for line := range strings.SplitSeq(cmp.Or(lines, "idle"), "/") {
+				script = append(script, fmt.Sprintf("%dms b | %s", at, line))
+			}
+		}
+		w := newStubWorld(t, "host a,b,c runs ./kv\n"+cmp.Or(c.lines, "settle 6s\n")+needsTwo)
+		if got := w.play(strings.Join(script, "; ")); (got != "") != c.fails || c.fails && !strings.Contains(got, "no acknowledged write") {
+			t.Errorf("%+v: got %q", c, got)
+		}
+	}
+}
+
+func TestEarlierFindingTakesAnyAnswerForProgress(t *testing.T) {
+	const text = "host a,b,c runs ./kv\nsettle 6s\n" + needsTwo
+	for header, want := range map[string]int{"": 5, "cause: " + needsTwo + " [faults: crash]\n": 1} {
+		if got := programtest.MustParse(t, header+text).ClientVersion(); got != want {
+			t.Errorf("after %q, the client model is %d, want %d", header, got, want)
 		}
 	}
 }

@@ -5,6 +5,8 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -152,7 +154,7 @@ func TestDeleteIsRepeatedIfItsAnswerIsLostAndItsIDIsNotReused(t *testing.T) {
 		{"an old object", keyWorkload, time.Second, 1},
 		{"the last round", keyWorkload, 12 * time.Second, 1},
 		{"no lost answer", keyWorkload, time.Hour, 0},
-		{"a number as the ID", byID("status"), 0, 0},
+		{"an ID that recurs", byID("status"), 0, 0},
 	} {
 		for _, stops := range []bool{false, true} {
 			repeats := 0
@@ -167,6 +169,79 @@ func TestDeleteIsRepeatedIfItsAnswerIsLostAndItsIDIsNotReused(t *testing.T) {
 			if repeats != c.repeats || (got != "") != (stops && c.repeats > 0) {
 				t.Errorf("%s, and a store that stops (%t): %d repeats, and %q", c.name, stops, repeats, got)
 			}
+		}
+	}
+}
+
+const rowWorkload = `# gyre: write row
+POST {{service}}/?v={{unique}}
+HTTP 200
+[Captures]
+id: body
+
+# gyre: read row
+GET {{service}}/{{id}}
+HTTP 200
+[Asserts]
+body == "{{unique}}"
+
+# gyre: delete row
+DELETE {{service}}/{{id}}
+HTTP 200
+`
+
+// A rowStore numbers its rows, and loses the answer to its first delete. After a delete of a missing row, or of the
+// row of another client, it serves nothing.
+type rowStore struct {
+	ids string // how it chooses them
+
+	mu       sync.Mutex
+	rows     []string // "" if deleted
+	deletes  int
+	isBroken bool
+}
+
+func (s *rowStore) RoundTrip(r *http.Request) (*http.Response, error) {
+	const foreign = "of another client"
+	time.Sleep(time.Millisecond)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	w := httptest.NewRecorder()
+	switch id, _ := strconv.Atoi(r.URL.Path[1:]); {
+	case s.isBroken:
+		w.WriteHeader(http.StatusServiceUnavailable)
+	case r.Method == http.MethodPost:
+		id = slices.Index(s.rows, "")
+		if id < 0 || s.ids != "fills gaps" {
+			id, s.rows = len(s.rows), append(s.rows, "")
+		}
+		s.rows[id] = r.FormValue("v")
+		fmt.Fprint(w, id)
+	case r.Method == http.MethodDelete:
+		s.isBroken, s.rows[id] = s.rows[id] == "" || s.rows[id] == foreign, ""
+		if s.ids == "gives them to others" {
+			s.rows[id] = foreign
+		}
+		s.deletes++
+		if s.deletes == 1 {
+			return nil, io.EOF
+		}
+	case s.rows[id] == "":
+		w.WriteHeader(http.StatusNotFound)
+	default:
+		fmt.Fprint(w, s.rows[id])
+	}
+	return w.Result(), nil
+}
+
+func TestDeleteByNumberIsRepeatedOnlyIfItCannotReachAnotherObject(t *testing.T) {
+	system := client.System{Nodes: clusterNodes[:1]}
+	system.IsFourthModel, system.IsFifthModel = true, true
+	for ids, repeats := range map[string]bool{"counts": true, "fills gaps": false, "gives them to others": false} {
+		s := &rowStore{ids: ids}
+		got := verdict(sendWith(t, rowWorkload, false, system, func() http.RoundTripper { return s }))
+		if s.isBroken != repeats || (got != "") != repeats {
+			t.Errorf("a store that %s: broken is %t, and the verdict %q", ids, s.isBroken, got)
 		}
 	}
 }

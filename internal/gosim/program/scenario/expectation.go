@@ -146,6 +146,9 @@ func (e Expectation) CountsAnswers() bool {
 	return e.Kind == KindProgress && e.Pattern() == answeredPattern
 }
 
+// CountsAnswers reports whether p has an "expect progress" with the default pattern.
+func (p *Plan) CountsAnswers() bool { return slices.ContainsFunc(p.Expect, Expectation.CountsAnswers) }
+
 // IsRefusal reports whether a line that matches the default pattern of "expect progress" says that the operation was
 // aborted. A system that refuses every operation makes no progress.
 func (e Expectation) IsRefusal(line string) bool {

@@ -32,7 +32,7 @@ func (p *Plan) revisedRules() []revisedRule {
 		// updates. The third allow stale reads wherever there are several nodes, and change no old object. The fourth
 		// repeat no delete, let old objects refuse changes, and take any answer for progress.
 		{"client-model", "How clients send requests.", []string{FirstModel, "2", "3", "4", LatestClientModel},
-			&p.ClientModel, p.HasRequests},
+			&p.ClientModel, func() bool { return p.HasRequests() || p.CountsAnswers() }},
 		// A clock that moves does so whenever a program reads it or makes a system call, and no two programs start at the
 		// same instant.
 		{"clock", "Whether time passes while a program runs.", []string{ClockStands, "moves"}, &p.Clock,

@@ -50,7 +50,7 @@ func (c *client) awaitOldObjects(deadline time.Time) {
 // then the oldest.
 func (c *client) finalRevisits() (chosen []revisit) {
 	const perRole = 4
-	untried := slices.Concat(c.reserved, c.revisits)
+	untried := slices.DeleteFunc(slices.Concat(c.reserved, c.revisits), func(v revisit) bool { return v.counters != nil })
 	slices.SortStableFunc(untried, func(a, b revisit) int { return a.round.number - b.round.number })
 	slices.Reverse(c.failed)
 	for _, role := range []hurl.Role{hurl.Update, hurl.Delete} {

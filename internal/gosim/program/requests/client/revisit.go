@@ -18,6 +18,7 @@ type revisit struct {
 	changes  []request // in the order of the file
 	due      int       // the number of the round after which they are sent
 	isRepeat bool      // the first change is a delete whose answer was lost
+	counters []string  // of that delete; see idsOf
 }
 
 // planRevisit decides what becomes of a round that has kept its objects. Of four such rounds, two get their deletes
@@ -88,7 +89,7 @@ func (c *client) revisitAfterFaults() {
 // revisitFirst makes the first revisit that matches, or postpones it if its objects are not up to date.
 func (c *client) revisitFirst(matches func(revisit) bool) {
 	const postponement = 8
-	i := slices.IndexFunc(c.revisits, matches)
+	i := slices.IndexFunc(c.revisits, func(v revisit) bool { return matches(v) && c.hasRetiredIDs(v) })
 	if i < 0 {
 		return
 	}
@@ -99,13 +100,13 @@ func (c *client) revisitFirst(matches func(revisit) bool) {
 		c.revisits = append(c.revisits, v)
 		return
 	}
-	if o := v.round.objects[v.changes[0].entry.Object]; v.isRepeat && o.lastRead != nil {
-		c.read(o.lastRead, false) // The repetition would hide that the object has come back.
+	if v.isRepeat && !c.readBeforeRepeat(v) {
+		return
 	}
 	for ; len(v.changes) > 0; v.changes = v.changes[1:] {
 		if result := c.changeOld(v.round, v.changes[0]); !result.ok() {
 			switch {
-			case v.isRepeat && result.isServed():
+			case v.isRepeat && (result.isServed() || len(v.counters) > 0):
 			case v.isRepeat || !c.planRepeat(v.round, v.changes, result):
 				c.failed = append(c.failed, v)
 			}
