@@ -88,5 +88,7 @@ func suspectFixes() []SwitchInfo {
 		fix(49, "a program with ziti-sdk-c waits at most twenty seconds before it dials a router again"),
 		fix(50, "the leader drops a forwarded write that has spent half of its timeout in the queue"),
 		fix(51, "a router that gives up on a silent program tells it that its bind has ended"),
+		fix(52, "a router turns to another controller if one has refused all its writes for ten seconds"),
+		fix(53, "a router removes a program's existing terminator if a controller refuses to confirm it"),
 	}
 }

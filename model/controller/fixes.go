@@ -42,6 +42,9 @@ func (c *controller) postponesReset() bool {
 // data model has no timeout (controller/sync_strats/rtx.go), and is not dropped, except in earlier revisions (S39).
 // Nor is a notice of the fix for S03, which would only be repeated on the next connection.
 func (c *controller) keepsWaiting(m *model.Msg) bool {
+	if m.Kind == model.SDKAccess { // In OpenZiti, these permissions are part of the data model.
+		return !c.cfg.WithdrawnBugs
+	}
 	if m.Kind == model.TermDeleted {
 		return true
 	}

@@ -217,6 +217,9 @@ func (c *controller) answerAudit(request model.Msg) {
 	routerChecksum, modelIndex := request.Aux, c.db.modelIndex(request.Router)
 	answer := model.Msg{Kind: model.AuditReply, Code: model.OK, Req: request.Req, Index: c.db.applied,
 		Aux: modelIndex}
+	if c.leaderless() && !c.cfg.WithdrawnBugs {
+		answer.Code = model.Busy // Its copy may be arbitrarily old, so the router should not rely on it for long.
+	}
 	stored, ownChecksum := c.db.router(request.Router), uint64(0)
 	rows := make([]model.Row, 0, stored.count)
 	for r := range c.db.rowsOf(stored) {

@@ -44,6 +44,7 @@ type channel struct {
 	unread          []sim.Input[model.Msg]
 	heartbeat       heartbeat
 	redial          redialPolicy
+	refusals        refusals
 
 	readerAsleep  bool // B33: nobody reads
 	asleepBacklog []unread
@@ -332,6 +333,7 @@ func (ch *channel) canon(c *sim.Canon, r *Router) {
 	c.Int("phase", int64(ch.phase))
 	c.Flag("barred", ch.removedByOperator)
 	ch.redial.canon(c, r)
+	ch.refusals.canon(c, r.now)
 	c.Same(func(c *sim.Canon) {
 		c.Int("conn", int64(ch.conn))
 		c.Int("dials", int64(ch.lastDial))

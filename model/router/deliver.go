@@ -50,6 +50,7 @@ func (r *Router) dispatchMessage(ch *channel, m *model.Msg) {
 	case model.HeartbeatReply:
 		r.handleHeartbeatReply(ch, m)
 	case model.CreateReply, model.RemoveReply:
+		r.countRefusal(ch, m)
 		// In the release with gossip, that layer may keep the reply from the registry.
 		if r.gossip == nil || !r.gossip.Withholds(m) {
 			r.dispatchReply(ch.ctrl, m)
@@ -66,6 +67,7 @@ func (r *Router) dispatchMessage(ch *channel, m *model.Msg) {
 	case model.TermDeleted:
 		r.handleDeleteNotice(m.Term)
 	case model.AuditReply:
+		r.countRefusal(ch, m)
 		if reg, ok := r.registry.(hosting.Auditor); ok {
 			reg.AuditReply(ch.ctrl, m)
 		}

@@ -39,7 +39,7 @@ func (e env) Desired() (index uint64, known bool) { return e.r.model.index, e.r.
 func (e env) Draw() *sim.Stream { return &e.r.hostingRNG }
 
 // AnyController implements hosting.Env.
-func (e env) AnyController() sim.NodeID { return controllerOf(e.r.anyChannel()) }
+func (e env) AnyController() sim.NodeID { return controllerOf(e.r.unlessRefusing(e.r.anyChannel())) }
 
 // ControllerAfter returns the next connected controller in a fixed cycle, or 0 if there is no other. The reference has
 // asked for it since the fourth revision, so it returns 0 in earlier ones.
@@ -60,7 +60,9 @@ func (e env) ControllerAfter(ctrl sim.NodeID) (next sim.NodeID) {
 }
 
 // ModelController implements hosting.Env.
-func (e env) ModelController() sim.NodeID { return controllerOf(e.r.modelUpdateChannel()) }
+func (e env) ModelController() sim.NodeID {
+	return controllerOf(e.r.unlessRefusing(e.r.modelUpdateChannel()))
+}
 
 // LeaderConnected implements hosting.Env.
 func (e env) LeaderConnected() bool { return e.r.leaderConnected() || e.r.onlyGossips() }

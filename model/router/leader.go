@@ -118,6 +118,7 @@ func (r *Router) Lead(ctrl sim.NodeID) { r.updateLeader(ctrl) }
 // updateLeader records a new leader and notifies the registry (UpdateLeader). No controller says that it no longer
 // leads, so the router keeps the last one that said it does.
 func (r *Router) updateLeader(leader sim.NodeID) {
+	r.forgetRefusals()
 	if !r.profile.tracksLeader || r.leader == leader {
 		return
 	}

@@ -28,12 +28,13 @@ const fixOrdersEvents = model.OrderedEvents
 
 // The proposed fixes of model.SuspectCures that can be switched on in a router.
 const (
-	fixAvoidUnreachableLeader model.Suspect = 1
-	fixNotifyWhenConnected    model.Suspect = 16
-	fixComputeIDs             model.Suspect = 36
-	fixReopenWindow           model.Suspect = 38
-	fixBelieveLeader          model.Suspect = 46
-	fixLeaveRemovedIssuer     model.Suspect = 48
+	fixAvoidUnreachableLeader  model.Suspect = 1
+	fixNotifyWhenConnected     model.Suspect = 16
+	fixComputeIDs              model.Suspect = 36
+	fixReopenWindow            model.Suspect = 38
+	fixBelieveLeader           model.Suspect = 46
+	fixLeaveRemovedIssuer      model.Suspect = 48
+	fixAvoidRefusingController model.Suspect = 52
 )
 
 func (r *Router) has(s model.Switch) bool { return r.cfg.On(s) }

@@ -18,7 +18,7 @@ type (
 // have that fault.
 func Directives() []row {
 	return slices.Concat(endpointDirectives(), policyDirectives(), editDirectives(), clientDirectives(),
-		harness.Faults[*Cluster](), processDirectives(), raftDirectives(), sdkDirectives())
+		harness.Faults[*Cluster](), processDirectives(), diskDirectives(), raftDirectives(), sdkDirectives())
 }
 
 // Forms returns the form of every directive.
@@ -202,7 +202,7 @@ func clientDirectives() []row {
 	}
 }
 
-// processDirectives returns the process and disk faults that are specific to OpenZiti, beyond those of harness.Faults.
+// processDirectives returns the faults of processes that are specific to OpenZiti, beyond those of harness.Faults.
 // Each On function returns why it changed nothing, or "" on success. Starts makes the timeline start the host again
 // after the downtime.
 func processDirectives() []row {
@@ -251,6 +251,12 @@ func processDirectives() []row {
 			},
 			Starts: true,
 		},
+	}
+}
+
+// diskDirectives returns the directives that replace what nodes have stored.
+func diskDirectives() []row {
+	return []row{
 		{
 			Usage:   "TIME restore CTL [copied] by=SPAN",
 			Effects: harness.KillsProcess | harness.Reinstalls,
@@ -265,7 +271,8 @@ func processDirectives() []row {
 		{
 			Usage:   "TIME clone ROUTER->ROUTER",
 			Effects: harness.KillsProcess | harness.Reinstalls,
-			Text:    "The second router gets a copy of the first one's disk, with its terminator ids; one that runs is restarted.",
+			Text: "The second router gets a copy of the first one's disk, with its terminator ids; " +
+				"one that runs is restarted.",
 			On: func(c *Cluster, _ *directive, t target) string {
 				up := c.Up(t.Peer)
 				if up {

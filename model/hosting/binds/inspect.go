@@ -338,6 +338,9 @@ func (t *terminator) canon(c *sim.Canon, now sim.Time, params *model.Params) {
 		c.When("repeat", t.repeatAt)
 	}
 	c.Int("failures", int64(t.refusals))
+	if t.wasEstablished {
+		c.Flag("was-established", true)
+	}
 	if countsAsSlowAt := t.boundAt.Add(slowBind); countsAsSlowAt > now {
 		c.When("slow", countsAsSlowAt)
 	}

@@ -72,6 +72,7 @@ type terminator struct {
 
 	// createConfirmed is set once its create has been answered with success.
 	createConfirmed bool
+	wasEstablished  bool         // only the fix for S53 sets it
 	backoff         sim.Duration // how long it waits at most after the refusals so far
 	retryAt         sim.Time     // when its next request may be sent
 
@@ -149,12 +150,11 @@ const maxRefusals = 3
 
 // handleRefusal decides what becomes of terminator t after the controller's reply m has refused to create it. Normally
 // the periodic retry scan tries again. The router gives up if the refusal has a retry hint, or after maxRefusals
-// refusals in a row: it then tells the SDK and drops t. No remove request is sent: if the controller has stored t after
-// all, its validation will find that.
+// refusals in a row: it then tells the SDK and drops t.
 func (r *registry) handleRefusal(t *terminator, m *model.Msg) {
 	if m.Flags&model.NotRetriable != 0 && !r.has(bugFirstRefusalEndsBind) { // Routers with that bug predate hints.
 		r.notifyRefused(t, model.WhyRefused, model.NotRetriable)
-		r.remove(t, model.WhyRefused)
+		r.dropRefused(t, model.WhyRefused)
 		return
 	}
 	needsNewSession := m.Flags&model.StartOver != 0
@@ -166,8 +166,18 @@ func (r *registry) handleRefusal(t *terminator, m *model.Msg) {
 	if giveUp {
 		why := r.refusalReason(t, needsNewSession)
 		r.notifyRefused(t, why, m.Flags&model.StartOver)
-		r.remove(t, why)
+		r.dropRefused(t, why)
 	}
+}
+
+// dropRefused forgets t without a remove request, although its row exists if the create was only repeated after
+// a reconnect. That row stays until a validation or a dial finds it (S53).
+func (r *registry) dropRefused(t *terminator, why model.Code) {
+	if t.wasEstablished && r.applies(fixRemoveRefusedRow) {
+		r.deleteAs(t, why)
+		return
+	}
+	r.remove(t, why)
 }
 
 // refusalReason returns the reason that the router gives an SDK for ending its refused bind t. That is WhyRefused,
@@ -191,6 +201,7 @@ func (r *registry) Reconnected() {
 	var list []*terminator
 	for _, t := range r.terms {
 		if t.state == model.Established {
+			t.wasEstablished = r.has(fixRemoveRefusedRow)
 			r.setState(t, model.Establishing, model.WhyReconnect)
 			list = append(list, t)
 		}

@@ -28,6 +28,7 @@ const (
 	fixCreateTimesOut       model.Suspect = 34
 	fixAcceptLateRemoval    model.Suspect = 37
 	fixCloseSilentBind      model.Suspect = 51
+	fixRemoveRefusedRow     model.Suspect = 53
 )
 
 func (r *registry) has(s model.Switch) bool { return core.On(r.env, s) }

@@ -41,6 +41,7 @@ var suspects = []suspect{
 	{32, missing + " " + staleAnswer, "a follower confirms a program's terminator that is gone"},
 	{3, missing, "a router never recreates a terminator that an operator has deleted"},
 	{11, storm + " " + leftOver, "a refused delete is sent again at once"},
+	{53, leftOver, "a router forgets a program's terminator that is no longer confirmed, and leaves its row"},
 	{5, leftOver, "a new leader does not know which terminators are still to be validated"},
 	{6, leftOver, "a restarted router makes new ids, and its old terminators stay"},
 	{43, leftOver, "nobody validates the terminators of a router that is connected only to followers"},
@@ -69,6 +70,7 @@ var suspects = []suspect{
 	{49, "reachable", "a program waits for minutes before it dials a router that is back"},
 	{50, storm + " " + leftOver, "with one worker, forwarded writes time out in the leader's queue (withdrawn)"},
 	{51, missing, "a router deletes the terminator of a silent program, and does not tell it"},
+	{52, storm, "a router keeps sending its writes to a controller that is cut off from the leader"},
 }
 
 // fixesFor returns the fixes of the suspects that can violate one of the properties.

@@ -36,6 +36,8 @@ type OpenBug struct {
 	NotShown string `yaml:"not-shown"`
 	// Undrawn describes a deciding step that the diagram lacks, because it sends no message.
 	Undrawn string
+	// TraceLines selects the lines of the trace that show the symptom, if neither a verdict nor a cost does.
+	TraceLines string `yaml:"trace-lines"`
 	// RealCode is set if the scenario shows the bug in OpenZiti's own code (gyre run --code), and not in the model.
 	RealCode bool `yaml:"real-code"`
 
@@ -80,6 +82,9 @@ func (b *OpenBug) FixName() string { return cmp.Or(b.FixedBy, b.Name) }
 func (b *OpenBug) Command() string {
 	if b.RealCode {
 		return "gyre run " + b.Scenario + " --code CHECKOUT"
+	}
+	if b.TraceLines != "" {
+		return "gyre trace " + b.Scenario + " -a " + NewestVersion() + " --grep " + b.TraceLines
 	}
 	command := "gyre run " + b.Scenario + " -a " + NewestVersion()
 	if compare.CostNamed(b.Shows) != nil { // The verdict is the same with and without the fix.

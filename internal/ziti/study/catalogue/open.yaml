@@ -171,6 +171,7 @@ bugs:
         what: After the restart, `HostService` finds no cached id and uses a random one.
     facts: [{id: S06}]
     scenario: scenarios/suspects/S06-unsaved-ids.txt
+    trace-lines: absent
     shows: outage-ms
     outages: {removed: 6, added: 0}
     steps: >-
@@ -840,6 +841,36 @@ bugs:
     scenario: scenarios/suspects/S51-silent-removal.txt
     shows: no-missing
     outages: {removed: 0, added: 0}
+
+  - name: S52
+    title: A router keeps sending its creates to a controller that is cut off from the leader
+    symptom: A router repeats a create without a pause, and hosts nothing, although another controller would forward it.
+    preconditions:
+      - A partition separates both a router and its most responsive controller from the leader.
+      - The router is also connected to a follower that reaches the leader.
+    source:
+      - at: ziti/router/env/ctrls.go:689-702
+        what: Without the leader, the router chooses by heartbeats alone, which a controller without a leader answers too.
+      - at: ziti/controller/handler_edge_ctrl/create_tunnel_terminator_v2.go:151-156
+        what: That controller answers that it is busy.
+      - at: ziti/router/xgress_edge_tunnel/hosted.go:578-585
+        what: The router queues the create again at once, and chooses the same controller.
+      - at: ziti/router/xgress_edge/hosted.go:897-904
+        what: It does the same for the terminators of programs.
+    scenario: scenarios/suspects/S52-cut-off-controller.txt
+    shows: reachable
+
+  - name: S53
+    title: A router forgets a program's terminator when its repeated create is refused, and does not remove it
+    symptom: A program has two terminators on one router. The old one stays until a dial or a validation finds it.
+    preconditions:
+      - A program's session has ended while its router was disconnected, as when its bind policy was removed and restored.
+      - The router reconnects, answers the controllers' validations, and then repeats the create with the old session.
+    source:
+      - at: ziti/router/xgress_edge/hosted.go:926-936
+        what: After the refusal, the router closes the terminator with `notifyCtrl` false, as if it had never been created.
+    scenario: scenarios/suspects/S53-refused-confirmation.txt
+    shows: no-orphan
 
   # These were found by running OpenZiti's own code in virtual time. Their scenarios have the steps and the fixes.
 

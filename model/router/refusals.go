@@ -1,0 +1,72 @@
+package router
+
+import (
+	"gyre/model"
+	"gyre/sim"
+)
+
+// A controller that a partition has cut off from the leader still answers heartbeats, so routers keep sending
+// it their writes (S52). This file has the fix, which the reference and ideal have too: a router turns to another
+// controller if one has refused all its requests for a while.
+
+// refusalPatience is longer than an ordinary election, during which every controller refuses.
+const refusalPatience = 10 * sim.Second
+
+// refusals describes the replies of one controller since the last one that was no refusal.
+type refusals struct {
+	patienceEnds sim.Time // 0 if there were none
+	persistent   bool     // one has come after patienceEnds
+}
+
+func (r *Router) avoidsRefusals() bool {
+	isOwnDesign := (r.cfg.Release == model.Reference || r.cfg.Release == model.Ideal) && r.entries == nil
+	return r.has(fixAvoidRefusingController) || isOwnDesign && !r.cfg.WithdrawnBugs
+}
+
+// countRefusal notes whether a controller's reply says that it cannot write at present.
+func (r *Router) countRefusal(ch *channel, reply *model.Msg) {
+	switch {
+	case reply.Code != model.Busy || !r.avoidsRefusals():
+		ch.refusals = refusals{}
+	case ch.refusals.patienceEnds == 0:
+		ch.refusals.patienceEnds = r.now.Add(refusalPatience)
+	case r.now >= ch.refusals.patienceEnds:
+		ch.refusals.persistent = true
+	}
+}
+
+// unlessRefusing returns the chosen channel or, if its controller keeps refusing, the most responsive of the others.
+// If all refuse, each gets another chance.
+func (r *Router) unlessRefusing(chosen *channel) *channel {
+	if chosen == nil || !chosen.refusals.persistent {
+		return chosen
+	}
+	var best *channel
+	for _, i := range r.mapEntries {
+		ch := &r.channels[i]
+		isUsable := ch.connected() && !ch.heartbeat.unresponsive && !ch.refusals.persistent
+		if isUsable && (best == nil || r.isMoreResponsive(ch, best)) {
+			best = ch
+		}
+	}
+	if best == nil {
+		r.forgetRefusals()
+		return chosen
+	}
+	r.applies(fixAvoidRefusingController)
+	return best
+}
+
+func (r *Router) forgetRefusals() {
+	for i := range r.channels {
+		r.channels[i].refusals = refusals{}
+	}
+}
+
+func (x refusals) canon(c *sim.Canon, now sim.Time) {
+	if x.patienceEnds > now {
+		c.When("patience", x.patienceEnds)
+	} else if x.patienceEnds != 0 {
+		c.Flag("refuses", x.persistent)
+	}
+}
