@@ -59,7 +59,14 @@ func TestControllersMayDifferForTenMinutes(t *testing.T) {
 	b.event("break", rtr2)
 	b.says(t, "same-view", Violated, differed+allowed)
 	b.event("break", rtr1)
-	b.says(t, "same-view", Holds, "controllers differed for 0s")
+	b.says(t, "same-view", Violated, differed+allowed)
+	b.event("crash", ctl2)
+	b.says(t, "same-view", Violated, differed+allowed)
+
+	b = apart()
+	b.until(limit).event("break", rtr1)
+	b.until(2*limit - sim.Second).show(ctl2)
+	b.says(t, "same-view", Holds, differed+allowed)
 
 	b = apart()
 	b.until(limit).show(ctl2)
@@ -211,4 +218,12 @@ func TestGossipHasItsOwnProperties(t *testing.T) {
 		equal(t, name+" with gossip", has(model.ZitiGossip)[name], gossips)
 		equal(t, name+" without gossip", has(model.Ziti210)[name], !gossips)
 	}
+}
+
+func TestLaterFaultDoesNotExcuseARestlessStore(t *testing.T) {
+	b := newGossipTale()
+	b.until(sim.Hour).store(ctl2, model.Msg{Kind: model.NoteStore, Aux: 1})
+	b.event("break", rtr1)
+	b.settle()
+	b.says(t, "store-rests", Violated, "no tombstone")
 }

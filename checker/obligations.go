@@ -22,9 +22,9 @@ func (c monitored) Limit(l liveness.Limit) sim.Duration {
 	return c.reactionAfter(c.quietSince) + oneByOne(&c.cfg.Params, c.countPlaces().wanted)
 }
 
-// Redial allows a minute beyond the timeouts, and another in which the controller refuses a second channel.
+// Redial allows a minute beyond the timeouts, in which the controller refuses a second channel.
 func (c monitored) Redial(inVain sim.Duration) sim.Duration {
-	return 2*sim.Minute + maxOverReleases(c.cfg, func(r model.Release) []boundTerm {
+	return sim.Minute + maxOverReleases(c.cfg, func(r model.Release) []boundTerm {
 		const noticingAndDialing = 2
 		return connectivityTimeouts(&c.cfg.Params, r, sim.Time(max(0, inVain)+sim.Minute))[:noticingAndDialing]
 	}).Length

@@ -113,6 +113,7 @@ const (
 	connectivityChanged                  // the leader changed, or the channels of a router did [peer=router or 0]
 	processEnded                         // a process ended
 	quietEnded                           // an outside event is about to end a quiet phase in which all reactions were over
+	gossipDisturbing                     // an outside event is about to reach controllers that gossip and have no fault
 	outsideEvent                         // something came from outside
 	disturbed                            // and it can reach some terminators
 )

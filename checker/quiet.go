@@ -16,6 +16,9 @@ func (c *Checker) beforeOutsideEvent() {
 	if c.pastReaction(c.quietSince, 0) {
 		c.dispatch(event{kind: quietEnded})
 	}
+	if c.view.Gossip != nil && !c.view.HasFaultFor(0, 0) {
+		c.dispatch(event{kind: gossipDisturbing})
+	}
 }
 
 // afterOutsideEvent tells the properties of an event that the view has handled.

@@ -72,8 +72,8 @@ func TestControllerMustReconnectWithinTheBound(t *testing.T) {
 			want, status = want+" from 20.000s"+excused, Violated
 		}
 		equal(t, "text", b.until(140*sim.Second).says(t, "reachable", Holds, "").Text, want)
-		b.until(5*sim.Minute).says(t, "reachable", Holds, "")
-		b.until(6*sim.Minute).says(t, "reachable", status, "")
+		b.until(4*sim.Minute).says(t, "reachable", Holds, "")
+		b.until(5*sim.Minute).says(t, "reachable", status, "")
 	}
 }
 

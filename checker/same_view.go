@@ -14,6 +14,7 @@ import (
 type sameView struct {
 	disagreement // the longest about any terminators, since the last outside event in the whole cluster
 	byTerminator perPhase[disagreement]
+	breach       disagreement // the first that was too long when an outside event came, which therefore does not excuse it
 }
 
 // A disagreement is the longest interval in which controllers have differed.
@@ -36,6 +37,13 @@ func (*sameView) name() string { return "same-view" }
 
 func (x *sameView) follow(c *Checker, e *event) {
 	switch e.kind {
+	case gossipDisturbing:
+		if _, meshed := c.view.Stores(); meshed && x.breach.longest == 0 && c.now > sim.Time(maxDisagreement) {
+			x.finish(c)
+			if x.longest > maxDisagreement {
+				x.breach = x.disagreement
+			}
+		}
 	case outsideEvent:
 		x.longest = 0
 	case visibilityChanging:
@@ -61,16 +69,20 @@ func (x *sameView) finish(c *Checker) {
 			x.disagreement = *d
 		}
 	}
+	if x.longest <= maxDisagreement && x.breach.longest > 0 {
+		x.disagreement = x.breach
+	}
 }
 
 // verdict checks eventual consistency: in the quiet phase (the time since the last outside event), connected
 // controllers may list different terminators for at most maxDisagreement. If they still differ at the end but not yet
 // for that long, the verdict is unknown.
 func (x *sameView) verdict(c *Checker, e *endState) verdict.Verdict {
-	if v, done := c.trivialVerdict(e); done {
+	isBroken := x.breach.longest > 0
+	if v, done := c.trivialVerdict(e); done && !isBroken {
 		return v
 	}
-	if stores, meshed := c.view.Stores(); len(stores) < 2 || !meshed {
+	if stores, meshed := c.view.Stores(); (len(stores) < 2 || !meshed) && !isBroken {
 		return verdict.Verdict{Status: verdict.NotJudged, Unchecked: true,
 			Text: "it takes several controllers that gossip with each other"}
 	}

@@ -10,9 +10,10 @@ import (
 
 // storeRests finds stores that go on taking entries, or keep tombstones, although no terminator changes.
 type storeRests struct {
-	lastChangeAt   sim.Time  // the newest outside event, or change in the registry of a router
-	lastAcceptedAt sim.Time  // when a store last took an entry
-	acceptedLate   violation // entries that were taken later than restsWithin after the change
+	lastChangeAt   sim.Time        // the newest outside event, or change in the registry of a router
+	lastAcceptedAt sim.Time        // when a store last took an entry
+	acceptedLate   violation       // entries that were taken later than restsWithin after the change
+	breach         verdict.Verdict // the violation that there was when an outside event came, if any
 }
 
 // restsWithin is the time for controllers to agree, and then the longest life of a tombstone.
@@ -22,8 +23,12 @@ func (*storeRests) name() string { return "store-rests" }
 
 // follow records a violation when a store accepts entries more than restsWithin after the last outside event or
 // change in a router's registry.
-func (x *storeRests) follow(_ *Checker, e *event) {
+func (x *storeRests) follow(c *Checker, e *event) {
 	switch e.kind {
+	case gossipDisturbing:
+		if x.breach.Status != verdict.Violated && c.now.Sub(x.lastChangeAt) > restsWithin {
+			x.breach = x.judge(c, true)
+		}
 	case disturbed, entryNoted: // All terminators share the stores.
 		x.lastChangeAt, x.acceptedLate = e.stamp.At, violation{}
 	case entriesStored:
@@ -37,6 +42,16 @@ func (x *storeRests) follow(_ *Checker, e *event) {
 // verdict checks that the controllers' gossip stores become quiescent. Once restsWithin has passed since the last
 // outside event or change of a terminator, no store may accept entries or hold tombstones.
 func (x *storeRests) verdict(c *Checker, _ *endState) verdict.Verdict {
+	v := x.judge(c, c.faultsOver)
+	if v.Status != verdict.Violated && x.breach.Status == verdict.Violated {
+		x.breach.Over = v.Status == verdict.Holds
+		return x.breach
+	}
+	return v
+}
+
+// judge returns the verdict on the time since the last change.
+func (x *storeRests) judge(c *Checker, faultsOver bool) verdict.Verdict {
 	controller, tombstones := c.view.Tombstones()
 	quietFor := c.now.Sub(x.lastChangeAt)
 	tombstonesText := "no tombstone is left"
@@ -50,7 +65,7 @@ func (x *storeRests) verdict(c *Checker, _ *endState) verdict.Verdict {
 	switch {
 	case x.lastAcceptedAt == 0:
 		return verdict.Verdict{Status: verdict.NotJudged, Text: "no store ever took an entry"}
-	case !c.faultsOver:
+	case !faultsOver:
 		return verdict.Verdict{Status: verdict.Unknown, Text: "the run had no quiet phase"}
 	case x.acceptedLate.found || tombstonesOverdue:
 		// The deadline was missed. The verdict also says whether the stores have become quiescent since (Over).

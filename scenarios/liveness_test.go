@@ -65,6 +65,7 @@ func TestFaultExcusesOnlyWhatItPrevents(t *testing.T) {
 func TestViolationsThatNothingHides(t *testing.T) {
 	const twins = "cluster controllers=5 routers=2\nservice web on rtr1\ntwin rtr2 of rtr1\nseed 2\n20s transfer ctl1\n30s %s " +
 		"every=45s until=39m\n40m crash rtr2\n40m retire web on rtr1\nsettle 1m"
+	const web = threeControllers + "service web on rtr1\nseed 1\n"
 	const deleted = "cluster controllers=3 routers=2\nservice web on routers\n30s transfer ctl1\n1m delete web on rtr1\n"
 	for _, c := range longtest.Every(3, []struct{ name, algorithm, properties, text string }{
 		{"a router that never reconnects", "ziti-2.1.0+B43", "converges no-missing", "cluster controllers=1 routers=2\n" +
@@ -73,6 +74,15 @@ func TestViolationsThatNothingHides(t *testing.T) {
 			deleted + "40m crash ctl1,ctl2\nsettle 1h without=ctl1,ctl2"},
 		{"faults that recur before each deadline", "ziti-2.1.0", "converges no-missing agree",
 			deleted + "2m slow rtr1->ctl3 by=1ms for=1s every=5m until=2h\n2h1m restart rtr1\nsettle 30m"},
+		{"a dead channel in a read-only cluster", "1.6.8", "reachable", web + "6m read-only on\n7m stall rtr1->ctl2\n20m settle 1s"},
+		{"a dead channel without a majority", "1.6.8", "reachable", web + "6m crash ctl1,ctl3\n7m stall rtr1->ctl2\n20m settle 1s"},
+		{"a dead channel and a service that comes and goes", "2.0.0", "reachable",
+			web + "6m toggle web on rtr1 every=7m until=48m\n6m stall rtr1->ctl2\nsettle 1s"},
+		{"a dead channel and faults that recur", "1.6.8", "reachable",
+			web + "6m stall rtr1->ctl2\n7m slow rtr1->ctl2 by=1ms for=1s every=3m until=1h\nsettle 1s"},
+		{"a dead channel and a fault of another", "2.0.0", "reachable", web + "6m stall rtr1->ctl2\n9m break rtr1<->ctl3\n11m settle 1s"},
+		{"a removal that raft refuses", "ziti-2.1.0", "reachable converges",
+			"cluster controllers=1 routers=1\nservice web on rtr1\n1m leave ctl1\n10m delete web on rtr1\nsettle 30m"},
 		{"resets between followers", "ziti-2.1.0", "no-spin linearizable", fmt.Sprintf(twins, "break ctl4<->ctl5")},
 		{"cuts between followers", "ziti-2.1.0", "no-spin linearizable", fmt.Sprintf(twins, "cut ctl4<->ctl5 for=1s")},
 		{"a follower's clock", "ziti-2.1.0", "no-spin linearizable", fmt.Sprintf(twins, "skew ctl5 by=1ms for=1s")},
@@ -165,4 +175,32 @@ func TestAPassLeavesEveryWantedTerminator(t *testing.T) {
 			t.Fatalf("the run passes, but %d creates or deletes are left:\n%s", lacking, p)
 		}
 	})
+}
+
+// The router's nearest controller, which it takes for the leader, is cut off. Another one would forward its writes.
+func TestReferenceAndIdealAvoidACutOffController(t *testing.T) {
+	const steps = "service web on rtr1\nseed 1\nlink rtr1<->ctl2 latency=100ms\n0s elect ctl1\n1m cut ctl3<->rtr1\n" +
+		"2m cut ctl1 | ctl2,ctl3\n2m30s transfer ctl3\n3m %s\n30m settle 1s\n"
+	for algorithm, step := range map[string]string{"reference": "delete web on rtr1", "ideal": "restart rtr1"} {
+		for revision, fails := range map[string]bool{"": false, "model 3\n": true} {
+			o := runQuickly(t, plantest.Parse(t, threeControllers+revision+fmt.Sprintf(steps, step)), algorithm)
+			if slices.ContainsFunc(o.Report.Verdicts, isFailure) != fails {
+				t.Errorf("%s, %q: the violations are %v", algorithm, revision, o.Violated())
+			}
+		}
+	}
+}
+
+func TestJumpOfAClockExcusesOnlyTheChangesThatItDelays(t *testing.T) {
+	const web = "cluster controllers=1 routers=1\nservice web on rtr1\nseed 1\n"
+	for jump, at := range map[string]string{"ctl1 by=10m": "2m", "ctl1 by=1m": "4m10s", "rtr1 by=-3m": "5m10s"} {
+		before := web + "10s skew " + jump + "\n" + at
+		o := runQuickly(t, plantest.Parse(t, before+" host db on rtr1\n10m settle 1s"), "reference")
+		if o.Breaks("reachable") || o.Report.Harm.Outage < sim.Minute {
+			t.Errorf("%s: %s; harm: %+v", jump, o.Why("reachable"), o.Report.Harm)
+		}
+		if o = runQuickly(t, plantest.Parse(t, before+" delete web on rtr1\n6m30s settle 1s"), "ziti-2.1.0"); !o.Breaks("reachable") {
+			t.Errorf("%s excuses an outage that needs no policy: %s", jump, o.Why("reachable"))
+		}
+	}
 }

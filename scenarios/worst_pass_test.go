@@ -3,11 +3,15 @@ package scenarios_test
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"testing"
 
 	"gyre/internal/parallel"
+	"gyre/internal/testkit/check"
 	"gyre/internal/testkit/longtest"
+	"gyre/internal/ziti/testkit/plantest"
 	"gyre/internal/ziti/trial"
+	"gyre/model"
 	"gyre/scenarios/generate"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -44,7 +48,7 @@ func TestWorstPassingRun(t *testing.T) {
 
 // compareHarm runs the scenario of a seed, and says in a word how its harm compares with that of the reference.
 func compareHarm(t *testing.T, seed sim.Seed, algorithm string) string {
-	p := generate.Long(seed, generate.Config{OneRelease: true})
+	p := generate.Long(seed, generate.Config{OneRelease: true, SDKs: algorithm == "ziti-2.1.0"})
 	o := runQuickly(t, p, algorithm)
 	if !passes(o) {
 		return "no-pass"
@@ -59,7 +63,7 @@ func compareHarm(t *testing.T, seed sim.Seed, algorithm string) string {
 	for n := range sim.Seed(otherSeeds) {
 		other := p.Clone()
 		other.Seed += 1 + n
-		if !exceeds(o, runQuickly(t, other, "reference")) {
+		if !exceeds(o, runReference(t, other)) {
 			t.Logf("seed %d, %s: the reference does as much harm with seed %d", seed, algorithm, other.Seed)
 			return "unlucky"
 		}
@@ -74,13 +78,54 @@ func compareHarm(t *testing.T, seed sim.Seed, algorithm string) string {
 		}
 		return at
 	})
-	if _, isWorse := isWorseThanReference(t, later); passes(later) && !isWorse || !exceeds(o, runQuickly(t, earlier, "reference")) {
+	if _, isWorse := isWorseThanReference(t, later); passes(later) && !isWorse || !exceeds(o, runReference(t, earlier)) {
 		t.Logf("seed %d, %s: a fault has interrupted a repair that was still in time", seed, algorithm)
 		return "interrupted"
+	}
+	if !couldWriteDuringOutage(t, o) {
+		t.Logf("seed %d, %s: its repair needs a write, which nobody could make, and the reference needs none", seed, algorithm)
+		return "no-writes"
+	}
+	if h := o.Report.Harm; h.Outage <= extraOutage && slices.Contains(h.Exemptions, "no-majority") && len(p.SDKs) > 0 {
+		// The reference has not run. A program binds anew after three failed creates, which may all commit later.
+		t.Logf("seed %d, %s: no majority kept up, and a program had %d terminators", seed, algorithm, h.Recreations)
+		return "timed-out-binds"
 	}
 	t.Errorf("seed %d: %s passes with the harm %+v, and the reference has %+v:\n%s", seed, algorithm, o.Report.Harm,
 		reference.Report.Harm, p)
 	return "too-harmful"
+}
+
+// couldWriteDuringOutage reports false if the longest outage of o has ended with the replacement of a terminator, and an
+// operator who tries once a minute cannot write to the reference's cluster either, until shortly before that.
+func couldWriteDuringOutage(t *testing.T, o *play.Outcome) bool {
+	harm := o.Report.Harm
+	probe := &writeProbe{from: harm.OutageFrom.Add(sim.Second), until: harm.OutageFrom.Add(harm.Outage - extraOutage)}
+	if harm.Recreations == 0 || probe.until <= probe.from {
+		return true
+	}
+	p := o.Plan.Clone()
+	for at := probe.from; at < probe.until; at = at.Add(sim.Minute) {
+		p.Steps = append(p.Steps, plan.Directive{At: at, Verb: "touch-identity", Nodes: []string{"rtr1"}})
+	}
+	p.Sort()
+	runReference(t, p, probe)
+	return probe.hasWritten
+}
+
+// A writeProbe notes whether an edit of a router's identity takes effect within a period.
+type writeProbe struct {
+	from, until sim.Time
+	hasWritten  bool
+}
+
+func (*writeProbe) Input(sim.Stamp, *sim.Input[model.Msg]) {}
+func (*writeProbe) Event(sim.Time, sim.Outside)            {}
+
+func (w *writeProbe) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
+	if entry, ok := e.Msg.Body.(*model.Entry); ok && e.Msg.Kind == model.NoteApplied && entry.Verb == model.TouchIdentity {
+		w.hasWritten = w.hasWritten || s.At >= w.from && s.At < w.until
+	}
 }
 
 // withStepsMoved returns a copy of p with other times for the steps after a time.
@@ -97,6 +142,18 @@ func withStepsMoved(p *plan.Plan, after sim.Time, move func(sim.Time) sim.Time) 
 	return p
 }
 
+// runReference runs p with the reference. That has no SDKs, so for those the newest release with all fixes stands in.
+func runReference(t *testing.T, p *plan.Plan, observers ...sim.Observer[model.Msg]) *play.Outcome {
+	name := []string{"reference"}
+	if len(p.SDKs) > 0 {
+		name[0] = "ziti-2.1.0"
+		for _, fix := range model.SuspectCures() {
+			name = append(name, fix.Suspect.String())
+		}
+	}
+	return runQuickly(t, p, strings.Join(name, "-"), observers...)
+}
+
 func passes(o *play.Outcome) bool {
 	return o.Fault == nil && trial.WhyUndecided(o) == "" && !slices.ContainsFunc(o.Report.Verdicts, isFailure)
 }
@@ -105,7 +162,7 @@ func isWorseThanReference(t *testing.T, o *play.Outcome) (reference *play.Outcom
 	if harmless := new(play.Outcome); !exceeds(o, harmless) {
 		return nil, false
 	}
-	reference = runQuickly(t, o.Plan, "reference")
+	reference = runReference(t, o.Plan)
 	return reference, exceeds(o, reference)
 }
 
@@ -113,4 +170,11 @@ func isWorseThanReference(t *testing.T, o *play.Outcome) (reference *play.Outcom
 func exceeds(o, other *play.Outcome) bool {
 	a, b := o.Report.Harm, other.Report.Harm
 	return a.Outage > b.Outage+extraOutage || a.Recreations > b.Recreations+o.Report.Causes+extraDeletes
+}
+
+func TestWriteProbeTellsWhetherAFaultPreventsWrites(t *testing.T) {
+	for fault, want := range map[string]bool{"read-only on": false, "crash ctl1,ctl2": false, "cut rtr1<->controllers": true} {
+		p := plantest.Parse(t, threeControllers+"service web on rtr1\n1m "+fault+" for=8m\n1m restart rtr1\nsettle 10m")
+		check.Equal(t, fault, couldWriteDuringOutage(t, runQuickly(t, p, "ziti-2.1.0")), want)
+	}
 }

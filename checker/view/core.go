@@ -206,32 +206,6 @@ func (v *View) IsProgramCutOff(p *Place) bool {
 	return v.core.obstacle == clock.None && !slices.ContainsFunc(x.ctls, serves)
 }
 
-// HasStalePolicies reports whether the router of a place gets its policies from a member that a fault has kept out of
-// the core since before the last change of the place. OpenZiti's routers subscribe to one controller, and cannot tell
-// that it is behind. Every algorithm of the model shares that code.
-func (v *View) HasStalePolicies(p *Place) bool {
-	k, isStale := v.staleSourceOf(&v.Routers[p.Owner])
-	return isStale && p.wantedSince > 0 && p.wantedSince.Add(v.EventCost()) >= v.leftCore[k]
-}
-
-func (v *View) staleSourceOf(r *Router) (k int, isStale bool) {
-	k = slices.Index(v.net.ctls, r.policySource)
-	return k, k >= 0 && (v.serving &^ v.core.members).has(k) && v.net.canConnect(r.Node, r.policySource)
-}
-
-// askedForPolicies handles a subscription or a poll that has arrived at a controller.
-func (v *View) askedForPolicies(ctl, router sim.NodeID) {
-	if i := v.Router(router); i >= 0 && v.Routers[i].policySource != ctl {
-		r := &v.Routers[i]
-		for _, place := range r.places {
-			if p := &v.Places[place]; v.HasStalePolicies(p) {
-				v.Clock.Extend(scope.OfPlace(p.Place, &v.SDKs), v.Now)
-			}
-		}
-		r.policySource = ctl
-	}
-}
-
 // HasMixedVersions reports whether the running controllers have told each other of different versions. OpenZiti then
 // refuses every write.
 func (v *View) HasMixedVersions() bool {

@@ -196,6 +196,12 @@ func (v *View) Rule(change *ledger.Fact) (known bool) {
 	if !slices.Contains(v.SDKs.Hosts, change.Row.Router) {
 		return false
 	}
+	if change.Was != change.Now && v.Now > 0 {
+		if v.programRuled == nil {
+			v.programRuled = map[sim.NodeID]sim.Time{}
+		}
+		v.programRuled[change.Row.Router] = v.Now
+	}
 	v.updateListenerWants(change.Row.Router)
 	return true
 }

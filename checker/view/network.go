@@ -6,7 +6,6 @@ import (
 
 	"gyre/checker/internal/clock"
 	"gyre/checker/internal/scope"
-	"gyre/checker/ledger"
 	"gyre/model"
 	"gyre/sim"
 )
@@ -40,6 +39,9 @@ type network struct {
 	killed          map[sim.NodeID]bool         // by the scenario; a process that has exited owes its restart
 	lag             map[sim.NodeID]sim.Duration
 	load            map[sim.NodeID]int
+	// touched has the time of the last event of each link, under its nodes in order, and of each node, under 0 and itself.
+	touched  map[[2]sim.NodeID]sim.Time
+	hasTwins bool
 	// unaware has the pairs of controllers of which the first may still hold a half-open connection to the second.
 	unaware    [][2]sim.NodeID
 	clockSkew  map[sim.NodeID]sim.Duration
@@ -70,6 +72,7 @@ func newNetwork(cfg *model.Config) network {
 	x.ctls = append(append(x.ctls, cfg.Controllers...), cfg.Spares...)
 	x.issuers, x.faultsIn, x.killed = map[uint16]int{}, map[scope.Scope]int{}, map[sim.NodeID]bool{}
 	x.lag, x.load, x.founders = map[sim.NodeID]sim.Duration{}, map[sim.NodeID]int{}, len(cfg.Controllers)
+	x.touched, x.hasTwins = map[[2]sim.NodeID]sim.Time{}, len(cfg.Twins) > 0
 	x.lastRouter = slices.Max(append([]sim.NodeID{0}, cfg.Routers...))
 	x.nonVoters = x.members &^ (1<<cmp.Or(cfg.Voters, x.founders) - 1)
 	for i := range cfg.Hosted {
@@ -209,6 +212,7 @@ func (v *View) Outside(at sim.Time, e sim.Outside) {
 		if reaches { // A clock that jumps back delays the timeouts that are running.
 			v.Clock.Extend(reached, at.Add(min(net.clockSkew[e.Node]-e.Span, clock.OutageLimit)))
 		}
+		v.clockJumped(e.Node, e.Span-net.clockSkew[e.Node])
 		net.clockSkew[e.Node] = e.Span
 	case sim.Crashed:
 		net.killed[e.Node], net.ctlCrashed = true, net.ctlCrashed || net.bitOf(e.Node) != 0
@@ -246,6 +250,9 @@ func (v *View) Told(node sim.NodeID, m *model.Msg) {
 			}
 			v.askedToAdd(node, m.Peer)
 			break
+		}
+		if isLastVoter := net.members&^net.nonVoters == net.bitOf(m.Peer); isLastVoter {
+			break // Raft refuses to remove it.
 		}
 		for _, set := range []*controllers{&net.members, &net.joining, &net.rejoining} {
 			set.put(net.bitOf(m.Peer), false)
@@ -289,6 +296,7 @@ func (v *View) HasFault() bool { return len(v.net.faults) > 0 }
 
 // setFault records whether a fault is in force from now on, and what it prevents.
 func (v *View) setFault(f fault, lasts bool) {
+	v.net.touched[[2]sim.NodeID{min(f.node, f.peer), max(f.node, f.peer)}] = v.Now
 	reached := v.scopes.OfLink(f.node, f.peer)
 	switch {
 	case lasts && !v.net.faults[f]:
@@ -387,49 +395,4 @@ func (v *View) programAnswers(p *Place) bool {
 	}
 	host, ok := v.SDKs.Host(p.Index)
 	return !ok || !v.net.paused[host] && v.net.passesMessages(host, p.Router)
-}
-
-// Estranged returns the current outages of service s that are due to a missing connection, at most one for each
-// controller. Such a controller is connected to no router that should host the service, although one of those
-// routers knows the controller and could connect to it.
-func (v *View) Estranged(s model.ServiceID) (list []Outage) {
-	// The service's Lamp tracks its reachability, with one route for each controller k.
-	for k, route := range v.Lamps[s].routes() {
-		ctl := v.net.ctls[k]
-		inOutage, hasNoRouter := route.outageSince != sim.Never, route.connected == 0
-		if inOutage && hasNoRouter && v.RouterFor(s, ctl) != 0 {
-			list = append(list, Outage{From: route.outageSince, Span: v.Now.Sub(route.outageSince), At: ctl})
-		}
-	}
-	return list
-}
-
-// RouterFor returns a router that should host service s, knows a controller, and that nothing keeps from connecting to
-// it. Of several, it is the one that has been undisturbed for longest. It returns 0 if there is none.
-func (v *View) RouterFor(s model.ServiceID, ctl sim.NodeID) (best sim.NodeID) {
-	k := slices.Index(v.net.ctls, ctl)
-	since := func(router sim.NodeID) sim.Time { return v.Clock.UndisturbedSince(scope.Scope{Router: router}) }
-	for _, i := range v.servicePlaces[s] {
-		r, shouldHost := &v.Routers[v.Places[i].Owner], v.Places[i].routes.expected != 0
-		if shouldHost && k >= 0 && r.mayDial(k) && !v.net.paused[r.Node] && v.net.canConnect(r.Node, ctl) &&
-			(best == 0 || since(r.Node) < since(best)) {
-			best = r.Node
-		}
-	}
-	return best
-}
-
-// UnroutableSince returns since when a controller has had no working channel to a router, given that it has none now.
-func (v *View) UnroutableSince(router, ctl sim.NodeID) sim.Time {
-	return v.Routers[v.Router(router)].routableSince[slices.Index(v.net.ctls, ctl)]
-}
-
-// WithoutRouterSince is UnroutableSince for the last of the routers that should host a service.
-func (v *View) WithoutRouterSince(s model.ServiceID, ctl sim.NodeID) (since sim.Time) {
-	for _, i := range v.servicePlaces[s] {
-		if p := &v.Places[i]; p.Want == ledger.Wanted {
-			since = max(since, v.UnroutableSince(p.Router, ctl))
-		}
-	}
-	return since
 }

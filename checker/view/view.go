@@ -36,12 +36,13 @@ type View struct {
 	// Changed is called after a change of what a place has, of what is wanted of it, or of its router. It may be nil.
 	Changed func(place int32)
 
-	net      network
-	scopes   scope.Cluster
-	core     core
-	leftCore [maxControllers]sim.Time // when each was last in a core
-	params   *model.Params
-	serving  controllers // that clients ask now
+	net          network
+	scopes       scope.Cluster
+	core         core
+	leftCore     [maxControllers]sim.Time // when each was last in a core
+	programRuled map[sim.NodeID]sim.Time  // when the policies of each program have last changed
+	params       *model.Params
+	serving      controllers // that clients ask now
 
 	byNode           []int32 // position in Routers plus one, by NodeID
 	byPlace          map[ledger.Place]int32
@@ -68,7 +69,7 @@ type Router struct {
 
 	routableSince  [maxControllers]sim.Time // by controller: when routableFrom has last changed
 	connectedSince sim.Time
-	policySource   sim.NodeID
+	subscription   subscription
 	Lost           sim.Time     // when it has last ceased to be Connected
 	delay          sim.Duration // the most that faults add to a hop between it and the core
 }

@@ -162,3 +162,6 @@ func (c *Clock) UndisturbedSince(s scope.Scope) sim.Time {
 	}
 	return sim.Never
 }
+
+// LastRestart is UndisturbedSince for work that the present obstacle does not prevent.
+func (c *Clock) LastRestart(s scope.Scope) sim.Time { return max(c.sum(s).effectsEnd, c.election) }

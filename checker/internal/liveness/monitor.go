@@ -151,7 +151,7 @@ func (m *Monitor) look(now sim.Time) {
 // charge adds the time since the last event to the account of a lapse. Events that recur would otherwise excuse it for
 // ever.
 func (m *Monitor) charge(a account, l *Lapse, now sim.Time) account {
-	if l.Excuse != nil || l.Overdue || l.Limit == Redial { // The view sums up the outages of a service.
+	if l.Excuse != nil || l.Overdue {
 		return a
 	}
 	explained := l.From.Add(m.view.EventCost() + m.view.Slack(l.Scope))
@@ -175,7 +175,9 @@ func (m *Monitor) lapsesOf(row int, now sim.Time, sinceEvent bool) (lapses []Lap
 	for i := range lapses {
 		l := &lapses[i]
 		l.Limit, l.From, l.Due = o.Limit, sim.Never, sim.Never
-		if k := slices.IndexFunc(m.exemptions, func(e Exemption) bool { return e.applies(m, l) }); k >= 0 {
+		needsWrite := l.Problem != NoChannel && l.Problem != NoRouter
+		excuses := func(e Exemption) bool { return (needsWrite || !e.OfCluster) && e.applies(m, l) }
+		if k := slices.IndexFunc(m.exemptions, excuses); k >= 0 {
 			l.Excuse = &m.exemptions[k]
 			if o.Limit != Redial && now.Sub(l.Since) > limit && !slices.Contains(m.needed, l.Excuse.Name) {
 				m.needed = append(m.needed, l.Excuse.Name)
@@ -185,10 +187,12 @@ func (m *Monitor) lapsesOf(row int, now sim.Time, sinceEvent bool) (lapses []Lap
 		if sinceEvent {
 			l.Since = 0
 		}
-		l.From = max(l.Since, m.view.Clock.UndisturbedSince(l.Scope))
+		undisturbed := m.view.Clock.LastRestart(l.Scope)
 		if o.Limit == Redial {
-			limit = m.run.Redial(l.From.Sub(m.view.UnroutableSince(l.Scope.Router, l.Controller)))
+			undisturbed = m.view.CouldConnectSince(l.Scope.Router, l.Controller)
+			limit = m.run.Redial(undisturbed.Sub(m.view.UnroutableSince(l.Scope.Router, l.Controller)))
 		}
+		l.From = max(l.Since, undisturbed)
 		l.Due = l.From.Add(limit + m.view.Slack(l.Scope))
 		l.Overdue = now >= l.Due
 	}

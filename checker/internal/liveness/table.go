@@ -61,7 +61,7 @@ func Obligations() []Obligation {
 // An Exemption is a situation in which the scenario prevents a repair.
 type Exemption struct {
 	Name, While string
-	// OfCluster is set if nothing at all can be written.
+	// OfCluster is set if nothing at all can be written. That does not excuse a router from connecting.
 	OfCluster bool
 
 	applies func(m *Monitor, l *Lapse) bool
@@ -80,7 +80,8 @@ func Exemptions() []Exemption {
 			false, (*Monitor).isProgramCutOff},
 		{"no-majority", "no majority of the voters runs, keeps up and is connected", true, stopped(clock.NoMajority)},
 		{"read-only", "the cluster is read-only", true, stopped(clock.ReadOnly)},
-		{"stale-policies", "the router gets its policies from a controller that a fault has kept from their last change",
+		{"stale-policies", "the router subscribes to the policies of a controller that a fault has kept from their " +
+			"last change, or a clock's jump has ended that subscription before its renewal",
 			false, func(m *Monitor, l *Lapse) bool { return l.Place != NoPlace && m.view.HasStalePolicies(&l.State) }},
 		{"mixed-versions", "controllers run different versions, and so refuse writes", true,
 			func(m *Monitor, _ *Lapse) bool { return m.view.HasMixedVersions() }},

@@ -1,0 +1,70 @@
+package view
+
+import (
+	"slices"
+
+	"gyre/checker/internal/scope"
+	"gyre/checker/ledger"
+	"gyre/model"
+	"gyre/sim"
+)
+
+// This file finds the outages that a router could end by connecting to a controller.
+
+// Estranged returns the current outages of service s that are due to a missing connection, at most one for each
+// controller. Such a controller is connected to no router that should host the service, although one of those
+// routers knows the controller and could connect to it.
+func (v *View) Estranged(s model.ServiceID) (list []Outage) {
+	// The service's Lamp tracks its reachability, with one route for each controller k.
+	for k, route := range v.Lamps[s].routes() {
+		ctl := v.net.ctls[k]
+		inOutage, hasNoRouter := route.outageSince != sim.Never, route.connected == 0
+		if inOutage && hasNoRouter && v.RouterFor(s, ctl) != 0 {
+			list = append(list, Outage{From: route.outageSince, Span: v.Now.Sub(route.outageSince), At: ctl})
+		}
+	}
+	return list
+}
+
+// RouterFor returns a router that should host service s, knows a controller, and that nothing keeps from connecting to
+// it. Of several, it is the one that has been undisturbed for longest. It returns 0 if there is none.
+func (v *View) RouterFor(s model.ServiceID, ctl sim.NodeID) (best sim.NodeID) {
+	k := slices.Index(v.net.ctls, ctl)
+	since := func(router sim.NodeID) sim.Time { return v.CouldConnectSince(router, ctl) }
+	for _, i := range v.servicePlaces[s] {
+		r, shouldHost := &v.Routers[v.Places[i].Owner], v.Places[i].routes.expected != 0
+		if shouldHost && k >= 0 && r.mayDial(k) && !v.net.paused[r.Node] && v.net.canConnect(r.Node, ctl) &&
+			(best == 0 || since(r.Node) < since(best)) {
+			best = r.Node
+		}
+	}
+	return best
+}
+
+// UnroutableSince returns since when a controller has had no working channel to a router, given that it has none now.
+func (v *View) UnroutableSince(router, ctl sim.NodeID) sim.Time {
+	return v.Routers[v.Router(router)].routableSince[slices.Index(v.net.ctls, ctl)]
+}
+
+// WithoutRouterSince is UnroutableSince for the last of the routers that should host a service.
+func (v *View) WithoutRouterSince(s model.ServiceID, ctl sim.NodeID) (since sim.Time) {
+	for _, i := range v.servicePlaces[s] {
+		if p := &v.Places[i]; p.Want == ledger.Wanted {
+			since = max(since, v.UnroutableSince(p.Router, ctl))
+		}
+	}
+	return since
+}
+
+// CouldConnectSince returns the time of the last event that may have kept a router from connecting to a controller: one
+// of either node, or of their link. If the members of the cluster have changed, or routers share an identity, the
+// connection depends on other nodes too, and all events that reach the router count.
+func (v *View) CouldConnectSince(router, ctl sim.NodeID) sim.Time {
+	x := &v.net
+	since := max(x.touched[[2]sim.NodeID{ctl, router}], x.touched[[2]sim.NodeID{0, ctl}],
+		x.touched[[2]sim.NodeID{0, router}])
+	if x.hasTwins || x.left != 0 || x.members >= 1<<x.founders {
+		return max(since, v.Clock.LastRestart(scope.Scope{Router: router}))
+	}
+	return since
+}
