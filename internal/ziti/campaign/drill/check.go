@@ -118,6 +118,7 @@ func (d *Drill) checkLimits(o *play.Outcome, w *watch) *Failure {
 	if w.refusedAtStart >= narrowingRefusals {
 		recovery += sim.Duration(w.createdSince(r.Quiet)) * messagesPerCreate * o.Params().Latency
 	}
+	deletes := d.deletes * d.copiesOfEdits(o, w)
 	took := r.Recovered.Sub(r.Quiet)
 	failedCall := slices.IndexFunc(w.calls, func(c call) bool {
 		return c.result != model.OK && slices.Contains(d.goodCalls, c.at)
@@ -130,8 +131,8 @@ func (d *Drill) checkLimits(o *play.Outcome, w *watch) *Failure {
 	case busy > recovery+guard && d.checks("comes-to-rest"):
 		return failure("comes-to-rest", "%s %v after the last step, want rest after %v", last.describe(o.Names),
 			display.Time(busy/sim.Millisecond*sim.Millisecond), display.Time(recovery+guard))
-	case r.Deletes > uint64(d.deletes) && d.checks("keeps-terminators"):
-		return failure("keeps-terminators", "there were %s, want at most %d", cli.Plural(int(r.Deletes), "delete"), d.deletes)
+	case r.Deletes > uint64(deletes) && d.checks("keeps-terminators"):
+		return failure("keeps-terminators", "there were %s, want at most %d", cli.Plural(int(r.Deletes), "delete"), deletes)
 	case repeated != 0 && d.checks("asks-once"):
 		return failure("asks-once", "a router repeated a request at %v, although nothing had failed",
 			display.Time(repeated))
@@ -141,6 +142,33 @@ func (d *Drill) checkLimits(o *play.Outcome, w *watch) *Failure {
 		return failure("obeys-operator", "a directive had no effect: %s", o.Skipped[0])
 	}
 	return nil
+}
+
+// copiesOfEdits returns how many times one step that edits a service or an identity has taken effect, at most.
+func (d *Drill) copiesOfEdits(o *play.Outcome, w *watch) int {
+	if len(w.edits) == 0 {
+		return 1
+	}
+	steps := map[edit]int{}
+	for _, s := range d.Plan.Steps {
+		times := 1
+		if s.Until != 0 {
+			times = plan.EventsMax // A step that repeats has no copies that could be told from it.
+		}
+		switch s.Verb {
+		case "touch":
+			steps[edit{service: model.ServiceID(slices.Index(o.Names.Services, s.Service))}] += times
+		case "touch-identity":
+			for _, router := range d.Plan.Members(s.Nodes) {
+				steps[edit{router: router}] += times
+			}
+		}
+	}
+	copies := 1
+	for e, n := range steps {
+		copies = max(copies, 1+w.edits[e]-n)
+	}
+	return copies
 }
 
 func (d *Drill) checkChannels(w *watch) *Failure {

@@ -170,6 +170,8 @@ func TestLimitsFollowFromTheWorkThatIsOwed(t *testing.T) {
 		109: "a slow first election", 462: "a slow first election", 1845: "two provoked bugs, one behind the other",
 		2637: "a spare that joins after an upgrade", 5685: "a spare that joins after an upgrade",
 		3985: "a scan during removes", 9383: "a scan during removes", 11869: "a scan during removes",
+		500614: "an edit that the operator has repeated", 517746: "two such edits",
+		521394: "a program's permission that waits for a full queue",
 	} {
 		if name := check(t, FromSeed(firstFresh+seed), "ziti-2.1.0"); name != "" {
 			t.Errorf("%s: %s", what, name)

@@ -163,7 +163,7 @@ var changes = []move{
 	{steps: "unbind app on {sdk}", needs: programs, deletes: ofProgram, provokes: "S41"},
 	{
 		steps: "unbind app on {sdk}; wait {gap}; bind app on {sdk}", needs: programs | tunnelers,
-		recovery: sdkPoll, deletes: ofProgram, provokes: "S41", repeats: true,
+		recovery: sdkPoll, deletes: ofProgram, provokes: "S41 S53", repeats: true,
 	},
 }
 

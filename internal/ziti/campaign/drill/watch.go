@@ -18,6 +18,10 @@ type watch struct {
 
 	refusedAtStart int // creates, before the cluster has stored any
 
+	// The operator repeats an edit whose answer is late, and each copy in the log replaces terminators again.
+	edits    map[edit]int
+	lastEdit uint64 // the index of the newest
+
 	booted    map[sim.NodeID]sim.Time
 	connected map[channel]bool
 	forgotten map[channel]bool // by order of the operator
@@ -38,6 +42,12 @@ type loggedEntry struct {
 	at   sim.Time
 }
 
+// An edit names the service or the identity that is edited.
+type edit struct {
+	service model.ServiceID
+	router  sim.NodeID
+}
+
 type channel struct{ router, ctrl sim.NodeID }
 
 type call struct {
@@ -50,7 +60,7 @@ type call struct {
 func (w *watch) Restart() {
 	*w = watch{
 		firstEntry: map[model.TermID]loggedEntry{}, booted: map[sim.NodeID]sim.Time{},
-		connected: map[channel]bool{}, forgotten: map[channel]bool{},
+		connected: map[channel]bool{}, forgotten: map[channel]bool{}, edits: map[edit]int{},
 	}
 }
 
@@ -105,6 +115,10 @@ func (w *watch) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	case model.NoteApplied:
 		if entry, ok := m.Body.(*model.Entry); ok {
 			w.noteEntry(s.At, entry)
+			if (entry.Verb == model.Touch || entry.Verb == model.TouchIdentity) && m.Index > w.lastEdit {
+				w.lastEdit = m.Index
+				w.edits[edit{entry.Service, entry.Router}]++
+			}
 		}
 		return
 	default:
