@@ -28,6 +28,7 @@ var checks = map[string]check{
 	"campaign": {
 		build: []string{"build"}, pkg: "./cmd/gyre", args: campaignArgs, finding: campaignFinding, commands: campaignCommands,
 	},
+	"search": {build: []string{"build"}, pkg: "./cmd/gyre", args: searchArgs, finding: campaignFinding},
 	"seeds": {
 		build: []string{"test", "-c", "-vet=off"}, pkg: "./scenarios", dir: "scenarios", finding: seedsFinding,
 		args: func(scratch string) []string { return []string{"-test.run=^TestSeeds$", "-gyre.corpus=" + scratch} },
@@ -46,6 +47,15 @@ func campaignArgs(scratch string) []string {
 		"fuzz", "--algorithm", "ziti-2.1.0,reference", "--known", "corpus", "--baseline", "corpus/baseline",
 		"--corpus", filepath.Join(scratch, "found"),
 		"--seeds", "1..2000", "--stop-at-first", "--json",
+	}
+}
+
+// searchArgs returns the flags of a short search without the corpus and its fixed scenarios. It is limited by time, so
+// its result depends on the machine, and the files do not record it.
+func searchArgs(scratch string) []string {
+	return []string{
+		"fuzz", "--algorithm", "ziti-2.1.0,reference", "--corpus", filepath.Join(scratch, "found"), "-j", "1",
+		"--seed", "910000001", "--for", "3s", "--stop-at-first", "--no-shrink", "--json",
 	}
 }
 

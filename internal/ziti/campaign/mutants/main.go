@@ -13,8 +13,8 @@
 // switch it off to see whether it causes a violation, just as with a real regression.
 //
 // The campaign is ".ci/campaign seeds 1..2000". The flag -check seeds runs TestSeeds without flags instead, and -check
-// rapid the property test. No check gets the regression tests of the corpus. -run selects mutants, and -update records
-// the results.
+// rapid the property test. -check search searches for three seconds, without the fixed scenarios. No check gets the
+// regression tests of the corpus. -run selects mutants, and -update records the results.
 //
 // The drills and the other fixed scenarios catch all of the mutants that the campaign catches. It misses two, and so
 // does rapid. One is inspect-timeout-means-invalid, which deletes a terminator whose program answers a validation too
@@ -45,7 +45,7 @@ type options struct {
 
 func main() {
 	o := options{only: regexp.MustCompile("")}
-	flag.StringVar(&o.check, "check", "campaign", "what has to catch the mutants: campaign, seeds or rapid")
+	flag.StringVar(&o.check, "check", "campaign", "what has to catch the mutants: campaign, search, seeds or rapid")
 	flag.TextVar(o.only, "run", o.only, "try only the mutants whose names match this `regexp`")
 	flag.BoolVar(&o.update, "update", false, "record the results in the files, and do not fail for survivors")
 	flag.BoolVar(&o.verbose, "v", false, "show what the command of each caught mutant prints")
@@ -63,7 +63,7 @@ func main() {
 func measure(ctx context.Context, out io.Writer, o options, paths []string) error {
 	check, ok := checks[o.check]
 	if !ok {
-		return fmt.Errorf("there is no check %q: want campaign, seeds or rapid", o.check)
+		return fmt.Errorf("there is no check %q: want campaign, search, seeds or rapid", o.check)
 	}
 	sets, err := readSets(paths, o.only)
 	if err != nil {
