@@ -55,7 +55,7 @@ func TestRestartIsNotBlamedForTheStart(t *testing.T) {
 	if code != command.ExitViolated {
 		t.Errorf("exit code %d", code)
 	}
-	wantPhrases(t, text, "began before the first step, at 1m", "from the start of the cluster", "B39 (ziti#4160)")
+	wantPhrases(t, text, "began before the first step (which is at 1m)", "from the start of the cluster", "B39 (ziti#4160)")
 	asJSON, _ := runOnText(t, scenario, "run", "FILE", "-a", "1.6.8", "--json")
 	wantPhrases(t, asJSON, `"before_first_step":{"from_ms":0,"bug":"B39"`)
 }

@@ -100,6 +100,7 @@ func withoutSteps(o *play.Outcome, a model.Algorithm) *play.Outcome {
 	other := *o
 	other.Plan, other.Algorithm = o.Plan.Clone(), a
 	other.Plan.Steps, other.Plan.SettleAt = nil, 0
+	other.Plan.Settle = max(o.Plan.Settle, min(o.Virtual, sim.Hour)) // A shrunk scenario may settle for only a second.
 	control, err := other.Supposing(play.Supposed{})
 	if err != nil || control.Fault != nil {
 		return nil
@@ -129,13 +130,13 @@ func (f *Failure) String() string {
 	if f.From > 0 {
 		from = display.Time(sim.Duration(f.From) / sim.Millisecond * sim.Millisecond)
 	}
-	text := fmt.Sprintf("This began before the first step, at %s: %s from %s, %s. ",
+	text := fmt.Sprintf("This began before the first step (which is at %s): %s from %s%s. ",
 		display.Time(sim.Duration(f.FirstStep)), f.What, from, f.describeBug())
 	if f.Until == sim.Never {
 		return text + "It happens without any step, too."
 	}
 	if f.Until <= f.FirstStep {
-		return text + fmt.Sprintf("It ends at %s, so the steps have no part in it.", display.Time(roundUp(f.Until)))
+		return text + fmt.Sprintf("It is over by %s, so the steps have no part in it.", display.Time(roundUp(f.Until)))
 	}
 	return text + fmt.Sprintf("Without any step it ends at %s, so put the steps after that.",
 		display.Time(roundUp(f.Until)))
@@ -143,16 +144,16 @@ func (f *Failure) String() string {
 
 func (f *Failure) describeBug() string {
 	if f.Bug == nil {
-		return "through no documented bug that Gyre could confirm"
+		return ""
 	}
 	name := f.Bug.String()
 	if issue := facts.Of(name).Issue; issue != "" && issue != "none" {
 		name += " (" + issue + ")"
 	}
 	if f.Bug == model.B39 {
-		return "because its first create found no leader, and was repeated only minutes later: " + name
+		return ", because its first create found no leader, and was repeated only minutes later: " + name
 	}
-	return "through the bug " + name
+	return ", through the bug " + name
 }
 
 func roundUp(t sim.Time) sim.Duration {

@@ -40,3 +40,16 @@ func TestOnlyFailuresFromBeforeTheFirstStepAreReported(t *testing.T) {
 		}
 	}
 }
+
+func TestShortSettlePhaseIsNoFailureOfTheStart(t *testing.T) {
+	a, _, _ := model.RunAs("2.0.3")
+	p := plantest.Parse(t, "cluster controllers=3 routers=1\nservice web on rtr1\nset reachable-within=30s\n"+
+		"1ms pause rtr1 for=2m\nsettle 1s\n")
+	o, err := play.Run(p, play.Options{Algorithm: a, NoDigest: true})
+	if err != nil || !o.Breaks("reachable") {
+		t.Fatalf("reachable is not violated: %v", err)
+	}
+	if f := coldstart.Of(o, new(o.Report.Verdict("reachable"))); f != nil {
+		t.Error(f)
+	}
+}
