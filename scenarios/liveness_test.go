@@ -105,6 +105,18 @@ func TestLimitGrowsWithTheWorkThatIsOwed(t *testing.T) {
 	}
 }
 
+func TestLaggingLeaderGetsTimeOnlyForTheEntriesThatItOwes(t *testing.T) {
+	const cluster = "cluster controllers=1 routers=1\nservices 30 on rtr1\nseed 1\n"
+	for steps, fails := range map[string]bool{
+		"5s lag ctl1 by=4s\n5s wipe rtr1": false, "30s delete svc1 on rtr1\n31s lag ctl1 by=4s": true,
+	} {
+		o := runQuickly(t, plantest.Parse(t, cluster+steps+"\n2m55s settle 1s"), "ziti-2.1.0")
+		if o.Breaks("reachable") != fails {
+			t.Errorf("%q: %s", steps, o.Why("reachable"))
+		}
+	}
+}
+
 func drawSmallScenario(t *rapid.T) (p *plan.Plan, algorithm string) {
 	seed := sim.Seed(rapid.Uint32().Draw(t, "seed"))
 	return generate.Plan(seed, generate.Config{Controllers: 3, Routers: 2, Services: 2, Cards: 8, OneRelease: true}),

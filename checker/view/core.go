@@ -22,6 +22,7 @@ type core struct {
 	members  controllers // without a core, all that run
 	obstacle clock.Obstacle
 	delay    sim.Duration // the most that faults add to one hop within it
+	lag      sim.Duration // what they add to each entry that its leader applies
 }
 
 // updateCore must be called after each change of the faults, the membership or the leader.
@@ -94,6 +95,9 @@ func (v *View) findCore() core {
 		return none(clock.MembershipChange)
 	}
 	found := core{members: peers[centre] &^ slow}
+	if centre == leader {
+		found.lag = x.lag[v.Leader.Node]
+	}
 	for k, ctl := range x.ctls {
 		if found.members.has(k) {
 			found.delay = max(found.delay, v.delayAt(ctl)+x.roundTrip(x.ctls[centre], ctl)/2)
@@ -174,7 +178,18 @@ func (v *View) Slack(s scope.Scope) sim.Duration {
 	if s.Program != 0 {
 		delay += v.delayAt(s.Program) + v.net.roundTrip(s.Program, s.Router)/2
 	}
-	return hopsPerRepair*delay + v.backlog(s.Router, delay) - v.backlog(s.Router, 0)
+	// The leader applies one entry at a time, so a repair may wait for a delete and a create of each other wrong place.
+	queue := 2 * sim.Duration(max(0, v.peakWrong-1)) * v.core.lag
+	return hopsPerRepair*delay + queue + v.backlog(s.Router, delay) - v.backlog(s.Router, 0)
+}
+
+// addWrong changes the number of wrong places, and keeps its peak.
+func (v *View) addWrong(n int64) {
+	if v.Wrong == 0 {
+		v.peakWrong = 0
+	}
+	v.Wrong += n
+	v.peakWrong = max(v.peakWrong, v.Wrong)
 }
 
 // backlog returns how long a router needs to create all its terminators, as many at a time as its limiter allows, if

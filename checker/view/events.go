@@ -359,7 +359,7 @@ func (v *View) updateConnected(r *Router, wasConnected bool) {
 	case isConnected && !wasConnected:
 		r.connectedSince = v.Now
 		v.Connected++
-		v.Wrong += r.Wrong
+		v.addWrong(r.Wrong)
 	case wasConnected && !isConnected:
 		r.Lost = v.Now
 		v.Connected--

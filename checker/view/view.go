@@ -41,6 +41,7 @@ type View struct {
 	core         core
 	leftCore     [maxControllers]sim.Time // when each was last in a core
 	programRuled map[sim.NodeID]sim.Time  // when the policies of each program have last changed
+	peakWrong    int64                    // the highest Wrong since it has last risen from 0
 	params       *model.Params
 	serving      controllers // that clients ask now
 
@@ -264,7 +265,7 @@ func (v *View) updateWrong(i int32) {
 	r := &v.Routers[p.Owner]
 	r.Wrong += delta
 	if r.Connected() {
-		v.Wrong += delta
+		v.addWrong(delta)
 	}
 }
 
