@@ -19,7 +19,7 @@ type refusals struct {
 }
 
 func (r *Router) avoidsRefusals() bool {
-	isOwnDesign := (r.cfg.Release == model.Reference || r.cfg.Release == model.Ideal) && r.entries == nil
+	isOwnDesign := r.cfg.Release == model.Reference || r.cfg.Release == model.Ideal
 	return r.has(fixAvoidRefusingController) || isOwnDesign && !r.cfg.WithdrawnBugs
 }
 
