@@ -864,8 +864,8 @@ bugs:
     title: A router forgets a program's terminator when its repeated create is refused, and does not remove it
     symptom: A program has two terminators on one router. The old one stays until a dial or a validation finds it.
     preconditions:
-      - A program's session has ended while its router was disconnected, as when its bind policy was removed and restored.
-      - The router reconnects, answers the controllers' validations, and then repeats the create with the old session.
+      - A program that hosts a service has lost its edge router policy for a while.
+      - Meanwhile its router reconnects, answers the controllers' validations, and then repeats the create.
     source:
       - at: ziti/router/xgress_edge/hosted.go:926-936
         what: After the refusal, the router closes the terminator with `notifyCtrl` false, as if it had never been created.
