@@ -39,7 +39,8 @@ type Config struct {
 	// leader, and a full queue drops a write without an answer.
 	OneForwardQueue bool
 	// WithdrawnBugs is set for saved runs of the first three revisions, which have S39, S48 and S50. Without it, the
-	// fixes of those never act, and so explain no violation.
+	// fixes of those never act, and so explain no violation. In those revisions, the writes of tunneler-off and
+	// tunneler-on can also overtake each other, or be given up singly.
 	WithdrawnBugs bool
 
 	// Experiments suppose these, to see whether a result depends on a gap of the model.

@@ -183,3 +183,21 @@ func TestReferenceAuditsPastALaggingFollower(t *testing.T) {
 		}
 	}
 }
+
+func TestTunnelerFlagChangesAsAWholeFromTheFourthRevision(t *testing.T) {
+	for name, steps := range map[string]string{
+		"the new identity's service overtakes the deletion of the old one": "1m touch-identity rtr1\n" +
+			"1m restart ctl1 down=25s\n1m1s tunneler-off rtr1\n1m11s tunneler-on rtr1\n",
+		"one write waits for longer than the operator's patience": "1m lag ctl1 by=2m for=3m\n" +
+			"1m1s deny web on rtr1\n1m2s tunneler-off rtr1\n10m allow web on rtr1\n10m1s tunneler-on rtr1\n",
+		"an earlier unbind is given up": "1m read-only on for=63s\n1m1s unbind web on rtr1\n1m9s tunneler-off rtr1\n" +
+			"1m10s tunneler-on rtr1\n3m bind web on rtr1\n",
+	} {
+		for revision, want := range map[string]bool{"model 3\n": true, "model 4\n": false} {
+			o := runTextWith(t, "ziti-2.1.0", oneController+revision+"service web on rtr1\n"+steps+"settle 45m\n")
+			if got := o.Breaks("no-missing"); got != want {
+				t.Errorf("%s, in %sthe terminator is missing: %v, want %v", name, revision, got, want)
+			}
+		}
+	}
+}

@@ -1,6 +1,8 @@
 package cluster
 
 import (
+	"slices"
+
 	"gyre/model"
 	"gyre/sim"
 )
@@ -13,12 +15,17 @@ const (
 	retryEvery       = 500 * sim.Millisecond
 	ReplyPatience    = 6 * sim.Second // a request without a reply for this long counts as lost
 	OperatorPatience = 60 * sim.Second
+
+	// OpenZiti changes a router's tunneler flag, its identity and its services in one transaction. The model makes several
+	// writes of that, so giving up one of them would leave a state that no real cluster has.
+	tunnelerFlagPatience = sim.Hour
 )
 
 // request is one write that the operator wants to make, with the state of its retries.
 type request struct {
 	description string
 	queuedAt    sim.Time
+	patience    sim.Duration
 	tries       int
 	lastRefusal model.Code // lastRefusal is the code of the most recent refusal, or 0.
 	msg         model.Msg
@@ -26,8 +33,9 @@ type request struct {
 
 // operator has the orders that are not completed yet.
 type operator struct {
-	queues  map[subject][]request
-	pending []inflightRequest // in the order of their calls
+	queues   map[subject][]request
+	pending  []inflightRequest // in the order of their calls
+	patience sim.Duration      // of the orders that are being added
 }
 
 // inflightRequest is an attempt that has been sent and not yet answered.
@@ -42,7 +50,7 @@ type inflightRequest struct {
 // enqueue adds an order and sends it at once, unless an earlier one about the same subject is not completed.
 func (c *Cluster) enqueue(key subject, what string, msg model.Msg) {
 	o := &c.operator
-	o.queues[key] = append(o.queues[key], request{description: what, queuedAt: c.Now(), msg: msg})
+	o.queues[key] = append(o.queues[key], request{description: what, queuedAt: c.Now(), patience: o.patience, msg: msg})
 	if len(o.queues[key]) == 1 {
 		c.sendRequest(key)
 	}
@@ -53,15 +61,19 @@ func (c *Cluster) enqueue(key subject, what string, msg model.Msg) {
 // as skipped and moves on to the next.
 func (c *Cluster) sendRequest(key subject) {
 	req := &c.operator.queues[key][0]
-	if c.Now().Sub(req.queuedAt) > OperatorPatience {
+	if c.Now().Sub(req.queuedAt) > req.patience {
 		// An earlier attempt may still have taken effect.
 		c.policies.uncertain[key] = true
-		why := "given up after " + OperatorPatience.String()
+		why := "given up after " + req.patience.String()
 		if req.lastRefusal != 0 {
 			why += " (" + req.lastRefusal.String() + ")"
 		}
 		c.Timeline.Skip(req.description, why)
 		c.finishRequest(key)
+		return
+	}
+	if c.awaitsDropOfIdentity(req) {
+		c.Timeline.Add(c.Now().Add(retryEvery), func() { c.sendRequest(key) })
 		return
 	}
 	node := c.pickController(req.tries)
@@ -74,6 +86,19 @@ func (c *Cluster) sendRequest(key subject) {
 	attempt.op = c.Invoke(node, req.msg)
 	c.operator.pending = append(c.operator.pending, attempt)
 	c.Timeline.Add(attempt.sentAt.Add(retryEvery), func() { c.checkTimeout(attempt.op) })
+}
+
+// awaitsDropOfIdentity reports whether a request binds a service to a router whose old identity has yet to be deleted.
+// The service is meant for the new identity, and would be lost with the old one.
+func (c *Cluster) awaitsDropOfIdentity(req *request) bool {
+	bind, ok := req.msg.Body.(*model.Entry)
+	if !ok || bind.Verb != model.Bind || c.config.WithdrawnBugs {
+		return false
+	}
+	return slices.ContainsFunc(c.operator.queues[subject{router: bind.Router}], func(earlier request) bool {
+		drop, ok := earlier.msg.Body.(*model.Entry)
+		return ok && drop.Verb == model.DropIdentity && earlier.queuedAt <= req.queuedAt
+	})
 }
 
 // pickController returns the controller to which the operator sends the given attempt of a request, or 0 if none is

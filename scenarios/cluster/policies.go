@@ -107,6 +107,10 @@ func (c *Cluster) setTunnelerFlag(router sim.NodeID, on bool) string {
 	case !on && !hasFlag:
 		return "has no tunneler flag"
 	}
+	if !c.config.WithdrawnBugs {
+		c.operator.patience = tunnelerFlagPatience
+		defer func() { c.operator.patience = OperatorPatience }()
+	}
 	// write ignores the service policies of a router without the flag, so they must be written while it has the flag.
 	if on {
 		c.noTunneler[router] = false
@@ -116,12 +120,21 @@ func (c *Cluster) setTunnelerFlag(router sim.NodeID, on bool) string {
 		})
 	} else {
 		c.write(model.Entry{Verb: model.DropIdentity, Router: router})
-		c.eachHostedService(router, func(s model.ServiceID, _ uint16) {
-			c.write(model.Entry{Verb: model.Unbind, Service: s, Router: router})
-		})
+		for s := model.ServiceID(1); int(s) < len(c.config.Names.Services); s++ {
+			if c.mayBeBound(subject{s, router}) {
+				c.write(model.Entry{Verb: model.Unbind, Service: s, Router: router})
+			}
+		}
 		c.noTunneler[router] = true
 	}
 	return ""
+}
+
+// mayBeBound reports whether the controllers may have a policy that binds a service to a router. They can keep one that
+// the scenario has taken away, if the operator gives up that write.
+func (c *Cluster) mayBeBound(key subject) bool {
+	isUnsettled := c.policies.uncertain[key] || len(c.operator.queues[key]) > 0
+	return c.policies.hosted[key] > 0 || isUnsettled && !c.config.WithdrawnBugs
 }
 
 // eachHostedService calls visit for each service that the policies give a router, with its number of terminators.
