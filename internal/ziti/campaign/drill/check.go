@@ -112,13 +112,16 @@ func (d *Drill) checkProperties(o *play.Outcome) *Failure {
 
 func (d *Drill) checkLimits(o *play.Outcome, w *watch) *Failure {
 	r, recovery := &o.Report, d.recovery
+	if len(o.Idle) > 0 && r.Quiet < d.Plan.Steps[len(d.Plan.Steps)-1].At.Add(-validation) {
+		recovery = max(recovery, d.longest) // The last round had nothing to change, so an earlier one is timed.
+	}
 	if w.overtaken {
 		recovery += validation
 	}
 	if w.refusedAtStart >= narrowingRefusals {
 		recovery += sim.Duration(w.createdSince(r.Quiet)) * messagesPerCreate * o.Params().Latency
 	}
-	deletes := d.deletes * d.copiesOfEdits(o, w)
+	deletes := d.deletes + d.deletesOfRepeatedEdits(o, w)
 	took := r.Recovered.Sub(r.Quiet)
 	failedCall := slices.IndexFunc(w.calls, func(c call) bool {
 		return c.result != model.OK && slices.Contains(d.goodCalls, c.at)
@@ -144,10 +147,11 @@ func (d *Drill) checkLimits(o *play.Outcome, w *watch) *Failure {
 	return nil
 }
 
-// copiesOfEdits returns how many times one step that edits a service or an identity has taken effect, at most.
-func (d *Drill) copiesOfEdits(o *play.Outcome, w *watch) int {
+// deletesOfRepeatedEdits returns how many terminators are replaced again because the operator has repeated an edit of
+// their service or their router's identity.
+func (d *Drill) deletesOfRepeatedEdits(o *play.Outcome, w *watch) (deletes int) {
 	if len(w.edits) == 0 {
-		return 1
+		return 0
 	}
 	steps := map[edit]int{}
 	for _, s := range d.Plan.Steps {
@@ -164,11 +168,12 @@ func (d *Drill) copiesOfEdits(o *play.Outcome, w *watch) int {
 			}
 		}
 	}
-	copies := 1
-	for e, n := range steps {
-		copies = max(copies, 1+w.edits[e]-n)
+	for t := range w.created {
+		for _, e := range []edit{{service: t.service}, {router: t.router}} {
+			deletes += max(0, w.edits[e]-steps[e])
+		}
 	}
-	return copies
+	return deletes
 }
 
 func (d *Drill) checkChannels(w *watch) *Failure {

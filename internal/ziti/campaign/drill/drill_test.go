@@ -8,6 +8,7 @@ import (
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/ziti/trial"
 	"gyre/model"
+	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 	"gyre/sim"
 )
@@ -193,5 +194,17 @@ func TestAScanExplainsARepeatedRemoveAndNoRepeatedCreate(t *testing.T) {
 		if got := w.lastRepeat(0); got != c.want {
 			t.Errorf("%+v is a repeat at %v, want %v", c.second, got, c.want)
 		}
+	}
+}
+
+func TestRepeatedEditExcusesOnlyTheDeletesOfItsOwnTerminators(t *testing.T) {
+	d := &Drill{Plan: &plan.Plan{Steps: []plan.Directive{{Verb: "touch", Service: "web"}}}}
+	o := &play.Outcome{Names: &model.Names{Services: []string{"", "web", "db"}}}
+	w := &watch{
+		edits:   map[edit]int{{service: 1}: 3},
+		created: map[terminator]bool{{1, 4, 0}: true, {1, 4, 1}: true, {2, 4, 0}: true},
+	}
+	if got := d.deletesOfRepeatedEdits(o, w); got != 4 {
+		t.Errorf("two copies of an edit of two terminators excuse %d deletes", got)
 	}
 }

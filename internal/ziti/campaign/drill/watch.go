@@ -21,6 +21,7 @@ type watch struct {
 	// The operator repeats an edit whose answer is late, and each copy in the log replaces terminators again.
 	edits    map[edit]int
 	lastEdit uint64 // the index of the newest
+	created  map[terminator]bool
 
 	booted    map[sim.NodeID]sim.Time
 	connected map[channel]bool
@@ -48,6 +49,13 @@ type edit struct {
 	router  sim.NodeID
 }
 
+// A terminator is what stays the same when an edit replaces a row.
+type terminator struct {
+	service model.ServiceID
+	router  sim.NodeID
+	n       uint16
+}
+
 type channel struct{ router, ctrl sim.NodeID }
 
 type call struct {
@@ -61,6 +69,7 @@ func (w *watch) Restart() {
 	*w = watch{
 		firstEntry: map[model.TermID]loggedEntry{}, booted: map[sim.NodeID]sim.Time{},
 		connected: map[channel]bool{}, forgotten: map[channel]bool{}, edits: map[edit]int{},
+		created: map[terminator]bool{},
 	}
 }
 
@@ -135,6 +144,7 @@ func (w *watch) noteEntry(at sim.Time, e *model.Entry) {
 		first := w.firstEntry[e.Term]
 		w.overtaken = w.overtaken || first.verb == model.DeleteTerms && at.Sub(first.at) < sim.Second
 		ids = []model.TermID{e.Term}
+		w.created[terminator{e.Service, e.Router, e.N}] = true
 	}
 	for _, id := range ids {
 		if _, ok := w.firstEntry[id]; !ok {

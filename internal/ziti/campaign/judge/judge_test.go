@@ -195,3 +195,38 @@ func TestTheColumnCountsDecidesWhatASearchReports(t *testing.T) {
 	r.Rule.Counts = true
 	check.Equal(t, "a counted violation is reported", r.IsReported(), true)
 }
+
+func TestDrillIsTimedByWhatHasHappened(t *testing.T) {
+	const idleLastRound = `cluster controllers=3 routers=1
+service web on rtr1
+service db on rtr1
+1m retire db on rtr1
+2m cut rtr1<->controllers for=3s
+2m break rtr1<->controllers
+2m100ms delete web on rtr1
+3m retire db on rtr1
+settle 45m`
+	const lostCreateAndDelete = `cluster controllers=1 routers=1
+service web on rtr1
+set latency=100ms
+8m22s touch web
+8m22s40ms half-open ctl1->rtr1
+settle 45m`
+	for _, c := range []struct {
+		name, scenario, limits string
+		passes                 bool
+	}{
+		{"the last round changes nothing", idleLastRound, "recovery=2s longest=30s", true},
+		{"and the one before it is too slow", idleLastRound, "recovery=2s longest=3s", false},
+		{"the fix of S11 delays a delete", lostCreateAndDelete, "recovery=1m provokes=S11 provokes=S15", true},
+		{"and nothing excuses the create", lostCreateAndDelete, "recovery=1m provokes=S11", false},
+	} {
+		d, err := drill.Parse(plantest.Parse(t, c.scenario), c.limits+" deletes=2")
+		check.Must(t, err)
+		failure, _, err := judge.Drill(d, plantest.Algorithm(t, "ziti-2.1.0"), play.Run)
+		check.Must(t, err)
+		if (failure == nil) != c.passes {
+			t.Errorf("%s: the failure is %+v", c.name, failure)
+		}
+	}
+}

@@ -112,11 +112,20 @@ func (h *hearing) isShared(v attribution.Violation) bool {
 	return h.succeeded(err) && (status == trial.Violated || status == trial.Undecided)
 }
 
-// isProvoked reruns a drill with the fixes of the bugs that can cause its failure. If that uncovers another failure, it
-// adds the fixes for that one.
+// isProvoked reports whether a drill passes with the fixes of the bugs that it provokes. The fix of S11 leaves a lost
+// delete to the periodic scan, which can exceed a limit that the release keeps. So the others are tried without it too.
 func (h *hearing) isProvoked(v attribution.Violation) bool {
+	const slowsDeletes = model.Suspect(11)
+	var none model.Switches
+	return h.passesWithFixes(v, none) ||
+		h.drill.Provokes(v.Property).Has(slowsDeletes) && h.passesWithFixes(v, none.With(slowsDeletes))
+}
+
+// passesWithFixes reruns a drill with the fixes of the bugs that can cause its failure. If that uncovers another
+// failure, it adds the fixes for that one.
+func (h *hearing) passesWithFixes(v attribution.Violation, except model.Switches) bool {
 	for a, failure := h.Outcome.Algorithm, v.Property; ; {
-		fixed, err := a.WithSwitches(a.Switches().Union(h.drill.Provokes(failure)))
+		fixed, err := a.WithSwitches(a.Switches().Union(h.drill.Provokes(failure).Minus(except)))
 		if !h.succeeded(err) || fixed.Name == a.Name {
 			return false
 		}
