@@ -15,6 +15,7 @@ import (
 
 	"gyre/internal/gosim/sandbox"
 	"gyre/internal/testkit/longtest"
+	"gyre/internal/testkit/patchedstd"
 )
 
 // overlayDir returns a new directory for Write, and undoes Write's changes to the environment after the test.
@@ -75,6 +76,7 @@ func buildToy(t *testing.T) string {
 	if err := sandbox.Command("go", "version").Run(); err != nil {
 		t.Skip(sandbox.Refused(err))
 	}
+	patchedstd.Need(t)
 	list, err := Write(overlayDir(t))
 	if err != nil {
 		t.Fatal(err)

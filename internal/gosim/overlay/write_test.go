@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"gyre/internal/testkit/patchedstd"
 )
 
 func TestUsersCompilerFlagsSelectBasicOverlay(t *testing.T) {
@@ -51,6 +53,7 @@ func TestProgramsAndTestsShareCompiledDependencies(t *testing.T) {
 	if testing.Short() {
 		t.Skip("it compiles the runtime")
 	}
+	patchedstd.Need(t)
 	list, err := Write(overlayDir(t))
 	if err != nil {
 		t.Fatal(err)

@@ -36,7 +36,7 @@ func Test(t *testing.T) {
 	if SandboxErr != nil {
 		t.Skip(SandboxErr)
 	}
-	patchedstd.Compile()
+	patchedstd.Need(t)
 }
 
 // Build builds the package in the working directory, and returns the selected tests and a worker to run them.

@@ -86,10 +86,10 @@ func needSandbox(t *testing.T) {
 	if err := sandbox.Supported(); err != nil {
 		t.Skip(err)
 	}
+	patchedstd.Need(t)
 	if err := sandbox.Command(gyre(), "version").Run(); err != nil {
 		t.Skip(sandbox.Refused(err))
 	}
-	patchedstd.Compile()
 }
 
 // An exit is how a command has ended.

@@ -10,13 +10,26 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
+	"testing"
 
 	"gyre/internal/gosim/overlay"
+	"gyre/internal/testkit/longtest"
 )
 
-// Compile returns when Go's build cache has the packages of the patched library that most tests need. It reports no
+// Need marks a test that builds programs with the patched library, and compiles that. This takes minutes in a fresh
+// clone, so a plain go test skips the test. It does not in .ci/weekly, which runs the first stage with the race
+// detector and with mutants.
+func Need(t testing.TB) {
+	t.Helper()
+	if os.Getenv(longtest.NightVariable) == "" {
+		longtest.BeforeMerge(t, "it builds programs with the patched standard library")
+	}
+	compile()
+}
+
+// compile returns when Go's build cache has the packages of the patched library that most tests need. It reports no
 // error, because it only saves time: the build of a test meets the same error, and reports it.
-var Compile = sync.OnceFunc(func() {
+var compile = sync.OnceFunc(func() {
 	list, err := overlay.Cached()
 	if err != nil {
 		return

@@ -46,7 +46,7 @@ func NeedSandbox(t *testing.T) {
 	if _, err := overlay.Cached(); err != nil {
 		t.Skip("not running programs:", err)
 	}
-	patchedstd.Compile()
+	patchedstd.Need(t)
 }
 
 // Toy builds the toy program, once, and returns its directory.

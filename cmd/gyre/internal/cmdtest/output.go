@@ -28,7 +28,7 @@ func NeedSandbox(t *testing.T) {
 	if err := sandbox.Command(Binary, "version").Run(); err != nil {
 		t.Skip(sandbox.Refused(err))
 	}
-	patchedstd.Compile()
+	patchedstd.Need(t)
 }
 
 // A Mask is a regular expression for output that differs between runs, and its replacement.
