@@ -47,6 +47,7 @@ const (
 	fixDropExpiredForwards  model.Suspect = 45
 	fixRefuseWhenRemoved    model.Suspect = 47
 	fixShedForwards         model.Suspect = 50
+	fixNoStaleRefusal       model.Suspect = 54
 )
 
 func (c *controller) has(s model.Switch) bool { return c.cfg.On(s) }

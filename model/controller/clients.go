@@ -168,6 +168,9 @@ func (c *controller) answerSessionRequest(host sim.NodeID, request, answer *mode
 	access := c.db.lookupPolicy(host, request.Service)
 	if !access.mayHost() {
 		answer.Code = model.InvalidService
+		if c.leavesRefusalToOthers() {
+			answer.Code = model.Leaderless
+		}
 		return
 	}
 	answer.Token = request.Token

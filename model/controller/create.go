@@ -303,11 +303,22 @@ func (c *controller) refuse(m *model.Msg, why model.Code) {
 
 // refuseByPolicy answers that policies forbid the terminator. With B30 only terminators of SDKs get this answer.
 func (c *controller) refuseByPolicy(m *model.Msg, why model.Code) {
+	if c.leavesRefusalToOthers() {
+		c.traceRefusal(m, why)
+		c.sendCreateReply(m, model.Busy)
+		return
+	}
 	if c.has(bugRefusalUnanswered) && !hostedBySDK(m) {
 		c.traceRefusal(m, why)
 		return
 	}
 	c.refuse(m, why)
+}
+
+// leavesRefusalToOthers fixes S54. It reports whether the controller must not say that the policies forbid something,
+// because it may not have their last change.
+func (c *controller) leavesRefusalToOthers() bool {
+	return (c.log.Leader() == 0 || c.log.Applied() < c.log.Committed()) && c.applies(fixNoStaleRefusal)
 }
 
 // retryHint returns the retry hint of a refusal (controller/handler_edge_ctrl, errors.go). Only binds of SDKs use it.

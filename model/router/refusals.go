@@ -23,10 +23,14 @@ func (r *Router) avoidsRefusals() bool {
 	return r.has(fixAvoidRefusingController) || isOwnDesign && !r.cfg.WithdrawnBugs
 }
 
-// countRefusal notes whether a controller's reply says that it cannot write at present.
+// countRefusal notes whether a controller's reply says that it cannot write at present. The reference can also tell
+// from an audit that the controller has older policies than the router, and would refuse its creates.
 func (r *Router) countRefusal(ch *channel, reply *model.Msg) {
+	isReference := r.cfg.Release == model.Reference
+	isBehind := isReference && reply.Kind == model.AuditReply && reply.Index < r.model.index
 	switch {
-	case reply.Code != model.Busy || !r.avoidsRefusals():
+	case isReference && reply.Code == model.Failed: // This does not show that the controller has caught up.
+	case reply.Code != model.Busy && !isBehind || !r.avoidsRefusals():
 		ch.refusals = refusals{}
 	case ch.refusals.patienceEnds == 0:
 		ch.refusals.patienceEnds = r.now.Add(refusalPatience)

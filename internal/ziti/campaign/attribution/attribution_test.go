@@ -67,6 +67,7 @@ func TestDocumentedScenarioBelongsToItsBug(t *testing.T) {
 		"S42": "linearizable=S42", "S43": "no-orphan=S43", "S44": "no-missing=S44", "S45": "no-spin=S45",
 		"S46": "no-storm=S46", "S47": "no-missing=S47", "S48": "no-stuck=S48", "S49": "reachable=S49",
 		"S50": "no-stuck=S50", "S51": "no-missing=S51", "S52": "reachable=S52", "S53": "no-orphan=S53",
+		"S54": "reachable=S54",
 	} {
 		if got := attribute(t, "ziti-2.1.0", readSuspect(t, name)); !slices.Contains(strings.Fields(got), want) {
 			t.Errorf("%s: got %q, want %s among them", name, got, want)
@@ -318,6 +319,8 @@ func TestControllerThatLeavesWhileAProgramHosts(t *testing.T) {
 				"3m restart sdk1", "no-missing=S47"},
 		{"the router of a legacy session restarts", legacy + "30s leave ctl1\n1m restart rtr1", "no-missing=S48"},
 		{"a program with a legacy session restarts", legacy + "30s leave ctl1\n1m restart sdk1", "no-missing=S48"},
+		{"the router repeats a create without its issuer", legacy + "30s disconnect rtr1->ctl1\n40s delete web on rtr1\n" +
+			"41s break rtr1<->controllers", "no-stuck=legacy-session"},
 		{"the issuer stays a member", legacy + "30s disconnect rtr1->ctl1\n1m restart sdk1", "no-missing=legacy-session"},
 	} {
 		got := attribute(t, "ziti-2.1.0", "cluster controllers=3 routers=1\n"+c.scenario+"\nsettle 30m\n")

@@ -71,6 +71,7 @@ var suspects = []suspect{
 	{50, storm + " " + leftOver, "with one worker, forwarded writes time out in the leader's queue (withdrawn)"},
 	{51, missing, "a router deletes the terminator of a silent program, and does not tell it"},
 	{52, storm, "a router keeps sending its writes to a controller that is cut off from the leader"},
+	{54, missing, "a controller that has not seen a new permission keeps refusing it"},
 }
 
 // fixesFor returns the fixes of the suspects that can violate one of the properties.

@@ -48,7 +48,7 @@ var limits = []*designLimit{{
 		Name: "legacy-session", Title: "a router cannot host for a program without the controller that issued its session",
 		Known: "by design: only that controller knows a legacy session, and the scenario disconnects the router from it",
 	},
-	breaks:    missing + " no-storm",
+	breaks:    missing + " no-storm no-stuck",
 	isReached: func(p *plan.Plan) bool { return slices.ContainsFunc(p.Steps, disconnectsIssuer(p)) },
 	lift: func(p *plan.Plan) *plan.Plan {
 		p = p.Clone()

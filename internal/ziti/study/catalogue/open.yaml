@@ -872,6 +872,20 @@ bugs:
     scenario: scenarios/suspects/S53-refused-confirmation.txt
     shows: no-orphan
 
+  - name: S54
+    title: A controller that has not seen a new permission keeps refusing it, and nobody asks another
+    symptom: A program does not host a service that it has been given, for as long as one controller lags or is cut off.
+    preconditions:
+      - The controller that the program or its router asks lags or cannot reach the leader, and still answers.
+      - Meanwhile the program gets the permission to host.
+    source:
+      - at: ziti/controller/model/session_manager.go:163-178
+        what: The controller decides from its own database, whether or not it has a leader.
+      - at: ziti-sdk-c/library/ziti_ctrl.c:168-190
+        what: The SDK turns to another controller only when a request gets no response.
+    scenario: scenarios/suspects/S54-stale-refusal.txt
+    shows: reachable
+
   # These were found by running OpenZiti's own code in virtual time. Their scenarios have the steps and the fixes.
 
   - name: no-controllers
