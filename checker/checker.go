@@ -226,6 +226,7 @@ func (c *Checker) handleEffect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	}
 	// An applied log entry reaches the linearizability check through handleApply, together with what it changed.
 	if e.Kind == sim.Note && m.Kind == model.NoteApplied {
+		c.view.CaughtUpTo(s.Node, m.Index)
 		c.handleApply(s, m)
 		return
 	}
@@ -302,6 +303,7 @@ func (c *Checker) handleNote(s sim.Stamp, note *model.Msg) {
 		c.view.Lead(s, note)
 		c.dispatch(event{kind: connectivityChanged})
 	case model.NoteRestore:
+		c.view.CaughtUpTo(s.Node, note.Index)
 		c.members.restored(s.Node, note.Index)
 		c.dispatch(event{kind: restored, stamp: s, msg: note})
 	}

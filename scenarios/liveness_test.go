@@ -2,6 +2,7 @@ package scenarios_test
 
 import (
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -213,6 +214,35 @@ func TestJumpOfAClockExcusesOnlyTheChangesThatItDelays(t *testing.T) {
 		}
 		if o = runQuickly(t, plantest.Parse(t, before+" delete web on rtr1\n6m30s settle 1s"), "ziti-2.1.0"); !o.Breaks("reachable") {
 			t.Errorf("%s excuses an outage that needs no policy: %s", jump, o.Why("reachable"))
+		}
+	}
+}
+
+func TestLagExcusesNothingOnceTheChangeIsApplied(t *testing.T) {
+	// The router's controller has the allow after a few entries. The release then waits for minutes (S33).
+	o := runQuickly(t, plantest.Parse(t, `cluster controllers=3 routers=1
+link rtr1<->ctl1 latency=1ms
+1s elect ctl3
+6m lag ctl1 by=10s for=20m
+7m bind web on rtr1
+7m30s allow web on rtr1
+settle 30m`), "ziti-2.1.0")
+	if !o.Breaks("reachable") {
+		t.Errorf("the lag excuses the whole outage: %s", o.Why("reachable"))
+	}
+}
+
+func TestServiceIsReachedInTimeBesideAStaleController(t *testing.T) {
+	for name, algorithm := range map[string]string{
+		"restarted-laggard": "ziti-2.1.0", "long-queue": "ziti-2.1.0", "moment-in-the-core": "reference",
+		"stale-refusal": "reference", "lagging-refusal": "reference",
+	} {
+		text, err := os.ReadFile("testdata/stale/" + name + ".txt")
+		if err != nil {
+			t.Fatal(err)
+		}
+		if o := runQuickly(t, plantest.Parse(t, string(text)), algorithm); o.Breaks("reachable") {
+			t.Errorf("%s: %s", name, o.Why("reachable"))
 		}
 	}
 }

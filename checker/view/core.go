@@ -30,11 +30,6 @@ func (v *View) updateCore() {
 	v.scopes.Leader = v.Leader.Node
 	if found := v.findCore(); found != v.core {
 		v.Clock.Extend(scope.All(), v.Now)
-		for k := range v.net.ctls {
-			if v.core.members.has(k) && v.core.obstacle == clock.None {
-				v.leftCore[k] = v.Now
-			}
-		}
 		v.core = found
 		v.Clock.SetObstacle(scope.All(), found.obstacle, v.Now)
 		for i := range v.Routers {

@@ -52,6 +52,7 @@ func (v *View) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	}
 	switch m := &e.Msg; m.Kind {
 	case model.NoteApplied:
+		v.CaughtUpTo(s.Node, m.Index)
 		if v.Log.Apply(m) != nil {
 			v.apply()
 		}
@@ -198,9 +199,9 @@ func (v *View) Rule(change *ledger.Fact) (known bool) {
 	}
 	if change.Was != change.Now && v.Now > 0 {
 		if v.programRuled == nil {
-			v.programRuled = map[sim.NodeID]sim.Time{}
+			v.programRuled = map[sim.NodeID]policyChange{}
 		}
-		v.programRuled[change.Row.Router] = v.Now
+		v.programRuled[change.Row.Router] = policyChange{v.Now, v.Log.Index()}
 	}
 	v.updateListenerWants(change.Row.Router)
 	return true

@@ -264,6 +264,7 @@ func (v *View) Told(node sim.NodeID, m *model.Msg) {
 			v.updateCutOff(&v.Routers[i])
 		}
 	case model.OpLag:
+		v.endWaitsFor(node, v.Log.Index())
 		net.lag[node], staysInForce = sim.Duration(m.Aux), m.Aux > 0
 	case model.OpReadOnly:
 		staysInForce = m.Flags&model.On != 0

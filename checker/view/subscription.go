@@ -18,28 +18,72 @@ type subscription struct {
 	endsEarlier, renewedLater sim.Duration
 }
 
+// A policyChange has the time and the log index of a change.
+type policyChange struct {
+	at    sim.Time
+	index uint64
+}
+
 // HasStalePolicies reports whether a fault keeps the last change of a place's policies from its router. Either the
-// router's controller has been out of the core since before the change, or a clock has jumped, so that the lease has
-// ended before the router is due to renew it.
+// router's controller lags or is out of the core, and has not applied the change, or a clock has jumped, so that the
+// lease has ended before the router is due to renew it.
 func (v *View) HasStalePolicies(p *Place) bool {
-	sub, changed := &v.Routers[p.Owner].subscription, p.wantedSince
-	if program, ok := v.SDKs.Host(p.Index); ok { // A listener that opens or closes needs no new policy.
-		changed = v.programRuled[program]
-	}
-	if changed == 0 {
+	sub, change := &v.Routers[p.Owner].subscription, v.lastChange(p)
+	if change.at == 0 {
 		return false
 	}
-	sentBy, leaseEnd := changed.Add(v.EventCost()), sub.at.Add(v.params.LeaseTime)
-	if k, isOutside := v.sourceOutsideCore(&v.Routers[p.Owner]); isOutside && sentBy >= v.leftCore[k] {
+	if k, isHeldBack := v.sourceHeldBack(&v.Routers[p.Owner]); isHeldBack && v.applied[k] < change.index {
 		return true
 	}
+	sentBy, leaseEnd := change.at.Add(v.EventCost()), sub.at.Add(v.params.LeaseTime)
 	return sub.endsEarlier+sub.renewedLater > 0 && sentBy >= max(sub.at, leaseEnd.Add(-sub.endsEarlier)) &&
 		v.Now <= leaseEnd.Add(sub.renewedLater+v.params.LeaseCheck+v.EventCost())
 }
 
-func (v *View) sourceOutsideCore(r *Router) (k int, isOutside bool) {
-	k = slices.Index(v.net.ctls, r.subscription.source)
-	return k, k >= 0 && (v.serving &^ v.core.members).has(k) && v.net.canConnect(r.Node, r.subscription.source)
+func (v *View) lastChange(p *Place) policyChange {
+	if program, ok := v.SDKs.Host(p.Index); ok { // A listener that opens or closes needs no new policy.
+		return v.programRuled[program]
+	}
+	return policyChange{p.wantedSince, p.wantedIndex}
+}
+
+// sourceHeldBack returns the position of the controller to which a router subscribes. It reports whether a fault keeps
+// that from applying the log in time, while the router can reach it and so has no reason to leave it.
+func (v *View) sourceHeldBack(r *Router) (k int, isHeldBack bool) {
+	source := r.subscription.source
+	k = slices.Index(v.net.ctls, source)
+	return k, k >= 0 && v.serving.has(k) && (!v.core.members.has(k) || v.net.lag[source] > 0) &&
+		v.net.canConnect(r.Node, source)
+}
+
+// CaughtUpTo notes that a controller has applied the log up to an index, or restored it from a snapshot.
+func (v *View) CaughtUpTo(ctl sim.NodeID, index uint64) {
+	k := slices.Index(v.net.ctls, ctl)
+	if k < 0 {
+		return
+	}
+	if !v.core.members.has(k) || v.net.lag[ctl] > 0 {
+		v.endWaitsFor(ctl, index)
+	}
+	v.applied[k] = index
+}
+
+// endWaitsFor restarts the clocks of the places that wait for a controller to apply their last change, if that is not
+// beyond an index. It must be called before their exemption ends, or the time for which they have waited would count.
+func (v *View) endWaitsFor(ctl sim.NodeID, upTo uint64) {
+	for i := range v.Routers {
+		r := &v.Routers[i]
+		k, isHeldBack := v.sourceHeldBack(r)
+		if !isHeldBack || r.subscription.source != ctl {
+			continue
+		}
+		for _, place := range r.places {
+			p := &v.Places[place]
+			if change := v.lastChange(p); change.at != 0 && v.applied[k] < change.index && change.index <= upTo {
+				v.Clock.Extend(scope.OfPlace(p.Place, &v.SDKs), v.Now)
+			}
+		}
+	}
 }
 
 // clockJumped notes that the clock of a node was set forward or, by a negative time, back.

@@ -39,9 +39,9 @@ type View struct {
 	net          network
 	scopes       scope.Cluster
 	core         core
-	leftCore     [maxControllers]sim.Time // when each was last in a core
-	programRuled map[sim.NodeID]sim.Time  // when the policies of each program have last changed
-	peakWrong    int64                    // the highest Wrong since it has last risen from 0
+	applied      [maxControllers]uint64      // the last log index of each
+	programRuled map[sim.NodeID]policyChange // the last of each program
+	peakWrong    int64                       // the highest Wrong since it has last risen from 0
 	params       *model.Params
 	serving      controllers // that clients ask now
 
@@ -116,6 +116,7 @@ type Place struct {
 	Newest  model.TermID // its newest terminator id
 
 	wantedSince           sim.Time // when Want last changed
+	wantedIndex           uint64   // the end of the log at that time
 	wrongFrom, wrongUntil sim.Time // see LastWrong
 }
 
@@ -295,7 +296,7 @@ func (v *View) updateWant(i int32) (changed bool) {
 		v.Needed++
 	}
 	v.countCalmPeriod(p)
-	p.Want, p.wantedSince = want, v.Now
+	p.Want, p.wantedSince, p.wantedIndex = want, v.Now, v.Log.Index()
 	v.updateWrong(i)
 	return true
 }
