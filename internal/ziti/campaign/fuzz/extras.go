@@ -15,14 +15,18 @@ import (
 )
 
 // A search of the newest release that is limited by time does more with each seed than run its scenario. It also runs
-// fresh drills, dense scenarios and long faults, which find other bugs, and most mistakes sooner. These extras never
-// change what the seed's own scenario is, nor the rates that are compared with the baseline.
+// fresh drills, bursts and dense scenarios, which find other bugs, and most mistakes sooner. These extras
+// never change what the seed's own scenario is, nor the rates that are compared with the baseline.
 
 const (
 	drillsPerSeed  = 4
-	densePerSeed   = 4
-	seedsPerLong   = 4
+	burstsPerSeed  = 4
+	densePerSeed   = 2
 	referenceEvery = 8 // of the extra scenarios
+
+	// Within a few minutes, the extras have met nearly all that they can. The remaining causes need large clusters or old
+	// clients, which only the seeds' own scenarios have. So a shard then gives extras to only some of its seeds.
+	seedsWithExtras, laterExtrasEvery = 1500, 10
 )
 
 // hasExtras reports whether the campaign runs them.
@@ -49,6 +53,10 @@ type failedDrill struct {
 // runExtras adds the extras of a seed to its result.
 func (c *Config) runExtras(r *seedResult) error {
 	rng := r.seed.Stream("extras")
+	isLate := uint64(r.seed-c.First)/uint64(max(1, c.Shards)) >= seedsWithExtras
+	if isLate && !rng.Chance(1, laterExtrasEvery) {
+		return nil
+	}
 	for range drillsPerSeed {
 		d := drill.FromSeed(drill.Fresh(&rng))
 		failure, _, err := judge.Drill(d, baseline.Newest(), c.runPlan)
@@ -60,26 +68,28 @@ func (c *Config) runExtras(r *seedResult) error {
 			r.failedDrills = append(r.failedDrills, failedDrill{d.Seed, failure.Name})
 		}
 	}
+	nextSeed := func() sim.Seed { return sim.Seed(rng.Next() >> 1) }
 	config := generate.Config{SDKs: true, OneRelease: true}
-	for range densePerSeed {
-		if err := c.runExtra(r, "dense", generate.Dense(sim.Seed(rng.Next()>>1), config)); err != nil {
+	for range burstsPerSeed { // The fix of S03 would hide the bugs that follow an operator's delete, which bursts are for.
+		if err := c.runExtra(r, "burst", baseline.Newest(), generate.Burst(nextSeed(), config)); err != nil {
 			return err
 		}
 	}
-	if !rng.Chance(1, seedsPerLong) {
-		return nil
+	for range densePerSeed {
+		if err := c.runExtra(r, "dense", pastCommonBugs(), generate.Dense(nextSeed(), config)); err != nil {
+			return err
+		}
 	}
-	return c.runExtra(r, "long", generate.Long(sim.Seed(rng.Next()>>1), config))
+	return nil
 }
 
-func (c *Config) runExtra(r *seedResult, kind string, p *plan.Plan) error {
-	a := pastCommonBugs()
+func (c *Config) runExtra(r *seedResult, kind string, a model.Algorithm, p *plan.Plan) error {
 	if reference, ok := c.algorithm("reference"); ok && p.Seed%referenceEvery == 0 && !c.skips(reference, p) {
 		a = reference
 	}
 	run, err := c.runAlgorithm(p, a, p.Seed)
 	isNew := func(v attribution.Violation) bool { return !v.IsDocumented() }
-	if err == nil && a.Release != model.Reference && slices.ContainsFunc(run.violations, isNew) {
+	if err == nil && a.Name == pastCommonBugs().Name && slices.ContainsFunc(run.violations, isNew) {
 		// The campaign is about the release, and not about proposed fixes, so the release has to show it too.
 		newest, _ := c.algorithm(baseline.Newest().Name)
 		run, err = c.runAlgorithm(p, newest, p.Seed)

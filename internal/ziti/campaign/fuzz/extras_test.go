@@ -1,6 +1,7 @@
 package fuzz
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"slices"
@@ -14,6 +15,7 @@ import (
 	"gyre/scenarios/generate"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
+	"gyre/sim"
 )
 
 func timedConfig(t *testing.T, seeds uint64) Config {
@@ -30,8 +32,8 @@ func TestExtrasLeaveTheScenariosOfTheSeedsAlone(t *testing.T) {
 	c.For = 0
 	counted := run(t, c)
 	check.Equal(t, "fresh drills", timed.Drills, seeds*drillsPerSeed)
-	if timed.Extras < seeds*densePerSeed {
-		t.Errorf("%d extra scenarios, want at least %d", timed.Extras, seeds*densePerSeed)
+	if timed.Extras < seeds*(burstsPerSeed+densePerSeed) {
+		t.Errorf("%d extra scenarios, want at least %d", timed.Extras, seeds*(burstsPerSeed+densePerSeed))
 	}
 	check.Equal(t, "extras without a limit of time", counted.Drills+counted.Extras, 0)
 	check.Equal(t, "events of the seeds' own scenarios", timed.Events, counted.Events)
@@ -58,5 +60,25 @@ func TestFreshDrillThatFailsIsSavedWithoutABaseline(t *testing.T) {
 		return strings.Contains(string(text), "recovers-in-time") && strings.Contains(string(text), "regression test")
 	}) {
 		t.Errorf("none of %v is a regression test for the slow recovery", files)
+	}
+}
+
+func TestLaterSeedsOfAShardHaveFewerExtras(t *testing.T) {
+	c := timedConfig(t, 0)
+	c.Shards = 4
+	c.runPlan = func(*plan.Plan, play.Options) (*play.Outcome, error) { return nil, errors.New("an extra has begun") }
+	const seeds = 400
+	count := func(from sim.Seed) (n int) {
+		for seed := range sim.Seed(seeds) {
+			if c.runExtras(&seedResult{seed: from + seed}) != nil {
+				n++
+			}
+		}
+		return n
+	}
+	late := c.First + 4*seedsWithExtras
+	check.Equal(t, "early seeds with extras", count(late-seeds), seeds)
+	if n, want := count(late), seeds/laterExtrasEvery; n < want/2 || n > 2*want {
+		t.Errorf("%d later seeds have extras, want about %d", n, want)
 	}
 }

@@ -36,7 +36,7 @@ type Result struct {
 
 	Excused   uint64 // seeds that have violations, all of which belong to documented bugs
 	Spins     uint64 // seeds that violate no-spin, whether or not that was known
-	Extras    uint64 // dense scenarios and long faults, besides Plays
+	Extras    uint64 // bursts and dense scenarios, besides Plays
 	Drills    uint64 // fresh ones, besides Plays
 	Porcupine uint64 // runs in which porcupine has confirmed that linearizable holds
 

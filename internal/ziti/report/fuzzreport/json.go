@@ -57,7 +57,7 @@ type Campaign struct {
 	Shared      uint64            `json:"shared,omitempty"`
 	Spins       uint64            `json:"spins,omitempty"` // seeds that violate no-spin
 	Drills      uint64            `json:"fresh_drills,omitempty"`
-	Extras      uint64            `json:"extra_scenarios,omitempty"` // dense or long
+	Extras      uint64            `json:"extra_scenarios,omitempty"` // bursts or dense
 	Coverage    []int             `json:"coverage"`
 	Curve       []int             `json:"curve"`
 	New         int               `json:"new"`

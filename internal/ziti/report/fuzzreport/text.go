@@ -219,7 +219,7 @@ func (p *Printer) Summary(r *fuzz.Result) {
 		})
 	}
 	if r.Drills > 0 {
-		p.printField("also", "%d fresh drills, and %d dense or long scenarios", r.Drills, r.Extras)
+		p.printField("also", "%d fresh drills, and %d bursts or dense scenarios", r.Drills, r.Extras)
 	}
 	p.printUnshrunk(r)
 	if p.Config.Corpus == "" {
