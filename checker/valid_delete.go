@@ -49,5 +49,5 @@ func (x *validDelete) verdict(c *Checker, _ *endState) verdict.Verdict {
 		return verdict.Verdict{Status: verdict.NotJudged, Text: "no delete after a validation was applied"}
 	}
 	return verdict.Verdict{Status: verdict.Holds, Text: fmt.Sprintf(
-		"%d deletes after a validation, all of rows that nobody hosted or wanted", x.checked)}
+		"%s after a validation, all of rows that nobody hosted or wanted", count(x.checked, "delete"))}
 }
