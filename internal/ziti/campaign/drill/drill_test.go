@@ -208,3 +208,13 @@ func TestRepeatedEditExcusesOnlyTheDeletesOfItsOwnTerminators(t *testing.T) {
 		t.Errorf("two copies of an edit of two terminators excuse %d deletes", got)
 	}
 }
+
+func TestAllowMayComeLateOnlyAmongHundredsOfServices(t *testing.T) {
+	for has, want := range map[feature]bool{services: false, hundreds: true} {
+		line := newTimeline(cluster{has: has, controllers: 1, routers: 1})
+		line.add(drawnMove{move: move{steps: "bind {new} on {home}; wait 1s; allow {new} on {home}"}})
+		if got := line.provokes.Has(model.Suspect(33)); got != want {
+			t.Errorf("with the features %b, S33 is provoked: %v", has, got)
+		}
+	}
+}

@@ -42,6 +42,9 @@ func newTimeline(c cluster) *timeline {
 }
 
 func (t *timeline) add(m drawnMove) {
+	if t.has&hundreds != 0 && strings.Contains(m.steps, "; allow ") {
+		m.provokes += " S33" // The allow may wait behind hundreds of writes, and come after the create.
+	}
 	if !t.isOpen || m.alone || m.pause > 0 || m.isFault && t.hasFault {
 		if t.isOver {
 			return

@@ -34,7 +34,8 @@ type work struct {
 	kind  model.Kind
 	node  sim.NodeID
 	terms []model.TermID // of a create or remove request
-	// followsScan is set if the node's periodic scan has just run. That repeats the removes that are under way.
+	// followsScan is set if the node's periodic scan has just run. That repeats the removes that are under way, once
+	// the batches before them have been answered.
 	followsScan bool
 }
 
@@ -110,7 +111,7 @@ func (w *watch) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 		if batch, ok := m.Body.(*model.TermList); ok {
 			done.terms = slices.Clone(batch.Terms)
 		}
-		done.followsScan = s.At.Sub(w.booted[s.Node])%sim.Minute < 2*sim.Second
+		done.followsScan = s.At.Sub(w.booted[s.Node])%sim.Minute < 5*sim.Second
 	case model.CreateReply:
 		if m.Code != model.OK && len(w.firstEntry) == 0 {
 			w.refusedAtStart++
