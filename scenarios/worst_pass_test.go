@@ -82,6 +82,10 @@ func compareHarm(t *testing.T, seed sim.Seed, algorithm string) string {
 		t.Logf("seed %d, %s: a fault has interrupted a repair that was still in time", seed, algorithm)
 		return "interrupted"
 	}
+	if isAboutToFail(t, o, algorithm) {
+		t.Logf("seed %d, %s: the fault has ended less than %v before the deadline", seed, algorithm, extraOutage)
+		return "before-deadline"
+	}
 	if !couldWriteDuringOutage(t, o) {
 		t.Logf("seed %d, %s: its repair needs a write, which nobody could make, and the reference needs none", seed, algorithm)
 		return "no-writes"
@@ -94,6 +98,19 @@ func compareHarm(t *testing.T, seed sim.Seed, algorithm string) string {
 	t.Errorf("seed %d: %s passes with the harm %+v, and the reference has %+v:\n%s", seed, algorithm, o.Report.Harm,
 		reference.Report.Harm, p)
 	return "too-harmful"
+}
+
+// isAboutToFail reports whether nothing has stopped the clock during the longest outage of o, and the run fails if that
+// outage lasts a little longer. A router may take up to ten minutes to redial, which is more than extraOutage.
+func isAboutToFail(t *testing.T, o *play.Outcome, algorithm string) bool {
+	harm := o.Report.Harm
+	if len(harm.Exemptions) > 0 || harm.Recreations > 0 || harm.Outage > 2*extraOutage {
+		return false
+	}
+	longer := withStepsMoved(o.Plan, harm.OutageFrom.Add(harm.Outage-1), func(at sim.Time) sim.Time {
+		return at.Add(extraOutage)
+	})
+	return runQuickly(t, longer, algorithm).Breaks("reachable")
 }
 
 // couldWriteDuringOutage reports false if the longest outage of o has ended with the replacement of a terminator, and an
