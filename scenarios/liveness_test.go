@@ -235,7 +235,7 @@ settle 30m`), "ziti-2.1.0")
 func TestServiceIsReachedInTimeBesideAStaleController(t *testing.T) {
 	for name, algorithm := range map[string]string{
 		"restarted-laggard": "ziti-2.1.0", "long-queue": "ziti-2.1.0", "moment-in-the-core": "reference",
-		"stale-refusal": "reference", "lagging-refusal": "reference",
+		"stale-refusal": "reference", "lagging-refusal": "reference", "overtaken-subscription": "ziti-2.1.0-S54",
 	} {
 		text, err := os.ReadFile("testdata/stale/" + name + ".txt")
 		if err != nil {

@@ -31,7 +31,7 @@ func (v *View) Arrived(node sim.NodeID, in *sim.Input[model.Msg]) {
 		if in.Msg.Kind == model.PeerHello {
 			v.peerGreeted(node, in.From, in.Msg.Aux)
 		} else if in.Msg.Kind == model.Subscribe || in.Msg.Kind == model.ListServices {
-			v.askedForPolicies(node, in.From)
+			v.askedForPolicies(node, in.From, &in.Msg)
 		}
 	default:
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"gyre/checker/internal/scope"
+	"gyre/model"
 	"gyre/sim"
 )
 
@@ -13,6 +14,7 @@ import (
 // A subscription is a router's last request for its policies.
 type subscription struct {
 	source sim.NodeID
+	id     uint64 // of the request, or 0 for a poll
 	at     sim.Time
 	// The sums of the jumps since then: forward of the source's clock, and back of the router's.
 	endsEarlier, renewedLater sim.Duration
@@ -98,12 +100,18 @@ func (v *View) clockJumped(node sim.NodeID, by sim.Duration) {
 }
 
 // askedForPolicies handles a subscription or a poll that has arrived at a controller.
-func (v *View) askedForPolicies(ctl, router sim.NodeID) {
+func (v *View) askedForPolicies(ctl, router sim.NodeID, m *model.Msg) {
 	i := v.Router(router)
 	if i < 0 {
 		return
 	}
 	r := &v.Routers[i]
+	var id uint64
+	if m.Kind == model.Subscribe {
+		if id = m.Req; id < r.subscription.id {
+			return // A fault has held it up, and the router has subscribed elsewhere since.
+		}
+	}
 	if old := r.subscription; old.source != ctl || old.endsEarlier+old.renewedLater > 0 {
 		for _, place := range r.places {
 			if p := &v.Places[place]; v.HasStalePolicies(p) {
@@ -111,5 +119,5 @@ func (v *View) askedForPolicies(ctl, router sim.NodeID) {
 			}
 		}
 	}
-	r.subscription = subscription{source: ctl, at: v.Now}
+	r.subscription = subscription{source: ctl, id: id, at: v.Now}
 }
