@@ -15,7 +15,6 @@ import (
 
 	"gyre/internal/gosim/sandbox"
 	"gyre/internal/testkit/longtest"
-	"gyre/internal/testkit/patchedstd"
 )
 
 // overlayDir returns a new directory for Write, and undoes Write's changes to the environment after the test.
@@ -76,7 +75,7 @@ func buildToy(t *testing.T) string {
 	if err := sandbox.Command("go", "version").Run(); err != nil {
 		t.Skip(sandbox.Refused(err))
 	}
-	patchedstd.Need(t)
+	longtest.BeforeMerge(t, "it compiles the patched runtime")
 	list, err := Write(overlayDir(t))
 	if err != nil {
 		t.Fatal(err)

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"gyre/internal/testkit/patchedstd"
+	"gyre/internal/testkit/longtest"
 )
 
 func TestUsersCompilerFlagsSelectBasicOverlay(t *testing.T) {
@@ -53,7 +53,7 @@ func TestProgramsAndTestsShareCompiledDependencies(t *testing.T) {
 	if testing.Short() {
 		t.Skip("it compiles the runtime")
 	}
-	patchedstd.Need(t)
+	longtest.BeforeMerge(t, "it compiles the patched runtime")
 	list, err := Write(overlayDir(t))
 	if err != nil {
 		t.Fatal(err)
