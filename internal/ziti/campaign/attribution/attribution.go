@@ -167,7 +167,7 @@ func (e *experiment) fixesThatRemove(property string) model.Switches {
 	// One run with many fixes at once shows which candidates the scenario reaches. Try each of those alone.
 	var reached model.Switches
 	if all := e.allFixes(); e.holds(property, all) {
-		reached = e.acted(all).Intersect(candidates)
+		reached = withPreempted(e.acted(all)).Intersect(candidates)
 	}
 	if fix, ok := e.singleFix(property, reached); ok {
 		return fix

@@ -84,6 +84,15 @@ func fixesFor(properties ...string) (fixes model.Switches) {
 	return fixes
 }
 
+// withPreempted adds, to the fixes that have acted in a run, the narrower ones that they have kept from acting. With
+// the fix of S54, a stale controller does not send the refusals after which those of S19 and S33 would retry.
+func withPreempted(acted model.Switches) model.Switches {
+	if acted.Has(model.Suspect(54)) {
+		return acted.With(model.Suspect(19)).With(model.Suspect(33))
+	}
+	return acted
+}
+
 func everyFix() (fixes model.Switches) {
 	for _, s := range suspects {
 		fixes = fixes.With(s.id)
