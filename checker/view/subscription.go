@@ -108,7 +108,8 @@ func (v *View) askedForPolicies(ctl, router sim.NodeID, m *model.Msg) {
 	r := &v.Routers[i]
 	var id uint64
 	if m.Kind == model.Subscribe {
-		if id = m.Req; id < r.subscription.id {
+		id = m.Req
+		if id < r.subscription.id {
 			return // A fault has held it up, and the router has subscribed elsewhere since.
 		}
 	}
