@@ -118,7 +118,10 @@ func isAboutToFail(t *testing.T, o *play.Outcome, algorithm string) bool {
 func couldWriteDuringOutage(t *testing.T, o *play.Outcome) bool {
 	harm := o.Report.Harm
 	probe := &writeProbe{from: harm.OutageFrom.Add(sim.Second), until: harm.OutageFrom.Add(harm.Outage - extraOutage)}
-	if harm.Recreations == 0 || probe.until <= probe.from {
+	if shared := runReference(t, o.Plan).Report.Harm; shared.OutageFrom == harm.OutageFrom {
+		probe.from = probe.from.Add(shared.Outage) // Until then, not even the reference could serve.
+	}
+	if harm.Recreations == 0 || probe.until.Sub(probe.from) < 5*sim.Second {
 		return true
 	}
 	p := o.Plan.Clone()
