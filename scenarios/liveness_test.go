@@ -246,3 +246,22 @@ func TestServiceIsReachedInTimeBesideAStaleController(t *testing.T) {
 		}
 	}
 }
+
+// With B43, a router never gets a channel again if its first becomes half-open.
+func TestTwinExcusesARouterOnlyWhileItIsConnected(t *testing.T) {
+	const twins = "cluster controllers=1 routers=2\nservice web on rtr1\ntwin rtr2 of rtr1\nseed 1\n"
+	for _, gone := range []string{"crash rtr2", "pause rtr2", "cut rtr2<->ctl1"} {
+		p := plantest.Parse(t, twins+"0s "+gone+"\n30s half-open rtr1->ctl1\n1h settle 1s")
+		for algorithm, fails := range map[string]bool{"ziti-2.1.0+B43": true, "ziti-2.1.0": false} {
+			if o := runQuickly(t, p, algorithm); o.Breaks("converges") != fails {
+				t.Errorf("%s, %s: %s", gone, algorithm, o.Why("converges"))
+			}
+		}
+	}
+	// With the fix of S24, one of them is refused until the other ends.
+	for _, router := range []string{"rtr1", "rtr2"} {
+		if o := runQuickly(t, plantest.Parse(t, twins+"1h crash "+router+"\n2h settle 1s"), "ziti-2.1.0-S24"); o.Breaks("converges") {
+			t.Errorf("after a crash of %s: %s", router, o.Why("converges"))
+		}
+	}
+}

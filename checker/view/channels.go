@@ -68,3 +68,22 @@ func (v *View) CouldConnectSince(router, ctl sim.NodeID) sim.Time {
 	}
 	return since
 }
+
+// IsDisplacedByTwin reports whether a router has no control channel while another one with its identity has.
+func (v *View) IsDisplacedByTwin(router sim.NodeID) bool {
+	i := v.Router(router)
+	return v.net.hasTwins && i >= 0 && !v.Routers[i].Connected() &&
+		slices.ContainsFunc(v.Routers, func(r Router) bool { return r.identity == v.Routers[i].identity && r.Connected() })
+}
+
+// releaseIdentity restarts the clocks of the routers that r has displaced until now.
+func (v *View) releaseIdentity(r *Router) {
+	if !v.net.hasTwins {
+		return
+	}
+	for i := range v.Routers {
+		if twin := &v.Routers[i]; twin != r && twin.identity == r.identity && !twin.Connected() {
+			v.Clock.Extend(scope.Scope{Router: twin.Node}, v.Now)
+		}
+	}
+}

@@ -363,6 +363,7 @@ func (v *View) updateConnected(r *Router, wasConnected bool) {
 		v.addWrong(r.Wrong)
 	case wasConnected && !isConnected:
 		r.Lost = v.Now
+		v.releaseIdentity(r)
 		v.Connected--
 		v.Wrong -= r.Wrong
 	default:

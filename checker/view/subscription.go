@@ -3,6 +3,7 @@ package view
 import (
 	"slices"
 
+	"gyre/checker/internal/clock"
 	"gyre/checker/internal/scope"
 	"gyre/model"
 	"gyre/sim"
@@ -34,7 +35,7 @@ func (v *View) HasStalePolicies(p *Place) bool {
 	if change.at == 0 {
 		return false
 	}
-	if k, isHeldBack := v.sourceHeldBack(&v.Routers[p.Owner]); isHeldBack && v.applied[k] < change.index {
+	if v.isHeldBack(&v.Routers[p.Owner], change) {
 		return true
 	}
 	sentBy, leaseEnd := change.at.Add(v.EventCost()), sub.at.Add(v.params.LeaseTime)
@@ -49,13 +50,22 @@ func (v *View) lastChange(p *Place) policyChange {
 	return policyChange{p.wantedSince, p.wantedIndex}
 }
 
-// sourceHeldBack returns the position of the controller to which a router subscribes. It reports whether a fault keeps
-// that from applying the log in time, while the router can reach it and so has no reason to leave it.
-func (v *View) sourceHeldBack(r *Router) (k int, isHeldBack bool) {
+// isHeldBack reports whether a fault explains why the controller to which a router subscribes has not applied a change,
+// while the router can reach it and so has no reason to leave it.
+func (v *View) isHeldBack(r *Router, change policyChange) bool {
 	source := r.subscription.source
-	k = slices.Index(v.net.ctls, source)
-	return k, k >= 0 && v.serving.has(k) && (!v.core.members.has(k) || v.net.lag[source] > 0) &&
-		v.net.canConnect(r.Node, source)
+	k := slices.Index(v.net.ctls, source)
+	if k < 0 || v.applied[k] >= change.index || !v.serving.has(k) || !v.net.canConnect(r.Node, source) {
+		return false
+	}
+	if !v.core.members.has(k) {
+		return true
+	}
+	// A lag explains its length for each entry of the backlog. Beyond that, the controller has the usual limit.
+	backlog := sim.Duration(change.index - v.lastCurrent[k])
+	limit := backlog*(v.delayAt(source)+v.params.ApplyCost) + clock.OutageLimit
+	since := max(change.at, v.Clock.LastRestart(scope.All()), v.net.touched[[2]sim.NodeID{0, source}])
+	return v.net.lag[source] > 0 && v.Now.Sub(since) <= limit
 }
 
 // CaughtUpTo notes that a controller has applied the log up to an index, or restored it from a snapshot.
@@ -68,6 +78,9 @@ func (v *View) CaughtUpTo(ctl sim.NodeID, index uint64) {
 		v.endWaitsFor(ctl, index)
 	}
 	v.applied[k] = index
+	if index >= v.Log.Index() || index < v.lastCurrent[k] {
+		v.lastCurrent[k] = index
+	}
 }
 
 // endWaitsFor restarts the clocks of the places that wait for a controller to apply their last change, if that is not
@@ -75,13 +88,12 @@ func (v *View) CaughtUpTo(ctl sim.NodeID, index uint64) {
 func (v *View) endWaitsFor(ctl sim.NodeID, upTo uint64) {
 	for i := range v.Routers {
 		r := &v.Routers[i]
-		k, isHeldBack := v.sourceHeldBack(r)
-		if !isHeldBack || r.subscription.source != ctl {
+		if r.subscription.source != ctl {
 			continue
 		}
 		for _, place := range r.places {
 			p := &v.Places[place]
-			if change := v.lastChange(p); change.at != 0 && v.applied[k] < change.index && change.index <= upTo {
+			if change := v.lastChange(p); change.at != 0 && change.index <= upTo && v.isHeldBack(r, change) {
 				v.Clock.Extend(scope.OfPlace(p.Place, &v.SDKs), v.Now)
 			}
 		}

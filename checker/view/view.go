@@ -40,6 +40,7 @@ type View struct {
 	scopes       scope.Cluster
 	core         core
 	applied      [maxControllers]uint64      // the last log index of each
+	lastCurrent  [maxControllers]uint64      // that index when each last had no backlog, or began to apply the log again
 	programRuled map[sim.NodeID]policyChange // the last of each program
 	peakWrong    int64                       // the highest Wrong since it has last risen from 0
 	params       *model.Params
@@ -71,6 +72,7 @@ type Router struct {
 	routableSince  [maxControllers]sim.Time // by controller: when routableFrom has last changed
 	connectedSince sim.Time
 	subscription   subscription
+	identity       sim.NodeID   // Node, unless it is the twin of another router
 	Lost           sim.Time     // when it has last ceased to be Connected
 	delay          sim.Duration // the most that faults add to a hop between it and the core
 }
@@ -163,7 +165,7 @@ func New(cfg *model.Config) *View {
 		for int(node) >= len(v.byNode) {
 			v.byNode = append(v.byNode, 0)
 		}
-		v.Routers = append(v.Routers, Router{Node: node})
+		v.Routers = append(v.Routers, Router{Node: node, identity: cfg.Identity(node)})
 		v.byNode[node] = int32(len(v.Routers)) // the index in Routers plus one, so that 0 means no router
 		v.updateCutOff(&v.Routers[len(v.Routers)-1])
 	}

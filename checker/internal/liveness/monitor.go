@@ -71,7 +71,6 @@ type Monitor struct {
 	run         Run
 	table       []Obligation
 	exemptions  []Exemption
-	twins       []model.Twin
 	controllers []sim.NodeID
 
 	falseSince [][conditions]sim.Time // by place
@@ -98,7 +97,7 @@ type account struct {
 // New returns the monitor of a run, in which no limit is below shortest. The caller passes on View.Changed.
 func New(cfg *model.Config, v *view.View, run Run, shortest sim.Duration) *Monitor {
 	return &Monitor{
-		view: v, run: run, table: Obligations(), exemptions: Exemptions(), twins: cfg.Twins,
+		view: v, run: run, table: Obligations(), exemptions: Exemptions(),
 		controllers: slices.Concat(cfg.Controllers, cfg.Spares), shortest: shortest, next: sim.Time(shortest),
 		breaches: map[string]Breach{},
 	}

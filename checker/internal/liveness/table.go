@@ -11,10 +11,7 @@
 package liveness
 
 import (
-	"slices"
-
 	"gyre/checker/internal/clock"
-	"gyre/model"
 )
 
 // An Obligation is a row of the table.
@@ -75,7 +72,8 @@ func Exemptions() []Exemption {
 	return []Exemption{
 		{"router-cut-off", "the router is down or paused, can reach no controller of the core, or is connected to " +
 			"one outside the cluster", false, stopped(clock.RouterCutOff)},
-		{"twin", "controllers refuse the router, because another has its identity", false, (*Monitor).isRefusedTwin},
+		{"twin", "controllers refuse the router, because another with its identity is connected", false,
+			func(m *Monitor, l *Lapse) bool { return m.view.IsDisplacedByTwin(l.Scope.Router) }},
 		{"program-cut-off", "the program is paused, or cannot reach its router or a controller that knows its session",
 			false, (*Monitor).isProgramCutOff},
 		{"no-majority", "no majority of the voters runs, keeps up and is connected", true, stopped(clock.NoMajority)},
@@ -92,11 +90,6 @@ func Exemptions() []Exemption {
 		{"membership-change", "no leader reaches a majority, and the controllers may disagree about who votes", true,
 			stopped(clock.MembershipChange)},
 	}
-}
-
-func (m *Monitor) isRefusedTwin(l *Lapse) bool {
-	isTwin := func(t model.Twin) bool { return t.Node == l.Scope.Router || t.Of == l.Scope.Router }
-	return slices.ContainsFunc(m.twins, isTwin) && !m.view.Routers[m.view.Router(l.Scope.Router)].Connected()
 }
 
 // isProgramCutOff excuses only a terminator that the program has yet to ask for. The router owes all other work.
