@@ -114,6 +114,8 @@ type Finding struct {
 	Notes    []string `json:"notes,omitempty"`    // what the base has shown, or why an acceptance does not apply
 
 	Blame *Blame `json:"blame,omitempty"` // which hunks of a change cause it; nil if no experiment was due
+
+	lacksAcceptance bool // Reason names a documented bug or a corpus, and is not that of an acceptance
 }
 
 // IsWarning reports whether the finding would fail the run, were it not for TimingWarn or Occurrence.OnlyWarns.

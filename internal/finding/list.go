@@ -72,7 +72,11 @@ func (f *Finding) Remarks() (remarks []string) {
 	}
 	switch f.State {
 	case Known:
-		remarks = append(remarks, "accepted: "+f.Reason)
+		label := "accepted: "
+		if f.lacksAcceptance {
+			label = "reason: "
+		}
+		remarks = append(remarks, label+f.Reason)
 	case Fixed:
 		remarks = append(remarks, "its reproducer passes, and so does a search around it")
 		if f.Reason != "" {

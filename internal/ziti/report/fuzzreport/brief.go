@@ -72,6 +72,9 @@ func (p *Printer) printKnown(r *fuzz.Result) {
 // printTotals says how much the campaign has done.
 func (p *Printer) printTotals(r *fuzz.Result) {
 	text := fmt.Sprintf("%s, with %s in %s", seeds(r), cli.Plural(int(r.Plays), "run"), cli.Wall(r.Wall))
+	if r.Resumed > 0 { // The time of the earlier runs is not known.
+		text = fmt.Sprintf("%s, with %s in all", seeds(r), cli.Plural(int(r.Plays), "run"))
+	}
 	if r.Unknown > 0 {
 		text += fmt.Sprintf(", of which %d left a property unknown", r.Unknown)
 	}

@@ -179,6 +179,7 @@ func TestSummarySaysWhatIsLeftToDo(t *testing.T) {
 		{func(s state) { s.r.Verdict.Interrupted = true }, "interrupted: resume with gyre fuzz --resume --corpus dir", nothingSaved},
 		{func(s state) { s.r.Verdict.Interrupted, s.p.Config.Corpus = true, "" }, nothingSaved, "--resume"},
 		{func(s state) { s.r.Seeds, s.r.Resumed = 5, 1 }, "seeds 5, 1 of them done before", "interrupted"},
+		{func(s state) { s.p.Verbose, s.r.Resumed, s.r.Plays = false, 1, 9 }, "with 9 runs in all", "runs in 0"},
 		{func(s state) { s.r.Shared, s.p.Config.Holds.Name = 2, "old" }, "shared 2 violations", "nothing is violated"},
 		{func(s state) { s.r.Findings, s.r.Verdict.Findings = nil, nil }, "nothing is violated", "evidence"},
 		{func(s state) { s.r.Findings, s.r.Verdict = nil, campaign.Verdict{Problems: noSeed} }, "because no seed", "nothing is violated"},

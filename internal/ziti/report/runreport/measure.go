@@ -77,6 +77,7 @@ func (r *Report) printMeasures() {
 		if m == nil {
 			return
 		}
+		rows[0][0] = "seed " + o.Seed.String() // All runs of a report have the same.
 		rows = append(rows, []string{
 			Name(o.Algorithm), fmt.Sprint(m.Creates), fmt.Sprint(m.Removes), fmt.Sprint(m.Busy), fmt.Sprint(m.Refused),
 			fmt.Sprintf("%d/s", m.Peak), fmt.Sprint(m.Checked), fmt.Sprint(m.Log), fmt.Sprint(m.Idle),
