@@ -89,7 +89,7 @@ func isSynopsis(line string) bool {
 
 // designNotes are the pages beside the code that have commands.
 var designNotes = []string{
-	"internal/gosim/dpor/README.md", "internal/gosim/overlay/README.md", "internal/gosim/program/disk/README.md",
+	"internal/gosim/dpor/README.md", "internal/gosim/program/disk/README.md",
 	"internal/gosim/program/flow/README.md", "internal/ziti/README.md", "internal/ziti/campaign/baseline/README.md",
 	"internal/ziti/study/doubt/README.md", "model/gossip/README.md",
 }

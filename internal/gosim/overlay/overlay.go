@@ -5,7 +5,7 @@
 //
 // The patch consists of the insertions in edits.go and points.go, and the new files under _std. The rest is the
 // driver's side of the patched runtime: the shared memory that configures a run and records its schedule, and the
-// Wire to a simulator. See README.md.
+// Wire to a simulator. See docs/design/runtime.md.
 package overlay
 
 import (
