@@ -218,3 +218,30 @@ func TestAllowMayComeLateOnlyAmongHundredsOfServices(t *testing.T) {
 		}
 	}
 }
+
+func TestBusyAnswerAfterALagExplainsOneRepetition(t *testing.T) {
+	for _, c := range []struct {
+		answers         []model.Code
+		hadLag, repeats bool
+	}{
+		{[]model.Code{model.Busy, model.Busy, model.OK}, true, false},
+		{[]model.Code{model.Busy, model.OK}, false, true},
+		{[]model.Code{model.Busy, model.OK, model.OK}, true, true},
+		{[]model.Code{model.Failed, model.OK}, true, true},
+	} {
+		var w watch
+		w.Restart()
+		if c.hadLag {
+			w.Input(sim.Stamp{}, &sim.Input[model.Msg]{Kind: sim.Command, Msg: model.Msg{Kind: model.OpLag, Aux: 1}})
+		}
+		for i, code := range c.answers {
+			s, m := sim.Stamp{At: sim.Time(i + 1), Node: 2}, model.Msg{Kind: model.CreateRequest, Term: 7, Req: uint64(i)}
+			w.Effect(s, &sim.Effect[model.Msg]{Kind: sim.Send, Msg: m})
+			m.Kind, m.Code = model.CreateReply, code
+			w.Input(s, &sim.Input[model.Msg]{Kind: sim.Deliver, Msg: m})
+		}
+		if got := w.lastRepeat(0) != 0; got != c.repeats {
+			t.Errorf("%+v: the request counts as repeated: %t", c, got)
+		}
+	}
+}

@@ -17,6 +17,7 @@ type watch struct {
 	overtaken  bool // the log has the delete of a terminator just before its first create
 
 	refusedAtStart int // creates, before the cluster has stored any
+	hadLag         bool
 
 	// The operator repeats an edit whose answer is late, and each copy in the log replaces terminators again.
 	edits    map[edit]int
@@ -37,6 +38,8 @@ type work struct {
 	// followsScan is set if the node's periodic scan has just run. That repeats the removes that are under way, once
 	// the batches before them have been answered.
 	followsScan bool
+	request     uint64 // its ID
+	mayRepeat   bool   // see noteBusy
 }
 
 type loggedEntry struct {
@@ -80,14 +83,31 @@ func (w *watch) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 	if in.Kind == sim.Boot {
 		w.booted[s.Node] = s.At
 	}
+	isReply := in.Msg.Kind == model.CreateReply || in.Msg.Kind == model.RemoveReply
+	if in.Kind == sim.Deliver && isReply && in.Msg.Code == model.Busy && w.hadLag {
+		w.noteBusy(s.Node, in.Msg.Req)
+	}
 	if in.Kind != sim.Command {
 		return
 	}
 	switch in.Msg.Kind {
+	case model.OpLag:
+		w.hadLag = w.hadLag || in.Msg.Aux > 0
 	case model.OpCall:
 		w.calls = append(w.calls, call{op: in.Op, at: s.At})
 	case model.OpDisconnect, model.OpConnect:
 		w.forgotten[channel{s.Node, in.Msg.Peer}] = in.Msg.Kind == model.OpDisconnect
+	}
+}
+
+// noteBusy allows one repetition of a request that a controller has answered with busy after a lag. The timeouts of a
+// lag narrow its rate limiter, which widens again only with further writes.
+func (w *watch) noteBusy(router sim.NodeID, request uint64) {
+	for i, x := range slices.Backward(w.work) {
+		if x.node == router && x.request == request && x.terms != nil {
+			w.work[i].mayRepeat = true
+			return
+		}
 	}
 }
 
@@ -101,7 +121,7 @@ func (w *watch) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	if e.Kind != sim.Send && e.Kind != sim.Note {
 		return
 	}
-	done := work{at: s.At, kind: m.Kind, node: s.Node}
+	done := work{at: s.At, kind: m.Kind, node: s.Node, request: m.Req}
 	switch m.Kind {
 	case model.NoteChannel:
 		w.connected[channel{s.Node, m.Peer}] = m.Flags&model.On != 0
@@ -196,6 +216,9 @@ func (w *watch) lastRepeat(from sim.Time) (at sim.Time) {
 				at = x.at
 			}
 			asked[id] = x.kind
+			if x.mayRepeat {
+				delete(asked, id)
+			}
 		}
 	}
 	return at
