@@ -8,22 +8,27 @@ import (
 )
 
 // Record implements intest.Recorder.
-func (s *planSubject[M]) Record(failure *planFailure) *handover.Run {
+func (s *planSubject) Record(failure *planFailure) *handover.Run {
 	f := failure.Case.finding
 	run := &handover.Run{
 		Seed: f.Seed.String(), Plan: f.Plan.String(), Property: f.Property, Rung: f.Rung, Text: f.Text, At: f.At,
 		Explanation: f.explanation,
 	}
 	if f.Property != Stuck { // That run would hang again.
-		options := s.runUntil(f.Plan, failure.Case.violation)
-		options.watch = func(b *Bed[M]) func() {
-			run.Hosts = b.hostNames()
-			b.Observe(handover.Observe(run, b, trace.Words[M]{}))
-			return func() {}
-		}
-		s.runOnce(f.Plan, options)
+		s.record(run, f.Plan, failure.Case.violation)
 	}
 	return run
+}
+
+// record runs p up to its violation v, and adds the hosts and events to run.
+func (s *subject[M]) record(run *handover.Run, p *Plan, v *violation) {
+	options := s.runUntil(p, v)
+	options.watch = func(b *Bed[M]) func() {
+		run.Hosts = b.hostNames()
+		b.Observe(handover.Observe(run, b, trace.Words[M]{}))
+		return func() {}
+	}
+	s.runOnce(p, options)
 }
 
 // Record implements intest.Recorder.

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"testing"
 
-	"gyre/internal/campaign"
 	"gyre/internal/campaign/intest"
 	"gyre/internal/finding"
 	"gyre/sim"
@@ -43,9 +42,7 @@ func Test[M sim.Canonical](t testing.TB, c Config, build func(*Bed[M])) {
 		t.Error(f)
 		return
 	}
-	driver := &campaign.Campaign[*planCase]{}
-	plans := &planSubject[M]{subject: s, options: options, campaign: driver, report: newReport()}
-	intest.Configure(driver, options, plans).Test(t)
+	runCampaign(t, s, options)
 }
 
 // Run is like Test, but returns a report instead of failing a test. It ignores the flags, and neither reads nor writes
@@ -103,6 +100,8 @@ func newSubject[M sim.Canonical](c *Config, build func(*Bed[M])) *subject[M] {
 	*c = c.withDefaults()
 	return s
 }
+
+func (s *subject[M]) eventsSoFar() uint64 { return s.work }
 
 // buildWorld builds the world of a seed without running it, to learn its hosts and operations. If building panics, it
 // returns the panic as a violation.

@@ -6,10 +6,12 @@ import (
 	"iter"
 	"path/filepath"
 	"slices"
+	"testing"
 
 	"gyre/internal/campaign"
 	"gyre/internal/campaign/intest"
 	"gyre/internal/cli"
+	"gyre/internal/explain/handover"
 	"gyre/internal/finding"
 	"gyre/internal/surroundings"
 	"gyre/sim"
@@ -18,9 +20,34 @@ import (
 // variantsPerFinding is the number of plans around a saved one that must pass before its finding counts as fixed.
 const variantsPerFinding = 100
 
+// A planRunner is a subject without the type of its messages. Go compiles generic code again in each package that uses
+// it, so this interface keeps the campaign out of the build of every user's test.
+type planRunner interface {
+	search(report *Report) iter.Seq[trial]
+	check(p *Plan, options checkOptions) *outcome
+	eventsSoFar() uint64
+
+	adoptRules(cause finding.Cause, body string) (byCount bool)
+	misfit(seed sim.Seed, text string) error
+	vary(p *Plan, rng *sim.Stream) *Plan
+
+	dropNeedlessClasses(p *Plan, v *violation) *Plan
+	shrinkWithinCause(p, essential *Plan, v *violation) (small *Plan, runs int)
+	describe(p *Plan, v *violation) *Finding
+	record(run *handover.Run, p *Plan, v *violation)
+}
+
+// runCampaign replays the saved plans of a test, searches its seeds, and reports to t.
+func runCampaign(t testing.TB, r planRunner, options *intest.Options) {
+	t.Helper()
+	driver := &campaign.Campaign[*planCase]{}
+	plans := &planSubject{planRunner: r, options: options, campaign: driver, report: newReport()}
+	intest.Configure(driver, options, plans).Test(t)
+}
+
 // A planSubject is the subject of the campaign that Test runs. It implements intest.Subject.
-type planSubject[M sim.Canonical] struct {
-	*subject[M]
+type planSubject struct {
+	planRunner
 	options  *intest.Options
 	campaign *campaign.Campaign[*planCase]
 
@@ -58,7 +85,7 @@ type (
 
 // Decode rejects a file that is no plan, or has lost a part of it. One that names a host or an operation which is gone
 // is intact, and will be stale.
-func (s *planSubject[M]) Decode(file *finding.Saved) (*planCase, error) {
+func (s *planSubject) Decode(file *finding.Saved) (*planCase, error) {
 	p, err := ParsePlan(file.Body)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", file.Path, err)
@@ -74,14 +101,20 @@ func (s *planSubject[M]) Decode(file *finding.Saved) (*planCase, error) {
 		s.legacy = append(s.legacy, file.Cause)
 	}
 	c := &planCase{plan: p, cause: file.Cause, byCount: s.adoptRules(file.Cause, file.Body)}
-	// If the world cannot be built, the replay fails in the same way.
-	if b, v := s.buildWorld(p.Seed); v == nil {
-		_, c.misfit = readPlan(file.Body, b)
-	}
+	c.misfit = s.misfit(p.Seed, file.Body)
 	return c, nil
 }
 
-func (s *planSubject[M]) Replay(_ context.Context, saved *planCase) planResult {
+// misfit returns why the world of a seed cannot run the plan with the given text. It returns nil if that world cannot
+// be built, since the replay then fails in the same way.
+func (s *subject[M]) misfit(seed sim.Seed, text string) (err error) {
+	if b, v := s.buildWorld(seed); v == nil {
+		_, err = readPlan(text, b)
+	}
+	return err
+}
+
+func (s *planSubject) Replay(_ context.Context, saved *planCase) planResult {
 	if saved.misfit != nil {
 		return planResult{Doubt: saved.misfit.Error()}
 	}
@@ -91,7 +124,7 @@ func (s *planSubject[M]) Replay(_ context.Context, saved *planCase) planResult {
 	return r
 }
 
-func (s *planSubject[M]) Around(_ context.Context, saved *planCase) campaign.Round[*planCase] {
+func (s *planSubject) Around(_ context.Context, saved *planCase) campaign.Round[*planCase] {
 	if saved.misfit != nil {
 		return campaign.Round[*planCase]{}
 	}
@@ -128,7 +161,7 @@ func (s *subject[M]) vary(p *Plan, rng *sim.Stream) *Plan {
 	return variant
 }
 
-func (s *planSubject[M]) Rounds(context.Context) iter.Seq[campaign.Round[*planCase]] {
+func (s *planSubject) Rounds(context.Context) iter.Seq[campaign.Round[*planCase]] {
 	return intest.OneByOne(func(yield func(func() planResult) bool) {
 		for run := range s.search(s.report) {
 			if !yield(func() planResult { return s.resultOfSeed(run()) }) {
@@ -139,7 +172,7 @@ func (s *planSubject[M]) Rounds(context.Context) iter.Seq[campaign.Round[*planCa
 }
 
 // resultOfSeed is like result, for a plan that its seed reproduces.
-func (s *planSubject[M]) resultOfSeed(p *Plan, o *outcome) planResult {
+func (s *planSubject) resultOfSeed(p *Plan, o *outcome) planResult {
 	if o.last().is(Limit) {
 		s.limited++
 	}
@@ -163,8 +196,8 @@ const thoroughEvents = 1_000_000
 
 // skipRepeatedSymptoms removes from o what only repeats the symptom of a finding that fails the test. In a large world,
 // one bug shows with many combinations of faults, and each would take hundreds of runs to shrink.
-func (s *planSubject[M]) skipRepeatedSymptoms(o *outcome) {
-	if s.work < thoroughEvents || o.last().is(Stuck) {
+func (s *planSubject) skipRepeatedSymptoms(o *outcome) {
+	if s.eventsSoFar() < thoroughEvents || o.last().is(Stuck) {
 		return
 	}
 	others := filter(o.violations, func(v *violation) bool { return !slices.ContainsFunc(s.failing, v.sameSymptom) })
@@ -173,7 +206,7 @@ func (s *planSubject[M]) skipRepeatedSymptoms(o *outcome) {
 }
 
 // noteIfFailing records f if nothing can excuse it. A command of gyre may do that later.
-func (s *planSubject[M]) noteIfFailing(f *planFailure) {
+func (s *planSubject) noteIfFailing(f *planFailure) {
 	mayBeTiming := f.Rank == finding.Timing || f.Cause.Unshrunk
 	mayBeExcused := s.options.Accept != "" || s.options.Request != nil ||
 		mayBeTiming && s.options.Timing != "" && s.options.Timing != finding.TimingFail
@@ -187,7 +220,7 @@ func (s *planSubject[M]) noteIfFailing(f *planFailure) {
 // result converts the outcome of plan p. saved is the case whose replay that was, or nil. It identifies each violation
 // by the classes of faults that it needs, which takes a few more runs. Shrinking may do without still more of them, so
 // the cause is final only if a file has it already.
-func (s *planSubject[M]) result(p *Plan, o *outcome, saved *planCase) (r planResult) {
+func (s *planSubject) result(p *Plan, o *outcome, saved *planCase) (r planResult) {
 	s.overflowed = s.overflowed || o.overflowed
 	for i, v := range o.violations {
 		c := &planCase{plan: p, violation: v, essential: s.dropNeedlessClasses(p, v)}
@@ -218,7 +251,7 @@ func (s *planSubject[M]) result(p *Plan, o *outcome, saved *planCase) (r planRes
 
 // legacyOccurrence returns the failure c with the needs that an earlier release would have found, if it has saved that
 // cause. It had no classes, and so did without a fault that only changes the class.
-func (s *planSubject[M]) legacyOccurrence(c *planCase) (o finding.Occurrence, ok bool) {
+func (s *planSubject) legacyOccurrence(c *planCase) (o finding.Occurrence, ok bool) {
 	v := *c.violation
 	if !slices.ContainsFunc(s.legacy, func(saved finding.Cause) bool { return saved.SameSymptom(v.cause()) }) {
 		return o, false
@@ -229,21 +262,21 @@ func (s *planSubject[M]) legacyOccurrence(c *planCase) (o finding.Occurrence, ok
 }
 
 // HasCause applies the rule of skipRepeatedSymptoms to the failures that have waited for the end of the search.
-func (s *planSubject[M]) HasCause(_ context.Context, f *planFailure, cause finding.Cause) bool {
+func (s *planSubject) HasCause(_ context.Context, f *planFailure, cause finding.Cause) bool {
 	if cause.Covers(occurrence(f.Case.essential, f.Case.violation).Cause) {
 		return true
 	}
 	o := f.Occurrence
 	o.Cause = cause
 	isRepeated := f.Command != "" && slices.ContainsFunc(s.failing, f.Case.violation.sameSymptom) // Replays have none.
-	if s.work < thoroughEvents || !isRepeated || !s.campaign.Judge(o).Fails {
+	if s.eventsSoFar() < thoroughEvents || !isRepeated || !s.campaign.Judge(o).Fails {
 		return false
 	}
 	s.skipped++
 	return true
 }
 
-func (s *planSubject[M]) Shrink(_ context.Context, f *planFailure, _ func()) {
+func (s *planSubject) Shrink(_ context.Context, f *planFailure, _ func()) {
 	c := f.Case
 	if s.isStuck {
 		return
@@ -287,7 +320,7 @@ func (s *subject[M]) shrinkWithinCause(p, essential *Plan, v *violation) (small 
 	}
 }
 
-func (s *planSubject[M]) Explain(_ context.Context, f *planFailure) {
+func (s *planSubject) Explain(_ context.Context, f *planFailure) {
 	switch c := f.Case; {
 	case c.finding != nil:
 	case s.isStuck:
@@ -298,14 +331,14 @@ func (s *planSubject[M]) Explain(_ context.Context, f *planFailure) {
 	}
 }
 
-func (s *planSubject[M]) Scenario(f *planFailure) string {
+func (s *planSubject) Scenario(f *planFailure) string {
 	if v := f.Case.violation; v.class == relapse && v.oscillation == nil {
 		return rulesLine + "\n" + f.Case.plan.String()
 	}
 	return f.Case.plan.String()
 }
 
-func (s *planSubject[M]) Details(f *planFailure) string {
+func (s *planSubject) Details(f *planFailure) string {
 	text := f.Case.finding.String()
 	// gyre report finds the package only from a local file. If gyre has started the test, it names the commands itself.
 	if f.File != "" && filepath.IsLocal(f.File) && s.options.Request == nil {
@@ -315,16 +348,16 @@ func (s *planSubject[M]) Details(f *planFailure) string {
 }
 
 // SurroundingsOf implements campaign.Surrounded.
-func (*planSubject[M]) SurroundingsOf(*planFailure) *surroundings.Record {
+func (*planSubject) SurroundingsOf(*planFailure) *surroundings.Record {
 	return surroundings.OfThisTest()
 }
 
 // SurroundingsNow implements campaign.Surrounded. The process is the user's, so nothing in it is restored.
-func (*planSubject[M]) SurroundingsNow(*planCase, *surroundings.Record) *surroundings.Record {
+func (*planSubject) SurroundingsNow(*planCase, *surroundings.Record) *surroundings.Record {
 	return surroundings.OfThisTest()
 }
 
-func (s *planSubject[M]) Totals() string {
+func (s *planSubject) Totals() string {
 	if s.skipped == 0 {
 		return s.report.String()
 	}
@@ -332,10 +365,10 @@ func (s *planSubject[M]) Totals() string {
 		cli.Plural(s.skipped, "more failure"))
 }
 
-func (s *planSubject[M]) SeedsRun() uint64 { return uint64(s.report.Seeds) }
+func (s *planSubject) SeedsRun() uint64 { return uint64(s.report.Seeds) }
 
 // Unfinished returns the problems that no acceptance of a finding can excuse.
-func (s *planSubject[M]) Unfinished() (problems []campaign.Problem) {
+func (s *planSubject) Unfinished() (problems []campaign.Problem) {
 	if s.limited > 0 && s.limited >= s.report.Seeds+s.report.outages+s.report.lagging+s.report.Lossy {
 		problems = append(problems, campaign.Problem{
 			Outcome: cli.Inconclusive, Reason: "every run reached a limit",

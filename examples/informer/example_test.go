@@ -1,16 +1,15 @@
-package informer_test
+package informer
 
 import (
 	"fmt"
 
-	"gyre/examples/informer"
 	"gyre/simtest"
 )
 
 // The naive controller trusts its cache and creates too many pods. Expectations fix that.
 func Example() {
-	for _, remedy := range []informer.Remedy{informer.Naive, informer.Expecting} {
-		report := simtest.Run(simtest.Config{Seeds: 20}, informer.World(remedy))
+	for _, remedy := range []Remedy{Naive, Expecting} {
+		report := simtest.Run(simtest.Config{Seeds: 20}, World(remedy))
 		fmt.Println("fails:", report.Finding != nil)
 	}
 	// Output:

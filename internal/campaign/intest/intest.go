@@ -41,7 +41,7 @@ const maxNew = 10
 
 // A Campaign is the campaign of one test.
 type Campaign[C any] struct {
-	*campaign.Campaign[C]
+	driver  *campaign.Campaign[C]
 	subject *testSubject[C]
 }
 
@@ -61,6 +61,9 @@ func Configure[C any](c *campaign.Campaign[C], o *Options, s Subject[C]) Campaig
 	}
 	return Campaign[C]{c, subject}
 }
+
+// Run runs the campaign.
+func (c Campaign[C]) Run(ctx context.Context) (*campaign.Report[C], error) { return c.driver.Run(ctx) }
 
 // OneByOne returns a round for each of the runs. A run is over before the next is asked for, so it may decide what
 // that is.

@@ -39,7 +39,7 @@ func Print(t testing.TB, messages []Message) {
 func (c Campaign[C]) Test(t testing.TB) {
 	t.Helper()
 	var found []*campaign.Failure[C]
-	c.Found = func(f *campaign.Failure[C]) {
+	c.driver.Found = func(f *campaign.Failure[C]) {
 		found = append(found, f)
 		if testing.Verbose() {
 			fmt.Fprint(t.Output(), cli.Hang("found "+f.Finding.Title(), width, 4))
@@ -58,7 +58,7 @@ func (c Campaign[C]) Test(t testing.TB) {
 // run is c.Run, or a function that calls it.
 func (c Campaign[C]) Messages(run func(context.Context) (*campaign.Report[C], error)) []Message {
 	var found []*campaign.Failure[C]
-	c.Found = func(f *campaign.Failure[C]) { found = append(found, f) }
+	c.driver.Found = func(f *campaign.Failure[C]) { found = append(found, f) }
 	report, err := run(context.Background())
 	return slices.Concat(c.describeAll(found), c.conclusion(report, err), c.sendAnswer(found, report, err))
 }
@@ -103,8 +103,8 @@ func (c Campaign[C]) describeAll(found []*campaign.Failure[C]) (messages []Messa
 
 // describePending returns a message for each failure that was waiting for its investigation when the test ended.
 func (c Campaign[C]) describePending() (messages []Message) {
-	for _, f := range c.Pending() {
-		state := c.Judge(f.Occurrence)
+	for _, f := range c.driver.Pending() {
+		state := c.driver.Judge(f.Occurrence)
 		text := cli.Hang(cli.Printable("the test ended before this failure was investigated: "+state.Title()), width, 4)
 		if command := c.replayCommand(f); command != "" {
 			text += "reproduce: " + command + "\n"
@@ -144,7 +144,7 @@ func (c Campaign[C]) conclusion(r *campaign.Report[C], err error) (messages []Me
 		add(c.subject.Totals(), false)
 	}
 	text := finding.List(r.Findings, width)
-	if finding.AnyFails(r.Findings) && c.Accept == "" {
+	if finding.AnyFails(r.Findings) && c.driver.Accept == "" {
 		text += "To mark them as known, run the test with -gyre.accept REASON.\n"
 	}
 	if summary := campaign.Summary(r.Problems, width); summary != "" {
