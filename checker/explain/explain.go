@@ -4,6 +4,8 @@
 // replayed with a Recording as its observer, which keeps the complete causal graph. Explain then follows that
 // graph from the checker's evidence (verdict.Evidence) back to the root cause. A run without a violation never
 // pays for this.
+//
+// The example Explain of [gyre/scenarios/play.Run] shows this package in a whole cluster.
 package explain
 
 import (

@@ -83,4 +83,6 @@
 //
 // In ziti-1.0.0 only the controller that made a session token knows it. When another controller says that the token is
 // gone, it answers from state that it never had. This causes the spin of ziti-1.0.0.
+//
+// The example Linearizability of [gyre/scenarios/play.Run] shows this package in a whole cluster.
 package linear

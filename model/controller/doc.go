@@ -16,4 +16,6 @@
 //	create.go, remove.go, sessions.go, rdm.go (router data model), operator.go   request handlers
 //	messaging.go   the validation loop; validation.go has what it does in each generation of releases
 //	reference.go, ideal.go   what is different in Gyre's own algorithms
+//
+// The example Controller of [gyre/scenarios/play.Run] shows this package in a whole cluster.
 package controller

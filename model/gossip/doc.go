@@ -14,6 +14,8 @@
 // A canary is a router's heartbeat with a summary of its entries. Canaries that repeat the previous one are simulated
 // only for a minute after something has happened, unless the setting "canaries" is "all". Timers count ticks, because
 // Go's do not follow the wall clock. Only the epoch does.
+//
+// The example Gossip of [gyre/scenarios/play.Run] shows this package in a whole cluster.
 package gossip
 
 import "gyre/sim"

@@ -28,4 +28,6 @@
 // it replaces are erased. A new membership is saved before the host saves that it has applied it. As in hashicorp/raft,
 // the commit index is not saved: a restarted member begins with what it had applied, and learns from the leader what
 // else is committed.
+//
+// The example RaftMonitor of [gyre/scenarios/play.Run] shows this package in a whole cluster.
 package raftlog

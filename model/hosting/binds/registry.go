@@ -9,6 +9,8 @@
 //
 // Names in parentheses in comments are those of the OpenZiti functions that the code models. B10 and the like are
 // bugs in model.Catalogue.
+//
+// The example BindsRegistry of [gyre/scenarios/play.Run] shows this package in a whole cluster.
 package binds
 
 import (

@@ -9,6 +9,8 @@
 // one. Names in parentheses in comments are those of the OpenZiti functions that the code models. profile.go has
 // what differs between the releases; passes.go and leader.go have what happens when the leader is lost and found
 // again.
+//
+// The example LoopRegistry of [gyre/scenarios/play.Run] shows this package in a whole cluster.
 package loop
 
 import (

@@ -87,4 +87,6 @@
 //
 // Without the cure order, routers may act on stale answers (session-reads, in up to 4 of 150 scenarios). Without
 // sync, more is written if reliability or idempotency is missing as well.
+//
+// The example ReferenceRegistry of [gyre/scenarios/play.Run] shows this package in a whole cluster.
 package reference

@@ -12,6 +12,8 @@
 // Files: profile.go what differs between the releases, registry.go state and interface, establish.go creating,
 // remove.go closing and removing, session.go edge sessions, reconnect.go what happens when a controller connects,
 // validation, and the removal of closed terminators.
+//
+// The example SessionsRegistry of [gyre/scenarios/play.Run] shows this package in a whole cluster.
 package sessions
 
 import "gyre/model"

@@ -1,4 +1,4 @@
-package controller_test
+package play_test
 
 import (
 	"fmt"
@@ -23,9 +23,9 @@ func (writes) Effect(_ sim.Stamp, e *sim.Effect[model.Msg]) {
 	}
 }
 
-// Package play makes a node with New for each controller of a scenario. Here a controller validates the terminators of
+// Run calls controller.New for each controller of a scenario. Here a controller validates the terminators of
 // a router that has restarted, and deletes the one that the router has forgotten.
-func Example() {
+func ExampleRun_controller() {
 	p, err := plan.Parse("restart", `
 		# restart: the router is down for twenty seconds.
 		cluster controllers=1 routers=1

@@ -1,4 +1,4 @@
-package sessions_test
+package play_test
 
 import (
 	"fmt"
@@ -11,7 +11,7 @@ import (
 )
 
 // With several controllers, the registry of ziti-1.0.0 spins after its router has started.
-func Example() {
+func ExampleRun_sessionsRegistry() {
 	p, err := plan.Parse("spin", `
 		# spin: a router starts in a cluster with three controllers.
 		cluster controllers=3 routers=1

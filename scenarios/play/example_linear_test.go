@@ -1,4 +1,4 @@
-package linear_test
+package play_test
 
 import (
 	"fmt"
@@ -12,7 +12,7 @@ import (
 
 // A client looks up a service whose terminator spins. The Judge rejects the answers while the run happens, and
 // porcupine confirms that from the recorded history.
-func Example() {
+func ExampleRun_linearizability() {
 	p, err := plan.Parse("spin", `
 		# spin: a router starts in a cluster with three controllers.
 		cluster controllers=3 routers=1

@@ -1,4 +1,4 @@
-package raftlog_test
+package play_test
 
 import (
 	"fmt"
@@ -27,9 +27,9 @@ func (o elections) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	}
 }
 
-// A Monitor checks the invariants of raft on the notes of the controllers, here across a crash of the leader. It panics
-// at a violation.
-func Example() {
+// A raftlog.Monitor checks the invariants of raft on the notes of the controllers, here across a crash of the leader.
+// It panics at a violation.
+func ExampleRun_raftMonitor() {
 	p, err := plan.Parse("crash", `
 		# crash: the leader is down for half a minute.
 		cluster controllers=3 routers=1

@@ -1,4 +1,4 @@
-package loop_test
+package play_test
 
 import (
 	"fmt"
@@ -11,7 +11,7 @@ import (
 )
 
 // The run loop needs no sessions, so the start of a router that makes ziti-1.0.0 spin costs it one create.
-func Example() {
+func ExampleRun_loopRegistry() {
 	p, err := plan.Parse("start", `
 		# start: a router starts in a cluster with three controllers.
 		cluster controllers=3 routers=1

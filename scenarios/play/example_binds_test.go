@@ -1,4 +1,4 @@
-package binds_test
+package play_test
 
 import (
 	"fmt"
@@ -11,7 +11,7 @@ import (
 
 // The registry asks for a terminator whenever a program binds, and removes it when the channel to the program closes.
 // Here a program that hosts through two routers restarts once.
-func Example() {
+func ExampleRun_bindsRegistry() {
 	p, err := plan.Parse("sdk", `
 		# sdk: a program that hosts through two routers restarts.
 		cluster controllers=1 routers=2

@@ -1,4 +1,4 @@
-package router_test
+package play_test
 
 import (
 	"fmt"
@@ -11,9 +11,9 @@ import (
 	"gyre/scenarios/play"
 )
 
-// A Maker gives a router another hosting registry. This one runs the registry of the router's own release and reports
-// each start of the router.
-func Example() {
+// A router.Maker gives a router another hosting registry. This one runs the registry of the router's own release and
+// reports each start of the router.
+func ExampleRun_routerMaker() {
 	p, err := plan.Parse("restart", `
 		# restart: the router is down for twenty seconds.
 		cluster controllers=1 routers=1

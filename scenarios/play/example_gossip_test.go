@@ -1,4 +1,4 @@
-package gossip_test
+package play_test
 
 import (
 	"fmt"
@@ -11,7 +11,7 @@ import (
 
 // With gossip, an operator who deletes a hosted terminator leaves a tombstone that the router cannot replace. The
 // setting "mends" switches on the proposed fixes.
-func Example() {
+func ExampleRun_gossip() {
 	p, err := plan.Parse("tombstone", `
 		# tombstone: an operator deletes a terminator that is in use.
 		cluster controllers=3 routers=1

@@ -1,4 +1,4 @@
-package explain_test
+package play_test
 
 import (
 	"fmt"
@@ -12,8 +12,8 @@ import (
 	"gyre/sim"
 )
 
-// A run with a violation is replayed with a Recording, which then adds the causes to the verdicts.
-func Example() {
+// A run with a violation is replayed with an explain.Recording, which then adds the causes to the verdicts.
+func ExampleRun_explain() {
 	p, err := plan.Parse("deleted", `
 		# deleted: an operator deletes a terminator that is in use.
 		cluster controllers=1 routers=1

@@ -1,4 +1,4 @@
-package reference_test
+package play_test
 
 import (
 	"fmt"
@@ -13,7 +13,7 @@ import (
 
 // The reference computes the ids of its terminators, so a router that restarts finds its terminator again, and nothing
 // is deleted.
-func Example() {
+func ExampleRun_referenceRegistry() {
 	p, err := plan.Parse("restart", `
 		# restart: the router is down for twenty seconds.
 		cluster controllers=1 routers=1
