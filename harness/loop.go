@@ -19,8 +19,8 @@ type Loop struct {
 	Confirmed uint64       // number of further periods that had the same actions
 	Refuted   bool         // a later period differed, so the claim of a loop was wrong
 
-	seen         []visit // indexed by hash; a newer visit replaces an older one
-	generation   uint64  // visits of earlier generations count as forgotten
+	seen         map[uint64]*visit // by hash modulo maxStates; a newer visit replaces an older one
+	generation   uint64            // visits of earlier generations count as forgotten
 	actions      uint64
 	workActions  uint64 // actions for which isWork was true
 	actionHash   uint64 // polynomial hash of all actions, so that two periods can be compared
@@ -141,10 +141,14 @@ func (l *Loop) See(hash uint64, here Mark) (repeat Return) {
 // It may instead hold another state, or one that Reset has invalidated by starting a new generation.
 func (l *Loop) lastVisit(hash uint64) (slot *visit, found bool) {
 	if l.seen == nil {
-		l.seen = make([]visit, maxStates)
+		l.seen = map[uint64]*visit{}
 		l.generation++ // unused slots have generation 0
 	}
-	slot = &l.seen[hash%maxStates]
+	slot = l.seen[hash%maxStates]
+	if slot == nil {
+		slot = new(visit)
+		l.seen[hash%maxStates] = slot
+	}
 	return slot, slot.generation == l.generation && slot.hash == hash
 }
 
