@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
 
 	"gyre/checker/verdict"
 	"gyre/internal/ziti/campaign/attribution"
@@ -211,28 +212,32 @@ func (w closeWatcher) Close(key hosting.Key) {
 	w.Registry.Close(key)
 }
 
-// unasked counts an excess without the work that the router has asked for, as it does after an edit. No message shows
-// that, and the watcher hides the optional methods of a registry, so this takes a run of its own.
-func (r *review) unasked(kind excess) int {
+// unasked counts the excesses without the work that the router has asked for, as it does after an edit. No message
+// shows that, and the watcher hides the optional methods of a registry, so this takes a run of its own.
+func (r *review) unasked() *repeatCounter {
 	counter, o := newRepeatCounter(), r.search.options
 	o.Observers = []sim.Observer[model.Msg]{counter}
 	o.Registry = func(release model.Release, env hosting.Env) hosting.Registry {
 		return closeWatcher{r.search.options.Registry(release, env), counter}
 	}
 	if out, err := play.Run(r.Plan, o); err != nil || out.Digest != r.Digest {
-		return r.repeats.most[kind]
+		return r.repeats
 	}
-	return counter.most[kind]
+	return counter
 }
 
 // addExcesses adds the kinds of needless work that the registry does far more of than the control.
 func (r *review) addExcesses() {
+	unasked := sync.OnceValue(r.unasked)
 	for kind, e := range excesses {
+		if r.search.tolerates(e.property) {
+			continue
+		}
 		count, usual := r.repeats.most[kind], 0
 		if count > e.slack && r.search.options.Registry != nil {
-			count = r.unasked(excess(kind))
+			count = unasked().most[kind]
 		}
-		if count <= e.slack || r.search.tolerates(e.property) {
+		if count <= e.slack {
 			continue
 		}
 		isAlike := r.someControl(func(t trial) bool {
