@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/spf13/cobra"
 
 	"gyre/cmd/gyre/internal/cmdtest"
 	"gyre/cmd/gyre/internal/root"
@@ -142,12 +143,15 @@ func TestCommandsOfFindsEachForm(t *testing.T) {
 // TestDocumentedCommandsAndFlagsExist checks every gyre command that a page mentions, also those that cannot be run.
 func TestDocumentedCommandsAndFlagsExist(t *testing.T) {
 	invocation := regexp.MustCompile(`(?:^|&& |\| |\()gyre ([^|&)#]*)`)
+	top := root.Command(io.Discard)
+	top.InitDefaultHelpCmd()
+	top.InitDefaultCompletionCmd()
 	checked := 0
 	for _, page := range pagesWithCommands(t) {
 		for _, documented := range readCommands(t, page) {
 			for _, found := range invocation.FindAllStringSubmatch(documented.line, -1) {
 				checked++
-				if word := unknownWord(strings.Fields(found[1])); word != "" {
+				if word := unknownWord(top, strings.Fields(found[1])); word != "" {
 					t.Errorf("%s: %s: there is no %s", page, documented.line, word)
 				}
 			}
@@ -157,17 +161,14 @@ func TestDocumentedCommandsAndFlagsExist(t *testing.T) {
 		t.Errorf("the pages have only %d commands: has their form changed?", checked)
 	}
 	for line, want := range map[string]string{"fizz": "fizz", "fuzz --far 1m": "--far", "corpus merge --help": ""} {
-		if got := unknownWord(strings.Fields(line)); got != want {
+		if got := unknownWord(top, strings.Fields(line)); got != want {
 			t.Errorf("gyre %s: unknown word %q, want %q", line, got, want)
 		}
 	}
 }
 
 // unknownWord returns the first command or long flag of a command line that gyre does not have, or "".
-func unknownWord(args []string) string {
-	top := root.Command(io.Discard)
-	top.InitDefaultHelpCmd()
-	top.InitDefaultCompletionCmd()
+func unknownWord(top *cobra.Command, args []string) string {
 	found, rest, _ := top.Find(args)
 	if found == top && !strings.HasPrefix(args[0], "-") && !placeholder.MatchString(args[0]) {
 		return args[0]

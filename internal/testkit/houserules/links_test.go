@@ -14,6 +14,9 @@ var (
 	heading   = regexp.MustCompile(`(?m)^#+ (.*)$`)
 	docsPath  = regexp.MustCompile(`\bdocs/[\w./-]*\w`)
 
+	linkInTitle = regexp.MustCompile(`\[(.*?)\]\(.*?\)`)
+	punctuation = regexp.MustCompile(`[^\pL\pN _-]`)
+
 	// declarationLink is a link to a Go file whose text begins with the name of a function or type.
 	declarationLink = regexp.MustCompile("\\[`(\\w+)`[^\\]]*\\]\\(([^()\\s]+\\.go)\\)")
 )
@@ -95,8 +98,8 @@ func indexOf(name string, have map[string]bool) (index, page string) {
 func anchors(text string) map[string]bool {
 	found := map[string]bool{}
 	for _, h := range heading.FindAllStringSubmatch(codeBlock.ReplaceAllString(text, ""), -1) {
-		title := regexp.MustCompile(`\[(.*?)\]\(.*?\)`).ReplaceAllString(strings.ToLower(h[1]), "$1")
-		title = regexp.MustCompile(`[^\pL\pN _-]`).ReplaceAllString(title, "")
+		title := linkInTitle.ReplaceAllString(strings.ToLower(h[1]), "$1")
+		title = punctuation.ReplaceAllString(title, "")
 		found[strings.ReplaceAll(title, " ", "-")] = true
 	}
 	return found

@@ -21,7 +21,7 @@ import (
 // translateFlags rewrites a command line in the style of Go's tools for cobra.
 func translateFlags(root *cobra.Command, args []string) ([]string, error) {
 	if len(args) == 0 || args[0] != "test" {
-		return expandSingleDashFlags(root, args), nil
+		return ExpandSingleDashFlags(root, args), nil
 	}
 	cmd, _, err := root.Find(args[:1])
 	if err != nil {
@@ -31,9 +31,9 @@ func translateFlags(root *cobra.Command, args []string) ([]string, error) {
 	return append([]string{"test"}, rest...), err
 }
 
-// expandSingleDashFlags rewrites long flags with one dash, as Go's tools accept them, to two dashes: -seed 3
+// ExpandSingleDashFlags rewrites long flags with one dash, as Go's tools accept them, to two dashes: -seed 3
 // becomes --seed 3. It rewrites only names that the command has, because -a1.6.8 means -a 1.6.8.
-func expandSingleDashFlags(root *cobra.Command, args []string) []string {
+func ExpandSingleDashFlags(root *cobra.Command, args []string) []string {
 	cmd, _, err := root.Find(args)
 	if err != nil {
 		return args

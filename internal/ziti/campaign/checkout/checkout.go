@@ -83,7 +83,7 @@ func Differences(a, b fs.FS) (names []string, err error) {
 	first, firstErr := readModel(a)
 	second, secondErr := readModel(b)
 	for name, text := range first {
-		if other, ok := second[name]; !ok || other != text {
+		if other, ok := second[name]; !ok || !isSameText(text, other) {
 			names = append(names, name)
 		}
 		delete(second, name)
@@ -93,18 +93,23 @@ func Differences(a, b fs.FS) (names []string, err error) {
 	return names, cmp.Or(firstErr, secondErr)
 }
 
-// readModel returns the text of each file of the model, without the carriage returns of a checkout on Windows.
-func readModel(tree fs.FS) (map[string]string, error) {
-	texts := map[string]string{}
+// isSameText reports whether two files are equal but for the carriage returns of a checkout on Windows.
+func isSameText(a, b []byte) bool {
+	cr := []byte("\r")
+	return bytes.Equal(a, b) || bytes.Equal(bytes.ReplaceAll(a, cr, nil), bytes.ReplaceAll(b, cr, nil))
+}
+
+// readModel returns the text of each file of the model.
+func readModel(tree fs.FS) (map[string][]byte, error) {
+	texts := map[string][]byte{}
 	err := fs.WalkDir(tree, ".", func(name string, entry fs.DirEntry, err error) error {
 		switch top, _, _ := strings.Cut(name, "/"); {
 		case err != nil || name == ".":
 			return err
-		case entry.IsDir() && !slices.Contains(modelDirs, top):
+		case entry.IsDir() && (!slices.Contains(modelDirs, top) || entry.Name() == "testdata"):
 			return fs.SkipDir
 		case !entry.IsDir() && IsModel(name):
-			text, err := fs.ReadFile(tree, name)
-			texts[name] = strings.ReplaceAll(string(text), "\r", "")
+			texts[name], err = fs.ReadFile(tree, name)
 			return err
 		}
 		return nil

@@ -43,7 +43,7 @@ type command struct {
 // carries the exit code.
 func Run(o Options, paths []string, stdin io.Reader, w, errs io.Writer) error {
 	if os.Getenv("GOGC") == "" {
-		debug.SetGCPercent(100) // a log may be large, and this runs beside a controller
+		defer debug.SetGCPercent(debug.SetGCPercent(100)) // a log may be large, and this runs beside a controller
 	}
 	c := &command{Options: o}
 	if c.Anonymous {

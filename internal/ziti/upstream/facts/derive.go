@@ -163,13 +163,13 @@ func (d *deriver) versionsWith(program, commit string) (Tags, error) {
 }
 
 // sdkVersion returns the version of the SDK in a version of a program.
-func (d *deriver) sdkVersion(program, sdk, version string) (found string) {
-	for _, b := range d.up.Builds {
+func (d *deriver) sdkVersion(program, sdk, version string) string {
+	for _, b := range slices.Backward(d.up.Builds) {
 		if b.Program == program && b.SDK == sdk && !facts.Older(version, b.Since) {
-			found = b.Version
+			return b.Version
 		}
 	}
-	return found
+	return ""
 }
 
 // repository returns the one whose versions a row is about.
