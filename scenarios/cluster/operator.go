@@ -47,6 +47,9 @@ type inflightRequest struct {
 	sentAt    sim.Time
 }
 
+// HasUnfinishedOrders reports whether the operator is still trying to carry out a directive.
+func (c *Cluster) HasUnfinishedOrders() bool { return len(c.operator.queues) > 0 }
+
 // enqueue adds an order and sends it at once, unless an earlier one about the same subject is not completed.
 func (c *Cluster) enqueue(key subject, what string, msg model.Msg) {
 	o := &c.operator

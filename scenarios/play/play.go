@@ -333,11 +333,16 @@ func (r *runner) fillTimeline() (end sim.Time) {
 // reconfirm a missed deadline.
 func (r *runner) collectVerdicts(now sim.Time) {
 	r.report = r.checker.Finish(now)
+	isTooShort := r.cluster.HasUnfinishedOrders() // The checker learns of a change only from the log.
 	if r.options.Reconfirm && r.limit == nil && !r.stoppedAtWitness {
 		r.reconfirm()
 	}
 	for i := range r.report.Verdicts {
 		v := &r.report.Verdicts[i]
+		if isTooShort && v.Property == "converges" && (v.Status == verdict.Holds || v.Status == verdict.NotJudged) {
+			*v = verdict.Verdict{Property: v.Property, Status: verdict.Unknown,
+				Text: "the run ends before the cluster has confirmed the last change: settle for longer"}
+		}
 		if r.stoppedAtWitness && v.Property != r.options.StopAt {
 			*v = verdict.Verdict{Property: v.Property, Status: verdict.Unknown, Advisory: v.Advisory,
 				Text: "the run was stopped when it violated " + r.options.StopAt}
