@@ -87,9 +87,9 @@ func (l *Ledger) judge(s *sighting) Finding {
 	switch {
 	case excuse != nil: // The finding has the cause of its file, so that one of an earlier release keeps its ID.
 		f.State, f.Cause, f.Reason = Known, excuse.Cause.String(), excuse.reason()
-		f.lacksAcceptance = excuse.Accepted == ""
+		f.LacksAcceptance = excuse.Accepted == ""
 	case o.Known != "":
-		f.State, f.lacksAcceptance = Known, true
+		f.State, f.LacksAcceptance = Known, true
 	case unaccepted >= 0:
 		f.State, f.Cause = StillFailing, files[unaccepted].Cause.String()
 	case o.IsRate() && l.isUnaccepted(o.File):

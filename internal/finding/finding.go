@@ -115,7 +115,7 @@ type Finding struct {
 
 	Blame *Blame `json:"blame,omitempty"` // which hunks of a change cause it; nil if no experiment was due
 
-	lacksAcceptance bool // Reason names a documented bug or a corpus, and is not that of an acceptance
+	LacksAcceptance bool `json:"-"` // Reason names a documented bug or a corpus, and is not that of an acceptance
 }
 
 // IsWarning reports whether the finding would fail the run, were it not for TimingWarn or Occurrence.OnlyWarns.

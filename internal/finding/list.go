@@ -73,7 +73,7 @@ func (f *Finding) Remarks() (remarks []string) {
 	switch f.State {
 	case Known:
 		label := "accepted: "
-		if f.lacksAcceptance {
+		if f.LacksAcceptance {
 			label = "reason: "
 		}
 		remarks = append(remarks, label+f.Reason)
