@@ -36,6 +36,8 @@
 // on the way, such as the create of a row. own_delete.go is a short example. A property with a deadline is a row of the
 // table in internal/liveness. Package linear checks linearizability, with porcupine.
 //
+// The example Checker of [gyre/scenarios/play.Run] reads the verdicts of a run.
+//
 // The rest of this page explains the terms that the properties share. A row is a terminator in the controllers'
 // database; an entry is a terminator in a router's registry.
 //

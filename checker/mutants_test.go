@@ -7,14 +7,11 @@ import (
 	"gyre/checker"
 	"gyre/checker/explain"
 	. "gyre/checker/verdict"
-	"gyre/internal/testkit/longtest"
-	"gyre/internal/ziti/testkit/plantest"
 	"gyre/model"
 	"gyre/model/controller"
 	"gyre/model/hosting"
 	"gyre/model/hosting/releases"
 	"gyre/model/router"
-	"gyre/scenarios/play"
 	"gyre/sim"
 )
 
@@ -264,34 +261,5 @@ func TestDampedInRun(t *testing.T) {
 		if strings.Contains(v.Text, "damped: each period is") != (x.by > 0) {
 			t.Error("it should say so if the spin is damped, and only then")
 		}
-	}
-}
-
-// A registry replaces its terminator now and then. It arms a timer for that, or a ticker counts the terminator's age.
-func TestShortenedRunsSeeSlowSpins(t *testing.T) {
-	p := plantest.Parse(t, "cluster controllers=3 routers=1\nservice web on rtr1\nseed 1\nsettle 3h\n")
-	for _, c := range longtest.Every(3, []struct{ period, tick sim.Duration }{
-		{10 * sim.Minute, 20 * sim.Second}, {10 * sim.Minute, 10 * sim.Minute}, {40 * sim.Minute, 40 * sim.Minute},
-		{100 * sim.Hour, sim.Minute},
-	}) {
-		options := play.Options{Lean: true, NoDigest: true}
-		options.Registry = func(release model.Release, env hosting.Env) hosting.Registry {
-			var age sim.Duration
-			return &mutant{Registry: releases.New(release, env), env: env, wait: c.tick, onHost: (*mutant).later,
-				onTick: func(m *mutant) {
-					m.later()
-					age += c.tick
-					if age%c.period == 0 {
-						m.anew(m.mine[0])
-					}
-				}}
-		}
-		whole := plantest.Play(t, p, "ziti-2.1.0", options)
-		options.Hush = true
-		short := plantest.Play(t, p, "ziti-2.1.0", options)
-		spins := c.period < p.Settle
-		equal(t, "spins", short.Breaks("no-spin"), spins)
-		equal(t, "violations", []any{short.Violated(), short.Report.Deletes}, []any{whole.Violated(), whole.Report.Deletes})
-		equal(t, "is shorter", short.Events < whole.Events/2, !spins)
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 
+	"gyre/internal/testkit/longtest"
 	"gyre/internal/testkit/planted"
 )
 
@@ -102,6 +103,7 @@ func TestLongTimesAndNamesLeaveRoomOnANarrowTerminal(t *testing.T) {
 }
 
 func TestAnyExplanationIsWholeAndCannotControlATerminal(t *testing.T) {
+	longtest.BeforeMerge(t, "it renders a hundred explanations of long random texts")
 	text := rapid.OneOf(rapid.String(), rapid.StringMatching(`[a-z/ \x1b\r\n\t\x{9b}]{0,200}`), rapid.StringN(90, 300, -1))
 	frame := rapid.Custom(func(t *rapid.T) Frame {
 		return Frame{text.Draw(t, "file"), rapid.Int().Draw(t, "line"), text.Draw(t, "name"), text.Draw(t, "source")}

@@ -170,6 +170,7 @@ func TestBrokenPackageOutranksTheFindingsOfOthers(t *testing.T) {
 }
 
 func TestCheckWithEndlessMessagesStaysAProblemOnceAccepted(t *testing.T) {
+	longtest.BeforeMerge(t, "it starts a process for each of many runs")
 	var output string
 	for i := range maxMessages + 5 {
 		output += fakebin.ReportFailure("TestA", "a_test.go:4: "+strings.Repeat("x", 1+i), fakebin.LineAt(4))

@@ -22,6 +22,7 @@ import (
 	"gyre/internal/testkit/check"
 	"gyre/internal/testkit/fakebin"
 	"gyre/internal/testkit/fakerun"
+	"gyre/internal/testkit/longtest"
 )
 
 // saveSchedule saves a schedule for a test of the package in the working directory, and returns its path.
@@ -179,6 +180,7 @@ func TestHangClosesItsTestUnlessItIsAccepted(t *testing.T) {
 }
 
 func TestFailureSavesOrRefreshesOneFileInItsTest(t *testing.T) {
+	longtest.BeforeMerge(t, "it starts a process for each of many runs")
 	f := fakerun.New(t, fakebin.Racing(fakebin.AtSend))
 	preemption := fakebin.SwitchAt(1, fakebin.AtSend, 2)
 	moved := strings.Replace(fakebin.RacingSchedule, "second()", "second(x)", 1)

@@ -175,6 +175,7 @@ func readMarkup(t *rapid.T, d *xml.Decoder, elements string, attributes ...strin
 }
 
 func TestJUnitShowsAnyTextAsText(t *testing.T) {
+	longtest.BeforeMerge(t, "it writes and parses a hundred reports")
 	planted.FixSeed(t)
 	rapid.Check(t, func(t *rapid.T) {
 		r, f := drawReport(t)

@@ -8,6 +8,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/spf13/cobra"
 
@@ -37,6 +38,18 @@ func staleModel() string {
 	if err != nil {
 		return ""
 	}
+	difference, ok := differenceByRoot.Load(root)
+	if !ok {
+		difference = describeDifference(root)
+		differenceByRoot.Store(root, difference)
+	}
+	return difference.(string)
+}
+
+// differenceByRoot keeps the results of describeDifference, which reads hundreds of files.
+var differenceByRoot sync.Map
+
+func describeDifference(root string) string {
 	switch files, err := checkout.Differences(gyre.ModelSource, os.DirFS(root)); {
 	case err != nil:
 		return fmt.Sprintf("The model of this checkout cannot be read (%v).", err)

@@ -6,6 +6,7 @@ import (
 
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/testkit/longtest"
 	"gyre/internal/testkit/programtest"
 	"gyre/sim"
 )
@@ -45,6 +46,7 @@ func TestEachKindOfReplyIsLostWithinSixteenSeeds(t *testing.T) {
 }
 
 func TestSeedsInjectOnlyWhatTheScenarioAllows(t *testing.T) {
+	longtest.BeforeMerge(t, "it generates many scenarios")
 	const strict = "expect progress within 30s while 1 of a despite stalls\n"
 	for lines, want := range map[string]string{
 		"":                             "map[crash:true cut:true lose-message:true pause:true stall:true stop:true unplug:true]",

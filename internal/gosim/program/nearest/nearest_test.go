@@ -9,6 +9,7 @@ import (
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/requests"
 	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/testkit/longtest"
 	"gyre/internal/testkit/programtest"
 	"gyre/sim"
 )
@@ -88,6 +89,7 @@ func find(t *testing.T, timeline string, f system, limit int) (r Result, runs in
 }
 
 func TestSearchFindsTheLimitsOfTheDecidingFault(t *testing.T) {
+	longtest.BeforeMerge(t, "it makes whole searches")
 	cut := bugIf("cut", covers("5s", "5200ms"))
 	for name, c := range map[string]struct {
 		timeline string

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"gyre/internal/cli"
+	"gyre/internal/testkit/longtest"
 	"gyre/internal/ziti/upstream/facts"
 )
 
@@ -43,6 +44,7 @@ func checkLine(line string) (string, cli.Outcome) {
 }
 
 func TestEveryMessageOfARefusalIsExplainedInEveryFormat(t *testing.T) {
+	longtest.BeforeMerge(t, "it checks a log for each message and format")
 	up, err := facts.Read()
 	if err != nil {
 		t.Fatal(err)

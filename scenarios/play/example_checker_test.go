@@ -1,4 +1,4 @@
-package checker_test
+package play_test
 
 import (
 	"fmt"
@@ -9,8 +9,8 @@ import (
 	"gyre/scenarios/play"
 )
 
-// The checker observes a run and gives a verdict on each property. Package play attaches it to every run.
-func Example() {
+// The checker observes a run and gives a verdict on each property. Run attaches it.
+func ExampleRun_checker() {
 	p, err := plan.Parse("restart", `
 		# restart: the router is down for twenty seconds.
 		cluster controllers=1 routers=1
