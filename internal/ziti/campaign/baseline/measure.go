@@ -16,7 +16,7 @@ import (
 // time than the others, and so that they are the same on every machine.
 const (
 	maxSeeds, minSeeds = 128, 16
-	seedEvents         = 400_000 // for all seeds of a scenario, unless minSeeds take more
+	seedEvents         = 500_000 // for all seeds of a scenario, unless minSeeds take more
 	variations         = 64
 	variedEvents       = 8_000   // a scenario with more events is not varied
 	largeEvents        = 100_000 // one with more is not run
