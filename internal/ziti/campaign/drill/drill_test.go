@@ -173,6 +173,8 @@ func TestLimitsFollowFromTheWorkThatIsOwed(t *testing.T) {
 		3985: "a scan during removes", 9383: "a scan during removes", 11869: "a scan during removes",
 		500614: "an edit that the operator has repeated", 517746: "two such edits",
 		521394: "a program's permission that waits for a full queue",
+
+		7948386975304338932 - firstFresh: "a delete that overtakes a create in a partition",
 	} {
 		if name := check(t, FromSeed(firstFresh+seed), "ziti-2.1.0"); name != "" {
 			t.Errorf("%s: %s", what, name)
@@ -242,6 +244,21 @@ func TestBusyAnswerAfterALagExplainsOneRepetition(t *testing.T) {
 		}
 		if got := w.lastRepeat(0) != 0; got != c.repeats {
 			t.Errorf("%+v: the request counts as repeated: %t", c, got)
+		}
+	}
+}
+
+func TestDeleteOvertakesOnlyACreateThatIsUnderWay(t *testing.T) {
+	const second = sim.Time(sim.Second)
+	for sentAt, want := range map[sim.Time]bool{8 * second: true, 12 * second: false} {
+		var w watch
+		w.Restart()
+		request := model.Msg{Kind: model.CreateRequest, Term: 7}
+		w.Effect(sim.Stamp{At: sentAt}, &sim.Effect[model.Msg]{Kind: sim.Send, Msg: request})
+		w.noteEntry(10*second, &model.Entry{Verb: model.DeleteTerms, Terms: []model.TermID{7}})
+		w.noteEntry(14*second, &model.Entry{Verb: model.CreateTerm, Term: 7})
+		if w.overtaken != want {
+			t.Errorf("a create that was sent at %v is overtaken: %t", sentAt, w.overtaken)
 		}
 	}
 }

@@ -14,7 +14,8 @@ type watch struct {
 	reached [stages]sim.Time // when the work of each stage of a recovery was last done
 
 	firstEntry map[model.TermID]loggedEntry
-	overtaken  bool // the log has the delete of a terminator just before its first create
+	createSent map[model.TermID]sim.Time // the last request
+	overtaken  bool                      // the log has the delete of a terminator before a create that was under way
 
 	refusedAtStart int // creates, before the cluster has stored any
 	hadLag         bool
@@ -73,7 +74,7 @@ func (w *watch) Restart() {
 	*w = watch{
 		firstEntry: map[model.TermID]loggedEntry{}, booted: map[sim.NodeID]sim.Time{},
 		connected: map[channel]bool{}, forgotten: map[channel]bool{}, edits: map[edit]int{},
-		created: map[terminator]bool{},
+		created: map[terminator]bool{}, createSent: map[model.TermID]sim.Time{},
 	}
 }
 
@@ -131,6 +132,9 @@ func (w *watch) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 		if batch, ok := m.Body.(*model.TermList); ok {
 			done.terms = slices.Clone(batch.Terms)
 		}
+		if m.Kind == model.CreateRequest {
+			w.createSent[m.Term] = s.At
+		}
 		done.followsScan = s.At.Sub(w.booted[s.Node])%sim.Minute < 5*sim.Second
 	case model.CreateReply:
 		if m.Code != model.OK && len(w.firstEntry) == 0 {
@@ -158,12 +162,13 @@ func (w *watch) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 }
 
 // noteEntry looks for a delete that has overtaken its create. A controller handles the requests of a router
-// concurrently, so that happens by chance if the two arrive together. Only a validation then removes the terminator.
+// concurrently, so that happens by chance if the two arrive together. It also happens if a fault holds up the create,
+// so the time of sending counts. Only a validation then removes the terminator.
 func (w *watch) noteEntry(at sim.Time, e *model.Entry) {
 	ids := e.Terms
 	if e.Verb == model.CreateTerm {
 		first := w.firstEntry[e.Term]
-		w.overtaken = w.overtaken || first.verb == model.DeleteTerms && at.Sub(first.at) < sim.Second
+		w.overtaken = w.overtaken || first.verb == model.DeleteTerms && w.createSent[e.Term].Sub(first.at) < sim.Second
 		ids = []model.TermID{e.Term}
 		w.created[terminator{e.Service, e.Router, e.N}] = true
 	}
