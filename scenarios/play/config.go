@@ -234,11 +234,9 @@ func (o *Outcome) Supposing(s Supposed) (*Outcome, error) {
 	})
 }
 
-// HasOtherEvents reports whether two runs differ in their number of events. How much of an idle end is skipped depends
-// on the bugs that are switched on, so a difference between such runs is confirmed without that shortcut.
-func (o *Outcome) HasOtherEvents(other *Outcome) bool {
-	return o.Events != other.Events && o.allEvents() != other.allEvents()
-}
+// HasOtherEvents reports whether two runs differ in their number of events. It counts those of a skipped idle end too,
+// since that shortcut can both cause a difference and cancel one out.
+func (o *Outcome) HasOtherEvents(other *Outcome) bool { return o.allEvents() != other.allEvents() }
 
 // allEvents returns the number of events of the run, including those of an idle end that it has skipped.
 func (o *Outcome) allEvents() uint64 {

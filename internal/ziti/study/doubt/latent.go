@@ -114,7 +114,8 @@ func newlyViolatedWith(o *play.Outcome, assumed play.Supposed, version string) [
 	broken := rerun.Violated()
 	// With bug B42 a controller takes a connected router for offline and routes no call to it. No checker
 	// sees that, so any change of the run counts as a violation of "reachable".
-	if assumed.Races.Has(model.B42) && !slices.Contains(broken, "reachable") && rerun.HasOtherEvents(o) {
+	hasRace := assumed.Races.Has(model.B42) && rerun.Consulted.Has(model.B42)
+	if hasRace && !slices.Contains(broken, "reachable") && rerun.HasOtherEvents(o) {
 		broken = append(broken, "reachable")
 	}
 	violatedBefore := func(property string) bool { return o.Report.Verdict(property).Status == verdict.Violated }

@@ -45,7 +45,7 @@ func TestUnreachedRaceTakesNoRerun(t *testing.T) {
 }
 
 func TestSharedRunsHaveTheDoubtsOfSeparateOnes(t *testing.T) {
-	longtest.AtNight(t, "it runs four scenarios with every version")
+	longtest.BeforeMerge(t, "it runs four scenarios with every version")
 	for _, lines := range []string{
 		"service web on rtr1\n1m crash ctl1 for=2m\n1m5s restart rtr1\nsettle 30m",
 		"service web on rtr1\n1m half-open rtr1->ctl1\n2m break rtr1<->ctl1\nsettle 30m",
