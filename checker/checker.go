@@ -37,7 +37,6 @@ type Checker struct {
 	monitor          *liveness.Monitor
 	replicated       *replicated // like stuck, it is also in properties; the monitor consults them
 	stuck            *noStuck
-	harm             harmMeter
 	reactions        map[sim.Time]sim.Duration // see reactionAfter
 	registryChanged  []sim.Time                // by router: the newest change in its registry
 	shortestReaction sim.Duration              // that to an event at the start of the run, when no backoff has grown
@@ -56,12 +55,11 @@ type Checker struct {
 	lastBusy  sim.Time
 	idleLimit sim.Duration // see AtRest; known once settled
 
-	creates, deletes, noops uint64
-	lastActivity            uint64 // newest step that concerned a terminator or a process
-	establishAttempts       uint64 // how often a router began to establish a terminator
-	causes                  uint64
-	countedCauses           []uint64 // bit set of the outside events counted as causes
-	startedNodes            []uint64 // bit set of nodes that have started: the first start is no cause
+	lastActivity      uint64 // newest step that concerned a terminator or a process
+	establishAttempts uint64 // how often a router began to establish a terminator
+	causes            uint64
+	countedCauses     []uint64 // bit set of the outside events counted as causes
+	startedNodes      []uint64 // bit set of nodes that have started: the first start is no cause
 }
 
 // New returns a checker for one run of cfg. Entries of cfg.Genesis count as applied before the run.
@@ -80,10 +78,6 @@ func NewIn(m *Memory, cfg *model.Config) *Checker {
 	c.linear = linear.New(cfg)
 	c.view = view.New(cfg)
 	c.monitor = liveness.New(cfg, c.view, monitored{c}, min(c.shortestReaction, 2*sim.Minute))
-	c.view.Changed = func(place int32) {
-		c.monitor.PlaceChanged(place)
-		c.harm.placeChanged(c.view, place)
-	}
 	c.linear.WatchFaultsOf(c.view.HasFaultFor)
 	c.members.init(cfg)
 	c.registryChanged = make([]sim.Time, len(cfg.Routers))
@@ -106,7 +100,7 @@ func NewIn(m *Memory, cfg *model.Config) *Checker {
 		c.applyFacts(sim.Stamp{}, &cfg.Genesis[i])
 	}
 	// What the genesis entries did does not count as work of the run.
-	c.creates, c.deletes, c.noops = 0, 0, 0
+	c.view.History.Creates, c.view.History.Deletes, c.view.History.NoOps = 0, 0, 0
 	c.view.Needed = c.view.Lacking()
 	return c
 }
@@ -220,6 +214,7 @@ func (c *Checker) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 // about its own state) update the cluster state; sends and closed connections become events for the properties.
 func (c *Checker) handleEffect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	m := &e.Msg
+	c.view.History.Effect(s.Node, e)
 	// Every note but the statistics of a gossip store shows that the cluster is not idle.
 	if e.Kind == sim.Note && m.Kind != model.NoteStore {
 		c.lastBusy = s.At

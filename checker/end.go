@@ -56,7 +56,7 @@ func (c *Checker) Finish(now sim.Time) Report {
 		v.Property = property.name()
 		report.Verdicts = append(report.Verdicts, v)
 	}
-	report.Harm = c.harm.worst(c)
+	report.Harm = c.harm()
 	for i := range c.view.Terms {
 		if t := &c.view.Terms[i]; t.Live && t.EntryPlace != noPlace && c.createForbidden(t.EntryPlace) {
 			report.Forbidden = append(report.Forbidden, t.ID)
@@ -101,7 +101,8 @@ func (c *Checker) collectEndState() *endState {
 	// Causes counts outside events, Quiet is the time of the last one, and Settled says that the faults are over. Reaction
 	// and Bound are the times that the cluster is allowed for reacting to that event and for converging.
 	e.Report = &Report{
-		Creates: c.creates, Deletes: c.deletes, NoOps: c.noops, Needed: c.view.Needed, Causes: c.causes,
+		Creates: c.view.History.Creates, Deletes: c.view.History.Deletes, NoOps: c.view.History.NoOps,
+		Needed: c.view.Needed, Causes: c.causes,
 		Quiet: c.quietSince, convergedAt: c.convergedAt, Settled: c.faultsOver, Dropped: c.lasso.refuted,
 		Recovered: c.recoveredAt,
 		Reaction:  Reaction(c.cfg, c.quietSince), Bound: Converge(c.cfg, c.quietSince, e.wanted),

@@ -1,12 +1,10 @@
 package checker
 
 import (
-	"slices"
+	"gyre/checker/internal/clock"
+	"gyre/checker/internal/history"
 
-	"gyre/checker/internal/scope"
-	"gyre/checker/ledger"
 	"gyre/checker/verdict"
-	"gyre/checker/view"
 	"gyre/model"
 	"gyre/sim"
 )
@@ -20,6 +18,10 @@ type Harm struct {
 	Service    model.ServiceID
 	// OutageAfter has the times of the last outside events that reached the service before its start and its end.
 	OutageAfter []sim.Time
+	// OutageAt has the controllers whose clients that outage has hit. It is nil if it has hit all clients.
+	OutageAt []sim.NodeID
+	// TotalOutage is the longest outage of any service that has hit all clients.
+	TotalOutage sim.Duration
 
 	// Recreations is how often the cluster has deleted one terminator although it was wanted, at most.
 	Recreations uint64
@@ -31,95 +33,43 @@ type Harm struct {
 	Exemptions []string
 }
 
-// A harmMeter measures the Harm of a run.
-type harmMeter struct {
-	places   []placeHarm
-	services []serviceHarm
-	longest  Harm // of the outages that have ended
-}
-
-type placeHarm struct {
-	wanted, reached int // 0 or 1
-	recreations     uint64
-	after           []sim.Time
-}
-
-type serviceHarm struct {
-	wanted, reached       int // places
-	darkSince             sim.Time
-	firstEvent, lastEvent sim.Time // see Harm.OutageAfter
-	wasReached            bool
-}
-
-func (s *serviceHarm) isDark() bool { return s.wanted > 0 && s.reached == 0 }
-
-func (h *harmMeter) placeChanged(v *view.View, i int32) {
-	p := &v.Places[i]
-	for int(i) >= len(h.places) {
-		h.places = append(h.places, placeHarm{})
-	}
-	for int(p.Service) >= len(h.services) {
-		h.services = append(h.services, serviceHarm{})
-	}
-	was, s, wanted, reached := &h.places[i], &h.services[p.Service], 0, 0
-	if p.Want == ledger.Wanted {
-		wanted = 1
-	}
-	if p.Reached() {
-		reached = 1
-	}
-	if wanted == was.wanted && reached == was.reached {
-		return
-	}
-	s.lastEvent = v.Clock.Phase(scope.OfPlace(p.Place, &v.SDKs)).Since
-	if s.isDark() {
-		h.longest.keepOutage(p.Service, s, v.Now)
-	} else {
-		s.darkSince, s.firstEvent = v.Now, s.lastEvent
-	}
-	s.wanted, s.reached = s.wanted+wanted-was.wanted, s.reached+reached-was.reached
-	was.wanted, was.reached, s.wasReached = wanted, reached, s.wanted > 0 && (s.wasReached || s.reached > 0)
-}
-
-// keepOutage keeps the present outage of a service if it is the longest. A new service may take a minute to appear.
-func (h *Harm) keepOutage(id model.ServiceID, s *serviceHarm, now sim.Time) {
-	if length := now.Sub(s.darkSince); length > h.Outage && (s.wasReached || length > defaultOutageLimit) {
-		h.Outage, h.OutageFrom, h.Service = length, s.darkSince, id
-		h.OutageAfter = []sim.Time{s.firstEvent, s.lastEvent}
-	}
-}
-
-func (h *harmMeter) deleting(c *Checker, place int32, e *model.Entry) {
-	const eventsKept = 3
-	if x := &h.places[place]; x.wanted > 0 && e.Origin != model.ByOperator {
-		x.recreations++
-		if len(x.after) < eventsKept {
-			x.after = slices.Compact(append(x.after, c.phaseOf(place).Since))
+// harm picks the worst of the history.
+func (c *Checker) harm() Harm {
+	record, h := c.view.History, Harm{Exemptions: c.monitor.Needed()}
+	var worst history.Outage
+	for o := range record.LongestOutages {
+		if isBrief := o.Length() <= clock.OutageLimit; isBrief && (o.Initial || o.Controller != 0) {
+			continue
+		}
+		if o.Controller == 0 {
+			h.TotalOutage = max(h.TotalOutage, o.Length())
+		}
+		if o.Length() > worst.Length() {
+			worst = o
 		}
 	}
+	if worst.Length() > 0 {
+		h.Outage, h.OutageFrom, h.Service, h.OutageAfter = worst.Length(), worst.From, worst.Service, worst.After[:]
+		h.OutageAt = controllersHit(record, worst)
+	}
+	most := record.MostRecreations()
+	h.Recreations, h.RecreatedAfter = most.Count, most.After
+	h.Recreated = verdict.Subject{Router: most.Router, Service: most.Service, Index: most.Index}
+	return h
 }
 
-func (h *harmMeter) worst(c *Checker) Harm {
-	worst := h.longest
-	worst.Exemptions = c.monitor.Needed()
-	for id := range h.services {
-		if s := &h.services[id]; s.isDark() {
-			worst.keepOutage(model.ServiceID(id), s, c.now)
+// controllersHit returns the controllers whose clients have had an outage, or nil if all clients have. Routers
+// reconnect to one controller after the other, so clients count if they have had nine tenths of it.
+func controllersHit(record *history.Record, outage history.Outage) (hit []sim.NodeID) {
+	for o := range record.LongestOutages {
+		shared := min(o.To, outage.To).Sub(max(o.From, outage.From))
+		if o.Service != outage.Service || shared < outage.Length()/10*9 {
+			continue
 		}
-	}
-	for id := range c.view.Lamps {
-		for _, o := range c.view.Lamps[id].Outages(c.now) {
-			if o.Span > max(worst.Outage, defaultOutageLimit) {
-				worst.Outage, worst.OutageFrom, worst.Service = o.Span, o.From, model.ServiceID(id)
-				worst.OutageAfter = []sim.Time{o.From, o.From.Add(o.Span)}
-			}
+		if o.Controller == 0 {
+			return nil
 		}
+		hit = append(hit, o.Controller)
 	}
-	for i, x := range h.places {
-		if x.recreations > worst.Recreations {
-			worst.Recreations, worst.RecreatedAfter = x.recreations, slices.Clone(x.after)
-			worst.Recreated = c.subject(int32(i), noTerm)
-		}
-	}
-	return worst
+	return hit
 }

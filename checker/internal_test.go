@@ -21,8 +21,8 @@ func TestGenesisRowsCountAsExisting(t *testing.T) {
 		{Verb: model.CreateTerm, Router: 2, Service: 1, Term: model.NewTermID(2, 1, 1)},
 	}
 	c := New(cfg)
-	if c.view.Wrong != 0 || c.view.Routers[0].Wrong != 2 || c.view.Needed != 1 || c.creates != 0 {
-		t.Errorf("wrong %d, %d on 2, needed %d, creates %d", c.view.Wrong, c.view.Routers[0].Wrong, c.view.Needed, c.creates)
+	if c.view.Wrong != 0 || c.view.Routers[0].Wrong != 2 || c.view.Needed != 1 || c.view.History.Creates != 0 {
+		t.Errorf("wrong %d, %d on 2, needed %d, creates %d", c.view.Wrong, c.view.Routers[0].Wrong, c.view.Needed, c.view.History.Creates)
 	}
 	r := c.Finish(0)
 	if v := r.Verdict("converges"); v.Status != verdict.NotJudged {

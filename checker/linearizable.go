@@ -52,7 +52,7 @@ func (x *linearizable) verdict(c *Checker, e *endState) verdict.Verdict {
 
 	v := e.Answers
 	if !e.IllegalLifeCycle {
-		if v.Status == verdict.Holds && c.deletes > 0 {
+		if v.Status == verdict.Holds && c.view.History.Deletes > 0 {
 			v.Remark("%s", lifeCycles.Text)
 		}
 		return v

@@ -28,11 +28,14 @@ type noSpin struct {
 	spins         []*spinState // by place; nil until the terminator first undoes itself
 	busiestPlace  int32        // the place with most cycles since the last outside event, or -1
 	busiestCycles uint64
+	isProven      bool // some terminator has spun
 	churn         churn
 	reasons       deleteReasons
 }
 
 func (*noSpin) name() string { return "no-spin" }
+
+func (x *noSpin) hasWitness() bool { return x.isProven }
 
 // spinState tracks a place whose row has been undone at least once because it was created.
 type spinState struct {
@@ -161,7 +164,7 @@ func (x *noSpin) endCycle(c *Checker, s sim.Stamp, t *view.Term, tooLateForReact
 	provenAcross := state.across.proves(cyclesToProveAcross)
 	provenQuiet := c.faultsOver && state.inPhase.proves(cyclesToProveQuiet)
 	if provenAcross || provenQuiet || state.inPhase.proves(cyclesToProveBusy) {
-		state.current.proven = true
+		state.current.proven, x.isProven = true, true
 	}
 	// Keep the first cycle that follows another one as the example for the explanation.
 	if state.exampleCycle.Decided == 0 && (provenAcross || state.inPhase.cycles >= cyclesToProveQuiet) {
@@ -318,7 +321,8 @@ func (x *noSpin) verdict(c *Checker, end *endState) verdict.Verdict {
 		if v, undecided := x.churn.verdict(c, end.sortedPlaces); undecided {
 			return v
 		}
-		return verdict.Verdict{Status: verdict.Holds, Text: x.reasons.describe(c.creates, c.deletes)}
+		return verdict.Verdict{Status: verdict.Holds,
+			Text: x.reasons.describe(c.view.History.Creates, c.view.History.Deletes)}
 	}
 
 	v := verdict.Verdict{

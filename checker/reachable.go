@@ -88,7 +88,7 @@ func (reachable) verdict(c *Checker, e *endState) verdict.Verdict {
 		text += " from " + formatTime(all.worst.From) + ", but faults and the first start of the cluster do not count " +
 			"(set reachable-within=1m judges that, too)"
 	}
-	if allowed := cmp.Or(limit, defaultOutageLimit); all.worst.Span <= allowed && c.harm.worst(c).Outage > allowed {
+	if allowed := cmp.Or(limit, defaultOutageLimit); all.worst.Span <= allowed && c.harm().Outage > allowed {
 		text += ", but time in which all its routers or all controllers were down does not count"
 	}
 	return verdict.Verdict{Status: verdict.Holds, Text: text}

@@ -61,7 +61,7 @@ func (c *Checker) applyFacts(s sim.Stamp, e *model.Entry) {
 		case ledger.Ruled:
 			c.handlePolicyChange(s, &f)
 		case ledger.Nothing, ledger.Renewed:
-			c.noops++
+			c.view.History.NoOps++
 		}
 	}
 }
@@ -79,7 +79,7 @@ func (c *Checker) handleCreate(s sim.Stamp, f *ledger.Fact) {
 	// The history lets a later delete be traced back to this create.
 	*history = rowHistory{undo: undo{createdAt: s.At, createStep: s.Step, outsideEventsAtCreate: c.outsideEvents}}
 	history.addCreateStep(s.Step)
-	c.creates++
+	c.view.History.Creates++
 	if wentWrong {
 		c.dispatch(event{kind: placeWentWrong, stamp: s, term: t, place: t.Place, how: verdict.RowAppeared})
 	}
@@ -105,9 +105,8 @@ func (c *Checker) handleDelete(s sim.Stamp, entry *model.Entry, fact *ledger.Fac
 		c.afterOutsideEvent(s.At)
 	}
 	c.dispatch(event{kind: rowDeleting, stamp: s, term: t, place: t.Place, entry: entry})
-	c.harm.deleting(c, t.Place, entry)
+	c.view.History.CountDelete(t.At, entry.Origin)
 	wentWrong := c.view.Delete(t.At)
-	c.deletes++
 	if wentWrong { // the router's slot for this terminator has left the desired state
 		c.dispatch(event{kind: placeWentWrong, stamp: s, term: t, place: t.Place, how: verdict.RowDeleted})
 	}

@@ -62,8 +62,6 @@ func checkRecording(t *testing.T, path string, e *corpusfile.Entry) {
 	case err != nil:
 		t.Errorf("%v.\nA recording must go on showing its bug. To find out why it does not: gyre replay corpus/%s\n%s",
 			err, path, drift.FixAdvice)
-	case !strings.HasPrefix(corpus.TestName(path), e.Label()+"-"+e.Property+"-"):
-		t.Errorf("its name does not begin with its algorithm and its property, %s and %s", e.Label(), e.Property)
 	case d != nil && *update:
 		accepted, err := d.Accepted()
 		if err == nil {

@@ -1,7 +1,6 @@
 package gyretest
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"sync"
@@ -10,7 +9,6 @@ import (
 	"gyre/internal/ziti/campaign/attribution"
 	"gyre/model"
 	"gyre/model/hosting"
-	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 	"gyre/sim"
 )
@@ -21,54 +19,16 @@ import (
 // controlSeeds is the number of seeds of the control. Another registry shifts the timing of a run, as a seed does.
 const controlSeeds = 3
 
-// A trial is a run of a scenario, with what its registry has repeated.
-type trial struct {
-	*play.Outcome
-	repeats *repeatCounter
-}
-
-// A review is what the run of a scenario says about the registry under test.
-type review struct {
-	trial
-	own   []ownFailure
-	known []attribution.Violation // documented bugs of the release
-	// isLikeRelease means that the run is the same as with the release's own registry.
-	isLikeRelease bool
-
-	search   *hostingSearch
-	controls []trial // with the seed of the run and the following ones, as far as they were needed
-}
-
-// An ownFailure is a failure that is blamed on the registry.
-type ownFailure struct {
-	property string
-	excess   string // the class and the text of an excess; empty for the verdict on the property
-	text     string
-}
-
-func (s *hostingSearch) runTrial(p *plan.Plan, o play.Options) (trial, error) {
-	t := trial{repeats: newRepeatCounter()}
-	o.Observers = []sim.Observer[model.Msg]{t.repeats}
-	var err error
-	t.Outcome, err = play.Run(p, o)
-	return t, err
-}
-
-// review runs a scenario with the registry under test, and decides what is to blame for its failures.
-func (s *hostingSearch) review(p *plan.Plan) (*review, error) {
-	t, err := s.runTrial(p, s.options)
-	if err != nil {
-		return nil, err
-	}
-	r := &review{trial: t, search: s}
-	violated := slices.DeleteFunc(t.Violated(), s.tolerates)
+// judgeByControl blames the registry for the violations that the release's own registry does not explain.
+func (r *review) judgeByControl() {
+	violated := r.selected(r.Violated())
 	isUndecided := func(v verdict.Verdict) bool { return v.Status == verdict.Unknown }
-	needsControl := len(violated) > 0 || t.Limit != nil || slices.ContainsFunc(t.Report.Verdicts, isUndecided)
+	needsControl := len(violated) > 0 || r.Limit != nil || slices.ContainsFunc(r.Report.Verdicts, isUndecided)
 	// Only the newest release has documented bugs. Those of an older one are what its registry is tested for.
-	canExcuse := attribution.Covers(t.Algorithm) && t.Fault == nil
+	canExcuse := attribution.Covers(r.Algorithm)
 	if canExcuse && needsControl {
 		own := r.control(0)
-		r.isLikeRelease = own.Digest == t.Digest && own.Events == t.Events
+		r.isLikeRelease = own.Digest == r.Digest && own.Events == r.Events
 	}
 	for _, property := range violated {
 		var bugs []attribution.Violation
@@ -80,33 +40,13 @@ func (s *hostingSearch) review(p *plan.Plan) (*review, error) {
 			r.own = append(r.own, ownFailure{property: property})
 		}
 	}
-	r.addExcesses()
-	return r, nil
 }
-
-var errNondeterministic = errors.New("the registry is not deterministic")
-
-// reviewTwice is review, but returns an error if the registry is to blame for a run that is different the second time.
-// Such a failure could be neither shrunk, explained nor replayed.
-func (s *hostingSearch) reviewTwice(p *plan.Plan) (*review, error) {
-	r, err := s.review(p)
-	if err != nil || len(r.own) == 0 {
-		return r, err
-	}
-	again, err := s.runTrial(p, s.options)
-	if err == nil && again.Digest != r.Digest {
-		err = fmt.Errorf("%w: %s has violated %s, and then run differently", errNondeterministic, p.Name, r.own[0].property)
-	}
-	return r, err
-}
-
-func (s *hostingSearch) tolerates(property string) bool { return slices.Contains(s.Tolerate, property) }
 
 // control returns the run with the release's own registry and the n-th seed after that of the review.
 func (r *review) control(n int) trial {
 	for len(r.controls) <= n {
 		options := r.search.options
-		options.Registry, options.Seed = nil, new(r.Seed+sim.Seed(len(r.controls)))
+		options.Registry, options.Checks, options.Seed = nil, nil, new(r.Seed+sim.Seed(len(r.controls)))
 		t, err := r.search.runTrial(r.Plan, options)
 		sim.Assert(err == nil, "a scenario that has just run: %v", err)
 		r.controls = append(r.controls, t)
@@ -137,11 +77,7 @@ func (r *review) documentedBugs(property string) []attribution.Violation {
 	if !excusesAnyBug && !r.controlEscapesDelete(property) {
 		return nil
 	}
-	withRegistry := func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
-		o.Registry = r.search.options.Registry
-		return play.Run(p, o)
-	}
-	_, bugs := attribution.Violations(r.Outcome, []string{property}, withRegistry)
+	_, bugs := attribution.Violations(r.Outcome, []string{property}, r.search.Run)
 	for _, v := range bugs {
 		if !v.IsDocumented() || !excusesAnyBug && v.Bug != untoldDelete {
 			return nil
@@ -216,11 +152,11 @@ func (w closeWatcher) Close(key hosting.Key) {
 // shows that, and the watcher hides the optional methods of a registry, so this takes a run of its own.
 func (r *review) unasked() *repeatCounter {
 	counter, o := newRepeatCounter(), r.search.options
-	o.Observers = []sim.Observer[model.Msg]{counter}
+	o.Observers, o.Checks = []sim.Observer[model.Msg]{counter}, nil
 	o.Registry = func(release model.Release, env hosting.Env) hosting.Registry {
 		return closeWatcher{r.search.options.Registry(release, env), counter}
 	}
-	if out, err := play.Run(r.Plan, o); err != nil || out.Digest != r.Digest {
+	if out, err := r.search.count(play.Run(r.Plan, o)); err != nil || out.Digest != r.Digest {
 		return r.repeats
 	}
 	return counter
@@ -230,11 +166,11 @@ func (r *review) unasked() *repeatCounter {
 func (r *review) addExcesses() {
 	unasked := sync.OnceValue(r.unasked)
 	for kind, e := range excesses {
-		if r.search.tolerates(e.property) {
+		if r.search.tolerates(e.property) || r.only.Property != "" && r.only.Class != e.class {
 			continue
 		}
 		count, usual := r.repeats.most[kind], 0
-		if count > e.slack && r.search.options.Registry != nil {
+		if count > e.slack {
 			count = unasked().most[kind]
 		}
 		if count <= e.slack {
@@ -249,37 +185,4 @@ func (r *review) addExcesses() {
 			r.own = append(r.own, ownFailure{e.property, e.class, text})
 		}
 	}
-}
-
-// findings returns the failures of the registry, not yet shrunk. seed is the one that has generated the scenario, or 0.
-func (r *review) findings(seed sim.Seed) (all []HostingFinding) {
-	for _, f := range r.own {
-		b := verdict.Bucket{Algorithm: r.Algorithm.Name, Property: f.property, Class: f.excess}
-		if f.excess == "" {
-			b = r.Explain(f.property).Buckets[0]
-		}
-		all = append(all, HostingFinding{
-			Bucket: b, Text: f.text, Plan: r.Plan, From: len(r.Plan.Steps), Seed: seed, maker: r.search.options.Registry,
-		})
-	}
-	return all
-}
-
-// find returns the failure of the registry that has the property and the excess of a bucket.
-func (r *review) find(b verdict.Bucket) (f ownFailure, ok bool) {
-	i := slices.IndexFunc(r.own, func(f ownFailure) bool { return f.property == b.Property && f.excess == excessOf(b) })
-	if i < 0 {
-		return f, false
-	}
-	return r.own[i], true
-}
-
-// excessOf returns the class of a bucket if that is the class of an excess, and otherwise "".
-func excessOf(b verdict.Bucket) string {
-	for _, e := range excesses {
-		if e.class == b.Class {
-			return e.class
-		}
-	}
-	return ""
 }

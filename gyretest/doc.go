@@ -1,6 +1,7 @@
-// Package gyretest tests your own hosting registry among simulated OpenZiti controllers and routers, from go test. See
-// TestHosting.
+// Package gyretest runs the model of OpenZiti under go test. [TestScenario] takes your own scenario, checks and hosting
+// registry, for any version. [TestHosting] tests a registry in the built-in scenarios too. Both search with seeds,
+// shrink what fails, save it below testdata, and replay it in later runs. See docs/openziti/go-test.md for examples.
 //
-// Its other names forward to package simtest, which tests any controller, protocol or program and does not depend on
-// the OpenZiti model. A test may import both packages; they share their flags.
+// The deprecated names forward to package simtest, which tests any controller, protocol or program and does not depend
+// on the OpenZiti model. A test may import both packages; they share their flags.
 package gyretest

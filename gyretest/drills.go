@@ -21,7 +21,7 @@ import (
 const numDrills = 300
 
 // testDrills fails the test if the registry is clearly worse in the drills than the release's own.
-func (s *hostingSearch) testDrills(t testing.TB, count int) {
+func (s *search) testDrills(t testing.TB, count int) {
 	t.Helper()
 	a := s.options.Algorithm
 	if a.Release != model.Ziti210 {

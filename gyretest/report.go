@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"reflect"
 	"runtime"
+	"slices"
 	"strings"
 
 	"gyre/checker/verdict"
@@ -19,50 +20,62 @@ import (
 	"gyre/scenarios/play"
 )
 
-// This file describes the failures of a registry, with the code that describes those of the model's own campaign.
+// This file describes failures, with the code that describes those of the model's own campaign.
 
-// Describe implements intest.Grouper.
-func (s *hostingSubject) Describe(found []*hostingFailure, command func(*hostingFailure) string, width int) string {
-	var failures []*explanation.Failure
-	for _, f := range found {
-		failure := f.Case.failure(f.Finding.State)
-		// The story names the scenario or the seed of the search, and is kept in the saved file.
-		failure.File, failure.Command, failure.Run = f.File, command(f), strings.Join(f.Case.Plan.Story, " ")
-		if f.Saving == campaign.Replayed {
-			failure.Notes = nil
+// Describe implements intest.Grouper. Of the violations of built-in properties, it describes only the most telling one.
+func (s *subject) Describe(found []*failure, command func(*failure) string, width int) string {
+	var text, others string
+	hasProperty := false
+	for _, f := range slices.SortedStableFunc(slices.Values(found), mostTellingFirst) {
+		if hasProperty && !f.Case.isOfCheck { // Its command describes it in full.
+			title := fmt.Sprintf("%s: %s (%s).", f.Finding.State, explanation.Symptom(f.Cause.Kind), f.Finding.Title())
+			others += cli.Hang(cli.Printable(title), width, 2) + "reproduce: " + command(f) + "\n"
+			continue
 		}
-		failures = append(failures, failure)
+		hasProperty = true
+		described, origin := f.Case.failure(f.Finding.State), f.Case.origin()
+		described.File, described.Command = f.File, command(f)
+		if f.Saving == campaign.Replayed {
+			origin = "saved by an earlier run"
+		}
+		if also := f.Case.alsoViolated; also != nil {
+			described.Notes = []string{"The same cause is likely for " + cli.Few(also) + "."}
+		}
+		text += described.Brief(origin, width)
 	}
-	return strings.TrimSuffix(explanation.Text(explanation.Group(failures), width, false, false), "\n")
+	return strings.TrimSuffix(text+others, "\n")
 }
 
 // String describes the finding as TestHosting does: what a user of the cluster would notice, the scenario, and the
 // events that lead to the failure. It runs the scenario.
 func (f *HostingFinding) String() string {
-	cause := explanation.Cause{f.failure(finding.New)}
-	return cli.Hang(cause.Title(), cli.PageWidth, 2) + cause.Text(cli.PageWidth)
+	return strings.TrimPrefix(f.failure(finding.New).Brief(f.origin(), cli.PageWidth), string(finding.New)+": ")
 }
 
 // failure converts f for package explanation.
 func (f *HostingFinding) failure(state finding.State) *explanation.Failure {
 	failure := &explanation.Failure{
 		State: state, Algorithm: f.Bucket.Algorithm, Registry: f.maker, Sign: f.Bucket.Property, Plan: f.Plan,
-		Command: f.Repeat,
+		Command: f.Repeat, Version: f.version, IsOfCheck: f.isOfCheck,
 	}
-	if excessOf(f.Bucket) != "" || f.Bucket.Property == verdict.Fault { // No verdict describes it.
+	if excessOf(f.Bucket) != "" || f.Bucket.Property == verdict.Fault || f.isOfCheck { // No built-in verdict describes it.
 		failure.Text = f.Text
 	}
-	where := "the scenario " + f.Plan.Name
+	return failure
+}
+
+// origin says where the scenario of f comes from.
+func (f *HostingFinding) origin() string {
+	where := f.Plan.Name
 	if f.Seed != 0 {
 		where = "seed " + f.Seed.String()
 	}
-	failure.Notes = []string{fmt.Sprintf("It was found with %s; %s.", where, cli.Shrunk(f.From, len(f.Plan.Steps)))}
-	return failure
+	return "found with " + where + "; " + cli.Shrunk(f.From, len(f.Plan.Steps))
 }
 
 // locatePanic runs a scenario that panics, and returns the innermost place in the registry's package, as in
 // ", at registry.go:12". It returns "" if the panic has not come through that package.
-func (s *hostingSearch) locatePanic(p *plan.Plan) (place string) {
+func (s *search) locatePanic(p *plan.Plan) (place string) {
 	var registryType reflect.Type
 	options := s.options
 	options.Panic, options.Registry = true, func(release model.Release, env hosting.Env) hosting.Registry {

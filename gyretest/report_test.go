@@ -51,7 +51,7 @@ func TestOneMistakeIsDescribedOnce(t *testing.T) {
 			return &credulous{own{env: silent{env}}}
 		}, "")
 		for _, part := range []string{
-			state + ": A service stays without", "Scenario:", "is too busy for the create", "concludes that rtr1#1 exists",
+			state + ": A service stays without", "Scenario (", "is too busy for the create", "concludes that rtr1#1 exists",
 			"The same cause is likely for", "reproduce:",
 		} {
 			if n := strings.Count(r.text, part); n != 1 || !r.failed {

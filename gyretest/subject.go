@@ -4,9 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"iter"
 	"slices"
 	"strings"
+	"testing"
+	"time"
 
 	"gyre/checker/verdict"
 	"gyre/internal/campaign"
@@ -15,148 +16,171 @@ import (
 	"gyre/internal/explain/handover"
 	"gyre/internal/finding"
 	"gyre/internal/ziti/report/clustertrace"
+	"gyre/internal/ziti/study/doubt"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 	"gyre/sim"
 )
 
-// variantsPerFinding is the number of scenarios around a saved one that must pass before its finding counts as fixed.
-const variantsPerFinding = 10
+// A subject is a search as the subject of a campaign. It implements intest.Subject.
+type subject struct {
+	*search
+	test     *intest.Options
+	driver   campaign.Campaign[*testCase]
+	deadline time.Time // zero if the test has none
 
-// A hostingSubject is the subject of the campaign that TestHosting runs. It implements intest.Subject.
-type hostingSubject struct {
-	*hostingSearch
-	test   *intest.Options
-	report HostingReport
+	report      HostingReport
+	failedRuns  int
+	isComplete  bool                     // all seeds have run
+	wasCutShort bool                     // by the deadline
+	leaders     map[string]*testCase     // the failure that stands for each violated property
+	causes      map[string]bool          // of all failures so far
+	problems    map[campaign.Waiver]bool // those that have been reported
+	undecided   int                      // generated scenarios that have no verdict, and need none
+	shrunk      int                      // failures
 }
 
-// A hostingCase is a scenario that fails, or a saved one, of whose HostingFinding only Plan is set.
-type hostingCase struct {
+func newSubject(s *search, o *intest.Options) *subject {
+	return &subject{
+		driver: campaign.Campaign[*testCase]{ReplayFirst: true}, // A saved failure stands for those of the search.
+		search: s, test: o, leaders: map[string]*testCase{}, causes: map[string]bool{}, problems: map[campaign.Waiver]bool{},
+	}
+}
+
+// test runs the campaign of a search, and reports to t. It returns the options that the flags have chosen.
+func (s *search) test(t testing.TB) *intest.Options {
+	t.Helper()
+	if testing.Short() && s.pinned == nil && s.Seeds > 0 {
+		s.Seeds = (s.Seeds + 4) / 5 // as in rapid
+	}
+	if err := intest.ApplySeeds(&s.First, &s.Seeds); err != nil {
+		t.Fatal(err)
+	}
+	options, err := intest.ReadOptions(t, s.Dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	s.Budget, s.hasOwnBudget = options.ShrinkBudget(s.Budget), s.hasOwnBudget || options.Request != nil
+	if intest.SeedsGiven() {
+		s.builtin = nil
+	}
+	subject := newSubject(s, options)
+	if timed, ok := t.(interface{ Deadline() (time.Time, bool) }); ok {
+		if deadline, ok := timed.Deadline(); ok { // The rest of the time is for the last run, and for the report.
+			subject.deadline = deadline.Add(-min(time.Until(deadline)/4, 30*time.Second))
+		}
+	}
+	intest.Configure(&subject.driver, options, subject).Test(t)
+	return options
+}
+
+func (s *subject) timeIsUp() bool { return !s.deadline.IsZero() && time.Now().After(s.deadline) }
+
+// A testCase is a scenario that fails, or a saved one, of whose HostingFinding only Plan is set.
+type testCase struct {
 	HostingFinding
-	cause finding.Cause // of a saved one
+	events       uint64   // of its run
+	alsoViolated []string // the other properties that it stands for
+
+	// These are set for a saved one.
+	cause finding.Cause
+	path  string
 }
 
 type (
-	hostingResult  = campaign.Result[*hostingCase]
-	hostingFailure = campaign.Failure[*hostingCase]
+	result  = campaign.Result[*testCase]
+	failure = campaign.Failure[*testCase]
 )
 
-func (s *hostingSubject) Decode(file *finding.Saved) (*hostingCase, error) {
-	p, err := plan.Parse(file.Path, file.Body)
-	return &hostingCase{HostingFinding{Plan: p}, file.Cause}, err
-}
-
-func (s *hostingSubject) Replay(_ context.Context, saved *hostingCase) hostingResult {
-	if err := saved.Plan.Plays(s.options.Algorithm); err != nil {
-		return hostingResult{Doubt: err.Error()}
-	}
-	out, err := s.reviewTwice(saved.Plan)
-	r := s.result(saved.Plan.Name, 0, out, err)
-	if r.Doubt == "" {
-		r.Doubt, r.Evidence = doubt(out.Outcome, saved.cause), "its property holds"
-	}
-	return r
-}
-
-// Around changes the seed and the times of a scenario. No fault gets longer.
-func (s *hostingSubject) Around(_ context.Context, saved *hostingCase) campaign.Round[*hostingCase] {
-	if saved.Plan.Plays(s.options.Algorithm) != nil {
-		return campaign.Round[*hostingCase]{}
-	}
-	rng := sim.Seed(sim.HashString(saved.cause.String())).Stream("around")
-	return campaign.Round[*hostingCase]{Count: variantsPerFinding, Run: func(n uint64) hostingResult {
-		variant := saved.Plan.Clone()
-		variant.Seed, variant.Steps = sim.Seed(rng.Below(1_000_000)), intest.VarySteps(&rng, variant.Steps, 0)
-		out, err := s.review(variant)
-		return s.result(fmt.Sprintf("%s-variant-%d", saved.Plan.Name, n+1), 0, out, err)
-	}}
-}
-
-func (s *hostingSubject) Rounds(context.Context) iter.Seq[campaign.Round[*hostingCase]] {
-	return intest.OneByOne(func(yield func(func() hostingResult) bool) {
-		for p, seed := range s.scenarios() {
-			if !yield(func() hostingResult { return s.search(p, seed) }) {
-				return
-			}
-		}
-	})
-}
-
-// search runs a built-in or generated scenario. If that ends too soon to judge a property, it runs it again with more
-// time to settle.
-func (s *hostingSubject) search(p *plan.Plan, seed sim.Seed) hostingResult {
+// runScenario runs one scenario of the search.
+func (s *subject) runScenario(p *plan.Plan, seed sim.Seed) result {
 	name := p.Name
-	if !slices.Contains(s.builtin, p) {
+	if s.given == nil && !slices.Contains(s.builtin, p) {
 		name = "seed-" + seed.String()
 	}
-	out, err := s.run(p, &s.report)
+	out, err := s.run(p, &s.report, s.reviewInSearch)
 	r := s.result(name, seed, out, err)
 	if err != nil {
 		return r
 	}
 	for _, bug := range out.known {
-		known := &hostingCase{HostingFinding: HostingFinding{Bucket: bug.Bucket, Plan: p, Seed: seed}}
-		r.Failures = append(r.Failures, &hostingFailure{
-			Occurrence: bug.Occurrence(bug.Cause()), NeedsNoFile: true, Case: known,
-		})
+		known := &testCase{HostingFinding: HostingFinding{Bucket: bug.Bucket, Plan: p, Seed: seed}}
+		r.Failures = append(r.Failures, &failure{Occurrence: bug.Occurrence(bug.Cause()), NeedsNoFile: true, Case: known})
 	}
-	if r.Doubt != "" || len(s.unjudged(name, out)) == 0 {
-		return r
+	switch unjudged := s.unjudged(name, out); {
+	case r.Doubt != "":
+	case s.given != nil && !doubt.Violates(out.Outcome, out.doubts()):
+		r.Problems = append(unjudged, s.doubted(name, out, unjudged == nil)...)
+	case s.given == nil && unjudged != nil:
+		r = s.runLonger(name, seed, out, r.Failures)
+	default:
+		r.Problems = s.unknown(name, out, out.checks)
 	}
-	longer := p.Clone()
-	longer.Settle = 2 * max(p.Settle, out.Report.Bound.Length)
-	out, err = s.review(longer)
-	again := s.result(name, seed, out, err)
-	if again.Doubt == "" {
-		again.Problems = s.unjudged(name, out)
-	}
-	again.Failures = append(r.Failures, again.Failures...)
-	return again
+	// All seeds of a given scenario have the same problems.
+	r.Problems = slices.DeleteFunc(r.Problems, func(p campaign.Problem) bool {
+		isReported := s.problems[p.Waiver]
+		s.problems[p.Waiver] = s.given != nil
+		return isReported
+	})
+	return r
 }
 
-// unjudged returns a problem for each property on which the run of the named scenario has no verdict.
-func (s *hostingSubject) unjudged(name string, out *review) (problems []campaign.Problem) {
-	for _, v := range out.Report.Verdicts {
-		// Without a quorum nothing can be written, so no registry could have converged.
-		excused := out.Fault != nil || v.Advisory || v.NoQuorum || out.isLikeRelease || s.tolerates(v.Property)
-		if v.Status == verdict.Unknown && !excused {
-			problems = append(problems, campaign.Problem{
-				Outcome: cli.Inconclusive, Name: name, Detail: name + ", " + v.Property + ": " + v.Sentence().Brief(),
-				Reason: "their runs cannot tell whether a property holds", Waiver: s.test.Waiver(name, v.Property),
-				Remedy: "Make the registry converge sooner, or run the test with -gyre.accept REASON.",
-			})
-		}
+func (s *subject) reviewInSearch(p *plan.Plan) (*review, error) {
+	// The verdict of gyre run is about the whole scenario.
+	if isLikeRun := s.given != nil && s.options.Registry == nil; isLikeRun || !s.spinEndsSearch() {
+		return s.review(p)
 	}
-	return problems
+	return s.reviewUntilSpin(p, func(f HostingFinding) bool { return s.endsSearch(&failure{Occurrence: f.occurrence()}) })
+}
+
+// runLonger gives a built-in or generated scenario more time to settle, because it has ended too soon for a verdict.
+// The result includes the failures of the first run.
+func (s *subject) runLonger(name string, seed sim.Seed, first *review, failures []*failure) result {
+	longer := first.Plan.Clone()
+	longer.Settle = 2 * max(longer.Settle, first.Report.Bound.Length)
+	out, err := s.review(longer)
+	r := s.result(name, seed, out, err)
+	r.Failures = append(failures, r.Failures...)
+	switch {
+	case r.Doubt != "":
+	case s.options.Registry != nil:
+		r.Problems = s.unjudged(name, out)
+	case s.unjudged(name, out) != nil: // gyre fuzz only counts such a run.
+		s.undecided++
+		r.Problems = s.unknown(name, out, out.checks)
+	}
+	return r
 }
 
 // result converts the review of the named scenario. seed is the seed from which that was generated, or
 // 0. The result has a Doubt if the run could not be completed.
-func (s *hostingSubject) result(name string, seed sim.Seed, out *review, err error) (r hostingResult) {
+func (s *subject) result(name string, seed sim.Seed, out *review, err error) (r result) {
 	if errors.Is(err, errNondeterministic) {
-		return hostingResult{Doubt: err.Error(), Halt: true, Problems: []campaign.Problem{{
+		return result{Doubt: err.Error(), Halt: true, Problems: []campaign.Problem{{
 			Outcome: cli.BadUsage, Name: name, Detail: err.Error(), Reason: "a failure does not repeat",
 			Remedy: "Look for a range over a map, a goroutine, a global variable, or a use of package time or rand.",
 		}}}
 	}
 	if err != nil {
-		return hostingResult{Doubt: err.Error(), Problems: []campaign.Problem{{
+		return result{Doubt: err.Error(), Halt: true, Problems: []campaign.Problem{{
 			Outcome: cli.BadUsage, Name: name, Detail: err.Error(),
-			Reason: "they cannot be run", Remedy: "Choose a release that can run these scenarios.",
+			Reason: "they cannot be run", Remedy: "Correct the test's checks, or choose another version.",
 		}}}
 	}
-	if out.Limit != nil && out.isLikeRelease {
+	// Requests that never end exhaust any limit. That is the effect of a violation, which is reported or known.
+	isExplained := out.isLikeRelease || s.options.Registry == nil && (out.Breaks("no-storm") || out.Breaks("no-spin"))
+	if out.Limit != nil && isExplained && len(out.checks) == 0 {
 		r.Doubt = "the run ended early"
 	} else if out.Limit != nil {
 		r.Doubt, r.Problems = "the run ended early", []campaign.Problem{{
 			Outcome: cli.Inconclusive, Name: name, Detail: out.Limit.Error(), Waiver: s.test.Waiver(name, "limit"),
 			Reason: "their runs reached a limit",
-			Remedy: "Look for a runaway loop in the registry, or run the test with -gyre.accept REASON.",
+			Remedy: "Look for a runaway loop, or run the test with -gyre.accept REASON.",
 		}}
 	}
 	for _, found := range out.findings(seed) {
-		f := &hostingFailure{Occurrence: occurrence(found.Bucket), Case: &hostingCase{HostingFinding: found}}
-		f.Subject = s.test.Test
+		f := &failure{Occurrence: found.occurrence(), Case: &testCase{HostingFinding: found, events: out.Events}}
+		f.Subject, s.causes[f.Cause.String()] = s.test.Test, true
 		if out.Fault != nil {
 			f.Summary = out.Fault.Text
 		}
@@ -169,24 +193,40 @@ func (s *hostingSubject) result(name string, seed sim.Seed, out *review, err err
 }
 
 // HasCause is never called, because the causes here do not depend on shrinking.
-func (s *hostingSubject) HasCause(context.Context, *hostingFailure, finding.Cause) bool { return false }
+func (s *subject) HasCause(context.Context, *failure, finding.Cause) bool { return false }
 
-func (s *hostingSubject) Shrink(_ context.Context, f *hostingFailure, _ func()) {
-	s.shrink(&f.Case.HostingFinding)
+// shrinkEvents bounds the work of shrinking the first failure, unless the user has set a budget. The n-th failure gets
+// the n-th part of it. gyre shrink continues from a saved file.
+const shrinkEvents = 4_000_000
+
+func (s *subject) Shrink(_ context.Context, f *failure, _ func()) {
+	s.shrunk++
+	limit := s.work + eventCounter(shrinkEvents/s.shrunk)
+	var keep func(*plan.Plan) bool
+	if s.test.Accept != "" && !f.Case.isOfCheck {
+		keep = s.hasNoFurtherCause // The next run would replay the file, and fail.
+	}
+	s.shrink(&f.Case.HostingFinding, keep, func() bool { return s.timeIsUp() || !s.hasOwnBudget && s.work > limit })
 }
 
-func (s *hostingSubject) Explain(_ context.Context, f *hostingFailure) {
+// hasNoFurtherCause reports whether the search has seen each cause for which a scenario violates a built-in property.
+func (s *subject) hasNoFurtherCause(p *plan.Plan) bool {
+	r, err := s.review(p)
+	return err == nil && !slices.ContainsFunc(r.findings(0), func(f HostingFinding) bool {
+		return !f.isOfCheck && !s.causes[f.occurrence().Cause.String()]
+	})
+}
+
+func (s *subject) Explain(_ context.Context, f *failure) {
 	if _, err := s.describe(&f.Case.HostingFinding); err != nil {
 		f.Case.Text += fmt.Sprintf(" (it could not be run again: %v)", err)
 	}
 }
 
-func (s *hostingSubject) Scenario(f *hostingFailure) string { return f.Case.Plan.WithoutExpectations() }
-
-func (s *hostingSubject) Details(f *hostingFailure) string { return f.Case.String() }
+func (s *subject) Details(f *failure) string { return f.Case.String() }
 
 // Record implements intest.Recorder.
-func (s *hostingSubject) Record(f *hostingFailure) *handover.Run {
+func (s *subject) Record(f *failure) *handover.Run {
 	p, property, names := f.Case.Plan, f.Case.Bucket.Property, f.Case.Plan.Names()
 	run := &handover.Run{
 		Seed: p.Seed.String(), Plan: s.Scenario(f), Property: property, Text: f.Case.Text,
@@ -210,16 +250,30 @@ func (s *hostingSubject) Record(f *hostingFailure) *handover.Run {
 	return run
 }
 
-func (s *hostingSubject) Totals() string { return s.report.String() }
+func (s *subject) Totals() string {
+	text := s.report.String()
+	if s.builtin == nil {
+		text = cli.Plural(s.report.Seeds, "seed") + " in " + s.options.Algorithm.FullName()
+	}
+	if s.failedRuns > 0 {
+		text = fmt.Sprintf("%d of %s failed", s.failedRuns, cli.Plural(s.report.Scenarios+s.report.Seeds, "run"))
+	}
+	if s.undecided > 0 {
+		text += fmt.Sprintf(", %d without a verdict", s.undecided)
+	}
+	return text
+}
 
-func (s *hostingSubject) SeedsRun() uint64 { return uint64(s.report.Seeds) }
-
-func (s *hostingSubject) Unfinished() []campaign.Problem { return nil }
+func (s *subject) SeedsRun() uint64 { return uint64(s.report.Seeds) }
 
 // occurrence names the cause of a violation: the property, and the class of the anomaly, such as the state in which a
 // terminator was left. The bucket also has the states that led there and the kind of evidence, but one bug shows with
 // many of those.
-func occurrence(b verdict.Bucket) finding.Occurrence {
+func (f *HostingFinding) occurrence() finding.Occurrence {
+	b := f.Bucket
+	if _, message, _ := strings.Cut(b.Class, ":"); f.isOfCheck {
+		return finding.Occurrence{Cause: finding.Cause{Kind: b.Property, Message: message}}
+	}
 	if b.Property == verdict.Fault {
 		return finding.Occurrence{Cause: finding.Cause{Kind: b.Property, Message: b.Class}, Rank: finding.Crash}
 	}
@@ -231,21 +285,4 @@ func occurrence(b verdict.Bucket) finding.Occurrence {
 func anomaly(b verdict.Bucket) string {
 	state, _, _ := strings.Cut(b.Class, ":")
 	return state
-}
-
-// doubt says why the outcome of a saved scenario does not prove that the finding with the given cause is fixed, or
-// returns "" if it does.
-func doubt(out *play.Outcome, cause finding.Cause) string {
-	holds := func(v verdict.Verdict) bool { return cause.IsKind(v.Property) && v.Status == verdict.Holds }
-	// A scenario that was written by hand has no cause, and a crash of the model is not a property with a verdict.
-	needsVerdict := !cause.IsZero() && !cause.IsKind(verdict.Fault)
-	switch {
-	case out.Fault != nil:
-		return "the run ended early"
-	case len(out.Skipped) > 0:
-		return "a directive was skipped: " + out.Skipped[0]
-	case needsVerdict && !slices.ContainsFunc(out.Report.Verdicts, holds):
-		return "the run does not show that the property holds"
-	}
-	return ""
 }

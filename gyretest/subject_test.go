@@ -4,7 +4,6 @@ import (
 	"strings"
 	"testing"
 
-	"gyre/internal/campaign"
 	"gyre/internal/campaign/intest"
 	"gyre/model"
 	"gyre/model/hosting"
@@ -12,8 +11,8 @@ import (
 	"gyre/scenarios/plan"
 )
 
-// newSubject returns the subject of a test that runs one short scenario, with the given name and settle time.
-func newSubject(t *testing.T, o *intest.Options, name, settle string) *hostingSubject {
+// shortSubject returns the subject of a test that runs one short scenario, with the given name and settle time.
+func shortSubject(t *testing.T, o *intest.Options, name, settle string) *subject {
 	maker := func(r model.Release, env hosting.Env) hosting.Registry { return busy{releases.New(r, env), env} }
 	search, err := newHostingSearch(Hosting{}, maker)
 	p, parseErr := plan.Parse(name, "# One.\n\ncluster controllers=1 routers=1\nservice web on rtr1\n\nsettle "+settle)
@@ -21,7 +20,7 @@ func newSubject(t *testing.T, o *intest.Options, name, settle string) *hostingSu
 		t.Fatal(err, parseErr)
 	}
 	search.builtin, search.Seeds = []*plan.Plan{p}, 0
-	return &hostingSubject{hostingSearch: search, test: o}
+	return newSubject(search, o)
 }
 
 func TestRunThatReachesALimitFailsUnlessItIsWaived(t *testing.T) {
@@ -36,9 +35,9 @@ func TestRunThatReachesALimitFailsUnlessItIsWaived(t *testing.T) {
 		{"two", "", "their runs reached a limit: two:", true},
 	} {
 		o := &intest.Options{Test: "TestX", Root: dir, Dir: dir, Accept: step.accept}
-		subject := newSubject(t, o, step.scenario, "20m")
+		subject := shortSubject(t, o, step.scenario, "20m")
 		subject.options.Events = 50
-		test := intest.Configure(&campaign.Campaign[*hostingCase]{}, o, subject)
+		test := intest.Configure(&subject.driver, o, subject)
 		messages := test.Messages(test.Run)
 		last := messages[len(messages)-1]
 		if last.Fails != step.fails || !strings.Contains(strings.Join(strings.Fields(last.Text), " "), step.want) {
@@ -48,17 +47,17 @@ func TestRunThatReachesALimitFailsUnlessItIsWaived(t *testing.T) {
 }
 
 func TestScenarioThatIsTooShortForAVerdictGetsMoreTime(t *testing.T) {
-	s := newSubject(t, &intest.Options{}, "one", "20s")
+	s := shortSubject(t, &intest.Options{}, "one", "20s")
 	out, err := s.review(s.builtin[0])
 	if err != nil || len(s.unjudged("one", out)) == 0 {
 		t.Fatalf("the scenario is long enough (%v)", err)
 	}
-	if r := s.search(s.builtin[0], 0); len(r.Problems)+len(r.Failures) > 0 {
+	if r := s.runScenario(s.builtin[0], 0); len(r.Problems)+len(r.Failures) > 0 {
 		t.Errorf("the registry is correct, but: %+v", r)
 	}
 	// A registry that does nothing is only late at first.
 	s.options.Registry = func(r model.Release, env hosting.Env) hosting.Registry { return idle{releases.New(r, env)} }
-	if r := s.search(s.builtin[0], 0); len(r.Problems) > 0 || len(r.Failures) == 0 {
+	if r := s.runScenario(s.builtin[0], 0); len(r.Problems) > 0 || len(r.Failures) == 0 {
 		t.Errorf("the registry hosts nothing, but: %+v", r)
 	}
 }

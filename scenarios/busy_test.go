@@ -129,7 +129,7 @@ type comparison struct {
 
 // compare runs c, and compares the checks with the damage and with what gyre check finds in the controllers' logs.
 func (c busyCase) compare(tb testing.TB) (list []comparison, o *play.Outcome) {
-	p, a := plantest.Parse(tb, c.text), busyAlgorithm(tb, c.algorithm)
+	p, a := plantest.Parse(tb, c.text), plantest.Algorithm(tb, c.algorithm)
 	d := &damage{router: p.Node("rtr1"), service: model.ServiceID(slices.Index(p.Names().Services, "web")),
 		rows: map[model.TermID]bool{}}
 	var log bytes.Buffer
@@ -159,13 +159,6 @@ func (c busyCase) compare(tb testing.TB) (list []comparison, o *play.Outcome) {
 	return list, o
 }
 
-func busyAlgorithm(tb testing.TB, name string) model.Algorithm {
-	if a, _, ok := model.ForVersion(name); ok {
-		return a
-	}
-	return plantest.Algorithm(tb, name)
-}
-
 func logShowsSpin(log *bytes.Buffer) bool {
 	judge := oscillation.New()
 	for e := range eventlog.Open([]string{"-"}, log).Events() {
@@ -179,20 +172,27 @@ var busyReleases = []string{"1.2.2", "ziti-2.1.0", "ziti-1.0.0", "ziti-1.4.0"}
 func TestRapidActivityHidesNoDamage(t *testing.T) {
 	planted.FixSeed(t)
 	plantest.Few(t, longtest.OrAtNight(longtest.Or(8, 40), 1000))
-	compared := 0
 	rapid.Check(t, func(rt *rapid.T) {
 		c := busyCases(busyReleases...).Draw(rt, "case")
 		comparisons, _ := c.compare(t)
 		for _, x := range comparisons {
-			compared++
 			if !x.flagged {
 				rt.Errorf("%s holds with %s in:\n%s", x.finding, c.algorithm, c.text)
 			}
 		}
 	})
-	if compared == 0 {
-		t.Error("no run had any damage, so nothing was tested")
+}
+
+// TestBusyCasesCauseDamage shows that TestRapidActivityHidesNoDamage has something to compare. Its cases do not depend
+// on rapid's flags.
+func TestBusyCasesCauseDamage(t *testing.T) {
+	const cases = 8
+	for n := range cases {
+		if comparisons, _ := busyCases(busyReleases...).Example(n).compare(t); comparisons != nil {
+			return
+		}
 	}
+	t.Errorf("none of %d runs has any damage", cases)
 }
 
 func TestRapidActivityRaisesNoAlarm(t *testing.T) {

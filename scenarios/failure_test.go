@@ -110,8 +110,10 @@ func smallPlans() generate.Config {
 }
 
 // FuzzSeed checks that no seed gives a scenario that fails an assertion, runs differently the second time, or has a
-// violation that would be new in a campaign. Like TestSeeds, it saves a failure in the corpus.
+// violation that would be new in a campaign. Like TestSeeds, it saves a failure in the corpus. With -gyre.algorithm it
+// runs only that version, in which a spin fails it too.
 func FuzzSeed(f *testing.F) {
+	only, isChosen := chosenAlgorithm(f)
 	for i, text := range longtest.Every(10, plantest.Texts(f)) {
 		if p, err := plan.Parse("seed", text); err == nil {
 			f.Add(uint64(p.Seed), uint8(i))
@@ -121,9 +123,18 @@ func FuzzSeed(f *testing.F) {
 		p := generate.Plan(sim.Seed(seed), smallPlans())
 		can := p.Algorithms() // the reference cannot run a scenario with several releases
 		o := play.Options{Algorithm: can[int(which)%len(can)], Events: 200_000}
+		if isChosen {
+			o.Algorithm = only
+		}
+		if err := p.Plays(o.Algorithm); err != nil {
+			t.Skip(err)
+		}
 		again := fmt.Sprintf("go test ./scenarios -run 'TestSeedSmall$' -gyre.seed=%d -gyre.seeds=1", seed)
-		if run := checkDeterministicRun(t, p, o, again); attribution.Covers(o.Algorithm) && run.Limit == nil {
+		switch run := checkDeterministicRun(t, p, o, again); {
+		case attribution.Covers(o.Algorithm) && run.Limit == nil:
 			failIfNew(t, run, run.Violated())
+		case isChosen && run.Breaks("no-spin"):
+			t.Error(describeFailures(shrinkSpin(t, run)))
 		}
 	})
 }

@@ -25,16 +25,24 @@ const corpusDir = "../" + corpus.Dir
 
 var (
 	firstSeed = flag.String("gyre.seed", "", "first seed of TestSeeds: decimal, 0x hex or a commit hash")
-	seedCount = flag.Uint64("gyre.seeds", 0, "how many seeds TestSeeds runs (0: one with -gyre.seed, or else a sample)")
-	chosen    = flag.String("gyre.algorithm", "", "version of OpenZiti, as in 1.2.2, for TestSeeds and the rapid tests")
+	seedCount = new(int)
+	chosen    = flag.String("gyre.algorithm", "", "version of OpenZiti, as in 1.2.2, for TestSeeds, FuzzSeed and the rapid tests")
 	saveTo    = flag.String("gyre.corpus", corpusDir, "directory in which failures are saved as regression tests")
 )
+
+func init() {
+	flag.Var(cli.SeedCount{Count: seedCount, First: firstSeed}, "gyre.seeds",
+		"the `seeds` of TestSeeds: how many, or A..B (0: one with -gyre.seed, or else a sample)")
+}
 
 func parseFirstSeed(t testing.TB) sim.Seed {
 	t.Helper()
 	first, err := sim.ParseSeed(cmp.Or(*firstSeed, "1"))
 	if err != nil {
 		t.Fatalf("-gyre.seed: %v", err)
+	}
+	if *seedCount < 0 {
+		t.Fatalf("-gyre.seeds: %d is no number of seeds", *seedCount)
 	}
 	return first
 }
@@ -63,7 +71,7 @@ func TestSeeds(t *testing.T) {
 	}
 	c := fuzz.Config{
 		Algorithms: []model.Algorithm{baseline.Newest(), plantest.Algorithm(t, "reference")},
-		First:      parseFirstSeed(t), Count: *seedCount, Workers: runtime.GOMAXPROCS(0), Twice: true,
+		First:      parseFirstSeed(t), Count: uint64(*seedCount), Workers: runtime.GOMAXPROCS(0), Twice: true,
 		Known: []string{corpusDir}, Corpus: *saveTo, NoJournal: true, Baseline: b,
 		Note: func(text string) { t.Log(text) },
 	}

@@ -1,10 +1,9 @@
 package scenarios_test
 
 import (
-	"flag"
 	"fmt"
+	"regexp"
 	"runtime"
-	"strings"
 	"testing"
 
 	"pgregory.net/rapid"
@@ -17,7 +16,6 @@ import (
 	"gyre/internal/ziti/campaign/explanation"
 	"gyre/internal/ziti/campaign/fuzz"
 	"gyre/internal/ziti/report/fuzzreport"
-	"gyre/internal/ziti/report/runreport"
 	"gyre/internal/ziti/study/advice"
 	"gyre/model"
 	"gyre/scenarios/plan"
@@ -27,14 +25,14 @@ import (
 
 // This file has what TestSeeds and the rapid tests do with -gyre.algorithm.
 
-func chosenAlgorithm(t *testing.T) (a model.Algorithm, isChosen bool) {
+func chosenAlgorithm(t testing.TB) (a model.Algorithm, isChosen bool) {
 	t.Helper()
 	if *chosen == "" {
 		return a, false
 	}
-	a, ok := model.ByFullName(*chosen)
-	if !ok || a.Version != "" && runreport.Around(strings.TrimPrefix(a.Version, "v"), model.Older) != nil {
-		t.Fatalf("-gyre.algorithm: there is no version or model %q (see: go run ./cmd/gyre list versions)", *chosen)
+	a, err := plan.Algorithm(*chosen)
+	if err != nil {
+		t.Fatalf("-gyre.algorithm: %v", err)
 	}
 	return a, true
 }
@@ -44,7 +42,7 @@ func chosenAlgorithm(t *testing.T) (a model.Algorithm, isChosen bool) {
 func searchVersion(t *testing.T, a model.Algorithm) {
 	c := fuzz.Config{
 		Algorithms: []model.Algorithm{a}, Set: model.SettingsOf(a.Version), First: parseFirstSeed(t),
-		Count: max(*seedCount, 1), Workers: runtime.GOMAXPROCS(0), Twice: true, Corpus: t.TempDir(), NoJournal: true,
+		Count: uint64(max(*seedCount, 1)), Workers: runtime.GOMAXPROCS(0), Twice: true, Corpus: t.TempDir(), NoJournal: true,
 	}
 	if *firstSeed == "" && *seedCount == 0 {
 		c.Count = versionSeeds
@@ -94,27 +92,32 @@ func checkNeverSpins(t *testing.T, a model.Algorithm, draw func(*rapid.T) *plan.
 	planted.FixSeed(t)
 	planted.NoFailFile(t)
 	var smallest *plan.Plan // rapid runs that last
-	rapidSays, failed := planted.Check(neverSpins(a, func(t *rapid.T) *plan.Plan {
+	rapidSays, failed := planted.Check(t, neverSpins(a, func(t *rapid.T) *plan.Plan {
 		smallest = draw(t)
 		return smallest
 	}))
 	if !failed {
 		return
 	}
-	options := play.Options{Algorithm: a, NoDigest: true, Lean: true, Hush: true}
-	o, err := play.Run(smallest, options)
+	o, err := play.Run(smallest, play.Options{Algorithm: a, NoDigest: true, Lean: true, Hush: true})
 	if err != nil || !o.Breaks("no-spin") {
 		t.Fatal(rapidSays)
 	}
-	small, _, err := shrink.Plan(smallest, shrink.Options{Options: options, Bucket: o.Explain("no-spin").Buckets[0]})
-	if err != nil {
-		t.Fatalf("%v\n%s", err, rapidSays)
-	}
-	f := &explanation.Failure{
-		State: finding.New, Algorithm: a.Name, Version: a.Version, Sign: "no-spin", Plan: small,
-		Command: testCommand(t, a, fmt.Sprintf("-rapid.seed=%s -rapid.checks=%s",
-			flag.Lookup("rapid.seed").Value, flag.Lookup("rapid.checks").Value)),
-	}
-	f.SetAdvice(advice.On(small, a, f.Sign))
+	f := shrinkSpin(t, o)
+	// Only rapid knows its seed if it has drawn one, and it tells nobody but the user.
+	f.Command = testCommand(t, a, regexp.MustCompile(`-rapid\.seed=\d+`).FindString(rapidSays))
 	t.Error(describeFailures(f))
+}
+
+// shrinkSpin returns the spin of a run, in the smallest scenario that has it.
+func shrinkSpin(t *testing.T, o *play.Outcome) *explanation.Failure {
+	a := o.Algorithm
+	options := play.Options{Algorithm: a, Lean: true, Hush: true}
+	small, _, err := shrink.Plan(o.Plan, shrink.Options{Options: options, Bucket: o.Explain("no-spin").Buckets[0]})
+	if err != nil {
+		t.Fatalf("%v\n%s", err, o.Plan)
+	}
+	f := &explanation.Failure{State: finding.New, Algorithm: a.Name, Version: a.Version, Sign: "no-spin", Plan: small}
+	f.SetAdvice(advice.On(small, a, f.Sign))
+	return f
 }

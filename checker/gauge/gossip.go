@@ -39,19 +39,3 @@ func (g *Gauge) readGossip(now sim.Time) *Gossip {
 	read.Apart = max(stores.Spread, now.Sub(min(now, stores.Apart)))
 	return &read
 }
-
-// closeHiddenRows stops the orphan timers of database rows that no gossip store lists any more, and remembers the
-// place's current rows for the next call. With gossip no log entry announces such a delete.
-func (g *Gauge) closeHiddenRows(place int32) {
-	p := &g.view.Places[place]
-	for _, id := range g.rows[place] {
-		if since, ok := g.orphans[id]; ok && !g.view.Gossiped(id) {
-			g.keepLongest(&g.reading.Orphan, since, p.Router, p.Service)
-			delete(g.orphans, id)
-		}
-	}
-	g.rows[place] = g.rows[place][:0]
-	for _, i := range p.Rows {
-		g.rows[place] = append(g.rows[place], g.view.Terms[i].ID)
-	}
-}

@@ -72,6 +72,9 @@ type Verdict struct {
 // often than changes and faults explain.
 const Oscillates = "oscillates"
 
+// OwnCheck is the Problem of a violation of a user's own check, and so begins the class of its bucket.
+const OwnCheck = "check"
+
 // Loop says when the state of the world repeated.
 type Loop struct {
 	At        sim.Time // when the first period began

@@ -18,9 +18,10 @@ func (v *View) Estranged(s model.ServiceID) (list []Outage) {
 	// The service's Lamp tracks its reachability, with one route for each controller k.
 	for k, route := range v.Lamps[s].routes() {
 		ctl := v.net.ctls[k]
-		inOutage, hasNoRouter := route.outageSince != sim.Never, route.connected == 0
+		since := v.Lamps[s].history.FailingSince(k)
+		inOutage, hasNoRouter := since != sim.Never, route.connected == 0
 		if inOutage && hasNoRouter && v.RouterFor(s, ctl) != 0 {
-			list = append(list, Outage{From: route.outageSince, Span: v.Now.Sub(route.outageSince), At: ctl})
+			list = append(list, Outage{From: since, Span: v.Now.Sub(since), At: ctl})
 		}
 	}
 	return list

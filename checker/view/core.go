@@ -54,6 +54,7 @@ func (v *View) electionDue() sim.Time {
 
 // leaderChanged handles the election or the loss of a leader.
 func (v *View) leaderChanged() {
+	v.History.SetLeader(v.Leader.Node)
 	if v.Now <= v.electionDue() {
 		v.Clock.Extend(scope.All(), v.Now)
 	}

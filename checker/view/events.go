@@ -19,7 +19,7 @@ func (v *View) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 	}
 }
 
-// Arrived updates the view for an input that affects connectivity: an operator's command or a new connection.
+// Arrived updates the view for an operator's command, a new connection or a message.
 func (v *View) Arrived(node sim.NodeID, in *sim.Input[model.Msg]) {
 	switch in.Kind {
 	case sim.Up:
@@ -28,10 +28,15 @@ func (v *View) Arrived(node sim.NodeID, in *sim.Input[model.Msg]) {
 	case sim.Command:
 		v.Told(node, &in.Msg)
 	case sim.Deliver:
-		if in.Msg.Kind == model.PeerHello {
+		switch in.Msg.Kind {
+		case model.PeerHello:
 			v.peerGreeted(node, in.From, in.Msg.Aux)
-		} else if in.Msg.Kind == model.Subscribe || in.Msg.Kind == model.ListServices {
+		case model.Subscribe, model.ListServices:
 			v.askedForPolicies(node, in.From, &in.Msg)
+		case model.CreateReply, model.RemoveReply:
+			if v.Router(node) >= 0 {
+				v.History.Answered(in)
+			}
 		}
 	default:
 	}
@@ -41,6 +46,7 @@ func (v *View) Arrived(node sim.NodeID, in *sim.Input[model.Msg]) {
 // updates that part of the cluster state.
 func (v *View) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	v.Now = s.At
+	v.History.Effect(s.Node, e)
 	if e.Kind == sim.Exit {
 		v.Crash(s.Node)
 	}
@@ -144,6 +150,7 @@ func (v *View) Create(row *ledger.Row) (term int32, wentWrong bool) {
 	}
 	t.Row, t.Place, t.Created = true, placeIndex, row.Created
 	place.Rows = append(place.Rows, term)
+	v.History.AddRow(term, t.ID, placeIndex, v.Hosts(t))
 	if v.Hosts(t) {
 		place.Hosted++
 	}
@@ -173,6 +180,7 @@ func (v *View) Delete(term int32) (wentWrong bool) {
 		place.Hosted--
 	}
 	place.Deletes++
+	v.History.RemoveRow(term)
 	t.Row, t.Gone = false, v.Now
 	wasRight := !place.Wrong
 	v.updateWrong(t.Place)
@@ -271,6 +279,7 @@ func (v *View) setEntry(t *Term, host int32, state model.State) (wentWrong bool)
 	if wasHosted == isHosted {
 		return false
 	}
+	v.History.SetHosted(t.At, isHosted)
 	p := &v.Places[t.Place]
 	wasRight := !p.Wrong
 	if isHosted {

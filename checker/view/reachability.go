@@ -4,6 +4,8 @@ import (
 	"math/bits"
 	"slices"
 
+	"gyre/checker/internal/history"
+
 	"gyre/checker/ledger"
 	"gyre/model"
 	"gyre/sim"
@@ -28,9 +30,10 @@ type Lamp struct {
 	// Deprecated: Use Outages.
 	Worst Outage
 
-	hosted int32    // hosted counts the places that a connected router hosts, for the deprecated fields.
-	wanted bool     // wanted is what Wanted returns.
-	state  *[]route // state has one element per controller. It is a pointer so that Lamp stays comparable.
+	hosted  int32    // hosted counts the places that a connected router hosts, for the deprecated fields.
+	wanted  bool     // wanted is what Wanted returns.
+	state   *[]route // state has one element per controller. It is a pointer so that Lamp stays comparable.
+	history *history.Service
 }
 
 // routes returns the reachability state for each controller. The zero Lamp has none.
@@ -46,6 +49,7 @@ func (l *Lamp) Wanted() bool { return l.wanted }
 
 // route is the reachability of one service for the clients of one controller.
 type route struct {
+	controller sim.NodeID
 	// expected counts the wanted places whose router has ever known the controller.
 	expected int32
 	// connected counts the expected places whose router is connected to the controller.
@@ -57,8 +61,6 @@ type route struct {
 	booting          bool
 	outageSince      sim.Time // outageSince is when the current outage began, or Never.
 	avoidableSince   sim.Time // avoidableSince is the same while a router that should host is connected.
-	longestOutage    Outage   // longestOutage is the longest outage that has ended.
-	longestInFocus   Outage   // longestInFocus is the longest outage that has ended after View.Focus.
 	longestAvoidable Outage   // longestAvoidable is the longest avoidable outage that has ended.
 
 	// avoidableSum is the avoidable time, beyond what events explain, since a client last reached the service. It covers
@@ -90,10 +92,12 @@ func (v *View) reachabilityOf(s model.ServiceID) *Lamp {
 	for int(s) >= len(v.Lamps) {
 		routes := make([]route, len(v.net.ctls))
 		for i, at := range v.net.ctls {
-			routes[i] = route{outageSince: sim.Never, avoidableSince: sim.Never, longestOutage: Outage{At: at},
-				longestInFocus: Outage{At: at}, longestAvoidable: Outage{At: at}, longestPersistent: Outage{At: at}}
+			routes[i] = route{controller: at, avoidableSince: sim.Never,
+				longestAvoidable: Outage{At: at}, longestPersistent: Outage{At: at}}
 		}
-		v.Lamps = append(v.Lamps, Lamp{Since: sim.Never, state: &routes})
+		id := model.ServiceID(len(v.Lamps))
+		v.Lamps = append(v.Lamps, Lamp{Since: sim.Never, state: &routes, history: v.History.Service(id)})
+		v.recordRoutes(&v.Lamps[id], history.NoPlace)
 	}
 	return &v.Lamps[s]
 }
@@ -128,6 +132,18 @@ func (v *View) updateReachability(i int32) {
 		counters.reachable += bitDelta(was.reachable, now.reachable, k)
 		v.updateOutageTimers(p.Service, k)
 	}
+	v.recordRoutes(service, i)
+}
+
+// recordRoutes tells the history how clients fare with a service after a change of a place.
+func (v *View) recordRoutes(service *Lamp, place int32) {
+	var reached, known controllers
+	for k := range service.routes() {
+		reached.put(1<<k, service.routes()[k].reachable > 0)
+		known.put(1<<k, service.routes()[k].expected > 0)
+	}
+	routes := history.Routes{Serving: uint16(v.serving), Reached: uint16(reached), Known: uint16(known)}
+	v.History.SetRoutes(service.history, routes, place)
 }
 
 // currentRoutes computes the bit sets of the controllers for which place p counts as expected, connected and reachable.
@@ -185,12 +201,8 @@ func (v *View) updateOutageTimers(s model.ServiceID, k int) {
 		state.avoidableSum = 0
 	}
 
-	if wasOutage := state.outageSince != sim.Never; wasOutage != outage {
-		state.longestOutage.keepLonger(state.outageSince, v.Now)
-		if v.Now > v.Focus {
-			state.longestInFocus.keepLonger(state.outageSince, v.Now)
-		}
-		state.outageSince = nowOrNever(outage, v.Now)
+	if outage {
+		state.outageSince = min(v.Now, v.Lamps[s].history.FailingSince(k))
 	}
 }
 
@@ -219,6 +231,7 @@ func (v *View) updateServingControllers() {
 			for k := range v.net.ctls {
 				v.updateOutageTimers(model.ServiceID(s), k)
 			}
+			v.recordRoutes(&v.Lamps[s], history.NoPlace)
 		}
 	}
 	if v.Gossip != nil {
@@ -229,19 +242,18 @@ func (v *View) updateServingControllers() {
 // Outages returns the longest outages of a service up to now, one for each controller that clients may have asked.
 func (l *Lamp) Outages(now sim.Time) []Outage {
 	var list []Outage
-	for i := range l.routes() {
-		o := l.routes()[i].longestOutage
-		o.keepLonger(l.routes()[i].outageSince, now)
-		list = append(list, o)
+	for k := range l.routes() {
+		longest, _ := l.history.LongestFailure(k, now)
+		list = append(list, Outage{longest.From, longest.Length(), l.routes()[k].controller})
 	}
 	return list
 }
 
 // OutagesInFocus is like Outages, but leaves out the outages that were over by View.Focus.
 func (l *Lamp) OutagesInFocus(now sim.Time) (list []Outage) {
-	for _, r := range l.routes() {
-		r.longestInFocus.keepLonger(r.outageSince, now)
-		list = append(list, r.longestInFocus)
+	for k := range l.routes() {
+		_, longest := l.history.LongestFailure(k, now)
+		list = append(list, Outage{longest.From, longest.Length(), l.routes()[k].controller})
 	}
 	return list
 }
@@ -289,8 +301,8 @@ func (v *View) Unreachable() []model.ServiceID {
 // DarkSince returns since when some clients cannot reach a service that a running router should host; Never: all can.
 func (v *View) DarkSince(s model.ServiceID) sim.Time {
 	first := sim.Never
-	for _, x := range v.reachabilityOf(s).routes() {
-		first = min(first, x.outageSince)
+	for k := range v.net.ctls {
+		first = min(first, v.History.Service(s).FailingSince(k))
 	}
 	return first
 }

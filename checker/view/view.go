@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"gyre/checker/internal/clock"
+	"gyre/checker/internal/history"
 	"gyre/checker/internal/scope"
 	"gyre/checker/ledger"
 	"gyre/model"
@@ -31,7 +32,8 @@ type View struct {
 	Connected int      // routers that are up and have a channel
 	Needed    uint64   // creates and deletes that the changes of policy asked for
 
-	Clock clock.Clock // for the deadlines of the checker
+	Clock   clock.Clock     // for the deadlines of the checker
+	History *history.Record // for its measurements
 
 	// Changed is called after a change of what a place has, of what is wanted of it, or of its router. It may be nil.
 	Changed func(place int32)
@@ -161,6 +163,8 @@ func New(cfg *model.Config) *View {
 	v := &View{Log: ledger.New(), byPlace: map[ledger.Place]int32{}, byTerm: map[model.TermID]int32{},
 		SDKs: ledger.Listeners{Hosts: cfg.SDKs}, net: newNetwork(cfg), Gossip: newGossip(cfg),
 		scopes: scope.NewCluster(cfg), params: &cfg.Params, servicePlaces: map[model.ServiceID][]int32{}}
+	v.History = history.New(history.Cluster{Now: &v.Now, Focus: &v.Focus, Controllers: v.net.ctls,
+		LastEvent: func(i int32) sim.Time { return v.Clock.Phase(scope.OfPlace(v.Places[i].Place, &v.SDKs)).Since }})
 	for _, node := range cfg.Routers {
 		for int(node) >= len(v.byNode) {
 			v.byNode = append(v.byNode, 0)
@@ -191,6 +195,7 @@ func (v *View) Place(router int32, service model.ServiceID, index uint16) int32 
 	i := int32(len(v.Places))
 	v.Places = append(v.Places, Place{Place: key, Owner: router})
 	v.byPlace[key] = i
+	v.History.AddPlace(key)
 	v.Routers[router].places = append(v.Routers[router].places, i)
 	v.servicePlaces[service] = append(v.servicePlaces[service], i)
 	// Indexes from SDKIndex on belong to programs with SDKs, whose places are also listed by program.
@@ -239,9 +244,11 @@ func (v *View) freeIfUnused(i int32) {
 // Hosts reports whether the router of a row hosts it.
 func (v *View) Hosts(t *Term) bool { return t.Row && t.Live && t.Host == v.Places[t.Place].Owner }
 
-// placeChanged updates reachability and calls Changed after a change of place i or of its router.
+// placeChanged updates reachability and the history, and calls Changed after a change of place i or of its router.
 func (v *View) placeChanged(i int32) {
 	v.updateReachability(i)
+	p := &v.Places[i]
+	v.History.SetPlace(i, history.PlaceState{Want: p.Want, Rows: len(p.Rows), Hosted: int(p.Hosted), Reached: p.Reached()})
 	if v.Changed != nil {
 		v.Changed(i)
 	}

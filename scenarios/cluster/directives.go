@@ -153,7 +153,7 @@ func editDirectives() []row {
 		},
 		{
 			Usage: "TIME toggle SERVICE on ROUTERS every=SPAN until=TIME",
-			Text:  "The operator keeps removing and restoring a service, the last time at until=.",
+			Text:  "The operator removes and restores a service in turn, the last time at until=. It may end up removed.",
 			On:    func(c *Cluster, _ *directive, t target) string { c.toggle(subjectOf(t)); return "" },
 		},
 	}

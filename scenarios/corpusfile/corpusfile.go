@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"gyre/checker"
 	"gyre/checker/verdict"
 	"gyre/internal/wrap"
 	"gyre/model"
@@ -246,6 +247,10 @@ type Replayed struct {
 // Replay runs the entry's scenario again, with the entry's algorithm unless the options name another, and reports
 // whether the saved property is still violated. An error means that the scenario cannot be run.
 func (e *Entry) Replay(options play.Options) (*Replayed, error) {
+	isRecorded := func(c checker.Check) bool { return c.Name == e.Property }
+	if e.isOfOwnCheck() && !slices.ContainsFunc(options.Checks, isRecorded) {
+		return nil, fmt.Errorf("the check %s is not built in: run the test that has it (%s)", e.Property, e.Found)
+	}
 	if unset := options.Algorithm.Release == 0; unset {
 		a, err := e.SavedFor()
 		if err != nil {
@@ -322,3 +327,6 @@ func parseRung(word string) verdict.Rung {
 	}
 	return verdict.None
 }
+
+// isOfOwnCheck reports whether the entry records the violation of a user's own check.
+func (e *Entry) isOfOwnCheck() bool { return strings.HasPrefix(e.Class+":", verdict.OwnCheck+":") }

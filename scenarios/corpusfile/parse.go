@@ -384,6 +384,9 @@ func (r *entryReader) validateHeader() error {
 	if err != nil {
 		return r.errorf(r.firstLine+algorithmLine, "algorithm: %v", err)
 	}
+	if a.Name != e.Algorithm {
+		return r.errorf(r.firstLine+algorithmLine, "algorithm: %s is a version (write its model, %s)", e.Algorithm, a.Name)
+	}
 	if version, _, ok := model.ForVersion(e.OpenZiti); ok && version.Release != a.Release {
 		return r.errorf(r.firstLine, "version: %s does not run %s (gyre run FILE -a VERSION tries another version)",
 			e.Algorithm, e.OpenZiti)
@@ -394,7 +397,7 @@ func (r *entryReader) validateHeader() error {
 	if e.Limits != "" { // Whoever checks the limits knows their names.
 		return nil
 	}
-	if err := checkProperty(e.Property); err != nil {
+	if err := checkProperty(e.Property); err != nil && !e.isOfOwnCheck() {
 		return r.errorf(r.firstLine+propertyLine, "violates: %v", err)
 	}
 	unknownRung := parseRung(e.Rung) == verdict.None && e.Rung != verdict.None.String()

@@ -2,11 +2,13 @@ package plan
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
 	"gyre/harness"
 	"gyre/model"
+	"gyre/model/facts"
 )
 
 // nameChecker implements harness.Nouns: it validates the operands of a directive against the nodes of a scenario.
@@ -114,20 +116,39 @@ func Have(names []string) string {
 	return "have " + strings.Join(names, ", ")
 }
 
-// Algorithm looks up a hosting algorithm by name. If there is none, the error names the release that models the
-// given OpenZiti version, or else lists all known names.
+// Algorithm returns the algorithm with a name that the flag -a of gyre run takes: a version of OpenZiti such as 1.2.2,
+// a model such as ziti-2.1.0 or reference, or a variant of either, such as ziti-2.1.0+B24. The error says which names
+// there are.
 func Algorithm(name string) (model.Algorithm, error) {
-	a, ok := model.LookupAlgorithm(name)
-	if ok {
-		return a, nil
+	a, ok := model.ByFullName(name)
+	if !ok {
+		var names []string
+		for _, a := range model.Algorithms() {
+			names = append(names, a.Name)
+		}
+		return a, fmt.Errorf("unknown algorithm %q (%s, and versions as in 1.6.8)", name, Have(names))
 	}
-	if near, _, ok := model.ForVersion(name); ok {
-		release, _, _ := strings.Cut(near.Name, "+")
-		return a, fmt.Errorf("unknown algorithm %q (write %s, which stands for this version)", name, release)
+	if nearest := releasesAround(a.Version); nearest != nil {
+		version := strings.TrimPrefix(a.Version, "v")
+		help := "the nearest are " + strings.Join(nearest, " and ")
+		if named, ok := model.LookupAlgorithm("ziti-" + version); ok {
+			help += "; for the model of its prerelease, write " + named.Name
+		}
+		return model.Algorithm{}, fmt.Errorf("there is no OpenZiti %s (%s)", version, help)
 	}
-	names := []string{}
-	for _, a := range model.Algorithms() {
-		names = append(names, a.Name)
+	return a, nil
+}
+
+// releasesAround returns the released versions just before and after a version that was never released. It returns nil
+// for a version that exists, or that may be newer than Gyre's data.
+func releasesAround(version string) []string {
+	if _, known := facts.Known("ziti", version); version == "" || known != facts.Missing {
+		return nil
 	}
-	return a, fmt.Errorf("unknown algorithm %q (%s)", name, Have(names))
+	tags := strings.Fields(facts.Tags("ziti"))
+	i := slices.IndexFunc(tags, func(tag string) bool { return !facts.Older(tag, version) })
+	if i <= 0 {
+		return nil
+	}
+	return []string{strings.TrimPrefix(tags[i-1], "v"), strings.TrimPrefix(tags[i], "v")}
 }

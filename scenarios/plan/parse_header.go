@@ -2,6 +2,7 @@ package plan
 
 import (
 	"strings"
+	"unicode"
 
 	"gyre/harness"
 	"gyre/model"
@@ -128,7 +129,8 @@ func (p *parser) readServices(args []string) {
 // many.
 func (p *parser) declareService(verb, name string) {
 	if !validServiceName(name) || name == GroupServices {
-		p.errorf(verb, "bad service name %q: write letters, digits and dashes, a letter first", name)
+		p.errorf(verb, "bad service name %q: write a name like web.ziti, of up to %d letters, digits and signs _-.:@",
+			name, maxServiceName)
 		return
 	}
 	p.checkUnique(verb, "service "+name, "service "+name)
@@ -150,18 +152,19 @@ func (p *parser) checkTerminatorLimit(verb string) {
 	}
 }
 
-// validServiceName reports whether name is an ASCII letter followed by letters, digits and dashes, at most 64
-// bytes in all.
+// maxServiceName is the length in bytes of the longest name of a service, which is often a DNS name.
+const maxServiceName = 253
+
+// validServiceName reports whether name has only letters, digits, and punctuation that means nothing in a scenario.
 func validServiceName(name string) bool {
-	for i := range len(name) {
-		c := name[i]
-		letter := c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z'
-		digitOrDash := c >= '0' && c <= '9' || c == '-'
-		if allowed := letter || i > 0 && digitOrDash; !allowed {
+	for i, c := range name {
+		isWord := unicode.IsLetter(c) || unicode.IsDigit(c) || c == '_'
+		if !isWord && (i == 0 || !strings.ContainsRune("-.:@", c)) {
 			return false
 		}
 	}
-	return name != "" && len(name) <= 64
+	isNumber := strings.Trim(name, "0123456789") == "" // In "service 3 on rtr1", that is meant as a count.
+	return !isNumber && len(name) <= maxServiceName
 }
 
 // readSeed parses the argument of "seed N", which may appear once.

@@ -130,7 +130,7 @@ func TestParseErrorSaysWhereAndHowToFix(t *testing.T) {
 		{head + "link ctl1->rtr1\nsettle 1m", "link: latency= is missing"},
 		{head + "link leader->rtr1 latency=1s\nsettle 1m", "link: there is no leader at the start"},
 		{head + "service web on rtr1\nsettle 1m", "bad.txt:5: service: service web is on line 4 already"},
-		{head + "service 9x on rtr1\nsettle 1m", `service: bad service name "9x": write letters, digits and dashes`},
+		{head + "service 9 on rtr1\nsettle 1m", `service: bad service name "9": write a name like web.ziti, of up to 253 letters, digits and signs _-.:@`},
 		{head + "service db at rtr1\nsettle 1m", "service: expected a name and routers (write service web on rtr1)"},
 		{head + "services 9000 on rtr1\nsettle 1m", "services: number: 9000 is too many (at most 5000)"},
 		{head + "5s retire db on rtr1\nsettle 1m", `retire: unknown service "db" (have web; host, bind and allow declare`},

@@ -2,6 +2,7 @@ package plan
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"gyre/harness"
@@ -132,7 +133,8 @@ func (p *Plan) WithoutExpectations() string {
 }
 
 // CommentsBelowDescription returns the comment lines of a scenario's text that Parse drops: all but the first block of
-// comments, which is the scenario's description.
+// comments, which is the scenario's description. A comment at the end of a line comes with that line, as in
+// "# 1m restart rtr1 # the trigger".
 func CommentsBelowDescription(text string) (comments []string) {
 	descriptionBegan, descriptionEnded := false, false
 	for line := range strings.Lines(text) {
@@ -144,6 +146,9 @@ func CommentsBelowDescription(text string) (comments []string) {
 			descriptionBegan = true
 		case descriptionBegan || line != "":
 			descriptionEnded = true
+			if slices.ContainsFunc(strings.Fields(line), func(word string) bool { return word[0] == '#' }) {
+				comments = append(comments, "# "+strings.Join(strings.Fields(line), " "))
+			}
 		}
 	}
 	return comments

@@ -6,7 +6,8 @@ import (
 	"gyre/checker/verdict"
 )
 
-// Breaks reports whether an outcome violates a property.
+// Breaks reports whether an outcome violates a property, such as "no-spin". It is false for an unknown name, which
+// [gyre/gyretest.TestScenario] would refuse.
 func (o *Outcome) Breaks(property string) bool {
 	return o.Fault == nil && o.Report.Verdict(property).Status == verdict.Violated
 }

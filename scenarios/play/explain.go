@@ -36,7 +36,7 @@ func (o *Outcome) Explain(properties ...string) Explained {
 	for i, v := range o.Report.Verdicts {
 		if v.Status == verdict.Violated && slices.Contains(properties, v.Property) {
 			requested = append(requested, i)
-			if !slices.Contains(o.explained, v.Property) {
+			if !slices.Contains(o.explained, v.Property) && v.Problem != verdict.OwnCheck {
 				unexplained = append(unexplained, v)
 			}
 		}
@@ -125,6 +125,9 @@ func (o *Outcome) withExplained(explained []verdict.Verdict) *Outcome {
 // Violated returns the names of the violated properties, in the order of checker.Properties. A run that ended with a
 // failed assertion has only verdict.Fault. One spin is one failure, so linearizable is left out if it only repeats that
 // another property has seen a terminator oscillate.
+//
+// The result includes advisory violations, which do not fail gyre run. For the verdict of that command in a test, call
+// [gyre/gyretest.TestScenario].
 func (o *Outcome) Violated() []string {
 	if o.Fault != nil {
 		return []string{verdict.Fault}

@@ -18,8 +18,9 @@ type Options struct {
 	Set       []string  // name=value, applied after the scenario's settings
 	Supposed  Supposed
 	Observers []sim.Observer[model.Msg]
-	NoChecks  bool // no checker: no verdicts
-	NoDigest  bool // compute no digest: Outcome.Digest is 0
+	Checks    []checker.Check // your own; their verdicts follow those of the built-in properties
+	NoChecks  bool            // no checker: no verdicts
+	NoDigest  bool            // compute no digest: Outcome.Digest is 0
 	// LateDigest, with NoDigest, computes a digest if most of the run is replayed to be explained. That replay takes no
 	// shortcuts.
 	LateDigest bool

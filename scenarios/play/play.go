@@ -36,6 +36,9 @@ func Run(p *plan.Plan, options Options) (*Outcome, error) {
 	if options.Algorithm.Release == 0 {
 		return nil, errors.New("no algorithm: name one of those listed")
 	}
+	if err := validateChecks(options.Checks); err != nil {
+		return nil, err
+	}
 	// Refuse a scenario that this algorithm does not support.
 	if err := p.Plays(options.Algorithm); err != nil {
 		return nil, err
@@ -96,6 +99,10 @@ func (r *runner) catchFault(f func()) (fault *sim.Fault) {
 		default:
 			fault = &sim.Fault{Text: fmt.Sprintf("panic: %v", v)}
 		}
+		if fault != nil && r.activeCheck != "" {
+			fault.Text = fmt.Sprintf("the check %s panics with seed %s: %s", r.activeCheck, r.config.Seed,
+				strings.TrimPrefix(fault.Text, "panic: "))
+		}
 	}()
 	f()
 	return nil
@@ -115,6 +122,10 @@ type runner struct {
 
 	hasWitness       func() bool // for Options.StopAt; may be nil
 	stoppedAtWitness bool
+
+	readHistory func() *checker.History // nil without Options.Checks
+	activeCheck string                  // the name of the check that is running
+	reachedEnd  bool
 
 	remedy    *plan.Directive // carried out at the end of the scenario; see remedy.go
 	scheduler *scheduler      // nil without Options.Order
@@ -217,6 +228,9 @@ func (r *runner) addObservers(w *sim.World[model.Msg]) {
 		r.checker.Focus(r.options.Focus)
 		if r.options.Record && !r.config.Gossips() { // With gossip there is no log order to check a history against.
 			r.recorder = r.checker.Recorder()
+		}
+		if len(r.options.Checks) > 0 {
+			r.readHistory = r.checker.KeepHistory()
 		}
 		w.ObserveOnly(r.checker, checker.Interest())
 		r.hasWitness = r.checker.Witness(r.options.StopAt)
@@ -334,9 +348,11 @@ func (r *runner) fillTimeline() (end sim.Time) {
 func (r *runner) collectVerdicts(now sim.Time) {
 	r.report = r.checker.Finish(now)
 	isTooShort := r.cluster.HasUnfinishedOrders() // The checker learns of a change only from the log.
+	ofChecks := r.judgeChecks()
 	if r.options.Reconfirm && r.limit == nil && !r.stoppedAtWitness {
 		r.reconfirm()
 	}
+	r.report.Verdicts = append(r.report.Verdicts, ofChecks...)
 	for i := range r.report.Verdicts {
 		v := &r.report.Verdicts[i]
 		if isTooShort && v.Property == "converges" && (v.Status == verdict.Holds || v.Status == verdict.NotJudged) {
@@ -370,7 +386,8 @@ type finalState struct {
 
 // runUntil runs the world and the timeline up to a time.
 func (r *runner) runUntil(end sim.Time) {
-	if _, err := r.timeline.Advance(end, r.afterEvent); err != nil {
+	var err error
+	if r.reachedEnd, err = r.timeline.Advance(end, r.afterEvent); err != nil {
 		limit, ok := errors.AsType[sim.Limit](err)
 		sim.Assert(ok, "the world failed: %v", err)
 		r.limit = &limit

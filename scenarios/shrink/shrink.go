@@ -15,7 +15,9 @@ import (
 
 // Options control the shrinking.
 type Options struct {
-	Options play.Options   // uses Algorithm, Registry and limits; puts Seed, Set and Settle into the scenario
+	// Of Options, shrinking uses Algorithm, Registry, Checks, Observers and the limits. It puts Seed, Set and Settle into
+	// the scenario. The observers see every run, so one that has state must be a play.Restarter.
+	Options play.Options
 	Bucket  verdict.Bucket // what the scenario must still violate; an empty algorithm is that of Options
 	Budget  int            // limit of runs; 0 is 2000
 
@@ -34,7 +36,7 @@ type Options struct {
 	// Stop is called before every run; true ends the shrinking with the best scenario so far. It may be nil.
 	Stop func() bool
 
-	run func(p *plan.Plan, o play.Options) (*play.Outcome, error) // play.Run, except in tests
+	run func(p *plan.Plan, o play.Options) (*play.Outcome, error) // runAfresh, except in tests
 }
 
 // budgetDefault is the default limit of runs.
@@ -77,7 +79,7 @@ func shrinkerFor(o Options) *shrinker {
 	given := o.Options
 	s.runOptions = play.Options{
 		Algorithm: given.Algorithm, Registry: given.Registry, Events: given.Events,
-		Heap: given.Heap, Lean: given.Lean, Hush: given.Hush,
+		Checks: given.Checks, Observers: given.Observers, Heap: given.Heap, Lean: given.Lean, Hush: given.Hush,
 		// Make candidates cheap to run: compute no hash, and stop once the cluster has converged.
 		NoDigest: true, UntilRest: true,
 	}
@@ -85,7 +87,7 @@ func shrinkerFor(o Options) *shrinker {
 		s.options.Budget = budgetDefault
 	}
 	if s.options.run == nil {
-		s.options.run = play.Run
+		s.options.run = runAfresh
 	}
 	// The algorithm may be named by the run options or by the bucket. Fill in whichever lacks it.
 	if s.runOptions.Algorithm.Release == 0 {
@@ -95,6 +97,16 @@ func shrinkerFor(o Options) *shrinker {
 		s.options.Bucket.Algorithm = s.runOptions.Algorithm.Name
 	}
 	return s
+}
+
+// runAfresh is play.Run, after the observers have forgotten the previous run.
+func runAfresh(p *plan.Plan, o play.Options) (*play.Outcome, error) {
+	for _, observer := range o.Observers {
+		if observer, ok := observer.(play.Restarter); ok {
+			observer.Restart()
+		}
+	}
+	return play.Run(p, o)
 }
 
 // shrinkPasses returns the passes in the fastest order: first those that make a run cheaper.

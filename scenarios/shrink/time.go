@@ -1,6 +1,9 @@
 package shrink
 
 import (
+	"slices"
+
+	"gyre/checker"
 	"gyre/harness"
 	"gyre/scenarios/plan"
 	"gyre/sim"
@@ -9,6 +12,11 @@ import (
 // shrinkSettle lets the settle phase start right after the last directive, and makes it as short as possible.
 func (s *shrinker) shrinkSettle() {
 	s.shrinkSettleDelay()
+	// A user's check cannot say that a run is too short. A rule about the end would fail in any run that ends at once.
+	isViolated := func(c checker.Check) bool { return c.Name == s.options.Bucket.Property }
+	if slices.ContainsFunc(s.runOptions.Checks, isViolated) {
+		return
+	}
 	for _, d := range harness.Spans() {
 		if d > 0 && d < s.Best.Settle && s.Try(func(p *plan.Plan) { p.Settle = d }) {
 			return

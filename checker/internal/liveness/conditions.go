@@ -3,6 +3,8 @@ package liveness
 import (
 	"slices"
 
+	"gyre/checker/internal/history"
+
 	"gyre/checker/internal/clock"
 	"gyre/checker/internal/scope"
 	"gyre/checker/ledger"
@@ -60,34 +62,6 @@ func ProblemOf(p *view.Place) Problem {
 	return UnhostedRow
 }
 
-// These are the ways in which a place can be wrong.
-const (
-	wrong = iota
-	missing
-	orphan
-	duplicate
-	conditions
-)
-
-// PlaceChanged notes since when a place has been wrong in each way.
-func (m *Monitor) PlaceChanged(i int32) {
-	for int(i) >= len(m.falseSince) {
-		m.falseSince = append(m.falseSince, [conditions]sim.Time{sim.Never, sim.Never, sim.Never, sim.Never})
-	}
-	p, since := &m.view.Places[i], &m.falseSince[i]
-	var is [conditions]bool
-	is[missing] = p.Want == ledger.Wanted && p.Hosted == 0
-	is[orphan] = len(p.Rows) > int(p.Hosted)
-	is[duplicate] = len(p.Rows) > 1
-	is[wrong] = is[missing] || is[orphan] || is[duplicate] || p.Want == ledger.Unwanted && len(p.Rows) > 0
-	for k := range since {
-		since[k] = min(since[k], m.view.Now)
-		if !is[k] {
-			since[k] = sim.Never
-		}
-	}
-}
-
 func (m *Monitor) atPlace(i int32, problem Problem, since sim.Time) Lapse {
 	p := &m.view.Places[i]
 	return Lapse{Subject: Subject{Problem: problem, Place: i, Scope: scope.OfPlace(p.Place, &m.view.SDKs)},
@@ -115,10 +89,10 @@ func (m *Monitor) OfTerm(t *view.Term, problem Problem, since sim.Time) (l Lapse
 }
 
 // places returns the condition that a place is not wrong in one way.
-func places(way int) func(*Monitor, func(Lapse)) {
+func places(way history.Condition) func(*Monitor, func(Lapse)) {
 	return func(m *Monitor, yield func(Lapse)) {
-		for i := range m.falseSince {
-			if since := m.falseSince[i][way]; since != sim.Never && way == duplicate {
+		for i := range m.view.Places {
+			if since := m.view.History.Since(int32(i), way); since != sim.Never && way == history.Duplicate {
 				yield(m.atPlace(int32(i), SeveralRows, since))
 			} else if since != sim.Never {
 				yield(m.atPlace(int32(i), ProblemOf(&m.view.Places[i]), since))
@@ -128,7 +102,7 @@ func places(way int) func(*Monitor, func(Lapse)) {
 }
 
 func (m *Monitor) orphans(yield func(Lapse)) {
-	places(orphan)(m, func(l Lapse) {
+	places(history.Orphan)(m, func(l Lapse) {
 		l.Problem = UnhostedRow
 		if l.State.Want == ledger.Unwanted {
 			l.Problem = UnwantedRow

@@ -73,9 +73,8 @@ type Monitor struct {
 	exemptions  []Exemption
 	controllers []sim.NodeID
 
-	falseSince [][conditions]sim.Time // by place
-	shortest   sim.Duration           // of all limits
-	last, next sim.Time               // of its looks
+	shortest   sim.Duration // of all limits
+	last, next sim.Time     // of its looks
 	// unexcused has the lapses that have lasted for a while, with their time between events.
 	unexcused map[accountKey]account
 	breaches  map[string]Breach // by property
@@ -94,7 +93,7 @@ type account struct {
 	until sim.Time
 }
 
-// New returns the monitor of a run, in which no limit is below shortest. The caller passes on View.Changed.
+// New returns the monitor of a run, in which no limit is below shortest.
 func New(cfg *model.Config, v *view.View, run Run, shortest sim.Duration) *Monitor {
 	return &Monitor{
 		view: v, run: run, table: Obligations(), exemptions: Exemptions(),

@@ -12,6 +12,7 @@ package liveness
 
 import (
 	"gyre/checker/internal/clock"
+	"gyre/checker/internal/history"
 )
 
 // An Obligation is a row of the table.
@@ -41,11 +42,12 @@ func Obligations() []Obligation {
 	return []Obligation{
 		{"converges", "cluster", "has a leader", Reaction, (*Monitor).noLeader},
 		{"converges", "router", "has a control channel", Reaction, (*Monitor).routersWithoutChannel},
-		{"converges", "terminator", "has one hosted row if it is wanted, and none if it is not", Repair, places(wrong)},
+		{"converges", "terminator", "has one hosted row if it is wanted, and none if it is not", Repair,
+			places(history.Wrong)},
 		{"converges", "cluster", "has all terminators right at the same time", Repair, (*Monitor).divergence},
-		{"no-missing", "wanted terminator", "has a hosted row", Repair, places(missing)},
+		{"no-missing", "wanted terminator", "has a hosted row", Repair, places(history.Missing)},
 		{"no-orphan", "row", "is hosted by its router", Repair, (*Monitor).orphans},
-		{"no-duplicate", "terminator", "has at most one row", Repair, places(duplicate)},
+		{"no-duplicate", "terminator", "has at most one row", Repair, places(history.Duplicate)},
 		{"agree", "terminator that its router considers established", "has its row", Repair, (*Monitor).withoutRow},
 		{"no-stuck", "create, delete or validation", "is finished", Repair, (*Monitor).unfinished},
 		{"replicated", "controller of the healthy core", "has applied the whole log", Repair, (*Monitor).laggards},

@@ -91,7 +91,7 @@ func countCall(t testing.TB, dir string) int {
 				Name: next, Reason: "the test has not made the call of Gyre that saved them",
 				Remedy: "Move the findings in these directories to that of their call, or remove them. " +
 					"Give a call that is not always made a subtest of its own.",
-			}}, width))
+			}}, Width))
 		}
 	})
 	calls.Lock()

@@ -13,8 +13,8 @@ import (
 	"gyre/internal/finding"
 )
 
-// width fits messages into 80 columns after go test has indented them.
-const width = 72
+// Width fits messages into 80 columns after go test has indented them.
+const Width = 72
 
 // A Message is what a campaign tells its test.
 type Message struct {
@@ -42,7 +42,7 @@ func (c Campaign[C]) Test(t testing.TB) {
 	c.driver.Found = func(f *campaign.Failure[C]) {
 		found = append(found, f)
 		if testing.Verbose() {
-			fmt.Fprint(t.Output(), cli.Hang("found "+f.Finding.Title(), width, 4))
+			fmt.Fprint(t.Output(), cli.Hang("found "+f.Finding.Title(), Width, 4))
 		}
 	}
 	var ending []Message
@@ -51,7 +51,7 @@ func (c Campaign[C]) Test(t testing.TB) {
 		Print(t, slices.Concat(c.describeAll(found), c.describePending(), ending))
 	}()
 	report, err := c.Run(context.Background())
-	ending = append(c.conclusion(report, err), c.sendAnswer(found, report, err)...)
+	ending = append(c.conclusion(found, report, err), c.sendAnswer(found, report, err)...)
 }
 
 // Messages runs the campaign, and returns what Test would report. It is for a process that has no test to report to.
@@ -60,7 +60,7 @@ func (c Campaign[C]) Messages(run func(context.Context) (*campaign.Report[C], er
 	var found []*campaign.Failure[C]
 	c.driver.Found = func(f *campaign.Failure[C]) { found = append(found, f) }
 	report, err := run(context.Background())
-	return slices.Concat(c.describeAll(found), c.conclusion(report, err), c.sendAnswer(found, report, err))
+	return slices.Concat(c.describeAll(found), c.conclusion(found, report, err), c.sendAnswer(found, report, err))
 }
 
 // A Grouper is a Subject in which one mistake often shows as several findings, and which describes them together.
@@ -73,7 +73,10 @@ type Grouper[C any] interface {
 // describeAll returns the messages about failures, with their files and the commands that reproduce them.
 func (c Campaign[C]) describeAll(found []*campaign.Failure[C]) (messages []Message) {
 	if g, ok := c.subject.Subject.(Grouper[C]); ok && len(found) > 0 {
-		text := "\n" + g.Describe(found, c.replayCommand, width)
+		text := "\n" + g.Describe(found, c.replayCommand, Width)
+		if !c.subject.OnlyReplays() {
+			text = c.subject.Totals() + text
+		}
 		for _, f := range found {
 			if f.UnsavedText != "" {
 				text += unsaved(f)
@@ -105,7 +108,7 @@ func (c Campaign[C]) describeAll(found []*campaign.Failure[C]) (messages []Messa
 func (c Campaign[C]) describePending() (messages []Message) {
 	for _, f := range c.driver.Pending() {
 		state := c.driver.Judge(f.Occurrence)
-		text := cli.Hang(cli.Printable("the test ended before this failure was investigated: "+state.Title()), width, 4)
+		text := cli.Hang(cli.Printable("the test ended before this failure was investigated: "+state.Title()), Width, 4)
 		if command := c.replayCommand(f); command != "" {
 			text += "reproduce: " + command + "\n"
 		}
@@ -129,7 +132,7 @@ func (c Campaign[C]) replayCommand(f *campaign.Failure[C]) string {
 
 // conclusion returns the messages with which a test ends: why findings are stale, the totals, the list of findings, and
 // what was owed and not done.
-func (c Campaign[C]) conclusion(r *campaign.Report[C], err error) (messages []Message) {
+func (c Campaign[C]) conclusion(found []*campaign.Failure[C], r *campaign.Report[C], err error) (messages []Message) {
 	add := func(text string, fails bool) {
 		if text != "" || fails {
 			messages = append(messages, Message{strings.TrimSuffix(text, "\n"), fails})
@@ -137,17 +140,23 @@ func (c Campaign[C]) conclusion(r *campaign.Report[C], err error) (messages []Me
 	}
 	for _, f := range r.Findings {
 		if gone := r.Gone[f.ID]; f.State == finding.Stale {
-			add(gone.File.Path+" is stale:\n"+cli.Hang(cli.Printable(gone.Why), width, 0), false)
+			add(gone.File.Path+" is stale:\n"+cli.Hang(cli.Printable(gone.Why), Width, 0), false)
 		}
 	}
-	if !c.subject.OnlyReplays() {
+	_, isGrouper := c.subject.Subject.(Grouper[C])
+	isDescribed := isGrouper && len(found) > 0
+	if !c.subject.OnlyReplays() && !isDescribed {
 		add(c.subject.Totals(), false)
 	}
-	text := finding.List(r.Findings, width)
-	if finding.AnyFails(r.Findings) && c.driver.Accept == "" {
+	text := finding.List(r.Findings, Width)
+	switch {
+	case !finding.AnyFails(r.Findings) || c.driver.Accept != "":
+	case isDescribed: // The list would push the description off the screen.
+		text = finding.Count(r.Findings) + "; add -gyre.accept REASON to a command\nabove to mark its finding as known.\n"
+	default:
 		text += "To mark them as known, run the test with -gyre.accept REASON.\n"
 	}
-	if summary := campaign.Summary(r.Problems, width); summary != "" {
+	if summary := campaign.Summary(r.Problems, Width); summary != "" {
 		text += "\n" + summary // Without findings, this keeps go test's prefix off the first line.
 	}
 	for _, err := range []error{r.AcceptErr, err} {

@@ -14,8 +14,12 @@ import (
 
 var (
 	seedFlag  = flag.String("gyre.seed", "", "the seed to run, or the first of several: decimal, 0x hex or a commit hash")
-	seedsFlag = flag.Int("gyre.seeds", 0, "how many seeds to run")
+	seedsFlag = new(int)
 )
+
+func init() {
+	flag.Var(cli.SeedCount{Count: seedsFlag, First: seedFlag}, "gyre.seeds", "the `seeds` to run: how many, or A..B")
+}
 
 // SeedsGiven reports whether the command line selects seeds.
 func SeedsGiven() bool { return *seedFlag != "" || *seedsFlag != 0 }

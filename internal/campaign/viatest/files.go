@@ -35,16 +35,20 @@ func TestOf(path string) string {
 	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() { // Reading would drain a pipe.
 		return ""
 	}
-	named := ""
-	text, _ := textfile.Begin(path) // Whoever reads it next reports the error.
-	if m := header.FindStringSubmatch(text); m != nil {
-		named = m[1]
-	}
-	function := functionOfDir(path)
+	named, function := SavedBy(path), functionOfDir(path)
 	if inHeader, _, _ := strings.Cut(named, "/"); function == "" || function == inHeader {
 		return named
 	}
 	return function
+}
+
+// SavedBy returns the test that the header of a file names, or "".
+func SavedBy(path string) string {
+	text, _ := textfile.Begin(path) // Whoever reads it next reports the error.
+	if m := header.FindStringSubmatch(text); m != nil {
+		return m[1]
+	}
+	return ""
 }
 
 var dirOfFunction = regexp.MustCompile(`/` + DefaultRoot + `/((?:Test|Fuzz)\w*)(?:\+\d+)?/.*\` + Extension + `$`)

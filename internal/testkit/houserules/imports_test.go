@@ -31,6 +31,7 @@ var (
 	// These serve both products. The programs in "released" use the whole public API.
 	joiningPackages = []string{
 		"gyre/cmd", "gyre/gyretest", "gyre/internal/testkit/apicompat/released", "gyre/internal/testkit/gatetest",
+		"gyre/examples/scenario",
 		"gyre/" + "examples/hosting", // A move of the module would keep the name of this nested one, but renames its key.
 		"gyre/" + "examples/rawnode", // It has nothing of OpenZiti, but uses the same raft library.
 	}
@@ -146,7 +147,9 @@ func layeringViolations(imports map[string][]string) (violations []string) {
 
 // productViolations checks the direct and indirect imports of each package, given those of its files that are no tests.
 func productViolations(imports map[string][]string) (violations []string) {
-	isHelper := func(pkg string) bool { return within(pkg, []string{testkitRoot, "gyre/cmd/gyre/internal/cmdtest"}) }
+	isHelper := func(pkg string) bool {
+		return within(pkg, []string{testkitRoot, "gyre/cmd/gyre/internal/cmdtest", "gyre/internal/ziti/testkit"})
+	}
 	isSubject := func(pkg string) bool { return within(pkg, subjectPackages) }
 	isReport := func(pkg string) bool { return within(pkg, []string{reportsRoot}) && !within(pkg, adapterPackages) }
 	for _, pkg := range slices.Sorted(maps.Keys(imports)) {

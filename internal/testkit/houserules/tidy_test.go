@@ -43,11 +43,11 @@ var (
 
 		"scenarios":         {"gyre/sim", "gyre/harness", "gyre/model", "gyre/model/facts", "gyre/checker/verdict", "gyre/scenarios/...", "embed", "path"},
 		"scenarios/cluster": {"gyre/sim", "gyre/model", "gyre/model/raftlog", "gyre/harness"},
-		"scenarios/plan":    {"gyre/sim", "gyre/model", "gyre/checker/...", "gyre/harness", "gyre/scenarios/cluster"},
+		"scenarios/plan":    {"gyre/sim", "gyre/model", "gyre/model/facts", "gyre/checker/...", "gyre/harness", "gyre/scenarios/cluster"},
 		"scenarios/play":    {"gyre/sim", "gyre/model/...", "gyre/checker/...", "gyre/harness", "gyre/scenarios/cluster", "gyre/scenarios/plan"},
 		"scenarios/generate": {"gyre/sim", "gyre/model", "gyre/checker/...", "gyre/harness",
 			"gyre/scenarios/cluster", "gyre/scenarios/plan"},
-		"scenarios/shrink": {"gyre/sim", "gyre/checker/verdict", "gyre/model", "gyre/harness", "gyre/scenarios/plan", "gyre/scenarios/play"},
+		"scenarios/shrink": {"gyre/sim", "gyre/checker", "gyre/checker/verdict", "gyre/model", "gyre/harness", "gyre/scenarios/plan", "gyre/scenarios/play"},
 		"scenarios/corpusfile": {"gyre/model", "gyre/checker/...", "gyre/scenarios/plan", "gyre/scenarios/play",
 			"gyre/internal/wrap"},
 	}

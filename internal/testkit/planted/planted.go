@@ -6,6 +6,7 @@ package planted
 import (
 	"flag"
 	"fmt"
+	"os"
 	"strconv"
 	"strings"
 	"testing"
@@ -15,20 +16,11 @@ import (
 	"gyre/internal/testkit/longtest"
 )
 
-// Found fails the test unless rapid finds the mistake that was planted into a property. The examples are the same in
-// every run, unless -rapid.seed asks for others. Found neither shrinks nor saves them.
+// Found fails the test unless rapid finds the mistake that was planted into a property. Found neither shrinks nor saves
+// the examples.
 func Found(t *testing.T, mistake string, property func(*rapid.T)) {
 	t.Run(mistake, func(t *testing.T) {
-		fixSeedOfMistake(t)
-		setFlagIfDefault(t, "rapid.nofailfile", "false", "true")
-		setFlagIfDefault(t, "rapid.shrinktime", flag.Lookup("rapid.shrinktime").DefValue, "0s")
-		undoShortMode(t)
-		var result recordingTB
-		rapid.Check(&result, property)
-		if !result.failed {
-			t.Fatalf("rapid found no counterexample: %s", result.text)
-		}
-		line, _, _ := strings.Cut(result.text, "\n")
+		line, _, _ := strings.Cut(mustFail(t, "0s", property), "\n")
 		t.Log(line)
 	})
 }
@@ -37,21 +29,35 @@ func Found(t *testing.T, mistake string, property func(*rapid.T)) {
 // one, so the caller can save that counterexample during the property's last failing call.
 func Shrunk(t *testing.T, property func(*rapid.T)) {
 	t.Helper()
-	fixSeedOfMistake(t)
-	setFlagIfDefault(t, "rapid.nofailfile", "false", "true")
 	// Shrinking must end because nothing smaller fails, and not because the machine is slow.
-	setFlagIfDefault(t, "rapid.shrinktime", flag.Lookup("rapid.shrinktime").DefValue, "1h")
-	undoShortMode(t)
-	var result recordingTB
-	rapid.Check(&result, property)
-	if !result.failed {
-		t.Fatalf("rapid found no counterexample: %s", result.text)
+	mustFail(t, "1h", property)
+}
+
+// mustFail checks a property with a planted mistake, and returns rapid's message. The examples are the same in every
+// run, whatever the flags say, since fewer or other examples may miss the mistake.
+func mustFail(t *testing.T, shrinkTime string, property func(*rapid.T)) string {
+	t.Helper()
+	setFlag(t, "rapid.seed", "1")
+	setFlag(t, "rapid.failfile", "")
+	setFlag(t, "rapid.nofailfile", "true")
+	setFlag(t, "rapid.shrinktime", shrinkTime)
+	if isGiven("rapid.checks") {
+		setFlag(t, "rapid.checks", "1000") // No test needs more, and rapid stops at the first failure.
 	}
+	if isGiven("rapid.steps") {
+		setFlag(t, "rapid.steps", "30") // This is rapid's default.
+	}
+	undoShortMode(t)
+	text, failed := Check(t, property)
+	if !failed {
+		t.Fatalf("rapid found no counterexample: %s", text)
+	}
+	return text
 }
 
 // FixSeed makes rapid try the same examples in every run of the test, unless -rapid.seed asks for others. Each night
 // has examples of its own.
-func FixSeed(t *testing.T) { setFlagIfDefault(t, "rapid.seed", "0", seedOfNight()) }
+func FixSeed(t *testing.T) { SetDefault(t, "rapid.seed", seedOfNight()) }
 
 // seedOfNight is 1 by day. Rapid counts upwards from its seed, so those of two nights are far apart. .ci/nightly
 // computes the same.
@@ -60,22 +66,26 @@ func seedOfNight() string {
 	return strconv.FormatUint(uint64(night)<<32+1, 10)
 }
 
-// fixSeedOfMistake is like FixSeed, but keeps the examples at night too, since others may miss a planted mistake.
-func fixSeedOfMistake(t *testing.T) {
-	FixSeed(t)
-	setFlagIfDefault(t, "rapid.seed", seedOfNight(), "1")
+// NoFailFile keeps rapid from saving a failure of the test, for a test that saves it in another way.
+func NoFailFile(t *testing.T) { SetDefault(t, "rapid.nofailfile", "true") }
+
+// SetDefault changes a flag of rapid for the duration of a test, unless the user has given it.
+func SetDefault(t testing.TB, name, value string) {
+	if !isGiven(name) {
+		setFlag(t, name, value)
+	}
 }
 
-// NoFailFile keeps rapid from saving a failure of the test, for a test that saves it in another way.
-func NoFailFile(t *testing.T) { setFlagIfDefault(t, "rapid.nofailfile", "false", "true") }
+// isGiven reports whether the user has set a flag of rapid, on the command line or by its environment variable.
+func isGiven(name string) (given bool) {
+	flag.Visit(func(f *flag.Flag) { given = given || f.Name == name })
+	return given || os.Getenv(strings.ToUpper(strings.ReplaceAll(name, ".", "_"))) != ""
+}
 
-// setFlagIfDefault changes a flag for the duration of a test, unless the user has changed it.
-func setFlagIfDefault(t *testing.T, name, usual, value string) {
+// setFlag changes a flag for the duration of a test. Unlike flag.Set, it does not mark the flag as given.
+func setFlag(t testing.TB, name, value string) {
 	v := flag.Lookup(name).Value
 	before := v.String()
-	if before != usual {
-		return
-	}
 	if err := v.Set(value); err != nil {
 		t.Fatal(err)
 	}
@@ -97,18 +107,22 @@ func multiplyFlag(t *testing.T, name string, by int) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	setFlagIfDefault(t, name, value, strconv.Itoa(n*by))
+	setFlag(t, name, strconv.Itoa(n*by))
 }
 
 // recordingTB is a testing.TB that records a failure instead of reporting it.
 type recordingTB struct {
+	test   *testing.T
 	failed bool
-	text   string // the first message
+	text   string // the message of the failure, or else the last one
 }
 
 func (v *recordingTB) record(text string) {
-	if v.text == "" {
+	if !v.failed {
 		v.text = text
+	}
+	if flag.Lookup("rapid.v").Value.String() == "true" {
+		v.test.Log(text)
 	}
 }
 
@@ -129,9 +143,10 @@ func (v *recordingTB) FailNow()                          { v.Fail() }
 func (v *recordingTB) Fail()                             { v.failed = true }
 func (v *recordingTB) Failed() bool                      { return v.failed }
 
-// Check is rapid.Check for a test that describes a failure itself. It returns what rapid would have printed.
-func Check(property func(*rapid.T)) (text string, failed bool) {
-	var result recordingTB
+// Check is rapid.Check for a test that describes a failure itself. It returns rapid's description of the failure. With
+// -rapid.v, it also passes rapid's log on to t.
+func Check(t *testing.T, property func(*rapid.T)) (text string, failed bool) {
+	result := recordingTB{test: t}
 	rapid.Check(&result, property)
 	return result.text, result.failed
 }

@@ -28,19 +28,22 @@ func TestFound(t *testing.T) {
 }
 
 func TestEachNightHasItsOwnSeed(t *testing.T) {
-	seed := flag.Lookup("rapid.seed").Value
 	for night, want := range map[string]string{"": "1", "1": "4294967297", "2": "8589934593"} {
-		t.Run(night, func(t *testing.T) {
-			t.Setenv("GYRE_NIGHT", night)
-			setFlagIfDefault(t, "rapid.seed", seed.String(), "0")
-			FixSeed(t)
-			if seed.String() != want {
-				t.Errorf("a property has the seed %s, want %s", seed, want)
-			}
-			fixSeedOfMistake(t)
-			if seed.String() != "1" {
-				t.Errorf("a planted mistake has the seed %s, want 1", seed)
-			}
-		})
+		t.Setenv("GYRE_NIGHT", night)
+		if seed := seedOfNight(); seed != want {
+			t.Errorf("night %q has the seed %s, want %s", night, seed, want)
+		}
+	}
+}
+
+func TestGivenFlagIsKeptEvenWithItsDefaultValue(t *testing.T) {
+	defer func(real *flag.FlagSet) { flag.CommandLine = real }(flag.CommandLine)
+	flag.CommandLine = flag.NewFlagSet("test", flag.PanicOnError)
+	typed, inEnvironment, other := flag.Int("x.typed", 100, ""), flag.Int("x.env", 100, ""), flag.Int("x.other", 100, "")
+	flag.CommandLine.Parse([]string{"-x.typed=100"})
+	t.Setenv("X_ENV", "100")
+	flag.VisitAll(func(f *flag.Flag) { SetDefault(t, f.Name, "600") })
+	if *typed != 100 || *inEnvironment != 100 || *other != 600 {
+		t.Errorf("have %d, %d and %d, want 100, 100 and 600", *typed, *inEnvironment, *other)
 	}
 }

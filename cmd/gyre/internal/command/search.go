@@ -2,7 +2,6 @@ package command
 
 import (
 	"cmp"
-	"math"
 	"runtime"
 	"slices"
 	"strconv"
@@ -47,7 +46,7 @@ func (f *SearchFlags) Register(cmd *cobra.Command) {
 	flags := cmd.Flags()
 	flags.DurationVar(&f.Duration, "for", 0, "stop after this time, as in 10m (default without --seeds: 1m, "+
 		"but tests have their own number of seeds)")
-	flags.StringVar(&f.Seeds, "seeds", "", "seeds to run, A..B inclusive")
+	flags.StringVar(&f.Seeds, "seeds", "", "seeds to run: A..B inclusive, or N for 1..N")
 	flags.StringVar(&f.Seed, "seed", "", "first seed: decimal, 0x hex or a commit hash (default 1)")
 	flags.IntVarP(&f.Workers, "workers", "j", runtime.GOMAXPROCS(0), "number of parallel runs")
 	f.StopFlags.Register(cmd)
@@ -62,25 +61,18 @@ func (f *SearchFlags) Register(cmd *cobra.Command) {
 // Asked reports whether the command line of a resumed campaign has the flag, as opposed to its journal.
 func (f *SearchFlags) Asked(flag string) bool { return f.asked[flag] }
 
-// ParseSeedRange parses the inclusive range A..B of --seeds into the first seed and the number of seeds.
+// ParseSeedRange parses the value of --seeds: an inclusive range A..B, or a number N, which stands for 1..N.
 func ParseSeedRange(text string) (first sim.Seed, count uint64, err error) {
-	firstText, lastText, ok := strings.Cut(text, "..")
-	if !ok {
-		return 0, 0, cli.Usage("--seeds %q: write the first and the last, as in 1..1000", text)
-	}
-	first, err = sim.ParseSeed(firstText)
-	if err != nil {
+	if first, count, err = cli.ParseSeeds(text); err != nil {
 		return 0, 0, cli.Usage("--seeds %q: %w", text, err)
 	}
-	last, err := sim.ParseSeed(lastText)
-	if err != nil {
-		return 0, 0, cli.Usage("--seeds %q: %w", text, err)
-	}
-	if last < first {
-		return 0, 0, cli.Usage("--seeds %q: the last seed is less than the first (write %s..%s)", text, lastText, firstText)
-	}
-	// The range of all seeds has one more than a uint64 can count. No search gets to its last seed.
-	return first, min(uint64(last-first), math.MaxUint64-1) + 1, nil
+	return first, count, nil
+}
+
+// SeedCountVar defines the flag --seeds for a command whose seeds begin with 1. It takes N or 1..N.
+func SeedCountVar(flags *pflag.FlagSet, count *int, value int, usage string) {
+	*count = value
+	flags.Var(cli.SeedCount{Count: count}, "seeds", usage)
 }
 
 // SelectSeeds returns the consecutive seeds that the values of --seed, --seeds and --shard select for a test. count is

@@ -81,7 +81,7 @@ Exit codes: 0 nothing is broken, whatever it costs; 1 something is broken; 2 bad
 	flags.StringSliceVar(&f.set, "set", nil, "change a setting on the new side, as in request-timeout=10s")
 	command.RegisterCompletion(cmd, "set", completeSettings)
 	flags.StringVar(&f.base, "base", "HEAD", "compare the working tree with the merge base of HEAD and `REF`")
-	flags.IntVar(&f.seeds, "seeds", 0, fmt.Sprintf("run so many generated scenarios (default %d), or seeds of each "+
+	command.SeedCountVar(flags, &f.seeds, 0, fmt.Sprintf("run so many generated scenarios (default %d), or seeds of each "+
 		"named one (%d), however long it takes", suite.DefaultSize, namedSeeds))
 	flags.StringVar(&f.seed, "seed", "", "show the one pair of runs of a scenario that has this seed")
 	flags.BoolVar(&f.fixes, "fixes", false, fmt.Sprintf("rank the fixes of the newest release by the outages that they "+

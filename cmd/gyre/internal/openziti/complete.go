@@ -6,14 +6,15 @@ import (
 	"github.com/spf13/cobra"
 
 	"gyre/internal/ziti/report/lists"
+	"gyre/internal/ziti/report/runreport"
 	"gyre/model"
 )
 
-// completeAlgorithms completes the last name in a comma-separated list of algorithms. It offers "all" only as the
-// first name.
+// completeAlgorithms completes the last name in a comma-separated list of algorithms and versions. It offers "all"
+// only as the first name.
 func completeAlgorithms(_ *cobra.Command, _ []string, typed string) ([]cobra.Completion, cobra.ShellCompDirective) {
 	earlierNames := typed[:strings.LastIndexByte(typed, ',')+1]
-	names := algorithmNames()
+	names := append(algorithmNames(), runreport.Released()...)
 	if earlierNames == "" {
 		names = append(names, "all")
 	}

@@ -134,6 +134,12 @@ func (f *FuzzFlags) loadScenarioAndAlgorithms(c *fuzz.Config) (err error) {
 	if f.scenario != "" {
 		c.Scenario, err = loadScenario(f.scenario)
 	}
+	if err == nil && c.Scenario != nil && (!f.Asked("algorithm") || f.algorithm == "all") {
+		cannotRun := func(a model.Algorithm) bool { return c.Scenario.Plays(a) != nil }
+		if able := slices.DeleteFunc(slices.Clone(c.Algorithms), cannotRun); len(able) > 0 {
+			c.Algorithms = able
+		}
+	}
 	return err
 }
 

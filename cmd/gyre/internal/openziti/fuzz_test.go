@@ -34,7 +34,7 @@ func TestFuzzBadInput(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, c := range []struct{ args, want string }{
-		{"--seeds 1", `--seeds "1": write the first and the last, as in 1..1000`},
+		{"--seeds 1-9", `--seeds "1-9": write a number of seeds, or the first and the last, as in 1..1000`},
 		{"--seeds 9..1", `--seeds "9..1": the last seed is less than the first (write 1..9)`},
 		{"--seeds 1..x", `--seeds "1..x": bad seed "x"`},
 		{"--seed -1", `--seed: bad seed "-1"`},
@@ -55,7 +55,6 @@ func TestFuzzBadInput(t *testing.T) {
 		{"--fault-free --scenario leader-crash", "--fault-free applies only to generated scenarios: omit --scenario"},
 		{"--corpus= --seeds 1..2", "--corpus is empty: name a directory"},
 		{"--seeds 1..2 --corpus " + file, "is not a directory"},
-		{"--seeds 1..2 --corpus " + dir + "/a/b", "/a/b: parent directory " + dir + "/a does not exist (create it, or choose another path)"},
 		{"--seeds 1..2 --corpus " + half, "a.trace"},
 		{"--seeds 1..2 --resume --corpus " + blank, "there is no campaign to resume (omit --resume)"},
 		{"--resume --corpus " + dir + "/no", "there is no campaign to resume"},

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"gyre/checker/verdict"
 	"gyre/internal/cli"
 	"gyre/internal/textfile"
 	"gyre/internal/ziti/campaign/suite"
@@ -75,6 +76,10 @@ func parseScenario(file scenarios.File) (*plan.Plan, error) {
 		e, err := corpusfile.Parse(file.Name, file.Text)
 		if err != nil {
 			return nil, cli.Exit(cli.BadUsage, err)
+		}
+		if isBuiltIn := verdict.About(e.Property).Why != "" || e.Property == verdict.Fault || e.Limits != ""; !isBuiltIn {
+			return nil, cli.Exit(cli.Inconclusive, fmt.Errorf("%s: the check %s is not built in: run the test that has it (%s)",
+				file.Name, e.Property, e.Found))
 		}
 		return e.Plan, nil
 	}

@@ -76,7 +76,7 @@ Exit codes: 0 the matrix was made, whatever it shows; 2 bad usage; 4 internal er
 			return releases.Print(plans)
 		},
 	}
-	cmd.Flags().IntVar(&releases.Seeds, "seeds", matrixSeeds, "number of seeds to run, starting at 1")
+	command.SeedCountVar(cmd.Flags(), &releases.Seeds, matrixSeeds, "number of seeds to run, starting at 1")
 	cmd.Flags().StringVarP(&algorithms, "algorithm", "a", "all", "algorithms to run: NAME[,NAME] or all")
 	cmd.Flags().StringArrayVar(&releases.Set, "set", nil, "change a setting, as in fixes=all; may be repeated")
 	cmd.Flags().BoolVar(&releases.Long, "long", false, "name every violated property, a line per release")
@@ -153,7 +153,7 @@ error; 130 interrupted.`,
 			return matrix.Cures(cmd.OutOrStdout(), progress, seeds)
 		},
 	}
-	cmd.Flags().IntVar(&seeds, "seeds", 3, "samples in each cell")
+	command.SeedCountVar(cmd.Flags(), &seeds, 3, "samples in each cell")
 	return cmd
 }
 
@@ -186,7 +186,7 @@ Exit codes: 0 the table was made, whatever it shows; 2 bad usage; 4 internal err
 			return matrix.Measure(cmd.OutOrStdout(), progress, rows, seeds)
 		},
 	}
-	cmd.Flags().IntVar(&seeds, "seeds", 30, "number of seeds to run, starting at 1")
+	command.SeedCountVar(cmd.Flags(), &seeds, 30, "number of seeds to run, starting at 1")
 	return cmd
 }
 
@@ -265,7 +265,7 @@ Known differences:
 		Args:    command.NeedsArgs("a checkout of OpenZiti"),
 		RunE:    func(cmd *cobra.Command, args []string) error { return w.run(cmd, args) },
 	}
-	cmd.Flags().IntVar(&w.seeds, "seeds", 2, "number of seeds to run, starting at 1")
+	command.SeedCountVar(cmd.Flags(), &w.seeds, 2, "number of seeds to run, starting at 1")
 	cmd.Flags().StringSliceVar(&w.names, "scenarios", nil, "only these, not all that the real code can run")
 	cmd.Flags().StringArrayVar(&w.set, "set", nil, "change a setting, as in ha=1; may be repeated")
 	return cmd

@@ -175,7 +175,7 @@ func TestVersionWithoutReleaseSaysHowToRunItsPrerelease(t *testing.T) {
 		if code != want {
 			t.Errorf("%s: exit code %d, want %d", version, code, want)
 		}
-		wantPhrases(t, text, "for the model of its prerelease, write -a ziti-"+version)
+		wantPhrases(t, text, "for the model of its prerelease, write ", "ziti-"+version+")")
 	}
 }
 

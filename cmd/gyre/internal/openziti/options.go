@@ -130,20 +130,14 @@ func parseAlgorithmOrVersion(name string, set []string, notes io.Writer) (model.
 	if a, ok := model.LookupAlgorithm(name); ok {
 		return a, nil
 	}
-	a, isVersion := model.ByFullName(name)
-	if !isVersion {
+	if _, isVersion := model.ByFullName(name); !isVersion {
 		candidates := append(listedAlgorithmNames(), "all", "ziti-gossip")
 		return model.Algorithm{}, cli.Usage("unknown algorithm %q%s", name, cli.Near(name, candidates,
 			"have: "+strings.Join(listedAlgorithmNames(), ", ")+", all, and versions as in 1.6.8"))
 	}
-	version := strings.TrimPrefix(a.Version, "v")
-	// Around returns the neighbours of a version that was never released, and nil for any other.
-	if nearest := runreport.Around(version, model.Older); nearest != nil {
-		help := "the nearest are " + strings.Join(nearest, " and ")
-		if named, ok := model.LookupAlgorithm("ziti-" + version); ok {
-			help += "; for the model of its prerelease, write -a " + named.Name
-		}
-		return model.Algorithm{}, cli.Usage("--algorithm: there is no OpenZiti %s (%s)", version, help)
+	a, err := plan.Algorithm(name)
+	if err != nil {
+		return a, cli.Usage("--algorithm: %w", err)
 	}
 	if note := describeVersion(a.Version, set); note != "" {
 		const indent = 2

@@ -59,7 +59,7 @@ const forksMax = 10_000
 func (f *RunFlags) Register(cmd *cobra.Command) {
 	f.Overrides.Register(cmd, "all")
 	flags := cmd.Flags()
-	flags.String("seeds", "", "run the seeds A..B, count the results, and fail if any seed fails")
+	flags.String("seeds", "", "run the seeds A..B (N is 1..N), count the results, and fail if any seed fails")
 	flags.BoolVar(&f.measure, "measure", false, "also count requests, log entries, and how long clients had no service")
 	flags.BoolVar(&f.update, "update", false, "write the results to the scenario file as its expectations")
 	flags.StringVar(&f.certificate, "certificate", "", "write the proof of an endless spin to this file (see gyre verify)")

@@ -63,7 +63,7 @@ Exit codes: 0 the map was made, whatever it shows; 2 bad usage; 4 internal error
 	flags.StringVar(&f.y, "y", "", "parameter from bottom to top")
 	flags.IntVar(&f.columns, "columns", 33, "maximum number of values of --x")
 	flags.IntVar(&f.rows, "rows", 9, "maximum number of values of --y")
-	flags.IntVar(&f.seeds, "seeds", 5, "number of seeds to run at each point")
+	command.SeedCountVar(flags, &f.seeds, 5, "number of seeds to run at each point")
 	flags.StringVarP(&f.output, "output", "o", "", "file to save the map to, and to resume from")
 	flags.StringVar(&f.csv, "csv", "", "also write a table of all points to this file")
 	flags.StringVar(&f.html, "html", "", "also write the map as HTML to this file")

@@ -21,11 +21,8 @@ type Cost struct {
 	Span func(r *gauge.Reading) gauge.Span
 }
 
-// These costs are not in a gauge.Reading.
-const (
-	audits = "audits"
-	churn  = "churn"
-)
+// churn is the one cost that a gauge.Reading does not have.
+const churn = "churn"
 
 var costs = []Cost{
 	{Name: "creates", Title: "create requests", count: func(r *gauge.Reading) uint64 { return r.Creates }},
@@ -33,7 +30,7 @@ var costs = []Cost{
 	{Name: "refusals", Title: "refused requests", Slack: 1,
 		count: func(r *gauge.Reading) uint64 { return r.Busy + r.Refused }},
 	{Name: "checks", Title: "validations", Slack: 1, count: func(r *gauge.Reading) uint64 { return r.Checked }},
-	{Name: audits, Title: "audits", Slack: 1},
+	{Name: "audits", Title: "audits", Slack: 1, count: func(r *gauge.Reading) uint64 { return r.Audits }},
 	{Name: "writes", Title: "writes to the log", count: func(r *gauge.Reading) uint64 { return r.Log }},
 	{Name: churn, Title: "rows added or deleted"},
 	{Name: "missing-ms", Title: "time without terminator", Slack: 500,
@@ -87,14 +84,14 @@ func (c *Cost) exceeds(amount, other, margin uint64) bool {
 	return amount > other+other*margin/100+c.Slack
 }
 
-// CostsOf returns the costs of a run that was measured, and in which routers have sent so many audits.
-func CostsOf(o *play.Outcome, sentAudits uint64) map[string]uint64 {
+// CostsOf returns the costs of a run that was measured.
+func CostsOf(o *play.Outcome) map[string]uint64 {
 	amounts := map[string]uint64{}
 	if o.Reading != nil {
 		for _, c := range costs {
 			amounts[c.Name] = c.Of(o.Reading)
 		}
-		amounts[churn], amounts[audits] = o.Report.Creates+o.Report.Deletes, sentAudits
+		amounts[churn] = o.Report.Creates + o.Report.Deletes
 	}
 	return amounts
 }

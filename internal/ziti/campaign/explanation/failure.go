@@ -12,7 +12,6 @@ import (
 	"gyre/checker/linear"
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
-	"gyre/internal/display"
 	"gyre/internal/explain"
 	"gyre/internal/finding"
 	"gyre/internal/wrap"
@@ -38,9 +37,10 @@ type Failure struct {
 	Registry  router.Maker // unless it is nil, it replaces the hosting registry of the algorithm
 
 	// These are for a failure that no property describes. Otherwise the verdict has them.
-	Text    string
-	Subject verdict.Subject
-	Limits  string // as in corpusfile.Entry
+	Text      string
+	Subject   verdict.Subject
+	Limits    string // as in corpusfile.Entry
+	IsOfCheck bool   // Sign is the name of a user's own check
 
 	Bug   string         // the name and the title of the catalogued bug to which it belongs, or empty
 	Run   string         // identifies the run in which it was found, such as by its seed; may be empty
@@ -194,11 +194,8 @@ func (c Cause) Text(width int) string {
 	}
 	b.WriteString("\n")
 	paragraph("Scenario:")
-	for line := range strings.Lines(display.Scenario(f.Plan.WithoutExpectations())) {
-		line = strings.TrimSpace(line)
-		if line != "" && line[0] != '#' {
-			b.WriteString(indent + indent + cli.Printable(alignDirective(line)) + "\n")
-		}
+	for _, line := range scenarioLines(f.Plan) {
+		b.WriteString(indent + indent + cli.Printable(line) + "\n")
 	}
 	if events != nil {
 		b.WriteString("\n" + events.Text(indent, width))
@@ -331,7 +328,7 @@ func (f *Failure) run() (*play.Outcome, error) {
 	a.Version = f.Version
 	options := play.Options{
 		Algorithm: a, Registry: f.Registry, Events: describedEvents, NoDigest: true, Lean: true, Hush: true,
-		Record: f.Sign == "no-spin" || f.Sign == play.Linearizable,
+		Record: f.Sign == "no-spin" || f.Sign == "stays-converged" || f.Sign == play.Linearizable,
 	}
 	f.outcome, err = play.Run(f.Plan, options)
 	return f.outcome, err

@@ -26,16 +26,11 @@ func (c *Config) prepareDir() error {
 	return nil
 }
 
-// makeDir creates dir and explains a failure. fs.ErrNotExist does not prove that the parent is missing: /proc
-// returns it too.
+// makeDir creates dir with its parents, and explains a failure. A file system such as /proc returns fs.ErrNotExist.
 func makeDir(dir string) error {
-	parent := filepath.Dir(dir)
-	err := os.Mkdir(dir, 0o777)
+	err := os.MkdirAll(dir, 0o777)
 	if errors.Is(err, fs.ErrNotExist) {
-		if _, err := os.Stat(parent); err != nil {
-			return fmt.Errorf("parent directory %s does not exist (create it, or choose another path)", parent)
-		}
-		return fmt.Errorf("cannot create a directory in %s (choose another path)", parent)
+		return fmt.Errorf("cannot create a directory in %s (choose another path)", filepath.Dir(dir))
 	}
 	if err != nil {
 		return fmt.Errorf("cannot create the directory: %w", safefile.Reason(err))

@@ -47,16 +47,15 @@ func observe(c compare.Case, a model.Algorithm, run trial.RunFunc) compare.Obser
 // A runner makes the runs of one observation. It measures the first, and counts the events of all.
 type runner struct {
 	compare.Case
-	next   trial.RunFunc
-	first  *play.Outcome
-	audits auditCounter
-	work   uint64
+	next  trial.RunFunc
+	first *play.Outcome
+	work  uint64
 }
 
 func (r *runner) run(p *plan.Plan, o play.Options) (*play.Outcome, error) {
 	o.Events, o.Set = r.Events, model.SettingsOf(o.Algorithm.Version)
 	if r.first == nil {
-		o.Measure, o.Observers = true, append(o.Observers, &r.audits)
+		o.Measure = true
 	}
 	out, err := r.next(p, o)
 	if err == nil {
@@ -137,7 +136,7 @@ func (r *runner) observeDrill(p *plan.Plan, a model.Algorithm) (o compare.Observ
 func (r *runner) observation() compare.Observation {
 	out := r.first
 	o := compare.Observation{
-		Failures: map[string]string{}, Costs: compare.CostsOf(out, uint64(r.audits)), Events: out.Events,
+		Failures: map[string]string{}, Costs: compare.CostsOf(out), Events: out.Events,
 		Cut: out.Limit != nil || out.Fault != nil,
 	}
 	if out.Fault != nil {
@@ -161,17 +160,4 @@ func (r *runner) observation() compare.Observation {
 		o.Holds = append(o.Holds, compare.Undecided)
 	}
 	return o
-}
-
-// An auditCounter is an observer that counts the audits with which routers of the reference replace retries.
-type auditCounter uint64
-
-func (n *auditCounter) Restart()                             { *n = 0 }
-func (*auditCounter) Input(sim.Stamp, *sim.Input[model.Msg]) {}
-func (*auditCounter) Event(sim.Time, sim.Outside)            {}
-
-func (n *auditCounter) Effect(_ sim.Stamp, e *sim.Effect[model.Msg]) {
-	if e.Kind == sim.Send && e.Msg.Kind == model.Audit {
-		*n++
-	}
 }

@@ -81,7 +81,7 @@ func (r *Report) printBugs(g *runGroup) {
 		bugs = []string{"not named: " + a.Unnamed.Error() + "."}
 	}
 	if whole, all := cmp.Or(r.whole, r), slices.Concat(bugs, fixes); all != nil {
-		if a.Bugs != nil && slices.Equal(all, whole.lastAdvice) {
+		if _, mayBeLeftOut := r.W.(*screen); !mayBeLeftOut && a.Bugs != nil && slices.Equal(all, whole.lastAdvice) {
 			bugs, fixes = []string{"the same, with the same fix."}, nil
 		}
 		whole.lastAdvice = all

@@ -57,13 +57,7 @@ func (r *Report) findDoubts(run int) []doubt.Doubt {
 
 // outageDoubts returns a doubt if a run that violates nothing ends in an outage.
 func (r *Report) outageDoubts(run int) []doubt.Doubt {
-	services := r.unjudgedOutage(run)
-	if services == nil {
-		return nil
-	}
-	why := fmt.Sprintf("no client reaches %s at the end, and no property checks that. If it is intended, add: expect "+
-		"reachable", cli.Few(services))
-	return []doubt.Doubt{{RunAs: "as written", Why: why, Breaks: []string{"reachable"}}}
+	return doubt.OfOutage(r.unjudgedOutage(run))
 }
 
 // soleDoubt returns the whole result of a report that has one run, which passes but for one doubt. The last lines say

@@ -92,6 +92,7 @@ func (r *Report) exampleOf(g *runGroup) *Report {
 		}
 		r.examples[key] = r.alone(g.run, o)
 	}
+	r.examples[key].W = r.W
 	return r.examples[key]
 }
 
@@ -131,13 +132,16 @@ func (r *Report) repeatWith(seeds Seeds) string {
 
 // printViews prints the commands that show more of the run that represents a group.
 func (r *Report) printViews(g *runGroup) {
+	r.section(extra)
 	r.printField("page", r.commandFor("report", g.run, g.seed))
 	if g.Fails {
 		trace := r.commandFor("trace", g.run, g.seed)
 		if g.Main.Dispute != nil { // The whole trace of a spin has tens of thousands of lines.
 			trace += " --at " + display.Time(sim.Duration(g.Main.At)/sim.Millisecond*sim.Millisecond)
 		}
+		r.section(extra)
 		r.printField("trace", trace)
+		r.section(extra)
 		r.printField("debug", r.commandFor("debug", g.run, g.seed))
 	}
 }

@@ -21,6 +21,9 @@ type excused struct {
 	OutageFromMS int64    `json:"outage_from_ms,omitempty"`
 	Service      string   `json:"service,omitempty"`
 	OutageSteps  []string `json:"outage_steps,omitempty"`
+	// If the outage has hit only the clients of some controllers, these name them, and give the longest for all clients.
+	OutageAt      []string `json:"outage_controllers,omitempty"`
+	TotalOutageMS int64    `json:"total_outage_ms,omitempty"`
 
 	Recreations     uint64   `json:"recreations,omitempty"`
 	Terminator      string   `json:"terminator,omitempty"`
@@ -42,6 +45,9 @@ func excusedIn(o *play.Outcome) *excused {
 		x.OutageMS, x.OutageFromMS = h.Outage.Milliseconds(), h.OutageFrom.Sub(0).Milliseconds()
 		x.Service = o.Names.Name(model.ClassService, uint64(h.Service))
 		x.OutageSteps = stepsBehind(o.Plan, x.Service, h.OutageAfter)
+		for _, ctl := range h.OutageAt {
+			x.OutageAt, x.TotalOutageMS = append(x.OutageAt, o.Names.Nodes[ctl]), h.TotalOutage.Milliseconds()
+		}
 	}
 	if h.Recreations > 0 {
 		x.Terminator = play.Subject(o.Names, h.Recreated)
@@ -75,8 +81,16 @@ func stepsBehind(p *plan.Plan, service string, events []sim.Time) (steps []strin
 func (x *excused) String() string {
 	var parts []string
 	if x.OutageMS > 0 {
-		parts = append(parts, fmt.Sprintf("%s was unreachable for %s (%s)", x.Service,
+		through := ""
+		if x.OutageAt != nil {
+			through = " through " + strings.Join(x.OutageAt, " and ")
+		}
+		parts = append(parts, fmt.Sprintf("%s was unreachable%s for %s (%s)", x.Service, through,
 			display.Time(sim.Duration(x.OutageMS)*sim.Millisecond), strings.Join(x.OutageSteps, "; ")))
+	}
+	if x.TotalOutageMS > 0 {
+		total := display.Time(sim.Duration(x.TotalOutageMS) * sim.Millisecond)
+		parts = append(parts, "the longest outage for all clients took "+total)
 	}
 	if x.Recreations > 0 {
 		parts = append(parts, fmt.Sprintf("%s of %s (%s)", cli.Plural(int(x.Recreations), "recreation"), x.Terminator,

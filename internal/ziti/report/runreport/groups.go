@@ -9,7 +9,6 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
-	"gyre/internal/explain"
 	"gyre/internal/ziti/campaign/explanation"
 	"gyre/internal/ziti/study/doubt"
 	"gyre/model"
@@ -51,21 +50,29 @@ func (r *Report) printSummary() {
 	if r.soleDoubt() == "" {
 		r.printOutcomes(groups)
 		if r.printDoubts(groups) {
-			io.WriteString(r.W, "\n")
+			r.blankLine(caveat)
 		}
 	}
 	r.printStepsNotDone()
+	featured := featuredGroup(groups)
 	for _, g := range groups {
+		r.section(detail)
+		if g == featured {
+			r.section(essential)
+		}
 		nothingFails := !groups[0].Fails // failures come first
 		if !r.Verbose && (g.Fails || nothingFails) {
 			r.printGroup(g)
+		}
+		if g == featured {
+			r.section(cause)
 		}
 		r.printEarlyFailure(g)
 		r.printBugs(g)
 	}
 	// A Dispute is the explanation of such a loop.
-	if g := featuredGroup(groups); g.Main.Dispute != nil && !r.Verbose {
-		r.printCycle(g)
+	if featured.Main.Dispute != nil && !r.Verbose {
+		r.printCycle(featured)
 	}
 }
 
@@ -88,7 +95,7 @@ func (r *Report) printOutcomes(groups []*runGroup) {
 		io.WriteString(r.W, prefix+outcome+gap+cli.Hang(versions, cli.Width(cli.PageWidth), versionsColumn))
 		prefix = strings.Repeat(" ", len(prefix))
 	}
-	io.WriteString(r.W, "\n")
+	r.blankLine(caveat)
 }
 
 // outcomeColor returns red for a group of failures, yellow for passes with a caveat, and green for other passes.
@@ -265,6 +272,7 @@ func (r *Report) printGroup(g *runGroup) {
 	case len(r.all()) == 1 && r.label == "":
 		for _, v := range verdicts {
 			printWrapped(nameViolation(v) + ": " + brief(v))
+			r.section(detail)
 		}
 	case g.Main.Status == verdict.Violated:
 		var names []string
@@ -356,61 +364,10 @@ func (g Result) violates(property string) bool {
 	})
 }
 
-// maxCycleLines bounds the lines about one cycle of a spin.
-const maxCycleLines = 8
-
-// printCycle prints what each node did in one cycle of a group's spin (an endless loop that creates and deletes a
-// terminator), after the stale answer that has started it, in at most maxCycleLines lines.
+// printCycle prints one cycle of a group's spin.
 func (r *Report) printCycle(g *runGroup) {
-	turns := g.Main.Dispute.Turns // Each turn of the cycle is one step of one node.
-	omitIDs := countTerminatorsIn(turns) == 1
-	heading := "One cycle of the spin in " + g.name
-	if len(turns) > 0 && turns[len(turns)-1].At < g.Main.At {
-		heading = "One cycle of an earlier spin in " + g.name
-	}
-	var steps []explain.Step
-	if cause, ok := explanation.StaleAnswer(&g.Main, r.Plan.Names()); ok {
-		heading, steps = heading+", after its cause", append(steps, cause)
-	}
-	fmt.Fprintf(r.W, "\n%s:\n", heading)
-	cycle := explanation.Cycle(&g.Main, r.Plan.Names())
-	for i, step := range cycle.Steps {
-		// These words are for people who do not know the code.
-		if actions := describeActions(&turns[i], omitIDs); len(actions) > 0 && len(steps) < maxCycleLines {
-			step.Text, step.Note = strings.Join(actions, ", "), ""
-			steps = append(steps, step)
-		}
-	}
-	r.printSteps(&explain.Explanation{Steps: steps})
-}
-
-// countTerminatorsIn returns how many different terminators the nodes act on in these turns. Secondary actions, which
-// are marked Aside, do not count.
-func countTerminatorsIn(turns []verdict.Turn) int {
-	ids := map[string]bool{}
-	for i := range turns {
-		for _, action := range turns[i].Did {
-			if !action.Aside && action.Term != "" {
-				ids[action.Term] = true
-			}
-		}
-	}
-	return len(ids)
-}
-
-// describeActions returns a phrase for each action of a node in one turn, except the secondary ones (Aside). With
-// omitIDs, the phrases say "the terminator" in place of its id.
-func describeActions(turn *verdict.Turn, omitIDs bool) []string {
-	var phrases []string
-	for _, action := range turn.Did {
-		if action.Aside {
-			continue
-		}
-		name := action.Term
-		if omitIDs {
-			name = "the terminator"
-		}
-		phrases = append(phrases, action.Brief(name))
-	}
-	return phrases
+	cycle := explanation.BriefCycle(&g.Main, r.Plan.Names(), " in "+g.name)
+	r.blankLine(cause)
+	fmt.Fprintf(r.W, "%s:\n", cycle.Summary)
+	r.printSteps(cycle)
 }

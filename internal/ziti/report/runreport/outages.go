@@ -9,10 +9,9 @@ import (
 	"gyre/checker/outage"
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
-	"gyre/model"
+	"gyre/internal/ziti/study/doubt"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
-	"gyre/sim"
 )
 
 // These limit the explanations of outages, unless the report is verbose.
@@ -185,14 +184,7 @@ func (r *Report) unjudgedOutage(run int) []string {
 		return services
 	}
 	if o := r.all()[run]; r.mayEndInUnjudgedOutage(o) {
-		var watch *outage.Watch
-		play.Watch(o.Outcome, func(cfg *model.Config) sim.Observer[model.Msg] {
-			watch = outage.New(cfg)
-			return watch
-		}, nil)
-		for _, service := range watch.Unreachable() {
-			services = append(services, o.Names.Services[service])
-		}
+		services = doubt.UnreachableAtEnd(o.Outcome)
 	}
 	if r.outages == nil {
 		r.outages = map[int][]string{}
@@ -203,8 +195,7 @@ func (r *Report) unjudgedOutage(run int) []string {
 
 // mayEndInUnjudgedOutage reports whether a run has signs of an outage at its end, and would otherwise pass.
 func (r *Report) mayEndInUnjudgedOutage(o Run) bool {
-	signs := len(o.Report.Dark) > 0 || o.Report.Verdict("converges").Status == verdict.NotJudged
-	if !signs || o.Plan == nil || Summarize(o.Outcome, r.mainProperty()).Fails {
+	if !doubt.MayEndInOutage(o.Outcome) || o.Plan == nil || Summarize(o.Outcome, r.mainProperty()).Fails {
 		return false
 	}
 	if r.checksExpectations() {

@@ -13,31 +13,42 @@ func (r *Report) printRates() {
 	groups := r.groupByOutcome()
 	fmt.Fprintf(r.W, "Runs by outcome, with %s:\n", r.rates.describe())
 	r.printRatesTable()
+	r.blankLine(essential)
 
 	featured := featuredGroup(groups)
 	example := r.exampleOf(featured)
-	example.printExample()
-	if g := example.groupByOutcome()[0]; g.Main.Dispute != nil && !r.Verbose {
+	example.printStepsNotDone()
+	example.printExample(true)
+	if g := example.groupByOutcome()[0]; g.Main.Dispute != nil {
 		example.printCycle(g)
 	}
-	io.WriteString(r.W, "\n")
+	r.blankLine(extra)
 	for _, g := range groups {
 		if g != featured && !g.isClean() {
-			r.exampleOf(g).printExample()
+			if !r.Verbose && len(groups) > 3 { // There is no room, so their reruns would be wasted.
+				r.abridge()
+				break
+			}
+			if r.Verbose {
+				r.exampleOf(g).printStepsNotDone()
+			}
+			r.exampleOf(g).printExample(false)
 			r.printField("  run", r.commandFor("run", g.run, g.seed))
-			io.WriteString(r.W, "\n")
+			r.blankLine(extra)
 		}
 	}
 	if r.Verbose && r.Seeds.Count == 0 {
 		fmt.Fprintf(r.W, "Each model, with seed %s:\n", r.rates.First)
 	}
 	r.printDetails(example)
+	r.section(essential)
 	if featured.isClean() {
 		r.printField("replay", r.Repeat())
 	} else {
 		r.printField("replay", r.commandFor("run", featured.run, featured.seed))
 	}
 	r.printViews(featured)
+	r.section(essential)
 	r.printSampleLimits()
 }
 
@@ -48,13 +59,18 @@ func (x *rates) describe() string {
 	return fmt.Sprintf("the seeds %s to %s", x.First, x.last())
 }
 
-// printExample describes the only run of a report.
-func (r *Report) printExample() {
+// printExample describes the only run of a report. Unless that run is the featured one, the text is a single section.
+func (r *Report) printExample(isFeatured bool) {
 	groups := r.groupByOutcome()
-	r.printStepsNotDone()
 	r.printGroup(groups[0])
+	if isFeatured {
+		r.section(cause)
+	}
 	r.printEarlyFailure(groups[0])
 	r.printBugs(groups[0])
+	if isFeatured {
+		r.section(caveat)
+	}
 	if !r.printDoubts(groups) {
 		if outcome, why := r.conclude(); outcome == cli.Inconclusive && r.Runs[0].Limit == nil && !r.isSaidLast(why) {
 			io.WriteString(r.W, cli.Hang("But "+PlainVersions(why)+".", cli.Width(cli.PageWidth), 2))

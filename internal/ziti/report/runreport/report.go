@@ -106,7 +106,12 @@ func Headline(p *plan.Plan) string {
 // Print writes the report as text followed by the notes or, with --json, as one line of JSON for each run.
 func (r *Report) Print(notes []string) error {
 	if !r.JSON {
-		r.printText()
+		if r.Verbose {
+			r.printText()
+			r.printConclusion()
+		} else {
+			r.printScreen()
+		}
 		for _, text := range notes {
 			fmt.Fprintf(r.W, "\n%s\n", text)
 		}
@@ -120,13 +125,16 @@ func (r *Report) Print(notes []string) error {
 	return nil
 }
 
-// printText writes the report for people: the summary, outages, metrics and caveats, the commands that lead to the
-// runs, and the comparison with the scenario's expectations. --verbose adds all verdicts and their causes.
+// printText writes the report for people: the summary, outages, metrics and caveats, and the commands that lead to
+// the runs. --verbose adds all verdicts and their causes.
 func (r *Report) printText() {
 	if len(r.Plan.Story) > 0 {
 		title := cli.Hang(r.Plan.Name+": "+Headline(r.Plan), cli.Width(cli.PageWidth), 0)
-		fmt.Fprintf(r.W, "%s\n", strings.Replace(title, r.Plan.Name, cli.Paint(r.Color, cli.Bold, r.Plan.Name), 1))
+		r.section(detail)
+		io.WriteString(r.W, strings.Replace(title, r.Plan.Name, cli.Paint(r.Color, cli.Bold, r.Plan.Name), 1))
+		r.blankLine(essential)
 	}
+	r.section(essential)
 	if r.Sound() && !r.Update {
 		_, r.lastWhy = r.conclude()
 	}
@@ -134,16 +142,17 @@ func (r *Report) printText() {
 		r.printRates()
 	} else {
 		r.printSummary()
-		io.WriteString(r.W, "\n")
+		r.blankLine(detail)
 		r.printDetails(r)
+		if r.IsDemo {
+			r.abridge()
+			return
+		}
+		r.section(detail)
 		r.printField("seed", r.Runs[0].Seed.String())
 		r.printField("replay", r.Repeat())
 		r.printViews(featuredGroup(r.groupByOutcome()))
-		if !r.Verbose && !r.IsDemo {
-			r.printField("more", "this is one seed: --seeds 1..100 gives rates; -v shows every property")
-		}
 	}
-	r.printConclusion()
 }
 
 // printDetails prints what follows the summary. The outages and caveats are those of shown, which has the runs that the
@@ -153,15 +162,20 @@ func (r *Report) printDetails(shown *Report) {
 		shown = r
 		r.printTable()
 	}
+	r.section(detail)
 	shown.printOutages()
+	r.section(essential)
 	r.printMeasures()
 	if r.Verbose {
 		r.printDisputes()
 		r.printChains()
 		r.printRulings()
 	}
+	r.printVacuity()
+	r.section(caveat)
 	r.printExcused()
 	shown.printCaveats()
+	r.section(extra)
 	r.printFixed()
 	r.printNamesakes()
 }
@@ -218,9 +232,12 @@ func (r *Report) printTable() {
 // client bugs, and algorithms that could not run.
 func (r *Report) printCaveats() {
 	r.printPerRun("note", r.all(), r.uncheckedWarning)
+	r.section(detail)
 	r.printSecondOpinions()
+	r.section(cause)
 	r.printClientFault()
 	r.printPerRun("note", r.Runs, r.notes)
+	r.section(caveat)
 	if own := r.Plan.OwnVersion(); own != "" && r.Chosen != "all" && r.Chosen != own { // Chosen is the value of -a
 		fmt.Fprintln(r.W, "note     the scenario names the version of every node, so -a changes nothing")
 	}
@@ -294,7 +311,9 @@ func (r *Report) uncheckedWarning(o Run) []string {
 func (r *Report) printExpected() {
 	mismatches := r.mismatches()
 	if len(mismatches) == 0 {
-		fmt.Fprintf(r.W, "\n%s\n", cli.Paint(r.Color, cli.Green, "as expected"))
+		if !r.IsDemo { // Nobody who sees the spin for the first time knows of the scenario's expectations.
+			fmt.Fprintf(r.W, "\n%s\n", cli.Paint(r.Color, cli.Green, "as expected"))
+		}
 		return
 	}
 	var differences, withoutExpectation []string

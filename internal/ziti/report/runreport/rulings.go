@@ -1,25 +1,15 @@
 package runreport
 
 import (
-	"context"
 	"slices"
 
-	"gyre/checker/verdict"
 	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/study/doubt"
 )
 
 // judgementOf returns the rulings on the violations of a run.
 func (r *Report) judgementOf(run int) *judge.Judgement {
-	o := r.all()[run]
-	var violated []string
-	for _, v := range o.Report.Verdicts {
-		if v.Status == verdict.Violated {
-			violated = append(violated, v.Property)
-		}
-	}
-	isDoubted := func(v *verdict.Verdict) bool { return doubt.Status(v, r.doubts(run)) != verdict.Violated }
-	return judge.Judge{Use: judge.Run, IsDoubted: isDoubted}.Rule(context.Background(), o.Outcome, violated...)
+	return judge.OfRun(r.all()[run].Outcome, func() []doubt.Doubt { return r.doubts(run) })
 }
 
 // printRulings names the rule that has decided each violation, unless the scenario's expectations decide.

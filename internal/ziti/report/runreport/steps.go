@@ -10,6 +10,7 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/display"
 	"gyre/internal/ziti/study/coldstart"
+	"gyre/internal/ziti/study/vacuity"
 	"gyre/scenarios/play"
 	"gyre/sim"
 )
@@ -87,6 +88,7 @@ func (r *Report) printStepsNotDone() {
 	for _, kind := range stepKinds {
 		steps := groupSteps(r.all(), kind.of)
 		for i, step := range steps {
+			r.section(min(caveat+priority(i), extra))
 			if i == stepsShown && !r.Verbose {
 				r.printRemark(kind.label, fmt.Sprintf("and %d more (-v shows them)", len(steps)-i))
 				break
@@ -96,7 +98,7 @@ func (r *Report) printStepsNotDone() {
 		}
 	}
 	if hasPrinted {
-		io.WriteString(r.W, "\n")
+		r.blankLine(essential)
 	}
 }
 
@@ -124,4 +126,22 @@ func (r *Report) printEarlyFailure(g *runGroup) {
 		text = g.name + ": " + f.String()
 	}
 	io.WriteString(r.W, cli.Hang(text, cli.Width(cli.PageWidth), 2))
+}
+
+// printVacuity says so if some run passes although the scenario's faults, or its end, have met nothing that was hosted.
+func (r *Report) printVacuity() {
+	for _, note := range r.vacuityNotes() {
+		r.printRemark("note", note)
+	}
+}
+
+func (r *Report) vacuityNotes() []string {
+	groups := r.groupByOutcome()
+	pass := groups[len(groups)-1] // Failures come first.
+	if pass.Fails || r.planned == nil {
+		return nil
+	}
+	options := r.planned[pass.run]
+	options.Seed = &pass.seed
+	return vacuity.Notes(r.Plan, options)
 }

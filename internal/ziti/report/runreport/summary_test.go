@@ -62,16 +62,3 @@ func TestEachPropertyHasItsOwnSummary(t *testing.T) {
 		}
 	}
 }
-
-// TestAroundSuggestsNeighbours refuses versions that never existed. A line may have gone on since Gyre's knowledge
-// ends.
-func TestAroundSuggestsNeighbours(t *testing.T) {
-	for version, want := range map[string][]string{
-		"1.6.4": {"1.6.3", "1.6.5"}, "2.0.0-pre99": {"2.0.0-pre15", "2.0.0"},
-		"1.1.20": nil, "2.0.0": nil, "2.0.0-pre12": nil, "0.28.4": nil, "2.1.0": nil, "3.0.0": nil, "2.0.8": nil, "1.6.21": nil,
-	} {
-		if have := runreport.Around(version, model.Older); !slices.Equal(have, want) {
-			t.Errorf("%s: %v, want %v", version, have, want)
-		}
-	}
-}

@@ -34,10 +34,7 @@ func runAndWatch(p *plan.Plan, options play.Options) (*play.Outcome, error) {
 	if !options.Record {
 		return play.Run(p, options)
 	}
-	options.Observers = append(slices.Clip(options.Observers), newHistory(p))
-	if len(p.SDKs) > 0 {
-		options.Observers = append(options.Observers, newLoginWatch())
-	}
+	options.Observers = slices.Concat(options.Observers, Observers(p))
 	o, err := play.Run(p, options)
 	if err != nil {
 		return nil, err
@@ -78,4 +75,12 @@ func withinBudget(o *play.Outcome, find func(*play.Outcome) []Doubt) []Doubt {
 			Why: "it is unknown whether a gap of the model matters, because " + trial.ErrExhausted.Error()})
 	}
 	return doubts
+}
+
+// Observers returns the observers that spare the doubts about a run of p a replay.
+func Observers(p *plan.Plan) []sim.Observer[model.Msg] {
+	if len(p.SDKs) > 0 {
+		return []sim.Observer[model.Msg]{newHistory(p), newLoginWatch()}
+	}
+	return []sim.Observer[model.Msg]{newHistory(p)}
 }

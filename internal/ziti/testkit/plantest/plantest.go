@@ -3,7 +3,6 @@
 package plantest
 
 import (
-	"flag"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -16,29 +15,15 @@ import (
 	"pgregory.net/rapid"
 
 	"gyre/checker"
+	"gyre/internal/testkit/planted"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 	"gyre/sim"
 )
 
-// Few limits the property-testing library rapid to n examples for the rest of test t, for properties with slow
-// examples. It does nothing if the user has changed -rapid.checks from its default.
-func Few(t testing.TB, n int) {
-	const usual = "100"
-	f := flag.Lookup("rapid.checks")
-	if f.Value.String() != usual {
-		return
-	}
-	if err := f.Value.Set(fmt.Sprint(n)); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		if err := f.Value.Set(usual); err != nil {
-			t.Fatal(err)
-		}
-	})
-}
+// Few makes rapid try n examples for the rest of test t, unless the user has given -rapid.checks.
+func Few(t testing.TB, n int) { planted.SetDefault(t, "rapid.checks", strconv.Itoa(n)) }
 
 // Play runs a scenario with an algorithm, and fails the test on an error.
 func Play(t testing.TB, p *plan.Plan, algorithm string, o play.Options) *play.Outcome {
@@ -54,9 +39,9 @@ func Play(t testing.TB, p *plan.Plan, algorithm string, o play.Options) *play.Ou
 // Algorithm returns an algorithm by name.
 func Algorithm(t testing.TB, name string) model.Algorithm {
 	t.Helper()
-	a, ok := model.LookupAlgorithm(name)
-	if !ok {
-		t.Fatalf("there is no %s", name)
+	a, err := plan.Algorithm(name)
+	if err != nil {
+		t.Fatal(err)
 	}
 	return a
 }

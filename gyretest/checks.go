@@ -1,0 +1,103 @@
+package gyretest
+
+import (
+	"fmt"
+	"path"
+	"reflect"
+	"runtime"
+	"slices"
+	"strings"
+
+	"gyre/checker"
+	"gyre/checker/verdict"
+	"gyre/internal/cli"
+	"gyre/internal/ziti/campaign/baseline"
+	"gyre/model"
+	"gyre/scenarios/plan"
+	"gyre/scenarios/play"
+)
+
+// This file has what concerns Scenario.Checks and Scenario.Violates.
+
+func (s *search) isCheck(name string) bool {
+	return slices.ContainsFunc(s.options.Checks, func(c checker.Check) bool { return c.Name == name })
+}
+
+// properties returns the names of the built-in properties and the checks.
+func (s *search) properties() (names []string) {
+	for _, p := range checker.AllProperties() {
+		names = append(names, p.Name)
+	}
+	for _, c := range s.options.Checks {
+		names = append(names, c.Name)
+	}
+	return names
+}
+
+// addCheck adds a check whose panic is a failure of that check alone, so that the others keep their verdicts.
+func (s *search) addCheck(c checker.Check) {
+	if check := c.Func; check != nil { // Package play refuses any other.
+		c.Func = func(h *checker.History) (err error) {
+			seed := h.Seed
+			defer func() {
+				if value := recover(); value != nil {
+					s.panicked = append(s.panicked, c.Name)
+					err = fmt.Errorf("it panics with seed %s%s:\n%v", seed, innermostCall(packageOf(check)), value)
+				}
+			}()
+			return check(h)
+		}
+	}
+	s.options.Checks = append(s.options.Checks, c)
+}
+
+// packageOf returns the import path of the package that declares a function.
+func packageOf(function any) string {
+	name := runtime.FuncForPC(reflect.ValueOf(function).Pointer()).Name()
+	dir, rest := path.Split(name)
+	last, _, _ := strings.Cut(rest, ".")
+	return dir + strings.ReplaceAll(last, "%2e", ".")
+}
+
+// weakerForms has the properties whose violation follows by definition from that of another.
+var weakerForms = map[string][]string{
+	"no-spin":         {"stays-converged", "linearizable"},
+	"stays-converged": {"linearizable"},
+	"no-missing":      {"converges"},
+	"no-orphan":       {"converges"},
+	"no-duplicate":    {"converges"},
+}
+
+// pin makes the search demand a violation of a property.
+func (s *search) pin(property string) error {
+	if names := s.properties(); !slices.Contains(names, property) {
+		like := cli.Closest(property, names)
+		if i := slices.IndexFunc(names, func(name string) bool { return strings.Contains(name, property) }); i >= 0 {
+			like = names[i]
+		}
+		return fmt.Errorf("unknown property %q%s", property, cli.Near(like, names, "have: "+strings.Join(names, ", ")))
+	}
+	s.pinned = append(s.pinned, property)
+	s.Tolerate = slices.Concat(s.Tolerate, []string{property}, weakerForms[property])
+	return nil
+}
+
+// violates reports whether a run violates a property or a check, whether or not that counts.
+func (t trial) violates(property string) bool {
+	return t.Breaks(property) || slices.ContainsFunc(t.checks, func(v verdict.Verdict) bool {
+		return v.Property == property && v.Status == verdict.Violated
+	})
+}
+
+// canPass reports whether a check holds in a scenario with the best algorithm that can run it. Shrinking must keep that
+// true. A check that looks for a service would otherwise fail in a scenario without it, whatever the user fixes.
+func (s *search) canPass(p *plan.Plan, check string) bool {
+	best, _ := model.LookupAlgorithm("reference")
+	if p.Plays(best) != nil {
+		best = baseline.Newest()
+	}
+	options := s.options
+	options.Algorithm, options.Registry = best, nil
+	o, err := s.count(play.Run(p, options))
+	return err == nil && o.Report.Verdict(check).Status == verdict.Holds
+}

@@ -1,0 +1,186 @@
+package gyretest
+
+import (
+	"cmp"
+	"fmt"
+	"iter"
+	"slices"
+	"strings"
+
+	"gyre/internal/cli"
+	"gyre/internal/ziti/campaign/baseline"
+	"gyre/model"
+	"gyre/model/facts"
+	"gyre/model/router"
+	"gyre/scenarios/generate"
+	"gyre/scenarios/plan"
+	"gyre/scenarios/play"
+	"gyre/scenarios/shrink"
+	"gyre/sim"
+)
+
+// A search is the engine of TestScenario and TestHosting. It proposes scenarios, reviews their runs, and shrinks them.
+type search struct {
+	Hosting // with its defaults filled in
+	options play.Options
+	judge   func(r *review) // decides which violations of built-in properties count
+
+	builtin  []*plan.Plan // the built-in scenarios to run
+	given    *plan.Plan   // the scenario to run with each seed; nil if the seeds generate scenarios
+	pinned   []string     // those of Scenario.Violates that no run has violated yet
+	panicked []string     // the checks that have panicked in the present run
+
+	hasOwnBudget bool         // the user has chosen how many runs shrinking may take
+	work         eventCounter // of all runs so far
+}
+
+const (
+	defaultGenerated = 20  // seeds
+	defaultBudget    = 300 // runs
+)
+
+func newSearch(h Hosting, maker router.Maker) (*search, error) {
+	a, err := lookUpVersion(cmp.Or(h.Release, baseline.Newest().Name))
+	if err != nil {
+		return nil, err
+	}
+	s := &search{Hosting: h, hasOwnBudget: h.Budget != 0}
+	s.First, s.Seeds, s.Budget = cmp.Or(h.First, 1), cmp.Or(h.Seeds, defaultGenerated), cmp.Or(h.Budget, defaultBudget)
+	s.options = play.Options{Algorithm: a, Registry: maker, NoDigest: maker == nil, Lean: true, Hush: true}
+	return s, nil
+}
+
+// lookUpVersion is plan.Algorithm, with a suggestion for a name that is nearly right.
+func lookUpVersion(name string) (model.Algorithm, error) {
+	a, err := plan.Algorithm(strings.TrimSpace(name))
+	if _, isVersion := model.ByFullName(name); err == nil || isVersion {
+		return a, err
+	}
+	if name == "all" || strings.Contains(name, ",") {
+		return a, fmt.Errorf("%q names several versions: give each a subtest, which then has its own findings", name)
+	}
+	names := strings.Fields(strings.ReplaceAll(" "+facts.Tags("ziti"), " v", " "))
+	for _, a := range append(model.Algorithms(), model.NextAlgorithm(), model.GossipAlgorithm(), model.IdealAlgorithm()) {
+		names = append(names, a.Name)
+	}
+	return a, fmt.Errorf("unknown version %q%s", name, cli.Near(name, names, "see gyre list versions"))
+}
+
+// scenarios proposes the built-in scenarios, and then one for each seed. Each comes with its seed, which is 0 for a
+// built-in one.
+func (s *search) scenarios() iter.Seq2[*plan.Plan, sim.Seed] {
+	return func(yield func(*plan.Plan, sim.Seed) bool) {
+		for _, p := range s.builtin {
+			if !yield(p, 0) {
+				return
+			}
+		}
+		for n := range s.Seeds {
+			if seed := s.First + sim.Seed(n); !yield(s.scenarioOf(seed), seed) {
+				return
+			}
+		}
+	}
+}
+
+func (s *search) scenarioOf(seed sim.Seed) *plan.Plan {
+	if s.given != nil {
+		p := *s.given
+		p.Seed = seed
+		return &p
+	}
+	p := generate.Plan(seed, s.Plans)
+	s.dropSettingsOfVersion(p)
+	return p
+}
+
+// dropSettingsOfVersion removes the settings of a scenario that the version has values for, and returns their names.
+// Those of the version then apply, as with the flag -a.
+func (s *search) dropSettingsOfVersion(p *plan.Plan) (dropped []string) {
+	for _, setting := range model.SettingsOf(s.options.Algorithm.Version) {
+		name, value, _ := strings.Cut(setting, "=")
+		differs := func(own plan.Setting) bool { return own.Name == name && own.Value != value }
+		if slices.ContainsFunc(p.Settings, differs) {
+			p.Settings, dropped = slices.DeleteFunc(p.Settings, differs), append(dropped, name)
+		}
+	}
+	return dropped
+}
+
+// Run implements play.Runner, for the reruns that judge a violation. Their routers have the registry under test.
+func (s *search) Run(p *plan.Plan, o play.Options) (*play.Outcome, error) {
+	o.Registry = s.options.Registry
+	return s.count(play.Run(p, o))
+}
+
+// count adds the events of a run to s.work.
+func (s *search) count(o *play.Outcome, err error) (*play.Outcome, error) {
+	if err == nil {
+		s.work += eventCounter(o.Events)
+	}
+	return o, err
+}
+
+// An eventCounter measures work in events, so that a busy machine gives the same result. It is an observer.
+type eventCounter uint64
+
+func (n *eventCounter) Input(sim.Stamp, *sim.Input[model.Msg]) { *n++ }
+func (*eventCounter) Effect(sim.Stamp, *sim.Effect[model.Msg]) {}
+func (*eventCounter) Event(sim.Time, sim.Outside)              {}
+func (*eventCounter) Restart()                                 {} // The work has been done all the same.
+
+// run runs one of the scenarios, and counts it in report.
+func (s *search) run(p *plan.Plan, report *HostingReport, review func(*plan.Plan) (*review, error)) (*review, error) {
+	if slices.Contains(s.builtin, p) {
+		report.Scenarios++
+	} else {
+		report.Seeds++
+	}
+	r, err := s.confirm(review(p))
+	if err == nil {
+		report.Events += r.Events
+		s.pinned = slices.DeleteFunc(s.pinned, r.violates)
+	}
+	return r, err
+}
+
+// shrink reduces the scenario of f to a minimal one whose failure still counts. A candidate must also satisfy keep, and
+// stop ends the shrinking early. Both may be nil.
+func (s *search) shrink(f *HostingFinding, keep func(*plan.Plan) bool, stop func() bool) {
+	counts := func(o *play.Outcome) bool {
+		r, err := s.reviewOnly(o.Plan, f.Bucket)
+		if err != nil {
+			return false
+		}
+		_, ok := r.find(f.Bucket)
+		return ok && (keep == nil || keep(o.Plan))
+	}
+	options := shrink.Options{Options: s.options, Bucket: f.Bucket, Budget: s.Budget, Keep: counts, Stop: stop}
+	options.Options.Observers, options.OnlyKeep = []sim.Observer[model.Msg]{&s.work}, excessOf(f.Bucket) != ""
+	if !f.isOfCheck {
+		options.Options.Checks = nil
+	} else if s.canPass(f.Plan, f.Bucket.Property) {
+		options.Keep = func(o *play.Outcome) bool { return s.canPass(o.Plan, f.Bucket.Property) }
+	}
+	if small, _, err := shrink.Plan(f.Plan, options); err == nil { // otherwise keep the plan as it is
+		f.Plan = small
+	}
+}
+
+// describe reruns the scenario of f to fill in its text, and returns the run.
+func (s *search) describe(f *HostingFinding) (*play.Outcome, error) {
+	r, err := s.reviewOnly(f.Plan, f.Bucket)
+	if err != nil {
+		return nil, err
+	}
+	property := f.Bucket.Property
+	if own, ok := r.find(f.Bucket); ok && (own.excess != "" || f.isOfCheck) {
+		f.Text = own.text
+	} else if excessOf(f.Bucket) == "" {
+		f.Text = r.Explain(property).Why(property)
+	}
+	if r.Fault != nil && s.options.Registry != nil {
+		f.Text += s.locatePanic(f.Plan)
+	}
+	return r.Outcome, nil
+}

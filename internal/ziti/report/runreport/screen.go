@@ -1,0 +1,124 @@
+package runreport
+
+import (
+	"cmp"
+	"io"
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"gyre/internal/cli"
+)
+
+// This file fits the default text of a report on one screen. With -v, nothing is left out.
+
+// screenLines leaves one of 24 lines to a note on standard error, or to the prompt.
+const screenLines = 23
+
+// A priority says which sections of the text are kept if there is no room for all.
+type priority int
+
+const (
+	essential priority = iota // the verdict, and what the user has asked for
+	caveat                    // what limits the verdict
+	cause
+	detail
+	extra
+	spacing
+)
+
+// A screen collects the sections of a text.
+type screen struct {
+	sections   []*section
+	isAbridged bool // -v would show more, even if all sections fit
+}
+
+type section struct {
+	priority
+	strings.Builder
+}
+
+func (s *screen) Write(text []byte) (int, error) { return s.sections[len(s.sections)-1].Write(text) }
+
+// section begins a section of the text.
+func (r *Report) section(p priority) {
+	if s, ok := r.W.(*screen); ok {
+		s.sections = append(s.sections, &section{priority: p})
+	}
+}
+
+// blankLine ends a paragraph, if there is room for that. What follows is a section with the given priority.
+func (r *Report) blankLine(next priority) {
+	r.section(spacing)
+	io.WriteString(r.W, "\n")
+	r.section(next)
+}
+
+// height returns the number of lines that a text takes in a terminal.
+func height(text string) (lines int) {
+	for line := range strings.Lines(cli.WithoutColors(text)) {
+		lines += 1 + max(0, utf8.RuneCountInString(strings.TrimSuffix(line, "\n"))-1)/cli.Width(cli.PageWidth)
+	}
+	return lines
+}
+
+// fit returns the most important sections that have room in so many lines, and whether those say all.
+func (s *screen) fit(lines int) (text string, isWhole bool) {
+	const blankLines = 2 // These are worth more than an extra.
+	isKept, isWhole := map[*section]bool{}, !s.isAbridged
+	byPriority := func(a, b *section) int { return cmp.Compare(a.priority, b.priority) }
+	for _, x := range slices.SortedStableFunc(slices.Values(s.sections), byPriority) {
+		switch needed := height(x.String()); {
+		case x.priority == spacing:
+		case x.priority == extra && needed > max(lines-blankLines, 0):
+			isWhole = false
+		case x.priority == essential || needed <= max(lines, 0):
+			isKept[x], lines = true, lines-needed
+		default:
+			isWhole = false
+		}
+	}
+	for _, x := range s.sections {
+		if x.priority == spacing && lines > 0 && text != "" && !strings.HasSuffix(text, "\n\n") {
+			isKept[x], lines = true, lines-1
+		}
+		if isKept[x] {
+			text += x.String()
+		}
+	}
+	return text, isWhole
+}
+
+// printScreen prints as much of the text as fits above the conclusion.
+func (r *Report) printScreen() {
+	w, body, end := r.W, new(screen), new(strings.Builder)
+	r.W = body
+	r.printText()
+	r.W = end
+	r.printConclusion()
+	r.W = w
+	room := screenLines - height(end.String())
+	text, isWhole := body.fit(room)
+	more := ""
+	switch {
+	case r.rates == nil && !r.IsDemo:
+		more = "this is one seed: --seeds 100 gives rates; -v shows the rest"
+	case !isWhole:
+		more = "-v shows the rest"
+	}
+	if more == "" {
+		io.WriteString(w, text)
+	} else {
+		text, _ = body.fit(room - 1)
+		io.WriteString(w, text)
+		r.printField("more", more)
+	}
+	io.WriteString(w, end.String())
+}
+
+// abridge notes that the text leaves something to -v.
+func (r *Report) abridge() {
+	if s, ok := r.W.(*screen); ok {
+		s.isAbridged = true
+	}
+}

@@ -1,0 +1,91 @@
+package play
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"unicode"
+
+	"gyre/checker"
+	"gyre/checker/verdict"
+	"gyre/scenarios/plan"
+)
+
+// This file judges Options.Checks.
+
+// validateChecks returns an error if the verdicts on the checks could not be told apart, or saved.
+func validateChecks(checks []checker.Check) error {
+	const longestName = 64
+	isOdd := func(c rune) bool { return !unicode.IsLetter(c) && !unicode.IsDigit(c) && c != '-' && c != '_' }
+	for i, c := range checks {
+		switch {
+		case c.Name == "" || len(c.Name) > longestName || strings.ContainsFunc(c.Name, isOdd):
+			return fmt.Errorf("bad name of a check %q: write up to %d letters, digits and dashes, as in lasts-a-second",
+				c.Name, longestName)
+		case c.Name == verdict.Fault || verdict.About(c.Name).Why != "":
+			return fmt.Errorf("the check %s has the name of a built-in property: choose another", c.Name)
+		case slices.ContainsFunc(checks[:i], func(other checker.Check) bool { return other.Name == c.Name }):
+			return fmt.Errorf("two checks are named %s", c.Name)
+		case c.Func == nil:
+			return fmt.Errorf("the check %s has no Func", c.Name)
+		}
+	}
+	return nil
+}
+
+// judgeChecks returns the verdicts on the checks. Part of a run would show them too short an outage, or a terminator
+// that never comes, so they are then unknown.
+func (r *runner) judgeChecks() (verdicts []verdict.Verdict) {
+	for _, check := range r.options.Checks {
+		v := verdict.Verdict{Status: verdict.Unknown, Text: "the run was cut short"}
+		if r.reachedEnd && !r.skipWasUnsound() {
+			v = r.judgeCheck(check)
+		}
+		v.Property = check.Name
+		verdicts = append(verdicts, v)
+	}
+	return verdicts
+}
+
+func (r *runner) judgeCheck(check checker.Check) verdict.Verdict {
+	h := r.readHistory()
+	if h == nil {
+		return verdict.Verdict{Status: verdict.Unknown, Text: "the history has more than two million entries"}
+	}
+	for i := range r.plan.Steps {
+		d := &r.plan.Steps[i]
+		h.Steps = append(h.Steps, checker.Step{At: d.At, Verb: d.Verb, Text: plan.Text(d)})
+	}
+	r.activeCheck = check.Name
+	err := check.Func(h)
+	r.activeCheck = ""
+	if err == nil {
+		return verdict.Verdict{Status: verdict.Holds}
+	}
+	return verdict.Verdict{
+		Status: verdict.Violated, Rung: verdict.Witness, At: r.cluster.Now(), Text: err.Error(),
+		Problem: verdict.OwnCheck, Class: messageClass(err.Error(), r.config.Names.Services),
+	}
+}
+
+// messageClass tells apart the ways in which one check fails. It returns the distinct words in the first line of its
+// message, without the data: numbers, and the names of services and nodes.
+func messageClass(message string, services []string) string {
+	const most = 8
+	line, _, _ := strings.Cut(message, "\n")
+	const inNames = "-_.:@"
+	isSeparator := func(c rune) bool {
+		return !unicode.IsLetter(c) && !unicode.IsDigit(c) && !strings.ContainsRune(inNames, c)
+	}
+	var words []string
+	for word := range strings.FieldsFuncSeq(line, isSeparator) {
+		word = strings.TrimRight(word, ".:")
+		_, value, _ := strings.Cut(word, ":") // The verb %+v prints a field as Service:web.
+		isData := strings.ContainsFunc(word, unicode.IsDigit) || slices.Contains(services, word) ||
+			value != "" && slices.Contains(services, value)
+		if !isData && !slices.Contains(words, word) && len(words) < most {
+			words = append(words, word)
+		}
+	}
+	return strings.Join(words, "-")
+}
