@@ -7,6 +7,6 @@ import "embed"
 // it is the same before and after an edit, and many builds have none.
 //
 //go:embed sim/[^._]*.go harness/[^._]*.go harness/*/[^._]*.go checker/[^._]*.go checker/*/[^._]*.go
-//go:embed checker/internal/*/[^._]*.go
+//go:embed checker/internal/*/[^._]*.go checker/internal/property/*/[^._]*.go
 //go:embed model/[^._]*.go model/*/[^._]*.go model/*/*/[^._]*.go scenarios/[^._]*.go scenarios/*/[^._]*.go
 var ModelSource embed.FS

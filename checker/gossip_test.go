@@ -39,7 +39,7 @@ func (b *tale) show(ctls ...sim.NodeID) {
 
 func TestControllersMayDifferForTenMinutes(t *testing.T) {
 	const limit = sim.Second + 10*sim.Minute
-	const differed, allowed = "controllers differed for 10m0s after the last change or fault", "; the limit is 10m0s"
+	const differed, allowed = "controllers differed for 10m0s", "; the limit is 10m0s"
 	const still = ", and still do: web on rtr1 (id rtr1#1) is missing at ctl2"
 	apart := func() *tale {
 		b := newGossipTale()
@@ -66,7 +66,7 @@ func TestControllersMayDifferForTenMinutes(t *testing.T) {
 	b = apart()
 	b.until(limit).event("break", rtr1)
 	b.until(2*limit - sim.Second).show(ctl2)
-	b.says(t, "same-view", Holds, differed+allowed)
+	b.says(t, "same-view", Holds, "controllers differed for 20m0s"+allowed)
 
 	b = apart()
 	b.until(limit).show(ctl2)
@@ -94,15 +94,23 @@ func TestStoresMustRestAfterTwentyMinutes(t *testing.T) {
 	v := b.until(limit+sim.Hour).says(t, "store-rests", Violated, "ctl2 has 2 tombstones 1h20m0s after the last change")
 	equal(t, "tombstones", []any{v.At, v.Problem, v.Over}, []any{sim.Time(limit), "restless", false})
 	accepts(b, 0, 0)
-	b.says(t, "store-rests", Holds, "no tombstone is left, and a controller last stored an entry at 20m01.000s")
+	b.says(t, "store-rests", Violated, "no tombstone is left")
+
+	b = newGossipTale()
+	accepts(b.until(limit), 1, 0)
+	b.settle()
+	b.until(limit+sim.Hour).says(t, "store-rests", Holds, "no tombstone is left, and a controller last stored an entry at 20m01.000s")
 
 	accepts(b, 1, 0)
 	b.pass(gossip.ReapEvery)
 	equal(t, "over, before the reaper has run", b.says(t, "store-rests", Violated, "no tombstone").Over, false)
 	b.pass(1)
 	equal(t, "over, afterwards", b.says(t, "store-rests", Violated, "no tombstone").Over, true)
-	b.entry(rtr1, id(rtr1, 1), web, 0, model.Deleting)
+
+	b = newGossipTale()
+	b.until(sim.Hour).entry(rtr1, id(rtr1, 1), web, 0, model.Deleting)
 	accepts(b, 1, 0)
+	b.settle()
 	b.says(t, "store-rests", Holds, "no tombstone")
 }
 
@@ -166,7 +174,7 @@ func TestDigestsAndChangesMustEndByTheDeadline(t *testing.T) {
 	v := b.says(t, "no-storm", Violated, "digests and changes do not end: 2 came more than")
 	equal(t, "the first late message", v.Problem, model.Digest.String())
 	b.event("break", rtr2)
-	b.says(t, "no-storm", Holds, "the last digest")
+	b.says(t, "no-storm", Violated, "digests and changes do not end")
 }
 
 func TestDelayOfGossipIsMeasuredFromWhenBothHadTheChance(t *testing.T) {

@@ -35,7 +35,7 @@ type Harm struct {
 
 // harm picks the worst of the history.
 func (c *Checker) harm() Harm {
-	record, h := c.view.History, Harm{Exemptions: c.monitor.Needed()}
+	record, h := c.view.History, Harm{Exemptions: c.run.Deadlines.Needed()}
 	var worst history.Outage
 	for o := range record.LongestOutages {
 		if isBrief := o.Length() <= clock.OutageLimit; isBrief && (o.Initial || o.Controller != 0) {

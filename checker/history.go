@@ -99,7 +99,7 @@ func (h *History) Operations() []porcupine.Operation {
 
 // historyOf gives the entries of a log their names.
 func (c *Checker) historyOf(log *history.Log) *History {
-	h := &History{Seed: c.cfg.Seed, End: c.view.Now}
+	h := &History{Seed: c.run.Config.Seed, End: c.view.Now}
 	node := func(id sim.NodeID) string { return c.nameOrEmpty(sim.Nodes, uint64(id)) }
 	service := func(id model.ServiceID) string { return c.nameOrEmpty(model.ClassService, uint64(id)) }
 	term := func(id model.TermID) string { return c.nameOrEmpty(model.ClassTerm, uint64(id)) }
@@ -142,7 +142,7 @@ func (c *Checker) nameOrEmpty(class sim.Class, id uint64) string {
 	if id == 0 {
 		return ""
 	}
-	return c.names.Name(class, id)
+	return c.run.Names.Name(class, id)
 }
 
 func deleter(o model.Origin) string {

@@ -3,6 +3,7 @@ package checker
 import (
 	"testing"
 
+	"gyre/checker/internal/phrase"
 	"gyre/checker/verdict"
 	"gyre/model"
 	"gyre/sim"
@@ -36,24 +37,10 @@ func TestBoundsFollowConfiguration(t *testing.T) {
 		cfg := &model.Config{Release: release, Params: model.DefaultParams()}
 		early, late := Reaction(cfg, 0), Reaction(cfg, sim.Time(sim.Hour))
 		if early.Length < 5*sim.Minute || late.Length <= early.Length || late.Length > 30*sim.Minute {
-			t.Errorf("release %d: %s early, %s late: %s", release, formatSpan(early.Length), formatSpan(late.Length), late.Text)
+			t.Errorf("release %d: %s early, %s late: %s", release, phrase.Span(early.Length), phrase.Span(late.Length), late.Text)
 		}
 		if more := Converge(cfg, 0, 1000); more.Length < early.Length+sim.Minute {
-			t.Errorf("release %d: %s for a thousand", release, formatSpan(more.Length))
+			t.Errorf("release %d: %s for a thousand", release, phrase.Span(more.Length))
 		}
-	}
-}
-
-func TestFormatSpan(t *testing.T) {
-	for d, want := range map[sim.Duration]string{
-		0: "0s", 7: "7us", 42100: "42.1ms", 40000: "40ms", 5214 * sim.Millisecond: "5.214s",
-		5 * sim.Minute: "5m0s", sim.Hour + 2*sim.Minute: "1h2m0s", -sim.Second: "-1s",
-	} {
-		if have := formatSpan(d); have != want {
-			t.Errorf("%d: have %s, want %s", d, have, want)
-		}
-	}
-	if have := formatTime(sim.Time(sim.Minute + 192*sim.Millisecond)); have != "1m00.192s" {
-		t.Error(have)
 	}
 }

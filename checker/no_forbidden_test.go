@@ -42,7 +42,8 @@ func TestNoForbiddenRechecksTerminatorsThatReappear(t *testing.T) {
 		{"is hidden again", steps{show, hide}, Holds},
 		{"comes from the log", steps{logged}, Holds},
 		{"is allowed at the end", steps{show, allow}, NotJudged},
-		{"has a disconnected router", steps{show, disconnect}, NotJudged},
+		{"has a router that does not reconnect", steps{show, disconnect}, Violated},
+		{"has a router that is down", steps{show, func(b *tale) { b.event("crash", rtr1) }}, NotJudged},
 	} {
 		cfg := taleConfig()
 		cfg.Release = model.ZitiGossip

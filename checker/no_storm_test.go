@@ -9,7 +9,10 @@ import (
 )
 
 // skipRefusals stands for n creates of rtr2.
-func (b *tale) skipRefusals(n uint16) { b.note(rtr2, model.Msg{Kind: model.NoteRefused, N: n}) }
+func (b *tale) skipRefusals(n uint16) {
+	b.work(rtr2, b.step)
+	b.note(rtr2, model.Msg{Kind: model.NoteRefused, N: n})
+}
 
 // With a round trip of a second, each of the 250 slots of the window and the 15 of the pool allows three requests.
 func TestRateMayReachWhatTheLimiterAllows(t *testing.T) {

@@ -3,6 +3,7 @@ package checker
 import (
 	"fmt"
 
+	"gyre/checker/internal/phrase"
 	"gyre/checker/verdict"
 )
 
@@ -103,7 +104,7 @@ func (r *Report) Forked(runs uint64, violated []uint64) {
 		v.Forks, v.Escaped = runs, runs-violated[i]
 		remark := fmt.Sprintf("%d of %d forks (reruns with other timing) pass", v.Escaped, runs)
 		if perMille := 3000 / runs; v.Escaped == 0 && perMille < 1000 { // Three forks or fewer give no bound.
-			remark += fmt.Sprintf(", so fewer than %s%% would (95%% confidence)", decimal(int64(perMille), 10))
+			remark += fmt.Sprintf(", so fewer than %s%% would (95%% confidence)", phrase.Decimal(int64(perMille), 10))
 		}
 		v.Remark("%s", remark)
 		if v.Escaped == 0 && isOpenDeadline(v) {

@@ -75,3 +75,9 @@ func (r *Report) Took() (sim.Duration, bool) {
 	}
 	return max(0, r.convergedAt.Sub(r.Quiet)), true
 }
+
+// HasNeedlessDeletes reports whether the run violates one of the properties that find by causes what an illegal life
+// cycle shows by counting.
+func (r *Report) HasNeedlessDeletes() bool {
+	return r.Verdict("no-spin").Status == verdict.Violated || r.Verdict("stays-converged").Status == verdict.Violated
+}

@@ -108,30 +108,40 @@ func (v *View) countCalmPeriods(x *route, s model.ServiceID, k int) {
 	if x.avoidableSince == sim.Never || v.Now.Sub(x.avoidableSince) <= min(clock.MinEventCost, x.longestAvoidable.Span) {
 		return // Such a short outage changes no result.
 	}
+	v.addAvoidable(x, v.avoidableSince(s, k))
+}
+
+// avoidableSince is avoidableThrough for the place of a service that has been calm for longest.
+func (v *View) avoidableSince(s model.ServiceID, k int) sim.Time {
 	earliest := sim.Never
 	for _, i := range v.servicePlaces[s] {
 		earliest = min(earliest, v.avoidableThrough(&v.Places[i], k))
 	}
-	v.addAvoidable(x, earliest)
+	return earliest
 }
 
-// addAvoidable records that the outage of x has been avoidable from a time until now. The periods of several places may
-// overlap, and no moment counts twice.
+// addAvoidable records that the outage of x has been avoidable from a time until now.
 func (v *View) addAvoidable(x *route, from sim.Time) {
-	if from >= v.Now {
-		return
+	if from < v.Now {
+		x.longestAvoidable.keepLonger(from, v.Now)
+		x.deprecated.add(from.Add(v.EventCost()), v.Now)
 	}
-	x.longestAvoidable.keepLonger(from, v.Now)
-	unexplained := v.Now.Sub(max(from.Add(v.EventCost()), x.countedUntil))
-	if unexplained <= 0 {
-		return
-	}
-	if x.avoidableSum == 0 {
-		x.sumSince = x.outageSince
-	}
-	x.avoidableSum, x.countedUntil = x.avoidableSum+unexplained, v.Now
-	if x.avoidableSum > clock.Patience*clock.OutageLimit {
-		x.longestPersistent.keepLonger(x.sumSince, v.Now)
+}
+
+// AvoidableOutages yields the services and controllers whose clients have an outage that the cluster could end. Each
+// Outage covers the time for which that has been so without an interruption. lost is the start of their first outage
+// since those clients last reached the service.
+func (v *View) AvoidableOutages(yield func(s model.ServiceID, o Outage, lost sim.Time)) {
+	for s := 0; v.avoidableOutages > 0 && s < len(v.Lamps); s++ {
+		for k := range v.Lamps[s].routes() {
+			x := &v.Lamps[s].routes()[k]
+			if x.avoidableSince == sim.Never {
+				continue
+			}
+			if since := v.avoidableSince(model.ServiceID(s), k); since != sim.Never {
+				yield(model.ServiceID(s), Outage{since, v.Now.Sub(since), x.controller}, x.lost)
+			}
+		}
 	}
 }
 
@@ -143,18 +153,6 @@ func (v *View) Late(s model.ServiceID) []Outage {
 	for k, x := range v.Lamps[s].routes() {
 		v.countCalmPeriods(&x, s, k)
 		list = append(list, x.longestAvoidable)
-	}
-	return list
-}
-
-// Persistent returns, for each controller, the longest outage of a service that repeated events do not explain. Each
-// event explains the time for a delete and a create, at least five seconds. An outage is persistent if more than three
-// minutes remain of the time that Late counts.
-func (v *View) Persistent(s model.ServiceID) []Outage {
-	var list []Outage
-	for k, x := range v.Lamps[s].routes() {
-		v.countCalmPeriods(&x, s, k)
-		list = append(list, x.longestPersistent)
 	}
 	return list
 }

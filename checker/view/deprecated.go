@@ -1,7 +1,9 @@
 package view
 
 import (
+	"gyre/checker/internal/clock"
 	"gyre/checker/ledger"
+	"gyre/model"
 	"gyre/sim"
 )
 
@@ -43,4 +45,28 @@ func (l *Lamp) Outage(now sim.Time) Outage {
 		return Outage{From: l.Since, Span: now.Sub(l.Since)}
 	}
 	return l.Worst
+}
+
+// persistence serves only View.Persistent.
+type persistence struct {
+	account clock.Account
+	since   sim.Time
+	longest Outage
+}
+
+func (p *persistence) add(from, now sim.Time) {
+	if from < now && p.account.Charge(from, now, clock.OutageLimit) > 0 {
+		p.longest.keepLonger(p.since, now)
+	}
+}
+
+// Persistent returns, for each controller, the longest outage of a service that repeated events do not explain.
+//
+// Deprecated: Use the verdict on the property reachable, which no longer depends on this method.
+func (v *View) Persistent(s model.ServiceID) (list []Outage) {
+	for k, x := range v.Lamps[s].routes() {
+		v.countCalmPeriods(&x, s, k)
+		list = append(list, Outage{x.deprecated.longest.From, x.deprecated.longest.Span, x.controller})
+	}
+	return list
 }

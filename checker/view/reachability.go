@@ -4,6 +4,7 @@ import (
 	"math/bits"
 	"slices"
 
+	"gyre/checker/internal/clock"
 	"gyre/checker/internal/history"
 
 	"gyre/checker/ledger"
@@ -59,15 +60,11 @@ type route struct {
 	wasReachable bool // wasReachable is set once a client could reach the service.
 	// booting is set during the outage that begins with the start of the cluster.
 	booting          bool
-	outageSince      sim.Time // outageSince is when the current outage began, or Never.
-	avoidableSince   sim.Time // avoidableSince is the same while a router that should host is connected.
+	lost             sim.Time // lost is when the first outage since a client reached the service began, or Never.
+	avoidableSince   sim.Time // avoidableSince is since when an outage has had a connected router, or Never.
 	longestAvoidable Outage   // longestAvoidable is the longest avoidable outage that has ended.
 
-	// avoidableSum is the avoidable time, beyond what events explain, since a client last reached the service. It covers
-	// the interval from sumSince to countedUntil.
-	avoidableSum           sim.Duration
-	sumSince, countedUntil sim.Time
-	longestPersistent      Outage
+	deprecated persistence
 }
 
 // Outage is a stretch of time in which the clients of one controller could not reach a service.
@@ -93,7 +90,7 @@ func (v *View) reachabilityOf(s model.ServiceID) *Lamp {
 		routes := make([]route, len(v.net.ctls))
 		for i, at := range v.net.ctls {
 			routes[i] = route{controller: at, avoidableSince: sim.Never,
-				longestAvoidable: Outage{At: at}, longestPersistent: Outage{At: at}}
+				longestAvoidable: Outage{At: at}, lost: sim.Never}
 		}
 		id := model.ServiceID(len(v.Lamps))
 		v.Lamps = append(v.Lamps, Lamp{Since: sim.Never, state: &routes, history: v.History.Service(id)})
@@ -176,10 +173,8 @@ const (
 	bootRepaired = sim.Time(5 * sim.Minute)
 )
 
-// updateOutageTimers starts or stops the two timers that measure how long the clients of the k-th controller cannot
-// reach a service. One times every outage: the controller is serving and a router should host the service, but its
-// clients reach nothing. The other times only avoidable outages, in which such a router is also connected, and the
-// cluster is not just starting.
+// updateOutageTimers notes whether the clients of the k-th controller have an avoidable outage of a service: they reach
+// nothing although a router that should host it is connected, and the cluster is not just starting.
 func (v *View) updateOutageTimers(s model.ServiceID, k int) {
 	state := &v.Lamps[s].routes()[k]
 	outage := v.serving.has(k) && state.expected > 0 && state.reachable == 0
@@ -198,11 +193,12 @@ func (v *View) updateOutageTimers(s model.ServiceID, k int) {
 		v.avoidableOutages--
 	}
 	if state.reachable > 0 {
-		state.avoidableSum = 0
+		state.lost, state.deprecated.account = sim.Never, clock.Account{}
 	}
 
 	if outage {
-		state.outageSince = min(v.Now, v.Lamps[s].history.FailingSince(k))
+		state.lost = min(state.lost, v.Now)
+		state.deprecated.since = state.lost
 	}
 }
 

@@ -128,7 +128,7 @@ func TestParseErrorNamesTheLine(t *testing.T) {
 		{"empty key", swap("no-spin", ""), "x.trace:5: violates: it is empty"},
 		{"no plan", swap("-- plan --\n", ""), "x.trace:12: a line -- plan -- must come after the header"},
 		{"no trace", swap("-- trace --\n", ""), "x.trace:22: a line -- trace -- must come after the plan"},
-		{"algorithm", swap("ziti-1.0.0", "ziti-0.1"), `x.trace:2: algorithm: unknown algorithm "ziti-0.1" (have ` + algorithmNames() + ")"},
+		{"algorithm", swap("ziti-1.0.0", "ziti-0.1"), `x.trace:2: algorithm: unknown algorithm "ziti-0.1" (have ` + algorithmNames() + ", and versions as in 1.6.8)"},
 		{"seed", swap("seed       1", "seed       2"), "x.trace:4: seed: it says 2, and its plan 1"},
 		{"rung", swap("closure", "guess"), `x.trace:6: rung: unknown rung "guess"`},
 		{"plan", swap("break rtr1", "break rtr9"), `x.trace:20: break: unknown node "rtr9" (have ctl1, ctl2, rtr1)`},

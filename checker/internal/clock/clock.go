@@ -23,6 +23,10 @@ type Clock struct {
 	// which that has last happened.
 	Restarting func(s scope.Scope, last sim.Time)
 
+	// Settled is set once the scenario has no further step.
+	Settled bool
+
+	latest    sim.Time
 	all       entry
 	byRouter  []entry
 	byService []entry
@@ -92,7 +96,7 @@ func (c *Clock) entryOf(s scope.Scope) *entry {
 // Record restarts the clock of the terminators in s for an outside event.
 func (c *Clock) Record(s scope.Scope, class Class, at sim.Time) {
 	c.Extend(s, at)
-	c.events++
+	c.events, c.latest = c.events+1, at
 	e := c.entryOf(s)
 	e.Since, e.Event = at, c.events
 	if class == Edit {
@@ -148,6 +152,9 @@ func (c *Clock) sum(s scope.Scope) entry {
 
 // Events returns the number of the newest event.
 func (c *Clock) Events() uint64 { return c.events }
+
+// Latest returns the time of the newest event that has reached any terminator.
+func (c *Clock) Latest() sim.Time { return c.latest }
 
 // Phase returns the phase that began with the last event that reached all of s.
 func (c *Clock) Phase(s scope.Scope) Phase { return c.sum(s).Phase }

@@ -13,8 +13,10 @@ import (
 // A Record is the history of one run.
 type Record struct {
 	Traffic
+	Convergence
 	// Creates and Deletes count rows. NoOps counts the creates and deletes that were applied and changed nothing.
 	Creates, Deletes, NoOps uint64
+	Attempts                uint64 // how often a router has begun to establish a terminator
 
 	Log *Log // nil unless KeepLog was called
 
@@ -37,7 +39,12 @@ type Cluster struct {
 }
 
 // New returns an empty record.
-func New(c Cluster) *Record { return &Record{cluster: c, hostings: map[ledger.Place]*hosting{}} }
+func New(c Cluster) *Record {
+	return &Record{
+		Convergence: Convergence{RightAfterStep: sim.Never, WrongSince: sim.Never},
+		cluster:     c, hostings: map[ledger.Place]*hosting{},
+	}
+}
 
 func (r *Record) now() sim.Time { return *r.cluster.Now }
 

@@ -45,6 +45,9 @@ const (
 	Late       Problem = "late" // the terminators were not all right in time
 	Behind     Problem = "behind"
 	NoRouter   Problem = "no-router"
+	NoRoute    Problem = "no-route"
+	Differs    Problem = "differs"  // only some controllers show a terminator
+	Restless   Problem = "restless" // the stores of gossip are not at rest
 )
 
 // ProblemOf returns what is wrong with a place that is not right.
@@ -133,7 +136,7 @@ func (m *Monitor) routersWithoutChannel(yield func(Lapse)) {
 
 // divergence finds terminators that take turns at being wrong.
 func (m *Monitor) divergence(yield func(Lapse)) {
-	since := m.run.DivergedSince()
+	since := max(m.view.History.WrongSince, m.view.Clock.Latest())
 	for i := 0; since != sim.Never && i < len(m.view.Places); i++ {
 		if p := &m.view.Places[i]; p.Wrong && m.view.Routers[p.Owner].Connected() && m.view.Healthy(p) {
 			yield(At(p.Router, 0, Late, since))
@@ -148,6 +151,7 @@ func (m *Monitor) isForbidden(t *view.Term) bool {
 }
 
 func (m *Monitor) withoutRow(yield func(Lapse)) {
+	leader := m.members.Member(m.view.Leader.Node)
 	for i := range m.view.Terms {
 		t := &m.view.Terms[i]
 		switch since := max(t.Since, t.Gone); {
@@ -157,13 +161,14 @@ func (m *Monitor) withoutRow(yield func(Lapse)) {
 			yield(m.OfTerm(t, EntryWithoutRow, since))
 		case m.view.Places[t.Place].Owner != t.Host:
 			yield(m.OfTerm(t, RowOfAnother, since))
-		case m.run.Lacks(m.view.Leader.Node, t.Created):
+		case leader != nil && leader.Joined && leader.Applied < t.Created:
 			yield(m.OfTerm(t, NoRowOnLeader, since))
 		}
 	}
 }
 
-func (m *Monitor) unfinished(yield func(Lapse)) {
+// Unfinished yields the entries that routers are creating or deleting.
+func (m *Monitor) Unfinished(yield func(Lapse)) {
 	for i := range m.view.Terms {
 		switch t := &m.view.Terms[i]; {
 		case t.Entry && t.State == model.Deleting:
@@ -172,24 +177,11 @@ func (m *Monitor) unfinished(yield func(Lapse)) {
 			yield(m.OfTerm(t, Establishing, t.Since))
 		}
 	}
-	m.run.Validations(func(l Lapse) {
-		if m.Owes(l.Controller) {
-			yield(l)
-		}
-	})
 }
 
 // Owes reports whether a controller is in the healthy core. Without one, all count, and an exemption excuses them.
 func (m *Monitor) Owes(ctl sim.NodeID) bool {
 	return m.view.InCore(ctl) || m.view.Clock.Obstacle(scope.All()) != clock.None
-}
-
-func (m *Monitor) laggards(yield func(Lapse)) {
-	for _, ctl := range m.controllers {
-		if since := m.run.LaggingSince(ctl); since != sim.Never {
-			yield(At(0, ctl, Behind, since))
-		}
-	}
 }
 
 func (m *Monitor) withoutRouter(yield func(Lapse)) {
@@ -202,6 +194,31 @@ func (m *Monitor) withoutRouter(yield func(Lapse)) {
 			yield(l)
 		}
 	}
+}
+
+func (m *Monitor) withoutRoute(yield func(Lapse)) {
+	m.view.AvoidableOutages(func(service model.ServiceID, outage view.Outage, lost sim.Time) {
+		l := At(0, outage.At, NoRoute, lost)
+		l.Service, l.From = service, outage.From
+		yield(l)
+	})
+}
+
+// disputes yields the terminators about which controllers differ although they can gossip with each other, and then the
+// cluster, since terminators may take turns.
+func (m *Monitor) disputes(yield func(Lapse)) {
+	if m.view.Gossip == nil || m.view.Gossip.Apart == sim.Never {
+		return
+	}
+	if _, meshed := m.view.Stores(); !meshed {
+		return
+	}
+	for i := range m.view.Terms {
+		if t := &m.view.Terms[i]; t.Row && m.view.DisputedSince(t.ID) != sim.Never {
+			yield(m.OfTerm(t, Differs, m.view.DisputedSince(t.ID)))
+		}
+	}
+	yield(At(0, 0, Differs, max(m.view.Gossip.Apart, m.view.Clock.Latest())))
 }
 
 // inOrderOfReports orders the lapses of one row: places by router, service and index, and other work by router and id.

@@ -1,9 +1,13 @@
 package liveness
 
 import (
+	"cmp"
 	"slices"
 
+	"gyre/checker/internal/bound"
+	"gyre/checker/internal/cause"
 	"gyre/checker/internal/clock"
+	"gyre/checker/internal/member"
 	"gyre/checker/internal/scope"
 	"gyre/checker/view"
 	"gyre/model"
@@ -34,127 +38,135 @@ type Lapse struct {
 	// The monitor fills these in.
 	Limit     Limit
 	Excuse    *Exemption // nil while the clock runs
-	From, Due sim.Time   // the start and the end of its limit
+	From, Due sim.Time   // the start and the end of its limit; a condition may set a lower bound of From
 	Overdue   bool
 	// Interrupted is set if it is overdue although events have kept restarting the clock.
 	Interrupted bool
+	slack       sim.Duration // what delays add to its limit
 }
 
 // A Breach has the lapses that were overdue when a property was first violated.
 type Breach struct {
 	Lapses []Lapse
-	Step   uint64 // Run.LastActivity at that time
-}
-
-// A Run gives a monitor what the view does not keep.
-type Run interface {
-	// Limit returns the length of Reaction or Repair.
-	Limit(Limit) sim.Duration
-	// Redial returns that limit for a router that has been dialing in vain for some time.
-	Redial(inVain sim.Duration) sim.Duration
-	// DivergedSince returns since when some place has been wrong without any outside event, or Never.
-	DivergedSince() sim.Time
-	// LaggingSince returns since when a member that Owes progress has lacked an entry of the log, or Never.
-	LaggingSince(ctl sim.NodeID) sim.Time
-	// Lacks reports whether a member has yet to apply the entry with an index.
-	Lacks(ctl sim.NodeID, index uint64) bool
-	// Validations yields the validations that have no answer yet, and the deletes that they have queued.
-	Validations(yield func(Lapse))
-	// LastActivity returns the newest step that has concerned a terminator or a process.
-	LastActivity() uint64
+	Step   uint64 // Tracker.LastActivity at that time
+	seen   sim.Time
 }
 
 // A Monitor checks the obligations of one run. It looks at the view only when a limit can have run out, so most events
 // cost it one comparison.
 type Monitor struct {
-	view        *view.View
-	run         Run
-	table       []Obligation
-	exemptions  []Exemption
-	controllers []sim.NodeID
+	config     *model.Config
+	view       *view.View
+	members    *member.Set
+	causes     *cause.Tracker
+	table      []row
+	exemptions []Exemption
 
-	shortest   sim.Duration // of all limits
-	last, next sim.Time     // of its looks
-	// unexcused has the lapses that have lasted for a while, with their time between events.
-	unexcused map[accountKey]account
-	breaches  map[string]Breach // by property
+	next      sim.Time                  // the earliest of its rows
+	reactions map[sim.Time]sim.Duration // see ReactionAfter
 	needed    []string
 }
 
-type accountKey struct {
-	row int
-	Subject
-	since sim.Time
+// A row is an obligation in one run.
+type row struct {
+	Obligation
+	last, next sim.Time            // of the monitor's looks
+	accounts   map[Subject]account // of the lapses that have lasted for a while
+	breach     Breach              // the first
 }
 
-// An account sums up the time of a lapse that no event explains.
 type account struct {
-	sum   sim.Duration
-	until sim.Time
+	clock.Account
+	since sim.Time // of its lapse
 }
 
-// New returns the monitor of a run, in which no limit is below shortest.
-func New(cfg *model.Config, v *view.View, run Run, shortest sim.Duration) *Monitor {
-	return &Monitor{
-		view: v, run: run, table: Obligations(), exemptions: Exemptions(),
-		controllers: slices.Concat(cfg.Controllers, cfg.Spares), shortest: shortest, next: sim.Time(shortest),
-		breaches: map[string]Breach{},
+// New returns the monitor of a run.
+func New(cfg *model.Config, v *view.View, members *member.Set, causes *cause.Tracker) *Monitor {
+	m := &Monitor{
+		config: cfg, view: v, members: members, causes: causes, exemptions: Exemptions(),
+		reactions: map[sim.Time]sim.Duration{},
 	}
+	for _, o := range Obligations() {
+		m.table = append(m.table, row{Obligation: o})
+	}
+	return m
+}
+
+// Provide sets the condition of a row that has none in the table.
+func (m *Monitor) Provide(property string, lapses func(yield func(Lapse))) {
+	i := slices.IndexFunc(m.table, func(r row) bool { return r.Property == property && r.lapses == nil })
+	sim.Assert(i >= 0, "add a row for %s to Obligations, in checker/internal/liveness/table.go", property)
+	m.table[i].lapses = func(_ *Monitor, yield func(Lapse)) { lapses(yield) }
 }
 
 // Advance must be called before the view learns of anything that happens at a time.
 func (m *Monitor) Advance(now sim.Time) {
 	if now > m.next {
-		m.look(now)
+		m.lookAtRows(now, false)
+	}
+}
+
+// LookAgain must be called if a condition turns out to have been false for longer than its limit.
+func (m *Monitor) LookAgain(property string) {
+	for i := range m.table {
+		if r := &m.table[i]; r.Property == property {
+			r.next, m.next = 0, 0
+		}
 	}
 }
 
 // BeforeEvent is Advance for an outside event, which may restart the clock.
-func (m *Monitor) BeforeEvent(now sim.Time) {
-	if now > m.next || len(m.unexcused) > 0 && now.Sub(m.last) > clock.MinEventCost {
-		m.look(now)
-	}
-}
+func (m *Monitor) BeforeEvent(now sim.Time) { m.lookAtRows(now, true) }
 
-// look records the breaches up to now, and decides when to look again.
-func (m *Monitor) look(now sim.Time) {
-	m.last, m.next = now, now.Add(m.shortest)
-	var accounts map[accountKey]account
-	for row, o := range m.table {
-		if _, isBroken := m.breaches[o.Property]; isBroken {
+func (m *Monitor) lookAtRows(now sim.Time, isBeforeEvent bool) {
+	m.next = sim.Never
+	for i := range m.table {
+		r := &m.table[i]
+		if r.lapses == nil || r.breach.Lapses != nil {
 			continue
 		}
-		var overdue []Lapse
-		for _, l := range m.lapsesOf(row, now, false) {
-			if now.Sub(l.Since) > clock.OutageLimit {
-				if accounts == nil {
-					accounts = map[accountKey]account{}
-				}
-				key := accountKey{row, l.Subject, l.Since}
-				accounts[key] = m.charge(m.unexcused[key], &l, now)
-			}
-			if l.Overdue && l.Due < now { // What happens at the deadline is in time.
-				overdue = append(overdue, l)
-			} else {
-				m.next = min(m.next, l.Due)
-			}
+		hasAccounts := len(r.accounts) > 0 || r.Limit == Minute
+		if now > r.next || isBeforeEvent && hasAccounts && now.Sub(r.last) > clock.MinEventCost {
+			m.look(r, now)
 		}
-		if overdue != nil {
-			m.breaches[o.Property] = Breach{overdue, m.run.LastActivity()}
-		}
+		m.next = min(m.next, r.next)
 	}
-	m.unexcused = accounts
 }
 
-// charge adds the time since the last event to the account of a lapse. Events that recur would otherwise excuse it for
-// ever.
+// look records a breach of a row up to now, and decides when to look again.
+func (m *Monitor) look(r *row, now sim.Time) {
+	r.last, r.next = now, now.Add(m.shortest(r.Limit))
+	// An outage is the same until clients reach the service, even if it is not wanted for some of that time.
+	accounts, keepsAccounts := r.accounts, r.Limit == Minute
+	if !keepsAccounts {
+		r.accounts = nil
+	}
+	var overdue []Lapse
+	for _, l := range m.lapsesOf(r, now, false) {
+		if keepsAccounts || now.Sub(l.Since) > clock.OutageLimit {
+			if r.accounts == nil {
+				r.accounts = map[Subject]account{}
+			}
+			r.accounts[l.Subject] = m.charge(accounts[l.Subject], &l, now)
+		}
+		if l.Overdue && l.Due < now { // What happens at the deadline is in time.
+			overdue = append(overdue, l)
+		} else {
+			r.next = min(r.next, l.Due)
+		}
+	}
+	r.breach = Breach{overdue, m.causes.LastActivity, now}
+}
+
+// charge adds the time since the last event to the account of a lapse.
 func (m *Monitor) charge(a account, l *Lapse, now sim.Time) account {
+	if a.since != l.Since {
+		a = account{since: l.Since}
+	}
 	if l.Excuse != nil || l.Overdue {
 		return a
 	}
-	explained := l.From.Add(m.view.EventCost() + m.view.Slack(l.Scope))
-	a.sum, a.until = a.sum+max(0, now.Sub(max(explained, a.until))), now
-	if excess := a.sum - clock.Patience*l.Due.Sub(l.From); excess > 0 {
+	if excess := a.Charge(l.From.Add(m.view.EventCost()+l.slack), now, l.Due.Sub(l.From)); excess > 0 {
 		l.Overdue, l.Interrupted, l.From, l.Due = true, true, l.Since, now.Add(-excess)
 	}
 	return a
@@ -162,22 +174,19 @@ func (m *Monitor) charge(a account, l *Lapse, now sim.Time) account {
 
 // lapsesOf returns the lapses of a row with their deadlines. With sinceEvent, those count from the last event, even if
 // a lapse has begun later.
-func (m *Monitor) lapsesOf(row int, now sim.Time, sinceEvent bool) (lapses []Lapse) {
-	o := &m.table[row]
-	o.lapses(m, func(l Lapse) { lapses = append(lapses, l) })
+func (m *Monitor) lapsesOf(r *row, now sim.Time, sinceEvent bool) (lapses []Lapse) {
+	r.lapses(m, func(l Lapse) { lapses = append(lapses, l) })
 	if lapses == nil {
 		return nil
 	}
 	slices.SortStableFunc(lapses, inOrderOfReports)
-	limit := m.run.Limit(o.Limit)
+	limit := m.length(r.Limit)
 	for i := range lapses {
 		l := &lapses[i]
-		l.Limit, l.From, l.Due = o.Limit, sim.Never, sim.Never
-		needsWrite := l.Problem != NoChannel && l.Problem != NoRouter
-		excuses := func(e Exemption) bool { return (needsWrite || !e.OfCluster) && e.applies(m, l) }
-		if k := slices.IndexFunc(m.exemptions, excuses); k >= 0 {
-			l.Excuse = &m.exemptions[k]
-			if o.Limit != Redial && now.Sub(l.Since) > limit && !slices.Contains(m.needed, l.Excuse.Name) {
+		l.Limit, l.Excuse = r.Limit, m.excuseFor(l, r.Limit)
+		if l.Excuse != nil {
+			l.From, l.Due = sim.Never, sim.Never
+			if r.Limit != Redial && now.Sub(l.Since) > limit && !slices.Contains(m.needed, l.Excuse.Name) {
 				m.needed = append(m.needed, l.Excuse.Name)
 			}
 			continue
@@ -185,33 +194,64 @@ func (m *Monitor) lapsesOf(row int, now sim.Time, sinceEvent bool) (lapses []Lap
 		if sinceEvent {
 			l.Since = 0
 		}
-		undisturbed := m.view.Clock.LastRestart(l.Scope)
-		if o.Limit == Redial {
-			undisturbed = m.view.CouldConnectSince(l.Scope.Router, l.Controller)
-			limit = m.run.Redial(undisturbed.Sub(m.view.UnroutableSince(l.Scope.Router, l.Controller)))
-		}
-		l.From = max(l.Since, undisturbed)
-		l.Due = l.From.Add(limit + m.view.Slack(l.Scope))
-		l.Overdue = now >= l.Due
+		m.setDeadline(l, limit)
+		// A scenario may settle for exactly the bound that Gyre has printed. The limits of gossip are not among those.
+		l.Overdue = now > l.Due || now == l.Due && r.Limit != Agreement && r.Limit != Rest
 	}
 	return lapses
+}
+
+// excuseFor returns the first exemption that applies to a lapse, or nil.
+func (m *Monitor) excuseFor(l *Lapse, limit Limit) *Exemption {
+	switch limit {
+	case Minute: // Any of its routers could end an outage, so the view has applied the exemptions to each.
+		return nil
+	case Agreement, Rest: // Controllers gossip without a majority, and without the router.
+		return nil
+	}
+	needsWrite := l.Problem != NoChannel && l.Problem != NoRouter
+	for k := range m.exemptions {
+		if e := &m.exemptions[k]; (needsWrite || !e.OfCluster) && e.applies(m, l) {
+			return e
+		}
+	}
+	return nil
+}
+
+// setDeadline sets From and Due of a lapse whose clock runs.
+func (m *Monitor) setDeadline(l *Lapse, limit sim.Duration) {
+	switch l.Limit {
+	case Minute: // The view has read the clocks of all its routers.
+	case Redial:
+		undisturbed := m.view.CouldConnectSince(l.Scope.Router, l.Controller)
+		limit = bound.Redial(m.config, undisturbed.Sub(m.view.UnroutableSince(l.Scope.Router, l.Controller)))
+		l.From, l.slack = max(l.Since, undisturbed), m.view.Slack(l.Scope)
+	default:
+		l.From, l.slack = max(l.From, l.Since, m.view.Clock.LastRestart(l.Scope)), m.view.Slack(l.Scope)
+	}
+	l.Due = l.From.Add(limit + l.slack)
 }
 
 // Open returns the lapses of a property at the end of a run, in the order of the table. With sinceEvent, a condition
 // has to be true by now, however recently it has become false.
 func (m *Monitor) Open(property string, now sim.Time, sinceEvent bool) (lapses []Lapse) {
-	for row, o := range m.table {
-		if o.Property == property {
-			lapses = append(lapses, m.lapsesOf(row, now, sinceEvent)...)
+	for i := range m.table {
+		if r := &m.table[i]; r.Property == property {
+			lapses = append(lapses, m.lapsesOf(r, now, sinceEvent)...)
 		}
 	}
 	return lapses
 }
 
-// Breach returns the first breach of a property's obligations.
-func (m *Monitor) Breach(property string) (b Breach, ok bool) {
-	b, ok = m.breaches[property]
-	return b, ok
+// Breaches returns the first breach of each of a property's obligations, the earliest first.
+func (m *Monitor) Breaches(property string) (all []Breach) {
+	for i := range m.table {
+		if r := &m.table[i]; r.Property == property && r.breach.Lapses != nil {
+			all = append(all, r.breach)
+		}
+	}
+	slices.SortStableFunc(all, func(a, b Breach) int { return cmp.Compare(a.seen, b.seen) })
+	return all
 }
 
 // Needed returns the names of the exemptions that have excused a lapse beyond its limit.

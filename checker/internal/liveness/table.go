@@ -13,6 +13,7 @@ package liveness
 import (
 	"gyre/checker/internal/clock"
 	"gyre/checker/internal/history"
+	"gyre/model/gossip"
 )
 
 // An Obligation is a row of the table.
@@ -22,7 +23,8 @@ type Obligation struct {
 	Condition string
 	Limit     Limit
 
-	// lapses yields the subjects for which the condition is false now.
+	// lapses yields the subjects for which the condition is false now. If that takes more than the view and the history,
+	// it is nil here, and the property gives it to Monitor.Provide.
 	lapses func(m *Monitor, yield func(Lapse))
 }
 
@@ -31,10 +33,18 @@ type Limit string
 
 // The limits.
 const (
-	Reaction Limit = "reaction" // the sum of the timeouts that can follow each other
-	Repair   Limit = "repair"   // that, and the time to replace every terminator
-	Redial   Limit = "redial"   // the time to notice a dead connection, and the backoff that dials have reached
-	Minute   Limit = "one minute"
+	Reaction  Limit = "reaction" // the sum of the timeouts that can follow each other
+	Repair    Limit = "repair"   // that, and the time to replace every terminator
+	Redial    Limit = "redial"   // the time to notice a dead connection, and the backoff that dials have reached
+	Minute    Limit = "one minute"
+	Agreement Limit = "ten minutes"    // A round of gossip asks one peer by chance, so no time is certain to be enough.
+	Rest      Limit = "twenty minutes" // Agreement, and the longest life of a tombstone
+)
+
+// The lengths of Agreement and Rest.
+const (
+	AgreementTime = 20 * gossip.RoundEvery
+	RestTime      = AgreementTime + 2*gossip.ReapEvery
 )
 
 // Obligations returns the table. If several rows of one property are broken, the first describes the violation.
@@ -49,11 +59,14 @@ func Obligations() []Obligation {
 		{"no-orphan", "row", "is hosted by its router", Repair, (*Monitor).orphans},
 		{"no-duplicate", "terminator", "has at most one row", Repair, places(history.Duplicate)},
 		{"agree", "terminator that its router considers established", "has its row", Repair, (*Monitor).withoutRow},
-		{"no-stuck", "create, delete or validation", "is finished", Repair, (*Monitor).unfinished},
-		{"replicated", "controller of the healthy core", "has applied the whole log", Repair, (*Monitor).laggards},
+		{"no-stuck", "create, delete or validation", "is finished", Repair, nil},
+		{"replicated", "controller of the healthy core", "has applied the whole log", Repair, nil},
 		{"reachable", "service and controller", "has a connected router", Redial, (*Monitor).withoutRouter},
-		// A verdict names the longest outage, so the view measures these with the same clock: see View.Late.
-		{"reachable", "service and controller with such a router", "has a route", Minute, func(*Monitor, func(Lapse)) {}},
+		{"reachable", "service and controller with such a router", "has a route", Minute, (*Monitor).withoutRoute},
+		{"same-view", "terminator, with gossip", "is shown by all controllers or by none", Agreement, (*Monitor).disputes},
+		{"store-rests", "cluster, with gossip", "has no tombstones and stores no entries", Rest, nil},
+		{"no-forbidden", "row that policies have always forbidden, with gossip", "is shown by no controller", Repair, nil},
+		{"keeps-cost", "drained terminator, with gossip", "is drained at every controller", Repair, nil},
 	}
 }
 

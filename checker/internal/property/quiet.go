@@ -1,0 +1,72 @@
+package property
+
+import (
+	"gyre/checker/internal/bound"
+	"gyre/checker/internal/clock"
+	"gyre/checker/internal/scope"
+	"gyre/sim"
+)
+
+// This file reads the clock for the properties that judge single events, such as a delete or a request.
+
+// Calm returns the time since the last outside event that has reached any terminator.
+func (r *Run) Calm() sim.Duration { return r.Now().Sub(r.Clock.Latest()) }
+
+// ScopeOf returns the narrowest scope that has a place.
+func (r *Run) ScopeOf(place int32) scope.Scope {
+	return scope.OfPlace(r.View.Places[place].Place, &r.View.SDKs)
+}
+
+// PhaseOf returns the current quiet phase of a place.
+func (r *Run) PhaseOf(place int32) clock.Phase { return r.Clock.Phase(r.ScopeOf(place)) }
+
+// owesRestSince returns since when the terminators in s have had no reason to change. An obstacle can have new effects
+// at any time, unless the scenario has left it in force for the settle phase.
+func (r *Run) owesRestSince(s scope.Scope) sim.Time {
+	since := r.Clock.UndisturbedSince(s)
+	if r.Clock.Settled {
+		return min(since, r.Clock.Latest())
+	}
+	return since
+}
+
+// ReactionsOver reports whether the last outside event that reached a place is so long ago that nothing can be a
+// reaction to it any more.
+func (r *Run) ReactionsOver(place int32) bool { return r.placePast(place, 0) }
+
+// PastDeadline reports whether the time for converging has passed, too.
+func (r *Run) PastDeadline(place int32) bool {
+	return r.placePast(place, bound.OneByOne(&r.Config.Params, len(r.View.Places)))
+}
+
+func (r *Run) placePast(place int32, extra sim.Duration) bool {
+	return r.Now() > sim.Time(r.shortestReaction) && r.PastReaction(r.owesRestSince(r.ScopeOf(place)), extra) &&
+		(r.Clock.Settled || r.View.Healthy(&r.View.Places[place]) && !r.View.HasMixedVersions())
+}
+
+// RouterPastDeadline is like PastDeadline, for what a router does about no particular terminator. An event that has
+// reached any of its terminators can explain that.
+func (r *Run) RouterPastDeadline(router sim.NodeID) bool {
+	isPast := func(event sim.Time) bool {
+		return r.PastReaction(event, bound.OneByOne(&r.Config.Params, len(r.View.Places)))
+	}
+	if !isPast(r.owesRestSince(scope.Scope{Router: router})) || !isPast(r.lastReached[router]) {
+		return false
+	}
+	for i := range r.View.Places {
+		if r.View.Places[i].Router == router {
+			r.lastReached[router] = max(r.lastReached[router], r.owesRestSince(r.ScopeOf(int32(i))))
+		}
+	}
+	return isPast(r.lastReached[router]) && !r.View.HasMixedVersions()
+}
+
+// PastReaction reports whether the time that Reaction allows after an outside event, and some extra time, has passed.
+func (r *Run) PastReaction(event sim.Time, extra sim.Duration) bool {
+	elapsed := r.Now().Sub(event) - extra
+	return event != sim.Never && elapsed > r.shortestReaction && elapsed > r.Deadlines.ReactionAfter(event)
+}
+
+// WasRight reports whether all terminators have been right at some time since the scenario's last step. If not, the
+// run has ended with work open.
+func (r *Run) WasRight() bool { return r.History.RightAfterStep != sim.Never }

@@ -1,0 +1,87 @@
+package repair
+
+import (
+	"gyre/checker/internal/property"
+	"gyre/checker/verdict"
+	"gyre/checker/view"
+	"gyre/model"
+	"gyre/sim"
+)
+
+// Reachable returns the property reachable for one run.
+func Reachable() property.Property { return new(reachable) }
+
+// reachable finds services that clients cannot reach for too long, at any time of the run. If the scenario sets
+// reachable-within, that is the limit, and an outage counts whatever its cause.
+//
+// Otherwise it has two rows in the table of package liveness: a controller has a connected router for each service, and
+// then a route to it.
+type reachable struct {
+	// overdue has the moments at which gossip has brought a terminator later than a message can take.
+	overdue map[appearance]bool
+}
+
+// An appearance is the moment at which a controller began to list a terminator of a service.
+type appearance struct {
+	service model.ServiceID
+	at      sim.Time
+}
+
+func (*reachable) Name() string { return "reachable" }
+
+// Follow remembers late gossip, so that an outage which it ends can be blamed on it.
+func (x *reachable) Follow(r *property.Run, e *property.Event) {
+	const maxInFlight = 10 * sim.Second
+	if e.Kind != property.VisibilityChanging || e.Msg.Kind != model.NoteShown {
+		return
+	}
+	if i := r.View.Term(e.Msg.Term); i >= 0 && r.View.Terms[i].Live && r.Now().Sub(r.View.Terms[i].Since) > maxInFlight {
+		if x.overdue == nil {
+			x.overdue = map[appearance]bool{}
+		}
+		x.overdue[appearance{e.Msg.Service, r.Now()}] = true
+	}
+}
+
+// outages is what is known of the worst outages of one service.
+type outages struct {
+	service model.ServiceID
+	list    []view.Outage // one for each controller
+	worst   view.Outage
+	found   bool
+}
+
+// add takes the outages of a service, and keeps them if one is worse than those so far.
+func (x *outages) add(s model.ServiceID, list []view.Outage) {
+	for _, o := range list {
+		x.found = true
+		if o.Span > x.worst.Span {
+			x.service, x.list, x.worst = s, list, o
+		}
+	}
+}
+
+// worstOutages returns the worst of those that a function lists for each service that was ever wanted.
+func worstOutages(r *property.Run, of func(model.ServiceID) []view.Outage) *outages {
+	x := new(outages)
+	for i := range r.View.Lamps {
+		if r.View.Lamps[i].Wanted() {
+			x.add(model.ServiceID(i), of(model.ServiceID(i)))
+		}
+	}
+	return x
+}
+
+func (x *reachable) Verdict(r *property.Run, _ *property.End) verdict.Verdict {
+	all := worstOutages(r, func(s model.ServiceID) []view.Outage { return r.View.Lamps[s].Outages(r.Now()) })
+	switch limit := r.Config.Params.ReachableWithin; {
+	case !all.found:
+		return verdict.Verdict{Status: verdict.NotJudged, Text: "no router that was up, and knew a controller, should have " +
+			"hosted anything"}
+	case limit > 0 && all.worst.Span > limit:
+		return x.describeExcess(r, all, limit)
+	case limit == 0 && r.Deadlines.Breaches(x.Name()) != nil:
+		return x.describeBreach(r)
+	}
+	return verdict.Verdict{Status: verdict.Holds, Text: describeLongest(r, all.worst)}
+}
