@@ -30,9 +30,10 @@ type Checker struct {
 	lastBusy  sim.Time     // when something other than a heartbeat, poll or lease last happened
 	idleLimit sim.Duration // see AtRest; known once settled
 
-	causes        uint64   // see Report.Causes
-	countedCauses []uint64 // bit set of the outside events counted as causes
-	startedNodes  []uint64 // bit set of nodes that have started: the first start is no cause
+	causes         uint64                  // see Report.Causes
+	causesAtDelete map[model.TermID]uint64 // see isRepeatedDelete
+	countedCauses  []uint64                // bit set of the outside events counted as causes
+	startedNodes   []uint64                // bit set of nodes that have started: the first start is no cause
 }
 
 // Memory is the largest table of a checker. A checker whose run has ended can leave it to another one.
@@ -46,6 +47,7 @@ func New(cfg *model.Config) *Checker { return NewIn(new(Memory), cfg) }
 func NewIn(m *Memory, cfg *model.Config) *Checker {
 	run := property.NewRun(cfg, &m.steps)
 	c := &Checker{run: run, view: run.View, properties: newProperties(cfg.Gossips())}
+	c.causesAtDelete = map[model.TermID]uint64{}
 	for _, p := range c.properties {
 		if f, ok := p.(property.Follower); ok {
 			c.followers = append(c.followers, f)

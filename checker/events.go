@@ -66,6 +66,7 @@ func (c *Checker) handleEffect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	switch e.Kind {
 	case sim.Send:
 		c.run.Causes.Sent(s, e)
+		c.view.Sent(s.Node, e)
 		switch m.Kind {
 		// A validation (a controller asks a router which terminators it hosts) is open until the router answers it, tries to,
 		// or closes the connection.

@@ -83,7 +83,7 @@ func (c *Checker) handleDelete(s sim.Stamp, entry *model.Entry, fact *ledger.Fac
 		c.view.Delete(t.At) // This keeps the row, and only updates through which controllers it is reachable.
 		return
 	}
-	if entry.Origin == model.ByOperator {
+	if entry.Origin == model.ByOperator && !c.isRepeatedDelete(t.ID) {
 		c.view.Clock.Record(c.run.ScopeOf(t.Place), clock.Fault, s.At) // It takes effect only now, after the command.
 		c.afterOutsideEvent(s.At)
 	}
@@ -94,6 +94,17 @@ func (c *Checker) handleDelete(s sim.Stamp, entry *model.Entry, fact *ledger.Fac
 		c.dispatch(property.Event{Kind: property.PlaceWentWrong, Stamp: s, Term: t, Place: t.Place, How: verdict.RowDeleted})
 	}
 	c.dispatch(property.Event{Kind: property.RowDeleted, Stamp: s, Term: t, Place: t.Place, Entry: entry})
+}
+
+// isRepeatedDelete records an operator's delete of a terminator, and reports whether the scenario has done nothing
+// since the last one. Gossip may bring a row back, which the old tombstone then removes again.
+func (c *Checker) isRepeatedDelete(id model.TermID) bool {
+	if c.view.Gossip == nil {
+		return false
+	}
+	causes, wasDeleted := c.causesAtDelete[id]
+	c.causesAtDelete[id] = c.causes
+	return wasDeleted && causes == c.causes
 }
 
 // handleEntryState handles a router's report m that a terminator has changed state in its registry, the router's own

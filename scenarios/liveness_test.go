@@ -86,6 +86,8 @@ func TestViolationsThatNothingHides(t *testing.T) {
 			"cluster controllers=1 routers=1\nservice web on rtr1\n1m leave ctl1\n10m delete web on rtr1\nsettle 30m"},
 		{"resets between followers", "ziti-2.1.0", "no-spin linearizable", fmt.Sprintf(twins, "break ctl4<->ctl5")},
 		{"cuts between followers", "ziti-2.1.0", "no-spin linearizable", fmt.Sprintf(twins, "cut ctl4<->ctl5 for=1s")},
+		{"losses between the leader and a follower", "ziti-2.1.0", "no-spin linearizable", fmt.Sprintf(twins, "cut ctl1<->ctl5 for=1s")},
+		{"a later policy", "ziti-gossip", "no-forbidden", web + "set mends=all\n1m bind db on rtr1\n40m allow db on rtr1\nsettle 1m"},
 		{"a follower's clock", "ziti-2.1.0", "no-spin linearizable", fmt.Sprintf(twins, "skew ctl5 by=1ms for=1s")},
 		{"a follower's lag", "ziti-2.1.0", "linearizable", fmt.Sprintf(twins, "lag ctl5 by=1ms for=1s")},
 	}) {
@@ -129,6 +131,9 @@ func TestAppendingAStepRemovesNoViolation(t *testing.T) {
 	planted.FixSeed(t)
 	rapid.Check(t, func(t *rapid.T) {
 		p, algorithm := drawSmallScenario(t)
+		if rapid.IntRange(0, 3).Draw(t, "gossip") == 3 {
+			algorithm = "ziti-gossip"
+		}
 		step := rapid.SampledFrom([]string{"restart routers", "crash controllers", "touch-identity routers"}).Draw(t, "step")
 		// Only the end of a timeline ends the faults that are left, so the two runs can part there.
 		before := runQuickly(t, p, algorithm)

@@ -20,6 +20,10 @@ type causes struct {
 	cluster   scope.Cluster
 	listeners ledger.Listeners
 	byScope   map[scope.Scope]Mark
+	// reached narrows the scope of a fault: see WatchReach.
+	// narrowed is the last fault that it has narrowed.
+	reached  func(s scope.Scope, node, peer sim.NodeID) []scope.Scope
+	narrowed Mark
 
 	// policies has the changes that concern each router, in the order of the log. Those at 0 concern all routers.
 	policies [][]policyChange
@@ -44,6 +48,33 @@ func newCauses(cfg *model.Config, nodes int) causes {
 	}
 }
 
+// WatchReach gives the judge a function that returns the parts of a scope that a fault of a node or a link reaches.
+// Without one, a fault of a follower explains a delete of each terminator.
+func (j *Judge) WatchReach(reached func(s scope.Scope, node, peer sim.NodeID) []scope.Scope) {
+	j.causes.reached = reached
+}
+
+// addFault notes a fault that reaches at most s.
+func (c *causes) addFault(s scope.Scope, fault Mark) {
+	if c.reached == nil {
+		c.byScope[s] = fault
+		return
+	}
+	for _, part := range c.reached(s, fault.Node, fault.Peer) {
+		c.byScope[part] = fault
+	}
+	if c.byScope[s] != fault {
+		c.narrowed = fault
+	}
+}
+
+// ReachedLate tells the judge that the last fault of a follower has turned out to reach s.
+func (j *Judge) ReachedLate(s scope.Scope) {
+	fault := j.causes.narrowed
+	fault.At = j.tick()
+	j.causes.byScope[s] = fault
+}
+
 // noteLeader records whether a node leads, because the faults of a follower reach less.
 func (c *causes) noteLeader(node sim.NodeID, leads bool) {
 	if leads {
@@ -63,11 +94,10 @@ func (c *causes) latest(s scope.Scope) (latest Mark) {
 	return latest
 }
 
-// addCause notes a cause that occurs now, and returns it.
-func (j *Judge) addCause(reaches scope.Scope, cause Mark) Mark {
+// addCause notes a cause that occurs now.
+func (j *Judge) addCause(reaches scope.Scope, cause Mark) {
 	cause.At, cause.When = j.tick(), j.at
 	j.causes.byScope[reaches] = cause
-	return cause
 }
 
 // commandArrived handles an operator's command to a node. A write is a cause only once it is applied.

@@ -33,5 +33,6 @@ func (j *Judge) deadlineOf(id model.ServiceID) sim.Time {
 		}
 		disturbed = max(disturbed, j.causes.latest(scope.Scope{Router: router, Service: id}).When)
 	}
-	return disturbed.Add(j.convergence.within)
+	// A lookup may ask the very follower whose fault has reached no terminator.
+	return max(disturbed, j.causes.narrowed.When).Add(j.convergence.within)
 }

@@ -316,11 +316,9 @@ func (j *Judge) Event(at sim.Time, e sim.Outside) {
 	if !scope.IsInjected(e) {
 		return
 	}
-	fault := Mark{Name: e.Name, Node: e.Node, Peer: e.Peer}
+	fault := Mark{Name: e.Name, Node: e.Node, Peer: e.Peer, At: j.tick(), When: at}
 	if reaches, ok := j.causes.cluster.OfEvent(e); ok {
-		fault = j.addCause(reaches, fault)
-	} else {
-		fault.At, fault.When = j.tick(), at
+		j.causes.addFault(reaches, fault)
 	}
 	if j.record != nil {
 		j.record.mark(fault)

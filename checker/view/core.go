@@ -2,7 +2,6 @@ package view
 
 import (
 	"cmp"
-	"math/bits"
 	"slices"
 
 	"gyre/checker/internal/clock"
@@ -19,17 +18,19 @@ const hopsPerRepair = 16
 
 // A core is a set of controllers that owes progress.
 type core struct {
-	members  controllers // without a core, all that run
-	obstacle clock.Obstacle
-	delay    sim.Duration // the most that faults add to one hop within it
-	lag      sim.Duration // what they add to each entry that its leader applies
+	members     controllers // without a core, all that run
+	obstacle    clock.Obstacle
+	delays      [maxControllers]sim.Duration // what faults add to a hop between the leader and each member
+	delay       sim.Duration                 // the most of those
+	quorumDelay sim.Duration                 // the most within its fastest majority
+	lag         sim.Duration                 // what they add to each entry that its leader applies
 }
 
 // updateCore must be called after each change of the faults, the membership or the leader.
 func (v *View) updateCore() {
 	v.scopes.Leader = v.Leader.Node
 	if found := v.findCore(); found != v.core {
-		v.Clock.Extend(scope.All(), v.Now)
+		v.beforeCoreChanges(&found)
 		v.core = found
 		v.Clock.SetObstacle(scope.All(), found.obstacle, v.Now)
 		for i := range v.Routers {
@@ -44,12 +45,47 @@ func (v *View) updateCore() {
 	}
 }
 
+// beforeCoreChanges restarts the deadlines that a change of the core concerns.
+func (v *View) beforeCoreChanges(next *core) {
+	if next.obstacle != clock.None || next.quorumDelay != v.core.quorumDelay || next.lag != v.core.lag {
+		v.Clock.Extend(scope.All(), v.Now)
+		return
+	}
+	for k, ctl := range v.net.ctls {
+		if next.members.has(k) != v.core.members.has(k) || next.delays[k] != v.core.delays[k] {
+			v.extendFor(ctl, 0)
+		}
+	}
+	v.formerDelay.add(v.core.delay, v.Clock.LastRestart(scope.All()), v.Now)
+}
+
+// A formerDelay is a delay that has changed without a restart of the clock. It goes on lengthening the limits until
+// the next restart, or a deadline could move into the past.
+type formerDelay struct {
+	length sim.Duration
+	until  sim.Time
+}
+
+func (f *formerDelay) add(length sim.Duration, lastRestart, now sim.Time) {
+	if length > 0 {
+		*f = formerDelay{max(length, f.since(lastRestart)), now}
+	}
+}
+
+// since returns the delay if it has been in force after a time.
+func (f *formerDelay) since(from sim.Time) sim.Duration {
+	if f.until > from {
+		return f.length
+	}
+	return 0
+}
+
 // electionDue returns until when the last fault of a controller explains elections. Later ones are the cluster's own
 // doing.
 func (v *View) electionDue() sim.Time {
 	const attempts = 4
 	attempt := 2*v.params.RaftHeartbeat + 2*v.params.RaftElection
-	return v.Clock.Phase(scope.All()).Since.Add(max(sim.Minute, attempts*attempt))
+	return max(v.Clock.Phase(scope.All()).Since, v.lastFollowerFault).Add(max(sim.Minute, attempts*attempt))
 }
 
 // leaderChanged handles the election or the loss of a leader.
@@ -57,6 +93,9 @@ func (v *View) leaderChanged() {
 	v.History.SetLeader(v.Leader.Node)
 	if v.Now <= v.electionDue() {
 		v.Clock.Extend(scope.All(), v.Now)
+		if v.lastFollowerFault > v.Clock.Phase(scope.All()).Since { // That fault has not spared the leader after all.
+			v.reachLate(scope.All(), v.lastFollowerFault)
+		}
 	}
 	v.updateCore()
 }
@@ -70,10 +109,7 @@ func (v *View) findCore() core {
 	}
 	none := func(o clock.Obstacle) core { return core{members: running, obstacle: o} }
 	peers, isPartial := v.peersAmong(running)
-	hasMajority := func(set controllers) bool {
-		voters := x.members &^ x.nonVoters
-		return 2*bits.OnesCount16(uint16(set&voters&^slow)) > bits.OnesCount16(uint16(voters))
-	}
+	hasMajority := func(set controllers) bool { return x.isMajority(set &^ slow) }
 	isReadOnly := func(ctl sim.NodeID) bool { return x.faults[fault{kindOf(model.OpReadOnly), ctl, 0}] }
 	centre, leader := slices.IndexFunc(peers[:], hasMajority), slices.Index(x.ctls, v.Leader.Node)
 	switch {
@@ -96,10 +132,26 @@ func (v *View) findCore() core {
 	}
 	for k, ctl := range x.ctls {
 		if found.members.has(k) {
-			found.delay = max(found.delay, v.delayAt(ctl)+x.roundTrip(x.ctls[centre], ctl)/2)
+			found.delays[k] = v.delayAt(ctl) + x.roundTrip(x.ctls[centre], ctl)/2
 		}
 	}
+	found.delay = slices.Max(found.delays[:])
+	found.quorumDelay = max(found.delays[centre], x.delayOfFastestMajority(&found))
 	return found
+}
+
+func (x *network) delayOfFastestMajority(c *core) sim.Duration {
+	least := c.delay
+	for _, limit := range c.delays[:len(x.ctls)] {
+		var within controllers
+		for k := range x.ctls {
+			within.put(1<<k, c.members.has(k) && c.delays[k] <= limit)
+		}
+		if x.isMajority(within) {
+			least = min(least, limit)
+		}
+	}
+	return least
 }
 
 // peersAmong returns for each of some controllers those with which it can run raft, including itself. isPartial is set
@@ -157,6 +209,7 @@ func (v *View) updateCutOff(r *Router) {
 		obstacle = clock.RouterCutOff
 	}
 	v.Clock.SetObstacle(scope.Scope{Router: r.Node}, obstacle, v.Now)
+	r.formerDelay.add(r.delay, v.Clock.LastRestart(scope.Scope{Router: r.Node}), v.Now)
 	r.delay = delay + v.delayAt(r.Node)
 }
 
@@ -167,9 +220,10 @@ func (v *View) InCore(ctl sim.NodeID) bool {
 
 // Slack returns by how much the injected delays lengthen a repair of the terminators in s.
 func (v *View) Slack(s scope.Scope) sim.Duration {
-	delay := v.core.delay
+	restart := v.Clock.LastRestart(s)
+	delay := max(v.core.delay, v.formerDelay.since(restart))
 	if i := v.Router(s.Router); i >= 0 {
-		delay += v.Routers[i].delay
+		delay += max(v.Routers[i].delay, v.Routers[i].formerDelay.since(restart))
 	}
 	if s.Program != 0 {
 		delay += v.delayAt(s.Program) + v.net.roundTrip(s.Program, s.Router)/2

@@ -25,6 +25,7 @@ func (v *View) Arrived(node sim.NodeID, in *sim.Input[model.Msg]) {
 	case sim.Up:
 		v.reviveLink(node, in.From)
 		v.markJoined(node, in.From)
+		v.connected(node, in)
 	case sim.Command:
 		v.Told(node, &in.Msg)
 	case sim.Deliver:
@@ -49,6 +50,9 @@ func (v *View) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	v.History.Effect(s.Node, e)
 	if e.Kind == sim.Exit {
 		v.Crash(s.Node)
+	}
+	if e.Kind == sim.Send {
+		v.Sent(s.Node, e)
 	}
 	if e.Kind == sim.Send && e.Msg.Kind == model.CtrlAddresses {
 		v.Listed(&e.Msg)
@@ -255,6 +259,9 @@ func (v *View) host(node sim.NodeID, m *model.Msg) int32 {
 // the terminator out of the desired state, for example by leaving its database row unhosted.
 func (v *View) Enter(term int32, s sim.Stamp, m *model.Msg) (wentWrong bool) {
 	host, t := v.host(s.Node, m), &v.Terms[term]
+	if m.Code == model.WhyReconnect {
+		v.reactedToReconnect(s.Node)
+	}
 	t.State, t.Since = m.State, s.At
 	if m.State == model.Deleting {
 		t.Deleting = s.Step // when the router began to delete it
@@ -386,6 +393,6 @@ func (v *View) updateConnected(r *Router, wasConnected bool) {
 // Noticed handles an input by which a node learns of a fault, such as a broken connection.
 func (v *View) Noticed(node, peer sim.NodeID) {
 	if !v.scopes.IsAmongFollowers(node, peer) {
-		v.Clock.Record(v.scopes.OfLink(node, peer), clock.Fault, v.Now)
+		v.recordFault(v.scopes.OfLink(node, peer), node, peer)
 	}
 }

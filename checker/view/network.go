@@ -2,6 +2,7 @@ package view
 
 import (
 	"cmp"
+	"math/bits"
 	"slices"
 
 	"gyre/checker/internal/clock"
@@ -100,6 +101,12 @@ func (s *controllers) put(of controllers, in bool) {
 	}
 }
 
+// isMajority reports whether a set has more than half of the voters.
+func (x *network) isMajority(set controllers) bool {
+	voters := x.members &^ x.nonVoters
+	return 2*bits.OnesCount16(uint16(set&voters)) > bits.OnesCount16(uint16(voters))
+}
+
 // has reports whether the k-th controller is in the set.
 func (s controllers) has(k int) bool { return s>>k&1 == 1 }
 
@@ -161,14 +168,18 @@ func (v *View) reviveLink(a, b sim.NodeID) {
 // While it holds a half-open one, it refuses new ones and may miss the whole log. That fault ends only here.
 func (v *View) peerGreeted(receiver, sender sim.NodeID, version uint64) {
 	if k := slices.Index(v.net.ctls, sender); k >= 0 {
+		wasMixed := v.HasMixedVersions()
 		v.net.versions[k] = version
+		if v.HasMixedVersions() != wasMixed { // The restart of a follower turns out to have been an upgrade.
+			v.Clock.Extend(scope.All(), v.Now)
+		}
 	}
 	before := len(v.net.unaware)
 	v.net.unaware = slices.DeleteFunc(v.net.unaware, func(pair [2]sim.NodeID) bool {
 		return pair == [2]sim.NodeID{receiver, sender}
 	})
 	if len(v.net.unaware) < before && !v.scopes.IsAmongFollowers(receiver, sender) {
-		v.Clock.Extend(scope.All(), v.Now)
+		v.extendFor(receiver, sender)
 	}
 }
 
@@ -178,7 +189,7 @@ func (v *View) Outside(at sim.Time, e sim.Outside) {
 	v.Now = at
 	reached, reaches := v.scopes.OfEvent(e)
 	if reaches {
-		v.Clock.Record(reached, clock.Fault, at)
+		v.recordFault(reached, e.Node, e.Peer)
 	}
 	net, staysInForce := &v.net, false
 	// f is the key under which the fault is recorded. A repair takes the kind of its fault, so that it clears that record.
@@ -218,7 +229,7 @@ func (v *View) Outside(at sim.Time, e sim.Outside) {
 		net.killed[e.Node], net.ctlCrashed = true, net.ctlCrashed || net.bitOf(e.Node) != 0
 	case sim.Overloaded:
 		net.load[e.Node], staysInForce = e.Count, e.Count > 1
-	default:
+	case sim.Started, sim.CrashArmed, sim.Wiped, sim.Cloned, sim.LinkBroken, sim.DatagramLost: // Nothing of these lasts.
 	}
 
 	v.setFault(f, staysInForce)

@@ -37,16 +37,23 @@ type View struct {
 
 	// Changed is called after a change of what a place has, of what is wanted of it, or of its router. It may be nil.
 	Changed func(place int32)
+	// ReachedLate is called if a fault of a follower turns out to reach more than Reached has said. It may be nil.
+	ReachedLate func(scope.Scope)
 
 	net          network
 	scopes       scope.Cluster
 	core         core
+	formerDelay  formerDelay                 // of the core
 	applied      [maxControllers]uint64      // the last log index of each
 	lastCurrent  [maxControllers]uint64      // that index when each last had no backlog, or began to apply the log again
 	programRuled map[sim.NodeID]policyChange // the last of each program
 	peakWrong    int64                       // the highest Wrong since it has last risen from 0
 	params       *model.Params
 	serving      controllers // that clients ask now
+
+	uses              map[sim.NodeID]*[maxControllers]use // by router or program
+	disturbed         [maxControllers]sim.Time            // see DisturbedAt
+	lastFollowerFault sim.Time                            // the last that has left the leader a majority
 
 	byNode           []int32 // position in Routers plus one, by NodeID
 	byPlace          map[ledger.Place]int32
@@ -77,6 +84,7 @@ type Router struct {
 	identity       sim.NodeID   // Node, unless it is the twin of another router
 	Lost           sim.Time     // when it has last ceased to be Connected
 	delay          sim.Duration // the most that faults add to a hop between it and the core
+	formerDelay    formerDelay
 }
 
 type channel struct {
@@ -163,6 +171,7 @@ func New(cfg *model.Config) *View {
 	v := &View{Log: ledger.New(), byPlace: map[ledger.Place]int32{}, byTerm: map[model.TermID]int32{},
 		SDKs: ledger.Listeners{Hosts: cfg.SDKs}, net: newNetwork(cfg), Gossip: newGossip(cfg),
 		scopes: scope.NewCluster(cfg), params: &cfg.Params, servicePlaces: map[model.ServiceID][]int32{}}
+	v.uses = map[sim.NodeID]*[maxControllers]use{}
 	v.History = history.New(history.Cluster{Now: &v.Now, Focus: &v.Focus, Controllers: v.net.ctls,
 		LastEvent: func(i int32) sim.Time { return v.Clock.Phase(scope.OfPlace(v.Places[i].Place, &v.SDKs)).Since }})
 	for _, node := range cfg.Routers {

@@ -96,7 +96,7 @@ func (c *Clock) entryOf(s scope.Scope) *entry {
 // Record restarts the clock of the terminators in s for an outside event.
 func (c *Clock) Record(s scope.Scope, class Class, at sim.Time) {
 	c.Extend(s, at)
-	c.events, c.latest = c.events+1, at
+	c.events, c.latest = c.events+1, max(c.latest, at)
 	e := c.entryOf(s)
 	e.Since, e.Event = at, c.events
 	if class == Edit {

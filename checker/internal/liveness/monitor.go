@@ -227,7 +227,8 @@ func (m *Monitor) setDeadline(l *Lapse, limit sim.Duration) {
 		limit = bound.Redial(m.config, undisturbed.Sub(m.view.UnroutableSince(l.Scope.Router, l.Controller)))
 		l.From, l.slack = max(l.Since, undisturbed), m.view.Slack(l.Scope)
 	default:
-		l.From, l.slack = max(l.From, l.Since, m.view.Clock.LastRestart(l.Scope)), m.view.Slack(l.Scope)
+		l.From = max(l.From, l.Since, m.view.Clock.LastRestart(l.Scope), m.view.DisturbedAt(l.Controller))
+		l.slack = m.view.Slack(l.Scope)
 	}
 	l.Due = l.From.Add(limit + l.slack)
 }

@@ -1,11 +1,14 @@
 // Package liveness checks that a cluster does in time what it owes. Its specification is one table of obligations, and
-// four rules:
+// six rules:
 //
 //  1. Only the scenario excuses, with its faults and commands, each within its scope.
 //  2. An obligation is broken if its condition stays false for longer than its limit, in time that nothing excuses.
 //  3. What is broken stays broken. What is still open at the end is unknown.
 //  4. A lasting fault stops the clock only while it leaves no healthy core that the router can reach. A delay
 //     lengthens the limit.
+//  5. An event that spares the leader, a majority and the path that a router uses restarts none of its clocks, and
+//     explains no delete.
+//  6. Work that the scenario has slowed down owes progress, and not a time of arrival.
 //
 // This is eventually stable reconciliation (Anvil, OSDI 2024) with a deadline, which makes it a safety property.
 package liveness

@@ -68,6 +68,8 @@ func NewRun(cfg *model.Config, m *cause.Memory) *Run {
 	}
 	r.Members.Init(cfg)
 	r.Linear.WatchFaultsOf(v.HasFaultFor)
+	r.Linear.WatchReach(v.Reached)
+	v.ReachedLate = r.Linear.ReachedLate
 	r.Deadlines = liveness.New(cfg, v, r.Members, r.Causes)
 	r.shortestReaction = r.Deadlines.ReactionAfter(0)
 	return r

@@ -10,6 +10,9 @@
 //	a fault of a link between two followers                    nothing
 //	a follower that lags, is overloaded, or has a wrong clock  nothing
 //	any other fault of a controller, or a command to it        all terminators
+//
+// These are upper bounds. A fault of a follower that the leader can do without reaches only those who use that
+// follower, which View.Reached knows.
 package scope
 
 import (
@@ -117,6 +120,17 @@ func (c Cluster) OfEvent(e sim.Outside) (Scope, bool) {
 
 // IsAmongFollowers reports whether a link joins two followers. No write passes over such a link.
 func (c Cluster) IsAmongFollowers(a, b sim.NodeID) bool { return c.isFollower(a) && c.isFollower(b) }
+
+// FollowerOf returns the one of two nodes that is a follower, or 0 if both are or neither is.
+func (c Cluster) FollowerOf(a, b sim.NodeID) sim.NodeID {
+	switch {
+	case c.isFollower(a) == c.isFollower(b):
+		return 0
+	case c.isFollower(a):
+		return a
+	}
+	return b
+}
 
 // isFollower reports whether a node is a controller that gets all terminators from another one. With gossip, none does.
 func (c Cluster) isFollower(node sim.NodeID) bool {

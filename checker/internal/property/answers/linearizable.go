@@ -92,7 +92,11 @@ func (x *linearizable) Verdict(r *property.Run, e *property.End) verdict.Verdict
 // convergenceDue returns from when on answers must show the desired state.
 func convergenceDue(r *property.Run, e *property.End) sim.Time {
 	if r.Clock.Settled && len(e.Exempt) == 0 {
-		return r.Clock.Latest().Add(e.Bound.Length)
+		since := r.Clock.Latest()
+		for i := range r.Members.List { // A lookup may ask any of them.
+			since = max(since, r.View.DisturbedAt(r.Members.List[i].Node))
+		}
+		return since.Add(e.Bound.Length)
 	}
 	return sim.Never
 }

@@ -1,0 +1,172 @@
+package view
+
+import (
+	"slices"
+
+	"gyre/checker/internal/clock"
+	"gyre/checker/internal/scope"
+	"gyre/model"
+	"gyre/sim"
+)
+
+// This file decides what a fault of a follower reaches. If the leader keeps a majority without that follower, it
+// reaches only the routers and programs that are using the follower.
+
+// A use describes what a router or a program has asked of one controller.
+type use struct {
+	conn    sim.ConnID // the newest between them
+	asked   sim.Time   // when it has last sent a write or, if it is a program, any request
+	excused sim.Time   // when a fault of the controller has last reached it for that reason
+	// mayReact is set if a fault has spared a router, but may have broken its channel to the controller.
+	mayReact bool
+}
+
+func (v *View) usesOf(host sim.NodeID) *[maxControllers]use {
+	if v.uses[host] == nil {
+		v.uses[host] = new([maxControllers]use)
+	}
+	return v.uses[host]
+}
+
+// connected notes a new connection of a node.
+func (v *View) connected(node sim.NodeID, in *sim.Input[model.Msg]) {
+	if k := slices.Index(v.net.ctls, in.From); k >= 0 && v.net.bitOf(node) == 0 {
+		v.usesOf(node)[k].conn = in.Conn
+	}
+}
+
+// Sent notes which controller a router or a program is using, given a message that it sends.
+func (v *View) Sent(node sim.NodeID, e *sim.Effect[model.Msg]) {
+	isWrite := e.Msg.Kind == model.CreateRequest || e.Msg.Kind == model.RemoveRequest
+	if e.Msg.Kind == model.ValidateSessions {
+		v.reactedToReconnect(node)
+	}
+	if isProgram := node > v.net.lastRouter; !isWrite && !isProgram {
+		return
+	}
+	uses := v.usesOf(node)
+	for k := range v.net.ctls {
+		if uses[k].conn == e.Conn {
+			uses[k].asked = v.Now
+		}
+	}
+}
+
+// reactedToReconnect handles a router that checks or recreates its terminators because a controller has connected, as
+// old releases do even for a follower. The fault that broke the channel has then reached it after all.
+func (v *View) reactedToReconnect(router sim.NodeID) {
+	for k := range v.net.ctls {
+		if u := &v.usesOf(router)[k]; u.mayReact && v.Routers[v.Router(router)].routableFrom.has(k) {
+			u.mayReact = false
+			v.reachLate(scope.Scope{Router: router}, v.Now)
+		}
+	}
+}
+
+func (v *View) reachLate(s scope.Scope, at sim.Time) {
+	v.Clock.Record(s, clock.Fault, at)
+	if v.ReachedLate != nil {
+		v.ReachedLate(s)
+	}
+}
+
+// dispensable returns the position of the follower that a fault of a node, or of its link to a peer, concerns. It
+// returns -1 unless there is exactly one, and the leader has a healthy majority without it.
+func (v *View) dispensable(node, peer sim.NodeID) int {
+	follower := v.scopes.FollowerOf(node, peer)
+	k := slices.Index(v.net.ctls, follower)
+	if k < 0 || !v.net.members.has(k) || !v.InCore(v.Leader.Node) || v.HasMixedVersions() {
+		return -1
+	}
+	affectsRaft := v.scopes.OfLink(node, peer) == scope.All()
+	if affectsRaft && !v.net.isMajority(v.core.members&^(1<<k)) {
+		return -1
+	}
+	return k
+}
+
+// Reached returns the parts of s that a fault of a node, or of its link to a peer, reaches. s is what it could reach at
+// most. Calls at the same time give the same answer.
+func (v *View) Reached(s scope.Scope, node, peer sim.NodeID) []scope.Scope {
+	k := v.dispensable(node, peer)
+	if k < 0 {
+		return []scope.Scope{s}
+	}
+	var parts []scope.Scope
+	for i := range v.Routers {
+		r := &v.Routers[i]
+		switch whole := (scope.Scope{Router: r.Node}); {
+		case !s.Contains(whole):
+		case r.routableFrom&v.net.bitOf(v.Leader.Node) == 0 || v.takeUse(r.Node, k, r.Wrong > 0):
+			parts = append(parts, whole)
+		default:
+			for _, place := range r.places {
+				if p := &v.Places[place]; v.needs(p, k) {
+					parts = append(parts, scope.OfPlace(p.Place, &v.SDKs))
+				}
+			}
+		}
+	}
+	for _, program := range v.SDKs.Hosts {
+		whole := scope.Scope{Program: program}
+		if s.Contains(whole) && (s == whole || !v.net.canConnect(program, v.Leader.Node) || v.takeUse(program, k, true)) {
+			parts = append(parts, whole)
+		}
+	}
+	return parts
+}
+
+// takeUse reports whether a fault of the k-th controller may hit a request of a host. Each request makes only the next
+// fault count, or one that is lost would let the controller's faults excuse the host for ever.
+func (v *View) takeUse(host sim.NodeID, k int, hasWork bool) bool {
+	u := &v.usesOf(host)[k]
+	if u.asked > u.excused && (hasWork || v.Now.Sub(u.asked) <= v.params.RequestTimeout+v.EventCost()) {
+		u.excused = v.Now
+	}
+	return u.excused == v.Now
+}
+
+// needs reports whether a place depends on the k-th controller, because that has issued its program's legacy session,
+// or has to tell its router of a change of policy.
+func (v *View) needs(p *Place, k int) bool {
+	if issuer, isLegacy := v.net.issuers[p.Index]; isLegacy && issuer == k {
+		return true
+	}
+	change := v.lastChange(p)
+	isPending := p.Wrong && p.wrongFrom <= change.at || change.at != 0 && v.applied[k] < change.index
+	return isPending && v.Routers[p.Owner].subscription.source == v.net.ctls[k]
+}
+
+// recordFault restarts the clocks of what a fault of a node or a link reaches within s.
+func (v *View) recordFault(s scope.Scope, node, peer sim.NodeID) {
+	k := v.dispensable(node, peer)
+	if k >= 0 && s == scope.All() {
+		v.disturbed[k], v.lastFollowerFault = v.Now, v.Now
+	}
+	for i := 0; k >= 0 && i < len(v.Routers); i++ {
+		if router := v.Routers[i].Node; peer == 0 || s.Router == router {
+			v.usesOf(router)[k].mayReact = true
+		}
+	}
+	for _, part := range v.Reached(s, node, peer) {
+		v.Clock.Record(part, clock.Fault, v.Now)
+	}
+}
+
+// extendFor restarts the deadlines of a controller and of what depends on it, and explains no delete.
+func (v *View) extendFor(ctl, peer sim.NodeID) {
+	if k := v.dispensable(ctl, peer); k >= 0 {
+		v.disturbed[k] = v.Now
+	}
+	for _, part := range v.Reached(scope.All(), ctl, peer) {
+		v.Clock.Extend(part, v.Now)
+	}
+}
+
+// DisturbedAt returns the time of the last event that has concerned a controller, but not all terminators.
+func (v *View) DisturbedAt(ctl sim.NodeID) sim.Time {
+	if k := slices.Index(v.net.ctls, ctl); k >= 0 {
+		return v.disturbed[k]
+	}
+	return 0
+}
