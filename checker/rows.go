@@ -25,7 +25,7 @@ func (c *Checker) handleApply(s sim.Stamp, note *model.Msg) {
 	c.run.Linear.Applied(s, note, changes)
 	c.dispatch(property.Event{Kind: property.Applied, Stamp: s, Msg: note, Index: prevIndex})
 	if _, isEntry := note.Body.(*model.Entry); isEntry {
-		c.run.Members.Applied(s.Node, note.Index)
+		c.run.Members.Applied(s.Node, note.Index, s.At)
 	}
 	if newEntry != nil {
 		c.applyFacts(s, newEntry)

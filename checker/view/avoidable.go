@@ -88,8 +88,7 @@ func (v *View) avoidableThrough(p *Place, k int) sim.Time {
 	if since == sim.Never || v.IsProgramCutOff(p) || v.HasStalePolicies(p) || missesGossip {
 		return sim.Never
 	}
-	// The limit has room for half its length in creates. More work, and injected delays, lengthen it.
-	return since.Add(v.Slack(s) + max(0, v.backlog(p.Router, 0)-clock.OutageLimit/2))
+	return v.LastProgress(p.Router, since).Add(v.Slack(s))
 }
 
 // reachesIssuerSince returns since when the router of p has been connected to the controller that has issued the legacy

@@ -229,8 +229,8 @@ func (v *View) Slack(s scope.Scope) sim.Duration {
 		delay += v.delayAt(s.Program) + v.net.roundTrip(s.Program, s.Router)/2
 	}
 	// The leader applies one entry at a time, so a repair may wait for a delete and a create of each other wrong place.
-	queue := 2 * sim.Duration(max(0, v.peakWrong-1)) * v.core.lag
-	return hopsPerRepair*delay + queue + v.backlog(s.Router, delay) - v.backlog(s.Router, 0)
+	others := 2 * sim.Duration(max(0, v.peakWrong-1)) * v.core.lag
+	return hopsPerRepair*delay + others
 }
 
 // addWrong changes the number of wrong places, and keeps its peak.
@@ -240,17 +240,6 @@ func (v *View) addWrong(n int64) {
 	}
 	v.Wrong += n
 	v.peakWrong = max(v.peakWrong, v.Wrong)
-}
-
-// backlog returns how long a router needs to create all its terminators, as many at a time as its limiter allows, if
-// each hop has an extra delay.
-func (v *View) backlog(router sim.NodeID, extra sim.Duration) sim.Duration {
-	i, p := v.Router(router), v.params
-	if i < 0 || p.WindowMax == 0 {
-		return 0
-	}
-	rounds := int64(len(v.Routers[i].places)) / p.WindowMax
-	return sim.Duration(rounds) * hopsPerRepair / 2 * (p.Latency + p.Jitter + extra)
 }
 
 // IsProgramCutOff reports whether the scenario keeps the program of a place from asking for its terminator. The program

@@ -81,6 +81,7 @@ type Router struct {
 	routableSince  [maxControllers]sim.Time // by controller: when routableFrom has last changed
 	connectedSince sim.Time
 	subscription   subscription
+	queue          queue
 	identity       sim.NodeID   // Node, unless it is the twin of another router
 	Lost           sim.Time     // when it has last ceased to be Connected
 	delay          sim.Duration // the most that faults add to a hop between it and the core

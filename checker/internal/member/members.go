@@ -12,8 +12,9 @@ type Member struct {
 	Up         bool
 	Joined     bool // it was a member at the start, or has joined and applied something
 	Left       bool
-	MayReapply bool   // it has started or restored a snapshot, so it may apply entries again
-	Applied    uint64 // newest index
+	MayReapply bool     // it has started or restored a snapshot, so it may apply entries again
+	Applied    uint64   // newest index
+	Advanced   sim.Time // when it has last applied an entry
 	Booted     sim.Time
 }
 
@@ -87,8 +88,8 @@ func (m *Set) SetRunning(node sim.NodeID, up bool) {
 }
 
 // Applied handles a controller's note that it has applied an entry, which also shows that it has joined the cluster.
-func (m *Set) Applied(node sim.NodeID, index uint64) {
+func (m *Set) Applied(node sim.NodeID, index uint64, at sim.Time) {
 	if p := m.Member(node); p != nil {
-		p.Applied, p.MayReapply, p.Joined = index, false, true
+		p.Applied, p.MayReapply, p.Joined, p.Advanced = index, false, true, at
 	}
 }
