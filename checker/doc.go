@@ -29,12 +29,16 @@
 // To get the proof that a spin never ends, it also calls [Checker.State] after each event for which
 // [Checker.WantsState] is true.
 //
-// # Adding a property
+// # The parts
 //
-// A property is declared by a row in verdict/property.go. Its code is a small type in a file of its own, listed in
-// property.go. The method verdict looks at the end of the run. If the type has a method follow, it also sees each event
-// on the way, such as the create of a row. own_delete.go is a short example. A property with a deadline is a row of the
-// table in internal/liveness. Package linear checks linearizability, with porcupine.
+//	events -> view -> history       what has happened; it knows no excuse
+//	the scenario's steps -> clock   what is excused; it knows no symptom
+//	history + clock -> properties   in the packages below internal/property, which cannot import this one
+//
+// This package only connects them, and ends runs. A property is declared by a row in verdict/property.go, and listed in
+// property.go. Its method Verdict looks at the end of the run. If it has a method Follow, it also sees each event on
+// the way, such as the create of a row. internal/property/safety/own_delete.go is a short example. Every deadline is a
+// row of the table in internal/liveness. Package linear checks linearizability, with porcupine.
 //
 // The example Checker of [gyre/scenarios/play.Run] reads the verdicts of a run.
 //
@@ -61,8 +65,8 @@
 //
 // Outside events are faults, repairs and commands of the operator, and also the moment when such a command takes
 // effect. Each reaches only some terminators, and excuses nothing about the others. An edit reaches the terminators of
-// its service, a fault of a router or a program those that it hosts, and a fault of a controller all of them. A call or
-// a lookup reaches none. The table is in internal/scope.
+// its service, a fault of a router or a program those that it hosts, and a fault of the leader all of them. A fault
+// of a follower reaches those who use it, and a call or a lookup none. The table is in internal/scope.
 //
 // The quiet phase of a terminator begins after the last event that reaches it, and its deadlines count from there.
 // Repeated events would hide everything, so an event also explains only a bounded amount: one cycle of a spin, or the
@@ -98,7 +102,7 @@
 //
 // # Proofs that a spin never ends
 //
-// A place spins if it undoes itself several times in a row: see oscillation.go. A spin may stop, for example when a
+// A place spins if it undoes itself several times in a row: see package spin. A spin may stop, for example when a
 // cache entry expires. It never stops if the state of the whole world repeats: the world is deterministic, so it goes
 // on as it did before.
 //

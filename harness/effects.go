@@ -1,7 +1,8 @@
 package harness
 
 // Effects is a set of things that a directive does to its targets. Code that reads a scenario asks for these, and not
-// for the names of verbs, so that a new verb needs only its row.
+// for the names of verbs, so that it need not know a new verb. The checker reads the events of package sim instead,
+// and has to learn of a new kind of those.
 type Effects uint16
 
 // The effects.

@@ -249,6 +249,15 @@ func goldenRun(t *testing.T, words []string, n sim.Seed) string {
 	return r.text(t)
 }
 
+// recordedProperties leaves out the properties that are newer than the recorded runs, so that adding one changes no
+// run in which it holds.
+func recordedProperties(names []string) []string {
+	recorded := strings.Fields(`no-spin converges stays-converged no-orphan no-missing no-duplicate no-storm agree
+		replicated no-stuck never-gives-up valid-delete own-delete linearizable session-reads reachable same-view
+		store-rests no-forbidden keeps-cost`)
+	return slices.DeleteFunc(names, func(name string) bool { return !slices.Contains(recorded, name) })
+}
+
 // addOutcome adds the numbers of the report, and then the verdicts that are violated or unknown, in plain text. It
 // leaves out all sentences, so that rewording one changes no line.
 func (r *goldenResult) addOutcome(o *play.Outcome) {
@@ -256,7 +265,7 @@ func (r *goldenResult) addOutcome(o *play.Outcome) {
 	took, rested := p.Took()
 	r.addHash("counts", []uint64{p.Creates, p.Deletes, p.NoOps, p.Needed, p.Causes, p.Requests, p.Churn, p.Waste},
 		p.Worst, p.WorstOps, p.Dropped, p.Dark, p.Exempt, p.Quiet, p.Reaction.Length, p.Bound.Length, took, rested,
-		p.Judged(), o.Reading, o.Virtual, len(o.Skipped), len(o.Idle))
+		recordedProperties(p.Judged()), o.Reading, o.Virtual, len(o.Skipped), len(o.Idle))
 	if o.Recorder != nil {
 		blind, undecided := o.Recorder.Check(linear.Blind, 2000)
 		ordered, undecidedOrdered := o.Recorder.Check(linear.Ordered, 2000)

@@ -2,6 +2,7 @@ package scenarios_test
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -49,6 +50,7 @@ func TestWorstPassingRun(t *testing.T) {
 // compareHarm runs the scenario of a seed, and says in a word how its harm compares with that of the reference.
 func compareHarm(t *testing.T, seed sim.Seed, algorithm string) string {
 	p := generate.Long(seed, generate.Config{OneRelease: true, SDKs: algorithm == "ziti-2.1.0"})
+	addNoise(t, p, seed)
 	o := runQuickly(t, p, algorithm)
 	if !passes(o) {
 		return "no-pass"
@@ -98,6 +100,21 @@ func compareHarm(t *testing.T, seed sim.Seed, algorithm string) string {
 	t.Errorf("seed %d: %s passes with the harm %+v, and the reference has %+v:\n%s", seed, algorithm, o.Report.Harm,
 		reference.Report.Harm, p)
 	return "too-harmful"
+}
+
+// addNoise gives every third scenario with three controllers a fault of its last controller, which recurs every few
+// seconds until the last step.
+func addNoise(t *testing.T, p *plan.Plan, seed sim.Seed) {
+	rng := seed.Stream("noise")
+	if p.Controllers < 3 || len(p.Steps) == 0 || rng.Below(3) != 0 {
+		return
+	}
+	fault := fmt.Sprintf(followerNoise[rng.Below(uint64(len(followerNoise)))], fmt.Sprint("ctl", p.Controllers))
+	until := max(sim.Minute, p.Steps[len(p.Steps)-1].At.Sub(0))
+	noise := plantest.Parse(t, fmt.Sprintf("cluster controllers=%d routers=1\n20s %s every=%ds until=%s\nsettle 1s",
+		p.Controllers, fault, 8+rng.Below(20), until))
+	p.Steps = append(p.Steps, noise.Steps...)
+	p.Sort()
 }
 
 // isAboutToFail reports whether nothing has stopped the clock during the longest outage of o, and the run fails if that

@@ -1,6 +1,13 @@
 package sim
 
-import "testing"
+import (
+	"os"
+	"reflect"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
 
 // A state that left out anything that steers the future would prove loops that are none.
 func TestStateTellsApartWorldsWithDifferentFutures(t *testing.T) {
@@ -97,5 +104,27 @@ func TestDigestCoversEachFieldOfInputsAndEffects(t *testing.T) {
 	clear(seen)
 	for _, e := range []Outside{{}, {Name: "x"}, {Node: 1}, {Peer: 1}, {Span: 1}, {Count: 1}} {
 		check(e, func(w *World[word]) { w.recordExternalEvent(e) })
+	}
+}
+
+// A fault that the fingerprint omits would make two different states look like a loop.
+func TestStateCoversEachFieldOfHostsAndLinks(t *testing.T) {
+	source, err := os.ReadFile("state.go")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, visitHost, _ := strings.Cut(string(source), ") visitHost(")
+	visitHost, _, _ = strings.Cut(visitHost, "\n}\n")
+	// These never change, only count, or end in an outside event.
+	omitted := []string{"l.Link", "h.id", "h.name", "h.hash", "h.boot", "h.life", "h.crashAfter"}
+	for prefix, fields := range map[string]reflect.Type{
+		"l.": reflect.TypeFor[linkState](), "h.": reflect.TypeFor[host[Canonical]](),
+	} {
+		for i := range fields.NumField() {
+			name := prefix + fields.Field(i).Name
+			if !slices.Contains(omitted, name) && !regexp.MustCompile(regexp.QuoteMeta(name)+`\b`).MatchString(visitHost) {
+				t.Errorf("add %s to the fingerprint in visitHost, in sim/state.go, unless its value is zero", name)
+			}
+		}
 	}
 }

@@ -97,7 +97,7 @@ func (v *View) Reached(s scope.Scope, node, peer sim.NodeID) []scope.Scope {
 		r := &v.Routers[i]
 		switch whole := (scope.Scope{Router: r.Node}); {
 		case !s.Contains(whole):
-		case r.routableFrom&v.net.bitOf(v.Leader.Node) == 0 || v.takeUse(r.Node, k, r.Wrong > 0):
+		case !v.canUseLeader(r) || v.takeUse(r.Node, k, min(v.Now, nowOrNever(r.Wrong > 0, r.wrongSince))):
 			parts = append(parts, whole)
 		default:
 			for _, place := range r.places {
@@ -109,18 +109,24 @@ func (v *View) Reached(s scope.Scope, node, peer sim.NodeID) []scope.Scope {
 	}
 	for _, program := range v.SDKs.Hosts {
 		whole := scope.Scope{Program: program}
-		if s.Contains(whole) && (s == whole || !v.net.canConnect(program, v.Leader.Node) || v.takeUse(program, k, true)) {
+		if s.Contains(whole) && (s == whole || !v.net.canConnect(program, v.Leader.Node) || v.takeUse(program, k, 0)) {
 			parts = append(parts, whole)
 		}
 	}
 	return parts
 }
 
+// canUseLeader reports whether the scenario lets a router connect to the leader.
+func (v *View) canUseLeader(r *Router) bool {
+	return r.mayDial(slices.Index(v.net.ctls, v.Leader.Node)) && v.net.canConnect(r.Node, v.Leader.Node)
+}
+
 // takeUse reports whether a fault of the k-th controller may hit a request of a host. Each request makes only the next
-// fault count, or one that is lost would let the controller's faults excuse the host for ever.
-func (v *View) takeUse(host sim.NodeID, k int, hasWork bool) bool {
+// fault count, or one that is lost would let the controller's faults excuse the host for ever. Requests from long
+// before the host's present work do not count.
+func (v *View) takeUse(host sim.NodeID, k int, busySince sim.Time) bool {
 	u := &v.usesOf(host)[k]
-	if u.asked > u.excused && (hasWork || v.Now.Sub(u.asked) <= v.params.RequestTimeout+v.EventCost()) {
+	if u.asked > u.excused && busySince.Sub(u.asked) <= v.params.RequestTimeout+v.EventCost() {
 		u.excused = v.Now
 	}
 	return u.excused == v.Now

@@ -80,6 +80,7 @@ type Router struct {
 
 	routableSince  [maxControllers]sim.Time // by controller: when routableFrom has last changed
 	connectedSince sim.Time
+	wrongSince     sim.Time // when Wrong has last risen from 0
 	subscription   subscription
 	queue          queue
 	identity       sim.NodeID   // Node, unless it is the twin of another router
@@ -135,6 +136,10 @@ type Place struct {
 
 // Reached reports whether clients reach the place, by whatever controller.
 func (p *Place) Reached() bool { return p.routes.reachable != 0 }
+
+// isServed reports whether the place is wanted and has a hosted row. Losing that row is damage even if an orphan has
+// kept the place from being right.
+func (p *Place) isServed() bool { return p.Want == ledger.Wanted && p.Hosted > 0 }
 
 // right reports whether the place has as many rows as it should, each of them hosted.
 func (p *Place) right() bool {
@@ -283,6 +288,9 @@ func (v *View) updateWrong(i int32) {
 		p.wrongUntil, delta = v.Now, -1
 	}
 	r := &v.Routers[p.Owner]
+	if r.Wrong == 0 {
+		r.wrongSince = v.Now
+	}
 	r.Wrong += delta
 	if r.Connected() {
 		v.addWrong(delta)

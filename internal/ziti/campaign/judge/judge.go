@@ -75,6 +75,9 @@ type Judgement struct {
 	Rulings []Ruling
 	// Err says why an experiment could not be made. The rule that needed it has been passed over.
 	Err error
+
+	// remaining is the failure that a drill still has with the fixes of the bugs that it provokes.
+	remaining *drill.Failure
 }
 
 // Counting returns the violations that no rule excuses.
@@ -160,8 +163,18 @@ func Drill(d *drill.Drill, a model.Algorithm, run trial.RunFunc) (*drill.Failure
 		j = Judge{Use: Drills, Trial: run, drill: d}.Rule(context.Background(), own.Outcome, own.Failure.Name)
 	}
 	if j.Counting() != nil || j.Err != nil {
-		return own.Failure, j.Rulings, j.Err
+		return j.decidingFailure(own.Failure), j.Rulings, j.Err
 	}
 	failure, err := d.CheckLastRecovery(own, run)
 	return failure, j.Rulings, err
+}
+
+// decidingFailure describes why a drill has failed. Its first failure may be that of a bug that it provokes on purpose.
+// The result keeps the name of that one, since acceptances and baselines have it.
+func (j *Judgement) decidingFailure(first *drill.Failure) *drill.Failure {
+	if j.remaining == nil || *j.remaining == *first {
+		return first
+	}
+	return &drill.Failure{Name: first.Name, Subject: j.remaining.Subject,
+		Text: "even with the fixes of the known bugs that it provokes, " + j.remaining.Text}
 }

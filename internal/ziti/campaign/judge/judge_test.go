@@ -230,3 +230,15 @@ settle 45m`
 		}
 	}
 }
+
+func TestRedDrillIsExplainedByTheFailureThatRemains(t *testing.T) {
+	const text = "cluster controllers=3 routers=1\nservice web on rtr1\nseed 1\n1m15s bind late on rtr1\n" +
+		"1m25s allow late on rtr1\n7m delete web on rtr1\n8m40s touch web\nsettle 45m"
+	d, err := drill.Parse(plantest.Parse(t, text), "recovery=30s longest=1m deletes=4 provokes=S33")
+	check.Must(t, err)
+	failure, _, err := judge.Drill(d, plantest.Algorithm(t, "ziti-2.1.0"), play.Run)
+	check.Must(t, err)
+	if failure == nil || !strings.Contains(failure.Text, "reach web") {
+		t.Errorf("the failure is %+v, want the outage of web", failure)
+	}
+}

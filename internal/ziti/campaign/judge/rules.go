@@ -130,8 +130,12 @@ func (h *hearing) passesWithFixes(v attribution.Violation, except model.Switches
 			return false
 		}
 		again, err := h.drill.Run(fixed, h.Trial)
-		if !h.succeeded(err) || again.Failure == nil || again.Breaks(v.Property) {
-			return err == nil && again.Failure == nil
+		if !h.succeeded(err) {
+			return false
+		}
+		h.remaining = again.Failure
+		if again.Failure == nil || again.Breaks(v.Property) {
+			return again.Failure == nil
 		}
 		a, failure = fixed, again.Failure.Name
 	}
