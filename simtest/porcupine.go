@@ -2,6 +2,7 @@ package simtest
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"slices"
 	"sort"
@@ -21,7 +22,8 @@ const (
 
 // checkOwnModel checks the calls of a history against a user's model.
 func checkOwnModel(m *porcupine.Model, calls []*Call) (result history.Result) {
-	sim.Assert(m.Init != nil && m.Step != nil, "simtest.Porcupine: the model needs Init and Step")
+	sim.Assert(m.Init != nil && (m.Step != nil || m.StepContext != nil),
+		"simtest.Porcupine: the model needs Init, and Step or StepContext")
 	for _, part := range partitionCalls(m, calls) {
 		switch linearizeUntil(m, part, history.Never.Line-1) {
 		case porcupine.Illegal:
@@ -84,7 +86,11 @@ func linearizeUntil(m *porcupine.Model, calls []*Call, line int) porcupine.Check
 				panicked = fmt.Sprintf("%v\nthe input was %+v, and the output %+v", v, c.input, c.output)
 			}
 		}()
-		ok, next = m.Step(state, c.input, c.output)
+		if m.Step != nil {
+			ok, next = m.Step(state, c.input, c.output)
+		} else {
+			ok, next = m.StepContext(context.Background(), state, c.input, c.output)
+		}
 		if !ok && c.op.Return.Line > line {
 			return true, state
 		}
