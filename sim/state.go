@@ -15,12 +15,24 @@ func (w *World[M]) digestInput(h *host[M], in *Input[M]) {
 	d.fold(uint64(in.From)<<32 | uint64(in.Timer))
 	d.fold(uint64(in.Conn))
 	// The message of an accepted connection is the dialer's, which was hashed when it dialed.
-	if in.Kind == Up && in.Accepted {
+	switch accepted := in.Kind == Up && in.Accepted; {
+	case w.cfg.NoZeroMessages && (accepted || !in.Kind.hasMessage()):
+	case accepted:
 		var none M
 		none.Canon(d) // Canon adds a message's fields to the hash.
-		return
+	default:
+		in.Msg.Canon(d)
 	}
-	in.Msg.Canon(d)
+}
+
+// hasMessage reports whether Input.Msg is set in an input of kind k. A pending restart has the kind 0.
+func (k InputKind) hasMessage() bool { return k != 0 && k != Boot && k != Expire && k != Down }
+
+// visitMessage adds the message of a pending input, if it has one, to the state fingerprint c.
+func (w *World[M]) visitMessage(c *Canon, in *Input[M]) {
+	if in.Kind.hasMessage() || !w.cfg.NoZeroMessages {
+		in.Msg.Canon(c)
+	}
 }
 
 // digestEffect adds an effect (an action that a node requested) to the run's digest, the hash by which two runs are
@@ -35,7 +47,9 @@ func (w *World[M]) digestEffect(e *Effect[M]) {
 	default:
 		d.fold(uint64(e.Conn) ^ uint64(e.Peer)<<48)
 		d.fold(e.Slot ^ uint64(e.Op)<<32)
-		e.Msg.Canon(d)
+		if e.Kind != Erase || !w.cfg.NoZeroMessages {
+			e.Msg.Canon(d)
+		}
 	}
 }
 
@@ -124,10 +138,10 @@ func (w *World[M]) visitConns(c *Canon) {
 			}
 			c.Int("held", int64(end.heldInFlight.len()))
 			for n := range end.heldInFlight.len() {
-				w.payloads[end.heldInFlight.at(n).payload].in.Msg.Canon(c)
+				w.visitMessage(c, &w.payloads[end.heldInFlight.at(n).payload].in)
 			}
 			for n := range end.sendQueue.len() {
-				w.payloads[end.sendQueue.at(n).payload].in.Msg.Canon(c)
+				w.visitMessage(c, &w.payloads[end.sendQueue.at(n).payload].in)
 			}
 		}
 	}
@@ -173,7 +187,7 @@ func (w *World[M]) visitEvent(c *Canon, e *event) {
 	if e.payload != noPayload {
 		in := &w.payloads[e.payload].in
 		c.Int("input", int64(in.Kind)<<32|int64(in.From))
-		in.Msg.Canon(c)
+		w.visitMessage(c, in)
 	}
 }
 

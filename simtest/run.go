@@ -182,7 +182,9 @@ func newBed[M sim.Canonical](c *Config, p *Plan) *Bed[M] {
 	b := &Bed[M]{Seed: p.Seed, random: randomSource{seed: p.Seed}, lacksCanon: embedsNoCanon(message)}
 	link := c.Link
 	link.Jitter = max(link.Jitter, p.Jitter)
-	b.World = sim.New[M](sim.Config{Seed: p.Seed, Names: b, Events: c.Events, Shuffle: p.Shuffle, Link: link})
+	b.World = sim.New[M](sim.Config{
+		Seed: p.Seed, Names: b, Events: c.Events, Shuffle: p.Shuffle, Link: link, NoZeroMessages: true,
+	})
 	b.Intercept(b.onEffect)
 	return b
 }

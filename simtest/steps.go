@@ -32,7 +32,7 @@ func newStepLog(hosts int) *stepLog {
 
 func logStep[M sim.Canonical](l *stepLog, n *hostedNode[M], in *sim.Input[M], effects []sim.Effect[M]) {
 	content := sim.NewDigest()
-	if in.Kind != sim.Expire {
+	if in.Kind != sim.Boot && in.Kind != sim.Expire && in.Kind != sim.Down {
 		in.Msg.Canon(content)
 	}
 	for i := range effects {
