@@ -37,6 +37,7 @@ type Bed[M sim.Canonical] struct {
 	omission       omission
 	omitted        omitted
 
+	pace        pace
 	random      randomSource
 	crashPoints []*crashPoint      // those that have not been reached
 	interrupted sim.NodeID         // the host that has just reached one, or 0
@@ -122,6 +123,7 @@ func (n *hostedNode[M]) Step(now sim.Time, in *sim.Input[M], out *sim.Outbox[M])
 			b.omitted.clients = append(b.omitted.clients, n.id)
 		}
 	}
+	recordPace(&b.pace, n.id, in, out.Effects())
 	if b.usage != nil {
 		recordUsage(b.usage, n.id, out.Effects())
 	}

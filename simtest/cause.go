@@ -88,7 +88,7 @@ func (p *Plan) beginningAt(start sim.Time) *Plan {
 // dependsOnFaults reports whether the faults of a plan are part of the cause of v. The other violations are faults of
 // the test's own code, which any plan may reveal, and are expensive to reproduce.
 func (v *violation) dependsOnFaults() bool {
-	return !slices.Contains([]string{Determinism, Stuck, Limit}, v.property)
+	return !slices.Contains([]string{Determinism, Stuck, Limit}, v.property) && !v.is(incomparable)
 }
 
 // dropNeedlessClasses removes from p each class of faults (all crashes, all delays and so on) without which it still
@@ -196,7 +196,8 @@ func (v *violation) cause() finding.Cause {
 
 // occurrence describes the violation v of plan p for the list of findings. Its Cause, by which failures are grouped
 // into one finding, is the symptom of v and the classes of faults in p. So p must have no class that v does not need.
-// Its Rank marks a panic or a stuck node as a crash, and a failure that needs only delays as a matter of timing.
+// Its Rank marks a panic or a stuck node as a crash, and a failure that needs only delays as a matter of timing. A
+// spin is none, since a delay may make a loop wait, but not undo its own work.
 func occurrence(p *Plan, v *violation) finding.Occurrence {
 	o := finding.Occurrence{Cause: v.cause()}
 	if v.property == Panic || v.property == Stuck {
@@ -211,7 +212,7 @@ func occurrence(p *Plan, v *violation) finding.Occurrence {
 	for _, class := range classes {
 		o.Cause.Needs = append(o.Cause.Needs, string(class))
 	}
-	if o.Rank != finding.Crash && slices.Equal(classes, []faultClass{classDelay}) {
+	if o.Rank != finding.Crash && !isSpin(v) && slices.Equal(classes, []faultClass{classDelay}) {
 		o.Rank, o.Delay = finding.Timing, p.longestDelay()
 	}
 	return o

@@ -20,11 +20,12 @@ type Config struct {
 	Directives int          // maximum number of faults and operations in a plan; 0 is 12
 	Span       sim.Duration // time in which they begin; 0 is one minute
 	// Longest is the maximum duration of a fault; 0 is half of Span. If neither is set, a single slow or cut link can
-	// last three minutes.
+	// last three minutes, and longer if the hosts have slow timers.
 	Longest sim.Duration
 
 	// Settle is the time in which every Eventually must become true, after the last fault has ended and every host is up.
-	// It must then stay true for as long again. 0 is two minutes, and half a minute for programs.
+	// It must then stay true for as long again. 0 is two minutes, and half a minute for programs. If it is 0, a
+	// Stable value gets more time while its loop is slow or makes progress.
 	Settle sim.Duration
 	// Relapses limits how often an Eventually check may pass and fail again before that deadline, while no fault is in
 	// force, beyond two times for each host, and for each fault and operation that this depends on. For programs it is the
@@ -38,7 +39,7 @@ type Config struct {
 	Link     sim.Link
 	Events   uint64        // maximum number of events in a run; 0 is a million
 	Patience time.Duration // maximum duration of a single step in real time; 0 is a minute
-	Tail     int           // lines of trace in a finding; 0 is 24
+	Tail     int           // lines of trace in a finding; 0 is 24, which Test prints only for one seed or file
 	Budget   int           // maximum number of runs for shrinking; 0 is 500, and 50 for programs
 
 	// Dir is the directory in which Test and TestPrograms save findings, in a subdirectory for each test. If it is

@@ -62,7 +62,7 @@ func (s *subject[M]) matches(got, want *violation) bool {
 func (s *subject[M]) runUntil(p *Plan, v *violation) runOptions[M] {
 	if v.oscillation != nil {
 		found := cmp.Or(s.findOscillation(p, v), v).oscillation
-		options := experimentOptions[M](found.omission)
+		options := experimentOptions[M](found.omission, v.check)
 		options.until = func(b *Bed[M]) bool { return b.Events() >= found.event }
 		return options
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"gyre/harness"
+	"gyre/harness/evidence"
 	"gyre/sim"
 )
 
@@ -80,4 +81,86 @@ func (s *subject[M]) longestLag(o *outcome) sim.Duration {
 	spare := min(lagEvents, (s.config.Events-o.events)/4)
 	perEvent := o.at.Sub(0) / sim.Duration(o.events+1)
 	return max(s.config.Longest, min(longestLag, min(perEvent, longestLag)*sim.Duration(spare)))
+}
+
+const (
+	// longLagEvery is the interval of the seeds whose lag is repeated for longer just because a host has a slow timer.
+	longLagEvery = 4
+	// busyLagFactor lengthens a lag at whose end a Stable value was still changing. That covers the loops whose timers
+	// do not show how slow they are: those that count ticks, or have many keys to go through.
+	busyLagFactor = 20
+)
+
+// lengthenLag returns a slower copy of the plan p of generateLag, if its outcome o suggests that p was too short to
+// show an oscillation. Otherwise it returns nil.
+func (s *subject[M]) lengthenLag(p *Plan, o *outcome) *Plan {
+	lag, factor := p.Steps[slices.IndexFunc(p.Steps, isLag)], sim.Duration(1)
+	if p.Seed%longLagEvery == 1 {
+		factor = slowdown(o.period)
+	}
+	isLate := func(c keyChange) bool {
+		return !c.isExplained && c.at > lag.At.Add(lag.For*2/3) && c.at < lag.At.Add(lag.For)
+	}
+	for _, all := range o.series {
+		if all.isStable() && len(all.busiestKey(isLate)) > 0 {
+			factor = max(factor, busyLagFactor)
+		}
+	}
+	factor = min(factor, s.affordableLag(o)/p.end().Sub(0))
+	if factor < 2 || len(o.series) == 0 || o.stopped || slices.ContainsFunc(o.violations, isSpin) {
+		return nil
+	}
+	long := p.clone()
+	for i := range long.Steps {
+		d := &long.Steps[i]
+		d.At *= sim.Time(factor)
+		if isLag(*d) {
+			d.For *= factor
+		}
+	}
+	return long
+}
+
+func isSpin(v *violation) bool { return v.class != "" }
+
+func isLag(d directive) bool { return d.Verb == "cut" || d.Verb == "slow" }
+
+// affordableLag returns the time in which a world that is as busy as in the outcome o uses a quarter of its events. It
+// returns 0 if the test limits its faults.
+func (s *subject[M]) affordableLag(o *outcome) sim.Duration {
+	if s.stated.Span != 0 || s.stated.Longest != 0 {
+		return 0
+	}
+	perEvent := o.at.Sub(0) / sim.Duration(o.events+1)
+	return min(perEvent, maxPeriod) * sim.Duration(min(s.config.Events/4, 10*lagEvents))
+}
+
+// lengthenFaults returns a copy of the saved plan p whose faults suit the timers of its outcome o, or nil if the test
+// limits its faults. A shrunk plan is barely long enough for its oscillation, so it passes if the loop is only slower.
+func (s *subject[M]) lengthenFaults(p *Plan, o *outcome) *Plan {
+	length := min(longestLag*slowdown(o.period), s.affordableLag(o))
+	if length == 0 {
+		return nil
+	}
+	long := p.clone()
+	for i := range long.Steps {
+		d := &long.Steps[i]
+		if d.For > 0 && !isLoss(d) && (isLag(*d) || !slices.ContainsFunc(p.Steps, isLag)) {
+			d.For = max(d.For, length)
+		}
+		if d.Verb == "slow" {
+			d.Span = max(d.Span, min(2*o.period, length/10))
+		}
+	}
+	return long
+}
+
+// dropUnowed removes the violations that the length of a lengthened lag may explain. Config.Events and the deadline of
+// Eventually are meant for the usual faults, which leave less to catch up on.
+func (o *outcome) dropUnowed() {
+	o.shortened = o.shortened || o.last().is(Limit)
+	o.violations = slices.DeleteFunc(o.violations, func(v *violation) bool {
+		missesDeadline := v.rung == evidence.Deadline.String() || v.rung == evidence.Closure.String() && v.oscillation == nil
+		return v.is(Limit) || missesDeadline && !isOfStable(v.cause())
+	})
 }

@@ -33,7 +33,7 @@ func (g *gaps) add(seed sim.Seed, o *outcome) {
 	}
 	for _, s := range o.unproven {
 		if len(s.changes) > g.unproven[s.name].changes {
-			g.unproven[s.name] = busiestRun{len(s.changes), seed, s.isStable}
+			g.unproven[s.name] = busiestRun{len(s.changes), seed, s.isStable()}
 		}
 	}
 	if o.shortened {

@@ -36,8 +36,8 @@ func (s *subject[M]) explainLiveness(f *Finding, v *violation, options runOption
 		bed, causes = b, logCauses(b)
 		return func() {}
 	}
-	options.onChange = func(check int, value string) {
-		if check == v.check {
+	options.onChange = func(check int, key uint64, value string) {
+		if check == v.check && key == v.key {
 			all = append(all, transition{bed.Now(), bed.Events(), causes.last, value})
 		}
 	}
@@ -49,7 +49,7 @@ func (s *subject[M]) explainLiveness(f *Finding, v *violation, options runOption
 	began := all[len(all)-1]
 	summary := "The check has failed since " + display.Time(began.at) + ", after the last of these steps"
 	causes.last = began.step
-	if v.class != "" && len(all) > 3 || o.series[v.check].isStable {
+	if v.class != "" && len(all) > 3 || o.series[v.check].isStable() {
 		began, summary = onsetOf(all), "Each of these steps causes the next, and the last completes that cycle"
 		cycle := lastCycle(all)
 		causes.last = cycle[len(cycle)-1].step

@@ -1,12 +1,12 @@
 package simtest
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
 	"gyre/harness/evidence"
 	"gyre/internal/display"
-	"gyre/internal/finding"
 	"gyre/sim"
 )
 
@@ -42,6 +42,7 @@ type experiment struct {
 
 	suspects []change // those that could count if unrelated events were left out
 	counted  []change
+	key      *keyHistory // of a Stable value: the key whose changes are counted
 	evidence string
 	found    []*violation
 }
@@ -60,13 +61,16 @@ func (s *subject[M]) addOscillations(p *Plan, o *outcome, byCount bool) {
 		return
 	}
 	for i, all := range o.series {
-		if !all.isStable && i < len(early.series) {
+		if all.isStable() && all.isViolated {
+			continue
+		}
+		if !all.isStable() && i < len(early.series) {
 			all.changes = slices.Concat(early.series[i].changes, all.changes)
 		}
 		if e := (experiment{outcome: o, suspects: all.changes, tolerated: s.tolerated(&all)}); !e.isSuspect() {
 			continue
 		}
-		e := s.omitUnrelated(p, i, byCount && !all.isStable)
+		e := s.omitUnrelated(p, i, byCount && !all.isStable())
 		if e.last().is(Stuck) {
 			o.stopWith(e.last())
 			return
@@ -77,6 +81,9 @@ func (s *subject[M]) addOscillations(p *Plan, o *outcome, byCount bool) {
 			if !slices.ContainsFunc(o.violations, endless.sameSymptom) {
 				o.violations = append(o.violations, v)
 			}
+		}
+		if all.isStable() {
+			all.changes = all.busiestKey(isUnexplained)
 		}
 		if len(o.violations) == 0 && !e.byCount && slices.ContainsFunc(e.excess(all.changes), isUnattributed) {
 			o.unproven = append(o.unproven, all)
@@ -89,19 +96,20 @@ func never(*violation) bool { return false }
 func isUnattributed(c change) bool { return !c.byOperation }
 
 func (s *subject[M]) tolerated(of *series) int {
-	if of.isStable {
+	if of.isStable() {
 		return toleratedChanges
 	}
 	return s.config.Relapses
 }
 
-func experimentOptions[M sim.Canonical](o omission) runOptions[M] {
-	return runOptions[M]{omission: &o, checksEarly: !o.earlyChecks, ignoresCycles: true, stopAt: never}
+func experimentOptions[M sim.Canonical](o omission, check int) runOptions[M] {
+	return runOptions[M]{omission: &o, check: check, checksEarly: !o.earlyChecks, ignoresCycles: true, stopAt: never}
 }
 
 // experiment runs p with an omission, and decides whether a check oscillates in that run.
 func (s *subject[M]) experiment(p *Plan, check int, o omission, byCount bool) *experiment {
-	e := &experiment{omission: o, outcome: s.runOnce(p, experimentOptions[M](o)), check: check, byCount: byCount}
+	e := &experiment{omission: o, check: check, byCount: byCount}
+	e.outcome = s.runOnce(p, experimentOptions[M](o, check))
 	if check >= len(e.series) { // The run is stuck, or has panicked at once.
 		return e
 	}
@@ -132,10 +140,11 @@ func (s *subject[M]) experiment(p *Plan, check int, o omission, byCount bool) *e
 // weighEvidence keeps only those changes of e for which there is evidence that they are no workload.
 func (s *subject[M]) weighEvidence(p *Plan, e *experiment) {
 	all := &e.series[e.check]
-	e.suspects, e.counted = all.recurring(false), all.recurring(true)
-	e.evidence = "the hosts keep returning to the same state"
-	if all.isStable {
-		e.evidence = "it keeps returning to earlier values"
+	if all.isStable() {
+		e.countRecurringKeys()
+	} else {
+		e.suspects, e.counted = all.recurring(false), all.recurring(true)
+		e.evidence = "the hosts keep returning to the same state"
 	}
 	calm, restarts := e.omission, 0
 	calm.faults = nil
@@ -151,7 +160,7 @@ func (s *subject[M]) weighEvidence(p *Plan, e *experiment) {
 	if len(calm.faults) == len(e.faults) || len(e.excess(e.counted)) > 0 {
 		return
 	}
-	control := s.runOnce(p, experimentOptions[M](calm))
+	control := s.runOnce(p, experimentOptions[M](calm, e.check))
 	if control.last().is(Stuck) {
 		e.stopWith(control.last())
 	}
@@ -159,49 +168,40 @@ func (s *subject[M]) weighEvidence(p *Plan, e *experiment) {
 		return
 	}
 	// A restart may repeat the whole workload, and any fault may split its changes.
+	factor := 2 + restarts
+	if all.isStable() {
+		e.countBusierKeys(control.series[e.check].stability, factor)
+		return
+	}
 	usual := len(control.series[e.check].changes)
 	extra := all.lackingIn(control.steps)
-	e.counted = extra[min(len(extra), (2+restarts)*usual):]
-	e.evidence = fmt.Sprintf("the same run without faults has %d", usual)
-	if len(e.counted) > len(e.suspects) {
-		e.suspects = e.counted
-	}
+	e.counted = extra[min(len(extra), factor*usual):]
+	e.evidence = fmt.Sprintf(controlEvidence, usual)
+	e.suspects = longer(e.suspects, e.counted)
 }
+
+const controlEvidence = "the same run without faults has %d"
 
 // recurring returns the changes that lead to a state for at least the third time. If betweenEvents is set, no fault or
 // operation may come between those times, since each can start the same work again.
 func (s *series) recurring(betweenEvents bool) []change {
 	visits, outside := map[uint64]int{}, 0
-	return longestEpoch(filter(s.changes, func(c change) bool {
+	return filter(s.changes, func(c change) bool {
 		if betweenEvents && c.outside != outside {
 			visits, outside = map[uint64]int{}, c.outside
 		}
 		visits[c.state]++
-		return c.state != 0 && visits[c.state] >= 3
-	}))
+		return c.state != 0 && visits[c.state] >= recurrence
+	})
 }
 
 // lackingIn returns the changes whose steps another run does not take, and uses up its log. If it does take one, a
 // fault has only made ordinary work visible, as when a slow link leaves a backup further behind after each write.
 func (s *series) lackingIn(other *stepLog) []change {
-	return longestEpoch(filter(s.changes, func(c change) bool {
+	return filter(s.changes, func(c change) bool {
 		other.counts[c.step]--
-		return other.counts[c.step] < 0 || s.isStable || c.step.isSilentTimer() && !c.inFault
-	}))
-}
-
-// longestEpoch returns the longest sequence of changes during which what is wanted stays the same.
-func longestEpoch(changes []change) (longest []change) {
-	start := 0
-	for i, c := range changes {
-		if c.epoch != changes[start].epoch {
-			start = i
-		}
-		if i+1-start > len(longest) {
-			longest = changes[start : i+1]
-		}
-	}
-	return longest
+		return other.counts[c.step] < 0 || c.step.isSilentTimer() && !c.inFault
+	})
 }
 
 // excess returns those of the changes that exceed the limit.
@@ -238,38 +238,16 @@ func (e *experiment) findOnset() (onset sim.Time) {
 // violation describes the oscillation up to a change that exceeds the limit. text is one of the errors of that change.
 func (e *experiment) violation(c change, text string) *violation {
 	all, what := &e.series[e.check], "the check passed and failed again"
-	if all.isStable {
-		what = "it changed"
+	changes, id := all.changes, uint64(0)
+	if h := e.key; h != nil {
+		changes, id, what = h.where(anyChange), h.key.id, cmp.Or(h.key.path(), "it")+" changed"
 	}
-	count := 1 + slices.IndexFunc(all.changes, func(other change) bool { return other.at == c.at })
+	count := 1 + slices.IndexFunc(changes, func(other change) bool { return other.at == c.at })
 	return &violation{
 		property: all.name, rung: evidence.Closure.String(), class: transient, message: withoutData(text, e.hosts),
-		check: e.check, oscillation: &oscillation{e.omission, e.byCount, c.event},
+		check: e.check, key: id, oscillation: &oscillation{e.omission, e.byCount, c.event},
 		text: fmt.Sprintf("%s: oscillation: %s %d times from %s to %s; starts, faults and operations explain %d, and %s%s",
-			text, what, count, display.Time(all.changes[0].at), display.Time(c.at), changesPerEvent*c.outside,
+			text, what, count, display.Time(changes[0].at), display.Time(c.at), changesPerEvent*c.outside,
 			e.evidence, e.omitted.remark()),
 	}
-}
-
-// Earlier releases counted the relapses of every test, and gave an oscillation the class relapse. Their files keep both
-// rules. A file of that class that is saved today has the line rulesLine.
-const rulesLine = "rules 2"
-
-// withSavedClass gives an oscillation the class under which an earlier release has saved its symptom, if one has.
-func (s *subject[M]) withSavedClass(v *violation) *violation {
-	old := *v
-	old.class = relapse
-	if slices.ContainsFunc(s.counted, func(c finding.Cause) bool { return c.SameSymptom(old.cause()) }) {
-		return &old
-	}
-	return v
-}
-
-// adoptRules reports whether a saved file is replayed with a plain count of relapses, and remembers its cause if so.
-func (s *subject[M]) adoptRules(cause finding.Cause, body string) (byCount bool) {
-	byCount = cause.Class == relapse && !hasLine(body, rulesLine)
-	if byCount {
-		s.counted = append(s.counted, cause)
-	}
-	return byCount
 }

@@ -19,6 +19,8 @@ type Plan struct {
 	Jitter  sim.Duration        // maximum extra delay of a message
 	Shuffle bool                // events at the same time happen in random order
 	Steps   []harness.Directive // in order of time
+
+	comparesWholeValues bool // see keyRules
 }
 
 // String formats the plan as text that Replay accepts.
@@ -130,7 +132,7 @@ func (p *Plan) parseLine(words []string, findOp opLookup, nouns harness.Nouns) (
 	case words[0] == "jitter" && len(words) == 2:
 		p.Jitter, err = sim.ParseDuration(words[1])
 		return err
-	case strings.Join(words, " ") == rulesLine: // See adoptRules.
+	case slices.Contains([]string{evidenceRules, keyRules}, strings.Join(words, " ")): // See adoptRules.
 		return nil
 	case words[0] == "shuffle" && len(words) == 1:
 		p.Shuffle = true

@@ -26,6 +26,7 @@ type Report struct {
 
 	outages                     int // runs of the second plan of a seed
 	lagging                     int // runs with a lagging link
+	longLags                    int // those of them that were repeated with a longer lag
 	gaps                        gaps
 	histories, checkedHistories int
 	canonGap                    string // see subject.canonGap
@@ -44,6 +45,9 @@ func (r *Report) String() string {
 	}
 	if r.lagging > 0 {
 		further += fmt.Sprintf(", %d rerun with a lagging link", r.lagging)
+	}
+	if r.longLags > 0 {
+		further += fmt.Sprintf(", %d with a longer lag", r.longLags)
 	}
 	if r.Lossy > 0 {
 		further += fmt.Sprintf(", %d rerun with lost datagrams", r.Lossy)

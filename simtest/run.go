@@ -28,6 +28,7 @@ type violation struct {
 	anyClass bool   // in a violation that is looked for: the class does not matter
 
 	check       int          // of an Eventually or a Stable check: the index of its series
+	key         uint64       // of a Stable check: the ID of the key that changes
 	oscillation *oscillation // nil unless an experiment has shown it
 	revealedIn  uint64       // of a history: the event in which the contradicting operation returned
 }
@@ -82,7 +83,8 @@ type outcome struct {
 	omitted    omitted
 	timers     map[timerName]bool // whether each that was set has fired; only with runOptions.recordTimers
 	operations int
-	usage      *usage // only with runOptions.recordUsage
+	period     sim.Duration // see pace.period
+	usage      *usage       // only with runOptions.recordUsage
 
 	histories, checkedHistories int // all, and those with results
 
@@ -122,9 +124,10 @@ type runOptions[M sim.Canonical] struct {
 	ignoresCycles  bool
 	checksEarly    bool // Eventually checks are also evaluated before the faults have ended
 	checksAliasing bool
-	omission       *omission // makes the run an experiment, which ends at the deadline
-	// onChange, if not nil, is called when the result of an Eventually check or a Stable value has changed.
-	onChange func(check int, value string)
+	omission       *omission // makes the run an experiment
+	check          int       // of that experiment; the run ends at the deadline if it is an Eventually check
+	// onChange, if not nil, is called when the result of an Eventually check or a key of a Stable value has changed.
+	onChange func(check int, key uint64, value string)
 }
 
 // runInline builds a world and runs a plan (a schedule of faults and operations) in the calling goroutine, turning a
@@ -133,12 +136,19 @@ func runInline[M sim.Canonical](s *subject[M], p *Plan, options runOptions[M], e
 	b := newBed[M](s.config, p)
 	o = &outcome{}
 	r := &runner[M]{runOptions: options, config: s.config, bed: b, plan: p, outcome: o, events: events}
+	r.hasStatedSettle = s.stated.Settle != 0
 	defer func() {
 		if v := recover(); v != nil {
 			o.stopWith(panicViolation(v, b.hostNames()))
 		}
 		o.digest, o.events, o.at, o.operations = b.Digest(), b.Events(), b.Now(), b.operationCount()
 		o.hosts, o.steps, o.omitted, o.timers = b.hostNames(), b.steps, b.omitted, b.timers
+		o.period = b.pace.period()
+		for i := range o.series {
+			if all := &o.series[i]; all.isStable() {
+				all.changes = all.busiestKey(anyChange)
+			}
+		}
 	}()
 	defer cryptoReader.use(&b.random)()
 	b.populate(s.config, s.build)
@@ -212,6 +222,9 @@ type runner[M sim.Canonical] struct {
 	draws                 uint64 // random numbers so far
 	lastDraw, lastFailure uint64 // the latest events with a draw, and with a failed Eventually
 
+	hasStatedSettle bool
+	stableUntil     sim.Time // see extendDeadline
+
 	nearLimit sim.Time // when the run had used nine tenths of Config.Events
 }
 
@@ -248,7 +261,7 @@ func (r *runner[M]) run() {
 		network.recordUntil(sim.Time(r.config.Span))
 	}
 	r.invariantErrors = make([]string, len(r.bed.always))
-	r.outcome.series = r.bed.newSeries()
+	r.outcome.series = r.bed.newSeries(r.plan)
 	r.startAllHosts()
 
 	r.scheduleActions()
@@ -432,14 +445,16 @@ func (r *runner[M]) checkLiveness() {
 	r.liveness, r.failures = make([]livenessState, len(r.bed.eventually)), make([]int, len(r.bed.eventually))
 	r.outcome.liveness = r.liveness
 
-	if goesOn := r.runChecked(r.deadline); !goesOn || r.omission != nil {
+	if goesOn := r.runChecked(r.deadline); !goesOn || r.omission != nil && r.check < len(r.bed.eventually) {
 		return
 	}
 	if goesOn := r.reportMissedDeadlines(); !goesOn {
 		return
 	}
 	r.pastDeadline = true // From here on, a check that fails is a violation at once.
-	r.runChecked(end)
+	if r.runChecked(end) {
+		r.runForStable(end)
+	}
 }
 
 // reportMissedDeadlines records a violation for each Eventually check that still fails when its time is up. It reports

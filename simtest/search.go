@@ -26,6 +26,7 @@ type trial = func() (*Plan, *outcome)
 func (s *subject[M]) search(report *Report) iter.Seq[trial] {
 	return func(yield func(trial) bool) {
 		var lossy, lagging []trial // the current batch
+		var long *Plan             // a longer form of the plan that has just been run, or nil
 		for n := range s.config.Seeds {
 			var outages *Plan
 			ofSeed := func() (*Plan, *outcome) {
@@ -37,7 +38,11 @@ func (s *subject[M]) search(report *Report) iter.Seq[trial] {
 				if o.usage != nil {
 					outages = generateOutages(s.config, p, o.usage, b.ops)
 					if lag := s.generateLag(p, o, b.ops); lag != nil {
-						lagging = append(lagging, s.trialOf(lag, report, &report.lagging))
+						lagging = append(lagging, func() (*Plan, *outcome) {
+							_, o := s.trialOf(lag, report, &report.lagging)()
+							long = s.lengthenLag(lag, o)
+							return lag, o
+						})
 					}
 				}
 				return p, o
@@ -49,7 +54,8 @@ func (s *subject[M]) search(report *Report) iter.Seq[trial] {
 				continue
 			}
 			for _, run := range slices.Concat(lossy, lagging) {
-				if !yield(run) {
+				long = nil
+				if !yield(run) || long != nil && !yield(s.trialOfLongLag(long, report)) {
 					return
 				}
 			}
@@ -105,6 +111,17 @@ func (s *subject[M]) trialOf(p *Plan, report *Report, runs *int) trial {
 	return func() (*Plan, *outcome) {
 		o := s.check(p, checkOptions{})
 		*runs++
+		s.count(report, p.Seed, p.Steps, o)
+		return p, o
+	}
+}
+
+// trialOfLongLag is like trialOf, for a plan of lengthenLag.
+func (s *subject[M]) trialOfLongLag(p *Plan, report *Report) trial {
+	return func() (*Plan, *outcome) {
+		o := s.check(p, checkOptions{})
+		o.dropUnowed()
+		report.longLags++
 		s.count(report, p.Seed, p.Steps, o)
 		return p, o
 	}

@@ -1,7 +1,6 @@
 package simtest
 
 import (
-	"fmt"
 	"slices"
 
 	"gyre/sim"
@@ -10,41 +9,40 @@ import (
 // A series records how the result of an Eventually check, or the value of a Stable one, changes during a run. It judges
 // nothing. Checks are numbered with the Eventually checks first.
 type series struct {
-	name     string
-	isStable bool
-	changes  []change // up to the deadline
+	name    string
+	changes []change // the relapses up to the deadline, or the changes of the busiest key
 
 	isKnown bool // the check has been evaluated
 	held    bool
 	// whileHeld is the fingerprint of the hosts when the check last became true. Only experiments have it.
 	whileHeld []uint64
 
-	stability
+	*stability // nil for an Eventually check
 }
 
-// A change is a relapse of an Eventually check, from true to false, or a change of a Stable value that no change of
-// what is wanted explains.
+func (s *series) isStable() bool { return s.stability != nil }
+
+// A change is a relapse of an Eventually check, from true to false, or a change of a Stable value.
 type change struct {
 	at    sim.Time
 	event uint64
 	err   error
 
 	outside     int  // the number of hosts, and of the faults and operations so far
-	epoch       int  // how often what is wanted has changed so far
 	byOperation bool // its step has begun an operation
 	inFault     bool
 
-	state uint64   // the hash of a Stable value, or the fingerprint of the hosts; 0 if there is none
+	state uint64   // the fingerprint of the hosts; 0 if there is none
 	step  stepKind // only in experiments
 }
 
 // newSeries returns an empty series for each check.
-func (b *Bed[M]) newSeries() (all []series) {
+func (b *Bed[M]) newSeries(p *Plan) (all []series) {
 	for _, c := range b.eventually {
 		all = append(all, series{name: c.name})
 	}
 	for _, c := range b.stable {
-		all = append(all, series{name: c.name, isStable: true})
+		all = append(all, series{name: c.name, stability: newStability(p)})
 	}
 	return all
 }
@@ -64,33 +62,40 @@ func (r *runner[M]) recordResult(i int, err error) {
 	}
 	r.notify(i, checkFails)
 	if isRelapse {
-		r.addChange(s, err, r.bed.steps.stateSince(s.whileHeld))
+		r.addRelapse(s, err, r.bed.steps.stateSince(s.whileHeld))
 	}
 }
 
 // The values that runOptions.onChange gets for an Eventually check.
 const checkHolds, checkFails = "holds", "fails"
 
-func (r *runner[M]) notify(check int, value any) {
+func (r *runner[M]) notify(check int, value string) {
 	if r.onChange != nil {
-		r.onChange(check, fmt.Sprint(value))
+		r.onChange(check, 0, value)
 	}
 }
 
-func (r *runner[M]) addChange(s *series, err error, state uint64) {
+func (r *runner[M]) addRelapse(s *series, err error, state uint64) {
 	b := r.bed
 	// A host that resumes works off its whole backlog in one instant, which counts once.
 	if n := len(s.changes); r.pastDeadline || b.Now() == 0 || n > 0 && s.changes[n-1].at == b.Now() {
 		return
 	}
-	c := change{
-		at: b.Now(), event: b.Events(), err: err, outside: r.outsideEvents(), epoch: s.epoch,
-		byOperation: b.operationEvent == b.Events(), inFault: r.hasFaultAt(b.Now()), state: state,
-	}
+	c := r.newChange(err)
+	c.state = state
 	if b.steps != nil {
 		c.step = b.steps.last
 	}
 	s.changes = append(s.changes, c)
+}
+
+// newChange describes a change that the latest event has made.
+func (r *runner[M]) newChange(err error) change {
+	b := r.bed
+	return change{
+		at: b.Now(), event: b.Events(), err: err, outside: r.outsideEvents(),
+		byOperation: b.operationEvent == b.Events(), inFault: r.hasFaultAt(b.Now()),
+	}
 }
 
 // recordEarlyResults evaluates the Eventually checks before the faults have ended.
@@ -135,16 +140,18 @@ func (r *runner[M]) hasFaultAt(now sim.Time) bool {
 	return slices.ContainsFunc(r.plan.Steps, func(d directive) bool {
 		_, isFault := classOf(&d)
 		isInstant := isLoss(&d) || isCrashPoint(&d) || d.Verb == "break" || d.Verb == "half-open"
-		if !isFault || isInstant || now < d.At {
-			return false
-		}
-		end := d.At.Add(d.For)
-		if d.For == 0 {
-			end = r.faultsEnd
-		}
-		if d.Verb == "slow" {
-			end = end.Add(d.Span)
-		}
-		return now <= end
+		return isFault && !isInstant && d.At <= now && now <= r.endOf(d)
 	})
+}
+
+// endOf returns when a fault is over, and the messages that it has delayed have arrived.
+func (r *runner[M]) endOf(d directive) sim.Time {
+	end := d.At.Add(d.For)
+	if d.For == 0 {
+		end = r.faultsEnd
+	}
+	if d.Verb == "slow" {
+		end = end.Add(d.Span)
+	}
+	return end
 }

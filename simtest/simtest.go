@@ -70,7 +70,7 @@ func Replay[M sim.Canonical](c Config, plan string, build func(*Bed[M])) (*Findi
 	if err != nil {
 		return nil, err
 	}
-	o := s.check(p, checkOptions{twice: true, byCount: s.adoptRules(record.Cause, plan)})
+	o := s.check(p, checkOptions{twice: true, byCount: s.adoptRules(p, record.Cause, plan)})
 	if len(o.violations) == 0 {
 		return nil, nil
 	}
@@ -90,7 +90,7 @@ type subject[M sim.Canonical] struct {
 	work     uint64 // the events of all runs so far
 
 	isTimed bool            // the search may end at any seed, so no kind of plan can wait
-	counted []finding.Cause // of the saved files that count relapses; see rulesLine
+	counted []finding.Cause // of the saved files that count relapses; see adoptRules
 	onExit  func(*Plan)     // if not nil, is called when the user's code ends the test during a run, as t.Fatal does
 }
 

@@ -27,9 +27,10 @@ type planRunner interface {
 	check(p *Plan, options checkOptions) *outcome
 	eventsSoFar() uint64
 
-	adoptRules(cause finding.Cause, body string) (byCount bool)
+	adoptRules(p *Plan, cause finding.Cause, body string) (byCount bool)
 	misfit(seed sim.Seed, text string) error
 	vary(p *Plan, rng *sim.Stream) *Plan
+	lengthenFaults(p *Plan, o *outcome) *Plan
 
 	dropNeedlessClasses(p *Plan, v *violation) *Plan
 	shrinkWithinCause(p, essential *Plan, v *violation) (small *Plan, runs int)
@@ -100,7 +101,7 @@ func (s *planSubject) Decode(file *finding.Saved) (*planCase, error) {
 	if file.Cause.IsLegacy() {
 		s.legacy = append(s.legacy, file.Cause)
 	}
-	c := &planCase{plan: p, cause: file.Cause, byCount: s.adoptRules(file.Cause, file.Body)}
+	c := &planCase{plan: p, cause: file.Cause, byCount: s.adoptRules(p, file.Cause, file.Body)}
 	c.misfit = s.misfit(p.Seed, file.Body)
 	return c, nil
 }
@@ -129,15 +130,38 @@ func (s *planSubject) Around(_ context.Context, saved *planCase) campaign.Round[
 		return campaign.Round[*planCase]{}
 	}
 	rng := sim.Seed(sim.HashString(saved.cause.String())).Stream("around")
-	return campaign.Round[*planCase]{Count: variantsPerFinding, Run: func(uint64) planResult {
+	return campaign.Round[*planCase]{Count: variantsPerFinding, Run: func(n uint64) planResult {
 		p := s.vary(saved.plan, &rng)
 		o := s.check(p, checkOptions{twice: true, byCount: saved.byCount})
+		if n%longVariantEvery == 0 && saved.cause.Class != "" && len(o.violations) == 0 {
+			p, o = s.retryWithLongFaults(p, o, saved)
+		}
 		r := s.result(p, o, nil)
 		if v := o.last(); v.is(Limit) || v.is(Stuck) {
 			r.Doubt = "a similar run ended early: " + v.property
 		}
 		return r
 	}}
+}
+
+// longVariantEvery is the interval of the variants of a saved spin that are also run with longer faults.
+const longVariantEvery = 10
+
+// retryWithLongFaults returns a longer form of the variant p and its outcome, if that oscillates like the saved case.
+// Otherwise it returns p and o.
+func (s *planSubject) retryWithLongFaults(p *Plan, o *outcome, saved *planCase) (*Plan, *outcome) {
+	long := s.lengthenFaults(p, o)
+	if long == nil {
+		return p, o
+	}
+	retried := s.check(long, checkOptions{byCount: saved.byCount})
+	retried.violations = filter(retried.violations, func(v *violation) bool {
+		return v.is(Stuck) || v.oscillation != nil && saved.cause.SameSymptom(v.cause())
+	})
+	if len(retried.violations) == 0 {
+		return p, o
+	}
+	return long, retried
 }
 
 // vary returns a random variant of a saved plan, to test whether its bug is fixed or merely missed. It changes the
@@ -223,6 +247,12 @@ func (s *planSubject) noteIfFailing(f *planFailure) {
 func (s *planSubject) result(p *Plan, o *outcome, saved *planCase) (r planResult) {
 	s.overflowed = s.overflowed || o.overflowed
 	for i, v := range o.violations {
+		if v.is(incomparable) {
+			r.Halt, r.Problems = true, []campaign.Problem{{
+				Outcome: cli.BadUsage, Reason: v.text, Remedy: "Return only the data that must not keep changing.",
+			}}
+			break
+		}
 		c := &planCase{plan: p, violation: v, essential: s.dropNeedlessClasses(p, v)}
 		f := &planFailure{Occurrence: occurrence(c.essential, v), Case: c}
 		if earlier, ok := s.legacyOccurrence(c); ok {
@@ -332,10 +362,7 @@ func (s *planSubject) Explain(_ context.Context, f *planFailure) {
 }
 
 func (s *planSubject) Scenario(f *planFailure) string {
-	if v := f.Case.violation; v.class == relapse && v.oscillation == nil {
-		return rulesLine + "\n" + f.Case.plan.String()
-	}
-	return f.Case.plan.String()
+	return rulesLine(f.Case.plan, f.Case.violation) + f.Case.plan.String()
 }
 
 func (s *planSubject) Details(f *planFailure) string {

@@ -1,0 +1,307 @@
+package simtest
+
+import (
+	"cmp"
+	"fmt"
+	"reflect"
+	"slices"
+)
+
+// A key is a place in a value: the value itself, a field, an element of a slice or an entry of a map, at any depth.
+//
+// A new element or entry reuses the key of the one that was removed last. So a loop that replaces an object again and
+// again changes one key, even if each object has a fresh name, and to replace many objects once changes many keys.
+type key struct {
+	id     uint64 // the same in other runs, unless isReused
+	parent *key
+	label  any // the name of a field, the index of an element, or the reflect.Value of the key of an entry
+
+	hash     uint64       // of the content
+	typ      reflect.Type // nil if the content is nil or has been removed
+	entry    uint64       // the hash of the key of an entry
+	seen     int          // the latest update of the parent that has found this entry
+	isVacant bool
+	isReused bool
+
+	*children             // nil if the key has never had any
+	history   *keyHistory // nil until the key changes
+}
+
+type children struct {
+	fields, elements []*key
+	entries          map[uint64]*key // by key.entry, including vacant ones
+	vacant           []*key          // the latest last
+	updates          int
+}
+
+// A keyTree finds the keys in which a value differs from its previous state. It keeps only hashes, so the value may be
+// changed in place.
+type keyTree struct {
+	root    key
+	value   any
+	isWhole bool            // the root is the only key
+	maps    map[uint64]*key // the outermost map that has had an entry, by key.entry
+	changed []changedKey
+}
+
+type changedKey struct {
+	*key
+	content reflect.Value
+}
+
+// update returns the keys that have changed, in a deterministic order. The result is valid until the next event.
+func (t *keyTree) update(value any) []changedKey {
+	t.value, t.changed = value, t.changed[:0]
+	v := reflect.ValueOf(&t.value).Elem()
+	if hash := hashContent(v); hash != t.root.hash {
+		t.set(&t.root, v, hash)
+	}
+	return t.changed
+}
+
+// set records the changes of k, whose content is now v with the given hash.
+func (t *keyTree) set(k *key, v reflect.Value, hash uint64) {
+	before, oldType := len(t.changed), k.typ
+	k.hash, k.typ, v = hash, nil, indirect(v)
+	if v.IsValid() {
+		k.typ = v.Type()
+	}
+	if hasKeys(v) && !t.isWhole {
+		if k.children == nil {
+			k.children = &children{}
+		}
+		switch v.Kind() {
+		case reflect.Struct:
+			t.setFields(k, v, k.typ != oldType)
+		case reflect.Map:
+			t.setEntries(k, v)
+		default:
+			t.setElements(k, v)
+		}
+	}
+	if k.typ != oldType || len(t.changed) == before { // An object that appears is one change, whatever it contains.
+		t.changed = append(t.changed[:before], changedKey{k, v})
+	}
+}
+
+func hasKeys(v reflect.Value) bool {
+	kind := v.Kind()
+	return kind == reflect.Map || kind == reflect.Slice || kind == reflect.Array ||
+		kind == reflect.Struct && v.Type() != timeType
+}
+
+func (t *keyTree) setFields(k *key, v reflect.Value, isNew bool) {
+	for i := range v.NumField() {
+		if i == len(k.fields) {
+			k.fields = append(k.fields, &key{id: combine(k.id, uint64(i)), parent: k})
+		}
+		field, hash := k.fields[i], hashContent(v.Field(i))
+		if isNew {
+			field.label = v.Type().Field(i).Name
+		}
+		if isNew || field.hash != hash {
+			t.set(field, v.Field(i), hash)
+		}
+	}
+}
+
+func (t *keyTree) setEntries(k *key, v reflect.Value) {
+	type entry struct {
+		id, hash     uint64
+		label, value reflect.Value
+	}
+	var differing []entry
+	k.updates++
+	missing := len(k.entries) - len(k.vacant)
+	eachEntry(v, func(label, value reflect.Value) {
+		id, hash := hashContent(label), hashContent(value)
+		old := k.entries[id]
+		if old != nil {
+			k.markSeen(old)
+		}
+		if old != nil && !old.isVacant {
+			missing--
+		}
+		if old == nil || old.isVacant || old.hash != hash {
+			differing = append(differing, entry{id, hash, shallowCopy(label), shallowCopy(value)})
+		}
+	})
+	k.vacant = slices.DeleteFunc(k.vacant, func(c *key) bool { return c.seen == k.updates })
+	var removed []*key
+	if missing > 0 {
+		for _, c := range k.entries {
+			if c.seen != k.updates && !c.isVacant {
+				removed = append(removed, c)
+			}
+		}
+		slices.SortFunc(removed, func(a, b *key) int { return cmp.Compare(a.entry, b.entry) })
+	}
+	k.vacate(removed)
+	slices.SortFunc(differing, func(a, b entry) int { return cmp.Compare(a.id, b.id) })
+	for i, e := range differing {
+		c := k.entries[e.id]
+		if c == nil {
+			c = t.addEntry(k, e.id)
+		} else if i > 0 && differing[i-1].id == e.id {
+			k.markSeen(c)
+		}
+		c.label, c.isVacant = e.label, false
+		t.set(c, e.value, e.hash)
+	}
+	t.reportVacant(removed)
+}
+
+// markSeen notes that the present update of the map k has found an entry, which it must not do twice.
+func (k *key) markSeen(entry *key) {
+	if entry.seen == k.updates {
+		panic(incomparableError("two keys of a " + k.typ.String() + " have the same content"))
+	}
+	entry.seen = k.updates
+}
+
+func (t *keyTree) addEntry(k *key, id uint64) *key {
+	c := k.newChild(id)
+	if k.entries == nil {
+		k.entries = map[uint64]*key{}
+	}
+	if k.entries[c.entry] == c {
+		delete(k.entries, c.entry)
+	}
+	c.entry, c.seen, k.entries[id] = id, k.updates, c
+	if t.maps != nil && k.outermostEntry() == nil {
+		t.maps[id] = k
+	}
+	return c
+}
+
+// setElements lets an element keep its key if it has only been shifted by the insertion or removal of others.
+func (t *keyTree) setElements(k *key, v reflect.Value) {
+	old, hashes := k.elements, make([]uint64, v.Len())
+	for i := range hashes {
+		hashes[i] = hashContent(v.Index(i))
+	}
+	matched, rest := matchElements(old, hashes)
+	if isPermutation := len(old) == len(hashes) && len(rest) == 0; !isPermutation {
+		k.elements = matched
+	}
+	for i, c := range k.elements {
+		if c == nil && len(rest) > 0 {
+			c, rest = rest[0], rest[1:]
+		}
+		isNew := c == nil
+		if isNew {
+			c = k.newChild(uint64(k.updates))
+			k.updates++
+		}
+		k.elements[i] = c
+		if isNew || c.hash != hashes[i] {
+			c.label = i
+			t.set(c, v.Index(i), hashes[i])
+		}
+	}
+	k.vacate(rest)
+	t.reportVacant(rest)
+}
+
+// matchElements returns for each hash an old element that has it, preferably at the same index, or nil. It also returns
+// the old elements that are left.
+func matchElements(old []*key, hashes []uint64) (matched, rest []*key) {
+	matched, rest = make([]*key, len(hashes)), slices.Clone(old)
+	displaced := map[uint64][]int{}
+	for i, c := range old {
+		if i < len(hashes) && c.hash == hashes[i] {
+			matched[i], rest[i] = c, nil
+		} else {
+			displaced[c.hash] = append(displaced[c.hash], i)
+		}
+	}
+	for i, hash := range hashes {
+		if matched[i] == nil && len(displaced[hash]) > 0 {
+			j := displaced[hash][0]
+			matched[i], rest[j], displaced[hash] = old[j], nil, displaced[hash][1:]
+		}
+	}
+	return matched, slices.DeleteFunc(rest, func(c *key) bool { return c == nil })
+}
+
+// newChild returns the key for a new element or entry of k.
+func (k *key) newChild(id uint64) *key {
+	last := len(k.vacant) - 1
+	if last < 0 {
+		return &key{id: combine(k.id, id), parent: k}
+	}
+	c := k.vacant[last]
+	k.vacant, c.isVacant, c.isReused = k.vacant[:last], false, true
+	return c
+}
+
+func (k *key) vacate(removed []*key) {
+	for _, c := range removed {
+		c.isVacant, c.typ = true, nil
+	}
+	k.vacant = append(k.vacant, removed...)
+}
+
+// reportVacant records a change of each removed key that has not been reused at once.
+func (t *keyTree) reportVacant(removed []*key) {
+	for _, c := range removed {
+		if c.isVacant {
+			t.changed = append(t.changed, changedKey{key: c})
+		}
+	}
+}
+
+// state returns a hash of the content of k, and of the names of the entries that contain it.
+func (k *key) state() uint64 {
+	state := combine(1, k.hash)
+	if k.isVacant {
+		state = 0
+	}
+	for c := k; c != nil; c = c.parent {
+		state = combine(state, c.entry)
+	}
+	return state
+}
+
+// hasBeenReused reports whether k, or a key that contains it, has stood for several objects.
+func (k *key) hasBeenReused() bool { return k != nil && (k.isReused || k.parent.hasBeenReused()) }
+
+// outermostEntry returns the first entry of a map on the path to k, or nil.
+func (k *key) outermostEntry() (entry *key) {
+	for c := k; c.parent != nil; c = c.parent {
+		if c.parent.typ.Kind() == reflect.Map {
+			entry = c
+		}
+	}
+	return entry
+}
+
+// path returns the place of k in its value, such as [web].Node.
+func (k *key) path() string {
+	switch label := k.label.(type) {
+	case string:
+		return k.parent.path() + "." + label
+	case int:
+		return fmt.Sprintf("%s[%d]", k.parent.path(), label)
+	case reflect.Value:
+		return fmt.Sprintf("%s[%v]", k.parent.path(), indirect(label))
+	}
+	return ""
+}
+
+// String describes the new content.
+func (c changedKey) String() string {
+	text := "nil"
+	switch {
+	case c.isVacant:
+		return c.path() + " removed"
+	case hasKeys(c.content) && c.parent != nil:
+		return c.path() + " added"
+	case c.content.IsValid():
+		text = fmt.Sprint(exported(c.content))
+	}
+	if c.parent == nil {
+		return text
+	}
+	return c.path() + " = " + text
+}
