@@ -1,6 +1,7 @@
 package simtest_test
 
 import (
+	"context"
 	"testing"
 
 	"github.com/anishathalye/porcupine"
@@ -16,6 +17,12 @@ func TestHistoriesAreCheckedAgainstTheirModels(t *testing.T) {
 		Step: func(state, input, output any) (bool, any) {
 			next := state.(int) + input.(int)
 			return output == nil || output == next, next
+		},
+	})
+	echo := simtest.Porcupine(porcupine.Model{
+		Init: func() any { return 0 },
+		StepContext: func(ctx context.Context, state, input, output any) (bool, any) {
+			return ctx.Err() == nil && input == output, state
 		},
 	})
 	kv, register := simtest.Map(), simtest.Register()
@@ -41,7 +48,9 @@ func TestHistoriesAreCheckedAgainstTheirModels(t *testing.T) {
 			h.Call("b", 2).Return(5)
 			h.Call("c", 1).Return(6)
 		}, "explains 2 -> 5 of b"},
-		"own model panics": {sum, func(h history) { h.Call("a", "one").Return(1) }, "Step of the model panicked"},
+		"StepContext":           {echo, func(h history) { h.Call("a", 1).Return(1) }, ""},
+		"StepContext, violated": {echo, func(h history) { h.Call("a", 1).Return(2) }, "explains 1 -> 2"},
+		"own model panics":      {sum, func(h history) { h.Call("a", "one").Return(1) }, "Step of the model panicked"},
 	} {
 		expectFinding(t, name, replay(t, simtest.Config{}, "", func(b *simtest.Bed[word]) {
 			h := b.Linearizable(c.model)

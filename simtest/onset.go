@@ -53,7 +53,7 @@ func (s *subject[M]) explainLiveness(f *Finding, v *violation, options runOption
 		began, summary = onsetOf(all), "Each of these steps causes the next, and the last completes that cycle"
 		cycle := lastCycle(all)
 		causes.last = cycle[len(cycle)-1].step
-		f.cycle = fmt.Sprintf("\nThe changes began at %s. One cycle, with the step that makes each change:\n%s",
+		f.cycle = fmt.Sprintf("\nThe changes began at %s. One cycle, with the step of each change:\n%s",
 			display.Time(began.at), causes.describe(cycle))
 	}
 	f.explanation = causes.explanation()

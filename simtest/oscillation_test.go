@@ -117,9 +117,8 @@ func TestSpinIsFoundWhileAFaultLasts(t *testing.T) {
 }
 
 func TestStable(t *testing.T) {
-	// Each function gets the seconds so far, and those of them in which another host was down.
 	for name, c := range map[string]struct {
-		read func(second, down int) (value, wanted any)
+		read reader
 		want string
 	}{
 		"flaps during a fault":     {func(_, down int) (any, any) { return down % 2, nil }, "returning to earlier values"},
@@ -132,17 +131,7 @@ func TestStable(t *testing.T) {
 		"works off a backlog":      {func(s, _ int) (any, any) { return min(max(s, 100), 200) % 2, min(s, 100) }, ""},
 		"approaches its goal":      {func(s, _ int) (any, any) { return min(s, 200), 200 }, ""},
 	} {
-		expectFinding(t, name, replay(t, simtest.Config{}, "10s crash other for=2m", func(b *simtest.Bed[word]) {
-			second, down := 0, 0
-			other := b.AddProcess("other", func(*simtest.Process[word]) {})
-			host(b, "clock", every(sim.Second, func(sim.Time, *sim.Outbox[word]) {
-				second++
-				if !b.Up(other) {
-					down++
-				}
-			}))
-			b.Stable("the value", func() (value, wanted any) { return c.read(second, down) })
-		}), c.want)
+		expectFinding(t, name, replay(t, simtest.Config{}, outage, c.read.build), c.want)
 	}
 }
 

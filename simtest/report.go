@@ -1,6 +1,7 @@
 package simtest
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -86,11 +87,48 @@ type Finding struct {
 	explanation *explain.Explanation // the causes of the step in which the failure shows or begins
 	cycle       string               // of a check that keeps changing
 	beginning   []string             // the trace around the beginning of a failure of liveness
+	width       int                  // of the explanation; 0 is that of a page
 	lacksRerun  bool                 // a stuck step has prevented the run that At and Event come from
 }
 
-// String renders the finding as Test prints it.
+// String renders the finding with its trace.
 func (f *Finding) String() string { return f.format(f.Plan.String(), len(f.Plan.Steps)) }
+
+// testWidth fits a message into 80 columns after go test has indented it.
+const testWidth = 72
+
+// brief renders the finding for one screen, if its chain of causes can stand for the trace.
+func (f *Finding) brief() string {
+	if f.explanation == nil {
+		return f.String()
+	}
+	short := *f
+	short.Trace, short.beginning, short.Stack, short.width = nil, nil, userFrames(f.Stack), testWidth
+	headline, rest, _ := strings.Cut(short.String(), "\n")
+	return "\n" + wrapLines(headline) + rest
+}
+
+// userFrames returns the part of the stack of a panic that lies between the panic and the simulator's event loop.
+func userFrames(stack string) string {
+	lines := slices.Collect(strings.Lines(stack))
+	start := slices.IndexFunc(lines, func(line string) bool { return strings.HasPrefix(line, "panic(") })
+	var frames string
+	for i := start + 2; start >= 0 && i+1 < len(lines); i += 2 { // A frame is a function and its place.
+		if !strings.HasPrefix(lines[i], "gyre/sim.") && !strings.HasPrefix(lines[i], "gyre/simtest.") {
+			frames += lines[i] + lines[i+1]
+		} else if frames != "" {
+			return frames
+		}
+	}
+	return stack
+}
+
+func wrapLines(text string) (wrapped string) {
+	for line := range strings.SplitSeq(text, "\n") {
+		wrapped += cli.Hang(line, testWidth, 2)
+	}
+	return wrapped
+}
 
 // format renders the failure message: the violation, the shrunk plan, the chain of causes, the end of the trace, and
 // the command that reproduces the failure.
@@ -114,7 +152,7 @@ func (f *Finding) format(plan string, steps int) string {
 	b.WriteString("\n" + indent(display.Scenario(plan)))
 	b.WriteString(f.cycle)
 	if f.explanation != nil {
-		b.WriteString("\n" + f.explanation.Text("", cli.PageWidth))
+		b.WriteString("\n" + f.explanation.Text("", cmp.Or(f.width, cli.PageWidth)))
 	}
 	if len(f.beginning) > 0 {
 		fmt.Fprintf(&b, "\nWhere it began:\n%s\n\nThe end of the run:", strings.Join(f.beginning, "\n"))

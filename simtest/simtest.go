@@ -14,7 +14,7 @@ import (
 // runs of the test have saved. Then it generates plans of faults and operations from each seed and runs them.
 //
 // Failures with the same cause are one finding. Test shrinks a new finding, saves it in Config.Dir, and prints it with
-// the end of its trace and the command that reproduces it. The test fails if a finding occurs that has not been
+// its causes and the command that reproduces it. The test fails if a finding occurs that has not been
 // accepted, and if a saved file cannot be read or has lost its test. docs/own-controller.md lists the flags.
 func Test[M sim.Canonical](t testing.TB, c Config, build func(*Bed[M])) {
 	t.Helper()
@@ -87,7 +87,6 @@ type subject[M sim.Canonical] struct {
 	continuesAfterFailure bool
 	// canonGap says how a run has shown that the fingerprints are incomplete. It is empty until one has.
 	canonGap string
-	work     uint64 // the events of all runs so far
 
 	isTimed bool            // the search may end at any seed, so no kind of plan can wait
 	counted []finding.Cause // of the saved files that count relapses; see adoptRules
@@ -101,7 +100,7 @@ func newSubject[M sim.Canonical](c *Config, build func(*Bed[M])) *subject[M] {
 	return s
 }
 
-func (s *subject[M]) eventsSoFar() uint64 { return s.work }
+func (s *subject[M]) hasStatedTail() bool { return s.stated.Tail != 0 }
 
 // buildWorld builds the world of a seed without running it, to learn its hosts and operations. If building panics, it
 // returns the panic as a violation.

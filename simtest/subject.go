@@ -25,7 +25,6 @@ const variantsPerFinding = 100
 type planRunner interface {
 	search(report *Report) iter.Seq[trial]
 	check(p *Plan, options checkOptions) *outcome
-	eventsSoFar() uint64
 
 	adoptRules(p *Plan, cause finding.Cause, body string) (byCount bool)
 	misfit(seed sim.Seed, text string) error
@@ -35,6 +34,7 @@ type planRunner interface {
 	dropNeedlessClasses(p *Plan, v *violation) *Plan
 	shrinkWithinCause(p, essential *Plan, v *violation) (small *Plan, runs int)
 	describe(p *Plan, v *violation) *Finding
+	hasStatedTail() bool
 	record(run *handover.Run, p *Plan, v *violation)
 }
 
@@ -122,6 +122,13 @@ func (s *planSubject) Replay(_ context.Context, saved *planCase) planResult {
 	o := s.check(saved.plan, checkOptions{twice: true, byCount: saved.byCount})
 	r := s.result(saved.plan, o, saved)
 	r.Doubt, r.Evidence = o.doubt(saved.cause), "a run goes on after other checks have failed"
+	// A shrunk plan may also fail in ways that no seed does. Those wait until its own failure is fixed or accepted.
+	own := filter(r.Failures, func(f *planFailure) bool { return saved.cause.Covers(f.Cause) })
+	if len(own) > 0 && s.isRepeated(own[0].Case.violation) && s.campaign.Judge(own[0].Occurrence).Fails &&
+		!s.options.OnlyReplays() && !o.stopped {
+		s.skipped += len(r.Failures) - len(own)
+		r.Failures = own
+	}
 	return r
 }
 
@@ -215,18 +222,23 @@ func (s *planSubject) resultOfSeed(p *Plan, o *outcome) planResult {
 	return r
 }
 
-// thoroughEvents is the work after which a test that fails anyway no longer looks for further causes of one symptom.
-const thoroughEvents = 1_000_000
-
-// skipRepeatedSymptoms removes from o what only repeats the symptom of a finding that fails the test. In a large world,
-// one bug shows with many combinations of faults, and each would take hundreds of runs to shrink.
+// skipRepeatedSymptoms removes from o what only repeats the symptom of a finding that fails the test. One bug shows
+// with many combinations of faults. If there is a second one, it is reported once the first is fixed or accepted.
 func (s *planSubject) skipRepeatedSymptoms(o *outcome) {
-	if s.eventsSoFar() < thoroughEvents || o.last().is(Stuck) {
+	if o.last().is(Stuck) {
 		return
 	}
-	others := filter(o.violations, func(v *violation) bool { return !slices.ContainsFunc(s.failing, v.sameSymptom) })
+	others := filter(o.violations, func(v *violation) bool { return !s.isRepeated(v) })
 	s.skipped += len(o.violations) - len(others)
 	o.violations = others
+}
+
+// isRepeated reports whether a finding that fails the test has the symptom of v. The class does not matter, since the
+// length of a fault can decide it.
+func (s *planSubject) isRepeated(v *violation) bool {
+	like := *v
+	like.anyClass = true
+	return slices.ContainsFunc(s.failing, func(failing *violation) bool { return failing.sameSymptom(&like) })
 }
 
 // noteIfFailing records f if nothing can excuse it. A command of gyre may do that later.
@@ -298,8 +310,8 @@ func (s *planSubject) HasCause(_ context.Context, f *planFailure, cause finding.
 	}
 	o := f.Occurrence
 	o.Cause = cause
-	isRepeated := f.Command != "" && slices.ContainsFunc(s.failing, f.Case.violation.sameSymptom) // Replays have none.
-	if s.eventsSoFar() < thoroughEvents || !isRepeated || !s.campaign.Judge(o).Fails {
+	isRepeated := f.Command != "" && s.isRepeated(f.Case.violation) // Replays have no command.
+	if !isRepeated || !s.campaign.Judge(o).Fails {
 		return false
 	}
 	s.skipped++
@@ -367,6 +379,9 @@ func (s *planSubject) Scenario(f *planFailure) string {
 
 func (s *planSubject) Details(f *planFailure) string {
 	text := f.Case.finding.String()
+	if wantsTrace := s.hasStatedTail() || s.options.OneSeed || s.options.OnlyReplays(); !wantsTrace {
+		text = f.Case.finding.brief()
+	}
 	// gyre report finds the package only from a local file. If gyre has started the test, it names the commands itself.
 	if f.File != "" && filepath.IsLocal(f.File) && s.options.Request == nil {
 		text += "\nas a page: gyre report " + cli.Quote(filepath.Join(s.options.Package, f.File)) + "\n"
@@ -385,11 +400,11 @@ func (*planSubject) SurroundingsNow(*planCase, *surroundings.Record) *surroundin
 }
 
 func (s *planSubject) Totals() string {
-	if s.skipped == 0 {
-		return s.report.String()
+	text := s.report.String()
+	if s.skipped > 0 {
+		text += "\nnot examined until the findings are fixed or accepted: " + cli.Plural(s.skipped, "failure")
 	}
-	return fmt.Sprintf("%s\nnot examined: %s with the symptom of a finding that fails the test", s.report,
-		cli.Plural(s.skipped, "more failure"))
+	return "\n" + wrapLines(text)
 }
 
 func (s *planSubject) SeedsRun() uint64 { return uint64(s.report.Seeds) }

@@ -37,7 +37,6 @@ func (s *subject[M]) runWatched(p *Plan, options runOptions[M]) *outcome {
 				}
 				runtime.Goexit()
 			}
-			s.work += o.events
 			return o
 		case <-ticker.C:
 			count := events.Load()
