@@ -1,12 +1,11 @@
 package simtest
 
 import (
+	"encoding/binary"
 	"fmt"
 	"math"
 	"reflect"
 	"time"
-
-	"gyre/sim"
 )
 
 // These limit what a Stable check may return.
@@ -32,10 +31,7 @@ func (h *contentHasher) hash(v reflect.Value, depth int) uint64 {
 	case reflect.Invalid:
 		return 0
 	case reflect.Bool:
-		if v.Bool() {
-			return 1
-		}
-		return 0
+		return hashBool(v.Bool())
 	case reflect.Int, reflect.Int8, reflect.Int16, reflect.Int32, reflect.Int64:
 		return uint64(v.Int())
 	case reflect.Uint, reflect.Uint8, reflect.Uint16, reflect.Uint32, reflect.Uint64, reflect.Uintptr:
@@ -45,7 +41,7 @@ func (h *contentHasher) hash(v reflect.Value, depth int) uint64 {
 	case reflect.Complex64, reflect.Complex128:
 		return combine(hashFloat(real(v.Complex())), hashFloat(imag(v.Complex())))
 	case reflect.String:
-		return sim.HashString(v.String())
+		return hashString(v.String())
 	default:
 		return h.hashComposite(v, depth+1)
 	}
@@ -68,12 +64,12 @@ func (h *contentHasher) hashComposite(v reflect.Value, depth int) (sum uint64) {
 		}
 	case v.IsNil():
 	case kind == reflect.Map:
-		eachEntry(v, func(key, value reflect.Value) { sum += combine(h.hash(key, depth), h.hash(value, depth)) })
+		sum, _ = h.hashMap(v, depth, nil)
 	case kind == reflect.Pointer:
 		sum = combine(1, h.hash(v.Elem(), depth))
 	case kind == reflect.Interface:
 		v = dynamicValue(v)
-		sum = combine(sim.HashString(v.Type().String()), h.hash(v, depth))
+		sum = combine(hashString(v.Type().String()), h.hash(v, depth))
 	default:
 		panic(incomparableError("it contains a " + v.Type().String()))
 	}
@@ -84,6 +80,27 @@ func (h *contentHasher) hashComposite(v reflect.Value, depth int) (sum uint64) {
 }
 
 var timeType = reflect.TypeFor[time.Time]()
+
+func hashInt[T int | int64](n T) uint64 { return uint64(n) }
+
+func hashBool(b bool) uint64 {
+	if b {
+		return 1
+	}
+	return 0
+}
+
+// hashString takes eight bytes at a time. Unlike package maphash, it gives the same result in every process.
+func hashString(s string) uint64 {
+	sum, rest := uint64(len(s)), uint64(0)
+	for ; len(s) >= 8; s = s[8:] {
+		sum = combine(sum, binary.LittleEndian.Uint64([]byte(s[:8])))
+	}
+	for i := range len(s) {
+		rest = rest<<8 | uint64(s[i])
+	}
+	return combine(sum, rest)
+}
 
 func hashFloat(f float64) uint64 {
 	switch {
@@ -101,16 +118,6 @@ func combine(a, b uint64) uint64 {
 	x = (x ^ x>>30 + b) * 0x94d049bb133111eb
 	x = (x ^ x>>27) * 0xbf58476d1ce4e5b9
 	return x ^ x>>31
-}
-
-// eachEntry visits the entries of a map. The arguments of visit are valid only during the call.
-func eachEntry(m reflect.Value, visit func(key, value reflect.Value)) {
-	key, value := reflect.New(m.Type().Key()).Elem(), reflect.New(m.Type().Elem()).Elem()
-	for entries := exported(m).MapRange(); entries.Next(); {
-		key.SetIterKey(entries)
-		value.SetIterValue(entries)
-		visit(key, value)
-	}
 }
 
 // exported lifts the restrictions of package reflect from an unexported field, which must be addressable.

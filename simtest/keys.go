@@ -106,15 +106,9 @@ func (t *keyTree) setFields(k *key, v reflect.Value, isNew bool) {
 }
 
 func (t *keyTree) setEntries(k *key, v reflect.Value) {
-	type entry struct {
-		id, hash     uint64
-		label, value reflect.Value
-	}
-	var differing []entry
 	k.updates++
 	missing := len(k.entries) - len(k.vacant)
-	eachEntry(v, func(label, value reflect.Value) {
-		id, hash := hashContent(label), hashContent(value)
+	_, differing := new(contentHasher).hashMap(v, 0, func(id, hash uint64) bool {
 		old := k.entries[id]
 		if old != nil {
 			k.markSeen(old)
@@ -122,9 +116,7 @@ func (t *keyTree) setEntries(k *key, v reflect.Value) {
 		if old != nil && !old.isVacant {
 			missing--
 		}
-		if old == nil || old.isVacant || old.hash != hash {
-			differing = append(differing, entry{id, hash, shallowCopy(label), shallowCopy(value)})
-		}
+		return old == nil || old.isVacant || old.hash != hash
 	})
 	k.vacant = slices.DeleteFunc(k.vacant, func(c *key) bool { return c.seen == k.updates })
 	var removed []*key
@@ -137,7 +129,7 @@ func (t *keyTree) setEntries(k *key, v reflect.Value) {
 		slices.SortFunc(removed, func(a, b *key) int { return cmp.Compare(a.entry, b.entry) })
 	}
 	k.vacate(removed)
-	slices.SortFunc(differing, func(a, b entry) int { return cmp.Compare(a.id, b.id) })
+	slices.SortFunc(differing, func(a, b mapEntry) int { return cmp.Compare(a.id, b.id) })
 	for i, e := range differing {
 		c := k.entries[e.id]
 		if c == nil {

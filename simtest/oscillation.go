@@ -53,9 +53,10 @@ func (s *subject[M]) addOscillations(p *Plan, o *outcome, byCount bool) {
 		return
 	}
 	// This needs a run of its own, because a check that keeps state may rely on being first called after the last fault.
-	early := s.runOnce(p, runOptions[M]{
-		checksEarly: true, skipsSettle: true, stopAt: never, until: func(b *Bed[M]) bool { return len(b.eventually) == 0 },
-	})
+	early := &outcome{}
+	if hasEventually := !o.series[0].isStable(); hasEventually {
+		early = s.runOnce(p, runOptions[M]{checksEarly: true, skipsSettle: true, stopAt: never})
+	}
 	if early.last().is(Stuck) {
 		o.stopWith(early.last())
 		return
