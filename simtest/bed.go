@@ -46,6 +46,7 @@ type Bed[M sim.Canonical] struct {
 	timers      map[timerName]bool // likewise
 	aliases     *aliasChecker      // nil unless the run checks for aliasing
 	stepping    sim.NodeID         // the host that takes the present step
+	initiator   sim.NodeID         // the sender of the input of that step, or else that host
 	requests    uint64             // of processes so far
 }
 
@@ -109,7 +110,7 @@ func (n *hostedNode[M]) Step(now sim.Time, in *sim.Input[M], out *sim.Outbox[M])
 		b.operationEvent = b.Events()
 	}
 	calls := b.callCount()
-	b.stepping = n.id
+	b.stepping, b.initiator = n.id, cmp.Or(in.From, n.id)
 	if b.aliases != nil {
 		b.aliases.beforeStep(n.id, in.Kind == sim.Deliver, in.Msg)
 	}

@@ -66,6 +66,9 @@ func (s *subject[M]) runUntil(p *Plan, v *violation) runOptions[M] {
 		options.until = func(b *Bed[M]) bool { return b.Events() >= found.event }
 		return options
 	}
+	if v.stopsEditors { // The other checks need not hold without those hosts.
+		return runOptions[M]{stopsEditors: true, ignoresCycles: true, stopAt: v.sameSymptom}
+	}
 	return runOptions[M]{
 		stopAt:         func(got *violation) bool { return !s.continuesAfterFailure || s.matches(got, v) },
 		checksAliasing: v.property == Aliasing,

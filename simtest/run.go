@@ -27,10 +27,11 @@ type violation struct {
 	class    string // relapse, transient, or empty
 	anyClass bool   // in a violation that is looked for: the class does not matter
 
-	check       int          // of an Eventually or a Stable check: the index of its series
-	key         uint64       // of a Stable check: the ID of the key that changes
-	oscillation *oscillation // nil unless an experiment has shown it
-	revealedIn  uint64       // of a history: the event in which the contradicting operation returned
+	check        int          // of an Eventually or a Stable check: the index of its series
+	key          uint64       // of a Stable check: the ID of the key that changes
+	stopsEditors bool         // of a Stable check: it shows in a run with that option
+	oscillation  *oscillation // nil unless an experiment has shown it
+	revealedIn   uint64       // of a history: the event in which the contradicting operation returned
 }
 
 func (v *violation) sameSymptom(w *violation) bool {
@@ -124,6 +125,7 @@ type runOptions[M sim.Canonical] struct {
 	ignoresCycles  bool
 	checksEarly    bool // Eventually checks are also evaluated before the faults have ended
 	checksAliasing bool
+	stopsEditors   bool      // see addSpinsBehindEdits
 	omission       *omission // makes the run an experiment
 	check          int       // of that experiment; the run ends at the deadline if it is an Eventually check
 	// onChange, if not nil, is called when the result of an Eventually check or a key of a Stable value has changed.

@@ -155,7 +155,7 @@ func (s *subject[M]) count(r *Report, seed sim.Seed, injected []directive, o *ou
 }
 
 type checkOptions struct {
-	twice   bool // check that a second run is identical
+	twice   bool // check that a second run is identical, and that no spin hides behind endless edits
 	record  bool // record what the further plans of the seed are generated from
 	byCount bool // judge relapses by their count, as the release that has saved the plan did
 }
@@ -173,6 +173,9 @@ func (s *subject[M]) check(p *Plan, options checkOptions) *outcome {
 		o.stopWith(builtinViolation(Determinism, s.describeDivergence(p)))
 	default:
 		s.addOscillations(p, o, options.byCount || s.stated.Relapses != 0)
+		if options.twice {
+			s.addSpinsBehindEdits(p, o)
+		}
 	}
 	return o
 }

@@ -88,6 +88,7 @@ func (r *runner[M]) evalStable() bool {
 		if len(edited) > 0 {
 			s.edits, s.editedAt = s.edits+1, r.bed.Now()
 			s.backlog.add(edited)
+			r.stopEditor()
 		}
 		if len(changed) > 0 && !r.checkKeys(i, changed) {
 			return false
@@ -110,11 +111,12 @@ func (r *runner[M]) checkKeys(i int, changed []changedKey) bool {
 		}
 		s.isViolated = true
 		v := violation{property: s.name, rung: evidence.Closure.String(), class: relapse, check: i, key: k.id}
+		v.stopsEditors = r.stopsEditors
 		remark := fmt.Sprintf(", %s after the last fault and the last change of what is wanted", display.Time(calm))
 		if k.parent != nil {
 			remark = " at " + k.path() + remark
 		}
-		if !r.violate(v, errUnstable, remark) {
+		if !r.violate(v, errUnstable, remark+r.editorsRemark()) {
 			return false
 		}
 	}

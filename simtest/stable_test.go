@@ -141,6 +141,24 @@ func TestNeitherEditsNorOtherKeysHideASpin(t *testing.T) {
 	}
 }
 
+func TestSpinShowsWhenEndlessEditsAreStopped(t *testing.T) {
+	for spins, want := range map[bool]string{true: "this run stops user", false: ""} {
+		expectFinding(t, fmt.Sprint(spins), replay(t, simtest.Config{}, "", func(b *simtest.Bed[word]) {
+			address, edits := 0, 0
+			store := b.AddProcess("store", func(p *simtest.Process[word]) {
+				p.Receive = func(sim.NodeID, word) { edits++ }
+				p.Every(sim.Second, func() {
+					if spins || address < edits {
+						address++
+					}
+				})
+			})
+			host(b, "user", every(sim.Second, func(_ sim.Time, out *sim.Outbox[word]) { out.Datagram(store, "edit") }))
+			b.Stable("the address", func() (value, wanted any) { return address, edits })
+		}), want)
+	}
+}
+
 func TestStatedSettleIsNotExtended(t *testing.T) {
 	read := reader(func(s, _ int) (any, any) { return interval(0, min(s/10, 15)), nil })
 	expectFinding(t, "default", replay(t, simtest.Config{}, "", read.build), "")
