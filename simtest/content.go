@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"math"
+	"math/bits"
 	"reflect"
 	"time"
 )
@@ -66,7 +67,7 @@ func (h *contentHasher) hashComposite(v reflect.Value, depth int) (sum uint64) {
 	case kind == reflect.Map:
 		sum, _ = h.hashMap(v, depth, nil)
 	case kind == reflect.Pointer:
-		sum = combine(1, h.hash(v.Elem(), depth))
+		sum = fold(1, h.hash(v.Elem(), depth))
 	case kind == reflect.Interface:
 		v = dynamicValue(v)
 		sum = combine(hashString(v.Type().String()), h.hash(v, depth))
@@ -94,12 +95,18 @@ func hashBool(b bool) uint64 {
 func hashString(s string) uint64 {
 	sum, rest := uint64(len(s)), uint64(0)
 	for ; len(s) >= 8; s = s[8:] {
-		sum = combine(sum, binary.LittleEndian.Uint64([]byte(s[:8])))
+		sum = fold(sum, binary.LittleEndian.Uint64([]byte(s[:8])))
 	}
 	for i := range len(s) {
 		rest = rest<<8 | uint64(s[i])
 	}
-	return combine(sum, rest)
+	return fold(sum, rest)
+}
+
+// fold is the step of wyhash. It is faster than combine, but too regular for hashes that are added up.
+func fold(a, b uint64) uint64 {
+	high, low := bits.Mul64(a^0xa0761d6478bd642f, b^0xe7037ed1a0b428db)
+	return high ^ low
 }
 
 func hashFloat(f float64) uint64 {
