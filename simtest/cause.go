@@ -178,6 +178,9 @@ func (s *subject[M]) retimeAtRandom(p *Plan, classes []faultClass, v *violation)
 // failed again. The kind of evidence would be too fine a class, since jitter alone turns a lasso into a deadline.
 const relapse = "after it had held"
 
+// isSpin reports whether v is a failure of a check that keeps changing.
+func isSpin(v *violation) bool { return v.class == relapse || v.class == transient }
+
 // cause returns the cause of v, without the classes of faults that it needs.
 func (v *violation) cause() finding.Cause {
 	// A blank stands for an empty name or message, so that the text has its colon.

@@ -121,8 +121,6 @@ func (s *subject[M]) lengthenLag(p *Plan, o *outcome) *Plan {
 	return long
 }
 
-func isSpin(v *violation) bool { return v.class != "" }
-
 func isLag(d directive) bool { return d.Verb == "cut" || d.Verb == "slow" }
 
 // affordableLag returns the time in which a world that is as busy as in the outcome o uses a quarter of its events. It

@@ -97,9 +97,10 @@ func run(dir string, args ...string) (string, error) {
 	return string(out), err
 }
 
-// story returns the part of a message from the finding to its trace, on one line.
+// story returns the part of a message from the finding to its trace or its file, on one line.
 func story(out string) string {
 	_, finding, _ := strings.Cut(out, "never more than anybody wanted (single event)")
 	finding, _, _ = strings.Cut(finding, "# <")
+	finding, _, _ = strings.Cut(finding, "as a page:")
 	return strings.Join(strings.Fields(finding), " ")
 }
