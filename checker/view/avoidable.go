@@ -88,7 +88,7 @@ func (v *View) avoidableThrough(p *Place, k int) sim.Time {
 	if since == sim.Never || v.IsProgramCutOff(p) || v.HasStalePolicies(p) || missesGossip {
 		return sim.Never
 	}
-	return v.LastProgress(p.Router, since).Add(v.Slack(s))
+	return v.LastProgress(p.Router, since).Add(v.SlackSince(s, since))
 }
 
 // reachesIssuerSince returns since when the router of p has been connected to the controller that has issued the legacy

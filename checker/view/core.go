@@ -219,8 +219,11 @@ func (v *View) InCore(ctl sim.NodeID) bool {
 }
 
 // Slack returns by how much the injected delays lengthen a repair of the terminators in s.
-func (v *View) Slack(s scope.Scope) sim.Duration {
-	restart := v.Clock.LastRestart(s)
+func (v *View) Slack(s scope.Scope) sim.Duration { return v.SlackSince(s, v.Now) }
+
+// SlackSince is Slack for a repair that has been owed since a time. Delays that have ended since then count too.
+func (v *View) SlackSince(s scope.Scope, from sim.Time) sim.Duration {
+	restart := max(from, v.Clock.LastRestart(s))
 	delay := max(v.core.delay, v.formerDelay.since(restart))
 	if i := v.Router(s.Router); i >= 0 {
 		delay += max(v.Routers[i].delay, v.Routers[i].formerDelay.since(restart))

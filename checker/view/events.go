@@ -36,7 +36,7 @@ func (v *View) Arrived(node sim.NodeID, in *sim.Input[model.Msg]) {
 			v.askedForPolicies(node, in.From, &in.Msg)
 		case model.CreateReply, model.RemoveReply:
 			if v.Router(node) >= 0 {
-				v.History.Answered(in)
+				v.answered(node, in)
 			}
 		}
 	default:

@@ -16,6 +16,7 @@ import (
 type use struct {
 	conn    sim.ConnID // the newest between them
 	asked   sim.Time   // when it has last sent a write or, if it is a program, any request
+	open    int        // those requests since excused, less the writes that have succeeded
 	excused sim.Time   // when a fault of the controller has last reached it for that reason
 	// mayReact is set if a fault has spared a router, but may have broken its channel to the controller.
 	mayReact bool
@@ -48,7 +49,17 @@ func (v *View) Sent(node sim.NodeID, e *sim.Effect[model.Msg]) {
 	for k := range v.net.ctls {
 		if uses[k].conn == e.Conn {
 			uses[k].asked = v.Now
+			uses[k].open++
 		}
+	}
+}
+
+// answered handles the reply to a router's write.
+func (v *View) answered(router sim.NodeID, in *sim.Input[model.Msg]) {
+	v.History.Answered(in)
+	if k := slices.Index(v.net.ctls, in.From); k >= 0 && in.Msg.Code == model.OK {
+		u := &v.usesOf(router)[k]
+		u.open = max(0, u.open-1)
 	}
 }
 
@@ -126,8 +137,8 @@ func (v *View) canUseLeader(r *Router) bool {
 // before the host's present work do not count.
 func (v *View) takeUse(host sim.NodeID, k int, busySince sim.Time) bool {
 	u := &v.usesOf(host)[k]
-	if u.asked > u.excused && busySince.Sub(u.asked) <= v.params.RequestTimeout+v.EventCost() {
-		u.excused = v.Now
+	if u.open > 0 && busySince.Sub(u.asked) <= v.params.RequestTimeout+v.EventCost() {
+		u.excused, u.open = v.Now, 0
 	}
 	return u.excused == v.Now
 }

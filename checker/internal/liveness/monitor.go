@@ -228,7 +228,7 @@ func (m *Monitor) setDeadline(l *Lapse, limit sim.Duration) {
 		l.From, l.slack = max(l.Since, undisturbed), m.view.Slack(l.Scope)
 	default:
 		l.From = max(l.From, l.Since, m.view.Clock.LastRestart(l.Scope), m.view.DisturbedAt(l.Controller))
-		l.From, l.slack = m.view.LastProgress(l.Scope.Router, l.From), m.view.Slack(l.Scope)
+		l.From, l.slack = m.view.LastProgress(l.Scope.Router, l.From), m.view.SlackSince(l.Scope, l.From)
 	}
 	l.Due = l.From.Add(limit + l.slack)
 }

@@ -30,7 +30,8 @@ func (r *Run) MissedDeadline(e *End, property string, open []liveness.Lapse) (m 
 		if l.Overdue {
 			m.Lapses = append(m.Lapses, l)
 			if from := r.reportedStart(e, l.Since, l.From); from < m.From {
-				m.From, m.Due = from, from.Add(l.Due.Sub(l.From))
+				earlierDelays := r.View.SlackSince(l.Scope, l.From) - r.View.SlackSince(l.Scope, from)
+				m.From, m.Due = from, from.Add(l.Due.Sub(l.From)-earlierDelays)
 			}
 		}
 	}

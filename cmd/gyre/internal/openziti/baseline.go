@@ -124,7 +124,7 @@ func (r *recorder) prepare(names []string) (todo []baseline.Scenario, err error)
 		return nil, err
 	}
 	if err == nil && isPartial && !r.old.IsFor(r.fresh.Algorithm) {
-		return nil, fmt.Errorf("%s was recorded with another release or generator (record all of it again)", path)
+		return nil, fmt.Errorf("%s was recorded with another release, generator or checker (record it all again)", path)
 	}
 	if err == nil && isPartial && r.old.Edited {
 		return nil, fmt.Errorf("%s has been edited (restore it, or record all of it again)", path)

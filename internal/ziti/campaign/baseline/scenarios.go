@@ -132,15 +132,19 @@ func (s *Scenario) Run(g Group, n int) *plan.Plan {
 	return s.seeded(n)
 }
 
-// IsFor reports whether the baseline was recorded with the given algorithm and the present generator.
+// IsFor reports whether the baseline was recorded with the given algorithm and the present generator and checks.
 func (b *Baseline) IsFor(algorithm string) bool {
 	return b.Algorithm == algorithm && b.Generator == Generator()
 }
 
-// Generator returns a fingerprint of the generator of scenarios. It leaves out the time to settle, which follows the
-// model's parameters: if those change, the counts are still to be compared.
+// checksRevision has to grow whenever a release changes what the checker reports for the same run. Otherwise a baseline
+// that a user has stored would show the difference as a regression of the model.
+const checksRevision = "1"
+
+// Generator returns a fingerprint of the generator of scenarios, and of the revision of the checks. It leaves out the
+// time to settle, which follows the model's parameters: if those change, the counts are still to be compared.
 func Generator() string {
-	var hashes string
+	hashes := checksRevision
 	for seed := range sim.Seed(64) {
 		p := generate.Plan(seed, generate.Config{SDKs: true, Depth: int(seed % 2)})
 		mutant := generate.Mutate(p, p, seed, p.Name)

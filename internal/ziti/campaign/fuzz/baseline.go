@@ -81,7 +81,7 @@ func (s *subject) openBaseline(known []corpus.File) error {
 		w.Baseline = &baseline.Baseline{} // None of its counts is comparable.
 		w.problems = append(w.problems, campaign.Problem{
 			Outcome: cli.Inconclusive, Name: b.Path, Remedy: "Run gyre corpus baseline, and review the difference.",
-			Reason: "they were recorded with another release or another generator of scenarios",
+			Reason: "they were recorded with another release, other checks or another generator of scenarios",
 		})
 		return nil
 	}
