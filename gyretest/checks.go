@@ -11,7 +11,6 @@ import (
 	"gyre/checker"
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
-	"gyre/internal/ziti/campaign/baseline"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -94,7 +93,7 @@ func (t trial) violates(property string) bool {
 func (s *search) canPass(p *plan.Plan, check string) bool {
 	best, _ := model.LookupAlgorithm("reference")
 	if p.Plays(best) != nil {
-		best = baseline.Newest()
+		best = model.Newest()
 	}
 	options := s.options
 	options.Algorithm, options.Registry = best, nil

@@ -11,7 +11,6 @@ import (
 	"gyre/internal/ziti/campaign/drill"
 	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/campaign/suite"
-	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 	"gyre/sim"
@@ -24,8 +23,8 @@ const numDrills = 300
 func (s *search) testDrills(t testing.TB, count int) {
 	t.Helper()
 	a := s.options.Algorithm
-	if a.Release != model.Ziti210 {
-		t.Error("Hosting.Drills: the limits of the drills are for ziti-2.1.0, and not for " + a.Name)
+	if !a.Release.HasFixSwitches() {
+		t.Error("Hosting.Drills: the limits of the drills are for ziti-2.1.0 and later, and not for " + a.Name)
 		return
 	}
 	var mu sync.Mutex // The maker need not be safe for concurrent use.

@@ -10,7 +10,6 @@ import (
 	"gyre/internal/campaign/intest"
 	"gyre/internal/cli"
 	"gyre/internal/ziti/campaign/corpus"
-	"gyre/model"
 	"gyre/model/hosting"
 	"gyre/model/router"
 	"gyre/scenarios"
@@ -82,7 +81,7 @@ func TestHosting(t testing.TB, h Hosting, maker router.Maker) {
 	case t.Failed() || intest.SeedsGiven() || options.OnlyReplays():
 	case h.Drills:
 		s.testDrills(t, numDrills)
-	case s.options.Algorithm.Release == model.Ziti210:
+	case s.options.Algorithm.Release.HasFixSwitches():
 		t.Log("A registry that is only slow passes these scenarios. Hosting.Drills checks that too.")
 	}
 }

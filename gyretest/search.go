@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"gyre/internal/cli"
-	"gyre/internal/ziti/campaign/baseline"
 	"gyre/model"
 	"gyre/model/facts"
 	"gyre/model/router"
@@ -40,7 +39,7 @@ const (
 )
 
 func newSearch(h Hosting, maker router.Maker) (*search, error) {
-	a, err := lookUpVersion(cmp.Or(h.Release, baseline.Newest().Name))
+	a, err := lookUpVersion(cmp.Or(h.Release, model.Newest().Name))
 	if err != nil {
 		return nil, err
 	}

@@ -6,7 +6,7 @@ package model
 func knownBugs() []SwitchInfo {
 	// Groups of releases that many items share.
 	var (
-		today    = []Release{Ziti210}
+		today    = currentReleases()
 		sessions = []Release{Ziti100, Ziti110, Ziti118}
 		loop     = []Release{Ziti140Pre, Ziti140, Ziti180}
 	)

@@ -40,7 +40,8 @@ type Algorithm struct {
 	Cured   Suspects // suspects of ziti-2.1.0 that are cured
 	Version string   // the OpenZiti version that it stands for, as v1.3.3, if the user has named one
 
-	rest Switches // those that do not fit into Bugs and Cured
+	rest  Switches // those that do not fit into Bugs and Cured
+	fixes Switches // what a release after ziti-2.1.0 adds to the one before it, as in SwitchesOf(Suspect(11))
 }
 
 // Label is the name for tables: the version that the user has named, or else the algorithm's name.

@@ -82,10 +82,10 @@ type SwitchInfo struct {
 // switchTable has every switch, in the order of their positions.
 var switchTable = newSwitchTable( //tidy:ok constant table
 	rowsOf(KnownBug, knownBugs()),
-	rowsOf(UpstreamFix, upstreamFixes(), Ziti210),
+	rowsOf(UpstreamFix, upstreamFixes(), currentReleases()...),
 	rowsOf(MissingCure, referenceCures(), Reference),
-	rowsOf(SuspectFix, suspectFixes(), Ziti210),
-	rowsOf(ProposedFix, proposedFixes(Proposals()), Ziti210),
+	rowsOf(SuspectFix, suspectFixes(), currentReleases()...),
+	rowsOf(ProposedFix, proposedFixes(Proposals()), currentReleases()...),
 	rowsOf(DesignFix, designFixes(), ZitiGossip),
 	rowsOf(ClientBug, clientBugs()),
 )

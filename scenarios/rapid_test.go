@@ -66,7 +66,7 @@ func TestRapidOnlyAnOldReleaseSpins(t *testing.T) {
 		checkNeverSpins(t, a, drawChanges)
 		return
 	}
-	for _, name := range []string{"ziti-2.1.0", "reference"} {
+	for _, name := range []string{model.Newest().Name, "reference"} {
 		checkNeverSpins(t, plantest.Algorithm(t, name), drawChanges)
 	}
 	planted.Found(t, "the spin of ziti-1.0.0", neverSpins(plantest.Algorithm(t, "ziti-1.0.0"), drawChanges))
@@ -116,7 +116,7 @@ func TestRapidRepeatedDrills(t *testing.T) {
 }
 
 func checkDrills(t *testing.T, draw func(drill.Source) *drill.Drill) {
-	release := plantest.Algorithm(t, "ziti-2.1.0")
+	release := plantest.Algorithm(t, model.Newest().Name)
 	if a, ok := chosenAlgorithm(t); ok && a.Name != release.Name { // The limits of a drill fit only the newest release.
 		checkNeverSpins(t, a, func(t *rapid.T) *plan.Plan { return draw(rapidSource{t}).Plan })
 		return

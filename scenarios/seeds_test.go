@@ -70,7 +70,7 @@ func TestSeeds(t *testing.T) {
 		t.Fatal(err)
 	}
 	c := fuzz.Config{
-		Algorithms: []model.Algorithm{baseline.Newest(), plantest.Algorithm(t, "reference")},
+		Algorithms: []model.Algorithm{model.Newest(), plantest.Algorithm(t, "reference")},
 		First:      parseFirstSeed(t), Count: uint64(*seedCount), Workers: runtime.GOMAXPROCS(0), Twice: true,
 		Known: []string{corpusDir}, Corpus: *saveTo, NoJournal: true, Baseline: b,
 		Note: func(text string) { t.Log(text) },

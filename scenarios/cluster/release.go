@@ -46,7 +46,7 @@ func (c *Cluster) configForRelease(release string) *model.Config {
 	if isUnderTest := algorithm.Release == c.config.Release && algorithm.Version == ""; isUnderTest {
 		on = on.Union(c.config.Switches().OfKind(model.SuspectFix, model.ProposedFix))
 	}
-	config.SetSwitches(on)
+	config.SetSwitches(on.Union(algorithm.Release.Fixes()))
 	// A run may assume that certain bugs strike. Switch on those of them that this version has.
 	config.Suppose(algorithm.Version)
 	return &config

@@ -2,12 +2,10 @@ package generate
 
 import (
 	"gyre/harness"
+	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/sim"
 )
-
-// upgradeTo is the release that generated scenarios upgrade to. Verdicts use the final release, so it is the strictest.
-const upgradeTo = "ziti-2.1.0"
 
 // maybeAddUpgrade adds an upgrade to one scenario in twenty-four. It has a random stream of its own, so the other
 // scenarios do not change because of it.
@@ -30,7 +28,8 @@ func upgradeEpisode(g *generator) *draft {
 	at := g.pickTime(length)
 	d := &draft{}
 	upgrade := func(at sim.Time, names []string, ids []sim.NodeID) {
-		d.add(at, "upgrade", func(s *plan.Directive) { s.Nodes, s.Word = names, upgradeTo })
+		// Verdicts use the final release, so the newest is the strictest.
+		d.add(at, "upgrade", func(s *plan.Directive) { s.Nodes, s.Word = names, model.Newest().Name })
 		d.markDown(g, ids, at, at.Add(harness.RestartDown))
 	}
 	// Node ids count from 1, with the controllers before the routers.

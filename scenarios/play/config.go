@@ -30,7 +30,7 @@ func buildConfig(p *plan.Plan, algorithm model.Algorithm, params model.Params, s
 		Standalone: p.Standalone, OneForwardQueue: p.HasOneForwardQueue(), Consulted: new(model.Switches),
 		WithdrawnBugs: p.HasWithdrawnBugs(),
 	}
-	c.SetSwitches(algorithm.Switches())
+	c.SetSwitches(algorithm.Switches().Union(algorithm.Release.Fixes()))
 	// If the scenario names OpenZiti versions for some nodes, the others get the algorithm's version, as a number that can
 	// be compared with theirs.
 	if algorithm.Version != "" && p.NamesVersions() {

@@ -24,6 +24,8 @@ type File struct {
 	OfTest bool
 	// Version is set if the file records a bug of a frozen version, which no edit is expected to fix.
 	Version string
+	// Label, if it is set, names that version more exactly, for a command that repeats the run.
+	Label string
 
 	name     string   // relative to found/, with slashes
 	copies   []string // the paths from which it was read

@@ -82,7 +82,7 @@ func (m *merge) followFailure(c ci.Case, f *File) {
 	}}
 	m.setCause(&now, c)
 	if f.Version != "" && !m.Replayed { // The replay of a recording passes.
-		now.Command = "gyre run " + cli.Quote(m.pathOf(f)) + " -a " + cli.Quote(f.Version)
+		now.Command = "gyre run " + cli.Quote(m.pathOf(f)) + " -a " + cli.Quote(cmp.Or(f.Label, f.Version))
 	}
 	switch i := slices.IndexFunc(m.past.Findings, isSame); {
 	case i < 0:

@@ -19,6 +19,7 @@ import (
 	"gyre/internal/ziti/campaign/compare"
 	"gyre/internal/ziti/campaign/corpus"
 	"gyre/internal/ziti/campaign/fuzz"
+	"gyre/model"
 	"gyre/scenarios/play"
 )
 
@@ -116,7 +117,7 @@ func (r *recorder) prepare(names []string) (todo []baseline.Scenario, err error)
 		return nil, err
 	}
 	path := filepath.Join(r.dir, baseline.FileName)
-	r.fresh = &baseline.Baseline{Path: path, Algorithm: baseline.Newest().Name, Generator: baseline.Generator()}
+	r.fresh = &baseline.Baseline{Path: path, Algorithm: model.Newest().Name, Generator: baseline.Generator()}
 	r.runs = baseline.FailedRuns{}
 	isPartial := r.missing || len(names) > 0
 	r.old, err = baseline.Read(path)
@@ -202,7 +203,7 @@ func (r *recorder) record(ctx context.Context, todo []baseline.Scenario, generat
 	return err
 }
 
-func newestMeter() baseline.Meter { return baseline.Meter{Algorithm: baseline.Newest(), Run: play.Run} }
+func newestMeter() baseline.Meter { return baseline.Meter{Algorithm: model.Newest(), Run: play.Run} }
 
 func (r *recorder) advance(steps int) {
 	r.done += steps

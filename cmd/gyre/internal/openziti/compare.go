@@ -73,7 +73,7 @@ Exit codes: 0 nothing is broken, whatever it costs; 1 something is broken; 2 bad
 		},
 		RunE: f.run,
 	}
-	f.register(cmd, baseline.Newest().Name)
+	f.register(cmd, model.Newest().Name)
 	flags := cmd.Flags()
 	flags.Lookup("algorithm").Usage = "two algorithms or versions, as OLD,NEW, or the one that you have edited"
 	flags.Lookup("without").Usage = "compare the algorithm with itself plus these fixes, as in S11,S33 or P1"
@@ -205,7 +205,7 @@ func (f *compareFlags) compareOthers(
 	others := model.Algorithms()
 	slices.Reverse(others) // The reference comes first.
 	for _, a := range append(others, model.NextAlgorithm(), model.GossipAlgorithm()) {
-		if a.Name == baseline.Newest().Name {
+		if a.Name == model.Newest().Name {
 			if newest.Differ > 0 {
 				break
 			}
@@ -329,7 +329,7 @@ func fullName(a model.Algorithm) string {
 func (c *comparison) openBase(ctx context.Context, ref string) (err error) {
 	if _, err := checkout.Root(); err != nil {
 		return command.Refuse("there is no edit to compare: this directory is not in a checkout of Gyre",
-			"gyre compare -a "+baseline.Previous().Name+","+baseline.Newest().Name, "gyre compare --without S33")
+			"gyre compare -a "+baseline.Previous().Name+","+model.Newest().Name, "gyre compare --without S33")
 	}
 	if c.revision, err = gitbase.Find(ctx, ref); err != nil {
 		return cli.Exit(cli.BadUsage, err)
@@ -381,7 +381,7 @@ func (f *compareFlags) showPair(ctx context.Context, c *comparison, cases []comp
 
 // rank carries out --fixes.
 func (f *compareFlags) rank(ctx context.Context, progress func(string)) (*comparison, error) {
-	newest := baseline.Newest()
+	newest := model.Newest()
 	r, err := ranking.Rank(ctx, ranking.Config{
 		Fixes: probe.Fixes().List(), Size: cmp.Or(f.seeds, ranking.DefaultSize), Progress: progress,
 		With: func(fixes model.Switches) compare.Side {

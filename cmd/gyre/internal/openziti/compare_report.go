@@ -14,7 +14,6 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/gitbase"
 	"gyre/internal/safefile"
-	"gyre/internal/ziti/campaign/baseline"
 	"gyre/internal/ziti/campaign/compare"
 	"gyre/internal/ziti/campaign/guilty"
 	"gyre/internal/ziti/campaign/judge"
@@ -131,7 +130,7 @@ func (c *comparison) advice() string {
 		return c.refactoringAdvice()
 	case slices.ContainsFunc(c.base.Files, isOfChecker):
 		return "The edit changes the checker, so the two sides were judged by different rules.\n"
-	case c.Outcome != cli.Holds || c.algorithm.Name != baseline.Newest().Name:
+	case c.Outcome != cli.Holds || c.algorithm.Name != model.Newest().Name:
 		return ""
 	}
 	return proposalAdvice(slices.Concat(c.With(compare.Cured), c.With(compare.Saves)))

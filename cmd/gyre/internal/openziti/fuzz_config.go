@@ -12,7 +12,6 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/shard"
-	"gyre/internal/ziti/campaign/baseline"
 	"gyre/internal/ziti/campaign/fuzz"
 	"gyre/model"
 	"gyre/scenarios/plan"
@@ -239,4 +238,4 @@ func (f *FuzzFlags) restoreFlags(cmd *cobra.Command) error {
 
 // maintainedAlgorithms returns the newest release and the reference, as a value for --algorithm. Only these can
 // still change, so failures of older releases are not worth reporting as new.
-func maintainedAlgorithms() string { return baseline.Newest().Name + ",reference" }
+func maintainedAlgorithms() string { return model.Newest().Name + ",reference" }

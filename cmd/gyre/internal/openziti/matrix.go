@@ -14,6 +14,7 @@ import (
 	"gyre/internal/gosim/sandbox"
 	"gyre/internal/ziti/study/matrix"
 	"gyre/internal/ziti/upstream/realcode"
+	"gyre/model"
 	"gyre/scenarios"
 	"gyre/scenarios/plan"
 )
@@ -218,7 +219,7 @@ func measuredRows(names []string) (rows []matrix.Row, err error) {
 		if err != nil {
 			return nil, err
 		}
-		algorithms, err := parseAlgorithms(defaultAlgorithms(p, "ziti-2.1.0"), nil, io.Discard)
+		algorithms, err := parseAlgorithms(defaultAlgorithms(p, model.Newest().Name), nil, io.Discard)
 		if err != nil {
 			return nil, err
 		}

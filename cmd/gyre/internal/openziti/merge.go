@@ -78,20 +78,20 @@ func ReadJournal(path string) (night.Journal, error) {
 	return night.Journal{First: first.String(), Seeds: uint64(j.Seeds), Ended: j.Ended, Versions: algorithms}, nil
 }
 
-// RecordedVersion returns the algorithm of a recording, and "" for another file of the model. An error means that the
-// file is damaged.
-func RecordedVersion(path, text string) (string, error) {
+// RecordedVersion returns the model of a recording, and its name for --algorithm, which may be a version. Both are
+// empty for another file of the model. An error means that the file is damaged.
+func RecordedVersion(path, text string) (version, label string, err error) {
 	if !HasCorpusExtension(path) {
-		return "", nil
+		return "", "", nil
 	}
 	e, err := corpus.Parse(path, text)
 	if stale, ok := corpusfile.Stale(err); ok {
 		e, err = stale.Entry, nil
 	}
 	if err != nil || e.IsTest() {
-		return "", err
+		return "", "", err
 	}
-	return e.Algorithm, nil
+	return e.Algorithm, e.Label(), nil
 }
 
 // RegressionTests returns the corpus files in dirs that are no recordings. That includes damaged ones.

@@ -148,7 +148,7 @@ func (nightSubjects) Load(path, to string) (*night.File, error) {
 	case programs.Subject:
 		f.Text = scenario.Moved(path, text, to)
 	case openziti.Subject:
-		f.Version, err = openziti.RecordedVersion(path, text)
+		f.Version, f.Label, err = openziti.RecordedVersion(path, text)
 	}
 	return f, err
 }

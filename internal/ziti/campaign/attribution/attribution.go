@@ -101,13 +101,13 @@ func (e *experiment) blame(property string) []string {
 // Covers reports whether the violations of an algorithm are attributed. That is so for the algorithms that can still
 // change: the newest release, which alone has its fixes as switches, and the reference.
 func Covers(a model.Algorithm) bool {
-	return a.Release == model.Ziti210 || a.Release == model.Reference && a.Without == 0
+	return a.Release.HasFixSwitches() || a.Release == model.Reference && a.Without == 0
 }
 
 // available returns those of the fixes that the algorithm has as switches, and that are not on already.
 func (e *experiment) available(fixes model.Switches) model.Switches {
-	if a := e.failed.Algorithm; a.Release == model.Ziti210 {
-		return fixes.Minus(a.Switches())
+	if a := e.failed.Algorithm; a.Release.HasFixSwitches() {
+		return fixes.Minus(a.Switches()).Minus(a.Release.Fixes())
 	}
 	return model.Switches{}
 }

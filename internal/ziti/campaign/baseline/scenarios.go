@@ -160,8 +160,5 @@ var releases = sync.OnceValue(func() []model.Algorithm {
 	return all[:slices.IndexFunc(all, func(a model.Algorithm) bool { return a.Release == model.Reference })]
 })
 
-// Newest returns the newest release, which is the one that baselines are about.
-func Newest() model.Algorithm { return releases()[len(releases())-1] }
-
 // Previous returns the release before the newest.
 func Previous() model.Algorithm { return releases()[len(releases())-2] }

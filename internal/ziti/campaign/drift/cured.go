@@ -7,10 +7,10 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/ziti/campaign/attribution"
-	"gyre/internal/ziti/campaign/baseline"
 	"gyre/internal/ziti/campaign/compare"
 	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/trial"
+	"gyre/model"
 	"gyre/scenarios"
 	"gyre/scenarios/plan"
 	"gyre/sim"
@@ -34,7 +34,7 @@ func Cured(run attribution.RunFunc) (names []string) {
 }
 
 func isCured(p *plan.Plan, e plan.Expectation, run attribution.RunFunc) bool {
-	newest := baseline.Newest()
+	newest := model.Newest()
 	isViolated := func(l plan.Line) bool {
 		return l.Algorithm == newest.Name && strings.HasPrefix(l.Text, verdict.Violated.String())
 	}

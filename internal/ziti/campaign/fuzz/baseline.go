@@ -16,6 +16,7 @@ import (
 	"gyre/internal/ziti/campaign/drift"
 	"gyre/internal/ziti/campaign/regression"
 	"gyre/internal/ziti/campaign/replay"
+	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 	"gyre/sim"
@@ -62,7 +63,7 @@ const recordRemedy = "Run gyre corpus baseline --missing, and review the differe
 // are the files of Config.Known.
 func (s *subject) openBaseline(known []corpus.File) error {
 	c, b := s.config, s.config.Baseline
-	a, ok := c.algorithm(baseline.Newest().Name)
+	a, ok := c.algorithm(model.Newest().Name)
 	if !ok {
 		return nil
 	}
@@ -119,7 +120,7 @@ func (s *subject) openBaseline(known []corpus.File) error {
 // Uncompared returns the algorithms of the campaign that one might expect the baseline to cover, and that it does not:
 // variants of the newest release and, if the campaign lacks that release, all others too.
 func (c *Config) Uncompared() (names []string) {
-	newest := baseline.Newest()
+	newest := model.Newest()
 	_, hasNewest := c.algorithm(newest.Name)
 	for _, a := range c.Algorithms {
 		if c.Baseline != nil && a.Name != newest.Name && (a.Release == newest.Release || !hasNewest) {

@@ -27,7 +27,7 @@ const committedBaseline = "../../../../corpus/" + baseline.FileName
 // guarded returns a campaign on variations of a built-in scenario that is compared with the committed baseline.
 func guarded(t *testing.T, scenario string, seeds uint64) Config {
 	t.Helper()
-	c := config(t, baseline.Newest().Name, seeds)
+	c := config(t, model.Newest().Name, seeds)
 	f, _ := scenarios.Load(scenario)
 	var err error
 	if c.Scenario, err = plan.Parse(scenario, f.Text); err != nil {
@@ -44,7 +44,7 @@ func guarded(t *testing.T, scenario string, seeds uint64) Config {
 func TestBugsThatComeBackAreRegressions(t *testing.T) {
 	longtest.BeforeMerge(t, "it runs a campaign for each bug")
 	bugs := slices.DeleteFunc(model.Catalogue(), func(b model.BugInfo) bool {
-		return !b.HasSwitch(baseline.Newest().Release) || b.Cure || b.Scenario == ""
+		return !b.HasSwitch(model.Newest().Release) || b.Cure || b.Scenario == ""
 	})
 	sample := model.BugsOf(model.B11, model.B18, model.B26) // one only costs requests, and one is about an SDK
 	for _, bug := range bugs {
@@ -68,7 +68,7 @@ func TestRegressionIsNewAlthoughADocumentedFixCoversIt(t *testing.T) {
 	if len(r.Known) == 0 || len(r.Findings) > 0 {
 		t.Fatalf("attribution no longer covers B24 up, so this test needs another bug: %s", digest(r))
 	}
-	f := r.Lookup(baseline.Newest().Name + " baseline no-orphan")
+	f := r.Lookup(model.Newest().Name + " baseline no-orphan")
 	if f.State != finding.New || !f.Fails || len(f.Files) != 1 || !strings.HasPrefix(f.Notes[0], "early-remove: ") {
 		t.Fatalf("%+v", f)
 	}
@@ -102,7 +102,7 @@ func corpusFiles(t *testing.T, dir string) []string {
 
 // inventedBaseline has no runs of fixed scenarios, and says that no generated scenario has failed.
 func inventedBaseline(t *testing.T) *baseline.Baseline {
-	b := &baseline.Baseline{Path: "invented", Algorithm: baseline.Newest().Name, Generator: baseline.Generator()}
+	b := &baseline.Baseline{Path: "invented", Algorithm: model.Newest().Name, Generator: baseline.Generator()}
 	b.Generated = map[string]baseline.Tally{"all": {Runs: 1e6}, kindSDK: {Runs: 1e6}, kindUpgrade: {Runs: 1e6}}
 	all, err := baseline.Scenarios(nil)
 	if err != nil {
@@ -116,7 +116,7 @@ func inventedBaseline(t *testing.T) *baseline.Baseline {
 
 func TestRatesOfTheSearchAreComparedAlsoWhenResumed(t *testing.T) {
 	longtest.BeforeMerge(t, "it runs several campaigns")
-	c := config(t, baseline.Newest().Name, 60)
+	c := config(t, model.Newest().Name, 60)
 	c.Baseline, c.Corpus = inventedBaseline(t), t.TempDir()
 	whole := run(t, c)
 	isOfSearch := func(r *baseline.Regression) bool { return r.Rises[0].Searched && r.Rises[0].Kind != "" }
@@ -150,7 +150,7 @@ func TestBaselineThatDoesNotFitIsNotGreen(t *testing.T) {
 			e.Seeds.Hits["no-orphan"] = e.Seeds.Runs
 		},
 	} {
-		c := config(t, baseline.Newest().Name, 1)
+		c := config(t, model.Newest().Name, 1)
 		c.Baseline = inventedBaseline(t)
 		change(&c)
 		v := run(t, c).Verdict
@@ -162,7 +162,7 @@ func TestBaselineThatDoesNotFitIsNotGreen(t *testing.T) {
 }
 
 func TestBaselineThatPredatesAScenarioComparesTheOthers(t *testing.T) {
-	c := config(t, baseline.Newest().Name, 1)
+	c := config(t, model.Newest().Name, 1)
 	c.Baseline = inventedBaseline(t)
 	gained := c.Baseline.Entries[0].Name
 	c.Baseline.Complete, c.Baseline.Entries = true, c.Baseline.Entries[1:]
@@ -215,7 +215,7 @@ func TestRegressionIsPreexistingOnlyIfTheBaseHasItToo(t *testing.T) {
 }
 
 func TestReferenceSkipsWhatOnlyTheNewestReleaseCanRun(t *testing.T) {
-	c := config(t, baseline.Newest().Name, 100)
+	c := config(t, model.Newest().Name, 100)
 	c.Algorithms = append(c.Algorithms, config(t, "reference", 0).Algorithms...)
 	c.runPlan = quick
 	r := run(t, c)
@@ -233,7 +233,7 @@ func TestShardsTogetherHaveTheRisesOfTheWholeCampaign(t *testing.T) {
 		}
 		return texts
 	}
-	c := config(t, baseline.Newest().Name, 60)
+	c := config(t, model.Newest().Name, 60)
 	c.Baseline, c.Generate, c.Shrink = inventedBaseline(t), generate.Config{}, -1
 	want := rises(run(t, c).Regressions)
 	var journals []string

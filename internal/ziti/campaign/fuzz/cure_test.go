@@ -5,6 +5,7 @@ import (
 
 	"gyre/internal/testkit/check"
 	"gyre/internal/ziti/campaign/baseline"
+	"gyre/model"
 	"gyre/scenarios/play"
 )
 
@@ -21,7 +22,7 @@ func TestOnlyALaterRecoverySpeaksAgainstACure(t *testing.T) {
 				b.Entry(s.Hash).Usual[cost] = 1
 			}
 		}
-		w := &watch{Baseline: b, meter: baseline.Meter{Algorithm: baseline.Newest(), Run: play.Run}}
+		w := &watch{Baseline: b, meter: baseline.Meter{Algorithm: model.Newest(), Run: play.Run}}
 		w.maker.Scenarios = all
 		check.Equal(t, cost, w.recoversLater(name), want)
 	}

@@ -106,7 +106,7 @@ func TestRisesThatOneRunShowsAreOneRegression(t *testing.T) {
 }
 
 func TestSeedIsNamedOnlyIfItGivesItsScenarioAlone(t *testing.T) {
-	c := Config{Algorithms: []model.Algorithm{baseline.Newest()}, First: 1000, Shard: 2, Shards: 3}
+	c := Config{Algorithms: []model.Algorithm{model.Newest()}, First: 1000, Shard: 2, Shards: 3}
 	check.Must(t, c.validate())
 	s := newSubject(&c)
 	for n := range uint64(160) {

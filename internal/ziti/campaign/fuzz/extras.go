@@ -31,7 +31,7 @@ const (
 
 // hasExtras reports whether the campaign runs them.
 func (c *Config) hasExtras() bool {
-	isNewest := func(a model.Algorithm) bool { return a.Name == baseline.Newest().Name }
+	isNewest := func(a model.Algorithm) bool { return a.Name == model.Newest().Name }
 	return c.extras && c.hasBusySeeds() && slices.ContainsFunc(c.Algorithms, isNewest) && c.guardsNewest() &&
 		c.hasDefaultGenerator()
 }
@@ -39,7 +39,7 @@ func (c *Config) hasExtras() bool {
 // pastCommonBugs is the newest release with the fixes of S03, S11 and S33. Those three cause most violations of
 // a search. They hide what would have followed them, and attributing them takes a quarter of its time.
 var pastCommonBugs = sync.OnceValue(func() model.Algorithm {
-	a, ok := model.LookupAlgorithm(baseline.Newest().Name + "-S03-S11-S33")
+	a, ok := model.LookupAlgorithm(model.Newest().Name + "-S03-S11-S33")
 	sim.Assert(ok, "the newest release lacks one of the common fixes")
 	return a
 })
@@ -59,7 +59,7 @@ func (c *Config) runExtras(r *seedResult) error {
 	}
 	for range drillsPerSeed {
 		d := drill.FromSeed(drill.Fresh(&rng))
-		failure, _, err := judge.Drill(d, baseline.Newest(), c.runPlan)
+		failure, _, err := judge.Drill(d, model.Newest(), c.runPlan)
 		if err != nil {
 			return err
 		}
@@ -71,7 +71,7 @@ func (c *Config) runExtras(r *seedResult) error {
 	nextSeed := func() sim.Seed { return sim.Seed(rng.Next() >> 1) }
 	config := generate.Config{SDKs: true, OneRelease: true}
 	for range burstsPerSeed { // The fix of S03 would hide the bugs that follow an operator's delete, which bursts are for.
-		if err := c.runExtra(r, "burst", baseline.Newest(), generate.Burst(nextSeed(), config)); err != nil {
+		if err := c.runExtra(r, "burst", model.Newest(), generate.Burst(nextSeed(), config)); err != nil {
 			return err
 		}
 	}
@@ -91,7 +91,7 @@ func (c *Config) runExtra(r *seedResult, kind string, a model.Algorithm, p *plan
 	isNew := func(v attribution.Violation) bool { return !v.IsDocumented() }
 	if err == nil && a.Name == pastCommonBugs().Name && slices.ContainsFunc(run.violations, isNew) {
 		// The campaign is about the release, and not about proposed fixes, so the release has to show it too.
-		newest, _ := c.algorithm(baseline.Newest().Name)
+		newest, _ := c.algorithm(model.Newest().Name)
 		run, err = c.runAlgorithm(p, newest, p.Seed)
 	}
 	if err != nil {
@@ -101,7 +101,7 @@ func (c *Config) runExtra(r *seedResult, kind string, a model.Algorithm, p *plan
 		v := &run.violations[i]
 		v.Extra = kind
 		if v.Algorithm == pastCommonBugs().Name {
-			v.Algorithm = baseline.Newest().Name
+			v.Algorithm = model.Newest().Name
 		}
 	}
 	r.extras = append(r.extras, run)

@@ -3,7 +3,6 @@ package fuzz
 import (
 	"slices"
 
-	"gyre/internal/ziti/campaign/baseline"
 	"gyre/model"
 	"gyre/scenarios/plan"
 )
@@ -28,7 +27,7 @@ func kindsOf(p *plan.Plan) (kinds []string) {
 		kinds = append(kinds, kindSDK)
 	}
 	// An upgrade counts only if it changes the release.
-	if len(p.OtherReleases(baseline.Newest().Release, &model.Params{})) == 0 {
+	if len(p.OtherReleases(model.Newest().Release, &model.Params{})) == 0 {
 		return kinds
 	}
 	if hasDirective(p, "upgrade") {

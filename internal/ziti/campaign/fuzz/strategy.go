@@ -165,7 +165,7 @@ func (c *Config) algorithmsFor(p *plan.Plan) []model.Algorithm {
 
 // guardsNewest reports whether the campaign runs the newest release, and otherwise only the reference.
 func (c *Config) guardsNewest() bool {
-	newest := baseline.Newest().Release
+	newest := model.Newest().Release
 	isOther := func(a model.Algorithm) bool { return a.Release != newest && a.Release != model.Reference }
 	return !slices.ContainsFunc(c.Algorithms, isOther) &&
 		slices.ContainsFunc(c.Algorithms, func(a model.Algorithm) bool { return a.Release == newest })
@@ -184,7 +184,7 @@ func (c *Config) supports(p *plan.Plan) bool {
 // These scenarios probe whether an algorithm supports SDKs, and clusters of mixed releases.
 var (
 	withSDKs = &plan.Plan{SDKs: []plan.SDKs{{}}}
-	upgraded = &plan.Plan{Versions: []plan.Version{{Release: "ziti-2.1.0"}, {Release: "ziti-1.8.0"}}}
+	upgraded = &plan.Plan{Versions: []plan.Version{{Release: model.Newest().Name}, {Release: "ziti-1.8.0"}}}
 )
 
 // reseed returns a copy of p with another seed and without expectations.

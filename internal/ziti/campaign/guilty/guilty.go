@@ -19,6 +19,7 @@ import (
 	"gyre/internal/ziti/campaign/corpus"
 	"gyre/internal/ziti/campaign/explanation"
 	"gyre/internal/ziti/campaign/probe"
+	"gyre/model"
 	"gyre/scenarios/plan"
 )
 
@@ -81,7 +82,7 @@ func Find(ctx context.Context, failures []*explanation.Failure, o Options) {
 // isUnexpected reports whether a failure suggests a mistake in the model. Whoever searches an old release, or one that
 // has been given a bug or lacks a safeguard, expects to find something.
 func isUnexpected(f *explanation.Failure) bool {
-	return f.Bug == "" && (f.Algorithm == baseline.Newest().Name || f.Algorithm == "reference")
+	return f.Bug == "" && (f.Algorithm == model.Newest().Name || f.Algorithm == "reference")
 }
 
 // testDirs has the directories outside the model whose Go files decide whether a run has failed.

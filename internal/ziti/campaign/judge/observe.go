@@ -74,7 +74,7 @@ func (r *runner) observe(a model.Algorithm) (o compare.Observation, err error) {
 		return o, err
 	}
 	// The limits of a drill are those of the newest release, and fit only the drill's own times.
-	if r.Limits != "" && r.Spread == 0 && a.Release == model.Ziti210 && a.Version == "" {
+	if r.Limits != "" && r.Spread == 0 && a.Release.HasFixSwitches() && a.Version == "" {
 		o, err = r.observeDrill(p, a)
 	} else if _, err = r.run(p, play.Options{Algorithm: a, NoDigest: true, Lean: true, Hush: true}); err == nil {
 		o = r.observation()

@@ -12,12 +12,12 @@ import (
 	"testing"
 
 	"gyre/internal/cli"
-	"gyre/internal/ziti/campaign/baseline"
 	"gyre/internal/ziti/campaign/checkout"
 	"gyre/internal/ziti/campaign/compare"
 	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/campaign/probe"
 	"gyre/internal/ziti/campaign/suite"
+	"gyre/model"
 	"gyre/scenarios/play"
 )
 
@@ -28,7 +28,7 @@ import (
 func BenchmarkCompare(b *testing.B) {
 	s, err := readSet("testdata/compare/edits.txt")
 	must(b, err)
-	unedited := remembering(judge.InProcess(baseline.Newest(), play.Run))
+	unedited := remembering(judge.InProcess(model.Newest(), play.Run))
 	for _, m := range s.mutants {
 		b.Run(m.name, func(b *testing.B) {
 			r, err := compare.Run(b.Context(), compare.Config{
@@ -79,7 +79,7 @@ func sideWith(b *testing.B, m *mutant) compare.Side {
 	program := filepath.Join(t.scratch, "probe.exe")
 	must(b, t.buildAlone(b.Context(), m, program))
 	return func(ctx context.Context, cases []compare.Case) ([]compare.Observation, error) {
-		input, _ := json.Marshal(probe.Request{Failure: probe.Failure{Algorithm: baseline.Newest().Name}, Cases: cases})
+		input, _ := json.Marshal(probe.Request{Failure: probe.Failure{Algorithm: model.Newest().Name}, Cases: cases})
 		c := exec.CommandContext(ctx, program)
 		c.Stdin = bytes.NewReader(input)
 		output, err := c.Output()

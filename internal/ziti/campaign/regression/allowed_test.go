@@ -7,6 +7,7 @@ import (
 	"gyre/internal/campaign/rate"
 	"gyre/internal/testkit/check"
 	"gyre/internal/ziti/campaign/baseline"
+	"gyre/model"
 	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/play"
 )
@@ -19,7 +20,7 @@ func TestOnlyABaselineWithTheRiseAllowsIt(t *testing.T) {
 	}
 	for hits, want := range map[int]bool{0: false, 10: false, 50: false, 480: true} {
 		b := &baseline.Baseline{
-			Algorithm: baseline.Newest().Name, Generator: baseline.Generator(),
+			Algorithm: model.Newest().Name, Generator: baseline.Generator(),
 			Generated: map[string]baseline.Tally{"sdk": tally("S09", hits)},
 			Entries:   []baseline.Entry{{Name: "a", Seeds: tally("reachable", hits)}, {Name: "b", Variations: tally("reachable", hits)}},
 		}

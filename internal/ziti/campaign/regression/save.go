@@ -33,7 +33,7 @@ type Maker struct {
 
 // NewMaker returns a Maker for the baseline in a corpus directory.
 func NewMaker(dir string) (m *Maker, err error) {
-	m = &Maker{Meter: baseline.Meter{Algorithm: baseline.Newest(), Run: play.Run}}
+	m = &Maker{Meter: baseline.Meter{Algorithm: model.Newest(), Run: play.Run}}
 	if m.Baseline, err = baseline.Read(filepath.Join(dir, baseline.FileName)); err != nil {
 		return nil, err
 	}

@@ -7,6 +7,7 @@ import (
 	"gyre/internal/finding"
 	"gyre/internal/ziti/campaign/baseline"
 	"gyre/internal/ziti/campaign/corpus"
+	"gyre/model"
 	"gyre/scenarios/play"
 )
 
@@ -34,7 +35,7 @@ func (s *subject) readRegressions(known []corpus.File) (all []*baseline.Regressi
 
 // replayRegression fails unless the fixed scenarios show that all the rises in a file are gone.
 func (s *subject) replayRegression(r *File) runResult {
-	if r.risen.Algorithm == baseline.Newest().Name && !slices.ContainsFunc(r.risen.Rises, s.stands) {
+	if r.risen.Algorithm == model.Newest().Name && !slices.ContainsFunc(r.risen.Rises, s.stands) {
 		return runResult{}
 	}
 	return runResult{Failures: []*failure{{Occurrence: r.risen.Occurrence(), Case: r}}}
@@ -44,14 +45,14 @@ func (s *subject) replayRegression(r *File) runResult {
 func (s *subject) stands(rise baseline.Rise) bool {
 	b := s.options.Baseline
 	i := slices.IndexFunc(s.fixed, func(s baseline.Scenario) bool { return s.Name == rise.Scenario })
-	if rise.Searched || i < 0 || b == nil || !b.IsFor(baseline.Newest().Name) {
+	if rise.Searched || i < 0 || b == nil || !b.IsFor(model.Newest().Name) {
 		return true
 	}
 	e := b.Entry(s.fixed[i].Hash)
 	if e == nil || e.Seeds.Runs == 0 {
 		return true
 	}
-	check, err := baseline.Meter{Algorithm: baseline.Newest(), Run: play.Run}.Check(s.fixed[i], e)
+	check, err := baseline.Meter{Algorithm: model.Newest(), Run: play.Run}.Check(s.fixed[i], e)
 	return err != nil || slices.ContainsFunc(check.Rises, rise.IsAbout)
 }
 

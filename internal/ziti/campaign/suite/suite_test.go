@@ -10,7 +10,6 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/testkit/check"
 	"gyre/internal/testkit/longtest"
-	"gyre/internal/ziti/campaign/baseline"
 	"gyre/internal/ziti/campaign/compare"
 	"gyre/internal/ziti/campaign/judge"
 	"gyre/model"
@@ -81,10 +80,10 @@ func checkFix(t *testing.T, fix model.Suspect, p model.Proposal) error {
 }
 
 func compareWith(t *testing.T, fix model.Suspect, cases []compare.Case) *compare.Result {
-	fixed, err := baseline.Newest().WithSwitches(model.SwitchesOf(fix))
+	fixed, err := model.Newest().WithSwitches(model.SwitchesOf(fix))
 	check.Must(t, err)
 	r, err := compare.Run(t.Context(), compare.Config{
-		Old: judge.InProcess(baseline.Newest(), play.Run), New: judge.InProcess(fixed, play.Run), Cases: cases,
+		Old: judge.InProcess(model.Newest(), play.Run), New: judge.InProcess(fixed, play.Run), Cases: cases,
 	})
 	check.Must(t, err)
 	return r

@@ -30,7 +30,7 @@ func compared(r *fuzz.Result, c *fuzz.Config) string {
 	skipped := ""
 	if names := c.Uncompared(); names != nil {
 		skipped = fmt.Sprintf("its rates and drills are not for %s (use gyre compare -a %s,%s)",
-			strings.Join(names, ", "), baseline.Newest().Name, names[0])
+			strings.Join(names, ", "), model.Newest().Name, names[0])
 	}
 	if b := r.Baseline; b != nil {
 		text := fmt.Sprintf("%s: compared %s of %s, and %s of the search", b.Path, cli.Plural(b.Runs, "run"),
@@ -44,7 +44,7 @@ func compared(r *fuzz.Result, c *fuzz.Config) string {
 	if skipped != "" {
 		return c.Baseline.Path + ": not compared, because " + skipped
 	}
-	isNewest := func(a model.Algorithm) bool { return a.Name == baseline.Newest().Name }
+	isNewest := func(a model.Algorithm) bool { return a.Name == model.Newest().Name }
 	if len(c.Known) > 0 && slices.ContainsFunc(c.Algorithms, isNewest) {
 		return "none, so documented bugs are known however often they occur"
 	}

@@ -154,9 +154,12 @@ func versionOrSource(version string, r model.Release) string {
 // SourceOf returns the version from whose sources a release of the model was written. Gyre's own algorithms have none.
 func SourceOf(r model.Release) string {
 	newest := facts.Read("ziti").Newest
+	if r.HasFixSwitches() {
+		return newest
+	}
 	return map[model.Release]string{
 		model.Ziti100: "v1.0.0", model.Ziti110: "v1.1.0", model.Ziti118: "v1.1.8", model.Ziti140Pre: "v1.4.0",
-		model.Ziti140: "v1.4.0", model.Ziti180: "v1.8.0-pre3", model.Ziti210: newest, model.ZitiNext: newest,
+		model.Ziti140: "v1.4.0", model.Ziti180: "v1.8.0-pre3", model.ZitiNext: newest,
 	}[r]
 }
 

@@ -26,7 +26,7 @@ func Cost(ctx context.Context, w io.Writer) error {
 		}
 		cases = append(cases, compare.NewCase(file.Name, compare.Named, p))
 	}
-	names := []string{"ziti-2.1.0", "reference"}
+	names := []string{model.Newest().Name, "reference"}
 	side := func(name string) compare.Side {
 		a, _ := model.LookupAlgorithm(name)
 		return judge.InProcess(a, func(p *plan.Plan, o play.Options) (*play.Outcome, error) {

@@ -1,0 +1,39 @@
+// Newest prints how a search judges the newest release in the scenarios of two documented bugs.
+package main
+
+import (
+	"context"
+	"fmt"
+	"log"
+
+	"gyre/internal/ziti/campaign/judge"
+	"gyre/model"
+	"gyre/scenarios/plan"
+	"gyre/scenarios/play"
+)
+
+func main() {
+	fmt.Print(model.Newest().Name)
+	for _, c := range []struct{ bug, property, steps string }{
+		{"S11", "no-storm", "1m slow controllers->rtr1 by=1s for=1s\n1m retire web on rtr1\n1m500ms read-only on for=10s"},
+		{"S03", "no-missing", "1m delete web on rtr1"},
+	} {
+		p, err := plan.Parse(c.bug, "cluster controllers=3 routers=1\nservice web on rtr1\nseed 1\n"+c.steps+"\nsettle 45m")
+		if err != nil {
+			log.Fatal(err)
+		}
+		o, err := play.Run(p, play.Options{Algorithm: model.Newest()})
+		if err != nil {
+			log.Fatal(err)
+		}
+		search := judge.Judge{Use: judge.Search, Trial: play.Run}
+		switch {
+		case !o.Breaks(c.property):
+			fmt.Printf(" %s=fixed", c.bug)
+		case search.Rule(context.Background(), o, c.property).Counting() == nil:
+			fmt.Printf(" %s=known", c.bug)
+		default:
+			fmt.Printf(" %s=new", c.bug)
+		}
+	}
+}
