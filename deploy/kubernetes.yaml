@@ -96,7 +96,7 @@ spec:
                   fieldPath: metadata.labels['batch.kubernetes.io/controller-uid']
           resources:
             requests: {cpu: "2", memory: 512Mi}
-            limits: {cpu: "2", memory: 1Gi} # Gyre starts a worker for each CPU of the limit, or else of the node
+            limits: {cpu: "2", memory: 2Gi} # Gyre starts a worker for each CPU of the limit, or else of the node
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

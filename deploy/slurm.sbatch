@@ -2,7 +2,7 @@
 #SBATCH --job-name=gyre
 #SBATCH --array=0-7
 #SBATCH --cpus-per-task=2
-#SBATCH --mem=1G
+#SBATCH --mem=2G
 #SBATCH --time=04:30:00
 #SBATCH --signal=B:TERM@120
 #SBATCH --requeue

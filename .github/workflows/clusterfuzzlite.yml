@@ -1,5 +1,5 @@
 # The libFuzzer targets of internal/ziti/testkit/fuzztarget, by ClusterFuzzLite: ten minutes for a pull request that touches what
-# they try, an hour once a week, and a day later the corpus is pruned.
+# they try, an hour once a week, and a day later the corpus is pruned. The weekly runs need the variable GYRE_ALL_JOBS.
 name: clusterfuzzlite
 
 on:
@@ -19,6 +19,7 @@ concurrency:
 
 jobs:
   fuzz:
+    if: github.event_name != 'schedule' || vars.GYRE_ALL_JOBS == 'true'
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     permissions:

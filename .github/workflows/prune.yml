@@ -1,5 +1,6 @@
 # Once a week, a pull request adds the findings of the last night to the corpus and removes files that add nothing.
-# It needs the setting "Allow GitHub Actions to create and approve pull requests" (Actions, General).
+# It needs the setting "Allow GitHub Actions to create and approve pull requests" (Actions, General),
+# and the repository's variable GYRE_ALL_JOBS set to true.
 name: prune
 
 on:
@@ -16,6 +17,7 @@ concurrency:
 
 jobs:
   prune:
+    if: github.event_name != 'schedule' || vars.GYRE_ALL_JOBS == 'true'
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     permissions:

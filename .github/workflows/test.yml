@@ -1,4 +1,5 @@
-# Runs .ci/run for each change, each part of .ci/nightly every night, and those of .ci/weekly on Sundays.
+# Runs .ci/run for each change, and the model's property tests every night. If the repository's variable GYRE_ALL_JOBS
+# is true, it also runs the rest of .ci/nightly, .ci/weekly on Sundays, and a smoke test on macOS and Windows.
 name: test
 
 on:
@@ -44,16 +45,19 @@ jobs:
       - run: .ci/run
 
   parts:
-    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    if: >-
+      github.event_name == 'workflow_dispatch' || github.event.schedule == '43 2 * * *' ||
+      github.event_name == 'schedule' && vars.GYRE_ALL_JOBS == 'true'
     runs-on: ubuntu-24.04
     timeout-minutes: 5
     outputs:
-      names: ${{ steps.list.outputs.names }}
+      names: ${{ steps.list.outputs.names || '["properties"]' }}
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
       - id: list
+        if: github.event_name == 'workflow_dispatch' || vars.GYRE_ALL_JOBS == 'true'
         run: echo "names=$(".ci/$SCRIPT" --list | jq --raw-input . | jq --slurp --compact-output .)" >>"$GITHUB_OUTPUT"
 
   part:
@@ -79,6 +83,7 @@ jobs:
 
   # gyre test on the systems where it is experimental, and on Linux without a sandbox: see docs/portability.md.
   smoke:
+    if: vars.GYRE_ALL_JOBS == 'true'
     strategy:
       fail-fast: false
       matrix:

@@ -2,7 +2,10 @@ package hosting
 
 import (
 	"fmt"
+	"io/fs"
 	"maps"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -99,11 +102,27 @@ func TestMistakes(t *testing.T) {
 			gyretest.TestHosting(r, h, func(release model.Release, env hosting.Env) hosting.Registry {
 				return &flawed{Registry: hosting.New(release, env), env: env, mistake: m}
 			})
-			if !strings.Contains(strings.Join(strings.Fields(r.failure), " "), "new "+m.want) {
+			if r.failure == "" || !strings.Contains(savedText(t, h.Dir), "cause: "+m.want) {
 				t.Errorf("want the new finding %q, got:\n%s", m.want, r.failure)
 			}
 		})
 	}
+}
+
+// savedText returns the text of all findings in dir.
+func savedText(t *testing.T, dir string) (all string) {
+	err := filepath.WalkDir(dir, func(path string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.IsDir() {
+			return err
+		}
+		text, err := os.ReadFile(path)
+		all += string(text)
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return all
 }
 
 // These make a mistake in the registry of this package. Its symptoms resemble those of the controllers' documented bugs.

@@ -99,7 +99,7 @@ func RegressionTests(dirs []string) []string {
 	paths, _ := corpus.Find(dirs) // CompareShards reports the error.
 	return slices.DeleteFunc(paths, func(path string) bool {
 		text, _ := corpus.Text(path)
-		version, _ := RecordedVersion(path, text)
+		version, _, _ := RecordedVersion(path, text)
 		return version != ""
 	})
 }
