@@ -11,7 +11,7 @@ func currentReleases() (releases []Release) {
 	for _, a := range currentAlgorithms() {
 		releases = append(releases, a.Release)
 	}
-	return releases
+	return slices.Clip(releases) // Several rows of the catalogue append to one result.
 }
 
 // Newest returns the newest release of OpenZiti in Algorithms. Searches, baselines and property tests are about it.

@@ -40,7 +40,7 @@ type entry struct {
 }
 
 var mistakes = map[string]mistake{
-	"repeats a refused create at once": {want: "no-storm: repeats-creates-at-once", created: func(r *flawed, m *model.Msg) {
+	"repeats a refused create at once": {want: "no-storm", created: func(r *flawed, m *model.Msg) {
 		if m.Code != model.OK && m.Code != model.Busy && r.upTo(1000) {
 			m.Code = model.Busy
 		}
@@ -84,8 +84,8 @@ var mistakes = map[string]mistake{
 		}
 	}},
 	"denies its terminators in validations": {want: "valid-delete", valid: func(bool) bool { return false }},
-	"never stops hosting":                   {want: "converges: unwanted-row", closes: func(*flawed, hosting.Key) bool { return false }},
-	"takes a failed create for a success": {want: "agree", created: func(_ *flawed, m *model.Msg) {
+	"never stops hosting":                   {want: "no-storm", closes: func(*flawed, hosting.Key) bool { return false }},
+	"takes a failed create for a success": {want: "no-missing", created: func(_ *flawed, m *model.Msg) {
 		if m.Code == model.Failed {
 			m.Code = model.OK
 		}
