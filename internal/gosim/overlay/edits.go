@@ -182,6 +182,13 @@ var otherEdits = []edit{
 	{"runtime/netpoll.go", "poll_runtime_pollSetDeadline", "rd0, wd0 := pd.rd, pd.wd",
 		"if gyreWholeProgram() { pd.rt.isFake, pd.wt.isFake = true, true };"},
 
+	// A wait for a pipe that only this process has does not rule out a deadlock.
+	{"os/pipe2_unix.go", "Pipe", "return newFile(p[0],", "gyreAddPipe(p[0], p[1]);"},
+	{"os/file.go", "File.Fd", "", "if f != nil { gyreForgetPipe(uintptr(f.pfd.Sysfd)) };"},
+	{"os/file.go", "File.SyscallConn", "", "if f != nil { gyreForgetPipe(uintptr(f.pfd.Sysfd)) };"},
+	{"runtime/netpoll.go", "poll_runtime_pollClose", "", "gyreForgetPipe(pd.fd);"},
+	{"runtime/netpoll.go", "netpollblock", "", "gyreNotePollWait(pd);"},
+
 	// A whole program and its child processes have virtual PIDs.
 	{"syscall/zsyscall_linux_amd64.go", "Getpid", "", "if gyreWholeProgram() { return gyreGetpid() };"},
 	{"syscall/zsyscall_linux_arm64.go", "Getpid", "", "if gyreWholeProgram() { return gyreGetpid() };"},

@@ -336,6 +336,9 @@ func (w *Worker) executeBatch(t Test, from, n uint64, args ...string) (string, e
 	w.Pool.Runs.Add(started)
 	w.chargeCPU(t.Package, c)
 	w.chargeSteps(t.Package, started)
+	if !diagnose.ExitedByItself(err) { // The watchdog has asked for the stacks.
+		return registers.ReplaceAllString(output.String(), ""), err
+	}
 	return output.String(), err
 }
 

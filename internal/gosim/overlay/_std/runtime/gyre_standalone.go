@@ -23,7 +23,7 @@ func gyrePrivateWire() *gyreWire {
 
 // gyreAdvanceTime advances a standalone program's virtual time to its next timer. The root calls it when no
 // goroutine is runnable. Without a timer it waits briefly for real I/O, or reports a deadlock if no goroutine
-// waits for any.
+// waits for I/O that can come from outside the process.
 //
 // A standalone program runs in virtual time on its own, without a simulator. The root is the goroutine that drives
 // its clock.
@@ -41,7 +41,7 @@ func gyreAdvanceTime(b *synctestBubble) {
 		}
 	case due > 0:
 		// A timer is already due, and the caller fires it.
-	case b.gyre.blocked[gyreWaitIO] > 0:
+	case b.gyre.blocked[gyreWaitIO] > gyrePrivatePipeWaiters():
 		notetsleepg(&gyreExternal.rest, pause) // sleeps in real time: nobody signals this note
 	default:
 		fatal("all goroutines are asleep - deadlock!")
