@@ -77,7 +77,7 @@ func (g *Generator) Baseline() *scenario.Plan {
 // Learn sets g.Learned and g.Span from the activity and the outcome of the baseline run.
 func (g *Generator) Learn(events *scenario.Activity, o *expect.Outcome) {
 	g.learnFaultTimes(events, o.Ready, g.span())
-	g.messages = g.classifyMessages(&events.Traffic)
+	g.classifyMessages(&events.Traffic)
 	g.links, g.serves = topology(&events.Traffic)
 	g.events, g.virtual = o.Events, o.Virtual
 	g.lostReplies = g.faultsThatLose(events.Replies)

@@ -13,10 +13,12 @@ import (
 // those for one variety of it, such as one path.
 type messageClass [][]harness.Directive
 
-// classifyMessages returns the faults that lose the messages of the baseline run, as far as they are allowed. Replies
+// classifyMessages collects the faults that lose the messages of the baseline run, as far as they are allowed. Replies
 // come first, since losing one leaves its receiver in doubt. What the other side sends is one class for each link: it
 // is mostly requests, but may be the acknowledgements of a consumer.
-func (g *Generator) classifyMessages(traffic *scenario.Traffic) (classes []messageClass) {
+func (g *Generator) classifyMessages(traffic *scenario.Traffic) {
+	var classes []messageClass
+	var changeReplies []int
 	index := map[scenario.MessageKind]int{}
 	for _, replies := range []bool{true, false} {
 		for _, kind := range traffic.Kinds {
@@ -33,11 +35,14 @@ func (g *Generator) classifyMessages(traffic *scenario.Traffic) (classes []messa
 			}
 			if _, ok := index[kind]; !ok {
 				index[kind], classes = len(classes), append(classes, nil)
+				if g.answersChange(kind) {
+					changeReplies = append(changeReplies, index[kind])
+				}
 			}
 			classes[index[kind]] = append(classes[index[kind]], faults)
 		}
 	}
-	return classes
+	g.messages, g.changeReplies = classes, changeReplies
 }
 
 // faultsThatLoseMessages returns a fault for each of the messages that may be lost.
@@ -82,10 +87,17 @@ func (g *Generator) lostMessagePlan(n uint64, seed sim.Seed) *scenario.Plan {
 		late := n - earlyTurns*earlyPeriod
 		turn, offset = earlyTurns+late/latePeriod, late%latePeriod
 	}
+	rng := seed.Stream("message")
+	// The first fault of a plan shifts the run, so the others may miss their messages. The replies to changes matter too
+	// much for that, and each of their classes also gets a plan to itself.
+	if count > 1 && offset == 0 && turn < uint64(len(g.changeReplies)) {
+		class := g.messages[g.changeReplies[turn]]
+		commonest := slices.MaxFunc(class, func(a, b []harness.Directive) int { return len(a) - len(b) })
+		return g.planWith(g.pickFault(&rng, commonest))
+	}
 	if offset != 1 {
 		return nil
 	}
-	rng := seed.Stream("message")
 	var faults []harness.Directive
 	for i := turn * count; i < (turn+1)*count; i++ {
 		class := g.messages[i%classes]

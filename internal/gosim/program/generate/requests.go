@@ -84,14 +84,19 @@ func (g *Generator) lostWritePlan(n uint64, seed sim.Seed) *scenario.Plan {
 	return nil
 }
 
+// answersChange reports whether the messages of a kind are replies to a change in a file of requests.
+func (g *Generator) answersChange(kind scenario.MessageKind) bool {
+	requests := g.Base.GroupOf(kind.To).Requests
+	isOfKind := func(e *hurl.Entry) bool { return e.Role.Writes() && e.Method == kind.Request }
+	return kind.IsReply && requests != nil && slices.ContainsFunc(requests.File.Entries, isOfKind)
+}
+
 // crashesBehindChanges returns, for each kind of request that changes something, the faults that crash the servers
 // behind the service, such as its database, just before the service gets their last reply for one such request.
 func (g *Generator) crashesBehindChanges(traffic *scenario.Traffic) (kinds [][]harness.Directive) {
 	targets := g.faultTargets()
 	for _, kind := range traffic.Kinds {
-		requests := g.Base.GroupOf(kind.To).Requests
-		isOfKind := func(e *hurl.Entry) bool { return e.Role.Writes() && e.Method == kind.Request }
-		if !kind.IsReply || requests == nil || !slices.ContainsFunc(requests.File.Entries, isOfKind) {
+		if !g.answersChange(kind) {
 			continue
 		}
 		var faults []harness.Directive
