@@ -32,7 +32,7 @@ func (d Draft) Unknown() string {
 
 // DryRun tries the plan's files of requests, if it has any, with one client and no faults. It returns an error if one
 // of them does not fit the service, or if the service does not start. It leaves a violation to the runs that follow,
-// which can explain it. It adds to p the traits that p lacks.
+// which can explain it. It adds to p the traits that p lacks, and the drafts that do not fit.
 func DryRun(ctx context.Context, p *scenario.Plan) (Draft, error) {
 	return (&Search{Base: p}).dryRun(ctx)
 }
@@ -79,6 +79,7 @@ func (s *Search) dryRun(ctx context.Context) (d Draft, err error) {
 	for _, m := range t.Mismatches {
 		if m.Entry.IsDraft {
 			d.Mismatches = append(d.Mismatches, cli.Printable(m.Text))
+			s.Base.UnfitDrafts = append(s.Base.UnfitDrafts, m.Place)
 		} else {
 			mistakes = append(mistakes, errors.New(cli.Printable(m.Text)))
 		}

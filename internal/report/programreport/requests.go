@@ -27,7 +27,7 @@ func Requests(w io.Writer, p *scenario.Plan, t *requests.Tally) {
 	}
 }
 
-// Unchecked returns the end of a verdict's line, which names the checks that the service's behaviour has turned off.
+// Unchecked returns the end of a verdict's line, which names the checks that were not made.
 func Unchecked(t *requests.Tally) string {
 	if t == nil || len(t.Unchecked) == 0 {
 		return ""

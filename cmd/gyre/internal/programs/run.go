@@ -15,6 +15,8 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/display"
 	"gyre/internal/gosim/program"
+	"gyre/internal/gosim/program/expect"
+	"gyre/internal/gosim/program/requests"
 	"gyre/internal/gosim/program/world"
 	"gyre/internal/gosim/sandbox"
 	"gyre/internal/report/programreport"
@@ -95,6 +97,9 @@ func (s *programsScenario) runOnce(cmd *cobra.Command, f *subject.RunFlags, obse
 	})
 	if err != nil {
 		return nil, err
+	}
+	if run.Requests != nil && run.Violation == nil {
+		run.Requests.Add(&requests.Tally{Unchecked: expect.UntestedProgress(p, run.Outlasted)})
 	}
 	if !f.NoExplain {
 		run.Explanation = s.explain(cmd, run.Outcome)

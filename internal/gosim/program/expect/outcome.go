@@ -46,6 +46,8 @@ type Outcome struct {
 
 	Schedules map[string]Schedule `json:"-"` // see Plan.Replays
 
+	Outlasted []Outlasted `json:"-"` // see UntestedProgress
+
 	Requests *requests.Tally `json:"-"` // what the files of requests have exercised; nil if there are none
 	// RefusedWrites has those that the service has not acknowledged again after the faults.
 	RefusedWrites []requests.Mismatch `json:"-"`
@@ -99,6 +101,8 @@ type Violation struct {
 	Anomaly string
 	// OfHistory means that a checker of histories has found it, which expects only what the clients have done.
 	OfHistory bool `json:"-"`
+	// IsRefusal means that the operations in Involved have failed, so no return shows the violation.
+	IsRefusal bool `json:"-"`
 	// Probe says what the probe of an operator was doing to provoke it, as in "delays all watches by 1.1s", or is empty.
 	Probe string `json:"-"`
 	// FollowsFrom, if it is set, reports whether this violation is only a consequence of an earlier one.

@@ -59,6 +59,7 @@ func watchFaults[W harness.World](j *Judge, rows []harness.Row[W]) []harness.Row
 			continue
 		}
 		rows[i].End = func(w W, t harness.Target) {
+			j.noteOutlasted()
 			j.health.end(activeFault{verb, t.Host, t.Peer}, j.now(), j.plan)
 			if row.End != nil {
 				row.End(w, t)
@@ -200,6 +201,7 @@ func (j *Judge) watchProgress(e scenario.Expectation, until sim.Time) {
 	rule, _ := j.plan.ParseProgress(e.Text) // validated by Parse
 	var check func()
 	check = func() {
+		j.noteOutlasted()
 		since, lastMatch := j.now().Add(-rule.Within), sim.Time(0)
 		for _, at := range j.lastMatch[e] {
 			lastMatch = max(lastMatch, at)

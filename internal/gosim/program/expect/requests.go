@@ -62,6 +62,9 @@ func (j *Judge) checkRequests() {
 			if mayBeBehind && found.Property != requests.WritesOnce && found.Property != requests.OneClaimWins {
 				continue
 			}
+			if j.blameDraft(c.File.Place(found.Entry.Line), found.Text) {
+				continue
+			}
 			v := &Violation{Property: found.Property, Host: found.Client, Text: found.Text, Class: found.Class, OfHistory: true}
 			v.Text, v.Because = v.Text+j.staleReadAdvice(c, found), found.Lines
 			if found.Property == requests.Recovers {
@@ -91,7 +94,7 @@ func (j *Judge) checkRequests() {
 		}
 	}
 	if h, m := j.waitingClient(); h != nil {
-		j.violateRecovery(j.checkerOf(h), *m, "")
+		j.violateRecovery(*m, "")
 	}
 	for _, c := range j.senders {
 		for _, m := range requests.Unexcused(c.Refusals(), j.excusedRefusals) {
@@ -99,7 +102,7 @@ func (j *Judge) checkRequests() {
 			if j.plan.Traits.HasNoQuota && !m.OfOldObject {
 				remark = ""
 			}
-			j.violateRecovery(c, m, remark)
+			j.violateRecovery(m, remark)
 		}
 	}
 }
@@ -110,18 +113,29 @@ func (j *Judge) hasOwnClients() bool {
 		slices.ContainsFunc(j.plan.Groups, func(g scenario.Group) bool { return g.Client && g.Requests == nil })
 }
 
-func (j *Judge) violateRecovery(c *requests.Checker, m requests.Mismatch, remark string) {
-	if j.failsOnNewObjectsToo(m) {
+// blameDraft reports whether the entry at a place is a draft that fails even with one client and no faults. Its failure
+// may then be a wrong guess, so the run gets no verdict.
+func (j *Judge) blameDraft(place, failure string) bool {
+	if !slices.Contains(j.plan.UnfitDrafts, place) {
+		return false
+	}
+	j.Outcome.leaveUndecided("unfit-draft", cli.Printable(failure)+
+		". That entry is a draft which does not fit the service. Correct it if it is wrong, and remove its TODO.")
+	return true
+}
+
+func (j *Judge) violateRecovery(m requests.Mismatch, remark string) {
+	if j.failsOnNewObjectsToo(m) || j.blameDraft(m.Place, m.Text) {
 		return
 	}
 	text := fmt.Sprintf("%s, even %s after the last fault%s", m.Text, display.Time(j.now().Sub(j.faultsEnd)), remark)
-	v := &Violation{Property: requests.Recovers, Host: m.Client, Text: text, Class: m.Entry.Route()}
+	v := &Violation{Property: requests.Recovers, Host: m.Client, Text: text, Class: m.Entry.Route(), IsRefusal: true}
 	if m.OfOldObject {
 		v.Class += " " + requests.OfOldObject
 	}
 	v.Because = j.lastWords()
-	if since, ok := c.FailingSince(m.Client, m.Entry); ok {
-		v.Involved = []Moment{{m.Client, since}}
+	for _, at := range m.Calls {
+		v.Involved = append(v.Involved, Moment{m.Client, at})
 	}
 	j.Violate(v)
 	v.At = m.At

@@ -52,7 +52,8 @@ func Properties() [][2]string {
 // A Violation is a property that does not hold.
 type Violation struct {
 	Property string
-	Class    string // what the violations of one bug have in common
+	Entry    *hurl.Entry // whose response has shown it
+	Class    string      // what the violations of one bug have in common
 	Text     string
 	Client   string
 	At       sim.Time
@@ -63,12 +64,15 @@ type Violation struct {
 // A Mismatch is a response that does not fit its entry.
 type Mismatch struct {
 	Entry  *hurl.Entry
+	Place  string // of the entry
 	Client string
 	At     sim.Time
 	Text   string // with the place of the entry
 
 	OfOldObject bool     // the request was for the object of an earlier round, after that had been read back
 	Since       sim.Time // for a refusal, the time of the first in its series
+	// Calls has the times of the first and the last of the calls of Entry that have failed in a row, if there are any.
+	Calls []sim.Time
 }
 
 // A Checker follows the clients of one file through one run.
@@ -117,9 +121,9 @@ type clientState struct {
 	awaitsWrite          bool // its latest write has not been acknowledged
 	hasProgressed        bool // with its latest return
 
-	failingSince map[*hurl.Entry]sim.Time // the first of its calls that no return has followed
-	writes       map[*hurl.Entry]int      // how often it has called each
-	refused      map[refusal]Mismatch
+	failing map[*hurl.Entry][]sim.Time // the first and the last of its calls that no return has followed
+	writes  map[*hurl.Entry]int        // how often it has called each
+	refused map[refusal]Mismatch
 }
 
 type objectID struct{ kind, unique string }
@@ -170,10 +174,16 @@ func (c *Checker) Waiting(name string) *Mismatch {
 	return nil
 }
 
-// FailingSince returns when a client has begun the first of the operations of an entry that have all failed since.
-func (c *Checker) FailingSince(name string, e *hurl.Entry) (at sim.Time, ok bool) {
-	at, ok = c.clients[name].failingSince[e]
-	return at, ok
+// noteAttempt counts the pending call of s as failing until its entry returns. It leaves out an update of a deleted
+// object, which is meant to fail.
+func (c *Checker) noteAttempt(s *clientState) {
+	switch earlier := s.failing[s.entry]; {
+	case s.entry.Role == hurl.Update && c.writes[objectID{s.entry.Object, s.unique}].deletion != nil:
+	case earlier == nil:
+		s.failing[s.entry] = []sim.Time{s.called}
+	default:
+		s.failing[s.entry] = []sim.Time{earlier[0], s.called}
+	}
 }
 
 // state returns the state of a client. Each tag of its overlapping operations is a further client to the histories.
@@ -181,12 +191,12 @@ func (c *Checker) state(name, tag string) *clientState {
 	s := c.clients[name+tag]
 	if s == nil {
 		s = &clientState{
-			Client: history.Client{ID: len(c.clients), Name: name}, failingSince: map[*hurl.Entry]sim.Time{},
+			Client: history.Client{ID: len(c.clients), Name: name}, failing: map[*hurl.Entry][]sim.Time{},
 			writes: map[*hurl.Entry]int{}, refused: map[refusal]Mismatch{},
 		}
 		c.clients[name+tag] = s
 		if tag != "" {
-			s.failingSince = c.state(name, "").failingSince
+			s.failing = c.state(name, "").failing
 		}
 	}
 	return s
@@ -212,13 +222,11 @@ func (c *Checker) Record(name string, at sim.Time, line string) {
 		s.entry, s.unique, s.called = c.entry(strings.TrimPrefix(words[len(words)-1], "line=")), words[len(words)-2], at
 		s.calledAtLine, s.answers = c.lines, nil
 		c.recordCall(s, words)
-		if _, isFailing := s.failingSince[s.entry]; !isFailing {
-			s.failingSince[s.entry] = at
-		}
+		c.noteAttempt(s)
 	case verb == "return" && s.entry != nil:
 		c.noteProgress(s, words)
 		c.recordReturn(s, at, words)
-		delete(s.failingSince, s.entry)
+		delete(s.failing, s.entry)
 		s.entry = nil
 	case verb == "answer" || verb == "unserved":
 		c.recordAnswer(s, rest, verb == "answer")
@@ -262,6 +270,7 @@ func (c *Checker) recordMismatch(s *clientState, at sim.Time, verb, rest string)
 	line, text, _ := strings.Cut(rest, " ")
 	e := c.entry(line)
 	m := Mismatch{Entry: e, Client: s.Name, At: at, OfOldObject: s.isRevisiting && e.Role.Writes()}
+	m.Place, m.Calls = c.File.Place(e.Line), s.failing[e]
 	if m.OfOldObject {
 		text = OfOldObject + " " + text
 	}
@@ -452,7 +461,7 @@ func (c *Checker) checkClaim(e *hurl.Entry, op *history.Op, words []string) {
 // violate adds a violation that the first of the operations has revealed, unless the entry has such a one already.
 func (c *Checker) violate(property string, e *hurl.Entry, text string, ops ...*history.Op) *Violation {
 	v := &Violation{
-		Property: property, Class: cmp.Or(e.Object, e.Route()), Text: c.describe(e) + " " + text,
+		Property: property, Entry: e, Class: cmp.Or(e.Object, e.Route()), Text: c.describe(e) + " " + text,
 		Client: ops[0].Client.Name, At: ops[0].Return.At, Ops: ops,
 	}
 	isSame := func(old *Violation) bool { return old.Property == v.Property && old.Class == v.Class }

@@ -225,7 +225,7 @@ func TestRefusedWriteIsOneRefusal(t *testing.T) {
 
 func TestCheckerKnowsSinceWhenAnEntryFails(t *testing.T) {
 	c := send(t, "cannot write again", " idempotent", "", false)
-	since, _ := c.FailingSince("c", c.Waiting("c").Entry)
+	since := c.Waiting("c").Calls[0]
 	check.Equal(t, "the first write after the crash", since.String(), "5s")
 }
 

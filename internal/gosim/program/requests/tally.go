@@ -34,7 +34,7 @@ type Tally struct {
 	Claims       int                       `json:"claims"`            // that had one winner
 	Updates      int                       `json:"updates,omitempty"` // acknowledged, and then read back
 	Deletes      int                       `json:"deletes,omitempty"` // likewise
-	// Unchecked names the checks that the behaviour of the service has turned off, and not its scenario.
+	// Unchecked names the checks that the behaviour of the service has turned off, or that lacked their fault.
 	Unchecked []string `json:"unchecked,omitempty"`
 }
 

@@ -118,6 +118,10 @@ func (p *Plan) OutageAdvice() []string {
 	}
 	// Other faults, or the same at another time, may do with somewhat less.
 	safe := harness.Roundings(length/2 + 1)[0]
+	losesFailover := func(r ProgressRule) bool { return r.Size < len(r.Hosts) && safe <= r.Within }
+	if slices.ContainsFunc(p.ProgressRules(), losesFailover) { // The limit would leave that promise untested.
+		return []string{fmt.Sprintf("It needs an outage of about %s.", display.Time(length))}
+	}
 	return []string{
 		fmt.Sprintf("It needs an outage of about %s. If the programs need not survive that,", display.Time(length)),
 		fmt.Sprintf("limit the search with a line in the scenario, such as: outages up to %s", display.Time(safe)),

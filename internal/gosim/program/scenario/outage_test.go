@@ -68,3 +68,12 @@ func TestBadLimitsOfOutagesAreRejected(t *testing.T) {
 	_, err := programtest.ParseCluster(t, programtest.ClusterHead+"outages up to 1m")
 	programtest.WantError(t, "in a cluster", err, "no outages or backoff line")
 }
+
+func TestAdviceKeepsOutagesLongEnoughForFailover(t *testing.T) {
+	for rule, want := range map[string]bool{"45s while 1": false, "5s while 1": true, "45s while 2": true} {
+		p := programtest.MustParse(t, "host a,b runs ./kv\n1s crash a for=1m\nsettle 1s\nexpect progress within "+rule+" of a,b")
+		if advice := strings.Join(p.OutageAdvice(), " "); strings.Contains(advice, "outages up to") != want {
+			t.Errorf("%s: %s", rule, advice)
+		}
+	}
+}

@@ -85,6 +85,7 @@ type Plan struct {
 	CountCrashStates bool      // report the number of crash states of each power loss
 	Baseline         *Activity // collects event times from the run; nil except in a baseline run
 	IsReferenceRun   bool      // runs with faults will be compared with this one
+	UnfitDrafts      []string  // the places of the drafted requests that the dry run has shown not to fit
 	DefersRevisits   bool      // see ReferenceForOldObjects
 	StaysUnready     bool      // a search has seen that an operator leaves the samples unready, however long it waits
 	SkipsProbe       bool      // another run of the search probes the operator, so this one may end if all is in order

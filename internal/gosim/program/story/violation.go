@@ -73,7 +73,7 @@ func (t *teller) actAt(m expect.Moment) *act {
 		func(a *act) bool { return v.Exit != nil && v.Exit.Panic != "" && a.Text == v.Exit.Panic },
 		func(a *act) bool { return v.Exit != nil && a.Kind == flow.Exit },
 		func(a *act) bool {
-			return a.isOperation() && len(v.Involved) > 1 && strings.HasPrefix(a.text, "return")
+			return a.isOperation() && len(v.Involved) > 1 && !v.IsRefusal && strings.HasPrefix(a.text, "return")
 		},
 		func(a *act) bool { return a.text != "" && strings.Contains(v.Text, a.text) || a.Kind == flow.Assertion },
 	} {
