@@ -27,6 +27,7 @@ type Result struct {
 
 	Failed      int                  // the number of tests with a finding that fails the run
 	Tolerated   int                  // the number of other tests with a finding, which is known or only a warning
+	Excused     []runner.Test        // those of the tolerated tests that the search has run, except for generated ones
 	Passed      []runner.Test        // the tests in which no finding occurred
 	Skipped     []triage.SkippedTest // the tests that were not run with seeds
 	Separations []search.Separation  // the packages whose tests could not be searched together
@@ -95,6 +96,9 @@ func (s *subject) summarize(report *campaign.Report[*testCase]) {
 			s.Failed++
 		case hasFinding: // it has findings, but none that counts as a failure
 			s.Tolerated++
+			if t.IsReady() && !t.IsGenerated() {
+				s.Excused = append(s.Excused, t.Test)
+			}
 		case t.IsStopped() || t.Obstructed: // it is among s.Skipped
 		case t.IsReady():
 			s.Passed = append(s.Passed, t.Test)

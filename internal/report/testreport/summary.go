@@ -155,9 +155,9 @@ func summary(r *gotest.Result) string {
 	return line + fmt.Sprintf(" (%s, %s)", cli.Plural(int(r.Runs), "run"), cli.Wall(r.Wall))
 }
 
-// missedBugs says how rare a bug must be to have escaped the tests that passed. It also returns the tests for which
-// that does not hold, because they had far fewer seeds than others or ran in real time. The text then says how many
-// tests it covers, or is "" if that is none.
+// missedBugs says how rare a bug must be to have escaped the tests that passed, with or without excused findings.
+// It also returns the tests for which that does not hold, because they had far fewer seeds than others or ran in real
+// time. The text then says how many tests it covers, or is "" if that is none.
 //
 // This is the rule of three: n seeds miss a bug that a fraction p of all seeds trigger with probability (1-p)^n, which
 // is below 5% for p = 3/n. Consecutive seeds cover the scheduling strategies evenly, which only lowers that
@@ -166,7 +166,7 @@ func missedBugs(r *gotest.Result) (text string, exceptions []runner.Test) {
 	fewestSeeds := uint64(math.MaxUint64) // among the other tests
 	fewestFirst := func(a, b runner.Test) int { return cmp.Compare(a.Seeds, b.Seeds) }
 	needsNoSeeds := func(t runner.Test) bool { return t.Deterministic || t.Unaffected }
-	seeded := slices.DeleteFunc(slices.Clone(r.Passed), needsNoSeeds)
+	seeded := slices.DeleteFunc(slices.Concat(r.Passed, r.Excused), needsNoSeeds)
 	for _, t := range slices.SortedStableFunc(slices.Values(seeded), fewestFirst) {
 		tooFewSeeds := t.Seeds < max(search.MinSeeds, r.MostSeeds/search.MaxSeedRatio)
 		slowedByRealTime := t.RealTime && t.Seeds < r.Seeds

@@ -122,3 +122,13 @@ func TestCIReportCountsTests(t *testing.T) {
 		}
 	}
 }
+
+func TestEstimateCoversTestsWithExcusedFindings(t *testing.T) {
+	for seeds, want := range map[uint64]string{30: "A bug that fewer than 10%", 5: "In 2 of the 3 tests"} {
+		r := sampleResult()
+		r.Excused = []runner.Test{{Name: "TestE", Summary: runner.Summary{Seeds: seeds}}}
+		if got := estimateOf(r); !strings.HasPrefix(got, want) {
+			t.Errorf("%d seeds: %s", seeds, got)
+		}
+	}
+}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"gyre/internal/gosim/gotest/build"
+	"gyre/internal/gosim/gotest/diagnose"
 	"gyre/internal/gosim/gotest/runner"
 )
 
@@ -49,19 +50,27 @@ func (s *Search) RepeatFirstRun(w *runner.Worker, t *State, p *build.Package) {
 // RepeatSeeds runs the seeds of t from the build p, from its from-th up to but not including its to-th. It stops when w
 // is out of time, and returns how many it has run. They share processes unless the search has seen that this matters.
 func (s *Search) RepeatSeeds(w *runner.Worker, t *State, p *build.Package, from, to uint64) uint64 {
-	test := t.In(p)
-	first, _ := s.seedsOf(t)
 	n := from
-	for ; n < to && !w.OutOfTime(); n++ {
-		if !t.canBatch() || n < t.freshSeeds && t.leftovers != leftoverNone {
-			w.Run(test, test.SeededSchedule(first+n))
-			continue
-		}
-		size := min(to-n, t.maxBatch())
-		passed, _ := w.RunInOneProcess(test, first+n, size)
-		n += min(passed, size-1) // The loop counts the last run, which may have failed.
+	for n < to && !w.OutOfTime() {
+		done, _ := s.RepeatInOneProcess(w, t, p, n, to)
+		n += done
 	}
 	return n - from
+}
+
+// RepeatInOneProcess is like RepeatSeeds, but runs only as many seeds as one process takes, and at least one. It also
+// returns the outcome of the last. The others have passed.
+func (s *Search) RepeatInOneProcess(
+	w *runner.Worker, t *State, p *build.Package, from, to uint64,
+) (done uint64, last diagnose.Outcome) {
+	test := t.In(p)
+	first, _ := s.seedsOf(t)
+	if !t.canBatch() || from < t.freshSeeds && t.leftovers != leftoverNone {
+		return 1, w.Run(test, test.SeededSchedule(first+from))
+	}
+	size := min(to-from, t.maxBatch())
+	passed, last := w.RunInOneProcess(test, first+from, size)
+	return min(passed+1, size), last
 }
 
 // CPU returns the CPU time that the runs of the search have taken.

@@ -42,8 +42,22 @@ type stage int
 const (
 	openingStage stage = iota - 1 // the first seeds of each test, which find most bugs
 	seedStage
-	hintStage // see untriedHints
+	hintStage   // see untriedHints
+	acceptStage // see effort
 )
+
+// acceptFactor is how much further a search goes if it accepts its findings.
+const acceptFactor = 4
+
+// effort returns the factor for the default limits on the seeds and steps of t. A test that fails in one way often has
+// rarer failures too. If those are not accepted with the first, later searches with other seeds report them one by one.
+// The further seeds come last, so that they take none from the tests that pass.
+func (s *Search) effort(t *State) uint64 {
+	if s.stage == acceptStage && t.owner().hasFailed.Load() && !t.IsGenerated() && !t.Unaffected {
+		return acceptFactor
+	}
+	return 1
+}
 
 // packageSteps returns the budget of a package in steps, or 0 if there is none.
 func (s *Search) packageSteps() uint64 { return uint64(s.Budget / headroom / runner.StepTime) }
@@ -90,18 +104,20 @@ func (s *Search) wantsSeeds(t *State) bool {
 
 // isAffordable reports whether the budget, if there is one, allows an entry another job.
 func (s *Search) isAffordable(t *State) bool {
+	effort := s.effort(t)
+	steps := effort * s.packageSteps()
 	switch p := s.of(t.Package); {
 	case s.Budget == 0, t.isOwedSeeds():
 		return true
 	case t.Current().RealTime:
 		return t.assigned < realTimeSeeds && t.seedTime < realTimeLimit
 	// Each seed of a generated test has new calls, so it never has had enough.
-	case max(t.completed, t.forgone) >= ampleSeeds && t.steps() >= ampleSteps && !t.IsGenerated():
+	case max(t.completed, t.forgone) >= effort*ampleSeeds && t.steps() >= effort*ampleSteps && !t.IsGenerated():
 		return false
-	case t.sequential && p.sequentialSteps >= int64(s.packageSteps()/smallShare):
+	case t.sequential && p.sequentialSteps >= int64(steps/smallShare):
 		return false
 	default:
-		return p.steps < int64(s.packageSteps()-s.packageSteps()/smallShare)
+		return p.steps < int64(steps-steps/smallShare)
 	}
 }
 
@@ -122,7 +138,7 @@ func (s *Search) hasMoreSeeds(t *State) bool {
 	case t.Deterministic: // One seed is enough to repeat the test as often as the user has asked.
 		return s.Repeat > 1 && t.assigned == 0
 	}
-	return s.Budget == 0 || !t.isExplored()
+	return s.Budget == 0 || !t.isExplored(s.effort(t))
 }
 
 func (s *Search) isPastDeadline() bool {
@@ -145,7 +161,8 @@ func (s *Search) seedsOf(t *State) (first, count uint64) {
 	case t.Obstructed:
 		whole.Count = min(whole.Count, obstructedSeeds)
 	}
-	return whole.Shard.Range(whole.First, whole.Count)
+	first, count = whole.Shard.Range(whole.First, whole.Count)
+	return first, count * s.effort(t)
 }
 
 // seedLimit returns the count of seedsOf.

@@ -35,7 +35,6 @@ func (s *Search) withOverhead(cpu int64) time.Duration {
 // stretch returns the factor for all limits on CPU time. A search that accepts its findings gets more, so that a later
 // one on a faster machine does not get further and fail.
 func (s *Search) stretch() time.Duration {
-	const acceptFactor = 4
 	if s.Accepts {
 		return acceptFactor
 	}

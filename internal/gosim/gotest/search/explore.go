@@ -111,7 +111,7 @@ func (t *State) patience() uint64 {
 	return allStrategies
 }
 
-// isExplored reports whether further seeds are unlikely to bring anything new.
-func (t *State) isExplored() bool {
-	return t.fewChoices && t.sinceNew >= t.patience() && t.completed >= t.patience()
+// isExplored reports whether further seeds are unlikely to bring anything new. See Search.effort.
+func (t *State) isExplored(effort uint64) bool {
+	return t.fewChoices && min(t.sinceNew, t.completed) >= effort*t.patience()
 }

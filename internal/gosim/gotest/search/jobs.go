@@ -28,6 +28,7 @@ type jobResult struct {
 	skipped       *triage.SkippedTest // set if the test must be skipped; it takes precedence over failures
 	failure       *runner.FailedRun   // set if the job ended with a run that failed
 	seedFailures  []*runner.FailedRun // the seeds that failed in a way that the test had not shown before
+	failedSeeds   failedSeeds         // all that failed
 	// the seeds that the job has left undone, so that its failures are reported at once
 	rest             *seedJob
 	endedEarly       bool // the process of a plain run has ended before all its tests had run
@@ -161,6 +162,7 @@ func runFresh(w *runner.Worker, t *State, seed uint64, r *jobResult) bool {
 			return false
 		}
 		t.addFailure(r, schedule, o)
+		r.failedSeeds.add(seed, &o)
 		if i > 0 && o.Hash != previousHash {
 			r.nondeterministic = true
 		}
@@ -216,6 +218,7 @@ func runBatched(w *runner.Worker, ctx context.Context, job seedJob, r *jobResult
 		// The next seed did not pass. Unless its failure is a known one, repeat it in a process of its own.
 		schedule := test.SeededSchedule(job.from + r.seeds)
 		if isKnown := last.Failed && job.test.hasSeen(schedule, &last); isKnown {
+			r.failedSeeds.add(job.from+r.seeds, &last)
 			r.seeds++
 			continue
 		}
@@ -226,6 +229,7 @@ func runBatched(w *runner.Worker, ctx context.Context, job seedJob, r *jobResult
 			return batchMatches
 		case again.Failed:
 			job.test.addFailure(r, schedule, again)
+			r.failedSeeds.add(job.from+r.seeds, &again)
 		case !isPreview:
 			return batchUnconfirmed
 		case unconfirmed > r.seeds/seedsPerUnconfirmed+1: // the test probably cannot be repeated at all

@@ -620,3 +620,20 @@ func TestGinkgoSuiteIsNotRepeatedInOneProcess(t *testing.T) {
 	}, quick: true}
 	check.Equal(t, "it can share a process", suite.canBatch(), false)
 }
+
+func TestAcceptingSearchGoesOnOnlyWithTestsThatHaveFailed(t *testing.T) {
+	// The number of seeds, the steps of a test and the steps of the package end these searches.
+	for _, costs := range [][]uint64{{100, 100}, {100_000, 100_000}, slices.Repeat([]uint64{500_000}, 20)} {
+		s := searchOfCosts(costs...)
+		s.Accepts = true
+		s.tests[0].hasFailed.Store(true)
+		spend(s, runner.StepTime)
+		before, _, _ := outcomeOf(s)
+		s.stage = acceptStage
+		spend(s, runner.StepTime)
+		after, _, steps := outcomeOf(s)
+		if after[0] < 3*before[0] || !slices.Equal(after[1:], before[1:]) || steps > acceptFactor*s.packageSteps() {
+			t.Errorf("the seeds go from %v to %v, with %d steps", before, after, steps)
+		}
+	}
+}

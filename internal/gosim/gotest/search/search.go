@@ -32,6 +32,8 @@
 // on a faster machine does not get further. Trying a finding in other tests has as many steps again as the seeds, in
 // equal shares for the tests. It leaves out a test that has one goroutine and does not use the clock.
 //
+// With --accept, the tests that have failed then go on to four times the usual limits on seeds and steps.
+//
 // # Groups
 //
 // The first 100 seeds that run a package's tests together get a process each, and the later ones share processes.
@@ -268,6 +270,9 @@ func (s *Search) runStages(ctx context.Context, deadline func() time.Time) {
 	s.propose(Round{AfterInvestigations: true}) // Only a shrunk schedule gives hints.
 	s.drainQueue(ctx, hintStage)
 	recordReversals()
+	if s.Accepts && s.Budget > 0 {
+		s.drainQueue(ctx, acceptStage)
+	}
 	s.propose(s.PlainRuns())
 }
 

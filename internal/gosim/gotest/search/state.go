@@ -26,6 +26,7 @@ type State struct {
 	isolated         atomic.Bool // each seed needs its own process
 	nondeterministic atomic.Bool // the same seed gave different runs
 	firstRunDiffers  atomic.Bool // the first run in a process differs from later ones
+	hasFailed        atomic.Bool // some run has had a failure in this test
 	runsOnce         bool        // it is a group that gets no seeds
 	quick            bool        // a run takes less than a second
 	// the real-time version of the test, once a seed has shown that it needs one
@@ -35,7 +36,8 @@ type State struct {
 	whole      *State // the test of which it is a part, or nil; see parts.go
 	usage
 
-	sightings sync.Map // the set of its sightings
+	sightings   sync.Map // the set of its sightings
+	failedSeeds failedSeeds
 
 	// These describe its run under the default schedule, for its plain run.
 	waits, mayWait   time.Duration // at least, and at most
@@ -94,8 +96,11 @@ func (s *Search) of(p *build.Package) *packageState {
 func (s *Search) NoteFailure(t runner.Test, r *runner.FailedRun) {
 	for _, sym := range r.Outcome.Symptoms {
 		endsProcess := sym.Rank == finding.Crash || r.Outcome.ExitErr != nil && r.Outcome.Crash == diagnose.NoCrash
-		if victim := s.of(t.Package).states[source.TopLevel(sym.Test)]; victim != nil && endsProcess {
-			victim.unfitForPlainRun.Store(true)
+		if victim := s.of(t.Package).states[source.TopLevel(sym.Test)]; victim != nil {
+			victim.hasFailed.Store(true)
+			if endsProcess {
+				victim.unfitForPlainRun.Store(true)
+			}
 		}
 		if r.ByDefault {
 			s.of(t.Package).defaultSymptoms.Store(sym.Name, true)

@@ -91,6 +91,7 @@ func (s *Search) recordUsage(job seedJob, r *jobResult) {
 	// A test that has meanwhile moved to real time starts over, so its simulated seeds do not count.
 	if r.test.RealTime == t.Current().RealTime {
 		s.countSeeds(job, r)
+		s.recordFailedSeeds(t, r)
 		t.noteCost(r, steps)
 	}
 }
