@@ -9,7 +9,6 @@ import (
 
 	"gyre/internal/campaign/rate"
 	"gyre/internal/campaign/rerun"
-	"gyre/internal/finding"
 )
 
 // A Base is a subject as it is at the base of a change. Its methods are called on the workers, several at a time.
@@ -17,33 +16,6 @@ type Base[C any] interface {
 	// Open returns the two versions on which a failure is compared. Their seeds are those of the search, and the change
 	// is only sampled. An error says why the base cannot be checked, as a clause such as "it has no test TestA".
 	Open(ctx context.Context, f *Failure[C]) (change, base rerun.Version, err error)
-}
-
-// An AcceptingBase is a Base with which accepted failures are compared too.
-type AcceptingBase[C any] interface {
-	// HasAccepted reports whether the acceptance of a known failure is older than a change that can affect it.
-	HasAccepted(ctx context.Context, f *Failure[C], known finding.Finding) bool
-}
-
-// compareAccepted voids the acceptance of a known failure that the change has made clearly more frequent, as a second
-// bug behind the same check does. If there is no answer, the acceptance holds and the finding says so.
-func compareAccepted[C any](ctx context.Context, b Base[C], f *Failure[C]) {
-	var r rates
-	change, base, err := b.Open(ctx, f)
-	if err == nil {
-		const reproduced = true
-		r, err = sampleRates(ctx, change, base, reproduced)
-	}
-	failing := r.base
-	r.base += r.unresolved // Another failure may have hidden this one.
-	switch {
-	case err != nil:
-		f.Base = "it was not compared with the base: " + err.Error()
-	case r.haveRisen():
-		f.Worsened = true
-		f.Base = fmt.Sprintf("it is accepted, but has become clearly more frequent: %d of %d seeds fail on the base, and %d "+
-			"here; to accept that too, change the reason in its file", failing, r.seeds, r.change)
-	}
 }
 
 // ErrUnshrunk is the error of a Base that must know what a failure needs, if time has run out before that was clear.

@@ -46,8 +46,10 @@ type Campaign[C any] struct {
 	Timing finding.TimingPolicy
 	Accept string  // unless it is empty, the reason with which findings are accepted, and problems waived, at the end
 	Base   Base[C] // nil unless new findings are compared with the base of a change
-	// AcceptCommand returns the command that accepts a failure for a reason. It may be nil.
-	AcceptCommand func(o *finding.Occurrence, reason string) string
+	// AcceptCommand returns the command that accepts the failure in an accepted file again, and no other. It may be nil.
+	AcceptCommand func(file *finding.Saved) string
+	// AcceptsOnlyReplayed limits Accept to the findings of the files that are replayed. Their runs may show other bugs.
+	AcceptsOnlyReplayed bool
 
 	ReplayOnly   bool // there is no search, nothing is shrunk, and no file is written but for Accept
 	ReplayFirst  bool // the saved files are replayed before the subject is asked for any round
@@ -112,6 +114,9 @@ func (c *Campaign[C]) Run(ctx context.Context) (*Report[C], error) {
 	c.searchCtx, c.endSearch = context.WithCancelCause(ctx)
 	defer c.release()
 	c.ledger.Timing, c.ledger.AcceptCommand = c.Timing, c.AcceptCommand
+	if c.AcceptsOnlyReplayed {
+		c.ledger.AcceptsOnly = c.isSelected
+	}
 	c.report.Examples, c.report.Gone = map[string]*Failure[C]{}, map[string]Gone[C]{}
 	c.triager = newTriager[C]()
 
@@ -254,6 +259,7 @@ func (c *Campaign[C]) work() {
 // finish completes the report, and accepts what the user has asked to.
 func (c *Campaign[C]) finish() {
 	c.releaseHeld()
+	c.reviewAcceptances()
 	c.closeReplays()
 	c.report.Problems = append(c.report.Problems, c.Subject.Unfinished()...)
 	if c.endsAtFinding && c.wasCutShort && !finding.AnyFails(c.ledger.Findings()) {
@@ -268,6 +274,7 @@ func (c *Campaign[C]) finish() {
 		c.report.AcceptErr = errors.Join(c.report.AcceptErr, c.ledger.Accept(c.Accept))
 	}
 	c.report.Findings = c.ledger.Findings()
+	c.warnOfWaiving()
 	c.listFailures()
 	c.mergeGroups()
 	c.removeEmptyDirs()

@@ -59,6 +59,11 @@ func (c *Campaign[C]) load() {
 	}
 }
 
+// isSelected reports whether the campaign owes the file at path a replay.
+func (c *Campaign[C]) isSelected(path string) bool {
+	return slices.ContainsFunc(c.saved, func(s *savedCase[C]) bool { return s.Path == path })
+}
+
 func (c *Campaign[C]) register(file finding.Saved) {
 	c.savedCauses = append(c.savedCauses, file)
 	if !file.Cause.Unshrunk { // its cause may still change

@@ -135,7 +135,7 @@ func (c *Campaign[C]) store(q *inquiry[C]) {
 		if q.Renamed && s.Accepted != "" {
 			q.Note = "it may be the accepted finding in " + s.Path + " after an edit, or another bug"
 			if c.AcceptCommand != nil {
-				q.Note += "; if it is the same, run: " + c.AcceptCommand(&q.Occurrence, s.Accepted)
+				q.Note += "; if it is the same, run: " + c.AcceptCommand(&s.Saved)
 			}
 		}
 	}
@@ -143,7 +143,7 @@ func (c *Campaign[C]) store(q *inquiry[C]) {
 	isExcused := state == finding.Known || state == finding.Preexisting
 	needsFile := !isExcused || c.Accept != "" && c.ledger.NeedsAcceptance(q.Occurrence)
 	switch outdated := c.outdatedFileOf(q.Failure); {
-	case c.ReplayOnly && c.Accept == "":
+	case c.ReplayOnly && (c.Accept == "" || c.AcceptsOnlyReplayed):
 	case q.uncompared && c.DropsUncompared:
 		c.removeDraft(q)
 	case c.sharesFile(q), q.IsRate() && q.File != "":
@@ -223,8 +223,7 @@ func (c *Campaign[C]) hasFile(f *Failure[C]) bool {
 func (c *Campaign[C]) hasUnselectedFile(f *Failure[C]) bool {
 	dir := filepath.Dir(c.searcher.Path(f))
 	return slices.ContainsFunc(c.savedCauses, func(s finding.Saved) bool {
-		selected := slices.ContainsFunc(c.saved, func(other *savedCase[C]) bool { return other.Path == s.Path })
-		return !selected && s.Accepted == "" && s.Cause.Covers(f.Cause) && filepath.Dir(s.Path) == dir
+		return !c.isSelected(s.Path) && s.Accepted == "" && s.Cause.Covers(f.Cause) && filepath.Dir(s.Path) == dir
 	})
 }
 

@@ -57,6 +57,7 @@ type triager[C any] struct {
 	shown         map[string]bool // the IDs of the findings that have been passed to Found
 	news          map[string]bool // the IDs of the new findings
 	recorded      []*Failure[C]   // one for each cause in each test
+	known         []*inquiry[C]   // the known failures that have been investigated
 	isRecorded    map[topic]bool
 	removedDrafts []string              // the ledger may still list them
 	draftDirs     []string              // the directories that were created for drafts, each after its parent
@@ -418,13 +419,6 @@ func (c *Campaign[C]) examine(q *inquiry[C]) {
 		}
 		c.clock.refund(shrunk)
 	}
-	if base, ok := c.Base.(AcceptingBase[C]); ok && f.State == finding.Known && base.HasAccepted(c.ctx, q.Failure, f) {
-		defer c.clock.hold()()
-		shrunk := time.Now()
-		compareAccepted(c.ctx, c.Base, q.Failure)
-		c.clock.refund(shrunk)
-		f = c.ledger.Judge(q.Occurrence)
-	}
 	switch {
 	case c.searcher == nil, f.State == finding.Known && !c.ExplainKnown:
 	case q.OnBase:
@@ -578,6 +572,14 @@ func (c *Campaign[C]) publish(q *inquiry[C]) {
 		c.store(q)
 	}
 	c.observe(q)
+	if q.investigated && q.Finding.State == finding.Known {
+		c.known = append(c.known, q)
+	}
+	c.show(q)
+}
+
+// show passes a failure to Found if it is the first of its finding.
+func (c *Campaign[C]) show(q *inquiry[C]) {
 	f := q.Finding
 	id := fmt.Sprint(f.ID, f.Fails)
 	if q.UnderGoTest { // As under go test, each test that fails there shows its output.

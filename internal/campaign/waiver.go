@@ -70,6 +70,19 @@ func (c *Campaign[C]) applyWaivers() error {
 	return errors.Join(errs...)
 }
 
+// warnOfWaiving adds a warning to the remedies that offer a waiver, if the flag that writes it would also accept a
+// finding that fails the run.
+func (c *Campaign[C]) warnOfWaiving() {
+	if !finding.AnyFails(c.report.Findings) {
+		return
+	}
+	for i, p := range c.report.Problems {
+		if p.Waiver.Kind != "" && p.Waived == "" {
+			c.report.Problems[i].Remedy += " Fix the findings before you waive anything, or they are accepted too."
+		}
+	}
+}
+
 // unlisted returns the checks that fail for the problem p, and for which the file has no line.
 func (f *waiverFile) unlisted(p *Problem) (checks []string) {
 	for check := range strings.Lines(p.Fails) {

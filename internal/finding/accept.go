@@ -141,7 +141,7 @@ func (l *Ledger) notes(o *Occurrence, files []*Saved, excuse *Saved) (notes []st
 	switch {
 	case excuse != nil && excuse.isWiderThan(o) && !excuse.ReadOnly && excuse.Accepted != "" && l.AcceptCommand != nil:
 		notes = append(notes, "this acceptance is from an earlier release, and covers other failures of the same check; "+
-			"to narrow it, run: "+l.AcceptCommand(o, excuse.Accepted))
+			"to narrow it, run: "+l.AcceptCommand(excuse))
 	case excuse != nil, o.Worsened:
 	case slices.Contains(accepted, o.Scope.Test):
 		notes = append(notes, "it was accepted while "+o.Scope.Test+" passed under the default schedule, which now fails")
@@ -169,11 +169,21 @@ func (l *Ledger) NeedsAcceptance(o Occurrence) bool {
 // needsAcceptance reports whether the failures at a site lack an excuse, have one only because of where their file
 // lies, or have an acceptance of an earlier release that can be narrowed. The caller holds l.mu.
 func (l *Ledger) needsAcceptance(s *sighting) bool {
+	if !l.mayAccept(s) {
+		return false
+	}
 	if excuse := l.excuseOf(&s.Occurrence, l.filesOf(&s.Occurrence)); excuse != nil {
 		return !excuse.ReadOnly && (excuse.Accepted == "" || excuse.isWiderThan(&s.Occurrence))
 	}
 	state := l.judge(s).State
 	return (state == New || state == StillFailing) && !s.IsRate()
+}
+
+// mayAccept reports whether AcceptsOnly allows an acceptance of the failures at a site. The caller holds l.mu.
+func (l *Ledger) mayAccept(s *sighting) bool {
+	isNamed := func(file *Saved) bool { return l.AcceptsOnly(file.Path) && !file.isOfOtherTest(&s.Occurrence) }
+	return l.AcceptsOnly == nil || slices.ContainsFunc(s.files, l.AcceptsOnly) ||
+		slices.ContainsFunc(l.filesOf(&s.Occurrence), isNamed)
 }
 
 // An acceptance is what Accept writes for one cause in one package.

@@ -62,7 +62,7 @@ func TestAcceptanceCoversNothingWider(t *testing.T) {
 		{"old, a namesake in another package", old, with(with(row, elsewhere), toV2), false, ""},
 		{"old, could not be accepted then", old, with(row, func(o *Occurrence) { o.BeyondLegacy = true }), false, ""},
 	} {
-		l := Ledger{AcceptCommand: func(_ *Occurrence, reason string) string { return "accept " + reason }}
+		l := Ledger{AcceptCommand: func(file *Saved) string { return "accept " + file.Accepted }}
 		l.Register(c.file)
 		l.Observe(c.o)
 		f := l.Findings()[0]

@@ -62,8 +62,10 @@ const (
 type Ledger struct {
 	// Set these before the first call.
 	Timing TimingPolicy
-	// AcceptCommand returns the command that accepts a failure for a reason. It may be nil.
-	AcceptCommand func(o *Occurrence, reason string) string
+	// AcceptCommand returns the command that accepts the failure in a saved file, and no other. It may be nil.
+	AcceptCommand func(file *Saved) string
+	// AcceptsOnly, unless it is nil, limits Accept to the failures of the files for which it returns true.
+	AcceptsOnly func(path string) bool
 
 	mu     sync.Mutex
 	files  map[string][]*Saved // the reproducers that existed when the command began, by the text of their cause

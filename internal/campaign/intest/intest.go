@@ -56,9 +56,11 @@ func Configure[C any](c *campaign.Campaign[C], o *Options, s Subject[C]) Campaig
 		c.For, c.StopsAt, c.ExplainKnown = r.For, r.Stop.Func(), c.ExplainKnown || r.ExplainKnown
 		c.Grace = r.For / 5
 	}
-	c.AcceptCommand = func(_ *finding.Occurrence, reason string) string {
-		return o.command() + " -gyre.accept " + cli.Quote(reason)
+	c.AcceptCommand = func(file *finding.Saved) string {
+		return o.command() + " -gyre.accept " + cli.Quote(file.Accepted) + " -gyre.replay " + cli.Quote(file.Path)
 	}
+	_, isGrouper := s.(Grouper[C]) // Its file stands for a group of failures, which are accepted together.
+	c.AcceptsOnlyReplayed = o.OnlyReplays() && !isGrouper
 	return Campaign[C]{c, subject}
 }
 

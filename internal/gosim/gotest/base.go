@@ -29,11 +29,7 @@ func (b *baseVersion) Open(ctx context.Context, f *runFailure) (change, base rer
 		b.subject.shrinkCase(ctx, f.Case, investigate.Shrink)
 	}
 	failure, first := f.Case.failure, b.subject.search.Undivided().First
-	compile, _ := b.builds.LoadOrStore(failure.Package, sync.OnceValues(func() (*build.Package, error) {
-		defer b.subject.reporter.StartActivity("compiling " + failure.Package.Path + " as it is at the base")()
-		return b.build(ctx, failure.Package)
-	}))
-	p, err := compile.(func() (*build.Package, error))()
+	p, err := b.compiled(ctx, failure.Package)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -42,20 +38,13 @@ func (b *baseVersion) Open(ctx context.Context, f *runFailure) (change, base rer
 	return &testVersion{subject: b.subject, failure: failure, test: failure.Test, firstSeed: first}, base, err
 }
 
-// HasAccepted implements campaign.AcceptingBase.
-func (b *baseVersion) HasAccepted(ctx context.Context, f *runFailure, known finding.Finding) bool {
-	s, t := b.subject, f.Case.test
-	if s.Accept != "" || s.change == nil || len(s.change.Files) == 0 || t.Unaffected || !hasSchedule(t, f.Case.run) {
-		return false
-	}
-	return slices.ContainsFunc(known.Files, func(path string) bool {
-		copied, err := s.Base.Dir(ctx, path)
-		if err != nil {
-			return false
-		}
-		saved, err := finding.Read(copied)
-		return err == nil && saved.Accepted == known.Reason
-	})
+// compiled returns p as it is at the base. It builds each package once.
+func (b *baseVersion) compiled(ctx context.Context, p *build.Package) (*build.Package, error) {
+	compile, _ := b.builds.LoadOrStore(p, sync.OnceValues(func() (*build.Package, error) {
+		defer b.subject.reporter.StartActivity("compiling " + p.Path + " as it is at the base")()
+		return b.build(ctx, p)
+	}))
+	return compile.(func() (*build.Package, error))()
 }
 
 // versionOf returns the test of a failure in p, which is another version of its package.

@@ -16,6 +16,7 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/gocmd"
 	"gyre/internal/gosim/gotest/build"
+	"gyre/internal/gosim/gotest/search"
 	"gyre/internal/gosim/gotest/source"
 	"gyre/internal/gosim/overlay"
 )
@@ -23,6 +24,8 @@ import (
 // A baseVersion is the packages of a search as they are at the base of the change. It builds a package when the first
 // of its failures is compared.
 type baseVersion struct {
+	samples map[*search.State]baseSample // see MayHaveRisen
+
 	subject *subject
 	builds  sync.Map // for each *Package of the search, a func() (*Package, error)
 

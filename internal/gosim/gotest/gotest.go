@@ -90,8 +90,8 @@ type Config struct {
 	ExplainKnown bool                 // trace the findings that are accepted, and pass them to Found
 
 	Base *gitbase.Base // if set, a new finding that this version has too does not fail the run
-	// AcceptCommand returns the command that accepts the findings of a package for a reason. It may be nil.
-	AcceptCommand func(p *build.Package, reason string) string
+	// AcceptCommand returns the command that accepts the failure in an accepted file again. It may be nil.
+	AcceptCommand func(file *finding.Saved, buildFlags []string) string
 
 	// Calls of these functions never overlap.
 	Show    func(progress.Status) // receives progress reports; it may be nil

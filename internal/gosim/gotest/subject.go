@@ -70,7 +70,7 @@ func (s *subject) newCampaign() *campaign.Campaign[*testCase] {
 	c := &campaign.Campaign[*testCase]{
 		Subject: s, Files: s.savedFiles(), Workers: s.Workers, For: s.For, Timing: s.Timing, Accept: s.Accept,
 		ExplainKnown: s.ExplainKnown, Refresh: true, DeferTiming: true, Drafts: true, Found: s.announceFinding,
-		OneAtATime: true, DropsUncompared: true,
+		OneAtATime: true, DropsUncompared: true, AcceptsOnlyReplayed: len(s.Files) > 0,
 		Shrunk: func(f *runFailure) { s.search.AddHintsOf(f.Case.failure) },
 	}
 	switch {
@@ -80,12 +80,10 @@ func (s *subject) newCampaign() *campaign.Campaign[*testCase] {
 		c.StopsAt = campaign.StopAtFailure.At
 	}
 	if s.Base != nil {
-		c.Base = &baseVersion{subject: s, commands: map[string]error{}}
+		c.Base = &baseVersion{subject: s, commands: map[string]error{}, samples: map[*search.State]baseSample{}}
 	}
 	if s.AcceptCommand != nil {
-		c.AcceptCommand = func(o *finding.Occurrence, reason string) string {
-			return s.AcceptCommand(s.packageIn(o.Package), reason)
-		}
+		c.AcceptCommand = func(file *finding.Saved) string { return s.AcceptCommand(file, s.listed[0].Flags) }
 	}
 	return c
 }

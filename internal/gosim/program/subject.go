@@ -65,6 +65,7 @@ type Subject struct {
 	waits         confirmations
 	draft         Draft
 	longestOutage sim.Duration // of the long outages whose runs had a verdict
+	outlasted     []expect.Outlasted
 }
 
 // A Case is a plan of a campaign, with its run if that has failed.
@@ -134,7 +135,7 @@ func (s *Subject) NewCampaign() (*campaign.Campaign[*Case], error) {
 		Saved: func(f *campaign.Failure[*Case]) error {
 			return s.campaign.Log(progress{Saved: filepath.Base(f.File)})
 		},
-		AcceptCommand: func(_ *finding.Occurrence, reason string) string { return s.acceptCommand(reason) },
+		AcceptCommand: acceptCommand,
 	}
 	if s.Corpus != "" {
 		if err := s.campaign.OpenJournal(s.journalPath(), s.Resume, s); err != nil {
@@ -147,12 +148,8 @@ func (s *Subject) NewCampaign() (*campaign.Campaign[*Case], error) {
 	return s.campaign, nil
 }
 
-func (s *Subject) acceptCommand(reason string) string {
-	command := "gyre fuzz " + cli.QuotePath(s.Scenario)
-	if s.Corpus != "" {
-		command += " --corpus " + cli.QuotePath(s.Corpus)
-	}
-	return command + " --accept " + cli.Quote(reason)
+func acceptCommand(file *finding.Saved) string {
+	return "gyre replay --accept " + cli.Quote(file.Accepted) + " " + cli.QuotePath(file.Path)
 }
 
 // Run runs the campaign. Canceling ctx ends it early. The result has what was learned until the end, even if there is
@@ -171,6 +168,7 @@ func (s *Subject) Run(ctx context.Context) (*Result, error) {
 	}
 	if s.Base != nil {
 		s.addNotes()
+		s.addUnchecked()
 	}
 	return &s.result, err
 }
@@ -200,6 +198,18 @@ func (s *Subject) describe(f *finding.Finding) {
 	case c.file != "" && s.campaign.ReplayOnly:
 		f.Command = "gyre replay " + cli.QuotePath(c.file)
 	}
+}
+
+// addUnchecked adds to a passing verdict what the faults of the search were too short to check.
+func (s *Subject) addUnchecked() {
+	if s.result.Outcome() != cli.Holds {
+		return
+	}
+	checks := expect.UntestedProgress(s.Base, s.outlasted)
+	if s.Base.MaxOutage > 0 {
+		checks = append(checks, "outages longer than "+display.Time(s.Base.MaxOutage))
+	}
+	s.result.Requests.Add(&requests.Tally{Unchecked: checks})
 }
 
 // dropNotesOfShortRun drops the notes that the run without faults was too short for what a long outage has checked.

@@ -10,6 +10,7 @@ import (
 	"gyre/internal/campaign/journal"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/program/assertion"
+	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/requests"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/shard"
@@ -43,6 +44,8 @@ type progress struct {
 	Failed   *sim.Seed             `json:"failed,omitempty"`  // the seed, if it is the first to show some finding
 	Saved    string                `json:"saved,omitempty"`   // the name of a new finding's file
 	Ended    bool                  `json:"ended,omitempty"`   // the campaign has used up its seeds or its time
+
+	Outlasted []expect.Outlasted `json:"outlasted,omitempty"`
 }
 
 // totals returns the sums of the search that do not depend on the number of seeds.
@@ -164,6 +167,7 @@ func (s *Subject) restore(lines ...progress) {
 		s.result.Virtual += p.Virtual
 		s.result.Requests.Add(p.Requests)
 		s.longestOutage = max(s.longestOutage, p.Outage)
+		s.outlasted = expect.AddOutlasted(s.outlasted, p.Outlasted...)
 		s.addUnjudged(p.Unjudged)
 		s.gaps, s.decided = append(s.gaps, p.Gaps...), s.decided || p.Decided
 		if p.Failed != nil {

@@ -254,10 +254,20 @@ func TestAcceptanceCoversOneAnomaly(t *testing.T) {
 	p.write("kv-found.txt", "cause: "+wide+"\naccepted: old\nclock moves\nseed 7\n"+
 		strings.Replace(scenario, "settle", "10s crash n3 for=1s\nsettle", 1))
 	f := p.fuzz("known: "+wide, anomalies("stale read", "lost write")).Findings[0]
-	narrows := func(note string) bool { return strings.HasSuffix(note, "kv.txt --accept old") }
+	narrows := func(note string) bool {
+		return strings.HasSuffix(note, "gyre replay --accept old "+cli.QuotePath(p.path("kv-found.txt")))
+	}
 	if f.ID != finding.ID(wide) || !slices.ContainsFunc(f.Notes, narrows) {
 		t.Errorf("%+v", f)
 	}
+	legacy := p.read("kv-found.txt")
+	s := &Subject{Search: Search{runPlan: p.campaign(anomalies("stale read")).runPlan}}
+	replay, _ := s.NewReplay([]string{p.path("kv-found.txt")})
+	replay.Accept = "old"
+	if r, err := s.Run(t.Context()); err != nil || r.Outcome() != cli.Holds || describe(r) != "known: "+stale {
+		t.Errorf("following the advice: %s, %v", describe(r), err)
+	}
+	p.write("kv-found.txt", legacy)
 	p.fuzz("known: "+stale, anomalies("stale read"), accept)
 	p.fuzz("new: "+lost+"; known: "+stale, anomalies("stale read", "lost write"))
 }

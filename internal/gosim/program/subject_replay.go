@@ -21,7 +21,9 @@ func (s *Subject) NewReplay(files []string) (*campaign.Campaign[*Case], error) {
 	if err != nil {
 		return nil, err
 	}
-	s.campaign = &campaign.Campaign[*Case]{Subject: s, Files: sources, Workers: s.Workers, ReplayOnly: true}
+	s.campaign = &campaign.Campaign[*Case]{
+		Subject: s, Files: sources, Workers: s.Workers, ReplayOnly: true, AcceptsOnlyReplayed: true,
+	}
 	return s.campaign, nil
 }
 

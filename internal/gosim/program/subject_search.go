@@ -96,6 +96,7 @@ func (s *Subject) runAsWritten(ctx context.Context) caseResult {
 		}
 		if t.err == nil {
 			s.kind().Tally(t.Outcome)
+			s.outlasted = expect.AddOutlasted(s.outlasted, t.Outlasted...)
 			s.merge(t.Asserts, t.Missing)
 		}
 		return t.fatal()
@@ -154,6 +155,7 @@ func (s *Subject) runSeed(ctx context.Context, seed sim.Seed) caseResult {
 func (s *Subject) tally(seed sim.Seed, trials []trial) progress {
 	before, name := s.totals(), "seed "+seed.String()
 	var gaps []gap
+	var outlasted []expect.Outlasted
 	var virtual, outage sim.Duration
 	for _, t := range trials {
 		virtual += t.virtualTime()
@@ -162,6 +164,9 @@ func (s *Subject) tally(seed sim.Seed, trials []trial) progress {
 			s.addUnjudged(s.kind().Unjudged(t.Outcome))
 			s.answered = s.answered.Plus(t.Answered)
 			s.merge(t.Asserts, t.Missing)
+		}
+		if t.err == nil && t.Undecided == "" {
+			outlasted = expect.AddOutlasted(outlasted, t.Outlasted...)
 		}
 		switch own := t.gaps(name); {
 		case t.isInterleaved: // The other runs of the seed say what cannot be checked.
@@ -177,6 +182,7 @@ func (s *Subject) tally(seed sim.Seed, trials []trial) progress {
 	}
 	added := s.totals().since(before)
 	added.Seeds, added.Virtual, added.Outage = 1, virtual, outage
+	added.Outlasted, s.outlasted = outlasted, expect.AddOutlasted(s.outlasted, outlasted...)
 	added.Requests = requestsOf(trials)
 	s.result.Requests.Add(added.Requests)
 	added.Gaps, added.Decided = gaps, trials[0].err == nil && trials[0].Undecided == "" && trials[0].provisional == nil

@@ -1,9 +1,11 @@
 package testreport
 
 import (
+	"path/filepath"
 	"strings"
 	"testing"
 
+	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/gotest/build"
 	"gyre/internal/gosim/gotest/investigate"
@@ -35,5 +37,14 @@ func TestCommandsHaveOnlyTheFlagsThatMatter(t *testing.T) {
 		if got := strings.TrimSpace(strings.TrimPrefix(debug.String(), "    Debug: gyre debug")); got != c.debug {
 			t.Errorf("got %q, want gyre debug %s", &debug, c.debug)
 		}
+	}
+}
+
+func TestAcceptCommandNamesOneFile(t *testing.T) {
+	file := &finding.Saved{Source: finding.Source{Path: "f"}, Record: finding.Record{Accepted: "not now"}}
+	c := Command{Dir: "sub", Leaks: true, Args: []string{"-own"}}
+	want := "gyre replay -tags=x --leaks --accept 'not now' " + cli.Quote(filepath.Join("sub", "f")) + " -- -own"
+	if got := c.AcceptCommand(file, []string{"-tags=x", "-cover"}); got != want {
+		t.Errorf("got %s, want %s", got, want)
 	}
 }

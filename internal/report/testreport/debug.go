@@ -3,10 +3,7 @@ package testreport
 import (
 	"fmt"
 	"io"
-	"slices"
-	"strings"
 
-	"gyre/internal/cli"
 	"gyre/internal/gosim/gotest/investigate"
 	"gyre/internal/gosim/overlay"
 )
@@ -24,19 +21,7 @@ func (c *Command) printDebugCommand(w io.Writer, f *investigate.Failure) {
 	if c.Dir != "" {
 		words = append(words, "-C", c.Dir)
 	}
-	for _, flag := range f.Package.Flags {
-		name, _, _ := strings.Cut(strings.TrimPrefix(flag, "-"), "=")
-		if name == "race" || slices.Contains(DebugBuildFlags, name) {
-			words = append(words, flag)
-		}
-	}
-	if c.Short {
-		words = append(words, "-short")
-	}
-	// Only a pattern that skips subtests matters, since the schedule belongs to a single test.
-	if strings.Contains(c.Skip, "/") {
-		words = append(words, "-skip", c.Skip)
-	}
+	words = append(words, c.fileFlags(f.Package.Flags)...)
 	if c.Network || f.Uses.Has(overlay.UsedChild) { // Without a sandbox, a child process needs this flag.
 		words = append(words, "--network")
 	}
@@ -46,11 +31,5 @@ func (c *Command) printDebugCommand(w io.Writer, f *investigate.Failure) {
 	if c.Shuffle != nil && len(f.Together) > 0 {
 		args = append([]string{fmt.Sprint("-test.shuffle=", *c.Shuffle)}, args...)
 	}
-	if len(args) > 0 {
-		words = append(append(words, "--"), args...)
-	}
-	for i, word := range words {
-		words[i] = cli.Quote(word)
-	}
-	fmt.Fprintf(w, "    Debug: %s\n", strings.Join(words, " "))
+	fmt.Fprintf(w, "    Debug: %s\n", finishFileCommand(words, args))
 }

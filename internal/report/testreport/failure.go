@@ -342,11 +342,6 @@ func printTrace(w io.Writer, rows []source.Row) {
 	}
 }
 
-// AcceptCommand returns the command line that accepts the findings of a package for a reason.
-func (c *Command) AcceptCommand(p *build.Package, reason string) string {
-	return finishCommand(append(c.beginCommand(p), "--accept", reason), p, c.Args)
-}
-
 // beginCommand returns the first words of a command line that tests p as this command has.
 func (c *Command) beginCommand(p *build.Package) []string {
 	words := []string{"gyre", "test"}

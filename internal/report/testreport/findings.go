@@ -37,8 +37,9 @@ func printFindings(w io.Writer, r *gotest.Result) {
 		return
 	}
 	fmt.Fprint(w, "\n", finding.List(list, pageWidth()))
-	if finding.AnyFails(list) && r.AcceptErr == nil {
-		printLines(w, "To list a finding without failing, run its test with --accept REASON.")
+	failsWithFile := func(f finding.Finding) bool { return f.Fails && len(f.Files) > 0 }
+	if slices.ContainsFunc(list, failsWithFile) && r.AcceptErr == nil {
+		printLines(w, "To list a finding without failing, run: gyre replay --accept REASON FILE")
 	}
 	if slices.ContainsFunc(list, func(f finding.Finding) bool { return f.State == finding.Fixed }) {
 		printLines(w, "Keep the file of a fixed finding as a regression test, or delete it.")

@@ -93,7 +93,7 @@ func TestAtMostTwentyLeaksAndLockInversionsAreShown(t *testing.T) {
 }
 
 func TestAdviceDependsOnTheResult(t *testing.T) {
-	fails := []gotest.Finding{{Finding: finding.Finding{State: finding.New, Fails: true}}}
+	fails := []gotest.Finding{{Finding: finding.Finding{State: finding.New, Fails: true, Files: []string{"f"}}}}
 	fixed := []gotest.Finding{{Finding: finding.Finding{State: finding.Fixed, Files: []string{"f"}}, Detail: "it passes"}}
 	stale := []gotest.Finding{{Finding: finding.Finding{State: finding.Stale, Files: []string{"f"}}}}
 	const accept, keep, cut, apart = "--accept REASON", "as a regression test", "cut the search of TestA", "together: why"

@@ -72,9 +72,36 @@ func TestRefusalsNeverHoldSilently(t *testing.T) {
 		scenario(c.variables, c.lines)
 		p.gyre("run s.txt --no-explain", c.code, c.want)
 	}
+	scenario("OF=earlier METHODS=PUT STATUS=500", crash+"backoff up to 5s")
+	if out := p.gyre("run s.txt", command.ExitViolated, "500 Internal"); strings.Contains(out, "404 Not") {
+		t.Errorf("the explanation has the update of a deleted note:\n%s", out)
+	}
 	scenario("", crash)
 	if out := p.gyre("run s.txt", command.ExitOK, ""); strings.Contains(out, "not checked") {
 		t.Errorf("a correct service:\n%s", out)
+	}
+}
+
+func TestDraftThatDoesNotFitIsNoViolation(t *testing.T) {
+	p, scenario := notesProject(t)
+	requests, err := os.ReadFile("testdata/mirror/requests.hurl")
+	check.Must(t, err)
+	p.write("main.go", pickyService)
+	p.gyre("build -ldflags=-w -o notes .", command.ExitOK, "")
+	const read, crash = "# gyre: read note", "5500ms crash svc for=1s\nbackoff up to 5s"
+	const wrongRead = read + " absent=422\n# TODO: check this."
+	for _, c := range []struct {
+		read, variables string
+		code            int
+		want            string
+	}{
+		{wrongRead, "", command.ExitInconclusive, "a draft which does not fit"},
+		{wrongRead, "OF=all METHODS=POST STATUS=500", command.ExitViolated, "POST /{unique} gets 500"},
+		{read + "\n# TODO: check this.", "OF=earlier METHODS=PUT STATUS=500", command.ExitViolated, "gets 500"},
+	} {
+		p.write("requests.hurl", strings.Replace(string(requests), read, c.read, 1))
+		scenario(c.variables, crash)
+		p.gyre("run s.txt --no-explain", c.code, c.want)
 	}
 }
 
@@ -89,11 +116,14 @@ func TestProgressNeedsAnAcknowledgedWrite(t *testing.T) {
 	}{
 		{outage + promise, command.ExitViolated, "no progress since 2."},
 		{outage + promise + "client-model 4", command.ExitOK, ""},
-		{outage + promise + "rounds 2", command.ExitOK, ""},
-		{strings.Replace(outage, "n1", "n2", 1) + promise + "rounds 40", command.ExitOK, ""},
+		{outage + promise + "rounds 2", command.ExitOK, "progress while n1 or n2 or n3 is down"},
+		{strings.Replace(outage, "n1", "n2", 1) + promise + "rounds 40", command.ExitOK, "progress while n1 or n3 is down"},
 		{"", command.ExitOK, "; not checked: writes while a minority is down"},
 	} {
 		scenario("", statedReplicas+c.lines)
 		p.gyre("run s.txt --no-explain", c.code, c.want)
 	}
+	scenario("", statedReplicas+promise+"faults crash on n2\nfaults pause\noutages up to 5s")
+	p.gyre("fuzz s.txt --seeds 1..2", command.ExitOK,
+		"; not checked: outages longer than 5s, progress while n1 or n2 or n3 is down")
 }
