@@ -11,7 +11,7 @@ import (
 )
 
 func TestAcceptedFailureIsComparedCheaplyUntilItGetsWorse(t *testing.T) {
-	longtest.BeforeMerge(t, "it builds several versions of a module")
+	longtest.AtNight(t, "it searches several versions of a module")
 	endtoend.Test(t)
 	fakebin.EnterModule(t, "m", map[string]string{"a_test.go": counterTests("TestA")})
 	const seeds = 150

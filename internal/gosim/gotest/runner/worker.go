@@ -154,6 +154,11 @@ func (w *Worker) runOnce(t Test, schedule overlay.RunConfig, args ...string) dia
 		return t.outOfTime(output.String())
 	}
 	o := t.Target().Outcome(output.String(), err)
+	if o.Stopped() && o.Ending != "" { // The watchdog has asked only for the stacks.
+		stacks := registers.ReplaceAllString(o.Ending, "")
+		o.Output, o.Verbose = strings.Replace(o.Output, o.Ending, stacks, 1), strings.Replace(o.Verbose, o.Ending, stacks, 1)
+		o.Ending = stacks
+	}
 	// usedAfterEnd means that a goroutine used its testing.T after the test had completed.
 	if o.UsedAfterEnd && schedule.Modes&overlay.CheckLeaks != 0 {
 		// The leak check keeps goroutines running that would have ended with the process, so it may have caused this.
@@ -336,9 +341,6 @@ func (w *Worker) executeBatch(t Test, from, n uint64, args ...string) (string, e
 	w.Pool.Runs.Add(started)
 	w.chargeCPU(t.Package, c)
 	w.chargeSteps(t.Package, started)
-	if !diagnose.ExitedByItself(err) { // The watchdog has asked for the stacks.
-		return registers.ReplaceAllString(output.String(), ""), err
-	}
 	return output.String(), err
 }
 
