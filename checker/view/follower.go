@@ -156,17 +156,21 @@ func (v *View) needs(p *Place, k int) bool {
 
 // recordFault restarts the clocks of what a fault of a node or a link reaches within s.
 func (v *View) recordFault(s scope.Scope, node, peer sim.NodeID) {
-	k := v.dispensable(node, peer)
-	if k >= 0 && s == scope.All() {
+	if k := v.dispensable(node, peer); k >= 0 && s == scope.All() {
 		v.disturbed[k], v.lastFollowerFault = v.Now, v.Now
-	}
-	for i := 0; k >= 0 && i < len(v.Routers); i++ {
-		if router := v.Routers[i].Node; peer == 0 || s.Router == router {
-			v.usesOf(router)[k].mayReact = true
-		}
 	}
 	for _, part := range v.Reached(s, node, peer) {
 		v.Clock.Record(part, clock.Fault, v.Now)
+	}
+}
+
+// expectReconnects notes the routers that an injected fault has spared, although it may break one of their channels.
+func (v *View) expectReconnects(s scope.Scope, e sim.Outside) {
+	k := v.dispensable(e.Node, e.Peer)
+	for i := 0; k >= 0 && i < len(v.Routers); i++ {
+		if r := &v.Routers[i]; r.Up && (e.Peer == 0 || s.Router == r.Node) {
+			v.usesOf(r.Node)[k].mayReact = v.Clock.Phase(scope.Scope{Router: r.Node}).Since < v.Now
+		}
 	}
 }
 

@@ -190,6 +190,7 @@ func (v *View) Outside(at sim.Time, e sim.Outside) {
 	reached, reaches := v.scopes.OfEvent(e)
 	if reaches {
 		v.recordFault(reached, e.Node, e.Peer)
+		v.expectReconnects(reached, e)
 	}
 	net, staysInForce := &v.net, false
 	// f is the key under which the fault is recorded. A repair takes the kind of its fault, so that it clears that record.

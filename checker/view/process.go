@@ -54,6 +54,7 @@ func (v *View) Crash(node sim.NodeID) {
 // which ones it had given up creating. The database rows of its terminators stay. router is its index in v.Routers.
 func (v *View) crashRouter(node sim.NodeID, router int32) {
 	v.endNonMemberChannels(node)
+	delete(v.uses, node)
 	r := &v.Routers[router]
 	wasConnected := r.Connected()
 	r.Up, r.channels, r.routableFrom = false, r.channels[:0], 0

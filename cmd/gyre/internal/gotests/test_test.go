@@ -70,7 +70,7 @@ func TestUnknownBaseIsBadUsage(t *testing.T) {
 // gyre test rejects bad flags with a helpful message, whether they have one dash, as in go test, or two.
 func TestTestCommandRejectsBadFlags(t *testing.T) {
 	for args, want := range map[string]string{
-		"test -seeds 5":                 `--seeds "5": write the first and the last`,
+		"test -seeds 5..":               `--seeds "5..": bad seed "": write a decimal number below 2^64, 0x and hex digits, or a commit hash`,
 		"test --for 0s":                 "--for 0s: write a positive duration",
 		"test -j 0":                     "--workers 0: write a number from 1",
 		"test -timeout=-1s":             "--timeout -1s: write a positive duration",
