@@ -5,6 +5,7 @@ import (
 	"gyre/checker/internal/property"
 	"gyre/checker/ledger"
 	"gyre/checker/verdict"
+	"gyre/checker/view"
 	"gyre/model"
 	"gyre/sim"
 )
@@ -89,11 +90,18 @@ func (c *Checker) handleDelete(s sim.Stamp, entry *model.Entry, fact *ledger.Fac
 	}
 	c.dispatch(property.Event{Kind: property.RowDeleting, Stamp: s, Term: t, Place: t.Place, Entry: entry})
 	c.view.History.CountDelete(t.At, entry.Origin)
+	wasServing := c.servesAlone(t)
 	wentWrong := c.view.Delete(t.At)
-	if wentWrong { // the router's slot for this terminator has left the desired state
+	if wentWrong || wasServing { // the router's slot for this terminator has left the desired state
 		c.dispatch(property.Event{Kind: property.PlaceWentWrong, Stamp: s, Term: t, Place: t.Place, How: verdict.RowDeleted})
 	}
 	c.dispatch(property.Event{Kind: property.RowDeleted, Stamp: s, Term: t, Place: t.Place, Entry: entry})
+}
+
+// servesAlone reports whether t is the only hosted row of a wanted place. To lose it is damage, even if an orphan has
+// kept the place from being right.
+func (c *Checker) servesAlone(t *view.Term) bool {
+	return c.view.Hosts(t) && c.view.Places[t.Place].Want == ledger.Wanted && c.view.Places[t.Place].Hosted == 1
 }
 
 // isRepeatedDelete records an operator's delete of a terminator, and reports whether the scenario has done nothing
@@ -121,8 +129,9 @@ func (c *Checker) handleEntryState(s sim.Stamp, m *model.Msg) {
 	if m.State == model.Establishing && t.State != model.Establishing {
 		c.run.History.Attempts++
 	}
+	wasServing := c.servesAlone(t)
 	wentWrong := c.view.Enter(i, s, m)
-	if wentWrong { // the router's slot for this terminator has left the desired state
+	if wentWrong || wasServing && !c.view.Hosts(t) {
 		c.dispatch(property.Event{Kind: property.PlaceWentWrong, Stamp: s, Term: t, Place: t.Place, How: verdict.EntryLeft})
 	}
 }

@@ -180,7 +180,6 @@ func (v *View) Delete(term int32) (wentWrong bool) {
 	place := &v.Places[t.Place]
 	at := slices.Index(place.Rows, term)
 	place.Rows = slices.Delete(place.Rows, at, at+1)
-	wasServed := place.isServed()
 	if v.Hosts(t) {
 		place.Hosted--
 	}
@@ -190,7 +189,7 @@ func (v *View) Delete(term int32) (wentWrong bool) {
 	wasRight := !place.Wrong
 	v.updateWrong(t.Place)
 	v.freeIfUnused(term)
-	return wasRight && place.Wrong || wasServed && !place.isServed()
+	return wasRight && place.Wrong
 }
 
 // Rule handles a change of the policy that says how many terminators a node may host for a service. The node,
@@ -290,14 +289,14 @@ func (v *View) setEntry(t *Term, host int32, state model.State) (wentWrong bool)
 	}
 	v.History.SetHosted(t.At, isHosted)
 	p := &v.Places[t.Place]
-	wasRight, wasServed := !p.Wrong, p.isServed()
+	wasRight := !p.Wrong
 	if isHosted {
 		p.Hosted++
 	} else {
 		p.Hosted--
 	}
 	v.updateWrong(t.Place)
-	return wasRight && p.Wrong || wasServed && !p.isServed()
+	return wasRight && p.Wrong
 }
 
 // GiveUp records that a router has abandoned a terminator. It returns the index of its place, or -1 if node is not

@@ -137,10 +137,6 @@ type Place struct {
 // Reached reports whether clients reach the place, by whatever controller.
 func (p *Place) Reached() bool { return p.routes.reachable != 0 }
 
-// isServed reports whether the place is wanted and has a hosted row. Losing that row is damage even if an orphan has
-// kept the place from being right.
-func (p *Place) isServed() bool { return p.Want == ledger.Wanted && p.Hosted > 0 }
-
 // right reports whether the place has as many rows as it should, each of them hosted.
 func (p *Place) right() bool {
 	switch rows := len(p.Rows); p.Want {
