@@ -1,7 +1,8 @@
 package view
 
 import (
-	"sort"
+	"cmp"
+	"slices"
 
 	"gyre/checker/internal/clock"
 	"gyre/model"
@@ -24,7 +25,11 @@ func (q *queue) add(w finishedWork, limit int) {
 
 // begunBy returns the number of elements that have begun by a time.
 func (q *queue) begunBy(at sim.Time) int {
-	return sort.Search(len(*q), func(i int) bool { return (*q)[i].began > at })
+	n, found := slices.BinarySearchFunc(*q, at, func(w finishedWork, at sim.Time) int { return cmp.Compare(w.began, at) })
+	if found {
+		n++
+	}
+	return n
 }
 
 // lastEnd returns when work that had begun by a time has last ended, or 0.

@@ -185,10 +185,10 @@ func TestRouterWithOneRequestAtATimeNeedsNoExcuse(t *testing.T) {
 	}
 }
 
-func TestTimeoutShorterThanACommitIsAcceptedByDesign(t *testing.T) {
+func TestSteadyProgressWithAShortTimeoutNeedsNoExcuse(t *testing.T) {
 	const text = "# test: a scenario.\n\ncluster controllers=2 routers=1\nservices 192 on rtr1 terminators=2\nseed 1\n" +
 		"set latency=400ms jitter=400ms request-timeout=%s\nlink ctl1<->routers latency=70ms\n\n10s crash ctl1\nsettle 1h\n"
-	if got := attribute(t, "reference", fmt.Sprintf(text, "1s")); got != "reachable=short-timeout" {
+	if got := attribute(t, "reference", fmt.Sprintf(text, "1s")); got != "" {
 		t.Errorf("got %q", got)
 	}
 	for timeout, want := range map[string]bool{"1199ms": true, "1200ms": false} {
