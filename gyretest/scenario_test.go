@@ -133,7 +133,7 @@ func TestMistakesAreNamed(t *testing.T) {
 	check := func(f func(*checker.History) error) []checker.Check { return []checker.Check{{Name: "mine", Func: f}} }
 	panics := check(func(h *checker.History) error { return errors.New(h.Steps[9].Text) })
 	for want, s := range map[string]gyretest.Scenario{
-		"did you mean reference?":                  {Version: "refrence"},
+		"did you mean reference?":                  {Version: "referenc"},
 		"the nearest are 1.6.3":                    {Version: "1.6.4"},
 		"give each a subtest":                      {Version: "1.2.2,1.3.2"},
 		"did you mean no-spin?":                    {Violates: []string{"spin"}},

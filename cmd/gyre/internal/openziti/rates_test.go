@@ -104,7 +104,7 @@ func TestOneControllerWithoutFaultsPassesOrNamesItsBug(t *testing.T) {
 	longtest.BeforeMerge(t, "it runs every version twice")
 	for _, mode := range []string{"", "standalone\n"} {
 		text, _ := runOnText(t, "cluster controllers=1 routers=2\n"+mode+"service web on routers\nsdk db via rtr1\n"+
-			"settle 45m\n", "run", "FILE")
+			"settle 45m\n", "run", "FILE", "-v")
 		wantPhrases(t, text, "bug B03")
 		check.Equal(t, mode+"a bug is not named", strings.Contains(text, "not named"), false)
 		check.Equal(t, mode+"a failure needs raft", strings.Contains(text, "Without raft, the run passes"), mode == "")
@@ -134,7 +134,7 @@ func TestPrintedCommandsLeadToTheRunThatWasShown(t *testing.T) {
 }
 
 func followCommands(t *testing.T, operands []string) {
-	stdout, stderr, code := cmdtest.Run(t, append([]string{"run"}, operands...)...)
+	stdout, stderr, code := cmdtest.Run(t, append([]string{"run", "-v"}, operands...)...)
 	commands := map[string][]string{}
 	for _, match := range printedCommand.FindAllStringSubmatch(stdout, -1) {
 		commands[match[1]] = strings.Fields(match[2])
