@@ -125,12 +125,20 @@ func (m *Monitor) lookAtRows(now sim.Time, isBeforeEvent bool) {
 		if r.lapses == nil || r.breach.Lapses != nil {
 			continue
 		}
-		hasAccounts := len(r.accounts) > 0 || r.Limit == Minute
-		if now > r.next || isBeforeEvent && hasAccounts && now.Sub(r.last) > clock.MinEventCost {
+		if now > r.next || isBeforeEvent && r.hasTimeToCharge(now) {
 			m.look(r, now)
 		}
 		m.next = min(m.next, r.next)
 	}
+}
+
+// hasTimeToCharge reports whether the accounts of a row would lose much of its limit if the clock restarted without
+// another look. To look before each event of a burst would be too slow.
+func (r *row) hasTimeToCharge(now sim.Time) bool {
+	if r.Limit == Minute {
+		return now.Sub(r.last) > 100*sim.Millisecond
+	}
+	return len(r.accounts) > 0 && now.Sub(r.last) > clock.MinEventCost
 }
 
 // look records a breach of a row up to now, and decides when to look again.
