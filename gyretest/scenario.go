@@ -79,6 +79,7 @@ func TestScenario(t TB, scenario Scenario) {
 	}
 	if options := s.test(test); s.given != nil && !test.Failed() && !options.OnlyReplays() {
 		notes = append(notes, vacuity.Notes(s.scenarioOf(s.First), s.options)...)
+		notes = append(notes, vacuity.Settings(s.scenarioOf(s.First), s.options.Algorithm, s.options.Set)...)
 	}
 	for _, note := range notes {
 		test.Log("note: " + note)

@@ -42,16 +42,22 @@ type Config struct {
 	// fixes of those never act, and so explain no violation. In those revisions, the writes of tunneler-off and
 	// tunneler-on can also overtake each other, or be given up singly.
 	WithdrawnBugs bool
+	// UpToRevision4 is set for saved runs of the first four revisions. In those, raft has the timing of etcd's library,
+	// a skewed clock moves all deadlines, a version keeps its SurplusBugs, routers lack S55, and a controller offers a
+	// program the routers that policies forbid.
+	UpToRevision4 bool
 
-	// Experiments suppose these, to see whether a result depends on a gap of the model.
-	LoginsEnd    bool // see ClosesExpiredLogins
-	SurplusFixed bool // see HasFixed
+	// LoginsEnd is supposed by experiments, to see whether a result depends on a gap of the model: see
+	// ClosesExpiredLogins.
+	LoginsEnd bool
+	// SurplusFixed makes Suppose take away the SurplusBugs of a version, even with UpToRevision4.
+	SurplusFixed bool
 
 	rest, restSupposed Switches // those that do not fit into the fields above
 	fixed              []Bug    // see HasFixed
 }
 
-// HasFixed reports whether the run supposes that the node lacks b, which is one of the SurplusBugs of its version.
+// HasFixed reports whether the node lacks the bug b of its release, because its version has fixed it.
 func (c *Config) HasFixed(b Bug) bool { return slices.Contains(c.fixed, b) }
 
 // On reports whether a switch is on in a node with this configuration. The faults of a client belong to the program

@@ -91,5 +91,6 @@ func suspectFixes() []SwitchInfo {
 		fix(52, "a router turns to another controller if one has refused all its writes for ten seconds"),
 		fix(53, "a router removes a program's existing terminator if a controller refuses to confirm it"),
 		fix(54, "a controller that lags or has no leader says that it is busy, and not that a permission is missing"),
+		fix(55, "a router closes only the terminators of the program that has lost its permission"),
 	}
 }

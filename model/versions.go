@@ -121,7 +121,8 @@ func (v Versions) switchableBugs() Switches {
 }
 
 // Differences describes for the user how these OpenZiti versions differ from the simulated release that stands for
-// them: the command-line flags that close the gap, and the bugs that no flag can add or remove. Each of the
+// them: the command-line flags that close the gap, the bugs that they have fixed, and those that no flag can add.
+// Each of the
 // settings is a name=value pair, and is shown as a --set flag.
 func (v Versions) Differences(settings []string) string {
 	var parts, flags []string
@@ -134,11 +135,11 @@ func (v Versions) Differences(settings []string) string {
 	if flags != nil {
 		parts = append(parts, "with "+strings.Join(flags, " "))
 	}
+	if fixed := v.fixed(); !fixed.Empty() {
+		parts = append(parts, "without "+fixed.String())
+	}
 	if missing := v.extra().Minus(v.switchableBugs()); !missing.Empty() {
 		parts = append(parts, "the model lacks "+missing.String())
-	}
-	if fixed := v.fixed(); !fixed.Empty() {
-		parts = append(parts, "the model still has "+fixed.String())
 	}
 	if v.HA {
 		parts = append(parts, "add --set ha=1 if its routers have ha.enabled")
@@ -292,6 +293,13 @@ func (c *Config) Has(id string) bool {
 	})
 }
 
+// RemoveFixedBugs takes from the node the SurplusBugs of a version, which may be empty.
+func (c *Config) RemoveFixedBugs(version string) {
+	if !c.UpToRevision4 {
+		c.fixed = SurplusBugs(version)
+	}
+}
+
 // Suppose switches on those of the supposed bugs that the version of this node has, and the supposed fixes.
 func (c *Config) Suppose(version string) {
 	if c.SurplusFixed {
@@ -315,7 +323,8 @@ func LackingBugs(version string) []Bug {
 	return membersOf[Bug](row.extra().Minus(row.switchableBugs()))
 }
 
-// SurplusBugs returns the bugs that the simulation of a version has although the version has fixed them.
+// SurplusBugs returns the bugs that a version has fixed, and that the release which stands for it has. A node of that
+// version runs without them.
 func SurplusBugs(version string) []Bug {
 	if facts.Numbers(version) == nil {
 		return nil

@@ -43,7 +43,7 @@ func TestForVersion(t *testing.T) {
 		},
 		{
 			"1.3.1", "ziti-1.1.8", "v1.3.1 is run as ziti-1.1.8 (with --set ha=1 --set raft-heartbeat=3s " +
-				"--set raft-election=5s --set raft-lease=3s; the model still has B19,B20,B23)",
+				"--set raft-election=5s --set raft-lease=3s; without B19,B20,B23)",
 		},
 		{
 			"ziti-1.6.8", "ziti-1.4.0", "v1.6.8 is run as ziti-1.4.0 (with --set snapshot-every=500 " +
@@ -73,13 +73,13 @@ func TestForVersion(t *testing.T) {
 		},
 		{
 			"1.6.99", "ziti-1.8.0+B57", "v1.6.99 is newer than what Gyre knows, of 22 August 2026. It is run as v1.6.20: " +
-				"ziti-1.8.0 (with --bug B57; the model still has B41,B49)",
+				"ziti-1.8.0 (with --bug B57; without B41,B49)",
 		},
 		{"1.6.4", "ziti-1.4.0", "v1.6.4 is in no release. It is run as v1.6.3: ziti-1.4.0 (with --set " +
 			"snapshot-every=500)"},
 		{
 			"0.28.4", "ziti-1.0.0+B15+B21+B53", "v0.28.4 is older than any version in the model, and is run as the " +
-				"nearest, ziti-1.0.0 (with --bug B15,B21,B53; the model still has B19)",
+				"nearest, ziti-1.0.0 (with --bug B15,B21,B53; without B19)",
 		},
 		{"ziti-1.6", "", ""},
 		{"reference", "", ""},

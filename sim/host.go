@@ -99,7 +99,13 @@ func (w *World[M]) stepNode(h *host[M], in *Input[M]) {
 		o.Input(w.stamp, in)
 	}
 	w.out.Reset()
-	h.node.Step(w.now.Add(h.skew), in, &w.out)
+	now := w.now
+	if w.monotonic {
+		w.out.wallOffset = h.skew
+	} else {
+		now = now.Add(h.skew)
+	}
+	h.node.Step(now, in, &w.out)
 	h.booted = true
 }
 

@@ -114,7 +114,12 @@ type Outbox[M Canonical] struct {
 	sentOnConn int    // how many sends of this step went there
 	tracer     EffectTracer
 	intercept  func([]Effect[M]) // see World.Intercept
+	wallOffset Duration
 }
+
+// WallOffset returns how far the host's wall clock is ahead of the time that Step was given. It is 0 unless
+// World.UseMonotonicClocks has been called.
+func (o *Outbox[M]) WallOffset() Duration { return o.wallOffset }
 
 // NewOutbox returns an empty outbox. With nil rooms every send queue is endless, which suits unit tests.
 func NewOutbox[M Canonical](rooms Rooms) *Outbox[M] { return &Outbox[M]{rooms: rooms} }

@@ -37,6 +37,8 @@ type World[M Canonical] struct {
 	draws          uint64
 	digest         Canon
 	nextCheckpoint uint64 // in events
+
+	monotonic bool // see UseMonotonicClocks
 }
 
 // payload is what an event carries: the input to deliver, and the life of the process it is meant for.

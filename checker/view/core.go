@@ -7,6 +7,7 @@ import (
 	"gyre/checker/internal/clock"
 	"gyre/checker/internal/scope"
 	"gyre/model"
+	"gyre/model/raftlog"
 	"gyre/sim"
 )
 
@@ -84,7 +85,7 @@ func (f *formerDelay) since(from sim.Time) sim.Duration {
 // doing.
 func (v *View) electionDue() sim.Time {
 	const attempts = 4
-	attempt := 2*v.params.RaftHeartbeat + 2*v.params.RaftElection
+	attempt := raftlog.LongestElection(v.params)
 	return max(v.Clock.Phase(scope.All()).Since, v.lastFollowerFault).Add(max(sim.Minute, attempts*attempt))
 }
 

@@ -45,7 +45,6 @@ type network struct {
 	hasTwins bool
 	// unaware has the pairs of controllers of which the first may still hold a half-open connection to the second.
 	unaware    [][2]sim.NodeID
-	clockSkew  map[sim.NodeID]sim.Duration
 	lastRouter sim.NodeID // Programs have higher IDs.
 	ctlCrashed bool       // a controller has crashed
 	// keepAlive is set if routers drop the terminators of a program from which they are partitioned.
@@ -69,7 +68,7 @@ type fault struct {
 
 func newNetwork(cfg *model.Config) network {
 	x := network{members: 1<<len(cfg.Controllers) - 1, paused: map[sim.NodeID]bool{}, links: map[[2]sim.NodeID]linkState{},
-		faults: map[fault]bool{}, clockSkew: map[sim.NodeID]sim.Duration{}, keepAlive: cfg.Params.KeepAlive > 0}
+		faults: map[fault]bool{}, keepAlive: cfg.Params.KeepAlive > 0}
 	x.ctls = append(append(x.ctls, cfg.Controllers...), cfg.Spares...)
 	x.issuers, x.faultsIn, x.killed = map[uint16]int{}, map[scope.Scope]int{}, map[sim.NodeID]bool{}
 	x.lag, x.load, x.founders = map[sim.NodeID]sim.Duration{}, map[sim.NodeID]int{}, len(cfg.Controllers)
@@ -221,11 +220,6 @@ func (v *View) Outside(at sim.Time, e sim.Outside) {
 		v.setPaused(e.Node, staysInForce)
 	case sim.Skewed:
 		staysInForce = e.Span != 0
-		if reaches { // A clock that jumps back delays the timeouts that are running.
-			v.Clock.Extend(reached, at.Add(min(net.clockSkew[e.Node]-e.Span, clock.OutageLimit)))
-		}
-		v.clockJumped(e.Node, e.Span-net.clockSkew[e.Node])
-		net.clockSkew[e.Node] = e.Span
 	case sim.Crashed:
 		net.killed[e.Node], net.ctlCrashed = true, net.ctlCrashed || net.bitOf(e.Node) != 0
 	case sim.Overloaded:

@@ -132,7 +132,7 @@ func TestAvoidableOutageExcludesFaultsAndRestartsAtDisturbances(t *testing.T) {
 		{"overload", load(2), nothing, 70},
 		{"ended overload", load(2), load(1), 60},
 		{"skew", skew(sim.Second), nothing, 70},
-		{"skew whose end delays timers by 5 s", skew(5 * sim.Second), skew(0), 55},
+		{"skew, whose end delays no timer", skew(5 * sim.Second), skew(0), 60},
 		{"lag", lag, nothing, 54},
 		{"ended lag", lag, command(ctl2, model.Msg{Kind: model.OpLag}), 60},
 		{"read-only", readOnly, nothing, 10},

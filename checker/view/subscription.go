@@ -16,9 +16,6 @@ import (
 type subscription struct {
 	source sim.NodeID
 	id     uint64 // of the request, or 0 for a poll
-	at     sim.Time
-	// The sums of the jumps since then: forward of the source's clock, and back of the router's.
-	endsEarlier, renewedLater sim.Duration
 }
 
 // A policyChange has the time and the log index of a change.
@@ -27,20 +24,11 @@ type policyChange struct {
 	index uint64
 }
 
-// HasStalePolicies reports whether a fault keeps the last change of a place's policies from its router. Either the
-// router's controller lags or is out of the core, and has not applied the change, or a clock has jumped, so that the
-// lease has ended before the router is due to renew it.
+// HasStalePolicies reports whether a fault keeps the last change of a place's policies from its router: the router's
+// controller lags or is out of the core, and has not applied the change.
 func (v *View) HasStalePolicies(p *Place) bool {
-	sub, change := &v.Routers[p.Owner].subscription, v.lastChange(p)
-	if change.at == 0 {
-		return false
-	}
-	if v.isHeldBack(&v.Routers[p.Owner], change) {
-		return true
-	}
-	sentBy, leaseEnd := change.at.Add(v.EventCost()), sub.at.Add(v.params.LeaseTime)
-	return sub.endsEarlier+sub.renewedLater > 0 && sentBy >= max(sub.at, leaseEnd.Add(-sub.endsEarlier)) &&
-		v.Now <= leaseEnd.Add(sub.renewedLater+v.params.LeaseCheck+v.EventCost())
+	change := v.lastChange(p)
+	return change.at != 0 && v.isHeldBack(&v.Routers[p.Owner], change)
 }
 
 func (v *View) lastChange(p *Place) policyChange {
@@ -100,17 +88,6 @@ func (v *View) endWaitsFor(ctl sim.NodeID, upTo uint64) {
 	}
 }
 
-// clockJumped notes that the clock of a node was set forward or, by a negative time, back.
-func (v *View) clockJumped(node sim.NodeID, by sim.Duration) {
-	for i := range v.Routers {
-		if r := &v.Routers[i]; node == r.Node {
-			r.subscription.renewedLater += max(0, -by)
-		} else if node == r.subscription.source {
-			r.subscription.endsEarlier += max(0, by)
-		}
-	}
-}
-
 // askedForPolicies handles a subscription or a poll that has arrived at a controller.
 func (v *View) askedForPolicies(ctl, router sim.NodeID, m *model.Msg) {
 	i := v.Router(router)
@@ -125,12 +102,12 @@ func (v *View) askedForPolicies(ctl, router sim.NodeID, m *model.Msg) {
 			return // A fault has held it up, and the router has subscribed elsewhere since.
 		}
 	}
-	if old := r.subscription; old.source != ctl || old.endsEarlier+old.renewedLater > 0 {
+	if r.subscription.source != ctl {
 		for _, place := range r.places {
 			if p := &v.Places[place]; v.HasStalePolicies(p) {
 				v.Clock.Extend(scope.OfPlace(p.Place, &v.SDKs), v.Now)
 			}
 		}
 	}
-	r.subscription = subscription{source: ctl, id: id, at: v.Now}
+	r.subscription = subscription{source: ctl, id: id}
 }

@@ -183,7 +183,13 @@ func (c *controller) answerSessionRequest(host sim.NodeID, request, answer *mode
 		}
 	}
 	answer.Index = c.db.version(&access)
-	answer.Body = &model.NodeList{Nodes: c.usableRouters(host)}
+	routers := &model.NodeList{}
+	if access.allowed || c.cfg.UpToRevision4 { // ListForIdentityAndServiceWithTx
+		routers.Nodes = c.usableRouters(host)
+	} else if c.leavesRefusalToOthers() {
+		answer.Code = model.Leaderless
+	}
+	answer.Body = routers
 }
 
 // ensureClientSession stores a session unless its host has one for the service, and returns the token to use.

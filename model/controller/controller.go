@@ -59,6 +59,8 @@ type controller struct {
 	audit            audit
 	models           []routerModel // in the order of cfg.Routers
 	stamp            modelStamp
+
+	wallOffset sim.Duration // of the wall clock, in the last step
 }
 
 // New returns controller self, with the release that cfg names.
@@ -150,6 +152,9 @@ func (c *controller) routerIndex(router sim.NodeID) int32 { return c.nodeIndex[r
 // raft writes that the input has unblocked, and arms the timer for the next timeout.
 func (c *controller) Step(now sim.Time, in *sim.Input[model.Msg], out *sim.Outbox[model.Msg]) {
 	c.now, c.out = now, out
+	if out.WallOffset() != c.wallOffset {
+		c.handleClockStep()
+	}
 	switch in.Kind {
 	case sim.Boot:
 		c.boot(in.Life, in.Disk)

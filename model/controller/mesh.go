@@ -19,6 +19,8 @@ type peer struct {
 	outbound  bool       // this end dialled the connection
 	dialing   bool
 	lastHeard sim.Time
+	lostAt    sim.Time     // when the last connection ended
+	failedAt  sim.Time     // the same, or when a dial has failed since
 	retryAt   sim.Time     // of the next dial, while there is no connection
 	backoff   sim.Duration // doubled by every failure
 	version   uint64       // version of the peer; 0 until its hello arrives
@@ -101,7 +103,7 @@ func (c *controller) dialFailed(node sim.NodeID) {
 	if p == nil || !p.dialing {
 		return
 	}
-	p.dialing = false
+	p.dialing, p.failedAt = false, c.now
 	p.backoff = min(max(2*p.backoff, c.params.DialFirst), c.meshBackoffMax())
 	p.retryAt = c.now.Add(p.backoff)
 	c.armMesh()
@@ -168,6 +170,8 @@ func (c *controller) peerUp(node sim.NodeID, conn sim.ConnID, dialedByPeer bool)
 	p.conn, p.outbound = conn, !dialedByPeer
 	p.backoff, p.lastHeard = 0, c.now
 	c.out.Send(conn, model.Msg{Kind: model.PeerHello, Aux: c.version()})
+	returnedAt := p.failedAt.Add(c.now.Sub(p.failedAt) / 2) // Only the two bounds are known.
+	raftlog.Reconnected(c.log, c.now, node, p.lostAt, returnedAt, c.out)
 	waitsForThisPeer := func(o *writeOp) bool { return o.stage == stagePeer && o.peer == node }
 	for _, id := range c.findOps(waitsForThisPeer) {
 		c.forwardToLeader(c.findOp(id), node)
@@ -181,7 +185,7 @@ func (c *controller) peerDown(node sim.NodeID, conn sim.ConnID) {
 	if p == nil || p.conn != conn {
 		return
 	}
-	p.conn, p.version = 0, 0
+	p.conn, p.version, p.lostAt, p.failedAt = 0, 0, c.now, c.now
 	if c.gossip != nil {
 		c.gossip.PeersChanged()
 	}

@@ -61,7 +61,9 @@ func (l *replica) canonFollower(c *sim.Canon) {
 	if l.electionDeadline != sim.Never {
 		c.When("deadline", l.electionDeadline)
 	}
-	c.When("caught-up", l.tickedUntil)
+	if l.cfg.UpToRevision4 {
+		c.When("caught-up", l.tickedUntil)
+	}
 }
 
 // canonLeader adds the state that only a raft leader has to the fingerprint by which the simulator detects a
@@ -107,6 +109,9 @@ func (l *replica) canonReplication(c *sim.Canon) {
 		c.Node("peer", sim.NodeID(p.id))
 		c.When("heard", p.lastContact)
 		c.Int("waiting", int64(p.snapshotTicks))
+		if p.backoffEnd != 0 {
+			c.When("backoff", p.backoffEnd)
+		}
 		if p.commitNotice != nil { // a delayed message that announces the commit index
 			c.When("news", p.commitNoticeAt)
 			c.Count("commit", p.commitNotice.GetCommit(), last)

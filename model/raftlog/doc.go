@@ -7,18 +7,17 @@
 // # Determinism
 //
 // The library draws its election timeout from a global source of randomness. It uses the number in one place only: when
-// a follower or candidate ticks. So only leaders call Tick here. The others call TickQuiesced, which counts the time of
-// their lease, during which they refuse votes, but never starts an election. Instead they start an election when a
+// a follower or candidate ticks. So only leaders call Tick here. The others start an election when a
 // timer of this package fires. Its duration is drawn from the run's seed. So no global state is used, any number of
 // logs can run in one process, and the same seed gives the same run.
 //
 // # Clocks
 //
-// A leader ticks once a second. It then sends heartbeats, and it steps down if no quorum has answered for RaftLease
-// (LeaderLeaseTimeout). A follower starts an election if it has not heard from a leader for RaftHeartbeat to twice
-// that time (HeartbeatTimeout). A candidate tries again after RaftElection to twice that time (ElectionTimeout). Like
-// hashicorp/raft since 1.7, a candidate first asks for pre-votes, and a member refuses to vote while it hears from a
-// leader. With the defaults, a crashed leader is replaced within 3 s to 16 s, mostly in under 7 s.
+// The timing is that of hashicorp/raft: see timing.go. A leader sends heartbeats at each tick, and steps down if no
+// quorum has answered for RaftLease (LeaderLeaseTimeout). A follower starts an election if it has not heard from a
+// leader for one to three times RaftHeartbeat (HeartbeatTimeout), and until then refuses to vote. A candidate first
+// asks for pre-votes, and tries again after one to two times RaftElection (ElectionTimeout). With the defaults, a
+// crashed leader is replaced after about six seconds, and a follower that returns stays behind for up to ten.
 //
 // # Storage
 //

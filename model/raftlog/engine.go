@@ -27,6 +27,7 @@ type engine interface {
 	ProposeConfChange(change raftpb.ConfChangeI) error
 	ApplyConfChange(change raftpb.ConfChangeI) *raftpb.ConfState
 	TransferLeader(to uint64)
+	ReportUnreachable(to uint64)
 	ReportSnapshot(to uint64, status raft.SnapshotStatus)
 
 	HasReady() bool

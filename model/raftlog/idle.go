@@ -65,7 +65,7 @@ func (l *replica) idleTick() bool {
 	for _, p := range l.idle.heartbeats {
 		l.host.SendPacket(sim.NodeID(p.m.GetTo()), p)
 	}
-	l.out.Arm(timerTick, Tick)
+	l.out.Arm(timerTick, l.tick)
 	return true
 }
 

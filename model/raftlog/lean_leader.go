@@ -122,6 +122,13 @@ func (n *leanRaft) maybeSendSnapshot(s *leanMember) bool {
 	return true
 }
 
+// ReportUnreachable implements engine. The leader goes back to what the member has acknowledged.
+func (n *leanRaft) ReportUnreachable(to uint64) {
+	if s := n.findMember(to); n.role == raft.StateLeader && s != nil && s.State == tracker.StateReplicate {
+		s.BecomeProbe()
+	}
+}
+
 // ReportSnapshot implements engine, for a snapshot that has failed.
 func (n *leanRaft) ReportSnapshot(to uint64, _ raft.SnapshotStatus) {
 	if s := n.findMember(to); n.role == raft.StateLeader && s != nil && s.State == tracker.StateSnapshot {

@@ -65,7 +65,11 @@ func (l *replica) handleReady(rd *raft.Ready) {
 	newTerm, newVote := l.term != prevTerm, l.disk.vote != prevVote && l.disk.vote != raft.None
 	if l.role == raft.StateFollower && (newTerm || newVote) {
 		// A new term or a granted vote restarts the election timeout, so that the candidate has time to win.
-		l.randomizeJitter()
+		if l.leader != 0 || newVote {
+			l.randomizeNextCheck()
+		} else {
+			l.randomizeJitter()
+		}
 		l.resetHeartbeatTimeout()
 	}
 
@@ -131,8 +135,10 @@ func (l *replica) handleSoftState(s *raft.SoftState) {
 		l.stopLeading(prevLeadTerm)
 	case prevRole == raft.StateFollower && s.RaftState != raft.StateFollower: // It has become a candidate.
 		l.resetElectionTimeout()
+	case prevRole == raft.StatePreCandidate && s.RaftState == raft.StateCandidate && !l.cfg.UpToRevision4:
+		l.resetElectionTimeout()
 	case leader != 0 && leaderChanged: // It follows a new leader.
-		l.randomizeJitter()
+		l.randomizeNextCheck()
 		l.resetHeartbeatTimeout()
 	}
 	if leaderChanged {
@@ -148,7 +154,7 @@ func (l *replica) startLeading() {
 	l.peers = nil
 	l.updatePeers()
 	l.out.Note(model.Msg{Kind: model.NoteLeader, Flags: model.On, Index: l.leadTerm})
-	l.out.Arm(timerTick, Tick)
+	l.out.Arm(timerTick, l.tick)
 }
 
 // stopLeading ends this member's leadership of the given term, and restarts its election timeout as a follower.
@@ -173,7 +179,7 @@ func (l *replica) stopLeading(term uint64) {
 // in hashicorp/raft. A snapshot message gets the state machine's data attached. Heartbeats are also cached, so
 // that an idle leader can resend them cheaply.
 func (l *replica) send(m *raftpb.Message) {
-	if l.deferCommitNotice(m) {
+	if l.isBackingOff(m) || l.deferCommitNotice(m) {
 		return
 	}
 	p := &Packet{m: m}

@@ -11,7 +11,7 @@ import (
 	"gyre/sim"
 )
 
-// Tick is the time between two heartbeats of a leader.
+// Tick is the longest time between two heartbeats of a leader: see TickOf.
 const Tick = sim.Second
 
 // replica implements Log.
@@ -21,6 +21,7 @@ type replica struct {
 	host   Host
 	disk   *storage
 	engine engine
+	tick   sim.Duration // between two heartbeats
 
 	now       sim.Time // time of the current step
 	out       *sim.Outbox[model.Msg]
@@ -66,7 +67,9 @@ type confChange struct {
 type peer struct {
 	id               uint64
 	voter            bool
+	addedAt          sim.Time // when this leader began to replicate to it
 	lastContact      sim.Time // time of its last answer
+	backoffEnd       sim.Time // it gets no entries before this time; 0 if there is no backoff
 	active           bool     // of an idle leader: it has answered since the lease was last checked
 	snapshotInFlight bool     // a snapshot may be on its way to it
 	snapshotTicks    int      // ticks since the snapshot was sent
@@ -82,7 +85,7 @@ func New(self sim.NodeID, cfg *model.Config, host Host) Log {
 	if cfg.Standalone {
 		return &local{self: self, params: &cfg.Params, host: host}
 	}
-	return &replica{self: self, cfg: cfg, host: host}
+	return &replica{self: self, cfg: cfg, host: host, tick: TickOf(cfg)}
 }
 
 // Boot loads the raft log from disk, brings the state machine up to date, and starts as a follower. bootCount is
@@ -216,6 +219,8 @@ func (l *replica) passToEngine(now sim.Time, p *Packet) {
 		fromLeader = m.GetTerm() >= l.term
 	case raftpb.MsgAppResp, raftpb.MsgHeartbeatResp:
 		l.recordContact(m.GetFrom(), m.GetTerm())
+	case raftpb.MsgVote, raftpb.MsgPreVote:
+		l.forgetLeaderIfCandidate(m)
 	}
 	// If a member has lost its disk, the message may have to be corrected or dropped.
 	if filtered := l.filterMessage(m); filtered != nil {
@@ -261,8 +266,7 @@ func (l *replica) answerHeartbeat(m *raftpb.Message) {
 	l.finishFastStep()
 }
 
-// Expire implements Log. It handles the heartbeat, election, commit notice and apply timers, and returns false for
-// a timer that belongs to the host.
+// Expire implements Log. It returns false for a timer that belongs to the host.
 func (l *replica) Expire(now sim.Time, timer sim.TimerID, out *sim.Outbox[model.Msg]) bool {
 	if timer < TimerBase || timer >= TimerEnd {
 		return false
@@ -280,6 +284,10 @@ func (l *replica) Expire(now sim.Time, timer sim.TimerID, out *sim.Outbox[model.
 			l.finishFastStep()
 			return true
 		}
+	case timerLease:
+		l.checkLease()
+	case timerBackoff:
+		l.endBackoffs()
 	case timerCommitNotice:
 		l.sendDueCommitNotices()
 	case timerApply:

@@ -14,10 +14,12 @@ const (
 	timerElection     = TimerBase + 1 // of other members: it may be time to start an election
 	timerApply        = TimerBase + 2 // the next committed entry is due
 	timerCommitNotice = TimerBase + 3 // of a leader: a member is told what is committed
+	timerLease        = TimerBase + 4 // of a leader: its lease may have ended
+	timerBackoff      = TimerBase + 5 // of a leader: it replicates to a member again
 )
 
 // Heartbeats returns the timers that send heartbeats or wait for them.
-func Heartbeats() []sim.TimerID { return []sim.TimerID{timerTick, timerElection} }
+func Heartbeats() []sim.TimerID { return []sim.TimerID{timerTick, timerElection, timerLease} }
 
 // electionClock decides when a member that does not lead starts an election. A message from the leader only moves
 // the deadline, and not the simulator's timer. If the timer fires before the deadline, it is set again.
@@ -31,8 +33,15 @@ type electionClock struct {
 	ticks              int      // ticks as leader, modulo the lease
 }
 
-// leaseTicks returns the length of the library's lease in ticks.
-func (l *replica) leaseTicks() int { return max(2, int(l.cfg.Params.RaftLease/Tick)) }
+// leaseTicks returns the engine's timeout in ticks, after which it checks for a quorum and gives up a transfer of
+// leadership. It outlasts the real lease, which checkLease keeps.
+func (l *replica) leaseTicks() int {
+	p := &l.cfg.Params
+	if l.cfg.UpToRevision4 {
+		return max(2, int(p.RaftLease/Tick))
+	}
+	return int(max(p.RaftElection, p.RaftLease+2*l.tick) / l.tick)
+}
 
 // resetHeartbeatTimeout restarts the wait for a message of the leader.
 func (l *replica) resetHeartbeatTimeout() {
@@ -69,9 +78,9 @@ func (l *replica) randomBelow(d sim.Duration) sim.Duration {
 
 // replayTicks gives the engine of a follower the ticks that have elapsed since the last call. A follower refuses
 // to vote during a lease, which the engine measures in ticks. TickQuiesced counts them without starting an
-// election.
+// election. Since revision 5 a follower counts none, and so refuses for as long as it knows a leader.
 func (l *replica) replayTicks() {
-	if l.IsLeader() {
+	if l.IsLeader() || !l.cfg.UpToRevision4 {
 		return
 	}
 	elapsedTicks := l.now.Sub(l.tickedUntil) / Tick
@@ -99,7 +108,7 @@ func (l *replica) maybeCampaign() bool {
 	// No deadline is ever set further ahead than this, so one that is means that the clock has jumped back.
 	longestTimeout := 2 * max(l.cfg.Params.RaftHeartbeat, l.cfg.Params.RaftElection)
 	clockWasSetBack := l.electionDeadline != sim.Never && l.electionDeadline.Sub(l.now) > longestTimeout
-	if clockWasSetBack {
+	if clockWasSetBack && l.cfg.UpToRevision4 {
 		l.resetHeartbeatTimeout()
 	}
 	if l.IsLeader() || l.now < l.electionDeadline {
@@ -130,12 +139,7 @@ func (l *replica) waitAsFollower() {
 // sends heartbeats. To save time, a leader with nothing to replicate is "idle": it resends cached heartbeats without
 // calling the raft engine. leaveIdle brings the engine up to date, and so precedes each use of it.
 func (l *replica) tickLeader() {
-	// The engine checks the quorum only once per lease, so it might notice too late.
-	if l.IsLeader() && l.leaseExpired() {
-		l.leaveIdle()
-		l.forceStepDown()
-		l.drainReady()
-	}
+	l.checkLease()
 	if !l.IsLeader() {
 		return // A follower's engine must not tick: it would read the library's global random timeout.
 	}
@@ -155,7 +159,7 @@ func (l *replica) tickEngine() {
 	l.engine.Tick()
 	l.drainReady()
 	if l.IsLeader() {
-		l.out.Arm(timerTick, Tick)
+		l.out.Arm(timerTick, l.tick)
 		l.maybeEnterIdle()
 	}
 }
@@ -170,21 +174,6 @@ func (l *replica) checkQuorum() {
 func (l *replica) forceStepDown() {
 	l.checkQuorum()
 	l.checkQuorum()
-}
-
-// leaseExpired reports whether no quorum has answered for longer than the lease (hashicorp/raft 1.7.3,
-// checkLeaderLease). Heartbeats are a tick apart, so the lease is a tick at least.
-func (l *replica) leaseExpired() bool {
-	contacted, lease := 0, max(l.cfg.Params.RaftLease, Tick)
-	if l.isVoter(uint64(l.self)) {
-		contacted++
-	}
-	for i := range l.peers {
-		if p := &l.peers[i]; p.voter && l.now.Sub(p.lastContact) <= lease {
-			contacted++
-		}
-	}
-	return contacted <= len(l.disk.conf.voters)/2
 }
 
 // recordContact records that a member has answered this leader.
@@ -210,7 +199,7 @@ func (l *replica) peer(id uint64) *peer {
 // retrySnapshots runs on each tick of a leader. It reports a snapshot as failed to the engine if the member has
 // not responded within the election timeout. The engine would otherwise wait forever for a snapshot that was lost.
 func (l *replica) retrySnapshots() {
-	timeoutTicks := max(1, int(l.cfg.Params.RaftElection/Tick))
+	timeoutTicks := max(1, int(l.cfg.Params.RaftElection/l.tick))
 	for i := range l.peers {
 		p := &l.peers[i]
 		if !p.snapshotInFlight {
@@ -250,7 +239,7 @@ func (l *replica) updatePeers() {
 			}
 			// A new peer counts as just heard from. snapshotInFlight only says that a snapshot may be on its way, and makes
 			// retrySnapshots ask the engine.
-			p := peer{id: id, lastContact: l.now, snapshotInFlight: true}
+			p := peer{id: id, addedAt: l.now, lastContact: l.now, snapshotInFlight: true}
 			for _, o := range old {
 				if o.id == id {
 					p = o

@@ -14,7 +14,7 @@ type gossipHost struct{ r *Router }
 
 func (r *Router) bootGossip() {
 	if r.cfg.Release == model.ZitiGossip {
-		r.gossip = gossip.NewOwner(r.cfg, r.self, r.now, r.stream("gossip"), gossipHost{r})
+		r.gossip = gossip.NewOwner(r.cfg, r.self, r.now.Add(r.out.WallOffset()), r.stream("gossip"), gossipHost{r})
 	}
 }
 

@@ -140,6 +140,20 @@ func (r *Router) runHeartbeatCheck(ch *channel) {
 	r.scheduleHeartbeatCheck(ch)
 }
 
+// handleClockStep closes the channels that seem silent because the wall clock was set forward. A router measures their
+// silence with that clock (timeSinceLastResponse), and its other timeouts with the monotonic one.
+func (r *Router) handleClockStep() {
+	step := r.out.WallOffset() - r.wallOffset
+	r.wallOffset += step
+	for i := range r.channels {
+		ch := &r.channels[i]
+		seemsSilent := step+r.now.Sub(ch.heartbeat.lastAnswered) > r.params.CloseSilent
+		if ch.registered && seemsSilent && r.profile.closesSilent && r.sendsHeartbeats() {
+			r.closeSilent(ch)
+		}
+	}
+}
+
 func (r *Router) noteResponsive(ch *channel, responsive bool) {
 	note := model.Msg{Kind: model.NoteResponsive, Peer: ch.ctrl}
 	if responsive {

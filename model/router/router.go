@@ -93,6 +93,8 @@ type Router struct {
 	queuedEvents        []channelEvent  // orderedevents: the first is on its way to the listener
 	tunnelerStarting    bool            // B25, start-look: the tunneler is on its way
 	deferredValidations []model.Msg     // start-look: validations that wait for the tunneler
+
+	wallOffset sim.Duration // of the wall clock, in the last step
 }
 
 // New returns router self.
@@ -129,6 +131,9 @@ func NewWithSDK(cfg *model.Config, self sim.NodeID, maker Maker, sdkMaker SDKMak
 // and wakes those who wait for the limiter.
 func (r *Router) Step(now sim.Time, in *sim.Input[model.Msg], out *sim.Outbox[model.Msg]) {
 	r.now, r.out = now, out
+	if out.WallOffset() != r.wallOffset {
+		r.handleClockStep()
+	}
 	if in.Kind == sim.Boot {
 		r.boot(in)
 	} else {

@@ -185,12 +185,32 @@ func (e *edge) updateAccess(m *model.Msg) {
 	if !ok || e.registry == nil || e.hasBug(bugIgnoresAccessList) {
 		return
 	}
+	revoked := e.revokedServices(list.Nodes)
 	e.accessKnown, e.allowed = true, list.Nodes
-	for _, host := range e.r.cfg.SDKs {
-		if !e.mayBind(host) {
+	for i, host := range e.r.cfg.SDKs {
+		if !e.mayBind(host) || slices.Contains(revoked, e.r.cfg.Hosted[i].Service) && !e.r.applies(fixRevokeOnlyOwn) {
 			e.registry.Denied(host)
 		}
 	}
+}
+
+// revokedServices returns the services of the connected programs that have been allowed to bind, and are not in the new
+// list. handleBindAccessLost selects terminators by service alone, and so closes those of other programs too (S55). A
+// router watches only the policies of programs with a signed login.
+func (e *edge) revokedServices(allowed []sim.NodeID) (services []model.ServiceID) {
+	if cfg := e.r.cfg; cfg.UpToRevision4 || !e.accessKnown || cfg.Release == model.Reference || cfg.Release == model.Ideal {
+		return nil
+	}
+	for _, c := range e.conns {
+		if _, stays := slices.BinarySearch(allowed, c.host); stays || !e.mayBind(c.host) {
+			continue
+		}
+		i, _ := slices.BinarySearch(e.r.cfg.SDKs, c.host)
+		if program := &e.r.cfg.Hosted[i]; program.Issuer == 0 && !slices.Contains(services, program.Service) {
+			services = append(services, program.Service)
+		}
+	}
+	return services
 }
 
 // startValidation starts answering a controller's question which of some terminators this router hosts, if some

@@ -35,6 +35,7 @@ const (
 	fixBelieveLeader           model.Suspect = 46
 	fixLeaveRemovedIssuer      model.Suspect = 48
 	fixAvoidRefusingController model.Suspect = 52
+	fixRevokeOnlyOwn           model.Suspect = 55
 )
 
 func (r *Router) has(s model.Switch) bool { return r.cfg.On(s) }

@@ -47,6 +47,7 @@ func (c *Cluster) configForRelease(release string) *model.Config {
 		on = on.Union(c.config.Switches().OfKind(model.SuspectFix, model.ProposedFix))
 	}
 	config.SetSwitches(on.Union(algorithm.Release.Fixes()))
+	config.RemoveFixedBugs(algorithm.Version)
 	// A run may assume that certain bugs strike. Switch on those of them that this version has.
 	config.Suppose(algorithm.Version)
 	return &config

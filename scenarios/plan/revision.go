@@ -12,13 +12,14 @@ import (
 // revision of the model. Revision 1 lacks the TCP keep-alive of routers, the client fault hangs-without-controllers,
 // the limit of old C SDKs to one router, and the return of a program to a router that it has moved away from.
 // Revisions 1 and 2 have one queue for the writes that all followers forward. Revisions 1 to 3 have the bugs S39, S48
-// and S50, which OpenZiti lacks. A scenario that names no revision means the latest.
+// and S50, which OpenZiti lacks. For revisions 1 to 4, see model.Config.UpToRevision4.
+// A scenario that names no revision means the latest.
 // A saved file that names none has the runs of the first, because that one did not write the line.
-const firstRevision, secondRevision, thirdRevision, latestRevision = 1, 2, 3, 4
+const firstRevision, secondRevision, thirdRevision, fourthRevision, latestRevision = 1, 2, 3, 4, 5
 
 func (p *parser) readRevision(args []string) {
 	if len(args) != 1 || Serial(args[0], "") < firstRevision || Serial(args[0], "") > latestRevision {
-		p.errorf("model", "write model 4 (the default), 3, 2 or 1; any later revision needs a newer gyre")
+		p.errorf("model", "write model 5 (the default), 4, 3, 2 or 1; any later revision needs a newer gyre")
 		return
 	}
 	p.checkOnlyLine("model")
@@ -35,6 +36,9 @@ func (p *Plan) HasOneForwardQueue() bool {
 
 // HasWithdrawnBugs reports whether the scenario runs in a revision that needs model.Config.WithdrawnBugs.
 func (p *Plan) HasWithdrawnBugs() bool { return p.Revision != 0 && p.Revision <= thirdRevision }
+
+// IsUpToRevision4 reports whether the scenario runs in a revision that needs model.Config.UpToRevision4.
+func (p *Plan) IsUpToRevision4() bool { return p.Revision != 0 && p.Revision <= fourthRevision }
 
 // ToSaved returns the scenario as a corpus file or a certificate has it. FromSaved is its inverse.
 func (p *Plan) ToSaved() *Plan { return p.withDefaultRevision(latestRevision, p.savedDefault()) }

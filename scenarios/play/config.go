@@ -28,8 +28,9 @@ func buildConfig(p *plan.Plan, algorithm model.Algorithm, params model.Params, s
 		FixesRan: new(model.Suspects), Acted: new(model.Switches), Genesis: initialPolicies(p, services),
 		Hosted:     sdkHosts(p, services, algorithm.Release),
 		Standalone: p.Standalone, OneForwardQueue: p.HasOneForwardQueue(), Consulted: new(model.Switches),
-		WithdrawnBugs: p.HasWithdrawnBugs(),
+		WithdrawnBugs: p.HasWithdrawnBugs(), UpToRevision4: p.IsUpToRevision4(),
 	}
+	c.RemoveFixedBugs(algorithm.Version)
 	c.SetSwitches(algorithm.Switches().Union(algorithm.Release.Fixes()))
 	// If the scenario names OpenZiti versions for some nodes, the others get the algorithm's version, as a number that can
 	// be compared with theirs.
@@ -170,8 +171,9 @@ type Supposed struct {
 	Bugs   model.Bugs         // more Races
 	Mended model.ClientFaults // more Fixed
 
-	// SlowElections makes followers as slow to miss their leader as those of hashicorp/raft can be. They look at
-	// intervals of one to two timeouts, and so may take three. In the model they take at most two.
+	// SlowElections lengthens the heartbeat timeout of raft by half.
+	//
+	// Deprecated: Since model 5, elections take as long as those of hashicorp/raft.
 	SlowElections bool
 	// SlowStart makes a starting router look for its first channel once a second, as OpenZiti's does.
 	SlowStart bool
@@ -182,6 +184,8 @@ type Supposed struct {
 	// LoginsEnd closes the channels of every program whose login has expired.
 	LoginsEnd bool
 	// SurplusFixed takes from each node the bugs that its version has fixed: see model.SurplusBugs.
+	//
+	// Deprecated: Since model 5, a version runs without them.
 	SurplusFixed bool
 }
 
@@ -191,8 +195,6 @@ func (s Supposed) apply(c *model.Config) {
 	c.SetSupposed(s.Races.Union(s.Bugs.Switches()))
 	c.LoginsEnd, c.SurplusFixed = s.LoginsEnd, s.SurplusFixed
 	c.Suppose(s.Version) // switches on those that this version has
-	// A real follower may take three timeouts to miss its leader, and a simulated one only two. Longer ones make up for
-	// it.
 	if s.SlowElections {
 		c.Params.RaftHeartbeat += c.Params.RaftHeartbeat / 2
 	}

@@ -29,26 +29,26 @@ type heartbeatSkip struct {
 	lastFullStep uint64   // lastFullStep is the last step that ran with heartbeats.
 	// invalidated is set if there was activity after the heartbeats were muted.
 	invalidated bool
-	// dependsOnDraws is set if a follower with the shortest possible timeout could miss a heartbeat, as up to v1.2.0.
+	// dependsOnDraws is set if a follower with the shortest possible timeout could miss a heartbeat.
 	dependsOnDraws bool
 }
 
 // newHeartbeatSkip returns the observer that decides when an idle cluster's heartbeats can be turned off to save
 // simulation time. It returns nil if there are no heartbeats, or if the network is so slow that one could miss a
 // timeout, in which case they do matter. delay is the longest one-way delay of a message.
-func newHeartbeatSkip(p *model.Params, now sim.Time, delay sim.Duration) *heartbeatSkip {
-	roundTrip := 2 * delay
-	dependsOnDraws := raftlog.Tick+roundTrip >= min(p.RaftHeartbeat, p.RaftLease)
+func newHeartbeatSkip(cfg *model.Config, now sim.Time, delay sim.Duration) *heartbeatSkip {
+	p, tick, roundTrip := &cfg.Params, raftlog.TickOf(cfg), 2*delay
+	dependsOnDraws := tick+roundTrip >= min(p.RaftHeartbeat, p.RaftLease)
 	// However short its lease, a leader keeps it if each heartbeat is answered before the next.
-	raftMayTimeOut := dependsOnDraws && roundTrip >= raftlog.Tick
+	raftMayTimeOut := dependsOnDraws && roundTrip >= tick
 	mayLookUnresponsive := roundTrip >= p.Unresponsive
 	mayLookSilent := p.HeartbeatEvery+p.HeartbeatCheck+roundTrip >= min(p.CloseSilent, p.LeaseSilent)
 	if p.HeartbeatEvery == 0 || raftMayTimeOut || mayLookUnresponsive || mayLookSilent {
 		return nil
 	}
 	// The cluster must be idle until every timeout that heartbeats could prevent has had time to expire. The factor is 2
-	// because a controller gives a new channel twice CloseSilent, and a raft candidate may wait twice its timeout.
-	idleNeeded := 2*max(p.CloseSilent, p.RaftHeartbeat+p.RaftElection) + roundTrip + p.HeartbeatCheck
+	// because a controller gives a new channel twice CloseSilent.
+	idleNeeded := max(2*p.CloseSilent, raftlog.LongestElection(p)) + roundTrip + p.HeartbeatCheck
 	return &heartbeatSkip{idleNeeded: idleNeeded, lastActivity: now, dependsOnDraws: dependsOnDraws}
 }
 
@@ -151,7 +151,7 @@ func (r *runner) rerunWithHeartbeats() (*Outcome, error) {
 func (r *runner) maybeSkipHeartbeats() {
 	if r.skipPending {
 		r.skipPending = false
-		r.skip = newHeartbeatSkip(&r.config.Params, r.cluster.Now(), r.cluster.Slowest())
+		r.skip = newHeartbeatSkip(r.config, r.cluster.Now(), r.cluster.Slowest())
 		if r.skip != nil {
 			r.cluster.Observe(r.skip)
 		}
@@ -185,6 +185,6 @@ func (r *runner) followerMayTimeOut() bool {
 		jitter = max(jitter, link.Jitter)
 	}
 	return slices.ContainsFunc(r.controllers, func(process sim.Node[model.Msg]) bool {
-		return process != nil && controller.HeartbeatTimeout(process) <= raftlog.Tick+jitter
+		return process != nil && controller.HeartbeatTimeout(process) <= raftlog.TickOf(r.config)+jitter
 	})
 }

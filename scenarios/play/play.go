@@ -176,6 +176,9 @@ func (r *runner) buildWorld() {
 		NoDigest: r.options.NoDigest, Shuffle: (r.plan.Shuffle || r.options.Shuffle) && r.options.Order == nil,
 	})
 	w.SetConnTimeouts(r.connTimeouts)
+	if !r.config.UpToRevision4 {
+		w.UseMonotonicClocks()
+	}
 	r.cluster.World = w
 	r.timeline = harness.New(r.cluster, cluster.Directives(), newResolver(r.plan, r.cluster, r.config.Names))
 	r.cluster.Timeline = r.timeline

@@ -7,6 +7,7 @@ import (
 	"gyre/checker/internal/phrase"
 	"gyre/model"
 	"gyre/model/gossip"
+	"gyre/model/raftlog"
 	"gyre/sim"
 )
 
@@ -32,10 +33,10 @@ func Reaction(cfg *model.Config, quiet sim.Time) Bound {
 
 // LongestWait returns how long the system must be idle before no timer is left that could wake it. That is the
 // longest timeout in reactionTimeouts for any release in the run; lastEvent is the time of the last fault or command.
-// With SDKs, or with individual bugs switched on, the result is at least the lifetime of an API session. Up to OpenZiti
-// v1.2.0 it is infinite, because the raft timeouts are so short that a leader can be lost by chance at any time.
+// With SDKs, or with individual bugs switched on, the result is at least the lifetime of an API session. It is infinite
+// if the raft timeouts are so short that a leader can be lost by chance at any time.
 func LongestWait(cfg *model.Config, lastEvent sim.Time) sim.Duration {
-	if upToV120 := cfg.Params.RaftHeartbeat < 2*sim.Second; upToV120 {
+	if cfg.Params.RaftHeartbeat < 2*raftlog.TickOf(cfg) {
 		return sim.Duration(sim.Never)
 	}
 	wait := sim.Duration(0)

@@ -111,7 +111,7 @@ func (c Cluster) OfEvent(e sim.Outside) (Scope, bool) {
 		return Scope{}, false
 	case sim.Cloned: // Two routers now claim the same terminator ids.
 		return All(), true
-	case sim.Skewed, sim.Overloaded:
+	case sim.Overloaded:
 		return c.OfNode(e.Node), !c.isFollower(e.Node)
 	default:
 		return c.OfLink(e.Node, e.Peer), !c.IsAmongFollowers(e.Node, e.Peer)

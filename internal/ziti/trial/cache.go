@@ -50,7 +50,7 @@ type setup struct {
 	plan     *plan.Plan
 	version  string // its settings; its name matters only beside other versions
 	set      string
-	surplus  string // the bugs that Supposed.SurplusFixed removes
+	fixed    string // the bugs of the release that the version lacks
 	cures    model.Cures
 	supposed play.Supposed
 	events   uint64
@@ -140,8 +140,6 @@ func newEntry(p *plan.Plan, o play.Options) (e *entry, ok bool) {
 	if p.NamesVersions() {
 		s.version = o.Algorithm.Version
 	}
-	if o.Supposed.SurplusFixed {
-		s.surplus = fmt.Sprint(model.SurplusBugs(o.Supposed.Version))
-	}
+	s.fixed = fmt.Sprint(model.SurplusBugs(o.Algorithm.Version))
 	return &entry{setup: s, on: node.Switches(), races: races, stopAt: o.StopAt, record: o.Record}, true
 }

@@ -11,6 +11,7 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/textfile"
 	"gyre/internal/ziti/upstream/calibrate"
+	"gyre/model"
 )
 
 // timelinesMax bounds a file of timelines.
@@ -65,7 +66,7 @@ Exit codes: 0 everything that can be compared agrees, 1 something differs, 2 bad
 	f.StringVar(&c.story, "scenario", "", "the scenario that describes what happened to the cluster of FILE")
 	f.StringVar(&c.story, "story", "", "the earlier name of --scenario")
 	f.Lookup("story").Hidden = true
-	f.StringVarP(&c.algorithm, "algorithm", "a", "ziti-2.1.0", "what the cluster ran, for --scenario")
+	f.StringVarP(&c.algorithm, "algorithm", "a", model.Newest().Name, "what the cluster ran, for --scenario")
 	f.BoolVarP(&c.Verbose, "verbose", "v", false, "a line for each kind of event of each timeline")
 	return cmd
 }

@@ -155,21 +155,14 @@ func describeVersion(version string, set []string) string {
 		_, note, _ := model.ForVersion(version, slices.Concat(set, model.SettingsOf(version))...)
 		return note
 	}
-	var parts []string
-	if surplus := model.SurplusBugs(version); len(surplus) > 0 {
-		parts = append(parts, "the model still has "+strings.ReplaceAll(strings.Trim(fmt.Sprint(surplus), "[]"), " ", ","))
-	}
 	choosesTunneler := slices.ContainsFunc(set, func(s string) bool { return strings.HasPrefix(s, "ha=") })
 	hasChoice := func(v model.Versions) bool {
 		return v.HA && !model.Older(version, v.First) && !model.Older(v.Last, version)
 	}
 	if slices.ContainsFunc(model.AllVersions(), hasChoice) && !choosesTunneler {
-		parts = append(parts, "for ha.enabled, add --set ha=1")
+		return version + ": for ha.enabled, add --set ha=1"
 	}
-	if parts == nil {
-		return ""
-	}
-	return version + ": " + strings.Join(parts, "; ")
+	return ""
 }
 
 // lookupAlgorithm returns the algorithm with this name, or a usage error about the flag.

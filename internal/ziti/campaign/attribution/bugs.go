@@ -40,6 +40,7 @@ var suspects = []suspect{
 	{16, missing, "a router checks too early whether the leader is back, and so does not notice it"},
 	{32, missing + " " + staleAnswer, "a follower confirms a program's terminator that is gone"},
 	{3, missing, "a router never recreates a terminator that an operator has deleted"},
+	{55, missing + " stays-converged linearizable no-spin", "one program's lost permission ends the binds of others"},
 	{11, storm + " " + leftOver, "a refused delete is sent again at once"},
 	{53, leftOver, "a router forgets a program's terminator that is no longer confirmed, and leaves its row"},
 	{5, leftOver, "a new leader does not know which terminators are still to be validated"},

@@ -64,7 +64,7 @@ var limits = []*designLimit{{
 		missing, leftOver, staleAnswer, storm, "stays-converged no-spin never-gives-up valid-delete own-delete",
 	}, " "),
 	broad:     true,
-	control:   (*experiment).failsWithoutNewRouters,
+	control:   (*experiment).failsWithoutNewNodes,
 	isReached: func(p *plan.Plan) bool { return slices.ContainsFunc(p.Versions, isOlder) },
 	lift: func(p *plan.Plan) *plan.Plan {
 		p = p.Clone()
@@ -148,24 +148,11 @@ func (e *experiment) liftMatters(property string, key trialKey) bool {
 	return e.holds(property, trialKey{lifted: key.lifted}) || !e.holdsForAllSeeds(property, trialKey{fixes: key.fixes})
 }
 
-// failsWithoutNewRouters reports whether the property is still violated, with the failed seed or a near one, if the
-// routers run the older release too. Starting every node with the newest release also cures a mistake in how a new
-// router treats old controllers, which is no bug of those.
-func (e *experiment) failsWithoutNewRouters(property string) bool {
-	p := e.failed.Plan.Clone()
-	older := p.Versions[slices.IndexFunc(p.Versions, isOlder)].Release
-	names := p.Names().Nodes
-	for _, id := range p.Members([]string{plan.GroupRouters}) {
-		if !slices.ContainsFunc(p.Versions, func(v plan.Version) bool { return slices.Contains(p.Members(v.Nodes), id) }) {
-			p.Versions = append(p.Versions, plan.Version{Nodes: []string{names[id]}, Release: older})
-		}
-	}
-	for i := range p.Steps {
-		d := &p.Steps[i]
-		if nodes := p.Members(d.Nodes); d.Verb == "upgrade" && nodes != nil && !slices.ContainsFunc(nodes, p.IsController) {
-			d.Word = older
-		}
-	}
+// failsWithoutNewNodes reports whether the property is still violated, with the failed seed or a near one, if the other
+// nodes run the older release too. Starting every node with the newest release also cures a mistake in how a new node
+// treats old ones, which is no bug of those.
+func (e *experiment) failsWithoutNewNodes(property string) bool {
+	p := withOlderRelease(e.failed.Plan)
 	for n := range sim.Seed(trial.Careful.Seeds) {
 		o, err := e.trials.Run(p, play.Options{Algorithm: e.failed.Algorithm, Seed: new(e.failed.Seed + n),
 			NoDigest: true, Lean: true, Hush: true, StopAt: property})
@@ -174,4 +161,50 @@ func (e *experiment) failsWithoutNewRouters(property string) bool {
 		}
 	}
 	return false
+}
+
+// withOlderRelease returns a copy of p in which its first older release replaces the newest one. The controllers stay
+// if a router is older than 1.4, since OpenZiti 2.0 has dropped the handlers for its requests on purpose (398a402d1).
+func withOlderRelease(p *plan.Plan) *plan.Plan {
+	p = p.Clone()
+	older, names := p.Versions[slices.IndexFunc(p.Versions, isOlder)].Release, p.Names().Nodes
+	isRouter := func(id sim.NodeID) bool { return !p.IsController(id) }
+	keepsControllers := slices.ContainsFunc(p.Versions, func(v plan.Version) bool {
+		a, _, _ := model.RunAs(v.Release)
+		return a.Release < model.Ziti140Pre && slices.ContainsFunc(p.Members(v.Nodes), isRouter)
+	})
+	for id := sim.NodeID(1); int(id) < len(names) && !p.IsSDK(id); id++ {
+		i := slices.IndexFunc(p.Versions, func(v plan.Version) bool { return slices.Contains(p.Members(v.Nodes), id) })
+		switch {
+		case keepsControllers && !isRouter(id):
+		case i < 0:
+			p.Versions = append(p.Versions, plan.Version{Nodes: []string{names[id]}, Release: older})
+		case !isOlder(p.Versions[i]):
+			p.Versions[i].Release = older
+		}
+	}
+	for i := range p.Steps {
+		switch d := &p.Steps[i]; {
+		case d.Verb != "upgrade":
+		case p.Members(d.Nodes) != nil && !slices.ContainsFunc(p.Members(d.Nodes), p.IsController):
+			d.Word = older
+		case !keepsControllers:
+			d.Word = otherVersionOf(older) // Controllers must differ during the upgrade, so that they still refuse writes.
+		}
+	}
+	return p
+}
+
+// otherVersionOf returns another name under which a node runs the same release of the model, if there is one.
+func otherVersionOf(name string) string {
+	a, _, _ := model.RunAs(name)
+	if a.Version != "" {
+		return a.Name
+	}
+	for _, v := range model.AllVersions() {
+		if v.Release == a.Release {
+			return v.Last
+		}
+	}
+	return name
 }

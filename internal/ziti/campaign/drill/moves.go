@@ -295,15 +295,15 @@ var situations = []move{
 		steps: "restart ctl2; wait 40s; rebind sdks", needs: programs | legacy | ledByCtl3, deletes: ofPrograms,
 	},
 	{ // A program binds with a session that has not survived the upgrade, and is too young to be refreshed.
-		steps: "restart sdks; wait 10s; upgrade controllers,routers ziti-2.1.0", needs: oldRelease | programs | legacy,
+		steps: "restart sdks; wait 10s; upgrade controllers,routers {newest}", needs: oldRelease | programs | legacy,
 		recovery: election + sdkRetry, deletes: ofAll, again: 2, provokes: rebinds,
 	},
 	{ // The same, through a router of the old release.
-		steps: "upgrade controllers ziti-2.1.0; wait 30s; rebind sdks; wait 60s; upgrade routers ziti-2.1.0",
+		steps: "upgrade controllers {newest}; wait 30s; rebind sdks; wait 60s; upgrade routers {newest}",
 		needs: oldRelease | programs | legacy, recovery: validation + sdkRetry, deletes: ofAll, again: 2, provokes: ofLeader,
 	},
 	{ // Controllers of two versions refuse writes until the last one is upgraded.
-		steps: "upgrade ctl1 ziti-2.1.0; wait 20s; upgrade controllers ziti-2.1.0; wait 30s; upgrade routers ziti-2.1.0",
+		steps: "upgrade ctl1 {newest}; wait 20s; upgrade controllers {newest}; wait 30s; upgrade routers {newest}",
 		needs: oldRelease | peers, recovery: validation + sdkRetry, deletes: ofAll, again: 1, provokes: ofLeader,
 	},
 }

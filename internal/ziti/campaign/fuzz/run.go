@@ -137,8 +137,9 @@ func (s *subject) addFiles(known []corpus.File) {
 	}
 	for i, f := range slices.Concat(known, s.own) {
 		source := finding.Source{Path: f.Path, Known: corpus.KnownBecause(f.Entry), ReadOnly: i < len(known)}
+		_, runsSuccessor := s.config.algorithm(replay.Successor(f.Entry))
 		switch _, runs := s.config.algorithm(f.Entry.Algorithm); {
-		case runs && f.Entry.IsTest():
+		case (runs || runsSuccessor) && f.Entry.IsTest():
 			source.Package, s.result.Tests = testFiles, append(s.result.Tests, replay.NewFile(f.Path, f.Entry))
 		case runs && s.index.Add(f):
 			if f.Origin != nil && !excused[corpus.Cause(f.Entry)] {

@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"regexp"
 	"strings"
+
+	"gyre/model"
 )
 
 // A check is a program that is supposed to notice mutants.
@@ -44,7 +46,7 @@ var checks = map[string]check{
 // campaignArgs returns the flags of ".ci/campaign seeds 1..2000", with --json and with shrinking.
 func campaignArgs(scratch string) []string {
 	return []string{
-		"fuzz", "--algorithm", "ziti-2.1.0,reference", "--known", "corpus", "--baseline", "corpus/baseline",
+		"fuzz", "--algorithm", model.Newest().Name + ",reference", "--known", "corpus", "--baseline", "corpus/baseline",
 		"--corpus", filepath.Join(scratch, "found"),
 		"--seeds", "1..2000", "--stop-at-first", "--json",
 	}
@@ -54,7 +56,7 @@ func campaignArgs(scratch string) []string {
 // its result depends on the machine, and the files do not record it.
 func searchArgs(scratch string) []string {
 	return []string{
-		"fuzz", "--algorithm", "ziti-2.1.0,reference", "--corpus", filepath.Join(scratch, "found"), "-j", "1",
+		"fuzz", "--algorithm", model.Newest().Name + ",reference", "--corpus", filepath.Join(scratch, "found"), "-j", "1",
 		"--seed", "910000001", "--for", "3s", "--stop-at-first", "--no-shrink", "--json",
 	}
 }

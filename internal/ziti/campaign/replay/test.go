@@ -15,6 +15,8 @@ import (
 	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/campaign/regression"
 	"gyre/internal/ziti/trial"
+	"gyre/model"
+	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/play"
 	"gyre/sim"
 )
@@ -41,12 +43,36 @@ func (t Tester[C]) Replay(r *File, c C) (result campaign.Result[C]) {
 	}
 	r.Status = Fixed
 	var err error
-	if result.Doubt, err = check(r); err != nil {
+	result.Doubt, err = check(r)
+	if successor := Successor(r.Entry); err == nil && r.Failure == nil && successor != "" {
+		newer := new(*r)
+		newer.Entry = new(*r.Entry)
+		newer.Entry.Algorithm = successor
+		if _, err = check(newer); newer.Failure != nil {
+			r.Failure, r.failed, r.Diagram, r.Explanation = newer.Failure, newer.failed, newer.Diagram, newer.Explanation
+			r.addText("it fails in %s", newer.Entry.Algorithm)
+		}
+	}
+	if err != nil {
 		r.Status, result.Doubt = Unreadable, "it cannot be run"
 		r.addText("%s: %v", r.File, err)
 	}
 	result.Failures, r.Problem, r.Wall = t.failures(r, c), r.problem(), time.Since(start)
 	return result
+}
+
+// Successor returns the name of the newest release with the switches of a test, if the test was saved for a release
+// that has once been the newest. The test must then pass in both. Otherwise it returns "".
+func Successor(e *corpusfile.Entry) string {
+	saved, _ := model.LookupAlgorithm(e.Algorithm)
+	if e.OpenZiti != "" || !saved.Release.HasFixSwitches() || saved.Release == model.Newest().Release {
+		return ""
+	}
+	newest, err := model.Newest().WithSwitches(saved.Switches())
+	if err != nil {
+		return ""
+	}
+	return newest.Name
 }
 
 func (t Tester[C]) failures(r *File, c C) (all []*campaign.Failure[C]) {

@@ -82,13 +82,13 @@ func (d *draft) triggers() []string {
 }
 
 // releases returns the releases of the model in which to try to reproduce the finding: the cluster's own, then that of
-// the most similar known bug. ziti-2.1.0 stands in for an unknown version, and for one whose model lacks the SDKs that
+// the most similar known bug. The newest stands in for an unknown version, and for one whose model lacks the SDKs that
 // the finding needs.
 func (l *Log) releases() []model.Algorithm {
 	own, _, ok := model.ForVersion(l.version)
 	lacksSDKs := l.finding.Host != l.finding.Router && own.Release < model.Ziti210
 	if !ok || lacksSDKs {
-		own, _ = model.LookupAlgorithm("ziti-2.1.0")
+		own = model.Newest()
 	}
 	list := []model.Algorithm{own}
 	if bug, _ := known.Nearest(l.finding); bug != nil && bug.Release != own.Name {

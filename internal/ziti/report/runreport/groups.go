@@ -318,46 +318,6 @@ func (r *Report) briefVerdict(v verdict.Verdict, names sim.Namer) string {
 	return s.Brief()
 }
 
-// printFixed warns that some OpenZiti versions may do better than their simulated runs. That is so if a version
-// has fixed a bug that the model still has, and the run violated the property that this bug breaks. Versions with
-// the same fixed bugs share one note.
-func (r *Report) printFixed() {
-	groups, versionsByBugs, order := r.groupByOutcome(), map[string][]string{}, []string{}
-	for _, v := range r.Versions {
-		var bugs []string
-		for _, b := range v.SurplusBugs() {
-			// v.Off is the version's run without the setting ha.enabled.
-			mayShowBug := func(g *runGroup) bool {
-				property := b.Info().Property
-				if !slices.Contains(g.runs, v.Off) || !g.violates(property) {
-					return false
-				}
-				o := *r.all()[v.Off].Outcome
-				if r.rates != nil {
-					o.Seed = r.rates.find(v.Off, g.Words).seed
-				}
-				return !failsWithoutSurplusBugs(&o, v.Last, property)
-			}
-			if slices.ContainsFunc(groups, mayShowBug) {
-				bugs = append(bugs, b.String())
-			}
-		}
-		if key := strings.Join(bugs, ", "); key != "" {
-			if versionsByBugs[key] == nil {
-				order = append(order, key)
-			}
-			versionsByBugs[key] = append(versionsByBugs[key], v.Span())
-		}
-	}
-
-	const indent = len("note     ")
-	for _, bugs := range order {
-		versions := strings.Join(versionsByBugs[bugs], ", ")
-		text := fmt.Sprintf("the model still has %s, which OpenZiti has fixed in %s", bugs, versions)
-		fmt.Fprintf(r.W, "note     %s", cli.Hang(text, cli.Width(cli.PageWidth), indent))
-	}
-}
-
 func (g Result) violates(property string) bool {
 	return slices.ContainsFunc(append([]verdict.Verdict{g.Main}, g.Also...), func(v verdict.Verdict) bool {
 		return v.Status == verdict.Violated && v.Property == property

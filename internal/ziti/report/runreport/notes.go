@@ -1,44 +1,13 @@
 package runreport
 
 import (
-	"fmt"
 	"strings"
 
-	"gyre/internal/ziti/study/doubt"
-	"gyre/model"
-	"gyre/scenarios/play"
+	"gyre/internal/ziti/study/vacuity"
 )
 
-// notes warns of violations in run o that the real OpenZiti may not have. One model stands for several versions, so it
-// may have bugs that a simulated version has fixed. There is a note for each version with such a bug, if the run
-// violates the property that the bug breaks, and a rerun does not rule the bug out.
-func (r *Report) notes(o Run) []string {
-	var list []string
-	for _, version := range doubt.VersionsIn(r.Plan, o.Algorithm.Version) {
-		var bugs model.Switches
-		// These are the bugs that only the model has. One whose evidence is a "score" just makes a measurement worse.
-		for _, b := range model.SurplusBugs(version) {
-			if i := b.Info(); i.Rung != "score" && o.Breaks(i.Property) &&
-				!failsWithoutSurplusBugs(o.Outcome, o.Algorithm.Version, i.Property) {
-				bugs = bugs.With(b)
-			}
-		}
-		if !bugs.Empty() {
-			list = append(list, fmt.Sprintf("the model still has %s, which %s has fixed",
-				strings.Join(bugs.Names(), " and "), version))
-		}
-	}
-	return list
-}
-
-// failsWithoutSurplusBugs reports whether a run still violates a property without the bugs that its version has fixed.
-func failsWithoutSurplusBugs(o *play.Outcome, version, property string) bool {
-	if o.Plan == nil {
-		return false
-	}
-	again, err := o.Supposing(play.Supposed{Version: version, SurplusFixed: true})
-	return err == nil && again.Breaks(property)
-}
+// notes warns of settings that decide run o, or have no effect on it, in a way that a user would not expect.
+func (r *Report) notes(o Run) []string { return vacuity.Settings(r.Plan, o.Algorithm, r.Set) }
 
 // pinnedVersions describes the versions that the scenario itself assigns to nodes or upgrades them to, which -a
 // does not change.

@@ -176,7 +176,6 @@ func (r *Report) printDetails(shown *Report) {
 	r.printExcused()
 	shown.printCaveats()
 	r.section(extra)
-	r.printFixed()
 	r.printNamesakes()
 }
 

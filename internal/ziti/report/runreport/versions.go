@@ -38,6 +38,7 @@ func Versions(p *plan.Plan, all []play.Options, set []string, options func(model
 		o.Set = slices.Concat(ha, o.Set)
 		same := func(x play.Options) bool {
 			return x.Algorithm.Name == a.Name && slices.Equal(x.Set, o.Set) &&
+				slices.Equal(model.SurplusBugs(x.Algorithm.Version), model.SurplusBugs(a.Version)) &&
 				slices.Equal(doubt.Exposure(p, x.Algorithm), doubt.Exposure(p, a))
 		}
 		if i := slices.IndexFunc(all, same); i >= 0 {

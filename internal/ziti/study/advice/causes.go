@@ -51,7 +51,7 @@ func areClientFaults(names []string) bool {
 
 // causes says what goes wrong for the bugs that the model's catalogue lacks.
 var causes = map[string]string{
-	emptyList:   "an upgraded controller sends an empty list of controllers, and routers save it",
-	"ziti-3021": "routers keep their newer data model after a database is restored",
-	"ziti-4018": "an old router leaves out the token of the API session, which new controllers need",
+	emptyList:    "an upgraded controller sends an empty list of controllers, and routers save it",
+	newerModel:   "routers keep their newer data model after a database is restored",
+	missingToken: "an old router leaves out the token of the API session, which new controllers need",
 }

@@ -3,39 +3,11 @@ package advice
 import (
 	"slices"
 
-	"gyre/checker/verdict"
 	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/study/coldstart"
 	"gyre/model"
 	"gyre/model/facts"
-	"gyre/scenarios"
-	"gyre/scenarios/plan"
-	"gyre/sim"
 )
-
-// emptyList is the bug that makes an upgrade disconnect the routers.
-const emptyList = "ziti-2692"
-
-// candidatesMax is how many bugs the weakest evidence may name.
-const candidatesMax = 3
-
-// reportedBugs are simulated, but have no row in the model's catalogue. Each needs a certain kind of scenario,
-// in which newest is the newest version that a node has.
-var reportedBugs = []struct {
-	id       string // in package facts
-	concerns func(p *plan.Plan, newest string) bool
-}{
-	{emptyList, func(p *plan.Plan, _ string) bool { return uses(p, "upgrade") && !p.Standalone }},
-	{"ziti-3021", func(p *plan.Plan, _ string) bool { return uses(p, "restore") }},
-	{"ziti-4018", func(p *plan.Plan, newest string) bool { return len(p.SDKs) > 0 && !facts.Older(newest, needsToken) }},
-}
-
-// needsToken is the first version whose controllers need the token that routers with ziti#4018 leave out (bb5cc51a9).
-const needsToken = "v1.7.0"
-
-func uses(p *plan.Plan, verb string) bool {
-	return slices.ContainsFunc(p.Steps, func(d plan.Directive) bool { return d.Verb == verb })
-}
 
 // inferBugs names the bugs of a version that attribution cannot switch off. It tries the strongest evidence first, and
 // needs the results of findUpgrade.
@@ -50,83 +22,27 @@ func (s *search) inferBugs() []Diagnosis {
 	if names := s.switchesOfNamedVersions(); names != nil {
 		return describe(names, "")
 	}
-	boundary := "the failure ends with " + plain(s.cured) + ", which has the fix"
-	newest := slices.MaxFunc(s.versions(), compareVersions)
-	for _, bug := range reportedBugs {
-		// A version that was only tried as a cure can fail for a bug of its own.
-		fact := facts.Of(bug.id)
-		isPresent := slices.ContainsFunc(s.versions(), fact.Has)
-		if isPresent && bug.concerns(s.Plan, newest) && fact.Has(s.lastFailing) && !fact.Has(s.cured) {
-			return describe([]string{bug.id}, boundary)
-		}
+	if bugs := s.bugsSeenInRun(); bugs != nil {
+		return bugs
 	}
-	if names := s.fixedBugs(s.showsElsewhere); names != nil {
-		return describe(names, elsewhere)
+	names := s.fixedBugs(s.cured)
+	if names == nil { // That version may pass only because it has other timeouts.
+		names = s.fixedBugs(facts.Read("ziti").Newest)
 	}
-	if names := s.fixedBugs(s.fitsBoundary); names != nil {
-		return describe(names, boundary)
-	}
-	return s.inferBeyondBoundary()
+	return describe(names, elsewhere)
 }
 
 // elsewhere is the evidence of showsElsewhere.
 const elsewhere = "a release that passes fails in the same way if it is given the bug"
 
-// inferBeyondBoundary looks for bugs that the first version without the failure still has: it may pass only because it
-// has other timeouts.
-func (s *search) inferBeyondBoundary() []Diagnosis {
-	few := func(names []string, evidence string) []Diagnosis {
-		if len(names) > candidatesMax {
-			names = slices.DeleteFunc(names, s.showsOnlyLater)
-		}
-		if len(names) > candidatesMax {
-			return nil
-		}
-		return describe(names, evidence)
-	}
-	if s.passing != "" {
-		if bugs := few(s.candidates(s.passing), plain(s.passing)+" has the fix, and passes"); bugs != nil {
-			return bugs
-		}
-	}
-	s.cured = facts.Read("ziti").Newest
-	if names := s.fixedBugs(s.showsElsewhere); names != nil || s.passing == "" {
-		return few(names, elsewhere)
-	}
-	for _, later := range spansAfter(s.Plan, s.passing) {
-		in := s.setupOf(atLeast(later.first), atLeast(later.first))
-		if names := s.candidates(later.first); names != nil && s.isFreeOf(in, s.isFailure) {
-			return few(names, plain(later.first)+" has the fix, and passes")
-		}
-	}
-	return nil
-}
-
-// showsOnlyLater reports whether the property that a bug breaks was violated long after the failure, which makes the
-// bug an unlikely cause of it.
-func (s *search) showsOnlyLater(name string) bool {
-	failedAt := s.failure.Report.Verdict(s.failure.Property).At
-	return slices.ContainsFunc(model.Catalogue(), func(bug model.BugInfo) bool {
-		return bug.Bug.String() == name && s.failure.Report.Verdict(bug.Property).At.Sub(failedAt) > sim.Minute
-	})
-}
-
-// candidates names the bugs that fit the failure, and that a version has fixed. An outage is often a missing
-// terminator, so the bugs that cause those fit it.
-func (s *search) candidates(version string) []string {
-	s.lastFailing, s.cured = s.from, version
-	return s.fixedBugs(func(bug model.BugInfo) bool {
-		return s.fitsBoundary(bug) || bug.Property == "no-missing" && s.failure.Property == "reachable"
-	})
-}
-
-// fixedBugs names the bugs that meet a condition, among those that the failing version has and the cured one lacks.
-func (s *search) fixedBugs(meets func(model.BugInfo) bool) (names []string) {
+// fixedBugs names the bugs that cause the failure elsewhere, among those that the failing version has and a later one
+// lacks.
+func (s *search) fixedBugs(later string) (names []string) {
 	for _, bug := range model.Catalogue() {
 		fact, lacksSDK := facts.Of(bug.Bug.String()), len(s.Plan.SDKs) == 0 && model.OnlySDKs().Has(bug.Bug)
-		isFixed := fact.In == "ziti" && fact.Has(s.from) && !fact.Has(s.cured)
-		modelsAgree := slices.Contains(slices.Concat(model.LackingBugs(s.from), model.SurplusBugs(s.cured)), bug.Bug)
-		if isFixed && !lacksSDK && !modelsAgree && meets(bug) && !s.failsWithout(bug.Bug) {
+		isFixed := fact.In == "ziti" && fact.Has(s.from) && !fact.Has(later)
+		isSimulated := !slices.Contains(model.LackingBugs(s.from), bug.Bug)
+		if isFixed && !lacksSDK && isSimulated && s.showsElsewhere(bug) && !s.failsWithout(bug.Bug) {
 			names = append(names, fact.ID)
 		}
 	}
@@ -191,23 +107,6 @@ func (s *search) differ(with, without setup) bool {
 	seed := s.failure.Seed
 	return (s.try(with, seed).violates(s.isFailure) || s.try(with, seed+1).violates(s.isFailure)) &&
 		s.isFreeOf(without, s.isFailure)
-}
-
-// fitsBoundary reports whether the model loses a bug just where it loses the failure, and the bug is documented to
-// violate a property that the run violates.
-func (s *search) fitsBoundary(bug model.BugInfo) bool {
-	fact := facts.Of(bug.Bug.String())
-	if !fact.Has(s.lastFailing) && !slices.Contains(model.SurplusBugs(s.lastFailing), bug.Bug) {
-		return false
-	}
-	violates := func(property string) bool {
-		v := s.failure.Report.Verdict(property)
-		return v.Status == verdict.Violated && v.Early == s.failure.isEarly()
-	}
-	return bug.Rung != "score" && violates(bug.Property) ||
-		slices.ContainsFunc(scenarios.Reports(), func(r scenarios.Report) bool {
-			return r.Fact == fact.ID && violates(r.Property)
-		})
 }
 
 // bugsOfNewest attributes the same failure in the newest release, which has its fixes as switches. It leaves out the

@@ -36,10 +36,9 @@ type search struct {
 	bugs    []Diagnosis // behind the failure, as far as they are known
 
 	// cured is the first version that does not show the failure, though it may show another. from is the version that it
-	// replaces, and lastFailing the one that was tried before it.
-	from, lastFailing, cured string
-	passing                  string  // the first version that can be advised, with or without a caveat
-	fatal                    []fatal // versions that pass, but whose upgrade does lasting damage
+	// replaces.
+	from, cured string
+	fatal       []fatal // versions that pass, but whose upgrade does lasting damage
 }
 
 // A fatal is a series of versions, and the damage that an upgrade to them does.
@@ -114,7 +113,7 @@ func (s *search) follow(r route) (best *Upgrade) {
 	if r.isTarget {
 		isProblem = s.outlastsUpgrade
 	}
-	previous, caveats := r.from, 0
+	caveats := 0
 	for _, versions := range spansAfter(s.Plan, r.from) {
 		version, isPrerelease := versions.first, strings.Contains(versions.first, "-")
 		if best != nil && (isPrerelease || s.spent > setupEvents) {
@@ -125,9 +124,8 @@ func (s *search) follow(r route) (best *Upgrade) {
 		}
 		in := r.setup(version)
 		if s.cured == "" && s.isFreeOf(in, s.isFailure) {
-			s.from, s.lastFailing, s.cured = r.from, previous, version
+			s.from, s.cured = r.from, version
 		}
-		previous = versions.last
 		if !s.isFreeOf(in, isProblem) {
 			continue
 		}
@@ -137,7 +135,6 @@ func (s *search) follow(r route) (best *Upgrade) {
 			}
 			continue
 		}
-		s.passing = cmp.Or(s.passing, version)
 		u := s.recommend(r, version)
 		if !u.hasCaveat {
 			return u

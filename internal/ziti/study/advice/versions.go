@@ -20,8 +20,8 @@ type span struct{ first, last string }
 func spansAfter(p *plan.Plan, version string) (spans []span) {
 	history, ranges, previous := facts.HistoryOf("ziti"), facts.Releases(), ""
 	var reported []facts.Fact
-	for _, bug := range reportedBugs {
-		reported = append(reported, facts.Of(bug.id))
+	for _, id := range []string{emptyList, newerModel, missingToken} {
+		reported = append(reported, facts.Of(id))
 	}
 	for _, tag := range history.Tags {
 		isOldPrerelease := strings.Contains(tag, "-") && tag != history.Newest

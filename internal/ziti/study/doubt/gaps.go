@@ -98,12 +98,6 @@ var gaps = []gap{{
 		return s.has("B38") && s.hasCClient(func(model.Client) bool { return true }) && s.outcome.Virtual > 12*sim.Minute
 	},
 }, {
-	why:    "real elections can take half as long again as those of the model, and with such elections the run fails",
-	breaks: timedProperties,
-	touches: func(s *situation) bool {
-		return s.mayElect() && s.failsSupposing(play.Supposed{SlowElections: true})
-	},
-}, {
 	why:    "a real router hosts nothing in its first second, and with that second (set start-look=1s) the run fails",
 	breaks: timedProperties,
 	touches: func(s *situation) bool {
@@ -145,10 +139,6 @@ func (s *situation) has(id string) bool {
 }
 
 func (s *situation) isCrowded() bool { return s.plan.Routers > 250 }
-
-func (s *situation) mayElect() bool {
-	return s.plan.Controllers > 1 && slices.ContainsFunc(s.plan.Steps, s.involvesController)
-}
 
 func (s *situation) startsSomeRouter() bool { return slices.ContainsFunc(s.plan.Steps, s.startsRouter) }
 

@@ -26,9 +26,6 @@ var suppositions = []struct {
 	play.Supposed{LoginsEnd: true}, (*situation).keepsExpiredLogin,
 	"a real program may close its connections when its login expires, and the model keeps them open",
 }, {
-	play.Supposed{SlowElections: true}, func(s *situation) bool { return s.mayElect() && s.failsOnlyInTime() },
-	"real elections can take half as long again as those of the model",
-}, {
 	play.Supposed{SlowStart: true}, func(s *situation) bool { return s.startsSomeRouter() && s.failsOnlyInTime() },
 	"a real router hosts nothing in its first second (set start-look=1s), and that of the model does",
 }}
@@ -48,7 +45,7 @@ func gapsBehindViolations(o *play.Outcome, tested string) (doubts []Doubt) {
 		return nil
 	}
 	for _, find := range []func() []Doubt{
-		s.afterFaults, s.fromSurplusBugs, s.fromUnreadVersion, s.fromRestore, s.fromCountedRefusals, s.fromSuppositions,
+		s.afterFaults, s.fromUnreadVersion, s.fromRestore, s.fromCountedRefusals, s.fromSuppositions,
 		s.fromLegacySessions,
 	} {
 		if Violates(o, doubts) {
@@ -85,24 +82,6 @@ func (s *situation) fromSuppositions() (doubts []Doubt) {
 func (s *situation) failsOnlyInTime() bool {
 	isUntimed := func(v *verdict.Verdict) bool { return !slices.Contains(timedProperties, v.Property) }
 	return violatedWhere(s.outcome, isUntimed) == nil
-}
-
-// fromSurplusBugs finds the violations due to bugs that a version has fixed, and its release of the model has not.
-func (s *situation) fromSurplusBugs() []Doubt {
-	var differences []string
-	for _, version := range s.versions {
-		var bugs model.Switches
-		for _, b := range model.SurplusBugs(version) {
-			bugs = bugs.With(b)
-		}
-		if !bugs.Empty() {
-			differences = append(differences, fmt.Sprintf("%s has fixed %s, which its model still has", version, bugs))
-		}
-	}
-	if differences == nil {
-		return nil
-	}
-	return s.unless(s.supposing(play.Supposed{SurplusFixed: true}), strings.Join(differences, ", and "))
 }
 
 // fromUnreadVersion finds the violations of a version that was not read, and may have fixes from the newest that was.

@@ -5,12 +5,10 @@ package vacuity
 import (
 	"fmt"
 	"slices"
-	"strconv"
 
 	"gyre/checker"
 	"gyre/internal/cli"
 	"gyre/internal/display"
-	"gyre/model"
 	"gyre/scenarios/cluster"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -24,7 +22,7 @@ func Notes(p *plan.Plan, o play.Options) (notes []string) {
 	keep := func(history *checker.History) error { h = history; return nil }
 	short := p.Clone()
 	short.Settle = min(p.Settle, cluster.OperatorPatience+cluster.ReplyPatience)
-	outcome, err := play.Run(short, play.Options{
+	_, err := play.Run(short, play.Options{
 		Algorithm: o.Algorithm, Seed: o.Seed, Set: o.Set, Registry: o.Registry, Events: o.Events,
 		NoDigest: true, Lean: true, Hush: true, Checks: []checker.Check{{Name: "history", Func: keep}},
 	})
@@ -34,21 +32,10 @@ func Notes(p *plan.Plan, o play.Options) (notes []string) {
 	if len(h.Wanted) == 0 {
 		return []string{"no service is hosted at any time"}
 	}
-	if hasIgnoredWorkers(outcome.Plan) {
-		notes = append(notes, "forward-workers has no effect below 64, which OpenZiti does not allow: add the line model 3 "+
-			"to try fewer")
-	}
 	if faults := idleFaults(p, h); faults != nil {
 		notes = append(notes, "no service is hosted where and when these faults strike: "+cli.Few(faults))
 	}
 	return append(notes, describeEnd(p, h)...)
-}
-
-func hasIgnoredWorkers(p *plan.Plan) bool {
-	return !p.HasWithdrawnBugs() && slices.ContainsFunc(p.Settings, func(s plan.Setting) bool {
-		n, err := strconv.ParseInt(s.Value, 10, 64)
-		return s.Name == "forward-workers" && err == nil && n < model.DefaultParams().ForwardWorkers
-	})
 }
 
 // idleFaults returns the faults that find no wanted terminator which they could affect. One that repeats is idle only

@@ -1,0 +1,120 @@
+package advice
+
+import (
+	"slices"
+
+	"gyre/checker/verdict"
+	"gyre/model"
+	"gyre/model/facts"
+	"gyre/scenarios/play"
+	"gyre/sim"
+)
+
+// These bugs are simulated, but have no row in the model's catalogue. The names are those of package facts.
+const emptyList, newerModel, missingToken = "ziti-2692", "ziti-3021", "ziti-4018"
+
+// signs lists the bugs that no release has as a switch, and that leave a sign in a run. A signWatch finds those.
+var signs = []struct{ bug, evidence string }{
+	{emptyList, "the router gets an empty list"},
+	{newerModel, "the restored file changes this service"},
+	{missingToken, "a newer controller refuses the create for this program"},
+	{"B01", "the router ends a session on the word of a controller that did not issue it"},
+	{"B02", "the router sends two removes for one ended session"},
+	{"B08", "the router gives up this terminator"},
+	{"B09", "a controller answers the remove of this terminator with not found"},
+}
+
+// bugsSeenInRun names the bugs that the failing version has, and whose signs the subject of the violation shows.
+func (s *search) bugsSeenInRun() (bugs []Diagnosis) {
+	w := &signWatch{
+		violation: s.failure.Report.Verdict(s.failure.Property), seen: map[string]bool{},
+		terms: map[model.TermID]bool{}, lastRemove: map[model.TermID]sim.Time{}, misled: map[sim.NodeID]bool{},
+	}
+	play.Watch(s.failure.Outcome, func(*model.Config) sim.Observer[model.Msg] { return w }, nil)
+	const needsToken = "v1.7.0" // Older controllers do without it (bb5cc51a9).
+	if facts.Older(slices.MaxFunc(s.versions(), compareVersions), needsToken) {
+		delete(w.seen, missingToken)
+	}
+	for _, sign := range signs {
+		if fact := facts.Of(sign.bug); w.seen[sign.bug] && slices.ContainsFunc(s.versions(), fact.Has) {
+			bugs = append(bugs, describe([]string{sign.bug}, sign.evidence)...)
+		}
+	}
+	return bugs
+}
+
+// A signWatch observes the terminators that a violation is about.
+type signWatch struct {
+	violation verdict.Verdict
+	seen      map[string]bool // by bug
+
+	terms      map[model.TermID]bool // the ids of those terminators
+	lastRemove map[model.TermID]sim.Time // if it has no answer yet
+	misled     map[sim.NodeID]bool // the router has ended a session that another controller has issued
+}
+
+func (w *signWatch) concerns(router sim.NodeID, service model.ServiceID) bool {
+	subject := w.violation.Subject
+	return (subject.Router == 0 || subject.Router == router) && (subject.Service == 0 || subject.Service == service)
+}
+
+// note records the sign of a bug, if the violated property is among those that the sign can explain.
+func (w *signWatch) note(bug string, explains ...string) {
+	w.seen[bug] = w.seen[bug] || explains == nil || slices.Contains(explains, w.violation.Property)
+}
+
+// Event implements sim.Observer.
+func (*signWatch) Event(sim.Time, sim.Outside) {}
+
+// Input implements sim.Observer.
+func (w *signWatch) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
+	switch m := &in.Msg; {
+	case in.Kind != sim.Deliver:
+	case m.Kind == model.CtrlAddresses && m.Flags&model.Full != 0 && w.concerns(s.Node, w.violation.Subject.Service):
+		w.note(emptyList, "converges", "no-missing", "no-orphan", "agree", "reachable")
+	case m.Kind == model.RemoveReply:
+		delete(w.lastRemove, m.Term)
+		if m.Code == model.NotFound && m.Term == w.violation.Subject.Term {
+			w.note("B09", "converges", "no-orphan", "no-duplicate")
+		}
+	case m.Kind == model.CreateReply && m.Term.SDK() && w.terms[m.Term]:
+		w.seen[missingToken] = m.Code == model.Failed // Only the last answer counts.
+	}
+}
+
+// Effect implements sim.Observer.
+func (w *signWatch) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
+	switch m := &e.Msg; {
+	case m.Kind == model.NoteState && w.concerns(s.Node, m.Service):
+		w.terms[m.Term] = true
+		if w.misled[s.Node] && m.Code == model.WhySession && w.isDuringViolation(s.At) {
+			w.note("B01")
+		}
+	case m.Kind == model.NoteSession && m.Peer != 0 && m.Peer != m.Token.Issuer():
+		w.misled[s.Node] = true
+	case m.Kind == model.NoteGaveUp && w.terms[m.Term]:
+		w.note("B08", "never-gives-up", "converges", "no-missing", "agree")
+	case m.Kind == model.RemoveRequest && e.Kind == sim.Send && w.terms[m.Term]:
+		if last, ok := w.lastRemove[m.Term]; ok && s.At.Sub(last) < concurrent && w.isDuringViolation(s.At) {
+			w.note("B02", "converges", "no-missing", "agree", "reachable")
+		}
+		w.lastRemove[m.Term] = s.At
+	case m.Kind == model.NoteApplied:
+		if entry, ok := m.Body.(*model.Entry); ok && entry != nil && entry.Origin == model.ByCopy &&
+			w.concerns(entry.Router, entry.Service) {
+			w.note(newerModel, "converges", "no-missing", "no-orphan", "agree", "reachable")
+		}
+	}
+}
+
+// concurrent is the longest time between the requests of two goroutines that one event has started.
+const concurrent = 100 * sim.Millisecond
+
+// isDuringViolation reports whether a delete at a time can have a part in the violation. One that is repaired long
+// before has none, but what is wrong at the end of a run can be of any age.
+func (w *signWatch) isDuringViolation(at sim.Time) bool {
+	const longestSpin = 10 * sim.Minute
+	v := &w.violation
+	isOfEnd := v.Problem != "" || v.Property == "converges"
+	return isOfEnd || v.At.Sub(at) <= longestSpin && at.Sub(v.At) <= sim.Minute
+}

@@ -1,0 +1,33 @@
+package vacuity
+
+import (
+	"fmt"
+	"strings"
+
+	"gyre/internal/display"
+	"gyre/model"
+	"gyre/scenarios/plan"
+)
+
+// Settings returns a note for each setting that has no effect, or that keeps the cluster from doing anything. set has
+// the settings that override those of the scenario, as name=value.
+func Settings(p *plan.Plan, a model.Algorithm, set []string) (notes []string) {
+	all := model.SettingsOf(a.Version)
+	for _, s := range p.Settings {
+		all = append(all, s.Name+"="+s.Value)
+	}
+	params := a.Release.Params()
+	for _, s := range append(all, set...) {
+		name, value, _ := strings.Cut(s, "=")
+		_ = params.Set(name, value) // A run reports an invalid setting.
+	}
+	if !p.HasWithdrawnBugs() && params.ForwardWorkers < model.DefaultParams().ForwardWorkers {
+		notes = append(notes, "forward-workers has no effect below 64, which OpenZiti does not allow: add the line model 3 "+
+			"to try fewer")
+	}
+	if !p.IsUpToRevision4() && p.Voters > 1 && p.Links == nil && !p.NamesVersions() && 2*params.Latency > params.RaftLease {
+		notes = append(notes, fmt.Sprintf("no leader can stay in office, because a round trip takes longer than its lease "+
+			"(raft-lease=%s)", display.Time(params.RaftLease)))
+	}
+	return notes
+}
