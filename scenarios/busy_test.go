@@ -47,7 +47,7 @@ func busyCases(algorithms ...string) *rapid.Generator[busyCase] {
 			"cluster routers=3 controllers=" + pick("controllers", "3", "5"),
 			"service web on rtr1", "service db on rtr2", "service mail on rtr1",
 			fmt.Sprint("seed ", rapid.Uint16().Draw(t, "seed")),
-			pick("latency", "set latency=300ms\nlink ctl1<->rtr1 latency=200ms", "set latency=100ms",
+			pick("latency", "set latency=300ms\nlink controllers<->controllers latency=200ms\nlink ctl1<->rtr1 latency=200ms", "set latency=100ms",
 				"link controllers<->rtr1 latency=300ms\nlink ctl1<->rtr1 latency=150ms"),
 		}
 		for range rapid.IntRange(1, 3).Draw(t, "activities") {

@@ -84,6 +84,9 @@ func (v *View) avoidableThrough(p *Place, k int) sim.Time {
 	s := scope.OfPlace(p.Place, &v.SDKs)
 	since = max(since, v.reachesIssuerSince(p), p.wantedSince, v.Routers[p.Owner].routableSince[k],
 		v.Clock.UndisturbedSince(s))
+	if v.Gossip != nil { // The controller may have to fill its store again.
+		since = max(since, v.disturbed[k])
+	}
 	missesGossip := v.Gossip != nil && !v.InCore(v.net.ctls[k])
 	if since == sim.Never || v.IsProgramCutOff(p) || v.HasStalePolicies(p) || missesGossip {
 		return sim.Never

@@ -108,6 +108,8 @@ func (v *View) Reached(s scope.Scope, node, peer sim.NodeID) []scope.Scope {
 		r := &v.Routers[i]
 		switch whole := (scope.Scope{Router: r.Node}); {
 		case !s.Contains(whole):
+		case v.Gossip != nil && r.subscription.source == v.net.ctls[k]: // The router gossips to that controller.
+			parts = append(parts, whole)
 		case !v.canUseLeader(r) || v.takeUse(r.Node, k, min(v.Now, nowOrNever(r.Wrong > 0, r.wrongSince))):
 			parts = append(parts, whole)
 		default:

@@ -18,13 +18,14 @@ type Gossip struct {
 	Apart  sim.Time     // since when the controllers that clients ask show different terminators; Never: they do not
 	Spread sim.Duration // the longest such time that is over
 
-	copies     map[model.TermID]copies
-	running    controllers // that have a store
-	serving    controllers // those of them that clients ask
-	members    controllers // that count for rows
-	joined     controllers // members from the start, or that a peer has connected to: a join may fail
-	disputed   int         // terminators that only some of the asked ones show
-	tombstones []uint64    // tombstones, by controller
+	copies          map[model.TermID]copies
+	running         controllers // that have a store
+	serving         controllers // those of them that clients ask
+	members         controllers // that count for rows
+	joined          controllers // members from the start, or that a peer has connected to: a join may fail
+	disputed        int         // terminators that only some of the asked ones show
+	tombstones      []uint64    // tombstones, by controller
+	tombstonesSince [maxControllers]sim.Time
 }
 
 // copies says who shows a terminator.
@@ -133,7 +134,11 @@ func (v *View) listingHosted(p *Place) (set controllers) {
 
 // Stored handles a controller's note that its gossip store is running, with its number of tombstones.
 func (v *View) Stored(node sim.NodeID, m *model.Msg) {
-	v.Gossip.tombstones[slices.Index(v.net.ctls, node)] = m.Index
+	k := slices.Index(v.net.ctls, node)
+	if v.Gossip.tombstones[k] == 0 {
+		v.Gossip.tombstonesSince[k] = v.Now
+	}
+	v.Gossip.tombstones[k] = m.Index
 	v.updateStores(v.Gossip.running | v.net.bitOf(node))
 }
 
@@ -187,6 +192,12 @@ func (v *View) Tombstones() (at sim.NodeID, most uint64) {
 	return at, most
 }
 
+// TombstonesSince returns since when the store of a controller has had tombstones, or Never.
+func (v *View) TombstonesSince(ctl sim.NodeID) sim.Time {
+	k := slices.Index(v.net.ctls, ctl)
+	return nowOrNever(v.Gossip.tombstones[k] > 0, v.Gossip.tombstonesSince[k])
+}
+
 // Stores returns the controllers that clients ask and that have a store, and whether all of them can reach each other.
 func (v *View) Stores() (list []sim.NodeID, meshed bool) {
 	meshed = true
@@ -217,6 +228,34 @@ func (v *View) DisputedSince(id model.TermID) sim.Time {
 	term := v.Gossip.copies[id]
 	return nowOrNever(v.Gossip.disagreement(term.listedAt) == 1, max(term.changed, v.Gossip.Apart))
 }
+
+// disturbStores notes a fault of a node or a link, which may keep gossip from the controllers at its ends.
+func (v *View) disturbStores(node, peer sim.NodeID) {
+	for k, ctl := range v.net.ctls {
+		if v.Gossip != nil && (ctl == node || ctl == peer) {
+			v.disturbed[k] = v.Now
+		}
+	}
+}
+
+// DisputeUndisturbedSince returns since when no fault has concerned some controller that shows a terminator, and some
+// that lacks it.
+func (v *View) DisputeUndisturbedSince(id model.TermID) sim.Time {
+	showing, lacking := sim.Never, sim.Never
+	for k := range v.net.ctls {
+		switch {
+		case !v.Gossip.serving.has(k):
+		case v.Gossip.copies[id].listedAt.has(k):
+			showing = min(showing, v.disturbed[k])
+		default:
+			lacking = min(lacking, v.disturbed[k])
+		}
+	}
+	return max(showing, lacking)
+}
+
+// StoresDisturbedAt returns the time of the last event that has concerned any store.
+func (v *View) StoresDisturbedAt() sim.Time { return max(v.Clock.Latest(), slices.Max(v.disturbed[:])) }
 
 // Withholds reports whether a controller shows nothing of what is hosted at a place, in a run with gossip.
 func (v *View) Withholds(ctl sim.NodeID, p *Place) bool {

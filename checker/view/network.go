@@ -227,6 +227,7 @@ func (v *View) Outside(at sim.Time, e sim.Outside) {
 	case sim.Started, sim.CrashArmed, sim.Wiped, sim.Cloned, sim.LinkBroken, sim.DatagramLost: // Nothing of these lasts.
 	}
 
+	v.disturbStores(e.Node, e.Peer)
 	v.setFault(f, staysInForce)
 	if e.Peer != 0 {
 		v.linkChanged(e.Node, e.Peer)

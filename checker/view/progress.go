@@ -50,11 +50,14 @@ func (v *View) entryChanges(r *Router, t *Term, next model.State) {
 	}
 }
 
-// isRouterSlowed reports whether the scenario gives a router more terminators than it may create at once, delays its
-// writes, or makes them time out sooner. A router that is slow without such a reason gets no further time.
+// isRouterSlowed reports whether the scenario gives a router more terminators than it may create at once, delays or
+// throttles its writes, or makes them time out sooner.
+// A router that is slow without such a reason gets no further time.
 func (v *View) isRouterSlowed(r *Router) bool {
-	return int64(len(r.places)) > v.params.WindowMax || r.delay+v.core.delay > 0 ||
-		v.params.RequestTimeout < model.DefaultParams().RequestTimeout
+	p, usual := v.params, model.DefaultParams()
+	hasFewWorkers := v.limitsForwards && p.ForwardWorkers < usual.ForwardWorkers
+	return int64(len(r.places)) > p.WindowMax || r.delay+v.core.delay > 0 || p.RequestTimeout < usual.RequestTimeout ||
+		p.SendQueue < usual.SendQueue || hasFewWorkers
 }
 
 // LastProgress returns when a slowed router has last finished work for which a repair may have had to wait, given since

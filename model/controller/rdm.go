@@ -228,7 +228,7 @@ func (c *controller) catchUpSubscriber(ch *channel, history *routerModel, router
 		c.sendFullState(ch)
 	case historyTooShort && c.has(bugNoReplayOfOldChanges):
 		// With this modelled bug, the router gets nothing.
-	case historyTooShort:
+	case historyTooShort || c.skipsOutdatedChanges(history, routerLogIndex):
 		c.sendFullState(ch)
 	case routerIsAhead && c.resetsRouterThatIsAhead():
 		// A leader overrules the router's newer model. A follower would wait until it has caught up.

@@ -233,3 +233,11 @@ func (c *controller) answerAudit(request model.Msg) {
 	}
 	c.reply(&request, answer)
 }
+
+// skipsOutdatedChanges reports whether the reference sends a new subscriber its whole data model, because it lacks
+// several changes. A router that is sent those one by one, as in OpenZiti, stops hosting for each that a later one
+// has undone.
+func (c *controller) skipsOutdatedChanges(history *routerModel, routerLogIndex uint64) bool {
+	n := len(history.changes)
+	return c.release == model.Reference && !c.cfg.UpToRevision4 && n > 1 && history.changes[n-2].index > routerLogIndex
+}

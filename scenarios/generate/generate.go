@@ -81,6 +81,7 @@ func Plan(seed sim.Seed, config Config) *plan.Plan {
 	if config.Busy {
 		g.makeBusy()
 	}
+	g.allowForDistance()
 	g.writeDescription()
 	p := g.plan
 	p.Sort()
@@ -251,6 +252,21 @@ func (g *generator) generateSettings(rng sim.Stream) {
 	p.Manual = rng.Chance(1, 7)
 	// A positive Depth asks for a priority schedule, which always shuffles.
 	p.Shuffle = g.config.Depth > 0 || rng.Chance(1, 6)
+}
+
+// allowForDistance gives distant controllers the raft timeouts of OpenZiti 1.2.1, as their operator would have to. With
+// the defaults of older versions, no leader would stay in office, and the scenario would test nothing else.
+func (g *generator) allowForDistance() {
+	p, longest := g.plan, g.maxDelay
+	for _, link := range p.Links {
+		if p.IsController(p.Node(link.Pair.From)) && p.IsController(p.Node(link.Pair.To)) {
+			longest = max(longest, link.Latency+link.Jitter)
+		}
+	}
+	if p.Controllers+p.Spares > 1 && 2*longest >= model.Ziti100.Params().RaftLease {
+		p.Settings = append(p.Settings, plan.Setting{Name: "raft-heartbeat", Value: "3s"},
+			plan.Setting{Name: "raft-election", Value: "5s"}, plan.Setting{Name: "raft-lease", Value: "3s"})
+	}
 }
 
 // generateLinks sometimes gives each controller its own latency to the routers, as if they were on several

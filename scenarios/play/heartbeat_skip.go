@@ -35,12 +35,16 @@ type heartbeatSkip struct {
 
 // newHeartbeatSkip returns the observer that decides when an idle cluster's heartbeats can be turned off to save
 // simulation time. It returns nil if there are no heartbeats, or if the network is so slow that one could miss a
-// timeout, in which case they do matter. delay is the longest one-way delay of a message.
-func newHeartbeatSkip(cfg *model.Config, now sim.Time, delay sim.Duration) *heartbeatSkip {
+// timeout, in which case they do matter. delay is the longest one-way delay of a message,
+// and jitter the most by which that varies.
+func newHeartbeatSkip(cfg *model.Config, now sim.Time, delay, jitter sim.Duration) *heartbeatSkip {
 	p, tick, roundTrip := &cfg.Params, raftlog.TickOf(cfg), 2*delay
 	dependsOnDraws := tick+roundTrip >= min(p.RaftHeartbeat, p.RaftLease)
 	// However short its lease, a leader keeps it if each heartbeat is answered before the next.
 	raftMayTimeOut := dependsOnDraws && roundTrip >= tick
+	if !cfg.UpToRevision4 { // Answers arrive a tick apart, whatever the latency.
+		raftMayTimeOut = max(roundTrip, tick/2+2*jitter) >= p.RaftLease
+	}
 	mayLookUnresponsive := roundTrip >= p.Unresponsive
 	mayLookSilent := p.HeartbeatEvery+p.HeartbeatCheck+roundTrip >= min(p.CloseSilent, p.LeaseSilent)
 	if p.HeartbeatEvery == 0 || raftMayTimeOut || mayLookUnresponsive || mayLookSilent {
@@ -151,7 +155,7 @@ func (r *runner) rerunWithHeartbeats() (*Outcome, error) {
 func (r *runner) maybeSkipHeartbeats() {
 	if r.skipPending {
 		r.skipPending = false
-		r.skip = newHeartbeatSkip(r.config, r.cluster.Now(), r.cluster.Slowest())
+		r.skip = newHeartbeatSkip(r.config, r.cluster.Now(), r.cluster.Slowest(), r.longestJitter())
 		if r.skip != nil {
 			r.cluster.Observe(r.skip)
 		}
@@ -180,11 +184,16 @@ func (r *runner) maybeSkipHeartbeats() {
 // followerMayTimeOut reports whether some controller can miss its leader in an idle cluster. Heartbeats are sent a tick
 // apart, so they arrive at most a tick and the jitter of their link apart.
 func (r *runner) followerMayTimeOut() bool {
+	jitter := r.longestJitter()
+	return slices.ContainsFunc(r.controllers, func(process sim.Node[model.Msg]) bool {
+		return process != nil && controller.HeartbeatTimeout(process) <= raftlog.TickOf(r.config)+jitter
+	})
+}
+
+func (r *runner) longestJitter() sim.Duration {
 	jitter := r.config.Params.Jitter
 	for _, link := range r.plan.Links {
 		jitter = max(jitter, link.Jitter)
 	}
-	return slices.ContainsFunc(r.controllers, func(process sim.Node[model.Msg]) bool {
-		return process != nil && controller.HeartbeatTimeout(process) <= raftlog.TickOf(r.config)+jitter
-	})
+	return jitter
 }

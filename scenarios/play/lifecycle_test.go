@@ -164,7 +164,7 @@ func TestReplayedChangesExplainDeletes(t *testing.T) {
 // At this latency a cycle takes two seconds, so only a few fit between two causes.
 func TestSlowSpinFailsTheRunBetweenCausesThatReachIt(t *testing.T) {
 	for _, step := range []string{"touch web", "transfer", "restart leader down=1s"} {
-		p := plantest.Parse(t, "cluster controllers=3 routers=1\nservice web on rtr1\nset latency=300ms\n"+
+		p := plantest.Parse(t, "cluster controllers=3 routers=1\nservice web on rtr1\nset latency=300ms\nlink controllers<->controllers latency=200ms\n"+
 			"link ctl1<->rtr1 latency=200ms\n0s crash rtr1\n1m start rtr1\n1m "+step+" every=10s until=5m\n5m settle 1ms\n")
 		o := plantest.Play(t, p, "ziti-1.1.8", quickly)
 		if !o.Report.IllegalLifeCycle || o.Report.Verdict(play.Linearizable).Advisory {
@@ -199,7 +199,7 @@ func TestIllegalLifeCycleIsExplainedByItsCycle(t *testing.T) {
 
 func TestContradictionIsAboutTheTerminatorThatSpins(t *testing.T) {
 	p := plantest.Parse(t, "cluster controllers=3 routers=2\nservice web on rtr1\nservice db on rtr2\nseed 1\n"+
-		"set latency=300ms\nlink ctl1<->rtr1 latency=200ms\n1s elect ctl1\n1s crash rtr1\n1m start rtr1\nsettle 3m\n")
+		"set latency=300ms\nlink controllers<->controllers latency=200ms\nlink ctl1<->rtr1 latency=200ms\n1s elect ctl1\n1s crash rtr1\n1m start rtr1\nsettle 3m\n")
 	o := plantest.Play(t, p, "ziti-1.1.8", quickly).CrossCheck()
 	check.Equal(t, "the first illegal delete", play.Subject(o.Names, o.Report.LifeCycles.Subject), "rtr2 db")
 	check.Equal(t, "the contradiction", o.Contradiction().Name(o.Names), "web on rtr1")

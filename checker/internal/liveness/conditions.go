@@ -215,10 +215,12 @@ func (m *Monitor) disputes(yield func(Lapse)) {
 	}
 	for i := range m.view.Terms {
 		if t := &m.view.Terms[i]; t.Row && m.view.DisputedSince(t.ID) != sim.Never {
-			yield(m.OfTerm(t, Differs, m.view.DisputedSince(t.ID)))
+			l := m.OfTerm(t, Differs, m.view.DisputedSince(t.ID))
+			l.From = m.view.DisputeUndisturbedSince(t.ID)
+			yield(l)
 		}
 	}
-	yield(At(0, 0, Differs, max(m.view.Gossip.Apart, m.view.Clock.Latest())))
+	yield(At(0, 0, Differs, max(m.view.Gossip.Apart, m.view.StoresDisturbedAt())))
 }
 
 // inOrderOfReports orders the lapses of one row: places by router, service and index, and other work by router and id.

@@ -97,7 +97,7 @@ func Exemptions() []Exemption {
 		{"no-majority", "no majority of the voters runs, keeps up and is connected", true, stopped(clock.NoMajority)},
 		{"read-only", "the cluster is read-only", true, stopped(clock.ReadOnly)},
 		{"stale-policies", "the router subscribes to the policies of a controller that a fault has kept from their " +
-			"last change, or a clock's jump has ended that subscription before its renewal",
+			"last change",
 			false, func(m *Monitor, l *Lapse) bool { return l.Place != NoPlace && m.view.HasStalePolicies(&l.State) }},
 		{"mixed-versions", "controllers run different versions, and so refuse writes", true,
 			func(m *Monitor, _ *Lapse) bool { return m.view.HasMixedVersions() }},

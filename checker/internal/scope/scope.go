@@ -66,13 +66,12 @@ func (s Scope) Enclosing(yield func(Scope) bool) {
 type Cluster struct {
 	Leader sim.NodeID // The user of a Cluster keeps this current. With 0, no controller counts as a follower.
 
-	byNode  []Scope
-	gossips bool
+	byNode []Scope
 }
 
 // NewCluster returns the Cluster that cfg describes.
 func NewCluster(cfg *model.Config) Cluster {
-	c := Cluster{gossips: cfg.Gossips()}
+	var c Cluster
 	set := func(node sim.NodeID, s Scope) {
 		for int(node) >= len(c.byNode) {
 			c.byNode = append(c.byNode, All())
@@ -132,9 +131,9 @@ func (c Cluster) FollowerOf(a, b sim.NodeID) sim.NodeID {
 	return b
 }
 
-// isFollower reports whether a node is a controller that gets all terminators from another one. With gossip, none does.
+// isFollower reports whether a node is a controller that does not lead.
 func (c Cluster) isFollower(node sim.NodeID) bool {
-	return node != 0 && c.Leader != 0 && node != c.Leader && c.OfNode(node) == All() && !c.gossips
+	return node != 0 && c.Leader != 0 && node != c.Leader && c.OfNode(node) == All()
 }
 
 // IsInjected reports whether an event is a fault or a repair, whatever it reaches.

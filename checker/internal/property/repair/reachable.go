@@ -1,6 +1,9 @@
 package repair
 
 import (
+	"slices"
+
+	"gyre/checker/internal/liveness"
 	"gyre/checker/internal/property"
 	"gyre/checker/verdict"
 	"gyre/checker/view"
@@ -82,6 +85,11 @@ func (x *reachable) Verdict(r *property.Run, _ *property.End) verdict.Verdict {
 		return x.describeExcess(r, all, limit)
 	case limit == 0 && r.Deadlines.Breaches(x.Name()) != nil:
 		return x.describeBreach(r)
+	case slices.ContainsFunc(r.Deadlines.Open(x.Name(), r.Now(), false), isOwed):
+		return verdict.Verdict{Status: verdict.Unknown,
+			Text: "settle too short: the run ends during an outage; " + describeLongest(r, all.worst)}
 	}
 	return verdict.Verdict{Status: verdict.Holds, Text: describeLongest(r, all.worst)}
 }
+
+func isOwed(l liveness.Lapse) bool { return l.Excuse == nil }

@@ -16,7 +16,7 @@ func StoreRests() property.Property { return new(storeRests) }
 
 // storeRests finds stores that keep taking entries, or keep tombstones, although no terminator changes.
 type storeRests struct {
-	lastChangeAt   sim.Time // the newest outside event, or change in the registry of a router
+	lastChangeAt   sim.Time // the newest event that has reached a terminator, or change in the registry of a router
 	lastAcceptedAt sim.Time // when a store last took an entry
 }
 
@@ -28,20 +28,32 @@ func (x *storeRests) Follow(r *property.Run, e *property.Event) {
 		x.lastChangeAt = e.Stamp.At
 	case property.EntriesStored:
 		x.lastAcceptedAt = e.Stamp.At
-		if x.hasLateEntry() {
+		if x.hasLateEntry(r) {
 			r.Deadlines.LookAgain(x.Name())
 		}
 	}
 }
 
-func (x *storeRests) hasLateEntry() bool {
-	return x.lastAcceptedAt.Sub(x.lastChangeAt) > liveness.RestTime
+// calmSince returns since when no store has had a reason to take an entry. A follower's fault is one: its store has to
+// be filled again, and may pass on what it has kept.
+func (x *storeRests) calmSince(r *property.Run) sim.Time {
+	return max(x.lastChangeAt, r.View.StoresDisturbedAt())
+}
+
+func (x *storeRests) hasLateEntry(r *property.Run) bool {
+	return x.lastAcceptedAt.Sub(x.calmSince(r)) > liveness.RestTime
 }
 
 // Lapses implements property.Obliger. An entry that comes after the limit shows that the stores were never at rest.
 func (x *storeRests) Lapses(r *property.Run, yield func(liveness.Lapse)) {
-	if _, tombstones := r.View.Tombstones(); tombstones > 0 || x.hasLateEntry() {
-		yield(liveness.At(0, 0, liveness.Restless, x.lastChangeAt))
+	if _, tombstones := r.View.Tombstones(); tombstones > 0 || x.hasLateEntry(r) {
+		yield(liveness.At(0, 0, liveness.Restless, x.calmSince(r)))
+	}
+	stores, _ := r.View.Stores()
+	for _, store := range stores { // The faults of another controller do not keep this one from reaping.
+		if since := r.View.TombstonesSince(store); since != sim.Never {
+			yield(liveness.At(0, store, liveness.Restless, max(x.lastChangeAt, since)))
+		}
 	}
 }
 

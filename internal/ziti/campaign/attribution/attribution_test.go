@@ -67,7 +67,7 @@ func TestDocumentedScenarioBelongsToItsBug(t *testing.T) {
 		"S42": "linearizable=S42", "S43": "no-orphan=S43", "S44": "no-missing=S44", "S45": "no-spin=S45",
 		"S46": "no-storm=S46", "S47": "no-missing=S47", "S48": "no-stuck=S48", "S49": "reachable=S49",
 		"S50": "no-stuck=S50", "S51": "no-missing=S51", "S52": "reachable=S52", "S53": "no-orphan=S53",
-		"S54": "reachable=S54",
+		"S54": "reachable=S54", "S55": "no-missing=S55",
 	} {
 		if got := attribute(t, "ziti-2.1.0", readSuspect(t, name)); !slices.Contains(strings.Fields(got), want) {
 			t.Errorf("%s: got %q, want %s among them", name, got, want)
@@ -191,15 +191,6 @@ func TestSteadyProgressWithAShortTimeoutNeedsNoExcuse(t *testing.T) {
 	if got := attribute(t, "reference", fmt.Sprintf(text, "1s")); got != "" {
 		t.Errorf("got %q", got)
 	}
-	for timeout, want := range map[string]bool{"1199ms": true, "1200ms": false} {
-		p, err := plan.Parse("test.txt", fmt.Sprintf(text, timeout))
-		if err != nil {
-			t.Fatal(err)
-		}
-		if got := timesOutBeforeCommit(p); got != want {
-			t.Errorf("with a timeout of %s and a round trip of 1.2s, the limit is reached: %v", timeout, got)
-		}
-	}
 }
 
 // The scenario's own limit cannot be kept, whatever is fixed.
@@ -283,13 +274,13 @@ func TestRareViolationsBelongToKnownBugs(t *testing.T) {
 	}
 }
 
-func TestOneWorkerForForwardedWritesIsAThrottle(t *testing.T) {
+func TestOneWorkerForForwardedWritesNeedsNoExcuse(t *testing.T) {
 	text, err := os.ReadFile("testdata/one-forward-worker.txt")
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got := attribute(t, "reference", string(text)); got != "reachable=throttled" {
-		t.Errorf("got %q, want reachable=throttled", got)
+	if got := attribute(t, "reference", string(text)); got != "" {
+		t.Errorf("got %q", got)
 	}
 }
 

@@ -25,26 +25,6 @@ type designLimit struct {
 
 var limits = []*designLimit{{
 	Bug: Bug{
-		Name: "throttled", Title: "creates wait their turn for more than a minute",
-		Known: "by design: the scenario lets only a few requests of a router be under way",
-	},
-	breaks: "reachable",
-	isReached: func(p *plan.Plan) bool {
-		return slices.ContainsFunc(p.Settings, isThrottle) && mostTerminatorsOfOneRouter(p) >= manyTerminators
-	},
-	lift: withoutSettings(isThrottle),
-}, {
-	Bug: Bug{
-		Name: "short-timeout", Title: "every create times out, so the router sends one at a time",
-		Known: "by design: the scenario's request-timeout is shorter than a write takes",
-	},
-	breaks: "reachable",
-	isReached: func(p *plan.Plan) bool {
-		return timesOutBeforeCommit(p) && mostTerminatorsOfOneRouter(p) >= manyTerminators
-	},
-	lift: withoutSettings(func(s plan.Setting) bool { return s.Name == "request-timeout" }),
-}, {
-	Bug: Bug{
 		Name: "legacy-session", Title: "a router cannot host for a program without the controller that issued its session",
 		Known: "by design: only that controller knows a legacy session, and the scenario disconnects the router from it",
 	},
@@ -86,44 +66,6 @@ func disconnectsIssuer(p *plan.Plan) func(plan.Directive) bool {
 		return slices.ContainsFunc(p.SDKs, func(programs plan.SDKs) bool { return programs.Legacy == link.To })
 	}
 	return func(d plan.Directive) bool { return d.Verb == "disconnect" && slices.ContainsFunc(d.Pairs, toIssuer) }
-}
-
-// withoutSettings returns a function that copies a scenario without the selected settings.
-func withoutSettings(selected func(plan.Setting) bool) func(*plan.Plan) *plan.Plan {
-	return func(p *plan.Plan) *plan.Plan {
-		p = p.Clone()
-		p.Settings = slices.DeleteFunc(p.Settings, selected)
-		return p
-	}
-}
-
-// timesOutBeforeCommit reports whether routers wait for a reply less long than the leader needs on average to commit a
-// write, which is one round trip to its followers.
-func timesOutBeforeCommit(p *plan.Plan) bool {
-	params := model.DefaultParams()
-	for _, s := range p.Settings {
-		_ = params.Set(s.Name, s.Value) // the parser has checked it
-	}
-	return params.RequestTimeout < 2*params.Latency+params.Jitter
-}
-
-// manyTerminators is the number of terminators that take a minute if they are created one by one, over the slowest
-// links of generated scenarios.
-const manyTerminators = 20
-
-// isThrottle reports whether a setting limits how many requests of a router are under way, or how many of them the
-// leader serves at a time if they come through a follower.
-func isThrottle(s plan.Setting) bool {
-	return s.Name == "window-max" || s.Name == "send-queue" || s.Name == "forward-workers"
-}
-
-func mostTerminatorsOfOneRouter(p *plan.Plan) (most int) {
-	hosted := map[sim.NodeID]int{}
-	p.EachHosted(func(_ string, router sim.NodeID, count int) {
-		hosted[router] += max(1, count)
-		most = max(most, hosted[router])
-	})
-	return most
 }
 
 // designLimits returns the limit without which the property holds, if there is one. The documented bugs are fixed

@@ -137,9 +137,9 @@ func (b *Baseline) IsFor(algorithm string) bool {
 	return b.Algorithm == algorithm && b.Generator == Generator()
 }
 
-// checksRevision has to grow whenever a release changes what the checker reports for the same run. Otherwise a baseline
-// that a user has stored would show the difference as a regression of the model.
-const checksRevision = "1"
+// checksRevision has to grow whenever a release changes what the checker reports, or the revision of the model.
+// Otherwise a baseline that a user has stored would show the difference as a regression of the model.
+const checksRevision = "2"
 
 // Generator returns a fingerprint of the generator of scenarios, and of the revision of the checks. It leaves out the
 // time to settle, which follows the model's parameters: if those change, the counts are still to be compared.

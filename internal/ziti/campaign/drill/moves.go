@@ -58,7 +58,7 @@ const (
 // The times that the release's timers take. They are not read from model.Params, where a mistake would move the limit
 // along with the behaviour.
 const (
-	election    = 20 * sim.Second  // a follower misses its leader after 6s, and a vote may be split
+	election    = 20 * sim.Second  // a follower misses its leader after 9s, and a vote may be split
 	reestablish = 12 * sim.Second  // a router waits before it creates its terminators again
 	validation  = 40 * sim.Second  // a controller asks about terminators that are 5s old, every 30s
 	silence     = 45 * sim.Second  // heartbeats come every 10s, and a channel is closed 30s after the last
@@ -160,10 +160,10 @@ var changes = []move{
 	{steps: "restart {sdk}", needs: programs, recovery: sdkLogin, deletes: ofProgram},
 	{steps: "call app at controllers", needs: programs},
 	{steps: "touch app", needs: programs | tunnelers, deletes: ofPrograms, recovery: sdkPoll, repeats: true},
-	{steps: "unbind app on {sdk}", needs: programs, deletes: ofProgram, provokes: "S41"},
+	{steps: "unbind app on {sdk}", needs: programs, deletes: ofProgram, provokes: "S41 S55"},
 	{
 		steps: "unbind app on {sdk}; wait {gap}; bind app on {sdk}", needs: programs | tunnelers,
-		recovery: sdkPoll, deletes: ofProgram, provokes: "S41 S53", repeats: true,
+		recovery: sdkPoll, deletes: ofProgram, provokes: "S41 S53 S55", repeats: true,
 	},
 }
 
@@ -238,7 +238,7 @@ var situations = []move{
 	},
 	{ // Writes outlast their slots in the limiters.
 		steps: "touch-identity {home}; wait 1s; lag {ctls} by=35s for=70s", needs: services,
-		recovery: 3 * scan, deletes: ofRouters, again: 1, provokes: ofLeader + "S11 S45",
+		recovery: 3 * scan, deletes: ofRouters, again: 1, provokes: ofLeader + "S11",
 	},
 	{ // A controller is too far behind for the log.
 		steps: "crash ctl2 for=30s; wait 15s; {edit}; wait 10s; snapshot ctl1,ctl3; wait 40s; transfer ctl2",

@@ -750,11 +750,9 @@ bugs:
 
   - name: S45
     title: Late copies of a forwarded create bring a deleted terminator back
-    symptom: A terminator that was deleted comes back, and is deleted again.
+    withdrawn: The scenario needs a single worker. With the 64 that each follower has, no scenario has shown it.
     preconditions:
-      - >-
-        Forwarded writes wait at the leader for more than five seconds. The scenario gets there with one worker; OpenZiti has
-        64 for each follower, so it would take far more load.
+      - Forwarded writes wait for a worker of the leader for more than five seconds.
       - The terminator is deleted while repeats of its create are still queued.
     source:
       - at: ziti/controller/raft/raft.go:356-363
@@ -762,8 +760,6 @@ bugs:
       - at: ziti/controller/handler_peer_ctrl/command.go:136-149
         what: The leader applies every queued write, however long it has waited.
     scenario: scenarios/suspects/S45-late-copies.txt
-    shows: no-spin
-    outages: {removed: 0, added: 0}
 
   - name: S46
     title: A router ignores the leader after a restarted follower has sent a higher index
@@ -864,8 +860,10 @@ bugs:
     title: A router forgets a program's terminator when its repeated create is refused, and does not remove it
     symptom: A program has two terminators on one router. The old one stays until a dial or a validation finds it.
     preconditions:
-      - A program that hosts a service has lost its edge router policy for a while.
-      - Meanwhile its router reconnects, answers the controllers' validations, and then repeats the create.
+      - >-
+        The service has lost its service edge router policy for a while. If the program's identity loses its edge router
+        policy instead, ziti-sdk-c closes the connection, and the router removes the terminator.
+      - Meanwhile the program's router reconnects, answers the controllers' validations, and then repeats the create.
     source:
       - at: ziti/router/xgress_edge/hosted.go:926-936
         what: After the refusal, the router closes the terminator with `notifyCtrl` false, as if it had never been created.
@@ -885,6 +883,22 @@ bugs:
         what: The SDK turns to another controller only when a request gets no response.
     scenario: scenarios/suspects/S54-stale-refusal.txt
     shows: reachable
+
+  - name: S55
+    title: When one program loses its bind policy, its router closes the terminators of every program for that service
+    symptom: >-
+      Programs that may still host are told "bind access lost", and their circuits end. Those with sdk-golang or
+      ziti-sdk-c bind again. One with ziti-sdk-jvm hosts no more.
+    preconditions:
+      - Several identities host one service through the same router, which has OpenZiti 2.0 or later.
+      - One of them, with an OIDC login, loses its bind policy.
+    source:
+      - at: ziti/router/xgress_edge/listener.go:662-673
+        what: "`handleBindAccessLost` belongs to one connection, but closes all that `getTerminatorsForService` returns."
+      - at: ziti/router/xgress_edge/hosted.go:1058-1066
+        what: That function compares only the service. `getTerminatorsForConn`, below it, has the missing comparison.
+    scenario: scenarios/suspects/S55-revoked-neighbour.txt
+    shows: no-missing
 
   # These were found by running OpenZiti's own code in virtual time. Their scenarios have the steps and the fixes.
 
