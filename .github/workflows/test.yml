@@ -49,8 +49,9 @@ jobs:
       github.event_name == 'workflow_dispatch' || github.event.schedule == '43 2 * * *' ||
       github.event_name == 'schedule' && vars.GYRE_ALL_JOBS == 'true'
     runs-on: ubuntu-24.04
-    timeout-minutes: 5
+    timeout-minutes: 45
     outputs:
+      plane: ${{ steps.plane.outputs.cache-primary-key }}
       names: ${{ steps.list.outputs.names || '["properties"]' }}
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
@@ -59,6 +60,34 @@ jobs:
       - id: list
         if: github.event_name == 'workflow_dispatch' || vars.GYRE_ALL_JOBS == 'true'
         run: echo "names=$(".ci/$SCRIPT" --list | jq --raw-input . | jq --slurp --compact-output .)" >>"$GITHUB_OUTPUT"
+      # Most parts need the control plane of Kubernetes. It is built here, once for each version of its sources.
+      - id: plane
+        if: steps.list.outcome == 'success'
+        uses: actions/cache/restore@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
+        with:
+          path: ~/.cache/gyre/kubernetes-*
+          key: control-plane-${{ hashFiles('internal/gosim/kube/**', 'internal/gosim/overlay/_std/**', 'internal/gosim/embedded/**') }}
+          lookup-only: true
+      - id: go
+        if: steps.plane.outcome == 'success' && steps.plane.outputs.cache-hit != 'true'
+        uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
+        with:
+          go-version: "1.26" # its newest patch release, which some nested modules need
+          check-latest: true
+          cache: false
+      - id: build
+        name: Build the control plane
+        if: steps.go.outcome == 'success'
+        continue-on-error: true # the parts that need it then fail, and the others still run
+        run: |
+          sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
+          source .ci/lib.sh
+          build_control_plane
+      - if: steps.build.outcome == 'success'
+        uses: actions/cache/save@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
+        with:
+          path: ~/.cache/gyre/kubernetes-*
+          key: ${{ steps.plane.outputs.cache-primary-key }}
 
   part:
     needs: parts
@@ -79,6 +108,11 @@ jobs:
           check-latest: true
       - name: Allow the user namespaces that Gyre's sandbox needs
         run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
+      - if: needs.parts.outputs.plane
+        uses: actions/cache/restore@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
+        with:
+          path: ~/.cache/gyre/kubernetes-*
+          key: ${{ needs.parts.outputs.plane }}
       - run: '".ci/$SCRIPT" ${{ matrix.part }}'
 
   # gyre test on the systems where it is experimental, and on Linux without a sandbox: see docs/portability.md.
