@@ -35,7 +35,7 @@ func (s *subject) unknown(name string, out *review, verdicts []verdict.Verdict) 
 				Outcome: cli.Inconclusive, Name: name,
 				Detail: s.nameRun(name, out) + ", " + v.Property + ": " + v.Sentence().Brief(),
 				Reason: "their runs cannot tell whether a property holds", Waiver: s.test.Waiver(name, v.Property),
-				Remedy: remedy + ", or run the test with -gyre.accept REASON.",
+				Remedy: remedy + ", or waive them.",
 			})
 		}
 	}
@@ -59,7 +59,7 @@ func (s *subject) doubted(name string, out *review, isDecided bool) (problems []
 		problems = append(problems, campaign.Problem{
 			Outcome: cli.Inconclusive, Name: name, Detail: s.nameRun(name, out) + ": " + d.Why,
 			Reason: "their runs do not show that OpenZiti passes", Waiver: s.test.Waiver(name, "doubt-"+finding.ID(d.Why)[:8]),
-			Remedy: "Change the scenario or the version, or run the test with -gyre.accept REASON.",
+			Remedy: "Change the scenario or the version, or waive them.",
 		})
 	}
 	return problems

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	"gyre/checker"
 	"gyre/checker/verdict"
@@ -23,9 +24,16 @@ import (
 // variantsPerFinding is the number of scenarios around a saved one that must pass before its finding counts as fixed.
 const variantsPerFinding = 10
 
-func (s *subject) Scenario(f *failure) string { return f.Case.Plan.ToSaved().WithoutExpectations() }
+func (s *subject) Scenario(f *failure) string {
+	text := f.Case.Plan.ToSaved().WithoutExpectations()
+	if f.Case.effects != nil {
+		text += "\n" + effectsNote + strings.Join(f.Case.effects, " ") + "\n"
+	}
+	return text
+}
 
 func (s *subject) Decode(file *finding.Saved) (*testCase, error) {
+	s.files = append(s.files, file)
 	p, err := plan.Parse(file.Path, file.Body)
 	if err == nil && p.Revision != 0 {
 		p = p.FromSaved()
@@ -50,6 +58,7 @@ func (s *subject) Replay(_ context.Context, saved *testCase) result {
 		r.Doubt, r.Evidence = whyNotFixed(out, saved.cause), "its property holds"
 	}
 	r.Failures = s.groupReplay(saved, r.Failures)
+	s.limitAcceptance(saved, &r)
 	return r
 }
 
@@ -104,6 +113,7 @@ func (s *subject) Around(_ context.Context, saved *testCase) campaign.Round[*tes
 			r.Failures = slices.DeleteFunc(r.Failures, func(f *failure) bool { return !saved.cause.IsKind(f.Cause.Kind) })
 		}
 		r.Failures = s.groupReplay(saved, r.Failures)
+		s.limitAcceptance(saved, &r)
 		return r
 	}}
 }

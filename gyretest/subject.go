@@ -30,6 +30,7 @@ type subject struct {
 	deadline time.Time // zero if the test has none
 
 	report      HostingReport
+	files       []*finding.Saved // those that are replayed
 	failedRuns  int
 	isComplete  bool                     // all seeds have run
 	wasCutShort bool                     // by the deadline
@@ -81,6 +82,7 @@ type testCase struct {
 	HostingFinding
 	events       uint64   // of its run
 	alsoViolated []string // the other properties that it stands for
+	effects      []string // the other properties that its file names; see effectsOf
 
 	// These are set for a saved one.
 	cause finding.Cause
@@ -175,7 +177,7 @@ func (s *subject) result(name string, seed sim.Seed, out *review, err error) (r 
 		r.Doubt, r.Problems = "the run ended early", []campaign.Problem{{
 			Outcome: cli.Inconclusive, Name: name, Detail: out.Limit.Error(), Waiver: s.test.Waiver(name, "limit"),
 			Reason: "their runs reached a limit",
-			Remedy: "Look for a runaway loop, or run the test with -gyre.accept REASON.",
+			Remedy: "Look for a runaway loop, or waive them.",
 		}}
 	}
 	for _, found := range out.findings(seed) {
@@ -218,6 +220,7 @@ func (s *subject) hasNoFurtherCause(p *plan.Plan) bool {
 }
 
 func (s *subject) Explain(_ context.Context, f *failure) {
+	f.Case.effects = s.effectsOf(f.Case)
 	if _, err := s.describe(&f.Case.HostingFinding); err != nil {
 		f.Case.Text += fmt.Sprintf(" (it could not be run again: %v)", err)
 	}

@@ -161,7 +161,7 @@ func cannotSimulate(t testing.TB, options *intest.Options, kind string, why erro
 	messages := intest.CannotRun(options, campaign.Problem{
 		Outcome: cli.Inconclusive, Name: options.Test, Detail: why.Error(), Waiver: options.Waiver(options.Test, kind),
 		Reason: "this machine cannot simulate programs",
-		Remedy: "Give the machine what it lacks, or run the test with -gyre.accept REASON to skip it on such machines.",
+		Remedy: "Give the machine what it lacks, or waive the test to skip it on such machines.",
 	})
 	intest.Print(t, messages)
 	if !slices.ContainsFunc(messages, func(m intest.Message) bool { return m.Fails }) {

@@ -61,7 +61,7 @@ func searchPrograms(c *Config, hosts, dir string) ([]intest.Message, error) {
 		return nil, err
 	}
 	// The host named "test", which runs the test function, is immune to faults.
-	s.Subject = &program.Subject{Waivers: options.WaiversFile(), AcceptFlag: "-gyre.accept REASON", Search: program.Search{
+	s.Subject = &program.Subject{Waivers: options.WaiversFile(), Search: program.Search{
 		Base: base, First: c.First, Count: uint64(c.Seeds), Workers: runtime.NumCPU(),
 		Budget: options.ShrinkBudget(c.Budget),
 		Faults: c.Faults, Immune: append(c.Immune, "test"), Directives: c.Directives, Span: c.Span, Longest: c.Longest,
@@ -181,6 +181,7 @@ func (s *clusterSubject) Totals() string {
 	}
 	totals := fmt.Sprintf("%s in %s of virtual time", cli.Plural(int(s.result.Seeds), "scenario"),
 		display.Time(s.result.Virtual))
+	notes = slices.Concat(expect.UncheckedNote(s.result.Requests.Unchecked), notes)
 	return strings.Join(append([]string{totals}, notes...), "\nnote: ")
 }
 

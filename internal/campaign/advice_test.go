@@ -1,7 +1,6 @@
 package campaign
 
 import (
-	"path/filepath"
 	"strings"
 	"testing"
 
@@ -31,12 +30,28 @@ func TestAcceptingAFileLeavesTheOtherBugsOfItsRunRed(t *testing.T) {
 	}
 }
 
-func TestAdviceToWaiveWarnsOfTheFindingsThatItWouldAccept(t *testing.T) {
-	for _, bugs := range [][]bug{nil, {{name: "a", seeds: on(1)}}} {
-		s := newFake(t, bugs...)
-		s.unfinished = []Problem{{Waiver: Waiver{filepath.Join(s.dir, "waivers"), "TestA", "environment"}}}
-		if remedy := s.run().Problems[0].Remedy; strings.Contains(remedy, "accepted too") != (bugs != nil) {
-			t.Errorf("with the bugs %v, the remedy is %q", bugs, remedy)
+func TestAdvisedWaiverCoversOnlyItsProblem(t *testing.T) {
+	s := newFake(t)
+	t.Chdir(s.dir)
+	first := s.waivable("TestA", "environment")
+	first.Fails = "failure in orders.TestA: t.Fatal(err)\nquery: a  b"
+	s.unfinished = []Problem{first}
+	_, lines, _ := strings.Cut(Summary(s.run().Problems, 30), "To waive, add to waivers:\n")
+	s.write("waivers", lines)
+	s.expect(cli.Holds, "")
+
+	otherCheck := first
+	otherCheck.Fails += "\nsum"
+	for want, second := range map[string]Problem{
+		"TestA fails: sum":          otherCheck,
+		"TestA unfinished: REASON":  s.waivable("TestA", "unfinished"),
+		"TestB environment: REASON": s.waivable("TestB", "environment"),
+	} {
+		s.unfinished = []Problem{second}
+		if r := s.run(); r.Outcome() != cli.Inconclusive || !strings.Contains(r.Problems[0].String(), "`"+want+"` to") {
+			t.Errorf("got %s with %+v, want the advice %q", r.Outcome(), r.Problems, want)
 		}
 	}
+	s.unfinished, s.bugs = []Problem{first}, []bug{{name: "a", seeds: on(1), test: "TestA"}}
+	s.expect(cli.Violated, "a: new")
 }

@@ -274,7 +274,6 @@ func (c *Campaign[C]) finish() {
 		c.report.AcceptErr = errors.Join(c.report.AcceptErr, c.ledger.Accept(c.Accept))
 	}
 	c.report.Findings = c.ledger.Findings()
-	c.warnOfWaiving()
 	c.listFailures()
 	c.mergeGroups()
 	c.removeEmptyDirs()

@@ -3,6 +3,7 @@ package campaign
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -17,6 +18,12 @@ type Problem struct {
 	Remedy  string      `json:"remedy"`           // a sentence that says what to do
 	Detail  string      `json:"detail,omitempty"` // what is particular about this one
 	Waived  string      `json:"waived,omitempty"` // the reason of the waiver that excuses it; the campaign sets it
+
+	// Adding WaiverLines to WaiverFile waives this problem and nothing else. The campaign sets both.
+	WaiverFile  string `json:"waiver_file,omitempty"`
+	WaiverLines string `json:"waiver_lines,omitempty"`
+	// NoWaiverAdvice leaves both empty, for a problem that the user can always correct.
+	NoWaiverAdvice bool `json:"-"`
 
 	// Outranks makes a problem of bad input take precedence over findings, as a package that does not build does.
 	Outranks bool   `json:"-"`
@@ -49,7 +56,18 @@ func (p *Problem) String() string {
 	if p.Waived != "" {
 		return cli.Printable(text + " (waived: " + p.Waived + ")")
 	}
-	return cli.Printable(text + ". " + p.Remedy)
+	return cli.Printable(strings.TrimSpace(text + ". " + p.Remedy + " " + p.WaiverAdvice()))
+}
+
+// WaiverAdvice says in one line how to waive the problem. It is empty if there is no such advice.
+func (p *Problem) WaiverAdvice() string {
+	if p.WaiverLines == "" {
+		return ""
+	}
+	// The line with the reason comes last. If a report cut off the others, it would excuse every check.
+	lines := strings.Split(p.WaiverLines, "\n")
+	slices.Reverse(lines)
+	return "To waive it, add the line `" + strings.Join(lines, "` and the line `") + "` to " + p.WaiverFile + "."
 }
 
 // maxListed is the number of names that Summary lists for one reason.
@@ -75,6 +93,7 @@ func Summary(problems []Problem, width int) string {
 	for _, group := range groups {
 		writeGroup(&b, group, width)
 	}
+	writeWaiverAdvice(&b, groups)
 	if len(waived) > 0 {
 		b.WriteString(cli.Hang(cli.Printable("Not checked, but waived: "+cli.Few(waived)+"."), width, 0))
 	}
@@ -99,5 +118,26 @@ func writeGroup(b *strings.Builder, group []Problem, width int) {
 	}
 	if more := len(group) - maxListed; more > 0 {
 		fmt.Fprintf(b, "  and %d more\n", more)
+	}
+}
+
+// writeWaiverAdvice writes the lines that waive the listed problems, by file. They are to be copied, so they are not
+// wrapped.
+func writeWaiverAdvice(b *strings.Builder, groups [][]Problem) {
+	byFile := map[string][]string{}
+	for _, group := range groups {
+		for _, p := range group[:min(len(group), maxListed)] {
+			for line := range strings.SplitSeq(p.WaiverLines, "\n") {
+				if line != "" && !slices.Contains(byFile[p.WaiverFile], line) {
+					byFile[p.WaiverFile] = append(byFile[p.WaiverFile], line)
+				}
+			}
+		}
+	}
+	for _, path := range slices.Sorted(maps.Keys(byFile)) {
+		fmt.Fprintf(b, "To waive, add to %s:\n", cli.Printable(path))
+		for _, line := range byFile[path] {
+			fmt.Fprintf(b, "  %s\n", cli.Printable(line))
+		}
 	}
 }

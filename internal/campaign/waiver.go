@@ -64,23 +64,34 @@ func (c *Campaign[C]) applyWaivers() error {
 		}
 		for _, p := range byFile[path] {
 			file.apply(p)
+			file.advise(p)
 		}
 	}
 	c.report.Problems = append(c.report.Problems, damaged...)
 	return errors.Join(errs...)
 }
 
-// warnOfWaiving adds a warning to the remedies that offer a waiver, if the flag that writes it would also accept a
-// finding that fails the run.
-func (c *Campaign[C]) warnOfWaiving() {
-	if !finding.AnyFails(c.report.Findings) {
+// advise tells the user how to waive p. The advice is not Accept, which would excuse everything else in its run too.
+func (f *waiverFile) advise(p *Problem) {
+	if p.Waived != "" || p.NoWaiverAdvice {
 		return
 	}
-	for i, p := range c.report.Problems {
-		if p.Waiver.Kind != "" && p.Waived == "" {
-			c.report.Problems[i].Remedy += " Fix the findings before you waive anything, or they are accepted too."
-		}
+	p.WaiverFile, p.WaiverLines = f.path, strings.Join(f.missingLines(p, "REASON"), "\n")
+	dir, _ := os.Getwd() // Without it, the path stays as it is.
+	if rel, err := filepath.Rel(dir, f.path); err == nil && filepath.IsLocal(rel) {
+		p.WaiverFile = rel
 	}
+}
+
+// missingLines returns the lines that the file lacks to waive p.
+func (f *waiverFile) missingLines(p *Problem, reason string) (lines []string) {
+	if w := p.Waiver; f.reasons[w] == "" {
+		lines = append(lines, w.Name+" "+w.Kind+": "+strings.Join(strings.Fields(reason), " "))
+	}
+	for _, check := range f.unlisted(p) {
+		lines = append(lines, p.Waiver.Name+" "+kindFails+": "+check)
+	}
+	return lines
 }
 
 // unlisted returns the checks that fail for the problem p, and for which the file has no line.
@@ -124,18 +135,13 @@ func (f *waiverFile) add(problems []*Problem, reason string) error {
 	}
 	var lines []string
 	for _, p := range problems {
-		if w := p.Waiver; f.reasons[w] == "" {
-			lines = append(lines, w.Name+" "+w.Kind+": "+strings.Join(strings.Fields(reason), " ")+newline)
-		}
-		for _, check := range f.unlisted(p) {
-			lines = append(lines, p.Waiver.Name+" "+kindFails+": "+check+newline)
-		}
+		lines = append(lines, f.missingLines(p, reason)...)
 	}
 	if len(lines) == 0 {
 		return nil
 	}
 	slices.Sort(lines)
-	text = strings.TrimRight(text, "\r\n") + newline + strings.Join(slices.Compact(lines), "")
+	text = strings.TrimRight(text, "\r\n") + newline + strings.Join(slices.Compact(lines), newline) + newline
 	if err := os.MkdirAll(filepath.Dir(f.path), 0o777); err != nil {
 		return fmt.Errorf("cannot write %s: %w", f.path, safefile.Reason(err))
 	}

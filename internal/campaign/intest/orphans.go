@@ -49,7 +49,7 @@ func (o *Options) orphans() (problems []campaign.Problem) {
 			case level > 0 && source.lacksSubtest(names[0], dir, name):
 				p.Reason = "no subtest seems to have their name"
 				p.Remedy = "Rename these directories after their subtests, or remove them. " +
-					"If the subtests exist, run the test with -gyre.accept REASON."
+					"If the subtests exist, waive them."
 				p.Waiver = o.Waiver(other, "subtest")
 			default:
 				continue

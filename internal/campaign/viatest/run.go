@@ -295,6 +295,9 @@ func (a *Answer) rebase(dir string) {
 	for i := range a.Taken {
 		join(&a.Taken[i])
 	}
+	for i := range a.Problems {
+		join(&a.Problems[i].WaiverFile)
+	}
 	for i := range a.Failures {
 		join(&a.Failures[i].File)
 	}

@@ -21,7 +21,7 @@ type obstacle struct {
 	reason, remedy string
 }
 
-const orWaive = ", or waive them with --accept REASON."
+const orWaive = ", or waive them."
 
 // A test that needs more than this machine offers has one kind of waiver, so that it holds with and without a sandbox.
 const (

@@ -56,12 +56,9 @@ func (k *comparison) exempt(differences []difference, mayExempt func(Exemption, 
 
 // ignoreLine returns the narrowest line of a scenario that exempts a difference from the checks.
 func (d difference) ignoreLine() string {
-	if d.path == "" {
-		name := d.family
-		if _, pattern, _ := strings.Cut(name, "/"); !protocol.Pattern(pattern).IsValid() {
-			name = d.member.resource
-		}
-		return "ignore " + name
+	name := d.family
+	if _, pattern, _ := strings.Cut(name, "/"); !protocol.Pattern(pattern).IsValid() {
+		name = d.member.resource
 	}
 	path := d.path
 	if condition := conditionPath.FindString(path); condition != "" {
@@ -70,7 +67,7 @@ func (d difference) ignoreLine() string {
 	if i := strings.IndexAny(path, " \t<*#"); i >= 0 { // A line cannot name a key with a space, or a masked one.
 		path = path[:max(0, strings.LastIndexAny(path[:i], ".["))]
 	}
-	return strings.TrimSpace("ignore " + d.member.resource + " " + path)
+	return strings.TrimSpace("ignore " + name + " " + path)
 }
 
 func (d difference) isOfChild() bool { return d.member.creation.Writer.Role == protocol.Operator }

@@ -373,15 +373,36 @@ func checkAllowed(t *testing.T, e Exemption, name string, run episode) {
 		t.Errorf("%s: strict gives the violation %+v and the warnings %v", name, v, strict.Warnings())
 	}
 
-	var ignores []Ignore
-	for _, line := range warning.Ignores {
-		words := append(strings.Fields(line), "")
-		ignores = append(ignores, Ignore{words[1], words[2]})
-	}
-	if ignores != nil {
+	if ignores := advisedBy(warning); ignores != nil {
 		quiet := newScript(t, nil, ignores...)
 		if v, left := run(quiet), warningOf(quiet, e); v != nil || left != nil && left.Ignores != nil {
 			t.Errorf("%s: %q leave the violation %+v and the warning %v", name, warning.Ignores, v, left)
+		}
+	}
+}
+
+func advisedBy(w *Warning) (ignores []Ignore) {
+	for _, line := range w.Ignores {
+		words := append(strings.Fields(line), "")
+		ignores = append(ignores, Ignore{words[1], words[2]})
+	}
+	return ignores
+}
+
+func TestAdvisedIgnoreLeavesASecondBugRed(t *testing.T) {
+	s := newScript(t, nil)
+	refuse := func(s *script) { s.order("op1", 1, isReady+`, 'message': 'immutable'`) }
+	if v := edited(statefulSet, refuse)(s); v != nil || warningOf(s, refusedEdit) == nil {
+		t.Fatalf("got the violation %+v and the warnings %v", v, s.Warnings())
+	}
+	ignores := advisedBy(warningOf(s, refusedEdit))
+	for _, stale := range []struct {
+		object, field string
+		isRed         bool
+	}{{"a", "replicas", false}, {"b", "replicas", true}, {"a", "minReadySeconds", true}} {
+		child := withContent("statefulsets/"+stale.object, `'spec': {'`+stale.field+`': SIZE}`)
+		if v := edited(child, nothing)(newScript(t, nil, ignores...)); (v != nil) != stale.isRed {
+			t.Errorf("%+v, ignoring %v: got the violation %+v", stale, ignores, v)
 		}
 	}
 }

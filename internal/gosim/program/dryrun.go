@@ -97,6 +97,7 @@ func (s *Subject) emptyVerdict() (problems []campaign.Problem) {
 		problems = append(problems, campaign.Problem{
 			Outcome: cli.Inconclusive, Name: "draft", Detail: strings.Join(s.draft.Mismatches, "\n"),
 			Reason: "some drafted requests do not work yet", Remedy: draftRemedy, Waiver: s.waiver(s.Base, "draft"),
+			NoWaiverAdvice: true,
 		})
 	}
 	if !s.Base.HasRequests() || s.finished+s.result.Resumed == 0 {
@@ -106,11 +107,11 @@ func (s *Subject) emptyVerdict() (problems []campaign.Problem) {
 		// The waiver of a service that takes no writes must not cover one whose writes have stopped working.
 		kind := "unchecked-writes"
 		if !slices.ContainsFunc(s.Base.RequestFiles(), func(f *hurl.File) bool { return f.Has(hurl.Write) }) {
-			kind, remedy = "no-writes", remedy+" If the service stores nothing, waive this with gyre fuzz --accept."
+			kind, remedy = "no-writes", remedy+" If the service stores nothing, waive this."
 		}
 		problems = append(problems, campaign.Problem{
 			Outcome: cli.Inconclusive, Name: "the writes (" + kind + ")", Reason: why, Remedy: remedy,
-			Waiver: s.waiver(s.Base, kind),
+			Waiver: s.waiver(s.Base, kind), NoWaiverAdvice: kind != "no-writes",
 		})
 	}
 	return problems

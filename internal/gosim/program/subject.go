@@ -36,12 +36,11 @@ type Subject struct {
 	Corpus string
 	Known  []string // files and directories whose findings count as known; they are only read
 	// Waivers is the file that names the kinds of runs which may lack a verdict. By default it lies beside the scenario.
-	Waivers    string
-	AcceptFlag string // how remedies name the way to accept and waive; by default gyre fuzz --accept
-	Shard      shard.Shard
-	Resume     bool
-	Flags      []string // the command's flags, which the journal keeps for Resume
-	NoExplain  bool     // findings get no explanation, which saves its runs
+	Waivers   string
+	Shard     shard.Shard
+	Resume    bool
+	Flags     []string // the command's flags, which the journal keeps for Resume
+	NoExplain bool     // findings get no explanation, which saves its runs
 
 	Progress   func(r *Result) // called after each seed; may be nil
 	Explaining func(runs int)  // called after each run for an explanation, on the workers; may be nil
@@ -200,12 +199,12 @@ func (s *Subject) describe(f *finding.Finding) {
 	}
 }
 
-// addUnchecked adds to a passing verdict what the faults of the search were too short to check.
+// addUnchecked adds to a passing verdict what the scenario exempts, and what its faults were too short to check.
 func (s *Subject) addUnchecked() {
 	if s.result.Outcome() != cli.Holds {
 		return
 	}
-	checks := expect.UntestedProgress(s.Base, s.outlasted)
+	checks := expect.Unchecked(s.Base, s.outlasted)
 	if s.Base.MaxOutage > 0 {
 		checks = append(checks, "outages longer than "+display.Time(s.Base.MaxOutage))
 	}
@@ -339,8 +338,7 @@ func (s *Subject) problemsOf(p *scenario.Plan, gaps []gap) (problems []campaign.
 		problems = append(problems, campaign.Problem{
 			Outcome: cli.Inconclusive, Name: name, Detail: name + ": " + g.Why, Waiver: s.waiver(p, g.Kind),
 			Reason: "their runs could not be checked in full",
-			Remedy: "Change the scenario or the programs, or waive these kinds of runs with " +
-				cmp.Or(s.AcceptFlag, "gyre fuzz --accept") + ".",
+			Remedy: "Change the scenario or the programs, or waive these kinds of runs.",
 		})
 	}
 	return problems

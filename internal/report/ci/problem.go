@@ -45,6 +45,9 @@ func (c *Case) ProblemItem() string {
 	if name := c.problemName(); !strings.Contains(text, name) {
 		text = strings.TrimSuffix(name+": "+text, ": ")
 	}
+	if advice := c.Problem.WaiverAdvice(); advice != "" {
+		text = strings.TrimSuffix(text, ".") + ". " + advice
+	}
 	return text
 }
 

@@ -129,7 +129,8 @@ func (p *Printer) Campaign(s *program.Search, r *program.Result, outcome cli.Out
 	case outcome == cli.BadUsage || outcome == cli.InternalError:
 		verdict = "error"
 	}
-	fmt.Fprintf(p.out, "%s  %s  %s\n", s.Base.Name, cli.PaintVerdict(p.Color, verdict), p.Totals(r)+Unchecked(&r.Requests))
+	fmt.Fprintf(p.out, "%s  %s  %s\n", s.Base.Name, cli.PaintVerdict(p.Color, verdict),
+		p.Totals(r)+Unchecked(r.Requests.Unchecked))
 	Requests(p.out, s.Base, &r.Requests)
 	printUnmet(p.out, s)
 	fmt.Fprint(p.out, Findings(r))

@@ -7,6 +7,7 @@ import (
 	"gyre/harness/evidence"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/program"
+	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/report/ci"
 )
@@ -28,7 +29,7 @@ func CI(report *ci.Report, p *scenario.Plan, r *program.Result) *ci.Report {
 		addRules(report, [][2]string{{c.Bucket.Property, "A check in the programs themselves."}})
 	}
 	report.AddProblems(r.Problems)
-	for _, note := range r.Notes {
+	for _, note := range slices.Concat(expect.UncheckedNote(r.Requests.Unchecked), r.Notes) {
 		report.Notices = append(report.Notices, ci.Notice{Text: note})
 	}
 	if p == nil {

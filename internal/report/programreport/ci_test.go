@@ -12,6 +12,8 @@ import (
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/report/ci"
+	"gyre/internal/testkit/check"
+	"gyre/internal/testkit/programtest"
 )
 
 func TestReportsHaveTheStateOfEachFinding(t *testing.T) {
@@ -62,6 +64,28 @@ func TestReportsHaveTheProblems(t *testing.T) {
 	for _, text := range []string{Findings(r), asJSON.String(), ci.JUnit(report), ci.Summary(report)} {
 		if !strings.Contains(text, "seed 7") || !strings.Contains(text, "Hurry") || !report.Failed() {
 			t.Errorf("no problem in\n%s", text)
+		}
+	}
+}
+
+func TestEveryFormatSaysWhatWasNotChecked(t *testing.T) {
+	p, err := scenario.Parse("kv.txt", "host a,b runs ./kv\nsettle 1m\nexpect progress within 2s while 1 of a,b\n")
+	check.Must(t, err)
+	operator, err := programtest.ParseCluster(t, programtest.ClusterHead+"ignore sites/a .status\nsettle 1m\n")
+	check.Must(t, err)
+	for want, p := range map[string]*scenario.Plan{"progress while a or b is down": p, "sites/a .status": operator} {
+		run, search := &Run{Plan: p, Outcome: &expect.Outcome{}}, &program.Result{}
+		search.Requests.Unchecked = expect.Unchecked(p, nil)
+		var asJSON strings.Builder
+		check.Must(t, run.JSON(&asJSON, cli.Holds))
+		check.Must(t, JSON(&asJSON, search, cli.Holds, 0))
+		check.Equal(t, asJSON.String(), strings.Count(asJSON.String(), `"unchecked":["`+want+`"]`), 2)
+		ofRun := &ci.Report{}
+		run.AddTo(ofRun)
+		for _, report := range []*ci.Report{ofRun, CI(&ci.Report{}, p, search)} {
+			for _, text := range []string{ci.JUnit(report), ci.SARIF(report, nil), ci.Summary(report)} {
+				check.Equal(t, text, strings.Contains(text, "not checked: "+want), true)
+			}
 		}
 	}
 }

@@ -41,6 +41,7 @@ type campaignJSON struct {
 	WallMS    int64                 `json:"wall_ms"`
 	States    map[finding.State]int `json:"states"` // the number of findings in each state
 	Notes     []string              `json:"notes,omitempty"`
+	Unchecked []string              `json:"unchecked,omitempty"`
 	Requests  *requests.Tally       `json:"requests,omitempty"`
 	Problems  []campaign.Problem    `json:"problems,omitempty"` // what was owed and not done
 }
@@ -51,6 +52,7 @@ func JSON(w io.Writer, r *program.Result, outcome cli.Outcome, wall time.Duratio
 	totals := campaignJSON{
 		Schema: Schema, Kind: "campaign", Outcome: outcome, Seeds: r.Seeds, VirtualMS: r.Virtual.Milliseconds(),
 		WallMS: wall.Milliseconds(), States: map[finding.State]int{}, Notes: r.Notes, Problems: r.Problems,
+		Unchecked: r.Requests.Unchecked,
 	}
 	if len(r.Requests.Statuses) > 0 {
 		totals.Requests = &r.Requests

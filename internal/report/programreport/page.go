@@ -66,7 +66,7 @@ func Page(p *scenario.Plan, o *expect.Outcome, run *recording.Run, e *explain.Ex
 	case o.Unknown() != "":
 		verdict = page.Verdict{Status: evidence.Unknown.String(), Text: o.Unknown()}
 	}
-	verdict.More = Caveats(o)
+	verdict.More = strings.TrimPrefix(Caveats(o)+Unchecked((&Run{Plan: p, Outcome: o}).Unchecked()), "; ")
 	return &page.Report{
 		Title: p.Name, Story: "real programs in virtual time", Scenario: p.String(),
 		Runs: []page.Run{{Name: "seed " + p.Seed.String(), Verdicts: []page.Verdict{verdict}, Playback: run}},

@@ -3,9 +3,9 @@ package programreport
 import (
 	"fmt"
 	"io"
-	"strings"
 
 	"gyre/internal/cli"
+	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/requests"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/redact"
@@ -28,11 +28,21 @@ func Requests(w io.Writer, p *scenario.Plan, t *requests.Tally) {
 }
 
 // Unchecked returns the end of a verdict's line, which names the checks that were not made.
-func Unchecked(t *requests.Tally) string {
-	if t == nil || len(t.Unchecked) == 0 {
+func Unchecked(checks []string) string {
+	if len(checks) == 0 {
 		return ""
 	}
-	return "; not checked: " + cli.Printable(redact.Text(strings.Join(t.Unchecked, ", ")))
+	return "; " + cli.Printable(redact.Text(expect.UncheckedNote(checks)[0]))
+}
+
+// Unchecked names the checks that a run without a violation has not made.
+func (r *Run) Unchecked() []string {
+	if r.Violation != nil {
+		return nil
+	}
+	all := requests.Tally{Unchecked: expect.Unchecked(r.Plan, r.Outlasted)}
+	all.Add(r.Requests)
+	return all.Unchecked
 }
 
 // Unknown returns why a run without a violation is inconclusive, or "" if its expectations hold. Requests that have

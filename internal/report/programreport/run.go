@@ -60,6 +60,7 @@ type runJSON struct {
 	Text      string      `json:"text,omitempty"`     // the violation, or why there is no verdict
 	Because   []string    `json:"because,omitempty"`
 	Notes     []string    `json:"notes,omitempty"`
+	Unchecked []string    `json:"unchecked,omitempty"`
 	Command   string      `json:"command"`
 
 	Requests         *requests.Tally      `json:"requests,omitempty"`
@@ -73,7 +74,7 @@ func (r *Run) JSON(w io.Writer, outcome cli.Outcome) error {
 		Schema: Schema, Kind: "run", Outcome: outcome, Scenario: r.Plan.Name, Seed: r.Plan.Seed.String(),
 		Digest: fmt.Sprintf("%016x", r.Digest), Events: r.Events, VirtualMS: r.Virtual.Milliseconds(), Text: r.Unknown(),
 		Notes: r.Notes(), Command: r.Command, FailedRecoveries: r.failedRecoveries(), Explanation: r.Explanation,
-		Requests: r.Requests,
+		Requests: r.Requests, Unchecked: r.Unchecked(),
 	}
 	if v := r.Violation; v != nil {
 		line.Property, line.Text, line.Because = v.Property, v.String(), v.Because
@@ -86,7 +87,7 @@ func (r *Run) AddTo(report *ci.Report) {
 	p := r.Plan
 	report.Facts = [][2]string{{"seed", p.Seed.String()}, {"virtual time", display.Time(r.Virtual)}}
 	addRules(report, p.Properties())
-	for _, note := range r.Notes() {
+	for _, note := range slices.Concat(expect.UncheckedNote(r.Unchecked()), r.Notes()) {
 		report.Notices = append(report.Notices, ci.Notice{Text: note})
 	}
 	fail := func(property, text string, more []string) {

@@ -172,7 +172,7 @@ func (s *programsScenario) printVerdict(w io.Writer, run *programreport.Run, f *
 	}
 	fmt.Fprintf(w, "%s  %s  %s in %d events, seed %s, run hash %016x%s\n",
 		p.Name, cli.PaintVerdict(color, "holds"), display.Time(outcome.Virtual), outcome.Events, p.Seed, outcome.Digest,
-		programreport.Unchecked(outcome.Requests))
+		programreport.Unchecked(run.Unchecked()))
 	programreport.Requests(w, p, outcome.Requests)
 	programreport.Exercised(w, outcome)
 	return nil

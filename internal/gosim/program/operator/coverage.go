@@ -87,4 +87,4 @@ func detail(text string) string {
 
 // unreadyRemedy ends the notes about the checks that an unready object turns off.
 const unreadyRemedy = "give it what it needs, such as a Secret, a role or a fake, or if it cannot be ready here, " +
-	"write: ignore RESOURCE .status"
+	"write: ignore RESOURCE/NAME .status"

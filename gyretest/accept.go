@@ -1,0 +1,66 @@
+package gyretest
+
+import (
+	"slices"
+	"strings"
+
+	"gyre/checker/verdict"
+	"gyre/internal/campaign"
+	"gyre/internal/cli"
+	"gyre/internal/finding"
+)
+
+// One mistake violates several properties, so accepting a file accepts several findings. The file names them when it is
+// saved, which keeps its acceptance from covering a bug that comes later.
+
+const effectsNote = "# also violates: "
+
+// effectsOf returns the other built-in properties that the scenario of c violates, and that have no finding of their
+// own.
+func (s *subject) effectsOf(c *testCase) (properties []string) {
+	if c.isOfCheck {
+		return nil
+	}
+	r, err := s.review(c.Plan)
+	if err != nil {
+		return nil
+	}
+	for _, f := range r.findings(0) {
+		property := f.Bucket.Property
+		leader := s.leaders[property]
+		isSeparate := f.isOfCheck || property == verdict.Fault || leader != nil && leader.Bucket.Property == property
+		if property != c.Bucket.Property && !isSeparate && !slices.Contains(properties, property) {
+			properties = append(properties, property)
+		}
+	}
+	return properties
+}
+
+// namesProperty reports whether a file is about a violation of the property. One that was written by hand has no cause,
+// and is about its whole run.
+func namesProperty(file *finding.Saved, property string) bool {
+	_, effects, _ := strings.Cut(file.Text, effectsNote)
+	effects, _, _ = strings.Cut(effects, "\n")
+	return file.Cause.IsZero() || file.Cause.IsKind(property) || slices.Contains(strings.Fields(effects), property)
+}
+
+// limitAcceptance keeps the failures that no replayed file names from being accepted. They fail the test as problems.
+func (s *subject) limitAcceptance(saved *testCase, r *result) {
+	if s.test.Accept == "" || !s.test.OnlyReplays() {
+		return
+	}
+	var kept []*failure
+	for _, f := range r.Failures {
+		isNamed := slices.ContainsFunc(s.files, func(file *finding.Saved) bool { return namesProperty(file, f.Cause.Kind) })
+		if isNamed || !s.driver.Judge(f.Occurrence).Fails {
+			kept = append(kept, f)
+			continue
+		}
+		r.Problems = append(r.Problems, campaign.Problem{
+			Outcome: cli.Violated, Name: saved.path, Detail: "not accepted: " + f.Cause.String(),
+			Reason: "they also fail in a way that they were not saved for",
+			Remedy: "Run the test without -gyre.accept to see the other findings.",
+		})
+	}
+	r.Failures = kept
+}
