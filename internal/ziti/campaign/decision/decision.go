@@ -52,8 +52,8 @@ type Log struct {
 	config *model.Config
 
 	current Step
-	isNoise bool     // the current step counts only if it has an action
-	callers []caller // for the effects of the current step that are still to come
+	isNoise bool // the current step counts only if it has an action
+	tracer  Tracer
 }
 
 // An end is a connection as one node has it.
@@ -85,7 +85,7 @@ func (l *Log) Event(sim.Time, sim.Outside) { l.endStep() }
 // Requested implements sim.EffectTracer.
 func (l *Log) Requested() {
 	if !l.IsFull() {
-		l.callers = append(l.callers, currentCaller())
+		l.tracer.Requested()
 	}
 }
 
@@ -98,7 +98,7 @@ func (l *Log) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 	if l.IsFull() {
 		return
 	}
-	l.callers = l.callers[:0]
+	l.tracer.Reset()
 	l.current = Step{At: s.At, Node: l.config.Names.Nodes[s.Node]}
 	l.current.Input, l.isNoise = l.describeInput(s.Node, in)
 	if in.Kind == sim.Up {
@@ -118,8 +118,7 @@ func (l *Log) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	if l.IsFull() {
 		return
 	}
-	from := l.callers[0]
-	l.callers = l.callers[1:]
+	from := l.tracer.Next()
 	text, actions := l.describeEffect(s.Node, e), l.current.Actions
 	switch i := slices.IndexFunc(actions, func(a Action) bool { return a.Text == text }); {
 	case text == "":

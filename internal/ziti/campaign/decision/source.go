@@ -35,19 +35,45 @@ func (p Place) lines() []string {
 // maxPlaces is the number of frames that an action keeps.
 const maxPlaces = 5
 
-// A caller is the stack on which a node has asked for an effect.
-type caller [16]uintptr
+// A Caller is the stack on which a node has asked for an effect.
+type Caller [17]uintptr
 
-func currentCaller() (c caller) {
-	const skip = 3 // Callers, this function and Log.Requested
+// A Tracer finds the code that asks for each effect. An observer calls Reset for each input, and Next for each effect.
+type Tracer struct {
+	pending []Caller // for the effects of the current step that are still to come
+}
+
+// Requested implements sim.EffectTracer.
+func (t *Tracer) Requested() {
+	const skip = 2 // Callers and this function
+	var c Caller
 	runtime.Callers(skip, c[:])
+	t.pending = append(t.pending, c)
+}
+
+// Reset begins a step.
+func (t *Tracer) Reset() { t.pending = t.pending[:0] }
+
+// Next returns the stack of the next effect, which is zero if Requested has not been called for it.
+func (t *Tracer) Next() (c Caller) {
+	if len(t.pending) > 0 {
+		c, t.pending = t.pending[0], t.pending[1:]
+	}
 	return c
+}
+
+// Lines returns the few frames of the stack that are worth showing, as indented lines with their source.
+func (c Caller) Lines() (lines []string) {
+	for _, p := range (Action{Stack: c.places()}).deciding() {
+		lines = append(lines, p.lines()...)
+	}
+	return lines
 }
 
 var resolved sync.Map // the []Place of each caller
 
 // places returns the innermost frames of the stack that have made a decision, as opposed to passing it on.
-func (c caller) places() []Place {
+func (c Caller) places() []Place {
 	if cached, ok := resolved.Load(c); ok {
 		return cached.([]Place)
 	}

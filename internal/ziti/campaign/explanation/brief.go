@@ -64,7 +64,7 @@ func (f *Failure) describeBriefly() (text string, events *explain.Explanation) {
 			return v.Sentence().Brief(), BriefCycle(&v, o.Names, "")
 		}
 	}
-	text, events = f.describe()
+	text, events, _ = f.describe(false)
 	if events != nil {
 		events.Steps = events.Steps[max(0, len(events.Steps)-briefEvents):]
 	}

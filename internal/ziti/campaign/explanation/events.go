@@ -19,6 +19,7 @@ type event struct {
 	explain.Step
 	about   place // zero for an event that concerns the whole cluster
 	repeats int
+	source  source // of its first occurrence; zero if the log has no sources
 }
 
 // A place is a service on a router, or in a program.
@@ -44,6 +45,8 @@ type eventLog struct {
 	refusals map[refusal]model.Code // why controllers have sent the replies that are on their way
 	programLog
 	mentions int // of terminators in the messages so far
+
+	source source // of the events that are being added; only a sourceLog sets it
 }
 
 // A refusal identifies the reply that a controller has sent about a terminator in one step.
@@ -88,7 +91,7 @@ func (l *eventLog) add(at sim.Time, node sim.NodeID, about place, kind explain.K
 			return
 		}
 	}
-	events = append(events, event{Step: step, about: about})
+	events = append(events, event{Step: step, about: about, source: l.source})
 	if about == (place{}) {
 		l.cluster = events
 	} else {
@@ -282,12 +285,12 @@ func (l *eventLog) noteCommit(s sim.Stamp, m *model.Msg, entry *model.Entry) {
 // maxEvents is the number of events that a failure shows.
 const maxEvents = 10
 
-// about returns the last events of a place, with the faults between and shortly before them.
-func (l *eventLog) about(subject verdict.Subject, isAboutRequests bool) *explain.Explanation {
+// about returns the last events of a place, with the faults between and shortly before them, and their sources.
+func (l *eventLog) about(subject verdict.Subject, isAboutRequests bool) (*explain.Explanation, []source) {
 	p := l.placeOf(subject, isAboutRequests)
 	events := slices.Concat(l.byPlace[p], l.eventsOfProgram(p, subject.Index, l.wholeService))
 	if len(events) == 0 {
-		return nil
+		return nil, nil
 	}
 	byTime := func(a, b event) int { return cmp.Compare(a.At, b.At) }
 	slices.SortStableFunc(events, byTime)
@@ -305,7 +308,9 @@ func (l *eventLog) about(subject verdict.Subject, isAboutRequests bool) *explain
 			e.Summary += ", at the end"
 		}
 	}
+	var sources []source
 	for _, event := range events {
+		sources = append(sources, event.source)
 		switch {
 		case event.repeats > 0 && l.mentions > maxMentions:
 			event.Text += fmt.Sprintf(", at least %d times", event.repeats+1)
@@ -314,7 +319,7 @@ func (l *eventLog) about(subject verdict.Subject, isAboutRequests bool) *explain
 		}
 		e.Steps = append(e.Steps, event.Step)
 	}
-	return e
+	return e, sources
 }
 
 // placeOf returns the place of a subject. If that is not known, it guesses: the busiest place for a failure that is

@@ -25,7 +25,7 @@ func TestLogOfEventsEndsWhenMessagesGrowWithoutBound(t *testing.T) {
 	if log.activity[about] != batch {
 		t.Errorf("it has taken %d events, want only the first %d", log.activity[about], batch)
 	}
-	if steps := log.about(verdict.Subject{}, true).Steps; !strings.HasSuffix(steps[0].Text, ", at least 1000 times") {
-		t.Errorf("an incomplete count is given as %q", steps[0].Text)
+	if e, _ := log.about(verdict.Subject{}, true); !strings.HasSuffix(e.Steps[0].Text, ", at least 1000 times") {
+		t.Errorf("an incomplete count is given as %q", e.Steps[0].Text)
 	}
 }

@@ -181,7 +181,7 @@ const indent = "  "
 // the failure, the guilty hunks, and the command. It runs the scenario.
 func (c Cause) Text(width int) string {
 	f := c[0]
-	text, events := f.describe()
+	text, events, sources := f.describe(f.needsSources())
 	var b strings.Builder
 	paragraph := func(text string) {
 		for _, line := range wrap.Words(cli.Printable(text), width-len(indent)) {
@@ -198,7 +198,7 @@ func (c Cause) Text(width int) string {
 		b.WriteString(indent + indent + cli.Printable(line) + "\n")
 	}
 	if events != nil {
-		b.WriteString("\n" + events.Text(indent, width))
+		b.WriteString("\n" + events.Text(indent, width) + sourceText(events.Steps, sources, width))
 	}
 	if f.Blame != nil {
 		b.WriteString("\n")
@@ -335,20 +335,27 @@ func (f *Failure) run() (*play.Outcome, error) {
 }
 
 // describe runs the scenario, and returns what has gone wrong and the events that have led to it. These may be nil.
-func (f *Failure) describe() (text string, events *explain.Explanation) {
+func (f *Failure) describe(withSources bool) (text string, events *explain.Explanation, sources []source) {
 	o, err := f.run()
 	if err != nil {
-		return cmp.Or(f.Text, err.Error()), nil
+		return cmp.Or(f.Text, err.Error()), nil, nil
 	}
-	text, events = Describe(o, f.Sign, f.Subject)
-	return cmp.Or(f.Text, text), events
+	text, events, sources = describe(o, f.Sign, f.Subject, withSources)
+	return cmp.Or(f.Text, text), events, sources
 }
 
 // Describe returns what the verdict on a property says, and the few events that lead to the violation, which may be
 // nil. If sign is no property, the text is empty, and the events are about subject.
 func Describe(o *play.Outcome, sign string, subject verdict.Subject) (text string, events *explain.Explanation) {
+	text, events, _ = describe(o, sign, subject, false)
+	return text, events
+}
+
+// describe is Describe with a source for each event. These slow a run down, and are zero unless withSources is set.
+func describe(o *play.Outcome, sign string, subject verdict.Subject, withSources bool,
+) (text string, events *explain.Explanation, sources []source) {
 	if o.Fault != nil {
-		return o.Fault.Text, nil
+		return o.Fault.Text, nil, nil
 	}
 	log := &eventLog{names: o.Names, until: sim.Never, wholeService: sign == "reachable"}
 	if v := o.Report.Verdict(sign); v.Status == verdict.Violated {
@@ -361,8 +368,13 @@ func Describe(o *play.Outcome, sign string, subject verdict.Subject) (text strin
 		}
 	}
 	log.Restart()
-	play.Watch(o, func(*model.Config) sim.Observer[model.Msg] { return log }, nil)
-	return text, log.about(subject, symptomOf(sign).isAboutRequests)
+	var observer sim.Observer[model.Msg] = log
+	if withSources {
+		observer = &sourceLog{eventLog: log, sent: map[reply]source{}}
+	}
+	play.Watch(o, func(*model.Config) sim.Observer[model.Msg] { return observer }, nil)
+	events, sources = log.about(subject, symptomOf(sign).isAboutRequests)
+	return text, events, sources
 }
 
 // maxCauses is the number of causes that Text describes in full.

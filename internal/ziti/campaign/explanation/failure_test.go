@@ -1,6 +1,7 @@
 package explanation
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -8,6 +9,7 @@ import (
 	"gyre/checker"
 	"gyre/internal/finding"
 	"gyre/internal/ziti/campaign/corpus"
+	"gyre/model"
 	"gyre/scenarios/plan"
 )
 
@@ -90,5 +92,27 @@ func TestSentenceKeepsTheCaseOfNames(t *testing.T) {
 		if got := Sentence(clause); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
+	}
+}
+
+func TestFailureWithoutAGuiltyEditShowsTheCodeOfItsSteps(t *testing.T) {
+	p, err := plan.Parse("web", "cluster controllers=1 routers=1\n2m host web on rtr1\nsettle 5m")
+	if err != nil {
+		t.Fatal(err)
+	}
+	f := &Failure{Algorithm: model.Newest().Name, Sign: "more-creates", Plan: p, Blame: &finding.Blame{Old: true}}
+	text := Cause{f}.Text(80)
+	for _, want := range []string{
+		`asks to create rtr1#1 \(now=\d+\)\s+model/hosting/\S+\.go:\d+\s+\S`,
+		`commits the create of rtr1#1 \(now=\d+\)\s+model/controller/\S+\.go:\d+`,
+		`has succeeded \(now=\d+\)\s+model/controller/\S+\.go:\d+`, // where the reply was sent
+	} {
+		if !regexp.MustCompile(want).MatchString(text) {
+			t.Errorf("no match for %s in:\n%s", want, text)
+		}
+	}
+	f.Blame = &finding.Blame{Hunks: []finding.Hunk{{File: "edited.go"}}}
+	if text := (Cause{f}).Text(80); strings.Contains(text, "now=") {
+		t.Errorf("the steps distract from the edit:\n%s", text)
 	}
 }
