@@ -53,6 +53,8 @@ type recorder struct {
 	runs       baseline.FailedRuns
 	live       *cli.Live
 	done, all  int
+
+	isUncompared bool // the old baseline is outdated or damaged
 }
 
 // baselineCommand returns the command gyre corpus baseline, which alone writes the baseline.
@@ -131,7 +133,7 @@ func (r *recorder) prepare(names []string) (todo []baseline.Scenario, err error)
 		return nil, fmt.Errorf("%s has been edited (restore it, or record all of it again)", path)
 	}
 	if err != nil || !r.old.IsFor(r.fresh.Algorithm) {
-		r.old = &baseline.Baseline{Path: path}
+		r.old, r.isUncompared = &baseline.Baseline{Path: path}, !errors.Is(err, fs.ErrNotExist)
 	}
 	r.fresh.Complete = len(names) == 0 || r.old.Complete
 	if r.oldRuns, err = r.old.ReadRuns(); err != nil && isPartial {
@@ -212,6 +214,9 @@ func (r *recorder) advance(steps int) {
 
 // printChanges says what has changed in the recorded scenarios, and what campaigns will no longer report.
 func (r *recorder) printChanges(w io.Writer, recorded []baseline.Scenario) {
+	if r.isUncompared {
+		fmt.Fprintln(w, "not checked: whether a rate has risen (the old baseline is outdated or damaged)")
+	}
 	if changes := r.fresh.ChangesSince(r.old); changes != nil {
 		fmt.Fprint(w, compare.Table(changes, false), "The last three columns count groups of runs. ",
 			"gyre compare tries fresh seeds too.\n\n")

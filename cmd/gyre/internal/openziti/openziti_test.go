@@ -2,8 +2,11 @@ package openziti
 
 import (
 	"math"
+	"os"
 	"strings"
 	"testing"
+
+	"gyre/internal/testkit/check"
 
 	"gyre/internal/ziti/upstream/realcode"
 	"gyre/scenarios/plan"
@@ -57,5 +60,19 @@ func TestDefaultReleaseIsTheDesignOrTheOldest(t *testing.T) {
 func TestBudgetOfAllSeedsIsPositive(t *testing.T) {
 	if budget := describeBudget(&realcode.Search{Count: math.MaxUint64}); strings.HasPrefix(budget, "-") {
 		t.Errorf("the budget is %s", budget)
+	}
+}
+
+func TestReplacingAnUnusableBaselineSaysThatRisesWereNotChecked(t *testing.T) {
+	dir := t.TempDir()
+	for _, hasOld := range []bool{false, true} {
+		r := recorder{dir: dir}
+		_, err := r.prepare(nil)
+		check.Must(t, err)
+		var out strings.Builder
+		r.printChanges(&out, nil)
+		check.Equal(t, out.String(), strings.Contains(out.String(), "not checked"), hasOld)
+		r.fresh.Algorithm = "ziti-1.0.0"
+		check.Must(t, os.WriteFile(r.fresh.Path, []byte(r.fresh.String()), 0o666))
 	}
 }

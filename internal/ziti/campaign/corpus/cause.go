@@ -15,7 +15,7 @@ import (
 )
 
 // InCorpus is the reason for which a finding is known if its corpus file gives none.
-const InCorpus = "a corpus has it"
+const InCorpus = "it is recorded in a saved file"
 
 // KnownBecause returns why the finding of a file is known without an acceptance. For a regression test it is not.
 func KnownBecause(e *corpusfile.Entry) string {

@@ -53,7 +53,7 @@ func afterAttribution() []Rule {
 		{Unconfirmed, false, Search, "only the edited model has it, but fresh seeds do not confirm that difference",
 			(*hearing).needsEdit},
 		{"documented", false, Search | Shrink | Replay, "the fix of a documented bug removes it", isDocumented},
-		{SwitchedOn, false, Shrink, "--bug has switched its bug on", isSwitchedOn},
+		{SwitchedOn, false, Shrink, "it is a catalogued bug of this version, or one added with --bug", isSwitchedOn},
 		{"old-release", false, Shrink | Replay, "the release can no longer change", isOfOldRelease},
 		{"no-excuse", true, Search | Shrink | Replay, "no other rule applies", always},
 	}

@@ -1,6 +1,7 @@
 package replay
 
 import (
+	"slices"
 	"strings"
 
 	"gyre/checker/verdict"
@@ -36,6 +37,10 @@ func (r *File) compareWithRecording(e *corpusfile.Entry, replayed *corpusfile.Re
 			r.addText("%s", d)
 		}
 		r.reportFirstDifference(e, replayed)
+		others := slices.DeleteFunc(replayed.Outcome.Violated(), func(name string) bool { return name == e.Property })
+		if len(others) > 0 { // An updated file stands for these too, and has no record of them.
+			r.addText("the run also violates %s; not checked: whether that is new", strings.Join(others, ", "))
+		}
 		r.addText("accept it with: gyre replay --update %s", cli.Quote(r.File))
 	default:
 		r.Status = AsRecorded

@@ -152,12 +152,12 @@ func All(ctx context.Context, paths []string, o Options) (*Summary, error) {
 		options: o, files: map[string]*File{}, decoded: map[string]bool{}, known: map[string]corpus.File{},
 		algorithms: map[string]bool{},
 	}
-	s.tester = Tester[*File]{Run: o.Run, Index: &s.index, baselineOf: s.baselineOf}
+	s.tester = Tester[*File]{Run: o.Run, Index: &s.index, baselineOf: s.baselineOf, isAccepting: o.Accept != ""}
 	if o.Run == nil {
 		s.tester.Run = play.Run
 	}
 	c := campaign.Campaign[*File]{Subject: s, Workers: runtime.GOMAXPROCS(0), ReplayOnly: true, Accept: o.Accept}
-	c.StopsAt = o.Stop.Func()
+	c.StopsAt, c.AcceptsOnlyReplayed = o.Stop.Func(), true
 	summary := &Summary{}
 	for _, path := range paths {
 		s.files[path] = NewFile(path, nil)

@@ -203,3 +203,10 @@ func TestDigestTellsWhyAViolationWasLost(t *testing.T) {
 		}
 	}
 }
+
+func TestUpdateNamesTheOtherViolationsOfItsRun(t *testing.T) {
+	r := Run(changed(t, "digest     ", "digest     0123456789abcdef\n# was "), Options{Update: true})
+	if text := strings.Join(r.Text, "\n"); r.Status != Updated || !strings.Contains(text, "; not checked: whether") {
+		t.Errorf("%s: %s", r.Status, text)
+	}
+}

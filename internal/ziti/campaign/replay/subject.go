@@ -175,6 +175,9 @@ func (s *subject) addOwn(result *runResult, r *File, v attribution.Violation) {
 	}
 	o := v.Occurrence(r.Cause)
 	o.File, o.Command = r.File, r.Replay
+	if !compared && r.Cause == v.Bucket.String() { // Only a comparison needs the class, which tells findings apart.
+		o.Summary = r.summary(v.Property)
+	}
 	if r.Status == Updated && !compared && s.options.Accept == "" {
 		o.Known = cmp.Or(o.Known, corpus.InCorpus)
 	}

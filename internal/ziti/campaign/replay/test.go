@@ -27,7 +27,8 @@ type Tester[C any] struct {
 	// Package is that of the failures, and must be that of the files. See finding.Occurrence.
 	Package string
 
-	baselineOf func(*File) *baseline.Baseline // may be nil
+	baselineOf  func(*File) *baseline.Baseline // may be nil
+	isAccepting bool
 }
 
 // isTest reports whether the file is a regression test that can be run.
@@ -52,6 +53,11 @@ func (t Tester[C]) Replay(r *File, c C) (result campaign.Result[C]) {
 func (t Tester[C]) failures(r *File, c C) (all []*campaign.Failure[C]) {
 	for i := range r.failed {
 		r.failed[i].Package = t.Package
+		if o := &r.failed[i]; t.isAccepting && o.Cause.String() != r.failed[0].Cause.String() {
+			// A file has one acceptance, which is for the failure that its replay describes.
+			o.File, o.Subject = "", r.File
+			o.Note = "to accept it too, give it a file of its own with gyre shrink -p PROPERTY"
+		}
 		all = append(all, &campaign.Failure[C]{Occurrence: r.failed[i], Case: c})
 	}
 	return all
@@ -85,8 +91,13 @@ func (t Tester[C]) checkLimits(r *File) (doubt string, err error) {
 // addFailure adds a failure of the test r, which r.Failure describes.
 func (r *File) addFailure(o finding.Occurrence) {
 	o.File, o.Command = r.File, r.Replay
-	o.Summary = r.label() + ": " + explanation.Symptom(r.Failure.Sign) + " (" + r.Failure.Sign + ")"
+	o.Summary = r.summary(r.Failure.Sign)
 	r.failed = append(r.failed, o)
+}
+
+// summary says what a user would notice of a failure of r.
+func (r *File) summary(sign string) string {
+	return r.label() + ": " + explanation.Symptom(sign) + " (" + sign + ")"
 }
 
 func (t Tester[C]) checkProperty(r *File) (doubt string, err error) {

@@ -8,6 +8,7 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/ziti/campaign/attribution"
+	"gyre/internal/ziti/campaign/baseline"
 	"gyre/internal/ziti/campaign/fuzz"
 	"gyre/internal/ziti/campaign/replay"
 )
@@ -98,13 +99,13 @@ func (p *Printer) printNext(r *fuzz.Result) {
 	switch hasTests := slices.ContainsFunc(r.Findings, isTest) || len(r.Tests) > 0; {
 	case r.Verdict.Interrupted && c.Corpus != "":
 		fmt.Fprintf(p.Out, "\ninterrupted: resume with %s\n", c.ResumeCommand())
-	case r.News() > 0 && len(r.Regressions) > 0:
-		say("Fix the model, and keep the files as regression tests. If the change is intended, delete them and run: " +
+	case r.News() > 0 && onlyRatesFail(r):
+		say("Fix the model, and keep the files as regression tests. If every rise is intended, delete them and run: " +
 			"gyre corpus baseline")
 	case r.News() > 0 && !slices.ContainsFunc(r.Verdict.Findings, mayComeFromEdit):
 		say("No edit needs to be reverted. To pass while a finding is being judged, add its file to the corpus and run: " +
 			"gyre replay --accept REASON FILE")
-	case r.News() > 0 && hasTests:
+	case r.News() > 0 && (hasTests || len(r.Regressions) > 0):
 		say("Fix the model, and keep the files as regression tests. To leave a bug in it, run: " +
 			"gyre replay --accept REASON FILE")
 	case r.Verdict.Outcome() != cli.Holds:
@@ -116,6 +117,18 @@ func (p *Printer) printNext(r *fuzz.Result) {
 			"see the old spin:   gyre run leader-spin -a 1.0.0\n"+
 			"test your own code: gyre test ./... or gyre fuzz SCENARIO\n", cli.Paint(p.Color, cli.Green, "Nothing is new."))
 	}
+}
+
+// onlyRatesFail reports whether a new baseline would address all that fails the campaign. Otherwise the advice to delete
+// the files would lose a bug that the next search may not find again.
+func onlyRatesFail(r *fuzz.Result) bool {
+	fails := func(f *fuzz.Finding) bool { return r.Lookup(f.Cause()).Fails }
+	failsWithoutRise := func(test *replay.File) bool {
+		return test.Failure != nil && test.Finding.Fails &&
+			!slices.ContainsFunc(r.Regressions, func(rise *baseline.Regression) bool { return rise.Sign() == test.Failure.Sign })
+	}
+	return len(r.Regressions) > 0 && !slices.ContainsFunc(r.Findings, fails) &&
+		!slices.ContainsFunc(r.Tests, failsWithoutRise)
 }
 
 func isTest(f *fuzz.Finding) bool { return f.Entry != nil && f.Entry.IsTest() }

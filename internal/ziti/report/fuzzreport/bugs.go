@@ -49,7 +49,7 @@ func bugsOf(f *fuzz.Finding) string {
 	case names == nil:
 		return cmp.Or(f.Bug, "not named")
 	case f.Advice.Bugs[0].Inferred != "":
-		return "probably " + strings.Join(names, " or ")
+		return "cause not confirmed (may be bug " + strings.Join(names, " or ") + ")"
 	}
 	return strings.Join(names, " and ")
 }

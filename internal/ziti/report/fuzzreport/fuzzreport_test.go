@@ -13,7 +13,9 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/report/ci"
+	"gyre/internal/ziti/campaign/baseline"
 	"gyre/internal/ziti/campaign/corpus"
+	"gyre/internal/ziti/campaign/explanation"
 	"gyre/internal/ziti/campaign/fuzz"
 	"gyre/internal/ziti/campaign/replay"
 	"gyre/internal/ziti/testkit/plantest"
@@ -280,5 +282,24 @@ func TestProgressMovesDuringTheFixedScenarios(t *testing.T) {
 	r.Seeds, r.Wall = 5, 2*time.Minute
 	if got := p.progressLine(r); !strings.Contains(got, "10%  5 seeds") {
 		t.Errorf("after a minute of the search: got %q", got)
+	}
+}
+
+func TestNewBaselineIsNotAdvisedBesideAnotherBug(t *testing.T) {
+	r, f := resultWithFinding(t)
+	r.Regressions = []*baseline.Regression{{Rises: []baseline.Rise{{Sign: "no-orphan"}}}}
+	testOf := func(sign string) []*replay.File {
+		return []*replay.File{{Failure: &explanation.Failure{Sign: sign}, Finding: finding.Finding{Fails: true}}}
+	}
+	for i, c := range []struct {
+		findings []*fuzz.Finding
+		tests    []*replay.File
+		want     bool
+	}{{nil, nil, true}, {nil, testOf("no-orphan"), true}, {nil, testOf("no-spin"), false}, {[]*fuzz.Finding{f}, nil, false}} {
+		r.Findings, r.Tests = c.findings, c.tests
+		got := printed(Printer{Config: &fuzz.Config{}}, func(p *Printer) { p.printNext(r) })
+		if strings.Contains(got, "baseline") != c.want {
+			t.Errorf("case %d: %s", i, got)
+		}
 	}
 }
