@@ -117,6 +117,7 @@ func drawReport(t *rapid.T) (*ci.Report, filling) {
 	if rapid.Bool().Draw(t, "not waived") {
 		problem.Waived = ""
 	}
+	problem.WaiverLines = strings.ReplaceAll(problem.WaiverLines, "\n", " ") // Each line is a text of its own.
 	open.SetProblem(problem)
 	plain.Status = ci.Status(rapid.IntRange(int(ci.Holds), int(ci.Bad)).Draw(t, "status"))
 	r.Cases = []ci.Case{found, open, plain}

@@ -105,7 +105,7 @@ func TestFailureWithoutAGuiltyEditShowsTheCodeOfItsSteps(t *testing.T) {
 	for _, want := range []string{
 		`asks to create rtr1#1 \(now=\d+\)\s+model/hosting/\S+\.go:\d+\s+\S`,
 		`commits the create of rtr1#1 \(now=\d+\)\s+model/controller/\S+\.go:\d+`,
-		`has succeeded \(now=\d+\)\s+model/controller/\S+\.go:\d+`, // where the reply was sent
+		`has succeeded\s+\(now=\d+\)\s+model/controller/\S+\.go:\d+`, // where the reply was sent
 	} {
 		if !regexp.MustCompile(want).MatchString(text) {
 			t.Errorf("no match for %s in:\n%s", want, text)

@@ -7,8 +7,10 @@ import (
 
 	"gyre/internal/cli"
 	"gyre/internal/explain"
+	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/decision"
 	"gyre/model"
+	"gyre/scenarios/plan"
 	"gyre/sim"
 )
 
@@ -61,9 +63,11 @@ func (l *sourceLog) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 }
 
 // needsSources reports whether nothing else leads from the failure to the model's code: neither an edit, nor a
-// catalogued bug. Whoever names a version or has a registry of their own does not work on the model.
+// catalogued bug. Old releases, versions and the registries of users are not run to work on the model.
 func (f *Failure) needsSources() bool {
-	return !f.Blame.IsKnown() && f.Bug == "" && f.Version == "" && f.Registry == nil
+	a, err := plan.Algorithm(f.Algorithm)
+	isCurrent := err == nil && attribution.Covers(a) && f.Version == "" && f.Registry == nil
+	return isCurrent && !f.Blame.IsKnown() && f.Bug == ""
 }
 
 // maxSources is the number of events whose code a failure shows.
