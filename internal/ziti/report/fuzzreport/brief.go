@@ -119,13 +119,13 @@ func (p *Printer) printNext(r *fuzz.Result) {
 	}
 }
 
-// onlyRatesFail reports whether a new baseline would address all that fails the campaign. Otherwise the advice to delete
+// onlyRatesFail reports whether a new baseline would cover all that fails the campaign. Otherwise the advice to delete
 // the files would lose a bug that the next search may not find again.
 func onlyRatesFail(r *fuzz.Result) bool {
 	fails := func(f *fuzz.Finding) bool { return r.Lookup(f.Cause()).Fails }
 	failsWithoutRise := func(test *replay.File) bool {
-		return test.Failure != nil && test.Finding.Fails &&
-			!slices.ContainsFunc(r.Regressions, func(rise *baseline.Regression) bool { return rise.Sign() == test.Failure.Sign })
+		hasItsSign := func(rise *baseline.Regression) bool { return rise.Sign() == test.Failure.Sign }
+		return test.Failure != nil && test.Finding.Fails && !slices.ContainsFunc(r.Regressions, hasItsSign)
 	}
 	return len(r.Regressions) > 0 && !slices.ContainsFunc(r.Findings, fails) &&
 		!slices.ContainsFunc(r.Tests, failsWithoutRise)
