@@ -53,7 +53,7 @@ func declared() []Property {
 			Why: "no terminator of a connected router remains half created or half deleted"},
 		{Name: "replicated", Mode: AtRest, Fails: "has controllers that differ", Mark: Behind,
 			Why: "every live controller applies the same entries with the same results, and catches up"},
-		{Name: "stays-converged", Mode: Quiet, Fails: "breaks what was right", Mark: Other,
+		{Name: "stays-converged", Mode: Quiet, Fails: "loses a working terminator", Mark: Other,
 			Why: "a terminator that is right stays so until a change or fault affects it"},
 		{Name: "converges", Mode: AtRest, Fails: "never converges", Mark: Behind,
 			Why: "after the last change or fault, the controllers list exactly the wanted terminators before a deadline"},

@@ -32,7 +32,7 @@ func TestDefaultRunFitsASmallTerminal(t *testing.T) {
 	stdout := run.Stdout
 	if run.Code != command.ExitOK || run.Stderr != "" || !strings.Contains(stdout, `
 
-OpenZiti spins      up to 1.2.2 (from 1.1.8 on only without ha.enabled)
+OpenZiti spins      up to 1.2.2 (in 1.1.8 and later only if ha.enabled is off)
          converges  from 1.3.0 on
 
 1.2.2: `) {

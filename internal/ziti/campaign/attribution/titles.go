@@ -40,7 +40,7 @@ var titles = map[string]string{
 	"B36": "a router does not notice a gap in the changes of policy that it receives",
 	"B37": "a router deadlocks when it replaces a terminator",
 	"B38": "a router asks a program whether it still hosts, does not understand its yes, and deletes the terminator",
-	"B39": `a router treats "no leader" as a permanent error, and retries only minutes later`,
+	"B39": `a controller without a leader answers "failed", where it should answer "busy"`,
 	"B40": "a router sends a create when one of two required policies exists, is refused, and retries minutes later",
 	"B41": "controllers let a router remove the terminators of another",
 	"B42": "the end of an old connection makes a controller take a router for offline",

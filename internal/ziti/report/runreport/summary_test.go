@@ -26,10 +26,10 @@ func TestWhereNamesVersionRanges(t *testing.T) {
 	for runs, want := range map[string]string{
 		"":            "",
 		"abcCdDefg":   "every version",
-		"abcd":        "up to 1.2.2 (from 1.1.8 on only without ha.enabled)",
-		"CDefg":       "from 1.1.8 on (1.1.8 to 1.2.2 only with ha.enabled)",
-		"cD":          "1.1.8 to 1.2.2 (1.1.8 to 1.2.0 only without ha.enabled, from 1.2.1 on only with ha.enabled)",
-		"cd":          "1.1.8 to 1.2.2, only without ha.enabled",
+		"abcd":        "up to 1.2.2 (in 1.1.8 and later only if ha.enabled is off)",
+		"CDefg":       "from 1.1.8 on (1.1.8 to 1.2.2 only if ha.enabled is on)",
+		"cD":          "1.1.8 to 1.2.2 (1.1.8 to 1.2.0 only if ha.enabled is off, in 1.2.1 and later only if ha.enabled is on)",
+		"cd":          "1.1.8 to 1.2.2, only if ha.enabled is off",
 		"af":          "up to 1.0.0, 2.0.0",
 		"bfg":         "1.1.0 to 1.1.7, from 2.0.0 on",
 		"g":           "2.1.0-pre2",
@@ -48,7 +48,7 @@ func TestWhereNamesVersionRanges(t *testing.T) {
 	}
 	versions[2].Last = versions[2].First
 	matches := func(run int) bool { return slices.Contains([]byte("CdD"), byte(run)) }
-	if have := runreport.Where(versions, matches, true); have != "1.1.8 to 1.2.2 (1.1.8 only with ha.enabled)" {
+	if have := runreport.Where(versions, matches, true); have != "1.1.8 to 1.2.2 (1.1.8 only if ha.enabled is on)" {
 		t.Errorf("a condition on one version: %q", have)
 	}
 }

@@ -164,8 +164,8 @@ func describeRange(versions []Version, i, end int) string {
 	return first + " to " + last
 }
 
-// describeHADependence returns a suffix such as " (from 1.1.8 on only with ha.enabled)". It names the versions in which
-// the setting ha.enabled decides whether a run satisfies matches. It is empty if there are none.
+// describeHADependence returns a suffix such as " (in 1.1.8 and later only if ha.enabled is on)". It names the
+// versions in which that setting decides whether a run satisfies matches. It is empty if there are none.
 func describeHADependence(versions []Version, matches func(run int) bool) string {
 	var parts []string
 	for start, end := 0, 0; start < len(versions); start = end {
@@ -180,7 +180,7 @@ func describeHADependence(versions []Version, matches func(run int) bool) string
 		case start == 0 && end == len(versions): // It holds for all versions, so none needs to be named.
 			return ", " + condition
 		case end == len(versions):
-			parts = append(parts, "from "+versions[start].first()+" on "+condition)
+			parts = append(parts, "in "+versions[start].first()+" and later "+condition)
 		case versions[start].first() == versions[end-1].last():
 			parts = append(parts, versions[start].first()+" "+condition)
 		default:
@@ -201,8 +201,8 @@ func haCondition(v Version, matches func(run int) bool) string {
 	case with == without:
 		return ""
 	case with:
-		return "only with ha.enabled"
+		return "only if ha.enabled is on"
 	default:
-		return "only without ha.enabled"
+		return "only if ha.enabled is off"
 	}
 }
