@@ -7,6 +7,8 @@ import (
 
 	"pgregory.net/rapid"
 
+	"gyre/checker/verdict"
+	"gyre/internal/testkit/check"
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/testkit/planted"
 	"gyre/internal/ziti/testkit/plantest"
@@ -21,7 +23,7 @@ const calmCluster = "cluster controllers=%d routers=2\nservice web on rtr1\nseed
 var followerNoise = []string{
 	"restart %[1]s down=1s", "pause %[1]s for=1s", "lag %[1]s by=20ms for=1s", "overload %[1]s x=5 for=1s",
 	"cut ctl1<->%[1]s for=1s", "break ctl1<->%[1]s", "slow ctl1->%[1]s by=50ms for=1s", "break rtr1<->%[1]s",
-	"cut rtr1<->%[1]s for=1s", "slow rtr1<->%[1]s by=50ms for=1s",
+	"cut rtr1<->%[1]s for=1s", "slow rtr1<->%[1]s by=50ms for=1s", "skew %[1]s by=5s for=1s",
 }
 
 // drawNoise returns a cluster, and a step that repeats a fault of ctl3 between two times.
@@ -51,7 +53,8 @@ func TestNoiseAfterALongCalmRaisesNoAlarm(t *testing.T) {
 	planted.FixSeed(t)
 	rapid.Check(t, func(t *rapid.T) {
 		text := drawNoise(t, "30m", "33m") + "31m host db on rtr2\nsettle 1m"
-		algorithm := rapid.SampledFrom([]string{"ideal", "reference", "ziti-2.1.0", "1.6.8"}).Draw(t, "algorithm")
+		algorithm := rapid.SampledFrom([]string{"ideal", "reference", "ziti-2.1.0", "1.6.8", "ziti-gossip"}).
+			Draw(t, "algorithm")
 		if o := runQuickly(t, parseDrawn(t, text), algorithm); slices.ContainsFunc(o.Report.Verdicts, isFailure) {
 			t.Fatalf("%s violates %v:\n%s", algorithm, o.Violated(), text)
 		}
@@ -64,4 +67,26 @@ func parseDrawn(t *rapid.T, text string) *plan.Plan {
 		t.Fatal(err)
 	}
 	return p
+}
+
+func TestNoiseAtAFollowerHidesNoFlawOfGossip(t *testing.T) {
+	plantest.Few(t, longtest.OrAtNight(longtest.Or(2, 10), 200))
+	planted.FixSeed(t)
+	rapid.Check(t, func(t *rapid.T) {
+		// ctl2 ignores an entry that comes before its service (T4), until a restart gives it a new store.
+		text := drawNoise(t, "6m", "20m") + "7m lag ctl2 by=10s for=20s\n7m1s host db on rtr1\n19m restart ctl2\nsettle 1m"
+		o := runQuickly(t, parseDrawn(t, text), "ziti-gossip")
+		for _, property := range []string{"same-view", "reachable"} {
+			if !o.Breaks(property) {
+				t.Fatalf("%s: %s\n%s", property, o.Why(property), text)
+			}
+		}
+	})
+}
+
+func TestOutageAtTheEndOfARunHasNoVerdict(t *testing.T) {
+	for settle, want := range map[string]verdict.Status{"30s": verdict.Unknown, "2m": verdict.Violated} {
+		o := runTextWith(t, "ziti-2.1.0", threeControllers+"service web on rtr1\n1m delete web on rtr1\nsettle "+settle)
+		check.Equal(t, "after "+settle, o.Report.Verdict("reachable").Status, want)
+	}
 }

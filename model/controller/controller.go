@@ -152,9 +152,6 @@ func (c *controller) routerIndex(router sim.NodeID) int32 { return c.nodeIndex[r
 // raft writes that the input has unblocked, and arms the timer for the next timeout.
 func (c *controller) Step(now sim.Time, in *sim.Input[model.Msg], out *sim.Outbox[model.Msg]) {
 	c.now, c.out = now, out
-	if out.WallOffset() != c.wallOffset {
-		c.handleClockStep()
-	}
 	switch in.Kind {
 	case sim.Boot:
 		c.boot(in.Life, in.Disk)
@@ -174,6 +171,9 @@ func (c *controller) Step(now sim.Time, in *sim.Input[model.Msg], out *sim.Outbo
 		c.runTask(in.Lane, in.Msg)
 	case sim.Overflow:
 		c.handleQueueOverflow(in.Lane, in.Msg)
+	}
+	if out.WallOffset() != c.wallOffset {
+		c.handleClockStep()
 	}
 	c.drainCompletions()
 	c.armDeadline()

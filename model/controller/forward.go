@@ -127,7 +127,7 @@ func (c *controller) enqueueForwarded(from sim.NodeID, conn sim.ConnID, m model.
 func (c *controller) serveForward() {
 	q := c.readyForwards()
 	f := q.pop()
-	if c.cfg.UpToRevision4 && c.now > f.expires && c.applies(fixDropExpiredForwards) {
+	if c.now > f.expires && c.applies(fixDropExpiredForwards) {
 		return
 	}
 	if c.cfg.WithdrawnBugs && c.now.Add(c.params.ForwardTimeout/2) > f.expires && c.applies(fixShedForwards) {

@@ -131,9 +131,6 @@ func NewWithSDK(cfg *model.Config, self sim.NodeID, maker Maker, sdkMaker SDKMak
 // and wakes those who wait for the limiter.
 func (r *Router) Step(now sim.Time, in *sim.Input[model.Msg], out *sim.Outbox[model.Msg]) {
 	r.now, r.out = now, out
-	if out.WallOffset() != r.wallOffset {
-		r.handleClockStep()
-	}
 	if in.Kind == sim.Boot {
 		r.boot(in)
 	} else {
@@ -141,6 +138,9 @@ func (r *Router) Step(now sim.Time, in *sim.Input[model.Msg], out *sim.Outbox[mo
 		if !cameFromSDK {
 			r.handleInput(in)
 		}
+	}
+	if out.WallOffset() != r.wallOffset {
+		r.handleClockStep()
 	}
 	for i := 0; i < len(r.runnable); i++ {
 		r.runJob(r.runnable[i]) // A job that finishes appends its worker's next job to r.runnable.

@@ -187,12 +187,12 @@ func TestBudgetIsExhaustedOnceItRefusesATrial(t *testing.T) {
 func TestCacheKeepsVersionsApartWhoseSurplusBugsDiffer(t *testing.T) {
 	p := plantest.Parse(t, restart)
 	cache, runs := countingCache()
-	if slices.Equal(model.SurplusBugs("1.3.3"), model.SurplusBugs("1.1.8")) {
+	if slices.Equal(model.SurplusBugs("1.6.20"), model.SurplusBugs("1.6.19")) {
 		t.Fatal("both versions have the same surplus bugs")
 	}
-	for _, version := range []string{"1.3.3", "1.1.8", "1.3.3"} {
-		options := quick(t, "ziti-1.1.8")
-		options.Supposed = play.Supposed{SurplusFixed: true, Version: version}
+	for _, version := range []string{"1.6.20", "1.6.19", "1.6.20"} {
+		options := quick(t, "ziti-1.8.0")
+		options.Algorithm.Version = version
 		mustRun(t, cache.Run, p, options)
 	}
 	if *runs != 2 {

@@ -19,7 +19,7 @@ func TestAlgorithmOfVersion(t *testing.T) {
 	if err != nil || len(chosen) != 2 || chosen[1].Name != "ziti-1.1.8" {
 		t.Errorf("%v, %v", chosen, err)
 	}
-	if want := "1.2.2: the model still has B19,B20,B23; for ha.enabled, add --set ha=1\n"; notes.String() != want {
+	if want := "1.2.2: for ha.enabled, add --set ha=1\n"; notes.String() != want {
 		t.Errorf("have %q, want %q", notes.String(), want)
 	}
 }

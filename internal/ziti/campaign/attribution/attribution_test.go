@@ -64,7 +64,7 @@ func TestDocumentedScenarioBelongsToItsBug(t *testing.T) {
 		"S03-deleted": "no-missing=S03", "S05": "no-orphan=S05", "S33": "reachable=S33", "S34": "reachable=S34",
 		"S35": "session-reads=S35", "S36": "linearizable=S36", "S37": "no-stuck=S37", "S38": "reachable=S38",
 		"S39": "reachable=S39", "S40": "no-missing=S40", "S41": "no-storm=S41",
-		"S42": "linearizable=S42", "S43": "no-orphan=S43", "S44": "no-missing=S44", "S45": "no-spin=S45",
+		"S42": "linearizable=S42", "S43": "no-orphan=S43", "S44": "no-missing=S44", "S45": "linearizable=S45",
 		"S46": "no-storm=S46", "S47": "no-missing=S47", "S48": "no-stuck=S48", "S49": "reachable=S49",
 		"S50": "no-stuck=S50", "S51": "no-missing=S51", "S52": "reachable=S52", "S53": "no-orphan=S53",
 		"S54": "reachable=S54", "S55": "no-missing=S55",

@@ -162,7 +162,7 @@ func (d *Drill) deletesOfRepeatedEdits(o *play.Outcome, w *watch) (deletes int) 
 		switch s.Verb {
 		case "touch":
 			steps[edit{service: model.ServiceID(slices.Index(o.Names.Services, s.Service))}] += times
-		case "touch-identity":
+		case "touch-identity", "tunneler-on":
 			for _, router := range d.Plan.Members(s.Nodes) {
 				steps[edit{router: router}] += times
 			}

@@ -238,7 +238,7 @@ var situations = []move{
 	},
 	{ // Writes outlast their slots in the limiters.
 		steps: "touch-identity {home}; wait 1s; lag {ctls} by=35s for=70s", needs: services,
-		recovery: 3 * scan, deletes: ofRouters, again: 1, provokes: ofLeader + "S11",
+		recovery: 3 * scan, deletes: ofRouters, again: 1, provokes: ofLeader + "S11 S45",
 	},
 	{ // A controller is too far behind for the log.
 		steps: "crash ctl2 for=30s; wait 15s; {edit}; wait 10s; snapshot ctl1,ctl3; wait 40s; transfer ctl2",

@@ -149,7 +149,8 @@ func (w *watch) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	case model.NoteApplied:
 		if entry, ok := m.Body.(*model.Entry); ok {
 			w.noteEntry(s.At, entry)
-			if (entry.Verb == model.Touch || entry.Verb == model.TouchIdentity) && m.Index > w.lastEdit {
+			isEdit := entry.Verb == model.Touch || entry.Verb == model.TouchIdentity || entry.Verb == model.MakeIdentity
+			if isEdit && m.Index > w.lastEdit {
 				w.lastEdit = m.Index
 				w.edits[edit{entry.Service, entry.Router}]++
 			}

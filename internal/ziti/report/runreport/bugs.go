@@ -44,8 +44,8 @@ func describeAdvice(a advice.Advice) (bugs, fixes []string) {
 	for i, b := range a.Bugs {
 		text := b.String()
 		switch {
-		case b.Inferred == "" || i < len(a.Bugs)-1:
-		case i == 0:
+		case b.Inferred == "" || i < len(a.Bugs)-1 && a.Bugs[i+1].Inferred == b.Inferred:
+		case i == 0 || a.Bugs[i-1].Inferred != b.Inferred:
 			text += ". This is inferred: " + b.Inferred
 		default:
 			text += ". These are candidates. For each, " + b.Inferred
@@ -70,8 +70,9 @@ func (r *Report) adviceSentences(run int) (sentences []string) {
 	return sentences
 }
 
-// printBugs names the documented bugs behind the failure of a group, with their causes and fixes.
-func (r *Report) printBugs(g *runGroup) {
+// printBugs names the documented bugs behind the failure of a group, with their causes and fixes. The names of the
+// featured group are kept even on a crowded screen.
+func (r *Report) printBugs(g *runGroup, isFeatured bool) {
 	a, where := r.adviceOn(g.run), ""
 	bugs, fixes := describeAdvice(a)
 	if r.Verbose { // The failure itself is not described above.
@@ -87,7 +88,13 @@ func (r *Report) printBugs(g *runGroup) {
 		whole.lastAdvice = all
 	}
 	for _, text := range bugs {
+		if isFeatured {
+			r.section(diagnosis)
+		}
 		r.printRemark("  bug", where+text)
+	}
+	if isFeatured {
+		r.section(cause)
 	}
 	for _, text := range fixes {
 		r.printRemark("  fix", text)

@@ -68,7 +68,7 @@ func (r *Report) printSummary() {
 			r.section(cause)
 		}
 		r.printEarlyFailure(g)
-		r.printBugs(g)
+		r.printBugs(g, g == featured)
 	}
 	// A Dispute is the explanation of such a loop.
 	if featured.Main.Dispute != nil && !r.Verbose {

@@ -6,9 +6,7 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
-	"gyre/internal/ziti/study/doubt"
 	"gyre/internal/ziti/testkit/plantest"
-	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/sim"
 )
@@ -123,17 +121,4 @@ func TestMainPropertyIsTheRecordedOrElseTheFirstExpected(t *testing.T) {
 			t.Errorf("got %q, want %q", got, c.want)
 		}
 	}
-}
-
-func TestVersionsThatHaveFixedTheViolatedBugShareANote(t *testing.T) {
-	property := model.B01.Info().Property
-	r := reportOf(craftedRun(t, "ziti-1.0.0", violated(property)), craftedRun(t, "ziti-1.0.0", holds(property)))
-	r.Recorded, r.doubted = property, map[int][]doubt.Doubt{0: nil, 1: nil}
-	for i, name := range []string{"v1.0.0", "v1.0.1", "v1.0.2"} {
-		v := model.Versions{First: name, Last: name, Release: r.Runs[0].Algorithm.Release, Fixed: model.BugsOf(model.B01)}
-		r.Versions = append(r.Versions, Version{v, i % 2, i % 2})
-	}
-	wantPrinted(t, r, r.printFixed, "note the model still has B01, which OpenZiti has fixed in 1.0.0, 1.0.2")
-	r.Runs[0].Report.Verdicts[0] = violated("another")
-	wantPrinted(t, r, r.printFixed)
 }

@@ -67,7 +67,7 @@ func (r *Report) printExample(isFeatured bool) {
 		r.section(cause)
 	}
 	r.printEarlyFailure(groups[0])
-	r.printBugs(groups[0])
+	r.printBugs(groups[0], isFeatured)
 	if isFeatured {
 		r.section(caveat)
 	}

@@ -150,6 +150,7 @@ func (r *Report) printText() {
 		}
 		r.section(detail)
 		r.printField("seed", r.Runs[0].Seed.String())
+		r.section(diagnosis)
 		r.printField("replay", r.Repeat())
 		r.printViews(featuredGroup(r.groupByOutcome()))
 	}

@@ -20,6 +20,7 @@ type priority int
 
 const (
 	essential priority = iota // the verdict, and what the user has asked for
+	diagnosis                 // the name of the bug, and the command that reproduces it
 	caveat                    // what limits the verdict
 	cause
 	detail

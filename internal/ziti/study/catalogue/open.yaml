@@ -750,9 +750,9 @@ bugs:
 
   - name: S45
     title: Late copies of a forwarded create bring a deleted terminator back
-    withdrawn: The scenario needs a single worker. With the 64 that each follower has, no scenario has shown it.
+    symptom: A terminator that was deleted comes back, and is deleted again.
     preconditions:
-      - Forwarded writes wait for a worker of the leader for more than five seconds.
+      - The leader applies so slowly that a follower's writes occupy all its 64 workers, and further ones wait.
       - The terminator is deleted while repeats of its create are still queued.
     source:
       - at: ziti/controller/raft/raft.go:356-363
@@ -760,6 +760,7 @@ bugs:
       - at: ziti/controller/handler_peer_ctrl/command.go:136-149
         what: The leader applies every queued write, however long it has waited.
     scenario: scenarios/suspects/S45-late-copies.txt
+    shows: linearizable
 
   - name: S46
     title: A router ignores the leader after a restarted follower has sent a higher index

@@ -36,7 +36,6 @@ func TestViolationThatDependsOnAGapIsNotKnown(t *testing.T) {
 			"10m unbind web on sdk1\n40m touch web\nsettle 45m without=sdk1\n", "its login expires"},
 		{"1.6.9", droppedDelete, "real elections"}, // A real cluster may have no leader yet.
 		{"1.6.9", strings.ReplaceAll(droppedDelete, "\n5s", "\n25s"), ""},
-		{"1.3.3", "left-behind", "has fixed B19"},
 		{"1.1.15", web + proxy + flagOff + halfOpen, ""},
 		{"1.1.15", web + proxy + strings.ReplaceAll(flagOff, "rtr2", "rtr1") + halfOpen, "ziti#2238"},
 		{"1.6.9", web + "version rtr1 1.3.3\nsettle 25m\n", "data model"},

@@ -1,0 +1,100 @@
+package scenarios_test
+
+import (
+	"testing"
+
+	"gyre/internal/testkit/check"
+	"gyre/internal/ziti/testkit/plantest"
+	"gyre/model"
+	"gyre/scenarios/play"
+	"gyre/sim"
+)
+
+// effectCount counts the effects of the nodes that meet a condition, from the first minute on.
+type effectCount struct {
+	meets func(*sim.Effect[model.Msg]) bool
+	n     int
+}
+
+func (*effectCount) Input(sim.Stamp, *sim.Input[model.Msg]) {}
+func (*effectCount) Event(sim.Time, sim.Outside)            {}
+func (c *effectCount) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
+	if s.At >= sim.Time(sim.Minute) && c.meets(e) {
+		c.n++
+	}
+}
+
+func countEffects(t *testing.T, algorithm, lines string, meets func(*sim.Effect[model.Msg]) bool) int {
+	t.Helper()
+	count := &effectCount{meets: meets}
+	runQuickly(t, plantest.Parse(t, threeControllers+"seed 1\n"+lines+"\nsettle 10s"), algorithm, count)
+	return count.n
+}
+
+func TestClockStepClosesOnlyConnectionsThatSeemSilent(t *testing.T) {
+	disturbs := func(e *sim.Effect[model.Msg]) bool { return e.Kind == sim.Close || e.Msg.Kind == model.NoteLeader }
+	for step, want := range map[string]bool{
+		"leader by=5s": false, "follower by=10s": false, "rtr1 by=10s": false, "leader by=1m": true, "rtr1 by=1m": true,
+	} {
+		got := countEffects(t, "ziti-2.1.0", "service web on rtr1\n70s skew "+step+" for=1m", disturbs)
+		check.Equal(t, step, got > 0, want)
+	}
+}
+
+func TestClockThatIsSetBackDelaysNoChange(t *testing.T) {
+	for _, node := range []string{"rtr1", "controllers", "sdk1"} {
+		o := runTextWith(t, "ziti-2.1.0", threeControllers+"sdk web via rtr1\nset reachable-within=15s\n"+
+			"1m skew "+node+" by=-1h for=9m\n7m host db on rtr1\nsettle 1m")
+		check.Equal(t, node+": "+o.Why("reachable"), o.Breaks("reachable"), false)
+	}
+}
+
+func TestRevocationEndsTheBindsOfTheSameServiceOnTheRouter(t *testing.T) {
+	isDenied := func(e *sim.Effect[model.Msg]) bool {
+		return e.Msg.Kind == model.NoteState && e.Msg.Code == model.WhyDenied
+	}
+	for _, c := range []struct {
+		algorithm, lines string
+		want             int
+	}{
+		{"2.0.3", "", 3}, {"ziti-2.1.0", "", 3}, {"ziti-2.1.0-S55", "", 1}, {"ziti-2.1.0", "model 4", 1},
+		{"ziti-2.1.0", "30s crash sdk1 for=2m", 0},
+	} {
+		lines := "sdk web via rtr1 x=3 client=ziti-edge-tunnel\nsdk db via rtr1\n" + c.lines + "\n2m unbind web on sdk1"
+		check.Equal(t, c.algorithm+" "+c.lines, countEffects(t, c.algorithm, lines, isDenied), c.want)
+	}
+}
+
+func TestDeniedProgramIsOfferedNoRouter(t *testing.T) {
+	binds := func(e *sim.Effect[model.Msg]) bool { return e.Msg.Kind == model.SDKBind }
+	for revision, want := range map[string]bool{"model 4": true, "model 5": false} {
+		lines := revision + "\nsdk web via rtr1\n30s deny web on sdk1\n1m restart sdk1"
+		check.Equal(t, revision, countEffects(t, "ziti-2.1.0", lines, binds) > 0, want)
+	}
+}
+
+func TestReferenceDoesNotReplayChangesThatWereUndone(t *testing.T) {
+	removes := func(e *sim.Effect[model.Msg]) bool { return e.Kind == sim.Send && e.Msg.Kind == model.RemoveRequest }
+	for revision, want := range map[string]int{"model 4": 2, "model 5": 1} {
+		lines := revision + "\nservice web on rtr1\n61s retire web on rtr1\n64s host web on rtr1\n70s restart rtr1"
+		check.Equal(t, revision, countEffects(t, "reference", lines, removes), want)
+	}
+}
+
+func TestVersionRunsWithoutTheBugsThatItHasFixed(t *testing.T) {
+	for _, c := range []struct{ scenario, property, has, lacks string }{
+		{"left-behind", "no-orphan", "1.2.0", "1.3.2"}, {"left-behind", "no-orphan", "1.1.15", "1.2.2"},
+	} {
+		fails := func(version string, revision int) bool {
+			p := plantest.Builtin(t, c.scenario)
+			p.Revision = revision
+			a, _ := model.ByFullName(version)
+			o, err := play.Run(p, play.Options{Algorithm: a, Set: []string{"ha=1"}, NoDigest: true, Lean: true, Hush: true})
+			check.Must(t, err)
+			return o.Breaks(c.property)
+		}
+		check.Equal(t, c.has, fails(c.has, 0), true)
+		check.Equal(t, c.lacks, fails(c.lacks, 0), false)
+		check.Equal(t, c.lacks+" in a saved file", fails(c.lacks, 4), true)
+	}
+}
