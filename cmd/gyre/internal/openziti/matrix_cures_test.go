@@ -13,7 +13,7 @@ import (
 // TestMatrixCuresShowsWhichVariantsSpin runs the ablation with two samples in each cell. It fails if a combination of
 // cures starts or stops to spin.
 func TestMatrixCuresShowsWhichVariantsSpin(t *testing.T) {
-	longtest.BeforeMerge(t, "it runs 256 runs")
+	longtest.AtNight(t, "it runs 256 runs")
 	stdout, stderr, code := cmdtest.Run(t, "matrix", "cures", "--seeds", "2")
 	if code != 0 || stderr != "" {
 		t.Fatalf("exit %d: %s", code, stderr)
