@@ -40,6 +40,7 @@ func (c *Checker) handleStoreNote(s sim.Stamp, m *model.Msg) {
 func (c *Checker) handleGossip(s sim.Stamp, in *sim.Input[model.Msg]) {
 	if router := max(s.Node, in.From); c.view.Router(router) >= 0 { // Routers have higher node IDs than controllers.
 		c.lastBusy = s.At
-		c.notify(property.Event{Kind: property.GossipArrived, Stamp: s, Msg: &in.Msg, Peer: router})
+		c.notify(property.Event{Kind: property.GossipArrived, Stamp: s, Msg: &in.Msg, Peer: router,
+			Store: min(s.Node, in.From)})
 	}
 }

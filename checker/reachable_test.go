@@ -39,7 +39,7 @@ func TestOutageMayLastForExactlyTheLimit(t *testing.T) {
 		}
 		b.until(20*sim.Second).remove(b.step, id(rtr1, 1), model.ByRouter)
 		b.pass(limit)
-		b.says(t, "reachable", Holds, "the longest outage of a service took")
+		b.says(t, "reachable", Unknown, "settle too short: the run ends during an outage")
 		b.pass(1)
 		v := b.says(t, "reachable", Violated, want)
 		equal(t, "verdict", []any{v.At, v.Length, v.Going, v.Subject},
@@ -67,12 +67,12 @@ func TestControllerMustReconnectWithinTheBound(t *testing.T) {
 	for _, within := range []sim.Duration{0, 2 * sim.Hour} {
 		b := servedTale(within)
 		b.link(20*sim.Second, ctl2, false)
-		want, status := "the longest outage of a service took 2m0s", Holds
+		want, status := "settle too short: the run ends during an outage; the longest outage of a service took 2m0s", Unknown
 		if within == 0 {
 			want, status = want+" from 20.000s"+excused, Violated
 		}
-		equal(t, "text", b.until(140*sim.Second).says(t, "reachable", Holds, "").Text, want)
-		b.until(4*sim.Minute).says(t, "reachable", Holds, "")
+		equal(t, "text", b.until(140*sim.Second).says(t, "reachable", Unknown, "").Text, want)
+		b.until(4*sim.Minute).says(t, "reachable", Unknown, "")
 		b.until(5*sim.Minute).says(t, "reachable", status, "")
 	}
 }

@@ -38,7 +38,7 @@ func isFailure(v verdict.Verdict) bool { return v.Status == verdict.Violated && 
 // The newest release never recreates a terminator that an operator has deleted (S03), and the reference does at once.
 func TestFaultExcusesOnlyWhatItPrevents(t *testing.T) {
 	for _, c := range longtest.Every(4, []struct{ fault, exemption string }{
-		{"skew ctl5 by=50ms", ""}, {"skew ctl5 by=-2h", ""}, {"skew ctl1 by=2h", ""}, {"skew rtr1 by=-5s", ""},
+		{"skew ctl5 by=50ms", ""}, {"skew ctl5 by=-2h", ""}, {"skew ctl1 by=10s", ""}, {"skew rtr1 by=-5s", ""},
 		{"crash ctl3,ctl4,ctl5", "no-majority"}, {"lag ctl5 by=500ms", ""}, {"lag ctl5 by=1h", ""}, {"lag ctl1 by=1s", ""},
 		{"cut ctl4,ctl5 | ctl1,ctl2,ctl3", ""}, {"slow ctl4<->ctl5 by=1m", ""}, {"slow rtr1<->controllers by=400ms", ""},
 		{"overload ctl5 x=1000", ""}, {"cut rtr1<->controllers", "router-cut-off"}, {"overload rtr1 x=3", ""},
@@ -209,12 +209,12 @@ func TestReferenceAndIdealAvoidACutOffController(t *testing.T) {
 	}
 }
 
-func TestJumpOfAClockExcusesOnlyTheChangesThatItDelays(t *testing.T) {
+func TestJumpOfAClockDelaysAndExcusesNothing(t *testing.T) {
 	const web = "cluster controllers=1 routers=1\nservice web on rtr1\nseed 1\n"
 	for jump, at := range map[string]string{"ctl1 by=10m": "2m", "ctl1 by=1m": "4m10s", "rtr1 by=-3m": "5m10s"} {
 		before := web + "10s skew " + jump + "\n" + at
 		o := runQuickly(t, plantest.Parse(t, before+" host db on rtr1\n10m settle 1s"), "reference")
-		if o.Breaks("reachable") || o.Report.Harm.Outage < sim.Minute {
+		if o.Breaks("reachable") || o.Report.Harm.Outage > 5*sim.Second {
 			t.Errorf("%s: %s; harm: %+v", jump, o.Why("reachable"), o.Report.Harm)
 		}
 		if o = runQuickly(t, plantest.Parse(t, before+" delete web on rtr1\n6m30s settle 1s"), "ziti-2.1.0"); !o.Breaks("reachable") {

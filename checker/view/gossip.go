@@ -229,29 +229,29 @@ func (v *View) DisputedSince(id model.TermID) sim.Time {
 	return nowOrNever(v.Gossip.disagreement(term.listedAt) == 1, max(term.changed, v.Gossip.Apart))
 }
 
-// disturbStores notes a fault of a node or a link, which may keep gossip from the controllers at its ends.
+// disturbStores notes a fault of a node or a link, which may keep gossip from the followers at its ends. Whatever
+// concerns the leader has restarted the clocks itself.
 func (v *View) disturbStores(node, peer sim.NodeID) {
 	for k, ctl := range v.net.ctls {
-		if v.Gossip != nil && (ctl == node || ctl == peer) {
+		if v.Gossip != nil && ctl != v.Leader.Node && (ctl == node || ctl == peer) {
 			v.disturbed[k] = v.Now
 		}
 	}
 }
 
-// DisputeUndisturbedSince returns since when no fault has concerned some controller that shows a terminator, and some
-// that lacks it.
+// DisputeUndisturbedSince returns since when some controller that shows a terminator, and some that lacks it, have been
+// able to gossip without a fault of either. It returns Never if there are no such two.
 func (v *View) DisputeUndisturbedSince(id model.TermID) sim.Time {
-	showing, lacking := sim.Never, sim.Never
-	for k := range v.net.ctls {
-		switch {
-		case !v.Gossip.serving.has(k):
-		case v.Gossip.copies[id].listedAt.has(k):
-			showing = min(showing, v.disturbed[k])
-		default:
-			lacking = min(lacking, v.disturbed[k])
+	since, listedAt := sim.Never, v.Gossip.copies[id].listedAt
+	showing, lacking := v.Gossip.serving&listedAt, v.Gossip.serving&^listedAt
+	for i, a := range v.net.ctls {
+		for k, b := range v.net.ctls {
+			if showing.has(i) && lacking.has(k) && v.net.passesMessages(a, b) {
+				since = min(since, max(v.disturbed[i], v.disturbed[k]))
+			}
 		}
 	}
-	return max(showing, lacking)
+	return since
 }
 
 // StoresDisturbedAt returns the time of the last event that has concerned any store.

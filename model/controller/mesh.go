@@ -103,7 +103,8 @@ func (c *controller) dialFailed(node sim.NodeID) {
 	if p == nil || !p.dialing {
 		return
 	}
-	p.dialing, p.failedAt = false, c.now
+	p.dialing = false
+	p.failedAt = c.now
 	p.backoff = min(max(2*p.backoff, c.params.DialFirst), c.meshBackoffMax())
 	p.retryAt = c.now.Add(p.backoff)
 	c.armMesh()

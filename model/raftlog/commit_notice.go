@@ -35,6 +35,16 @@ func (l *replica) deferCommitNotice(m *raftpb.Message) bool {
 	return true
 }
 
+// withoutEarlyCommit takes the commit index from a heartbeat that would overtake a commit notice. The heartbeats of
+// hashicorp/raft have none.
+func (l *replica) withoutEarlyCommit(heartbeat *Packet) *Packet {
+	m := heartbeat.m
+	if to := l.peer(m.GetTo()); l.cfg.UpToRevision4 || to == nil || to.commitNotice == nil {
+		return heartbeat
+	}
+	return &Packet{m: &raftpb.Message{Type: m.Type, To: m.To, From: m.From, Term: m.Term}}
+}
+
 // drawCommitNoticeTime returns when hashicorp/raft would next send a commit notice to a follower to which it last sent
 // something at lastSent. Its timer has a random period of one to two CommitTimeouts.
 func (l *replica) drawCommitNoticeTime(lastSent sim.Time) sim.Time {

@@ -192,6 +192,7 @@ func (l *replica) send(m *raftpb.Message) {
 	}
 	if m.GetType() == raftpb.MsgHeartbeat {
 		l.idle.heartbeats = append(l.idle.heartbeats, p)
+		p = l.withoutEarlyCommit(p)
 	}
 	l.host.SendPacket(sim.NodeID(m.GetTo()), p)
 }

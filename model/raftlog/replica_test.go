@@ -44,8 +44,8 @@ func TestCrashedLeaderIsReplacedInTime(t *testing.T) {
 	slices.Sort(all)
 	t.Logf("failover: least %v, median %v, most %v", all[0], all[len(all)/2], all[len(all)-1])
 	// The last heartbeat may have been sent up to a tick before the crash.
-	if m := all[len(all)/2]; m > 4200*sim.Millisecond {
-		t.Errorf("median failover %v: voters stay deaf for longer than the lease", m)
+	if m := all[len(all)/2]; m < 5500*sim.Millisecond || m > 7*sim.Second {
+		t.Errorf("median failover %v, where hashicorp/raft needs about 6.2s", m)
 	}
 	if all[0] < 2*sim.Second || all[len(all)-1] > 16*sim.Second {
 		t.Errorf("failover between %v and %v", all[0], all[len(all)-1])
@@ -142,7 +142,7 @@ func TestLeadershipTransferCompletesOrTimesOut(t *testing.T) {
 	if code := transfer(to, 0); code != model.TransferInProgress {
 		t.Errorf("second transfer: %v", code)
 	}
-	c.run(4 * sim.Second)
+	c.run(c.cfg.Params.RaftElection + Tick)
 	if _, code := c.propose(to, 4); code != model.OK {
 		t.Errorf("propose after a failed transfer: %v", code)
 	}
@@ -250,7 +250,9 @@ func TestIdleClusterRepeatsItsState(t *testing.T) {
 // TestClockSkewDelaysNothing: changed clocks delay neither applies nor a failover beyond the usual time.
 func TestClockSkewDelaysNothing(t *testing.T) {
 	for seed := range uint64(40) {
-		c := newCluster(t, config(seed, 3, 3, 0))
+		cfg := config(seed, 3, 3, 0)
+		cfg.UpToRevision4 = true // Later revisions give a log only monotonic time.
+		c := newCluster(t, cfg)
 		l := c.elect()
 		c.commit(1)
 		c.run(sim.Hour)

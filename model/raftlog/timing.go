@@ -96,12 +96,11 @@ func (l *replica) checkLease() {
 	l.out.Arm(timerLease, next.Sub(l.now))
 }
 
-// After each failure to reach a peer, replicateTo waits twice as long, from firstBackoff to LongestBackoff. Heartbeats
+// After each failure to reach a peer, replicateTo waits twice as long, from firstBackoff to longestBackoff. Heartbeats
 // have a shorter backoff of their own, so a returning follower knows its leader before it gets the entries.
 const (
-	firstBackoff = 10 * sim.Millisecond
-	// LongestBackoff is how long a leader may wait before it replicates to a member that has returned.
-	LongestBackoff = firstBackoff << 10
+	firstBackoff   = 10 * sim.Millisecond
+	longestBackoff = firstBackoff << 10
 )
 
 // Reconnected tells a log that its host has a connection to a node again, which could not be reached from lost to
@@ -127,7 +126,7 @@ func Reconnected(log Log, now sim.Time, node sim.NodeID, lost, back sim.Time, ou
 func (l *replica) firstAttemptAfter(lost, back sim.Time) sim.Time {
 	pause := l.cfg.Params.CommitTimeout * 3 / 2 // The loop of replicate waits that long on average.
 	attempt := lost
-	for backoff := firstBackoff; attempt < back; backoff = min(2*backoff, LongestBackoff) {
+	for backoff := firstBackoff; attempt < back; backoff = min(2*backoff, longestBackoff) {
 		attempt = attempt.Add(pause + backoff)
 	}
 	return attempt

@@ -198,7 +198,8 @@ func (e *edge) updateAccess(m *model.Msg) {
 // list. handleBindAccessLost selects terminators by service alone, and so closes those of other programs too (S55). A
 // router watches only the policies of programs with a signed login.
 func (e *edge) revokedServices(allowed []sim.NodeID) (services []model.ServiceID) {
-	if cfg := e.r.cfg; cfg.UpToRevision4 || !e.accessKnown || cfg.Release == model.Reference || cfg.Release == model.Ideal {
+	cfg := e.r.cfg
+	if cfg.UpToRevision4 || !e.accessKnown || cfg.Release == model.Reference || cfg.Release == model.Ideal {
 		return nil
 	}
 	for _, c := range e.conns {

@@ -62,7 +62,7 @@ func TestChannelToANonMemberExcusesAnOutageOnlyWhileItLasts(t *testing.T) {
 		steps string
 		want  verdict.Status
 	}{
-		{"10m8s toggle svc2 on rtr1 every=2s until=10m30s\n12m8s settle 1s\n", verdict.Holds},
+		{"10m8s toggle svc2 on rtr1 every=2s until=10m30s\n12m8s settle 1s\n", verdict.Unknown},
 		{"8m disconnect rtr1->ctl1\n" + deletion, verdict.Violated},
 		{"8m join ctl1\n" + deletion, verdict.Violated},
 	} {

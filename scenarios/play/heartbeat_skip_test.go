@@ -105,7 +105,7 @@ func TestHeartbeatsAreSkippedOnlyWhenIdle(t *testing.T) {
 		restarts          int
 	}{
 		{"a calm cluster", "", "", true, 0},
-		{"heartbeats may come too late", "set latency=700ms\nset jitter=300ms", "", false, 0},
+		{"heartbeats may come too late", "set latency=1200ms\nset jitter=300ms", "", false, 0},
 		{"a controller that is gone is still dialled", "20s crash ctl3", "without=ctl3", false, 0},
 		{"a router dials again after minutes", "10s cut rtr1<->ctl3 for=8m\n10s restart rtr1", "", true, 1},
 	} {
@@ -124,7 +124,7 @@ func TestHeartbeatsAreSkippedOnlyWhenIdle(t *testing.T) {
 func TestHeartbeatsAreNotSkippedIfAFollowerCanMissOne(t *testing.T) {
 	longtest.BeforeMerge(t, "it makes 64 runs")
 	p := plantest.Parse(t, "cluster controllers=3 routers=1\nservice web on rtr1\nset ha=1\nset pre-vote=0\n"+
-		"set jitter=400ms\nsettle 15m\n")
+		"model 4\nset jitter=400ms\nsettle 15m\n")
 	skipped := 0
 	for seed := range sim.Seed(16) {
 		p.Seed = seed

@@ -210,17 +210,17 @@ func (m *Monitor) disputes(yield func(Lapse)) {
 	if m.view.Gossip == nil || m.view.Gossip.Apart == sim.Never {
 		return
 	}
-	if _, meshed := m.view.Stores(); !meshed {
-		return
-	}
 	for i := range m.view.Terms {
 		if t := &m.view.Terms[i]; t.Row && m.view.DisputedSince(t.ID) != sim.Never {
 			l := m.OfTerm(t, Differs, m.view.DisputedSince(t.ID))
-			l.From = m.view.DisputeUndisturbedSince(t.ID)
-			yield(l)
+			if l.From = m.view.DisputeUndisturbedSince(t.ID); l.From != sim.Never {
+				yield(l)
+			}
 		}
 	}
-	yield(At(0, 0, Differs, max(m.view.Gossip.Apart, m.view.StoresDisturbedAt())))
+	if _, meshed := m.view.Stores(); meshed {
+		yield(At(0, 0, Differs, max(m.view.Gossip.Apart, m.view.StoresDisturbedAt())))
+	}
 }
 
 // inOrderOfReports orders the lapses of one row: places by router, service and index, and other work by router and id.

@@ -18,6 +18,7 @@ type Event struct {
 	Entry *model.Entry
 	Conn  sim.ConnID
 	Peer  sim.NodeID // who sent the message
+	Store sim.NodeID // the controller with which a router gossips
 	Index uint64     // newest log index before an apply
 }
 

@@ -120,7 +120,7 @@ func (x *noStorm) Follow(r *property.Run, e *property.Event) {
 		x.gossip.total, x.gossip.lastAt = x.gossip.total+1, r.Now()
 		// A router has to pass on each change of its registry. Whether that was needed is up to other properties.
 		isNews := e.Msg.Kind == model.GossipChange && r.Now().Sub(x.registryChanged[e.Peer]) <= 10*sim.Second
-		if !isNews && r.RouterPastDeadline(e.Peer) {
+		if !isNews && r.RouterPastDeadline(e.Peer) && r.PastReaction(r.View.DisturbedAt(e.Store), 0) {
 			x.gossip.addLate(r, e, e.Peer, 1, property.NoPlace, property.NoTerm)
 		}
 	// The router was told to host the terminator or to stop, so its next request is not a retry.

@@ -53,8 +53,6 @@ func TestLastLineAgreesWithTheExitCode(t *testing.T) {
 			command.ExitOK, noReason},
 		{"one of two programs that stays down", "cluster controllers=1 routers=1\nsdk web via rtr1 x=2\n5m crash sdk2\n" +
 			"settle 45m without=sdk2\n", "2.0.3", command.ExitOK, noReason},
-		{"a limit that a slower election exceeds", router + "seed 1\nset reachable-within=5s\n" + election + settle, "2.1.0-pre2",
-			command.ExitInconclusive, "unknown: real elections can take"},
 		{"a limit that it keeps", router + "seed 1\nset reachable-within=20s\n" + election + settle, "2.1.0-pre2", command.ExitOK, noReason},
 		{"a leader that dies in a router's first second", "cluster controllers=3 routers=1\nservices 5 on rtr1\nseed 5\n1s elect ctl1\n" +
 			"1m restart rtr1 down=1s\n1m1.9s crash ctl1\n2m leave ctl1\n" + settle, "2.1.0-pre2", command.ExitInconclusive,

@@ -1,6 +1,8 @@
 package openziti_test
 
 import (
+	"encoding/json"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -8,6 +10,7 @@ import (
 	"testing"
 
 	"gyre/cmd/gyre/internal/cmdtest"
+	"gyre/internal/testkit/check"
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/ziti/campaign/corpus"
 	"gyre/model"
@@ -117,5 +120,37 @@ func TestSummaryOfAnExpectedSpinHasNoGreenMark(t *testing.T) {
 	mustPrint(t, "run s.txt --summary s.md", 0)
 	if text, err := os.ReadFile("s.md"); err != nil || !strings.HasPrefix(string(text), "## ⚠️") {
 		t.Errorf("%v:\n%s", err, text)
+	}
+}
+
+func TestFindingsOfEveryVersionFailInTheCommandsOfTheNight(t *testing.T) {
+	longtest.BeforeMerge(t, "it searches versions")
+	versions := []string{"1.3.2"}
+	if longtest.IsNight() {
+		for _, v := range longtest.Tonight(7, model.AllVersions()) {
+			versions = append(versions, v.Last[1:])
+		}
+	}
+	for _, version := range versions {
+		t.Run(version, func(t *testing.T) {
+			t.Chdir(t.TempDir())
+			check.Must(t, os.Mkdir("known", 0o777))
+			cmdtest.Run(t, "fuzz", "-a", version, "--seeds", "1..10", "--corpus", "shard/found")
+			cmdtest.Run(t, "corpus", "merge", "--out", "night", "--known", "known", "shard")
+			var night struct {
+				Findings []struct{ File, Command string }
+			}
+			check.Must(t, json.Unmarshal([]byte(cmdtest.ContentOf(t, "night/night.json")), &night))
+			if version == "1.3.2" && len(night.Findings) == 0 {
+				t.Error("the search has found nothing")
+			}
+			for _, f := range night.Findings {
+				path := filepath.Join("night", "found", f.File)
+				e, err := corpus.Read(path)
+				check.Must(t, err)
+				digest := fmt.Sprintf("%016x", e.Digest)
+				mustPrint(t, strings.TrimPrefix(f.Command, "gyre ")+" --json", 1, digest)
+			}
+		})
 	}
 }

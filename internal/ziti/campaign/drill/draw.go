@@ -171,6 +171,5 @@ func drawMove(s Source) (m drawnMove) {
 			m.values = append(m.values, p.name, pick(s, p.name, p.values...))
 		}
 	}
-	m.values = append(m.values, "{newest}", model.Newest().Name)
 	return m
 }

@@ -134,7 +134,7 @@ func (t *timeline) fill(m drawnMove) string {
 	return strings.NewReplacer(
 		"{ctl}", node("ctl", t.controllers), "{rtr}", node("rtr", t.routers), "{sdk}", node("sdk", t.programs),
 		"{home}", fmt.Sprint("rtr", t.routers), "{spare}", fmt.Sprint("ctl", t.controllers+1),
-		"{ctls}", strings.Join(running, ","), "{new}", fmt.Sprint("new", t.newServices),
+		"{ctls}", strings.Join(running, ","), "{new}", fmt.Sprint("new", t.newServices), "{newest}", model.Newest().Name,
 	).Replace(steps)
 }
 

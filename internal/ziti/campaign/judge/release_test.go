@@ -37,7 +37,13 @@ func TestNextReleaseIsOneRow(t *testing.T) {
 	}
 	edit("model/release.go", "Release: Reference,",
 		`Release: 219, Name: "ziti-9.0.0", fixes: SwitchesOf(Suspect(11))}, {Release: Reference,`)
-	check.Equal(t, "with the row", run(), "ziti-9.0.0 S11=fixed S03=known")
+	check.Equal(t, "with the row", run(), "ziti-9.0.0 S11=holds S03=known old-router=holds saved-test-fails=false")
 	edit("scenarios/play/config.go", ".Union(algorithm.Release.Fixes())", "")
-	check.Equal(t, "once the fix is lost", run(), "ziti-9.0.0 S11=new S03=known")
+	edit("model/controller/profile.go", "sender := c.senderRelease(m)", `sender := c.senderRelease(m)
+		if c.release == 219 && (sender < c.release && m.Kind == model.CreateRequest ||
+			len(c.cfg.Genesis) > 2 && m.Kind == model.RemoveRequest) {
+			return false
+		}`)
+	check.Equal(t, "once the fix is lost, and the release drops some requests", run(),
+		"ziti-9.0.0 S11=new S03=known old-router=new saved-test-fails=true")
 }

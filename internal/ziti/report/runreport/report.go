@@ -150,9 +150,12 @@ func (r *Report) printText() {
 		}
 		r.section(detail)
 		r.printField("seed", r.Runs[0].Seed.String())
-		r.section(diagnosis)
+		featured := featuredGroup(r.groupByOutcome())
+		if featured.Main.Status == verdict.Violated {
+			r.section(diagnosis)
+		}
 		r.printField("replay", r.Repeat())
-		r.printViews(featuredGroup(r.groupByOutcome()))
+		r.printViews(featured)
 	}
 }
 

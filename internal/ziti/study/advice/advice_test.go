@@ -70,18 +70,18 @@ func TestAdviceOnScenariosOfUsers(t *testing.T) {
 		"1.7.0 passes, but has the bug": {one + "10m restart ctl1 down=5s\n10m5s restart rtr1\n",
 			"1.6.20", "reachable", "B39", "upgrade to 2.0.3, controllers first"},
 		"B03 causes late requests, and not this storm": {program,
-			"1.0.0", "no-storm", "B01 B50", "upgrade to 1.3.2"},
+			"1.0.0", "no-storm", "B01", "upgrade to 1.3.2"},
 		"each fatal upgrade has its own damage": {program + "seed 1\n",
-			"1.2.0", "no-missing", "B01 B02 B50", "1.2.1-1.2.2 can leave terminators missing or spinning. " +
+			"1.2.0", "no-missing", "B01", "1.2.1-1.2.2 can leave terminators missing or spinning. " +
 				"An upgrade to 1.3.0-1.3.1 ends in an outage (ziti#2692)"},
 		"1.2.1 passes, but fixes nothing that fits": {cut,
-			"1.2.0", "reachable", "B01 B02 B50", "upgrade to 1.3.2"},
+			"1.2.0", "reachable", "B01 B02", "upgrade to 1.3.2"},
 		"ziti#4018 needs a newer controller": {program + "version all 1.2.0\nseed 2\n" + upgradeTo("1.2.2"),
-			"1.2.0", "no-missing", "B01 B02 B50", "upgrade to 1.3.2 instead"},
+			"1.2.0", "no-missing", "B01 B02", "upgrade to 1.3.2 instead"},
 		"a newer controller shows ziti#4018": {"cluster controllers=1 routers=1\nsdk web via rtr1\nversion rtr1 1.2.2\n",
 			"2.0.3", "no-missing", "ziti-4018", "upgrade to 1.3"},
 		"the target has another failure": {two + "version all 1.2.2\n" + upgradeTo("1.3.2"),
-			"1.2.2", "no-spin", "B01", "The upgrade to 1.3.2 also violates converges, with seed 3"},
+			"1.2.2", "no-spin", "B01", "The upgrade to 1.3.2 also violates converges, with seed 1"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := plantest.Parse(t, "# a\n"+c.scenario+"settle 45m\n")
@@ -142,5 +142,21 @@ func TestEveryKnownBugHasACause(t *testing.T) {
 		if !attribution.IsCatalogued(row.Name) {
 			t.Errorf("%s needs a title in package attribution", row.Name)
 		}
+	}
+}
+
+func TestBugIsNamedOnlyIfTheRunShowsItsSign(t *testing.T) {
+	for _, c := range []struct{ scenario, version, property, want string }{
+		{"toggle-every-second", "1.1.15", "no-orphan", "B09"},
+		{"left-behind", "1.1.15", "no-orphan", ""}, // No router asks for a remove.
+		{"late-policy", "1.3.3", "never-gives-up", "B08"},
+	} {
+		p := plantest.Builtin(t, c.scenario)
+		s := &search{Adviser: &Adviser{Plan: p}, failure: failureOf(t, p, c.version, c.property), version: "v" + c.version}
+		var names []string
+		for _, bug := range s.bugsSeenInRun() {
+			names = append(names, bug.Name)
+		}
+		check.Equal(t, c.scenario, strings.Join(names, " "), c.want)
 	}
 }

@@ -22,6 +22,7 @@ var signs = []struct{ bug, evidence string }{
 	{"B02", "the router sends two removes for one ended session"},
 	{"B08", "the router gives up this terminator"},
 	{"B09", "a controller answers the remove of this terminator with not found"},
+	{"B30", "the router ends the bind as soon as its create fails"},
 }
 
 // bugsSeenInRun names the bugs that the failing version has, and whose signs the subject of the violation shows.
@@ -48,9 +49,10 @@ type signWatch struct {
 	violation verdict.Verdict
 	seen      map[string]bool // by bug
 
-	terms      map[model.TermID]bool // the ids of those terminators
+	terms      map[model.TermID]bool     // the ids of those terminators
 	lastRemove map[model.TermID]sim.Time // if it has no answer yet
-	misled     map[sim.NodeID]bool // the router has ended a session that another controller has issued
+	failedAt   sim.Time                  // when the create of a program's terminator has last failed
+	misled     map[sim.NodeID]bool       // a controller has told the router of the end of a session that it did not issue
 }
 
 func (w *signWatch) concerns(router sim.NodeID, service model.ServiceID) bool {
@@ -72,6 +74,11 @@ func (w *signWatch) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 	case in.Kind != sim.Deliver:
 	case m.Kind == model.CtrlAddresses && m.Flags&model.Full != 0 && w.concerns(s.Node, w.violation.Subject.Service):
 		w.note(emptyList, "converges", "no-missing", "no-orphan", "agree", "reachable")
+	case m.Kind == model.SessionRemoved:
+		isForeign := func(t model.Token) bool { return t.Issuer() != in.From }
+		if list, ok := m.Body.(*model.TokenList); ok && slices.ContainsFunc(list.Tokens, isForeign) {
+			w.misled[s.Node] = true
+		}
 	case m.Kind == model.RemoveReply:
 		delete(w.lastRemove, m.Term)
 		if m.Code == model.NotFound && m.Term == w.violation.Subject.Term {
@@ -79,6 +86,9 @@ func (w *signWatch) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 		}
 	case m.Kind == model.CreateReply && m.Term.SDK() && w.terms[m.Term]:
 		w.seen[missingToken] = m.Code == model.Failed // Only the last answer counts.
+		if m.Code == model.Failed {
+			w.failedAt = s.At
+		}
 	}
 }
 
@@ -87,11 +97,17 @@ func (w *signWatch) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	switch m := &e.Msg; {
 	case m.Kind == model.NoteState && w.concerns(s.Node, m.Service):
 		w.terms[m.Term] = true
+		if m.Code == model.WhyHost && w.isOfEnd() && w.violation.Subject.Service != 0 { // The router starts afresh.
+			w.seen["B01"], w.seen["B02"], w.seen["B08"] = false, false, false
+		}
 		if w.misled[s.Node] && m.Code == model.WhySession && w.isDuringViolation(s.At) {
 			w.note("B01")
 		}
-	case m.Kind == model.NoteSession && m.Peer != 0 && m.Peer != m.Token.Issuer():
-		w.misled[s.Node] = true
+	case m.Kind == model.SDKClosed && m.Code == model.WhySession && w.misled[s.Node] && w.isDuringViolation(s.At) &&
+		w.violation.Subject.Router == s.Node && w.violation.Subject.Index >= model.SDKIndex:
+		w.note("B01")
+	case m.Kind == model.SDKClosed && s.At == w.failedAt && w.isDuringViolation(s.At):
+		w.note("B30", "no-storm")
 	case m.Kind == model.NoteGaveUp && w.terms[m.Term]:
 		w.note("B08", "never-gives-up", "converges", "no-missing", "agree")
 	case m.Kind == model.RemoveRequest && e.Kind == sim.Send && w.terms[m.Term]:
@@ -115,6 +131,11 @@ const concurrent = 100 * sim.Millisecond
 func (w *signWatch) isDuringViolation(at sim.Time) bool {
 	const longestSpin = 10 * sim.Minute
 	v := &w.violation
-	isOfEnd := v.Problem != "" || v.Property == "converges"
-	return isOfEnd || v.At.Sub(at) <= longestSpin && at.Sub(v.At) <= sim.Minute
+	return w.isOfEnd() || v.At.Sub(at) <= longestSpin && at.Sub(v.At) <= sim.Minute
+}
+
+// isOfEnd reports whether the violation is about a state that has lasted.
+func (w *signWatch) isOfEnd() bool {
+	v := &w.violation
+	return v.Rung == verdict.Deadline && v.Property != "no-storm" && (v.Property != "reachable" || v.Going)
 }

@@ -33,7 +33,7 @@ func lasso(t *testing.T) *Certificate {
 	}
 	c := &Certificate{
 		Name: p.Name, Algorithm: a.Name, Seed: o.Seed, Event: v.Loop.Event, Events: v.Loop.Events, At: v.Loop.At,
-		Period: v.Loop.Period, State: v.Loop.State, Plan: f.Text,
+		Period: v.Loop.Period, State: v.Loop.State, Plan: p.ToSaved().String(),
 	}
 	if err := Make(c); err != nil {
 		t.Fatal(err)

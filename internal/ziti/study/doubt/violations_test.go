@@ -34,7 +34,7 @@ func TestViolationThatDependsOnAGapIsNotKnown(t *testing.T) {
 			"silent for a minute"},
 		{"1.6.9", "# test\ncluster controllers=3 routers=1\nsdk web via rtr1\n5m cut sdk1<->controllers\n" +
 			"10m unbind web on sdk1\n40m touch web\nsettle 45m without=sdk1\n", "its login expires"},
-		{"1.6.9", droppedDelete, "real elections"}, // A real cluster may have no leader yet.
+		{"1.6.9", droppedDelete, ""},
 		{"1.6.9", strings.ReplaceAll(droppedDelete, "\n5s", "\n25s"), ""},
 		{"1.1.15", web + proxy + flagOff + halfOpen, ""},
 		{"1.1.15", web + proxy + strings.ReplaceAll(flagOff, "rtr2", "rtr1") + halfOpen, "ziti#2238"},

@@ -25,7 +25,8 @@ func Settings(p *plan.Plan, a model.Algorithm, set []string) (notes []string) {
 		notes = append(notes, "forward-workers has no effect below 64, which OpenZiti does not allow: add the line model 3 "+
 			"to try fewer")
 	}
-	if !p.IsUpToRevision4() && p.Voters > 1 && p.Links == nil && !p.NamesVersions() && 2*params.Latency > params.RaftLease {
+	isUniform := p.Links == nil && !p.NamesVersions()
+	if !p.IsUpToRevision4() && p.Voters > 1 && isUniform && 2*params.Latency > params.RaftLease {
 		notes = append(notes, fmt.Sprintf("no leader can stay in office, because a round trip takes longer than its lease "+
 			"(raft-lease=%s)", display.Time(params.RaftLease)))
 	}

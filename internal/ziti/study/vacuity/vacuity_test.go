@@ -16,6 +16,8 @@ func TestNotes(t *testing.T) {
 		"1m toggle web on rtr1 every=2s until=1m10s\n3m restart rtr1":   "",
 		"1m toggle web on rtr1 every=2s until=1m8s\n3m restart rtr1":    "strike: 3m restart rtr1; toggle leaves web removed; until=1m10s",
 		"1s host db on rtr2\n1m toggle web on rtr1 every=2s until=1m8s": "toggle leaves web removed",
+		"set latency=1400ms":                      "",
+		"set latency=1600ms":                      "no leader can stay",
 		"1m restart rtr2":                         "strike: 1m restart rtr2",
 		"1m cut rtr2<->ctl1 for=1m":               "strike: 1m cut rtr2",
 		"1m cut rtr2<->ctl1\n5m host web on rtr2": "",
@@ -24,7 +26,8 @@ func TestNotes(t *testing.T) {
 		"1m retire web on rtr1\n2m transfer follower\n5m host web on rtr1":   "strike: 2m transfer",
 	} {
 		p := plantest.Parse(t, "cluster controllers=3 routers=2\nservice web on rtr1\n"+steps+"\nsettle 45m")
-		have := strings.Join(Notes(p, play.Options{Algorithm: plantest.Algorithm(t, "reference")}), "; ")
+		a := plantest.Algorithm(t, "reference")
+		have := strings.Join(append(Settings(p, a, nil), Notes(p, play.Options{Algorithm: a})...), "; ")
 		if !strings.Contains(have, want) || want == "" && have != "" {
 			t.Errorf("%q: have %q, want %q", steps, have, want)
 		}

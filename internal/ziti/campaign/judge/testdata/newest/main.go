@@ -1,4 +1,5 @@
-// Newest prints how a search judges the newest release in the scenarios of two documented bugs.
+// Newest prints how a search judges the newest release in the scenarios of two documented bugs and in one with an
+// old router, and whether a regression test of the release before it passes.
 package main
 
 import (
@@ -6,7 +7,9 @@ import (
 	"fmt"
 	"log"
 
+	"gyre/internal/ziti/campaign/corpus"
 	"gyre/internal/ziti/campaign/judge"
+	"gyre/internal/ziti/campaign/replay"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -17,6 +20,7 @@ func main() {
 	for _, c := range []struct{ bug, property, steps string }{
 		{"S11", "no-storm", "1m slow controllers->rtr1 by=1s for=1s\n1m retire web on rtr1\n1m500ms read-only on for=10s"},
 		{"S03", "no-missing", "1m delete web on rtr1"},
+		{"old-router", "no-missing", "version rtr1 ziti-1.8.0"},
 	} {
 		p, err := plan.Parse(c.bug, "cluster controllers=3 routers=1\nservice web on rtr1\nseed 1\n"+c.steps+"\nsettle 45m")
 		if err != nil {
@@ -29,11 +33,21 @@ func main() {
 		search := judge.Judge{Use: judge.Search, Trial: play.Run}
 		switch {
 		case !o.Breaks(c.property):
-			fmt.Printf(" %s=fixed", c.bug)
+			fmt.Printf(" %s=holds", c.bug)
 		case search.Rule(context.Background(), o, c.property).Counting() == nil:
 			fmt.Printf(" %s=known", c.bug)
 		default:
 			fmt.Printf(" %s=new", c.bug)
 		}
 	}
+	fmt.Print(" saved-test-fails=", savedTestFails())
+}
+
+func savedTestFails() bool {
+	const path = "../../../../corpus/ziti-2.1.0-converges-failed-delete.trace"
+	entry, err := corpus.Read(path)
+	if err != nil {
+		log.Fatal(err)
+	}
+	return replay.Tester[int]{Run: play.Run}.Replay(replay.NewFile(path, entry), 0).Failures != nil
 }
