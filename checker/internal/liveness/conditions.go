@@ -213,7 +213,8 @@ func (m *Monitor) disputes(yield func(Lapse)) {
 	for i := range m.view.Terms {
 		if t := &m.view.Terms[i]; t.Row && m.view.DisputedSince(t.ID) != sim.Never {
 			l := m.OfTerm(t, Differs, m.view.DisputedSince(t.ID))
-			if l.From = m.view.DisputeUndisturbedSince(t.ID); l.From != sim.Never {
+			l.From = m.view.DisputeUndisturbedSince(t.ID)
+			if l.From != sim.Never {
 				yield(l)
 			}
 		}

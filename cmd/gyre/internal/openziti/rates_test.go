@@ -200,8 +200,8 @@ func TestEveryReportHasTheSameRatesAndDecidingSeed(t *testing.T) {
 	stdout, _, code := cmdtest.Run(t, args...)
 	check.Equal(t, "exit code", code, command.ExitOK)
 	// The terminal and the page have a table in place of the sentences.
-	table := []string{want[0], "converges 1.1.15 5 1 4 1.5.4 0 0 10 "}
-	wantPhrases(t, strings.Join(want, "\n"), "spins with 5 of 10 seeds: 1.1.15", "converges with 10 of 10 seeds: 1.5.4")
+	table := []string{want[0], "converges 1.1.15 7 1 2 1.5.4 0 0 10 "}
+	wantPhrases(t, strings.Join(want, "\n"), "spins with 7 of 10 seeds: 1.1.15", "converges with 10 of 10 seeds: 1.5.4")
 	wantPhrases(t, wordsOf(stdout), table...)
 	for _, format := range formats {
 		text := cmdtest.ContentOf(t, filepath.Join(dir, format))

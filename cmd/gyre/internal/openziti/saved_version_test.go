@@ -77,7 +77,7 @@ func TestSearchOfAVersionNamesItsSpinAndTheFix(t *testing.T) {
 	if len(files) != 1 {
 		t.Fatalf("saved %q", files)
 	}
-	mustPrint(t, "run "+files[0]+" -a 1.2.2", 1, "spins 1.2.2", "upgrade to 1.3.2")
+	mustPrint(t, "run "+files[0]+" -a 1.2.2", 1, "spins 1.2.2", "upgrade to 2.0.3")
 	mustPrint(t, "run "+files[0]+" -a 1.3.2", 0, "converges 1.3.2", "in 1 create")
 	mustPrint(t, "fuzz --resume", 1, "OpenZiti: 1.2.2", "B01: 1 finding")
 	mustPrint(t, "fuzz -a 1.3.2 --seeds 3..3 --corpus fixed", 0, "no spin in 1 seed")
@@ -94,7 +94,7 @@ func TestShortTraceGetsAVerdictInAnotherVersion(t *testing.T) {
 	longtest.BeforeMerge(t, "it simulates an upgrade")
 	for _, settle := range []string{"45m", "11s"} {
 		inDirWithScenario(t, "cluster controllers=2 routers=1\nservice web on rtr1\nseed 1\nsettle "+settle)
-		mustPrint(t, "run s.txt -a 1.2.0", 1, "upgrade to 1.4.0")
+		mustPrint(t, "run s.txt -a 1.2.0", 1, "upgrade to 1.3.2")
 	}
 	for _, file := range []string{"s.trace", "s.shrunk.txt"} {
 		mustPrint(t, "shrink s.txt -a 1.2.0 -o "+file, 0)
@@ -153,4 +153,10 @@ func TestFindingsOfEveryVersionFailInTheCommandsOfTheNight(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestSearchOfAVersionSavesNothingThatDependsOnAGap(t *testing.T) {
+	inDirWithScenario(t, "cluster controllers=3 routers=1\nservice web on rtr1\nversion rtr1 1.3.3\nseed 1\nsettle 25m\n")
+	mustPrint(t, "run s.txt -a 1.6.9", 3, "data model")
+	mustPrint(t, "fuzz --scenario s.txt -a 1.6.9 --seeds 1..1 --no-shrink", 3, "unknown")
 }

@@ -294,7 +294,8 @@ func (f *Finding) notesIn(old *corpusfile.Entry) []string {
 // keepWhileShrinking returns the condition under which a smaller scenario still shows the finding f.
 func (c *Config) keepWhileShrinking(ctx context.Context, f *Finding) func(*play.Outcome) bool {
 	if f.Symptom != attribution.OnlyWithEdits {
-		return attribution.SameCause(f.Property, c.runTrial)
+		hasSameCause := attribution.SameCause(f.Property, c.runTrial)
+		return func(o *play.Outcome) bool { return hasSameCause(o) && !doubtsOf(o)(new(o.Report.Verdict(f.Property))) }
 	}
 	return func(o *play.Outcome) bool {
 		if c.Base == nil { // The campaign was resumed after a commit.

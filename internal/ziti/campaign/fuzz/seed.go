@@ -4,9 +4,12 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"sync"
 
+	"gyre/checker/verdict"
 	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/judge"
+	"gyre/internal/ziti/study/doubt"
 	"gyre/internal/ziti/trial"
 	"gyre/model"
 	"gyre/scenarios/generate"
@@ -21,7 +24,8 @@ type algorithmRun struct {
 	outcome    *play.Outcome
 	violations []attribution.Violation
 	coverage   generate.Coverage
-	shared     int // violations that were ignored, see Config.Holds
+	shared     int  // violations that were ignored, see Config.Holds
+	hasGap     bool // a violation depends on a gap of the model, and so is unknown
 	repeated   bool
 	diverged   string
 
@@ -91,7 +95,7 @@ func (r *seedRecord) addStatistics(run *algorithmRun) {
 	if run.confirmed {
 		r.Porcupine++
 	}
-	if trial.WhyUndecided(o) != "" {
+	if run.hasGap || trial.WhyUndecided(o) != "" {
 		r.Unknown++
 	}
 	if len(o.Skipped) > 0 {
@@ -140,10 +144,14 @@ func (c *Config) runAlgorithm(p *plan.Plan, a model.Algorithm, seed sim.Seed) (*
 
 // judgeRun stores the violations of o in run, with their causes. A seed that has begun is always finished.
 func (c *Config) judgeRun(run *algorithmRun, o *play.Outcome) {
-	j := judge.Judge{Use: judge.Search, Trial: c.runTrial, Holds: c.Holds, Base: c.Base}.
+	j := judge.Judge{Use: judge.Search, Trial: c.runTrial, Holds: c.Holds, Base: c.Base, IsDoubted: doubtsOf(o)}.
 		Rule(context.Background(), o, o.Violated()...)
 	run.outcome, run.judgeErr = j.Outcome, j.Err
 	for _, r := range j.Rulings {
+		if r.Rule.Name == judge.Gap {
+			run.hasGap = true
+			continue
+		}
 		if !r.IsReported() {
 			run.shared++
 			continue
@@ -152,6 +160,15 @@ func (c *Config) judgeRun(run *algorithmRun, o *play.Outcome) {
 		if r.Rule.Name == judge.Unconfirmed && !slices.Contains(run.doubted, r.Property) {
 			run.doubted = append(run.doubted, r.Property)
 		}
+	}
+}
+
+// doubtsOf returns a function that reports whether gyre run would leave a violation of o unknown. It never does for a
+// release of the model, which claims nothing about a real version.
+func doubtsOf(o *play.Outcome) func(*verdict.Verdict) bool {
+	doubts := sync.OnceValue(func() []doubt.Doubt { return doubt.Violations(o, o.Algorithm.Version) })
+	return func(v *verdict.Verdict) bool {
+		return o.Algorithm.Version != "" && v.Status == verdict.Violated && doubt.Status(v, doubts()) == verdict.Unknown
 	}
 }
 

@@ -68,6 +68,7 @@ func TestFirstRuleThatAppliesDecides(t *testing.T) {
 		{"ziti-2.1.0", judge.Judge{Use: judge.Search, Base: luckyNearby}, "excused by the rule unconfirmed-edit"},
 		{"ziti-2.1.0", judge.Judge{Use: judge.Shrink, Base: luckyNearby}, "counted by the rule edit"},
 		{"ziti-2.1.0", judge.Judge{Use: judge.Replay, Base: passing}, "documented bug removes it: S33"},
+		{"ziti-1.8.0", judge.Judge{Use: judge.Search, IsDoubted: isDoubted}, "excused by the rule gap"},
 		{"ziti-1.8.0", judge.Judge{Use: judge.Replay}, "excused by the rule old-release"},
 	} {
 		c.judge.Trial = play.Run

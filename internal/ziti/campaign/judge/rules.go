@@ -27,6 +27,7 @@ type Rule struct {
 
 // The names of the rules that callers treat in a way of their own.
 const (
+	Gap         = "gap"
 	Shared      = "shared"
 	Edit        = "edit"
 	Unconfirmed = "unconfirmed-edit"
@@ -39,7 +40,7 @@ func Rules() []Rule { return slices.Concat(beforeAttribution(), afterAttribution
 func beforeAttribution() []Rule {
 	return []Rule{
 		{"stale-answer", false, Run, "only a single answer is wrong", (*hearing).isAdvisory},
-		{"gap", false, Run, "it depends on a gap of the model", (*hearing).dependsOnGap},
+		{Gap, false, Run, "it depends on a gap of the model", (*hearing).dependsOnGap},
 		{Shared, false, Search, "the algorithm of --holds does not pass either", (*hearing).isShared},
 		{"provoked", false, Drills, "this seed passes with the fixes of the bugs that the drill provokes",
 			(*hearing).isProvoked},
@@ -53,6 +54,7 @@ func afterAttribution() []Rule {
 		{Unconfirmed, false, Search, "only the edited model has it, but fresh seeds do not confirm that difference",
 			(*hearing).needsEdit},
 		{"documented", false, Search | Shrink | Replay, "the fix of a documented bug removes it", isDocumented},
+		{Gap, false, Search, "it depends on a gap of the model", (*hearing).dependsOnGap},
 		{SwitchedOn, false, Shrink, "it is a catalogued bug of this version, or one added with --bug", isSwitchedOn},
 		{"old-release", false, Shrink | Replay, "the release can no longer change", isOfOldRelease},
 		{"no-excuse", true, Search | Shrink | Replay, "no other rule applies", always},

@@ -75,13 +75,13 @@ func TestAdviceOnScenariosOfUsers(t *testing.T) {
 			"1.2.0", "no-missing", "B01", "1.2.1-1.2.2 can leave terminators missing or spinning. " +
 				"An upgrade to 1.3.0-1.3.1 ends in an outage (ziti#2692)"},
 		"1.2.1 passes, but fixes nothing that fits": {cut,
-			"1.2.0", "reachable", "B01 B02", "upgrade to 1.3.2"},
+			"1.2.0", "reachable", "B01", "upgrade to 1.3.2"},
 		"ziti#4018 needs a newer controller": {program + "version all 1.2.0\nseed 2\n" + upgradeTo("1.2.2"),
-			"1.2.0", "no-missing", "B01 B02", "upgrade to 1.3.2 instead"},
+			"1.2.0", "no-missing", "B01", "upgrade to 1.3.2 instead"},
 		"a newer controller shows ziti#4018": {"cluster controllers=1 routers=1\nsdk web via rtr1\nversion rtr1 1.2.2\n",
 			"2.0.3", "no-missing", "ziti-4018", "upgrade to 1.3"},
 		"the target has another failure": {two + "version all 1.2.2\n" + upgradeTo("1.3.2"),
-			"1.2.2", "no-spin", "B01", "The upgrade to 1.3.2 also violates converges, with seed 1"},
+			"1.2.2", "no-spin", "B01", "The upgrade to 1.3.2 also violates converges, with seed 2"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := plantest.Parse(t, "# a\n"+c.scenario+"settle 45m\n")
@@ -150,6 +150,7 @@ func TestBugIsNamedOnlyIfTheRunShowsItsSign(t *testing.T) {
 		{"toggle-every-second", "1.1.15", "no-orphan", "B09"},
 		{"left-behind", "1.1.15", "no-orphan", ""}, // No router asks for a remove.
 		{"late-policy", "1.3.3", "never-gives-up", "B08"},
+		{"two-listeners", "1.1.7", "no-missing", "B01"},
 	} {
 		p := plantest.Builtin(t, c.scenario)
 		s := &search{Adviser: &Adviser{Plan: p}, failure: failureOf(t, p, c.version, c.property), version: "v" + c.version}

@@ -19,7 +19,6 @@ var signs = []struct{ bug, evidence string }{
 	{newerModel, "the restored file changes this service"},
 	{missingToken, "a newer controller refuses the create for this program"},
 	{"B01", "the router ends a session on the word of a controller that did not issue it"},
-	{"B02", "the router sends two removes for one ended session"},
 	{"B08", "the router gives up this terminator"},
 	{"B09", "a controller answers the remove of this terminator with not found"},
 	{"B30", "the router ends the bind as soon as its create fails"},
@@ -29,10 +28,18 @@ var signs = []struct{ bug, evidence string }{
 func (s *search) bugsSeenInRun() (bugs []Diagnosis) {
 	w := &signWatch{
 		violation: s.failure.Report.Verdict(s.failure.Property), seen: map[string]bool{},
-		terms: map[model.TermID]bool{}, lastRemove: map[model.TermID]sim.Time{}, misled: map[sim.NodeID]bool{},
+		terms: map[model.TermID]bool{}, misled: map[sim.NodeID]bool{},
+		rows: map[model.TermID]bool{},
 	}
 	play.Watch(s.failure.Outcome, func(*model.Config) sim.Observer[model.Msg] { return w }, nil)
-	const needsToken = "v1.7.0" // Older controllers do without it (bb5cc51a9).
+	isAboutSurplus := s.failure.Property == "no-orphan" || s.failure.Property == "no-duplicate" ||
+		slices.Contains([]string{"unwanted-row", "unhosted-row", "several-rows"}, w.violation.Problem)
+	if isAboutSurplus { // Deletes do not explain a row that stays.
+		w.seen["B01"] = false
+		w.seen["B09"] = slices.ContainsFunc(w.notFound, func(id model.TermID) bool { return w.rows[id] })
+	}
+	w.seen["B30"] = w.seen["B30"] && !w.seen["B01"] // The create has then failed because its session had ended.
+	const needsToken = "v1.7.0"                     // Older controllers do without it (bb5cc51a9).
 	if facts.Older(slices.MaxFunc(s.versions(), compareVersions), needsToken) {
 		delete(w.seen, missingToken)
 	}
@@ -49,10 +56,12 @@ type signWatch struct {
 	violation verdict.Verdict
 	seen      map[string]bool // by bug
 
-	terms      map[model.TermID]bool     // the ids of those terminators
-	lastRemove map[model.TermID]sim.Time // if it has no answer yet
-	failedAt   sim.Time                  // when the create of a program's terminator has last failed
-	misled     map[sim.NodeID]bool       // a controller has told the router of the end of a session that it did not issue
+	terms    map[model.TermID]bool // the ids of those terminators
+	notFound []model.TermID        // a remove has not found these
+	rows     map[model.TermID]bool
+	applied  uint64              // the log index of rows
+	failedAt sim.Time            // when the create of a program's terminator has last failed
+	misled   map[sim.NodeID]bool // a controller has told the router of the end of a session that it did not issue
 }
 
 func (w *signWatch) concerns(router sim.NodeID, service model.ServiceID) bool {
@@ -79,11 +88,8 @@ func (w *signWatch) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 		if list, ok := m.Body.(*model.TokenList); ok && slices.ContainsFunc(list.Tokens, isForeign) {
 			w.misled[s.Node] = true
 		}
-	case m.Kind == model.RemoveReply:
-		delete(w.lastRemove, m.Term)
-		if m.Code == model.NotFound && m.Term == w.violation.Subject.Term {
-			w.note("B09", "converges", "no-orphan", "no-duplicate")
-		}
+	case m.Kind == model.RemoveReply && m.Code == model.NotFound && w.terms[m.Term]:
+		w.notFound = append(w.notFound, m.Term)
 	case m.Kind == model.CreateReply && m.Term.SDK() && w.terms[m.Term]:
 		w.seen[missingToken] = m.Code == model.Failed // Only the last answer counts.
 		if m.Code == model.Failed {
@@ -98,7 +104,7 @@ func (w *signWatch) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	case m.Kind == model.NoteState && w.concerns(s.Node, m.Service):
 		w.terms[m.Term] = true
 		if m.Code == model.WhyHost && w.isOfEnd() && w.violation.Subject.Service != 0 { // The router starts afresh.
-			w.seen["B01"], w.seen["B02"], w.seen["B08"] = false, false, false
+			w.seen["B01"], w.seen["B08"] = false, false
 		}
 		if w.misled[s.Node] && m.Code == model.WhySession && w.isDuringViolation(s.At) {
 			w.note("B01")
@@ -110,21 +116,23 @@ func (w *signWatch) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 		w.note("B30", "no-storm")
 	case m.Kind == model.NoteGaveUp && w.terms[m.Term]:
 		w.note("B08", "never-gives-up", "converges", "no-missing", "agree")
-	case m.Kind == model.RemoveRequest && e.Kind == sim.Send && w.terms[m.Term]:
-		if last, ok := w.lastRemove[m.Term]; ok && s.At.Sub(last) < concurrent && w.isDuringViolation(s.At) {
-			w.note("B02", "converges", "no-missing", "agree", "reachable")
-		}
-		w.lastRemove[m.Term] = s.At
-	case m.Kind == model.NoteApplied:
-		if entry, ok := m.Body.(*model.Entry); ok && entry != nil && entry.Origin == model.ByCopy &&
-			w.concerns(entry.Router, entry.Service) {
-			w.note(newerModel, "converges", "no-missing", "no-orphan", "agree", "reachable")
+	case m.Kind == model.NoteApplied && m.Index > w.applied:
+		w.applied = m.Index
+		if entry, ok := m.Body.(*model.Entry); ok && entry != nil && m.Code == model.OK {
+			w.apply(entry)
 		}
 	}
 }
 
-// concurrent is the longest time between the requests of two goroutines that one event has started.
-const concurrent = 100 * sim.Millisecond
+func (w *signWatch) apply(e *model.Entry) {
+	w.rows[e.Term] = e.Verb == model.CreateTerm
+	for _, deleted := range e.Terms {
+		w.rows[deleted] = false
+	}
+	if e.Origin == model.ByCopy && w.concerns(e.Router, e.Service) {
+		w.note(newerModel, "converges", "no-missing", "no-orphan", "agree", "reachable")
+	}
+}
 
 // isDuringViolation reports whether a delete at a time can have a part in the violation. One that is repaired long
 // before has none, but what is wrong at the end of a run can be of any age.

@@ -116,7 +116,7 @@ func (s *search) follow(r route) (best *Upgrade) {
 	caveats := 0
 	for _, versions := range spansAfter(s.Plan, r.from) {
 		version, isPrerelease := versions.first, strings.Contains(versions.first, "-")
-		if best != nil && (isPrerelease || s.spent > setupEvents) {
+		if best != nil && (isPrerelease || s.spent > setupEvents && s.bugCaveat("v"+best.To) == "") {
 			break
 		}
 		if caveats >= caveatsMax && versions.last != facts.Read("ziti").Stable {
