@@ -98,3 +98,11 @@ func TestVersionRunsWithoutTheBugsThatItHasFixed(t *testing.T) {
 		check.Equal(t, c.lacks+" in a saved file", fails(c.lacks, 4), true)
 	}
 }
+
+func TestReferenceRefusesACreateThatALaggingControllerHasAccepted(t *testing.T) {
+	for revision, creates := range map[string]uint64{"model 4": 2, "model 5": 1} {
+		o := runTextWith(t, "reference", "cluster controllers=2 routers=1\nservice web on rtr1\nseed 717717\n"+revision+
+			"\n30s lag ctl1 by=30s for=3m\n30s unbind web on rtr1\n33s400ms restart rtr1 down=5s\nsettle 1m")
+		check.Equal(t, revision, o.Report.Creates, creates)
+	}
+}

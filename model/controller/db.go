@@ -34,6 +34,7 @@ type db struct {
 	nodeIndex      []int32
 	justDeleted    []row // rows that the last apply deleted
 	ideal          bool  // the algorithm ideal: rows are created and deleted only as the policies say
+	checksCreates  bool  // of the reference: a create fails unless its router may host when it is applied
 	fences         fences
 	drained        drainedSet
 
@@ -172,6 +173,9 @@ func (d *db) apply(now sim.Time, index uint64, e *model.Entry) model.Code {
 	}
 	switch e.Verb {
 	case model.CreateTerm:
+		if d.checksCreates && d.lookupPolicy(e.Router, e.Service).maxTerminators == 0 {
+			return model.InvalidService // The controller that has accepted it was behind.
+		}
 		return d.create(now, index, e)
 	case model.DeleteTerms:
 		if hasFencingTokens := len(e.Gens) > 0; hasFencingTokens {
