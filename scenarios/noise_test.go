@@ -90,3 +90,13 @@ func TestOutageAtTheEndOfARunHasNoVerdict(t *testing.T) {
 		check.Equal(t, "after "+settle, o.Report.Verdict("reachable").Status, want)
 	}
 }
+
+func TestNoiseThatCannotBreakADialForgivesNoMissingChannel(t *testing.T) {
+	for _, noise := range []string{"overload ctl3 x=5", "lag ctl3 by=20ms", "skew ctl3 by=1s", "overload rtr1 x=5"} {
+		text := threeControllers + "service web on rtr1\n1m " + noise + " for=1s every=20s until=9m\n" +
+			"2m stall rtr1<->ctl3 for=7m\nsettle 1m"
+		for algorithm, fails := range map[string]bool{"1.3.2": true, "reference": false} {
+			check.Equal(t, algorithm+" beside "+noise, runQuickly(t, plantest.Parse(t, text), algorithm).Breaks("reachable"), fails)
+		}
+	}
+}

@@ -62,8 +62,8 @@ func (v *View) WithoutRouterSince(s model.ServiceID, ctl sim.NodeID) (since sim.
 // connection depends on other nodes too, and all events that reach the router count.
 func (v *View) CouldConnectSince(router, ctl sim.NodeID) sim.Time {
 	x := &v.net
-	since := max(x.touched[[2]sim.NodeID{ctl, router}], x.touched[[2]sim.NodeID{0, ctl}],
-		x.touched[[2]sim.NodeID{0, router}])
+	since := max(x.dialsDisturbed[[2]sim.NodeID{ctl, router}], x.dialsDisturbed[[2]sim.NodeID{0, ctl}],
+		x.dialsDisturbed[[2]sim.NodeID{0, router}])
 	if x.hasTwins || x.left != 0 || x.members >= 1<<x.founders {
 		return max(since, v.Clock.LastRestart(scope.Scope{Router: router}))
 	}

@@ -41,8 +41,10 @@ type network struct {
 	lag             map[sim.NodeID]sim.Duration
 	load            map[sim.NodeID]int
 	// touched has the time of the last event of each link, under its nodes in order, and of each node, under 0 and itself.
-	touched  map[[2]sim.NodeID]sim.Time
-	hasTwins bool
+	touched map[[2]sim.NodeID]sim.Time
+	// dialsDisturbed is like touched, without the faults that cannot make a dial fail.
+	dialsDisturbed map[[2]sim.NodeID]sim.Time
+	hasTwins       bool
 	// unaware has the pairs of controllers of which the first may still hold a half-open connection to the second.
 	unaware    [][2]sim.NodeID
 	lastRouter sim.NodeID // Programs have higher IDs.
@@ -73,6 +75,7 @@ func newNetwork(cfg *model.Config) network {
 	x.issuers, x.faultsIn, x.killed = map[uint16]int{}, map[scope.Scope]int{}, map[sim.NodeID]bool{}
 	x.lag, x.load, x.founders = map[sim.NodeID]sim.Duration{}, map[sim.NodeID]int{}, len(cfg.Controllers)
 	x.touched, x.hasTwins = map[[2]sim.NodeID]sim.Time{}, len(cfg.Twins) > 0
+	x.dialsDisturbed = map[[2]sim.NodeID]sim.Time{}
 	x.lastRouter = slices.Max(append([]sim.NodeID{0}, cfg.Routers...))
 	x.nonVoters = x.members &^ (1<<cmp.Or(cfg.Voters, x.founders) - 1)
 	for i := range cfg.Hosted {
@@ -304,7 +307,12 @@ func (v *View) HasFault() bool { return len(v.net.faults) > 0 }
 
 // setFault records whether a fault is in force from now on, and what it prevents.
 func (v *View) setFault(f fault, lasts bool) {
-	v.net.touched[[2]sim.NodeID{min(f.node, f.peer), max(f.node, f.peer)}] = v.Now
+	subject := [2]sim.NodeID{min(f.node, f.peer), max(f.node, f.peer)}
+	v.net.touched[subject] = v.Now
+	if f.kind != sim.Overloaded && f.kind != sim.Skewed && f.kind != kindOf(model.OpLag) &&
+		f.kind != kindOf(model.OpReadOnly) {
+		v.net.dialsDisturbed[subject] = v.Now
+	}
 	reached := v.scopes.OfLink(f.node, f.peer)
 	switch {
 	case lasts && !v.net.faults[f]:

@@ -67,7 +67,7 @@ func TestCrossCheckConfirmsAMissedDeadline(t *testing.T) {
 }
 
 func TestPorcupineConfirmsViolationsInGeneratedScenarios(t *testing.T) {
-	longtest.AtNight(t, "it runs 60 generated scenarios")
+	longtest.BeforeMerge(t, "it runs 60 generated scenarios")
 	rulings := map[linear.Ruling]int{}
 	for seed := range sim.Seed(60) {
 		p := generate.Plan(seed, generate.Config{})

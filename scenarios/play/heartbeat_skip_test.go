@@ -32,7 +32,7 @@ func TestShortCuts(t *testing.T) {
 // Up to v1.2.0 a late heartbeat can start an election. Most events of those releases belong to spins, which
 // no short cut leaves out, so they save much less than the later ones.
 func TestShortCutsWithShortRaftTimeouts(t *testing.T) {
-	longtest.AtNight(t, "most of its runs spin")
+	longtest.BeforeMerge(t, "most of its runs spin")
 	whole, part := compareOnGeneratedPlans(t, max(*shortCuts, 20), "ziti-1.0.0", "ziti-1.1.0", "ziti-1.1.8")
 	if part >= whole {
 		t.Errorf("%d of %d events were run", part, whole)

@@ -92,7 +92,7 @@ func TestShrinkReachesFewDirectives(t *testing.T) {
 // The shrunk scenario still fails in the same way, is no larger, skips no more directives, reads back to itself, is the
 // same each time, and can be shrunk further from any intermediate scenario.
 func TestShrinkKeepsFailing(t *testing.T) {
-	longtest.AtNight(t, "it shrinks many plans")
+	longtest.BeforeMerge(t, "it shrinks many plans")
 	plantest.Few(t, 3)
 	flagships := []struct{ scenario, algorithm string }{
 		{"leader-spin", "ziti-1.0.0"}, {"spin-high-latency", "ziti-1.0.0"}, {"minority-leader", "ziti-1.1.8"},
