@@ -21,6 +21,7 @@ func lasso(t *testing.T) *Certificate {
 	if err != nil {
 		t.Fatal(err)
 	}
+	saved := p.ToSaved().String()
 	p.Settle = 3 * sim.Minute // by then the loop has closed
 	a, _ := model.LookupAlgorithm("ziti-1.0.0")
 	o, err := play.Run(p, play.Options{Algorithm: a})
@@ -33,7 +34,7 @@ func lasso(t *testing.T) *Certificate {
 	}
 	c := &Certificate{
 		Name: p.Name, Algorithm: a.Name, Seed: o.Seed, Event: v.Loop.Event, Events: v.Loop.Events, At: v.Loop.At,
-		Period: v.Loop.Period, State: v.Loop.State, Plan: p.ToSaved().String(),
+		Period: v.Loop.Period, State: v.Loop.State, Plan: saved,
 	}
 	if err := Make(c); err != nil {
 		t.Fatal(err)
