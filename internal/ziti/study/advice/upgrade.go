@@ -139,7 +139,10 @@ func (s *search) follow(r route) (best *Upgrade) {
 		if !u.hasCaveat {
 			return u
 		}
-		best, caveats = cmp.Or(best, u), caveats+1
+		if best == nil || s.bugCaveat("v"+best.To) != "" && s.bugCaveat(version) == "" { // That caveat is the gravest.
+			best = u
+		}
+		caveats++
 	}
 	return best
 }
