@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
@@ -77,7 +78,7 @@ func (d *Drill) observe(
 	w := &watch{}
 	w.Restart()
 	o, err := run(p, play.Options{
-		Algorithm: a, Seed: &seed, Observers: []sim.Observer[model.Msg]{w}, Events: MaxEvents,
+		Algorithm: a, Seed: &seed, Observers: []sim.Observer[model.Msg]{w}, Events: MaxEvents + d.eventsOfRedials(a, p),
 		NoDigest: true, Lean: true, Hush: true, // shortcuts that make the run faster
 	})
 	if err == nil {
@@ -88,6 +89,19 @@ func (d *Drill) observe(
 		})
 	}
 	return o, w, err
+}
+
+// eventsOfRedials returns the events that programs spend on a router that stays down. With the fix of S40, controllers
+// keep offering that router, and sdk-golang dials it every second. That is no storm, however many programs do it.
+func (d *Drill) eventsOfRedials(a model.Algorithm, p *plan.Plan) (events uint64) {
+	const offersAllRouters, eventsPerDial = model.Suspect(40), 4
+	for _, node := range d.lost {
+		if strings.HasPrefix(node, "rtr") && a.Switches().Has(offersAllRouters) && len(p.Steps) > 0 {
+			length := p.Steps[len(p.Steps)-1].At.Add(p.Settle).Sub(0)
+			events += uint64(p.SDKCount()) * uint64(length/sim.Second) * eventsPerDial
+		}
+	}
+	return events
 }
 
 func (d *Drill) checks(name string) bool { return !slices.Contains(d.Tolerate, name) }

@@ -55,6 +55,27 @@ func TestReleasePassesEachMove(t *testing.T) {
 	}
 }
 
+// A move also runs in the clusters that other moves need, where a bug may cost more than in the smallest one. Random
+// drills take many nights to try all of these pairs.
+func TestReleasePassesEachMoveInTheClustersOfOthers(t *testing.T) {
+	longtest.AtNight(t, "it runs 1,500 drills")
+	moves := slices.Concat(faults, changes, situations)
+	for _, m := range moves {
+		tried := map[feature]bool{}
+		for _, other := range moves {
+			larger := m
+			larger.needs |= other.needs &^ oldRelease // The other move would end with an upgrade.
+			if tried[larger.needs] {
+				continue
+			}
+			tried[larger.needs] = true
+			if name := check(t, drillOf(larger), "ziti-2.1.0"); name != "" {
+				t.Errorf("%s, in the cluster of %s: %s", m.steps, other.steps, name)
+			}
+		}
+	}
+}
+
 // TestReleasePassesDrillsWithOtherSeeds shows that a change of timing alone does not fail the drills of a campaign.
 func TestReleasePassesDrillsWithOtherSeeds(t *testing.T) {
 	longtest.AtNight(t, "it runs 1,800 drills")
@@ -175,6 +196,8 @@ func TestLimitsFollowFromTheWorkThatIsOwed(t *testing.T) {
 		521394: "a program's permission that waits for a full queue",
 
 		7948386975304338932 - firstFresh: "a delete that overtakes a create in a partition",
+		5692293856398333287 - firstFresh: "an unbind that closes the terminators of 59 other programs (S55)",
+		6786025505468971017 - firstFresh: "60 programs that dial a dead router, with the fix of S40",
 	} {
 		if name := check(t, FromSeed(firstFresh+seed), "ziti-2.1.0"); name != "" {
 			t.Errorf("%s: %s", what, name)

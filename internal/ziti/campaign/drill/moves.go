@@ -274,7 +274,7 @@ var situations = []move{
 	},
 	{ // A program cannot be told at once that its bind has ended.
 		steps: "stall {home}->sdk1 for=15s; wait 1s; rebind sdk1; wait 4s; unbind app on sdk1; wait 5s; bind app on sdk1",
-		needs: programs | shortQueue, recovery: sdkPoll + scan, deletes: ofProgram, again: 2, provokes: "S41 S44",
+		needs: programs | shortQueue, recovery: sdkPoll + scan, deletes: ofProgram, again: 2, provokes: "S41 S44 S55",
 	},
 	{ // A program does not answer while its terminators are validated.
 		steps: "pause sdk1 for=25s; wait 1s; break {home}<->controllers", needs: programs,
