@@ -35,6 +35,8 @@ type eventLog struct {
 	until sim.Time // later events are ignored
 	// wholeService means that the failure is about all terminators of a service, and not one.
 	wholeService bool
+	// countsDeletes means that it is about the number of deletes in the whole cluster.
+	countsDeletes bool
 
 	cluster  []event
 	byPlace  map[place][]event
@@ -44,6 +46,7 @@ type eventLog struct {
 	activity map[place]int
 	refusals map[refusal]model.Code // why controllers have sent the replies that are on their way
 	programLog
+	deleteLog
 	mentions int // of terminators in the messages so far
 
 	source source // of the events that are being added; only a sourceLog sets it
@@ -61,9 +64,9 @@ const maxMentions = 500_000
 // Restart implements play.Restarter.
 func (l *eventLog) Restart() {
 	*l = eventLog{
-		names: l.names, until: l.until, wholeService: l.wholeService,
+		names: l.names, until: l.until, wholeService: l.wholeService, countsDeletes: l.countsDeletes,
 		byPlace: map[place][]event{}, places: map[model.TermID]place{}, activity: map[place]int{},
-		refusals: map[refusal]model.Code{}, programLog: newProgramLog(),
+		refusals: map[refusal]model.Code{}, programLog: newProgramLog(), deleteLog: newDeleteLog(),
 	}
 }
 
@@ -218,10 +221,15 @@ func (l *eventLog) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	case model.NoteGaveUp:
 		say("gives up %s")
 	case model.NoteValidation:
-		say("finds that the router does not host %s")
+		const text = "finds that the router does not host %s"
+		say(text)
+		l.noteDecision(s, m, text)
 	case model.NoteState:
 		if text := stateChange(m, l.service(m.Service)); text != "" {
 			say(text)
+			if m.State == model.Deleting || m.State == model.Absent {
+				l.noteDecision(s, m, text)
+			}
 		}
 	case model.NoteLeader:
 		if m.Flags&model.On != 0 {
@@ -276,7 +284,15 @@ func (l *eventLog) noteCommit(s sim.Stamp, m *model.Msg, entry *model.Entry) {
 	case entry.Origin == model.ByOperator:
 		what = "the operator's delete"
 	}
+	if entry.Verb != model.CreateTerm {
+		l.noteDecision(s, m, "commits "+what+" of %s")
+	}
 	l.eachTerm(m, func(id model.TermID) {
+		if entry.Verb == model.CreateTerm {
+			l.stored[id] = true
+		} else {
+			l.countDelete(id)
+		}
 		l.latest = l.places[id]
 		l.add(s.At, s.Node, l.latest, explain.Event, "commits "+what+" of "+l.term(id))
 	})
@@ -285,8 +301,12 @@ func (l *eventLog) noteCommit(s sim.Stamp, m *model.Msg, entry *model.Entry) {
 // maxEvents is the number of events that a failure shows.
 const maxEvents = 10
 
-// about returns the last events of a place, with the faults between and shortly before them, and their sources.
+// about returns the last events of a place, with the faults between and shortly before them, and their sources. A log
+// that counts deletes returns the reasons for those instead.
 func (l *eventLog) about(subject verdict.Subject, isAboutRequests bool) (*explain.Explanation, []source) {
+	if len(l.reasons) > 0 {
+		return l.whyDeleted()
+	}
 	p := l.placeOf(subject, isAboutRequests)
 	events := slices.Concat(l.byPlace[p], l.eventsOfProgram(p, subject.Index, l.wholeService))
 	if len(events) == 0 {

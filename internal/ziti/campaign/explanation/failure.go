@@ -357,7 +357,9 @@ func describe(o *play.Outcome, sign string, subject verdict.Subject, withSources
 	if o.Fault != nil {
 		return o.Fault.Text, nil, nil
 	}
-	log := &eventLog{names: o.Names, until: sim.Never, wholeService: sign == "reachable"}
+	log := &eventLog{
+		names: o.Names, until: sim.Never, wholeService: sign == "reachable", countsDeletes: sign == "keeps-terminators",
+	}
 	if v := o.Report.Verdict(sign); v.Status == verdict.Violated {
 		text, subject = v.Sentence().Brief(), v.Subject
 		if v.Rung != verdict.Deadline || sign == "reachable" && !v.Going {
