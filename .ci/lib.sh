@@ -94,7 +94,8 @@ digests() { # the run's JSON has nothing in it that depends on the machine, so a
 concurrent_packages() {
 	grep -rlE --include='*.go' --exclude-dir='_*' --exclude-dir=testdata \
 		'^\s*go (func|[a-zA-Z])|\.Go\(|parallel\.Run\(|^package finding$' cmd internal |
-		xargs -n1 dirname | sort -u | sed 's|^|./|'
+		xargs -n1 dirname | sort -u | sed 's|^|./|' |
+		grep -xFf <(go list ./cmd/... ./internal/... | sed "s|^$(go list -m)|.|") # which leaves out nested modules
 }
 
 # need_tool PACKAGE@VERSION puts that version of a Go program into PATH. It stays in Gyre's cache for the next run.
