@@ -53,7 +53,7 @@ func TestDocumentedExampleWorksInAnotherModule(t *testing.T) {
 
 // The guide shows the example without its fix.
 func TestReconcilerOfTheGuideSpins(t *testing.T) {
-	longtest.AtNight(t, "it builds a test")
+	longtest.BeforeMerge(t, "it builds a test")
 	page := read(t, "..", "docs/own-controller.md")
 	fix := regexp.MustCompile(`\t*(case seen.Version.*\n)`)
 	fixed := read(t, "..", "examples/reconciler/reconciler_test.go")

@@ -60,7 +60,7 @@ func TestDiskFaultsAreThoseOfLinux(t *testing.T) {
 
 // The same operations run on a small ext4 file system, which is really filled up or remounted.
 func TestDiskFaultsOnLinux(t *testing.T) {
-	longtest.AtNight(t, "it mounts a file system")
+	longtest.AtNight(t, "it mounts a file system, for which a check before a merge may lack the privileges")
 	const script = `truncate -s 16M image && mkfs.ext4 -qF -b 4096 -m 0 image && mkdir disk && mount -o loop image disk &&
 		cd disk && rmdir lost+found && exec "$@"`
 	faults := map[string]string{
