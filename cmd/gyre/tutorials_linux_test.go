@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -20,13 +21,26 @@ import (
 )
 
 // TestTutorials follows each tutorial as its reader does, beginning in a directory that has only the clone "gyre".
-// With -update, output that differs is replaced by all that the command prints, for you to abridge again.
+// With -update, it rewrites the output that differs; see abridgeLike.
 func TestTutorials(t *testing.T) {
 	longtest.AtNight(t, "it builds programs and searches")
+	followTutorials(t, func(name string) bool { return name != operatorsTutorial })
+}
+
+// This is a test of its own, so that the weekly checks do not repeat the other tutorials.
+func TestTutorialsWithKubernetes(t *testing.T) {
+	longtest.Weekly(t, "it runs the control plane of Kubernetes dozens of times")
+	followTutorials(t, func(name string) bool { return name == operatorsTutorial })
+}
+
+const operatorsTutorial = "operators.md"
+
+func followTutorials(t *testing.T, isSelected func(name string) bool) {
 	cmdtest.NeedSandbox(t)
 	root, err := filepath.Abs("../..")
 	check.Must(t, err)
 	pages, err := filepath.Glob(filepath.Join(root, tutorialsDir, "*.md"))
+	pages = slices.DeleteFunc(pages, func(page string) bool { return !isSelected(filepath.Base(page)) })
 	if err != nil || len(pages) == 0 {
 		t.Fatal("there are no tutorials", err)
 	}
@@ -34,9 +48,6 @@ func TestTutorials(t *testing.T) {
 		t.Run(strings.TrimSuffix(filepath.Base(page), ".md"), func(t *testing.T) {
 			text, err := os.ReadFile(page)
 			check.Must(t, err)
-			if filepath.Base(page) == "operators.md" {
-				longtest.Weekly(t, "it runs the control plane of Kubernetes dozens of times")
-			}
 			r := newTutorialReader(t)
 			r.updates = *golden.Update
 			if filepath.Base(page) == "openziti.md" {
@@ -141,6 +152,8 @@ func useFile(kind, path, block string) error {
 // tutorialMasks hide what depends on the date or on the machine.
 var tutorialMasks = append([]cmdtest.Mask{
 	{`\b[0-9a-f]{16}\b`, "HASH"}, {`in \d+ events`, "in N events"},
+	{` at [0-9a-f]{8};`, " at COMMIT;"}, {`(?m), \d+ workers?$`, ", N workers"},
+	{`(\d runs in )` + anyDuration, "${1}WALL"},
 	{`(?m)^((?:ok  |FAIL)\t\S+\t)[0-9.]+s`, "${1}WALL"}, {`(?m)^(--- FAIL: \w+ \()[0-9.]+s`, "${1}WALL"},
 }, clockMasks...)
 
@@ -163,7 +176,7 @@ func (r *tutorialReader) typeCommands(block, lastCode string) (string, error) {
 			if !r.updates {
 				return "", fmt.Errorf("%s: the page shows\n%s\nbut it prints\n%s", step.Command, step.Output, have.Stdout)
 			}
-			steps[i].Output = have.Stdout
+			steps[i].Output = abridgeLike(step.Output, have.Stdout)
 		}
 	}
 	return steps.String(), nil
@@ -180,6 +193,34 @@ func isAbridged(shown, text string) bool {
 		}
 	}
 	return regexp.MustCompile(`\A` + pattern + `\z`).MatchString(text)
+}
+
+var wordWithDigit = regexp.MustCompile(` *\S*\d\S* *`)
+
+// abridgeLike returns the lines of text that correspond to those of shown. If more than their numbers has changed, it
+// returns all of text, for you to abridge again.
+func abridgeLike(shown, text string) string {
+	pattern, template, groups := "", "", 0
+	for line := range strings.Lines(shown) {
+		if strings.TrimSpace(line) == "..." {
+			pattern, template = pattern+`(?:.*\n)*?`, template+line
+			continue
+		}
+		groups++
+		pattern += "(" + wordWithDigit.ReplaceAllLiteralString(regexp.QuoteMeta(line), wordWithDigit.String()) + ")"
+		template += fmt.Sprintf("${%d}", groups)
+	}
+	return regexp.MustCompile(`\A`+pattern+`\z`).ReplaceAllString(text, template)
+}
+
+func TestUpdateKeepsOutputAbridged(t *testing.T) {
+	const shown = "...\ncured    99 runs (1.5%)\n  ...\ndone\n"
+	for text, want := range map[string]string{
+		"a\ncured   103 runs (2%)\nb\nc\ndone\n": "...\ncured   103 runs (2%)\n  ...\ndone\n",
+		"a\nbroken 99 runs (1.5%)\ndone\n":       "a\nbroken 99 runs (1.5%)\ndone\n",
+	} {
+		check.Equal(t, text, abridgeLike(shown, text), want)
+	}
 }
 
 func TestTutorialThatLiesFails(t *testing.T) {
