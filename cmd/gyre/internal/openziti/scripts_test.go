@@ -1,12 +1,15 @@
 package openziti
 
 import (
+	"os"
 	"path/filepath"
 	"runtime/debug"
 	"slices"
 	"strings"
 	"testing"
 
+	"gyre/internal/testkit/check"
+	"gyre/internal/testkit/golden"
 	"gyre/internal/testkit/longtest"
 	"gyre/model"
 	"gyre/scenarios/play"
@@ -59,14 +62,36 @@ func TestScripts(t *testing.T) {
 			}
 			// In the real cluster ctl3 joins once more, with another address. The model has no addresses.
 			joins := filepath.Base(file) == "moved-controller.txt"
-			if len(out.Idle) > 0 && !joins || len(out.Skipped) > 0 {
+			// That scenario is about two edits that are applied although the operator has given them up.
+			givenUp := map[string]int{"slow-leader.txt": 2}[filepath.Base(file)]
+			if len(out.Idle) > 0 && !joins || len(out.Skipped) != givenUp {
 				t.Errorf("%s, %s: idle %q, skipped %q", file, name, out.Idle, out.Skipped)
 			}
 			for _, m := range play.Mismatches(out) {
-				t.Error(m)
+				if !*golden.Update || !updateDetails(t, file, m) {
+					t.Error(m)
+				}
 			}
 		}
 	}
+}
+
+// updateDetails rewrites an expectation in a script, and reports whether it has. It leaves one whose verdict has
+// changed, because the manual relies on that.
+func updateDetails(t *testing.T, file string, m play.Mismatch) bool {
+	want, _, _ := strings.Cut(m.Want, " ")
+	if got, _, _ := strings.Cut(m.Got, " "); got != want {
+		return false
+	}
+	text, err := os.ReadFile(file)
+	check.Must(t, err)
+	lines := strings.Split(string(text), "\n")
+	before, _, found := strings.Cut(lines[m.Line-1], " "+want)
+	if found {
+		lines[m.Line-1] = before + " " + m.Got
+		check.Must(t, os.WriteFile(file, []byte(strings.Join(lines, "\n")), 0o644))
+	}
+	return found
 }
 
 // TestScenes runs the scenarios of the suspects that could not be reproduced. All directives must be carried out, and
