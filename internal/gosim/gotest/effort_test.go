@@ -111,7 +111,7 @@ func TestRare(t *testing.T) {
 }
 
 func TestCoverageTakesFewSeeds(t *testing.T) {
-	longtest.AtNight(t, "it builds a module twice")
+	longtest.BeforeMerge(t, "it builds a module twice")
 	endtoend.Test(t)
 	unused := "package frames\n"
 	for i := range 1000 {

@@ -194,7 +194,7 @@ func TestBackgroundGoroutinesHideNothing(t *testing.T) {
 }
 
 func TestRaceAfterLongWorkIsExplained(t *testing.T) {
-	longtest.AtNight(t, "it shrinks a long run")
+	longtest.BeforeMerge(t, "it shrinks a long run")
 	g := enterGarage(t)
 	c := g.config("RaceAfterLongWork")
 	c.FailFast = true
