@@ -47,6 +47,7 @@ type trialKey struct {
 	clientFixes model.Switches // no program has these
 	lifted      *designLimit   // the scenario does without it, unless it is nil
 	neighbour   sim.Seed       // added to the seed
+	settle      sim.Duration   // replaces that of the scenario, unless it is 0
 }
 
 // newExperiment returns the experiment for a run that did not use play.Options.Set. It makes its trials with run.
@@ -346,12 +347,23 @@ func (e *experiment) lacksQuorum(property string, key trialKey) bool {
 	return o != nil && o.Fault == nil && o.Limit == nil && o.Report.Verdict(property).NoQuorum
 }
 
+// timeToRedial exceeds the limits of reachable, with the default settings.
+const timeToRedial = 15 * sim.Minute
+
 // holds reports whether a trial is free of the violation. If the scenario costs the cluster its quorum, no fix can meet
 // a deadline. That leaves a missed deadline undecided, but not a violation that the run has shown in another way.
 func (e *experiment) holds(property string, key trialKey) bool {
 	o := e.trialUntil(property, key)
 	if o == nil || o.Fault != nil || o.Limit != nil {
 		return false
+	}
+	// The trial may end during another outage, which is still within its limit. Only a longer run can decide that one.
+	if property == "reachable" && trial.StatusOf(o, property) == trial.Undecided &&
+		max(key.settle, e.failed.Plan.Settle) < timeToRedial {
+		key.settle = timeToRedial
+		if e.holds(property, key) {
+			return true
+		}
 	}
 	// A wrong answer in the trial is another violation than the illegal life cycle of the failed run.
 	if property == "linearizable" && e.failed.Report.Verdict(property).Problem == verdict.Oscillates {
@@ -381,7 +393,7 @@ func (e *experiment) trialUntil(property string, key trialKey) *play.Outcome {
 	}
 	o, _ := e.trials.Run(e.plans[key.lifted], play.Options{
 		Algorithm: algorithm, Seed: new(e.failed.Seed + key.neighbour), Supposed: play.Supposed{Fixed: key.clientFixes},
-		NoDigest: true, Lean: true, Hush: true, StopAt: property,
+		NoDigest: true, Lean: true, Hush: true, StopAt: property, Settle: key.settle,
 	})
 	return o
 }

@@ -369,3 +369,12 @@ func TestOlderReleaseDoesNotExcuseANewRouterThatIgnoresOldControllers(t *testing
 		t.Errorf("got %+v, want one unexplained violation", got)
 	}
 }
+
+// With the fix, the run ends before the router has dialled ctl1 again, which leaves reachable undecided.
+func TestFixCountsIfOnlyALongerRunCanDecideItsTrial(t *testing.T) {
+	got := attribute(t, "ziti-2.1.0", "cluster controllers=2 routers=1\nservice web on rtr1\nseed 1\n"+
+		"0s cut rtr1<->ctl1 for=3m\n0s delete web on rtr1\nsettle 1s\n")
+	if got != "reachable=S03" {
+		t.Errorf("got %q, want reachable=S03", got)
+	}
+}
