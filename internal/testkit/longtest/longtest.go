@@ -84,7 +84,7 @@ func AtNight(t testing.TB, why string) {
 }
 
 // Weekly skips a test except in the last stage. It is for mutation testing, load, and other systems and toolchains, and
-// for what does not fit into a night.
+// for what does not fit into the 90 CPU minutes of a night.
 func Weekly(t testing.TB, why string) {
 	t.Helper()
 	skipUntil(t, Week, why)
