@@ -270,3 +270,18 @@ func TestTwinExcusesARouterOnlyWhileItIsConnected(t *testing.T) {
 		}
 	}
 }
+
+// The router's only channel is to ctl2, which is cut off. Its backoff may keep it from ctl1 for minutes after the link
+// is back. An outage that outlasts the redial by a minute is still a violation.
+func TestOutageLimitWaitsForAChannelToTheCore(t *testing.T) {
+	const steps = "service web on rtr1\n1s elect ctl3\n20s disconnect rtr1->ctl3\n1m cut ctl2<->controllers for=20m\n" +
+		"1m cut rtr1<->ctl1 for=8m\n2m delete web on rtr1\nsettle 1m\n"
+	for seed := 1; seed <= 8; seed++ {
+		text := fmt.Sprintf("%sseed %d\n%s", threeControllers, seed, steps)
+		for algorithm, fails := range map[string]bool{"ziti-2.1.0-S03-S52": false, "ziti-2.1.0": true} {
+			if o := runTextWith(t, algorithm, text); o.Breaks("reachable") != fails {
+				t.Errorf("%s, seed %d: %s", algorithm, seed, o.Why("reachable"))
+			}
+		}
+	}
+}

@@ -9,8 +9,8 @@ import (
 
 // This file measures the part of an outage that the cluster could have avoided. A place is calm while its clock runs,
 // and each restart of that clock begins a new calm period. An outage is avoidable during the calm periods of any place
-// that could end it: one that is wanted, on a router that is connected to the clients' controller, and to the issuer of
-// a legacy session.
+// that could end it: one that is wanted, on a router that is connected to the clients' controller, to the healthy core,
+// and to the issuer of a legacy session.
 
 // EventCost returns the part of each calm period that the event at its start explains: the time for a delete and a
 // create.
@@ -83,7 +83,7 @@ func (v *View) avoidableThrough(p *Place, k int) sim.Time {
 	}
 	s := scope.OfPlace(p.Place, &v.SDKs)
 	since = max(since, v.reachesIssuerSince(p), p.wantedSince, v.Routers[p.Owner].routableSince[k],
-		v.Clock.UndisturbedSince(s))
+		v.reachesCoreSince(&v.Routers[p.Owner]), v.Clock.UndisturbedSince(s))
 	if v.Gossip != nil { // The controller may have to fill its store again.
 		since = max(since, v.disturbed[k])
 	}
@@ -92,6 +92,18 @@ func (v *View) avoidableThrough(p *Place, k int) sim.Time {
 		return sim.Never
 	}
 	return v.LastProgress(p.Router, since).Add(v.SlackSince(s, since))
+}
+
+// reachesCoreSince returns when the oldest of a router's working channels to the healthy core began to work, or Never.
+// A router cannot write without one, and the time to get one has the longer limit of a redial.
+func (v *View) reachesCoreSince(r *Router) sim.Time {
+	since := sim.Never
+	for k := range v.net.ctls {
+		if (r.routableFrom & v.core.members).has(k) {
+			since = min(since, r.routableSince[k])
+		}
+	}
+	return since
 }
 
 // reachesIssuerSince returns since when the router of p has been connected to the controller that has issued the legacy
