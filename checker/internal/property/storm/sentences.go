@@ -28,6 +28,15 @@ func (t *traffic) example() *lateMessages {
 	return &t.late
 }
 
+// describeDeadline says which deadline the example has missed. The run's bound counts from the scenario's last step, so
+// it does not apply to a message that is late only because the last steps have not reached its router.
+func (t *traffic) describeDeadline(e *property.End) string {
+	if t.shown.Found {
+		return "more than " + phrase.Span(e.Bound.Length) + " after the last change or fault"
+	}
+	return "after the time to recover from the last relevant change or fault had passed"
+}
+
 func (t *traffic) describeLateRequests(r *property.Run, e *property.End) verdict.Verdict {
 	l := t.example()
 	v := l.Verdict(r, verdict.Deadline)
@@ -38,8 +47,11 @@ func (t *traffic) describeLateRequests(r *property.Run, e *property.End) verdict
 	if l.Count > 1 {
 		when = "the first " + when + " and the newest at " + phrase.Time(l.Last)
 	}
-	v.Text = fmt.Sprintf("%s sent %s more than %s after the last change or fault, %s", r.NodeName(l.Node),
-		phrase.Count(l.Count, requestOf(&model.Msg{Kind: l.kind}).String()+" request"), phrase.Span(e.Bound.Length), when)
+	v.Text = fmt.Sprintf("%s sent %s %s, %s", r.NodeName(l.Node),
+		phrase.Count(l.Count, requestOf(&model.Msg{Kind: l.kind}).String()+" request"), t.describeDeadline(e), when)
+	if !t.shown.Found {
+		return v
+	}
 	return property.WithBound(&e.Bound, v)
 }
 
@@ -47,9 +59,8 @@ func (t *traffic) describeLateGossip(r *property.Run, e *property.End) verdict.V
 	l := t.example()
 	v := l.Verdict(r, verdict.Deadline)
 	v.Problem = l.kind.String()
-	v.Text = fmt.Sprintf("digests and changes do not end: %d came more than %s after the last change or fault, the "+
-		"first at %s with %s and the newest at %s", l.Count, phrase.Span(e.Bound.Length),
-		phrase.Time(l.At), r.NodeName(l.Node), phrase.Time(t.lastAt))
+	v.Text = fmt.Sprintf("digests and changes do not end: %d came %s, the first at %s with %s and the newest at %s",
+		l.Count, t.describeDeadline(e), phrase.Time(l.At), r.NodeName(l.Node), phrase.Time(t.lastAt))
 	return v
 }
 

@@ -378,3 +378,35 @@ func TestFixCountsIfOnlyALongerRunCanDecideItsTrial(t *testing.T) {
 		t.Errorf("got %q, want reachable=S03", got)
 	}
 }
+
+// The router misses the leader's return, and makes up for it at the next event of any channel, however late that is.
+func TestOverdueConfirmationIsAttributedToTheMissedLeader(t *testing.T) {
+	const missed = "cluster controllers=3 routers=1\nservice web on rtr1\nseed 1\n1s elect ctl1\n" +
+		"5m cut rtr1<->ctl1 for=40s\n"
+	for _, event := range []string{"restart ctl2 down=2s", "crash ctl3 for=1m", "cut rtr1<->ctl2 for=2m"} {
+		if got := attribute(t, "ziti-2.1.0", missed+"40m "+event+"\nsettle 1m\n"); got != "no-storm=S16" {
+			t.Errorf("%s: got %q, want no-storm=S16", event, got)
+		}
+	}
+}
+
+// With the fix of S03, the router learns of the delete only when it has dialled ctl1 again, which can take minutes.
+func TestFixCountsWhileTheRouterRedialsTheMajority(t *testing.T) {
+	if got := attribute(t, "ziti-2.1.0", `cluster controllers=3 routers=1
+service web on rtr1
+seed 1853014550856018703
+link rtr1<->ctl1 latency=100ms
+link rtr1<->ctl2 latency=1ms
+link rtr1<->ctl3 latency=100ms
+1s elect ctl3
+20s disconnect rtr1->ctl3
+1m1s662ms restart ctl1 down=5s
+1m3s990ms cut rtr1<->controllers for=20s
+1m4s877ms cut ctl2<->controllers for=12m
+1m6s492ms cut rtr1<->ctl1 for=3m
+1m6s871ms delete web on rtr1
+settle 30m
+`); !strings.Contains(got, "reachable=S03") {
+		t.Errorf("got %q, want reachable=S03", got)
+	}
+}

@@ -37,7 +37,7 @@ var suspects = []suspect{
 	{4, missing, "a router considers a terminator created when a controller asks whether it hosts it"},
 	{12, missing + " " + staleAnswer, "a controller confirms a failed create, because its stale copy has the row"},
 	{42, staleAnswer, "a leader that is behind its log confirms a terminator that is gone"},
-	{16, missing, "a router checks too early whether the leader is back, and so does not notice it"},
+	{16, missing + " no-storm", "a router checks too early whether the leader is back, and so does not notice it"},
 	{32, missing + " " + staleAnswer, "a follower confirms a program's terminator that is gone"},
 	{3, missing, "a router never recreates a terminator that an operator has deleted"},
 	{55, missing + " stays-converged linearizable no-spin", "one program's lost permission ends the binds of others"},
