@@ -130,7 +130,7 @@ const (
 	// of Mark]
 	Audit
 	// AuditReply: C->R. Body=*RowList has all rows of the router, and is nil if the sum was the same. [Req, Index=applied,
-	// Aux=index of the router's data model]
+	// Aux=index of the router's data model, Peer=the leader if that is another controller]
 	AuditReply
 
 	// OpCall: a client dials Service through this controller; reply OpDone{Code}.

@@ -171,6 +171,7 @@ var (
 
 	peerLabels = [...]string{ //tidy:ok constant table
 		NoteChannel: "to", NoteFollows: "leader", NoteResponsive: "of", NoteSession: "by", LeaderIs: "leader",
+		AuditReply: "leader",
 	}
 	indexLabels = [...]string{ //tidy:ok constant table
 		CreateReply: sessionLabel, NoteLeader: "term", NoteStore: "tombstones", CanaryReport: "number",

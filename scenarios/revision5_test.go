@@ -106,3 +106,20 @@ func TestReferenceRefusesACreateThatALaggingControllerHasAccepted(t *testing.T) 
 		check.Equal(t, revision, o.Report.Creates, creates)
 	}
 }
+
+// The router has no channel to the new leader, and so gets no announcement.
+func TestReferenceAuditsPastALaggingFormerLeader(t *testing.T) {
+	for _, change := range []string{
+		"2s disconnect rtr1->ctl1\n30s elect ctl1\n",
+		"2s cut rtr1<->ctl1 for=5m\n30s elect ctl1\n",
+		"2s disconnect rtr1->ctl1\n20s cut ctl2<->controllers for=15s\n20s elect ctl1\n",
+	} {
+		steps := "service web on rtr1\nseed 1\n1s elect ctl2\n" + change +
+			"1m lag ctl2 by=5m\n61s delete web on rtr1\n6m settle 1s\n"
+		for revision, fails := range map[string]bool{"": false, "model 4\n": true} {
+			if o := runTextWith(t, "reference", threeControllers+revision+steps); o.Breaks("reachable") != fails {
+				t.Errorf("%q: %s", revision+change, o.Why("reachable"))
+			}
+		}
+	}
+}

@@ -220,6 +220,9 @@ func (c *controller) answerAudit(request model.Msg) {
 	if c.leaderless() && !c.cfg.WithdrawnBugs {
 		answer.Code = model.Busy // Its copy may be arbitrarily old, so the router should not rely on it for long.
 	}
+	if !c.log.IsLeader() && !c.cfg.UpToRevision4 {
+		answer.Peer = c.log.Leader()
+	}
 	stored, ownChecksum := c.db.router(request.Router), uint64(0)
 	rows := make([]model.Row, 0, stored.count)
 	for r := range c.db.rowsOf(stored) {

@@ -67,6 +67,10 @@ func (r *Router) dispatchMessage(ch *channel, m *model.Msg) {
 	case model.TermDeleted:
 		r.handleDeleteNotice(m.Term)
 	case model.AuditReply:
+		// Only a new leader announces itself, so a router without a channel to it would keep trusting the former one.
+		if ch.ctrl == r.leader && m.Peer != noController {
+			r.updateLeader(m.Peer)
+		}
 		r.countRefusal(ch, m)
 		if reg, ok := r.registry.(hosting.Auditor); ok {
 			reg.AuditReply(ch.ctrl, m)

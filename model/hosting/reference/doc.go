@@ -20,7 +20,7 @@
 //	remove  up to 50 ids, each with a generation. The answers are the same.
 //	audit   a checksum over the id and generation of everything established. There is no answer if it agrees. Otherwise
 //	        the answer has all terminators with their generations, the log index of this list, and how new the
-//	        controller's desired set is.
+//	        controller's desired set is. A follower also names the leader, in case the router takes it for that.
 //
 // In the log, a create or delete below the fence changes nothing. Otherwise the fence moves up, and the terminator
 // exists or is gone. A delete by an operator has no generation: it always deletes, and the next audit finds it. A
