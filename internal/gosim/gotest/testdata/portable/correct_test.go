@@ -12,7 +12,6 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"testing/synctest"
 	"time"
 )
 
@@ -70,23 +69,24 @@ func TestCorrectPipe(t *testing.T) {
 
 // The simulation answers each of these at once. A real resolver without a network would give another error.
 func TestCorrectLookups(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		const name = "service.invalid"
-		_, host := net.LookupHost(name)
-		_, reverse := net.LookupAddr("192.0.2.1")
-		_, mx := net.LookupMX(name)
-		_, ns := net.LookupNS(name)
-		_, txt := net.LookupTXT(name)
-		_, _, srv := net.LookupSRV("", "", name)
-		for i, err := range []error{host, reverse, mx, ns, txt, srv} {
-			if dns, ok := errors.AsType[*net.DNSError](err); !ok || !dns.IsNotFound {
-				t.Errorf("lookup %d: %v", i, err)
-			}
+	if os.Getenv("GYRE_HOST") == "" { // gyre test also runs each test as go test would, with the real resolver.
+		t.Skip("it needs the simulated network")
+	}
+	const name = "service.invalid"
+	_, host := net.LookupHost(name)
+	_, reverse := net.LookupAddr("192.0.2.1")
+	_, mx := net.LookupMX(name)
+	_, ns := net.LookupNS(name)
+	_, txt := net.LookupTXT(name)
+	_, _, srv := net.LookupSRV("", "", name)
+	for i, err := range []error{host, reverse, mx, ns, txt, srv} {
+		if dns, ok := errors.AsType[*net.DNSError](err); !ok || !dns.IsNotFound {
+			t.Errorf("lookup %d: %v", i, err)
 		}
-		if _, err := net.LookupCNAME(name); err == nil {
-			t.Error("the name has a CNAME")
-		}
-	})
+	}
+	if _, err := net.LookupCNAME(name); err == nil {
+		t.Error("the name has a CNAME")
+	}
 }
 
 func TestChildProcess(t *testing.T) {
