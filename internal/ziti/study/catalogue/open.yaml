@@ -359,7 +359,9 @@ bugs:
 
   - name: S16
     title: A router misses the return of the leader if its listener runs before the channel counts as connected
-    symptom: A router reconnects to the leader and does not re-establish its terminators, so a deleted one stays away.
+    symptom: >-
+      A router reconnects to the leader and does not re-establish its terminators, so a deleted one stays away. It does
+      so only at the next event of any channel, which may be hours later.
     preconditions:
       - The router's channel to the leader is closed and dialed anew, and a goroutine wins a race.
       - An operator has deleted a terminator.
