@@ -164,6 +164,10 @@ func (c *controller) dispatch(entry *model.Entry, replyTo requester) {
 // propose appends the entry of a write to the local raft log (ApplyTwoPhase in OpenZiti), if the rate limiter has a
 // free slot for it. The log returns a ticket, an id under which it later reports the result to Outcome.
 func (c *controller) propose(op *writeOp) {
+	if code := c.checkProposal(op.entry); code != model.OK {
+		c.complete(op, code, noIndex)
+		return
+	}
 	if !c.acquireSlot() {
 		c.refuseOrPark(op, model.RateLimited)
 		return

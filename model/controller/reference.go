@@ -148,18 +148,34 @@ func (c *controller) waitsToCatchUp() bool {
 }
 
 // createReference handles a request to create a terminator in "reference", Gyre's own corrected algorithm. It
-// checks the policies and schedules the raft write. A refusal based on a stale database is harmless, because the
-// router retries.
+// checks the policies and schedules the raft write. A follower leaves the check to the leader, or one that lags would
+// refuse every retry.
 func (c *controller) createReference(m model.Msg) {
-	access := c.db.lookupPolicy(m.Router, m.Service)
-	switch {
-	case !access.mayHost():
-		c.refuse(&m, model.InvalidService)
-	case !access.allowed:
-		c.refuse(&m, model.AccessDenied)
-	default:
-		c.out.Defer(laneSubmit, m)
+	decides := c.log.IsLeader() || c.cfg.UpToRevision4
+	if code := c.checkPolicies(m.Router, m.Service); code != model.OK && decides {
+		c.refuse(&m, code)
+		return
 	}
+	c.out.Defer(laneSubmit, m)
+}
+
+// checkPolicies returns why the reference refuses a router a terminator of a service, or OK.
+func (c *controller) checkPolicies(router sim.NodeID, service model.ServiceID) model.Code {
+	switch access := c.db.lookupPolicy(router, service); {
+	case !access.mayHost():
+		return model.InvalidService
+	case !access.allowed:
+		return model.AccessDenied
+	}
+	return model.OK
+}
+
+// checkProposal returns why the leader refuses to append an entry to the log, or OK. Only the reference ever does.
+func (c *controller) checkProposal(e *model.Entry) model.Code {
+	if c.db.checksCreates && e.Verb == model.CreateTerm && e.Origin == model.ByRouter {
+		return c.checkPolicies(e.Router, e.Service)
+	}
+	return model.OK
 }
 
 // removeReference handles a request to remove terminators in "reference", Gyre's own corrected algorithm. It skips
@@ -190,6 +206,10 @@ func (c *controller) removeReference(m model.Msg) {
 // the answer is Busy and the router retries, which is safe because requests are idempotent.
 func (c *controller) finishReferenceWrite(from requester, code model.Code, index uint64) {
 	request := &from.msg
+	if index == noIndex && (code == model.InvalidService || code == model.AccessDenied) { // from checkProposal
+		c.refuse(request, code)
+		return
+	}
 	answer := model.Msg{Kind: model.CreateReply, Req: request.Req, Term: request.Term, Code: code, Aux: index}
 	if from.purpose == forRemove {
 		answer.Kind, answer.Body = model.RemoveReply, request.Body

@@ -40,6 +40,9 @@ func (r *Router) handleMessage(in *sim.Input[model.Msg]) {
 
 // dispatchMessage passes a controller's message to the component that handles its kind.
 func (r *Router) dispatchMessage(ch *channel, m *model.Msg) {
+	if ch.refusals.patienceEnds != 0 && !ch.refusals.persistent {
+		defer r.retryIfAvoided(ch) // after the registry has set its backoff
+	}
 	switch m.Kind {
 	case model.CtrlAddresses:
 		r.handleControllerList(ch.ctrl, m)
@@ -67,10 +70,7 @@ func (r *Router) dispatchMessage(ch *channel, m *model.Msg) {
 	case model.TermDeleted:
 		r.handleDeleteNotice(m.Term)
 	case model.AuditReply:
-		// Only a new leader announces itself, so a router without a channel to it would keep trusting the former one.
-		if ch.ctrl == r.leader && m.Peer != noController {
-			r.updateLeader(m.Peer)
-		}
+		r.checkLeader(ch.ctrl, m)
 		r.countRefusal(ch, m)
 		if reg, ok := r.registry.(hosting.Auditor); ok {
 			reg.AuditReply(ch.ctrl, m)

@@ -127,3 +127,16 @@ func (r *Router) updateLeader(leader sim.NodeID) {
 	r.limiter.reopenForNewLeader()
 	r.notifyChannelEvent(hosting.LeaderChanged, leader)
 }
+
+// checkLeader corrects the router if the answer to an audit shows that its leader leads no longer. Only a new leader
+// announces itself, so a router without a channel to that one would keep trusting the former.
+func (r *Router) checkLeader(from sim.NodeID, reply *model.Msg) {
+	switch {
+	case from != r.leader || r.cfg.UpToRevision4:
+	case reply.Peer != noController:
+		r.updateLeader(reply.Peer)
+	case reply.Code == model.Busy: // It knows no leader.
+		r.leader = noController
+		r.out.Note(model.Msg{Kind: model.NoteFollows})
+	}
+}

@@ -39,6 +39,14 @@ func (r *Router) countRefusal(ch *channel, reply *model.Msg) {
 	}
 }
 
+// retryIfAvoided lets the reference retry soon if the router now avoids the controller of ch. Otherwise a backoff that
+// has grown long would add to the time that it took to notice.
+func (r *Router) retryIfAvoided(ch *channel) {
+	if reg, ok := r.registry.(interface{ RetrySoon() }); ok && ch.refusals.persistent && !r.cfg.UpToRevision4 {
+		reg.RetrySoon()
+	}
+}
+
 // unlessRefusing returns the chosen channel or, if its controller keeps refusing, the most responsive of the others.
 // If all refuse, each gets another chance.
 func (r *Router) unlessRefusing(chosen *channel) *channel {

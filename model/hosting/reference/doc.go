@@ -36,6 +36,7 @@
 // decision never waits for the answer to an older one, and only the answer to the newest one counts. After a timeout
 // or a failure it repeats: after 250 ms, then twice as long each time, up to 30 s, half of it random. When a
 // controller connects or begins to lead, all waiting ends within a second. A new leader also opens the window.
+// Waiting ends as well when the router turns away from a controller that has been busy for ten seconds.
 // Only a refusal, unlike busy, is always followed by a pause of a fifth of the timeout.
 //
 // It audits about every 15 s, and within a second after a controller connects or begins to lead. It ignores answers

@@ -221,12 +221,19 @@ func (r *registry) jitter(span sim.Duration) sim.Duration {
 }
 
 // shortenBackoffs brings pending retries forward after a controller has connected, because the cause of the
-// failures may be gone. It resets each backoff, and moves each retry to a random time within ReestablishWait if
-// that is earlier.
+// failures may be gone. It also resets each backoff.
 func (r *registry) shortenBackoffs() {
 	for _, t := range r.terms {
 		// Reset the count even if no retry is pending, or the pause after the next failure would still be long.
 		t.failures = 0
+	}
+	r.RetrySoon()
+}
+
+// RetrySoon moves each pending retry to a random time within ReestablishWait, if that is earlier. The router calls it
+// when it turns to another controller.
+func (r *registry) RetrySoon() {
+	for _, t := range r.terms {
 		if t.retryAt == sim.Never {
 			continue
 		}
