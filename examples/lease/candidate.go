@@ -12,6 +12,10 @@ const (
 	WritePeriod   = sim.Second
 )
 
+// requestTimeout is that of client-go's resourcelock.NewFromKubeconfig. Without it, a candidate whose link is too slow
+// to renew a lease would take it and lose it again and again.
+const requestTimeout = RenewDeadline / 2
+
 // Timers of a candidate.
 const (
 	retry sim.TimerID = iota + 1
@@ -40,7 +44,7 @@ func (n *Candidate) Step(now sim.Time, in *sim.Input[Msg], out *sim.Outbox[Msg])
 	case sim.Expire:
 		switch in.Timer {
 		case retry:
-			out.Datagram(n.API, Msg{Kind: Get})
+			out.Datagram(n.API, Msg{Kind: Get, asked: now})
 			out.Arm(retry, RetryPeriod)
 		case deadline:
 			n.stepDown(out)
@@ -57,19 +61,24 @@ func (n *Candidate) Step(now sim.Time, in *sim.Input[Msg], out *sim.Outbox[Msg])
 func (n *Candidate) handleReply(now sim.Time, m *Msg, out *sim.Outbox[Msg]) {
 	switch m.Kind {
 	case Got:
+		if now.Sub(m.asked) > requestTimeout {
+			return
+		}
+		lease := *m
+		lease.asked = 0
 		// A lease expires when it has not changed for a while by this candidate's own clock.
-		if n.lease != *m {
-			n.lease, n.seen = *m, now
+		if n.lease != lease {
+			n.lease, n.seen = lease, now
 		}
 		stillOurs := m.Holder == n.Self && m.Term == n.term
 		available := m.Holder == 0 || m.Holder == n.Self || now.Sub(n.seen) > LeaseDuration
 		switch {
 		case n.Leading && stillOurs: // renew
-			out.Datagram(n.API, Msg{Update, n.Self, n.term, m.Version})
+			out.Datagram(n.API, Msg{Kind: Update, Holder: n.Self, Term: n.term, Version: m.Version})
 		case n.Leading:
 			n.stepDown(out)
 		case available: // take it
-			out.Datagram(n.API, Msg{Update, n.Self, m.Term + 1, m.Version})
+			out.Datagram(n.API, Msg{Kind: Update, Holder: n.Self, Term: m.Term + 1, Version: m.Version})
 		}
 	case Updated:
 		if !n.Leading {

@@ -30,6 +30,8 @@ type Msg struct {
 	Holder  sim.NodeID
 	Term    uint64 // number of the leadership (leaseTransitions), used as fencing token
 	Version uint64 // of the lease (resourceVersion)
+
+	asked sim.Time // when a Get was sent, by the candidate's clock; its reply repeats it
 }
 
 // Canon implements sim.Canonical.
@@ -38,6 +40,9 @@ func (m Msg) Canon(c *sim.Canon) {
 	if m.Holder != 0 {
 		c.Node("by", m.Holder)
 		c.Int("term", int64(m.Term))
+	}
+	if m.asked != 0 {
+		c.When("asked", m.asked)
 	}
 	if m.Version != 0 { // only equality of versions matters
 		c.Ref("", Versions, m.Version)

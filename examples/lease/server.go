@@ -17,7 +17,9 @@ func (a *API) Step(_ sim.Time, in *sim.Input[Msg], out *sim.Outbox[Msg]) {
 		a.lease, _ = in.Disk.Get(stateFile, 0)
 		a.lease.Kind = Got // The lease is kept in the form of the reply to a read.
 	case m.Kind == Get:
-		out.Datagram(in.From, a.lease)
+		reply := a.lease
+		reply.asked = m.asked
+		out.Datagram(in.From, reply)
 	case m.Kind == Update && m.Version == a.lease.Version:
 		a.lease = Msg{Kind: Got, Holder: m.Holder, Term: m.Term, Version: m.Version + 1}
 		out.Save(stateFile, 0, a.lease)
