@@ -285,3 +285,16 @@ func TestOutageLimitWaitsForAChannelToTheCore(t *testing.T) {
 		}
 	}
 }
+
+// The follower closes the router's first new channel at once, sometimes before the router has reacted to it.
+func TestReactionToABriefReconnectIsNoStorm(t *testing.T) {
+	for _, controllers := range []int{2, 3, 5} {
+		for seed := 1; seed <= 4; seed++ {
+			text := fmt.Sprintf("cluster controllers=%d routers=1\nsdk edge via routers x=1\nseed %d\n1s elect ctl1\n"+
+				"30m half-open rtr1->ctl2\nsettle 1m\n", controllers, seed)
+			if o := runTextWith(t, "ziti-2.1.0", text); o.Breaks("no-storm") {
+				t.Errorf("%s%s", text, o.Why("no-storm"))
+			}
+		}
+	}
+}

@@ -15,6 +15,7 @@ import (
 // A use describes what a router or a program has asked of one controller.
 type use struct {
 	conn    sim.ConnID // the newest between them
+	opened  sim.Time   // when that connection was made
 	asked   sim.Time   // when it has last sent a write or, if it is a program, any request
 	open    int        // those requests since excused, less the writes that have succeeded
 	excused sim.Time   // when a fault of the controller has last reached it for that reason
@@ -32,7 +33,8 @@ func (v *View) usesOf(host sim.NodeID) *[maxControllers]use {
 // connected notes a new connection of a node.
 func (v *View) connected(node sim.NodeID, in *sim.Input[model.Msg]) {
 	if k := slices.Index(v.net.ctls, in.From); k >= 0 && v.net.bitOf(node) == 0 {
-		v.usesOf(node)[k].conn = in.Conn
+		u := &v.usesOf(node)[k]
+		u.conn, u.opened = in.Conn, v.Now
 	}
 }
 
@@ -67,7 +69,9 @@ func (v *View) answered(router sim.NodeID, in *sim.Input[model.Msg]) {
 // old releases do even for a follower. The fault that broke the channel has then reached it after all.
 func (v *View) reactedToReconnect(router sim.NodeID) {
 	for k := range v.net.ctls {
-		if u := &v.usesOf(router)[k]; u.mayReact && v.Routers[v.Router(router)].routableFrom.has(k) {
+		u := &v.usesOf(router)[k]
+		justConnected := v.Now.Sub(u.opened) <= v.EventCost() // The channel may be closed again by now.
+		if u.mayReact && (justConnected || v.Routers[v.Router(router)].routableFrom.has(k)) {
 			u.mayReact = false
 			v.reachLate(scope.Scope{Router: router}, v.Now)
 		}
