@@ -220,6 +220,21 @@ const outcomesFile = "cmd/gyre/testdata/documented-commands.txt"
 // Write such a line by hand.
 const stillRunning = "still running"
 
+// An outcome whose command is gone shows, long before TestDocumentedCommandsRun would, that a command has been changed.
+func TestOutcomesBelongToDocumentedCommands(t *testing.T) {
+	isDocumented := map[string]bool{}
+	for _, page := range pagesWithCommands(t) {
+		for _, documented := range readCommands(t, page) {
+			isDocumented[documented.dir+": "+documented.line] = true
+		}
+	}
+	for line := range strings.Lines(cmdtest.ContentOf(t, outcomesFile)) {
+		if command, _, _ := strings.Cut(line, " => "); !isDocumented[command] {
+			t.Errorf("%s: no page has %q; correct or delete that line", outcomesFile, command)
+		}
+	}
+}
+
 // limitFor returns the seconds for which a command with the given outcome may run. Both limits are far from the times
 // that the commands take, so the speed of the machine does not matter.
 func limitFor(outcome string) string {

@@ -274,14 +274,19 @@ func TestGotestsumAndTparseReadTheEvents(t *testing.T) {
 
 // The job's variables put the module cache, and so the downloaded toolchain, inside the project.
 func TestGitLabJobWorksWithTheToolchainThatGoModSelects(t *testing.T) {
-	longtest.Weekly(t, "it downloads a toolchain, and compiles its library")
-	selectedGo := strings.TrimPrefix(longtest.NextGo, "go")
-	m := newTestModule(t, map[string]string{"go.mod": "module shop\n\ngo " + selectedGo + "\n"})
-	t.Cleanup(func() { m.run("chmod -R u+w .", 0) }) // the module cache is read-only
 	job, err := os.ReadFile("../../../../deploy/gyre-test-gitlab.yml")
 	if err != nil {
 		t.Fatal(err)
 	}
+	script := regexp.MustCompile(`(?m)^ +- (first=.*)(?s:.*)^ +- search tests (gyre test .*)`).
+		FindStringSubmatch(string(job))
+	if script == nil { // This comes before the skip, so that a change of the template is noticed at once.
+		t.Fatal("the job's commands were not found")
+	}
+	longtest.Weekly(t, "it downloads a toolchain, and compiles its library")
+	selectedGo := strings.TrimPrefix(longtest.NextGo, "go")
+	m := newTestModule(t, map[string]string{"go.mod": "module shop\n\ngo " + selectedGo + "\n"})
+	t.Cleanup(func() { m.run("chmod -R u+w .", 0) })                                              // the module cache is read-only
 	variables := map[string]string{"GOTOOLCHAIN": "local", "GOCACHE": "", "CI_PIPELINE_IID": "1"} // as in the image
 	for _, v := range regexp.MustCompile(`(?m)^ +([A-Z_]+): (\S+)`).FindAllStringSubmatch(string(job), -1) {
 		variables[v[1]] = strings.ReplaceAll(v[2], "$CI_PROJECT_DIR", m.dir)
@@ -289,10 +294,6 @@ func TestGitLabJobWorksWithTheToolchainThatGoModSelects(t *testing.T) {
 	variables["GYRE_FOR"], variables["CI_PROJECT_DIR"] = "5s", m.dir
 	for _, name := range slices.Sorted(maps.Keys(variables)) {
 		m.env = append(m.env, name+"="+variables[name])
-	}
-	script := regexp.MustCompile(`(?m)^ +- (first=.*)\n +- (gyre test .*)`).FindStringSubmatch(string(job))
-	if script == nil {
-		t.Fatal("the job's commands were not found")
 	}
 	m.run(script[1]+"\n"+script[2], command.ExitViolated, `^ok  \tshop/store\t`, `^FAIL\tshop/race\t`, "The test passes if")
 	m.run("ls -d .cache/mod/golang.org/toolchain@*"+selectedGo+"* gyre.xml race/testdata/gyre/*/*", 0)
