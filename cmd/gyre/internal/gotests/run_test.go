@@ -291,7 +291,7 @@ func TestGitLabJobWorksWithTheToolchainThatGoModSelects(t *testing.T) {
 	for _, v := range regexp.MustCompile(`(?m)^ +([A-Z_]+): (\S+)`).FindAllStringSubmatch(string(job), -1) {
 		variables[v[1]] = strings.ReplaceAll(v[2], "$CI_PROJECT_DIR", m.dir)
 	}
-	variables["GYRE_FOR"], variables["CI_PROJECT_DIR"] = "5s", m.dir
+	variables["GYRE_FOR"], variables["CI_PROJECT_DIR"] = "30s", m.dir
 	for _, name := range slices.Sorted(maps.Keys(variables)) {
 		m.env = append(m.env, name+"="+variables[name])
 	}
