@@ -31,7 +31,7 @@ func newDeleteLog() deleteLog {
 
 // noteDecision records a step that dooms the terminators of m, unless an earlier step has.
 func (l *eventLog) noteDecision(s sim.Stamp, m *model.Msg, format string) {
-	if !l.countsDeletes {
+	if l.sign != tooManyDeletes {
 		return
 	}
 	l.eachTerm(m, func(id model.TermID) {

@@ -22,21 +22,29 @@ type event struct {
 	source  source // of its first occurrence; zero if the log has no sources
 }
 
-// A place is a service on a router, or in a program.
+// A place is what an event is about: a service on a router or in a program, the channel from a router to a controller,
+// or the management API.
 type place struct {
-	router  sim.NodeID
-	service model.ServiceID
+	router, ctrl sim.NodeID
+	service      model.ServiceID
+	isManagement bool
 }
+
+// These are the signs of the failures that are not about one terminator.
+const (
+	unreachable    = "reachable"
+	tooManyDeletes = "keeps-terminators"
+	lostChannel    = "reconnects"
+	failedCall     = "answers-calls"
+	failedWrite    = "obeys-operator"
+)
 
 // An eventLog is an observer that collects what happens to terminators, and the faults of the run. An event that
 // repeats one of the last few about its place only adds to the count of that one.
 type eventLog struct {
 	names *model.Names
 	until sim.Time // later events are ignored
-	// wholeService means that the failure is about all terminators of a service, and not one.
-	wholeService bool
-	// countsDeletes means that it is about the number of deletes in the whole cluster.
-	countsDeletes bool
+	sign  string   // of the failure
 
 	cluster  []event
 	byPlace  map[place][]event
@@ -47,6 +55,8 @@ type eventLog struct {
 	refusals map[refusal]model.Code // why controllers have sent the replies that are on their way
 	programLog
 	deleteLog
+	channelLog
+	commandLog
 	mentions int // of terminators in the messages so far
 
 	source source // of the events that are being added; only a sourceLog sets it
@@ -64,9 +74,10 @@ const maxMentions = 500_000
 // Restart implements play.Restarter.
 func (l *eventLog) Restart() {
 	*l = eventLog{
-		names: l.names, until: l.until, wholeService: l.wholeService, countsDeletes: l.countsDeletes,
+		names: l.names, until: l.until, sign: l.sign,
 		byPlace: map[place][]event{}, places: map[model.TermID]place{}, activity: map[place]int{},
 		refusals: map[refusal]model.Code{}, programLog: newProgramLog(), deleteLog: newDeleteLog(),
+		channelLog: newChannelLog(), commandLog: commandLog{pending: map[sim.OpID]command{}},
 	}
 }
 
@@ -120,9 +131,9 @@ func (l *eventLog) Event(at sim.Time, e sim.Outside) {
 		if at == 0 {
 			return
 		}
-		text = "starts"
+		text, l.crashed[e.Node] = "starts", false
 	case sim.Crashed:
-		text = "crashes"
+		text, l.crashed[e.Node] = "crashes", true
 	}
 	if e.Peer != 0 {
 		text = "link to " + l.node(e.Peer) + ": " + text
@@ -133,6 +144,8 @@ func (l *eventLog) Event(at sim.Time, e sim.Outside) {
 // Input implements sim.Observer.
 func (l *eventLog) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 	l.programInput(s, in)
+	l.channelInput(s, in)
+	l.commandInput(s, in)
 	if in.Kind != sim.Deliver {
 		return
 	}
@@ -198,13 +211,19 @@ func (l *eventLog) eachTerm(m *model.Msg, visit func(model.TermID)) {
 
 // Effect implements sim.Observer.
 func (l *eventLog) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
+	if l.sign == lostChannel {
+		l.channelEffect(s, e)
+	}
+	if e.Kind == sim.Reply {
+		l.commandReply(s, e)
+	}
 	if e.Kind != sim.Send && e.Kind != sim.Note {
 		return
 	}
 	m := &e.Msg
 	l.programEffect(s, m)
 	if m.Term != 0 && m.Service != 0 {
-		l.places[m.Term] = place{m.Term.Router(), m.Service}
+		l.places[m.Term] = place{router: m.Term.Router(), service: m.Service}
 	}
 	say := func(format string) {
 		l.eachTerm(m, func(id model.TermID) {
@@ -274,7 +293,7 @@ func (l *eventLog) noteCommit(s sim.Stamp, m *model.Msg, entry *model.Entry) {
 	}[entry.Verb]
 	if policy != "" {
 		text := "commits a policy that " + fmt.Sprintf(policy, l.node(entry.Router), l.service(entry.Service))
-		l.add(s.At, s.Node, place{entry.Router, entry.Service}, explain.Event, text)
+		l.add(s.At, s.Node, place{router: entry.Router, service: entry.Service}, explain.Event, text)
 		return
 	}
 	what := "the delete"
@@ -307,8 +326,7 @@ func (l *eventLog) about(subject verdict.Subject, isAboutRequests bool) (*explai
 	if len(l.reasons) > 0 {
 		return l.whyDeleted()
 	}
-	p := l.placeOf(subject, isAboutRequests)
-	events := slices.Concat(l.byPlace[p], l.eventsOfProgram(p, subject.Index, l.wholeService))
+	summary, events := l.eventsOf(subject, isAboutRequests)
 	if len(events) == 0 {
 		return nil, nil
 	}
@@ -321,7 +339,7 @@ func (l *eventLog) about(subject verdict.Subject, isAboutRequests bool) (*explai
 	})
 	events = slices.Concat(faults[max(0, len(faults)-maxFaults):], events)
 	slices.SortStableFunc(events, byTime)
-	e := &explain.Explanation{Summary: fmt.Sprintf("What happened to %s on %s", l.service(p.service), l.node(p.router))}
+	e := &explain.Explanation{Summary: summary}
 	if len(events) > maxEvents {
 		events = events[len(events)-maxEvents:]
 		if l.mentions <= maxMentions {
@@ -342,10 +360,25 @@ func (l *eventLog) about(subject verdict.Subject, isAboutRequests bool) (*explai
 	return e, sources
 }
 
+// eventsOf returns the events that concern the failure, and their heading.
+func (l *eventLog) eventsOf(subject verdict.Subject, isAboutRequests bool) (summary string, events []event) {
+	switch l.sign {
+	case lostChannel:
+		return l.missingChannel()
+	case failedCall:
+		return l.beforeFailedCall()
+	case failedWrite:
+		return l.failedWrites()
+	}
+	p := l.placeOf(subject, isAboutRequests)
+	return fmt.Sprintf("What happened to %s on %s", l.service(p.service), l.node(p.router)),
+		slices.Concat(l.byPlace[p], l.eventsOfProgram(p, subject.Index, l.sign == unreachable))
+}
+
 // placeOf returns the place of a subject. If that is not known, it guesses: the busiest place for a failure that is
 // about requests, and otherwise the last to change.
 func (l *eventLog) placeOf(subject verdict.Subject, isAboutRequests bool) place {
-	if p := (place{subject.Router, subject.Service}); len(l.byPlace[p]) > 0 || l.listeners[p] != nil {
+	if p := (place{router: subject.Router, service: subject.Service}); len(l.byPlace[p]) > 0 || l.listeners[p] != nil {
 		return p
 	}
 	if !isAboutRequests && l.latest != (place{}) {

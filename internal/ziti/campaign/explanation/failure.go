@@ -357,12 +357,10 @@ func describe(o *play.Outcome, sign string, subject verdict.Subject, withSources
 	if o.Fault != nil {
 		return o.Fault.Text, nil, nil
 	}
-	log := &eventLog{
-		names: o.Names, until: sim.Never, wholeService: sign == "reachable", countsDeletes: sign == "keeps-terminators",
-	}
+	log := &eventLog{names: o.Names, until: sim.Never, sign: sign}
 	if v := o.Report.Verdict(sign); v.Status == verdict.Violated {
 		text, subject = v.Sentence().Brief(), v.Subject
-		if v.Rung != verdict.Deadline || sign == "reachable" && !v.Going {
+		if v.Rung != verdict.Deadline || sign == unreachable && !v.Going {
 			log.until = v.At.Add(v.Length)
 		}
 		if sign == "no-storm" { // The repetitions follow the moment of the violation.

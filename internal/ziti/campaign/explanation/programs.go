@@ -39,10 +39,10 @@ func (l *eventLog) programEffect(s sim.Stamp, m *model.Msg) {
 	if m.Kind != model.NoteListener {
 		return
 	}
-	p, at := l.programs[s.Node], place{m.Peer, m.Service}
+	p, at := l.programs[s.Node], place{router: m.Peer, service: m.Service}
 	if p == nil {
 		p = &program{
-			self: place{s.Node, m.Service}, index: m.N,
+			self: place{router: s.Node, service: m.Service}, index: m.N,
 			failedDial: map[sim.NodeID]sim.Time{}, unbound: map[sim.NodeID]event{},
 		}
 		l.programs[s.Node] = p
