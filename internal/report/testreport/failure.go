@@ -78,6 +78,9 @@ func (c *Command) Failure(w io.Writer, f *investigate.Failure) {
 	if c.Verbose || len(f.RacingAccesses()) == 0 {
 		fmt.Fprint(w, f.Explanation.Text("    ", cli.Width(cli.PageWidth)))
 	}
+	if f.Unexplained && !f.Unshrunk { // circumstances reports the other case
+		fmt.Fprintln(w, "    No time was left to find the operations that decide it.")
+	}
 	for _, p := range circumstances(f, c.Verbose) {
 		p.print(w, 4)
 	}

@@ -123,6 +123,9 @@ func TestLaterFailureWithoutAnExplanationIsBrief(t *testing.T) {
 	if !strings.Contains(first, "Reproduce:") || !strings.HasSuffix(second, advice) || strings.Count(second, "\n") != 3 {
 		t.Errorf("got\n%s%s", first, second)
 	}
+	if !strings.Contains(first, "No time was left") {
+		t.Errorf("the first failure does not say why it has no explanation:\n%s", first)
+	}
 }
 
 func TestRepeatsOfOneKindGetALineEach(t *testing.T) {
