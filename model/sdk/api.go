@@ -282,7 +282,7 @@ func (h *Host) applyRequestFailureBugs(requester *listener) {
 // a session refresh updates or ends its listener.
 func (h *Host) handleReply(m *model.Msg) {
 	state := &h.api
-	if m.Code == model.Leaderless { // Only a controller with the fix for S47 answers that.
+	if m.Code == model.Leaderless { // Only a controller with the fix for S47 or S54 answers that.
 		h.failRequest(false)
 		h.leaveIssuer()
 		return
