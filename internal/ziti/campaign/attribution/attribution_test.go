@@ -293,6 +293,31 @@ func TestOlderNodeExcusesOnlyWhatTheNewestReleaseLacks(t *testing.T) {
 	}
 }
 
+// The fix of S33 cannot act in an old router. With old controllers, its retry happens to come just after the policy.
+func TestOlderRouterSharesADocumentedBug(t *testing.T) {
+	for _, steps := range []string{
+		"0s bind web on rtr1\n160s bind db on rtr1\n184s allow web on rtr1\nsettle 61s",
+		"39s bind web on rtr1\n216s touch web\n221s allow web on rtr1\nsettle 5m",
+	} {
+		got := attribute(t, "ziti-2.1.0", "cluster controllers=1 routers=1\nseed 1\nversion rtr1 ziti-1.4.0\n"+steps)
+		if got != "reachable=older-release" {
+			t.Errorf("got %q for\n%s", got, steps)
+		}
+	}
+}
+
+func TestFollowerThatKnowsTheLeaderCanStillBeStale(t *testing.T) {
+	for _, steps := range []string{
+		"seed 100\n1s elect ctl3\n50s deny web on sdk1\n51s restart rtr1\n63s restart ctl1 down=27s\n72s allow web on sdk1",
+		"seed 2314\n1s elect ctl1\n50s deny web on sdk1\n51s restart sdk1\n65s pause ctl1 for=33s\n75s allow web on sdk1",
+	} {
+		got := attribute(t, "ziti-2.1.0", "cluster controllers=3 routers=1\nsdk web via rtr1\n"+steps+"\nsettle 5m")
+		if got != "reachable=S54" {
+			t.Errorf("got %q for\n%s", got, steps)
+		}
+	}
+}
+
 // Here late copies bring a terminator back only twice, which no-spin does not call a spin.
 func TestIllegalLifeCycleBelongsToABugThatSpins(t *testing.T) {
 	const scenario = "cluster controllers=2 routers=1\nservices 30 on rtr1\nseed 9003985\nmodel 3\n" +

@@ -19,7 +19,7 @@ type designLimit struct {
 	broad     bool   // it can violate nearly every property, so that its experiment needs a control
 	isReached func(p *plan.Plan) bool
 	// control, unless it is nil, has to confirm that the limit is to blame.
-	control func(e *experiment, property string) bool
+	control func(e *experiment, property string, limit *designLimit) bool
 	lift    func(p *plan.Plan) *plan.Plan // returns a copy of the scenario that stays within the limit
 }
 
@@ -44,7 +44,7 @@ var limits = []*designLimit{{
 		missing, leftOver, staleAnswer, storm, "stays-converged no-spin never-gives-up valid-delete own-delete",
 	}, " "),
 	broad:     true,
-	control:   (*experiment).failsWithoutNewNodes,
+	control:   (*experiment).failsWithOneRelease,
 	isReached: func(p *plan.Plan) bool { return slices.ContainsFunc(p.Versions, isOlder) },
 	lift: func(p *plan.Plan) *plan.Plan {
 		p = p.Clone()
@@ -77,7 +77,7 @@ func (e *experiment) designLimits(property string) []string {
 		}
 		key, ok := e.holdsWithSomeFixSet(property, trialKey{lifted: limit})
 		if ok && (!limit.broad || e.liftMatters(property, key)) &&
-			(limit.control == nil || limit.control(e, property)) {
+			(limit.control == nil || limit.control(e, property, limit)) {
 			return []string{limit.Name}
 		}
 	}
@@ -90,9 +90,25 @@ func (e *experiment) liftMatters(property string, key trialKey) bool {
 	return e.holds(property, trialKey{lifted: key.lifted}) || !e.holdsForAllSeeds(property, trialKey{fixes: key.fixes})
 }
 
+// failsWithOneRelease reports whether the violation also occurs if the releases are not mixed. Starting every node with
+// the newest release and its fixes also cures a mistake in how a new node treats old ones, which is no bug of those.
+func (e *experiment) failsWithOneRelease(property string, limit *designLimit) bool {
+	return e.failsWithoutNewNodes(property) || e.failsAlikeWithoutOldNodes(property, limit)
+}
+
+// failsAlikeWithoutOldNodes reports whether the newest release alone, without its fixes, has the same violation. Then
+// the old node shares a documented bug, and only lacks the switch for its fix.
+func (e *experiment) failsAlikeWithoutOldNodes(property string, limit *designLimit) bool {
+	o := e.trial(trialKey{lifted: limit})
+	if o == nil || !o.Breaks(property) {
+		return false
+	}
+	mixed, newest := e.failed.Report.Verdict(property), o.Report.Verdict(property)
+	return mixed.Subject == newest.Subject && mixed.Problem == newest.Problem && mixed.Going == newest.Going
+}
+
 // failsWithoutNewNodes reports whether the property is still violated, with the failed seed or a near one, if the other
-// nodes run the older release too. Starting every node with the newest release also cures a mistake in how a new node
-// treats old ones, which is no bug of those.
+// nodes run the older release too.
 func (e *experiment) failsWithoutNewNodes(property string) bool {
 	p := withOlderRelease(e.failed.Plan)
 	for n := range sim.Seed(trial.Careful.Seeds) {
