@@ -12,6 +12,10 @@ import (
 // refusalPatience is longer than an ordinary election, during which every controller refuses.
 const refusalPatience = 10 * sim.Second
 
+// bindPatience takes its place for the terminator of a program, which may have waited 56 seconds for its list of
+// routers already. Clients should reach it within a minute.
+const bindPatience = 2 * sim.Second
+
 // refusals describes the replies of one controller since the last one that was no refusal.
 type refusals struct {
 	patienceEnds sim.Time // 0 if there were none
@@ -32,6 +36,8 @@ func (r *Router) countRefusal(ch *channel, reply *model.Msg) {
 	case isReference && reply.Code == model.Failed: // This does not show that the controller has caught up.
 	case reply.Code != model.Busy && !isBehind || !r.avoidsRefusals():
 		ch.refusals = refusals{}
+	case ch.refusals.patienceEnds == 0 && reply.Term.SDK() && r.has(fixAvoidRefusingController) && !r.cfg.UpToRevision4:
+		ch.refusals.patienceEnds = r.now.Add(bindPatience)
 	case ch.refusals.patienceEnds == 0:
 		ch.refusals.patienceEnds = r.now.Add(refusalPatience)
 	case r.now >= ch.refusals.patienceEnds:
