@@ -96,7 +96,11 @@ func (e *experiment) blame(property string) []string {
 	if faults := e.clientFaults(property); faults != nil {
 		return faults
 	}
-	return e.designLimits(property)
+	if limits := e.designLimits(property); limits != nil {
+		return limits
+	}
+	// 5. A documented bug after all, which the neighbouring seeds meet in an older node.
+	return e.fixInNewNodes(property)
 }
 
 // Covers reports whether the violations of an algorithm are attributed. That is so for the algorithms that can still

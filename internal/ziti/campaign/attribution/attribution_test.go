@@ -242,27 +242,29 @@ func TestGuardsAgainstShiftedTiming(t *testing.T) {
 
 // Long campaigns have generated these scenarios.
 func TestRareViolationsBelongToKnownBugs(t *testing.T) {
-	longtest.AtNight(t, "it runs 18 long scenarios with and without fixes")
+	longtest.AtNight(t, "it runs many long scenarios with and without fixes")
 	for name, want := range map[string]string{
-		"slot-of-closed-terminator":   "reachable=S15",
-		"narrow-window-after-restart": "reachable=S38",
-		"neighbour-fails-otherwise":   "reachable=S19",
-		"storm-then-no-quorum":        "no-storm=S11",
-		"neighbour-without-quorum":    "no-orphan=S43",
-		"fix-without-quorum":          "no-orphan=S05",
-		"notice-lost-in-crash":        "no-missing=S03",
-		"notice-across-restart":       "reachable=S03",
-		"notice-in-snapshot":          "reachable=S03",
-		"program-asked-is-not-told":   "no-missing=S03",
-		"slot-of-closed-bind":         "reachable=S15",
-		"storm-starves-create":        "no-missing=S11",
-		"late-listing":                "no-storm=S40",
-		"neighbour-meets-old-sdk":     "no-missing=S40",
-		"fixes-hide-old-sdk":          "reachable=loses-routers",
-		"neighbour-leaks-slot":        "reachable=S34",
-		"notices-behind-a-cut":        "no-missing=S03",
-		"older-router-hosts-twice":    "no-duplicate=older-release",
-		"issuer-disconnected":         "no-missing=legacy-session",
+		"slot-of-closed-terminator":      "reachable=S15",
+		"narrow-window-after-restart":    "reachable=S38",
+		"neighbour-fails-otherwise":      "reachable=S19",
+		"storm-then-no-quorum":           "no-storm=S11",
+		"neighbour-without-quorum":       "no-orphan=S43",
+		"fix-without-quorum":             "no-orphan=S05",
+		"notice-lost-in-crash":           "no-missing=S03",
+		"notice-across-restart":          "reachable=S03",
+		"notice-in-snapshot":             "reachable=S03",
+		"program-asked-is-not-told":      "no-missing=S03",
+		"slot-of-closed-bind":            "reachable=S15",
+		"storm-starves-create":           "no-missing=S11",
+		"late-listing":                   "no-storm=S40",
+		"neighbour-meets-old-sdk":        "no-missing=S40",
+		"fixes-hide-old-sdk":             "reachable=loses-routers",
+		"neighbour-leaks-slot":           "reachable=S34",
+		"notices-behind-a-cut":           "no-missing=S03",
+		"older-router-hosts-twice":       "no-duplicate=older-release",
+		"late-list-then-refusals":        "reachable=S40",
+		"neighbour-meets-old-controller": "reachable=S09",
+		"issuer-disconnected":            "no-missing=legacy-session",
 	} {
 		text, err := os.ReadFile(filepath.Join("testdata", name+".txt"))
 		if err != nil {

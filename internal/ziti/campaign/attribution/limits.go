@@ -84,6 +84,29 @@ func (e *experiment) designLimits(property string) []string {
 	return nil
 }
 
+// fixInNewNodes is for a cluster of mixed releases, where the seed decides whether a request reaches a node that can
+// have a fix. It returns the name of a fix that removes the violation with the failed seed and with each near one in
+// which it acts, or nil.
+func (e *experiment) fixInNewNodes(property string) []string {
+	if !slices.ContainsFunc(e.failed.Plan.Versions, isOlder) {
+		return nil
+	}
+	for _, s := range inOrderOfPreference(e.available(e.fixesFor(property))) {
+		key := trialKey{fixes: model.Switches{}.With(s)}
+		whereItActs := func(n int) trial.Status {
+			if !e.acted(trialKey{fixes: key.fixes, neighbour: sim.Seed(n)}).Has(s) {
+				return trial.NotApplicable
+			}
+			return e.side(property, key)(n)
+		}
+		unfixed := e.side(property, trialKey{})
+		if e.actsAndHolds(property, key, s) && trial.Differs(unfixed, whereItActs, e.effort) == trial.Yes {
+			return key.fixes.Names()
+		}
+	}
+	return nil
+}
+
 // liftMatters reports whether the trial key, in which the property holds, owes that to lifting its limit and not only
 // to its fixes. These include fixes of bugs that are not documented to break the property.
 func (e *experiment) liftMatters(property string, key trialKey) bool {
