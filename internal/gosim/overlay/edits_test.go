@@ -39,6 +39,8 @@ func TestWithoutEach(t *testing.T) {
 		toyPrograms("everything.txt"),
 		seededTests("Test([CL]|P[io][pl])", 0),
 		seededTests("TestThreads", 0),
+		deadlocks("TestWaitForOthers", false),
+		deadlocks("TestWaitForOwnPipe", true),
 	}
 	const attempts = 10 // an edit that prevents a race between threads is missed only in some runs
 	var want []string

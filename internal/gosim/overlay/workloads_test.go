@@ -82,6 +82,19 @@ func standaloneTests(names string, modes overlay.Modes) workload {
 	}
 }
 
+// deadlocks simulates the whole process of the named test, and observes only whether that ends in a deadlock. With all
+// edits, the answer must be want.
+func deadlocks(name string, want bool) workload {
+	return func(t *testing.T, dir string, disabled int) string {
+		output := standaloneTests(name, 0)(t, dir, disabled)
+		got := strings.Contains(output, "all goroutines are asleep")
+		if disabled == none && got != want {
+			t.Fatalf("%s: deadlock is %v, want %v:\n%s", name, got, want, output)
+		}
+		return fmt.Sprint(name, " deadlocks: ", got)
+	}
+}
+
 // exhaustiveRun makes the first run of an exhaustive search of the named test, and observes its event log.
 func exhaustiveRun(name string, modes overlay.Modes) workload {
 	return func(t *testing.T, dir string, disabled int) string {
