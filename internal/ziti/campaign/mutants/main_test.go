@@ -69,7 +69,7 @@ terms:
 }
 
 func main() {
-	if sum(true, 1, 2, 3) != want {
+	if sum(true, 1, 2, 3) != want || os.Getenv("GYRE_NIGHT") != "" {
 		println("{\"seeds\": 7, \"findings\": [{\"state\": \"new\", \"cause\": \"wrong sum\"}]}")
 		os.Exit(1)
 	}
@@ -84,6 +84,7 @@ func measureToy(t *testing.T, program, text string, update bool) (out, after str
 	}
 	t.Chdir(t.TempDir())
 	t.Setenv("GYRE_MUTANTS", "1") // as when these tests are themselves measured with mutants
+	t.Setenv("GYRE_NIGHT", "7")   // which must not reach the check
 	if err := errors.Join(os.MkdirAll("cmd/gyre", 0o777), os.Mkdir("corpus", 0o777)); err != nil {
 		t.Fatal(err)
 	}

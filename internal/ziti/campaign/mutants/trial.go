@@ -195,6 +195,8 @@ func (t *trial) run(ctx context.Context, program string, m *mutant, args []strin
 		on = []int{number}
 	}
 	cmd.Env = append(os.Environ(), t.schema.Env(on, "")...) // This process may itself run with mutants.
+	// The files record what a plain go test catches. A night would give rapid other examples.
+	cmd.Env = append(cmd.Env, "GYRE_NIGHT=")
 	output, err := cmd.CombinedOutput()
 	if exit, ok := errors.AsType[*exec.ExitError](err); ok {
 		return output, exit.ExitCode(), nil
