@@ -252,3 +252,13 @@ func TestLimiterAdaptsItsWindow(t *testing.T) {
 		t.Errorf("a swept operation ended with %v", got)
 	}
 }
+
+func TestForwardedWriteAfterATimeoutHasADeadlineToo(t *testing.T) {
+	r := newRig(t, model.Ziti210)
+	r.forwarded()
+	r.expire(timerDeadline, r.cfg.Params.ForwardTimeout)
+	armsDeadline := func(e sim.Effect[model.Msg]) bool { return e.Kind == sim.Arm && e.Timer == timerDeadline }
+	if e := find(r.command(model.Nothing), armsDeadline); e == nil || e.After != r.cfg.Params.ForwardTimeout {
+		t.Errorf("the second write arms %+v, want a timer of %v", e, r.cfg.Params.ForwardTimeout)
+	}
+}
