@@ -227,7 +227,7 @@ func (e *experiment) fixesForOtherSeed(property string) model.Switches {
 
 // reduceToCandidates finds out which of the candidates, the fixes of bugs that are documented to break the property,
 // are needed to make it hold. start is a larger set of fixes with which it holds for the failed seed and its
-// neighbours. The result is empty if no candidate is needed. Three methods are tried, the cheapest first.
+// neighbours. The result is empty if no candidate is needed. Four methods are tried, the cheapest first.
 func (e *experiment) reduceToCandidates(property string, start, candidates model.Switches) model.Switches {
 	// Drop fixes from start, checking only the failed seed.
 	if fixes := e.neededFixes(property, start, e.holds).Intersect(candidates); !fixes.Empty() {
@@ -238,7 +238,14 @@ func (e *experiment) reduceToCandidates(property string, start, candidates model
 		return fix
 	}
 	// Drop fixes again, checking the neighbouring seeds too, which a mere shift of timing is unlikely to satisfy.
-	return e.neededFixes(property, start, e.holdsForAllSeeds).Intersect(candidates)
+	if fixes := e.neededFixes(property, start, e.holdsForAllSeeds).Intersect(candidates); !fixes.Empty() {
+		return fixes
+	}
+	// A fix can change a run without acting on its bug, as that of S36 changes all ids. Do without those.
+	if acted := e.acted(trialKey{fixes: start}).Intersect(start); e.holds(property, trialKey{fixes: acted}) {
+		return e.neededFixes(property, acted, e.holds).Intersect(candidates)
+	}
+	return model.Switches{}
 }
 
 // fixSets returns trials with ever more fixes: those for the property, those for all violations of the run, and all

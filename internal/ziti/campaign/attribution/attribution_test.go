@@ -264,6 +264,7 @@ func TestRareViolationsBelongToKnownBugs(t *testing.T) {
 		"older-router-hosts-twice":       "no-duplicate=older-release",
 		"late-list-then-refusals":        "reachable=S40",
 		"neighbour-meets-old-controller": "reachable=S09",
+		"stable-ids-hide-edit":           "linearizable=S31",
 		"issuer-disconnected":            "no-missing=legacy-session",
 	} {
 		text, err := os.ReadFile(filepath.Join("testdata", name+".txt"))
