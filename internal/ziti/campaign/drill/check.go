@@ -132,6 +132,9 @@ func (d *Drill) checkLimits(o *play.Outcome, w *watch) *Failure {
 	if w.overtaken {
 		recovery += validation
 	}
+	if w.lostRemove != 0 && w.lostRemove.Add(removal) > r.Quiet {
+		recovery += removal
+	}
 	if w.refusedAtStart >= narrowingRefusals {
 		recovery += sim.Duration(w.createdSince(r.Quiet)) * messagesPerCreate * o.Params().Latency
 	}

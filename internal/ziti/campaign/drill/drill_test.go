@@ -128,6 +128,35 @@ func TestEachLimitCanBeExceeded(t *testing.T) {
 	}
 }
 
+func TestOnlyALostRemoveMayWaitForItsTimeout(t *testing.T) {
+	for _, c := range []struct {
+		steps    string
+		recovery sim.Duration
+		fails    bool
+	}{
+		{"1m crash ctl1\n1m unlisten sdk1", sim.Second, false},
+		{"59s crash ctl1\n1m unlisten sdk1", sim.Millisecond, true},                 // The remove goes to another controller.
+		{"1m unlisten sdk1\n61s crash ctl1\n62s host db on rtr1", sim.Second, true}, // It has been answered.
+		{"1m crash ctl1\n1m unlisten sdk1\n70s host db on rtr1", sim.Second, true},  // It has timed out already.
+	} {
+		p, err := plan.Parse("drill", "cluster controllers=3 routers=1\nservice web on rtr1\n"+
+			"sdk app via routers client=sdk-golang\nseed 34\nset latency=100ms\n30s elect ctl3\n"+c.steps+
+			"\nsettle 45m without=ctl1")
+		if err != nil {
+			t.Fatal(err)
+		}
+		d := &Drill{Plan: p}
+		d.recovery, d.deletes, d.calmFrom, d.lost = c.recovery, 1, sim.Never, []string{"ctl1"}
+		o, err := d.Run(model.Newest(), play.Run)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if f := o.Failure; (f != nil) != c.fails || f != nil && f.Name != "recovers-in-time" {
+			t.Errorf("%q: the failure is %+v", c.steps, f)
+		}
+	}
+}
+
 func TestOnlyAProvokedBugExcusesAFailure(t *testing.T) {
 	late := move{steps: "bind db on rtr1; wait 10s; allow db on rtr1", recovery: 10 * sim.Second, provokes: "S33"}
 	if have := check(t, drillOf(late), "ziti-2.1.0"); have != "" {

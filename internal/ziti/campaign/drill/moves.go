@@ -60,6 +60,7 @@ const (
 const (
 	election    = 20 * sim.Second  // a follower misses its leader after 9s, and a vote may be split
 	reestablish = 12 * sim.Second  // a router waits before it creates its terminators again
+	removal     = 5 * sim.Second   // a router waits for the answer to a remove, also while it reconnects
 	validation  = 40 * sim.Second  // a controller asks about terminators that are 5s old, every 30s
 	silence     = 45 * sim.Second  // heartbeats come every 10s, and a channel is closed 30s after the last
 	churn       = 70 * sim.Second  // a controller refuses a second connection for up to a minute

@@ -17,6 +17,9 @@ type watch struct {
 	createSent map[model.TermID]sim.Time // the last request
 	overtaken  bool                      // the log has the delete of a terminator before a create that was under way
 
+	unanswered []sentRemove
+	lostRemove sim.Time // when the last remove was sent whose connection closed before the answer
+
 	refusedAtStart int // creates, before the cluster has stored any
 	hadLag         bool
 
@@ -41,6 +44,13 @@ type work struct {
 	followsScan bool
 	request     uint64 // its ID
 	mayRepeat   bool   // see noteBusy
+}
+
+type sentRemove struct {
+	at      sim.Time
+	router  sim.NodeID
+	conn    sim.ConnID
+	request uint64
 }
 
 type loggedEntry struct {
@@ -84,6 +94,7 @@ func (w *watch) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 	if in.Kind == sim.Boot {
 		w.booted[s.Node] = s.At
 	}
+	w.followRemoves(s.Node, in)
 	isReply := in.Msg.Kind == model.CreateReply || in.Msg.Kind == model.RemoveReply
 	if in.Kind == sim.Deliver && isReply && in.Msg.Code == model.Busy && w.hadLag {
 		w.noteBusy(s.Node, in.Msg.Req)
@@ -99,6 +110,24 @@ func (w *watch) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 	case model.OpDisconnect, model.OpConnect:
 		w.forgotten[channel{s.Node, in.Msg.Peer}] = in.Msg.Kind == model.OpDisconnect
 	}
+}
+
+// followRemoves forgets the removes of a router that are answered, and notes those that are lost with their connection.
+func (w *watch) followRemoves(router sim.NodeID, in *sim.Input[model.Msg]) {
+	isAnswer := in.Kind == sim.Deliver && in.Msg.Kind == model.RemoveReply
+	if !isAnswer && in.Kind != sim.Down {
+		return
+	}
+	w.unanswered = slices.DeleteFunc(w.unanswered, func(r sentRemove) bool {
+		if r.router != router || r.conn != in.Conn {
+			return false
+		}
+		if isAnswer {
+			return r.request == in.Msg.Req
+		}
+		w.lostRemove = max(w.lostRemove, r.at)
+		return true
+	})
 }
 
 // noteBusy allows one repetition of a request that a controller has answered with busy after a lag. The timeouts of a
@@ -134,6 +163,8 @@ func (w *watch) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 		}
 		if m.Kind == model.CreateRequest {
 			w.createSent[m.Term] = s.At
+		} else {
+			w.unanswered = append(w.unanswered, sentRemove{s.At, s.Node, e.Conn, m.Req})
 		}
 		done.followsScan = s.At.Sub(w.booted[s.Node])%sim.Minute < 5*sim.Second
 	case model.CreateReply:
