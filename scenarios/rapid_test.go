@@ -105,7 +105,7 @@ func (s rapidSource) Some(most int, label string, draw func(drill.Source)) {
 // rapid's own file. The command in internal/ziti/campaign/mutants measures which mistakes it finds, and reads the first
 // line of its failure.
 func TestRapidNewestRelease(t *testing.T) {
-	plantest.Few(t, 600)
+	plantest.Few(t, 1000)
 	checkDrills(t, drill.Draw)
 }
 
