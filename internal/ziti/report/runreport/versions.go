@@ -118,8 +118,8 @@ func (v Version) first() string {
 
 func (v Version) last() string { return strings.TrimPrefix(v.Last, "v") }
 
-// Where describes in words the versions whose runs satisfy the predicate, such as "up to 1.2.2 (from 1.1.8 on only
-// without ha.enabled)". Each version has a run without (Off) and with (On) the ha.enabled setting. A version in
+// Where describes in words the versions whose runs satisfy the predicate, such as "up to 1.2.2 (in 1.1.8 and later
+// only if ha.enabled is off)". Each version has a run without (Off) and with (On) the ha.enabled setting. A version in
 // which only one of the two matches is included only if partly is set.
 func Where(versions []Version, matches func(run int) bool, partly bool) string {
 	included := func(v Version) bool {
