@@ -169,6 +169,7 @@ func TestPinnedBugExcusesNoOther(t *testing.T) {
 }
 
 func TestGeneratedScenariosExcuseOnlyDocumentedBugs(t *testing.T) {
+	longtest.BeforeMerge(t, "it attributes the failures of 50 generated scenarios")
 	t.Chdir(t.TempDir())
 	run(t, gyretest.Scenario{Seeds: 50}).expect(false, "50 seeds in", "known")
 	run(t, gyretest.Scenario{Version: "1.2.2"}).expect(true, "no-spin in 1.2.2")

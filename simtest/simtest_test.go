@@ -11,6 +11,7 @@ import (
 	"pgregory.net/rapid"
 
 	"gyre/harness"
+	"gyre/internal/testkit/longtest"
 	"gyre/sim"
 	"gyre/simtest"
 )
@@ -246,6 +247,7 @@ func TestNondeterministicStateIsDetected(t *testing.T) {
 // TestCompleteCanonIsNotReported: Canon is complete although two hosts without a state do different things, and
 // although a node does something else when the network takes no more. With seed 73 it does not.
 func TestCompleteCanonIsNotReported(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs nine long seeds")
 	c := simtest.Config{First: 73, Seeds: 9, Faults: []string{"cut"}, Link: sim.Link{Queue: 2}}
 	r := simtest.Run(c, func(b *simtest.Bed[word]) {
 		host(b, "idle", every(sim.Second, func(sim.Time, *sim.Outbox[word]) {}))

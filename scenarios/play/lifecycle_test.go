@@ -1,6 +1,8 @@
 package play_test
 
 import (
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -9,9 +11,9 @@ import (
 	"gyre/checker/verdict"
 	"gyre/internal/testkit/check"
 	"gyre/internal/testkit/longtest"
-	"gyre/internal/ziti/campaign/corpus"
 	"gyre/internal/ziti/testkit/plantest"
 	"gyre/scenarios"
+	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 )
@@ -130,10 +132,13 @@ func TestEverySpinIsAnIllegalLifeCycle(t *testing.T) {
 			t.Errorf("%s in %s: porcupine finds the life cycle %s: %s", p.Name, algorithm, ruling, o.Why("no-spin"))
 		}
 	}
-	files, err := corpus.Find([]string{"../../corpus"})
+	// With package corpus, Go would compile much of the campaign again for these tests.
+	files, err := filepath.Glob("../../corpus/*.trace")
 	check.Must(t, err)
 	for _, file := range files {
-		e, err := corpus.Read(file)
+		text, err := os.ReadFile(file)
+		check.Must(t, err)
+		e, err := corpusfile.Parse(file, string(text))
 		check.Must(t, err)
 		if e.Property == "no-spin" || longtest.IsNight() {
 			run(e.Plan, e.Algorithm)

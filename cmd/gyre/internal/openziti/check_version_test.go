@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"gyre/cmd/gyre/internal/cmdtest"
+	"gyre/internal/testkit/longtest"
 )
 
 // routerLine returns a line of a router's log, written at a time of day.
@@ -48,6 +49,7 @@ func spinWithoutVersion(t *testing.T) string {
 }
 
 func TestCheckNarrowsBugsToTheGivenVersion(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs the command many times")
 	const (
 		crash      = "panic: runtime error: invalid memory address\n\nxgress_edge_tunnel_v2.(*HostedServiceRegistry).Inspect(0x0, ...)\n"
 		oldRouter  = "[   0.100] INFO ziti/run.x: {version=[v1.6.19]} starting ziti router\n"

@@ -138,6 +138,7 @@ func TestFuzzHoldsIgnoresSharedViolations(t *testing.T) {
 
 // TestFuzzInterrupt interrupts a campaign and resumes it.
 func TestFuzzInterrupt(t *testing.T) {
+	longtest.BeforeMerge(t, "it starts a campaign in another process")
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "corpus")
 	args := []string{"fuzz", "-a", "ziti-2.1.0", "--for", "10m", "--corpus", dir, "--no-shrink", "-j", "1"}

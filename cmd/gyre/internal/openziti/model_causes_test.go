@@ -61,6 +61,7 @@ func TestRestartIsNotBlamedForTheStart(t *testing.T) {
 }
 
 func TestStalePoliciesAreExplained(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs a scenario in three versions")
 	for version, want := range map[string]int{"1.5.17": command.ExitViolated, "1.6.20": command.ExitViolated, "2.0.3": command.ExitOK} {
 		stdout, _, code := cmdtest.Run(t, "run", "restart-behind", "-a", version)
 		if named := strings.Contains(stdout, "ziti#4439"); code != want || named != (want == command.ExitViolated) {

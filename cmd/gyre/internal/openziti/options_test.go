@@ -15,6 +15,7 @@ import (
 // TestVersionRunsWithItsBugsAndSettings runs versions with the bugs and settings that they need. The command that
 // reproduces the run names the version.
 func TestVersionRunsWithItsBugsAndSettings(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs the command many times")
 	digest := regexp.MustCompile(`[0-9a-f]{16}\n`)
 	for _, c := range []struct {
 		args string
@@ -56,6 +57,7 @@ func TestVersionsDiffer(t *testing.T) {
 
 // TestCampaignOfVersion fuzzes a version. Its findings name the version, and its journal also has the settings.
 func TestCampaignOfVersion(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs a campaign whose scenario spins")
 	dir := t.TempDir()
 	stdout, stderr, code := cmdtest.Run(t, "fuzz", "--scenario", "../../../../scenarios/bug-report/after-lunch.txt", "--seeds", "2..2",
 		"--no-shrink", "--set", "latency=30ms", "-a", "1.3.3", "--corpus", dir)

@@ -2,6 +2,7 @@ package attribution
 
 import (
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -60,7 +61,7 @@ func readSuspect(t *testing.T, name string) string {
 }
 
 func TestDocumentedScenarioBelongsToItsBug(t *testing.T) {
-	for name, want := range map[string]string{
+	wanted := map[string]string{
 		"S03-deleted": "no-missing=S03", "S05": "no-orphan=S05", "S33": "reachable=S33", "S34": "reachable=S34",
 		"S35": "session-reads=S35", "S36": "linearizable=S36", "S37": "no-stuck=S37", "S38": "reachable=S38",
 		"S39": "reachable=S39", "S40": "no-missing=S40", "S41": "no-storm=S41",
@@ -68,7 +69,9 @@ func TestDocumentedScenarioBelongsToItsBug(t *testing.T) {
 		"S46": "no-storm=S46", "S47": "no-missing=S47", "S48": "no-stuck=S48", "S49": "reachable=S49",
 		"S50": "no-stuck=S50", "S51": "no-missing=S51", "S52": "reachable=S52", "S53": "no-orphan=S53",
 		"S54": "reachable=S54", "S55": "no-missing=S55",
-	} {
+	}
+	for _, name := range longtest.Every(5, slices.Sorted(maps.Keys(wanted))) {
+		want := wanted[name]
 		if got := attribute(t, "ziti-2.1.0", readSuspect(t, name)); !slices.Contains(strings.Fields(got), want) {
 			t.Errorf("%s: got %q, want %s among them", name, got, want)
 		}
@@ -331,6 +334,7 @@ func TestIllegalLifeCycleBelongsToABugThatSpins(t *testing.T) {
 }
 
 func TestControllerThatLeavesWhileAProgramHosts(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs several scenarios with and without fixes")
 	const tunneler, legacy = "sdk web via rtr1 client=ziti-edge-tunnel\n", "model 3\nsdk web via rtr1 legacy=ctl1\n"
 	for _, c := range []struct{ name, scenario, want string }{
 		{"it never hears of its removal",

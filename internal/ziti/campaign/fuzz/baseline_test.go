@@ -215,6 +215,7 @@ func TestRegressionIsPreexistingOnlyIfTheBaseHasItToo(t *testing.T) {
 }
 
 func TestReferenceSkipsWhatOnlyTheNewestReleaseCanRun(t *testing.T) {
+	longtest.BeforeMerge(t, "it generates a hundred scenarios")
 	c := config(t, model.Newest().Name, 100)
 	c.Algorithms = append(c.Algorithms, config(t, "reference", 0).Algorithms...)
 	c.runPlan = quick

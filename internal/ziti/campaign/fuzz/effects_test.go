@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"gyre/internal/testkit/check"
+	"gyre/internal/testkit/longtest"
 	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/baseline"
 	"gyre/internal/ziti/campaign/corpus"
@@ -77,6 +78,7 @@ func TestSeedIsExcusedOnceAndOnlyIfAllItsViolationsAre(t *testing.T) {
 }
 
 func TestRunOfAnOldReleaseSavesOneRecording(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs a campaign whose scenarios spin")
 	old, err := plan.Algorithm("ziti-1.0.0")
 	check.Must(t, err)
 	c := Config{Algorithms: []model.Algorithm{old}, First: 1, Count: 4, Shrink: -1, Corpus: t.TempDir()}

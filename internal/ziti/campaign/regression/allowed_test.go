@@ -6,6 +6,7 @@ import (
 
 	"gyre/internal/campaign/rate"
 	"gyre/internal/testkit/check"
+	"gyre/internal/testkit/longtest"
 	"gyre/internal/ziti/campaign/baseline"
 	"gyre/model"
 	"gyre/scenarios/corpusfile"
@@ -13,6 +14,7 @@ import (
 )
 
 func TestOnlyABaselineWithTheRiseAllowsIt(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs a scenario for each of four baselines")
 	tally := func(sign string, hits int) baseline.Tally {
 		counts := map[string]int{"reachable": 900}
 		counts[sign] = hits

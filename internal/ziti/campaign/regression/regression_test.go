@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"gyre/internal/campaign/rate"
+	"gyre/internal/testkit/longtest"
 	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/baseline"
 	"gyre/internal/ziti/campaign/corpus"
@@ -44,6 +45,7 @@ func failsOnlyWith(t *testing.T, e *corpusfile.Entry, buggy attribution.RunFunc)
 }
 
 func TestEachRiseOfAScenarioBecomesATestOfItsBug(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs a scenario with many seeds")
 	for _, c := range []struct {
 		bug      model.Bug
 		scenario string

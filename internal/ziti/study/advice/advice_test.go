@@ -146,6 +146,7 @@ func TestEveryKnownBugHasACause(t *testing.T) {
 }
 
 func TestBugIsNamedOnlyIfTheRunShowsItsSign(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs four long scenarios in old versions")
 	for _, c := range []struct{ scenario, version, property, want string }{
 		{"toggle-every-second", "1.1.15", "no-orphan", "B09"},
 		{"left-behind", "1.1.15", "no-orphan", ""}, // No router asks for a remove.
