@@ -88,6 +88,16 @@ digests() { # the run's JSON has nothing in it that depends on the machine, so a
 	note "$* $(grep -o '"digest":"[^"]*"' "$scratch/now.json" | tr '\n' ' ')"
 }
 
+# recorded_runs prints the hashes of the files that record the runs of the releases. .ci/update writes them to
+# .ci/update.stamp when it has finished.
+recorded_runs() { git hash-object scenarios/testdata/{frozen,runs,generated}.txt; }
+
+# check_update_stamp fails if the runs have been recorded without the output that only slow tests compare.
+check_update_stamp() {
+	recorded_runs | cmp -s .ci/update.stamp ||
+		die "the model's runs have changed since .ci/update last finished: run it, to renew the matrices and the tutorial too"
+}
+
 # concurrent_packages prints the packages that start goroutines. TestTidy keeps them out of sim, model, checker and
 # scenarios. What those share between worlds is tested through campaigns and replays, which run several at a time.
 # Those that use package parallel count too, and so does the ledger, which its workers share.
