@@ -50,8 +50,8 @@ func TestReleasesAreFrozen(t *testing.T) {
 		c.compareFrozenRuns(t)
 		c.compareExpectations(t)
 		c.compareGolden(t, "testdata/runs.txt", longtest.Or(goldenSample, 1), goldenRun)
-		c.compareGolden(t, "testdata/generated.txt", 1, goldenScenarios)
-		c.compareGolden(t, "testdata/shrunk.txt", 1, goldenShrinking)
+		c.compareGolden(t, "testdata/generated.txt", longtest.Or(3, 1), goldenScenarios)
+		c.compareGolden(t, "testdata/shrunk.txt", longtest.Or(3, 1), goldenShrinking)
 		c.compareGolden(t, "testdata/disturbed.txt", 1, goldenDisturbances)
 		c.compareGolden(t, "testdata/dropped.txt", 1, goldenDrops)
 	}

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"gyre/internal/campaign/viatest"
+	"gyre/internal/testkit/longtest"
 	"gyre/sim"
 	"gyre/simtest"
 )
@@ -167,6 +168,7 @@ var _ = os.Getenv("SIMTEST_EXAMPLE")
 const lostReply = "converged: have N, want N (needs: network)"
 
 func TestFindingGoesThroughItsLifeCycle(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs eight searches")
 	dir, buggy := t.TempDir(), volumes{waitsForever: true}
 	buggy.test(t, dir).expect(t, true, "Findings: 1 new new "+lostReply, "saved to "+dir, "lose reconciler->cloud")
 	buggy.test(t, dir).expect(t, true, "Findings: 1 still failing", "replayed "+dir, "-gyre.replay "+dir)
@@ -184,6 +186,7 @@ func TestFindingGoesThroughItsLifeCycle(t *testing.T) {
 }
 
 func TestKnownFindingHidesNoOther(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs several searches for each pair of bugs")
 	for name, c := range map[string]struct {
 		known, both volumes
 		cause       string

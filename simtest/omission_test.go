@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"gyre/internal/testkit/longtest"
 	"gyre/sim"
 	"gyre/simtest"
 )
@@ -122,6 +123,7 @@ var (
 )
 
 func TestUnrelatedEventsDoNotHideAnOscillation(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs a long scenario for each bug")
 	// Each bug makes the agent replace the row many times, without a request for each.
 	startsAt := func(at sim.Duration, times int) func(*catalog) {
 		return func(c *catalog) {

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"gyre/internal/testkit/longtest"
 	"gyre/sim"
 	"gyre/simtest"
 )
@@ -16,6 +17,7 @@ import (
 // These tests try to get a passing test that should not pass.
 
 func TestDamagedFileFailsTheTest(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs a search for each kind of damage and each set of flags")
 	found := t.TempDir()
 	volumes{waitsForever: true}.test(t, found, "gyre.accept", "later")
 	text := read(t, "", savedFiles(t, found)[0])

@@ -48,7 +48,7 @@ func documents(t *testing.T) []string {
 }
 
 // TestDocuments runs every example of the README and of docs, so that they stay correct. With -update it writes the
-// new output into them. A plain go test runs only those of the README. A matrix, a sweep or all timelines take up to a
+// new output into them. A plain go test compares only the quoted files. A matrix, a sweep or all timelines take up to a
 // minute, so they run only before a merge, also with -update.
 func TestDocuments(t *testing.T) {
 	cmdtest.OneGoroutine(t, "TestRun, TestFuzz and others run the same commands")
@@ -73,9 +73,8 @@ func runExamples(t *testing.T, file string) (played int) {
 		}
 		played++
 		args, pipe := found[1], found[2]
-		isOptional := !*golden.Update && file != "README.md"
 		isSlow := strings.HasPrefix(args, "matrix") || strings.HasPrefix(args, "sweep") || args == "calibrate --brief"
-		if (isOptional || isSlow) && !longtest.On() {
+		if (!*golden.Update || isSlow) && !longtest.On() {
 			return block.content, nil
 		}
 		var run cmdtest.Printed

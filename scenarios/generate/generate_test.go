@@ -16,7 +16,7 @@ import (
 
 // A generated scenario reads back as itself, depends on the seed only, and has no directive that is skipped.
 func TestGeneratedScenarioIsValidAndDeterministic(t *testing.T) {
-	seeds, played := longtest.OrAtNight(500, 5000), longtest.OrAtNight(10, 100)
+	seeds, played := longtest.OrAtNight(longtest.Or(100, 500), 5000), longtest.OrAtNight(longtest.Or(4, 10), 100)
 	skipped := 0
 	for i := range seeds {
 		seed := sim.Seed(i)
@@ -71,6 +71,7 @@ func TestGenerateFaultFree(t *testing.T) {
 
 // Every directive is drawn sooner or later, and the likely ones often.
 func TestEveryDirectiveIsGenerated(t *testing.T) {
+	longtest.BeforeMerge(t, "it generates 2,000 scenarios")
 	d := &generate.Distribution{}
 	for i := range 2000 {
 		d.Add(generate.Plan(sim.Seed(i), generate.Config{SDKs: true}))

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"gyre/checker/verdict"
+	"gyre/internal/testkit/longtest"
 	"gyre/internal/ziti/testkit/plantest"
 	"gyre/scenarios"
 	"gyre/scenarios/plan"
@@ -43,6 +44,7 @@ func TestReconfirmKeepsOutcomeOfScenario(t *testing.T) {
 
 // Forks differ from the run after its last external event, not before, and from one another.
 func TestForksDivergeAfterLastExternalEvent(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs a long scenario fifteen times")
 	p := orphans(t)
 	o := plantest.Play(t, p, "ziti-1.1.8", play.Options{})
 	quiet := o.Report.Quiet

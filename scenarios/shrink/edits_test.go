@@ -21,7 +21,7 @@ import (
 // TestEditedScenarioRoundTrips edits a scenario again and again, as people, campaigns and the shrinker do. After every
 // edit the scenario must print and read back as itself, and an edit of a copy must not change the original.
 func TestEditedScenarioRoundTrips(t *testing.T) {
-	plantest.Few(t, longtest.Or(15, 40))
+	plantest.Few(t, longtest.Or(5, 40))
 	rapid.Check(t, editProperty(editor{(*plan.Plan).Clone, (*plan.Plan).String, generate.Mutate}))
 }
 

@@ -15,6 +15,7 @@ import (
 const smallCluster = "# test\ncluster controllers=1 routers=2\n"
 
 func TestViolationThatDependsOnAGapIsNotKnown(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs long scenarios in old versions")
 	const (
 		web      = "service web on rtr1\n"
 		halfOpen = "1m half-open ctl1->rtr1\n2m host db on rtr1\nsettle 25m\n"
