@@ -19,7 +19,7 @@
 // The drills and the other fixed scenarios catch all of the mutants that the campaign catches. It misses two, and so
 // does rapid. One is inspect-timeout-means-invalid, which deletes a terminator whose program answers a validation too
 // slowly. The other is batch-delete-stops-at-unknown, which only rare generated scenarios show; the corpus has one of
-// them as a regression test. Rapid shrinks its failures to a median of two directives, and to seven at most.
+// them as a regression test. Rapid shrinks its failures to a median of two directives, and to eight at most.
 package main
 
 import (
