@@ -154,6 +154,9 @@ func TestDocumentedCommandsAndFlagsExist(t *testing.T) {
 				if word := unknownWord(top, strings.Fields(found[1])); word != "" {
 					t.Errorf("%s: %s: there is no %s", page, documented.line, word)
 				}
+				if !isSynopsis(documented.line) && lacksValue(top, strings.Fields(found[1])) {
+					t.Errorf("%s: %s: the last flag needs a value, or a placeholder such as DIR", page, documented.line)
+				}
 			}
 		}
 	}
@@ -183,6 +186,14 @@ func unknownWord(top *cobra.Command, args []string) string {
 		}
 	}
 	return ""
+}
+
+// lacksValue reports whether a command line ends with a long flag that takes a value.
+func lacksValue(top *cobra.Command, args []string) bool {
+	found, _, _ := top.Find(args)
+	name, isLongFlag := strings.CutPrefix(args[len(args)-1], "--")
+	flag := found.Flag(name)
+	return isLongFlag && flag != nil && flag.NoOptDefVal == ""
 }
 
 // shellPrelude limits gyre, and the tests and programs that the go command runs, to LIMIT seconds each. Builds get the
