@@ -198,8 +198,10 @@ func lacksValue(top *cobra.Command, args []string) bool {
 
 // shellPrelude limits gyre, and the tests and programs that the go command runs, to LIMIT seconds each. Builds get the
 // time that they need, because the commands after them use their results. With -trimpath, Go's cache serves the copy of
-// the repository wherever it is.
+// the repository wherever it is. head reads all of its input, since the exit code of its writer would otherwise depend on
+// which of the two is faster.
 const shellPrelude = `exec 2>&1
+head() { command head "$@" && cat >/dev/null; }
 gyre() {
 	if [ "$1" = build ]; then command gyre "$@"; else "$LIMITED" gyre "$@"; fi
 }
@@ -213,13 +215,12 @@ go() {
 `
 
 // limitedExec is the script that interrupts a command at the limit. If the command then ends, the script creates the
-// file STOPPED and succeeds. It also succeeds if the reader of a pipe has left.
+// file STOPPED and succeeds.
 const limitedExec = `#!/bin/sh
 timeout --signal INT --kill-after 60 "$LIMIT" "$@"
 code=$?
 case $code in
 124) touch "$STOPPED" ;;
-141) ;;
 *) exit $code ;;
 esac
 `
