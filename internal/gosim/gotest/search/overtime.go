@@ -124,14 +124,14 @@ func (s *Search) AcquireToInvestigate(
 }
 
 // ShareDeadline returns the time until which one test may occupy a worker, if that many tests still need one. It
-// returns the zero time if the search has no time limit.
+// returns the zero time if the search has no time limit. There may be no tests, as when a package panics in init.
 func (s *Search) ShareDeadline(tests int) time.Time {
 	const part = 4 // most tests need far less than an equal share, so one may have a quarter
 	if s.Deadline().IsZero() {
 		return time.Time{}
 	}
 	left := time.Until(s.Deadline())
-	return time.Now().Add(min(left, max(s.For/part, left/time.Duration(tests)*time.Duration(s.Workers))))
+	return time.Now().Add(min(left, max(s.For/part, left/time.Duration(max(tests, 1))*time.Duration(s.Workers))))
 }
 
 // Groups returns the groups of tests that run together.
