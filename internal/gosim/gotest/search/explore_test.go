@@ -85,6 +85,15 @@ func TestGoroutineOfARarePathMakesATestConcurrent(t *testing.T) {
 		[]any{false, leftoverUnknown})
 }
 
+func TestInvestigationOfAPackageWithoutTestsGetsTime(t *testing.T) {
+	s := readyTests(Config{For: time.Hour, Workers: 1}, 0)
+	deadline := time.Now().Add(time.Hour)
+	s.ends.Store(new(func() time.Time { return deadline }))
+	if end := s.PlanInvestigation(time.Hour).ShrinkEnd; time.Until(end) < time.Minute || end.After(deadline) {
+		t.Errorf("shrinking ends at %v, and the search at %v", end, deadline)
+	}
+}
+
 func TestInvestigationEndsWithinTheTimeLimit(t *testing.T) {
 	const limit = 100 * time.Hour
 	s := readyTests(Config{For: limit, Workers: 1}, 1)
