@@ -95,7 +95,7 @@ spec:
                 fieldRef:
                   fieldPath: metadata.labels['batch.kubernetes.io/controller-uid']
           resources:
-            requests: {cpu: "2", memory: 512Mi}
+            requests: {cpu: "2", memory: 1536Mi} # one run can take 600 MB
             limits: {cpu: "2", memory: 2Gi} # Gyre starts a worker for each CPU of the limit, or else of the node
           securityContext:
             allowPrivilegeEscalation: false
