@@ -55,7 +55,7 @@ const sampleSeeds = 32
 //
 //	go test ./scenarios -run TestSeeds                                # a sample
 //	go test ./scenarios -run TestSeeds -gyre.seed=47                  # one seed
-//	go test ./scenarios -run TestSeeds -gyre.seed=1 -gyre.seeds=2000  # a range, and all fixed scenarios
+//	go test ./scenarios -run TestSeeds -gyre.seed=1 -gyre.seeds=200   # a range, and all fixed scenarios
 //	go test ./scenarios -run TestSeeds -gyre.algorithm=1.2.2          # another version
 //
 // The sample spends most of its time on the drills and the other fixed scenarios of the baseline, which catch far more
