@@ -41,8 +41,9 @@ const (
 	// SDKAsk: H->C, a request to the management API of a controller. [Req, Code=Ask..., Service, Token=session that the
 	// host has or wants, Index=when it has logged in, in microseconds; Flags&On: it has no session yet]
 	SDKAsk
-	// SDKAnswer: C->H. [Req, Code: OK, Unauthorized, NotFound: no such session, InvalidService; Token=session,
-	// Index=version of the service, Body=*NodeList of the routers that are connected to this controller]
+	// SDKAnswer: C->H. [Req, Code: OK, Unauthorized, NotFound: no such session, InvalidService, WhyDenied: the host may
+	// use no router; Token=session, Index=version of the service, Body=*NodeList of the routers that are connected to
+	// this controller]
 	SDKAnswer
 	// SDKDial and SDKDialed: R->H and back, a call for a bind. [Req=bind id, Aux=number of the call; Code: OK, or Failed]
 	SDKDial

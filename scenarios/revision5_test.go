@@ -65,6 +65,34 @@ func TestRevocationEndsTheBindsOfTheSameServiceOnTheRouter(t *testing.T) {
 	}
 }
 
+func TestRevocationOfALegacyLoginEndsTheBindsOfItsNeighbours(t *testing.T) {
+	for _, c := range []struct {
+		algorithm, revision string
+		want                bool
+	}{{"2.0.3", "", true}, {"ziti-2.1.0", "", true}, {"ziti-2.1.0-S55", "", false}, {"ziti-2.1.0", "model 4", false}} {
+		o := runTextWith(t, c.algorithm, "cluster controllers=1 routers=1\nstandalone\n"+c.revision+
+			"\nsdk app via rtr1 x=2 client=ziti-sdk-jvm legacy=ctl1\nseed 1\n1m unbind app on sdk1\nsettle 45m")
+		check.Equal(t, c.algorithm+" "+c.revision, o.Breaks("no-missing"), c.want)
+	}
+}
+
+func TestOnlyTheCSDKLeavesARouterThatPoliciesForbid(t *testing.T) {
+	const deny, undone = "1m deny web on sdk1", "1m deny web on sdk1\n3m allow web on sdk1"
+	for _, c := range []struct {
+		client, lines    string
+		creates, deletes uint64
+	}{
+		{"ziti-edge-tunnel", deny, 1, 1}, {"ziti-sdk-c", deny, 1, 1}, {"ziti-edge-tunnel", undone, 2, 1},
+		{"sdk-golang", deny, 1, 0}, {"ziti-sdk-jvm", deny, 1, 0}, {"ziti-edge-tunnel", "model 4\n" + deny, 1, 0},
+		// A router that is only offline is missing from the list too.
+		{"ziti-edge-tunnel", "1m disconnect rtr1->ctl1", 1, 0},
+	} {
+		o := runTextWith(t, "ziti-2.1.0", threeControllers+"sdk web via rtr1 client="+c.client+"\nseed 1\n"+c.lines+
+			"\nsettle 45m")
+		check.Equal(t, c.client+": "+c.lines, [2]uint64{o.Report.Creates, o.Report.Deletes}, [2]uint64{c.creates, c.deletes})
+	}
+}
+
 func TestDeniedProgramIsOfferedNoRouter(t *testing.T) {
 	binds := func(e *sim.Effect[model.Msg]) bool { return e.Msg.Kind == model.SDKBind }
 	for revision, want := range map[string]bool{"model 4": true, "model 5": false} {

@@ -188,8 +188,16 @@ func (c *controller) answerSessionRequest(host sim.NodeID, request, answer *mode
 		routers.Nodes = c.usableRouters(host)
 	} else if c.refersClientToOthers() {
 		answer.Code = model.Leaderless
+	} else if c.pollsAllowedRouters(host) {
+		answer.Code = model.WhyDenied
 	}
 	answer.Body = routers
+}
+
+// pollsAllowedRouters reports whether a program also asks which routers its edge-router policies allow, connected or
+// not. ziti-sdk-c does so with each poll (/current-identity/edge-routers), and the model has one answer for both.
+func (c *controller) pollsAllowedRouters(host sim.NodeID) bool {
+	return c.cfg.Hosted[slices.Index(c.cfg.SDKs, host)].Client.Kind == model.CClient
 }
 
 // ensureClientSession stores a session unless its host has one for the service, and returns the token to use.

@@ -196,7 +196,7 @@ func (e *edge) updateAccess(m *model.Msg) {
 
 // revokedServices returns the services of the connected programs that have been allowed to bind, and are not in the new
 // list. handleBindAccessLost selects terminators by service alone, and so closes those of other programs too (S55). A
-// router watches only the policies of programs with a signed login.
+// router watches the policies of every program that binds, whatever its kind of login (checkForStateListener).
 func (e *edge) revokedServices(allowed []sim.NodeID) (services []model.ServiceID) {
 	cfg := e.r.cfg
 	if cfg.UpToRevision4 || !e.accessKnown || cfg.Release == model.Reference || cfg.Release == model.Ideal {
@@ -207,8 +207,8 @@ func (e *edge) revokedServices(allowed []sim.NodeID) (services []model.ServiceID
 			continue
 		}
 		i, _ := slices.BinarySearch(e.r.cfg.SDKs, c.host)
-		if program := &e.r.cfg.Hosted[i]; program.Issuer == 0 && !slices.Contains(services, program.Service) {
-			services = append(services, program.Service)
+		if service := e.r.cfg.Hosted[i].Service; !slices.Contains(services, service) {
+			services = append(services, service)
 		}
 	}
 	return services

@@ -353,7 +353,7 @@ func (h *Host) applyRouterList(l *listener, m *model.Msg) {
 		if slices.Contains(list.Nodes, r.node) && !losesList {
 			r.listed = true
 		} else {
-			h.handleUnlisted(r)
+			h.handleUnlisted(r, m.Code == model.WhyDenied)
 		}
 	}
 	l.refreshAt = h.now.Add(h.nextRefreshDelay(l))
@@ -362,13 +362,14 @@ func (h *Host) applyRouterList(l *listener, m *model.Msg) {
 	h.makeMoreListeners()
 }
 
-// handleUnlisted handles a router that a controller's list lacks. sdk-golang forgets the router. A client with the bug
-// DropsUnlisted also closes its channel to it. Other clients carry on as before.
-func (h *Host) handleUnlisted(r *router) {
+// handleUnlisted handles a router that a controller's list lacks. sdk-golang forgets the router. ziti-sdk-c also closes
+// its channel to it if the edge-router policies forbid the router (edge_routers_cb in library/ziti.c), and with the bug
+// DropsUnlisted even if the router is only offline. Other clients carry on as before.
+func (h *Host) handleUnlisted(r *router, isForbidden bool) {
 	switch {
 	case h.isGoSDK():
 		r.listed = false
-	case h.has(model.DropsUnlisted):
+	case isForbidden || h.has(model.DropsUnlisted):
 		r.listed = false
 		h.closeChannel(r)
 	}

@@ -104,7 +104,7 @@ func policyDirectives() []row {
 		},
 		{
 			Usage: "TIME deny SERVICE on HOSTS",
-			Text:  "Takes the service edge-router policy away. A program stays connected to its routers.",
+			Text:  "Takes the edge-router policies away. A program with ziti-sdk-c then leaves its routers.",
 			On:    func(c *Cluster, _ *directive, t target) string { return c.setAllowed(subjectOf(t), false) },
 		},
 	}

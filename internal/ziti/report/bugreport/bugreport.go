@@ -39,6 +39,9 @@ func Markdown(bug *catalogue.OpenBug) (text string, err error) {
 		}
 	}
 	r.paragraph(bug.Symptom)
+	if bug.Deliberate != "" {
+		r.paragraph("**This is a deliberate design with a cost, and no mistake.** " + bug.Deliberate)
+	}
 	r.summary()
 	r.list("Preconditions", bug.Preconditions)
 	r.source()

@@ -50,7 +50,7 @@ func TestTheBugsThatMatterMostHaveFullReports(t *testing.T) {
 // removes outages, or that a real cluster has shown, gets a row of its own.
 func table(manualDelete bool) string {
 	bugs := slices.DeleteFunc(slices.Clone(catalogue.OpenBugs().Bugs), func(b *catalogue.OpenBug) bool {
-		return b.ManualDelete != manualDelete || b.Withdrawn != "" || b.RealCode
+		return b.ManualDelete != manualDelete || b.Withdrawn != "" || b.Deliberate != "" || b.RealCode
 	})
 	outages := func(b *catalogue.OpenBug) catalogue.Outages { return *cmp.Or(b.Outages, &catalogue.Outages{}) }
 	slices.SortStableFunc(bugs, func(a, b *catalogue.OpenBug) int {
@@ -76,17 +76,36 @@ func table(manualDelete bool) string {
 		"\n</details>\n"
 }
 
+// designs returns the list of the entries that OpenZiti has on purpose.
+func designs() (text string) {
+	for _, b := range catalogue.OpenBugs().Bugs {
+		if b.Deliberate != "" {
+			text += "- " + b.Name + ": " + b.Title + ".\n"
+		}
+	}
+	return text
+}
+
+func TestReportSaysWhetherTheBehaviourIsDeliberate(t *testing.T) {
+	for name, want := range map[string]bool{"S29": true, "S49": true, "S10": false} {
+		check.Equal(t, name, strings.Contains(reportOn(t, name), "deliberate design with a cost"), want)
+	}
+}
+
 func TestIndexAgreesWithTheCatalogue(t *testing.T) {
 	const path = "../../../../docs/openziti/open-bugs.md"
 	data, err := os.ReadFile(path)
 	check.Must(t, err)
 	const opening, closing = "<!-- index -->\n", "<!-- /index -->\n"
 	parts := strings.Split(string(data), opening)
-	check.Equal(t, "tables in the page", len(parts)-1, 2)
+	indexes := []string{table(false), table(true), designs()}
+	if len(parts)-1 != len(indexes) {
+		t.Fatalf("the page has %d indexes, want %d", len(parts)-1, len(indexes))
+	}
 	page := parts[0]
 	for i, part := range parts[1:] {
 		_, after, _ := strings.Cut(part, closing)
-		page += opening + table(i == 1) + closing + after
+		page += opening + indexes[i] + closing + after
 	}
 	golden.CheckFile(t, path, page)
 

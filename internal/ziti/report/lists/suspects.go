@@ -34,6 +34,9 @@ func describeSuspect(bug *catalogue.OpenBug) Item {
 	if bug.Withdrawn != "" {
 		return Item{Name: bug.Name, Text: what + "; this is no bug of OpenZiti. " + strings.TrimSuffix(bug.Withdrawn, ".")}
 	}
+	if bug.Deliberate != "" {
+		what += "; this is a deliberate design with a cost"
+	}
 	if bug.Facts == nil {
 		return Item{Name: bug.Name, Text: what + "; versions: not known, except that the newest has it"}
 	}

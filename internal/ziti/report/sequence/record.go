@@ -226,7 +226,7 @@ func (r *recorder) describeSession(m *model.Msg) string {
 	list, hasRouters := m.Body.(*model.NodeList)
 	switch {
 	case !r.follows(0, m.Service):
-	case m.Code != model.OK:
+	case m.Code != model.OK && m.Code != model.WhyDenied:
 		return "no session (" + words(m.Code) + ")"
 	case hasRouters && r.subject.Router != 0 && !slices.Contains(list.Nodes, r.subject.Router):
 		return "session without " + r.node(r.subject.Router)

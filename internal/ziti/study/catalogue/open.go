@@ -19,6 +19,7 @@ type OpenBug struct {
 	Name          string
 	Title         string
 	Symptom       string // what a user sees
+	Deliberate    string // the purpose, if this is a design with a cost and no mistake
 	Preconditions []string
 	ManualDelete  bool `yaml:"manual-delete"` // it does harm only after an operator has deleted a terminator
 	Source        []Lines

@@ -463,13 +463,18 @@ bugs:
       - ziti#4155 and its pull request ziti#4158 resolve a superseded attempt's control. A review takes the ER/T as out of scope.
 
   - name: S29
-    title: Every loss of the leader makes a router send all its creates again
-    symptom: With a flapping connection to the leader, a router repeats all its creates, and followers write each to the log.
+    title: After every loss of the leader, a router repeats the creates that no controller validates
+    symptom: With a flapping connection to the leader, a router repeats its creates, and followers write each to the log.
+    deliberate: >-
+      The router cannot know what was deleted while it had no leader, so it establishes its terminators again. It first
+      waits for validations, and spares the terminators that they confirm.
     preconditions:
       - A router's connection to the leader breaks repeatedly.
     source:
       - at: ziti/router/xgress_edge_tunnel/hosted.go:637-655
         what: Every terminator that no controller validates within ten seconds is created again.
+      - at: ziti/router/xgress_edge_tunnel/dialer.go:35-42
+        what: A validation marks its terminator as established, which spares it.
       - at: ziti/controller/handler_edge_ctrl/create_tunnel_terminator_v2.go:118-124
         what: Only the leader answers for an existing terminator without a write.
     scenario: scenarios/suspects/S29-flapping-leader.txt
@@ -808,13 +813,14 @@ bugs:
   - name: S49
     title: ziti-sdk-c may wait more than two minutes before it dials a router that is back
     symptom: A router is back, and a program that hosts through it has no terminator for up to 160 seconds.
+    deliberate: The SDK backs off exponentially, and a comment in its source states the limit of 160 seconds.
     preconditions:
       - A program hosts with ziti-sdk-c, its router is away for about a minute, and the program dials no service meanwhile.
     source:
       - at: ziti-sdk-c/library/channel.c:974-985
         what: The pause before a reconnect is random, and its limit doubles with each attempt.
       - at: ziti-sdk-c/library/channel.c:37-38
-        what: The limit of 160 seconds is deliberate.
+        what: These constants set the limit.
     scenario: scenarios/suspects/S49-slow-redial.txt
     shows: reachable
     outages: {removed: 0, added: 0}
@@ -894,8 +900,10 @@ bugs:
       ziti-sdk-c bind again. One with ziti-sdk-jvm hosts no more.
     preconditions:
       - Several identities host one service through the same router, which has OpenZiti 2.0 or later.
-      - One of them, with an OIDC login, loses its bind policy.
+      - One of them loses its bind policy. Its kind of login does not matter.
     source:
+      - at: ziti/router/xgress_edge/listener.go:1345-1352
+        what: Only the check of access needs an OIDC login. `checkForStateListener` watches the policies of every bind.
       - at: ziti/router/xgress_edge/listener.go:662-673
         what: "`handleBindAccessLost` belongs to one connection, but closes all that `getTerminatorsForService` returns."
       - at: ziti/router/xgress_edge/hosted.go:1058-1066
