@@ -56,6 +56,32 @@ func spinWith(cycles int, happen func(b *tale, answer uint64) uint64) func(*tale
 	}
 }
 
+// tellOf sends a version of a service to rtr1.
+func (b *tale) tellOf(service model.ServiceID, version uint64) {
+	list := &model.DesiredList{Wanted: []model.Wanted{{Service: service, N: 1, Version: version}}}
+	b.got(rtr1, b.step, model.Msg{Kind: model.ChangeSet, Service: service, N: 1, Index: version, Body: list})
+}
+
+// editedDuringCreates returns a history in which rtr1 replaces web ten times, each time when it gets the answer to the
+// create. Something happens while it waits for that.
+func editedDuringCreates(happen func(*tale)) func(*tale) checker.Report {
+	return func(b *tale) checker.Report {
+		b.bind(rtr1, web, 1)
+		for n := range uint32(10) {
+			term := id(rtr1, 1+n)
+			begun := b.host(b.step, term, web, 0)
+			happen(b)
+			answer := b.create(begun, term, web, 0)
+			b.entry(rtr1, term, web, 0, model.Deleting)
+			b.undo(answer, term)
+			b.entry(rtr1, term, web, 0, model.Absent)
+		}
+		b.create(b.host(b.step, id(rtr1, 11), web, 0), id(rtr1, 11), web, 0)
+		b.settle()
+		return b.finish(long)
+	}
+}
+
 // undoneBeforeFault returns a history in which web is created at some time, and undoes itself once. A fault follows.
 func undoneBeforeFault(start sim.Duration) func(*tale) checker.Report {
 	return func(b *tale) checker.Report {
@@ -127,8 +153,20 @@ var busyCanaries = []canary{
 			b.command(model.Entry{Verb: model.DeleteTerms, Service: web, Router: rtr1})
 			return a
 		})},
-	{"no-spin", "an edit of the service for each cycle", verdict.Holds, verdict.None,
+	{"no-spin", "an edit of the service in each cycle, which has not reached the router", verdict.Violated, verdict.Closure,
 		spinWith(1, func(b *tale, a uint64) uint64 { b.touch(web); return a })},
+	{"no-spin", "the router waits for each answer before it carries out an edit", verdict.Holds, verdict.None,
+		editedDuringCreates(func(b *tale) { b.touch(web); b.tellOf(web, b.index) })},
+	{"no-spin", "another service's edit reaches the router during each create", verdict.Violated, verdict.Closure,
+		editedDuringCreates(func(b *tale) { b.touch(db); b.tellOf(db, b.index) })},
+	{"no-spin", "a copy of one edit reaches the router during each create", verdict.Violated, verdict.Closure,
+		editedDuringCreates(func(b *tale) { b.touch(web); b.tellOf(web, 1) })},
+	{"no-spin", "a router that polls ignores the edit during each create", verdict.Violated, verdict.Closure,
+		editedDuringCreates(func(b *tale) {
+			b.sends(rtr1, model.Msg{Kind: model.ListServices})
+			b.touch(web)
+			b.tellOf(web, b.index)
+		})},
 	{"no-spin", "an edit replaces every third row", verdict.Violated, verdict.Closure,
 		spinWith(2, func(b *tale, _ uint64) uint64 { b.touch(web); return b.cycle(b.step, id(rtr1, 1), web, 0) })},
 	{"no-spin", "after two cycles a row lasts until the next fault", verdict.Holds, verdict.None,

@@ -116,6 +116,8 @@ func (c *Checker) handleNote(s sim.Stamp, note *model.Msg) {
 	// These notes change no state, but a violation at the end of the run cites the last step with any activity.
 	case model.NoteWhy, model.NoteSession:
 		c.run.Causes.LastActivity = s.Step
+	case model.NoteDesired:
+		c.run.Causes.DesiredChanged(s, note.Service)
 	case model.NoteValidation:
 		c.run.Causes.DeleteQueued(s, note.Term)
 	case model.NoteGaveUp:

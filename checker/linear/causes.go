@@ -11,39 +11,90 @@ import (
 	"gyre/sim"
 )
 
-// causes tracks what can explain the delete of a terminator: the faults, commands and changes that reach it. A change
-// counts when it is made, and again when it arrives at a router, which may be many changes behind.
+// causes tracks what can explain the delete of a terminator: the faults, commands and edits that reach it.
 //
-// In a life cycle, consecutive causes have the same effect as the last of them. So only the latest of each scope is
-// kept, and a fault costs the same however many terminators there are.
+// Of the causes that arrive between two writes of a terminator, only the last two can make a difference. So only those
+// of each scope are kept, and a fault costs the same however many terminators there are.
 type causes struct {
 	cluster   scope.Cluster
 	listeners ledger.Listeners
-	byScope   map[scope.Scope]Mark
+	arrived   map[scope.Scope]lastTwo
 	// reached narrows the scope of a fault: see WatchReach.
 	// narrowed is the last fault that it has narrowed.
 	reached  func(s scope.Scope, node, peer sim.NodeID) []scope.Scope
 	narrowed Mark
 
-	// policies has the changes that concern each router, in the order of the log. Those at 0 concern all routers.
+	// edits has the changes of what routers host, in the order of the log. They are in transit until a router hears of
+	// them. A program does not depend on that, so they arrive at its terminators when they are applied, too.
+	edits        map[scope.Scope][]cause
+	appliedEdits map[scope.Scope]lastTwo
+	// policies has all changes that concern each router, in the order of the log. Those at 0 concern all routers.
 	policies [][]policyChange
-	told     []uint64 // by node: the log index up to which its present process has heard of policies
+	readers  []policyReader // by node
 	// opened counts the listeners that a program has opened, and of which a router has not yet heard.
 	opened    map[scope.Scope]int
 	routersOf map[sim.NodeID][]sim.NodeID // by program: where it has ever listened
 }
 
+// A cause is a fault, a command or a change. The times in its Mark are those of its call.
+type cause struct {
+	Mark
+	edit uint64 // its log index, if it is one of causes.edits
+}
+
+// An arrival is the moment at which a cause reaches a terminator. Only an edit is called before that.
+type arrival struct {
+	cause
+	at   int64
+	when sim.Time
+	// firstEdit is the lowest log index that has arrived with an edit. A router sees only their sum, so they are one cause.
+	firstEdit uint64
+}
+
+// lastTwo has the last two arrivals, the latest first.
+type lastTwo [2]arrival
+
+// add keeps one cause of each message: the newest edit, if the message has one.
+func (l *lastTwo) add(a arrival) {
+	for i := range l {
+		switch {
+		case a.at > l[i].at:
+			a, l[i] = l[i], a
+		case a.at == l[i].at:
+			if a.edit > l[i].edit {
+				l[i] = a
+			}
+			return
+		}
+	}
+}
+
+func addArrival(to map[scope.Scope]lastTwo, s scope.Scope, a arrival) {
+	last := to[s]
+	last.add(a)
+	to[s] = last
+}
+
 // A policyChange is a log entry that changes a service or its policies.
 type policyChange struct {
+	cause
 	index   uint64
 	reaches scope.Scope
+}
+
+// A policyReader says how far a router has read the changes of policies.
+type policyReader struct {
+	told     uint64 // the log index up to which its present process has heard of them
+	everTold uint64 // the same for any of its processes
+	polls    bool   // it asks for lists of its services, and ignores the data model
 }
 
 // newCauses returns the causes of a run whose routers have IDs below nodes.
 func newCauses(cfg *model.Config, nodes int) causes {
 	return causes{
-		cluster: scope.NewCluster(cfg), byScope: map[scope.Scope]Mark{},
-		policies: make([][]policyChange, max(1, nodes)), told: make([]uint64, nodes),
+		cluster: scope.NewCluster(cfg), arrived: map[scope.Scope]lastTwo{},
+		edits: map[scope.Scope][]cause{}, appliedEdits: map[scope.Scope]lastTwo{},
+		policies: make([][]policyChange, max(1, nodes)), readers: make([]policyReader, nodes),
 		opened: map[scope.Scope]int{}, routersOf: map[sim.NodeID][]sim.NodeID{},
 	}
 }
@@ -56,14 +107,15 @@ func (j *Judge) WatchReach(reached func(s scope.Scope, node, peer sim.NodeID) []
 
 // addFault notes a fault that reaches at most s.
 func (c *causes) addFault(s scope.Scope, fault Mark) {
+	a := arrival{cause: cause{Mark: fault}, at: fault.At, when: fault.When}
 	if c.reached == nil {
-		c.byScope[s] = fault
+		addArrival(c.arrived, s, a)
 		return
 	}
 	for _, part := range c.reached(s, fault.Node, fault.Peer) {
-		c.byScope[part] = fault
+		addArrival(c.arrived, part, a)
 	}
-	if c.byScope[s] != fault {
+	if c.arrived[s][0] != a {
 		c.narrowed = fault
 	}
 }
@@ -71,8 +123,8 @@ func (c *causes) addFault(s scope.Scope, fault Mark) {
 // ReachedLate tells the judge that the last fault of a follower has turned out to reach s.
 func (j *Judge) ReachedLate(s scope.Scope) {
 	fault := j.causes.narrowed
-	fault.At = j.tick()
-	j.causes.byScope[s] = fault
+	fault.At = j.tickForCause()
+	addArrival(j.causes.arrived, s, arrival{cause: cause{Mark: fault}, at: fault.At, when: j.at})
 }
 
 // noteLeader records whether a node leads, because the faults of a follower reach less.
@@ -84,20 +136,64 @@ func (c *causes) noteLeader(node sim.NodeID, leads bool) {
 	}
 }
 
-// latest returns the latest cause that reaches all terminators of s.
-func (c *causes) latest(s scope.Scope) (latest Mark) {
+// lastArrivals returns the last causes that have reached the terminator s.
+func (c *causes) lastArrivals(s scope.Scope) (last lastTwo) {
 	for enclosing := range s.Enclosing {
-		if cause := c.byScope[enclosing]; cause.At > latest.At {
-			latest = cause
+		for _, a := range c.arrived[enclosing] {
+			last.add(a)
+		}
+		if s.Program != 0 {
+			for _, a := range c.appliedEdits[enclosing] {
+				last.add(a)
+			}
 		}
 	}
-	return latest
+	return last
+}
+
+// lastDisturbed returns when a cause of all terminators of s was last called, or has last arrived.
+func (c *causes) lastDisturbed(s scope.Scope) (last sim.Time) {
+	for enclosing := range s.Enclosing {
+		last = max(last, c.arrived[enclosing][0].when, c.appliedEdits[enclosing][0].when)
+	}
+	return last
+}
+
+func (c *causes) reader(router sim.NodeID) policyReader {
+	if int(router) >= len(c.readers) {
+		return policyReader{}
+	}
+	return c.readers[router]
+}
+
+// nextEdit returns the oldest edit of the terminator s whose log index is at least first.
+func (c *causes) nextEdit(s scope.Scope, first uint64) (next cause, ok bool) {
+	for enclosing := range s.Enclosing {
+		edits := c.edits[enclosing]
+		i, _ := slices.BinarySearchFunc(edits, first, func(e cause, index uint64) int { return cmp.Compare(e.edit, index) })
+		if i < len(edits) && (!ok || edits[i].edit < next.edit) {
+			next, ok = edits[i], true
+		}
+	}
+	return next, ok
+}
+
+// tickForCause is tick for an event that can end a cause. It leaves two times free before it, at which that cause
+// returns and expires.
+func (j *Judge) tickForCause() int64 {
+	j.seq += 2
+	return j.tick()
+}
+
+// arrivalNow returns the arrival of a cause that is called now.
+func (j *Judge) arrivalNow(m Mark) arrival {
+	m.At, m.When = j.tickForCause(), j.at
+	return arrival{cause: cause{Mark: m}, at: m.At, when: m.When}
 }
 
 // addCause notes a cause that occurs now.
-func (j *Judge) addCause(reaches scope.Scope, cause Mark) {
-	cause.At, cause.When = j.tick(), j.at
-	j.causes.byScope[reaches] = cause
+func (j *Judge) addCause(reaches scope.Scope, m Mark) {
+	addArrival(j.causes.arrived, reaches, j.arrivalNow(m))
 }
 
 // commandArrived handles an operator's command to a node. A write is a cause only once it is applied.
@@ -112,38 +208,51 @@ func (j *Judge) commandArrived(node sim.NodeID, m *model.Msg) {
 func (j *Judge) policyChanged(e *model.Entry) {
 	c := &j.causes
 	reaches := c.cluster.OfEntry(e)
+	a := j.arrivalNow(Mark{Name: e.Verb.String(), Node: e.Router})
+	change := policyChange{a.cause, j.index, reaches}
+	if changesHosting := e.Verb != model.Allow && e.Verb != model.Deny && reaches.Program == 0; changesHosting {
+		change.edit = j.index
+		c.edits[reaches] = append(c.edits[reaches], change.cause)
+		addArrival(c.appliedEdits, reaches, a)
+	} else {
+		addArrival(c.arrived, reaches, a)
+	}
 	routers := []sim.NodeID{reaches.Router}
 	if reaches.Program != 0 {
 		routers = c.routersOf[reaches.Program]
 	}
 	for _, router := range routers {
-		c.policies[router] = append(c.policies[router], policyChange{j.index, reaches})
+		c.policies[router] = append(c.policies[router], change)
 	}
-	j.addCause(reaches, Mark{Name: e.Verb.String(), Node: e.Router})
 }
 
-// policiesArrived handles a message that tells a router of its policies. Of a complete list, only what is new to the
-// router is a cause, so polling hides no spin. A single change always is one: the router may have ignored it when it
-// first came, through a subscription that had ended.
+// policiesArrived handles a message that tells a router of its policies, and that belongs to its subscription or answers
+// its poll. Only what is new to the router arrives, so a change counts once however many copies of it come.
 func (j *Judge) policiesArrived(router sim.NodeID, a *answer) {
 	c := &j.causes
-	from, upTo := c.told[router]+1, min(a.index, j.index)
-	if a.m.Kind == model.ChangeSet {
-		from, upTo = a.m.Index, a.m.Index
-	}
-	if from > upTo {
+	reader, upTo := &c.readers[router], min(a.m.Index, j.index)
+	if a.m.Kind == model.ServiceList { // Its Index is a token, and no log index.
+		upTo = min(a.index, j.index)
+	} else if reader.polls {
 		return
 	}
-	c.told[router] = upTo
+	if upTo <= reader.told {
+		return
+	}
+	now := j.arrivalNow(Mark{Name: "a policy reaches", Node: router})
 	byIndex := func(p policyChange, index uint64) int { return cmp.Compare(p.index, index) }
 	for _, changes := range [...][]policyChange{c.policies[0], c.policies[router]} {
-		i, _ := slices.BinarySearchFunc(changes, from, byIndex)
+		i, _ := slices.BinarySearchFunc(changes, reader.told+1, byIndex)
 		for ; i < len(changes) && changes[i].index <= upTo; i++ {
-			reaches := changes[i].reaches
-			reaches.Router = router
-			j.addCause(reaches, Mark{Name: "a policy reaches", Node: router})
+			change, arrives := &changes[i], now
+			if wasInTransit := change.edit > reader.everTold; wasInTransit {
+				arrives.cause, arrives.firstEdit = change.cause, reader.everTold+1
+			}
+			addArrival(c.arrived, scope.Scope{Router: router, Program: change.reaches.Program, Service: change.reaches.Service},
+				arrives)
 		}
 	}
+	reader.told, reader.everTold = upTo, max(reader.everTold, upTo)
 }
 
 // listenerChanged handles a program's note that it has opened or closed a listener.

@@ -18,7 +18,7 @@ func (h *History) Contradiction() *History {
 	c.Ops, c.isExcerpt = slices.Clone(h.Ops), true
 	slices.SortStableFunc(c.Ops, func(a, b Op) int { return cmp.Compare(a.Call, b.Call) })
 	if c.Register == LifeCycle {
-		c.keepFirstOscillation()
+		c.keepLastCause()
 		return &c
 	}
 	c.dropNeedlessReads()
@@ -26,19 +26,25 @@ func (h *History) Contradiction() *History {
 	return &c
 }
 
-// keepFirstOscillation reduces a life cycle to its first illegal delete, the cause before that, and what lies between.
-func (h *History) keepFirstOscillation() {
-	s, atCause, cause := h.initial, h.initial, 0
-	for i := range h.Ops {
-		if h.Ops[i].Act == Cause {
-			atCause, cause = s, i
+// keepLastCause reduces a life cycle that ends in an illegal delete to the last cause that has taken effect, and the
+// writes since the one before. It leaves the history whole unless porcupine rejects that excerpt.
+func (h *History) keepLastCause() {
+	last := h.Ops[len(h.Ops)-1].cause
+	first := slices.IndexFunc(h.Ops, func(o Op) bool { return o.Act == Remove && o.cause == last })
+	if first < 0 {
+		return
+	}
+	c, outdated := *h, h.Ops[first].outdatedBefore
+	from := min(max(last.At, outdated+1), h.Ops[first].Call)
+	c.initialRows = lifeCycleState{newest: from, outdated: outdated}
+	c.Ops = slices.DeleteFunc(slices.Clone(h.Ops), func(o Op) bool {
+		if o.Act == Cause {
+			return o.cause != last
 		}
-		legal, next := lifeCycleStep(s, &h.Ops[i], Ordered)
-		if !legal {
-			h.initial, h.Ops = atCause, h.Ops[cause:i+1]
-			return
-		}
-		s = next
+		return o.Return < from
+	})
+	if c.Check(Ordered, Steps) == Illegal {
+		*h = c
 	}
 }
 
@@ -102,7 +108,7 @@ func (h *History) dropDistantWrites() {
 // Describe returns who has called the i-th operation, and the operation with its outcome. A cause has no caller.
 func (h *History) Describe(i int, names *model.Names) (client, text string) {
 	o := &h.Ops[i]
-	if o.Act != Cause {
+	if o.Act != Cause && o.Act != expiry {
 		client = clientName(names, o.Client)
 	}
 	return client, o.describe(names)

@@ -31,7 +31,7 @@ func (j *Judge) deadlineOf(id model.ServiceID) sim.Time {
 		if slices.Contains(j.convergence.exempt, router) {
 			return sim.Never
 		}
-		disturbed = max(disturbed, j.causes.latest(scope.Scope{Router: router, Service: id}).When)
+		disturbed = max(disturbed, j.causes.lastDisturbed(scope.Scope{Router: router, Service: id}))
 	}
 	// A lookup may ask the very follower whose fault has reached no terminator.
 	return max(disturbed, j.causes.narrowed.When).Add(j.convergence.within)

@@ -3,6 +3,7 @@ package linear
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
@@ -12,34 +13,16 @@ import (
 	"gyre/sim"
 )
 
-// lifeCycleStep is the sequential specification of the life cycle of one terminator, under whichever ids. It reports
-// whether o is legal in state s, and returns the next state.
+// This file turns the writes and the causes of each terminator into the operations of its life cycle.
 //
-// A cause explains the delete of each row that exists or whose create is under way, and of one more, which may be
-// created from old knowledge. What a cause has not used lapses with the next one, so causes cannot be saved up.
-func lifeCycleStep(s state, o *Op, _ Reading) (bool, state) {
-	switch o.Act {
-	case Cause:
-		s.explained = s.count + 1
-	case Create:
-		s.count++
-		if o.wasUnderWay {
-			s.explained++
-		}
-	case Remove:
-		isExplained := s.explained > 0
-		s.count, s.explained = s.count-1, max(0, s.explained-1)
-		return isExplained, s
-	}
-	return true, s
-}
+// An edit is called when it is applied, and is in transit until its router hears of it. Any other cause arrives when it
+// is called. A cause returns when the next one arrives, or when it expires.
 
-// lifeCycles checks the creates and deletes that the controllers apply against lifeCycleStep.
+// lifeCycles checks the creates and deletes that the controllers apply.
 type lifeCycles struct {
-	places     map[ledger.Place]*lifeCycle
-	requested  map[attempt]int64      // the logical time of the last request for a create that has not been applied
-	begun      map[model.TermID]int64 // when a router made an id that has no row yet; its request may wait for a channel
-	writes     uint64                 // creates and deletes that were checked
+	places     map[ledger.Place]*terminator
+	expiry     sim.Duration // after which a cause that has arrived can have no further effect
+	writes     uint64       // creates and deletes that were checked
 	violations violation
 	focus      sim.Time
 
@@ -47,74 +30,186 @@ type lifeCycles struct {
 	explainedAt map[Mark]int  // indexes explained
 }
 
-// An explanation counts the legal deletes that followed a cause, or a repetition of it.
+// An explanation counts the legal deletes that a cause, or a repetition of it, explains.
 type explanation struct {
 	cause   Mark // without a time
 	deletes int
 }
 
-// An attempt identifies a router's decision to create a row. Only the reference has generations.
-type attempt struct {
-	id  model.TermID
-	gen uint64
+// A terminator is the state of one life cycle.
+type terminator struct {
+	lifeCycle
+	place      ledger.Place
+	arrival    arrival // the latest
+	lastWrite  int64
+	lastEdit   uint64 // the log index of the newest edit that has been called
+	expired    int64  // when a cause has last expired
+	hasExpired bool   // that cause is the latest
+
+	counted int64 // the call of the cause whose deletes are counted
+	deletes int
 }
 
-// A lifeCycle is the state of one terminator.
-type lifeCycle struct {
-	state
-	cause   Mark // the latest that state includes
-	deletes int  // since that cause
-}
+// spareEdits is how many unused edits in transit a life cycle has at most. A delete uses the oldest, so one would do.
+// The others give porcupine a choice, and a limit bounds its search if a router is hours behind.
+const spareEdits = 4
 
 // checkLifeCycle checks that the log entry e, which is being applied, may create or remove (act) a row.
 func (j *Judge) checkLifeCycle(e *model.Entry, row *ledger.Row, act Act) {
 	l := &j.lifeCycles
 	x := l.places[row.Place]
 	if x == nil {
-		x = &lifeCycle{}
+		x = &terminator{place: row.Place}
 		l.places[row.Place] = x
 	}
-	step := func(o Op) (legal bool) {
-		o.Known, o.Return = true, o.Call
-		if j.record != nil {
-			j.record.addToLifeCycle(row.Place, x.state, &o)
-		}
-		legal, x.state = lifeCycleStep(x.state, &o, Ordered)
-		return legal
-	}
-	terminator := scope.OfPlace(row.Place, &j.causes.listeners)
+	s := scope.OfPlace(row.Place, &j.causes.listeners)
 	if e.Origin == model.ByOperator {
-		j.addCause(terminator, Mark{Name: "the operator's write for", Node: row.Router})
+		j.addCause(s, Mark{Name: "the operator's write for", Node: row.Router})
 	}
-	if cause := j.causes.latest(terminator); cause.At > x.cause.At {
-		x.cause, x.deletes = cause, 0
-		step(Op{Act: Cause, Call: cause.At, CallAt: cause.When, cause: cause})
-	}
-	requested, wasRequested := l.requested[attempt{row.Term, row.Gen}]
-	delete(l.requested, attempt{row.Term, row.Gen})
-	if begun, ok := l.begun[row.Term]; ok && act == Create {
-		requested = min(requested, begun)
-		delete(l.begun, row.Term)
-	}
+	j.updateCauses(x, s)
 	l.writes++
+	o := Op{Client: e.Source, Act: act, Known: true, CallAt: j.at, term: row.Term}
 	if act == Remove {
-		x.deletes++
+		o.Call = j.tickForCause()
+		o.Return = o.Call
+		j.checkDelete(x, s, &o)
+	} else {
+		o.Return = j.tick()
+		o.since = j.attempts.created(row.Router, attempt{row.Term, row.Gen}, moment{o.Return, j.at})
+		o.Call = o.since
+		j.record.addToLifeCycle(x, o)
 	}
-	wasUnderWay := act == Create && wasRequested && requested < x.cause.At
-	if step(Op{Client: e.Source, Act: act, Call: j.tick(), CallAt: j.at, term: row.Term, wasUnderWay: wasUnderWay}) {
-		if act == Remove {
-			l.countExplained(x.cause)
+	x.lastWrite = o.Return
+}
+
+// updateCauses calls the causes of the terminator s that have occurred since its last write, and lets those return that
+// a later one has followed.
+func (j *Judge) updateCauses(x *terminator, s scope.Scope) {
+	last := j.causes.lastArrivals(s)
+	if s.Program != 0 { // No edit is in transit to a program.
+		for i := range last {
+			last[i].edit, last[i].firstEdit, last[i].At = 0, 0, last[i].at
 		}
+	}
+	reader := j.causes.reader(s.Router)
+	firstInTransit := reader.everTold + 1
+	j.arrive(x, last[1], cmp.Or(last[0].firstEdit, firstInTransit))
+	j.arrive(x, last[0], firstInTransit)
+	// The edits that are in transit to a router that polls will arrive in one list, so the first stands for them all.
+	for s.Program == 0 && x.unused() < spareEdits && (!reader.polls || x.lastEdit < firstInTransit) {
+		edit, ok := j.causes.nextEdit(s, max(firstInTransit, x.lastEdit+1))
+		if !ok {
+			break
+		}
+		j.call(x, len(x.open), edit)
+	}
+	j.record.endFullSegment(x)
+}
+
+// arrive makes a the latest cause that has reached a terminator, unless it knows of a already. All other open causes
+// return, except for the edits from the log index firstInTransit on.
+func (j *Judge) arrive(x *terminator, a arrival, firstInTransit uint64) {
+	if a.at <= x.arrival.at {
 		return
 	}
+	n := slices.IndexFunc(x.open, func(c openCause) bool { return c.edit >= firstInTransit })
+	if n < 0 {
+		n = len(x.open)
+	}
+	wasCalled := a.edit != 0 && n > 0 && x.open[n-1].edit >= a.firstEdit
+	if wasCalled {
+		n--
+		a.cause = x.open[n].cause
+	}
+	j.endCauses(x, n, a.at-2)
+	if expires := x.arrival.when.Add(j.lifeCycles.expiry); x.arrival.at != 0 && a.when > expires {
+		j.expire(x, moment{a.at - 1, expires})
+	}
+	x.arrival, x.hasExpired = a, false
+	if !wasCalled {
+		j.call(x, 0, a.cause)
+	}
+}
+
+// call opens a cause, which will be the i-th to return.
+func (j *Judge) call(x *terminator, i int, c cause) {
+	j.record.addToLifeCycle(x, c.operation())
+	x.open, x.lastEdit = slices.Insert(x.open, i, openCause{cause: c}), max(x.lastEdit, c.edit)
+}
+
+// operation returns the operation of a cause that has not returned yet.
+func (c cause) operation() Op {
+	return Op{Act: Cause, Known: true, Call: c.At, Return: math.MaxInt64, CallAt: c.When, cause: c}
+}
+
+// endCauses lets the first n open causes return.
+func (j *Judge) endCauses(x *terminator, n int, at int64) {
+	for _, c := range x.open[:n] {
+		j.record.causeReturned(x, c.cause, at)
+	}
+	x.returnFirst(n, at)
+}
+
+// expire notes that the causes which have returned explain no row that is still hosted.
+func (j *Judge) expire(x *terminator, now moment) {
+	x.expired = now.at
+	j.record.addToLifeCycle(x, Op{Act: expiry, Known: true, Call: now.at, Return: now.at, CallAt: now.when, since: now.at})
+}
+
+// expiryBefore returns when the latest cause of the terminator s has expired, if that was before a row was given up. A
+// cause does not expire while a fault is in force, nor before the row and the router's channels have been left alone.
+func (j *Judge) expiryBefore(x *terminator, s scope.Scope, row rowTimes) (expires sim.Time, ok bool) {
+	expires = max(x.arrival.when, row.created, j.attempts.router(s.Router).reconnected).Add(j.lifeCycles.expiry)
+	return expires, row.givenUp.when > expires && !j.timeouts.faultReaches(s)
+}
+
+// checkDelete completes and checks o, the delete of a row of the terminator s.
+func (j *Judge) checkDelete(x *terminator, s scope.Scope, o *Op) {
+	l, now := &j.lifeCycles, moment{o.Call, j.at}
+	row := j.attempts.deleted(s.Router, o.term, now)
+	expires, isLate := j.expiryBefore(x, s, row)
+	if isLate && !x.hasExpired {
+		if len(x.open) > 0 && x.open[0].At == x.arrival.At {
+			j.endCauses(x, 1, now.at-2)
+		}
+		j.expire(x, moment{now.at - 1, expires})
+		x.hasExpired = true
+	}
+	o.since = row.since
+	if isLate || row.givenUp.at > x.expired {
+		o.since = max(o.since, x.expired)
+	}
+	before := x.outdated
+	isLegal := x.remove(o.since, now.at)
+	if x.by.At != x.counted {
+		x.counted, x.deletes = x.by.At, 0
+	}
+	x.deletes++
+	o.cause, o.outdatedBefore = x.by, before
+	j.record.addToLifeCycle(x, *o)
+	if isLegal {
+		l.countExplained(x.by.Mark)
+		return
+	}
+	j.record.endAtIllegalDelete(x)
 	if l.violations.at < l.focus && j.at >= l.focus {
 		l.violations = violation{}
 	}
-	l.violations.add(j.step, j.step, j.at, About{row.Router, row.Service, row.Index, row.Term}, func() string {
-		return fmt.Sprintf("%s on %s was deleted %d times by %s, but its last change or fault (%s at %s) explains only %d",
-			j.serviceName(row.Service), j.nodeName(row.Router), x.deletes, formatTime(j.at), x.cause.describe(j.names),
-			formatTime(x.cause.When), x.deletes-1)
-	})
+	about := About{s.Router, s.Service, x.place.Index, o.term}
+	l.violations.add(j.step, j.step, j.at, about, func() string { return j.describeIllegalDelete(x) })
+}
+
+func (j *Judge) describeIllegalDelete(x *terminator) string {
+	name := j.serviceName(x.place.Service) + " on " + j.nodeName(x.place.Router)
+	last := fmt.Sprintf("its last change or fault (%s at %s)", x.by.describe(j.names), formatTime(x.by.When))
+	switch {
+	case x.by.At == 0:
+		return fmt.Sprintf("%s was deleted at %s, before any change or fault", name, formatTime(j.at))
+	case x.deletes == 1:
+		return fmt.Sprintf("%s was deleted at %s, too long after %s to be a reaction to it", name, formatTime(j.at), last)
+	}
+	return fmt.Sprintf("%s was deleted %d times by %s, but %s explains only %d", name, x.deletes, formatTime(j.at), last,
+		x.deletes-1)
 }
 
 func (l *lifeCycles) countExplained(cause Mark) {

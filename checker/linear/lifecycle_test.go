@@ -5,24 +5,10 @@ import (
 	"testing"
 
 	"gyre/checker/internal/scope"
-	"gyre/checker/ledger"
 	"gyre/internal/testkit/check"
 	"gyre/model"
 	"gyre/sim"
 )
-
-func TestLifeCycleSpecification(t *testing.T) {
-	ops := map[rune]Op{'!': {Act: Cause}, '+': {Act: Create}, 'u': {Act: Create, wasUnderWay: true}, '-': {Act: Remove}}
-	// Only the last delete of each history is illegal.
-	for _, history := range []string{"+-", "!+-+-", "+!-+-+-", "++!--+-+-", "!u-+-+-", "!!!!+-+-", "+!-!+-+-"} {
-		var s state
-		for i, letter := range history {
-			var isLegal bool
-			isLegal, s = lifeCycleStep(s, new(ops[letter]), Ordered)
-			check.Equal(t, history[:i+1], isLegal, i < len(history)-1)
-		}
-	}
-}
 
 func TestOnlyALongWaitDuringAFaultIsACause(t *testing.T) {
 	for name, c := range map[string]struct {
@@ -45,14 +31,46 @@ func TestOnlyALongWaitDuringAFaultIsACause(t *testing.T) {
 		j.at = sim.Time(c.waited)
 		j.bindMessageSent(0, 0, &unbind)
 		j.bindMessageArrived(2, &sim.Input[model.Msg]{Msg: unbind})
-		check.Equal(t, name, j.causes.latest(scope.Scope{Service: 1}).At > 0, c.isCause)
+		check.Equal(t, name, j.causes.lastDisturbed(scope.Scope{Service: 1}) > 0, c.isCause)
 	}
 }
 
-// cycle creates and deletes web on rtr1.
-func (s *script) cycle() {
+// enter lets rtr1 note that a terminator has entered a state.
+func (s *script) enter(id model.TermID, state model.State) {
+	s.does(rtr1, sim.Effect[model.Msg]{Kind: sim.Note, Msg: model.Msg{Kind: model.NoteState, Term: id, State: state}})
+}
+
+// host lets rtr1 host web.
+func (s *script) host() {
+	s.enter(term1, model.Establishing)
 	s.create(term1)
+}
+
+// cycle lets rtr1 delete the row of web, and create it again.
+func (s *script) cycle() {
+	s.enter(term1, model.Deleting)
 	s.remove(term1)
+	s.host()
+}
+
+// hostingScript returns a script in which rtr1 hosts web, and has replaced it once, as its policy permits.
+func hostingScript(cfg *model.Config) *script {
+	s := scriptFor(cfg)
+	s.j.Record()
+	s.want(1)
+	s.deliver(model.ChangeSet)
+	s.host()
+	s.cycle()
+	return s
+}
+
+// deliver tells rtr1 of the newest log entry.
+func (s *script) deliver(kind model.Kind) { s.tell(ctl1, model.Msg{Kind: kind, Index: s.index}) }
+
+func (s *script) touch() { s.commit(policy(model.Touch, 0)) }
+
+func (s *script) fault() {
+	s.j.Event(sim.Time(s.now), sim.Outside{Name: string(sim.LinkBroken), Node: rtr1, Peer: ctl1})
 }
 
 func TestOnlyAnEventThatReachesATerminatorExplainsItsDelete(t *testing.T) {
@@ -93,9 +111,7 @@ func TestOnlyAnEventThatReachesATerminatorExplainsItsDelete(t *testing.T) {
 	} {
 		cfg := config(2, 2)
 		cfg.SDKs = []sim.NodeID{program}
-		s := scriptFor(cfg)
-		s.want(1)
-		s.cycle()
+		s := hostingScript(cfg)
 		c.event(s)
 		s.cycle()
 		check.Equal(t, name, s.j.LifeCycles().Count == 0, c.explains)
@@ -105,29 +121,69 @@ func TestOnlyAnEventThatReachesATerminatorExplainsItsDelete(t *testing.T) {
 }
 
 func TestOperatorsDeleteExplainsItself(t *testing.T) {
-	s := newScript()
-	s.want(1)
-	s.cycle()
+	s := hostingScript(config(2, 2))
 	for range 3 {
-		s.create(term1)
 		s.commit(model.Entry{Verb: model.DeleteTerm, Term: term1, Origin: model.ByOperator})
+		s.create(term1)
 	}
 	check.Equal(t, "result", s.j.LifeCycles().Text,
 		"changes and faults explain every delete: 3 after the operator's write for rtr1, 1 after bind rtr1")
 }
 
-func TestChangeExplainsADeleteWhenItFirstArrives(t *testing.T) {
-	for _, change := range []model.Entry{policy(model.Allow, 0), {Verb: model.Touch, Service: web}} {
-		s := newScript()
-		s.commit(change)
-		s.cycle()
-		s.tell(ctl1, model.Msg{Kind: model.ServiceList})
-		s.cycle()
-		check.Equal(t, "illegal deletes after the first list", s.j.LifeCycles().Count, 0)
-		s.tell(ctl1, model.Msg{Kind: model.ServiceList})
-		s.cycle()
-		check.Equal(t, "after the second", s.j.LifeCycles().Count, 1)
+// Each history is legal except for its last delete. Both checks have to say so.
+func TestCauseExplainsOneReplacementWhileItLasts(t *testing.T) {
+	steps := map[rune]func(*script){
+		'-': (*script).cycle, 'e': (*script).touch, 'f': (*script).fault,
+		'c': func(s *script) { s.deliver(model.ChangeSet) },
+		'l': func(s *script) { s.deliver(model.ServiceList) },
+		'p': func(s *script) { s.ask(ctl1, model.ListServices, 0) },
+		'.': func(s *script) { s.at(s.now/int64(sim.Second) + 120) },
+		'r': func(s *script) {
+			s.does(rtr1, sim.Effect[model.Msg]{Kind: sim.Note, Msg: model.Msg{Kind: model.NoteChannel}})
+		},
 	}
+	for name, history := range map[string]string{
+		"no cause":                                 "-",
+		"a fault":                                  "f--",
+		"causes are not saved up":                  "ffff---",
+		"a fault expires":                          "f.-",
+		"a fault and its repair expire":            "ff.-",
+		"an expired fault adds nothing":            "f.f--",
+		"a fault lasts until the router is back":   "f.r--",
+		"an edit":                                  "ec--",
+		"an edit in transit":                       "e-c-",
+		"an edit lasts until it arrives":           "e..c--",
+		"an edit expires after it has arrived":     "ec.-",
+		"copies of an edit":                        "ec-ccl-",
+		"edits in transit":                         "eeeeeee--------",
+		"edits in one message":                     "eeel--",
+		"a router that polls ignores single edits": "pec..l--",
+		"a router that polls gets edits at once":   "peee-eel-",
+	} {
+		s := hostingScript(config(2, 2))
+		for i, letter := range history {
+			steps[letter](s)
+			want := i == len(history)-1
+			check.Equal(t, name+": "+history[:i+1]+" is illegal", s.j.LifeCycles().Count > 0, want)
+			check.Equal(t, name+": porcupine rejects "+history[:i+1], s.j.record.VerifyLifeCycles() != nil, want)
+		}
+	}
+}
+
+func TestOrphanMayBeDeletedLongAfterItsCause(t *testing.T) {
+	s := hostingScript(config(2, 2))
+	s.fault()
+	s.enter(term1, model.Deleting)
+	s.at(3600).remove(term1)
+	check.Equal(t, "illegal deletes", s.j.LifeCycles().Count, 0)
+}
+
+func TestLateDeleteSaysThatItsCauseWasOver(t *testing.T) {
+	s := hostingScript(config(2, 2))
+	s.at(60).fault()
+	s.at(300).cycle()
+	check.Equal(t, "text", s.j.LifeCycles().Text, "web on rtr1 was deleted at 5m00.000s, too long after its last change "+
+		"or fault (break rtr1 ctl1 at 1m00.000s) to be a reaction to it")
 }
 
 func TestEachServiceHasItsOwnDeadline(t *testing.T) {
@@ -149,52 +205,75 @@ func TestEachServiceHasItsOwnDeadline(t *testing.T) {
 func TestPorcupineFindsAnIllegalDeleteAnywhereInALongLifeCycle(t *testing.T) {
 	const rounds = segmentLength
 	for illegalAt := range rounds + 1 { // The last history is legal.
-		s := newScript()
-		r := s.j.Record()
+		s := hostingScript(config(2, 2))
 		for round := range rounds {
-			s.commit(policy(model.Touch, 0))
+			s.touch()
+			s.deliver(model.ChangeSet)
 			s.cycle()
 			if round == illegalAt {
 				s.cycle()
 			}
 		}
-		h := r.VerifyLifeCycles()
+		h := s.j.record.VerifyLifeCycles()
 		check.Equal(t, "illegal", h != nil, illegalAt < rounds)
-		check.Equal(t, "bounded", len(r.lifeCycles[0].Ops) <= segmentLength, true)
+		check.Equal(t, "bounded", len(s.j.record.lifeCycles[0].Ops) <= segmentLength+3, true)
 		if h != nil {
-			check.Equal(t, "the cause and two cycles", len(h.Contradiction().Ops), 5)
+			check.Equal(t, "the cause, two deletes and the create between", len(h.Contradiction().Ops), 4)
 		}
 	}
 }
 
-// recordLifeCycles records that each of 50 services on each router is replaced a number of times.
-func recordLifeCycles(routers, times int) *Recorder {
-	r, clock := New(config(1, 1)).Record(), int64(0)
-	for i := range routers * 50 * times {
-		place := ledger.Place{Router: sim.NodeID(i / 50 % routers), Service: model.ServiceID(i % 50)}
-		for _, act := range []Act{Cause, Create, Remove} {
-			clock++
-			r.addToLifeCycle(place, state{}, &Op{Act: act, Known: true, Call: clock, Return: clock})
-		}
+// All these creates overlap, so that porcupine would never finish if it tried each subset of them.
+func TestPorcupineRejectsALifeCycleWithManyOverlappingCreates(t *testing.T) {
+	const creates = 100
+	s := hostingScript(config(2, 2))
+	for n := range uint32(creates) {
+		s.enter(model.NewTermID(rtr1, 2, n), model.Establishing)
+		s.touch()
 	}
-	return r
+	for n := range uint32(creates) {
+		s.create(model.NewTermID(rtr1, 2, creates-1-n))
+	}
+	s.deliver(model.DataState)
+	for range 3 {
+		s.cycle()
+	}
+	check.Equal(t, "ruling", s.j.record.lifeCycles[0].Check(Ordered, Steps), Illegal)
+}
+
+// recordLifeCycles records that each of 50 services on each router is edited and replaced a number of times.
+func recordLifeCycles(routers, times int) *script {
+	s := scriptFor(config(2, routers))
+	s.j.Record()
+	for i := range routers * 50 * times {
+		router, service := rtr1+sim.NodeID(i/50%routers), model.ServiceID(1+i%50)
+		e := model.Entry{Verb: model.CreateTerm, Term: model.NewTermID(router, 1, uint32(service)), Service: service,
+			Router: router, Origin: model.ByRouter}
+		s.commit(e)
+		s.commit(model.Entry{Verb: model.Touch, Service: service, Router: router})
+		e.Verb = model.DeleteTerm
+		s.commit(e)
+	}
+	return s
 }
 
 func TestPorcupineChecksTheLastOfManyLifeCycles(t *testing.T) {
-	r := recordLifeCycles(50, 1)
-	_, ruling := r.Verify(0)
-	check.Equal(t, "ruling", ruling, Legal)
-	r.addToLifeCycle(ledger.Place{Router: 50}, state{count: 1}, &Op{Act: Remove, Known: true})
-	_, ruling = r.Verify(0)
+	s := recordLifeCycles(50, 1)
+	check.Equal(t, "illegal", s.j.record.VerifyLifeCycles() != nil, false)
+	e := model.Entry{Verb: model.CreateTerm, Term: term2, Service: 51, Router: rtr1, Origin: model.ByRouter}
+	s.commit(e)
+	e.Verb = model.DeleteTerm
+	s.commit(e)
+	_, ruling := s.j.record.Verify(0)
 	check.Equal(t, "with an unexplained delete", ruling, Illegal)
 }
 
-// BenchmarkLifeCycles reports porcupine's time for each operation, in wide and in long runs.
+// BenchmarkLifeCycles reports the time of both checks for each operation, in wide and in long runs.
 func BenchmarkLifeCycles(b *testing.B) {
 	for _, c := range []struct{ routers, times int }{{10, 2}, {100, 2}, {1000, 2}, {1, 36}, {1, 360}, {1, 3600}} {
 		b.Run(fmt.Sprintf("terminators=%d/replaced=%d", 50*c.routers, c.times), func(b *testing.B) {
 			for b.Loop() {
-				if recordLifeCycles(c.routers, c.times).VerifyLifeCycles() != nil {
+				if recordLifeCycles(c.routers, c.times).j.record.VerifyLifeCycles() != nil {
 					b.Fatal("a life cycle is illegal")
 				}
 			}

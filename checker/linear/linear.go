@@ -1,6 +1,7 @@
 package linear
 
 import (
+	"gyre/checker/internal/bound"
 	"gyre/checker/internal/scope"
 	"gyre/checker/ledger"
 	"gyre/checker/verdict"
@@ -28,6 +29,7 @@ type Judge struct {
 	hosting           hosting
 	lifeCycles        lifeCycles
 	causes            causes
+	attempts          attempts
 	timeouts          timeouts
 	convergence       convergence
 	session           session
@@ -117,10 +119,9 @@ func New(cfg *model.Config) *Judge {
 	j.keys.init()
 	j.initNodes(cfg)
 	j.lifeCycles = lifeCycles{
-		places: map[ledger.Place]*lifeCycle{}, requested: map[attempt]int64{}, begun: map[model.TermID]int64{},
-		explainedAt: map[Mark]int{},
+		places: map[ledger.Place]*terminator{}, explainedAt: map[Mark]int{}, expiry: bound.Notice(&cfg.Params),
 	}
-	j.causes = newCauses(cfg, len(j.role))
+	j.causes, j.attempts = newCauses(cfg, len(j.role)), newAttempts(len(j.role))
 	j.timeouts = timeouts{unconfirmed: map[bind]*wait{}, givenUp: map[bind]scope.Scope{}}
 	j.applyGenesis(cfg.Genesis)
 	return j
@@ -232,8 +233,10 @@ func (j *Judge) handleAnswer(s sim.Stamp, in *sim.Input[model.Msg]) {
 	case model.SessionRemoved:
 		j.checkSessionsGone(r, &a)
 	default:
-		j.checkPolicyRead(r, &a)
-		j.policiesArrived(r.node, &a)
+		if !j.session.routers[j.routerIndex[r.node]].discards(a.m) {
+			j.checkPolicyRead(r, &a)
+			j.policiesArrived(r.node, &a)
+		}
 	}
 }
 
@@ -273,6 +276,7 @@ func (j *Judge) trackSend(s sim.Stamp, e *sim.Effect[model.Msg]) {
 		j.handleRequest(&j.routers[j.routerIndex[s.Node]], e)
 	case asksForPolicies && j.hasRole(s.Node, router):
 		j.session.routers[j.routerIndex[s.Node]].trackPolicyRequest(m)
+		j.causes.readers[s.Node].polls = m.Kind == model.ListServices
 	case carriesReplicatedState(m.Kind) && j.hasRole(s.Node, controller):
 		j.connections.pushIndex(e.Conn, j.applied[s.Node])
 	case m.Kind == model.SDKBind || m.Kind == model.SDKBindSuccess || m.Kind == model.SDKUnbind:
@@ -281,7 +285,7 @@ func (j *Judge) trackSend(s sim.Stamp, e *sim.Effect[model.Msg]) {
 }
 
 // trackNote handles a node's report that it has restored its state up to a log index, that the leader has changed,
-// that a router begins to host, or that a program has opened or closed a listener.
+// that a router's registry or channels have changed, or that a program has opened or closed a listener.
 func (j *Judge) trackNote(s sim.Stamp, m *model.Msg) {
 	switch m.Kind {
 	case model.NoteRestore:
@@ -289,9 +293,9 @@ func (j *Judge) trackNote(s sim.Stamp, m *model.Msg) {
 			j.applied[s.Node] = max(j.applied[s.Node], m.Index)
 		}
 	case model.NoteState:
-		if m.From == model.Absent {
-			j.lifeCycles.begun[m.Term] = j.seq
-		}
+		j.entryChanged(s.Node, m)
+	case model.NoteChannel:
+		j.attempts.router(s.Node).reconnected = j.at
 	case model.NoteListener:
 		j.listenerChanged(s.Node, m)
 	case model.NoteLeader:
@@ -316,7 +320,7 @@ func (j *Judge) Event(at sim.Time, e sim.Outside) {
 	if !scope.IsInjected(e) {
 		return
 	}
-	fault := Mark{Name: e.Name, Node: e.Node, Peer: e.Peer, At: j.tick(), When: at}
+	fault := Mark{Name: e.Name, Node: e.Node, Peer: e.Peer, At: j.tickForCause(), When: at}
 	if reaches, ok := j.causes.cluster.OfEvent(e); ok {
 		j.causes.addFault(reaches, fault)
 	}
@@ -341,7 +345,8 @@ func (j *Judge) processEnded(node sim.NodeID) {
 			j.closeAsUnknown(r, 0)
 		}
 		j.endSession(r)
-		j.causes.told[node] = 0
+		j.causes.readers[node] = policyReader{everTold: j.causes.readers[node].everTold}
+		j.attempts.router(node).ended = j.tick()
 	}
 }
 

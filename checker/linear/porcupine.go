@@ -51,62 +51,71 @@ func (b *budget) spend() bool {
 	return true
 }
 
-// state is the state of a register. Registry: version is the position, and the row exists if it is odd; Blind looks at
-// nothing else. Hosting: version is the newest position seen, and count the value. LifeCycle: count is the number of
-// rows.
+// state is the state of a terminator id or a service. Registry: version is the position, and the row exists if it is
+// odd; Blind looks at nothing else. Hosting: version is the newest position seen, and count the value.
 type state struct {
-	version   uint64
-	count     int64
-	downs     int64 // Hosting: those that have happened
-	explained int64 // LifeCycle: the deletes that the latest cause still explains
-}
-
-func hashState(s any) uint64 {
-	x := s.(state)
-	return (x.version+1)*0x9e3779b97f4a7c15 ^ uint64(x.count)*0xff51afd7ed558ccd
+	version uint64
+	count   int64
+	downs   int64 // Hosting: those that have happened
 }
 
 // spec returns the sequential specification of the history's register as a model for the linearizability checker
 // porcupine. reading says whether the order of the log is given. Every step is charged to the budget, and fails once
 // that is used up.
 func (h *History) spec(reading Reading, names *model.Names, b *budget) porcupine.Model {
-	var step func(state, *Op, Reading) (bool, state)
+	var m porcupine.Model
 	switch h.Register {
-	case Registry:
-		step = registryStep
-	case Hosting:
-		step = hostingStep
 	case LifeCycle:
-		step = lifeCycleStep
+		m = newModel(h.initialRows, lifeCycleStep, reading, b)
+		m.DescribeState = func(s any) string {
+			if x := s.(lifeCycleState); x.newest <= x.outdated {
+				return "every row may be deleted"
+			}
+			return "the newest row must stay"
+		}
+	case Hosting:
+		m = newModel(h.initial, hostingStep, reading, b)
+		m.DescribeState = func(s any) string { return fmt.Sprint(s.(state).count) }
+	default:
+		m = newModel(h.initial, registryStep, reading, b)
+		m.DescribeState = func(s any) string {
+			if s.(state).version&1 == 1 { // Creates and deletes alternate, so the row exists at odd versions.
+				return "present"
+			}
+			return "absent"
+		}
 	}
+	m.DescribeOperation = func(in, _ any) string { o := in.(Op); return o.describe(names) }
+	m.DescribeOperationMetadata = func(m any) string { return "called at " + formatTime(m.(sim.Time)) }
+	return m
+}
+
+// A registerState is the state of a sequential specification.
+type registerState interface {
+	comparable
+	hash() uint64
+}
+
+func (s state) hash() uint64 { return hashPair(s.version, uint64(s.count)) }
+
+func (s lifeCycleState) hash() uint64 { return hashPair(uint64(s.newest), uint64(s.outdated)) }
+
+func hashPair(a, b uint64) uint64 { return (a+1)*0x9e3779b97f4a7c15 ^ b*0xff51afd7ed558ccd }
+
+func newModel[S registerState](
+	initial S, step func(S, *Op, Reading) (bool, S), reading Reading, b *budget,
+) porcupine.Model {
 	return porcupine.Model{
-		Init: func() any { return h.initial },
+		Init: func() any { return initial },
 		Step: func(s, in, _ any) (bool, any) {
 			if !b.spend() {
 				return false, s
 			}
 			o := in.(Op)
-			return step(s.(state), &o, reading)
+			return step(s.(S), &o, reading)
 		},
-		Equal:             func(a, b any) bool { return a.(state) == b.(state) },
-		Hash:              hashState,
-		DescribeOperation: func(in, _ any) string { o := in.(Op); return o.describe(names) },
-		DescribeState: func(s any) string {
-			x := s.(state)
-			switch h.Register {
-			case Hosting:
-				return fmt.Sprint(x.count)
-			case LifeCycle:
-				return fmt.Sprintf("rows: %d, deletes still explained: %d", x.count, x.explained)
-			}
-			if x.version&1 == 1 { // Creates and deletes alternate, so the row exists at odd versions.
-				return "present"
-			}
-			return "absent"
-		},
-		DescribeOperationMetadata: func(m any) string {
-			return "called at " + formatTime(m.(sim.Time))
-		},
+		Equal: func(a, b any) bool { return a.(S) == b.(S) },
+		Hash:  func(s any) uint64 { return s.(S).hash() },
 	}
 }
 
@@ -170,6 +179,8 @@ func (o *Op) describe(names *model.Names) string {
 	switch {
 	case o.Act == Cause:
 		return o.cause.describe(names)
+	case o.Act == expiry:
+		return "too late for a reaction to the above"
 	case o.term != 0 && o.Act == Create:
 		return "create " + names.Name(model.ClassTerm, uint64(o.term))
 	case o.term != 0:
@@ -219,7 +230,8 @@ func (h *History) operations(reading Reading) ([]porcupine.Operation, []sim.Node
 			o.Call = max(o.Call, o.Effect)
 		}
 		o.Return = max(o.Return, o.Call)
-		if (o.Act == Up || o.Act == Down) && o.Return == math.MaxInt64 {
+		isUnreturnedUnit := (o.Act == Up || o.Act == Down) && o.Return == math.MaxInt64
+		if isUnreturnedUnit || h.Register == LifeCycle && (o.Act == Create || o.Act == Cause && o.cause.edit != 0) {
 			ordinals[o.Act]++
 			o.ordinal = ordinals[o.Act]
 		}

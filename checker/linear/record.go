@@ -55,6 +55,8 @@ type History struct {
 	Cut      bool  // it has more operations than OpsMax
 	initial  state // before the first of Ops
 	pending  []int
+	// initialRows takes the place of initial in a life cycle.
+	initialRows lifeCycleState
 	// omitsWrites is set if a write allowed more ups or downs than were recorded. Such a history may be illegal although
 	// the run was not.
 	omitsWrites bool
@@ -86,6 +88,7 @@ const (
 	Down   // or one less
 	Lookup // its answer is Count
 	Cause  // a change or a fault, which explains some deletes in a life cycle
+	expiry // in a life cycle, the time at which the causes so far are too old to explain anything new
 )
 
 // Op is one operation. Call, Effect and Return are on the judge's clock, on which no two events have the same time.
@@ -107,10 +110,15 @@ type Op struct {
 	overdue     bool
 	least, most int64
 
-	ordinal     int64        // of an up among the ups, or of a down among the downs, from 1; 0 if any order will do
-	term        model.TermID // that a create or remove in a life cycle has written
-	wasUnderWay bool         // a create in a life cycle was requested before the latest cause
-	cause       Mark         // of a Cause
+	ordinal int64 // among the ups, the downs, or the creates or edits of a life cycle, from 1; 0 if any order will do
+
+	// The other fields are those of a life cycle.
+	term model.TermID // that a create or remove has written
+	// since is when the router set out to create that row. For a remove, it is the last expiry if the row has outlived it.
+	since int64
+	cause cause // of a Cause; for a remove, the last that Gyre's own check has let take effect
+	// outdatedBefore is what that check had outdated before a remove. Like the cause, it serves only to pick an excerpt.
+	outdatedBefore int64
 }
 
 // Mark is a fault, a change of policy or a change of leader during a history.

@@ -64,11 +64,11 @@ func TestRecordedEventsHaveTimesOfTheirOwn(t *testing.T) {
 	ops := r.Histories()[0].Ops
 	expect(t, "create", [...]int64{ops[0].Call, ops[0].Effect, ops[0].Return}, [...]int64{1, 2, 4}) // The life cycle has 3.
 	expect(t, "marks", r.Marks(), []Mark{
-		{At: 5, Node: ctl1, Peer: ctl2, Name: "cut", When: 7},
-		{At: 6, Node: ctl2, Name: "leads", When: 7},
-		{At: 7, Node: ctl2, Name: "leads no more", When: 7},
+		{At: 7, Node: ctl1, Peer: ctl2, Name: "cut", When: 7}, // The cause before it would end at 5 and 6.
+		{At: 8, Node: ctl2, Name: "leads", When: 7},
+		{At: 9, Node: ctl2, Name: "leads no more", When: 7},
 	})
-	expect(t, "lost create", [...]int64{ops[1].Call, ops[1].Effect, ops[1].Return}, [...]int64{8, 0, math.MaxInt64})
+	expect(t, "lost create", [...]int64{ops[1].Call, ops[1].Effect, ops[1].Return}, [...]int64{10, 0, math.MaxInt64})
 }
 
 func TestStaleLookupIsDatedBackForPorcupine(t *testing.T) {

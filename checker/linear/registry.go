@@ -103,7 +103,7 @@ func (j *Judge) openOperation(r *client, e *sim.Effect[model.Msg], v verb, id mo
 	term.asked = max(term.asked, gen) // the newest version that the router has asked for
 	if v == create {
 		term.service, term.n = e.Msg.Service, e.Msg.N
-		j.lifeCycles.requested[attempt{id, gen}] = j.seq
+		j.attempts.requested[attempt{id, gen}] = j.seq + 1 // the call below
 	}
 
 	slot := k.allocateOperation()

@@ -3,51 +3,85 @@ package linear
 import (
 	"math"
 	"slices"
-
-	"gyre/checker/ledger"
 )
 
-// segmentLength is how many operations of a life cycle porcupine checks at a time.
+// segmentLength is about how many operations of a life cycle porcupine checks at a time. Thus the time is linear in the
+// operations, and the memory in the terminators.
 //
-// The operations of a life cycle do not overlap, so it is legal exactly if each segment is, from the state in which the
-// one before has ended. Thus the time is linear in the operations, and the memory in the terminators.
+// A segment has to be legal without the open causes that Gyre's own check has not used yet. The next one begins with
+// those, and with the rows that this check has outdated.
 const segmentLength = 128
 
-// addToLifeCycle adds o to the life cycle of a terminator. If o is its first operation, the history begins in the state
-// before. A history holds only the first illegal segment, or else the last one.
-func (r *Recorder) addToLifeCycle(p ledger.Place, before state, o *Op) {
-	i, ok := r.places[p]
+// lifeCycleOf returns the history of a terminator, which holds only the first illegal segment, or else the last one. It
+// returns nil if nothing is to be added to that, or if r is nil.
+func (r *Recorder) lifeCycleOf(x *terminator) *History {
+	if r == nil {
+		return nil
+	}
+	i, ok := r.places[x.place]
 	if !ok {
-		i, r.places[p] = len(r.lifeCycles), len(r.lifeCycles)
-		r.lifeCycles = append(r.lifeCycles,
-			History{Register: LifeCycle, Service: p.Service, Router: p.Router, initial: before})
+		i, r.places[x.place] = len(r.lifeCycles), len(r.lifeCycles)
+		r.lifeCycles = append(r.lifeCycles, History{
+			Register: LifeCycle, Service: x.place.Service, Router: x.place.Router,
+			initialRows: lifeCycleState{newest: x.lastWrite, outdated: x.outdated},
+		})
+		for _, c := range x.open { // The genesis entries have called these before the recording began.
+			if !c.isUsed {
+				r.lifeCycles[i].Ops = append(r.lifeCycles[i].Ops, c.operation())
+			}
+		}
 	}
-	h := &r.lifeCycles[i]
-	if h.isRejected {
-		return
+	if h := &r.lifeCycles[i]; !h.isRejected {
+		return h
 	}
-	h.Ops = append(h.Ops, *o)
-	if len(h.Ops) == segmentLength {
-		h.endSegment()
+	return nil
+}
+
+func (r *Recorder) addToLifeCycle(x *terminator, o Op) {
+	if h := r.lifeCycleOf(x); h != nil {
+		h.Ops = append(h.Ops, o)
 	}
 }
 
-// endSegment lets porcupine check a full segment. If it is legal, the next one begins with its last operations, so
-// that an illegal delete can be shown with what has led to it.
-func (h *History) endSegment() {
-	if h.Check(Ordered, math.MaxInt) == Illegal {
-		h.isRejected = true
+// causeReturned completes the operation of a cause, unless that belongs to an earlier segment.
+func (r *Recorder) causeReturned(x *terminator, c cause, at int64) {
+	h := r.lifeCycleOf(x)
+	if h == nil {
 		return
 	}
-	const dropped = segmentLength - 16
-	for i := range dropped {
-		_, h.initial = lifeCycleStep(h.initial, &h.Ops[i], Ordered)
+	for i := len(h.Ops) - 1; i >= 0; i-- {
+		if o := &h.Ops[i]; o.Act == Cause && o.cause == c {
+			o.Return = at
+			return
+		}
 	}
-	h.Ops = slices.Delete(h.Ops, 0, dropped)
+}
+
+// endFullSegment lets porcupine check a segment that is full. It waits until the next one can begin with a cause, so
+// that an illegal delete is shown with what has led to it.
+func (r *Recorder) endFullSegment(x *terminator) {
+	h := r.lifeCycleOf(x)
+	if h == nil || len(h.Ops) < segmentLength || x.unused() == 0 {
+		return
+	}
+	isUnused := func(o Op) bool { return o.Act == Cause && slices.Contains(x.open, openCause{cause: o.cause}) }
+	next := slices.DeleteFunc(slices.Clone(h.Ops), func(o Op) bool { return !isUnused(o) })
+	h.Ops = slices.DeleteFunc(h.Ops, isUnused)
+	if h.isRejected = h.Check(Ordered, math.MaxInt) == Illegal; !h.isRejected {
+		h.Ops = append(h.Ops[:0], next...)
+		h.initialRows = lifeCycleState{newest: max(x.lastWrite, x.expired), outdated: x.outdated}
+	}
+}
+
+// endAtIllegalDelete ends a history at a delete that Gyre's own check has rejected, if porcupine rejects it too.
+func (r *Recorder) endAtIllegalDelete(x *terminator) {
+	if h := r.lifeCycleOf(x); h != nil {
+		h.isRejected = h.Check(Ordered, math.MaxInt) == Illegal
+	}
 }
 
 // VerifyLifeCycles lets porcupine check the life cycle of every terminator. It returns the first illegal one, or nil.
-// It always decides, because that takes one step for each operation.
+// It always decides, because a segment has only a few operations at a time that can come in either order.
 func (r *Recorder) VerifyLifeCycles() *History {
 	for i := range r.lifeCycles {
 		if h := &r.lifeCycles[i]; h.Check(Ordered, math.MaxInt) == Illegal {

@@ -269,9 +269,6 @@ func (j *Judge) describeUnsharedToken(r *client, granted *grant, denial *answer)
 // change. Only complete lists are checked.
 func (j *Judge) checkPolicyRead(r *client, update *answer) {
 	known := &j.session.routers[j.routerIndex[r.node]]
-	if known.discards(update.m) {
-		return
-	}
 	incremental := update.m.Kind == model.ChangeSet
 	if bySubscription := incremental || update.m.Kind == model.DataState; bySubscription {
 		known.modelIndex = update.m.Index // discards needs this to notice a missed change

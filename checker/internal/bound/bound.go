@@ -59,6 +59,13 @@ func Converge(cfg *model.Config, quiet sim.Time, keys int) Bound {
 	})
 }
 
+// Notice returns how long a router that keeps its control channels can take to act on a fault or a change that has
+// reached it: it finds a dead connection, waits for an election, loses a request, and confirms its terminators again.
+func Notice(p *model.Params) sim.Duration {
+	silenceNoticed := p.HeartbeatEvery + p.HeartbeatCheck + p.CloseSilent
+	return silenceNoticed + 2*p.RaftHeartbeat + 2*p.RaftElection + p.RequestTimeout + p.ReestablishWait + p.ReestablishDelay
+}
+
 // OneByOne returns the time for removing and creating some terminators, one after the other.
 func OneByOne(p *model.Params, terminators int) sim.Duration {
 	hops := 8 * (p.Latency + p.Jitter) // request, forward, append, acknowledge, and back

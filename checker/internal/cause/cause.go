@@ -23,6 +23,9 @@ type Tracker struct {
 	// withdrawn has the terminators that their routers have given up for a change of policy, before they had a row.
 	withdrawn map[model.TermID]bool
 	undone    map[int32]bool // the places that have undone themselves
+	edits     edits
+	// hostedSince has the step in which a router has begun to host each terminator that it hosts.
+	hostedSince map[model.TermID]uint64
 }
 
 // A QueuedDelete is a delete that a controller has decided on after a validation, and not applied yet.
@@ -37,6 +40,7 @@ func New(m *Memory, v *view.View) *Tracker {
 	return &Tracker{
 		view: v, steps: steps{Memory: m, unbinds: map[bindKey]uint64{}},
 		withdrawn: map[model.TermID]bool{}, undone: map[int32]bool{},
+		edits: newEdits(), hostedSince: map[model.TermID]uint64{},
 	}
 }
 
@@ -73,6 +77,8 @@ func (c *Tracker) Delivered(s sim.Stamp, in *sim.Input[model.Msg]) {
 	switch m := &in.Msg; {
 	case m.Kind == model.SDKUnbind:
 		delete(c.steps.unbinds, bindKey{in.Conn, m.Req})
+	case m.Kind == model.ServiceList || m.Kind == model.DataState || m.Kind == model.ChangeSet:
+		c.edits.delivered(s, m)
 	case m.Kind == model.CreateReply && m.Code == model.OK:
 		if t := c.row(m.Term); t != nil && c.Of(t).replyStep == 0 {
 			c.Of(t).replyStep = s.Step
@@ -83,6 +89,8 @@ func (c *Tracker) Delivered(s sim.Stamp, in *sim.Input[model.Msg]) {
 // Sent handles a message that a node sends.
 func (c *Tracker) Sent(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	switch m := &e.Msg; m.Kind {
+	case model.ListServices, model.Subscribe:
+		c.edits.polls[s.Node] = m.Kind == model.ListServices
 	case model.SDKUnbind:
 		c.steps.unbinds[bindKey{e.Conn, m.Req}] = s.Step
 	case model.SDKInspected:
@@ -119,6 +127,7 @@ func (c *Tracker) AppliedAgain(s sim.Stamp, note *model.Msg) {
 // Exited handles the end of a process. The deletes that it had queued are lost with it.
 func (c *Tracker) Exited(node sim.NodeID) {
 	c.LastActivity = c.steps.newest + 1 // a crash comes between two steps
+	delete(c.edits.polls, node)
 	for i := range c.rows {
 		if c.rows[i].Queued.Node == node {
 			c.rows[i].Queued = QueuedDelete{}
@@ -136,6 +145,11 @@ func (c *Tracker) EntryChanging(s sim.Stamp, t *view.Term, newState model.State)
 	stopsHosting, inDatabase := hostedBefore && !hostedNow, t.Row
 	if stopsHosting && inDatabase {
 		c.recordUndo(s, t, verdict.DroppedEntry) // This step is the decision to delete the row.
+	}
+	if !hostedNow {
+		delete(c.hostedSince, t.ID)
+	} else if !hostedBefore {
+		c.hostedSince[t.ID] = s.Step
 	}
 	switch {
 	case hostedNow || newState == model.Absent: // No delete is pending any more.
@@ -158,10 +172,19 @@ func (c *Tracker) recordUndo(s sim.Stamp, t *view.Term, by verdict.Decision) {
 		return // A change of policy is the cause. The delete has merely waited for the answer to the create.
 	}
 	history.Causality = c.steps.traceToCreate(s.Step, t.ID, history)
+	history.HasPendingEdit = c.hasPendingEdit(t)
 	// After an outside event, a path through a ticker counts only if the terminator has undone itself before.
 	if history.ViaTicker && c.DisturbedSinceCreate(t) && !c.undone[t.Place] {
 		history.Causality = Causality{}
 	}
+}
+
+// hasPendingEdit reports whether the router of t has learned of an edit of t, and has kept hosting t since. An edit of
+// a service is no concern of the terminators that a router hosts for programs.
+func (c *Tracker) hasPendingEdit(t *view.Term) bool {
+	place := c.view.Places[t.Place].Place
+	since, isHosted := c.hostedSince[t.ID]
+	return isHosted && place.Index < model.SDKIndex && c.edits.lastStep(place.Router, place.Service) > since
 }
 
 // DisturbedSinceCreate reports whether an outside event has reached t since its row was created.

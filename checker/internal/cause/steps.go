@@ -139,7 +139,9 @@ type Row struct {
 	CreateStep   uint64 // in which the first controller applied the create
 	DecisionStep uint64
 	Causality
-	Queued QueuedDelete
+	// HasPendingEdit says that an edit had reached the router before that decision, and had had no effect yet.
+	HasPendingEdit bool
+	Queued         QueuedDelete
 
 	outsideEventsAtCreate uint64 // outside events before the create
 	createSteps           [knownMax]uint64

@@ -30,8 +30,8 @@ const (
 // come at a time when all reactions to outside events are over. A new cycle begins only after the previous one has
 // ended.
 //
-// Outside events that cannot reach the terminator play no part. One that can explains at most the cycle in which it
-// comes: see explainedByEvent.
+// A cause outranks nearness: a cycle counts however many outside events occur during it, unless one of them can have
+// caused the delete. See explainedByEvent.
 type noSpin struct {
 	spins         []*spinState // by place; nil until the terminator first undoes itself
 	busiestPlace  int32        // the place with most cycles since the last outside event, or -1
@@ -52,7 +52,6 @@ type spinState struct {
 	// phaseEpisode is the worst episode of that phase that has ended, and that is proven if the phase is the last.
 	phaseEpisode episode
 	across       cycleCount   // the cycles that no event explains, since a row last survived
-	lastEdit     uint64       // the newest edit at the end of the newest cycle
 	longestLife  sim.Duration // of the rows that have undone themselves since a row last survived
 
 	lastCycleEnd uint64       // step in which the newest cycle ended
@@ -162,10 +161,9 @@ func (x *noSpin) endCycle(r *property.Run, s sim.Stamp, t *view.Term, tooLateFor
 	if tooLateForReaction || !r.Causes.DisturbedSinceCreate(t) {
 		state.inPhase.add(reliesOnTicker)
 	}
-	if tooLateForReaction || !state.explainedByEvent(r, t) {
+	if tooLateForReaction || !explainedByEvent(r, t) {
 		state.across.add(reliesOnTicker)
 	}
-	state.lastEdit = phase.Edit
 
 	provenAcross := state.across.proves(cyclesToProveAcross)
 	provenQuiet := r.Clock.Settled && state.inPhase.proves(cyclesToProveQuiet)
@@ -185,9 +183,10 @@ func (x *noSpin) endCycle(r *property.Run, s sim.Stamp, t *view.Term, tooLateFor
 
 // explainedByEvent reports whether an outside event may be the real reason for the delete of row t, although its chain
 // of causes leads to its create. That chain is certain unless it passes a ticker, or the router has merely waited for
-// the answer to the create before it carried out an edit.
-func (p *spinState) explainedByEvent(r *property.Run, t *view.Term) bool {
-	return r.PhaseOf(t.Place).Edit != p.lastEdit || r.Causes.Of(t).ViaTicker && r.Causes.DisturbedSinceCreate(t)
+// the answer to the create before it carried out an edit that had reached it.
+func explainedByEvent(r *property.Run, t *view.Term) bool {
+	row := r.Causes.Of(t)
+	return row.HasPendingEdit || row.ViaTicker && r.Causes.DisturbedSinceCreate(t)
 }
 
 func (x *noSpin) ensureState(place int32) *spinState {
