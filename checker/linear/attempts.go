@@ -11,7 +11,11 @@ type attempts struct {
 	requested map[attempt]int64      // the logical time of the last request for a create that has not been applied
 	entries   map[model.TermID]entry // those that a router is establishing or has established
 	rows      map[model.TermID]rowTimes
-	routers   []routerTimes // by node
+	abandoned map[model.TermID]rowTimes // the ids that a router has given up before they had a row
+	routers   []routerTimes             // by node
+
+	step      uint64 // the last one in which an entry has changed
+	stepBegan int64
 }
 
 // An attempt identifies a router's decision to create a row. Only the reference has generations.
@@ -46,7 +50,7 @@ type routerTimes struct {
 func newAttempts(nodes int) attempts {
 	return attempts{
 		requested: map[attempt]int64{}, entries: map[model.TermID]entry{}, rows: map[model.TermID]rowTimes{},
-		routers: make([]routerTimes, nodes),
+		abandoned: map[model.TermID]rowTimes{}, routers: make([]routerTimes, nodes),
 	}
 }
 
@@ -63,40 +67,54 @@ func (a *attempts) hosted(router sim.NodeID, id model.TermID) (entry, bool) {
 
 // entryChanged handles a router's note that a terminator in its registry has entered a state.
 func (j *Judge) entryChanged(router sim.NodeID, note *model.Msg) {
-	a := &j.attempts
-	_, wasHosted := a.hosted(router, note.Term)
-	row, hasRow := a.rows[note.Term]
-	switch isHosted := note.State == model.Establishing || note.State == model.Established; {
-	case isHosted == wasHosted:
+	a, id := &j.attempts, note.Term
+	e, wasHosted := a.hosted(router, id)
+	if isHosted := note.State == model.Establishing || note.State == model.Established; isHosted == wasHosted {
 		return
-	case isHosted:
-		a.entries[note.Term], row.givenUp = entry{hostedSince: j.tick(), hadRow: hasRow}, moment{}
-	default:
-		delete(a.entries, note.Term)
-		row.givenUp = moment{j.tick(), j.at}
 	}
-	if hasRow {
-		a.rows[note.Term] = row
+	if a.step != j.step {
+		a.step, a.stepBegan = j.step, j.tick()
+	}
+	now := moment{j.tick(), j.at}
+	row, hasRow := a.rows[id]
+	if wasHosted {
+		delete(a.entries, id)
+		row.givenUp = now
+	} else {
+		a.entries[id], row.givenUp = entry{hostedSince: now.at, hadRow: hasRow}, moment{}
+		delete(a.abandoned, id)
+	}
+	switch {
+	case hasRow:
+		a.rows[id] = row
+	case wasHosted && !e.hadRow:
+		// A router that works off several changes in one step makes one decision, however many ids it uses up.
+		a.abandoned[id] = rowTimes{since: min(e.hostedSince, a.stepBegan), givenUp: now}
 	}
 }
 
 // created handles a row that is created now, and returns its Op.since.
 func (a *attempts) created(router sim.NodeID, key attempt, now moment) int64 {
-	since, wasRequested := a.requested[key]
-	delete(a.requested, key)
-	if !wasRequested {
-		since = now.at
+	row, wasAbandoned := a.abandoned[key.id]
+	if !wasAbandoned {
+		row.since = now.at
+	}
+	if requested, ok := a.requested[key]; ok {
+		row.since = min(row.since, requested)
 	}
 	if e, ok := a.hosted(router, key.id); ok && !e.hadRow { // The request may have waited for a channel.
-		since, e.hadRow = min(since, e.hostedSince), true
+		row.since, e.hadRow = min(row.since, e.hostedSince), true
 		a.entries[key.id] = e
 	}
-	a.rows[key.id] = rowTimes{since: since, created: now.when}
-	return since
+	delete(a.requested, key)
+	delete(a.abandoned, key.id)
+	row.created = now.when
+	a.rows[key.id] = row
+	return row.since
 }
 
-// deleted handles a row that is deleted now. In the result, givenUp is zero if the row was an orphan from the start, or
-// since the end of a process.
+// deleted handles a row that is deleted now. In the result, givenUp is zero if the router has lost the row with its
+// process, or has never known it.
 func (a *attempts) deleted(router sim.NodeID, id model.TermID, now moment) rowTimes {
 	row := a.rows[id]
 	delete(a.rows, id)

@@ -31,6 +31,8 @@ type causes struct {
 	// policies has all changes that concern each router, in the order of the log. Those at 0 concern all routers.
 	policies [][]policyChange
 	readers  []policyReader // by node
+	// revoked has the hosts and services whose policies permit no row. A program may find that out only minutes later.
+	revoked map[scope.Scope]bool
 	// opened counts the listeners that a program has opened, and of which a router has not yet heard.
 	opened    map[scope.Scope]int
 	routersOf map[sim.NodeID][]sim.NodeID // by program: where it has ever listened
@@ -95,7 +97,7 @@ func newCauses(cfg *model.Config, nodes int) causes {
 		cluster: scope.NewCluster(cfg), arrived: map[scope.Scope]lastTwo{},
 		edits: map[scope.Scope][]cause{}, appliedEdits: map[scope.Scope]lastTwo{},
 		policies: make([][]policyChange, max(1, nodes)), readers: make([]policyReader, nodes),
-		opened: map[scope.Scope]int{}, routersOf: map[sim.NodeID][]sim.NodeID{},
+		revoked: map[scope.Scope]bool{}, opened: map[scope.Scope]int{}, routersOf: map[sim.NodeID][]sim.NodeID{},
 	}
 }
 
@@ -224,6 +226,15 @@ func (j *Judge) policyChanged(e *model.Entry) {
 	for _, router := range routers {
 		c.policies[router] = append(c.policies[router], change)
 	}
+}
+
+// ruleChanged handles a fact of the kind ledger.Ruled.
+func (c *causes) ruleChanged(f *ledger.Fact) {
+	c.revoked[c.cluster.OfService(f.Row.Service, f.Row.Router)] = f.Now.Want(0) != ledger.Wanted
+}
+
+func (c *causes) isRevoked(s scope.Scope) bool {
+	return c.revoked[c.cluster.OfService(s.Service, cmp.Or(s.Program, s.Router))]
 }
 
 // policiesArrived handles a message that tells a router of its policies, and that belongs to its subscription or answers

@@ -55,21 +55,32 @@
 // # Life cycles: one register for each terminator of a service on a router
 //
 // This register needs no client. Its operations are the creates and deletes that the controllers apply, under whichever
-// ids, and their causes: the faults, commands and changes that can reach this terminator. Calls, lookups, edits of
-// other services and faults of other routers and programs cannot. A cause explains the delete of each row that exists
-// or is being created, and of one more. A further delete before the next cause is illegal: the terminator oscillates.
-// So ordinary recovery, which replaces a row once, is legal.
+// ids, and their causes: the faults, commands and edits that can reach this terminator. Calls, lookups, edits of other
+// services and faults of other routers and programs cannot. A create lasts from when the router sets out to host the
+// terminator until its row exists.
+//
+// A cause is one operation, which lasts until it can no longer reach the router:
+//
+//   - An edit is called when it is applied, and stays open while it is on its way to the router. Further copies of it
+//     do not count, and edits that arrive in one message are one cause. Any other cause arrives when it is called.
+//   - A cause that has arrived returns when the router gives up a row for it, or when the next one arrives.
+//   - Otherwise it expires once the router has left the terminator alone for as long as it can take to react, which is
+//     73 seconds with the default timeouts. A single delete is no oscillation, so the first one of a terminator that
+//     comes later than that still finds its cause open.
+//
+// A cause takes effect once, at any moment while it lasts, and permits the delete of the rows that exist or are being
+// created at that moment. So ordinary recovery, which replaces a row once, is legal. A delete that no cause permits is
+// illegal: the terminator oscillates.
 //
 // The property no-spin proves a spin in another way, by following each delete back to a create. The two share only the
-// table of what an event can reach. A terminator that is deleted at most twice between its causes is legal here,
-// whatever deletes it.
+// table of what an event can reach. A spin that is slower than the causes is legal here, and only no-spin finds it.
 //
 // # A second judge
 //
 // A Recorder keeps a history of operations for porcupine, an independent linearizability checker. Porcupine is either
 // told the order of the log or has to find an order by itself. It confirms violations ([Recorder.Confirm]), and checks
-// runs that pass ([Recorder.Verify]). The operations of a life cycle do not overlap, so there it only applies the same
-// specification to the recording, segment by segment, and decides runs of any size.
+// runs that pass ([Recorder.Verify]). In a life cycle it searches for the moments at which the causes take effect,
+// which the Judge chooses greedily. It does so segment by segment, and decides runs of any size.
 //
 // # Sessions: what a router already knows
 //

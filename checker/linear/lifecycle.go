@@ -16,7 +16,7 @@ import (
 // This file turns the writes and the causes of each terminator into the operations of its life cycle.
 //
 // An edit is called when it is applied, and is in transit until its router hears of it. Any other cause arrives when it
-// is called. A cause returns when the next one arrives, or when it expires.
+// is called. A cause returns when the router reacts to it, when the next one arrives, or when it expires.
 
 // lifeCycles checks the creates and deletes that the controllers apply.
 type lifeCycles struct {
@@ -45,6 +45,7 @@ type terminator struct {
 	lastEdit   uint64 // the log index of the newest edit that has been called
 	expired    int64  // when a cause has last expired
 	hasExpired bool   // that cause is the latest
+	wasLate    bool   // a row has been given up after its cause should have expired
 
 	counted int64 // the call of the cause whose deletes are counted
 	deletes int
@@ -157,19 +158,26 @@ func (j *Judge) expire(x *terminator, now moment) {
 }
 
 // expiryBefore returns when the latest cause of the terminator s has expired, if that was before a row was given up. A
-// cause does not expire while a fault is in force, nor before the row and the router's channels have been left alone.
+// cause does not expire while a fault is in force or a policy is revoked, nor before the row and the router's channels
+// have been left alone.
 func (j *Judge) expiryBefore(x *terminator, s scope.Scope, row rowTimes) (expires sim.Time, ok bool) {
 	expires = max(x.arrival.when, row.created, j.attempts.router(s.Router).reconnected).Add(j.lifeCycles.expiry)
-	return expires, row.givenUp.when > expires && !j.timeouts.faultReaches(s)
+	return expires, row.givenUp.when > expires && !j.timeouts.faultReaches(s) && !j.causes.isRevoked(s)
 }
+
+// isArrivalOpen reports whether the latest cause that has arrived has not returned. It is then the first open one.
+func (x *terminator) isArrivalOpen() bool { return len(x.open) > 0 && x.open[0].At == x.arrival.At }
 
 // checkDelete completes and checks o, the delete of a row of the terminator s.
 func (j *Judge) checkDelete(x *terminator, s scope.Scope, o *Op) {
 	l, now := &j.lifeCycles, moment{o.Call, j.at}
 	row := j.attempts.deleted(s.Router, o.term, now)
 	expires, isLate := j.expiryBefore(x, s, row)
+	if isLate && !x.wasLate { // One late delete may be a slow reaction, and is no oscillation.
+		isLate, x.wasLate = false, true
+	}
 	if isLate && !x.hasExpired {
-		if len(x.open) > 0 && x.open[0].At == x.arrival.At {
+		if x.isArrivalOpen() {
 			j.endCauses(x, 1, now.at-2)
 		}
 		j.expire(x, moment{now.at - 1, expires})
@@ -180,6 +188,11 @@ func (j *Judge) checkDelete(x *terminator, s scope.Scope, o *Op) {
 		o.since = max(o.since, x.expired)
 	}
 	before := x.outdated
+	// If the router has given the row up for this cause, that was its reaction, however long the delete has taken.
+	if reacted := row.givenUp.at; o.since > x.outdated && x.isArrivalOpen() && !x.open[0].isUsed &&
+		x.arrival.at < reacted && reacted < now.at {
+		j.endCauses(x, 1, reacted)
+	}
 	isLegal := x.remove(o.since, now.at)
 	if x.by.At != x.counted {
 		x.counted, x.deletes = x.by.At, 0

@@ -47,8 +47,8 @@ func drawLifeCycle(t *rapid.T) *script {
 			s.tell(ctl1, model.Msg{Kind: model.ChangeSet, Index: s.index - min(s.index, uint64(n%8))})
 		case step == 13 && n%4 == 0:
 			s.at(s.now/int64(sim.Second) + 100)
-		case step == 14 && len(rows) > 0:
-			s.enter(rows[0], model.Deleting)
+		case step == 14 && len(rows)+len(begun) > 0:
+			s.enter(rapid.SampledFrom(slices.Concat(rows, begun)).Draw(t, "given up"), model.Deleting)
 		case step == 15 && n%16 == 0:
 			s.boot(rtr1)
 		}

@@ -29,7 +29,7 @@ func lifeCycleStep(s lifeCycleState, o *Op, _ Reading) (bool, lifeCycleState) {
 	case expiry:
 		s.newest = o.since
 	case Cause:
-		s.outdated = s.newest
+		s.outdated = max(s.outdated, min(s.newest, o.Return)) // A segment can begin after the return.
 		if o.cause.edit != 0 {
 			s.edits++
 			return o.ordinal == s.edits, s
@@ -73,7 +73,7 @@ func (x *lifeCycle) remove(since, at int64) bool {
 
 func (x *lifeCycle) takeEffect(c *openCause, at int64) {
 	if !c.isUsed {
-		c.isUsed, x.outdated, x.by = true, at, c.cause
+		c.isUsed, x.outdated, x.by = true, max(x.outdated, at), c.cause
 	}
 }
 

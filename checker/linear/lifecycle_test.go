@@ -37,6 +37,7 @@ func TestOnlyALongWaitDuringAFaultIsACause(t *testing.T) {
 
 // enter lets rtr1 note that a terminator has entered a state.
 func (s *script) enter(id model.TermID, state model.State) {
+	s.j.Pass(s.stamp(rtr1))
 	s.does(rtr1, sim.Effect[model.Msg]{Kind: sim.Note, Msg: model.Msg{Kind: model.NoteState, Term: id, State: state}})
 }
 
@@ -134,6 +135,7 @@ func TestOperatorsDeleteExplainsItself(t *testing.T) {
 func TestCauseExplainsOneReplacementWhileItLasts(t *testing.T) {
 	steps := map[rune]func(*script){
 		'-': (*script).cycle, 'e': (*script).touch, 'f': (*script).fault,
+		'd': func(s *script) { s.commit(policy(model.Deny, 0)) },
 		'c': func(s *script) { s.deliver(model.ChangeSet) },
 		'l': func(s *script) { s.deliver(model.ServiceList) },
 		'p': func(s *script) { s.ask(ctl1, model.ListServices, 0) },
@@ -146,18 +148,19 @@ func TestCauseExplainsOneReplacementWhileItLasts(t *testing.T) {
 		"no cause":                                 "-",
 		"a fault":                                  "f--",
 		"causes are not saved up":                  "ffff---",
-		"a fault expires":                          "f.-",
-		"a fault and its repair expire":            "ff.-",
+		"a fault expires":                          "f.-f.-",
+		"a fault and its repair expire":            "f.-ff.-",
 		"an expired fault adds nothing":            "f.f--",
-		"a fault lasts until the router is back":   "f.r--",
+		"a fault lasts until the router is back":   "f.-f.r--",
+		"a revoked policy does not expire":         "f.-d..--",
 		"an edit":                                  "ec--",
 		"an edit in transit":                       "e-c-",
-		"an edit lasts until it arrives":           "e..c--",
-		"an edit expires after it has arrived":     "ec.-",
+		"an edit lasts until it arrives":           "f.-e..c--",
+		"an edit expires after it has arrived":     "ec.-ec.-",
 		"copies of an edit":                        "ec-ccl-",
 		"edits in transit":                         "eeeeeee--------",
 		"edits in one message":                     "eeel--",
-		"a router that polls ignores single edits": "pec..l--",
+		"a router that polls ignores single edits": "f.-pec..l--",
 		"a router that polls gets edits at once":   "peee-eel-",
 	} {
 		s := hostingScript(config(2, 2))
@@ -170,20 +173,53 @@ func TestCauseExplainsOneReplacementWhileItLasts(t *testing.T) {
 	}
 }
 
+// The controllers are so slow that the router has replaced its terminator three times before the first row exists.
+func TestSlowWritesDoNotLetACauseExplainMore(t *testing.T) {
+	for name, c := range map[string]struct {
+		inOneStep bool
+		illegal   uint64
+	}{"one after another": {false, 2}, "a backlog of changes": {true, 0}} {
+		s := hostingScript(config(2, 2))
+		s.fault()
+		stamp, ids := s.stamp(rtr1), []model.TermID{term2, term2 + 1, term2 + 2}
+		for _, id := range ids {
+			for _, state := range []model.State{model.Establishing, model.Deleting} {
+				if !c.inOneStep {
+					stamp = s.stamp(rtr1)
+				}
+				s.j.Pass(stamp)
+				s.j.Effect(stamp, &sim.Effect[model.Msg]{Kind: sim.Note, Msg: model.Msg{Kind: model.NoteState, Term: id, State: state}})
+			}
+		}
+		for _, verb := range []model.Verb{model.CreateTerm, model.DeleteTerm} {
+			for _, id := range ids {
+				s.commit(write(verb, id, ctl1))
+			}
+		}
+		check.Equal(t, name, s.j.LifeCycles().Count, c.illegal)
+		check.Equal(t, name+": porcupine rejects it", s.j.record.VerifyLifeCycles() != nil, c.illegal > 0)
+	}
+}
+
 func TestOrphanMayBeDeletedLongAfterItsCause(t *testing.T) {
 	s := hostingScript(config(2, 2))
-	s.fault()
-	s.enter(term1, model.Deleting)
-	s.at(3600).remove(term1)
+	for hour := range int64(3) {
+		s.fault()
+		s.enter(term1, model.Deleting)
+		s.at(3600 * (hour + 1)).remove(term1)
+		s.host()
+	}
 	check.Equal(t, "illegal deletes", s.j.LifeCycles().Count, 0)
 }
 
 func TestLateDeleteSaysThatItsCauseWasOver(t *testing.T) {
 	s := hostingScript(config(2, 2))
-	s.at(60).fault()
+	s.fault()
+	s.at(90).cycle()
+	s.at(120).fault()
 	s.at(300).cycle()
 	check.Equal(t, "text", s.j.LifeCycles().Text, "web on rtr1 was deleted at 5m00.000s, too long after its last change "+
-		"or fault (break rtr1 ctl1 at 1m00.000s) to be a reaction to it")
+		"or fault (break rtr1 ctl1 at 2m00.000s) to be a reaction to it")
 }
 
 func TestEachServiceHasItsOwnDeadline(t *testing.T) {

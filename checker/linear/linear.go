@@ -400,6 +400,7 @@ func (j *Judge) applyEntry(e *model.Entry, code model.Code, facts []ledger.Fact)
 			j.checkLifeCycle(e, &f.Row, Remove)
 		case ledger.Ruled:
 			j.hosting.applyPolicy(j, f)
+			j.causes.ruleChanged(f)
 		}
 	}
 	// A create of a terminator that exists changes nothing, but the answer to it is as fresh as this entry.

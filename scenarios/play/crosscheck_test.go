@@ -112,8 +112,8 @@ func TestCrossCheckTurnsAFalsePassIntoAFault(t *testing.T) {
 func TestContradictionHasOnlyTheOperationsThatMatter(t *testing.T) {
 	staleYes, _ := scenarios.AtPath("scenarios/suspects/S12-stale-yes.txt")
 	for _, c := range []struct{ scenario, algorithm, want string }{
-		{watchedSpin, "ziti-1.0.0", "a policy reaches rtr1; create rtr1#1; delete rtr1#1; create rtr1#1; delete rtr1#1"},
-		{unwatchedSpin, "ziti-1.0.0", "a policy reaches rtr1; create rtr1#1; delete rtr1#1; create rtr1#1; delete rtr1#1"},
+		{watchedSpin, "ziti-1.0.0", "bind rtr1; create rtr1#1; delete rtr1#1; create rtr1#1; delete rtr1#1"},
+		{unwatchedSpin, "ziti-1.0.0", "bind rtr1; create rtr1#1; delete rtr1#1; create rtr1#1; delete rtr1#1"},
 		{staleYes, "ziti-2.1.0", "remove: ok (change 2 of the row); create: ok (wrote nothing)"},
 	} {
 		o := plantest.Play(t, plantest.Parse(t, c.scenario), c.algorithm, play.Options{Record: true, Lean: true}).CrossCheck()
