@@ -84,6 +84,18 @@ func TestSpinIsSavedFixedAndReturns(t *testing.T) {
 	run(t, old, "gyre.replay", onlyFile(t)).expect(true, "still failing: no-spin")
 }
 
+func TestSpinUnderTheConditionsOfItsReportIsSavedAndFixed(t *testing.T) {
+	text, err := os.ReadFile("../scenarios/first/three-conditions.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Chdir(t.TempDir())
+	old := gyretest.Scenario{Text: string(text), Version: "1.2.2"}
+	run(t, old).expect(true, "new: no-spin in 1.2.2")
+	run(t, old, "gyre.replay", onlyFile(t)).expect(true, "still failing: no-spin")
+	run(t, gyretest.Scenario{Text: old.Text, Version: "1.3.2", Seeds: 5}).expect(false, "1 fixed")
+}
+
 func TestAcceptanceCoversOnlyItsFinding(t *testing.T) {
 	t.Chdir(t.TempDir())
 	s := gyretest.Scenario{Text: restart, Version: "1.2.2", Seeds: 3}

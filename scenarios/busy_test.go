@@ -121,21 +121,26 @@ func (d *damage) peakDeletes() (peak int) {
 	return peak
 }
 
+// alarmIsConfirmed is the finding of the comparison in the other direction: a judge has to agree with no-spin.
+const alarmIsConfirmed = "no-spin: an independent judge"
+
 // A comparison says what an independent judge has found in a run, and whether a check agrees.
 type comparison struct {
 	finding string
 	flagged bool
 }
 
-// compare runs c, and compares the checks with the damage and with what gyre check finds in the controllers' logs.
-func (c busyCase) compare(tb testing.TB) (list []comparison, o *play.Outcome) {
+// compare runs c, and compares the checks with the damage, with what gyre check finds in the controllers' logs, and with
+// the cycles in the routers' traces.
+func (c busyCase) compare(tb testing.TB) (list []comparison) {
 	p, a := plantest.Parse(tb, c.text), plantest.Algorithm(tb, c.algorithm)
 	d := &damage{router: p.Node("rtr1"), service: model.ServiceID(slices.Index(p.Names().Services, "web")),
 		rows: map[model.TermID]bool{}}
 	var log bytes.Buffer
+	cycles := newCycleCounter()
 	events := modellog.Events(p, a.Release, func(_ sim.NodeID, line []byte) { log.Write(line) })
 	o, err := play.Run(p, play.Options{Algorithm: a, NoDigest: true, Lean: true,
-		Observers: []sim.Observer[model.Msg]{d, events}})
+		Observers: []sim.Observer[model.Msg]{d, events, cycles}})
 	if err != nil || o.Fault != nil || o.Limit != nil {
 		tb.Fatalf("the run did not finish: %v\n%s", err, c.text)
 	}
@@ -156,7 +161,14 @@ func (c busyCase) compare(tb testing.TB) (list []comparison, o *play.Outcome) {
 	if logShowsSpin(&log) {
 		list = append(list, comparison{"a spin in the event log: no-spin", o.Breaks("no-spin")})
 	}
-	return list, o
+	if cycles.spins() {
+		list = append(list, comparison{"cycles in a router's trace: no-spin", o.Breaks("no-spin")})
+	}
+	if o.Breaks("no-spin") {
+		isConfirmed := slices.ContainsFunc(list, func(x comparison) bool { return strings.HasSuffix(x.finding, "no-spin") })
+		list = append(list, comparison{alarmIsConfirmed, isConfirmed || cycles.most() >= 2})
+	}
+	return list
 }
 
 func logShowsSpin(log *bytes.Buffer) bool {
@@ -174,9 +186,9 @@ func TestRapidActivityHidesNoDamage(t *testing.T) {
 	plantest.Few(t, longtest.OrAtNight(longtest.Or(8, 40), 1000))
 	rapid.Check(t, func(rt *rapid.T) {
 		c := busyCases(busyReleases...).Draw(rt, "case")
-		comparisons, _ := c.compare(t)
+		comparisons := c.compare(t)
 		for _, x := range comparisons {
-			if !x.flagged {
+			if !x.flagged && x.finding != alarmIsConfirmed { // The judges know only the spin of sessions.
 				rt.Errorf("%s holds with %s in:\n%s", x.finding, c.algorithm, c.text)
 			}
 		}
@@ -188,7 +200,7 @@ func TestRapidActivityHidesNoDamage(t *testing.T) {
 func TestBusyCasesCauseDamage(t *testing.T) {
 	const cases = 8
 	for n := range cases {
-		if comparisons, _ := busyCases(busyReleases...).Example(n).compare(t); comparisons != nil {
+		if busyCases(busyReleases...).Example(n).compare(t) != nil {
 			return
 		}
 	}
@@ -216,12 +228,7 @@ func BenchmarkBusyRuns(b *testing.B) {
 	cases := busyCases(busyReleases...)
 	for n := int(parseFirstSeed(b)); b.Loop(); n++ {
 		c := cases.Example(n)
-		comparisons, o := c.compare(b)
-		if v := o.Report.Verdict("no-spin"); o.Breaks("no-spin") {
-			comparisons = append(comparisons, comparison{"no-spin: an independent judge", o.Report.IllegalLifeCycle ||
-				slices.ContainsFunc(comparisons, func(x comparison) bool { return strings.HasSuffix(x.finding, v.Property) })})
-		}
-		for _, x := range comparisons {
+		for _, x := range c.compare(b) {
 			found[x.finding]++
 			if x.flagged {
 				flagged[x.finding]++

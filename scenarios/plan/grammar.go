@@ -116,8 +116,7 @@ func headerLines() []headerLine {
 		{Help{Usage: "shuffle",
 			Text:   "Events of one instant come in an order that the seed chooses, instead of first come, first served.",
 			Reason: "it is for generated scenarios: what a person writes down has an order"}, (*parser).readShuffle},
-		{Help{Usage: "model 1|2|3|4",
-			Text: "The revision of the model: 4, except in failures that earlier releases have saved."}, (*parser).readRevision},
+		{revisionHelp(), (*parser).readRevision},
 		{Help{Usage: "[TIME] settle SPAN [without=NODES]",
 			Text: "Ends every fault and half an upgrade, brings everything up, and checks after at most this long. " +
 				"What is broken at the nodes of without= stays broken: the others must converge beside them."}, nil},

@@ -3,6 +3,7 @@ package plan
 import (
 	"cmp"
 	"slices"
+	"strconv"
 
 	"gyre/harness"
 	"gyre/model"
@@ -16,6 +17,15 @@ import (
 // A scenario that names no revision means the latest.
 // A saved file that names none has the runs of the first, because that one did not write the line.
 const firstRevision, secondRevision, thirdRevision, fourthRevision, latestRevision = 1, 2, 3, 4, 5
+
+func revisionHelp() Help {
+	usage := "model 1"
+	for n := firstRevision + 1; n <= latestRevision; n++ {
+		usage += "|" + strconv.Itoa(n)
+	}
+	return Help{Usage: usage, Text: "The revision of the model: " + strconv.Itoa(latestRevision) +
+		", except in failures that earlier releases have saved."}
+}
 
 func (p *parser) readRevision(args []string) {
 	if len(args) != 1 || Serial(args[0], "") < firstRevision || Serial(args[0], "") > latestRevision {

@@ -55,6 +55,8 @@ type Entry struct {
 type Tally struct {
 	Runs int
 	Hits map[string]int
+
+	leftOut []string // the signs whose counts cannot be compared
 }
 
 // Add counts a run with the given signs, which may repeat.
@@ -69,6 +71,11 @@ func (t *Tally) Add(signs []string) {
 }
 
 func (t Tally) count(sign string) rate.Count { return rate.Count{Hits: t.Hits[sign], Runs: t.Runs} }
+
+// compared returns those of the signs whose counts can be compared with t.
+func (t Tally) compared(signs []string) []string {
+	return slices.DeleteFunc(signs, func(sign string) bool { return t.Runs == 0 || slices.Contains(t.leftOut, sign) })
+}
 
 // Entry returns the entry of the scenario with the given hash, or nil.
 func (b *Baseline) Entry(hash string) *Entry {

@@ -48,7 +48,7 @@ func TestCommittedBaselineIsComplete(t *testing.T) {
 	if !b.Complete {
 		t.Fatal("it has been edited, or has no checksum: restore it, or run gyre corpus baseline")
 	}
-	if !b.IsFor(meter.Algorithm.Name) {
+	if !b.IsFor(meter.Algorithm.Name) || b.IsEarlier() {
 		t.Fatal("the generator has changed: run gyre corpus baseline")
 	}
 	for _, s := range all {

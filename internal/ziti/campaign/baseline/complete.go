@@ -16,11 +16,16 @@ var firstScenarios string
 
 // Predates reports whether b lacks a built-in scenario only because Gyre has gained that since b was recorded.
 func (b *Baseline) Predates(s Scenario) bool {
-	if b.Edited || slices.ContainsFunc(b.Entries, func(e Entry) bool { return e.Name == s.Name }) {
+	if b.Edited || b.HasOtherFormOf(s) {
 		return false
 	}
 	_, names, _ := strings.Cut(firstScenarios, "\n")
 	return b.Complete || !slices.Contains(strings.Fields(names), s.Name)
+}
+
+// HasOtherFormOf reports whether b has an entry with the name of s, which it lacks.
+func (b *Baseline) HasOtherFormOf(s Scenario) bool {
+	return slices.ContainsFunc(b.Entries, func(e Entry) bool { return e.Name == s.Name })
 }
 
 // checksum covers what the baseline says, and not how its file is laid out.

@@ -134,7 +134,7 @@ func (m Meter) Check(s Scenario, e *Entry) (c Check, err error) {
 		return c, err
 	}
 	c.Rises = e.seedRises(&seeds)
-	for _, sign := range slices.Sorted(maps.Keys(e.Seeds.Hits)) {
+	for _, sign := range e.Seeds.compared(slices.Sorted(maps.Keys(e.Seeds.Hits))) {
 		if IsViolation(sign) && hasRisen(seeds.count(sign).Misses(), e.Seeds.count(sign).Misses()) {
 			c.Fallen = append(c.Fallen, sign)
 		}

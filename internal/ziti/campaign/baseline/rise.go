@@ -100,7 +100,7 @@ func (s *Sample) signs() []string { return slices.Sorted(maps.Keys(s.Hits)) }
 
 // Rises returns the signs that the sample has clearly more often than the recorded one.
 func (s *Sample) Rises(before Tally) (all []Rise) {
-	for _, sign := range s.signs() {
+	for _, sign := range before.compared(s.signs()) {
 		if hasRisen(s.count(sign), before.count(sign)) {
 			all = append(all, s.rise(sign, before.count(sign)))
 		}
@@ -153,7 +153,7 @@ func (b *Baseline) RisesSince(old *Baseline) (all []Rise) {
 // seedRises compares a sample of the recorded seeds of a scenario with its entry. One violation is enough if neither
 // the scenario nor its variations have ever had it.
 func (e *Entry) seedRises(s *Sample) (all []Rise) {
-	for _, sign := range s.signs() {
+	for _, sign := range e.Seeds.compared(s.signs()) {
 		before := e.Seeds.count(sign)
 		isUnheardOf := IsViolation(sign) && before.Runs > 0 && before.Hits+e.Variations.Hits[sign] == 0
 		if isUnheardOf || hasRisen(s.count(sign), before) {

@@ -132,14 +132,16 @@ func (s *Scenario) Run(g Group, n int) *plan.Plan {
 	return s.seeded(n)
 }
 
-// IsFor reports whether the baseline was recorded with the given algorithm and the present generator and checks.
+// IsFor reports whether the baseline was recorded with the given algorithm, and with a generator and checks that are
+// the present ones or those of an earlier release. See Comparable.
 func (b *Baseline) IsFor(algorithm string) bool {
-	return b.Algorithm == algorithm && b.Generator == Generator()
+	return b.Algorithm == algorithm && (b.IsEarlier() || b.Generator == Generator())
 }
 
 // checksRevision has to grow whenever a release changes what the checker reports, or the revision of the model.
-// Otherwise a baseline that a user has stored would show the difference as a regression of the model.
-const checksRevision = "2"
+// Otherwise a baseline that a user has stored would show the difference as a regression of the model. The old
+// fingerprint then gets a row in recorders.
+const checksRevision = "3"
 
 // Generator returns a fingerprint of the generator of scenarios, and of the revision of the checks. It leaves out the
 // time to settle, which follows the model's parameters: if those change, the counts are still to be compared.

@@ -96,25 +96,36 @@ func (s *subject) openBaseline(known []corpus.File) error {
 	if err != nil {
 		return err
 	}
-	w.maker = regression.Maker{Meter: w.meter, Baseline: b, Scenarios: all, Generated: c.recordedRun}
 	for _, p := range append(slices.Clone(c.baseScenarios), c.Scenario) {
 		if p != nil && b.Entry(baseline.Hash(p)) != nil {
 			w.entries[p] = b.Entry(baseline.Hash(p)).Name
 		}
 	}
 	if c.Scenario != nil {
-		if name, ok := w.entries[c.Scenario]; ok {
-			w.fixed = []baseline.Scenario{{Name: name, Hash: baseline.Hash(c.Scenario), Plan: c.Scenario}}
-			w.maker.Scenarios = slices.Concat(w.fixed, all)
-		}
+		s.watchScenario(all)
 		return nil
 	}
+	part := b.Comparable(all)
+	w.Baseline, s.result.Baseline.LeftOut = part.Baseline, part.LeftOut
+	w.maker = regression.Maker{Meter: w.meter, Baseline: w.Baseline, Scenarios: part.Scenarios, Generated: c.recordedRun}
 	if !c.hasDefaultGenerator() || c.Strategy != "portfolio" {
 		c.warnf("the baseline has no rates for scenarios that are generated with these flags: " +
 			"only the fixed scenarios are compared")
 	}
-	s.result.Baseline.Missing = w.chooseFixed(c, all)
+	s.result.Baseline.Missing = w.chooseFixed(c, part.Scenarios)
 	return nil
+}
+
+// watchScenario prepares the comparison of a campaign that varies only Config.Scenario. all are the fixed scenarios.
+func (s *subject) watchScenario(all []baseline.Scenario) {
+	c, w := s.config, s.watch
+	if name, ok := w.entries[c.Scenario]; ok {
+		part := w.Comparable([]baseline.Scenario{{Name: name, Hash: baseline.Hash(c.Scenario), Plan: c.Scenario}})
+		w.Baseline, w.fixed, s.result.Baseline.LeftOut = part.Baseline, part.Scenarios, part.LeftOut
+	}
+	w.maker = regression.Maker{
+		Meter: w.meter, Baseline: w.Baseline, Scenarios: slices.Concat(w.fixed, all), Generated: c.recordedRun,
+	}
 }
 
 // Uncompared returns the algorithms of the campaign that one might expect the baseline to cover, and that it does not:
@@ -145,7 +156,7 @@ func (w *watch) chooseFixed(c *Config, all []baseline.Scenario) (newer []string)
 		switch e := w.Entry(scenario.Hash); {
 		case e == nil && scenario.Saved:
 			unrecorded = append(unrecorded, scenario.Name)
-		case e == nil && w.Predates(scenario):
+		case e == nil && (w.Predates(scenario) || w.IsEarlier() && w.HasOtherFormOf(scenario)):
 			newer = append(newer, scenario.Name)
 		case e == nil:
 			lacks(scenario.Name)
@@ -235,7 +246,7 @@ func (w *watch) groupsOf(c *Config, seed sim.Seed, p *plan.Plan) []baseline.Grou
 	strategy, rng := strategyOf(c.mix(), seed)
 	varied := c.Scenario
 	switch {
-	case strategy == "coverage" || strategy == "busy" || len(c.sites) > 0 || !c.hasDefaultGenerator():
+	case strategy == "coverage" || strategy == "busy" || len(c.sites) > 0 || !c.hasDefaultGenerator() || w.HasOlderModel():
 		return nil
 	case varied == nil && strategy == "stories":
 		varied = c.baseScenario(&rng)
@@ -375,7 +386,7 @@ func (s *subject) Conclude(ctx context.Context) (result runResult) {
 	}
 
 	isExcused := func(k *KnownFinding) bool { return k.First.Algorithm == w.Algorithm && k.First.IsDocumented() }
-	if c.Scenario != nil && w.Recorded(baseline.Group{Scenario: w.entries[c.Scenario]}).Runs == 0 &&
+	if c.Scenario != nil && c.Baseline.Recorded(baseline.Group{Scenario: w.entries[c.Scenario]}).Runs == 0 &&
 		slices.ContainsFunc(r.Known, isExcused) {
 		w.problems = append(w.problems, campaign.Problem{
 			Outcome: cli.Inconclusive, Name: c.Scenario.Name,

@@ -73,8 +73,10 @@ type Compared struct {
 	Planned   int    `json:"-"`         // the fixed scenarios that are to be checked
 	Runs      int    `json:"runs"`      // of these and their variations
 	Searched  uint64 `json:"searched"`  // the seeds of the search for whose group the baseline has rates
-	// Missing names the scenarios that Gyre has gained since the baseline was recorded. They were not compared.
+	// Missing names the scenarios that Gyre has gained or changed since the baseline was recorded. They were not compared.
 	Missing []string `json:"missing,omitempty"`
+	// LeftOut describes the counts of an earlier release that cannot be compared any more.
+	LeftOut []string `json:"left_out,omitempty"`
 }
 
 // A KnownFinding is a cause that was known before the campaign, and that has occurred in it.

@@ -48,11 +48,12 @@ func (s *subject) stands(rise baseline.Rise) bool {
 	if rise.Searched || i < 0 || b == nil || !b.IsFor(model.Newest().Name) {
 		return true
 	}
-	e := b.Entry(s.fixed[i].Hash)
+	part := b.Comparable(s.fixed[i : i+1])
+	e := part.Entry(s.fixed[i].Hash)
 	if e == nil || e.Seeds.Runs == 0 {
 		return true
 	}
-	check, err := baseline.Meter{Algorithm: model.Newest(), Run: play.Run}.Check(s.fixed[i], e)
+	check, err := baseline.Meter{Algorithm: model.Newest(), Run: play.Run}.Check(part.Scenarios[0], e)
 	return err != nil || slices.ContainsFunc(check.Rises, rise.IsAbout)
 }
 

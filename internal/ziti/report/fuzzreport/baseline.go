@@ -36,8 +36,12 @@ func compared(r *fuzz.Result, c *fuzz.Config) string {
 		text := fmt.Sprintf("%s: compared %s of %s, and %s of the search", b.Path, cli.Plural(b.Runs, "run"),
 			cli.Plural(b.Scenarios, "fixed scenario"), cli.Plural(int(b.Searched), "seed"))
 		if b.Missing != nil {
-			text += "; not compared, because Gyre has gained them since: " + strings.Join(b.Missing, ", ") +
+			text += "; not compared, because Gyre has gained or changed them since: " + strings.Join(b.Missing, ", ") +
 				" (gyre corpus baseline --missing adds them)"
+		}
+		if b.LeftOut != nil {
+			text += "; not compared, because an earlier Gyre has recorded them: " + cli.Printable(strings.Join(b.LeftOut, "; ")) +
+				" (gyre corpus baseline records them again)"
 		}
 		return strings.TrimSuffix(text+"; "+skipped, "; ")
 	}
