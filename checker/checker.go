@@ -1,7 +1,6 @@
 package checker
 
 import (
-	"gyre/checker/internal/bound"
 	"gyre/checker/internal/cause"
 	"gyre/checker/internal/liveness"
 	"gyre/checker/internal/property"
@@ -27,8 +26,9 @@ type Checker struct {
 	clockEvents   uint64 // the number of the clock's newest event that the properties know of
 	lastApplyStep uint64 // the newest step in which a controller applied an entry of the log
 
-	lastBusy  sim.Time     // when something other than a heartbeat, poll or lease last happened
-	idleLimit sim.Duration // see AtRest; known once settled
+	lastBusy       sim.Time     // when something other than a heartbeat, poll or lease last happened
+	idleLimit      sim.Duration // see isIdle
+	idleLimitAfter sim.Time     // the outside event for which idleLimit was computed
 
 	causes         uint64                  // see Report.Causes
 	causesAtDelete map[model.TermID]uint64 // see isRepeatedDelete
@@ -150,7 +150,6 @@ func (c *Checker) Event(at sim.Time, e sim.Outside) {
 func (c *Checker) Settle(now sim.Time) {
 	c.advance(max(c.view.Now, now))
 	c.run.Clock.Settled = true
-	c.idleLimit = bound.LongestWait(c.run.Config, c.run.History.LastStep)
 }
 
 // countCause counts an outside event once, as the denominator of Report.Churn.
@@ -191,9 +190,6 @@ func (c *Checker) afterOutsideEvent(at sim.Time) {
 	if events := c.run.Clock.Events(); events != c.clockEvents {
 		c.clockEvents = events
 		c.dispatch(property.Event{Kind: property.Disturbed, Stamp: sim.Stamp{At: at}})
-	}
-	if c.run.Clock.Settled {
-		c.idleLimit = bound.LongestWait(c.run.Config, at)
 	}
 }
 

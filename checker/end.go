@@ -1,6 +1,7 @@
 package checker
 
 import (
+	"gyre/checker/internal/bound"
 	"gyre/checker/internal/property"
 	"gyre/checker/verdict"
 	"gyre/sim"
@@ -11,7 +12,17 @@ import (
 // AtRest reports whether nothing but heartbeats, polls and leases has happened for longer than the longest timeout that
 // the checker knows. A node may have a longer timer, so that is no reason to end a run.
 func (c *Checker) AtRest() bool {
-	return c.run.Clock.Settled && c.view.Now.Sub(c.lastBusy) > c.idleLimit && c.storesQuiescent()
+	return c.run.Clock.Settled && c.isIdle() && c.storesQuiescent()
+}
+
+// isIdle reports whether the cluster has been idle for longer than its longest timeout. That is too slow to compute
+// after each event, and it only grows in a run, so the last value serves until it is exceeded.
+func (c *Checker) isIdle() bool {
+	idle, event := c.view.Now.Sub(c.lastBusy), c.run.History.LastStep
+	if idle > c.idleLimit && (c.idleLimit == 0 || c.idleLimitAfter != event) {
+		c.idleLimit, c.idleLimitAfter = bound.LongestWait(c.run.Config, event), event
+	}
+	return idle > c.idleLimit
 }
 
 // Converged reports whether the rows are the desired ones at present.

@@ -94,6 +94,7 @@ type Timeline[W World] struct {
 	rows      []Row[W]
 	resolver  Resolver
 	scheduled []scheduledAction // pending, in order of time and then of insertion
+	storage   []scheduledAction // the whole array of scheduled, whose front is free once those actions are done
 	active    []activeFault     // oldest first
 }
 
@@ -118,6 +119,13 @@ func New[W World](w W, rows []Row[W], resolver Resolver) *Timeline[W] {
 // Add puts an action that is no directive on the timeline.
 func (t *Timeline[W]) Add(at sim.Time, do func()) {
 	i := len(t.scheduled)
+	if i == cap(t.scheduled) {
+		if 2*i >= len(t.storage) {
+			t.storage = make([]scheduledAction, 2*i+8)
+		}
+		t.scheduled = append(t.storage[:0], t.scheduled...)
+		clear(t.storage[i:])
+	}
 	for i > 0 && t.scheduled[i-1].at > at {
 		i--
 	}

@@ -12,6 +12,10 @@ type Config struct {
 	Linger   bool // what was sent before a connection was closed leaves its send queue, as it does in TCP
 	NoDigest bool // compute no digest, which takes about a seventh of a run's time; Digest returns 0
 
+	// NoHistory leaves World.History empty, which saves memory if clients repeat many operations. Observers still see
+	// each reply. Such a world cannot be steered.
+	NoHistory bool
+
 	// NoZeroMessages keeps World.Digest and World.State from calling Canon on the zero Msg of an input or an effect that
 	// has no message. It is not the default because saved digests include those calls.
 	NoZeroMessages bool

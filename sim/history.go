@@ -14,22 +14,27 @@ type Op[M Canonical] struct {
 // Invoke is Command for a client that waits for a Reply; the history keeps both.
 func (w *World[M]) Invoke(id NodeID, msg M) OpID {
 	w.recordExternal(Invoked, id, 0)
-	op := OpID(len(w.history) + 1)
-	w.history = append(w.history, Op[M]{ID: op, Node: id, Call: w.now, Return: Never, Ask: msg})
+	w.answered = append(w.answered, false)
+	op := OpID(len(w.answered))
+	if !w.cfg.NoHistory {
+		w.history = append(w.history, Op[M]{ID: op, Node: id, Call: w.now, Return: Never, Ask: msg})
+	}
 	w.command(id, op, msg)
 	return op
 }
 
 // reply records the result of an operation.
 func (w *World[M]) reply(op OpID, msg M) {
-	if op <= 0 || int(op) > len(w.history) {
+	if op <= 0 || int(op) > len(w.answered) {
 		Fail("reply to operation %d, which nobody invoked", op)
 	}
-	o := &w.history[op-1]
-	if o.Return != Never {
+	if w.answered[op-1] {
 		Fail("operation %d has been answered before", op)
 	}
-	o.Return, o.Result = w.now, msg
+	w.answered[op-1] = true
+	if !w.cfg.NoHistory {
+		w.history[op-1].Return, w.history[op-1].Result = w.now, msg
+	}
 }
 
 // History returns the operations of clients in the order of their calls. It is the world's own: read only.

@@ -47,6 +47,7 @@ const maxBurst = 8
 // list ends with an extra entry, host 0, and choosing that makes Step return before any of the events.
 func (w *World[M]) Steer(choose func(moves []NodeID) int) *Steering[M] {
 	Assert(w.seq == 0 && !w.shuffle, "only a new world that is not shuffled can be steered")
+	Assert(!w.cfg.NoHistory, "a steered world needs its history, which is part of its state")
 	s := &Steering[M]{w: w, choose: choose, queue: w.queue, sentByLink: make([]int, len(w.hosts)*len(w.hosts))}
 	// Save and zero the delays of links and worker pools, so that only choose orders events. Release restores them.
 	for _, state := range w.linkStates {

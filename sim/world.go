@@ -29,6 +29,7 @@ type World[M Canonical] struct {
 	horizonEvents []event  // of Horizon
 	observers     observers[M]
 	history       []Op[M]
+	answered      []bool // by operation, even with NoHistory
 
 	step           uint64 // steps taken
 	cause          uint64 // step being taken, 0 outside of steps

@@ -461,6 +461,17 @@ func TestHistoryRecordsCallsAndReturns(t *testing.T) {
 	}
 }
 
+func TestOperationsAreNumberedWithoutAHistory(t *testing.T) {
+	cfg := tenMillis
+	cfg.NoHistory = true
+	s := newStage(t, cfg)
+	first, second := s.Invoke(s.a, "answer yes"), s.Invoke(s.b, "answer no")
+	s.run(Second)
+	if first != 1 || second != 2 || len(s.History()) > 0 {
+		t.Errorf("operations %d and %d, history %+v", first, second, s.History())
+	}
+}
+
 func TestLimitOnEvents(t *testing.T) {
 	cfg := tenMillis
 	cfg.Events = 3

@@ -2,6 +2,7 @@ package controller
 
 import (
 	"iter"
+	"slices"
 
 	"gyre/model"
 	"gyre/sim"
@@ -19,24 +20,30 @@ type row struct {
 	prev, next int32
 }
 
+// A rowRef is the position of a row in db.rows. It repeats the router, so that a search need not load the row.
+type rowRef struct {
+	slot   int32
+	router sim.NodeID
+}
+
 // matches reports whether a create asks for this row.
 func (r *row) matches(m *model.Msg) bool { return r.service == m.Service && r.router == m.Router }
 
 // db is the replicated database of one controller. It depends only on the log, except for createdAt.
 type db struct {
-	applied        uint64
-	rows           []row // rows[0] is unused
-	firstFreeSlot  int32
-	rowByTerm      map[model.TermID]int32
-	byRouter       []routerRows // in the order of cfg.Routers
-	rowsPerService []int32      // rows by service
-	serviceEdits   []stamp      // by service: index of its last edit
-	nodeIndex      []int32
-	justDeleted    []row // rows that the last apply deleted
-	ideal          bool  // the algorithm ideal: rows are created and deleted only as the policies say
-	checksCreates  bool  // of the reference: a create fails unless its router may host when it is applied
-	fences         fences
-	drained        drainedSet
+	applied       uint64
+	rows          []row // rows[0] is unused
+	firstFreeSlot int32
+	rowByTerm     map[model.TermID]int32
+	byRouter      []routerRows // in the order of cfg.Routers
+	byService     [][]rowRef   // the rows of each service, in the order of their creation
+	serviceEdits  []stamp      // by service: index of its last edit
+	nodeIndex     []int32
+	justDeleted   []row // rows that the last apply deleted
+	ideal         bool  // the algorithm ideal: rows are created and deleted only as the policies say
+	checksCreates bool  // of the reference: a create fails unless its router may host when it is applied
+	fences        fences
+	drained       drainedSet
 
 	// Ids of the rows from the genesis. The records on disk add to them, until a snapshot is restored.
 	genesis         map[model.TermID]bool
@@ -65,8 +72,8 @@ func (d *db) init(routers []sim.NodeID, places []int32) {
 	d.rows = append(d.rows[:0], row{})
 	d.rowByTerm = map[model.TermID]int32{}
 	d.byRouter = make([]routerRows, len(routers))
-	d.rowsPerService, d.serviceEdits = nil, nil
-	d.fences, d.drained = nil, nil
+	d.byService, d.serviceEdits = nil, nil
+	d.fences, d.drained = fences{}, nil
 }
 
 // router returns what is stored about a router.
@@ -85,6 +92,14 @@ func (d *db) rowsOf(owner *routerRows) iter.Seq[*row] {
 			}
 		}
 	}
+}
+
+// refsOf returns the terminators of a service, in the order of their creation.
+func (d *db) refsOf(service model.ServiceID) []rowRef {
+	if int(service) >= len(d.byService) {
+		return nil
+	}
+	return d.byService[service]
 }
 
 // find returns the row of a terminator, or nil. The pointer is valid until the next apply.
@@ -117,7 +132,7 @@ func (d *db) insert(newRow row) {
 	owner.count++
 	d.rowByTerm[newRow.term] = slot
 	d.ensureService(newRow.service)
-	d.rowsPerService[newRow.service]++
+	d.byService[newRow.service] = append(d.byService[newRow.service], rowRef{slot, newRow.router})
 }
 
 // remove deletes a terminator from the database: it unlinks the row from its router's list and frees the slot. A
@@ -142,7 +157,8 @@ func (d *db) remove(term model.TermID) bool {
 		owner.last = r.prev
 	}
 	owner.count--
-	d.rowsPerService[r.service]--
+	at := slices.Index(d.byService[r.service], rowRef{slot, r.router})
+	d.byService[r.service] = slices.Delete(d.byService[r.service], at, at+1)
 	delete(d.rowByTerm, term)
 	// Put the slot on the free list.
 	*r = row{next: d.firstFreeSlot}
@@ -152,8 +168,8 @@ func (d *db) remove(term model.TermID) bool {
 
 // ensureService extends the tables by a service, if needed.
 func (d *db) ensureService(s model.ServiceID) {
-	for int(s) >= len(d.rowsPerService) {
-		d.rowsPerService = append(d.rowsPerService, 0)
+	for int(s) >= len(d.byService) {
+		d.byService = append(d.byService, nil)
 		d.serviceEdits = append(d.serviceEdits, stamp{})
 	}
 }

@@ -74,8 +74,8 @@ func (m *memberWorld) agree(what string, ids ...sim.NodeID) {
 		if !slices.Equal(c.members.Nodes, ids) {
 			m.t.Errorf("%s: controller %d knows members %v, want %v", what, id, c.members.Nodes, ids)
 		}
-		if got, want := c.db.content(), m.node(ids[0]).db.content(); got != want || c.db.rowsPerService[web] != 30 {
-			m.t.Errorf("%s: controller %d has %d rows, or others than %d", what, id, c.db.rowsPerService[web], ids[0])
+		if got, want := c.db.content(), m.node(ids[0]).db.content(); got != want || len(c.db.refsOf(web)) != 30 {
+			m.t.Errorf("%s: controller %d has %d rows, or others than %d", what, id, len(c.db.refsOf(web)), ids[0])
 		}
 		for _, other := range ids {
 			if other != id && c.peer(other).conn == 0 {

@@ -45,10 +45,7 @@ func (c *controller) handleOperatorCommand(id sim.OpID, m model.Msg) {
 
 // countTerminators counts the terminators of a service in the database and the gossip store.
 func (c *controller) countTerminators(service model.ServiceID) uint16 {
-	n := len(c.gossipOnlyTerminators(service, anyRouter))
-	if int(service) < len(c.db.rowsPerService) {
-		n += int(c.db.rowsPerService[service])
-	}
+	n := len(c.gossipOnlyTerminators(service, anyRouter)) + len(c.db.refsOf(service))
 	return uint16(n)
 }
 
@@ -107,14 +104,23 @@ func (c *controller) deleteRowsCreatedSince(id sim.OpID, deletion *model.Entry, 
 // anyService and anyRouter match all.
 func (c *controller) findRows(service model.ServiceID, router sim.NodeID, since sim.Time) []model.TermID {
 	var terms []model.TermID
-	for i := range c.cfg.Routers {
-		if router != anyRouter && c.cfg.Routers[i] != router {
-			continue
-		}
-		for r := range c.db.rowsOf(&c.db.byRouter[i]) {
-			matchesService := service == anyService || r.service == service
-			if matchesService && r.createdAt >= since {
+	for i, owner := range c.cfg.Routers {
+		add := func(r *row) {
+			if r.createdAt >= since {
 				terms = append(terms, r.term)
+			}
+		}
+		switch {
+		case router != anyRouter && owner != router:
+		case service == anyService:
+			for r := range c.db.rowsOf(&c.db.byRouter[i]) {
+				add(r)
+			}
+		default:
+			for _, ref := range c.db.refsOf(service) {
+				if int(c.db.nodeIndex[ref.router]) == i+1 {
+					add(&c.db.rows[ref.slot])
+				}
 			}
 		}
 	}

@@ -19,7 +19,20 @@ type fence struct {
 	index uint64
 }
 
-type fences map[model.TermID]fence
+// fences has the fence of each terminator id. Its zero value is empty.
+type fences struct {
+	byTerm   map[model.TermID]*fenced
+	all      []*fenced
+	isSorted bool // all is in the order of the ids
+}
+
+// of returns the fence of an id, which is zero if there is none.
+func (f *fences) of(term model.TermID) fence {
+	if found := f.byTerm[term]; found != nil {
+		return found.fence
+	}
+	return fence{}
+}
 
 // fenced is a fence with its id.
 type fenced struct {
@@ -30,13 +43,18 @@ type fenced struct {
 // advanceFence reports whether an operation may be applied, because there was no newer one for its id. If so, it
 // records the generation.
 func (d *db) advanceFence(term model.TermID, gen, index uint64) bool {
-	if gen < d.fences[term].gen {
+	f := d.fences.byTerm[term]
+	if f == nil {
+		if d.fences.byTerm == nil {
+			d.fences.byTerm = map[model.TermID]*fenced{}
+		}
+		f = &fenced{term: term}
+		d.fences.byTerm[term], d.fences.all, d.fences.isSorted = f, append(d.fences.all, f), false
+	}
+	if gen < f.gen {
 		return false
 	}
-	if d.fences == nil {
-		d.fences = fences{}
-	}
-	d.fences[term] = fence{gen, index}
+	f.fence = fence{gen, index}
 	return true
 }
 
@@ -77,7 +95,7 @@ func (d *db) removeFenced(index uint64, e *model.Entry) model.Code {
 // ignore it if the entry was not committed to disk.
 func (c *controller) saveFences(index uint64, e *model.Entry) {
 	save := func(term model.TermID) {
-		if f, ok := c.db.fences[term]; ok && f.index == index {
+		if f := c.db.fences.byTerm[term]; f != nil && f.index == index {
 			c.out.Save(fileFences, uint64(term), model.Msg{Kind: model.Record, Term: term, Index: index, Aux: f.gen})
 		}
 	}
@@ -109,24 +127,29 @@ func (c *controller) installFences(list []fenced) {
 	}
 }
 
-// list returns the fences in the order of their ids.
-func (f fences) list() []fenced {
-	if len(f) == 0 {
-		return nil
+// sorted returns the fences in the order of their ids. Every fingerprint needs that, and new ids are rare.
+func (f *fences) sorted() []*fenced {
+	if !f.isSorted {
+		slices.SortFunc(f.all, func(a, b *fenced) int { return cmp.Compare(a.term, b.term) })
+		f.isSorted = true
 	}
-	all := make([]fenced, 0, len(f))
-	for term := range f { //tidy:ok sorted below
-		all = append(all, fenced{term, f[term]})
+	return f.all
+}
+
+// list returns a copy of the fences in the order of their ids.
+func (f *fences) list() []fenced {
+	list := slices.Grow([]fenced(nil), len(f.all))
+	for _, x := range f.sorted() {
+		list = append(list, *x)
 	}
-	slices.SortFunc(all, func(a, b fenced) int { return cmp.Compare(a.term, b.term) })
-	return all
+	return list
 }
 
 // canon writes the newest generation (fencing token) of each terminator id to the simulator's state fingerprint.
 // The sorted list groups the ids by router. Each generation is written relative to the highest in its group, so
 // that growing generations alone do not make a new state.
-func (f fences) canon(v *sim.Canon) {
-	list := f.list()
+func (f *fences) canon(v *sim.Canon) {
+	list := f.sorted()
 	for i := 0; i < len(list); {
 		// list[i:end] is the group of one router.
 		end, newest := i, uint64(0)
@@ -219,7 +242,7 @@ func (c *controller) finishReferenceWrite(from requester, code model.Code, index
 		answer.Code = model.OK
 	// A newer request for this id was applied before. Aux then carries its generation in place of the log index.
 	case model.Stale:
-		answer.Aux = c.db.fences[request.Term].gen
+		answer.Aux = c.db.fences.of(request.Term).gen
 		c.traceRefusal(request, code)
 	default:
 		c.traceRefusal(request, code)
@@ -244,13 +267,14 @@ func (c *controller) answerAudit(request model.Msg) {
 		answer.Peer = c.log.Leader()
 	}
 	stored, ownChecksum := c.db.router(request.Router), uint64(0)
-	rows := make([]model.Row, 0, stored.count)
 	for r := range c.db.rowsOf(stored) {
-		gen := c.db.fences[r.term].gen         // the terminator's newest generation (fencing token)
-		ownChecksum += model.Mark(r.term, gen) // The checksum is a sum of hashes, modulo MarkSum.
-		rows = append(rows, model.Row{Term: r.term, Service: r.service, N: r.ordinal, Gen: gen})
+		ownChecksum += model.Mark(r.term, c.db.fences.of(r.term).gen) // The checksum is a sum of hashes, modulo MarkSum.
 	}
 	if ownChecksum%model.MarkSum != routerChecksum {
+		rows := make([]model.Row, 0, stored.count)
+		for r := range c.db.rowsOf(stored) {
+			rows = append(rows, model.Row{Term: r.term, Service: r.service, N: r.ordinal, Gen: c.db.fences.of(r.term).gen})
+		}
 		slices.SortFunc(rows, func(a, b model.Row) int { return cmp.Compare(a.Term, b.Term) })
 		answer.Body = &model.RowList{Rows: rows}
 	}

@@ -89,8 +89,8 @@ func TestUpsertIsIdempotent(t *testing.T) {
 		if code := effects[0].Msg.Code; code != model.OK || r.c.db.router(rtr4).count != 1 {
 			t.Errorf("generation %d again: %v, %d rows", gen, code, r.c.db.router(rtr4).count)
 		}
-		if now := *r.c.db.find(term(1)); now != row || r.c.db.fences[term(1)].gen != gen {
-			t.Errorf("generation %d: row %+v, was %+v, fence %d", gen, now, row, r.c.db.fences[term(1)].gen)
+		if now := *r.c.db.find(term(1)); now != row || r.c.db.fences.of(term(1)).gen != gen {
+			t.Errorf("generation %d: row %+v, was %+v, fence %d", gen, now, row, r.c.db.fences.of(term(1)).gen)
 		}
 	}
 	if effects := r.apply(claimed(term(1), web, 8)); effects[0].Msg.Code != model.Stale {

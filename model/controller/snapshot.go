@@ -156,7 +156,7 @@ func (c *controller) rebuildDB(snap *snapshot) {
 	database.replacesGenesis = true
 	database.applied = snap.applied
 	database.serviceEdits = slices.Clone(snap.touched)
-	database.rowsPerService = make([]int32, len(database.serviceEdits))
+	database.byService = make([][]rowRef, len(database.serviceEdits))
 	for i := range snap.rows {
 		database.insert(snap.rows[i])
 		c.saveRow(&snap.rows[i], notDeleted)

@@ -97,7 +97,7 @@ func (p *policy) readBinding(m model.Msg, side uint8) {
 // after the commit, so that a crash in between can be undone.
 func (c *controller) persist(index uint64, e *model.Entry, code model.Code) {
 	database := &c.db
-	if len(database.fences) > 0 {
+	if len(database.fences.all) > 0 {
 		c.saveFences(index, e)
 	}
 	// A delete with fencing tokens (e.Gens) may have removed some rows even if it failed for others.

@@ -13,8 +13,8 @@ import (
 // content renders all replicated state in a fixed order, so that replicas can be compared.
 func (d *db) content() string {
 	s := fmt.Sprintln("applied", d.applied)
-	for i, n := range d.rowsPerService {
-		if n != 0 {
+	for i, slots := range d.byService {
+		if n := len(slots); n != 0 {
 			s += fmt.Sprintln("service", i, n)
 		}
 	}

@@ -176,7 +176,7 @@ func TestCreatesReachAllControllers(t *testing.T) {
 			}
 		}
 		for id := ctl1; id <= ctl3; id++ {
-			if n := node(id).db.rowsPerService[web]; n != 120 {
+			if n := len(node(id).db.refsOf(web)); n != 120 {
 				t.Errorf("release %d: %d rows at controller %d", release, n, id)
 			}
 			if got, want := node(id).db.content(), node(1).db.content(); got != want {
@@ -202,14 +202,14 @@ func TestClusterDeletesUnhostedRows(t *testing.T) {
 		run(t, w, 17*sim.Second)
 		stubs[0].want = 15 // the router stops hosting five
 		run(t, w, 3*sim.Minute)
-		if n := node(2).db.rowsPerService[web]; n != 15 {
+		if n := len(node(2).db.refsOf(web)); n != 15 {
 			t.Errorf("release %d: %d rows after the validation of creates, want 15", release, n)
 		}
 		stubs[0].want = 10
 		w.Crash(rtr4)
 		w.Start(rtr4)
 		run(t, w, 6*sim.Minute)
-		if n := node(2).db.rowsPerService[web]; n != 10 {
+		if n := len(node(2).db.refsOf(web)); n != 10 {
 			t.Errorf("release %d: %d rows after the validation on connect, want 10", release, n)
 		}
 	}
@@ -233,7 +233,7 @@ func TestClusterLosesNoTerminatorInCrashes(t *testing.T) {
 		made += s.made
 	}
 	for id := ctl1; id <= ctl3; id++ {
-		if n := node(id).db.rowsPerService[web]; int(n) < made || made == 0 {
+		if n := len(node(id).db.refsOf(web)); n < made || made == 0 {
 			t.Errorf("%d rows at controller %d, %d were confirmed", n, id, made)
 		}
 		if got, want := node(id).db.content(), node(1).db.content(); got != want {

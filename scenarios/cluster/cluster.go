@@ -41,7 +41,7 @@ func New(config *model.Config) *Cluster {
 	c := &Cluster{
 		config: config, nextConfig: make([]*model.Config, nodes),
 		observer: clusterObserver{monitor: raftlog.NewMonitor(), listening: map[sim.NodeID]bool{}},
-		operator: operator{queues: map[subject][]request{}, patience: OperatorPatience}, policies: newPolicies(config),
+		operator: operator{queues: map[subject]*queue{}, patience: OperatorPatience}, policies: newPolicies(config),
 		joined: make([]bool, nodes), left: make([]bool, nodes), voter: make([]bool, nodes),
 		endpoints: make([][]sim.NodeID, nodes), forgotten: make([][]sim.NodeID, nodes),
 		nonMemberEndpoints: make([][]sim.NodeID, nodes),
@@ -105,8 +105,11 @@ func (c *Cluster) Attend() {
 	for _, id := range booted {
 		c.configureBooted(id)
 	}
-	for _, op := range answered {
-		c.handleReply(op)
+	for _, r := range answered {
+		c.handleReply(r.op, r.code)
+	}
+	if c.observer.answered == nil {
+		c.observer.answered = answered[:0] // This saves an allocation for each reply.
 	}
 }
 

@@ -23,7 +23,7 @@ type clusterObserver struct {
 
 	hasPending bool // booted or answered is not empty
 	booted     []sim.NodeID
-	answered   []sim.OpID
+	answered   []reply
 }
 
 // Interest returns what the observer of a cluster looks at.
@@ -45,7 +45,7 @@ func (w *clusterObserver) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 func (w *clusterObserver) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	switch e.Kind {
 	case sim.Reply:
-		w.answered, w.hasPending = append(w.answered, e.Op), true
+		w.answered, w.hasPending = append(w.answered, reply{e.Op, e.Msg.Code}), true
 	case sim.Note:
 		w.monitor.Observe(s.Node, &e.Msg)
 		switch e.Msg.Kind {
@@ -81,4 +81,10 @@ func (w *clusterObserver) noteLeadership(id sim.NodeID, m *model.Msg) {
 	case m.Index >= w.term:
 		w.leader, w.term = id, m.Index
 	}
+}
+
+// A reply is the result of an operation.
+type reply struct {
+	op   sim.OpID
+	code model.Code
 }

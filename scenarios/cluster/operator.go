@@ -33,15 +33,16 @@ type request struct {
 
 // operator has the orders that are not completed yet.
 type operator struct {
-	queues   map[subject][]request
-	pending  []inflightRequest // in the order of their calls
-	patience sim.Duration      // of the orders that are being added
+	queues   map[subject]*queue
+	waiting  []*queue     // by operation: whose attempt it is, or nil if that is not in flight
+	patience sim.Duration // of the orders that are being added
 }
 
-// inflightRequest is an attempt that has been sent and not yet answered.
-type inflightRequest struct {
-	op        sim.OpID
+// A queue has the orders about one subject, and describes the last attempt at the first of them.
+type queue struct {
 	key       subject
+	requests  []request
+	retry     func() // sends the first again
 	node      sim.NodeID
 	bootCount uint32
 	sentAt    sim.Time
@@ -53,42 +54,50 @@ func (c *Cluster) HasUnfinishedOrders() bool { return len(c.operator.queues) > 0
 // enqueue adds an order and sends it at once, unless an earlier one about the same subject is not completed.
 func (c *Cluster) enqueue(key subject, what string, msg model.Msg) {
 	o := &c.operator
-	o.queues[key] = append(o.queues[key], request{description: what, queuedAt: c.Now(), patience: o.patience, msg: msg})
-	if len(o.queues[key]) == 1 {
-		c.sendRequest(key)
+	q := o.queues[key]
+	if q == nil {
+		q = &queue{key: key}
+		q.retry = func() { c.sendRequest(q) }
+		o.queues[key] = q
+	}
+	q.requests = append(q.requests, request{description: what, queuedAt: c.Now(), patience: o.patience, msg: msg})
+	if len(q.requests) == 1 {
+		c.sendRequest(q)
 	}
 }
 
-// sendRequest sends the simulated operator's oldest queued request for key (a service and router) to a controller and
-// schedules a timeout check. If no controller is usable it retries later. After OperatorPatience it records the request
-// as skipped and moves on to the next.
-func (c *Cluster) sendRequest(key subject) {
-	req := &c.operator.queues[key][0]
+// sendRequest sends the oldest request of a queue to a controller and schedules a timeout check. If no controller is
+// usable it retries later. After OperatorPatience it records the request as skipped and moves on to the next.
+func (c *Cluster) sendRequest(q *queue) {
+	req := &q.requests[0]
 	if c.Now().Sub(req.queuedAt) > req.patience {
 		// An earlier attempt may still have taken effect.
-		c.policies.uncertain[key] = true
+		c.policies.uncertain[q.key] = true
 		why := "given up after " + req.patience.String()
 		if req.lastRefusal != 0 {
 			why += " (" + req.lastRefusal.String() + ")"
 		}
 		c.Timeline.Skip(req.description, why)
-		c.finishRequest(key)
+		c.finishRequest(q)
 		return
 	}
 	if c.awaitsDropOfIdentity(req) {
-		c.Timeline.Add(c.Now().Add(retryEvery), func() { c.sendRequest(key) })
+		c.Timeline.Add(c.Now().Add(retryEvery), q.retry)
 		return
 	}
 	node := c.pickController(req.tries)
 	req.tries++
 	if node == 0 {
-		c.Timeline.Add(c.Now().Add(retryEvery), func() { c.sendRequest(key) })
+		c.Timeline.Add(c.Now().Add(retryEvery), q.retry)
 		return
 	}
-	attempt := inflightRequest{key: key, node: node, bootCount: c.Life(node), sentAt: c.Now()}
-	attempt.op = c.Invoke(node, req.msg)
-	c.operator.pending = append(c.operator.pending, attempt)
-	c.Timeline.Add(attempt.sentAt.Add(retryEvery), func() { c.checkTimeout(attempt.op) })
+	q.node, q.bootCount, q.sentAt = node, c.Life(node), c.Now()
+	op := c.Invoke(node, req.msg)
+	for int(op) >= len(c.operator.waiting) {
+		c.operator.waiting = append(c.operator.waiting, nil)
+	}
+	c.operator.waiting[op] = q
+	c.Timeline.Add(q.sentAt.Add(retryEvery), func() { c.checkTimeout(op) })
 }
 
 // awaitsDropOfIdentity reports whether a request binds a service to a router whose old identity has yet to be deleted.
@@ -98,7 +107,8 @@ func (c *Cluster) awaitsDropOfIdentity(req *request) bool {
 	if !ok || bind.Verb != model.Bind || c.config.WithdrawnBugs {
 		return false
 	}
-	return slices.ContainsFunc(c.operator.queues[subject{router: bind.Router}], func(earlier request) bool {
+	q := c.operator.queues[subject{router: bind.Router}]
+	return q != nil && slices.ContainsFunc(q.requests, func(earlier request) bool {
 		drop, ok := earlier.msg.Body.(*model.Entry)
 		return ok && drop.Verb == model.DropIdentity && earlier.queuedAt <= req.queuedAt
 	})
@@ -123,78 +133,72 @@ func (c *Cluster) pickController(attempt int) sim.NodeID {
 	return up[attempt%len(up)]
 }
 
-// takeInflight removes the in-flight request with this id and returns it, if it is still in flight.
-func (c *Cluster) takeInflight(op sim.OpID) (inflightRequest, bool) {
-	list := c.operator.pending
-	for i, p := range list {
-		if p.op == op {
-			c.operator.pending = append(list[:i], list[i+1:]...)
-			return p, true
-		}
+// takeInflight ends the wait for an attempt and returns its queue, or nil if it is not in flight.
+func (c *Cluster) takeInflight(op sim.OpID) (q *queue) {
+	if waiting := c.operator.waiting; int(op) < len(waiting) {
+		q, waiting[op] = waiting[op], nil
 	}
-	return inflightRequest{}, false
+	return q
 }
 
 // checkTimeout resends an unanswered request if its controller has crashed or ReplyPatience has passed. Otherwise
 // it checks again after retryEvery.
 func (c *Cluster) checkTimeout(op sim.OpID) {
 	// The request is no longer in flight if it has been answered.
-	attempt, ok := c.takeInflight(op)
-	if !ok {
+	q := c.takeInflight(op)
+	if q == nil {
 		return
 	}
-	restarted := c.Life(attempt.node) != attempt.bootCount
-	lost := !c.Up(attempt.node) || restarted || c.Now().Sub(attempt.sentAt) >= ReplyPatience
+	restarted := c.Life(q.node) != q.bootCount
+	lost := !c.Up(q.node) || restarted || c.Now().Sub(q.sentAt) >= ReplyPatience
 	if lost {
-		c.sendRequest(attempt.key)
+		c.sendRequest(q)
 		return
 	}
-	c.operator.pending = append(c.operator.pending, attempt)
+	c.operator.waiting[op] = q
 	c.Timeline.Add(c.Now().Add(retryEvery), func() { c.checkTimeout(op) })
 }
 
 // handleReply handles the reply to an operation. After success or a permanent refusal the operator moves on to its
 // next request; after any other error it retries, at most once per retryEvery.
-func (c *Cluster) handleReply(op sim.OpID) {
+func (c *Cluster) handleReply(op sim.OpID, code model.Code) {
 	if c.clientDials[op] {
-		c.reportFailedCall(op)
+		c.reportFailedCall(code)
 		return
 	}
-	attempt, ok := c.takeInflight(op)
-	if !ok {
+	q := c.takeInflight(op)
+	if q == nil {
 		return
 	}
-	result := c.History()[op-1].Result
-	switch result.Code {
+	switch code {
 	case model.OK, model.WaitIndexTimeout: // the latter was written, but the controller has not applied it yet
-		c.finishRequest(attempt.key)
+		c.finishRequest(q)
 	case model.NotFound, model.Duplicate, model.Mismatch, model.InvalidService, model.AccessDenied, model.Failed:
 		// The refusal is permanent, so the policies may differ from what the scenario asked for.
-		c.policies.uncertain[attempt.key] = true
-		c.Timeline.Skip(c.operator.queues[attempt.key][0].description, result.Code.String())
-		c.finishRequest(attempt.key)
+		c.policies.uncertain[q.key] = true
+		c.Timeline.Skip(q.requests[0].description, code.String())
+		c.finishRequest(q)
 	default:
-		c.operator.queues[attempt.key][0].lastRefusal = result.Code
-		retryAt := attempt.sentAt.Add(max(retryEvery, c.Now().Sub(attempt.sentAt)))
-		c.Timeline.Add(retryAt, func() { c.sendRequest(attempt.key) })
+		q.requests[0].lastRefusal = code
+		retryAt := q.sentAt.Add(max(retryEvery, c.Now().Sub(q.sentAt)))
+		c.Timeline.Add(retryAt, q.retry)
 	}
 }
 
 // finishRequest removes the first order about a subject and sends the next one.
-func (c *Cluster) finishRequest(key subject) {
-	queue := c.operator.queues[key][1:]
-	c.operator.queues[key] = queue
-	if len(queue) == 0 {
-		delete(c.operator.queues, key)
+func (c *Cluster) finishRequest(q *queue) {
+	q.requests = q.requests[1:]
+	if len(q.requests) == 0 {
+		delete(c.operator.queues, q.key)
 		return
 	}
-	c.sendRequest(key)
+	c.sendRequest(q)
 }
 
 // reportFailedCall records a client's call that reached no terminator as skipped, with OpenZiti's own error text.
-func (c *Cluster) reportFailedCall(op sim.OpID) {
+func (c *Cluster) reportFailedCall(code model.Code) {
 	why := "invalid terminator"
-	switch c.History()[op-1].Result.Code {
+	switch code {
 	case model.OK:
 		return
 	case model.NoChannel:

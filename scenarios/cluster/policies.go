@@ -133,7 +133,7 @@ func (c *Cluster) setTunnelerFlag(router sim.NodeID, on bool) string {
 // mayBeBound reports whether the controllers may have a policy that binds a service to a router. They can keep one that
 // the scenario has taken away, if the operator gives up that write.
 func (c *Cluster) mayBeBound(key subject) bool {
-	isUnsettled := c.policies.uncertain[key] || len(c.operator.queues[key]) > 0
+	isUnsettled := c.policies.uncertain[key] || c.operator.queues[key] != nil
 	return c.policies.hosted[key] > 0 || isUnsettled && !c.config.WithdrawnBugs
 }
 

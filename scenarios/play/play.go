@@ -174,6 +174,7 @@ func (r *runner) buildWorld() {
 	w := sim.New[model.Msg](sim.Config{
 		Seed: r.config.Seed, Names: r.config.Names, Events: r.options.eventLimit(), Heap: r.options.Heap, Link: link,
 		NoDigest: r.options.NoDigest, Shuffle: (r.plan.Shuffle || r.options.Shuffle) && r.options.Order == nil,
+		NoHistory: r.options.Order == nil,
 	})
 	w.SetConnTimeouts(r.connTimeouts)
 	if !r.config.UpToRevision4 {

@@ -87,17 +87,19 @@ func (c *Clock) entryOf(s scope.Scope) *entry {
 	if c.others == nil {
 		c.others = map[scope.Scope]*entry{}
 	}
-	if c.others[s] == nil {
-		c.others[s] = new(entry)
+	e := c.others[s]
+	if e == nil {
+		e = new(entry)
+		c.others[s] = e
 	}
-	return c.others[s]
+	return e
 }
 
 // Record restarts the clock of the terminators in s for an outside event.
 func (c *Clock) Record(s scope.Scope, class Class, at sim.Time) {
-	c.Extend(s, at)
-	c.events, c.latest = c.events+1, max(c.latest, at)
 	e := c.entryOf(s)
+	c.extend(s, e, at)
+	c.events, c.latest = c.events+1, max(c.latest, at)
 	e.Since, e.Event = at, c.events
 	if class == Edit {
 		e.Edit = c.events
@@ -106,8 +108,9 @@ func (c *Clock) Record(s scope.Scope, class Class, at sim.Time) {
 
 // Extend says that an outside event has effects on the terminators in s until a time. Unlike Record, it begins no
 // phase, and so explains no further cycle of a spin.
-func (c *Clock) Extend(s scope.Scope, until sim.Time) {
-	e := c.entryOf(s)
+func (c *Clock) Extend(s scope.Scope, until sim.Time) { c.extend(s, c.entryOf(s), until) }
+
+func (c *Clock) extend(s scope.Scope, e *entry, until sim.Time) {
 	if c.Restarting != nil {
 		c.Restarting(s, e.effectsEnd)
 	}
