@@ -82,6 +82,7 @@ func (c *Checker) handleEffect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	case sim.Close:
 		c.dispatch(property.Event{Kind: property.ValidationClosed, Stamp: s, Conn: e.Conn})
 	case sim.Refused:
+		c.view.Sent(s.Node, e)
 		if m.Kind == model.ValidateReply {
 			c.dispatch(property.Event{Kind: property.ValidationClosed, Stamp: s, Conn: e.Conn})
 		}

@@ -21,6 +21,7 @@ func (c *Checker) handleApply(s sim.Stamp, note *model.Msg) {
 	var changes []ledger.Fact
 	if newEntry != nil {
 		changes = c.view.Log.Facts() // what Apply has just changed
+		c.view.Wrote(newEntry)
 	}
 	// The linearizability checker and the properties hear of every apply.
 	c.run.Linear.Applied(s, note, changes)

@@ -10,6 +10,7 @@ import (
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/testkit/planted"
 	"gyre/internal/ziti/testkit/plantest"
+	"gyre/scenarios/plan"
 )
 
 // A follower needs about half an hour for these entries.
@@ -46,5 +47,61 @@ func TestLongQueueOwesOnlyProgress(t *testing.T) {
 	o := runQuickly(t, plantest.Parse(t, text+"12m settle 1s"), "ziti-2.1.0")
 	if !o.Breaks("reachable") || !strings.Contains(o.Why("reachable"), "reach web") {
 		t.Errorf("the router passes over web, but: %s", o.Why("reachable"))
+	}
+}
+
+// In each case the log needs more than a minute for what the routers get back at once.
+func TestBusyLogOwesOnlyProgress(t *testing.T) {
+	for _, c := range []struct {
+		cost     string
+		services int
+	}{{"1s", 100}, {"500ms", 200}, {"100ms", 800}}[:longtest.Or(1, 3)] {
+		text := fmt.Sprintf("cluster controllers=3 routers=4\nservices %d on routers each=%d\nseed 1\nset apply-cost=%s\n"+
+			"10m tunneler-off routers\n20m tunneler-on routers\nsettle 45m", c.services, c.services/4, c.cost)
+		for _, algorithm := range []string{"ideal", "reference"} {
+			if o := runQuickly(t, plantest.Parse(t, text), algorithm); len(o.Violated()) > 0 {
+				t.Errorf("%s with %s: %s", algorithm, c.cost, o.Why(o.Violated()[0]))
+			}
+		}
+	}
+}
+
+func TestSlowDiskExcusesNeitherAStallNorASpin(t *testing.T) {
+	const cluster = "cluster controllers=3 routers=2\nservice web on rtr1\nseed 1\nset apply-cost=400ms\n"
+	edits := "services 10 on rtr2\n"
+	for n := range 10 { // They keep the log busy for an hour.
+		edits += fmt.Sprintf("6m toggle svc%d on rtr2 every=8s until=1h\n", n+1)
+	}
+	for _, c := range []struct{ algorithm, steps, property, subject string }{
+		{"ziti-2.1.0", "7m delete web on rtr1\nsettle 5m", "reachable", "reach web"},
+		{"ziti-2.1.0", edits + "7m delete web on rtr1\n1h settle 1s", "reachable", "reach web"},
+		{"ziti-2.1.0", edits + "7m delete web on rtr1\n1h settle 1s", "no-missing", "web"},
+	} {
+		o := runQuickly(t, plantest.Parse(t, cluster+c.steps), c.algorithm)
+		if !o.Breaks(c.property) || !strings.Contains(o.Why(c.property), c.subject) {
+			t.Errorf("%s holds in %s: %s\n%s", c.property, c.algorithm, o.Why(c.property), c.steps)
+		}
+	}
+
+	p := plantest.Builtin(t, "spin-lasso")
+	p.Settings = append(p.Settings, plan.Setting{Name: "apply-cost", Value: "400ms"})
+	o := runQuickly(t, p, "ziti-1.0.0")
+	for _, property := range []string{"no-spin", "stays-converged"} {
+		if !o.Breaks(property) {
+			t.Errorf("%s holds in a spin: %s", property, o.Why(property))
+		}
+	}
+}
+
+// The router of S38 creates its terminators one by one, although the cluster would take more.
+func TestHarmlessSettingDoesNotExcuseASlowRouter(t *testing.T) {
+	for _, line := range []string{
+		"set request-timeout=4s", "set send-queue=15", "set apply-cost=9ms", "0s slow rtr1->ctl1 by=1ms",
+	} {
+		text := "cluster controllers=3 routers=1\nservices 200 on rtr1\nseed 1\nset latency=400ms\n" +
+			"link controllers<->routers latency=10ms\n" + line + "\n0s crash ctl2,ctl3\n20s start ctl2,ctl3\nsettle 1h"
+		if o := runQuickly(t, plantest.Parse(t, text), "ziti-2.1.0"); !o.Breaks("reachable") {
+			t.Errorf("%s: %s", line, o.Why("reachable"))
+		}
 	}
 }

@@ -222,7 +222,8 @@ func (v *View) InCore(ctl sim.NodeID) bool {
 // Slack returns by how much the injected delays lengthen a repair of the terminators in s.
 func (v *View) Slack(s scope.Scope) sim.Duration { return v.SlackSince(s, v.Now) }
 
-// SlackSince is Slack for a repair that has been owed since a time. Delays that have ended since then count too.
+// SlackSince is Slack for a repair that has been owed since a time. Delays that have ended since then count too, and
+// so does the time that the log has spent on other work.
 func (v *View) SlackSince(s scope.Scope, from sim.Time) sim.Duration {
 	restart := max(from, v.Clock.LastRestart(s))
 	delay := max(v.core.delay, v.formerDelay.since(restart))
@@ -234,7 +235,7 @@ func (v *View) SlackSince(s scope.Scope, from sim.Time) sim.Duration {
 	}
 	// The leader applies one entry at a time, so a repair may wait for a delete and a create of each other wrong place.
 	others := 2 * sim.Duration(max(0, v.peakWrong-1)) * v.core.lag
-	return hopsPerRepair*delay + others
+	return hopsPerRepair*delay + max(others, v.LogWorkSince(from))
 }
 
 // addWrong changes the number of wrong places, and keeps its peak.

@@ -51,7 +51,7 @@ func (v *View) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	if e.Kind == sim.Exit {
 		v.Crash(s.Node)
 	}
-	if e.Kind == sim.Send {
+	if e.Kind == sim.Send || e.Kind == sim.Refused {
 		v.Sent(s.Node, e)
 	}
 	if e.Kind == sim.Send && e.Msg.Kind == model.CtrlAddresses {
@@ -63,7 +63,8 @@ func (v *View) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	switch m := &e.Msg; m.Kind {
 	case model.NoteApplied:
 		v.CaughtUpTo(s.Node, m.Index)
-		if v.Log.Apply(m) != nil {
+		if entry := v.Log.Apply(m); entry != nil {
+			v.Wrote(entry)
 			v.apply()
 		}
 	case model.NoteShown, model.NoteHidden:

@@ -5,12 +5,18 @@ import (
 	"slices"
 
 	"gyre/checker/internal/clock"
+	"gyre/checker/internal/history"
+	"gyre/checker/internal/scope"
 	"gyre/model"
 	"gyre/sim"
 )
 
-// This file follows the progress of work that the scenario has slowed down. No formula gives the time at which a long
-// queue is done, so a terminator's clock restarts whenever its router finishes work that may have been ahead of it.
+// This file follows the progress of a router that cannot write faster. No formula gives the time at which a long queue
+// is done, so a terminator's clock restarts whenever its router finishes work that may have been ahead of it.
+//
+// The run has to show that the router was held back while that work waited: it had more to do than its window admits,
+// or a request was answered after its timeout or had to be repeated. A router that is slow although each of its
+// requests succeeds in time gets no further time.
 
 // A queue has the creates and deletes that a router has finished. Both times ascend.
 type queue []finishedWork
@@ -44,24 +50,43 @@ func (q *queue) lastEnd(begunBy sim.Time) sim.Time {
 func (v *View) entryChanges(r *Router, t *Term, next model.State) {
 	isFinished := t.State == model.Establishing && next == model.Established ||
 		t.State == model.Deleting && next != model.Deleting
+	hasTimedOut := isFinished && v.Now.Sub(t.asked) > v.params.RequestTimeout && v.askedUndisturbed(r, t)
+	if r.Wrong > v.params.WindowMax || hasTimedOut {
+		r.heldBack = v.Now
+	}
+	if next != t.State {
+		t.asked = 0
+	}
 	hasWaited := v.Now.Sub(t.Since) > clock.MinEventCost
-	if isFinished && hasWaited && v.isRouterSlowed(r) {
+	if isFinished && hasWaited && r.heldBack > t.Since {
 		r.queue.add(finishedWork{t.Since, v.Now}, 1+2*len(r.places))
 	}
 }
 
-// isRouterSlowed reports whether the scenario gives a router more terminators than it may create at once, delays or
-// throttles its writes, or makes them time out sooner.
-// A router that is slow without such a reason gets no further time.
-func (v *View) isRouterSlowed(r *Router) bool {
-	p, usual := v.params, model.DefaultParams()
-	hasFewWorkers := v.limitsForwards && p.ForwardWorkers < usual.ForwardWorkers
-	return int64(len(r.places)) > p.WindowMax || r.delay+v.core.delay > 0 || p.RequestTimeout < usual.RequestTimeout ||
-		p.SendQueue < usual.SendQueue || hasFewWorkers
+// requested handles a router's attempt to send a create or a remove. It is held back if it has to ask again, although
+// no fault explains why the earlier attempt has failed.
+func (v *View) requested(node sim.NodeID, m *model.Msg) {
+	router := v.Router(node)
+	for id := range history.Terms(m) {
+		i := v.Term(id)
+		if i < 0 || router < 0 {
+			continue
+		}
+		t := &v.Terms[i]
+		if r := &v.Routers[router]; v.askedUndisturbed(r, t) {
+			r.heldBack = v.Now
+		}
+		t.asked = v.Now
+	}
 }
 
-// LastProgress returns when a slowed router has last finished work for which a repair may have had to wait, given since
-// when that is owed. Newer work does not count, so a terminator that is passed over for ever misses its deadline.
+// askedUndisturbed reports whether a router has sent a request for an entry, and no fault can have hit that request.
+func (v *View) askedUndisturbed(r *Router, t *Term) bool {
+	return t.asked.Sub(v.Clock.LastRestart(scope.Scope{Router: r.Node})) > v.EventCost()
+}
+
+// LastProgress returns when a router has last finished work for which a repair may have had to wait, given since when
+// that is owed. Newer work does not count, so a terminator that is passed over for ever misses its deadline.
 func (v *View) LastProgress(router sim.NodeID, owedSince sim.Time) sim.Time {
 	i := v.Router(router)
 	if i < 0 || len(v.Routers[i].queue) == 0 {
@@ -75,3 +100,9 @@ func (v *View) LastProgress(router sim.NodeID, owedSince sim.Time) sim.Time {
 
 // IsSlowed reports whether a fault delays the work of a node.
 func (v *View) IsSlowed(node sim.NodeID) bool { return v.delayAt(node) > 0 }
+
+// TimeToCatchUp returns what the entries have cost that a controller has applied since it was last up to date.
+func (v *View) TimeToCatchUp(ctl sim.NodeID) sim.Duration {
+	k := slices.Index(v.net.ctls, ctl)
+	return sim.Duration(v.applied[k]-v.lastCurrent[k]) * v.params.ApplyCost
+}

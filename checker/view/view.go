@@ -43,7 +43,8 @@ type View struct {
 	net          network
 	scopes       scope.Cluster
 	core         core
-	formerDelay  formerDelay                 // of the core
+	formerDelay  formerDelay // of the core
+	logWork      logWork
 	applied      [maxControllers]uint64      // the last log index of each
 	lastCurrent  [maxControllers]uint64      // that index when each last had no backlog, or began to apply the log again
 	programRuled map[sim.NodeID]policyChange // the last of each program
@@ -62,8 +63,6 @@ type View struct {
 	servicePlaces    map[model.ServiceID][]int32
 	avoidableOutages int     // the number of routes that have one now
 	freeTerms        []int32 // unused positions in Terms
-
-	limitsForwards bool // the setting forward-workers has an effect
 }
 
 // Router is the state of one router.
@@ -85,6 +84,7 @@ type Router struct {
 	wrongSince     sim.Time // when Wrong has last risen from 0
 	subscription   subscription
 	queue          queue
+	heldBack       sim.Time     // when the run has last shown that it cannot write faster
 	identity       sim.NodeID   // Node, unless it is the twin of another router
 	Lost           sim.Time     // when it has last ceased to be Connected
 	delay          sim.Duration // the most that faults add to a hop between it and the core
@@ -131,9 +131,10 @@ type Place struct {
 	Deletes uint64
 	Newest  model.TermID // its newest terminator id
 
-	wantedSince           sim.Time // when Want last changed
-	wantedIndex           uint64   // the end of the log at that time
-	wrongFrom, wrongUntil sim.Time // see LastWrong
+	wantedSince                sim.Time // when Want last changed
+	wantedIndex                uint64   // the end of the log at that time
+	wrongFrom, wrongUntil      sim.Time // see LastWrong
+	createdAfter, deletedAfter uint64   // see takeNeed; the number of an event plus one
 }
 
 // Reached reports whether clients reach the place, by whatever controller.
@@ -167,6 +168,8 @@ type Term struct {
 	State      model.State // of the entry
 	Since      sim.Time    // when the entry entered that state
 	Deleting   uint64      // the newest step in which the router began to delete it
+
+	asked sim.Time // when the router has last tried to send a request for the entry in that state, or 0
 }
 
 // New returns the view of a cluster before the run, with all processes down. The caller applies the entries of
@@ -174,7 +177,7 @@ type Term struct {
 func New(cfg *model.Config) *View {
 	v := &View{Log: ledger.New(), byPlace: map[ledger.Place]int32{}, byTerm: map[model.TermID]int32{},
 		SDKs: ledger.Listeners{Hosts: cfg.SDKs}, net: newNetwork(cfg), Gossip: newGossip(cfg),
-		scopes: scope.NewCluster(cfg), params: &cfg.Params, limitsForwards: cfg.WithdrawnBugs,
+		scopes: scope.NewCluster(cfg), params: &cfg.Params,
 		servicePlaces: map[model.ServiceID][]int32{}}
 	v.uses = map[sim.NodeID]*[maxControllers]use{}
 	v.History = history.New(history.Cluster{Now: &v.Now, Focus: &v.Focus, Controllers: v.net.ctls,

@@ -174,7 +174,8 @@ func (m *Monitor) charge(a account, l *Lapse, now sim.Time) account {
 	if l.Excuse != nil || l.Overdue {
 		return a
 	}
-	if excess := a.Charge(l.From.Add(m.view.EventCost()+l.slack), now, l.Due.Sub(l.From)); excess > 0 {
+	excess := a.Charge(l.From.Add(m.view.EventCost()+l.slack), now, l.Due.Sub(l.From)) - m.view.LogWorkSince(l.Since)
+	if excess > 0 {
 		l.Overdue, l.Interrupted, l.From, l.Due = true, true, l.Since, now.Add(-excess)
 	}
 	return a

@@ -8,7 +8,7 @@
 //     lengthens the limit.
 //  5. An event that spares the leader, a majority and the path that a router uses restarts none of its clocks, and
 //     explains no delete.
-//  6. Work that the scenario has slowed down owes progress, and not a time of arrival.
+//  6. Work that cannot go faster owes progress, and not a time of arrival. The run has to show what holds it back.
 //
 // This is eventually stable reconciliation (Anvil, OSDI 2024) with a deadline, which makes it a safety property.
 package liveness

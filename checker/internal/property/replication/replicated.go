@@ -157,9 +157,11 @@ func (x *replicated) Lapses(r *property.Run, yield func(liveness.Lapse)) {
 	for i := range r.Members.List {
 		ctl := &r.Members.List[i]
 		if since := x.laggingSince(ctl, r.View.Log.Index()); since != sim.Never && isLive(r, ctl) {
+			earned := since.Add(r.View.TimeToCatchUp(ctl.Node))
 			if r.View.IsSlowed(ctl.Node) { // It owes the next entry, however many are left.
-				since = max(since, ctl.Advanced)
+				earned = sim.Never
 			}
+			since = max(since, min(earned, ctl.Advanced))
 			yield(liveness.At(0, ctl.Node, liveness.Behind, since))
 		}
 	}
