@@ -86,6 +86,8 @@ func (c *Checker) handleEffect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 		if m.Kind == model.ValidateReply {
 			c.dispatch(property.Event{Kind: property.ValidationClosed, Stamp: s, Conn: e.Conn})
 		}
+	case sim.Reply:
+		c.view.Replied(e)
 	case sim.Exit:
 		c.handleExit(s.Node)
 	case sim.Note:

@@ -84,3 +84,6 @@ type Loop struct {
 	State     uint64 // hash of the canonical state
 	Confirmed uint64 // further periods that were the same
 }
+
+// CallsFail is the Problem of a service whose calls keep failing although a healthy host is there.
+const CallsFail = "calls-fail"

@@ -27,19 +27,34 @@ func (v *View) Estranged(s model.ServiceID) (list []Outage) {
 	return list
 }
 
-// RouterFor returns a router that should host service s, knows a controller, and that nothing keeps from connecting to
-// it. Of several, it is the one that has been undisturbed for longest. It returns 0 if there is none.
+// RouterFor returns a router that should host service s, knows a controller or can hear of it, and that nothing keeps
+// from connecting to it. Of several, it is the one that has been undisturbed for longest. It returns 0 if there is
+// none.
 func (v *View) RouterFor(s model.ServiceID, ctl sim.NodeID) (best sim.NodeID) {
 	k := slices.Index(v.net.ctls, ctl)
 	since := func(router sim.NodeID) sim.Time { return v.CouldConnectSince(router, ctl) }
 	for _, i := range v.servicePlaces[s] {
 		r, shouldHost := &v.Routers[v.Places[i].Owner], v.Places[i].routes.expected != 0
-		if shouldHost && k >= 0 && r.mayDial(k) && !v.net.paused[r.Node] && v.net.canConnect(r.Node, ctl) &&
-			(best == 0 || since(r.Node) < since(best)) {
+		if shouldHost && k >= 0 && (r.mayDial(k) || v.hearsOf(r, k)) && !v.net.paused[r.Node] &&
+			v.net.canConnect(r.Node, ctl) && (best == 0 || since(r.Node) < since(best)) {
 			best = r.Node
 		}
 	}
 	return best
+}
+
+// listedFor returns the controllers that a router should find in the lists of members that it is sent, and dial.
+// Whether it does is the system's own state, which excuses nothing.
+func (v *View) listedFor(r *Router) controllers {
+	if r.routableFrom&v.net.members == 0 {
+		return 0
+	}
+	return v.net.members &^ v.net.joining &^ r.forgotten
+}
+
+// hearsOf reports whether a router is connected to a healthy leader, which has to tell it of the k-th controller.
+func (v *View) hearsOf(r *Router, k int) bool {
+	return v.listedFor(r).has(k) && v.InCore(v.Leader.Node) && r.routableFrom&v.net.bitOf(v.Leader.Node) != 0
 }
 
 // UnroutableSince returns since when a controller has had no working channel to a router, given that it has none now.
@@ -62,8 +77,11 @@ func (v *View) WithoutRouterSince(s model.ServiceID, ctl sim.NodeID) (since sim.
 // connection depends on other nodes too, and all events that reach the router count.
 func (v *View) CouldConnectSince(router, ctl sim.NodeID) sim.Time {
 	x := &v.net
-	since := max(x.dialsDisturbed[[2]sim.NodeID{ctl, router}], x.dialsDisturbed[[2]sim.NodeID{0, ctl}],
-		x.dialsDisturbed[[2]sim.NodeID{0, router}])
+	since := x.dialDisturbedAt(ctl, router)
+	r, leader := &v.Routers[v.Router(router)], slices.Index(x.ctls, v.Leader.Node)
+	if leader >= 0 && !r.mayDial(slices.Index(x.ctls, ctl)) { // It has yet to learn the address from the leader.
+		return max(since, v.Clock.LastRestart(scope.Scope{Router: router}), r.routableSince[leader])
+	}
 	if x.hasTwins || x.left != 0 || x.members >= 1<<x.founders {
 		return max(since, v.Clock.LastRestart(scope.Scope{Router: router}))
 	}

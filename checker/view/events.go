@@ -28,10 +28,15 @@ func (v *View) Arrived(node sim.NodeID, in *sim.Input[model.Msg]) {
 		v.connected(node, in)
 	case sim.Command:
 		v.Told(node, &in.Msg)
+		if in.Msg.Kind == model.OpCall {
+			v.called(node, in.Op, in.Msg.Service)
+		}
 	case sim.Deliver:
 		switch in.Msg.Kind {
 		case model.PeerHello:
 			v.peerGreeted(node, in.From, in.Msg.Aux)
+		case model.RouteReply:
+			v.routeAnswered(node, &in.Msg)
 		case model.Subscribe, model.ListServices:
 			v.askedForPolicies(node, in.From, &in.Msg)
 		case model.CreateReply, model.RemoveReply:
@@ -56,6 +61,9 @@ func (v *View) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	}
 	if e.Kind == sim.Send && e.Msg.Kind == model.CtrlAddresses {
 		v.Listed(&e.Msg)
+	}
+	if e.Kind == sim.Reply {
+		v.Replied(e)
 	}
 	if e.Kind != sim.Note {
 		return

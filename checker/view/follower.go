@@ -48,6 +48,9 @@ func (v *View) Sent(node sim.NodeID, e *sim.Effect[model.Msg]) {
 	if e.Kind == sim.Refused {
 		return
 	}
+	if e.Msg.Kind == model.Route {
+		v.routed(node, &e.Msg)
+	}
 	if e.Msg.Kind == model.ValidateSessions {
 		v.reactedToReconnect(node)
 	}

@@ -145,6 +145,13 @@ func (x *network) canConnect(a, b sim.NodeID) bool {
 	return !to.partitioned && !from.partitioned && !stalled && to.delay+from.delay < model.DialWait
 }
 
+// dialDisturbedAt returns the time of the last event that may have broken a connection between two nodes. a has the
+// lower ID.
+func (x *network) dialDisturbedAt(a, b sim.NodeID) sim.Time {
+	return max(x.dialsDisturbed[[2]sim.NodeID{a, b}], x.dialsDisturbed[[2]sim.NodeID{0, a}],
+		x.dialsDisturbed[[2]sim.NodeID{0, b}])
+}
+
 // updateLink applies a change to one direction of a link, and forgets the link once it is healthy.
 func (x *network) updateLink(from, to sim.NodeID, change func(l *linkState)) {
 	pair := [2]sim.NodeID{from, to}
@@ -227,7 +234,9 @@ func (v *View) Outside(at sim.Time, e sim.Outside) {
 		net.killed[e.Node], net.ctlCrashed = true, net.ctlCrashed || net.bitOf(e.Node) != 0
 	case sim.Overloaded:
 		net.load[e.Node], staysInForce = e.Count, e.Count > 1
-	case sim.Started, sim.CrashArmed, sim.Wiped, sim.Cloned, sim.LinkBroken, sim.DatagramLost: // Nothing of these lasts.
+	case sim.Wiped:
+		v.calls.wiped |= net.bitOf(e.Node)
+	case sim.Started, sim.CrashArmed, sim.Cloned, sim.LinkBroken, sim.DatagramLost: // Nothing of these lasts.
 	}
 
 	v.disturbStores(e.Node, e.Peer)
@@ -251,6 +260,7 @@ func (v *View) Told(node sim.NodeID, m *model.Msg) {
 	case model.OpConnect, model.OpDisconnect:
 		if i := v.Router(node); i >= 0 {
 			v.Routers[i].setKnown(net.bitOf(m.Peer), m.Kind == model.OpConnect)
+			v.Routers[i].forgotten.put(net.bitOf(m.Peer), m.Kind == model.OpDisconnect)
 			v.updateRoutableFrom(i)
 		}
 	case model.OpMember:
@@ -393,6 +403,7 @@ func (v *View) updateRoutableFrom(router int32) {
 			r.routableFrom |= v.net.bitOf(c.peer)
 		}
 	}
+	r.everKnown |= v.listedFor(r)
 	for k := range v.net.ctls {
 		if r.routableFrom.has(k) != before.has(k) {
 			r.routableSince[k] = v.Now

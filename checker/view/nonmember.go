@@ -56,6 +56,9 @@ func (v *View) confirmJoin(ctl sim.NodeID) {
 	if bit := v.net.bitOf(ctl); v.net.joining&bit != 0 {
 		v.net.joining &^= bit
 		v.setMember(ctl, true)
+		for i := range v.Routers {
+			v.updateRoutableFrom(int32(i))
+		}
 	}
 }
 

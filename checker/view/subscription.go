@@ -65,6 +65,10 @@ func (v *View) CaughtUpTo(ctl sim.NodeID, index uint64) {
 	if !v.core.members.has(k) || v.net.lag[ctl] > 0 {
 		v.endWaitsFor(ctl, index)
 	}
+	if !v.net.left.has(k) { // Only a member is sent entries. One that has left may replay its old ones.
+		v.confirmJoin(ctl)
+	}
+	v.calls.wiped.put(1<<k, false)
 	v.applied[k] = index
 	if index >= v.Log.Index() || index < v.lastCurrent[k] {
 		v.lastCurrent[k] = index

@@ -45,6 +45,7 @@ type View struct {
 	core         core
 	formerDelay  formerDelay // of the core
 	logWork      logWork
+	calls        calls
 	applied      [maxControllers]uint64      // the last log index of each
 	lastCurrent  [maxControllers]uint64      // that index when each last had no backlog, or began to apply the log again
 	programRuled map[sim.NodeID]policyChange // the last of each program
@@ -74,8 +75,9 @@ type Router struct {
 	channels []channel
 	places   []int32
 
-	everKnown    controllers // that it has ever known
+	everKnown    controllers // that it has ever known, or could have learnt of
 	known        controllers // and was not told to forget
+	forgotten    controllers // that the operator has told it to forget
 	retired      controllers // known ones that have left the cluster since, which makes a router drop them
 	routableFrom controllers // that can lead a call to it
 

@@ -1,8 +1,10 @@
 package repair
 
 import (
+	"cmp"
 	"slices"
 
+	"gyre/checker/internal/clock"
 	"gyre/checker/internal/liveness"
 	"gyre/checker/internal/property"
 	"gyre/checker/verdict"
@@ -18,7 +20,7 @@ func Reachable() property.Property { return new(reachable) }
 // reachable-within, that is the limit, and an outage counts whatever its cause.
 //
 // Otherwise it has two rows in the table of package liveness: a controller has a connected router for each service, and
-// then a route to it.
+// then a route to it. Those go by rows and channels. A service is also unreachable if its calls keep failing.
 type reachable struct {
 	// overdue has the moments at which gossip has brought a terminator later than a message can take.
 	overdue map[appearance]bool
@@ -77,6 +79,7 @@ func worstOutages(r *property.Run, of func(model.ServiceID) []view.Outage) *outa
 
 func (x *reachable) Verdict(r *property.Run, _ *property.End) verdict.Verdict {
 	all := worstOutages(r, func(s model.ServiceID) []view.Outage { return r.View.Lamps[s].Outages(r.Now()) })
+	calls := r.View.LongestFailedCalls()
 	switch limit := r.Config.Params.ReachableWithin; {
 	case !all.found:
 		return verdict.Verdict{Status: verdict.NotJudged, Text: "no router that was up, and knew a controller, should have " +
@@ -85,6 +88,8 @@ func (x *reachable) Verdict(r *property.Run, _ *property.End) verdict.Verdict {
 		return x.describeExcess(r, all, limit)
 	case limit == 0 && r.Deadlines.Breaches(x.Name()) != nil:
 		return x.describeBreach(r)
+	case calls.Span > cmp.Or(limit, clock.OutageLimit):
+		return describeFailedCalls(r, calls, cmp.Or(limit, clock.OutageLimit))
 	case slices.ContainsFunc(r.Deadlines.Open(x.Name(), r.Now(), false), isOwed):
 		return verdict.Verdict{Status: verdict.Unknown,
 			Text: "settle too short: the run ends during an outage; " + describeLongest(r, all.worst)}

@@ -63,6 +63,17 @@ func (x *reachable) describeBreach(r *property.Run) verdict.Verdict {
 	return x.describe(r, found, limit, ": no router that should host it has a control channel")
 }
 
+// describeFailedCalls describes a run in which the calls of a service have failed for longer than limit.
+func describeFailedCalls(r *property.Run, calls view.FailedCalls, limit sim.Duration) verdict.Verdict {
+	text := fmt.Sprintf("clients that ask %s could not reach %s for %s, from %s: %d calls failed and none succeeded, "+
+		"although %s hosted it and was connected", r.NodeName(calls.At),
+		r.Names.Name(model.ClassService, uint64(calls.Service)), phrase.Span(calls.Span), phrase.Time(calls.From),
+		calls.Count, r.NodeName(calls.Router))
+	return verdict.Verdict{Status: verdict.Violated, Rung: verdict.Deadline, At: calls.From.Add(limit), Length: calls.Span,
+		Going: !calls.IsOver, Over: calls.IsOver, Text: text, Problem: verdict.CallsFail,
+		Early: calls.From.Add(calls.Span) < r.View.Focus, Subject: verdict.Subject{Router: calls.Router, Service: calls.Service}}
+}
+
 // describeLongest describes a run in which the property holds.
 func describeLongest(r *property.Run, longest view.Outage) string {
 	text, limit := "the longest outage of a service took "+phrase.Span(longest.Span), r.Config.Params.ReachableWithin

@@ -20,14 +20,17 @@ const repeatedSeries, briefRepeated = 4, 2 * drillsPerSeries
 
 // isBrief reports whether a brief check runs the series that begins with the given drill.
 func isBrief(first sim.Seed) bool {
-	return first <= briefDrills || first >= drill.FirstRepeated && first < drill.FirstRepeated+briefRepeated
+	return first <= briefDrills || first >= drill.FirstRepeated && first < drill.FirstRepeated+briefRepeated ||
+		first == drill.FirstFailover
 }
 
 // drillScenarios returns a Scenario for each series of drills. Its seeds are the drills, and its signs their failures.
 func drillScenarios() (all []Scenario) {
-	for n := range sim.Seed(drillSeries + repeatedSeries) {
+	for n := range sim.Seed(drillSeries + repeatedSeries + 1) {
 		first := 1 + n*drillsPerSeries
-		if n >= drillSeries {
+		if n == drillSeries+repeatedSeries {
+			first = drill.FirstFailover
+		} else if n >= drillSeries {
 			first = drill.FirstRepeated + (n-drillSeries)*drillsPerSeries
 		}
 		p := drill.FromSeed(first).Plan

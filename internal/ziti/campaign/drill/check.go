@@ -108,9 +108,9 @@ func (d *Drill) checks(name string) bool { return !slices.Contains(d.Tolerate, n
 
 func (d *Drill) checkProperties(o *play.Outcome) *Failure {
 	for _, property := range o.Violated() {
-		// That property allows a minute, and a round may be entitled to more.
-		if d.checks(property) && (property != "reachable" || o.Report.Verdict(property).Length > d.longest) {
-			v := o.Report.Verdict(property)
+		// That property allows a minute, and a round may be entitled to more, unless it has left a healthy host.
+		v := o.Report.Verdict(property)
+		if d.checks(property) && (property != "reachable" || v.Length > d.longest || v.Problem == verdict.CallsFail) {
 			return &Failure{Name: property, Text: cmp.Or(v.Sentence().Brief(), o.Why(property)), Subject: v.Subject}
 		}
 	}

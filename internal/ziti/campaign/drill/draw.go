@@ -23,6 +23,8 @@
 //
 //   - recovers-again: the last recovery is not clearly slower than it is without the earlier rounds.
 //
+// A failover drill has one long fault, or a new controller, while clients keep calling services that have two hosts.
+//
 // Slow requests that only confirm terminators are a cost, and exceed no limit.
 package drill
 
@@ -49,13 +51,16 @@ const firstFresh, freshRepeated sim.Seed = 1 << 62, 8
 // Fresh draws the seed of a drill that no baseline has recorded.
 func Fresh(rng *sim.Stream) sim.Seed { return firstFresh + sim.Seed(rng.Below(uint64(firstFresh))) }
 
-// FromSeed returns the drill of a seed. From FirstRepeated on, that is a repeated drill, unless Fresh has drawn it.
+// FromSeed returns the drill of a seed. From FirstRepeated on, that is a repeated drill, and from FirstFailover on a
+// failover drill, unless Fresh has drawn it.
 func FromSeed(seed sim.Seed) (d *Drill) {
 	switch s := (&seeded{seed.Stream("drill")}); {
 	case seed < FirstRepeated || seed >= firstFresh && seed%freshRepeated != 0:
 		d = Draw(s)
 	case seed >= firstFresh:
 		d = DrawRepeated(s)
+	case seed >= FirstFailover:
+		d = drawFailover(&enumerated{Source: s, number: uint64(seed - FirstFailover), left: failoverChoices})
 	default:
 		d = DrawRepeated(&enumerated{Source: s, number: uint64(seed - FirstRepeated), left: mainChoices})
 	}
@@ -80,7 +85,8 @@ type Drill struct {
 	// Tolerate has the properties and limits that Check passes over, so that they hide no other failure.
 	Tolerate []string
 
-	choices *choices // nil if it was read from a file
+	choices *choices            // nil if it was read from a file
+	draw    func(Source) *Drill // makes a drill of its kind from other choices
 
 	recovery  sim.Duration   // from the last step until the terminators are right
 	deletes   int            // rows that may be deleted
@@ -107,7 +113,7 @@ func Draw(s Source) *Drill { return record(s, draw) }
 func record(s Source, draw func(Source) *Drill) *Drill {
 	r := &recorder{Source: s, choices: &choices{}}
 	d := draw(r)
-	d.choices = r.choices
+	d.choices, d.draw = r.choices, draw
 	return d
 }
 

@@ -62,15 +62,11 @@ func (d *Drill) Shrink(fails func(*Drill) bool) *Drill {
 	if best.choices == nil {
 		return d
 	}
-	redraw := Draw
-	if d.lastRound != 0 {
-		redraw = DrawRepeated
-	}
 	tried := map[string]bool{best.Plan.String(): true}
 	try := func(change func(*choices)) bool {
 		c := best.choices.clone()
 		change(c)
-		candidate := redraw(c)
+		candidate := record(c, best.draw)
 		text := candidate.Plan.String()
 		if tried[text] || len(candidate.Plan.Steps) > len(best.Plan.Steps) {
 			return false

@@ -19,7 +19,7 @@ import (
 // never change what the seed's own scenario is, nor the rates that are compared with the baseline.
 
 const (
-	drillsPerSeed  = 4
+	drillsPerSeed  = 4 // and one failover drill
 	burstsPerSeed  = 4
 	densePerSeed   = 2
 	referenceEvery = 8 // of the extra scenarios
@@ -57,8 +57,12 @@ func (c *Config) runExtras(r *seedResult) error {
 	if isLate && !rng.Chance(1, laterExtrasEvery) {
 		return nil
 	}
-	for range drillsPerSeed {
-		d := drill.FromSeed(drill.Fresh(&rng))
+	drills := make([]sim.Seed, drillsPerSeed)
+	for i := range drills {
+		drills[i] = drill.Fresh(&rng)
+	}
+	for _, seed := range append(drills, drill.FreshFailover(new(r.seed.Stream("failover")))) {
+		d := drill.FromSeed(seed)
 		failure, _, err := judge.Drill(d, model.Newest(), c.runPlan)
 		if err != nil {
 			return err

@@ -31,7 +31,7 @@ func TestExtrasLeaveTheScenariosOfTheSeedsAlone(t *testing.T) {
 	timed := run(t, c)
 	c.For = 0
 	counted := run(t, c)
-	check.Equal(t, "fresh drills", timed.Drills, seeds*drillsPerSeed)
+	check.Equal(t, "fresh drills", timed.Drills, seeds*(drillsPerSeed+1))
 	if timed.Extras < seeds*(burstsPerSeed+densePerSeed) {
 		t.Errorf("%d extra scenarios, want at least %d", timed.Extras, seeds*(burstsPerSeed+densePerSeed))
 	}

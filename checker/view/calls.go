@@ -1,0 +1,192 @@
+package view
+
+import (
+	"cmp"
+	"slices"
+
+	"gyre/checker/internal/clock"
+	"gyre/model"
+	"gyre/sim"
+)
+
+// This file follows the calls of clients. The rest of the view infers from rows and channels whether a call would
+// succeed, and what a real call shows outranks that.
+
+// A call is a client's dial of a service through a controller.
+type call struct {
+	at      sim.Time
+	service model.ServiceID
+	ctl     int // its position
+	// host is the terminator that should serve the call: the controller has its row, and a working path to it. Without one
+	// it is 0, and the rest of the view knows of the outage.
+	host     model.TermID
+	router   sim.NodeID   // of host
+	tried    model.TermID // to which the controller has last routed it
+	deadEnd  model.TermID // a terminator that has failed it, and was not healthy
+	isSpent  bool         // the controller has tried two such terminators, and may give up
+	outcome  callOutcome
+	isJudged bool
+}
+
+type callOutcome uint8
+
+const (
+	callExplained callOutcome = iota // it has failed for a reason, or may yet succeed
+	callSucceeded
+	callFailed // although a healthy host was there
+)
+
+// calls has the calls of a run, in the order of their start.
+type calls struct {
+	list     []call
+	byOp     map[sim.OpID]int     // those without a reply
+	byRoute  map[routeRequest]int // those that wait for a router
+	choosing []int                // those for which a controller has yet to choose a terminator
+	oldest   int                  // those before it have been judged
+	// wiped has the controllers that have lost their database, and have applied no entry since.
+	wiped controllers
+}
+
+type routeRequest struct {
+	ctl sim.NodeID
+	id  uint64
+}
+
+// called handles a call that has arrived at a controller.
+func (v *View) called(ctl sim.NodeID, op sim.OpID, service model.ServiceID) {
+	k, x := slices.Index(v.net.ctls, ctl), &v.calls
+	if k < 0 {
+		return
+	}
+	if x.byOp == nil {
+		x.byOp, x.byRoute = map[sim.OpID]int{}, map[routeRequest]int{}
+	}
+	v.judgeUnansweredCalls()
+	c := call{at: v.Now, service: service, ctl: k}
+	for _, place := range v.servicePlaces[service] {
+		for _, row := range v.Places[place].Rows {
+			t := &v.Terms[row]
+			hasRow := t.Created <= v.applied[k] && !x.wiped.has(k)
+			if c.host == 0 && hasRow && v.serving.has(k) && v.isHealthyFor(&c, t.ID) {
+				c.host, c.router = t.ID, v.Places[place].Router
+			}
+		}
+	}
+	x.choosing, x.byOp[op] = append(x.choosing, len(x.list)), len(x.list)
+	x.list = append(x.list, c)
+}
+
+// isHealthyFor reports whether a terminator can serve a call. Its path must have been undisturbed since before the call,
+// for long enough that both ends of a broken connection have noticed.
+func (v *View) isHealthyFor(c *call, id model.TermID) bool {
+	i := v.Term(id)
+	if i < 0 || !v.Hosts(&v.Terms[i]) {
+		return false
+	}
+	p, ctl := &v.Places[v.Terms[i].Place], v.net.ctls[c.ctl]
+	disturbed := max(v.Routers[p.Owner].routableSince[c.ctl], v.net.dialDisturbedAt(ctl, p.Router))
+	if program, ok := v.SDKs.Host(p.Index); ok {
+		disturbed = max(disturbed, v.net.dialDisturbedAt(p.Router, program))
+	}
+	silence := v.params.HeartbeatEvery + v.params.HeartbeatCheck + v.params.CloseSilent
+	return p.routes.reachable.has(c.ctl) && c.at.Sub(disturbed) > silence
+}
+
+// routed handles a controller's request that a router lead a call to a terminator. The request does not name its
+// call, so it counts for the newest one that fits.
+func (v *View) routed(ctl sim.NodeID, m *model.Msg) {
+	x := &v.calls
+	row, isKnown := v.Log.Row(m.Term)
+	for at, i := range slices.Backward(x.choosing) {
+		if c := &x.list[i]; v.net.ctls[c.ctl] == ctl && (!isKnown || row.Service == c.service) {
+			c.tried, x.byRoute[routeRequest{ctl, m.Req}] = m.Term, i
+			x.choosing = slices.Delete(x.choosing, at, at+1)
+			return
+		}
+	}
+}
+
+// routeAnswered handles the answer to such a request.
+func (v *View) routeAnswered(ctl sim.NodeID, m *model.Msg) {
+	x, key := &v.calls, routeRequest{ctl, m.Req}
+	i, ok := x.byRoute[key]
+	if !ok {
+		return
+	}
+	delete(x.byRoute, key)
+	c := &x.list[i]
+	if m.Code != model.OK && !v.isHealthyFor(c, c.tried) {
+		c.isSpent = c.deadEnd != 0 && c.deadEnd != c.tried
+		c.deadEnd = c.tried
+	}
+	x.choosing, c.tried = append(x.choosing, i), 0
+}
+
+// Replied handles a node's reply to an operation, which may be a call.
+func (v *View) Replied(e *sim.Effect[model.Msg]) {
+	i, ok := v.calls.byOp[e.Op]
+	if !ok {
+		return
+	}
+	delete(v.calls.byOp, e.Op)
+	v.calls.choosing = slices.DeleteFunc(v.calls.choosing, func(other int) bool { return other == i })
+	c := &v.calls.list[i]
+	c.outcome, c.isJudged = callExplained, true
+	if e.Msg.Code == model.OK {
+		c.outcome = callSucceeded
+	} else if !c.isSpent && v.isHealthyFor(c, c.host) {
+		c.outcome = callFailed
+	}
+}
+
+// judgeUnansweredCalls counts the calls as failed that have had no reply for a minute. One that a fault has swallowed
+// says nothing: the model lacks the timeout after which OpenZiti tries another terminator.
+func (v *View) judgeUnansweredCalls() {
+	x := &v.calls
+	for ; x.oldest < len(x.list) && v.Now.Sub(x.list[x.oldest].at) > clock.OutageLimit; x.oldest++ {
+		c := &x.list[x.oldest]
+		if !c.isJudged && c.host != 0 && v.isHealthyFor(c, cmp.Or(c.tried, c.host)) {
+			c.outcome = callFailed
+		}
+	}
+	x.choosing = slices.DeleteFunc(x.choosing, func(i int) bool { return i < x.oldest })
+}
+
+// FailedCalls describes calls of a service that have all failed, although a healthy host was there. Its span reaches
+// from the first of them to the last.
+type FailedCalls struct {
+	Outage
+	Service model.ServiceID
+	Router  sim.NodeID // of that host
+	Count   int
+	IsOver  bool // a later call has succeeded
+}
+
+// LongestFailedCalls returns the longest series of such calls through one controller, between which none has succeeded.
+func (v *View) LongestFailedCalls() (longest FailedCalls) {
+	v.judgeUnansweredCalls()
+	type client struct {
+		service model.ServiceID
+		ctl     sim.NodeID
+	}
+	series := map[client]FailedCalls{}
+	for _, c := range v.calls.list {
+		key := client{c.service, v.net.ctls[c.ctl]}
+		switch s := series[key]; c.outcome {
+		case callSucceeded:
+			delete(series, key)
+			longest.IsOver = longest.IsOver || key == client{longest.Service, longest.At}
+		case callFailed:
+			if s.Count == 0 {
+				s = FailedCalls{Outage: Outage{From: c.at, At: key.ctl}, Service: c.service, Router: c.router}
+			}
+			s.Span, s.Count = c.at.Sub(s.From), s.Count+1
+			series[key] = s
+			if s.Span > longest.Span {
+				longest = s
+			}
+		case callExplained:
+		}
+	}
+	return longest
+}
