@@ -15,8 +15,8 @@ import (
 // is done, so a terminator's clock restarts whenever its router finishes work that may have been ahead of it.
 //
 // The run has to show that the router was held back while that work waited: it had more to do than its window admits,
-// or a request was answered after its timeout or had to be repeated. A router that is slow although each of its
-// requests succeeds in time gets no further time.
+// or it had a backlog, and a request was answered after its timeout or had to be repeated. A router that is slow
+// although each of its requests succeeds in time gets no further time.
 
 // A queue has the creates and deletes that a router has finished. Both times ascend.
 type queue []finishedWork
@@ -50,7 +50,7 @@ func (q *queue) lastEnd(begunBy sim.Time) sim.Time {
 func (v *View) entryChanges(r *Router, t *Term, next model.State) {
 	isFinished := t.State == model.Establishing && next == model.Established ||
 		t.State == model.Deleting && next != model.Deleting
-	hasTimedOut := isFinished && v.Now.Sub(t.asked) > v.params.RequestTimeout && v.askedUndisturbed(r, t)
+	hasTimedOut := isFinished && v.Now.Sub(t.asked) > v.params.RequestTimeout && v.isCongested(r, t)
 	if r.Wrong > v.params.WindowMax || hasTimedOut {
 		r.heldBack = v.Now
 	}
@@ -63,8 +63,7 @@ func (v *View) entryChanges(r *Router, t *Term, next model.State) {
 	}
 }
 
-// requested handles a router's attempt to send a create or a remove. It is held back if it has to ask again, although
-// no fault explains why the earlier attempt has failed.
+// requested handles a router's attempt to send a create or a remove. It is held back if load makes it ask again.
 func (v *View) requested(node sim.NodeID, m *model.Msg) {
 	router := v.Router(node)
 	for id := range history.Terms(m) {
@@ -73,16 +72,18 @@ func (v *View) requested(node sim.NodeID, m *model.Msg) {
 			continue
 		}
 		t := &v.Terms[i]
-		if r := &v.Routers[router]; v.askedUndisturbed(r, t) {
+		if r := &v.Routers[router]; v.isCongested(r, t) {
 			r.heldBack = v.Now
 		}
 		t.asked = v.Now
 	}
 }
 
-// askedUndisturbed reports whether a router has sent a request for an entry, and no fault can have hit that request.
-func (v *View) askedUndisturbed(r *Router, t *Term) bool {
-	return t.asked.Sub(v.Clock.LastRestart(scope.Scope{Router: r.Node})) > v.EventCost()
+// isCongested reports whether load can explain why the last request for an entry has not succeeded in time: no fault can
+// have hit it, and the router has more to do than it could repair one by one within a minute.
+func (v *View) isCongested(r *Router, t *Term) bool {
+	isCalm := t.asked.Sub(v.Clock.LastRestart(scope.Scope{Router: r.Node})) > v.EventCost()
+	return isCalm && sim.Duration(r.Wrong)*v.EventCost() > clock.OutageLimit
 }
 
 // LastProgress returns when a router has last finished work for which a repair may have had to wait, given since when
