@@ -76,8 +76,8 @@ func (v *View) called(ctl sim.NodeID, op sim.OpID, service model.ServiceID) {
 	x.list = append(x.list, c)
 }
 
-// isHealthyFor reports whether a terminator can serve a call. Its path must have been undisturbed since before the call,
-// for long enough that both ends of a broken connection have noticed.
+// isHealthyFor reports whether a terminator can serve a call. Its path must have been undisturbed since before the
+// call, for long enough that both ends of a broken connection have noticed.
 func (v *View) isHealthyFor(c *call, id model.TermID) bool {
 	i := v.Term(id)
 	if i < 0 || !v.Hosts(&v.Terms[i]) {

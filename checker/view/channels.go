@@ -49,7 +49,8 @@ func (v *View) listedFor(r *Router) controllers {
 	if r.routableFrom&v.net.members == 0 {
 		return 0
 	}
-	return v.net.members &^ v.net.joining &^ r.forgotten
+	spares := ^controllers(1<<v.net.founders - 1)
+	return v.net.members & (spares | v.net.listed) &^ v.net.joining &^ r.forgotten
 }
 
 // hearsOf reports whether a router is connected to a healthy leader, which has to tell it of the k-th controller.

@@ -32,7 +32,8 @@ type network struct {
 	joining controllers
 	// left has the controllers that the operator has ever removed, and rejoining those of them that it has added again.
 	left, rejoining controllers
-	listIndex       uint64 // of the newest list of members that a leader has sent
+	listed          controllers // that any list of members has named
+	listIndex       uint64      // of the newest list of members that a leader has sent
 	paused          map[sim.NodeID]bool
 	links           map[[2]sim.NodeID]linkState // links has an element for each direction of a link that is faulty.
 	faults          map[fault]bool              // in force

@@ -84,6 +84,7 @@ func (v *View) Listed(m *model.Msg) {
 		return
 	}
 	for _, ctl := range list.Nodes {
+		v.net.listed |= v.net.bitOf(ctl)
 		if predatesRemoval := v.net.left&v.net.bitOf(ctl) != 0 && m.Index <= v.net.listIndex; !predatesRemoval {
 			v.confirmJoin(ctl)
 		}

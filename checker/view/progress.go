@@ -79,8 +79,8 @@ func (v *View) requested(node sim.NodeID, m *model.Msg) {
 	}
 }
 
-// isCongested reports whether load can explain why the last request for an entry has not succeeded in time: no fault can
-// have hit it, and the router has more to do than it could repair one by one within a minute.
+// isCongested reports whether load can explain why the last request for an entry has not succeeded in time: no fault
+// can have hit it, and the router has more to do than it could repair one by one within a minute.
 func (v *View) isCongested(r *Router, t *Term) bool {
 	isCalm := t.asked.Sub(v.Clock.LastRestart(scope.Scope{Router: r.Node})) > v.EventCost()
 	return isCalm && sim.Duration(r.Wrong)*v.EventCost() > clock.OutageLimit

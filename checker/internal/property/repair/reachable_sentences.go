@@ -71,7 +71,8 @@ func describeFailedCalls(r *property.Run, calls view.FailedCalls, limit sim.Dura
 		calls.Count, r.NodeName(calls.Router))
 	return verdict.Verdict{Status: verdict.Violated, Rung: verdict.Deadline, At: calls.From.Add(limit), Length: calls.Span,
 		Going: !calls.IsOver, Over: calls.IsOver, Text: text, Problem: verdict.CallsFail,
-		Early: calls.From.Add(calls.Span) < r.View.Focus, Subject: verdict.Subject{Router: calls.Router, Service: calls.Service}}
+		Early:   calls.From.Add(calls.Span) < r.View.Focus,
+		Subject: verdict.Subject{Router: calls.Router, Service: calls.Service}}
 }
 
 // describeLongest describes a run in which the property holds.
