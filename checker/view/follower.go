@@ -43,7 +43,7 @@ func (v *View) connected(node sim.NodeID, in *sim.Input[model.Msg]) {
 func (v *View) Sent(node sim.NodeID, e *sim.Effect[model.Msg]) {
 	isWrite := e.Msg.Kind == model.CreateRequest || e.Msg.Kind == model.RemoveRequest
 	if isWrite {
-		v.requested(node, &e.Msg)
+		v.noteCongestion(node, &e.Msg)
 	}
 	if e.Kind == sim.Refused {
 		return
@@ -69,6 +69,9 @@ func (v *View) Sent(node sim.NodeID, e *sim.Effect[model.Msg]) {
 // answered handles the reply to a router's write.
 func (v *View) answered(router sim.NodeID, in *sim.Input[model.Msg]) {
 	v.History.Answered(in)
+	if in.Msg.Code == model.Busy {
+		v.noteCongestion(router, &in.Msg)
+	}
 	if k := slices.Index(v.net.ctls, in.From); k >= 0 && in.Msg.Code == model.OK {
 		u := &v.usesOf(router)[k]
 		u.open = max(0, u.open-1)

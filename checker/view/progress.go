@@ -15,8 +15,8 @@ import (
 // is done, so a terminator's clock restarts whenever its router finishes work that may have been ahead of it.
 //
 // The run has to show that the router was held back while that work waited: it had more to do than its window admits,
-// or it had a backlog, and a request was answered after its timeout or had to be repeated. A router that is slow
-// although each of its requests succeeds in time gets no further time.
+// or it had a backlog, and a request was turned away as busy, answered after its timeout or repeated. A router that is
+// slow although each of its requests succeeds in time gets no further time.
 
 // A queue has the creates and deletes that a router has finished. Both times ascend.
 type queue []finishedWork
@@ -46,13 +46,24 @@ func (q *queue) lastEnd(begunBy sim.Time) sim.Time {
 	return 0
 }
 
+func isUnfinished(s model.State) bool { return s == model.Establishing || s == model.Deleting }
+
+// backlog returns how many terminators a router has to create, confirm or delete.
+func (r *Router) backlog() int64 { return max(r.Wrong, r.unfinished) }
+
 // entryChanges is called before an entry of a router takes another state.
 func (v *View) entryChanges(r *Router, t *Term, next model.State) {
 	isFinished := t.State == model.Establishing && next == model.Established ||
 		t.State == model.Deleting && next != model.Deleting
 	hasTimedOut := isFinished && v.Now.Sub(t.asked) > v.params.RequestTimeout && v.isCongested(r, t)
-	if r.Wrong > v.params.WindowMax || hasTimedOut {
+	if r.backlog() > v.params.WindowMax || hasTimedOut {
 		r.heldBack = v.Now
+	}
+	if t.Entry && isUnfinished(t.State) {
+		v.Routers[t.Host].unfinished--
+	}
+	if isUnfinished(next) {
+		r.unfinished++
 	}
 	if next != t.State {
 		t.asked = 0
@@ -63,8 +74,9 @@ func (v *View) entryChanges(r *Router, t *Term, next model.State) {
 	}
 }
 
-// requested handles a router's attempt to send a create or a remove. It is held back if load makes it ask again.
-func (v *View) requested(node sim.NodeID, m *model.Msg) {
+// noteCongestion handles a router's attempt to send a create or a remove, which may be a repetition, and the answer
+// that a controller is too busy for one.
+func (v *View) noteCongestion(node sim.NodeID, m *model.Msg) {
 	router := v.Router(node)
 	for id := range history.Terms(m) {
 		i := v.Term(id)
@@ -75,7 +87,9 @@ func (v *View) requested(node sim.NodeID, m *model.Msg) {
 		if r := &v.Routers[router]; v.isCongested(r, t) {
 			r.heldBack = v.Now
 		}
-		t.asked = v.Now
+		if m.Kind == model.CreateRequest || m.Kind == model.RemoveRequest {
+			t.asked = v.Now
+		}
 	}
 }
 
@@ -83,7 +97,7 @@ func (v *View) requested(node sim.NodeID, m *model.Msg) {
 // can have hit it, and the router has more to do than it could repair one by one within a minute.
 func (v *View) isCongested(r *Router, t *Term) bool {
 	isCalm := t.asked.Sub(v.Clock.LastRestart(scope.Scope{Router: r.Node})) > v.EventCost()
-	return isCalm && sim.Duration(r.Wrong)*v.EventCost() > clock.OutageLimit
+	return isCalm && sim.Duration(r.backlog())*v.EventCost() > clock.OutageLimit
 }
 
 // LastProgress returns when a router has last finished work for which a repair may have had to wait, given since when

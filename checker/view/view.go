@@ -86,6 +86,7 @@ type Router struct {
 	wrongSince     sim.Time // when Wrong has last risen from 0
 	subscription   subscription
 	queue          queue
+	unfinished     int64        // entries that it is creating or deleting
 	heldBack       sim.Time     // when the run has last shown that it cannot write faster
 	identity       sim.NodeID   // Node, unless it is the twin of another router
 	Lost           sim.Time     // when it has last ceased to be Connected
