@@ -1,6 +1,9 @@
 package checker
 
 import (
+	"cmp"
+	"slices"
+
 	"gyre/checker/internal/clock"
 	"gyre/checker/internal/history"
 
@@ -22,6 +25,8 @@ type Harm struct {
 	OutageAt []sim.NodeID
 	// TotalOutage is the longest outage of any service that has hit all clients.
 	TotalOutage sim.Duration
+	// LongOutages has the longest outage of each service that has had one of over a minute, the longest first.
+	LongOutages []LongOutage
 
 	// Recreations is how often the cluster has deleted one terminator although it was wanted, at most.
 	Recreations uint64
@@ -32,6 +37,15 @@ type Harm struct {
 	// Exemptions names the situations that have excused a repair beyond its deadline, such as no-majority.
 	Exemptions []string
 }
+
+// A LongOutage is a time in which some clients could not reach a service.
+type LongOutage struct {
+	Service  model.ServiceID
+	From, To sim.Time
+}
+
+// Length returns how long the outage has lasted.
+func (o LongOutage) Length() sim.Duration { return o.To.Sub(o.From) }
 
 // harm picks the worst of the history.
 func (c *Checker) harm() Harm {
@@ -52,10 +66,26 @@ func (c *Checker) harm() Harm {
 		h.Outage, h.OutageFrom, h.Service, h.OutageAfter = worst.Length(), worst.From, worst.Service, worst.After[:]
 		h.OutageAt = controllersHit(record, worst)
 	}
+	h.LongOutages = longOutages(record)
 	most := record.MostRecreations()
 	h.Recreations, h.RecreatedAfter = most.Count, most.After
 	h.Recreated = verdict.Subject{Router: most.Router, Service: most.Service, Index: most.Index}
 	return h
+}
+
+func longOutages(record *history.Record) (all []LongOutage) {
+	for o := range record.LongestOutages { // Those of one service come in a row.
+		long, last := LongOutage{o.Service, o.From, o.To}, len(all)-1
+		switch {
+		case o.Length() <= clock.OutageLimit:
+		case last < 0 || all[last].Service != o.Service:
+			all = append(all, long)
+		case long.Length() > all[last].Length():
+			all[last] = long
+		}
+	}
+	slices.SortStableFunc(all, func(a, b LongOutage) int { return cmp.Compare(b.Length(), a.Length()) })
+	return all
 }
 
 // controllersHit returns the controllers whose clients have had an outage, or nil if all clients have. Routers

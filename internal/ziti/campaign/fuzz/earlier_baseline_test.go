@@ -44,10 +44,16 @@ func TestOnlyTheCountsThatACorrectionCanChangeAreLeftOut(t *testing.T) {
 	}{
 		{"restart-behind", "reachable", "reachable in restart-behind"},
 		{"restart-behind", "no-orphan", ""},
-		{"sdk-denied", "no-orphan", "sdk-denied (a correction"},
+		{"sdk-denied", "no-orphan", "sdk-denied (a correction"}, // with deny in place of unbind
 	} {
 		c := guardedBy(t, "4ebbdf26", x.scenario)
 		e := c.Baseline.Entry(baseline.Hash(c.Scenario))
+		for i, d := range c.Scenario.Steps {
+			if d.Verb == "unbind" && c.Scenario.SDKs != nil {
+				c.Scenario.Steps[i].Verb = "deny"
+			}
+		}
+		e.Hash = baseline.Hash(c.Scenario)
 		e.Seeds.Hits[x.property] = e.Seeds.Runs
 		if x.leftOut == "" {
 			expectOutcome(t, c, cli.Inconclusive)

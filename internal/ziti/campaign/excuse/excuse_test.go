@@ -1,0 +1,115 @@
+package excuse_test
+
+import (
+	"errors"
+	"slices"
+	"strings"
+	"testing"
+
+	"gyre/internal/testkit/check"
+	"gyre/internal/ziti/campaign/excuse"
+	"gyre/internal/ziti/testkit/plantest"
+	"gyre/internal/ziti/trial"
+	"gyre/scenarios/plan"
+	"gyre/scenarios/play"
+)
+
+// In lateHosting, ziti-2.1.0 hosts web almost three minutes late (S33).
+const lateHosting = `cluster controllers=3 routers=1
+service mail on rtr1
+link rtr1<->ctl3 latency=60ms
+8m transfer ctl1
+10m bind web on rtr1
+10m10s allow web on rtr1
+settle 45m`
+
+const clockSteps = "9m skew ctl1 by=1ms for=30s every=1m until=15m"
+
+// scenario parses a scenario, and adds lines of steps at their times.
+func scenario(tb testing.TB, text string, lines ...string) *plan.Plan {
+	tb.Helper()
+	p := plantest.Parse(tb, text)
+	for _, line := range lines {
+		bare := p.Clone()
+		bare.Steps, bare.SettleAt = nil, 0
+		p.Steps = append(p.Steps, plantest.Parse(tb, strings.Replace(bare.String(), "settle ", line+"\nsettle ", 1)).Steps...)
+	}
+	p.Sort()
+	return p
+}
+
+// test runs a scenario that has to pass, and makes the experiments.
+func test(t *testing.T, p *plan.Plan, algorithm string, run trial.RunFunc) *excuse.Result {
+	t.Helper()
+	options := play.Options{Algorithm: plantest.Algorithm(t, algorithm), NoDigest: true, Lean: true, Hush: true}
+	o, err := play.Run(p, options)
+	check.Must(t, err)
+	if o.Violated() != nil {
+		t.Fatalf("the checks find %v by themselves in:\n%s", o.Violated(), p)
+	}
+	return excuse.Test(o, options, run)
+}
+
+func TestStepThatExplainsNothingIsRefuted(t *testing.T) {
+	r := test(t, scenario(t, lateHosting, clockSteps), "ziti-2.1.0", play.Run)
+	check.Equal(t, "outcome", r.Outcome, excuse.Refuted)
+	check.Equal(t, "steps", r.Steps, []string{"9m skew ctl1 by=1ms for=30s (7 times)"})
+	check.Equal(t, "property", r.Property, "reachable")
+	t.Log(r.Text, r.Runs)
+
+	// The evidence is a scenario that fails by itself.
+	again := plantest.Play(t, plantest.Parse(t, r.Without.Plan.String()), "ziti-2.1.0", play.Options{})
+	if !again.Breaks("reachable") || strings.Contains(again.Plan.String(), "skew") {
+		t.Errorf("the scenario violates %v:\n%s", again.Violated(), again.Plan)
+	}
+}
+
+func TestTwoStepsThatExcuseTheSameHarmAreBothRefuted(t *testing.T) {
+	r := test(t, scenario(t, lateHosting, clockSteps, "9m5s skew ctl1 by=2ms for=20s every=40s until=15m"), "ziti-2.1.0", play.Run)
+	if r.Outcome != excuse.Refuted || len(r.Steps) != 2 {
+		t.Errorf("%s, with the steps %q: %s", r.Outcome, r.Steps, r.Text)
+	}
+}
+
+func TestLongerExcusedOutageOfAnotherServiceHidesNothing(t *testing.T) {
+	text := strings.Replace(lateHosting, "routers=1\n", "routers=2\nservice db on rtr2\n", 1)
+	p := scenario(t, text, "5m crash rtr2 for=20m", clockSteps)
+	check.Equal(t, "outcome", test(t, p, "ziti-2.1.0", play.Run).Outcome, excuse.Refuted)
+}
+
+func TestTrueExcuseStands(t *testing.T) {
+	const cluster = "cluster controllers=3 routers=1\nservice web on rtr1\n"
+	for name, c := range map[string]struct{ steps, reason string }{
+		"the only router is down":                    {"5m crash rtr1 for=10m\n", "the reference suffers too"},
+		"each edit replaces the terminator":          {"5m touch web every=10s until=9m\n", ""},
+		"a repair needs a write, unlike a reference": {"5m crash ctl1,ctl2 for=8m\n5m restart rtr1\n", "no step"},
+	} {
+		r := test(t, scenario(t, cluster+c.steps+"settle 45m"), "ziti-2.1.0", play.Run)
+		if r == nil || r.Outcome != excuse.Stands || !strings.Contains(r.Text, c.reason) {
+			t.Errorf("%s: %+v", name, r)
+		}
+	}
+}
+
+func TestLittleHarmCostsNoRun(t *testing.T) {
+	text := "cluster controllers=3 routers=1\nservice web on rtr1\n5m restart rtr1\n6m touch web\nsettle 45m"
+	if r := test(t, scenario(t, text), "ziti-2.1.0", nil); r != nil {
+		t.Errorf("%+v", r)
+	}
+}
+
+func TestRunThatCannotBeMadeLeavesTheExcuseUnresolved(t *testing.T) {
+	for failing := range 2 { // the twin, and the run without the step
+		runs := 0
+		r := test(t, scenario(t, lateHosting, clockSteps), "ziti-2.1.0", func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
+			runs++
+			if failing == 0 || runs > 1 && !slices.ContainsFunc(p.Steps, func(d plan.Directive) bool { return d.Verb == "skew" }) {
+				return nil, errors.New("out of budget")
+			}
+			return play.Run(p, o)
+		})
+		if r.Outcome != excuse.Unresolved || !strings.Contains(r.Text, "out of budget") {
+			t.Errorf("%s: %s", r.Outcome, r.Text)
+		}
+	}
+}
