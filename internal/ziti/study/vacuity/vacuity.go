@@ -21,6 +21,8 @@ func Notes(p *plan.Plan, o play.Options) (notes []string) {
 	var h *checker.History
 	keep := func(history *checker.History) error { h = history; return nil }
 	short := p.Clone()
+	// The delete of a terminator does not change what is wanted, and thousands of them take long to simulate.
+	short.Steps = slices.DeleteFunc(short.Steps, func(d plan.Directive) bool { return d.Verb == "delete" })
 	short.Settle = min(p.Settle, cluster.OperatorPatience+cluster.ReplyPatience)
 	_, err := play.Run(short, play.Options{
 		Algorithm: o.Algorithm, Seed: o.Seed, Set: o.Set, Registry: o.Registry, Events: o.Events,
