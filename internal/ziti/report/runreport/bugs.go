@@ -16,7 +16,7 @@ func (r *Report) adviceOn(run int) advice.Advice {
 	if !summary.Fails || summary.Main.Status != verdict.Violated || r.planned == nil {
 		return advice.Advice{}
 	}
-	planned, o, version := r.planned[run], r.all()[run].Outcome, r.version(run)
+	planned, o, version := r.planned[run], r.all()[run].evidence(), r.version(run)
 	if planned.Order != nil {
 		return advice.Advice{Unnamed: errors.New("the schedule of --order fits no run with a fix")}
 	}
@@ -24,7 +24,7 @@ func (r *Report) adviceOn(run int) advice.Advice {
 		return a
 	}
 	isImplied := func(setting string) bool { return slices.Contains(model.SettingsOf(version, r.Set...), setting) }
-	a := r.adviser.Advise(advice.Failure{Outcome: o, Property: summary.Main.Property, Version: version,
+	a := r.adviserFor(r.all()[run]).Advise(advice.Failure{Outcome: o, Property: summary.Main.Property, Version: version,
 		Set: slices.DeleteFunc(slices.Clone(planned.Set), isImplied)})
 	for i := range a.Bugs {
 		a.Bugs[i].Fix = PlainVersions(a.Bugs[i].Fix)

@@ -40,7 +40,7 @@ func (r *Report) doubts(run int) []doubt.Doubt {
 
 // findDoubts looks for the reasons to distrust the run with this index.
 func (r *Report) findDoubts(run int) []doubt.Doubt {
-	o, version := r.all()[run].Outcome, r.version(run)
+	o, version := r.all()[run].evidence(), r.version(run)
 	if !Summarize(o, r.mainProperty()).Fails {
 		return doubt.Of(o, version)
 	}
@@ -50,7 +50,7 @@ func (r *Report) findDoubts(run int) []doubt.Doubt {
 	list := slices.Concat(doubt.Violations(o, version), doubt.UnknownVersions(r.Plan, version))
 	// Races take reruns. A comparison of versions or seeds saves them for a run that fails anyway.
 	if r.Versions == nil && r.label == "" {
-		list = append(list, doubt.Races(r.Plan, o, version)...)
+		list = append(list, doubt.Races(o.Plan, o, version)...)
 	}
 	return list
 }

@@ -9,6 +9,7 @@ import (
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
 	"gyre/internal/display"
+	"gyre/internal/ziti/campaign/excuse"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -110,9 +111,12 @@ type worstPass struct {
 }
 
 // notePass keeps o, which is a planned run with some seed, if it is the worst pass so far.
-func (r *Report) notePass(run int, o *play.Outcome) {
+func (r *Report) notePass(run int, o Run) {
+	if o.Excuse != nil && o.Excuse.Outcome == excuse.Unresolved {
+		r.unresolved = appendNew(r.unresolved, fmt.Sprintf("%s, seed %s: %s", r.nameOf(run), o.Seed, o.Excuse.Text))
+	}
 	_, isVersion := r.newestVersion(run)
-	x, old := excusedIn(o), r.worstPass.excused
+	x, old := excusedIn(o.Outcome), r.worstPass.excused
 	if x != nil && (isVersion || r.Versions == nil) &&
 		(old == nil || cmp.Or(cmp.Compare(x.OutageMS, old.OutageMS), cmp.Compare(x.Recreations, old.Recreations)) >= 0) {
 		r.worstPass = worstPass{x, run, o.Seed}
@@ -131,4 +135,9 @@ func (r *Report) printExcused() {
 		where = r.nameOf(w.run) + ": "
 	}
 	r.printRemark("excused", where+w.String())
+	if n := len(r.unresolved); n == 1 {
+		r.printRemark("untested", r.unresolved[0])
+	} else if n > 1 {
+		r.printRemark("untested", fmt.Sprintf("%s The same holds for %s.", r.unresolved[0], cli.Plural(n-1, "other run")))
+	}
 }

@@ -53,7 +53,9 @@ type RunJSON struct {
 	Rates     *ratesJSON         `json:"rates,omitempty"`     // if several seeds were run
 	Diagnosis []advice.Diagnosis `json:"diagnosis,omitempty"` // the documented bugs behind the main violation
 	Excused   *excused           `json:"excused,omitempty"`   // the worst harm of a run that passes
-	Upgrade   *advice.Upgrade    `json:"upgrade,omitempty"`
+	// Experiment is set if the checks have passed a run with much harm. If it refutes the excuse, the run is violated.
+	Experiment *experimentJSON `json:"experiment,omitempty"`
+	Upgrade    *advice.Upgrade `json:"upgrade,omitempty"`
 }
 
 // outageJSON says why clients cannot reach a service.
@@ -199,6 +201,7 @@ func (r *Report) printJSON(run int) error {
 		Events: o.Events, VirtualMS: o.Virtual.Milliseconds(), Digest: fmt.Sprintf("%016x", o.Digest),
 		Measure: toMeasureJSON(o.Reading, o.Names), Outages: outagesOf(o), Notes: r.notes(o), Clients: r.diagnoseClients(o),
 		Replay: r.commandFor("run", run, o.Seed), Rates: r.toRatesJSON(run), Excused: excusedIn(o.Outcome),
+		Experiment: toExperimentJSON(o.Excuse),
 	}
 	j.Diagnosis, j.Upgrade = r.adviceOn(run).Bugs, r.adviceOn(run).Upgrade
 	j.Status = overallStatus(o, doubts)

@@ -74,16 +74,22 @@ func (r *Report) Execute(all []play.Options, requested int, watch func([]play.Op
 	stop := watch(all)
 	runs := slices.Collect(PlayAll(r.Plan, all, r.Twice))
 	stop()
-	for i, run := range runs {
+	for _, run := range runs {
 		if run.Err != nil {
 			return run.Err
 		}
 		run.Trials = r.trials
 		r.Add(run)
-		r.notePass(i, run.Outcome)
+	}
+	runs = r.Runs
+	r.Runs, r.Others = runs[:requested:requested], runs[requested:]
+	if !r.checksExpectations() && !r.Update { // Expectations record what the checks say.
+		copy(runs, slices.Collect(parallel.Each(len(runs), func(i int) Run { return r.testExcuse(i, runs[i]) })))
+	}
+	for i, run := range runs {
+		r.notePass(i, run)
 		r.adviser.Learn(run.Outcome, all[i].Set)
 	}
-	r.Runs, r.Others = r.Runs[:requested:requested], r.Runs[requested:]
 	if r.Sample {
 		return r.sample()
 	}

@@ -83,7 +83,7 @@ func (x *rates) gravest(run int) tally { return slices.MaxFunc(x.byRun[run], byH
 func (r *Report) sample() error {
 	r.rates = &rates{Seeds: Seeds{r.Runs[0].Seed, 1}, byRun: make([][]tally, len(r.planned))}
 	for run, o := range r.all() {
-		r.rates.add(run, r.tallyOf(run, o.Outcome))
+		r.rates.add(run, r.tallyOf(run, o))
 		r.rates.events += o.Events
 	}
 	for x := r.rates; x.Count < sampleSeeds && x.events+x.events/uint64(x.Count) <= sampleEvents; {
@@ -98,7 +98,7 @@ func (r *Report) sample() error {
 func (r *Report) countSeeds(n, total int) error {
 	type counted struct {
 		tally
-		run *play.Outcome
+		run Run
 		err error
 	}
 	x, runs := r.rates, len(r.planned)
@@ -108,7 +108,8 @@ func (r *Report) countSeeds(n, total int) error {
 		if err != nil {
 			return counted{err: err}
 		}
-		return counted{tally: r.tallyOf(i%runs, o), run: o}
+		run := r.testExcuse(i%runs, Run{Outcome: o})
+		return counted{tally: r.tallyOf(i%runs, run), run: run}
 	}) {
 		if c.err != nil {
 			return c.err
@@ -116,7 +117,7 @@ func (r *Report) countSeeds(n, total int) error {
 		x.add(done%runs, c.tally)
 		x.events += c.run.Events
 		r.notePass(done%runs, c.run)
-		r.adviser.Learn(c.run, r.planned[done%runs].Set)
+		r.adviser.Learn(c.run.Outcome, r.planned[done%runs].Set)
 		done++
 		if done%runs == 0 {
 			x.Count++
@@ -138,8 +139,8 @@ func (r *Report) runQuickly(run int, seed sim.Seed) (*play.Outcome, error) {
 }
 
 // tallyOf returns the result of o, which is a planned run with some seed. It is safe for concurrent use.
-func (r *Report) tallyOf(run int, o *play.Outcome) tally {
-	alone := r.alone(run, Run{Outcome: o})
+func (r *Report) tallyOf(run int, o Run) tally {
+	alone := r.alone(run, o)
 	t := tally{Result: alone.summarizeWithCaveats(0, r.mainProperty()), count: 1, seed: o.Seed, outcome: cli.InternalError}
 	if o.Fault == nil {
 		t.outcome, _ = alone.conclude()

@@ -12,6 +12,7 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/display"
 	"gyre/internal/trace"
+	"gyre/internal/ziti/campaign/excuse"
 	"gyre/internal/ziti/study/advice"
 	"gyre/internal/ziti/study/doubt"
 	"gyre/model"
@@ -25,6 +26,8 @@ type Run struct {
 	Wall     time.Duration
 	Diverged string // where a second run of the same plan differed; empty if it did not
 	Err      error
+	// Excuse is the result of the experiments about a run that the checks have passed with much harm, or nil.
+	Excuse *excuse.Result
 }
 
 // Report is the output of gyre run.
@@ -64,6 +67,7 @@ type Report struct {
 
 	adviser    *advice.Adviser
 	worstPass  worstPass
+	unresolved []string // says for each run whose excuse is unresolved which it is, and why
 	advised    map[*play.Outcome]advice.Advice
 	whole      *Report  // of which this report is a part, or nil
 	lastAdvice []string // the bugs and fixes that the text has named last

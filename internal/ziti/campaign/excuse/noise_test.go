@@ -1,0 +1,161 @@
+package excuse_test
+
+import (
+	"slices"
+	"testing"
+
+	"pgregory.net/rapid"
+
+	"gyre/checker"
+	"gyre/checker/verdict"
+	"gyre/internal/testkit/check"
+	"gyre/internal/testkit/longtest"
+	"gyre/internal/testkit/planted"
+	"gyre/internal/ziti/campaign/excuse"
+	"gyre/internal/ziti/testkit/plantest"
+	"gyre/internal/ziti/trial"
+	"gyre/model"
+	"gyre/model/hosting"
+	"gyre/model/router"
+	"gyre/scenarios/plan"
+	"gyre/scenarios/play"
+	"gyre/sim"
+)
+
+// The tests in this file add noise to scenarios that fail. As long as the harm stays, and a correct algorithm is spared,
+// the run has to stay red.
+
+// A failingCase fails with much harm in an algorithm, and has none in the correct one.
+type failingCase struct {
+	name, text         string
+	algorithm, correct string
+	registry           router.Maker
+	noiseFrom          sim.Duration
+}
+
+// lateRegistry is a user's registry with a mistake: it ignores the first request to host a service after its first.
+type lateRegistry struct {
+	hosting.Registry
+	calls int
+}
+
+func (r *lateRegistry) Host(key hosting.Key) {
+	if r.calls++; r.calls != 2 {
+		r.Registry.Host(key)
+	}
+}
+
+func newLateRegistry(release model.Release, env hosting.Env) hosting.Registry {
+	return &lateRegistry{Registry: hosting.New(release, env)}
+}
+
+const twoRouters = "cluster controllers=3 routers=2\nservice web on rtr1\n"
+
+var failingCases = []failingCase{
+	{name: "late hosting", text: lateHosting, algorithm: "ziti-2.1.0", correct: "reference", noiseFrom: 9 * sim.Minute},
+	{name: "an operator's delete", text: twoRouters + "5m delete web on rtr1\n9m restart rtr1\nsettle 45m",
+		algorithm: "ziti-2.1.0", correct: "reference", noiseFrom: 4 * sim.Minute},
+	{name: "a program", text: "cluster controllers=3 routers=2\nservice db on rtr2\nsdk web via rtr1\n5m delete web on rtr1\n" +
+		"9m restart sdk1\nsettle 45m", algorithm: "ziti-2.1.0", correct: "ziti-2.1.0-S03", noiseFrom: 4 * sim.Minute},
+	{name: "a user's registry", text: twoRouters + "5m touch web\n9m restart rtr1\nsettle 45m", algorithm: "ziti-2.1.0",
+		correct: "reference", registry: newLateRegistry, noiseFrom: 4 * sim.Minute},
+	{name: "a slow spin", text: twoRouters + "90m lookup web at ctl1\nsettle 45m", algorithm: "ziti-2.1.0+B05+B06",
+		correct: "reference", noiseFrom: sim.Minute},
+}
+
+// noiseLine marks the steps that are noise.
+const noiseLine = 1000
+
+// withNoise adds one or two steps from the table of all faults and commands, each repeated at some period.
+func withNoise(t *rapid.T, c failingCase, p *plan.Plan) *plan.Plan {
+	noisy := p.Clone()
+	end := p.Steps[len(p.Steps)-1].At.Add(5 * sim.Minute)
+	for range rapid.IntRange(1, 2).Draw(t, "kinds of noise") {
+		d := plantest.Step(t, p, sim.Time(c.noiseFrom))
+		period := sim.Second * sim.Duration(rapid.SampledFrom([]int{7, 20, 45, 100, 240, 3600}).Draw(t, "seconds"))
+		period = max(period, end.Sub(d.At)/200)
+		d.Line, d.For = noiseLine, min(d.For, period/2)
+		if d.Until != 0 { // It repeats by itself.
+			d.Until, d.Span, period = end, period, sim.Duration(end)
+		}
+		for ; d.At < end; d.At = d.At.Add(period) {
+			noisy.Steps = append(noisy.Steps, d)
+		}
+	}
+	noisy.Sort()
+	return noisy
+}
+
+// excusingAll runs a scenario with checks whose scopes are as wide as can be: beside noise, they forgive everything.
+func excusingAll(p *plan.Plan, options play.Options) (*play.Outcome, error) {
+	o, err := play.Run(p, options)
+	if err == nil && slices.ContainsFunc(p.Steps, func(d plan.Directive) bool { return d.Line == noiseLine }) {
+		for i, v := range o.Report.Verdicts {
+			o.Report.Verdicts[i] = verdict.Verdict{Property: v.Property, Status: verdict.Holds}
+		}
+		o.Report.IllegalLifeCycle = false
+	}
+	return o, err
+}
+
+// hasSameHarm reports whether a run has about the outage or the recreations of another.
+func hasSameHarm(h, original *checker.Harm) bool {
+	isAbout := func(n, want int64) bool { return n >= want*3/4 && n <= want*4/3 }
+	if original.Recreations >= 10 {
+		return isAbout(int64(h.Recreations), int64(original.Recreations))
+	}
+	want := original.LongOutages[0]
+	return slices.ContainsFunc(h.LongOutages, func(o checker.LongOutage) bool {
+		shared := min(o.To, want.To).Sub(max(o.From, want.From))
+		return o.Service == want.Service && isAbout(int64(o.Length()), int64(want.Length())) &&
+			isAbout(int64(shared), int64(want.Length()))
+	})
+}
+
+// refuteNoise checks that noise hides none of the failing cases, and counts for each how often only the experiments have
+// kept it red.
+func refuteNoise(t *testing.T, run trial.RunFunc) map[string]int {
+	planted.FixSeed(t)
+	refuted := map[string]int{}
+	for _, c := range failingCases {
+		p := plantest.Parse(t, c.text)
+		options := play.Options{Algorithm: plantest.Algorithm(t, c.algorithm), Registry: c.registry, NoDigest: true,
+			Lean: true, Hush: true, Events: 1_000_000}
+		quiet, err := play.Run(p, options)
+		check.Must(t, err)
+		check.Equal(t, c.name+" fails without noise", quiet.Violated() != nil, true)
+		rapid.Check(t, func(rt *rapid.T) {
+			noisy := withNoise(rt, c, p)
+			o, err := run(noisy, options)
+			if err != nil || o.Violated() != nil || trial.WhyUndecided(o) != "" ||
+				!hasSameHarm(&o.Report.Harm, &quiet.Report.Harm) {
+				return
+			}
+			correct, err := play.Run(noisy, play.Options{Algorithm: plantest.Algorithm(t, c.correct), NoDigest: true, Lean: true, Hush: true})
+			if err != nil || correct.Report.Harm.Outage > sim.Minute || correct.Report.Harm.Recreations > 5 {
+				return
+			}
+			if r := excuse.Test(o, options, run); r == nil || r.Outcome != excuse.Refuted {
+				rt.Fatalf("%s passes beside noise: %+v\n%s", c.name, r, noisy)
+			}
+			refuted[c.name]++
+		})
+	}
+	t.Log("refuted:", refuted)
+	return refuted
+}
+
+func TestRapidNoiseHidesNoFailure(t *testing.T) {
+	plantest.Few(t, longtest.OrAtNight(longtest.Or(4, 30), 400))
+	refuteNoise(t, play.Run)
+}
+
+func TestRapidExperimentsNeedNoScopes(t *testing.T) {
+	plantest.Few(t, longtest.OrAtNight(longtest.Or(2, 12), 200))
+	refuted := refuteNoise(t, excusingAll)
+	for _, c := range failingCases {
+		if refuted[c.name] == 0 && longtest.On() {
+			t.Errorf("%s: no noise has left the harm as it is", c.name)
+		}
+	}
+}
