@@ -37,7 +37,7 @@ type Bed[M sim.Canonical] struct {
 	omission       omission
 	omitted        omitted
 
-	pace        pace
+	delays      timerDelays
 	random      randomSource
 	crashPoints []*crashPoint      // those that have not been reached
 	interrupted sim.NodeID         // the host that has just reached one, or 0
@@ -46,8 +46,12 @@ type Bed[M sim.Canonical] struct {
 	timers      map[timerName]bool // likewise
 	aliases     *aliasChecker      // nil unless the run checks for aliasing
 	stepping    sim.NodeID         // the host that takes the present step
-	initiator   sim.NodeID         // the sender of the input of that step, or else that host
 	requests    uint64             // of processes so far
+
+	hold       *hold  // nil unless the run holds the edits
+	timerRoots uint64 // see timerKey
+	beforeStep func(host, from sim.NodeID)
+	shown      []moment // see runOptions.shown
 }
 
 type hostInfo struct {
@@ -104,13 +108,19 @@ func (n *hostedNode[M]) Step(now sim.Time, in *sim.Input[M], out *sim.Outbox[M])
 	if slices.Contains(b.omitted.clients, n.id) {
 		return
 	}
+	if b.hold != nil && in.Kind == sim.Expire && n.isHeld(in.Timer) {
+		return
+	}
+	if b.beforeStep != nil {
+		b.beforeStep(n.id, in.From)
+	}
 	b.random.host = n.id
 	if in.Kind == sim.Command {
 		b.commands++
 		b.operationEvent = b.Events()
 	}
 	calls := b.callCount()
-	b.stepping, b.initiator = n.id, cmp.Or(in.From, n.id)
+	b.stepping = n.id
 	if b.aliases != nil {
 		b.aliases.beforeStep(n.id, in.Kind == sim.Deliver, in.Msg)
 	}
@@ -124,7 +134,7 @@ func (n *hostedNode[M]) Step(now sim.Time, in *sim.Input[M], out *sim.Outbox[M])
 			b.omitted.clients = append(b.omitted.clients, n.id)
 		}
 	}
-	recordPace(&b.pace, n.id, in, out.Effects())
+	recordDelays(&b.delays, n.id, in, out.Effects())
 	if b.usage != nil {
 		recordUsage(b.usage, n.id, out.Effects())
 	}

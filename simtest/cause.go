@@ -97,13 +97,16 @@ func (s *subject[M]) dropNeedlessClasses(p *Plan, v *violation) *Plan {
 	if !v.dependsOnFaults() {
 		return p
 	}
+	if v.unrest != nil && len(p.faultClasses()) > 0 {
+		p = s.simplifyUnrest(p, v)
+	}
 	for _, class := range p.faultClasses() {
 		reduced := p.without(class)
 		if s.failsLike(reduced, v) {
 			return s.dropNeedlessClasses(reduced, v)
 		}
 		// A fault may matter only because it makes the run last longer. A heal after the last fault does that, too.
-		if reduced.end() < p.end() {
+		if reduced.end() < p.end() && v.unrest == nil {
 			reduced.Steps = append(reduced.Steps, directive{At: p.end(), Verb: "heal"})
 			if s.failsLike(reduced, v) {
 				return s.dropNeedlessClasses(reduced, v)
@@ -179,7 +182,9 @@ func (s *subject[M]) retimeAtRandom(p *Plan, classes []faultClass, v *violation)
 const relapse = "after it had held"
 
 // isSpin reports whether v is a failure of a check that keeps changing.
-func isSpin(v *violation) bool { return v.class == relapse || v.class == transient }
+func isSpin(v *violation) bool {
+	return v.class == relapse || v.class == transient || v.class == duringFault
+}
 
 // cause returns the cause of v, without the classes of faults that it needs.
 func (v *violation) cause() finding.Cause {

@@ -35,7 +35,7 @@ func logCauses[M sim.Canonical](b *Bed[M]) *causeLog[M] {
 	l := &causeLog[M]{names: b, steps: map[uint64]loggedStep{}, outside: map[uint32]explain.Step{}}
 	options := trace.Options{Names: b, ShowNoise: true, OnLine: func(line trace.Line) { l.line = line }}
 	l.tracer = trace.Trace(io.Discard, options, trace.Words[M]{})
-	b.Observe(l)
+	b.observe(l)
 	return l
 }
 
@@ -78,15 +78,17 @@ func (l *causeLog[M]) explanation() *explain.Explanation {
 		for s.kind == sim.Expire && l.steps[cause].kind == sim.Expire && l.steps[cause].text == s.text {
 			cause, earlier = l.steps[cause].Cause, earlier+1
 		}
-		if earlier > 0 {
+		previous, hasCause := l.steps[cause]
+		if earlier > 0 && !hasCause && cause != 0 { // A long run is logged only in part.
+			step.Text += ", which keeps firing"
+		} else if earlier > 0 {
 			step.Text += fmt.Sprintf(", which has fired %d times in a row", earlier+1)
 		}
-		previous, hasCause := l.steps[cause]
 		if s.kind == sim.Deliver && hasCause {
 			step.Kind, step.At, step.Actor, step.Peer = explain.Message, explain.At(previous.At), l.name(s.from), step.Actor
 		}
 		steps = append(steps, step)
-		if fault, isFault := l.outside[s.Root]; isFault && !hasCause {
+		if fault, isFault := l.outside[s.Root]; isFault && cause == 0 {
 			steps = append(steps, fault)
 		}
 		s, ok = previous, hasCause

@@ -11,7 +11,7 @@ import (
 
 // These limit what a Stable check may return.
 const (
-	maxContentDepth  = 100
+	maxContentDepth  = 10_000
 	maxContentValues = 1_000_000
 )
 
@@ -22,9 +22,14 @@ func (e incomparableError) Error() string { return string(e) }
 
 // A contentHasher hashes all that can be reached from a value, including unexported fields. No address and no order of
 // a map affects the hash. NaN equals NaN, and a nil map or slice equals an empty one.
-type contentHasher struct{ values int }
+type contentHasher struct {
+	values   int  // hashed so far
+	size     int  // the elements and entries among them
+	isWanted bool // texts count too, and so does the identity of a function or a channel
 
-func hashContent(v reflect.Value) uint64 { return new(contentHasher).hash(v, 0) }
+	distances distances // nil unless the value has a cycle
+	distance  int       // of the part that is being hashed
+}
 
 func (h *contentHasher) hash(v reflect.Value, depth int) uint64 {
 	h.values++
@@ -50,8 +55,8 @@ func (h *contentHasher) hash(v reflect.Value, depth int) uint64 {
 
 func (h *contentHasher) hashComposite(v reflect.Value, depth int) (sum uint64) {
 	switch kind := v.Kind(); {
-	case depth > maxContentDepth:
-		panic(incomparableError(fmt.Sprintf("it refers to itself, or is over %d levels deep", maxContentDepth)))
+	case depth > maxTreeDepth && h.distances == nil, depth > maxContentDepth:
+		panic(incomparableError(fmt.Sprintf("it is over %d levels deep", maxContentDepth)))
 	case kind == reflect.Struct && v.Type() == timeType: // Its location has a cache.
 		t, _ := reflect.TypeAssert[time.Time](exported(v))
 		sum = combine(uint64(t.Unix()), uint64(t.Nanosecond()))
@@ -59,26 +64,66 @@ func (h *contentHasher) hashComposite(v reflect.Value, depth int) (sum uint64) {
 		for i := range v.NumField() {
 			sum = combine(sum, h.hash(v.Field(i), depth))
 		}
+	case h.distance == beyond && kind != reflect.Interface:
 	case kind == reflect.Slice, kind == reflect.Array:
+		h.size += v.Len()
 		for i := range v.Len() {
 			sum = combine(sum, h.hash(v.Index(i), depth))
 		}
 	case v.IsNil():
 	case kind == reflect.Map:
-		sum, _ = h.hashMap(v, depth, nil)
-	case kind == reflect.Pointer:
+		outer := h.enter(v)
+		if h.distance != beyond {
+			h.size += v.Len()
+			sum, _ = h.hashMap(v, depth, nil)
+		}
+		h.distance = outer
+	case kind == reflect.Pointer && !isOfSimulator(v):
+		outer := h.enter(v)
 		sum = fold(1, h.hash(v.Elem(), depth))
+		h.distance = outer
 	case kind == reflect.Interface:
 		v = dynamicValue(v)
 		sum = combine(hashString(v.Type().String()), h.hash(v, depth))
-	default:
-		panic(incomparableError("it contains a " + v.Type().String()))
+	case h.isWanted:
+		sum = uint64(v.Pointer())
+	default: // A function or a channel has no content.
+		sum = 1
+	}
+	if h.isWanted && v.Type() != timeType && hasText(v) {
+		sum = combine(sum, hashString(printed(v)))
 	}
 	if h.values > maxContentValues {
 		panic(incomparableError(fmt.Sprintf("it contains over %d values", maxContentValues)))
 	}
 	return sum
 }
+
+// hasText reports whether package fmt prints v by one of its methods.
+func hasText(v reflect.Value) bool {
+	if !v.IsValid() || v.Kind() == reflect.Interface || v.Type().NumMethod() == 0 {
+		return false
+	}
+	switch exported(v).Interface().(type) {
+	case fmt.Stringer, error, fmt.Formatter:
+		return true
+	}
+	return false
+}
+
+func printed(v reflect.Value) string { return fmt.Sprint(exported(v).Interface()) }
+
+// isOfSimulator reports whether v points to a Bed or a Process, which change with every event.
+func isOfSimulator(v reflect.Value) bool {
+	return v.Type().NumMethod() > 0 && v.Type().Implements(simulatorType) && v.Type().Elem().PkgPath() == simulatorType.PkgPath()
+}
+
+type simulator interface{ isSimulator() }
+
+func (*Bed[M]) isSimulator()     {}
+func (*Process[M]) isSimulator() {}
+
+var simulatorType = reflect.TypeFor[simulator]()
 
 var timeType = reflect.TypeFor[time.Time]()
 
@@ -148,16 +193,4 @@ func shallowCopy(v reflect.Value) reflect.Value {
 	c := reflect.New(v.Type()).Elem()
 	c.Set(v)
 	return c
-}
-
-// indirect follows pointers and interfaces. It returns the zero Value if one is nil.
-func indirect(v reflect.Value) reflect.Value {
-	switch v.Kind() {
-	case reflect.Pointer:
-		return indirect(v.Elem())
-	case reflect.Interface:
-		return indirect(dynamicValue(v))
-	default:
-		return v
-	}
 }

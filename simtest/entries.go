@@ -1,6 +1,10 @@
 package simtest
 
-import "reflect"
+import (
+	"cmp"
+	"reflect"
+	"slices"
+)
 
 // A mapEntry is a copy of an entry of a map, with the hashes of its key and its value.
 type mapEntry struct {
@@ -34,16 +38,48 @@ func (h *contentHasher) hashMap(v reflect.Value, depth int, keep entryFilter) (s
 		return hashPlainMap(h, m, hashInt, hashInt, keep)
 	}
 	label, value := reflect.New(v.Type().Key()).Elem(), reflect.New(v.Type().Elem()).Elem()
+	var all []mapEntry // only if equal keys are possible
+	mayBeEqual := keep != nil && !hasPlainKind(label.Kind())
 	for entries := v.MapRange(); entries.Next(); {
 		label.SetIterKey(entries)
 		value.SetIterValue(entries)
 		id, hash := h.hash(label, depth), h.hash(value, depth)
 		sum += combine(id, hash)
-		if keep != nil && keep(id, hash) {
+		if mayBeEqual {
+			all = append(all, mapEntry{id, hash, shallowCopy(label), shallowCopy(value)})
+		} else if keep != nil && keep(id, hash) {
 			kept = append(kept, mapEntry{id, hash, shallowCopy(label), shallowCopy(value)})
 		}
 	}
+	for _, e := range identify(all) {
+		if keep(e.id, e.hash) {
+			kept = append(kept, e)
+		}
+	}
 	return sum, kept
+}
+
+func hasPlainKind(k reflect.Kind) bool {
+	return k == reflect.String || k >= reflect.Bool && k <= reflect.Uintptr
+}
+
+// identify gives the entries distinct IDs, although their keys may have the same content. A key that is a pointer may
+// change in place, so it is known by its text if it has one.
+func identify(entries []mapEntry) []mapEntry {
+	for i, e := range entries {
+		if e.label.Kind() == reflect.Pointer && hasText(e.label) {
+			entries[i].id = hashString(printed(e.label))
+		}
+	}
+	slices.SortFunc(entries, func(a, b mapEntry) int { return cmp.Or(cmp.Compare(a.id, b.id), cmp.Compare(a.hash, b.hash)) })
+	earlier := map[uint64]uint64{}
+	for i, e := range entries {
+		if n := earlier[e.id]; n > 0 {
+			entries[i].id = combine(e.id, n)
+		}
+		earlier[e.id]++
+	}
+	return entries
 }
 
 func hashPlainMap[K comparable, V any](

@@ -28,7 +28,12 @@ func (s *subject[M]) shrink(p *Plan, v *violation, budget int) (*Plan, int) {
 	if buildPanic != nil {
 		return p, 0
 	}
-	return shrinkPlan(p, b, budget, func(p *Plan) bool { return s.failsLike(p, v) })
+	if v.unrest == nil {
+		return shrinkPlan(p, b, budget, func(p *Plan) bool { return s.failsLike(p, v) })
+	}
+	p, limit := s.simplifyUnrest(p, v), s.waited+maxShrinkCost
+	small, runs := shrinkPlan(p, b, budget, func(p *Plan) bool { return s.waited < limit && s.failsLike(p, v) })
+	return small, runs + 1
 }
 
 // failsLike reports whether a plan fails in the same way as v.
@@ -39,12 +44,15 @@ func (s *subject[M]) failsLike(p *Plan, v *violation) bool {
 	if v.oscillation != nil {
 		return s.findOscillation(p, v) != nil
 	}
+	if v.unrest != nil {
+		return s.findUnrest(p, v) != nil
+	}
 	return s.matches(s.runOnce(p, s.runUntil(p, v)).last(), v)
 }
 
 // findOscillation returns the oscillation of p that is the same failure as v, or nil.
 func (s *subject[M]) findOscillation(p *Plan, v *violation) *violation {
-	for _, got := range s.omitUnrelated(p, v.check, v.oscillation.byCount).found {
+	for _, got := range s.omitUnrelated(p, v.check, v.oscillation.holdsEdits, v.oscillation.byCount).found {
 		if s.matches(got, v) {
 			return got
 		}
@@ -66,8 +74,14 @@ func (s *subject[M]) runUntil(p *Plan, v *violation) runOptions[M] {
 		options.until = func(b *Bed[M]) bool { return b.Events() >= found.event }
 		return options
 	}
-	if v.stopsEditors { // The other checks need not hold without those hosts.
-		return runOptions[M]{stopsEditors: true, ignoresCycles: true, stopAt: v.sameSymptom}
+	if v.unrest != nil {
+		found, options := cmp.Or(s.findUnrest(p, v), v).unrest, s.waitUntil(v)
+		options.shown, options.patience = found.shown, horizon
+		options.until = func(b *Bed[M]) bool { return b.Events() >= found.end().through }
+		return options
+	}
+	if v.patience > 0 {
+		return s.waitUntil(v)
 	}
 	return runOptions[M]{
 		stopAt:         func(got *violation) bool { return !s.continuesAfterFailure || s.matches(got, v) },
@@ -92,6 +106,9 @@ func (s *subject[M]) describe(p *Plan, v *violation) *Finding {
 	}
 	if v.oscillation != nil {
 		repeated = s.findOscillation(p, v)
+	}
+	if v.unrest != nil {
+		repeated = s.findUnrest(p, v)
 	}
 	var causes *causeLog[M]
 	options.watch = func(b *Bed[M]) func() {

@@ -6,20 +6,22 @@ import (
 	"gyre/sim"
 )
 
+// changesPerEdit is the number of changes of each key that an edit allows. An edit changes what is wanted.
+const changesPerEdit = 4
+
 // A keyHistory records the changes of one key of a Stable value over a whole run.
 type keyHistory struct {
 	key     *key
 	total   int         // the number of its changes
-	changes []keyChange // at most one for each instant, and not the first after an edit
+	changes []keyChange // before the wait: at most one for each instant, and not the first after an edit
 	at      sim.Time    // of the latest change
-	calm    int         // the changes since the last fault and the latest edit
 
 	// These describe the changes since the latest edit.
-	edits        int // the number of that edit
-	count        int
-	longestPause sim.Duration
-	visits       map[uint64]visits // by state
-	hadConverged bool              // before that edit; it is reset once a keyChange says so
+	edits   int // the number of that edit
+	count   int
+	returns int               // the unexplained changes that recur alone
+	visits  map[uint64]visits // by state
+	late    []moment          // the first changes after Config.Settle
 }
 
 type visits struct {
@@ -27,26 +29,59 @@ type visits struct {
 	outside         int // see change.outside
 }
 
-// recurrence is the number of visits of a state that is evidence of an oscillation.
-const recurrence = 3
+const (
+	// recurrence is the number of visits of a state that is evidence of an oscillation.
+	recurrence = 3
+	// maxStates is the number of states of one key that are remembered.
+	maxStates = 10_000
+)
 
 type keyChange struct {
 	*change
-	isExplained bool // by edits
+	isExplained bool // all edits so far allow as many changes as the key has had since the last one
 	recurs      bool // the key keeps returning to this state, with no edit in between
 	recursAlone bool // likewise, and with no fault or operation in between
-	isFreshWork bool // the key had converged before the latest edit, and this is its first record since
+	series      int  // changes count together if they have the same number
+}
+
+// recordKey adds a change to the history of k, and returns that.
+func (r *runner[M]) recordKey(s *stability, k *key, event *change) *keyHistory {
+	if k.history == nil {
+		k.history = &keyHistory{key: k}
+		s.histories = append(s.histories, k.history)
+	}
+	h, c := k.history, keyChange{change: event, series: s.edits}
+	if r.plan.rules == wholeValues {
+		r.recordWholeValue(s, h, c)
+		return h
+	}
+	isSameInstant := h.at == event.at // A host that resumes works off its whole queue at once, which counts once.
+	h.advance(event.at, s.edits)
+	if isSameInstant {
+		return h
+	}
+	h.visit(&c, k.state())
+	if k.isReused { // Objects with fresh names never recur, but the value between them does.
+		h.visit(&c, s.value.root.hash)
+	}
+	c.isExplained = h.count <= changesPerEdit*max(s.editsOf(k), min(s.edits, 1))
+	if c.recursAlone && !c.isExplained {
+		h.returns++
+	}
+	if r.plan.rules == unheldEdits && r.omission != nil { // Such a file may show a spin whose edits cannot be held.
+		c.isExplained, c.series = h.count <= changesPerEdit*min(s.edits, 1), 0
+	}
+	if !r.isWaiting && (s.edits == 0 || h.count > 1) {
+		h.changes = append(h.changes, c)
+	}
+	return h
 }
 
 // advance counts a change of the key. edits is the number of edits so far.
 func (h *keyHistory) advance(now sim.Time, edits int) {
-	pause := now.Sub(h.at)
 	if h.edits != edits {
-		// A spin keeps its rhythm across an edit, whereas work ends and waits for the next edit.
-		h.hadConverged = h.hadConverged || h.count > changesPerEdit && pause > h.longestPause*3/2
-		h.edits, h.count, h.calm, h.longestPause, h.visits = edits, 0, 0, 0, nil
-	} else if h.total > 0 {
-		h.longestPause = max(h.longestPause, pause)
+		h.edits, h.count, h.returns, h.late = edits, 0, 0, nil
+		clear(h.visits)
 	}
 	h.at = now
 	h.count++
@@ -63,13 +98,10 @@ func (h *keyHistory) visit(c *keyChange, state uint64) {
 		v.sinceEvent = 0
 	}
 	v = visits{v.all + 1, v.sinceEvent + 1, c.outside}
-	h.visits[state] = v
+	if v.all > 1 || len(h.visits) < maxStates {
+		h.visits[state] = v
+	}
 	c.recurs, c.recursAlone = c.recurs || v.all >= recurrence, c.recursAlone || v.sinceEvent >= recurrence
-}
-
-func (h *keyHistory) add(c keyChange) {
-	c.isFreshWork, h.hadConverged = h.hadConverged, false
-	h.changes = append(h.changes, c)
 }
 
 // where returns the changes that satisfy keep.
@@ -82,11 +114,11 @@ func (h *keyHistory) where(keep func(keyChange) bool) (kept []change) {
 	return kept
 }
 
-// longestSeries returns the most unexplained changes that satisfy keep, and between which the key does not converge.
+// longestSeries returns the most unexplained changes that satisfy keep, with no edit between them.
 func (h *keyHistory) longestSeries(keep func(keyChange) bool) (longest []change) {
 	var series []change
-	for _, c := range h.changes {
-		if c.isFreshWork {
+	for i, c := range h.changes {
+		if i > 0 && c.series != h.changes[i-1].series {
 			series = nil
 		}
 		if !c.isExplained && keep(c) {

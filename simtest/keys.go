@@ -20,6 +20,9 @@ type key struct {
 	typ      reflect.Type // nil if the content is nil or has been removed
 	entry    uint64       // the hash of the key of an entry
 	seen     int          // the latest update of the parent that has found this entry
+	text     *string      // nil if the content has none
+	distance int          // see contentHasher
+	isSet    bool
 	isVacant bool
 	isReused bool
 
@@ -37,36 +40,89 @@ type children struct {
 // A keyTree finds the keys in which a value differs from its previous state. It keeps only hashes, so the value may be
 // changed in place.
 type keyTree struct {
-	root    key
-	value   any
-	isWhole bool            // the root is the only key
-	maps    map[uint64]*key // the outermost map that has had an entry, by key.entry
-	changed []changedKey
+	root       key
+	value      any
+	isWhole    bool // the root is the only key
+	hasNoTexts bool // only the content counts
+	isWanted   bool // see contentHasher
+
+	values, size int            // see contentHasher
+	distances    distances      // nil until the value has had a cycle
+	entries      map[uint64]int // of what is wanted: the edits of each outermost entry that it has had, by key.entry
+	changed      []changedKey
+	hidden       int // the changes that a text has not shown
 }
 
 type changedKey struct {
 	*key
 	content reflect.Value
+	isAdded bool // the key is a further element or entry
+}
+
+// rehash takes the present value, and reports whether it differs from the previous one.
+func (t *keyTree) rehash(value any) bool {
+	t.value = value
+	v, old := reflect.ValueOf(&t.value).Elem(), t.root.hash
+	if t.distances != nil || !t.hashAsTree(v) {
+		t.distances = distancesFrom(v)
+		t.hashRoot(v)
+	}
+	return t.root.hash != old
+}
+
+// hashAsTree calls hashRoot, and reports whether that has come to an end, which it does not if there is a cycle.
+func (t *keyTree) hashAsTree(v reflect.Value) (ok bool) {
+	defer func() {
+		if v := recover(); v != nil {
+			if _, isTooLarge := v.(incomparableError); !isTooLarge {
+				panic(v)
+			}
+		}
+	}()
+	t.hashRoot(v)
+	return true
+}
+
+func (t *keyTree) hashRoot(v reflect.Value) {
+	h := t.hasher(0)
+	hash := h.hash(v, 0)
+	if t.isWanted && !v.IsNil() && hasText(v.Elem()) { // The hasher leaves out the texts of numbers and strings.
+		hash = combine(hash, hashString(printed(v.Elem())))
+	}
+	t.root.hash, t.values, t.size = hash, h.values, h.size
+}
+
+func (t *keyTree) hasher(distance int) contentHasher {
+	return contentHasher{isWanted: t.isWanted, distances: t.distances, distance: distance}
+}
+
+// hashOf returns the hash of v, which is a part of the content of k.
+func (t *keyTree) hashOf(k *key, v reflect.Value) uint64 {
+	h := t.hasher(k.distance)
+	return h.hash(v, 0)
 }
 
 // update returns the keys that have changed, in a deterministic order. The result is valid until the next event.
 func (t *keyTree) update(value any) []changedKey {
-	t.value, t.changed = value, t.changed[:0]
-	v := reflect.ValueOf(&t.value).Elem()
-	if hash := hashContent(v); hash != t.root.hash {
-		t.set(&t.root, v, hash)
+	t.changed = t.changed[:0]
+	if t.rehash(value) {
+		t.set(&t.root, reflect.ValueOf(&t.value).Elem(), t.root.hash)
+	}
+	if t.isWhole && len(t.changed) > 0 {
+		return []changedKey{{key: &t.root, content: t.follow(&t.root, reflect.ValueOf(&t.value).Elem())}}
 	}
 	return t.changed
 }
 
 // set records the changes of k, whose content is now v with the given hash.
 func (t *keyTree) set(k *key, v reflect.Value, hash uint64) {
-	before, oldType := len(t.changed), k.typ
-	k.hash, k.typ, v = hash, nil, indirect(v)
+	before, hidden, oldType, oldText, isFirst := len(t.changed), t.hidden, k.typ, k.text, !k.isSet
+	v = t.follow(k, v)
+	k.hash, k.typ, k.isSet = hash, nil, true
 	if v.IsValid() {
 		k.typ = v.Type()
 	}
-	if hasKeys(v) && !t.isWhole {
+	if hasKeys(v) && (k.distance != beyond || v.Kind() == reflect.Struct) {
 		if k.children == nil {
 			k.children = &children{}
 		}
@@ -79,8 +135,39 @@ func (t *keyTree) set(k *key, v reflect.Value, hash uint64) {
 			t.setElements(k, v)
 		}
 	}
-	if k.typ != oldType || len(t.changed) == before { // An object that appears is one change, whatever it contains.
-		t.changed = append(t.changed[:before], changedKey{k, v})
+	switch {
+	case k.text != nil && oldText != nil && *k.text == *oldText && oldType != nil:
+		t.changed, t.hidden = t.changed[:before], t.hidden+1
+	case k.typ != oldType, len(t.changed) == before && t.hidden == hidden:
+		// An object that appears is one change, whatever it contains.
+		t.changed = append(t.changed[:before], changedKey{k, v, isFirst})
+	}
+}
+
+// follow follows the pointers and interfaces of the content v of k, and notes its text. It returns the zero Value if
+// one of them is nil.
+func (t *keyTree) follow(k *key, v reflect.Value) reflect.Value {
+	h := t.hasher(0)
+	if k.parent != nil {
+		h.distance = k.parent.distance
+	}
+	for k.text = nil; ; {
+		if k.text == nil && !t.hasNoTexts && hasText(v) {
+			k.text = new(printed(v))
+		}
+		switch kind := v.Kind(); {
+		case kind == reflect.Interface:
+			v = dynamicValue(v)
+			continue
+		case kind == reflect.Pointer && h.distance != beyond && !isOfSimulator(v):
+			h.enter(v)
+			v = v.Elem()
+			continue
+		case kind == reflect.Map:
+			h.enter(v)
+		}
+		k.distance = h.distance
+		return v
 	}
 }
 
@@ -95,7 +182,7 @@ func (t *keyTree) setFields(k *key, v reflect.Value, isNew bool) {
 		if i == len(k.fields) {
 			k.fields = append(k.fields, &key{id: combine(k.id, uint64(i)), parent: k})
 		}
-		field, hash := k.fields[i], hashContent(v.Field(i))
+		field, hash := k.fields[i], t.hashOf(k, v.Field(i))
 		if isNew {
 			field.label = v.Type().Field(i).Name
 		}
@@ -108,13 +195,14 @@ func (t *keyTree) setFields(k *key, v reflect.Value, isNew bool) {
 func (t *keyTree) setEntries(k *key, v reflect.Value) {
 	k.updates++
 	missing := len(k.entries) - len(k.vacant)
-	_, differing := new(contentHasher).hashMap(v, 0, func(id, hash uint64) bool {
+	h := t.hasher(k.distance)
+	_, differing := h.hashMap(v, 0, func(id, hash uint64) bool {
 		old := k.entries[id]
-		if old != nil {
-			k.markSeen(old)
-		}
-		if old != nil && !old.isVacant {
+		if old != nil && old.seen != k.updates && !old.isVacant {
 			missing--
+		}
+		if old != nil {
+			old.seen = k.updates
 		}
 		return old == nil || old.isVacant || old.hash != hash
 	})
@@ -130,28 +218,24 @@ func (t *keyTree) setEntries(k *key, v reflect.Value) {
 	}
 	k.vacate(removed)
 	slices.SortFunc(differing, func(a, b mapEntry) int { return cmp.Compare(a.id, b.id) })
-	for i, e := range differing {
+	for _, e := range differing {
 		c := k.entries[e.id]
 		if c == nil {
-			c = t.addEntry(k, e.id)
-		} else if i > 0 && differing[i-1].id == e.id {
-			k.markSeen(c)
+			c = k.addEntry(e.id)
+			if t.entries != nil && k.outermostEntry() == nil {
+				t.entries[e.id] += 0
+			}
 		}
 		c.label, c.isVacant = e.label, false
 		t.set(c, e.value, e.hash)
 	}
 	t.reportVacant(removed)
-}
-
-// markSeen notes that the present update of the map k has found an entry, which it must not do twice.
-func (k *key) markSeen(entry *key) {
-	if entry.seen == k.updates {
-		panic(incomparableError("two keys of a " + k.typ.String() + " have the same content"))
+	if key := v.Type().Key(); key.Kind() == reflect.Pointer && key.NumMethod() > 0 && len(differing) == 0 {
+		t.hidden++ // See identify.
 	}
-	entry.seen = k.updates
 }
 
-func (t *keyTree) addEntry(k *key, id uint64) *key {
+func (k *key) addEntry(id uint64) *key {
 	c := k.newChild(id)
 	if k.entries == nil {
 		k.entries = map[uint64]*key{}
@@ -160,9 +244,6 @@ func (t *keyTree) addEntry(k *key, id uint64) *key {
 		delete(k.entries, c.entry)
 	}
 	c.entry, c.seen, k.entries[id] = id, k.updates, c
-	if t.maps != nil && k.outermostEntry() == nil {
-		t.maps[id] = k
-	}
 	return c
 }
 
@@ -170,7 +251,7 @@ func (t *keyTree) addEntry(k *key, id uint64) *key {
 func (t *keyTree) setElements(k *key, v reflect.Value) {
 	old, hashes := k.elements, make([]uint64, v.Len())
 	for i := range hashes {
-		hashes[i] = hashContent(v.Index(i))
+		hashes[i] = t.hashOf(k, v.Index(i))
 	}
 	matched, rest := matchElements(old, hashes)
 	if isPermutation := len(old) == len(hashes) && len(rest) == 0; !isPermutation {
@@ -276,9 +357,17 @@ func (k *key) path() string {
 	case int:
 		return fmt.Sprintf("%s[%d]", k.parent.path(), label)
 	case reflect.Value:
-		return fmt.Sprintf("%s[%v]", k.parent.path(), indirect(label))
+		return fmt.Sprintf("%s[%s]", k.parent.path(), describeLabel(label))
 	}
 	return ""
+}
+
+// describeLabel prints the key of an entry.
+func describeLabel(v reflect.Value) string {
+	for (v.Kind() == reflect.Pointer || v.Kind() == reflect.Interface) && !hasText(v) {
+		v = v.Elem()
+	}
+	return fmt.Sprint(v)
 }
 
 // String describes the new content.
@@ -287,8 +376,12 @@ func (c changedKey) String() string {
 	switch {
 	case c.isVacant:
 		return c.path() + " removed"
+	case c.text != nil:
+		text = *c.text
 	case hasKeys(c.content) && c.parent != nil:
 		return c.path() + " added"
+	case c.content.IsValid() && c.content.Kind() > reflect.Complex128 && c.content.Kind() != reflect.String:
+		text = "a " + c.typ.String() // It may have a cycle, or print as an address.
 	case c.content.IsValid():
 		text = fmt.Sprint(exported(c.content))
 	}

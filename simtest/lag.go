@@ -83,31 +83,15 @@ func (s *subject[M]) longestLag(o *outcome) sim.Duration {
 	return max(s.config.Longest, min(longestLag, min(perEvent, longestLag)*sim.Duration(spare)))
 }
 
-const (
-	// longLagEvery is the interval of the seeds whose lag is repeated for longer just because a host has a slow timer.
-	longLagEvery = 4
-	// busyLagFactor lengthens a lag at whose end a Stable value was still changing. That covers the loops whose timers
-	// do not show how slow they are: those that count ticks, or have many keys to go through.
-	busyLagFactor = 20
-)
+// longLagEvery is the interval of the seeds whose lag is repeated for longer if a host has a slow timer.
+const longLagEvery = 4
 
 // lengthenLag returns a slower copy of the plan p of generateLag, if its outcome o suggests that p was too short to
-// show an oscillation. Otherwise it returns nil.
+// show an oscillation of an Eventually check. Otherwise it returns nil.
 func (s *subject[M]) lengthenLag(p *Plan, o *outcome) *Plan {
-	lag, factor := p.Steps[slices.IndexFunc(p.Steps, isLag)], sim.Duration(1)
-	if p.Seed%longLagEvery == 1 {
-		factor = slowdown(o.period)
-	}
-	isLate := func(c keyChange) bool {
-		return !c.isExplained && c.at > lag.At.Add(lag.For*2/3) && c.at < lag.At.Add(lag.For)
-	}
-	for _, all := range o.series {
-		if all.isStable() && len(all.busiestKey(isLate)) > 0 {
-			factor = max(factor, busyLagFactor)
-		}
-	}
-	factor = min(factor, s.affordableLag(o)/p.end().Sub(0))
-	if factor < 2 || len(o.series) == 0 || o.stopped || slices.ContainsFunc(o.violations, isSpin) {
+	factor := min(slowdown(o.period), s.affordableLag(o)/p.end().Sub(0))
+	hasEventually := len(o.series) > 0 && !o.series[0].isStable()
+	if p.Seed%longLagEvery != 1 || factor < 2 || !hasEventually || o.stopped || slices.ContainsFunc(o.violations, isSpin) {
 		return nil
 	}
 	long := p.clone()

@@ -17,6 +17,7 @@ type gaps struct {
 	faults    []string              // those that the test has listed itself
 	timers    map[timerName]bool    // whether each has fired in any run
 	unproven  map[string]busiestRun // by the name of the check
+	unchecked map[string]string     // why a run has left a Stable check without a verdict, by its name
 	shortened int                   // see outcome.shortened
 }
 
@@ -27,7 +28,17 @@ type busiestRun struct {
 	isStable bool
 }
 
-func (g *gaps) add(seed sim.Seed, o *outcome) {
+// add takes the outcome of a run. limitsFaults says that no fault of the search can last.
+func (g *gaps) add(seed sim.Seed, o *outcome, limitsFaults bool) {
+	for _, s := range o.series {
+		reason := s.unchecked
+		if reason == "" && limitsFaults && s.isStable() && s.edits == 0 && len(s.growthInFaults) > 2*toleratedChanges {
+			reason = "it grew during the faults, which Config.Longest or Config.Span ends; unset both to see if that goes on"
+		}
+		if reason != "" && g.unchecked[s.name] == "" {
+			g.unchecked[s.name] = fmt.Sprintf("%q was not checked with seed %s: %s", s.name, seed, reason)
+		}
+	}
 	for name, hasFired := range o.timers {
 		g.timers[name] = g.timers[name] || hasFired
 	}
@@ -43,6 +54,7 @@ func (g *gaps) add(seed sim.Seed, o *outcome) {
 
 // notes returns a sentence for each gap. injected counts the directives by their verbs.
 func (g *gaps) notes(injected map[string]int) (lines []string) {
+	lines = slices.Sorted(maps.Values(g.unchecked))
 	for _, name := range slices.Sorted(maps.Keys(g.unproven)) {
 		run := g.unproven[name]
 		format := "%q passed and failed again %d times with seed %s, which may be a workload or an oscillation; " +

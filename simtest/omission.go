@@ -25,19 +25,22 @@ type omission struct {
 	onset    sim.Time // when the relapses began
 	later    bool     // omits the operations after the onset
 	repeated bool     // omits all operations but the last of each kind before the onset
+
+	holdsEdits bool // holds each timer after its first edit
 }
 
 // omitted counts what a run has left out.
 type omitted struct {
 	faults, operations int
 	clients            []sim.NodeID
+	held               string // see hold.remark
 }
 
 // omitUnrelated leaves out of p what the changes of a check do not depend on. It returns the last experiment in which
 // they have remained, and that may have found an oscillation.
-func (s *subject[M]) omitUnrelated(p *Plan, check int, byCount bool) *experiment {
+func (s *subject[M]) omitUnrelated(p *Plan, check int, holdsEdits, byCount bool) *experiment {
 	isFinal := func(e *experiment) bool { return len(e.found) > 0 || e.last().is(Stuck) }
-	best := s.experiment(p, check, omission{}, byCount)
+	best := s.experiment(p, check, omission{holdsEdits: holdsEdits}, byCount)
 	try := func(change func(*omission)) (remains bool) {
 		if isFinal(best) {
 			return true
@@ -108,6 +111,9 @@ func (o *omission) omits(operations []plannedOperation) []bool {
 func (r *runner[M]) applyOmission() {
 	b := r.bed
 	b.omission = *r.omission
+	if b.omission.holdsEdits {
+		b.startHolding(0)
+	}
 	var planned, scheduled []plannedOperation
 	for _, d := range r.plan.Steps {
 		planned = append(planned, plannedOperation{d.Verb, d.At})
@@ -156,7 +162,7 @@ func (o *omitted) remark() string {
 		}
 	}
 	if parts == nil {
-		return ""
+		return o.held
 	}
-	return fmt.Sprintf("; this run leaves out what the relapses do not depend on (%s)", strings.Join(parts, ", "))
+	return fmt.Sprintf("; this run leaves out what the relapses do not depend on (%s)%s", strings.Join(parts, ", "), o.held)
 }

@@ -37,7 +37,7 @@ func (s *subject[M]) explainLiveness(f *Finding, v *violation, options runOption
 		return func() {}
 	}
 	options.onChange = func(check int, key uint64, value string) {
-		if check == v.check && key == v.key {
+		if v.concerns(check, key) {
 			all = append(all, transition{bed.Now(), bed.Events(), causes.last, value})
 		}
 	}
@@ -51,23 +51,45 @@ func (s *subject[M]) explainLiveness(f *Finding, v *violation, options runOption
 	causes.last = began.step
 	if v.class != "" && len(all) > 3 || o.series[v.check].isStable() {
 		began, summary = onsetOf(all), "Each of these steps causes the next, and the last completes that cycle"
-		cycle := lastCycle(all)
+		cycle := lastCycle(filter(all, func(t transition) bool { return isTraced(options.shown, t.event) }))
 		causes.last = cycle[len(cycle)-1].step
-		f.cycle = fmt.Sprintf("\nThe changes began at %s. One cycle, with the step of each change:\n%s",
-			display.Time(began.at), causes.describe(cycle))
+		heading := "The changes began at %s. One cycle, with the step of each change:\n"
+		if cycle[0].value != cycle[len(cycle)-1].value {
+			heading = "The changes began at %s. Some of them, with the step of each:\n"
+			summary = "Each of these steps causes the next, and the last makes a change"
+		}
+		if v.key == addedKeys {
+			heading = "The growth began at %s. Some added keys, with the step of each:\n"
+			summary = "Each of these steps causes the next, and the last adds a key"
+		}
+		f.cycle = "\n" + fmt.Sprintf(heading, display.Time(began.at)) + causes.describe(cycle)
+		if o.series[v.check].isStable() {
+			f.cycle += lastFault(f.Plan, cycle[len(cycle)-1].at)
+		}
 	}
 	f.explanation = causes.explanation()
 	if f.explanation != nil {
 		f.explanation.Summary = summary
 	}
 	// What keeps a check from recovering often comes a little after its first failure.
-	if end := began.event + uint64(s.config.Tail/2); end < f.Event {
+	if end := began.event + uint64(s.config.Tail/2); end < f.Event && isTraced(options.shown, began.event) {
 		var lines *tail
 		lines, options.watch = traceTail[M](2 * s.config.Tail)
 		options.onChange, options.until = nil, func(b *Bed[M]) bool { return b.Events() >= end }
 		s.runOnce(f.Plan, options)
 		f.beginning = lines.last()
 	}
+}
+
+// lastFault returns a line that names the last fault of p that has begun by the given time.
+func lastFault(p *Plan, at sim.Time) string {
+	for _, d := range slices.Backward(p.Steps) {
+		if _, isFault := classOf(&d); isFault && d.At <= at {
+			kind, _ := findFault(d.Verb)
+			return "The last fault before that: " + display.Directive(d.At.String()+" "+kind.Usage.Print(&d)) + "\n"
+		}
+	}
+	return "No fault comes before that.\n"
 }
 
 // onsetOf returns the first of the final series of transitions, in which no pause is far longer than the last cycle.

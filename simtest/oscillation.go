@@ -38,6 +38,7 @@ type experiment struct {
 	*outcome
 	check     int
 	byCount   bool
+	settle    sim.Duration
 	tolerated int // changes, beyond those that outside events explain
 
 	suspects []change // those that could count if unrelated events were left out
@@ -48,8 +49,9 @@ type experiment struct {
 }
 
 // addOscillations adds the oscillations of p to its outcome o. Only a check that changes often costs experiments.
-func (s *subject[M]) addOscillations(p *Plan, o *outcome, byCount bool) {
-	if len(o.series) == 0 {
+// If holdsEdits is set, a Stable check is also tried with its edits held from the start.
+func (s *subject[M]) addOscillations(p *Plan, o *outcome, holdsEdits, byCount bool) {
+	if len(o.series) == 0 || p.neverHeals {
 		return
 	}
 	// This needs a run of its own, because a check that keeps state may rely on being first called after the last fault.
@@ -62,16 +64,20 @@ func (s *subject[M]) addOscillations(p *Plan, o *outcome, byCount bool) {
 		return
 	}
 	for i, all := range o.series {
-		if all.isStable() && all.isViolated {
+		if all.isStable() && all.changing.isViolated {
 			continue
 		}
 		if !all.isStable() && i < len(early.series) {
 			all.changes = slices.Concat(early.series[i].changes, all.changes)
 		}
-		if e := (experiment{outcome: o, suspects: all.changes, tolerated: s.tolerated(&all)}); !e.isSuspect() {
-			continue
+		e := &experiment{outcome: o, suspects: all.changes, tolerated: s.tolerated(&all)}
+		isSuspect := e.isSuspect()
+		if isSuspect {
+			e = s.omitUnrelated(p, i, false, byCount && !all.isStable())
 		}
-		e := s.omitUnrelated(p, i, byCount && !all.isStable())
+		if holdsEdits && all.isStable() && len(e.found) == 0 && !e.last().is(Stuck) && p.rules != wholeValues {
+			e = cmp.Or(s.oscillationUnderHold(p, i, all.stability), e)
+		}
 		if e.last().is(Stuck) {
 			o.stopWith(e.last())
 			return
@@ -86,10 +92,25 @@ func (s *subject[M]) addOscillations(p *Plan, o *outcome, byCount bool) {
 		if all.isStable() {
 			all.changes = all.busiestKey(isUnexplained)
 		}
-		if len(o.violations) == 0 && !e.byCount && slices.ContainsFunc(e.excess(all.changes), isUnattributed) {
+		if isSuspect && len(o.violations) == 0 && !e.byCount && slices.ContainsFunc(e.excess(all.changes), isUnattributed) {
 			o.unproven = append(o.unproven, all)
 		}
 	}
+}
+
+// oscillationUnderHold returns an experiment with held edits in which a Stable check oscillates, or nil. unheld is what
+// the run with all edits has shown. A key that changes seldom in that run oscillates only because a timer is held.
+func (s *subject[M]) oscillationUnderHold(p *Plan, check int, unheld *stability) *experiment {
+	busy := filter(unheld.histories, func(h *keyHistory) bool { return h.total > toleratedChanges })
+	if !unheld.hasHostEdits || len(busy) == 0 {
+		return nil
+	}
+	e := s.omitUnrelated(p, check, true, false)
+	isFound := func(h *keyHistory) bool { return h.key.id == e.key.key.id || h.key.hasBeenReused() }
+	if e.last().is(Stuck) || len(e.found) > 0 && slices.ContainsFunc(busy, isFound) {
+		return e
+	}
+	return nil
 }
 
 func never(*violation) bool { return false }
@@ -109,7 +130,7 @@ func experimentOptions[M sim.Canonical](o omission, check int) runOptions[M] {
 
 // experiment runs p with an omission, and decides whether a check oscillates in that run.
 func (s *subject[M]) experiment(p *Plan, check int, o omission, byCount bool) *experiment {
-	e := &experiment{omission: o, check: check, byCount: byCount}
+	e := &experiment{omission: o, check: check, byCount: byCount, settle: s.config.Settle}
 	e.outcome = s.runOnce(p, experimentOptions[M](o, check))
 	if check >= len(e.series) { // The run is stuck, or has panicked at once.
 		return e
@@ -243,10 +264,14 @@ func (e *experiment) violation(c change, text string) *violation {
 	if h := e.key; h != nil {
 		changes, id, what = h.where(anyChange), h.key.id, cmp.Or(h.key.path(), "it")+" changed"
 	}
+	var formerly []symptom
+	if e.key != nil && e.key.at > e.at.Add(-e.settle) { // It has outlasted the deadline, which used to fail.
+		formerly = []symptom{{text, relapse}}
+	}
 	count := 1 + slices.IndexFunc(changes, func(other change) bool { return other.at == c.at })
 	return &violation{
 		property: all.name, rung: evidence.Closure.String(), class: transient, message: withoutData(text, e.hosts),
-		check: e.check, key: id, oscillation: &oscillation{e.omission, e.byCount, c.event},
+		check: e.check, key: id, oscillation: &oscillation{e.omission, e.byCount, c.event}, formerly: formerly,
 		text: fmt.Sprintf("%s: oscillation: %s %d times from %s to %s; starts, faults and operations explain %d, and %s%s",
 			text, what, count, display.Time(changes[0].at), display.Time(c.at), changesPerEvent*c.outside,
 			e.evidence, e.omitted.remark()),

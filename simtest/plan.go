@@ -20,8 +20,11 @@ type Plan struct {
 	Shuffle bool                // events at the same time happen in random order
 	Steps   []harness.Directive // in order of time
 
-	comparesWholeValues bool // see keyRules
+	neverHeals bool // the faults without a duration last, and only the Stable checks apply
+	rules      stableRules
 }
+
+const neverHealLine = "never heal"
 
 // String formats the plan as text that Replay accepts.
 func (p *Plan) String() string {
@@ -32,6 +35,9 @@ func (p *Plan) String() string {
 	}
 	if p.Shuffle {
 		b.WriteString("shuffle\n")
+	}
+	if p.neverHeals {
+		b.WriteString(neverHealLine + "\n")
 	}
 	for i := range p.Steps {
 		d := &p.Steps[i]
@@ -132,7 +138,10 @@ func (p *Plan) parseLine(words []string, findOp opLookup, nouns harness.Nouns) (
 	case words[0] == "jitter" && len(words) == 2:
 		p.Jitter, err = sim.ParseDuration(words[1])
 		return err
-	case slices.Contains([]string{evidenceRules, keyRules}, strings.Join(words, " ")): // See adoptRules.
+	case slices.Contains([]string{evidenceRules, keyRules, holdRules}, strings.Join(words, " ")): // See adoptRules.
+		return nil
+	case strings.Join(words, " ") == neverHealLine:
+		p.neverHeals = true
 		return nil
 	case words[0] == "shuffle" && len(words) == 1:
 		p.Shuffle = true

@@ -21,9 +21,11 @@ type Process[M sim.Canonical] struct {
 }
 
 type processTimer struct {
-	name   timerName
-	period sim.Duration // 0 if it fires once
-	fire   func()
+	name     timerName
+	period   sim.Duration // 0 if it fires once
+	fire     func()
+	hasFired bool
+	root     uint64 // see timerKey
 }
 
 // AddProcess adds a host like AddHost. It calls start with a fresh Process each time the host starts.
@@ -50,7 +52,7 @@ func (p *Process[M]) Now() sim.Time { return p.now }
 // Every calls tick periodically until the process crashes.
 func (p *Process[M]) Every(period sim.Duration, tick func()) {
 	sim.Assert(period > 0, "Process.Every: the period must be positive, not %s", period)
-	p.arm(period, &processTimer{nameOfCallback(tick), period, tick})
+	p.arm(period, &processTimer{name: nameOfCallback(tick), period: period, fire: tick})
 }
 
 // After calls f once after a delay, unless the process has crashed or called stop by then.
@@ -65,6 +67,7 @@ func (p *Process[M]) arm(delay sim.Duration, t *processTimer) (stop func()) {
 	id := p.freeTimers[0]
 	p.freeTimers, p.timers[id] = p.freeTimers[1:], t
 	p.outbox().Arm(id, delay)
+	t.root = p.bed.rootOfNewTimer()
 	p.bed.recordTimer(t.name, false)
 	return func() {
 		if p.timers[id] == t {
@@ -80,7 +83,10 @@ func (p *Process[M]) release(id sim.TimerID) {
 
 func (p *Process[M]) expire(id sim.TimerID) {
 	t := p.timers[id]
-	p.bed.recordTimer(t.name, true)
+	if !t.hasFired {
+		t.hasFired = true
+		p.bed.recordTimer(t.name, true)
+	}
 	if t.period == 0 {
 		p.release(id)
 	}

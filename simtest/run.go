@@ -27,11 +27,14 @@ type violation struct {
 	class    string // relapse, transient, or empty
 	anyClass bool   // in a violation that is looked for: the class does not matter
 
-	check        int          // of an Eventually or a Stable check: the index of its series
-	key          uint64       // of a Stable check: the ID of the key that changes
-	stopsEditors bool         // of a Stable check: it shows in a run with that option
-	oscillation  *oscillation // nil unless an experiment has shown it
-	revealedIn   uint64       // of a history: the event in which the contradicting operation returned
+	check       int          // of an Eventually or a Stable check: the index of its series
+	key         uint64       // of a Stable check: the ID of the key that changes
+	unrest      *unrest      // of a Stable check that fails after its deadline
+	formerly    []symptom    // of a Stable check: what earlier rules may have called it
+	isRenamed   bool         // it has one of those symptoms
+	patience    sim.Duration // of the run in whose wait it shows; 0 if it shows before that
+	oscillation *oscillation // nil unless an experiment has shown it
+	revealedIn  uint64       // of a history: the event in which the contradicting operation returned
 }
 
 func (v *violation) sameSymptom(w *violation) bool {
@@ -84,8 +87,15 @@ type outcome struct {
 	omitted    omitted
 	timers     map[timerName]bool // whether each that was set has fired; only with runOptions.recordTimers
 	operations int
-	period     sim.Duration // see pace.period
+	period     sim.Duration // of the longest timer
 	usage      *usage       // only with runOptions.recordUsage
+
+	// The wait for the Stable checks is no part of digest, state, events and at, unless the run is stopped in it.
+	waitedEvents  uint64
+	waitedTime    sim.Duration
+	usageWithWait *usage // only with runOptions.recordUsage and fullPatience
+	valuesRead    uint64 // by the Stable checks
+	ordinaryCost  uint64 // see cost; it is without the wait
 
 	histories, checkedHistories int // all, and those with results
 
@@ -125,11 +135,17 @@ type runOptions[M sim.Canonical] struct {
 	ignoresCycles  bool
 	checksEarly    bool // Eventually checks are also evaluated before the faults have ended
 	checksAliasing bool
-	stopsEditors   bool      // see addSpinsBehindEdits
 	omission       *omission // makes the run an experiment
 	check          int       // of that experiment; the run ends at the deadline if it is an Eventually check
 	// onChange, if not nil, is called when the result of an Eventually check or a key of a Stable value has changed.
 	onChange func(check int, key uint64, value string)
+
+	waits      bool         // see holdAndWait
+	patience   sim.Duration // for which the run waits even if nothing changes
+	keepsEdits bool         // the wait holds nothing
+	// isKnown, if not nil, reports whether the search has found this failure of a Stable check, so that no run need wait.
+	isKnown func(check int, err error) bool
+	shown   []moment // the changes that a finding shows; a long run is traced only near them
 }
 
 // runInline builds a world and runs a plan (a schedule of faults and operations) in the calling goroutine, turning a
@@ -138,19 +154,12 @@ func runInline[M sim.Canonical](s *subject[M], p *Plan, options runOptions[M], e
 	b := newBed[M](s.config, p)
 	o = &outcome{}
 	r := &runner[M]{runOptions: options, config: s.config, bed: b, plan: p, outcome: o, events: events}
-	r.hasStatedSettle = s.stated.Settle != 0
+	r.hasStatedSettle, r.renamings, b.shown = s.stated.Settle != 0, s.renamings, options.shown
 	defer func() {
 		if v := recover(); v != nil {
 			o.stopWith(panicViolation(v, b.hostNames()))
 		}
-		o.digest, o.events, o.at, o.operations = b.Digest(), b.Events(), b.Now(), b.operationCount()
-		o.hosts, o.steps, o.omitted, o.timers = b.hostNames(), b.steps, b.omitted, b.timers
-		o.period = b.pace.period()
-		for i := range o.series {
-			if all := &o.series[i]; all.isStable() {
-				all.changes = all.busiestKey(anyChange)
-			}
-		}
+		r.finish()
 	}()
 	defer cryptoReader.use(&b.random)()
 	b.populate(s.config, s.build)
@@ -171,8 +180,35 @@ func runInline[M sim.Canonical](s *subject[M], p *Plan, options runOptions[M], e
 	r.run()
 	if !o.stopped {
 		o.state = b.State()
+		r.finish()
+		r.holdAndWait()
 	}
 	return o
+}
+
+// finish fills in the outcome. It is called again after the wait.
+func (r *runner[M]) finish() {
+	o, b := r.outcome, r.bed
+	if r.isWaiting {
+		o.waitedEvents, o.waitedTime = b.Events()-o.events, b.Now().Sub(o.at)
+		o.converged = o.converged && len(o.violations) == 0
+		if o.stopped {
+			o.digest, o.events, o.at, o.waitedEvents, o.waitedTime = b.Digest(), b.Events(), b.Now(), 0, 0
+		}
+		for _, v := range o.violations[r.violationsBeforeWait:] {
+			v.patience = max(r.patience, 1)
+		}
+		return
+	}
+	o.digest, o.events, o.at, o.operations = b.Digest(), b.Events(), b.Now(), b.operationCount()
+	o.hosts, o.steps, o.omitted, o.timers = b.hostNames(), b.steps, b.omitted, b.timers
+	o.omitted.held = b.hold.remark()
+	o.period, o.ordinaryCost, r.violationsBeforeWait = b.delays.longest(), o.cost(), len(o.violations)
+	for i := range o.series {
+		if all := &o.series[i]; all.isStable() {
+			all.changes = all.busiestKey(anyChange)
+		}
+	}
 }
 
 // panicViolation turns a recovered value into a violation. It must be called by the deferred function that recovered
@@ -224,8 +260,14 @@ type runner[M sim.Canonical] struct {
 	draws                 uint64 // random numbers so far
 	lastDraw, lastFailure uint64 // the latest events with a draw, and with a failed Eventually
 
-	hasStatedSettle bool
-	stableUntil     sim.Time // see extendDeadline
+	hasStatedSettle      bool
+	renamings            []renaming
+	lastRead             uint64 // the event after which the Stable values were last read
+	valuesPerRead        int
+	operationsAtEdit     int
+	isWaiting            bool
+	violationsBeforeWait int
+	sampler              sampler
 
 	nearLimit sim.Time // when the run had used nine tenths of Config.Events
 }
@@ -262,6 +304,9 @@ func (r *runner[M]) run() {
 	if r.recordDatagrams {
 		network.recordUntil(sim.Time(r.config.Span))
 	}
+	if r.plan.neverHeals { // The other checks are not written for such a run.
+		r.bed.always, r.bed.histories = nil, nil
+	}
 	r.invariantErrors = make([]string, len(r.bed.always))
 	r.outcome.series = r.bed.newSeries(r.plan)
 	r.startAllHosts()
@@ -270,9 +315,11 @@ func (r *runner[M]) run() {
 	r.timeline.Add(r.faultsEnd, func() {
 		network.endLosses()
 		r.bed.crashPoints = nil
-		everyFault := func(harness.Target) bool { return true }
-		r.timeline.End(everyFault)
-		r.startAllHosts()
+		if !r.plan.neverHeals {
+			everyFault := func(harness.Target) bool { return true }
+			r.timeline.End(everyFault)
+			r.startAllHosts()
+		}
 	})
 	goesOn := r.advance(r.faultsEnd, func() bool {
 		goesOn := r.checkInvariants()
@@ -284,7 +331,7 @@ func (r *runner[M]) run() {
 	if r.skipsSettle {
 		return
 	}
-	if goesOn {
+	if goesOn && !r.plan.neverHeals {
 		r.checkLiveness()
 	}
 	// An operation may leave an invariant broken until its command arrives, so the next event checks it, if there is one.
@@ -343,6 +390,7 @@ func (r *runner[M]) violate(like violation, err error, remark string) (proceed b
 	for _, text := range failuresIn(err) {
 		v := like
 		v.text, v.message = text+remark, withoutData(text, r.bed.hostNames())
+		rename(&v, r.renamings)
 		if !r.record(&v) {
 			return false
 		}
@@ -454,9 +502,7 @@ func (r *runner[M]) checkLiveness() {
 		return
 	}
 	r.pastDeadline = true // From here on, a check that fails is a violation at once.
-	if r.runChecked(end) {
-		r.runForStable(end)
-	}
+	r.runChecked(end)
 }
 
 // reportMissedDeadlines records a violation for each Eventually check that still fails when its time is up. It reports

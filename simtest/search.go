@@ -12,6 +12,9 @@ import (
 // determinismCheckEvery is the interval, in seeds, at which a plan is run twice to check determinism.
 const determinismCheckEvery = 8
 
+// holdEvery is the interval of the seeds whose plans are also run with their edits held from the start.
+const holdEvery = 8
+
 // seedsPerBatch is the number of seeds whose plans with lost datagrams or a lagging link wait for their other plans. A
 // failure is thus found with a short and simple plan if possible.
 const seedsPerBatch = 100
@@ -22,13 +25,24 @@ type trial = func() (*Plan, *outcome)
 // search proposes the runs of Test and Run, which count themselves in report. Each must be made before the next is
 // asked for. Each seed has a plan of scattered faults and, if the faults allow it, one of outages and one with a
 // lagging link. If the loss of datagrams is enabled, the first is run again with a few of them lost. The last two
-// kinds are collected, and made in batches.
+// kinds are collected, and made in batches. For a Stable check, some plans are also run with a fault that never heals.
 func (s *subject[M]) search(report *Report) iter.Seq[trial] {
 	return func(yield func(trial) bool) {
 		var lossy, lagging []trial // the current batch
 		var long *Plan             // a longer form of the plan that has just been run, or nil
+		// propose yields a trial, and then the forms of its plan with longer faults that its outcome suggests.
+		propose := func(run trial) bool {
+			var lasting *Plan
+			long = nil
+			return yield(func() (*Plan, *outcome) {
+				p, o := run()
+				lasting = s.suspectedLasting(p, o)
+				return p, o
+			}) && (long == nil || yield(s.trialOfLongLag(long, report))) &&
+				(lasting == nil || yield(s.trialOfLasting(lasting, longestLag, &s.budget.suspected, report)))
+		}
 		for n := range s.config.Seeds {
-			var outages *Plan
+			var outages, lag, lasting *Plan
 			ofSeed := func() (*Plan, *outcome) {
 				p, o, b := s.runSeed(s.config.First+sim.Seed(n), n%determinismCheckEvery == 0, report)
 				if len(o.datagrams) > 0 {
@@ -36,26 +50,29 @@ func (s *subject[M]) search(report *Report) iter.Seq[trial] {
 					lossy = append(lossy, func() (*Plan, *outcome) { return again, s.runLossy(again, report) })
 				}
 				if o.usage != nil {
-					outages = generateOutages(s.config, p, o.usage, b.ops)
-					if lag := s.generateLag(p, o, b.ops); lag != nil {
-						lagging = append(lagging, func() (*Plan, *outcome) {
-							_, o := s.trialOf(lag, report, &report.lagging)()
-							long = s.lengthenLag(lag, o)
-							return lag, o
-						})
-					}
+					outages, lag = generateOutages(s.config, p, o.usage, b.ops), s.generateLag(p, o, b.ops)
+					lasting = s.generateLasting(p, o, b.ops, n+1)
 				}
 				return p, o
 			}
-			if !yield(ofSeed) || outages != nil && !yield(s.trialOf(outages, report, &report.outages)) {
+			if !propose(ofSeed) || outages != nil && !propose(s.trialOf(outages, report, &report.outages)) {
+				return
+			}
+			if lag != nil {
+				lagging = append(lagging, func() (*Plan, *outcome) {
+					_, o := s.trialOf(lag, report, &report.lagging)()
+					long = s.lengthenLag(lag, o)
+					return lag, o
+				})
+			}
+			if lasting != nil && !yield(s.trialOfLasting(lasting, usualPatience, &s.budget.lasting, report)) {
 				return
 			}
 			if (n+1)%seedsPerBatch != 0 && n < s.config.Seeds-1 && !s.isTimed {
 				continue
 			}
 			for _, run := range slices.Concat(lossy, lagging) {
-				long = nil
-				if !yield(run) || long != nil && !yield(s.trialOfLongLag(long, report)) {
+				if !propose(run) {
 					return
 				}
 			}
@@ -74,7 +91,7 @@ func (s *subject[M]) runSeed(seed sim.Seed, checkDeterminism bool, report *Repor
 	p := generatePlan(s.config, b, seed)
 	o := s.aimFaults(p, b)
 	if o == nil {
-		o = s.check(p, checkOptions{twice: checkDeterminism, record: true})
+		o = s.checkWithinBudget(p, checkOptions{twice: checkDeterminism, record: true})
 	}
 	report.Seeds++
 	if o.converged {
@@ -109,7 +126,7 @@ func (s *subject[M]) aimFaults(p *Plan, b *Bed[M]) *outcome {
 // trialOf returns the run of a further plan of a seed, which counts itself in report and in runs.
 func (s *subject[M]) trialOf(p *Plan, report *Report, runs *int) trial {
 	return func() (*Plan, *outcome) {
-		o := s.check(p, checkOptions{})
+		o := s.checkWithinBudget(p, checkOptions{})
 		*runs++
 		s.count(report, p.Seed, p.Steps, o)
 		return p, o
@@ -119,7 +136,7 @@ func (s *subject[M]) trialOf(p *Plan, report *Report, runs *int) trial {
 // trialOfLongLag is like trialOf, for a plan of lengthenLag.
 func (s *subject[M]) trialOfLongLag(p *Plan, report *Report) trial {
 	return func() (*Plan, *outcome) {
-		o := s.check(p, checkOptions{})
+		o := s.check(p, checkOptions{skipsKnown: true})
 		o.dropUnowed()
 		report.longLags++
 		s.count(report, p.Seed, p.Steps, o)
@@ -130,22 +147,24 @@ func (s *subject[M]) trialOfLongLag(p *Plan, report *Report) trial {
 // runLossy runs a plan that loses datagrams, and counts the run in report. Its other directives have been counted with
 // its seed.
 func (s *subject[M]) runLossy(p *Plan, report *Report) *outcome {
-	o := s.check(p, checkOptions{})
+	o := s.checkWithinBudget(p, checkOptions{})
 	report.Lossy++
 	s.count(report, p.Seed, filter(p.Steps, func(d directive) bool { return isLoss(&d) }), o)
 	return o
 }
 
 func newReport() *Report {
-	return &Report{Drawn: map[string]int{}, gaps: gaps{timers: map[timerName]bool{}, unproven: map[string]busiestRun{}}}
+	return &Report{Drawn: map[string]int{}, gaps: gaps{
+		timers: map[timerName]bool{}, unproven: map[string]busiestRun{}, unchecked: map[string]string{},
+	}}
 }
 
 // count adds a run to the totals of r.
 func (s *subject[M]) count(r *Report, seed sim.Seed, injected []directive, o *outcome) {
 	r.gaps.faults = s.stated.Faults
-	r.gaps.add(seed, o)
-	r.Events += o.events
-	r.Virtual += o.at.Sub(0)
+	r.gaps.add(seed, o, !s.mayLetFaultsLast(o))
+	r.Events += o.events + o.waitedEvents
+	r.Virtual += o.at.Sub(0) + o.waitedTime
 	r.histories += o.histories
 	r.checkedHistories += o.checkedHistories
 	r.canonGap = s.canonGap
@@ -155,27 +174,34 @@ func (s *subject[M]) count(r *Report, seed sim.Seed, injected []directive, o *ou
 }
 
 type checkOptions struct {
-	twice   bool // check that a second run is identical, and that no spin hides behind endless edits
+	twice   bool // check that a second run is identical, and that no spin hides among edits
 	record  bool // record what the further plans of the seed are generated from
 	byCount bool // judge relapses by their count, as the release that has saved the plan did
+
+	patience   sim.Duration // see runOptions
+	skipsKnown bool         // see runOptions.isKnown
 }
 
 // check runs a plan and returns its outcome. Further runs may add a violation: that a second run differs from the
 // first, or that a check oscillates.
 func (s *subject[M]) check(p *Plan, options checkOptions) *outcome {
-	o := s.runOnce(p, runOptions[M]{
+	first := runOptions[M]{
+		waits: true, patience: options.patience,
 		recordUsage: options.record, recordDatagrams: options.record && slices.Contains(s.config.Faults, loseVerb),
 		recordTimers: true, checksAliasing: options.twice || p.Seed%aliasingCheckEvery == 1,
-	})
+	}
+	if options.skipsKnown && len(s.known) > 0 {
+		first.isKnown = s.knownIn(p)
+	}
+	o := s.runOnce(p, first)
+	s.dropCausedByHold(p, o)
 	switch {
 	case o.stopped:
 	case options.twice && !o.same(s.runOnce(p, runOptions[M]{})):
 		o.stopWith(builtinViolation(Determinism, s.describeDivergence(p)))
 	default:
-		s.addOscillations(p, o, options.byCount || s.stated.Relapses != 0)
-		if options.twice {
-			s.addSpinsBehindEdits(p, o)
-		}
+		holdsEdits := options.twice || p.Seed%holdEvery == 1
+		s.addOscillations(p, o, holdsEdits, options.byCount || s.stated.Relapses != 0)
 	}
 	return o
 }

@@ -12,6 +12,8 @@ type series struct {
 	name    string
 	changes []change // the relapses up to the deadline, or the changes of the busiest key
 
+	unchecked string // why a Stable check has no verdict
+
 	isKnown bool // the check has been evaluated
 	held    bool
 	// whileHeld is the fingerprint of the hosts when the check last became true. Only experiments have it.
@@ -20,7 +22,7 @@ type series struct {
 	*stability // nil for an Eventually check
 }
 
-func (s *series) isStable() bool { return s.stability != nil }
+func (s series) isStable() bool { return s.stability != nil }
 
 // A change is a relapse of an Eventually check, from true to false, or a change of a Stable value.
 type change struct {

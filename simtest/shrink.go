@@ -22,7 +22,7 @@ func shrinkPlan[M sim.Canonical](p *Plan, b *Bed[M], budget int, fails func(p *P
 				return nil, false
 			}
 			runs++
-			again.comparesWholeValues = p.comparesWholeValues
+			again.rules = p.rules
 			return again, fails(again)
 		},
 	}

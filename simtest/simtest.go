@@ -70,7 +70,7 @@ func Replay[M sim.Canonical](c Config, plan string, build func(*Bed[M])) (*Findi
 	if err != nil {
 		return nil, err
 	}
-	o := s.check(p, checkOptions{twice: true, byCount: s.adoptRules(p, record.Cause, plan)})
+	o := s.check(p, checkOptions{twice: true, patience: fullPatience, byCount: s.adoptRules(p, record.Cause, plan)})
 	if len(o.violations) == 0 {
 		return nil, nil
 	}
@@ -91,11 +91,19 @@ type subject[M sim.Canonical] struct {
 	isTimed bool            // the search may end at any seed, so no kind of plan can wait
 	counted []finding.Cause // of the saved files that count relapses; see adoptRules
 	onExit  func(*Plan)     // if not nil, is called when the user's code ends the test during a run, as t.Fatal does
+
+	// These serve the Stable checks.
+	renamings []renaming
+	budget    waitBudget
+	slowUsage *usage // of the first run, with its wait
+	known     []knownUnrest
+	unrests   map[string]*violation // the results of findUnrest
+	waited    uint64                // the cost of its runs
 }
 
 // newSubject fills in the defaults of c, and returns the subject that has it as its configuration.
 func newSubject[M sim.Canonical](c *Config, build func(*Bed[M])) *subject[M] {
-	s := &subject[M]{config: c, stated: *c, build: build}
+	s := &subject[M]{config: c, stated: *c, build: build, unrests: map[string]*violation{}}
 	*c = c.withDefaults()
 	return s
 }

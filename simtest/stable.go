@@ -9,20 +9,20 @@ import (
 	"gyre/sim"
 )
 
-// Stable adds the check that a value, such as a row or the leader, does not keep changing while what is wanted stays
-// the same. read returns both, and is called after every event, also during faults. wanted may be nil:
+// Stable adds the check that a value, such as a row or the leader, converges once what is wanted stays the same. read
+// returns both. It is called after every event, also during faults, and must change nothing. wanted may be nil:
 //
 //	b.Stable("the leader", func() (value, wanted any) { return leader, nil })
 //	b.Stable("the pods", func() (value, wanted any) { return pods, spec })
 //
-// Both are compared by content, through pointers and including unexported fields. The test fails if one contains a
-// function, a channel or a cycle. Each field, element and map entry is a key with a history of its own, so to move many
-// keys once is progress.
+// Gyre holds the edits, which are the operations and timers that change wanted, and waits. A value that converges
+// passes, however late, unless the test sets Config.Settle. The check fails if the value still changes or grows after
+// about a day of virtual time, if a part of it keeps returning to earlier values, or if a part changes far more often
+// than without the faults. Some runs wait while a link stays cut or slow.
 //
-// A change of wanted explains a few changes of each key that follow it, and so does each fault, however long it lasts.
-// Beyond those, the check fails if a key keeps returning to earlier values, if it changes far more often than without
-// the faults, or if it still changes Config.Settle after the last fault and the last change of wanted. Unless the test
-// sets Config.Settle, a loop that is slow or still makes progress gets more time.
+// Both values are compared by content, through pointers and including unexported fields. A part of the value that has a
+// String or an Error method has changed only if its text has changed too. Each field, element and map entry is a key
+// with a history of its own, so to move many keys once is progress.
 func (b *Bed[M]) Stable(name string, read func() (value, wanted any)) {
 	b.stable = append(b.stable, stableCheck{name, read})
 }
@@ -32,7 +32,14 @@ type stableCheck struct {
 	read func() (value, wanted any)
 }
 
-var errUnstable = errors.New("the value keeps changing")
+// These are the two ways in which a Stable check fails. Each is a cause of its own.
+var (
+	errUnstable = errors.New("the value keeps changing")
+	errGrowing  = errors.New("the value keeps growing")
+)
+
+// duringFault is the class of growth that needs a fault to last.
+const duringFault = "while a fault lasts"
 
 // incomparable is the property of a Stable check that returns what cannot be compared. It is a mistake in the test.
 const incomparable = "incomparable"
@@ -41,22 +48,29 @@ const incomparable = "incomparable"
 type stability struct {
 	value, wanted keyTree
 	histories     []*keyHistory // of the keys of value that have changed
+	largest       int           // the most elements and entries that value has had
 
-	edits               int
-	backlog             backlog
-	changedAt, editedAt sim.Time
-	isViolated          bool
+	edits        int // the events that have changed wanted
+	entryEdits   int // those that have changed only entries of maps
+	editedAt     sim.Time
+	hasHostEdits bool // not all edits have come from operations
+
+	changing, growing activity
+	growthInFaults    []sim.Time // when value has grown during a fault
+	credits           int        // only for old files; see recordWholeValue
 }
 
 func newStability(p *Plan) *stability {
 	return &stability{
-		value:  keyTree{isWhole: p.comparesWholeValues},
-		wanted: keyTree{isWhole: p.comparesWholeValues, maps: map[uint64]*key{}},
+		value: keyTree{isWhole: p.rules == wholeValues, hasNoTexts: p.rules == unheldEdits}, wanted: keyTree{isWanted: true, hasNoTexts: true, entries: map[uint64]int{}},
+		changing: activity{err: errUnstable}, growing: activity{err: errGrowing},
 	}
 }
 
-// update returns the keys that have changed in the value and in what is wanted.
-func (s *stability) update(value, wanted any) (changed, edited []changedKey, err error) {
+func (s *stability) activities() [2]*activity { return [...]*activity{&s.changing, &s.growing} }
+
+// update returns the keys that have changed in the value, and whether what is wanted has changed.
+func (s *stability) update(value, wanted any) (changed []changedKey, isEdited bool, err error) {
 	defer func() {
 		switch v := recover().(type) {
 		case nil:
@@ -66,90 +80,160 @@ func (s *stability) update(value, wanted any) (changed, edited []changedKey, err
 			panic(v)
 		}
 	}()
-	return s.value.update(value), s.wanted.update(wanted), nil
+	old := s.wanted.root.hash
+	edited := s.wanted.update(wanted)
+	if isEdited = s.wanted.root.hash != old; isEdited && s.value.root.isSet {
+		s.countEntryEdits(edited)
+	}
+	return s.value.update(value), isEdited, nil
+}
+
+// countEntryEdits records an edit of the given keys of what is wanted, if all of them lie in entries of maps.
+func (s *stability) countEntryEdits(edited []changedKey) {
+	entries := map[uint64]bool{}
+	for _, k := range edited {
+		entry := k.outermostEntry()
+		if entry == nil {
+			return
+		}
+		entries[entry.entry] = true
+	}
+	for entry := range entries {
+		s.wanted.entries[entry]++
+	}
+	s.entryEdits += min(len(entries), 1)
+}
+
+// editsOf returns the number of edits so far that concern the key k of the value. If that and what is wanted are maps
+// with common keys, the edit of one entry concerns no other.
+func (s *stability) editsOf(k *key) int {
+	if entry := k.outermostEntry(); entry != nil {
+		if own, isWanted := s.wanted.entries[entry.entry]; isWanted {
+			return s.edits - s.entryEdits + own
+		}
+	}
+	return s.edits
 }
 
 // evalStable reads each Stable value, and reports whether the run continues.
 func (r *runner[M]) evalStable() bool {
+	r.valuesPerRead = 0
 	for n, c := range r.bed.stable {
 		i := len(r.bed.eventually) + n
 		s := &r.outcome.series[i]
-		changed, edited, err := s.update(c.read())
+		changed, isEdited, err := s.update(c.read())
 		if err != nil {
 			text := fmt.Sprintf("the Stable check %q returns a value that cannot be compared: %v", c.name, err)
 			r.outcome.stopWith(builtinViolation(incomparable, text))
 			return false
 		}
-		if !s.isKnown || len(changed)+len(edited) == 0 {
-			s.isKnown = true
+		r.valuesPerRead += s.value.values + s.wanted.values
+		if !s.isKnown {
+			s.isKnown, s.largest = true, s.value.size
 			continue
 		}
-		r.dropIdleBacklog(s.stability)
-		if len(edited) > 0 {
-			s.edits, s.editedAt = s.edits+1, r.bed.Now()
-			s.backlog.add(edited)
-			r.stopEditor()
+		if isEdited {
+			r.recordEdit(s.stability)
 		}
-		if len(changed) > 0 && !r.checkKeys(i, changed) {
-			return false
+		if len(changed) > 0 {
+			r.bed.hold.recordChange(r.bed.stepping)
+			if !r.checkKeys(i, changed) {
+				return false
+			}
 		}
 	}
+	r.outcome.valuesRead += uint64(r.valuesPerRead)
+	r.lastRead = r.bed.Events()
+	r.bed.hold.endStep()
 	return true
+}
+
+// recordEdit notes that what is wanted has just changed.
+func (r *runner[M]) recordEdit(s *stability) {
+	s.edits, s.editedAt, s.credits = s.edits+1, r.bed.Now(), s.credits+changesPerEdit
+	s.hasHostEdits = s.hasHostEdits || r.bed.operations == r.operationsAtEdit
+	r.operationsAtEdit = r.bed.operations
+	for _, a := range s.activities() {
+		a.restart()
+	}
+	r.bed.hold.recordEdit(r.bed.Now())
+}
+
+// calmSince returns the time of the last fault or edit.
+func (r *runner[M]) calmSince(s *stability) sim.Time { return max(r.faultsEnd, s.editedAt) }
+
+// hasStableDeadline reports whether Config.Settle is the deadline of the Stable checks.
+func (r *runner[M]) hasStableDeadline() bool {
+	return (r.hasStatedSettle || r.plan.rules == wholeValues) && !r.plan.neverHeals
 }
 
 // checkKeys records the keys of the i-th check that an event has changed, and reports whether the run continues.
 func (r *runner[M]) checkKeys(i int, changed []changedKey) bool {
-	s, event := &r.outcome.series[i], r.newChange(errUnstable)
-	calm := event.at.Sub(max(r.faultsEnd, s.editedAt))
+	s, event := r.outcome.series[i].stability, r.newChange(errUnstable)
+	calm, hasGrown := event.at.Sub(r.calmSince(s)), s.value.size > s.largest
+	s.largest = max(s.largest, s.value.size)
+	if hasGrown && event.inFault && !r.isWaiting {
+		s.growthInFaults = append(s.growthInFaults, event.at)
+	}
 	for _, k := range changed {
-		if r.onChange != nil {
-			r.onChange(i, k.id, k.String())
+		h, a, id := r.recordKey(s, k.key, &event), &s.changing, k.id
+		if hasGrown && k.isAdded {
+			a, id = &s.growing, addedKeys
 		}
-		c := r.recordKey(s.stability, k.key, &event)
-		if calm <= r.config.Settle || s.isViolated || r.extendDeadline(s.stability, k.history, c) {
+		if r.onChange != nil {
+			r.onChange(i, id, k.String())
+		}
+		if calm > 0 {
+			a.record(h, moment{event.at, r.lastRead, event.event}, calm, calm > r.config.Settle)
+		}
+		if calm <= r.config.Settle || a.isDecided {
 			continue
 		}
-		s.isViolated = true
-		v := violation{property: s.name, rung: evidence.Closure.String(), class: relapse, check: i, key: k.id}
-		v.stopsEditors = r.stopsEditors
-		remark := fmt.Sprintf(", %s after the last fault and the last change of what is wanted", display.Time(calm))
+		remark := ""
+		switch {
+		case r.hasStableDeadline():
+			remark = r.calmRemark(calm)
+		case h.returns > toleratedChanges+changesPerEvent*event.outside:
+			remark = fmt.Sprintf("%s: it has returned to an earlier value %d times", r.calmRemark(calm), h.returns)
+		default:
+			continue
+		}
 		if k.parent != nil {
 			remark = " at " + k.path() + remark
 		}
-		if !r.violate(v, errUnstable, remark+r.editorsRemark()) {
+		if !r.violateStable(i, a, id, remark, nil) {
 			return false
 		}
 	}
-	s.changedAt = event.at
 	return true
 }
 
-// recordKey adds a change to the history of k.
-func (r *runner[M]) recordKey(s *stability, k *key, event *change) keyChange {
-	if k.history == nil {
-		k.history = &keyHistory{key: k}
-		s.histories = append(s.histories, k.history)
+func (r *runner[M]) calmRemark(calm sim.Duration) string {
+	if calm > sim.Hour {
+		calm -= calm % sim.Minute
 	}
-	h, c := k.history, keyChange{change: event, isExplained: s.backlog.take(k, &s.wanted)}
-	if r.plan.comparesWholeValues {
-		r.recordWholeValue(s, h, c)
-		return c
+	if r.plan.hasLastingFault() {
+		return fmt.Sprintf(", %s after the last change of what is wanted, while the fault lasts", display.Time(calm))
 	}
-	isSameInstant := h.at == event.at // A host that resumes works off its whole backlog at once, which counts once.
-	h.advance(event.at, s.edits)
-	if event.at > r.faultsEnd {
-		h.calm++
+	return fmt.Sprintf(", %s after the last fault and the last change of what is wanted", display.Time(calm))
+}
+
+// violateStable records that an activity of the i-th check does not end, and reports whether the run continues. shown
+// are the changes that the finding shows, or nil for the latest ones.
+func (r *runner[M]) violateStable(i int, a *activity, key uint64, remark string, shown []moment) bool {
+	s := &r.outcome.series[i]
+	a.isDecided, a.isViolated = true, true
+	v := violation{property: s.name, rung: evidence.Closure.String(), class: relapse, check: i, key: key}
+	if r.plan.hasLastingFault() { // As far as this run shows, it ends with the fault.
+		v.class = transient
 	}
-	c.isExplained = c.isExplained || s.edits > 0 && h.count <= changesPerEdit
-	if isSameInstant {
-		return c
+	v.formerly = r.formerSymptoms(s.stability, a, v.class)
+	if v.class == transient && a == &s.growing {
+		v.class = duringFault
 	}
-	h.visit(&c, k.state())
-	if k.isReused { // Objects with fresh names never recur, but the value between them does.
-		h.visit(&c, s.value.root.hash)
+	if shown == nil {
+		shown = []moment{{r.bed.Now(), r.lastRead, r.bed.Events()}}
 	}
-	if s.edits == 0 || h.count > 1 {
-		h.add(c)
-	}
-	return c
+	v.unrest = &unrest{a.err, shown, r.calmSince(s.stability), r.bed.hold.mayBeNeeded()}
+	return r.violate(v, a.err, remark+r.bed.hold.remark())
 }

@@ -2,6 +2,7 @@ package simtest_test
 
 import (
 	"fmt"
+	"maps"
 	"math"
 	"testing"
 	"time"
@@ -53,9 +54,68 @@ func interval(from, to int) (list []int) {
 	return list
 }
 
+// A lease prints only its holder.
+type lease struct {
+	holder  string
+	renewed int
+}
+
+func (l lease) String() string { return l.holder }
+
+type attempt int
+
+func (attempt) Error() string { return "refused" }
+
+// A view has a text, and no content.
+type view func() string
+
+func (v view) String() string { return v() }
+
+type peer struct {
+	name   string
+	term   int
+	leader *peer
+	peers  map[string]*peer
+}
+
+// mesh returns one of n peers, each of which points to all.
+func mesh(n int) *peer {
+	all := mapOf(n, func(i int) (string, *peer) { return fmt.Sprint("p", i), &peer{name: fmt.Sprint("p", i)} })
+	for _, p := range all {
+		p.peers = maps.Clone(all)
+	}
+	return all["p0"]
+}
+
+func TestWantedChangesWithItsTextOrItsContent(t *testing.T) {
+	c := simtest.Config{Settle: 20 * sim.Second}
+	for name, wanted := range map[string]func(s int) any{
+		"content":     func(s int) any { return lease{"a", s} },
+		"text":        func(s int) any { return clock{} },
+		"nested text": func(s int) any { return []any{clock{}} },
+	} {
+		expectFinding(t, name, replay(t, c, "", reader(func(s, _ int) (any, any) { clockText = s; return s, wanted(s) }).build), "")
+	}
+	expectFinding(t, "neither", replay(t, c, "", reader(func(s, _ int) (any, any) { return s, lease{} }).build), "keeps changing")
+}
+
+// A clock prints what it does not contain.
+type clock struct{}
+
+var clockText int
+
+func (clock) String() string { return fmt.Sprint(clockText) }
+
+func TestValueMayPointToItsProcess(t *testing.T) {
+	expectFinding(t, "a node", replay(t, simtest.Config{}, "", func(b *simtest.Bed[word]) {
+		var node struct{ process *simtest.Process[word] }
+		b.AddProcess("node", func(p *simtest.Process[word]) { node.process = p; p.Every(sim.Second, func() {}) })
+		b.Stable("the node", func() (value, wanted any) { return node, nil })
+	}), "")
+}
+
 func TestStableComparesContent(t *testing.T) {
-	shared, cycle := &pod{}, map[int]any{}
-	cycle[0] = cycle
+	shared := &pod{}
 	for name, c := range map[string]struct {
 		value func(second int) any
 		want  string
@@ -70,11 +130,29 @@ func TestStableComparesContent(t *testing.T) {
 		"equal copies": {func(s int) any {
 			return []*pod{{load: math.NaN(), started: time.Unix(1, 0).In(time.FixedZone("", s))}}
 		}, ""},
-		"a function": {func(int) any { return pod{onExit: func() {}} }, "cannot be compared: it contains a func()"},
-		"a channel":  {func(int) any { return []any{make(chan int)} }, "it contains a chan int"},
-		"a cycle":    {func(int) any { return cycle }, "it refers to itself"},
-		"equal keys": {func(int) any { return map[*pod]int{{}: 1, {}: 2} }, "have the same content"},
-		"too large":  {func(int) any { return make([]bool, 2e6) }, "over 1000000 values"},
+		"a function":        {func(s int) any { return pod{onExit: func() { _ = s }} }, ""},
+		"beside a function": {func(s int) any { return pod{node: s % 2, onExit: func() {}} }, "at .node"},
+		"a channel":         {func(int) any { return []any{make(chan int)} }, ""},
+		"a map in itself":   {func(int) any { m := map[int]any{}; m[0] = m; return m }, ""},
+		"equal keys":        {func(int) any { return map[*pod]int{{}: 1, {}: 2} }, ""},
+		"beside equal keys": {func(s int) any { return map[*pod]int{{}: s % 2, {}: 2} }, "keeps changing"},
+		"peers":             {func(int) any { return mesh(8) }, ""},
+		"one of the peers":  {func(s int) any { m := mesh(8); m.peers["p5"].term = s % 2; return m }, ".peers[p5].term = 1"},
+		"another peer":      {func(s int) any { m := mesh(8); m.peers["p5"].leader = m.peers[fmt.Sprint("p", s%2)]; return m }, "leader.name"},
+		"the end of a long list": {func(s int) any {
+			list := &peer{term: s % 2}
+			for range 60 {
+				list = &peer{leader: list}
+			}
+			return list
+		}, "leader.term"},
+		"a renewed lease":  {func(s int) any { return lease{"a", s} }, ""},
+		"renewed leases":   {func(s int) any { return map[int]any{1: &lease{"a", s}, 2: []lease{{"b", s}}} }, ""},
+		"a renewed key":    {func(s int) any { return map[*lease]int{{"a", s}: 1, {"b", s}: 2} }, ""},
+		"a repeated error": {func(s int) any { return attempt(s) }, ""},
+		"another holder":   {func(s int) any { return []lease{{fmt.Sprint("n", s%2), s}} }, "[0].holder = n1"},
+		"only the text":    {func(s int) any { return view(func() string { return fmt.Sprint(s) }) }, ""},
+		"too large":        {func(int) any { return make([]bool, 2e6) }, "over 1000000 values"},
 	} {
 		read := reader(func(s, _ int) (any, any) { return c.value(s), nil })
 		expectFinding(t, name, replay(t, simtest.Config{}, "", read.build), c.want)
@@ -82,7 +160,7 @@ func TestStableComparesContent(t *testing.T) {
 }
 
 func TestIncomparableValueCannotBeAccepted(t *testing.T) {
-	c, read := simtest.Config{Dir: t.TempDir()}, reader(func(int, int) (any, any) { return 1, t.Log })
+	c, read := simtest.Config{Dir: t.TempDir()}, reader(func(int, int) (any, any) { return 1, make([]bool, 2e6) })
 	goTest(t, func(tb testing.TB) { simtest.Test(tb, c, read.build) }, "gyre.accept", "later").
 		expect(t, true, `"the value" returns a value that cannot be compared`, "Return only the data")
 	check.Equal(t, "saved files", len(savedFiles(t, c.Dir)), 0)
@@ -120,58 +198,23 @@ func TestNeitherEditsNorOtherKeysHideASpin(t *testing.T) {
 		plan string
 		read reader
 	}{
-		"beside edits":             {"", func(s, _ int) (any, any) { return s % 2 * s, s / 15 }},
 		"beside frequent edits":    {outage, func(s, down int) (any, any) { return down % 2, s / 2 }},
 		"just after many edits":    {outage, func(s, down int) (any, any) { return max(down, 60) % 2, min(s, 70) }},
-		"long after many edits":    {"", func(s, _ int) (any, any) { return min(max(s, 80), 140) % 2, min(s, 50) }},
 		"beside a key that counts": {"", func(s, _ int) (any, any) { return []int{min(s, 90) % 2, min(s, 90) + 2}, nil }},
 		"after edits of another key": {"", func(s, _ int) (any, any) {
 			return map[int]int{1: min(s, 50), 2: min(s, 100) % 2}, map[int]int{1: min(s, 50), 2: 0}
 		}},
 		"with fresh names": {outage, func(_, down int) (any, any) { return map[int]bool{down: true}, nil }},
-		"with fresh names, beside edits": {"", func(s, _ int) (any, any) {
-			return mapOf(s%2, func(int) (int, bool) { return s, true }), s / 15
-		}},
 		"one key after another": {"", func(s, _ int) (any, any) {
 			return mapOf(50, func(i int) (int, int) { return i, (s + i) / 50 % 2 }), nil
 		}},
-		"a leak": {"", func(s, _ int) (any, any) { return interval(0, s/50), nil }},
 	} {
 		expectFinding(t, name, replay(t, simtest.Config{}, c.plan, c.read.build), "keeps changing")
-	}
-}
-
-func TestSpinShowsWhenEndlessEditsAreStopped(t *testing.T) {
-	for spins, want := range map[bool]string{true: "this run stops user", false: ""} {
-		expectFinding(t, fmt.Sprint(spins), replay(t, simtest.Config{}, "", func(b *simtest.Bed[word]) {
-			address, edits := 0, 0
-			store := b.AddProcess("store", func(p *simtest.Process[word]) {
-				p.Receive = func(sim.NodeID, word) { edits++ }
-				p.Every(sim.Second, func() {
-					if spins || address < edits {
-						address++
-					}
-				})
-			})
-			host(b, "user", every(sim.Second, func(_ sim.Time, out *sim.Outbox[word]) { out.Datagram(store, "edit") }))
-			b.Stable("the address", func() (value, wanted any) { return address, edits })
-		}), want)
 	}
 }
 
 func TestStatedSettleIsNotExtended(t *testing.T) {
 	read := reader(func(s, _ int) (any, any) { return interval(0, min(s/10, 15)), nil })
 	expectFinding(t, "default", replay(t, simtest.Config{}, "", read.build), "")
-	expectFinding(t, "stated", replay(t, simtest.Config{Settle: 2 * sim.Minute}, "", read.build), "keeps changing")
-}
-
-func TestSavedFindingOfStableKeepsItsRules(t *testing.T) {
-	const record = "cause: the value: the value keeps changing (oscillates before its deadline) (needs: crash)\n" +
-		`identity: {"notation":"simtest","kind":"the value","message":"the value keeps changing",` +
-		`"class":"oscillates before its deadline","needs":["crash"]}` + "\n\n"
-	moves := reader(func(_, down int) (any, any) { return interval(0, down), nil })
-	expectFinding(t, "an old file", replay(t, simtest.Config{}, record+outage, moves.build), "oscillation")
-	expectFinding(t, "a new file", replay(t, simtest.Config{}, record+"rules 3\n"+outage, moves.build), "")
-	spins := reader(func(s, _ int) (any, any) { return s % 2, s / 15 })
-	expectFinding(t, "an old file, with edits", replay(t, simtest.Config{}, record+outage, spins.build), "")
+	expectFinding(t, "stated", replay(t, simtest.Config{Settle: 2 * sim.Minute}, "", read.build), "keeps growing at [12], 2m9s after")
 }

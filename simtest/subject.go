@@ -30,6 +30,8 @@ type planRunner interface {
 	misfit(seed sim.Seed, text string) error
 	vary(p *Plan, rng *sim.Stream) *Plan
 	lengthenFaults(p *Plan, o *outcome) *Plan
+	mayLetFaultsLast(o *outcome) bool
+	noteKnown(v *violation, cause finding.Cause)
 
 	dropNeedlessClasses(p *Plan, v *violation) *Plan
 	shrinkWithinCause(p, essential *Plan, v *violation) (small *Plan, runs int)
@@ -119,7 +121,7 @@ func (s *planSubject) Replay(_ context.Context, saved *planCase) planResult {
 	if saved.misfit != nil {
 		return planResult{Doubt: saved.misfit.Error()}
 	}
-	o := s.check(saved.plan, checkOptions{twice: true, byCount: saved.byCount})
+	o := s.check(saved.plan, checkOptions{twice: true, patience: fullPatience, byCount: saved.byCount})
 	r := s.result(saved.plan, o, saved)
 	r.Doubt, r.Evidence = o.doubt(saved.cause), "a run goes on after other checks have failed"
 	// A shrunk plan may also fail in ways that no seed does. Those wait until its own failure is fixed or accepted.
@@ -139,7 +141,11 @@ func (s *planSubject) Around(_ context.Context, saved *planCase) campaign.Round[
 	rng := sim.Seed(sim.HashString(saved.cause.String())).Stream("around")
 	return campaign.Round[*planCase]{Count: variantsPerFinding, Run: func(n uint64) planResult {
 		p := s.vary(saved.plan, &rng)
-		o := s.check(p, checkOptions{twice: true, byCount: saved.byCount})
+		options := checkOptions{twice: true, byCount: saved.byCount}
+		if n%longVariantEvery == 0 && isOfStable(saved.cause) {
+			options.patience = fullPatience
+		}
+		o := s.check(p, options)
 		if n%longVariantEvery == 0 && saved.cause.Class != "" && len(o.violations) == 0 {
 			p, o = s.retryWithLongFaults(p, o, saved)
 		}
@@ -157,13 +163,16 @@ const longVariantEvery = 10
 // retryWithLongFaults returns a longer form of the variant p and its outcome, if that oscillates like the saved case.
 // Otherwise it returns p and o.
 func (s *planSubject) retryWithLongFaults(p *Plan, o *outcome, saved *planCase) (*Plan, *outcome) {
-	long := s.lengthenFaults(p, o)
-	if long == nil {
+	long, options := s.lengthenFaults(p, o), checkOptions{byCount: saved.byCount}
+	if isOfStable(saved.cause) && p.rules == presentRules && s.mayLetFaultsLast(o) {
+		long, options.patience = p.lastingFrom(p.end()), usualPatience
+	}
+	if long == nil || p.neverHeals {
 		return p, o
 	}
-	retried := s.check(long, checkOptions{byCount: saved.byCount})
+	retried := s.check(long, options)
 	retried.violations = filter(retried.violations, func(v *violation) bool {
-		return v.is(Stuck) || v.oscillation != nil && saved.cause.SameSymptom(v.cause())
+		return v.is(Stuck) || (v.oscillation != nil || long.neverHeals) && saved.cause.SameSymptom(v.cause())
 	})
 	if len(retried.violations) == 0 {
 		return p, o
@@ -250,6 +259,7 @@ func (s *planSubject) noteIfFailing(f *planFailure) {
 	isNoted := slices.ContainsFunc(s.failing, v.sameSymptom)
 	if !mayBeExcused && !isNoted && s.campaign.Judge(f.Occurrence).State != finding.Known {
 		s.failing = append(s.failing, v)
+		s.noteKnown(v, v.cause())
 	}
 }
 
@@ -271,6 +281,7 @@ func (s *planSubject) result(p *Plan, o *outcome, saved *planCase) (r planResult
 			f.Occurrence = earlier
 		}
 		f.Subject = s.options.Test
+		s.noteKnown(v, f.Cause)
 		// A file without a cause stands for its first failure.
 		isOfFile := saved != nil && (saved.cause.Covers(f.Cause) || saved.cause.IsZero() && i == 0)
 		if v.dependsOnFaults() && !isOfFile && s.campaign.Judge(f.Occurrence).State != finding.Known {

@@ -39,7 +39,7 @@ func traceTail[M sim.Canonical](most int) (*tail, func(*Bed[M]) func()) {
 func traceTo[M sim.Canonical](w io.Writer) func(*Bed[M]) func() {
 	return func(b *Bed[M]) func() {
 		text := trace.Trace(w, trace.Options{Names: b, Hosts: len(b.hosts), ShowInternal: true}, trace.Words[M]{})
-		b.Observe(text)
+		b.observe(text)
 		return func() { _ = text.Flush() }
 	}
 }

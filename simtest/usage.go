@@ -1,6 +1,7 @@
 package simtest
 
 import (
+	"maps"
 	"slices"
 
 	"gyre/harness"
@@ -18,6 +19,10 @@ type usage struct {
 
 func newUsage(hosts harness.Cast) *usage {
 	return &usage{hosts, map[link]bool{}, map[link]bool{}, map[sim.NodeID]bool{}, map[sim.NodeID]bool{}}
+}
+
+func (u *usage) clone() *usage {
+	return &usage{u.hosts, maps.Clone(u.links), maps.Clone(u.connections), maps.Clone(u.disks), maps.Clone(u.lateWrites)}
 }
 
 // recordUsage adds the effects of one step of a host to u.

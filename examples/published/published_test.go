@@ -1,8 +1,9 @@
-// Package published has small models of eight published bugs of control loops, each with its fix.
+// Package published has small models of published bugs of control loops, each with its fix.
 package published
 
 import (
 	"errors"
+	"strings"
 	"testing"
 
 	"gyre/internal/testkit/longtest"
@@ -19,10 +20,15 @@ var models = map[string]func(b *bed, fixed bool){
 	"deletes too many":        deletesTooMany,
 	"healthy member flaps":    healthyMemberFlaps,
 	"replaces its own result": replacesOwnResult,
+	"shards bounce":           shardsBounce,
+	"large pod is evicted":    largePodIsEvicted,
+	"record is recreated":     recordIsRecreated,
+	"secrets pile up":         secretsPileUp,
+	"tunnel restarts":         tunnelRestarts,
 }
 
 func TestDefaultsFindTheBug(t *testing.T) {
-	longtest.BeforeMerge(t, "it has eight searches")
+	longtest.BeforeMerge(t, "it has a search for each model")
 	for name, build := range models {
 		t.Run(name, func(t *testing.T) {
 			r := simtest.Run(simtest.Config{}, func(b *bed) { build(b, false) })
@@ -35,11 +41,12 @@ func TestDefaultsFindTheBug(t *testing.T) {
 }
 
 func TestFixedFormPasses(t *testing.T) {
-	longtest.AtNight(t, "it runs 8,000 seeds")
+	longtest.AtNight(t, "it runs 1,000 seeds for each model")
 	for name, build := range models {
 		t.Run(name, func(t *testing.T) {
-			if r := simtest.Run(simtest.Config{Seeds: 1000}, func(b *bed) { build(b, true) }); r.Finding != nil {
-				t.Error(r.Finding)
+			if r := simtest.Run(simtest.Config{Seeds: 1000}, func(b *bed) { build(b, true) }); r.Finding != nil ||
+				strings.Contains(r.String(), "not checked") {
+				t.Error(r, r.Finding)
 			}
 		})
 	}

@@ -1,0 +1,75 @@
+package simtest
+
+import (
+	"slices"
+
+	"gyre/sim"
+)
+
+// To read a large value after each of a million events would take minutes. So a long wait reads it around a sample of
+// the steps, which has every step of a rare kind. A change is still seen, unless it is undone before the next read.
+
+const (
+	// exactEvents is the number of events at the start of a wait after each of which the values are read.
+	exactEvents = 2000
+	// smallValues is the size up to which values are read after every event.
+	smallValues = 32
+)
+
+type sampler struct {
+	from    uint64 // the first event after which a read may be skipped
+	skipped uint64 // the latest such event
+	due     uint64 // the latest event that is in the sample
+	next    map[stepSource]uint64
+}
+
+// A stepSource is a kind of step.
+type stepSource struct {
+	host, from sim.NodeID
+	origin     *watchedTimer
+}
+
+// stride returns the average number of events between two steps of one kind that are in the sample.
+func (r *runner[M]) stride() uint64 { return uint64(r.valuesPerRead) }
+
+func (r *runner[M]) isSampling() bool {
+	event := r.bed.Events()
+	return r.valuesPerRead > smallValues && event >= r.sampler.from && !isNear(r.shown, event, 0)
+}
+
+// readBeforeStep decides whether a step is in the sample. If so, it first catches up with the steps before it, so that
+// their changes are not attributed to this one.
+func (r *runner[M]) readBeforeStep(host, from sim.NodeID) {
+	if !r.isSampling() {
+		return
+	}
+	s, h, event := &r.sampler, r.bed.hold, r.bed.Events()
+	source := stepSource{host, from, h.current.timer}
+	if event < s.next[source] {
+		return
+	}
+	if s.next == nil {
+		s.next = map[stepSource]uint64{}
+	}
+	// A fixed stride could be a multiple of the length of a cycle.
+	s.due, s.next[source] = event, event+r.stride()/2+combine(event, 0)%r.stride()
+	if current := h.current; s.skipped > r.lastRead {
+		h.endStep()
+		r.evalStable()
+		h.current = current
+	}
+}
+
+// skipsRead reports whether the values are not read after the latest event.
+func (r *runner[M]) skipsRead() bool {
+	if !r.isSampling() || r.sampler.due == r.bed.Events() {
+		return false
+	}
+	r.sampler.skipped = r.bed.Events()
+	return true
+}
+
+// isNear reports whether an event may have made one of the changes, or comes up to lead events before one that may.
+func isNear(changes []moment, event, lead uint64) bool {
+	return slices.ContainsFunc(changes, func(m moment) bool { return event+lead >= m.after && event <= m.through })
+}
