@@ -115,7 +115,8 @@ func printed(v reflect.Value) string { return fmt.Sprint(exported(v).Interface()
 
 // isOfSimulator reports whether v points to a Bed or a Process, which change with every event.
 func isOfSimulator(v reflect.Value) bool {
-	return v.Type().NumMethod() > 0 && v.Type().Implements(simulatorType) && v.Type().Elem().PkgPath() == simulatorType.PkgPath()
+	t := v.Type()
+	return t.NumMethod() > 0 && t.Elem().PkgPath() == simulatorType.PkgPath() && t.Implements(simulatorType)
 }
 
 type simulator interface{ isSimulator() }

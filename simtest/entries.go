@@ -71,7 +71,9 @@ func identify(entries []mapEntry) []mapEntry {
 			entries[i].id = hashString(printed(e.label))
 		}
 	}
-	slices.SortFunc(entries, func(a, b mapEntry) int { return cmp.Or(cmp.Compare(a.id, b.id), cmp.Compare(a.hash, b.hash)) })
+	slices.SortFunc(entries, func(a, b mapEntry) int {
+		return cmp.Or(cmp.Compare(a.id, b.id), cmp.Compare(a.hash, b.hash))
+	})
 	earlier := map[uint64]uint64{}
 	for i, e := range entries {
 		if n := earlier[e.id]; n > 0 {

@@ -89,7 +89,7 @@ const longLagEvery = 4
 // lengthenLag returns a slower copy of the plan p of generateLag, if its outcome o suggests that p was too short to
 // show an oscillation of an Eventually check. Otherwise it returns nil.
 func (s *subject[M]) lengthenLag(p *Plan, o *outcome) *Plan {
-	factor := min(slowdown(o.period), s.affordableLag(o)/p.end().Sub(0))
+	factor := min(slowdown(o.period), min(s.affordableLag(o), maxPeriod)/p.end().Sub(0)) // No plan can say more.
 	hasEventually := len(o.series) > 0 && !o.series[0].isStable()
 	if p.Seed%longLagEvery != 1 || factor < 2 || !hasEventually || o.stopped || slices.ContainsFunc(o.violations, isSpin) {
 		return nil

@@ -164,5 +164,5 @@ func (o *omitted) remark() string {
 	if parts == nil {
 		return o.held
 	}
-	return fmt.Sprintf("; this run leaves out what the relapses do not depend on (%s)%s", strings.Join(parts, ", "), o.held)
+	return fmt.Sprintf("; this run leaves out what the relapses do not depend on (%s)", strings.Join(parts, ", ")) + o.held
 }

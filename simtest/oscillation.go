@@ -64,7 +64,7 @@ func (s *subject[M]) addOscillations(p *Plan, o *outcome, holdsEdits, byCount bo
 		return
 	}
 	for i, all := range o.series {
-		if all.isStable() && all.changing.isViolated {
+		if all.isStable() && all.changing.isViolated && p.rules != unheldEdits {
 			continue
 		}
 		if !all.isStable() && i < len(early.series) {
@@ -85,7 +85,7 @@ func (s *subject[M]) addOscillations(p *Plan, o *outcome, holdsEdits, byCount bo
 		for _, v := range e.found {
 			endless := *v
 			endless.class = relapse
-			if !slices.ContainsFunc(o.violations, endless.sameSymptom) {
+			if p.rules == unheldEdits || !slices.ContainsFunc(o.violations, endless.sameSymptom) {
 				o.violations = append(o.violations, v)
 			}
 		}

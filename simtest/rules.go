@@ -3,6 +3,7 @@ package simtest
 import (
 	"slices"
 
+	"gyre/harness/evidence"
 	"gyre/internal/finding"
 )
 
@@ -23,7 +24,8 @@ type stableRules int
 
 const (
 	presentRules stableRules = iota
-	unheldEdits              // of a file with keyRules; see recordKey
+	contentOnly              // of a file with keyRules: the text of a value does not matter
+	unheldEdits              // likewise, and it has an oscillation, which counts across edits; see recordKey
 	wholeValues              // of an older file; see recordWholeValue
 )
 
@@ -47,17 +49,21 @@ func isOfStable(c finding.Cause) bool {
 // adoptRules applies the rules of a saved file to its plan p. It reports whether p is replayed with a plain count of
 // relapses, and remembers its cause if so.
 func (s *subject[M]) adoptRules(p *Plan, cause finding.Cause, body string) (byCount bool) {
-	if hasLine(body, holdRules) {
-		return false
-	}
-	if isOfStable(cause) {
-		p.rules = unheldEdits
+	if isOfStable(cause) && !hasLine(body, holdRules) {
+		p.rules = contentOnly
+		if cause.Class == transient {
+			p.rules = unheldEdits
+		}
 		if s.misfit(p.Seed, body) == nil {
 			s.adoptSymptom(p, cause, hasLine(body, keyRules))
 		}
-		if hasLine(body, keyRules) {
-			return false
-		}
+	}
+	s.saved = append(s.saved, cause)
+	s.renamings = slices.DeleteFunc(s.renamings, s.hasOwnFile)
+	if hasLine(body, keyRules) || hasLine(body, holdRules) {
+		return false
+	}
+	if isOfStable(cause) {
 		p.rules = wholeValues
 	}
 	byCount = cause.Class == relapse && !hasLine(body, evidenceRules)
@@ -94,12 +100,19 @@ func (s *subject[M]) adoptSymptom(p *Plan, saved finding.Cause, hasKeys bool) {
 		o = s.check(p.lastingFrom(p.end()), options) // A whole value changed by growing during a fault.
 	}
 	own := filter(o.violations, func(v *violation) bool { return saved.IsKind(v.cause().Kind) })
-	if slices.ContainsFunc(own, func(v *violation) bool { return saved.SameSymptom(v.cause()) }) {
+	isSame := func(v *violation) bool { return v.unrest != nil && saved.SameSymptom(v.cause()) }
+	if slices.ContainsFunc(own, isSame) {
 		return
 	}
 	if i := slices.IndexFunc(own, func(v *violation) bool { return slices.Contains(v.formerly, old) }); i >= 0 {
 		s.renamings = append(s.renamings, renaming{own[i].property, symptom{own[i].message, own[i].class}, old})
 	}
+}
+
+// hasOwnFile reports whether a file has the symptom that r would replace.
+func (s *subject[M]) hasOwnFile(r renaming) bool {
+	v := violation{property: r.property, rung: evidence.Closure.String(), message: r.from.message, class: r.from.class}
+	return slices.ContainsFunc(s.saved, func(c finding.Cause) bool { return c.SameSymptom(v.cause()) })
 }
 
 // rename gives v the symptom under which an earlier release has saved it, if one has.

@@ -93,6 +93,7 @@ type subject[M sim.Canonical] struct {
 	onExit  func(*Plan)     // if not nil, is called when the user's code ends the test during a run, as t.Fatal does
 
 	// These serve the Stable checks.
+	saved     []finding.Cause
 	renamings []renaming
 	budget    waitBudget
 	slowUsage *usage // of the first run, with its wait

@@ -62,7 +62,8 @@ type stability struct {
 
 func newStability(p *Plan) *stability {
 	return &stability{
-		value: keyTree{isWhole: p.rules == wholeValues, hasNoTexts: p.rules == unheldEdits}, wanted: keyTree{isWanted: true, hasNoTexts: true, entries: map[uint64]int{}},
+		value:    keyTree{isWhole: p.rules == wholeValues, hasNoTexts: p.rules == contentOnly || p.rules == unheldEdits},
+		wanted:   keyTree{isWanted: true, hasNoTexts: true, entries: map[uint64]int{}},
 		changing: activity{err: errUnstable}, growing: activity{err: errGrowing},
 	}
 }
@@ -82,7 +83,8 @@ func (s *stability) update(value, wanted any) (changed []changedKey, isEdited bo
 	}()
 	old := s.wanted.root.hash
 	edited := s.wanted.update(wanted)
-	if isEdited = s.wanted.root.hash != old; isEdited && s.value.root.isSet {
+	isEdited = s.wanted.root.hash != old
+	if isEdited && s.value.root.isSet {
 		s.countEntryEdits(edited)
 	}
 	return s.value.update(value), isEdited, nil
@@ -185,6 +187,7 @@ func (r *runner[M]) checkKeys(i int, changed []changedKey) bool {
 		}
 		if calm > 0 {
 			a.record(h, moment{event.at, r.lastRead, event.event}, calm, calm > r.config.Settle)
+			a.stride = r.stride()
 		}
 		if calm <= r.config.Settle || a.isDecided {
 			continue

@@ -456,6 +456,11 @@ func (o *outcome) doubt(cause finding.Cause) string {
 	if slices.ContainsFunc(o.violations, func(v *violation) bool { return cause.IsKind(v.cause().Kind) }) {
 		return "the same check fails in another way"
 	}
+	for _, s := range o.series {
+		if s.unchecked != "" && cause.IsKind(s.name) {
+			return "it was not checked: " + s.unchecked
+		}
+	}
 	builtin := []string{Panic, Determinism, Incomplete, Stuck, Limit, Aliasing}
 	if !cause.IsZero() && !slices.ContainsFunc(slices.Concat(o.checks, builtin), cause.IsKind) {
 		return "the test no longer has the check that failed"

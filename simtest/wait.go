@@ -28,6 +28,7 @@ type activity struct {
 	longestPause sim.Duration // before a change; it outlasts an edit
 	lastAt       sim.Time
 	lastEvent    uint64
+	stride       uint64 // of the sampler at that event
 	added        int
 	busiest      *keyHistory // the key with the most changes
 	late         []moment    // the first changes after Config.Settle
@@ -155,9 +156,11 @@ func (r *runner[M]) judgeActivities(isAtLimit bool) (goesOn bool) {
 			switch {
 			case r.outcome.stopped:
 				return false
-			case a.isDecided, r.isKnown != nil && r.isKnown(i, a.err):
+			case a.isDecided:
+			case r.isKnown != nil && r.isKnown(i, a.err):
+				a.isDecided, a.isViolated = true, !r.hasConverged(s, a)
 			case r.hasConverged(s, a) && r.hasWaitedEnough(s, a):
-			case isAtLimit || r.isAtHorizon(s, a):
+			case isAtLimit || s.value.values > maxContentValues/2 && r.isWaiting || r.isAtHorizon(s, a):
 				r.judgeAtHorizon(i, a)
 			default:
 				goesOn = true
@@ -182,7 +185,7 @@ func (r *runner[M]) hasWaitedEnough(s *stability, a *activity) bool {
 	switch {
 	case r.hasStableDeadline():
 		return r.patience == 0 || r.bed.Now() >= r.calmSince(s).Add(2*r.config.Settle)
-	case r.sampler.skipped > a.lastEvent && len(a.times) > 0 && events < a.lastEvent+8*r.stride():
+	case r.sampler.skipped > a.lastEvent && len(a.times) > 0 && events < a.lastEvent+8*a.stride:
 		return false // Too few reads have seen it unchanged.
 	case r.patience == 0 || quiet >= horizon:
 		return true
@@ -200,7 +203,7 @@ func (r *runner[M]) isAtHorizon(s *stability, a *activity) bool {
 		most = a.busiest.count
 	}
 	if a == &s.growing && a.added > horizonChanges || most > horizonChanges {
-		return waited >= shortestHorizon || s.value.values > maxContentValues/2
+		return waited >= shortestHorizon
 	}
 	return waited >= longestHorizon || waited >= horizon && most > changesPerEdit*(s.edits+1)
 }

@@ -152,15 +152,16 @@ func TestSavedFindingOfStableKeepsItsRules(t *testing.T) {
 	}
 }
 
+func spinsBesideATimer(b *simtest.Bed[word]) {
+	passes, edits := 0, 0
+	b.AddProcess("host", func(p *process) {
+		p.Every(sim.Second, func() { passes++ })
+		p.Every(15*sim.Second, func() { edits++ })
+	})
+	b.Stable("the value", func() (value, wanted any) { return passes % 2, edits })
+}
+
 func TestOldFindingKeepsItsAcceptanceUnderANewSymptom(t *testing.T) {
-	besideEdits := func(b *simtest.Bed[word]) {
-		passes, edits := 0, 0
-		b.AddProcess("host", func(p *process) {
-			p.Every(sim.Second, func() { passes++ })
-			p.Every(15*sim.Second, func() { edits++ })
-		})
-		b.Stable("the value", func() (value, wanted any) { return passes % 2, edits })
-	}
 	leaksFast := slowReader(func(m int) any { return make([]bool, min(m, 3)+m/600) })
 	for _, c := range []struct {
 		class, rules string
@@ -168,7 +169,7 @@ func TestOldFindingKeepsItsAcceptanceUnderANewSymptom(t *testing.T) {
 	}{
 		{"after it had held", "rules 3", leaking},
 		{"after it had held", "rules 2", leaksFast},
-		{"oscillates before its deadline", "rules 3", besideEdits},
+		{"oscillates before its deadline", "rules 3", spinsBesideATimer},
 	} {
 		dir := t.TempDir()
 		check.Must(t, os.Mkdir(dir+"/TestVolumes", 0o777))
@@ -177,4 +178,13 @@ func TestOldFindingKeepsItsAcceptanceUnderANewSymptom(t *testing.T) {
 		testIn(t, dir, c.build, "gyre.accept", "later").expect(t, false, "Findings: 1 known")
 		testIn(t, dir, c.build).expect(t, false, "Findings: 1 known")
 	}
+}
+
+func TestOldFilesOfOneSpinWithTwoSymptomsStayKnown(t *testing.T) {
+	dir := t.TempDir()
+	check.Must(t, os.Mkdir(dir+"/TestVolumes", 0o777))
+	write(t, dir, "TestVolumes/a.txt", oldRecord("oscillates before its deadline", "", "rules 3"))
+	write(t, dir, "TestVolumes/b.txt", oldRecord("after it had held", "", "rules 3"))
+	testIn(t, dir, spinsBesideATimer).expect(t, true, "Findings: 2 still failing")
+	testIn(t, dir, spinsBesideATimer, "gyre.accept", "later").expect(t, false, "Findings: 2 known")
 }
