@@ -20,12 +20,12 @@ type Config struct {
 	Directives int          // maximum number of faults and operations in a plan; 0 is 12
 	Span       sim.Duration // time in which they begin; 0 is one minute
 	// Longest is the maximum duration of a fault; 0 is half of Span. If neither is set, a single slow or cut link can
-	// last three minutes, and longer if the hosts have slow timers.
+	// last three minutes, and longer if the hosts have slow timers. A Stable check also has faults that never heal.
 	Longest sim.Duration
 
 	// Settle is the time in which every Eventually must become true, after the last fault has ended and every host is up.
-	// It must then stay true for as long again. 0 is two minutes, and half a minute for programs. If it is 0, a
-	// Stable value gets more time while its loop is slow or makes progress.
+	// It must then stay true for as long again. 0 is two minutes, and half a minute for programs. It is the deadline
+	// of the Stable checks only if it is not 0.
 	Settle sim.Duration
 	// Relapses limits how often an Eventually check may pass and fail again before that deadline, while no fault is in
 	// force, beyond two times for each host, and for each fault and operation that this depends on. For programs it is the

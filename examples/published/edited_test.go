@@ -9,7 +9,7 @@ import (
 	"gyre/sim"
 )
 
-// These loops run beside steady edits, with the periods of their reports.
+// These loops run beside steady edits.
 
 // addAPI adds a host that passes each request to apply, and makes an edit periodically.
 func addAPI(b *bed, every sim.Duration, edit func(), apply func(request object)) {
