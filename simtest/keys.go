@@ -223,7 +223,7 @@ func (t *keyTree) setEntries(k *key, v reflect.Value) {
 		if c == nil {
 			c = k.addEntry(e.id)
 			if t.entries != nil && k.outermostEntry() == nil {
-				t.entries[e.id] += 0
+				t.entries[e.id] += 0 // This adds the entry, and keeps the count of one that returns.
 			}
 		}
 		c.label, c.isVacant = e.label, false
