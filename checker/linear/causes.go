@@ -49,7 +49,7 @@ type arrival struct {
 	cause
 	at   int64
 	when sim.Time
-	// firstEdit is the lowest log index that has arrived with an edit. A router sees only their sum, so they are one cause.
+	// firstEdit is the lowest log index that has arrived with an edit. A router sees only the sum of these edits.
 	firstEdit uint64
 }
 
@@ -237,8 +237,8 @@ func (c *causes) isRevoked(s scope.Scope) bool {
 	return c.revoked[c.cluster.OfService(s.Service, cmp.Or(s.Program, s.Router))]
 }
 
-// policiesArrived handles a message that tells a router of its policies, and that belongs to its subscription or answers
-// its poll. Only what is new to the router arrives, so a change counts once however many copies of it come.
+// policiesArrived handles a message that tells a router of its policies, and that belongs to its subscription or
+// answers its poll. Only what is new to the router arrives, so a change counts once however many copies of it come.
 func (j *Judge) policiesArrived(router sim.NodeID, a *answer) {
 	c := &j.causes
 	reader, upTo := &c.readers[router], min(a.m.Index, j.index)

@@ -67,7 +67,8 @@ func (r *Recorder) endFullSegment(x *terminator) {
 	isUnused := func(o Op) bool { return o.Act == Cause && slices.Contains(x.open, openCause{cause: o.cause}) }
 	next := slices.DeleteFunc(slices.Clone(h.Ops), func(o Op) bool { return !isUnused(o) })
 	h.Ops = slices.DeleteFunc(h.Ops, isUnused)
-	if h.isRejected = h.Check(Ordered, math.MaxInt) == Illegal; !h.isRejected {
+	h.isRejected = h.Check(Ordered, math.MaxInt) == Illegal
+	if !h.isRejected {
 		h.Ops = append(h.Ops[:0], next...)
 		h.initialRows = lifeCycleState{newest: max(x.lastWrite, x.expired), outdated: x.outdated}
 	}

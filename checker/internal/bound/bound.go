@@ -63,7 +63,8 @@ func Converge(cfg *model.Config, quiet sim.Time, keys int) Bound {
 // reached it: it finds a dead connection, waits for an election, loses a request, and confirms its terminators again.
 func Notice(p *model.Params) sim.Duration {
 	silenceNoticed := p.HeartbeatEvery + p.HeartbeatCheck + p.CloseSilent
-	return silenceNoticed + 2*p.RaftHeartbeat + 2*p.RaftElection + p.RequestTimeout + p.ReestablishWait + p.ReestablishDelay
+	election := 2*p.RaftHeartbeat + 2*p.RaftElection
+	return silenceNoticed + election + p.RequestTimeout + p.ReestablishWait + p.ReestablishDelay
 }
 
 // OneByOne returns the time for removing and creating some terminators, one after the other.

@@ -13,8 +13,8 @@ import (
 // A recorder is an earlier release.
 type recorder struct {
 	generator string // the fingerprint in its baselines
-	// revision is that of its model, unless it is the current one. The fixed scenarios are then run in that revision. Their
-	// variations and the search cannot be.
+	// revision is that of its model, unless it is the current one. The fixed scenarios are then run in that revision.
+	// Their variations and the search cannot be.
 	revision    int
 	corrections []correction // that have been made since
 }

@@ -204,8 +204,8 @@ type twin struct {
 	algorithm model.Algorithm
 }
 
-// twinOf returns the reference. That has neither SDKs nor upgrades, so for those the newest release with the fixes of all
-// documented bugs stands in.
+// twinOf returns the reference. That has neither SDKs nor upgrades, so for those the newest release with the fixes of
+// all documented bugs stands in.
 func twinOf(p *plan.Plan) twin {
 	reference, _ := model.LookupAlgorithm("reference")
 	if t := (twin{"the reference", reference}); t.scenario(p).Plays(reference) == nil {

@@ -81,7 +81,8 @@ func (h outage) violatedBy(o *play.Outcome) string {
 	return ""
 }
 
-// shorten ends the scenario with the outage. So a run cannot fail because it lacks the step that has ended that in time.
+// shorten ends the scenario with the outage. Otherwise a run could fail merely because it lacks the step that has ended
+// the outage in time.
 func (h outage) shorten(p *plan.Plan) *plan.Plan {
 	short := p.Clone()
 	if start := settleStart(p); start < h.To {

@@ -40,8 +40,8 @@ func compared(r *fuzz.Result, c *fuzz.Config) string {
 				" (gyre corpus baseline --missing adds them)"
 		}
 		if b.LeftOut != nil {
-			text += "; not compared, because an earlier Gyre has recorded them: " + cli.Printable(strings.Join(b.LeftOut, "; ")) +
-				" (gyre corpus baseline records them again)"
+			text += "; not compared, because an earlier Gyre has recorded them: " +
+				cli.Printable(strings.Join(b.LeftOut, "; ")) + " (gyre corpus baseline records them again)"
 		}
 		return strings.TrimSuffix(text+"; "+skipped, "; ")
 	}
