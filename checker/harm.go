@@ -6,8 +6,9 @@ import (
 
 	"gyre/checker/internal/clock"
 	"gyre/checker/internal/history"
-
+	"gyre/checker/ledger"
 	"gyre/checker/verdict"
+	"gyre/checker/view"
 	"gyre/model"
 	"gyre/sim"
 )
@@ -33,6 +34,9 @@ type Harm struct {
 	Recreated   verdict.Subject
 	// RecreatedAfter has the times of the first few outside events that those deletes have followed.
 	RecreatedAfter []sim.Time
+	// Unprompted is like Recreations, without the deletes that a router has decided on when it learned of an edit.
+	Unprompted   uint64
+	UnpromptedOf verdict.Subject
 
 	// Exemptions names the situations that have excused a repair beyond its deadline, such as no-majority.
 	Exemptions []string
@@ -70,7 +74,21 @@ func (c *Checker) harm() Harm {
 	most := record.MostRecreations()
 	h.Recreations, h.RecreatedAfter = most.Count, most.After
 	h.Recreated = verdict.Subject{Router: most.Router, Service: most.Service, Index: most.Index}
+	for place, count := range c.unprompted {
+		if count > h.Unprompted {
+			h.Unprompted, h.UnpromptedOf = count, c.run.Subject(int32(place), 0)
+		}
+	}
 	return h
+}
+
+// countUnprompted handles the delete of the row of t.
+func (c *Checker) countUnprompted(t *view.Term, by model.Origin) {
+	if by == model.ByOperator || c.view.Places[t.Place].Want != ledger.Wanted || c.run.Causes.Of(t).ByEdit {
+		return
+	}
+	c.unprompted = append(c.unprompted, make([]uint64, max(0, int(t.Place)+1-len(c.unprompted)))...)
+	c.unprompted[t.Place]++
 }
 
 func longOutages(record *history.Record) (all []LongOutage) {

@@ -91,6 +91,7 @@ func (c *Checker) handleDelete(s sim.Stamp, entry *model.Entry, fact *ledger.Fac
 	}
 	c.dispatch(property.Event{Kind: property.RowDeleting, Stamp: s, Term: t, Place: t.Place, Entry: entry})
 	c.view.History.CountDelete(t.At, entry.Origin)
+	c.countUnprompted(t, entry.Origin)
 	wasServing := c.servesAlone(t)
 	wentWrong := c.view.Delete(t.At)
 	if wentWrong || wasServing { // the router's slot for this terminator has left the desired state

@@ -168,6 +168,8 @@ func (c *Tracker) recordUndo(s sim.Stamp, t *view.Term, by verdict.Decision) {
 		return
 	}
 	history.DecisionStep, history.by = s.Step, by
+	place := c.view.Places[t.Place].Place
+	history.ByEdit = c.withdrawn[t.ID] || c.edits.lastStep(place.Router, place.Service) == s.Step
 	if c.withdrawn[t.ID] {
 		return // A change of policy is the cause. The delete has merely waited for the answer to the create.
 	}

@@ -141,6 +141,7 @@ type Row struct {
 	Causality
 	// HasPendingEdit says that an edit had reached the router before that decision, and had had no effect yet.
 	HasPendingEdit bool
+	ByEdit         bool // the router has made that decision in the step in which it learned of an edit
 	Queued         QueuedDelete
 
 	outsideEventsAtCreate uint64 // outside events before the create

@@ -34,6 +34,19 @@ func TestReportedVersion(t *testing.T) {
 	}
 }
 
+func TestPassFailsIfTheExperimentsRefuteItsExcuse(t *testing.T) {
+	inDirWithScenario(t, "cluster controllers=3 routers=1\nservice mail on rtr1\nseed 1\n8m transfer ctl1\n"+
+		"9m skew ctl1 by=1ms for=30s every=1m until=15m\n10m bind web on rtr1\n10m10s allow web on rtr1\nsettle 45m")
+	const why = `"9m skew ctl1 by=1ms for=30s (7 times)" does not explain that: the reference has no such outage`
+	mustPrint(t, "run s.txt -a ziti-2.1.0", command.ExitViolated, why, "bug S33")
+	mustPrint(t, "run s.txt -a 2.0.3 --seeds 2", command.ExitViolated, why)
+	mustPrint(t, "run s.txt -a ziti-2.1.0 --json", command.ExitViolated, `"status":"violated"`, `"outcome":"refuted"`)
+	mustPrint(t, "run s.txt -a ziti-2.1.0 --without S33", 0)
+
+	inDirWithScenario(t, "cluster controllers=3 routers=1\nservice web on rtr1\nseed 1\n5m crash rtr1 for=9m\nsettle 45m")
+	mustPrint(t, "run s.txt -a ziti-2.1.0 --json", 0, `"outcome":"stands"`, "the reference suffers too")
+}
+
 func TestPassShowsTheHarmThatItHasExcused(t *testing.T) {
 	const head = "cluster controllers=1 routers=1\nservice web on rtr1\nservice db on rtr1\nseed 1\n"
 	inDirWithScenario(t, head+"1m cut rtr1<->ctl1 for=5s\n3m touch db\n4m lookup db at ctl1\nsettle 30m")

@@ -62,6 +62,9 @@ func Test(o *play.Outcome, options play.Options, run trial.RunFunc) *Result {
 	x := newExperiments(o, options, run)
 	var result *Result
 	for _, h := range harms {
+		if slices.ContainsFunc(x.searched, h.coincides) {
+			continue
+		}
 		r := x.test(h)
 		if result == nil || r.Outcome == Refuted || r.Outcome == Unresolved && result.Outcome == Stands {
 			result = &r
@@ -87,6 +90,7 @@ type experiments struct {
 	next     trial.RunFunc
 
 	runs       int
+	searched   []harm // for which the steps have been left out
 	unresolved string // why a run has shown nothing, since the start of the present test
 }
 
@@ -133,6 +137,7 @@ func (x *experiments) test(h harm) Result {
 	if !x.spares(twin, p, h) {
 		return stands(twin.name + " suffers too")
 	}
+	x.searched = append(x.searched, h)
 	needless := x.findNeedless(twin, p, h)
 	if needless == nil {
 		return stands("no step that it does not need hides a violation")

@@ -81,7 +81,7 @@ func TestTrueExcuseStands(t *testing.T) {
 	const cluster = "cluster controllers=3 routers=1\nservice web on rtr1\n"
 	for name, c := range map[string]struct{ steps, reason string }{
 		"the only router is down":                    {"5m crash rtr1 for=10m\n", "the reference suffers too"},
-		"each edit replaces the terminator":          {"5m touch web every=10s until=9m\n", ""},
+		"each restart replaces the terminator":       {"5m restart rtr1 every=2m until=40m\n", "no step"},
 		"a repair needs a write, unlike a reference": {"5m crash ctl1,ctl2 for=8m\n5m restart rtr1\n", "no step"},
 	} {
 		r := test(t, scenario(t, cluster+c.steps+"settle 45m"), "ziti-2.1.0", play.Run)
@@ -92,7 +92,7 @@ func TestTrueExcuseStands(t *testing.T) {
 }
 
 func TestLittleHarmCostsNoRun(t *testing.T) {
-	text := "cluster controllers=3 routers=1\nservice web on rtr1\n5m restart rtr1\n6m touch web\nsettle 45m"
+	text := "cluster controllers=3 routers=1\nservice web on rtr1\n5m restart rtr1\n6m touch web every=10s until=10m\nsettle 45m"
 	if r := test(t, scenario(t, text), "ziti-2.1.0", nil); r != nil {
 		t.Errorf("%+v", r)
 	}

@@ -23,6 +23,8 @@ type harm interface {
 	violatedBy(o *play.Outcome) string
 	// shorten returns the part of a scenario that matters for the harm.
 	shorten(p *plan.Plan) *plan.Plan
+	// coincides reports whether another harm of the same run has the same time, and so probably the same cause.
+	coincides(other harm) bool
 	// laterPart returns the steps of g that come once the harm has begun, unless that is all or none of them.
 	laterPart(g group) []group
 
@@ -31,7 +33,8 @@ type harm interface {
 	noun() string
 }
 
-// Much harm is an outage of over a minute, or this many recreations of one terminator.
+// Much harm is an outage of over a minute, or this many recreations of one terminator. One that the router has
+// decided on in the step in which it learned of an edit has shown its cause, and does not count.
 const manyRecreations = 10
 
 // maxOutages is how many services' outages are tested in a run.
@@ -43,8 +46,8 @@ func harmsOf(o *play.Outcome) (all []harm) {
 	for _, long := range h.LongOutages[:min(len(h.LongOutages), maxOutages)] {
 		all = append(all, outage(long))
 	}
-	if h.Recreations >= manyRecreations {
-		all = append(all, recreations{h.Recreated, h.Recreations})
+	if h.Unprompted >= manyRecreations {
+		all = append(all, recreations{h.UnpromptedOf, h.Unprompted})
 	}
 	return all
 }
@@ -64,8 +67,10 @@ func (h outage) in(o *play.Outcome) outage {
 }
 
 // isIn asks for half of the outage, since each change of a scenario shifts its retries.
-func (h outage) isIn(o *play.Outcome) bool {
-	other := h.in(o)
+func (h outage) isIn(o *play.Outcome) bool { return h.coincides(h.in(o)) }
+
+func (h outage) coincides(with harm) bool {
+	other, _ := with.(outage)
 	shared := min(h.To, other.To).Sub(max(h.From, other.From))
 	return shared >= h.length()/2 && shared >= other.length()/2
 }
@@ -119,16 +124,18 @@ type recreations struct {
 	count uint64
 }
 
-func (h recreations) isOf(s verdict.Subject) bool { return s.Router == h.of.Router && s.Service == h.of.Service }
+func (h recreations) isOf(s verdict.Subject) bool {
+	return s.Router == h.of.Router && s.Service == h.of.Service
+}
 
 // isIn does not compare the terminators, since several may be recreated equally often.
 func (h recreations) isIn(o *play.Outcome) bool {
-	other := o.Report.Harm.Recreations
+	other := o.Report.Harm.Unprompted
 	return other >= h.count/2 && h.count >= other/2
 }
 
 func (h recreations) spares(o *play.Outcome) bool {
-	return o.Report.Harm.Recreations+manyRecreations <= h.count
+	return o.Report.Harm.Unprompted+manyRecreations <= h.count
 }
 
 func (h recreations) violatedBy(o *play.Outcome) string {
@@ -144,6 +151,7 @@ func (h recreations) violatedBy(o *play.Outcome) string {
 }
 
 func (recreations) shorten(p *plan.Plan) *plan.Plan { return p }
+func (recreations) coincides(harm) bool             { return false }
 func (recreations) laterPart(group) []group         { return nil }
 
 func (h recreations) describe(names *model.Names) string {
