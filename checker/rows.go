@@ -30,6 +30,7 @@ func (c *Checker) handleApply(s sim.Stamp, note *model.Msg) {
 		c.run.Members.Applied(s.Node, note.Index, s.At)
 	}
 	if newEntry != nil {
+		c.run.Causes.Applied(newEntry)
 		c.applyFacts(s, newEntry)
 	} else {
 		c.run.Causes.AppliedAgain(s, note)

@@ -10,6 +10,8 @@ import (
 type edits struct {
 	news  map[editKey]news
 	polls map[sim.NodeID]bool // routers that ask for lists of their services, and ignore the data model
+	// identityEdited has the log index of the last edit of each router's identity.
+	identityEdited map[sim.NodeID]uint64
 }
 
 // An editKey names a service of a router. With the service 0 it names the router's identity, which concerns them all.
@@ -23,7 +25,16 @@ type news struct {
 	step    uint64
 }
 
-func newEdits() edits { return edits{news: map[editKey]news{}, polls: map[sim.NodeID]bool{}} }
+func newEdits() edits {
+	return edits{news: map[editKey]news{}, polls: map[sim.NodeID]bool{}, identityEdited: map[sim.NodeID]uint64{}}
+}
+
+// Applied handles the newest entry of the log.
+func (c *Tracker) Applied(e *model.Entry) {
+	if e.Origin == model.ByOperator && e.Router != 0 && e.Service == 0 {
+		c.edits.identityEdited[e.Router] = c.view.Log.Index()
+	}
+}
 
 // delivered handles a ServiceList, a DataState or a ChangeSet.
 func (x *edits) delivered(s sim.Stamp, m *model.Msg) {
@@ -31,7 +42,7 @@ func (x *edits) delivered(s sim.Stamp, m *model.Msg) {
 		return
 	}
 	if m.Kind == model.DataState {
-		x.learn(s, 0, m.Aux)
+		x.learn(s, 0, min(m.Aux, x.identityEdited[s.Node])) // A faulty controller raises Aux without an edit.
 	} else if m.Kind == model.ChangeSet && m.Flags&model.Identity != 0 {
 		x.learn(s, 0, m.Index)
 	}

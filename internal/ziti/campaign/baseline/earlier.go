@@ -3,6 +3,7 @@ package baseline
 import (
 	"slices"
 	"strings"
+	"sync"
 
 	"gyre/internal/cli"
 	"gyre/scenarios/plan"
@@ -19,7 +20,8 @@ type recorder struct {
 	corrections []correction // that have been made since
 }
 
-// A correction of the model or of a check changes some counts, although the user has changed nothing.
+// A correction of the model or of a check changes some counts, although the user has changed nothing. None of those
+// below has changed a count of a built-in scenario, so they concern only the user's own.
 type correction struct {
 	what    string
 	signs   []string // whose counts it changes; nil for all
@@ -46,6 +48,15 @@ var (
 		return len(p.Settings) > 0 || hasStep(p, "lag", "overload", "slow")
 	}}
 )
+
+var builtinHashes = sync.OnceValue(func() map[string]bool {
+	all, _ := Scenarios(nil) // The campaign reports the same error.
+	hashes := map[string]bool{}
+	for _, s := range all {
+		hashes[s.Hash] = true
+	}
+	return hashes
+})
 
 func hasStep(p *plan.Plan, verbs ...string) bool {
 	return slices.ContainsFunc(p.Steps, func(d plan.Directive) bool { return slices.Contains(verbs, d.Verb) })
@@ -95,7 +106,7 @@ func (c *Comparable) leaveOut(correction correction) {
 	var names []string
 	for _, s := range c.Scenarios {
 		e := c.Entry(s.Hash)
-		if e == nil || e.Seeds.Runs == 0 || s.IsDrills() || !correction.affects(s.Plan) {
+		if e == nil || e.Seeds.Runs == 0 || builtinHashes()[s.Hash] || !correction.affects(s.Plan) {
 			continue
 		}
 		names = append(names, s.Name)

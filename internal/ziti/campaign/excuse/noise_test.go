@@ -101,8 +101,8 @@ func excusingAll(p *plan.Plan, options play.Options) (*play.Outcome, error) {
 // hasSameHarm reports whether a run has about the outage or the recreations of another.
 func hasSameHarm(h, original *checker.Harm) bool {
 	isAbout := func(n, want int64) bool { return n >= want*3/4 && n <= want*4/3 }
-	if original.Recreations >= 10 {
-		return isAbout(int64(h.Recreations), int64(original.Recreations))
+	if original.Recreations >= 10 { // Edits may take the place of a spin, and do as many recreations.
+		return isAbout(int64(h.Recreations), int64(original.Recreations)) && h.Unprompted >= h.Recreations*3/4
 	}
 	want := original.LongOutages[0]
 	return slices.ContainsFunc(h.LongOutages, func(o checker.LongOutage) bool {

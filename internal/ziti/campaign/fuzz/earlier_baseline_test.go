@@ -10,6 +10,8 @@ import (
 	"gyre/internal/ziti/campaign/baseline"
 	"gyre/internal/ziti/testkit/plantest"
 	"gyre/model"
+	"gyre/scenarios/plan"
+	"gyre/sim"
 )
 
 // guardedBy is like guarded, with a part of the baseline that an earlier release has recorded.
@@ -40,20 +42,21 @@ func TestBaselineOfAnEarlierReleaseIsStillCompared(t *testing.T) {
 func TestOnlyTheCountsThatACorrectionCanChangeAreLeftOut(t *testing.T) {
 	longtest.BeforeMerge(t, "it runs several campaigns")
 	for _, x := range []struct {
-		scenario, property, leftOut string
+		scenario, addedStep, property, leftOut string
 	}{
-		{"restart-behind", "reachable", "reachable in restart-behind"},
-		{"restart-behind", "no-orphan", ""},
-		{"sdk-denied", "no-orphan", "sdk-denied (a correction"}, // with deny in place of unbind
+		{"restart-behind", "", "reachable", ""},
+		{"restart-behind", "call", "reachable", "reachable in restart-behind"},
+		{"restart-behind", "call", "no-orphan", ""},
+		{"sdk-denied", "deny", "no-orphan", "sdk-denied (a correction"},
 	} {
 		c := guardedBy(t, "4ebbdf26", x.scenario)
 		e := c.Baseline.Entry(baseline.Hash(c.Scenario))
-		for i, d := range c.Scenario.Steps {
-			if d.Verb == "unbind" && c.Scenario.SDKs != nil {
-				c.Scenario.Steps[i].Verb = "deny"
-			}
+		if nodes := map[string]string{"call": "ctl1", "deny": "sdk1"}[x.addedStep]; nodes != "" { // It is now a user's own.
+			last := c.Scenario.Steps[len(c.Scenario.Steps)-1].At
+			c.Scenario.Steps = append(c.Scenario.Steps,
+				plan.Directive{At: last.Add(20 * sim.Minute), Verb: x.addedStep, Service: "web", Nodes: []string{nodes}})
+			e.Hash = baseline.Hash(c.Scenario)
 		}
-		e.Hash = baseline.Hash(c.Scenario)
 		e.Seeds.Hits[x.property] = e.Seeds.Runs
 		if x.leftOut == "" {
 			expectOutcome(t, c, cli.Inconclusive)
