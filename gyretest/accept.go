@@ -21,7 +21,7 @@ func (s *subject) effectsOf(c *testCase) (properties []string) {
 	if c.isOfCheck {
 		return nil
 	}
-	r, err := s.review(c.Plan)
+	r, err := s.reviewOnce(c.Plan, verdict.Bucket{})
 	if err != nil {
 		return nil
 	}

@@ -11,9 +11,7 @@ import (
 	"gyre/checker"
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
-	"gyre/model"
-	"gyre/scenarios/plan"
-	"gyre/scenarios/play"
+	"gyre/internal/ziti/campaign/judge"
 )
 
 // This file has what concerns Scenario.Checks and Scenario.Violates.
@@ -81,22 +79,10 @@ func (s *search) pin(property string) error {
 	return nil
 }
 
-// violates reports whether a run violates a property or a check, whether or not that counts.
-func (t trial) violates(property string) bool {
-	return t.Breaks(property) || slices.ContainsFunc(t.checks, func(v verdict.Verdict) bool {
-		return v.Property == property && v.Status == verdict.Violated
+// violates reports whether a run of the review violates a property or a check, whether or not that counts.
+func (r *review) violates(property string) bool {
+	isViolated := func(v verdict.Verdict) bool { return v.Property == property && v.Status == verdict.Violated }
+	return slices.ContainsFunc(r.Runs(), func(e *judge.Evaluation) bool {
+		return e.Outcome.Breaks(property) || slices.ContainsFunc(e.Checks, isViolated)
 	})
-}
-
-// canPass reports whether a check holds in a scenario with the best algorithm that can run it. Shrinking must keep that
-// true. A check that looks for a service would otherwise fail in a scenario without it, whatever the user fixes.
-func (s *search) canPass(p *plan.Plan, check string) bool {
-	best, _ := model.LookupAlgorithm("reference")
-	if p.Plays(best) != nil {
-		best = model.Newest()
-	}
-	options := s.options
-	options.Algorithm, options.Registry = best, nil
-	o, err := s.count(play.Run(p, options))
-	return err == nil && o.Report.Verdict(check).Status == verdict.Holds
 }

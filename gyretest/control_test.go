@@ -1,9 +1,9 @@
 package gyretest
 
 import (
-	"slices"
 	"testing"
 
+	"gyre/checker/verdict"
 	"gyre/internal/testkit/longtest"
 	"gyre/model"
 	"gyre/model/hosting"
@@ -44,8 +44,8 @@ func TestOperatorsDeleteIsABugOfTheRelease(t *testing.T) {
 		t.Fatal(err, parseErr)
 	}
 	r, err := s.review(p)
-	if err != nil || len(r.own) > 0 || len(r.known) == 0 || r.known[0].Bug != "S03" {
-		t.Errorf("the registry is blamed for %v, and the release for %v (%v)", r.own, r.known, err)
+	if err != nil || len(r.Counting()) > 0 || len(r.Known()) == 0 || r.Known()[0].Bug != "S03" {
+		t.Errorf("the registry is blamed for %v, and the release for %v (%v)", r.Counting(), r.Known(), err)
 	}
 }
 
@@ -96,11 +96,11 @@ func TestLookupAfterARestartIsExcusedUnlessOnlyTheRegistryIsLate(t *testing.T) {
 				t.Fatal(err, parseErr)
 			}
 			r, err := s.review(p)
-			if err != nil || !r.Breaks("linearizable") {
+			if err != nil || !r.Outcome.Breaks("linearizable") {
 				t.Fatalf("the lookup is right (%v)", err)
 			}
-			if isExcused := !slices.Contains(r.own, ownFailure{property: "linearizable"}); isExcused != c.isExcused {
-				t.Errorf("the registry is blamed for %v, and the release for %v", r.own, r.known)
+			if isExcused := r.Counted(verdict.Bucket{Property: "linearizable"}) == nil; isExcused != c.isExcused {
+				t.Errorf("the registry is blamed for %v, and the release for %v", r.Counting(), r.Known())
 			}
 		})
 	}

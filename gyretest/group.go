@@ -10,6 +10,7 @@ import (
 	"gyre/internal/campaign/intest"
 	"gyre/internal/finding"
 	"gyre/internal/ziti/campaign/explanation"
+	"gyre/internal/ziti/campaign/judge"
 )
 
 // One mistake violates several properties, in many runs. This file reports it once. A failure is left out only while
@@ -121,5 +122,5 @@ func (s *subject) attribute(property string, leader *testCase) {
 func mostTellingFirst(a, b *failure) int {
 	x, y := a.Case, b.Case
 	return cmp.Or(explanation.CompareSigns(x.Bucket.Property, y.Bucket.Property),
-		cmp.Compare(excessOf(x.Bucket), excessOf(y.Bucket)), cmp.Compare(x.events, y.events))
+		cmp.Compare(judge.ExcessOf(x.Bucket), judge.ExcessOf(y.Bucket)), cmp.Compare(x.events, y.events))
 }

@@ -10,6 +10,7 @@ import (
 	"gyre/internal/campaign/intest"
 	"gyre/internal/cli"
 	"gyre/internal/ziti/campaign/corpus"
+	"gyre/internal/ziti/campaign/judge"
 	"gyre/model/hosting"
 	"gyre/model/router"
 	"gyre/scenarios"
@@ -54,9 +55,11 @@ type HostingFinding struct {
 	Repeat string
 	Seed   sim.Seed // from which the plan was generated; 0 for built-in scenarios
 
-	maker     router.Maker
-	version   string // of OpenZiti, if the test names one
-	isOfCheck bool   // the property is a check of the user
+	maker      router.Maker
+	version    string // of OpenZiti, if the test names one
+	isOfCheck  bool   // the property is a check of the user
+	events     uint64 // of the run in which it was found
+	refutation string // why the steps that were left out of the scenario excuse nothing; empty if none were
 }
 
 // TestHosting tests your own hosting registry (the part of an OpenZiti router that creates and deletes terminators).
@@ -97,7 +100,7 @@ func RunHosting(h Hosting, maker router.Maker) (*HostingReport, error) {
 	}
 	report := &HostingReport{}
 	for p, seed := range s.scenarios() {
-		r, err := s.run(p, report, s.review)
+		r, err := s.run(p, report, s.reviewWhole)
 		if err != nil {
 			return report, err
 		}
@@ -123,7 +126,6 @@ func newHostingSearch(h Hosting, maker router.Maker) (*search, error) {
 	if err != nil {
 		return nil, fmt.Errorf("hosting: %w", err)
 	}
-	s.judge = (*review).judgeByControl
 	var large []*plan.Plan
 	for _, f := range scenarios.Builtin() {
 		p, err := plan.Parse(f.Name, f.Text)
@@ -154,7 +156,7 @@ func newHostingSearch(h Hosting, maker router.Maker) (*search, error) {
 func (s *search) addTrace(f *HostingFinding) error {
 	out, err := s.describe(f)
 	if err == nil {
-		f.Trace, _, err = corpus.Trace(out, cmp.Or(excessOf(f.Bucket), f.Bucket.Property), s.options)
+		f.Trace, _, err = corpus.Trace(out, cmp.Or(judge.ExcessOf(f.Bucket), f.Bucket.Property), s.options)
 	}
 	return err
 }

@@ -13,31 +13,39 @@ import (
 
 // This file says what a test has owed, and not done.
 
-// unjudged returns a problem for each property or check on which the run of the named scenario has no verdict.
+// unjudged returns the problems of a scenario whose run lacks a verdict.
 func (s *subject) unjudged(name string, out *review) []campaign.Problem {
-	if out.isLikeRelease {
-		return s.unknown(name, out, out.checks)
+	last := out.Last()
+	undecided := last.Undecided()
+	switch {
+	case out.isTruncated:
+	case s.given != nil && !doubt.Violates(out.Outcome, out.Doubts()):
+		// The doubts say why a violation is undecided.
+		unknown := slices.DeleteFunc(undecided, func(v verdict.Verdict) bool { return v.Status != verdict.Unknown })
+		return append(s.unknown(name, out, unknown), s.doubted(name, out, len(unknown) == 0)...)
+	case s.given != nil:
+	case s.options.Registry != nil:
+		return s.unknown(name, out, undecided)
+	case undecided != nil: // gyre fuzz only counts such a run.
+		s.undecided++
 	}
-	return s.unknown(name, out, slices.Concat(out.Report.Verdicts, out.checks))
+	return s.unknown(name, out, last.UndecidedChecks())
 }
 
-// unknown returns a problem for each of some verdicts that is unknown.
+// unknown returns a problem for each of some undecided verdicts.
 func (s *subject) unknown(name string, out *review, verdicts []verdict.Verdict) (problems []campaign.Problem) {
-	remedy := "Make the registry converge sooner"
-	if s.given != nil || s.options.Registry == nil {
-		remedy = "Let the scenario settle for longer"
-	}
 	for _, v := range verdicts {
-		// Without a quorum nothing can be written, so no registry could have converged in a generated scenario.
-		excused := out.Fault != nil || v.Advisory || v.NoQuorum && s.given == nil || s.tolerates(v.Property)
-		if v.Status == verdict.Unknown && !excused {
-			problems = append(problems, campaign.Problem{
-				Outcome: cli.Inconclusive, Name: name,
-				Detail: s.nameRun(name, out) + ", " + v.Property + ": " + v.Sentence().Brief(),
-				Reason: "their runs cannot tell whether a property holds", Waiver: s.test.Waiver(name, v.Property),
-				Remedy: remedy + ", or waive them.",
-			})
+		why, remedy := v.Sentence().Brief(), "Let the scenario settle for longer"
+		if v.Status == verdict.Violated {
+			why, remedy = "its violation depends on a gap of the model", "Choose another version"
+		} else if s.given == nil && s.options.Registry != nil {
+			remedy = "Make the registry converge sooner"
 		}
+		problems = append(problems, campaign.Problem{
+			Outcome: cli.Inconclusive, Name: name, Detail: s.nameRun(name, out) + ", " + v.Property + ": " + why,
+			Reason: "their runs cannot tell whether a property holds", Waiver: s.test.Waiver(name, v.Property),
+			Remedy: remedy + ", or waive them.",
+		})
 	}
 	return problems
 }
@@ -46,13 +54,13 @@ func (s *subject) nameRun(name string, out *review) string {
 	if s.given == nil {
 		return name
 	}
-	return name + ", seed " + out.Seed.String()
+	return name + ", seed " + out.Outcome.Seed.String()
 }
 
 // doubted returns the reasons for which gyre run would not trust a run in which no violation counts.
 func (s *subject) doubted(name string, out *review, isDecided bool) (problems []campaign.Problem) {
-	doubts := out.doubts()
-	if isDecided && out.Fault == nil && !doubt.Violates(out.Outcome, nil) {
+	doubts := out.Doubts()
+	if isDecided && out.Outcome.Fault == nil && !doubt.Violates(out.Outcome, nil) {
 		doubts = slices.Concat(doubts, doubt.OfOutage(doubt.UnreachableAtEnd(out.Outcome)))
 	}
 	for _, d := range doubts {

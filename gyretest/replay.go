@@ -14,6 +14,7 @@ import (
 	"gyre/internal/campaign/viatest"
 	"gyre/internal/cli"
 	"gyre/internal/finding"
+	"gyre/internal/ziti/campaign/attribution"
 	"gyre/scenarios/generate"
 	"gyre/scenarios/plan"
 	"gyre/sim"
@@ -81,7 +82,9 @@ func (s *subject) groupReplay(saved *testCase, failures []*failure) []*failure {
 
 // isShownBy reports whether a run violates the property of a saved case.
 func (c *testCase) isShownBy(r *review) bool {
-	return slices.ContainsFunc(r.own, func(f ownFailure) bool { return c.cause.IsZero() || c.cause.IsKind(f.property) })
+	return slices.ContainsFunc(r.Counting(), func(v attribution.Violation) bool {
+		return c.cause.IsZero() || c.cause.IsKind(v.Property)
+	})
 }
 
 // lacksCheck returns the problem of a file that is about a check of another test.
@@ -125,11 +128,11 @@ func whyNotFixed(out *review, cause finding.Cause) string {
 	// A scenario that was written by hand has no cause, and a crash of the model is not a property with a verdict.
 	needsVerdict := !cause.IsZero() && !cause.IsKind(verdict.Fault)
 	switch {
-	case out.Fault != nil:
+	case out.Outcome.Fault != nil:
 		return "the run ended early"
-	case len(out.Skipped) > 0:
-		return "a directive was skipped: " + out.Skipped[0]
-	case needsVerdict && !slices.ContainsFunc(slices.Concat(out.Report.Verdicts, out.checks), holds):
+	case len(out.Outcome.Skipped) > 0:
+		return "a directive was skipped: " + out.Outcome.Skipped[0]
+	case needsVerdict && !slices.ContainsFunc(slices.Concat(out.Outcome.Report.Verdicts, out.Checks), holds):
 		return "the run does not show that the property holds"
 	}
 	return ""

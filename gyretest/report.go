@@ -14,6 +14,7 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/ziti/campaign/explanation"
+	"gyre/internal/ziti/campaign/judge"
 	"gyre/model"
 	"gyre/model/hosting"
 	"gyre/scenarios/plan"
@@ -39,7 +40,7 @@ func (s *subject) Describe(found []*failure, command func(*failure) string, widt
 			origin = "saved by an earlier run"
 		}
 		if also := f.Case.alsoViolated; also != nil {
-			described.Notes = []string{"The same cause is likely for " + cli.Few(also) + "."}
+			described.Notes = append(described.Notes, "The same cause is likely for "+cli.Few(also)+".")
 		}
 		text += described.Brief(origin, width)
 	}
@@ -58,8 +59,11 @@ func (f *HostingFinding) failure(state finding.State) *explanation.Failure {
 		State: state, Algorithm: f.Bucket.Algorithm, Registry: f.maker, Sign: f.Bucket.Property, Plan: f.Plan,
 		Command: f.Repeat, Version: f.version, IsOfCheck: f.isOfCheck,
 	}
-	if excessOf(f.Bucket) != "" || f.Bucket.Property == verdict.Fault || f.isOfCheck { // No built-in verdict describes it.
+	if judge.ExcessOf(f.Bucket) != "" || f.Bucket.Property == verdict.Fault || f.isOfCheck { // No built-in verdict describes it.
 		failure.Text = f.Text
+	}
+	if f.refutation != "" {
+		failure.Notes = []string{f.refutation}
 	}
 	return failure
 }

@@ -5,121 +5,70 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync"
 
 	"gyre/checker/verdict"
-	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/judge"
-	"gyre/internal/ziti/study/doubt"
-	trials "gyre/internal/ziti/trial"
-	"gyre/model"
 	"gyre/scenarios/plan"
-	"gyre/scenarios/play"
 	"gyre/sim"
 )
 
-// This file decides which failures of one run count.
+// This file has package judge evaluate the scenarios, and converts its results.
 
-// A trial is a run of a scenario.
-type trial struct {
-	// Outcome lacks the verdicts on the user's checks, so that nothing can excuse those.
-	*play.Outcome
-	checks   []verdict.Verdict
-	panicked []string       // the names of checks
-	repeats  *repeatCounter // nil unless a registry is tested
-}
-
-// A review is what the run of a scenario says about the system under test.
+// A review is the evaluation of a scenario.
 type review struct {
-	trial
-	own   []ownFailure
-	known []attribution.Violation // documented bugs of the release
-	// isLikeRelease means that the run is the same as with the release's own registry.
-	isLikeRelease bool
-
-	search   *search
-	only     verdict.Bucket       // unless it is zero, other failures are not judged
-	doubts   func() []doubt.Doubt // why the result may not be that of OpenZiti
-	controls []trial              // with the seed of the run and the following ones, as far as they were needed
+	*judge.Evaluation
+	search      *search
+	isTruncated bool // the scenario was cut short after a spin, and owes no other verdict
 }
 
-// An ownFailure is a failure that nothing excuses.
-type ownFailure struct {
-	property string
-	excess   string // the class of an excess; empty for the verdict on the property
-	text     string // of an excess or a check
-}
-
-func (s *search) runTrial(p *plan.Plan, o play.Options) (t trial, err error) {
+// judge returns the judge of the search.
+func (s *search) judge() judge.Judge {
 	s.panicked = nil
-	if s.options.Registry != nil {
-		t.repeats = newRepeatCounter()
-		o.Observers = []sim.Observer[model.Msg]{t.repeats}
-	}
+	j := judge.Judge{Use: judge.Search, Trial: s.Run, Given: s.given, Tolerates: s.tolerates}
 	if s.given != nil {
-		o.Observers = append(o.Observers, doubt.Observers(p)...)
+		j.Use = judge.Run
 	}
-	if t.Outcome, err = s.count(play.Run(p, o)); err != nil || t.Fault != nil {
-		return t, err
-	}
-	all := t.Report.Verdicts
-	t.panicked = s.panicked
-	t.Report.Verdicts, t.checks = all[:len(all)-len(o.Checks)], all[len(all)-len(o.Checks):]
-	return t, nil
+	return j
 }
 
-// review runs a scenario, and decides which of its failures count.
-func (s *search) review(p *plan.Plan) (*review, error) { return s.reviewOnly(p, verdict.Bucket{}) }
-
-// reviewOnly is review, but saves the reruns that would judge other failures than the given one.
-func (s *search) reviewOnly(p *plan.Plan, only verdict.Bucket) (*review, error) {
-	t, err := s.runTrial(p, s.options)
-	if err != nil {
-		return nil, err
-	}
-	return s.reviewOf(t, only), nil
+func (s *search) reviewOf(e *judge.Evaluation, err error) (*review, error) {
+	return &review{Evaluation: e, search: s}, err
 }
 
-func (s *search) reviewOf(t trial, only verdict.Bucket) *review {
-	r := &review{trial: t, search: s, only: only}
-	r.doubts = sync.OnceValue(r.findDoubts)
-	if t.Fault != nil {
-		if !s.tolerates(verdict.Fault) {
-			r.own = []ownFailure{{property: verdict.Fault}}
-		}
-		return r
-	}
-	if !s.isCheck(only.Property) {
-		s.judge(r)
-	}
-	if s.options.Registry != nil {
-		r.addExcesses()
-	}
-	for _, v := range t.checks {
-		if v.Status == verdict.Violated && (!s.tolerates(v.Property) || slices.Contains(t.panicked, v.Property)) {
-			r.own = append(r.own, ownFailure{property: v.Property, text: v.Text})
-		}
-	}
-	return r
+// review evaluates a saved scenario, or a variant of one.
+func (s *search) review(p *plan.Plan) (*review, error) {
+	return s.reviewOf(s.judge().Evaluate(context.Background(), p, s.options))
 }
 
-// reviewUntilSpin is review, but if the run has a spin that ends the search, it reviews the scenario only up to that
-// spin. The rest may have millions of events.
+// reviewOnce only asks for which failures a scenario itself counts. Unless only is zero, no other is judged.
+func (s *search) reviewOnce(p *plan.Plan, only verdict.Bucket) (*review, error) {
+	j := s.judge()
+	j.Only = only
+	return s.reviewOf(j.EvaluateOnce(context.Background(), p, s.options))
+}
+
+// reviewProposed evaluates one of search.scenarios. stopAt is that of play.Options.
+func (s *search) reviewProposed(p *plan.Plan, stopAt string) (*review, error) {
+	j, options := s.judge(), s.options
+	j.IsGenerated, options.StopAt = s.given == nil, stopAt
+	options.Record = s.Seeds == 1 && s.builtin == nil
+	return s.reviewOf(j.Evaluate(context.Background(), p, options))
+}
+
+func (s *search) reviewWhole(p *plan.Plan) (*review, error) { return s.reviewProposed(p, "") }
+
+// reviewUntilSpin is reviewWhole, but if the run has a spin that ends the search, it reviews the scenario only up to
+// that spin. The rest may have millions of events.
 func (s *search) reviewUntilSpin(p *plan.Plan, endsSearch func(HostingFinding) bool) (*review, error) {
-	options := s.options
-	options.StopAt = "no-spin"
-	t, err := s.runTrial(p, options)
-	if err != nil {
-		return nil, err
-	}
-	if !t.Stopped {
-		return s.reviewOf(t, verdict.Bucket{}), nil
-	}
-	r, err := s.review(truncate(p, sim.Time(t.Virtual/sim.Second*sim.Second+sim.Second)))
-	if err != nil || slices.ContainsFunc(r.findings(0), endsSearch) {
+	r, err := s.reviewProposed(p, "no-spin")
+	if err != nil || !r.Outcome.Stopped {
 		return r, err
 	}
-	return s.review(p)
+	r, err = s.reviewOnce(truncate(p, sim.Time(r.Outcome.Virtual/sim.Second*sim.Second+sim.Second)), verdict.Bucket{})
+	if r.isTruncated = true; err != nil || slices.ContainsFunc(r.findings(0), endsSearch) {
+		return r, err
+	}
+	return s.reviewWhole(p)
 }
 
 // truncate returns a scenario that is like p up to a time, and ends soon afterwards.
@@ -134,117 +83,86 @@ func truncate(p *plan.Plan, end sim.Time) *plan.Plan {
 	return short
 }
 
-// selected returns those of some violated properties that have to be judged.
-func (r *review) selected(violated []string) []string {
-	return slices.DeleteFunc(violated, func(property string) bool {
-		return r.search.tolerates(property) || r.only.Property != "" && property != r.only.Property
-	})
-}
-
-// judgeLikeRun applies the rules of gyre run, under which a documented bug is no excuse.
-func (r *review) judgeLikeRun() {
-	for i := range r.Report.Verdicts { // A shrunk scenario has lost its expectations.
-		v := &r.Report.Verdicts[i]
-		v.Advisory = v.Advisory && !r.search.given.Expects(v.Property)
-	}
-	var violated []string
-	for _, v := range judge.OfRun(r.Outcome, r.doubts).Counting() {
-		if r.CountsAsFailure(new(r.Report.Verdict(v.Property))) || violated == nil {
-			violated = append(violated, v.Property)
-		}
-	}
-	for _, property := range r.selected(violated) {
-		r.own = append(r.own, ownFailure{property: property})
-	}
-}
-
-func (r *review) findDoubts() []doubt.Doubt {
-	o := *r.Outcome
-	o.Trials = trials.NewCache(r.search.Run)
-	return doubt.About(&o)
-}
-
-// judgeLikeFuzz applies the rules of gyre fuzz, under which a documented bug is known.
-func (r *review) judgeLikeFuzz() {
-	j := judge.Judge{Use: judge.Search, Trial: r.search.Run}.
-		Rule(context.Background(), r.Outcome, r.selected(r.Violated())...)
-	r.Outcome = j.Outcome
-	for _, ruling := range j.Rulings {
-		if f := (ownFailure{property: ruling.Property}); !ruling.Rule.Counts {
-			r.known = append(r.known, ruling.Violation)
-		} else if !slices.Contains(r.own, f) {
-			r.own = append(r.own, f)
-		}
-	}
-}
-
 var errNondeterministic = errors.New("is not deterministic")
 
 // confirm passes on the results of a review, or an error if the user's code makes a failing run different the second
 // time. Such a failure could be neither shrunk, explained nor replayed.
 func (s *search) confirm(r *review, err error) (*review, error) {
-	if err != nil || len(r.own) == 0 || s.options.Registry == nil && s.options.Checks == nil {
+	if err != nil || s.options.Registry == nil && s.options.Checks == nil {
 		return r, err
 	}
-	again, err := s.runTrial(r.Plan, s.options)
-	if err == nil && again.Digest != r.Digest {
-		return r, fmt.Errorf("the registry %w: %s has violated %s, and then run differently", errNondeterministic,
-			r.Plan.Name, r.own[0].property)
-	}
-	for i, v := range again.checks {
-		if v.Status != r.checks[i].Status {
-			return r, fmt.Errorf("the check %s %w: it has both passed and failed with seed %s", v.Property,
-				errNondeterministic, r.Seed)
+	for _, e := range r.Runs() {
+		if e.Counting() != nil {
+			return r, repeats(e)
 		}
 	}
-	return r, err
+	return r, nil
 }
 
-func (s *search) tolerates(property string) bool { return slices.Contains(s.Tolerate, property) }
+// repeats returns an error unless a failing run is the same the second time.
+func repeats(e *judge.Evaluation) error {
+	again, err := e.Repeat()
+	if err != nil {
+		return err
+	}
+	if again.Outcome.Digest != e.Outcome.Digest {
+		return fmt.Errorf("the registry %w: %s has violated %s, and then run differently", errNondeterministic,
+			e.Outcome.Plan.Name, e.Counting()[0].Property)
+	}
+	for i, v := range again.Checks {
+		if v.Status != e.Checks[i].Status {
+			return fmt.Errorf("the check %s %w: it has both passed and failed with seed %s", v.Property,
+				errNondeterministic, e.Outcome.Seed)
+		}
+	}
+	return nil
+}
 
-// findings returns the failures that count, not yet shrunk. seed is that of the search, or 0.
+// tolerates reports whether a property or a check may be violated. No check may panic.
+func (s *search) tolerates(property string) bool {
+	return slices.Contains(s.Tolerate, property) && !slices.Contains(s.panicked, property)
+}
+
+// findings returns the failures that count in any run of the review, not yet shrunk. seed is that of the search, or 0.
 func (r *review) findings(seed sim.Seed) (all []HostingFinding) {
-	var properties []string
-	for _, f := range r.own {
-		if f.excess == "" {
-			properties = append(properties, f.property)
+	for _, e := range r.Runs() {
+		for _, b := range countedBuckets(e) {
+			o := e.Outcome
+			found := HostingFinding{
+				Bucket: b, Text: e.Counted(b).Text, Plan: o.Plan, From: len(o.Plan.Steps), Seed: seed, events: o.Events,
+				maker: r.search.options.Registry, version: o.Algorithm.Version, isOfCheck: r.search.isCheck(b.Property),
+			}
+			if last := r.Last(); e == last.Without {
+				found.refutation = last.Excuse.Text
+			}
+			all = append(all, found)
 		}
-	}
-	var buckets []verdict.Bucket
-	if properties != nil { // One replay explains them all.
-		whole := *r.Outcome
-		whole.Report.Verdicts = slices.Concat(r.Report.Verdicts, r.checks)
-		buckets = whole.Explain(properties...).Buckets
-	}
-	for _, f := range r.own {
-		found := HostingFinding{
-			Bucket: verdict.Bucket{Algorithm: r.Algorithm.Name, Property: f.property, Class: f.excess},
-			Text:   f.text, Plan: r.Plan, From: len(r.Plan.Steps), Seed: seed,
-			maker: r.search.options.Registry, version: r.Algorithm.Version, isOfCheck: r.search.isCheck(f.property),
-		}
-		if f.excess == "" {
-			found.Bucket = buckets[slices.IndexFunc(buckets, func(b verdict.Bucket) bool { return b.Property == f.property })]
-		}
-		all = append(all, found)
 	}
 	return all
 }
 
-// find returns the failure that has the property and the excess of a bucket.
-func (r *review) find(b verdict.Bucket) (f ownFailure, ok bool) {
-	i := slices.IndexFunc(r.own, func(f ownFailure) bool { return f.property == b.Property && f.excess == excessOf(b) })
-	if i < 0 {
-		return f, false
-	}
-	return r.own[i], true
-}
-
-// excessOf returns the class of a bucket if that is the class of an excess, and otherwise "".
-func excessOf(b verdict.Bucket) string {
-	for _, e := range excesses {
-		if e.class == b.Class {
-			return e.class
+// countedBuckets returns the bucket of each failure that counts in one run.
+func countedBuckets(e *judge.Evaluation) (all []verdict.Bucket) {
+	var properties []string
+	for _, v := range e.Counting() {
+		if judge.ExcessOf(v.Bucket) == "" {
+			properties = append(properties, v.Property)
 		}
 	}
-	return ""
+	var explained []verdict.Bucket
+	if properties != nil { // One replay explains them all.
+		whole := *e.Outcome
+		whole.Report.Verdicts = slices.Concat(whole.Report.Verdicts, e.Checks)
+		explained = whole.Explain(properties...).Buckets
+	}
+	for _, v := range e.Counting() {
+		b := v.Bucket
+		if judge.ExcessOf(b) == "" {
+			b = explained[slices.IndexFunc(explained, func(b verdict.Bucket) bool { return b.Property == v.Property })]
+		}
+		if !slices.Contains(all, b) { // It may have several bugs.
+			all = append(all, b)
+		}
+	}
+	return all
 }

@@ -115,15 +115,13 @@ func newScenarioSearch(scenario Scenario) (s *search, notes []string, err error)
 	s.Plans.OneRelease = true // A test is about one version.
 	switch {
 	case given != nil:
-		s.given, s.judge, err = given, (*review).judgeLikeRun, errors.Join(err, given.Plays(a))
+		s.given, err = given, errors.Join(err, given.Plays(a))
 		for _, name := range s.dropSettingsOfVersion(given) {
 			notes = append(notes, fmt.Sprintf("%s has its own value of %s, which replaces the scenario's", a.FullName(), name))
 		}
-	case scenario.Registry != nil:
-		s.judge = (*review).judgeByControl
-	default:
+	case scenario.Registry == nil:
 		withProgram := plan.Plan{SDKs: []plan.SDKs{{}}}
-		s.judge, s.Plans.SDKs = (*review).judgeLikeFuzz, withProgram.Plays(a) == nil
+		s.Plans.SDKs = withProgram.Plays(a) == nil
 	}
 	return s, notes, err
 }

@@ -2,12 +2,14 @@ package gyretest
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"iter"
 	"slices"
 	"strings"
 
 	"gyre/internal/cli"
+	"gyre/internal/ziti/campaign/judge"
 	"gyre/model"
 	"gyre/model/facts"
 	"gyre/model/router"
@@ -22,12 +24,11 @@ import (
 type search struct {
 	Hosting // with its defaults filled in
 	options play.Options
-	judge   func(r *review) // decides which violations of built-in properties count
 
 	builtin  []*plan.Plan // the built-in scenarios to run
 	given    *plan.Plan   // the scenario to run with each seed; nil if the seeds generate scenarios
 	pinned   []string     // those of Scenario.Violates that no run has violated yet
-	panicked []string     // the checks that have panicked in the present run
+	panicked []string     // the checks that have panicked in the present review
 
 	hasOwnBudget bool         // the user has chosen how many runs shrinking may take
 	work         eventCounter // of all runs so far
@@ -106,14 +107,9 @@ func (s *search) dropSettingsOfVersion(p *plan.Plan) (dropped []string) {
 	return dropped
 }
 
-// Run implements play.Runner, for the reruns that judge a violation. Their routers have the registry under test.
-func (s *search) Run(p *plan.Plan, o play.Options) (*play.Outcome, error) {
-	o.Registry = s.options.Registry
-	return s.count(play.Run(p, o))
-}
-
-// count adds the events of a run to s.work.
-func (s *search) count(o *play.Outcome, err error) (*play.Outcome, error) {
+// Run implements play.Runner. It adds the events of a run to s.work.
+func (s *search) Run(p *plan.Plan, options play.Options) (*play.Outcome, error) {
+	o, err := play.Run(p, options)
 	if err == nil {
 		s.work += eventCounter(o.Events)
 	}
@@ -137,7 +133,7 @@ func (s *search) run(p *plan.Plan, report *HostingReport, review func(*plan.Plan
 	}
 	r, err := s.confirm(review(p))
 	if err == nil {
-		report.Events += r.Events
+		report.Events += r.Outcome.Events
 		s.pinned = slices.DeleteFunc(s.pinned, r.violates)
 	}
 	return r, err
@@ -146,39 +142,30 @@ func (s *search) run(p *plan.Plan, report *HostingReport, review func(*plan.Plan
 // shrink reduces the scenario of f to a minimal one whose failure still counts. A candidate must also satisfy keep, and
 // stop ends the shrinking early. Both may be nil.
 func (s *search) shrink(f *HostingFinding, keep func(*plan.Plan) bool, stop func() bool) {
-	counts := func(o *play.Outcome) bool {
-		r, err := s.reviewOnly(o.Plan, f.Bucket)
-		if err != nil {
-			return false
-		}
-		_, ok := r.find(f.Bucket)
-		return ok && (keep == nil || keep(o.Plan))
+	options := shrink.Options{Options: s.options, Bucket: f.Bucket, Budget: s.Budget, Stop: stop}
+	options.Options.Observers = []sim.Observer[model.Msg]{&s.work}
+	if keep != nil {
+		options.Keep = func(o *play.Outcome) bool { return keep(o.Plan) }
 	}
-	options := shrink.Options{Options: s.options, Bucket: f.Bucket, Budget: s.Budget, Keep: counts, Stop: stop}
-	options.Options.Observers, options.OnlyKeep = []sim.Observer[model.Msg]{&s.work}, excessOf(f.Bucket) != ""
-	if !f.isOfCheck {
-		options.Options.Checks = nil
-	} else if s.canPass(f.Plan, f.Bucket.Property) {
-		options.Keep = func(o *play.Outcome) bool { return s.canPass(o.Plan, f.Bucket.Property) }
-	}
-	if small, _, err := shrink.Plan(f.Plan, options); err == nil { // otherwise keep the plan as it is
+	shrinker := judge.Shrinker{Judge: s.judge()}
+	if small, _, err := shrinker.Shrink(context.Background(), f.Plan, options); err == nil { // otherwise keep the plan
 		f.Plan = small
 	}
 }
 
 // describe reruns the scenario of f to fill in its text, and returns the run.
 func (s *search) describe(f *HostingFinding) (*play.Outcome, error) {
-	r, err := s.reviewOnly(f.Plan, f.Bucket)
+	r, err := s.reviewOnce(f.Plan, f.Bucket)
 	if err != nil {
 		return nil, err
 	}
 	property := f.Bucket.Property
-	if own, ok := r.find(f.Bucket); ok && (own.excess != "" || f.isOfCheck) {
-		f.Text = own.text
-	} else if excessOf(f.Bucket) == "" {
-		f.Text = r.Explain(property).Why(property)
+	if own := r.Counted(f.Bucket); own != nil && own.Text != "" {
+		f.Text = own.Text
+	} else if judge.ExcessOf(f.Bucket) == "" {
+		f.Text = r.Outcome.Explain(property).Why(property)
 	}
-	if r.Fault != nil && s.options.Registry != nil {
+	if r.Outcome.Fault != nil && s.options.Registry != nil {
 		f.Text += s.locatePanic(f.Plan)
 	}
 	return r.Outcome, nil

@@ -16,7 +16,6 @@ import (
 	"gyre/internal/explain/handover"
 	"gyre/internal/finding"
 	"gyre/internal/ziti/report/clustertrace"
-	"gyre/internal/ziti/study/doubt"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 	"gyre/sim"
@@ -38,6 +37,7 @@ type subject struct {
 	causes      map[string]bool          // of all failures so far
 	problems    map[campaign.Waiver]bool // those that have been reported
 	undecided   int                      // generated scenarios that have no verdict, and need none
+	unresolved  int                      // passes with harm whose excuse could not be tested
 	shrunk      int                      // failures
 }
 
@@ -80,7 +80,6 @@ func (s *subject) timeIsUp() bool { return !s.deadline.IsZero() && time.Now().Af
 // A testCase is a scenario that fails, or a saved one, of whose HostingFinding only Plan is set.
 type testCase struct {
 	HostingFinding
-	events       uint64   // of its run
 	alsoViolated []string // the other properties that it stands for
 	effects      []string // the other properties that its file names; see effectsOf
 
@@ -105,18 +104,17 @@ func (s *subject) runScenario(p *plan.Plan, seed sim.Seed) result {
 	if err != nil {
 		return r
 	}
-	for _, bug := range out.known {
-		known := &testCase{HostingFinding: HostingFinding{Bucket: bug.Bucket, Plan: p, Seed: seed}}
-		r.Failures = append(r.Failures, &failure{Occurrence: bug.Occurrence(bug.Cause()), NeedsNoFile: true, Case: known})
+	for _, e := range out.Runs() {
+		for _, bug := range e.Known() {
+			known := &testCase{HostingFinding: HostingFinding{Bucket: bug.Bucket, Plan: e.Outcome.Plan, Seed: seed}}
+			r.Failures = append(r.Failures, &failure{Occurrence: bug.Occurrence(bug.Cause()), NeedsNoFile: true, Case: known})
+		}
 	}
-	switch unjudged := s.unjudged(name, out); {
-	case r.Doubt != "":
-	case s.given != nil && !doubt.Violates(out.Outcome, out.doubts()):
-		r.Problems = append(unjudged, s.doubted(name, out, unjudged == nil)...)
-	case s.given == nil && unjudged != nil:
-		r = s.runLonger(name, seed, out, r.Failures)
-	default:
-		r.Problems = s.unknown(name, out, out.checks)
+	if out.IsExcuseUnresolved() {
+		s.unresolved++
+	}
+	if r.Doubt == "" {
+		r.Problems = append(r.Problems, s.unjudged(name, out)...)
 	}
 	// All seeds of a given scenario have the same problems.
 	r.Problems = slices.DeleteFunc(r.Problems, func(p campaign.Problem) bool {
@@ -130,28 +128,9 @@ func (s *subject) runScenario(p *plan.Plan, seed sim.Seed) result {
 func (s *subject) reviewInSearch(p *plan.Plan) (*review, error) {
 	// The verdict of gyre run is about the whole scenario.
 	if isLikeRun := s.given != nil && s.options.Registry == nil; isLikeRun || !s.spinEndsSearch() {
-		return s.review(p)
+		return s.reviewWhole(p)
 	}
 	return s.reviewUntilSpin(p, func(f HostingFinding) bool { return s.endsSearch(&failure{Occurrence: f.occurrence()}) })
-}
-
-// runLonger gives a built-in or generated scenario more time to settle, because it has ended too soon for a verdict.
-// The result includes the failures of the first run.
-func (s *subject) runLonger(name string, seed sim.Seed, first *review, failures []*failure) result {
-	longer := first.Plan.Clone()
-	longer.Settle = 2 * max(longer.Settle, first.Report.Bound.Length)
-	out, err := s.review(longer)
-	r := s.result(name, seed, out, err)
-	r.Failures = append(failures, r.Failures...)
-	switch {
-	case r.Doubt != "":
-	case s.options.Registry != nil:
-		r.Problems = s.unjudged(name, out)
-	case s.unjudged(name, out) != nil: // gyre fuzz only counts such a run.
-		s.undecided++
-		r.Problems = s.unknown(name, out, out.checks)
-	}
-	return r
 }
 
 // result converts the review of the named scenario. seed is the seed from which that was generated, or
@@ -169,22 +148,27 @@ func (s *subject) result(name string, seed sim.Seed, out *review, err error) (r 
 			Reason: "they cannot be run", Remedy: "Correct the test's checks, or choose another version.",
 		}}}
 	}
-	// Requests that never end exhaust any limit. That is the effect of a violation, which is reported or known.
-	isExplained := out.isLikeRelease || s.options.Registry == nil && (out.Breaks("no-storm") || out.Breaks("no-spin"))
-	if out.Limit != nil && isExplained && len(out.checks) == 0 {
+	last := out.Last()
+	if last.Outcome.Limit != nil {
 		r.Doubt = "the run ended early"
-	} else if out.Limit != nil {
-		r.Doubt, r.Problems = "the run ended early", []campaign.Problem{{
-			Outcome: cli.Inconclusive, Name: name, Detail: out.Limit.Error(), Waiver: s.test.Waiver(name, "limit"),
+	}
+	if limit := last.UnexplainedLimit(); limit != nil {
+		r.Problems = []campaign.Problem{{
+			Outcome: cli.Inconclusive, Name: name, Detail: limit.Error(), Waiver: s.test.Waiver(name, "limit"),
 			Reason: "their runs reached a limit",
 			Remedy: "Look for a runaway loop, or waive them.",
 		}}
 	}
+	for _, e := range out.Runs() {
+		if e.Disagreement != nil {
+			r.Halt, r.Problems = true, append(r.Problems, e.Problem(s.nameRun(name, out), e.Outcome.Algorithm.Name))
+		}
+	}
 	for _, found := range out.findings(seed) {
-		f := &failure{Occurrence: found.occurrence(), Case: &testCase{HostingFinding: found, events: out.Events}}
+		f := &failure{Occurrence: found.occurrence(), Case: &testCase{HostingFinding: found}}
 		f.Subject, s.causes[f.Cause.String()] = s.test.Test, true
-		if out.Fault != nil {
-			f.Summary = out.Fault.Text
+		if fault := out.Last().Outcome.Fault; fault != nil {
+			f.Summary = fault.Text
 		}
 		if seed != 0 {
 			f.Command = s.test.SeedCommand(seed)
@@ -213,7 +197,7 @@ func (s *subject) Shrink(_ context.Context, f *failure, _ func()) {
 
 // hasNoFurtherCause reports whether the search has seen each cause for which a scenario violates a built-in property.
 func (s *subject) hasNoFurtherCause(p *plan.Plan) bool {
-	r, err := s.review(p)
+	r, err := s.reviewOnce(p, verdict.Bucket{})
 	return err == nil && !slices.ContainsFunc(r.findings(0), func(f HostingFinding) bool {
 		return !f.isOfCheck && !s.causes[f.occurrence().Cause.String()]
 	})
@@ -263,6 +247,9 @@ func (s *subject) Totals() string {
 	}
 	if s.undecided > 0 {
 		text += fmt.Sprintf(", %d without a verdict", s.undecided)
+	}
+	if s.unresolved > 0 {
+		text += fmt.Sprintf(", %d with harm whose excuse could not be tested", s.unresolved)
 	}
 	return text
 }

@@ -11,6 +11,7 @@ import (
 	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/corpus"
 	"gyre/internal/ziti/campaign/explanation"
+	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/campaign/regression"
 	"gyre/internal/ziti/testkit/plantest"
 	"gyre/scenarios/corpusfile"
@@ -68,13 +69,13 @@ func saveTest(t *testing.T, build func(*regression.Maker) (*corpusfile.Entry, er
 	reportFailures(t, explanation.OfEntry(e, path, finding.New))
 }
 
-// failIfNew saves and reports the first violation of the given properties in a run that no bug explains.
+// failIfNew saves and reports the first violation of the given properties in a run that counts in a search.
 func failIfNew(t *testing.T, o *play.Outcome, properties []string) {
 	t.Helper()
-	_, violations := attribution.Violations(o, properties, play.Run)
-	if i := slices.IndexFunc(violations, func(v attribution.Violation) bool { return !v.IsDocumented() }); i >= 0 {
+	j := judge.Judge{Use: judge.Search, Trial: play.Run}.Rule(t.Context(), o, properties...)
+	if violations := j.Counting(); violations != nil {
 		saveTest(t, func(m *regression.Maker) (*corpusfile.Entry, error) {
-			return m.OfViolation(o.Plan, violations[i], "go test, "+t.Name())
+			return m.OfViolation(o.Plan, violations[0], "go test, "+t.Name())
 		})
 		t.FailNow()
 	}

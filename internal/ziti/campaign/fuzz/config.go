@@ -63,6 +63,7 @@ type Config struct {
 	Progress func(r *Result)
 	Note     func(text string)
 
+	onlyRates     bool            // the runs are only counted for a baseline, so their evaluations need no further runs
 	sites         []generate.Site // of Scenario, for a sweep
 	predatesBusy  bool            // the campaign resumes a journal whose portfolio lacks the strategy busy
 	extras        bool            // it was limited by time when it began: see hasExtras

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"sync"
 
-	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/baseline"
 	"gyre/internal/ziti/campaign/drill"
 	"gyre/internal/ziti/campaign/judge"
@@ -92,8 +91,8 @@ func (c *Config) runExtra(r *seedResult, kind string, a model.Algorithm, p *plan
 		a = reference
 	}
 	run, err := c.runAlgorithm(p, a, p.Seed)
-	isNew := func(v attribution.Violation) bool { return !v.IsDocumented() }
-	if err == nil && a.Name == pastCommonBugs().Name && slices.ContainsFunc(run.violations, isNew) {
+	hasNew := func(run *algorithmRun) bool { return slices.ContainsFunc(run.violations, isUndocumented) }
+	if err == nil && a.Name == pastCommonBugs().Name && slices.ContainsFunc(withFurther(run), hasNew) {
 		// The campaign is about the release, and not about proposed fixes, so the release has to show it too.
 		newest, _ := c.algorithm(model.Newest().Name)
 		run, err = c.runAlgorithm(p, newest, p.Seed)
@@ -101,11 +100,13 @@ func (c *Config) runExtra(r *seedResult, kind string, a model.Algorithm, p *plan
 	if err != nil {
 		return err
 	}
-	for i := range run.violations {
-		v := &run.violations[i]
-		v.Extra = kind
-		if v.Algorithm == pastCommonBugs().Name {
-			v.Algorithm = model.Newest().Name
+	for _, each := range withFurther(run) {
+		for i := range each.violations {
+			v := &each.violations[i]
+			v.Extra = kind
+			if v.Algorithm == pastCommonBugs().Name {
+				v.Algorithm = model.Newest().Name
+			}
 		}
 	}
 	r.extras = append(r.extras, run)

@@ -18,6 +18,7 @@ import (
 	"gyre/internal/ziti/campaign/baseline"
 	"gyre/internal/ziti/campaign/corpus"
 	"gyre/internal/ziti/campaign/explanation"
+	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/campaign/regression"
 	"gyre/internal/ziti/campaign/replay"
 	"gyre/internal/ziti/study/advice"
@@ -44,6 +45,8 @@ type Finding struct {
 
 	// Derived means that Seed alone does not give the scenario, which mutates those of earlier seeds, or is an extra.
 	Derived bool
+	// Refutation says why the steps that were left out of the scenario excuse nothing. It is empty if none were.
+	Refutation string
 
 	State   finding.State     // when it was passed to Config.Found
 	Diagram string            // of the dispute, in Mermaid; empty if there is none
@@ -115,6 +118,11 @@ func (f *Finding) Source() string {
 	return "seed " + f.Seed.String()
 }
 
+// needsTimedSearch reports whether the scenario is one of those that only a search with --for runs.
+func (f *Finding) needsTimedSearch() bool {
+	return f.Extra != "" && f.Extra != longer && f.Extra != reduced
+}
+
 func (f *Finding) record() findingRecord {
 	return findingRecord{
 		Violation: f.Violation, Seed: f.Seed, File: filepath.Base(f.File), Drawn: f.Drawn, Shrunk: f.Shrunk, Gone: f.Gone,
@@ -173,11 +181,12 @@ func (s *subject) Shrink(ctx context.Context, failed *failure, _ func()) {
 			chosen = append(chosen, set)
 		}
 	}
-	small, stats, err := shrink.Plan(f.Plan, shrink.Options{
+	shrinker := judge.Shrinker{Judge: c.judge(), Ruling: judge.Ruling{Violation: f.Violation}}
+	small, stats, err := shrinker.Shrink(ctx, f.Plan, shrink.Options{
 		// Shrinking needs many runs, so they use the lightweight raft (Lean) and skip idle heartbeats (Hush).
 		Options: play.Options{Algorithm: a, Set: chosen, Events: c.Events, Lean: true, Hush: true},
 		Bucket:  f.Bucket, Budget: c.shrinkBudget(f), Holds: c.Holds,
-		Keep: c.keepWhileShrinking(ctx, f), Stop: func() bool { return ctx.Err() != nil },
+		Stop: func() bool { return ctx.Err() != nil },
 	})
 	if err != nil { // keep this scenario as it is; the other findings are still shrunk
 		c.warnf("seed %s: shrinking failed: %v", f.Seed, err)
@@ -289,19 +298,4 @@ func (f *Finding) notesIn(old *corpusfile.Entry) []string {
 		}
 	}
 	return notes
-}
-
-// keepWhileShrinking returns the condition under which a smaller scenario still shows the finding f.
-func (c *Config) keepWhileShrinking(ctx context.Context, f *Finding) func(*play.Outcome) bool {
-	if f.Symptom != attribution.OnlyWithEdits {
-		hasSameCause := attribution.SameCause(f.Property, c.runTrial)
-		return func(o *play.Outcome) bool { return hasSameCause(o) && !doubtsOf(o)(new(o.Report.Verdict(f.Property))) }
-	}
-	return func(o *play.Outcome) bool {
-		if c.Base == nil { // The campaign was resumed after a commit.
-			return false
-		}
-		isShared, err := c.Base.Has(ctx, o, f.Property)
-		return err == nil && !isShared
-	}
 }

@@ -85,6 +85,8 @@ type seedRecord struct {
 	Limits  []string     `json:"limits,omitempty"` // the runs that a limit of the simulator has cut short
 	// Porcupine counts the runs in which porcupine has confirmed that linearizable holds.
 	Porcupine int `json:"porcupine,omitempty"`
+	// Unresolved counts the runs that pass with harm whose excuse the experiments could not test.
+	Unresolved int `json:"unresolved,omitempty"`
 	// Extras and Drills count the runs of extras.go. The other counts leave those out.
 	Extras       int           `json:"extras,omitempty"`
 	Drills       int           `json:"drills,omitempty"`

@@ -8,6 +8,7 @@ import (
 	"gyre/internal/finding"
 	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/corpus"
+	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/campaign/replay"
 	"gyre/scenarios/play"
 )
@@ -32,7 +33,7 @@ func (s *subject) Decode(file *finding.Saved) (*Finding, error) {
 }
 
 // Replay implements campaign.Subject.
-func (s *subject) Replay(_ context.Context, f *Finding) runResult {
+func (s *subject) Replay(ctx context.Context, f *Finding) runResult {
 	if f.test != nil {
 		return s.tester().Replay(f.test, f)
 	}
@@ -50,9 +51,9 @@ func (s *subject) Replay(_ context.Context, f *Finding) runResult {
 	f.restored, f.Gone = !f.Gone, false
 
 	// A documented bug may explain it by now.
-	_, violations := attribution.Violations(out, []string{f.Property}, c.runTrial)
-	bug, known := violations[0].KnownBug()
-	if known && f.Symptom != attribution.OnlyWithEdits && !slices.ContainsFunc(violations, isUndocumented) {
+	j := judge.Judge{Use: judge.Replay, Trial: c.runTrial}.Rule(ctx, out, f.Property)
+	if known := j.Known(); len(known) == len(j.Rulings) && f.Symptom != attribution.OnlyWithEdits {
+		bug, _ := known[0].KnownBug()
 		own.Known = "it belongs to " + bug.Name + ": " + bug.Known
 	}
 	return runResult{Failures: []*failure{own}}
@@ -79,7 +80,7 @@ func (s *subject) Around(_ context.Context, f *Finding) round {
 // count, as in the search. One that has the cause of f replaces the case in its file.
 func (s *subject) variantResult(f *Finding, out *play.Outcome, doubt string) runResult {
 	run := new(algorithmRun)
-	s.config.judgeRun(run, out)
+	run.addRulings(s.config.judge().Rule(context.Background(), out, out.Violated()...))
 	return runResult{Doubt: doubt, Merge: func(r *runResult) error {
 		violations := s.addFailures(r, &seedResult{seed: f.Seed, plan: out.Plan, runs: []*algorithmRun{run}})
 		for _, failed := range r.Failures {

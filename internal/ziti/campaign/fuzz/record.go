@@ -19,7 +19,7 @@ const RecordedSeeds = 5000
 // RecordGenerated runs the first scenarios that a default campaign generates from scratch. It returns their counts by
 // kind, and the numbers of those that violate a property. It calls progress after each.
 func RecordGenerated(ctx context.Context, count int, progress func()) (map[string]baseline.Tally, []int, error) {
-	c := Config{Algorithms: []model.Algorithm{model.Newest()}}
+	c := Config{Algorithms: []model.Algorithm{model.Newest()}, onlyRates: true}
 	if err := c.validate(); err != nil {
 		return nil, nil, err
 	}
@@ -57,7 +57,9 @@ var baselineSeeds = sync.OnceValue(func() []sim.Seed { return recordedSeeds(Reco
 
 // recordedRun implements regression.Maker.Generated.
 func (c *Config) recordedRun(n int, kind, sign string) (*plan.Plan, string, error) {
-	recording := Config{Algorithms: []model.Algorithm{model.Newest()}, Strategy: "portfolio", runPlan: c.runPlan}
+	recording := Config{
+		Algorithms: []model.Algorithm{model.Newest()}, Strategy: "portfolio", runPlan: c.runPlan, onlyRates: true,
+	}
 	if n >= len(baselineSeeds()) {
 		return nil, "", nil
 	}

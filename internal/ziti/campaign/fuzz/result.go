@@ -39,6 +39,8 @@ type Result struct {
 	Extras    uint64 // bursts and dense scenarios, besides Plays
 	Drills    uint64 // fresh ones, besides Plays
 	Porcupine uint64 // runs in which porcupine has confirmed that linearizable holds
+	// Unresolved counts the runs that pass with harm whose excuse the experiments could not test.
+	Unresolved uint64
 
 	Findings []*Finding       // those that were not known, ordered by seed, once the campaign has ended
 	Known    []*KnownFinding  // ordered by cause
@@ -135,6 +137,7 @@ func (r *Result) addSeed(record *seedRecord, p *plan.Plan) {
 	r.Virtual += record.Virtual
 	r.Twice += uint64(record.Twice)
 	r.Porcupine += uint64(record.Porcupine)
+	r.Unresolved += uint64(record.Unresolved)
 	r.Unknown += uint64(record.Unknown)
 	r.Skipped += uint64(record.Skipped)
 	r.Shared += uint64(record.Shared)

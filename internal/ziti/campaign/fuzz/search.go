@@ -81,7 +81,7 @@ func (s *subject) progress() {
 
 // addFailures adds the violations in the runs of a seed to r, and returns them with their causes.
 func (s *subject) addFailures(r *runResult, runs *seedResult) (all []listed) {
-	for _, run := range slices.Concat(runs.runs, runs.extras) {
+	for _, run := range withFurther(slices.Concat(runs.runs, runs.extras)...) {
 		// Nondeterminism makes all results unreliable, so the first case of it ends the campaign.
 		if run.diverged != "" && s.result.Diverged == "" {
 			s.result.Diverged = fmt.Sprintf("seed %s, %s: %s", runs.seed, run.outcome.Algorithm.Name, run.diverged)
@@ -91,8 +91,8 @@ func (s *subject) addFailures(r *runResult, runs *seedResult) (all []listed) {
 			})
 		}
 		s.reportDoubts(r, runs.seed, run)
-		if run.disagreement != nil {
-			r.Halt, r.Problems = true, append(r.Problems, run.problem(runs.seed))
+		if run.Disagreement != nil {
+			r.Halt, r.Problems = true, append(r.Problems, run.Problem("seed "+runs.seed.String(), run.outcome.Algorithm.Name))
 		}
 		if len(run.violations) == 0 {
 			continue
@@ -104,10 +104,10 @@ func (s *subject) addFailures(r *runResult, runs *seedResult) (all []listed) {
 				continue
 			}
 			f := newFinding(l.Violation, runs.seed, run.outcome.Plan, witness)
-			f.effects, f.companions = l.effects, l.companions
-			f.Derived, f.search = s.config.isDerived(f.Seed), s.config.searchCommand(f.Seed)
-			if f.Extra != "" {
-				f.Derived, f.search = true, f.search+" --for 1h"
+			f.effects, f.companions, f.Refutation = l.effects, l.companions, run.refutation
+			f.Derived, f.search = s.config.isDerived(f.Seed) || f.Extra != "", s.config.searchCommand(f.Seed)
+			if f.needsTimedSearch() {
+				f.search += " --for 1h"
 			}
 			failed := s.failureOf(l, f)
 			failed.NeedsNoFile = s.config.Corpus == ""

@@ -4,13 +4,9 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"sync"
 
-	"gyre/checker/verdict"
 	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/judge"
-	"gyre/internal/ziti/study/doubt"
-	"gyre/internal/ziti/trial"
 	"gyre/model"
 	"gyre/scenarios/generate"
 	"gyre/scenarios/plan"
@@ -24,14 +20,34 @@ type algorithmRun struct {
 	outcome    *play.Outcome
 	violations []attribution.Violation
 	coverage   generate.Coverage
-	shared     int  // violations that were ignored, see Config.Holds
-	hasGap     bool // a violation depends on a gap of the model, and so is unknown
+	shared     int        // violations that were ignored, see Config.Holds
+	isUnknown  bool       // some property has no verdict
+	limit      *sim.Limit // one that has ended the run for no known reason
 	repeated   bool
 	diverged   string
 
 	doubted  []string // the properties that judge.Unconfirmed excuses
 	judgeErr error
-	secondOpinion
+	judge.SecondOpinion
+
+	// further has the runs of other scenarios that its evaluation has made. Their violations are extras.
+	further            []*algorithmRun
+	refutation         string // for one of those, why the steps that its scenario lacks excuse nothing
+	isExcuseUnresolved bool
+}
+
+// The values of Violation.Extra for further runs.
+const (
+	longer  = "longer"  // it has more time to settle
+	reduced = "reduced" // it lacks the steps whose excuse is refuted
+)
+
+// withFurther returns some runs, each followed by its further runs.
+func withFurther(runs ...*algorithmRun) (all []*algorithmRun) {
+	for _, run := range runs {
+		all = append(append(all, run), run.further...)
+	}
+	return all
 }
 
 // A seedResult holds the scenario of a seed and its run with each algorithm that does not skip it.
@@ -71,11 +87,12 @@ func (r *seedResult) record() seedRecord {
 	record := seedRecord{Seed: r.seed, Plays: len(r.runs)}
 	for _, run := range r.runs {
 		record.addStatistics(run)
-		record.Violations = append(record.Violations, run.violations...)
 	}
 	var extra seedRecord
 	for _, run := range r.extras {
 		extra.addStatistics(run)
+	}
+	for _, run := range withFurther(slices.Concat(r.runs, r.extras)...) {
 		record.Violations = append(record.Violations, run.violations...)
 	}
 	record.Limits = append(record.Limits, extra.Limits...)
@@ -92,18 +109,20 @@ func (r *seedRecord) addStatistics(run *algorithmRun) {
 	if run.repeated {
 		r.Twice++
 	}
-	if run.confirmed {
+	if run.Confirmed {
 		r.Porcupine++
 	}
-	if run.hasGap || trial.WhyUndecided(o) != "" {
+	if run.isExcuseUnresolved {
+		r.Unresolved++
+	}
+	if run.isUnknown {
 		r.Unknown++
 	}
 	if len(o.Skipped) > 0 {
 		r.Skipped++
 	}
-	// Requests that multiply or never end exhaust any limit. That is the effect of a violation which has been seen.
-	if o.Limit != nil && !o.Breaks("no-storm") && !o.Breaks("no-spin") {
-		r.Limits = append(r.Limits, o.Algorithm.Name+", "+o.Limit.Error())
+	if run.limit != nil {
+		r.Limits = append(r.Limits, o.Algorithm.Name+", "+run.limit.Error())
 	}
 }
 
@@ -126,30 +145,54 @@ func (c *Config) runAlgorithm(p *plan.Plan, a model.Algorithm, seed sim.Seed) (*
 	coverageObserver := generate.NewScout(p)
 	watched := options
 	watched.Observers = []sim.Observer[model.Msg]{coverageObserver}
-	watched.Record = seed%porcupineEvery == 0 || c.Count == 1
-	out, err := c.runPlan(p, watched)
+	watched.Record = c.Count == 1
+	evaluate := c.judge().Evaluate
+	if c.onlyRates {
+		evaluate = c.judge().EvaluateOnce
+	}
+	e, err := evaluate(context.Background(), p, watched) // A seed that has begun is always finished.
 	if err != nil {
 		return nil, err
 	}
-	run.secondOpinion = askPorcupine(out)
-	if run.repeated {
-		run.diverged = c.repeatRun(out, options)
-		out.Digest = 0 // A run without the shortcuts has another digest, so this one must not be saved.
-	}
-
 	run.coverage = coverageObserver.Seen
-	c.judgeRun(run, out)
+	run.addEvaluation(e)
+	if run.repeated {
+		run.diverged = c.repeatRun(run.outcome, options)
+		for _, r := range withFurther(run) {
+			r.outcome.Digest = 0 // A run without the shortcuts has another digest, so this one must not be saved.
+		}
+	}
 	return run, nil
 }
 
-// judgeRun stores the violations of o in run, with their causes. A seed that has begun is always finished.
-func (c *Config) judgeRun(run *algorithmRun, o *play.Outcome) {
-	j := judge.Judge{Use: judge.Search, Trial: c.runTrial, Holds: c.Holds, Base: c.Base, IsDoubted: doubtsOf(o)}.
-		Rule(context.Background(), o, o.Violated()...)
+// judge returns the judge of the search.
+func (c *Config) judge() judge.Judge {
+	return judge.Judge{Use: judge.Search, Trial: c.runTrial, Holds: c.Holds, Base: c.Base, IsGenerated: c.Scenario == nil}
+}
+
+// addEvaluation stores e in run.
+func (run *algorithmRun) addEvaluation(e *judge.Evaluation) {
+	run.SecondOpinion, run.limit = e.SecondOpinion, e.UnexplainedLimit()
+	run.isUnknown, run.isExcuseUnresolved = !e.IsDecided(), e.IsExcuseUnresolved()
+	run.addRulings(&e.Judgement)
+	for _, other := range e.Runs()[1:] {
+		further, kind := &algorithmRun{SecondOpinion: other.SecondOpinion}, longer
+		if other != e.Longer {
+			further.refutation, kind = e.Last().Excuse.Text, reduced
+		}
+		further.addRulings(&other.Judgement)
+		for i := range further.violations {
+			further.violations[i].Extra = kind
+		}
+		run.further = append(run.further, further)
+	}
+}
+
+// addRulings stores the violations of a run, with their causes.
+func (run *algorithmRun) addRulings(j *judge.Judgement) {
 	run.outcome, run.judgeErr = j.Outcome, j.Err
 	for _, r := range j.Rulings {
-		if r.Rule.Name == judge.Gap {
-			run.hasGap = true
+		if r.IsUndecided() {
 			continue
 		}
 		if !r.IsReported() {
@@ -160,15 +203,6 @@ func (c *Config) judgeRun(run *algorithmRun, o *play.Outcome) {
 		if r.Rule.Name == judge.Unconfirmed && !slices.Contains(run.doubted, r.Property) {
 			run.doubted = append(run.doubted, r.Property)
 		}
-	}
-}
-
-// doubtsOf returns a function that reports whether gyre run would leave a violation of o unknown. It never does for a
-// release of the model, which claims nothing about a real version.
-func doubtsOf(o *play.Outcome) func(*verdict.Verdict) bool {
-	doubts := sync.OnceValue(func() []doubt.Doubt { return doubt.Violations(o, o.Algorithm.Version) })
-	return func(v *verdict.Verdict) bool {
-		return o.Algorithm.Version != "" && v.Status == verdict.Violated && doubt.Status(v, doubts()) == verdict.Unknown
 	}
 }
 

@@ -120,8 +120,13 @@ func (f *Finding) describe(state finding.Finding) *explanation.Failure {
 	d.Notes = []string{"Seed " + f.Seed.String() + " has found it."}
 	if f.Derived {
 		d.Notes[0] = "Its scenario mutates those of earlier seeds, so no seed alone shows it."
-		if f.Extra != "" {
+		switch {
+		case f.needsTimedSearch():
 			d.Notes[0] = "It comes from a " + f.Extra + " scenario, which only a search with --for runs."
+		case f.Extra == longer:
+			d.Notes[0] = "It comes from the scenario of seed " + f.Seed.String() + ", with more time to settle."
+		case f.Extra == reduced:
+			d.Notes[0] = "It comes from the scenario of seed " + f.Seed.String() + ", without steps that hid it."
 		}
 		if f.File != "" {
 			d.Notes[0] += " It is saved in " + f.File + "."
@@ -129,6 +134,9 @@ func (f *Finding) describe(state finding.Finding) *explanation.Failure {
 	}
 	if len(f.effects) > 0 {
 		d.Notes[0] += " The run also violates " + strings.Join(f.effects, ", ") + "."
+	}
+	if f.Refutation != "" {
+		d.Notes = append(d.Notes, f.Refutation)
 	}
 	if f.Symptom == attribution.OnlyWithEdits {
 		d.Notes = append(d.Notes, "It looks like a known bug, but the unedited model passes this scenario.")

@@ -1,4 +1,6 @@
-// Package judge decides whether a violation in the model of OpenZiti counts.
+// Package judge gives the verdict on a scenario in the model of OpenZiti, for every command and for package gyretest.
+// [Judge.Evaluate] runs the scenario, and says which violations count, which are known, and what is undecided. A
+// [Shrinker] shrinks a failure without changing its cause.
 //
 // A violation counts unless a rule excuses it. The rules are one ordered table, and the first that applies decides.
 // That the scenario passes with another seed is never an excuse. Package campaign then applies the excuses that every
@@ -9,12 +11,16 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"sync"
 
 	"gyre/checker/verdict"
 	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/drill"
+	"gyre/internal/ziti/study/doubt"
 	"gyre/internal/ziti/trial"
 	"gyre/model"
+	"gyre/model/router"
+	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 )
 
@@ -23,8 +29,8 @@ type Use uint8
 
 // The uses.
 const (
-	Run    Use = 1 << iota // gyre run
-	Search                 // gyre fuzz and TestSeeds
+	Run    Use = 1 << iota // gyre run, and gyretest with a given scenario
+	Search                 // gyre fuzz, TestSeeds, and gyretest with generated scenarios
 	Shrink                 // gyre shrink, which saves a violation that counts as a regression test
 	Replay                 // a regression test, in gyre replay, TestCorpus and campaigns
 	Drills                 // a drill, in every command
@@ -33,21 +39,38 @@ const (
 // A Judge applies the rules to runs. It is safe for concurrent use if its functions are.
 type Judge struct {
 	Use   Use
-	Trial trial.RunFunc // makes the reruns
+	Trial trial.RunFunc // makes the runs
 
 	// Each of these may be zero, and its rules then never apply.
-	IsDoubted func(*verdict.Verdict) bool // reports whether a violation depends on a gap of the model
-	Holds     model.Algorithm             // of gyre fuzz --holds
-	Base      Base                        // the model without the edits of the checkout
+	Holds model.Algorithm // of gyre fuzz --holds
+	Base  Base            // the model without the edits of the checkout
+
+	// IsDoubted, if it is set, reports in place of package doubt whether a violation depends on a gap of the model.
+	IsDoubted func(*verdict.Verdict) bool
+
+	// These are for Evaluate, and may be zero.
+	Tolerates func(property string) bool // reports whether the user allows violations of a property or a check
+	Only      verdict.Bucket             // no other failure gets a ruling, which saves the reruns for it
+	Given     *plan.Plan                 // for the use Run, the scenario whose expectations apply
+	// IsGenerated means that Gyre has chosen the scenario, and not the user. A run that ends too early for a verdict
+	// then gets more time, and the experiments about an excuse get a budget.
+	IsGenerated bool
 
 	drill *drill.Drill
+
+	testsRegistry bool
+	ruledEarlier  []string // the properties that an earlier run of the evaluation has violated
 }
 
 // A Ruling is a violation with the rule that has decided it. The violation has no cause if that rule needs none.
 type Ruling struct {
 	attribution.Violation
 	Rule *Rule
+	Text string // what has happened, for an excess or a user's check; otherwise the verdict says that
 }
+
+// IsUndecided reports whether the violation may be one of the model alone.
+func (r Ruling) IsUndecided() bool { return r.Rule.Name == Gap }
 
 // IsReported reports whether a search passes the violation on as a finding: a new one if it counts, and otherwise one
 // that is known by its bug or by a recording. Any other excuse drops it.
@@ -75,6 +98,8 @@ type Judgement struct {
 	Rulings []Ruling
 	// Err says why an experiment could not be made. The rule that needed it has been passed over.
 	Err error
+	// Doubts returns why the result may not be that of OpenZiti. Its first call may take several runs.
+	Doubts func() []doubt.Doubt
 
 	// remaining is the failure that a drill still has with the fixes of the bugs that it provokes.
 	remaining *drill.Failure
@@ -88,6 +113,26 @@ func (j *Judgement) Counting() (all []attribution.Violation) {
 		}
 	}
 	return all
+}
+
+// Known returns the violations that a documented bug excuses.
+func (j *Judgement) Known() (all []attribution.Violation) {
+	for _, r := range j.Rulings {
+		if !r.Rule.Counts && r.IsDocumented() {
+			all = append(all, r.Violation)
+		}
+	}
+	return all
+}
+
+// Counted returns the ruling that counts a failure with the property and the excess of a bucket, or nil.
+func (j *Judgement) Counted(b verdict.Bucket) *Ruling {
+	for i, r := range j.Rulings {
+		if r.Rule.Counts && r.Property == b.Property && ExcessOf(r.Bucket) == ExcessOf(b) {
+			return &j.Rulings[i]
+		}
+	}
+	return nil
 }
 
 // Lines names the rules, for -v. Violations that are decided alike share a line.
@@ -105,23 +150,47 @@ func (j *Judgement) Lines() (lines []string) {
 
 // Rule decides the violations of the given properties in a run.
 func (j Judge) Rule(ctx context.Context, o *play.Outcome, properties ...string) *Judgement {
-	h := &hearing{Judge: j, Judgement: Judgement{Outcome: o}, ctx: ctx, onBase: map[string]bool{}}
+	h := j.newHearing(ctx, o, nil)
+	h.rule(properties)
+	return &h.Judgement
+}
+
+// newHearing prepares the rulings on a run. registry is the user's, or nil.
+func (j Judge) newHearing(ctx context.Context, o *play.Outcome, registry router.Maker) *hearing {
+	j.Trial = withRegistry(j.Trial, registry)
+	doubts := sync.OnceValue(func() []doubt.Doubt {
+		o := *o
+		if j.Trial != nil && o.Trials == nil {
+			o.Trials = trial.NewCache(j.Trial)
+		}
+		if j.Use == Run {
+			return doubt.About(&o)
+		}
+		if o.Algorithm.Version == "" { // A search of the model claims nothing about a real version.
+			return nil
+		}
+		return doubt.Violations(&o, o.Algorithm.Version)
+	})
+	return &hearing{Judge: j, Judgement: Judgement{Outcome: o, Doubts: doubts}, ctx: ctx, onBase: map[string]bool{}}
+}
+
+func (h *hearing) rule(properties []string) {
 	var open []string
 	for _, property := range properties {
-		v := attribution.Violation{Bucket: verdict.Bucket{Algorithm: o.Algorithm.Name, Property: property}}
+		v := attribution.Violation{Bucket: verdict.Bucket{Algorithm: h.Outcome.Algorithm.Name, Property: property}}
 		if !h.apply(beforeAttribution(), v) {
 			open = append(open, property)
 		}
 	}
-	if open == nil {
-		return &h.Judgement
-	}
 	var violations []attribution.Violation
-	h.Outcome, violations = attribution.Violations(o, open, j.Trial)
+	if h.control != nil {
+		violations = h.control.attribute(open, h.Trial)
+	} else if open != nil {
+		h.Outcome, violations = attribution.Violations(h.Outcome, open, h.Trial)
+	}
 	for _, v := range violations {
 		h.apply(afterAttribution(), v)
 	}
-	return &h.Judgement
 }
 
 // firstRule returns the first of the rules that applies to v, or nil.
@@ -139,14 +208,14 @@ func (h *hearing) apply(rules []Rule, v attribution.Violation) bool {
 		return false
 	}
 	// A violation that counts must not look like a documented bug, which every campaign takes for known.
-	if rule.Name == Edit || rule.Counts && h.Use == Search && (v.IsDocumented() || v.Rung == "") {
+	if rule.Name == Edit || rule.Counts && h.Use == Search && h.control == nil && (v.IsDocumented() || v.Rung == "") {
 		v.Bucket, v.Bug = h.Outcome.Explain(v.Property).Buckets[0], ""
 	}
 	if rule.Name == Edit {
 		v.Symptom = attribution.OnlyWithEdits
 	}
 	if !slices.ContainsFunc(h.Rulings, func(r Ruling) bool { return r.Violation == v }) {
-		h.Rulings = append(h.Rulings, Ruling{v, rule})
+		h.Rulings = append(h.Rulings, Ruling{Violation: v, Rule: rule})
 	}
 	return true
 }

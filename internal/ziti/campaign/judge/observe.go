@@ -11,11 +11,11 @@ import (
 	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/compare"
 	"gyre/internal/ziti/campaign/drill"
+	"gyre/internal/ziti/campaign/excuse"
 	"gyre/internal/ziti/trial"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
-	"gyre/sim"
 )
 
 // InProcess returns the side of an algorithm in this program's model. It calls run concurrently.
@@ -76,13 +76,14 @@ func (r *runner) observe(a model.Algorithm) (o compare.Observation, err error) {
 	// The limits of a drill are those of the newest release, and fit only the drill's own times.
 	if r.Limits != "" && r.Spread == 0 && a.Release.HasFixSwitches() && a.Version == "" {
 		o, err = r.observeDrill(p, a)
-	} else if _, err = r.run(p, play.Options{Algorithm: a, NoDigest: true, Lean: true, Hush: true}); err == nil {
+	} else if _, err = r.run(p, quickly(a)); err == nil {
 		o = r.observation()
+		r.testExcuse(&o, a)
 	}
 	if err != nil {
 		return o, err
 	}
-	if o.Fails(compare.Undecided) && r.passesLater(p, a) {
+	if o.Fails(compare.Undecided) && r.passesLater(a) {
 		delete(o.Failures, compare.Undecided)
 	}
 	if r.Attribute {
@@ -97,16 +98,29 @@ func (r *runner) observe(a model.Algorithm) (o compare.Observation, err error) {
 	return o, nil
 }
 
-// longSettle is enough for every deadline of the checker, with the default settings.
-const longSettle = 45 * sim.Minute
+func quickly(a model.Algorithm) play.Options {
+	return play.Options{Algorithm: a, NoDigest: true, Lean: true, Hush: true}
+}
+
+// testExcuse makes the experiments about the first run, unless it is a drill. If they refute its excuse, the
+// observation fails, and the run without the steps is the one to be attributed.
+func (r *runner) testExcuse(o *compare.Observation, a model.Algorithm) {
+	if r.Limits != "" {
+		return
+	}
+	if x := excuse.Test(r.first, quickly(a), r.run); x != nil && x.Outcome == excuse.Refuted {
+		r.first, o.Failures[x.Property] = x.Without, x.Text
+		o.Holds = slices.DeleteFunc(o.Holds, func(check string) bool { return check == x.Property })
+	}
+}
 
 // passesLater reports whether the first run lacks a verdict only because its scenario ends early, while something
 // harmless is under way.
-func (r *runner) passesLater(p *plan.Plan, a model.Algorithm) bool {
-	if r.first.Limit != nil || p.Settle >= longSettle {
+func (r *runner) passesLater(a model.Algorithm) bool {
+	if r.first.Limit != nil {
 		return false
 	}
-	o, err := r.run(p, play.Options{Algorithm: a, Settle: longSettle, NoDigest: true, Lean: true, Hush: true})
+	o, err := r.run(lengthened(r.first), quickly(a))
 	return err == nil && o.Violated() == nil && trial.WhyUndecided(o) == ""
 }
 

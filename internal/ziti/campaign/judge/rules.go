@@ -9,6 +9,7 @@ import (
 	"gyre/checker/verdict"
 	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/compare"
+	"gyre/internal/ziti/study/doubt"
 	"gyre/internal/ziti/trial"
 	"gyre/model"
 	"gyre/scenarios/plan"
@@ -54,12 +55,19 @@ func afterAttribution() []Rule {
 		{Unconfirmed, false, Search, "only the edited model has it, but fresh seeds do not confirm that difference",
 			(*hearing).needsEdit},
 		{"documented", false, Search | Shrink | Replay, "the fix of a documented bug removes it", isDocumented},
+		{"same-run", false, Search, "the run is the same with the release's own registry", (*hearing).isLikeRelease},
 		{Gap, false, Search, "it depends on a gap of the model", (*hearing).dependsOnGap},
 		{SwitchedOn, false, Shrink, "it is a catalogued bug of this version, or one added with --bug", isSwitchedOn},
 		{"old-release", false, Shrink | Replay, "the release can no longer change", isOfOldRelease},
 		{"no-excuse", true, Search | Shrink | Replay, "no other rule applies", always},
 	}
 }
+
+// These two count the failures that are no violations of built-in properties. Nothing excuses those.
+var (
+	ownCheck  = Rule{Name: "check", Counts: true, Why: "it is a check of the user"}
+	ownExcess = Rule{Name: "excess", Counts: true, Why: "the release's own registry does far less"}
+)
 
 // RuleOf returns the rule for a violation that a search has found and attributed. It makes no runs.
 func RuleOf(use Use, v attribution.Violation) *Rule {
@@ -72,6 +80,7 @@ type hearing struct {
 	Judgement
 	ctx context.Context
 
+	control     *control        // nil unless a search tests a registry
 	held        *play.Outcome   // the run with Judge.Holds
 	onBase      map[string]bool // whether Judge.Base violates a property too
 	isConfirmed bool            // fresh seeds have shown that the edit breaks the scenario
@@ -93,7 +102,18 @@ func (h *hearing) isAdvisory(v attribution.Violation) bool {
 }
 
 func (h *hearing) dependsOnGap(v attribution.Violation) bool {
-	return h.IsDoubted != nil && h.IsDoubted(new(h.Outcome.Report.Verdict(v.Property)))
+	if h.Outcome == nil || v.Property == verdict.Fault { // The first is so in RuleOf.
+		return false
+	}
+	violated := new(h.Outcome.Report.Verdict(v.Property))
+	if h.IsDoubted != nil {
+		return h.IsDoubted(violated)
+	}
+	return doubt.Status(violated, h.Doubts()) == verdict.Unknown
+}
+
+func (h *hearing) isLikeRelease(v attribution.Violation) bool {
+	return h.control != nil && h.control.isLikeRelease && v.Property != verdict.Fault
 }
 
 // succeeded records an error, and reports whether there is none.

@@ -1,6 +1,7 @@
 package regression
 
 import (
+	"context"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -11,6 +12,7 @@ import (
 	"gyre/internal/ziti/campaign/baseline"
 	"gyre/internal/ziti/campaign/corpus"
 	"gyre/internal/ziti/campaign/drill"
+	"gyre/internal/ziti/campaign/judge"
 	"gyre/model"
 	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/plan"
@@ -230,9 +232,10 @@ func (m *Maker) OfViolation(p *plan.Plan, v attribution.Violation, found string)
 	}
 	const maxEvents = 10 * baseline.RunEvents
 	run, isOver := m.budgeted()
-	small, _, err := shrink.Plan(p, shrink.Options{
+	shrinker := judge.Shrinker{Judge: judge.Judge{Use: judge.Replay, Trial: run}}
+	small, _, err := shrinker.Shrink(context.Background(), p, shrink.Options{
 		Options: play.Options{Algorithm: a, Events: maxEvents, Lean: true, Hush: true},
-		Bucket:  v.Bucket, Keep: attribution.SameCause(v.Property, run), Stop: isOver, Budget: shrinkRuns,
+		Bucket:  v.Bucket, Stop: isOver, Budget: shrinkRuns,
 	})
 	if err != nil {
 		return nil, err

@@ -127,16 +127,19 @@ func (r *File) summary(sign string) string {
 }
 
 func (t Tester[C]) checkProperty(r *File) (doubt string, err error) {
-	o, violations, err := t.runTest(r, r.Entry.Plan.Seed)
+	e, err := t.runTest(r, r.Entry.Plan.Seed)
 	if err != nil {
 		return "", err
 	}
+	o := e.Outcome
+	if r.Rulings = e.Lines(); e.IsExcuseUnresolved() {
+		r.addText("%s", e.Excuse.Text)
+	}
 	r.Digest, r.Events, r.VirtualMS = fmt.Sprintf("%016x", o.Digest), o.Events, o.Virtual.Milliseconds()
 	r.changed = o.Digest != r.Entry.Digest
-	t.addViolations(r, o, violations)
-	switch {
+	switch failed := t.addEvaluation(r, e); {
 	case r.Failure != nil:
-		r.Diagram, r.Explanation = explanation.Diagram(o, r.Failure.Sign), explanation.Of(o, r.Failure.Sign)
+		r.Diagram, r.Explanation = explanation.Diagram(failed, r.Failure.Sign), explanation.Of(failed, r.Failure.Sign)
 	case o.Limit != nil && !o.Breaks(r.Property):
 		r.Status = Unknown
 		r.addText("%s", o.Limit.Error())
@@ -150,24 +153,30 @@ func (t Tester[C]) checkProperty(r *File) (doubt string, err error) {
 	return r.doubt, nil
 }
 
-// runTest runs the scenario of a test with a seed, and returns the violations that count.
-func (t Tester[C]) runTest(r *File, seed sim.Seed) (*play.Outcome, []attribution.Violation, error) {
+// runTest evaluates the scenario of a test with a seed.
+func (t Tester[C]) runTest(r *File, seed sim.Seed) (*judge.Evaluation, error) {
 	a, err := r.Entry.SavedFor()
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	isAround := seed != r.Entry.Plan.Seed
-	o, err := t.Run(r.Entry.Plan, play.Options{
-		Algorithm: a, Seed: &seed, Lean: true, NoDigest: isAround, Hush: isAround,
-	})
-	if err != nil {
-		return nil, nil, err
+	options := play.Options{Algorithm: a, Seed: &seed, Lean: true, NoDigest: isAround, Hush: isAround}
+	e, err := judge.Judge{Use: judge.Replay, Trial: t.Run}.Evaluate(context.Background(), r.Entry.Plan, options)
+	if err == nil && e.Disagreement != nil {
+		return nil, *e.Disagreement
 	}
-	j := judge.Judge{Use: judge.Replay, Trial: t.Run}.Rule(context.Background(), o, o.Violated()...)
-	if !isAround {
-		r.Rulings = j.Lines()
+	return e, err
+}
+
+// addEvaluation adds the failures for the violations that count, and returns the run that has them.
+func (t Tester[C]) addEvaluation(r *File, e *judge.Evaluation) *play.Outcome {
+	if e.Without == nil || e.Without.Counting() == nil {
+		t.addViolations(r, e.Outcome, e.Counting())
+		return e.Outcome
 	}
-	return j.Outcome, j.Counting(), j.Err
+	t.addViolations(r, e.Without.Outcome, e.Without.Counting())
+	r.Failure.Notes = append(r.Failure.Notes, e.Excuse.Text)
+	return e.Without.Outcome
 }
 
 // addViolations adds the failures for the undocumented violations in a run of a test. While the run is the saved one,
@@ -186,7 +195,7 @@ func (t Tester[C]) addViolations(r *File, o *play.Outcome, violations []attribut
 	for _, v := range violations {
 		if r.Failure == nil {
 			r.Failure = explanation.OfEntry(r.Entry, r.File, finding.New)
-			r.Failure.Sign, r.Failure.Plan = v.Property, r.Entry.Plan.Clone()
+			r.Failure.Sign, r.Failure.Plan = v.Property, o.Plan.Clone()
 			r.Failure.Plan.Seed = o.Seed
 		}
 		match, _ := t.Index.Lookup(v)
@@ -204,10 +213,10 @@ func (t Tester[C]) Around(r *File, c C) campaign.Round[C] {
 		return campaign.Round[C]{}
 	}
 	return campaign.Round[C]{Count: uint64(corpus.SeedsAround), Run: func(n uint64) campaign.Result[C] {
-		o, violations, err := t.runTest(r, r.Entry.Plan.Seed+1+sim.Seed(n))
+		e, err := t.runTest(r, r.Entry.Plan.Seed+1+sim.Seed(n))
 		return campaign.Result[C]{Err: err, Merge: func(result *campaign.Result[C]) error {
 			if r.Failure == nil {
-				t.addViolations(r, o, violations)
+				t.addEvaluation(r, e)
 				result.Failures = t.failures(r, c)
 			}
 			return nil

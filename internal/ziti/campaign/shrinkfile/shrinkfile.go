@@ -4,7 +4,6 @@ package shrinkfile
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"io"
 	"os"
@@ -44,9 +43,8 @@ type Job struct {
 	To      string          // To is the path of the output file.
 	Notes   []string        // Notes are the comment lines of the input that people wrote. The output keeps them.
 
-	Base    judge.Base   // Base is nil unless the model has been edited.
-	ruling  judge.Ruling // on the violation in the input
-	baseErr error
+	Base     judge.Base // Base is nil unless the model has been edited.
+	shrinker judge.Shrinker
 
 	from   int    // from is the number of directives before shrinking.
 	origin string // origin is a line in the output file that identifies the input and the algorithm.
@@ -83,23 +81,23 @@ func (s *Job) Run(w, errs io.Writer) error {
 		})
 		saveErr = s.save(p)
 	}
-	best, stats, err := shrink.Plan(s.Plan, shrink.Options{
+	s.shrinker = judge.Shrinker{Judge: judge.Judge{Use: judge.Shrink, Trial: play.Run, Base: s.Base}}
+	best, stats, err := s.shrinker.Shrink(ctx, s.Plan, shrink.Options{
 		Options: s.Options, Bucket: s.Bucket, Budget: s.Budget, Holds: s.Holds,
-		Keep:     s.keep(ctx),
 		Stop:     func() bool { return saveErr != nil || ctx.Err() != nil },
 		Progress: showAndSave,
 	})
 	progress.Clear()
 	switch {
-	case s.baseErr != nil && ctx.Err() != nil:
+	case s.shrinker.Err != nil && ctx.Err() != nil:
 		return cli.Exit(cli.Interrupted, nil)
-	case s.baseErr != nil:
+	case s.shrinker.Err != nil:
 		return cli.Exit(cli.Inconclusive, fmt.Errorf("%w\nso it is not known whether the bug is new "+
-			"(GYRE_BASE=none skips this check)", s.baseErr))
+			"(GYRE_BASE=none skips this check)", s.shrinker.Err))
 	case err != nil:
 		return cli.Usage("%w", err)
-	case s.ruling.Rule != nil:
-		fmt.Fprint(w, cli.Hang(s.ruling.String(), cli.Width(cli.PageWidth), 2))
+	case s.shrinker.Ruling.Rule != nil:
+		fmt.Fprint(w, cli.Hang(s.shrinker.Ruling.String(), cli.Width(cli.PageWidth), 2))
 	}
 	finalSaveErr := s.save(best)
 	if err := cmp.Or(saveErr, finalSaveErr); err != nil {
@@ -115,28 +113,6 @@ func (s *Job) Run(w, errs io.Writer) error {
 	}
 	return nil
 }
-
-// keep returns the condition under which a smaller scenario has the same bug. If that would be a known one, the
-// unedited model must also treat the scenario as it does the first: fail with it, or pass.
-func (s *Job) keep(ctx context.Context) func(*play.Outcome) bool {
-	property := s.Bucket.Property
-	sameCause := attribution.SameCause(property, play.Run)
-	return func(o *play.Outcome) bool {
-		if s.ruling.Rule == nil {
-			j := judge.Judge{Use: judge.Shrink, Trial: play.Run, Base: s.Base}.Rule(ctx, o, property)
-			s.ruling, s.baseErr = j.Rulings[0], j.Err
-		}
-		wouldBeKnown := s.isNew() || !s.ruling.Rule.Counts && s.ruling.Rule.Name != judge.SwitchedOn
-		if isSame := sameCause(o); !isSame || s.Base == nil || !wouldBeKnown {
-			return isSame
-		}
-		isShared, err := s.Base.Has(ctx, o, property)
-		return err == nil && isShared != s.isNew()
-	}
-}
-
-// isNew reports whether the violation looks known, but needs the edits.
-func (s *Job) isNew() bool { return s.ruling.Rule != nil && s.ruling.Rule.Name == judge.Edit }
 
 // prepare checks the output path and announces the job on w. If an earlier invocation of the same job has saved a
 // scenario there, the job continues from that.
@@ -306,7 +282,7 @@ func (s *Job) saveCorpusFile(p *plan.Plan) error {
 			output.Notes = slices.DeleteFunc(slices.Clone(s.Notes), finding.IsRecordLine)
 		}
 	}
-	if s.isNew() {
+	if s.shrinker.NeedsEdit() {
 		regression.Forbid(output)
 		output.Notes = slices.DeleteFunc(slices.Clone(output.Notes), finding.IsRecordLine)
 		corpus.SetCause(output, regression.Cause(output, output.Property))

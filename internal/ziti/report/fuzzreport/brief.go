@@ -70,6 +70,13 @@ func (p *Printer) printKnown(r *fuzz.Result) {
 	}
 }
 
+// printUnresolved says how many passes rest on an excuse that could not be tested.
+func (p *Printer) printUnresolved(r *fuzz.Result) {
+	if r.Unresolved > 0 {
+		p.printField("excused", "%s with harm whose excuse could not be tested", cli.Plural(int(r.Unresolved), "run"))
+	}
+}
+
 // printTotals says how much the campaign has done.
 func (p *Printer) printTotals(r *fuzz.Result) {
 	text := fmt.Sprintf("%s, with %s in %s", seeds(r), cli.Plural(int(r.Plays), "run"), cli.Wall(r.Wall))
@@ -80,6 +87,7 @@ func (p *Printer) printTotals(r *fuzz.Result) {
 		text += fmt.Sprintf(", of which %d left a property unknown", r.Unknown)
 	}
 	p.printField("seeds", "%s", text)
+	p.printUnresolved(r)
 	if p.Config.Holds.Name != "" {
 		p.printField("shared", "%s that cannot be told from those of %s", cli.Plural(int(r.Shared), "violation"),
 			p.Config.Holds.Name)

@@ -38,6 +38,9 @@ type findingJSON struct {
 	Gone       bool   `json:"gone,omitempty"` // an earlier run found it, and the model does not violate it any more
 	Plan       string `json:"plan,omitempty"` // only if the finding could not be saved
 
+	// Refutation says why the steps that were left out of the scenario excuse nothing.
+	Refutation string `json:"refutation,omitempty"`
+
 	Version     string               `json:"version,omitempty"` // of OpenZiti, if the user has named one
 	Bugs        []advice.Diagnosis   `json:"bugs,omitempty"`    // of an old version, as in gyre run
 	Explanation *explain.Explanation `json:"explanation,omitempty"`
@@ -85,7 +88,7 @@ func findingOf(f *fuzz.Finding) findingJSON {
 	j := findingJSON{
 		Schema: Schema, Kind: "new", Algorithm: b.Algorithm, Property: b.Property, Rung: b.Rung, Class: b.Class,
 		Seed: f.Seed.String(), Directives: len(f.Plan.Steps), Drawn: f.Drawn, File: f.File, Text: f.Text,
-		Derived: f.Derived, Version: f.Version, Bugs: f.Advice.Bugs,
+		Derived: f.Derived, Version: f.Version, Bugs: f.Advice.Bugs, Refutation: f.Refutation,
 		Gone: f.Gone, Cause: f.Cause(), Bug: f.Bug, Explanation: f.Explanation,
 	}
 	if f.State == finding.Preexisting {

@@ -283,6 +283,7 @@ func (p *Printer) printStatistics(r *fuzz.Result) {
 	p.printField("checked", "%d by porcupine, which finds them linearizable", r.Porcupine)
 	p.printField("unknown", "%d with an unknown property, %d with a skipped directive", r.Unknown,
 		r.Skipped)
+	p.printUnresolved(r)
 	if p.Config.Holds.Name != "" {
 		p.printField("shared", "%s that cannot be told from those of %s", cli.Plural(int(r.Shared), "violation"),
 			p.Config.Holds.Name)

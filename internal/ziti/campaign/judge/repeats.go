@@ -1,4 +1,4 @@
-package gyretest
+package judge
 
 import (
 	"gyre/checker/verdict"

@@ -1,0 +1,48 @@
+package judge
+
+import (
+	"gyre/checker/linear"
+	"gyre/internal/campaign"
+	"gyre/internal/cli"
+	"gyre/scenarios/plan"
+	"gyre/scenarios/play"
+	"gyre/sim"
+)
+
+// PorcupineEvery is how many seeds there are for each whose runs porcupine checks. It keeps that within a twentieth of
+// a campaign's time; see BenchmarkCrossCheck in package play. A caller that makes a single run sets Options.Record, and
+// porcupine then checks that whatever its seed is.
+const PorcupineEvery = 11
+
+// A SecondOpinion is what porcupine says about a run in which linearizable holds.
+type SecondOpinion struct {
+	Confirmed    bool
+	Disagreement *sim.Fault // one of the two checkers is wrong
+}
+
+func (j Judge) asksPorcupine(p *plan.Plan, o play.Options) bool {
+	seed := p.Seed
+	if o.Seed != nil {
+		seed = *o.Seed
+	}
+	return j.Only.Property == "" && seed%PorcupineEvery == 0
+}
+
+// askPorcupine checks the history of a run, if it was recorded, and then frees it. A violation is confirmed when it is
+// shown or saved.
+func askPorcupine(o *play.Outcome) SecondOpinion {
+	if o.Recorder == nil || o.Fault != nil || o.Breaks(play.Linearizable) {
+		return SecondOpinion{}
+	}
+	checked := o.CrossCheck()
+	o.Recorder = nil
+	return SecondOpinion{Confirmed: checked.Porcupine == linear.Legal, Disagreement: checked.Fault}
+}
+
+// Problem returns the disagreement of the two checkers as an error of Gyre. name is that of the run.
+func (s SecondOpinion) Problem(name, algorithm string) campaign.Problem {
+	return campaign.Problem{
+		Outcome: cli.InternalError, Name: name, Detail: name + ", " + algorithm + ": " + s.Disagreement.Text,
+		Reason: "the two checkers of linearizability disagree", Remedy: "Report this bug in Gyre.",
+	}
+}
