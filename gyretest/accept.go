@@ -8,12 +8,11 @@ import (
 	"gyre/internal/campaign"
 	"gyre/internal/cli"
 	"gyre/internal/finding"
+	"gyre/internal/ziti/campaign/judge"
 )
 
 // One mistake violates several properties, so accepting a file accepts several findings. The file names them when it is
 // saved, which keeps its acceptance from covering a bug that comes later.
-
-const effectsNote = "# also violates: "
 
 // effectsOf returns the other built-in properties that the scenario of c violates, and that have no finding of their
 // own.
@@ -27,7 +26,7 @@ func (s *subject) effectsOf(c *testCase) (properties []string) {
 	}
 	for _, f := range r.findings(0) {
 		property := f.Bucket.Property
-		leader := s.leaders[property]
+		leader := s.groups.Lead(property)
 		isSeparate := f.isOfCheck || property == verdict.Fault || leader != nil && leader.Bucket.Property == property
 		if property != c.Bucket.Property && !isSeparate && !slices.Contains(properties, property) {
 			properties = append(properties, property)
@@ -39,9 +38,8 @@ func (s *subject) effectsOf(c *testCase) (properties []string) {
 // namesProperty reports whether a file is about a violation of the property. One that was written by hand has no cause,
 // and is about its whole run.
 func namesProperty(file *finding.Saved, property string) bool {
-	_, effects, _ := strings.Cut(file.Text, effectsNote)
-	effects, _, _ = strings.Cut(effects, "\n")
-	return file.Cause.IsZero() || file.Cause.IsKind(property) || slices.Contains(strings.Fields(effects), property)
+	effects := judge.Effects(strings.Split(file.Text, "\n"))
+	return file.Cause.IsZero() || file.Cause.IsKind(property) || slices.Contains(effects, property)
 }
 
 // limitAcceptance keeps the failures that no replayed file names from being accepted. They fail the test as problems.

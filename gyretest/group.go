@@ -95,26 +95,26 @@ func (s *subject) group(results []result) (merged result) {
 	}
 	slices.SortStableFunc(runs, func(a, b []*failure) int { return mostTellingFirst(a[0], b[0]) })
 	for _, failures := range runs {
-		leader := s.leaders[failures[0].Cause.Kind]
-		if leader == nil {
-			leader, merged.Failures = failures[0].Case, append(merged.Failures, failures[0])
-		}
-		for _, f := range failures {
-			s.attribute(f.Cause.Kind, leader)
-		}
+		merged.Failures = append(merged.Failures, s.leadsOf(failures)...)
 	}
 	return merged
 }
 
-// attribute makes a case stand for the violations of a property, unless another does.
-func (s *subject) attribute(property string, leader *testCase) {
-	if s.leaders[property] != nil {
-		return
+// leadsOf returns those failures of one run for which no other stands.
+func (s *subject) leadsOf(run []*failure) (leads []*failure) {
+	var cases []*testCase
+	for _, f := range run {
+		cases = append(cases, f.Case)
 	}
-	s.leaders[property] = leader
-	if property != leader.Bucket.Property {
-		leader.alsoViolated = append(leader.alsoViolated, property)
+	for c, lead := range s.groups.Leads(cases) {
+		if c == lead {
+			leads = append(leads, run[slices.Index(cases, c)])
+		}
+		if s.groups.Remember(c, lead) && c.Bucket.Property != lead.Bucket.Property {
+			lead.alsoViolated = append(lead.alsoViolated, c.Bucket.Property)
+		}
 	}
+	return leads
 }
 
 // mostTellingFirst orders failures by how much they say about their cause, and then by the cost of shrinking them. A

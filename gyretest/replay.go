@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
 	"gyre/checker"
 	"gyre/checker/verdict"
@@ -15,20 +14,17 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/ziti/campaign/attribution"
+	"gyre/internal/ziti/campaign/judge"
 	"gyre/scenarios/generate"
 	"gyre/scenarios/plan"
-	"gyre/sim"
 )
 
 // This file replays the scenarios that a test has saved.
 
-// variantsPerFinding is the number of scenarios around a saved one that must pass before its finding counts as fixed.
-const variantsPerFinding = 10
-
 func (s *subject) Scenario(f *failure) string {
 	text := f.Case.Plan.ToSaved().WithoutExpectations()
 	if f.Case.effects != nil {
-		text += "\n" + effectsNote + strings.Join(f.Case.effects, " ") + "\n"
+		text += "\n" + judge.EffectsNote(f.Case.effects) + "\n"
 	}
 	return text
 }
@@ -56,7 +52,7 @@ func (s *subject) Replay(_ context.Context, saved *testCase) result {
 	}
 	r := s.result(saved.Plan.Name, 0, out, err)
 	if r.Doubt == "" {
-		r.Doubt, r.Evidence = whyNotFixed(out, saved.cause), "its property holds"
+		r.Doubt, r.Evidence = judge.WhyNotFixed(out.Outcome, out.Checks, s.propertyOf(saved), 0), "its property holds"
 	}
 	r.Failures = s.groupReplay(saved, r.Failures)
 	s.limitAcceptance(saved, &r)
@@ -76,7 +72,7 @@ func (s *subject) groupReplay(saved *testCase, failures []*failure) []*failure {
 	if i < 0 || !s.fails(failures[i]) {
 		return s.group([]result{{Failures: failures}}).Failures
 	}
-	s.attribute(failures[i].Cause.Kind, failures[i].Case)
+	s.groups.Remember(failures[i].Case, failures[i].Case)
 	return failures[i : i+1]
 }
 
@@ -101,16 +97,13 @@ func (s *subject) lacksCheck(saved *testCase) campaign.Problem {
 	return p
 }
 
-// Around changes the seed and the times of a scenario. No fault gets longer.
+// Around runs the variants of a saved scenario.
 func (s *subject) Around(_ context.Context, saved *testCase) campaign.Round[*testCase] {
 	if saved.Plan.Plays(s.options.Algorithm) != nil {
 		return campaign.Round[*testCase]{}
 	}
-	rng := sim.Seed(sim.HashString(saved.cause.String())).Stream("around")
-	return campaign.Round[*testCase]{Count: variantsPerFinding, Run: func(n uint64) result {
-		variant := saved.Plan.Clone()
-		variant.Seed, variant.Steps = sim.Seed(rng.Below(1_000_000)), intest.VarySteps(&rng, variant.Steps, 0)
-		out, err := s.review(variant)
+	return campaign.Round[*testCase]{Count: uint64(judge.Variants), Run: func(n uint64) result {
+		out, err := s.review(judge.Variant(saved.Plan, n))
 		r := s.result(fmt.Sprintf("%s-variant-%d", saved.Plan.Name, n+1), 0, out, err)
 		if s.given != nil { // The test is about the given scenario, and a variant only about the saved finding.
 			r.Failures = slices.DeleteFunc(r.Failures, func(f *failure) bool { return !saved.cause.IsKind(f.Cause.Kind) })
@@ -121,19 +114,10 @@ func (s *subject) Around(_ context.Context, saved *testCase) campaign.Round[*tes
 	}}
 }
 
-// whyNotFixed says why the run of a saved scenario does not prove that the finding with the given cause is fixed, or
-// returns "" if it does.
-func whyNotFixed(out *review, cause finding.Cause) string {
-	holds := func(v verdict.Verdict) bool { return cause.IsKind(v.Property) && v.Status == verdict.Holds }
-	// A scenario that was written by hand has no cause, and a crash of the model is not a property with a verdict.
-	needsVerdict := !cause.IsZero() && !cause.IsKind(verdict.Fault)
-	switch {
-	case out.Outcome.Fault != nil:
-		return "the run ended early"
-	case len(out.Outcome.Skipped) > 0:
-		return "a directive was skipped: " + out.Outcome.Skipped[0]
-	case needsVerdict && !slices.ContainsFunc(slices.Concat(out.Outcome.Report.Verdicts, out.Checks), holds):
-		return "the run does not show that the property holds"
+// propertyOf returns the property or the check that a file is about, or "" if it names none.
+func (s *subject) propertyOf(saved *testCase) string {
+	if i := slices.IndexFunc(s.properties(), saved.cause.IsKind); i >= 0 && !saved.cause.IsZero() {
+		return s.properties()[i]
 	}
 	return ""
 }

@@ -15,6 +15,7 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/explain/handover"
 	"gyre/internal/finding"
+	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/report/clustertrace"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -33,7 +34,7 @@ type subject struct {
 	failedRuns  int
 	isComplete  bool                     // all seeds have run
 	wasCutShort bool                     // by the deadline
-	leaders     map[string]*testCase     // the failure that stands for each violated property
+	groups      judge.Groups[*testCase]  // by property
 	causes      map[string]bool          // of all failures so far
 	problems    map[campaign.Waiver]bool // those that have been reported
 	undecided   int                      // generated scenarios that have no verdict, and need none
@@ -44,7 +45,8 @@ type subject struct {
 func newSubject(s *search, o *intest.Options) *subject {
 	return &subject{
 		driver: campaign.Campaign[*testCase]{ReplayFirst: true}, // A saved failure stands for those of the search.
-		search: s, test: o, leaders: map[string]*testCase{}, causes: map[string]bool{}, problems: map[campaign.Waiver]bool{},
+		search: s, test: o, causes: map[string]bool{}, problems: map[campaign.Waiver]bool{},
+		groups: judge.Groups[*testCase]{Key: func(c *testCase) string { return c.Bucket.Property }},
 	}
 }
 

@@ -10,7 +10,7 @@ import (
 	"unicode"
 
 	"gyre/harness"
-	"gyre/internal/campaign/intest"
+	"gyre/internal/campaign/vary"
 	"gyre/internal/finding"
 	"gyre/sim"
 )
@@ -163,7 +163,7 @@ func (s *subject[M]) retimeAtRandom(p *Plan, classes []faultClass, v *violation)
 				variant = variant.beginningAt(p.Steps[0].At)
 			}
 			if varyTimes {
-				variant.Steps = intest.VarySteps(&rng, variant.Steps, s.config.Longest)
+				variant.Steps = vary.Steps(&rng, variant.Steps, s.config.Longest)
 			}
 			// At other times the lose directives would hit other datagrams, so aim them at the same kinds again.
 			if class != classNetwork && len(lost) > 0 {

@@ -10,6 +10,7 @@ import (
 
 	"gyre/internal/campaign"
 	"gyre/internal/campaign/intest"
+	"gyre/internal/campaign/vary"
 	"gyre/internal/cli"
 	"gyre/internal/explain/handover"
 	"gyre/internal/finding"
@@ -184,7 +185,7 @@ func (s *planSubject) retryWithLongFaults(p *Plan, o *outcome, saved *planCase) 
 // times of the directives, which datagrams are lost, and often the seed.
 func (s *subject[M]) vary(p *Plan, rng *sim.Stream) *Plan {
 	variant := p.clone()
-	variant.Steps = intest.VarySteps(rng, variant.Steps, s.config.Longest)
+	variant.Steps = vary.Steps(rng, variant.Steps, s.config.Longest)
 	for i := range variant.Steps {
 		if d := &variant.Steps[i]; isLoss(d) && rng.Chance(1, 2) {
 			// Count is the number of datagrams that pass before one is lost. Choose any from 0 to two more than before.

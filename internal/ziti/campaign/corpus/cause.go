@@ -52,26 +52,17 @@ func SetCause(e *corpusfile.Entry, cause string) {
 	}
 }
 
-const effectsNote = "# also violates: "
-
 // Effects returns the other properties for which a regression test stands, in a run that has its cause.
-func Effects(e *corpusfile.Entry) []string {
-	for _, note := range e.Notes {
-		if properties, ok := strings.CutPrefix(note, effectsNote); ok {
-			return strings.Fields(properties)
-		}
-	}
-	return nil
-}
+func Effects(e *corpusfile.Entry) []string { return judge.Effects(e.Notes) }
 
 // SetEffects records what Effects returns, unless the entry is accepted: an excuse never grows.
 func SetEffects(e *corpusfile.Entry, properties []string) {
 	if Record(e).Accepted != "" {
 		return
 	}
-	e.Notes = slices.DeleteFunc(e.Notes, func(note string) bool { return strings.HasPrefix(note, effectsNote) })
+	e.Notes = slices.DeleteFunc(e.Notes, judge.IsEffectsNote)
 	if len(properties) > 0 {
-		e.Notes = append(e.Notes, effectsNote+strings.Join(properties, " "))
+		e.Notes = append(e.Notes, judge.EffectsNote(properties))
 	}
 }
 

@@ -8,7 +8,6 @@ import (
 
 	"gyre/internal/campaign/rerun"
 	"gyre/internal/ziti/campaign/compare"
-	"gyre/internal/ziti/campaign/corpus"
 	"gyre/internal/ziti/campaign/judge"
 	"gyre/model"
 	"gyre/scenarios/plan"
@@ -53,7 +52,7 @@ func (v *version) Replay(ctx context.Context) (rerun.Outcome, error) {
 
 // Around implements rerun.Version.
 func (v *version) Around(ctx context.Context) (rerun.Outcome, error) {
-	tally, err := v.count(ctx, v.caseOf(v.plan).Seeds(1 + corpus.SeedsAround)[1:]...)
+	tally, err := v.count(ctx, v.caseOf(v.plan).Seeds(1 + judge.SeedsAround)[1:]...)
 	return tally.Outcome(), err
 }
 

@@ -11,50 +11,41 @@ import (
 	"gyre/model"
 )
 
-// One mistake usually violates several properties in a run. This file makes one finding of them: the most telling
-// violation leads, and the others are its effects. That never turns a campaign green, because a violation is an effect
-// only of a finding that fails the campaign, or of a test that was accepted with a line that names its property.
-//
-// Another run of the same mistake may violate only some of those properties. If one of its violations looks like an
-// effect of a finding that fails the campaign, it belongs to that finding too.
+// This file says which violations of a campaign judge.Groups may make one finding of. A violation is an effect only of
+// a finding that fails the campaign, or of a test that was accepted with a line that names its property.
 //
 // An old release has many bugs at once. The new violations of one of its runs share a recording too, but that stands
 // only for their exact causes, its companions.
 
 // listAll lists the violations of one seed. The calls must be in the order of the seeds.
 func (s *subject) listAll(violations []attribution.Violation) []listed {
-	order := make([]int, len(violations))
-	for i := range order {
-		order[i] = i
+	all, order := make([]listed, len(violations)), make([]*listed, len(violations))
+	for i, v := range violations {
+		all[i].Violation, order[i] = v, &all[i]
 	}
 	// A violation that has a finding already comes first, so that it can lead.
-	slices.SortStableFunc(order, func(i, j int) int {
-		switch a, b := s.hasFinding(violations[i]), s.hasFinding(violations[j]); {
+	slices.SortStableFunc(order, func(x, y *listed) int {
+		switch a, b := s.hasFinding(x.Violation), s.hasFinding(y.Violation); {
 		case a && !b:
 			return -1
 		case b && !a:
 			return 1
 		}
-		return explanation.CompareSigns(violations[i].Property, violations[j].Property)
+		return explanation.CompareSigns(x.Property, y.Property)
 	})
-	all := make([]listed, len(violations))
-	earlier, hasEarlier := s.earlierLead(violations)
-	for n, i := range order {
-		v := violations[i]
-		if lead, ok := s.shareRecording(v, all); ok {
-			all[i] = listed{Violation: v, match: lead.match, isEffect: true}
-			continue
-		}
-		switch k := slices.IndexFunc(order[:n], func(j int) bool { return s.isEffectOf(v, all[j]) }); {
-		case k >= 0:
-			lead := &all[order[k]]
-			lead.effects = append(lead.effects, v.Property)
-			all[i] = listed{Violation: v, match: lead.match, known: lead.known, isEffect: true}
-			s.noteLead(v, *lead)
-		case hasEarlier && s.isEffectOf(v, earlier):
-			all[i] = listed{Violation: v, match: earlier.match, known: earlier.known, isEffect: true}
+	for l, lead := range s.groups.Leads(order) {
+		v := l.Violation
+		switch recorded, isRecorded := s.shareRecording(v, all); {
+		case isRecorded:
+			*l = listed{Violation: v, match: recorded.match, isEffect: true}
+		case lead == l:
+			*l = s.list(v)
 		default:
-			all[i] = s.list(v)
+			*l = listed{Violation: v, match: lead.match, known: lead.known, isEffect: true}
+			if slices.Contains(order, lead) {
+				lead.effects = append(lead.effects, v.Property)
+				s.noteLead(l, lead)
+			}
 		}
 	}
 	for _, l := range all {
@@ -124,20 +115,10 @@ func (s *subject) foldRises(all []*baseline.Regression) []*baseline.Regression {
 }
 
 // noteLead remembers that effect has occurred together with lead, unless the finding of that is accepted.
-func (s *subject) noteLead(effect attribution.Violation, lead listed) {
+func (s *subject) noteLead(effect, lead *listed) {
 	if test := s.testOf(lead.Violation); test == nil || s.config.Accept == "" && test.Worst(s.campaign.Judge).Fails {
-		s.leads[effect.Cause()] = lead
+		s.groups.Remember(effect, lead)
 	}
-}
-
-// earlierLead returns the violation of an earlier seed that has had an effect like one of the given violations.
-func (s *subject) earlierLead(violations []attribution.Violation) (listed, bool) {
-	for _, v := range violations {
-		if lead, ok := s.leads[v.Cause()]; ok {
-			return lead, true
-		}
-	}
-	return listed{}, false
 }
 
 // hasFinding reports whether the cause of v has been listed, or has a file.

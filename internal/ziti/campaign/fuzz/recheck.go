@@ -67,7 +67,7 @@ func (s *subject) Around(_ context.Context, f *Finding) round {
 		return s.tester().Around(f.test, f)
 	}
 	a, _ := s.config.algorithm(f.Algorithm)
-	return round{Count: uint64(corpus.SeedsAround), Run: func(n uint64) runResult {
+	return round{Count: uint64(judge.SeedsAround), Run: func(n uint64) runResult {
 		out, doubt := corpus.RunAround(f.Entry, a, n)
 		if out == nil {
 			return runResult{Doubt: doubt}

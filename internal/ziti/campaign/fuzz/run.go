@@ -16,6 +16,7 @@ import (
 	"gyre/internal/safefile"
 	"gyre/internal/ziti/campaign/corpus"
 	"gyre/internal/ziti/campaign/explanation"
+	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/campaign/replay"
 	"gyre/scenarios/generate"
 	"gyre/sim"
@@ -38,7 +39,7 @@ type subject struct {
 	index   corpus.Index           // the same, by what they are about
 	causes  map[string]bool        // those that have occurred, and were not known
 	order   []string               // the same, by seed and then as the run has them
-	leads   map[string]listed      // by the cause of one of their effects
+	groups  judge.Groups[*listed]  // by cause
 	// recordedWith has the violations whose new recordings stand for other causes too, by those causes.
 	recordedWith map[string]listed
 
@@ -82,8 +83,10 @@ func newSubject(c *Config) *subject {
 		},
 		feedback: feedback{coverage: make([]generate.Coverage, len(c.Algorithms)), pools: map[uint64]pool{}},
 		entries:  map[string]corpus.File{}, causes: map[string]bool{}, limits: map[sim.Seed][]string{},
-		leads: map[string]listed{}, recordedWith: map[string]listed{},
+		recordedWith: map[string]listed{},
 	}
+	s.groups.Key = (*listed).Cause
+	s.groups.StandsFor = func(lead, l *listed) bool { return s.isEffectOf(l.Violation, *lead) }
 	s.campaign = &campaign.Campaign[*Finding]{
 		Subject: s, Workers: c.Workers, For: c.For, Grace: c.Grace(), Accept: c.Accept, ReplayFirst: true,
 		Drafts: c.Corpus != "", Refresh: c.Resume, Saved: s.saved, Found: s.found,

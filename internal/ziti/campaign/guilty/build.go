@@ -17,9 +17,9 @@ import (
 	"gyre/internal/gitbase"
 	"gyre/internal/gocmd"
 	"gyre/internal/ziti/campaign/checkout"
-	"gyre/internal/ziti/campaign/corpus"
 	"gyre/internal/ziti/campaign/decision"
 	"gyre/internal/ziti/campaign/explanation"
+	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/campaign/probe"
 	"gyre/sim"
 )
@@ -142,7 +142,7 @@ func (v *version) Replay(ctx context.Context) (rerun.Outcome, error) {
 // Around implements rerun.Version.
 func (v *version) Around(ctx context.Context) (rerun.Outcome, error) {
 	var runs []probe.Run
-	for n := range sim.Seed(corpus.SeedsAround) {
+	for n := range sim.Seed(judge.SeedsAround) {
 		runs = append(runs, probe.Run{Seed: v.Plan.Seed + 1 + n, Single: true})
 	}
 	tally, err := v.count(ctx, runs...)

@@ -15,6 +15,7 @@ import (
 	"gyre/internal/ziti/campaign/baseline"
 	"gyre/internal/ziti/campaign/corpus"
 	"gyre/internal/ziti/campaign/explanation"
+	"gyre/internal/ziti/campaign/judge"
 	"gyre/model"
 	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/play"
@@ -219,7 +220,7 @@ func (s *subject) Around(_ context.Context, r *File) campaign.Round[*File] {
 	}
 	a, _ := r.Entry.SavedFor() // The file has run.
 	cause := File{Cause: r.Cause, Algorithm: r.Algorithm, Property: r.Property, Rung: r.Rung, Class: r.Class}
-	return campaign.Round[*File]{Count: uint64(corpus.SeedsAround), Run: func(n uint64) runResult {
+	return campaign.Round[*File]{Count: uint64(judge.SeedsAround), Run: func(n uint64) runResult {
 		o, doubt := corpus.RunAround(r.Entry, a, n)
 		var own attribution.Violation
 		var others []attribution.Violation

@@ -14,11 +14,10 @@ import (
 	"gyre/internal/ziti/campaign/explanation"
 	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/campaign/regression"
-	"gyre/internal/ziti/trial"
 	"gyre/model"
 	"gyre/scenarios/corpusfile"
+	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
-	"gyre/sim"
 )
 
 // A Tester replays regression tests in a campaign whose cases have the type C. Unlike a recording, a test is not
@@ -127,7 +126,7 @@ func (r *File) summary(sign string) string {
 }
 
 func (t Tester[C]) checkProperty(r *File) (doubt string, err error) {
-	e, err := t.runTest(r, r.Entry.Plan.Seed)
+	e, err := t.runTest(r, r.Entry.Plan)
 	if err != nil {
 		return "", err
 	}
@@ -144,24 +143,21 @@ func (t Tester[C]) checkProperty(r *File) (doubt string, err error) {
 		r.Status = Unknown
 		r.addText("%s", o.Limit.Error())
 		return "it has not run to its end", nil
-	case o.Breaks(r.Property): // Only a documented bug is left.
-	case trial.StatusOf(o, r.Property) != trial.Holds:
-		r.doubt = "the run does not decide " + r.Property
-	case !r.changed:
-		r.doubt = "the run has not changed, so the checker has, and not the model"
+	case !o.Breaks(r.Property): // Otherwise only a documented bug is left.
+		r.doubt = judge.WhyNotFixed(o, nil, r.Property, r.Entry.Digest)
 	}
 	return r.doubt, nil
 }
 
-// runTest evaluates the scenario of a test with a seed.
-func (t Tester[C]) runTest(r *File, seed sim.Seed) (*judge.Evaluation, error) {
+// runTest evaluates the scenario of a test, or a variant of it.
+func (t Tester[C]) runTest(r *File, p *plan.Plan) (*judge.Evaluation, error) {
 	a, err := r.Entry.SavedFor()
 	if err != nil {
 		return nil, err
 	}
-	isAround := seed != r.Entry.Plan.Seed
-	options := play.Options{Algorithm: a, Seed: &seed, Lean: true, NoDigest: isAround, Hush: isAround}
-	e, err := judge.Judge{Use: judge.Replay, Trial: t.Run}.Evaluate(context.Background(), r.Entry.Plan, options)
+	isAround := p != r.Entry.Plan
+	options := play.Options{Algorithm: a, Lean: true, NoDigest: isAround, Hush: isAround}
+	e, err := judge.Judge{Use: judge.Replay, Trial: t.Run}.Evaluate(context.Background(), p, options)
 	if err == nil && e.Disagreement != nil {
 		return nil, *e.Disagreement
 	}
@@ -196,7 +192,6 @@ func (t Tester[C]) addViolations(r *File, o *play.Outcome, violations []attribut
 		if r.Failure == nil {
 			r.Failure = explanation.OfEntry(r.Entry, r.File, finding.New)
 			r.Failure.Sign, r.Failure.Plan = v.Property, o.Plan.Clone()
-			r.Failure.Plan.Seed = o.Seed
 		}
 		match, _ := t.Index.Lookup(v)
 		if isOwn(v) {
@@ -206,14 +201,14 @@ func (t Tester[C]) addViolations(r *File, o *play.Outcome, violations []attribut
 	}
 }
 
-// Around runs a test that passes with the following seeds, since an edit may only have moved its bug. A test with
-// limits has all the seeds that it needs.
+// Around runs the variants of a test that passes, since an edit may only have moved its bug. A test with limits
+// has all the seeds that it needs.
 func (t Tester[C]) Around(r *File, c C) campaign.Round[C] {
 	if r.Entry.Limits != "" || r.Status != Fixed || r.Failure != nil {
 		return campaign.Round[C]{}
 	}
-	return campaign.Round[C]{Count: uint64(corpus.SeedsAround), Run: func(n uint64) campaign.Result[C] {
-		e, err := t.runTest(r, r.Entry.Plan.Seed+1+sim.Seed(n))
+	return campaign.Round[C]{Count: uint64(judge.Variants), Run: func(n uint64) campaign.Result[C] {
+		e, err := t.runTest(r, judge.Variant(r.Entry.Plan, n))
 		return campaign.Result[C]{Err: err, Merge: func(result *campaign.Result[C]) error {
 			if r.Failure == nil {
 				t.addEvaluation(r, e)

@@ -1,4 +1,5 @@
-package intest
+// Package vary changes the timing of a saved scenario, to look for its bug nearby.
+package vary
 
 import (
 	"slices"
@@ -7,13 +8,13 @@ import (
 	"gyre/sim"
 )
 
-// VarySteps returns a copy of the timed steps of a scenario, in the same order, with some gaps and durations changed at
+// Steps returns a copy of the timed steps of a scenario, in the same order, with some gaps and durations changed at
 // random. A shrunk scenario barely fails, so a harmless change of timing in the code under test can make it pass while
 // a similar scenario still fails.
 //
 // No fault grows beyond longest, and no delay beyond half of it. These are the bounds of generated faults, and the
 // system under test need not survive more.
-func VarySteps(rng *sim.Stream, steps []harness.Directive, longest sim.Duration) []harness.Directive {
+func Steps(rng *sim.Stream, steps []harness.Directive, longest sim.Duration) []harness.Directive {
 	varied := slices.Clone(steps)
 	var oldPrevious, newPrevious sim.Time // the time of the previous step, before and after it was moved
 	for i := range varied {
