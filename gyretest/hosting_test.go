@@ -133,7 +133,7 @@ func TestSavedScenarioIsDamagedStaleOrKnown(t *testing.T) {
 		{record + scenario, false, false, "1 known known converges: no-row"},          // as an earlier release has saved it
 		{record + strings.Replace(scenario, "20m", "1ms", 1), true, false, "1 fixed"}, // It gets more time.
 		{record + strings.Replace(scenario, "settle 20m", "1s crash rtr1\nsettle 20m without=rtr1", 1), true, false,
-			"does not show that the property holds"},
+			"does not decide converges"},
 		{record + scenario + "1s crash\n", true, true, "fail-1.txt:12:"},
 		{record + "=======\n" + scenario, true, true, "unresolved merge conflict"},
 		{record, true, true, "has nothing to replay"},

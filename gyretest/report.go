@@ -59,7 +59,8 @@ func (f *HostingFinding) failure(state finding.State) *explanation.Failure {
 		State: state, Algorithm: f.Bucket.Algorithm, Registry: f.maker, Sign: f.Bucket.Property, Plan: f.Plan,
 		Command: f.Repeat, Version: f.version, IsOfCheck: f.isOfCheck,
 	}
-	if judge.ExcessOf(f.Bucket) != "" || f.Bucket.Property == verdict.Fault || f.isOfCheck { // No built-in verdict describes it.
+	// No built-in verdict describes these.
+	if judge.ExcessOf(f.Bucket) != "" || f.Bucket.Property == verdict.Fault || f.isOfCheck {
 		failure.Text = f.Text
 	}
 	if f.refutation != "" {

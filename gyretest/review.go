@@ -65,7 +65,8 @@ func (s *search) reviewUntilSpin(p *plan.Plan, endsSearch func(HostingFinding) b
 		return r, err
 	}
 	r, err = s.reviewOnce(truncate(p, sim.Time(r.Outcome.Virtual/sim.Second*sim.Second+sim.Second)), verdict.Bucket{})
-	if r.isTruncated = true; err != nil || slices.ContainsFunc(r.findings(0), endsSearch) {
+	r.isTruncated = true
+	if err != nil || slices.ContainsFunc(r.findings(0), endsSearch) {
 		return r, err
 	}
 	return s.reviewWhole(p)

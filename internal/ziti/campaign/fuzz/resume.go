@@ -111,7 +111,8 @@ func (s *subject) restoreFindings(j *Journal, files []corpus.File) (others []cor
 		s.earlier.findings = append(s.earlier.findings, &Finding{
 			Violation: record.Violation, Seed: record.Seed, Drawn: record.Drawn, Shrunk: record.Shrunk, Gone: record.Gone,
 			File: file.Path, Entry: e, Plan: e.Plan, Text: e.Why, story: e.Plan.Story, journaled: record, restored: true,
-			awaitsSeed: !journaled, effects: corpus.Effects(e), Derived: s.config.isDerived(record.Seed),
+			awaitsSeed: !journaled, effects: corpus.Effects(e),
+			Derived: s.config.isDerived(record.Seed) || record.Violation.Extra != "",
 		})
 	}
 	return others
@@ -157,6 +158,7 @@ func (s *subject) catchUp(record *seedRecord) error {
 		}
 		f := s.earlier.findings[i]
 		f.awaitsSeed, f.journaled = false, findingRecord{}
+		f.Extra, f.Derived = v.Extra, f.Derived || v.Extra != "" // Its file does not say that.
 		if err := s.recordFinding(f); err != nil {
 			return err
 		}

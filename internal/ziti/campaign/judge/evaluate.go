@@ -70,10 +70,11 @@ func (j Judge) EvaluateOnce(ctx context.Context, p *plan.Plan, options play.Opti
 
 // play makes a run with the observers that its rulings need.
 func (j Judge) play(p *plan.Plan, options play.Options) (e *Evaluation, err error) {
+	j.testsRegistry = j.testsRegistry || options.Registry != nil // It stays so in the runs of the control.
 	e = &Evaluation{judge: j, options: options}
 	e.options.Observers, e.options.StopAt, e.options.Record = nil, "", false // These are for this run alone.
-	if j.testsRegistry = j.testsRegistry || options.Registry != nil; j.testsRegistry {
-		e.judge, e.repeats, options.NoDigest = j, newRepeatCounter(), false
+	if j.testsRegistry {
+		e.repeats, options.NoDigest = newRepeatCounter(), false
 		options.Observers = append(slices.Clip(options.Observers), e.repeats)
 	}
 	if j.Use == Run {

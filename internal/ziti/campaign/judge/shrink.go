@@ -48,7 +48,8 @@ func (s *Shrinker) Shrink(ctx context.Context, p *plan.Plan, o shrink.Options) (
 func (s *Shrinker) checkCanPass(p *plan.Plan, options play.Options) func(*play.Outcome) bool {
 	options.Registry, options.Observers = nil, nil
 	canPass := func(p *plan.Plan) bool {
-		if options.Algorithm, _ = model.LookupAlgorithm("reference"); p.Plays(options.Algorithm) != nil {
+		options.Algorithm, _ = model.LookupAlgorithm("reference")
+		if p.Plays(options.Algorithm) != nil {
 			options.Algorithm = model.Newest()
 		}
 		o, err := s.Trial(p, options)

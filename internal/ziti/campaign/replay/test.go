@@ -131,7 +131,8 @@ func (t Tester[C]) checkProperty(r *File) (doubt string, err error) {
 		return "", err
 	}
 	o := e.Outcome
-	if r.Rulings = e.Lines(); e.IsExcuseUnresolved() {
+	r.Rulings = e.Lines()
+	if e.IsExcuseUnresolved() {
 		r.addText("%s", e.Excuse.Text)
 	}
 	r.Digest, r.Events, r.VirtualMS = fmt.Sprintf("%016x", o.Digest), o.Events, o.Virtual.Milliseconds()
