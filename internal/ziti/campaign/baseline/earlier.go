@@ -7,6 +7,7 @@ import (
 
 	"gyre/internal/cli"
 	"gyre/scenarios/plan"
+	"gyre/sim"
 )
 
 // This file says what can still be compared in a baseline that an earlier release of Gyre has recorded.
@@ -29,14 +30,19 @@ type correction struct {
 }
 
 var recorders = []recorder{
-	{generator: "a58d378c84fe", revision: 4, corrections: []correction{ofSpins, ofCalls, ofProgress}}, // bccf8b92
-	{generator: "13863dacf283", corrections: []correction{ofPolicies, ofSpins, ofCalls, ofProgress}},  // 4ebbdf26
+	// bccf8b92
+	{generator: "a58d378c84fe", revision: 4, corrections: []correction{ofEarlyEnds, ofSpins, ofCalls, ofProgress}},
+	// 4ebbdf26
+	{generator: "13863dacf283", corrections: []correction{ofPolicies, ofSpins, ofCalls, ofProgress}},
 }
 
 var (
 	ofPolicies = correction{"what programs do without a policy", nil, func(p *plan.Plan) bool {
 		hasLegacyLogin := slices.ContainsFunc(p.SDKs, func(s plan.SDKs) bool { return s.Legacy != "" })
 		return len(p.SDKs) > 0 && hasStep(p, "deny") || hasLegacyLogin && hasStep(p, "unbind", "retire")
+	}}
+	ofEarlyEnds = correction{"runs that end during an outage", []string{Undecided}, func(p *plan.Plan) bool {
+		return p.Settle < 10*sim.Minute // the longest time that a router has to redial
 	}}
 	ofSpins = correction{"spins beside edits", []string{"no-spin"}, func(p *plan.Plan) bool {
 		return hasStep(p, "touch", "touch-identity", "toggle", "rebind")
