@@ -249,3 +249,25 @@ func TestMemoryDoesNotGrowWithTheSeeds(t *testing.T) {
 		t.Errorf("each seed keeps %d bytes", perSeed)
 	}
 }
+
+func TestStepThatExplainsNothingDoesNotHideAnOutage(t *testing.T) {
+	file, err := filepath.Abs("../scenarios/first/clock-steps.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, registry := range []router.Maker{nil, hosting.New} {
+		t.Chdir(t.TempDir())
+		s := gyretest.Scenario{File: file, Seeds: 1, Registry: registry}
+		run(t, s).expect(true, "(reachable in ziti-2.1.0", "does not explain that: the reference has no such outage")
+		saved, _ := filepath.Glob("testdata/simtest/*/*.txt")
+		if len(saved) != 1 {
+			t.Fatalf("saved: %v", saved)
+		}
+		if text, _ := os.ReadFile(saved[0]); strings.Contains(string(text), "skew") {
+			t.Errorf("the saved scenario has the step:\n%s", text)
+		}
+		run(t, s).expect(true, "saved by an earlier run")
+		s.Version, s.Registry = "ziti-2.1.0-S33", nil
+		run(t, s).expect(false, "fixed")
+	}
+}

@@ -1,6 +1,7 @@
 // Package judge gives the verdict on a scenario in the model of OpenZiti, for every command and for package gyretest.
 // [Judge.Evaluate] runs the scenario, and says which violations count, which are known, and what is undecided. A
-// [Shrinker] shrinks a failure without changing its cause.
+// [Shrinker] shrinks a failure without changing its cause, [Groups] makes one finding of several violations, and
+// [WhyNotFixed] and [Variant] decide whether a saved failure is fixed.
 //
 // A violation counts unless a rule excuses it. The rules are one ordered table, and the first that applies decides.
 // That the scenario passes with another seed is never an excuse. Package campaign then applies the excuses that every

@@ -1,0 +1,84 @@
+package judge_test
+
+import (
+	"os"
+	"strings"
+	"testing"
+
+	"gyre/internal/testkit/check"
+	"gyre/internal/ziti/campaign/judge"
+	"gyre/internal/ziti/testkit/plantest"
+	"gyre/scenarios/play"
+)
+
+func evaluate(t *testing.T, j judge.Judge, text string) *judge.Evaluation {
+	t.Helper()
+	j.Trial = play.Run
+	options := play.Options{Algorithm: plantest.Algorithm(t, "ziti-2.1.0"), NoDigest: true, Lean: true, Hush: true}
+	e, err := j.Evaluate(t.Context(), plantest.Parse(t, text), options)
+	check.Must(t, err)
+	return e
+}
+
+func clockSteps(t *testing.T) string {
+	text, err := os.ReadFile("../../../../scenarios/first/clock-steps.txt")
+	check.Must(t, err)
+	return string(text)
+}
+
+func TestOnlyAGeneratedScenarioGetsMoreTime(t *testing.T) {
+	const short = "cluster controllers=1 routers=1\nservice web on rtr1\nsettle 20s"
+	for _, isGenerated := range []bool{false, true} {
+		e := evaluate(t, judge.Judge{Use: judge.Search, IsGenerated: isGenerated}, short)
+		check.Equal(t, "decided", e.IsDecided(), isGenerated)
+		check.Equal(t, "owes nothing", e.Last().Undecided() == nil, isGenerated)
+	}
+}
+
+func TestRunWithoutTheRefutedStepsIsJudgedByTheUse(t *testing.T) {
+	for use, want := range map[judge.Use]string{judge.Run: "no-excuse", judge.Search: "documented", judge.Replay: "documented"} {
+		e := evaluate(t, judge.Judge{Use: use}, clockSteps(t))
+		if e.Rulings != nil || e.Without == nil {
+			t.Fatalf("use %d: %v, %+v", use, e.Rulings, e.Excuse)
+		}
+		check.Equal(t, "rule", e.Without.Rulings[0].Rule.Name, want)
+	}
+}
+
+func TestCostlyExperimentsAboutAGeneratedScenarioAreUnresolved(t *testing.T) {
+	text := strings.Replace(clockSteps(t), "9m skew", "1m lookup mail at ctl1 every=1s until=3m\n9m skew", 1)
+	e := evaluate(t, judge.Judge{Use: judge.Search, IsGenerated: true}, text)
+	check.Equal(t, "unresolved", e.IsExcuseUnresolved() && e.Without == nil, true)
+	check.Equal(t, "refuted for a user", evaluate(t, judge.Judge{Use: judge.Search}, text).Without != nil, true)
+}
+
+func TestLaterVariantsShiftTheSteps(t *testing.T) {
+	saved := plantest.Parse(t, "cluster controllers=1 routers=1\n1m bind web on rtr1\n2m allow web on rtr1\n3m restart rtr1\nsettle 1m")
+	shifted := 0
+	for n := range judge.Variants {
+		v := judge.Variant(saved, uint64(n))
+		check.Equal(t, "seed", int(v.Seed-saved.Seed), n+1)
+		if v.Steps[2].At != saved.Steps[2].At {
+			check.Equal(t, "comes after the seeds", n >= judge.SeedsAround, true)
+			shifted++
+		}
+	}
+	check.Equal(t, "most are shifted", shifted > (judge.Variants-judge.SeedsAround)/2, true)
+}
+
+func TestViolationBelongsToALeadOfItsRunOrOfAnEarlierOne(t *testing.T) {
+	g := judge.Groups[string]{
+		Key:       func(v string) string { return v },
+		StandsFor: func(lead, v string) bool { return lead != "accepted" && v != "check" },
+	}
+	leads := func(run ...string) (all []string) {
+		for v, lead := range g.Leads(run) {
+			g.Remember(v, lead)
+			all = append(all, lead)
+		}
+		return all
+	}
+	check.Equal(t, "one run", leads("spin", "storm", "check"), []string{"spin", "spin", "check"})
+	check.Equal(t, "a similar run", leads("missing", "storm"), []string{"spin", "spin"})
+	check.Equal(t, "another run", leads("accepted", "orphan"), []string{"accepted", "orphan"})
+}
