@@ -112,6 +112,7 @@ func (c *Checker) handleNote(s sim.Stamp, note *model.Msg) {
 		c.view.Channel(s.Node, note)
 		c.dispatch(property.Event{Kind: property.ConnectivityChanged, Peer: s.Node})
 	case model.NoteListener:
+		c.run.Causes.ListenerChanged(s)
 		// A listener that changes which terminators should exist counts as an outside event.
 		if changed := c.view.Listen(s.Node, note); changed {
 			c.afterOutsideEvent(s.At)

@@ -183,6 +183,15 @@ func TestFrequentChangesAloneAreNoSpin(t *testing.T) {
 	}
 }
 
+// The router gives up each terminator while its create is under way, and sends the deletes only after an answer.
+func TestProgramThatRebindsFasterThanItsCreatesDoesNotSpin(t *testing.T) {
+	c := gridCase{isProgram: true, change: "rebind sdk1", controllers: 5, latency: time.Millisecond,
+		period: 100 * time.Millisecond, seed: 5181}
+	if o, _ := c.run(t, "ziti-2.1.0"); o.Breaks("no-spin") {
+		t.Error(o.Why("no-spin"))
+	}
+}
+
 // BenchmarkSpinGrid prints the grid of docs/openziti/spin.md, and each case in which a check is wrong. Run it with
 // -benchtime 1x. -gyre.seed sets the first seed.
 func BenchmarkSpinGrid(b *testing.B) {

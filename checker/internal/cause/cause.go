@@ -20,7 +20,7 @@ type Tracker struct {
 	view  *view.View
 	steps steps
 	rows  []Row // indexed like View.Terms
-	// withdrawn has the terminators that their routers have given up for a change of policy, before they had a row.
+	// withdrawn has the terminators that their routers have given up for an edit, before they had a row.
 	withdrawn map[model.TermID]bool
 	undone    map[int32]bool // the places that have undone themselves
 	edits     edits
@@ -75,7 +75,10 @@ func (c *Tracker) TimeOf(step uint64) (sim.Time, bool) {
 // learns that its create has succeeded.
 func (c *Tracker) Delivered(s sim.Stamp, in *sim.Input[model.Msg]) {
 	switch m := &in.Msg; {
+	case m.Kind == model.SDKBind:
+		c.edits.bindDelivered(s, bindMessage{bindKey{in.Conn, m.Req}, m.Kind})
 	case m.Kind == model.SDKUnbind:
+		c.edits.bindDelivered(s, bindMessage{bindKey{in.Conn, m.Req}, m.Kind})
 		delete(c.steps.unbinds, bindKey{in.Conn, m.Req})
 	case m.Kind == model.ServiceList || m.Kind == model.DataState || m.Kind == model.ChangeSet:
 		c.edits.delivered(s, m)
@@ -91,7 +94,10 @@ func (c *Tracker) Sent(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	switch m := &e.Msg; m.Kind {
 	case model.ListServices, model.Subscribe:
 		c.edits.polls[s.Node] = m.Kind == model.ListServices
+	case model.SDKBind:
+		c.edits.bindSent(s, bindMessage{bindKey{e.Conn, m.Req}, m.Kind})
 	case model.SDKUnbind:
+		c.edits.bindSent(s, bindMessage{bindKey{e.Conn, m.Req}, m.Kind})
 		c.steps.unbinds[bindKey{e.Conn, m.Req}] = s.Step
 	case model.SDKInspected:
 		c.steps.handleInspected(s.Step, bindKey{e.Conn, m.Req})
@@ -152,11 +158,17 @@ func (c *Tracker) EntryChanging(s sim.Stamp, t *view.Term, newState model.State)
 		c.hostedSince[t.ID] = s.Step
 	}
 	switch {
-	case hostedNow || newState == model.Absent: // No delete is pending any more.
+	case hostedNow:
 		delete(c.withdrawn, t.ID)
-	case stopsHosting && !inDatabase && c.steps.followsPolicyChange(s.Step):
+	case stopsHosting && !inDatabase && c.followsEdit(s, t):
 		c.withdrawn[t.ID] = true // If its create is still under way, that is not the cause of the coming delete.
 	}
+}
+
+// followsEdit reports whether the present step handles an edit of t.
+func (c *Tracker) followsEdit(s sim.Stamp, t *view.Term) bool {
+	return c.steps.followsPolicyChange(s.Step) ||
+		t.EntryPlace >= 0 && c.edits.arrivesIn(s, c.view.Places[t.EntryPlace].Service)
 }
 
 // recordUndo records that step s has decided to delete the database row of t, and in which way (by). Only the first
@@ -168,10 +180,10 @@ func (c *Tracker) recordUndo(s sim.Stamp, t *view.Term, by verdict.Decision) {
 		return
 	}
 	history.DecisionStep, history.by = s.Step, by
-	place := c.view.Places[t.Place].Place
-	history.ByEdit = c.withdrawn[t.ID] || c.edits.lastStep(place.Router, place.Service) == s.Step
+	history.ByEdit = c.withdrawn[t.ID] || c.edits.arrivesIn(s, c.view.Places[t.Place].Service)
 	if c.withdrawn[t.ID] {
-		return // A change of policy is the cause. The delete has merely waited for the answer to the create.
+		delete(c.withdrawn, t.ID)
+		return // An edit is the cause. The delete has merely waited for the answer to the create.
 	}
 	history.Causality = c.steps.traceToCreate(s.Step, t.ID, history)
 	history.HasPendingEdit = c.hasPendingEdit(t)

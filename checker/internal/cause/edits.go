@@ -12,6 +12,16 @@ type edits struct {
 	polls map[sim.NodeID]bool // routers that ask for lists of their services, and ignore the data model
 	// identityEdited has the log index of the last edit of each router's identity.
 	identityEdited map[sim.NodeID]uint64
+
+	// A program's edit is to open or close a listener. The router learns of that by a bind or an unbind.
+	listenerStep uint64 // in which a program has last done so
+	inTransit    map[bindMessage]bool
+	arrivalStep  uint64 // in which a router has last got one of those messages
+}
+
+type bindMessage struct {
+	bindKey
+	kind model.Kind
 }
 
 // An editKey names a service of a router. With the service 0 it names the router's identity, which concerns them all.
@@ -26,7 +36,31 @@ type news struct {
 }
 
 func newEdits() edits {
-	return edits{news: map[editKey]news{}, polls: map[sim.NodeID]bool{}, identityEdited: map[sim.NodeID]uint64{}}
+	return edits{
+		news: map[editKey]news{}, polls: map[sim.NodeID]bool{}, identityEdited: map[sim.NodeID]uint64{},
+		inTransit: map[bindMessage]bool{},
+	}
+}
+
+// ListenerChanged handles a program's note that it has opened or closed a listener.
+func (c *Tracker) ListenerChanged(s sim.Stamp) { c.edits.listenerStep = s.Step }
+
+func (x *edits) bindSent(s sim.Stamp, m bindMessage) {
+	if s.Step == x.listenerStep {
+		x.inTransit[m] = true
+	}
+}
+
+func (x *edits) bindDelivered(s sim.Stamp, m bindMessage) {
+	if x.inTransit[m] {
+		delete(x.inTransit, m)
+		x.arrivalStep = s.Step
+	}
+}
+
+// arrivesIn reports whether a router learns of an edit of a service in the given step.
+func (x *edits) arrivesIn(s sim.Stamp, service model.ServiceID) bool {
+	return x.arrivalStep == s.Step || x.lastStep(s.Node, service) == s.Step
 }
 
 // Applied handles the newest entry of the log.
