@@ -8,7 +8,8 @@
 //   - its code has acted in the run, and
 //   - with the fix, and if necessary those of other known bugs, the property also holds for the neighbouring seeds.
 //
-// If no fix suffices alone, a set of fixes that does is reduced, one fix at a time, to those that are needed.
+// If no fix suffices alone, a set of fixes that does is reduced, one fix at a time, to those that are needed. For an
+// outage or a stale answer that remains unexplained, stronger evidence from more seeds replaces the first condition.
 //
 // A bug that was switched on, as in ziti-2.1.0+B24, is fixed by switching it off. The release is not documented to have
 // it, so it is a regression. What no fix removes is unexplained.
@@ -17,6 +18,7 @@ package attribution
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"gyre/checker/verdict"
 	"gyre/internal/ziti/trial"
@@ -100,7 +102,42 @@ func (e *experiment) blame(property string) []string {
 		return limits
 	}
 	// 5. A documented bug after all, which the neighbouring seeds meet in an older node.
-	return e.fixInNewNodes(property)
+	if names := e.fixInNewNodes(property); names != nil {
+		return names
+	}
+	// 6. A documented bug with an effect that its row in the table does not list.
+	return e.unlistedFix(property).Names()
+}
+
+// unlistedFix returns a fix that removes the violation although its bug is not listed as breaking the property, or the
+// empty set. No list of effects is complete: the two seconds for which an edit takes a terminator away become an outage
+// if the controllers are slow. Without the list, the evidence has to rule out chance, so the seeds are compared in
+// pairs. They run first with no other fix, and then with the listed ones, in case other seeds meet those bugs.
+func (e *experiment) unlistedFix(property string) model.Switches {
+	listed := e.available(e.fixesFor(property))
+	unlisted := e.available(everyFix()).Minus(listed)
+	if unlisted.Empty() || !e.isTransient(property) {
+		return model.Switches{}
+	}
+	reached := e.acted(trialKey{fixes: unlisted}).Union(e.acted(trialKey{fixes: unlisted.Union(listed)}))
+	for _, others := range []model.Switches{{}, listed} {
+		for _, s := range inOrderOfPreference(reached.Intersect(unlisted)) {
+			with, without := trialKey{fixes: others.With(s)}, trialKey{fixes: others}
+			if e.actsAndHolds(property, with, s) &&
+				trial.Differs(e.side(property, without), e.side(property, with), trial.Paired) == trial.Yes {
+				return model.Switches{}.With(s)
+			}
+		}
+	}
+	return model.Switches{}
+}
+
+// isTransient reports whether the violation is an outage or a stale answer in a run that converges. Any bug that costs
+// time can cause those. Harm that lasts or feeds itself takes a bug of its own, which an unlisted fix would only hide
+// by avoiding the step that sets it off.
+func (e *experiment) isTransient(property string) bool {
+	return slices.Contains(strings.Fields(transient), property) && !e.failed.Breaks("converges") &&
+		e.failed.Report.Verdict(property).Problem != verdict.Oscillates
 }
 
 // Covers reports whether the violations of an algorithm are attributed. That is so for the algorithms that can still

@@ -17,6 +17,7 @@ import (
 	"gyre/scenarios"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
+	"gyre/sim"
 )
 
 func algorithm(t *testing.T, name string) model.Algorithm {
@@ -202,6 +203,50 @@ func TestUnexplainedOutageHasItsSymptomAsCause(t *testing.T) {
 		"1m cut rtr1<->ctl1\n3m heal\nsettle 30m\n")
 	if got != "reachable=established" {
 		t.Errorf("got %q", got)
+	}
+}
+
+// Behind slow controllers, the gap of two seconds that an edit leaves becomes an outage of over a minute.
+func TestOutageBelongsToABugThatIsNotListedForIt(t *testing.T) {
+	for seed := 1; seed <= 2; seed++ {
+		got := attribute(t, "ziti-2.1.0", fmt.Sprintf("cluster controllers=2 routers=1\nservice web on rtr1\nseed %d\n"+
+			"0s elect ctl2\n0s lag controllers by=4s for=5m\n0s touch web\n0s disconnect rtr1->ctl2\n"+
+			"0s touch-identity rtr1\nsettle 45m\n", seed))
+		if got != "reachable=S31" {
+			t.Errorf("seed %d: got %q, want reachable=S31", seed, got)
+		}
+	}
+}
+
+func TestUnlistedFixNeedsTransientHarmAndManySeeds(t *testing.T) {
+	s31 := model.Suspects(0).With(31)
+	for _, c := range []struct {
+		name         string
+		violated     []string
+		failingSeeds int // without the fix
+		want         string
+	}{
+		{"an outage", []string{"reachable"}, 99, "[S31]"},
+		{"an outage that any change may hide", []string{"reachable"}, 3, "[]"},
+		{"an outage that lasts", []string{"reachable", "converges"}, 99, "[]"},
+		{"a spin", []string{"no-spin"}, 99, "[]"},
+	} {
+		run := func(_ *plan.Plan, o play.Options) (*play.Outcome, error) {
+			out := &play.Outcome{Plan: &plan.Plan{}, Seed: 1, Algorithm: o.Algorithm}
+			out.Acted = (o.Algorithm.Cured & s31).Switches()
+			for _, property := range c.violated {
+				v := verdict.Verdict{Property: property, Status: verdict.Holds}
+				if out.Acted.Empty() && int(*o.Seed) <= c.failingSeeds {
+					v.Status = verdict.Violated
+				}
+				out.Report.Verdicts = append(out.Report.Verdicts, v)
+			}
+			return out, nil
+		}
+		failed, _ := run(nil, play.Options{Algorithm: algorithm(t, "ziti-2.1.0"), Seed: new(sim.Seed(1))})
+		if got := fmt.Sprint(newExperiment(failed, run).bugs(c.violated[0])); got != c.want {
+			t.Errorf("%s: got %s, want %s", c.name, got, c.want)
+		}
 	}
 }
 

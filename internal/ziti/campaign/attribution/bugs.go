@@ -28,6 +28,7 @@ const (
 	leftOver    = "converges no-orphan no-duplicate"
 	staleAnswer = "session-reads linearizable"
 	delayed     = "reachable no-stuck"
+	transient   = "reachable " + staleAnswer
 	storm       = "no-storm no-missing converges " + delayed // endless deletes fill the limiter, so creates wait too
 )
 
