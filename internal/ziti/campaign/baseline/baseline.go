@@ -8,6 +8,8 @@
 //   - variations of each such scenario, and
 //   - each kind of generated scenario.
 //
+// A rise in a fixed scenario also has to hold when its steps come at other times.
+//
 // A baseline never excuses a violation. It only adds findings, one for each sign whose rate has risen.
 package baseline
 
@@ -47,6 +49,10 @@ type Entry struct {
 	Usual      map[string]int // for each cost, the most that is no sign
 	Seeds      Tally
 	Variations Tally
+
+	// Shifted and ShiftedUsual are for seeds whose steps come later. They only serve to confirm a rise of the others.
+	Shifted      Tally
+	ShiftedUsual map[string]int
 
 	failedVariations []int // the numbers of those with a sign, in an entry that has just been recorded
 }
@@ -131,6 +137,8 @@ func (b *Baseline) counts() string {
 		writeRow(&w, "usual", pairs(e.Usual))
 		writeTally(&w, "seeds", e.Seeds)
 		writeTally(&w, "variations", e.Variations)
+		writeTally(&w, "shifted", e.Shifted)
+		writeRow(&w, "shifted-usual", pairs(e.ShiftedUsual))
 	}
 	return w.String()
 }
@@ -249,6 +257,13 @@ func (e *Entry) parseRow(keyword string, args []string) error {
 		return e.Seeds.parse(args)
 	case "variations":
 		return e.Variations.parse(args)
+	case "shifted":
+		return e.Shifted.parse(args)
+	case "shifted-usual":
+		if e.ShiftedUsual == nil {
+			e.ShiftedUsual = map[string]int{}
+		}
+		return parsePairs(args, e.ShiftedUsual, maxNumber)
 	}
 	return fmt.Errorf("unexpected line that begins with %q", keyword)
 }

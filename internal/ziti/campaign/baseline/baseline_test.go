@@ -54,6 +54,8 @@ func TestCommittedBaselineIsComplete(t *testing.T) {
 	for _, s := range all {
 		if e := b.Entry(s.Hash); e == nil || e.Name != s.Name {
 			t.Fatalf("%s is new or has changed: run gyre corpus baseline --missing", s.Name)
+		} else if !s.IsDrills() && e.Seeds.Runs > 0 && s.shifted(0) != nil && e.Shifted.Runs == 0 {
+			t.Fatalf("%s has no shifted runs: run gyre corpus baseline", s.Name)
 		}
 	}
 }

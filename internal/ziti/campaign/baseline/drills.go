@@ -41,14 +41,21 @@ func drillScenarios() (all []Scenario) {
 	return all
 }
 
-// runDrills runs a series of drills. If before is not nil, it may end at the first failure that rises above it.
-func (m Meter) runDrills(s Scenario, before *Entry) (*Sample, error) {
-	sample := &Sample{Group: Group{Scenario: s.Name}}
+// runDrills runs a series of drills. If before is not nil, it dismisses the failures that are coincidences, and
+// may end at the first other one that rises above it.
+func (m Meter) runDrills(s Scenario, before *Entry) (sample *Sample, dismissed []string, err error) {
+	sample = &Sample{Group: Group{Scenario: s.Name}}
 	for n := range sim.Seed(drillsPerSeries) {
 		d := drill.FromSeed(s.firstDrill + n)
 		failure, _, err := judge.Drill(d, m.Algorithm, m.Run)
+		if failure != nil && before != nil && err == nil && sample.Hits[failure.Name] == 0 {
+			var why string
+			if why, err = m.DismissDrill(d, failure.Name); why != "" {
+				failure, dismissed = nil, append(dismissed, why)
+			}
+		}
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 		if failure == nil {
 			sample.Add(Example{d.Plan, d}, nil)
@@ -59,7 +66,7 @@ func (m Meter) runDrills(s Scenario, before *Entry) (*Sample, error) {
 			break
 		}
 	}
-	return sample, nil
+	return sample, dismissed, nil
 }
 
 // FreshDrills is the group of the drills that a search draws.

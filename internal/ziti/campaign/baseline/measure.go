@@ -62,7 +62,7 @@ func (m Meter) run(p *plan.Plan, measure bool) (*play.Outcome, error) {
 func (m Meter) Record(s Scenario) (Entry, error) {
 	e := Entry{Name: s.Name, Hash: s.Hash}
 	if s.firstDrill != 0 {
-		sample, err := m.runDrills(s, nil)
+		sample, _, err := m.runDrills(s, nil)
 		if err == nil {
 			e.Seeds = sample.Tally
 		}
@@ -76,19 +76,8 @@ func (m Meter) Record(s Scenario) (Entry, error) {
 	for seeds > minSeeds && uint64(seeds)*first.Events > seedEvents {
 		seeds /= 2
 	}
-	outcomes := make([]*play.Outcome, seeds)
-	var readings []*gauge.Reading
-	for n := range outcomes {
-		if outcomes[n], err = m.run(s.seeded(n), true); err != nil {
-			return e, err
-		}
-		if r := outcomes[n].Reading; r != nil {
-			readings = append(readings, r)
-		}
-	}
-	e.Usual = usualCosts(readings)
-	for _, o := range outcomes {
-		e.Seeds.Add(SignsOf(o, e.Usual))
+	if e.Seeds, e.Usual, err = m.record(seeds, s.seeded); err != nil {
+		return e, err
 	}
 	for n := 0; n < variations && first.Events <= variedEvents; n++ {
 		o, err := m.run(s.variation(n), false)
@@ -101,7 +90,27 @@ func (m Meter) Record(s Scenario) (Entry, error) {
 			e.failedVariations = append(e.failedVariations, n)
 		}
 	}
-	return e, nil
+	err = m.RecordShifted(s, &e)
+	return e, err
+}
+
+// record makes runs, and returns their signs and their usual costs.
+func (m Meter) record(runs int, nth func(int) *plan.Plan) (t Tally, usual map[string]int, err error) {
+	outcomes := make([]*play.Outcome, runs)
+	var readings []*gauge.Reading
+	for n := range outcomes {
+		if outcomes[n], err = m.run(nth(n), true); err != nil {
+			return t, nil, err
+		}
+		if r := outcomes[n].Reading; r != nil {
+			readings = append(readings, r)
+		}
+	}
+	usual = usualCosts(readings)
+	for _, o := range outcomes {
+		t.Add(SignsOf(o, usual))
+	}
+	return t, usual, nil
 }
 
 var catalogue = sync.OnceValue(model.Catalogue)
@@ -111,18 +120,59 @@ type Check struct {
 	Runs   int
 	Rises  []Rise
 	Fallen []string // the properties that are violated clearly less often, so that the entry would hide their return
+	// Dismissed describes the differences that are no rise and no fall, because shifted runs do not have them.
+	Dismissed []string
 }
 
 // Check repeats runs of the entry e, and compares their signs with the recorded ones. On the model that was recorded
 // they are the same runs, so that a false alarm takes a change of the model.
 func (m Meter) Check(s Scenario, e *Entry) (c Check, err error) {
 	if s.firstDrill != 0 {
-		sample, err := m.runDrills(s, e)
+		sample, dismissed, err := m.runDrills(s, e)
 		if err == nil {
-			c.Runs, c.Rises = sample.Runs, e.seedRises(sample)
+			c.Runs, c.Rises, c.Dismissed = sample.Runs, e.seedRises(sample), dismissed
 		}
 		return c, err
 	}
+	if c, err = m.compare(s, e); err == nil {
+		err = m.dismiss(&c, s, e)
+	}
+	if err == nil && !m.Complete && c.Rises == nil && c.Dismissed != nil {
+		m.Complete = true // The sample may have ended at a rise that is now dismissed.
+		return m.Check(s, e)
+	}
+	return c, err
+}
+
+// dismiss takes the coincidences out of the rises and the falls of c.
+func (m Meter) dismiss(c *Check, s Scenario, e *Entry) error {
+	rises, fallen := c.Rises, c.Fallen
+	c.Rises, c.Fallen = nil, nil
+	for _, r := range rises {
+		switch why, err := m.Dismiss(r, s, e); {
+		case err != nil:
+			return err
+		case why == "":
+			c.Rises = append(c.Rises, r)
+		default:
+			c.Dismissed = append(c.Dismissed, why)
+		}
+	}
+	for _, sign := range fallen {
+		switch why, err := m.dismissFall(sign, s, e); {
+		case err != nil:
+			return err
+		case why == "":
+			c.Fallen = append(c.Fallen, sign)
+		default:
+			c.Dismissed = append(c.Dismissed, why)
+		}
+	}
+	return nil
+}
+
+// compare is Check without shifted runs, for a scenario that is no drill.
+func (m Meter) compare(s Scenario, e *Entry) (c Check, err error) {
 	seeds := Sample{Group: Group{Scenario: e.Name}}
 	runs, variedRuns := e.Seeds.Runs/4, e.Variations.Runs/8
 	if m.Depth == Brief {

@@ -33,6 +33,9 @@ type step struct {
 	text string
 }
 
+// firstLease is when the first subscriptions of the routers end.
+const firstLease = 5 * sim.Minute
+
 // electionLead is how long before a round ctl3 is elected, if the round needs that.
 const electionLead = 30 * sim.Second
 
@@ -106,7 +109,7 @@ func (t *timeline) limit() sim.Duration {
 		perTerminator += messagesPerCreate * t.latency
 	}
 	limit := anyChange + sim.Duration(t.count(ofAll))*perTerminator + t.recovery
-	if t.end+limit >= 5*sim.Minute { // The first subscriptions end.
+	if t.end+limit >= firstLease {
 		limit += renewal
 	}
 	return limit

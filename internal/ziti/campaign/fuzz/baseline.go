@@ -197,6 +197,7 @@ func (s *subject) checkRound() round {
 			s.result.Baseline.Scenarios++
 			s.result.Baseline.Runs += check.Runs
 			w.rises = append(w.rises, check.Rises...)
+			s.noteDismissed(check.Dismissed...)
 			s.progress()
 			if check.Fallen != nil {
 				w.problems = append(w.problems, campaign.Problem{
@@ -208,6 +209,36 @@ func (s *subject) checkRound() round {
 			return nil
 		}}
 	}}
+}
+
+// noteDismissed tells the user of differences that shifted runs have shown to be coincidences.
+func (s *subject) noteDismissed(whys ...string) {
+	for _, why := range whys {
+		s.config.warnf("no regression, since it depends on the time of the steps: %s", cli.Printable(why))
+	}
+}
+
+// addDrill adds the rise for a fresh drill that has failed, unless that is a coincidence.
+func (s *subject) addDrill(rise baseline.Rise) {
+	if why, _ := s.watch.meter.DismissDrill(rise.Example.Drill, rise.Sign); why != "" { // After an error, it counts.
+		s.noteDismissed(why)
+	} else {
+		s.watch.rises = append(s.watch.rises, rise)
+	}
+}
+
+// isCoincidence reports whether a rise that the search has found in a fixed scenario vanishes with shifted steps.
+func (s *subject) isCoincidence(rise baseline.Rise) bool {
+	w := s.watch
+	i := slices.IndexFunc(w.maker.Scenarios, func(s baseline.Scenario) bool { return s.Name == rise.Scenario })
+	if i < 0 || w.Entry(w.maker.Scenarios[i].Hash) == nil {
+		return false
+	}
+	why, _ := w.meter.Dismiss(rise, w.maker.Scenarios[i], w.Entry(w.maker.Scenarios[i].Hash)) // After an error, it counts.
+	if why != "" {
+		s.noteDismissed(why)
+	}
+	return why != ""
 }
 
 // stopsAtRise reports whether the fixed scenarios have shown the first finding of a campaign that ends at that. A
@@ -306,7 +337,7 @@ func (s *subject) regressions(ctx context.Context) []*baseline.Regression {
 	byName := func(a, b baseline.Group) int { return cmp.Compare(a.String(), b.String()) }
 	for _, g := range slices.SortedFunc(maps.Keys(w.samples), byName) {
 		for _, rise := range w.samples[g].Rises(w.Recorded(g)) {
-			if !slices.ContainsFunc(w.rises, rise.IsAbout) {
+			if !slices.ContainsFunc(w.rises, rise.IsAbout) && !s.isCoincidence(rise) {
 				rise.Searched = true
 				rises = append(rises, rise)
 			}

@@ -119,7 +119,7 @@ func (s *subject) observeDrills(record *seedRecord) {
 	for _, failed := range record.FailedDrills {
 		rise := baseline.RiseOfDrill(drill.FromSeed(failed.Seed), failed.Failure)
 		if !s.isMerge && !slices.ContainsFunc(s.watch.rises, rise.IsAbout) {
-			s.watch.rises = append(s.watch.rises, rise)
+			s.addDrill(rise)
 		}
 	}
 }

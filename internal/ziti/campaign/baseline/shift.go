@@ -1,0 +1,175 @@
+package baseline
+
+import (
+	"fmt"
+	"slices"
+
+	"gyre/internal/campaign/rate"
+	"gyre/internal/ziti/campaign/attribution"
+	"gyre/internal/ziti/campaign/drill"
+	"gyre/internal/ziti/campaign/judge"
+	"gyre/scenarios/plan"
+	"gyre/sim"
+)
+
+// This file tells a regression from a coincidence. All seeds of a fixed scenario have their steps at the same times, so
+// they all meet the periodic timers of the nodes in the same phase. An edit that only moves a timer can then change
+// every run, although the model is no worse. So a rise has to hold with the steps shifted, too. See README.md.
+
+const (
+	shiftedRuns  = 16  // of a scenario or a drill
+	movedBugRuns = 256 // the most that look for a violation whose window has moved away from the steps
+)
+
+// shift returns the delay of the n-th shifted run. Multiples of the golden ratio spread evenly over the phases of every
+// timer. The range skips the half minute around the original steps, and its return with the next lease of five minutes.
+func shift(n int) sim.Duration {
+	const least, span, step = 31 * sim.Second, 240_000, 148_327 // milliseconds
+	return least + sim.Duration(n*step%span)*sim.Millisecond
+}
+
+// shifted returns p with the n-th delay, or nil if it has no steps to shift. Steps during the start of the cluster are
+// meant to meet that, so they stay, and so do those that follow them without a pause.
+func shifted(p *plan.Plan, n int) *plan.Plan {
+	const start, pause = 10 * sim.Second, sim.Minute
+	earliest := sim.Time(start)
+	for _, step := range p.Steps {
+		if step.At >= earliest {
+			return drill.ShiftSteps(p, step.At, shift(n))
+		}
+		earliest = step.At.Add(pause)
+	}
+	return nil
+}
+
+func (s *Scenario) shifted(n int) *plan.Plan { return shifted(s.seeded(n), n) }
+
+// RecordShifted adds the counts of the shifted runs to the entry of a scenario.
+func (m Meter) RecordShifted(s Scenario, e *Entry) (err error) {
+	if !s.IsDrills() && e.Seeds.Runs > 0 && s.shifted(0) != nil {
+		e.Shifted, e.ShiftedUsual, err = m.record(shiftedRuns, s.shifted)
+	}
+	return err
+}
+
+// isAbove is the test for a difference that is already suspected, so it asks for far less evidence than hasRisen.
+func isAbove(a, b rate.Count) bool { return a.PValue(b) < suspicion }
+
+// count makes runs, and counts those that have a sign.
+func (m Meter) count(sign string, runs int, nth func(int) *plan.Plan, usual map[string]int) (c rate.Count, err error) {
+	for ; c.Runs < runs; c.Runs++ {
+		o, err := m.run(nth(c.Runs), CostOf(sign) != nil)
+		if err != nil {
+			return c, err
+		}
+		if slices.Contains(SignsOf(o, usual), sign) {
+			c.Hits++
+		}
+	}
+	return c, nil
+}
+
+// Dismiss returns why a rise in the fixed scenario s is a coincidence, or "" if it is a regression. It is a coincidence
+// if the shifted runs are no worse than the recorded ones, and the time of the steps is seen to matter.
+func (m Meter) Dismiss(r Rise, s Scenario, e *Entry) (why string, err error) {
+	if s.shifted(0) == nil {
+		return "", nil
+	}
+	// An earlier release has recorded no shifted runs. They are then held to the counts of the others.
+	before, usual := r.Before, e.Usual
+	if e.Shifted.Runs > 0 {
+		before, usual = e.Shifted.count(r.Sign), e.ShiftedUsual
+	}
+	now, err := m.count(r.Sign, shiftedRuns, s.shifted, usual)
+	if err != nil || isAbove(now, before) {
+		return "", err
+	}
+	// Unless the recorded model has the sign at other times, these runs have to lose it when they are shifted.
+	if !isAbove(e.Shifted.count(r.Sign), e.Seeds.count(r.Sign)) {
+		if r.Varied {
+			before = r.Before
+			now, err = m.count(r.Sign, min(len(r.runs), variations), r.shiftedRun, nil)
+		}
+		if err != nil || isAbove(now, before) || !isAbove(r.Now, now) {
+			return "", err
+		}
+	}
+	if ok, err := m.mayDismiss(r.Sign, r.Example.Plan); !ok {
+		return "", err
+	}
+	return fmt.Sprintf("%s in %s (%s runs, but with the steps shifted %s, against %s in the baseline)",
+		r.Sign, r.Group, r.Now, now, before), nil
+}
+
+// shiftedRun returns the n-th run of the rise, shifted if it can be.
+func (r Rise) shiftedRun(n int) *plan.Plan {
+	if p := shifted(r.runs[n].Plan, n); p != nil {
+		return p
+	}
+	return r.runs[n].Plan
+}
+
+// mayDismiss reports whether the sign of the run p is one that the release may have at some time: a cost, a limit of a
+// drill, or a violation that a documented bug explains. Any other violation is a bug, however narrow its window is.
+func (m Meter) mayDismiss(sign string, p *plan.Plan) (bool, error) {
+	if !IsViolation(sign) || slices.Contains(drill.LimitNames, sign) {
+		return true, nil
+	}
+	o, err := m.run(p, false)
+	if err != nil || !o.Breaks(sign) {
+		return false, err
+	}
+	return attribution.IsDocumented(o, sign, m.Run), nil
+}
+
+// dismissFall returns why the rarity of a violation in the seeds of s is a coincidence, or "" if it is not. It is one
+// if shifted runs still have the violation, and no less often than the recorded ones.
+func (m Meter) dismissFall(sign string, s Scenario, e *Entry) (why string, err error) {
+	if e.Shifted.Runs == 0 {
+		return "", nil
+	}
+	now, err := m.count(sign, shiftedRuns, s.shifted, nil)
+	if err != nil || isAbove(e.Shifted.count(sign), now) {
+		return "", err
+	}
+	for now.Hits == 0 && now.Runs < movedBugRuns {
+		more, err := m.count(sign, 1, func(int) *plan.Plan { return s.shifted(now.Runs) }, nil)
+		if err != nil {
+			return "", err
+		}
+		now.Hits, now.Runs = more.Hits, now.Runs+1
+	}
+	if now.Hits == 0 {
+		return "", nil
+	}
+	return fmt.Sprintf("less %s in %s (with the steps shifted, %s runs still violate it)", sign, e.Name, now), nil
+}
+
+// DismissDrill returns why the failure of a drill is a coincidence, or "" if it is a regression. It is a coincidence if
+// the drill passes with every shift, although other seeds fail at its own times too. A failure that only needs a rare
+// seed is a regression.
+func (m Meter) DismissDrill(d *drill.Drill, failure string) (why string, err error) {
+	for n := range shiftedRuns {
+		f, _, err := judge.Drill(d.Shifted(shift(n), d.Plan.Seed+sim.Seed(n)), m.Algorithm, m.Run)
+		if f != nil || err != nil {
+			return "", err
+		}
+	}
+	own := rate.Count{Runs: shiftedRuns}
+	for n := range sim.Seed(shiftedRuns) {
+		f, _, err := judge.Drill(d.Shifted(0, d.Plan.Seed+n), m.Algorithm, m.Run)
+		if err != nil {
+			return "", err
+		}
+		if f != nil && f.Name == failure {
+			own.Hits++
+		}
+	}
+	if !isAbove(own, rate.Count{Runs: shiftedRuns}) {
+		return "", nil
+	}
+	if ok, err := m.mayDismiss(failure, d.Plan); !ok {
+		return "", err
+	}
+	return fmt.Sprintf("%s in drill %s (%s runs, but none with the steps shifted)", failure, d.Seed, own), nil
+}
