@@ -46,7 +46,7 @@ func Check(e *corpusfile.Entry) (*Drift, error) {
 		return nil, fmt.Errorf("its run is the same, so the checker has changed: %s", describe(e, own))
 	}
 	d := &Drift{recorded: e, own: own, failing: own}
-	for n := sim.Seed(1); !hasVerdictOf(e, d.failing); n++ {
+	for n := sim.Seed(1); !HasVerdictOf(e, d.failing); n++ {
 		if n > NearbySeeds {
 			return nil, fmt.Errorf("%s. None of the next %d seeds has the recorded verdict either", describe(e, own), n-1)
 		}
@@ -60,7 +60,8 @@ func Check(e *corpusfile.Entry) (*Drift, error) {
 	return d, nil
 }
 
-func hasVerdictOf(e *corpusfile.Entry, r *corpusfile.Replayed) bool {
+// HasVerdictOf reports whether a replay has carried out every directive, and shows the bug of the recording e.
+func HasVerdictOf(e *corpusfile.Entry, r *corpusfile.Replayed) bool {
 	return r.Violated && r.Now == e.Bucket() && len(r.Skipped) == 0
 }
 
