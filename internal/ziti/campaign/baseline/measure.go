@@ -144,20 +144,19 @@ func (m Meter) Check(s Scenario, e *Entry) (c Check, err error) {
 	return c, err
 }
 
-// dismiss takes the coincidences out of the rises and the falls of c.
+// dismiss takes the coincidences out of the rises and the falls of c. If one rise is a regression, all of them stay,
+// since the others are likely its effects.
 func (m Meter) dismiss(c *Check, s Scenario, e *Entry) error {
-	rises, fallen := c.Rises, c.Fallen
-	c.Rises, c.Fallen = nil, nil
-	for _, r := range rises {
-		switch why, err := m.Dismiss(r, s, e); {
-		case err != nil:
+	for _, r := range c.Rises {
+		why, err := m.Dismiss(r, s, e)
+		if why == "" {
+			c.Dismissed = nil
 			return err
-		case why == "":
-			c.Rises = append(c.Rises, r)
-		default:
-			c.Dismissed = append(c.Dismissed, why)
 		}
+		c.Dismissed = append(c.Dismissed, why)
 	}
+	fallen := c.Fallen
+	c.Rises, c.Fallen = nil, nil
 	for _, sign := range fallen {
 		switch why, err := m.dismissFall(sign, s, e); {
 		case err != nil:

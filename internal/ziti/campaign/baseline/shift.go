@@ -86,6 +86,9 @@ func (m Meter) Dismiss(r Rise, s Scenario, e *Entry) (why string, err error) {
 	}
 	// Unless the recorded model has the sign at other times, these runs have to lose it when they are shifted.
 	if !isAbove(e.Shifted.count(r.Sign), e.Seeds.count(r.Sign)) {
+		if !mayComeFromTimer(r.Sign, r.Now) {
+			return "", nil
+		}
 		if r.Varied {
 			before = r.Before
 			now, err = m.count(r.Sign, min(len(r.runs), variations), r.shiftedRun, nil)
@@ -101,6 +104,14 @@ func (m Meter) Dismiss(r Rise, s Scenario, e *Entry) (why string, err error) {
 		r.Sign, r.Group, r.Now, now, before), nil
 }
 
+// mayComeFromTimer reports whether a timer that has moved can explain a sign in so many runs. A timer only changes how
+// long something takes, and most seeds meet it alike. Anything else that needs one moment is a race, and may be new.
+func mayComeFromTimer(sign string, c rate.Count) bool {
+	return (!isProperty(sign) || sign == "reachable") && 2*c.Hits >= c.Runs
+}
+
+func isProperty(sign string) bool { return IsViolation(sign) && !slices.Contains(drill.LimitNames, sign) }
+
 // shiftedRun returns the n-th run of the rise, shifted if it can be.
 func (r Rise) shiftedRun(n int) *plan.Plan {
 	if p := shifted(r.runs[n].Plan, n); p != nil {
@@ -112,7 +123,7 @@ func (r Rise) shiftedRun(n int) *plan.Plan {
 // mayDismiss reports whether the sign of the run p is one that the release may have at some time: a cost, a limit of a
 // drill, or a violation that a documented bug explains. Any other violation is a bug, however narrow its window is.
 func (m Meter) mayDismiss(sign string, p *plan.Plan) (bool, error) {
-	if !IsViolation(sign) || slices.Contains(drill.LimitNames, sign) {
+	if !isProperty(sign) {
 		return true, nil
 	}
 	o, err := m.run(p, false)
@@ -146,7 +157,7 @@ func (m Meter) dismissFall(sign string, s Scenario, e *Entry) (why string, err e
 }
 
 // DismissDrill returns why the failure of a drill is a coincidence, or "" if it is a regression. It is a coincidence if
-// the drill passes with every shift, although other seeds fail at its own times too. A failure that only needs a rare
+// the drill passes with every shift, although most seeds fail at its own times. A failure that only needs a rare
 // seed is a regression.
 func (m Meter) DismissDrill(d *drill.Drill, failure string) (why string, err error) {
 	for n := range shiftedRuns {
@@ -165,7 +176,7 @@ func (m Meter) DismissDrill(d *drill.Drill, failure string) (why string, err err
 			own.Hits++
 		}
 	}
-	if !isAbove(own, rate.Count{Runs: shiftedRuns}) {
+	if !mayComeFromTimer(failure, own) {
 		return "", nil
 	}
 	if ok, err := m.mayDismiss(failure, d.Plan); !ok {

@@ -79,9 +79,22 @@ func TestUnexplainedViolationIsARiseAtAnyTime(t *testing.T) {
 	}
 }
 
+// A new race may need one moment too, and the fix of a documented bug may cover it.
+func TestLastingHarmAtOneTimeIsARise(t *testing.T) {
+	s, e := recordSeeds(t, "1m host api on rtr1")
+	c, err := edited(func(p *plan.Plan, _ *play.Options) {
+		if p.Steps[0].At == s.Plan.Steps[0].At {
+			p.Steps = append(p.Steps, stepsOf(t, "2m delete web on rtr1")...) // S03
+		}
+	}).Check(s, e)
+	if err != nil || c.Dismissed != nil || !slices.ContainsFunc(c.Rises, func(r Rise) bool { return r.Sign == "no-missing" }) {
+		t.Errorf("%+v, %v", c, err)
+	}
+}
+
 func stepsOf(t *testing.T, text string) []plan.Directive {
 	t.Helper()
-	p, err := plan.Parse("test", "cluster controllers=1 routers=1\n"+text+"\nsettle 1m\n")
+	p, err := plan.Parse("test", "cluster controllers=1 routers=1\nservice web on rtr1\n"+text+"\nsettle 1m\n")
 	if err != nil {
 		t.Fatal(err)
 	}
