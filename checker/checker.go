@@ -18,7 +18,7 @@ import (
 // It only passes the events of the run on: to the view, which feeds the history and the clock, and to the properties.
 type Checker struct {
 	run        *property.Run
-	view       *view.View // run.View
+	view       *view.View // which run.View reads
 	properties []property.Property
 	followers  []property.Follower
 	event      property.Event // the one that is being dispatched
@@ -46,8 +46,9 @@ func New(cfg *model.Config) *Checker { return NewIn(new(Memory), cfg) }
 // NewIn returns a checker for one run of cfg that reuses m, the memory of a checker whose run has ended. It creates the
 // properties to check, and applies cfg.Genesis, the log entries that precede the run.
 func NewIn(m *Memory, cfg *model.Config) *Checker {
-	run := property.NewRun(cfg, &m.steps)
-	c := &Checker{run: run, view: run.View, properties: newProperties(cfg.Gossips())}
+	v := view.New(cfg)
+	run := property.NewRun(cfg, v, &m.steps)
+	c := &Checker{run: run, view: v, properties: newProperties(cfg.Gossips())}
 	c.causesAtDelete = map[model.TermID]uint64{}
 	for _, p := range c.properties {
 		if f, ok := p.(property.Follower); ok {
@@ -150,7 +151,7 @@ func (c *Checker) Event(at sim.Time, e sim.Outside) {
 // same, the quiet phase starts again.
 func (c *Checker) Settle(now sim.Time) {
 	c.advance(max(c.view.Now, now))
-	c.run.Clock.Settled = true
+	c.view.Clock.Settled = true
 }
 
 // countCause counts an outside event once, as the denominator of Report.Churn.
@@ -188,7 +189,7 @@ func (c *Checker) afterOutsideEvent(at sim.Time) {
 	c.run.History.AddStep(at)
 	c.run.Lasso.Reset() // Whatever the event reaches, it has changed the state of the world.
 	c.dispatch(property.Event{Kind: property.OutsideEvent, Stamp: sim.Stamp{At: at}})
-	if events := c.run.Clock.Events(); events != c.clockEvents {
+	if events := c.view.Clock.Events(); events != c.clockEvents {
 		c.clockEvents = events
 		c.dispatch(property.Event{Kind: property.Disturbed, Stamp: sim.Stamp{At: at}})
 	}

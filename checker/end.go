@@ -1,6 +1,8 @@
 package checker
 
 import (
+	"slices"
+
 	"gyre/checker/internal/bound"
 	"gyre/checker/internal/property"
 	"gyre/checker/verdict"
@@ -12,7 +14,7 @@ import (
 // AtRest reports whether nothing but heartbeats, polls and leases has happened for longer than the longest timeout that
 // the checker knows. A node may have a longer timer, so that is no reason to end a run.
 func (c *Checker) AtRest() bool {
-	return c.run.Clock.Settled && c.isIdle() && c.storesQuiescent()
+	return c.view.Clock.Settled && c.isIdle() && c.storesQuiescent()
 }
 
 // isIdle reports whether the cluster has been idle for longer than its longest timeout. That is too slow to compute
@@ -65,16 +67,17 @@ func (c *Checker) Finish(now sim.Time) Report {
 	r.Deadlines.Advance(r.Now())
 	r.Lasso.Close(now)
 	end := r.End()
-	for _, p := range c.properties {
-		v := p.Verdict(r, end)
-		v.Property = p.Name()
-		end.Verdicts = append(end.Verdicts, v)
+	verdicts := make([]verdict.Verdict, len(c.properties))
+	for i, p := range c.properties {
+		verdicts[i] = p.Verdict(r, end)
+		verdicts[i].Property = p.Name()
 	}
+	preferWrongAnswer(verdicts, end)
 	report := Report{
-		Verdicts: end.Verdicts, Answers: end.Answers, LifeCycles: end.LifeCycles, IllegalLifeCycle: end.IllegalLifeCycle,
+		Verdicts: verdicts, Answers: end.Answers, LifeCycles: end.LifeCycles, IllegalLifeCycle: end.IllegalLifeCycle,
 		Creates: h.Creates, Deletes: h.Deletes, NoOps: h.NoOps, Needed: c.view.Needed, Causes: c.causes,
 		Requests: end.Requests, Confirmations: end.Confirmations, Harm: c.harm(), Dark: c.view.Dark(), Exempt: end.Exempt,
-		Quiet: h.LastStep, convergedAt: h.RightAfterStep, Recovered: h.Recovered, Settled: r.Clock.Settled,
+		Quiet: h.LastStep, convergedAt: h.RightAfterStep, Recovered: h.Recovered, Settled: c.view.Clock.Settled,
 		Reaction: Reaction(r.Config, h.LastStep), Bound: Bound(end.Bound), Dropped: r.Lasso.Refuted,
 	}
 	report.computeChurn()
@@ -85,6 +88,21 @@ func (c *Checker) Finish(now sim.Time) Report {
 		}
 	}
 	return report
+}
+
+// preferWrongAnswer keeps a report from showing one finding twice in place of another. If a run has both an illegal life
+// cycle and a wrong answer, linearizable names the life cycle, unless another property reports those deletes already.
+func preferWrongAnswer(verdicts []verdict.Verdict, end *property.End) {
+	isNeedlessDelete := func(v verdict.Verdict) bool {
+		return v.Status == verdict.Violated && (v.Property == "no-spin" || v.Property == "stays-converged")
+	}
+	if !end.IllegalLifeCycle || end.Answers.Status != verdict.Violated || !slices.ContainsFunc(verdicts, isNeedlessDelete) {
+		return
+	}
+	v := end.Answers
+	v.Property, v.Advisory, v.Early = "linearizable", false, end.LifeCycles.Early
+	v.Remark("%s", end.LifeCycles.Parts.What)
+	verdicts[slices.IndexFunc(verdicts, func(old verdict.Verdict) bool { return old.Property == v.Property })] = v
 }
 
 // computeChurn sets Churn and Waste, the creates and deletes per outside event, in thousandths. Waste omits those that

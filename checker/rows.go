@@ -1,7 +1,6 @@
 package checker
 
 import (
-	"gyre/checker/internal/clock"
 	"gyre/checker/internal/property"
 	"gyre/checker/ledger"
 	"gyre/checker/verdict"
@@ -87,7 +86,7 @@ func (c *Checker) handleDelete(s sim.Stamp, entry *model.Entry, fact *ledger.Fac
 		return
 	}
 	if entry.Origin == model.ByOperator && !c.isRepeatedDelete(t.ID) {
-		c.view.Clock.Record(c.run.ScopeOf(t.Place), clock.Fault, s.At) // It takes effect only now, after the command.
+		c.view.Clock.Record(c.run.ScopeOf(t.Place), s.At) // It takes effect only now, after the command.
 		c.afterOutsideEvent(s.At)
 	}
 	c.dispatch(property.Event{Kind: property.RowDeleting, Stamp: s, Term: t, Place: t.Place, Entry: entry})

@@ -19,9 +19,12 @@ func (v *View) EventCost() sim.Duration {
 }
 
 // Healthy reports whether the cluster has a healthy core, which the router and the program of p can reach.
-func (v *View) Healthy(p *Place) bool {
-	return v.Clock.UndisturbedSince(scope.OfPlace(p.Place, &v.SDKs)) <= v.Now && !v.IsProgramCutOff(p) &&
-		!v.HasStalePolicies(p)
+func (v *View) Healthy(p *Place) bool { return v.healthySince(p) <= v.Now }
+
+// healthySince returns since when the scenario has excused nothing that concerns p, or Never if it does now.
+func (v *View) healthySince(p *Place) sim.Time {
+	since := v.Clock.UndisturbedSince(scope.OfPlace(p.Place, &v.SDKs))
+	return nowOrNever(since != sim.Never && !v.IsProgramCutOff(p) && !v.HasStalePolicies(p), since)
 }
 
 // HasFaultFor reports whether a fault is in force that reaches the terminators of a program on a router.
@@ -83,12 +86,12 @@ func (v *View) avoidableThrough(p *Place, k int) sim.Time {
 	}
 	s := scope.OfPlace(p.Place, &v.SDKs)
 	since = max(since, v.reachesIssuerSince(p), p.wantedSince, v.Routers[p.Owner].routableSince[k],
-		v.reachesCoreSince(&v.Routers[p.Owner]), v.Clock.UndisturbedSince(s))
+		v.reachesCoreSince(&v.Routers[p.Owner]), v.healthySince(p))
 	if v.Gossip != nil { // The controller may have to fill its store again.
 		since = max(since, v.disturbed[k])
 	}
 	missesGossip := v.Gossip != nil && !v.InCore(v.net.ctls[k])
-	if since == sim.Never || v.IsProgramCutOff(p) || v.HasStalePolicies(p) || missesGossip {
+	if since == sim.Never || missesGossip {
 		return sim.Never
 	}
 	return v.LastProgress(p.Router, since).Add(v.SlackSince(s, since))

@@ -3,7 +3,6 @@ package view
 import (
 	"slices"
 
-	"gyre/checker/internal/clock"
 	"gyre/checker/internal/scope"
 	"gyre/checker/ledger"
 	"gyre/model"
@@ -206,7 +205,7 @@ func (v *View) Delete(term int32) (wentWrong bool) {
 // reports whether the node is part of the cluster.
 func (v *View) Rule(change *ledger.Fact) (known bool) {
 	if change.Was != change.Now {
-		v.Clock.Record(v.scopes.OfService(change.Row.Service, change.Row.Router), clock.Edit, v.Now)
+		v.Clock.Record(v.scopes.OfService(change.Row.Service, change.Row.Router), v.Now)
 	}
 	if r := v.Router(change.Row.Router); r >= 0 {
 		// Count is how many terminators the policy binds; Was and Now are the policy before and after.
@@ -331,7 +330,7 @@ func (v *View) Listen(host sim.NodeID, m *model.Msg) (changed bool) {
 	p := v.SDKs.Listen(host, m)
 	changed = v.updateWant(v.Place(r, p.Service, p.Index))
 	if changed {
-		v.Clock.Record(scope.OfListener(host, m), clock.Edit, v.Now)
+		v.Clock.Record(scope.OfListener(host, m), v.Now)
 	}
 	return changed
 }

@@ -3,7 +3,6 @@ package view
 import (
 	"slices"
 
-	"gyre/checker/internal/clock"
 	"gyre/checker/internal/scope"
 	"gyre/model"
 	"gyre/sim"
@@ -92,7 +91,7 @@ func (v *View) reactedToReconnect(router sim.NodeID) {
 }
 
 func (v *View) reachLate(s scope.Scope, at sim.Time) {
-	v.Clock.Record(s, clock.Fault, at)
+	v.Clock.Record(s, at)
 	if v.ReachedLate != nil {
 		v.ReachedLate(s)
 	}
@@ -179,7 +178,7 @@ func (v *View) recordFault(s scope.Scope, node, peer sim.NodeID) {
 		v.disturbed[k], v.lastFollowerFault = v.Now, v.Now
 	}
 	for _, part := range v.Reached(s, node, peer) {
-		v.Clock.Record(part, clock.Fault, v.Now)
+		v.Clock.Record(part, v.Now)
 	}
 }
 

@@ -5,7 +5,6 @@ import (
 	"math/bits"
 	"slices"
 
-	"gyre/checker/internal/clock"
 	"gyre/checker/internal/scope"
 	"gyre/model"
 	"gyre/sim"
@@ -252,7 +251,7 @@ func (v *View) Outside(at sim.Time, e sim.Outside) {
 // reaches. Lag and read-only mode also count as faults for as long as they are on.
 func (v *View) Told(node sim.NodeID, m *model.Msg) {
 	if reached, ok := v.scopes.OfCommand(node, m); ok {
-		v.Clock.Record(reached, classOf(m), v.Now)
+		v.Clock.Record(reached, v.Now)
 	}
 	net, staysInForce := &v.net, false
 	switch m.Kind {
@@ -292,13 +291,6 @@ func (v *View) Told(node sim.NodeID, m *model.Msg) {
 	default:
 	}
 	v.setFault(fault{kindOf(m.Kind), node, 0}, staysInForce)
-}
-
-func classOf(command *model.Msg) clock.Class {
-	if e, ok := command.Body.(*model.Entry); ok && e.Verb != model.DeleteTerms {
-		return clock.Edit
-	}
-	return clock.Fault
 }
 
 func kindOf(command model.Kind) sim.OutsideKind { return sim.OutsideKind(command.String()) }

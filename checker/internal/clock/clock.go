@@ -45,17 +45,7 @@ type entry struct {
 type Phase struct {
 	Since sim.Time
 	Event uint64 // its number
-	Edit  uint64 // the number of the last of these events that was an Edit
 }
-
-// A Class tells two kinds of outside events apart.
-type Class uint8
-
-// The classes.
-const (
-	Fault Class = iota // a fault or its repair, an operator's delete, or a command to a process
-	Edit               // a change of what a router should host
-)
 
 // An Obstacle is a reason why no algorithm could repair a terminator. It stops the clock.
 type Obstacle uint8
@@ -96,14 +86,11 @@ func (c *Clock) entryOf(s scope.Scope) *entry {
 }
 
 // Record restarts the clock of the terminators in s for an outside event.
-func (c *Clock) Record(s scope.Scope, class Class, at sim.Time) {
+func (c *Clock) Record(s scope.Scope, at sim.Time) {
 	e := c.entryOf(s)
 	c.extend(s, e, at)
 	c.events, c.latest = c.events+1, max(c.latest, at)
 	e.Since, e.Event = at, c.events
-	if class == Edit {
-		e.Edit = c.events
-	}
 }
 
 // Extend says that an outside event has effects on the terminators in s until a time. Unlike Record, it begins no
@@ -133,7 +120,7 @@ func (c *Clock) sum(s scope.Scope) entry {
 	sum := c.all
 	add := func(e *entry) {
 		if e != nil {
-			sum.Phase = Phase{max(sum.Since, e.Since), max(sum.Event, e.Event), max(sum.Edit, e.Edit)}
+			sum.Phase = Phase{max(sum.Since, e.Since), max(sum.Event, e.Event)}
 			sum.effectsEnd, sum.obstacle = max(sum.effectsEnd, e.effectsEnd), max(sum.obstacle, e.obstacle)
 		}
 	}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"gyre/checker/internal/bound"
 	"gyre/checker/internal/cause"
 	"gyre/checker/internal/clock"
 	"gyre/checker/internal/member"
@@ -70,6 +69,7 @@ type Monitor struct {
 // A row is an obligation in one run.
 type row struct {
 	Obligation
+	timing
 	last, next sim.Time            // of the monitor's looks
 	accounts   map[Subject]account // of the lapses that have lasted for a while
 	breach     Breach              // the first
@@ -87,7 +87,7 @@ func New(cfg *model.Config, v *view.View, members *member.Set, causes *cause.Tra
 		reactions: map[sim.Time]sim.Duration{},
 	}
 	for _, o := range Obligations() {
-		m.table = append(m.table, row{Obligation: o})
+		m.table = append(m.table, row{Obligation: o, timing: timingOf(o.Limit)})
 	}
 	return m
 }
@@ -135,7 +135,7 @@ func (m *Monitor) lookAtRows(now sim.Time, isBeforeEvent bool) {
 // hasTimeToCharge reports whether the accounts of a row would lose much of its limit if the clock restarted without
 // another look. To look before each event of a burst would be too slow.
 func (r *row) hasTimeToCharge(now sim.Time) bool {
-	if r.Limit == Minute {
+	if r.chargesAtOnce {
 		return now.Sub(r.last) > 100*sim.Millisecond
 	}
 	return len(r.accounts) > 0 && now.Sub(r.last) > clock.MinEventCost
@@ -143,15 +143,14 @@ func (r *row) hasTimeToCharge(now sim.Time) bool {
 
 // look records a breach of a row up to now, and decides when to look again.
 func (m *Monitor) look(r *row, now sim.Time) {
-	r.last, r.next = now, now.Add(m.shortest(r.Limit))
-	// An outage is the same until clients reach the service, even if it is not wanted for some of that time.
-	accounts, keepsAccounts := r.accounts, r.Limit == Minute
-	if !keepsAccounts {
+	r.last, r.next = now, now.Add(r.shortest(m))
+	accounts := r.accounts
+	if !r.chargesAtOnce {
 		r.accounts = nil
 	}
 	var overdue []Lapse
 	for _, l := range m.lapsesOf(r, now, false) {
-		if keepsAccounts || now.Sub(l.Since) > clock.OutageLimit {
+		if r.chargesAtOnce || now.Sub(l.Since) > clock.OutageLimit {
 			if r.accounts == nil {
 				r.accounts = map[Subject]account{}
 			}
@@ -189,10 +188,12 @@ func (m *Monitor) lapsesOf(r *row, now sim.Time, sinceEvent bool) (lapses []Laps
 		return nil
 	}
 	slices.SortStableFunc(lapses, inOrderOfReports)
-	limit := m.length(r.Limit)
+	limit := r.length(m)
 	for i := range lapses {
 		l := &lapses[i]
-		l.Limit, l.Excuse = r.Limit, m.excuseFor(l, r.Limit)
+		if l.Limit = r.Limit; r.hasExemptions {
+			l.Excuse = m.excuseFor(l)
+		}
 		if l.Excuse != nil {
 			l.From, l.Due = sim.Never, sim.Never
 			if r.Limit != Redial && now.Sub(l.Since) > limit && !slices.Contains(m.needed, l.Excuse.Name) {
@@ -203,7 +204,7 @@ func (m *Monitor) lapsesOf(r *row, now sim.Time, sinceEvent bool) (lapses []Laps
 		if sinceEvent {
 			l.Since = 0
 		}
-		m.setDeadline(l, limit)
+		r.setDeadline(m, l, limit)
 		// A scenario may settle for exactly the bound that Gyre has printed. The limits of gossip are not among those.
 		l.Overdue = now > l.Due || now == l.Due && r.Limit != Agreement && r.Limit != Rest
 	}
@@ -211,13 +212,7 @@ func (m *Monitor) lapsesOf(r *row, now sim.Time, sinceEvent bool) (lapses []Laps
 }
 
 // excuseFor returns the first exemption that applies to a lapse, or nil.
-func (m *Monitor) excuseFor(l *Lapse, limit Limit) *Exemption {
-	switch limit {
-	case Minute: // Any of its routers could end an outage, so the view has applied the exemptions to each.
-		return nil
-	case Agreement, Rest: // Controllers gossip without a majority, and without the router.
-		return nil
-	}
+func (m *Monitor) excuseFor(l *Lapse) *Exemption {
 	needsWrite := l.Problem != NoChannel && l.Problem != NoRouter
 	for k := range m.exemptions {
 		if e := &m.exemptions[k]; (needsWrite || !e.OfCluster) && e.applies(m, l) {
@@ -225,21 +220,6 @@ func (m *Monitor) excuseFor(l *Lapse, limit Limit) *Exemption {
 		}
 	}
 	return nil
-}
-
-// setDeadline sets From and Due of a lapse whose clock runs.
-func (m *Monitor) setDeadline(l *Lapse, limit sim.Duration) {
-	switch l.Limit {
-	case Minute: // The view has read the clocks of all its routers.
-	case Redial:
-		undisturbed := m.view.CouldConnectSince(l.Scope.Router, l.Controller)
-		limit = bound.Redial(m.config, undisturbed.Sub(m.view.UnroutableSince(l.Scope.Router, l.Controller)))
-		l.From, l.slack = max(l.Since, undisturbed), m.view.Slack(l.Scope)
-	default:
-		l.From = max(l.From, l.Since, m.view.Clock.LastRestart(l.Scope), m.view.DisturbedAt(l.Controller))
-		l.From, l.slack = m.view.LastProgress(l.Scope.Router, l.From), m.view.SlackSince(l.Scope, l.From)
-	}
-	l.Due = l.From.Add(limit + l.slack)
 }
 
 // Open returns the lapses of a property at the end of a run, in the order of the table. With sinceEvent, a condition

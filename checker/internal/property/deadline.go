@@ -83,7 +83,7 @@ func (r *Run) OpenVerdict(e *End, lapses []liveness.Lapse, text string) verdict.
 		return r.TooShortVerdict(e, text)
 	}
 	v := verdict.Verdict{Status: verdict.Unknown, NoQuorum: lapses[0].Excuse.OfCluster, Text: text}
-	if leader := r.View.Leader; v.NoQuorum && leader.Node == 0 {
+	if leader := r.View.Leader(); v.NoQuorum && leader.Node == 0 {
 		v.Text = fmt.Sprintf("nobody has led for the last %s, since %s, so nothing could be written",
 			phrase.Span(r.Now().Sub(leader.Lost)), phrase.Time(leader.Lost))
 	} else {
@@ -126,7 +126,7 @@ func (r *Run) IsRoutine(e *End, lapses []liveness.Lapse) bool {
 func (r *Run) StillOwed(lapses []liveness.Lapse) (owed []liveness.Lapse) {
 	for _, l := range lapses {
 		router := r.View.Router(l.Scope.Router)
-		isAway := router >= 0 && !r.View.Routers[router].Connected() || l.Place != NoPlace && r.View.Stalled(&l.State)
+		isAway := router >= 0 && !r.View.IsConnected(router) || l.Place != NoPlace && r.View.Stalled(&l.State)
 		if l.Excuse == nil || !isAway {
 			owed = append(owed, l)
 		}
@@ -147,7 +147,7 @@ type StateRule struct {
 // at the end, however recently it has become false.
 func (r *Run) StateVerdict(e *End, rule StateRule) verdict.Verdict {
 	describe := func(lapses []liveness.Lapse) string { return fmt.Sprintf(rule.Problem, r.Join(lapses, rule.Item)) }
-	open := r.Deadlines.Open(rule.Property, r.Now(), r.Clock.Settled)
+	open := r.Deadlines.Open(rule.Property, r.Now(), r.Clock.Settled())
 	if miss, ok := r.MissedDeadline(e, rule.Property, open); ok {
 		return r.VerdictOn(miss, miss.Elapsed()+", "+describe(miss.Lapses))
 	}

@@ -19,8 +19,6 @@ type End struct {
 	Exempt []sim.NodeID // the routers that are down or have no channel
 	Bound  bound.Bound  // the limit Repair
 
-	Verdicts []verdict.Verdict // of the properties so far
-
 	// Properties fill these in for the fields of checker.Report with the same names.
 	Requests            uint64
 	Confirmations       []sim.Time
@@ -39,9 +37,9 @@ type placeCounts struct {
 // disconnectedRouters returns the routers that are down or cannot talk to any controller, in ascending order.
 func (r *Run) disconnectedRouters() []sim.NodeID {
 	var nodes []sim.NodeID
-	for i := range r.View.Routers {
-		if router := &r.View.Routers[i]; !router.Connected() {
-			nodes = append(nodes, router.Node)
+	for i := range int32(r.View.NumRouters()) {
+		if !r.View.IsConnected(i) {
+			nodes = append(nodes, r.View.RouterNode(i))
 		}
 	}
 	slices.Sort(nodes)
@@ -56,9 +54,8 @@ func (r *Run) End() *End {
 }
 
 func (r *Run) countPlaces() (n placeCounts) {
-	for i := range r.View.Places {
-		p := &r.View.Places[i]
-		if !r.View.Routers[p.Owner].Connected() || r.View.Stalled(p) {
+	for _, p := range r.View.Places {
+		if !r.View.IsConnected(p.Owner) || r.View.Stalled(&p) {
 			continue
 		}
 		n.CheckedPlaces++
@@ -78,12 +75,12 @@ func (r *Run) countPlaces() (n placeCounts) {
 // sortPlaces returns the indexes of all places, ordered by router, service and index, so that reports are
 // deterministic.
 func (r *Run) sortPlaces() []int32 {
-	order := make([]int32, len(r.View.Places))
+	order := make([]int32, r.View.NumPlaces())
 	for i := range order {
 		order[i] = int32(i)
 	}
 	slices.SortFunc(order, func(a, b int32) int {
-		x, y := &r.View.Places[a], &r.View.Places[b]
+		x, y := r.View.PlaceAt(a), r.View.PlaceAt(b)
 		return cmp.Or(cmp.Compare(x.Router, y.Router), cmp.Compare(x.Service, y.Service), cmp.Compare(x.Index, y.Index))
 	})
 	return order
@@ -93,12 +90,12 @@ func (r *Run) sortPlaces() []int32 {
 // no router with terminators is connected, or faults and commands never stopped (see Settle).
 func (r *Run) TrivialVerdict(e *End) (verdict.Verdict, bool) {
 	switch {
-	case len(r.View.Places) == 0:
+	case r.View.NumPlaces() == 0:
 		return verdict.Verdict{Status: verdict.NotJudged, Text: "no terminator was ever wanted or created"}, true
 	case e.CheckedPlaces == 0:
 		return verdict.Verdict{Status: verdict.NotJudged, Unchecked: true,
 			Text: "every router with terminators is down or has no control channel"}, true
-	case !r.Clock.Settled:
+	case !r.Clock.Settled():
 		return verdict.Verdict{Status: verdict.Unknown, Text: "the run had no quiet phase"}, true
 	}
 	return verdict.Verdict{}, false

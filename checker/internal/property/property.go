@@ -6,7 +6,6 @@ import (
 	"cmp"
 
 	"gyre/checker/internal/cause"
-	"gyre/checker/internal/clock"
 	"gyre/checker/internal/history"
 	"gyre/checker/internal/lasso"
 	"gyre/checker/internal/liveness"
@@ -43,10 +42,10 @@ type Run struct {
 	Config *model.Config
 	Names  *model.Names
 
-	View      *view.View // what there is now
+	View      View // what there is now
 	Members   *member.Set
 	History   *history.Record // what has happened; it knows no excuse
-	Clock     *clock.Clock    // what the scenario excuses; it knows no symptom
+	Clock     Clock           // what the scenario excuses; it knows no symptom
 	Deadlines *liveness.Monitor
 
 	// These three proofs are independent of each other on purpose.
@@ -58,13 +57,12 @@ type Run struct {
 	lastReached      map[sim.NodeID]sim.Time // a lower bound for RouterPastDeadline, which spares it most searches
 }
 
-// NewRun returns a run that has not begun.
-func NewRun(cfg *model.Config, m *cause.Memory) *Run {
-	v := view.New(cfg)
+// NewRun returns a run that has not begun. The caller feeds v with its events.
+func NewRun(cfg *model.Config, v *view.View, m *cause.Memory) *Run {
 	r := &Run{
-		Config: cfg, Names: cmp.Or(cfg.Names, new(model.Names)), View: v, Members: new(member.Set), History: v.History,
-		Clock: &v.Clock, Causes: cause.New(m, v), Lasso: new(lasso.Detector), Linear: linear.New(cfg),
-		lastReached: map[sim.NodeID]sim.Time{},
+		Config: cfg, Names: cmp.Or(cfg.Names, new(model.Names)), View: View{v, v}, Clock: Clock{&v.Clock},
+		Members: new(member.Set), History: v.History, Causes: cause.New(m, v), Lasso: new(lasso.Detector),
+		Linear: linear.New(cfg), lastReached: map[sim.NodeID]sim.Time{},
 	}
 	r.Members.Init(cfg)
 	r.Linear.WatchFaultsOf(v.HasFaultFor)
@@ -76,7 +74,7 @@ func NewRun(cfg *model.Config, m *cause.Memory) *Run {
 }
 
 // Now returns the time of the latest event.
-func (r *Run) Now() sim.Time { return r.View.Now }
+func (r *Run) Now() sim.Time { return r.View.of.Now }
 
 // These stand for the terminator of a violation that concerns none.
 const (
@@ -86,10 +84,10 @@ const (
 
 // CreateForbidden reports whether the service of a place is bound to its router, but policies forbid creating its row.
 func (r *Run) CreateForbidden(place int32) bool {
-	return r.View.Places[place].Want == ledger.Tolerated
+	return r.View.PlaceAt(place).Want == ledger.Tolerated
 }
 
 // RouterConnected reports whether the router of a place is connected. Nothing is expected of one that is not.
 func (r *Run) RouterConnected(place int32) bool {
-	return r.View.Routers[r.View.Places[place].Owner].Connected()
+	return r.View.IsConnected(r.View.PlaceAt(place).Owner)
 }

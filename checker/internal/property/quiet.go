@@ -14,7 +14,7 @@ func (r *Run) Calm() sim.Duration { return r.Now().Sub(r.Clock.Latest()) }
 
 // ScopeOf returns the narrowest scope that has a place.
 func (r *Run) ScopeOf(place int32) scope.Scope {
-	return scope.OfPlace(r.View.Places[place].Place, &r.View.SDKs)
+	return scope.OfPlace(r.View.PlaceAt(place).Place, &r.View.of.SDKs)
 }
 
 // PhaseOf returns the current quiet phase of a place.
@@ -24,7 +24,7 @@ func (r *Run) PhaseOf(place int32) clock.Phase { return r.Clock.Phase(r.ScopeOf(
 // at any time, unless the scenario has left it in force for the settle phase.
 func (r *Run) owesRestSince(s scope.Scope) sim.Time {
 	since := r.Clock.UndisturbedSince(s)
-	if r.Clock.Settled {
+	if r.Clock.Settled() {
 		return min(since, r.Clock.Latest())
 	}
 	return since
@@ -36,25 +36,25 @@ func (r *Run) ReactionsOver(place int32) bool { return r.placePast(place, 0) }
 
 // PastDeadline reports whether the time for converging has passed, too.
 func (r *Run) PastDeadline(place int32) bool {
-	return r.placePast(place, bound.OneByOne(&r.Config.Params, len(r.View.Places)))
+	return r.placePast(place, bound.OneByOne(&r.Config.Params, r.View.NumPlaces()))
 }
 
 func (r *Run) placePast(place int32, extra sim.Duration) bool {
 	return r.Now() > sim.Time(r.shortestReaction) && r.PastReaction(r.owesRestSince(r.ScopeOf(place)), extra) &&
-		(r.Clock.Settled || r.View.Healthy(&r.View.Places[place]) && !r.View.HasMixedVersions())
+		(r.Clock.Settled() || r.View.Healthy(place) && !r.View.HasMixedVersions())
 }
 
 // RouterPastDeadline is like PastDeadline, for what a router does about no particular terminator. An event that has
 // reached any of its terminators can explain that.
 func (r *Run) RouterPastDeadline(router sim.NodeID) bool {
 	isPast := func(event sim.Time) bool {
-		return r.PastReaction(event, bound.OneByOne(&r.Config.Params, len(r.View.Places)))
+		return r.PastReaction(event, bound.OneByOne(&r.Config.Params, r.View.NumPlaces()))
 	}
 	if !isPast(r.owesRestSince(scope.Scope{Router: router})) || !isPast(r.lastReached[router]) {
 		return false
 	}
-	for i := range r.View.Places {
-		if r.View.Places[i].Router == router {
+	for i := range r.View.of.Places {
+		if r.View.of.Places[i].Router == router {
 			r.lastReached[router] = max(r.lastReached[router], r.owesRestSince(r.ScopeOf(int32(i))))
 		}
 	}

@@ -19,9 +19,9 @@ import (
 // PlaceName renders place i as people know it: "web on rtr1", or "web/1 on rtr1" for the router's second
 // terminator of that service.
 func (r *Run) PlaceName(i int32) string {
-	p := &r.View.Places[i]
+	p := r.View.PlaceAt(i)
 	router, service := r.NodeName(p.Router), r.Names.Name(model.ClassService, uint64(p.Service))
-	if host, ok := r.View.SDKs.Host(p.Index); ok {
+	if host, ok := r.View.of.SDKs.Host(p.Index); ok {
 		service += " of " + r.NodeName(host)
 	} else if p.Index > 0 {
 		service = fmt.Sprintf("%s/%d", service, p.Index)
@@ -42,7 +42,7 @@ func (r *Run) TermName(id model.TermID) string { return r.Names.Name(model.Class
 
 // Subject returns a place as the subject of a verdict.
 func (r *Run) Subject(i int32, id model.TermID) verdict.Subject {
-	p := &r.View.Places[i]
+	p := r.View.PlaceAt(i)
 	return verdict.Subject{Router: p.Router, Service: p.Service, Index: p.Index, Term: id}
 }
 

@@ -36,7 +36,7 @@ func (b *Violation) Record(s sim.Stamp, node sim.NodeID, place int32, term model
 // Verdict returns the verdict for the first violation, with its evidence and subject. The caller adds the text.
 func (b *Violation) Verdict(r *Run, rung verdict.Rung) verdict.Verdict {
 	v := verdict.Verdict{Status: verdict.Violated, Rung: rung, At: b.At, Step: b.Step, Breaches: b.Count,
-		Evidence: verdict.Evidence{Kind: verdict.AtStep, Step: b.Step, Term: b.Term}, Early: b.Last < r.View.Focus}
+		Evidence: verdict.Evidence{Kind: verdict.AtStep, Step: b.Step, Term: b.Term}, Early: b.Last < r.View.Focus()}
 	if b.Undo.Applied != 0 {
 		v.Evidence = verdict.Evidence{Kind: verdict.OfUndo, Undo: b.Undo}
 	}

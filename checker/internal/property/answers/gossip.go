@@ -16,8 +16,8 @@ type gossipLag struct{ lag sim.Duration }
 // measure handles a controller that is about to show or hide a terminator. The time before it started does not count.
 func (g *gossipLag) measure(r *property.Run, e *property.Event) {
 	i := r.View.Term(e.Msg.Term)
-	if e.Msg.Kind == model.NoteShown && i >= 0 && r.View.Terms[i].State == model.Established {
-		g.lag = max(g.lag, r.Now().Sub(max(r.View.Terms[i].Since, r.Members.Member(e.Stamp.Node).Booted)))
+	if e.Msg.Kind == model.NoteShown && i >= 0 && r.View.TermAt(i).State == model.Established {
+		g.lag = max(g.lag, r.Now().Sub(max(r.View.TermAt(i).Since, r.Members.Member(e.Stamp.Node).Booted)))
 	}
 }
 

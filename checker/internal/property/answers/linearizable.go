@@ -2,8 +2,6 @@
 package answers
 
 import (
-	"slices"
-
 	"gyre/checker/internal/property"
 	"gyre/checker/linear"
 	"gyre/checker/verdict"
@@ -54,10 +52,10 @@ func (x *linearizable) Follow(r *property.Run, e *property.Event) {
 // Verdict returns the result of package linear. An illegal life cycle fails the run. A wrong answer alone is advisory,
 // because controllers answer from their own copies by design. Gossip does not promise linearizability.
 func (x *linearizable) Verdict(r *property.Run, e *property.End) verdict.Verdict {
-	if r.View.Gossip != nil {
+	if r.Config.Gossips() {
 		return x.gossip.notApplicableVerdict()
 	}
-	if r.Clock.Settled {
+	if r.Clock.Settled() {
 		r.Linear.ExpectConvergence(e.Bound.Length, e.Exempt)
 	}
 	answers, _ := r.Linear.Finish(convergenceDue(r, e))
@@ -72,15 +70,9 @@ func (x *linearizable) Verdict(r *property.Run, e *property.End) verdict.Verdict
 		}
 		return v
 	}
-	e.LifeCycles.Problem, e.LifeCycles.Early = verdict.Oscillates, lifeCycles.At < r.View.Focus
+	e.LifeCycles.Problem, e.LifeCycles.Early = verdict.Oscillates, lifeCycles.At < r.View.Focus()
 	if x.evidence.Undo.Decided != 0 {
 		e.LifeCycles.Evidence = x.evidence
-	}
-	// A verdict stands for one finding. That is the life cycle, unless another property reports it already.
-	if answers.Violated() && slices.ContainsFunc(e.Verdicts, isNeedlessDelete) {
-		v.Advisory, v.Early = false, e.LifeCycles.Early
-		v.Remark("%s", lifeCycles.Parts.What)
-		return v
 	}
 	v = e.LifeCycles
 	if answers.Violated() {
@@ -91,7 +83,7 @@ func (x *linearizable) Verdict(r *property.Run, e *property.End) verdict.Verdict
 
 // convergenceDue returns from when on answers must show the desired state.
 func convergenceDue(r *property.Run, e *property.End) sim.Time {
-	if r.Clock.Settled && len(e.Exempt) == 0 {
+	if r.Clock.Settled() && len(e.Exempt) == 0 {
 		since := r.Clock.Latest()
 		for i := range r.Members.List { // A lookup may ask any of them.
 			since = max(since, r.View.DisturbedAt(r.Members.List[i].Node))
@@ -121,8 +113,4 @@ func answerVerdict(finding *linear.Finding) verdict.Verdict {
 		v.Status = verdict.NotJudged
 	}
 	return v
-}
-
-func isNeedlessDelete(v verdict.Verdict) bool {
-	return v.Status == verdict.Violated && (v.Property == "no-spin" || v.Property == "stays-converged")
 }

@@ -11,7 +11,7 @@ type sessionReads struct{ gossip *gossipLag }
 func (sessionReads) Name() string { return "session-reads" }
 
 func (x sessionReads) Verdict(r *property.Run, e *property.End) verdict.Verdict {
-	if r.View.Gossip != nil {
+	if r.Config.Gossips() {
 		return x.gossip.notApplicableVerdict()
 	}
 	_, sessions := r.Linear.Finish(convergenceDue(r, e))

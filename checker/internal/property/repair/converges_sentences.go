@@ -38,7 +38,7 @@ func describeMiss(r *property.Run, e *property.End, miss property.Miss, wrong []
 	isOwed := slices.ContainsFunc(wrong, func(l liveness.Lapse) bool { return l.Excuse == nil })
 	alwaysWrong := "the terminators were never all right in the " + r.SinceLastStep() + " after the last change or fault"
 	switch {
-	case !r.Clock.Settled || e.CheckedPlaces == 0 || r.Now() < v.At || neverRight && !isOwed:
+	case !r.Clock.Settled() || e.CheckedPlaces == 0 || r.Now() < v.At || neverRight && !isOwed:
 		v = plain
 	case neverRight && r.Lasso.RandomLoop.Times > 0: // The state recurred, but with random draws in between.
 		v.Rung, v.At, v.Fairness = verdict.AdversarialLasso, h.LastStep, r.Lasso.RandomLoop.Describe(&r.Config.Params)

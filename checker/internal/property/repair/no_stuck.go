@@ -56,7 +56,7 @@ func (x *noStuck) Follow(r *property.Run, e *property.Event) {
 func (x *noStuck) validationsOf(r *property.Run, router int32) []openValidation {
 	many := len(r.Members.List)
 	if x.open == nil {
-		x.open = make([]openValidation, len(r.View.Routers)*many)
+		x.open = make([]openValidation, r.View.NumRouters()*many)
 	}
 	return x.open[int(router)*many : (int(router)+1)*many]
 }
@@ -68,7 +68,7 @@ func (x *noStuck) dropValidations(r *property.Run, node sim.NodeID) {
 		return
 	}
 	if p := r.Members.Position(node); p >= 0 {
-		for router := range r.View.Routers {
+		for router := range r.View.NumRouters() {
 			x.validationsOf(r, int32(router))[p] = openValidation{}
 		}
 	}
@@ -93,11 +93,10 @@ func (x *noStuck) Lapses(r *property.Run, yield func(liveness.Lapse)) {
 // queuedDeletes yields the deletes of terminators that controllers have queued and not yet applied. Before OpenZiti
 // 2.1.0 there are none: a controller deletes at once or not at all.
 func queuedDeletes(r *property.Run, yield func(liveness.Lapse)) {
-	for i := range r.View.Terms {
-		t := &r.View.Terms[i]
-		if queued := r.Causes.Of(t).Queued; t.Row && queued.Step != 0 && r.Config.Release >= model.Ziti210 &&
+	for t := range r.View.Terms {
+		if queued := r.Causes.Of(&t).Queued; t.Row && queued.Step != 0 && r.Config.Release >= model.Ziti210 &&
 			!r.Members.Member(queued.Node).Left {
-			l := r.Deadlines.OfTerm(t, liveness.Queued, max(queued.At, r.PhaseOf(t.Place).Since))
+			l := r.Deadlines.OfTerm(&t, liveness.Queued, max(queued.At, r.PhaseOf(t.Place).Since))
 			l.Controller, l.Scope = queued.Node, scope.All() // The controller needs no router for it.
 			yield(l)
 		}
@@ -108,7 +107,7 @@ func queuedDeletes(r *property.Run, yield func(liveness.Lapse)) {
 func (x *noStuck) unanswered(r *property.Run, yield func(liveness.Lapse)) {
 	for i, validation := range x.open {
 		if isOpen := validation.conn != 0; isOpen {
-			router, ctl := r.View.Routers[i/len(r.Members.List)].Node, r.Members.List[i%len(r.Members.List)].Node
+			router, ctl := r.View.RouterNode(int32(i/len(r.Members.List))), r.Members.List[i%len(r.Members.List)].Node
 			l := liveness.At(router, ctl, liveness.Unanswered, validation.at)
 			l.Step = validation.step
 			yield(l)

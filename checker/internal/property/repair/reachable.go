@@ -40,7 +40,7 @@ func (x *reachable) Follow(r *property.Run, e *property.Event) {
 	if e.Kind != property.VisibilityChanging || e.Msg.Kind != model.NoteShown {
 		return
 	}
-	if i := r.View.Term(e.Msg.Term); i >= 0 && r.View.Terms[i].Live && r.Now().Sub(r.View.Terms[i].Since) > maxInFlight {
+	if i := r.View.Term(e.Msg.Term); i >= 0 && r.View.TermAt(i).Live && r.Now().Sub(r.View.TermAt(i).Since) > maxInFlight {
 		if x.overdue == nil {
 			x.overdue = map[appearance]bool{}
 		}
@@ -69,8 +69,8 @@ func (x *outages) add(s model.ServiceID, list []view.Outage) {
 // worstOutages returns the worst of those that a function lists for each service that was ever wanted.
 func worstOutages(r *property.Run, of func(model.ServiceID) []view.Outage) *outages {
 	x := new(outages)
-	for i := range r.View.Lamps {
-		if r.View.Lamps[i].Wanted() {
+	for i := range r.View.NumLamps() {
+		if r.View.Lamp(model.ServiceID(i)).Wanted() {
 			x.add(model.ServiceID(i), of(model.ServiceID(i)))
 		}
 	}
@@ -78,7 +78,7 @@ func worstOutages(r *property.Run, of func(model.ServiceID) []view.Outage) *outa
 }
 
 func (x *reachable) Verdict(r *property.Run, _ *property.End) verdict.Verdict {
-	all := worstOutages(r, func(s model.ServiceID) []view.Outage { return r.View.Lamps[s].Outages(r.Now()) })
+	all := worstOutages(r, func(s model.ServiceID) []view.Outage { return r.View.Lamp(s).Outages(r.Now()) })
 	calls := r.View.LongestFailedCalls()
 	switch limit := r.Config.Params.ReachableWithin; {
 	case !all.found:

@@ -19,7 +19,7 @@ import (
 
 // describeExcess describes a run with an outage beyond the scenario's own limit.
 func (x *reachable) describeExcess(r *property.Run, all *outages, limit sim.Duration) verdict.Verdict {
-	inFocus := worstOutages(r, func(s model.ServiceID) []view.Outage { return r.View.Lamps[s].OutagesInFocus(r.Now()) })
+	inFocus := worstOutages(r, func(s model.ServiceID) []view.Outage { return r.View.Lamp(s).OutagesInFocus(r.Now()) })
 	if inFocus.worst.Span > limit {
 		return x.describe(r, inFocus, limit, "")
 	}
@@ -44,7 +44,7 @@ func (x *reachable) describeBreach(r *property.Run) verdict.Verdict {
 		until = first.Due
 	}
 	if first.Problem == liveness.NoRoute {
-		found.add(first.Service, r.View.Lamps[first.Service].Outages(r.Now()))
+		found.add(first.Service, r.View.Lamp(first.Service).Outages(r.Now()))
 		if found.worst.Span <= limit { // The service has come and gone, and was never reached.
 			found.add(first.Service, []view.Outage{{From: first.Since, Span: until.Sub(first.Since), At: first.Controller}})
 		}
@@ -71,7 +71,7 @@ func describeFailedCalls(r *property.Run, calls view.FailedCalls, limit sim.Dura
 		calls.Count, r.NodeName(calls.Router))
 	return verdict.Verdict{Status: verdict.Violated, Rung: verdict.Deadline, At: calls.From.Add(limit), Length: calls.Span,
 		Going: !calls.IsOver, Over: calls.IsOver, Text: text, Problem: verdict.CallsFail,
-		Early:   calls.From.Add(calls.Span) < r.View.Focus,
+		Early:   calls.From.Add(calls.Span) < r.View.Focus(),
 		Subject: verdict.Subject{Router: calls.Router, Service: calls.Service}}
 }
 
@@ -133,8 +133,8 @@ func affectedClients(r *property.Run, found *outages, limit sim.Duration) (who s
 
 // firstRouter returns a router that should host a service.
 func firstRouter(r *property.Run, service model.ServiceID) sim.NodeID {
-	for i := range r.View.Places {
-		if p := &r.View.Places[i]; p.Service == service && p.Want == ledger.Wanted {
+	for _, p := range r.View.Places {
+		if p.Service == service && p.Want == ledger.Wanted {
 			return p.Router
 		}
 	}

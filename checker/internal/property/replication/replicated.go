@@ -71,7 +71,7 @@ func (x *replicated) Follow(r *property.Run, e *property.Event) {
 			x.checkApply(r, e.Stamp, e.Msg, entry, e.Index)
 		}
 	case property.GenesisApplied:
-		x.updateSum(r.View.Log.Facts())
+		x.updateSum(r.View.LogFacts())
 		x.initialSum = x.sum
 	case property.Restored:
 		x.checkSnapshot(r, e.Stamp, e.Msg)
@@ -84,7 +84,7 @@ func (x *replicated) Follow(r *property.Run, e *property.Event) {
 func (x *replicated) checkApply(r *property.Run, s sim.Stamp, note *model.Msg, entry *model.Entry, newest uint64) {
 	isNewEntry := note.Index > newest
 	if isNewEntry {
-		x.add(logRecord{index: note.Index, prev: newest, at: s.At, code: note.Code, entry: entry}, r.View.Log.Facts())
+		x.add(logRecord{index: note.Index, prev: newest, at: s.At, code: note.Code, entry: entry}, r.View.LogFacts())
 	}
 	// ctl tracks how far this controller has come.
 	ctl := r.Members.Member(s.Node)
@@ -156,7 +156,7 @@ func (x *replicated) recordDivergence(s sim.Stamp, how divergence, e *model.Entr
 func (x *replicated) Lapses(r *property.Run, yield func(liveness.Lapse)) {
 	for i := range r.Members.List {
 		ctl := &r.Members.List[i]
-		if since := x.laggingSince(ctl, r.View.Log.Index()); since != sim.Never && isLive(r, ctl) {
+		if since := x.laggingSince(ctl, r.View.LogIndex()); since != sim.Never && isLive(r, ctl) {
 			earned := since.Add(r.View.TimeToCatchUp(ctl.Node))
 			if r.View.IsSlowed(ctl.Node) { // It owes the next entry, however many are left.
 				earned = sim.Never
@@ -195,7 +195,7 @@ func (x *replicated) Verdict(r *property.Run, e *property.End) verdict.Verdict {
 		v.Problem = "" // Saved failures have none.
 		return property.WithBound(&e.Bound, v)
 	}
-	entries, live := r.View.Log.Index()-uint64(len(r.Config.Genesis)), 0
+	entries, live := r.View.LogIndex()-uint64(len(r.Config.Genesis)), 0
 	for i := range r.Members.List {
 		if isLive(r, &r.Members.List[i]) {
 			live++
@@ -204,7 +204,7 @@ func (x *replicated) Verdict(r *property.Run, e *property.End) verdict.Verdict {
 	switch lagging := r.Join(open, (*property.Run).NameOf); {
 	case live < 2 || entries == 0:
 		return verdict.Verdict{Status: verdict.NotJudged, Text: "no two live members had an entry to apply"}
-	case !r.Clock.Settled:
+	case !r.Clock.Settled():
 		return verdict.Verdict{Status: verdict.Unknown, Text: "the run had no quiet phase"}
 	case open == nil:
 		return verdict.Verdict{Status: verdict.Holds, Text: fmt.Sprintf(

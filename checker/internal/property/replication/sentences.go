@@ -52,15 +52,15 @@ func describeSnapshotDiff(r *property.Run, index uint64, snapshot *model.Rows) (
 	for i := range snapshot.Rows {
 		stored := &snapshot.Rows[i]
 		inSnapshot[stored.Term] = true
-		row, ok := r.View.Log.Row(stored.Term)
+		row, ok := r.View.LogRow(stored.Term)
 		inLogAtIndex := ok && row.Created <= index
 		if inLogAtIndex && row.Place != (ledger.Place{Router: stored.Router, Service: stored.Service, Index: stored.N}) {
 			return stored.Term, "it has another row under the id"
 		}
 	}
 	missing := []model.TermID{}
-	for i := range r.View.Terms {
-		if t := &r.View.Terms[i]; t.Row && t.Created <= index && !inSnapshot[t.ID] {
+	for t := range r.View.Terms {
+		if t.Row && t.Created <= index && !inSnapshot[t.ID] {
 			missing = append(missing, t.ID)
 		}
 	}

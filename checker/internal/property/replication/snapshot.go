@@ -82,7 +82,7 @@ func (x *replicated) checkSnapshot(r *property.Run, s sim.Stamp, note *model.Msg
 	if !ok {
 		return
 	}
-	want, ok := x.sumAt(note.Index, r.View.Log.Index())
+	want, ok := x.sumAt(note.Index, r.View.LogIndex())
 	if !ok {
 		x.notCompared++
 		return

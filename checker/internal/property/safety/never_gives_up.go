@@ -21,7 +21,7 @@ type neverGivesUp struct {
 func (*neverGivesUp) Name() string { return "never-gives-up" }
 
 func (x *neverGivesUp) Follow(r *property.Run, e *property.Event) {
-	if e.Kind == property.GaveUp && r.View.Places[e.Place].Want != ledger.Unwanted {
+	if e.Kind == property.GaveUp && r.View.PlaceAt(e.Place).Want != ledger.Unwanted {
 		x.policyWasMissing = x.policyWasMissing || !x.violation.Found && r.CreateForbidden(e.Place)
 		x.violation.Record(e.Stamp, e.Stamp.Node, e.Place, e.Msg.Term)
 	}

@@ -30,7 +30,7 @@ func (x *ownDelete) Follow(r *property.Run, e *property.Event) {
 		return
 	}
 	x.checked++
-	if e.Entry.Router == r.View.Places[e.Place].Router {
+	if e.Entry.Router == r.View.PlaceAt(e.Place).Router {
 		return
 	}
 	if first := x.violation.Record(e.Stamp, e.Entry.Router, e.Place, e.Term.ID); first {
@@ -44,7 +44,7 @@ func (x *ownDelete) Verdict(r *property.Run, _ *property.End) verdict.Verdict {
 	switch {
 	case first.Found:
 		return first.WitnessVerdict(r, fmt.Sprintf("a request from %s deleted %s, which belongs to %s",
-			r.NodeName(first.Node), r.TermName(first.Term), r.NodeName(r.View.Places[first.Place].Router)))
+			r.NodeName(first.Node), r.TermName(first.Term), r.NodeName(r.View.PlaceAt(first.Place).Router)))
 	case x.checked == 0:
 		return verdict.Verdict{Status: verdict.NotJudged, Text: "no delete was applied that a router had asked for"}
 	}

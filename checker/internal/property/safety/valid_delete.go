@@ -28,7 +28,7 @@ func (x *validDelete) Follow(r *property.Run, e *property.Event) {
 		return
 	}
 	x.checked++
-	if r.View.Places[e.Place].Want != ledger.Wanted || !r.View.Hosts(e.Term) {
+	if r.View.PlaceAt(e.Place).Want != ledger.Wanted || !r.View.Hosts(e.Term) {
 		return
 	}
 	if first := x.violation.Record(e.Stamp, e.Entry.Source, e.Place, e.Term.ID); first {
@@ -41,15 +41,15 @@ func (x *validDelete) Follow(r *property.Run, e *property.Event) {
 // gossip, from a tombstone.
 func (x *validDelete) Verdict(r *property.Run, _ *property.End) verdict.Verdict {
 	first := &x.violation
-	cameByGossip := first.Undo.Index == 0 && r.View.Gossip != nil // Its create has no log index.
+	cameByGossip := first.Undo.Index == 0 && r.Config.Gossips() // Its create has no log index.
 	switch {
 	case first.Found && cameByGossip:
 		return first.WitnessVerdict(r, fmt.Sprintf("a tombstone that %s had made ended %s, although %s hosted and wanted it",
-			r.NodeName(first.Node), r.TermName(first.Term), r.NodeName(r.View.Places[first.Place].Router)))
+			r.NodeName(first.Node), r.TermName(first.Term), r.NodeName(r.View.PlaceAt(first.Place).Router)))
 	case first.Found:
 		return first.WitnessVerdict(r, fmt.Sprintf("%s deleted %s after a validation, although %s hosted and wanted it "+
 			"when the delete was applied", r.NodeName(first.Node), r.TermName(first.Term),
-			r.NodeName(r.View.Places[first.Place].Router)))
+			r.NodeName(r.View.PlaceAt(first.Place).Router)))
 	case x.checked == 0:
 		return verdict.Verdict{Status: verdict.NotJudged, Text: "no delete after a validation was applied"}
 	}

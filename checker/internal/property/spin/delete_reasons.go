@@ -20,7 +20,7 @@ func (x *deleteReasons) add(r *property.Run, e *property.Event) {
 	switch {
 	case e.Entry.Origin == model.ByOperator:
 		x.byOperator++
-	case r.View.Places[e.Place].Want != ledger.Wanted:
+	case r.View.PlaceAt(e.Place).Want != ledger.Wanted:
 		x.unwanted++
 	case r.Causes.Of(e.Term).ByCreate:
 		x.ownCreate++

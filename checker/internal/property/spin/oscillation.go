@@ -108,12 +108,12 @@ func (x *noSpin) Follow(r *property.Run, e *property.Event) {
 			state.recordCreate(e.Stamp.At)
 		}
 		r.Lasso.RecordAction(e.Stamp.At, e.Place, false /* deleted */)
-		if r.Clock.Settled && e.Place == x.busiestPlace && x.busiestCycles >= cyclesToProveQuiet {
+		if r.Clock.Settled() && e.Place == x.busiestPlace && x.busiestCycles >= cyclesToProveQuiet {
 			r.Lasso.RequestState(e.Place)
 		}
 	case property.RowDeleted:
 		x.reasons.add(r, e)
-		if r.View.Places[e.Place].Want == ledger.Wanted {
+		if r.View.PlaceAt(e.Place).Want == ledger.Wanted {
 			x.countCycle(r, e.Stamp, e.Term)
 			x.churn.recordDelete(r, e.Place)
 		} else if state := x.stateOf(e.Place); state != nil && state.survived(r, e.Term) {
@@ -166,7 +166,7 @@ func (x *noSpin) endCycle(r *property.Run, s sim.Stamp, t *view.Term, tooLateFor
 	}
 
 	provenAcross := state.across.proves(cyclesToProveAcross)
-	provenQuiet := r.Clock.Settled && state.inPhase.proves(cyclesToProveQuiet)
+	provenQuiet := r.Clock.Settled() && state.inPhase.proves(cyclesToProveQuiet)
 	if provenAcross || provenQuiet || state.inPhase.proves(cyclesToProveBusy) {
 		state.current.proven, x.isProven = true, true
 	}
@@ -217,7 +217,7 @@ func (p *spinState) recordDelete(r *property.Run, s sim.Stamp, t *view.Term) {
 	current.deletes += 1 + current.interruptions
 	current.otherDeletes += current.interruptions
 	current.interruptions, current.lastChange, current.lastDelete = 0, s.At, s.At
-	current.phase, current.inFocus = r.PhaseOf(t.Place).Event, s.At >= r.View.Focus && current.deletes > 1
+	current.phase, current.inFocus = r.PhaseOf(t.Place).Event, s.At >= r.View.Focus() && current.deletes > 1
 	p.longestLife = max(p.longestLife, s.At.Sub(r.Causes.Of(t).CreatedAt))
 	switch cause := r.Causes.Of(t).Causality; {
 	case !cause.ByCreate: // It counts only because it is too late to be a reaction to an outside event.
@@ -332,7 +332,7 @@ func (x *noSpin) worstSpin(r *property.Run, places []int32) (worst *episode, wor
 		if state == nil {
 			continue
 		}
-		spin := state.worstEpisode(r.Clock.Settled && state.phase == r.PhaseOf(place).Event)
+		spin := state.worstEpisode(r.Clock.Settled() && state.phase == r.PhaseOf(place).Event)
 		if !spin.proven {
 			continue
 		}

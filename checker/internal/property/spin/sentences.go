@@ -15,8 +15,8 @@ func (x *noSpin) describe(r *property.Run, worst *episode, worstPlace int32, spi
 	v := verdict.Verdict{
 		Status: verdict.Violated, Rung: verdict.Closure, At: worst.firstDelete, Period: worst.periods.median(),
 		Length: worst.lastChange.Sub(worst.firstDelete), Creates: worst.creates, Deletes: worst.deletes,
-		Going: worst.stillGoing(r.Now()), Growth: worst.growthRatio(), Early: worst.lastDelete < r.View.Focus,
-		Subject:  r.Subject(worstPlace, r.View.Places[worstPlace].Newest),
+		Going: worst.stillGoing(r.Now()), Growth: worst.growthRatio(), Early: worst.lastDelete < r.View.Focus(),
+		Subject:  r.Subject(worstPlace, r.View.PlaceAt(worstPlace).Newest),
 		Evidence: verdict.Evidence{Kind: verdict.OfUndo, Undo: worst.undo, Cycle: x.spins[worstPlace].exampleCycle},
 	}
 	v.Say(verdict.Sentence{Who: r.PlaceName(worstPlace), What: worst.describe(r, worstPlace)})
@@ -84,7 +84,7 @@ func (e *episode) describe(r *property.Run, place int32) string {
 		text += ", then it stopped"
 	default:
 		text += ", then it stopped by itself"
-		switch p := &r.View.Places[place]; {
+		switch p := r.View.PlaceAt(place); {
 		case p.Wrong && len(p.Rows) == 0:
 			text += ", and left the terminator missing"
 		case p.Wrong:

@@ -42,7 +42,7 @@ func (x *staysConverged) Follow(r *property.Run, e *property.Event) {
 	if e.Kind == property.EventComing && r.PastReaction(r.Clock.Latest(), 0) {
 		// A run that had ended here would have failed.
 		for _, d := range x.pending.all(r) {
-			if d.found && r.View.Healthy(&r.View.Places[d.place]) {
+			if d.found && r.View.Healthy(d.place) {
 				x.counted.keepFirst(d)
 			}
 		}
@@ -64,14 +64,14 @@ func (x *staysConverged) Follow(r *property.Run, e *property.Event) {
 	d := departure{
 		found: true, byCreate: byCreate, byAnswer: history.ByAnswer, place: e.Place, at: e.Stamp.At,
 		createdAt: history.CreatedAt, lastEvent: r.PhaseOf(e.Place).Since, undo: r.Causes.Evidence(e.Stamp, e.Term, e.How),
-		early: e.Stamp.At < r.View.Focus,
+		early: e.Stamp.At < r.View.Focus(),
 	}
 	x.shown.keepFirst(&d)
 	x.pending.of(r, r.ScopeOf(e.Place)).keepFirst(&d)
 	// Real clusters do not start all processes at once, so that start explains one departure unless the scenario is
 	// about nothing else.
 	onceAtStart := d.lastEvent < sim.Time(sim.Second) && byCreate && !x.spin.undoneThisPhase(r, e.Place)
-	if !onceAtStart && r.View.Healthy(&r.View.Places[e.Place]) {
+	if !onceAtStart && r.View.Healthy(e.Place) {
 		x.counted.keepFirst(&d)
 	}
 }

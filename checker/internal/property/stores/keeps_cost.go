@@ -45,10 +45,12 @@ func (x *keepsCost) Follow(r *property.Run, e *property.Event) {
 
 // hosted yields the terminators that an operator has drained, and that a connected router still hosts.
 func (x *keepsCost) hosted(r *property.Run, yield func(*view.Term)) {
-	for i := 0; x.drained != nil && i < len(r.View.Terms); i++ {
-		t := &r.View.Terms[i]
-		if _, wasDrained := x.drained[t.ID]; wasDrained && r.View.Hosts(t) && r.RouterConnected(t.Place) {
-			yield(t)
+	if x.drained == nil {
+		return
+	}
+	for t := range r.View.Terms {
+		if _, wasDrained := x.drained[t.ID]; wasDrained && r.View.Hosts(&t) && r.RouterConnected(t.Place) {
+			yield(&t)
 		}
 	}
 }

@@ -38,9 +38,9 @@ func (x *noForbidden) Follow(r *property.Run, e *property.Event) {
 
 // Lapses implements property.Obliger. It yields the rows that policies forbade when they appeared, and still do.
 func (x *noForbidden) Lapses(r *property.Run, yield func(liveness.Lapse)) {
-	for i := range r.View.Terms {
-		if t := &r.View.Terms[i]; t.Row && x.forbidden[t.ID] && r.CreateForbidden(t.Place) {
-			yield(r.Deadlines.OfTerm(t, "forbidden-row", r.Causes.Of(t).CreatedAt))
+	for t := range r.View.Terms {
+		if t.Row && x.forbidden[t.ID] && r.CreateForbidden(t.Place) {
+			yield(r.Deadlines.OfTerm(&t, "forbidden-row", r.Causes.Of(&t).CreatedAt))
 		}
 	}
 }

@@ -39,7 +39,8 @@ func (x sameView) Verdict(r *property.Run, e *property.End) verdict.Verdict {
 
 // describeDispute adds to a verdict for how long the controllers have differed, and about what they still do.
 func describeDispute(r *property.Run, v verdict.Verdict) verdict.Verdict {
-	longest := max(r.View.Gossip.Spread, r.Now().Sub(min(r.Now(), r.View.Gossip.Apart)))
+	since, longest := r.View.Disagreement()
+	longest = max(longest, r.Now().Sub(min(r.Now(), since)))
 	v.Text = "controllers differed for " + phrase.Span(longest)
 	if disputed, lacking := r.View.Disputed(); disputed != nil {
 		var names []string

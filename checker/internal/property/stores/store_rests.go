@@ -68,7 +68,7 @@ func (x *storeRests) Verdict(r *property.Run, e *property.End) verdict.Verdict {
 		return verdict.Verdict{Status: verdict.Violated, Rung: verdict.Deadline, At: miss.Due,
 			Problem: string(liveness.Restless), Over: tombstones == 0 && r.Now().Sub(x.lastAcceptedAt) > gossip.ReapEvery,
 			Text: x.describe(r) + limit}
-	case !r.Clock.Settled:
+	case !r.Clock.Settled():
 		return verdict.Verdict{Status: verdict.Unknown, Text: "the run had no quiet phase"}
 	case open != nil:
 		return verdict.Verdict{Status: verdict.Unknown, Text: "settle too short: " + x.describe(r) + limit}

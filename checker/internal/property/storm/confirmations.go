@@ -37,7 +37,7 @@ func newConfirmations() confirmations {
 // add reports whether a router's create or remove request only confirms terminators, and counts it if so.
 func (x *confirmations) add(r *property.Run, router sim.NodeID, request *model.Msg) bool {
 	p := &r.Config.Params
-	reaction := p.ReestablishWait + p.ReestablishDelay + p.RequestTimeout + bound.OneByOne(p, len(r.View.Places))
+	reaction := p.ReestablishWait + p.ReestablishDelay + p.RequestTimeout + bound.OneByOne(p, r.View.NumPlaces())
 	confirms := r.Now().Sub(max(x.reconnected[0], x.reconnected[router])) > reaction
 	for id := range history.Terms(request) {
 		confirms = confirms && x.addTerminator(r, requestKey{term: id, kind: requestOf(request)})
@@ -51,14 +51,14 @@ func (x *confirmations) add(r *property.Run, router sim.NodeID, request *model.M
 // addTerminator reports whether a request about one terminator changes nothing, is slow, and is no retry.
 func (x *confirmations) addTerminator(r *property.Run, key requestKey) bool {
 	i := r.View.Term(key.term)
-	if key.kind == createRequest && (i < 0 || !r.View.Hosts(&r.View.Terms[i])) || key.kind == removeRequest && i >= 0 {
+	if key.kind == createRequest && (i < 0 || !r.View.Hosts(new(r.View.TermAt(i)))) || key.kind == removeRequest && i >= 0 {
 		return false
 	}
 	period, askedBefore := x.periods[key]
 	if !askedBefore || r.Now().Sub(period.start) >= minConfirmationPeriod {
 		// A router that has not finished its previous attempt is retrying it.
-		if i >= 0 && r.View.Terms[i].State != model.Established &&
-			r.View.Terms[i].Since <= max(period.start, r.Causes.Of(&r.View.Terms[i]).CreatedAt) {
+		if i >= 0 && r.View.TermAt(i).State != model.Established &&
+			r.View.TermAt(i).Since <= max(period.start, r.Causes.Of(new(r.View.TermAt(i))).CreatedAt) {
 			return false
 		}
 		period = confirmationPeriod{start: r.Now()}

@@ -62,8 +62,8 @@ func (t *traffic) addLate(
 	if !t.late.Found || t.late.Place == place && t.late.Node == router {
 		add(&t.late)
 	}
-	repairs := bound.OneByOne(&r.Config.Params, len(r.View.Places))
-	if !r.Clock.Settled || !r.PastReaction(r.History.LastStep, repairs) {
+	repairs := bound.OneByOne(&r.Config.Params, r.View.NumPlaces())
+	if !r.Clock.Settled() || !r.PastReaction(r.History.LastStep, repairs) {
 		return
 	}
 	if t.shown.Place == property.NoPlace && place != property.NoPlace {
@@ -174,7 +174,7 @@ func (x *noStorm) handleRequest(r *property.Run, e *property.Event) {
 			return
 		}
 	} else if i := r.View.Term(m.Term); i >= 0 {
-		place = r.View.Terms[i].Place
+		place = r.View.TermAt(i).Place
 	}
 	const requests = 1
 	x.count(r, s, kind, requests)
@@ -183,7 +183,7 @@ func (x *noStorm) handleRequest(r *property.Run, e *property.Event) {
 	}
 	for id := range history.Terms(m) {
 		if i := r.View.Term(id); i >= 0 && kind == removeRequest {
-			place = max(r.View.Terms[i].Place, r.View.Terms[i].EntryPlace)
+			place = max(r.View.TermAt(i).Place, r.View.TermAt(i).EntryPlace)
 		}
 		x.checkDeadline(r, e, requests, place, id)
 	}
@@ -203,7 +203,7 @@ func (x *noStorm) checkDeadline(r *property.Run, e *property.Event, n uint64, pl
 // meterOf returns the meter of a router for one kind of request.
 func (x *noStorm) meterOf(r *property.Run, router sim.NodeID, kind request) *meter {
 	if x.meters == nil {
-		x.meters = make([]meter, len(r.View.Routers)*int(routerRequestKinds))
+		x.meters = make([]meter, r.View.NumRouters()*int(routerRequestKinds))
 	}
 	return &x.meters[int(r.View.Router(router))*int(routerRequestKinds)+int(kind)]
 }
@@ -226,7 +226,7 @@ func (x *noStorm) count(r *property.Run, s sim.Stamp, kind request, n uint64) {
 // its own.
 func (x *noStorm) maxRate(r *property.Run) uint64 {
 	p := &r.Config.Params
-	places := uint64(p.WindowMax+p.PoolWorkers) + uint64(len(r.View.Places))
+	places := uint64(p.WindowMax+p.PoolWorkers) + uint64(r.View.NumPlaces())
 	return places * uint64(sim.Second/max(1, 2*min(x.minLatency, sim.Second))+2)
 }
 
@@ -245,7 +245,7 @@ func (x *noStorm) Verdict(r *property.Run, e *property.End) verdict.Verdict {
 		return x.requests.describeLateRequests(r, e)
 	case x.gossip.late.Found:
 		return x.gossip.describeLateGossip(r, e)
-	case !r.Clock.Settled:
+	case !r.Clock.Settled():
 		return verdict.Verdict{Status: verdict.Unknown, Text: "the run had no quiet phase"}
 	case x.requests.mayContinue(r, e.Bound.Length):
 		return r.TooShortVerdict(e, "requests were still being sent at "+phrase.Time(x.requests.lastAt))

@@ -101,7 +101,7 @@ func (l *retryLoops) handleRequest(r *property.Run, s sim.Stamp, m *model.Msg) {
 		}
 		place := property.NoPlace
 		if i := r.View.Term(id); i >= 0 {
-			place = r.View.Terms[i].EntryPlace
+			place = r.View.TermAt(i).EntryPlace
 		}
 		l.firstLoop.Record(s, s.Node, place, id)
 	}

@@ -16,7 +16,7 @@ func (x *noStorm) describeRate(r *property.Run) verdict.Verdict {
 		Text: fmt.Sprintf("%s sent %d %s requests in one second, at %s", r.NodeName(m.router), m.count, m.kind,
 			phrase.Time(m.at))}
 	v.Remark("its limiter allows %d: window %d, pool %d and %d terminators, each free again after a round trip of %s "+
-		"at the earliest", x.maxRate(r), r.Config.Params.WindowMax, r.Config.Params.PoolWorkers, len(r.View.Places),
+		"at the earliest", x.maxRate(r), r.Config.Params.WindowMax, r.Config.Params.PoolWorkers, r.View.NumPlaces(),
 		phrase.Span(2*x.minLatency))
 	return v
 }
@@ -90,7 +90,7 @@ func (l *retryLoops) verdict(r *property.Run) verdict.Verdict {
 	if l.longest.retries > loop.retries {
 		v.Remark("in the worst such loop, %s again and again, %s", l.longest.describeRequest(r), l.longest.describeExtent())
 	}
-	v.Early = v.Early && l.longest.to < r.View.Focus
+	v.Early = v.Early && l.longest.to < r.View.Focus()
 	return v
 }
 
