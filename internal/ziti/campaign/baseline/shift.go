@@ -28,21 +28,19 @@ func shift(n int) sim.Duration {
 	return least + sim.Duration(n*step%span)*sim.Millisecond
 }
 
-// shifted returns p with the n-th delay, or nil if it has no steps to shift. Steps during the start of the cluster are
+// shifted returns the n-th shifted run of s, or nil if it has no steps to shift. Steps during the start of the cluster are
 // meant to meet that, so they stay, and so do those that follow them without a pause.
-func shifted(p *plan.Plan, n int) *plan.Plan {
+func (s *Scenario) shifted(n int) *plan.Plan {
 	const start, pause = 10 * sim.Second, sim.Minute
 	earliest := sim.Time(start)
-	for _, step := range p.Steps {
+	for _, step := range s.Plan.Steps {
 		if step.At >= earliest {
-			return drill.ShiftSteps(p, step.At, shift(n))
+			return drill.ShiftSteps(s.seeded(n), step.At, shift(n))
 		}
 		earliest = step.At.Add(pause)
 	}
 	return nil
 }
-
-func (s *Scenario) shifted(n int) *plan.Plan { return shifted(s.seeded(n), n) }
 
 // RecordShifted adds the counts of the shifted runs to the entry of a scenario.
 func (m Meter) RecordShifted(s Scenario, e *Entry) (err error) {
@@ -70,38 +68,39 @@ func (m Meter) count(sign string, runs int, nth func(int) *plan.Plan, usual map[
 }
 
 // Dismiss returns why a rise in the fixed scenario s is a coincidence, or "" if it is a regression. It is a coincidence
-// if the shifted runs are no worse than the recorded ones, and the time of the steps is seen to matter.
+// if the recorded model does the same harm when the steps are shifted, and the present one is then no worse. Harm that
+// merely needs one moment is not enough, since a new race does too.
 func (m Meter) Dismiss(r Rise, s Scenario, e *Entry) (why string, err error) {
-	if s.shifted(0) == nil {
+	if e.Shifted.Runs == 0 {
 		return "", nil
 	}
-	// An earlier release has recorded no shifted runs. They are then held to the counts of the others.
-	before, usual := r.Before, e.Usual
-	if e.Shifted.Runs > 0 {
-		before, usual = e.Shifted.count(r.Sign), e.ShiftedUsual
-	}
-	now, err := m.count(r.Sign, shiftedRuns, s.shifted, usual)
-	if err != nil || isAbove(now, before) {
+	if ok, err := m.isRecordedAtOtherTimes(r, s, e); !ok {
 		return "", err
 	}
-	// Unless the recorded model has the sign at other times, these runs have to lose it when they are shifted.
-	if !isAbove(e.Shifted.count(r.Sign), e.Seeds.count(r.Sign)) {
-		if !mayComeFromTimer(r.Sign, r.Now) {
-			return "", nil
-		}
-		if r.Varied {
-			before = r.Before
-			now, err = m.count(r.Sign, min(len(r.runs), variations), r.shiftedRun, nil)
-		}
-		if err != nil || isAbove(now, before) || !isAbove(r.Now, now) {
-			return "", err
-		}
+	before := e.Shifted.count(r.Sign)
+	now, err := m.count(r.Sign, shiftedRuns, s.shifted, e.ShiftedUsual)
+	if err != nil || isAbove(now, before) {
+		return "", err
 	}
 	if ok, err := m.mayDismiss(r.Sign, r.Example.Plan); !ok {
 		return "", err
 	}
-	return fmt.Sprintf("%s in %s (%s runs, but with the steps shifted %s, against %s in the baseline)",
-		r.Sign, r.Group, r.Now, now, before), nil
+	return fmt.Sprintf("%s in %s (%s runs). The baseline has that too when the steps are shifted, and such runs are no "+
+		"worse now", r.Sign, r.Group, r.Now), nil
+}
+
+// isRecordedAtOtherTimes reports whether the recorded shifted runs have the harm of a rise.
+func (m Meter) isRecordedAtOtherTimes(r Rise, s Scenario, e *Entry) (bool, error) {
+	recorded := e.Shifted.count(r.Sign)
+	if isAbove(recorded, e.Seeds.count(r.Sign)) || recorded.Hits > 0 && mayComeFromTimer(r.Sign, r.Now) {
+		return true, nil
+	}
+	cost := CostOf(r.Sign)
+	if cost == nil || e.ShiftedUsual[cost.Name] <= e.Usual[cost.Name] {
+		return false, nil
+	}
+	excess, err := m.count(r.Sign, shiftedRuns, s.seeded, e.ShiftedUsual) // The present cost may be usual at other times.
+	return err == nil && !isAbove(excess, recorded), err
 }
 
 // mayComeFromTimer reports whether a timer that has moved can explain a sign in so many runs. A timer only changes how
@@ -110,14 +109,8 @@ func mayComeFromTimer(sign string, c rate.Count) bool {
 	return (!isProperty(sign) || sign == "reachable") && 2*c.Hits >= c.Runs
 }
 
-func isProperty(sign string) bool { return IsViolation(sign) && !slices.Contains(drill.LimitNames, sign) }
-
-// shiftedRun returns the n-th run of the rise, shifted if it can be.
-func (r Rise) shiftedRun(n int) *plan.Plan {
-	if p := shifted(r.runs[n].Plan, n); p != nil {
-		return p
-	}
-	return r.runs[n].Plan
+func isProperty(sign string) bool {
+	return IsViolation(sign) && !slices.Contains(drill.LimitNames, sign)
 }
 
 // mayDismiss reports whether the sign of the run p is one that the release may have at some time: a cost, a limit of a
@@ -153,7 +146,7 @@ func (m Meter) dismissFall(sign string, s Scenario, e *Entry) (why string, err e
 	if now.Hits == 0 {
 		return "", nil
 	}
-	return fmt.Sprintf("less %s in %s (with the steps shifted, %s runs still violate it)", sign, e.Name, now), nil
+	return fmt.Sprintf("less %s in %s. With the steps shifted, %s runs still violate it", sign, e.Name, now), nil
 }
 
 // DismissDrill returns why the failure of a drill is a coincidence, or "" if it is a regression. It is a coincidence if
@@ -182,5 +175,5 @@ func (m Meter) DismissDrill(d *drill.Drill, failure string) (why string, err err
 	if ok, err := m.mayDismiss(failure, d.Plan); !ok {
 		return "", err
 	}
-	return fmt.Sprintf("%s in drill %s (%s runs, but none with the steps shifted)", failure, d.Seed, own), nil
+	return fmt.Sprintf("%s in drill %s (%s runs). It passes with the steps shifted", failure, d.Seed, own), nil
 }

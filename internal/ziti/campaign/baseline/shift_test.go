@@ -53,15 +53,23 @@ func recordSeeds(t *testing.T, steps string) (Scenario, *Entry) {
 
 func TestRiseHasToHoldWithShiftedSteps(t *testing.T) {
 	// A router hears of no change from the end of its first lease, just after 5m, until it renews that at 5m30s.
-	s, e := recordSeeds(t, "4m40s host api on rtr1")
-	earlier := *e
-	earlier.Shifted, earlier.ShiftedUsual = Tally{}, nil
-	for name, e := range map[string]*Entry{"with shifted runs": e, "of an earlier release": &earlier} {
-		if c, err := edited(earlierTimers(30*sim.Second)).Check(s, e); err != nil || c.Rises != nil || c.Dismissed == nil {
-			t.Errorf("an entry %s, and a timer that has moved: %+v, %v", name, c, err)
-		}
-		if c, err := edited(slowSettling).Check(s, e); err != nil || c.Rises == nil || c.Dismissed != nil {
-			t.Errorf("an entry %s, and a slower model: %+v, %v", name, c, err)
+	for name, c := range map[string]struct {
+		steps       string
+		edit        func(*plan.Plan, *play.Options)
+		isDismissed bool
+	}{
+		"that gap has moved to the step": {"2m host api on rtr1", earlierTimers(190 * sim.Second), true},
+		"the model is slower":            {"2m host api on rtr1", slowSettling, false},
+		"the model is slower at one time, as it never was": {"20s host api on rtr1", func(p *plan.Plan, o *play.Options) {
+			if p.Steps[0].At == sim.Time(20*sim.Second) {
+				slowSettling(p, o)
+			}
+		}, false},
+	} {
+		s, e := recordSeeds(t, c.steps)
+		got, err := edited(c.edit).Check(s, e)
+		if err != nil || (got.Rises == nil) != c.isDismissed || (got.Dismissed != nil) != c.isDismissed {
+			t.Errorf("%s: %+v, %v", name, got, err)
 		}
 	}
 }

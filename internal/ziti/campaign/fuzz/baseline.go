@@ -214,7 +214,7 @@ func (s *subject) checkRound() round {
 // noteDismissed tells the user of differences that shifted runs have shown to be coincidences.
 func (s *subject) noteDismissed(whys ...string) {
 	for _, why := range whys {
-		s.config.warnf("no regression, since it depends on the time of the steps: %s", cli.Printable(why))
+		s.config.warnf("no regression: %s.", cli.Printable(why))
 	}
 }
 
