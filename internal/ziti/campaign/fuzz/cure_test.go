@@ -19,7 +19,7 @@ func TestOnlyALaterRecoverySpeaksAgainstACure(t *testing.T) {
 		check.Must(t, err)
 		for _, s := range all {
 			if s.Name == name {
-				b.Entry(s.Hash).Usual[cost] = 1
+				b.Entry(s.Hash).Usual[cost], b.Entry(s.Hash).ShiftedUsual[cost] = 1, 1
 			}
 		}
 		w := &watch{Baseline: b, meter: baseline.Meter{Algorithm: model.Newest(), Run: play.Run}}
