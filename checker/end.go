@@ -90,13 +90,14 @@ func (c *Checker) Finish(now sim.Time) Report {
 	return report
 }
 
-// preferWrongAnswer keeps a report from showing one finding twice in place of another. If a run has both an illegal life
-// cycle and a wrong answer, linearizable names the life cycle, unless another property reports those deletes already.
+// preferWrongAnswer chooses the finding for which linearizable stands if a run has both an illegal life cycle and a
+// wrong answer. That is the life cycle, unless another property reports its deletes already.
 func preferWrongAnswer(verdicts []verdict.Verdict, end *property.End) {
 	isNeedlessDelete := func(v verdict.Verdict) bool {
 		return v.Status == verdict.Violated && (v.Property == "no-spin" || v.Property == "stays-converged")
 	}
-	if !end.IllegalLifeCycle || end.Answers.Status != verdict.Violated || !slices.ContainsFunc(verdicts, isNeedlessDelete) {
+	hasBoth := end.IllegalLifeCycle && end.Answers.Status == verdict.Violated
+	if !hasBoth || !slices.ContainsFunc(verdicts, isNeedlessDelete) {
 		return
 	}
 	v := end.Answers

@@ -191,7 +191,8 @@ func (m *Monitor) lapsesOf(r *row, now sim.Time, sinceEvent bool) (lapses []Laps
 	limit := r.length(m)
 	for i := range lapses {
 		l := &lapses[i]
-		if l.Limit = r.Limit; r.hasExemptions {
+		l.Limit = r.Limit
+		if r.hasExemptions {
 			l.Excuse = m.excuseFor(l)
 		}
 		if l.Excuse != nil {

@@ -51,7 +51,8 @@ func (x *confirmations) add(r *property.Run, router sim.NodeID, request *model.M
 // addTerminator reports whether a request about one terminator changes nothing, is slow, and is no retry.
 func (x *confirmations) addTerminator(r *property.Run, key requestKey) bool {
 	i := r.View.Term(key.term)
-	if key.kind == createRequest && (i < 0 || !r.View.Hosts(new(r.View.TermAt(i)))) || key.kind == removeRequest && i >= 0 {
+	if key.kind == createRequest && (i < 0 || !r.View.Hosts(new(r.View.TermAt(i)))) ||
+		key.kind == removeRequest && i >= 0 {
 		return false
 	}
 	period, askedBefore := x.periods[key]

@@ -28,8 +28,8 @@ func shift(n int) sim.Duration {
 	return least + sim.Duration(n*step%span)*sim.Millisecond
 }
 
-// shifted returns the n-th shifted run of s, or nil if it has no steps to shift. Steps during the start of the cluster are
-// meant to meet that, so they stay, and so do those that follow them without a pause.
+// shifted returns the n-th shifted run of s, or nil if it has no steps to shift. Steps during the start of the cluster
+// are meant to meet that, so they stay, and so do those that follow them without a pause.
 func (s *Scenario) shifted(n int) *plan.Plan {
 	const start, pause = 10 * sim.Second, sim.Minute
 	earliest := sim.Time(start)
