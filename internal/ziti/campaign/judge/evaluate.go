@@ -152,10 +152,9 @@ func (e *Evaluation) testExcuse(ctx context.Context) (err error) {
 	return err
 }
 
-// The experiments about a generated scenario have a budget of events. Most need far fewer, and the others would take
-// more time than the rest of a search. They leave out one step after another, so they do not even begin if a run for
-// each step would cost several budgets.
-const experimentEvents, hopelessEvents = 50_000, 4 * 50_000
+// experimentEvents is the budget of the experiments about a generated scenario. Most need far fewer events, and the
+// others would take more time than the rest of a search.
+const experimentEvents = 400_000
 
 // experiments returns the function that makes the runs of testExcuse.
 func (e *Evaluation) experiments() trial.RunFunc {
@@ -163,7 +162,7 @@ func (e *Evaluation) experiments() trial.RunFunc {
 		return e.judge.Trial
 	}
 	left := uint64(experimentEvents)
-	if uint64(len(e.Outcome.Plan.Steps))*e.Outcome.Events > hopelessEvents {
+	if e.Outcome.Events > left/2 { // Not even one run of each experiment would fit.
 		left = 0
 	}
 	return func(p *plan.Plan, options play.Options) (*play.Outcome, error) {
