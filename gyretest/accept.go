@@ -27,7 +27,7 @@ func (s *subject) effectsOf(c *testCase) (properties []string) {
 	for _, f := range r.findings(0) {
 		property := f.Bucket.Property
 		leader := s.groups.Lead(property)
-		isSeparate := f.isOfCheck || property == verdict.Fault || leader != nil && leader.Bucket.Property == property
+		isSeparate := judge.StandsAlone(property, f.isOfCheck) || leader != nil && leader.Bucket.Property == property
 		if property != c.Bucket.Property && !isSeparate && !slices.Contains(properties, property) {
 			properties = append(properties, property)
 		}

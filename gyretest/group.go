@@ -8,7 +8,6 @@ import (
 
 	"gyre/internal/campaign"
 	"gyre/internal/campaign/intest"
-	"gyre/internal/finding"
 	"gyre/internal/ziti/campaign/explanation"
 	"gyre/internal/ziti/campaign/judge"
 )
@@ -70,9 +69,9 @@ func (s *subject) endsSearch(f *failure) bool {
 	return f.Cause.Kind == "no-spin" && s.spinEndsSearch() && s.fails(f)
 }
 
-// mayShareCause reports whether a failure can be a symptom of another. A user's check always has its own findings.
+// mayShareCause reports whether a failure can be a symptom of another.
 func (s *subject) mayShareCause(f *failure) bool {
-	return s.fails(f) && !f.Case.isOfCheck && f.Rank != finding.Crash
+	return s.fails(f) && !judge.StandsAlone(f.Cause.Kind, f.Case.isOfCheck)
 }
 
 // group merges the results of some runs. Of the violations that have occurred together, it keeps the most telling one.

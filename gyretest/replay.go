@@ -13,9 +13,7 @@ import (
 	"gyre/internal/campaign/viatest"
 	"gyre/internal/cli"
 	"gyre/internal/finding"
-	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/judge"
-	"gyre/scenarios/generate"
 	"gyre/scenarios/plan"
 )
 
@@ -46,9 +44,10 @@ func (s *subject) Replay(_ context.Context, saved *testCase) result {
 		return result{Doubt: err.Error()}
 	}
 	out, err := s.confirm(s.review(saved.Plan))
-	if err == nil && !saved.isShownBy(out) && !s.isOfCheck(saved) {
-		// A shrunk scenario ends as soon as it has failed, which is too soon for a pass.
-		out, err = s.confirm(s.review(generate.UntilVerdict(saved.Plan)))
+	if err == nil {
+		if longer := judge.Extended(saved.Plan, saved.cause, out.Evaluation); longer != nil {
+			out, err = s.confirm(s.review(longer))
+		}
 	}
 	r := s.result(saved.Plan.Name, 0, out, err)
 	if r.Doubt == "" {
@@ -74,13 +73,6 @@ func (s *subject) groupReplay(saved *testCase, failures []*failure) []*failure {
 	}
 	s.groups.Remember(failures[i].Case, failures[i].Case)
 	return failures[i : i+1]
-}
-
-// isShownBy reports whether a run violates the property of a saved case.
-func (c *testCase) isShownBy(r *review) bool {
-	return slices.ContainsFunc(r.Counting(), func(v attribution.Violation) bool {
-		return c.cause.IsZero() || c.cause.IsKind(v.Property)
-	})
 }
 
 // lacksCheck returns the problem of a file that is about a check of another test.

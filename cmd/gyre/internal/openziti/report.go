@@ -14,6 +14,7 @@ import (
 	"gyre/internal/safefile"
 	"gyre/internal/ziti/campaign/corpus"
 	"gyre/internal/ziti/campaign/fuzz"
+	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/report/bugreport"
 	"gyre/internal/ziti/report/runpage"
 	"gyre/internal/ziti/report/runreport"
@@ -72,7 +73,7 @@ func ReportSaved(path, output string) error {
 	if err != nil {
 		return cli.Usage("%s: %w", path, err)
 	}
-	run := runreport.Run{Outcome: replayed.Explain().CrossCheck()}
+	run := runreport.Run{Outcome: judge.Confirmed(replayed.Outcome)}
 	run.Require(entry.Property)
 	example := runreport.Example{Run: run, Name: entry.Label(), Property: entry.Property,
 		Command: new(Overrides).reproduceCommand("run", path, nil, run.Algorithm)}

@@ -97,8 +97,7 @@ func Attribute(e *corpusfile.Entry) []attribution.Violation {
 	if err != nil || !r.Violated {
 		return nil
 	}
-	_, violations := attribution.Violations(r.Outcome, []string{e.Property}, play.Run)
-	return violations
+	return judge.Causes(r.Outcome, play.Run, e.Property)
 }
 
 // isAttributable reports whether the violation in an entry can be attributed to a bug.

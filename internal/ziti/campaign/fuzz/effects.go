@@ -8,7 +8,7 @@ import (
 	"gyre/internal/ziti/campaign/baseline"
 	"gyre/internal/ziti/campaign/corpus"
 	"gyre/internal/ziti/campaign/explanation"
-	"gyre/model"
+	"gyre/internal/ziti/campaign/judge"
 )
 
 // This file says which violations of a campaign judge.Groups may make one finding of. A violation is an effect only of
@@ -129,12 +129,8 @@ func (s *subject) hasFinding(v attribution.Violation) bool {
 
 // isEffectOf reports whether the finding of lead, a violation of the same seed, stands for v too.
 func (s *subject) isEffectOf(v attribution.Violation, lead listed) bool {
-	if lead.isEffect || v.Algorithm != lead.Algorithm || v.Bug != "" || lead.Bug != "" || s.hasFinding(v) {
-		return false
-	}
-	// Other algorithms have many bugs at once, and their files are recordings: see shareRecording.
 	a, _ := s.config.algorithm(v.Algorithm)
-	if !attribution.Covers(a) || !a.Switches().OfKind(model.KnownBug).Empty() {
+	if lead.isEffect || !judge.MayBeEffect(v, lead.Violation, a) || s.hasFinding(v) {
 		return false
 	}
 	test := s.testOf(lead.Violation)

@@ -44,7 +44,7 @@ func (s *subject) Replay(ctx context.Context, f *Finding) runResult {
 		return runResult{Doubt: "its scenario cannot be run: " + err.Error()}
 	}
 	if !play.Reproduces(out, f.Bucket) {
-		return s.variantResult(f, out, corpus.Doubt(f.Entry, out))
+		return s.variantResult(f, out, judge.WhyRecordingNotFixed(f.Entry, out))
 	}
 	own := s.failureOf(listed{Violation: f.Violation, match: corpus.Match{Cause: f.Cause()}}, f)
 	own.Outdated = !f.Shrunk && c.Shrink >= 0
@@ -68,7 +68,7 @@ func (s *subject) Around(_ context.Context, f *Finding) round {
 	}
 	a, _ := s.config.algorithm(f.Algorithm)
 	return round{Count: uint64(judge.SeedsAround), Run: func(n uint64) runResult {
-		out, doubt := corpus.RunAround(f.Entry, a, n)
+		out, doubt := judge.RunAround(f.Entry, a, n)
 		if out == nil {
 			return runResult{Doubt: doubt}
 		}

@@ -44,15 +44,44 @@ func (j Judge) Evaluate(ctx context.Context, p *plan.Plan, options play.Options)
 	if err != nil || e.Outcome.Stopped {
 		return e, err
 	}
-	if j.IsGenerated && e.endsTooEarly() {
+	if err := e.runFurther(ctx); err != nil {
+		return nil, err
+	}
+	return e, nil
+}
+
+// Adopt is Evaluate for a run that the caller has made with the given options, which have no checks. It makes the same
+// further runs, but no rulings: a comparison needs none, and gyre run asks RuleOnRun once it knows its doubts.
+func (j Judge) Adopt(ctx context.Context, o *play.Outcome, options play.Options) (*Evaluation, error) {
+	j.isUnruled = true
+	e := &Evaluation{Judgement: Judgement{Outcome: o}, judge: j, options: options}
+	return e, e.runFurther(ctx)
+}
+
+// runFurther makes the longer run and the experiments, as far as e needs them.
+func (e *Evaluation) runFurther(ctx context.Context) (err error) {
+	if e.mayTakeLonger() && e.endsTooEarly() {
 		if e.Longer, err = e.evaluateFurther(ctx, lengthened(e.Outcome)); err != nil {
-			return nil, err
+			return err
 		}
 	}
-	if last := e.Last(); j.Use&(Run|Search|Replay) != 0 && e.Counting() == nil && last.Counting() == nil {
-		err = last.testExcuse(ctx)
+	if !e.mayTestExcuse() {
+		return nil
 	}
-	return e, err
+	return e.Last().testExcuse(ctx)
+}
+
+// mayTakeLonger reports whether a run gets more time if it needs that. A comparison asks only whether it passes.
+func (e *Evaluation) mayTakeLonger() bool {
+	return e.judge.IsGenerated || e.judge.Use&Compare != 0 && allViolated(e.Outcome) == nil
+}
+
+// mayTestExcuse reports whether the last run gets experiments if it has much harm. A given order of events fits no
+// other scenario, and a comparison takes nothing from a longer run but that it passes.
+func (e *Evaluation) mayTestExcuse() bool {
+	use := e.judge.Use
+	return use&(Shrink|Drills) == 0 && e.options.Order == nil && (use != Compare || e.Longer == nil) &&
+		e.Counting() == nil && e.Last().Counting() == nil
 }
 
 // EvaluateOnce is Evaluate without further runs, for a caller that only asks whether this scenario fails. A run that
@@ -137,6 +166,9 @@ func (j Judge) ignores(property string) bool {
 func (e *Evaluation) evaluateFurther(ctx context.Context, p *plan.Plan) (*Evaluation, error) {
 	j := e.judge
 	j.ruledEarlier = slices.Concat(j.ruledEarlier, e.Outcome.Violated())
+	if j.isUnruled {
+		return j.play(p, e.options)
+	}
 	return j.EvaluateOnce(ctx, p, e.options)
 }
 
@@ -144,6 +176,10 @@ func (e *Evaluation) evaluateFurther(ctx context.Context, p *plan.Plan) (*Evalua
 func (e *Evaluation) testExcuse(ctx context.Context) (err error) {
 	e.Excuse = excuse.Test(e.Outcome, e.options, e.experiments())
 	if e.Excuse == nil || e.Excuse.Outcome != excuse.Refuted {
+		return nil
+	}
+	if e.judge.isUnruled { // Only rulings need that run to be made again.
+		e.Without = &Evaluation{Judgement: Judgement{Outcome: e.Excuse.Without}, judge: e.judge, options: e.options}
 		return nil
 	}
 	withoutChecks := *e // A check may assume the steps that are left out.
@@ -230,10 +266,11 @@ func (e *Evaluation) UndecidedChecks() []verdict.Verdict {
 }
 
 // isOwed reports whether v is unknown for no good reason. Without a quorum nothing can be written, so no algorithm
-// could have converged. That is a good reason, unless the user has written the scenario.
+// could have converged. That is a good reason, unless the user has written the scenario. A comparison accepts no
+// reason, since its other side may have a verdict.
 func (e *Evaluation) isOwed(v verdict.Verdict) bool {
-	return v.Status == verdict.Unknown && e.Outcome.Fault == nil && !v.Advisory && !e.judge.tolerates(v.Property) &&
-		(!v.NoQuorum || e.judge.Use == Run)
+	return v.Status == verdict.Unknown && e.Outcome.Fault == nil && !e.judge.tolerates(v.Property) &&
+		(e.judge.Use&Compare != 0 || !v.Advisory && (!v.NoQuorum || e.judge.Use == Run))
 }
 
 // IsDecided reports whether every built-in property has a verdict in the end, whether or not the run owes one.

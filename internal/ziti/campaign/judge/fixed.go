@@ -4,9 +4,13 @@ import (
 	"slices"
 	"strconv"
 
+	"gyre/checker"
 	"gyre/checker/verdict"
 	"gyre/internal/campaign/vary"
+	"gyre/internal/finding"
+	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/trial"
+	"gyre/scenarios/generate"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 	"gyre/sim"
@@ -36,6 +40,19 @@ func Variant(saved *plan.Plan, n uint64) *plan.Plan {
 		return p
 	}
 	return shifted
+}
+
+// Extended returns the scenario that has to pass in place of a saved one, whose evaluation is e, or nil if e decides.
+// A shrunk scenario ends as soon as it has failed, which is too soon for a pass. But a user's check may assume its
+// length. cause is that of the file, or zero if that was written by hand.
+func Extended(saved *plan.Plan, cause finding.Cause, e *Evaluation) *plan.Plan {
+	isShown := slices.ContainsFunc(e.Counting(), func(v attribution.Violation) bool {
+		return cause.IsZero() || cause.IsKind(v.Property)
+	})
+	if isShown || slices.ContainsFunc(e.options.Checks, func(c checker.Check) bool { return cause.IsKind(c.Name) }) {
+		return nil
+	}
+	return generate.UntilVerdict(saved)
 }
 
 // WhyNotFixed says why the run of a saved scenario is no evidence that its violation of a property is gone, or returns

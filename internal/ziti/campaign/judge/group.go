@@ -4,6 +4,10 @@ import (
 	"iter"
 	"slices"
 	"strings"
+
+	"gyre/checker/verdict"
+	"gyre/internal/ziti/campaign/attribution"
+	"gyre/model"
 )
 
 // Groups makes one finding of the properties that one mistake violates. The most telling violation of a run leads, and
@@ -58,6 +62,16 @@ func (g *Groups[V]) Remember(v, lead V) bool {
 
 // Lead returns the lead that has been remembered for a key, or the zero value.
 func (g *Groups[V]) Lead(key string) V { return g.leads[key] }
+
+// StandsAlone reports whether a failure always has its own finding, as a user's check and a failed assertion do.
+func StandsAlone(property string, isOfCheck bool) bool { return isOfCheck || property == verdict.Fault }
+
+// MayBeEffect reports whether one mistake in the algorithm a may have caused both v and lead. A bug that is known by
+// name is a finding of its own. An old release has many bugs at once, and so may one to which bugs were added.
+func MayBeEffect(v, lead attribution.Violation, a model.Algorithm) bool {
+	return v.Algorithm == lead.Algorithm && v.Bug == "" && lead.Bug == "" &&
+		attribution.Covers(a) && a.Switches().OfKind(model.KnownBug).Empty()
+}
 
 const effectsNote = "# also violates: "
 

@@ -1,7 +1,9 @@
 // Package judge gives the verdict on a scenario in the model of OpenZiti, for every command and for package gyretest.
-// [Judge.Evaluate] runs the scenario, and says which violations count, which are known, and what is undecided. A
-// [Shrinker] shrinks a failure without changing its cause, [Groups] makes one finding of several violations, and
-// [WhyNotFixed] and [Variant] decide whether a saved failure is fixed.
+// [Judge.Evaluate] runs the scenario, and says which violations count, which are known, and what is undecided.
+// [Judge.Adopt] does so for a run that the caller has made. A [Shrinker] shrinks a failure without changing its cause,
+// [Groups] makes one finding of several violations, and [WhyNotFixed] and [Variant] decide whether a saved failure is
+// fixed. A caller keeps its flags, printing, journal, baseline and strategies, the mapping of results to its problems
+// and exit codes, and the check that the user's code is deterministic.
 //
 // A violation counts unless a rule excuses it. The rules are one ordered table, and the first that applies decides.
 // That the scenario passes with another seed is never an excuse. Package campaign then applies the excuses that every
@@ -30,11 +32,12 @@ type Use uint8
 
 // The uses.
 const (
-	Run    Use = 1 << iota // gyre run, and gyretest with a given scenario
-	Search                 // gyre fuzz, TestSeeds, and gyretest with generated scenarios
-	Shrink                 // gyre shrink, which saves a violation that counts as a regression test
-	Replay                 // a regression test, in gyre replay, TestCorpus and campaigns
-	Drills                 // a drill, in every command
+	Run     Use = 1 << iota // gyre run, and gyretest with a given scenario
+	Search                  // gyre fuzz, TestSeeds, and gyretest with generated scenarios
+	Shrink                  // gyre shrink, which saves a violation that counts as a regression test
+	Replay                  // a regression test, in gyre replay, TestCorpus and campaigns
+	Drills                  // a drill, in every command
+	Compare                 // one side of gyre compare, which needs no rulings
 )
 
 // A Judge applies the rules to runs. It is safe for concurrent use if its functions are.
@@ -59,6 +62,7 @@ type Judge struct {
 
 	drill *drill.Drill
 
+	isUnruled     bool // see Adopt
 	testsRegistry bool
 	ruledEarlier  []string // the properties that an earlier run of the evaluation has violated
 }
@@ -104,6 +108,14 @@ type Judgement struct {
 
 	// remaining is the failure that a drill still has with the fixes of the bugs that it provokes.
 	remaining *drill.Failure
+}
+
+// Violations returns the violations of all rulings, whether or not they count.
+func (j *Judgement) Violations() (all []attribution.Violation) {
+	for _, r := range j.Rulings {
+		all = append(all, r.Violation)
+	}
+	return all
 }
 
 // Counting returns the violations that no rule excuses.
@@ -154,6 +166,12 @@ func (j Judge) Rule(ctx context.Context, o *play.Outcome, properties ...string) 
 	h := j.newHearing(ctx, o, nil)
 	h.rule(properties)
 	return &h.Judgement
+}
+
+// Causes returns the violations of the given properties as a replay rules on them: one for each bug behind a property,
+// and one without a bug for a property that no bug accounts for.
+func Causes(o *play.Outcome, run trial.RunFunc, properties ...string) []attribution.Violation {
+	return Judge{Use: Replay, Trial: run}.Rule(context.Background(), o, properties...).Violations()
 }
 
 // newHearing prepares the rulings on a run. registry is the user's, or nil.

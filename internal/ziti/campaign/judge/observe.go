@@ -11,7 +11,6 @@ import (
 	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/compare"
 	"gyre/internal/ziti/campaign/drill"
-	"gyre/internal/ziti/campaign/excuse"
 	"gyre/internal/ziti/trial"
 	"gyre/model"
 	"gyre/scenarios/plan"
@@ -78,20 +77,16 @@ func (r *runner) observe(a model.Algorithm) (o compare.Observation, err error) {
 		o, err = r.observeDrill(p, a)
 	} else if _, err = r.run(p, quickly(a)); err == nil {
 		o = r.observation()
-		r.testExcuse(&o, a)
 	}
 	if err != nil {
 		return o, err
 	}
-	if o.Fails(compare.Undecided) && r.passesLater(a) {
-		delete(o.Failures, compare.Undecided)
-	}
+	r.addFurtherRuns(&o, a)
 	if r.Attribute {
 		o.Bugs = attribution.Bugs(r.first, r.run)
 	}
 	if slices.Contains(r.first.Violated(), r.Explain) {
-		_, violations := attribution.Violations(r.first, []string{r.Explain}, r.run)
-		for _, v := range violations {
+		for _, v := range Causes(r.first, r.run, r.Explain) {
 			o.Causes = append(o.Causes, v.Cause())
 		}
 	}
@@ -102,26 +97,23 @@ func quickly(a model.Algorithm) play.Options {
 	return play.Options{Algorithm: a, NoDigest: true, Lean: true, Hush: true}
 }
 
-// testExcuse makes the experiments about the first run, unless it is a drill. If they refute its excuse, the
-// observation fails, and the run without the steps is the one to be attributed.
-func (r *runner) testExcuse(o *compare.Observation, a model.Algorithm) {
+// addFurtherRuns evaluates the first run. If its excuse is refuted, the observation fails, and the run without the
+// steps is the one to be attributed. If it passes with more time, it has only ended while something harmless was under
+// way.
+func (r *runner) addFurtherRuns(o *compare.Observation, a model.Algorithm) {
+	j := Judge{Use: Compare, Trial: r.run}
 	if r.Limits != "" {
-		return
+		j.Use |= Drills
 	}
-	if x := excuse.Test(r.first, quickly(a), r.run); x != nil && x.Outcome == excuse.Refuted {
-		r.first, o.Failures[x.Property] = x.Without, x.Text
+	switch e, err := j.Adopt(context.Background(), r.first, quickly(a)); {
+	case err != nil: // The longer run could not be made, so the first stays undecided.
+	case e.Without != nil:
+		x := e.Excuse
+		r.first, o.Failures[x.Property] = e.Without.Outcome, x.Text
 		o.Holds = slices.DeleteFunc(o.Holds, func(check string) bool { return check == x.Property })
+	case e.Longer != nil && e.IsDecided() && e.Longer.Outcome.Violated() == nil:
+		delete(o.Failures, compare.Undecided)
 	}
-}
-
-// passesLater reports whether the first run lacks a verdict only because its scenario ends early, while something
-// harmless is under way.
-func (r *runner) passesLater(a model.Algorithm) bool {
-	if r.first.Limit != nil {
-		return false
-	}
-	o, err := r.run(lengthened(r.first), quickly(a))
-	return err == nil && o.Violated() == nil && trial.WhyUndecided(o) == ""
 }
 
 func (r *runner) observeDrill(p *plan.Plan, a model.Algorithm) (o compare.Observation, err error) {

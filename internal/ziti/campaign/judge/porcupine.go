@@ -4,6 +4,7 @@ import (
 	"gyre/checker/linear"
 	"gyre/internal/campaign"
 	"gyre/internal/cli"
+	"gyre/internal/ziti/study/doubt"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 	"gyre/sim"
@@ -37,6 +38,20 @@ func askPorcupine(o *play.Outcome) SecondOpinion {
 	checked := o.CrossCheck()
 	o.Recorder = nil
 	return SecondOpinion{Confirmed: checked.Porcupine == linear.Legal, Disagreement: checked.Fault}
+}
+
+// Confirmed returns a run that is about to be shown, with the explanations of its violations and with porcupine's
+// opinion on linearizable, whether that holds or not. If the two checkers disagree, the result has a Fault.
+func Confirmed(o *play.Outcome) *play.Outcome { return o.Explain().CrossCheck() }
+
+// NewTrials returns the trials of gyre run. Porcupine checks those that have Options.Record, as in askPorcupine.
+func NewTrials() *doubt.Trials {
+	return doubt.NewCheckedTrials(func(o *play.Outcome) *play.Outcome {
+		if o.Breaks(play.Linearizable) {
+			return o
+		}
+		return o.CrossCheck()
+	})
 }
 
 // Problem returns the disagreement of the two checkers as an error of Gyre. name is that of the run.

@@ -3,14 +3,34 @@ package judge
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"gyre/checker/verdict"
 	"gyre/internal/ziti/study/doubt"
 	"gyre/scenarios/play"
 )
 
-// OfRun returns the rulings of gyre run on the violations of a run. doubts is called only if there is a violation.
-func OfRun(o *play.Outcome, doubts func() []doubt.Doubt) *Judgement {
+// Shown returns the run of e as gyre run shows and judges it. If its excuse is refuted, that is a copy which has the
+// violation of the run without the excusing steps, and Excuse.Without then gets the explanation of that violation.
+func (e *Evaluation) Shown() *play.Outcome {
+	if e.Without == nil {
+		return e.Outcome
+	}
+	x := e.Excuse
+	x.Without = x.Without.Explain(x.Property).Outcome
+	v := x.Without.Report.Verdict(x.Property)
+	v.Say(verdict.Sentence{What: strings.TrimSuffix(x.Text, ".")})
+	v.Advisory = false
+
+	o := new(*e.Outcome)
+	o.Report.Verdicts = slices.Clone(o.Report.Verdicts)
+	isReplaced := func(old verdict.Verdict) bool { return old.Property == v.Property }
+	o.Report.Verdicts[slices.IndexFunc(o.Report.Verdicts, isReplaced)] = v
+	return o
+}
+
+// RuleOnRun returns the rulings of gyre run on a run that it shows. doubts is called only if there is a violation.
+func RuleOnRun(o *play.Outcome, doubts func() []doubt.Doubt) *Judgement {
 	h := Judge{Use: Run}.newHearing(context.Background(), o, nil)
 	h.Doubts = doubts
 	h.rule(allViolated(o))
@@ -27,7 +47,7 @@ func allViolated(o *play.Outcome) (properties []string) {
 	return properties
 }
 
-// ruleLikeRun adds the rulings of OfRun, but only one for a spin that two properties have seen.
+// ruleLikeRun adds the rulings of RuleOnRun, but only one for a spin that two properties have seen.
 func (h *hearing) ruleLikeRun() {
 	o := h.Outcome
 	if o.Fault != nil {

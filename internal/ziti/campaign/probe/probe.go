@@ -9,7 +9,6 @@ import (
 
 	"gyre/internal/campaign/rerun"
 	"gyre/internal/parallel"
-	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/compare"
 	"gyre/internal/ziti/campaign/decision"
 	"gyre/internal/ziti/campaign/judge"
@@ -168,8 +167,7 @@ func causeIn(o *play.Outcome, property string) string {
 	if !slices.Contains(o.Violated(), property) {
 		return ""
 	}
-	_, violations := attribution.Violations(o, []string{property}, runBounded)
-	return violations[0].Cause()
+	return judge.Causes(o, runBounded, property)[0].Cause()
 }
 
 // retime multiplies each gap between the directives of p by a factor from 0.5 to 2. Shrinking has tuned their times to

@@ -200,7 +200,7 @@ func (m *Maker) propertyOf(p *plan.Plan, sign string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	_, violations := attribution.Violations(o, o.Violated(), m.Run)
+	violations := judge.Causes(o, m.Run, o.Violated()...)
 	i := slices.IndexFunc(violations, func(v attribution.Violation) bool { return v.Bug == sign })
 	if i < 0 {
 		return "", fmt.Errorf("%s no longer fails as with %s", p.Name, sign)
@@ -215,7 +215,7 @@ func (m *Maker) ofUndocumented(p *plan.Plan, l limits, found string) *corpusfile
 	if err != nil || o.Limit != nil || !slices.Contains(o.Violated(), l.sign) {
 		return nil
 	}
-	_, violations := attribution.Violations(o, []string{l.sign}, m.Run)
+	violations := judge.Causes(o, m.Run, l.sign)
 	if violations[0].Bug != "" {
 		return nil
 	}

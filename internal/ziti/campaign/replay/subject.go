@@ -16,7 +16,6 @@ import (
 	"gyre/internal/ziti/campaign/corpus"
 	"gyre/internal/ziti/campaign/explanation"
 	"gyre/internal/ziti/campaign/judge"
-	"gyre/model"
 	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/play"
 )
@@ -131,7 +130,7 @@ func (s *subject) compare(r *File) (result runResult) {
 	case run.Violated:
 		s.addOwn(&result, r, s.attribute(r, run.Outcome))
 	case r.Status == Lost:
-		r.doubt = corpus.Doubt(e, run.Outcome)
+		r.doubt = judge.WhyRecordingNotFixed(e, run.Outcome)
 		result.Doubt = r.doubt
 	}
 	// A file stands for its whole run, with all that this violates. That does not go for a run that has changed. A file
@@ -144,18 +143,8 @@ func (s *subject) compare(r *File) (result runResult) {
 
 // attribute returns the violation of the file's property in a run that has it.
 func (s *subject) attribute(r *File, failed *play.Outcome) attribution.Violation {
-	// Attribution takes several runs. In a plain replay it serves only to recognize a documented bug.
-	hasAddedBugs := !failed.Algorithm.Switches().OfKind(model.KnownBug, model.UpstreamFix).Empty()
-	if len(s.options.Known) == 0 && (hasAddedBugs || !attribution.Covers(failed.Algorithm)) {
-		return attribution.Violation{Bucket: r.Bucket(), Version: failed.Algorithm.Version}
-	}
-	_, violations := attribution.Violations(failed, []string{r.Property}, play.Run)
-	// The file is about the bug that it records, if it takes several fixes, and else about one that is not excused.
-	i := slices.IndexFunc(violations, func(v attribution.Violation) bool { return v.Cause() == r.Cause })
-	if i < 0 {
-		i = slices.IndexFunc(violations, func(v attribution.Violation) bool { return !v.IsDocumented() })
-	}
-	return violations[max(0, i)]
+	recording := judge.Recording{Bucket: r.Bucket(), Cause: r.Cause, IsCompared: len(s.options.Known) > 0}
+	return recording.ViolationIn(failed, play.Run)
 }
 
 // addOwn adds the failure of a file whose property is violated, and settles the cause of the file.
@@ -188,8 +177,7 @@ func (s *subject) addOwn(result *runResult, r *File, v attribution.Violation) {
 // otherViolations attributes the violations of a run, but for that of the given property.
 func otherViolations(o *play.Outcome, property string) []attribution.Violation {
 	properties := slices.DeleteFunc(o.Violated(), func(name string) bool { return name == property })
-	_, violations := attribution.Violations(o, properties, play.Run)
-	return violations
+	return judge.Causes(o, play.Run, properties...)
 }
 
 // addOthers adds violations of other properties in the run o of a file as failures of their own.
@@ -221,7 +209,7 @@ func (s *subject) Around(_ context.Context, r *File) campaign.Round[*File] {
 	a, _ := r.Entry.SavedFor() // The file has run.
 	cause := File{Cause: r.Cause, Algorithm: r.Algorithm, Property: r.Property, Rung: r.Rung, Class: r.Class}
 	return campaign.Round[*File]{Count: uint64(judge.SeedsAround), Run: func(n uint64) runResult {
-		o, doubt := corpus.RunAround(r.Entry, a, n)
+		o, doubt := judge.RunAround(r.Entry, a, n)
 		var own attribution.Violation
 		var others []attribution.Violation
 		if o != nil && r.changed {

@@ -18,7 +18,6 @@ import (
 	"gyre/internal/finding"
 	"gyre/internal/safefile"
 	"gyre/internal/textfile"
-	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/baseline"
 	"gyre/internal/ziti/campaign/corpus"
 	"gyre/internal/ziti/campaign/judge"
@@ -294,7 +293,7 @@ func (s *Job) saveCorpusFile(p *plan.Plan) error {
 
 // setKind makes e, the entry for the run o, a regression test unless its bug is there to stay.
 func (s *Job) setKind(e *corpusfile.Entry, o *play.Outcome) {
-	_, violations := attribution.Violations(o, []string{s.Bucket.Property}, play.Run)
+	violations := judge.Causes(o, play.Run, s.Bucket.Property)
 	corpus.SetKind(e, violations[0])
 	if e.IsTest() && corpus.Record(e).Accepted == "" {
 		corpus.SetCause(e, violations[0].Cause())

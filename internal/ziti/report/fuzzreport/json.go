@@ -77,9 +77,10 @@ type Campaign struct {
 
 	Reach *reach.Report `json:"reach,omitempty"` // with --base, which changed statements the runs have executed
 
-	Problems   []campaign.Problem `json:"problems,omitempty"`   // what the campaign owed and has not done
-	Unaccepted []string           `json:"unaccepted,omitempty"` // files of earlier campaigns that nobody has accepted
-	Foreign    uint64             `json:"foreign,omitempty"`    // seeds that only another build of Gyre has run
+	Problems   []campaign.Problem `json:"problems,omitempty"`           // what the campaign owed and has not done
+	Unresolved uint64             `json:"unresolved_excuses,omitempty"` // runs whose excuse could not be tested
+	Unaccepted []string           `json:"unaccepted,omitempty"`         // files of earlier campaigns that nobody has accepted
+	Foreign    uint64             `json:"foreign,omitempty"`            // seeds that only another build of Gyre has run
 }
 
 // findingOf converts a new finding to its JSON form. The scenario is included only if it was not saved to a file.
@@ -108,7 +109,7 @@ func (p *Printer) Encode(r *fuzz.Result) error {
 		Coverage: r.Coverage, Curve: append([]int{}, r.Curve...), New: r.News(), Known: []findingJSON{},
 		Interrupted: r.Verdict.Interrupted, Diverged: r.Diverged, WallMS: r.Wall.Milliseconds(), Findings: r.Verdict.Findings,
 		Problems: r.Verdict.Problems, Unaccepted: r.Unaccepted, Foreign: r.Foreign, Spins: r.Spins,
-		Drills: r.Drills, Extras: r.Extras,
+		Drills: r.Drills, Extras: r.Extras, Unresolved: r.Unresolved,
 		Kinds: map[string]uint64{}, Baseline: r.Baseline, Reach: r.Reach, Uncompared: p.Config.Uncompared(),
 	}
 	for _, kind := range fuzz.Kinds() {

@@ -89,7 +89,7 @@ func (r *Report) exampleOf(g *runGroup) *Report {
 			options.Seed, options.Observers = &g.seed, nil
 			o = slices.Collect(PlayAll(r.Plan, []play.Options{options}, false))[0]
 			sim.Assert(o.Err == nil, "a scenario that ran cannot be run again: %v", o.Err)
-			o = r.testExcuse(g.run, o)
+			o = r.evaluate(g.run, o)
 		}
 		r.examples[key] = r.alone(g.run, o)
 	}

@@ -10,8 +10,8 @@ import (
 
 	"gyre/internal/parallel"
 	"gyre/internal/ziti/campaign/fuzz"
+	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/study/advice"
-	"gyre/internal/ziti/study/doubt"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -30,7 +30,7 @@ func PlayAll(plan *plan.Plan, options []play.Options, checkDeterminism bool) ite
 	}
 	return parallel.Each(len(options), func(i int) (r Run) {
 		o, start := options[i], time.Now()
-		o.Record = true // for CrossCheck, which would otherwise repeat the run
+		o.Record = true // for porcupine, which would otherwise repeat the run
 		r.Outcome, r.Err = play.Run(plan, o)
 		if r.Err == nil && checkDeterminism {
 			r.Diverged = fuzz.CheckDeterminism(r.Outcome, func(watch sim.Observer[model.Msg]) (*play.Outcome, error) {
@@ -45,8 +45,7 @@ func PlayAll(plan *plan.Plan, options []play.Options, checkDeterminism bool) ite
 		}
 		r.Wall = time.Since(start)
 		if r.Err == nil {
-			// Find the causes of the violations, and let a second checker (porcupine) check linearizability.
-			r.Outcome = r.Explain().CrossCheck()
+			r.Outcome = judge.Confirmed(r.Outcome)
 		}
 		return r
 	})
@@ -58,7 +57,7 @@ func PlayAll(plan *plan.Plan, options []play.Options, checkDeterminism bool) ite
 // made, and its result after that.
 func (r *Report) Execute(all []play.Options, requested int, watch func([]play.Options) (stop func())) error {
 	r.planned, r.examples = all, map[runKey]*Report{}
-	r.trials = doubt.NewTrials()
+	r.trials = judge.NewTrials()
 	r.prepareAdvice()
 	defer r.Live.Clear()
 	if r.Seeds.Count > 0 {
@@ -84,7 +83,7 @@ func (r *Report) Execute(all []play.Options, requested int, watch func([]play.Op
 	runs = r.Runs
 	r.Runs, r.Others = runs[:requested:requested], runs[requested:]
 	if !r.checksExpectations() && !r.Update { // Expectations record what the checks say.
-		copy(runs, slices.Collect(parallel.Each(len(runs), func(i int) Run { return r.testExcuse(i, runs[i]) })))
+		copy(runs, slices.Collect(parallel.Each(len(runs), func(i int) Run { return r.evaluate(i, runs[i]) })))
 	}
 	for i, run := range runs {
 		r.notePass(i, run)

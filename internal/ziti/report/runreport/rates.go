@@ -108,7 +108,7 @@ func (r *Report) countSeeds(n, total int) error {
 		if err != nil {
 			return counted{err: err}
 		}
-		run := r.testExcuse(i%runs, Run{Outcome: o})
+		run := r.evaluate(i%runs, Run{Outcome: o})
 		return counted{tally: r.tallyOf(i%runs, run), run: run}
 	}) {
 		if c.err != nil {

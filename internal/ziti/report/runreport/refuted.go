@@ -1,38 +1,26 @@
 package runreport
 
 import (
-	"slices"
-	"strings"
+	"context"
 
-	"gyre/checker/verdict"
 	"gyre/internal/ziti/campaign/excuse"
+	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/study/advice"
 	"gyre/scenarios/play"
+	"gyre/sim"
 )
 
 // This file reports the experiments about a run that passes with much harm.
 
-// testExcuse makes those experiments about o, which is a planned run with some seed. If they refute the excuse, the
-// result has the violation of the run without the excusing steps. It is safe for concurrent use.
-func (r *Report) testExcuse(run int, o Run) Run {
-	if r.planned[run].Order != nil { // That schedule fits no other scenario.
-		return o
+// evaluate has the judge make those experiments about o, which is a planned run with some seed. If they refute the
+// excuse, the result has the violation of the run without the excusing steps. It is safe for concurrent use.
+func (r *Report) evaluate(run int, o Run) Run {
+	e, err := judge.Judge{Use: judge.Run, Trial: play.Run}.Adopt(context.Background(), o.Outcome, r.planned[run])
+	sim.Assert(err == nil, "a given scenario gets no longer run, so none can have failed: %v", err)
+	o.Outcome, o.Excuse = e.Shown(), e.Excuse
+	if o.isRefuted() {
+		o.Excuse.Without.Trials = r.trials
 	}
-	o.Excuse = excuse.Test(o.Outcome, r.planned[run], play.Run)
-	if !o.isRefuted() {
-		return o
-	}
-	x := o.Excuse
-	x.Without = x.Without.Explain(x.Property).Outcome
-	x.Without.Trials = r.trials
-	v := x.Without.Report.Verdict(x.Property)
-	v.Say(verdict.Sentence{What: strings.TrimSuffix(x.Text, ".")})
-	v.Advisory = false
-
-	o.Outcome = new(*o.Outcome)
-	o.Report.Verdicts = slices.Clone(o.Report.Verdicts)
-	isReplaced := func(old verdict.Verdict) bool { return old.Property == v.Property }
-	o.Report.Verdicts[slices.IndexFunc(o.Report.Verdicts, isReplaced)] = v
 	return o
 }
 

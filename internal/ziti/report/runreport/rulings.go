@@ -9,7 +9,7 @@ import (
 
 // judgementOf returns the rulings on the violations of a run.
 func (r *Report) judgementOf(run int) *judge.Judgement {
-	return judge.OfRun(r.all()[run].Outcome, func() []doubt.Doubt { return r.doubts(run) })
+	return judge.RuleOnRun(r.all()[run].Outcome, func() []doubt.Doubt { return r.doubts(run) })
 }
 
 // printRulings names the rule that has decided each violation, unless the scenario's expectations decide.

@@ -15,10 +15,17 @@ import (
 type Trials struct{ cache *trial.Cache }
 
 // NewTrials returns Trials that have made no run yet.
-func NewTrials() *Trials { return &Trials{trial.NewCache(runAndWatch)} }
+func NewTrials() *Trials { return NewCheckedTrials(func(o *play.Outcome) *play.Outcome { return o }) }
 
-// Run implements play.Runner. Options.Record marks a run whose verdicts will be reported: porcupine checks it, and it
-// is watched for what doubts would otherwise need a replay to see.
+// NewCheckedTrials is NewTrials, but passes each run that has Options.Record through check, which sees its history.
+func NewCheckedTrials(check func(*play.Outcome) *play.Outcome) *Trials {
+	return &Trials{trial.NewCache(func(p *plan.Plan, options play.Options) (*play.Outcome, error) {
+		return runAndWatch(p, options, check)
+	})}
+}
+
+// Run implements play.Runner. Options.Record marks a run whose verdicts will be reported: it is checked, and
+// watched for what doubts would otherwise need a replay to see.
 func (t *Trials) Run(p *plan.Plan, options play.Options) (*play.Outcome, error) {
 	if t == nil {
 		t = NewTrials()
@@ -30,7 +37,7 @@ func (t *Trials) Run(p *plan.Plan, options play.Options) (*play.Outcome, error) 
 	return o, err
 }
 
-func runAndWatch(p *plan.Plan, options play.Options) (*play.Outcome, error) {
+func runAndWatch(p *plan.Plan, options play.Options, check func(*play.Outcome) *play.Outcome) (*play.Outcome, error) {
 	if !options.Record {
 		return play.Run(p, options)
 	}
@@ -39,9 +46,7 @@ func runAndWatch(p *plan.Plan, options play.Options) (*play.Outcome, error) {
 	if err != nil {
 		return nil, err
 	}
-	if !o.Breaks(play.Linearizable) { // A violation is confirmed if it is shown.
-		o = o.CrossCheck()
-	}
+	o = check(o)
 	o.Recorder = nil // It is too large for a cache.
 	return o, nil
 }
