@@ -46,7 +46,7 @@ func TestRunWithoutTheRefutedStepsIsJudgedByTheUse(t *testing.T) {
 }
 
 func TestCostlyExperimentsAboutAGeneratedScenarioAreUnresolved(t *testing.T) {
-	text := strings.Replace(clockSteps(t), "9m skew", "1m lookup mail at ctl1 every=1s until=3m\n9m skew", 1)
+	text := strings.Replace(clockSteps(t), "routers=1", "routers=200", 1)
 	e := evaluate(t, judge.Judge{Use: judge.Search, IsGenerated: true}, text)
 	check.Equal(t, "unresolved", e.IsExcuseUnresolved() && e.Without == nil, true)
 	check.Equal(t, "refuted for a user", evaluate(t, judge.Judge{Use: judge.Search}, text).Without != nil, true)

@@ -75,12 +75,13 @@ type Campaign struct {
 	Uncompared []string          `json:"not_in_baseline,omitempty"` // the algorithms that have had no drills or rates
 	Risen      []baseline.Rise   `json:"risen,omitempty"`           // what is more frequent; findings has the causes
 
+	Unresolved uint64 `json:"unresolved_excuses,omitempty"` // runs with harm whose excuse could not be tested
+
 	Reach *reach.Report `json:"reach,omitempty"` // with --base, which changed statements the runs have executed
 
-	Problems   []campaign.Problem `json:"problems,omitempty"`           // what the campaign owed and has not done
-	Unresolved uint64             `json:"unresolved_excuses,omitempty"` // runs whose excuse could not be tested
-	Unaccepted []string           `json:"unaccepted,omitempty"`         // files of earlier campaigns that nobody has accepted
-	Foreign    uint64             `json:"foreign,omitempty"`            // seeds that only another build of Gyre has run
+	Problems   []campaign.Problem `json:"problems,omitempty"`   // what the campaign owed and has not done
+	Unaccepted []string           `json:"unaccepted,omitempty"` // files of earlier campaigns that nobody has accepted
+	Foreign    uint64             `json:"foreign,omitempty"`    // seeds that only another build of Gyre has run
 }
 
 // findingOf converts a new finding to its JSON form. The scenario is included only if it was not saved to a file.

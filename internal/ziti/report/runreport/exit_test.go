@@ -50,6 +50,7 @@ func TestOutcomeOfCraftedResults(t *testing.T) {
 				W: &text, Runs: []Run{c.out}, Command: func(c Command) string {
 					return fmt.Sprintf("gyre run 'my plan.txt' -a %s --seed %s", c.Algorithm.Name, c.Seed)
 				}}
+			c.out.Plan = r.Plan
 			err := r.Exit()
 			if code, said := cli.OutcomeOf(err); code != c.code || said != nil && said.Error() != c.said {
 				t.Errorf("outcome %s, want %s: %v", code, c.code, err)

@@ -24,6 +24,7 @@ import (
 // craftedRun returns a run of an algorithm of the model that has these verdicts. Its node 2 is rtr1, its service 1 web.
 func craftedRun(t *testing.T, algorithm string, verdicts ...verdict.Verdict) Run {
 	return Run{Outcome: &play.Outcome{
+		Plan:      new(plan.Plan),
 		Algorithm: plantest.Algorithm(t, algorithm),
 		Names:     &model.Names{Nodes: []string{"", "ctl1", "rtr1"}, Services: []string{"", "web"}},
 		Report:    checker.Report{Verdicts: verdicts},
