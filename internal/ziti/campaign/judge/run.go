@@ -29,12 +29,13 @@ func (e *Evaluation) Shown() *play.Outcome {
 	return o
 }
 
-// RuleOnRun returns the rulings of gyre run on a run that it shows. doubts is called only if there is a violation.
-func RuleOnRun(o *play.Outcome, doubts func() []doubt.Doubt) *Judgement {
+// RuleOnRun returns the evaluation of a run that gyre run shows, with its rulings. doubts is called only if there is a
+// violation.
+func RuleOnRun(o *play.Outcome, doubts func() []doubt.Doubt) *Evaluation {
 	h := Judge{Use: Run}.newHearing(context.Background(), o, nil)
 	h.Doubts = doubts
 	h.rule(allViolated(o))
-	return &h.Judgement
+	return &Evaluation{Judgement: h.Judgement, judge: h.Judge}
 }
 
 // allViolated is Outcome.Violated with the properties that only repeat another, and without a failed assertion.

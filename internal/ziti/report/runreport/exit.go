@@ -88,14 +88,13 @@ func (r *Report) concludeFromVerdicts() (outcome cli.Outcome, why string) {
 	for run, o := range runs {
 		versionDoubts := r.doubts(run)
 		doubts := slices.Concat(r.scenarioDoubts(run), versionDoubts)
-		unknown := firstVerdict(o, verdict.Unknown)
-		switch {
+		switch e := r.judgementOf(run); {
 		case len(doubts) > 0:
 			return cli.Inconclusive, doubts[0].Why
-		case o.Limit != nil:
+		case e.UnexplainedLimit() != nil:
 			return cli.Inconclusive, Name(o.Algorithm) + ": " + o.Limit.Error()
-		case unknown != nil:
-			return cli.Inconclusive, describeUndecided(r.nameOf(run), unknown)
+		case e.Undecided() != nil:
+			return cli.Inconclusive, describeUndecided(r.nameOf(run), &e.Undecided()[0])
 		}
 	}
 	return cli.Holds, ""

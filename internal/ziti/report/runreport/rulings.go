@@ -7,8 +7,8 @@ import (
 	"gyre/internal/ziti/study/doubt"
 )
 
-// judgementOf returns the rulings on the violations of a run.
-func (r *Report) judgementOf(run int) *judge.Judgement {
+// judgementOf returns the rulings on the violations of a run, and what it leaves undecided.
+func (r *Report) judgementOf(run int) *judge.Evaluation {
 	return judge.RuleOnRun(r.all()[run].Outcome, func() []doubt.Doubt { return r.doubts(run) })
 }
 
