@@ -138,15 +138,13 @@ func (x *experiments) test(h harm) Result {
 		return stands(twin.name + " suffers too")
 	}
 	x.searched = append(x.searched, h)
-	needless := x.findNeedless(twin, p, h)
+	needless, failing := x.findNeedless(twin, p, h)
 	if needless == nil {
 		return stands("no step that it does not need hides a violation")
 	}
 	// The evidence is the whole scenario, unless its later steps hide the violation again.
-	failing := x.run(without(x.plan, needless), x.options)
-	if failing == nil || h.violatedBy(failing) == "" {
-		x.runs = min(x.runs, maxRuns-1)
-		failing = x.run(without(p, needless), x.options)
+	if whole := x.run(without(x.plan, needless), x.options); whole != nil && h.violatedBy(whole) != "" {
+		failing = whole
 	}
 	r := Result{Outcome: Refuted, Without: failing, Property: h.violatedBy(failing)}
 	for _, g := range needless {
@@ -172,9 +170,9 @@ func (x *experiments) spares(t twin, p *plan.Plan, h harm) bool {
 	return o != nil && h.spares(o)
 }
 
-// findNeedless returns steps without which the scenario violates a property with the same harm, or nil. It leaves out
-// one after another, and keeps each out that the harm does not need, since several may excuse the same harm.
-func (x *experiments) findNeedless(t twin, p *plan.Plan, h harm) (needless []group) {
+// findNeedless returns steps without which the scenario violates a property with the same harm, and that run. It
+// leaves out one after another, and keeps each out that the harm does not need, since several may excuse the same harm.
+func (x *experiments) findNeedless(t twin, p *plan.Plan, h harm) (needless []group, failing *play.Outcome) {
 	for candidates := groupsOf(x.plan, settleStart(p)); len(candidates) > 0; candidates = candidates[1:] {
 		g := candidates[0]
 		tried := append(slices.Clip(needless), g)
@@ -184,23 +182,23 @@ func (x *experiments) findNeedless(t twin, p *plan.Plan, h harm) (needless []gro
 		case !h.isIn(o):
 			candidates = append(candidates, h.laterPart(g)...)
 		case h.violatedBy(o) != "":
-			return x.minimize(p, h, tried)
+			return x.minimize(p, h, tried, o)
 		case x.spares(t, smaller, h): // Otherwise g ends a fault, which would now do the harm by itself.
 			needless = tried
 		}
 	}
-	return nil
+	return nil, nil
 }
 
 // minimize takes back the steps that need not be left out. The last of them has to be.
-func (x *experiments) minimize(p *plan.Plan, h harm, needless []group) []group {
+func (x *experiments) minimize(p *plan.Plan, h harm, needless []group, failing *play.Outcome) ([]group, *play.Outcome) {
 	for i := len(needless) - 2; i >= 0; i-- {
 		fewer := slices.Delete(slices.Clone(needless), i, i+1)
 		if o := x.run(without(p, fewer), x.options); o != nil && h.isIn(o) && h.violatedBy(o) != "" {
-			needless = fewer
+			needless, failing = fewer, o
 		}
 	}
-	return needless
+	return needless, failing
 }
 
 // A twin is the correct algorithm for a scenario.

@@ -2,7 +2,6 @@ package excuse_test
 
 import (
 	"errors"
-	"slices"
 	"strings"
 	"testing"
 
@@ -98,18 +97,25 @@ func TestLittleHarmCostsNoRun(t *testing.T) {
 	}
 }
 
-func TestRunThatCannotBeMadeLeavesTheExcuseUnresolved(t *testing.T) {
-	for failing := range 2 { // the twin, and the run without the step
-		runs := 0
-		r := test(t, scenario(t, lateHosting, clockSteps), "ziti-2.1.0", func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
-			runs++
-			if failing == 0 || runs > 1 && !slices.ContainsFunc(p.Steps, func(d plan.Directive) bool { return d.Verb == "skew" }) {
+// Whichever run is the first to be refused, the result claims no more than the runs before it have shown.
+func TestExperimentsThatAreCutShortNeverLetAnExcuseStand(t *testing.T) {
+	p := scenario(t, lateHosting, clockSteps, "9m5s skew ctl1 by=2ms for=20s every=40s until=15m")
+	outcomes := map[excuse.Outcome]int{}
+	for allowed := range test(t, p, "ziti-2.1.0", play.Run).Runs {
+		r := test(t, p, "ziti-2.1.0", func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
+			if allowed == 0 {
 				return nil, errors.New("out of budget")
 			}
+			allowed--
 			return play.Run(p, o)
 		})
-		if r.Outcome != excuse.Unresolved || !strings.Contains(r.Text, "out of budget") {
+		outcomes[r.Outcome]++
+		if r.Outcome == excuse.Refuted && !r.Without.Breaks(r.Property) ||
+			r.Outcome != excuse.Refuted && !strings.Contains(r.Text, "out of budget") {
 			t.Errorf("%s: %s", r.Outcome, r.Text)
 		}
+	}
+	if outcomes[excuse.Stands] > 0 || outcomes[excuse.Unresolved] == 0 || outcomes[excuse.Refuted] == 0 {
+		t.Errorf("the outcomes are %v", outcomes)
 	}
 }
