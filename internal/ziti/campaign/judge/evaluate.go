@@ -190,7 +190,7 @@ func (e *Evaluation) testExcuse(ctx context.Context) (err error) {
 
 // experimentEvents is the budget of the experiments about a generated scenario. Most need far fewer events, and the
 // others would take more time than the rest of a search.
-const experimentEvents = 400_000
+const experimentEvents = 60_000
 
 // experiments returns the function that makes the runs of testExcuse.
 func (e *Evaluation) experiments() trial.RunFunc {
