@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 
@@ -82,14 +83,22 @@ func TestWorseReplicasNeverHold(t *testing.T) {
 	}
 }
 
-// Saved findings depend on each step of their client. Revision 126bc327 prints the same hashes for its three models.
+// Saved findings depend on each step of their client. The hashes also depend on the machine, for example on whether its
+// kernel has IPv6. So there is a row for each known kind of machine, with what a released revision prints there.
 func TestModelsOfTheClientKeepTheirRuns(t *testing.T) {
 	p, scenario := mirrorProject(t)
-	for i, hash := range []string{"329a3f91f013ac0c", "02ad560440c68d73", "1325e9b35e693021", "cb1c53e9b28679a7"} {
-		if !strings.HasPrefix(runtime.Version(), "go1.26") { // Another net/http takes other steps.
-			hash = ""
-		}
+	released := [][]string{
+		{"329a3f91f013ac0c", "02ad560440c68d73", "1325e9b35e693021", "cb1c53e9b28679a7"}, // the first three also in 126bc327
+		{"8491ce0542b88211", "7012b79769db0de1", "be0a35dd0c408b4a", "3980498f7736a335"}, // 4ebbdf26 on Linux 6.18
+	}
+	var hashes []string
+	for i := range released[0] {
 		scenario("", fmt.Sprintf("client-model %d\n2500ms cut c1<->n1 for=2s", i+1))
-		p.gyre("run s.txt", command.ExitOK, "run hash "+hash)
+		_, rest, _ := strings.Cut(p.gyre("run s.txt", command.ExitOK, "run hash "), "run hash ")
+		hashes = append(hashes, strings.Fields(rest)[0])
+	}
+	isKnown := slices.ContainsFunc(released, func(row []string) bool { return slices.Equal(row, hashes) })
+	if !isKnown && strings.HasPrefix(runtime.Version(), "go1.26") { // Another net/http takes other steps.
+		t.Errorf("the run hashes are %q, want one row of %q", hashes, released)
 	}
 }
