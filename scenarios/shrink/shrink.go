@@ -125,6 +125,7 @@ type shrinker struct {
 	harness.Search[*plan.Plan]
 	options          Options
 	runOptions       play.Options
+	originalListsIt  bool   // see isListed
 	bestEvents       uint64 // of the best scenario
 	bestSkipped      int    // directives of the best scenario that could not be carried out
 	originalHitLimit bool   // the original scenario already hit a limit
@@ -156,6 +157,7 @@ func (s *shrinker) initialize(p *plan.Plan) error {
 		return fmt.Errorf("%s does not violate %q: there is nothing to shrink for (%s)", p.Name, s.options.Bucket,
 			verdict.ListBuckets(outcome.Explain().Buckets))
 	}
+	s.originalListsIt = s.isListed(outcome)
 	s.bestEvents, s.bestSkipped, s.originalHitLimit = outcome.Events, len(outcome.Skipped), outcome.Limit != nil
 	s.Search = harness.Search[*plan.Plan]{
 		Best: parsed, Clone: (*plan.Plan).Clone, Fails: s.stillFails, Over: s.shouldStop,
@@ -251,7 +253,13 @@ func (s *shrinker) recordBest(p *plan.Plan, outcome *play.Outcome) {
 }
 
 func (s *shrinker) isInBucket(o *play.Outcome) bool {
-	return s.options.OnlyKeep || play.Reproduces(o, s.options.Bucket)
+	return s.options.OnlyKeep || (!s.originalListsIt || s.isListed(o)) && play.Reproduces(o, s.options.Bucket)
+}
+
+// isListed reports whether a run lists the property as violated. It omits an illegal life cycle beside a spin, so a
+// scenario that gains a spin has become another failure.
+func (s *shrinker) isListed(o *play.Outcome) bool {
+	return slices.Contains(o.Violated(), s.options.Bucket.Property)
 }
 
 func (s *shrinker) keeps(o *play.Outcome) bool { return s.options.Keep == nil || s.options.Keep(o) }

@@ -10,6 +10,7 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/testkit/longtest"
+	"gyre/internal/testkit/planted"
 	"gyre/internal/ziti/testkit/plantest"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -93,6 +94,7 @@ func TestShrinkReachesFewDirectives(t *testing.T) {
 // same each time, and can be shrunk further from any intermediate scenario.
 func TestShrinkKeepsFailing(t *testing.T) {
 	longtest.BeforeMerge(t, "it shrinks many plans")
+	planted.FixSeed(t)
 	plantest.Few(t, 3)
 	flagships := []struct{ scenario, algorithm string }{
 		{"leader-spin", "ziti-1.0.0"}, {"spin-high-latency", "ziti-1.0.0"}, {"minority-leader", "ziti-1.1.8"},

@@ -94,7 +94,8 @@ func TestTimeBehind(t *testing.T) {
 }
 
 func TestLeadershipBecomesUnstableAtTheSameLatency(t *testing.T) {
-	leaders := measure{15, (*library).countLeaders, modelCountLeaders}
+	// The library draws its own random numbers, and its median has to be steady to within one leader.
+	leaders := measure{61, (*library).countLeaders, modelCountLeaders}
 	for _, with := range []timeouts{upTo120, since121} {
 		below, above := leaders.compare(t, with, with.lease*48/100), leaders.compare(t, with, with.lease*52/100)
 		if below != 1 || above < 5 {
