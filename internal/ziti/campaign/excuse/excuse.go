@@ -173,6 +173,7 @@ func (x *experiments) spares(t twin, p *plan.Plan, h harm) bool {
 // findNeedless returns steps without which the scenario violates a property with the same harm, and that run. It
 // leaves out one after another, and keeps each out that the harm does not need, since several may excuse the same harm.
 func (x *experiments) findNeedless(t twin, p *plan.Plan, h harm) (needless []group, failing *play.Outcome) {
+	var repairs []group // Groups that end a fault. Each is tried again once another group, perhaps its fault, is out.
 	for candidates := groupsOf(x.plan, settleStart(p)); len(candidates) > 0; candidates = candidates[1:] {
 		g := candidates[0]
 		tried := append(slices.Clip(needless), g)
@@ -183,8 +184,10 @@ func (x *experiments) findNeedless(t twin, p *plan.Plan, h harm) (needless []gro
 			candidates = append(candidates, h.laterPart(g)...)
 		case h.violatedBy(o) != "":
 			return x.minimize(p, h, tried, o)
-		case x.spares(t, smaller, h): // Otherwise g ends a fault, which would now do the harm by itself.
-			needless = tried
+		case x.spares(t, smaller, h):
+			needless, candidates, repairs = tried, append(candidates, repairs...), nil
+		default: // Without g, the fault that it ends does the harm by itself.
+			repairs = append(repairs, g)
 		}
 	}
 	return nil, nil
