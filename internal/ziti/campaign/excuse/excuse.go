@@ -173,7 +173,10 @@ func (x *experiments) spares(t twin, p *plan.Plan, h harm) bool {
 // findNeedless returns steps without which the scenario violates a property with the same harm, and that run. It
 // leaves out one after another, and keeps each out that the harm does not need, since several may excuse the same harm.
 func (x *experiments) findNeedless(t twin, p *plan.Plan, h harm) (needless []group, failing *play.Outcome) {
-	var repairs []group // Groups that end a fault. Each is tried again once another group, perhaps its fault, is out.
+	// A group may be needed only because it undoes another, as allow undoes deny. So those that had to stay are tried
+	// again once another one is out.
+	var needed []group
+	split := map[string]bool{} // the groups whose later part is a candidate
 	for candidates := groupsOf(x.plan, settleStart(p)); len(candidates) > 0; candidates = candidates[1:] {
 		g := candidates[0]
 		tried := append(slices.Clip(needless), g)
@@ -181,13 +184,16 @@ func (x *experiments) findNeedless(t twin, p *plan.Plan, h harm) (needless []gro
 		switch o := x.run(smaller, x.options); {
 		case o == nil:
 		case !h.isIn(o):
-			candidates = append(candidates, h.laterPart(g)...)
+			needed = append(needed, g)
+			if !split[g.String()] {
+				split[g.String()], candidates = true, append(candidates, h.laterPart(g)...)
+			}
 		case h.violatedBy(o) != "":
 			return x.minimize(p, h, tried, o)
 		case x.spares(t, smaller, h):
-			needless, candidates, repairs = tried, append(candidates, repairs...), nil
+			needless, candidates, needed = tried, append(candidates, needed...), nil
 		default: // Without g, the fault that it ends does the harm by itself.
-			repairs = append(repairs, g)
+			needed = append(needed, g)
 		}
 	}
 	return nil, nil

@@ -119,3 +119,20 @@ func TestExperimentsThatAreCutShortNeverLetAnExcuseStand(t *testing.T) {
 		t.Errorf("the outcomes are %v", outcomes)
 	}
 }
+
+// Without allow, web is not wanted and cannot spin. Only once deny is out can allow be left out too.
+func TestStepThatUndoesAnotherIsLeftOutAfterIt(t *testing.T) {
+	p := scenario(t, twoRouters+"90m lookup web at ctl1\nsettle 45m")
+	noise := scenario(t, twoRouters+"1m deny web on rtr1\n70s allow web on rtr1\n80s allow web on rtr1\nsettle 45m")
+	for _, d := range noise.Steps {
+		d.Line = noiseLine
+		p.Steps = append(p.Steps, d)
+	}
+	p.Sort()
+	options := play.Options{Algorithm: plantest.Algorithm(t, "ziti-2.1.0+B05+B06"), NoDigest: true, Lean: true, Hush: true}
+	o, err := excusingAll(p, options)
+	check.Must(t, err)
+	r := excuse.Test(o, options, excusingAll)
+	check.Equal(t, "outcome", r.Outcome, excuse.Refuted)
+	check.Equal(t, "steps", len(r.Steps), 2)
+}
