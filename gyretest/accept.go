@@ -26,20 +26,13 @@ func (s *subject) effectsOf(c *testCase) (properties []string) {
 	}
 	for _, f := range r.findings(0) {
 		property := f.Bucket.Property
-		leader := s.groups.Lead(property)
-		isSeparate := judge.StandsAlone(property, f.isOfCheck) || leader != nil && leader.Bucket.Property == property
+		leader := s.groups.Remembered(property)
+		isSeparate := judge.StandsAlone(property) || leader != nil && leader.Bucket.Property == property
 		if property != c.Bucket.Property && !isSeparate && !slices.Contains(properties, property) {
 			properties = append(properties, property)
 		}
 	}
 	return properties
-}
-
-// namesProperty reports whether a file is about a violation of the property. One that was written by hand has no cause,
-// and is about its whole run.
-func namesProperty(file *finding.Saved, property string) bool {
-	effects := judge.Effects(strings.Split(file.Text, "\n"))
-	return file.Cause.IsZero() || file.Cause.IsKind(property) || slices.Contains(effects, property)
 }
 
 // limitAcceptance keeps the failures that no replayed file names from being accepted. They fail the test as problems.
@@ -49,7 +42,9 @@ func (s *subject) limitAcceptance(saved *testCase, r *result) {
 	}
 	var kept []*failure
 	for _, f := range r.Failures {
-		isNamed := slices.ContainsFunc(s.files, func(file *finding.Saved) bool { return namesProperty(file, f.Cause.Kind) })
+		isNamed := slices.ContainsFunc(s.files, func(file *finding.Saved) bool {
+			return judge.Names(file.Cause, strings.Split(file.Text, "\n"), f.Cause.Kind)
+		})
 		if isNamed || !s.driver.Judge(f.Occurrence).Fails {
 			kept = append(kept, f)
 			continue

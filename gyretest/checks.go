@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"gyre/checker"
-	"gyre/checker/verdict"
 	"gyre/internal/cli"
 	"gyre/internal/ziti/campaign/judge"
 )
@@ -56,15 +55,6 @@ func packageOf(function any) string {
 	return dir + strings.ReplaceAll(last, "%2e", ".")
 }
 
-// weakerForms has the properties whose violation follows by definition from that of another.
-var weakerForms = map[string][]string{
-	"no-spin":         {"stays-converged", "linearizable"},
-	"stays-converged": {"linearizable"},
-	"no-missing":      {"converges"},
-	"no-orphan":       {"converges"},
-	"no-duplicate":    {"converges"},
-}
-
 // pin makes the search demand a violation of a property.
 func (s *search) pin(property string) error {
 	if names := s.properties(); !slices.Contains(names, property) {
@@ -75,14 +65,6 @@ func (s *search) pin(property string) error {
 		return fmt.Errorf("unknown property %q%s", property, cli.Near(like, names, "have: "+strings.Join(names, ", ")))
 	}
 	s.pinned = append(s.pinned, property)
-	s.Tolerate = slices.Concat(s.Tolerate, []string{property}, weakerForms[property])
+	s.Tolerate = slices.Concat(s.Tolerate, []string{property}, judge.WeakerForms(property))
 	return nil
-}
-
-// violates reports whether a run of the review violates a property or a check, whether or not that counts.
-func (r *review) violates(property string) bool {
-	isViolated := func(v verdict.Verdict) bool { return v.Property == property && v.Status == verdict.Violated }
-	return slices.ContainsFunc(r.Runs(), func(e *judge.Evaluation) bool {
-		return e.Outcome.Breaks(property) || slices.ContainsFunc(e.Checks, isViolated)
-	})
 }

@@ -71,7 +71,7 @@ func (s *subject) endsSearch(f *failure) bool {
 
 // mayShareCause reports whether a failure can be a symptom of another.
 func (s *subject) mayShareCause(f *failure) bool {
-	return s.fails(f) && !judge.StandsAlone(f.Cause.Kind, f.Case.isOfCheck)
+	return s.fails(f) && !judge.StandsAlone(f.Cause.Kind)
 }
 
 // group merges the results of some runs. Of the violations that have occurred together, it keeps the most telling one.

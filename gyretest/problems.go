@@ -2,7 +2,6 @@ package gyretest
 
 import (
 	"fmt"
-	"slices"
 
 	"gyre/checker/verdict"
 	"gyre/internal/campaign"
@@ -15,21 +14,14 @@ import (
 
 // unjudged returns the problems of a scenario whose run lacks a verdict.
 func (s *subject) unjudged(name string, out *review) []campaign.Problem {
-	last := out.Last()
-	undecided := last.Undecided()
-	switch {
-	case out.isTruncated:
-	case s.given != nil && !doubt.Violates(out.Outcome, out.Doubts()):
-		// The doubts say why a violation is undecided.
-		unknown := slices.DeleteFunc(undecided, func(v verdict.Verdict) bool { return v.Status != verdict.Unknown })
-		return append(s.unknown(name, out, unknown), s.doubted(name, out, len(unknown) == 0)...)
-	case s.given != nil:
-	case s.options.Registry != nil:
-		return s.unknown(name, out, undecided)
-	case undecided != nil: // gyre fuzz only counts such a run.
+	if out.isTruncated {
+		return nil
+	}
+	lacks := out.Inconclusive()
+	if lacks.IsCounted {
 		s.undecided++
 	}
-	return s.unknown(name, out, last.UndecidedChecks())
+	return append(s.unknown(name, out, lacks.Verdicts), s.doubted(name, out, lacks.Doubts)...)
 }
 
 // unknown returns a problem for each of some undecided verdicts.
@@ -57,12 +49,8 @@ func (s *subject) nameRun(name string, out *review) string {
 	return name + ", seed " + out.Outcome.Seed.String()
 }
 
-// doubted returns the reasons for which gyre run would not trust a run in which no violation counts.
-func (s *subject) doubted(name string, out *review, isDecided bool) (problems []campaign.Problem) {
-	doubts := out.Doubts()
-	if isDecided && out.Outcome.Fault == nil && !doubt.Violates(out.Outcome, nil) {
-		doubts = slices.Concat(doubts, doubt.OfOutage(doubt.UnreachableAtEnd(out.Outcome)))
-	}
+// doubted returns a problem for each reason to distrust a pass.
+func (s *subject) doubted(name string, out *review, doubts []doubt.Doubt) (problems []campaign.Problem) {
 	for _, d := range doubts {
 		problems = append(problems, campaign.Problem{
 			Outcome: cli.Inconclusive, Name: name, Detail: s.nameRun(name, out) + ": " + d.Why,

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 
-	"gyre/checker"
 	"gyre/checker/verdict"
 	"gyre/internal/campaign"
 	"gyre/internal/campaign/intest"
@@ -60,13 +59,9 @@ func (s *subject) Replay(_ context.Context, saved *testCase) result {
 
 // groupReplay is group for the failures of a replay, in which the file's own failure stands for the others.
 func (s *subject) groupReplay(saved *testCase, failures []*failure) []*failure {
-	// A check may assume the services and the length of the test's own scenario, which shrinking has changed. So checks
-	// and built-in properties do not judge each other's files.
-	if !saved.cause.IsZero() {
-		failures = slices.DeleteFunc(failures, func(f *failure) bool {
-			return !saved.cause.IsKind(f.Cause.Kind) && (f.Case.isOfCheck || s.isOfCheck(saved))
-		})
-	}
+	failures = slices.DeleteFunc(failures, func(f *failure) bool {
+		return !judge.Concerns(saved.cause, f.Cause.Kind, s.options.Checks)
+	})
 	i := slices.IndexFunc(failures, func(f *failure) bool { return saved.cause.Covers(f.Cause) })
 	if i < 0 || !s.fails(failures[i]) {
 		return s.group([]result{{Failures: failures}}).Failures
@@ -112,8 +107,4 @@ func (s *subject) propertyOf(saved *testCase) string {
 		return s.properties()[i]
 	}
 	return ""
-}
-
-func (s *subject) isOfCheck(saved *testCase) bool {
-	return slices.ContainsFunc(s.options.Checks, func(c checker.Check) bool { return saved.cause.IsKind(c.Name) })
 }

@@ -134,7 +134,7 @@ func (s *search) run(p *plan.Plan, report *HostingReport, review func(*plan.Plan
 	r, err := s.confirm(review(p))
 	if err == nil {
 		report.Events += r.Outcome.Events
-		s.pinned = slices.DeleteFunc(s.pinned, r.violates)
+		s.pinned = slices.DeleteFunc(s.pinned, r.Violates)
 	}
 	return r, err
 }

@@ -15,6 +15,7 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/explain/handover"
 	"gyre/internal/finding"
+	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/report/clustertrace"
 	"gyre/scenarios/plan"
@@ -43,11 +44,16 @@ type subject struct {
 }
 
 func newSubject(s *search, o *intest.Options) *subject {
-	return &subject{
+	t := &subject{
 		driver: campaign.Campaign[*testCase]{ReplayFirst: true}, // A saved failure stands for those of the search.
 		search: s, test: o, causes: map[string]bool{}, problems: map[campaign.Waiver]bool{},
-		groups: judge.Groups[*testCase]{Key: func(c *testCase) string { return c.Bucket.Property }},
 	}
+	t.groups.Key = func(c *testCase) string { return c.Bucket.Property }
+	t.groups.Lead = func(c *testCase) judge.Lead {
+		fails := t.fails(&failure{Occurrence: c.occurrence()})
+		return judge.Lead{Violation: attribution.Violation{Bucket: c.Bucket}, Fails: fails}
+	}
+	return t
 }
 
 // test runs the campaign of a search, and reports to t. It returns the options that the flags have chosen.

@@ -16,14 +16,14 @@ const evaluator = "internal/ziti/campaign/judge"
 // stepsOfAVerdict are the functions that stand between a run of the model and its verdict, by package.
 var stepsOfAVerdict = map[string][]string{
 	"gyre/internal/ziti/campaign/excuse":      {"Test"},
-	"gyre/internal/ziti/campaign/attribution": {"Violations", "Bugs", "IsDocumented"},
+	"gyre/internal/ziti/campaign/attribution": {"Violations", "Bugs"},
+	"gyre/internal/ziti/study/doubt":          {"Violations", "Races"},
 }
 
 // callersBesidesTheEvaluator has the reason for each file that takes such a step, or asks porcupine, by itself.
 var callersBesidesTheEvaluator = map[string]string{
 	"internal/ziti/campaign/explanation/failure.go: CrossCheck": "quotes porcupine about a failure that has its verdict",
 	"internal/ziti/campaign/corpus/witness.go: CrossCheck":      "refuses to save a violation that porcupine contradicts",
-	"internal/ziti/campaign/baseline/shift.go: IsDocumented":    "asks whether a rise of a rate may be a coincidence",
 }
 
 func TestOnlyTheEvaluatorTakesTheStepsOfAVerdict(t *testing.T) {

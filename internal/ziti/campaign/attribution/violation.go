@@ -138,12 +138,6 @@ func Bugs(failed *play.Outcome, run RunFunc) (names []string) {
 	return slices.Compact(names)
 }
 
-// IsDocumented reports whether documented bugs, and no others, are behind the violation of a property in a run.
-func IsDocumented(failed *play.Outcome, property string, run RunFunc) bool {
-	names := newExperiment(failed, run).bugs(property)
-	return len(names) > 0 && !slices.ContainsFunc(names, func(name string) bool { return Named(name).Known == "" })
-}
-
 // describe fills in the bucket and the symptom of a violation whose property has been explained.
 func (v *Violation) describe(e play.Explained) {
 	for _, b := range e.Buckets {

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"gyre/internal/campaign/rate"
-	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/drill"
 	"gyre/internal/ziti/campaign/judge"
 	"gyre/scenarios/plan"
@@ -123,7 +122,7 @@ func (m Meter) mayDismiss(sign string, p *plan.Plan) (bool, error) {
 	if err != nil || !o.Breaks(sign) {
 		return false, err
 	}
-	return attribution.IsDocumented(o, sign, m.Run), nil
+	return judge.IsKnown(o, m.Run, sign), nil
 }
 
 // dismissFall returns why the rarity of a violation in the seeds of s is a coincidence, or "" if it is not. It is one

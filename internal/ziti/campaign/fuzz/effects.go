@@ -11,8 +11,7 @@ import (
 	"gyre/internal/ziti/campaign/judge"
 )
 
-// This file says which violations of a campaign judge.Groups may make one finding of. A violation is an effect only of
-// a finding that fails the campaign, or of a test that was accepted with a line that names its property.
+// This file tells judge.Groups what the files and the journal of a campaign say about its findings.
 //
 // An old release has many bugs at once. The new violations of one of its runs share a recording too, but that stands
 // only for their exact causes, its companions.
@@ -127,22 +126,24 @@ func (s *subject) hasFinding(v attribution.Violation) bool {
 	return known || s.causes[v.Cause()] || s.earlier.hasFinding(v.Cause()) || s.testOf(v) != nil
 }
 
-// isEffectOf reports whether the finding of lead, a violation of the same seed, stands for v too.
-func (s *subject) isEffectOf(v attribution.Violation, lead listed) bool {
-	a, _ := s.config.algorithm(v.Algorithm)
-	if lead.isEffect || !judge.MayBeEffect(v, lead.Violation, a) || s.hasFinding(v) {
-		return false
+// leadOf says what the campaign knows about the finding of a violation that has been listed.
+func (s *subject) leadOf(l *listed) judge.Lead {
+	lead := judge.Lead{Violation: l.Violation}
+	if a, _ := s.config.algorithm(l.Algorithm); l.isEffect || judge.IsRecorded(a) {
+		return lead
 	}
-	test := s.testOf(lead.Violation)
+	test := s.testOf(l.Violation)
+	if test != nil {
+		lead.Effects = corpus.Effects(test.Entry)
+	}
 	switch {
-	case test != nil && slices.Contains(corpus.Effects(test.Entry), v.Property):
-		return true
-	case s.config.AgainstBase || s.config.Accept != "": // Either may yet excuse lead.
-		return false
+	case s.config.AgainstBase || s.config.Accept != "": // Either may yet excuse it.
 	case test != nil:
-		return test.Worst(s.campaign.Judge).Fails
+		lead.Fails = test.Worst(s.campaign.Judge).Fails
+	default:
+		lead.Fails = !l.known && !s.isExcusedSinceEarlierRun(l.Violation)
 	}
-	return !lead.known && !s.isExcusedSinceEarlierRun(lead.Violation)
+	return lead
 }
 
 // isExcusedSinceEarlierRun reports whether an earlier run of the campaign has found v, and it no longer fails this one.

@@ -85,8 +85,8 @@ func newSubject(c *Config) *subject {
 		entries:  map[string]corpus.File{}, causes: map[string]bool{}, limits: map[sim.Seed][]string{},
 		recordedWith: map[string]listed{},
 	}
-	s.groups.Key = (*listed).Cause
-	s.groups.StandsFor = func(lead, l *listed) bool { return s.isEffectOf(l.Violation, *lead) }
+	s.groups.Key, s.groups.Lead = (*listed).Cause, s.leadOf
+	s.groups.HasFinding = func(l *listed) bool { return s.hasFinding(l.Violation) }
 	s.campaign = &campaign.Campaign[*Finding]{
 		Subject: s, Workers: c.Workers, For: c.For, Grace: c.Grace(), Accept: c.Accept, ReplayFirst: true,
 		Drafts: c.Corpus != "", Refresh: c.Resume, Saved: s.saved, Found: s.found,

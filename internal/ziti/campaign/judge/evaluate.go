@@ -51,7 +51,7 @@ func (j Judge) Evaluate(ctx context.Context, p *plan.Plan, options play.Options)
 }
 
 // Adopt is Evaluate for a run that the caller has made with the given options, which have no checks. It makes the same
-// further runs, but no rulings: a comparison needs none, and gyre run asks RuleOnRun once it knows its doubts.
+// further runs, but no rulings: a comparison needs none, and gyre run asks RuleOnRun for those that it prints.
 func (j Judge) Adopt(ctx context.Context, o *play.Outcome, options play.Options) (*Evaluation, error) {
 	j.isUnruled = true
 	e := &Evaluation{Judgement: Judgement{Outcome: o}, judge: j, options: options}
@@ -77,11 +77,9 @@ func (e *Evaluation) mayTakeLonger() bool {
 }
 
 // mayTestExcuse reports whether the last run gets experiments if it has much harm. A given order of events fits no
-// other scenario, and a comparison takes nothing from a longer run but that it passes.
+// other scenario.
 func (e *Evaluation) mayTestExcuse() bool {
-	use := e.judge.Use
-	return use&(Shrink|Drills) == 0 && e.options.Order == nil && (use != Compare || e.Longer == nil) &&
-		e.Counting() == nil && e.Last().Counting() == nil
+	return e.judge.Use&(Shrink|Drills) == 0 && e.options.Order == nil && e.Counting() == nil && e.Last().Counting() == nil
 }
 
 // EvaluateOnce is Evaluate without further runs, for a caller that only asks whether this scenario fails. A run that
@@ -216,7 +214,6 @@ func (e *Evaluation) experiments() trial.RunFunc {
 
 // endsTooEarly reports whether more time may give the run a verdict that it lacks.
 func (e *Evaluation) endsTooEarly() bool {
-	isUnknown := func(v verdict.Verdict) bool { return v.Status == verdict.Unknown }
 	return e.Outcome.Limit == nil && slices.ContainsFunc(e.Undecided(), isUnknown)
 }
 
@@ -257,11 +254,11 @@ func (e *Evaluation) Undecided() (all []verdict.Verdict) {
 			all = append(all, v)
 		}
 	}
-	return append(all, e.UndecidedChecks()...)
+	return append(all, e.undecidedChecks()...)
 }
 
-// UndecidedChecks returns the part of Undecided that is about the user's checks.
-func (e *Evaluation) UndecidedChecks() []verdict.Verdict {
+// undecidedChecks returns the part of Undecided that is about the user's checks.
+func (e *Evaluation) undecidedChecks() []verdict.Verdict {
 	return slices.DeleteFunc(slices.Clone(e.Checks), func(v verdict.Verdict) bool { return !e.isOwed(v) })
 }
 
@@ -278,6 +275,14 @@ func (e *Evaluation) IsDecided() bool {
 	last := e.Last()
 	return trial.WhyUndecided(last.Outcome) == "" &&
 		!slices.ContainsFunc(slices.Concat(e.Rulings, last.Rulings), Ruling.IsUndecided)
+}
+
+// Violates reports whether a run of the scenario violates a property or a check, whether or not that counts.
+func (e *Evaluation) Violates(property string) bool {
+	isViolated := func(v verdict.Verdict) bool { return v.Property == property && v.Status == verdict.Violated }
+	return slices.ContainsFunc(e.Runs(), func(e *Evaluation) bool {
+		return e.Outcome.Breaks(property) || slices.ContainsFunc(e.Checks, isViolated)
+	})
 }
 
 // UnexplainedLimit returns the limit of the simulator that has ended the run, unless that is no news. Requests that

@@ -5,9 +5,13 @@ import (
 	"strings"
 	"testing"
 
+	"gyre/checker/verdict"
 	"gyre/internal/testkit/check"
+	"gyre/internal/ziti/campaign/attribution"
+	"gyre/internal/ziti/campaign/compare"
 	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/testkit/plantest"
+	"gyre/internal/ziti/trial"
 	"gyre/scenarios/play"
 )
 
@@ -68,8 +72,8 @@ func TestLaterVariantsShiftTheSteps(t *testing.T) {
 
 func TestViolationBelongsToALeadOfItsRunOrOfAnEarlierOne(t *testing.T) {
 	g := judge.Groups[string]{
-		Key:       func(v string) string { return v },
-		StandsFor: func(lead, v string) bool { return lead != "accepted" && v != "check" },
+		Key:  func(v string) string { return v },
+		Lead: func(v string) judge.Lead { return judge.Lead{Violation: violation(v, ""), Fails: v != "reachable"} },
 	}
 	leads := func(run ...string) (all []string) {
 		for v, lead := range g.Leads(run) {
@@ -78,7 +82,44 @@ func TestViolationBelongsToALeadOfItsRunOrOfAnEarlierOne(t *testing.T) {
 		}
 		return all
 	}
-	check.Equal(t, "one run", leads("spin", "storm", "check"), []string{"spin", "spin", "check"})
-	check.Equal(t, "a similar run", leads("missing", "storm"), []string{"spin", "spin"})
-	check.Equal(t, "another run", leads("accepted", "orphan"), []string{"accepted", "orphan"})
+	check.Equal(t, "one run", leads("no-spin", "no-storm", "own-check"), []string{"no-spin", "no-spin", "own-check"})
+	check.Equal(t, "a similar run", leads("no-missing", "no-storm"), []string{"no-spin", "no-spin"})
+	check.Equal(t, "an accepted lead", leads("reachable", "no-orphan"), []string{"reachable", "no-orphan"})
+}
+
+func violation(property, bug string) attribution.Violation {
+	return attribution.Violation{Bucket: verdict.Bucket{Algorithm: "ziti-2.1.0", Property: property}, Bug: bug}
+}
+
+func TestLeadThatPassesStandsOnlyForWhatItsFileHas(t *testing.T) {
+	spin, storm := violation("no-spin", ""), violation("no-storm", "")
+	for _, c := range []struct {
+		name string
+		lead judge.Lead
+		v    attribution.Violation
+		want bool
+	}{
+		{"accepted", judge.Lead{Violation: spin}, storm, false},
+		{"accepted with the effect", judge.Lead{Violation: spin, Effects: []string{"no-storm"}}, storm, true},
+		{"accepted with another effect", judge.Lead{Violation: spin, Effects: []string{"converges"}}, storm, false},
+		{"the saved run", judge.Lead{Violation: spin, IsSavedRun: true}, storm, true},
+		{"failing", judge.Lead{Violation: spin, Fails: true}, storm, true},
+		{"beside a named bug", judge.Lead{Violation: spin, Fails: true}, violation("no-storm", "B05"), false},
+		{"a named bug", judge.Lead{Violation: violation("no-spin", "B05"), Fails: true}, storm, false},
+		{"beside an assertion", judge.Lead{Violation: spin, Fails: true}, violation(verdict.Fault, ""), false},
+		{"a check", judge.Lead{Violation: violation("own-check", ""), Fails: true}, storm, false},
+	} {
+		check.Equal(t, c.name, c.lead.StandsFor(c.v), c.want)
+	}
+}
+
+func TestComparisonTestsTheExcuseInALongerRun(t *testing.T) {
+	timeline, _, _ := strings.Cut(clockSteps(t), "\nsettle ")
+	p := plantest.Parse(t, timeline+"\n20m restart rtr1\nsettle 1s")
+	all, err := judge.InProcess(plantest.Algorithm(t, "ziti-2.1.0"), play.Run)(t.Context(),
+		[]compare.Case{compare.NewCase("short", compare.Named, p)})
+	check.Must(t, err)
+	check.Equal(t, "undecided by itself", trial.WhyUndecided(plantest.Play(t, p, "ziti-2.1.0", play.Options{})) != "", true)
+	check.Equal(t, "fails", all[0].Fails("reachable"), true)
+	check.Equal(t, "undecided", all[0].Fails(compare.Undecided), false)
 }

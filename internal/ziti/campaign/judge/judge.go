@@ -1,9 +1,9 @@
 // Package judge gives the verdict on a scenario in the model of OpenZiti, for every command and for package gyretest.
 // [Judge.Evaluate] runs the scenario, and says which violations count, which are known, and what is undecided.
 // [Judge.Adopt] does so for a run that the caller has made. A [Shrinker] shrinks a failure without changing its cause,
-// [Groups] makes one finding of several violations, and [WhyNotFixed] and [Variant] decide whether a saved failure is
-// fixed. A caller keeps its flags, printing, journal, baseline and strategies, the mapping of results to its problems
-// and exit codes, and the check that the user's code is deterministic.
+// [Groups] and [Lead] make one finding of several violations, and [WhyNotFixed] and [Variant] decide whether a saved
+// failure is fixed. A caller keeps its flags, printing, files, journal, baseline and strategies, the mapping of results
+// to its messages and exit codes, and the check that the user's code is deterministic.
 //
 // A violation counts unless a rule excuses it. The rules are one ordered table, and the first that applies decides.
 // That the scenario passes with another seed is never an excuse. Package campaign then applies the excuses that every
@@ -106,6 +106,7 @@ type Judgement struct {
 	// Doubts returns why the result may not be that of OpenZiti. Its first call may take several runs.
 	Doubts func() []doubt.Doubt
 
+	outage func() []string // see Claim.Outage
 	// remaining is the failure that a drill still has with the fixes of the bugs that it provokes.
 	remaining *drill.Failure
 }
@@ -174,23 +175,33 @@ func Causes(o *play.Outcome, run trial.RunFunc, properties ...string) []attribut
 	return Judge{Use: Replay, Trial: run}.Rule(context.Background(), o, properties...).Violations()
 }
 
+// IsKnown reports whether documented bugs, and no others, are behind the violation of a property in a run.
+func IsKnown(o *play.Outcome, run trial.RunFunc, property string) bool {
+	j := Judge{Use: Replay, Trial: run}.Rule(context.Background(), o, property)
+	return len(j.Known()) == len(j.Rulings)
+}
+
 // newHearing prepares the rulings on a run. registry is the user's, or nil.
 func (j Judge) newHearing(ctx context.Context, o *play.Outcome, registry router.Maker) *hearing {
 	j.Trial = withRegistry(j.Trial, registry)
+	claim := Claim{Version: o.Algorithm.Version, IsOneOfMany: true}
 	doubts := sync.OnceValue(func() []doubt.Doubt {
 		o := *o
 		if j.Trial != nil && o.Trials == nil {
 			o.Trials = trial.NewCache(j.Trial)
 		}
-		if j.Use == Run {
-			return doubt.About(&o)
-		}
-		if o.Algorithm.Version == "" { // A search of the model claims nothing about a real version.
+		switch {
+		case o.Fault != nil:
+			return nil
+		case j.Use == Run:
+			return claim.Doubts(&o)
+		case claim.Version == "": // A search of the model claims nothing about a real version.
 			return nil
 		}
-		return doubt.Violations(&o, o.Algorithm.Version)
+		return doubt.Violations(&o, claim.Version)
 	})
-	return &hearing{Judge: j, Judgement: Judgement{Outcome: o, Doubts: doubts}, ctx: ctx, onBase: map[string]bool{}}
+	judgement := Judgement{Outcome: o, Doubts: doubts, outage: func() []string { return claim.Outage(o) }}
+	return &hearing{Judge: j, Judgement: judgement, ctx: ctx, onBase: map[string]bool{}}
 }
 
 func (h *hearing) rule(properties []string) {

@@ -107,9 +107,10 @@ func (r *runner) addFurtherRuns(o *compare.Observation, a model.Algorithm) {
 	}
 	switch e, err := j.Adopt(context.Background(), r.first, quickly(a)); {
 	case err != nil: // The longer run could not be made, so the first stays undecided.
-	case e.Without != nil:
-		x := e.Excuse
-		r.first, o.Failures[x.Property] = e.Without.Outcome, x.Text
+	case e.Last().Without != nil:
+		x := e.Last().Excuse
+		r.first, o.Failures[x.Property] = x.Without, x.Text
+		delete(o.Failures, compare.Undecided)
 		o.Holds = slices.DeleteFunc(o.Holds, func(check string) bool { return check == x.Property })
 	case e.Longer != nil && e.IsDecided() && e.Longer.Outcome.Violated() == nil:
 		delete(o.Failures, compare.Undecided)

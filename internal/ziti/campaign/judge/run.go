@@ -29,11 +29,11 @@ func (e *Evaluation) Shown() *play.Outcome {
 	return o
 }
 
-// RuleOnRun returns the evaluation of a run that gyre run shows, with its rulings. doubts is called only if there is a
-// violation.
-func RuleOnRun(o *play.Outcome, doubts func() []doubt.Doubt) *Evaluation {
+// RuleOnRun returns the evaluation of a run that gyre run shows, with its rulings. That command prints the results of
+// Claim.Doubts and Claim.Outage too, and so it caches them. The two functions are called only when they are needed.
+func RuleOnRun(o *play.Outcome, doubts func() []doubt.Doubt, outage func() []string) *Evaluation {
 	h := Judge{Use: Run}.newHearing(context.Background(), o, nil)
-	h.Doubts = doubts
+	h.Doubts, h.outage = doubts, outage
 	h.rule(allViolated(o))
 	return &Evaluation{Judgement: h.Judgement, judge: h.Judge}
 }

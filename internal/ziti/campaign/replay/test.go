@@ -176,18 +176,14 @@ func (t Tester[C]) addEvaluation(r *File, e *judge.Evaluation) *play.Outcome {
 	return e.Without.Outcome
 }
 
-// addViolations adds the failures for the undocumented violations in a run of a test. While the run is the saved one,
-// the file stands for all that this violates, and afterwards for the effects that it names.
+// addViolations adds the failures for the undocumented violations in a run of a test. The result lists them all,
+// whether or not that of the test fails, except those that its file stands for.
 func (t Tester[C]) addViolations(r *File, o *play.Outcome, violations []attribution.Violation) {
 	isOwn := func(v attribution.Violation) bool { return v.Cause() == r.Cause }
 	if i := slices.IndexFunc(violations, isOwn); i >= 0 {
 		violations[0], violations[i] = violations[i], violations[0]
-		if !r.changed {
-			violations = violations[:1]
-		}
-		violations = slices.DeleteFunc(violations, func(v attribution.Violation) bool {
-			return !isOwn(v) && v.Bug == "" && slices.Contains(corpus.Effects(r.Entry), v.Property)
-		})
+		lead := judge.Lead{Violation: violations[0], Effects: corpus.Effects(r.Entry), IsSavedRun: !r.changed}
+		violations = append(violations[:1], slices.DeleteFunc(violations[1:], lead.StandsFor)...)
 	}
 	for _, v := range violations {
 		if r.Failure == nil {

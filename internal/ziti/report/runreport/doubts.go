@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"fmt"
 	"io"
-	"slices"
 
 	"gyre/internal/cli"
+	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/study/doubt"
 )
 
@@ -29,7 +29,7 @@ func (r *Report) version(run int) string {
 func (r *Report) doubts(run int) []doubt.Doubt {
 	list, cached := r.doubted[run]
 	if !cached {
-		list = r.findDoubts(run)
+		list = r.claim(run).Doubts(r.all()[run].evidence())
 		if r.doubted == nil {
 			r.doubted = map[int][]doubt.Doubt{}
 		}
@@ -38,21 +38,12 @@ func (r *Report) doubts(run int) []doubt.Doubt {
 	return list
 }
 
-// findDoubts looks for the reasons to distrust the run with this index.
-func (r *Report) findDoubts(run int) []doubt.Doubt {
-	o, version := r.all()[run].evidence(), r.version(run)
-	if !Summarize(o, r.mainProperty()).Fails {
-		return doubt.Of(o, version)
+// claim returns what the report says about the run with this index.
+func (r *Report) claim(run int) judge.Claim {
+	return judge.Claim{
+		Version: r.version(run), Property: r.mainProperty(), HasExpectations: r.checksExpectations(),
+		IsOneOfMany: r.Versions != nil || r.label != "", ComparesVersions: r.Versions != nil,
 	}
-	if version == "" && r.Versions != nil { // A gap must not fail a comparison of versions through one of their models.
-		version = doubt.SourceOf(o.Algorithm.Release)
-	}
-	list := slices.Concat(doubt.Violations(o, version), doubt.UnknownVersions(r.Plan, version))
-	// Races take reruns. A comparison of versions or seeds saves them for a run that fails anyway.
-	if r.Versions == nil && r.label == "" {
-		list = append(list, doubt.Races(o.Plan, o, version)...)
-	}
-	return list
 }
 
 // outageDoubts returns a doubt if a run that violates nothing ends in an outage.

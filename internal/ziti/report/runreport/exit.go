@@ -9,6 +9,7 @@ import (
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
 	"gyre/internal/display"
+	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/study/doubt"
 	"gyre/model"
 	"gyre/scenarios/plan"
@@ -70,7 +71,7 @@ func (r *Report) concludeFromExpectations() (outcome cli.Outcome, why string) {
 			// An expected violation is as expected, whatever causes it.
 			versionDoubts = slices.DeleteFunc(slices.Clone(r.doubts(run)), func(d doubt.Doubt) bool { return d.Causes != nil })
 		}
-		if doubts := slices.Concat(r.scenarioDoubts(run), versionDoubts); len(doubts) > 0 {
+		if doubts := slices.Concat(judge.ScenarioDoubts(r.Plan, r.unjudgedOutage(run)), versionDoubts); len(doubts) > 0 {
 			return cli.Inconclusive, doubts[0].Why
 		}
 	}
@@ -86,24 +87,16 @@ func (r *Report) concludeFromVerdicts() (outcome cli.Outcome, why string) {
 		}
 	}
 	for run, o := range runs {
-		versionDoubts := r.doubts(run)
-		doubts := slices.Concat(r.scenarioDoubts(run), versionDoubts)
-		switch e := r.judgementOf(run); {
-		case len(doubts) > 0:
-			return cli.Inconclusive, doubts[0].Why
-		case e.UnexplainedLimit() != nil:
-			return cli.Inconclusive, Name(o.Algorithm) + ": " + o.Limit.Error()
-		case e.Undecided() != nil:
-			return cli.Inconclusive, describeUndecided(r.nameOf(run), &e.Undecided()[0])
+		switch lacks := r.judgementOf(run).Inconclusive(); {
+		case len(lacks.Doubts) > 0:
+			return cli.Inconclusive, lacks.Doubts[0].Why
+		case lacks.Limit != nil:
+			return cli.Inconclusive, Name(o.Algorithm) + ": " + lacks.Limit.Error()
+		case len(lacks.Verdicts) > 0:
+			return cli.Inconclusive, describeUndecided(r.nameOf(run), &lacks.Verdicts[0])
 		}
 	}
 	return cli.Holds, ""
-}
-
-// scenarioDoubts returns the reasons to distrust a run that count whichever version is tested: the scenario names an
-// unknown version, or the run ends in an outage that no property checks.
-func (r *Report) scenarioDoubts(run int) []doubt.Doubt {
-	return slices.Concat(doubt.UnknownVersions(r.Plan, ""), r.outageDoubts(run))
 }
 
 // firstVerdict returns the first verdict of a run that has a status and is not advisory, or nil.

@@ -7,10 +7,7 @@ import (
 	"strings"
 
 	"gyre/checker/outage"
-	"gyre/checker/verdict"
 	"gyre/internal/cli"
-	"gyre/internal/ziti/study/doubt"
-	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 )
 
@@ -174,32 +171,16 @@ func outageText(group *outageGroup) string {
 	return text
 }
 
-// unjudgedOutage returns the services that no client can reach at the end of a run, although the run violates no
-// property. That happens because the properties excuse an outage while a fault lasts. Such a run should still not be
-// called a success, unless the scenario has an expectation for the property "reachable". run is an index into r.all().
-// The result is cached, because it takes a replay.
+// unjudgedOutage returns the result of judge.Claim.Outage for the run with this index. It is cached, because it takes a
+// replay.
 func (r *Report) unjudgedOutage(run int) []string {
 	services, cached := r.outages[run]
-	if cached {
-		return services
+	if !cached {
+		services = r.claim(run).Outage(r.all()[run].Outcome)
+		if r.outages == nil {
+			r.outages = map[int][]string{}
+		}
+		r.outages[run] = services
 	}
-	if o := r.all()[run]; r.mayEndInUnjudgedOutage(o) {
-		services = doubt.UnreachableAtEnd(o.Outcome)
-	}
-	if r.outages == nil {
-		r.outages = map[int][]string{}
-	}
-	r.outages[run] = services
 	return services
-}
-
-// mayEndInUnjudgedOutage reports whether a run has signs of an outage at its end, and would otherwise pass.
-func (r *Report) mayEndInUnjudgedOutage(o Run) bool {
-	if !doubt.MayEndInOutage(o.Outcome) || o.Plan == nil || Summarize(o.Outcome, r.mainProperty()).Fails {
-		return false
-	}
-	if r.checksExpectations() {
-		return !slices.ContainsFunc(r.Plan.Expect, func(e plan.Expectation) bool { return e.Property == "reachable" })
-	}
-	return firstVerdict(o, verdict.Unknown) == nil // otherwise the run was too short to tell, and says so
 }

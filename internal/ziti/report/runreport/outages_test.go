@@ -56,7 +56,7 @@ func TestOutageCountsOnlyIfTheRunWouldOtherwisePass(t *testing.T) {
 		if c.change != nil {
 			c.change(r)
 		}
-		if got := r.mayEndInUnjudgedOutage(run); got != c.want {
+		if got := r.claim(0).MayEndInOutage(run.Outcome); got != c.want {
 			t.Errorf("%s: got %t", name, got)
 		}
 	}

@@ -9,7 +9,8 @@ import (
 
 // judgementOf returns the rulings on the violations of a run, and what it leaves undecided.
 func (r *Report) judgementOf(run int) *judge.Evaluation {
-	return judge.RuleOnRun(r.all()[run].Outcome, func() []doubt.Doubt { return r.doubts(run) })
+	return judge.RuleOnRun(r.all()[run].Outcome, func() []doubt.Doubt { return r.doubts(run) },
+		func() []string { return r.unjudgedOutage(run) })
 }
 
 // printRulings names the rule that has decided each violation, unless the scenario's expectations decide.
