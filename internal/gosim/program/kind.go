@@ -74,7 +74,7 @@ func (*programs) Run(ctx context.Context, p *scenario.Plan,
 
 func (*programs) Baseline(g *generate.Generator) *scenario.Plan { return g.Baseline() }
 
-func (k *programs) Learn(_ context.Context, g *generate.Generator, baseline *scenario.Plan, o *expect.Outcome,
+func (k *programs) Learn(ctx context.Context, g *generate.Generator, baseline *scenario.Plan, o *expect.Outcome,
 	err error,
 ) error {
 	if errors.As(err, new(sim.Limit)) { // The run teaches nothing, but other plans may stay within the limit.
@@ -82,6 +82,15 @@ func (k *programs) Learn(_ context.Context, g *generate.Generator, baseline *sce
 	}
 	if err != nil {
 		return err
+	}
+	// An aimed fault hits its message only in a run that repeats the one in which that message was seen.
+	if again := generate.WithoutJournal(baseline); again != nil {
+		switch _, err := k.Run(ctx, again); {
+		case err == nil:
+			baseline.Baseline.Messages = again.Baseline.Messages
+		case !errors.As(err, new(sim.Limit)):
+			return err
+		}
 	}
 	g.Learn(baseline.Baseline, o)
 	k.learned, k.span = g.Learned, g.Span

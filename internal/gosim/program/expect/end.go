@@ -104,6 +104,7 @@ func (j *Judge) RunFinalChecks(hosts Finale) error {
 			// Note whether the only thing wrong so far is that the line came before the faults had ended.
 			j.Outcome.MatchedTooEarly = len(j.lastMatch[e]) > 0 && len(j.Outcome.Violations) == 0
 			j.violate(e.String(), "", "no program printed a matching line after the last fault"+j.earlyMatchHint(e))
+			j.Outcome.Violation.IsRefusal, j.Outcome.Violation.RefusedSince = true, j.faultsEnd
 		case e.Kind == scenario.KindProgress:
 			j.requireSomeProgress(e)
 		case e.NamesHosts():

@@ -101,8 +101,10 @@ type Violation struct {
 	Anomaly string
 	// OfHistory means that a checker of histories has found it, which expects only what the clients have done.
 	OfHistory bool `json:"-"`
-	// IsRefusal means that the operations in Involved have failed, so no return shows the violation.
-	IsRefusal bool `json:"-"`
+	// IsRefusal means that the clients have not been served from RefusedSince on, so no return shows the violation. Any
+	// operations in Involved have failed.
+	IsRefusal    bool     `json:"-"`
+	RefusedSince sim.Time `json:"-"`
 	// Probe says what the probe of an operator was doing to provoke it, as in "delays all watches by 1.1s", or is empty.
 	Probe string `json:"-"`
 	// FollowsFrom, if it is set, reports whether this violation is only a consequence of an earlier one.

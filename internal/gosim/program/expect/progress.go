@@ -218,7 +218,8 @@ func (j *Judge) watchProgress(e scenario.Expectation, until sim.Time) {
 			}
 			j.violate(e.String(), "", fmt.Sprintf("no %s since %s, although %s %s for %s", lacking,
 				explain.At(lastMatch), harness.Join(quorum), excuse, display.Time(rule.Within)))
-			j.Outcome.Violation.Rung = evidence.Deadline.String()
+			v := j.Outcome.Violation
+			v.Rung, v.IsRefusal, v.RefusedSince = evidence.Deadline.String(), true, since
 			return
 		}
 		if next := max(min(lastMatch, writesFail).Add(rule.Within), j.now().Add(rule.Within/10)); next <= until {

@@ -74,6 +74,19 @@ func TestProgressIsDueOnePeriodAfterTheLatestAnswer(t *testing.T) {
 	}
 }
 
+func TestLackOfServiceNamesItsPeriod(t *testing.T) {
+	for lines, want := range map[string]string{
+		"0s pause a,b for=1s\n" + needsTwo:    "1s",
+		"1s pause a for=2s\nexpect says done": "3s",
+	} {
+		w := newStubWorld(t, "host a,b,c runs ./kv\nsettle 9s\n"+lines)
+		w.play("")
+		if v := w.Outcome.Violations[0]; !v.IsRefusal || v.RefusedSince.String() != want {
+			t.Errorf("%q: refused: %t, since %s, want %s", lines, v.IsRefusal, v.RefusedSince, want)
+		}
+	}
+}
+
 func TestProgressIsNotCheckedInAShorterRun(t *testing.T) {
 	w := newStubWorld(t, "host a,b,c runs ./kv\nsettle 1s\n"+needsTwo)
 	w.play("")

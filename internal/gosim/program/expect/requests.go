@@ -44,6 +44,15 @@ func (j *Judge) Setup(h *Host) (captures string, isPending bool) {
 // HasReadBack reports whether a client that sends a file of requests has come to its end.
 func (j *Judge) HasReadBack(h *Host) bool { return j.checkerOf(h).Done(h.name) }
 
+// Acknowledged returns the entry of the change that is acknowledged according to the line that h has just printed, or
+// nil.
+func (j *Judge) Acknowledged(h *Host) *hurl.Entry {
+	if h.group.Requests == nil {
+		return nil
+	}
+	return j.checkerOf(h).Acknowledged
+}
+
 // Struck notes a fault that has had an effect, so that the outcome can say which writes have survived it.
 func (j *Judge) Struck(kind requests.FaultKind) {
 	for _, c := range j.senders {
@@ -133,7 +142,7 @@ func (j *Judge) violateRecovery(m requests.Mismatch, remark string) {
 	if m.OfOldObject {
 		v.Class += " " + requests.OfOldObject
 	}
-	v.Because = j.lastWords()
+	v.Because, v.RefusedSince = j.lastWords(), min(j.faultsEnd, m.At)
 	for _, at := range m.Calls {
 		v.Involved = append(v.Involved, Moment{m.Client, at})
 	}

@@ -184,7 +184,9 @@ func (b *batch) addRecord(kind overlay.Kind, body []byte, a action) {
 	case overlay.Fin:
 		b.finish(control(Close, "end"))
 	case overlay.Reset:
-		b.finish(control(Close, "reset"))
+		reset := control(Close, "reset")
+		reset.Resets = true
+		b.finish(reset)
 	case overlay.Broken:
 		b.finish(control(Close, "the connection is broken"))
 	}

@@ -34,6 +34,7 @@ type Event struct {
 	Request    *Event // of a response and its later parts: the request, if the protocol tells
 	Continues  *Event // of a later part of a request or response, such as more of its body: the first part
 	Noise      bool   // it only keeps the connection going, as a TLS handshake or an update of a window does
+	Resets     bool   // of a Close: it resets the connection
 
 	Path    string      // of a File, relative to the host's directory if it is below that
 	Outside sim.Outside // of a Fault, with the hosts numbered as in Plan.Cast

@@ -17,6 +17,7 @@ import (
 func (g *Generator) Aimed(seed sim.Seed) (plans []*scenario.Plan) {
 	n := uint64(seed - g.First)
 	for _, aim := range []func(n uint64, seed sim.Seed) *scenario.Plan{
+		g.lostAcknowledgementPlan,
 		g.lostMessagePlan,
 		g.stallPlan,
 		g.longOutagePlan,
@@ -47,6 +48,17 @@ func (g *Generator) planWith(faults ...harness.Directive) *scenario.Plan {
 func (g *Generator) allows(d harness.Directive) bool {
 	searchAllows := g.Faults == nil || slices.Contains(g.Faults, scenario.KindOf(d.Verb))
 	return searchAllows && d.At >= g.ready && d.At < sim.Time(g.span()) && g.Base.Allows(d)
+}
+
+// turnOf returns the turn to which the n-th seed of a search belongs, and its position in that. The early turns have
+// two seeds each, and the later ones latePeriod.
+func turnOf(n, earlyTurns, latePeriod uint64) (turn, offset uint64) {
+	const earlyPeriod = 2
+	if n < earlyTurns*earlyPeriod {
+		return n / earlyPeriod, n % earlyPeriod
+	}
+	late := n - earlyTurns*earlyPeriod
+	return earlyTurns + late/latePeriod, late % latePeriod
 }
 
 // pick returns a random element of a list, which must not be empty.

@@ -74,6 +74,18 @@ func (g *Generator) Baseline() *scenario.Plan {
 	return plan
 }
 
+// WithoutJournal takes the baseline after its run, and returns a copy that shows when the messages are sent in a plan
+// that cuts no power. It returns nil if the baseline has shown that itself, because no program has changed a file, or
+// because all runs keep a journal, as they do with a test program.
+func WithoutJournal(baseline *scenario.Plan) *scenario.Plan {
+	if !baseline.Baseline.HasJournaled || baseline.HasTest() {
+		return nil
+	}
+	plan := baseline.Clone()
+	plan.Keep, plan.Baseline = "", &scenario.Activity{Last: map[string]sim.Time{}, SkipsJournal: true}
+	return plan
+}
+
 // Learn sets g.Learned and g.Span from the activity and the outcome of the baseline run.
 func (g *Generator) Learn(events *scenario.Activity, o *expect.Outcome) {
 	g.learnFaultTimes(events, o.Ready, g.span())
@@ -82,5 +94,6 @@ func (g *Generator) Learn(events *scenario.Activity, o *expect.Outcome) {
 	g.events, g.virtual = o.Events, o.Virtual
 	g.lostReplies = g.faultsThatLose(events.Replies)
 	g.commitCrashes = g.crashesBefore(events.Replies)
-	g.changeCrashes = g.crashesBehindChanges(&events.Traffic)
+	g.changeCrashes = g.crashesBehindChanges(events.Changes)
+	g.lostAcknowledgements = g.faultsThatLoseAcknowledgements(events.Changes)
 }

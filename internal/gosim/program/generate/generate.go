@@ -28,18 +28,20 @@ type Generator struct {
 
 // Learned is what the baseline run, which has no faults, has shown about when faults matter.
 type Learned struct {
-	hotspots      hotspots
-	ready         sim.Time            // when the programs completed their setup; faults begin later
-	lostReplies   []harness.Directive // the faults that each lose one reply of a real server
-	messages      []messageClass      // the faults that each lose one message of any program
-	changeReplies []int               // the indices of the classes in messages that answer a change
-	links         []harness.Pair      // that have carried messages
-	serves        map[string]bool     // the hosts that have sent replies
-	events        uint64              // of the baseline run
-	virtual       sim.Duration        // its length
+	hotspots    hotspots
+	ready       sim.Time            // when the programs completed their setup; faults begin later
+	lostReplies []harness.Directive // the faults that each lose one reply of a real server
+	messages    []messageClass      // the faults that each lose one message of any program
+	links       []harness.Pair      // that have carried messages
+	serves      map[string]bool     // the hosts that have sent replies
+	events      uint64              // of the baseline run
+	virtual     sim.Duration        // its length
 
-	commitCrashes []harness.Directive   // the faults that each kill a real server before one of its replies
-	changeCrashes [][]harness.Directive // the faults that make a request fail behind the service, by its kind
+	commitCrashes []harness.Directive // the faults that each kill a real server before one of its replies
+
+	// These have an element for each change in a file of requests that such a fault can strike.
+	changeCrashes        [][]harness.Directive // the faults that make it fail behind the service
+	lostAcknowledgements [][]harness.Directive // the faults that lose a reply which acknowledges it
 }
 
 // Plan returns the base scenario with random faults and operations, determined by seed. It first disables

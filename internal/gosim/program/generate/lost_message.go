@@ -18,7 +18,6 @@ type messageClass [][]harness.Directive
 // is mostly requests, but may be the acknowledgements of a consumer.
 func (g *Generator) classifyMessages(traffic *scenario.Traffic) {
 	var classes []messageClass
-	var changeReplies []int
 	index := map[scenario.MessageKind]int{}
 	for _, replies := range []bool{true, false} {
 		for _, kind := range traffic.Kinds {
@@ -35,14 +34,11 @@ func (g *Generator) classifyMessages(traffic *scenario.Traffic) {
 			}
 			if _, ok := index[kind]; !ok {
 				index[kind], classes = len(classes), append(classes, nil)
-				if g.answersChange(kind) {
-					changeReplies = append(changeReplies, index[kind])
-				}
 			}
 			classes[index[kind]] = append(classes[index[kind]], faults)
 		}
 	}
-	g.messages, g.changeReplies = classes, changeReplies
+	g.messages = classes
 }
 
 // faultsThatLoseMessages returns a fault for each of the messages that may be lost.
@@ -68,10 +64,10 @@ func (g *Generator) faultsThatLoseMessages(messages []scenario.Sent) (faults []h
 // the classes of messages in turn, and through their varieties in later rounds.
 func (g *Generator) lostMessagePlan(n uint64, seed sim.Seed) *scenario.Plan {
 	const (
-		earlyPeriod, latePeriod = 2, 16 // Losing a variety of message for the first time finds the most.
-		maxEarlyTurns           = 16
-		turnsPerRound           = 8
-		maxFaults               = 4
+		latePeriod    = 16 // Losing a variety of message for the first time finds the most.
+		maxEarlyTurns = 16
+		turnsPerRound = 8
+		maxFaults     = 4
 	)
 	classes, varieties := uint64(len(g.messages)), uint64(0)
 	if classes == 0 {
@@ -82,28 +78,41 @@ func (g *Generator) lostMessagePlan(n uint64, seed sim.Seed) *scenario.Plan {
 	}
 	count := min((classes+turnsPerRound-1)/turnsPerRound, maxFaults) // of faults in a plan
 	earlyTurns := min(max((classes*varieties+count-1)/count, turnsPerRound/2), maxEarlyTurns)
-	turn, offset := n/earlyPeriod, n%earlyPeriod
-	if turn >= earlyTurns {
-		late := n - earlyTurns*earlyPeriod
-		turn, offset = earlyTurns+late/latePeriod, late%latePeriod
-	}
-	rng := seed.Stream("message")
-	// The first fault of a plan shifts the run, so the others may miss their messages. The replies to changes matter too
-	// much for that, and each of their classes also gets a plan to itself.
-	if count > 1 && offset == 0 && turn < uint64(len(g.changeReplies)) {
-		class := g.messages[g.changeReplies[turn]]
-		commonest := slices.MaxFunc(class, func(a, b []harness.Directive) int { return len(a) - len(b) })
-		return g.planWith(g.pickFault(&rng, commonest))
-	}
+	turn, offset := turnOf(n, earlyTurns, latePeriod)
 	if offset != 1 {
 		return nil
 	}
+	rng := seed.Stream("message")
 	var faults []harness.Directive
 	for i := turn * count; i < (turn+1)*count; i++ {
 		class := g.messages[i%classes]
 		faults = append(faults, g.pickFault(&rng, class[i/classes%uint64(len(class))]))
 	}
 	return g.planWith(faults...)
+}
+
+// faultsThatLoseAcknowledgements returns, for each change that has any, the faults that lose its acknowledgements.
+func (g *Generator) faultsThatLoseAcknowledgements(changes []scenario.Change) (all [][]harness.Directive) {
+	for _, c := range changes {
+		if faults := g.faultsThatLoseMessages(c.Acknowledgements); len(faults) > 0 {
+			all = append(all, faults)
+		}
+	}
+	return all
+}
+
+// lostAcknowledgementPlan returns the plan with which the n-th seed of a search loses the acknowledgement of a change
+// in a file of requests, or nil. The changes take turns, however many nodes there are. The plan has no other fault,
+// which would shift the run so that this one misses its message.
+func (g *Generator) lostAcknowledgementPlan(n uint64, seed sim.Seed) *scenario.Plan {
+	const earlyTurns, latePeriod = 2, 16
+	changes := uint64(len(g.lostAcknowledgements))
+	turn, offset := turnOf(n, earlyTurns*changes, latePeriod)
+	if changes == 0 || offset != 0 {
+		return nil
+	}
+	rng := seed.Stream("message")
+	return g.planWith(g.pickFault(&rng, g.lostAcknowledgements[turn%changes]))
 }
 
 // topology returns the directions of links that are known to carry messages, and the hosts that send replies.

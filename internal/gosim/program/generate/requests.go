@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"gyre/harness"
-	"gyre/internal/gosim/program/requests/hurl"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/sim"
 )
@@ -84,23 +83,13 @@ func (g *Generator) lostWritePlan(n uint64, seed sim.Seed) *scenario.Plan {
 	return nil
 }
 
-// answersChange reports whether the messages of a kind are replies to a change in a file of requests.
-func (g *Generator) answersChange(kind scenario.MessageKind) bool {
-	requests := g.Base.GroupOf(kind.To).Requests
-	isOfKind := func(e *hurl.Entry) bool { return e.Role.Writes() && e.Method == kind.Request }
-	return kind.IsReply && requests != nil && slices.ContainsFunc(requests.File.Entries, isOfKind)
-}
-
 // crashesBehindChanges returns, for each kind of request that changes something, the faults that crash the servers
 // behind the service, such as its database, just before the service gets their last reply for one such request.
-func (g *Generator) crashesBehindChanges(traffic *scenario.Traffic) (kinds [][]harness.Directive) {
+func (g *Generator) crashesBehindChanges(changes []scenario.Change) (kinds [][]harness.Directive) {
 	targets := g.faultTargets()
-	for _, kind := range traffic.Kinds {
-		if !g.answersChange(kind) {
-			continue
-		}
+	for _, change := range changes {
 		var faults []harness.Directive
-		for _, reply := range traffic.Sent[kind] {
+		for _, reply := range change.Acknowledgements {
 			d := harness.Directive{At: reply.After, Verb: "crash", For: sim.Second}
 			for _, link := range g.links {
 				if link.From == reply.From && g.serves[link.To] && slices.Contains(targets, link.To) {
@@ -122,12 +111,9 @@ func (g *Generator) crashesBehindChanges(traffic *scenario.Traffic) (kinds [][]h
 // a handler that drops the error and acknowledges the change. Every second seed takes the next kind of request, and
 // once each has had a few turns, every eighth. Later turns also strike earlier, at the other statements of the handler.
 func (g *Generator) failedChangePlan(n uint64, seed sim.Seed) *scenario.Plan {
-	const earlyPeriod, latePeriod, earlyTurns, longestLead = 2, 8, 3, 16 * sim.Millisecond
+	const latePeriod, earlyTurns, longestLead = 8, 3, 16 * sim.Millisecond
 	kinds := uint64(len(g.changeCrashes))
-	turn, offset := n/earlyPeriod, n%earlyPeriod
-	if early := earlyTurns * kinds; turn >= early {
-		turn, offset = early+(n-early*earlyPeriod)/latePeriod, (n-early*earlyPeriod)%latePeriod
-	}
+	turn, offset := turnOf(n, earlyTurns*kinds, latePeriod)
 	if kinds == 0 || offset != 0 {
 		return nil
 	}

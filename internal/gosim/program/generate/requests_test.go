@@ -97,17 +97,17 @@ func TestEachKindOfChangeFailsBehindTheService(t *testing.T) {
 		{From: "n1", To: "c", IsReply: true, Request: "POST"}, {From: "n1", To: "c", IsReply: true, Request: "GET"},
 		{From: "n1", To: "c", IsReply: true, Request: "DELETE"},
 	} {
-		events.Traffic.Add(m, scenario.Sent{From: m.From, To: m.To, After: sim.Time(i+1) * sim.Time(sim.Second), N: 1})
+		sent := scenario.Sent{From: m.From, To: m.To, After: sim.Time(i+1) * sim.Time(sim.Second), N: 1}
+		events.Traffic.Add(m, sent)
+		if m.Request == "POST" || m.Request == "DELETE" {
+			events.AddAcknowledgement(&hurl.Entry{Method: m.Request}, sent)
+		}
 	}
 	for rule, want := range map[string]string{
 		"":               "0: 3s997ms999us crash n2 for=1s; 2: 5s997ms999us crash n2 for=1s",
 		"faults network": "",
 	} {
 		g := &Generator{Base: withRequests(t, rule)}
-		g.Base.Groups[1].Requests.File.Entries = []*hurl.Entry{
-			{Method: "POST", Annotation: hurl.Annotation{Role: hurl.Write}}, {Method: "GET"},
-			{Method: "DELETE", Annotation: hurl.Annotation{Role: hurl.Delete}},
-		}
 		g.Learn(events, &expect.Outcome{})
 		var got []string
 		for n := range uint64(4) {
@@ -136,24 +136,4 @@ func TestFirstSeedsCrashEachNodeThatProgressMustOutlast(t *testing.T) {
 		}
 		programtest.WantList(t, lines, got, want)
 	}
-}
-
-func TestReplyToEachChangeIsLostAloneAmongManyClasses(t *testing.T) {
-	g, events := &Generator{Base: withRequests(t, "")}, &scenario.Activity{}
-	clients := g.Base.Groups[1]
-	clients.Requests.File.Entries = []*hurl.Entry{{Method: "DELETE", Annotation: hurl.Annotation{Role: hurl.Delete}}}
-	for i, method := range []string{"GET", "HEAD", "DELETE", "OPTIONS"} {
-		for _, node := range []string{"n1", "n2", "n3"} {
-			kind := scenario.MessageKind{From: node, To: clients.Names[0], IsReply: true, Request: method}
-			events.Traffic.Add(kind, scenario.Sent{From: node, To: kind.To, After: sim.Time(i+1) * sim.Time(sim.Second), N: 1})
-		}
-	}
-	g.Learn(events, &expect.Outcome{})
-	var got []string
-	for n := range uint64(32) {
-		if p := g.lostMessagePlan(n, sim.Seed(n)); p != nil && len(p.Steps) == 1 {
-			got = append(got, fmt.Sprint(p.Steps[0].At, " ", p.Steps[0].Pairs[0].From))
-		}
-	}
-	programtest.WantList(t, "single losses", got, "3s n1; 3s n2; 3s n3")
 }

@@ -82,6 +82,8 @@ type Checker struct {
 	Mismatches []Mismatch
 	Undecided  string // why Violations has not been able to check everything, or ""
 
+	Acknowledged *hurl.Entry // the change that the latest line has acknowledged, or nil
+
 	// AllowsStaleReads makes only those reads count on which the replicas have agreed in the end.
 	AllowsStaleReads bool
 	Unserved         []string // the nodes that have not served one of those reads
@@ -214,7 +216,7 @@ func CutTag(line string) (rest, tag string) {
 func (c *Checker) Record(name string, at sim.Time, line string) {
 	line, tag := CutTag(line)
 	s := c.state(name, tag)
-	c.lines++
+	c.lines, c.Acknowledged = c.lines+1, nil
 	verb, rest, _ := strings.Cut(line, " ")
 	words := strings.Fields(rest)
 	switch {

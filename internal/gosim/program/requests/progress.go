@@ -20,7 +20,9 @@ func (c *Checker) noteProgress(s *clientState, words []string) {
 		own.awaitsWrite = false
 	}
 	own.hasProgressed = isAcknowledged || isAnswered && !own.awaitsWrite
-	c.hasChanged = c.hasChanged || isAcknowledged
+	if isAcknowledged {
+		c.hasChanged, c.Acknowledged = true, s.entry
+	}
 }
 
 // HasProgressed reports whether the latest return that a client has printed counts as progress.

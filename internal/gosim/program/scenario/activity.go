@@ -1,13 +1,47 @@
 package scenario
 
-import "gyre/sim"
+import (
+	"slices"
+
+	"gyre/internal/gosim/program/requests/hurl"
+	"gyre/sim"
+)
 
 // Activity has the times of events in a run without faults, near which faults are likely to expose bugs.
 type Activity struct {
 	Syncs, Votes []sim.Time
-	Replies      []Reply
-	Traffic      Traffic
 	Last         map[string]sim.Time // when each client has sent or said something, last
+	Messages
+
+	// The times of syncs come from the journal of a disk. A program that writes to one is scheduled differently, so its
+	// messages have other times than in a run that cuts no power and therefore keeps no journal.
+	SkipsJournal bool // the run is to keep none
+	HasJournaled bool // a program has written to one
+}
+
+// Messages has the messages of a run at which faults can be aimed.
+type Messages struct {
+	Replies []Reply
+	Traffic Traffic
+	Changes []Change // in the order of their first acknowledgements
+}
+
+// A Change is an entry in a file of requests that changes something, with the replies that have acknowledged it.
+type Change struct {
+	Entry            *hurl.Entry
+	Acknowledgements []Sent
+}
+
+// AddAcknowledgement notes that a client has taken a message for the acknowledgement of an entry.
+func (m *Messages) AddAcknowledgement(e *hurl.Entry, s Sent) {
+	const maxSamples = 10_000
+	i := slices.IndexFunc(m.Changes, func(c Change) bool { return c.Entry == e })
+	if i < 0 {
+		i, m.Changes = len(m.Changes), append(m.Changes, Change{Entry: e})
+	}
+	if c := &m.Changes[i]; len(c.Acknowledgements) < maxSamples {
+		c.Acknowledgements = append(c.Acknowledgements, s)
+	}
 }
 
 // AddSync notes that a program has synced a file.

@@ -39,7 +39,7 @@ func (r *Run) pointToRequests() {
 		if m := entryLine.FindStringSubmatch(a.text); m != nil {
 			line, _ := strconv.Atoi(m[1])
 			pending[a.Host] = sends.File.At(line)
-			a.route = patterns[pending[a.Host]]
+			a.entry, a.route = pending[a.Host], patterns[pending[a.Host]]
 			for _, assignment := range updatedValue.FindAllStringSubmatch(a.text, -1) {
 				fieldOf[assignment[2]] = assignment[1]
 			}

@@ -17,6 +17,7 @@ import (
 	"gyre/internal/gosim/kube/protocol"
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/flow"
+	"gyre/internal/gosim/program/requests/hurl"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/sim"
 )
@@ -31,7 +32,7 @@ type Run struct {
 	actOf   map[*flow.Event]*act
 	callers []*flow.Event // by the index of an event: the nearest among it and its causes that is of a client, or nil
 	clients map[string]bool
-	closed  map[end]bool // so far, while the acts are made
+	closed  map[end]*flow.Event // the first event with which each has been closed
 
 	// The GET requests to the control plane, and the others. Neither are among the acts.
 	clusterReads, clusterWrites []*act
@@ -53,7 +54,8 @@ type act struct {
 	givenUp bool // the sender had closed the connection before the reply was sent
 	helpers int  // how many of its innermost frames say nothing about it
 
-	route *regexp.Regexp // matches the requests of a call, if that is of an entry in a file of requests
+	entry *hurl.Entry    // of a call, if that is of an entry in a file of requests
+	route *regexp.Regexp // matches the requests of such a call
 	tag   string         // of the call or the return of an operation that overlaps others of its client
 
 	// These are set for the writes and failed requests of a cluster.
@@ -65,7 +67,7 @@ type act struct {
 func NewRun(p *scenario.Plan, o *expect.Outcome, events []*flow.Event) *Run {
 	r := &Run{
 		Outcome: o, Plan: p, events: events, actOf: map[*flow.Event]*act{}, callers: make([]*flow.Event, len(events)),
-		clients: map[string]bool{}, closed: map[end]bool{},
+		clients: map[string]bool{}, closed: map[end]*flow.Event{},
 	}
 	for _, g := range p.Groups {
 		for _, name := range g.Names {
@@ -98,7 +100,7 @@ func (r *Run) add(e *flow.Event) {
 		if first := cmp.Or(r.actOf[e.Continues], r.actOf[requestOf(e)]); first != nil && !e.Noise {
 			r.actOf[e] = first
 			if first.reply == nil && e.Host != first.Host {
-				first.reply, first.givenUp = e, r.closed[end{e.Conn, first.Host}] && e.Protocol != ""
+				first.reply, first.givenUp = e, r.closed[end{e.Conn, first.Host}] != nil && e.Protocol != ""
 			}
 		}
 		if e.Noise || r.actOf[e] != nil {
@@ -122,7 +124,7 @@ func (r *Run) add(e *flow.Event) {
 		a.kind, a.text = explain.Fault, e.Outside.Name
 	case flow.Exit, flow.Command:
 	case flow.Close:
-		r.closed[end{e.Conn, e.Host}] = true
+		r.closed[end{e.Conn, e.Host}] = cmp.Or(r.closed[end{e.Conn, e.Host}], e)
 		return
 	}
 	r.acts, r.actOf[e] = append(r.acts, a), a
@@ -211,11 +213,15 @@ func (r *Run) isHeld(a *act) bool {
 	return a.kind == explain.Message && (r.isLate(a.Event) || r.isLate(a.reply))
 }
 
+// from returns the acts from a time on.
+func (r *Run) from(start sim.Time) []*act {
+	first, _ := slices.BinarySearchFunc(r.acts, start, func(a *act, at sim.Time) int { return cmp.Compare(a.At, at) })
+	return r.acts[first:]
+}
+
 // between returns the acts from one time to another, inclusive.
 func (r *Run) between(from, to sim.Time) []*act {
-	byTime := func(a *act, at sim.Time) int { return cmp.Compare(a.At, at) }
-	first, _ := slices.BinarySearchFunc(r.acts, from, byTime)
-	rest := r.acts[first:]
+	rest := r.from(from)
 	if end := slices.IndexFunc(rest, func(a *act) bool { return a.At > to }); end >= 0 {
 		return rest[:end]
 	}

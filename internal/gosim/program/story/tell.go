@@ -64,6 +64,9 @@ func Tell(r *Run, found nearest.Result, passing *explain.Passing, difference *Di
 		}
 	}
 	t.pickBackground()
+	if r.Violation.IsRefusal {
+		t.noteHangUps()
+	}
 	e := &explain.Explanation{Summary: t.summary(), Passing: passing}
 	t.fill(e)
 	addSources(e.Steps)

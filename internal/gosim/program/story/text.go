@@ -130,7 +130,7 @@ func (a *act) step() explain.Step {
 	s := explain.Step{Kind: a.kind, At: explain.At(a.At), Actor: a.Host, Peer: a.Peer, Text: a.fullText(), Note: a.note}
 	// A terminal cuts a long text short, and the response often matters more than the end of the request.
 	if response := a.response(); len(s.Text) > longText && response != "" {
-		s.Text, s.Note = a.text, "-> "+response
+		s.Text, s.Note = a.text, strings.TrimSuffix("-> "+response+"; "+a.note, "; ")
 	}
 	if write, changes, ok := strings.Cut(a.text, ": "); ok && a.wrote != 0 {
 		s.Text, s.Note = write, strings.TrimSuffix(changes+"; "+a.note, "; ")

@@ -43,6 +43,9 @@ func (t *teller) pickViolation() {
 			}
 		}
 	}
+	if v.IsRefusal && !isOfHistory {
+		t.pickRefusals()
+	}
 	if last != nil && !isOfHistory && last.wrote == 0 {
 		t.pickWritesBehind(last)
 		t.pickMentions(last)
@@ -84,28 +87,37 @@ func (t *teller) actAt(m expect.Moment) *act {
 	return nil
 }
 
-// pickOperation offers the requests that a client has made from a call to its return, and what they have caused.
-func (t *teller) pickOperation(call *act) {
-	var requests []*act
-	end := t.Violation.At
-	for _, a := range t.between(call.At, end) {
+// requestsOf returns the requests that a client has made and the lines that it has logged from a call to the end of its
+// operation. ending is the act that ends it, or nil if it lasts until the violation.
+func (t *teller) requestsOf(call *act) (requests []*act, ending *act) {
+	for _, a := range t.from(call.At) {
+		if a.At > t.Violation.At {
+			break
+		}
 		if a.Host != call.Host || a.Index <= call.Index || call.tag != "" && !call.owns(a, len(requests) > 0) {
 			continue
 		}
-		if a.isOperation() {
-			end = a.At
-			if result, ok := strings.CutPrefix(a.text, "return"); ok && a.kind == explain.Violation {
-				result = cli.Truncate(cmp.Or(strings.TrimSpace(result), `""`), shortText, "...")
-				a.text = strings.TrimPrefix(call.text, "call ") + " returns " + result
-			}
-			break
-		}
-		if call.route != nil && a.Kind == flow.Message && !call.route.MatchString(a.Text) && len(requests) > 0 {
-			end = a.At // The operation has failed, and the client has gone on to its next entry.
-			break
+		// If an operation fails, the client goes on to its next entry, which may have no call.
+		isOfNext := call.route != nil && a.Kind == flow.Message && !call.route.MatchString(a.Text) && len(requests) > 0
+		if a.isOperation() || isOfNext {
+			return requests, a
 		}
 		if t.isRequest(a) || a.isLog() {
 			requests = append(requests, a)
+		}
+	}
+	return requests, nil
+}
+
+// pickOperation offers the requests that a client has made from a call to its return, and what they have caused.
+func (t *teller) pickOperation(call *act) {
+	requests, ending := t.requestsOf(call)
+	end := t.Violation.At
+	if ending != nil {
+		end = ending.At
+		if result, ok := strings.CutPrefix(ending.text, "return"); ok && ending.kind == explain.Violation {
+			result = cli.Truncate(cmp.Or(strings.TrimSpace(result), `""`), shortText, "...")
+			ending.text = strings.TrimPrefix(call.text, "call ") + " returns " + result
 		}
 	}
 	if len(requests) == 0 {

@@ -17,6 +17,7 @@ func (w *world) Input(s sim.Stamp, in *sim.Input[Message]) {
 	}
 	if w.plan.Baseline != nil && in.Kind == sim.Deliver && in.Msg.Kind == Records && len(in.Msg.data()) > 0 {
 		w.recordReply(w.hosts[in.From-1], w.hosts[s.Node-1], s.At)
+		w.traffic.receive(route{w.hosts[in.From-1].machine.id, w.hosts[s.Node-1].machine.id}, in.Conn)
 	}
 	if w.plan.Baseline != nil && in.Kind == sim.Up && in.Accepted { // The dialer begins it, whoever speaks first.
 		w.traffic.conversation(route{w.hosts[in.From-1].machine.id, w.hosts[s.Node-1].machine.id}, in.Conn)
@@ -77,6 +78,7 @@ func (w *world) Effect(s sim.Stamp, e *sim.Effect[Message]) {
 	case Output:
 		w.recordActivity(h, text)
 		w.judge.Printed(h.judged, s.At, text)
+		w.recordAcknowledgement(h)
 		w.assignRoles(h.machine.id, text)
 		w.startAfterSetup()
 	case Asserts:

@@ -70,7 +70,7 @@ func (w *world) addMachine(h *host) sim.NodeID {
 	h.preparation.steps = w.plan.PreparationsOf(h.name)
 	h.serverKind = w.plan.GroupServer(h.group)
 	// Track unsynced data only if the power may be cut, or in the run without faults that records the times of syncs.
-	tracksSyncs := mayUse(w.plan, "unplug", "") || w.plan.Baseline != nil
+	tracksSyncs := mayUse(w.plan, "unplug", "") || w.plan.Baseline != nil && !w.plan.Baseline.SkipsJournal
 	h.syncsInC = w.plan.SyncsInC(h.group)
 	if h.syncsInC && tracksSyncs {
 		w.judge.AddCaveat(h.name + " has C code that can sync files, which is not simulated: a power loss keeps all its " +

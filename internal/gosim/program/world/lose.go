@@ -106,20 +106,23 @@ type conversationKey struct {
 // A conversation is what a baseline run remembers in order to classify the next message.
 type conversation struct {
 	initiator, lastSender sim.NodeID
-	latest, request       shape // of the latest message, and of the latest in the other direction
-	inARow                int   // messages of lastSender since that request
+	latest, request       shape           // of the latest message, and of the latest in the other direction
+	inARow                int             // messages of lastSender since that request
+	underWay              []scenario.Sent // to a client that sends a file of requests
 }
 
 // trafficLog is the state with which a baseline run fills in Activity.Traffic.
 type trafficLog struct {
 	conversations map[conversationKey]*conversation
 	latest        map[route]scenario.Sent
+	received      map[sim.NodeID]scenario.Sent // last, by each client that sends a file of requests
 }
 
 // conversation returns the conversation on r, which r.from begins unless it exists.
 func (l *trafficLog) conversation(r route, conn sim.ConnID) *conversation {
 	if l.conversations == nil {
 		l.conversations, l.latest = map[conversationKey]*conversation{}, map[route]scenario.Sent{}
+		l.received = map[sim.NodeID]scenario.Sent{}
 	}
 	key := conversationKey{conn, min(r.from, r.to), max(r.from, r.to)}
 	if l.conversations[key] == nil {
@@ -145,12 +148,35 @@ func (w *world) recordMessage(r route, conn sim.ConnID, data []byte) {
 		sent.N += previous.N
 	}
 	w.traffic.latest[r] = sent
+	if to.group.Requests != nil && conn != 0 {
+		c.underWay = append(c.underWay, sent)
+	}
 
 	const maxParts = 3 // The further parts of a reply, and the events of a stream, are all alike.
 	w.plan.Baseline.Traffic.Add(scenario.MessageKind{
 		From: from.group.Names[0], To: to.group.Names[0], IsReply: c.initiator != r.from,
 		Request: c.request.coarse, Detail: fmt.Sprint(c.request.fine, " ", min(c.inARow, maxParts)),
 	}, sent)
+}
+
+// receive notes that the next message of a connection has arrived at r.to.
+func (l *trafficLog) receive(r route, conn sim.ConnID) {
+	c := l.conversation(r, conn)
+	delete(l.received, r.to)
+	if len(c.underWay) > 0 && c.initiator == r.to {
+		l.received[r.to], c.underWay = c.underWay[0], c.underWay[1:]
+	}
+}
+
+// recordAcknowledgement notes, during a baseline run, the reply that h has last received, if the line that h has just
+// printed says that a change is acknowledged. The bytes of a reply cannot tell that: they may be encrypted, several
+// entries may have the same method and path, and a node may refuse a change with any status.
+func (w *world) recordAcknowledgement(h *host) {
+	if reply, ok := w.traffic.received[h.machine.id]; ok {
+		if e := w.judge.Acknowledged(h.judged); e != nil {
+			w.plan.Baseline.AddAcknowledgement(e, reply)
+		}
+	}
 }
 
 // A shape is what the requests of one kind are likely to have in common.

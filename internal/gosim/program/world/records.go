@@ -85,8 +85,11 @@ func (p *process) applyRecords(sent []byte, out *sim.Outbox[Message]) (due time.
 // inode. The search's first run, which has no faults, also notes the time of each sync, since later runs inject faults
 // near those times.
 func (p *process) applyDiskRecord(kind overlay.Kind, inode uint64, body []byte) {
-	if baseline := p.world.plan.Baseline; baseline != nil && kind == overlay.Synced {
-		baseline.AddSync(p.world.Now())
+	if baseline := p.world.plan.Baseline; baseline != nil {
+		baseline.HasJournaled = true
+		if kind == overlay.Synced {
+			baseline.AddSync(p.world.Now())
+		}
 	}
 	if err := p.disk.ApplyRecord(kind, inode, body); err != nil {
 		abortRun("updating the disk journal", err)
