@@ -42,6 +42,7 @@ func (s *subject) Rounds(ctx context.Context) iter.Seq[campaign.Round[*testCase]
 				}
 			}
 			held = append(held, r)
+			s.saveEarly(r.Failures)
 			if s.work < until && !r.Halt && ctx.Err() == nil && !slices.ContainsFunc(r.Failures, s.endsSearch) {
 				continue
 			}
@@ -52,6 +53,18 @@ func (s *subject) Rounds(ctx context.Context) iter.Seq[campaign.Round[*testCase]
 		s.isComplete = !s.wasCutShort
 		flush()
 	})
+}
+
+// saveEarly saves the failures of a run at once, apart from those for which the most telling one will stand.
+func (s *subject) saveEarly(failures []*failure) {
+	hasLead := false
+	for _, f := range slices.SortedStableFunc(slices.Values(failures), mostTellingFirst) {
+		isRelated := s.mayShareCause(f)
+		if s.fails(f) && (!isRelated || !hasLead) {
+			s.driver.SaveEarly(f)
+		}
+		hasLead = hasLead || isRelated
+	}
 }
 
 // fails reports whether a failure will fail the test.

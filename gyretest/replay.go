@@ -29,16 +29,33 @@ func (s *subject) Scenario(f *failure) string {
 func (s *subject) Decode(file *finding.Saved) (*testCase, error) {
 	s.files = append(s.files, file)
 	p, err := plan.Parse(file.Path, file.Body)
-	if err == nil && p.Revision != 0 {
+	if err != nil {
+		return nil, err
+	}
+	if p.Revision != 0 {
 		p = p.FromSaved()
 	}
-	return &testCase{HostingFinding: HostingFinding{Plan: p}, cause: file.Cause, path: file.Path}, err
+	from, err := parseOrigin(file.Origin)
+	return &testCase{HostingFinding: HostingFinding{Plan: p}, cause: file.Cause, path: file.Path, from: from}, err
 }
 
 func (s *subject) Replay(_ context.Context, saved *testCase) result {
-	if !saved.cause.IsZero() && !slices.ContainsFunc(append(s.properties(), verdict.Fault), saved.cause.IsKind) {
+	hasCheck := saved.cause.IsZero() || slices.ContainsFunc(append(s.properties(), verdict.Fault), saved.cause.IsKind)
+	switch {
+	case s.onlyExplains(saved) && !hasCheck:
+		return result{Doubt: "the test has no check " + saved.cause.Kind + " any more: remove the file"}
+	case s.onlyExplains(saved):
+		return s.replaySeed(saved)
+	case !hasCheck:
 		return result{NotRun: true, Problems: []campaign.Problem{s.lacksCheck(saved)}}
 	}
+	r := s.replayScenario(saved)
+	setOrigin(r.Failures, saved.from)
+	return r
+}
+
+// replayScenario runs the scenario in a file.
+func (s *subject) replayScenario(saved *testCase) result {
 	if err := saved.Plan.Plays(s.options.Algorithm); err != nil {
 		return result{Doubt: err.Error()}
 	}
@@ -84,9 +101,9 @@ func (s *subject) lacksCheck(saved *testCase) campaign.Problem {
 	return p
 }
 
-// Around runs the variants of a saved scenario.
+// Around runs the variants of a saved scenario. The seeds of the search are those of a test's own.
 func (s *subject) Around(_ context.Context, saved *testCase) campaign.Round[*testCase] {
-	if saved.Plan.Plays(s.options.Algorithm) != nil {
+	if s.onlyExplains(saved) || saved.Plan.Plays(s.options.Algorithm) != nil {
 		return campaign.Round[*testCase]{}
 	}
 	return campaign.Round[*testCase]{Count: uint64(judge.Variants), Run: func(n uint64) result {
@@ -97,6 +114,7 @@ func (s *subject) Around(_ context.Context, saved *testCase) campaign.Round[*tes
 		}
 		r.Failures = s.groupReplay(saved, r.Failures)
 		s.limitAcceptance(saved, &r)
+		setOrigin(r.Failures, saved.from)
 		return r
 	}}
 }

@@ -116,7 +116,8 @@ func TestCheckIsShrunkSavedAndReplayed(t *testing.T) {
 			checked.Checks = []checker.Check{keepsRows}
 			run(t, checked).expect(true, "keeps-rows fails", "web on rtr1 went", "3 directives shrunk to 1", "settle 45m")
 			run(t, checked, "gyre.replay", onlyFile(t)).expect(true, "still failing: keeps-rows")
-			run(t, s).expect(true, "is about the check keeps-rows", "Run the test that has the check")
+			run(t, s, "gyre.replay", onlyFile(t)).expect(true, "is about the check keeps-rows", "Run the test that has the check")
+			run(t, s).expect(false, "is stale", "no check keeps-rows any more")
 			run(t, checked, "gyre.accept", "later").expect(false, "1 known")
 			checked.Checks[0].Func = func(*checker.History) error { return errors.New("something else") }
 			run(t, checked).expect(true, "new: keeps-rows", "something else")

@@ -94,6 +94,7 @@ type testCase struct {
 	// These are set for a saved one.
 	cause finding.Cause
 	path  string
+	from  *origin // nil unless the file was shrunk from a test's own scenario
 }
 
 type (
@@ -108,9 +109,17 @@ func (s *subject) runScenario(p *plan.Plan, seed sim.Seed) result {
 		name = "seed-" + seed.String()
 	}
 	out, err := s.run(p, &s.report, s.reviewInSearch)
+	return s.resultInSearch(name, seed, out, err)
+}
+
+// resultInSearch is result for a scenario that the test asks for, and so owes every verdict.
+func (s *subject) resultInSearch(name string, seed sim.Seed, out *review, err error) result {
 	r := s.result(name, seed, out, err)
 	if err != nil {
 		return r
+	}
+	if s.given != nil {
+		setOrigin(r.Failures, s.originOf(seed))
 	}
 	for _, e := range out.Runs() {
 		for _, bug := range e.Known() {

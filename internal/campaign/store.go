@@ -17,7 +17,7 @@ import (
 
 // recordOf returns the record of a new file for f.
 func recordOf[C any](f *Failure[C]) finding.Record {
-	r := finding.Record{Cause: f.Cause}
+	r := finding.Record{Cause: f.Cause, Origin: f.Origin}
 	if f.Scope != (finding.Scope{}) {
 		r.Scope = []finding.Scope{f.Scope}
 	}
@@ -37,7 +37,9 @@ func (c *Campaign[C]) saveDraft(q *inquiry[C]) {
 	}
 	path := c.searcher.Path(q.Failure)
 	c.draftDirs = append(c.draftDirs, missingDirs(filepath.Dir(path))...)
-	c.create(q.Failure)
+	if !c.takeOverDraft(q.Failure) {
+		c.create(q.Failure)
+	}
 	if q.SaveErr != nil {
 		return // The error will recur after shrinking.
 	}
@@ -182,7 +184,11 @@ func (c *Campaign[C]) confirmFile(q *inquiry[C]) {
 		}
 	}
 	isSmaller := q.shrunk && getsCause && s.Accepted == ""
-	if !s.ReadOnly && !c.ReplayOnly && (isSmaller || c.Refresh && q.Outdated) {
+	isReplaced := q.Replaces && s.Accepted == ""
+	if isReplaced {
+		record.Origin = q.Origin
+	}
+	if !s.ReadOnly && !c.ReplayOnly && (isSmaller || isReplaced || c.Refresh && q.Outdated) {
 		c.refresh(q.Failure, s, record)
 	}
 }

@@ -64,8 +64,8 @@ type Surrounded[C any] interface {
 
 // A Concluder is a subject with failures that no single run shows, such as a rate that has risen.
 type Concluder[C any] interface {
-	// Conclude returns those failures. It is called once, after the search and before Unfinished. Each has
-	// Occurrence.Counts, and the subject has compared it with the base.
+	// Conclude returns those failures. It is called once, after the search and before Unfinished. If one has
+	// Occurrence.Counts, the subject has compared it with the base.
 	Conclude(ctx context.Context) Result[C]
 }
 
@@ -133,6 +133,9 @@ type Failure[C any] struct {
 	// is costly until its cause is known.
 	Urgent bool
 
+	// Origin is written to its file, as finding.Record.Origin.
+	Origin string
+
 	// Deciding names the operations whose order decides the failure, if Explain has found them.
 	Deciding []finding.Operation
 
@@ -142,6 +145,7 @@ type Failure[C any] struct {
 
 	// These are for the failure of a replay.
 	Outdated bool // the file no longer fits the code exactly, and should get this case
+	Replaces bool // like Outdated, but the file gets this case even without Campaign.Refresh, unless it is accepted
 	Renamed  bool // it is probably the file's finding, although an edit of the code has changed its cause
 
 	// The campaign sets the rest.

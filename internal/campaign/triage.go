@@ -63,6 +63,8 @@ type triager[C any] struct {
 	draftDirs     []string              // the directories that were created for drafts, each after its parent
 	drafted       map[topic]*inquiry[C] // the latest failure that has got a draft, for each symptom in each test
 
+	early []*inquiry[C] // see Campaign.SaveEarly
+
 	seen *causes
 }
 
@@ -152,6 +154,7 @@ func (c *Campaign[C]) record(_ uint64, r *Result[C]) {
 	for _, f := range r.Failures {
 		c.triage(&inquiry[C]{Failure: f, run: run})
 	}
+	c.removeEarlyDrafts()
 	c.commitRuns()
 }
 
@@ -400,7 +403,7 @@ func (c *Campaign[C]) examine(q *inquiry[C]) {
 	if c.baseCanExcuse(q.Occurrence) { // An old bug must not use up the time in which the search would find a new one.
 		defer c.clock.hold()()
 	}
-	needsShrinking := q.file == nil || q.Cause.Unshrunk || q.Outdated || q.Renamed
+	needsShrinking := q.file == nil || q.Cause.Unshrunk || q.Outdated || q.Replaces || q.Renamed
 	if needsShrinking && !c.ReplayOnly {
 		c.withinGrace(func(ctx context.Context) { c.searcher.Shrink(ctx, q.Failure, func() { c.checkpoint(q) }) })
 		q.shrunk = true

@@ -282,6 +282,7 @@ func (l *Ledger) write(a *acceptance) error {
 // for the same cause stays accepted.
 func (a *acceptance) extending(old Record) Record {
 	r := Record{Cause: a.Cause, Scope: slices.Clone(a.Scope), Accepted: a.Accepted, Surroundings: old.Surroundings}
+	r.Origin = old.Origin
 	r.Cause.FirstID, r.Cause.DecidedIn = old.Cause.FirstID, old.Cause.DecidedIn
 	if old.Accepted != "" && !old.Cause.IsLegacy() && old.Cause.Covers(a.Cause) {
 		for _, scope := range old.Scope {

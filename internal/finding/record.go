@@ -29,6 +29,8 @@ type Record struct {
 	Accepted string  // the reason for accepting the finding; empty if it is not accepted
 
 	Surroundings *surroundings.Record // those of the run that failed; nil if they are not known
+	// Origin, from the line "origin:", is the case that the one in the file was shrunk from, in the words of its subject.
+	Origin string
 }
 
 // A Scope says where a failure of a Go test occurs. It is zero for the other subjects, whose files belong to one
@@ -58,6 +60,7 @@ const (
 	acceptedKey = "accepted:"
 
 	surroundingsKey = "surroundings:"
+	originKey       = "origin:"
 
 	byDefaultSuffix = " even under the default schedule"
 )
@@ -102,7 +105,7 @@ func Split(text string) (r Record, body string, err error) {
 			values[key], numbers[key], lines[i] = value, i+1, ""
 		}
 	}
-	r.Accepted = oneLine(values[acceptedKey])
+	r.Accepted, r.Origin = oneLine(values[acceptedKey]), oneLine(values[originKey])
 	if err == nil {
 		r.Cause, err = parseCause(oneLine(values[causeKey]), values[identityKey], numbers[identityKey])
 	}
@@ -135,7 +138,7 @@ func parseCause(text, identity string, line int) (c Cause, err error) {
 
 // cutRecordLine returns the key and the value of a line of a record. The key is empty for any other line.
 func cutRecordLine(line string) (key, value string) {
-	for _, key := range []string{causeKey, identityKey, scopeKey, acceptedKey, surroundingsKey} {
+	for _, key := range []string{causeKey, identityKey, scopeKey, acceptedKey, surroundingsKey, originKey} {
 		if value, ok := strings.CutPrefix(strings.TrimSpace(line), key); ok {
 			return key, strings.TrimSpace(value)
 		}
@@ -171,6 +174,9 @@ func (r Record) lines() (lines []string) {
 	}
 	if reason := oneLine(r.Accepted); reason != "" {
 		lines = append(lines, acceptedKey+" "+reason)
+	}
+	if r.Origin != "" {
+		lines = append(lines, originKey+" "+oneLine(r.Origin))
 	}
 	if r.Surroundings != nil {
 		lines = append(lines, surroundingsKey+" "+asJSON(r.Surroundings))

@@ -45,3 +45,26 @@ func Example() {
 	// bind
 	// allow
 }
+
+// The shrunk scenario calls the service and its router what the original does.
+func ExampleOptions_keepNames() {
+	p, err := plan.Parse("late-policy", `
+		cluster controllers=3 routers=5
+		1m  bind billing on rtr2
+		20m allow billing on rtr2
+		settle 45m`)
+	if err != nil {
+		log.Fatal(err)
+	}
+	algorithm, _ := model.LookupAlgorithm("ziti-1.1.8")
+	outcome, err := play.Run(p, play.Options{Algorithm: algorithm})
+	if err != nil {
+		log.Fatal(err)
+	}
+	small, _, err := shrink.Plan(p, shrink.Options{Bucket: outcome.Explain("converges").Buckets[0], KeepNames: true})
+	if err != nil {
+		log.Fatal(err)
+	}
+	fmt.Printf("routers=%d, %s\n", small.Routers, plan.Text(&small.Steps[0]))
+	// Output: routers=2, bind billing on rtr2
+}

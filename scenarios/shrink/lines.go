@@ -99,6 +99,9 @@ var plainNames = [...]string{"web", "db", "api", "mail", "files"} //tidy:ok cons
 
 // simplifyNames gives simple names to services if the failure does not depend on their names.
 func (s *shrinker) simplifyNames() {
+	if s.options.KeepNames {
+		return
+	}
 	for i, old := range namedServices(s.Best) {
 		if i < len(plainNames) && old != plainNames[i] && !slices.Contains(s.Best.Names().Services, plainNames[i]) {
 			s.Try(func(p *plan.Plan) { renameService(p, old, plainNames[i]) })

@@ -21,12 +21,26 @@ func (s *shrinker) shrinkSteps() {
 
 // shrinkRouters drops routers, and directives that name no other node.
 func (s *shrinker) shrinkRouters() {
-	s.Drop(func(p *plan.Plan) int { return p.Routers }, (*plan.Plan).DropRouters)
+	s.dropNumbered(func(p *plan.Plan) int { return p.Routers }, (*plan.Plan).DropRouters)
+}
+
+// dropNumbered is Drop for things that are named by their position. With Options.KeepNames, it drops only the last.
+func (s *shrinker) dropNumbered(count func(*plan.Plan) int, drop func(p *plan.Plan, from, to int)) {
+	if !s.options.KeepNames {
+		s.Drop(count, drop)
+		return
+	}
+	for chunk := count(s.Best); chunk > 0; {
+		n := count(s.Best)
+		if chunk > n || !s.Try(func(p *plan.Plan) { drop(p, n-chunk, n) }) {
+			chunk /= 2
+		}
+	}
 }
 
 // shrinkControllers drops controllers, and directives that name no other node.
 func (s *shrinker) shrinkControllers() {
-	s.Drop(func(p *plan.Plan) int { return p.Controllers + p.Spares }, (*plan.Plan).DropControllers)
+	s.dropNumbered(func(p *plan.Plan) int { return p.Controllers + p.Spares }, (*plan.Plan).DropControllers)
 	if s.Best.Voters < s.Best.Controllers {
 		s.Try(func(p *plan.Plan) { p.Voters = p.Controllers })
 	}
@@ -58,6 +72,10 @@ func (s *shrinker) shrinkService(i int) {
 		}
 		// Try smaller families, except one of size 0, which is the first number that Below returns.
 		for _, n := range harness.Below(s.Best.Services[i].Count)[1:] {
+			renames := func(d plan.Directive) bool { return plan.Serial(d.Service, plan.Family) > n }
+			if s.options.KeepNames && slices.ContainsFunc(s.Best.Steps, renames) {
+				continue
+			}
 			if s.Try(func(p *plan.Plan) { truncateFamily(p, i, n) }) {
 				break
 			}
@@ -135,8 +153,11 @@ func familyToService(p *plan.Plan, i int) {
 
 // shrinkSDKs tries to remove sdk lines, and then to lower the number of processes in each.
 func (s *shrinker) shrinkSDKs() {
-	s.Drop(func(p *plan.Plan) int { return len(p.SDKs) }, (*plan.Plan).DropSDKs)
+	s.dropNumbered(func(p *plan.Plan) int { return len(p.SDKs) }, (*plan.Plan).DropSDKs)
 	for i := range s.Best.SDKs {
+		if s.options.KeepNames && i < len(s.Best.SDKs)-1 { // The programs of the later lines would get other numbers.
+			continue
+		}
 		for _, n := range harness.Below(s.Best.SDKs[i].Number())[1:] {
 			if s.Try(func(p *plan.Plan) { p.SDKs = slices.Clone(p.SDKs); p.SDKs[i].Count = n }) {
 				break

@@ -31,6 +31,10 @@ type Options struct {
 	// OnlyKeep makes Keep the only condition, for a failure that violates no property.
 	OnlyKeep bool
 
+	// KeepNames leaves every service, node and program the name that it has in the original scenario. Those are numbered
+	// without gaps, so an idle rtr1 stays if the failure needs rtr2.
+	KeepNames bool
+
 	// Progress is called with each new best scenario. Shrinking can continue from any of them.
 	Progress func(tried, kept int, p *plan.Plan)
 	// Stop is called before every run; true ends the shrinking with the best scenario so far. It may be nil.

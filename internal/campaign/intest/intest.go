@@ -149,7 +149,11 @@ func (s *testSubject[C]) Path(f *campaign.Failure[C]) string {
 }
 
 func (s *testSubject[C]) Encode(f *campaign.Failure[C], file campaign.File) (string, error) {
-	return finding.KeepNotes(file.Old, file.Record.Insert(viatest.Header(s.Test))+"\n"+s.Scenario(f), nil), nil
+	header := viatest.Header(s.Test)
+	if file.Record.Origin != "" {
+		header = viatest.HeaderWithOrigin(s.Test)
+	}
+	return finding.KeepNotes(file.Old, file.Record.Insert(header)+"\n"+s.Scenario(f), nil), nil
 }
 
 func (s *testSubject[C]) SurroundingsOf(f *campaign.Failure[C]) *surroundings.Record {

@@ -26,7 +26,13 @@ func Header(test string) string {
 	return fmt.Sprintf("# %s replays this scenario before it tries seeds.\n", test)
 }
 
-var header = regexp.MustCompile(`(?m)^# (\S+) replays this scenario before it tries seeds\.\r?$`)
+// HeaderWithOrigin is Header for a file that was shrunk from the test's own scenario.
+func HeaderWithOrigin(test string) string {
+	return fmt.Sprintf("# %s tries the seed of the origin first. This shrunk scenario explains its failure.\n", test)
+}
+
+var header = regexp.MustCompile(`(?m)^# (\S+) (?:replays this scenario before it tries seeds|` +
+	`tries the seed of the origin first\. This shrunk scenario explains its failure)\.\r?$`)
 
 // TestOf returns the test that replays the scenario in a file, or "" if there is none. The directory of the file says
 // which function that is, because it is renamed with the function. The header knows the subtest, and the test of a file

@@ -232,6 +232,12 @@ func twinOf(p *plan.Plan) twin {
 	return twin{model.Newest().Name + " with all fixes", a}
 }
 
+// Correct returns the algorithm without known bugs that can run a scenario, and the scenario as that runs it.
+func Correct(p *plan.Plan) (model.Algorithm, *plan.Plan) {
+	t := twinOf(p)
+	return t.algorithm, t.scenario(p)
+}
+
 // changes reports whether the scenario of the twin differs from p.
 func (twin) changes(p *plan.Plan) bool {
 	return len(p.Versions) > 0 || slices.ContainsFunc(p.SDKs, func(s plan.SDKs) bool { return s.Client != "" })

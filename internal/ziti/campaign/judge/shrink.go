@@ -5,9 +5,7 @@ import (
 	"slices"
 
 	"gyre/checker"
-	"gyre/checker/verdict"
 	"gyre/internal/ziti/campaign/attribution"
-	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 	"gyre/scenarios/shrink"
@@ -27,11 +25,11 @@ func (s *Shrinker) NeedsEdit() bool { return s.Ruling.Symptom == attribution.Onl
 
 // Shrink is shrink.Plan with the conditions that keep the cause. Options.Keep may add one.
 func (s *Shrinker) Shrink(ctx context.Context, p *plan.Plan, o shrink.Options) (*plan.Plan, shrink.Stats, error) {
-	s.Only = o.Bucket
+	s.Only, o.KeepNames = o.Bucket, s.Given != nil
 	var keeps func(*play.Outcome) bool
 	switch runOptions := o.Options; {
 	case slices.ContainsFunc(runOptions.Checks, func(c checker.Check) bool { return c.Name == o.Bucket.Property }):
-		keeps = s.checkCanPass(p, runOptions)
+		keeps = s.checkFailsAlike(p, runOptions)
 	case runOptions.Registry != nil: // The fixes that tell causes apart are not in it.
 		runOptions.Checks, runOptions.Observers = nil, nil
 		o.Options.Checks, o.OnlyKeep, keeps = nil, ExcessOf(o.Bucket) != "", s.stillCounts(ctx, runOptions)
@@ -41,22 +39,6 @@ func (s *Shrinker) Shrink(ctx context.Context, p *plan.Plan, o shrink.Options) (
 	further := o.Keep
 	o.Keep = func(out *play.Outcome) bool { return keeps(out) && (further == nil || further(out)) }
 	return shrink.Plan(p, o)
-}
-
-// checkCanPass returns the condition that a user's check holds with the best algorithm that can run a scenario, if it
-// does in p. A check that looks for a service would otherwise fail in a scenario without it, whatever the user fixes.
-func (s *Shrinker) checkCanPass(p *plan.Plan, options play.Options) func(*play.Outcome) bool {
-	options.Registry, options.Observers = nil, nil
-	canPass := func(p *plan.Plan) bool {
-		options.Algorithm, _ = model.LookupAlgorithm("reference")
-		if p.Plays(options.Algorithm) != nil {
-			options.Algorithm = model.Newest()
-		}
-		o, err := s.Trial(p, options)
-		return err == nil && o.Report.Verdict(s.Only.Property).Status == verdict.Holds
-	}
-	isNeeded := canPass(p)
-	return func(o *play.Outcome) bool { return !isNeeded || canPass(o.Plan) }
 }
 
 // stillCounts returns the condition that a registry is blamed for the failure.
