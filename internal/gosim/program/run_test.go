@@ -3,6 +3,7 @@ package program
 import (
 	"flag"
 	"fmt"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -97,6 +98,57 @@ func TestSearchLosesRepliesOfARealServer(t *testing.T) {
 		if all := strings.Join(lines, "\n"); !strings.Contains(all, "connection reset") || !strings.Contains(all, "3 0s: 1") {
 			t.Errorf("want a reset connection and a counter of 1, have\n%s", all)
 		}
+	}
+}
+
+// A server that writes files has other times in the baseline, which keeps a journal of them, than in the aimed plans.
+func TestSearchAimsAtTheMessagesOfARunWithoutAJournal(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs programs")
+	programtest.NeedSandbox(t)
+	base := programtest.MustParse(t, "host n1,n2 runs ./testdata/shelf\n"+
+		"client a,b sends testdata/shelf/requests.hurl to http://n1,http://n2\nrounds 4\nsettle 1s")
+	base.Bin = t.TempDir()
+	if err := base.Build(); err != nil {
+		t.Fatal(err)
+	}
+	s := &Search{Base: base, First: 7, Span: 3 * sim.Second}
+	s.learnTraits(t.Context())
+	sentIn := func(skipsJournal bool) map[scenario.Sent]bool {
+		p, sent := s.generator().Baseline(), map[scenario.Sent]bool{}
+		p.Baseline.SkipsJournal = skipsJournal
+		if run := s.try(t.Context(), p); run.err != nil {
+			t.Fatal(run.err)
+		}
+		for _, messages := range p.Baseline.Traffic.Sent {
+			for _, m := range messages {
+				sent[m] = true
+			}
+		}
+		return sent
+	}
+	sent := sentIn(true)
+	if maps.Equal(sent, sentIn(false)) {
+		t.Fatal("the journal does not change the times, so this scenario tests nothing")
+	}
+	if _, err := s.runBaseline(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	losses := 0
+	for seed := s.First; seed < 500; seed++ {
+		for _, p := range s.kind().(*programs).aimed(s.generator(), seed) {
+			for _, d := range p.Steps {
+				if d.Verb != scenario.LoseMessage {
+					continue
+				}
+				losses++
+				if !sent[scenario.Sent{From: d.Pairs[0].From, To: d.Pairs[0].To, After: d.At, N: max(d.Count, 1)}] {
+					t.Errorf("%s %s aims at no message", d.At, scenario.FormatDirective(&d))
+				}
+			}
+		}
+	}
+	if losses == 0 {
+		t.Error("no plan loses a message")
 	}
 }
 

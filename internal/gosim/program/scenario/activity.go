@@ -13,8 +13,8 @@ type Activity struct {
 	Last         map[string]sim.Time // when each client has sent or said something, last
 	Messages
 
-	// The times of syncs come from the journal of a disk. A program that writes to one is scheduled differently, so its
-	// messages have other times than in a run that cuts no power and therefore keeps no journal.
+	// The times of syncs come from the journal of a disk. The messages of a program that writes to one can have other
+	// times than in a run that cuts no power, and therefore keeps no journal.
 	SkipsJournal bool // the run is to keep none
 	HasJournaled bool // a program has written to one
 }
