@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 
 	"gyre/internal/cli"
@@ -23,7 +24,8 @@ import (
 //	TestOrders environment: CI has no database
 //	TestOrders fails: failure in orders.TestOrders: t.Fatal(err)
 //
-// If a test has lines of the kind "fails", its waivers hold only while no other check fails.
+// If a test has lines of the kind "fails", its waivers hold only while no other check fails. A name that would be
+// misread, such as "#12.txt", is quoted as in Go.
 const (
 	waiversHeader = "gyre.waivers/1"
 	kindFails     = "fails"
@@ -34,6 +36,28 @@ const (
 type Waiver struct {
 	File       string
 	Name, Kind string // one word each; without a Kind, the problem cannot be waived
+}
+
+// IsGranted reports whether the file has the waiver.
+func (w Waiver) IsGranted() bool {
+	f, err := readWaivers(w.File)
+	return err == nil && f.reasons[w] != ""
+}
+
+// quoteName returns a name as a file of waivers has it.
+func quoteName(name string) string {
+	if name == "" || name[0] == '#' || name[0] == '"' || strings.HasSuffix(name, ":") || cli.Printable(name) != name {
+		return strconv.Quote(name)
+	}
+	return name
+}
+
+// unquoteName is the inverse of quoteName. Any word that quoteName cannot return stands for itself.
+func unquoteName(word string) string {
+	if name, err := strconv.Unquote(word); err == nil && quoteName(name) == word {
+		return name
+	}
+	return word
 }
 
 // A waiverFile is the content of a file of waivers.
@@ -86,10 +110,10 @@ func (f *waiverFile) advise(p *Problem) {
 // missingLines returns the lines that the file lacks to waive p.
 func (f *waiverFile) missingLines(p *Problem, reason string) (lines []string) {
 	if w := p.Waiver; f.reasons[w] == "" {
-		lines = append(lines, w.Name+" "+w.Kind+": "+strings.Join(strings.Fields(reason), " "))
+		lines = append(lines, quoteName(w.Name)+" "+w.Kind+": "+strings.Join(strings.Fields(reason), " "))
 	}
 	for _, check := range f.unlisted(p) {
-		lines = append(lines, p.Waiver.Name+" "+kindFails+": "+check)
+		lines = append(lines, quoteName(p.Waiver.Name)+" "+kindFails+": "+check)
 	}
 	return lines
 }
@@ -171,9 +195,10 @@ func (f *waiverFile) parse(text string) error {
 		case len(words) != 2 || finding.CheckReason(reason) != nil:
 			return fmt.Errorf("%s:%d: %.60q is not a waiver of the form TEST KIND: REASON", f.path, i+1, line)
 		case words[1] == kindFails:
-			f.fails[words[0]] = append(f.fails[words[0]], strings.TrimSpace(reason))
+			name := unquoteName(words[0])
+			f.fails[name] = append(f.fails[name], strings.TrimSpace(reason))
 		default:
-			f.reasons[Waiver{f.path, words[0], words[1]}] = strings.TrimSpace(reason)
+			f.reasons[Waiver{f.path, unquoteName(words[0]), words[1]}] = strings.TrimSpace(reason)
 		}
 	}
 	return nil
