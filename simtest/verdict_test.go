@@ -197,7 +197,7 @@ func TestComputed(t *testing.T) { t.Run("b", f); t.Run(fmt.Sprint(1), f) }`
 		{"TestVolumes", "TestVolumes+2", "has not made the call"},
 		{"TestVolumes/b", "TestVolumes/old", "no subtest seems to have their name"},
 		{"TestVolumes/b", "TestVolumes/one_zone", ""},
-		{"TestVolumes/b", "TestVolumes/b-01-0123abcd", ""},
+		{"TestVolumes/b", "TestVolumes/b-01-fb516cf6", ""},
 		{"TestVolumes/7", "TestVolumes/8", ""},
 		{"TestComputed/b", "TestComputed/1", ""},
 		{"TestVolumes", "TestComputed+2", ""},

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"sync"
 	"testing"
@@ -50,7 +49,7 @@ func ReadOptions(t testing.TB, root string) (*Options, error) {
 		ReplayOnly: *replayFlag,
 		OneSeed:    oneSeed(),
 	}
-	o.Dir = filepath.Join(o.Root, testDir(o.Test))
+	o.Dir = testDir(o.Root, o.Test)
 	// A test may simulate several worlds in turn. The scenarios of one would look fixed in another.
 	if n := countCall(t, o.Dir); n > 1 {
 		o.Dir += fmt.Sprint("+", n)
@@ -108,31 +107,8 @@ func (o *Options) Waiver(name, kind string) campaign.Waiver {
 // WaiversFile returns the path of the test's waivers. It has a dot, unlike the directory of any subtest.
 func (o *Options) WaiversFile() string { return filepath.Join(o.Dir, "gyre.waivers") }
 
-// unportable matches what some file system, or the zip file of a Go module, does not allow in a name.
-var unportable = regexp.MustCompile(`[^A-Za-z0-9_=-]+`)
-
-// maxNameLength limits the readable part of the name of a file or directory, in bytes.
-const maxNameLength = 48
-
-// testDir returns the relative directory of a test, with one level for each subtest. A name that has to be changed
-// gets a hash, so that two tests never share a directory.
-func testDir(test string) string {
-	parts := strings.Split(test, "/")
-	for i, part := range parts {
-		if safe := portableName(part); safe != part || part == "" {
-			parts[i] = safe + "-" + finding.ID(part)[:8]
-		}
-	}
-	return filepath.Join(parts...)
-}
-
 // fileName returns the name of the file for a finding.
 func fileName(cause finding.Cause) string {
 	check := finding.Cause{Kind: cause.Kind, Places: cause.Places}
 	return viatest.FilePrefix + portableName(check.Symptom()) + "-" + cause.ID()[:8] + viatest.Extension
-}
-
-func portableName(name string) string {
-	name = unportable.ReplaceAllString(name, "-")
-	return name[:min(len(name), maxNameLength)]
 }

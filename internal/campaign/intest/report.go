@@ -79,7 +79,7 @@ func (c Campaign[C]) describeAll(found []*campaign.Failure[C]) (messages []Messa
 		}
 		for _, f := range found {
 			if f.UnsavedText != "" {
-				text += unsaved(f)
+				text = strings.TrimSuffix(text, "\n") + "\n" + unsaved(f) // The last line may be a command.
 			}
 		}
 		return []Message{{text, slices.ContainsFunc(found, func(f *campaign.Failure[C]) bool { return f.Finding.Fails })}}
