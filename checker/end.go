@@ -50,6 +50,9 @@ func (c *Checker) Witness(name string) func() bool {
 	return nil
 }
 
+// HistoryIsFull reports whether the run has outgrown the history of KeepHistory, so that no check can be judged.
+func (c *Checker) HistoryIsFull() bool { return c.view.History.Log.IsFull() }
+
 // WantsState reports whether the caller should pass the state of the world to State now. Ask after every event.
 func (c *Checker) WantsState() bool { return c.run.Lasso.WantsState }
 

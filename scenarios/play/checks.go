@@ -47,25 +47,28 @@ func (r *runner) judgeChecks() (verdicts []verdict.Verdict) {
 	return verdicts
 }
 
+const historyIsTooLong = "the history has more than two million entries"
+
 func (r *runner) judgeCheck(check checker.Check) verdict.Verdict {
 	h := r.readHistory()
 	if h == nil {
-		return verdict.Verdict{Status: verdict.Unknown, Text: "the history has more than two million entries"}
+		return verdict.Verdict{Status: verdict.Unknown, Text: historyIsTooLong}
 	}
 	for i := range r.plan.Steps {
 		d := &r.plan.Steps[i]
 		h.Steps = append(h.Steps, checker.Step{At: d.At, Verb: d.Verb, Text: plan.Text(d)})
 	}
 	r.activeCheck = check.Name
-	err := check.Func(h)
+	v := verdict.Verdict{Status: verdict.Holds}
+	if err := check.Func(h); err != nil {
+		text := err.Error() // This is the user's code too, and may panic.
+		v = verdict.Verdict{
+			Status: verdict.Violated, Rung: verdict.Witness, At: r.cluster.Now(), Text: text,
+			Problem: verdict.OwnCheck, Class: messageClass(text, r.config.Names.Services),
+		}
+	}
 	r.activeCheck = ""
-	if err == nil {
-		return verdict.Verdict{Status: verdict.Holds}
-	}
-	return verdict.Verdict{
-		Status: verdict.Violated, Rung: verdict.Witness, At: r.cluster.Now(), Text: err.Error(),
-		Problem: verdict.OwnCheck, Class: messageClass(err.Error(), r.config.Names.Services),
-	}
+	return v
 }
 
 // messageClass tells apart the ways in which one check fails. It returns the distinct words in the first line of its

@@ -73,7 +73,7 @@ func (o *Outcome) replayAndExplain(verdicts []verdict.Verdict) (digest uint64) {
 
 	lacksDigest := o.options.LateDigest && o.Digest == 0
 	needsMostOfRun := lastNeededStep > o.Events/4*3
-	wantDigest := lacksDigest && needsMostOfRun && !o.endedEarly
+	wantDigest := lacksDigest && needsMostOfRun && !o.endedEarly && !o.outgrewHistory
 	enough := func() bool { return !wantDigest && recording.complete() }
 
 	digest = o.replay(replayOptions{observer: record, enough: enough, digest: wantDigest, lean: true}).digest

@@ -138,6 +138,8 @@ type Outcome struct {
 	Trials Runner
 
 	options Options // options are those of the run, for replays.
+	// outgrewHistory is set if the run has ended because its history was too long for Options.Checks.
+	outgrewHistory bool
 	// endedEarly is set if the heartbeats of the idle end were skipped; see Options.Hush.
 	endedEarly  bool
 	hadHalfOpen bool

@@ -94,9 +94,7 @@ func (r *runner) catchFault(f func()) (fault *sim.Fault) {
 		case nil: // There was no panic.
 		case sim.Fault:
 			fault = &v
-		case error:
-			fault = &sim.Fault{Text: "panic: " + v.Error()}
-		default:
+		default: // Package fmt survives a method Error that panics.
 			fault = &sim.Fault{Text: fmt.Sprintf("panic: %v", v)}
 		}
 		if fault != nil && r.activeCheck != "" {
@@ -123,9 +121,10 @@ type runner struct {
 	hasWitness       func() bool // for Options.StopAt; may be nil
 	stoppedAtWitness bool
 
-	readHistory func() *checker.History // nil without Options.Checks
-	activeCheck string                  // the name of the check that is running
-	reachedEnd  bool
+	readHistory    func() *checker.History // nil without Options.Checks
+	activeCheck    string                  // the name of the check that is running
+	reachedEnd     bool
+	outgrewHistory bool // the run has ended for that reason
 
 	remedy    *plan.Directive // carried out at the end of the scenario; see remedy.go
 	scheduler *scheduler      // nil without Options.Order
@@ -353,7 +352,7 @@ func (r *runner) collectVerdicts(now sim.Time) {
 	r.report = r.checker.Finish(now)
 	isTooShort := r.cluster.HasUnfinishedOrders() // The checker learns of a change only from the log.
 	ofChecks := r.judgeChecks()
-	if r.options.Reconfirm && r.limit == nil && !r.stoppedAtWitness {
+	if r.options.Reconfirm && r.limit == nil && !r.stoppedAtWitness && !r.outgrewHistory {
 		r.reconfirm()
 	}
 	r.report.Verdicts = append(r.report.Verdicts, ofChecks...)
@@ -366,6 +365,9 @@ func (r *runner) collectVerdicts(now sim.Time) {
 		if r.stoppedAtWitness && v.Property != r.options.StopAt {
 			*v = verdict.Verdict{Property: v.Property, Status: verdict.Unknown, Advisory: v.Advisory,
 				Text: "the run was stopped when it violated " + r.options.StopAt}
+		}
+		if r.outgrewHistory && v.Status != verdict.Violated {
+			*v = verdict.Verdict{Property: v.Property, Status: verdict.Unknown, Advisory: v.Advisory, Text: historyIsTooLong}
 		}
 		// An advisory verdict decides nothing, unless the scenario has an expectation for the property.
 		v.Advisory = v.Advisory && !r.plan.Expects(v.Property)
@@ -411,7 +413,8 @@ func (r *runner) afterEvent() bool {
 	}
 	r.stoppedAtWitness = r.hasWitness != nil && r.hasWitness()
 	mutedTooEarly := r.skip != nil && r.skip.invalidated // Run then starts again.
-	if mutedTooEarly || r.stoppedAtWitness {
+	r.outgrewHistory = r.readHistory != nil && r.checker.HistoryIsFull()
+	if mutedTooEarly || r.stoppedAtWitness || r.outgrewHistory {
 		return false
 	}
 	callerHasEnough := r.options.Enough != nil && r.options.Enough()
@@ -436,7 +439,7 @@ func (r *runner) outcome() *Outcome {
 		Limit: r.limit, Fault: r.fault, Recorder: r.recorder, Reading: r.reading, Window: r.window,
 		Digest: r.final.digest, Events: r.final.events, Virtual: r.final.virtual,
 		Acted: *r.config.Acted, FixesRan: *r.config.FixesRan, Consulted: *r.config.Consulted, Stopped: r.stoppedAtWitness,
-		options: r.options, endedEarly: heartbeatsMuted, params: r.config.Params,
+		options: r.options, endedEarly: heartbeatsMuted, params: r.config.Params, outgrewHistory: r.outgrewHistory,
 	}
 	o.options.Memory = nil // Another run may reuse that memory, so a replay must not.
 	if r.timeline != nil {
