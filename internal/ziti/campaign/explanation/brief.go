@@ -20,7 +20,7 @@ const (
 )
 
 // Brief describes a failure on one screen of go test: what has happened, porcupine's verdict, the scenario, and one
-// cycle of a spin or else the last events. origin says where the scenario comes from. It runs the scenario.
+// cycle of a spin or else the events behind it. origin says where the scenario comes from. It runs the scenario.
 func (f *Failure) Brief(origin string, width int) string {
 	var b strings.Builder
 	var events *explain.Explanation
@@ -29,6 +29,7 @@ func (f *Failure) Brief(origin string, width int) string {
 		lines := strings.Split(strings.TrimSpace(f.Text), "\n")
 		line(fmt.Sprintf("%s: %s fails in %s: %s", f.State, f.Sign, f.Label(), cli.Truncate(lines[0], 4*width, "...")))
 		b.WriteString(indented(lines[1:], briefMessageLines))
+		_, events, _ = f.describe(maxEvents, false)
 	} else {
 		var text string
 		text, events = f.describeBriefly()
@@ -64,10 +65,7 @@ func (f *Failure) describeBriefly() (text string, events *explain.Explanation) {
 			return v.Sentence().Brief(), BriefCycle(&v, o.Names, "")
 		}
 	}
-	text, events, _ = f.describe(false)
-	if events != nil {
-		events.Steps = events.Steps[max(0, len(events.Steps)-briefEvents):]
-	}
+	text, events, _ = f.describe(briefEvents, false)
 	return text, events
 }
 

@@ -17,9 +17,12 @@ import (
 // An event is a step of a run, in the words of somebody who runs a cluster.
 type event struct {
 	explain.Step
-	about   place // zero for an event that concerns the whole cluster
-	repeats int
-	source  source // of its first occurrence; zero if the log has no sources
+	about     place         // zero for an event that concerns the whole cluster
+	term      model.TermID  // zero unless it concerns one terminator
+	exact     time.Duration // Step.At has only milliseconds
+	repeats   int
+	isRefusal bool   // a send that has failed
+	source    source // of its first occurrence; zero if the log has no sources
 }
 
 // A place is what an event is about: a service on a router or in a program, the channel from a router to a controller,
@@ -42,21 +45,29 @@ const (
 // An eventLog is an observer that collects what happens to terminators, and the faults of the run. An event that
 // repeats one of the last few about its place only adds to the count of that one.
 type eventLog struct {
-	names *model.Names
-	until sim.Time // later events are ignored
-	sign  string   // of the failure
+	names   *model.Names
+	until   sim.Time         // later events are ignored
+	sign    string           // of the failure
+	overdue *verdict.Verdict // nil unless a terminator or its place has missed a deadline
+	most    int              // the number of events to show
+
+	// The log for a user's check has every event in all, and none in cluster or byPlace.
+	isOfCheck bool
+	all       []event
 
 	cluster  []event
 	byPlace  map[place][]event
 	places   map[model.TermID]place
-	applied  uint64 // the highest index that a controller has applied
-	latest   place  // that of the last change of a terminator
+	indexes  map[model.TermID]uint16 // among the terminators of a place
+	applied  uint64                  // the highest index that a controller has applied
+	latest   place                   // that of the last change of a terminator
 	activity map[place]int
 	refusals map[refusal]model.Code // why controllers have sent the replies that are on their way
 	programLog
 	deleteLog
 	channelLog
 	commandLog
+	sendLog
 	mentions int // of terminators in the messages so far
 
 	source source // of the events that are being added; only a sourceLog sets it
@@ -74,8 +85,9 @@ const maxMentions = 500_000
 // Restart implements play.Restarter.
 func (l *eventLog) Restart() {
 	*l = eventLog{
-		names: l.names, until: l.until, sign: l.sign,
+		names: l.names, until: l.until, sign: l.sign, overdue: l.overdue, most: l.most, isOfCheck: l.isOfCheck,
 		byPlace: map[place][]event{}, places: map[model.TermID]place{}, activity: map[place]int{},
+		indexes:  map[model.TermID]uint16{},
 		refusals: map[refusal]model.Code{}, programLog: newProgramLog(), deleteLog: newDeleteLog(),
 		channelLog: newChannelLog(), commandLog: commandLog{pending: map[sim.OpID]command{}},
 	}
@@ -85,13 +97,28 @@ func (l *eventLog) Restart() {
 const cycleLength = 6
 
 func (l *eventLog) add(at sim.Time, node sim.NodeID, about place, kind explain.Kind, text string) {
+	l.record(at, node, event{Step: explain.Step{Kind: kind, Text: text}, about: about})
+}
+
+// addOfTerm adds an event that concerns one terminator.
+func (l *eventLog) addOfTerm(s sim.Stamp, id model.TermID, text string) {
+	l.record(s.At, s.Node, event{Step: explain.Step{Kind: explain.Event, Text: text}, about: l.places[id], term: id})
+}
+
+// record gives an event its time, actor and source, and adds it.
+func (l *eventLog) record(at sim.Time, node sim.NodeID, e event) {
 	if at > l.until {
 		return
 	}
-	step := explain.Step{Kind: kind, At: explain.At(at).Truncate(time.Millisecond), Text: text}
+	e.exact, e.At, e.source = explain.At(at), explain.At(at).Truncate(time.Millisecond), l.source
 	if node != 0 {
-		step.Actor = l.node(node)
+		e.Actor = l.node(node)
 	}
+	if l.isOfCheck {
+		l.all = append(l.all, e)
+		return
+	}
+	about := e.about
 	events, since := l.byPlace[about], time.Duration(0)
 	if about == (place{}) {
 		events = l.cluster
@@ -100,12 +127,12 @@ func (l *eventLog) add(at sim.Time, node sim.NodeID, about place, kind explain.K
 	}
 	l.activity[about]++
 	for i := len(events) - 1; i >= max(0, len(events)-cycleLength) && events[i].At >= since; i-- {
-		if events[i].Text == text && events[i].Actor == step.Actor {
+		if events[i].Text == e.Text && events[i].Actor == e.Actor {
 			events[i].repeats++
 			return
 		}
 	}
-	events = append(events, event{Step: step, about: about, source: l.source})
+	events = append(events, e)
 	if about == (place{}) {
 		l.cluster = events
 	} else {
@@ -123,6 +150,7 @@ func (l *eventLog) service(id model.ServiceID) string {
 
 // Event implements sim.Observer.
 func (l *eventLog) Event(at sim.Time, e sim.Outside) {
+	l.endStep()
 	text := display.Directive(trace.Plain(trace.FaultText(e)))
 	switch e.Kind() {
 	case sim.Commanded, sim.Invoked:
@@ -143,6 +171,8 @@ func (l *eventLog) Event(at sim.Time, e sim.Outside) {
 
 // Input implements sim.Observer.
 func (l *eventLog) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
+	l.endStep()
+	l.step = s
 	l.programInput(s, in)
 	l.channelInput(s, in)
 	l.commandInput(s, in)
@@ -152,7 +182,7 @@ func (l *eventLog) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 	m, from := &in.Msg, l.node(in.From)
 	say := func(format string) {
 		l.eachTerm(m, func(id model.TermID) {
-			l.add(s.At, s.Node, l.places[id], explain.Event, fmt.Sprintf(format, from, l.term(id)))
+			l.addOfTerm(s, id, fmt.Sprintf(format, from, l.term(id)))
 		})
 	}
 	request := map[model.Kind]string{model.CreateReply: "create", model.RemoveReply: "delete"}[m.Kind]
@@ -217,17 +247,18 @@ func (l *eventLog) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	if e.Kind == sim.Reply {
 		l.commandReply(s, e)
 	}
+	if e.Kind == sim.Refused && len(l.refused) == 0 { // Otherwise the Env has reported it.
+		l.noteRefused(s, refusedSend{msg: e.Msg, why: model.TooBusy})
+	}
 	if e.Kind != sim.Send && e.Kind != sim.Note {
 		return
 	}
 	m := &e.Msg
 	l.programEffect(s, m)
-	if m.Term != 0 && m.Service != 0 {
-		l.places[m.Term] = place{router: m.Term.Router(), service: m.Service}
-	}
+	l.locate(m)
 	say := func(format string) {
 		l.eachTerm(m, func(id model.TermID) {
-			l.add(s.At, s.Node, l.places[id], explain.Event, fmt.Sprintf(format, l.term(id)))
+			l.addOfTerm(s, id, fmt.Sprintf(format, l.term(id)))
 		})
 	}
 	switch m.Kind {
@@ -259,6 +290,16 @@ func (l *eventLog) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 			l.applied = m.Index
 			l.noteCommit(s, m, entry)
 		}
+	}
+}
+
+// locate remembers the place of a terminator, if a message tells it.
+func (l *eventLog) locate(m *model.Msg) {
+	if m.Term != 0 && m.Service != 0 {
+		l.places[m.Term] = place{router: m.Term.Router(), service: m.Service}
+	}
+	if m.Kind == model.CreateRequest || m.Kind == model.NoteState {
+		l.indexes[m.Term] = m.N
 	}
 }
 
@@ -313,7 +354,7 @@ func (l *eventLog) noteCommit(s sim.Stamp, m *model.Msg, entry *model.Entry) {
 			l.countDelete(id)
 		}
 		l.latest = l.places[id]
-		l.add(s.At, s.Node, l.latest, explain.Event, "commits "+what+" of "+l.term(id))
+		l.addOfTerm(s, id, "commits "+what+" of "+l.term(id))
 	})
 }
 
@@ -339,13 +380,32 @@ func (l *eventLog) about(subject verdict.Subject, isAboutRequests bool) (*explai
 	})
 	events = slices.Concat(faults[max(0, len(faults)-maxFaults):], events)
 	slices.SortStableFunc(events, byTime)
-	e := &explain.Explanation{Summary: summary}
-	if len(events) > maxEvents {
-		events = events[len(events)-maxEvents:]
+	if len(events) > l.most {
+		events = lastEvents(events, l.most)
 		if l.mentions <= maxMentions {
-			e.Summary += ", at the end"
+			summary += ", at the end"
 		}
 	}
+	return l.explain(summary, events)
+}
+
+// lastEvents returns the last n events. If that would drop every refused send, the last of those replaces the first,
+// because nothing else shows why a request is late.
+func lastEvents(events []event, n int) []event {
+	cut := len(events) - n
+	for i, e := range slices.Backward(events) {
+		if e.isRefusal && i < cut {
+			return append([]event{e}, events[cut+1:]...)
+		} else if e.isRefusal {
+			break
+		}
+	}
+	return events[cut:]
+}
+
+// explain returns the steps for some events, with the counts of their repetitions, and their sources.
+func (l *eventLog) explain(summary string, events []event) (*explain.Explanation, []source) {
+	e := &explain.Explanation{Summary: summary}
 	var sources []source
 	for _, event := range events {
 		sources = append(sources, event.source)
@@ -372,7 +432,27 @@ func (l *eventLog) eventsOf(subject verdict.Subject, isAboutRequests bool) (summ
 	}
 	p := l.placeOf(subject, isAboutRequests)
 	return fmt.Sprintf("What happened to %s on %s", l.service(p.service), l.node(p.router)),
-		slices.Concat(l.byPlace[p], l.eventsOfProgram(p, subject.Index, l.sign == unreachable))
+		slices.Concat(l.ofWrongTerminators(l.byPlace[p]), l.eventsOfProgram(p, subject.Index, l.sign == unreachable))
+}
+
+// ofWrongTerminators leaves out the events of those terminators of a place that are not overdue. If the verdict names
+// none, it takes the rows that remain besides the newest id, or else all ids for the verdict's index.
+func (l *eventLog) ofWrongTerminators(events []event) []event {
+	v := l.overdue
+	if v == nil {
+		return events
+	}
+	hasIndex := func(id model.TermID) bool { return l.indexes[id] == v.Subject.Index }
+	for _, isWrong := range []func(model.TermID) bool{
+		func(id model.TermID) bool { return id == v.Evidence.Term },
+		func(id model.TermID) bool { return hasIndex(id) && l.stored[id] && id != v.Subject.Term },
+		hasIndex,
+	} {
+		if slices.ContainsFunc(events, func(e event) bool { return e.term != 0 && isWrong(e.term) }) {
+			return slices.DeleteFunc(slices.Clone(events), func(e event) bool { return e.term != 0 && !isWrong(e.term) })
+		}
+	}
+	return events
 }
 
 // placeOf returns the place of a subject. If that is not known, it guesses: the busiest place for a failure that is

@@ -13,7 +13,7 @@ import (
 
 func TestLogOfEventsEndsWhenMessagesGrowWithoutBound(t *testing.T) {
 	const term, batch = model.TermID(1), 1000
-	log := &eventLog{names: plantest.Builtin(t, "quiet-start").Names(), until: sim.Never}
+	log := &eventLog{names: plantest.Builtin(t, "quiet-start").Names(), until: sim.Never, most: maxEvents}
 	log.Restart()
 	about := place{router: 1, service: 1}
 	log.places[term] = about

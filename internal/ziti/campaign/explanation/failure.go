@@ -50,6 +50,7 @@ type Failure struct {
 	inferred string        // the evidence for Bug, if that is only likely
 	fix      string        // the upgrade that removes the failure, or empty
 	outcome  *play.Outcome // of the scenario, once it has run
+	log      *eventLog     // of the replay that is under way
 }
 
 // OfEntry returns the failure in a saved file.
@@ -64,9 +65,14 @@ func OfEntry(e *corpusfile.Entry, file string, state finding.State) *Failure {
 	return f
 }
 
-// Label returns the name of the model or version that fails, as the user has written it.
+// Label returns the name of the model or version that fails, as the user has written it. With a registry of the user,
+// the version is only its surroundings.
 func (f *Failure) Label() string {
-	return model.Algorithm{Name: f.Algorithm, Version: f.Version}.FullName()
+	name := model.Algorithm{Name: f.Algorithm, Version: f.Version}.FullName()
+	if f.Registry != nil {
+		return "your registry with " + name
+	}
+	return name
 }
 
 // SetAdvice records which bugs of an old version are behind the failure, and which version lacks them.
@@ -181,7 +187,7 @@ const indent = "  "
 // the failure, the guilty hunks, and the command. It runs the scenario.
 func (c Cause) Text(width int) string {
 	f := c[0]
-	text, events, sources := f.describe(f.needsSources())
+	text, events, sources := f.describe(maxEvents, f.needsSources())
 	var b strings.Builder
 	paragraph := func(text string) {
 		for _, line := range wrap.Words(cli.Printable(text), width-len(indent)) {
@@ -327,43 +333,34 @@ func (f *Failure) run() (*play.Outcome, error) {
 	}
 	a.Version = f.Version
 	options := play.Options{
-		Algorithm: a, Registry: f.Registry, Events: describedEvents, NoDigest: true, Lean: true, Hush: true,
+		Algorithm: a, Registry: f.watchedRegistry(), Events: describedEvents, NoDigest: true, Lean: true, Hush: true,
 		Record: f.Sign == "no-spin" || f.Sign == "stays-converged" || f.Sign == play.Linearizable,
 	}
 	f.outcome, err = play.Run(f.Plan, options)
 	return f.outcome, err
 }
 
-// describe runs the scenario, and returns what has gone wrong and the events that have led to it. These may be nil.
-func (f *Failure) describe(withSources bool) (text string, events *explain.Explanation, sources []source) {
+// describe runs the scenario, and returns what has gone wrong and up to most events that have led to it. These may be
+// nil. Each has a source, which slows the run down, and is zero unless withSources is set.
+func (f *Failure) describe(most int, withSources bool) (text string, events *explain.Explanation, sources []source) {
 	o, err := f.run()
 	if err != nil {
 		return cmp.Or(f.Text, err.Error()), nil, nil
 	}
-	text, events, sources = describe(o, f.Sign, f.Subject, withSources)
-	return cmp.Or(f.Text, text), events, sources
-}
-
-// Describe returns what the verdict on a property says, and the few events that lead to the violation, which may be
-// nil. If sign is no property, the text is empty, and the events are about subject.
-func Describe(o *play.Outcome, sign string, subject verdict.Subject) (text string, events *explain.Explanation) {
-	text, events, _ = describe(o, sign, subject, false)
-	return text, events
-}
-
-// describe is Describe with a source for each event. These slow a run down, and are zero unless withSources is set.
-func describe(o *play.Outcome, sign string, subject verdict.Subject, withSources bool,
-) (text string, events *explain.Explanation, sources []source) {
 	if o.Fault != nil {
-		return o.Fault.Text, nil, nil
+		return cmp.Or(f.Text, o.Fault.Text), nil, nil
 	}
-	log := &eventLog{names: o.Names, until: sim.Never, sign: sign}
-	if v := o.Report.Verdict(sign); v.Status == verdict.Violated {
+	log := &eventLog{names: o.Names, until: sim.Never, sign: f.Sign, most: most, isOfCheck: f.IsOfCheck}
+	subject := f.Subject
+	if v := o.Report.Verdict(f.Sign); v.Status == verdict.Violated {
 		text, subject = v.Sentence().Brief(), v.Subject
-		if v.Rung != verdict.Deadline || sign == unreachable && !v.Going {
+		if v.Evidence.Kind == verdict.AtEnd {
+			log.overdue = &v
+		}
+		if v.Rung != verdict.Deadline || f.Sign == unreachable && !v.Going {
 			log.until = v.At.Add(v.Length)
 		}
-		if sign == "no-storm" { // The repetitions follow the moment of the violation.
+		if f.Sign == "no-storm" { // The repetitions follow the moment of the violation.
 			log.until = sim.Never
 		}
 	}
@@ -372,9 +369,23 @@ func describe(o *play.Outcome, sign string, subject verdict.Subject, withSources
 	if withSources {
 		observer = &sourceLog{eventLog: log, sent: map[reply]source{}}
 	}
+	f.log = log
 	play.Watch(o, func(*model.Config) sim.Observer[model.Msg] { return observer }, nil)
-	events, sources = log.about(subject, symptomOf(sign).isAboutRequests)
-	return text, events, sources
+	f.log = nil
+	log.endStep()
+	if f.IsOfCheck {
+		return f.Text, log.behindCheck(f.Text, f.Plan), nil
+	}
+	events, sources = log.about(subject, symptomOf(f.Sign).isAboutRequests)
+	return cmp.Or(f.Text, text), events, sources
+}
+
+// Describe returns what the verdict on a property says, and the few events that lead to the violation, which may be
+// nil. If sign is no property, the text is empty, and the events are about subject.
+func Describe(o *play.Outcome, sign string, subject verdict.Subject) (text string, events *explain.Explanation) {
+	f := Failure{Sign: sign, Subject: subject, outcome: o}
+	text, events, _ = f.describe(maxEvents, false)
+	return text, events
 }
 
 // maxCauses is the number of causes that Text describes in full.
