@@ -1,6 +1,7 @@
 package gyretest
 
 import (
+	"errors"
 	"fmt"
 	"path"
 	"reflect"
@@ -41,10 +42,25 @@ func (s *search) addCheck(c checker.Check) {
 					err = fmt.Errorf("it panics with seed %s%s:\n%v", seed, innermostCall(packageOf(check)), value)
 				}
 			}()
-			return check(h)
+			return evaluated(check(h))
 		}
 	}
 	s.options.Checks = append(s.options.Checks, c)
+}
+
+// evaluated returns an error with the text of err. The method Error is the user's code too, and may panic.
+func evaluated(err error) error {
+	if err == nil {
+		return nil
+	}
+	if v := reflect.ValueOf(err); v.Kind() == reflect.Pointer && v.IsNil() {
+		defer func() {
+			if recover() != nil {
+				panic(fmt.Sprintf("it returns a nil %T, which is not a nil error", err))
+			}
+		}()
+	}
+	return errors.New(err.Error())
 }
 
 // packageOf returns the import path of the package that declares a function.

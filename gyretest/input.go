@@ -3,10 +3,10 @@ package gyretest
 import (
 	"cmp"
 	"context"
-	"flag"
 	"slices"
 	"strings"
 
+	"gyre/internal/campaign"
 	"gyre/internal/campaign/intest"
 	"gyre/internal/cli"
 	"gyre/internal/finding"
@@ -26,9 +26,15 @@ const (
 // testInput runs one input of such a tool. isDrawn is set for rapid.
 func testInput(t TB, scenario Scenario, isDrawn bool) {
 	t.Helper()
-	// The inputs of f.Add and of testdata/fuzz must be right. Those that only the fuzzer's workers see need not be.
-	worker := flag.Lookup("test.fuzzworker")
-	isMutated := worker != nil && worker.Value.String() == "true"
+	if isListingCorpus() {
+		listInput(scenario)
+		return
+	}
+	// The inputs of f.Add and of testdata/fuzz must be right. Those that the fuzzer has made need not be.
+	isMutated, err := isMutation(t.Name(), scenario)
+	if err != nil {
+		t.Fatal(err)
+	}
 	if isMutated && !isWorthRunning(scenario) {
 		t.Skip("the scenario is invalid, or too large")
 	}
@@ -40,6 +46,21 @@ func testInput(t TB, scenario Scenario, isDrawn bool) {
 	if isMutated {
 		s.options.Events = mutatedEvents
 	}
+	switch description, problem := s.firstFailure(); {
+	case description != "":
+		t.Fatal("\n" + description)
+	case problem != nil && (isDrawn || isMutated) && problem.Outcome == cli.Inconclusive:
+		t.Skip(problem.Detail)
+	case problem != nil:
+		t.Fatal("no verdict: " + problem.Detail)
+	case len(s.pinned) > 0:
+		t.Fatal("no run violates " + strings.Join(s.pinned, ", "))
+	}
+}
+
+// firstFailure runs the scenarios until one fails or lacks a verdict. It leaves the report to its caller, because the
+// body of a loop over an iterator is a function of its own, which T.Helper does not cover.
+func (s *search) firstFailure() (description string, problem *campaign.Problem) {
 	subject := newSubject(s, new(intest.Options))
 	for p, seed := range s.scenarios() {
 		r := subject.runScenario(p, seed)
@@ -47,18 +68,13 @@ func testInput(t TB, scenario Scenario, isDrawn bool) {
 		if failures := slices.DeleteFunc(r.Failures, isKnown); len(failures) > 0 {
 			f := slices.MinFunc(failures, mostTellingFirst)
 			subject.Explain(context.Background(), f)
-			t.Fatal("\n" + f.Case.failure(finding.New).Brief("seed "+seed.String(), intest.Width))
+			return f.Case.failure(finding.New).Brief("seed "+seed.String(), intest.Width), nil
 		}
-		for _, problem := range r.Problems {
-			if (isDrawn || isMutated) && problem.Outcome == cli.Inconclusive {
-				t.Skip(problem.Detail)
-			}
-			t.Fatal("no verdict: " + problem.Detail)
+		if len(r.Problems) > 0 {
+			return "", &r.Problems[0]
 		}
 	}
-	if len(s.pinned) > 0 {
-		t.Fatal("no run violates " + strings.Join(s.pinned, ", "))
-	}
+	return "", nil
 }
 
 // isWorthRunning reports whether a mutated scenario is valid, and small enough.

@@ -2,12 +2,16 @@ package gyretest
 
 import (
 	"fmt"
+	"slices"
+	"time"
 
 	"gyre/checker/verdict"
 	"gyre/internal/campaign"
 	"gyre/internal/cli"
+	"gyre/internal/explain"
 	"gyre/internal/finding"
 	"gyre/internal/ziti/study/doubt"
+	"gyre/sim"
 )
 
 // This file says what a test has owed, and not done.
@@ -18,10 +22,27 @@ func (s *subject) unjudged(name string, out *review) []campaign.Problem {
 		return nil
 	}
 	lacks := out.Inconclusive()
+	// A run that has reached no limit leaves a check without a verdict only if its history is too long.
+	if slices.ContainsFunc(out.Last().Checks, func(v verdict.Verdict) bool { return v.Status == verdict.Unknown }) {
+		return []campaign.Problem{s.tooLong(name, out)}
+	}
 	if lacks.IsCounted {
 		s.undecided++
 	}
 	return append(s.unknown(name, out, lacks.Verdicts), s.doubted(name, out, lacks.Doubts)...)
+}
+
+// tooLong returns the problem of a run that has ended because its checks could not have got the whole history. Other
+// seeds of a given scenario would most likely end in the same way, so they are run only if that is waived.
+func (s *subject) tooLong(name string, out *review) campaign.Problem {
+	waiver := s.test.Waiver(name, "history")
+	s.isRefused = s.given != nil && s.test.Accept == "" && s.test.Request == nil && !waiver.IsGranted()
+	at := explain.At(sim.Time(out.Last().Outcome.Virtual)).Truncate(time.Second)
+	return campaign.Problem{
+		Outcome: cli.Inconclusive, Name: name, Waiver: waiver, Reason: "their histories are too long for a check",
+		Detail: fmt.Sprintf("%s: the history has more than two million entries after %v", s.nameRun(name, out), at),
+		Remedy: "Use fewer services or changes, look for a storm of requests, or run the scenario without Checks.",
+	}
 }
 
 // unknown returns a problem for each of some undecided verdicts.
@@ -75,7 +96,7 @@ func (s *subject) Unfinished() (problems []campaign.Problem) {
 		})
 	}
 	for _, property := range s.pinned {
-		if s.isComplete && !s.test.OneSeed {
+		if s.isComplete && !s.isRefused && !s.test.OneSeed {
 			problems = append(problems, campaign.Problem{
 				Outcome: cli.Violated, Name: property, Reason: "they must be violated, and no seed has violated them",
 				Remedy: "If the bug is fixed, remove them from Scenario.Violates.",

@@ -30,7 +30,10 @@ func (s *subject) Describe(found []*failure, command func(*failure) string, widt
 	for _, f := range slices.SortedStableFunc(slices.Values(found), mostTellingFirst) {
 		if hasProperty && !f.Case.isOfCheck { // Its command describes it in full.
 			title := fmt.Sprintf("%s: %s (%s).", f.Finding.State, explanation.Symptom(f.Cause.Kind), f.Finding.Title())
-			others += cli.Hang(cli.Printable(title), width, 2) + "reproduce: " + command(f) + "\n"
+			others += cli.Hang(cli.Printable(title), width, 2)
+			if command(f) != "" { // A built-in scenario has none unless it has been saved.
+				others += "reproduce: " + cli.Printable(command(f)) + "\n"
+			}
 			continue
 		}
 		hasProperty = true
@@ -104,11 +107,14 @@ func (s *search) locatePanic(p *plan.Plan) (place string) {
 // innermostCall returns the place of the innermost frame of the calling goroutine that is in a package, as locatePanic
 // does.
 func innermostCall(pkgPath string) string {
-	stack := make([]uintptr, 64)
+	stack := make([]uintptr, 256)
 	frames := runtime.CallersFrames(stack[:runtime.Callers(0, stack)])
 	for more := true; more; {
 		var frame runtime.Frame
 		frame, more = frames.Next()
+		if frame.Function == packageOf(play.Run)+".Run" {
+			break // The callers, such as the test itself, have no part in the panic.
+		}
 		// The linker escapes the dots in the last element of a package's path.
 		if !strings.HasPrefix(strings.ReplaceAll(frame.Function, "%2e", "."), pkgPath+".") {
 			continue

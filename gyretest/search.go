@@ -31,6 +31,7 @@ type search struct {
 	panicked []string     // the checks that have panicked in the present review
 
 	hasOwnBudget bool         // the user has chosen how many runs shrinking may take
+	isRefused    bool         // the given scenario is too long for its checks, so no further seed is run
 	work         eventCounter // of all runs so far
 }
 
@@ -42,6 +43,9 @@ const (
 func newSearch(h Hosting, maker router.Maker) (*search, error) {
 	a, err := lookUpVersion(cmp.Or(h.Release, model.Newest().Name))
 	if err != nil {
+		return nil, err
+	}
+	if err := checkProtocol(a, maker); err != nil {
 		return nil, err
 	}
 	s := &search{Hosting: h, hasOwnBudget: h.Budget != 0}
@@ -76,7 +80,7 @@ func (s *search) scenarios() iter.Seq2[*plan.Plan, sim.Seed] {
 			}
 		}
 		for n := range s.Seeds {
-			if seed := s.First + sim.Seed(n); !yield(s.scenarioOf(seed), seed) {
+			if seed := s.First + sim.Seed(n); s.isRefused || !yield(s.scenarioOf(seed), seed) {
 				return
 			}
 		}
