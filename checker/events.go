@@ -13,6 +13,7 @@ import (
 // that properties follow: process starts, requests and replies, closed connections and operator commands.
 func (c *Checker) handleInput(s sim.Stamp, in *sim.Input[model.Msg]) {
 	c.view.Arrived(s.Node, in)
+	c.view.History.Input(in)
 	c.run.Linear.Input(s, in)
 	switch in.Kind {
 	case sim.Boot:
@@ -146,6 +147,7 @@ func (c *Checker) handleExit(node sim.NodeID) {
 	c.run.Causes.Exited(node)
 	c.dispatch(property.Event{Kind: property.ProcessEnded, Stamp: sim.Stamp{At: c.view.Now, Node: node}})
 	c.view.Crash(node)
+	c.view.History.Exited(node)
 	c.run.Members.SetRunning(node, false)
 }
 
@@ -153,6 +155,7 @@ func (c *Checker) handleExit(node sim.NodeID) {
 // is an outside event of its own.
 func (c *Checker) handlePolicyChange(s sim.Stamp, f *ledger.Fact) {
 	if c.view.Rule(f) && f.Was != f.Now {
+		c.view.History.SampleService(f.Row.Service)
 		c.afterOutsideEvent(s.At)
 	}
 }

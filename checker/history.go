@@ -1,10 +1,6 @@
 package checker
 
 import (
-	"math"
-
-	"github.com/anishathalye/porcupine"
-
 	"gyre/checker/internal/history"
 	"gyre/checker/ledger"
 	"gyre/model"
@@ -39,7 +35,7 @@ type Terminator struct {
 	Program         string   // that hosts the service with an SDK; empty if the router hosts it
 	Created         sim.Time // when the first controller applied the create
 	Deleted         sim.Time // or sim.Never
-	DeletedBy       string   // "router", "controller" or "operator"; empty if nobody has asked for a delete
+	DeletedBy       string   // ByRouter, ByController or ByOperator; empty if nobody has asked for a delete
 }
 
 // Wanted is a period in which one terminator should have existed: the policies called for it and, if a program hosts
@@ -49,14 +45,17 @@ type Wanted struct {
 	From, To                 sim.Time
 }
 
-// An Outage is a period in which a service was wanted, and clients could not reach it.
+// An Outage is a period in which a service was wanted, and clients could not reach it. The service of a program that
+// has crashed still counts as wanted, although its terminators do not.
 type Outage struct {
 	Service string
 	// Controller is empty if no client could reach the service. Otherwise the outage is that of the clients which ask
 	// this controller. It is listed only if other clients could reach the service for some of that time.
 	Controller string
 	From, To   sim.Time
-	Initial    bool // the service was new, so that these clients had not reached it yet
+	// Initial means that the service was new, so that these clients had not reached it yet. A service is new again
+	// after the policies have withdrawn it or its programs have closed their listeners, but not after a crash.
+	Initial bool
 }
 
 // A Leadership is a period in which one controller led the cluster.
@@ -66,36 +65,40 @@ type Leadership struct {
 }
 
 // A Request is a router's request to create or delete one terminator. A batch has one for each of its terminators.
+//
+// With gossip, each entry that a router sends to a controller is a request. Only a confirmation that the entry is
+// stored answers it, and deletes get none. In a cluster with more routers than the leader's rate limiter has slots, the
+// model skips most creates that would be answered with "busy", so they are not listed.
 type Request struct {
-	Op                          string // "create" or "delete"
-	Terminator, Service, Router string
+	Op                          string // OpCreate or OpDelete
+	Terminator, Service, Router string // Service is empty only for an ID that no registry, request or row has had
 	Sent                        sim.Time
 	Answered                    sim.Time // when the answer reached the router, or sim.Never
-	Controller                  string   // that has answered
-	Result                      string   // "ok", "not-found", "busy", "failed" or another error; empty without an answer
+	Controller                  string   // that has answered; see also History.Destinations
+	Result                      string   // one of the Result constants; empty without an answer
 }
 
-// Operations returns the requests as operations for porcupine. Each Input is a [Request], and each Output its Result.
-// A request that has neither succeeded nor been answered with "not-found" may take effect at any later time, so its
-// operation never returns.
-func (h *History) Operations() []porcupine.Operation {
-	operations := make([]porcupine.Operation, len(h.Requests))
-	clients := map[string]int{}
-	for i, r := range h.Requests {
-		if _, ok := clients[r.Router]; !ok {
-			clients[r.Router] = len(clients)
-		}
-		// Porcupine takes operations that touch for concurrent, but a router often sends a request at the instant of an
-		// answer, so answers come first.
-		operations[i] = porcupine.Operation{
-			ClientId: clients[r.Router], Input: r, Output: r.Result, Call: 2*int64(r.Sent) + 1, Return: math.MaxInt64,
-		}
-		if r.Result == model.OK.String() || r.Result == model.NotFound.String() {
-			operations[i].Return = max(2*int64(r.Answered), operations[i].Call)
-		}
-	}
-	return operations
-}
+// The values of [Request.Op].
+const (
+	OpCreate = "create"
+	OpDelete = "delete"
+)
+
+// The values of [Request.Result]. A request that is answered with ResultBusy or ResultFailed may still take effect.
+const (
+	ResultOK       = "ok"
+	ResultNotFound = "not-found" // old releases say so of the terminator to delete
+	ResultBusy     = "busy"      // the router should try again soon
+	ResultFailed   = "failed"
+	ResultStale    = "stale" // the reference has applied a newer request for a terminator of the batch
+)
+
+// The values of [Terminator.DeletedBy].
+const (
+	ByRouter     = "router"
+	ByController = "controller"
+	ByOperator   = "operator"
+)
 
 // historyOf gives the entries of a log their names.
 func (c *Checker) historyOf(log *history.Log) *History {
@@ -107,9 +110,7 @@ func (c *Checker) historyOf(log *history.Log) *History {
 		host, _ := c.view.SDKs.Host(p.Index)
 		return node(host)
 	}
-	serviceOf := map[model.TermID]model.ServiceID{} // A request to delete does not name the service.
 	for _, l := range log.Lives {
-		serviceOf[l.Term] = l.Service
 		h.Terminators = append(h.Terminators, Terminator{
 			term(l.Term), service(l.Service), node(l.Router), program(l.Place), l.From, l.To, deleter(l.DeletedBy),
 		})
@@ -123,18 +124,20 @@ func (c *Checker) historyOf(log *history.Log) *History {
 	for _, l := range log.Leaders {
 		h.Leaders = append(h.Leaders, Leadership{node(l.Controller), l.From, l.To})
 	}
+	unanswered := destinations{}
 	for _, r := range log.Requests {
-		op, result := "delete", ""
-		if !r.IsRemove {
-			op, serviceOf[r.Term] = "create", r.Service
+		request := Request{OpCreate, term(r.Term), service(r.Service), node(r.Router), r.From, r.To, "", ""}
+		if r.IsRemove {
+			request.Op = OpDelete
 		}
 		if r.To != sim.Never {
-			result = r.Code.String()
+			request.Controller, request.Result = node(r.Controller), r.Code.String()
+		} else {
+			unanswered[request] = append(unanswered[request], node(r.Controller))
 		}
-		h.Requests = append(h.Requests, Request{
-			op, term(r.Term), service(serviceOf[r.Term]), node(r.Router), r.From, r.To, node(r.Controller), result,
-		})
+		h.Requests = append(h.Requests, request)
 	}
+	unanswered.attachTo(h)
 	return h
 }
 
@@ -148,11 +151,11 @@ func (c *Checker) nameOrEmpty(class sim.Class, id uint64) string {
 func deleter(o model.Origin) string {
 	switch o {
 	case model.ByRouter:
-		return "router"
+		return ByRouter
 	case model.ByValidation, model.ByAudit:
-		return "controller"
+		return ByController
 	case model.ByOperator, model.ByCopy:
-		return "operator"
+		return ByOperator
 	}
 	return ""
 }
@@ -165,7 +168,7 @@ func (c *Checker) KeepHistory() (read func() *History) {
 			return t.ID
 		}
 		return 0
-	})
+	}, c.view.Log.Rule)
 	return func() *History {
 		log, isWhole := c.view.History.WholeLog()
 		if !isWhole {

@@ -223,6 +223,7 @@ func (v *View) updateServingControllers() {
 	v.updateCore()
 	if now := v.net.servingControllers(); now != v.serving {
 		v.serving = now
+		v.History.SetServing(uint16(now))
 		for s := range v.Lamps {
 			for k := range v.net.ctls {
 				v.updateOutageTimers(model.ServiceID(s), k)

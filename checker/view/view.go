@@ -268,7 +268,9 @@ func (v *View) Hosts(t *Term) bool { return t.Row && t.Live && t.Host == v.Place
 func (v *View) placeChanged(i int32) {
 	v.updateReachability(i)
 	p := &v.Places[i]
-	v.History.SetPlace(i, history.PlaceState{Want: p.Want, Rows: len(p.Rows), Hosted: int(p.Hosted), Reached: p.Reached()})
+	v.History.SetPlace(i, history.PlaceState{
+		Want: p.Want, Rows: len(p.Rows), Hosted: int(p.Hosted), Reached: uint16(p.routes.reachable),
+	})
 	if v.Changed != nil {
 		v.Changed(i)
 	}

@@ -2,7 +2,6 @@ package scenario
 
 import (
 	"errors"
-	"strings"
 	"testing"
 
 	"github.com/anishathalye/porcupine"
@@ -11,25 +10,26 @@ import (
 	"gyre/gyretest"
 )
 
-// In this model, only a terminator that has been created can be deleted. The state is the list of created IDs.
+// In this model, only a terminator that has been created can be deleted. The state is whether it has been.
 var createdFirst = porcupine.Model{
-	Init: func() any { return " " },
-	Step: func(state, input, output any) (bool, any) {
-		created, r := state.(string), input.(checker.Request)
-		isKnown := strings.Contains(created, " "+r.Terminator+" ")
-		if r.Op == "create" && !isKnown {
-			return true, created + r.Terminator + " "
+	Partition: checker.ByTerminator,
+	Init:      func() any { return false },
+	Step: func(created, input, output any) (bool, any) {
+		if input.(checker.Request).Op == checker.OpCreate {
+			return true, true
 		}
-		return isKnown || output != "ok", created
+		return created.(bool) || output != checker.ResultOK, created
 	},
 }
 
+func deletesFollowCreates(h *checker.History) error {
+	if !porcupine.CheckOperations(createdFirst, h.Operations()) {
+		return errors.New("a terminator was deleted before it was created")
+	}
+	return nil
+}
+
 func TestOwnModel(t *testing.T) {
-	check := checker.Check{Name: "created-first", Func: func(h *checker.History) error {
-		if !porcupine.CheckOperations(createdFirst, h.Operations()) {
-			return errors.New("a terminator was deleted before it was created")
-		}
-		return nil
-	}}
-	gyretest.TestScenario(t, gyretest.Scenario{File: "testdata/edit.txt", Seeds: 20, Checks: []checker.Check{check}})
+	checks := []checker.Check{{Name: "created-first", Func: deletesFollowCreates}}
+	gyretest.TestScenario(t, gyretest.Scenario{File: "testdata/edit.txt", Seeds: 20, Checks: checks})
 }

@@ -3,7 +3,6 @@ package play_test
 import (
 	"errors"
 	"fmt"
-	"math"
 	"slices"
 	"strings"
 	"testing"
@@ -58,11 +57,7 @@ func TestHistoryKnowsNoExcuse(t *testing.T) {
 	if !slices.ContainsFunc(h.Leaders, ledByCtl1) || len(h.Wanted) != 1 {
 		t.Errorf("have %+v and %+v", h.Leaders, h.Wanted)
 	}
-	for i, op := range h.Operations() {
-		if r := h.Requests[i]; (r.Result == "ok") != (op.Return != math.MaxInt64) || r.Service != "web" {
-			t.Errorf("have the operation %+v", op)
-		}
-	}
+	checkOperations(t, h)
 }
 
 func TestShortcutsLeaveTheHistoryAlone(t *testing.T) {

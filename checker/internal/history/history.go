@@ -28,6 +28,8 @@ type Record struct {
 	longest     Longest // of the spans that have ended
 	leader      sim.NodeID
 	leaderSince sim.Time
+
+	outageEnded func(Outage) // nil unless the record replays a Log
 }
 
 // Cluster is what a Record reads of the view that feeds it.

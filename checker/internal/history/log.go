@@ -16,11 +16,18 @@ const MaxEntries = 2_000_000
 type Log struct {
 	Lives    []Life
 	Wanted   []PlaceSpan
-	Outages  []Outage
+	Outages  []Outage // only in the result of WholeLog
 	Leaders  []Leadership
 	Requests []Request
 
-	unanswered map[requestKey][]int // indexes of Requests, oldest first
+	unanswered map[requestKey][]int             // indexes of Requests, oldest first
+	peers      map[sim.ConnID]sim.NodeID        // the controller of each connection that a controller has
+	serviceOf  map[model.TermID]model.ServiceID // as last seen; a request to remove does not say
+	demands    []demand                         // by service
+	programs   map[uint16]sim.NodeID            // by the index of a listener
+	isDown     map[sim.NodeID]bool              // of each program that has listened
+	serving    uint16                           // as in Routes
+	rule       func(sim.NodeID, model.ServiceID) ledger.Rule
 }
 
 // A Life is the time for which a terminator had a row. It ends Never if the row still exists.
@@ -38,9 +45,14 @@ type Leadership struct {
 }
 
 // KeepLog makes the record keep a Log. It must be called before the first event of the run. ids returns the id of a row
-// that exists already, or 0.
-func (r *Record) KeepLog(ids func(term int32) model.TermID) {
-	r.Log = &Log{unanswered: map[requestKey][]int{}}
+// that exists already, or 0. rule returns the present policy for a host and a service.
+func (r *Record) KeepLog(ids func(term int32) model.TermID, rule func(sim.NodeID, model.ServiceID) ledger.Rule) {
+	r.Log = &Log{
+		unanswered: map[requestKey][]int{}, peers: map[sim.ConnID]sim.NodeID{},
+		serviceOf: map[model.TermID]model.ServiceID{}, programs: map[uint16]sim.NodeID{},
+		isDown: map[sim.NodeID]bool{}, rule: rule,
+	}
+	r.sampleServices()
 	for i, x := range r.rows {
 		if id := ids(int32(i)); id != 0 {
 			r.AddRow(int32(i), id, x.place, !x.unhosted.running)
@@ -80,15 +92,11 @@ func (r *Record) SetLeader(ctl sim.NodeID) {
 // more than MaxEntries.
 func (r *Record) WholeLog() (*Log, bool) {
 	l := *r.Log
-	l.Wanted, l.Outages, l.Leaders = slices.Clone(l.Wanted), slices.Clone(l.Outages), slices.Clone(l.Leaders)
+	l.Wanted, l.Leaders = slices.Clone(l.Wanted), slices.Clone(l.Leaders)
 	for i := range r.places {
 		l.addWanted(PlaceSpan{r.places[i].timers[Wanted].until(r.now()), r.places[i].Place})
 	}
-	for s, c := range r.eachClients {
-		if present, ok := s.presentOutage(c, r.now()); ok {
-			l.addOutage(present)
-		}
-	}
+	r.replayOutages(l.addOutage)
 	l.addLeader(r.leader, Span{r.leaderSince, r.now()})
 	slices.SortStableFunc(l.Wanted, func(a, b PlaceSpan) int { return cmp.Compare(a.From, b.From) })
 	slices.SortStableFunc(l.Outages, func(a, b Outage) int { return cmp.Compare(a.From, b.From) })

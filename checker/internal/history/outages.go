@@ -24,6 +24,7 @@ type Outage struct {
 
 // A Service has the outages of one service.
 type Service struct {
+	places       []int32
 	wanted       int // places
 	routes       Routes
 	all          clients
@@ -97,7 +98,9 @@ func (r *Record) setOutage(s *Service, c *clients, hasOutage bool, place int32) 
 	} else if ended, ok := s.presentOutage(c, r.now()); ok {
 		ended.After[1] = event
 		c.keepLonger(ended)
-		r.Log.addOutage(ended)
+		if r.outageEnded != nil {
+			r.outageEnded(ended)
+		}
 	}
 	c.outage.set(hasOutage, r.now())
 }

@@ -29,13 +29,13 @@ const (
 type PlaceState struct {
 	Want         ledger.Want
 	Rows, Hosted int
-	Reached      bool // by the clients of some controller
+	Reached      uint16 // the controllers whose clients reach it, as in Routes
 }
 
 type place struct {
 	ledger.Place
 	timers      [conditions]timer
-	reached     bool
+	reached     uint16
 	hosting     *hosting
 	recreations Recreations
 }
@@ -88,6 +88,8 @@ func (r *Record) AddPlace(p ledger.Place) {
 	}
 	h := r.hostings[key]
 	h.byProgram = h.byProgram || p.Index >= model.SDKIndex
+	service := r.Service(p.Service)
+	service.places = append(service.places, int32(len(r.places)))
 	r.places = append(r.places, place{Place: p, hosting: h, recreations: Recreations{Place: p}})
 }
 
@@ -102,7 +104,8 @@ func (r *Record) SetPlace(i int32, s PlaceState) {
 	r.longest.NoRow.keepLonger(p.timers[NoRow].set(wanted && s.Rows == 0, now), p.Place)
 
 	h, moreWanted := p.hosting, change(p.timers[Wanted].running, wanted)
-	h.wanted, h.reached, p.reached = h.wanted+moreWanted, h.reached+change(p.reached, s.Reached), s.Reached
+	hasChanged := moreWanted != 0 || p.reached != s.Reached
+	h.wanted, h.reached, p.reached = h.wanted+moreWanted, h.reached+change(p.reached != 0, s.Reached != 0), s.Reached
 	// A program that restarts wants nothing for a moment, but its service is not new afterwards.
 	h.wasReached = (h.wasReached || h.reached > 0) && (h.wanted > 0 || h.byProgram)
 	r.longest.Unreachable.keepLonger(h.unreachable.set(h.wasReached && h.reached == 0 && h.wanted > 0, now), p.Place)
@@ -111,6 +114,9 @@ func (r *Record) SetPlace(i int32, s PlaceState) {
 		service := r.Service(p.Service)
 		service.wanted += moreWanted
 		r.updateOutages(service, i)
+	}
+	if hasChanged {
+		r.SampleService(p.Service)
 	}
 }
 
@@ -134,6 +140,7 @@ func (r *Record) AddRow(term int32, id model.TermID, place int32, hosted bool) {
 	r.SetHosted(term, hosted)
 	if r.Log.hasRoom() {
 		r.rows[term].logged = len(r.Log.Lives)
+		r.Log.serviceOf[id] = r.places[place].Service
 		r.Log.Lives = append(r.Log.Lives, Life{Term: id, Place: r.places[place].Place, Span: Span{r.now(), sim.Never}})
 	}
 }

@@ -2,8 +2,10 @@ package history
 
 import (
 	"iter"
+	"slices"
 
 	"gyre/model"
+	"gyre/model/gossip"
 	"gyre/sim"
 )
 
@@ -25,21 +27,41 @@ type rate struct {
 	count  uint64
 }
 
-// A Request is a router's request to create or remove one terminator. Its span ends Never if no answer has arrived.
+// A Request is a router's request to create or remove one terminator, or an entry that it gossips. Its span ends Never
+// if no answer has arrived.
 type Request struct {
 	Span
-	Router, Controller sim.NodeID // Controller is the one that has answered.
+	Router, Controller sim.NodeID // Controller is the one that it was sent to.
 	Term               model.TermID
-	Service            model.ServiceID // of a create
+	Service            model.ServiceID // 0 if the run has never said
 	IsRemove           bool
 	Code               model.Code
 }
 
 type requestKey struct {
 	conn     sim.ConnID
-	id       uint64
+	id       uint64 // of the request, or the version of an entry
 	term     model.TermID
 	isRemove bool
+	isGossip bool
+}
+
+// keyOf returns the key that a request about a terminator shares with its reply.
+func keyOf(conn sim.ConnID, m *model.Msg, term model.TermID) requestKey {
+	isRemove := m.Kind == model.RemoveRequest || m.Kind == model.RemoveReply
+	return requestKey{conn: conn, id: m.Req, term: term, isRemove: isRemove}
+}
+
+// gossipKey returns the key that an entry shares with its confirmation.
+func gossipKey(conn sim.ConnID, e gossip.Entry) requestKey {
+	return requestKey{conn: conn, id: e.Version, term: e.Term, isRemove: e.Dead, isGossip: true}
+}
+
+func entriesOf(m *model.Msg) []gossip.Entry {
+	if entries, ok := m.Body.(*gossip.Entries); ok {
+		return entries.List
+	}
+	return nil
 }
 
 // Terms yields the terminators that a request or a reply is about.
@@ -65,11 +87,17 @@ func (r *Record) Effect(node sim.NodeID, e *sim.Effect[model.Msg]) {
 		r.CreateRequests += uint64(m.N)
 		r.Busy += uint64(m.N)
 		r.countRate(node, uint64(m.N))
+	case e.Kind == sim.Note && r.Log != nil:
+		r.logNote(node, m)
 	case e.Kind != sim.Send:
+	case m.Kind == model.GossipChange && r.Log != nil && !r.isController(node):
+		for _, entry := range entriesOf(m) {
+			r.logRequest(node, gossipKey(e.Conn, entry), entry.Service)
+		}
 	case m.Kind == model.CreateRequest || m.Kind == model.RemoveRequest:
 		r.countRate(node, 1)
 		for id := range Terms(m) {
-			r.addRequest(node, requestKey{e.Conn, m.Req, id, m.Kind == model.RemoveRequest}, m.Service)
+			r.addRequest(node, keyOf(e.Conn, m, id), m.Service)
 		}
 	case m.Kind == model.ValidateRequest:
 		if list, ok := m.Body.(*model.CheckList); ok {
@@ -95,12 +123,48 @@ func (r *Record) addRequest(router sim.NodeID, key requestKey, service model.Ser
 	} else {
 		r.CreateRequests++
 	}
-	if l := r.Log; l.hasRoom() {
-		l.unanswered[key] = append(l.unanswered[key], len(l.Requests))
-		l.Requests = append(l.Requests, Request{
-			Span: Span{r.now(), sim.Never}, Router: router, Term: key.term, Service: service, IsRemove: key.isRemove,
-		})
+	r.logRequest(router, key, service)
+}
+
+func (r *Record) logRequest(router sim.NodeID, key requestKey, service model.ServiceID) {
+	l := r.Log
+	if !l.hasRoom() {
+		return
 	}
+	if service != 0 {
+		l.serviceOf[key.term] = service
+	}
+	l.unanswered[key] = append(l.unanswered[key], len(l.Requests))
+	l.Requests = append(l.Requests, Request{
+		Span: Span{r.now(), sim.Never}, Router: router, Controller: l.peers[key.conn], Term: key.term,
+		Service: l.serviceOf[key.term], IsRemove: key.isRemove,
+	})
+}
+
+func (r *Record) logNote(node sim.NodeID, m *model.Msg) {
+	switch {
+	case m.Kind == model.NoteState && m.Service != 0:
+		r.Log.serviceOf[m.Term] = m.Service
+	case m.Kind == model.NoteListener:
+		r.setListener(node, m)
+	}
+}
+
+// Input tells the log where connections lead, and which entries of gossip a controller has confirmed.
+func (r *Record) Input(in *sim.Input[model.Msg]) {
+	switch {
+	case !r.Log.hasRoom():
+	case in.Kind == sim.Up && r.isController(in.From):
+		r.Log.peers[in.Conn] = in.From
+	case in.Kind == sim.Deliver && in.Msg.Kind == model.GossipStored:
+		for _, entry := range entriesOf(&in.Msg) {
+			r.logAnswer(gossipKey(in.Conn, entry), model.OK)
+		}
+	}
+}
+
+func (r *Record) isController(node sim.NodeID) bool {
+	return slices.Contains(r.cluster.Controllers, node)
 }
 
 // Answered records that the reply to a create or remove request has reached a router.
@@ -117,16 +181,19 @@ func (r *Record) Answered(in *sim.Input[model.Msg]) {
 		return
 	}
 	for id := range Terms(m) {
-		key := requestKey{in.Conn, m.Req, id, m.Kind == model.RemoveReply}
-		waiting := r.Log.unanswered[key]
-		if len(waiting) == 0 {
-			continue
-		}
-		request := &r.Log.Requests[waiting[0]]
-		request.To, request.Controller, request.Code = r.now(), in.From, m.Code
-		r.Log.unanswered[key] = waiting[1:]
-		if len(waiting) == 1 {
-			delete(r.Log.unanswered, key)
-		}
+		r.logAnswer(keyOf(in.Conn, m, id), m.Code)
+	}
+}
+
+func (r *Record) logAnswer(key requestKey, code model.Code) {
+	waiting := r.Log.unanswered[key]
+	if len(waiting) == 0 {
+		return
+	}
+	request := &r.Log.Requests[waiting[0]]
+	request.To, request.Code = r.now(), code
+	r.Log.unanswered[key] = waiting[1:]
+	if len(waiting) == 1 {
+		delete(r.Log.unanswered, key)
 	}
 }
