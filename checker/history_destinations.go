@@ -1,10 +1,10 @@
 package checker
 
 import (
-	"runtime"
+	"runtime" //tidy:ok frees the entries of destinationsOf
 	"slices"
 	"sync" //tidy:ok for destinationsOf
-	"weak"
+	"weak" //tidy:ok the keys of destinationsOf
 )
 
 // Destinations returns the controller that a request was sent to, whether or not it has answered. There are several if
