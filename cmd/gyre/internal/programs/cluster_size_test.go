@@ -3,6 +3,7 @@ package programs_test
 import (
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 
@@ -59,7 +60,7 @@ func TestFirstSeedsLoseTheReplyToADelete(t *testing.T) {
 	for nodes := 1; nodes <= 7; nodes++ {
 		all = append(all, shelfCluster{nodes, false}, shelfCluster{nodes, true})
 	}
-	for i, c := range longtest.OrAtNight([]shelfCluster{{5, true}}, all) {
+	for i, c := range longtest.OrAtNight([]shelfCluster{{5, true}}, longtest.Tonight(7, all)) {
 		name := fmt.Sprintf("s%d.txt", i)
 		p.write(name, c.scenario("", "c1,c2")+"backoff up to 5s\nfaults lose-message until 8s\nsettle 3s\n")
 		p.gyre("fuzz "+name+" --seeds 101..105 -j 1 --failfast --no-explain", command.ExitViolated, "the service recovers")
@@ -75,7 +76,8 @@ func TestExplanationShowsHowNodesRefuseWrites(t *testing.T) {
 		{"429", "-> 429"},
 	}
 	// Each way has another number of nodes. Without "expect progress", it is the recovery that fails.
-	for i, r := range longtest.OrAtNight(refusals[:2], refusals) {
+	for _, r := range longtest.OrAtNight(refusals[:2], longtest.Tonight(7, refusals)) {
+		i := slices.Index(refusals, r)
 		c := shelfCluster{nodes: i + 1, hasOwnLines: i%2 == 1}
 		nodes := c.names("", ",")
 		text := c.scenario("REFUSAL="+r.way, "c1") + "1500ms crash " + nodes + " for=100ms\n"
