@@ -83,7 +83,6 @@ func (c *Checker) handleEffect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	case sim.Close:
 		c.dispatch(property.Event{Kind: property.ValidationClosed, Stamp: s, Conn: e.Conn})
 	case sim.Refused:
-		c.view.Sent(s.Node, e)
 		if m.Kind == model.ValidateReply {
 			c.dispatch(property.Event{Kind: property.ValidationClosed, Stamp: s, Conn: e.Conn})
 		}

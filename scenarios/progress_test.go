@@ -10,7 +10,11 @@ import (
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/testkit/planted"
 	"gyre/internal/ziti/testkit/plantest"
+	"gyre/model"
+	"gyre/model/hosting"
 	"gyre/scenarios/plan"
+	"gyre/scenarios/play"
+	"gyre/sim"
 )
 
 // A follower needs about half an hour for these entries.
@@ -102,6 +106,65 @@ func TestHarmlessSettingDoesNotExcuseASlowRouter(t *testing.T) {
 			"link controllers<->routers latency=10ms\n" + line + "\n0s crash ctl2,ctl3\n20s start ctl2,ctl3\nsettle 1h"
 		if o := runQuickly(t, plantest.Parse(t, text), "ziti-2.1.0"); !o.Breaks("reachable") {
 			t.Errorf("%s: %s", line, o.Why("reachable"))
+		}
+	}
+}
+
+// burstRegistry asks for all that it lacks every 20 seconds, and ignores that the send queue takes only a few requests.
+type burstRegistry struct {
+	hosting.Base
+	env    hosting.Env
+	keys   []hosting.Key
+	states []model.State
+}
+
+func (r *burstRegistry) id(i int) model.TermID {
+	return model.NewTermID(r.env.Self(), r.env.Life(), uint32(i+1))
+}
+
+func (r *burstRegistry) Host(key hosting.Key) {
+	r.keys, r.states = append(r.keys, key), append(r.states, model.Establishing)
+	r.env.Arm(0, 0)
+}
+
+func (r *burstRegistry) Expire(uint32) {
+	for i, key := range r.keys {
+		if r.states[i] == model.Establishing {
+			r.env.Send(r.env.ModelController(),
+				model.Msg{Kind: model.CreateRequest, Req: r.env.NextReq(), Term: r.id(i), Service: key.Service})
+			r.env.Arm(0, 20*sim.Second)
+		}
+	}
+}
+
+func (r *burstRegistry) CreateReply(_ sim.NodeID, m *model.Msg) {
+	for i := range r.keys {
+		if r.id(i) == m.Term && m.Code == model.OK {
+			r.states[i] = model.Established
+		}
+	}
+}
+
+func (r *burstRegistry) Entries(visit func(model.TermID, hosting.Key, model.State)) {
+	for i, key := range r.keys {
+		visit(r.id(i), key, r.states[i])
+	}
+}
+
+func (*burstRegistry) Close(hosting.Key)                  {}
+func (*burstRegistry) RemoveReply(sim.NodeID, *model.Msg) {}
+func (*burstRegistry) Valid(model.TermID) bool            { return true }
+
+func TestFullSendQueueDoesNotExcuseARouterThatWaits(t *testing.T) {
+	bursts := func(_ model.Release, env hosting.Env) hosting.Registry { return &burstRegistry{env: env} }
+	for _, queue := range []int{4, 16} {
+		p := plantest.Parse(t, fmt.Sprintf("cluster controllers=1 routers=1\nservices 150 on rtr1\nset send-queue=%d\n"+
+			"10s restart rtr1\nsettle 30m", queue))
+		if o := plantest.Play(t, p, "ziti-2.1.0", play.Options{Registry: bursts, Lean: true}); !o.Breaks("reachable") {
+			t.Errorf("send-queue=%d: %s", queue, o.Why("reachable"))
+		}
+		if o := runQuickly(t, p, "reference"); o.Violated() != nil {
+			t.Errorf("send-queue=%d: the reference violates %s", queue, o.Violated())
 		}
 	}
 }

@@ -37,15 +37,11 @@ func (v *View) connected(node sim.NodeID, in *sim.Input[model.Msg]) {
 	}
 }
 
-// Sent notes which controller a router or a program is using, given a message that it sends, or that its send queue
-// refuses.
+// Sent notes which controller a router or a program is using, given a message that it sends.
 func (v *View) Sent(node sim.NodeID, e *sim.Effect[model.Msg]) {
 	isWrite := e.Msg.Kind == model.CreateRequest || e.Msg.Kind == model.RemoveRequest
 	if isWrite {
 		v.noteCongestion(node, &e.Msg)
-	}
-	if e.Kind == sim.Refused {
-		return
 	}
 	if e.Msg.Kind == model.Route {
 		v.routed(node, &e.Msg)

@@ -16,7 +16,8 @@ import (
 //
 // The run has to show that the router was held back while that work waited: it had more to do than its window admits,
 // or it had a backlog, and a request was turned away as busy, answered after its timeout or repeated. A router that is
-// slow although each of its requests succeeds in time gets no further time.
+// slow although each of its requests succeeds in time gets no further time. Nor does one that waits after its own send
+// queue has refused a request, since that queue has room again in a moment.
 
 // A queue has the creates and deletes that a router has finished. Both times ascend.
 type queue []finishedWork
@@ -74,7 +75,7 @@ func (v *View) entryChanges(r *Router, t *Term, next model.State) {
 	}
 }
 
-// noteCongestion handles a router's attempt to send a create or a remove, which may be a repetition, and the answer
+// noteCongestion handles a create or a remove that a router has sent, which may be a repetition, and the answer
 // that a controller is too busy for one.
 func (v *View) noteCongestion(node sim.NodeID, m *model.Msg) {
 	router := v.Router(node)
