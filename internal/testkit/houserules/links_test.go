@@ -12,7 +12,8 @@ var (
 	pageLink  = regexp.MustCompile(`\]\(([^()\s]+)\)`)
 	codeBlock = regexp.MustCompile("(?ms)^ *```.*?^ *```")
 	heading   = regexp.MustCompile(`(?m)^#+ (.*)$`)
-	docsPath  = regexp.MustCompile(`\bdocs/[\w./-]*\w`)
+	// filePath is a path below docs, or that of a README elsewhere, with its anchor.
+	filePath = regexp.MustCompile(`\b(docs/[\w./-]*\w|(?:[\w-]+/)+README\.md)(?:#([\w-]+))?`)
 
 	linkInTitle = regexp.MustCompile(`\[(.*?)\]\(.*?\)`)
 	punctuation = regexp.MustCompile(`[^\pL\pN _-]`)
@@ -21,8 +22,8 @@ var (
 	declarationLink = regexp.MustCompile("\\[`(\\w+)`[^\\]]*\\]\\(([^()\\s]+\\.go)\\)")
 )
 
-// TestLinks checks the links of all pages, with their anchors, and every path below docs that code or a workflow names.
-// Each page of the manual must be listed in the nearest README.md above it.
+// TestLinks checks the links of all pages, and every page that code or a workflow names, both with their anchors. That
+// covers what the program prints. Each page of the manual must be listed in the nearest README.md above it.
 func TestLinks(t *testing.T) {
 	have, pages := map[string]bool{}, map[string]string{}
 	for _, name := range textFiles(t) {
@@ -50,11 +51,7 @@ func TestLinks(t *testing.T) {
 func brokenLinks(have map[string]bool, pages map[string]string) (broken []string) {
 	for name, text := range pages {
 		if path.Ext(name) != ".md" {
-			for _, p := range docsPath.FindAllString(text, -1) {
-				if !have[p] && path.Ext(p) != "" {
-					broken = append(broken, name+" names "+p+", which does not exist")
-				}
-			}
+			broken = append(broken, brokenMentions(name, have, pages)...)
 			continue
 		}
 		for _, l := range pageLink.FindAllStringSubmatch(codeBlock.ReplaceAllString(text, ""), -1) {
@@ -78,6 +75,21 @@ func brokenLinks(have map[string]bool, pages map[string]string) (broken []string
 		}
 		if index, page := indexOf(name, have); index != "" && !strings.Contains(pages[index], "]("+page+")") {
 			broken = append(broken, index+" does not list "+page)
+		}
+	}
+	return broken
+}
+
+// brokenMentions returns the pages and anchors that a file of code names and that do not exist. Tests have READMEs of
+// their own, so only their paths below docs are checked.
+func brokenMentions(name string, have map[string]bool, pages map[string]string) (broken []string) {
+	for _, found := range filePath.FindAllStringSubmatch(pages[name], -1) {
+		file, anchor := found[1], found[2]
+		if path.Ext(file) == "" || strings.HasSuffix(name, "_test.go") && !strings.HasPrefix(file, "docs/") {
+			continue
+		}
+		if !have[file] || anchor != "" && !anchors(pages[file])[anchor] {
+			broken = append(broken, name+" names "+found[0]+", which does not exist")
 		}
 	}
 	return broken
@@ -130,9 +142,24 @@ func TestBrokenLinks(t *testing.T) {
 			t.Errorf("%q: %q, want %q", declared, got, want)
 		}
 	}
-	code := map[string]string{"a.go": "// See docs/b.md and docs/a.md.", "docs/README.md": "[a](a.md)"}
-	if got := brokenLinks(have, code); len(got) != 1 || got[0] != "a.go names docs/b.md, which does not exist" {
-		t.Errorf("%q", got)
+}
+
+// TestBrokenMentionsInCode has a page and an anchor that exist, and a broken one of each.
+func TestBrokenMentionsInCode(t *testing.T) {
+	have := map[string]bool{"docs/a.md": true, "model/README.md": true}
+	for code, want := range map[string]string{
+		"// See docs/b.md and docs/a.md.":           "docs/b.md",
+		`print("See docs/a.md#two-words.")`:         "",
+		`print("See docs/a.md#three-words.")`:       "docs/a.md#three-words",
+		`print("model/README.md or sim/README.md")`: "sim/README.md",
+	} {
+		if want != "" {
+			want = "a.go names " + want + ", which does not exist"
+		}
+		pages := map[string]string{"a.go": code, "docs/a.md": "## Two words"}
+		if got := strings.Join(brokenLinks(have, pages), "\n"); got != want {
+			t.Errorf("%s: %q, want %q", code, got, want)
+		}
 	}
 }
 
