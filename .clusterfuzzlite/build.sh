@@ -28,8 +28,8 @@ done
 zip -q -j "$out/fuzz_parse_seed_corpus.zip" scenarios/stories/*.txt
 zip -q -j "$out/fuzz_plan_seed_corpus.zip" "$work"/plan/*
 zip -q -j "$out/fuzz_corpus_file_seed_corpus.zip" corpus/*.trace
-zcat internal/ziti/clusterlog/oscillation/testdata/spin/events-ctrl1.log.gz | head -n 20 >"$work/spin.log"
-zcat internal/ziti/clusterlog/oscillation/testdata/twins/events-ctrl1.log.gz | head -n 20 >"$work/twins.log"
+zcat examples/logs/spin/events-ctrl1.log.gz | head -n 20 >"$work/spin.log"
+zcat examples/logs/twins/events-ctrl1.log.gz | head -n 20 >"$work/twins.log"
 zip -q -j "$out/fuzz_event_log_seed_corpus.zip" "$work"/*.log
 
 for target in parse corpus_file certificate plan event_log; do

@@ -38,7 +38,8 @@
 // This package only connects them, and ends runs. A property is declared by a row in verdict/property.go, and listed in
 // property.go. Its method Verdict looks at the end of the run. If it has a method Follow, it also sees each event on
 // the way, such as the create of a row. internal/property/safety/own_delete.go is a short example. Every deadline is a
-// row of the table in internal/liveness. Package linear checks linearizability, with porcupine.
+// row of the table in internal/liveness. The row for a route takes its clock and its exemptions from
+// view/avoidable.go. Package linear checks linearizability, with porcupine.
 //
 // The example Checker of [gyre/scenarios/play.Run] reads the verdicts of a run.
 //

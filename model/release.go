@@ -111,7 +111,7 @@ func Algorithms() []Algorithm {
 		{
 			Release: Reference,
 			Name:    "reference",
-			Source:  "ours: docs/openziti/reference-algorithm.md",
+			Source:  "ours: docs/openziti/reconciliation.md",
 			Belief:  "each terminator has one owner, its router, and the log keeps the newest decision",
 			Known:   "Gyre's corrected algorithm, which keeps every property. Each of its four cures can be switched off.",
 		},

@@ -160,7 +160,7 @@ func TestReadmePictureIsCurrent(t *testing.T) {
 	t.Parallel()
 	const picture = "../../docs/spin.svg"
 	drawn := filepath.Join(t.TempDir(), "spin.svg")
-	if _, stderr, code := cmdtest.Run(t, "run", verb.LeaderSpin, "-a", "ziti-1.0.0,ziti-2.1.0", "--svg", drawn); code != command.ExitOK {
+	if _, stderr, code := cmdtest.Run(t, "run", verb.LeaderSpin, "-a", "1.2.2,1.3.2", "--svg", drawn); code != command.ExitViolated {
 		t.Fatalf("exit %d: %s", code, stderr)
 	}
 	have, err := os.ReadFile(drawn)

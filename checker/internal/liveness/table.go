@@ -8,9 +8,71 @@
 //     lengthens the limit.
 //  5. An event that spares the leader, a majority and the path that a router uses restarts none of its clocks, and
 //     explains no delete.
-//  6. Work that cannot go faster owes progress, and not a time of arrival. The run has to show what holds it back.
+//  6. Work that the scenario slows down only has to keep making progress. The run has to show what holds it back.
 //
 // This is eventually stable reconciliation (Anvil, OSDI 2024) with a deadline, which makes it a safety property.
+//
+// # When the time begins
+//
+// Redial counts from the last event that affected the router, the controller or their link. Overload, lag, a wrong
+// clock and read-only mode make no dial fail, so they never restart it. Minute counts from when the router is also
+// connected to the healthy core, since it cannot write before; for that connection it has Redial. A controller counts
+// once it has joined, even if no router dials it. A router that is connected to the leader has Redial to do so, unless
+// the scenario has told it to disconnect.
+//
+// Calls outrank rows. The property reachable is also violated if the calls of a service through a controller fail or go
+// unanswered for over a minute, and none succeeds, beside a healthy host. That is a terminator which the controller has
+// stored, on a path that nothing has disturbed for as long as heartbeats take to notice (41 seconds). A call does not
+// count if the controller has tried two dead terminators, or if a fault has swallowed it, because the model takes the
+// first terminator and has no timeout for a route, where OpenZiti would turn to another.
+//
+// # What restarts the clock
+//
+// An event is a fault, the end of a fault, or a command of the operator. It restarts the clock of the terminators that
+// it reaches, and explains at most one cycle of delete and create for each:
+//
+//   - A call, a lookup, and a fault of a link between two followers reach nothing.
+//   - Nor does a follower's lag or overload, but a change of its delay restarts the deadlines of those who use it.
+//   - Any other fault of a follower or its links reaches the terminators of those who use it, provided that the leader
+//     has a majority without it.
+//   - An edit of a service reaches its terminators.
+//   - A fault of a router, a program or one of their links reaches the terminators that they host.
+//   - Any other fault of a controller, and the elections of the next minute, reach all terminators.
+//
+// A router uses a follower if it has sent it a write that may be unfinished, waits for a change of policy from it, or
+// is kept from the leader. It also does if it checks or recreates its terminators when the follower reconnects, as old
+// releases do, or if it gossips to it. A program uses the controller that it has last asked, and the one that has
+// issued its legacy session. So a follower in a crash loop excuses nothing while the router works with the leader. With
+// gossip, a follower's fault restarts the deadlines of its own store, and lets all stores take entries again.
+//
+// Repeated events must not postpone a deadline for ever. If a service is edited every ten seconds during an outage of
+// seven minutes, each edit excuses five seconds. Three and a half minutes remain, which is a violation because it is
+// more than three times the limit of one minute. On a slow network, an event excuses sixteen times the sum of latency
+// and jitter instead, since a delete and a create take sixteen messages.
+//
+// # What lengthens a limit
+//
+// A delay counts once for each of those sixteen messages. A leader's lag also counts twice for each other terminator
+// that has to be repaired, since the leader applies one entry at a time. Rule 6 has three cases:
+//
+//   - If the log is busy, as with a high apply-cost, the deadline moves by the time spent on needed entries: the
+//     operator's, and one create and one delete of a terminator for each event.
+//   - A router may have more to do than window-max admits, or a backlog of requests that time out, are turned away as
+//     busy or have to be repeated. The deadline then restarts whenever it finishes work that may have been ahead in its
+//     queue.
+//   - While a controller catches up with the log, the deadline moves by the cost of each entry. With lag or overload,
+//     it restarts with each.
+//
+// A cluster that stalls or spins gets no further time, and a terminator that is passed over for ever still fails.
+//
+// # What stops the clock
+//
+// Only the [Exemptions] do. The cluster's own failure to recover is not among them. Those that only prevent writes do
+// not excuse a router from connecting, and mixed-versions does not excuse a missing route, because an upgrade must not
+// take a service away. The exemption stale-policies ends for a terminator as soon as the controller has applied the
+// change that concerns it. If the controller lags but stays in the core, it also ends a minute after the time that the
+// lag explains: after two minutes, for a lag of 2s and 30 entries. A further fault of the controllers can start that
+// time again.
 package liveness
 
 import (

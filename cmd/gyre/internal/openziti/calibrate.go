@@ -39,8 +39,8 @@ With --scenario, FILE is a recording of a whole cluster: the event logs of its c
 terminators.
 Calibrate runs the given scenario with 20 seeds, and compares how often terminators were created and deleted.
 
-Without FILE it uses the built-in timelines. docs/openziti/calibration.md describes both kinds of files
-and how to record them.
+Without FILE it uses the built-in timelines. docs/openziti/model.md#calibration describes both kinds of
+files and how to record them.
 
 Exit codes: 0 everything that can be compared agrees, 1 something differs, 2 bad usage or input, 4 internal error,
 130 interrupted.`,

@@ -91,7 +91,7 @@ func TestCalibrateFile(t *testing.T) {
 func TestCalibrateCluster(t *testing.T) {
 	longtest.AtNight(t, "it runs a long spin")
 	t.Parallel()
-	const logs, stories = "../../../../internal/ziti/clusterlog/oscillation/testdata/", "../../../../scenarios/calibration/"
+	const logs, stories = "../../../../examples/logs/", "../../../../scenarios/calibration/"
 	type row struct {
 		args, out, err string
 		code           int

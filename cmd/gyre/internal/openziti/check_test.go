@@ -23,7 +23,7 @@ import (
 	"gyre/internal/ziti/clusterlog/eventlog"
 )
 
-const recordings = "../../../../internal/ziti/clusterlog/oscillation/testdata/"
+const recordings = "../../../../examples/logs/"
 
 // savedLog returns the text of the log of one controller.
 func savedLog(t *testing.T, name string) string {

@@ -33,7 +33,7 @@ func runCheckCases(t *testing.T, cases []checkCase) {
 
 // spinWithoutVersion returns the event log of a real spin, without the version that the controller has logged.
 func spinWithoutVersion(t *testing.T) string {
-	packed, err := os.ReadFile("../../../../internal/ziti/clusterlog/oscillation/testdata/spin/events-ctrl1.log.gz")
+	packed, err := os.ReadFile("../../../../examples/logs/spin/events-ctrl1.log.gz")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -13,6 +13,16 @@
 //
 // A bug that was switched on, as in ziti-2.1.0+B24, is fixed by switching it off. The release is not documented to have
 // it, so it is a regression. What no fix removes is unexplained.
+//
+// That stronger evidence is needed because any bug that costs time can cause an outage or a stale answer. If such a run
+// converges, any fix counts that removes the violation from at least seven failing seeds, and with which no seed fails.
+// If some nodes run an older release, which has no fixes, the seeds in which the fix never acts are skipped.
+//
+// A limit of the design has no fix. It explains a violation that disappears when the scenario avoids the limit. For the
+// limit older-release, the violation must also occur when all nodes run that release, or for the same terminator when
+// all run the newest one without its fixes. So a new node that mistreats old ones is not excused. If a router is older
+// than 1.4, the first of these tests leaves the controllers' releases unchanged, because OpenZiti 2.0 refuses the
+// requests of such a router on purpose.
 package attribution
 
 import (

@@ -26,6 +26,9 @@
 // A failover drill has one long fault, or a new controller, while clients keep calling services that have two hosts.
 //
 // Slow requests that only confirm terminators are a cost, and exceed no limit.
+//
+// Some limits depend on the run. After any lag, for example, a router may repeat a request once for each answer that
+// says busy. The baseline has 1,500 plain, 300 repeated and 75 failover drills, and a search with --for generates more.
 package drill
 
 import (

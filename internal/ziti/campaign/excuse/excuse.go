@@ -9,6 +9,10 @@
 // If both answers are no, and the run without the steps violates a property with the same harm, then they have excused
 // nothing. One question is not enough: a router that is down beside a real bug fails the second, and a repair that the
 // reference does not need fails the first. Neither needs to know what a step can affect.
+//
+// The correct algorithm is the reference or, for programs and upgrades, the newest release with all its fixes. The
+// second experiment leaves out one kind of step after another, and keeps each out if the harm stays. The longest outage
+// of each of up to three services is tested. If a rerun reaches a limit, or 48 reruns do not decide, the pass stays.
 package excuse
 
 import (

@@ -18,4 +18,32 @@
 // The reference skips scenarios that have programs with an SDK or nodes of older releases. Generated upgrades begin
 // with the release before the newest. A campaign that also runs older releases generates only what all of its
 // algorithms can run.
+//
+// # Strategies
+//
+// A strategy turns a seed into a scenario. The default, portfolio, mixes the others:
+//
+//   - uniform generates it from scratch.
+//   - coverage mutates one that has reached a new state, which suits long campaigns.
+//   - busy generates one with a repeated fault and steady calls and edits. The baseline has no rates for it.
+//   - priority changes random link latencies at a few points, to provoke rare orders of messages (PCT, ASPLOS 2010).
+//   - stories mutates a built-in scenario.
+//   - sweep adds one crash, stale answer or lost message. With --scenario, it tries each such fault in turn.
+//
+// With --for, the default strategy adds these runs of the newest release to a seed (see extras.go):
+//
+//   - Five drills that the baseline does not have, one of them a failover drill. They are usually the first runs to
+//     catch a mistake in the model.
+//   - Four bursts. A burst has one terminator, and disturbs the raft log, the router's connections and the policies
+//     within seconds. Bursts are usually the first runs to find a bug of the release.
+//   - Two dense scenarios, which are small clusters in which two short timelines overlap. They run with the fixes of
+//     the three most common bugs. A new violation is then tried without those fixes, and counts only if it remains.
+//
+// # Several violations in one run
+//
+// A run that violates several properties for one reason is saved in one file, as are properties that fail more often
+// than the baseline allows for one reason. The file is named after one property, and its line "# also violates:" has
+// the others. While that file still fails, a later run with such a violation gets no file of its own. --base and
+// --accept check each property separately. A recording of an old release lists the other violations of its run in
+// lines that begin with "# found together with:", and makes them known too.
 package fuzz

@@ -8,6 +8,34 @@
 // A violation counts unless a rule excuses it. The rules are one ordered table, and the first that applies decides.
 // That the scenario passes with another seed is never an excuse. Package campaign then applies the excuses that every
 // subject has: recordings, acceptances and the base of a change. docs/openziti/verdicts.md explains both to users.
+//
+// # Why the rules differ between commands
+//
+//   - A search does not use stale-answer, because it has to notice a new kind of stale answer. It applies gap after
+//     documented, because it looks for a documented bug first. Shrinking, replays and drills do not use gap, since they
+//     test the model and not a real version.
+//   - Only a search has the flag --holds for shared, and two registries for same-run. Only a drill knows the bugs that
+//     it provokes.
+//   - A replay does not use edit, because a saved test must not depend on git. Only a search needs unconfirmed-edit: it
+//     has so many known violations that a harmless edit moves some to other seeds.
+//   - The command gyre run does not use documented, because it says whether OpenZiti fails. Nor does a drill, whose
+//     failure a broad fix could hide.
+//   - Only shrinking uses switched-on. Elsewhere, --bug serves to learn whether that bug causes a failure.
+//   - A search of an old release does not use old-release, because it looks for bugs that no recording has.
+//
+// # Before and after the rules
+//
+//   - If a run passes with much harm, package excuse tests its steps, except in a drill and with --order. For a
+//     generated scenario those experiments may take 60,000 events, and do not begin if its own run has over half as
+//     many. The pass then stays, and is counted as unresolved_excuses in JSON.
+//   - If a scenario that Gyre has chosen ends too early for a verdict, it runs again with twice the time to settle, and
+//     at least 45 minutes. So does any scenario that violates nothing in gyre compare. A user's scenario is unknown.
+//   - A violation in such a longer run, or in one without the excusing steps, does not count in the baseline's rates.
+//   - A search only counts a run that stays unknown, unless all its runs are unknown, or it tests a user's registry or
+//     check. A violation of no-storm or no-spin explains a limit of the simulator, again except for those.
+//   - A shrunk scenario has the same violation, from the same known bugs or from none. With a user's registry, it still
+//     counts. A user's check still names the same services and nodes, and still passes with a correct algorithm, or
+//     without the steps, if it did.
 package judge
 
 import (

@@ -15,7 +15,7 @@ import (
 	"gyre/internal/ziti/clusterlog/oscillation"
 )
 
-const recordings = "../oscillation/testdata/"
+const recordings = "../../../../examples/logs/"
 
 // changes returns an event log with one line of "SECONDS created|deleted AUTHOR ID" for each change of a terminator.
 func changes(t *testing.T, script string) string {

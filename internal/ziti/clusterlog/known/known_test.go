@@ -137,7 +137,7 @@ func advice(symptoms string, b *known.Bug) {
 func TestNearestRecognizesOscillations(t *testing.T) {
 	for recording, want := range map[string]string{"twins": "S24", "spin": "B01", "edits": ""} {
 		j := oscillation.New()
-		for e := range eventlog.Open([]string{"../oscillation/testdata/" + recording}, nil).Events() {
+		for e := range eventlog.Open([]string{"../../../../examples/logs/" + recording}, nil).Events() {
 			j.Add(e)
 		}
 		if len(j.Findings()) == 0 {

@@ -23,7 +23,7 @@ func TestAlarmIsRaisedAndClearedOnce(t *testing.T) {
 		tell := func(n Notice) { notices = append(notices, fmt.Sprint(n.Cleared, " ", n.Finding.Names.Service)) }
 		m := New(oscillation.New(), tell)
 		n := 0
-		for e := range eventlog.Open([]string{"../oscillation/testdata/twins"}, nil).Events() {
+		for e := range eventlog.Open([]string{"../../../../examples/logs/twins"}, nil).Events() {
 			n++
 			if restart && n%500 == 0 {
 				text, err := m.Save(map[uint64]int64{7: int64(n)}, func() []string { return []string{"a", "b"} })
@@ -166,7 +166,7 @@ func TestResumeFromOlderState(t *testing.T) {
 	if known != 3 || len(notices) > 0 {
 		t.Errorf("%d alarms in the state, told again: %q", known, notices)
 	}
-	for e := range eventlog.Open([]string{"../oscillation/testdata/twins/events-ctrl1.log.gz"}, nil).Events() {
+	for e := range eventlog.Open([]string{"../../../../examples/logs/twins/events-ctrl1.log.gz"}, nil).Events() {
 		if e.Time.After(m.detector.To) {
 			m.Add(e)
 		}

@@ -95,7 +95,7 @@ func analyseHistory(t *testing.T, history string) *oscillation.Detector {
 // All logs together do.
 func TestFollowerLogsAloneGiveNoVerdict(t *testing.T) {
 	for _, recording := range []string{"base", "edits", "upgrade", "twins"} {
-		if j := analyseRecording(t, "testdata/"+recording); len(j.MissingLeaderLogs()) > 0 {
+		if j := analyseRecording(t, recordingsDir+recording); len(j.MissingLeaderLogs()) > 0 {
 			t.Errorf("%s: %v", recording, j.MissingLeaderLogs())
 		}
 	}
@@ -105,7 +105,7 @@ func TestFollowerLogsAloneGiveNoVerdict(t *testing.T) {
 	} {
 		var files, have []string
 		for _, log := range strings.Fields(c.logs) {
-			files = append(files, "testdata/"+log+".log.gz")
+			files = append(files, recordingsDir+log+".log.gz")
 		}
 		j := analyseRecording(t, files...)
 		for _, m := range j.MissingLeaderLogs() {

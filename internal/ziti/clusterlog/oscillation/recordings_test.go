@@ -11,10 +11,13 @@ import (
 	"gyre/internal/ziti/clusterlog/oscillation"
 )
 
+// recordingsDir has the event logs of real clusters.
+const recordingsDir = "../../../../examples/logs/"
+
 // analyseRecording reads a recording.
 func analyseRecording(t testing.TB, paths ...string) *oscillation.Detector {
 	j := oscillation.New()
-	names, err := os.ReadFile("testdata/services.json")
+	names, err := os.ReadFile(recordingsDir + "services.json")
 	if err == nil {
 		err = j.LoadNames(names)
 	}
@@ -40,7 +43,7 @@ type life struct {
 }
 
 func truth(t *testing.T, recording string) []life {
-	text, err := os.ReadFile("testdata/truth/" + recording + ".tsv")
+	text, err := os.ReadFile(recordingsDir + "truth/" + recording + ".tsv")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -71,7 +74,7 @@ func TestRecordings(t *testing.T) {
 			"svc3 at er1 since 07:10:02"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			j := analyseRecording(t, "testdata/"+name)
+			j := analyseRecording(t, recordingsDir+name)
 			lives := truth(t, name)
 			var have []string
 			for _, f := range j.Findings() {
@@ -119,7 +122,7 @@ func creates(lives []life, f *oscillation.Finding) (n uint64) {
 // Two processes with one identity are recognised after a few minutes.
 func TestDuplicateRoutersAreDetectedEarly(t *testing.T) {
 	j := oscillation.New()
-	for e := range eventlog.Open([]string{"testdata/twins"}, nil).Events() {
+	for e := range eventlog.Open([]string{recordingsDir + "twins"}, nil).Events() {
 		if e.Time.Before(time.Date(2026, 12, 17, 6, 39, 0, 0, time.UTC)) {
 			j.Add(e)
 		}

@@ -30,7 +30,7 @@ func TestRaftIndexOverridesTimeOrder(t *testing.T) {
 func TestClockSkewDoesNotChangeVerdict(t *testing.T) {
 	for _, recording := range []string{"base", "edits", "upgrade", "twins"} {
 		events := slices.Collect(func(yield func(eventlog.Event) bool) {
-			for e := range eventlog.Open([]string{"testdata/" + recording}, nil).Events() {
+			for e := range eventlog.Open([]string{recordingsDir + recording}, nil).Events() {
 				yield(*e)
 			}
 		})

@@ -20,7 +20,7 @@ import (
 func textLogOf(recording string, format func(*entry) string) string {
 	var log strings.Builder
 	var start time.Time
-	for e := range eventlog.Open([]string{"testdata/" + recording}, nil).Events() {
+	for e := range eventlog.Open([]string{recordingsDir + recording}, nil).Events() {
 		if start.IsZero() {
 			start = e.Time.Add(-time.Second)
 		}
@@ -101,7 +101,7 @@ func TestTextLogsBesideEventLogs(t *testing.T) {
 			if err := os.WriteFile(file, []byte(textLogOf(recording, tell)), 0o644); err != nil {
 				t.Fatal(err)
 			}
-			want, have := analyseRecording(t, "testdata/"+recording), analyseRecording(t, "testdata/"+recording, file)
+			want, have := analyseRecording(t, recordingsDir+recording), analyseRecording(t, recordingsDir+recording, file)
 			oscillating := map[*oscillation.Detector]map[string]bool{want: {}, have: {}}
 			for j, found := range oscillating {
 				for _, f := range j.Findings() {

@@ -145,7 +145,7 @@ func TestLogIsBoundedButKeepsTheFindingsRouter(t *testing.T) {
 // The recorded spin is faster than the model's, so the latency to the leader is tuned down to its minimum.
 func TestRecordedSpinIsReproducedWithTunedLatency(t *testing.T) {
 	longtest.BeforeMerge(t, "it searches for a scenario")
-	logs, j := []string{"../oscillation/testdata/spin"}, oscillation.New()
+	logs, j := []string{"../../../../examples/logs/spin"}, oscillation.New()
 	for e := range eventlog.Open(logs, nil).Events() {
 		j.Add(e)
 	}

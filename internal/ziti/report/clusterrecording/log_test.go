@@ -17,7 +17,7 @@ import (
 // TestLogRecordsEachChangeOnce: the playback of a recorded cluster has each create and delete once, although three
 // controllers wrote it down.
 func TestLogRecordsEachChangeOnce(t *testing.T) {
-	files := []string{"../../clusterlog/oscillation/testdata/twins"}
+	files := []string{"../../../../examples/logs/twins"}
 	judge, places := oscillation.New(), map[oscillation.Place]oscillation.Place{}
 	for e := range eventlog.Open(files, nil).Events() {
 		judge.Add(e)

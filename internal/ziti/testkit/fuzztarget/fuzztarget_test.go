@@ -74,7 +74,7 @@ func (w word) String() string { return string(w) }
 // FuzzEventLog begins with lines of real logs.
 func FuzzEventLog(f *testing.F) {
 	for _, name := range []string{"spin", "twins"} {
-		file, err := os.Open("../../clusterlog/oscillation/testdata/" + name + "/events-ctrl1.log.gz")
+		file, err := os.Open("../../../../examples/logs/" + name + "/events-ctrl1.log.gz")
 		if err != nil {
 			f.Fatal(err)
 		}

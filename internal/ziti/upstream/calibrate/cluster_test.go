@@ -16,7 +16,7 @@ import (
 // TestClusterAgreesOnlyWithFullScenario compares the event logs of a real cluster with its story, and with one that
 // leaves out the edits of a config.
 func TestClusterAgreesOnlyWithFullScenario(t *testing.T) {
-	recorded, err := ReadLives("../../clusterlog/oscillation/testdata/edits")
+	recorded, err := ReadLives("../../../../examples/logs/edits")
 	if err != nil {
 		t.Fatal(err)
 	}

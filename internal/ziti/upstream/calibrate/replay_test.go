@@ -15,10 +15,14 @@ import (
 	"gyre/sim"
 )
 
-// loadTestdata parses a file of timelines in testdata.
+// loadTestdata parses a file of timelines in testdata. The random scripts are among the examples, for users to replay.
 func loadTestdata(t testing.TB, name string) *File {
 	t.Helper()
-	text, err := os.ReadFile("testdata/" + name)
+	dir := "testdata/"
+	if name == "random.json" {
+		dir = "../../../../examples/logs/"
+	}
+	text, err := os.ReadFile(dir + name)
 	if err != nil {
 		t.Fatal(err)
 	}
