@@ -92,10 +92,12 @@ func diagnose(output string, reports *overlay.Reports) Diagnosis {
 var (
 	logPosition    = regexp.MustCompile(`^(.+?\.go:\d+): ?`)
 	exampleFailure = regexp.MustCompile(`(?m)^--- FAIL: Example.*\ngot:\n(.*)`)
-	// assertionError matches the messages of testify.
-	assertionError = regexp.MustCompile(`^\n\s+Error Trace:.*\n(?:.*\.go:\d+\n)*\s+Error:\s+(.*)(?:\n\s+(.*))?`)
-	raceReport     = regexp.MustCompile(`(?ms)^(?:={18}\n)?WARNING: DATA RACE\n.*?^={18}$\n?`)
-	racePosition   = regexp.MustCompile(`(?m)^ {6}(.+\.go:\d+)`)
+	// assertionError matches the messages of testify. In a goroutine, its trace ends with a line of assembly.
+	assertionError = regexp.MustCompile(`^\n\s+Error Trace:.*\n(?:.*:\d+\n)*?\s+Error:\s+(.*)(?:\n\s+(.*))?`)
+	// goTrace matches those of them whose trace has only Go files. Releases up to 4ebbdf26 recognized no others.
+	goTrace      = regexp.MustCompile(`^\n\s+Error Trace:.*\n(?:.*\.go:\d+\n)*\s+Error:\s`)
+	raceReport   = regexp.MustCompile(`(?ms)^(?:={18}\n)?WARNING: DATA RACE\n.*?^={18}$\n?`)
+	racePosition = regexp.MustCompile(`(?m)^ {6}(.+\.go:\d+)`)
 )
 
 // cutLogPosition splits what package testing has logged into the position and the gist of the message.
@@ -104,6 +106,17 @@ func cutLogPosition(logged string) (position, message string) {
 		position, logged = m[1], logged[len(m[0]):]
 	}
 	return position, assertionMessage(logged)
+}
+
+// formerMessage returns the gist that releases up to 4ebbdf26 took from what package testing has logged, or "" if that
+// is the one of today.
+func formerMessage(logged string) string {
+	logged = logged[len(logPosition.FindString(logged)):]
+	if !assertionError.MatchString(logged) || goTrace.MatchString(logged) {
+		return ""
+	}
+	line, _, _ := strings.Cut(strings.TrimSpace(logged), "\n")
+	return line
 }
 
 // exampleOutput says what an example has printed first that has the wrong output. It returns "" for anything else.

@@ -196,7 +196,11 @@ func (t Test) checkSymptom(f overlay.TestFailure) Symptom {
 	position, message := cutLogPosition(RapidMessage(f.Message))
 	isLogged := func(at string) bool { return filepath.Base(at) == filepath.Base(position) }
 	stack = stack[max(0, slices.IndexFunc(stack, isLogged)):]
-	return t.newSymptom(KindFailure, f.Test, cmp.Or(message, "the test fails"), stack)
+	s := t.newSymptom(KindFailure, f.Test, cmp.Or(message, "the test fails"), stack)
+	if message := formerMessage(RapidMessage(f.Message)); message != "" {
+		s.Cause.Former, s.FormerTest = new(t.newSymptom(KindFailure, f.Test, message, stack).Cause), s.Test
+	}
+	return s
 }
 
 // guessSymptom returns the symptom of a failure of which package testing has reported no stack, as in an example or
