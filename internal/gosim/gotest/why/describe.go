@@ -125,6 +125,8 @@ func (s *search) summary(steps []*step) string {
 	switch {
 	case c.delayed:
 		return fmt.Sprintf("A delay of %s lets %s", s.delay, s.relate(c.early, "get ahead of", c.late))
+	case c.isLostWakeup:
+		summary = "A wake-up is lost, because " + s.relate(c.early, "signals before", c.late) + " waits"
 	case len(between) == 0:
 		summary = s.relate(first, "gets ahead of", last)
 	case first.actor == last.actor && !slices.ContainsFunc(between, func(st *step) bool { return !intrudes(st) }):
@@ -279,7 +281,7 @@ func (s *search) function(f overlay.Frame) string {
 func (s *search) showProtectedStatement(st *step, d *explain.Step) {
 	at := st.shown()
 	takesLock := strings.HasSuffix(at.op, "Lock") && at == st.begin && len(at.own) > 0 && !at.inTesting
-	if !takesLock || len(s.failure.stuckAt) > 0 {
+	if !takesLock || len(s.failure.stuckAt) > 0 || s.cycle != nil {
 		return
 	}
 	file, _ := source.SplitPosition(at.own[0].At)

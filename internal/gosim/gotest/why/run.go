@@ -13,6 +13,9 @@ import (
 // maxPoints is the most points of a run that is explained. The runtime's log is sure to hold that many.
 const maxPoints = 100_000
 
+// pointsAfterFailure is how far the log of a long run goes beyond the point that is explained.
+const pointsAfterFailure = 18_000
+
 // A verdict is how a run has ended.
 type verdict int
 
@@ -121,6 +124,10 @@ func (s *search) onlyRaces(o *diagnose.Outcome) bool {
 func (s *search) start(config overlay.RunConfig) diagnose.Outcome {
 	s.reruns++
 	config.Window = s.window
+	// A deadlock cuts a stress test short, and the log of a run that gets past it would be too long.
+	if f := s.failure; f != nil && len(f.stuckAt) > 0 && !s.hasWindow() && config.PointLog != overlay.LogNoPoints {
+		config.Window.To = f.points + pointsAfterFailure
+	}
 	return s.worker.Run(s.test, config)
 }
 

@@ -1,8 +1,8 @@
 // Package why finds the operations whose order decides whether a test fails, by rerunning it with small changes to a
 // failing schedule. The idea is that of Choi and Zeller, "Isolating failure-inducing thread schedules" (ISSTA 2002).
 //
-// The searches in order.go, delay.go, timer.go, clock.go and choice.go only propose claims. Each goes through
-// search.confirm, which drops it unless its passing run can be repeated.
+// The searches in order.go, wakeup.go, delay.go, timer.go, clock.go and choice.go only propose claims. Each goes
+// through search.confirm, which drops it unless its passing run can be repeated.
 //
 // Gyre moves a failing and a passing schedule towards each other until they differ in the order of two operations. It
 // then puts the later operations back into their old order, to see that the test still passes. So it does not blame a
@@ -12,6 +12,9 @@
 // delay it names the last operation that may not be late, and the operation or timer that overtakes it, or the two
 // uses of the clock between which the delay must fall. Otherwise it names the select, the map or the random number
 // whose other choice passes.
+//
+// For a lost wake-up it names the signal and the Wait that comes after it, and for a deadlock of nested locks the order
+// in which they were taken.
 //
 // An explanation takes at most 60 reruns. If it has more than 20 frames and notes, outer frames are left out. A
 // stress test is searched again with preemptions only near its failure, and explained there.
@@ -51,6 +54,23 @@ type Evidence struct {
 func Explain(
 	w *runner.Worker, t runner.Test, failing schedule.Schedule, symptom string, outOfTime func() bool,
 ) (*explain.Explanation, []Evidence) {
+	const fromWaits = true
+	return explainFailure(w, t, failing, symptom, outOfTime, fromWaits)
+}
+
+// ExplainRaces is like Explain, but does not start from lost wake-ups and cycles of locks. Releases up to 4ebbdf26
+// have recorded the functions of such an explanation in their acceptances.
+func ExplainRaces(
+	w *runner.Worker, t runner.Test, failing schedule.Schedule, symptom string, outOfTime func() bool,
+) *explain.Explanation {
+	const fromWaits = false
+	e, _ := explainFailure(w, t, failing, symptom, outOfTime, fromWaits)
+	return e
+}
+
+func explainFailure(
+	w *runner.Worker, t runner.Test, failing schedule.Schedule, symptom string, outOfTime func() bool, fromWaits bool,
+) (*explain.Explanation, []Evidence) {
 	if t.RealTime || failing.FromSeed {
 		return nil, nil
 	}
@@ -59,6 +79,9 @@ func Explain(
 	if !s.begin(failing) {
 		return nil, nil
 	}
+	if fromWaits {
+		s.cycle = s.searchLockCycle()
+	}
 	s.searchDelays()
 	// The time at which a timer fires or the clock is read cannot be put in order with the steps of other claims, so its
 	// claim stands alone. If the failure also needs a race between two lines of the module, that says more.
@@ -66,14 +89,23 @@ func Explain(
 	if len(s.claims) > 0 && (s.claims[0].timer != nil || s.claims[0].clock) {
 		ofTime, s.claims = s.claims, nil
 	}
-	s.searchSwitches()
+	if fromWaits && s.delay == 0 {
+		s.searchLostWakeup()
+	}
+	if len(s.claims) == 0 || !s.claims[0].isLostWakeup {
+		s.searchSwitches()
+	}
 	if len(ofTime) > 0 && !slices.ContainsFunc(s.claims, claim.isInModule) {
 		s.claims = ofTime
 	}
 	for _, search := range []func(){s.searchWaits, s.searchChoices, s.searchRandomly} {
-		if len(s.claims) == 0 {
+		if len(s.claims) == 0 && s.cycle == nil {
 			search()
 		}
+	}
+	// A claim about a delay stays, since it says whether the failure is a timing assumption.
+	if s.cycle != nil && !slices.ContainsFunc(s.claims, s.cycle.isNamedBy) && (s.delay == 0 || len(s.claims) == 0) {
+		return s.explainLockCycle(s.cycle)
 	}
 	if len(s.claims) == 0 {
 		return nil, nil
@@ -95,6 +127,7 @@ type search struct {
 	traced  *run          // the same with a trace
 	delay   time.Duration // the total of its delays, before any margin was added
 	claims  []claim
+	cycle   *lockCycle        // the deadlock with which the failing run ends, or nil
 	runs    map[*actor]string // see nameActors
 }
 
@@ -106,6 +139,7 @@ type claim struct {
 	clock            bool   // early and late are uses of the clock
 	delayed          bool   // it takes a delay for early to come first
 	inBetween        bool   // see Evidence
+	isLostWakeup     bool   // early signals a sync.Cond, and late waits for that for ever
 	failing, passing *run
 }
 
@@ -122,9 +156,9 @@ func (s *search) begin(failing schedule.Schedule) bool {
 	}
 	s.record(failing)
 	if s.failure.tooLong { // Explain the steps around the last switch, or else those before the end.
-		const before, after = 2000, 18_000
+		const before = 2000
 		at := cmp.Or(s.failure.lastSwitchAt, s.failure.points)
-		s.window = overlay.Window{From: at - min(at, before), To: at + after}
+		s.window = overlay.Window{From: at - min(at, before), To: at + pointsAfterFailure}
 		s.record(failing)
 	}
 	if !s.failure.fails() {

@@ -403,3 +403,95 @@ func TestWorker(t *testing.T) {
 		t.Error("the task is still queued")
 	}
 }
+
+// The order of the operations on taken only decides whether a goroutine has to wait.
+func TestLostSignal(t *testing.T) {
+	var taken atomic.Bool
+	bell := sync.NewCond(new(sync.Mutex))
+	ride := func() {
+		for !taken.CompareAndSwap(false, true) {
+			rang := make(chan bool)
+			go func() {
+				bell.L.Lock()
+				bell.Wait() // step
+				bell.L.Unlock()
+				rang <- true
+			}()
+			<-rang
+		}
+		taken.Store(false)
+		bell.Signal() // step
+	}
+	together(ride, ride, ride, ride)
+}
+
+// The Wait can come first only if the other goroutine has not taken the lock.
+func TestLostBroadcast(t *testing.T) {
+	var open atomic.Bool
+	gate := sync.NewCond(new(sync.Mutex))
+	pass := func() {
+		if !open.Load() {
+			gate.L.Lock()
+			gate.Wait() // step
+			gate.L.Unlock()
+		}
+	}
+	together(pass, pass, func() {
+		gate.L.Lock()
+		open.Store(true)
+		gate.Broadcast() // step
+		gate.L.Unlock()
+	})
+}
+
+// A worker waits for good after a Signal that it did not need. The test also passes if the worker runs before that.
+func TestIdleWaiter(t *testing.T) {
+	var ready atomic.Bool
+	idle := sync.NewCond(new(sync.Mutex))
+	go func() {
+		ready.Store(true) // step
+		idle.L.Lock()
+		for {
+			idle.Wait()
+		}
+	}()
+	idle.Signal()
+	if !ready.Load() { // step
+		t.Error("not ready")
+	}
+}
+
+// Once the goroutines queue for the locks, the later rounds deadlock too.
+func TestContendedLocks(t *testing.T) {
+	var a, b sync.Mutex
+	move := func(from, to *sync.Mutex) func() {
+		return func() {
+			for range 30 {
+				from.Lock() // step
+				to.Lock()   // step
+				to.Unlock()
+				from.Unlock()
+			}
+		}
+	}
+	together(move(&a, &b), move(&b, &a), move(&a, &b), move(&b, &a), move(&a, &b), move(&b, &a))
+}
+
+func TestReaderBehindWriter(t *testing.T) {
+	var mu sync.RWMutex
+	read := func() {
+		for range 30 {
+			mu.RLock() // step
+			mu.RLock() // step
+			mu.RUnlock()
+			mu.RUnlock()
+		}
+	}
+	write := func() {
+		for range 30 {
+			mu.Lock() // step
+			mu.Unlock()
+		}
+	}
+	together(read, write, read, write, read, write)
+}
