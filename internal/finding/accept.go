@@ -283,7 +283,7 @@ func (l *Ledger) write(a *acceptance) error {
 func (a *acceptance) extending(old Record) Record {
 	r := Record{Cause: a.Cause, Scope: slices.Clone(a.Scope), Accepted: a.Accepted, Surroundings: old.Surroundings}
 	r.Origin = old.Origin
-	r.Cause.FirstID, r.Cause.DecidedIn = old.Cause.FirstID, old.Cause.DecidedIn
+	r.Cause.FirstID, r.Cause.DecidedIn, r.Cause.Window = old.Cause.FirstID, old.Cause.DecidedIn, old.Cause.Window
 	if old.Accepted != "" && !old.Cause.IsLegacy() && old.Cause.Covers(a.Cause) {
 		for _, scope := range old.Scope {
 			if !slices.ContainsFunc(r.Scope, func(s Scope) bool { return s.covers(scope) }) {

@@ -27,7 +27,10 @@ type Cause struct {
 	// DecidedIn has the functions to which an acceptance is limited. Only the cause in a saved file has it, and it is no
 	// part of the text.
 	DecidedIn []string `json:"decidedIn,omitempty"`
-	// Former is the cause that releases up to 1661b26c gave to the same failure, or nil if that is no other.
+	// Window has the text of the lines of those functions between which another goroutine must not run, if they are
+	// known. It shows where the bug is once it has moved, and is no part of the text either.
+	Window []string `json:"window,omitempty"`
+	// Former is the cause that an earlier release gave to the same failure, or nil if that is no other.
 	Former *Cause `json:"-"`
 
 	// legacy is the symptom of a cause that was read from a file of an earlier release, which has only its text.

@@ -27,3 +27,27 @@ func TestDataRacesOfOneAccessWithOneFunctionAreOneBug(t *testing.T) {
 		t.Error("the steps of an explanation must match the lines of a data race, whatever their callers")
 	}
 }
+
+func TestSameOperationsAreTwoBugsIfTheyNeedDifferentFixes(t *testing.T) {
+	decided := func(fixIn, involved string) []Operation {
+		o := Operation{FixIn: strings.Fields(fixIn), Involved: strings.Fields(involved)}
+		take, free := o, o
+		take.Stack, free.Stack = []string{"take:1"}, []string{"free:2"}
+		return []Operation{take, free}
+	}
+	lift := decided("lift", "take free lift ferry")
+	for _, c := range []struct {
+		fixIn, involved string
+		want            bool
+	}{
+		{"lift", "take free lift", true},
+		{"ferry", "take free lift ferry", false},
+		{"", "take free lift", true},
+		{"", "take free ferry", false},
+		{"", "", true},
+	} {
+		if other := decided(c.fixIn, c.involved); SameBug(lift, other) != c.want || SameBug(other, lift) != c.want {
+			t.Errorf("%+v: got the opposite", c)
+		}
+	}
+}

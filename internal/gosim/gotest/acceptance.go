@@ -17,7 +17,8 @@ import (
 
 // Two bugs can fail one check, and then have one symptom. This file keeps the acceptance of one from excusing the
 // other. A file records the functions that decide its failure. Once the code has changed, a failure with its symptom
-// that is decided elsewhere gets a finding.Cause.Variant, and so is a finding with a file of its own.
+// that is decided elsewhere gets a finding.Cause.Variant, and so is a finding with a file of its own. The search passes
+// on only the first failure with a symptom, and otherbugs.go examines the rest.
 
 // A bug is one reason for a symptom that has been accepted.
 type bug struct {
@@ -27,15 +28,28 @@ type bug struct {
 	// present has the symptoms with which the code is known to show it. The cause in a file of an earlier release can
 	// stand for several, such as all hangs beside one idle worker. It is guarded by subject.mu.
 	present []string
+	example *investigate.Failure // a short run that shows it in the present code, or nil; likewise guarded
+	locus   investigate.Locus    // that of the example
 }
 
 // noteSavedBug remembers the bug of a saved schedule that is accepted, or was told apart from an accepted one.
 func (s *subject) noteSavedBug(c *testCase) {
 	cause, p := c.file.Cause, s.of(c.test.Package)
 	if !cause.IsZero() && !cause.IsLegacy() && c.file.Accepted+cause.Variant != "" {
+		if len(cause.DecidedIn) == 0 {
+			cause.DecidedIn = functionsOf(cause.Variant)
+		}
 		c.bug = &bug{cause: cause, test: c.test.Name, file: c.file}
 		p.bugs = append(p.bugs, c.bug)
 	}
+}
+
+// functionsOf returns the functions that a finding.Cause.Variant names.
+func functionsOf(variant string) []string {
+	if variant == "" {
+		return nil
+	}
+	return strings.Split(variant, ", ")
 }
 
 // hasSchedule reports whether a failed run can be repeated and varied at little cost.
@@ -55,10 +69,6 @@ func isUnchanged(t runner.Test, file *schedule.File) bool {
 	return then != nil && then.Code != "" && then.Code == t.Package.Code(context.Background())
 }
 
-func overlap(a, b []string) bool {
-	return slices.ContainsFunc(a, func(name string) bool { return slices.Contains(b, name) })
-}
-
 // existing returns those of the functions that the code around the failure of a run still has.
 func existing(t runner.Test, r *runner.FailedRun, functions []string) []string {
 	positions := slices.Concat(r.Outcome.Described().Stacks()...)
@@ -72,37 +82,71 @@ func existing(t runner.Test, r *runner.FailedRun, functions []string) []string {
 	return slices.DeleteFunc(slices.Clone(functions), isGone)
 }
 
+// hasWindow reports whether the functions of b are known to be those of its window. Otherwise they come from an
+// explanation, and may be callers or helpers of these.
+func (b *bug) hasWindow() bool { return len(b.cause.Window) > 0 }
+
 // mayExplain reports whether b may be why the run r fails, which is decided at l. If the file of b records no
 // functions, as those of earlier releases do not, the steps of its schedule stand for them.
 func (b *bug) mayExplain(t runner.Test, r *runner.FailedRun, l investigate.Locus) bool {
-	switch {
-	case len(l.Functions) == 0:
+	switch known := b.cause.DecidedIn; {
+	case len(l.Functions) == 0 || investigate.Overlap(known, l.Functions):
 		return true
-	case len(b.cause.DecidedIn) > 0:
-		return overlap(b.cause.DecidedIn, l.Stacks)
+	case l.HasWindow() && b.hasWindow():
+		return false
+	case l.HasWindow() && len(known) > 0: // A caller of the window is no reason to take it for this bug.
+		return investigate.Overlap(known, l.Within)
+	case len(known) > 0:
+		return investigate.Overlap(known, l.Stacks)
 	}
 	interrupted := existing(t, r, b.file.Schedule.Interrupted())
-	return len(interrupted) == 0 || overlap(interrupted, l.Involved)
+	return len(interrupted) == 0 || investigate.Overlap(interrupted, l.Involved)
 }
 
-// locate finds where the failure of a run is decided.
-func locate(w *runner.Worker, t runner.Test, r *runner.FailedRun, known []string) investigate.Locus {
-	return investigate.Locate(w, t, r, known, workLimit(w, locateWork))
-}
-
-// These limit the work for one accepted failure. Accepting it samples more, so that no later run gets further.
-const (
-	locateWork = 5 * time.Second
-	sampleWork = 2 * time.Second
-	acceptWork = 2 * sampleWork
-)
-
-// sampleLimit returns sampleWork, or less under a short time limit, since these seeds are a search too.
-func (s *subject) sampleLimit() time.Duration {
-	if s.For > 0 {
-		return min(sampleWork, s.For/2)
+// hasMovedTo reports whether the lines of b have moved into a function that its own call, given that a replay of its
+// file is decided at l. If the file records no window, the lines at which its schedule interrupts stand for that.
+func (b *bug) hasMovedTo(l investigate.Locus) bool {
+	if !l.HasWindow() || !investigate.Overlap(b.cause.DecidedIn, l.Stacks) {
+		return false
 	}
-	return sampleWork
+	if b.hasWindow() {
+		return investigate.Overlap(b.cause.Window, l.Window)
+	}
+	return slices.ContainsFunc(l.Interrupted, b.file.Schedule.InterruptsAt)
+}
+
+// locateWork limits the work of locating one failure.
+const locateWork = 5 * time.Second
+
+// locate shrinks a failed run, and finds where it is decided. It does only as much as it takes to tell whether that is
+// the bug b.
+func (b *bug) locate(w *runner.Worker, t runner.Test, r *runner.FailedRun) (*investigate.Failure, investigate.Locus) {
+	t.Focus = r.Outcome.Symptom
+	isOver := workLimit(w, locateWork)
+	f := investigate.Shrink(w, t, r, isOver)
+	isClear := func(l investigate.Locus) bool {
+		return l.HasWindow() && b.hasWindow() || len(l.Functions) > 0 && len(b.cause.DecidedIn) > 0 && b.mayExplain(t, r, l)
+	}
+	l := f.Locate(w, isClear, isOver)
+	if f.Explanation != nil && !b.hasWindow() && !b.mayExplain(t, r, l) {
+		l = f.WithRaces(w, l, isOver)
+	}
+	return f, l
+}
+
+// locateReplay is locate for the replay of the file of b. It makes no run if that stops a goroutine where the file says
+// that the bug is.
+func (b *bug) locateReplay(w *runner.Worker, r *schedule.Result) (*investigate.Failure, investigate.Locus) {
+	t, saved := r.Test, *r.Failure
+	t.Focus, saved.Saved = saved.Outcome.Symptom, true
+	f := investigate.NewFailure(t, &saved)
+	if l, ok := f.InRecordedWindow(b.cause.DecidedIn, b.cause.Window); ok && !r.Searched {
+		return f, l
+	}
+	if l := f.Locus(); !b.hasWindow() && !r.Outdated && investigate.Overlap(b.cause.DecidedIn, l.Stacks) {
+		return f, l
+	}
+	return b.locate(w, t, &saved)
 }
 
 // workLimit returns a function that reports whether w has done so much work since this call.
@@ -128,7 +172,7 @@ func (s *subject) bugsWith(t runner.Test, r *runner.FailedRun) (all []*bug, pres
 }
 
 // attribute sets the variant of a failure. The search passes on few of the runs that have one symptom, so a bug that is
-// known to be present stands for them. See sampleOtherBugs for the bugs that this would hide.
+// known to be present stands for them. See Conclude for the bugs that this would hide.
 // l is zero unless the failure has been located.
 func (s *subject) attribute(c *testCase, l investigate.Locus) {
 	all, found := s.bugsWith(c.test, c.run)
@@ -142,16 +186,21 @@ func (s *subject) attribute(c *testCase, l investigate.Locus) {
 	}
 	if !isLocated && needsLocus(c.test, c.run) {
 		w, release := s.search.AcquireOutsideBudget(c.state)
-		l = locate(w, c.test, c.run, all[0].cause.DecidedIn)
+		_, l = all[0].locate(w, c.test, c.run)
 		release()
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if i := slices.IndexFunc(all, func(b *bug) bool { return b.mayExplain(c.test, c.run, l) }); i >= 0 {
+	variant := strings.Join(l.Functions, ", ")
+	isIt := func(b *bug) bool { // A run that comes located has been shown not to need the bugs that are present.
+		return b.cause.Variant == variant && isLocated || !(isLocated && len(b.present) > 0) && b.mayExplain(c.test, c.run, l)
+	}
+	if i := slices.IndexFunc(all, isIt); i >= 0 {
 		found = all[i]
 	} else {
 		found = &bug{cause: all[0].cause, test: all[0].test}
-		found.cause.Variant, found.cause.DecidedIn = strings.Join(l.Functions, ", "), l.Functions
+		found.cause.Variant, found.cause.DecidedIn, found.cause.Window = variant, l.Functions, l.Window
+		c.decidedIn, c.window = l.Functions, l.Window
 		s.of(c.test.Package).bugs = append(s.of(c.test.Package).bugs, found)
 	}
 	hasLocus := len(found.cause.DecidedIn) > 0 || needsLocus(c.test, c.run) && len(found.file.Schedule.Interrupted()) > 0
@@ -179,83 +228,65 @@ type locatedRun struct {
 	investigate.Locus
 }
 
-// vetReplay checks that the failure in r, the replay of c, is still the saved bug, and otherwise removes it from r. It
-// returns the runs in which other bugs have the saved symptom.
-func (s *subject) vetReplay(w *runner.Worker, c *testCase, r *schedule.Result) (others []locatedRun) {
+// vetReplay checks that the failure in r, the replay of c, is still the saved bug. Otherwise it removes the failure
+// from r, and returns it.
+func (s *subject) vetReplay(w *runner.Worker, c *testCase, r *schedule.Result) (other *locatedRun) {
 	b, t := c.bug, r.Test
 	if b == nil || r.Failure == nil || r.Renamed {
 		return nil
 	}
-	known := b.cause.DecidedIn
+	r.Failure.Pinned = true
+	known, example, l := b.cause.DecidedIn, (*investigate.Failure)(nil), investigate.Locus{}
 	if needsLocus(t, r.Failure) && !isUnchanged(t, c.file) {
 		defer func(account *runner.Account) { w.Account = account }(w.Account)
 		w.Account = new(runner.Account) // These runs must take no seeds from the search.
-		saved := *r.Failure
-		saved.Saved = true
-		switch l := locate(w, t, &saved, known); {
+		example, l = b.locateReplay(w, r)
+		switch {
 		case len(known) == 0 && (!r.Outdated || b.mayExplain(t, r.Failure, l)): // The replay shows what the file lacks.
-			known, c.decidedIn = l.Functions, l.Functions
-			others = sampleOtherBugs(w, t, r.Failure.Outcome.Symptom, known, s.sampleLimit())
+			known, c.decidedIn, c.window = l.Functions, l.Functions, l.Window
 		case b.mayExplain(t, r.Failure, l):
-			others = sampleOtherBugs(w, t, r.Failure.Outcome.Symptom, known, s.sampleLimit())
+			if l.HasWindow() || example.Explanation != nil { // The file may name other functions of the same bug.
+				known = slices.Concat(known, l.Functions)
+			}
+			if b.hasWindow() {
+				c.window = l.Window
+			}
+		case b.hasMovedTo(l):
+			known = l.Replace(known)
+			c.decidedIn, c.window, r.Outdated = known, l.Window, true
 		case len(known) > 0 && !r.Searched && len(existing(t, r.Failure, known)) == 0: // The functions have been renamed.
-			c.decidedIn, r.Outdated = l.Functions, true
+			known, c.decidedIn, c.window, r.Outdated = l.Functions, l.Functions, l.Window, true
 		default:
-			others = append(others, locatedRun{r.Failure, l})
+			other = &locatedRun{r.Failure, l}
 			r.Failure, r.Verdict, r.Detail = nil, schedule.NotFollowed, "its check now fails because of other functions"
-			return others
+			return other
 		}
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	b.present, b.cause.DecidedIn = append(b.present, r.Failure.Outcome.Described().Cause.Symptom()), known
-	return others
-}
-
-// sampleOtherBugs locates the first few failures that seeds without delays give a symptom, and returns one for each bug
-// that none of the known functions takes part in. An acceptance records the result for the same seeds, so an edit that
-// leaves the schedules as they are finds nothing here.
-func sampleOtherBugs(
-	w *runner.Worker, t runner.Test, symptom string, known []string, work time.Duration,
-) (all []locatedRun) {
-	const maxSeeds, maxFailures = 60, 8
-	t.Focus = symptom
-	isOver, failures := workLimit(w, work), 0
-	for seed := uint64(1); len(known) > 0 && seed <= maxSeeds && failures < maxFailures && !isOver(); seed++ {
-		r := &runner.FailedRun{Schedule: t.SeededSchedule(seed)}
-		r.Schedule.Modes &^= runner.DelayModes
-		r.Outcome = w.Run(t, r.Schedule)
-		if r.Outcome.Stopped() {
-			break
-		}
-		if r.Outcome.Symptom != symptom {
-			continue
-		}
-		failures++
-		l := investigate.Locate(w, t, r, known, isOver)
-		if len(l.Functions) > 0 && !overlap(known, l.Involved) && !isOver() {
-			all, known = append(all, locatedRun{r, l}), slices.Concat(known, l.Functions)
-		}
-	}
-	return all
+	b.example, b.locus = example, l
+	return nil
 }
 
 // limitAcceptance sets the functions that the file of f records, if f has been explained and is about to be accepted.
 func (s *subject) limitAcceptance(f *runFailure) {
 	c := f.Case
-	if !needsLocus(c.test, c.run) || c.file != nil && c.file.Accepted != "" || s.Accept == "" {
+	if !needsLocus(c.test, c.run) || c.file != nil && c.file.Accepted != "" || s.Accept == "" || c.variant != "" {
 		return
 	}
-	c.decidedIn = c.failure.Locus().Functions
+	l := c.failure.Locus()
+	c.decidedIn, c.window = l.Functions, l.Window
 	f.Outdated = f.Outdated || len(c.decidedIn) > 0
-	if f.Rank == finding.Timing || c.variant != "" {
+	if f.Rank == finding.Timing || len(c.decidedIn) == 0 {
 		return
 	}
-	w, release := s.search.AcquireOutsideBudget(c.state)
-	defer release()
-	for _, other := range sampleOtherBugs(w, c.failure.Test, c.failure.Symptom, c.decidedIn, acceptWork) {
-		c.decidedIn = append(c.decidedIn, other.Functions...)
-	}
+	sym := c.failure.Described()
+	b := &bug{cause: f.Cause, test: sym.Test, present: []string{sym.Cause.Symptom()}, example: new(*c.failure), locus: l}
+	b.cause.DecidedIn, b.cause.Window = c.decidedIn, c.window
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.of(c.test.Package).bugs = append(s.of(c.test.Package).bugs, b)
 }
 
 // asRecorded gives a failure the cause and the test that an earlier release gave it, if a saved file has that cause.

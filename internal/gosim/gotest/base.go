@@ -34,8 +34,12 @@ func (b *baseVersion) Open(ctx context.Context, f *runFailure) (change, base rer
 		return nil, nil, err
 	}
 	f.Note = cmp.Or(b.subject.Base.Borrowed(), f.Note)
-	base, err = b.subject.versionOf(failure, p, first)
-	return &testVersion{subject: b.subject, failure: failure, test: failure.Test, firstSeed: first}, base, err
+	base, err = b.subject.versionOf(f.Case, p, first)
+	if err != nil {
+		return nil, nil, err
+	}
+	change, err = b.subject.versionOf(f.Case, failure.Package, first)
+	return change, base, err
 }
 
 // compiled returns p as it is at the base. It builds each package once.
@@ -47,15 +51,19 @@ func (b *baseVersion) compiled(ctx context.Context, p *build.Package) (*build.Pa
 	return compile.(func() (*build.Package, error))()
 }
 
-// versionOf returns the test of a failure in p, which is another version of its package.
-func (s *subject) versionOf(failure *investigate.Failure, p *build.Package, firstSeed uint64) (rerun.Version, error) {
+// versionOf returns the test of a failure in p, which is a version of its package.
+func (s *subject) versionOf(c *testCase, p *build.Package, firstSeed uint64) (rerun.Version, error) {
+	failure := c.failure
 	for _, name := range append([]string{failure.Name}, failure.Together...) {
-		if !slices.Contains(p.TestNames, name) {
+		if p != failure.Package && !slices.Contains(p.TestNames, name) {
 			return nil, errors.New("it has no test " + name)
 		}
 	}
 	v := &testVersion{subject: s, failure: failure, test: failure.Test, firstSeed: firstSeed}
 	v.test.Package = p
+	if c.variant != "" && runner.TotalDelay(failure.Switches) == 0 {
+		v.onlyItsBug = &investigate.Filter{Functions: functionsOf(c.variant), Only: true}
+	}
 	return v, nil
 }
 
@@ -66,6 +74,8 @@ type testVersion struct {
 	test      runner.Test
 	firstSeed uint64
 	work      time.Duration
+	// onlyItsBug is set if an accepted bug has the symptom of the failure too. Its runs must not count for this one.
+	onlyItsBug *investigate.Filter
 }
 
 // Work implements rerun.Version.
@@ -124,6 +134,26 @@ func (v *testVersion) outcomeOf(o *diagnose.Outcome) rerun.Outcome {
 	return rerun.Pass
 }
 
+// outcomeOfRun is like outcomeOf, but a run that fails only because of another bug with the same symptom passes.
+func (v *testVersion) outcomeOfRun(w *runner.Worker, t runner.Test, r *runner.FailedRun) rerun.Outcome {
+	outcome := v.outcomeOf(&r.Outcome)
+	if outcome != rerun.Fail || v.onlyItsBug == nil {
+		return outcome
+	}
+	t.Focus = r.Outcome.Symptom
+	f := investigate.Replay(w, t, r)
+	if f == nil {
+		return rerun.Unresolved
+	}
+	switch a, _, _ := v.onlyItsBug.Apply(w, f, workLimit(w, locateWork)); a {
+	case investigate.Wanted:
+		return rerun.Fail
+	case investigate.FilteredOut:
+		return rerun.Pass
+	}
+	return rerun.Unresolved
+}
+
 // Replay implements rerun.Version.
 func (v *testVersion) Replay(ctx context.Context) (rerun.Outcome, error) { return v.follow(ctx, true) }
 
@@ -147,10 +177,10 @@ func (v *testVersion) follow(ctx context.Context, exactly bool) (rerun.Outcome, 
 		r = schedule.ReplaySaved(w, v.test, sched, v.fails)
 		v.test.Sub, v.test.Specs = r.Test.Sub, r.Test.Specs
 	}
-	if r.Failure != nil {
-		r.Closest = &r.Failure.Outcome
-	}
 	outcome := v.outcomeOf(r.Closest)
+	if r.Failure != nil {
+		outcome = v.outcomeOfRun(w, r.Test, r.Failure)
+	}
 	if outcome == rerun.Fail && !v.test.RealTime && v.alwaysFailsUnlikeTheChange(w) {
 		return rerun.Unresolved, because(rerun.ErrAlwaysFails, v.subject.Base.Lacks())
 	}
@@ -184,13 +214,13 @@ func (v *testVersion) Sample(ctx context.Context, from, to int) (rerun.Tally, er
 		if v.excludesDelays() {
 			schedule.Modes &^= runner.DelayModes
 		}
-		o := w.Run(v.test, schedule)
+		r := &runner.FailedRun{Schedule: schedule, Outcome: w.Run(v.test, schedule)}
 		switch {
 		case v.test.Package == v.failure.Package: // This is the change itself.
-			return v.outcomeOf(&o), nil
-		case o.Stopped() && !v.failure.Stopped(): // Each further run could take as long as the timeout.
-			return rerun.Unresolved, errors.New("the test does not end there: " + o.StopReason.Error())
+			return v.outcomeOfRun(w, v.test, r), nil
+		case r.Outcome.Stopped() && !v.failure.Stopped(): // Each further run could take as long as the timeout.
+			return rerun.Unresolved, errors.New("the test does not end there: " + r.Outcome.StopReason.Error())
 		}
-		return v.outcomeOf(&o), v.subject.checkInputs(ctx, v.test.Package)
+		return v.outcomeOfRun(w, v.test, r), v.subject.checkInputs(ctx, v.test.Package)
 	})
 }

@@ -148,5 +148,5 @@ func (c *blameCase) Build(ctx context.Context, subset *gitbase.Subset) (rerun.Ve
 	if built.err != nil {
 		return nil, built.err
 	}
-	return c.builder.versionOf(failure, built.Package, blame.FirstFreshSeed)
+	return c.builder.versionOf(c.Case, built.Package, blame.FirstFreshSeed)
 }

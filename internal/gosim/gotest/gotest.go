@@ -128,6 +128,7 @@ type subject struct {
 
 	mu       sync.Mutex
 	problems []campaign.Problem // those that Unfinished cannot derive
+	passedOn []*testCase        // see notePassedOn
 }
 
 // newSubject returns a subject without tests.

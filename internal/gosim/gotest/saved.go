@@ -173,7 +173,7 @@ func (s *subject) Replay(ctx context.Context, c *testCase) runResult {
 	if replayed.Verdict == schedule.Passes || replayed.Verdict == schedule.NotFollowed {
 		replayed = s.replayAsSaved(ctx, w, c, replayed)
 	}
-	otherBugs := s.vetReplay(w, c, &replayed)
+	otherBug := s.vetReplay(w, c, &replayed)
 	return runResult{Merge: func(r *runResult) error {
 		passed := passedReplay{replayed.Verdict, replayed.Detail}
 		if t.Obstructed && passed.Verdict == schedule.Passes {
@@ -182,8 +182,8 @@ func (s *subject) Replay(ctx context.Context, c *testCase) runResult {
 		s.of(t.Package).replays[c.file.Path] = passed
 		*r = passed.result()
 		r.Failures = s.failuresOfReplay(c, replayed)
-		for _, other := range otherBugs {
-			r.Failures = append(r.Failures, s.failuresAt(t, replayed.Test, other)...)
+		if otherBug != nil {
+			r.Failures = append(r.Failures, s.failuresAt(t, replayed.Test, *otherBug)...)
 		}
 		return nil
 	}}
@@ -252,7 +252,7 @@ func (s *subject) failuresOfReplay(saved *testCase, r schedule.Result) (failures
 				continue
 			}
 			f.Case.file, f.Case.run.Saved = saved.file, true
-			f.Case.variant, f.Case.decidedIn = saved.file.Cause.Variant, saved.decidedIn
+			f.Case.variant, f.Case.decidedIn, f.Case.window = saved.file.Cause.Variant, saved.decidedIn, saved.window
 			f.Occurrence = f.Case.withVariant(f.Occurrence)
 			f.Outdated, f.Renamed = r.Outdated, r.Renamed
 			failures = slices.Insert(failures, 0, f)

@@ -42,6 +42,7 @@ type testCase struct {
 	bug       *bug     // that of the saved schedule, or nil
 	variant   string   // see finding.Cause
 	decidedIn []string // likewise; nil if its file is to keep what it has
+	window    []string // likewise
 	unlocated bool     // it may be another bug than the accepted one, so it must not replace the schedule of that
 
 	needsNewFile   bool // it is the replay of a file that no longer fits the code, or was not shrunk
@@ -166,6 +167,9 @@ func (s *subject) failuresAt(t *search.State, test runner.Test, located locatedR
 			locus = located.Locus
 		}
 		s.attribute(f.Case, locus)
+		if len(locus.Functions) == 0 {
+			s.notePassedOn(f.Case)
+		}
 		f.Occurrence = f.Case.withVariant(s.occurrence(investigate.NewFailure(test, &run), &run))
 		if len(f.Cause.Needs) > 0 && test.Input.Calls == "" { // Shrinking may show that it needs less.
 			f.Cause.Needs, f.Cause.Unshrunk = nil, true
@@ -344,6 +348,9 @@ func (s *subject) Encode(f *runFailure, file campaign.File) (string, error) {
 	if f.Case.decidedIn != nil {
 		file.Record.Cause.DecidedIn = f.Case.decidedIn
 	}
+	if f.Case.window != nil {
+		file.Record.Cause.Window = f.Case.window
+	}
 	return FileText(f.Case.latest(), file.Record, file.Old), nil
 }
 
@@ -429,7 +436,7 @@ func (s *subject) shrinkCase(ctx context.Context, c *testCase, shrink investigat
 		return false
 	}
 	// If several tests ran together, first drop those that the failure does not need.
-	if t.IsGroup() && !r.Saved {
+	if t.IsGroup() && !r.Saved && !r.Pinned {
 		t, r = investigate.ShrinkGroup(w, t, r, outOfTime)
 		t = s.search.AsMember(t)
 	}
@@ -437,7 +444,7 @@ func (s *subject) shrinkCase(ctx context.Context, c *testCase, shrink investigat
 		r = new(*r)
 		r.Saved = false
 	}
-	if !r.Saved {
+	if !r.Saved && !r.Pinned {
 		if short := s.tryEarlierCauses(w, c, t, r); short != nil {
 			r, shrink = short, investigate.Shrink
 		}
@@ -465,6 +472,9 @@ func (s *subject) explainCase(ctx context.Context, c *testCase) {
 	w, release := s.search.AcquireToInvestigate(c.state, c.test, search.Explaining, c.time.ExplainCutoff)
 	defer release()
 	s.findDecidingOrder(ctx, w, c)
+	if f.Reproducible && needsLocus(c.test, c.run) && (c.file == nil || c.file.Accepted == "") {
+		f.FindWindows(w, workLimit(w, locateWork))
+	}
 	investigate.RecordTraces(w, f.Test, f)
 	// A hinted failure was found by preempting or delaying the test where another one fails. One such place can break
 	// dozens of tests, whose rates would cost more than the search.

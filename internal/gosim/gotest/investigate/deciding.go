@@ -28,17 +28,41 @@ func (f *Failure) DecidingOperations() (operations []finding.Operation) {
 	if f.Explanation == nil {
 		return nil
 	}
+	l := f.Locus()
+	fixIn := f.functionsToFix(l)
 	for _, step := range f.Explanation.Steps {
 		if len(step.Stack) == 0 {
 			return nil
 		}
-		o := finding.Operation{Depth: f.depthOfRace(step)}
+		o := finding.Operation{Depth: f.depthOfRace(step), FixIn: fixIn, Involved: l.Involved}
 		for _, frame := range withoutTests(step.Stack) {
 			o.Stack = append(o.Stack, frame.Position())
 		}
 		operations = append(operations, o)
 	}
 	return operations
+}
+
+// functionsToFix returns the functions of the windows of f, which is decided at l. A hang without a window needs a fix
+// in the function that goes on from a deciding step to wait for ever. Otherwise it returns nil.
+func (f *Failure) functionsToFix(l Locus) []string {
+	if l.HasWindow() {
+		return l.Functions
+	}
+	if places := f.Described().Cause.Places; f.hasTracebacksOfHang() && len(places) > 0 {
+		var callers []string
+		for _, step := range f.Explanation.Steps {
+			if len(step.Stack) > 0 && isInProduct(step) {
+				callers = append(callers, functionsOf(f.linesOfStep(withoutTests(step.Stack)))...)
+			}
+		}
+		for _, function := range append([]string{places[0].Function}, places[0].Callers...) {
+			if slices.Contains(callers, function) {
+				return []string{function}
+			}
+		}
+	}
+	return nil
 }
 
 // depthOfRace returns the number of frames of a step up to the function that has the race.
@@ -55,17 +79,22 @@ func (f *Failure) depthOfRace(step explain.Step) int {
 		if other.Actor != step.Actor || other.Number == step.Number {
 			continue
 		}
-		// The outermost frames in which the two stacks differ are two lines of the function that takes both steps.
-		own, theirs := len(step.Stack), len(other.Stack)
-		for own > 1 && theirs > 1 && step.Stack[own-1] == other.Stack[theirs-1] {
-			own, theirs = own-1, theirs-1
-		}
-		// If that is the test, the steps belong to separate calls.
-		if own <= len(stack) {
+		// If the function that takes both steps is the test, they belong to separate calls.
+		if own, _ := depthsOfFork(step.Stack, other.Stack); own <= len(stack) {
 			depth = max(depth, own)
 		}
 	}
 	return depth
+}
+
+// depthsOfFork returns the depths of the outermost frames in which two stacks of a goroutine differ. Those are two
+// lines of the function that takes both steps.
+func depthsOfFork(a, b []explain.Frame) (inA, inB int) {
+	inA, inB = len(a), len(b)
+	for inA > 1 && inB > 1 && a[inA-1] == b[inB-1] {
+		inA, inB = inA-1, inB-1
+	}
+	return inA, inB
 }
 
 // withoutTests returns the frames of a stack up to the first in a test file, or all if it begins in one.

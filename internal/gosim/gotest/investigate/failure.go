@@ -70,6 +70,9 @@ type Failure struct {
 	passingTrace []event                  // that of the first passing schedule in Evidence
 	waits        map[string]diagnose.Wait // by goroutine ID; see recordWaits
 	timedOut     bool
+
+	windows       []why.Window // see FindWindows
+	soughtWindows bool
 }
 
 // Cause returns what identifies the finding of which f is an occurrence. That of a timing assumption says that it needs

@@ -12,6 +12,9 @@ import (
 // ShrinkPart is like Shrink, but first looks for the subtest or spec that fails in the same way by itself. If there is
 // one, the test of the result runs only that.
 func ShrinkPart(w *runner.Worker, t runner.Test, r *runner.FailedRun, outOfTime func() bool) *Failure {
+	if r.Pinned { // A part has other schedules.
+		return Shrink(w, t, r, outOfTime)
+	}
 	// Of a test that always fails, the report shows all subtests, as go test does.
 	if t.RealTime || t.IsGroup() || t.After != "" || r.Outcome.Stopped() || r.UnderGoTest && r.Constant && !t.IsSuite() {
 		return Shrink(w, t, r, outOfTime)

@@ -24,7 +24,9 @@ func Shrink(w *runner.Worker, t runner.Test, r *runner.FailedRun, outOfTime func
 		return f
 	}
 	s := shrinker{w, outOfTime}
-	t, r = s.withSmallestInput(t, r)
+	if !r.Pinned {
+		t, r = s.withSmallestInput(t, r)
+	}
 	f := NewFailure(t, r)
 	if near := s.findInWindow(t, r); near != nil {
 		short := NewFailure(t, near)
@@ -43,7 +45,7 @@ func Shrink(w *runner.Worker, t runner.Test, r *runner.FailedRun, outOfTime func
 	// A saved timing assumption stays one, since it may have been accepted as such.
 	mayHold := !r.Saved || f.Rank() != finding.Timing
 	unshrunk := *f
-	s.minimize(f, mayHold)
+	s.minimize(f, mayHold, !r.Pinned)
 	if !s.stillHangs(f) {
 		f.Schedule, f.Outcome = unshrunk.Schedule, unshrunk.Outcome
 	}
@@ -80,7 +82,7 @@ func NewFailure(t runner.Test, r *runner.FailedRun) *Failure {
 // minimize simplifies the schedule of f as far as the test still fails in the same way. A failure that needs no delay
 // must not be reported as a timing assumption, so it first tries to do without delays, and only then shortens those
 // that remain. Each change of the delays may make further switches needless.
-func (s shrinker) minimize(f *Failure, mayHold bool) {
+func (s shrinker) minimize(f *Failure, mayHold, mayReseed bool) {
 	const enough = uint64(4 * time.Second / runner.StepTime) // Steps, unlike times, are the same on every machine.
 	start := s.w.Steps
 	hasDelays := func() bool { return runner.TotalDelay(f.Switches) > 0 }
@@ -95,7 +97,9 @@ func (s shrinker) minimize(f *Failure, mayHold bool) {
 	if mayHold && !thrifty.outOfTime() && thrifty.replaceByHold(f) {
 		s.removeSwitches(f)
 	}
-	thrifty.shrinkFromOtherSeeds(f)
+	if mayReseed {
+		thrifty.shrinkFromOtherSeeds(f)
+	}
 	f.TriedNoDelay = !s.w.OutOfTime() && !s.outOfTime()
 	if hasDelays() {
 		if merged := s.mergeDelays(f); merged { // One long delay has replaced several.

@@ -201,4 +201,5 @@ type FailedRun struct {
 	UnderGoTest bool // the test fails under plain go test too
 	Hinted      bool // the schedule came from a hint
 	Starved     bool // it came from starveGoroutines
+	Pinned      bool // another bug may have its symptom, so shrinking must not start afresh from other seeds
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"gyre/internal/finding"
 	"gyre/internal/gosim/gotest/runner"
 	"gyre/internal/gosim/gotest/source"
 	"gyre/internal/gosim/overlay"
@@ -112,4 +113,13 @@ func (s Saved) Interrupted() (functions []string) {
 		}
 	}
 	return functions
+}
+
+// InterruptsAt reports whether s preempts or delays a goroutine in the function of a site, or at much the same line in
+// another function.
+func (s Saved) InterruptsAt(site source.Site) bool {
+	return slices.ContainsFunc(s.steps, func(st step) bool {
+		return st.at.Code != "" && source.Resembles(
+			finding.Place{Function: st.at.Function, Code: st.at.Code}, finding.Place{Function: site.Function, Code: site.Code})
+	})
 }

@@ -113,3 +113,22 @@ func Resembles(a, b finding.Place) bool {
 
 // SameLine reports whether two places are the same line, whoever has called it.
 func SameLine(a, b finding.Place) bool { return a.Function == b.Function && a.Code == b.Code }
+
+// LinesAround returns the nearest line with the text opens at or before a position, and the nearest with the text
+// closes at or after it. Each is 0 if the function around the position has none.
+func (p *Tree) LinesAround(at, opens, closes string) (first, last int) {
+	file, line := SplitPosition(p.AbsPath(at))
+	s := p.source(file)
+	for _, f := range s.functions {
+		for n := f.first; n <= f.last && f.first <= line && line <= f.last; n++ {
+			code := p.Locate(fmt.Sprint(file, ":", n)).Code
+			if n <= line && code == opens {
+				first = n
+			}
+			if n >= line && code == closes && last == 0 {
+				last = n
+			}
+		}
+	}
+	return first, last
+}
