@@ -122,7 +122,7 @@ func (s *suspect) repeat(w *runner.Worker) bool {
 	if s.replay != nil || s.run.Schedule.Replay {
 		return s.replay != nil
 	}
-	// Its switches were not kept, or are those of a process that several seeds have shared.
+	// Its switches were not kept. A process that several seeds share reports none.
 	if o := w.Run(s.test, s.run.Schedule); o.Symptom == s.test.Focus {
 		s.replay = investigate.Replay(w, s.test, &runner.FailedRun{Schedule: s.run.Schedule, Outcome: o})
 	}
@@ -130,7 +130,7 @@ func (s *suspect) repeat(w *runner.Worker) bool {
 }
 
 // findOtherBugs returns a failure for each bug that passes the filter in the runs with the symptom of the cases. If
-// some of these runs remain unresolved, it also returns one of the cases, with a note that says so.
+// some of these runs remain unresolved, it notes that for the list of findings.
 func (s *subject) findOtherBugs(
 	ctx context.Context, filter *investigate.Filter, cases []*testCase,
 ) (found []*runFailure) {
@@ -168,22 +168,19 @@ func (s *subject) findOtherBugs(
 		}
 	}
 	release()
+	for _, left := range queue {
+		if left.replay != nil { // It has a trigger of a known bug, which explains its failure.
+			resolved++
+		}
+	}
 	for _, other := range others {
 		r := other.replay.Run()
 		r.Outcome.Symptoms = []diagnose.Symptom{r.Outcome.Described()} // The search has reported any others.
 		found = append(found, s.failuresAt(other.state, other.test, locatedRun{r, other.locus})...)
 	}
-	if resolved < total && len(found) == 0 {
-		found = append(found, s.withUnresolved(cases[0], total-resolved, total))
+	if resolved < total {
+		const note = "for %d of its %d failed runs it is not known whether another bug causes them"
+		s.of(cases[0].test.Package).unresolved.Store(cases[0].test.Focus, fmt.Sprintf(note, total-resolved, total))
 	}
 	return found
-}
-
-// withUnresolved returns the failure of c once more, with a note on the runs that may hide another bug.
-func (s *subject) withUnresolved(c *testCase, unresolved, total int) *runFailure {
-	again := &testCase{state: c.state, test: c.test, run: c.run, variant: c.variant, unlocated: true}
-	f := &runFailure{Case: again, Occurrence: s.occurrence(c.latest(), c.run)}
-	f.Cause.Variant = c.variant
-	f.Base = fmt.Sprintf("for %d of its %d failed runs it is not known whether another bug causes them", unresolved, total)
-	return f
 }

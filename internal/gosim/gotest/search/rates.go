@@ -24,7 +24,7 @@ type failedSeeds map[uint64]failedSeed
 
 type failedSeed struct {
 	symptoms []string         // their names
-	switches []overlay.Switch // nil if there were too many
+	switches []overlay.Switch // nil if there were too many, or if the seed has shared its process
 }
 
 // add records the outcome of a seed, if it has failed.

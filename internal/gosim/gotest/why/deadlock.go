@@ -144,14 +144,15 @@ func (r *run) getsPast(st *step) bool {
 	})
 }
 
-// isNamedBy reports whether a claim is about two goroutines of the cycle.
-func (c *lockCycle) isNamedBy(other claim) bool {
+// isShownBy reports whether two claims are about goroutines of the cycle. One would lack the outer lock.
+func (c *lockCycle) isShownBy(claims []claim) bool {
 	has := func(st *step) bool {
 		return st != nil && slices.ContainsFunc(c.waits, func(w lockWait) bool {
 			return w.request.actor == st.actor || w.blocker.actor == st.actor
 		})
 	}
-	return has(other.early) && has(other.late)
+	isOther := func(other claim) bool { return !has(other.early) || !has(other.late) }
+	return len(slices.DeleteFunc(slices.Clone(claims), isOther)) > 1
 }
 
 // explainLockCycle lists the steps of a cycle. There is evidence only if the run in the other order passes.

@@ -104,7 +104,7 @@ func explainFailure(
 		}
 	}
 	// A claim about a delay stays, since it says whether the failure is a timing assumption.
-	if s.cycle != nil && !slices.ContainsFunc(s.claims, s.cycle.isNamedBy) && (s.delay == 0 || len(s.claims) == 0) {
+	if s.cycle != nil && !s.cycle.isShownBy(s.claims) && (s.delay == 0 || len(s.claims) == 0) {
 		return s.explainLockCycle(s.cycle)
 	}
 	if len(s.claims) == 0 {

@@ -447,18 +447,24 @@ func TestLostBroadcast(t *testing.T) {
 // A worker waits for good after a Signal that it did not need. The test also passes if the worker runs before that.
 func TestIdleWaiter(t *testing.T) {
 	var ready atomic.Bool
-	idle := sync.NewCond(new(sync.Mutex))
+	idle, stopped := sync.NewCond(new(sync.Mutex)), false
 	go func() {
 		ready.Store(true) // step
 		idle.L.Lock()
-		for {
+		defer idle.L.Unlock()
+		for !stopped {
 			idle.Wait()
 		}
 	}()
 	idle.Signal()
 	if !ready.Load() { // step
-		t.Error("not ready")
+		time.Sleep(time.Second)
+		t.Fatal("not ready")
 	}
+	idle.L.Lock()
+	defer idle.L.Unlock()
+	stopped = true
+	idle.Broadcast()
 }
 
 // Once the goroutines queue for the locks, the later rounds deadlock too.
