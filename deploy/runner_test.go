@@ -106,6 +106,9 @@ func (j *job) runs(condition string, afterFailure bool) bool {
 	return (!afterFailure || strings.Contains(condition, "always()")) && j.evaluate(cmp.Or(condition, "always()")) != ""
 }
 
+// goAction only installs Go and its caches, which the tests have already.
+const goAction = "./.github/actions/go"
+
 func (j *job) runSteps(steps []step) {
 	for _, s := range steps {
 		if !j.runs(s.If, j.code != 0) {
@@ -122,7 +125,7 @@ func (j *job) runSteps(steps []step) {
 			j.runScript(step{Run: j.actions[name](inputs)})
 		case s.Run != "":
 			j.runScript(s)
-		case strings.HasPrefix(name, "./"):
+		case strings.HasPrefix(name, "./") && name != goAction:
 			j.runAction(filepath.Join(j.workspace, name), inputs)
 		default:
 			j.used[name] = inputs

@@ -1,11 +1,15 @@
 package deploy_test
 
 import (
+	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"gyre/internal/testkit/need"
 )
 
 // A scheduledWorkflow has the parts of a workflow that decide what its schedules start.
@@ -50,7 +54,7 @@ func scheduledJobs(t *testing.T, allJobs string) (jobs []string) {
 }
 
 // GitHub bills a private copy of the repository for each scheduled job. If this list changes, correct the costs in
-// CONTRIBUTING.md.
+// test.yml.
 func TestOnlyTheCampaignAndThePropertiesAreScheduledByDefault(t *testing.T) {
 	want := []string{"nightly.yml merge", "nightly.yml shard", "test.yml part", "test.yml parts"}
 	if diff := cmp.Diff(want, scheduledJobs(t, "")); diff != "" {
@@ -76,5 +80,44 @@ func TestOneVariableSchedulesTheOtherJobs(t *testing.T) {
 		if !slices.Contains(jobs, want) {
 			t.Errorf("GYRE_ALL_JOBS does not schedule %s, only %q", want, jobs)
 		}
+	}
+}
+
+// The cache of actions/setup-go has one key for all jobs, so only the first to finish would ever save one.
+func TestNoJobSharesItsCacheOfGo(t *testing.T) {
+	files, err := filepath.Glob("../.github/workflows/*.yml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	cached := 0
+	for _, file := range files {
+		var w scheduledWorkflow
+		readYAML(t, file, &w)
+		for name, job := range w.Jobs {
+			for _, s := range job.Steps {
+				if strings.HasPrefix(s.Uses, "actions/setup-go@") && s.With["cache"] != "false" {
+					t.Errorf("%s, job %s: use ./.github/actions/go, or set cache to false", file, name)
+				}
+				if s.Uses == goAction {
+					cached++
+				}
+			}
+		}
+	}
+	if cached == 0 {
+		t.Error("no job has a cache")
+	}
+
+	need.Programs(t, "bash", "date")
+	keys := map[string]bool{}
+	for _, c := range [][3]string{{"test", "test", ""}, {"test", "part", "a"}, {"test", "part", "b"}, {"night", "test", ""}} {
+		j := newJob(t, t.TempDir(), map[string]string{"PATH": os.Getenv("PATH"), "HOME": t.TempDir()})
+		j.context["github.workflow"], j.context["github.job"] = c[0], c[1]
+		j.runAction("../"+goAction, map[string]string{"part": c[2]})
+		j.expect(0)
+		keys[j.used["actions/cache"]["key"]] = true
+	}
+	if len(keys) != 4 {
+		t.Errorf("four jobs have the keys %v", keys)
 	}
 }

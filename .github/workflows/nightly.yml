@@ -37,10 +37,7 @@ jobs:
         with:
           fetch-depth: 0 # to tell whether an edit has caused a finding
           persist-credentials: false
-      - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
-        with:
-          go-version: "1.26" # its newest patch release, which some nested modules need
-          check-latest: true
+      - uses: ./.github/actions/go
       - name: Canary
         run: .ci/campaign canary
       - name: Campaign
@@ -72,10 +69,7 @@ jobs:
         with:
           fetch-depth: 0 # to tell whether an edit has caused a finding
           persist-credentials: false
-      - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
-        with:
-          go-version: "1.26" # its newest patch release, which some nested modules need
-          check-latest: true
+      - uses: ./.github/actions/go
       - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
         with:
           pattern: shard-*

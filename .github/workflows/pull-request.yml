@@ -25,10 +25,7 @@ jobs:
         with:
           fetch-depth: 2 # HEAD is the merge of the pull request, and its first parent the base
           persist-credentials: false
-      - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
-        with:
-          go-version: "1.26" # its newest patch release, which some nested modules need
-          check-latest: true
+      - uses: ./.github/actions/go
       - name: Campaign
         env:
           GYRE_BASE: HEAD^1

@@ -1,5 +1,8 @@
 # Runs .ci/run for each change, and the model's property tests every night. If the repository's variable GYRE_ALL_JOBS
 # is true, it also runs the rest of .ci/nightly, .ci/weekly on Sundays, and a smoke test on macOS and Windows.
+#
+# We estimate that a private repository is billed 1,400 runner minutes a month for the default schedule of all workflows,
+# and up to 10,000 with GYRE_ALL_JOBS. Each push adds the time of .ci/run.
 name: test
 
 on:
@@ -36,10 +39,7 @@ jobs:
         with:
           fetch-depth: 0 # .ci/compat compares with the released revisions
           persist-credentials: false
-      - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
-        with:
-          go-version: "1.26" # its newest patch release, which some nested modules need
-          check-latest: true
+      - uses: ./.github/actions/go
       - name: Allow the user namespaces that Gyre's sandbox needs
         run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - run: .ci/run
@@ -102,10 +102,9 @@ jobs:
         with:
           fetch-depth: 0 # some parts clone the checkout
           persist-credentials: false
-      - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
+      - uses: ./.github/actions/go
         with:
-          go-version: "1.26" # its newest patch release, which some nested modules need
-          check-latest: true
+          part: ${{ env.SCRIPT }}-${{ matrix.part }}
       - name: Allow the user namespaces that Gyre's sandbox needs
         run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - if: needs.parts.outputs.plane
@@ -132,9 +131,6 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
-      - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
-        with:
-          go-version: "1.26" # its newest patch release, which some nested modules need
-          check-latest: true
+      - uses: ./.github/actions/go
       - run: go build -o bin/ ./cmd/gyre
       - run: .ci/smoke "$PWD/bin/gyre"

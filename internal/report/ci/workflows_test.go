@@ -15,7 +15,7 @@ func TestWorkflows(t *testing.T) {
 	if err != nil || len(files) < 4 {
 		t.Fatal(files, err)
 	}
-	pinned := regexp.MustCompile(`^[\w.-]+/[\w./-]+@[0-9a-f]{40} # v\d[\d.]*$`)
+	pinned := regexp.MustCompile(`^[\w.-]+/[\w./-]+@[0-9a-f]{40} # v\d[\d.]*$|^\./\.github/actions/`)
 	for _, file := range files {
 		text, err := os.ReadFile(file)
 		if err != nil {

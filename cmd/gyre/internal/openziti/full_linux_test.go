@@ -11,6 +11,7 @@ import (
 	"gyre/cmd/gyre/internal/cmdtest"
 	"gyre/cmd/gyre/internal/command"
 	"gyre/internal/testkit/longtest"
+	"gyre/internal/testkit/need"
 	"gyre/internal/ziti/campaign/corpus"
 )
 
@@ -28,9 +29,12 @@ func TestUncreatableCorpusDirectoryIsReported(t *testing.T) {
 func TestCampaignResumesAfterFullDisk(t *testing.T) {
 	longtest.BeforeMerge(t, "it fills a disk three times")
 	cmdtest.OneGoroutine(t, "TestFuzz has the same workers")
+	if need.RanWithOwnMounts(t) {
+		return
+	}
 	disk, wide := t.TempDir(), filepath.Join(t.TempDir(), "corpus")
 	if err := syscall.Mount("tmpfs", disk, "tmpfs", 0, "size=24k"); err != nil { // six pages
-		t.Skip("no disk of its own: ", err)
+		t.Fatal(err)
 	}
 	t.Cleanup(func() {
 		if err := syscall.Unmount(disk, 0); err != nil {

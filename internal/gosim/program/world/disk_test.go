@@ -68,8 +68,12 @@ func TestDiskFaultsOnLinux(t *testing.T) {
 		"read-only-disk": "mount -o remount,ro .",
 	}
 	run := func(fault string, argv ...string) (string, error) {
-		c := exec.Command("unshare", append([]string{"-m", "sh", "-c", script, "sh"}, argv...)...)
-		c.Dir, c.Env = t.TempDir(), append(os.Environ(), "FAULT="+faults[fault])
+		argv = append([]string{"env", "FAULT=" + faults[fault], "unshare", "-m", "sh", "-c", script, "sh"}, argv...)
+		if os.Geteuid() != 0 && os.Getenv("CI") != "" { // No user namespace may mount ext4. A hosted runner has sudo.
+			argv = append([]string{"sudo", "--non-interactive"}, argv...)
+		}
+		c := exec.Command(argv[0], argv[1:]...)
+		c.Dir = t.TempDir()
 		out, err := c.CombinedOutput()
 		_, says, _ := strings.Cut(strings.TrimSpace(string(out)), "\n")
 		return strings.ReplaceAll(says, "\n", "; "), err
