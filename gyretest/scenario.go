@@ -58,7 +58,8 @@ type TB interface {
 //
 // It first replays the failures that earlier runs of the test have saved. It shrinks a new failure, and saves it below
 // testdata/simtest, with one file for all violations that probably have the same cause. The test then fails until the
-// bug is fixed, or accepted with -gyre.accept REASON.
+// bug is fixed, or accepted with -gyre.accept REASON. If the test gives a scenario, the file only says which seed to
+// try first and explains the failure, so correcting the scenario makes the test pass.
 //
 // The flags -gyre.seed and -gyre.seeds choose other seeds, -gyre.replay runs one saved file, and -short runs a fifth of
 // the seeds. The search ends soon after its first failure, and in time for -timeout.
