@@ -90,12 +90,12 @@ digests() { # the run's JSON has nothing in it that depends on the machine, so a
 
 # recorded_runs prints the hashes of the files that record the runs of the releases. .ci/update writes them to
 # .ci/update.stamp when it has finished.
-recorded_runs() { git hash-object scenarios/testdata/{frozen,runs,generated}.txt; }
+recorded_runs() { git hash-object scenarios/testdata/{frozen.txt,runs.sum,generated.txt}; }
 
 # check_update_stamp fails if the runs have been recorded without the output that only slow tests compare.
 check_update_stamp() {
 	recorded_runs | cmp -s .ci/update.stamp ||
-		die "the model's runs have changed since .ci/update last finished: run it, to renew the matrices and the tutorial too"
+		die "the model's runs have changed since .ci/update last finished: run it, to renew the expectations of all scenarios too"
 }
 
 # concurrent_packages prints the packages that start goroutines. TestTidy keeps them out of sim, model, checker and

@@ -33,21 +33,17 @@ type changes struct {
 
 // A result is what is recorded of a run.
 type result struct {
-	text    string // all of it
-	events  string // their number, or empty
+	text    string // all of it, or a digest
 	verdict string // a word for each property that does not hold
 }
 
 // add counts a run. nearby returns the verdict with the n-th following seed, and is nil if the run has no verdict.
 func (c *changes) add(name string, was, is result, nearby func(n sim.Seed) string) {
 	c.runs++
-	if was.text == is.text {
+	if was == is {
 		return
 	}
 	c.changed++
-	if was.events != is.events && !strings.Contains(c.example, " events") {
-		c.example = fmt.Sprintf("For example, %s has %s events, and had %s.", name, is.events, was.events)
-	}
 	c.example = cmp.Or(c.example, "One of them is "+name+".")
 	switch {
 	case was.verdict == is.verdict:
@@ -209,14 +205,14 @@ func (c *changes) String() string {
 }
 
 func TestMessageAboutChangesAdvisesToAcceptOnlyWhatCanBeAccepted(t *testing.T) {
-	holds, spins := result{text: "a", events: "7"}, result{text: "b", events: "9", verdict: "no-spin"}
+	holds, spins := result{text: "a"}, result{text: "b", verdict: "no-spin"}
 	always := func(verdict string) func(sim.Seed) string { return func(sim.Seed) string { return verdict } }
 	for name, c := range map[string]struct {
 		change        func(c *changes)
 		want, notWant string
 	}{
-		"another run": {func(c *changes) { c.add("web", holds, result{text: "b", events: "9"}, nil) },
-			"1 of 2 recorded runs have changed, but no verdict has.\nFor example, web has 9 events, and had 7.", "nearby"},
+		"another run": {func(c *changes) { c.add("web", holds, result{text: "b"}, nil) },
+			"1 of 2 recorded runs have changed, but no verdict has.\nOne of them is web.", "nearby"},
 		"a nearby seed has the verdict": {func(c *changes) { c.add("web", spins, holds, always("no-spin")) },
 			"but no verdict has.\nFor 1 of them, it now takes a nearby seed", "was no-spin"},
 		"another verdict": {func(c *changes) { c.add("web", holds, spins, always("no-spin")) },

@@ -23,7 +23,7 @@ var (
 	frozenOut   = flag.String("gyre.frozen.out", "", "write the runs of TestReleasesAreFrozen to this file instead")
 )
 
-// frozenFile has a line for each generated scenario and release: the digest of the run, its events, and its violations.
+// frozenFile has a line for each generated scenario and release: the digest of the run, and its violations.
 // Whether clients waited too long is left out, and so is whether life cycles are legal: that is for the checker to
 // say, and no behaviour of the release.
 const frozenFile = "testdata/frozen.txt"
@@ -49,7 +49,7 @@ func TestReleasesAreFrozen(t *testing.T) {
 	if c.lost == nil {
 		c.compareFrozenRuns(t)
 		c.compareExpectations(t)
-		c.compareGolden(t, "testdata/runs.txt", longtest.Or(goldenSample, 1), goldenRun)
+		c.compareRuns(t, longtest.Or(goldenSample, 1))
 		c.compareGolden(t, "testdata/generated.txt", longtest.Or(3, 1), goldenScenarios)
 		c.compareGolden(t, "testdata/shrunk.txt", longtest.Or(3, 1), goldenShrinking)
 		c.compareGolden(t, "testdata/disturbed.txt", 1, goldenDisturbances)
@@ -81,15 +81,22 @@ func (c *changes) compareFrozenRuns(t *testing.T) {
 	if len(golden) != lines && !*update {
 		t.Fatalf("%s has %d lines, want %d: one for each scenario and each run", frozenFile, len(golden), lines)
 	}
-	for i := range min(len(got), len(golden)) {
-		// A line has the scenario, the release, the digest, the number of events, and the verdicts.
-		was, is := strings.Fields(golden[i]), strings.Fields(got[i])
-		const fields = 4
-		if len(was) >= fields && len(is) >= fields {
-			c.add(is[0]+" in "+is[1], result{golden[i], was[3], frozenVerdict(was[fields:])},
-				result{got[i], is[3], frozenVerdict(is[fields:])}, frozenNearby(t, is[0], is[1]))
-		} else {
-			c.add("the scenario "+is[0], result{text: golden[i]}, result{text: got[i]}, nil)
+	recorded := map[string]string{} // by scenario and release
+	for _, line := range golden {
+		if words := strings.Fields(line); len(words) > 2 {
+			recorded[words[0]+" "+words[1]] = line
+		}
+	}
+	for i := range got {
+		words := strings.Fields(got[i])
+		was, ok := recorded[words[0]+" "+words[1]]
+		switch {
+		case !ok && *update: // It is a run of a new release.
+		case words[1] == "plan":
+			c.add("the scenario "+words[0], result{text: was}, result{text: got[i]}, nil)
+		default:
+			c.add(words[0]+" in "+words[1], result{was, frozenVerdict(was)}, result{got[i], frozenVerdict(got[i])},
+				frozenNearby(t, words[0], words[1]))
 		}
 	}
 	if *update {
@@ -97,14 +104,10 @@ func (c *changes) compareFrozenRuns(t *testing.T) {
 	}
 }
 
-// frozenVerdict returns the last words of a line of frozenFile without the evidence, the subjects and the times.
-func frozenVerdict(words []string) string {
-	var verdicts []string
-	for _, word := range words {
-		status, _, _ := strings.Cut(word, "/")
-		verdicts = append(verdicts, status)
-	}
-	return strings.Join(verdicts, " ")
+// frozenVerdict returns what follows the scenario, the release and the digest in a line of frozenFile.
+func frozenVerdict(line string) string {
+	words := strings.Fields(line)
+	return strings.Join(words[min(3, len(words)):], " ")
 }
 
 // frozenNearby returns the function that gives the verdict of a line of frozenFile with a later seed.
@@ -113,7 +116,7 @@ func frozenNearby(t *testing.T, scenario, algorithm string) func(sim.Seed) strin
 		seed := sim.Seed(atoi(t, strings.TrimPrefix(scenario, "fuzz-")))
 		p := generate.Plan(seed, frozenConfig(seed))
 		p.Seed += n
-		return frozenVerdict(strings.Fields(frozenRun(t, p, lookUpAlgorithm(t, algorithm, 0)))[4:])
+		return frozenVerdict(frozenRun(t, p, lookUpAlgorithm(t, algorithm, 0)))
 	}
 }
 
@@ -165,7 +168,7 @@ func frozenRun(t *testing.T, p *plan.Plan, a model.Algorithm) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	line := fmt.Sprintf("%s %s %016x %d", p.Name, a.Name, o.Digest, o.Events)
+	line := fmt.Sprintf("%s %s %016x", p.Name, a.Name, o.Digest)
 	for i := range o.Report.Verdicts {
 		v := &o.Report.Verdicts[i]
 		if v.Property == play.Linearizable { // Only the answers are pinned.
@@ -173,8 +176,7 @@ func frozenRun(t *testing.T, p *plan.Plan, a model.Algorithm) string {
 			v.Property = play.Linearizable
 		}
 		if v.Property != "reachable" && (v.Status == verdict.Violated || v.Status == verdict.Unknown) {
-			subject := strings.ReplaceAll(play.Subject(o.Names, v.Subject), " ", "_")
-			line += fmt.Sprintf(" %s=%s/%s/%s@%d", v.Property, v.Status, v.Rung, subject, v.At)
+			line += fmt.Sprintf(" %s=%s", v.Property, v.Status)
 		}
 	}
 	if o.Fault != nil {

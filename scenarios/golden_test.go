@@ -1,6 +1,7 @@
 package scenarios_test
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/json"
 	"flag"
@@ -45,30 +46,41 @@ func checkGolden(t *testing.T, file string, compute func(t *testing.T, words []s
 	})
 }
 
-// compareGolden compares one in so many lines of a golden file with the present model.
+// compareGolden compares one in so many lines of a golden file, which has no verdicts, with the present model.
 func (c *changes) compareGolden(t *testing.T, file string, every int, compute goldenFunc) {
 	eachGolden(t, file, every, func(line int, input, want string) string {
-		words := strings.Fields(input)
-		got := compute(t, words, 0)
-		nearby := func(n sim.Seed) string { return parseGoldenRun(compute(t, words, n)).verdict }
-		c.add(fmt.Sprintf("scenarios/%s:%d", file, line), parseGoldenRun(want), parseGoldenRun(got), nearby)
+		got := compute(t, strings.Fields(input), 0)
+		c.add(fmt.Sprintf("scenarios/%s:%d", file, line), result{text: want}, result{text: got}, nil)
 		return got
 	})
 }
 
-// A result of goldenRun has the digest, the number of events, hashes, and the violations with their evidence.
-var (
-	goldenRunResult = regexp.MustCompile(`^[0-9a-f]{16} (\d+)(?: \w+:[0-9a-f]{8})+ ?(.*)$`)
-	goldenEvidence  = regexp.MustCompile(`/\S+| ?\S+\?`)
-)
+// runsFile has the verdict of each run, for people to review. digestsFile has one line for each of its lines, with a
+// digest of all else that the run has shown. Nearly every edit of the model changes those.
+const runsFile, digestsFile = "testdata/runs.txt", "testdata/runs.sum"
 
-// parseGoldenRun parses a result of goldenRun. Other results have no verdict.
-func parseGoldenRun(text string) result {
-	match := goldenRunResult.FindStringSubmatch(text)
-	if match == nil {
-		return result{text: text}
+// compareRuns compares one in so many lines of runsFile with the present model.
+func (c *changes) compareRuns(t *testing.T, every int) {
+	text, err := os.ReadFile(digestsFile)
+	if err != nil && !*update {
+		t.Fatal(err)
 	}
-	return result{text: text, events: match[1], verdict: strings.TrimSpace(goldenEvidence.ReplaceAllString(match[2], ""))}
+	recorded, digests := strings.Fields(string(text)), []string(nil)
+	eachGolden(t, runsFile, every, func(line int, input, want string) string {
+		was := result{verdict: strings.TrimPrefix(want, "holds")}
+		if line <= len(recorded) {
+			was.text = recorded[line-1]
+		}
+		words := strings.Fields(input)
+		is := goldenRun(t, words, 0)
+		digests = append(digests, is.text)
+		c.add(fmt.Sprintf("scenarios/%s:%d", runsFile, line), was, is,
+			func(n sim.Seed) string { return goldenRun(t, words, n).verdict })
+		return cmp.Or(is.verdict, "holds")
+	})
+	if *update {
+		writeLines(t, digestsFile, digests)
+	}
 }
 
 // eachGolden calls compute for one in so many lines "INPUT => RESULT" of a file, and for fewer under the race detector.
@@ -211,14 +223,14 @@ func goldenOptions(words []string) (*plan.Plan, play.Options, error) {
 	return p, o, err
 }
 
-// goldenRun returns the complete result of a small run: the digest, the fingerprints of the state, the verdicts with
-// their evidence, times and causes, the gauges and the recorded histories. The runs in testdata/runs.txt were
-// chosen so that together they reach as much of the model and the checker as possible in little time.
+// goldenRun returns the verdict of a small run, and one digest of its events, the fingerprints of its state, the
+// evidence, times and causes of its violations, its gauges and its recorded histories. The runs in runsFile were chosen
+// so that together they reach as much of the model and the checker as possible in little time.
 //
-// Each line of that file is "SCENARIO ALGORITHM MODE [SETTING...] => RESULT". To add a run, write the left side above
+// Each line of that file is "SCENARIO ALGORITHM MODE [SETTING...] => VERDICT". To add a run, write the left side above
 // the last line and use -update. To see why a hash differs, use -gyre.golden.out in both revisions and compare the
 // directories.
-func goldenRun(t *testing.T, words []string, n sim.Seed) string {
+func goldenRun(t *testing.T, words []string, n sim.Seed) result {
 	p, options, err := goldenOptions(words)
 	if err != nil {
 		t.Fatal(err)
@@ -245,8 +257,8 @@ func goldenRun(t *testing.T, words []string, n sim.Seed) string {
 	var transitions []int
 	scout.Seen.Each(func(transition int) { transitions = append(transitions, transition) })
 	r.addHash("states", states, transitions, survey.Sites())
-	r.addOutcome(o)
-	return r.text(t)
+	violated := r.addOutcome(o)
+	return result{text: fmt.Sprintf("%.8x", sha256.Sum256([]byte(r.text(t)))), verdict: strings.Join(violated, " ")}
 }
 
 // recordedProperties leaves out the properties that are newer than the recorded runs, so that adding one changes no
@@ -258,9 +270,9 @@ func recordedProperties(names []string) []string {
 	return slices.DeleteFunc(names, func(name string) bool { return !slices.Contains(recorded, name) })
 }
 
-// addOutcome adds the numbers of the report, and then the verdicts that are violated or unknown, in plain text. It
-// leaves out all sentences, so that rewording one changes no line.
-func (r *goldenResult) addOutcome(o *play.Outcome) {
+// addOutcome adds the numbers of the report and its verdicts, and returns what the run has violated. It leaves out all
+// sentences, so that rewording one changes no line.
+func (r *goldenResult) addOutcome(o *play.Outcome) (violated []string) {
 	p := &o.Report
 	took, rested := p.Took()
 	r.addHash("counts", []uint64{p.Creates, p.Deletes, p.NoOps, p.Needed, p.Causes, p.Requests, p.Churn, p.Waste},
@@ -274,10 +286,9 @@ func (r *goldenResult) addOutcome(o *play.Outcome) {
 	switch {
 	case o.Fault != nil:
 		r.addf("fault=%q", o.Fault.Text)
-		return
+		return []string{verdict.Fault}
 	case o.Limit != nil:
-		r.addf("limit")
-		return
+		return []string{"limit"}
 	}
 	e := o.Explain()
 	var causes []any
@@ -293,4 +304,5 @@ func (r *goldenResult) addOutcome(o *play.Outcome) {
 	}
 	r.addHash("causes", e.Buckets, e.Digest, causes)
 	r.parts = append(r.parts, verdicts...)
+	return e.Violated()
 }

@@ -192,7 +192,7 @@ func TestProgramThatRebindsFasterThanItsCreatesDoesNotSpin(t *testing.T) {
 	}
 }
 
-// BenchmarkSpinGrid prints the grid of docs/openziti/spin.md, and each case in which a check is wrong. Run it with
+// BenchmarkSpinGrid prints the grid of docs/measurements.md, and each case in which a check is wrong. Run it with
 // -benchtime 1x. -gyre.seed sets the first seed.
 func BenchmarkSpinGrid(b *testing.B) {
 	type cell struct{ spins, byCause, byLifeCycle int }

@@ -52,6 +52,7 @@ func followTutorials(t *testing.T, isSelected func(name string) bool) {
 			r.updates = *golden.Update
 			if filepath.Base(page) == "openziti.md" {
 				r.cloneTree(t, root)
+				r.masks = slices.Concat(r.masks, modelMasks)
 			} else {
 				check.Must(t, os.Symlink(root, filepath.Join(r.Dir, "gyre")))
 			}
@@ -76,11 +77,12 @@ func followTutorials(t *testing.T, isSelected func(name string) bool) {
 type tutorialReader struct {
 	*cmdtest.Shell
 	t       *testing.T
+	masks   []cmdtest.Mask
 	updates bool // whether to correct the output that a page shows
 }
 
 func newTutorialReader(t *testing.T) *tutorialReader {
-	return &tutorialReader{Shell: cmdtest.NewShell(t, "COLUMNS=80", "GYRE_BLAME_TIME="), t: t}
+	return &tutorialReader{Shell: cmdtest.NewShell(t, "COLUMNS=80", "GYRE_BLAME_TIME="), t: t, masks: tutorialMasks}
 }
 
 // cloneTree gives the reader a repository with the files below root, for a tutorial that edits Gyre itself.
@@ -157,6 +159,13 @@ var tutorialMasks = append([]cmdtest.Mask{
 	{`(?m)^((?:ok  |FAIL)\t\S+\t)[0-9.]+s`, "${1}WALL"}, {`(?m)^(--- FAIL: \w+ \()[0-9.]+s`, "${1}WALL"},
 }, clockMasks...)
 
+// modelMasks hide the counts and times that any edit of the model shifts. The page says that they may differ. The
+// verdicts, and the numbers of properties that are broken or cured, stay.
+var modelMasks = []cmdtest.Mask{
+	{`\b[\dms]*\d\.\d+m?s\b`, "TIME"}, {`for \d+m\d+s,`, "for TIME,"}, {`(?m)^((?:cured|costs) .*?)(?: +\d+)+$`, "$1"},
+	{`\d+ (times|runs?|costs?|lower|documented|known)\b`, "N $1"}, {`\d+ of 100 seeds \(.*?\)`, "N of 100 seeds"},
+}
+
 // typeCommands runs the commands of a block, and compares their output and exit codes with it. It returns the block,
 // with corrected output if the reader updates.
 func (r *tutorialReader) typeCommands(block, lastCode string) (string, error) {
@@ -172,7 +181,7 @@ func (r *tutorialReader) typeCommands(block, lastCode string) (string, error) {
 		if code := strconv.Itoa(have.Code); code != wantCode {
 			return "", fmt.Errorf("%s: exit code %s, want %s:\n%s%s", step.Command, code, wantCode, have.Stdout, have.Stderr)
 		}
-		if !isAbridged(cmdtest.ApplyMasks(step.Output, tutorialMasks), cmdtest.ApplyMasks(have.Stdout, tutorialMasks)) {
+		if !isAbridged(cmdtest.ApplyMasks(step.Output, r.masks), cmdtest.ApplyMasks(have.Stdout, r.masks)) {
 			if !r.updates {
 				return "", fmt.Errorf("%s: the page shows\n%s\nbut it prints\n%s", step.Command, step.Output, have.Stdout)
 			}

@@ -1,6 +1,7 @@
 package openziti
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"runtime/debug"
@@ -68,7 +69,7 @@ func TestScripts(t *testing.T) {
 				t.Errorf("%s, %s: idle %q, skipped %q", file, name, out.Idle, out.Skipped)
 			}
 			for _, m := range play.Mismatches(out) {
-				if !*golden.Update || !updateDetails(t, file, m) {
+				if !*golden.Update || !updateExpectation(t, file, m) {
 					t.Error(m)
 				}
 			}
@@ -76,12 +77,12 @@ func TestScripts(t *testing.T) {
 	}
 }
 
-// updateDetails rewrites an expectation in a script, and reports whether it has. It leaves one whose verdict has
-// changed, because the manual relies on that.
-func updateDetails(t *testing.T, file string, m play.Mismatch) bool {
+// updateExpectation rewrites an expectation in a script, and reports whether it has. It prints a verdict that has
+// changed, because the manual may rely on that.
+func updateExpectation(t *testing.T, file string, m play.Mismatch) bool {
 	want, _, _ := strings.Cut(m.Want, " ")
 	if got, _, _ := strings.Cut(m.Got, " "); got != want {
-		return false
+		fmt.Printf("The verdict has changed in %s:%d: %s, was %s\n", strings.TrimLeft(file, "./"), m.Line, got, want)
 	}
 	text, err := os.ReadFile(file)
 	check.Must(t, err)
