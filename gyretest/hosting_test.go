@@ -39,13 +39,13 @@ func maker(patient bool) func(model.Release, hosting.Env) hosting.Registry {
 // asks a controller that has no leader yet, and the first scenario is its undoing: nothing has to happen for it.
 func ExampleRunHosting() {
 	r, _ := gyretest.RunHosting(gyretest.Hosting{}, maker(false))
-	fmt.Println("once:", r.Finding.Bucket)
+	fmt.Println("once:", r.Finding.Bucket.Property, r.Finding.Bucket.Class)
 	fmt.Print(r.Finding.Plan)
 
 	r, _ = gyretest.RunHosting(gyretest.Hosting{Seeds: 1, Tolerate: []string{"no-storm"}}, maker(true))
 	fmt.Println("again and again:", r.Finding)
 	// Output:
-	// once: ziti-2.1.0 converges deadline no-row:wanted>refused
+	// once: converges no-row:wanted>refused
 	// # bearer-tokens: leader-spin again, with the kind of session that ziti-1.1.0 handles.
 	//
 	// cluster controllers=1 routers=1

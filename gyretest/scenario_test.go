@@ -18,6 +18,7 @@ import (
 	"gyre/gyretest"
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/testkit/planted"
+	"gyre/model"
 	"gyre/model/hosting"
 	"gyre/model/router"
 	"gyre/sim"
@@ -259,7 +260,7 @@ func TestStepThatExplainsNothingDoesNotHideAnOutage(t *testing.T) {
 	for _, registry := range []router.Maker{nil, hosting.New} {
 		t.Chdir(t.TempDir())
 		s := gyretest.Scenario{File: file, Seeds: 1, Registry: registry}
-		run(t, s).expect(true, "(reachable in", "ziti-2.1.0)", "does not explain that: the reference has no such outage")
+		run(t, s).expect(true, "(reachable in", model.Newest().Name+")", "does not explain that: the reference has no such outage")
 		saved, _ := filepath.Glob("testdata/simtest/*/*.txt")
 		if len(saved) != 1 {
 			t.Fatalf("saved: %v", saved)

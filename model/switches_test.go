@@ -81,20 +81,21 @@ func TestSwitchesAbove63(t *testing.T) {
 	}
 }
 
+// Later releases have the switches of ziti-2.1.0 too, so the lists in the errors may continue.
 func TestWithSwitchesRefusesWhatTheReleaseLacks(t *testing.T) {
 	for _, c := range []struct {
 		algorithm string
 		on        Switch
 		want      string
 	}{
-		{"ziti-1.0.0", B24, "B24: not a bug of ziti-1.0.0 (it belongs to ziti-2.1.0)"},
+		{"ziti-1.0.0", B24, "B24: not a bug of ziti-1.0.0 (it belongs to ziti-2.1.0"},
 		{"ziti-2.1.0", Sync, "ziti-2.1.0 has no cures to be without (reference has)"},
-		{"reference", Suspect(11), "reference has no suspects to be without (ziti-2.1.0 has)"},
+		{"reference", Suspect(11), "reference has no suspects to be without (ziti-2.1.0"},
 		{"ziti-gossip", MendReap, "reap: not a switch of an algorithm"},
 		{"ziti-2.1.0", NoLogin, "no-login: not a switch of an algorithm"},
 	} {
 		a, _ := LookupAlgorithm(c.algorithm)
-		if _, err := a.WithSwitches(SwitchesOf(c.on)); err == nil || err.Error() != c.want {
+		if _, err := a.WithSwitches(SwitchesOf(c.on)); err == nil || !strings.HasPrefix(err.Error(), c.want) {
 			t.Errorf("%s with %s: got %v, want %s", c.algorithm, c.on, err, c.want)
 		}
 	}

@@ -135,6 +135,9 @@ func (c *changes) compareExpectations(t *testing.T) {
 	for i, f := range scenarios.Builtin() {
 		outcomes := outcomesOfBuiltin(t, i)
 		for _, o := range outcomes {
+			if _, isOld := o.Plan.Want(o.Plan.Expect[0].Property, o.Algorithm.Name); !isOld && *update {
+				continue // It is a run of a new release.
+			}
 			was, is := expectedResults(o)
 			c.add(f.Name+" in "+o.Algorithm.Name, was, is, nearbyExpectations(t, o))
 		}

@@ -62,7 +62,7 @@ func TestRedialIntervalsDependOnRelease(t *testing.T) {
 		if dials[0] != sim.Time(10*sim.Second) {
 			t.Errorf("release %d: first redial at %v, want at once", release, dials[0])
 		}
-		if release != model.Ziti210 {
+		if !release.HasFixSwitches() { // It is older than ziti-2.1.0.
 			checkEveryFiveSeconds(t, release, dials)
 			continue
 		}

@@ -103,7 +103,7 @@ func (b *bug) mayExplain(t runner.Test, r *runner.FailedRun, l investigate.Locus
 	return len(interrupted) == 0 || investigate.Overlap(interrupted, l.Involved)
 }
 
-// hasMovedTo reports whether the lines of b have moved into a function that its own call, given that a replay of its
+// hasMovedTo reports whether the lines of b have moved into a helper of their function, given that a replay of its
 // file is decided at l. If the file records no window, the lines at which its schedule interrupts stand for that.
 func (b *bug) hasMovedTo(l investigate.Locus) bool {
 	if !l.HasWindow() || !investigate.Overlap(b.cause.DecidedIn, l.Stacks) {
