@@ -250,7 +250,7 @@ func TestAcceptanceCoversOneBugOfAPair(t *testing.T) {
 	})
 }
 
-// seatsOfTwoKinds has a correct type, and two functions that each check it and then act without a lock.
+// seatsOfTwoKinds has a correct type, and two functions that each check it and then wait for a bell that nobody rings.
 const seatsOfTwoKinds = `package seats
 
 import "sync/atomic"
@@ -264,11 +264,9 @@ func (s *Seats) IsTaken() bool {
 	return s.taken.Load()
 }
 
-func (s *Seats) Free(bell chan bool) {
-	s.taken.Store(false)
-	select {
-	case bell <- true:
-	default:
+func (s *Seats) Free() {
+	if s != nil {
+		s.taken.Store(false)
 	}
 }
 
@@ -294,8 +292,10 @@ func TestBugsThatNeedDifferentFixesAreTwoFindings(t *testing.T) {
 func Test%s(t *testing.T) {
 	s, bell := new(Seats), make(chan bool)
 	s.taken.Store(true)
-	go s.Free(bell)
-	%s(s, bell)
+	done := make(chan bool)
+	go s.Free()
+	go func() { %s(s, bell); close(done) }()
+	<-done
 }
 `, name, function)
 	}
@@ -303,8 +303,8 @@ func Test%s(t *testing.T) {
 	r, _ := runSearch(t, func(c *Config) { c.Count = 100 })
 	var subjects []string
 	for _, f := range r.Findings {
-		subjects = append(subjects, strings.Join(f.Subjects, " "))
+		subjects = append(subjects, strings.Join(f.Subjects, "+"))
 	}
 	slices.Sort(subjects)
-	check.Equal(t, "the tests of each finding", subjects, []string{"TestFerry", "TestLift TestLiftAgain"})
+	check.Equal(t, "the tests of each finding", subjects, []string{"TestFerry", "TestLift+TestLiftAgain"})
 }

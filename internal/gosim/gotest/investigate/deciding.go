@@ -44,25 +44,28 @@ func (f *Failure) DecidingOperations() (operations []finding.Operation) {
 }
 
 // functionsToFix returns the functions of the windows of f, which is decided at l. A hang without a window needs a fix
-// in the function that goes on from a deciding step to wait for ever. Otherwise it returns nil.
-func (f *Failure) functionsToFix(l Locus) []string {
+// in the functions that go on from a deciding step to wait for ever. Otherwise it returns nil.
+func (f *Failure) functionsToFix(l Locus) (functions []string) {
 	if l.HasWindow() {
 		return l.Functions
 	}
-	if places := f.Described().Cause.Places; f.hasTracebacksOfHang() && len(places) > 0 {
-		var callers []string
-		for _, step := range f.Explanation.Steps {
-			if len(step.Stack) > 0 && isInProduct(step) {
-				callers = append(callers, functionsOf(f.linesOfStep(withoutTests(step.Stack)))...)
-			}
-		}
-		for _, function := range append([]string{places[0].Function}, places[0].Callers...) {
-			if slices.Contains(callers, function) {
-				return []string{function}
-			}
+	if !f.hasTracebacksOfHang() && !f.timedOut {
+		return nil
+	}
+	var callers []string
+	for _, step := range f.Explanation.Steps {
+		if len(step.Stack) > 0 && isInProduct(step) {
+			callers = append(callers, functionsOf(f.linesOfStep(withoutTests(step.Stack)))...)
 		}
 	}
-	return nil
+	isCaller := func(at string) bool { return f.functionAt(at) != "" && slices.Contains(callers, f.functionAt(at)) }
+	for _, w := range f.waits {
+		if i := slices.IndexFunc(w.At, isCaller); i >= 0 && f.isWorthListing(w) {
+			functions = append(functions, f.functionAt(w.At[i]))
+		}
+	}
+	slices.Sort(functions)
+	return slices.Compact(functions)
 }
 
 // depthOfRace returns the number of frames of a step up to the function that has the race.
