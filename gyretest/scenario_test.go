@@ -18,7 +18,6 @@ import (
 	"gyre/gyretest"
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/testkit/planted"
-	"gyre/model"
 	"gyre/model/hosting"
 	"gyre/model/router"
 	"gyre/sim"
@@ -136,7 +135,7 @@ func TestShrinkingKeepsWhatACheckLooksFor(t *testing.T) {
 	}}
 	// A documented bug loses the terminator, and is no excuse.
 	s := gyretest.Scenario{Text: strings.Replace(restart, "1m restart rtr1", "9m delete web on rtr1", 1), Seeds: 1,
-		Checks: []checker.Check{isHosted}, Violates: []string{"no-missing", "agree", "reachable"}}
+		Version: "ziti-2.1.0", Checks: []checker.Check{isHosted}, Violates: []string{"no-missing", "agree", "reachable"}}
 	run(t, s).expect(true, "hosted fails", "delete web")
 	s.Version, s.Violates = "reference", nil
 	run(t, s).expect(false, "1 fixed")
@@ -259,8 +258,8 @@ func TestStepThatExplainsNothingDoesNotHideAnOutage(t *testing.T) {
 	}
 	for _, registry := range []router.Maker{nil, hosting.New} {
 		t.Chdir(t.TempDir())
-		s := gyretest.Scenario{File: file, Seeds: 1, Registry: registry}
-		run(t, s).expect(true, "(reachable in", model.Newest().Name+")", "does not explain that: the reference has no such outage")
+		s := gyretest.Scenario{File: file, Version: "ziti-2.1.0", Seeds: 1, Registry: registry}
+		run(t, s).expect(true, "(reachable in", "ziti-2.1.0)", "does not explain that: the reference has no such outage")
 		saved, _ := filepath.Glob("testdata/simtest/*/*.txt")
 		if len(saved) != 1 {
 			t.Fatalf("saved: %v", saved)

@@ -5,12 +5,16 @@ import (
 	"os"
 	"os/exec"
 	"regexp"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
 )
 
 const ownMountsVariable = "GYRE_TEST_HAS_OWN_MOUNTS"
+
+// environment is that with which the tests were started, before a TestMain has changed it.
+var environment = os.Environ()
 
 // RanWithOwnMounts runs a top-level test again in a user and a mount namespace of its own, where any user may mount a
 // tmpfs, and passes its result on. It returns false in that second process, which does the test's work.
@@ -24,7 +28,7 @@ func RanWithOwnMounts(t *testing.T) bool {
 		t.Fatal(err)
 	}
 	cmd := exec.Command(self, "-test.v", "-test.run=^"+regexp.QuoteMeta(t.Name())+"$")
-	cmd.Env = append(os.Environ(), ownMountsVariable+"="+t.Name())
+	cmd.Env = append(slices.Clip(environment), ownMountsVariable+"="+t.Name())
 	cmd.SysProcAttr = &syscall.SysProcAttr{
 		Cloneflags:  syscall.CLONE_NEWUSER | syscall.CLONE_NEWNS,
 		UidMappings: []syscall.SysProcIDMap{{HostID: os.Getuid(), Size: 1}},

@@ -8,6 +8,7 @@ import (
 
 	"gyre/cmd/gyre/internal/command"
 	"gyre/internal/testkit/longtest"
+	"gyre/model"
 )
 
 // TestRiseFailsEveryCommandUntilItIsRecorded makes a baseline say that a scenario never failed, although it does.
@@ -34,7 +35,7 @@ func TestRiseFailsEveryCommandUntilItIsRecorded(t *testing.T) {
 
 	edit(` no-duplicate=\d+`, "")
 	const title = "A terminator that nobody hosts stays"
-	file := filepath.Join(found, "ziti-2.1.0-no-duplicate-regression.trace")
+	file := filepath.Join(found, model.Newest().Name+"-no-duplicate-regression.trace")
 	formats := []string{"junit", "sarif", "summary"}
 	for _, args := range [][]string{fuzz, replay} {
 		for _, format := range formats {
@@ -44,7 +45,7 @@ func TestRiseFailsEveryCommandUntilItIsRecorded(t *testing.T) {
 		for _, format := range formats {
 			expectFileHas(t, filepath.Join(reports, args[0]+format), "no-duplicate")
 		}
-		expectOutput(t, append(args, "--json"), command.ExitViolated, `"cause":"ziti-2.1.0 baseline no-duplicate`)
+		expectOutput(t, append(args, "--json"), command.ExitViolated, `"cause":"`+model.Newest().Name+` baseline no-duplicate`)
 	}
 	expectOutput(t, []string{"run", file}, command.ExitViolated, title)
 	expectOutput(t, append(fuzz, "--baseline", "none", "--corpus", t.TempDir()), command.ExitOK)

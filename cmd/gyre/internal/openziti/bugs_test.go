@@ -78,7 +78,7 @@ func TestListBugs(t *testing.T) {
 		if err := json.Unmarshal([]byte(line), &i); err != nil || i.Belief == "" || i.Scenario == "" && i.Reason == "" {
 			t.Errorf("%v: %s", err, line)
 		}
-		if i.Name == "B24" && !slices.Equal(i.Releases, []string{"ziti-2.1.0"}) {
+		if i.Name == "B24" && slices.Index(i.Releases, "ziti-2.1.0") != 0 {
 			t.Errorf("B24: %v", i.Releases)
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/testkit/need"
 	"gyre/internal/ziti/campaign/checkout"
+	"gyre/model"
 )
 
 func TestCompareFindsAFixAndItsLoss(t *testing.T) {
@@ -38,7 +39,8 @@ func TestCompareTriesASettingOnTheNewSide(t *testing.T) {
 	longtest.BeforeMerge(t, "it compares many pairs of slow runs")
 	t.Parallel()
 	args := []string{"compare", "leader-spin", "--seeds", "2", "--set", "latency=2s"}
-	expectOutput(t, args, command.ExitViolated, "new: ziti-2.1.0 with latency=2s", "broken converges 0 2 0 2 2",
+	expectOutput(t, args, command.ExitViolated, "new: "+model.Newest().Name+" with latency=2s",
+		"broken converges 0 2 0 2 2",
 		"1 scenario got worse: leader-spin, worse with 16 of 16 seeds: converges,", "--set latency=2s")
 }
 
@@ -64,7 +66,7 @@ func TestVariantDoesNotLoseTheBaselineSilently(t *testing.T) {
 	t.Parallel()
 	for _, algorithm := range []string{"ziti-2.1.0-S33", "reference"} {
 		args := []string{"fuzz", "-a", algorithm, "--seeds", "2..2", "--corpus", t.TempDir(), "--baseline", "../../../../corpus/baseline"}
-		expectOutput(t, args, command.ExitOK, "not compared", "gyre compare -a ziti-2.1.0,"+algorithm)
+		expectOutput(t, args, command.ExitOK, "not compared", "gyre compare -a "+model.Newest().Name+","+algorithm)
 		expectOutput(t, append(args, "--json"), command.ExitOK, `"not_in_baseline":["`+algorithm)
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"gyre/internal/ziti/campaign/corpus"
 	"gyre/internal/ziti/campaign/replay"
 	"gyre/internal/ziti/report/fuzzreport"
+	"gyre/model"
 )
 
 // expectOutput runs gyre, and fails the test unless it has the exit code and prints all the texts. Line breaks do not
@@ -83,7 +84,7 @@ func TestFuzzRegressionIsNewUntilAccepted(t *testing.T) {
 	if err != nil || len(saved) != 1 {
 		t.Fatal(saved, err)
 	}
-	expectFileHas(t, saved[0], "cause: ziti-2.1.0+B24 B24\naccepted: see ticket 7\ngyre corpus 1\n")
+	expectFileHas(t, saved[0], "cause: "+model.Newest().Name+"+B24 B24\naccepted: see ticket 7\ngyre corpus 1\n")
 	expectOutput(t, []string{"replay", "--known", corpusDir, found}, command.ExitOK, "1 file: 1 known", "accepted: see ticket 7")
 }
 

@@ -15,6 +15,7 @@ import (
 	"gyre/cmd/gyre/internal/command"
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/ziti/report/fuzzreport"
+	"gyre/model"
 )
 
 // TestFuzzBadInput passes every kind of bad input to gyre fuzz.
@@ -119,7 +120,7 @@ func TestFuzzSkipsOldReleasesByDefault(t *testing.T) {
 		t.Errorf("failures of releases that have shipped are new:\n%s", out)
 	}
 	out, errs, _ := cmdtest.Run(t, "fuzz", "--seeds", "1..1", "--no-shrink", "--known", t.TempDir(), "--corpus", t.TempDir())
-	if !strings.Contains(out, "ziti-2.1.0, reference (-a all adds older releases)\n") {
+	if !strings.Contains(out, model.Newest().Name+", reference (-a all adds older releases)\n") {
 		t.Errorf("it does not say what it plays:\n%s%s", out, errs)
 	}
 }

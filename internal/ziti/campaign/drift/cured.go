@@ -20,7 +20,7 @@ import (
 const FixAdvice = "Releases are frozen, so a fix goes behind a switch in model/proposals.go. " +
 	"gyre compare prints its row, and what else the edit does."
 
-// Cured returns the names of the scenarios of documented bugs that the newest release is recorded to fail, and now
+// Cured returns the names of the scenarios of documented bugs that a current release is recorded to fail, and now
 // passes, also with nearby seeds and at nearby times.
 func Cured(run attribution.RunFunc) (names []string) {
 	for _, file := range scenarios.PathsIn("scenarios/suspects") {
@@ -34,14 +34,15 @@ func Cured(run attribution.RunFunc) (names []string) {
 }
 
 func isCured(p *plan.Plan, e plan.Expectation, run attribution.RunFunc) bool {
-	newest := model.Newest()
-	isViolated := func(l plan.Line) bool {
-		return l.Algorithm == newest.Name && strings.HasPrefix(l.Text, verdict.Violated.String())
-	}
-	if !slices.ContainsFunc(e.Lines, isViolated) {
+	i := slices.IndexFunc(e.Lines, func(l plan.Line) bool {
+		a, _ := model.LookupAlgorithm(l.Algorithm)
+		return a.Release.HasFixSwitches() && a.Switches().Empty() && strings.HasPrefix(l.Text, verdict.Violated.String())
+	})
+	if i < 0 {
 		return false
 	}
-	side := judge.InProcess(newest, run)
+	release, _ := model.LookupAlgorithm(e.Lines[i].Algorithm)
+	side := judge.InProcess(release, run)
 	return trial.Differs(nil, func(n int) trial.Status {
 		c := compare.NewCase(p.Name, compare.Fixed, p)
 		// Some bugs have a window in time, which an edit may only have moved.

@@ -145,9 +145,10 @@ func TestOnlyALostRemoveMayWaitForItsTimeout(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+		release, _ := model.LookupAlgorithm("ziti-2.1.0")
 		d := &Drill{Plan: p}
 		d.recovery, d.deletes, d.calmFrom, d.lost = c.recovery, 1, sim.Never, []string{"ctl1"}
-		o, err := d.Run(model.Newest(), play.Run)
+		o, err := d.Run(release, play.Run)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -228,7 +229,7 @@ func TestLimitsFollowFromTheWorkThatIsOwed(t *testing.T) {
 		5692293856398333287 - firstFresh: "an unbind that closes the terminators of 59 other programs (S55)",
 		6786025505468971017 - firstFresh: "60 programs that dial a dead router, with the fix of S40",
 	} {
-		if name := check(t, FromSeed(firstFresh+seed), "ziti-2.1.0"); name != "" {
+		if name := check(t, FromSeed(firstFresh+seed), model.Newest().Name); name != "" {
 			t.Errorf("%s: %s", what, name)
 		}
 	}

@@ -21,6 +21,7 @@ func guardedBy(t *testing.T, release, scenario string) Config {
 	var err error
 	c.Baseline, err = baseline.Read("testdata/baseline-" + release)
 	check.Must(t, err)
+	c.Baseline.Algorithm = model.Newest().Name // A campaign compares only the newest release.
 	return c
 }
 

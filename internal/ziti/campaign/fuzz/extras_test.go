@@ -12,6 +12,7 @@ import (
 	"gyre/internal/testkit/check"
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/ziti/campaign/drill"
+	"gyre/model"
 	"gyre/scenarios/generate"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -20,7 +21,7 @@ import (
 
 func timedConfig(t *testing.T, seeds uint64) Config {
 	t.Helper()
-	c := config(t, "ziti-2.1.0", seeds)
+	c := config(t, model.Newest().Name, seeds)
 	c.Generate, c.Strategy, c.For = generate.Config{}, "portfolio", time.Hour
 	return c
 }

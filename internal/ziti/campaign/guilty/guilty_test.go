@@ -15,6 +15,7 @@ import (
 	"gyre/internal/ziti/campaign/checkout"
 	"gyre/internal/ziti/campaign/corpus"
 	"gyre/internal/ziti/campaign/explanation"
+	"gyre/model"
 )
 
 // earlyRemove returns the failure that the bug B24 causes, in an algorithm.
@@ -37,7 +38,8 @@ func shell(t *testing.T, script string, args ...string) string {
 }
 
 func TestWithoutABaseItSaysWhatIsLacking(t *testing.T) {
-	newest, old, withBug := earlyRemove(t, "ziti-2.1.0"), earlyRemove(t, "ziti-1.0.0"), earlyRemove(t, "ziti-2.1.0+B24")
+	name := model.Newest().Name
+	newest, old, withBug := earlyRemove(t, name), earlyRemove(t, "ziti-1.0.0"), earlyRemove(t, name+"+B24")
 	dir := t.TempDir()
 	t.Chdir(dir)
 	t.Setenv(blame.LimitVariable, "")

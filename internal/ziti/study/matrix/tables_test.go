@@ -85,7 +85,7 @@ func TestCostHasARowForEachSide(t *testing.T) {
 	var b strings.Builder
 	err := Cost(t.Context(), &b)
 	// One terminator is created once. The release validates it, and the reference audits it instead.
-	want := regexp.MustCompile(`bearer-tokens +ziti-2.1.0 +\d+ +0 +1 +0 +1 +1\n +reference +\d+ +0 +0 +1\d\d +1 +1\n`)
+	want := regexp.MustCompile(`bearer-tokens +ziti-\S+ +\d+ +0 +1 +0 +1 +1\n +reference +\d+ +0 +0 +1\d\d +1 +1\n`)
 	if err != nil || !want.MatchString(b.String()) {
 		t.Errorf("%v:\n%s", err, &b)
 	}
