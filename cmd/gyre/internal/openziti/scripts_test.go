@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"runtime/debug"
 	"slices"
 	"strings"
@@ -13,6 +14,7 @@ import (
 	"gyre/internal/testkit/golden"
 	"gyre/internal/testkit/longtest"
 	"gyre/model"
+	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 )
 
@@ -51,30 +53,58 @@ func TestScripts(t *testing.T) {
 		if !longtest.IsNight() && (plan.Routers > 100 || len(plan.SDKs) > 0) {
 			continue
 		}
-		names := defaultAlgorithms(plan, "ziti-2.1.0")
-		for name := range strings.SplitSeq(names, ",") {
-			a, _, ok := model.RunAs(name)
-			if !ok {
-				t.Fatalf("%s: %s is neither an algorithm nor a version", file, name)
-			}
-			out, err := play.Run(plan, play.Options{Algorithm: a, Set: model.SettingsOf(a.Version), Reconfirm: true})
-			if err != nil {
-				t.Fatal(err)
-			}
-			// In the real cluster ctl3 joins once more, with another address. The model has no addresses.
-			joins := filepath.Base(file) == "moved-controller.txt"
-			// That scenario is about two edits that are applied although the operator has given them up.
-			givenUp := map[string]int{"slow-leader.txt": 2}[filepath.Base(file)]
-			if len(out.Idle) > 0 && !joins || len(out.Skipped) != givenUp {
-				t.Errorf("%s, %s: idle %q, skipped %q", file, name, out.Idle, out.Skipped)
-			}
-			for _, m := range play.Mismatches(out) {
-				if !*golden.Update || !updateExpectation(t, file, m) {
-					t.Error(m)
-				}
+		mismatches := runScript(t, file, plan)
+		if *golden.Update && slices.ContainsFunc(mismatches, isOtherVerdict) {
+			mismatches = updateSeed(t, file, plan, mismatches)
+		}
+		for _, m := range mismatches {
+			if !*golden.Update || !updateExpectation(t, file, m) {
+				t.Error(m)
 			}
 		}
 	}
+}
+
+// runScript returns the expectations of a script that its runs do not meet.
+func runScript(t *testing.T, file string, p *plan.Plan) (mismatches []play.Mismatch) {
+	for name := range strings.SplitSeq(defaultAlgorithms(p, "ziti-2.1.0"), ",") {
+		a, _, ok := model.RunAs(name)
+		if !ok {
+			t.Fatalf("%s: %s is neither an algorithm nor a version", file, name)
+		}
+		out, err := play.Run(p, play.Options{Algorithm: a, Set: model.SettingsOf(a.Version), Reconfirm: true})
+		check.Must(t, err)
+		// In the real cluster ctl3 joins once more, with another address. The model has no addresses.
+		joins := filepath.Base(file) == "moved-controller.txt"
+		// That scenario is about two edits that are applied although the operator has given them up.
+		givenUp := map[string]int{"slow-leader.txt": 2}[filepath.Base(file)]
+		if len(out.Idle) > 0 && !joins || len(out.Skipped) != givenUp {
+			t.Errorf("%s, %s: idle %q, skipped %q", file, name, out.Idle, out.Skipped)
+		}
+		mismatches = append(mismatches, play.Mismatches(out)...)
+	}
+	return mismatches
+}
+
+func isOtherVerdict(m play.Mismatch) bool {
+	return strings.Fields(m.Want)[0] != strings.Fields(m.Got)[0]
+}
+
+// updateSeed gives a script the next seed with which it has its verdicts, since an edit changes which seeds meet a race.
+// It returns the mismatches with that seed, or the present ones if there is none.
+func updateSeed(t *testing.T, file string, p *plan.Plan, present []play.Mismatch) []play.Mismatch {
+	const seeds = 30 // The rarest of these races needs one in ten.
+	text, err := os.ReadFile(file)
+	check.Must(t, err)
+	line := regexp.MustCompile(`(?m)^seed \S+`)
+	for n := 0; n < seeds && line.Match(text); n++ {
+		p.Seed++
+		if mismatches := runScript(t, file, p); !slices.ContainsFunc(mismatches, isOtherVerdict) {
+			check.Must(t, os.WriteFile(file, line.ReplaceAll(text, []byte("seed "+p.Seed.String())), 0o644))
+			return mismatches
+		}
+	}
+	return present
 }
 
 // updateExpectation rewrites an expectation in a script, and reports whether it has. It prints a verdict that has
