@@ -88,7 +88,7 @@ func TestGuiltyHunkOfTheModelIsFoundAmongHarmlessOnes(t *testing.T) {
 }
 
 func TestFindingIsOldOnlyIfTheHistoryShowsIt(t *testing.T) {
-	f, dir := earlyRemove(t, "ziti-2.1.0"), t.TempDir()
+	f, dir := earlyRemove(t, model.Newest().Name), t.TempDir()
 	t.Chdir(dir)
 	t.Setenv(blame.LimitVariable, "")
 	shell(t, `mkdir -p full/cmd/gyre full/corpus; cd full; echo module gyre >go.mod; touch cmd/gyre/a corpus/baseline
