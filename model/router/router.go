@@ -272,15 +272,24 @@ func (r *Router) runTask(in *sim.Input[model.Msg]) {
 func (r *Router) deliverChannelEvent(event model.Code, ctrl sim.NodeID) {
 	if event != reconnectNotice {
 		r.registry.CtrlEvent(hosting.Event(event), ctrl)
-		listener, listens := r.edge.registry.(core.LossListener)
-		if listens && hosting.Event(event) == hosting.Disconnected {
-			listener.ChannelLost()
+		if hosting.Event(event) == hosting.Disconnected {
+			r.reportDisconnect(ctrl)
 		}
 		return
 	}
 	// Terminators that spread by gossip alone need not be created again after a reconnect.
 	if !r.onlyGossips() {
 		r.edge.registry.Reconnected()
+	}
+}
+
+// reportDisconnect tells the registry of the terminators of SDKs that the channel to ctrl was lost, if it listens.
+func (r *Router) reportDisconnect(ctrl sim.NodeID) {
+	switch listener := r.edge.registry.(type) {
+	case core.DisconnectListener:
+		listener.Disconnected(ctrl)
+	case core.LossListener: //nolint:staticcheck // Registries of other programs may still implement it.
+		listener.ChannelLost()
 	}
 }
 

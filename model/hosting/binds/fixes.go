@@ -55,14 +55,20 @@ func (r *registry) queueDueRetries() {
 	}
 }
 
-// ChannelLost implements core.LossListener. With the fix for S15, it repeats the creates that are in flight, because
-// nobody may answer them. The create of a terminator that has been closed meanwhile only gives back its slot of the
-// rate limiter.
-func (r *registry) ChannelLost() {
+// Disconnected implements core.DisconnectListener. With the fix for S15, it repeats the creates that are in flight to
+// ctrl, because nobody will answer them. The create of a terminator that has been closed meanwhile only gives back its
+// slot of the rate limiter.
+//
+// Creates on other channels are left alone: a controller refuses all but one of several concurrent creates of an id,
+// and maxRefusals refusals end the bind.
+func (r *registry) Disconnected(ctrl sim.NodeID) {
 	if !r.has(fixResendLostCreates) {
 		return
 	}
 	for _, t := range r.terms {
+		if t.createSentTo != ctrl {
+			continue
+		}
 		awaitsCreate := t.state == model.Establishing && t.requestInFlight
 		closedWithSlot := t.state == model.Deleting && t.slot != 0
 		// Applies also records that the fix has acted, so it is asked last.

@@ -57,3 +57,26 @@ func TestFixForS30WakesDeleteOnReconnect(t *testing.T) {
 		}
 	}
 }
+
+// When all controllers restart, the router loses its channels in any order. The fix for S15 repeats a create once,
+// when its own channel is lost.
+func TestFixForS15RepeatsOnlyCreatesOfLostChannel(t *testing.T) {
+	for _, order := range [][]sim.NodeID{{1, 2, 3}, {2, 1, 3}, {2, 3, 1}} {
+		f := newRig()
+		f.fix, f.Replies, f.Leader = fixResendLostCreates, false, 1
+		f.At(1000, func() { f.bind(1, 1, 9) })
+		f.Run(sim.Time(2 * sim.Second))
+		want := 1
+		for _, ctrl := range order {
+			f.Lose(ctrl)
+			f.sdk.Disconnected(ctrl)
+			f.Run(f.Now().Add(sim.Millisecond))
+			if ctrl == f.Leader {
+				want++
+			}
+			if got := f.Count("create-attempt"); got != want {
+				t.Errorf("order %v: %d creates after the loss of channel %d, want %d", order, got, ctrl, want)
+			}
+		}
+	}
+}

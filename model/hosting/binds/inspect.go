@@ -337,6 +337,9 @@ func (t *terminator) canon(c *sim.Canon, now sim.Time, params *model.Params) {
 	if t.awaitsRepeat { // only optional fixes set this
 		c.When("repeat", t.repeatAt)
 	}
+	if t.createSentTo != 0 && (t.requestInFlight || t.slot != 0) { // only an optional fix sets this
+		c.Node("sent-to", t.createSentTo)
+	}
 	c.Int("failures", int64(t.refusals))
 	if t.wasEstablished {
 		c.Flag("was-established", true)

@@ -81,7 +81,8 @@ type terminator struct {
 	// Only fixes of suspects set these.
 	awaitsRepeat  bool // its create is repeated at repeatAt, unless it is established by then
 	repeatAt      sim.Time
-	firstValidReq uint64 // replies to earlier requests predate an operator's delete
+	firstValidReq uint64     // replies to earlier requests predate an operator's delete
+	createSentTo  sim.NodeID // the controller that was asked for its last create
 }
 
 // reestablishPass is a call of HandleReconnect that is sleeping until at, and will then create the terminators of

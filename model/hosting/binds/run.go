@@ -200,6 +200,9 @@ func (r *registry) sendCreateRequest(t *terminator) (sent bool) {
 	if r.has(fixCreateTimesOut) {
 		r.retryIn(t, core.CreateTimeout)
 	}
+	if r.has(fixResendLostCreates) {
+		t.createSentTo = ctrl
+	}
 	return r.env.Send(ctrl, model.Msg{
 		Kind: model.CreateRequest, Req: r.env.NextReq(), Term: r.idForCreate(t), Service: t.Service, N: t.Index,
 		Router: r.env.Self(), Peer: t.Host, Token: t.Session,

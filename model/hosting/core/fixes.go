@@ -45,8 +45,15 @@ type Recreator interface {
 	Recreate(id model.TermID)
 }
 
-// LossListener is a registry of the terminators of SDKs that can be told that a channel to a controller was lost. It
-// acts on that only with the fix for S15.
+// DisconnectListener is a registry of the terminators of SDKs that can be told that the channel to a controller was
+// lost. It acts on that only with the fix for S15.
+type DisconnectListener interface {
+	Disconnected(ctrl sim.NodeID)
+}
+
+// LossListener is a DisconnectListener that is not told which channel was lost.
+//
+// Deprecated: Use [DisconnectListener]. A registry that repeats its creates after every loss sends duplicates.
 type LossListener interface {
 	ChannelLost()
 }

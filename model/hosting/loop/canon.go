@@ -107,6 +107,9 @@ func (r *registry) canonTerm(c *sim.Canon, t *term) {
 		c.Int("place", int64(t.queueState))
 	}
 	c.Flag("slot", t.slot != 0)
+	if r.has(fixResendLostCreates) && (t.requestInFlight || t.slot != 0) {
+		c.Node("sent-to", t.createSentTo)
+	}
 	if t.awaitsRetry {
 		c.When("retry", t.retryAt)
 	}

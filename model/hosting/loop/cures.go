@@ -73,11 +73,14 @@ func (r *registry) queueDueRetries() {
 	}
 }
 
-// resendInflightCreates queues the creates that are in flight again after a channel to a controller was lost, because
+// resendInflightCreates queues the creates that are in flight to ctrl again after the channel to it was lost, because
 // nobody will answer them. If a terminator has been closed meanwhile, its create only gives back its slot of the rate
 // limiter. OpenZiti does neither: this is the optional fix for the suspected weakness S15.
-func (r *registry) resendInflightCreates() {
+func (r *registry) resendInflightCreates(ctrl sim.NodeID) {
 	for _, t := range r.terms {
+		if t.createSentTo != ctrl {
+			continue
+		}
 		awaitsCreate := t.state == model.Establishing && t.requestInFlight
 		closedWithSlot := t.state == model.Deleting && t.slot != 0
 		// Applies also records that the fix has acted, so it is asked last.

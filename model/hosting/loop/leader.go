@@ -28,20 +28,20 @@ const (
 
 // CtrlEvent handles a change of the connection to a controller (OpenZiti's NotifyOfCtrlChange). Its purpose is to
 // re-create the established terminators once a lost leader is back.
-func (r *registry) CtrlEvent(ev core.Event, _ sim.NodeID) {
+func (r *registry) CtrlEvent(ev core.Event, ctrl sim.NodeID) {
 	if r.blocksOnReconnect { // Releases before ziti-2.1.0 do this work in a blocking call.
 		r.handleCtrlEventBlocking(ev)
 		return
 	}
-	r.retryOnCtrlEvent(ev)
+	r.retryOnCtrlEvent(ev, ctrl)
 	r.trackLeader(ev)
 }
 
-// retryOnCtrlEvent runs two optional fixes that OpenZiti does not have. One repeats the creates in flight when a
-// connection is lost, and the other wakes the waiting delete jobs when a controller connects.
-func (r *registry) retryOnCtrlEvent(ev core.Event) {
+// retryOnCtrlEvent runs two optional fixes that OpenZiti does not have. One repeats the creates in flight on a
+// connection that is lost, and the other wakes the waiting delete jobs when a controller connects.
+func (r *registry) retryOnCtrlEvent(ev core.Event, ctrl sim.NodeID) {
 	if ev == core.Disconnected && r.has(fixResendLostCreates) {
-		r.resendInflightCreates()
+		r.resendInflightCreates(ctrl)
 	}
 	connected := ev == core.Added || ev == core.Reconnected
 	if connected && r.has(fixWakeRemovesOnConnect) {

@@ -57,8 +57,9 @@ type term struct {
 	hasSettled         bool // its settle time is over, even if the clock is set back: Go's clock is monotonic
 	inDeleteSet        bool
 	queueState         establishQueueState
-	hostedAt           sim.Time // createTime
-	closedAt           sim.Time // S31 cured: when it was closed
+	hostedAt           sim.Time   // createTime
+	closedAt           sim.Time   // S31 cured: when it was closed
+	createSentTo       sim.NodeID // the controller that was asked for its last create; only the fix for S15 reads it
 	// lastAttempt is the time of the last create; deletes do not set it (S20).
 	lastAttempt     sim.Time
 	slot            core.Slot

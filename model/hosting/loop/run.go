@@ -92,6 +92,7 @@ func (r *registry) sendCreateRequest(t *term) (sent bool) {
 	if ctrl == 0 {
 		return false
 	}
+	t.createSentTo = ctrl
 	request := model.Msg{
 		Kind: model.CreateRequest, Req: r.env.NextReq(), Term: t.id, Service: t.key.Service, N: t.key.Index,
 		Router: r.env.Self(),

@@ -345,7 +345,7 @@ bugs:
     outages: {removed: 9, added: 0, cost: "create requests from 2139 to 2901, refused requests from 7 to 11"}
     steps: Restart an ER/T that hosts many services, and kill the leader two seconds later.
     seen: a terminator came 2m48s late.
-    fix: When a control channel is lost, requeue the creates that are waiting for an answer.
+    fix: When a control channel is lost, requeue the creates that are waiting for an answer on that channel.
     drawback: >-
       Some of these creates have been committed, so the repeat is a wasted request. It is safe because it carries the same
       terminator id. A create that is queued on a channel that is already down needs a timeout instead (S34).

@@ -1,0 +1,43 @@
+package loop
+
+import (
+	"testing"
+
+	"gyre/internal/ziti/testkit/hostingtest"
+	"gyre/model"
+	"gyre/model/hosting/core"
+	"gyre/sim"
+)
+
+// fixedEnv switches on the fix for one suspect.
+type fixedEnv struct {
+	core.Env
+	fix model.Suspect
+}
+
+func (e fixedEnv) Cured(s model.Suspect) bool { return s == e.fix }
+
+// When all controllers restart, the router loses its channels in any order. The fix for S15 repeats a create once,
+// when its own channel is lost.
+func TestFixForS15RepeatsOnlyCreatesOfLostChannel(t *testing.T) {
+	withFix := func(env core.Env) core.Registry { return latest(fixedEnv{env, fixResendLostCreates}) }
+	for _, order := range [][]sim.NodeID{{1, 2, 3}, {2, 1, 3}, {2, 3, 1}} {
+		f := hostingtest.New(withFix, 1, model.DefaultParams())
+		f.Leader = 1
+		f.Join(1)
+		f.Reg.Host(core.Key{Service: 1})
+		f.Run(sim.Time(5 * sim.Second))
+		want := 1
+		for _, ctrl := range order {
+			f.Lose(ctrl)
+			f.Reg.CtrlEvent(core.Disconnected, ctrl)
+			f.Run(f.Now().Add(sim.Millisecond))
+			if ctrl == f.Leader {
+				want++
+			}
+			if got := f.Count("create-attempt"); got != want {
+				t.Errorf("order %v: %d creates after the loss of channel %d, want %d", order, got, ctrl, want)
+			}
+		}
+	}
+}
