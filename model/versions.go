@@ -207,13 +207,17 @@ func describeChoice(name, first string, a Algorithm) string {
 }
 
 // SettingsOf returns the settings in which a version differs from the algorithm that represents it, as name=value. It
-// leaves out those that are among the chosen ones. An algorithm that was not chosen by version has none.
+// leaves out those that are among the chosen ones. But ha=1 gives way only to itself, because a version that implies it
+// has no ha.enabled to switch off. An algorithm that was not chosen by version has no settings.
 func SettingsOf(version string, chosen ...string) []string {
 	if version == "" {
 		return nil
 	}
 	return slices.DeleteFunc(slices.Clone(versionsContaining(version).Set), func(s string) bool {
 		name, _, _ := strings.Cut(s, "=")
+		if name == "ha" {
+			return slices.Contains(chosen, s)
+		}
 		return hasSetting(chosen, name)
 	})
 }

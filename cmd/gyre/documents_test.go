@@ -102,7 +102,7 @@ func runExamples(t *testing.T, file string) (played int) {
 		if word := found[5]; word != "" {
 			masked = strings.Join(regexp.MustCompile(`.*`+word+`.*\n(.*\n)?`).FindAllString(masked, -1), "")
 		}
-		return cmdtest.Transcript{{Command: "gyre " + args + pipe, Output: run.Stderr + masked}}.String(), nil
+		return cmdtest.Transcript{{Command: "gyre " + args + pipe, Output: masked + run.Stderr}}.String(), nil
 	})
 	if err != nil {
 		t.Fatalf("%s: %v", file, err)

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"slices"
 	"strings"
 
 	"gyre/model"
@@ -11,12 +12,19 @@ import (
 func (c *Cluster) Running(id sim.NodeID) *model.Config {
 	config := c.nextConfig[id]
 	tunneler := config.Params.Tunneler(config.Release)
-	if c.isController(id) || tunneler == config.Release {
+	if c.isController(id) || tunneler == config.Release || hasOnlyNewTunneler(config) {
 		return config
 	}
 	old := *config
 	old.Release = tunneler
 	return &old
+}
+
+// hasOnlyNewTunneler reports whether the scenario has given a node a version that ignores ha.enabled.
+func hasOnlyNewTunneler(config *model.Config) bool {
+	return config.Version != 0 && slices.ContainsFunc(model.AllVersions(), func(v model.Versions) bool {
+		return v.Release == model.Ziti118 && !v.HA && config.Runs(v.First, v.Last)
+	})
 }
 
 // Run sets the release or OpenZiti version that a node runs from its next start on.

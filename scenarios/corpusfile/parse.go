@@ -385,7 +385,7 @@ func (r *entryReader) validateHeader() error {
 		return r.errorf(r.firstLine+algorithmLine, "algorithm: %v", err)
 	}
 	if a.Name != e.Algorithm {
-		return r.errorf(r.firstLine+algorithmLine, "algorithm: %s is a version (write its model, %s)", e.Algorithm, a.Name)
+		return r.errorf(r.firstLine+algorithmLine, "algorithm: %s is a version (write its release, %s)", e.Algorithm, a.Name)
 	}
 	if version, _, ok := model.ForVersion(e.OpenZiti); ok && version.Release != a.Release {
 		return r.errorf(r.firstLine, "version: %s does not run %s (gyre run FILE -a VERSION tries another version)",

@@ -30,8 +30,14 @@ func Run(p *plan.Plan, options Options) (*Outcome, error) {
 	if err := setParams(&params, model.SettingsOf(options.Algorithm.Version)); err != nil {
 		return nil, err
 	}
+	impliedHA := params.HA
 	if err := overrideParams(&params, p, options.Set); err != nil {
 		return nil, err
+	}
+	// A version whose routers always run the new tunneler has no ha.enabled to switch off. If the scenario names other
+	// versions, those may have it, and cluster.Running decides for each router.
+	if options.Algorithm.Version != "" && !p.NamesVersions() {
+		params.HA = max(params.HA, impliedHA)
 	}
 	if options.Algorithm.Release == 0 {
 		return nil, errors.New("no algorithm: name one of those listed")

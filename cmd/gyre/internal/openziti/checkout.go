@@ -77,10 +77,11 @@ func whichModel(cmd *cobra.Command) (text, instead string) {
 		difference), "go tool " + command.Rewritten(cmd, strings.TrimPrefix(cmd.CommandPath(), "gyre "), keep)
 }
 
-// namingModel carries out a command, and then warns if it has run another model than the checkout's.
+// namingModel carries out a command, and then says what the user may not have meant to simulate: routers without
+// ha.enabled, or another model than the checkout's.
 func namingModel(cmd *cobra.Command, run func() error) error {
 	text, instead := whichModel(cmd) // run may change the flags.
-	err := run()
+	err := remindingOfHA(cmd, run)
 	if text != "" {
 		fmt.Fprintf(cmd.ErrOrStderr(), "%s    %s\n", cli.Hang("gyre: warning: "+text, cli.Width(cli.PageWidth), 2), instead)
 	}

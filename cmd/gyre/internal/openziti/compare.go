@@ -71,7 +71,9 @@ Exit codes: 0 nothing is broken, whatever it costs; 1 something is broken; 2 bad
 		ValidArgsFunction: func(cmd *cobra.Command, _ []string, typed string) ([]cobra.Completion, cobra.ShellCompDirective) {
 			return CompleteScenario(cmd, nil, typed)
 		},
-		RunE: f.run,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			return remindingOfHA(cmd, func() error { return f.run(cmd, args) })
+		},
 	}
 	f.register(cmd, model.Newest().Name)
 	flags := cmd.Flags()

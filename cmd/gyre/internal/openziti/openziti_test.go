@@ -12,15 +12,28 @@ import (
 	"gyre/scenarios/plan"
 )
 
-// TestAlgorithmOfVersion passes an OpenZiti version to -a. A note says how its model differs from it.
+// TestAlgorithmOfVersion passes an OpenZiti version to -a. A released one needs no note before the result.
 func TestAlgorithmOfVersion(t *testing.T) {
 	var notes strings.Builder
 	chosen, err := parseAlgorithms("reference, 1.2.2", nil, &notes)
 	if err != nil || len(chosen) != 2 || chosen[1].Name != "ziti-1.1.8" {
 		t.Errorf("%v, %v", chosen, err)
 	}
-	if want := "1.2.2: for ha.enabled, add --set ha=1\n"; notes.String() != want {
-		t.Errorf("have %q, want %q", notes.String(), want)
+	if notes.Len() > 0 {
+		t.Errorf("unexpected note %q", notes.String())
+	}
+}
+
+func TestReminderNamesTheVersionsThatHaveHAEnabled(t *testing.T) {
+	for _, c := range []struct{ algorithms, set, want string }{
+		{"reference, 1.2.2", "latency=1ms", "1.2.2: for ha.enabled, add --set ha=1"},
+		{"1.1.7,1.1.8,1.2.0,1.3.0", "latency=1ms", "1.1.8, 1.2.0: for ha.enabled, add --set ha=1"},
+		{"1.2.2", "ha=0", ""},
+		{"all", "latency=1ms", ""},
+	} {
+		if got := describeHAChoice(c.algorithms, []string{c.set}); got != c.want {
+			t.Errorf("-a %s --set %s: have %q, want %q", c.algorithms, c.set, got, c.want)
+		}
 	}
 }
 

@@ -146,7 +146,7 @@ func parseAlgorithmOrVersion(name string, set []string, notes io.Writer) (model.
 	return a, nil
 }
 
-// describeVersion returns what a user has to know about the simulation of a version, or "". Which model and which
+// describeVersion returns what a user has to know about the simulation of a version, or "". Which release and which
 // settings stand for a released version is left to gyre list versions.
 func describeVersion(version string, set []string) string {
 	_, isUnread := facts.UnreadAt(version)
@@ -154,13 +154,6 @@ func describeVersion(version string, set []string) string {
 	if isUnread || known != facts.Released || model.Older(version, facts.Releases()[0].First) {
 		_, note, _ := model.ForVersion(version, slices.Concat(set, model.SettingsOf(version))...)
 		return note
-	}
-	choosesTunneler := slices.ContainsFunc(set, func(s string) bool { return strings.HasPrefix(s, "ha=") })
-	hasChoice := func(v model.Versions) bool {
-		return v.HA && !model.Older(version, v.First) && !model.Older(v.Last, version)
-	}
-	if slices.ContainsFunc(model.AllVersions(), hasChoice) && !choosesTunneler {
-		return version + ": for ha.enabled, add --set ha=1"
 	}
 	return ""
 }
@@ -275,9 +268,13 @@ func (o *Overrides) settingsOf(a model.Algorithm) []string {
 // commonSettings returns the settings for commands that apply one set of settings to all algorithms: those that
 // the versions imply, followed by those of --set. It fails if the versions need different settings.
 func (v *algorithmFlags) commonSettings(all []model.Algorithm) ([]string, error) {
-	set := model.SettingsOf(all[0].Version, v.set...)
+	chosen := v.set
+	if choosesTunneler(chosen) { // Then play.Run sees to the versions that have no choice.
+		chosen = append(slices.Clone(chosen), "ha=1")
+	}
+	set := model.SettingsOf(all[0].Version, chosen...)
 	for _, a := range all {
-		if other := model.SettingsOf(a.Version, v.set...); !slices.Equal(set, other) {
+		if other := model.SettingsOf(a.Version, chosen...); !slices.Equal(set, other) {
 			return nil, cli.Usage("--algorithm: %s and %s need different settings: run them separately", all[0].Label(),
 				a.Label())
 		}

@@ -16,6 +16,7 @@ import (
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
+	"gyre/sim"
 )
 
 // skipUnderRaceDetector skips a test that runs in one goroutine, which the detector would only make slow.
@@ -148,5 +149,44 @@ func TestScenes(t *testing.T) {
 		if len(out.Idle) > 0 || len(out.Skipped) > 0 || len(play.Buckets(out)) > 0 {
 			t.Errorf("%s: idle %q, skipped %q, violated %v", file, out.Idle, out.Skipped, play.Buckets(out))
 		}
+	}
+}
+
+// A script whose seed no longer meets its race gets the next seed that does. One whose verdict no seed gives stays as
+// it is.
+func TestUpdateSeedKeepsTheVerdictOfAScript(t *testing.T) {
+	const script = `# A slow cluster starts. About one seed in four spins for long enough before the end.
+cluster controllers=3 routers=1
+service web on rtr1
+seed %d
+set latency=200ms
+settle 30s
+
+expect no-spin
+----
+%s violated
+`
+	load := func(seed int, release string) (string, *plan.Plan, []play.Mismatch) {
+		file := filepath.Join(t.TempDir(), "script.txt")
+		check.Must(t, os.WriteFile(file, fmt.Appendf(nil, script, seed, release), 0o644))
+		p, err := loadScenario(file)
+		check.Must(t, err)
+		return file, p, runScript(t, file, p)
+	}
+	for release, spins := range map[string]bool{"ziti-1.0.0": true, "ziti-2.1.0": false} {
+		seed := 1
+		file, p, mismatches := load(seed, release)
+		for ; !slices.ContainsFunc(mismatches, isOtherVerdict); file, p, mismatches = load(seed, release) {
+			if seed++; seed > 30 {
+				t.Fatalf("%s spins with every seed", release)
+			}
+		}
+		mismatches = updateSeed(t, file, p, mismatches)
+		check.Equal(t, release+": the verdict is kept", !slices.ContainsFunc(mismatches, isOtherVerdict), spins)
+		saved, err := loadScenario(file)
+		check.Must(t, err)
+		check.Equal(t, release+": the file has another seed", saved.Seed != sim.Seed(seed), spins)
+		check.Equal(t, release+": the file has its verdict",
+			!slices.ContainsFunc(runScript(t, file, saved), isOtherVerdict), spins)
 	}
 }

@@ -10,12 +10,12 @@ import (
 	"gyre/model"
 )
 
-// Text for people names a version of OpenZiti as 1.2.2, and a model as ziti-1.1.8. Both are what -a takes.
+// Text for people names a version of OpenZiti as 1.2.2, and a release as ziti-1.1.8. Both are what -a takes.
 
 // haEnabled is the setting that stands for ha.enabled in the configuration of routers.
 const haEnabled = "ha=1"
 
-// Name returns the version that an algorithm stands for, or else the name of its model.
+// Name returns the version that an algorithm stands for, or else the name of its release.
 func Name(a model.Algorithm) string { return PlainVersions(a.Label()) }
 
 var versionTag = regexp.MustCompile(`(^|[ (])v(\d+\.\d+)`)
@@ -40,7 +40,7 @@ func (r *Report) repeatsRelease(v Version) bool {
 		slices.ContainsFunc(r.Versions, func(other Version) bool { return released(other.Last) && other.Off == v.Off })
 }
 
-// nameOf returns the newest version that a run stands for, or else its model.
+// nameOf returns the newest version that a run stands for, or else its release.
 func (r *Report) nameOf(run int) string {
 	switch v, ok := r.newestVersion(run); {
 	case r.label != "":
@@ -55,7 +55,7 @@ func (r *Report) nameOf(run int) string {
 	return Name(r.all()[run].Algorithm)
 }
 
-// namesOf returns the versions that some runs stand for or, if there are none, their models.
+// namesOf returns the versions that some runs stand for or, if there are none, their releases.
 func (r *Report) namesOf(runs []int) string {
 	where := Where(r.Versions, func(run int) bool { return slices.Contains(runs, run) }, true)
 	if where != "" && r.label == "" {
@@ -68,17 +68,17 @@ func (r *Report) namesOf(runs []int) string {
 	return cli.Few(names)
 }
 
-// printNamesakes says, for each model that the report names, how it differs from the version of the same name.
+// printNamesakes says, for each release that the report names, how it differs from the version of the same name.
 func (r *Report) printNamesakes() {
 	for _, o := range r.Runs {
 		if text := describeNamesake(o.Algorithm); text != "" && (r.Versions == nil || r.Verbose) {
-			r.printRemark("model", text)
+			r.printRemark("release", text)
 		}
 	}
 }
 
-// describeNamesake says how the version after which a model is named differs from that model. It returns "" if there is
-// no such version, or no difference.
+// describeNamesake says how the version after which a release is named differs from that release. It returns "" if
+// there is no such version, or no difference.
 func describeNamesake(a model.Algorithm) string {
 	version := strings.TrimPrefix(a.Name, "ziti-")
 	if a.Version != "" || !slices.Contains(Released(), version) {
@@ -89,6 +89,6 @@ func describeNamesake(a model.Algorithm) string {
 	if len(flags) == 1 && namesake.Name == a.Name {
 		return ""
 	}
-	return fmt.Sprintf("%s is a model that several versions share. The version itself is -a %s, which runs %s",
+	return fmt.Sprintf("%s is a release that several versions share. The version itself is -a %s, which runs %s",
 		a.Name, version, strings.Join(flags, " --set "))
 }

@@ -38,7 +38,7 @@ func (r *Report) printRates() {
 		}
 	}
 	if r.Verbose && r.Seeds.Count == 0 {
-		fmt.Fprintf(r.W, "Each model, with seed %s:\n", r.rates.First)
+		fmt.Fprintf(r.W, "Each release, with seed %s:\n", r.rates.First)
 	}
 	r.printDetails(example)
 	r.section(essential)
