@@ -84,11 +84,22 @@ func pipe(t *testing.T) {
 	}
 }
 
-// TestChild waits for a process that ends only if another goroutine reads what it writes.
+// TestChild waits for a process that ends only if another goroutine reads what it writes. The process begins to write
+// when all goroutines are blocked. Otherwise the kernel would decide whether the reader ever waits, and thereby whether
+// other goroutines are runnable while it reads.
 func TestChild(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const size = 1 << 20
-		out, err := exec.Command("head", "-c", fmt.Sprint(size), "/dev/zero").Output()
+		child := exec.Command("sh", "-c", fmt.Sprintf("read line; exec head -c %d /dev/zero", size))
+		input, err := child.StdinPipe()
+		if err != nil {
+			t.Fatal(err)
+		}
+		go func() {
+			synctest.Wait()
+			input.Close()
+		}()
+		out, err := child.Output()
 		if len(out) != size || err != nil {
 			t.Errorf("read %d bytes, %v", len(out), err)
 		}
