@@ -18,6 +18,8 @@ func (r *registry) Recreate(id model.TermID) {
 	}
 	r.env.Limiter().Failed(t.takeSlot()) // Free the slot of a create that is in flight,
 	t.firstValidReq = r.env.NextReq()    // and ignore its reply.
+	// Every controller reports the delete, so a late report finds the row created again.
+	t.wasEstablished = r.has(fixRemoveRefusedRow)
 	r.setState(t, model.Establishing, model.WhyReestablish)
 	r.Post(core.QueueEstablish, t, model.None)
 	r.Turn()

@@ -20,9 +20,9 @@
 //
 // A limit of the design has no fix. It explains a violation that disappears when the scenario avoids the limit. For the
 // limit older-release, the violation must also occur when all nodes run that release, or for the same terminator when
-// all run the newest one without its fixes. So a new node that mistreats old ones is not excused. If a router is older
-// than 1.4, the first of these tests leaves the controllers' releases unchanged, because OpenZiti 2.0 refuses the
-// requests of such a router on purpose.
+// all run the newest one without its fixes, or when only the routers do and a documented bug explains it there. So a
+// new node that mistreats old ones is not excused. If a router is older than 1.4, the first of these tests leaves the
+// controllers' releases unchanged, because OpenZiti 2.0 refuses the requests of such a router on purpose.
 package attribution
 
 import (
@@ -108,7 +108,7 @@ func (e *experiment) blame(property string) []string {
 	if faults := e.clientFaults(property); faults != nil {
 		return faults
 	}
-	if limits := e.designLimits(property); limits != nil {
+	if limits := e.designLimits(property, trial.Careful.Seeds); limits != nil {
 		return limits
 	}
 	// 5. A documented bug after all, which the neighbouring seeds meet in an older node.
@@ -116,7 +116,11 @@ func (e *experiment) blame(property string) []string {
 		return names
 	}
 	// 6. A documented bug with an effect that its row in the table does not list.
-	return e.unlistedFix(property).Names()
+	if fix := e.unlistedFix(property); !fix.Empty() {
+		return fix.Names()
+	}
+	// 7. A limit after all, whose control needs many seeds because the violation is rare. That costs the most.
+	return e.designLimits(property, trial.Thorough.Seeds)
 }
 
 // unlistedFix returns a fix that removes the violation although its bug is not listed as breaking the property, or the

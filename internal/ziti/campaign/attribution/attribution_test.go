@@ -293,7 +293,7 @@ func TestRareViolationsBelongToKnownBugs(t *testing.T) {
 	longtest.AtNight(t, "it runs many long scenarios with and without fixes")
 	for name, want := range map[string]string{
 		"slot-of-closed-terminator":      "reachable=S15",
-		"narrow-window-after-restart":    "reachable=S38",
+		"narrow-window-after-restart":    "reachable=S15",
 		"neighbour-fails-otherwise":      "reachable=S19",
 		"storm-then-no-quorum":           "no-storm=S11",
 		"neighbour-without-quorum":       "no-orphan=S43",
@@ -309,6 +309,8 @@ func TestRareViolationsBelongToKnownBugs(t *testing.T) {
 		"fixes-hide-old-sdk":             "reachable=loses-routers",
 		"neighbour-leaks-slot":           "reachable=S34",
 		"notices-behind-a-cut":           "no-missing=S03",
+		"late-notice-then-refusal":       "converges=S03",
+		"older-router-storms-in-upgrade": "no-storm=older-release",
 		"older-router-hosts-twice":       "no-duplicate=older-release",
 		"late-list-then-refusals":        "reachable=S40",
 		"neighbour-meets-old-controller": "reachable=S09",
@@ -444,6 +446,52 @@ func TestOlderReleaseDoesNotExcuseANewRouterThatIgnoresOldControllers(t *testing
 	}
 	if _, got := Violations(o, []string{"reachable"}, planted); len(got) != 1 || got[0].Bug != "" {
 		t.Errorf("got %+v, want one unexplained violation", got)
+	}
+}
+
+// New routers fail alike here, but no fix helps them, so the old ones share no documented bug.
+func TestOlderRouterDoesNotExcuseAMistakeOfAnUpgradedController(t *testing.T) {
+	// Only if a controller is upgraded from an old release, no service is reachable in time.
+	planted := func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
+		if slices.ContainsFunc(p.Versions, isOlder) && p.Steps[0].Word == "ziti-2.1.0" {
+			o.Set = []string{"reachable-within=1ms"}
+		}
+		return play.Run(p, o)
+	}
+	p := plantest.Parse(t, "cluster controllers=1 routers=1\nversion controllers,routers ziti-1.8.0\n"+
+		"10s upgrade ctl1 ziti-2.1.0\n1m host web on rtr1\nsettle 1m\n")
+	o, err := planted(p, play.Options{Algorithm: algorithm(t, "ziti-2.1.0"), NoDigest: true, Lean: true, Hush: true})
+	if err != nil || !o.Breaks("reachable") {
+		t.Fatalf("the planted mistake causes no outage: %v", err)
+	}
+	if _, got := Violations(o, []string{"reachable"}, planted); len(got) != 1 || got[0].Bug != "" {
+		t.Errorf("got %+v, want one unexplained violation", got)
+	}
+}
+
+// The older release fails in this scenario too, but only with one seed in twelve. That excuses a mixed cluster which
+// fails about as often, and not one in which the new router never creates its terminator.
+func TestRareFailureOfOlderReleaseExcusesOnlyARareFailure(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs hundreds of trials")
+	text, err := os.ReadFile("testdata/older-controller-refuses-rarely.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	p := plantest.Parse(t, string(text))
+	planted := func(trial *plan.Plan, o play.Options) (*play.Outcome, error) {
+		if trial == p {
+			o.Set = []string{"settle-time=1h"}
+		}
+		return play.Run(trial, o)
+	}
+	for want, run := range map[string]RunFunc{"older-release": play.Run, "": planted} {
+		o, err := run(p, play.Options{Algorithm: algorithm(t, "ziti-2.1.0"), NoDigest: true, Lean: true, Hush: true})
+		if err != nil || !o.Breaks("reachable") {
+			t.Fatalf("there is no outage: %v", err)
+		}
+		if _, got := Violations(o, []string{"reachable"}, run); len(got) != 1 || got[0].Bug != want {
+			t.Errorf("got %+v, want one violation with the bug %q", got, want)
+		}
 	}
 }
 

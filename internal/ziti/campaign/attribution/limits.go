@@ -18,8 +18,8 @@ type designLimit struct {
 	breaks    string // the properties that it can violate, separated by spaces
 	broad     bool   // it can violate nearly every property, so that its experiment needs a control
 	isReached func(p *plan.Plan) bool
-	// control, unless it is nil, has to confirm that the limit is to blame.
-	control func(e *experiment, property string, limit *designLimit) bool
+	// control, unless it is nil, has to confirm that the limit is to blame, with at most the given number of seeds.
+	control func(e *experiment, property string, limit *designLimit, seeds int) bool
 	lift    func(p *plan.Plan) *plan.Plan // returns a copy of the scenario that stays within the limit
 }
 
@@ -69,15 +69,15 @@ func disconnectsIssuer(p *plan.Plan) func(plan.Directive) bool {
 }
 
 // designLimits returns the limit without which the property holds, if there is one. The documented bugs are fixed
-// in its trials, because they have been ruled out as the only cause.
-func (e *experiment) designLimits(property string) []string {
+// in its trials, because they have been ruled out as the only cause. The limit's control may try that many seeds.
+func (e *experiment) designLimits(property string, seeds int) []string {
 	for _, limit := range limits {
 		if !slices.Contains(strings.Fields(limit.breaks), property) || !limit.isReached(e.failed.Plan) {
 			continue
 		}
 		key, ok := e.holdsWithSomeFixSet(property, trialKey{lifted: limit})
 		if ok && (!limit.broad || e.liftMatters(property, key)) &&
-			(limit.control == nil || limit.control(e, property, limit)) {
+			(limit.control == nil || limit.control(e, property, limit, seeds)) {
 			return []string{limit.Name}
 		}
 	}
@@ -115,12 +115,46 @@ func (e *experiment) liftMatters(property string, key trialKey) bool {
 
 // failsWithOneRelease reports whether the violation also occurs if the releases are not mixed. Starting every node with
 // the newest release and its fixes also cures a mistake in how a new node treats old ones, which is no bug of those.
-func (e *experiment) failsWithOneRelease(property string, limit *designLimit) bool {
-	return e.failsWithoutNewNodes(property) || e.failsAlikeWithoutOldNodes(property, limit)
+func (e *experiment) failsWithOneRelease(property string, limit *designLimit, seeds int) bool {
+	return e.failsWithoutNewNodes(property, seeds) || e.failsAlikeWithoutOldNodes(property, limit) ||
+		e.oldRoutersShareABug(property)
 }
 
-// failsAlikeWithoutOldNodes reports whether the newest release alone, without its fixes, has the same violation. Then
-// the old node shares a documented bug, and only lacks the switch for its fix.
+// oldRouters is the part of the limit older-release that leaves the controllers as they are.
+var oldRouters = &designLimit{lift: func(p *plan.Plan) *plan.Plan {
+	p = p.Clone()
+	names := p.Names().Nodes
+	var versions []plan.Version
+	for _, v := range p.Versions {
+		for _, id := range p.Members(v.Nodes) {
+			if p.IsController(id) {
+				versions = append(versions, plan.Version{Nodes: []string{names[id]}, Release: v.Release})
+			}
+		}
+	}
+	p.Versions = versions
+	return p
+}}
+
+// oldRoutersShareABug reports whether routers of the newest release have the same violation beside the same
+// controllers, and whether the fix of a documented bug removes that. The other controls change the controllers, and so
+// lose a violation that needs both their upgrade and a rare race among them.
+func (e *experiment) oldRoutersShareABug(property string) bool {
+	p := e.failed.Plan
+	isOldRouter := func(v plan.Version) bool {
+		return isOlder(v) && slices.ContainsFunc(p.Members(v.Nodes), func(id sim.NodeID) bool { return !p.IsController(id) })
+	}
+	if !slices.ContainsFunc(p.Versions, isOldRouter) || !e.failsAlikeWithoutOldNodes(property, oldRouters) {
+		return false
+	}
+	other := *e // It shares the trials and their budget.
+	other.failed = e.trial(trialKey{lifted: oldRouters})
+	other.plans = map[*designLimit]*plan.Plan{nil: e.plans[oldRouters]}
+	return !other.fixesThatRemove(property).Empty()
+}
+
+// failsAlikeWithoutOldNodes reports whether the newest release, without its fixes, has the same violation in place of
+// the old nodes of a limit. Then those share a documented bug, and only lack the switch for its fix.
 func (e *experiment) failsAlikeWithoutOldNodes(property string, limit *designLimit) bool {
 	o := e.trial(trialKey{lifted: limit})
 	if o == nil || !o.Breaks(property) {
@@ -131,10 +165,16 @@ func (e *experiment) failsAlikeWithoutOldNodes(property string, limit *designLim
 }
 
 // failsWithoutNewNodes reports whether the property is still violated, with the failed seed or a near one, if the other
-// nodes run the older release too.
-func (e *experiment) failsWithoutNewNodes(property string) bool {
+// nodes run the older release too. It tries at most the given number of seeds, and no more than the mixed cluster needs
+// to fail trial.Careful.Seeds times. So it overlooks a much rarer failure of the older release, which explains nothing.
+func (e *experiment) failsWithoutNewNodes(property string, seeds int) bool {
 	p := withOlderRelease(e.failed.Plan)
-	for n := range sim.Seed(trial.Careful.Seeds) {
+	mixedFailures := 0
+	for n := sim.Seed(0); n < sim.Seed(seeds) && mixedFailures < trial.Careful.Seeds; n++ {
+		if seeds > trial.Careful.Seeds && // Otherwise the count cannot end the loop.
+			trial.StatusOf(e.trialUntil(property, trialKey{neighbour: n}), property) == trial.Violated {
+			mixedFailures++
+		}
 		o, err := e.trials.Run(p, play.Options{Algorithm: e.failed.Algorithm, Seed: new(e.failed.Seed + n),
 			NoDigest: true, Lean: true, Hush: true, StopAt: property})
 		if err != nil || o.Breaks(property) {
