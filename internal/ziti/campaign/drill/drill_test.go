@@ -235,19 +235,29 @@ func TestLimitsFollowFromTheWorkThatIsOwed(t *testing.T) {
 	}
 }
 
-func TestAScanExplainsARepeatedRemoveAndNoRepeatedCreate(t *testing.T) {
-	for _, c := range []struct {
-		second work
-		want   sim.Time
-	}{
-		{work{kind: model.RemoveRequest, followsScan: true}, 0},
-		{work{kind: model.RemoveRequest}, 5},
-		{work{kind: model.CreateRequest, followsScan: true}, 5},
+func TestAScanExplainsOneRepeatedRemoveAndNoRepeatedCreate(t *testing.T) {
+	// Each letter is a step, a second after the one before it: close, Scan, another timer, remove or Create.
+	for steps, wantRepeat := range map[string]bool{
+		"crSr": false, "cSrr": false, "crSrSr": false, "cSttttttttrr": false,
+		"crr": true, "Scrr": true, "crSrr": true, "crtr": true, "CSC": true,
 	} {
-		c.second.at, c.second.terms = 5, []model.TermID{1}
-		w := &watch{work: []work{{at: 1, kind: c.second.kind, terms: c.second.terms}, c.second}}
-		if got := w.lastRepeat(0); got != c.want {
-			t.Errorf("%+v is a repeat at %v, want %v", c.second, got, c.want)
+		w := &watch{}
+		w.Restart()
+		for i, step := range steps {
+			stamp := sim.Stamp{At: sim.Time(17 * sim.Second).Add(sim.Duration(i) * sim.Second), Node: 1}
+			expire := sim.Input[model.Msg]{Kind: sim.Expire, Timer: 1}
+			effect := map[rune]sim.Effect[model.Msg]{
+				'c': {Kind: sim.Note, Msg: model.Msg{Kind: model.NoteState, Term: 1, State: model.Deleting}},
+				'S': {Kind: sim.Arm, Timer: 1, After: scanPeriod},
+				't': {Kind: sim.Arm, Timer: 2, After: scanPeriod},
+				'r': {Kind: sim.Send, Msg: model.Msg{Kind: model.RemoveRequest, Term: 1}},
+				'C': {Kind: sim.Send, Msg: model.Msg{Kind: model.CreateRequest, Term: 1}},
+			}[step]
+			w.Input(stamp, &expire)
+			w.Effect(stamp, &effect)
+		}
+		if got := w.lastRepeat(0) != 0; got != wantRepeat {
+			t.Errorf("%s: a request is repeated: %v, want %v", steps, got, wantRepeat)
 		}
 	}
 }

@@ -28,22 +28,21 @@ type watch struct {
 	lastEdit uint64 // the index of the newest
 	created  map[terminator]bool
 
-	booted    map[sim.NodeID]sim.Time
+	scans scans
+
 	connected map[channel]bool
 	forgotten map[channel]bool // by order of the operator
 }
 
 // A work is a message that a cluster at rest does not send.
 type work struct {
-	at    sim.Time
-	kind  model.Kind
-	node  sim.NodeID
-	terms []model.TermID // of a create or remove request
-	// followsScan is set if the node's periodic scan has just run. That repeats the removes that are under way, once
-	// the batches before them have been answered.
-	followsScan bool
-	request     uint64 // its ID
-	mayRepeat   bool   // see noteBusy
+	at        sim.Time
+	kind      model.Kind
+	node      sim.NodeID
+	terms     []model.TermID // of a create or remove request
+	scannedAt sim.Time       // when the node's periodic scan last ran, or 0
+	request   uint64         // its ID
+	mayRepeat bool           // see noteBusy
 }
 
 type sentRemove struct {
@@ -82,7 +81,7 @@ type call struct {
 // Restart implements play.Restarter.
 func (w *watch) Restart() {
 	*w = watch{
-		firstEntry: map[model.TermID]loggedEntry{}, booted: map[sim.NodeID]sim.Time{},
+		firstEntry: map[model.TermID]loggedEntry{}, scans: newScans(),
 		connected: map[channel]bool{}, forgotten: map[channel]bool{}, edits: map[edit]int{},
 		created: map[terminator]bool{}, createSent: map[model.TermID]sim.Time{},
 	}
@@ -91,9 +90,7 @@ func (w *watch) Restart() {
 func (w *watch) Event(sim.Time, sim.Outside) {}
 
 func (w *watch) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
-	if in.Kind == sim.Boot {
-		w.booted[s.Node] = s.At
-	}
+	w.scans.input(s, in)
 	w.followRemoves(s.Node, in)
 	isReply := in.Msg.Kind == model.CreateReply || in.Msg.Kind == model.RemoveReply
 	if in.Kind == sim.Deliver && isReply && in.Msg.Code == model.Busy && w.hadLag {
@@ -143,6 +140,7 @@ func (w *watch) noteBusy(router sim.NodeID, request uint64) {
 
 func (w *watch) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	m := &e.Msg
+	w.scans.effect(s, e)
 	if e.Kind == sim.Reply {
 		if i := slices.IndexFunc(w.calls, func(c call) bool { return c.op == e.Op }); i >= 0 {
 			w.calls[i].result = m.Code
@@ -166,7 +164,7 @@ func (w *watch) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 		} else {
 			w.unanswered = append(w.unanswered, sentRemove{s.At, s.Node, e.Conn, m.Req})
 		}
-		done.followsScan = s.At.Sub(w.booted[s.Node])%sim.Minute < 5*sim.Second
+		done.scannedAt = w.scans.last[s.Node]
 	case model.CreateReply:
 		if m.Code != model.OK && len(w.firstEntry) == 0 {
 			w.refusedAtStart++
@@ -243,13 +241,21 @@ func (x work) describe(names *model.Names) string {
 // lastRepeat returns when a router last repeated a request that it had sent at or after from, or 0 if none has.
 func (w *watch) lastRepeat(from sim.Time) (at sim.Time) {
 	asked := map[model.TermID]model.Kind{}
+	repeatedAfter := map[model.TermID]sim.Time{} // the scan that has explained the last repetition
 	for _, x := range w.work {
 		if x.at < from {
 			continue
 		}
 		for _, id := range x.terms {
-			// The end of a channel removes a program's terminator once more, if its unbind has not been answered yet.
-			if asked[id] == x.kind && (x.kind == model.CreateRequest || !id.SDK() && !x.followsScan) {
+			switch {
+			case asked[id] != x.kind:
+			case x.kind == model.CreateRequest:
+				at = x.at
+			case id.SDK():
+				// The end of a channel removes a program's terminator once more, if its unbind has not been answered yet.
+			case w.scans.closedAt[id] <= x.scannedAt && repeatedAfter[id] < x.scannedAt:
+				repeatedAfter[id] = x.scannedAt
+			default:
 				at = x.at
 			}
 			asked[id] = x.kind
