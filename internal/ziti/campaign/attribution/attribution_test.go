@@ -311,6 +311,7 @@ func TestRareViolationsBelongToKnownBugs(t *testing.T) {
 		"notices-behind-a-cut":           "no-missing=S03",
 		"late-notice-then-refusal":       "converges=S03",
 		"older-router-storms-in-upgrade": "no-storm=older-release",
+		"edits-arrive-twice":             "linearizable=S35",
 		"older-router-hosts-twice":       "no-duplicate=older-release",
 		"late-list-then-refusals":        "reachable=S40",
 		"neighbour-meets-old-controller": "reachable=S09",

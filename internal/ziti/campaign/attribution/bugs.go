@@ -47,7 +47,7 @@ var suspects = []suspect{
 	{5, leftOver, "a new leader does not know which terminators are still to be validated"},
 	{6, leftOver, "a restarted router makes new ids, and its old terminators stay"},
 	{43, leftOver, "nobody validates the terminators of a router that is connected only to followers"},
-	{35, "stays-converged " + staleAnswer, "a new leader resets a router to older policies"},
+	{35, "stays-converged no-spin " + staleAnswer, "a new leader resets a router to older policies"},
 	{31, "linearizable", "editing a service takes its terminators away for two seconds"},
 	{36, "linearizable", "a router that starts without its ids loses its terminators for a moment"},
 	{37, storm, "a delete whose answer takes longer than its timeout never ends"},

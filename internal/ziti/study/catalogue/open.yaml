@@ -599,7 +599,9 @@ bugs:
 
   - name: S35
     title: A leader that lags resets a router to an older data model
-    symptom: A router hosts a service again for a moment after it was taken away.
+    symptom: >-
+      A router hosts a service again for a moment after it was taken away. It also gets each later edit a second time, as
+      the leader applies it, and replaces its terminators again for each.
     preconditions:
       - A router has heard of a change from a follower, and then subscribes at a leader that has not applied it yet.
     source:
