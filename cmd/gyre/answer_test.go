@@ -58,6 +58,9 @@ func TestRunNamesTheVersionsThatFail(t *testing.T) {
 		alone = "# alone: one of each.\n\ncluster controllers=1 routers=1\nset ha=1\n"
 		dead  = alone + "service web on rtr1\n\n20s half-open rtr1->ctl1\nsettle 32m\n"
 		three = alone + "service web on rtr1 terminators=3\nsettle 32m\n"
+		// Unlike the saved spin, this one does not depend on the timeouts of raft, which change in 1.2.1.
+		restart = "cluster controllers=3 routers=1\nservice web on rtr1\nseed 7\nlink rtr1<->ctl1 latency=1ms\n" +
+			"1s crash rtr1\n1m start rtr1\nsettle 15s\n"
 	)
 	saved, err := corpus.Read("../../corpus/ziti-1.0.0-no-spin-reconnect.trace")
 	if err != nil {
@@ -68,7 +71,7 @@ func TestRunNamesTheVersionsThatFail(t *testing.T) {
 		{dead, "", "terminator  unknown  converges\n  up to 1.1.1                  10        0          0\n" +
 			"  1.1.2 to 2.1.0-pre1           0       10          0\n"},
 		{spin, "--set ha=1", "spins             up to 1.1.7\n"},
-		{spin, "--set ha=0", " up to 1.2.2\n"},
+		{restart, "--set ha=0", " up to 1.2.2\n"},
 		{three, "--seed 0", "lacks a terminator          1.4.0 to 1.6.9, 1.7.0 to 1.8.0-pre2\n"},
 		{spin, "-a 1.2.0,1.3.0", "\nspins      1.2.0\nconverges  1.3.0\n"},
 		{spin, "-a reference", "\nconverges  reference\n"},
