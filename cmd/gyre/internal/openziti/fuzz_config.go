@@ -124,6 +124,10 @@ func (f *FuzzFlags) loadScenarioAndAlgorithms(c *fuzz.Config) (err error) {
 		if c.Algorithms, err = f.earlier.Algorithms(); err != nil {
 			return cli.Usage("--resume: %w", err)
 		}
+		// The saved flags have the user's settings before those of a version, but they apply after them.
+		if !f.Asked("set") {
+			c.Set = f.earlier.Settings()
+		}
 	}
 	if resumes && !f.Asked("scenario") {
 		if c.Scenario, err = f.earlier.Scenario(); err != nil || c.Scenario != nil {

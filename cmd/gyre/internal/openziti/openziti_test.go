@@ -6,8 +6,9 @@ import (
 	"strings"
 	"testing"
 
-	"gyre/internal/testkit/check"
+	"github.com/spf13/cobra"
 
+	"gyre/internal/testkit/check"
 	"gyre/internal/ziti/upstream/realcode"
 	"gyre/scenarios/plan"
 )
@@ -34,6 +35,21 @@ func TestReminderNamesTheVersionsThatHaveHAEnabled(t *testing.T) {
 		if got := describeHAChoice(c.algorithms, []string{c.set}); got != c.want {
 			t.Errorf("-a %s --set %s: have %q, want %q", c.algorithms, c.set, got, c.want)
 		}
+	}
+}
+
+// A campaign replaces a version in the flag with its release, and a run sets the flag to the scenario's version.
+func TestReminderOfHAFollowsTheResult(t *testing.T) {
+	for before, after := range map[string]string{"1.2.2": "ziti-1.1.8", "all": "1.2.2"} {
+		var printed strings.Builder
+		cmd := &cobra.Command{}
+		cmd.SetErr(&printed)
+		cmd.Flags().String("algorithm", before, "")
+		check.Must(t, remindingOfHA(cmd, func() error {
+			printed.WriteString("result\n")
+			return cmd.Flags().Set("algorithm", after)
+		}))
+		check.Equal(t, "the output for -a "+before, printed.String(), "result\n1.2.2: for ha.enabled, add --set ha=1\n")
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -81,6 +82,24 @@ func TestSearchOfAVersionNamesItsSpinAndTheFix(t *testing.T) {
 	mustPrint(t, "run "+files[0]+" -a 1.3.2", 0, "converges 1.3.2", "in 1 create")
 	mustPrint(t, "fuzz --resume", 1, "OpenZiti: 1.2.2", "B01: 1 finding")
 	mustPrint(t, "fuzz -a 1.3.2 --seeds 3..3 --corpus fixed", 0, "no spin in 1 seed")
+}
+
+func TestResumedSearchOfAVersionKeepsItsSettings(t *testing.T) {
+	eventCounts := func(corpus string) []string {
+		journal, err := os.ReadFile(filepath.Join(corpus, "campaign.journal"))
+		check.Must(t, err)
+		return regexp.MustCompile(`"seed":\d+,"plays":\d+,"events":\d+`).FindAllString(string(journal), -1)
+	}
+	for _, setting := range []string{"latency=5ms", "raft-lease=2s", "ha=0"} {
+		inDirWithScenario(t, "cluster controllers=1 routers=1\nservice web on rtr1\nsettle 3m\n")
+		search := "fuzz -a 1.3.2 --scenario s.txt --set " + setting
+		mustPrint(t, search+" --seeds 1..3 --corpus whole", 0)
+		mustPrint(t, search+" --seeds 1..1 --corpus parts", 0)
+		mustPrint(t, "fuzz --resume --seeds 1..3 --corpus parts", 0, "1 of them done before")
+		if have, want := eventCounts("parts"), eventCounts("whole"); len(want) != 3 || !slices.Equal(have, want) {
+			t.Errorf("with %s, the resumed search has the seeds\n%q, want three:\n%q", setting, have, want)
+		}
+	}
 }
 
 func TestShrinkingKeepsTheSettingsThatWereChosenForAVersion(t *testing.T) {

@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -194,6 +195,9 @@ func (j *Journal) Algorithms() ([]model.Algorithm, error) {
 	}
 	return all, nil
 }
+
+// Settings returns the settings of the campaign, in the order in which they apply.
+func (j *Journal) Settings() []string { return slices.Clone(j.header.Set) }
 
 // Scenario returns the scenario that the campaign mutates, as it was when the campaign began, or nil if there is
 // none.
