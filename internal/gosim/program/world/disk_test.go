@@ -1,9 +1,6 @@
 package world
 
 import (
-	"os"
-	"os/exec"
-	"path/filepath"
 	"strings"
 	"testing"
 
@@ -26,66 +23,15 @@ func diskSays(t *testing.T, operations, timeline string) string {
 }
 
 const (
-	noSpace  = "no space left on device"
-	readOnly = "read-only file system"
-	ioError  = "input/output error"
+	noSpace = "no space left on device"
+	ioError = "input/output error"
 )
-
-// linuxFaults has what the calls return on ext4, see TestDiskFaultsOnLinux.
-var linuxFaults = []struct{ fault, operations, says string }{
-	{"full-disk", "append:a:100 fault append:a:100", "append wrote 100; append wrote 100"},
-	{"full-disk", "append:a:100 fault append:a:5000", "append wrote 100; append wrote 3996; append:a:5000 write a: " + noSpace},
-	{"full-disk", "fault append:a:1", "append wrote 0; append:a:1 write a: " + noSpace},
-	{"full-disk", "append:a:4000 fault appendv:a:60 appendv:a:1", "append wrote 4000; appendv wrote 96; appendv wrote -1; appendv:a:1 " + noSpace},
-	{"full-disk", "reserve:a:8192 fault append:a:8000 reserve:a:9000", "append wrote 8000; reserve:a:9000 " + noSpace},
-	{"full-disk", "write:a:1 fill:b:x fault copy:a:b copy:a:b", "copy wrote 4095; copy wrote -1; copy:a:b " + noSpace},
-	{"full-disk", "write:a:1 write:b:2 fault copy:a:b", "copy wrote 1"},
-	{"full-disk", "write:a:1 fill:b:x fault sendfile:a:b", "sendfile wrote 4095"},
-	{"full-disk", "write:a:1 fault cut:a:100000 move:a:b symlink:s:59 symlink:t:60 folder:d",
-		"symlink:t:60 " + noSpace + "; folder:d mkdir d: " + noSpace},
-	{"read-only-disk", "write:a:1 fault chmod:a:0600 chmod:b:0600", "chmod:a:0600 " + readOnly + "; chmod:b:0600 no such file or directory"},
-	{"read-only-disk", "write:a:1 fault touch:a fifo:f", "touch:a chtimes a: " + readOnly + "; fifo:f " + readOnly},
-	{"read-only-disk", "write:a:1 fault open:b symlink:a:1 unnamed:c:1",
-		"open:b open b: no such file or directory; symlink:a:1 file exists; unnamed:c:1 open .: " + readOnly},
-}
 
 func TestDiskFaultsAreThoseOfLinux(t *testing.T) {
 	longtest.BeforeMerge(t, "it runs programs many times")
-	for _, c := range linuxFaults {
-		if says := diskSays(t, c.operations+" exit", "500ms "+c.fault+" c for=1s"); says != c.says {
-			t.Errorf("%s: %s\nhave %s\nwant %s", c.fault, c.operations, says, c.says)
-		}
-	}
-}
-
-// The same operations run on a small ext4 file system, which is really filled up or remounted.
-func TestDiskFaultsOnLinux(t *testing.T) {
-	longtest.AtNight(t, "it mounts a file system, for which a check before a merge may lack the privileges")
-	const script = `truncate -s 16M image && mkfs.ext4 -qF -b 4096 -m 0 image && mkdir disk && mount -o loop image disk &&
-		cd disk && rmdir lost+found && exec "$@"`
-	faults := map[string]string{
-		"full-disk":      "for i in 1 2 3; do dd if=/dev/zero of=filler bs=4096 oflag=append conv=notrunc; sync -f .; done",
-		"read-only-disk": "mount -o remount,ro .",
-	}
-	run := func(fault string, argv ...string) (string, error) {
-		argv = append([]string{"env", "FAULT=" + faults[fault], "unshare", "-m", "sh", "-c", script, "sh"}, argv...)
-		if os.Geteuid() != 0 && os.Getenv("CI") != "" { // No user namespace may mount ext4. A hosted runner has sudo.
-			argv = append([]string{"sudo", "--non-interactive"}, argv...)
-		}
-		c := exec.Command(argv[0], argv[1:]...)
-		c.Dir = t.TempDir()
-		out, err := c.CombinedOutput()
-		_, says, _ := strings.Cut(strings.TrimSpace(string(out)), "\n")
-		return strings.ReplaceAll(says, "\n", "; "), err
-	}
-	if _, err := run("", "true"); err != nil {
-		t.Skip("cannot mount an image of ext4: ", err)
-	}
-	toy := filepath.Join(programtest.Toy(t), "toy")
-	for _, c := range linuxFaults {
-		says, err := run(c.fault, append([]string{toy}, strings.Fields("disk 1 "+c.operations+" exit")...)...)
-		if err != nil || says != c.says {
-			t.Errorf("%s: %s: %v\nLinux %s\n want %s", c.fault, c.operations, err, says, c.says)
+	for _, c := range programtest.DiskFaults {
+		if says := diskSays(t, c.Operations+" exit", "500ms "+c.Fault+" c for=1s"); says != c.Says {
+			t.Errorf("%s: %s\nhave %s\nwant %s", c.Fault, c.Operations, says, c.Says)
 		}
 	}
 }
