@@ -225,7 +225,8 @@ case $code in
 esac
 `
 
-// outcomesFile has a line "DIRECTORY: COMMAND => OUTCOME" for each documented command that does not exit with 0.
+// outcomesFile has a line "DIRECTORY: COMMAND => OUTCOME" for each documented command that does not exit with 0. The
+// lines are sorted, so that a command can move to another page.
 const outcomesFile = "cmd/gyre/testdata/documented-commands.txt"
 
 // stillRunning is the outcome of a command that takes too long to wait for. It must only start, and stop on Ctrl-C.
@@ -240,7 +241,11 @@ func TestOutcomesBelongToDocumentedCommands(t *testing.T) {
 			isDocumented[documented.dir+": "+documented.line] = true
 		}
 	}
-	for line := range strings.Lines(cmdtest.ContentOf(t, outcomesFile)) {
+	lines := slices.Collect(strings.Lines(cmdtest.ContentOf(t, outcomesFile)))
+	if !slices.IsSorted(lines) {
+		t.Errorf("the outcomes are out of order: run LC_ALL=C sort -o %[1]s %[1]s", outcomesFile)
+	}
+	for _, line := range lines {
 		if command, _, _ := strings.Cut(line, " => "); !isDocumented[command] {
 			t.Errorf("%s: no page has %q; correct or delete that line", outcomesFile, command)
 		}
@@ -272,7 +277,7 @@ func TestDocumentedCommandsRun(t *testing.T) {
 	for _, pasted := range commandsOf(strings.Join(shellBlock.FindAllString(cmdtest.ContentOf(t, "README.md"), -1), "\n")) {
 		done[pasted] = true
 	}
-	var outcomes strings.Builder
+	var outcomes []string
 	ran := 0
 	for _, page := range pages {
 		t.Run(page, func(t *testing.T) {
@@ -293,13 +298,14 @@ func TestDocumentedCommandsRun(t *testing.T) {
 					t.Errorf("%s: got %q, want %q\n%s", documented.line, have, want, output[max(0, len(output)-1000):])
 				}
 				if have != "" {
-					outcomes.WriteString(key + have + "\n")
+					outcomes = append(outcomes, key+have+"\n")
 				}
 			}
 		})
 	}
 	if ran == len(pages) { // -run may select some of them.
-		golden.CheckFile(t, outcomesFile, outcomes.String())
+		slices.Sort(outcomes)
+		golden.CheckFile(t, outcomesFile, strings.Join(outcomes, ""))
 	}
 }
 
