@@ -5,8 +5,8 @@ const (
 	readOnly = "read-only file system"
 )
 
-// DiskFaults has operations of the toy, and what it says when they meet a fault of its disk. The tests of this package
-// check that on ext4, and those of package world in the simulation.
+// DiskFaults lists what the toy program prints when its operations meet a disk fault. This package's test checks each
+// case on a real ext4 file system. The tests of package world check the same cases on the simulated disk.
 var DiskFaults = []struct{ Fault, Operations, Says string }{
 	{"full-disk", "append:a:100 fault append:a:100", "append wrote 100; append wrote 100"},
 	{"full-disk", "append:a:100 fault append:a:5000",

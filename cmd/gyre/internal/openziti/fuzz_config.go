@@ -124,7 +124,8 @@ func (f *FuzzFlags) loadScenarioAndAlgorithms(c *fuzz.Config) (err error) {
 		if c.Algorithms, err = f.earlier.Algorithms(); err != nil {
 			return cli.Usage("--resume: %w", err)
 		}
-		// The saved flags have the user's settings before those of a version, but they apply after them.
+		// The saved --set lists the user's settings first, and then those that the OpenZiti version implies. The
+		// campaign applied them the other way round, and another order would count as a change.
 		if !f.Asked("set") {
 			c.Set = f.earlier.Settings()
 		}
