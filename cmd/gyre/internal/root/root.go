@@ -3,6 +3,7 @@ package root
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -39,13 +40,14 @@ func Main() {
 func Run(args []string, stdout, stderr io.Writer) int {
 	cmd := Command(stdout)
 	cmd.SetErr(stderr)
+	ctx, withOmissions := cli.WatchOmissions(context.Background())
 	args, err := translateFlags(cmd, args)
 	if err == nil {
 		cmd.SetArgs(args)
 		cmd.SetFlagErrorFunc(func(c *cobra.Command, err error) error {
 			return cmp.Or(offerOtherVerb(c, args, err), explainFlagError(c, err))
 		})
-		err = cmd.Execute()
+		err = cmd.ExecuteContext(ctx)
 	}
 	outcome, err := cli.OutcomeOf(err)
 	if err != nil {
@@ -57,7 +59,7 @@ func Run(args []string, stdout, stderr io.Writer) int {
 			fmt.Fprintln(stderr, prefix+strings.TrimSpace(line))
 		}
 	}
-	return command.ExitCode(outcome)
+	return command.ExitCode(withOmissions(outcome))
 }
 
 // groupCommands puts the commands under headings in the root help. Commands without a group are listed last.
