@@ -6,7 +6,9 @@ import "embed"
 // command compares them with a checkout to find out whether it has that checkout's model. A revision could not tell:
 // it is the same before and after an edit, and many builds have none.
 //
-//go:embed sim/[^._]*.go harness/[^._]*.go harness/*/[^._]*.go checker/[^._]*.go checker/*/[^._]*.go
+//go:embed sim/[^._]*.go checker/[^._]*.go checker/*/[^._]*.go
 //go:embed checker/internal/*/[^._]*.go checker/internal/property/*/[^._]*.go
 //go:embed model/[^._]*.go model/*/[^._]*.go model/*/*/[^._]*.go scenarios/[^._]*.go scenarios/*/[^._]*.go
+//go:embed internal/harness/[^._]*.go internal/harness/*/[^._]*.go
+//go:embed internal/ziti/cluster/[^._]*.go internal/ziti/facts/[^._]*.go
 var ModelSource embed.FS

@@ -1,6 +1,9 @@
 package checker
 
 import (
+	"cmp"
+	"slices"
+
 	"gyre/checker/internal/history"
 	"gyre/checker/ledger"
 	"gyre/model"
@@ -19,6 +22,8 @@ type History struct {
 	Outages     []Outage
 	Leaders     []Leadership
 	Requests    []Request
+	// Unanswered repeats the Requests that got no answer, each with the Controller that it was sent to.
+	Unanswered []Request
 }
 
 // A Step is a line of the scenario's timeline.
@@ -78,6 +83,22 @@ type Request struct {
 	Result                      string   // one of the Result constants; empty without an answer
 }
 
+// Destinations returns the controller that a request was sent to, whether or not it has answered. There are several if
+// equal requests went to several controllers at the same instant, as with gossip.
+func (h *History) Destinations(r Request) (controllers []string) {
+	if r.Controller != "" {
+		return []string{r.Controller}
+	}
+	i, _ := slices.BinarySearchFunc(h.Unanswered, r, func(a, b Request) int { return cmp.Compare(a.Sent, b.Sent) })
+	for ; i < len(h.Unanswered) && h.Unanswered[i].Sent == r.Sent; i++ {
+		r.Controller = h.Unanswered[i].Controller
+		if r == h.Unanswered[i] {
+			controllers = append(controllers, r.Controller)
+		}
+	}
+	return controllers
+}
+
 // The values of [Request.Op].
 const (
 	OpCreate = "create"
@@ -124,7 +145,6 @@ func (c *Checker) historyOf(log *history.Log) *History {
 	for _, l := range log.Leaders {
 		h.Leaders = append(h.Leaders, Leadership{node(l.Controller), l.From, l.To})
 	}
-	unanswered := destinations{}
 	for _, r := range log.Requests {
 		request := Request{OpCreate, term(r.Term), service(r.Service), node(r.Router), r.From, r.To, "", ""}
 		if r.IsRemove {
@@ -133,11 +153,12 @@ func (c *Checker) historyOf(log *history.Log) *History {
 		if r.To != sim.Never {
 			request.Controller, request.Result = node(r.Controller), r.Code.String()
 		} else {
-			unanswered[request] = append(unanswered[request], node(r.Controller))
+			sent := request
+			sent.Controller = node(r.Controller)
+			h.Unanswered = append(h.Unanswered, sent)
 		}
 		h.Requests = append(h.Requests, request)
 	}
-	unanswered.attachTo(h)
 	return h
 }
 

@@ -10,8 +10,8 @@ import (
 
 	"gyre/internal/cli"
 	"gyre/internal/ziti/campaign/judge"
+	"gyre/internal/ziti/facts"
 	"gyre/model"
-	"gyre/model/facts"
 	"gyre/model/router"
 	"gyre/scenarios/generate"
 	"gyre/scenarios/plan"

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"gyre/model/facts"
+	"gyre/internal/ziti/facts"
 	"gyre/sim"
 )
 

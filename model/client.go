@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strings"
 
-	"gyre/model/facts"
+	"gyre/internal/ziti/facts"
 	"gyre/sim"
 )
 

@@ -3,7 +3,7 @@ package model
 import (
 	"cmp"
 
-	"gyre/model/facts"
+	"gyre/internal/ziti/facts"
 )
 
 // ClientFault is a known fault of some versions of a client. Each switches one rule of the client in package sdk.

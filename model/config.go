@@ -50,8 +50,6 @@ type Config struct {
 	// LoginsEnd is supposed by experiments, to see whether a result depends on a gap of the model: see
 	// ClosesExpiredLogins.
 	LoginsEnd bool
-	// SurplusFixed makes Suppose take away the SurplusBugs of a version, even with UpToRevision4.
-	SurplusFixed bool
 
 	rest, restSupposed Switches // those that do not fit into the fields above
 	fixed              []Bug    // see HasFixed

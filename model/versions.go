@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"gyre/model/facts"
+	"gyre/internal/ziti/facts"
 	"gyre/sim"
 )
 
@@ -306,9 +306,6 @@ func (c *Config) RemoveFixedBugs(version string) {
 
 // Suppose switches on those of the supposed bugs that the version of this node has, and the supposed fixes.
 func (c *Config) Suppose(version string) {
-	if c.SurplusFixed {
-		c.fixed = SurplusBugs(version)
-	}
 	if races := c.restSupposed.Union(c.Supposed.Switches()); !races.Empty() {
 		inVersion := SwitchesOf(B52) // B52 is one of programs
 		for _, b := range LackingBugs(version) {

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"gyre/model/facts"
+	"gyre/internal/ziti/facts"
 )
 
 // TestVersionRangesAreOrderedAndDistinct checks the table of versions. The ranges are in order and do not overlap, and

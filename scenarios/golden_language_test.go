@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"gyre/internal/ziti/facts"
 	"gyre/model"
-	"gyre/model/facts"
 	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/plan"
 	"gyre/sim"

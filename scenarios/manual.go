@@ -2,15 +2,16 @@ package scenarios
 
 import (
 	"path"
-	"slices"
 	"strings"
 )
 
+// root is the directory of this package in the repository.
+const root = "scenarios/"
+
 // AtPath returns the text of a scenario that the manual names by its path in the repository, such as
-// scenarios/suspects/S24-twins.txt. So an installed command can run it without a clone. The path may also begin with
-// docs, where earlier releases had these files.
+// scenarios/suspects/S24-twins.txt. So an installed command can run it without a clone.
 func AtPath(name string) (text string, ok bool) {
-	_, relative, ok := cutRoot(name)
+	relative, ok := strings.CutPrefix(path.Clean(name), root)
 	if !ok {
 		return "", false
 	}
@@ -20,7 +21,7 @@ func AtPath(name string) (text string, ok bool) {
 
 // PathsIn returns the sorted paths that AtPath knows in a directory, such as scenarios/suspects.
 func PathsIn(dir string) []string {
-	root, relative, ok := cutRoot(dir)
+	relative, ok := strings.CutPrefix(path.Clean(dir), root)
 	if !ok {
 		return nil
 	}
@@ -32,10 +33,4 @@ func PathsIn(dir string) []string {
 		}
 	}
 	return names
-}
-
-// cutRoot splits a path after its first directory, and reports whether that has or once had the manual's scenarios.
-func cutRoot(name string) (root, relative string, ok bool) {
-	root, relative, ok = strings.Cut(path.Clean(name), "/")
-	return root, relative, ok && slices.Contains([]string{"scenarios", "docs"}, root)
 }

@@ -3,7 +3,7 @@ package scenarios
 import (
 	"strings"
 
-	"gyre/model/facts"
+	"gyre/internal/ziti/facts"
 	"gyre/sim"
 )
 

@@ -6,9 +6,9 @@ import (
 	"testing"
 
 	"gyre/internal/testkit/longtest"
+	"gyre/internal/ziti/facts"
 	"gyre/internal/ziti/testkit/plantest"
 	"gyre/model"
-	"gyre/model/facts"
 	"gyre/scenarios"
 	"gyre/scenarios/play"
 )

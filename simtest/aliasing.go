@@ -6,7 +6,7 @@ import (
 	"reflect"
 	"slices"
 
-	"gyre/harness"
+	"gyre/internal/harness"
 	"gyre/sim"
 )
 

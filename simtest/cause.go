@@ -9,9 +9,9 @@ import (
 	"time"
 	"unicode"
 
-	"gyre/harness"
 	"gyre/internal/campaign/vary"
 	"gyre/internal/finding"
+	"gyre/internal/harness"
 	"gyre/sim"
 )
 

@@ -10,7 +10,7 @@ import (
 	"time"
 	"unicode"
 
-	"gyre/harness/evidence"
+	"gyre/internal/harness/evidence"
 	"gyre/sim"
 )
 

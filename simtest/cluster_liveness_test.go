@@ -7,7 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"gyre/harness/evidence"
+	"gyre/internal/harness/evidence"
 	"gyre/sim"
 )
 

@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"gyre/harness"
+	"gyre/internal/harness"
 	"gyre/sim"
 )
 

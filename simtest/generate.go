@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"gyre/harness"
+	"gyre/internal/harness"
 	"gyre/sim"
 )
 

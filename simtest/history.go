@@ -9,8 +9,8 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
-	"gyre/harness/evidence"
 	"gyre/internal/gosim/history"
+	"gyre/internal/harness/evidence"
 	"gyre/sim"
 )
 

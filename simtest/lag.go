@@ -3,8 +3,8 @@ package simtest
 import (
 	"slices"
 
-	"gyre/harness"
-	"gyre/harness/evidence"
+	"gyre/internal/harness"
+	"gyre/internal/harness/evidence"
 	"gyre/sim"
 )
 

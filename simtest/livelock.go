@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"slices"
 
-	"gyre/harness"
-	"gyre/harness/evidence"
 	"gyre/internal/cli"
 	"gyre/internal/display"
+	"gyre/internal/harness"
+	"gyre/internal/harness/evidence"
 	"gyre/sim"
 )
 

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"gyre/harness"
+	"gyre/internal/harness"
 	"gyre/sim"
 )
 

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"slices"
 
-	"gyre/harness/evidence"
 	"gyre/internal/display"
+	"gyre/internal/harness/evidence"
 	"gyre/sim"
 )
 

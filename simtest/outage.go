@@ -3,7 +3,7 @@ package simtest
 import (
 	"slices"
 
-	"gyre/harness"
+	"gyre/internal/harness"
 	"gyre/sim"
 )
 

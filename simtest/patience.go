@@ -5,8 +5,8 @@ import (
 	"errors"
 	"slices"
 
-	"gyre/harness"
 	"gyre/internal/finding"
+	"gyre/internal/harness"
 	"gyre/sim"
 )
 

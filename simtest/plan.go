@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"strings"
 
-	"gyre/harness"
 	"gyre/internal/finding"
+	"gyre/internal/harness"
 	"gyre/sim"
 )
 

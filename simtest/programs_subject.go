@@ -12,7 +12,6 @@ import (
 	"strings"
 	"sync"
 
-	"gyre/harness"
 	"gyre/internal/campaign"
 	"gyre/internal/campaign/intest"
 	"gyre/internal/cli"
@@ -23,6 +22,7 @@ import (
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/gosim/program/world"
 	"gyre/internal/gosim/sandbox"
+	"gyre/internal/harness"
 	"gyre/internal/trace"
 )
 

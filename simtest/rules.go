@@ -3,8 +3,8 @@ package simtest
 import (
 	"slices"
 
-	"gyre/harness/evidence"
 	"gyre/internal/finding"
+	"gyre/internal/harness/evidence"
 )
 
 // A saved finding keeps its meaning under later rules. A line of its file says which rules have recorded it, where that

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"sync/atomic"
 
-	"gyre/harness"
-	"gyre/harness/evidence"
+	"gyre/internal/harness"
+	"gyre/internal/harness/evidence"
 	"gyre/sim"
 )
 
@@ -59,10 +59,8 @@ const (
 	Aliasing    = "aliasing"    // a map or a slice was changed after it had been sent or saved
 )
 
-// Incomplete was the property of a Canon method that omits state.
-//
-// Deprecated: No finding has it. An omission only prevents the proof of livelocks, and the report says so.
-const Incomplete = "canon"
+// incompleteCanon is a property that only saved findings have: a Canon method omitted state.
+const incompleteCanon = "canon"
 
 // outcome is the result of one run of a plan.
 type outcome struct {

@@ -5,7 +5,7 @@ import (
 	"iter"
 	"slices"
 
-	"gyre/harness"
+	"gyre/internal/harness"
 	"gyre/sim"
 )
 

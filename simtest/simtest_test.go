@@ -10,7 +10,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"gyre/harness"
+	"gyre/internal/harness"
 	"gyre/internal/testkit/longtest"
 	"gyre/sim"
 	"gyre/simtest"

@@ -4,8 +4,8 @@ import (
 	"errors"
 	"fmt"
 
-	"gyre/harness/evidence"
 	"gyre/internal/display"
+	"gyre/internal/harness/evidence"
 	"gyre/sim"
 )
 

@@ -462,7 +462,7 @@ func (o *outcome) doubt(cause finding.Cause) string {
 			return "it was not checked: " + s.unchecked
 		}
 	}
-	builtin := []string{Panic, Determinism, Incomplete, Stuck, Limit, Aliasing}
+	builtin := []string{Panic, Determinism, incompleteCanon, Stuck, Limit, Aliasing}
 	if !cause.IsZero() && !slices.ContainsFunc(slices.Concat(o.checks, builtin), cause.IsKind) {
 		return "the test no longer has the check that failed"
 	}

@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"gyre/harness"
+	"gyre/internal/harness"
 	"gyre/sim"
 )
 

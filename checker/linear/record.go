@@ -30,11 +30,6 @@ const (
 	unitsMax = 16 // ups or downs recorded for one write
 )
 
-// HistoriesMax limits nothing.
-//
-// Deprecated: Use [KeysMax].
-const HistoriesMax = 2000
-
 // Register says which kind of register a history is of.
 type Register uint8
 

@@ -38,13 +38,6 @@ func (j *Judge) WatchFaultsOf(inForce func(router, program sim.NodeID) bool) {
 	j.timeouts.hasFault = inForce
 }
 
-// WatchFaults is like WatchFaultsOf, but every fault reaches every terminator.
-//
-// Deprecated: Use [Judge.WatchFaultsOf].
-func (j *Judge) WatchFaults(inForce func() bool) {
-	j.WatchFaultsOf(func(_, _ sim.NodeID) bool { return inForce != nil && inForce() })
-}
-
 func (t *timeouts) faultReaches(listener scope.Scope) bool {
 	return t.hasFault != nil && t.hasFault(listener.Router, listener.Program)
 }

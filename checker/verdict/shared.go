@@ -1,6 +1,6 @@
 package verdict
 
-import "gyre/harness/evidence"
+import "gyre/internal/harness/evidence"
 
 // These types are defined in package evidence, because subjects other than OpenZiti report results with them too.
 type (

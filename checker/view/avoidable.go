@@ -71,7 +71,7 @@ func (v *View) countCalmPeriod(p *Place) {
 	if p.routes.connected == 0 {
 		return
 	}
-	routes := v.Lamps[p.Service].routes()
+	routes := v.Lamps[p.Service].routes
 	for k := range routes {
 		v.addAvoidable(&routes[k], v.avoidableThrough(p, k))
 	}
@@ -80,7 +80,7 @@ func (v *View) countCalmPeriod(p *Place) {
 // avoidableThrough returns since when p has been calm and could have ended the outage of the clients of the k-th
 // controller, or Never.
 func (v *View) avoidableThrough(p *Place, k int) sim.Time {
-	since := v.Lamps[p.Service].routes()[k].avoidableSince
+	since := v.Lamps[p.Service].routes[k].avoidableSince
 	if since == sim.Never || !p.routes.connected.has(k) {
 		return sim.Never
 	}
@@ -141,7 +141,6 @@ func (v *View) avoidableSince(s model.ServiceID, k int) sim.Time {
 func (v *View) addAvoidable(x *route, from sim.Time) {
 	if from < v.Now {
 		x.longestAvoidable.keepLonger(from, v.Now)
-		x.deprecated.add(from.Add(v.EventCost()), v.Now)
 	}
 }
 
@@ -150,8 +149,8 @@ func (v *View) addAvoidable(x *route, from sim.Time) {
 // since those clients last reached the service.
 func (v *View) AvoidableOutages(yield func(s model.ServiceID, o Outage, lost sim.Time)) {
 	for s := 0; v.avoidableOutages > 0 && s < len(v.Lamps); s++ {
-		for k := range v.Lamps[s].routes() {
-			x := &v.Lamps[s].routes()[k]
+		for k := range v.Lamps[s].routes {
+			x := &v.Lamps[s].routes[k]
 			if x.avoidableSince == sim.Never {
 				continue
 			}
@@ -167,7 +166,7 @@ func (v *View) AvoidableOutages(yield func(s model.ServiceID, o Outage, lost sim
 // core. Each outside event that reaches that router's terminator restarts the timer.
 func (v *View) Late(s model.ServiceID) []Outage {
 	var list []Outage
-	for k, x := range v.Lamps[s].routes() {
+	for k, x := range v.Lamps[s].routes {
 		v.countCalmPeriods(&x, s, k)
 		list = append(list, x.longestAvoidable)
 	}

@@ -16,7 +16,7 @@ import (
 // routers knows the controller and could connect to it.
 func (v *View) Estranged(s model.ServiceID) (list []Outage) {
 	// The service's Lamp tracks its reachability, with one route for each controller k.
-	for k, route := range v.Lamps[s].routes() {
+	for k, route := range v.Lamps[s].routes {
 		ctl := v.net.ctls[k]
 		since := v.Lamps[s].history.FailingSince(k)
 		inOutage, hasNoRouter := since != sim.Never, route.connected == 0

@@ -383,7 +383,6 @@ func (r *Router) closeChannel(ctl sim.NodeID, epoch uint64) {
 func (v *View) updateConnected(r *Router, wasConnected bool) {
 	switch isConnected := r.Connected(); {
 	case isConnected && !wasConnected:
-		r.connectedSince = v.Now
 		v.Connected++
 		v.addWrong(r.Wrong)
 	case wasConnected && !isConnected:

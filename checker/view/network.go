@@ -305,9 +305,6 @@ func (v *View) endProcessFaults(node sim.NodeID) {
 	}
 }
 
-// HasFault reports whether a fault is in force.
-func (v *View) HasFault() bool { return len(v.net.faults) > 0 }
-
 // setFault records whether a fault is in force from now on, and what it prevents.
 func (v *View) setFault(f fault, lasts bool) {
 	subject := [2]sim.NodeID{min(f.node, f.peer), max(f.node, f.peer)}

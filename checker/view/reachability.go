@@ -4,9 +4,7 @@ import (
 	"math/bits"
 	"slices"
 
-	"gyre/checker/internal/clock"
 	"gyre/checker/internal/history"
-
 	"gyre/checker/ledger"
 	"gyre/model"
 	"gyre/sim"
@@ -16,33 +14,9 @@ import (
 // service if a router hosts one of its rows, the client's controller is connected to that router, and the program
 // answers. A service is dark (has an outage) while that is not so although a running router should host it.
 type Lamp struct {
-	// Able counts the places of the service that a running router should host.
-	//
-	// Deprecated: Use Wanted, which also requires that the router knows a controller.
-	Able int32
-
-	// Since is when the last connected router stopped hosting the service although Able > 0, or sim.Never.
-	//
-	// Deprecated: Use View.DarkSince, which also accounts for partitions, pauses and each controller's view.
-	Since sim.Time
-
-	// Worst is the longest outage, as Since defines one, up to the last change of the service. Its At is zero.
-	//
-	// Deprecated: Use Outages.
-	Worst Outage
-
-	hosted  int32    // hosted counts the places that a connected router hosts, for the deprecated fields.
-	wanted  bool     // wanted is what Wanted returns.
-	state   *[]route // state has one element per controller. It is a pointer so that Lamp stays comparable.
+	wanted  bool    // wanted is what Wanted returns.
+	routes  []route // routes has one element per controller.
 	history *history.Service
-}
-
-// routes returns the reachability state for each controller. The zero Lamp has none.
-func (l *Lamp) routes() []route {
-	if l.state == nil {
-		return nil
-	}
-	return *l.state
 }
 
 // Wanted reports whether there was ever a router that should have hosted the service, was up, and knew a controller.
@@ -63,8 +37,6 @@ type route struct {
 	lost             sim.Time // lost is when the first outage since a client reached the service began, or Never.
 	avoidableSince   sim.Time // avoidableSince is since when an outage has had a connected router, or Never.
 	longestAvoidable Outage   // longestAvoidable is the longest avoidable outage that has ended.
-
-	deprecated persistence
 }
 
 // Outage is a stretch of time in which the clients of one controller could not reach a service.
@@ -93,7 +65,7 @@ func (v *View) reachabilityOf(s model.ServiceID) *Lamp {
 				longestAvoidable: Outage{At: at}, lost: sim.Never}
 		}
 		id := model.ServiceID(len(v.Lamps))
-		v.Lamps = append(v.Lamps, Lamp{Since: sim.Never, state: &routes, history: v.History.Service(id)})
+		v.Lamps = append(v.Lamps, Lamp{routes: routes, history: v.History.Service(id)})
 		v.recordRoutes(&v.Lamps[id], history.NoPlace)
 	}
 	return &v.Lamps[s]
@@ -105,9 +77,6 @@ func (v *View) reachabilityOf(s model.ServiceID) *Lamp {
 // (that router has a working channel to it) and reachable (a client's call would succeed).
 func (v *View) updateReachability(i int32) {
 	p := &v.Places[i]
-	// Keep the deprecated fields of Lamp (a service's reachability state) up to date.
-	v.updateDeprecated(p, &v.Routers[p.Owner])
-
 	was, now := p.routes, v.currentRoutes(p)
 	if now == was {
 		return
@@ -123,7 +92,7 @@ func (v *View) updateReachability(i int32) {
 	// Visit each set bit; k is the index of a controller.
 	for ; changed != 0; changed &= changed - 1 {
 		k := bits.TrailingZeros16(uint16(changed))
-		counters := &service.routes()[k]
+		counters := &service.routes[k]
 		counters.expected += bitDelta(was.expected, now.expected, k)
 		counters.connected += bitDelta(was.connected, now.connected, k)
 		counters.reachable += bitDelta(was.reachable, now.reachable, k)
@@ -135,9 +104,9 @@ func (v *View) updateReachability(i int32) {
 // recordRoutes tells the history how clients fare with a service after a change of a place.
 func (v *View) recordRoutes(service *Lamp, place int32) {
 	var reached, known controllers
-	for k := range service.routes() {
-		reached.put(1<<k, service.routes()[k].reachable > 0)
-		known.put(1<<k, service.routes()[k].expected > 0)
+	for k := range service.routes {
+		reached.put(1<<k, service.routes[k].reachable > 0)
+		known.put(1<<k, service.routes[k].expected > 0)
 	}
 	routes := history.Routes{Serving: uint16(v.serving), Reached: uint16(reached), Known: uint16(known)}
 	v.History.SetRoutes(service.history, routes, place)
@@ -176,7 +145,7 @@ const (
 // updateOutageTimers notes whether the clients of the k-th controller have an avoidable outage of a service: they reach
 // nothing although a router that should host it is connected, and the cluster is not just starting.
 func (v *View) updateOutageTimers(s model.ServiceID, k int) {
-	state := &v.Lamps[s].routes()[k]
+	state := &v.Lamps[s].routes[k]
 	outage := v.serving.has(k) && state.expected > 0 && state.reachable == 0
 	state.updateBooting(outage, v.Now)
 	avoidable := outage && state.connected > 0
@@ -193,12 +162,11 @@ func (v *View) updateOutageTimers(s model.ServiceID, k int) {
 		v.avoidableOutages--
 	}
 	if state.reachable > 0 {
-		state.lost, state.deprecated.account = sim.Never, clock.Account{}
+		state.lost = sim.Never
 	}
 
 	if outage {
 		state.lost = min(state.lost, v.Now)
-		state.deprecated.since = state.lost
 	}
 }
 
@@ -239,18 +207,18 @@ func (v *View) updateServingControllers() {
 // Outages returns the longest outages of a service up to now, one for each controller that clients may have asked.
 func (l *Lamp) Outages(now sim.Time) []Outage {
 	var list []Outage
-	for k := range l.routes() {
+	for k := range l.routes {
 		longest, _ := l.history.LongestFailure(k, now)
-		list = append(list, Outage{longest.From, longest.Length(), l.routes()[k].controller})
+		list = append(list, Outage{longest.From, longest.Length(), l.routes[k].controller})
 	}
 	return list
 }
 
 // OutagesInFocus is like Outages, but leaves out the outages that were over by View.Focus.
 func (l *Lamp) OutagesInFocus(now sim.Time) (list []Outage) {
-	for k := range l.routes() {
+	for k := range l.routes {
 		_, longest := l.history.LongestFailure(k, now)
-		list = append(list, Outage{longest.From, longest.Length(), l.routes()[k].controller})
+		list = append(list, Outage{longest.From, longest.Length(), l.routes[k].controller})
 	}
 	return list
 }
@@ -258,7 +226,7 @@ func (l *Lamp) OutagesInFocus(now sim.Time) (list []Outage) {
 // Blind returns the controllers whose clients cannot reach a service now, although it should be hosted.
 func (v *View) Blind(s model.ServiceID) []sim.NodeID {
 	var list []sim.NodeID
-	for k, x := range v.reachabilityOf(s).routes() {
+	for k, x := range v.reachabilityOf(s).routes {
 		if v.serving.has(k) && x.reachable == 0 {
 			list = append(list, v.net.ctls[k])
 		}
@@ -284,7 +252,7 @@ func (v *View) Unreachable() []model.ServiceID {
 	var list []model.ServiceID
 	for i := range v.Places {
 		p, reached := &v.Places[i], false
-		for ctl, route := range v.reachabilityOf(p.Service).routes() {
+		for ctl, route := range v.reachabilityOf(p.Service).routes {
 			reached = reached || v.serving.has(ctl) && route.reachable > 0
 		}
 		if p.Want != ledger.Unwanted && !reached {

@@ -81,17 +81,16 @@ type Router struct {
 	retired      controllers // known ones that have left the cluster since, which makes a router drop them
 	routableFrom controllers // that can lead a call to it
 
-	routableSince  [maxControllers]sim.Time // by controller: when routableFrom has last changed
-	connectedSince sim.Time
-	wrongSince     sim.Time // when Wrong has last risen from 0
-	subscription   subscription
-	queue          queue
-	unfinished     int64        // entries that it is creating or deleting
-	heldBack       sim.Time     // when the run has last shown that it cannot write faster
-	identity       sim.NodeID   // Node, unless it is the twin of another router
-	Lost           sim.Time     // when it has last ceased to be Connected
-	delay          sim.Duration // the most that faults add to a hop between it and the core
-	formerDelay    formerDelay
+	routableSince [maxControllers]sim.Time // by controller: when routableFrom has last changed
+	wrongSince    sim.Time                 // when Wrong has last risen from 0
+	subscription  subscription
+	queue         queue
+	unfinished    int64        // entries that it is creating or deleting
+	heldBack      sim.Time     // when the run has last shown that it cannot write faster
+	identity      sim.NodeID   // Node, unless it is the twin of another router
+	Lost          sim.Time     // when it has last ceased to be Connected
+	delay         sim.Duration // the most that faults add to a hop between it and the core
+	formerDelay   formerDelay
 }
 
 type channel struct {
@@ -124,8 +123,6 @@ type Place struct {
 	Want    ledger.Want
 	Wrong   bool
 	GaveUp  bool // its router has given it up
-	Able    bool // Able reports whether its router is up and should host it.
-	served  bool // served reports whether a router with a control channel hosts it; see Lamp.hosted.
 	routes  placeRoutes
 	Owner   int32   // position of its router in Routers
 	Hosted  int32   // rows that the router hosts
@@ -136,12 +133,9 @@ type Place struct {
 
 	wantedSince                sim.Time // when Want last changed
 	wantedIndex                uint64   // the end of the log at that time
-	wrongFrom, wrongUntil      sim.Time // see LastWrong
+	wrongFrom                  sim.Time // when it last became wrong
 	createdAfter, deletedAfter uint64   // see takeNeed; the number of an event plus one
 }
-
-// Reached reports whether clients reach the place, by whatever controller.
-func (p *Place) Reached() bool { return p.routes.reachable != 0 }
 
 // right reports whether the place has as many rows as it should, each of them hosted.
 func (p *Place) right() bool {
@@ -292,7 +286,7 @@ func (v *View) updateWrong(i int32) {
 	if wrong {
 		p.wrongFrom = v.Now
 	} else {
-		p.wrongUntil, delta = v.Now, -1
+		delta = -1
 	}
 	r := &v.Routers[p.Owner]
 	if r.Wrong == 0 {
@@ -302,19 +296,6 @@ func (v *View) updateWrong(i int32) {
 	if r.Connected() {
 		v.addWrong(delta)
 	}
-}
-
-// LastWrong returns the latest interval in which p was wrong and its router connected. If p is still wrong, the
-// interval ends now. It is empty if until is not after from.
-func (v *View) LastWrong(p *Place) (from, until sim.Time) {
-	r := &v.Routers[p.Owner]
-	switch {
-	case !r.Connected():
-		return 0, 0
-	case p.Wrong:
-		return max(p.wrongFrom, r.connectedSince), v.Now
-	}
-	return max(p.wrongFrom, r.connectedSince), p.wrongUntil
 }
 
 // updateWant recomputes what the policies and listeners want of place i (a router's slot for one terminator), and

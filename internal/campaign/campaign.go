@@ -17,10 +17,10 @@ import (
 	"sync"
 	"time"
 
-	"gyre/harness"
 	"gyre/internal/campaign/journal"
 	"gyre/internal/cli"
 	"gyre/internal/finding"
+	"gyre/internal/harness"
 	"gyre/internal/parallel"
 )
 

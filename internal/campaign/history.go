@@ -1,6 +1,6 @@
 package campaign
 
-import "gyre/harness/evidence"
+import "gyre/internal/harness/evidence"
 
 // History describes the progress of a campaign, as read from its journals. Each shard has a journal of its own.
 type History struct {

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"gyre/harness"
 	"gyre/internal/finding"
+	"gyre/internal/harness"
 )
 
 // This file decides when a failure is investigated, and for how long. The search comes first: a failure is saved as a

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"gyre/harness/evidence"
+	"gyre/internal/harness/evidence"
 	"gyre/sim"
 )
 

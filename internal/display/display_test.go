@@ -6,8 +6,8 @@ import (
 
 	"pgregory.net/rapid"
 
-	"gyre/harness/evidence"
 	"gyre/internal/display"
+	"gyre/internal/harness/evidence"
 	"gyre/sim"
 )
 

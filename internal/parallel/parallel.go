@@ -8,7 +8,7 @@ import (
 	"runtime"
 	"sync"
 
-	"gyre/harness"
+	"gyre/internal/harness"
 )
 
 // Hunt is the part of *harness.Hunt, the search loop, that does not depend on its result type.

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"gyre/harness"
+	"gyre/internal/harness"
 	"gyre/internal/parallel"
 )
 

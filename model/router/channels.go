@@ -3,6 +3,7 @@ package router
 import (
 	"gyre/model"
 	"gyre/model/hosting"
+	"gyre/model/hosting/core"
 	"gyre/sim"
 )
 
@@ -357,7 +358,7 @@ func (ch *channel) canon(c *sim.Canon, r *Router) {
 	c.Int("backlog", int64(len(ch.backlog)))
 	for _, queued := range ch.backlog {
 		queued.m.Canon(c)
-		hosting.CanonTime(c, "until", queued.until)
+		core.CanonTime(c, "until", queued.until)
 	}
 }
 

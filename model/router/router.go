@@ -285,11 +285,8 @@ func (r *Router) deliverChannelEvent(event model.Code, ctrl sim.NodeID) {
 
 // reportDisconnect tells the registry of the terminators of SDKs that the channel to ctrl was lost, if it listens.
 func (r *Router) reportDisconnect(ctrl sim.NodeID) {
-	switch listener := r.edge.registry.(type) {
-	case core.DisconnectListener:
+	if listener, ok := r.edge.registry.(core.DisconnectListener); ok {
 		listener.Disconnected(ctrl)
-	case core.LossListener: //nolint:staticcheck // Registries of other programs may still implement it.
-		listener.ChannelLost()
 	}
 }
 

@@ -186,7 +186,7 @@ func TestSavedEntryReproducesViolation(t *testing.T) {
 	p := plantest.Builtin(t, "leader-spin")
 	p.Settle = 12 * sim.Second
 	o := plantest.Play(t, p, "ziti-1.0.0", play.Options{})
-	b := play.Buckets(o)[0]
+	b := o.Explain().Buckets[0]
 	e, err := corpusfile.New(o, b, " by\nTestReplay ")
 	if err != nil {
 		t.Fatal(err)

@@ -3,7 +3,7 @@ package generate
 import (
 	"slices"
 
-	"gyre/harness"
+	"gyre/internal/harness"
 	"gyre/scenarios/plan"
 	"gyre/sim"
 )

@@ -2,9 +2,9 @@ package generate
 
 import (
 	"gyre/checker"
-	"gyre/harness"
+	"gyre/internal/harness"
+	"gyre/internal/ziti/cluster"
 	"gyre/model"
-	"gyre/scenarios/cluster"
 	"gyre/scenarios/plan"
 	"gyre/sim"
 )

@@ -1,7 +1,7 @@
 package generate
 
 import (
-	"gyre/harness"
+	"gyre/internal/harness"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/sim"

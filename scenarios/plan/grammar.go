@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"gyre/harness"
-	"gyre/scenarios/cluster"
+	"gyre/internal/harness"
+	"gyre/internal/ziti/cluster"
 )
 
 // Help describes a directive for people.

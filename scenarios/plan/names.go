@@ -6,9 +6,9 @@ import (
 	"strconv"
 	"strings"
 
-	"gyre/harness"
+	"gyre/internal/harness"
+	"gyre/internal/ziti/facts"
 	"gyre/model"
-	"gyre/model/facts"
 )
 
 // nameChecker implements harness.Nouns: it validates the operands of a directive against the nodes of a scenario.

@@ -7,7 +7,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"gyre/harness"
+	"gyre/internal/harness"
 	"gyre/model"
 	"gyre/sim"
 )

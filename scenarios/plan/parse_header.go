@@ -4,7 +4,7 @@ import (
 	"strings"
 	"unicode"
 
-	"gyre/harness"
+	"gyre/internal/harness"
 	"gyre/model"
 	"gyre/sim"
 )

@@ -3,7 +3,7 @@ package plan
 import (
 	"fmt"
 
-	"gyre/harness"
+	"gyre/internal/harness"
 	"gyre/sim"
 )
 

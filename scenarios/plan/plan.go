@@ -4,7 +4,7 @@ import (
 	"strconv"
 	"strings"
 
-	"gyre/harness"
+	"gyre/internal/harness"
 	"gyre/model"
 	"gyre/sim"
 )

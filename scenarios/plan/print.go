@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"gyre/harness"
+	"gyre/internal/harness"
 	"gyre/sim"
 )
 

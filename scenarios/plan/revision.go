@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strconv"
 
-	"gyre/harness"
+	"gyre/internal/harness"
 	"gyre/model"
 )
 

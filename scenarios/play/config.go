@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"gyre/harness"
+	"gyre/internal/harness"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/sim"
@@ -171,10 +171,6 @@ type Supposed struct {
 	Bugs   model.Bugs         // more Races
 	Mended model.ClientFaults // more Fixed
 
-	// SlowElections lengthens the heartbeat timeout of raft by half.
-	//
-	// Deprecated: Since model 5, elections take as long as those of hashicorp/raft.
-	SlowElections bool
 	// SlowStart makes a starting router look for its first channel once a second, as OpenZiti's does.
 	SlowStart bool
 	// TCPTimeouts lets every silent connection time out, and not only those from routers to programs.
@@ -183,21 +179,14 @@ type Supposed struct {
 	Probes bool
 	// LoginsEnd closes the channels of every program whose login has expired.
 	LoginsEnd bool
-	// SurplusFixed takes from each node the bugs that its version has fixed: see model.SurplusBugs.
-	//
-	// Deprecated: Since model 5, a version runs without them.
-	SurplusFixed bool
 }
 
 // apply writes the assumptions s into the configuration of a run. They switch on bugs whose triggers the model does not
-// simulate, slow down elections and the start of routers, and add or remove bugs of the SDK clients.
+// simulate, slow down the start of routers, and add or remove bugs of the SDK clients.
 func (s Supposed) apply(c *model.Config) {
 	c.SetSupposed(s.Races.Union(s.Bugs.Switches()))
-	c.LoginsEnd, c.SurplusFixed = s.LoginsEnd, s.SurplusFixed
+	c.LoginsEnd = s.LoginsEnd
 	c.Suppose(s.Version) // switches on those that this version has
-	if s.SlowElections {
-		c.Params.RaftHeartbeat += c.Params.RaftHeartbeat / 2
-	}
 	if s.SlowStart && c.Params.StartLook == 0 {
 		c.Params.StartLook = sim.Second // how often a starting router looks for its first control channel
 	}

@@ -79,13 +79,3 @@ func TestExplainReturnsNew(t *testing.T) {
 		}
 	})
 }
-
-// TestDeprecatedExplainModifiesOutcome: the deprecated functions add to the outcome itself, as they did.
-func TestDeprecatedExplainModifiesOutcome(t *testing.T) {
-	p := plantest.Builtin(t, "spin-high-latency")
-	o := plantest.Play(t, p, "ziti-1.0.0", play.Options{})
-	found := play.Buckets(o)
-	if v := o.Report.Verdict("no-spin"); v.Chain == nil || len(found) == 0 || !o.Violates(found[0]) {
-		t.Errorf("%+v, %v", v, found)
-	}
-}

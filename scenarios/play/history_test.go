@@ -78,6 +78,7 @@ func TestHistoryAgreesWithTheTrace(t *testing.T) {
 func checkHistory(t *testing.T, h *checker.History, reader *traceReader, gossips bool) {
 	t.Helper()
 	want := reader.history
+	want.Unanswered = h.Unanswered // Destinations reads it, and is checked below.
 	if reader.membersChange {
 		want.Outages = h.Outages
 		if gossips {
@@ -91,6 +92,7 @@ func checkHistory(t *testing.T, h *checker.History, reader *traceReader, gossips
 	checkOrder(t, h.Terminators, func(x checker.Terminator) sim.Time { return x.Created })
 	checkOrder(t, h.Wanted, func(w checker.Wanted) sim.Time { return w.From })
 	checkOrder(t, h.Outages, func(o checker.Outage) sim.Time { return o.From })
+	checkOrder(t, h.Unanswered, func(r checker.Request) sim.Time { return r.Sent })
 	results := []string{"", checker.ResultOK, checker.ResultNotFound, checker.ResultBusy, checker.ResultFailed,
 		checker.ResultStale}
 	destinations := map[checker.Request][]string{}
@@ -100,8 +102,9 @@ func checkHistory(t *testing.T, h *checker.History, reader *traceReader, gossips
 		}
 		destinations[r] = append(destinations[r], reader.sentTo[i])
 	}
+	copied := *h
 	for r, want := range destinations {
-		if got := h.Destinations(r); r.Service == "" || !slices.Contains(results, r.Result) || !slices.Equal(got, want) {
+		if got := copied.Destinations(r); r.Service == "" || !slices.Contains(results, r.Result) || !slices.Equal(got, want) {
 			t.Fatalf("%+v went to %q, want a service, a known result and %q\n%s", r, got, want, reader.plan)
 		}
 	}

@@ -59,10 +59,7 @@ func TestForksDivergeAfterLastExternalEvent(t *testing.T) {
 			t.Errorf("the fork at %v went quiet at %v", quiet, fork.Report.Quiet)
 		}
 	}
-	options := play.Options{Algorithm: o.Algorithm}
-	if err := play.Forks(o, options, 10); err != nil {
-		t.Fatal(err)
-	}
+	o = plantest.Play(t, o.Plan, o.Algorithm.Name, play.Options{Forks: 10})
 	v := o.Report.Verdict("converges")
 	if v.Rung != verdict.Statistical || v.Forks != 10 || v.Escaped != 0 ||
 		!strings.Contains(v.Text, "fewer than 30% would") {

@@ -1,8 +1,8 @@
 package play
 
 import (
+	"gyre/internal/ziti/cluster"
 	"gyre/model"
-	"gyre/scenarios/cluster"
 	"gyre/scenarios/plan"
 	"gyre/sim"
 )

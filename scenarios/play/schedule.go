@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"gyre/harness"
+	"gyre/internal/harness"
 	"gyre/model"
 	"gyre/model/raftlog"
 	"gyre/scenarios/plan"

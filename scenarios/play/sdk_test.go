@@ -121,7 +121,7 @@ settle 45m
 `)
 	o := plantest.Play(t, p, "ziti-2.1.0", play.Options{})
 	if o.Fault != nil || strings.Join(o.Violated(), " ") != "no-storm" {
-		t.Fatalf("fault %v, violated %v", o.Fault, play.Buckets(o))
+		t.Fatalf("fault %v, violated %v", o.Fault, o.Explain().Buckets)
 	}
 	if v := o.Report.Verdict("replicated"); !strings.Contains(v.Text, "1 restored snapshot") {
 		t.Errorf("nothing was compared: %s", v.Text)

@@ -1,7 +1,7 @@
 package play
 
 import (
-	"gyre/harness"
+	"gyre/internal/harness"
 	"gyre/scenarios/plan"
 	"gyre/sim"
 )

@@ -18,7 +18,7 @@ func TestRouterWithoutTunnelerFlagHostsNothing(t *testing.T) {
 		"1m40s host db on rtr1\n2m tunneler-on rtr1\n2m10s retire mail on rtr1\nsettle 45m\n")
 	for _, a := range append(model.Algorithms(), model.IdealAlgorithm()) {
 		o := plantest.Play(t, p, a.Name, play.Options{})
-		if failed := play.Buckets(o); len(failed) > 0 || len(o.Skipped) > 0 {
+		if failed := o.Explain().Buckets; len(failed) > 0 || len(o.Skipped) > 0 {
 			t.Errorf("%s: %v %v", a.Name, failed, o.Skipped)
 		}
 		idle := strings.Join(o.Idle, "; ")
@@ -28,7 +28,7 @@ func TestRouterWithoutTunnelerFlagHostsNothing(t *testing.T) {
 	}
 	off := plantest.Parse(t, head+"1m tunneler-off rtr1\n1m40s host db on rtr1\nsettle 45m\n")
 	o := plantest.Play(t, off, "ziti-2.1.0", play.Options{})
-	if failed := play.Buckets(o); len(failed) > 0 || o.Report.Creates != 4 || o.Report.Deletes != 3 {
+	if failed := o.Explain().Buckets; len(failed) > 0 || o.Report.Creates != 4 || o.Report.Deletes != 3 {
 		t.Errorf("without the flag: %v, %d creates and %d deletes", failed, o.Report.Creates, o.Report.Deletes)
 	}
 }
@@ -44,7 +44,7 @@ func TestClonedIDsDoNotHarmOwner(t *testing.T) {
 			"ziti-2.1.0+B27": "linearizable", "ziti-2.1.0+B27+B41": "converges no-missing agree own-delete reachable",
 		} {
 			var failed []string
-			for _, b := range play.Buckets(plantest.Play(t, p, algorithm, play.Options{})) {
+			for _, b := range plantest.Play(t, p, algorithm, play.Options{}).Explain().Buckets {
 				failed = append(failed, b.Property)
 			}
 			if have := strings.Join(failed, " "); have != want {

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"gyre/harness"
+	"gyre/internal/harness"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/sim"

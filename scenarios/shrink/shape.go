@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strconv"
 
-	"gyre/harness"
+	"gyre/internal/harness"
 	"gyre/scenarios/plan"
 )
 

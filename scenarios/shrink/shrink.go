@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"gyre/checker/verdict"
-	"gyre/harness"
+	"gyre/internal/harness"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"

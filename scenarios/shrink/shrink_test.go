@@ -71,7 +71,7 @@ func TestShrinkReachesFewDirectives(t *testing.T) {
 		if !o.Breaks("no-spin") {
 			t.Errorf("seed %d: the padded scenario does not spin:\n%s", seed, padded)
 		}
-		for _, b := range play.Buckets(o) {
+		for _, b := range o.Explain().Buckets {
 			if b.Property != "no-spin" {
 				continue
 			}
@@ -83,7 +83,7 @@ func TestShrinkReachesFewDirectives(t *testing.T) {
 			switch {
 			case len(best.Steps) > 6 || best.Routers > 1 || !stats.Complete || stats.To != len(best.Steps):
 				t.Errorf("seed %d: not small: %+v\n%s", seed, stats, best)
-			case !slices.Contains(play.Buckets(plantest.Play(t, best, b.Algorithm, play.Options{})), b):
+			case !slices.Contains(plantest.Play(t, best, b.Algorithm, play.Options{}).Explain().Buckets, b):
 				t.Errorf("seed %d: does not violate %q any more:\n%s", seed, b, best)
 			}
 		}
@@ -105,7 +105,7 @@ func TestShrinkKeepsFailing(t *testing.T) {
 		p := pad(plantest.Builtin(t, f.scenario), n, lcg(rapid.Uint64().Draw(rt, "kinds")))
 		p.Seed = sim.Seed(rapid.Uint64Range(0, 1<<20).Draw(rt, "seed"))
 		first := plantest.Play(t, p, f.algorithm, play.Options{})
-		found := play.Buckets(first)
+		found := first.Explain().Buckets
 		if len(found) == 0 {
 			rt.Skip("it does not fail, so there is nothing to shrink")
 		}
@@ -120,8 +120,8 @@ func TestShrinkKeepsFailing(t *testing.T) {
 		again := plantest.Play(t, best, f.algorithm, play.Options{})
 		read, err := plan.Parse(best.Name, best.String())
 		switch {
-		case !slices.Contains(play.Buckets(again), b):
-			rt.Errorf("it no longer violates %q, but %q:\n%s", b, play.Buckets(again), best)
+		case !slices.Contains(again.Explain().Buckets, b):
+			rt.Errorf("it no longer violates %q, but %q:\n%s", b, again.Explain().Buckets, best)
 		case len(best.Steps) > len(p.Steps) || len(again.Skipped) > len(first.Skipped) || stats.Tried > o.Budget:
 			rt.Errorf("not smaller: %+v, skipped %q", stats, again.Skipped)
 		case err != nil || read.String() != best.String():
@@ -147,7 +147,7 @@ func TestShrinkFoldsOptions(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	best, _, err := Plan(p, Options{Options: o, Bucket: play.Buckets(out)[0], Budget: 1})
+	best, _, err := Plan(p, Options{Options: o, Bucket: out.Explain().Buckets[0], Budget: 1})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -170,7 +170,7 @@ func TestShrinkRefusesPassingScenario(t *testing.T) {
 		t.Error("no algorithm, and no error")
 	}
 	stopped := 0
-	b := play.Buckets(plantest.Play(t, p, "ziti-1.0.0", play.Options{}))[0]
+	b := plantest.Play(t, p, "ziti-1.0.0", play.Options{}).Explain().Buckets[0]
 	best, stats, err := Plan(p, Options{Bucket: b, Stop: func() bool { stopped++; return stopped > 3 }})
 	if err != nil || stats.Complete || stats.Tried > 4 || best == nil {
 		t.Errorf("stopped: %+v, %v", stats, err)
@@ -179,8 +179,8 @@ func TestShrinkRefusesPassingScenario(t *testing.T) {
 
 // Faults of one kind have one class, whatever numbers they name.
 func TestFaultClassIgnoresNumbers(t *testing.T) {
-	one := play.Buckets(&play.Outcome{Fault: &sim.Fault{Text: "node 7: index 1203 after 1200\nstack"}})
-	two := play.Buckets(&play.Outcome{Fault: &sim.Fault{Text: "node 12: index 3 after 1"}})
+	one := (&play.Outcome{Fault: &sim.Fault{Text: "node 7: index 1203 after 1200\nstack"}}).Explain().Buckets
+	two := (&play.Outcome{Fault: &sim.Fault{Text: "node 12: index 3 after 1"}}).Explain().Buckets
 	if len(one) != 1 || one[0] != two[0] || one[0].Property != verdict.Fault || one[0].Class != "node-N:-index-N-after-N" {
 		t.Errorf("%+v, %+v", one, two)
 	}

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"gyre/checker"
-	"gyre/harness"
+	"gyre/internal/harness"
 	"gyre/scenarios/plan"
 	"gyre/sim"
 )

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"gyre/checker/internal/phrase"
-	"gyre/harness"
+	"gyre/internal/harness"
 	"gyre/model"
 	"gyre/sim"
 )

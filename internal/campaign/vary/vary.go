@@ -4,7 +4,7 @@ package vary
 import (
 	"slices"
 
-	"gyre/harness"
+	"gyre/internal/harness"
 	"gyre/sim"
 )
 

@@ -3,7 +3,7 @@ package vary
 import (
 	"testing"
 
-	"gyre/harness"
+	"gyre/internal/harness"
 	"gyre/sim"
 )
 

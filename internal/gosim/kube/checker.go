@@ -32,9 +32,9 @@ import (
 	"slices"
 	"strings"
 
-	"gyre/harness/evidence"
 	"gyre/internal/display"
 	"gyre/internal/gosim/kube/protocol"
+	"gyre/internal/harness/evidence"
 	"gyre/sim"
 )
 

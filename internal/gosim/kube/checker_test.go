@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"gyre/harness/evidence"
 	"gyre/internal/gosim/kube/protocol"
+	"gyre/internal/harness/evidence"
 	"gyre/sim"
 )
 

@@ -7,10 +7,10 @@ import (
 	"slices"
 	"strings"
 
-	"gyre/harness"
-	"gyre/harness/evidence"
 	"gyre/internal/display"
 	"gyre/internal/gosim/kube/protocol"
+	"gyre/internal/harness"
+	"gyre/internal/harness/evidence"
 	"gyre/sim"
 )
 

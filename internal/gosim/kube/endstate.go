@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"strings"
 
-	"gyre/harness/evidence"
 	"gyre/internal/gosim/kube/protocol"
+	"gyre/internal/harness/evidence"
 	"gyre/sim"
 )
 

@@ -6,8 +6,8 @@ import (
 	"regexp"
 	"strings"
 
-	"gyre/harness/evidence"
 	"gyre/internal/gosim/kube/protocol"
+	"gyre/internal/harness/evidence"
 	"gyre/sim"
 )
 

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"gyre/harness/evidence"
 	"gyre/internal/gosim/kube/protocol"
+	"gyre/internal/harness/evidence"
 	"gyre/sim"
 )
 

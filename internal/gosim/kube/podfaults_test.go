@@ -5,8 +5,8 @@ import (
 	"slices"
 	"testing"
 
-	"gyre/harness"
 	"gyre/internal/gosim/kube/protocol"
+	"gyre/internal/harness"
 	"gyre/sim"
 )
 

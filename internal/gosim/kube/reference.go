@@ -6,8 +6,8 @@ import (
 	"maps"
 	"slices"
 
-	"gyre/harness/evidence"
 	"gyre/internal/gosim/kube/protocol"
+	"gyre/internal/harness/evidence"
 	"gyre/sim"
 )
 

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"gyre/harness/evidence"
 	"gyre/internal/display"
 	"gyre/internal/gosim/kube/protocol"
+	"gyre/internal/harness/evidence"
 )
 
 // An operator that builds a list or a file in the order of a map undoes its own write in some passes. That loop ends as

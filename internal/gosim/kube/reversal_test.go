@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"gyre/harness/evidence"
+	"gyre/internal/harness/evidence"
 	"gyre/sim"
 )
 

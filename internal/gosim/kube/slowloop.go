@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"strings"
 
-	"gyre/harness"
-	"gyre/harness/evidence"
 	"gyre/internal/display"
 	"gyre/internal/gosim/kube/protocol"
+	"gyre/internal/harness"
+	"gyre/internal/harness/evidence"
 	"gyre/sim"
 )
 

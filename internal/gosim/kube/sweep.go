@@ -5,8 +5,8 @@ import (
 	"net/http"
 	"slices"
 
-	"gyre/harness"
 	"gyre/internal/gosim/kube/protocol"
+	"gyre/internal/harness"
 	"gyre/sim"
 )
 

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"gyre/harness"
 	"gyre/internal/gosim/kube/protocol"
+	"gyre/internal/harness"
 	"gyre/sim"
 )
 

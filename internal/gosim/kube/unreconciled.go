@@ -8,9 +8,9 @@ import (
 	"strings"
 	"sync"
 
-	"gyre/harness/evidence"
 	"gyre/internal/display"
 	"gyre/internal/gosim/kube/protocol"
+	"gyre/internal/harness/evidence"
 	"gyre/sim"
 )
 

@@ -6,10 +6,10 @@ import (
 	"strings"
 	"sync"
 
-	"gyre/harness"
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/gosim/program/world"
+	"gyre/internal/harness"
 	"gyre/sim"
 )
 

@@ -5,10 +5,10 @@ import (
 	"errors"
 	"slices"
 
-	"gyre/harness"
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/gosim/program/world"
+	"gyre/internal/harness"
 )
 
 // A scenario is written for runs of a few minutes. An outage of an hour can violate its expectations although the

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 
-	"gyre/harness"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/program/assertion"
 	"gyre/internal/gosim/program/expect"
@@ -14,6 +13,7 @@ import (
 	"gyre/internal/gosim/program/operator"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/gosim/program/world"
+	"gyre/internal/harness"
 	"gyre/sim"
 )
 

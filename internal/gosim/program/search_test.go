@@ -10,12 +10,12 @@ import (
 	"strings"
 	"testing"
 
-	"gyre/harness"
 	"gyre/internal/campaign"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/kube"
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/harness"
 	"gyre/internal/testkit/programtest"
 	"gyre/sim"
 )

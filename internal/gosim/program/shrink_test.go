@@ -5,10 +5,10 @@ import (
 	"slices"
 	"testing"
 
-	"gyre/harness"
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/gosim/program/world"
+	"gyre/internal/harness"
 	"gyre/internal/testkit/programtest"
 	"gyre/sim"
 )

@@ -17,10 +17,10 @@ import (
 	"strings"
 	"time"
 
-	"gyre/harness/evidence"
 	"gyre/internal/campaign"
 	"gyre/internal/explain"
 	"gyre/internal/finding"
+	"gyre/internal/harness/evidence"
 )
 
 // Status is the result of a case.

@@ -12,7 +12,7 @@ import (
 	"github.com/joshdk/go-junit"
 	"github.com/owenrumney/go-sarif/v3/pkg/report/v210/sarif"
 
-	"gyre/harness/evidence"
+	"gyre/internal/harness/evidence"
 )
 
 var properties = []Rule{{"no-spin", "nothing turns for ever"}, {"no-orphan", "no row without its terminator."}}

@@ -3,8 +3,8 @@ package ci
 import (
 	"testing"
 
-	"gyre/harness/evidence"
 	"gyre/internal/finding"
+	"gyre/internal/harness/evidence"
 )
 
 // caseWith returns the case of a finding with the summary "title" that has occurred in TestA.

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"gyre/harness/evidence"
+	"gyre/internal/harness/evidence"
 )
 
 // junitTextMax limits the text of a result. libxml2, which GitLab uses, rejects a file with a text of over 10 MB.

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"gyre/harness/evidence"
 	"gyre/internal/finding"
+	"gyre/internal/harness/evidence"
 )
 
 func TestJUnitCountsTheCasesOfEachSuiteAndOfAll(t *testing.T) {

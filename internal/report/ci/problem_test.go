@@ -9,9 +9,9 @@ import (
 	"github.com/joshdk/go-junit"
 	"github.com/owenrumney/go-sarif/v3/pkg/report/v210/sarif"
 
-	"gyre/harness/evidence"
 	"gyre/internal/campaign"
 	"gyre/internal/finding"
+	"gyre/internal/harness/evidence"
 )
 
 // junitResults reads the JUnit XML of r back, and returns a line for each test case.

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"gyre/harness/evidence"
 	"gyre/internal/finding"
+	"gyre/internal/harness/evidence"
 )
 
 func TestSARIFResultFollowsTheStateOfItsFinding(t *testing.T) {

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"gyre/harness/evidence"
 	"gyre/internal/finding"
+	"gyre/internal/harness/evidence"
 )
 
 func TestSummaryExplainsFailuresAndFoldsTheRest(t *testing.T) {

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"testing"
 
-	"gyre/harness/evidence"
 	"gyre/internal/campaign"
+	"gyre/internal/harness/evidence"
 	"gyre/internal/report/ci"
 )
 

@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"strings"
 
-	"gyre/harness/evidence"
+	"gyre/internal/harness/evidence"
 	"gyre/internal/report/recording"
 	"gyre/internal/trace"
 	"gyre/sim"

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"gyre/harness/evidence"
 	"gyre/internal/finding"
+	"gyre/internal/harness/evidence"
 	"gyre/internal/report/ci"
 )
 

@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"gyre/harness/evidence"
 	"gyre/internal/campaign"
 	"gyre/internal/explain"
+	"gyre/internal/harness/evidence"
 	"gyre/internal/report/ci"
 	"gyre/internal/report/page"
 	"gyre/internal/report/recording"

@@ -6,9 +6,9 @@ import (
 	"strings"
 	"testing"
 
-	"gyre/harness/evidence"
 	"gyre/internal/campaign"
 	"gyre/internal/finding"
+	"gyre/internal/harness/evidence"
 	"gyre/internal/report/ci"
 	"gyre/internal/report/page"
 )

@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"slices"
 
-	"gyre/harness/evidence"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/program"
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/harness/evidence"
 	"gyre/internal/report/ci"
 )
 

@@ -4,11 +4,11 @@ import (
 	"slices"
 	"strings"
 
-	"gyre/harness/evidence"
 	"gyre/internal/explain"
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/gosim/program/world"
+	"gyre/internal/harness/evidence"
 	"gyre/internal/report/page"
 	"gyre/internal/report/recording"
 	"gyre/sim"

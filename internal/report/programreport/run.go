@@ -6,7 +6,6 @@ import (
 	"io"
 	"slices"
 
-	"gyre/harness/evidence"
 	"gyre/internal/campaign"
 	"gyre/internal/cli"
 	"gyre/internal/display"
@@ -15,6 +14,7 @@ import (
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/requests"
 	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/harness/evidence"
 	"gyre/internal/redact"
 	"gyre/internal/report/ci"
 )

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"testing"
 
-	"gyre/harness"
+	"gyre/internal/harness"
 	"gyre/internal/trace"
 	"gyre/sim"
 )

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"gyre/harness/evidence"
 	"gyre/internal/explain"
+	"gyre/internal/harness/evidence"
 	"gyre/internal/report/ci"
 	"gyre/internal/report/page"
 	"gyre/internal/report/recording"

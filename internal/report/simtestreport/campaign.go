@@ -10,11 +10,11 @@ import (
 	"strings"
 	"time"
 
-	"gyre/harness/evidence"
 	"gyre/internal/campaign"
 	"gyre/internal/campaign/viatest"
 	"gyre/internal/cli"
 	"gyre/internal/finding"
+	"gyre/internal/harness/evidence"
 	"gyre/internal/redact"
 	"gyre/internal/report/ci"
 )

@@ -5,11 +5,11 @@ import (
 	"io"
 	"slices"
 
-	"gyre/harness"
-	"gyre/harness/evidence"
 	"gyre/internal/cli"
 	"gyre/internal/display"
 	"gyre/internal/explain/handover"
+	"gyre/internal/harness"
+	"gyre/internal/harness/evidence"
 	"gyre/internal/redact"
 	"gyre/internal/report/debugger"
 	"gyre/internal/report/page"

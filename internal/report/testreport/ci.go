@@ -7,13 +7,13 @@ import (
 	"slices"
 	"strings"
 
-	"gyre/harness/evidence"
 	"gyre/internal/cli"
 	"gyre/internal/explain"
 	"gyre/internal/gosim/gotest"
 	"gyre/internal/gosim/gotest/investigate"
 	"gyre/internal/gosim/gotest/runner"
 	"gyre/internal/gosim/gotest/triage"
+	"gyre/internal/harness/evidence"
 	"gyre/internal/report/ci"
 )
 

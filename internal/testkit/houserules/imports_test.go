@@ -16,7 +16,7 @@ import (
 // to one of the three lists below, and no general package depends on OpenZiti, not even in its tests.
 var (
 	generalPackages = []string{
-		"gyre/sim", "gyre/harness", "gyre/simtest", "gyre/internal/gosim", "gyre/internal/report", "gyre/internal/cli",
+		"gyre/sim", "gyre/internal/harness", "gyre/simtest", "gyre/internal/gosim", "gyre/internal/report", "gyre/internal/cli",
 		"gyre/internal/parallel", "gyre/internal/safefile", "gyre/internal/textfile", "gyre/internal/testkit",
 		"gyre/internal/finding", "gyre/internal/campaign", "gyre/internal/gitbase", "gyre/internal/shard",
 		"gyre/internal/samestate", "gyre/internal/trace", "gyre/internal/explain", "gyre/internal/display",
@@ -28,10 +28,9 @@ var (
 		"gyre/model", "gyre/checker", "gyre/scenarios", "gyre/corpus", "gyre/docs", "gyre/internal/ziti",
 		"go.etcd.io/raft",
 	}
-	// These serve both products. The programs in "released" use the whole public API.
+	// These serve both products.
 	joiningPackages = []string{
-		"gyre/cmd", "gyre/gyretest", "gyre/internal/testkit/apicompat/released", "gyre/internal/testkit/gatetest",
-		"gyre/examples/scenario",
+		"gyre/cmd", "gyre/gyretest", "gyre/internal/testkit/gatetest", "gyre/examples/scenario",
 		"gyre/" + "examples/hosting", // A move of the module would keep the name of this nested one, but renames its key.
 		"gyre/" + "examples/rawnode", // It has nothing of OpenZiti, but uses the same raft library.
 	}

@@ -18,7 +18,7 @@ import (
 //
 // An exception is a comment at the end of the line it excuses, with a reason: "//tidy:ok sorted below". The
 // exceptions are counted, so that nobody adds one unseen: look at the new one, then change the number.
-const exceptions = 39
+const exceptions = 35
 
 const (
 	functionMax = 70  // lines from func to the closing brace, not counting comments and rows of tables
@@ -34,20 +34,21 @@ var (
 		"strings", "unicode", "unicode/utf8",
 	}
 	allowed = map[string][]string{
-		"sim":           {},
-		"harness":       {"gyre/sim", "gyre/harness/..."},
-		"model":         {"gyre/sim", "gyre/model/..."},
-		"model/raftlog": {"gyre/sim", "gyre/model", "go.etcd.io/raft/v3/...", "google.golang.org/protobuf/proto"},
-		"checker": {"gyre/sim", "gyre/harness/...", "gyre/model/...", "gyre/checker/...",
+		"sim":                 {},
+		"internal/harness":    {"gyre/sim", "gyre/internal/harness/..."},
+		"internal/ziti/facts": {},
+		"model":               {"gyre/sim", "gyre/model/...", "gyre/internal/ziti/facts"},
+		"model/raftlog":       {"gyre/sim", "gyre/model", "go.etcd.io/raft/v3/...", "google.golang.org/protobuf/proto"},
+		"checker": {"gyre/sim", "gyre/internal/harness/...", "gyre/model/...", "gyre/checker/...",
 			"gyre/internal/mermaid", "github.com/anishathalye/porcupine"},
 
-		"scenarios":         {"gyre/sim", "gyre/harness", "gyre/model", "gyre/model/facts", "gyre/checker/verdict", "gyre/scenarios/...", "embed", "path"},
-		"scenarios/cluster": {"gyre/sim", "gyre/model", "gyre/model/raftlog", "gyre/harness"},
-		"scenarios/plan":    {"gyre/sim", "gyre/model", "gyre/model/facts", "gyre/checker/...", "gyre/harness", "gyre/scenarios/cluster"},
-		"scenarios/play":    {"gyre/sim", "gyre/model/...", "gyre/checker/...", "gyre/harness", "gyre/scenarios/cluster", "gyre/scenarios/plan"},
-		"scenarios/generate": {"gyre/sim", "gyre/model", "gyre/checker/...", "gyre/harness",
-			"gyre/scenarios/cluster", "gyre/scenarios/plan"},
-		"scenarios/shrink": {"gyre/sim", "gyre/checker", "gyre/checker/verdict", "gyre/model", "gyre/harness", "gyre/scenarios/plan", "gyre/scenarios/play"},
+		"scenarios":             {"gyre/sim", "gyre/internal/harness", "gyre/model", "gyre/internal/ziti/facts", "gyre/checker/verdict", "gyre/scenarios/...", "embed", "path"},
+		"internal/ziti/cluster": {"gyre/sim", "gyre/model", "gyre/model/raftlog", "gyre/internal/harness"},
+		"scenarios/plan":        {"gyre/sim", "gyre/model", "gyre/internal/ziti/facts", "gyre/checker/...", "gyre/internal/harness", "gyre/internal/ziti/cluster"},
+		"scenarios/play":        {"gyre/sim", "gyre/model/...", "gyre/checker/...", "gyre/internal/harness", "gyre/internal/ziti/cluster", "gyre/scenarios/plan"},
+		"scenarios/generate": {"gyre/sim", "gyre/model", "gyre/checker/...", "gyre/internal/harness",
+			"gyre/internal/ziti/cluster", "gyre/scenarios/plan"},
+		"scenarios/shrink": {"gyre/sim", "gyre/checker", "gyre/checker/verdict", "gyre/model", "gyre/internal/harness", "gyre/scenarios/plan", "gyre/scenarios/play"},
 		"scenarios/corpusfile": {"gyre/model", "gyre/checker/...", "gyre/scenarios/plan", "gyre/scenarios/play",
 			"gyre/internal/wrap"},
 	}

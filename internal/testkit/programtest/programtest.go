@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"gyre/harness"
 	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/harness"
 	"gyre/sim"
 )
 

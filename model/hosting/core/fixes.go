@@ -51,13 +51,6 @@ type DisconnectListener interface {
 	Disconnected(ctrl sim.NodeID)
 }
 
-// LossListener is a DisconnectListener that is not told which channel was lost.
-//
-// Deprecated: Use [DisconnectListener]. A registry that repeats its creates after every loss sends duplicates.
-type LossListener interface {
-	ChannelLost()
-}
-
 // CreateTimeout is how long a router waits for the answer to a create, with the fix for S34.
 const CreateTimeout = 15 * sim.Second
 

@@ -32,7 +32,7 @@ func TestBlamedBugIsNeededForTheViolation(t *testing.T) {
 		if err != nil || o.Fault != nil {
 			t.Fatal(name, err, o.Fault)
 		}
-		for _, b := range play.Buckets(o) {
+		for _, b := range o.Explain().Buckets {
 			if b.Property == e.Property {
 				t.Errorf("%s: %s violates %s without the bug, too", name, release, b.Property)
 			}

@@ -64,8 +64,6 @@ Exit codes: 0 everything that can be compared agrees, 1 something differs, 2 bad
 	f.BoolVar(&c.JSON, "json", false, "print one JSON object per timeline, then one with the totals")
 	f.BoolVar(&c.Brief, "brief", false, "print only the totals")
 	f.StringVar(&c.story, "scenario", "", "the scenario that describes what happened to the cluster of FILE")
-	f.StringVar(&c.story, "story", "", "the earlier name of --scenario")
-	f.Lookup("story").Hidden = true
 	f.StringVarP(&c.algorithm, "algorithm", "a", model.Newest().Name, "what the cluster ran, for --scenario")
 	f.BoolVarP(&c.Verbose, "verbose", "v", false, "a line for each kind of event of each timeline")
 	return cmd

@@ -97,13 +97,13 @@ func TestCalibrateCluster(t *testing.T) {
 		code           int
 	}
 	for _, c := range longtest.Every(6, []row{ // the first, and a usage
-		{logs + "base --story " + stories + "base.txt", "10 of 10 services", "", command.ExitOK},
-		{logs + "upgrade --story " + stories + "upgrade.txt", "200 of 200 services", "", command.ExitOK},
-		{logs + "upgrade --story " + stories + "upgrade.txt --json", `{"schema":"gyre.calibrate.cluster/1","fates":[{"router":"er1",`,
+		{logs + "base --scenario " + stories + "base.txt", "10 of 10 services", "", command.ExitOK},
+		{logs + "upgrade --scenario " + stories + "upgrade.txt", "200 of 200 services", "", command.ExitOK},
+		{logs + "upgrade --scenario " + stories + "upgrade.txt --json", `{"schema":"gyre.calibrate.cluster/1","fates":[{"router":"er1",`,
 			"", command.ExitOK},
-		{logs + "upgrade --story " + stories + "edits.txt --brief", "100 of 200 services", "", command.ExitViolated},
-		{"--story " + stories + "edits.txt", "", "name the recording, too", command.ExitBadUsage},
-		{logs + "services.json --story " + stories + "edits.txt", "", "has no terminators", command.ExitBadUsage},
+		{logs + "upgrade --scenario " + stories + "edits.txt --brief", "100 of 200 services", "", command.ExitViolated},
+		{"--scenario " + stories + "edits.txt", "", "name the recording, too", command.ExitBadUsage},
+		{logs + "services.json --scenario " + stories + "edits.txt", "", "has no terminators", command.ExitBadUsage},
 		{logs + "upgrade", "", "needs --scenario SCENARIO", command.ExitBadUsage},
 	}) {
 		stdout, stderr, code := cmdtest.Run(t, append([]string{"calibrate"}, strings.Fields(c.args)...)...)

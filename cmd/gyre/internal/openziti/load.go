@@ -31,28 +31,11 @@ func FindScenario(name string) (scenarios.File, error) {
 		file.Name += ".txt"
 		return file, nil
 	}
-	name = presentPath(name)
 	text, err := readScenarioFile(name)
 	if name == standardInput {
 		name = "stdin.txt"
 	}
 	return scenarios.File{Name: name, Text: text}, err
-}
-
-// presentPath returns the path that a file has today, if it is named by the one that it had in the directory docs of
-// an earlier checkout of Gyre. It returns any other name unchanged.
-func presentPath(name string) string {
-	before, after, found := strings.Cut("/"+filepath.ToSlash(name), "/docs/")
-	if _, err := os.Stat(name); err == nil || !found {
-		return name
-	}
-	for _, dir := range []string{"/scenarios/", "/examples/"} {
-		moved := filepath.FromSlash((before + dir + after)[1:])
-		if _, err := os.Stat(moved); err == nil {
-			return moved
-		}
-	}
-	return name
 }
 
 // loadScenario finds and parses a scenario of the model, which may be a saved failure.

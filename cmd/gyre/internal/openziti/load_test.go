@@ -3,7 +3,6 @@ package openziti
 import (
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 )
 
@@ -21,21 +20,6 @@ func TestAFileOnDiskHidesTheScenarioOfTheManual(t *testing.T) {
 	}
 	if _, err := FindScenario(name + ".gone"); err == nil {
 		t.Error("found a scenario that exists nowhere")
-	}
-}
-
-func TestPathsOfEarlierReleasesStillWork(t *testing.T) {
-	const dir = "docs/suspects"
-	if file, err := FindScenario(dir + "/S24-twins.txt"); err != nil || !strings.Contains(file.Text, "cluster ") {
-		t.Errorf("FindScenario = %q, %v", file.Text, err)
-	}
-	const checkout, module = "../../../../", "/found/diskv/power.txt"
-	if file, err := FindScenario(checkout + "docs" + module); err != nil ||
-		filepath.ToSlash(file.Name) != checkout+"examples"+module {
-		t.Errorf("the scenario of an example is %q, %v", file.Name, err)
-	}
-	if rows, err := measuredRows([]string{dir}); err != nil || len(rows) < 20 {
-		t.Errorf("gyre matrix measure %s has %d rows: %v", dir, len(rows), err)
 	}
 }
 

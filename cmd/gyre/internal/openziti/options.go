@@ -10,9 +10,9 @@ import (
 
 	"gyre/cmd/gyre/internal/command"
 	"gyre/internal/cli"
+	"gyre/internal/ziti/facts"
 	"gyre/internal/ziti/report/runreport"
 	"gyre/model"
-	"gyre/model/facts"
 	"gyre/scenarios"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"

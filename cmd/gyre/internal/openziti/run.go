@@ -102,8 +102,6 @@ func (s *Scenario) Run(cmd *cobra.Command, f *RunFlags) error {
 	if f.code.paths != nil {
 		return s.runOnCode(cmd, f)
 	}
-	command.WarnIgnored(cmd, "history", "it applies only to real programs")
-	command.WarnIgnored(cmd, "disk-states", "it applies only to real programs")
 	command.WarnIgnored(cmd, "failfast", allReleasesRun)
 	command.WarnIgnored(cmd, "stop-at-first", allReleasesRun)
 	command.WarnIgnored(cmd, "keep", "it applies only with --code")

@@ -146,8 +146,8 @@ func TestScenes(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if len(out.Idle) > 0 || len(out.Skipped) > 0 || len(play.Buckets(out)) > 0 {
-			t.Errorf("%s: idle %q, skipped %q, violated %v", file, out.Idle, out.Skipped, play.Buckets(out))
+		if len(out.Idle) > 0 || len(out.Skipped) > 0 || len(out.Explain().Buckets) > 0 {
+			t.Errorf("%s: idle %q, skipped %q, violated %v", file, out.Idle, out.Skipped, out.Explain().Buckets)
 		}
 	}
 }

@@ -34,9 +34,6 @@ var Subject = &subject.Subject{
 		"report": "algorithm bug without set events seed order",
 		"debug":  "algorithm bug without set events seed order",
 	},
-	Ignored: map[string]string{
-		"run": "disk-states history no-explain", "fuzz": "no-explain", "replay": "no-explain", "trace": "full",
-	},
 	Owns: func(_, path string) bool {
 		return strings.HasSuffix(path, corpus.Extension) || strings.HasSuffix(path, baseline.Extension)
 	},

@@ -13,8 +13,6 @@ type Subject struct {
 	// Flags has, for each verb, the flags that this subject takes and some other does not. A flag that no subject lists is
 	// general: all take it, and help shows it first.
 	Flags map[string]string
-	// Ignored has the flags of other subjects that this one accepts without effect, as earlier releases did.
-	Ignored map[string]string
 
 	// Owns reports whether a regular file, which may be damaged, is one of the subject's for the given verb.
 	Owns func(verb, path string) bool

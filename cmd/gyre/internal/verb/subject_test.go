@@ -64,7 +64,7 @@ func TestEachFlagIsTakenOrRefusedWithACommandThatIs(t *testing.T) {
 	for _, verbName := range verb.Names {
 		flags := command.FindVerb(root.Command(io.Discard), verbName).Flags()
 		for _, s := range verb.Subjects {
-			for name := range strings.FieldsSeq(s.Flags[verbName] + " " + s.Ignored[verbName] + " " + generalFlags[verbName]) {
+			for name := range strings.FieldsSeq(s.Flags[verbName] + " " + generalFlags[verbName]) {
 				if flags.Lookup(name) == nil {
 					t.Errorf("gyre %s has no flag --%s for %s", verbName, name, s.Name)
 				}

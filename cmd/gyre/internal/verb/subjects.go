@@ -111,9 +111,7 @@ func namesOf(all []*subject.Subject) string {
 func CheckFlags(cmd *cobra.Command, what string, present ...*subject.Subject) error {
 	verb := cmd.Name()
 	accepted := func(flag string) bool {
-		return slices.ContainsFunc(present, func(s *subject.Subject) bool {
-			return takes(s, verb, flag) || slices.Contains(strings.Fields(s.Ignored[verb]), flag)
-		})
+		return slices.ContainsFunc(present, func(s *subject.Subject) bool { return takes(s, verb, flag) })
 	}
 	refused := ""
 	cmd.Flags().Visit(func(f *pflag.Flag) {

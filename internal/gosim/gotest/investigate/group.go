@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"gyre/harness"
 	"gyre/internal/gosim/gotest/runner"
+	"gyre/internal/harness"
 )
 
 // memberList is a group's members as a candidate for harness.Search.

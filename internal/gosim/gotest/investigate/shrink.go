@@ -4,11 +4,11 @@ import (
 	"slices"
 	"time"
 
-	"gyre/harness"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/gotest/runner"
 	"gyre/internal/gosim/gotest/schedule"
 	"gyre/internal/gosim/overlay"
+	"gyre/internal/harness"
 )
 
 // A Shrinker is Shrink or ShrinkPart.

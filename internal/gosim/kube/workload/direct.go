@@ -4,10 +4,10 @@ import (
 	"reflect"
 	"slices"
 
-	"gyre/harness"
 	"gyre/internal/gosim/kube"
 	"gyre/internal/gosim/kube/kubectl"
 	"gyre/internal/gosim/kube/protocol"
+	"gyre/internal/harness"
 )
 
 // A replay follows a workload without a cluster.

@@ -4,10 +4,10 @@ import (
 	"slices"
 	"strings"
 
-	"gyre/harness"
 	"gyre/internal/gosim/kube"
 	"gyre/internal/gosim/kube/kubectl"
 	"gyre/internal/gosim/kube/protocol"
+	"gyre/internal/harness"
 	"gyre/sim"
 )
 

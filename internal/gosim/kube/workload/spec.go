@@ -7,10 +7,10 @@ import (
 	"slices"
 	"strings"
 
-	"gyre/harness"
 	"gyre/internal/gosim/kube"
 	"gyre/internal/gosim/kube/kubectl"
 	"gyre/internal/gosim/kube/protocol"
+	"gyre/internal/harness"
 )
 
 // This file has the variations in which users edit their own objects.

@@ -3,9 +3,9 @@ package workload
 import (
 	"slices"
 
-	"gyre/harness"
 	"gyre/internal/gosim/kube"
 	"gyre/internal/gosim/kube/kubectl"
+	"gyre/internal/harness"
 )
 
 // A Tour is variations that take turns in one cluster, since it costs more to start a cluster than to edit an object.

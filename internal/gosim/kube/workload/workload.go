@@ -10,10 +10,10 @@ import (
 	"slices"
 	"strings"
 
-	"gyre/harness"
 	"gyre/internal/gosim/kube"
 	"gyre/internal/gosim/kube/kubectl"
 	"gyre/internal/gosim/kube/protocol"
+	"gyre/internal/harness"
 )
 
 // CommandOf returns the kubectl command of a directive for which kube.IsCommand is true.

@@ -7,10 +7,10 @@ import (
 	"strings"
 	"testing"
 
-	"gyre/harness"
 	"gyre/internal/gosim/kube"
 	"gyre/internal/gosim/kube/kubectl"
 	"gyre/internal/gosim/kube/protocol"
+	"gyre/internal/harness"
 	"gyre/sim"
 )
 

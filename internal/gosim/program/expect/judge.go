@@ -8,12 +8,12 @@ import (
 	"slices"
 	"strings"
 
-	"gyre/harness"
 	"gyre/internal/cli"
 	"gyre/internal/explain"
 	"gyre/internal/gosim/history"
 	"gyre/internal/gosim/program/requests"
 	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/harness"
 	"gyre/sim"
 )
 

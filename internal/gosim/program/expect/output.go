@@ -8,10 +8,10 @@ import (
 	"strings"
 	"time"
 
-	"gyre/harness"
 	"gyre/internal/explain"
 	"gyre/internal/gosim/program/assertion"
 	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/harness"
 	"gyre/sim"
 )
 

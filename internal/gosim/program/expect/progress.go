@@ -5,11 +5,11 @@ import (
 	"math/bits"
 	"slices"
 
-	"gyre/harness"
-	"gyre/harness/evidence"
 	"gyre/internal/display"
 	"gyre/internal/explain"
 	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/harness"
+	"gyre/internal/harness/evidence"
 	"gyre/sim"
 )
 

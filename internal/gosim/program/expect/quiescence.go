@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"strings"
 
-	"gyre/harness"
 	"gyre/internal/display"
+	"gyre/internal/harness"
 	"gyre/sim"
 )
 

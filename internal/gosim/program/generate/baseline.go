@@ -3,9 +3,9 @@ package generate
 import (
 	"slices"
 
-	"gyre/harness"
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/harness"
 	"gyre/sim"
 )
 

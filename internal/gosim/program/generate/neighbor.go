@@ -1,8 +1,8 @@
 package generate
 
 import (
-	"gyre/harness"
 	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/harness"
 	"gyre/sim"
 )
 

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"gyre/harness"
 	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/harness"
 	"gyre/sim"
 )
 

@@ -3,8 +3,8 @@ package generate
 import (
 	"slices"
 
-	"gyre/harness"
 	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/harness"
 	"gyre/sim"
 )
 

@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"testing"
 
-	"gyre/harness"
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/requests/hurl"
 	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/harness"
 	"gyre/internal/testkit/check"
 	"gyre/internal/testkit/programtest"
 	"gyre/sim"

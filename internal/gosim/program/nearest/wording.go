@@ -6,9 +6,9 @@ import (
 	"strings"
 	"time"
 
-	"gyre/harness"
 	"gyre/internal/cli"
 	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/harness"
 )
 
 // A wording says how a passing plan differs from a failing one.

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"strings"
 
-	"gyre/harness"
 	"gyre/internal/cli"
 	"gyre/internal/gosim/kube"
 	"gyre/internal/gosim/kube/kubectl"
@@ -13,6 +12,7 @@ import (
 	"gyre/internal/gosim/kube/workload"
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/harness"
 )
 
 // This file carries out the directives that have a kubectl command.

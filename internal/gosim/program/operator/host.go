@@ -11,12 +11,12 @@ import (
 	"slices"
 	"time"
 
-	"gyre/harness"
 	"gyre/internal/gosim/hostfs"
 	"gyre/internal/gosim/kube"
 	"gyre/internal/gosim/kube/protocol"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/gosim/program/world"
+	"gyre/internal/harness"
 )
 
 // Boot implements world.Extension. It gives a host the files with which it runs or reaches the cluster, and returns the

@@ -8,12 +8,12 @@ import (
 	"testing"
 	"time"
 
-	"gyre/harness"
 	"gyre/internal/gosim/kube"
 	"gyre/internal/gosim/kube/workload"
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/generate"
 	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/harness"
 	"gyre/internal/testkit/programtest"
 	"gyre/sim"
 )

@@ -1,10 +1,10 @@
 package operator
 
 import (
-	"gyre/harness"
 	"gyre/internal/gosim/kube"
 	"gyre/internal/gosim/kube/protocol"
 	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/harness"
 )
 
 // armPodFault tells the control plane to make a pod or a Job fail. It returns why that is impossible, or "". A crash of

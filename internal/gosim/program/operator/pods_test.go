@@ -3,7 +3,7 @@ package operator
 import (
 	"testing"
 
-	"gyre/harness"
+	"gyre/internal/harness"
 	"gyre/internal/testkit/programtest"
 )
 

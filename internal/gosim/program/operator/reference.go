@@ -7,11 +7,11 @@ import (
 	"sync"
 	"time"
 
-	"gyre/harness"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/kube"
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/harness"
 	"gyre/sim"
 )
 

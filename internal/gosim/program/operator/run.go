@@ -12,7 +12,6 @@ import (
 	"strings"
 	"time"
 
-	"gyre/harness"
 	"gyre/internal/gosim/kube"
 	"gyre/internal/gosim/kube/protocol"
 	"gyre/internal/gosim/kube/route"
@@ -20,6 +19,7 @@ import (
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/gosim/program/world"
+	"gyre/internal/harness"
 	"gyre/sim"
 )
 

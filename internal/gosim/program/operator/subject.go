@@ -10,7 +10,6 @@ import (
 	"sync"
 	"time"
 
-	"gyre/harness"
 	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/kube"
@@ -18,6 +17,7 @@ import (
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/generate"
 	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/harness"
 	"gyre/sim"
 )
 

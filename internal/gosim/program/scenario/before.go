@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"gyre/harness"
+	"gyre/internal/harness"
 )
 
 const beforeUsage = "before NODES [once] runs COMMAND"

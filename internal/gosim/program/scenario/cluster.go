@@ -11,9 +11,9 @@ import (
 	"strings"
 	"sync"
 
-	"gyre/harness"
 	"gyre/internal/gosim/kube"
 	"gyre/internal/gosim/kube/protocol"
+	"gyre/internal/harness"
 	"gyre/internal/safefile"
 	"gyre/sim"
 )

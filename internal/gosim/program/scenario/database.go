@@ -1,7 +1,7 @@
 package scenario
 
 import (
-	"gyre/harness"
+	"gyre/internal/harness"
 	"gyre/sim"
 )
 

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"gyre/harness"
+	"gyre/internal/harness"
 	"gyre/sim"
 )
 

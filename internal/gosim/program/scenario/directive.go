@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"gyre/harness"
+	"gyre/internal/harness"
 )
 
 // GeneralDirectives defines the timed directives of all scenarios: the generic host and link faults except overload,

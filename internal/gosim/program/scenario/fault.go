@@ -5,8 +5,8 @@ import (
 	"strings"
 	"sync"
 
-	"gyre/harness"
 	"gyre/internal/gosim/kube"
+	"gyre/internal/harness"
 	"gyre/sim"
 )
 

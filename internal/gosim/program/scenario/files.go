@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"gyre/harness"
 	"gyre/internal/gosim/server"
+	"gyre/internal/harness"
 	"gyre/internal/safefile"
 )
 

@@ -6,10 +6,10 @@ import (
 	"regexp"
 	"strings"
 
-	"gyre/harness"
 	"gyre/internal/gosim/kube"
 	"gyre/internal/gosim/kube/kubectl"
 	"gyre/internal/gosim/kube/workload"
+	"gyre/internal/harness"
 )
 
 // commandLine matches a timed directive that has a kubectl command. Its groups are the time, the verb and the rest.

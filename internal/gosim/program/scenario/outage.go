@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"gyre/harness"
 	"gyre/internal/display"
+	"gyre/internal/harness"
 	"gyre/sim"
 )
 

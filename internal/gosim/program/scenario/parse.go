@@ -11,9 +11,9 @@ import (
 	"strconv"
 	"strings"
 
-	"gyre/harness"
 	"gyre/internal/display"
 	"gyre/internal/finding"
+	"gyre/internal/harness"
 	"gyre/internal/textfile"
 	"gyre/sim"
 )

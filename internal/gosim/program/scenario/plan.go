@@ -16,12 +16,12 @@ import (
 	"strings"
 	"time"
 
-	"gyre/harness"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/kube"
 	"gyre/internal/gosim/kube/route"
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/gosim/program/requests"
+	"gyre/internal/harness"
 	"gyre/sim"
 )
 

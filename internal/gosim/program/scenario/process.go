@@ -1,7 +1,7 @@
 package scenario
 
 import (
-	"gyre/harness"
+	"gyre/internal/harness"
 )
 
 // processDeclarations returns the lines that say how processes are started, scheduled and stopped.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"gyre/harness"
+	"gyre/internal/harness"
 )
 
 const referencePage = "../../../../docs/program-scenarios.md"

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"gyre/harness"
+	"gyre/internal/harness"
 )
 
 // timePattern matches a time as Go prints a duration, and as earlier releases have printed it: 5s264ms984us.

@@ -4,11 +4,11 @@ import (
 	"slices"
 	"strings"
 
-	"gyre/harness"
 	"gyre/internal/display"
 	"gyre/internal/explain"
 	"gyre/internal/gosim/program/flow"
 	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/harness"
 	"gyre/sim"
 )
 

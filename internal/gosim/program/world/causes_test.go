@@ -12,10 +12,10 @@ import (
 	"strings"
 	"testing"
 
-	"gyre/harness"
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/flow"
 	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/harness"
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/testkit/programtest"
 	"gyre/internal/trace"

@@ -4,12 +4,12 @@ import (
 	"fmt"
 	"slices"
 
-	"gyre/harness"
 	"gyre/internal/cli"
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/gosim/program/disk"
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/harness"
 	"gyre/sim"
 )
 

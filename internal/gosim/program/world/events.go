@@ -3,8 +3,8 @@ package world
 import (
 	"regexp"
 
-	"gyre/harness"
 	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/harness"
 	"gyre/sim"
 )
 

@@ -12,7 +12,6 @@ import (
 	"strings"
 	"time"
 
-	"gyre/harness"
 	"gyre/internal/gosim/hostfs"
 	"gyre/internal/gosim/kube"
 	"gyre/internal/gosim/overlay"
@@ -22,6 +21,7 @@ import (
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/gosim/server"
+	"gyre/internal/harness"
 	"gyre/sim"
 )
 

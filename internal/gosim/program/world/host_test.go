@@ -4,8 +4,8 @@ import (
 	"slices"
 	"testing"
 
-	"gyre/harness"
 	"gyre/internal/gosim/program/assertion"
+	"gyre/internal/harness"
 	"gyre/internal/testkit/programtest"
 )
 

@@ -6,9 +6,9 @@ import (
 	"strings"
 	"unicode"
 
-	"gyre/harness"
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/harness"
 	"gyre/sim"
 )
 

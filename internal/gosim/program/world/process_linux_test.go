@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"gyre/harness"
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/harness"
 	"gyre/internal/testkit/programtest"
 	"gyre/sim"
 )

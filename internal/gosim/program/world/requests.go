@@ -4,11 +4,11 @@ import (
 	"slices"
 	"time"
 
-	"gyre/harness"
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/requests"
 	"gyre/internal/gosim/program/requests/client"
 	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/harness"
 	"gyre/sim"
 )
 

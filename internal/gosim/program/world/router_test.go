@@ -6,9 +6,9 @@ import (
 	"strings"
 	"testing"
 
-	"gyre/harness"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/gosim/program/world"
+	"gyre/internal/harness"
 	"gyre/internal/testkit/programtest"
 	"gyre/sim"
 )

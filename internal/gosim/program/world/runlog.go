@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"strings"
 
-	"gyre/harness"
 	"gyre/internal/display"
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/harness"
 	"gyre/sim"
 )
 

@@ -7,12 +7,12 @@ import (
 	"slices"
 	"time"
 
-	"gyre/harness"
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/flow"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/gosim/server"
+	"gyre/internal/harness"
 	"gyre/sim"
 )
 

@@ -3,7 +3,7 @@ package world
 import (
 	"slices"
 
-	"gyre/harness"
+	"gyre/internal/harness"
 	"gyre/sim"
 )
 

@@ -10,7 +10,6 @@ import (
 	"strings"
 	"time"
 
-	"gyre/harness"
 	"gyre/internal/cli"
 	"gyre/internal/gosim/hostfs"
 	"gyre/internal/gosim/overlay"
@@ -18,6 +17,7 @@ import (
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/network"
 	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/harness"
 	"gyre/sim"
 )
 

@@ -69,13 +69,22 @@ func Build(ctx context.Context) (string, error) {
 }
 
 // modelDirs has the directories whose Go files decide what a run does, and which properties it violates.
-var modelDirs = []string{"sim", "harness", "model", "checker", "scenarios"}
+var modelDirs = []string{
+	"sim", "model", "checker", "scenarios", "internal/harness", "internal/ziti/cluster", "internal/ziti/facts",
+}
 
 // IsModel reports whether a file is compiled into the model. Its name has slashes, and is relative to the root.
 func IsModel(name string) bool {
-	top, _, _ := strings.Cut(name, "/")
+	isInModel := slices.ContainsFunc(modelDirs, func(dir string) bool { return strings.HasPrefix(name, dir+"/") })
 	isIgnored := strings.Contains(name, "/.") || strings.Contains(name, "/_") || strings.Contains(name, "/testdata/")
-	return slices.Contains(modelDirs, top) && path.Ext(name) == ".go" && !strings.HasSuffix(name, "_test.go") && !isIgnored
+	return isInModel && path.Ext(name) == ".go" && !strings.HasSuffix(name, "_test.go") && !isIgnored
+}
+
+// mayHaveModel reports whether dir is one of modelDirs, or lies above or below one.
+func mayHaveModel(dir string) bool {
+	return slices.ContainsFunc(modelDirs, func(model string) bool {
+		return strings.HasPrefix(dir+"/", model+"/") || strings.HasPrefix(model, dir+"/")
+	})
 }
 
 // Differences returns the sorted names of the files in which the models of two trees differ.
@@ -103,10 +112,10 @@ func isSameText(a, b []byte) bool {
 func readModel(tree fs.FS) (map[string][]byte, error) {
 	texts := map[string][]byte{}
 	err := fs.WalkDir(tree, ".", func(name string, entry fs.DirEntry, err error) error {
-		switch top, _, _ := strings.Cut(name, "/"); {
+		switch {
 		case err != nil || name == ".":
 			return err
-		case entry.IsDir() && (!slices.Contains(modelDirs, top) || entry.Name() == "testdata"):
+		case entry.IsDir() && (!mayHaveModel(name) || entry.Name() == "testdata"):
 			return fs.SkipDir
 		case !entry.IsDir() && IsModel(name):
 			texts[name], err = fs.ReadFile(tree, name)

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"gyre/internal/explain"
+	"gyre/internal/ziti/cluster"
 	"gyre/model"
-	"gyre/scenarios/cluster"
 	"gyre/sim"
 )
 

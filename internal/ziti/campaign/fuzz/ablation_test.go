@@ -96,7 +96,7 @@ func seedsToFind(t testing.TB, q target, strategy string, first sim.Seed, budget
 }
 
 func violates(o *play.Outcome, property string) bool {
-	return slices.ContainsFunc(play.Buckets(o), func(b verdict.Bucket) bool { return b.Property == property })
+	return slices.ContainsFunc(o.Explain().Buckets, func(b verdict.Bucket) bool { return b.Property == property })
 }
 
 // TestAblation: every strategy finds the spin of ziti-1.0.0 within a few million events. The default strategy is

@@ -10,8 +10,8 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"gyre/harness"
 	"gyre/internal/campaign"
+	"gyre/internal/harness"
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/testkit/need"
 	"gyre/internal/ziti/campaign/corpus"

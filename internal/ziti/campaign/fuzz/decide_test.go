@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"gyre/harness"
+	"gyre/internal/harness"
 	"gyre/internal/ziti/testkit/plantest"
 	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/generate"

@@ -3,7 +3,7 @@ package fuzz
 import (
 	"fmt"
 
-	"gyre/harness"
+	"gyre/internal/harness"
 	"gyre/internal/trace"
 	"gyre/internal/ziti/report/clustertrace"
 	"gyre/model"

@@ -26,7 +26,7 @@ func TestFailedSaveRerunsSeedOnResume(t *testing.T) {
 	gone := false
 	c.runPlan = func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
 		out, err := play.Run(p, o)
-		if err == nil && len(play.Buckets(out)) > 1 && !gone { // move the directory away in the middle of the campaign
+		if err == nil && len(out.Explain().Buckets) > 1 && !gone { // move the directory away in the middle of the campaign
 			gone = true
 			if err := os.Rename(c.Corpus, aside); err != nil {
 				t.Fatal(err)

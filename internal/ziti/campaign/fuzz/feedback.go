@@ -4,7 +4,7 @@ import (
 	"slices"
 	"sync"
 
-	"gyre/harness"
+	"gyre/internal/harness"
 	"gyre/scenarios/generate"
 	"gyre/scenarios/plan"
 	"gyre/sim"

@@ -5,9 +5,9 @@ import (
 	"path/filepath"
 	"slices"
 
-	"gyre/harness"
 	"gyre/internal/campaign"
 	"gyre/internal/campaign/journal"
+	"gyre/internal/harness"
 	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/corpus"
 )

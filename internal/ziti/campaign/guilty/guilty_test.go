@@ -66,7 +66,7 @@ func TestGuiltyHunkOfTheModelIsFoundAmongHarmlessOnes(t *testing.T) {
 	check.Must(t, err)
 	t.Chdir(t.TempDir())
 	t.Setenv(blame.LimitVariable, "1h")
-	shell(t, `tar -cC "$1" go.mod go.sum cmd/gyre/main.go sim harness model checker scenarios internal docs | tar -x
+	shell(t, `tar -cC "$1" go.mod go.sum cmd/gyre/main.go sim model checker scenarios internal docs | tar -x
 		git init -q; cp -R model new
 		sed 's/ || c.has(bugSkipsUnappliedRemove) {/ {/' new/controller/remove.go >model/controller/remove.go
 		sed 's/Params().SettleCheck)$/Params().SettleCheck*2)/' new/hosting/loop/run.go >model/hosting/loop/run.go

@@ -10,7 +10,7 @@ import (
 	"gyre/internal/ziti/clusterlog/eventlog"
 	"gyre/internal/ziti/clusterlog/message"
 	"gyre/internal/ziti/clusterlog/oscillation"
-	"gyre/model/facts"
+	"gyre/internal/ziti/facts"
 )
 
 // parseVersion converts the value of --algorithm, such as 1.6.8, v1.6.8 or ziti-1.6.8, to a tag of OpenZiti. It refuses

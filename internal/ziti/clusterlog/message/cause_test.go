@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"gyre/model/facts"
+	"gyre/internal/ziti/facts"
 )
 
 func TestRepetitionConfirmsACauseFromThreeTimesInAMinute(t *testing.T) {

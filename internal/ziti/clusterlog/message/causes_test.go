@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"gyre/model/facts"
+	"gyre/internal/ziti/facts"
 )
 
 func TestCausesAreNarrowedByDateVersionAndOtherMessages(t *testing.T) {

@@ -26,7 +26,7 @@ import (
 	"regexp"
 	"slices"
 
-	"gyre/model/facts"
+	"gyre/internal/ziti/facts"
 )
 
 // A Message is a substring to look for in log lines, with its interpretation.

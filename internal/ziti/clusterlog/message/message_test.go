@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"gyre/model/facts"
+	"gyre/internal/ziti/facts"
 	"gyre/scenarios"
 )
 

@@ -9,10 +9,10 @@ import (
 	"strings"
 
 	"gyre/internal/ziti/campaign/compare"
+	"gyre/internal/ziti/facts"
 	"gyre/internal/ziti/report/sequence"
 	"gyre/internal/ziti/study/catalogue"
 	"gyre/model"
-	"gyre/model/facts"
 	"gyre/scenarios"
 )
 

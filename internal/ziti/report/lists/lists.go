@@ -13,10 +13,10 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/display"
 	"gyre/internal/ziti/campaign/attribution"
+	"gyre/internal/ziti/facts"
 	"gyre/internal/ziti/report/runreport"
 	"gyre/internal/ziti/study/catalogue"
 	"gyre/model"
-	"gyre/model/facts"
 	"gyre/scenarios"
 	"gyre/scenarios/plan"
 )

@@ -5,9 +5,9 @@ import (
 	"strings"
 
 	"gyre/internal/ziti/campaign/attribution"
+	"gyre/internal/ziti/facts"
 	"gyre/internal/ziti/study/catalogue"
 	"gyre/model"
-	"gyre/model/facts"
 )
 
 // listSuspects lists the open bugs of OpenZiti's newest code.

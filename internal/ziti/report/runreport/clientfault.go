@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"gyre/checker/verdict"
+	"gyre/internal/ziti/facts"
 	"gyre/internal/ziti/study/doubt"
 	"gyre/model"
-	"gyre/model/facts"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 )

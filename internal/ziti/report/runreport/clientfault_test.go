@@ -3,8 +3,8 @@ package runreport
 import (
 	"testing"
 
+	"gyre/internal/ziti/facts"
 	"gyre/model"
-	"gyre/model/facts"
 )
 
 func TestCulpritIsTheOneBugWhoseFixSuffices(t *testing.T) {

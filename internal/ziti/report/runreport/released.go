@@ -3,7 +3,7 @@ package runreport
 import (
 	"strings"
 
-	"gyre/model/facts"
+	"gyre/internal/ziti/facts"
 )
 
 // Released returns the names of OpenZiti's versions that were read, oldest first.

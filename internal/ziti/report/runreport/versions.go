@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
+	"gyre/internal/ziti/facts"
 	"gyre/internal/ziti/study/doubt"
 	"gyre/model"
-	"gyre/model/facts"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 )

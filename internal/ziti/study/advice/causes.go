@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"gyre/internal/ziti/campaign/attribution"
+	"gyre/internal/ziti/facts"
 	"gyre/model"
-	"gyre/model/facts"
 )
 
 // describe returns the diagnoses of the named bugs, still without their fixes.

@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"gyre/internal/ziti/campaign/attribution"
+	"gyre/internal/ziti/facts"
 	"gyre/internal/ziti/study/coldstart"
 	"gyre/model"
-	"gyre/model/facts"
 )
 
 // inferBugs names the bugs of a version that attribution cannot switch off. It tries the strongest evidence first, and

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"gyre/checker/verdict"
+	"gyre/internal/ziti/facts"
 	"gyre/model"
-	"gyre/model/facts"
 	"gyre/scenarios/play"
 	"gyre/sim"
 )

@@ -9,9 +9,9 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
+	"gyre/internal/ziti/facts"
 	"gyre/internal/ziti/study/doubt"
 	"gyre/model"
-	"gyre/model/facts"
 	"gyre/scenarios/play"
 	"gyre/sim"
 )

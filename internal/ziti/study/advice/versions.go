@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
+	"gyre/internal/ziti/facts"
 	"gyre/internal/ziti/study/doubt"
 	"gyre/model"
-	"gyre/model/facts"
 	"gyre/scenarios/plan"
 	"gyre/sim"
 )

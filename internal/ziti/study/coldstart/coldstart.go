@@ -11,8 +11,8 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/display"
+	"gyre/internal/ziti/facts"
 	"gyre/model"
-	"gyre/model/facts"
 	"gyre/scenarios/play"
 	"gyre/sim"
 )

@@ -10,8 +10,8 @@ import (
 	"strings"
 
 	"gyre/checker/verdict"
+	"gyre/internal/ziti/facts"
 	"gyre/model"
-	"gyre/model/facts"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 )

@@ -6,9 +6,9 @@ import (
 	"iter"
 	"slices"
 
-	"gyre/harness"
+	"gyre/internal/harness"
+	"gyre/internal/ziti/facts"
 	"gyre/model"
-	"gyre/model/facts"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 	"gyre/sim"

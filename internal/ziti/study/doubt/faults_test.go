@@ -5,9 +5,9 @@ import (
 	"strings"
 	"testing"
 
+	"gyre/internal/ziti/facts"
 	"gyre/internal/ziti/testkit/plantest"
 	"gyre/model"
-	"gyre/model/facts"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 )

@@ -3,9 +3,9 @@ package doubt
 import (
 	"slices"
 
-	"gyre/harness"
+	"gyre/internal/harness"
+	"gyre/internal/ziti/facts"
 	"gyre/model"
-	"gyre/model/facts"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 	"gyre/sim"

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"gyre/model/facts"
+	"gyre/internal/ziti/facts"
 	"gyre/scenarios"
 )
 

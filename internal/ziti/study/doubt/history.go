@@ -3,8 +3,8 @@ package doubt
 import (
 	"slices"
 
+	"gyre/internal/ziti/facts"
 	"gyre/model"
-	"gyre/model/facts"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 	"gyre/sim"

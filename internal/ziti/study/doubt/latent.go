@@ -7,8 +7,8 @@ import (
 	"sync"
 
 	"gyre/checker/verdict"
+	"gyre/internal/ziti/facts"
 	"gyre/model"
-	"gyre/model/facts"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 )

@@ -4,9 +4,9 @@ import (
 	"strings"
 	"testing"
 
+	"gyre/internal/ziti/facts"
 	"gyre/internal/ziti/testkit/plantest"
 	"gyre/model"
-	"gyre/model/facts"
 )
 
 func TestClientOlderThanWhatWasReadIsNotKnown(t *testing.T) {

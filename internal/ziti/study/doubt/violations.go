@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"gyre/checker/verdict"
+	"gyre/internal/ziti/facts"
 	"gyre/model"
-	"gyre/model/facts"
 	"gyre/scenarios/play"
 )
 

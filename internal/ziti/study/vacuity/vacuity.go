@@ -9,7 +9,7 @@ import (
 	"gyre/checker"
 	"gyre/internal/cli"
 	"gyre/internal/display"
-	"gyre/scenarios/cluster"
+	"gyre/internal/ziti/cluster"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 	"gyre/sim"

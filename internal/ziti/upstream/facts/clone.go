@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"gyre/internal/cli"
-	"gyre/model/facts"
+	"gyre/internal/ziti/facts"
 )
 
 // Clone is a git directory of an upstream repository.

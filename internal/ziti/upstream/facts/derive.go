@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"gyre/model/facts"
+	"gyre/internal/ziti/facts"
 )
 
 // Derived is what follows from the two tables.

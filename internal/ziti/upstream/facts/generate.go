@@ -6,11 +6,11 @@ import (
 	"strings"
 	"time"
 
-	"gyre/model/facts"
+	"gyre/internal/ziti/facts"
 )
 
 // Table is the file with what the rest of Gyre uses, from the root of the tree.
-const Table = "model/facts/table.go"
+const Table = "internal/ziti/facts/table.go"
 
 // The doc comments of the generated functions All and Read.
 const (

@@ -10,7 +10,7 @@ import (
 
 	"gyre/internal/cli"
 	"gyre/internal/ziti/clusterlog/message"
-	"gyre/model/facts"
+	"gyre/internal/ziti/facts"
 )
 
 //go:embed names.table

@@ -13,7 +13,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"gyre/internal/ziti/clusterlog/message"
-	"gyre/model/facts"
+	"gyre/internal/ziti/facts"
 )
 
 // shown returns what Gyre says to users of OpenZiti, by file: pages, and Go code without its comments.

@@ -5,7 +5,7 @@ import (
 	"regexp"
 	"strings"
 
-	"gyre/model/facts"
+	"gyre/internal/ziti/facts"
 )
 
 // Pages are the documents that name versions, from the root of the tree.

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"gyre/model/facts"
+	"gyre/internal/ziti/facts"
 )
 
 //go:embed upstream.table

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"fmt"
 
-	"gyre/harness"
 	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/harness"
 	"gyre/scenarios/plan"
 	"gyre/sim"
 )

@@ -13,10 +13,10 @@ import (
 	"sync"
 	"time"
 
-	"gyre/harness"
 	"gyre/internal/campaign"
 	"gyre/internal/cli"
 	"gyre/internal/finding"
+	"gyre/internal/harness"
 	"gyre/internal/ziti/campaign/corpus"
 	"gyre/scenarios/generate"
 	"gyre/scenarios/plan"

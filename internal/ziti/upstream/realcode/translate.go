@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"gyre/harness"
 	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/harness"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/sim"

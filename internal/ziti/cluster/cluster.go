@@ -5,7 +5,7 @@ package cluster
 import (
 	"slices"
 
-	"gyre/harness"
+	"gyre/internal/harness"
 	"gyre/model"
 	"gyre/model/raftlog"
 	"gyre/sim"

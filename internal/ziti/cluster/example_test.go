@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"gyre/scenarios/cluster"
+	"gyre/internal/ziti/cluster"
 )
 
 // Forms lists what the timeline of a scenario can do to a cluster.

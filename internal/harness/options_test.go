@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"gyre/harness"
+	"gyre/internal/harness"
 	"gyre/sim"
 )
 

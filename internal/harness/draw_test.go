@@ -3,7 +3,7 @@ package harness_test
 import (
 	"testing"
 
-	"gyre/harness"
+	"gyre/internal/harness"
 	"gyre/sim"
 )
 

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"gyre/harness"
+	"gyre/internal/harness"
 	"gyre/sim"
 )
 

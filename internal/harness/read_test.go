@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"gyre/harness"
+	"gyre/internal/harness"
 )
 
 // Each case has the words after the verb, and either the directive as it is printed or a part of the error.

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"gyre/harness"
+	"gyre/internal/harness"
 )
 
 func TestWordsToleratesSpacingAndTypography(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"gyre/harness"
+	"gyre/internal/harness"
 )
 
 // hunt runs squares and notes what happens.

@@ -3,7 +3,7 @@ package evidence_test
 import (
 	"fmt"
 
-	"gyre/harness/evidence"
+	"gyre/internal/harness/evidence"
 )
 
 // Kinds of evidence are ordered by strength, so the stronger of two is their maximum.

@@ -3,7 +3,7 @@ package cluster
 import (
 	"slices"
 
-	"gyre/harness"
+	"gyre/internal/harness"
 	"gyre/model"
 	"gyre/sim"
 )
