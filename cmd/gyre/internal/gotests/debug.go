@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"os"
 	"os/exec"
 	"os/signal"
@@ -54,9 +53,6 @@ func (f *ScheduleFlags) config(cmd *cobra.Command, file string, args []string) (
 		return nil, cli.Usage("--settings %s: write shell, vscode or goland", f.settings)
 	case printsSettings && f.Listen != "":
 		return nil, cli.Usage("--settings starts no debugger, so it cannot be combined with --listen")
-	}
-	if _, _, err := net.SplitHostPort(f.Listen); err != nil && cmd.Flags().Changed("listen") {
-		return nil, cli.Usage("--listen %s: write a host and a port, as in 127.0.0.1:2345", f.Listen)
 	}
 	replay := &standalone.Config{File: file, Build: subject.GivenGoFlags(cmd, subject.BuildFlagNames)}
 	if command.IsOn(cmd, "race") {
@@ -111,7 +107,7 @@ func (f *ScheduleFlags) debugSchedule(cmd *cobra.Command, file string, args []st
 	}
 
 	for _, note := range replayNotes(replay) {
-		fmt.Fprintf(cmd.ErrOrStderr(), "gyre: note: %s\n", note)
+		fmt.Fprintf(cmd.ErrOrStderr(), "gyre: %s\n", cli.Remark(cli.Advice, "%s", note))
 	}
 	if f.settings != "" {
 		return subject.DebugOutcome(ctx, f.printSettings(cmd, replay))

@@ -3,8 +3,6 @@ package programs
 import (
 	"bytes"
 	"encoding/json"
-	"net"
-	"net/netip"
 	"os"
 	"os/exec"
 	"os/signal"
@@ -61,17 +59,7 @@ func (f *HostFlags) session(p *scenario.Plan, listen string) (*hostdebug.Session
 	if strings.ContainsFunc(f.location, unicode.IsControl) { // It becomes a line of a script for Delve.
 		return nil, cli.Usage("--break %q: write a location, as in main.go:12", f.location)
 	}
-	if listen != "" && !isLoopback(listen) {
-		return nil, cli.Usage("--listen %s: write a loopback address and a port, as in 127.0.0.1:2345", listen)
-	}
 	return &hostdebug.Session{Host: f.host, At: sim.Time(at), Break: f.location, Listen: listen}, nil
-}
-
-// isLoopback reports whether only this machine can connect to an address. Whoever can may run any code in Delve.
-func isLoopback(address string) bool {
-	host, _, err := net.SplitHostPort(address)
-	ip, _ := netip.ParseAddr(host)
-	return err == nil && (ip.IsLoopback() || host == "localhost")
 }
 
 // debugHost opens Delve in a program of the scenario. For each run it starts the same command line again in the

@@ -1,6 +1,8 @@
 package verb
 
 import (
+	"net"
+	"net/netip"
 	"os"
 
 	"github.com/spf13/cobra"
@@ -42,6 +44,9 @@ Keys: ` + debugger.Help + `.`,
 		Args:              cobra.ArbitraryArgs,
 		ValidArgsFunction: openziti.CompleteScenario,
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			if cmd.Flags().Changed("listen") && !isLoopback(schedule.Listen) {
+				return cli.Usage("--listen %s: write a loopback address and a port, as in 127.0.0.1:2345", schedule.Listen)
+			}
 			// A child process in the sandbox has the same flags, but begins in that directory.
 			if schedule.Dir != "" && !sandbox.Inside() {
 				if err := os.Chdir(schedule.Dir); err != nil {
@@ -60,4 +65,11 @@ Keys: ` + debugger.Help + `.`,
 	schedule.Register(cmd)
 	subject.Own[programs.HostFlags](&f.Own).Register(cmd)
 	return cmd
+}
+
+// isLoopback reports whether only this machine can connect to an address. Whoever can may run any code in Delve.
+func isLoopback(address string) bool {
+	host, _, err := net.SplitHostPort(address)
+	ip, _ := netip.ParseAddr(host)
+	return err == nil && (ip.IsLoopback() || host == "localhost")
 }

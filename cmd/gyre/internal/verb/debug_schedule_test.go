@@ -328,7 +328,10 @@ func TestDebugRejectsBadUseOfSchedule(t *testing.T) {
 		"write shell, vscode or goland":                {"--settings", "emacs", stray},
 		"cannot be combined with --listen":             {"--settings", "shell", "--listen", "127.0.0.1:0", stray},
 		"gyre replay ./... lists the saved failures":   {"testdata/gyre/TestGone/1234"},
-		"write a host and a port":                      {"--listen", "2345", stray},
+		"2345: write a loopback address and a port":    {"--listen", "2345", stray},
+		"--listen :2345: write a loopback address":     {"--listen", ":2345", stray},
+		"0.0.0.0:2345: write a loopback address":       {"--listen", "0.0.0.0:2345", stray},
+		"[::]:2345: write a loopback address":          {"--listen", "[::]:2345", stray},
 		"--seed is for real programs and the model":    {"--seed", "3", stray},
 		"--listen is for Go tests and real programs":   {"--listen", "127.0.0.1:0", "leader-spin"},
 	} {
