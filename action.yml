@@ -13,7 +13,7 @@ inputs:
     default: HEAD
   args:
     description: The arguments of gyre, as in "fuzz kv.txt". Quotes group words, and nothing is expanded.
-    default: test --timing=warn ./...
+    default: test ./...
   build:
     description: The arguments of gyre build, as in "-o kv .", on one line for each program of a scenario.
     default: ""

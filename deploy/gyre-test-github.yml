@@ -41,7 +41,7 @@ jobs:
         run: rm -rf .git/gyre && git clone --quiet --depth 1 -- "$GYRE" .git/gyre # where your tests and tools do not see it
       - uses: ./.git/gyre
         with:
-          args: test -race --timing=warn ./...
+          args: test -race ./...
           for: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && '1h' || '' }}
           remember: true
       - uses: ./.git/gyre # gyre test varies the schedules of goroutines, and not the seeds of tests that use simtest

@@ -237,7 +237,6 @@ const simtestGyre = `for word; do
 		case $word in
 		test) word=fuzz nothing=./empty ;;
 		-race) word=--simtest ;;
-		--timing=*) continue ;;
 		./...) word=${nothing:-$word} ;;
 		*0..*9) word=${word%..*}..$((${word%..*} + 2)) ;;
 		esac

@@ -71,10 +71,10 @@ func TestGitHubTemplateSearchesAsTheEventRequires(t *testing.T) {
 	longtest.BeforeMerge(t, "it runs the workflow for each event")
 	s := newRepositories(t)
 	for _, c := range []struct{ event, ref, base, want string }{
-		{"pull_request", "pull/1/merge", "main", `<--base><\S+><-race><--timing=warn><./...> in clone\nmerge base: a120$`},
-		{"pull_request", "pull/1/head", "main", `<--base><\S+><-race><--timing=warn><./...> in clone\nmerge base: fork$`},
-		{"push", "heads/main", "", `^gyre <test>.*gyre.md><-race><--timing=warn><./...> in clone$`},
-		{"schedule", "heads/main", "", `gyre.md><--for><1h><--seeds><7000000..7999999><--partial-report><\S+><-race><--timing=warn><./...> in clone$`},
+		{"pull_request", "pull/1/merge", "main", `<--base><\S+><-race><./...> in clone\nmerge base: a120$`},
+		{"pull_request", "pull/1/head", "main", `<--base><\S+><-race><./...> in clone\nmerge base: fork$`},
+		{"push", "heads/main", "", `^gyre <test>.*gyre.md><-race><./...> in clone$`},
+		{"schedule", "heads/main", "", `gyre.md><--for><1h><--seeds><7000000..7999999><--partial-report><\S+><-race><./...> in clone$`},
 	} {
 		j := s.checkOut(c.ref)
 		j.context["github.event_name"], j.context["github.base_ref"] = c.event, c.base
