@@ -10,5 +10,6 @@ import "embed"
 //go:embed checker/internal/*/[^._]*.go checker/internal/property/*/[^._]*.go
 //go:embed model/[^._]*.go model/*/[^._]*.go model/*/*/[^._]*.go scenarios/[^._]*.go scenarios/*/[^._]*.go
 //go:embed internal/harness/[^._]*.go internal/harness/*/[^._]*.go
-//go:embed internal/ziti/cluster/[^._]*.go internal/ziti/facts/[^._]*.go
+//go:embed internal/ziti/cluster/[^._]*.go internal/ziti/facts/[^._]*.go internal/ziti/ledger/[^._]*.go
+//go:embed internal/ziti/outage/[^._]*.go internal/ziti/steering/[^._]*.go internal/ziti/survey/[^._]*.go
 var ModelSource embed.FS

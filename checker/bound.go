@@ -12,10 +12,10 @@ type Bound struct {
 	Text   string // "dialing again 15s + an election 16s + ..."
 }
 
-// Reaction returns how long after the last outside event the system may still react to it: the sum of the longest
+// reactionBound returns how long after the last outside event the system may still react to it: the sum of the longest
 // waits that can follow each other, each counted once. A backoff counts with its limit or, if that is less, with the
 // longest wait that it can have reached in a run whose last outside event was at quiet.
-func Reaction(cfg *model.Config, quiet sim.Time) Bound {
+func reactionBound(cfg *model.Config, quiet sim.Time) Bound {
 	return Bound(bound.Reaction(cfg, quiet))
 }
 

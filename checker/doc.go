@@ -83,7 +83,7 @@
 // if a row is undone with no outside event as the reason. There are two proofs:
 //
 //	by cause  The decision to undo the row was caused by the create of that row, and no event has reached it since.
-//	by time   The last such event is so long ago that all reactions to it must be over. Reaction computes that time
+//	by time   The last such event is so long ago that all reactions to it must be over. That time follows
 //	          from the timeouts in the configuration.
 //
 // The proof by cause walks backwards. Every step of the simulation names the step that scheduled it. The walk starts

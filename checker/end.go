@@ -81,7 +81,7 @@ func (c *Checker) Finish(now sim.Time) Report {
 		Creates: h.Creates, Deletes: h.Deletes, NoOps: h.NoOps, Needed: c.view.Needed, Causes: c.causes,
 		Requests: end.Requests, Confirmations: end.Confirmations, Harm: c.harm(), Dark: c.view.Dark(), Exempt: end.Exempt,
 		Quiet: h.LastStep, convergedAt: h.RightAfterStep, Recovered: h.Recovered, Settled: c.view.Clock.Settled,
-		Reaction: Reaction(r.Config, h.LastStep), Bound: Bound(end.Bound), Dropped: r.Lasso.Refuted,
+		Reaction: reactionBound(r.Config, h.LastStep), Bound: Bound(end.Bound), Dropped: r.Lasso.Refuted,
 	}
 	report.computeChurn()
 	report.Worst, report.WorstOps = c.busiestTerminator(end.Places)

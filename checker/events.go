@@ -2,7 +2,7 @@ package checker
 
 import (
 	"gyre/checker/internal/property"
-	"gyre/checker/ledger"
+	"gyre/internal/ziti/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

@@ -6,9 +6,9 @@ import (
 
 	"gyre/checker/internal/clock"
 	"gyre/checker/internal/history"
-	"gyre/checker/ledger"
 	"gyre/checker/verdict"
 	"gyre/checker/view"
+	"gyre/internal/ziti/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

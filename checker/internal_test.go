@@ -35,7 +35,7 @@ func TestGenesisRowsCountAsExisting(t *testing.T) {
 func TestBoundsFollowConfiguration(t *testing.T) {
 	for _, release := range []model.Release{model.Ziti100, model.Ziti118, model.Ziti210} {
 		cfg := &model.Config{Release: release, Params: model.DefaultParams()}
-		early, late := Reaction(cfg, 0), Reaction(cfg, sim.Time(sim.Hour))
+		early, late := reactionBound(cfg, 0), reactionBound(cfg, sim.Time(sim.Hour))
 		if early.Length < 5*sim.Minute || late.Length <= early.Length || late.Length > 30*sim.Minute {
 			t.Errorf("release %d: %s early, %s late: %s", release, phrase.Span(early.Length), phrase.Span(late.Length), late.Text)
 		}

@@ -2,9 +2,9 @@ package checker
 
 import (
 	"gyre/checker/internal/property"
-	"gyre/checker/ledger"
 	"gyre/checker/verdict"
 	"gyre/checker/view"
+	"gyre/internal/ziti/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

@@ -86,7 +86,7 @@ func (f *HostingFinding) origin() string {
 func (s *search) locatePanic(p *plan.Plan) (place string) {
 	var registryType reflect.Type
 	options := s.options
-	options.Panic, options.Registry = true, func(release model.Release, env hosting.Env) hosting.Registry {
+	options.Internal.Panic, options.Registry = true, func(release model.Release, env hosting.Env) hosting.Registry {
 		registry := s.options.Registry(release, env)
 		registryType = reflect.TypeOf(registry)
 		return registry

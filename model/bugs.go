@@ -35,10 +35,9 @@ func (b Bug) Info() BugInfo {
 }
 
 func (i *SwitchInfo) bugInfo(all []facts.Fact) BugInfo {
-	with, _, _, _ := SwitchesOf(i.with...).Split()
 	info := BugInfo{
 		Bug: i.Switch.(Bug), Belief: i.What, Releases: slices.Clone(i.Releases), Inherent: slices.Clone(i.inherent),
-		With: with, Scenario: i.scenario, Property: i.property, Rung: i.rung, Contrast: i.contrast,
+		With: SwitchesOf(i.with...), Scenario: i.scenario, Property: i.property, Rung: i.rung, Contrast: i.contrast,
 		Cure: i.Kind == UpstreamFix, Race: i.race, Reason: i.reason,
 	}
 	if !i.isNumbered() {
@@ -60,7 +59,7 @@ type BugInfo struct {
 	Belief   string    // the wrong assumption behind the bug, in one line
 	Releases []Release // releases with a switch for the bug; Scenario shows it in the first
 	Inherent []Release // releases that always have the bug; if no release has a switch, Scenario shows it in the first
-	With     Bugs      // other bugs that Scenario needs to show it
+	With     Switches  // other bugs that Scenario needs to show it
 	Scenario string    // the built-in scenario that shows it
 	Property string    // the property that Scenario violates with the bug
 	Rung     string    // kind of evidence; score if nothing is violated, but the run is slower or does more
@@ -78,7 +77,7 @@ func (i BugInfo) ShownIn() string {
 		return ""
 	case len(i.Releases) > 0:
 		// Take the first release in which the bug can be switched on. Switch it on, with the bugs that it needs (i.With).
-		v, err := algorithmOf(i.Releases[0]).WithSwitches(i.With.Switches().With(rowOf(i.Bug).with...).With(i.Bug))
+		v, err := algorithmOf(i.Releases[0]).WithSwitches(i.With.With(i.Bug))
 		sim.Assert(err == nil, "catalogue: %v", err)
 		return v.Name
 	default: // Take the first release that always has the bug.

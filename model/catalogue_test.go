@@ -11,7 +11,7 @@ func TestCatalogueRowsAreConsistent(t *testing.T) {
 			t.Errorf("%s is not in order", i.Bug)
 		}
 		before = i.Bug
-		set, err := ParseBugs(i.Bug.String())
+		set, err := ParseSwitches(i.Bug.String(), KnownBug, UpstreamFix)
 		if want := BugsOf(i.Bug); len(i.Releases) > 0 && (err != nil || set != want) {
 			t.Errorf("%s: %v, %v", i.Bug, set, err)
 		} else if len(i.Releases) == 0 && err == nil {
@@ -32,7 +32,7 @@ func TestCatalogueRowsAreConsistent(t *testing.T) {
 			t.Errorf("%s: shown and not shown in %s", i.Bug, i.ShownIn())
 		}
 	}
-	if s, err := ParseBugs("b24, b5,Backoff"); err != nil || s.String() != "B05,B24,backoff" {
+	if s, err := ParseSwitches("b24, b5,Backoff", KnownBug, UpstreamFix); err != nil || s.String() != "B05,B24,backoff" {
 		t.Errorf("%v, %v", s, err)
 	}
 }

@@ -27,9 +27,8 @@ const (
 type Client struct {
 	Name     string // as the user has written it
 	Kind     ClientKind
-	Tunneler bool         // it follows its services: a changed one is hosted anew, and one that is back is hosted again
-	Faults   ClientFaults // see Switches
-	rest     Switches     // the faults that do not fit into Faults
+	Tunneler bool     // it follows its services: a changed one is hosted anew, and one that is back is hosted again
+	faults   Switches // see Switches
 
 	Program, Version string // as package facts knows them
 	Max              int    // at how many routers it hosts, unless the application says otherwise
@@ -54,13 +53,10 @@ func (c Client) InFirstRevision() Client {
 }
 
 // Switches returns the faults of the client.
-func (c Client) Switches() Switches { return c.rest.Union(c.Faults.Switches()) }
+func (c Client) Switches() Switches { return c.faults }
 
 // SetSwitches gives the client exactly these faults.
-func (c *Client) SetSwitches(faults Switches) {
-	c.Faults = ClientFaults(faults.words[typeClientFault][0])
-	c.rest = faults.Minus(c.Faults.Switches())
-}
+func (c *Client) SetSwitches(faults Switches) { c.faults = faults }
 
 // clientName is a name by which a scenario can choose a client.
 type clientName struct {

@@ -25,7 +25,7 @@ func TestClientVersionsHaveTheirFaults(t *testing.T) {
 		{"ziti-sdk-jvm-0.23.17", model.NeverReturns, true}, {"ziti-sdk-jvm", model.NeverReturns, false},
 	} {
 		client, err := model.ParseClient(c.name)
-		if err != nil || client.Faults.Has(c.fault) != c.has {
+		if err != nil || client.Switches().Has(c.fault) != c.has {
 			t.Errorf("%s: fault %d: %v, want %v (%v)", c.name, c.fault, !c.has, c.has, err)
 		}
 	}

@@ -6,19 +6,15 @@ import (
 	"gyre/sim"
 )
 
-// Config has everything that nodes are created with. All nodes of a run share it, and only the records FixesRan,
-// Acted and Consulted change during the run.
+// Config has everything that nodes are created with. All nodes of a run share it, and only the records Acted and
+// Consulted change during the run.
 type Config struct {
 	Release     Release
 	Others      []Release // other releases that nodes have at some time of the run, ascending
 	Version     uint64    // of OpenZiti, if a scenario has named it for this node: see RunAs
 	From        Release   // the release that the node ran before an upgrade; 0: there was none
 	FromSigned  bool      // SignsSessions was true before that upgrade
-	Supposed    Bugs      // races that go wrong in every node whose version has them: see SetSupposed
-	Bugs        Bugs      // that are switched on: see On
-	Without     Cures     // cures of the reference that are switched off
-	Cured       Suspects  // suspects of ziti-2.1.0 that are cured
-	FixesRan    *Suspects // like Acted, for the suspects that fit
+	Supposed    Switches  // races that go wrong in every node whose version has them: see Suppose
 	Acted       *Switches // if not nil, Applies adds the fixes that have acted
 	Consulted   *Switches // if not nil, On adds the bugs and fixes that it is asked about
 	Params      Params
@@ -51,8 +47,8 @@ type Config struct {
 	// ClosesExpiredLogins.
 	LoginsEnd bool
 
-	rest, restSupposed Switches // those that do not fit into the fields above
-	fixed              []Bug    // see HasFixed
+	switches Switches // see Switches
+	fixed    []Bug    // see HasFixed
 }
 
 // HasFixed reports whether the node lacks the bug b of its release, because its version has fixed it.
@@ -66,33 +62,30 @@ func (c *Config) HasFixed(b Bug) bool { return slices.Contains(c.fixed, b) }
 func (c *Config) On(s Switch) bool {
 	switch s := s.(type) {
 	case Bug:
-		c.consult(s.position())
-		return c.Bugs.Has(s) || s > BugsMax && c.rest.Has(s)
+		return c.consult(s.position())
 	case Suspect:
-		c.consult(s.position())
-		return c.Cured.Has(s) || s > BugsMax && c.rest.Has(s)
+		return c.consult(s.position())
 	case Cure:
-		return c.Without.Has(s)
+		return c.switches.has(s.position())
 	case Mends:
 		return c.Mended(s)
 	}
 	return false
 }
 
-func (c *Config) consult(p position) {
+// consult reports whether the switch at p is on, and records the question.
+func (c *Config) consult(p position) bool {
 	if c.Consulted != nil {
 		c.Consulted.add(p)
 	}
+	return c.switches.has(p)
 }
 
 // Switches returns the switches that the node has from its algorithm, and the supposed races that it has.
-func (c *Config) Switches() Switches { return join(c.Bugs, c.Without, c.Cured, c.rest) }
+func (c *Config) Switches() Switches { return c.switches }
 
 // SetSwitches replaces the set that Switches returns.
-func (c *Config) SetSwitches(on Switches) { c.Bugs, c.Without, c.Cured, c.rest = on.Split() }
-
-// SetSupposed sets the races that go wrong in every node whose version has them. Suppose turns them on.
-func (c *Config) SetSupposed(races Switches) { c.Supposed, _, _, c.restSupposed = races.Split() }
+func (c *Config) SetSwitches(on Switches) { c.switches = on }
 
 // Applies is On for the fix of a suspect, and also records that the fix has acted. Call it last in a condition, at the
 // point where the fix departs from the release: a violation is attributed only to fixes that acted.
@@ -102,9 +95,6 @@ func (c *Config) Applies(s Suspect) bool {
 	}
 	if c.Acted != nil && !c.Acted.Has(s) {
 		*c.Acted = c.Acted.With(s)
-	}
-	if c.FixesRan != nil {
-		*c.FixesRan = c.FixesRan.With(s)
 	}
 	return true
 }

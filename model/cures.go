@@ -10,7 +10,6 @@ const (
 	Order
 	Reliability
 	Idempotency
-	cures
 )
 
 // referenceCures returns the rows of the cures. A cure's switch is on if the reference lacks it.

@@ -85,7 +85,7 @@ const (
 // Mends is a set of fixes to ziti-gossip. They are Gyre's proposals, and not part of OpenZiti.
 type Mends uint32
 
-// The fixes, in the order of MendNames. SwitchTable says what each does.
+// The fixes, in the order of mendNames. SwitchTable says what each does.
 const (
 	MendReap Mends = 1 << iota
 	MendMarks
@@ -128,11 +128,15 @@ func designFixes() []SwitchInfo {
 	}
 }
 
-// MendNames returns the names of the fixes, in the order of their bits.
-func MendNames() []string { return (^Mends(0)).Switches().Names() }
+// mendNames returns the names of the fixes, in the order of their bits.
+func mendNames() []string { return (^Mends(0)).Switches().Names() }
 
 // Switches returns the set as Switches.
-func (s Mends) Switches() Switches { return fromWord(typeMends, uint64(s)).OfKind(DesignFix) }
+func (s Mends) Switches() Switches {
+	var all Switches
+	all.words[typeMends][0] = uint64(s)
+	return all.OfKind(DesignFix)
+}
 
 // Mended is On for a set of fixes, and reports whether any of them is on. Only nodes that run ziti-gossip have any.
 func (c *Config) Mended(m Mends) bool { return c.Release == ZitiGossip && c.Params.Design.Mends.Has(m) }
@@ -172,7 +176,7 @@ func (s *Mends) Set(text string) error {
 		words, leavesOut = parts[1:], true
 	}
 
-	names := MendNames() // Bit i of a set stands for names[i].
+	names := mendNames() // Bit i of a set stands for names[i].
 	var named Mends
 	for _, word := range words {
 		i := slices.Index(names, word)

@@ -14,7 +14,7 @@ func Example() {
 	fmt.Println("v1.2.2 runs as", algorithm.Name)
 
 	newest, _ := model.LookupAlgorithm("ziti-2.1.0")
-	regression, err := newest.Variant(model.BugsOf(model.B24), 0, 0)
+	regression, err := newest.Variant(model.BugsOf(model.B24))
 	if err != nil {
 		log.Fatal(err)
 	}

@@ -31,17 +31,14 @@ const (
 // Algorithm is a release or a variant of it.
 type Algorithm struct {
 	Release Release
-	Name    string   // ziti-2.1.0, ziti-2.1.0+B24, reference-sync-order
-	Source  string   // the version, commit and files that the model is based on
-	Belief  string   // the typical wrong assumption in its design, in one sentence
-	Known   string   // the problems it is known for, as a sentence
-	Bugs    Bugs     // that are switched on: see Switches
-	Without Cures    // cures of the reference that are switched off
-	Cured   Suspects // suspects of ziti-2.1.0 that are cured
-	Version string   // the OpenZiti version that it stands for, as v1.3.3, if the user has named one
+	Name    string // ziti-2.1.0, ziti-2.1.0+B24, reference-sync-order
+	Source  string // the version, commit and files that the model is based on
+	Belief  string // the typical wrong assumption in its design, in one sentence
+	Known   string // the problems it is known for, as a sentence
+	Version string // the OpenZiti version that it stands for, as v1.3.3, if the user has named one
 
-	rest  Switches // those that do not fit into Bugs and Cured
-	fixes Switches // what a release after ziti-2.1.0 adds to the one before it, as in SwitchesOf(Suspect(11))
+	switches Switches // see Switches
+	fixes    Switches // what a release after ziti-2.1.0 adds to the one before it, as in SwitchesOf(Suspect(11))
 }
 
 // Label is the name for tables: the version that the user has named, or else the algorithm's name.
@@ -146,7 +143,7 @@ func LookupAlgorithm(name string) (Algorithm, bool) {
 }
 
 // Switches returns the switches that are on in the algorithm.
-func (a Algorithm) Switches() Switches { return join(a.Bugs, a.Without, a.Cured, a.rest) }
+func (a Algorithm) Switches() Switches { return a.switches }
 
 // WithSwitches returns the variant of the algorithm's release in which exactly the given switches are on. They are
 // appended to its name: +NAME for a bug or a fix of OpenZiti's, and -NAME for a missing cure or a fixed suspect. It
@@ -157,7 +154,7 @@ func (a Algorithm) WithSwitches(on Switches) (Algorithm, error) {
 			return a, err
 		}
 	}
-	a.Bugs, a.Without, a.Cured, a.rest = on.Split()
+	a.switches = on
 	a.Name = cmp.Or(algorithmOf(a.Release).Name, a.Name)
 	for _, s := range on.List() {
 		if _, isBug := s.(Bug); isBug {
@@ -167,6 +164,11 @@ func (a Algorithm) WithSwitches(on Switches) (Algorithm, error) {
 		}
 	}
 	return a, nil
+}
+
+// Variant is like [Algorithm.WithSwitches], but adds the given switches to those that the algorithm has.
+func (a Algorithm) Variant(more Switches) (Algorithm, error) {
+	return a.WithSwitches(a.switches.Union(more))
 }
 
 // checkSwitch returns an error if a switch cannot be part of a variant of the algorithm.

@@ -80,19 +80,19 @@ const (
 
 // SDKBugs returns the bugs that a release always has in the hosting for SDKs. The registry of those terminators is one
 // algorithm since v1.0.0, and these are its differences. Package facts has their versions.
-func (r Release) SDKBugs() Bugs {
+func (r Release) SDKBugs() Switches {
 	switch {
 	case r < Ziti118:
 		return BugsOf(B22, B30, B31, B48)
 	case r < Ziti210:
 		return BugsOf(B30, B31, B48)
 	default:
-		return 0
+		return Switches{}
 	}
 }
 
 // OnlySDKs returns the bugs that make no difference where no program hosts with an SDK.
-func OnlySDKs() Bugs { return BugsOf(B31, B38, B48, B53, B54, B55) }
+func OnlySDKs() Switches { return BugsOf(B31, B38, B48, B53, B54, B55) }
 
 // Inspectable marks a bind whose SDK answers whether it listens. StartOver marks a refusal that ends the session, and
 // NotRetriable one that ends the listener.

@@ -178,7 +178,7 @@ func unknownSwitch(word string, valid []SwitchInfo) error {
 
 // Switches is a set of switches. The zero value is empty, and sets can be compared with ==.
 type Switches struct {
-	// words has a bit for each position. The first word of each type is what Bugs, Cures and the like hold.
+	// words has a bit for each position.
 	words [numSwitchTypes][4]uint64
 }
 
@@ -191,12 +191,21 @@ func SwitchesOf(list ...Switch) Switches {
 	return s
 }
 
+// BugsOf returns the set of the given bugs.
+func BugsOf(list ...Bug) Switches {
+	var s Switches
+	for _, b := range list {
+		s.add(b.position())
+	}
+	return s
+}
+
 func (s *Switches) add(p position) { s.words[p.of][p.number/64] |= 1 << (p.number % 64) }
 
 // Has reports whether a switch is in the set.
 func (s Switches) Has(x Switch) bool { return s.has(x.position()) }
 
-func (s Switches) has(p position) bool { return s.words[p.of][p.number/64]>>(p.number%64)&1 == 1 }
+func (s *Switches) has(p position) bool { return s.words[p.of][p.number/64]>>(p.number%64)&1 == 1 }
 
 // Empty reports whether the set has no member.
 func (s Switches) Empty() bool { return s == Switches{} }
@@ -246,6 +255,16 @@ func (s Switches) List() []Switch {
 				n := uint8(64*k + bits.TrailingZeros64(word))
 				list = append(list, [...]Switch{Bug(n), Cure(n), Suspect(n), Mends(1) << n, ClientFault(n)}[of])
 			}
+		}
+	}
+	return list
+}
+
+// membersOf returns the switches of a set that have the type T.
+func membersOf[T Switch](s Switches) (list []T) {
+	for _, x := range s.List() {
+		if member, ok := x.(T); ok {
+			list = append(list, member)
 		}
 	}
 	return list

@@ -45,12 +45,11 @@ func TestSwitchesAbove63(t *testing.T) {
 
 	const name = "ziti-2.1.0+B24+B64-S11-S130"
 	a, ok := LookupAlgorithm(name)
-	if !ok || a.Name != name || a.Bugs != BugsOf(B24) || a.Switches() != SwitchesOf(B24, bug, Suspect(11), suspect) {
+	if !ok || a.Name != name || a.Switches() != SwitchesOf(B24, bug, Suspect(11), suspect) {
 		t.Fatalf("%s is %+v, %v", name, a, ok)
 	}
-	a.Bugs = 0 // as a program does that knows only this field
-	if a, _ = a.Variant(BugsOf(B26), 0, 0); a.Name != "ziti-2.1.0+B26+B64-S11-S130" {
-		t.Errorf("with B26 in place of B24 it is %s", a.Name)
+	if a, _ = a.Variant(BugsOf(B26)); a.Name != "ziti-2.1.0+B24+B26+B64-S11-S130" {
+		t.Errorf("with B26 it is %s", a.Name)
 	}
 
 	c := Config{Acted: new(Switches)}
@@ -64,7 +63,7 @@ func TestSwitchesAbove63(t *testing.T) {
 
 	var client Client
 	client.SetSwitches(SwitchesOf(NoLogin, fault))
-	if client.Faults != 1<<NoLogin || client.Switches() != SwitchesOf(NoLogin, fault) {
+	if client.Switches() != SwitchesOf(NoLogin, fault) {
 		t.Errorf("the client has the faults %s", client.Switches())
 	}
 
@@ -75,9 +74,6 @@ func TestSwitchesAbove63(t *testing.T) {
 	}
 	if got := bug.Info().ShownIn(); got != "ziti-2.1.0+B64+B255" {
 		t.Errorf("B64 is shown in %s", got)
-	}
-	if _, err := ParseBugs("B24,B64"); err == nil {
-		t.Error("ParseBugs has dropped B64")
 	}
 }
 

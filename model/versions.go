@@ -13,16 +13,11 @@ import (
 type Versions struct {
 	First, Last string
 	Release     Release
-	Extra       Bugs     // bugs that these versions have and the model's release does not
-	Fixed       Bugs     // bugs that the model's release has and these versions have fixed
+	Extra       Switches // bugs that these versions have and the model's release does not
+	Fixed       Switches // bugs that the model's release has and these versions have fixed
 	Set         []string // settings in which these versions differ from the model's release
 	HA          bool     // a router's file decides which tunneler it runs
-
-	restExtra, restFixed Switches // those that do not fit into Extra and Fixed
 }
-
-func (v Versions) extra() Switches { return v.restExtra.Union(v.Extra.Switches()) }
-func (v Versions) fixed() Switches { return v.restFixed.Union(v.Fixed.Switches()) }
 
 // AllVersions returns the OpenZiti versions that the model represents, oldest first. Which bugs they have follows from
 // commits: see package facts.
@@ -59,7 +54,7 @@ func mapToRelease(upstream facts.Release) Versions {
 // of the versions' bugs.
 func (v *Versions) compareBugs(has map[string]bool) {
 	var inVersions Switches
-	inRelease := v.Release.SDKBugs().Switches()
+	inRelease := v.Release.SDKBugs()
 	for i := range switchTable {
 		row := &switchTable[i]
 		if row.Kind != KnownBug || row.fact != "" {
@@ -72,8 +67,8 @@ func (v *Versions) compareBugs(has map[string]bool) {
 			inRelease = inRelease.With(row.Switch)
 		}
 	}
-	v.Extra, _, _, v.restExtra = inVersions.Minus(inRelease).Split()
-	v.Fixed, _, _, v.restFixed = inRelease.Minus(inVersions).Split()
+	v.Extra = inVersions.Minus(inRelease)
+	v.Fixed = inRelease.Minus(inVersions)
 }
 
 // compareSettings finds the settings that make the simulated release v.Release behave like the real versions, whose
@@ -93,7 +88,7 @@ func (v *Versions) compareSettings(has map[string]bool) {
 	}
 	// A setting simulates the fix of bug B26, so that bug is no difference between the versions and the release.
 	if v.Fixed.Has(B26) {
-		v.Fixed &^= BugsOf(B26)
+		v.Fixed = v.Fixed.Without(B26)
 		v.Set = append(v.Set, "leader-confirms=1")
 	}
 	// These versions lack raft's pre-vote, which the release has.
@@ -103,7 +98,7 @@ func (v *Versions) compareSettings(has map[string]bool) {
 }
 
 // SurplusBugs returns the bugs that the release has and these versions have fixed.
-func (v Versions) SurplusBugs() []Bug { return membersOf[Bug](v.fixed()) }
+func (v Versions) SurplusBugs() []Bug { return membersOf[Bug](v.Fixed) }
 
 // Algorithm returns the model's release that represents these versions.
 func (v Versions) Algorithm() Algorithm { return algorithmOf(v.Release) }
@@ -112,7 +107,7 @@ func (v Versions) Algorithm() Algorithm { return algorithmOf(v.Release) }
 // because its switch makes it go wrong every time.
 func (v Versions) switchableBugs() Switches {
 	var on Switches
-	for _, b := range v.extra().List() {
+	for _, b := range v.Extra.List() {
 		if row := rowOf(b); slices.Contains(row.Releases, v.Release) && row.race == "" {
 			on = on.With(b)
 		}
@@ -135,10 +130,10 @@ func (v Versions) Differences(settings []string) string {
 	if flags != nil {
 		parts = append(parts, "with "+strings.Join(flags, " "))
 	}
-	if fixed := v.fixed(); !fixed.Empty() {
+	if fixed := v.Fixed; !fixed.Empty() {
 		parts = append(parts, "without "+fixed.String())
 	}
-	if missing := v.extra().Minus(v.switchableBugs()); !missing.Empty() {
+	if missing := v.Extra.Minus(v.switchableBugs()); !missing.Empty() {
 		parts = append(parts, "the model lacks "+missing.String())
 	}
 	if v.HA {
@@ -179,7 +174,7 @@ func (v Versions) differencesForNote(name string, userSettings []string) string 
 	if hasSetting(userSettings, "ha") {
 		v.HA = false // Do not suggest that setting.
 	}
-	v.Extra, _, _, v.restExtra = v.switchableBugs().Split()
+	v.Extra = v.switchableBugs()
 	return v.Differences(SettingsOf(name, userSettings...))
 }
 
@@ -255,9 +250,6 @@ func versionsContaining(name string) Versions {
 	return mapToRelease(row)
 }
 
-// Older reports whether a version of OpenZiti is older than another, both written as in 1.6.8 or 2.0.0-pre4.
-func Older(a, b string) bool { return facts.Older(a, b) }
-
 // RunAs resolves a name that a scenario gives as a node's release: the name of an algorithm, or a version of OpenZiti.
 // In the latter case, version is a number that orders OpenZiti's versions, and otherwise it is 0. ok is false if the
 // name is neither.
@@ -306,12 +298,12 @@ func (c *Config) RemoveFixedBugs(version string) {
 
 // Suppose switches on those of the supposed bugs that the version of this node has, and the supposed fixes.
 func (c *Config) Suppose(version string) {
-	if races := c.restSupposed.Union(c.Supposed.Switches()); !races.Empty() {
+	if !c.Supposed.Empty() {
 		inVersion := SwitchesOf(B52) // B52 is one of programs
 		for _, b := range LackingBugs(version) {
 			inVersion = inVersion.With(b)
 		}
-		c.SetSwitches(c.Switches().Union(races.Intersect(inVersion)))
+		c.SetSwitches(c.Switches().Union(c.Supposed.Intersect(inVersion)))
 	}
 }
 
@@ -321,7 +313,7 @@ func LackingBugs(version string) []Bug {
 		return nil
 	}
 	row := versionsContaining(version)
-	return membersOf[Bug](row.extra().Minus(row.switchableBugs()))
+	return membersOf[Bug](row.Extra.Minus(row.switchableBugs()))
 }
 
 // SurplusBugs returns the bugs that a version has fixed, and that the release which stands for it has. A node of that

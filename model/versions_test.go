@@ -17,12 +17,12 @@ func TestVersionRangesAreOrderedAndDistinct(t *testing.T) {
 			t.Errorf("%s to %s: no range after the one before", v.First, v.Last)
 		}
 		last = to
-		for _, b := range v.Extra.List() {
+		for _, b := range membersOf[Bug](v.Extra) {
 			if slices.Contains(b.Info().Inherent, v.Release) {
 				t.Errorf("%s: %s has %s anyway", v.First, v.Algorithm().Name, b)
 			}
 		}
-		for _, b := range v.Fixed.List() {
+		for _, b := range membersOf[Bug](v.Fixed) {
 			if !slices.Contains(b.Info().Inherent, v.Release) {
 				t.Errorf("%s: %s does not have %s either", v.First, v.Algorithm().Name, b)
 			}

@@ -1,24 +1,23 @@
 package model
 
 import (
-	"fmt"
 	"strings"
 	"testing"
 )
 
-func TestParseWithoutSeparatesCuresFromSuspects(t *testing.T) {
+func TestParseSwitchesTakesCuresAndSuspects(t *testing.T) {
 	for text, want := range map[string]string{
-		"":                   "[] []",
-		"order, sync":        "[sync order] []",
-		"s11,idempotency,S1": "[idempotency] [S01 S11]",
+		"":                   "",
+		"order, sync":        "sync,order",
+		"s11,idempotency,S1": "idempotency,S01,S11",
 	} {
-		cures, suspects, err := ParseWithout(text)
-		if got := fmt.Sprint(cures.List(), suspects.List()); got != want || err != nil {
+		set, err := ParseSwitches(text, MissingCure, SuspectFix)
+		if got := set.String(); got != want || err != nil {
 			t.Errorf("%q: got %s, %v; want %s", text, got, err, want)
 		}
 	}
 	for _, text := range []string{"sync,", "S02", "11", "haste"} {
-		if _, _, err := ParseWithout(text); err == nil || !strings.Contains(err.Error(), "idempotency, S01") {
+		if _, err := ParseSwitches(text, MissingCure, SuspectFix); err == nil || !strings.Contains(err.Error(), "idempotency, S01") {
 			t.Errorf("%q: error %v, want one that lists the choices", text, err)
 		}
 	}

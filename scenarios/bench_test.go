@@ -163,7 +163,7 @@ func BenchmarkRouters(b *testing.B) {
 // BenchmarkLimits runs a scenario at all stated limits: 9 controllers, 1,000 routers, 5,000 services and 100,000
 // terminators, which are created and then left alone.
 func BenchmarkLimits(b *testing.B) {
-	p := largePlan(b, 9, 1000, plan.ServicesMax, 100, "45m")
+	p := largePlan(b, 9, 1000, 5000, 100, "45m")
 	for b.Loop() {
 		out := runHour(b, p, play.Options{})
 		if out.Report.Creates != 100_000 || len(out.Violated()) > 0 {

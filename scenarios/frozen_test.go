@@ -116,7 +116,7 @@ func frozenNearby(t *testing.T, scenario, algorithm string) func(sim.Seed) strin
 		seed := sim.Seed(atoi(t, strings.TrimPrefix(scenario, "fuzz-")))
 		p := generate.Plan(seed, frozenConfig(seed))
 		p.Seed += n
-		return frozenVerdict(frozenRun(t, p, lookUpAlgorithm(t, algorithm, 0)))
+		return frozenVerdict(frozenRun(t, p, lookUpAlgorithm(t, algorithm)))
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"gyre/internal/ziti/survey"
 	"gyre/model"
 	"gyre/scenarios/generate"
 	"gyre/scenarios/plan"
@@ -76,14 +77,14 @@ func goldenDisturbances(t *testing.T, words []string, _ sim.Seed) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	survey := generate.NewSurvey(p)
-	options.Observers, options.Enough = []sim.Observer[model.Msg]{survey}, survey.Enough
+	observer := survey.NewSurvey(p)
+	options.Observers, options.Internal.Enough = []sim.Observer[model.Msg]{observer}, observer.Enough
 	o, err := play.Run(p, options)
 	if err != nil {
 		t.Fatal(err)
 	}
 	var disturbed []string
-	sites := survey.Sites()
+	sites := observer.Sites()
 	for i := 0; i < len(sites); i += 1 + len(sites)/200 {
 		site := sites[i]
 		disturbed = append(disturbed, site.Kind.String(), oneLineScenario(site.Disturb(p, p.Seed, "disturbed")))

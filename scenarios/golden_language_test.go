@@ -115,12 +115,17 @@ func TestVersionsMatchGoldenResults(t *testing.T) {
 			a, note, ok := model.ForVersion(version, words[2:]...)
 			r.addf("%t %q %q %v", ok, a.Name, note, model.SettingsOf(version, words[2:]...))
 			if ok {
-				r.addf("lacking=%v surplus=%v", model.Lacking(version), model.Surplus(version))
+				r.addf("lacking=%v surplus=%v", model.BugsOf(model.LackingBugs(version)...),
+					model.BugsOf(model.SurplusBugs(version)...))
 			}
 		} else {
 			client, err := model.ParseClient(program + "-" + version)
+			var faults uint64
+			for _, f := range client.Switches().List() {
+				faults |= 1 << f.(model.ClientFault)
+			}
 			r.addf("{Name:%s Kind:%d Tunneler:%t Faults:%d Program:%s Version:%s Max:%d} %v", client.Name, client.Kind,
-				client.Tunneler, client.Faults, client.Program, client.Version, client.Max, err)
+				client.Tunneler, faults, client.Program, client.Version, client.Max, err)
 		}
 		var answers []any
 		for _, f := range all {

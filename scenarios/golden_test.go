@@ -16,6 +16,8 @@ import (
 
 	"gyre/checker/linear"
 	"gyre/checker/verdict"
+	"gyre/internal/ziti/steering"
+	"gyre/internal/ziti/survey"
 	"gyre/model"
 	"gyre/scenarios"
 	"gyre/scenarios/corpusfile"
@@ -212,7 +214,7 @@ func goldenOptions(words []string) (*plan.Plan, play.Options, error) {
 	case "full":
 		o.Measure, o.Record = true, true
 	case "lean":
-		o.Lean, o.UntilRest, o.NoDigest, o.LateDigest, o.Measure = true, true, true, true, true
+		o.Lean, o.Hush, o.NoDigest, o.Internal.LateDigest, o.Measure = true, true, true, true, true
 	case "fast":
 		o.Lean, o.Hush = true, true
 	case "confirm":
@@ -237,12 +239,12 @@ func goldenRun(t *testing.T, words []string, n sim.Seed) result {
 	}
 	p.Seed += n
 	var states []uint64
-	scout, survey := generate.NewScout(p), generate.NewSurvey(p)
+	scout, survey := survey.NewScout(p), survey.NewSurvey(p)
 	options.Observers = []sim.Observer[model.Msg]{scout}
 	if !options.Hush { // heartbeats are not skipped if anybody watches every event
 		options.Observers = append(options.Observers, survey)
 		next := uint64(0)
-		options.After = func(w play.World) {
+		options.Internal.After = func(w steering.World) {
 			if n := w.Events(); n >= next {
 				states, next = append(states, w.State()), n+8+n/64
 			}

@@ -32,7 +32,7 @@ func gossipPlan(t *testing.T, name string) *plan.Plan {
 func runGossip(t *testing.T, p *plan.Plan, settings string) *play.Outcome {
 	t.Helper()
 	o := plantest.Play(t, p, "ziti-gossip",
-		play.Options{Set: strings.Fields(settings), Measure: true, NoDigest: true, UntilRest: true})
+		play.Options{Set: strings.Fields(settings), Measure: true, NoDigest: true, Hush: true})
 	if o.Fault != nil || o.Limit != nil {
 		t.Fatalf("%s: fault %v, limit %v", settings, o.Fault, o.Limit)
 	}
@@ -91,7 +91,7 @@ func withoutGossip(t *testing.T, p *plan.Plan, settings string) []string {
 	t.Helper()
 	p = plantest.Parse(t, strings.ReplaceAll(p.String(), "ziti-gossip", "ziti-next"))
 	return violatedProperties(plantest.Play(t, p, "ziti-2.1.0",
-		play.Options{Set: strings.Fields(settings), NoDigest: true, UntilRest: true}))
+		play.Options{Set: strings.Fields(settings), NoDigest: true, Hush: true}))
 }
 
 // What the design inherits fails without it, too. The fixes change nothing in a release.

@@ -147,13 +147,13 @@ func (test clusterTest) property(t *rapid.T) {
 // each delete back to the create before it.
 const longSettle = 25 * sim.Minute
 
-func lookUpAlgorithm(t *testing.T, name string, without model.Cures) model.Algorithm {
+func lookUpAlgorithm(t *testing.T, name string, without ...model.Switch) model.Algorithm {
 	t.Helper()
 	a, ok := model.LookupAlgorithm(name)
 	if !ok {
 		t.Fatalf("there is no algorithm %s", name)
 	}
-	a, err := a.Variant(0, without, 0)
+	a, err := a.Variant(model.SwitchesOf(without...))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -162,7 +162,7 @@ func lookUpAlgorithm(t *testing.T, name string, without model.Cures) model.Algor
 
 func TestRapidReferenceViolatesNothing(t *testing.T) {
 	planted.FixSeed(t)
-	test := clusterTest{algorithm: lookUpAlgorithm(t, "reference", 0), settleFor: longSettle}
+	test := clusterTest{algorithm: lookUpAlgorithm(t, "reference"), settleFor: longSettle}
 	test.check = func(t *rapid.T, o *play.Outcome) {
 		if o.Limit != nil {
 			t.Fatalf("%v\n%s", o.Limit, o.Plan)
@@ -180,8 +180,8 @@ func TestRapidReferenceViolatesNothing(t *testing.T) {
 func TestRapidFindsAndShrinksTheSpin(t *testing.T) {
 	const mostSteps = 2
 	for name, test := range map[string]clusterTest{
-		"ziti-1.0.0":              {algorithm: lookUpAlgorithm(t, "ziti-1.0.0", 0), settleFor: sim.Second},
-		"reference without cures": {algorithm: lookUpAlgorithm(t, "reference", model.AllCures), settleFor: longSettle},
+		"ziti-1.0.0":              {algorithm: lookUpAlgorithm(t, "ziti-1.0.0"), settleFor: sim.Second},
+		"reference without cures": {algorithm: lookUpAlgorithm(t, "reference", model.Sync, model.Order, model.Reliability, model.Idempotency), settleFor: longSettle},
 	} {
 		t.Run(name, func(t *testing.T) {
 			if test.settleFor == longSettle {

@@ -32,7 +32,7 @@ func TestStalePoliciesSpreadAndHealAsInOpenZiti(t *testing.T) {
 	} {
 		a, _, _ := model.RunAs(c.version)
 		o, err := play.Run(plantest.Parse(t, head+c.steps+"settle 45m without=ctl3\n"), play.Options{
-			Algorithm: a, Set: model.SettingsOf(a.Version), NoDigest: true, Lean: true, UntilRest: true,
+			Algorithm: a, Set: model.SettingsOf(a.Version), NoDigest: true, Lean: true, Hush: true,
 		})
 		if err != nil {
 			t.Fatal(err)

@@ -9,8 +9,8 @@
 package explain
 
 import (
-	"gyre/checker/ledger"
 	"gyre/checker/verdict"
+	"gyre/internal/ziti/ledger"
 	"gyre/model"
 	"gyre/sim"
 )
@@ -25,7 +25,7 @@ func (r *Recording) Explain(verdicts []verdict.Verdict) {
 			r.explainVerdict(v)
 			if r.truncated {
 				v.Remark("what led to it began earlier than the newest %d steps, which is as far as a "+
-					"recording reaches", Max)
+					"recording reaches", stepsMax)
 			}
 		}
 	}

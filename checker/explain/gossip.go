@@ -1,7 +1,7 @@
 package explain
 
 import (
-	"gyre/checker/ledger"
+	"gyre/internal/ziti/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"gyre/checker/ledger"
 	"gyre/checker/verdict"
+	"gyre/internal/ziti/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"gyre/checker/ledger"
 	"gyre/checker/verdict"
+	"gyre/internal/ziti/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

@@ -4,16 +4,16 @@ import (
 	"cmp"
 	"slices"
 
-	"gyre/checker/ledger"
 	"gyre/checker/view"
+	"gyre/internal/ziti/ledger"
 	"gyre/model"
 	"gyre/sim"
 )
 
-// Max is how many steps, and how many acts, a recording keeps. Of a longer run it keeps the newest ones, and an
+// stepsMax is how many steps, and how many acts, a recording keeps. Of a longer run it keeps the newest ones, and an
 // explanation that needs an older one says so. This limits a recording to some hundred megabytes. A run of a usual
 // plan has 50,000 steps.
-const Max = 1 << 20
+const stepsMax = 1 << 20
 
 // Recording is the causal graph of a run: every step with the step that caused it, and every act that concerned a
 // terminator. It implements sim.Observer[model.Msg] and only ever appends.
@@ -86,7 +86,7 @@ type version struct {
 func Record(cfg *model.Config) *Recording {
 	r := &Recording{cfg: cfg, names: cfg.Names, view: view.New(cfg), lifetimeStart: map[model.TermID]uint64{},
 		actsByTerm: map[model.TermID][]uint32{}}
-	r.steps.minKept, r.acts.minKept, r.appliedIndexes.minKept, r.sessionNews.minKept = Max, Max, Max, Max
+	r.steps.minKept, r.acts.minKept, r.appliedIndexes.minKept, r.sessionNews.minKept = stepsMax, stepsMax, stepsMax, stepsMax
 	r.steps.add(step{}) // steps count from 1
 	if r.names == nil {
 		r.names = &model.Names{}

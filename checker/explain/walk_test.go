@@ -5,8 +5,8 @@ import (
 	"reflect"
 	"testing"
 
-	"gyre/checker/ledger"
 	"gyre/checker/verdict"
+	"gyre/internal/ziti/ledger"
 	"gyre/model"
 	"gyre/model/raftlog"
 	"gyre/sim"

@@ -7,8 +7,8 @@ import (
 
 	"gyre/checker/internal/history"
 
-	"gyre/checker/ledger"
 	"gyre/checker/view"
+	"gyre/internal/ziti/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"testing"
 
-	"gyre/checker/ledger"
+	"gyre/internal/ziti/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

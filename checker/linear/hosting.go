@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"gyre/checker/ledger"
+	"gyre/internal/ziti/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

@@ -3,8 +3,8 @@ package linear
 import (
 	"gyre/checker/internal/bound"
 	"gyre/checker/internal/scope"
-	"gyre/checker/ledger"
 	"gyre/checker/verdict"
+	"gyre/internal/ziti/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

@@ -4,7 +4,7 @@ import (
 	"reflect"
 	"testing"
 
-	"gyre/checker/ledger"
+	"gyre/internal/ziti/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

@@ -3,7 +3,7 @@ package linear
 import (
 	"math"
 
-	"gyre/checker/ledger"
+	"gyre/internal/ziti/ledger"
 	"gyre/model"
 	"gyre/sim"
 )
@@ -24,9 +24,9 @@ type Recorder struct {
 
 // Limits of the recorded answers: porcupine's cost is quadratic in the operations of a key. Life cycles have no limit.
 const (
-	OpsMax   = 1000    // operations of one key
-	KeysMax  = 200_000 // terminator ids and services
-	MarksMax = 2000
+	opsMax   = 1000    // operations of one key
+	keysMax  = 200_000 // terminator ids and services
+	marksMax = 2000
 	unitsMax = 16 // ups or downs recorded for one write
 )
 
@@ -47,7 +47,7 @@ type History struct {
 	Service  model.ServiceID
 	Router   sim.NodeID // of a life cycle
 	Ops      []Op
-	Cut      bool  // it has more operations than OpsMax
+	Cut      bool  // it has more operations than opsMax
 	initial  state // before the first of Ops
 	pending  []int
 	// initialRows takes the place of initial in a life cycle.
@@ -129,7 +129,7 @@ type Mark struct {
 // run.
 func (j *Judge) Record() *Recorder {
 	j.record = &Recorder{terms: map[model.TermID]int{}, services: map[model.ServiceID]int{},
-		places: map[ledger.Place]int{}, keysMax: KeysMax}
+		places: map[ledger.Place]int{}, keysMax: keysMax}
 	// Record the terminators and policies that exist already as if they had just been written.
 	for i := range j.keys.list {
 		term := &j.keys.list[i]
@@ -164,7 +164,7 @@ func (r *Recorder) all() (all []*History) {
 // Marks returns faults and changes of leader.
 func (r *Recorder) Marks() []Mark { return r.marks }
 
-// Full reports whether there were more keys than KeysMax.
+// Full reports whether there were more keys than keysMax.
 func (r *Recorder) Full() bool { return r.full }
 
 func (r *Recorder) term(id model.TermID) *History {
@@ -188,7 +188,7 @@ func historyOf[K comparable](r *Recorder, index map[K]int, key K, empty History)
 		r.histories = append(r.histories, empty)
 	}
 	h := &r.histories[i]
-	if len(h.Ops) >= OpsMax {
+	if len(h.Ops) >= opsMax {
 		h.Cut = true
 		return nil
 	}
@@ -343,7 +343,7 @@ func (r *Recorder) leader(j *Judge, node sim.NodeID, m *model.Msg) {
 }
 
 func (r *Recorder) mark(m Mark) {
-	if len(r.marks) < MarksMax {
+	if len(r.marks) < marksMax {
 		r.marks = append(r.marks, m)
 	}
 }

@@ -92,16 +92,16 @@ func TestStaleLookupIsDatedBackForPorcupine(t *testing.T) {
 func TestRecordingHasLimits(t *testing.T) {
 	s := newScript()
 	r := s.j.Record()
-	for range OpsMax {
+	for range opsMax {
 		s.read(ctl1, model.CreateRequest, term1, model.Busy)
 	}
 	expect(t, "cut at the limit", r.Histories()[0].Cut, false)
 	s.create(term1)
 	s.commit(write(model.DeleteTerm, term1, ctl1))
 	expect(t, "cut beyond the limit", r.Histories()[0].Cut, true)
-	expect(t, "operations", len(r.Histories()[0].Ops), OpsMax)
+	expect(t, "operations", len(r.Histories()[0].Ops), opsMax)
 
-	expect(t, "limit", r.keysMax, KeysMax)
+	expect(t, "limit", r.keysMax, keysMax)
 	r.keysMax = 50
 	for serial := range uint32(r.keysMax - 1) {
 		s.read(ctl1, model.CreateRequest, model.NewTermID(rtr1, 2, serial), model.Busy)
@@ -112,10 +112,10 @@ func TestRecordingHasLimits(t *testing.T) {
 	expect(t, "full beyond the limit", r.Full(), true)
 	expect(t, "histories", len(r.Histories()), r.keysMax)
 
-	for range MarksMax + 1 {
+	for range marksMax + 1 {
 		r.mark(Mark{})
 	}
-	expect(t, "marks", len(r.Marks()), MarksMax)
+	expect(t, "marks", len(r.Marks()), marksMax)
 }
 
 func TestWriteWithTooManyUpsLeavesTheHistoryIncomplete(t *testing.T) {

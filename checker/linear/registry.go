@@ -3,7 +3,7 @@ package linear
 import (
 	"fmt"
 
-	"gyre/checker/ledger"
+	"gyre/internal/ziti/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

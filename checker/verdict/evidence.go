@@ -1,7 +1,7 @@
 package verdict
 
 import (
-	"gyre/checker/ledger"
+	"gyre/internal/ziti/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

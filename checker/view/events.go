@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"gyre/checker/internal/scope"
-	"gyre/checker/ledger"
+	"gyre/internal/ziti/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

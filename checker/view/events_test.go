@@ -3,7 +3,7 @@ package view_test
 import (
 	"testing"
 
-	"gyre/checker/ledger"
+	"gyre/internal/ziti/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"gyre/checker/ledger"
+	"gyre/internal/ziti/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

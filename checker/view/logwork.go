@@ -6,7 +6,7 @@ import (
 
 	"gyre/checker/internal/clock"
 	"gyre/checker/internal/scope"
-	"gyre/checker/ledger"
+	"gyre/internal/ziti/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"gyre/checker/internal/history"
-	"gyre/checker/ledger"
+	"gyre/internal/ziti/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

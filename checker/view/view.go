@@ -11,7 +11,7 @@ import (
 	"gyre/checker/internal/clock"
 	"gyre/checker/internal/history"
 	"gyre/checker/internal/scope"
-	"gyre/checker/ledger"
+	"gyre/internal/ziti/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

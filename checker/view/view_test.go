@@ -3,8 +3,8 @@ package view_test
 import (
 	"testing"
 
-	"gyre/checker/ledger"
 	"gyre/checker/view"
+	"gyre/internal/ziti/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

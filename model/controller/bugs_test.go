@@ -9,9 +9,9 @@ import (
 
 // B19: the router denies a row, which is created again meanwhile. The delete removes the new row.
 func TestIgnoredMarkerDeletesRecreatedRow(t *testing.T) {
-	for bugs, deletes := range map[model.Bugs]int{0: 0, model.BugsOf(model.B19): 1} {
+	for bugs, deletes := range map[model.Switches]int{{}: 0, model.BugsOf(model.B19): 1} {
 		r := newRig(t, model.Ziti210)
-		r.cfg.Bugs = bugs
+		r.cfg.SetSwitches(bugs)
 		r.lead()
 		r.connect(rtr4)
 		r.apply(createEntry(term(1), ctl2))
@@ -32,9 +32,9 @@ func TestIgnoredMarkerDeletesRecreatedRow(t *testing.T) {
 
 // B41: a router removes the row of another router.
 func TestRouterRemovesForeignRowOnlyWithBug(t *testing.T) {
-	for bugs, submitted := range map[model.Bugs]int{0: 0, model.BugsOf(model.B41): 1} {
+	for bugs, submitted := range map[model.Switches]int{{}: 0, model.BugsOf(model.B41): 1} {
 		r := newRig(t, model.Ziti210)
-		r.cfg.Bugs = bugs
+		r.cfg.SetSwitches(bugs)
 		r.lead()
 		r.connect(rtr4)
 		foreign := model.NewTermID(rtr5, 1, 1)

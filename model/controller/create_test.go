@@ -21,21 +21,21 @@ func TestCreateHandlerDependsOnReleasesAndRequester(t *testing.T) {
 	for _, c := range []struct {
 		name               string
 		controller, router model.Release
-		bugs               model.Bugs
+		bugs               model.Switches
 		request            model.Msg
 		reply, why         model.Code
 	}{
 		{"old router, signed sessions", model.Ziti180, model.Ziti110, signs, own, model.OK, model.None},
 		{"SDK at an old router, signed sessions", model.Ziti180, model.Ziti110, signs, sdk, model.Failed, model.Unauthorized},
 		{"SDK at a new router, signed sessions", model.Ziti180, model.Ziti180, signs, sdk, model.OK, model.None},
-		{"SDK at an old router", model.Ziti180, model.Ziti110, 0, sdk, model.OK, model.None},
-		{"router without a policy", model.Ziti180, model.Ziti180, 0, ownDark, silent, model.InvalidService},
-		{"SDK without a policy", model.Ziti180, model.Ziti180, 0, hosted(1, dark, 0), model.Failed, model.InvalidService},
-		{"SDK with another controller's session", model.Ziti180, model.Ziti180, 0,
+		{"SDK at an old router", model.Ziti180, model.Ziti110, model.BugsOf(), sdk, model.OK, model.None},
+		{"router without a policy", model.Ziti180, model.Ziti180, model.BugsOf(), ownDark, silent, model.InvalidService},
+		{"SDK without a policy", model.Ziti180, model.Ziti180, model.BugsOf(), hosted(1, dark, 0), model.Failed, model.InvalidService},
+		{"SDK with another controller's session", model.Ziti180, model.Ziti180, model.BugsOf(),
 			hosted(1, web, model.NewToken(ctl1, 1, 1)), model.Failed, model.NotFound},
 	} {
 		r := newRig(t, c.controller)
-		r.cfg.Bugs = c.bugs
+		r.cfg.SetSwitches(c.bugs)
 		r.lead()
 		r.connect(rtr4)
 		r.hello(c.router)

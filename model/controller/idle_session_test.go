@@ -9,7 +9,7 @@ import (
 // A session that has ended for lack of heartbeats is unknown to whoever asks for it later.
 func TestIdleSessionIsForgotten(t *testing.T) {
 	r := newRig(t, model.Ziti100)
-	r.cfg.Bugs = model.BugsOf(model.B03)
+	r.cfg.SetSwitches(model.BugsOf(model.B03))
 	r.lead()
 	r.connect(rtr4)
 	r.request(rtr4, model.Msg{Kind: model.Authenticate, Req: 3})

@@ -15,19 +15,20 @@ func TestRemovePanics(t *testing.T) {
 	hosted, routers, absent := model.NewSDKTermID(rtr4, 1, 1), term(1), model.NewSDKTermID(rtr4, 1, 2)
 	for _, c := range []struct {
 		what  string
-		bugs  model.Bugs
+		bugs  model.Switches
 		may   uint16
 		ids   []model.TermID
 		exits bool
 	}{
-		{"as it is", 0, 0, []model.TermID{hosted}, false},
+		{"as it is", model.Switches{}, 0, []model.TermID{hosted}, false},
 		{"it may not bind", model.BugsOf(12), 0, []model.TermID{hosted}, true},
 		{"it may bind", model.BugsOf(12), 1, []model.TermID{hosted}, false},
 		{"one of several", model.BugsOf(12), 0, []model.TermID{routers, hosted}, true},
 		{"others", model.BugsOf(12), 0, []model.TermID{routers, absent}, false},
 	} {
 		r := newRig(t, model.Ziti210)
-		r.cfg.Bugs, r.cfg.SDKs = c.bugs, []sim.NodeID{sdk6}
+		r.cfg.SetSwitches(c.bugs)
+		r.cfg.SDKs = []sim.NodeID{sdk6}
 		r.cfg.Hosted = []model.SDKHost{{Service: web, Index: model.SDKIndex, Via: []sim.NodeID{rtr4}}}
 		r.boot()
 		r.lead()
@@ -61,9 +62,9 @@ func hosted(serial uint32, service model.ServiceID, session model.Token) model.M
 func TestSilentRefusal(t *testing.T) {
 	own := createRequest(1)
 	own.Service = dark
-	for bugs, want := range map[model.Bugs]string{0: "true true", model.BugsOf(model.B30): "false true"} {
+	for bugs, want := range map[model.Switches]string{{}: "true true", model.BugsOf(model.B30): "false true"} {
 		r := newRig(t, model.Ziti210)
-		r.cfg.Bugs = bugs
+		r.cfg.SetSwitches(bugs)
 		r.lead()
 		r.connect(rtr4)
 		var got []bool
@@ -85,9 +86,10 @@ func TestSilentRefusal(t *testing.T) {
 func TestSessionsEnd(t *testing.T) {
 	const sdk6 = rtr5 + 1
 	old, young, foreign := model.NewToken(ctl2, 1, 9), model.NewToken(ctl2, 2, 9), model.NewToken(ctl1, 1, 9)
-	for bugs, ends := range map[model.Bugs]bool{0: false, model.BugsOf(model.B47): true} {
+	for bugs, ends := range map[model.Switches]bool{{}: false, model.BugsOf(model.B47): true} {
 		r := newRig(t, model.Ziti210)
-		r.cfg.Bugs, r.cfg.SDKs = bugs, []sim.NodeID{sdk6}
+		r.cfg.SetSwitches(bugs)
+		r.cfg.SDKs = []sim.NodeID{sdk6}
 		r.cfg.Hosted = []model.SDKHost{{Service: web, Index: model.SDKIndex, Via: []sim.NodeID{rtr4}, Issuer: ctl2}}
 		issue := func(token model.Token) {
 			r.step(sim.Input[model.Msg]{Kind: sim.Deliver, From: sdk6, Conn: 77,

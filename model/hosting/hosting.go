@@ -80,6 +80,3 @@ const (
 
 // New returns the registry of a release. Boot must be the first call to it.
 func New(release model.Release, env Env) Registry { return releases.New(release, env) }
-
-// NewSDK returns the registry of SDKs' terminators. Boot must be the first call to it.
-func NewSDK(release model.Release, env SDKEnv) SDK { return releases.NewSDK(release, env) }

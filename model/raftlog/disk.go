@@ -9,9 +9,9 @@ import (
 
 // Files of the log on its host's disk, and the slots of the first.
 const (
-	fileState    = FileBase     // slotVote and slotConf
-	fileEntries  = FileBase + 1 // slot = index
-	fileSnapshot = FileBase + 2 // slot 0: the start of the log, or the last snapshot from a leader
+	fileState    = fileBase     // slotVote and slotConf
+	fileEntries  = fileBase + 1 // slot = index
+	fileSnapshot = fileBase + 2 // slot 0: the start of the log, or the last snapshot from a leader
 
 	slotVote = 0
 	slotConf = 1

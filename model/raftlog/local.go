@@ -24,7 +24,7 @@ const (
 	localTerm = 1
 	// The last transaction is saved here before it is applied. That is its commit point: a crash that interrupts the
 	// host's own saves cannot undo a write that observers have seen.
-	fileTransaction, slotTransaction = FileBase, 0
+	fileTransaction, slotTransaction = fileBase, 0
 )
 
 // Boot implements Log.

@@ -39,7 +39,7 @@ type Snapshot interface {
 }
 
 // Log is one member's replica of the log. Every method gets the time and the outbox of the current step. The log uses
-// the timers from TimerBase on, and the files from FileBase on.
+// the timers from timerBase on, and the files from fileBase on.
 type Log interface {
 	// Boot starts from the saved log, or from the initial configuration if the disk is empty.
 	Boot(now sim.Time, disk *sim.Disk[model.Msg], life uint32, out *sim.Outbox[model.Msg])
@@ -75,8 +75,8 @@ type Log interface {
 
 // The log shares timers and files with its controller. These are the ranges of the log.
 const (
-	TimerBase sim.TimerID = 1
+	timerBase sim.TimerID = 1
 	TimerEnd  sim.TimerID = 8 // exclusive: the controller's own timers begin here
-	FileBase  sim.File    = 1
+	fileBase  sim.File    = 1
 	FileEnd   sim.File    = 4 // exclusive: the controller's own files begin here
 )

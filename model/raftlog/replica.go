@@ -11,8 +11,8 @@ import (
 	"gyre/sim"
 )
 
-// Tick is the longest time between two heartbeats of a leader: see TickOf.
-const Tick = sim.Second
+// tickPeriod is the longest time between two heartbeats of a leader: see TickOf.
+const tickPeriod = sim.Second
 
 // replica implements Log.
 type replica struct {
@@ -268,7 +268,7 @@ func (l *replica) answerHeartbeat(m *raftpb.Message) {
 
 // Expire implements Log. It returns false for a timer that belongs to the host.
 func (l *replica) Expire(now sim.Time, timer sim.TimerID, out *sim.Outbox[model.Msg]) bool {
-	if timer < TimerBase || timer >= TimerEnd {
+	if timer < timerBase || timer >= TimerEnd {
 		return false
 	}
 	l.now, l.out = now, out

@@ -142,7 +142,7 @@ func TestLeadershipTransferCompletesOrTimesOut(t *testing.T) {
 	if code := transfer(to, 0); code != model.TransferInProgress {
 		t.Errorf("second transfer: %v", code)
 	}
-	c.run(c.cfg.Params.RaftElection + Tick)
+	c.run(c.cfg.Params.RaftElection + tickPeriod)
 	if _, code := c.propose(to, 4); code != model.OK {
 		t.Errorf("propose after a failed transfer: %v", code)
 	}

@@ -10,12 +10,12 @@ import (
 
 // Timers of the log.
 const (
-	timerTick         = TimerBase     // of a leader, for heartbeats
-	timerElection     = TimerBase + 1 // of other members: it may be time to start an election
-	timerApply        = TimerBase + 2 // the next committed entry is due
-	timerCommitNotice = TimerBase + 3 // of a leader: a member is told what is committed
-	timerLease        = TimerBase + 4 // of a leader: its lease may have ended
-	timerBackoff      = TimerBase + 5 // of a leader: it replicates to a member again
+	timerTick         = timerBase     // of a leader, for heartbeats
+	timerElection     = timerBase + 1 // of other members: it may be time to start an election
+	timerApply        = timerBase + 2 // the next committed entry is due
+	timerCommitNotice = timerBase + 3 // of a leader: a member is told what is committed
+	timerLease        = timerBase + 4 // of a leader: its lease may have ended
+	timerBackoff      = timerBase + 5 // of a leader: it replicates to a member again
 )
 
 // Heartbeats returns the timers that send heartbeats or wait for them.
@@ -38,7 +38,7 @@ type electionClock struct {
 func (l *replica) leaseTicks() int {
 	p := &l.cfg.Params
 	if l.cfg.UpToRevision4 {
-		return max(2, int(p.RaftLease/Tick))
+		return max(2, int(p.RaftLease/tickPeriod))
 	}
 	return int(max(p.RaftElection, p.RaftLease+2*l.tick) / l.tick)
 }
@@ -83,8 +83,8 @@ func (l *replica) replayTicks() {
 	if l.IsLeader() || !l.cfg.UpToRevision4 {
 		return
 	}
-	elapsedTicks := l.now.Sub(l.tickedUntil) / Tick
-	l.tickedUntil = l.tickedUntil.Add(elapsedTicks * Tick)
+	elapsedTicks := l.now.Sub(l.tickedUntil) / tickPeriod
+	l.tickedUntil = l.tickedUntil.Add(elapsedTicks * tickPeriod)
 	// Ticks beyond the length of the lease make no difference.
 	for i := min(elapsedTicks, sim.Duration(l.leaseTicks())); i > 0; i-- {
 		l.engine.TickQuiesced()

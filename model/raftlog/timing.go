@@ -16,10 +16,10 @@ import (
 // TickOf returns the time between two heartbeats of a leader. It is Tick, unless the timeouts need a shorter one.
 func TickOf(cfg *model.Config) sim.Duration {
 	if cfg.UpToRevision4 {
-		return Tick
+		return tickPeriod
 	}
 	const shortest = 10 * sim.Millisecond
-	return max(shortest, min(Tick, cfg.Params.RaftLease/2, cfg.Params.RaftHeartbeat/2))
+	return max(shortest, min(tickPeriod, cfg.Params.RaftLease/2, cfg.Params.RaftHeartbeat/2))
 }
 
 // LongestElection returns how long followers can take to miss their leader, and then to wait for votes once.
@@ -52,7 +52,7 @@ func (l *replica) contactEnd(p *peer) sim.Time {
 	lease := l.cfg.Params.RaftLease
 	switch {
 	case l.cfg.UpToRevision4:
-		return p.lastContact.Add(max(lease, Tick))
+		return p.lastContact.Add(max(lease, tickPeriod))
 	case p.lastContact == p.addedAt: // A new leader writes to its peers at once, so their first answer is not late.
 		return p.lastContact.Add(lease)
 	}

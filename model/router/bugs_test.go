@@ -9,9 +9,9 @@ import (
 
 // TestReestablishStopsReadingFromLeader covers the switch of B33 in a release that has fixed it.
 func TestReestablishStopsReadingFromLeader(t *testing.T) {
-	for bugs, atOnce := range map[model.Bugs]int{0: 2, model.BugsOf(model.B33): 1} {
+	for bugs, atOnce := range map[model.Switches]int{{}: 2, model.BugsOf(model.B33): 1} {
 		cfg := config(model.Ziti210)
-		cfg.Bugs = bugs
+		cfg.SetSwitches(bugs)
 		maker, _ := fakes()
 		b := newBench(t, cfg, maker)
 		b.connect(1)
@@ -33,12 +33,13 @@ func TestReestablishStopsReadingFromLeader(t *testing.T) {
 
 func TestValidationWaitsForTunnelerUnlessB25(t *testing.T) {
 	for _, c := range []struct {
-		bugs  model.Bugs
+		bugs  model.Switches
 		at    sim.Time
 		valid bool
-	}{{0, sim.Time(sim.Second), true}, {model.BugsOf(model.B25), 0, false}} {
+	}{{model.BugsOf(), sim.Time(sim.Second), true}, {model.BugsOf(model.B25), 0, false}} {
 		cfg := config(model.Ziti210)
-		cfg.Bugs, cfg.Params.StartLook = c.bugs, sim.Second
+		cfg.SetSwitches(c.bugs)
+		cfg.Params.StartLook = sim.Second
 		maker, _ := fakes()
 		b := newBench(t, cfg, maker)
 		b.connect(1)

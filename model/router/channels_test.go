@@ -117,12 +117,13 @@ func TestFlappingChannelDialsOncePerSecond(t *testing.T) {
 // TestListenerCanMissNewLeaderChannel is S16: the registry may be told of a new channel to the leader before the
 // channel counts as connected. Then it finds no leader, and nobody tells it again.
 func TestListenerCanMissNewLeaderChannel(t *testing.T) {
-	unseen := map[model.Suspects]int{}
+	unseen := map[model.Switches]int{}
 	const runs = 70
-	for _, cured := range []model.Suspects{0, model.Suspects(0).With(16)} {
+	for _, cured := range []model.Switches{{}, model.SwitchesOf(model.Suspect(16))} {
 		for seed := range sim.Seed(runs) {
 			cfg := config(model.Ziti210)
-			cfg.Seed, cfg.Cured = seed, cured
+			cfg.Seed = seed
+			cfg.SetSwitches(cured)
 			b := newBench(t, cfg, func(_ model.Release, env hosting.Env) hosting.Registry {
 				return &looker{env: env, seen: func(leader bool) {
 					if !leader {
@@ -134,7 +135,7 @@ func TestListenerCanMissNewLeaderChannel(t *testing.T) {
 			b.connect(1)
 		}
 	}
-	if n := unseen[0]; n < runs/7 || n > runs/2 || len(unseen) != 1 {
+	if n := unseen[model.Switches{}]; n < runs/7 || n > runs/2 || len(unseen) != 1 {
 		t.Errorf("in %d runs the leader was not seen %v times, want 2 in 7, and never with the cure", runs, unseen)
 	}
 }

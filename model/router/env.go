@@ -25,7 +25,7 @@ func (e env) Params() *model.Params { return e.r.params }
 
 func (e env) Bug(b model.Bug) bool { return e.r.cfg.On(b) }
 
-func (e env) Without() model.Cures { return e.r.cfg.Without }
+func (e env) Without() model.Switches { return e.r.cfg.Switches().OfKind(model.MissingCure) }
 
 func (e env) Cured(s model.Suspect) bool { return e.r.cfg.On(s) }
 

@@ -234,12 +234,12 @@ func TestOldRouterAuthenticatesAndPolls(t *testing.T) {
 
 // TestRecreatedIdentityHostsAgain: the identity goes and is made anew. What is bound afterwards is hosted, unless B35.
 func TestRecreatedIdentityHostsAgain(t *testing.T) {
-	for bugs, want := range map[model.Bugs]string{
-		0: "-a0 -a1 -b0 +c0 -c0 +b0", model.BugsOf(model.B35): "-a0 -a1 -b0",
+	for bugs, want := range map[model.Switches]string{
+		{}: "-a0 -a1 -b0 +c0 -c0 +b0", model.BugsOf(model.B35): "-a0 -a1 -b0",
 	} {
 		maker, f := fakes()
 		cfg := config(model.Ziti210)
-		cfg.Bugs = bugs
+		cfg.SetSwitches(bugs)
 		b := newBench(t, cfg, maker)
 		b.connect(1)
 		lease := b.r.model.subscriptionID
@@ -261,10 +261,10 @@ func TestRecreatedIdentityHostsAgain(t *testing.T) {
 // TestOldSubscription is B34: what comes under a subscription that is over counts. It has to be from the same
 // controller.
 func TestOldSubscription(t *testing.T) {
-	for bugs, want := range map[model.Bugs]uint64{0: 10, model.BugsOf(model.B34): 11} {
+	for bugs, want := range map[model.Switches]uint64{{}: 10, model.BugsOf(model.B34): 11} {
 		maker, _ := fakes()
 		cfg := config(model.Ziti210)
-		cfg.Bugs = bugs
+		cfg.SetSwitches(bugs)
 		b := newBench(t, cfg, maker)
 		b.connect(1)
 		b.connect(2)

@@ -17,7 +17,7 @@ func TestBindSaysHowTheSDKCanBeInspected(t *testing.T) {
 	for want, r := range map[model.Flags]*rig{
 		model.Inspectable:              newRig(),
 		model.Inspectable | model.Full: newRig(model.AnswersOldWay),
-		0:                              newRigOf(model.JVMClient, 0),
+		0:                              newRigOf(model.JVMClient, model.BugsOf()),
 	} {
 		r.up(5)
 		if got := r.sent[0].Flags; got != want {
@@ -72,7 +72,7 @@ func TestBuggyClientsGiveUpARouterWhereTheyLostABind(t *testing.T) {
 }
 
 func TestProgramWithALimitReplacesARouterThatItCannotReach(t *testing.T) {
-	r := newRigFor(model.SDKHost{Via: []sim.NodeID{2, 4}, Max: 1, Client: model.Client{Kind: model.GoClient}}, 0)
+	r := newRigFor(model.SDKHost{Via: []sim.NodeID{2, 4}, Max: 1, Client: model.Client{Kind: model.GoClient}}, model.BugsOf())
 	fail := func(router sim.NodeID, until sim.Duration) {
 		r.log = nil
 		r.step(sim.Input[model.Msg]{Kind: sim.DialFailed, From: router})

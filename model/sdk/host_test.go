@@ -29,26 +29,28 @@ type rig struct {
 	away    bool       // it does not answer
 }
 
-func newRig(faults ...model.ClientFault) *rig { return newRigOf(model.GoClient, 0, faults...) }
+func newRig(faults ...model.ClientFault) *rig {
+	return newRigOf(model.GoClient, model.BugsOf(), faults...)
+}
 
 // newRigOf returns a host that has logged in at its controller, which lists its router.
-func newRigOf(kind model.ClientKind, bugs model.Bugs, faults ...model.ClientFault) *rig {
+func newRigOf(kind model.ClientKind, bugs model.Switches, faults ...model.ClientFault) *rig {
 	client := model.Client{Kind: kind}
 	for _, f := range faults {
-		client.Faults |= 1 << f
+		client.SetSwitches(client.Switches().With(f))
 	}
 	return newRigFor(model.SDKHost{Via: []sim.NodeID{2}, Client: client}, bugs)
 }
 
 // newRigFor is like newRigOf, for a program with any routers and settings.
-func newRigFor(host model.SDKHost, bugs model.Bugs) *rig {
+func newRigFor(host model.SDKHost, bugs model.Switches) *rig {
 	host.Service, host.Index = 1, model.SDKIndex
 	cfg := &model.Config{
-		Bugs:        bugs,
 		Names:       &model.Names{Nodes: []string{"", "ctl1", "rtr1", "sdk1"}},
 		Controllers: []sim.NodeID{1}, SDKs: []sim.NodeID{3},
 		Hosted: []model.SDKHost{host},
 	}
+	cfg.SetSwitches(bugs)
 	r := &rig{h: sdk.New(cfg, 3).(*sdk.Host), out: sim.NewOutbox[model.Msg](nil), timers: map[sim.TimerID]sim.Time{}, lists: true}
 	r.now, r.via = sim.Time(sim.Hour), host.Via
 	r.step(sim.Input[model.Msg]{Kind: sim.Boot, Life: 1})
@@ -227,7 +229,7 @@ func TestListenerRebindsUnlessClosedByApplication(t *testing.T) {
 // TestEndedSessionIsReplaced: when a router says that the session has ended, the process binds again at once with the
 // same session, and five seconds later it has another. With B52 it does not hear that.
 func TestEndedSessionIsReplaced(t *testing.T) {
-	for bugs, want := range map[model.Bugs]bool{0: true, model.BugsOf(model.B52): false} {
+	for bugs, want := range map[model.Switches]bool{{}: true, model.BugsOf(model.B52): false} {
 		r := newRigOf(model.GoClient, bugs)
 		r.up(5)
 		closed := func() {
@@ -260,7 +262,7 @@ func TestEachSDKReactsToClosedBind(t *testing.T) {
 		{"ziti-sdk-c 1.10.5 with a refused bind", model.CClient, []model.ClientFault{model.KeepsToken}, false, 2, false},
 		{"ziti-sdk-jvm", model.JVMClient, nil, true, 1, false},
 	} {
-		r := newRigOf(c.kind, 0, c.faults...)
+		r := newRigOf(c.kind, model.BugsOf(), c.faults...)
 		r.up(5)
 		if c.connected {
 			r.deliver(5, model.Msg{Kind: model.SDKConnected, Req: 1})
@@ -303,7 +305,7 @@ func TestExpiredAPISessionCausesLogin(t *testing.T) {
 // TestJVMHostsAgainAfterRelisten: ziti-sdk-jvm gives up a listener when its router closes the bind. The program hosts
 // again when it listens anew.
 func TestJVMHostsAgainAfterRelisten(t *testing.T) {
-	r := newRigOf(model.JVMClient, 0)
+	r := newRigOf(model.JVMClient, model.BugsOf())
 	r.up(5)
 	r.deliver(5, model.Msg{Kind: model.SDKConnected, Req: 1})
 	r.deliver(5, model.Msg{Kind: model.SDKClosed, Req: 1, Code: model.WhyRefused})

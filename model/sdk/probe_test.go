@@ -20,7 +20,7 @@ func TestChannelIsClosedIfNothingFollowsAProbe(t *testing.T) {
 		{"ziti-sdk-c", model.CClient, sim.Minute, false, 1, 1},
 		{"ziti-sdk-jvm", model.JVMClient, sim.Minute, false, 0, 0},
 	} {
-		r := newRigFor(model.SDKHost{Via: []sim.NodeID{2}, Probes: true, Client: model.Client{Kind: c.kind}}, 0)
+		r := newRigFor(model.SDKHost{Via: []sim.NodeID{2}, Probes: true, Client: model.Client{Kind: c.kind}}, model.BugsOf())
 		r.up(5)
 		r.run(sim.Time(c.every + 10*sim.Second - 1))
 		if c.answered {

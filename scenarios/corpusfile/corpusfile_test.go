@@ -9,6 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	"gyre/checker/verdict"
+	"gyre/internal/ziti/steering"
 	"gyre/internal/ziti/testkit/plantest"
 	"gyre/model"
 	"gyre/scenarios/corpusfile"
@@ -218,7 +219,7 @@ func TestSavedEntryReproducesViolation(t *testing.T) {
 	if err != nil || r.Violated || e.Accept(r) == nil || r.Why == "" {
 		t.Errorf("%+v, %v", r, err)
 	}
-	r, err = e.Replay(play.Options{After: func(w play.World) { sim.Assert(w.Events() < 9, "planted") }})
+	r, err = e.Replay(play.Options{Internal: steering.Options{After: func(w steering.World) { sim.Assert(w.Events() < 9, "planted") }}})
 	if err != nil || r.Violated || r.Why != "fault: planted" {
 		t.Errorf("a fault is not the violation of the entry: %+v, %v", r, err)
 	}

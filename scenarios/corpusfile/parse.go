@@ -14,8 +14,8 @@ import (
 	"gyre/scenarios/plan"
 )
 
-// TraceMax bounds the lines of trace in a corpus file.
-const TraceMax = 1000
+// traceMax bounds the lines of trace in a corpus file.
+const traceMax = 1000
 
 // StaleError says that a corpus file is good but its scenario is no longer valid, because the language or its limits
 // have changed.
@@ -364,8 +364,8 @@ func findTimeline(lines []string) (steps []int, settle int) {
 
 // readTrace reads the rest, which is the trace and, in a regression test, the difference.
 func (r *entryReader) readTrace() error {
-	if n := len(r.lines) - r.next; n > TraceMax {
-		return r.errorf(r.next+TraceMax, "the trace has %d lines, which are too many (at most %d)", n, TraceMax)
+	if n := len(r.lines) - r.next; n > traceMax {
+		return r.errorf(r.next+traceMax, "the trace has %d lines, which are too many (at most %d)", n, traceMax)
 	}
 	lines := r.lines[r.next:]
 	if i := slices.Index(lines, markDiffers); i >= 0 && r.entry.IsTest() {

@@ -20,7 +20,7 @@ const steadyTail = 90 * sim.Second
 func (g *generator) makeBusy() {
 	g.repeatFault()
 	from := sim.Time(electionMax + 5*sim.Second)
-	until := max(from, settleStart(g.plan)).Add(steadyTail)
+	until := max(from, g.plan.SettleStart()).Add(steadyTail)
 	if !slices.Contains(g.config.Without, "call") {
 		g.addSteadyCalls(from, until)
 	}
@@ -43,9 +43,9 @@ func (g *generator) repeatFault() {
 		return
 	}
 	d := faults[g.rng.Below(uint64(len(faults)))]
-	first, last := d.steps[0].At, settleStart(&plan.Plan{Steps: d.steps})
+	first, last := d.steps[0].At, (&plan.Plan{Steps: d.steps}).SettleStart()
 	period := last.Sub(first) + g.pickMillis(3000, 10_000, 30_000, 70_000)
-	delay, repeated := settleStart(g.plan).Sub(first)+waitMax+writeMax, false
+	delay, repeated := g.plan.SettleStart().Sub(first)+waitMax+writeMax, false
 	for n := range sim.Duration(2 + g.rng.Below(3)) {
 		repeated = g.commitHarmless(d.delayed(delay+n*period)) || repeated
 	}

@@ -57,7 +57,7 @@ func addDrain(p *plan.Plan, rng *sim.Stream) {
 		return
 	}
 	drain := candidates[rng.Below(uint64(len(candidates)))]
-	offset := rng.Between(0, settleStart(p).Sub(0))
+	offset := rng.Between(0, p.SettleStart().Sub(0))
 	drain.At = sim.Time(offset / sim.Millisecond * sim.Millisecond) // in whole milliseconds
 	p.Steps = append(slices.Clone(p.Steps), drain)
 	p.Sort()

@@ -1,6 +1,5 @@
-// Package generate generates scenarios for fault injection. Plan generates one from a seed, Mutate derives one
-// from others, and Survey finds every point at which a fault can be injected into a given run. Scout measures the
-// state coverage of a run.
+// Package generate generates scenarios for fault injection. [Plan] generates one from a seed, and [Mutate] derives one
+// from others.
 package generate
 
 import (

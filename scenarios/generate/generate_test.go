@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"gyre/internal/testkit/longtest"
+	"gyre/internal/ziti/survey"
 	"gyre/internal/ziti/testkit/plantest"
 	"gyre/model"
 	"gyre/scenarios"
@@ -121,7 +122,7 @@ func TestScoutDoesNotChangeRun(t *testing.T) {
 	f, _ := scenarios.Load("leader-crash")
 	p := plantest.Parse(t, f.Text)
 	p.Settle = 5 * sim.Minute
-	s := generate.NewScout(p)
+	s := survey.NewScout(p)
 	first := plantest.Play(t, p, "ziti-2.1.0", play.Options{Observers: []sim.Observer[model.Msg]{s}})
 	if again := plantest.Play(t, p, "ziti-2.1.0", play.Options{}); again.Digest != first.Digest {
 		t.Error("a scout changes the run")

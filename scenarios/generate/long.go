@@ -15,7 +15,7 @@ func Long(seed sim.Seed, c Config) *plan.Plan {
 	p := Plan(seed, c)
 	const longestTimeline = sim.Hour
 	factor := []sim.Duration{10, 30, 30, 100}[rng.Below(4)]
-	factor = max(1, min(factor, longestTimeline/max(1, settleStart(p).Sub(0))))
+	factor = max(1, min(factor, longestTimeline/max(1, p.SettleStart().Sub(0))))
 	p.SettleAt *= sim.Time(factor)
 	for i := range p.Steps {
 		d := &p.Steps[i]

@@ -28,7 +28,7 @@ func Mutate(p, other *plan.Plan, seed sim.Seed, newName string) *plan.Plan {
 		mutant.Sort()
 		// Keep the fault-free end of the run after the last directive, and long enough for every release.
 		if mutant.SettleAt > 0 {
-			mutant.SettleAt = max(mutant.SettleAt, settleStart(mutant))
+			mutant.SettleAt = max(mutant.SettleAt, mutant.SettleStart())
 		}
 		mutant.Settle = max(settleDuration(mutant, anyRelease), 1)
 		if parsed, err := plan.Parse(newName, mutant.String()); err == nil {

@@ -2,7 +2,6 @@ package generate
 
 import (
 	"gyre/checker"
-	"gyre/internal/harness"
 	"gyre/internal/ziti/cluster"
 	"gyre/model"
 	"gyre/scenarios/plan"
@@ -26,7 +25,7 @@ func UntilVerdict(p *plan.Plan) *plan.Plan {
 func settleDuration(p *plan.Plan, release model.Release) sim.Duration {
 	const operatorRetries = cluster.OperatorPatience + cluster.ReplyPatience
 	const margin = 2 * sim.Minute
-	lastEvent := settleStart(p).Add(operatorRetries)
+	lastEvent := p.SettleStart().Add(operatorRetries)
 	needed := operatorRetries + timeToConverge(p, release, lastEvent)
 	wholeMinutes := needed / sim.Minute * sim.Minute
 	return wholeMinutes + margin
@@ -67,23 +66,4 @@ func maxTerminators(p *plan.Plan) int {
 	}
 	p.EachSDK(func(s *plan.SDKs, _ sim.NodeID) { n += len(p.Resolve(s.Via, noLeader)) })
 	return n
-}
-
-// settleStart returns the latest time at which the settle phase (the fault-free end of a run) can start: when the last
-// directive has ended.
-func settleStart(p *plan.Plan) sim.Time {
-	settle := p.SettleAt
-	for i := range p.Steps {
-		d := &p.Steps[i]
-		settle = max(settle, d.At.Add(d.For))
-		// A repeating directive ends at Until, unless it disturbs nothing (Quiet). A restart ends when the node is up
-		// again.
-		switch form := plan.Form(d.Verb); {
-		case form.Usage.Has("every=") && !form.Quiet:
-			settle = max(settle, d.Until)
-		case form.Usage.Has("down="):
-			settle = max(settle, d.At.Add(max(d.Span, harness.RestartDown)))
-		}
-	}
-	return settle
 }

@@ -25,7 +25,7 @@ func TestSettleStartsAfterLastFaultEnds(t *testing.T) {
 		"10s restart rtr1 down=40s\n":                   50 * sim.Second,
 		"10s toggle web on rtr1 every=5s until=90s\n":   90 * sim.Second,
 	} {
-		if at := settleStart(parse(t, steps)); at != sim.Time(want) {
+		if at := parse(t, steps).SettleStart(); at != sim.Time(want) {
 			t.Errorf("%q: begins at %s, want %s", steps, at, want)
 		}
 	}

@@ -41,8 +41,8 @@ func parse(name, text string) (*parser, error) {
 		return nil, fmt.Errorf("%s:%d: %s", name, line, why)
 	}
 	lines := strings.Split(strings.TrimSuffix(text, "\n"), "\n")
-	if len(lines) > LinesMax {
-		return nil, fmt.Errorf("%s: %d lines are too many (at most %d)", name, len(lines), LinesMax)
+	if len(lines) > linesMax {
+		return nil, fmt.Errorf("%s: %d lines are too many (at most %d)", name, len(lines), linesMax)
 	}
 	for i, line := range lines {
 		p.line = i + 1

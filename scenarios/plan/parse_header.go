@@ -71,7 +71,7 @@ func (p *parser) readCluster(args []string) {
 	}
 	scenario := p.plan
 	scenario.Controllers = p.parseCount("cluster", "controllers", options["controllers"], bounds{1, ControllersMax})
-	scenario.Routers = p.parseCount("cluster", "routers", options["routers"], bounds{1, RoutersMax})
+	scenario.Routers = p.parseCount("cluster", "routers", options["routers"], bounds{1, routersMax})
 	scenario.Spares = p.parseCount("cluster", "spares", options["spares"], bounds{0, ControllersMax})
 	// Spares are controllers that may join later. Their sum with the others is checked only if all counts were valid.
 	if n := scenario.Controllers + scenario.Spares; n > ControllersMax && !hasErrors() {
@@ -110,7 +110,7 @@ func (p *parser) readServices(args []string) {
 	}
 	p.checkOnlyLine("services")
 	errorsBefore := len(p.errs)
-	line := Service{Count: p.parseCount("services", "number", args[0], bounds{1, ServicesMax})}
+	line := Service{Count: p.parseCount("services", "number", args[0], bounds{1, servicesMax})}
 	line.On = p.parseNodes("services", args[2], "ROUTERS")
 	options, ok := p.parseOptions("services", args[3:], "each", "terminators")
 	if !ok || len(p.errs) > errorsBefore {
@@ -135,20 +135,20 @@ func (p *parser) declareService(verb, name string) {
 	}
 	p.checkUnique(verb, "service "+name, "service "+name)
 	p.services++
-	if p.services > ServicesMax {
-		p.errorf(verb, "%d services are too many (at most %d)", p.services, ServicesMax)
+	if p.services > servicesMax {
+		p.errorf(verb, "%d services are too many (at most %d)", p.services, servicesMax)
 	}
 }
 
 // isDeclared reports whether an earlier line has declared a service.
 func (p *parser) isDeclared(service string) bool { return p.seen["service "+service] != 0 }
 
-// checkTerminatorLimit records an error if the header so far asks for more than HostedMax terminators.
+// checkTerminatorLimit records an error if the header so far asks for more than hostedMax terminators.
 func (p *parser) checkTerminatorLimit(verb string) {
 	n := 0
 	p.plan.EachHosted(func(_ string, _ sim.NodeID, count int) { n += count })
-	if n > HostedMax {
-		p.errorf(verb, "%d terminators are too many (at most %d)", n, HostedMax)
+	if n > hostedMax {
+		p.errorf(verb, "%d terminators are too many (at most %d)", n, hostedMax)
 	}
 }
 

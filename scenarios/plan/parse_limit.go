@@ -16,9 +16,9 @@ func (p *parser) checkWorkLimits(d *Directive, usage harness.Usage) {
 	if usage.Has("every=") {
 		repetitions += int64(d.Until.Sub(d.At) / d.Span) // Span is the value of every=.
 	}
-	if repetitions > TurnsMax {
+	if repetitions > turnsMax {
 		p.errorf(d.Verb, "%d repetitions are too many (at most %d): write a longer every= or an earlier until=",
-			repetitions, TurnsMax)
+			repetitions, turnsMax)
 		return
 	}
 	requests, writesPolicies := p.policyWritesOf(d, usage)
@@ -26,14 +26,14 @@ func (p *parser) checkWorkLimits(d *Directive, usage harness.Usage) {
 		return
 	}
 	// Count is the number of terminators for each node and service.
-	if n := requests * d.Count; n > HostedMax {
-		p.errorf(d.Verb, "%d terminators are too many (at most %d)", n, HostedMax)
+	if n := requests * d.Count; n > hostedMax {
+		p.errorf(d.Verb, "%d terminators are too many (at most %d)", n, hostedMax)
 		return
 	}
 	before := p.writes
 	p.writes += requests * int(repetitions)
-	if before <= WritesMax && p.writes > WritesMax { // report it once
-		p.errorf(d.Verb, "the timeline now has %d policy changes, which is too many (at most %d)", p.writes, WritesMax)
+	if before <= writesMax && p.writes > writesMax { // report it once
+		p.errorf(d.Verb, "the timeline now has %d policy changes, which is too many (at most %d)", p.writes, writesMax)
 	}
 }
 

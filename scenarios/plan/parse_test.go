@@ -158,7 +158,7 @@ func TestParseErrorSaysWhereAndHowToFix(t *testing.T) {
 			t.Errorf("%q: one mistake, several messages:\n%s", c.text, got)
 		}
 	}
-	if _, err := plan.Parse("long", "# s"+strings.Repeat("\n", plan.LinesMax+1)); err == nil {
+	if _, err := plan.Parse("long", "# s"+strings.Repeat("\n", 20_001)); err == nil {
 		t.Error("a plan with too many lines was taken")
 	}
 }

@@ -12,12 +12,12 @@ import (
 // Limits of a scenario. Parse refuses a scenario beyond them. EventsMax ends a run, unless its options allow more.
 const (
 	ControllersMax = 9                   // controllers and spares together
-	RoutersMax     = 1000                // routers
-	ServicesMax    = 5000                // services
-	HostedMax      = 100_000             // terminators of the header, or of one directive
-	TurnsMax       = 10_000              // repetitions of one directive
-	WritesMax      = 200_000             // writes of the operator in the whole timeline
-	LinesMax       = 20_000              // lines of a scenario
+	routersMax     = 1000                // routers
+	servicesMax    = 5000                // services
+	hostedMax      = 100_000             // terminators of the header, or of one directive
+	turnsMax       = 10_000              // repetitions of one directive
+	writesMax      = 200_000             // writes of the operator in the whole timeline
+	linesMax       = 20_000              // lines of a scenario
 	TextMax        = 4 << 20             // bytes of a scenario
 	EventsMax      = 50_000_000          // events of a run
 	settleMax      = 100 * 24 * sim.Hour // the settle phase, and the timeline as well
@@ -188,3 +188,22 @@ func Serial(name, stem string) int {
 
 // IsRouter reports whether a name has the form of a router's name.
 func IsRouter(name string) bool { return Serial(name, "rtr") > 0 }
+
+// SettleStart returns the latest time at which the settle phase (the fault-free end of a run) can start: when the last
+// directive has ended.
+func (p *Plan) SettleStart() sim.Time {
+	settle := p.SettleAt
+	for i := range p.Steps {
+		d := &p.Steps[i]
+		settle = max(settle, d.At.Add(d.For))
+		// A repeating directive ends at Until, unless it disturbs nothing (Quiet). A restart ends when the node is up
+		// again.
+		switch form := Form(d.Verb); {
+		case form.Usage.Has("every=") && !form.Quiet:
+			settle = max(settle, d.Until)
+		case form.Usage.Has("down="):
+			settle = max(settle, d.At.Add(max(d.Span, harness.RestartDown)))
+		}
+	}
+	return settle
+}

@@ -45,9 +45,9 @@ func (p *parser) repeat(d Directive, usage harness.Usage, every sim.Duration, un
 		p.errorf(d.Verb, "until=%s is earlier than %s", until, d.At)
 	case until > sim.Time(settleMax-d.For):
 		p.errorf(d.Verb, "ends too late (at most %s)", settleMax)
-	case total > TurnsMax:
+	case total > turnsMax:
 		p.errorf(d.Verb, "the timeline now has %d repetitions, which is too many (at most %d): write a longer every= "+
-			"or an earlier until=", total, TurnsMax)
+			"or an earlier until=", total, turnsMax)
 	default:
 		for d.At = d.At.Add(every); d.At <= until; d.At = d.At.Add(every) {
 			p.checkWorkLimits(&d, usage)

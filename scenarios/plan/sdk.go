@@ -20,9 +20,9 @@ type SDKs struct {
 	Client  string   // their SDK, as in sdk-golang-1.2.7; empty: the newest sdk-golang
 }
 
-// SDKsMax bounds the processes with SDKs of a scenario. OpenZiti's own chaos test has 1,500 that host five services
+// sdksMax bounds the processes with SDKs of a scenario. OpenZiti's own chaos test has 1,500 that host five services
 // each.
-const SDKsMax = 7500
+const sdksMax = 7500
 
 // groupSDKs is the group of all processes with SDKs.
 const groupSDKs = "sdks"
@@ -112,8 +112,8 @@ func (p *parser) readSDK(args []string) {
 	if !p.isDeclared(line.Service) {
 		p.declareService("sdk", line.Service)
 	}
-	line.Count = p.parseCount("sdk", "x", options["x"], bounds{1, SDKsMax})
-	line.Max = p.parseCount("sdk", "max", options["max"], bounds{1, RoutersMax})
+	line.Count = p.parseCount("sdk", "x", options["x"], bounds{1, sdksMax})
+	line.Max = p.parseCount("sdk", "max", options["max"], bounds{1, routersMax})
 	line.Legacy = options["legacy"]
 	if line.Legacy != "" && p.parseNodes("sdk", line.Legacy, "CTL") == nil {
 		return
@@ -130,8 +130,8 @@ func (p *parser) readSDK(args []string) {
 		return
 	}
 	p.plan.SDKs = append(p.plan.SDKs, line)
-	if n := p.plan.SDKCount(); n > SDKsMax {
-		p.errorf("sdk", "%d processes are too many (at most %d)", n, SDKsMax)
+	if n := p.plan.SDKCount(); n > sdksMax {
+		p.errorf("sdk", "%d processes are too many (at most %d)", n, sdksMax)
 	}
 }
 

@@ -25,7 +25,7 @@ func buildConfig(p *plan.Plan, algorithm model.Algorithm, params model.Params, s
 	c := &model.Config{
 		Release: algorithm.Release, Others: p.OtherReleases(algorithm.Release, &params),
 		Params: params, Seed: seed, Names: names, Voters: p.Voters,
-		FixesRan: new(model.Suspects), Acted: new(model.Switches), Genesis: initialPolicies(p, services),
+		Acted: new(model.Switches), Genesis: initialPolicies(p, services),
 		Hosted:     sdkHosts(p, services, algorithm.Release),
 		Standalone: p.Standalone, OneForwardQueue: p.HasOneForwardQueue(), Consulted: new(model.Switches),
 		WithdrawnBugs: p.HasWithdrawnBugs(), UpToRevision4: p.IsUpToRevision4(),
@@ -168,9 +168,6 @@ type Supposed struct {
 	LegacyLogin bool           // model.LegacyLoginHangs
 	Fixed       model.Switches // the opposite: no client has these faults
 
-	Bugs   model.Bugs         // more Races
-	Mended model.ClientFaults // more Fixed
-
 	// SlowStart makes a starting router look for its first channel once a second, as OpenZiti's does.
 	SlowStart bool
 	// TCPTimeouts lets every silent connection time out, and not only those from routers to programs.
@@ -184,7 +181,7 @@ type Supposed struct {
 // apply writes the assumptions s into the configuration of a run. They switch on bugs whose triggers the model does not
 // simulate, slow down the start of routers, and add or remove bugs of the SDK clients.
 func (s Supposed) apply(c *model.Config) {
-	c.SetSupposed(s.Races.Union(s.Bugs.Switches()))
+	c.Supposed = s.Races
 	c.LoginsEnd = s.LoginsEnd
 	c.Suppose(s.Version) // switches on those that this version has
 	if s.SlowStart && c.Params.StartLook == 0 {
@@ -193,7 +190,7 @@ func (s Supposed) apply(c *model.Config) {
 	for i := range c.Hosted {
 		host := &c.Hosted[i]
 		host.Probes = host.Probes || s.Probes
-		faults := host.Client.Switches().Minus(s.Fixed).Minus(s.Mended.Switches())
+		faults := host.Client.Switches().Minus(s.Fixed)
 		// Some clients hang only with a legacy login, the kind that a single controller (the Issuer) stores.
 		hasLegacyLogin := s.LegacyLogin && host.Issuer != 0
 		if hasLegacyLogin && faults.Has(model.LegacyLoginHangs) {
@@ -213,15 +210,15 @@ func (o *Outcome) Supposing(s Supposed) (*Outcome, error) {
 			return same, err
 		}
 	}
-	run, untilRest, hush := Run, o.options.endsEarly(), o.options.maySkipHeartbeats()
+	run, hush := Run, o.options.endsEarly()
 	if o.Trials != nil {
-		run, untilRest, hush = o.Trials.Run, true, !o.options.forceHeartbeats
+		run, hush = o.Trials.Run, true
 	}
 	return run(o.Plan, Options{
 		Algorithm: o.Algorithm, Seed: &o.Seed, Set: o.options.Set, Events: o.options.Events, Supposed: s, NoDigest: true,
 		Lean: true, Shuffle: o.options.Shuffle, Focus: o.options.Focus,
 		// The shortcuts do not wait for TCP's timeouts.
-		UntilRest: untilRest && !s.TCPTimeouts, Hush: hush && !s.TCPTimeouts,
+		Hush: hush && !s.TCPTimeouts,
 	})
 }
 

@@ -60,7 +60,7 @@ func (o *Outcome) Explain(properties ...string) Explained {
 // replayAndExplain fills in the causes of the verdicts. It replays the run with a recorder, and stops after the last
 // step that they depend on.
 //
-// A run that was made without its hash (digest) can get it on the way, if Options.LateDigest asks for that and the
+// A run that was made without its hash (digest) can get it on the way, if Options.Internal.LateDigest asks for that and the
 // replay must cover most of the run anyway. The replay then goes on to the end and returns the hash; otherwise it
 // returns 0.
 func (o *Outcome) replayAndExplain(verdicts []verdict.Verdict) (digest uint64) {
@@ -71,7 +71,7 @@ func (o *Outcome) replayAndExplain(verdicts []verdict.Verdict) (digest uint64) {
 		return &recording
 	}
 
-	lacksDigest := o.options.LateDigest && o.Digest == 0
+	lacksDigest := o.options.Internal.LateDigest && o.Digest == 0
 	needsMostOfRun := lastNeededStep > o.Events/4*3
 	wantDigest := lacksDigest && needsMostOfRun && !o.endedEarly && !o.outgrewHistory
 	enough := func() bool { return !wantDigest && recording.complete() }
@@ -200,11 +200,11 @@ type replayOptions struct {
 func (o *Outcome) replay(how replayOptions) finalState {
 	options := o.options
 	options.Seed = &o.Seed
-	options.Enough = how.enough
+	options.Internal.Enough = how.enough
 	options.NoDigest = !how.digest
 	options.Lean = (options.Lean || how.lean) && !how.digest // A hash is computed with the real raft library.
 	// Do not repeat the checks, the callback and the measurements of the first run.
-	options.NoChecks, options.After = true, nil
+	options.NoChecks, options.Internal.After = true, nil
 	options.Measure, options.Record, options.Reconfirm = false, false, false
 
 	r := newRunner(o.Plan, options, o.params)

@@ -8,6 +8,7 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/testkit/longtest"
+	"gyre/internal/ziti/steering"
 	"gyre/internal/ziti/testkit/plantest"
 	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/play"
@@ -37,7 +38,7 @@ func TestLateDigestEqualsFullDigest(t *testing.T) {
 	late := 0
 	eachFailure(t, func(e *corpusfile.Entry, o *play.Outcome) {
 		first := o.Explain()
-		second := plantest.Play(t, e.Plan, e.Algorithm, play.Options{NoDigest: true, LateDigest: true}).Explain()
+		second := plantest.Play(t, e.Plan, e.Algorithm, play.Options{NoDigest: true, Internal: steering.Options{LateDigest: true}}).Explain()
 		if diff := cmp.Diff(first.Report.Verdicts, second.Report.Verdicts); diff != "" {
 			t.Errorf("%s in %s: %s", e.Property, e.Algorithm, diff)
 		}

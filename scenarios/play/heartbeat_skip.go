@@ -123,7 +123,7 @@ type Restarter interface{ Restart() }
 // repeated unnoticed: no callbacks, no explicit schedule, and only observers that can restart.
 func (o *Options) maySkipHeartbeats() bool {
 	fixed := func(x sim.Observer[model.Msg]) bool { _, ok := x.(Restarter); return !ok }
-	return o.endsEarly() && !o.forceHeartbeats && o.After == nil && o.Enough == nil && o.Order == nil &&
+	return o.endsEarly() && !o.forceHeartbeats && o.Internal.After == nil && o.Internal.Enough == nil && o.Internal.Order == nil &&
 		!slices.ContainsFunc(o.Observers, fixed)
 }
 

@@ -40,7 +40,7 @@ func TestSkippingIdleEndKeepsVerdicts(t *testing.T) {
 // compareWithIdleEndSkipped compares the verdicts, and returns the numbers of events.
 func compareWithIdleEndSkipped(t *testing.T, p *plan.Plan, release string) (whole, part uint64) {
 	all := plantest.Play(t, p, release, play.Options{NoDigest: true})
-	rest := plantest.Play(t, p, release, play.Options{NoDigest: true, UntilRest: true})
+	rest := plantest.Play(t, p, release, play.Options{NoDigest: true, Hush: true})
 	for i := range all.Report.Verdicts {
 		want, v := all.Report.Verdicts[i], rest.Report.Verdicts[i]
 		if want.Status == verdict.Holds {

@@ -1,7 +1,7 @@
 package play
 
 import (
-	"gyre/checker/outage"
+	"gyre/internal/ziti/outage"
 	"gyre/model"
 	"gyre/sim"
 )

@@ -4,72 +4,55 @@ import (
 	"gyre/checker"
 	"gyre/checker/gauge"
 	"gyre/checker/linear"
+	"gyre/internal/ziti/steering"
 	"gyre/model"
 	"gyre/model/router"
 	"gyre/scenarios/plan"
 	"gyre/sim"
 )
 
-// Options say how a scenario is run.
+// Options say how a scenario is run. Only Algorithm is required.
 type Options struct {
 	// Algorithm is a model or a version of OpenZiti. The settings of a version apply before those of the scenario.
 	Algorithm model.Algorithm
-	Seed      *sim.Seed // instead of the scenario's
-	Set       []string  // name=value, applied after the scenario's settings
-	Supposed  Supposed
-	Observers []sim.Observer[model.Msg]
-	Checks    []checker.Check // your own; their verdicts follow those of the built-in properties
-	NoChecks  bool            // no checker: no verdicts
-	NoDigest  bool            // compute no digest: Outcome.Digest is 0
-	// LateDigest, with NoDigest, computes a digest if most of the run is replayed to be explained. That replay takes no
-	// shortcuts.
-	LateDigest bool
+	// Registry replaces the algorithm's hosting registry; nil keeps it. Everything else behaves as the algorithm's
+	// release.
+	Registry router.Maker
+	Seed     *sim.Seed    // instead of the scenario's
+	Set      []string     // name=value, applied after the scenario's settings
+	Supposed Supposed     // what the run assumes beyond the model
+	Shuffle  bool         // draw the order of events of one instant from the seed; a scenario can ask for it, too
+	Settle   sim.Duration // least length of the settle phase, if the scenario's is shorter
+	Events   uint64       // limit on events; 0 is plan.EventsMax
 
-	Shuffle bool   // draw the order of events of one instant from the seed; a scenario can ask for it, too
-	Heap    bool   // the plain heap instead of the timing wheel
-	Events  uint64 // limit on events; 0 is EventsMax
-	Panic   bool   // do not recover from a fault, so that its stack is shown
-	Measure bool   // measure the run: Outcome.Reading
-	Record  bool   // keep the operations of routers and clients in Outcome.Recorder
-
+	Checks    []checker.Check           // your own; their verdicts follow those of the built-in properties
+	NoChecks  bool                      // no checker: no verdicts
+	Observers []sim.Observer[model.Msg] // see every step of the run
+	Measure   bool                      // measure the run: Outcome.Reading
+	Record    bool                      // keep the operations of routers and clients in Outcome.Recorder
 	// Focus makes the verdicts describe what happens from this time on: see checker.Checker.Focus.
 	Focus sim.Time
-
+	// StopAt names a property. The run may end as soon as that is violated for certain: see Outcome.Stopped.
+	StopAt string
 	// Reconfirm continues a run that missed a deadline, up to 16 times the deadline. Digest, Events and Virtual are those
 	// at the end of the scenario. Observers see the continuation, too.
 	Reconfirm bool
 	// Forks is how many more runs to run after a violation. They differ by chance alone, from the last external event on.
 	// The verdicts say how many of them recover.
 	Forks uint64
-	// Registry replaces the algorithm's hosting registry; nil keeps it. Everything else behaves as the algorithm's
-	// release.
-	Registry router.Maker
-	// Fork changes the kernel's seed during the run.
-	Fork *Fork
-	// Order decides the order of messages; nil leaves that to the seed.
-	Order *Order
 
-	// Memory of an earlier run, which has ended; nil takes new memory.
-	Memory *checker.Memory
+	// NoDigest, Lean and Hush make a run faster, and change no verdict. With NoDigest, Outcome.Digest is 0. With Lean,
+	// controllers use a lightweight raft instead of etcd's library; the run and its digest are the same. Hush skips the
+	// heartbeats of an idle end, if every observer is a Restarter, and Reconfirm is not set. All other timers fire, and
+	// a digest covers only the events that ran.
+	NoDigest, Lean, Hush bool
 
-	// UntilRest is Hush for a run with NoDigest, and has no effect otherwise.
-	UntilRest bool
+	// Internal is for Gyre's own commands. Leave it zero.
+	Internal steering.Options
 
-	// Lean and Hush are optimizations for campaigns. With Lean, controllers use a lightweight raft instead of etcd's
-	// library; the run and its digest are the same. Hush skips the heartbeats of an idle end, if every observer is a
-	// Restarter, and Reconfirm is not set. All other timers fire, and the verdicts are the same. A digest covers only
-	// the events that ran.
-	Lean, Hush bool
 	// forceHeartbeats marks the last attempt, after skipping heartbeats proved unsound.
 	forceHeartbeats bool
 	skipFrom        sim.Time // when an earlier attempt met activity without heartbeats
-
-	Settle sim.Duration // least length of the settle phase, if the scenario's is shorter
-	After  func(World)  // called after every event
-	Enough func() bool  // called after every event; true ends the run; nil runs all of it
-
-	// StopAt names a property. The run may end as soon as that is violated for certain: see Outcome.Stopped.
-	StopAt string
 }
 
 // A Runner runs scenarios like Run. It may remember outcomes, or refuse a run.
@@ -77,25 +60,9 @@ type Runner interface {
 	Run(p *plan.Plan, options Options) (*Outcome, error)
 }
 
-// World is what can be read of the simulated world during a run. An interface with sim.World itself would make every
-// package that knows Options compile the whole kernel again, for messages of the model.
-type World interface {
-	Now() sim.Time
-	Events() uint64
-	State() uint64
-	Draws() uint64
-	Roots() uint32
-}
-
-// Fork says when a run gets another seed, and which.
-type Fork struct {
-	At   sim.Time
-	Seed sim.Seed
-}
-
 // endsEarly reports whether the options ask to skip the heartbeats of an idle end.
 func (o *Options) endsEarly() bool {
-	return (o.UntilRest && o.NoDigest || o.Hush) && !o.Reconfirm && !o.NoChecks
+	return o.Hush && !o.Reconfirm && !o.NoChecks
 }
 
 // eventLimit returns how many events a run may have.
@@ -122,14 +89,13 @@ type Outcome struct {
 	Idle      []string         // directives that changed nothing, and why
 	Recorder  *linear.Recorder // nil unless asked for
 	Reading   *gauge.Reading   // nil unless asked for
-	Window    Window           // of Options.Order
+	Window    steering.Window  // of an explicit schedule
 	// FailedCalls has the entries of Skipped that are calls which were made, and reached no terminator.
 	FailedCalls []string
 	// Porcupine is the second opinion on linearizable. It is zero until CrossCheck has asked for it. Undecided means
 	// that the life cycles are legal, and that there were too many answers.
 	Porcupine linear.Ruling
 	Acted     model.Switches // the fixes of suspects that have acted
-	FixesRan  model.Suspects // those of Acted that fit
 	// Consulted has the bugs and fixes that some node has asked about. No other can change the events that were run.
 	Consulted model.Switches
 	// Stopped is set if Options.StopAt has ended the run. The verdicts on all other properties are then unknown.

@@ -14,6 +14,7 @@ import (
 	"gyre/checker/verdict"
 	"gyre/internal/harness"
 	"gyre/internal/ziti/cluster"
+	"gyre/internal/ziti/steering"
 	"gyre/model"
 	"gyre/model/controller"
 	"gyre/model/router"
@@ -88,10 +89,10 @@ func setParams(params *model.Params, set []string) error {
 	return nil
 }
 
-// catchFault calls f and converts a failed assertion or any other panic into a fault, unless Options.Panic is set.
+// catchFault calls f and converts a failed assertion or any other panic into a fault, unless Options.Internal.Panic is set.
 // Panics are recovered nowhere else.
 func (r *runner) catchFault(f func()) (fault *sim.Fault) {
-	if r.options.Panic {
+	if r.options.Internal.Panic {
 		f()
 		return nil
 	}
@@ -133,8 +134,8 @@ type runner struct {
 	outgrewHistory bool // the run has ended for that reason
 
 	remedy    *plan.Directive // carried out at the end of the scenario; see remedy.go
-	scheduler *scheduler      // nil without Options.Order
-	window    Window
+	scheduler *scheduler      // nil without Options.Internal.Order
+	window    steering.Window
 
 	controllers []sim.Node[model.Msg] // the newest process of each, in the order of their ids
 
@@ -177,9 +178,9 @@ func (r *runner) buildWorld() {
 	params := &r.config.Params
 	link := sim.Link{Latency: params.Latency, Jitter: params.Jitter, Queue: int(params.SendQueue)}
 	w := sim.New[model.Msg](sim.Config{
-		Seed: r.config.Seed, Names: r.config.Names, Events: r.options.eventLimit(), Heap: r.options.Heap, Link: link,
-		NoDigest: r.options.NoDigest, Shuffle: (r.plan.Shuffle || r.options.Shuffle) && r.options.Order == nil,
-		NoHistory: r.options.Order == nil,
+		Seed: r.config.Seed, Names: r.config.Names, Events: r.options.eventLimit(), Heap: r.options.Internal.Heap, Link: link,
+		NoDigest: r.options.NoDigest, Shuffle: (r.plan.Shuffle || r.options.Shuffle) && r.options.Internal.Order == nil,
+		NoHistory: r.options.Internal.Order == nil,
 	})
 	w.SetConnTimeouts(r.connTimeouts)
 	if !r.config.UpToRevision4 {
@@ -233,7 +234,7 @@ type ProcessObserver interface {
 func (r *runner) addObservers(w *sim.World[model.Msg]) {
 	w.ObserveOnly(r.cluster.Observer(), cluster.Interest())
 	if !r.options.NoChecks {
-		r.checker = checker.NewIn(cmp.Or(r.options.Memory, new(checker.Memory)), r.config)
+		r.checker = checker.NewIn(cmp.Or(r.options.Internal.Memory, new(checker.Memory)), r.config)
 		r.checker.Focus(r.options.Focus)
 		if r.options.Record && !r.config.Gossips() { // With gossip there is no log order to check a history against.
 			r.recorder = r.checker.Recorder()
@@ -338,7 +339,7 @@ func (r *runner) fillTimeline() (end sim.Time) {
 	}
 	r.timeline.Add(settleAt, r.beginSettle)
 	// A forked run switches to other random delays partway through.
-	if fork := r.options.Fork; fork != nil {
+	if fork := r.options.Internal.Fork; fork != nil {
 		r.timeline.Add(fork.At, func() { r.cluster.Reseed(fork.Seed) })
 	}
 	// If the options dictate the order of events, the settle phase must be longer.
@@ -411,8 +412,8 @@ func (r *runner) runUntil(end sim.Time) {
 func (r *runner) afterEvent() bool {
 	r.cluster.Attend() // It configures new processes and handles replies to the operator.
 	r.sampleStateForLivelock()
-	if r.options.After != nil {
-		r.options.After(r.cluster.World)
+	if r.options.Internal.After != nil {
+		r.options.Internal.After(r.cluster.World)
 	}
 	if r.settling && (r.skipPending || r.skip != nil) && r.timeline.Over() {
 		r.maybeSkipHeartbeats()
@@ -423,7 +424,7 @@ func (r *runner) afterEvent() bool {
 	if mutedTooEarly || r.stoppedAtWitness || r.outgrewHistory {
 		return false
 	}
-	callerHasEnough := r.options.Enough != nil && r.options.Enough()
+	callerHasEnough := r.options.Internal.Enough != nil && r.options.Internal.Enough()
 	return !callerHasEnough
 }
 
@@ -444,10 +445,10 @@ func (r *runner) outcome() *Outcome {
 		Plan: r.plan, Algorithm: r.options.Algorithm, Seed: r.config.Seed, Report: r.report, Names: r.config.Names,
 		Limit: r.limit, Fault: r.fault, Recorder: r.recorder, Reading: r.reading, Window: r.window,
 		Digest: r.final.digest, Events: r.final.events, Virtual: r.final.virtual,
-		Acted: *r.config.Acted, FixesRan: *r.config.FixesRan, Consulted: *r.config.Consulted, Stopped: r.stoppedAtWitness,
+		Acted: *r.config.Acted, Consulted: *r.config.Consulted, Stopped: r.stoppedAtWitness,
 		options: r.options, endedEarly: heartbeatsMuted, params: r.config.Params, outgrewHistory: r.outgrewHistory,
 	}
-	o.options.Memory = nil // Another run may reuse that memory, so a replay must not.
+	o.options.Internal.Memory = nil // Another run may reuse that memory, so a replay must not.
 	if r.timeline != nil {
 		o.Skipped, o.Idle, o.FailedCalls = r.timeline.Skipped, r.timeline.Idle, r.cluster.FailedCalls
 		o.hadHalfOpen = r.cluster.HadHalfOpen()

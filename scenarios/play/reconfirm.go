@@ -2,6 +2,7 @@ package play
 
 import (
 	"gyre/checker/verdict"
+	"gyre/internal/ziti/steering"
 	"gyre/sim"
 )
 
@@ -34,12 +35,12 @@ func (r *runner) reconfirm() {
 func runForks(o *Outcome, options Options, n uint64) error {
 	// The reruns need only verdicts: no reruns of their own, no observers and no digest.
 	options.Reconfirm, options.Forks, options.Observers = false, 0, nil
-	options.NoDigest, options.UntilRest = true, true
+	options.NoDigest, options.Hush = true, true
 	violated := make([]uint64, len(o.Report.Verdicts))
 	runs := uint64(0)
 	stream, lastEvent := o.Seed.Stream("forks"), o.Report.Quiet
 	for range n {
-		options.Fork = &Fork{At: lastEvent, Seed: sim.Seed(stream.Next())}
+		options.Internal.Fork = &steering.Fork{At: lastEvent, Seed: sim.Seed(stream.Next())}
 		other, err := Run(o.Plan, options)
 		if err != nil {
 			return err

@@ -6,6 +6,7 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/testkit/longtest"
+	"gyre/internal/ziti/steering"
 	"gyre/internal/ziti/testkit/plantest"
 	"gyre/scenarios"
 	"gyre/scenarios/plan"
@@ -50,7 +51,7 @@ func TestForksDivergeAfterLastExternalEvent(t *testing.T) {
 	quiet := o.Report.Quiet
 	digests := map[uint64]bool{o.Digest: true}
 	for seed := range sim.Seed(4) {
-		fork := plantest.Play(t, p, "ziti-1.1.8", play.Options{Fork: &play.Fork{At: quiet, Seed: seed}})
+		fork := plantest.Play(t, p, "ziti-1.1.8", play.Options{Internal: steering.Options{Fork: &steering.Fork{At: quiet, Seed: seed}}})
 		if digests[fork.Digest] {
 			t.Error("two forks are the same run")
 		}
@@ -70,13 +71,14 @@ func TestForksDivergeAfterLastExternalEvent(t *testing.T) {
 // A fork that ends with a fault or at a limit says nothing about the violation, so it does not count.
 func TestBrokenForksDoNotCount(t *testing.T) {
 	runs, last := 0, uint64(0)
-	o := plantest.Play(t, orphans(t), "ziti-1.1.8", play.Options{Forks: 4, After: func(w play.World) {
+	after := func(w steering.World) {
 		if w.Events() < last {
 			runs++
 		}
 		last = w.Events()
 		sim.Assert(runs != 2 || last < 100, "planted")
-	}})
+	}
+	o := plantest.Play(t, orphans(t), "ziti-1.1.8", play.Options{Forks: 4, Internal: steering.Options{After: after}})
 	if v := o.Report.Verdict("converges"); runs != 4 || v.Forks != 3 || v.Escaped != 0 {
 		t.Errorf("%d forks, one with a fault: %d count, and %d escape", runs, v.Forks, v.Escaped)
 	}

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"gyre/checker/verdict"
+	"gyre/internal/ziti/steering"
 	"gyre/internal/ziti/testkit/plantest"
 	"gyre/model"
 	"gyre/scenarios/play"
@@ -35,7 +36,7 @@ func TestReferenceIsNoSlowerThanTheNewestRelease(t *testing.T) {
 		watch := &establishWatch{first: map[model.ServiceID]sim.Time{}}
 		plantest.Play(t, plantest.Parse(t, scenario), algorithm, play.Options{
 			Observers: []sim.Observer[model.Msg]{watch}, NoChecks: true, NoDigest: true, Lean: true,
-			Enough: func() bool { return len(watch.first) == terminators },
+			Internal: steering.Options{Enough: func() bool { return len(watch.first) == terminators }},
 		})
 		if len(watch.first) != terminators {
 			t.Fatalf("%s established %d terminators\n%s", algorithm, len(watch.first), scenario)

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"gyre/checker/outage"
 	"gyre/checker/view"
+	"gyre/internal/ziti/outage"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/sim"

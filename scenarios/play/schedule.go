@@ -3,54 +3,14 @@ package play
 import (
 	"fmt"
 	"slices"
-	"strconv"
-	"strings"
 
 	"gyre/internal/harness"
+	"gyre/internal/ziti/steering"
 	"gyre/model"
 	"gyre/model/raftlog"
 	"gyre/scenarios/plan"
 	"gyre/sim"
 )
-
-// An Order is an explicit schedule: it decides, instead of the seed, in which order messages arrive and tasks end
-// (see sim.Steering). At each scheduling point the first enabled move is taken, except where a Switch says
-// otherwise.
-type Order struct {
-	Switches []Switch    // in the order of their points
-	Visit    func(Point) // if not nil, it is called at each point
-}
-
-// A Switch is one deviation from the default schedule, comparable to a preemption.
-type Switch struct {
-	Point int // counted from 1
-	Kind  SwitchKind
-	N     int
-}
-
-// SwitchKind says what a switch does. It is its letter in the text of an order.
-type SwitchKind byte
-
-// Kinds of switches. A process that crashes starts again within a second.
-const (
-	OtherMove   SwitchKind = 'm' // move N is made, counted from 0
-	CrashHost   SwitchKind = 'c' // no move is made: host N crashes
-	CrashWithin SwitchKind = 'e' // the host that makes the move crashes after N of its effects
-)
-
-// A Point is a scheduling point: a moment at which the schedule chooses what happens next.
-type Point struct {
-	Window
-	Number  int
-	Moves   []sim.NodeID  // the host of each; see sim.World.Steer
-	Victims []sim.NodeID  // processes that may crash here
-	State   func() uint64 // see sim.Steering.State
-}
-
-// A Window is the part of a run that an order decides. It begins with the first line of the timeline.
-type Window struct {
-	From, Crashes, Until sim.Time // a process may crash until Crashes
-}
 
 // How far a window reaches beyond the last line of the timeline.
 const (
@@ -61,86 +21,32 @@ const (
 // orderSettle is added to the settle phase, since a crash puts off every deadline.
 const orderSettle = 2 * sim.Minute
 
-// switchesMax bounds the text of an order.
-const switchesMax = 1000
-
-// plainOrder is the text of the order without a switch.
-const plainOrder = "plain"
-
-// String returns a text such as 12m1,40c2.
-func (o *Order) String() string {
-	if len(o.Switches) == 0 {
-		return plainOrder
-	}
-	var words []string
-	for _, s := range o.Switches {
-		words = append(words, fmt.Sprintf("%d%c%d", s.Point, s.Kind, s.N))
-	}
-	return strings.Join(words, ",")
-}
-
-// ParseOrder parses a schedule as Order.String prints it. "plain" is the default schedule. Any other is a list of
-// deviations from it (switches), such as 12m1,40c2.
-func ParseOrder(text string) (*Order, error) {
-	o := &Order{}
-	if text == plainOrder {
-		return o, nil
-	}
-	if strings.Count(text, ",") >= switchesMax {
-		return nil, fmt.Errorf("an order has at most %d switches", switchesMax)
-	}
-	for word := range strings.SplitSeq(text, ",") {
-		s, ok := parseSwitch(word)
-		if !ok {
-			return nil, fmt.Errorf("bad switch %q: write what gyre run --all prints, as in 12m1,40c2", word)
-		}
-		o.Switches = append(o.Switches, s)
-	}
-	return o, nil
-}
-
-// parseSwitch parses one deviation from the default schedule, such as 12m1: the number of a scheduling point, a letter
-// for the kind of deviation, and that kind's argument.
-func parseSwitch(word string) (s Switch, ok bool) {
-	letterAt := strings.IndexAny(word, string([]SwitchKind{OtherMove, CrashHost, CrashWithin}))
-	if letterAt < 0 {
-		return Switch{}, false
-	}
-	const bitSize = 30 // fits an int on every platform
-	point, pointErr := strconv.ParseUint(word[:letterAt], 10, bitSize)
-	n, numberErr := strconv.ParseUint(word[letterAt+1:], 10, bitSize)
-	if pointErr != nil || numberErr != nil {
-		return Switch{}, false
-	}
-	return Switch{Point: int(point), Kind: SwitchKind(word[letterAt]), N: int(n)}, true
-}
-
-// scheduler makes a run follow an explicit schedule (Options.Order) within a window of time.
+// scheduler makes a run follow an explicit schedule (Options.Internal.Order) within a window of time.
 type scheduler struct {
 	*runner
-	Window
-	point     Point
-	remaining []Switch // remaining holds the switches that have not been applied yet.
-	crashHash uint64   // a hash of the victim and the time; 0 before the crash
+	steering.Window
+	point     steering.Point
+	remaining []steering.Switch // remaining holds the switches that have not been applied yet.
+	crashHash uint64            // a hash of the victim and the time; 0 before the crash
 }
 
-// installScheduler hands the choice of events to Options.Order, if there is one, for a window that begins with the
+// installScheduler hands the choice of events to Options.Internal.Order, if there is one, for a window that begins with the
 // first directive and reaches beyond last, the end of the timeline. It returns how much longer the settle phase
 // must then be.
 func (r *runner) installScheduler(last sim.Time) sim.Duration {
-	if r.options.Order == nil {
+	if r.options.Internal.Order == nil {
 		return 0
 	}
-	h := &scheduler{runner: r, remaining: r.options.Order.Switches, Window: scheduleWindow(r.plan, last)}
-	steering := r.cluster.Steer(h.chooseMove)
-	h.point = Point{Window: h.Window, State: func() uint64 { return steering.State() + h.crashHash }}
-	r.timeline.Add(h.Until, steering.Release)
+	h := &scheduler{runner: r, remaining: r.options.Internal.Order.Switches, Window: scheduleWindow(r.plan, last)}
+	moves := r.cluster.Steer(h.chooseMove)
+	h.point = steering.Point{Window: h.Window, State: func() uint64 { return moves.State() + h.crashHash }}
+	r.timeline.Add(h.Until, moves.Release)
 	r.scheduler, r.window = h, h.Window
 	return orderSettle
 }
 
-func scheduleWindow(p *plan.Plan, last sim.Time) Window {
-	w := Window{Crashes: last.Add(crashHorizon), Until: last.Add(orderHorizon)}
+func scheduleWindow(p *plan.Plan, last sim.Time) steering.Window {
+	w := steering.Window{Crashes: last.Add(crashHorizon), Until: last.Add(orderHorizon)}
 	if len(p.Steps) > 0 {
 		w.From = p.Steps[0].At
 	}
@@ -161,7 +67,7 @@ func (h *scheduler) chooseMove(moves []sim.NodeID) int {
 	h.point.Number++
 	h.point.Moves = moves
 	h.point.Victims = h.appendCrashable(h.point.Victims[:0])
-	if visit := h.options.Order.Visit; visit != nil {
+	if visit := h.options.Internal.Order.Visit; visit != nil {
 		visit(h.point)
 	}
 	return h.applySwitches(moves)
@@ -189,13 +95,13 @@ func (h *scheduler) applySwitches(moves []sim.NodeID) (move int) {
 	mayCrash := func(id sim.NodeID) bool { return slices.Contains(h.point.Victims, id) }
 	for move != noMove && switchIsDue() {
 		switch s := h.remaining[0]; {
-		case s.Kind == OtherMove && s.N < len(moves): // Run event number s.N.
+		case s.Kind == steering.OtherMove && s.N < len(moves): // Run event number s.N.
 			move = s.N
-		case s.Kind == CrashHost && mayCrash(sim.NodeID(s.N)): // Crash host s.N.
+		case s.Kind == steering.CrashHost && mayCrash(sim.NodeID(s.N)): // Crash host s.N.
 			victim := h.scheduleRestart(sim.NodeID(s.N))
 			h.cluster.Crash(victim)
 			move = noMove
-		case s.Kind == CrashWithin && mayCrash(moves[move]): // Crash the chosen event's host after s.N of its actions.
+		case s.Kind == steering.CrashWithin && mayCrash(moves[move]): // Crash the chosen event's host after s.N of its actions.
 			victim := h.scheduleRestart(moves[move])
 			h.cluster.CrashAfter(victim, s.N)
 		default:
@@ -239,5 +145,5 @@ func (h *scheduler) mismatchError() error {
 		return nil
 	}
 	return fmt.Errorf("switch %s does not fit this run of %s: an order belongs to one scenario, release and seed",
-		&Order{Switches: h.remaining[:1]}, h.options.Algorithm.Label())
+		&steering.Order{Switches: h.remaining[:1]}, h.options.Algorithm.Label())
 }

@@ -8,6 +8,7 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/harness"
+	"gyre/internal/ziti/steering"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -83,9 +84,10 @@ func shrinkerFor(o Options) *shrinker {
 	given := o.Options
 	s.runOptions = play.Options{
 		Algorithm: given.Algorithm, Registry: given.Registry, Events: given.Events,
-		Checks: given.Checks, Observers: given.Observers, Heap: given.Heap, Lean: given.Lean, Hush: given.Hush,
+		Checks: given.Checks, Observers: given.Observers, Lean: given.Lean,
+		Internal: steering.Options{Heap: given.Internal.Heap},
 		// Make candidates cheap to run: compute no hash, and stop once the cluster has converged.
-		NoDigest: true, UntilRest: true,
+		NoDigest: true, Hush: true,
 	}
 	if s.options.Budget == 0 {
 		s.options.Budget = budgetDefault

@@ -3,7 +3,7 @@ package history
 import (
 	"slices"
 
-	"gyre/checker/ledger"
+	"gyre/internal/ziti/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

@@ -6,7 +6,7 @@
 package history
 
 import (
-	"gyre/checker/ledger"
+	"gyre/internal/ziti/ledger"
 	"gyre/sim"
 )
 

@@ -7,8 +7,8 @@ import (
 
 	"gyre/checker/internal/clock"
 	"gyre/checker/internal/scope"
-	"gyre/checker/ledger"
 	"gyre/checker/view"
+	"gyre/internal/ziti/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

@@ -3,7 +3,7 @@ package liveness
 import (
 	"gyre/checker/internal/bound"
 	"gyre/checker/internal/clock"
-	"gyre/checker/ledger"
+	"gyre/internal/ziti/ledger"
 	"gyre/sim"
 )
 

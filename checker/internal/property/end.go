@@ -7,8 +7,8 @@ import (
 
 	"gyre/checker/internal/bound"
 	"gyre/checker/internal/phrase"
-	"gyre/checker/ledger"
 	"gyre/checker/verdict"
+	"gyre/internal/ziti/ledger"
 	"gyre/sim"
 )
 

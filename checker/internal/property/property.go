@@ -10,10 +10,10 @@ import (
 	"gyre/checker/internal/lasso"
 	"gyre/checker/internal/liveness"
 	"gyre/checker/internal/member"
-	"gyre/checker/ledger"
 	"gyre/checker/linear"
 	"gyre/checker/verdict"
 	"gyre/checker/view"
+	"gyre/internal/ziti/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

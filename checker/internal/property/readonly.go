@@ -3,8 +3,8 @@ package property
 import (
 	"gyre/checker/internal/clock"
 	"gyre/checker/internal/scope"
-	"gyre/checker/ledger"
 	"gyre/checker/view"
+	"gyre/internal/ziti/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

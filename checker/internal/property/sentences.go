@@ -7,9 +7,9 @@ import (
 	"gyre/checker/internal/bound"
 	"gyre/checker/internal/liveness"
 	"gyre/checker/internal/phrase"
-	"gyre/checker/ledger"
 	"gyre/checker/verdict"
 	"gyre/checker/view"
+	"gyre/internal/ziti/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

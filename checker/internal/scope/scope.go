@@ -16,7 +16,7 @@
 package scope
 
 import (
-	"gyre/checker/ledger"
+	"gyre/internal/ziti/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

@@ -51,14 +51,14 @@ type setup struct {
 	version  string // its settings; its name matters only beside other versions
 	set      string
 	fixed    string // the bugs of the release that the version lacks
-	cures    model.Cures
+	cures    model.Switches
 	supposed play.Supposed
 	events   uint64
 	focus    sim.Time
 
 	hasBugs bool // the checker then waits longer before it ends an idle run
 
-	shuffle, noDigest, lean, untilRest, hush bool
+	shuffle, noDigest, lean, hush bool
 }
 
 // NewCache returns a cache whose runs are made by run.
@@ -117,7 +117,7 @@ func difference(a, b model.Switches) model.Switches { return a.Minus(b).Union(b.
 func newEntry(p *plan.Plan, o play.Options) (e *entry, ok bool) {
 	described := play.Options{
 		Algorithm: o.Algorithm, Seed: o.Seed, Set: o.Set, Supposed: o.Supposed, Events: o.Events, StopAt: o.StopAt,
-		Shuffle: o.Shuffle, Record: o.Record, NoDigest: o.NoDigest, Lean: o.Lean, UntilRest: o.UntilRest, Hush: o.Hush,
+		Shuffle: o.Shuffle, Record: o.Record, NoDigest: o.NoDigest, Lean: o.Lean, Hush: o.Hush,
 		Focus: o.Focus,
 	}
 	if p == nil || o.Seed == nil || !reflect.DeepEqual(o, described) || p.Plays(o.Algorithm) != nil {
@@ -125,17 +125,17 @@ func newEntry(p *plan.Plan, o play.Options) (e *entry, ok bool) {
 	}
 	var node model.Config
 	node.SetSwitches(o.Algorithm.Switches())
-	races := o.Supposed.Races.Union(o.Supposed.Bugs.Switches())
-	node.SetSupposed(races)
+	races := o.Supposed.Races
+	node.Supposed = races
 	node.Suppose(o.Supposed.Version)
 
 	s := setup{
-		seed: *o.Seed, release: o.Algorithm.Release, plan: p, set: strings.Join(o.Set, "\n"), cures: node.Without,
-		supposed: o.Supposed, events: o.Events, focus: o.Focus,
+		seed: *o.Seed, release: o.Algorithm.Release, plan: p, set: strings.Join(o.Set, "\n"),
+		cures: node.Switches().OfKind(model.MissingCure), supposed: o.Supposed, events: o.Events, focus: o.Focus,
 		hasBugs: !node.Switches().OfKind(model.KnownBug, model.UpstreamFix).Empty(),
-		shuffle: o.Shuffle, noDigest: o.NoDigest, lean: o.Lean, untilRest: o.UntilRest || o.Hush, hush: o.Hush,
+		shuffle: o.Shuffle, noDigest: o.NoDigest, lean: o.Lean, hush: o.Hush,
 	}
-	s.supposed.Version, s.supposed.Races, s.supposed.Bugs = "", model.Switches{}, 0
+	s.supposed.Version, s.supposed.Races = "", model.Switches{}
 	s.version = strings.Join(model.SettingsOf(o.Algorithm.Version, o.Set...), " ")
 	if p.NamesVersions() {
 		s.version = o.Algorithm.Version

@@ -63,7 +63,7 @@ func TestEachBugSwitchChangesOnlyItsCase(t *testing.T) {
 			f.At(1020, func() { f.sdk.Unbind(1, 1) })
 		}, 1, [2]int{1, 1}},
 	} {
-		for n, bugs := range []model.Bugs{0, model.BugsOf(c.bug)} {
+		for n, bugs := range []model.Switches{{}, model.BugsOf(c.bug)} {
 			f := newRig()
 			f.Bugs = bugs
 			c.script(f)
@@ -82,7 +82,7 @@ func TestEachBugSwitchChangesOnlyItsCase(t *testing.T) {
 // TestB16CreatesUnderUnknownID is B16: of a terminator that is closed while its create waits for a controller, the
 // create goes out all the same, under an id that the registry never had.
 func TestB16CreatesUnderUnknownID(t *testing.T) {
-	for bugs, creates := range map[model.Bugs]int{0: 0, model.BugsOf(16): 1} {
+	for bugs, creates := range map[model.Switches]int{{}: 0, model.BugsOf(16): 1} {
 		f := newRig()
 		f.Bugs = bugs
 		var id model.TermID
@@ -110,7 +110,7 @@ func TestB16CreatesUnderUnknownID(t *testing.T) {
 // TestB16CreateIsDroppedWhenChannelCloses: with B16, a create waits without an id once its terminator is closed. It is
 // forgotten when the channel closes, which removes what it finds once more, as it does without the bug.
 func TestB16CreateIsDroppedWhenChannelCloses(t *testing.T) {
-	for bugs, blank := range map[model.Bugs]int{0: 0, model.BugsOf(16): 1} {
+	for bugs, blank := range map[model.Switches]int{{}: 0, model.BugsOf(16): 1} {
 		f := newRig()
 		f.Bugs = bugs
 		f.At(900, func() { f.Shut(1) })

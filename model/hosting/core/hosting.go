@@ -158,7 +158,7 @@ type Env interface {
 	Params() *model.Params
 	// Bug, Without and Cured say which switches are on, each for one type. The function On asks the right one.
 	Bug(b model.Bug) bool
-	Without() model.Cures
+	Without() model.Switches
 	Cured(s model.Suspect) bool
 	// Draw returns the router's random stream for hosting decisions (map order, backoff jitter).
 	Draw() *sim.Stream

@@ -20,7 +20,7 @@ type RunLoop[T any] struct {
 	FreesWorkers bool
 
 	events  []LoopEvent[T] // posted, not yet taken
-	intake  Intake         // of the events that are being posted
+	intake  eventIntake    // of the events that are being posted
 	inTurn  bool
 	flushAt sim.Time // when FlushTimer fires; Never: not armed
 
@@ -74,16 +74,16 @@ func (l *RunLoop[T]) Post(kind EventKind, t T, why model.Code) {
 
 // PostCrowd posts what so many goroutines post at the same instant.
 func (l *RunLoop[T]) PostCrowd(goroutines int, post func()) {
-	l.postAs(Crowd(l.env.Draw(), goroutines), post)
+	l.postAs(crowdIntake(l.env.Draw(), goroutines), post)
 }
 
 // PostRow posts what one goroutine posts in a row, as it was recorded.
-func (l *RunLoop[T]) PostRow(post func()) { l.postAs(Row(l.env.Draw()), post) }
+func (l *RunLoop[T]) PostRow(post func()) { l.postAs(rowIntake(l.env.Draw()), post) }
 
-func (l *RunLoop[T]) postAs(intake Intake, post func()) {
+func (l *RunLoop[T]) postAs(intake eventIntake, post func()) {
 	l.intake = intake
 	post()
-	l.intake = Intake{}
+	l.intake = eventIntake{}
 }
 
 // Hold defers the handling of posted events to the end of the current instant, so that other calls at the same

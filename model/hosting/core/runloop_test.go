@@ -245,20 +245,20 @@ func TestLoopTakesEventsInPairsOrAtTheEndOfTheInstant(t *testing.T) {
 func TestIntakeDecidesWhenTheLoopHasEnough(t *testing.T) {
 	rng := sim.Seed(1).Stream("test")
 	for name, c := range map[string]struct {
-		intake Intake
+		intake eventIntake
 		want   [3]bool // after one, two and three events
 	}{
-		"one goroutine":            {Crowd(&rng, 1), [3]bool{false, true, false}},
-		"crowd that never goes on": {Intake{&rng, 0, false}, [3]bool{true, true, true}},
-		"crowd that goes on":       {Intake{&rng, 10, false}, [3]bool{}},
-		"row of pairs":             {Intake{&rng, 0, true}, [3]bool{false, true, true}},
-		"row without pairs":        {Intake{&rng, 10, true}, [3]bool{true, false, true}},
+		"one goroutine":            {crowdIntake(&rng, 1), [3]bool{false, true, false}},
+		"crowd that never goes on": {eventIntake{&rng, 0, false}, [3]bool{true, true, true}},
+		"crowd that goes on":       {eventIntake{&rng, 10, false}, [3]bool{}},
+		"row of pairs":             {eventIntake{&rng, 0, true}, [3]bool{false, true, true}},
+		"row without pairs":        {eventIntake{&rng, 10, true}, [3]bool{true, false, true}},
 	} {
 		if got := [3]bool{c.intake.Enough(1), c.intake.Enough(2), c.intake.Enough(3)}; got != c.want {
 			t.Errorf("%s: got %v, want %v", name, got, c.want)
 		}
 	}
-	if Crowd(&rng, 2) == (Intake{}) {
+	if crowdIntake(&rng, 2) == (eventIntake{}) {
 		t.Error("two goroutines are no crowd")
 	}
 }

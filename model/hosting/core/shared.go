@@ -62,7 +62,7 @@ func (t *Timers[T]) Give(timer uint32) {
 	}
 }
 
-// Intake is the batching policy of a run loop: how many events it takes before it evaluates its sets.
+// eventIntake is the batching policy of a run loop: how many events it takes before it evaluates its sets.
 //
 // OpenZiti's event channel is unbuffered, so a goroutine that posts many events waits for the loop to take each.
 // The loop therefore sees one or two at a time and evaluates its sets in between. Recordings show it: 120 closes
@@ -70,7 +70,7 @@ func (t *Timers[T]) Give(timer uint32) {
 //
 // If several goroutines post at the same instant, the loop takes anything from one event to all of them, depending
 // on the interleaving.
-type Intake struct {
+type eventIntake struct {
 	rng *sim.Stream
 	// tenths is a probability in tenths: that the loop finds yet another event or, with singleSender, that it deviates
 	// from taking two.
@@ -78,20 +78,20 @@ type Intake struct {
 	singleSender bool // one goroutine posts all events
 }
 
-// Row returns the Intake for events that one goroutine posts in a row, as it was recorded.
-func Row(draw *sim.Stream) Intake { return Intake{draw, draw.Below(5), true} }
+// rowIntake returns the Intake for events that one goroutine posts in a row, as it was recorded.
+func rowIntake(draw *sim.Stream) eventIntake { return eventIntake{draw, draw.Below(5), true} }
 
-// Crowd returns the Intake for events that so many goroutines post at the same instant.
-func Crowd(draw *sim.Stream, goroutines int) Intake {
+// crowdIntake returns the Intake for events that so many goroutines post at the same instant.
+func crowdIntake(draw *sim.Stream, goroutines int) eventIntake {
 	if goroutines < 2 {
-		return Intake{}
+		return eventIntake{}
 	}
-	return Intake{draw, draw.Below(11), false}
+	return eventIntake{draw, draw.Below(11), false}
 }
 
 // Enough reports whether a registry's run loop, having received this many events, stops receiving and processes them.
 // It thereby decides the size of a batch, which in OpenZiti depends on how goroutines are scheduled.
-func (in Intake) Enough(events int) bool {
+func (in eventIntake) Enough(events int) bool {
 	switch {
 	case in.rng == nil: // The zero Intake always takes two events.
 		return events == 2

@@ -10,7 +10,7 @@ import (
 
 // An audit finds a row from before the router's start. The router removes it, and looks again soon.
 func TestAuditAfterASurplusRow(t *testing.T) {
-	s := newShared(0, 1)
+	s := newShared(model.Switches{}, 1)
 	f, id := s.f, model.NewTermID(s.f.Self(), 0, 1)
 	s.rows[id], s.index = model.Row{Term: id, Service: 1}, 1
 	var audits []sim.Time

@@ -24,7 +24,7 @@ type shared struct {
 	rough bool // answers are late, lost and unwelcome
 }
 
-func newShared(without model.Cures, seed sim.Seed) *shared {
+func newShared(without model.Switches, seed sim.Seed) *shared {
 	f := hostingtest.New(func(env core.Env) core.Registry {
 		env.(*hostingtest.Router).Off = without
 		return New(env)
@@ -146,7 +146,7 @@ func (r *registry) checkWakeUps() error {
 
 // stressRegistry drives a registry with random actions for ten minutes while requests and answers are late, lost,
 // refused and overtake each other, then with everything well for five. It says what is not as it should be.
-func stressRegistry(without model.Cures, seed sim.Seed) error {
+func stressRegistry(without model.Switches, seed sim.Seed) error {
 	s := newShared(without, seed)
 	f, draw := s.f, seed.Stream("ordeal")
 	f.Limit.Window = 1 + int(draw.Below(6))
@@ -184,7 +184,7 @@ func stressRegistry(without model.Cures, seed sim.Seed) error {
 	}
 	for ms := 0; ms < 900_000; ms += 250 {
 		f.At(float64(ms)+0.5, func() {
-			if err := f.Reg.(*registry).checkWakeUps(); err != nil && asleep == nil && without&(1<<model.Reliability) == 0 {
+			if err := f.Reg.(*registry).checkWakeUps(); err != nil && asleep == nil && !without.Has(model.Reliability) {
 				asleep = fmt.Errorf("at %s: %w", f.Now(), err)
 			}
 		})
@@ -214,7 +214,7 @@ func stressRegistry(without model.Cures, seed sim.Seed) error {
 // should, and at every moment something is armed that will wake what is not settled.
 func TestReferenceConvergesUnderLossAndReordering(t *testing.T) {
 	for seed := range sim.Seed(50) {
-		if err := stressRegistry(0, seed+1); err != nil {
+		if err := stressRegistry(model.Switches{}, seed+1); err != nil {
 			t.Fatalf("seed %d: %v", seed+1, err)
 		}
 	}
@@ -223,7 +223,14 @@ func TestReferenceConvergesUnderLossAndReordering(t *testing.T) {
 // TestEveryVariantConvergesOnceRepliesArrive: all corners audit, so all heal once every answer comes in time. They
 // differ in how they get there.
 func TestEveryVariantConvergesOnceRepliesArrive(t *testing.T) {
-	for without := model.Cures(1); without <= model.AllCures; without++ {
+	cures := model.SwitchTable(model.MissingCure)
+	for subset := 1; subset < 1<<len(cures); subset++ {
+		var without model.Switches
+		for i, row := range cures {
+			if subset>>i&1 == 1 {
+				without = without.With(row.Switch)
+			}
+		}
 		for seed := range sim.Seed(2) {
 			if err := stressRegistry(without, seed+1); err != nil {
 				t.Errorf("without %v, seed %d: %v", without.List(), seed+1, err)
@@ -235,7 +242,7 @@ func TestEveryVariantConvergesOnceRepliesArrive(t *testing.T) {
 // TestCloseAndHostInOneInstantIsOneCreate: to close and host in one instant is one create, and the terminator is never
 // on its way out.
 func TestCloseAndHostInOneInstantIsOneCreate(t *testing.T) {
-	s := newShared(0, 1)
+	s := newShared(model.Switches{}, 1)
 	f, key := s.f, core.Key{Service: 1}
 	f.Leader = 1
 	f.At(0, func() { f.Join(1) })
@@ -257,10 +264,10 @@ func TestCloseAndHostInOneInstantIsOneCreate(t *testing.T) {
 // new is.
 func TestStaleAuditReplyIsIgnored(t *testing.T) {
 	for _, c := range []struct {
-		without model.Cures
+		without model.Switches
 		index   uint64 // of an answer that knows no rows; the row was created at 1
 		creates int
-	}{{0, 0, 1}, {0, 1, 2}, {1 << model.Sync, 0, 2}} {
+	}{{model.Switches{}, 0, 1}, {model.Switches{}, 1, 2}, {model.SwitchesOf(model.Sync), 0, 2}} {
 		s := newShared(c.without, 1)
 		f := s.f
 		f.Leader = 1
@@ -282,7 +289,7 @@ func TestStaleAuditReplyIsIgnored(t *testing.T) {
 // TestOnlyRepliesToNewestDecisionCount: an answer to a decision that was overruled changes nothing; one to the newest
 // decision counts even after its request was given up.
 func TestOnlyRepliesToNewestDecisionCount(t *testing.T) {
-	s := newShared(0, 1)
+	s := newShared(model.Switches{}, 1)
 	f, key := s.f, core.Key{Service: 1}
 	f.Answer = nil
 	f.Leader = 1

@@ -165,7 +165,7 @@ func TestSessionNeverDropped(t *testing.T) {
 // TestB14SendsAllCreatesAtOnce is B14: all creates are sent at once. Without the bug they wait for a worker, and there
 // is only one until the first job has ended.
 func TestB14SendsAllCreatesAtOnce(t *testing.T) {
-	for bugs, want := range map[model.Bugs]int{0: 1, model.BugsOf(model.B14): 40} {
+	for bugs, want := range map[model.Switches]int{{}: 1, model.BugsOf(model.B14): 40} {
 		f := newRouter(model.Ziti100, 3, model.DefaultParams())
 		f.Bugs = bugs // nobody answers
 		f.At(0, func() { f.Join(1) })

@@ -10,9 +10,9 @@ import (
 	"gyre/checker/internal/liveness"
 	"gyre/checker/internal/phrase"
 	"gyre/checker/internal/property"
-	"gyre/checker/ledger"
 	"gyre/checker/verdict"
 	"gyre/checker/view"
+	"gyre/internal/ziti/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

@@ -9,8 +9,8 @@ import (
 	"gyre/checker/internal/member"
 	"gyre/checker/internal/phrase"
 	"gyre/checker/internal/property"
-	"gyre/checker/ledger"
 	"gyre/checker/verdict"
+	"gyre/internal/ziti/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

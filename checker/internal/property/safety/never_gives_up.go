@@ -4,8 +4,8 @@ import (
 	"fmt"
 
 	"gyre/checker/internal/property"
-	"gyre/checker/ledger"
 	"gyre/checker/verdict"
+	"gyre/internal/ziti/ledger"
 )
 
 // NeverGivesUp returns the property never-gives-up for one run.

@@ -5,8 +5,8 @@ import (
 
 	"gyre/checker/internal/phrase"
 	"gyre/checker/internal/property"
-	"gyre/checker/ledger"
 	"gyre/checker/verdict"
+	"gyre/internal/ziti/ledger"
 	"gyre/model"
 )
 

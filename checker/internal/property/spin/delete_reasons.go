@@ -6,7 +6,7 @@ import (
 
 	"gyre/checker/internal/phrase"
 	"gyre/checker/internal/property"
-	"gyre/checker/ledger"
+	"gyre/internal/ziti/ledger"
 	"gyre/model"
 )
 

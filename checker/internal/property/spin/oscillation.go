@@ -3,9 +3,9 @@ package spin
 
 import (
 	"gyre/checker/internal/property"
-	"gyre/checker/ledger"
 	"gyre/checker/verdict"
 	"gyre/checker/view"
+	"gyre/internal/ziti/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

@@ -109,7 +109,9 @@ func (f *compareFlags) print(w io.Writer, c *comparison) (err error) {
 
 // advice says what the result does not cover, or what to do next.
 func (c *comparison) advice() string {
-	isOfChecker := func(file string) bool { return strings.HasPrefix(file, "checker/") }
+	isOfChecker := func(file string) bool {
+		return strings.HasPrefix(file, "checker/") || strings.HasPrefix(file, "internal/ziti/ledger/")
+	}
 	switch {
 	case c.Pair != nil:
 		k := c.Pair.Case

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"gyre/internal/cli"
+	"gyre/internal/ziti/facts"
 	"gyre/internal/ziti/report/runreport"
 	"gyre/model"
 )
@@ -48,7 +49,7 @@ func describeHAChoice(algorithms string, set []string) string {
 	var names []string
 	for _, a := range chosen {
 		hasChoice := func(v model.Versions) bool {
-			return v.HA && !model.Older(a.Version, v.First) && !model.Older(v.Last, a.Version)
+			return v.HA && !facts.Older(a.Version, v.First) && !facts.Older(v.Last, a.Version)
 		}
 		// The note of describeVersion has the reminder already.
 		if a.Version != "" && slices.ContainsFunc(model.AllVersions(), hasChoice) && describeVersion(a.Version, set) == "" {

@@ -12,6 +12,7 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/ziti/facts"
 	"gyre/internal/ziti/report/runreport"
+	"gyre/internal/ziti/steering"
 	"gyre/model"
 	"gyre/scenarios"
 	"gyre/scenarios/plan"
@@ -151,7 +152,7 @@ func parseAlgorithmOrVersion(name string, set []string, notes io.Writer) (model.
 func describeVersion(version string, set []string) string {
 	_, isUnread := facts.UnreadAt(version)
 	_, known := facts.Known("ziti", version)
-	if isUnread || known != facts.Released || model.Older(version, facts.Releases()[0].First) {
+	if isUnread || known != facts.Released || facts.Older(version, facts.Releases()[0].First) {
 		_, note, _ := model.ForVersion(version, slices.Concat(set, model.SettingsOf(version))...)
 		return note
 	}
@@ -189,7 +190,7 @@ type Overrides struct {
 	algorithmFlags
 	seed           string
 	events         uint64
-	order          *play.Order
+	order          *steering.Order
 	appliedOptions []string // These values of --set were options of the scenario, and are already applied to it.
 }
 
@@ -208,7 +209,7 @@ func (o *Overrides) Register(cmd *cobra.Command, algorithms string) {
 // RegisterOrder adds the flag --order to cmd.
 func (o *Overrides) RegisterOrder(cmd *cobra.Command) {
 	cmd.Flags().Func("order", "reproduce a `SCHEDULE` that gyre run --all has printed", func(text string) (err error) {
-		o.order, err = play.ParseOrder(text)
+		o.order, err = steering.ParseOrder(text)
 		return err
 	})
 }
@@ -305,7 +306,7 @@ func (o *Overrides) runOptions(cmd *cobra.Command) ([]play.Options, error) {
 	var options []play.Options
 	for _, a := range algorithms {
 		options = append(options, play.Options{
-			Algorithm: a, Seed: seed, Set: o.settingsOf(a), Events: o.events, Order: o.order,
+			Algorithm: a, Seed: seed, Set: o.settingsOf(a), Events: o.events, Internal: steering.Options{Order: o.order},
 		})
 	}
 	return options, nil

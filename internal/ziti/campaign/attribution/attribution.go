@@ -157,7 +157,7 @@ func (e *experiment) isTransient(property string) bool {
 // Covers reports whether the violations of an algorithm are attributed. That is so for the algorithms that can still
 // change: the newest release, which alone has its fixes as switches, and the reference.
 func Covers(a model.Algorithm) bool {
-	return a.Release.HasFixSwitches() || a.Release == model.Reference && a.Without == 0
+	return a.Release.HasFixSwitches() || a.Release == model.Reference && a.Switches().OfKind(model.MissingCure).Empty()
 }
 
 // available returns those of the fixes that the algorithm has as switches, and that are not on already.

@@ -87,7 +87,7 @@ func TestEveryKnownBugIsDocumented(t *testing.T) {
 	for _, s := range suspects {
 		// Only saved runs of earlier revisions can meet a withdrawn bug, so the page leaves those out.
 		isWithdrawn := strings.HasSuffix(Named(s.id.String()).Title, "(withdrawn)")
-		if strings.Contains(string(page), s.id.String()) == isWithdrawn || model.Suspects(0).With(s.id).List() == nil {
+		if strings.Contains(string(page), s.id.String()) == isWithdrawn || model.SwitchesOf(s.id).OfKind(model.SuspectFix).Empty() {
 			t.Errorf("%s needs an entry in docs/openziti/open-bugs.md and a fix in model.SuspectCures", s.id)
 		}
 	}
@@ -219,7 +219,7 @@ func TestOutageBelongsToABugThatIsNotListedForIt(t *testing.T) {
 }
 
 func TestUnlistedFixNeedsTransientHarmAndManySeeds(t *testing.T) {
-	s31 := model.Suspects(0).With(31)
+	s31 := model.SwitchesOf(model.Suspect(31))
 	for _, c := range []struct {
 		name         string
 		violated     []string
@@ -233,7 +233,7 @@ func TestUnlistedFixNeedsTransientHarmAndManySeeds(t *testing.T) {
 	} {
 		run := func(_ *plan.Plan, o play.Options) (*play.Outcome, error) {
 			out := &play.Outcome{Plan: &plan.Plan{}, Seed: 1, Algorithm: o.Algorithm}
-			out.Acted = (o.Algorithm.Cured & s31).Switches()
+			out.Acted = o.Algorithm.Switches().Intersect(s31)
 			for _, property := range c.violated {
 				v := verdict.Verdict{Property: property, Status: verdict.Holds}
 				if out.Acted.Empty() && int(*o.Seed) <= c.failingSeeds {
@@ -252,35 +252,36 @@ func TestUnlistedFixNeedsTransientHarmAndManySeeds(t *testing.T) {
 
 func TestGuardsAgainstShiftedTiming(t *testing.T) {
 	const property = "no-orphan"
-	s05, s06, s37 := model.Suspects(0).With(5), model.Suspects(0).With(6), model.Suspects(0).With(37)
-	outcome := func(status verdict.Status, ran model.Suspects) *play.Outcome {
+	only := func(s model.Suspect) model.Switches { return model.SwitchesOf(s) }
+	s05, s06, s37, none := only(5), only(6), only(37), model.Switches{}
+	outcome := func(status verdict.Status, ran model.Switches) *play.Outcome {
 		report := checker.Report{Verdicts: []verdict.Verdict{{Property: property, Status: status}}}
-		return &play.Outcome{Report: report, Acted: ran.Switches(), Plan: &plan.Plan{}, Seed: 1}
+		return &play.Outcome{Report: report, Acted: ran, Plan: &plan.Plan{}, Seed: 1}
 	}
 	for _, c := range []struct {
 		name     string
-		needs    model.Suspects // the property holds if all of these fixes are on
-		acts     model.Suspects
+		needs    model.Switches // the property holds if all of these fixes are on
+		acts     model.Switches
 		lastSeed int // for which it then holds
 		instead  verdict.Status
 		want     string
 	}{
-		{"one fix", s06, s05 | s06, 3, verdict.Holds, "[S06]"},
-		{"two fixes together", s05 | s06, s05 | s06, 3, verdict.Holds, "[S05 S06]"},
-		{"the fix did not act", s06, 0, 3, verdict.Holds, "[]"},
+		{"one fix", s06, s05.Union(s06), 3, verdict.Holds, "[S06]"},
+		{"two fixes together", s05.Union(s06), s05.Union(s06), 3, verdict.Holds, "[S05 S06]"},
+		{"the fix did not act", s06, none, 3, verdict.Holds, "[]"},
 		{"the last neighbour disagrees", s06, s06, 2, verdict.Holds, "[]"},
 		{"the verdict is unknown", s06, s06, 3, verdict.Unknown, "[]"},
-		{"a fix needs one whose bug cannot break the property", s06 | s37, s06 | s37, 3, verdict.Holds, "[S06]"},
+		{"a fix needs one whose bug cannot break the property", s06.Union(s37), s06.Union(s37), 3, verdict.Holds, "[S06]"},
 		{"the bug cannot break the property", s37, s37, 3, verdict.Holds, "[]"},
 	} {
-		failed := outcome(verdict.Violated, 0)
+		failed := outcome(verdict.Violated, none)
 		failed.Algorithm = algorithm(t, "ziti-2.1.0")
 		failed.Report.Verdicts = append(failed.Report.Verdicts, verdict.Verdict{Property: "no-storm", Status: verdict.Violated})
 		e := newExperiment(failed, func(_ *plan.Plan, o play.Options) (*play.Outcome, error) {
-			if on := o.Algorithm.Cured; on&c.needs == c.needs && int(*o.Seed) <= c.lastSeed {
-				return outcome(c.instead, on&c.acts), nil
+			if on := o.Algorithm.Switches(); c.needs.Minus(on).Empty() && int(*o.Seed) <= c.lastSeed {
+				return outcome(c.instead, on.Intersect(c.acts)), nil
 			}
-			return outcome(verdict.Violated, 0), nil
+			return outcome(verdict.Violated, none), nil
 		})
 		if got := fmt.Sprint(e.bugs(property)); got != c.want {
 			t.Errorf("%s: got %s, want %s", c.name, got, c.want)

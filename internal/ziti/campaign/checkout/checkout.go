@@ -71,6 +71,7 @@ func Build(ctx context.Context) (string, error) {
 // modelDirs has the directories whose Go files decide what a run does, and which properties it violates.
 var modelDirs = []string{
 	"sim", "model", "checker", "scenarios", "internal/harness", "internal/ziti/cluster", "internal/ziti/facts",
+	"internal/ziti/ledger", "internal/ziti/outage", "internal/ziti/steering", "internal/ziti/survey",
 }
 
 // IsModel reports whether a file is compiled into the model. Its name has slashes, and is relative to the root.

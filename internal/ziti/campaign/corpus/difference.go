@@ -9,6 +9,7 @@ import (
 
 	"gyre/internal/trace"
 	"gyre/internal/ziti/report/clustertrace"
+	"gyre/internal/ziti/steering"
 	"gyre/model"
 	"gyre/scenarios/play"
 	"gyre/sim"
@@ -52,7 +53,7 @@ func FirstDifference(recorded []string, o *play.Outcome) (Difference, error) {
 	text := clustertrace.New(c, trace.Options{Names: o.Plan.Names(), From: max(0, c.first.Add(-sim.Second)), Stored: true})
 	_, err := play.Run(o.Plan, play.Options{
 		Algorithm: o.Algorithm, Seed: &o.Seed, Observers: []sim.Observer[model.Msg]{text}, NoDigest: true, NoChecks: true,
-		Enough: func() bool { return text.Flush() != nil || c.isOver },
+		Internal: steering.Options{Enough: func() bool { return text.Flush() != nil || c.isOver }},
 	})
 	if err == nil {
 		err = text.Flush()

@@ -77,7 +77,7 @@ func traceAround(o *play.Outcome, anchor traceAnchor, from sim.Time, options pla
 
 	if hasDigest := o.Digest != 0; hasDigest {
 		// Only the lines are needed, so stop once there are enough.
-		options.NoDigest, options.Enough = true, collector.full
+		options.NoDigest, options.Internal.Enough = true, collector.full
 		options.NoChecks = o.Fault == nil // A failed assertion (Fault) may be one of the checks' own.
 		if _, err := play.Run(o.Plan, options); err != nil {
 			return nil, 0, err

@@ -11,6 +11,7 @@ import (
 	"gyre/internal/shard"
 	"gyre/internal/ziti/campaign/baseline"
 	"gyre/internal/ziti/campaign/judge"
+	"gyre/internal/ziti/survey"
 	"gyre/model"
 	"gyre/scenarios/generate"
 	"gyre/scenarios/plan"
@@ -63,13 +64,13 @@ type Config struct {
 	Progress func(r *Result)
 	Note     func(text string)
 
-	onlyRates     bool            // the runs are only counted for a baseline, so their evaluations need no further runs
-	sites         []generate.Site // of Scenario, for a sweep
-	predatesBusy  bool            // the campaign resumes a journal whose portfolio lacks the strategy busy
-	extras        bool            // it was limited by time when it began: see hasExtras
-	baseScenarios []*plan.Plan    // the built-in scenarios that the strategy "stories" mutates
-	excluded      string          // name of a built-in scenario that is not used
-	build         string          // identifies the running build of Gyre
+	onlyRates     bool          // the runs are only counted for a baseline, so their evaluations need no further runs
+	sites         []survey.Site // of Scenario, for a sweep
+	predatesBusy  bool          // the campaign resumes a journal whose portfolio lacks the strategy busy
+	extras        bool          // it was limited by time when it began: see hasExtras
+	baseScenarios []*plan.Plan  // the built-in scenarios that the strategy "stories" mutates
+	excluded      string        // name of a built-in scenario that is not used
+	build         string        // identifies the running build of Gyre
 
 	runPlan func(p *plan.Plan, o play.Options) (*play.Outcome, error) // play.Run, except in tests
 }
@@ -138,8 +139,8 @@ func (c *Config) validate() error {
 func pooledRun(pool *sync.Pool) func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
 	pool.New = func() any { return new(checker.Memory) }
 	return func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
-		o.Memory = pool.Get().(*checker.Memory)
-		defer pool.Put(o.Memory)
+		o.Internal.Memory = pool.Get().(*checker.Memory)
+		defer pool.Put(o.Internal.Memory)
 		return play.Run(p, o)
 	}
 }

@@ -8,9 +8,9 @@ import (
 	"testing"
 
 	"gyre/internal/harness"
+	"gyre/internal/ziti/survey"
 	"gyre/internal/ziti/testkit/plantest"
 	"gyre/scenarios/corpusfile"
-	"gyre/scenarios/generate"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 	"gyre/sim"
@@ -120,7 +120,7 @@ func TestResumeRestoresCoveragePool(t *testing.T) {
 	c := config(t, "ziti-2.1.0", 3*harness.Epoch+9)
 	c.Corpus, c.Strategy = t.TempDir(), "coverage"
 	c.runPlan = func(p *plan.Plan, o play.Options) (*play.Outcome, error) { // each seed reaches something of its own
-		o.Observers[0].(*generate.Scout).Seen.Add(int(p.Seed))
+		o.Observers[0].(*survey.Scout).Seen.Add(int(p.Seed))
 		return &play.Outcome{Plan: p, Algorithm: o.Algorithm, Seed: p.Seed, Events: 10}, nil
 	}
 	whole := run(t, c)

@@ -5,7 +5,7 @@ import (
 	"sync"
 
 	"gyre/internal/harness"
-	"gyre/scenarios/generate"
+	"gyre/internal/ziti/survey"
 	"gyre/scenarios/plan"
 	"gyre/sim"
 )
@@ -13,7 +13,7 @@ import (
 // feedback is what later seeds learn from earlier ones: the state transitions that have been reached, and the scenarios
 // that reached them first. Workers call only poolFor.
 type feedback struct {
-	coverage []generate.Coverage // by algorithm
+	coverage []survey.Coverage // by algorithm
 	pool     pool
 
 	mutex sync.Mutex
@@ -35,7 +35,7 @@ func (f *feedback) cover(runs []*algorithmRun) (added []int) {
 	for _, run := range runs {
 		run.coverage.Each(func(transition int) {
 			if f.coverage[run.algorithm].Add(transition) {
-				added = append(added, run.algorithm*generate.Transitions+transition)
+				added = append(added, run.algorithm*survey.Transitions+transition)
 			}
 		})
 	}
@@ -45,8 +45,8 @@ func (f *feedback) cover(runs []*algorithmRun) (added []int) {
 // restoreCoverage adds transitions that cover has returned in an earlier run of the campaign.
 func (f *feedback) restoreCoverage(added []int) {
 	for _, covered := range added {
-		if algorithm := covered / generate.Transitions; covered >= 0 && algorithm < len(f.coverage) {
-			f.coverage[algorithm].Add(covered % generate.Transitions)
+		if algorithm := covered / survey.Transitions; covered >= 0 && algorithm < len(f.coverage) {
+			f.coverage[algorithm].Add(covered % survey.Transitions)
 		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"testing"
 
+	"gyre/internal/ziti/steering"
 	"gyre/internal/ziti/study/exhaust"
 	"gyre/model"
 	"gyre/scenarios/plan"
@@ -40,7 +41,7 @@ func BenchmarkReach(b *testing.B) {
 			Scenario: p, Shrink: -1}
 		c.runPlan = func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
 			watch := newOutline(seen)
-			o.Observers, o.After = append(slices.Clone(o.Observers), watch), func(play.World) { watch.Reached() }
+			o.Observers, o.Internal.After = append(slices.Clone(o.Observers), watch), func(steering.World) { watch.Reached() }
 			defer func() { watch.seen = map[uint64]int{} }() // a finding runs again
 			return play.Run(p, o)
 		}

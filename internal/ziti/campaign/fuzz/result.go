@@ -13,6 +13,7 @@ import (
 	"gyre/internal/ziti/campaign/baseline"
 	"gyre/internal/ziti/campaign/corpus"
 	"gyre/internal/ziti/campaign/replay"
+	"gyre/internal/ziti/survey"
 	"gyre/scenarios/generate"
 	"gyre/scenarios/plan"
 	"gyre/sim"
@@ -118,7 +119,7 @@ func (r *Result) Violated(algorithm, property string) bool {
 // journal.
 func (r *Result) addSeed(record *seedRecord, p *plan.Plan) {
 	for _, covered := range record.New {
-		if algorithm := covered / generate.Transitions; covered >= 0 && algorithm < len(r.Coverage) {
+		if algorithm := covered / survey.Transitions; covered >= 0 && algorithm < len(r.Coverage) {
 			r.Coverage[algorithm]++
 		}
 	}

@@ -18,7 +18,7 @@ import (
 	"gyre/internal/ziti/campaign/explanation"
 	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/campaign/replay"
-	"gyre/scenarios/generate"
+	"gyre/internal/ziti/survey"
 	"gyre/sim"
 )
 
@@ -81,7 +81,7 @@ func newSubject(c *Config) *subject {
 			Coverage: make([]int, len(c.Algorithms)), runs: map[string]uint64{}, violated: map[[2]string]bool{},
 			Kinds: map[string]uint64{},
 		},
-		feedback: feedback{coverage: make([]generate.Coverage, len(c.Algorithms)), pools: map[uint64]pool{}},
+		feedback: feedback{coverage: make([]survey.Coverage, len(c.Algorithms)), pools: map[uint64]pool{}},
 		entries:  map[string]corpus.File{}, causes: map[string]bool{}, limits: map[sim.Seed][]string{},
 		recordedWith: map[string]listed{},
 	}

@@ -7,8 +7,9 @@ import (
 
 	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/judge"
+	"gyre/internal/ziti/steering"
+	"gyre/internal/ziti/survey"
 	"gyre/model"
-	"gyre/scenarios/generate"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 	"gyre/sim"
@@ -19,7 +20,7 @@ type algorithmRun struct {
 	algorithm  int // its index in Config.Algorithms
 	outcome    *play.Outcome
 	violations []attribution.Violation
-	coverage   generate.Coverage
+	coverage   survey.Coverage
 	shared     int        // violations that were ignored, see Config.Holds
 	isUnknown  bool       // some property has no verdict
 	limit      *sim.Limit // one that has ended the run for no known reason
@@ -140,9 +141,9 @@ func (c *Config) runAlgorithm(p *plan.Plan, a model.Algorithm, seed sim.Seed) (*
 		Lean: true, Hush: true,
 		// Hashing all events into a digest is slow. Do it at once only to compare the run with its repetition, and later
 		// only for a failure that is saved.
-		NoDigest: !run.repeated, LateDigest: c.Corpus != "",
+		NoDigest: !run.repeated, Internal: steering.Options{LateDigest: c.Corpus != ""},
 	}
-	coverageObserver := generate.NewScout(p)
+	coverageObserver := survey.NewScout(p)
 	watched := options
 	watched.Observers = []sim.Observer[model.Msg]{coverageObserver}
 	watched.Record = c.Count == 1

@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"gyre/internal/ziti/campaign/baseline"
+	"gyre/internal/ziti/steering"
+	"gyre/internal/ziti/survey"
 	"gyre/model"
 	"gyre/scenarios"
 	"gyre/scenarios/generate"
@@ -218,19 +220,19 @@ func (c *Config) sweepPlan(seed sim.Seed, rng *sim.Stream) *plan.Plan {
 }
 
 // sitesOf runs p to list its fault injection sites. The run stops as soon as no more sites can follow.
-func (c *Config) sitesOf(p *plan.Plan, a model.Algorithm) ([]generate.Site, error) {
-	survey := generate.NewSurvey(p)
+func (c *Config) sitesOf(p *plan.Plan, a model.Algorithm) ([]survey.Site, error) {
+	observer := survey.NewSurvey(p)
 	_, err := c.runPlan(p, play.Options{
-		Algorithm: a, Events: c.Events, NoChecks: true, NoDigest: true, Enough: survey.Enough, Lean: true,
-		Observers: []sim.Observer[model.Msg]{survey},
+		Algorithm: a, Events: c.Events, NoChecks: true, NoDigest: true, Lean: true,
+		Observers: []sim.Observer[model.Msg]{observer}, Internal: steering.Options{Enough: observer.Enough},
 	})
-	return survey.Sites(), err
+	return observer.Sites(), err
 }
 
 // collectSites fills c.sites with the points of the scenario's run at which a fault can be injected. It takes the
 // union over all algorithms of the campaign, in order of discovery.
 func (c *Config) collectSites() error {
-	seen := map[generate.Site]bool{}
+	seen := map[survey.Site]bool{}
 	for _, a := range c.algorithmsFor(c.Scenario) {
 		sites, err := c.sitesOf(c.Scenario, a)
 		if err != nil {

@@ -79,7 +79,7 @@ func (e *Evaluation) mayTakeLonger() bool {
 // mayTestExcuse reports whether the last run gets experiments if it has much harm. A given order of events fits no
 // other scenario.
 func (e *Evaluation) mayTestExcuse() bool {
-	return e.judge.Use&(Shrink|Drills) == 0 && e.options.Order == nil && e.Counting() == nil && e.Last().Counting() == nil
+	return e.judge.Use&(Shrink|Drills) == 0 && e.options.Internal.Order == nil && e.Counting() == nil && e.Last().Counting() == nil
 }
 
 // EvaluateOnce is Evaluate without further runs, for a caller that only asks whether this scenario fails. A run that

@@ -108,7 +108,7 @@ func Answer(r Request) (reply Reply, err error) {
 	}
 	if r.Steps {
 		log, o := &decision.Log{}, options(a)
-		o.Observers, o.Enough, o.NoChecks = []sim.Observer[model.Msg]{log}, log.IsFull, true
+		o.Observers, o.Internal.Enough, o.NoChecks = []sim.Observer[model.Msg]{log}, log.IsFull, true
 		_, err = play.Run(p, o)
 		reply.Steps = log.Steps()
 	}

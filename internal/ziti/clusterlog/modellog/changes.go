@@ -5,8 +5,8 @@ import (
 	"maps"
 	"slices"
 
-	"gyre/checker/ledger"
 	"gyre/internal/ziti/clusterlog/eventlog"
+	"gyre/internal/ziti/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

@@ -2,7 +2,7 @@
 package modellog
 
 import (
-	"gyre/checker/ledger"
+	"gyre/internal/ziti/ledger"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/sim"

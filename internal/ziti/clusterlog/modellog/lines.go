@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"gyre/checker/ledger"
 	"gyre/internal/ziti/clusterlog/eventlog"
+	"gyre/internal/ziti/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"gyre/checker/ledger"
 	"gyre/internal/ziti/clusterlog/eventlog"
+	"gyre/internal/ziti/ledger"
 	"gyre/internal/ziti/testkit/plantest"
 	"gyre/model"
 	"gyre/sim"

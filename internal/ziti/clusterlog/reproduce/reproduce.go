@@ -106,7 +106,7 @@ func (d *draft) run(a model.Algorithm) (*Result, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%w\n%s", err, text)
 	}
-	o, err := play.Run(p, play.Options{Algorithm: a, NoDigest: true, UntilRest: true})
+	o, err := play.Run(p, play.Options{Algorithm: a, NoDigest: true, Hush: true})
 	if err != nil {
 		return nil, err
 	}

@@ -9,9 +9,9 @@ import (
 	"strconv"
 	"strings"
 
-	"gyre/checker/ledger"
 	"gyre/checker/view"
 	"gyre/internal/report/recording"
+	"gyre/internal/ziti/ledger"
 	"gyre/internal/ziti/report/clustertrace"
 	"gyre/model"
 	"gyre/sim"

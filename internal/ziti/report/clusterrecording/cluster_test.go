@@ -5,9 +5,9 @@ import (
 	"strconv"
 	"testing"
 
-	"gyre/checker/ledger"
 	"gyre/internal/report/recording"
 	"gyre/internal/testkit/longtest"
+	"gyre/internal/ziti/ledger"
 	"gyre/internal/ziti/report/clusterrecording"
 	"gyre/internal/ziti/testkit/plantest"
 	"gyre/model"

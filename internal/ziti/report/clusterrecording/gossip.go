@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strconv"
 
-	"gyre/checker/ledger"
+	"gyre/internal/ziti/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

@@ -3,9 +3,9 @@ package clusterrecording
 import (
 	"strconv"
 
-	"gyre/checker/ledger"
 	"gyre/checker/view"
 	"gyre/internal/report/recording"
+	"gyre/internal/ziti/ledger"
 	"gyre/model"
 )
 

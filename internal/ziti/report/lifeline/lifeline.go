@@ -8,7 +8,7 @@ import (
 	"cmp"
 	"slices"
 
-	"gyre/checker/ledger"
+	"gyre/internal/ziti/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"gyre/checker/ledger"
+	"gyre/internal/ziti/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

@@ -5,11 +5,11 @@ import (
 	"slices"
 	"strings"
 
-	"gyre/checker/ledger"
 	"gyre/checker/verdict"
 	"gyre/internal/report/page"
 	"gyre/internal/report/recording"
 	"gyre/internal/ziti/campaign/explanation"
+	"gyre/internal/ziti/ledger"
 	"gyre/internal/ziti/report/clusterrecording"
 	"gyre/internal/ziti/report/runreport"
 	"gyre/internal/ziti/study/coldstart"

@@ -17,7 +17,7 @@ func (r *Report) adviceOn(run int) advice.Advice {
 		return advice.Advice{}
 	}
 	planned, o, version := r.planned[run], r.all()[run].evidence(), r.version(run)
-	if planned.Order != nil {
+	if planned.Internal.Order != nil {
 		return advice.Advice{Unnamed: errors.New("the schedule of --order fits no run with a fix")}
 	}
 	if a, ok := r.advised[o]; ok {

@@ -29,7 +29,7 @@ func TestNewerClientsAscendAndEachHasFixedItsBugs(t *testing.T) {
 			t.Errorf("%s follows %s and fixes %d bugs: %v", newer.name, previous.Name, len(newer.faults), err)
 		}
 		for _, f := range newer.faults {
-			if !old.Faults.Has(f.Fault) || client.Faults.Has(f.Fault) {
+			if !old.Switches().Has(f.Fault) || client.Switches().Has(f.Fault) {
 				t.Errorf("%s does not fix %s", newer.name, f.ID)
 			}
 		}

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"gyre/checker/outage"
 	"gyre/internal/cli"
+	"gyre/internal/ziti/outage"
 	"gyre/scenarios/play"
 )
 

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"testing"
 
-	"gyre/checker/outage"
 	"gyre/checker/verdict"
+	"gyre/internal/ziti/outage"
 	"gyre/internal/ziti/testkit/plantest"
 	"gyre/model"
 	"gyre/scenarios/plan"

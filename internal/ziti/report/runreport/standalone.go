@@ -5,7 +5,8 @@ import "gyre/internal/ziti/study/doubt"
 // printNeedOfRaft says so if a standalone controller does not have the failure that describes a run best.
 func (r *Report) printNeedOfRaft(run int) {
 	summary := r.summarizeWithCaveats(run, r.mainProperty())
-	if !summary.Fails || r.planned == nil || r.planned[run].Order != nil { // A fixed schedule fits no other run.
+	// A fixed schedule fits no other run.
+	if !summary.Fails || r.planned == nil || r.planned[run].Internal.Order != nil {
 		return
 	}
 	if remark := doubt.WithoutRaft(r.all()[run].Outcome, summary.Main.Property); remark != "" {

@@ -89,7 +89,7 @@ func splitByExposure(p *plan.Plan, ranges []model.Versions) (split []model.Versi
 
 // withoutSDKBugs returns a without the bugs that only a scenario with SDKs can show, named after the remaining bugs.
 func withoutSDKBugs(a model.Algorithm) model.Algorithm {
-	renamed, _ := a.WithSwitches(a.Switches().Minus(model.OnlySDKs().Switches())) // Turning switches off cannot fail.
+	renamed, _ := a.WithSwitches(a.Switches().Minus(model.OnlySDKs())) // Turning switches off cannot fail.
 	return renamed
 }
 

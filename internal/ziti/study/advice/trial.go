@@ -41,7 +41,7 @@ type setupKey struct {
 
 func (a *Adviser) keyOf(s setup) setupKey {
 	if len(s.plan.SDKs) == 0 { // Turning switches off cannot fail.
-		s.algorithm, _ = s.algorithm.WithSwitches(s.algorithm.Switches().Minus(model.OnlySDKs().Switches()))
+		s.algorithm, _ = s.algorithm.WithSwitches(s.algorithm.Switches().Minus(model.OnlySDKs()))
 	}
 	key := setupKey{algorithm: s.algorithm.Name, set: strings.Join(slices.Sorted(slices.Values(s.set)), " "),
 		focus: s.focus}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 
 	"gyre/checker/verdict"
+	"gyre/internal/ziti/steering"
 	"gyre/model"
 	"gyre/scenarios"
 	"gyre/scenarios/plan"
@@ -103,14 +104,15 @@ func locateViolations(o *play.Outcome) ([]Failed, error) {
 	if len(list) == 0 {
 		return nil, nil
 	}
-	_, err := play.Run(o.Plan, play.Options{Algorithm: o.Algorithm, NoChecks: true, NoDigest: true,
-		After: func(w play.World) {
-			for i := range list {
-				if located := list[i].Event != 0; !located && w.Now() >= times[i] {
-					list[i].Event = w.Events()
-				}
+	options := play.Options{Algorithm: o.Algorithm, NoChecks: true, NoDigest: true}
+	options.Internal.After = func(w steering.World) {
+		for i := range list {
+			if located := list[i].Event != 0; !located && w.Now() >= times[i] {
+				list[i].Event = w.Events()
 			}
-		}})
+		}
+	}
+	_, err := play.Run(o.Plan, options)
 	return list, err
 }
 

@@ -6,6 +6,7 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/testkit/longtest"
+	"gyre/internal/ziti/steering"
 	"gyre/model"
 	"gyre/scenarios"
 	"gyre/scenarios/plan"
@@ -158,7 +159,7 @@ func TestEqualStatesActAlike(t *testing.T) {
 		w := &futures{}
 		a, _ := model.LookupAlgorithm("ziti-1.0.0")
 		o, err := play.Run(p, play.Options{
-			Algorithm: a, Set: set, NoChecks: true, Observers: []sim.Observer[model.Msg]{w}, After: w.after,
+			Algorithm: a, Set: set, NoChecks: true, Observers: []sim.Observer[model.Msg]{w}, Internal: steering.Options{After: w.after},
 		})
 		if err != nil || o.Fault != nil {
 			t.Fatal(err, o.Fault)
@@ -210,7 +211,7 @@ func (w *futures) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	}
 }
 
-func (w *futures) after(world play.World) {
+func (w *futures) after(world steering.World) {
 	if w.ask {
 		w.ask = false
 		w.states = append(w.states, snapshot{world.Now(), world.State(), world.Draws(), world.Roots(), len(w.actions)})

@@ -3,8 +3,8 @@ package certificate
 import (
 	"testing"
 
-	"gyre/checker/ledger"
 	"gyre/internal/testkit/longtest"
+	"gyre/internal/ziti/ledger"
 	"gyre/model"
 	"gyre/scenarios/generate"
 	"gyre/scenarios/play"

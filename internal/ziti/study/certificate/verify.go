@@ -7,6 +7,7 @@ import (
 
 	"gyre/internal/cli"
 	"gyre/internal/display"
+	"gyre/internal/ziti/steering"
 	"gyre/model"
 	"gyre/scenarios/play"
 	"gyre/sim"
@@ -164,7 +165,7 @@ func (c *Certificate) replay(periods int) (*recorder, error) {
 		return nil, err
 	}
 	options.Observers = []sim.Observer[model.Msg]{recording}
-	options.After = recording.afterEvent
+	options.Internal.After = recording.afterEvent
 	options.Settle = sim.Duration(c.At) + c.Period*sim.Duration(periods) // an upper bound on the time needed
 	options.Events = c.Event + c.Events*uint64(periods)
 	o, err := play.Run(plan, options)
@@ -200,7 +201,7 @@ func (c *Certificate) checkLimits(periods int) error {
 // afterEvent is called after each event of a replay. The certificate's loop starts at event number cert.Event and
 // repeats every cert.Events events. At each such boundary, until enough periods are recorded, afterEvent takes a
 // snapshot that ends the current period and starts the next.
-func (w *recorder) afterEvent(world play.World) {
+func (w *recorder) afterEvent(world steering.World) {
 	n := world.Events()
 	atBoundary := n >= w.cert.Event && (n-w.cert.Event)%w.cert.Events == 0
 	if !atBoundary || len(w.periods) == w.periodsWanted {

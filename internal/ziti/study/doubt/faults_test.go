@@ -20,7 +20,7 @@ func runAs(t *testing.T, p *plan.Plan, name string, set ...string) *play.Outcome
 		t.Fatalf("there is no %s", name)
 	}
 	o, err := play.Run(p, play.Options{
-		Algorithm: a, Set: slices.Concat(model.SettingsOf(a.Version), set), NoDigest: true, Lean: true, UntilRest: true,
+		Algorithm: a, Set: slices.Concat(model.SettingsOf(a.Version), set), NoDigest: true, Lean: true, Hush: true,
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -3,9 +3,9 @@ package doubt
 import (
 	"fmt"
 
-	"gyre/checker/outage"
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
+	"gyre/internal/ziti/outage"
 	"gyre/model"
 	"gyre/scenarios/play"
 	"gyre/sim"

@@ -62,7 +62,9 @@ func TestSharedRunsHaveTheDoubtsOfSeparateOnes(t *testing.T) {
 				continue
 			}
 			separate.Trials = trial.NewBudget(separate, play.Run)
-			separate.Consulted = (^model.Bugs(0)).Switches() // Every race is rerun.
+			for _, row := range model.SwitchTable(model.KnownBug, model.UpstreamFix) { // Every race is rerun.
+				separate.Consulted = separate.Consulted.With(row.Switch)
+			}
 			options.Lean, options.Hush, options.Record = true, true, true
 			shared, err := trials.Run(p, options)
 			if err != nil {

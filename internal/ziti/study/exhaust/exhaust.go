@@ -19,6 +19,7 @@ import (
 
 	"gyre/checker"
 	"gyre/checker/verdict"
+	"gyre/internal/ziti/steering"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -58,7 +59,7 @@ type Watcher interface {
 
 // Result summarizes a search.
 type Result struct {
-	play.Window
+	steering.Window
 	States, Runs int
 	// runs that continued from a visited state and matched the first run from there
 	Compared         int
@@ -67,7 +68,7 @@ type Result struct {
 	NextLevelPercent int  // percentage of the schedules with one more switch that have run
 
 	// the schedule that ended the search, if any; nil also means the seed's own schedule
-	Order         *play.Order
+	Order         *steering.Order
 	Failure       *play.Outcome // the outcome of Order, if it violates a property
 	UnknownReason string        // why Order has no verdict, if it has none
 	Diverged      bool          // Order reached a visited state but continued differently
@@ -76,11 +77,11 @@ type Result struct {
 // A branch is a schedule, stored as its parent's schedule plus one switch. nil is the default schedule.
 type branch struct {
 	parent *branch
-	play.Switch
+	steering.Switch
 }
 
-func (b *branch) order() *play.Order {
-	o := &play.Order{}
+func (b *branch) order() *steering.Order {
+	o := &steering.Order{}
 	for ; b != nil; b = b.parent {
 		o.Switches = append(o.Switches, b.Switch)
 	}
@@ -182,13 +183,13 @@ func (s *search) runSchedule(b *branch) (bool, error) {
 // If the search has a watcher for each run, it also sets r.watcher.
 func (s *search) searchOptions(r *run) play.Options {
 	opts := s.Options
-	opts.Order = r.branch.order()
-	opts.Order.Visit = r.atChoicePoint
-	opts.Enough = r.shouldStop
+	opts.Internal.Order = r.branch.order()
+	opts.Internal.Order.Visit = r.atChoicePoint
+	opts.Internal.Enough = r.shouldStop
 	opts.Observers = []sim.Observer[model.Msg]{r}
 	// The shortcuts: compute no digest, stop at convergence, use the simpler event queue, and reuse allocations.
-	opts.NoDigest, opts.UntilRest, opts.Heap = true, true, true
-	opts.Memory = &s.memory
+	opts.NoDigest, opts.Hush, opts.Internal.Heap = true, true, true
+	opts.Internal.Memory = &s.memory
 	if s.NewWatcher != nil {
 		r.watcher = s.NewWatcher()
 		opts.Observers = append(opts.Observers, r.watcher)
@@ -199,9 +200,9 @@ func (s *search) searchOptions(r *run) play.Options {
 // confirm reruns the scenario with the given order of steps and without the search's shortcuts, as gyre run does.
 // If that run fails or has no verdict, it is recorded as the search's result. A nil order uses the seed's own
 // message delays.
-func (s *search) confirm(order *play.Order) error {
+func (s *search) confirm(order *steering.Order) error {
 	o := s.Options
-	o.Order, o.Reconfirm = order, true
+	o.Internal.Order, o.Reconfirm = order, true
 	out, err := play.Run(s.Plan, o)
 	switch {
 	case err != nil:

@@ -11,6 +11,7 @@ import (
 
 	"gyre/internal/cli"
 	"gyre/internal/testkit/longtest"
+	"gyre/internal/ziti/steering"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -100,7 +101,7 @@ func TestFailingCrashIsFoundAndReproduced(t *testing.T) {
 		t.Fatal(code, err, out.String())
 	}
 	repeat := func(text string) (_ *play.Outcome, err error) {
-		if c.Options.Order, err = play.ParseOrder(text); err != nil {
+		if c.Options.Internal.Order, err = steering.ParseOrder(text); err != nil {
 			return nil, err
 		}
 		return play.Run(c.Plan, c.Options)

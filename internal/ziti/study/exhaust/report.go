@@ -11,6 +11,7 @@ import (
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
 	"gyre/internal/display"
+	"gyre/internal/ziti/steering"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 )
@@ -182,11 +183,11 @@ func (r *Result) String() string {
 // describeSchedule summarizes a schedule for messages, as in "a crash and 2 switches". A switch is a deviation
 // from the default order of steps, and at most one of them is a crash. nil stands for the run with the seed's own
 // message delays.
-func describeSchedule(o *play.Order) string {
+func describeSchedule(o *steering.Order) string {
 	if o == nil {
 		return "the seed's own delays"
 	}
-	isCrash := func(s play.Switch) bool { return s.Kind != play.OtherMove }
+	isCrash := func(s steering.Switch) bool { return s.Kind != steering.OtherMove }
 	switch {
 	case !slices.ContainsFunc(o.Switches, isCrash):
 		return countSwitches(len(o.Switches))

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"gyre/internal/cli"
+	"gyre/internal/ziti/steering"
 	"gyre/scenarios/play"
 )
 
@@ -42,7 +43,7 @@ func TestReplayCommandIsPrintedOnlyIfAScheduleEndedTheSearch(t *testing.T) {
 	}{
 		{Result{Exhaustive: true}, ""},
 		{Result{UnknownReason: "why"}, "gyre again"},
-		{Result{Diverged: true, Order: &play.Order{}}, fmt.Sprint("gyre again --order ", &play.Order{})},
+		{Result{Diverged: true, Order: &steering.Order{}}, fmt.Sprint("gyre again --order ", &steering.Order{})},
 	} {
 		var out strings.Builder
 		command := Command{Plan: search.Plan, Out: &out, CommandLine: func(play.Options) string { return "gyre again" }}
@@ -56,13 +57,13 @@ func TestReplayCommandIsPrintedOnlyIfAScheduleEndedTheSearch(t *testing.T) {
 }
 
 func TestScheduleIsDescribedByItsCrashAndSwitches(t *testing.T) {
-	move, crash := play.Switch{Kind: play.OtherMove}, play.Switch{Kind: play.CrashHost}
-	for want, order := range map[string]*play.Order{
+	move, crash := steering.Switch{Kind: steering.OtherMove}, steering.Switch{Kind: steering.CrashHost}
+	for want, order := range map[string]*steering.Order{
 		"the seed's own delays": nil,
 		"no switch":             {},
-		"2 switches":            {Switches: []play.Switch{move, move}},
-		"a crash":               {Switches: []play.Switch{crash}},
-		"a crash and 1 switch":  {Switches: []play.Switch{move, crash}},
+		"2 switches":            {Switches: []steering.Switch{move, move}},
+		"a crash":               {Switches: []steering.Switch{crash}},
+		"a crash and 1 switch":  {Switches: []steering.Switch{move, crash}},
 	} {
 		if got := describeSchedule(order); got != want {
 			t.Errorf("got %q, want %q", got, want)

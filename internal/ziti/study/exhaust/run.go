@@ -1,8 +1,8 @@
 package exhaust
 
 import (
+	"gyre/internal/ziti/steering"
 	"gyre/model"
-	"gyre/scenarios/play"
 	"gyre/sim"
 )
 
@@ -49,7 +49,7 @@ type stateVisit struct{ state, checksum uint64 }
 
 // atChoicePoint is called whenever the scheduler can choose the next step. If no earlier run has covered that step, and
 // a host may crash within it, atChoicePoint sets r.crashPoint, so that Effect queues schedules with these crashes.
-func (r *run) atChoicePoint(p play.Point) {
+func (r *run) atChoicePoint(p steering.Point) {
 	r.crashPoint, r.effects, r.lastDurable = 0, 0, 0 // A new step begins.
 	if r.noCrashes {
 		p.Victims = nil
@@ -70,7 +70,7 @@ func (r *run) atChoicePoint(p play.Point) {
 //
 // A schedule is a list of switches, which are deviations from the default choice. Earlier runs have covered everything
 // before its last switch, and everything after a state that they have visited.
-func (r *run) visitStep(p play.Point) (move int, isNew bool) {
+func (r *run) visitStep(p steering.Point) (move int, isNew bool) {
 	const defaultMove = 0
 	lastSwitch := r.branch
 	switch {
@@ -78,7 +78,7 @@ func (r *run) visitStep(p play.Point) (move int, isNew bool) {
 		return defaultMove, false
 	case lastSwitch == nil || p.Number > lastSwitch.Point:
 		return defaultMove, r.visitState(p)
-	case p.Number == lastSwitch.Point && lastSwitch.Kind == play.OtherMove:
+	case p.Number == lastSwitch.Point && lastSwitch.Kind == steering.OtherMove:
 		return lastSwitch.N, true // The state is known, but the step that the switch chooses is new.
 	default: // The last switch is still to come, or it is a crash at this point.
 		return defaultMove, false
@@ -89,7 +89,7 @@ func (r *run) visitStep(p play.Point) (move int, isNew bool) {
 // time. For a new state it queues one schedule for each alternative: every other possible next step, and a crash
 // of every host that may crash. At a visited state the run is cut short (pruned), except for a sample of runs that
 // go on to validate the hashing.
-func (r *run) visitState(p play.Point) bool {
+func (r *run) visitState(p steering.Point) bool {
 	// States are visited only after the schedule's last deviation from the default order (its last switch).
 	r.pastLastSwitch = true
 	r.Window = p.Window // the span of time in which schedules are explored
@@ -104,10 +104,10 @@ func (r *run) visitState(p play.Point) bool {
 	r.States++
 	r.newStates = append(r.newStates, visit)
 	for move := 1; move < len(p.Moves); move++ { // This run itself takes move 0, the default.
-		r.enqueue(p.Number, play.OtherMove, move)
+		r.enqueue(p.Number, steering.OtherMove, move)
 	}
 	for _, id := range p.Victims {
-		r.enqueue(p.Number, play.CrashHost, int(id))
+		r.enqueue(p.Number, steering.CrashHost, int(id))
 	}
 	if r.watcher != nil {
 		r.watcher.Reached()
@@ -117,7 +117,7 @@ func (r *run) visitState(p play.Point) bool {
 
 // stateHash returns the hash of the system's state at p: the sum of the simulator's own hash, that of the history so
 // far and, unless r.canonOnly is set, that of each process's memory.
-func (r *run) stateHash(p play.Point) uint64 {
+func (r *run) stateHash(p steering.Point) uint64 {
 	hash := p.State() + r.historyHash
 	if r.canonOnly {
 		return hash
@@ -136,8 +136,8 @@ func (r *run) stateHash(p play.Point) uint64 {
 }
 
 // enqueue queues this run's schedule extended by one switch.
-func (r *run) enqueue(point int, kind play.SwitchKind, n int) {
-	r.nextLevel = append(r.nextLevel, &branch{r.branch, play.Switch{Point: point, Kind: kind, N: n}})
+func (r *run) enqueue(point int, kind steering.SwitchKind, n int) {
+	r.nextLevel = append(r.nextLevel, &branch{r.branch, steering.Switch{Point: point, Kind: kind, N: n}})
 }
 
 // shouldStop is called after each event and reports whether the run ends early.
@@ -203,7 +203,7 @@ func (r *run) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 func (r *run) onDurableEffect() {
 	stepMayCrash, followsDurableEffect := r.crashPoint > 0, r.lastDurable > 0
 	if stepMayCrash && followsDurableEffect {
-		r.enqueue(r.crashPoint, play.CrashWithin, r.lastDurable)
+		r.enqueue(r.crashPoint, steering.CrashWithin, r.lastDurable)
 	}
 	r.lastDurable = r.effects
 }

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"testing"
 
+	"gyre/internal/ziti/steering"
 	"gyre/model"
-	"gyre/scenarios/play"
 	"gyre/sim"
 )
 
@@ -15,11 +15,11 @@ func runOf(b *branch) *run {
 }
 
 // choicePoint returns point 5, at which either host 1 or no host takes a step, and host 2 may crash.
-func choicePoint() play.Point {
-	return play.Point{Number: 5, Moves: []sim.NodeID{1, 0}, Victims: []sim.NodeID{2}, State: func() uint64 { return 7 }}
+func choicePoint() steering.Point {
+	return steering.Point{Number: 5, Moves: []sim.NodeID{1, 0}, Victims: []sim.NodeID{2}, State: func() uint64 { return 7 }}
 }
 
-func queued(r *run) (switches []play.Switch) {
+func queued(r *run) (switches []steering.Switch) {
 	for _, b := range r.nextLevel {
 		switches = append(switches, b.Switch)
 	}
@@ -27,24 +27,24 @@ func queued(r *run) (switches []play.Switch) {
 }
 
 func TestOnlyWhatFollowsTheLastSwitchIsExplored(t *testing.T) {
-	last := func(point int, kind play.SwitchKind, n int) *branch {
-		return &branch{Switch: play.Switch{Point: point, Kind: kind, N: n}}
+	last := func(point int, kind steering.SwitchKind, n int) *branch {
+		return &branch{Switch: steering.Switch{Point: point, Kind: kind, N: n}}
 	}
-	move, crash := play.Switch{Point: 5, Kind: play.OtherMove, N: 1}, play.Switch{Point: 5, Kind: play.CrashHost, N: 2}
+	move, crash := steering.Switch{Point: 5, Kind: steering.OtherMove, N: 1}, steering.Switch{Point: 5, Kind: steering.CrashHost, N: 2}
 	for _, c := range []struct {
 		name       string
 		branch     *branch
 		noCrashes  bool
-		want       []play.Switch
+		want       []steering.Switch
 		crashPoint int
 	}{
-		{"default schedule", nil, false, []play.Switch{move, crash}, 5},
-		{"without crashes", nil, true, []play.Switch{move}, 0},
-		{"after the switch", last(4, play.OtherMove, 1), false, []play.Switch{move, crash}, 5},
-		{"switch to a host", last(5, play.OtherMove, 0), false, nil, 5},
-		{"switch to no host", last(5, play.OtherMove, 1), false, nil, 0},
-		{"at the crash", last(5, play.CrashHost, 0), false, nil, 0},
-		{"before the switch", last(6, play.OtherMove, 0), false, nil, 0},
+		{"default schedule", nil, false, []steering.Switch{move, crash}, 5},
+		{"without crashes", nil, true, []steering.Switch{move}, 0},
+		{"after the switch", last(4, steering.OtherMove, 1), false, []steering.Switch{move, crash}, 5},
+		{"switch to a host", last(5, steering.OtherMove, 0), false, nil, 5},
+		{"switch to no host", last(5, steering.OtherMove, 1), false, nil, 0},
+		{"at the crash", last(5, steering.CrashHost, 0), false, nil, 0},
+		{"before the switch", last(6, steering.OtherMove, 0), false, nil, 0},
 	} {
 		r := runOf(c.branch)
 		r.noCrashes, r.crashPoint = c.noCrashes, 3
@@ -80,7 +80,7 @@ func TestCrashIsQueuedBetweenDurableEffects(t *testing.T) {
 	r.crashPoint = 5
 	step(sim.Arm, sim.Save, sim.Note, sim.Send, sim.Send)
 	step(sim.Send, sim.Send) // No choice point precedes this step.
-	want := []play.Switch{{Point: 5, Kind: play.CrashWithin, N: 2}, {Point: 5, Kind: play.CrashWithin, N: 4}}
+	want := []steering.Switch{{Point: 5, Kind: steering.CrashWithin, N: 2}, {Point: 5, Kind: steering.CrashWithin, N: 4}}
 	if !slices.Equal(queued(r), want) {
 		t.Errorf("queued %v, want %v", queued(r), want)
 	}

@@ -3,6 +3,7 @@ package matrix
 import (
 	"fmt"
 	"io"
+	"math/bits"
 	"slices"
 	"strconv"
 	"strings"
@@ -25,8 +26,22 @@ const (
 	numConditions // the number of their combinations
 )
 
+// A cureSet is a set of cures, as a bit mask that can index an array.
+type cureSet uint8
+
+const allCures cureSet = 1<<(model.Idempotency+1) - 1
+
+func (s cureSet) switches() (set model.Switches) {
+	for c := range model.Idempotency + 1 {
+		if s>>c&1 == 1 {
+			set = set.With(c)
+		}
+	}
+	return set
+}
+
 // numVariants is the number of subsets of cures. A variant is the reference algorithm without one such subset.
-const numVariants = int(model.AllCures) + 1
+const numVariants = int(allCures) + 1
 
 // An ablation is the result of gyre matrix cures. For each variant and each combination of conditions it counts
 // the samples that spin, and those that violate only other properties.
@@ -84,11 +99,10 @@ func runAblation(samples int, live *cli.Live) (*ablation, error) {
 // referenceVariants returns the options that run the reference algorithm without each subset of its cures. The index
 // is the bit mask of the cures that are removed.
 func referenceVariants() ([]play.Options, error) {
-	const noBugs, noFixedSuspects = 0, 0
 	reference, _ := model.LookupAlgorithm("reference")
 	var variants []play.Options
 	for removed := range numVariants {
-		variant, err := reference.Variant(noBugs, model.Cures(removed), noFixedSuspects)
+		variant, err := reference.Variant(cureSet(removed).switches())
 		if err != nil {
 			return nil, err
 		}
@@ -227,8 +241,8 @@ func (a *ablation) print(w io.Writer) {
 	}
 
 	fmt.Fprintln(w)
-	a.printConclusion(w, "spin", func(removed model.Cures) bool { return sum(a.spins[removed]) > 0 })
-	a.printConclusion(w, "violation", func(removed model.Cures) bool {
+	a.printConclusion(w, "spin", func(removed cureSet) bool { return sum(a.spins[removed]) > 0 })
+	a.printConclusion(w, "violation", func(removed cureSet) bool {
 		return sum(a.spins[removed])+sum(a.otherFailures[removed]) > 0
 	})
 }
@@ -276,18 +290,18 @@ func sum(list [numConditions]int) int {
 }
 
 // sortedVariants returns all variants, sorted by the number of missing cures.
-func (a *ablation) sortedVariants() []model.Cures {
-	var all []model.Cures
+func (a *ablation) sortedVariants() []cureSet {
+	var all []cureSet
 	for i := range numVariants {
-		all = append(all, model.Cures(i))
+		all = append(all, cureSet(i))
 	}
-	slices.SortStableFunc(all, func(x, y model.Cures) int { return len(x.List()) - len(y.List()) })
+	slices.SortStableFunc(all, func(x, y cureSet) int { return bits.OnesCount8(uint8(x)) - bits.OnesCount8(uint8(y)) })
 	return all
 }
 
 // properties lists the properties that the reference algorithm violates when the given cures (fixes) are removed,
 // each with the number of runs that violated it.
-func (a *ablation) properties(removed model.Cures) string {
+func (a *ablation) properties(removed cureSet) string {
 	var list []string
 	for _, p := range checker.Properties() {
 		if n := a.violated[removed][p.Name]; n > 0 {
@@ -298,14 +312,11 @@ func (a *ablation) properties(removed model.Cures) string {
 }
 
 // cureNames names the cures of a set.
-func cureNames(set model.Cures) string {
-	if set == model.AllCures {
+func cureNames(set cureSet) string {
+	if set == allCures {
 		return "all four"
 	}
-	var names []string
-	for _, c := range (set & model.AllCures).List() {
-		names = append(names, c.String())
-	}
+	names := set.switches().Names()
 	if len(names) == 0 {
 		return "none"
 	}
@@ -315,10 +326,10 @@ func cureNames(set model.Cures) string {
 // printConclusion prints the minimal sets of cures (fixes in the reference algorithm) that avoid a bad
 // outcome. Sets are bit masks. occursWithout reports whether the outcome
 // occurred when the given cures were removed.
-func (a *ablation) printConclusion(w io.Writer, outcome string, occursWithout func(without model.Cures) bool) {
-	var sufficient []model.Cures
-	for kept := range model.AllCures + 1 {
-		if occursWithout(model.AllCures &^ kept) {
+func (a *ablation) printConclusion(w io.Writer, outcome string, occursWithout func(without cureSet) bool) {
+	var sufficient []cureSet
+	for kept := range allCures + 1 {
+		if occursWithout(allCures &^ kept) {
 			continue
 		}
 		sufficient = append(sufficient, kept)
@@ -329,7 +340,7 @@ func (a *ablation) printConclusion(w io.Writer, outcome string, occursWithout fu
 	}
 	var minimal []string
 	for _, set := range sufficient {
-		isProperSubset := func(other model.Cures) bool { return other != set && other&set == other }
+		isProperSubset := func(other cureSet) bool { return other != set && other&set == other }
 		if !slices.ContainsFunc(sufficient, isProperSubset) {
 			minimal = append(minimal, cureNames(set))
 		}

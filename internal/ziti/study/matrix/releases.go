@@ -47,7 +47,7 @@ func (m *Releases) Print(plans []*plan.Plan) error {
 	execute := func(run int) sample {
 		a, seed := algorithms[algorithmOf(run)], sim.Seed(run%m.Seeds+1)
 		set := slices.Concat(model.SettingsOf(a.Version), m.Set)
-		s := runSample(scenarioOf(run), play.Options{Algorithm: a, Seed: &seed, Set: set, NoDigest: true, UntilRest: true})
+		s := runSample(scenarioOf(run), play.Options{Algorithm: a, Seed: &seed, Set: set, NoDigest: true, Hush: true})
 		if s.outcome != nil && s.err == nil {
 			s.doubts = doubt.About(s.outcome)
 		}

@@ -61,7 +61,7 @@ func TestAblationFindsNecessaryAndSufficientCures(t *testing.T) {
 	}
 	var b strings.Builder
 	a.print(&b)
-	a.printConclusion(&b, "failure", func(model.Cures) bool { return true })
+	a.printConclusion(&b, "failure", func(cureSet) bool { return true })
 	checkGolden(t, "testdata/ablation.golden", b.String())
 }
 

@@ -18,8 +18,8 @@ import (
 type Router struct {
 	Reg     core.Registry // under test
 	Leader  sim.NodeID
-	Bugs    model.Bugs
-	Off     model.Cures // of the reference, switched off
+	Bugs    model.Switches
+	Off     model.Switches // of the reference, switched off
 	Ctrls   map[sim.NodeID]*Controller
 	Limit   Limiter
 	Workers Pool
@@ -121,7 +121,7 @@ func (r *Router) Self() sim.NodeID          { return 9 }
 func (r *Router) Life() uint32              { return 1 }
 func (r *Router) Params() *model.Params     { return &r.params }
 func (r *Router) Bug(b model.Bug) bool      { return r.Bugs.Has(b) }
-func (r *Router) Without() model.Cures      { return r.Off }
+func (r *Router) Without() model.Switches   { return r.Off }
 func (r *Router) Cured(model.Suspect) bool  { return false }
 func (r *Router) Draw() *sim.Stream         { return &r.draw }
 func (r *Router) NextReq() uint64           { r.req++; return r.req }

@@ -322,10 +322,17 @@ func fillPlaceholder(t *rapid.T, p *plan.Plan, at sim.Time, word string) string 
 
 // WithHiddenBugs returns a function that runs a release as if its source had the bugs: neither its name nor attribution
 // knows of them.
-func WithHiddenBugs(bugs model.Bugs) func(*plan.Plan, play.Options) (*play.Outcome, error) {
+func WithHiddenBugs(bugs model.Switches) func(*plan.Plan, play.Options) (*play.Outcome, error) {
 	return func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
 		innocent := o.Algorithm
-		o.Algorithm.Bugs |= bugs
+		for _, bug := range bugs.List() {
+			o.Algorithm.Release = bug.(model.Bug).Info().Releases[0] // The release that runs need not offer the switch.
+			var err error
+			if o.Algorithm, err = o.Algorithm.Variant(model.SwitchesOf(bug)); err != nil {
+				return nil, err
+			}
+		}
+		o.Algorithm.Release, o.Algorithm.Name = innocent.Release, innocent.Name
 		out, err := play.Run(p, o)
 		if err == nil {
 			out.Algorithm = innocent

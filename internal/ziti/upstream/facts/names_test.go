@@ -22,7 +22,7 @@ func shown(t *testing.T) map[string]string {
 	texts := map[string]string{}
 	for _, pattern := range []string{
 		"docs/*.md", "docs/*/*.md", "cmd/gyre/internal/openziti/check.go",
-		"internal/ziti/clusterlog/*/*.go", "internal/ziti/report/runreport/*.go", "checker/outage/*.go",
+		"internal/ziti/clusterlog/*/*.go", "internal/ziti/report/runreport/*.go", "internal/ziti/outage/*.go",
 		"model/controller/*.go", "model/router/*.go", "model/sdk/*.go",
 	} {
 		files, _ := filepath.Glob("../../../../" + pattern)

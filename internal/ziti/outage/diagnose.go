@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"gyre/checker/ledger"
 	"gyre/checker/view"
+	"gyre/internal/ziti/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

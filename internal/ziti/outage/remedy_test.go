@@ -3,7 +3,7 @@ package outage_test
 import (
 	"testing"
 
-	"gyre/checker/outage"
+	"gyre/internal/ziti/outage"
 	"gyre/model"
 	"gyre/sim"
 )

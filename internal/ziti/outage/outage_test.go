@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"gyre/checker/outage"
+	"gyre/internal/ziti/outage"
 	"gyre/model"
 	"gyre/sim"
 )

@@ -3,7 +3,7 @@ package ledger_test
 import (
 	"fmt"
 
-	"gyre/checker/ledger"
+	"gyre/internal/ziti/ledger"
 	"gyre/model"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"gyre/checker/outage"
+	"gyre/internal/ziti/outage"
 	"gyre/model"
 	"gyre/sim"
 )

@@ -1,13 +1,13 @@
-package generate_test
+package survey_test
 
 import (
 	"fmt"
 	"testing"
 
 	"gyre/internal/testkit/longtest"
+	"gyre/internal/ziti/survey"
 	"gyre/internal/ziti/testkit/plantest"
 	"gyre/model"
-	"gyre/scenarios/generate"
 	"gyre/scenarios/play"
 	"gyre/sim"
 )
@@ -25,7 +25,7 @@ settle 1m
 
 // disturbed checks that a disturbance has the intended effect.
 type disturbed struct {
-	site    generate.Site
+	site    survey.Site
 	delay   sim.Duration // from the read until the entry is applied that it must miss
 	effects int          // of the step that is disturbed
 	at      sim.Stamp
@@ -60,7 +60,7 @@ func (d *disturbed) Event(at sim.Time, e sim.Outside) {
 // checkEffect describes what is wrong with the disturbance; empty if it had the intended effect.
 func (d *disturbed) checkEffect() string {
 	switch s := d.site; s.Kind {
-	case generate.CrashPoint:
+	case survey.CrashPoint:
 		want := s.At
 		if s.After == 0 {
 			want--
@@ -71,11 +71,11 @@ func (d *disturbed) checkEffect() string {
 		if d.effects != s.After {
 			return fmt.Sprintf("died after %d effects", d.effects)
 		}
-	case generate.StaleRead:
+	case survey.StaleRead:
 		if d.delay <= s.At.Sub(s.Since) {
 			return fmt.Sprintf("the entry of %v was applied", s.Since)
 		}
-	case generate.MissedEvent:
+	case survey.MissedEvent:
 		if d.got {
 			return "the message arrived"
 		}
@@ -88,10 +88,10 @@ func (d *disturbed) checkEffect() string {
 func TestSweepInjectsIntendedFault(t *testing.T) {
 	p := plantest.Parse(t, little)
 	for _, a := range longtest.OrAtNight([]model.Algorithm{plantest.Algorithm(t, "ziti-2.1.0")}, model.Algorithms()) {
-		survey := generate.NewSurvey(p)
-		plantest.Play(t, p, a.Name, play.Options{NoChecks: true, Observers: []sim.Observer[model.Msg]{survey}})
-		sites := survey.Sites()
-		count := map[generate.SiteKind]int{}
+		observer := survey.NewSurvey(p)
+		plantest.Play(t, p, a.Name, play.Options{NoChecks: true, Observers: []sim.Observer[model.Msg]{observer}})
+		sites := observer.Sites()
+		count := map[survey.SiteKind]int{}
 		for _, site := range sites {
 			count[site.Kind]++
 			if !longtest.IsNight() && count[site.Kind]%4 != 1 {

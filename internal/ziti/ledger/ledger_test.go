@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"gyre/checker/ledger"
+	"gyre/internal/ziti/ledger"
 	"gyre/model"
 )
 

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"log"
 
-	"gyre/checker/outage"
+	"gyre/internal/ziti/outage"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"

@@ -1,10 +1,10 @@
-package generate
+package survey
 
 import (
 	"math/bits"
 	"slices"
 
-	"gyre/checker/ledger"
+	"gyre/internal/ziti/ledger"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/sim"
@@ -29,6 +29,9 @@ const (
 	states        = entryStates * rowStates * wantStates * channelStates * leaderStates
 	transitions   = (states*states + 63) / 64 * 64
 )
+
+// noLeader is the leader of a cluster that has none.
+const noLeader sim.NodeID = 0
 
 // Transitions is the number of possible transitions. Most of them never happen.
 const Transitions = states * states

@@ -1,7 +1,10 @@
-package generate
+// Package survey observes a run of the model to guide a search. A Survey finds every point at which a fault can be
+// injected into the run, and a Scout measures its coverage of states.
+package survey
 
 import (
 	"gyre/model"
+	"gyre/scenarios/generate"
 	"gyre/scenarios/plan"
 	"gyre/sim"
 )
@@ -58,7 +61,7 @@ type Survey struct {
 // NewSurvey returns an observer for one run of a scenario.
 func NewSurvey(p *plan.Plan) *Survey {
 	return &Survey{
-		until: settleStart(p).Add(sweepHorizon), lastApplyAt: map[sim.NodeID]sim.Time{},
+		until: p.SettleStart().Add(sweepHorizon), lastApplyAt: map[sim.NodeID]sim.Time{},
 		lastStepAt: make([]sim.Time, len(p.Names().Nodes)),
 	}
 }
@@ -206,8 +209,7 @@ func (s Site) Disturb(p *plan.Plan, seed sim.Seed, name string) *plan.Plan {
 	disturbed.Sort()
 	// Keep the fault-free end of the run after the last directive, and long enough for every release.
 	if disturbed.SettleAt > 0 {
-		disturbed.SettleAt = max(disturbed.SettleAt, settleStart(disturbed))
+		disturbed.SettleAt = max(disturbed.SettleAt, disturbed.SettleStart())
 	}
-	disturbed.Settle = max(disturbed.Settle, settleDuration(disturbed, anyRelease))
-	return disturbed
+	return generate.UntilVerdict(disturbed)
 }
