@@ -37,7 +37,7 @@ jobs:
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
-          fetch-depth: 0 # .ci/compat compares with the released revisions
+          fetch-depth: 0 # .ci/released takes the released revision from git
           persist-credentials: false
       - uses: ./.github/actions/go
       - name: Allow the user namespaces that Gyre's sandbox needs
