@@ -1,6 +1,26 @@
 // Package checker checks the safety and liveness properties of a simulated OpenZiti cluster while it runs. It only
 // observes, and never influences the run.
 //
+// Most programs need three of its names:
+//
+//   - [Report] has the verdict of each built-in property.
+//   - [Check] is a rule of your own.
+//   - [History] is what such a rule reads: the terminators, outages, leaders and requests of a run.
+//
+// # Writing a check
+//
+// A check is a function of the history. Put it into the field Checks of gyretest.Scenario or play.Options:
+//
+//	checker.Check{Name: "one-leader", Func: func(h *checker.History) error {
+//		if len(h.Leaders) > 1 {
+//			return fmt.Errorf("%s has taken over", h.Leaders[1].Controller)
+//		}
+//		return nil
+//	}}
+//
+// For a specification in porcupine, [History.Operations] returns the requests as operations, and [ByTerminator]
+// partitions them.
+//
 // # Reading the verdicts
 //
 // Package play attaches a checker to every run, so most programs only read its [Report]:
@@ -41,8 +61,6 @@
 // row of the table in internal/liveness. The row for a route takes its clock and its exemptions from
 // view/avoidable.go. Package linear checks linearizability, with porcupine.
 //
-// The example Checker of [gyre/scenarios/play.Run] reads the verdicts of a run.
-//
 // The rest of this page explains the terms that the properties share. A row is a terminator in the controllers'
 // database; an entry is a terminator in a router's registry.
 //
@@ -55,9 +73,9 @@
 //	tolerated  The service is bound, but rows may not be created. An old row may stay. Both no row and one are right.
 //	unwanted   The service is not bound. There must be no row.
 //
-// Package view keeps this state, and package ledger computes the rows from the log. A row is hosted if its router's
-// registry has an entry with the same id that is being established or is established. A place is right if it has the
-// right number of rows and each of them is hosted.
+// Package view keeps this state, and computes the rows from the log. A row is hosted if its router's registry has an
+// entry with the same id that is being established or is established. A place is right if it has the right number of
+// rows and each of them is hosted.
 //
 // The cluster is in the desired set if every place of every connected router is right. Nothing is expected of a router
 // that the scenario keeps away, because OpenZiti keeps its rows on purpose.
@@ -83,8 +101,8 @@
 // if a row is undone with no outside event as the reason. There are two proofs:
 //
 //	by cause  The decision to undo the row was caused by the create of that row, and no event has reached it since.
-//	by time   The last such event is so long ago that all reactions to it must be over. That time follows
-//	          from the timeouts in the configuration.
+//	by time   The last such event is so long ago that all reactions to it must be over. That time follows from the
+//	          timeouts in the configuration.
 //
 // The proof by cause walks backwards. Every step of the simulation names the step that scheduled it. The walk starts
 // at the decision to undo the row. That is the first step after the create in which the router dropped the entry, the

@@ -15,6 +15,7 @@ import (
 	"gyre/internal/finding"
 	"gyre/internal/ziti/campaign/explanation"
 	"gyre/internal/ziti/campaign/judge"
+	"gyre/internal/ziti/steering"
 	"gyre/model"
 	"gyre/model/hosting"
 	"gyre/scenarios/plan"
@@ -86,7 +87,7 @@ func (f *HostingFinding) origin() string {
 func (s *search) locatePanic(p *plan.Plan) (place string) {
 	var registryType reflect.Type
 	options := s.options
-	options.Internal.Panic, options.Registry = true, func(release model.Release, env hosting.Env) hosting.Registry {
+	steering.Of(&options).Panic, options.Registry = true, func(release model.Release, env hosting.Env) hosting.Registry {
 		registry := s.options.Registry(release, env)
 		registryType = reflect.TypeOf(registry)
 		return registry

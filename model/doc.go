@@ -1,6 +1,13 @@
 // Package model is a model of OpenZiti's control plane, as far as terminators are concerned. A terminator (Term) is
-// OpenZiti's record that a router hosts a service. This package has the vocabulary: messages, entries of the log,
-// releases, bugs and settings. The nodes are in its subdirectories, and each is a state machine for package sim:
+// OpenZiti's record that a router hosts a service. Most programs need few of its names:
+//
+//   - [Algorithm] is the release to simulate. [Newest], [ForVersion] and [LookupAlgorithm] return one.
+//   - [Msg] is what a hosting registry of your own sends and gets. Its comment lists the kinds that matter.
+//   - [NewTermID] makes the id of a terminator, and [State] says how far a registry is with it.
+//   - [Params] has OpenZiti's timeouts and limits, and [Catalogue] its known bugs.
+//
+// The other names are the vocabulary that the simulated nodes share. The nodes are in the subdirectories, and each is a
+// state machine for package sim:
 //
 //	raftlog     the replicated log of the controllers, on etcd's raft
 //	controller  a controller

@@ -6,7 +6,8 @@ import "gyre/sim"
 // or a note for the trace and the checker.
 type Kind uint8
 
-// Messages between routers and controllers. In brackets: the fields that matter besides Kind.
+// The kinds of messages. R is a router and C a controller. Brackets list the fields that matter besides Kind, and
+// parentheses OpenZiti's name of the message.
 const (
 	_ Kind = iota
 
@@ -19,22 +20,46 @@ const (
 	// Heartbeat and HeartbeatReply: both ways. [Req echoes]
 	Heartbeat
 	HeartbeatReply
-	// CreateRequest: R->C. [Req, Term, Service, N=terminator index, Router, Token=session, ziti-1.0.0 only]
+	// CreateRequest asks a controller to create the row of a terminator. A registry sets:
+	//   - Req: a new number from Env.NextReq, which the reply repeats
+	//   - Term: the id of the terminator, as from NewTermID
+	//   - Service and N: Service and Index of its hosting.Key
+	//   - Router: the sender; the router fills it in for a registry of your own
+	//   - Token: the session of the service in ziti-1.0.0, or that of the program that hosts it with an SDK; else 0
+	//   - Peer: the program that hosts the service with an SDK; else 0
+	//   - Index: in the reference, the generation from NewGeneration, so that an older request is refused; else 0
 	CreateRequest
-	// CreateReply: C->R. [Req, Term, Code; N=ms in a crowd; ziti-1.0.0: Token=edge session token, Index=session serial;
-	// with some fixes of suspects, Aux=the pause before a refused create is repeated]
+	// CreateReply answers a CreateRequest:
+	//   - Req and Term: those of the request
+	//   - Code: OK if the row exists now. Busy asks to try again soon. After any other code, or without a reply,
+	//     the row may exist or not
+	//   - Token and Index: in ziti-1.0.0, both are the session of the terminator
+	//   - N: in a crowded cluster (Config.Crowded), the milliseconds that the request has waited for the rate limiter
+	//   - Aux: in the reference, the log index of the write, or with Stale the newer generation. With some fixes of
+	//     suspects, the pause before a refused create is repeated
 	CreateReply
-	// RemoveRequest: R->C, one Term or Body=*TermList. [Req, Router]
+	// RemoveRequest asks a controller to delete the rows of terminators. A registry sets:
+	//   - Req: a new number from Env.NextReq, which the reply repeats
+	//   - Term: the id of the terminator, if there is one only
+	//   - Body: a *TermList with the ids, if there are several. It must not change after it has been sent
+	//   - Router: the sender; the router fills it in for a registry of your own
+	//   - Flags: with the fix SkipAbsent, On if each create was confirmed, so that the leader may skip rows that are gone
 	RemoveRequest
-	// RemoveReply: C->R. [Req, Code, Body echoes the list]
+	// RemoveReply answers a RemoveRequest:
+	//   - Req, Term and Body: those of the request
+	//   - Code: OK if the rows are gone, and in old releases NotFound if there was none. Busy asks to try again soon.
+	//     After any other code, or without a reply, the rows may exist or not
+	//   - Aux: in the reference, the log index of the write, or with Stale the newer generation
 	RemoveReply
 	// ValidateRequest: C->R, "do you host these?" [Req, Body=*CheckList with markers]
 	ValidateRequest
 	// ValidateReply: R->C. [Req, Body=*CheckList with verdicts]
 	ValidateReply
-	// ValidateSessions: R->C, ziti-1.0.0 only, and with B47. [Body=*TokenList]
+	// ValidateSessions asks a controller whether it knows the sessions of a router, in ziti-1.0.0 and with B47. Body is
+	// a *TokenList with their tokens. The only answer is a SessionRemoved.
 	ValidateSessions
-	// SessionRemoved: C->R, ziti-1.0.0 only, and with B47. [Body=*TokenList]
+	// SessionRemoved tells a router of sessions that a controller does not know, in ziti-1.0.0 and with B47. Body is a
+	// *TokenList with their tokens, which the router passes to its registry's SessionsRemoved.
 	SessionRemoved
 	// ListServices: R->C, ziti-1.0.0 only. [Req, Index=last update token of that controller]
 	ListServices
@@ -91,7 +116,11 @@ const (
 	// NoteApplied: this controller applied log index Index. [Index, Aux=raft term, Code, Body=*Entry]. Code is OK, or says
 	// why the entry changed nothing (Duplicate, NotFound).
 	NoteApplied
-	// NoteState: a router's registry entry changed state. [Term, Service, N, From, State, Code=why]
+	// NoteState says that a terminator in a router's registry has changed its state:
+	//   - Term: the id of the terminator
+	//   - Service and N: Service and Index of its hosting.Key
+	//   - From and State: the state before and after the change; Absent if the registry does not have it
+	//   - Code: the reason, from WhyHost to WhyGaveUp, or None
 	NoteState
 	// NoteDesired: a router's desired set changed. [Service, N=count of terminators wanted, 0 = none]
 	NoteDesired
@@ -105,11 +134,16 @@ const (
 	NoteResponsive
 	// NoteWindow: the adaptive limiter's window changed. [N=window, Aux=slots taken]
 	NoteWindow
-	// NoteGaveUp: the router abandoned a terminator for good. [Term, Service, N]
+	// NoteGaveUp says that a registry has stopped asking for a terminator that it should host:
+	//   - Term: the id of the terminator
+	//   - Service and N: Service and Index of its hosting.Key
 	NoteGaveUp
-	// NoteSession: a session token became removed (Code) on this router. [Token, Term]
+	// NoteSession says that a registry has found a session to be removed:
+	//   - Token: the session
+	//   - Peer: the controller that has just said so; or else Term: the terminator that was about to use the session
+	//   - Code: WhySession
 	NoteSession
-	// NoteReestablish: the router sets all established entries back to establishing. [N=how many]
+	// NoteReestablish says that a registry sets its established terminators back to Establishing. N is how many.
 	NoteReestablish
 	// NoteValidation: this controller queued the delete of Term after a validation. [Term, Router, Aux=marker]
 	NoteValidation
@@ -121,16 +155,24 @@ const (
 	// NoteWhy: a remark for the trace only. [Code, and whatever helps]
 	NoteWhy
 
-	// Records on disk and tasks of lanes. Their meaning is up to the package that has them, which uses Code and Aux to
-	// tell them apart.
+	// Record is a record on disk. Its fields mean what the package that saves it wants.
 	Record
+	// Task is work that a node leaves to itself, such as the argument of a registry's Env.Queue or Env.Go. It comes back
+	// unchanged, so its fields mean what the registry wants. Code and Aux usually tell its tasks apart.
 	Task
 
-	// Audit: R->C, of the reference only: the sum of the rows that the router believes to be established. [Req, Index=sum
-	// of Mark]
+	// Audit asks a controller of the reference to compare its rows of a router with the router's registry:
+	//   - Req: a new number from Env.NextReq, which the reply repeats
+	//   - Router: the sender
+	//   - Index: the sum of Mark over the established terminators, modulo MarkSum
 	Audit
-	// AuditReply: C->R. Body=*RowList has all rows of the router, and is nil if the sum was the same. [Req, Index=applied,
-	// Aux=index of the router's data model, Peer=the leader if that is another controller]
+	// AuditReply answers an Audit, and goes to a registry that is a hosting.Auditor:
+	//   - Req: that of the request
+	//   - Code: OK, or Busy if the controller knows no leader, so that its rows may be very old
+	//   - Body: a *RowList with all rows of the router, or nil if the sum was the same
+	//   - Index: the last log index that the controller has applied
+	//   - Aux: the last log index that has changed what the router should host
+	//   - Peer: the leader, if that is another controller
 	AuditReply
 
 	// OpCall: a client dials Service through this controller; reply OpDone{Code}.
@@ -238,7 +280,17 @@ const (
 )
 
 // Msg is every message, command, record, task and note of the model. It is one flat value, so that a running cluster
-// allocates no memory for it. Kind says which fields have a meaning.
+// allocates no memory for it. The comment of each [Kind] says which fields it uses, and for what. The others are zero.
+//
+// A hosting registry of your own needs four kinds. It sends [CreateRequest] and [RemoveRequest], and gets [CreateReply]
+// and [RemoveReply]:
+//
+//	env.Send(env.ModelController(), model.Msg{
+//		Kind: model.CreateRequest, Req: env.NextReq(), Term: id, Service: key.Service, N: key.Index,
+//	})
+//
+// It may also give itself a [Task], and explain itself with [NoteState] and [NoteGaveUp]. Gyre's own registries use
+// [NoteReestablish], [NoteSession], [ValidateSessions], [Audit] and [AuditReply] as well.
 type Msg struct {
 	Kind    Kind
 	Code    Code
@@ -252,8 +304,8 @@ type Msg struct {
 	Term    TermID     // a terminator, not a raft term
 	Token   Token      // a session
 	Req     uint64     // pairs a reply with its request
-	Index   uint64     // usually an index of the raft log; indexLabels names the exceptions
-	Aux     uint64     // a second number, whose meaning depends on Kind; auxLabels names it for each kind
+	Index   uint64     // usually an index of the raft log
+	Aux     uint64     // a second number, whose meaning depends on Kind
 	Body    Body
 }
 

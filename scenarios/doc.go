@@ -1,4 +1,13 @@
 // Package scenarios embeds the scenarios that come with Gyre, and its subdirectories run, generate and shrink them.
+// Each step has one function:
+//
+//   - [Load] returns the text of a built-in scenario, and [gyre/scenarios/plan.Parse] parses that or your own.
+//   - [gyre/scenarios/generate.Plan] makes a scenario from a seed.
+//   - [gyre/scenarios/play.Run] runs a scenario, and checks every property.
+//   - [gyre/scenarios/shrink.Plan] makes a failing one small.
+//   - [gyre/scenarios/corpusfile.New] turns a failure into a file that replays it.
+//
+// In a test, [gyre/gyretest.TestScenario] does all of that in one call.
 //
 // # Writing a scenario
 //
@@ -26,7 +35,6 @@
 //
 // The same scenario, algorithm and seed always give the same outcome. A violated property is an outcome and not an
 // error: outcome.Violated names the properties, and play.Mismatches compares the run with the scenario's expectations.
-// Package cluster builds the simulated nodes for a run.
 //
 // # Searching, shrinking and saving
 //

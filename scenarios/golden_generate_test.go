@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"gyre/internal/ziti/steering"
 	"gyre/internal/ziti/survey"
 	"gyre/model"
 	"gyre/scenarios/generate"
@@ -78,7 +79,7 @@ func goldenDisturbances(t *testing.T, words []string, _ sim.Seed) string {
 		t.Fatal(err)
 	}
 	observer := survey.NewSurvey(p)
-	options.Observers, options.Internal.Enough = []sim.Observer[model.Msg]{observer}, observer.Enough
+	options.Observers, steering.Of(&options).Enough = []sim.Observer[model.Msg]{observer}, observer.Enough
 	o, err := play.Run(p, options)
 	if err != nil {
 		t.Fatal(err)

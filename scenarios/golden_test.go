@@ -214,7 +214,7 @@ func goldenOptions(words []string) (*plan.Plan, play.Options, error) {
 	case "full":
 		o.Measure, o.Record = true, true
 	case "lean":
-		o.Lean, o.Hush, o.NoDigest, o.Internal.LateDigest, o.Measure = true, true, true, true, true
+		o.Lean, o.Hush, o.NoDigest, steering.Of(&o).LateDigest, o.Measure = true, true, true, true, true
 	case "fast":
 		o.Lean, o.Hush = true, true
 	case "confirm":
@@ -244,7 +244,7 @@ func goldenRun(t *testing.T, words []string, n sim.Seed) result {
 	if !options.Hush { // heartbeats are not skipped if anybody watches every event
 		options.Observers = append(options.Observers, survey)
 		next := uint64(0)
-		options.Internal.After = func(w steering.World) {
+		steering.Of(&options).After = func(w steering.World) {
 			if n := w.Events(); n >= next {
 				states, next = append(states, w.State()), n+8+n/64
 			}

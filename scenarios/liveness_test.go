@@ -159,8 +159,8 @@ func TestAppendingAStepRemovesNoViolation(t *testing.T) {
 // stateAt returns the state of the world in a run of p, a second before another run has ended.
 func stateAt(t *rapid.T, p *plan.Plan, other *play.Outcome) (state uint64) {
 	options := play.Options{Algorithm: other.Algorithm, NoChecks: true, NoDigest: true, Lean: true}
-	options.Internal.Enough = func() bool { return state != 0 }
-	options.Internal.After = func(w steering.World) {
+	steering.Of(&options).Enough = func() bool { return state != 0 }
+	steering.Of(&options).After = func(w steering.World) {
 		if w.Now() >= sim.Time(other.Virtual-sim.Second) {
 			state = w.State()
 		}

@@ -1,8 +1,14 @@
 // Package sim is a deterministic discrete-event simulator for distributed control planes.
 //
-// It knows time, seeds, the event queue, hosts, connections, disks, faults and the history of client operations. It
-// knows nothing of what is simulated: the message type M is yours. Nothing here reads a clock, starts a goroutine,
-// ranges over a map unsorted or touches a file, so a run is a function of its [Config] and of the calls that you make.
+// A program needs five of its names:
+//
+//   - [Node] is the code under test, which gets an [Input] and fills an [Outbox].
+//   - [World] runs nodes in virtual time, and injects faults.
+//   - [Observer] sees all that happens in it.
+//
+// The simulator knows time, seeds, the event queue, hosts, connections, disks, faults and the history of client
+// operations. It knows nothing of what is simulated: the message type M is yours. Nothing here reads a clock, starts a
+// goroutine, ranges over a map unsorted or touches a file, so a run is a function of its [Config] and of your calls.
 //
 // # Writing a node
 //

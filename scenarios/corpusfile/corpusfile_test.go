@@ -219,7 +219,7 @@ func TestSavedEntryReproducesViolation(t *testing.T) {
 	if err != nil || r.Violated || e.Accept(r) == nil || r.Why == "" {
 		t.Errorf("%+v, %v", r, err)
 	}
-	r, err = e.Replay(play.Options{Internal: steering.Options{After: func(w steering.World) { sim.Assert(w.Events() < 9, "planted") }}})
+	r, err = e.Replay(steering.With(play.Options{}, steering.Options{After: func(w steering.World) { sim.Assert(w.Events() < 9, "planted") }}))
 	if err != nil || r.Violated || r.Why != "fault: planted" {
 		t.Errorf("a fault is not the violation of the entry: %+v, %v", r, err)
 	}

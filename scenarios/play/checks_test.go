@@ -73,7 +73,7 @@ func TestShortcutsLeaveTheHistoryAlone(t *testing.T) {
 }
 
 func TestCheckSeesNoPartialRun(t *testing.T) {
-	for _, o := range []play.Options{{Events: 1000}, {Internal: steering.Options{Enough: func() bool { return true }}}} {
+	for _, o := range []play.Options{{Events: 1000}, steering.With(play.Options{}, steering.Options{Enough: func() bool { return true }})} {
 		if h, out := historyOf(t, plantest.Parse(t, withFaults), o); h != nil || out.Report.Verdict("keep").Status != verdict.Unknown {
 			t.Errorf("the check was called, or has the verdict %s", out.Report.Verdict("keep").Status)
 		}

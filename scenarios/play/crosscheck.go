@@ -5,6 +5,7 @@ import (
 
 	"gyre/checker/linear"
 	"gyre/checker/verdict"
+	"gyre/internal/ziti/steering"
 	"gyre/sim"
 )
 
@@ -79,7 +80,7 @@ func (o *Outcome) history() *linear.Recorder {
 	}
 	options := o.options
 	options.Record, options.Reconfirm, options.Measure, options.Forks = true, false, false, 0
-	options.Observers, options.Internal.After, options.Checks = nil, nil, nil
+	options.Observers, steering.Of(&options).After, options.Checks = nil, nil, nil
 	again, err := Run(o.Plan, options)
 	sim.Assert(err == nil, "a scenario that ran cannot be run again: %v", err)
 	return again.Recorder

@@ -6,6 +6,7 @@ import (
 
 	"gyre/checker/explain"
 	"gyre/checker/verdict"
+	"gyre/internal/ziti/steering"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/sim"
@@ -60,9 +61,9 @@ func (o *Outcome) Explain(properties ...string) Explained {
 // replayAndExplain fills in the causes of the verdicts. It replays the run with a recorder, and stops after the last
 // step that they depend on.
 //
-// A run that was made without its hash (digest) can get it on the way, if Options.Internal.LateDigest asks for that and the
-// replay must cover most of the run anyway. The replay then goes on to the end and returns the hash; otherwise it
-// returns 0.
+// A run that was made without its hash (digest) can get it on the way, if steering.Options.LateDigest asks for that
+// and the replay must cover most of the run anyway. The replay then goes on to the end and returns the hash; otherwise
+// it returns 0.
 func (o *Outcome) replayAndExplain(verdicts []verdict.Verdict) (digest uint64) {
 	lastNeededStep := max(1, explain.Through(verdicts))
 	recording := prefixRecording{through: lastNeededStep}
@@ -71,7 +72,7 @@ func (o *Outcome) replayAndExplain(verdicts []verdict.Verdict) (digest uint64) {
 		return &recording
 	}
 
-	lacksDigest := o.options.Internal.LateDigest && o.Digest == 0
+	lacksDigest := steering.Of(&o.options).LateDigest && o.Digest == 0
 	needsMostOfRun := lastNeededStep > o.Events/4*3
 	wantDigest := lacksDigest && needsMostOfRun && !o.endedEarly && !o.outgrewHistory
 	enough := func() bool { return !wantDigest && recording.complete() }
@@ -200,11 +201,11 @@ type replayOptions struct {
 func (o *Outcome) replay(how replayOptions) finalState {
 	options := o.options
 	options.Seed = &o.Seed
-	options.Internal.Enough = how.enough
+	steering.Of(&options).Enough = how.enough
 	options.NoDigest = !how.digest
 	options.Lean = (options.Lean || how.lean) && !how.digest // A hash is computed with the real raft library.
 	// Do not repeat the checks, the callback and the measurements of the first run.
-	options.NoChecks, options.Internal.After = true, nil
+	options.NoChecks, steering.Of(&options).After = true, nil
 	options.Measure, options.Record, options.Reconfirm = false, false, false
 
 	r := newRunner(o.Plan, options, o.params)

@@ -38,7 +38,7 @@ func TestLateDigestEqualsFullDigest(t *testing.T) {
 	late := 0
 	eachFailure(t, func(e *corpusfile.Entry, o *play.Outcome) {
 		first := o.Explain()
-		second := plantest.Play(t, e.Plan, e.Algorithm, play.Options{NoDigest: true, Internal: steering.Options{LateDigest: true}}).Explain()
+		second := plantest.Play(t, e.Plan, e.Algorithm, steering.With(play.Options{NoDigest: true}, steering.Options{LateDigest: true})).Explain()
 		if diff := cmp.Diff(first.Report.Verdicts, second.Report.Verdicts); diff != "" {
 			t.Errorf("%s in %s: %s", e.Property, e.Algorithm, diff)
 		}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"gyre/checker/explain"
+	"gyre/internal/ziti/steering"
 	"gyre/model"
 	"gyre/model/controller"
 	"gyre/model/raftlog"
@@ -123,7 +124,8 @@ type Restarter interface{ Restart() }
 // repeated unnoticed: no callbacks, no explicit schedule, and only observers that can restart.
 func (o *Options) maySkipHeartbeats() bool {
 	fixed := func(x sim.Observer[model.Msg]) bool { _, ok := x.(Restarter); return !ok }
-	return o.endsEarly() && !o.forceHeartbeats && o.Internal.After == nil && o.Internal.Enough == nil && o.Internal.Order == nil &&
+	steered := steering.Of(o)
+	return o.endsEarly() && !o.forceHeartbeats && steered.After == nil && steered.Enough == nil && steered.Order == nil &&
 		!slices.ContainsFunc(o.Observers, fixed)
 }
 

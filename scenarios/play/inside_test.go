@@ -35,7 +35,7 @@ settle 1h
 		t.Fatal(err)
 	}
 	a, _ := model.LookupAlgorithm("ziti-2.1.0")
-	r := newRunner(p, Options{Algorithm: a, Internal: steering.Options{Panic: true}}, model.DefaultParams())
+	r := newRunner(p, steering.With(Options{Algorithm: a}, steering.Options{Panic: true}), model.DefaultParams())
 	r.run()
 	for id := sim.NodeID(1); id <= 6; id++ {
 		if spare := id == 4; r.cluster.Up(id) == spare || r.cluster.Paused(id) {

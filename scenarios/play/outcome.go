@@ -47,13 +47,15 @@ type Options struct {
 	// a digest covers only the events that ran.
 	NoDigest, Lean, Hush bool
 
-	// Internal is for Gyre's own commands. Leave it zero.
-	Internal steering.Options
+	steeringHolder // see steering.Of
 
 	// forceHeartbeats marks the last attempt, after skipping heartbeats proved unsound.
 	forceHeartbeats bool
 	skipFrom        sim.Time // when an earlier attempt met activity without heartbeats
 }
+
+// steeringHolder makes the name of the embedded field unexported.
+type steeringHolder = steering.Holder
 
 // A Runner runs scenarios like Run. It may remember outcomes, or refuse a run.
 type Runner interface {

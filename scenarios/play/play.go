@@ -89,10 +89,10 @@ func setParams(params *model.Params, set []string) error {
 	return nil
 }
 
-// catchFault calls f and converts a failed assertion or any other panic into a fault, unless Options.Internal.Panic is set.
-// Panics are recovered nowhere else.
+// catchFault calls f and converts a failed assertion or any other panic into a fault, unless steering.Options.Panic is
+// set. Panics are recovered nowhere else.
 func (r *runner) catchFault(f func()) (fault *sim.Fault) {
-	if r.options.Internal.Panic {
+	if steering.Of(&r.options).Panic {
 		f()
 		return nil
 	}
@@ -134,7 +134,7 @@ type runner struct {
 	outgrewHistory bool // the run has ended for that reason
 
 	remedy    *plan.Directive // carried out at the end of the scenario; see remedy.go
-	scheduler *scheduler      // nil without Options.Internal.Order
+	scheduler *scheduler      // nil without steering.Options.Order
 	window    steering.Window
 
 	controllers []sim.Node[model.Msg] // the newest process of each, in the order of their ids
@@ -177,10 +177,11 @@ func newRunner(p *plan.Plan, o Options, params model.Params) *runner {
 func (r *runner) buildWorld() {
 	params := &r.config.Params
 	link := sim.Link{Latency: params.Latency, Jitter: params.Jitter, Queue: int(params.SendQueue)}
+	steered := steering.Of(&r.options)
 	w := sim.New[model.Msg](sim.Config{
-		Seed: r.config.Seed, Names: r.config.Names, Events: r.options.eventLimit(), Heap: r.options.Internal.Heap, Link: link,
-		NoDigest: r.options.NoDigest, Shuffle: (r.plan.Shuffle || r.options.Shuffle) && r.options.Internal.Order == nil,
-		NoHistory: r.options.Internal.Order == nil,
+		Seed: r.config.Seed, Names: r.config.Names, Events: r.options.eventLimit(), Heap: steered.Heap, Link: link,
+		NoDigest: r.options.NoDigest, Shuffle: (r.plan.Shuffle || r.options.Shuffle) && steered.Order == nil,
+		NoHistory: steered.Order == nil,
 	})
 	w.SetConnTimeouts(r.connTimeouts)
 	if !r.config.UpToRevision4 {
@@ -234,7 +235,7 @@ type ProcessObserver interface {
 func (r *runner) addObservers(w *sim.World[model.Msg]) {
 	w.ObserveOnly(r.cluster.Observer(), cluster.Interest())
 	if !r.options.NoChecks {
-		r.checker = checker.NewIn(cmp.Or(r.options.Internal.Memory, new(checker.Memory)), r.config)
+		r.checker = checker.NewIn(cmp.Or(steering.Of(&r.options).Memory, new(checker.Memory)), r.config)
 		r.checker.Focus(r.options.Focus)
 		if r.options.Record && !r.config.Gossips() { // With gossip there is no log order to check a history against.
 			r.recorder = r.checker.Recorder()
@@ -339,7 +340,7 @@ func (r *runner) fillTimeline() (end sim.Time) {
 	}
 	r.timeline.Add(settleAt, r.beginSettle)
 	// A forked run switches to other random delays partway through.
-	if fork := r.options.Internal.Fork; fork != nil {
+	if fork := steering.Of(&r.options).Fork; fork != nil {
 		r.timeline.Add(fork.At, func() { r.cluster.Reseed(fork.Seed) })
 	}
 	// If the options dictate the order of events, the settle phase must be longer.
@@ -412,8 +413,9 @@ func (r *runner) runUntil(end sim.Time) {
 func (r *runner) afterEvent() bool {
 	r.cluster.Attend() // It configures new processes and handles replies to the operator.
 	r.sampleStateForLivelock()
-	if r.options.Internal.After != nil {
-		r.options.Internal.After(r.cluster.World)
+	steered := steering.Of(&r.options)
+	if steered.After != nil {
+		steered.After(r.cluster.World)
 	}
 	if r.settling && (r.skipPending || r.skip != nil) && r.timeline.Over() {
 		r.maybeSkipHeartbeats()
@@ -424,7 +426,7 @@ func (r *runner) afterEvent() bool {
 	if mutedTooEarly || r.stoppedAtWitness || r.outgrewHistory {
 		return false
 	}
-	callerHasEnough := r.options.Internal.Enough != nil && r.options.Internal.Enough()
+	callerHasEnough := steered.Enough != nil && steered.Enough()
 	return !callerHasEnough
 }
 
@@ -448,7 +450,7 @@ func (r *runner) outcome() *Outcome {
 		Acted: *r.config.Acted, Consulted: *r.config.Consulted, Stopped: r.stoppedAtWitness,
 		options: r.options, endedEarly: heartbeatsMuted, params: r.config.Params, outgrewHistory: r.outgrewHistory,
 	}
-	o.options.Internal.Memory = nil // Another run may reuse that memory, so a replay must not.
+	steering.Of(&o.options).Memory = nil // Another run may reuse that memory, so a replay must not.
 	if r.timeline != nil {
 		o.Skipped, o.Idle, o.FailedCalls = r.timeline.Skipped, r.timeline.Idle, r.cluster.FailedCalls
 		o.hadHalfOpen = r.cluster.HadHalfOpen()

@@ -28,7 +28,7 @@ func TestRunIsDeterministic(t *testing.T) {
 		p.Settle = 5 * sim.Minute
 		for _, a := range algorithms {
 			first := plantest.Play(t, p, a.Name, play.Options{})
-			for what, o := range map[string]play.Options{"again": {}, "unchecked": {NoChecks: true}, "heap": {Internal: steering.Options{Heap: true}}} {
+			for what, o := range map[string]play.Options{"again": {}, "unchecked": {NoChecks: true}, "heap": steering.With(play.Options{}, steering.Options{Heap: true})} {
 				again := plantest.Play(t, p, a.Name, o)
 				if first.Digest != again.Digest || first.Events != again.Events {
 					t.Errorf("%s %s, %s: digest %x after %d events, then %x after %d", name, a.Name, what,

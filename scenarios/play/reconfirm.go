@@ -40,7 +40,7 @@ func runForks(o *Outcome, options Options, n uint64) error {
 	runs := uint64(0)
 	stream, lastEvent := o.Seed.Stream("forks"), o.Report.Quiet
 	for range n {
-		options.Internal.Fork = &steering.Fork{At: lastEvent, Seed: sim.Seed(stream.Next())}
+		steering.Of(&options).Fork = &steering.Fork{At: lastEvent, Seed: sim.Seed(stream.Next())}
 		other, err := Run(o.Plan, options)
 		if err != nil {
 			return err

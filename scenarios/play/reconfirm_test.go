@@ -51,7 +51,7 @@ func TestForksDivergeAfterLastExternalEvent(t *testing.T) {
 	quiet := o.Report.Quiet
 	digests := map[uint64]bool{o.Digest: true}
 	for seed := range sim.Seed(4) {
-		fork := plantest.Play(t, p, "ziti-1.1.8", play.Options{Internal: steering.Options{Fork: &steering.Fork{At: quiet, Seed: seed}}})
+		fork := plantest.Play(t, p, "ziti-1.1.8", steering.With(play.Options{}, steering.Options{Fork: &steering.Fork{At: quiet, Seed: seed}}))
 		if digests[fork.Digest] {
 			t.Error("two forks are the same run")
 		}
@@ -78,7 +78,7 @@ func TestBrokenForksDoNotCount(t *testing.T) {
 		last = w.Events()
 		sim.Assert(runs != 2 || last < 100, "planted")
 	}
-	o := plantest.Play(t, orphans(t), "ziti-1.1.8", play.Options{Forks: 4, Internal: steering.Options{After: after}})
+	o := plantest.Play(t, orphans(t), "ziti-1.1.8", steering.With(play.Options{Forks: 4}, steering.Options{After: after}))
 	if v := o.Report.Verdict("converges"); runs != 4 || v.Forks != 3 || v.Escaped != 0 {
 		t.Errorf("%d forks, one with a fault: %d count, and %d escape", runs, v.Forks, v.Escaped)
 	}

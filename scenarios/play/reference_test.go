@@ -34,10 +34,9 @@ func TestReferenceIsNoSlowerThanTheNewestRelease(t *testing.T) {
 	const terminators, seeds = 100, 5
 	establishedAt := func(algorithm, scenario string) sim.Time {
 		watch := &establishWatch{first: map[model.ServiceID]sim.Time{}}
-		plantest.Play(t, plantest.Parse(t, scenario), algorithm, play.Options{
+		plantest.Play(t, plantest.Parse(t, scenario), algorithm, steering.With(play.Options{
 			Observers: []sim.Observer[model.Msg]{watch}, NoChecks: true, NoDigest: true, Lean: true,
-			Internal: steering.Options{Enough: func() bool { return len(watch.first) == terminators }},
-		})
+		}, steering.Options{Enough: func() bool { return len(watch.first) == terminators }}))
 		if len(watch.first) != terminators {
 			t.Fatalf("%s established %d terminators\n%s", algorithm, len(watch.first), scenario)
 		}

@@ -21,7 +21,7 @@ const (
 // orderSettle is added to the settle phase, since a crash puts off every deadline.
 const orderSettle = 2 * sim.Minute
 
-// scheduler makes a run follow an explicit schedule (Options.Internal.Order) within a window of time.
+// scheduler makes a run follow an explicit schedule (steering.Options.Order) within a window of time.
 type scheduler struct {
 	*runner
 	steering.Window
@@ -30,14 +30,14 @@ type scheduler struct {
 	crashHash uint64            // a hash of the victim and the time; 0 before the crash
 }
 
-// installScheduler hands the choice of events to Options.Internal.Order, if there is one, for a window that begins with the
+// installScheduler hands the choice of events to the explicit schedule, if there is one, for a window that begins with the
 // first directive and reaches beyond last, the end of the timeline. It returns how much longer the settle phase
 // must then be.
 func (r *runner) installScheduler(last sim.Time) sim.Duration {
-	if r.options.Internal.Order == nil {
+	if steering.Of(&r.options).Order == nil {
 		return 0
 	}
-	h := &scheduler{runner: r, remaining: r.options.Internal.Order.Switches, Window: scheduleWindow(r.plan, last)}
+	h := &scheduler{runner: r, remaining: steering.Of(&r.options).Order.Switches, Window: scheduleWindow(r.plan, last)}
 	moves := r.cluster.Steer(h.chooseMove)
 	h.point = steering.Point{Window: h.Window, State: func() uint64 { return moves.State() + h.crashHash }}
 	r.timeline.Add(h.Until, moves.Release)
@@ -67,7 +67,7 @@ func (h *scheduler) chooseMove(moves []sim.NodeID) int {
 	h.point.Number++
 	h.point.Moves = moves
 	h.point.Victims = h.appendCrashable(h.point.Victims[:0])
-	if visit := h.options.Internal.Order.Visit; visit != nil {
+	if visit := steering.Of(&h.options).Order.Visit; visit != nil {
 		visit(h.point)
 	}
 	return h.applySwitches(moves)
@@ -101,7 +101,7 @@ func (h *scheduler) applySwitches(moves []sim.NodeID) (move int) {
 			victim := h.scheduleRestart(sim.NodeID(s.N))
 			h.cluster.Crash(victim)
 			move = noMove
-		case s.Kind == steering.CrashWithin && mayCrash(moves[move]): // Crash the chosen event's host after s.N of its actions.
+		case s.Kind == steering.CrashWithin && mayCrash(moves[move]): // Crash the event's host after s.N of its actions.
 			victim := h.scheduleRestart(moves[move])
 			h.cluster.CrashAfter(victim, s.N)
 		default:

@@ -40,7 +40,7 @@ func TestSDKsDeterministic(t *testing.T) {
 	p := plantest.Parse(t, f.Text)
 	p.Settle = 5 * sim.Minute
 	first := plantest.Play(t, p, "ziti-2.1.0", play.Options{})
-	for what, o := range map[string]play.Options{"again": {}, "unchecked": {NoChecks: true}, "heap": {Internal: steering.Options{Heap: true}}} {
+	for what, o := range map[string]play.Options{"again": {}, "unchecked": {NoChecks: true}, "heap": steering.With(play.Options{}, steering.Options{Heap: true})} {
 		if again := plantest.Play(t, p, "ziti-2.1.0", o); first.Digest != again.Digest || first.Events != again.Events {
 			t.Errorf("%s: digest %x after %d events, then %x after %d", what, first.Digest, first.Events, again.Digest,
 				again.Events)

@@ -201,7 +201,7 @@ func drawRun(t *rapid.T) *plan.Plan {
 
 // anyPlay runs a scenario. A failed assertion fails the test.
 func anyPlay(rt *rapid.T, p *plan.Plan, a model.Algorithm, heap bool) *play.Outcome {
-	o, err := play.Run(p, play.Options{Algorithm: a, Events: 50_000, Internal: steering.Options{Heap: heap}})
+	o, err := play.Run(p, steering.With(play.Options{Algorithm: a, Events: 50_000}, steering.Options{Heap: heap}))
 	if err != nil {
 		rt.Fatal(err)
 	}

@@ -82,13 +82,12 @@ func Plan(p *plan.Plan, o Options) (*plan.Plan, Stats, error) {
 func shrinkerFor(o Options) *shrinker {
 	s := &shrinker{options: o}
 	given := o.Options
-	s.runOptions = play.Options{
+	s.runOptions = steering.With(play.Options{
 		Algorithm: given.Algorithm, Registry: given.Registry, Events: given.Events,
 		Checks: given.Checks, Observers: given.Observers, Lean: given.Lean,
-		Internal: steering.Options{Heap: given.Internal.Heap},
 		// Make candidates cheap to run: compute no hash, and stop once the cluster has converged.
 		NoDigest: true, Hush: true,
-	}
+	}, steering.Options{Heap: steering.Of(&given).Heap})
 	if s.options.Budget == 0 {
 		s.options.Budget = budgetDefault
 	}

@@ -1,5 +1,6 @@
 // Package steering has the options with which Gyre's own commands steer a run of the model: an explicit schedule,
-// callbacks, and optimizations. They are the field Internal of play.Options.
+// callbacks, and optimizations. Every play.Options has them, but only code that can import this package reaches
+// them, through [Of] and [With].
 package steering
 
 import (
@@ -21,6 +22,26 @@ type Options struct {
 	// LateDigest, with play.Options.NoDigest, computes a digest if most of the run is replayed to be explained. That
 	// replay takes no shortcuts.
 	LateDigest bool
+}
+
+// A Holder is embedded in play.Options. It has no exported field or method, so it adds nothing to the public API.
+type Holder struct{ steering Options }
+
+func (h *Holder) held() *Options { return &h.steering }
+
+// holder is a pointer to a struct that embeds Holder.
+type holder interface{ held() *Options }
+
+// Of returns the steering options within a *play.Options.
+func Of(options holder) *Options { return options.held() }
+
+// With returns a copy of a play.Options that has the steering options s.
+func With[T any, P interface {
+	*T
+	holder
+}](options T, s Options) T {
+	*Of(P(&options)) = s
+	return options
 }
 
 // World is what can be read of the simulated world during a run. An interface with sim.World itself would make every

@@ -305,9 +305,9 @@ func (o *Overrides) runOptions(cmd *cobra.Command) ([]play.Options, error) {
 	}
 	var options []play.Options
 	for _, a := range algorithms {
-		options = append(options, play.Options{
-			Algorithm: a, Seed: seed, Set: o.settingsOf(a), Events: o.events, Internal: steering.Options{Order: o.order},
-		})
+		options = append(options, steering.With(play.Options{
+			Algorithm: a, Seed: seed, Set: o.settingsOf(a), Events: o.events,
+		}, steering.Options{Order: o.order}))
 	}
 	return options, nil
 }

@@ -51,10 +51,9 @@ func FirstDifference(recorded []string, o *play.Outcome) (Difference, error) {
 		c.seen[eventOf(line)] = false
 	}
 	text := clustertrace.New(c, trace.Options{Names: o.Plan.Names(), From: max(0, c.first.Add(-sim.Second)), Stored: true})
-	_, err := play.Run(o.Plan, play.Options{
+	_, err := play.Run(o.Plan, steering.With(play.Options{
 		Algorithm: o.Algorithm, Seed: &o.Seed, Observers: []sim.Observer[model.Msg]{text}, NoDigest: true, NoChecks: true,
-		Internal: steering.Options{Enough: func() bool { return text.Flush() != nil || c.isOver }},
-	})
+	}, steering.Options{Enough: func() bool { return text.Flush() != nil || c.isOver }}))
 	if err == nil {
 		err = text.Flush()
 	}

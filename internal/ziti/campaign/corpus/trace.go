@@ -9,6 +9,7 @@ import (
 	"gyre/checker/verdict"
 	"gyre/internal/trace"
 	"gyre/internal/ziti/report/clustertrace"
+	"gyre/internal/ziti/steering"
 	"gyre/model"
 	"gyre/scenarios/play"
 	"gyre/sim"
@@ -77,7 +78,7 @@ func traceAround(o *play.Outcome, anchor traceAnchor, from sim.Time, options pla
 
 	if hasDigest := o.Digest != 0; hasDigest {
 		// Only the lines are needed, so stop once there are enough.
-		options.NoDigest, options.Internal.Enough = true, collector.full
+		options.NoDigest, steering.Of(&options).Enough = true, collector.full
 		options.NoChecks = o.Fault == nil // A failed assertion (Fault) may be one of the checks' own.
 		if _, err := play.Run(o.Plan, options); err != nil {
 			return nil, 0, err

@@ -11,6 +11,7 @@ import (
 	"gyre/internal/shard"
 	"gyre/internal/ziti/campaign/baseline"
 	"gyre/internal/ziti/campaign/judge"
+	"gyre/internal/ziti/steering"
 	"gyre/internal/ziti/survey"
 	"gyre/model"
 	"gyre/scenarios/generate"
@@ -139,8 +140,9 @@ func (c *Config) validate() error {
 func pooledRun(pool *sync.Pool) func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
 	pool.New = func() any { return new(checker.Memory) }
 	return func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
-		o.Internal.Memory = pool.Get().(*checker.Memory)
-		defer pool.Put(o.Internal.Memory)
+		memory := pool.Get().(*checker.Memory)
+		defer pool.Put(memory)
+		steering.Of(&o).Memory = memory
 		return play.Run(p, o)
 	}
 }

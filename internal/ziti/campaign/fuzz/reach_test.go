@@ -41,7 +41,7 @@ func BenchmarkReach(b *testing.B) {
 			Scenario: p, Shrink: -1}
 		c.runPlan = func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
 			watch := newOutline(seen)
-			o.Observers, o.Internal.After = append(slices.Clone(o.Observers), watch), func(steering.World) { watch.Reached() }
+			o.Observers, steering.Of(&o).After = append(slices.Clone(o.Observers), watch), func(steering.World) { watch.Reached() }
 			defer func() { watch.seen = map[uint64]int{} }() // a finding runs again
 			return play.Run(p, o)
 		}

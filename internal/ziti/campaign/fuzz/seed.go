@@ -141,8 +141,9 @@ func (c *Config) runAlgorithm(p *plan.Plan, a model.Algorithm, seed sim.Seed) (*
 		Lean: true, Hush: true,
 		// Hashing all events into a digest is slow. Do it at once only to compare the run with its repetition, and later
 		// only for a failure that is saved.
-		NoDigest: !run.repeated, Internal: steering.Options{LateDigest: c.Corpus != ""},
+		NoDigest: !run.repeated,
 	}
+	steering.Of(&options).LateDigest = c.Corpus != ""
 	coverageObserver := survey.NewScout(p)
 	watched := options
 	watched.Observers = []sim.Observer[model.Msg]{coverageObserver}

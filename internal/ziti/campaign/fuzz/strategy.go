@@ -222,10 +222,10 @@ func (c *Config) sweepPlan(seed sim.Seed, rng *sim.Stream) *plan.Plan {
 // sitesOf runs p to list its fault injection sites. The run stops as soon as no more sites can follow.
 func (c *Config) sitesOf(p *plan.Plan, a model.Algorithm) ([]survey.Site, error) {
 	observer := survey.NewSurvey(p)
-	_, err := c.runPlan(p, play.Options{
+	_, err := c.runPlan(p, steering.With(play.Options{
 		Algorithm: a, Events: c.Events, NoChecks: true, NoDigest: true, Lean: true,
-		Observers: []sim.Observer[model.Msg]{observer}, Internal: steering.Options{Enough: observer.Enough},
-	})
+		Observers: []sim.Observer[model.Msg]{observer},
+	}, steering.Options{Enough: observer.Enough}))
 	return observer.Sites(), err
 }
 

@@ -8,6 +8,7 @@ import (
 	"gyre/checker/verdict"
 	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/excuse"
+	"gyre/internal/ziti/steering"
 	"gyre/internal/ziti/study/doubt"
 	"gyre/internal/ziti/trial"
 	"gyre/model/router"
@@ -79,7 +80,8 @@ func (e *Evaluation) mayTakeLonger() bool {
 // mayTestExcuse reports whether the last run gets experiments if it has much harm. A given order of events fits no
 // other scenario.
 func (e *Evaluation) mayTestExcuse() bool {
-	return e.judge.Use&(Shrink|Drills) == 0 && e.options.Internal.Order == nil && e.Counting() == nil && e.Last().Counting() == nil
+	return e.judge.Use&(Shrink|Drills) == 0 && steering.Of(&e.options).Order == nil &&
+		e.Counting() == nil && e.Last().Counting() == nil
 }
 
 // EvaluateOnce is Evaluate without further runs, for a caller that only asks whether this scenario fails. A run that

@@ -13,6 +13,7 @@ import (
 	"gyre/internal/ziti/campaign/decision"
 	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/campaign/regression"
+	"gyre/internal/ziti/steering"
 	"gyre/model"
 	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/plan"
@@ -108,7 +109,7 @@ func Answer(r Request) (reply Reply, err error) {
 	}
 	if r.Steps {
 		log, o := &decision.Log{}, options(a)
-		o.Observers, o.Internal.Enough, o.NoChecks = []sim.Observer[model.Msg]{log}, log.IsFull, true
+		o.Observers, steering.Of(&o).Enough, o.NoChecks = []sim.Observer[model.Msg]{log}, log.IsFull, true
 		_, err = play.Run(p, o)
 		reply.Steps = log.Steps()
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"gyre/checker/verdict"
+	"gyre/internal/ziti/steering"
 	"gyre/internal/ziti/study/advice"
 	"gyre/model"
 )
@@ -17,7 +18,7 @@ func (r *Report) adviceOn(run int) advice.Advice {
 		return advice.Advice{}
 	}
 	planned, o, version := r.planned[run], r.all()[run].evidence(), r.version(run)
-	if planned.Internal.Order != nil {
+	if steering.Of(&planned).Order != nil {
 		return advice.Advice{Unnamed: errors.New("the schedule of --order fits no run with a fix")}
 	}
 	if a, ok := r.advised[o]; ok {

@@ -105,7 +105,7 @@ func locateViolations(o *play.Outcome) ([]Failed, error) {
 		return nil, nil
 	}
 	options := play.Options{Algorithm: o.Algorithm, NoChecks: true, NoDigest: true}
-	options.Internal.After = func(w steering.World) {
+	steering.Of(&options).After = func(w steering.World) {
 		for i := range list {
 			if located := list[i].Event != 0; !located && w.Now() >= times[i] {
 				list[i].Event = w.Events()

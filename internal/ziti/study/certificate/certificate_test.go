@@ -158,9 +158,9 @@ func TestEqualStatesActAlike(t *testing.T) {
 	} {
 		w := &futures{}
 		a, _ := model.LookupAlgorithm("ziti-1.0.0")
-		o, err := play.Run(p, play.Options{
-			Algorithm: a, Set: set, NoChecks: true, Observers: []sim.Observer[model.Msg]{w}, Internal: steering.Options{After: w.after},
-		})
+		o, err := play.Run(p, steering.With(play.Options{
+			Algorithm: a, Set: set, NoChecks: true, Observers: []sim.Observer[model.Msg]{w},
+		}, steering.Options{After: w.after}))
 		if err != nil || o.Fault != nil {
 			t.Fatal(err, o.Fault)
 		}

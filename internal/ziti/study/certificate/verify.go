@@ -165,7 +165,7 @@ func (c *Certificate) replay(periods int) (*recorder, error) {
 		return nil, err
 	}
 	options.Observers = []sim.Observer[model.Msg]{recording}
-	options.Internal.After = recording.afterEvent
+	steering.Of(&options).After = recording.afterEvent
 	options.Settle = sim.Duration(c.At) + c.Period*sim.Duration(periods) // an upper bound on the time needed
 	options.Events = c.Event + c.Events*uint64(periods)
 	o, err := play.Run(plan, options)

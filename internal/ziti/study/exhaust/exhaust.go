@@ -183,13 +183,14 @@ func (s *search) runSchedule(b *branch) (bool, error) {
 // If the search has a watcher for each run, it also sets r.watcher.
 func (s *search) searchOptions(r *run) play.Options {
 	opts := s.Options
-	opts.Internal.Order = r.branch.order()
-	opts.Internal.Order.Visit = r.atChoicePoint
-	opts.Internal.Enough = r.shouldStop
+	steered := steering.Of(&opts)
+	steered.Order = r.branch.order()
+	steered.Order.Visit = r.atChoicePoint
+	steered.Enough = r.shouldStop
 	opts.Observers = []sim.Observer[model.Msg]{r}
 	// The shortcuts: compute no digest, stop at convergence, use the simpler event queue, and reuse allocations.
-	opts.NoDigest, opts.Hush, opts.Internal.Heap = true, true, true
-	opts.Internal.Memory = &s.memory
+	opts.NoDigest, opts.Hush, steered.Heap = true, true, true
+	steered.Memory = &s.memory
 	if s.NewWatcher != nil {
 		r.watcher = s.NewWatcher()
 		opts.Observers = append(opts.Observers, r.watcher)
@@ -202,7 +203,7 @@ func (s *search) searchOptions(r *run) play.Options {
 // message delays.
 func (s *search) confirm(order *steering.Order) error {
 	o := s.Options
-	o.Internal.Order, o.Reconfirm = order, true
+	steering.Of(&o).Order, o.Reconfirm = order, true
 	out, err := play.Run(s.Plan, o)
 	switch {
 	case err != nil:

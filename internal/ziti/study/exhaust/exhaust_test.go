@@ -101,7 +101,7 @@ func TestFailingCrashIsFoundAndReproduced(t *testing.T) {
 		t.Fatal(code, err, out.String())
 	}
 	repeat := func(text string) (_ *play.Outcome, err error) {
-		if c.Options.Internal.Order, err = steering.ParseOrder(text); err != nil {
+		if steering.Of(&c.Options).Order, err = steering.ParseOrder(text); err != nil {
 			return nil, err
 		}
 		return play.Run(c.Plan, c.Options)
