@@ -21,6 +21,10 @@ func Create(path, text string) error {
 // Replace writes a file atomically, whether it exists or not. It keeps the permissions of the file, and follows a
 // symbolic link. It writes directly to anything that is not a regular file, such as a pipe or a device.
 func Replace(path, text string) error {
+	if stream := standardStream(path); stream != nil { // Opening a file again would overwrite what has been printed.
+		_, err := stream.WriteString(text)
+		return wrapWriteError(path, err)
+	}
 	mode := fs.FileMode(0o644)
 	if info, err := os.Stat(path); err == nil {
 		if !info.Mode().IsRegular() {

@@ -8,6 +8,7 @@ import (
 
 	"gyre/internal/redact"
 	"gyre/internal/report/recording"
+	"gyre/internal/report/reportfile"
 	"gyre/internal/safefile"
 )
 
@@ -15,16 +16,26 @@ import (
 type Format struct {
 	Name, Help string
 	Write      func(io.Writer, *recording.Run) error
+	pattern    string // see reportfile.Kind
+}
+
+// Kind returns the kind of the format's files.
+func (f Format) Kind() reportfile.Kind {
+	return reportfile.Kind{Name: "an export for " + f.Name, Pattern: f.pattern}
 }
 
 // Formats returns all formats.
 func Formats() []Format {
 	return []Format{
-		{"perfetto", "hosts, messages and states over time, for ui.perfetto.dev", Perfetto},
-		{"otlp", "what led to what, as OpenTelemetry traces, for Jaeger and others", recentSpans},
-		{"ndjson", "each event as a line of JSON, for jq", Lines},
-		{"shiviz", "each event with its vector clock, for ShiViz", ShiViz},
-		{"itf", "terminators, objects and faults, state by state, as model checkers write a run", States},
+		{"perfetto", "hosts, messages and states over time, for ui.perfetto.dev", Perfetto,
+			`^\{"displayTimeUnit":"ms","traceEvents":\[\{[^{]*\{"name":"the cluster"\}`},
+		{"otlp", "what led to what, as OpenTelemetry traces, for Jaeger and others", recentSpans,
+			`^\{"resourceSpans":.{0,200}"scope":\{"name":"gyre"\}`},
+		{"ndjson", "each event as a line of JSON, for jq", Lines, `^\{"number":0,"at_us":`},
+		{"shiviz", "each event with its vector clock, for ShiViz", ShiViz,
+			`^\(\?<host>\\S\*\) \(\?<clock>`},
+		{"itf", "terminators, objects and faults, state by state, as model checkers write a run", States,
+			`^\{"#meta":\{"format":"ITF","source":"gyre"\}`},
 	}
 }
 

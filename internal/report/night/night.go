@@ -25,6 +25,7 @@ import (
 	"gyre/internal/finding"
 	"gyre/internal/redact"
 	"gyre/internal/report/ci"
+	"gyre/internal/report/reportfile"
 	"gyre/internal/safefile"
 )
 
@@ -82,6 +83,14 @@ type merge struct {
 	lacksShard bool     // this decides the outcome, even beside findings
 	notes      []string // for the overview, besides the problems
 	changes    []change
+}
+
+// Outputs returns the reports that Merge replaces or removes in the directory out.
+func Outputs(out string) []reportfile.Output {
+	return []reportfile.Output{
+		{Flag: "--out", Path: filepath.Join(out, issueFile), Kind: reportfile.Summary},
+		{Flag: "--out", Path: filepath.Join(out, newsFile), Kind: reportfile.Summary},
+	}
 }
 
 // Merge writes the directory c.Out, which must exist, adds the results to report, and returns the outcome.

@@ -1,11 +1,11 @@
-// Package reportfile writes the results of a command to the requested files: JUnit, SARIF, Markdown and HTML.
+// Package reportfile writes the results of a command to the requested files: JUnit, SARIF, Markdown and HTML. It
+// also checks that no output of a command replaces a file of another kind.
 package reportfile
 
 import (
 	"bytes"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -37,15 +37,16 @@ type Files struct {
 type format struct {
 	flag   string
 	path   string
+	kind   Kind
 	render func(*ci.Report) string
 }
 
 // formats lists the files that CI systems read, whether they are asked for or not.
 func (c *Files) formats() []format {
 	return []format{
-		{"junit", c.JUnit, ci.JUnit},
-		{"sarif", c.SARIF, func(r *ci.Report) string { return ci.SARIF(r, slices.Concat(c.Rules, r.Rules)) }},
-		{"summary", c.Summary, ci.Summary},
+		{"junit", c.JUnit, JUnit, ci.JUnit},
+		{"sarif", c.SARIF, SARIF, func(r *ci.Report) string { return ci.SARIF(r, slices.Concat(c.Rules, r.Rules)) }},
+		{"summary", c.Summary, Summary, ci.Summary},
 	}
 }
 
@@ -67,16 +68,10 @@ func (c *Files) Asked() bool {
 	return c.HTML != "" || c.Part != "" || slices.ContainsFunc(c.formats(), func(f format) bool { return f.path != "" })
 }
 
-// Check validates the flags before any run starts: --sarif-at must be well formed and every file writable.
+// Check validates --sarif-at before any run starts.
 func (c *Files) Check() error {
-	if _, err := c.parseCause(); err != nil {
-		return err
-	}
-	var files [][2]string
-	for _, f := range c.formats() {
-		files = append(files, [2]string{"--" + f.flag, f.path})
-	}
-	return Writable(append(files, [2]string{"--html", c.HTML}))
+	_, err := c.parseCause()
+	return err
 }
 
 // parseCause parses the FILE:LINE of --sarif-at. It returns nil if the flag was not given.
@@ -92,48 +87,24 @@ func (c *Files) parseCause() (*ci.Place, error) {
 	return &ci.Place{File: c.Cause[:colon], Line: line}, nil
 }
 
-// Writable checks that output files can be written and that no two are the same, so that a long run does not fail
-// at its end. Each element is a flag and its path. Empty paths are skipped.
-func Writable(files [][2]string) error {
-	flagByPath := map[string]string{}
-	for _, f := range files {
-		flag, path := f[0], f[1]
-		if path == "" {
-			continue
-		}
-		clean := filepath.Clean(path)
-		if other, taken := flagByPath[clean]; taken {
-			return cli.Usage("%s and %s: both name %s (give each a file of its own)", other, flag, path)
-		}
-		flagByPath[clean] = flag
-		if err := safefile.Writable(path); err != nil {
-			return cli.Usage("%s: %w", flag, err)
-		}
-	}
-	return nil
-}
-
 // writeAll renders and writes each requested report file, without credentials. A failure does not stop the other files,
 // and all errors are returned together.
 func (c *Files) writeAll(r *ci.Report) error {
 	var errs []error
-	write := func(flag, path string, render func() string) {
-		if path == "" {
-			return
-		}
-		if err := safefile.Replace(path, render()); err != nil {
-			errs = append(errs, fmt.Errorf("%s: %w", flag, err))
+	write := func(o Output, render func() string) {
+		if o.Path != "" {
+			errs = append(errs, o.Save(render()))
 		}
 	}
 	for _, f := range c.formats() {
-		write("--"+f.flag, f.path, func() string { return f.render(redact.Value(r)) })
+		write(Output{"--" + f.flag, f.path, f.kind}, func() string { return f.render(redact.Value(r)) })
 	}
-	write("the partial report", c.Part, func() string {
+	write(Output{Flag: "the partial report", Path: c.Part}, func() string {
 		text, err := json.Marshal(redact.Value(r))
 		errs = append(errs, err)
 		return string(text)
 	})
-	write("--html", c.HTML, func() string {
+	write(Output{"--html", c.HTML, Page}, func() string {
 		var b strings.Builder
 		cases := page.Cases{Report: r, Rules: slices.Concat(c.Rules, r.Rules), History: c.History, Earlier: c.Earlier}
 		errs = append(errs, page.WriteCases(&b, redact.Value(&cases)))

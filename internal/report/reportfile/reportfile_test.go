@@ -42,14 +42,22 @@ func TestCheckNamesTheFlagThatIsWrong(t *testing.T) {
 		{Files{Cause: "a.go:"}, "--sarif-at"},
 		{Files{Cause: "a.go:0"}, "--sarif-at"},
 		{Files{Cause: "a.go:99999999999999999999"}, "--sarif-at"},
-		{Files{JUnit: "a", HTML: "./a"}, "--junit and --html: both name ./a"},
-		{Files{SARIF: "a", Summary: "a"}, "--sarif and --summary: both name a"},
-		{Files{JUnit: "a", Summary: "."}, "--summary: "},
 	} {
 		outcome, err := cli.OutcomeOf(c.files.Check())
 		if outcome != cli.BadUsage || !strings.HasPrefix(err.Error(), c.want) {
 			t.Errorf("%+v: %s, %v, want %s", c.files, outcome, err, c.want)
 		}
+	}
+}
+
+func TestFinishKeepsAFileThatHasAppearedSinceTheCheck(t *testing.T) {
+	t.Chdir(t.TempDir())
+	if err := os.WriteFile("out", []byte("a finding"), 0o666); err != nil {
+		t.Fatal(err)
+	}
+	outcome, err := cli.OutcomeOf((&Files{JUnit: "out"}).Finish(&ci.Report{Tool: "gyre fuzz"}, nil, 0))
+	if text, _ := os.ReadFile("out"); outcome != cli.BadUsage || string(text) != "a finding" {
+		t.Errorf("got %s, %v, and the file\n%s", outcome, err, text)
 	}
 }
 

@@ -90,12 +90,9 @@ func (f *testFlags) runTests(cmd *cobra.Command, args []string) error {
 	})
 }
 
-// prepare checks that the output files can be written, and downloads the modules that the tests need.
+// prepare checks the flags of the reports, and downloads the modules that the tests need.
 func (f *testFlags) prepare(cmd *cobra.Command, c *gotest.Config) (err error) {
 	if err := f.ci.Check(); err != nil {
-		return err
-	}
-	if err := reportfile.Writable([][2]string{{"-coverprofile", f.coverFile()}}); err != nil {
 		return err
 	}
 	if sandbox.Inside() { // The command has begun again, and has no network now.

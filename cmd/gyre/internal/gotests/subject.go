@@ -21,7 +21,6 @@ import (
 	"gyre/internal/gosim/gotest"
 	"gyre/internal/gosim/gotest/investigate"
 	"gyre/internal/gosim/gotest/schedule"
-	"gyre/internal/report/reportfile"
 	"gyre/internal/report/testreport"
 	"gyre/internal/safefile"
 	"gyre/sim"
@@ -280,9 +279,6 @@ func (s savedSchedule) Trace(cmd *cobra.Command, f *subject.TraceFlags) error {
 }
 
 func (s savedSchedule) Report(cmd *cobra.Command, f *subject.ReportFlags) error {
-	if err := reportfile.Writable([][2]string{{"--output", f.Output}}); err != nil {
-		return err
-	}
 	// gyre test writes its page however it ends. One without the failure must not replace an earlier report.
 	dir, err := os.MkdirTemp("", "gyre-report")
 	if err != nil {

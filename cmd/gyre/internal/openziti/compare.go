@@ -13,7 +13,6 @@ import (
 	"gyre/cmd/gyre/internal/command"
 	"gyre/internal/cli"
 	"gyre/internal/gitbase"
-	"gyre/internal/report/reportfile"
 	"gyre/internal/ziti/campaign/baseline"
 	"gyre/internal/ziti/campaign/checkout"
 	"gyre/internal/ziti/campaign/compare"
@@ -142,7 +141,7 @@ func (f *compareFlags) check(cmd *cobra.Command, args []string) error {
 			return err
 		}
 	}
-	return reportfile.Writable([][2]string{{"--summary", f.summary}})
+	return nil
 }
 
 func (f *compareFlags) compare(ctx context.Context, cmd *cobra.Command, progress func(string)) (*comparison, error) {

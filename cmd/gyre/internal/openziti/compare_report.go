@@ -13,7 +13,7 @@ import (
 	"gyre/internal/campaign/reach"
 	"gyre/internal/cli"
 	"gyre/internal/gitbase"
-	"gyre/internal/safefile"
+	"gyre/internal/report/reportfile"
 	"gyre/internal/ziti/campaign/compare"
 	"gyre/internal/ziti/campaign/guilty"
 	"gyre/internal/ziti/campaign/judge"
@@ -94,7 +94,8 @@ func (f *compareFlags) print(w io.Writer, c *comparison) (err error) {
 	color, _ := cli.Colorful(f.color) // The flag has been checked.
 	text, markdown := c.render(color)
 	if f.summary != "" {
-		err = safefile.Replace(f.summary, "## gyre compare\n\n"+markdown)
+		summary := reportfile.Output{Flag: "--summary", Path: f.summary, Kind: reportfile.Summary}
+		err = summary.Save("## gyre compare\n\n" + markdown)
 	}
 	if f.json {
 		err = errors.Join(err, json.NewEncoder(w).Encode(c))

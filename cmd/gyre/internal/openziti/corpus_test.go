@@ -253,9 +253,9 @@ func TestCorpusBadInput(t *testing.T) {
 			"it came)"},
 		{"shrink spin-high-latency -a ziti-2.1.0", "spin-high-latency does not violate anything in ziti-2.1.0: there is nothing to shrink"},
 		{"shrink policy-by-policy -p no-orphan", "policy-by-policy does not violate no-orphan in any release: there is nothing to shrink"},
-		{"shrink spin-high-latency -o " + filepath.Join(dir, "none", "x.txt"), "cannot save to " + filepath.Join(dir, "none", "x.txt") +
-			": there is no directory " + filepath.Join(dir, "none")},
-		{"shrink spin-high-latency -o " + empty, "cannot save to " + empty + ": it is a directory (name a file in it)"},
+		{"shrink spin-high-latency -o " + filepath.Join(dir, "none", "x.txt"), "--output: cannot write " + filepath.Join(dir, "none", "x.txt") +
+			": no such file or directory"},
+		{"shrink spin-high-latency -o " + empty, "--output: cannot write " + empty + ": it is a directory (name a file in it)"},
 		{"shrink spin-high-latency -o " + taken, taken + " exists and is not a scenario to resume from " +
 			"(remove it, or save elsewhere with -o)"},
 		{"shrink " + fine + " -o /dev/full", "cannot write /dev/full: no space left on device (make room, or name another place)"},

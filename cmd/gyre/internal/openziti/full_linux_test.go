@@ -10,6 +10,7 @@ import (
 
 	"gyre/cmd/gyre/internal/cmdtest"
 	"gyre/cmd/gyre/internal/command"
+	"gyre/internal/testkit/check"
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/testkit/need"
 	"gyre/internal/ziti/campaign/corpus"
@@ -106,4 +107,29 @@ func TestCampaignResumesAfterFullDisk(t *testing.T) {
 	if all := contents(t, disk); len(all) != len(files)+1 {
 		t.Errorf("%d files, %d of them in the corpus", len(all), len(files))
 	}
+}
+
+func TestResumeShrinksAFindingThatAFullDiskLeftUnshrunk(t *testing.T) {
+	longtest.BeforeMerge(t, "it shrinks a finding three times")
+	if need.RanWithOwnMounts(t) {
+		return
+	}
+	disk, wide := t.TempDir(), t.TempDir()
+	check.Must(t, syscall.Mount("tmpfs", disk, "tmpfs", 0, "size=12k")) // for the journal, and one copy of the finding
+	t.Cleanup(func() { check.Must(t, syscall.Unmount(disk, 0)) })
+	fuzz := func(dir string, want int, flags ...string) (finding string) {
+		_, stderr, code := cmdtest.Run(t, append([]string{"fuzz", "-j", "1", "--corpus", dir}, flags...)...)
+		files, err := corpus.Find([]string{dir})
+		if code != want || err != nil || len(files) != 1 {
+			t.Fatalf("exit code %d, the files %q, %v\n%s", code, files, err, stderr)
+		}
+		return contents(t, dir)[filepath.Base(files[0])]
+	}
+	search := []string{"-a", "1.2.2", "--seeds", "1..1"}
+	shrunk := fuzz(wide, command.ExitViolated, search...)
+	if text := fuzz(disk, command.ExitBadUsage, search...); !strings.Contains(text, "not shrunk") {
+		t.Fatalf("the disk had room for\n%s", text)
+	}
+	check.Must(t, syscall.Mount("tmpfs", disk, "tmpfs", syscall.MS_REMOUNT, "size=64k"))
+	check.Equal(t, "the finding", fuzz(disk, command.ExitViolated, "--resume"), shrunk)
 }

@@ -25,9 +25,6 @@ import (
 // Report writes a page that opens on the run which gyre run explains. It also has the other releases that the user has
 // chosen.
 func (s *Scenario) Report(cmd *cobra.Command, f *Overrides, output string) error {
-	if err := reportfile.Writable([][2]string{{"--output", output}}); err != nil {
-		return err
-	}
 	r, err := s.evaluate(cmd, f)
 	if err != nil {
 		return err
@@ -108,9 +105,6 @@ func ReportBug(cmd *cobra.Command, name, output string) error {
 	}
 	if !cmd.Flags().Changed("output") {
 		_, err := io.WriteString(cmd.OutOrStdout(), text)
-		return err
-	}
-	if err := reportfile.Writable([][2]string{{"--output", output}}); err != nil {
 		return err
 	}
 	if err := safefile.Replace(output, text); err != nil {

@@ -226,14 +226,12 @@ func (f *RunFlags) parseSeeds(cmd *cobra.Command) error {
 	return nil
 }
 
-// checkOutputFlags checks that the output files can be written and that --forks is within its limit, so that a
-// mistake shows before the runs.
+// checkOutputFlags checks that --forks is within its limit, so that a mistake shows before the runs.
 func (f *RunFlags) checkOutputFlags() error {
 	if f.forks > forksMax {
 		return cli.Usage("--forks %d is over the limit of %d", f.forks, forksMax)
 	}
-	return reportfile.Writable([][2]string{{"--certificate", f.certificate}, {"--linear-html", f.linearHTML},
-		{"--svg", f.svg}, {"--html", f.HTML}})
+	return nil
 }
 
 // writeFiles writes the files that the flags request, and returns notes for the user about them. It stops at the

@@ -90,9 +90,6 @@ func (f *sweepFlags) run(cmd *cobra.Command, scenario string) error {
 	if err != nil {
 		return err
 	}
-	if err := reportfile.Writable([][2]string{{"--output", f.output}, {"--csv", f.csv}, {"--html", f.html}}); err != nil {
-		return err
-	}
 	if err := grid.Resume(f.output); err != nil {
 		return err
 	}

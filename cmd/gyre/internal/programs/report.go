@@ -34,7 +34,7 @@ type requestedExport struct {
 	path   string
 }
 
-// runFiles checks the values of --html and --export, before any time is spent on the run.
+// runFiles checks the formats of --export, before any time is spent on the run.
 func (s *programsScenario) runFiles(html string, exports []string) (*runFiles, error) {
 	files, formats := &runFiles{subject: s, html: html}, export.Formats()
 	var names []string
@@ -42,7 +42,6 @@ func (s *programsScenario) runFiles(html string, exports []string) (*runFiles, e
 		names = append(names, f.Name)
 	}
 	names = append(names, "mermaid")
-	paths := [][2]string{{"the page", html}}
 	for _, spec := range exports {
 		name, path, _ := strings.Cut(spec, "=")
 		request := requestedExport{path: path}
@@ -54,12 +53,12 @@ func (s *programsScenario) runFiles(html string, exports []string) (*runFiles, e
 		case i < len(formats):
 			request.format = &formats[i]
 		}
-		files.exports, paths = append(files.exports, request), append(paths, [2]string{"--export " + name, path})
+		files.exports = append(files.exports, request)
 	}
 	if html != "" || len(exports) > 0 {
 		files.recorder = programreport.NewRecorder(s.plan)
 	}
-	return files, reportfile.Writable(paths)
+	return files, nil
 }
 
 // observers returns what the run needs for the files.

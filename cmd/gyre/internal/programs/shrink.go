@@ -10,6 +10,7 @@ import (
 
 	"gyre/cmd/gyre/internal/subject"
 	"gyre/internal/cli"
+	"gyre/internal/finding"
 	"gyre/internal/gosim/program"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/gosim/sandbox"
@@ -75,6 +76,9 @@ func (ps *programsScenario) Shrink(cmd *cobra.Command, f *subject.ShrinkFlags) e
 
 // hasScenario reports whether the file at path has the given text, apart from comments.
 func hasScenario(path, text string) bool {
+	if !safefile.HasData(path) { // Reading a pipe would block.
+		return false
+	}
 	old, err := os.ReadFile(path)
 	return err == nil && slices.Equal(subject.SignificantLines(string(old)), subject.SignificantLines(text))
 }
@@ -83,12 +87,16 @@ func hasScenario(path, text string) bool {
 // invocation has left at outPath, or else p itself. It fails if outPath holds anything else, which must not be
 // overwritten.
 func resumeShrinking(p *scenario.Plan, path, outPath string) (*scenario.Plan, error) {
-	text, err := os.ReadFile(outPath)
-	if err != nil || outPath == path {
+	isInput := finding.SameFile(path, outPath)
+	switch {
+	case !safefile.HasData(outPath), isInput && (p.HasFoundName() || p.IsFinding()):
 		return p, nil
+	case isInput:
+		return nil, cli.Usage("--output: %s is an input of this command (name another file)", outPath)
 	}
+	text, _ := os.ReadFile(outPath) // A file that cannot be read is refused below.
 	earlier, err := scenario.Parse(outPath, string(text))
-	if err != nil || !earlier.Like(p) || isOtherFinding(earlier, p) {
+	if err != nil || !earlier.IsFinding() || !earlier.Like(p) || isOtherFinding(earlier, p) {
 		return nil, cli.Usage("%s exists, and is not a shrunk form of %s (remove it, or save elsewhere with -o)",
 			outPath, path)
 	}

@@ -102,6 +102,7 @@ there are, what happens to them, and what is expected.
 		Args:          cobra.ArbitraryArgs,
 		RunE:          command.RunGroup,
 
+		PersistentPreRunE:     checkOutputs,
 		DisableFlagsInUseLine: true,
 	}
 	test := gotests.Command()

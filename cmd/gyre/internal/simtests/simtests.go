@@ -266,9 +266,6 @@ func (s savedPlan) Trace(cmd *cobra.Command, f *subject.TraceFlags) error {
 }
 
 func (s savedPlan) Report(cmd *cobra.Command, f *subject.ReportFlags) error {
-	if err := reportfile.Writable([][2]string{{"--output", f.Output}}); err != nil {
-		return err
-	}
 	run, err := s.record(cmd)
 	if err != nil {
 		return err

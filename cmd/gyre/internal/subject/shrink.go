@@ -3,7 +3,6 @@ package subject
 import (
 	"cmp"
 	"fmt"
-	"os"
 	"regexp"
 	"strings"
 
@@ -12,7 +11,6 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/display"
 	"gyre/internal/finding"
-	"gyre/internal/report/reportfile"
 	"gyre/internal/safefile"
 )
 
@@ -24,11 +22,8 @@ func (f *ShrinkFlags) ShrinkSaved(cmd *cobra.Command, path string, shrunk func(f
 		return cli.Exit(cli.BadUsage, err)
 	}
 	out := cmp.Or(f.Out, path)
-	if _, err := os.Stat(out); err == nil && !finding.SameFile(out, path) {
+	if safefile.HasData(out) && !finding.SameFile(out, path) {
 		return cli.Usage("%s exists (remove it, or save elsewhere with -o)", out)
-	}
-	if err := reportfile.Writable([][2]string{{"--output", out}}); err != nil {
-		return err
 	}
 	text, err := shrunk(old)
 	if err != nil {

@@ -78,6 +78,16 @@ func mergeNight(cmd *cobra.Command, c night.Config, known []string) error {
 	if err := os.MkdirAll(c.Out, 0o777); err != nil {
 		return cli.Usage("--out: %w", err)
 	}
+	in := func(name string) string { return filepath.Join(c.Out, name) }
+	files := command.CIFlags{
+		Files: reportfile.Files{JUnit: in("junit.xml"), SARIF: in("gyre.sarif"), Summary: in("summary.md")},
+	}
+	if err := reportfile.Check(append(night.Outputs(c.Out),
+		reportfile.Output{Flag: "--out", Path: files.JUnit, Kind: reportfile.JUnit},
+		reportfile.Output{Flag: "--out", Path: files.SARIF, Kind: reportfile.SARIF},
+		reportfile.Output{Flag: "--out", Path: files.Summary, Kind: reportfile.Summary})); err != nil {
+		return err
+	}
 	ctx, stop := cli.Interruptible(io.Discard, "", "") // An interrupt ends the replay, and the reports say so.
 	defer stop()
 	cmd.SetContext(ctx)
@@ -102,10 +112,6 @@ func mergeNight(cmd *cobra.Command, c night.Config, known []string) error {
 		err = cli.Exit(cli.BadUsage, err)
 	} else if outcome != cli.Holds {
 		err = cli.Exit(outcome, nil)
-	}
-	in := func(name string) string { return filepath.Join(c.Out, name) }
-	files := command.CIFlags{
-		Files: reportfile.Files{JUnit: in("junit.xml"), SARIF: in("gyre.sarif"), Summary: in("summary.md")},
 	}
 	err = files.Finish(report, err)
 	fmt.Fprint(cmd.OutOrStdout(), report.Night.Text(cli.Width(cli.PageWidth)))

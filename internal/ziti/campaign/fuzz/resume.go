@@ -108,8 +108,10 @@ func (s *subject) restoreFindings(j *Journal, files []corpus.File) (others []cor
 			others = append(others, file)
 			continue
 		}
+		// The shrunk scenario may not have reached the file, as when the disk was full.
+		isShrunk := record.Shrunk && (file.Origin == nil || file.Origin.Shrunk)
 		s.earlier.findings = append(s.earlier.findings, &Finding{
-			Violation: record.Violation, Seed: record.Seed, Drawn: record.Drawn, Shrunk: record.Shrunk, Gone: record.Gone,
+			Violation: record.Violation, Seed: record.Seed, Drawn: record.Drawn, Shrunk: isShrunk, Gone: record.Gone,
 			File: file.Path, Entry: e, Plan: e.Plan, Text: e.Why, story: e.Plan.Story, journaled: record, restored: true,
 			awaitsSeed: !journaled, effects: corpus.Effects(e),
 			Derived: s.config.isDerived(record.Seed) || record.Violation.Extra != "",

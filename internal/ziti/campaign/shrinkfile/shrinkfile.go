@@ -157,8 +157,7 @@ func (s *Job) checkOutputPath() error {
 // resume continues from the output file if an earlier invocation saved it for the same scenario and algorithm, and
 // it still reproduces the violation. Any other existing file is an error, so that it is never overwritten.
 func (s *Job) resume(w io.Writer) error {
-	info, err := os.Stat(s.To)
-	if err != nil || !info.Mode().IsRegular() {
+	if !safefile.HasData(s.To) {
 		return nil
 	}
 	text, err := corpus.Text(s.To)

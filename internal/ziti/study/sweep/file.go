@@ -61,6 +61,9 @@ func readMap(path string) (*Map, error) {
 // Resume loads the points that an earlier sweep with the same header saved to path, if any, and opens the file to
 // append further points. An empty path disables saving.
 func (s *Map) Resume(path string) error {
+	if safefile.IsStream(path) { // It has nothing to resume from, and gets the map once, at the end.
+		return nil
+	}
 	old, err := readMap(path)
 	if err != nil {
 		return fmt.Errorf("--output: %w (name another file)", err)
