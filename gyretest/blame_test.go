@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -244,3 +245,17 @@ func (*inputRecorder) Helper()             {}
 func (*inputRecorder) Name() string        { return "TestX" }
 func (r *inputRecorder) Fatal(args ...any) { r.text += fmt.Sprint(args...) }
 func (r *inputRecorder) Skip(args ...any)  { r.Fatal(args...) }
+
+func TestCredentialsAreNeitherSavedNorPrinted(t *testing.T) {
+	t.Chdir(t.TempDir())
+	leaks := checker.Check{Name: "mine", Func: func(*checker.History) error { return errors.New("password=madeupHorse") }}
+	r := run(t, gyretest.Scenario{Text: oneService, Seeds: 1, Checks: []checker.Check{leaks}})
+	r.expect(true, "password=***")
+	files, _ := filepath.Glob("testdata/*/TestX/*.txt")
+	if len(files) != 1 {
+		t.Fatalf("it has saved %q", files)
+	}
+	if text, err := os.ReadFile(files[0]); err != nil || strings.Contains(r.raw+string(text), "madeup") {
+		t.Errorf("error %v, output and file:\n%s\n%s", err, r.raw, text)
+	}
+}

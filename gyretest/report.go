@@ -13,6 +13,7 @@ import (
 	"gyre/internal/campaign"
 	"gyre/internal/cli"
 	"gyre/internal/finding"
+	"gyre/internal/redact"
 	"gyre/internal/ziti/campaign/explanation"
 	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/steering"
@@ -65,7 +66,7 @@ func (f *HostingFinding) failure(state finding.State) *explanation.Failure {
 	}
 	// No built-in verdict describes these.
 	if judge.ExcessOf(f.Bucket) != "" || f.Bucket.Property == verdict.Fault || f.isOfCheck {
-		failure.Text = f.Text
+		failure.Text = redact.Text(f.Text)
 	}
 	if f.refutation != "" {
 		failure.Notes = []string{f.refutation}

@@ -15,6 +15,8 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/explain/handover"
 	"gyre/internal/finding"
+	"gyre/internal/messageclass"
+	"gyre/internal/redact"
 	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/report/clustertrace"
@@ -279,12 +281,23 @@ func (s *subject) SeedsRun() uint64 { return uint64(s.report.Seeds) }
 func (f *HostingFinding) occurrence() finding.Occurrence {
 	b := f.Bucket
 	if _, message, _ := strings.Cut(b.Class, ":"); f.isOfCheck {
-		return finding.Occurrence{Cause: finding.Cause{Kind: b.Property, Message: message}}
+		classOf := func(text string) string { return messageclass.OfCheck(text, f.Plan.Names().Services) }
+		return finding.Occurrence{Cause: f.quotingCause(message, classOf)}
 	}
 	if b.Property == verdict.Fault {
-		return finding.Occurrence{Cause: finding.Cause{Kind: b.Property, Message: b.Class}, Rank: finding.Crash}
+		return finding.Occurrence{Cause: f.quotingCause(b.Class, messageclass.OfFault), Rank: finding.Crash}
 	}
 	return finding.Occurrence{Cause: finding.Cause{Kind: b.Property, Message: anomaly(b)}}
+}
+
+// quotingCause returns the cause of a failure whose class has words of its text. If the text has a credential, classOf
+// computes the class again without it.
+func (f *HostingFinding) quotingCause(class string, classOf func(text string) string) finding.Cause {
+	c := finding.Cause{Kind: f.Bucket.Property, Message: class}
+	if masked := redact.Text(f.Text); masked != f.Text && classOf(masked) != class {
+		c.Message, c.Unmasked = classOf(masked), class
+	}
+	return c
 }
 
 // anomaly returns the class of a bucket without the actions that led to it: no-row for no-row:wanted>refused. The class

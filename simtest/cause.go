@@ -12,6 +12,7 @@ import (
 	"gyre/internal/campaign/vary"
 	"gyre/internal/finding"
 	"gyre/internal/harness"
+	"gyre/internal/redact"
 	"gyre/sim"
 )
 
@@ -194,7 +195,10 @@ func (v *violation) cause() finding.Cause {
 		c.Places = []finding.Place{{Function: v.function}}
 	}
 	if v.function != "" || v.rung != "" {
-		c.Message = cmp.Or(v.message, " ")
+		c.Message = cmp.Or(v.masked, v.message, " ")
+		if v.masked != "" && v.masked != v.message {
+			c.Unmasked = v.message
+		}
 	}
 	if v.dependsOnFaults() {
 		c.Notation = finding.OfChecks
@@ -267,6 +271,14 @@ func withoutData(message string, hosts []string) string {
 		return token
 	}))
 	return string(pattern[:min(len(pattern), maxSymptomLength)])
+}
+
+// maskedMessage is like withoutData, but first masks the credentials in the message. It returns "" if there are none.
+func maskedMessage(message string, hosts []string) string {
+	if masked := redact.Text(message); masked != message {
+		return withoutData(masked, hosts)
+	}
+	return ""
 }
 
 // closureSuffix matches what the compiler appends to the name of a function for a closure in it. The numbers change

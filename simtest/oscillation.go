@@ -272,6 +272,7 @@ func (e *experiment) violation(c change, text string) *violation {
 	return &violation{
 		property: all.name, rung: evidence.Closure.String(), class: transient, message: withoutData(text, e.hosts),
 		check: e.check, key: id, oscillation: &oscillation{e.omission, e.byCount, c.event}, formerly: formerly,
+		masked: maskedMessage(text, e.hosts),
 		text: fmt.Sprintf("%s: oscillation: %s %d times from %s to %s; starts, faults and operations explain %d, and %s%s",
 			text, what, count, display.Time(changes[0].at), display.Time(c.at), changesPerEvent*c.outside,
 			e.evidence, e.omitted.remark()),

@@ -10,6 +10,7 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/display"
 	"gyre/internal/explain"
+	"gyre/internal/redact"
 	"gyre/internal/trace"
 	"gyre/sim"
 )
@@ -144,7 +145,7 @@ func (f *Finding) format(plan string, steps int) string {
 	if f.Rung != "" { // the kind of evidence for the violation, such as a missed deadline
 		evidence = " (" + display.Evidence(f.Rung) + ")"
 	}
-	fmt.Fprintf(&b, "seed %s, %s%s: %s\n", f.Seed, f.Property, evidence, f.Text)
+	fmt.Fprintf(&b, "seed %s, %s%s: %s\n", f.Seed, f.Property, evidence, redact.Text(f.Text))
 	// A run that hung is neither shrunk nor rerun, so it has no such details.
 	if f.Property != Stuck && !f.lacksRerun {
 		fmt.Fprintf(&b, "at %s, event %d", display.Time(f.At), f.Event)
@@ -154,7 +155,7 @@ func (f *Finding) format(plan string, steps int) string {
 		b.WriteByte('\n')
 	}
 	b.WriteString("\n" + indent(display.Scenario(plan)))
-	b.WriteString(f.cycle)
+	b.WriteString(redact.Text(f.cycle))
 	if f.explanation != nil {
 		b.WriteString("\n" + f.explanation.Text("", cmp.Or(f.width, cli.PageWidth)))
 	}

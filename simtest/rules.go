@@ -1,10 +1,12 @@
 package simtest
 
 import (
+	"cmp"
 	"slices"
 
 	"gyre/internal/finding"
 	"gyre/internal/harness/evidence"
+	"gyre/internal/redact"
 )
 
 // A saved finding keeps its meaning under later rules. A line of its file says which rules have recorded it, where that
@@ -95,7 +97,7 @@ func (r *runner[M]) formerSymptoms(s *stability, a *activity, class string) []sy
 // that symptom get the saved one, and so the file keeps its acceptance. The file of a spin thus never covers growth.
 func (s *subject[M]) adoptSymptom(p *Plan, saved finding.Cause, hasKeys bool) {
 	options := checkOptions{twice: true, patience: fullPatience}
-	o, old := s.check(p, options), symptom{saved.Message, saved.Class}
+	o, old := s.check(p, options), symptom{cmp.Or(saved.Unmasked, saved.Message), saved.Class}
 	if len(o.violations) == 0 && saved.Class == transient && !hasKeys && s.mayLetFaultsLast(o) {
 		o = s.check(p.lastingFrom(p.end()), options) // A whole value changed by growing during a fault.
 	}
@@ -120,6 +122,7 @@ func rename(v *violation, renamings []renaming) {
 	for _, r := range renamings {
 		if r.property == v.property && r.from == (symptom{v.message, v.class}) {
 			v.message, v.class, v.isRenamed = r.to.message, r.to.class, true
+			v.masked = redact.Text(v.message)
 			return
 		}
 	}

@@ -23,6 +23,7 @@ type violation struct {
 
 	// With the property, these are the symptom: what two violations have in common if they may be the same bug.
 	message  string // of a check or a panic, without its data
+	masked   string // message, made from the text without its credentials; empty if that has none
 	function string // the one that panicked
 	class    string // relapse, transient, or empty
 	anyClass bool   // in a violation that is looked for: the class does not matter
@@ -218,7 +219,7 @@ func panicViolation(v any, hosts []string) *violation {
 	}
 	return &violation{
 		property: Panic, text: text, stack: string(debug.Stack()),
-		message: withoutData(text, hosts), function: panickingFunction(),
+		message: withoutData(text, hosts), masked: maskedMessage(text, hosts), function: panickingFunction(),
 	}
 }
 
@@ -388,6 +389,7 @@ func (r *runner[M]) violate(like violation, err error, remark string) (proceed b
 	for _, text := range failuresIn(err) {
 		v := like
 		v.text, v.message = text+remark, withoutData(text, r.bed.hostNames())
+		v.masked = maskedMessage(text, r.bed.hostNames())
 		rename(&v, r.renamings)
 		if !r.record(&v) {
 			return false

@@ -22,6 +22,7 @@ import (
 	"gyre/internal/finding"
 	"gyre/internal/harness"
 	"gyre/internal/parallel"
+	"gyre/internal/redact"
 )
 
 // A Campaign tests one subject once.
@@ -272,6 +273,10 @@ func (c *Campaign[C]) finish() {
 	c.report.AcceptErr = c.applyWaivers()
 	if c.Accept != "" {
 		c.report.AcceptErr = errors.Join(c.report.AcceptErr, c.ledger.Accept(c.Accept))
+	}
+	for i := range c.report.Problems { // The lines of waivers stay, since they must match. They have no output.
+		p := &c.report.Problems[i]
+		p.Detail, p.Messages = redact.Text(p.Detail), redact.Text(p.Messages)
 	}
 	c.report.Findings = c.ledger.Findings()
 	c.listFailures()

@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"sync/atomic"
+
+	"gyre/internal/redact"
 )
 
 // A Note is a remark beside a result. It is made by Remark if the result still answers what the user has asked, and by
@@ -32,14 +34,14 @@ const (
 
 // Remark returns a note that leaves the result of the command as it is.
 func Remark(kind NoteKind, format string, args ...any) Note {
-	return Note{Kind: kind, Text: fmt.Sprintf(format, args...)}
+	return Note{Kind: kind, Text: redact.Text(fmt.Sprintf(format, args...))}
 }
 
 // Omit returns a note that says what the command has dropped, replaced or not checked, and keeps the command from
 // exiting with 0. The caller prints the note. ctx is the context of the command, which comes from WatchOmissions.
 func Omit(ctx context.Context, format string, args ...any) Note {
 	ctx.Value(omissionsKey{}).(*atomic.Bool).Store(true)
-	return Note{Kind: omission, Text: fmt.Sprintf(format, args...)}
+	return Note{Kind: omission, Text: redact.Text(fmt.Sprintf(format, args...))}
 }
 
 type omissionsKey struct{}

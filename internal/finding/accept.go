@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"gyre/internal/cli"
+	"gyre/internal/redact"
 )
 
 // This file decides which failures an acceptance covers, and is the only code that writes one.
@@ -16,7 +17,7 @@ func (s *Saved) reason() string { return cmp.Or(s.Accepted, s.Known) }
 
 // isWiderThan reports whether the file is of an earlier release, and says less about o than a new one would.
 func (s *Saved) isWiderThan(o *Occurrence) bool {
-	return s.Cause.IsLegacy() && (o.Scope != Scope{} || s.Cause.String() != o.Cause.String())
+	return s.Cause.IsLegacy() && (o.Scope != Scope{} || s.Cause.asSaved().String() != o.Cause.unmasked().String())
 }
 
 // excuses reports whether the file, which is about the cause of o, makes o known.
@@ -53,7 +54,11 @@ func (l *Ledger) filesOf(o *Occurrence) (files []*Saved) {
 	if o.IsRate() {
 		return nil
 	}
-	for _, s := range l.files[o.Cause.String()] {
+	candidates := l.files[o.Cause.String()]
+	if o.Cause.Unmasked != "" {
+		candidates = slices.Concat(candidates, l.files[o.Cause.unmasked().String()])
+	}
+	for _, s := range candidates {
 		if s.Package == o.Package && !s.isWiderThan(o) {
 			files = append(files, s)
 		}
@@ -73,8 +78,8 @@ func (l *Ledger) filesOf(o *Occurrence) (files []*Saved) {
 func (l *Ledger) judge(s *sighting) Finding {
 	o := &s.Occurrence
 	f := Finding{
-		State: New, Cause: o.Cause.String(), Summary: oneLine(o.Summary), Rank: o.Rank, Delay: o.Delay, Command: o.Command,
-		Subjects: slices.Clone(s.subjects), Files: slices.Clone(s.files), Reason: oneLine(o.Known),
+		State: New, Cause: o.Cause.String(), Summary: oneLine(redact.Text(o.Summary)), Rank: o.Rank, Delay: o.Delay,
+		Command: o.Command, Subjects: slices.Clone(s.subjects), Files: slices.Clone(s.files), Reason: oneLine(o.Known),
 	}
 	files := l.filesOf(o)
 	for _, file := range files {
@@ -86,12 +91,12 @@ func (l *Ledger) judge(s *sighting) Finding {
 	})
 	switch {
 	case excuse != nil: // The finding has the cause of its file, so that one of an earlier release keeps its ID.
-		f.State, f.Cause, f.Reason = Known, excuse.Cause.String(), excuse.reason()
+		f.State, f.Cause, f.Reason = Known, excuse.Cause.textFor(o.Cause), excuse.reason()
 		f.LacksAcceptance = excuse.Accepted == ""
 	case o.Known != "":
 		f.State, f.LacksAcceptance = Known, true
 	case unaccepted >= 0:
-		f.State, f.Cause = StillFailing, files[unaccepted].Cause.String()
+		f.State, f.Cause = StillFailing, files[unaccepted].Cause.textFor(o.Cause)
 	case o.IsRate() && l.isUnaccepted(o.File):
 		f.State = StillFailing
 	case isOld:

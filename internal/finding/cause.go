@@ -12,7 +12,7 @@ type Cause struct {
 	Notation Notation `json:"notation,omitempty"`
 	Kind     string   `json:"kind"`              // the kind of failure of a Go test, or the property that is violated
 	Places   []Place  `json:"places,omitempty"`  // where it happens; a data race has two places
-	Message  string   `json:"message,omitempty"` // without its data
+	Message  string   `json:"message,omitempty"` // see SetMessage
 	Class    string   `json:"class,omitempty"`   // the anomaly, if the property can be violated in several ways
 	Needs    []string `json:"needs,omitempty"`   // the kinds of faults without which it does not occur, sorted
 	// Unshrunk means that Needs is not known, because the failure has not been shrunk. Needs is then nil.
@@ -32,6 +32,11 @@ type Cause struct {
 	Window []string `json:"window,omitempty"`
 	// Former is the cause that an earlier release gave to the same failure, or nil if that is no other.
 	Former *Cause `json:"-"`
+	// Unmasked is Message with its credentials, or empty if that is no other. It only serves to recognize the files of
+	// earlier releases, and must be neither shown nor hashed.
+	Unmasked string `json:"-"`
+	// isSavedUnmasked means that the cause was read from a file that has Unmasked.
+	isSavedUnmasked bool
 
 	// legacy is the symptom of a cause that was read from a file of an earlier release, which has only its text.
 	legacy string
@@ -142,7 +147,8 @@ func (c Cause) Covers(other Cause) bool {
 
 // SameSymptom is like Covers, but ignores what the causes need and where they are decided.
 func (c Cause) SameSymptom(other Cause) bool {
-	if other.Former != nil && c.SameSymptom(*other.Former) {
+	c = c.asSaved()
+	if other.Former != nil && c.SameSymptom(*other.Former) || other.Unmasked != "" && c.SameSymptom(other.unmasked()) {
 		return true
 	}
 	if c.IsLegacy() && !other.IsLegacy() {

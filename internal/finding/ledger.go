@@ -75,9 +75,18 @@ type Ledger struct {
 }
 
 // A site is a cause in one test. The failures at a site are excused or not together.
-type site struct{ cause, pkg, test string }
+type site struct{ cause, pkg, test, unmasked string }
 
-func siteOf(o *Occurrence) site { return site{o.Cause.String(), o.Package, o.Scope.Test} }
+// siteOf returns the site of o. A file of an earlier release is only about the failures with its own credentials, so
+// those have a site of their own. The caller holds l.mu.
+func (l *Ledger) siteOf(o *Occurrence) site {
+	s := site{cause: o.Cause.String(), pkg: o.Package, test: o.Scope.Test}
+	needsCredentials := func(file *Saved) bool { return file.Cause.asSaved().String() != s.cause }
+	if o.Cause.Unmasked != "" && slices.ContainsFunc(l.filesOf(o), needsCredentials) {
+		s.unmasked = o.Cause.Unmasked
+	}
+	return s
+}
 
 // A sighting sums up the failures at one site.
 type sighting struct {
@@ -110,7 +119,7 @@ func (l *Ledger) register(s *Saved) {
 	if l.files == nil {
 		l.files = map[string][]*Saved{}
 	}
-	text, samePath := s.Cause.String(), func(old *Saved) bool { return old.Path == s.Path }
+	text, samePath := s.Cause.asSaved().String(), func(old *Saved) bool { return old.Path == s.Path }
 	l.files[text] = append(slices.DeleteFunc(l.files[text], samePath), s)
 	l.legacy = slices.DeleteFunc(l.legacy, samePath)
 	if s.Cause.IsLegacy() && s.Cause.Notation != Plain {
@@ -126,7 +135,7 @@ func (l *Ledger) Forget(s Saved) {
 }
 
 func (l *Ledger) forget(s *Saved) {
-	text, samePath := s.Cause.String(), func(old *Saved) bool { return old.Path == s.Path }
+	text, samePath := s.Cause.asSaved().String(), func(old *Saved) bool { return old.Path == s.Path }
 	if files := l.files[text]; files != nil {
 		l.files[text] = slices.DeleteFunc(files, samePath)
 	}
@@ -194,7 +203,7 @@ func (l *Ledger) Observe(o Occurrence) {
 	}
 	s := l.merged(&o)
 	s.files, s.subjects = addSorted(s.files, o.File), addSorted(s.subjects, o.Subject)
-	l.sites[siteOf(&o)] = s
+	l.sites[l.siteOf(&o)] = s
 }
 
 // Ignores reports whether a failure is a timing assumption of which the user does not want to hear.
@@ -204,7 +213,7 @@ func (l *Ledger) Ignores(o *Occurrence) bool {
 
 // merged returns what the ledger would know about the site of o if it observed o. The caller holds l.mu.
 func (l *Ledger) merged(o *Occurrence) *sighting {
-	old := l.sites[siteOf(o)]
+	old := l.sites[l.siteOf(o)]
 	if old == nil {
 		return &sighting{Occurrence: *o}
 	}
@@ -300,9 +309,10 @@ func (l *Ledger) sightings() (all []*sighting) {
 		all = append(all, s)
 	}
 	slices.SortFunc(all, func(a, b *sighting) int {
-		x, y := siteOf(&a.Occurrence), siteOf(&b.Occurrence)
+		x, y := l.siteOf(&a.Occurrence), l.siteOf(&b.Occurrence)
 		return cmp.Or(compareOccurrences(&a.Occurrence, &b.Occurrence),
-			cmp.Compare(x.cause, y.cause), cmp.Compare(x.pkg, y.pkg), cmp.Compare(x.test, y.test))
+			cmp.Compare(x.cause, y.cause), cmp.Compare(x.pkg, y.pkg), cmp.Compare(x.test, y.test),
+			cmp.Compare(x.unmasked, y.unmasked))
 	})
 	return all
 }

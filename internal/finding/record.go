@@ -128,12 +128,12 @@ func parseCause(text, identity string, line int) (c Cause, err error) {
 	case text == "" && identity == "":
 		return c, nil
 	case identity == "":
-		return parseLegacy(text), nil
+		return maskSaved(parseLegacy(text)), nil
 	case json.Unmarshal([]byte(identity), &c) != nil || c.IsZero() || c.String() != text:
 		return c, fmt.Errorf("%d: the identity does not fit the cause: restore the file, or remove its lines %q, %q, %q "+
 			"and %q", line, causeKey, identityKey, scopeKey, acceptedKey)
 	}
-	return c, nil
+	return maskSaved(c), nil
 }
 
 // cutRecordLine returns the key and the value of a line of a record. The key is empty for any other line.
@@ -162,6 +162,7 @@ func (r Record) Insert(text string) string {
 }
 
 func (r Record) lines() (lines []string) {
+	r.Cause = r.Cause.asSaved() // Its acceptance would otherwise cover other failures.
 	if !r.Cause.IsZero() {
 		lines = append(lines, causeKey+" "+r.Cause.String())
 	}

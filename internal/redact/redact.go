@@ -1,8 +1,7 @@
-// Package redact masks credentials in the texts that Gyre shows, so that traces, pages and reports are safe to upload.
+// Package redact masks credentials in the texts that Gyre shows or saves, so that they are safe to upload or commit.
 //
 // It recognizes a credential by the name in front of it, as in a header, a query or JSON, or by its form, as that of a
-// JWT. It is applied where text is shown, and before that is cut to a length. Causes, digests and saved files are
-// computed from the original text, so masking never makes two failures the same.
+// JWT. It is applied where text is shown or saved, and before that is cut to a length, normalized or hashed.
 package redact
 
 import (

@@ -16,6 +16,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"gyre/internal/redact"
 )
 
 // A Record describes the surroundings of a run. A subject leaves out what its runs cannot see.
@@ -91,12 +93,13 @@ var (
 )
 
 // Checksum returns what a file may say about the value of a variable or a flag. That is 16 bits, which tell most values
-// apart and identify no long one. If the name suggests a secret, which may be short, it is only "set".
+// apart and identify no long one. If the name suggests a secret, which may be short, it is only "set". A credential
+// within the value, such as the password of a URL, is left out.
 func Checksum(name, value string) string {
-	if secretName.MatchString(name) || machineName.MatchString(name) {
+	if secretName.MatchString(name) || redact.IsSecretName(name) || machineName.MatchString(name) {
 		return "set"
 	}
-	return fmt.Sprintf("%.2x", sha256.Sum256([]byte(name+"="+value)))
+	return fmt.Sprintf("%.2x", sha256.Sum256([]byte(redact.Text(name+"="+value))))
 }
 
 // AddArg records a flag whose value may be a secret.

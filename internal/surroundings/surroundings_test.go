@@ -88,3 +88,12 @@ func TestCodeDependsOnlyOnTheContentOfTheFiles(t *testing.T) {
 		code("a\r\n", "b", "", false) == first, code("a\n", "c", "", true) == first, code("a\n", "b", "require", true) == first,
 	}, []bool{true, false, false})
 }
+
+func TestChecksumLeavesOutACredentialInTheValue(t *testing.T) {
+	of := func(password, host string) string {
+		return Checksum("DATABASE_URL", "postgres://app:"+password+"@"+host)
+	}
+	if of("horse", "a") != of("staple", "a") || of("horse", "a") == of("horse", "b") {
+		t.Error("the checksum must depend on the host, and not on the password")
+	}
+}

@@ -12,32 +12,6 @@ func (o *Outcome) Breaks(property string) bool {
 	return o.Fault == nil && o.Report.Verdict(property).Status == verdict.Violated
 }
 
-// classMax bounds the class of a fault.
-const classMax = 80
-
-// faultClass turns the text of a failed assertion into a key for deduplication: its first line, cut to classMax
-// bytes, with dashes for spaces and N for each number, since numbers differ from run to run.
-func faultClass(text string) string {
-	text, _, _ = strings.Cut(text, "\n")
-	var b strings.Builder
-	inNumber := false
-	for _, c := range text {
-		if c >= '0' && c <= '9' {
-			if !inNumber {
-				b.WriteByte('N')
-			}
-			inNumber = true
-			continue
-		}
-		inNumber = false
-		b.WriteRune(c)
-		if b.Len() >= classMax {
-			break
-		}
-	}
-	return strings.Join(strings.Fields(b.String()), "-")
-}
-
 // causalClass returns the cause of a violation as a short key for deduplication: what is wrong with the terminator, if
 // that is known, and the actions that led to it, as in "no-row:created>refused>dropped". The actions are listed oldest
 // first and each once, because the number of repetitions depends on the size of the scenario.

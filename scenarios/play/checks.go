@@ -8,6 +8,7 @@ import (
 
 	"gyre/checker"
 	"gyre/checker/verdict"
+	"gyre/internal/messageclass"
 	"gyre/scenarios/plan"
 )
 
@@ -64,31 +65,10 @@ func (r *runner) judgeCheck(check checker.Check) verdict.Verdict {
 		text := err.Error() // This is the user's code too, and may panic.
 		v = verdict.Verdict{
 			Status: verdict.Violated, Rung: verdict.Witness, At: r.cluster.Now(), Text: text,
-			Problem: verdict.OwnCheck, Class: messageClass(text, r.config.Names.Services),
+			Problem: verdict.OwnCheck, Class: messageclass.OfCheck(text, r.config.Names.Services),
 		}
 	}
 	r.activeCheck = ""
 	return v
 }
 
-// messageClass tells apart the ways in which one check fails. It returns the distinct words in the first line of its
-// message, without the data: numbers, and the names of services and nodes.
-func messageClass(message string, services []string) string {
-	const most = 8
-	line, _, _ := strings.Cut(message, "\n")
-	const inNames = "-_.:@"
-	isSeparator := func(c rune) bool {
-		return !unicode.IsLetter(c) && !unicode.IsDigit(c) && !strings.ContainsRune(inNames, c)
-	}
-	var words []string
-	for word := range strings.FieldsFuncSeq(line, isSeparator) {
-		word = strings.TrimRight(word, ".:")
-		_, value, _ := strings.Cut(word, ":") // The verb %+v prints a field as Service:web.
-		isData := strings.ContainsFunc(word, unicode.IsDigit) || slices.Contains(services, word) ||
-			value != "" && slices.Contains(services, value)
-		if !isData && !slices.Contains(words, word) && len(words) < most {
-			words = append(words, word)
-		}
-	}
-	return strings.Join(words, "-")
-}

@@ -6,6 +6,7 @@ import (
 
 	"gyre/checker/explain"
 	"gyre/checker/verdict"
+	"gyre/internal/messageclass"
 	"gyre/internal/ziti/steering"
 	"gyre/model"
 	"gyre/scenarios/plan"
@@ -25,7 +26,7 @@ type Explained struct {
 func (o *Outcome) Explain(properties ...string) Explained {
 	// A Fault is a failed assertion. A bucket is the key by which failures are deduplicated.
 	if o.Fault != nil {
-		b := verdict.Bucket{Property: verdict.Fault, Class: faultClass(o.Fault.Text), Algorithm: o.Algorithm.Name}
+		b := verdict.Bucket{Property: verdict.Fault, Class: messageclass.OfFault(o.Fault.Text), Algorithm: o.Algorithm.Name}
 		return Explained{o, []verdict.Bucket{b}}
 	}
 

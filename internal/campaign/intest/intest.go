@@ -14,6 +14,7 @@ import (
 	"gyre/internal/campaign/viatest"
 	"gyre/internal/cli"
 	"gyre/internal/finding"
+	"gyre/internal/redact"
 	"gyre/internal/surroundings"
 )
 
@@ -143,6 +144,14 @@ func (s *testSubject[C]) Shrink(ctx context.Context, f *campaign.Failure[C], che
 		s.Subject.Shrink(ctx, f, checkpoint)
 	}
 }
+
+// Details masks the credentials in the description of a failure.
+func (s *testSubject[C]) Details(f *campaign.Failure[C]) string {
+	return redact.Text(s.Subject.Details(f))
+}
+
+// Totals masks the credentials in the totals, whose notes may quote output.
+func (s *testSubject[C]) Totals() string { return redact.Text(s.Subject.Totals()) }
 
 func (s *testSubject[C]) Path(f *campaign.Failure[C]) string {
 	return filepath.Join(s.Dir, fileName(f.Cause))

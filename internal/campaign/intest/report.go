@@ -11,6 +11,7 @@ import (
 	"gyre/internal/campaign"
 	"gyre/internal/cli"
 	"gyre/internal/finding"
+	"gyre/internal/redact"
 )
 
 // Width fits messages into 80 columns after go test has indented them.
@@ -73,7 +74,7 @@ type Grouper[C any] interface {
 // describeAll returns the messages about failures, with their files and the commands that reproduce them.
 func (c Campaign[C]) describeAll(found []*campaign.Failure[C]) (messages []Message) {
 	if g, ok := c.subject.Subject.(Grouper[C]); ok && len(found) > 0 {
-		text := "\n" + g.Describe(found, c.replayCommand, Width)
+		text := "\n" + redact.Text(g.Describe(found, c.replayCommand, Width))
 		if !c.subject.OnlyReplays() {
 			text = c.subject.Totals() + text
 		}

@@ -308,7 +308,9 @@ func (s *subject) asRecorded(o finding.Occurrence, t runner.Test, sym diagnose.S
 	}
 	if stored, ok := p.formerSymptoms.Load(sym.Name); ok {
 		sym = stored.(diagnose.Symptom)
-		o.Cause.Places, o.Cause.Message, o.Scope.Test = sym.Cause.Former.Places, sym.Cause.Former.Message, sym.FormerTest
+		former := sym.Cause.Former
+		o.Cause.Places, o.Cause.Message, o.Cause.Unmasked = former.Places, former.Message, former.Unmasked
+		o.Scope.Test = sym.FormerTest
 	}
 	return o
 }

@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"reflect"
 	"slices"
+	"strings"
 	"time"
 
 	"gyre/internal/campaign"
@@ -21,6 +22,7 @@ import (
 	"gyre/internal/gosim/gotest/search"
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/gosim/sandbox"
+	"gyre/internal/redact"
 	"gyre/internal/safefile"
 )
 
@@ -174,7 +176,7 @@ func (s *subject) storeCache() {
 		inputs, known := p.Inputs.Resolve()
 		state := build.ReadInputState(inputs)
 		// If a file has changed during the search, the tests may have seen its earlier content.
-		if !known || state.LastChange.After(s.began) {
+		if !known || state.HasSecret || state.LastChange.After(s.began) {
 			continue
 		}
 		entry := cacheEntry{Inputs: inputs, InputsDigest: state.Digest, Tests: map[string]search.Record{},
@@ -202,7 +204,9 @@ func (s *subject) isCacheable(p *build.Package) bool {
 	// The problem of a test that was skipped is derived again from the cache. The others would be lost.
 	concernsPackage := func(problem campaign.Problem) bool { return problem.Waiver.File == waiverFile(p) }
 	hasFailed := len(s.of(p).messages) > 0 // Each failure leaves its message.
-	return !hasFailed && !slices.ContainsFunc(s.problems, concernsPackage) && s.search.WouldRepeat(p)
+	args := strings.Join(s.Args, " ")
+	hasSecret := redact.Text(args) != args // The name of the entry is a hash of them.
+	return !hasFailed && !hasSecret && !slices.ContainsFunc(s.problems, concernsPackage) && s.search.WouldRepeat(p)
 }
 
 // trimCache removes the entries that are older than cacheLife.

@@ -191,7 +191,7 @@ func (s *subject) failuresAt(t *search.State, test runner.Test, located locatedR
 // every seed, so only its first few count, and the rest are a problem.
 func (s *subject) admits(p *build.Package, sym diagnose.Symptom) bool {
 	check := sym.Cause
-	check.Message = ""
+	check.Message, check.Unmasked = "", ""
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.of(p).messages == nil {

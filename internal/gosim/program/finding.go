@@ -12,6 +12,7 @@ import (
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/gosim/program/world"
+	"gyre/internal/redact"
 )
 
 // A saved finding is a scenario like any other, with a generated comment that describes the violation, the cause line
@@ -57,7 +58,7 @@ func NewFinding(p *scenario.Plan, o *expect.Outcome) *Finding {
 	if p.Target.IsZero() || p.Target.SameSymptom(o.Violation.Cause) {
 		f.recorded = finding.Record{Cause: p.Target, Accepted: p.Accepted}
 	}
-	f.Notes = p.Notes(slices.Concat(o.Violation.Because, p.OutageAdvice()))
+	f.Notes = p.Notes(slices.Concat(o.Violation.Because, redact.Value(o.Violation.Because), p.OutageAdvice()))
 	return f
 }
 
@@ -72,7 +73,7 @@ func RunCommand(path string) string { return "gyre run " + cli.QuotePath(path) }
 // bodyAt is like TextAt, but leaves out the record.
 func (f *Finding) bodyAt(path string) string {
 	header := fmt.Sprintf("%s: %s", f.Plan.Name, f.Violation)
-	return f.Plan.TextAt(path, slices.Concat(f.Notes, []string{header}, f.Violation.Because, f.Advice()))
+	return f.Plan.TextAt(path, slices.Concat(f.Notes, []string{header}, redact.Value(f.Violation.Because), f.Advice()))
 }
 
 // Advice returns the lines that say how long an outage the finding needs, if shrinking has shown that it needs a long

@@ -142,7 +142,7 @@ func (s *Subject) resultOfFullWait(p *provisional) caseResult {
 		added := progress{Gaps: p.full.gaps(p.name), Requests: requestsOf([]trial{p.full})}
 		s.gaps = append(s.gaps, added.Gaps...)
 		s.result.Requests.Add(added.Requests)
-		return s.campaign.Log(added)
+		return s.campaign.Log(added.masked())
 	}
 	return r
 }

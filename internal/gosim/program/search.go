@@ -14,6 +14,7 @@ import (
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/gosim/program/world"
 	"gyre/internal/harness"
+	"gyre/internal/redact"
 	"gyre/sim"
 )
 
@@ -96,7 +97,7 @@ func (s *Search) checkBaseline(t trial) error {
 	case t.MatchedTooEarly && !s.Base.HasTest():
 		// The scenario expects a line after the last fault, but the programs print it only early in the run.
 		return fmt.Errorf("%s would fail after any late fault, however harmless:\n%s", t.Violation.Property,
-			t.Violation.Text)
+			redact.Text(t.Violation.Text))
 	case t.Tangled != "":
 		// The calls and returns that the clients printed cannot be matched, so no run could be checked.
 		return errors.New(t.Tangled)

@@ -13,6 +13,7 @@ import (
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/requests"
 	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/redact"
 	"gyre/internal/shard"
 	"gyre/sim"
 )
@@ -46,6 +47,12 @@ type progress struct {
 	Ended    bool                  `json:"ended,omitempty"`   // the campaign has used up its seeds or its time
 
 	Outlasted []expect.Outlasted `json:"outlasted,omitempty"`
+}
+
+// masked returns p without the credentials in the texts that quote a run.
+func (p progress) masked() progress {
+	p.Missing, p.Unjudged, p.Gaps = redact.Value(p.Missing), redact.Value(p.Unjudged), redact.Value(p.Gaps)
+	return p
 }
 
 // totals returns the sums of the search that do not depend on the number of seeds.

@@ -233,7 +233,7 @@ func (s *Subject) commit(seed sim.Seed, added progress, failures []*failure) err
 	}
 	added.Decided = added.Decided || s.waits.hasVerdict.Load()
 	s.uncommitted.Seeds, s.uncommitted.Virtual = s.uncommitted.Seeds-1, s.uncommitted.Virtual-added.Virtual
-	return s.campaign.Log(added)
+	return s.campaign.Log(added.masked())
 }
 
 // failuresOf returns a failure for each violation of a run.

@@ -6,6 +6,7 @@ import (
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/gosim/program/world"
+	"gyre/internal/redact"
 	"gyre/internal/report/debugger"
 	"gyre/internal/report/recording"
 	"gyre/sim"
@@ -31,7 +32,7 @@ func Record(p *scenario.Plan, runPrograms Runner) (*debugger.Screen, error) {
 	screen := &debugger.Screen{Title: p.Name + "  seed " + p.Seed.String(), Run: recorded, Width: 80, Height: 24}
 	screen.Run.Tracks = append(screen.Run.Tracks, states.tracks...)
 	if v := outcome.Violation; v != nil {
-		screen.Violations = []debugger.Violation{{At: v.At, Text: v.Property + ": " + v.Text}}
+		screen.Violations = []debugger.Violation{{At: v.At, Text: v.Property + ": " + redact.Text(v.Text)}}
 	}
 	return screen, nil
 }

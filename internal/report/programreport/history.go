@@ -11,6 +11,7 @@ import (
 	"gyre/internal/gosim/history"
 	"gyre/internal/gosim/history/historyfile"
 	"gyre/internal/gosim/program/expect"
+	"gyre/internal/redact"
 	"gyre/internal/safefile"
 )
 
@@ -51,7 +52,7 @@ func (c HistoryCheck) Outcome() cli.Outcome {
 // HistoryChecks prints the verdicts about the history file at path, with the operations that contradict each other.
 func HistoryChecks(w io.Writer, path string, file *historyfile.File, checks []HistoryCheck) {
 	width := cli.Width(cli.PageWidth)
-	paragraph := func(text string) { fmt.Fprint(w, "  ", cli.Hang(cli.Printable(text), width, 2)) }
+	paragraph := func(text string) { fmt.Fprint(w, "  ", cli.Hang(cli.Printable(redact.Text(text)), width, 2)) }
 	fmt.Fprintln(w, "note:", file.History.Share())
 	if file.Skipped > 0 {
 		fmt.Fprintf(w, "note: skipped %s of the nemesis\n", cli.Plural(file.Skipped, "operation"))
@@ -69,7 +70,7 @@ func HistoryChecks(w io.Writer, path string, file *historyfile.File, checks []Hi
 			}
 			paragraph(v.Op.Place + ": " + text)
 			for _, line := range v.Lines {
-				fmt.Fprintln(w, "   ", cli.Printable(line))
+				fmt.Fprintln(w, "   ", cli.Printable(redact.Text(line)))
 			}
 		}
 		if remark := cmp.Or(c.Unknown, c.Note); remark != "" && c.Violation == nil {
@@ -118,7 +119,7 @@ func HistoryChecksJSON(w io.Writer, path string, file *historyfile.File, checks 
 			}
 			line.Violations = append(line.Violations, shown)
 		}
-		if err := encoder.Encode(line); err != nil {
+		if err := encoder.Encode(redact.Value(line)); err != nil {
 			return err
 		}
 	}

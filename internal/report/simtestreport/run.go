@@ -54,6 +54,6 @@ func Page(test string, run *handover.Run, reproduce string) *page.Report {
 func Screen(test string, run *handover.Run) *debugger.Screen {
 	return &debugger.Screen{
 		Title: test + "  seed " + run.Seed, Run: record(run), Width: 80, Height: 24,
-		Violations: []debugger.Violation{{At: run.At, Text: run.Property + ": " + run.Text}},
+		Violations: []debugger.Violation{{At: run.At, Text: run.Property + ": " + redact.Text(run.Text)}},
 	}
 }

@@ -382,7 +382,7 @@ func finishCommand(words []string, p *build.Package, args []string) string {
 	for i, w := range words {
 		words[i] = cli.Quote(w)
 	}
-	return strings.Join(words, " ")
+	return redact.Text(strings.Join(words, " "))
 }
 
 // reproduceCommand returns the command line that reproduces a failure, with every flag that affects the run. It names

@@ -23,6 +23,7 @@ import (
 	"gyre/cmd/gyre/internal/verb"
 	"gyre/internal/cli"
 	"gyre/internal/install"
+	"gyre/internal/redact"
 )
 
 // Main runs the command line of the process, and exits.
@@ -56,7 +57,7 @@ func Run(args []string, stdout, stderr io.Writer) int {
 			if isExample := strings.HasPrefix(line, "    "); isExample { // It can be pasted.
 				prefix = "    "
 			}
-			fmt.Fprintln(stderr, prefix+strings.TrimSpace(line))
+			fmt.Fprintln(stderr, prefix+redact.Text(strings.TrimSpace(line)))
 		}
 	}
 	return command.ExitCode(withOmissions(outcome))

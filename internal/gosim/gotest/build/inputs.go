@@ -17,6 +17,7 @@ import (
 
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/gosim/sandbox"
+	"gyre/internal/redact"
 )
 
 // The limits beyond which the inputs of a package count as unknown.
@@ -170,7 +171,8 @@ func pathFrom(dir, path string) string {
 
 // An inputState sums up the present state of some inputs.
 type inputState struct {
-	Digest     string    // it is a hash, because the environment may hold secrets
+	Digest     string    // a hash of their values
+	HasSecret  bool      // a variable has a credential, so Digest must not be stored
 	LastChange time.Time // the latest time at which one of the files may have changed
 }
 
@@ -182,10 +184,13 @@ func ReadInputState(inputs []overlay.Input) (state inputState) {
 		fmt.Fprintf(h, "%s %q\n", in.Kind, in.Name)
 		switch {
 		case in.Kind == overlay.InputEnviron:
-			fmt.Fprintf(h, "%q\n", slices.Sorted(slices.Values(slices.DeleteFunc(os.Environ(), isSetByGyre))))
+			env := slices.Sorted(slices.Values(slices.DeleteFunc(os.Environ(), isSetByGyre)))
+			fmt.Fprintf(h, "%q\n", env)
+			state.HasSecret = state.HasSecret || slices.ContainsFunc(env, hasSecret)
 		case in.Kind == overlay.InputGetenv && !isSetByGyre(in.Name+"="):
 			value, isSet := os.LookupEnv(in.Name)
 			fmt.Fprintf(h, "%v %q\n", isSet, value)
+			state.HasSecret = state.HasSecret || hasSecret(in.Name+"="+value)
 		case isFileInput(in):
 			if changed := describeFile(h, in); changed.After(state.LastChange) {
 				state.LastChange = changed
@@ -194,6 +199,11 @@ func ReadInputState(inputs []overlay.Input) (state inputState) {
 	}
 	state.Digest = fmt.Sprintf("%x", h.Sum(nil))
 	return state
+}
+
+// hasSecret reports whether an entry of the environment has a credential. PWD is the working directory.
+func hasSecret(entry string) bool {
+	return !strings.HasPrefix(entry, "PWD=") && redact.Text(entry) != entry
 }
 
 // isSetByGyre reports whether an entry of the environment names a temporary directory that is new for each search.

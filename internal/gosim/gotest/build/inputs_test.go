@@ -148,3 +148,13 @@ func TestTargetOfASymbolicLinkIsAnInput(t *testing.T) {
 			[]bool{want == "input", want == "unknown"})
 	}
 }
+
+func TestInputsWithACredentialAreMarked(t *testing.T) {
+	for entry, want := range map[[2]string]bool{
+		{"API_TOKEN", "staple"}: true, {"DATABASE_URL", "postgres://app:horse@db"}: true, {"DATABASE_URL", "postgres://db"}: false,
+	} {
+		t.Setenv(entry[0], entry[1])
+		state := ReadInputState([]overlay.Input{fakebin.Input(overlay.InputGetenv, entry[0])})
+		check.Equal(t, fmt.Sprint(entry), state.HasSecret, want)
+	}
+}

@@ -22,7 +22,9 @@ func (t Test) NewSymptom(kind, message string, stacks ...[]string) Symptom {
 }
 
 // SetCause gives s another cause, and with that another name.
-func (s *Symptom) SetCause(c finding.Cause) { s.Cause, s.Name = c, c.Symptom()+" in "+s.Test }
+func (s *Symptom) SetCause(c finding.Cause) {
+	s.Cause, s.Name = c, c.Symptom()+" in "+s.Test+c.Unmasked
+}
 
 // RaceReport returns what the race detector has printed about s.
 func (s Symptom) RaceReport() string { return s.raceReport }

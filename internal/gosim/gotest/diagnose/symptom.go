@@ -9,6 +9,7 @@ import (
 	"gyre/internal/finding"
 	"gyre/internal/gosim/gotest/source"
 	"gyre/internal/gosim/overlay"
+	"gyre/internal/redact"
 )
 
 // A Symptom is one thing that went wrong in a run.
@@ -19,6 +20,7 @@ type Symptom struct {
 	// FormerTest is the Test that goes with Cause.Former.
 	FormerTest string
 	// Name stands for cause and test together. Two runs fail in the same way if they have a symptom of the same name.
+	// It may have credentials, and is never shown.
 	Name string
 
 	Rank        finding.Rank // Crash or Violation
@@ -59,14 +61,14 @@ func (t Test) newSymptom(kind, test, message string, stacks ...[]string) Symptom
 	p := t.Package
 	s := Symptom{
 		Cause: finding.Cause{Notation: finding.OfTest, Kind: kind}, Test: cmp.Or(test, t.Name), Rank: finding.Crash,
-		Message: message, MayBeTiming: kind == KindFailure,
+		Message: redact.Text(message), MayBeTiming: kind == KindFailure,
 	}
 	if kind == KindFailure || kind == KindLeak {
 		s.Rank = finding.Violation
 	}
 	// The message of the other kinds only says how the runtime has noticed them.
 	if kind == KindFailure || kind == KindPanic {
-		s.Cause.Message = withoutData(rapidCause(message))
+		s.Cause.SetMessage(rapidCause(message), withoutData)
 	}
 	for _, stack := range stacks {
 		if own := p.OwnPositions(stack); len(own) > 0 {
@@ -86,7 +88,7 @@ func (t Test) newSymptom(kind, test, message string, stacks ...[]string) Symptom
 		name := source.TopLevel(s.Test)
 		s.Cause.Places = []finding.Place{{Function: p.Name + "." + name, Legacy: p.Path + "." + name}}
 	}
-	s.Name = s.Cause.Symptom() + " in " + s.Test
+	s.SetCause(s.Cause)
 	return s
 }
 
@@ -255,7 +257,7 @@ func (t Test) crashSymptom(o *Outcome) Symptom {
 // test does not wait for the goroutine, so the cause has its outermost function, and not what it happened to log.
 func (t Test) causeOfLateUse(s Symptom) finding.Cause {
 	cause := s.Cause
-	cause.Message = "a goroutine uses its test after the end"
+	cause.Message, cause.Unmasked = "a goroutine uses its test after the end", ""
 	if len(s.stacks) > 0 {
 		outermost, _ := t.Package.PlaceOfLine(s.stacks[0][len(s.stacks[0])-1])
 		outermost.Code = ""

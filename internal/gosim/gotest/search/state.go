@@ -15,6 +15,7 @@ import (
 	"gyre/internal/gosim/gotest/source"
 	"gyre/internal/gosim/gotest/triage"
 	"gyre/internal/gosim/overlay"
+	"gyre/internal/redact"
 )
 
 // A State is what the search knows about one test. Workers read the atomic fields while they run it.
@@ -125,11 +126,12 @@ type Record struct {
 // Record returns the result of a test in the form that the cache stores.
 func (s *Search) Record(t *State) Record {
 	saved := Record{Test: t.Test, Quick: t.quick}
-	saved.Package = nil
+	saved.Package, saved.RawLog, saved.RealTimeReason = nil, redact.Text(t.RawLog), redact.Text(t.RealTimeReason)
 
 	for _, skipped := range s.Skipped {
 		if skipped.Package == t.Package && skipped.Name == t.Name {
 			skipped.Test = runner.Test{}
+			skipped.Detail, skipped.Messages = redact.Text(skipped.Detail), redact.Value(skipped.Messages)
 			saved.Skipped = &skipped
 		}
 	}

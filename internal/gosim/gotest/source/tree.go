@@ -15,6 +15,7 @@ import (
 	"unicode/utf8"
 
 	"gyre/internal/cli"
+	"gyre/internal/redact"
 )
 
 // A Tree is the source of a package and of the module around it.
@@ -162,5 +163,5 @@ func FirstError(output string) string {
 	if line == "" {
 		line, _, _ = strings.Cut(strings.TrimSpace(output), "\n")
 	}
-	return Printable(fmt.Sprintf("%.150s", line))
+	return Printable(fmt.Sprintf("%.150s", redact.Text(line)))
 }

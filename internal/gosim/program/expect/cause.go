@@ -16,10 +16,13 @@ const maxSymptomMessage = 200
 // CauseOf returns what the violations of one bug have in common, whatever the seed: the property, the message without
 // the numbers, identifiers and host names in it, and the anomaly. One run cannot show which faults it needs.
 func CauseOf(p *scenario.Plan, v *Violation) finding.Cause {
-	message := MaskData(p, identifyingMessage(p, v))
-	message = strings.ToValidUTF8(message[:min(len(message), maxSymptomMessage)], "") // the cut may split a character
-	message = strings.Join(strings.Fields(strings.TrimSuffix(message, ": ")), " ")
-	return finding.Cause{Notation: finding.OfFaults, Kind: v.Property, Message: message, Class: v.Anomaly, Unshrunk: true}
+	c := finding.Cause{Notation: finding.OfFaults, Kind: v.Property, Class: v.Anomaly, Unshrunk: true}
+	c.SetMessage(identifyingMessage(p, v), func(message string) string {
+		message = MaskData(p, message)
+		message = strings.ToValidUTF8(message[:min(len(message), maxSymptomMessage)], "") // the cut may split a character
+		return strings.Join(strings.Fields(strings.TrimSuffix(message, ": ")), " ")
+	})
+	return c
 }
 
 // MaskData replaces the words of a message that may vary between runs by N: those with a digit, and the names of hosts

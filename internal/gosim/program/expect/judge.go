@@ -182,7 +182,10 @@ func (j *Judge) Violate(v *Violation) {
 		v.Because[i] = cli.Printable(line)
 	}
 	v.Cause = CauseOf(j.plan, v)
-	isRepetition := outcome.ViolationWith(v.Cause) != nil
+	isRepetition := slices.ContainsFunc(outcome.Violations, func(earlier *Violation) bool {
+		// The acceptance of an earlier release may cover only one of two that differ in a credential.
+		return v.Cause.SameSymptom(earlier.Cause) && v.Cause.Unmasked == earlier.Cause.Unmasked
+	})
 	isConsequence := slices.ContainsFunc(outcome.Violations, causesOf(j.plan, v))
 	if isRepetition || isConsequence {
 		return
