@@ -48,7 +48,7 @@ func fetchBase(ctx context.Context, c *Config) {
 	if err == nil && ignoresVendor {
 		_, _ = build.Go(ctx, []string{"mod", "vendor", "-C", dir})
 	} else if err == nil {
-		_, _ = build.Go(ctx, []string{"list", "-C", dir, "-e", "-test", "-deps"}, c.Build, c.Patterns)
+		_ = build.Download(ctx, dir, c.Build, c.Patterns)
 	}
 }
 

@@ -245,9 +245,7 @@ func (c *Config) forBuild() *build.Config {
 func Fetch(c *Config) error {
 	defer (&progress.Reporter{Show: c.Show}).StartActivity("downloading the modules that the tests need")()
 	fetchBase(context.Background(), c)
-	// With -e, a broken package does not stop the others. Its error recurs when it is built.
-	_, err := build.Go(context.Background(), []string{"list", "-e", "-test", "-deps"}, c.Build, c.Patterns)
-	return err
+	return build.Download(context.Background(), "", c.Build, c.Patterns)
 }
 
 // prepare builds the test binaries in dir, and adds their selected tests to the search. A package that does not build

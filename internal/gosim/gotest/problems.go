@@ -57,8 +57,6 @@ var (
 		"Run them without --leaks" + orWaive}
 	tooManyMessages = obstacle{"", "one of their checks fails with too many different messages to tell them apart",
 		"Print the data of the check with %q or in brackets."}
-	needsCgo = obstacle{kindEnvironment, "their files are built only with cgo, which Gyre turns off by default",
-		"Set CGO_ENABLED=1" + orWaive}
 	testIsGone = obstacle{"missing", "they have saved schedules, but no longer exist",
 		"Rename their directories in testdata/gyre, delete those" + orWaive}
 )
@@ -100,9 +98,6 @@ func (s *subject) addProblem(t runner.Test, o obstacle, detail string) {
 func (s *subject) Unfinished() (problems []campaign.Problem) {
 	s.restoreCached()
 	for _, p := range s.listed {
-		for _, name := range p.CgoOnlyTests(s.forBuild()) {
-			problems = append(problems, s.problem(runner.Test{Package: p, Name: name}, needsCgo, ""))
-		}
 		for _, hang := range s.search.UnprovenHangs(p) {
 			detail := fmt.Sprintf("with seed %d it waits at %s", hang.Seed, cmp.Or(p.DisplayPath(hang.At), "an unknown place"))
 			problems = append(problems, s.problem(hang.Test, mayHang, detail))

@@ -41,7 +41,8 @@ func (s *subject) measureReach(ctx context.Context, change *gitbase.Change) *rea
 
 // Go implements reach.Subject.
 func (r *repetition) Go(ctx context.Context, verb string, args ...string) ([]byte, error) {
-	return build.Go(ctx, []string{verb}, r.subject.Build, args)
+	tool := build.Tool{Cgo: slices.ContainsFunc(r.subject.listed, func(p *build.Package) bool { return p.Tool.Cgo })}
+	return tool.Go(ctx, []string{verb}, r.subject.Build, args)
 }
 
 // Select returns the packages that the user has named, and those that their tests import.

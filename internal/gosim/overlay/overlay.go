@@ -56,12 +56,21 @@ func Command(ctx context.Context, dir string, args ...string) gocmd.Cmd {
 
 // Go runs a Command and returns its standard output. An error has its standard error, and perhaps a CgoHint.
 func Go(ctx context.Context, dir string, args ...string) ([]byte, error) {
+	return Output(Command(ctx, dir, args...))
+}
+
+// Output is like Go for any go command.
+func Output(c gocmd.Cmd) ([]byte, error) {
 	// Less garbage collection saves the go command and its tools a sixth of their time.
-	out, err := Command(ctx, dir, args...).WithDefaults("GOGC=300").Output()
-	if err != nil {
-		return nil, fmt.Errorf("%w%s", err, CgoHint(err.Error()))
+	out, err := c.WithDefaults("GOGC=300").Output()
+	if err == nil {
+		return out, nil
 	}
-	return out, nil
+	hint := CgoHint(err.Error())
+	if !slices.Contains(c.Environ(), cgo+"=0") {
+		hint = strings.TrimSuffix(hint, enableCgo)
+	}
+	return nil, fmt.Errorf("%w%s", err, hint)
 }
 
 // cgoSetting returns the variable CGO_ENABLED for a go command with the given flags. It turns cgo off, because the
@@ -72,6 +81,9 @@ func cgoSetting(flags []string) string {
 	}
 	return cgo + "=" + cmp.Or(os.Getenv(cgo), "0")
 }
+
+// OverridesCgo reports whether a Command with these flags turns cgo off although the user has not asked for that.
+func OverridesCgo(flags []string) bool { return os.Getenv(cgo) == "" && cgoSetting(flags) == cgo+"=0" }
 
 // HasRaceDetector reports whether the go command can build with -race, which takes a C compiler.
 func HasRaceDetector() bool {
@@ -93,9 +105,10 @@ func CgoHint(problems string) string {
 		!strings.Contains(problems, "build constraints exclude all Go files") {
 		return ""
 	}
-	return "\nIf files are behind a build tag, name it with -tags." +
-		"\nGyre builds without cgo. If this code needs it, set " + cgo + "=1"
+	return "\nIf files are behind a build tag, name it with -tags." + enableCgo
 }
+
+const enableCgo = "\nGyre builds without cgo. If this code needs it, set " + cgo + "=1"
 
 // supportedVersions are the Go releases with which the overlay has been tested, oldest first.
 var supportedVersions = []string{"go1.26", "go1.27"}

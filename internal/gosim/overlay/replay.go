@@ -166,9 +166,12 @@ func ForDebugging(list, modulePath string, race, optimized bool) (overlayFile st
 
 // BuildSettings returns the environment variables that the user must set to run a go command with these flags and
 // Gyre's overlay by hand. These are the setting of cgo and, if Gyre has selected a toolchain, the variables that select
-// it.
-func BuildSettings(flags []string) (env []string) {
+// it. needsCgo says that the user's code does.
+func BuildSettings(flags []string, needsCgo bool) (env []string) {
 	env = []string{cgoSetting(flags)}
+	if needsCgo {
+		env = []string{cgo + "=1"}
+	}
 	// An overlay cannot replace files in the module cache, so linkToolchain points GOROOT at a symbolic link to a
 	// toolchain that lies there. The user's go command must go through the same link.
 	if info, err := os.Lstat(os.Getenv("GOROOT")); err == nil && info.Mode()&os.ModeSymlink != 0 {

@@ -203,7 +203,7 @@ func packageBatches(cmd *cobra.Command, args []string) (all batches, err error) 
 		module := subject.OtherModule(dir)
 		list := slices.Concat([]string{"list", "-C", cmp.Or(module, "."), "-e", "-f", format},
 			subject.GivenGoFlags(cmd, subject.BuildFlagNames), []string{subject.GoPattern(arg, module)})
-		out, err := build.Go(cmd.Context(), list)
+		out, err := build.Tool{Cgo: true}.Go(cmd.Context(), list)
 		if err != nil {
 			return nil, cli.Exit(cli.BadUsage, err)
 		}

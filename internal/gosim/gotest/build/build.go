@@ -45,6 +45,7 @@ type Package struct {
 	// what names the package on a command line: its directory, its import path or its files
 	Args              []string
 	Flags             []string        // the build flags
+	Tool              Tool            // builds it
 	goDir             string          // where the go command runs for it
 	ExcludedTestFiles []string        // by build constraints
 	listErr           error           // what go list has against it
@@ -110,7 +111,9 @@ func Packages(ctx context.Context, c *Config, dir string, reporter *progress.Rep
 	}
 	defer reporter.StartActivity(activity)()
 	buildTests(ctx, c, packages, overlayFile, dir)
-	coverUntested(ctx, packages, dir, c.Flags)
+	for tool, group := range ByTool(packages) {
+		coverUntested(ctx, tool, group, dir, c.Flags)
+	}
 	for _, p := range packages {
 		// An exhaustive search needs a second binary, in which the variables of all modules are instrumented.
 		if c.Full && p.Err == nil && len(p.Selected) > 0 {
@@ -184,7 +187,9 @@ func buildTests(ctx context.Context, c *Config, packages []*Package, overlayFile
 	sets := assignBinaries(needed, dir)
 	defer reuseBinaries(c.KeepIn, needed)()
 	for outDir, set := range sets {
-		buildInto(ctx, outDir, set, args)
+		for tool, group := range ByTool(set) {
+			buildInto(ctx, tool, outDir, group, args)
+		}
 	}
 	for _, p := range packages {
 		if !p.HasTests() {
@@ -228,19 +233,19 @@ func assignBinaries(packages []*Package, dir string) map[string][]*Package {
 
 // buildInto runs the go command with args to compile the test binaries of packages into outDir. It tries one command
 // for all of them. One broken package fails that command, so it then builds each alone, and sets Err where needed.
-func buildInto(ctx context.Context, outDir string, packages []*Package, args []string) {
+func buildInto(ctx context.Context, tool Tool, outDir string, packages []*Package, args []string) {
 	_ = os.MkdirAll(outDir, 0o777) // if this fails, the go command reports it
 	if len(packages) > 1 {
 		all := slices.Concat(args, []string{"-o", outDir + "/"})
 		for _, p := range packages {
 			all = append(all, p.Path)
 		}
-		if _, err := Go(ctx, all); err == nil {
+		if _, err := tool.Go(ctx, all); err == nil {
 			return
 		}
 	}
 	for _, p := range packages {
-		if _, err := Go(ctx, args, []string{"-o", p.Binary}, p.Args); err != nil {
+		if _, err := tool.Go(ctx, args, []string{"-o", p.Binary}, p.Args); err != nil {
 			p.Binary, p.Err = "", err
 		}
 	}
@@ -302,7 +307,7 @@ func (p *Package) buildFully(ctx context.Context, overlayFile string) {
 		overlayJSON, flags := overlay.FullyInstrumented(overlayFile)
 		binary := p.Binary + ".full"
 		args := []string{"test", "-c", "-vet=off", "-overlay", overlayJSON, "-o", binary}
-		if _, err := Go(ctx, args, flags, overlay.WithoutDebugInfo(p.Flags), p.Flags, p.Args); err != nil {
+		if _, err := p.Tool.Go(ctx, args, flags, overlay.WithoutDebugInfo(p.Flags), p.Flags, p.Args); err != nil {
 			p.FullBuildErr = fmt.Errorf("its dependencies do not compile with instrumentation: %w", err)
 			return
 		}

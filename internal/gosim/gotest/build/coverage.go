@@ -120,7 +120,7 @@ func (s *CoverageSlot) Collect() {
 
 // coverUntested fills in the profiles of the packages without test files, whose statements go test counts as not
 // covered. Only the go command knows their blocks. It runs none of their code. dir is for temporary files.
-func coverUntested(ctx context.Context, packages []*Package, dir string, flags []string) {
+func coverUntested(ctx context.Context, tool Tool, packages []*Package, dir string, flags []string) {
 	file := filepath.Join(dir, "untested.cover")
 	args := slices.Concat([]string{"test", "-vet=off", "-coverprofile=" + file}, flags)
 	untested := map[string]*Package{}
@@ -133,7 +133,7 @@ func coverUntested(ctx context.Context, packages []*Package, dir string, flags [
 		return
 	}
 	// A package that does not compile is missing from the file, and is then reported without a figure.
-	_, _ = Go(ctx, args)
+	_, _ = tool.Go(ctx, args)
 	text, _ := os.ReadFile(file)
 	mode, blocks, _ := strings.Cut(string(text), "\n")
 	for line := range strings.Lines(blocks) {

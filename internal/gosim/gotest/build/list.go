@@ -18,37 +18,43 @@ import (
 // to learn which of them import testing/synctest or a test framework.
 func listPackages(ctx context.Context, c *Config) ([]*Package, error) {
 	const fields = "-json=ImportPath,Dir,Match,ForTest,Imports,TestImports,XTestImports,TestGoFiles,XTestGoFiles,Module," +
-		"Name,GoFiles,CgoFiles,ImportMap,IgnoredGoFiles,Error"
+		"Name,GoFiles,CgoFiles,SFiles,ImportMap,IgnoredGoFiles,Error"
 	workDir, err := filepath.Abs(c.dir)
 	if err != nil {
 		return nil, err
 	}
-	listed, err := GoList(ctx, inDir("list", c.dir), []string{"-e", "-test", "-deps", fields}, c.Flags, c.Patterns)
+	args := slices.Concat(inDir("list", c.dir), []string{"-e", "-test", "-deps", fields}, c.Flags, c.Patterns)
+	plain, withCgo, err := listBothWays(ctx, args)
 	if err != nil {
 		return nil, err
 	}
 	var packages []*Package
 	patternIndex := map[*Package]int{} // the first of c.Patterns that matches the package
-	// synctest has testing/synctest and the packages that import it. All results share it while it is being filled.
-	synctest := map[string]bool{"testing/synctest": true}
-	frameworks, loader := newFrameworkIndex(), typecheck.NewLoader()
-	for _, p := range listed {
-		loader.Listed[p.ImportPath] = p
-		frameworks.add(&p)
-		if p.ForTest != "" { // a variant of a package that go list adds for tests
-			continue
+	tools := chooseTools(plain, withCgo)
+	add := func(tool Tool, listed []gocmd.Package) {
+		// synctest has testing/synctest and the packages that import it. All results share it while it is being filled.
+		synctest := map[string]bool{"testing/synctest": true}
+		frameworks, loader := newFrameworkIndex(), typecheck.NewLoader()
+		for _, p := range listed {
+			loader.Listed[p.ImportPath] = p
+			frameworks.add(&p)
+			if p.ForTest != "" { // a variant of a package that go list adds for tests
+				continue
+			}
+			if slices.Contains(p.Imports, "testing/synctest") {
+				synctest[p.ImportPath] = true
+			}
+			if needed, isTested := tools[p.ImportPath]; !isTested || needed != tool || len(p.Match) == 0 {
+				continue
+			}
+			pkg := toPackage(&p, c, workDir)
+			pkg.Tool, pkg.synctest, pkg.frameworks, pkg.loader, pkg.native.ctx = tool, synctest, frameworks, loader, ctx
+			patternIndex[pkg] = slices.Index(c.Patterns, p.Match[0])
+			packages = append(packages, pkg)
 		}
-		if slices.Contains(p.Imports, "testing/synctest") {
-			synctest[p.ImportPath] = true
-		}
-		if len(p.Match) == 0 { // a mere dependency
-			continue
-		}
-		pkg := toPackage(&p, c, workDir)
-		pkg.synctest, pkg.frameworks, pkg.loader, pkg.native.ctx = synctest, frameworks, loader, ctx
-		patternIndex[pkg] = slices.Index(c.Patterns, p.Match[0])
-		packages = append(packages, pkg)
 	}
+	add(Tool{}, plain)
+	add(Tool{Cgo: true}, withCgo)
 	slices.SortFunc(packages, func(a, b *Package) int {
 		return cmp.Or(cmp.Compare(patternIndex[a], patternIndex[b]), cmp.Compare(a.Path, b.Path))
 	})
@@ -75,7 +81,7 @@ func toPackage(p *gocmd.Package, c *Config, workDir string) *Package {
 		pkg.WorkDir = ""
 	}
 	pkg.imports = slices.Concat(p.Imports, p.TestImports, p.XTestImports)
-	pkg.goFiles, pkg.TestFiles = p.Paths(p.GoFiles), p.Paths(p.TestGoFiles, p.XTestGoFiles)
+	pkg.goFiles, pkg.TestFiles = p.Paths(p.GoFiles, p.CgoFiles), p.Paths(p.TestGoFiles, p.XTestGoFiles)
 	// Args names the package on a command line. A package that was given as a list of files is named by those, and one of
 	// the main module below the working directory by its relative directory.
 	if givenAsFiles := p.ImportPath == "command-line-arguments"; givenAsFiles {

@@ -64,7 +64,7 @@ func (p *Package) UseNative(file string, err error) {
 // Such a package can explain why a test fails only under Gyre.
 func (p *Package) CgoDependency() string {
 	const format = "{{if not .Standard}}{{if .CgoFiles}}{{.ImportPath}}{{end}}{{end}}"
-	if os.Getenv("CGO_ENABLED") != "" || p.DetectsRaces() {
+	if os.Getenv("CGO_ENABLED") != "" || p.DetectsRaces() || p.Tool.Cgo {
 		return ""
 	}
 	args := slices.Concat([]string{"list", "-test", "-deps", "-f", format}, p.Flags, p.Args)

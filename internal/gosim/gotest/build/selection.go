@@ -2,15 +2,10 @@ package build
 
 import (
 	"fmt"
-	"go/build"
 	"math/rand"
-	"os"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
-
-	"gyre/internal/gocmd"
 )
 
 // This file decides which tests run, and in which order, as go test does with -run, -skip, -shuffle and -list.
@@ -129,40 +124,6 @@ func (p *Package) selectTests(c *Config) error {
 func (p *Package) HasExcludedTest(name string) bool {
 	files, _ := parseFiles(p.ExcludedTestFiles)
 	return slices.Contains(testNames(files), name)
-}
-
-// CgoOnlyTests returns the tests that go test would select, but whose files Gyre has left out because it builds without
-// cgo.
-func (p *Package) CgoOnlyTests(c *Config) (names []string) {
-	if os.Getenv("CGO_ENABLED") != "" || p.DetectsRaces() || c.Types {
-		return nil
-	}
-	with, without := build.Default, build.Default
-	for _, flag := range p.Flags {
-		if tags, ok := strings.CutPrefix(flag, "-tags="); ok {
-			with.BuildTags = strings.FieldsFunc(tags, func(r rune) bool { return r == ',' || r == ' ' })
-		}
-	}
-	with.CgoEnabled, without.CgoEnabled, without.BuildTags = true, false, with.BuildTags
-	files, _ := parseFiles(slices.DeleteFunc(slices.Clone(p.ExcludedTestFiles), func(file string) bool {
-		matchesWith, _ := with.MatchFile(filepath.Split(file))
-		matchesWithout, _ := without.MatchFile(filepath.Split(file))
-		return !matchesWith || matchesWithout
-	}))
-	if len(files) == 0 {
-		return nil
-	}
-	// Without a C compiler, go test does not use cgo either.
-	if gocmd.Getenv("CGO_ENABLED") != "1" {
-		return nil
-	}
-	run, _ := parsePattern(c.Run) // selectTests has checked both
-	skip, _ := parsePattern(c.Skip)
-	return slices.DeleteFunc(testNames(files), func(name string) bool {
-		selected, _ := matchTest(run, name)
-		skipped, skippedSubtests := matchTest(skip, name)
-		return !selected || c.Skip != "" && skipped && skippedSubtests == "" || slices.Contains(p.TestNames, name)
-	})
 }
 
 // shuffled returns the names in the order in which a test binary runs them with -test.shuffle=seed. It does not

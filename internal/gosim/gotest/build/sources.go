@@ -10,7 +10,7 @@ import (
 // Sources returns the packages outside the standard library and the module cache that the test binary of p is built
 // from.
 func (p *Package) Sources(ctx context.Context) ([]surroundings.Source, error) {
-	out, err := Go(ctx, inDir("list", p.goDir), surroundings.ListFlags(), p.Flags, p.Args)
+	out, err := p.Tool.Go(ctx, inDir("list", p.goDir), surroundings.ListFlags(), p.Flags, p.Args)
 	if err != nil {
 		return nil, err
 	}

@@ -42,25 +42,25 @@ type Impact struct {
 // the same flags.
 func Of(ctx context.Context, base *gitbase.Base, change *gitbase.Change, packages []*build.Package) []Impact {
 	impacts := make([]Impact, len(packages))
-	if len(packages) == 0 {
-		return impacts
-	}
-	before, after, err := listVersions(ctx, base, packages)
-	for i, p := range packages {
-		if err != nil || ctx.Err() != nil {
-			impacts[i].Reason = source.FirstError(errors.Join(err, ctx.Err()).Error())
-			continue
+	for _, group := range build.ByTool(packages) {
+		before, after, err := listVersions(ctx, base, group)
+		for _, p := range group {
+			i := slices.Index(packages, p)
+			if err != nil || ctx.Err() != nil {
+				impacts[i].Reason = source.FirstError(errors.Join(err, ctx.Err()).Error())
+				continue
+			}
+			impacts[i] = impactOn(p, before[p.Path+".test"], after[p.Path+".test"], change)
 		}
-		impacts[i] = impactOn(p, before[p.Path+".test"], after[p.Path+".test"], change)
 	}
 	return impacts
 }
 
-// listVersions lists the test binaries of the packages at the base and in the working tree.
+// listVersions lists the test binaries of the packages at the base and in the working tree. They have one Tool.
 func listVersions(
 	ctx context.Context, base *gitbase.Base, packages []*build.Package,
 ) (before, after map[string]*pkg, err error) {
-	flags := packages[0].Flags
+	tool, flags := packages[0].Tool, packages[0].Flags
 	if err := checkFlags(flags); err != nil {
 		return nil, nil, err
 	}
@@ -77,10 +77,10 @@ func listVersions(
 		}
 	}
 	known := loader{}
-	if after, err = known.list(ctx, ".", flags, pathsAfter, func(string) bool { return false }); err != nil {
+	if after, err = known.list(ctx, tool, ".", flags, pathsAfter, func(string) bool { return false }); err != nil {
 		return nil, nil, err
 	}
-	if before, err = known.list(ctx, baseDir, flags, pathsBefore, base.InWorkingTree); err != nil {
+	if before, err = known.list(ctx, tool, baseDir, flags, pathsBefore, base.InWorkingTree); err != nil {
 		return nil, nil, fmt.Errorf("the base cannot be read: %w", err)
 	}
 	return before, after, nil

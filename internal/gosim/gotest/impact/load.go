@@ -46,14 +46,14 @@ type loader map[digest]*pkg
 // list returns the test binaries of some packages and all their dependencies, by the names that go list has for them in
 // dir. isForeign reports whether a directory belongs to another version.
 func (known loader) list(
-	ctx context.Context, dir string, flags, paths []string, isForeign func(dir string) bool,
+	ctx context.Context, tool build.Tool, dir string, flags, paths []string, isForeign func(dir string) bool,
 ) (map[string]*pkg, error) {
 	listed := map[string]*pkg{}
 	if len(paths) == 0 {
 		return listed, nil
 	}
 	command := []string{"list", "-C", dir, "-e", "-test", "-deps", listedFields}
-	packages, err := build.GoList(ctx, command, flags, paths)
+	packages, err := tool.List(ctx, command, flags, paths)
 	for _, l := range packages {
 		if l.Dir != "" && !l.IsImmutable() && isForeign(l.Dir) {
 			return nil, fmt.Errorf("it would be built with %s of the working tree", l.ImportPath)

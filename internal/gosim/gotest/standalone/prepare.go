@@ -120,7 +120,7 @@ func (p *preparer) locate(ctx context.Context) (err error) {
 		p.Build = append(slices.Clip(p.Build), "-tags="+tags)
 	}
 	const nameAndModule = "{{.Name}} {{with .Module}}{{.Path}}{{end}}"
-	out, err := build.Go(ctx, []string{"list", "-f", nameAndModule}, p.Build, []string{p.file.Dir})
+	out, err := build.Tool{Cgo: true}.Go(ctx, []string{"list", "-f", nameAndModule}, p.Build, []string{p.file.Dir})
 	p.packageName, p.modulePath, _ = strings.Cut(strings.TrimSpace(string(out)), " ")
 	return err
 }
@@ -147,8 +147,8 @@ func (p *preparer) prepare(ctx context.Context, optimized bool) (*Replay, error)
 	}
 	pkg, at := t.Package, failure.Outcome.Described().At
 	r := &Replay{
-		Test: t, Binary: filepath.Join(p.Dir, pkg.Executable()), BuildFlags: flags, Env: overlay.BuildSettings(flags),
-		BeginsAt: pkg.PositionOfTest(t.Name), Optimized: optimized,
+		Test: t, Binary: filepath.Join(p.Dir, pkg.Executable()), BuildFlags: flags,
+		Env: overlay.BuildSettings(flags, pkg.Tool.Cgo), BeginsAt: pkg.PositionOfTest(t.Name), Optimized: optimized,
 	}
 	if at != "" {
 		r.FailsAt, r.Failure = pkg.AbsPath(at), pkg.Locate(at)
@@ -324,7 +324,7 @@ func (p *preparer) compile(ctx context.Context, r *Replay, replay *overlay.Repla
 		return err
 	}
 	args := []string{"test", "-c", "-vet=off", "-overlay", r.Overlay, "-o", r.Binary}
-	_, err = build.Go(ctx, args, r.BuildFlags, []string{r.Package.Path})
+	_, err = r.Package.Tool.Go(ctx, args, r.BuildFlags, []string{r.Package.Path})
 	return err
 }
 

@@ -1,0 +1,42 @@
+package build
+
+import (
+	"path"
+	"regexp"
+	"testing"
+
+	"gyre/internal/testkit/check"
+	"gyre/internal/testkit/fakebin"
+	"gyre/internal/testkit/need"
+)
+
+func TestPackagesHaveTheFilesThatGoTestBuilds(t *testing.T) {
+	need.Programs(t, "gcc")
+	const test, usesC = "package p\nimport \"testing\"\nfunc TestA(*testing.T) {}\n", "package p\nimport \"C\"\n"
+	const fallback = "//go:build !cgo\n\npackage p\n"
+	fakebin.EnterModule(t, "m", map[string]string{
+		"plain/a_test.go": test, "plain/a.go": "package p\nimport _ \"os/user\"\n", // That has a file with cgo.
+		"both/a_test.go": test, "both/c.go": usesC, "both/fallback.go": fallback,
+		"only/c.go":        usesC,
+		"never/a.go":       fallback,
+		"importer/a.go":    "package p\nimport _ \"m/both\"\n",
+		"xtest/a_test.go":  "package p_test\nimport _ \"m/importer\"\n",
+		"tagged/a_test.go": "//go:build cgo\n\n" + test, "tagged/a.go": "package p\n",
+	})
+	list := func(pattern string) map[string]bool {
+		packages, err := List(t.Context(), &Config{Patterns: []string{pattern}}, regexp.MustCompile(""))
+		check.Must(t, err)
+		usesCgo := map[string]bool{}
+		for _, p := range packages {
+			usesCgo[path.Base(p.Path)] = p.Tool.Cgo
+		}
+		return usesCgo
+	}
+	t.Setenv("CGO_ENABLED", "")
+	check.Equal(t, "by default", list("./..."),
+		map[string]bool{"plain": false, "both": true, "only": true, "importer": true, "xtest": true, "tagged": true})
+	check.Equal(t, "a package that is only imported", list("./xtest"), map[string]bool{"xtest": true})
+	t.Setenv("CGO_ENABLED", "0")
+	check.Equal(t, "if the user turns cgo off", list("./..."),
+		map[string]bool{"plain": false, "both": false, "never": false, "importer": false, "xtest": false, "tagged": false})
+}
