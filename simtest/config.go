@@ -35,7 +35,8 @@ type Config struct {
 	// during faults: the hosts keep returning to the same state, or the run without faults lacks them.
 	Relapses int
 
-	// default link; zero latency is 5ms. If it has no jitter, some plans add one
+	// Link is the default link; zero latency is 5ms. If it has no jitter, some plans add one. Programs have lines of their
+	// hosts for that instead, and their own limits in place of Events and Patience.
 	Link     sim.Link
 	Events   uint64        // maximum number of events in a run; 0 is a million
 	Patience time.Duration // maximum duration of a single step in real time; 0 is a minute

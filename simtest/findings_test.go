@@ -340,3 +340,40 @@ func TestNamedSeedsHaveAllFaults(t *testing.T) {
 		t.Error(r)
 	}
 }
+
+func TestCredentialsAreNeitherSavedNorPrinted(t *testing.T) {
+	c := simtest.Config{Dir: t.TempDir(), Seeds: 2}
+	test := func(password string, flags ...string) *testRun {
+		return goTest(t, func(tb testing.TB) {
+			simtest.Test(tb, c, func(b *simtest.Bed[word]) {
+				b.AddProcess("app", func(*simtest.Process[word]) {})
+				b.Eventually("connected", func() error { return errors.New("refused with password=" + password) })
+			})
+		}, flags...)
+	}
+	r := test("madeupHorse")
+	r.expect(t, true, "refused with password=***")
+	test("madeupHorse", "gyre.accept", "later").expect(t, false)
+	text, err := os.ReadFile(savedFiles(t, c.Dir)[0])
+	if err != nil || strings.Contains(r.output+string(text), "madeup") {
+		t.Errorf("error %v, output and file:\n%s\n%s", err, r.output, text)
+	}
+	test("madeupStaple").expect(t, false, "1 known")
+}
+
+func TestFaultsThatCannotOccurGiveNoVerdict(t *testing.T) {
+	test := func(faults ...string) *testRun {
+		return goTest(t, func(tb testing.TB) {
+			c := simtest.Config{Dir: t.TempDir(), Seeds: 3, Faults: faults, Immune: []string{"cloud", "reconciler"}}
+			simtest.Test(tb, c, volumes{}.build)
+		})
+	}
+	test("crash").expect(t, true, "no fault of Config.Faults had anything to act on")
+	test("crash", "slow").expect(t, false, "never injected: crash")
+}
+
+func TestProgramsRefuseALinkThatTheyWouldIgnore(t *testing.T) {
+	goTest(t, func(tb testing.TB) {
+		simtest.TestPrograms(tb, simtest.Config{Link: sim.Link{Latency: sim.Second}}, "host n1 runs .", nil)
+	}).expect(t, true, "Config.Link does not apply")
+}

@@ -15,6 +15,7 @@ import (
 // gaps collects what a search has not tested or not decided, so that a pass does not mislead.
 type gaps struct {
 	faults    []string              // those that the test has listed itself
+	hasTarget bool                  // one of those has had something to act on
 	timers    map[timerName]bool    // whether each has fired in any run
 	unproven  map[string]busiestRun // by the name of the check
 	unchecked map[string]string     // why a run has left a Stable check without a verdict, by its name
@@ -52,9 +53,11 @@ func (g *gaps) add(seed sim.Seed, o *outcome, limitsFaults bool) {
 	}
 }
 
-// notes returns a sentence for each gap. injected counts the directives by their verbs.
-func (g *gaps) notes(injected map[string]int) (lines []string) {
-	lines = slices.Sorted(maps.Values(g.unchecked))
+// notes returns a note for each gap. injected counts the directives by their verbs.
+func (g *gaps) notes(injected map[string]int) (notes []cli.Note) {
+	for _, text := range slices.Sorted(maps.Values(g.unchecked)) {
+		notes = append(notes, cli.Remark(cli.OneRun, "%s", text))
+	}
 	for _, name := range slices.Sorted(maps.Keys(g.unproven)) {
 		run := g.unproven[name]
 		format := "%q passed and failed again %d times with seed %s, which may be a workload or an oscillation; " +
@@ -62,7 +65,7 @@ func (g *gaps) notes(injected map[string]int) (lines []string) {
 		if run.isStable {
 			format = "%q changed %d times with seed %s, which may be progress or an oscillation"
 		}
-		lines = append(lines, fmt.Sprintf(format, name, run.changes, run.seed))
+		notes = append(notes, cli.Remark(cli.Advice, format, name, run.changes, run.seed))
 	}
 	var idle []string
 	for name, hasFired := range g.timers {
@@ -72,17 +75,34 @@ func (g *gaps) notes(injected map[string]int) (lines []string) {
 	}
 	if len(idle) > 0 {
 		slices.Sort(idle)
-		lines = append(lines, "set, but never fired in any run: "+cli.Few(slices.Compact(idle)))
+		notes = append(notes, cli.Remark(cli.Limit, "set, but never fired in any run: %s", cli.Few(slices.Compact(idle))))
 	}
 	if unused := filter(g.faults, func(verb string) bool { return injected[verb] == 0 }); len(unused) > 0 {
-		lines = append(lines, "listed in Config.Faults, but never injected: "+cli.Few(unused)+
-			"; a fault needs a host that is not immune, or a link, connection or lane in use")
+		notes = append(notes, cli.Remark(cli.NotApplicable, "listed in Config.Faults, but never injected: %s; %s",
+			cli.Few(unused), faultNeeds))
 	}
 	if g.shortened > 0 {
-		lines = append(lines, cli.Plural(g.shortened, "run")+" used up Config.Events after the last fault; "+
-			"raise it to check the invariants for longer")
+		notes = append(notes, cli.Remark(cli.Limit, "%s used up Config.Events after the last fault; "+
+			"raise it to check the invariants for longer", cli.Plural(g.shortened, "run")))
 	}
-	return lines
+	return notes
+}
+
+const faultNeeds = "a fault needs a host that is not immune, or a link, connection or lane in use"
+
+// hasTarget reports whether one of the faults that the test has listed has something to act on in the world b, whose
+// run has had the outcome o. It does if that is not known.
+func (s *subject[M]) hasTarget(b *Bed[M], o *outcome) bool {
+	return o.usage == nil || slices.ContainsFunc(s.stated.Faults, func(verb string) bool {
+		kind, _ := findFault(verb)
+		switch {
+		case verb == loseVerb:
+			return len(o.datagrams) > 0
+		case kind.Usage.Links():
+			return len(o.usage.pairs(verb)) > 0
+		}
+		return len(faultTargets(s.config, b, kind)) > 0
+	})
 }
 
 // A timerName identifies a timer across runs: that of a node by its host and ID, and that of a process by its callback.

@@ -65,6 +65,10 @@ func TestPrograms(t testing.TB, c Config, hosts string, body func(*Cluster)) {
 		return
 	}
 	t.Cleanup(func() { testsOfPrograms.Delete(t.Name()) })
+	if c.Link != (sim.Link{}) {
+		t.Error("Config.Link does not apply to programs: add a line such as link n1<->n2 latency=5ms to the hosts")
+		return
+	}
 	// Real programs are slower to run than the nodes of Test, so these defaults are smaller.
 	c.Seeds = cmp.Or(c.Seeds, 10)
 	c.Settle = cmp.Or(c.Settle, 30*sim.Second)

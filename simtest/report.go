@@ -61,11 +61,11 @@ func (r *Report) String() string {
 	if r.histories > 0 {
 		further += fmt.Sprintf(", %d of %d histories had results to check", r.checkedHistories, r.histories)
 	}
-	if r.canonGap != "" {
-		note = "\n" + r.canonGap
+	if r.canonGap != "" { // The checks still have their deadlines.
+		note = "\n" + cli.Remark(cli.Advice, "%s", r.canonGap).String()
 	}
-	for _, line := range r.gaps.notes(r.Drawn) {
-		note += "\nnote: " + line
+	for _, n := range r.gaps.notes(r.Drawn) {
+		note += "\n" + n.String()
 	}
 	return fmt.Sprintf("%s, %d events in %s of virtual time, %d converged, %d run twice%s\ninjected: %s%s",
 		cli.Plural(r.Seeds, "seed"), r.Events, display.Time(r.Virtual), r.Resting, r.Twice, further,

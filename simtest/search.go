@@ -100,6 +100,7 @@ func (s *subject[M]) runSeed(seed sim.Seed, checkDeterminism bool, report *Repor
 	if checkDeterminism && len(o.violations) == 0 {
 		report.Twice++
 	}
+	report.gaps.hasTarget = report.gaps.hasTarget || s.hasTarget(b, o)
 	s.count(report, seed, p.Steps, o)
 	return p, o, b
 }

@@ -439,6 +439,12 @@ func (s *planSubject) Unfinished() (problems []campaign.Problem) {
 			Reason: "linearizability was not checked: no read returned in any run",
 		})
 	}
+	if g := s.report.gaps; s.report.Seeds > 1 && len(g.faults) > 0 && !g.hasTarget {
+		problems = append(problems, campaign.Problem{
+			Outcome: cli.Inconclusive, Remedy: "List faults that can occur, or none.",
+			Reason: "no fault of Config.Faults had anything to act on: " + faultNeeds,
+		})
+	}
 	if s.overflowed {
 		problems = append(problems, campaign.Problem{
 			Outcome: cli.Inconclusive, Remedy: "Make the messages of the checks less variable.",

@@ -57,6 +57,12 @@ var (
 		"Run them without --leaks" + orWaive}
 	tooManyMessages = obstacle{"", "one of their checks fails with too many different messages to tell them apart",
 		"Print the data of the check with %q or in brackets."}
+	notExhaustive = obstacle{"incomplete", "--all has not covered every interleaving",
+		"Raise --for, make the tests smaller, leave them out with -run" + orWaive}
+	typeWithoutTime = obstacle{"", "the limit on CPU time was reached before any of their calls ran",
+		"Give more time with --for."}
+	lacksCPUs = obstacle{"cpu", "they have not run with every value of -cpu",
+		"Run gyre test once for each value, shorten their waits" + orWaive}
 	testIsGone = obstacle{"missing", "they have saved schedules, but no longer exist",
 		"Rename their directories in testdata/gyre, delete those" + orWaive}
 )
@@ -126,6 +132,9 @@ func (s *subject) Unfinished() (problems []campaign.Problem) {
 		if now := t.Current(); now.FailOnLeak && (now.RealTime || len(now.Apart) > 0) && !s.search.WasSkipped(t) {
 			problems = append(problems, s.problem(now, leaksUnchecked, now.RealTimeReason))
 		}
+		if why := s.whyNotExhaustive(t); why != "" {
+			problems = append(problems, s.problem(t.Test, notExhaustive, why))
+		}
 	}
 	for _, group := range s.search.Groups() {
 		if s.search.WasCrowdedOut(group) && !s.hasFailed(group.Test) {
@@ -145,6 +154,20 @@ func (s *subject) Unfinished() (problems []campaign.Problem) {
 	return slices.Concat(problems, s.problems, s.notTaken())
 }
 
+// whyNotExhaustive says why Config.All has not covered every interleaving of t. It returns "" if it has, if that was not
+// asked for, or if t has failed or lacks a verdict for another reason.
+func (s *subject) whyNotExhaustive(t *search.State) string {
+	switch {
+	case !s.All || len(s.Files) > 0 || !t.IsReady() || s.search.WasSkipped(t) || s.hasFailed(t.Test):
+		return ""
+	case t.Exhaustive == nil:
+		return "the search ended before its turn"
+	case t.Exhaustive.Proven():
+		return ""
+	}
+	return t.Exhaustive.String()
+}
+
 // hasFailed reports whether a finding has been shown for t that fails the run, and is not about to be accepted. For a
 // group, that of any test in its package counts.
 func (s *subject) hasFailed(t runner.Test) bool {
@@ -155,31 +178,35 @@ func (s *subject) hasFailed(t runner.Test) bool {
 }
 
 // withoutCalls returns the generated tests of which no input has run. With Config.Types the summary lists those, and it
-// is a problem only if there is no other.
+// is a problem only if there is no other, or if they were not even tried.
 func (s *subject) withoutCalls() (problems []campaign.Problem) {
 	hasCalls := false
+	var untried []campaign.Problem
 	for _, t := range s.search.Tests() {
 		wasSearched := t.IsGenerated() && t.IsReady() && !t.IsStopped() && len(s.Files) == 0 && !s.ended
-		if n := t.Covered(); wasSearched && n.Checked == 0 {
+		switch n := t.Covered(); {
+		case wasSearched && n.Checked+n.Discarded == 0 && s.search.WasCutByTime(t):
+			untried = append(untried, s.problem(t.Test, typeWithoutTime, ""))
+		case wasSearched && n.Checked == 0:
 			problems = append(problems, s.problem(t.Test, noCalls, fmt.Sprint(n.Discarded, " programs were discarded")))
-		} else if len(n.Methods) > 0 {
+		case len(n.Methods) > 0:
 			hasCalls = true
 		}
 	}
 	switch {
 	case s.Types && hasCalls:
-		return nil
-	case s.Types && len(problems) == 0:
+		return untried
+	case s.Types && len(problems)+len(untried) == 0:
 		return []campaign.Problem{{
 			Outcome: cli.Inconclusive, Name: strings.Join(s.Patterns, " "), Reason: "they have no type that --types can test",
 			Remedy: "Write a function Concurrent... for the types that are meant for concurrent use.",
 		}}
 	}
-	return problems
+	return append(problems, untried...)
 }
 
 // addUnclear notes that the search has reason to doubt that a test passes under go test.
 func (s *subject) addUnclear(t runner.Test, why search.Doubt, detail string) {
 	s.addProblem(t, map[search.Doubt]obstacle{search.DoubtTimeout: outlastsTimeout,
-		search.DoubtTogether: unclearTogether}[why], detail)
+		search.DoubtTogether: unclearTogether, search.DoubtCPUs: lacksCPUs}[why], detail)
 }

@@ -194,3 +194,14 @@ func TestConstantFailureIsSavedOnlyToBeAccepted(t *testing.T) {
 		check.Equal(t, "files, is green", []any{len(files), s.Outcome() == cli.Holds}, []any{c.files, c.files > 0})
 	}
 }
+
+func TestTestThatMissesAValueOfCPUIsNotGreen(t *testing.T) {
+	f := fakerun.New(t, fakebin.Passes)
+	f.Worker.Flags.CPU = []int{1, 4}
+	check.Equal(t, "a quick test", listProblems(searchBriefly(t, f, Config{})), nil)
+	// The plain run leaves out a test that waits so long.
+	f.Set(fakebin.Always(fakebin.Result{Output: fmt.Sprintf("\x00gyre: result\tTestA\tpass\t%d\n", time.Minute)}))
+	check.Equal(t, "a slow test", listProblems(searchBriefly(t, f, Config{})), []string{"TestA cpu: "})
+	f.Worker.Flags.CPU = []int{4}
+	check.Equal(t, "a slow test with one value", listProblems(searchBriefly(t, f, Config{})), nil)
+}

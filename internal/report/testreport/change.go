@@ -13,7 +13,7 @@ import (
 // printImpact says how many tests the change can affect, and why that is all tests of a package.
 func printImpact(w io.Writer, r *gotest.Result) {
 	if r.ChangeErr != nil {
-		printLines(w, "The change is not known, so all tests count as affected: %v.", r.ChangeErr)
+		printRemark(w, cli.Advice, "The change is not known, so all tests count as affected: %v.", r.ChangeErr)
 	}
 	if !r.SparesUnaffected || r.Tests() == 0 {
 		return
@@ -22,7 +22,7 @@ func printImpact(w io.Writer, r *gotest.Result) {
 	if n := r.Tests() - r.Affected; n > 0 {
 		text += fmt.Sprintf(" It cannot affect %d, which got no seeds.", n)
 	}
-	printLines(w, "%s", text)
+	printRemark(w, cli.Exempted, "%s", text)
 	packages := map[string][]string{}
 	for _, p := range r.Packages {
 		if p.AllAffected != "" {
@@ -30,7 +30,7 @@ func printImpact(w io.Writer, r *gotest.Result) {
 		}
 	}
 	for _, reason := range slices.Sorted(maps.Keys(packages)) {
-		printLines(w, "All tests of %s count as affected: %s.", cli.Few(packages[reason]), reason)
+		printRemark(w, cli.Advice, "All tests of %s count as affected: %s.", cli.Few(packages[reason]), reason)
 	}
 }
 

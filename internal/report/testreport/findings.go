@@ -25,7 +25,7 @@ func (c *Command) withCommand(f gotest.Finding) finding.Finding {
 func printStale(w io.Writer, r *gotest.Result) {
 	for _, f := range r.Details {
 		if f.State == finding.Stale && f.Detail != "" {
-			printLines(w, "%s is stale: %s.", f.Files[0], f.Detail)
+			printRemark(w, cli.Stale, "%s is stale: %s.", f.Files[0], f.Detail)
 		}
 	}
 }

@@ -45,7 +45,7 @@ func (c *Command) printGenerated(w io.Writer, r *gotest.Result) {
 	printUntested(w, len(tests), untested)
 	if c.Verbose {
 		for _, o := range plain {
-			printLines(w, "left out: %s.%s: %s", o.pkg, o.Type, source.Printable(o.Reason))
+			printRemark(w, cli.NotApplicable, "left out: %s.%s: %s", o.pkg, o.Type, source.Printable(o.Reason))
 		}
 	} else if len(plain) > 0 {
 		printLines(w, "Add -v for %s, such as plain data.", cli.Plural(len(plain), "other type"))
@@ -86,11 +86,11 @@ func printCoverage(w io.Writer, t generatedTest, hasPassed bool) {
 		printLines(w, "%s:", t.Name)
 	}
 	if len(n.Configuration) > 0 {
-		printLines(w, "  configuration, so called only first (//gyre:concurrent overrules that): %s",
+		printRemark(w, cli.NotApplicable, "  configuration, so called only first (//gyre:concurrent overrules that): %s",
 			strings.Join(n.Configuration, ", "))
 	}
 	for _, reason := range n.LeftOut {
-		printLines(w, "  not called: %s", source.Printable(reason))
+		printRemark(w, cli.NotApplicable, "  not called: %s", source.Printable(reason))
 	}
 }
 
@@ -144,7 +144,7 @@ func printUntested(w io.Writer, tested int, untested []omission) {
 	}
 	printLines(w, "%s", line)
 	for _, o := range untested {
-		printLines(w, "  %s.%s: %.200s", o.pkg, o.Type, source.Printable(o.Reason))
+		printRemark(w, cli.NotApplicable, "  %s.%s: %.200s", o.pkg, o.Type, source.Printable(o.Reason))
 		fmt.Fprintf(w, "    %s { return ... }\n", source.Printable(o.Constructor))
 	}
 }

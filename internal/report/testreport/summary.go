@@ -65,16 +65,16 @@ func (c *Command) printSummary(w io.Writer, r *gotest.Result) {
 	printImpact(w, r)
 	missed, barelySearched := missedBugs(r)
 	if missed != "" {
-		printLines(w, "%s", missed)
+		printRemark(w, cli.Limit, "%s", missed)
 	}
 	if missed != "" || !c.NamesSeeds { // Whoever asks for a few seeds knows that they are few.
 		c.printBarelySearched(w, barelySearched)
 	}
 	if r.Outcome() == cli.Holds && r.LacksRaceDetector() {
-		printLines(w, "Data races were not checked. Add -race for that.")
+		printRemark(w, cli.Advice, "Data races were not checked. Add -race for that.")
 	}
 	if len(r.CutByTime) > 0 {
-		printLines(w, "The limit on CPU time cut the search of %s, so another machine may get further. "+
+		printRemark(w, cli.Limit, "The limit on CPU time cut the search of %s, so another machine may get further. "+
 			"--seeds and --for have no such limit.", cli.Few(names(r.CutByTime)))
 	}
 	r.Reach.Print(w)
@@ -202,7 +202,7 @@ func (c *Command) printBarelySearched(w io.Writer, tests []runner.Test) {
 	for _, t := range tests {
 		list = append(list, fmt.Sprintf("%s (%d)", t.Name, t.Seeds))
 	}
-	printLines(w, "Too few seeds to mean much: %s. To run more:", cli.Few(list))
+	printRemark(w, cli.Limit, "Too few seeds to mean much: %s. To run more:", cli.Few(list))
 	first := tests[0]
 	words := append(c.beginCommand(first.Package), "--for", "5m", "-run", "^"+first.Name+"$")
 	fmt.Fprintf(w, "  %s\n", finishCommand(words, first.Package, c.Args))
@@ -227,7 +227,7 @@ func (c *Command) printExhaustive(w io.Writer, r *gotest.Result) {
 		searched = true
 	}
 	if searched {
-		printLines(w, "Exhaustive over interleavings only: random values and delays were sampled.")
+		printRemark(w, cli.Limit, "Exhaustive over interleavings only: random values and delays were sampled.")
 	}
 }
 
@@ -236,20 +236,23 @@ const needsEarlierTests = "fails when run alone, also under go test -run, so the
 // printFallbacks names the tests that passed only in real time or after other tests, and says why.
 // It also names the packages whose tests could not be searched together.
 func printFallbacks(w io.Writer, r *gotest.Result) {
+	limit := func(format string, args ...any) {
+		paragraph{text: cli.Remark(cli.Limit, format, args...).Text}.print(w, 0)
+	}
 	for _, s := range r.Separations {
-		paragraph{text: "Gyre stopped running the tests of " + s.Package.Path + " together: " + s.Reason}.print(w, 0)
+		limit("Gyre stopped running the tests of %s together: %s", s.Package.Path, s.Reason)
 	}
 	for _, t := range r.Passed {
 		// t.After names the earlier tests that had to run first.
 		if t.After != "" {
-			paragraph{text: fmt.Sprintf("%s (%s) %s", t.Name, t.Package.Path, needsEarlierTests)}.print(w, 0)
+			limit("%s (%s) %s", t.Name, t.Package.Path, needsEarlierTests)
 		}
 		if t.RealTime {
-			paragraph{text: fmt.Sprintf("%s (%s) passed with %s in real time. It fails in virtual time: %s",
-				t.Name, t.Package.Path, cli.Plural(int(t.Seeds), "seed"), t.RealTimeReason)}.print(w, 0)
+			limit("%s (%s) passed with %s in real time. It fails in virtual time: %s",
+				t.Name, t.Package.Path, cli.Plural(int(t.Seeds), "seed"), t.RealTimeReason)
 		} else if len(t.Apart) > 0 {
-			paragraph{text: fmt.Sprintf("%s (%s) was simulated without %s, which passed in real time. In virtual time: %s",
-				t.Name, t.Package.Path, describeApart(t), t.RealTimeReason)}.print(w, 0)
+			limit("%s (%s) was simulated without %s, which passed in real time. In virtual time: %s",
+				t.Name, t.Package.Path, describeApart(t), t.RealTimeReason)
 		}
 	}
 }
@@ -270,7 +273,8 @@ const maxFindings = 20
 func printLeaks(w io.Writer, r *gotest.Result) {
 	leaks, tests := r.Leaks()
 	for _, leak := range leaks[:min(len(leaks), maxFindings)] {
-		paragraph{subjectAndVerb(tests[leak], "leak") + " a goroutine under every schedule:", leak.Rows()}.print(w, 0)
+		note := cli.Remark(cli.Advice, "%s a goroutine under every schedule:", subjectAndVerb(tests[leak], "leak"))
+		paragraph{note.Text, leak.Rows()}.print(w, 0)
 	}
 	if n := len(leaks) - maxFindings; n > 0 {
 		fmt.Fprintf(w, "and %s\n", cli.Plural(n, "more leak"))
@@ -284,8 +288,9 @@ func printLeaks(w io.Writer, r *gotest.Result) {
 func printLockInversions(w io.Writer, r *gotest.Result) {
 	inversions, tests := r.LockInversions()
 	for _, inversion := range inversions[:min(len(inversions), maxFindings)] {
-		text := "warning: " + subjectAndVerb(tests[inversion], "acquire") + " two locks in both orders, which can deadlock:"
-		paragraph{text, inversion.Rows()}.print(w, 0)
+		note := cli.Remark(cli.Advice, "%s two locks in both orders, which can deadlock:",
+			subjectAndVerb(tests[inversion], "acquire"))
+		paragraph{note.String(), inversion.Rows()}.print(w, 0)
 	}
 	if n := len(inversions) - maxFindings; n > 0 {
 		fmt.Fprintf(w, "and %s\n", cli.Plural(n, "more pair"))

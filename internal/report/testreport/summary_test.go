@@ -46,7 +46,7 @@ func sampleResult() *gotest.Result {
 func TestSummaryCountsAndWarns(t *testing.T) {
 	var b strings.Builder
 	new(Command).Rest(&b, sampleResult())
-	const want = `warning: TestA and 1 more test acquire two locks in both orders, which can
+	const want = `note: TestA and 1 more test acquire two locks in both orders, which can
   deadlock:
   a.go:1    a.Lock()  (locks A)
   a.go:2    b.Lock()  (then B)

@@ -88,6 +88,11 @@ func formatTable(rows []source.Row, indent, width int) (lines []string) {
 	return lines
 }
 
+// printRemark prints a note that is a sentence of the summary, and so has no label.
+func printRemark(w io.Writer, kind cli.NoteKind, format string, args ...any) {
+	printLines(w, "%s", cli.Remark(kind, format, args...).Text)
+}
+
 // printLines prints formatted text. It wraps lines only on a terminal, so that scripts find them whole.
 func printLines(w io.Writer, format string, args ...any) {
 	width := cli.Width(cli.Unlimited)

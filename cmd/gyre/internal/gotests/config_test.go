@@ -30,7 +30,9 @@ func parseTestFlags(t *testing.T, goFlags string, args ...string) (*gotest.Confi
 	if err != nil {
 		t.Fatalf("%q: %v", args, err)
 	}
-	env.applyGoFlags(cmd, goFlags)
+	if err := env.applyGoFlags(cmd, goFlags); err != nil {
+		t.Fatal(err)
+	}
 	c, err := f.config(cmd, cmd.Flags().Args())
 	if err != nil {
 		t.Fatalf("%q: %v", args, err)
@@ -98,7 +100,7 @@ func TestTestFlagsBecomeTheRunnersConfig(t *testing.T) {
 }
 
 func TestGOFLAGSAreDefaults(t *testing.T) {
-	const goFlags = `-short -run=A --race -json -mod=mod '-ldflags=-s -w' -u -bench=. -vet=off -count=x -count=1` + "\n"
+	const goFlags = `-short -run=A --race -json -mod=mod '-ldflags=-s -w' -u -benchmem -vet=off -count=1` + "\n"
 	have, env := parseTestFlags(t, goFlags, "-run", "B", ".")
 	if want, _ := parseTestFlags(t, "", strings.Fields("-short -run B -race -json -vet=off -count 1 .")...); !reflect.DeepEqual(have, want) {
 		t.Errorf("have %+v\nwant %+v", have, want)
@@ -110,9 +112,18 @@ func TestGOFLAGSAreDefaults(t *testing.T) {
 		}
 		return nil
 	})
-	if len(env.warnings) != 2 || !strings.HasPrefix(env.warnings[0], "-bench in GOFLAGS is ignored: computing takes") ||
+	if len(env.notes) != 1 || !strings.HasPrefix(env.notes[0].Text, "-benchmem in GOFLAGS has no effect") ||
 		os.Getenv("GOFLAGS") != "before" {
-		t.Errorf("warnings %q, GOFLAGS afterwards %q", env.warnings, os.Getenv("GOFLAGS"))
+		t.Errorf("notes %q, GOFLAGS afterwards %q", env.notes, os.Getenv("GOFLAGS"))
+	}
+}
+
+func TestGOFLAGSThatWouldBeDroppedAreRefused(t *testing.T) {
+	for _, word := range []string{"-overlay=o.json", "-msan", "-exec=wrap", "-bench=.", "-buildmode=pie", "-count=x"} {
+		err := new(goEnvironment).applyGoFlags(Command(), "-short "+word)
+		if name, _, _ := strings.Cut(word, "="); err == nil || !strings.Contains(err.Error(), name) {
+			t.Errorf("%s gives the error %v", word, err)
+		}
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"io"
 	"strings"
 
+	"gyre/internal/cli"
 	"gyre/internal/gosim/sandbox"
 	"gyre/internal/wrap"
 )
@@ -23,8 +24,8 @@ func isolateTests(stderr io.Writer, allowNetwork bool) (cleanup func(), err erro
 		return func() {}, sandbox.Enter()
 	}
 	const width = 80
-	notice := fmt.Sprintf("gyre: running without a sandbox (%v). Tests that need real time, a real socket or a "+
-		"child process get no verdict; --network runs them too.", whyUnavailable)
+	notice := cli.Remark(cli.Advice, "gyre: running without a sandbox (%v). Tests that need real time, a real socket "+
+		"or a child process get no verdict; --network runs them too.", whyUnavailable).Text
 	fmt.Fprintln(stderr, strings.Join(wrap.Words(notice, width), "\n"))
 	if advice := sandbox.Advice(); advice != "" {
 		fmt.Fprintln(stderr, advice)

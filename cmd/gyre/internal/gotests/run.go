@@ -68,8 +68,8 @@ func (f *testFlags) runTests(cmd *cobra.Command, args []string) error {
 				"network here (%w); write a function Concurrent... for each type instead", err)
 		}
 	}
-	for _, warning := range env.warnings {
-		fmt.Fprintf(&notices, "gyre: warning: %s\n", warning)
+	for _, note := range env.notes {
+		fmt.Fprintf(&notices, "gyre: %s\n", note)
 	}
 	return env.during(func() (err error) {
 		// Entering the sandbox may have started the command again, so the base is looked up anew.

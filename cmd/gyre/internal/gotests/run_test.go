@@ -147,8 +147,9 @@ func TestUnsavedScheduleIsPrintedAndReported(t *testing.T) {
 func TestJUnitTellsExhaustiveFromIncomplete(t *testing.T) {
 	longtest.BeforeMerge(t, "it compiles the standard library once more")
 	m := newTestModule(t, map[string]string{"store/example_test.go": "package store\nfunc Example() {\n// Output:\n}\n"})
-	m.run("gyre test ./store -run 'Load|Example' --all --seeds 1..1 --junit r.xml --summary r.md && cat r.md", 0,
-		`^\| Example \| shop/store \| examples, `)
+	m.run("gyre test ./store -run 'Load|Example' --all --seeds 1..1 --junit r.xml --summary r.md", 3,
+		`--all has not covered`, `^  Example incomplete: REASON`)
+	m.run("cat r.md", 0, `^\| Example \| shop/store \| examples, `)
 	var suites struct {
 		Cases []struct {
 			Name     string `xml:"name,attr"`
@@ -307,4 +308,37 @@ func TestPackagesWithoutTestsPassIfTheyBuild(t *testing.T) {
 	m.run("gyre test ./broken", command.ExitBadUsage, `\[build failed\]`)
 	m.run("gyre test -cpu 1,0 ./untested", command.ExitBadUsage, "write numbers from 1 to 1024")
 	m.run("gyre test -parallel 0 ./untested", command.ExitBadUsage, "write a number from 1")
+}
+
+func TestCodeWithCgoIsTestedInPlaceOfItsFallback(t *testing.T) {
+	longtest.BeforeMerge(t, "it compiles parts of the standard library with cgo")
+	need.Programs(t, "gcc")
+	m := newTestModule(t, map[string]string{
+		"c/c.go":        "package c\n// static int two() { return 3; }\nimport \"C\"\nfunc two() int { return int(C.two()) }",
+		"c/fallback.go": "//go:build !cgo\n\npackage c\nfunc two() int { return 2 }",
+		"c/c_test.go":   "package c\nimport \"testing\"\nfunc TestTwo(t *testing.T) { if two() != 2 { t.Fatal(\"not two\") } }",
+	})
+	m.run("CGO_ENABLED=0 gyre test ./c --seeds 1..1", 0)
+	m.run("CGO_ENABLED= gyre test ./c ./store -run 'Two|Load' --seeds 1..1", command.ExitViolated, "not two", `^ok\s+shop/store`)
+}
+
+func TestCredentialsAreNeitherSavedNorPrinted(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs several campaigns")
+	m := newTestModule(t, map[string]string{"pool/a_test.go": `package a
+import ("os"; "sync/atomic"; "testing")
+func TestPool(t *testing.T) {
+	var ready atomic.Bool
+	go ready.Store(true)
+	if ready.Load() {
+		t.Errorf("no pool for %s with token=%s", os.Getenv("DATABASE_URL"), os.Getenv("API_TOKEN"))
+	}
+}`})
+	m.env = []string{"DATABASE_URL=postgres://app:madeupHorse@db/app", "API_TOKEN=madeupStaple"}
+	m.run("gyre test ./pool -v --junit r.xml --sarif r.sarif --summary r.md --html r.html >log 2>&1", command.ExitViolated)
+	m.run("gyre test ./pool -json >events 2>&1", command.ExitViolated)
+	m.run("! grep -r madeup . && cat pool/testdata/gyre/TestPool/*", 0, `^cause: .*no pool for .*token=\*\*\*`)
+
+	m.run("gyre test ./pool --accept later", 0)
+	m.env = []string{"DATABASE_URL=postgres://app:madeupMule@db/app", "API_TOKEN=madeupClip"}
+	m.run("gyre test ./pool", 0, "Findings: 1 known")
 }

@@ -35,7 +35,9 @@ var (
 )
 
 // Proven reports whether every interleaving of the test passes.
-func (e *Result) Proven() bool { return e.Obstacle == nil && e.Complete }
+func (e *Result) Proven() bool {
+	return e.Obstacle == nil && e.Complete && !e.Failed && !e.leaksUnchecked
+}
 
 // String says what the search has shown, or why it could not finish.
 func (e *Result) String() string {
@@ -52,6 +54,8 @@ func (e *Result) coverage() string {
 		return fmt.Sprintf("%v; if every yield lets another goroutine run, %s", e.Obstacle, allPass(e.fairInterleavings))
 	case e.Obstacle != nil:
 		return e.Obstacle.Error()
+	case e.Failed:
+		return "the search stopped at a failure"
 	case e.Complete:
 		return allPass(e.Distinct)
 	// e.Bound is the number of preemptions up to which all schedules were run; negative if none was.
@@ -91,7 +95,7 @@ func Search(w *runner.Worker, t runner.Test, outOfTime func() bool) (*Result, *r
 		return e, failed
 	}
 	fair, failed := explore(w, t, overlay.FairYield, outOfTime)
-	if fair.Proven() {
+	if fair.Obstacle == nil && fair.Complete {
 		e.fairInterleavings, e.leaksUnchecked = fair.Distinct, fair.leaksUnchecked
 	}
 	return e, failed

@@ -20,6 +20,7 @@ func TestExhaustiveResultSaysHowFarTheSearchGot(t *testing.T) {
 		"the only interleaving passes":                           {Result: dpor.Result{Complete: true, Distinct: 1}},
 		"all 2 interleavings pass":                               {Result: dpor.Result{Complete: true, Distinct: 2}},
 		"no time was left for the search":                        {Result: dpor.Result{Bound: -1}},
+		"the search stopped at a failure":                        {Result: dpor.Result{Failed: true}},
 		"the schedule with 0 preemptions passes (9 runs)":        {Result: dpor.Result{Runs: 9}},
 		"all schedules with at most 2 preemptions pass (9 runs)": {Result: dpor.Result{Runs: 9, Bound: 2}},
 		"all 2 interleavings pass; not checked in all of them: leaks besides the tolerated ones": {
@@ -37,7 +38,7 @@ func TestExhaustiveResultSaysHowFarTheSearchGot(t *testing.T) {
 		},
 	} {
 		check.Equal(t, "description", e.String(), want)
-		check.Equal(t, want+": proven", e.Proven(), e.Distinct > 0)
+		check.Equal(t, want+": proven", e.Proven(), e.Distinct > 0 && !e.leaksUnchecked)
 	}
 }
 

@@ -86,6 +86,17 @@ func (f Flags) inRealTime(t Test, limit time.Duration, patched bool) (args []str
 	return args
 }
 
+// GivesEachCPU reports whether t runs with every value of f.CPU, if it is simulated and perhaps run in real time too.
+func (f Flags) GivesEachCPU(t Test, inRealTime bool) bool {
+	switch {
+	case len(f.CPU) == 0:
+		return true
+	case slices.Min(f.CPU) == slices.Max(f.CPU):
+		return inRealTime || t.WholeProcess
+	}
+	return inRealTime && !t.Package.Ginkgo
+}
+
 func (f Flags) cpuList() string {
 	var numbers []string
 	for _, n := range f.CPU {

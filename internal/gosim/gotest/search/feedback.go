@@ -215,6 +215,9 @@ func (s *Search) exhaustiveRuns(ctx context.Context) Round {
 		end := time.Now().Add(perTest)
 		outOfTime := func() bool { return time.Now().After(end) || w.OutOfTime() || ctx.Err() != nil }
 		r.test.Exhaustive, r.failure = exhaustive.Search(w, t.Test, outOfTime)
+		if len(t.Apart) > 0 && r.test.Exhaustive.Proven() { // The search has left those parts out.
+			r.test.Exhaustive = &exhaustive.Result{Obstacle: errRealTime}
+		}
 		// Do not report a failure that the simulation itself may have caused. The search with seeds looks into that.
 		if r.failure != nil && triage.MayBeArtifact(w, r.test, r.failure) {
 			r.test.Exhaustive, r.failure = &exhaustive.Result{Obstacle: errMaybeArtifact}, nil

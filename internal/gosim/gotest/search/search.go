@@ -126,6 +126,7 @@ type Doubt int
 const (
 	DoubtTimeout  Doubt = iota // the test waits for longer than the timeout that the user has given
 	DoubtTogether              // it fails or hangs among the other tests, and go test gave no answer
+	DoubtCPUs                  // it has not run with every value of -cpu
 )
 
 // A Search decides which test runs next and how, and runs it. It knows nothing of findings or saved files.

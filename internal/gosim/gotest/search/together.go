@@ -225,6 +225,7 @@ func (s *Search) PlainRuns() Round {
 		w, release := s.Acquire(state, time.Time{})
 		defer release()
 		s.checkTimeout(w, p)
+		s.checkCPUs(w, state.Test)
 		var jobs []*jobResult
 		// A crash ends the process, so the tests after it need another.
 		for t, more := state.Test, true; more; {
@@ -300,6 +301,24 @@ func (s *Search) checkTimeout(w *runner.Worker, p *build.Package) {
 	}
 	if verdict, why := w.RunTogetherUnderGoTest(all, s.Timeout); verdict == runner.NativeUnknown {
 		s.addDoubt(all, DoubtTimeout, why)
+	}
+}
+
+// checkCPUs notes a problem for each test that has not run with every value of -cpu, given the plain run of its
+// package. Only runs in real time get each value.
+func (s *Search) checkCPUs(w *runner.Worker, plain runner.Test) {
+	var missed []runner.Test
+	s.mu.Lock()
+	for _, name := range plain.Package.Selected {
+		t := s.of(plain.Package).states[name]
+		inRealTime := t.RealTime || slices.Contains(plain.Together, name)
+		if t.canRunWithAll() && !t.skipsItself && !w.Flags.GivesEachCPU(t.Test, inRealTime) {
+			missed = append(missed, t.Test)
+		}
+	}
+	s.mu.Unlock()
+	for _, t := range missed {
+		s.addDoubt(t, DoubtCPUs, "")
 	}
 }
 
