@@ -239,10 +239,10 @@ func goldenRun(t *testing.T, words []string, n sim.Seed) result {
 	}
 	p.Seed += n
 	var states []uint64
-	scout, survey := survey.NewScout(p), survey.NewSurvey(p)
+	scout, sites := survey.NewScout(p), survey.NewSurvey(p)
 	options.Observers = []sim.Observer[model.Msg]{scout}
-	if !options.Hush { // heartbeats are not skipped if anybody watches every event
-		options.Observers = append(options.Observers, survey)
+	if words[2] != "fast" { // heartbeats are not skipped if anybody watches every event
+		options.Observers = append(options.Observers, sites)
 		next := uint64(0)
 		steering.Of(&options).After = func(w steering.World) {
 			if n := w.Events(); n >= next {
@@ -258,7 +258,7 @@ func goldenRun(t *testing.T, words []string, n sim.Seed) result {
 	r.addf("%016x %d", o.Digest, o.Events)
 	var transitions []int
 	scout.Seen.Each(func(transition int) { transitions = append(transitions, transition) })
-	r.addHash("states", states, transitions, survey.Sites())
+	r.addHash("states", states, transitions, sites.Sites())
 	violated := r.addOutcome(o)
 	return result{text: fmt.Sprintf("%.8x", sha256.Sum256([]byte(r.text(t)))), verdict: strings.Join(violated, " ")}
 }

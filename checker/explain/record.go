@@ -86,7 +86,8 @@ type version struct {
 func Record(cfg *model.Config) *Recording {
 	r := &Recording{cfg: cfg, names: cfg.Names, view: view.New(cfg), lifetimeStart: map[model.TermID]uint64{},
 		actsByTerm: map[model.TermID][]uint32{}}
-	r.steps.minKept, r.acts.minKept, r.appliedIndexes.minKept, r.sessionNews.minKept = stepsMax, stepsMax, stepsMax, stepsMax
+	r.steps.minKept, r.acts.minKept = stepsMax, stepsMax
+	r.appliedIndexes.minKept, r.sessionNews.minKept = stepsMax, stepsMax
 	r.steps.add(step{}) // steps count from 1
 	if r.names == nil {
 		r.names = &model.Names{}

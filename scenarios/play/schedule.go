@@ -30,8 +30,8 @@ type scheduler struct {
 	crashHash uint64            // a hash of the victim and the time; 0 before the crash
 }
 
-// installScheduler hands the choice of events to the explicit schedule, if there is one, for a window that begins with the
-// first directive and reaches beyond last, the end of the timeline. It returns how much longer the settle phase
+// installScheduler hands the choice of events to the explicit schedule, if there is one, for a window that begins with
+// the first directive and reaches beyond last, the end of the timeline. It returns how much longer the settle phase
 // must then be.
 func (r *runner) installScheduler(last sim.Time) sim.Duration {
 	if steering.Of(&r.options).Order == nil {
