@@ -28,7 +28,7 @@ func TestGeneratedScenarioHasTheVerdictOfGyreFuzz(t *testing.T) {
 	longtest.BeforeMerge(t, "it runs 200 campaigns")
 	kinds := map[string]int{}
 	for _, version := range []string{"ziti-2.1.0", "ziti-2.1.0+B32", "ziti-1.4.0", "1.6.9", "reference"} {
-		s, _, err := newScenarioSearch(Scenario{Version: version})
+		s, err := newScenarioSearch(Scenario{Version: version})
 		check.Must(t, err)
 		s.Plans = generate.Config{Controllers: 3, Routers: 2, Services: 3, Cards: 10, SDKs: s.Plans.SDKs, OneRelease: true}
 		for seed := range sim.Seed(40) {

@@ -39,7 +39,7 @@ func testInput(t TB, scenario Scenario, isDrawn bool) {
 		t.Skip("the scenario is invalid, or too large")
 	}
 	scenario.Seeds = cmp.Or(scenario.Seeds, 1)
-	s, _, err := newScenarioSearch(scenario)
+	s, err := newScenarioSearch(scenario)
 	if err != nil {
 		t.Fatal(printable(err))
 	}
@@ -73,6 +73,9 @@ func (s *search) firstFailure() (description string, problem *campaign.Problem) 
 		if len(r.Problems) > 0 {
 			return "", &r.Problems[0]
 		}
+	}
+	if problems := subject.gaps(); problems != nil {
+		return "", &problems[0]
 	}
 	return "", nil
 }

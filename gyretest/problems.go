@@ -22,14 +22,53 @@ func (s *subject) unjudged(name string, out *review) []campaign.Problem {
 		return nil
 	}
 	lacks := out.Inconclusive()
-	// A run that has reached no limit leaves a check without a verdict only if its history is too long.
-	if slices.ContainsFunc(out.Last().Checks, func(v verdict.Verdict) bool { return v.Status == verdict.Unknown }) {
+	if out.lacksChecks() != nil {
 		return []campaign.Problem{s.tooLong(name, out)}
 	}
 	if lacks.IsCounted {
 		s.undecided++
 	}
 	return append(s.unknown(name, out, lacks.Verdicts), s.doubted(name, out, lacks.Doubts)...)
+}
+
+// lacksChecks returns the checks without a verdict. Unless the run has reached a limit, its history was too long.
+func (r *review) lacksChecks() (checks []verdict.Verdict) {
+	for _, v := range r.Last().Checks {
+		if v.Status == verdict.Unknown {
+			checks = append(checks, v)
+		}
+	}
+	return checks
+}
+
+// withoutWaivedChecks runs the named scenario again without its checks if its history was too long for them, and each
+// has a waiver. Those waivers excuse no built-in property, but the first run has ended too early for these too.
+func (s *subject) withoutWaivedChecks(name string, out *review) (_ *review, waived []campaign.Problem, err error) {
+	waived = s.unknown(name, out, out.lacksChecks())
+	if out.Last().Outcome.Limit != nil || waived == nil || s.test.Waiver(name, "history").IsGranted() ||
+		slices.ContainsFunc(waived, func(p campaign.Problem) bool { return !p.Waiver.IsGranted() }) {
+		return out, nil, nil
+	}
+	checks := s.options.Checks
+	defer func() { s.options.Checks = checks }()
+	s.options.Checks = nil
+	out, err = s.reviewInSearch(out.Outcome.Plan)
+	return out, waived, err
+}
+
+// gaps returns a problem for each thing that the given scenario asks for, and that no seed has done.
+func (s *subject) gaps() (problems []campaign.Problem) {
+	if s.given == nil {
+		return nil
+	}
+	for _, gap := range append(slices.Clip(s.dropped), s.exercised.Gaps(s.given)...) {
+		problems = append(problems, campaign.Problem{
+			Outcome: cli.Inconclusive, Name: s.given.Name, Detail: s.given.Name + ": " + gap.Why,
+			Reason: "their runs leave out something that they ask for", Waiver: s.test.Waiver(s.given.Name, gap.Kind),
+			Remedy: "Change the scenario, or waive them.",
+		})
+	}
+	return problems
 }
 
 // tooLong returns the problem of a run that has ended because its checks could not have got the whole history. Other
@@ -84,6 +123,9 @@ func (s *subject) doubted(name string, out *review, doubts []doubt.Doubt) (probl
 
 // Unfinished implements intest.Subject.
 func (s *subject) Unfinished() (problems []campaign.Problem) {
+	if s.isComplete {
+		problems = s.gaps()
+	}
 	if s.wasCutShort {
 		problems = append(problems, campaign.Problem{
 			Outcome: cli.Inconclusive, Remedy: "Give go test a longer -timeout, or run fewer seeds.",

@@ -73,38 +73,36 @@ func TestScenario(t TB, scenario Scenario) {
 		testInput(t, scenario, !isPlain)
 		return
 	}
-	s, notes, err := newScenarioSearch(scenario)
+	s, err := newScenarioSearch(scenario)
 	if err != nil {
 		t.Fatal(printable(err))
 		return
 	}
 	if options := s.test(test); s.given != nil && !test.Failed() && !options.OnlyReplays() {
-		notes = append(notes, vacuity.Notes(s.scenarioOf(s.First), s.options)...)
-		notes = append(notes, vacuity.Settings(s.scenarioOf(s.First), s.options.Algorithm, s.options.Set)...)
-	}
-	for _, note := range notes {
-		test.Log("note: " + note)
+		p := s.scenarioOf(s.First)
+		for _, text := range append(vacuity.Notes(p, s.options), vacuity.Settings(p, s.options.Algorithm, nil)...) {
+			test.Log(cli.Remark(cli.Advice, "%s", text))
+		}
 	}
 }
 
 // defaultSeeds is the number of seeds for a given scenario.
 const defaultSeeds = 100
 
-// newScenarioSearch also returns what the user should know about the search.
-func newScenarioSearch(scenario Scenario) (s *search, notes []string, err error) {
+func newScenarioSearch(scenario Scenario) (s *search, err error) {
 	given, err := scenario.load()
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	if scenario.Seeds < 0 {
-		return nil, nil, fmt.Errorf("%d is not a valid number of seeds (use 1 or more, or 0 for the default)", scenario.Seeds)
+		return nil, fmt.Errorf("%d is not a valid number of seeds (use 1 or more, or 0 for the default)", scenario.Seeds)
 	}
 	h := Hosting{Release: scenario.Version, Seeds: scenario.Seeds}
 	if given != nil {
 		h.Release, h.First, h.Seeds = cmp.Or(h.Release, given.OwnVersion()), given.Seed, cmp.Or(h.Seeds, defaultSeeds)
 	}
 	if s, err = newSearch(h, scenario.Registry); err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	for _, check := range scenario.Checks {
 		s.addCheck(check)
@@ -117,14 +115,15 @@ func newScenarioSearch(scenario Scenario) (s *search, notes []string, err error)
 	switch {
 	case given != nil:
 		s.given, err = given, errors.Join(err, given.Plays(a))
-		for _, name := range s.dropSettingsOfVersion(given) {
-			notes = append(notes, fmt.Sprintf("%s has its own value of %s, which replaces the scenario's", a.FullName(), name))
+		s.dropped, s.exercised.HasChecks = vacuity.Dropped(given, nil), len(scenario.Checks) > 0
+		if scenario.Version != "" {
+			s.dropped = append(s.dropped, vacuity.Unused(given, a)...)
 		}
 	case scenario.Registry == nil:
 		withProgram := plan.Plan{SDKs: []plan.SDKs{{}}}
 		s.Plans.SDKs = withProgram.Plays(a) == nil
 	}
-	return s, notes, err
+	return s, err
 }
 
 // load returns the given scenario, or nil if there is none.

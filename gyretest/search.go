@@ -11,6 +11,7 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/facts"
+	"gyre/internal/ziti/study/vacuity"
 	"gyre/model"
 	"gyre/model/router"
 	"gyre/scenarios/generate"
@@ -29,6 +30,9 @@ type search struct {
 	given    *plan.Plan   // the scenario to run with each seed; nil if the seeds generate scenarios
 	pinned   []string     // those of Scenario.Violates that no run has violated yet
 	panicked []string     // the checks that have panicked in the present review
+
+	dropped   []vacuity.Gap // what the runs of the given scenario leave out, whatever their seed
+	exercised vacuity.Tally // by those runs
 
 	hasOwnBudget bool         // the user has chosen how many runs shrinking may take
 	isRefused    bool         // the given scenario is too long for its checks, so no further seed is run
@@ -94,21 +98,13 @@ func (s *search) scenarioOf(seed sim.Seed) *plan.Plan {
 		return &p
 	}
 	p := generate.Plan(seed, s.Plans)
-	s.dropSettingsOfVersion(p)
-	return p
-}
-
-// dropSettingsOfVersion removes the settings of a scenario that the version has values for, and returns their names.
-// Those of the version then apply, as with the flag -a.
-func (s *search) dropSettingsOfVersion(p *plan.Plan) (dropped []string) {
+	// As with the flag -a, the settings of the version replace those that the generator has drawn.
 	for _, setting := range model.SettingsOf(s.options.Algorithm.Version) {
 		name, value, _ := strings.Cut(setting, "=")
 		differs := func(own plan.Setting) bool { return own.Name == name && own.Value != value }
-		if slices.ContainsFunc(p.Settings, differs) {
-			p.Settings, dropped = slices.DeleteFunc(p.Settings, differs), append(dropped, name)
-		}
+		p.Settings = slices.DeleteFunc(p.Settings, differs)
 	}
-	return dropped
+	return p
 }
 
 // Run implements play.Runner. It adds the events of a run to s.work.
@@ -139,6 +135,7 @@ func (s *search) run(p *plan.Plan, report *HostingReport, review func(*plan.Plan
 	if err == nil {
 		report.Events += r.Outcome.Events
 		s.pinned = slices.DeleteFunc(s.pinned, r.Violates)
+		s.exercised.Add(r.Outcome)
 	}
 	return r, err
 }

@@ -116,10 +116,15 @@ func (s *subject) runScenario(p *plan.Plan, seed sim.Seed) result {
 
 // resultInSearch is result for a scenario that the test asks for, and so owes every verdict.
 func (s *subject) resultInSearch(name string, seed sim.Seed, out *review, err error) result {
+	var waived []campaign.Problem
+	if err == nil {
+		out, waived, err = s.withoutWaivedChecks(name, out)
+	}
 	r := s.result(name, seed, out, err)
 	if err != nil {
 		return r
 	}
+	r.Problems = append(r.Problems, waived...)
 	if s.given != nil {
 		setOrigin(r.Failures, s.originOf(seed))
 	}

@@ -73,7 +73,7 @@ func TestSeeds(t *testing.T) {
 		Algorithms: []model.Algorithm{model.Newest(), plantest.Algorithm(t, "reference")},
 		First:      parseFirstSeed(t), Count: uint64(*seedCount), Workers: runtime.GOMAXPROCS(0), Twice: true,
 		Known: []string{corpusDir}, Corpus: *saveTo, NoJournal: true, Baseline: b,
-		Note: func(text string) { t.Log(text) },
+		Note: func(note cli.Note) { t.Log(note) },
 	}
 	switch {
 	case c.Count == 0 && *firstSeed == "":

@@ -14,6 +14,9 @@ import (
 //
 // Where d has no effect, t.Idle tells the user why: for each host with a specific reason, or else once for all of d.
 func (t *Timeline[W]) execute(rowIndex int, d *Directive) {
+	t.Current = &Attempt{Step: d}
+	t.Attempts = append(t.Attempts, t.Current)
+	defer func() { t.Current = nil }()
 	row := &t.rows[rowIndex]
 	verbsToEnd := row.endedVerbs(d)
 	endsFaults := len(verbsToEnd) > 0

@@ -90,12 +90,21 @@ type Timeline[W World] struct {
 	Skipped []string // directives that could not be carried out, and why
 	Idle    []string // directives, or parts of them, that changed nothing, and why
 
+	Attempts []*Attempt // one for each time that a directive was due
+	Current  *Attempt   // the one that is being made, or nil
+
 	world     W
 	rows      []Row[W]
 	resolver  Resolver
 	scheduled []scheduledAction // pending, in order of time and then of insertion
 	storage   []scheduledAction // the whole array of scheduled, whose front is free once those actions are done
 	active    []activeFault     // oldest first
+}
+
+// An Attempt is one execution of a directive.
+type Attempt struct {
+	Step      *Directive
+	IsSkipped bool // some part of it could not be carried out
 }
 
 type scheduledAction struct {
@@ -202,6 +211,12 @@ func (t *Timeline[W]) Advance(end sim.Time, proceed func() bool) (bool, error) {
 }
 
 // Skip records that something could not be carried out.
-func (t *Timeline[W]) Skip(what, why string) {
+func (t *Timeline[W]) Skip(what, why string) { t.SkipPartOf(t.Current, what, why) }
+
+// SkipPartOf is Skip for something that an earlier attempt has begun. If of is nil, no directive counts as skipped.
+func (t *Timeline[W]) SkipPartOf(of *Attempt, what, why string) {
+	if of != nil {
+		of.IsSkipped = true
+	}
 	t.Skipped = append(t.Skipped, fmt.Sprintf("%s %s: %s", t.world.Now(), what, why))
 }

@@ -2,6 +2,7 @@ package plan
 
 import (
 	"slices"
+	"strings"
 
 	"gyre/model"
 	"gyre/sim"
@@ -101,4 +102,16 @@ func (p *Plan) NamesVersions() bool {
 	}
 	return slices.ContainsFunc(p.Versions, func(v Version) bool { return named(v.Release) }) ||
 		slices.ContainsFunc(p.Steps, func(d Directive) bool { return d.Verb == "upgrade" && named(d.Word) })
+}
+
+// SettingsFor returns the settings that a run of the scenario in a version of OpenZiti applies after the scenario's
+// own, as name=value: the defaults of the version for which the scenario has no line, and then chosen.
+func (p *Plan) SettingsFor(version string, chosen ...string) []string {
+	isReplaced := func(setting string) bool {
+		name, _, _ := strings.Cut(setting, "=")
+		// A version that implies ha=1 has no other tunneler. But the nodes that the scenario pins may have one.
+		return (name != "ha" || p.NamesVersions()) &&
+			slices.ContainsFunc(p.Settings, func(own Setting) bool { return own.Name == name })
+	}
+	return append(slices.DeleteFunc(model.SettingsOf(version, chosen...), isReplaced), chosen...)
 }

@@ -4,6 +4,7 @@ import (
 	"gyre/checker"
 	"gyre/checker/gauge"
 	"gyre/checker/linear"
+	"gyre/internal/harness"
 	"gyre/internal/ziti/steering"
 	"gyre/model"
 	"gyre/model/router"
@@ -111,6 +112,7 @@ type Outcome struct {
 	// endedEarly is set if the heartbeats of the idle end were skipped; see Options.Hush.
 	endedEarly  bool
 	hadHalfOpen bool
+	attempts    []*harness.Attempt
 	params      model.Params
 	explained   []string // properties
 }
@@ -145,6 +147,26 @@ func (o *Outcome) NotCarriedOut() (steps []string) {
 			calls = calls[1:]
 		} else {
 			steps = append(steps, step)
+		}
+	}
+	return steps
+}
+
+// Missed returns the steps of the scenario that have never been carried out in full. Steps that differ only in their
+// times count as one, so it is enough if one repetition has taken place.
+func (o *Outcome) Missed() (steps []string) {
+	if len(o.Skipped) == len(o.FailedCalls) {
+		return nil
+	}
+	isDecided := map[string]bool{}
+	for _, a := range o.attempts {
+		if !a.IsSkipped {
+			isDecided[plan.Text(a.Step)] = true
+		}
+	}
+	for _, a := range o.attempts {
+		if text := plan.Text(a.Step); !isDecided[text] {
+			isDecided[text], steps = true, append(steps, sim.Duration(a.Step.At).String()+" "+text)
 		}
 	}
 	return steps

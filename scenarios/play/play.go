@@ -163,6 +163,10 @@ func newRunner(p *plan.Plan, o Options, params model.Params) *runner {
 	r.skipPending = o.maySkipHeartbeats()
 	r.controllers = make([]sim.Node[model.Msg], p.Controllers+p.Spares)
 	r.cluster = cluster.New(r.config)
+	for _, s := range p.Settings {
+		r.cluster.Chosen = append(r.cluster.Chosen, s.Name+"="+s.Value)
+	}
+	r.cluster.Chosen = append(r.cluster.Chosen, o.Set...)
 	for _, v := range p.Versions {
 		for _, id := range p.Members(v.Nodes) {
 			// This only selects the release that the node will start with.
@@ -453,7 +457,7 @@ func (r *runner) outcome() *Outcome {
 	steering.Of(&o.options).Memory = nil // Another run may reuse that memory, so a replay must not.
 	if r.timeline != nil {
 		o.Skipped, o.Idle, o.FailedCalls = r.timeline.Skipped, r.timeline.Idle, r.cluster.FailedCalls
-		o.hadHalfOpen = r.cluster.HadHalfOpen()
+		o.hadHalfOpen, o.attempts = r.cluster.HadHalfOpen(), r.timeline.Attempts
 	}
 	if w := r.cluster.World; w != nil && r.fault != nil {
 		o.Digest, o.Events, o.Virtual = w.Digest(), w.Events(), w.Now().Sub(0)

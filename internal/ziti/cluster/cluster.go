@@ -17,6 +17,8 @@ type Cluster struct {
 	Timeline *harness.Timeline[*Cluster]
 	// FailedCalls has the entries of Timeline.Skipped that are calls which were made, and reached no terminator.
 	FailedCalls []string
+	// Chosen has the settings of the scenario and of the user, as name=value. No version's default replaces those.
+	Chosen []string
 
 	config      *model.Config
 	nextConfig  []*model.Config // by node: the configuration of its next process

@@ -3,6 +3,7 @@ package cluster
 import (
 	"slices"
 
+	"gyre/internal/harness"
 	"gyre/model"
 	"gyre/sim"
 )
@@ -24,6 +25,7 @@ const (
 // request is one write that the operator wants to make, with the state of its retries.
 type request struct {
 	description string
+	of          *harness.Attempt // nil unless a directive has asked for it
 	queuedAt    sim.Time
 	patience    sim.Duration
 	tries       int
@@ -60,7 +62,9 @@ func (c *Cluster) enqueue(key subject, what string, msg model.Msg) {
 		q.retry = func() { c.sendRequest(q) }
 		o.queues[key] = q
 	}
-	q.requests = append(q.requests, request{description: what, queuedAt: c.Now(), patience: o.patience, msg: msg})
+	q.requests = append(q.requests, request{
+		description: what, of: c.Timeline.Current, queuedAt: c.Now(), patience: o.patience, msg: msg,
+	})
 	if len(q.requests) == 1 {
 		c.sendRequest(q)
 	}
@@ -77,7 +81,7 @@ func (c *Cluster) sendRequest(q *queue) {
 		if req.lastRefusal != 0 {
 			why += " (" + req.lastRefusal.String() + ")"
 		}
-		c.Timeline.Skip(req.description, why)
+		c.Timeline.SkipPartOf(req.of, req.description, why)
 		c.finishRequest(q)
 		return
 	}
@@ -176,7 +180,7 @@ func (c *Cluster) handleReply(op sim.OpID, code model.Code) {
 	case model.NotFound, model.Duplicate, model.Mismatch, model.InvalidService, model.AccessDenied, model.Failed:
 		// The refusal is permanent, so the policies may differ from what the scenario asked for.
 		c.policies.uncertain[q.key] = true
-		c.Timeline.Skip(q.requests[0].description, code.String())
+		c.Timeline.SkipPartOf(q.requests[0].of, q.requests[0].description, code.String())
 		c.finishRequest(q)
 	default:
 		q.requests[0].lastRefusal = code
@@ -206,6 +210,6 @@ func (c *Cluster) reportFailedCall(code model.Code) {
 	case model.NotFound:
 		why = "service has no terminators"
 	}
-	c.Timeline.Skip("call", why)
+	c.Timeline.SkipPartOf(nil, "call", why)
 	c.FailedCalls = append(c.FailedCalls, c.Timeline.Skipped[len(c.Timeline.Skipped)-1])
 }

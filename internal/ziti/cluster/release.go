@@ -42,7 +42,7 @@ func (c *Cluster) configForRelease(release string) *model.Config {
 	algorithm, version, ok := model.RunAs(release)
 	sim.Assert(ok, "there is no release %s", release)
 	config := *c.config
-	for _, setting := range model.SettingsOf(algorithm.Version) {
+	for _, setting := range model.SettingsOf(algorithm.Version, c.Chosen...) {
 		name, value, _ := strings.Cut(setting, "=")
 		err := config.Params.Set(name, value)
 		sim.Assert(err == nil, "%s: %v", release, err)

@@ -81,11 +81,11 @@ func ClassifyRunError(err error) error {
 	return cli.Exit(cli.BadUsage, err)
 }
 
-// WarnIgnored prints a warning if the flag was given although it has no effect on this command. That is no error, since
+// WarnIgnored prints a note if the flag was given although it has nothing to apply to. That is no error, since
 // scripts pass the same flags for scenarios of different kinds.
 func WarnIgnored(cmd *cobra.Command, flag, why string) {
 	if cmd.Flags().Changed(flag) {
-		fmt.Fprintf(cmd.ErrOrStderr(), "gyre: warning: --%s is ignored: %s\n", flag, why)
+		fmt.Fprintln(cmd.ErrOrStderr(), "gyre:", cli.Remark(cli.NotApplicable, "--%s is ignored: %s", flag, why))
 	}
 }
 

@@ -6,8 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"slices"
-	"strings"
 	"sync"
 
 	"github.com/spf13/cobra"
@@ -16,7 +14,6 @@ import (
 	"gyre/cmd/gyre/internal/command"
 	"gyre/internal/cli"
 	"gyre/internal/gitbase"
-	"gyre/internal/report/ci"
 	"gyre/internal/ziti/campaign/checkout"
 	"gyre/internal/ziti/campaign/compare"
 	"gyre/internal/ziti/campaign/guilty"
@@ -25,74 +22,43 @@ import (
 	"gyre/scenarios/play"
 )
 
-// The model is compiled into Gyre, so an edit of a checkout has no effect on an installed command. This file keeps the
-// verdict about one model from passing for a verdict about the other.
+// The model is compiled into Gyre, so an edit of a checkout has no effect on an installed command. Such a command
+// therefore builds the checkout, and leaves the work to that build.
 
 // rebuiltVariable is set in the environment of a command that runEdited has built.
 const rebuiltVariable = "GYRE_REBUILT"
 
-// staleModel returns a sentence that says how the model of this program differs from that of the checkout around the
-// working directory. It returns "" if they are the same, or if there is no checkout.
-func staleModel() string {
+// isStale reports whether the working directory is in a checkout whose model differs from that of this program.
+func isStale() bool {
 	root, err := checkout.Root()
 	if err != nil {
-		return ""
+		return false
 	}
-	difference, ok := differenceByRoot.Load(root)
+	stale, ok := staleByRoot.Load(root)
 	if !ok {
-		difference = describeDifference(root)
-		differenceByRoot.Store(root, difference)
+		files, err := checkout.Differences(gyre.ModelSource, os.DirFS(root))
+		stale = err != nil || len(files) > 0 // The build reports a file that cannot be read.
+		staleByRoot.Store(root, stale)
 	}
-	return difference.(string)
+	return stale.(bool)
 }
 
-// differenceByRoot keeps the results of describeDifference, which reads hundreds of files.
-var differenceByRoot sync.Map
+// staleByRoot keeps the results of isStale, which reads hundreds of files.
+var staleByRoot sync.Map
 
-func describeDifference(root string) string {
-	switch files, err := checkout.Differences(gyre.ModelSource, os.DirFS(root)); {
-	case err != nil:
-		return fmt.Sprintf("The model of this checkout cannot be read (%v).", err)
-	case len(files) > 0:
-		return "The model of this checkout differs in " + cli.Printable(cli.Few(files)) + "."
+// withModel carries out a command that runs the model. In a checkout, that is the model of the checkout.
+func withModel(cmd *cobra.Command, run func() error) error {
+	if isStale() {
+		return runEdited(cmd, command.Arguments(cmd))
 	}
-	return ""
+	return remindingOfHA(cmd, run)
 }
 
-// commandWords returns the user's command without the name of the program.
-func commandWords(cmd *cobra.Command) []string {
-	return slices.Concat(strings.Fields(cmd.CommandPath())[1:], cmd.Flags().Args(),
-		command.GivenFlags(cmd, command.AnyFlag))
-}
-
-// whichModel says which model a command runs, and returns the command that runs the checkout's. Both results are
-// empty if that makes no difference.
-func whichModel(cmd *cobra.Command) (text, instead string) {
-	difference := staleModel()
-	if difference == "" {
-		return "", ""
-	}
-	keep := func(flag string) bool { return flag != command.PartFlag }
-	return fmt.Sprintf("This result is for the model that is built into gyre %s. %s To run that one:", cli.Version(),
-		difference), "go tool " + command.Rewritten(cmd, strings.TrimPrefix(cmd.CommandPath(), "gyre "), keep)
-}
-
-// namingModel carries out a command, and then says what the user may not have meant to simulate: routers without
-// ha.enabled, or another model than the checkout's.
-func namingModel(cmd *cobra.Command, run func() error) error {
-	text, instead := whichModel(cmd) // run may change the flags.
-	err := remindingOfHA(cmd, run)
-	if text != "" {
-		fmt.Fprintf(cmd.ErrOrStderr(), "%s    %s\n", cli.Hang("gyre: warning: "+text, cli.Width(cli.PageWidth), 2), instead)
-	}
-	return err
-}
-
-// onModel applies namingModel to a command and its subcommands.
+// onModel applies withModel to a command and its subcommands.
 func onModel(cmd *cobra.Command) *cobra.Command {
 	run := cmd.RunE
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		return namingModel(cmd, func() error { return run(cmd, args) })
+		return withModel(cmd, func() error { return run(cmd, args) })
 	}
 	for _, sub := range cmd.Commands() {
 		onModel(sub)
@@ -100,24 +66,9 @@ func onModel(cmd *cobra.Command) *cobra.Command {
 	return cmd
 }
 
-// reportsOf returns the report files of a command, which get the warning of namingModel too.
-func reportsOf(cmd *cobra.Command, flags *command.CIFlags) command.Reports {
-	reports := flags.Reports()
-	if !reports.Asked() {
-		return reports
-	}
-	if text, instead := whichModel(cmd); text != "" {
-		reports.Finish = func(report *ci.Report, end error) error {
-			report.Notices = append(report.Notices, ci.Notice{Text: text + " " + instead})
-			return flags.Finish(report, end)
-		}
-	}
-	return reports
-}
-
-// runEdited builds Gyre from the checkout, and has that carry out the command. If it does not build, there is no
+// runEdited builds Gyre from the checkout, and runs that with the given arguments. If it does not build, there is no
 // verdict.
-func runEdited(cmd *cobra.Command) error {
+func runEdited(cmd *cobra.Command, args []string) error {
 	if os.Getenv(rebuiltVariable) != "" {
 		return cli.Exit(cli.Inconclusive, errors.New("no verdict: even a fresh build lacks the model of this checkout\n"+
 			"was it edited during the build, or does GOFLAGS have an overlay?"))
@@ -128,7 +79,7 @@ func runEdited(cmd *cobra.Command) error {
 		return cli.Exit(cli.Inconclusive, fmt.Errorf("no verdict: this checkout does not build\n%w", err))
 	}
 	cli.AtSignal(func() {}) // The child gets the signal too, and decides how to end.
-	outcome, err := command.RunGyre(cmd, program, commandWords(cmd), rebuiltVariable+"=1")
+	outcome, err := command.RunGyre(cmd, program, args, rebuiltVariable+"=1")
 	if err != nil || outcome == cli.Holds {
 		return err
 	}

@@ -24,37 +24,28 @@ func enterOtherCheckout(t *testing.T, body string) {
 	t.Chdir(filepath.Join(dir, "model"))
 }
 
-func TestCommandsSayThatTheyHaveNotRunTheModelOfTheCheckout(t *testing.T) {
+func TestVerdictComesFromTheModelOfTheCheckout(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds programs")
 	recording, err := filepath.Abs("../../../../corpus/ziti-2.1.0+B24-no-orphan-early-remove.trace")
 	check.Must(t, err)
-	if _, stderr, _ := cmdtest.Run(t, "replay", recording); stderr != "" {
-		t.Errorf("in the checkout that it was built from: %s", stderr)
-	}
-	enterOtherCheckout(t, "")
-	for _, args := range [][]string{
-		{"replay", recording, "--summary", "summary.md"},
-		{"run", "quiet-start", "--algorithm", "ziti-2.1.0", "--json"},
-		{"fuzz", "quiet-start", "--algorithm", "reference", "--seeds", "1..1"},
-		{"matrix", "measure", "quiet-start", "--seeds", "1"},
-	} {
-		_, stderr, _ := cmdtest.Run(t, args...)
-		if !strings.Contains(stderr, "built into gyre") || !strings.HasSuffix(stderr, " go tool "+command.Line(args)+"\n") {
-			t.Errorf("%v: %s", args, stderr)
-		}
-	}
-	expectFileHas(t, "summary.md", "go tool gyre replay")
-}
-
-func TestVerdictAboutAChangeComesFromItsCheckout(t *testing.T) {
-	longtest.BeforeMerge(t, "it builds programs")
 	for body, want := range map[string]int{
-		`if os.Args[len(os.Args)-1] == "HEAD" { os.Exit(1) }`: command.ExitViolated,
+		`for _, arg := range os.Args[1:] { print(arg, " ") }; os.Exit(1)`: command.ExitViolated,
 		"does not compile": command.ExitInconclusive,
 	} {
 		enterOtherCheckout(t, body)
-		for _, verb := range []string{"fuzz", "compare"} {
-			if _, stderr, code := cmdtest.PipedRun(t, "", verb, "--base", "HEAD"); code != want {
-				t.Errorf("%s with %q: exit code %d, want %d: %s", verb, body, code, want, stderr)
+		for _, args := range [][]string{
+			{"replay", recording, "--summary", "summary.md"},
+			{"run", "quiet-start", "--algorithm", "ziti-2.1.0", "--json"},
+			{"fuzz", "quiet-start", "--algorithm", "reference", "--seeds", "1..1"},
+			{"matrix", "measure", "quiet-start", "--seeds", "1"},
+			{"trace", "quiet-start"},
+			{"shrink", recording},
+			{"fuzz", "--base", "HEAD"},
+			{"compare", "--base", "HEAD"},
+		} {
+			_, stderr, code := cmdtest.PipedRun(t, "", args...)
+			if code != want || want == command.ExitViolated && !strings.Contains(stderr, strings.Join(args, " ")) {
+				t.Errorf("%v with %q: exit code %d, want %d: %s", args, body, code, want, stderr)
 			}
 		}
 	}

@@ -97,8 +97,8 @@ func (f *compareFlags) run(cmd *cobra.Command, args []string) error {
 	if err := f.check(cmd, args); err != nil {
 		return err
 	}
-	if staleModel() != "" {
-		return runEdited(cmd)
+	if isStale() {
+		return runEdited(cmd, command.Arguments(cmd))
 	}
 	ctx, stop := cli.Interruptible(cmd.ErrOrStderr(), "finishing the current runs", "there is no verdict")
 	defer stop()

@@ -8,6 +8,7 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/textfile"
 	"gyre/internal/ziti/report/runreport"
+	"gyre/internal/ziti/study/vacuity"
 	"gyre/model"
 	"gyre/scenarios/generate"
 	"gyre/scenarios/plan"
@@ -24,7 +25,7 @@ func (s *Scenario) chooseRuns(cmd *cobra.Command, o *Overrides) ([]play.Options,
 			o.algorithm = s.impliedAlgorithms(o.algorithm)
 		}
 	}
-	runs, err := o.runOptions(cmd)
+	runs, err := o.runOptions(cmd, s.plan)
 	s.allowVerdict(runs)
 	return runs, err
 }
@@ -59,8 +60,18 @@ func (s *Scenario) newReport(cmd *cobra.Command, o *Overrides, runs []play.Optio
 	if cmd.Flags().Changed("algorithm") {
 		chosen = o.algorithm
 	}
+	var omissions []cli.Note
+	for _, gap := range vacuity.Dropped(s.plan, o.settings()) {
+		omissions = append(omissions, cli.Omit(cmd.Context(), "%s", gap.Why))
+	}
+	for i := 0; i < len(runs) && chosen != "" && chosen != "all"; i++ {
+		for _, gap := range vacuity.Unused(s.plan, runs[i].Algorithm) {
+			omissions = append(omissions, cli.Omit(cmd.Context(), "%s", gap.Why))
+		}
+	}
 	return &runreport.Report{
-		Plan: s.plan, Scenario: s.name, Recorded: s.recorded, Set: o.set, Settings: o.settingsOf, Chosen: o.algorithm,
+		Omissions: omissions,
+		Plan:      s.plan, Scenario: s.name, Recorded: s.recorded, Set: o.settings(), Chosen: o.algorithm,
 		Plain: !o.anyGiven(cmd), AsWritten: !o.changesRun(cmd, runs),
 		Sample: plan.LacksSeed(textfile.Plain(s.text)) && !cmd.Flags().Changed("seed") && o.order == nil,
 		IsDemo: cmd.Flags().NArg()+cmd.Flags().NFlag() == 0,
@@ -118,5 +129,5 @@ func (s *Scenario) evaluate(cmd *cobra.Command, o *Overrides) (*runreport.Report
 		return nil, err
 	}
 	r := s.newReport(cmd, o, runs)
-	return r, o.execute(cmd, r, r.Playable(runs))
+	return r, o.execute(cmd, r, r.Playable(cmd.Context(), runs))
 }

@@ -36,6 +36,8 @@ type FuzzFlags struct {
 	code      []string
 	current   bool          // current is set if the campaign runs the newest release and the reference by default.
 	earlier   *fuzz.Journal // earlier is the journal of the campaign that --resume continues.
+
+	keepsAlgorithms bool // The campaign is resumed, and the flags choose no other algorithms than its journal has.
 }
 
 // Register adds the flags, and their completions, to cmd.
@@ -50,7 +52,7 @@ func (f *FuzzFlags) Register(cmd *cobra.Command) {
 	command.RegisterCompletion(cmd, "holds", completeAlgorithms)
 	flags.StringVar(&f.scenario, "scenario", "", "run variations of this scenario, not generated scenarios")
 	flags.StringVar(&f.baseline, "baseline", "",
-		"`FILE` with the rates to compare with, or "+noBaseline+" (default: that in a --known directory)")
+		"`FILE` with the rates to compare with, or "+noBaseline+" (default: that in a --known directory, or else in the corpus)")
 	flags.StringVar(&f.strategy, "strategy", defaultStrategy(), "how scenarios are generated: "+strategyNames())
 	flags.BoolVar(&f.noShrink, "no-shrink", false, "save findings without shrinking them")
 	flags.StringSliceVar(&f.leaveOut, "leave-out", nil, "directives that are never generated, as in delete,deny")
@@ -130,9 +132,9 @@ func (f *FuzzFlags) runCampaign(cmd *cobra.Command, config fuzz.Config, base *gi
 	}
 	config.Progress = printer.Progress
 	config.Found = printer.Found
-	config.Note = func(text string) {
+	config.Note = func(note cli.Note) {
 		printer.Live.Clear()
-		fmt.Fprintf(cmd.ErrOrStderr(), "gyre: %s\n", text)
+		fmt.Fprintln(cmd.ErrOrStderr(), "gyre:", note.Text)
 	}
 	if !f.JSON {
 		printer.Head()
@@ -142,7 +144,7 @@ func (f *FuzzFlags) runCampaign(cmd *cobra.Command, config fuzz.Config, base *gi
 		show := func(text string) { printer.Live.Show(func() string { return text }) }
 		begin := func() { printer.Pending(cmd.ErrOrStderr(), result) }
 		options := guilty.Options{Base: base, Progress: show, Begin: begin}
-		if config.Corpus != "" && !config.NoJournal { // A new campaign would take the saved findings for known ones.
+		if config.Corpus != "" && !config.NoJournal { // A new campaign would not blame the saved findings.
 			options.Resume = config.ResumeCommand()
 			if f.Base != "" { // The journal does not have it.
 				options.Resume += " --base " + cli.Quote(f.Base)

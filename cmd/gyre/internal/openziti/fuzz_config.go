@@ -12,6 +12,7 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/shard"
+	"gyre/internal/ziti/campaign/corpus"
 	"gyre/internal/ziti/campaign/fuzz"
 	"gyre/model"
 	"gyre/scenarios/plan"
@@ -40,6 +41,9 @@ func (f *FuzzFlags) campaignConfig(cmd *cobra.Command) (fuzz.Config, error) {
 	if err := f.loadScenarioAndAlgorithms(&config); err != nil {
 		return config, err
 	}
+	if err := f.resolveSettings(cmd, &config); err != nil {
+		return config, err
+	}
 
 	if err := f.checkValues(cmd); err != nil {
 		return config, err
@@ -54,12 +58,12 @@ func (f *FuzzFlags) campaignConfig(cmd *cobra.Command) (fuzz.Config, error) {
 	}
 	err := f.parseSeedFlags(&config)
 	if err == nil {
-		config.Baseline, err = readBaseline(f.baseline, f.Known)
+		config.Baseline, err = readBaseline(f.baseline, f.baselineDirs())
 	}
 	return config, err
 }
 
-// chooseAlgorithms stores in c the algorithms that the flags select, and their settings. The default is to run only the
+// chooseAlgorithms stores in c the algorithms that the flags select. The default is to run only the
 // releases that can still change. A scenario or a switch may be about any release, unless --known makes the campaign a
 // gate.
 func (f *FuzzFlags) chooseAlgorithms(cmd *cobra.Command, c *fuzz.Config) (err error) {
@@ -72,10 +76,18 @@ func (f *FuzzFlags) chooseAlgorithms(cmd *cobra.Command, c *fuzz.Config) (err er
 		resumes := f.earlier != nil
 		f.current = !resumes // makes the report's header mention this default
 	}
-	if c.Algorithms, err = f.algorithms(cmd); err != nil {
-		return err
+	c.Algorithms, err = f.algorithms(cmd)
+	return err
+}
+
+// baselineDirs returns the directories in which the campaign looks for a baseline. Without one, a mistake in the model
+// would pass as known if the fix of a documented bug removes its violations. A baseline has no rates for the user's own
+// scenario, so that is compared only on request.
+func (f *FuzzFlags) baselineDirs() []string {
+	if len(f.Known) > 0 || f.scenario != "" {
+		return f.Known
 	}
-	return f.resolveSettings(cmd, c)
+	return []string{f.Corpus, corpus.Dir}
 }
 
 // configureGenerator stores in c which faults the generated scenarios may have, and how long they wait for convergence.
@@ -119,15 +131,19 @@ func (f *FuzzFlags) checkValues(cmd *cobra.Command) error {
 // default algorithms change between versions of Gyre.
 func (f *FuzzFlags) loadScenarioAndAlgorithms(c *fuzz.Config) (err error) {
 	resumes := f.earlier != nil
-	choosesAlgorithms := f.Asked("algorithm") || f.Asked("bug") || f.Asked("without")
-	if resumes && !choosesAlgorithms {
-		if c.Algorithms, err = f.earlier.Algorithms(); err != nil {
+	if resumes {
+		journaled, err := f.earlier.Algorithms()
+		if err != nil {
 			return cli.Usage("--resume: %w", err)
 		}
-		// The saved --set lists the user's settings first, and then those that the OpenZiti version implies. The
-		// campaign applied them the other way round, and another order would count as a change.
-		if !f.Asked("set") {
-			c.Set = f.earlier.Settings()
+		// The journal's flags name releases in place of versions, and an old journal has no versions at all.
+		isSame := func(chosen, old model.Algorithm) bool {
+			return chosen.Name == old.Name && (chosen.Version == old.Version || !f.Asked("algorithm") || old.Version == "")
+		}
+		choosesAlgorithms := f.Asked("algorithm") || f.Asked("bug") || f.Asked("without")
+		f.keepsAlgorithms = !choosesAlgorithms || slices.EqualFunc(c.Algorithms, journaled, isSame)
+		if f.keepsAlgorithms {
+			c.Algorithms = journaled
 		}
 	}
 	if resumes && !f.Asked("scenario") {
@@ -148,12 +164,19 @@ func (f *FuzzFlags) loadScenarioAndAlgorithms(c *fuzz.Config) (err error) {
 }
 
 // resolveSettings stores in c the settings of the model that the campaign runs with. An OpenZiti version in --algorithm
-// stands for an algorithm plus some settings, which replace those of generated scenarios.
+// stands for an algorithm plus some settings, which replace those of generated scenarios, but not the user's.
 func (f *FuzzFlags) resolveSettings(cmd *cobra.Command, c *fuzz.Config) (err error) {
 	if err := checkSettings(f.set); err != nil {
 		return err
 	}
-	if c.Set, err = f.commonSettings(c.Algorithms); err != nil {
+	if f.keepsAlgorithms {
+		old := f.earlier.Settings()
+		if !slices.ContainsFunc(f.set, func(s string) bool { return !slices.Contains(old, s) }) {
+			c.Set = old
+			return nil
+		}
+	}
+	if c.Set, err = f.commonSettings(cmp.Or(c.Scenario, new(plan.Plan)), c.Algorithms); err != nil {
 		return err
 	}
 	var names []string

@@ -90,6 +90,7 @@ func TestFuzzFindsTheSpinAndThenKnowsIt(t *testing.T) {
 	if want := "new  ziti-1.0.0 no-spin (relapse) "; !strings.Contains(stdout, want) {
 		t.Errorf("the list of findings lacks %q:\n%s", want, stdout)
 	}
+	args = append(args, "--known", dir)
 	stdout, stderr, code = cmdtest.Run(t, args...)
 	if code != command.ExitOK || !regexp.MustCompile(`(?m)^known +\d+ +ziti-1.0.0 +no-spin +relapse`).MatchString(stdout) {
 		t.Fatalf("exit code %d\n%s%s", code, stdout, stderr)

@@ -22,7 +22,7 @@ import (
 
 // MergeCorpora copies the corpus files that args names to the directory into.
 func MergeCorpora(cmd *cobra.Command, args, known []string, into string) error {
-	return namingModel(cmd, func() error {
+	return withModel(cmd, func() error {
 		if len(known) > 0 {
 			if err := CompareShards(cmd, args, known, into); err != nil {
 				return err

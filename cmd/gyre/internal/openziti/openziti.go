@@ -3,6 +3,8 @@
 package openziti
 
 import (
+	"slices"
+
 	"github.com/spf13/cobra"
 
 	"gyre/internal/ziti/campaign/baseline"
@@ -55,7 +57,11 @@ func Open(name string, file scenarios.File, o *Overrides) (*Scenario, error) {
 		m.release, m.risen = risen.Algorithm, risen
 		p.Story = risen.Example.Story // without the counts
 	}
-	o.keepSettings(p, m.savedFor)
+	// Shrinking writes the settings of a version into the scenario. They must not follow it into other versions.
+	savedFor, _ := model.ByFullName(m.savedFor)
+	p.Settings = slices.DeleteFunc(p.Settings, func(s plan.Setting) bool {
+		return slices.Contains(model.SettingsOf(savedFor.Version), s.Name+"="+s.Value)
+	})
 	return m, nil
 }
 

@@ -261,30 +261,26 @@ func (o *Overrides) settings() []string {
 	return slices.DeleteFunc(slices.Clone(o.set), func(s string) bool { return slices.Contains(o.appliedOptions, s) })
 }
 
-// settingsOf returns the settings for one algorithm: those of the version that it stands for, and those of --set.
-func (o *Overrides) settingsOf(a model.Algorithm) []string {
-	return slices.Concat(model.SettingsOf(a.Version, o.set...), o.settings())
-}
-
 // commonSettings returns the settings for commands that apply one set of settings to all algorithms: those that
-// the versions imply, followed by those of --set. It fails if the versions need different settings.
-func (v *algorithmFlags) commonSettings(all []model.Algorithm) ([]string, error) {
+// the versions imply and the scenario p has no line for, followed by those of --set. It fails if the versions need
+// different settings.
+func (v *algorithmFlags) commonSettings(p *plan.Plan, all []model.Algorithm) ([]string, error) {
 	chosen := v.set
 	if choosesTunneler(chosen) { // Then play.Run sees to the versions that have no choice.
 		chosen = append(slices.Clone(chosen), "ha=1")
 	}
-	set := model.SettingsOf(all[0].Version, chosen...)
+	set := p.SettingsFor(all[0].Version, chosen...)
 	for _, a := range all {
-		if other := model.SettingsOf(a.Version, chosen...); !slices.Equal(set, other) {
+		if !slices.Equal(set, p.SettingsFor(a.Version, chosen...)) {
 			return nil, cli.Usage("--algorithm: %s and %s need different settings: run them separately", all[0].Label(),
 				a.Label())
 		}
 	}
-	return slices.Concat(set, v.set), nil
+	return slices.Concat(set[:len(set)-len(chosen)], v.set), nil
 }
 
-// runOptions validates the flags and returns the options of one run for each chosen algorithm, in order.
-func (o *Overrides) runOptions(cmd *cobra.Command) ([]play.Options, error) {
+// runOptions validates the flags and returns the options of one run of p for each chosen algorithm, in order.
+func (o *Overrides) runOptions(cmd *cobra.Command, p *plan.Plan) ([]play.Options, error) {
 	algorithms, err := o.algorithms(cmd)
 	if err != nil {
 		return nil, err
@@ -306,7 +302,7 @@ func (o *Overrides) runOptions(cmd *cobra.Command) ([]play.Options, error) {
 	var options []play.Options
 	for _, a := range algorithms {
 		options = append(options, steering.With(play.Options{
-			Algorithm: a, Seed: seed, Set: o.settingsOf(a), Events: o.events,
+			Algorithm: a, Seed: seed, Set: p.SettingsFor(a.Version, o.settings()...), Events: o.events,
 		}, steering.Options{Order: o.order}))
 	}
 	return options, nil
@@ -338,17 +334,4 @@ func checkSettings(set []string) error {
 		}
 	}
 	return nil
-}
-
-// keepSettings adds to --set the settings with which a saved scenario departs from its version. Those of the version
-// would replace them otherwise.
-func (o *Overrides) keepSettings(p *plan.Plan, savedFor string) {
-	a, _ := model.ByFullName(savedFor)
-	for _, s := range p.Settings {
-		own := s.Name + "=" + s.Value
-		replaces := func(set string) bool { return strings.HasPrefix(set, s.Name+"=") && set != own }
-		if slices.ContainsFunc(model.SettingsOf(a.Version, o.set...), replaces) {
-			o.set = append(o.set, own)
-		}
-	}
 }

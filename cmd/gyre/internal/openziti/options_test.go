@@ -86,8 +86,8 @@ func TestRunReportsWhatWasNotChecked(t *testing.T) {
 	for text, want := range map[string]string{
 		head + "service web on rtr1\n1m disconnect rtr1->ctl1\nsettle 45m\n": "7 of 16 properties were not checked, because every " +
 			"router with terminators is down",
-		head + "settle 45m\n":                      "properties were not checked, because no terminator was ever wanted",
-		head + "sdk web via rtr1\nsettle 45m\n":    "skipped reference: ",
+		head + "settle 45m\n":                      "unknown: ziti-1.1.8: there is nothing to check",
+		head + "sdk web via rtr1\nsettle 45m\n":    "unknown: reference does not support",
 		head + "service web on rtr1\nsettle 45m\n": "",
 	} {
 		path := filepath.Join(t.TempDir(), "s.txt")

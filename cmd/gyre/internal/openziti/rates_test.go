@@ -60,12 +60,12 @@ func TestRatesAreThoseOfSingleRuns(t *testing.T) {
 		}
 	}
 	stdout, _, code := cmdtest.Run(t, "run", file, "-a", "1.1.15,1.5.4")
-	check.Equal(t, "exit code", code, command.ExitOK)
+	check.Equal(t, "exit code", code, command.ExitViolated)
 	wantPhrases(t, wordsOf(stdout), fmt.Sprintf("version spins first step converges 1.1.15 %d ", spins), " 1.5.4 0 0 10 ")
-	wantPhrases(t, stdout, "B01", "The exit code is that of seed 0 alone", "--seeds 0..9\n")
+	wantPhrases(t, stdout, "B01", "Every seed counts")
 
 	sampled, _ := runAsJSON(t, "run", file, "-a", "1.1.15")
-	single, _ := runAsJSON(t, "run", file, "-a", "1.1.15", "--seed", "0")
+	single, _ := runAsJSON(t, "run", file, "-a", "1.1.15", "--seed", sampled.Seed)
 	check.Equal(t, "seeds in JSON", sampled.Rates.Count, 10)
 	sampled.Rates = nil
 	check.Equal(t, "the other fields", sampled, single)
@@ -189,7 +189,7 @@ func TestEveryReportHasTheSameRatesAndDecidingSeed(t *testing.T) {
 	if len(run.Rates.Summary) < 2 {
 		t.Fatalf("rates: %+v", run.Rates)
 	}
-	want := []string{"The exit code is that of seed " + run.Rates.Deciding}
+	want := []string{"Seed " + run.Rates.Deciding + " decides it"}
 	for _, rate := range run.Rates.Summary {
 		want = append(want, rate.Text)
 	}
@@ -198,7 +198,7 @@ func TestEveryReportHasTheSameRatesAndDecidingSeed(t *testing.T) {
 		args = append(args, "--"+format, filepath.Join(dir, format))
 	}
 	stdout, _, code := cmdtest.Run(t, args...)
-	check.Equal(t, "exit code", code, command.ExitOK)
+	check.Equal(t, "exit code", code, command.ExitViolated)
 	// The terminal and the page have a table in place of the sentences.
 	table := []string{want[0], "converges 1.1.15 7 1 2 1.5.4 0 0 10 "}
 	wantPhrases(t, strings.Join(want, "\n"), "spins with 7 of 10 seeds: 1.1.15", "converges with 10 of 10 seeds: 1.5.4")

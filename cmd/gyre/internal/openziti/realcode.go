@@ -60,7 +60,7 @@ func (s *Scenario) runOnCode(cmd *cobra.Command, f *RunFlags) error {
 	if err := f.defaultToReleaseOf(cmd, binaries); err != nil {
 		return err
 	}
-	options, err := f.runOptions(cmd)
+	options, err := f.runOptions(cmd, p)
 	if err != nil {
 		return err
 	}
@@ -80,6 +80,10 @@ func (s *Scenario) runOnCode(cmd *cobra.Command, f *RunFlags) error {
 	}
 
 	printModelAndCode(cmd.OutOrStdout(), p, both, options[0].Algorithm.Name, binaries.Version, start)
+	if n := len(both.Code.Skipped); n > 0 {
+		note := cli.Omit(cmd.Context(), "the real code has not carried out %s", cli.Plural(n, "step"))
+		fmt.Fprintln(cmd.OutOrStdout(), note)
+	}
 	var exitErr error
 	violated := both.Code.Violation != nil || both.Code.Detector.Status() == verdict.Violated
 	differsFromModel := both.Failure().Kind != ""

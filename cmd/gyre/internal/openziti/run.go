@@ -157,7 +157,7 @@ func (f *RunFlags) runAndCheck(cmd *cobra.Command, s *Scenario, runs []play.Opti
 	start, report := time.Now(), f.newReport(cmd, s, runs, color)
 
 	// Drop the releases that cannot run the scenario, and make the others record what the flags ask for.
-	runs = report.Playable(runs)
+	runs = report.Playable(cmd.Context(), runs)
 	for i := range runs {
 		runs[i].Measure, runs[i].Forks = f.measure, f.forks
 	}

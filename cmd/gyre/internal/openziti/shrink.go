@@ -78,7 +78,6 @@ func ShrinkSaved(cmd *cobra.Command, path string, f *ShrinkFlags) error {
 		return shrinkfile.ShrinkLimited(cmd.OutOrStdout(), path, entry, cmp.Or(f.Output, shrinkfile.Beside(path)))
 	}
 	f.algorithm = cmp.Or(f.algorithm, entry.Label())
-	f.keepSettings(entry.Plan, entry.Label())
 	if entry.OpenZiti != "" && slices.Contains(entry.Plan.Settings, plan.Setting{Name: "ha", Value: "1"}) {
 		f.set = append([]string{"ha=1"}, f.set...) // Without it, the version has another tunneler, with other bugs.
 	}
@@ -130,7 +129,7 @@ func (f *ShrinkFlags) findViolation(cmd *cobra.Command, job *shrinkfile.Job) err
 	if f.algorithm == "" {
 		f.algorithm = defaultAlgorithms(job.Plan, "all")
 	}
-	releases, err := f.runOptions(cmd)
+	releases, err := f.runOptions(cmd, job.Plan)
 	if err != nil {
 		return err
 	}

@@ -1,7 +1,9 @@
 package openziti
 
 import (
+	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -106,12 +108,9 @@ func FuzzGenerated(cmd *cobra.Command, f *subject.FuzzFlags) error { return fuzz
 
 // fuzzModel runs a campaign. operand is the scenario to vary, if the user has named it without --scenario.
 func fuzzModel(cmd *cobra.Command, f *subject.FuzzFlags, operand string) error {
-	if cmd.Flags().Changed("base") && staleModel() != "" { // The verdict would be taken for one about the change.
-		return runEdited(cmd)
-	}
 	flags := &subject.Own[VerbFlags](&f.Own).fuzz
-	flags.SearchFlags, flags.CI = &f.SearchFlags, reportsOf(cmd, &f.CI)
-	return namingModel(cmd, func() error {
+	flags.SearchFlags, flags.CI = &f.SearchFlags, f.CI.Reports()
+	return withModel(cmd, func() error {
 		if operand != "" {
 			if err := cmd.Flags().Set("scenario", operand); err != nil {
 				return err
@@ -130,9 +129,9 @@ func replayModel(cmd *cobra.Command, f *subject.ReplayFlags, b subject.Batch) er
 	}
 	model := Replay{
 		OutputFlags: f.OutputFlags, Update: f.Update, Known: f.Known, Accept: f.Accept, Stop: f.Stop.Rule(),
-		CI: reportsOf(cmd, &f.CI),
+		CI: f.CI.Reports(),
 	}
-	return namingModel(cmd, func() error { return model.Run(cmd, b.Args) })
+	return withModel(cmd, func() error { return model.Run(cmd, b.Args) })
 }
 
 // IsModelScenario reports whether name stands for a scenario of the model, as opposed to a corpus file.
@@ -166,17 +165,31 @@ func (s modelScenario) isCorpusFile() bool { return HasCorpusExtension(s.name) }
 
 // with parses the scenario, and calls do with it.
 func (s modelScenario) with(cmd *cobra.Command, o *Overrides, do func(*Scenario) error) error {
+	if isStale() {
+		return runEdited(cmd, s.passOn(cmd))
+	}
 	parsed, err := Open(s.name, s.file, o)
 	if err != nil {
 		return err
 	}
-	return namingModel(cmd, func() error { return do(parsed) })
+	return remindingOfHA(cmd, func() error { return do(parsed) })
+}
+
+// passOn returns the arguments with which another process carries out the command. A pipe can be read only once, so
+// that process gets the scenario of one on its standard input.
+func (s modelScenario) passOn(cmd *cobra.Command) []string {
+	args := command.Arguments(cmd)
+	if info, err := os.Stat(s.name); s.name == standardInput || err == nil && !info.Mode().IsRegular() {
+		cmd.SetIn(strings.NewReader(s.file.Text))
+		args[slices.Index(args, s.name)] = standardInput
+	}
+	return args
 }
 
 func (s modelScenario) Run(cmd *cobra.Command, f *subject.RunFlags) error {
 	flags := &subject.Own[VerbFlags](&f.Own).run
 	flags.OutputFlags, flags.Twice, flags.HTML = f.OutputFlags, f.Twice, f.TakePage()
-	flags.CI = reportsOf(cmd, &f.CI)
+	flags.CI = f.CI.Reports()
 	return s.with(cmd, &flags.Overrides, func(m *Scenario) error { return m.Run(cmd, flags) })
 }
 
@@ -193,7 +206,7 @@ func (s modelScenario) Shrink(cmd *cobra.Command, f *subject.ShrinkFlags) error 
 	flags := &subject.Own[VerbFlags](&f.Own).shrink
 	flags.Output, flags.Budget = f.Out, f.Budget
 	if s.isCorpusFile() {
-		return namingModel(cmd, func() error { return ShrinkSaved(cmd, s.name, flags) })
+		return withModel(cmd, func() error { return ShrinkSaved(cmd, s.name, flags) })
 	}
 	return s.with(cmd, &flags.Overrides, func(m *Scenario) error { return m.Shrink(cmd, flags) })
 }
@@ -207,10 +220,12 @@ func (s modelScenario) Report(cmd *cobra.Command, f *subject.ReportFlags) error 
 	if o := &subject.Own[VerbFlags](&f.Own).overrides; !s.isCorpusFile() || o.anyGiven(cmd) {
 		return s.with(cmd, o, func(m *Scenario) error { return m.Report(cmd, o, f.Output) })
 	}
-	if err := namingModel(cmd, func() error { return ReportSaved(s.name, f.Output) }); err != nil {
-		return err
-	}
-	return f.Announce(cmd)
+	return withModel(cmd, func() error {
+		if err := ReportSaved(s.name, f.Output); err != nil {
+			return err
+		}
+		return f.Announce(cmd)
+	})
 }
 
 func (s modelScenario) Debug(cmd *cobra.Command, f *subject.DebugFlags) error {

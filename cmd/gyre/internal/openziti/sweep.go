@@ -142,7 +142,7 @@ func (f *sweepFlags) newMap(cmd *cobra.Command, p *plan.Plan) (*sweep.Map, error
 	case min(f.columns, f.rows) < 1 || max(f.columns, f.rows) > maxAxisValues:
 		return nil, cli.Usage("--columns %d --rows %d: write numbers from 1 to %d", f.columns, f.rows, maxAxisValues)
 	}
-	all, err := f.runOptions(cmd)
+	all, err := f.runOptions(cmd, p)
 	if err != nil {
 		return nil, err
 	}
@@ -150,7 +150,7 @@ func (f *sweepFlags) newMap(cmd *cobra.Command, p *plan.Plan) (*sweep.Map, error
 	for _, o := range all {
 		algorithms = append(algorithms, o.Algorithm)
 	}
-	set, err := f.commonSettings(algorithms)
+	set, err := f.commonSettings(p, algorithms)
 	if err != nil {
 		return nil, err
 	}

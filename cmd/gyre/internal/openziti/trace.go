@@ -22,7 +22,7 @@ import (
 // Trace runs the scenario in one release of the model, without checkers, and prints the events while it runs.
 func (s *Scenario) Trace(cmd *cobra.Command, f *Overrides, filter *command.TraceFilter) error {
 	f.algorithm = cmp.Or(f.algorithm, s.release)
-	releases, err := f.runOptions(cmd)
+	releases, err := f.runOptions(cmd, s.plan)
 	if err != nil {
 		return err
 	}

@@ -84,7 +84,8 @@ func (f *RunFlags) writeCertificate(r *runreport.Report) (string, error) {
 				continue
 			}
 			c := &certificate.Certificate{
-				Name: run.Plan.Name, Algorithm: run.Algorithm.Name, Seed: run.Seed, Set: f.settingsOf(run.Algorithm),
+				Name: run.Plan.Name, Algorithm: run.Algorithm.Name, Seed: run.Seed,
+				Set:   run.Plan.SettingsFor(run.Algorithm.Version, f.settings()...),
 				Event: loop.Event, Events: loop.Events, At: loop.At, Period: loop.Period, State: loop.State,
 				Plan: run.Plan.ToSaved().WithoutExpectations(),
 			}

@@ -41,7 +41,7 @@ func Main() {
 func Run(args []string, stdout, stderr io.Writer) int {
 	cmd := Command(stdout)
 	cmd.SetErr(stderr)
-	ctx, withOmissions := cli.WatchOmissions(context.Background())
+	ctx, withOmissions := cli.WatchOmissions(command.WithArguments(context.Background(), args))
 	args, err := translateFlags(cmd, args)
 	if err == nil {
 		cmd.SetArgs(args)

@@ -31,8 +31,8 @@ func checkModelIsIntended(cmd *cobra.Command) error {
 	isGyre := strings.HasPrefix(string(text), "module gyre")
 	isZitiOrGyre := isGyre || strings.Contains(string(text), "openziti")
 	if err == nil && !isZitiOrGyre {
-		fmt.Fprintf(cmd.ErrOrStderr(), "note: this runs the model of OpenZiti, not the programs in this directory.\n"+
-			"For its tests: gyre fuzz ./...\nIts programs need a scenario: gyre fuzz SCENARIO\n")
+		fmt.Fprintln(cmd.ErrOrStderr(), cli.Remark(cli.Advice, "this runs the model of OpenZiti, not the programs in this "+
+			"directory.\nFor its tests: gyre fuzz ./...\nIts programs need a scenario: gyre fuzz SCENARIO"))
 	}
 	return nil
 }

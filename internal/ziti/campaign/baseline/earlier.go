@@ -15,6 +15,9 @@ import (
 // A recorder is an earlier release.
 type recorder struct {
 	generator string // the fingerprint in its baselines
+	// marker names a built-in scenario that it has gained, if still earlier releases have the same fingerprint. Those
+	// had other checks and another model, so none of their counts can be compared.
+	marker string
 	// revision is that of its model, unless it is the current one. The fixed scenarios are then run in that revision.
 	// Their variations and the search cannot be.
 	revision    int
@@ -31,7 +34,10 @@ type correction struct {
 
 var recorders = []recorder{
 	// bccf8b92
-	{generator: "a58d378c84fe", revision: 4, corrections: []correction{ofEarlyEnds, ofSpins, ofCalls, ofProgress}},
+	{
+		generator: "a58d378c84fe", marker: "S54-stale-refusal", revision: 4,
+		corrections: []correction{ofEarlyEnds, ofSpins, ofCalls, ofProgress},
+	},
 	// 4ebbdf26
 	{generator: "13863dacf283", corrections: []correction{ofPolicies, ofSpins, ofCalls, ofProgress}},
 }
@@ -70,7 +76,10 @@ func hasStep(p *plan.Plan, verbs ...string) bool {
 
 // recordedBy returns the earlier release that has recorded b, or nil.
 func (b *Baseline) recordedBy() *recorder {
-	if i := slices.IndexFunc(recorders, func(r recorder) bool { return r.generator == b.Generator }); i >= 0 {
+	hasRecorded := func(r recorder) bool {
+		return r.generator == b.Generator && (r.marker == "" || b.HasOtherFormOf(Scenario{Name: r.marker}))
+	}
+	if i := slices.IndexFunc(recorders, hasRecorded); i >= 0 {
 		return &recorders[i]
 	}
 	return nil

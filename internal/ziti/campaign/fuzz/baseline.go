@@ -39,7 +39,7 @@ type watch struct {
 	mu      sync.Mutex // guards maker and hasRead
 	maker   regression.Maker
 	hasRead bool // maker.Runs
-	warnf   func(format string, args ...any)
+	remark  func(kind cli.NoteKind, format string, args ...any)
 }
 
 // readRuns reads which runs used to fail. That only improves the tests of findings, so an error is a warning.
@@ -49,7 +49,7 @@ func (w *watch) readRuns() {
 	}
 	var err error
 	if w.maker.Runs, err = w.ReadRuns(); err != nil {
-		w.warnf("%v", err)
+		w.remark(cli.Advice, "%v", err)
 	}
 	w.hasRead = true
 }
@@ -69,7 +69,7 @@ func (s *subject) openBaseline(known []corpus.File) error {
 	}
 	w := &watch{
 		Baseline: b, meter: baseline.Meter{Algorithm: a, Run: c.runPlan, Depth: c.Depth, Complete: c.AgainstBase},
-		entries: map[*plan.Plan]string{}, samples: map[baseline.Group]*baseline.Sample{}, warnf: c.warnf,
+		entries: map[*plan.Plan]string{}, samples: map[baseline.Group]*baseline.Sample{}, remark: c.remark,
 	}
 	w.cured = sync.OnceValue(func() []string { return slices.DeleteFunc(drift.Cured(play.Run), w.recoversLater) })
 	s.watch, w.maker = w, regression.Maker{Meter: w.meter}
@@ -109,7 +109,7 @@ func (s *subject) openBaseline(known []corpus.File) error {
 	w.Baseline, s.result.Baseline.LeftOut = part.Baseline, part.LeftOut
 	w.maker = regression.Maker{Meter: w.meter, Baseline: w.Baseline, Scenarios: part.Scenarios, Generated: c.recordedRun}
 	if !c.hasDefaultGenerator() || c.Strategy != "portfolio" {
-		c.warnf("the baseline has no rates for scenarios that are generated with these flags: " +
+		c.remark(cli.NotApplicable, "the baseline has no rates for scenarios that are generated with these flags: "+
 			"only the fixed scenarios are compared")
 	}
 	s.result.Baseline.Missing = w.chooseFixed(c, part.Scenarios)
@@ -170,7 +170,7 @@ func (w *watch) chooseFixed(c *Config, all []baseline.Scenario) (newer []string)
 		}
 	}
 	if unrecorded != nil {
-		c.warnf("%s lacks the scenario of %s (gyre corpus baseline --missing adds it)", w.Path,
+		c.remark(cli.NotApplicable, "%s lacks the scenario of %s (gyre corpus baseline --missing adds it)", w.Path,
 			cli.Printable(cli.Few(unrecorded)))
 	}
 	return newer
@@ -214,7 +214,7 @@ func (s *subject) checkRound() round {
 // noteDismissed tells the user of differences that shifted runs have shown to be coincidences.
 func (s *subject) noteDismissed(whys ...string) {
 	for _, why := range whys {
-		s.config.warnf("no regression: %s.", cli.Printable(why))
+		s.config.remark(cli.Advice, "no regression: %s.", cli.Printable(why))
 	}
 }
 

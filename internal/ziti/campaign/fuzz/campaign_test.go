@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"gyre/internal/campaign"
+	"gyre/internal/cli"
 	"gyre/internal/harness"
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/testkit/need"
@@ -174,7 +175,7 @@ func TestResumeAfterKillGivesSameResult(t *testing.T) {
 	}
 	damaged := strings.Replace(string(text), `{"seed":9,`, `{"seed":,`, 1)
 	notes := 0
-	c.Note = func(string) { notes++ }
+	c.Note = func(cli.Note) { notes++ }
 	for cut, begun := range map[int]string{
 		len(text) - 1: string(text[:len(text)-1]), len(text) * 2 / 3: string(text[:len(text)*2/3]), 0: damaged,
 	} {

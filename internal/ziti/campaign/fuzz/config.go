@@ -8,12 +8,14 @@ import (
 	"time"
 
 	"gyre/checker"
+	"gyre/internal/cli"
 	"gyre/internal/shard"
 	"gyre/internal/ziti/campaign/baseline"
 	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/steering"
 	"gyre/internal/ziti/survey"
 	"gyre/model"
+	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/generate"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -60,10 +62,10 @@ type Config struct {
 	// AgainstBase excuses the new findings that Base has too.
 	AgainstBase bool
 
-	// Found is called for each new finding, Progress after each seed, and Note with each warning. All may be nil.
+	// Found is called for each new finding, Progress after each seed, and Note with each note. All may be nil.
 	Found    func(f *Finding)
 	Progress func(r *Result)
-	Note     func(text string)
+	Note     func(cli.Note)
 
 	onlyRates     bool          // the runs are only counted for a baseline, so their evaluations need no further runs
 	sites         []survey.Site // of Scenario, for a sweep
@@ -167,10 +169,10 @@ func (c *Config) prepareStrategy() error {
 // Grace returns how long a campaign may continue after For, to shrink its last findings.
 func (c *Config) Grace() time.Duration { return min(c.For/5, 20*time.Second) }
 
-// warnf reports a problem that does not stop the campaign.
-func (c *Config) warnf(format string, args ...any) {
+// remark passes a note on to the user.
+func (c *Config) remark(kind cli.NoteKind, format string, args ...any) {
 	if c.Note != nil {
-		c.Note(fmt.Sprintf(format, args...))
+		c.Note(cli.Remark(kind, format, args...))
 	}
 }
 
@@ -181,6 +183,11 @@ func (c *Config) algorithm(name string) (a model.Algorithm, ok bool) {
 		return a, false
 	}
 	return c.Algorithms[i], true
+}
+
+// runsVersionOf reports whether the campaign runs what a file was saved for. Several versions share an algorithm.
+func (c *Config) runsVersionOf(e *corpusfile.Entry) bool {
+	return slices.ContainsFunc(c.Algorithms, func(a model.Algorithm) bool { return a.FullName() == e.Label() })
 }
 
 func (c *Config) shard() shard.Shard { return shard.Shard{Index: c.Shard, Count: c.Shards} }

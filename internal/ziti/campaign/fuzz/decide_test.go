@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"gyre/internal/cli"
 	"gyre/internal/harness"
 	"gyre/internal/ziti/survey"
 	"gyre/internal/ziti/testkit/plantest"
@@ -48,7 +49,7 @@ func TestOneFindingPerBucket(t *testing.T) {
 		t.Errorf("after the first: %q, %d seeds", told, r.Seeds)
 	}
 	c.Shrink = 1 // really runs the plan, which has no fault
-	c.Note = func(text string) { told = text }
+	c.Note = func(note cli.Note) { told = note.Text }
 	if r := run(t, c); !strings.HasPrefix(told, "seed 3: shrinking failed: ") || len(r.Findings) != 1 {
 		t.Errorf("of a plan that cannot be shrunk it says %q", told)
 	}

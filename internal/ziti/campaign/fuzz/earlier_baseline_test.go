@@ -39,6 +39,16 @@ func TestBaselineOfAnEarlierReleaseIsStillCompared(t *testing.T) {
 	}
 }
 
+// Releases before bccf8b92 had its generator, but other checks.
+func TestBaselineThatIsOlderThanItsChecksGivesNoVerdict(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs a campaign")
+	c := guardedBy(t, "1661b26c", "early-remove")
+	c.runPlan = plantest.WithHiddenBugs(model.BugsOf(model.B24))
+	if r := run(t, c); len(r.Regressions) > 0 || r.Verdict.Outcome() == cli.Holds {
+		t.Errorf("the outcome is %v, with %d regressions", r.Verdict.Outcome(), len(r.Regressions))
+	}
+}
+
 // The baseline is changed to say that each run violates a property, as it might before a correction of that check.
 func TestOnlyTheCountsThatACorrectionCanChangeAreLeftOut(t *testing.T) {
 	longtest.BeforeMerge(t, "it runs several campaigns")

@@ -89,7 +89,10 @@ func TestRunOfAnOldReleaseSavesOneRecording(t *testing.T) {
 	}
 	check.Equal(t, "files", len(corpusFiles(t, c.Corpus)), len(seeds))
 	check.Equal(t, "some run has several violations", companions > 0, true)
-	check.Equal(t, "findings of the next campaign", run(t, c).News(), 0)
+	check.Equal(t, "findings that still fail the next campaign", run(t, c).News(), len(seeds))
+	check.Equal(t, "files after that", len(corpusFiles(t, c.Corpus)), len(seeds))
+	c.Known = []string{c.Corpus}
+	check.Equal(t, "findings of a campaign that knows them", run(t, c).News(), 0)
 }
 
 func TestRisesThatOneRunShowsAreOneRegression(t *testing.T) {

@@ -59,16 +59,17 @@ type Finding struct {
 	test *replay.File
 	rise *baseline.Regression
 
-	witness    *corpus.Witness // the run of Plan; nil if Entry describes that
-	events     uint64          // of the run in which it was found; 0 if an earlier run of the campaign has found it
-	story      []string        // the description with which its scenario was generated
-	effects    []string        // the other properties that its cause violates in the run of Plan
-	companions []string        // see corpus.Companions
-	search     string          // the command of the shortest campaign that finds it again
-	journaled  findingRecord   // what the journal says about it
-	restored   bool            // an earlier run of the campaign has reported it, and nothing has changed since
-	awaitsSeed bool            // the journal lacks it, and gets it with its seed
-	err        error           // why Entry cannot be brought up to date
+	witness      *corpus.Witness // the run of Plan; nil if Entry describes that
+	events       uint64          // of the run in which it was found; 0 if an earlier run of the campaign has found it
+	story        []string        // the description with which its scenario was generated
+	effects      []string        // the other properties that its cause violates in the run of Plan
+	companions   []string        // see corpus.Companions
+	search       string          // the command of the shortest campaign that finds it again
+	journaled    findingRecord   // what the journal says about it
+	isUnaccepted bool            // it is the replay of a recording that an earlier campaign has left in the corpus
+	restored     bool            // an earlier run of the campaign has reported it, and nothing has changed since
+	awaitsSeed   bool            // the journal lacks it, and gets it with its seed
+	err          error           // why Entry cannot be brought up to date
 }
 
 // A failure is a violation on its way through the campaign.
@@ -189,7 +190,7 @@ func (s *subject) Shrink(ctx context.Context, failed *failure, _ func()) {
 		Stop: func() bool { return ctx.Err() != nil },
 	})
 	if err != nil { // keep this scenario as it is; the other findings are still shrunk
-		c.warnf("seed %s: shrinking failed: %v", f.Seed, err)
+		c.remark(cli.Advice, "seed %s: shrinking failed: %v", f.Seed, err)
 		f.Shrunk, f.restored = true, false
 		return
 	}

@@ -152,16 +152,16 @@ func TestDamagedFileIsAnErrorAlsoWhenResumed(t *testing.T) {
 	}
 }
 
-func TestUnacceptedFindingOfAnEarlierCampaignIsKnownAndNamed(t *testing.T) {
+func TestUnacceptedFindingOfAnEarlierCampaignStillFails(t *testing.T) {
 	c := spinning(t)
 	first := expectOutcome(t, c, cli.Violated)
 	files := len(first.Findings)
-	r := expectOutcome(t, c, cli.Holds)
-	if f := r.Verdict.Findings[0]; len(r.Unaccepted) != files || !strings.Contains(f.Reason, "an earlier campaign") {
-		t.Errorf("%d of %d files are named, and the reason is %q", len(r.Unaccepted), files, f.Reason)
+	r := expectOutcome(t, c, cli.Violated)
+	if f := r.Verdict.Findings[0]; len(r.Unaccepted) != files || f.State != finding.StillFailing {
+		t.Errorf("%d of %d files are named, and the state is %q", len(r.Unaccepted), files, f.State)
 	}
-	c.Resume = true // They do not become the findings of this campaign.
-	expectOutcome(t, c, cli.Holds)
+	c.Resume = true
+	expectOutcome(t, c, cli.Violated)
 	c.Resume, c.Accept = false, "Harmless"
 	if r := expectOutcome(t, c, cli.Holds); len(r.Unaccepted) > 0 {
 		t.Errorf("unaccepted: %q", r.Unaccepted)

@@ -13,8 +13,8 @@ import (
 	"gyre/scenarios/play"
 )
 
-// This file replays the regression tests, and the findings of the earlier runs of a resumed campaign. Replaying
-// recordings is the job of gyre replay.
+// This file replays the regression tests, the findings of the earlier runs of a resumed campaign, and the recordings
+// that nobody has accepted. Replaying the other recordings is the job of gyre replay.
 
 // Decode implements campaign.Subject. The files have been parsed when the corpus was opened.
 func (s *subject) Decode(file *finding.Saved) (*Finding, error) {
@@ -25,6 +25,10 @@ func (s *subject) Decode(file *finding.Saved) (*Finding, error) {
 	}
 	if known, ok := s.entries[file.Path]; ok && !file.Unreported {
 		file.Record = corpus.Record(known.Entry)
+		if e := known.Entry; slices.Contains(s.result.Unaccepted, file.Path) {
+			v := attribution.Violation{Bucket: e.Bucket(), Version: e.OpenZiti}
+			return &Finding{Violation: v, Entry: e, Plan: e.Plan, File: file.Path, isUnaccepted: true}, nil
+		}
 		return nil, campaign.ErrNotSelected
 	}
 	f := s.earlier.findings[slices.IndexFunc(s.earlier.findings, func(f *Finding) bool { return f.File == file.Path })]
@@ -36,6 +40,9 @@ func (s *subject) Decode(file *finding.Saved) (*Finding, error) {
 func (s *subject) Replay(ctx context.Context, f *Finding) runResult {
 	if f.test != nil {
 		return s.tester().Replay(f.test, f)
+	}
+	if f.isUnaccepted {
+		return s.replayUnaccepted(f)
 	}
 	c := s.config
 	a, _ := c.algorithm(f.Algorithm)
@@ -59,12 +66,24 @@ func (s *subject) Replay(ctx context.Context, f *Finding) runResult {
 	return runResult{Failures: []*failure{own}}
 }
 
+// replayUnaccepted fails the campaign while a recording shows its violation, even if no seed of the search finds that.
+func (s *subject) replayUnaccepted(f *Finding) runResult {
+	if r, err := f.Entry.Replay(play.Options{NoDigest: true, Lean: true}); err != nil || !r.Violated {
+		return runResult{Doubt: "it does not show its violation: gyre replay says whether that is fixed"}
+	}
+	match := corpus.Match{Cause: corpus.Cause(f.Entry), File: f.File}
+	return runResult{Failures: []*failure{s.failureOf(listed{Violation: f.Violation, match: match}, f)}}
+}
+
 func isUndocumented(v attribution.Violation) bool { return !v.IsDocumented() }
 
 // Around implements campaign.Subject. The bug may merely have moved to a neighbouring seed.
 func (s *subject) Around(_ context.Context, f *Finding) round {
 	if f.test != nil {
 		return s.tester().Around(f.test, f)
+	}
+	if f.isUnaccepted {
+		return round{}
 	}
 	a, _ := s.config.algorithm(f.Algorithm)
 	return round{Count: uint64(judge.SeedsAround), Run: func(n uint64) runResult {

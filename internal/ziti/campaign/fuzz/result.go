@@ -46,8 +46,8 @@ type Result struct {
 	Findings []*Finding       // those that were not known, ordered by seed, once the campaign has ended
 	Known    []*KnownFinding  // ordered by cause
 	Verdict  campaign.Verdict // has the states of both, once the campaign has ended
-	// Unaccepted has the files that earlier campaigns have saved in the corpus, and that nobody has accepted. Their
-	// findings count as known all the same.
+	// Unaccepted has the files that earlier campaigns have saved in the corpus, that nobody has accepted, and that
+	// still fail.
 	Unaccepted []string
 
 	// Tests are the regression tests in the corpora, which the campaign has replayed. Verdict has their findings.

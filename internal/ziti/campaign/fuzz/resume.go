@@ -7,6 +7,7 @@ import (
 
 	"gyre/internal/campaign"
 	"gyre/internal/campaign/journal"
+	"gyre/internal/cli"
 	"gyre/internal/harness"
 	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/corpus"
@@ -79,7 +80,7 @@ func (s *subject) restore(j *Journal, sameBuild bool) (keep int, more string) {
 		more = journal.Lines(buildLine{&j.build})
 	}
 	if j.damagedLine > 0 {
-		c.warnf("%s:%d: damaged line: the seeds from there on will run again", j.Path, j.damagedLine)
+		c.remark(cli.Advice, "%s:%d: damaged line: the seeds from there on will run again", j.Path, j.damagedLine)
 	}
 	j.recoverLegacyFindings(s.own)
 	s.own = s.restoreFindings(j, s.own)

@@ -35,7 +35,7 @@ type subject struct {
 	watch *watch // nil unless the campaign runs the newest release
 
 	own     []corpus.File          // the files in Config.Corpus; a resumed campaign takes out those that it has saved
-	entries map[string]corpus.File // the recordings that excuse violations, by path
+	entries map[string]corpus.File // the recordings that are about violations, by path
 	index   corpus.Index           // the same, by what they are about
 	causes  map[string]bool        // those that have occurred, and were not known
 	order   []string               // the same, by seed and then as the run has them
@@ -126,8 +126,9 @@ func (s *subject) open() error {
 	return err
 }
 
-// addFiles tells the campaign of the saved files: known, which are only read, and those in the corpus. Recordings
-// excuse violations. Regression tests are replayed, and after them the findings of earlier runs of the campaign.
+// addFiles tells the campaign of the saved files: known, which are only read, and those in the corpus. A recording
+// excuses violations if it is known or accepted. The other recordings and the regression tests are replayed, and after
+// them the findings of earlier runs of the campaign.
 func (s *subject) addFiles(known []corpus.File) {
 	known = slices.DeleteFunc(known, func(f corpus.File) bool {
 		isSame := func(other corpus.File) bool { return finding.SameFile(f.Path, other.Path) }
@@ -145,9 +146,11 @@ func (s *subject) addFiles(known []corpus.File) {
 		case (runs || runsSuccessor) && f.Entry.IsTest():
 			source.Package, s.result.Tests = testFiles, append(s.result.Tests, replay.NewFile(f.Path, f.Entry))
 		case runs && s.index.Add(f):
-			if f.Origin != nil && !excused[corpus.Cause(f.Entry)] {
-				source.Known += ", but only because an earlier campaign saved it there"
-				s.result.Unaccepted = append(s.result.Unaccepted, f.Path)
+			if !excused[corpus.Cause(f.Entry)] {
+				source.Known = ""
+				if s.config.runsVersionOf(f.Entry) {
+					s.result.Unaccepted = append(s.result.Unaccepted, f.Path)
+				}
 			}
 			s.entries[f.Path] = f
 		default:
@@ -176,7 +179,7 @@ func (s *subject) saved(f *failure) error {
 func (s *subject) found(failed *failure) {
 	f := failed.Case
 	s.unsaved = s.unsaved || failed.SaveErr != nil
-	if f.test != nil || f.rise != nil { // The result has lists of their own for these.
+	if f.test != nil || f.rise != nil || f.isUnaccepted { // The result has lists of their own for these.
 		return
 	}
 	f.File, f.State = failed.File, failed.Finding.State
@@ -223,11 +226,9 @@ func (s *subject) complete(report *campaign.Report[*Finding]) {
 			})
 		}
 	}
-	if s.config.Accept != "" && report.AcceptErr == nil {
-		r.Unaccepted = slices.DeleteFunc(r.Unaccepted, func(path string) bool {
-			return r.Lookup(corpus.Cause(s.entries[path].Entry)).ID != ""
-		})
-	}
+	r.Unaccepted = slices.DeleteFunc(r.Unaccepted, func(path string) bool {
+		return !r.Lookup(corpus.Cause(s.entries[path].Entry)).Fails
+	})
 }
 
 // casesOf returns a case for each finding of the report that this run or an earlier run of the campaign has found.
@@ -235,7 +236,7 @@ func (s *subject) complete(report *campaign.Report[*Finding]) {
 func (s *subject) casesOf(report *campaign.Report[*Finding]) []*Finding {
 	byCause := map[string]*Finding{}
 	add := func(f *Finding) {
-		if isOwn := f.File != "" || f.State != ""; isOwn { // See saved and found.
+		if isOwn := (f.File != "" || f.State != "") && !f.isUnaccepted; isOwn { // See saved and found.
 			byCause[f.Cause()] = f
 		}
 	}

@@ -13,6 +13,9 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/corpus"
+	"gyre/internal/ziti/study/vacuity"
+	"gyre/internal/ziti/trial"
+	"gyre/scenarios/play"
 	"gyre/sim"
 )
 
@@ -193,13 +196,37 @@ func (s *subject) Unfinished() (problems []campaign.Problem) {
 	if s.watch != nil {
 		problems = append(problems, s.watch.problems...)
 	}
+	return append(problems, s.config.scenarioGaps()...)
+}
+
+// scenarioGaps returns a problem for each thing that the user's scenario asks for, and that its runs leave out. The
+// variations cannot tell, since they change its steps and add others, so the scenario runs as it is.
+func (c *Config) scenarioGaps() (problems []campaign.Problem) {
+	if c.Scenario == nil || len(c.Scenario.Expect) > 0 {
+		return nil
+	}
+	var exercised vacuity.Tally
+	for n := 0; n == 0 || n < trial.Careful.Seeds && exercised.Gaps(c.Scenario) != nil; n++ {
+		options := play.Options{Algorithm: c.Algorithms[len(c.Algorithms)-1], Seed: new(c.First + sim.Seed(n))}
+		options.NoDigest, options.Lean, options.Hush = true, true, true
+		if o, err := c.runTrial(c.Scenario, options); err == nil { // The search has reported an error.
+			exercised.Add(o)
+		}
+	}
+	for _, gap := range append(vacuity.Dropped(c.Scenario, nil), exercised.Gaps(c.Scenario)...) {
+		problems = append(problems, campaign.Problem{
+			Outcome: cli.Inconclusive, Name: c.Scenario.Name, Detail: c.Scenario.Name + ": " + gap.Why,
+			Reason: "their runs leave out something that they ask for", Remedy: "Change the scenario.",
+		})
+	}
 	return problems
 }
 
 // reportDoubts says what the judge has left open about a run.
 func (s *subject) reportDoubts(r *runResult, seed sim.Seed, run *algorithmRun) {
 	if run.doubted != nil {
-		s.config.warnf("seed %s violates %s in %s only with the edits; fresh seeds do not confirm that, so it stays known",
+		s.config.remark(cli.OneRun,
+			"seed %s violates %s in %s only with the edits; fresh seeds do not confirm that, so it stays known",
 			seed, cli.Few(run.doubted), run.outcome.Algorithm.Name)
 	}
 	if run.judgeErr != nil {

@@ -67,7 +67,7 @@ func (r *Result) MeasureReach(ctx context.Context, c *Config, base *gitbase.Base
 		other.Algorithms, other.Holds = []model.Algorithm{a}, model.Algorithm{}
 		runs := func(yield func(reach.Coverage, error) bool) { yield(x.run(ctx, &other, sampleSeeds, sampleTime)) }
 		if err := r.Reach.Try(a.Name, commandFor(a.Name), runs); err != nil && ctx.Err() == nil {
-			c.warnf("it is not known whether %s executes the change: %v", a.Name, err)
+			c.remark(cli.Advice, "it is not known whether %s executes the change: %v", a.Name, err)
 		}
 	}
 }

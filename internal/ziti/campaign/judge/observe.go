@@ -52,7 +52,7 @@ type runner struct {
 }
 
 func (r *runner) run(p *plan.Plan, o play.Options) (*play.Outcome, error) {
-	o.Events, o.Set = r.Events, model.SettingsOf(o.Algorithm.Version)
+	o.Events, o.Set = r.Events, p.SettingsFor(o.Algorithm.Version)
 	if r.first == nil {
 		o.Measure = true
 	}

@@ -57,7 +57,7 @@ func campaignArgs(scratch string) []string {
 func searchArgs(scratch string) []string {
 	return []string{
 		"fuzz", "--algorithm", model.Newest().Name + ",reference", "--corpus", filepath.Join(scratch, "found"), "-j", "1",
-		"--seed", "910000001", "--for", "3s", "--stop-at-first", "--no-shrink", "--json",
+		"--seed", "910000001", "--for", "3s", "--stop-at-first", "--no-shrink", "--json", "--baseline", "none",
 	}
 }
 

@@ -186,7 +186,7 @@ func TestSummarySaysWhatIsLeftToDo(t *testing.T) {
 		{func(s state) { s.r.Findings, s.r.Verdict.Findings = nil, nil }, "nothing is violated", "evidence"},
 		{func(s state) { s.r.Findings, s.r.Verdict = nil, campaign.Verdict{Problems: noSeed} }, "because no seed", "nothing is violated"},
 		{func(s state) { s.r.Resumed, s.r.Foreign = 3, 2 }, "2 of these only by another build", "run again"},
-		{func(s state) { s.r.Unaccepted = []string{"b.trace"} }, "dir has 1 finding from earlier campaigns", "--known"},
+		{func(s state) { s.r.Unaccepted = []string{"b.trace"} }, "as known, add: --known dir", "nothing is violated"},
 	} {
 		r, f := resultWithFinding(t)
 		p := Printer{Config: &fuzz.Config{Corpus: "dir"}, Verbose: true}

@@ -298,18 +298,13 @@ func (p *Printer) printStatistics(r *fuzz.Result) {
 	fmt.Fprintf(p.Out, "\n%s", &r.Drawn)
 }
 
-// unaccepted says that the corpus excuses findings which nobody has accepted. It returns "" if it has none.
+// unaccepted says how to pass the findings of earlier campaigns. It returns "" if none of them fails.
 func unaccepted(r *fuzz.Result, c *fuzz.Config) string {
 	if len(r.Unaccepted) == 0 {
 		return ""
 	}
-	command := "gyre replay"
-	for _, dir := range c.Known {
-		command += " --known " + cli.Quote(dir)
-	}
-	return fmt.Sprintf("%s has %s from earlier campaigns, known although not accepted\n"+
-		"to see what still fails: %s %s", c.Corpus, cli.Plural(len(r.Unaccepted), "finding"), command,
-		cli.Quote(c.Corpus))
+	return fmt.Sprintf("%s has %s from earlier campaigns, which nobody has accepted\n"+
+		"to count them as known, add: --known %s", c.Corpus, cli.Plural(len(r.Unaccepted), "finding"), cli.Quote(c.Corpus))
 }
 
 // seedAlone returns the seed of a finding, or "" if that does not show it by itself.

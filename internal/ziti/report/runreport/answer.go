@@ -51,8 +51,16 @@ func (r *Report) listRates() (list []rate) {
 
 // decidingSeed returns the seed whose result is the exit code, and a sentence that says so.
 func (r *Report) decidingSeed() (sim.Seed, string) {
-	if r.Seeds.Count == 0 {
-		return r.Runs[0].Seed, fmt.Sprintf("The exit code is that of seed %s alone.", r.Runs[0].Seed)
+	if r.EveryVersion != nil {
+		return r.EveryVersion.decidingSeed()
+	}
+	if r.rates == nil {
+		return r.Runs[0].Seed, ""
+	}
+	if r.checksExpectations() {
+		seed := slices.MaxFunc(r.Runs, func(a, b Run) int { return cmp.Compare(a.Seed, b.Seed) }).Seed
+		return seed, fmt.Sprintf("Seed %s must have the expected results, and no seed may violate what is expected to hold.",
+			r.rates.First)
 	}
 	worst, name := r.rates.gravest(0), r.nameOf(0)
 	for run := range r.planned {

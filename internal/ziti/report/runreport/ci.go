@@ -70,8 +70,7 @@ func (r *Report) addAnswerTo(report *ci.Report) {
 	}
 }
 
-// addOtherSeedsTo adds a case for each bad or unknown result that only seeds without a say in the exit code have. It
-// does not fail the job, but keeps the report from saying that nothing is violated.
+// addOtherSeedsTo adds a case for each bad or unknown result that only seeds have which the report does not show.
 func (r *Report) addOtherSeedsTo(report *ci.Report) {
 	for _, g := range r.groupByOutcome() {
 		isListed := func(c ci.Case) bool { return c.Status >= ci.Recorded && c.Bucket.Property == g.Main.Property }
@@ -85,6 +84,9 @@ func (r *Report) addOtherSeedsTo(report *ci.Report) {
 		}
 		if g.Fails {
 			c.Status, c.Text = ci.Warning, g.Main.Text
+			if r.rates.find(g.run, g.Words).outcome == cli.Violated && !r.checksExpectations() {
+				c.Status = ci.New
+			}
 		}
 		report.Cases = append(report.Cases, c)
 	}

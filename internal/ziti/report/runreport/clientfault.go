@@ -51,7 +51,7 @@ func (r *Report) diagnoseClient(o Run, property string, c model.Client) []string
 	// holdsWith reruns the scenario with the named client in place of c, and with the given set of bugs fixed.
 	holdsWith := func(client string, fixed ...model.Switch) bool {
 		again, err := play.Run(replaceClient(r.Plan, c.Name, client), play.Options{
-			Algorithm: o.Algorithm, Set: r.Settings(o.Algorithm), Seed: &o.Seed, NoDigest: true,
+			Algorithm: o.Algorithm, Set: r.Plan.SettingsFor(o.Algorithm.Version, r.Set...), Seed: &o.Seed, NoDigest: true,
 			Supposed: play.Supposed{Fixed: model.SwitchesOf(fixed...)},
 		})
 		return err == nil && again.Report.Verdict(property).Status == verdict.Holds

@@ -61,7 +61,7 @@ func featuredGroup(groups []*runGroup) *runGroup {
 func (r *Report) alone(run int, o Run) *Report {
 	one := &Report{
 		Plan: r.Plan, Scenario: r.Scenario, Recorded: r.Recorded, Chosen: r.Chosen, Set: r.Set, Forks: r.Forks,
-		W: r.W, Color: r.Color, Settings: r.Settings, Command: r.Command, adviser: r.adviser, advised: r.advised, whole: r,
+		W: r.W, Color: r.Color, Command: r.Command, adviser: r.adviser, advised: r.advised, whole: r,
 		planned: r.planned[run : run+1], skippedRuns: r.skippedRuns, label: r.nameOf(run) + ", seed " + o.Seed.String(),
 	}
 	if v, ok := r.newestVersion(run); ok {

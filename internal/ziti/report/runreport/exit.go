@@ -11,6 +11,7 @@ import (
 	"gyre/internal/display"
 	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/study/doubt"
+	"gyre/internal/ziti/study/vacuity"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -53,9 +54,41 @@ func (r *Report) Exit() error {
 // as a version that the model does not represent.
 func (r *Report) conclude() (outcome cli.Outcome, why string) {
 	if r.checksExpectations() {
-		return r.concludeFromExpectations()
+		outcome, why = r.concludeFromExpectations()
+	} else {
+		outcome, why = r.concludeFromVerdicts()
 	}
-	return r.concludeFromVerdicts()
+	if r.EveryVersion != nil {
+		if other, reason := r.EveryVersion.conclude(); cli.Worse(outcome, other) != outcome {
+			return other, reason
+		}
+	}
+	if omitted := r.omitted(); outcome == cli.Holds && omitted != "" {
+		return cli.Inconclusive, omitted
+	}
+	return outcome, why
+}
+
+// omitted returns the first thing that the user has asked for and no run has done, or "".
+func (r *Report) omitted() string {
+	if len(r.Omissions) > 0 {
+		return r.Omissions[0].Text
+	}
+	if r.whole != nil || r.checksExpectations() { // Another seed may do what this one has not.
+		return ""
+	}
+	for run, o := range r.all() {
+		exercised := new(vacuity.Tally)
+		if r.rates != nil {
+			exercised = r.rates.exercised[run]
+		} else {
+			exercised.Add(o.Outcome)
+		}
+		if gaps := exercised.Gaps(r.Plan); gaps != nil {
+			return r.nameOf(run) + ": " + gaps[0].Why
+		}
+	}
+	return ""
 }
 
 // concludeFromExpectations is conclude for a scenario whose expectations apply. They cover only r.Runs, and not the

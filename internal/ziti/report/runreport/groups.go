@@ -34,7 +34,7 @@ type runGroup struct {
 func (r *Report) WithVersions(all []play.Options) (more []play.Options) {
 	options := func(a model.Algorithm) play.Options {
 		o := all[0]
-		o.Algorithm, o.Set, o.Observers = a, r.Settings(a), nil
+		o.Algorithm, o.Set, o.Observers = a, r.Plan.SettingsFor(a.Version, r.Set...), nil
 		return o
 	}
 	r.Versions, more = Versions(r.Plan, all, r.Set, options)

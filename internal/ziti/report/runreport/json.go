@@ -191,7 +191,7 @@ func (r *Report) printJSON(run int) error {
 	// Lists are copied into empty slices so that they are encoded as [] and not as null. Churn is kept in thousandths.
 	j := RunJSON{
 		Schema: Schema, Scenario: r.Plan.Name, Seed: o.Seed.String(), Algorithm: o.Algorithm.Name,
-		Set:     append(append([]string{}, model.SettingsOf(o.Algorithm.Version, r.Set...)...), r.Set...),
+		Set:     append([]string{}, r.Plan.SettingsFor(o.Algorithm.Version, r.Set...)...),
 		Bugs:    toStrings(o.Algorithm.Switches().OfKind(model.KnownBug, model.UpstreamFix).List()),
 		Without: toStrings(o.Algorithm.Switches().OfKind(model.MissingCure, model.SuspectFix, model.ProposedFix).List()),
 		Judged:  o.Report.Judged(), Verdicts: []verdictJSON{}, Diverged: o.Diverged,

@@ -52,45 +52,76 @@ func PlayAll(plan *plan.Plan, options []play.Options, checkDeterminism bool) ite
 }
 
 // Execute makes the runs of the report. The first of them, as many as were requested, become r.Runs, and the others
-// r.Others. With r.Seeds, it first counts the results of all those seeds, and then makes each run with the seed of its
-// gravest result, so that every seed has a say in the exit code and the files. watch is called before the runs are
-// made, and its result after that.
+// r.Others. If the report counts several seeds, each run has the seed of its gravest result in the end, so that every
+// seed has a say in the exit code and the files. watch is called before runs are made, and its result after that.
 func (r *Report) Execute(all []play.Options, requested int, watch func([]play.Options) (stop func())) error {
 	r.planned, r.examples = all, map[runKey]*Report{}
 	r.trials = judge.NewTrials()
 	r.prepareAdvice()
 	defer r.Live.Clear()
-	if r.Seeds.Count > 0 {
+	runs := make([]Run, len(all))
+	r.Runs, r.Others = runs[:requested:requested], runs[requested:]
+	var err error
+	switch {
+	case r.Seeds.Count > 0:
 		r.rates = &rates{Seeds: Seeds{First: r.Seeds.First}, byRun: make([][]tally, len(all))}
-		if err := r.countSeeds(r.Seeds.Count, r.Seeds.Count); err != nil {
-			return err
+		err = r.countSeeds(r.Seeds.Count, r.Seeds.Count)
+	case r.Sample: // The first seed is usually the one to show. Observers must wait until that is certain.
+		first := slices.Clone(all)
+		for run := range first {
+			first[run].Observers = nil
 		}
-		r.Live.Clear()
-		for run := range all {
-			all[run].Seed = new(r.rates.gravest(run).seed)
+		if err = r.makeRuns(runs, first, watch); err == nil {
+			err = r.sample()
 		}
 	}
-	stop := watch(all)
-	runs := slices.Collect(PlayAll(r.Plan, all, r.Twice))
+	if err != nil {
+		return err
+	}
+	r.Live.Clear()
+	for run := 0; run < len(all) && r.rates != nil; run++ {
+		all[run].Seed = new(r.seedToShow(run))
+	}
+	for run := range all {
+		if runs[run].Outcome != nil && (runs[run].Seed != *all[run].Seed || all[run].Observers != nil) {
+			runs[run], r.doubted, r.outages = Run{}, nil, nil
+		}
+	}
+	return r.makeRuns(runs, all, watch)
+}
+
+// makeRuns fills the empty elements of runs, each with the options of the same index.
+func (r *Report) makeRuns(runs []Run, all []play.Options, watch func([]play.Options) (stop func())) error {
+	var missing []int
+	var options []play.Options
+	for i := range runs {
+		if runs[i].Outcome == nil {
+			missing, options = append(missing, i), append(options, all[i])
+		}
+	}
+	if missing == nil {
+		return nil
+	}
+	stop := watch(options)
+	made := slices.Collect(PlayAll(r.Plan, options, r.Twice))
 	stop()
-	for _, run := range runs {
+	for n, run := range made {
 		if run.Err != nil {
 			return run.Err
 		}
 		run.Trials = r.trials
-		r.Add(run)
+		run.Require(r.Recorded)
+		runs[missing[n]] = run
 	}
-	runs = r.Runs
-	r.Runs, r.Others = runs[:requested:requested], runs[requested:]
 	if !r.checksExpectations() && !r.Update { // Expectations record what the checks say.
-		copy(runs, slices.Collect(parallel.Each(len(runs), func(i int) Run { return r.evaluate(i, runs[i]) })))
+		made = slices.Collect(parallel.Each(len(made), func(n int) Run { return r.evaluate(missing[n], runs[missing[n]]) }))
+		for n, run := range made {
+			runs[missing[n]] = run
+		}
 	}
-	for i, run := range runs {
-		r.notePass(i, run)
-		r.adviser.Learn(run.Outcome, all[i].Set)
-	}
-	if r.Sample {
-		return r.sample()
+	for _, i := range missing {
+		r.notePass(i, runs[i])
+		r.adviser.Learn(runs[i].Outcome, all[i].Set)
 	}
 	return nil
 }

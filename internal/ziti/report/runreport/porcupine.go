@@ -38,14 +38,14 @@ func (r *Report) printSecondOpinions() {
 	if parts != nil {
 		r.printRemark("checked", "porcupine finds "+strings.Join(parts, "; "))
 	}
-	r.printPerRun("note", r.all(), func(o Run) []string {
+	r.printNotes(cli.NotApplicable, r.all(), func(o Run) []string {
 		if !o.Breaks(play.Linearizable) || !o.Report.Verdict(play.Linearizable).Advisory {
 			return nil
 		}
 		return []string{"only an answer is not linearizable (-v shows it). That is advisory: controllers may answer " +
 			`from stale copies, and every delete has a cause. "expect linearizable" makes it count`}
 	})
-	r.printPerRun("note", r.Runs, func(o Run) []string {
+	r.printNotes(cli.Exempted, r.Runs, func(o Run) []string {
 		if !r.checksExpectations() || r.Update || !o.ExpectsOnlyAnswers() {
 			return nil
 		}

@@ -7,6 +7,8 @@ import (
 
 	"gyre/internal/cli"
 	"gyre/internal/parallel"
+	"gyre/internal/ziti/study/vacuity"
+	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 	"gyre/sim"
 )
@@ -33,7 +35,11 @@ const (
 type rates struct {
 	Seeds
 	byRun  [][]tally // indexed like Report.planned
+	first  []tally   // of a sample: the results of its first seed
 	events uint64
+
+	exercised  map[int]*vacuity.Tally // by run
+	unexpected map[int]sim.Seed       // by run: the first seed that violates a property which is expected to hold
 }
 
 // A tally counts the seeds with which a planned run has one result.
@@ -53,6 +59,47 @@ func byGravity(a, b tally) int {
 
 // byHarm is byGravity, but orders equal outcomes by their harm.
 func byHarm(a, b tally) int { return cmp.Or(byGravity(a, b), cmp.Compare(a.harm, b.harm)) }
+
+// count adds o, which is a planned run with some seed, and t, which is its result.
+func (r *Report) count(run int, o Run, t tally) {
+	x := r.rates
+	x.add(run, t)
+	x.events += o.Events
+	if x.exercised == nil {
+		x.exercised, x.unexpected = map[int]*vacuity.Tally{}, map[int]sim.Seed{}
+	}
+	x.exercised[run] = cmp.Or(x.exercised[run], new(vacuity.Tally))
+	x.exercised[run].Add(o.Outcome)
+	if _, ok := x.unexpected[run]; !ok && run < len(r.Runs) && r.Sample && r.breaksExpectation(run, o) {
+		x.unexpected[run] = o.Seed
+	}
+}
+
+// breaksExpectation reports whether o, a planned run with some seed, violates a property that the scenario expects to
+// hold. The details of an expected violation are those of the first seed, so they say nothing about another.
+func (r *Report) breaksExpectation(run int, o Run) bool {
+	first := r.Runs[run]
+	return r.checksExpectations() && r.hasExpectationsFor(r.expectationName(first.Algorithm)) &&
+		slices.ContainsFunc(r.Plan.Expect, func(e plan.Expectation) bool {
+			return o.Breaks(e.Property) && !o.isRefuted() && !first.Breaks(e.Property)
+		})
+}
+
+// seedToShow returns the seed that decides the result of a planned run. Of a sample that is the first seed, unless
+// another has a graver result.
+func (r *Report) seedToShow(run int) sim.Seed {
+	x := r.rates
+	if r.Sample && r.checksExpectations() {
+		if seed, ok := x.unexpected[run]; ok {
+			return seed
+		}
+		return x.First
+	}
+	if r.Sample && byGravity(x.gravest(run), x.first[run]) == 0 {
+		return x.First
+	}
+	return x.gravest(run).seed
+}
 
 // add counts the result of one seed.
 func (x *rates) add(run int, t tally) {
@@ -83,8 +130,8 @@ func (x *rates) gravest(run int) tally { return slices.MaxFunc(x.byRun[run], byH
 func (r *Report) sample() error {
 	r.rates = &rates{Seeds: Seeds{r.Runs[0].Seed, 1}, byRun: make([][]tally, len(r.planned))}
 	for run, o := range r.all() {
-		r.rates.add(run, r.tallyOf(run, o))
-		r.rates.events += o.Events
+		r.rates.first = append(r.rates.first, r.tallyOf(run, o))
+		r.count(run, o, r.rates.first[run])
 	}
 	for x := r.rates; x.Count < sampleSeeds && x.events+x.events/uint64(x.Count) <= sampleEvents; {
 		if err := r.countSeeds(1, sampleSeeds); err != nil {
@@ -114,8 +161,7 @@ func (r *Report) countSeeds(n, total int) error {
 		if c.err != nil {
 			return c.err
 		}
-		x.add(done%runs, c.tally)
-		x.events += c.run.Events
+		r.count(done%runs, c.run, c.tally)
 		r.notePass(done%runs, c.run)
 		r.adviser.Learn(c.run.Outcome, r.planned[done%runs].Set)
 		done++

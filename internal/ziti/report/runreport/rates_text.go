@@ -38,7 +38,7 @@ func (r *Report) printRates() {
 		}
 	}
 	if r.Verbose && r.Seeds.Count == 0 {
-		fmt.Fprintf(r.W, "Each release, with seed %s:\n", r.rates.First)
+		fmt.Fprintln(r.W, "Each release, with the seed that decides its result:")
 	}
 	r.printDetails(example)
 	r.section(essential)
@@ -78,22 +78,15 @@ func (r *Report) printExample(isFeatured bool) {
 	}
 }
 
-// printSampleLimits says which seed decides the exit code. For the default sample of seeds, it gives
-// the command that counts more.
+// printSampleLimits says which seed decides the exit code. If the default sample of seeds passes, it gives the command
+// that counts more.
 func (r *Report) printSampleLimits() {
 	_, decision := r.decidingSeed()
-	if r.Seeds.Count > 0 {
+	if outcome, _ := r.conclude(); r.Seeds.Count > 0 || outcome == cli.Violated {
 		r.printRemark("seeds", decision)
 		return
 	}
-	var own tally
-	own.outcome, _ = r.conclude()
 	text, more := "A rarer failure needs more:", Seeds{r.rates.First, 10 * r.rates.Count}
-	for run := range r.planned {
-		if byGravity(r.rates.gravest(run), own) > 0 {
-			text, more = "This command counts them all:", r.rates.Seeds
-		}
-	}
 	if r.rates.Count < sampleSeeds {
 		text = fmt.Sprintf("The scenario has too many events for the usual %d seeds. %s", sampleSeeds, text)
 	}

@@ -2,6 +2,7 @@ package runreport
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"io"
 	"slices"
@@ -15,7 +16,6 @@ import (
 	"gyre/internal/ziti/campaign/excuse"
 	"gyre/internal/ziti/study/advice"
 	"gyre/internal/ziti/study/doubt"
-	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 )
@@ -58,9 +58,10 @@ type Report struct {
 	JSON    bool
 	Update  bool // expectations will be written
 
-	// Settings returns all settings for an algorithm. Command formats a command line.
-	Settings func(model.Algorithm) []string
-	Command  func(Command) string
+	Command func(Command) string // formats a command line
+
+	// Omissions say what the user has asked for, and the runs leave out.
+	Omissions []cli.Note
 
 	// EveryVersion, if set, is the report whose rates this one shows. JSON has runs of the models only.
 	EveryVersion *Report
@@ -238,15 +239,17 @@ func (r *Report) printTable() {
 // printCaveats prints what limits the results: unchecked properties, differences between a version and its model,
 // client bugs, and algorithms that could not run.
 func (r *Report) printCaveats() {
-	r.printPerRun("note", r.all(), r.uncheckedWarning)
+	r.printNotes(cli.NotApplicable, r.all(), r.uncheckedWarning)
 	r.section(detail)
 	r.printSecondOpinions()
 	r.section(cause)
 	r.printClientFault()
-	r.printPerRun("note", r.Runs, r.notes)
+	r.printNotes(cli.Advice, r.Runs, r.notes)
 	r.section(caveat)
-	if own := r.Plan.OwnVersion(); own != "" && r.Chosen != "all" && r.Chosen != own { // Chosen is the value of -a
-		fmt.Fprintln(r.W, "note     the scenario names the version of every node, so -a changes nothing")
+	for _, note := range r.Omissions {
+		if !r.isSaidLast(note.Text) {
+			io.WriteString(r.W, cli.Hang(PlainVersions(note.String()), cli.Width(cli.PageWidth), 2))
+		}
 	}
 	if r.skippedRuns != "" {
 		fmt.Fprintf(r.W, "skipped  %s", cli.Hang(r.skippedRuns, cli.Width(cli.PageWidth), 9))
@@ -255,7 +258,7 @@ func (r *Report) printCaveats() {
 
 // Playable returns those runs in all whose algorithm can run the scenario. It remembers for the report which were
 // skipped, and why the first of them was. A single run is always kept, so that running it reports the error.
-func (r *Report) Playable(all []play.Options) []play.Options {
+func (r *Report) Playable(ctx context.Context, all []play.Options) []play.Options {
 	if len(all) == 1 {
 		return all
 	}
@@ -273,6 +276,9 @@ func (r *Report) Playable(all []play.Options) []play.Options {
 	if firstErr != nil {
 		reason := strings.TrimPrefix(firstErr.Error(), r.Plan.Name+": ") // The report names the scenario already.
 		r.skippedRuns = strings.Join(skipped, ", ") + ": " + reason
+		if r.Chosen != "all" {
+			r.Omissions, r.skippedRuns = append(r.Omissions, cli.Omit(ctx, "%s", reason)), ""
+		}
 	}
 	return playable
 }
@@ -293,6 +299,11 @@ func (r *Report) printPerRun(head string, runs []Run, texts func(o Run) []string
 	for _, text := range order {
 		r.printRemark(head, r.namesOf(runsByText[text])+": "+PlainVersions(text))
 	}
+}
+
+// printNotes is printPerRun for notes of one kind.
+func (r *Report) printNotes(kind cli.NoteKind, runs []Run, texts func(o Run) []string) {
+	r.printPerRun(cli.Note{Kind: kind}.Label(), runs, texts)
 }
 
 // uncheckedWarning returns a warning if most properties of a run could not be checked, as when it has no terminators.
@@ -335,7 +346,10 @@ func (r *Report) printExpected() {
 
 	if len(differences) > 0 {
 		fmt.Fprintf(r.W, "\n%s\n%s", cli.Paint(r.Color, cli.Red, "not as expected:"), strings.Join(differences, ""))
-		if !r.Update {
+		if seed, _ := r.decidingSeed(); seed != r.Plan.Seed {
+			fmt.Fprintf(r.W, "\nThat is with seed %s. To expect this result, add the line \"seed %[1]s\",\n"+
+				"and run: gyre run FILE --update\n", seed)
+		} else if !r.Update {
 			fmt.Fprintln(r.W, "\nIf the scenario is unchanged, the model has been corrected since it was written.\n"+
 				"Review the differences, then accept them with: gyre run FILE --update")
 		}

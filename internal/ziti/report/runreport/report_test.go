@@ -136,11 +136,11 @@ func TestLongReasonForAnUndecidedVerdictIsCutAtAClause(t *testing.T) {
 func TestAlgorithmsThatCannotRunAreSkippedUnlessOneIsAlone(t *testing.T) {
 	release := play.Options{Algorithm: plantest.Algorithm(t, "ziti-2.1.0")}
 	reference := play.Options{Algorithm: plantest.Algorithm(t, "reference")}
-	r := &Report{Plan: &plan.Plan{Name: "sdk", SDKs: []plan.SDKs{{}}}}
-	if got := r.Playable([]play.Options{reference}); len(got) != 1 || r.skippedRuns != "" {
+	r := &Report{Plan: &plan.Plan{Name: "sdk", SDKs: []plan.SDKs{{}}}, Chosen: "all"}
+	if got := r.Playable(t.Context(), []play.Options{reference}); len(got) != 1 || r.skippedRuns != "" {
 		t.Errorf("alone: %d are left, skipped %q", len(got), r.skippedRuns)
 	}
-	got := r.Playable([]play.Options{reference, release})
+	got := r.Playable(t.Context(), []play.Options{reference, release})
 	if len(got) != 1 || got[0].Algorithm.Name != "ziti-2.1.0" ||
 		!strings.HasPrefix(r.skippedRuns, "reference: reference does not support") {
 		t.Errorf("%d are left, skipped %q", len(got), r.skippedRuns)

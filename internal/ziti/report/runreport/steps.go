@@ -131,7 +131,7 @@ func (r *Report) printEarlyFailure(g *runGroup) {
 // printVacuity says so if some run passes although the scenario's faults, or its end, have met nothing that was hosted.
 func (r *Report) printVacuity() {
 	for _, note := range r.vacuityNotes() {
-		r.printRemark("note", note)
+		r.printRemark(cli.Note{Kind: cli.Advice}.Label(), note)
 	}
 }
 

@@ -87,7 +87,8 @@ const olderRelease = "older-release"
 func (a *Adviser) Advise(f Failure) (advice Advice) {
 	var names []string
 	if a.Plan.OwnVersion() == "" || !attribution.Covers(f.Algorithm) { // Switches have no effect on pinned nodes.
-		names, advice.Unnamed = attribution.Diagnose(f.Outcome, f.Property, a.rerun(f, f.settingsOf(f.Version)))
+		rerun := a.rerun(f, a.Plan.SettingsFor(f.Version, f.Set...))
+		names, advice.Unnamed = attribution.Diagnose(f.Outcome, f.Property, rerun)
 	}
 	advice.Bugs = describe(names, "")
 	if version := f.releasedAs(); version != "" && !areClientFaults(names) {
@@ -138,11 +139,6 @@ func (a *Adviser) rerun(f Failure, set []string) attribution.RunFunc {
 }
 
 func (f Failure) isEarly() bool { return f.Report.Verdict(f.Property).Early }
-
-// settingsOf returns the user's settings, and those that a version implies.
-func (f Failure) settingsOf(version string) []string {
-	return append(model.SettingsOf(version, f.Set...), f.Set...)
-}
 
 // releasedAs returns the version that has failed. It returns "" for a design, and for a release with switches that the
 // user has added, since nobody runs those.

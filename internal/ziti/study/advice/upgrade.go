@@ -104,7 +104,8 @@ func (s *search) versions() []string {
 // setupOf returns the scenario with other initial versions, and other targets of its upgrades.
 func (s *search) setupOf(initial, target renaming) setup {
 	algorithm, _, _ := model.RunAs(initial(s.version))
-	return setup{withVersions(s.Plan, initial, target), algorithm, s.failure.settingsOf(algorithm.Version), s.Focus}
+	p := withVersions(s.Plan, initial, target)
+	return setup{p, algorithm, p.SettingsFor(algorithm.Version, s.failure.Set...), s.Focus}
 }
 
 // follow returns the oldest version on a route that can be advised, preferring one without a caveat, or nil.

@@ -63,7 +63,7 @@ func Status(v *verdict.Verdict, doubts []Doubt) verdict.Status {
 // which may be empty, those pinned to nodes, and the targets of upgrades.
 func VersionsIn(p *plan.Plan, tested string) []string {
 	var list []string
-	for _, name := range append([]string{cmp.Or(p.OwnVersion(), tested)}, releasesIn(p)...) {
+	for _, name := range append([]string{cmp.Or(p.OwnVersion(), tested)}, ReleasesIn(p)...) {
 		if a, _, _ := model.RunAs(name); a.Version != "" && !slices.Contains(list, a.Version) {
 			list = append(list, a.Version)
 		}
@@ -71,8 +71,8 @@ func VersionsIn(p *plan.Plan, tested string) []string {
 	return list
 }
 
-// releasesIn returns the versions and releases that a scenario pins nodes to, or upgrades them to.
-func releasesIn(p *plan.Plan) (names []string) {
+// ReleasesIn returns the versions and releases that a scenario pins nodes to, or upgrades them to.
+func ReleasesIn(p *plan.Plan) (names []string) {
 	for i := range p.Versions {
 		names = append(names, p.Versions[i].Release)
 	}

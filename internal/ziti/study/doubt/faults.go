@@ -191,7 +191,7 @@ func Exposure(p *plan.Plan, a model.Algorithm) (ids []string) {
 // stands for by naming a release of the model.
 func allVersions(p *plan.Plan, tested string) []string {
 	versions := []string{tested}
-	for _, name := range releasesIn(p) {
+	for _, name := range ReleasesIn(p) {
 		if a, _, ok := model.RunAs(name); ok {
 			versions = append(versions, versionOrSource(a.Version, a.Release))
 		}
@@ -216,7 +216,7 @@ func lacksDataModel(c *process) bool { return c.predates("ziti-2596") }
 
 func offersDataModel(c *process) bool { return c.version != "" && !lacksDataModel(c) }
 
-func mixesVersions(p *plan.Plan) bool { return len(releasesIn(p)) > 0 }
+func mixesVersions(p *plan.Plan) bool { return len(ReleasesIn(p)) > 0 }
 
 // hasTimeline reports whether anything can hold up the start of a router: a directive, or a slow network.
 func hasTimeline(p *plan.Plan) bool { return len(p.Steps)+len(p.Links)+len(p.Settings) > 0 }

@@ -46,7 +46,7 @@ func (m *Releases) Print(plans []*plan.Plan) error {
 	algorithmOf := func(run int) int { return run % runsPerScenario / m.Seeds }
 	execute := func(run int) sample {
 		a, seed := algorithms[algorithmOf(run)], sim.Seed(run%m.Seeds+1)
-		set := slices.Concat(model.SettingsOf(a.Version), m.Set)
+		set := scenarioOf(run).SettingsFor(a.Version, m.Set...)
 		s := runSample(scenarioOf(run), play.Options{Algorithm: a, Seed: &seed, Set: set, NoDigest: true, Hush: true})
 		if s.outcome != nil && s.err == nil {
 			s.doubts = doubt.About(s.outcome)

@@ -9,8 +9,8 @@ import (
 	"gyre/scenarios/plan"
 )
 
-// Settings returns a note for each setting that has no effect, or that keeps the cluster from doing anything. set has
-// the settings that override those of the scenario, as name=value.
+// Settings returns a note if the settings keep the cluster from doing anything. set has those that override the
+// scenario's, as name=value.
 func Settings(p *plan.Plan, a model.Algorithm, set []string) (notes []string) {
 	all := model.SettingsOf(a.Version)
 	for _, s := range p.Settings {
@@ -20,10 +20,6 @@ func Settings(p *plan.Plan, a model.Algorithm, set []string) (notes []string) {
 	for _, s := range append(all, set...) {
 		name, value, _ := strings.Cut(s, "=")
 		_ = params.Set(name, value) // A run reports an invalid setting.
-	}
-	if !p.HasWithdrawnBugs() && params.ForwardWorkers < model.DefaultParams().ForwardWorkers {
-		notes = append(notes, "forward-workers has no effect below 64, which OpenZiti does not allow: add the line model 3 "+
-			"to try fewer")
 	}
 	isUniform := p.Links == nil && !p.NamesVersions()
 	if !p.IsUpToRevision4() && p.Voters > 1 && isUniform && 2*params.Latency > params.RaftLease {

@@ -28,11 +28,8 @@ func Notes(p *plan.Plan, o play.Options) (notes []string) {
 		Algorithm: o.Algorithm, Seed: o.Seed, Set: o.Set, Registry: o.Registry, Events: o.Events,
 		NoDigest: true, Lean: true, Hush: true, Checks: []checker.Check{{Name: "history", Func: keep}},
 	})
-	if err != nil || h == nil { // Such a run does not pass.
+	if err != nil || h == nil || len(h.Wanted) == 0 { // Such a run does not pass.
 		return nil
-	}
-	if len(h.Wanted) == 0 {
-		return []string{"no service is hosted at any time"}
 	}
 	if faults := idleFaults(p, h); faults != nil {
 		notes = append(notes, "no service is hosted where and when these faults strike: "+cli.Few(faults))

@@ -27,7 +27,11 @@ func TestNotes(t *testing.T) {
 	} {
 		p := plantest.Parse(t, "cluster controllers=3 routers=2\nservice web on rtr1\n"+steps+"\nsettle 45m")
 		a := plantest.Algorithm(t, "reference")
-		have := strings.Join(append(Settings(p, a, nil), Notes(p, play.Options{Algorithm: a})...), "; ")
+		all := append(Settings(p, a, nil), Notes(p, play.Options{Algorithm: a})...)
+		for _, gap := range Dropped(p, nil) {
+			all = append(all, gap.Why)
+		}
+		have := strings.Join(all, "; ")
 		if !strings.Contains(have, want) || want == "" && have != "" {
 			t.Errorf("%q: have %q, want %q", steps, have, want)
 		}
