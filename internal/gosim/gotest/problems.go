@@ -154,8 +154,8 @@ func (s *subject) Unfinished() (problems []campaign.Problem) {
 	return slices.Concat(problems, s.problems, s.notTaken())
 }
 
-// whyNotExhaustive says why Config.All has not covered every interleaving of t. It returns "" if it has, if that was not
-// asked for, or if t has failed or lacks a verdict for another reason.
+// whyNotExhaustive says why Config.All has not covered every interleaving of t. It returns "" if it has, if that was
+// not asked for, or if t has failed or lacks a verdict for another reason.
 func (s *subject) whyNotExhaustive(t *search.State) string {
 	switch {
 	case !s.All || len(s.Files) > 0 || !t.IsReady() || s.search.WasSkipped(t) || s.hasFailed(t.Test):

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"gyre/internal/campaign"
 	"gyre/internal/cli"
 	"gyre/internal/explain"
 	"gyre/internal/gosim/gotest"
@@ -45,7 +46,8 @@ func (c *Command) Fill(report *ci.Report, r *gotest.Result) {
 	for _, f := range r.Details {
 		report.Cases = append(report.Cases, c.findingCase(f))
 	}
-	report.AddProblems(r.Problems)
+	passed, otherProblems := passedCases(r)
+	report.AddProblems(otherProblems)
 	for _, t := range r.Skipped {
 		if t.Reason == triage.SkipsItself { // The others are problems.
 			report.Cases = append(report.Cases, ci.Case{
@@ -54,16 +56,28 @@ func (c *Command) Fill(report *ci.Report, r *gotest.Result) {
 			})
 		}
 	}
-	for _, t := range r.Passed {
-		passed := ci.Case{Bucket: bucket(t), Status: ci.Holds, Runs: t.Seeds, Wall: t.Took}
-		if t.Exhaustive != nil {
-			passed.Exhaustive = &ci.Exhaustive{Complete: t.Exhaustive.Proven(), Text: t.Exhaustive.String()}
-		}
-		report.Cases = append(report.Cases, passed)
-	}
+	report.Cases = append(report.Cases, passed...)
 	for _, err := range r.Broken {
 		report.Notices = append(report.Notices, ci.Notice{Error: true, Text: err.Error()})
 	}
+}
+
+// passedCases returns the cases of the tests whose runs have passed, and the problems that are not among them. Such a
+// test has a problem if its runs do not cover all that was asked for.
+func passedCases(r *gotest.Result) (cases []ci.Case, otherProblems []campaign.Problem) {
+	otherProblems = slices.Clone(r.Problems)
+	for _, t := range r.Passed {
+		c := ci.Case{Bucket: bucket(t), Status: ci.Holds, Runs: t.Seeds, Wall: t.Took}
+		if t.Exhaustive != nil {
+			c.Exhaustive = &ci.Exhaustive{Complete: t.Exhaustive.Proven(), Text: t.Exhaustive.String()}
+		}
+		if problems, names := r.ProblemsOf(t.Package); slices.Contains(names, t.Name) {
+			c.SetProblem(problems[slices.Index(names, t.Name)])
+			otherProblems = slices.DeleteFunc(otherProblems, func(p campaign.Problem) bool { return p == *c.Problem })
+		}
+		cases = append(cases, c)
+	}
+	return cases, otherProblems
 }
 
 // place returns a line of a file as reports name it, or nil if the file is empty.

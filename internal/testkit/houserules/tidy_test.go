@@ -34,11 +34,12 @@ var (
 		"strings", "unicode", "unicode/utf8",
 	}
 	allowed = map[string][]string{
-		"sim":                 {},
-		"internal/harness":    {"gyre/sim", "gyre/internal/harness/..."},
-		"internal/ziti/facts": {},
-		"model":               {"gyre/sim", "gyre/model/...", "gyre/internal/ziti/facts"},
-		"model/raftlog":       {"gyre/sim", "gyre/model", "go.etcd.io/raft/v3/...", "google.golang.org/protobuf/proto"},
+		"sim":                   {},
+		"internal/harness":      {"gyre/sim", "gyre/internal/harness/..."},
+		"internal/ziti/facts":   {},
+		"internal/messageclass": {},
+		"model":                 {"gyre/sim", "gyre/model/...", "gyre/internal/ziti/facts"},
+		"model/raftlog":         {"gyre/sim", "gyre/model", "go.etcd.io/raft/v3/...", "google.golang.org/protobuf/proto"},
 		"checker": {"gyre/sim", "gyre/internal/harness/...", "gyre/model/...", "gyre/checker/...",
 			"gyre/internal/ziti/ledger", "gyre/internal/mermaid", "github.com/anishathalye/porcupine"},
 
@@ -50,7 +51,7 @@ var (
 		"internal/ziti/cluster":  {"gyre/sim", "gyre/model", "gyre/model/raftlog", "gyre/internal/harness"},
 		"scenarios/plan":         {"gyre/sim", "gyre/model", "gyre/internal/ziti/facts", "gyre/checker/...", "gyre/internal/harness", "gyre/internal/ziti/cluster"},
 		"scenarios/play": {"gyre/sim", "gyre/model/...", "gyre/checker/...", "gyre/internal/harness", "gyre/internal/ziti/cluster", "gyre/scenarios/plan",
-			"gyre/internal/ziti/ledger", "gyre/internal/ziti/outage", "gyre/internal/ziti/steering"},
+			"gyre/internal/ziti/ledger", "gyre/internal/ziti/outage", "gyre/internal/ziti/steering", "gyre/internal/messageclass"},
 		"scenarios/generate": {"gyre/sim", "gyre/model", "gyre/checker/...", "gyre/internal/harness",
 			"gyre/internal/ziti/cluster", "gyre/scenarios/plan"},
 		"scenarios/shrink": {"gyre/sim", "gyre/checker", "gyre/checker/verdict", "gyre/model", "gyre/internal/harness", "gyre/scenarios/plan", "gyre/scenarios/play",

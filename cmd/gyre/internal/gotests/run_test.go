@@ -157,6 +157,7 @@ func TestJUnitTellsExhaustiveFromIncomplete(t *testing.T) {
 				Name  string `xml:"name,attr"`
 				Value string `xml:"value,attr"`
 			} `xml:"properties>property"`
+			Error *struct{} `xml:"error"`
 		} `xml:"testsuite>testcase"`
 	}
 	if err := xml.Unmarshal(m.read("r.xml"), &suites); err != nil {
@@ -165,6 +166,9 @@ func TestJUnitTellsExhaustiveFromIncomplete(t *testing.T) {
 	var have []string
 	for _, c := range suites.Cases {
 		have = append(have, c.Name+" "+c.Property.Name+"="+c.Property.Value)
+		if hasError := c.Error != nil; hasError != (c.Name == "Example") {
+			t.Errorf("%s has an error: %v", c.Name, hasError)
+		}
 	}
 	if want := []string{"TestLoad exhaustive=complete", "Example exhaustive=incomplete"}; !slices.Equal(have, want) {
 		t.Errorf("have %q, want %q", have, want)
@@ -334,11 +338,11 @@ func TestPool(t *testing.T) {
 	}
 }`})
 	m.env = []string{"DATABASE_URL=postgres://app:madeupHorse@db/app", "API_TOKEN=madeupStaple"}
-	m.run("gyre test ./pool -v --junit r.xml --sarif r.sarif --summary r.md --html r.html >log 2>&1", command.ExitViolated)
-	m.run("gyre test ./pool -json >events 2>&1", command.ExitViolated)
+	m.run("gyre test ./pool --seeds 1..30 -v --junit r.xml --sarif r.sarif --summary r.md --html r.html >log 2>&1", command.ExitViolated)
+	m.run("gyre test ./pool --seeds 1..30 -json >events 2>&1", command.ExitViolated)
 	m.run("! grep -r madeup . && cat pool/testdata/gyre/TestPool/*", 0, `^cause: .*no pool for .*token=\*\*\*`)
 
-	m.run("gyre test ./pool --accept later", 0)
+	m.run("gyre test ./pool --seeds 1..30 --accept later", 0)
 	m.env = []string{"DATABASE_URL=postgres://app:madeupMule@db/app", "API_TOKEN=madeupClip"}
-	m.run("gyre test ./pool", 0, "Findings: 1 known")
+	m.run("gyre test ./pool --seeds 1..30", 0, "Findings: 1 known")
 }
