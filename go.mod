@@ -4,8 +4,11 @@ go 1.26.0
 
 require (
 	charm.land/bubbletea/v2 v2.3.0 // the screen and the keys of gyre debug
+	github.com/agext/levenshtein v1.2.3 // the edit distance, for "did you mean"
 	github.com/anishathalye/porcupine v1.3.1 // the independent judge of linearizability
+	github.com/charmbracelet/x/ansi v0.12.0 // colour codes in logs and pasted text
 	github.com/compose-spec/compose-go/v2 v2.16.2 // gyre init reads compose files as Docker Compose does
+	github.com/gofrs/flock v0.13.2 // file locks
 	github.com/google/go-cmp v0.7.0 // tests: what differs; its text never enters a golden file
 	github.com/jackc/pgx/v5 v5.13.0 // pgproto3: the messages of Postgres in traces
 	github.com/joshdk/go-junit v1.0.0 // tests: a reader of JUnit XML
@@ -25,7 +28,7 @@ require (
 	golang.org/x/net v0.57.0 // the frames of HTTP/2 in traces
 	golang.org/x/sys v0.50.0 // the system calls that package syscall lacks
 	golang.org/x/term v0.47.0 // is it a terminal, and how wide
-	golang.org/x/text v0.41.0 // event logs in UTF-16, as PowerShell writes them
+	golang.org/x/text v0.41.0 // files in UTF-16, as PowerShell writes them
 	golang.org/x/tools v0.48.0 // tests: txtar archives
 	google.golang.org/protobuf v1.36.11 // raft's messages, and those of gRPC in traces
 	mvdan.cc/sh/v3 v3.14.1 // gyre init reads the shell scripts of containers
@@ -34,13 +37,11 @@ require (
 )
 
 require (
-	github.com/agext/levenshtein v1.2.3 // indirect
 	github.com/beorn7/perks v1.0.1 // indirect
 	github.com/bits-and-blooms/bitset v1.24.6 // indirect
 	github.com/cespare/xxhash/v2 v2.3.0 // indirect
 	github.com/charmbracelet/colorprofile v0.4.3 // indirect
 	github.com/charmbracelet/ultraviolet v0.0.0-20261204153200-39a299002c94 // indirect
-	github.com/charmbracelet/x/ansi v0.12.0 // indirect
 	github.com/charmbracelet/x/term v0.2.2 // indirect
 	github.com/charmbracelet/x/termios v0.1.1 // indirect
 	github.com/charmbracelet/x/windows v0.2.2 // indirect

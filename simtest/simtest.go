@@ -7,6 +7,7 @@ import (
 
 	"gyre/internal/campaign/intest"
 	"gyre/internal/finding"
+	"gyre/internal/textfile"
 	"gyre/sim"
 )
 
@@ -63,7 +64,8 @@ func Run[M sim.Canonical](c Config, build func(*Bed[M])) *Report {
 // checks hold. An error means that the text of the plan is invalid. If the text is that of a file that Test has saved,
 // and several checks fail, Replay returns the failure that the file records.
 func Replay[M sim.Canonical](c Config, plan string, build func(*Bed[M])) (*Finding, error) {
-	record, _, _ := finding.Split(plan) // parse reports the error
+	plan = textfile.Decode([]byte(plan)) // It may be the content of a file.
+	record, _, _ := finding.Split(plan)  // parse reports the error
 	s := newSubject(&c, build)
 	s.continuesAfterFailure = !record.Cause.IsZero()
 	p, err := s.parse(plan)

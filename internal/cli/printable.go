@@ -2,17 +2,31 @@ package cli
 
 import (
 	"fmt"
-	"regexp"
 	"strconv"
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"github.com/charmbracelet/x/ansi"
 )
 
-var colorCode = regexp.MustCompile("\x1b\\[[0-9;]*m")
-
-// WithoutColors removes the escape sequences with which some loggers color a line, even if it goes to no terminal.
-func WithoutColors(line string) string { return colorCode.ReplaceAllString(line, "") }
+// WithoutColors removes the escape sequences with which some loggers color a line, even if it goes to no terminal. Other
+// sequences stay, for Printable to show: they may be part of the cause of a saved finding.
+func WithoutColors(line string) string {
+	var b strings.Builder
+	for {
+		i := strings.Index(line, "\x1b[")
+		if i < 0 {
+			return b.String() + line
+		}
+		sequence, _, size, _ := ansi.DecodeSequence(line[i:], ansi.NormalState, nil)
+		b.WriteString(line[:i])
+		if !strings.HasSuffix(sequence, "m") {
+			b.WriteString(sequence)
+		}
+		line = line[i+size:]
+	}
+}
 
 // Printable returns a line of another program's output in a form that cannot control a terminal. Control characters
 // other than tabs, and bytes that are not UTF-8, become escape sequences as in Go: \x1b, \a.

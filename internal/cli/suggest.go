@@ -3,6 +3,8 @@ package cli
 import (
 	"fmt"
 	"strings"
+
+	"github.com/agext/levenshtein"
 )
 
 // Hint returns a suffix for an error about an unknown name. It suggests the closest valid name and lists all of
@@ -25,7 +27,7 @@ func Near(name string, have []string, all string) string {
 func Closest(name string, candidates []string) string {
 	best, bestDistance := "", max(1, len(name)/3)+1
 	for _, candidate := range candidates {
-		d := editDistance(strings.ToLower(name), strings.ToLower(candidate))
+		d := levenshtein.Distance(strings.ToLower(name), strings.ToLower(candidate), nil)
 		if isTransposition(strings.ToLower(name), strings.ToLower(candidate)) {
 			d = 1
 		}
@@ -47,26 +49,4 @@ func isTransposition(a, b string) bool {
 		}
 	}
 	return false
-}
-
-// editDistance returns the Levenshtein distance between a and b. It keeps only one row of the usual table.
-func editDistance(a, b string) int {
-	row := make([]int, len(b)+1)
-	for j := range row {
-		row[j] = j
-	}
-	for i := range len(a) {
-		diagonal := row[0]
-		row[0] = i + 1
-		for j := range len(b) {
-			cost := 1
-			if a[i] == b[j] {
-				cost = 0
-			}
-			substitute, insert, remove := diagonal+cost, row[j]+1, row[j+1]+1
-			diagonal = row[j+1]
-			row[j+1] = min(substitute, insert, remove)
-		}
-	}
-	return row[len(b)]
 }

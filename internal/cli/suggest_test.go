@@ -30,13 +30,3 @@ func TestClosestPrefersAWrongLetterToAMissingOne(t *testing.T) {
 		t.Errorf("got %s", got)
 	}
 }
-
-func TestEditDistanceIsLevenshteins(t *testing.T) {
-	for words, want := range map[[2]string]int{
-		{"", "abc"}: 3, {"abc", "abc"}: 0, {"kitten", "sitting"}: 3, {"flaw", "lawn"}: 2, {"xxab", "ab"}: 2,
-	} {
-		if there, back := editDistance(words[0], words[1]), editDistance(words[1], words[0]); there != want || back != want {
-			t.Errorf("%q: %d and %d, want %d", words, there, back, want)
-		}
-	}
-}

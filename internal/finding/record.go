@@ -214,7 +214,6 @@ func KeepNotes(old, replacement string, isGenerated func(comment string) bool) s
 }
 
 func splitLines(text string) []string {
-	text = strings.TrimPrefix(text, "\uFEFF")
 	return strings.Split(strings.ReplaceAll(text, "\r\n", "\n"), "\n")
 }
 

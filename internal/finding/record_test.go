@@ -60,7 +60,7 @@ func TestDamagedRecordAcceptsNothing(t *testing.T) {
 }
 
 func TestRecordIsFoundWhereverItIs(t *testing.T) {
-	const text = "\uFEFFseed 1\n  accepted: x\n\tcause: y\n"
+	const text = "seed 1\n  accepted: x\n\tcause: y\n"
 	if r, body, err := Split(text); r.Cause.String() != "y" || r.Accepted != "x" || body != "seed 1\n\n\n" || err != nil {
 		t.Errorf("got %+v, %q, %v", r, body, err)
 	}

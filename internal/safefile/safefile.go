@@ -1,5 +1,4 @@
-// Package safefile writes files completely or not at all. Its errors say what prevents it, and what to do. It also
-// locks files against other processes.
+// Package safefile writes files completely or not at all. Its errors say what prevents it, and what to do.
 package safefile
 
 import (

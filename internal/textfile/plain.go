@@ -8,6 +8,8 @@ import (
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"github.com/charmbracelet/x/ansi"
 )
 
 // This file undoes what happens to text on its way through a terminal, a web page, a chat or a mail.
@@ -15,13 +17,13 @@ import (
 // Plain returns a text as it was before it was copied and pasted: every line ends with "\n" and is as [PlainLine]
 // returns it. Use it for a text that has no data which must arrive unchanged.
 func Plain(text string) string {
-	return string(PlainLine([]byte(unixLineEnds(text))))
+	return string(PlainLine([]byte(UnixLineEnds(text))))
 }
 
 // PlainOutsideQuotes is like [Plain], but leaves alone what stands between double quotes within a line, and colour
 // codes that are spelled out. Use it for a format whose quoted strings are data. A backslash escapes a quote.
 func PlainOutsideQuotes(text string) string {
-	text = unixLineEnds(text)
+	text = UnixLineEnds(text)
 	if isPlain([]byte(text)) {
 		return text
 	}
@@ -29,7 +31,7 @@ func PlainOutsideQuotes(text string) string {
 		if part[0] == '"' {
 			return part
 		}
-		return string(plainSpaces(terminalCode.ReplaceAll([]byte(part), nil)))
+		return string(plainSpaces(withoutTerminalCodes([]byte(part))))
 	})
 }
 
@@ -45,18 +47,26 @@ func PlainLine(line []byte) []byte {
 	if isPlain(line) {
 		return line
 	}
-	return plainSpaces(terminalCode.ReplaceAll(line, nil))
+	return plainSpaces(withoutTerminalCodes(line))
 }
 
-var (
-	// terminalCode matches the control sequences of ECMA-48, which set colours, and its operating system commands,
-	// which set titles and make links.
-	terminalCode = regexp.MustCompile(`\x1b(?:\[[0-9;:?]*[ -/]*[@-~]|\][^\x07\x1b\n]*(?:\x07|\x1b\\)|\(B)`)
+// withoutTerminalCodes removes the sequences that set colours and titles, or make links. It takes one line at a time,
+// so that a sequence which was cut off does not swallow the lines after it.
+func withoutTerminalCodes(text []byte) []byte {
+	plain := make([]byte, 0, len(text))
+	for line := range bytes.Lines(text) {
+		content := bytes.TrimRight(line, "\r\n")
+		if bytes.IndexByte(content, ansi.ESC) >= 0 { // In any other line, bytes that are not UTF-8 must stay.
+			plain, line = append(plain, ansi.Strip(string(content))...), line[len(content):]
+		}
+		plain = append(plain, line...)
+	}
+	return plain
+}
 
-	// spelledColor matches a colour code whose escape character has been made visible, as by less, rsyslog, JSON or a
-	// browser. A code that has lost that character cannot be told from other text, such as the duration in "[1m".
-	spelledColor = regexp.MustCompile(`(?:\^\[|ESC|[#\\]033|\\x1[bB]|\\u001[bB]|\\e|[␛←\x{fffd}])\[[0-9;]*m`)
-)
+// spelledColor matches a colour code whose escape character has been made visible, as by less, rsyslog, JSON or a
+// browser. A code that has lost that character cannot be told from other text, such as the duration in "[1m".
+var spelledColor = regexp.MustCompile(`(?:\^\[|ESC|[#\\]033|\\x1[bB]|\\u001[bB]|\\e|[␛←\x{fffd}])\[[0-9;]*m`)
 
 // mayHaveSpelledColor reports whether line has a bracket, digits and "m" after a character with which a spelled escape
 // ends. It is much faster than spelledColor, and most lines of a log fail it.
@@ -89,16 +99,15 @@ func isPlain(text []byte) bool {
 const invisible = "\u00ad\u200b\u200e\u200f\u2060\ufeff"
 
 // plainSpaces returns a copy of text with ordinary spaces and without invisible characters. Bytes that are not UTF-8
-// stay, except for the no-break space of Latin-1 and Windows-1252.
+// stay.
 func plainSpaces(text []byte) []byte {
-	const latin1NoBreakSpace = 0xa0
 	plain := make([]byte, 0, len(text))
 	for len(text) > 0 {
 		r, size := utf8.DecodeRune(text)
 		switch {
 		case r < utf8.RuneSelf:
 			plain = append(plain, text[0])
-		case unicode.Is(unicode.Zs, r) || text[0] == latin1NoBreakSpace:
+		case unicode.Is(unicode.Zs, r):
 			plain = append(plain, ' ')
 		case !strings.ContainsRune(invisible, r):
 			plain = append(plain, text[:size]...)
@@ -111,7 +120,8 @@ func plainSpaces(text []byte) []byte {
 // lineEnd matches the line ends of Windows and of old Macs. A terminal adds a second carriage return to the former.
 var lineEnd = regexp.MustCompile(`\r{1,2}\n|\r`)
 
-func unixLineEnds(text string) string {
+// UnixLineEnds returns a text in which every line ends with "\n".
+func UnixLineEnds(text string) string {
 	if !strings.Contains(text, "\r") {
 		return text
 	}

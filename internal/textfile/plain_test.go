@@ -20,7 +20,6 @@ func TestPlainUndoesPasting(t *testing.T) {
 		"no-break spaces":     strings.ReplaceAll(want, " ", "\u00a0"),
 		"narrow spaces":       strings.ReplaceAll(want, " ", "\u202f"),
 		"ideographic spaces":  strings.ReplaceAll(want, " ", "\u3000"),
-		"spaces of Latin-1":   strings.ReplaceAll(want, " ", "\xa0"),
 		"invisible":           strings.ReplaceAll(want, "e", "e\u200b\u00ad\ufeff"),
 		"colours":             strings.Replace(want, "ERROR", "\x1b[1;31mERROR\x1b(B\x1b[m\x1b[K", 1),
 		"a link":              strings.Replace(want, "leader", "\x1b]8;;http://a\x1b\\leader\x1b]8;;\x07", 1),
@@ -36,10 +35,16 @@ func TestPlainUndoesPasting(t *testing.T) {
 }
 
 func TestPlainKeepsWords(t *testing.T) {
-	for _, text := range []string{"à la carte", "👩\u200d💻", "caf\xe9", "a\tb", "every=[3m]"} {
+	for _, text := range []string{"à la carte", "👩\u200d💻", "caf\xe9\xa0!", "a\tb", "every=[3m]"} {
 		if have := textfile.Plain(text); have != text {
 			t.Errorf("%q has become %q", text, have)
 		}
+	}
+}
+
+func TestCutOffTerminalCodeEndsWithItsLine(t *testing.T) {
+	if have := textfile.Plain("a\x1b]0;tit\nb\xa0\n"); have != "a\nb\xa0\n" {
+		t.Errorf("got %q", have)
 	}
 }
 

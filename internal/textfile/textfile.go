@@ -1,8 +1,9 @@
 // Package textfile reads text as editors, shells, mail programs and spreadsheets save it, and as people paste it.
 //
-// [Read] returns the characters of a file, whatever its encoding. [Plain] and [PlainOutsideQuotes] then undo what
-// pasting does to line ends and spaces; a caller keeps the user's data, such as the body of a request, away from them.
-// A log, which may be longer than the memory, goes through [Wide], [WithNewlines] and [PlainLine] instead.
+// [NewReader] is the one place where bytes become text, and [Read] applies it to a file. [Plain] and
+// [PlainOutsideQuotes] then undo what pasting does to line ends and spaces. A user's data, such as the body of a
+// request, goes through none of them. A log, which may be longer than the memory, goes through [NewReader],
+// [WithNewlines] and [PlainLine].
 package textfile
 
 import (
@@ -15,8 +16,8 @@ import (
 	"strings"
 
 	"github.com/klauspost/compress/gzip"
-	"golang.org/x/text/encoding"
 	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
 )
 
 // StandardInput is the path that stands for standard input.
@@ -24,6 +25,9 @@ const StandardInput = "-"
 
 // ErrFolder is the error of a path that is a folder.
 var ErrFolder = errors.New("is a directory")
+
+// ErrNotText is the error of data with zero bytes where text is expected.
+var ErrNotText = errors.New("is binary, or UTF-16 without a byte-order mark: save it as UTF-8")
 
 // LongError is the error of a text that is over its limit.
 type LongError struct{ Most int64 } // bytes
@@ -35,8 +39,8 @@ func (e LongError) Error() string {
 	return fmt.Sprintf("is over the limit of %d MiB", e.Most>>20)
 }
 
-// Read returns the text of a file or of standard input, as Decode does. A text of more than most bytes is refused, not
-// cut. The file may be compressed with gzip; the limit is about what is in it.
+// Read returns the text of a file or of standard input, without blank lines at the end. A text of more than most bytes
+// is refused, not cut. The file may be compressed with gzip; the limit is about what is in it.
 func Read(path string, most int64) (string, error) {
 	data, err := readAtMost(path, most+1)
 	if err == nil && int64(len(data)) > most {
@@ -45,7 +49,14 @@ func Read(path string, most int64) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	return Decode(data), nil
+	text := Decode(data)
+	if strings.Contains(text[:min(len(text), 4)], "\x00") { // Further on, a zero byte may be data in a string.
+		return "", ErrNotText
+	}
+	if content := strings.TrimRight(text, " \t\r\n"); content != "" && strings.Contains(text[len(content):], "\n") {
+		return content + "\n", nil
+	}
+	return text, nil
 }
 
 // Begin returns the beginning of a text, as [Plain] does: enough to tell what it is.
@@ -79,37 +90,14 @@ func readAtMost(path string, limit int64) ([]byte, error) {
 	return io.ReadAll(io.LimitReader(text, limit))
 }
 
-// Decode converts the content of a text file to UTF-8 without a byte-order mark. It recognises UTF-16, which Windows
-// PowerShell writes, and leaves unknown encodings unchanged. It removes blank lines at the end.
-func Decode(data []byte) string {
-	if utf16Decoder := Wide(data[:min(4, len(data))]); utf16Decoder != nil {
-		data, _ = utf16Decoder.Bytes(data)
-	}
-	text := strings.TrimPrefix(string(data), "\ufeff")
-	if !strings.Contains(text, "\n") { // Old Macs end lines with a carriage return alone.
-		text = strings.ReplaceAll(text, "\r", "\n")
-	}
-	if content := strings.TrimRight(text, " \t\r\n"); content != "" && strings.Contains(text[len(content):], "\n") {
-		return content + "\n"
-	}
-	return text
+// NewReader returns the text of r without a byte-order mark. After a mark of UTF-16, which Windows PowerShell writes,
+// it converts to UTF-8. All other bytes stay, so that a parser can refuse those that are not UTF-8.
+func NewReader(r io.Reader) io.Reader {
+	return transform.NewReader(r, unicode.BOMOverride(transform.Nop))
 }
 
-// Wide returns a UTF-16 decoder if the first four bytes of a file show that encoding, and nil otherwise. Without a
-// byte-order mark it recognises two ASCII characters, each of which has one zero byte.
-func Wide(first []byte) *encoding.Decoder {
-	little, big := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM), unicode.UTF16(unicode.BigEndian, unicode.UseBOM)
-	switch {
-	case bytes.HasPrefix(first, []byte{0xff, 0xfe}):
-		return little.NewDecoder()
-	case bytes.HasPrefix(first, []byte{0xfe, 0xff}):
-		return big.NewDecoder()
-	case len(first) < 4:
-		return nil
-	case first[0] != 0 && first[1] == 0 && first[2] != 0 && first[3] == 0:
-		return little.NewDecoder()
-	case first[0] == 0 && first[1] != 0 && first[2] == 0 && first[3] != 0:
-		return big.NewDecoder()
-	}
-	return nil
+// Decode is like [NewReader], for data that is in memory.
+func Decode(data []byte) string {
+	text, _ := io.ReadAll(NewReader(bytes.NewReader(data))) // Neither reader can fail.
+	return string(text)
 }

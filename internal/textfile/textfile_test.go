@@ -10,10 +10,12 @@ import (
 	"strings"
 	"testing"
 
+	"gyre/internal/testkit/check"
 	"gyre/internal/textfile"
 )
 
-func TestDecode(t *testing.T) {
+func TestReadGoesOnlyByTheByteOrderMark(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "text")
 	for _, c := range []struct{ name, data, want string }{
 		{"plain", "a\nb\n", "a\nb\n"},
 		{"no line end", "a\nb", "a\nb"},
@@ -24,12 +26,21 @@ func TestDecode(t *testing.T) {
 		{"little-endian UTF-16", "\xff\xfeä\x00\n\x00"[:2] + "\xe4\x00\n\x00", "ä\n"},
 		{"big-endian UTF-16", "\xfe\xff\x00\xe4\x00\n", "ä\n"},
 		{"a character outside the first plane", "\xff\xfe\x3d\xd8\x00\xde", "😀"},
-		{"line ends of old Macs", "a\r\rb\r", "a\n\nb\n"},
+		{"carriage returns", "a\r\rb\r", "a\r\rb\r"},
+		{"a code page", "caf\xe9\xa0", "caf\xe9\xa0"},
+		{"a code page after a mark", "\ufeffcaf\xe9", "caf\xe9"},
+		{"a zero byte in a string", "key \"\x00\"", "key \"\x00\""},
 		{"half a character", "\xff\xfea\x00b", "a\ufffd"},
-		{"UTF-16 without a mark", "a\x00\n\x00b\x00", "a\nb"},
 	} {
-		if have := textfile.Decode([]byte(c.data)); have != c.want {
-			t.Errorf("%s: %q, want %q", c.name, have, c.want)
+		check.Must(t, os.WriteFile(path, []byte(c.data), 0o666))
+		if have, err := textfile.Read(path, 100); have != c.want || err != nil {
+			t.Errorf("%s: %q, %v, want %q", c.name, have, err, c.want)
+		}
+	}
+	for _, data := range []string{"a\x00b\x00", "\x00a\x00b", "\x6d\x25\x00\x25", "\xff\xfe\x00\x00a\x00\x00\x00"} {
+		check.Must(t, os.WriteFile(path, []byte(data), 0o666))
+		if have, err := textfile.Read(path, 100); !errors.Is(err, textfile.ErrNotText) {
+			t.Errorf("%q: got %q, %v", data, have, err)
 		}
 	}
 }

@@ -12,15 +12,21 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
+
+	"github.com/gofrs/flock"
 
 	"gyre/internal/safefile"
 	"gyre/internal/shard"
 )
 
 // A File is an open journal. A nil File belongs to a campaign without a corpus, and records nothing.
-type File struct{ file *os.File }
+type File struct {
+	file *os.File
+	lock *flock.Flock
+}
 
 // Open opens the journal at path and returns the text that it has. Unless the campaign is resumed, a missing file is
 // created. The file is locked before it is read, so that no other campaign can append meanwhile.
@@ -35,15 +41,28 @@ func Open(path string, resume bool) (j *File, text []byte, err error) {
 		return nil, nil, fmt.Errorf("--resume: %w", missing(path))
 	case err != nil:
 		return nil, nil, writeError(path, err)
-	case safefile.TryLock(f) != nil: // No shard may run twice at once.
-		f.Close()
-		return nil, nil, fmt.Errorf("corpus %s: in use by another campaign (use another --corpus, or --shard)", path)
 	}
-	if text, err = io.ReadAll(f); err != nil {
-		f.Close()
+	j = &File{f, flock.New(lockPath(path))}
+	locked, err := j.lock.TryLock()
+	if err == nil && !locked { // No shard may run twice at once.
+		err = errors.New("in use by another campaign (use another --corpus, or --shard)")
+	}
+	if err == nil {
+		text, err = io.ReadAll(f)
+	}
+	if err != nil {
+		j.Close()
 		return nil, nil, fmt.Errorf("corpus %s: %w", path, safefile.Reason(err))
 	}
-	return &File{f}, text, nil
+	return j, text, nil
+}
+
+// lockPath returns the file whose lock stands for a journal. On Windows, a lock also keeps its owner from the file.
+func lockPath(journal string) string {
+	if runtime.GOOS == "windows" {
+		return journal + ".lock"
+	}
+	return journal
 }
 
 // Read returns the path and the text of a campaign's journal in the directory corpus. If part is the whole campaign
@@ -145,6 +164,7 @@ func (j *File) Replace(text string) error {
 func (j *File) Close() {
 	if j != nil {
 		j.file.Close()
+		j.lock.Close()
 	}
 }
 

@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"context"
 	"embed"
-	"errors"
 	"fmt"
 	"io"
 	"io/fs"
@@ -14,13 +13,13 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"syscall"
 	"time"
+
+	"github.com/gofrs/flock"
 
 	"gyre/internal/cli"
 	"gyre/internal/gosim/embedded"
 	"gyre/internal/gosim/overlay"
-	"gyre/internal/safefile"
 )
 
 // The version of Kubernetes that _plane/go.mod.txt requires.
@@ -71,15 +70,12 @@ func BuildControlPlane(w io.Writer) error {
 // compile it. The lock only saves time, so a build goes on without it if the file system has none.
 func awaitOtherBuilds(w io.Writer, dir string) (unlock func()) {
 	_ = os.MkdirAll(dir, 0o777) // The build reports why this fails.
-	f, err := os.Open(dir)
-	if err != nil {
-		return func() {}
-	}
-	if errors.Is(safefile.TryLock(f), syscall.EWOULDBLOCK) {
+	lock := flock.New(dir, flock.SetFlag(os.O_RDONLY))
+	if locked, err := lock.TryLock(); !locked && err == nil {
 		fmt.Fprintln(w, "Waiting for another command that builds the control plane of Kubernetes.")
-		_ = safefile.Lock(f)
+		_ = lock.Lock()
 	}
-	return func() { _ = f.Close() }
+	return func() { _ = lock.Close() }
 }
 
 // IsControlPlane reports whether path is the control plane's executable, and has been built.

@@ -6,7 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"gyre/internal/safefile"
+	"github.com/gofrs/flock"
+
 	"gyre/internal/testkit/check"
 )
 
@@ -23,9 +24,8 @@ func TestBuildWaitsForAnotherAndUsesItsResult(t *testing.T) {
 	executable, err := ControlPlane()
 	check.Must(t, err)
 	check.Must(t, os.MkdirAll(filepath.Dir(executable), 0o777))
-	other, err := os.Open(filepath.Dir(executable))
-	check.Must(t, err)
-	check.Must(t, safefile.TryLock(other))
+	other := flock.New(filepath.Dir(executable), flock.SetFlag(os.O_RDONLY))
+	check.Must(t, other.Lock())
 
 	var said string
 	finishOther := writerFunc(func(text string) {

@@ -12,6 +12,8 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/gofrs/flock"
+
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/testkit/longtest"
 )
@@ -34,12 +36,9 @@ var compile = sync.OnceFunc(func() {
 	if err != nil {
 		return
 	}
-	turn, err := os.Open(filepath.Dir(list))
-	if err != nil {
-		return
-	}
+	turn := flock.New(filepath.Dir(list), flock.SetFlag(os.O_RDONLY))
+	_ = turn.Lock()
 	defer turn.Close()
-	lock(turn)
 	packages := []string{"testing/internal/testdeps", "net/http"}
 	args := slices.Concat([]string{"build"}, overlay.ProgramFlags(list, nil), packages)
 	_, _ = overlay.Go(context.Background(), "", args...)

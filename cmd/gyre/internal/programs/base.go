@@ -21,6 +21,7 @@ import (
 	"gyre/internal/gosim/program"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/gosim/sandbox"
+	"gyre/internal/textfile"
 )
 
 // BuildUsage describes the flag --build.
@@ -107,7 +108,7 @@ func buildBase(ctx context.Context, base *gitbase.Base, file, command string) (s
 	if err != nil {
 		return "", err
 	}
-	text, err := os.ReadFile(path)
+	text, err := textfile.Read(path, finding.MaxFileSize)
 	if err != nil {
 		return "", fmt.Errorf("it has no scenario %s", file)
 	}
@@ -121,7 +122,7 @@ func buildBase(ctx context.Context, base *gitbase.Base, file, command string) (s
 	if err != nil {
 		return "", err
 	}
-	if p, err := scenario.Parse(path, string(text)); err == nil { // The comparison reports mistakes in the scenario.
+	if p, err := scenario.Parse(path, text); err == nil { // The comparison reports mistakes in the scenario.
 		return path, buildControlPlane(p)
 	}
 	return path, nil

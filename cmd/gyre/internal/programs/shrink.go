@@ -2,7 +2,6 @@ package programs
 
 import (
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 
@@ -79,8 +78,8 @@ func hasScenario(path, text string) bool {
 	if !safefile.HasData(path) { // Reading a pipe would block.
 		return false
 	}
-	old, err := os.ReadFile(path)
-	return err == nil && slices.Equal(subject.SignificantLines(string(old)), subject.SignificantLines(text))
+	old, err := textfile.Read(path, finding.MaxFileSize)
+	return err == nil && slices.Equal(subject.SignificantLines(old), subject.SignificantLines(text))
 }
 
 // resumeShrinking returns the scenario from which to shrink p, which was read from path: the result that an earlier
@@ -94,8 +93,8 @@ func resumeShrinking(p *scenario.Plan, path, outPath string) (*scenario.Plan, er
 	case isInput:
 		return nil, cli.Usage("--output: %s is an input of this command (name another file)", outPath)
 	}
-	text, _ := os.ReadFile(outPath) // A file that cannot be read is refused below.
-	earlier, err := scenario.Parse(outPath, string(text))
+	text, _ := textfile.Read(outPath, finding.MaxFileSize) // A file that cannot be read is refused below.
+	earlier, err := scenario.Parse(outPath, text)
 	if err != nil || !earlier.IsFinding() || !earlier.Like(p) || isOtherFinding(earlier, p) {
 		return nil, cli.Usage("%s exists, and is not a shrunk form of %s (remove it, or save elsewhere with -o)",
 			outPath, path)

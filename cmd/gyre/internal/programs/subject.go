@@ -3,7 +3,6 @@ package programs
 
 import (
 	"cmp"
-	"os"
 	"path/filepath"
 	"slices"
 
@@ -15,6 +14,7 @@ import (
 	"gyre/internal/finding"
 	"gyre/internal/gosim/program"
 	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/textfile"
 )
 
 // Subject is the real programs that gyre build makes, which includes Kubernetes operators.
@@ -72,8 +72,8 @@ func (s *programsScenario) applySeed(cmd *cobra.Command) error {
 func ScenariosIn(dir string) []string {
 	paths, _ := finding.Files(filepath.Clean(dir), ".txt") // A directory that cannot be read offers none.
 	return slices.DeleteFunc(paths, func(path string) bool {
-		text, err := os.ReadFile(path)
-		p, _ := scenario.Parse(path, string(text))
+		text, err := textfile.Read(path, finding.MaxFileSize)
+		p, _ := scenario.Parse(path, text)
 		return err != nil || p == nil || len(p.Groups) == 0 || p.IsFinding()
 	})
 }

@@ -109,7 +109,6 @@ func TestScheduleFileOpensAsPeopleSaveIt(t *testing.T) {
 	want := mustParseSchedule(t, anchoredText)
 	for name, text := range map[string]string{
 		"CRLF":              strings.ReplaceAll(anchoredText, "\n", "\r\n"),
-		"byte-order mark":   "\uFEFF" + anchoredText,
 		"title":             "The \"double load of March\nseed 3 is not it\n\n" + anchoredText,
 		"comment lines":     strings.ReplaceAll(anchoredText, "\n", "\n  # seed 3\n"),
 		"trailing comments": strings.ReplaceAll(anchoredText, "\n", " # \"why\"\n"),

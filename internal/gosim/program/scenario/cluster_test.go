@@ -1,6 +1,8 @@
 package scenario_test
 
 import (
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -57,6 +59,24 @@ func TestExecLinesGiveEachCommandItsOutput(t *testing.T) {
 		}
 		if got != want {
 			t.Errorf("%s: got %q, want %q", command, got, want)
+		}
+	}
+}
+
+func TestExecPrintsTheBytesOfItsFile(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "output")
+	for data, want := range map[string]string{
+		"\x01\x00\x02\x00": "", "\ufeff10%\r20%\r": "", "a\r\n\r\n \n": "", "\xff\xfea\x00": "is not UTF-8",
+	} {
+		if err := os.WriteFile(path, []byte(data), 0o666); err != nil {
+			t.Fatal(err)
+		}
+		p, err := programtest.ParseCluster(t, programtest.ClusterHead+"exec pods/a prints "+path+"\n")
+		switch {
+		case (err != nil) != (want != "") || err != nil && !strings.Contains(err.Error(), want):
+			t.Errorf("%q: got the error %v, want %q", data, err, want)
+		case err == nil && p.Cluster().Execs()[0].Output != data:
+			t.Errorf("%q has become %q", data, p.Cluster().Execs()[0].Output)
 		}
 	}
 }

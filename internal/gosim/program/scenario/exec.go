@@ -3,9 +3,11 @@ package scenario
 import (
 	"errors"
 	"fmt"
-	"path/filepath"
+	"io"
+	"os"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"gyre/internal/gosim/kube/protocol"
 	"gyre/internal/safefile"
@@ -66,11 +68,8 @@ func (p *Plan) parseExec(rest string) error {
 		return errUsage
 	}
 	if line.file != "" {
-		path, err := filepath.Abs(p.Path(line.file)) // so that "-" is a file, and not standard input
-		if err == nil {
-			line.Output, err = textfile.Read(path, maxExecOutput)
-		}
-		if err != nil {
+		var err error
+		if line.Output, err = readOutput(p.Path(line.file)); err != nil {
 			return fmt.Errorf("exec: %s: %w", line.file, safefile.Bare(err))
 		}
 	}
@@ -84,4 +83,23 @@ func (p *Plan) parseExec(rest string) error {
 		c.execs = append(c.execs, line)
 	}
 	return nil
+}
+
+// readOutput returns the bytes of a file that a command prints.
+func readOutput(path string) (string, error) {
+	file, err := os.Open(path)
+	if err != nil {
+		return "", err
+	}
+	defer file.Close()
+	data, err := io.ReadAll(io.LimitReader(file, maxExecOutput+1))
+	switch {
+	case err != nil:
+		return "", err
+	case len(data) > maxExecOutput:
+		return "", textfile.LongError{Most: maxExecOutput}
+	case !utf8.Valid(data): // The control plane gets them as a string in JSON, which would replace these bytes.
+		return "", errors.New("is not UTF-8, and a command can print nothing else")
+	}
+	return string(data), nil
 }

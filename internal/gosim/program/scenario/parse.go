@@ -66,7 +66,7 @@ func ParseIn(dir, path, text string) (*Plan, error) {
 	if err != nil {
 		return nil, err
 	}
-	record, body, recordErr := finding.Split(text)
+	record, body, recordErr := finding.Split(textfile.UnixLineEnds(text))
 	p := &Plan{
 		Name: strings.TrimSuffix(filepath.Base(path), ".txt"), Dir: cmp.Or(dir, filepath.Dir(file)), fixedDir: dir != "",
 		File: file, Seed: 1, Date: DefaultDate, Accepted: record.Accepted,
@@ -105,7 +105,7 @@ func plainLines(text string) []string {
 	lines := strings.Split(text, "\n")
 	for i, line := range lines {
 		if !strings.HasPrefix(line, "expect ") && !strings.HasPrefix(line, "role ") && !strings.Contains(line, "'") {
-			lines[i] = textfile.PlainOutsideQuotes(strings.TrimRight(line, "\r"))
+			lines[i] = textfile.PlainOutsideQuotes(line)
 		}
 	}
 	return lines

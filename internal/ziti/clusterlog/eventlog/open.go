@@ -16,8 +16,8 @@ import (
 
 // This file opens a log file, which may be compressed.
 
-// open opens the file, or stdin if its name is "-". It detects compression, UTF-16 and the kind of line ends, and
-// undoes line wrapping unless the file is followed. A followed file is positioned after what was read before.
+// open opens the file, or stdin if its name is "-". It undoes compression, and also
+// line wrapping unless the file is followed. A followed file is positioned after what was read before.
 func (f *File) open(stdin io.Reader) error {
 	raw := stdin
 	f.close = func() {}
@@ -38,14 +38,16 @@ func (f *File) open(stdin io.Reader) error {
 	if decompressed != nil {
 		f.lines, seekable = bufio.NewReaderSize(decompressed, sampleMax), nil
 	}
-	first, _ := f.lines.Peek(4)
-	if decoder := textfile.Wide(first); decoder != nil { // the text is UTF-16
-		f.lines, seekable = bufio.NewReaderSize(decoder.Reader(f.lines), sampleMax), nil
+	_, _ = f.lines.Peek(1) // This fills the buffer, without waiting for more than a pipe has.
+	sample, _ := f.lines.Peek(f.lines.Buffered())
+	beginning := textfile.Decode(sample)
+	if offsetsDiffer := beginning != string(sample); offsetsDiffer {
+		seekable = nil
 	}
-	f.lines = bufio.NewReaderSize(textfile.WithNewlines(f.lines), lineMax)
+	f.lines = bufio.NewReaderSize(textfile.WithNewlines(textfile.NewReader(f.lines)), lineMax)
 	if f.follow == nil {
-		if text := newUnwrapper(f.lines); text != nil {
-			f.lines, f.Unwrapped = bufio.NewReaderSize(text, lineMax), true
+		if w := detectWrapping([]byte(textfile.UnixLineEnds(beginning))); w != nil {
+			f.lines, f.Unwrapped = bufio.NewReaderSize(&unwrapper{wrapping: w, from: f.lines}, lineMax), true
 		}
 	}
 	return f.seekToResume(seekable)

@@ -164,7 +164,7 @@ func saved() map[string]string {
 		records = append(records, map[string]any{"_id": "x", "_source": map[string]any{"message": line, "namespace": "ziti"}})
 		pairs = append(pairs, []string{"1797491640050000000", line})
 	}
-	wide := unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM).NewEncoder()
+	wide := unicode.UTF16(unicode.BigEndian, unicode.UseBOM).NewEncoder()
 	narrow := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder()
 	big, err1 := wide.String(all)
 	little, err2 := narrow.String(strings.ReplaceAll(all, "\n", "\r\n"))
@@ -217,7 +217,7 @@ func saved() map[string]string {
 		"Windows":                 "\ufeff" + strings.ReplaceAll(all, "\n", "\r\n"),
 		"two files joined":        lines[0] + "\n\ufeff" + strings.Join(lines[1:], "\n"),
 		"UTF-16":                  little,
-		"UTF-16 without a mark":   big,
+		"big-endian UTF-16":       big,
 		"the log of a controller": "[   0.1]    INFO ziti/controller.(*Controller).Run: {bytes=[12]} listening\n" + all,
 	}
 }

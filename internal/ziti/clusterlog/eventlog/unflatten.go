@@ -114,7 +114,7 @@ func parseCSVHeader(line []byte) *csvFormat {
 }
 
 func (t *csvFormat) split(line []byte) []string {
-	r := csv.NewReader(bytes.NewReader(bytes.TrimPrefix(line, []byte("\ufeff"))))
+	r := csv.NewReader(bytes.NewReader(line))
 	r.Comma, r.LazyQuotes = t.comma, true
 	row, _ := r.Read()
 	return row

@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"bytes"
 	"errors"
-	"io"
 	"regexp"
 	"slices"
 	"unicode/utf8"
@@ -193,14 +192,4 @@ func (u *unwrapper) readLine() {
 	if u.err != nil {
 		u.ready = append(u.ready, u.joined...)
 	}
-}
-
-// newUnwrapper returns a reader that rejoins the wrapped lines of text, or nil if text is not wrapped.
-func newUnwrapper(text *bufio.Reader) io.Reader {
-	_, _ = text.Peek(1) // fills the buffer
-	sample, _ := text.Peek(text.Buffered())
-	if w := detectWrapping(sample); w != nil {
-		return &unwrapper{wrapping: w, from: text}
-	}
-	return nil
 }

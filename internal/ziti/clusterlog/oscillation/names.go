@@ -16,7 +16,7 @@ import (
 // LoadNames loads names of services and routers from the output of commands such as "ziti edge list services", as a
 // table or any JSON with id and name fields. The log itself names only what was edited.
 func (d *Detector) LoadNames(list []byte) error {
-	list = []byte(textfile.PlainOutsideQuotes(textfile.Decode(list)))
+	list = []byte(textfile.PlainOutsideQuotes(string(list)))
 	if !utf8.Valid(list) {
 		return errors.New("it is not UTF-8")
 	}

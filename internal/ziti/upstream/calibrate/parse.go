@@ -23,8 +23,6 @@ type parser struct {
 // Parse reads a JSON file of timelines, which are recordings of OpenZiti's router (see FORMAT.md), and prepares them
 // for replay. An error gives file:line, what is wrong and what to write instead.
 func Parse(name string, text []byte) (*File, error) {
-	// Drop a UTF-8 byte order mark.
-	text = bytes.TrimPrefix(text, []byte("\xef\xbb\xbf"))
 	p := &parser{name: name, text: text, decoder: json.NewDecoder(bytes.NewReader(text))}
 	if len(bytes.TrimSpace(text)) == 0 {
 		return nil, fmt.Errorf("%s is empty: write %s", name, fileShape)

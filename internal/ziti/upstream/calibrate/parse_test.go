@@ -17,7 +17,7 @@ func TestParseErrorsSayWhereAndHowToFix(t *testing.T) {
 	event := `{"scripts": [{"suite": "s", "name": "n", "determinism": "exact",` + "\n" + `"events": [` + "\n"
 	for _, c := range []struct{ text, want string }{
 		{"", "f is empty"},
-		{"\xef\xbb\xbf \n", "f is empty"},
+		{" \n", "f is empty"},
 		{"[]", "f:1: the file: want an object"},
 		{"{}", `f:1: no "scripts"`},
 		{`{"scripts": []}`, `f:1: "scripts" is empty`},
@@ -49,14 +49,14 @@ func TestParseErrorsSayWhereAndHowToFix(t *testing.T) {
 	}
 }
 
-// TestParseAcceptsBOMAndCRLF wants the same from a file with a byte order mark and the line ends of Windows.
-func TestParseAcceptsBOMAndCRLF(t *testing.T) {
+// TestParseAcceptsCRLF wants the same from a file with the line ends of Windows.
+func TestParseAcceptsCRLF(t *testing.T) {
 	want := loadTestdata(t, "recorded.json")
 	text, err := os.ReadFile("testdata/recorded.json")
 	if err != nil {
 		t.Fatal(err)
 	}
-	have, err := Parse("recorded.json", append([]byte("\xef\xbb\xbf"), bytes.ReplaceAll(text, []byte("\n"), []byte("\r\n"))...))
+	have, err := Parse("recorded.json", bytes.ReplaceAll(text, []byte("\n"), []byte("\r\n")))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -62,7 +62,7 @@ func Parse(name, text string) (*File, error) {
 // Parse parses a file of requests. The error names the line of the first mistake or unsupported feature. The Source of
 // the result needs no Reader.
 func (r Reader) Parse(source Source) (*File, error) {
-	text := strings.ReplaceAll(strings.TrimPrefix(string(source.Text), "\ufeff"), "\r\n", "\n")
+	text := strings.ReplaceAll(string(source.Text), "\r\n", "\n")
 	p := &parser{Reader: r, file: &File{Source: source}, lines: strings.Split(text, "\n")}
 	for p.line < len(p.lines) {
 		p.line++
