@@ -10,8 +10,8 @@ import (
 	"github.com/charmbracelet/x/ansi"
 )
 
-// WithoutColors removes the escape sequences with which some loggers color a line, even if it goes to no terminal. Other
-// sequences stay, for Printable to show: they may be part of the cause of a saved finding.
+// WithoutColors removes the escape sequences with which some loggers color a line, even if it goes to no terminal.
+// Other sequences stay, for Printable to show: they may be part of the cause of a saved finding.
 func WithoutColors(line string) string {
 	var b strings.Builder
 	for {

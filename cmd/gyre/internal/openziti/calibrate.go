@@ -1,6 +1,7 @@
 package openziti
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"strings"
@@ -42,8 +43,8 @@ Calibrate runs the given scenario with 20 seeds, and compares how often terminat
 Without FILE it uses the built-in timelines. docs/openziti/model.md#calibration describes both kinds of
 files and how to record them.
 
-Exit codes: 0 everything that can be compared agrees, 1 something differs, 2 bad usage or input, 4 internal error,
-130 interrupted.`,
+Exit codes: 0 everything that can be compared agrees, 1 something differs, 2 bad usage or input, 3 a part of the
+recording could not be read or replayed, 4 internal error, 130 interrupted.`,
 		Example: `  gyre calibrate
   gyre calibrate --brief
   gyre calibrate recorded.json --json
@@ -53,11 +54,14 @@ Exit codes: 0 everything that can be compared agrees, 1 something differs, 2 bad
 			if c.story != "" {
 				return c.compareCluster(cmd.OutOrStdout(), args)
 			}
+			if cmd.Flags().Changed("algorithm") {
+				return cli.Usage("--algorithm needs --scenario: each timeline names the code that it was recorded from")
+			}
 			file, err := loadTimelines(args)
 			if err != nil {
 				return err
 			}
-			return c.compareTimelines(cmd.OutOrStdout(), file)
+			return c.compareTimelines(cmd, file)
 		},
 	}
 	f := cmd.Flags()
@@ -93,12 +97,20 @@ func loadTimelines(args []string) (*calibrate.File, error) {
 
 // compareTimelines replays in the model the timelines that were recorded from OpenZiti's router code, and prints the
 // comparison. The outcome is a violation if the model differs from any of them.
-func (c *calibrateFlags) compareTimelines(w io.Writer, file *calibrate.File) error {
+func (c *calibrateFlags) compareTimelines(cmd *cobra.Command, file *calibrate.File) error {
 	results, err := calibrate.ReplayAll(file)
 	if err != nil {
 		return cli.Exit(cli.InternalError, fmt.Errorf("%s: internal error: %w", file.Name, err))
 	}
-	same, err := c.Timelines(w, file, results)
+	same, err := c.Timelines(cmd.OutOrStdout(), file, results)
+	for _, r := range results {
+		if why := r.Omission(); why != "" {
+			fmt.Fprintln(cmd.ErrOrStderr(), "gyre:", cli.Omit(cmd.Context(), "%s", cli.Printable(r.Name+": "+why)))
+		}
+	}
+	if len(results) == 0 {
+		fmt.Fprintln(cmd.ErrOrStderr(), "gyre:", cli.Omit(cmd.Context(), "%s has no timeline", file.Name))
+	}
 	if err == nil && !same {
 		err = cli.Exit(cli.Violated, nil)
 	}
@@ -112,6 +124,9 @@ func (c *calibrateFlags) compareCluster(w io.Writer, args []string) error {
 		return cli.Usage("--scenario: name the recording, too (gyre calibrate events.log --scenario %s)", c.story)
 	}
 	lifetimes, err := calibrate.ReadLives(args[0])
+	if errors.Is(err, calibrate.ErrUnread) {
+		return cli.Exit(cli.Inconclusive, err)
+	}
 	if err != nil {
 		return cli.Exit(cli.BadUsage, err)
 	}

@@ -62,7 +62,9 @@ func TestCalibrateFile(t *testing.T) {
 			"differences: 1, the first in create-sent at 9001 ms (line 5)", "", command.ExitViolated},
 		{"unknown", hosted + `{"ms": 9000, "event": "create-sent", "detail": "T1 #1 to c1"},
 {"ms": 9500, "event": "omen", "detail": "a raven"}`,
-			`unknown event kind "omen"`, "", command.ExitOK},
+			`unknown event kind "omen"`, `not checked: mine: unknown event kind "omen"`, command.ExitInconclusive},
+		{"not replayed", hosted + `{"ms": 8000, "event": "action", "detail": "the moon rises"}`,
+			"1 could not be checked", "not checked: mine: only up to 8000 ms", command.ExitInconclusive},
 		{"bad", hosted + `{"ms": 9000}`, "", `t.json:5: event of mine: no "event"`, command.ExitBadUsage},
 	} {
 		stdout, stderr, code := cmdtest.Run(t, "calibrate", write(c.events))
@@ -84,6 +86,18 @@ func TestCalibrateFile(t *testing.T) {
 	if err := json.Unmarshal([]byte(lines[len(lines)-1]), &sum); err != nil || code != command.ExitOK || len(lines) != 2 ||
 		sum.Schema != "gyre.calibrate.sum/1" || sum.Exact != 1 {
 		t.Errorf("json: exit %d, %v:\n%s", code, err, stdout)
+	}
+}
+
+func TestCalibrateDropsNothingThatItWasGiven(t *testing.T) {
+	log := savedLog(t, "spin/events-ctrl1")
+	_, stderr, code := cmdtest.PipedRun(t, log+strings.Repeat("a\x00", 99), "calibrate", "-", "--scenario", "spin")
+	if code != command.ExitInconclusive || !strings.Contains(stderr, "not text") {
+		t.Errorf("an unread part: exit %d: %s", code, stderr)
+	}
+	_, stderr, code = cmdtest.Run(t, "calibrate", "-a", "ziti-1.0.0")
+	if code != command.ExitBadUsage || !strings.Contains(stderr, "--algorithm needs --scenario") {
+		t.Errorf("a version for timelines: exit %d: %s", code, stderr)
 	}
 }
 

@@ -31,7 +31,8 @@ With --algorithm, check rules out the bugs that your version of OpenZiti does no
 shows for a program takes precedence.
 
 With --follow, check reads the log and then waits for more. It prints a line when a terminator starts to oscillate and
-when it converges again. It ends on SIGTERM or Ctrl-C, with exit code 0.
+when it converges again. It ends on SIGTERM or Ctrl-C, with exit code 0, or 3 if it could not read or write
+something. If standard input ends, the exit code is the verdict on all that it had.
 
 Exit codes: 0 nothing is wrong, 1 a terminator oscillates, is missing or is left over, 2 bad usage or nothing could be
 read, 3 inconclusive (the log does not say enough).`,
@@ -53,7 +54,7 @@ read, 3 inconclusive (the log does not say enough).`,
 			if out, ok := w.(interface{ Unchecked() io.Writer }); ok && options.Follow {
 				w = out.Unchecked() // Bypass the wrapper, which would end a long-running monitor when the disk is full.
 			}
-			return check.Run(options, args, cmd.InOrStdin(), w, cmd.ErrOrStderr())
+			return check.Run(cmd.Context(), options, args, cmd.InOrStdin(), w, cmd.ErrOrStderr())
 		},
 	}
 	f := cmd.Flags()

@@ -296,7 +296,7 @@ func TestCheckFollow(t *testing.T) {
 	told := map[string]int{}
 	for _, text := range []string{strings.Join(lines[:half], ""), strings.Join(lines[half:], "")} {
 		stdout, stderr, code := cmdtest.PipedRun(t, text, "check", "-", "--follow", "--state", state)
-		if code != command.ExitOK || stderr != "" {
+		if code != command.ExitViolated || stderr != "" {
 			t.Fatalf("exit code %d\n%s", code, stderr)
 		}
 		for line := range strings.Lines(stdout) {

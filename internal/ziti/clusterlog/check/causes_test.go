@@ -62,7 +62,7 @@ func TestPastesAreExplainedAsFarAsTheEvidenceGoes(t *testing.T) {
 		{"advice for a safe version", controllerStart("v1.1.3") + leaderless, "ziti agent cluster list", "caution"},
 	} {
 		var out strings.Builder
-		_ = Run(Options{}, []string{"-"}, strings.NewReader(c.log), &out, &out) // cmd/gyre tests the exit codes
+		_ = Run(watched(t), Options{}, []string{"-"}, strings.NewReader(c.log), &out, &out) // cmd/gyre tests the exit codes
 		text := strings.Join(strings.Fields(out.String()), " ")
 		if !strings.Contains(text, c.want) || c.wantNot != "" && strings.Contains(text, c.wantNot) {
 			t.Errorf("%s: want %q and not %q in\n%s", c.name, c.want, c.wantNot, &out)
@@ -74,7 +74,7 @@ func TestAnonymousOutputQuotesNoLine(t *testing.T) {
 	for _, log := range []string{"failed to reach secret\n", "panic: secret\nziti/x.y()\nsecret.go:1\n"} {
 		for _, asJSON := range []bool{false, true} {
 			var out strings.Builder
-			err := Run(Options{Anonymous: true, JSON: asJSON}, []string{"-"}, strings.NewReader(log), &out, &out)
+			err := Run(watched(t), Options{Anonymous: true, JSON: asJSON}, []string{"-"}, strings.NewReader(log), &out, &out)
 			if strings.Contains(out.String(), "secret") {
 				t.Errorf("%v\n%s", err, &out)
 			}
@@ -95,7 +95,7 @@ func TestUnknownLinesOfAllFilesAreLimitedUnlessAllAreWanted(t *testing.T) {
 	}
 	for all, want := range map[bool]int{false: unknownLinesMax, true: files} {
 		var out strings.Builder
-		_ = Run(Options{All: all}, paths, nil, &out, &out) // cmd/gyre tests the exit codes
+		_ = Run(watched(t), Options{All: all}, paths, nil, &out, &out) // cmd/gyre tests the exit codes
 		if got := strings.Count(out.String(), "widget"); got != want {
 			t.Errorf("all %t: got %d quoted lines, want %d, in\n%s", all, got, want, &out)
 		}

@@ -3,7 +3,7 @@
 package check
 
 import (
-	"errors"
+	"context"
 	"fmt"
 	"io"
 	"os"
@@ -13,7 +13,6 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
-	"gyre/internal/safefile"
 	"gyre/internal/textfile"
 	"gyre/internal/ziti/clusterlog/alias"
 	"gyre/internal/ziti/clusterlog/eventlog"
@@ -40,8 +39,8 @@ type command struct {
 }
 
 // Run validates the options, then checks or follows the logs in paths and prints the findings. The returned error
-// carries the exit code.
-func Run(o Options, paths []string, stdin io.Reader, w, errs io.Writer) error {
+// carries the exit code. ctx comes from cli.WatchOmissions.
+func Run(ctx context.Context, o Options, paths []string, stdin io.Reader, w, errs io.Writer) error {
 	if os.Getenv("GOGC") == "" {
 		defer debug.SetGCPercent(debug.SetGCPercent(100)) // a log may be large, and this runs beside a controller
 	}
@@ -61,9 +60,9 @@ func Run(o Options, paths []string, stdin io.Reader, w, errs io.Writer) error {
 		return err
 	}
 	if c.Follow {
-		return c.follow(w, errs, stdin, paths, detector)
+		return c.follow(ctx, w, errs, stdin, paths, detector)
 	}
-	return c.checkOnce(w, errs, stdin, paths, detector)
+	return c.checkOnce(ctx, w, errs, stdin, paths, detector)
 }
 
 // checkOptions returns a usage error if the options conflict with each other, or with the logs in paths.
@@ -104,7 +103,9 @@ func (c *command) newDetector() (*oscillation.Detector, error) {
 
 // checkOnce analyses complete logs, a second time with sorting if their lines prove to be out of order. It writes
 // the requested reports and returns the verdict as an exit code.
-func (c *command) checkOnce(w, errs io.Writer, stdin io.Reader, args []string, detector *oscillation.Detector) error {
+func (c *command) checkOnce(
+	ctx context.Context, w, errs io.Writer, stdin io.Reader, args []string, detector *oscillation.Detector,
+) error {
 	log := eventlog.Open(args, stdin)
 	err := c.analyse(log, detector)
 	// Jumbled means out of order but sortable. Again reopens the log with sorting, and the detector starts afresh.
@@ -117,8 +118,8 @@ func (c *command) checkOnce(w, errs io.Writer, stdin io.Reader, args []string, d
 	if err != nil {
 		return err
 	}
-	events := printWarnings(errs, log)
-	c.warnOfOtherVersion(errs, detector)
+	events := printNotes(ctx, errs, log)
+	c.noteOtherVersion(errs, detector)
 	if events == 0 && !hasErrors(log) {
 		io.WriteString(errs, eventlog.Clean(c.unknownLinesText(log, nil)))
 		return cli.Usage("there is no event of a controller in %s, and no message that Gyre knows (gyre check "+
@@ -127,7 +128,7 @@ func (c *command) checkOnce(w, errs io.Writer, stdin io.Reader, args []string, d
 
 	findings := detector.Findings()
 	if c.Reproduce != "" {
-		if err = c.makeScenario(errs, log.Again(), findings); err != nil {
+		if err = c.makeScenario(ctx, errs, log.Again(), findings); err != nil {
 			return err
 		}
 	}
@@ -141,17 +142,22 @@ func (c *command) checkOnce(w, errs io.Writer, stdin io.Reader, args []string, d
 	} else {
 		_, err = io.WriteString(w, eventlog.Clean(c.textReport(detector, findings, log)))
 	}
-
-	status := overallStatus(detector, log)
-	switch {
-	case err != nil:
+	if err != nil {
 		return err
-	case status == verdict.Violated:
-		return cli.Exit(cli.Violated, nil)
-	case status == verdict.Unknown:
-		return cli.Exit(cli.Inconclusive, nil)
 	}
-	return nil
+	return exitFor(overallStatus(detector, log))
+}
+
+// exitFor returns the error that carries the exit code of a verdict.
+func exitFor(status verdict.Status) error {
+	switch status {
+	case verdict.Violated:
+		return cli.Exit(cli.Violated, nil)
+	case verdict.Unknown:
+		return cli.Exit(cli.Inconclusive, nil)
+	default:
+		return nil
+	}
 }
 
 // analyse feeds all events of the log to the detector, anonymized if requested. It fails if a file is out of order
@@ -191,45 +197,4 @@ func overallStatus(detector *oscillation.Detector, log *eventlog.Log) verdict.St
 // hasErrors reports whether the log has errors of OpenZiti that Gyre cannot explain.
 func hasErrors(log *eventlog.Log) bool {
 	return slices.ContainsFunc(log.Files, (*eventlog.File).HasErrors)
-}
-
-// printWarnings warns about unreadable lines, files without events and changes out of order. It returns the number
-// of events that were read.
-func printWarnings(errs io.Writer, log *eventlog.Log) (events uint64) {
-	for _, f := range log.Files {
-		events += f.Events
-		printFileWarnings(errs, f)
-		switch {
-		// The file has events or errors to report, or the warnings above already explain why not.
-		case f.Err != nil || f.Events > 0 || f.Lost() || f.HasErrors():
-		case f.Ordinary: // a program's text log, not an event log
-			fmt.Fprintf(errs, "gyre: %s does not mention terminators\n", eventlog.Clean(f.Title()))
-		default:
-			fmt.Fprintf(errs, "gyre: %s has no event\n", eventlog.Clean(f.Title()))
-		}
-	}
-	if late := log.Late(); late > 0 {
-		fmt.Fprintf(errs, "gyre: %s in the wrong order: the clocks of the controllers differ, or the files are of different "+
-			"clusters\n", cli.Plural(int(late), "change"))
-	}
-	return events
-}
-
-// printFileWarnings prints the error that ended the reading of a log file, if any, and a warning for each kind of line
-// that could not be used.
-func printFileWarnings(errs io.Writer, f *eventlog.File) {
-	if f.Err != nil {
-		fmt.Fprintf(errs, "gyre: %s: %s\n", eventlog.Clean(f.Title()), eventlog.Clean(safefile.Reason(f.Err).Error()))
-	}
-	for _, b := range f.Bad {
-		// A text log, unlike a log of JSON events, is expected to have lines that are not events. The report quotes those
-		// that may matter.
-		isTextLog := f.Ordinary || f.UnknownLines() != nil
-		isNotAnEvent := errors.Is(b.Reason, eventlog.ErrSilent) || errors.Is(b.Reason, eventlog.ErrForeign)
-		if isTextLog && isNotAnEvent {
-			continue
-		}
-		lines := cli.Plural(int(b.Lines), "line")
-		fmt.Fprintf(errs, "gyre: %s:%d: %s (%s like this)\n", eventlog.Clean(f.Title()), b.First, b.Reason, lines)
-	}
 }

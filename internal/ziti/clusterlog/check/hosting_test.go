@@ -37,9 +37,9 @@ var logFormats = map[string]func(e logEntry) string{
 }
 
 // checkLine returns the report on one line, without its line breaks, and the outcome.
-func checkLine(line string) (string, cli.Outcome) {
+func checkLine(t *testing.T, line string) (string, cli.Outcome) {
 	var report strings.Builder
-	outcome, _ := cli.OutcomeOf(Run(Options{}, []string{"-"}, strings.NewReader(line+"\n"), &report, io.Discard))
+	outcome, _ := cli.OutcomeOf(Run(watched(t), Options{}, []string{"-"}, strings.NewReader(line+"\n"), &report, io.Discard))
 	return strings.Join(strings.Fields(report.String()), " "), outcome
 }
 
@@ -56,7 +56,7 @@ func TestEveryMessageOfARefusalIsExplainedInEveryFormat(t *testing.T) {
 	for _, l := range required {
 		for name, format := range logFormats {
 			line := format(logEntry{"hosted.go:1", "github.com/openziti/ziti/" + l.Function, "terminatorId", "t1", l.Message()})
-			if report, outcome := checkLine(line); outcome == cli.BadUsage || !strings.Contains(report, " workaround ") {
+			if report, outcome := checkLine(t, line); outcome == cli.BadUsage || !strings.Contains(report, " workaround ") {
 				t.Errorf("in %s, %s is not explained: %s", name, line, report)
 			}
 		}
@@ -99,14 +99,14 @@ func TestReasonOfARefusalDecidesItsExplanation(t *testing.T) {
 		{logEntry{"factory_wrapper.go:1", router, "a", "b", "controller no longer supports the router data model, restarting"}, "ziti#2694", ""},
 	} {
 		for name, format := range logFormats {
-			report, _ := checkLine(format(c.entry))
+			report, _ := checkLine(t, format(c.entry))
 			if !strings.Contains(report, c.want) || c.wantNot != "" && strings.Contains(report, c.wantNot) {
 				t.Errorf("%+v in %s: want %q and not %q: %s", c.entry, name, c.want, c.wantNot, report)
 			}
 		}
 	}
 
-	report, outcome := checkLine(logFormats["JSON"](logEntry{newSDK, session, "error", gone, noSession}))
+	report, outcome := checkLine(t, logFormats["JSON"](logEntry{newSDK, session, "error", gone, noSession}))
 	if outcome != cli.Inconclusive || !strings.Contains(report, "It is not sdk-golang#238, which v2.0.0-pre4 does not have") {
 		t.Errorf("the version of the SDK does not rule its old bug out: %v: %s", outcome, report)
 	}

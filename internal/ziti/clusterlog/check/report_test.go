@@ -53,7 +53,7 @@ func TestReportsOfLogsInTextAndJSON(t *testing.T) {
 	} {
 		for _, o := range []Options{{}, {JSON: true}} {
 			var out, errs strings.Builder
-			err := Run(o, []string{c.path}, strings.NewReader(c.stdin), &out, &errs)
+			err := Run(watched(t), o, []string{c.path}, strings.NewReader(c.stdin), &out, &errs)
 			fmt.Fprintf(&got, "-- %s, JSON %t: %v --\n%s%s", c.name, o.JSON, err, &errs, &out)
 		}
 	}
@@ -80,7 +80,7 @@ func TestConflictingOptionsAreRejected(t *testing.T) {
 		{Options{Names: state, Anonymous: true}, "-", "there is no event"},
 		{Options{Follow: true, State: state}, "-", "cannot read " + state},
 	} {
-		err := Run(c.Options, []string{c.path}, strings.NewReader(""), io.Discard, io.Discard)
+		err := Run(watched(t), c.Options, []string{c.path}, strings.NewReader(""), io.Discard, io.Discard)
 		if !strings.HasPrefix(fmt.Sprint(err), c.want) {
 			t.Errorf("%+v: got %v, want %s", c.Options, err, c.want)
 		}

@@ -26,7 +26,7 @@ func TestStandardInputBesideAFile(t *testing.T) {
 		want    cli.Outcome
 	}{{Options{}, cli.Inconclusive}, {Options{Follow: true}, cli.BadUsage}} {
 		stdin := strings.NewReader(changes(t, "0 created router web\n"))
-		err := Run(c.options, []string{"-", path}, stdin, io.Discard, io.Discard)
+		err := Run(watched(t), c.options, []string{"-", path}, stdin, io.Discard, io.Discard)
 		if have, _ := cli.OutcomeOf(err); have != c.want || !strings.Contains(err.Error(), "standard input") {
 			t.Errorf("follow %t: %v", c.options.Follow, err)
 		}
@@ -36,7 +36,7 @@ func TestStandardInputBesideAFile(t *testing.T) {
 func TestFollowedStandardInputCountsItsLines(t *testing.T) {
 	m := monitor.New(oscillation.New(), func(monitor.Notice) {})
 	stdin := strings.NewReader(changes(t, "0 created router web\n1 created router mail\n") + "nonsense\n")
-	followStdin(io.Discard, stdin, m, monitor.NewOutbox(io.Discard, io.Discard, ""), nil)
+	followStdin(watched(t), io.Discard, stdin, m, monitor.NewOutbox(io.Discard, io.Discard, ""), nil)
 
 	registry := prometheus.NewRegistry()
 	registry.MustRegister(m)

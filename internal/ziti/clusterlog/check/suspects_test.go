@@ -29,7 +29,7 @@ func checkFiles(t *testing.T, o Options, logs ...string) (string, cli.Outcome) {
 		}
 	}
 	var report strings.Builder
-	outcome, _ := cli.OutcomeOf(Run(o, []string{"."}, nil, &report, io.Discard))
+	outcome, _ := cli.OutcomeOf(Run(watched(t), o, []string{"."}, nil, &report, io.Discard))
 	return strings.Join(strings.Fields(report.String()), " "), outcome
 }
 

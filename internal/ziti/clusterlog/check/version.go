@@ -1,13 +1,11 @@
 package check
 
 import (
-	"fmt"
 	"io"
 	"slices"
 	"strings"
 
 	"gyre/internal/cli"
-	"gyre/internal/ziti/clusterlog/eventlog"
 	"gyre/internal/ziti/clusterlog/message"
 	"gyre/internal/ziti/clusterlog/oscillation"
 	"gyre/internal/ziti/facts"
@@ -29,8 +27,9 @@ func parseVersion(errs io.Writer, value string) (string, error) {
 	case facts.Released:
 		return nearest, nil
 	case facts.Newer:
-		fmt.Fprintf(errs, "gyre: %s is newer than what Gyre knows, of %s, so it may have fixed a bug that is named here\n",
-			version, facts.Read("ziti").Day)
+		printNote(errs, cli.Remark(cli.Limit,
+			"%s is newer than what Gyre knows, of %s, so it may have fixed a bug that is named here",
+			version, facts.Read("ziti").Day))
 		return version, nil
 	}
 	tags := strings.Fields(facts.Tags("ziti"))
@@ -42,10 +41,11 @@ func parseVersion(errs io.Writer, value string) (string, error) {
 		tags[slices.Index(tags, nearest)+1])
 }
 
-// warnOfOtherVersion says so if the log shows another version of the controllers than --algorithm.
-func (c *command) warnOfOtherVersion(errs io.Writer, detector *oscillation.Detector) {
+// noteOtherVersion says so if the log shows another version of the controllers than --algorithm, which then stands for
+// the routers. A version only selects the bugs that are named, and changes no verdict.
+func (c *command) noteOtherVersion(errs io.Writer, detector *oscillation.Detector) {
 	if shown := detector.Versions()[message.Controller]; c.Version != "" && shown != c.Version {
-		fmt.Fprintf(errs, "gyre: the log shows %s, not %s, for the controllers: Gyre goes by the log\n",
-			eventlog.Clean(shown), c.Version)
+		printNote(errs, cli.Remark(cli.NotApplicable, "the log shows %s, not %s, for the controllers: Gyre goes by the log",
+			shown, c.Version))
 	}
 }

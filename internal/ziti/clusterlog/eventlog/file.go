@@ -40,6 +40,8 @@ type File struct {
 	pending []Event    // events from a text line that have not been returned yet
 	line    lineInfo   // describes the last line read
 
+	wordLength int // of the lines just read that are a single long word each
+
 	follow        *Follower // nil if the file has ended
 	firstLineHash uint64    // identifies a followed file
 	offset        int64     // up to which the file has been read
@@ -66,6 +68,7 @@ type Bad struct {
 var (
 	ErrLong      = errors.New("longer than 1 MB")
 	ErrForm      = errors.New("an event in a form that Gyre cannot read")
+	ErrNotText   = errors.New("not text: binary or encoded data, such as UTF-16 without a byte-order mark")
 	ErrPacked    = errors.New("compressed in a way that Gyre does not know: unpack it, or use gzip, zstd or bzip2")
 	ErrHushed    = errors.New("journalctl has left out the text (its option --all prints it)")
 	ErrSilent    = errors.New("of an ordinary log, and not about terminators")
@@ -112,7 +115,7 @@ func (f *File) readLine() (event, more bool) {
 	}
 
 	line, err := f.lines.ReadSlice('\n')
-	stillBeingWritten := f.follow != nil && errors.Is(err, io.EOF)
+	stillBeingWritten := f.follow != nil && (errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF))
 	if len(line) == 0 || stillBeingWritten {
 		if !errors.Is(err, io.EOF) {
 			f.Err = err
@@ -228,6 +231,10 @@ func (f *File) updateResumeOffset() {
 // scanLine handles a line that is not a plain JSON event. It tries the line as CSV, as text with embedded events
 // and as a text log, and queues the events that it finds. A line without any is counted as bad.
 func (f *File) scanLine(line []byte) {
+	isUnreadable := f.isUnreadable(line) // An event may follow such data in the same line.
+	if isUnreadable {
+		f.countBad(ErrNotText, f.Lines, true)
+	}
 	line, isHeader := f.convertCSV(line)
 	if isHeader {
 		return
@@ -253,10 +260,16 @@ func (f *File) scanLine(line []byte) {
 	}
 	hasTextEvent := len(f.pending) > 0
 
-	if hasEmbeddedEvent || hasTextEvent || f.line.hasMore { // The rest of a long line may still have an event.
+	// The rest of a long line may still have an event.
+	if hasEmbeddedEvent || hasTextEvent || isUnreadable || f.line.hasMore {
 		return
 	}
-	if reason, lost := f.line.classify(line, worthScanning, isZiti, f.scanner); reason != nil {
+	reason, lost := f.line.classify(line, worthScanning, isZiti, f.scanner)
+	// A file that begins within an event is merely a log that begins later.
+	if errors.Is(reason, ErrForeign) && f.Lines > 1 && hasEventFields(line) {
+		reason, lost = ErrForm, true
+	}
+	if reason != nil {
 		f.countBad(reason, f.Lines, lost)
 	}
 }
@@ -350,7 +363,7 @@ func (f *File) setNext(next *Event) {
 		next.Time = last
 	}
 	if last.Sub(next.Time) > backMax {
-		cannotBeSorted := f.Name == "-" // standard input can be read only once
+		cannotBeSorted := f.Name == "-" || f.readOnce || f.follow != nil // Sorting reads the file a second time.
 		f.countBad(ErrBackwards, f.Lines, cannotBeSorted)
 	}
 	f.order.add(next)
@@ -370,7 +383,8 @@ func (f *File) countBad(err error, line uint64, lost bool) {
 	}
 	// This is the first line of its group. Find the sentinel error.
 	for _, reason := range []error{
-		ErrForeign, ErrBroken, ErrInvalid, ErrLong, ErrForm, ErrHushed, ErrSilent, ErrList, ErrUndated, ErrBackwards,
+		ErrForeign, ErrBroken, ErrInvalid, ErrLong, ErrForm, ErrNotText, ErrHushed, ErrSilent, ErrList, ErrUndated,
+		ErrBackwards,
 	} {
 		if errors.Is(err, reason) {
 			f.Bad = append(f.Bad, Bad{Reason: reason, Lines: 1, First: line, Lost: lost})

@@ -10,7 +10,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 )
 
 // Log is the event log of a cluster: all files of all its controllers, in any number of pieces.
@@ -84,7 +83,9 @@ func (l *Log) addPaths(names []string) {
 		case err != nil:
 			l.Files = append(l.Files, &File{Name: name, Err: err})
 		case info.IsDir():
-			l.addDir(name)
+			visited := map[string]bool{}
+			firstVisit(name, visited)
+			l.addDir(name, visited)
 		default:
 			l.addFile(name, fromDir)
 		}
@@ -104,28 +105,51 @@ func (l *Log) dropUndatedFiles() {
 		if hasDates(f) {
 			dated = append(dated, f)
 		} else {
-			const line, mayHaveLostEvents = 1, false
+			const line, mayHaveLostEvents = 1, true
 			f.countBad(ErrUndated, line, mayHaveLostEvents)
 		}
 	}
 	l.mergeHeap = dated
 }
 
-// addDir adds the regular files below root. It skips symbolic links, which usually point to a file in the same
-// directory. root itself may be a link, which the trailing slash resolves.
-func (l *Log) addDir(root string) {
-	err := filepath.WalkDir(strings.TrimSuffix(root, "/")+"/", func(path string, d fs.DirEntry, err error) error {
-		if err != nil {
-			l.Files = append(l.Files, &File{Name: path, Err: err})
-		} else if d.Type().IsRegular() {
-			const fromDir = true
-			l.addFile(path, fromDir)
-		}
-		return nil
-	})
+// addDir adds the regular files below root, and those to which its symbolic links lead. It adds no file twice.
+func (l *Log) addDir(root string, visited map[string]bool) {
+	entries, err := os.ReadDir(root)
 	if err != nil {
 		l.Files = append(l.Files, &File{Name: root, Err: err})
 	}
+	for _, entry := range entries {
+		path := filepath.Join(root, entry.Name())
+		info, err := os.Stat(path)
+		if err != nil {
+			if isBrokenLink := entry.Type()&fs.ModeSymlink != 0; !isBrokenLink || mayBeLog(path) {
+				l.Files = append(l.Files, &File{Name: path, Err: err})
+			}
+			continue
+		}
+		if !firstVisit(path, visited) {
+			continue
+		}
+		if info.IsDir() {
+			l.addDir(path, visited)
+		} else if info.Mode().IsRegular() {
+			const fromDir = true
+			l.addFile(path, fromDir)
+		}
+	}
+}
+
+// firstVisit adds the file to which path leads to visited, and reports whether it is new there.
+func firstVisit(path string, visited map[string]bool) bool {
+	if absolute, err := filepath.Abs(path); err == nil {
+		path = absolute
+	}
+	if target, err := filepath.EvalSymlinks(path); err == nil {
+		path = target
+	}
+	isNew := !visited[path]
+	visited[path] = true
+	return isNew
 }
 
 // addFile adds a file to the log, whose files are merged by time. It reads the first event to learn when the file
@@ -160,6 +184,9 @@ func (l *Log) addFile(name string, fromDir bool) {
 // directory is listed as skipped, unless it has errors of OpenZiti, or seems to have events that could not be read.
 func (l *Log) addEventless(f *File) {
 	f.saveOffset() // If the log is followed, the next poll resumes from here.
+	if f.fromDir && !mayBeLog(f.Name) {
+		f.Bad = slices.DeleteFunc(f.Bad, Bad.isNotText)
+	}
 	if f.fromDir && !f.Lost() && !f.HasErrors() {
 		l.Passed = append(l.Passed, f.Name)
 	} else {

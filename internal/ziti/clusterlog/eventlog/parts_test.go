@@ -305,7 +305,7 @@ func TestUndatedLogIsDroppedBesideADatedOne(t *testing.T) {
 	writeLog(t, filepath.Join(dir, "c"), "notes\n")
 	log := Open([]string{dir}, nil)
 	expect(t, "together", idsOf(log), "a")
-	expect(t, "reason", log.Files[1].Bad, []Bad{{ErrUndated, 1, 1, false}})
+	expect(t, "reason", log.Files[1].Bad, []Bad{{ErrUndated, 1, 1, true}})
 	log.Show(filepath.Base)
 	expect(t, "names", []string{log.Files[0].Title(), log.Passed[0]}, []string{"a", "c"})
 }

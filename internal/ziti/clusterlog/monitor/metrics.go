@@ -26,12 +26,17 @@ var (
 	lines    = prometheus.NewDesc("gyre_log_lines_total", "Lines of the event log that were read.", nil, nil)
 	badLines = prometheus.NewDesc("gyre_log_bad_lines_total", "Lines that were no events.", []string{"reason"}, nil)
 	newest   = prometheus.NewDesc("gyre_log_newest_event_timestamp_seconds", "Time of the newest event.", nil, nil)
+
+	unreadLines = prometheus.NewDesc("gyre_log_unread_lines_total",
+		"Lines that could not be read, and may have had events.", nil, nil)
+	unreadFiles = prometheus.NewDesc("gyre_log_unread_files", "Files that cannot be read to their end.", nil, nil)
 )
 
 // Describe implements prometheus.Collector.
 func (m *Monitor) Describe(descriptions chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{
 		oscillating, missing, leftOver, oscillationCreates, alarms, creates, deletes, existing, lines, badLines, newest,
+		unreadLines, unreadFiles,
 	} {
 		descriptions <- d
 	}
@@ -72,6 +77,8 @@ func (m *Monitor) Collect(metrics chan<- prometheus.Metric) {
 	for reason, n := range m.counts.bad {
 		counter(badLines, n, reason)
 	}
+	counter(unreadLines, m.counts.unreadLines)
+	gauge(unreadFiles, float64(len(m.counts.unreadFiles)))
 	if !m.newest.IsZero() {
 		gauge(newest, float64(m.newest.UnixMilli())/1000)
 	}
@@ -89,7 +96,7 @@ func (m *Monitor) Count(log *eventlog.Log) {
 func (m *Monitor) Recount(log *eventlog.Log) {
 	m.lock.Lock()
 	defer m.lock.Unlock()
-	m.counts.lines = 0
+	m.counts.lines, m.counts.unreadLines = 0, 0
 	clear(m.counts.bad)
 	m.addLineCounts(log)
 }
@@ -100,6 +107,16 @@ func (m *Monitor) addLineCounts(log *eventlog.Log) {
 		m.counts.lines += f.Lines
 		for _, b := range f.Bad {
 			m.counts.bad[b.Reason.Error()] += b.Lines
+			if b.Lost {
+				m.counts.unreadLines += b.Lines
+			}
 		}
+		delete(m.counts.unreadFiles, f.Name)
+		if f.Err != nil {
+			m.counts.unreadFiles[f.Name] = true
+		}
+	}
+	for _, name := range log.Passed {
+		delete(m.counts.unreadFiles, name)
 	}
 }

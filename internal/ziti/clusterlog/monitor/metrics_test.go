@@ -50,12 +50,16 @@ func TestMetricsShowAlarmsAndTotals(t *testing.T) {
 		}
 	}
 	m.counts.alarms, m.detector.Seen.Creates, m.detector.Seen.Deletes, m.newest = 3, 4, 5, time.UnixMilli(1500)
-	m.Count(&eventlog.Log{Files: []*eventlog.File{{Lines: 9, Bad: []eventlog.Bad{{Reason: io.EOF, Lines: 6}}}}})
+	m.Count(&eventlog.Log{Files: []*eventlog.File{
+		{Lines: 9, Bad: []eventlog.Bad{{Reason: io.EOF, Lines: 4}, {Reason: io.EOF, Lines: 2, Lost: true}}},
+		{Name: "a.log", Err: io.EOF},
+	}})
 	want := map[string]float64{
 		"gyre_terminators_oscillating": 2, "gyre_terminators_missing": 0, "gyre_terminators_left_over": 1,
 		"gyre_terminator_oscillation_creates app er1 web": 20, "gyre_oscillations_total": 3,
 		"gyre_terminator_creates_total": 4, "gyre_terminator_deletes_total": 5, "gyre_terminators": 0,
 		"gyre_log_lines_total": 9, "gyre_log_bad_lines_total EOF": 6, newest: 1.5,
+		"gyre_log_unread_lines_total": 2, "gyre_log_unread_files": 1,
 	}
 	if got := scrape(t, m); !maps.Equal(got, want) {
 		t.Errorf("got  %v\nwant %v", got, want)

@@ -3,12 +3,14 @@
 package monitor
 
 import (
+	"maps"
 	"slices"
 	"strings"
 	"sync"
 	"time"
 
 	"gyre/checker/verdict"
+	"gyre/internal/cli"
 	"gyre/internal/ziti/clusterlog/eventlog"
 	"gyre/internal/ziti/clusterlog/oscillation"
 )
@@ -39,17 +41,21 @@ type alarm struct {
 	Property string
 }
 
-// counts are for Prometheus only.
+// counts are those of this process. They are not saved.
 type counts struct {
 	alarms uint64
 	lines  uint64
 	bad    map[string]uint64 // lines by reason
+
+	unreadLines uint64          // that may have had events
+	unreadFiles map[string]bool // whose last reading has failed
 }
 
 // New returns a monitor that calls notify for each change. notify must not call the monitor.
 func New(detector *oscillation.Detector, notify func(Notice)) *Monitor {
 	return &Monitor{
-		notify: notify, detector: detector, alarms: map[alarm]oscillation.Finding{}, counts: counts{bad: map[string]uint64{}},
+		notify: notify, detector: detector, alarms: map[alarm]oscillation.Finding{},
+		counts: counts{bad: map[string]uint64{}, unreadFiles: map[string]bool{}},
 	}
 }
 
@@ -85,6 +91,25 @@ func (m *Monitor) Tick() {
 	if !m.newest.IsZero() {
 		m.evaluate(m.newest.Add(time.Since(m.newestReadAt)))
 	}
+}
+
+// Status returns the verdict on all events so far. It ends the log, so no event may follow.
+func (m *Monitor) Status() verdict.Status {
+	m.lock.Lock()
+	defer m.lock.Unlock()
+	m.detector.Findings()
+	return m.detector.Status()
+}
+
+// Unread says what the monitor could not read of its log, or returns "".
+func (m *Monitor) Unread() string {
+	m.lock.Lock()
+	defer m.lock.Unlock()
+	parts := slices.Sorted(maps.Keys(m.counts.unreadFiles))
+	if n := m.counts.unreadLines; n > 0 {
+		parts = append(parts, cli.Plural(int(n), "line")+" that may have had events")
+	}
+	return strings.Join(parts, ", ")
 }
 
 // evaluate raises alarms for new findings and clears those that have ended, as of the log time now. It sends the

@@ -145,6 +145,9 @@ func (t *Outbox) trimFirst(rest string) {
 	}
 }
 
+// Failure says why the last call of Save has failed, or returns "".
+func (t *Outbox) Failure() string { return t.failure }
+
 // warn prints err, unless it repeats the previous call's error.
 func (t *Outbox) warn(err error) {
 	failure := ""
@@ -152,7 +155,7 @@ func (t *Outbox) warn(err error) {
 		failure = strings.TrimSpace(err.Error())
 	}
 	if failure != "" && failure != t.failure {
-		fmt.Fprintf(t.errs, "gyre: %s; still watching\n", eventlog.Clean(failure))
+		fmt.Fprintln(t.errs, "gyre:", cli.Remark(cli.Advice, "%s; still watching", eventlog.Clean(failure)))
 	}
 	t.failure = failure
 }

@@ -55,7 +55,7 @@ func TestOutboxPrintsEachLineOnceDespiteAFullDisk(t *testing.T) {
 	disk.room = 100
 	box.Save(m, read)
 	restart(read)
-	if disk.text != "one\ntwo\nthree\n" || errs.String() != "gyre: disk full; still watching\n" {
+	if disk.text != "one\ntwo\nthree\n" || errs.String() != "gyre: note: disk full; still watching\n" {
 		t.Errorf("printed %q, warned %q", disk.text, &errs)
 	}
 }

@@ -1,6 +1,7 @@
 package monitor
 
 import (
+	"context"
 	"fmt"
 	"io"
 	"net"
@@ -10,11 +11,13 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
+
+	"gyre/internal/cli"
 )
 
 // Serve starts an HTTP server for /metrics and /healthz in the background. An address without a host listens on
 // loopback only.
-func Serve(errs io.Writer, address string, m *Monitor) error {
+func Serve(ctx context.Context, errs io.Writer, address string, m *Monitor) error {
 	if !strings.Contains(address, ":") {
 		address = ":" + address
 	}
@@ -32,6 +35,8 @@ func Serve(errs io.Writer, address string, m *Monitor) error {
 	mux.HandleFunc("GET /healthz", func(w http.ResponseWriter, _ *http.Request) { fmt.Fprintln(w, "ok") })
 	fmt.Fprintf(errs, "gyre: metrics at http://%s/metrics\n", listener.Addr())
 	server := &http.Server{Handler: mux, ReadHeaderTimeout: 5 * time.Second}
-	go func() { fmt.Fprintln(errs, "gyre:", server.Serve(listener)) }()
+	go func() {
+		fmt.Fprintln(errs, "gyre:", cli.Omit(ctx, "metrics are no longer served: %v", server.Serve(listener)))
+	}()
 	return nil
 }

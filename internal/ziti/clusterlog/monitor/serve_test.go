@@ -14,7 +14,7 @@ import (
 // TestServeExposesOnlyMetricsAndHealth: the metrics and the health are served, and nothing else. Without a host, only this machine reaches them.
 func TestServeExposesOnlyMetricsAndHealth(t *testing.T) {
 	var errs bytes.Buffer
-	if err := Serve(&errs, ":0", New(oscillation.New(), nil)); err != nil {
+	if err := Serve(t.Context(), &errs, ":0", New(oscillation.New(), nil)); err != nil {
 		t.Fatal(err)
 	}
 	base := regexp.MustCompile(`http://127\.0\.0\.1:\d+/`).FindString(errs.String())

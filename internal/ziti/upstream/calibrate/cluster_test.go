@@ -1,6 +1,7 @@
 package calibrate
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -8,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"gyre/internal/textfile"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/sim"
@@ -105,4 +107,24 @@ func TestReadLives(t *testing.T) {
 			t.Errorf("%s: %+v, %v", name, lives, err)
 		}
 	}
+}
+
+func TestReversedLogHasTheSameLives(t *testing.T) {
+	const recording = "../../../../examples/logs/spin/events-ctrl1.log.gz"
+	text, err := textfile.Read(recording, 1<<30)
+	if err != nil {
+		t.Fatal(err)
+	}
+	lines := slices.Collect(strings.Lines(text))
+	slices.Reverse(lines)
+	path := filepath.Join(t.TempDir(), "events.log")
+	if err := os.WriteFile(path, []byte(strings.Join(lines, "")), 0o666); err != nil {
+		t.Fatal(err)
+	}
+	want, err1 := ReadLives(recording)
+	got, err2 := ReadLives(path)
+	if err := errors.Join(err1, err2); err != nil || len(want) == 0 {
+		t.Fatal(len(want), err)
+	}
+	checkEqual(t, "counts", countByRouter(got), countByRouter(want))
 }

@@ -179,7 +179,7 @@ func (p *replayer) whyUnchecked(i int, wasChecked bool) (reason string, skipped 
 	case e.notUnderstood != "":
 		return e.notUnderstood, true
 	case !wasChecked: // It is a reply in a recording whose timing varies, so it was not delivered as recorded.
-		return "the times of requests are chance: all are answered by the rules that explain the recorded replies", true
+		return timesAreChance, true
 	}
 	return "", false
 }

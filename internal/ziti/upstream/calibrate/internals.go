@@ -133,7 +133,7 @@ func (p *replayer) addTerminatorState(name string, seen map[string]any) {
 func (p *replayer) compareInternals(i int) outcome {
 	recorded := p.timeline.Events[i].Internals
 	if len(recorded) == 0 {
-		return unchecked("a log line that has no counterpart in the model")
+		return unchecked(noCounterpart)
 	}
 	values := p.snapshot()
 	var differs []string
@@ -168,7 +168,7 @@ func valueIfAbsent(name string, recorded map[string]any) (value any, problem str
 	switch field {
 	case "created", "closed":
 		if wasClosed := fmt.Sprint(recorded[term+".closed"]) == "true"; wasClosed {
-			return nil, "the model keeps nothing of a terminator that was closed and swept"
+			return nil, sweptAway
 		}
 		return false, ""
 	case "state", "operationActive":

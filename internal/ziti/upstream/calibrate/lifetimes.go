@@ -1,6 +1,7 @@
 package calibrate
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"slices"
@@ -25,7 +26,7 @@ var columns = []string{"service", "router", "created", "deleted"}
 // .csv.
 func ReadLives(path string) ([]Life, error) {
 	if path == textfile.StandardInput {
-		return livesFromLog(eventlog.Open([]string{path}, os.Stdin))
+		return livesFromFiles(path)
 	}
 	beginning, _ := textfile.Begin(path) // If the path cannot be read, one of the readers below reports that.
 	name := strings.TrimSuffix(strings.ToLower(path), ".gz")
@@ -38,7 +39,32 @@ func ReadLives(path string) ([]Life, error) {
 		}
 		return ParseTruth(path, text)
 	}
-	return livesFromLog(eventlog.Open([]string{path}, os.Stdin))
+	return livesFromFiles(path)
+}
+
+// ErrUnread is the error of a log whose events could not all be read in their order.
+var ErrUnread = errors.New("the recording cannot be compared")
+
+// livesFromFiles reads the lifetimes from event logs, a second time with sorting if they prove to be out of order.
+func livesFromFiles(path string) ([]Life, error) {
+	log := eventlog.Open([]string{path}, os.Stdin)
+	lives, err := livesFromLog(log)
+	if err == nil && log.Jumbled() {
+		log = log.Again()
+		lives, err = livesFromLog(log)
+	}
+	if err != nil {
+		return nil, err
+	}
+	for _, f := range log.Files {
+		if i := slices.IndexFunc(f.Bad, func(b eventlog.Bad) bool { return b.Lost }); i >= 0 {
+			return nil, fmt.Errorf("%s:%d: %w, so %w", f.Name, f.Bad[i].First, f.Bad[i].Reason, ErrUnread)
+		}
+		if f.Disordered() && !f.Jumbled() {
+			return nil, fmt.Errorf("%s: its lines are not in the order in which they were written, so %w", f.Name, ErrUnread)
+		}
+	}
+	return lives, nil
 }
 
 // livesFromLog pairs the create and delete events of terminators in an event log. Terminators created before the

@@ -43,6 +43,14 @@ type Kind struct {
 	How       string      `json:"how,omitempty"`     // they were compared, if not one by one
 }
 
+// These are the reasons for which an event has nothing to be compared with. Any other reason for not checking it means
+// that Gyre has not understood or not replayed a part of the recording.
+const (
+	timesAreChance = "the times of requests are chance: all are answered by the rules that explain the recorded replies"
+	noCounterpart  = "a log line that has no counterpart in the model"
+	sweptAway      = "the model keeps nothing of a terminator that was closed and swept"
+)
+
 // addUnchecked counts n events as not checked, for the reason why.
 func (k *Kind) addUnchecked(n int, why string) {
 	if n == 0 {
@@ -96,6 +104,21 @@ func (r *Result) setVerdict() {
 	if r.Verdict == NotJudged {
 		r.Why = "nothing in it could be checked"
 	}
+}
+
+// Omission says why a part of the timeline that should have been compared was not, or returns "".
+func (r *Result) Omission() string {
+	if r.Verdict == NotJudged {
+		return r.Why
+	}
+	for _, k := range r.Kinds {
+		for _, why := range k.Why {
+			if why != timesAreChance && why != noCounterpart && why != sweptAway {
+				return why
+			}
+		}
+	}
+	return ""
 }
 
 // FirstDifference returns the first difference and its kind of event; nil if there is none.
