@@ -66,7 +66,7 @@ func (t *Timers[T]) Give(timer uint32) {
 //
 // OpenZiti's event channel is unbuffered, so a goroutine that posts many events waits for the loop to take each.
 // The loop therefore sees one or two at a time and evaluates its sets in between. Recordings show it: 120 closes
-// in a row make about 60 delete requests, not 3. Two at a time is most frequent, and is the zero Intake.
+// in a row make about 60 delete requests, not 3. Two at a time is most frequent, and is the zero value.
 //
 // If several goroutines post at the same instant, the loop takes anything from one event to all of them, depending
 // on the interleaving.
@@ -78,10 +78,10 @@ type eventIntake struct {
 	singleSender bool // one goroutine posts all events
 }
 
-// rowIntake returns the Intake for events that one goroutine posts in a row, as it was recorded.
+// rowIntake returns the intake for events that one goroutine posts in a row, as it was recorded.
 func rowIntake(draw *sim.Stream) eventIntake { return eventIntake{draw, draw.Below(5), true} }
 
-// crowdIntake returns the Intake for events that so many goroutines post at the same instant.
+// crowdIntake returns the intake for events that so many goroutines post at the same instant.
 func crowdIntake(draw *sim.Stream, goroutines int) eventIntake {
 	if goroutines < 2 {
 		return eventIntake{}
@@ -93,7 +93,7 @@ func crowdIntake(draw *sim.Stream, goroutines int) eventIntake {
 // It thereby decides the size of a batch, which in OpenZiti depends on how goroutines are scheduled.
 func (in eventIntake) Enough(events int) bool {
 	switch {
-	case in.rng == nil: // The zero Intake always takes two events.
+	case in.rng == nil: // The zero value always takes two events.
 		return events == 2
 	case !in.singleSender: // With several senders, a batch can have any size.
 		findsAnother := in.rng.Chance(in.tenths, 10) // a probability of in.tenths/10
