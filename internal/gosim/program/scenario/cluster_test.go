@@ -110,3 +110,17 @@ func TestMistakesInAClusterScenarioAreExplained(t *testing.T) {
 		}
 	}
 }
+
+func TestScenarioMayHaveAnyLineEnds(t *testing.T) {
+	const text = "# A comment.\n\nhost a runs ./a\nexpect never lost\nsettle 1s\n"
+	want, err := scenario.Parse("a.txt", text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, end := range []string{"\r\n", "\r"} {
+		other := strings.ReplaceAll(text, "\n", end)
+		if p, err := scenario.Parse("a.txt", other); err != nil || !scenario.Real(other) || p.String() != want.String() {
+			t.Errorf("%q: got %v\n%s", end, err, p)
+		}
+	}
+}

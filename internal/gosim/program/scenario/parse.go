@@ -29,7 +29,7 @@ func Real(text string) bool {
 func Language(text string) (isReal, isOfModel bool) {
 	modelKeywords := []string{"cluster", "service", "services"}
 	programKeywords := []string{"host", "client", "test", "role", "files", "date", "disk", "clock", "kubernetes"}
-	for line := range strings.Lines(text) {
+	for line := range strings.Lines(textfile.UnixLineEnds(text)) {
 		words := strings.Fields(line)
 		switch {
 		case len(words) == 0 || words[0][0] == '#': // a blank line or a comment

@@ -70,7 +70,8 @@ func (u *unknownLines) add(line []byte, held bool) {
 	u.seen++
 	// The report quotes at most quotedMax errors, so there is no need to search for more.
 	isError := u.errors < quotedMax && errorSigns.In(line, 0) >= 0
-	if worthKeeping := isError || u.seen <= pasteMax; !worthKeeping || !utf8.Valid(line) {
+	worthKeeping := isError || u.seen <= pasteMax
+	if !worthKeeping || !utf8.Valid(line) || bytes.IndexByte(line, 0) >= 0 {
 		return
 	}
 	entry := unknownLine{text: excerpt(line), severity: unmarked, held: held}
