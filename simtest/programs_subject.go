@@ -175,7 +175,7 @@ func (s *clusterSubject) Details(f *clusterFailure) string {
 
 // Totals adds what could not be checked, and how many of the clients' operations were answered.
 func (s *clusterSubject) Totals() string {
-	notes := s.result.Notes
+	notes := cli.NoteTexts(s.result.Notes)
 	for _, gone := range s.result.Gone { // The test says itself why these are stale.
 		notes = slices.DeleteFunc(notes, func(note string) bool { return note == gone.File.Path+": "+gone.Why })
 	}

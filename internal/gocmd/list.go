@@ -14,13 +14,13 @@ import (
 // A Package is what go list -json says about a package. Only the fields that the command has asked for are set.
 type Package struct {
 	ImportPath, Name, Dir, ForTest, DefaultGODEBUG string
-	Standard                                       bool
-	Match                                          []string
+	Standard, DepOnly                              bool
+	Match, EmbedPatterns                           []string
 	Module                                         Module
 	Error                                          *struct{ Err string }
 
-	Imports, TestImports, XTestImports []string
-	ImportMap                          map[string]string
+	Imports, TestImports, XTestImports, Deps []string
+	ImportMap                                map[string]string
 
 	GoFiles, CgoFiles, TestGoFiles, XTestGoFiles, EmbedFiles, IgnoredGoFiles, IgnoredOtherFiles []string
 	SFiles, CFiles, CXXFiles, MFiles, HFiles, FFiles, SwigFiles, SwigCXXFiles, SysoFiles        []string
@@ -28,9 +28,9 @@ type Package struct {
 
 // A Module is what go list -json says about the module of a package.
 type Module struct {
-	Path, Dir, Version, GoVersion string
-	Main                          bool
-	Replace                       *Module
+	Path, Dir, Version, GoVersion, GoMod string
+	Main                                 bool
+	Replace                              *Module
 }
 
 // ParsePackages decodes the output of go list -json.

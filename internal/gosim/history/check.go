@@ -129,10 +129,11 @@ func (c *Checker) String() string { return strings.Join(append([]string{c.Name},
 func (c *Checker) IsEventual() bool { return c.within > 0 }
 
 // A Result is the verdict of a checker. The history satisfies the model if there is neither a violation nor a reason in
-// Unknown.
+// Unknown or Omitted.
 type Result struct {
 	Violation *Violation // the one that was revealed first
 	Unknown   string     // why there is no verdict
+	Omitted   string     // which part of the model was not checked; it leaves only a generated run its verdict
 	Note      string     // what the history could not show, although it has a verdict
 
 	ofKeys []*Violation // the first violation of each key that has one

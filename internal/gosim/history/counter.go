@@ -63,8 +63,8 @@ func checkCounters(c *Checker, ops []*Op) (Result, error) {
 			var gaveUpAt *Op
 			v, gaveUpAt = checkOrder(all)
 			if gaveUpAt != nil {
-				result.Note = fmt.Sprintf("too many operations on %s overlap or are unanswered, so from %s on only the bounds "+
-					"of its reads were checked", gaveUpAt.Args[0], display.Time(gaveUpAt.Return.At))
+				result.Omitted = fmt.Sprintf("too many operations on %s overlap or are unanswered, so from %s on only the "+
+					"bounds of its reads were checked", gaveUpAt.Args[0], display.Time(gaveUpAt.Return.At))
 			}
 		}
 		result.add(v)

@@ -35,6 +35,8 @@ func verdict(t *testing.T, expect, history string) string {
 		return r.Violation.Text + "\n" + strings.Join(r.Violation.Lines, "\n")
 	case r.Unknown != "":
 		return "unknown: " + r.Unknown
+	case r.Omitted != "":
+		return "omitted: " + r.Omitted
 	default:
 		return "holds " + r.Note
 	}
@@ -48,7 +50,7 @@ func TestVerdicts(t *testing.T) {
 		{"linearizable", "a put x 1 = | a put x 5 | b cas x 1 2 = fail", "holds"},
 		{"linearizable", "a put x 1 = aborted | b get x = 1", "not linearizable"},
 		{"linearizable", "a put x aborted = | b get x = aborted", "holds"},
-		{"linearizable", "a put x 1 =", "holds only writes completed"},
+		{"linearizable", "a put x 1 =", "omitted: only writes completed"},
 		{"linearizable", "a put x 1 | b get x | c put x 2 = aborted", "unknown: no operation completed"},
 		{"linearizable", "a put x 1 = | b swap x 2 =", `error: b printed "call swap x 2" at 1s: unknown operation (have get KEY,`},
 		{"linearizable", "a incr x 1 =", "(expect counter would)"},

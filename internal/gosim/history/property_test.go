@@ -76,7 +76,7 @@ func TestCountersAgreeWithBruteForce(t *testing.T) {
 		for seed := range uint64(700) {
 			h := smallHistory(seed, w, 8)
 			want := !hasOrder(store{}, h.Ops, true)
-			if r := mustCheck(t, "counter", h); (r.Violation != nil) != want || r.Note != "" {
+			if r := mustCheck(t, "counter", h); (r.Violation != nil) != want || r.Omitted != "" {
 				t.Fatalf("workload %d, seed %d: %+v for\n%s", i, seed, r, h)
 			}
 			if want {
@@ -98,7 +98,7 @@ func TestCounterThatIsTooHardSaysSo(t *testing.T) {
 	for _, line := range []string{"call incr x 2", "return", "call count x", "return 40001"} {
 		h.Record(Client{ID: 40}, 0, line)
 	}
-	if r := mustCheck(t, "counter", h); r.Violation != nil || !strings.Contains(r.Note, "only the bounds") {
+	if r := mustCheck(t, "counter", h); r.Violation != nil || !strings.Contains(r.Omitted, "only the bounds") {
 		t.Errorf("%+v", r)
 	}
 }
@@ -235,8 +235,8 @@ func BenchmarkCheck(b *testing.B) {
 					if r.Unknown != "" || (r.Violation != nil) != broken {
 						b.Fatalf("%+v", r)
 					}
-					if r.Note != "" {
-						b.Log(r.Note)
+					if r.Omitted != "" {
+						b.Log(r.Omitted)
 					}
 				}
 			})

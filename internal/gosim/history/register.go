@@ -85,7 +85,7 @@ func checkRegisters(_ *Checker, ops []*Op) (Result, error) {
 		result.Unknown = ""
 	}
 	if !observed {
-		result.Note = "only writes completed, and writes alone are always linearizable"
+		result.Omitted = "only writes completed, and writes alone are always linearizable"
 	}
 	return result, nil
 }

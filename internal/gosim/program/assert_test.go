@@ -9,6 +9,7 @@ import (
 	"gyre/internal/gosim/program/assertion"
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/testkit/check"
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/testkit/programtest"
 	"gyre/sim"
@@ -22,6 +23,9 @@ func TestAntithesisAssertionsAreChecked(t *testing.T) {
 	if err := scenario.Go("testdata/asserts", "build", "-o", filepath.Join(dir, "asserts")); err != nil {
 		t.Fatal(err)
 	}
+	check.Equal(t, "which programs have assertions of their own",
+		[]bool{assertion.IsInOwnSource(filepath.Join(dir, "asserts")), assertion.IsInOwnSource(filepath.Join(dir, "toy"))},
+		[]bool{true, false})
 	for _, c := range []struct {
 		name, plan, property, text string
 		at                         sim.Time

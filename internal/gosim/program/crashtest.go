@@ -2,6 +2,7 @@ package program
 
 import (
 	"errors"
+	"fmt"
 	"slices"
 
 	"gyre/internal/gosim/program/expect"
@@ -16,6 +17,8 @@ type Recovery struct {
 	After  int    // the largest after=N that was tried
 	All    bool   // nothing is left to try
 	Failed []Failure
+	// Unknown has the first variant whose run has no verdict, with the reason, or is empty.
+	Unknown string
 }
 
 // Failure is a run that violates an expectation because of what a loss of power has left.
@@ -85,7 +88,7 @@ func exploreCrashStates(p *scenario.Plan, step, limit int, progress func(), resu
 					queue = append(queue, Failure{After: variant.After, State: state})
 				}
 			}
-			result.add(variant, o.Violation)
+			result.add(variant, o)
 		}
 		result.All = isLast && len(queue) == 0
 	}
@@ -93,11 +96,13 @@ func exploreCrashStates(p *scenario.Plan, step, limit int, progress func(), resu
 }
 
 // add counts the run of a variant, and records it as a failure if it has a violation.
-func (r *Recovery) add(variant Failure, v *expect.Violation) {
+func (r *Recovery) add(variant Failure, o *expect.Outcome) {
 	r.Tried++
 	r.After = max(r.After, variant.After)
-	if v != nil {
-		r.Failed = append(r.Failed, Failure{v, variant.After, variant.State})
+	if o.Violation != nil {
+		r.Failed = append(r.Failed, Failure{o.Violation, variant.After, variant.State})
+	} else if why := o.Unknown(); why != "" && r.Unknown == "" {
+		r.Unknown = fmt.Sprintf("after=%d state=%d has no verdict: %s", variant.After, variant.State, why)
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"context"
 	"errors"
 
+	"gyre/internal/cli"
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/generate"
 	"gyre/internal/gosim/program/operator"
@@ -35,9 +36,9 @@ type kind interface {
 	// Tally takes the outcome of a seed's run. Its calls do not overlap.
 	Tally(o *expect.Outcome)
 	// Notes say how far a search has come after the given number of seeds.
-	Notes(seeds uint64, runsAllSeeds bool) []string
+	Notes(seeds uint64, runsAllSeeds bool) []cli.Note
 	// Unjudged returns what the run of a seed could not check, beyond what the baseline has shown.
-	Unjudged(o *expect.Outcome) []string
+	Unjudged(o *expect.Outcome) []cli.Note
 	// HasTimeline reports whether a scenario as written does more than its baseline.
 	HasTimeline(p *scenario.Plan) bool
 	// Neighbor returns the i-th variant of p, for testing whether a bug is fixed or merely missed.
@@ -111,9 +112,9 @@ func (k *programs) aimed(g *generate.Generator, seed sim.Seed) []*scenario.Plan 
 
 func (*programs) Tally(*expect.Outcome) {}
 
-func (*programs) Notes(uint64, bool) []string { return nil }
+func (*programs) Notes(uint64, bool) []cli.Note { return nil }
 
-func (*programs) Unjudged(*expect.Outcome) []string { return nil }
+func (*programs) Unjudged(*expect.Outcome) []cli.Note { return nil }
 
 func (*programs) HasTimeline(p *scenario.Plan) bool { return len(p.Steps)+len(p.Without) > 0 }
 

@@ -6,6 +6,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
@@ -136,7 +137,8 @@ func (s *Subject) resultOfFullWait(p *provisional) caseResult {
 	r.Failures = slices.DeleteFunc(r.Failures, func(f *failure) bool { return p.short.ViolationWith(f.Cause) != nil })
 	r.Merge = func(*caseResult) error {
 		if s.waits.ctx.Err() != nil {
-			s.notef("%s fails with a short wait, and was interrupted before the full wait could confirm that", p.name)
+			s.notef(cli.OneRun, "%s fails with a short wait, and was interrupted before the full wait could confirm that",
+				p.name)
 			return nil
 		}
 		added := progress{Gaps: p.full.gaps(p.name), Requests: requestsOf([]trial{p.full})}

@@ -273,7 +273,7 @@ func TestInterruptionLeavesNoUnconfirmedFinding(t *testing.T) {
 	r, err := c.Run(ctx)
 	check.Must(t, err)
 	check.Equal(t, "findings and files", []int{len(r.Findings), len(savedFindings(t, c))}, []int{0, 0})
-	check.Equal(t, "notes", r.Notes, []string{
+	check.Equal(t, "notes", cli.NoteTexts(r.Notes), []string{
 		"the scenario as written fails with a short wait, and was interrupted before the full wait could confirm that",
 	})
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/program/assertion"
 	"gyre/internal/gosim/program/expect"
@@ -37,7 +38,7 @@ type Search struct {
 	OnlyRandom bool         // no seed has aimed plans, so that the seed of a plan is all that is needed to generate it
 
 	Missing  []string              // unsupported features that programs asked for
-	Unjudged []string              // as in Outcome
+	Unjudged []cli.Note            // as in Outcome
 	Asserts  []assertion.Assertion // what the programs' own assertions came to in all runs
 
 	ops     []expect.Op                                     // operations that test programs offer
@@ -131,9 +132,9 @@ func restrictTo(p *scenario.Plan, cause finding.Cause) (restricted *scenario.Pla
 }
 
 // addUnjudged adds the notes that the search lacks.
-func (s *Search) addUnjudged(notes []string) {
+func (s *Search) addUnjudged(notes []cli.Note) {
 	for _, note := range notes {
-		if !slices.Contains(s.Unjudged, note) {
+		if !slices.Contains(cli.NoteTexts(s.Unjudged), note.Text) { // The journal does not keep the kind.
 			s.Unjudged = append(s.Unjudged, note)
 		}
 	}

@@ -63,6 +63,7 @@ type Subject struct {
 
 	waits         confirmations
 	draft         Draft
+	withoutFaults trial
 	longestOutage sim.Duration // of the long outages whose runs had a verdict
 	outlasted     []expect.Outlasted
 }
@@ -91,7 +92,7 @@ type Result struct {
 	Resumed     uint64                 // seeds that had finished before the campaign was resumed
 	Virtual     sim.Duration
 	Requests    requests.Tally // what the seeds have exercised, if the scenario has files of requests
-	Notes       []string
+	Notes       []cli.Note
 	Pending     int  // the failures that were waiting to be shrunk and explained when the last seed finished
 	IsUntested  bool // the scenario as written does not get the operator far enough, so few seeds will
 }
@@ -179,7 +180,7 @@ func (s *Subject) describe(f *finding.Finding) {
 			Finding: gone.Case.Finding, Identity: gone.File.Cause, File: gone.File.Path,
 		}
 		if f.State == finding.Stale {
-			s.notef("%s: %s", gone.File.Path, gone.Why)
+			s.notef(cli.Stale, "%s: %s", gone.File.Path, gone.Why)
 		}
 		return
 	}
@@ -193,7 +194,8 @@ func (s *Subject) describe(f *finding.Finding) {
 	case r.File != "":
 		f.Command = RunCommand(r.File)
 	case c.varied: // No command reproduces a variant that has no file.
-		s.notef("%s passes, but fails with this timeline:\n%s", c.file, display.Scenario(c.Plan.Timeline()))
+		s.notef(cli.Advice, "%s passes, but fails with this timeline:\n%s", c.file,
+			display.Scenario(c.Plan.Timeline()))
 	case c.file != "" && s.campaign.ReplayOnly:
 		f.Command = "gyre replay " + cli.QuotePath(c.file)
 	}
@@ -211,11 +213,11 @@ func (s *Subject) addUnchecked() {
 	s.result.Requests.Add(&requests.Tally{Unchecked: checks})
 }
 
-// dropNotesOfShortRun drops the notes that the run without faults was too short for what a long outage has checked.
-func (s *Subject) dropNotesOfShortRun() {
+// dropGapsOfShortRun drops the gaps that the scenario as written was too short for what a long outage has checked.
+func (s *Subject) dropGapsOfShortRun() {
 	for _, e := range s.Base.Expect {
 		if rule, err := s.Base.ParseProgress(e.Text); err == nil && rule.Within <= s.longestOutage {
-			s.Unjudged = slices.DeleteFunc(s.Unjudged, func(note string) bool { return note == expect.TooShortFor(e) })
+			s.gaps = slices.DeleteFunc(s.gaps, func(g gap) bool { return g.Why == expect.TooShortFor(e) })
 		}
 	}
 }
@@ -223,34 +225,32 @@ func (s *Subject) dropNotesOfShortRun() {
 // addNotes tells the user what could not be checked, how many operations of clients were answered, and how to continue
 // after an interruption.
 func (s *Subject) addNotes() {
-	if s.longestOutage > 0 {
-		s.dropNotesOfShortRun()
-	}
 	const maxUnjudged = 5
 	r := &s.result
-	r.Notes = slices.Concat(r.Notes, s.draft.Todos, s.Missing, s.Unjudged[:min(len(s.Unjudged), maxUnjudged)])
+	r.Notes = slices.Concat(r.Notes, cli.Remarks(cli.Advice, slices.Concat(s.draft.Todos, s.Missing)),
+		s.Unjudged[:min(len(s.Unjudged), maxUnjudged)])
 	if len(s.Unjudged) > maxUnjudged {
-		s.notef("and %d more", len(s.Unjudged)-maxUnjudged)
+		s.notef(cli.Advice, "and %d more", len(s.Unjudged)-maxUnjudged)
 	}
 	if s.answered.Calls > 0 {
-		s.notef("%s", s.answered)
+		s.notef(cli.Limit, "%s", s.answered)
 	}
 	if s.longestOutage > 0 {
-		s.notef("the longest outage lasted %s", display.Time(s.longestOutage))
+		s.notef(cli.Limit, "the longest outage lasted %s", display.Time(s.longestOutage))
 	}
 	if s.learned != nil {
 		r.Notes = append(r.Notes, s.learned.Notes(r.Seeds, s.First == 1 && s.Shard.Count <= 1)...)
 	}
 	if r.Resumed > 0 {
-		s.notef("resumed after %s", cli.Plural(int(r.Resumed), "run"))
+		s.notef(cli.Advice, "resumed after %s", cli.Plural(int(r.Resumed), "run"))
 	}
 	if r.Interrupted && s.Corpus != "" {
-		s.notef("to continue, run: %s", s.ResumeCommand())
+		s.notef(cli.Advice, "to continue, run: %s", s.ResumeCommand())
 	}
 }
 
-func (s *Subject) notef(format string, args ...any) {
-	s.result.Notes = append(s.result.Notes, fmt.Sprintf(format, args...))
+func (s *Subject) notef(kind cli.NoteKind, format string, args ...any) {
+	s.result.Notes = append(s.result.Notes, cli.Remark(kind, format, args...))
 }
 
 // Path implements campaign.Searcher. In a corpus the name has a hash of the cause, so that the files of different
@@ -349,6 +349,7 @@ func (s *Subject) Unfinished() []campaign.Problem {
 	if s.campaign.ReplayOnly {
 		return s.problems
 	}
+	s.dropGapsOfShortRun()
 	problems := slices.Concat(s.problems, s.problemsOf(s.Base, s.gaps), s.emptyVerdict())
 	hasSeeds := s.finished+s.result.Resumed > 0
 	// A search that has ended before its time has done so for a finding or an error, which says more. But a finding that

@@ -8,6 +8,7 @@ import (
 
 	"gyre/internal/campaign"
 	"gyre/internal/campaign/journal"
+	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/program/assertion"
 	"gyre/internal/gosim/program/expect"
@@ -57,7 +58,8 @@ func (p progress) masked() progress {
 
 // totals returns the sums of the search that do not depend on the number of seeds.
 func (s *Search) totals() progress {
-	return progress{Missing: s.Missing, Unjudged: s.Unjudged, Asserts: slices.Clone(s.Asserts)} // its elements change
+	asserts := slices.Clone(s.Asserts) // Its elements change.
+	return progress{Missing: s.Missing, Unjudged: cli.NoteTexts(s.Unjudged), Asserts: asserts}
 }
 
 // since returns the difference between two totals.
@@ -135,7 +137,7 @@ func (s *Subject) ReadJournal(text []byte) (*campaign.Journal, error) {
 
 // startOver restores only the saved findings of a journal, and returns a new journal that has these.
 func (s *Subject) startOver(lines []progress, why string) string {
-	s.notef("%s, so its seeds are run again", why)
+	s.notef(cli.Advice, "%s, so its seeds are run again", why)
 	text, _ := s.Header()
 	for _, p := range lines {
 		if p.Saved != "" {
@@ -175,7 +177,7 @@ func (s *Subject) restore(lines ...progress) {
 		s.result.Requests.Add(p.Requests)
 		s.longestOutage = max(s.longestOutage, p.Outage)
 		s.outlasted = expect.AddOutlasted(s.outlasted, p.Outlasted...)
-		s.addUnjudged(p.Unjudged)
+		s.addUnjudged(cli.Remarks(cli.OneRun, p.Unjudged))
 		s.gaps, s.decided = append(s.gaps, p.Gaps...), s.decided || p.Decided
 		if p.Failed != nil {
 			s.failedEarlier = append(s.failedEarlier, *p.Failed)

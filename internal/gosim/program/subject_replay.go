@@ -76,6 +76,9 @@ func (s *Subject) Replay(ctx context.Context, saved *Case) campaign.Result[*Case
 	if err != nil {
 		problem := campaign.BadFile(saved.file, fmt.Errorf("%s: %w", saved.file, err))
 		problem.Reason, problem.Remedy = "they cannot be run", "Build the programs of these saved files, or remove the files."
+		if outcome, _ := cli.OutcomeOf(err); outcome == cli.Inconclusive { // A program differs from its source.
+			problem.Outcome = outcome
+		}
 		if errors.As(err, new(sim.Fault)) {
 			problem.Outcome = cli.InternalError
 		}

@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"gyre/internal/campaign"
+	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/requests"
@@ -72,7 +73,7 @@ func (s *Subject) runWithoutFaults(ctx context.Context) caseResult {
 		return caseResult{Err: err}
 	}
 	return caseResult{Failures: s.failuresOf(ctx, t), Merge: func(*caseResult) error {
-		s.draft = draft
+		s.draft, s.withoutFaults = draft, t
 		if t.err == nil {
 			s.ops = t.Ops
 			s.addUnjudged(t.Unjudged)
@@ -80,7 +81,7 @@ func (s *Subject) runWithoutFaults(ctx context.Context) caseResult {
 		}
 		// Without a timeline this run is the scenario as written, unless a test waits to be told its operations.
 		if !s.kind().HasTimeline(s.Base) && len(s.ops) == 0 && ctx.Err() == nil {
-			s.gaps = append(s.gaps, t.gaps("the scenario as written")...)
+			s.gaps = append(s.gaps, s.gapsAsWritten(t)...)
 		} else if t.err == nil {
 			s.gaps = append(s.gaps, t.unsupported("the run without faults")...)
 		}
@@ -92,7 +93,7 @@ func (s *Subject) runAsWritten(ctx context.Context) caseResult {
 	t := s.tryProvisionally(ctx, s.Base.Clone(), "the scenario as written")
 	return caseResult{Failures: s.failuresOf(ctx, t), Merge: func(*caseResult) error {
 		if ctx.Err() == nil {
-			s.gaps = append(s.gaps, t.gaps("the scenario as written")...)
+			s.gaps = append(s.gaps, s.gapsAsWritten(t)...)
 		}
 		if t.err == nil {
 			s.kind().Tally(t.Outcome)
@@ -101,6 +102,24 @@ func (s *Subject) runAsWritten(ctx context.Context) caseResult {
 		}
 		return t.fatal()
 	}}
+}
+
+// gapsAsWritten returns the gaps of the run of the scenario as written. Unlike a generated run, it owes all its lines.
+func (s *Subject) gapsAsWritten(t trial) []gap {
+	const run = "the scenario as written"
+	gaps := t.gaps(run)
+	if t.err != nil {
+		return gaps
+	}
+	for _, o := range t.Omitted(s.Base) {
+		switch base := s.withoutFaults; {
+		case o.Kind == expect.Uncompared && base.failed(): // That failure is a finding, which may be accepted.
+		case o.Kind == expect.ShortRun && base.err == nil && !slices.Contains(base.Omissions, o): // Seeds are as long.
+		default:
+			gaps = append(gaps, gap{o.Kind, run, o.Why})
+		}
+	}
+	return gaps
 }
 
 // runAgain runs a seed that the totals of a resumed campaign have already.
@@ -177,7 +196,7 @@ func (s *Subject) tally(seed sim.Seed, trials []trial) progress {
 		case t.err == nil && len(t.Missing) > 0:
 			gaps = append(gaps, t.unsupported(name)...)
 		default:
-			s.addUnjudged([]string{uncheckedOutage})
+			s.addUnjudged([]cli.Note{cli.Remark(cli.OneRun, uncheckedOutage)})
 		}
 	}
 	added := s.totals().since(before)

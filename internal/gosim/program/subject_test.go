@@ -566,14 +566,14 @@ func TestNotesAreFewAndSayHowToContinueOnlyIfThatIsPossible(t *testing.T) {
 		corpus                 string
 		interrupted, resumable bool
 	}{{"found", true, true}, {"found", false, false}, {"", true, false}} {
-		s := &Subject{Corpus: c.corpus, Search: Search{Missing: []string{"m"}, Unjudged: strings.Fields("a b c d e f g")}}
+		s := &Subject{Corpus: c.corpus, Search: Search{Missing: []string{"m"}, Unjudged: cli.Remarks(cli.Limit, strings.Fields("a b c d e f g"))}}
 		s.result.Resumed, s.result.Interrupted = 1, c.interrupted
 		s.addNotes()
 		want := "m; a; b; c; d; e; and 2 more; resumed after 1 run"
 		if c.resumable {
 			want += "; to continue, run: " + s.ResumeCommand()
 		}
-		programtest.WantList(t, "notes", s.result.Notes, want)
+		programtest.WantList(t, "notes", cli.NoteTexts(s.result.Notes), want)
 	}
 }
 

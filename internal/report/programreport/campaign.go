@@ -158,7 +158,7 @@ func anyOccurred(findings []finding.Finding) bool {
 func Findings(r *program.Result) string {
 	var b strings.Builder
 	for _, note := range redact.Value(r.Notes) {
-		Note(&b, strings.TrimSpace(note))
+		Note(&b, note)
 	}
 	width := cli.Width(cli.PageWidth)
 	return b.String() + finding.List(redact.Value(r.Findings), width) + campaign.Summary(redact.Value(r.Problems), width)

@@ -87,7 +87,7 @@ func TestFindingWithoutAFileCarriesItsScenario(t *testing.T) {
 	for file, firstLine := range map[string]int{"": 0, "f.txt": 1} {
 		reproducer := &program.Reproducer{Finding: shrunkFinding(t), File: file}
 		reproducer.Identity = reproducer.Finding.Cause()
-		r := &program.Result{Notes: []string{"note"}, Reproducers: map[string]*program.Reproducer{"id": reproducer}}
+		r := &program.Result{Notes: cli.Remarks(cli.Advice, []string{"note"}), Reproducers: map[string]*program.Reproducer{"id": reproducer}}
 		r.Findings = []finding.Finding{{ID: "id", State: finding.New}}
 		var b bytes.Buffer
 		var line findingJSON

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/program"
 	"gyre/internal/gosim/program/expect"
@@ -29,7 +30,7 @@ func CI(report *ci.Report, p *scenario.Plan, r *program.Result) *ci.Report {
 		addRules(report, [][2]string{{c.Bucket.Property, "A check in the programs themselves."}})
 	}
 	report.AddProblems(r.Problems)
-	for _, note := range slices.Concat(expect.UncheckedNote(r.Requests.Unchecked), r.Notes) {
+	for _, note := range slices.Concat(expect.UncheckedNote(r.Requests.Unchecked), cli.NoteTexts(r.Notes)) {
 		report.Notices = append(report.Notices, ci.Notice{Text: note})
 	}
 	if p == nil {

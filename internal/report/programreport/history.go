@@ -19,7 +19,7 @@ import (
 // path is not empty, it also writes the operations there as JSON. The run must then have kept its history.
 func History(w io.Writer, o *expect.Outcome, path string) error {
 	if o.Answered.Calls > 0 {
-		fmt.Fprintln(w, "note:", o.Answered)
+		Note(w, cli.Remark(cli.Limit, "%s", o.Answered))
 	}
 	if path == "" {
 		return nil
@@ -43,7 +43,7 @@ func (c HistoryCheck) Outcome() cli.Outcome {
 	switch {
 	case c.Violation != nil:
 		return cli.Violated
-	case c.Unknown != "":
+	case c.Unknown != "" || c.Omitted != "":
 		return cli.Inconclusive
 	}
 	return cli.Holds
@@ -53,9 +53,9 @@ func (c HistoryCheck) Outcome() cli.Outcome {
 func HistoryChecks(w io.Writer, path string, file *historyfile.File, checks []HistoryCheck) {
 	width := cli.Width(cli.PageWidth)
 	paragraph := func(text string) { fmt.Fprint(w, "  ", cli.Hang(cli.Printable(redact.Text(text)), width, 2)) }
-	fmt.Fprintln(w, "note:", file.History.Share())
+	Note(w, cli.Remark(cli.Limit, "%s", file.History.Share()))
 	if file.Skipped > 0 {
-		fmt.Fprintf(w, "note: skipped %s of the nemesis\n", cli.Plural(file.Skipped, "operation"))
+		Note(w, cli.Remark(cli.NotApplicable, "skipped %s of the nemesis", cli.Plural(file.Skipped, "operation")))
 	}
 	for _, c := range checks {
 		verdict := string(c.Outcome())
@@ -73,7 +73,7 @@ func HistoryChecks(w io.Writer, path string, file *historyfile.File, checks []Hi
 				fmt.Fprintln(w, "   ", cli.Printable(redact.Text(line)))
 			}
 		}
-		if remark := cmp.Or(c.Unknown, c.Note); remark != "" && c.Violation == nil {
+		if remark := cmp.Or(c.Unknown, c.Omitted, c.Note); remark != "" && c.Violation == nil {
 			paragraph(remark)
 		}
 		if c.Hint != "" {
@@ -110,7 +110,8 @@ func HistoryChecksJSON(w io.Writer, path string, file *historyfile.File, checks 
 	encoder := json.NewEncoder(w)
 	for _, c := range checks {
 		line := verdict{
-			HistorySchema, path, c.Model, c.Outcome(), file.History.Share(), cmp.Or(c.Unknown, c.Note), nil, c.Hint,
+			HistorySchema, path, c.Model, c.Outcome(), file.History.Share(), cmp.Or(c.Unknown, c.Omitted, c.Note), nil,
+			c.Hint,
 		}
 		for _, v := range c.All() {
 			shown := violation{Anomaly: v.Class, Text: v.Text, Because: v.Lines}

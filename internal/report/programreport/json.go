@@ -51,8 +51,8 @@ func JSON(w io.Writer, r *program.Result, outcome cli.Outcome, wall time.Duratio
 	encoder := json.NewEncoder(w)
 	totals := campaignJSON{
 		Schema: Schema, Kind: "campaign", Outcome: outcome, Seeds: r.Seeds, VirtualMS: r.Virtual.Milliseconds(),
-		WallMS: wall.Milliseconds(), States: map[finding.State]int{}, Notes: r.Notes, Problems: r.Problems,
-		Unchecked: r.Requests.Unchecked,
+		WallMS: wall.Milliseconds(), States: map[finding.State]int{}, Notes: cli.NoteTexts(r.Notes),
+		Problems: r.Problems, Unchecked: r.Requests.Unchecked,
 	}
 	if len(r.Requests.Statuses) > 0 {
 		totals.Requests = &r.Requests

@@ -14,13 +14,14 @@ import (
 )
 
 // Note prints a note of a run or a search. A warning about an operator has a label of its own, and several lines.
-func Note(w io.Writer, note string) {
-	if !strings.HasPrefix(note, kube.WarningLabel) {
-		fmt.Fprintln(w, "note:", note)
+func Note(w io.Writer, note cli.Note) {
+	note.Text = strings.TrimSpace(note.Text)
+	if !strings.HasPrefix(note.Text, kube.WarningLabel) {
+		fmt.Fprintln(w, note)
 		return
 	}
 	const indent = 4
-	lines, width := strings.Split(note, "\n"), cli.Width(cli.PageWidth)
+	lines, width := strings.Split(note.Text, "\n"), cli.Width(cli.PageWidth)
 	fmt.Fprint(w, cli.Hang(lines[0], width, indent))
 	for i, line := range lines[1:] {
 		if i == 0 { // The others have lines of a scenario, which must stay whole.

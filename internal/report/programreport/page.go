@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"gyre/internal/cli"
 	"gyre/internal/explain"
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
@@ -17,7 +18,7 @@ import (
 // Caveats returns what a reader must know about a verdict: the share of the operations that it rests on, and what the
 // run could not check.
 func Caveats(o *expect.Outcome) string {
-	notes := slices.Concat(o.Unjudged, o.Warnings.Notes())
+	notes := slices.Concat(cli.NoteTexts(o.Unjudged), o.Warnings.Notes())
 	if o.Answered.Calls > 0 {
 		notes = append([]string{o.Answered.String()}, notes...)
 	}
@@ -54,6 +55,7 @@ func Page(p *scenario.Plan, o *expect.Outcome, run *recording.Run, e *explain.Ex
 	runPrograms Runner,
 ) *page.Report {
 	verdict := page.Verdict{Status: evidence.Holds.String(), Text: "all is as expected"}
+	result := &Run{Plan: p, Outcome: o}
 	switch v := o.Violation; {
 	case v != nil:
 		verdict = page.Verdict{
@@ -63,10 +65,10 @@ func Page(p *scenario.Plan, o *expect.Outcome, run *recording.Run, e *explain.Ex
 		if e == nil {
 			verdict.Explanation = outputInvolved(v, run)
 		}
-	case o.Unknown() != "":
-		verdict = page.Verdict{Status: evidence.Unknown.String(), Text: o.Unknown()}
+	case result.Unknown() != "":
+		verdict = page.Verdict{Status: evidence.Unknown.String(), Text: result.Unknown()}
 	}
-	verdict.More = strings.TrimPrefix(Caveats(o)+Unchecked((&Run{Plan: p, Outcome: o}).Unchecked()), "; ")
+	verdict.More = strings.TrimPrefix(Caveats(o)+Unchecked(result.Unchecked()), "; ")
 	return &page.Report{
 		Title: p.Name, Story: "real programs in virtual time", Scenario: p.String(),
 		Runs: []page.Run{{Name: "seed " + p.Seed.String(), Verdicts: []page.Verdict{verdict}, Playback: run}},

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"gyre/internal/cli"
 	"gyre/internal/gosim/history"
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/report/recording"
@@ -26,7 +27,7 @@ func TestPageWithoutAnExplanationShowsTheOperationsInvolved(t *testing.T) {
 }
 
 func TestPageSaysHowManyOperationsWereAnswered(t *testing.T) {
-	o := &expect.Outcome{Answered: history.Share{Calls: 4, Completed: 3}, Unjudged: []string{"only writes completed"}}
+	o := &expect.Outcome{Answered: history.Share{Calls: 4, Completed: 3}, Unjudged: cli.Remarks(cli.Limit, []string{"only writes completed"})}
 	if got, want := Caveats(o), "3 of 4 operations answered (75%); only writes completed"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}

@@ -3,6 +3,7 @@ package programreport
 import (
 	"fmt"
 	"io"
+	"strings"
 
 	"gyre/internal/cli"
 	"gyre/internal/gosim/program/expect"
@@ -48,11 +49,25 @@ func (r *Run) Unchecked() []string {
 // Unknown returns why a run without a violation is inconclusive, or "" if its expectations hold. Requests that have
 // checked no data are no reason for a saved finding, which may have been shrunk to none.
 func (r *Run) Unknown() string {
-	if why := r.Outcome.Unknown(); why != "" || r.Requests == nil || r.Violation != nil || r.Plan.IsFinding() {
+	if why := r.Outcome.Unknown(); why != "" || r.Violation != nil {
 		return why
 	}
-	if why, remedy := r.Requests.Lacks(r.Plan.RequestFiles(), false); why != "" {
-		return why + ". " + remedy
+	if r.Requests != nil && !r.Plan.IsFinding() {
+		if why, remedy := r.Requests.Lacks(r.Plan.RequestFiles(), false); why != "" {
+			return why + ". " + remedy
+		}
+		if why := r.Draft.Unknown(); why != "" {
+			return why
+		}
 	}
-	return r.Draft.Unknown()
+	var reasons []string
+	for _, o := range r.Omitted(r.Plan) {
+		reasons = append(reasons, o.Why)
+	}
+	for _, recovery := range r.Recoveries {
+		if recovery.Unknown != "" && len(r.failedRecoveries()) == 0 {
+			reasons = append(reasons, recovery.What+" "+recovery.Unknown)
+		}
+	}
+	return redact.Text(strings.Join(reasons, "; "))
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 
 	"gyre/internal/campaign"
 	"gyre/internal/cli"
@@ -30,11 +31,19 @@ type Run struct {
 	Command     string // reproduces the run
 }
 
-// Notes returns the unsupported features that the programs used, the directives without effect, what was not
-// checked, and the warnings.
-func (r *Run) Notes() []string {
-	return slices.Concat(r.Draft.Todos, r.Draft.Mismatches, r.Missing, display.Directives(r.Idle), r.Unjudged,
-		r.Warnings.Notes())
+// Notes returns the details of a verdict of unknown, the directives without effect, what was not checked, and the
+// warnings. It leaves out the omissions that Unknown has.
+func (r *Run) Notes() []cli.Note {
+	skipped, unknown := r.OmissionsOf(expect.SkippedLine), r.Unknown()
+	idle := slices.DeleteFunc(display.Directives(r.Idle), func(s string) bool { return slices.Contains(skipped, s) })
+	notes := slices.Concat(cli.Remarks(cli.Advice, slices.Concat(r.Draft.Todos, r.Draft.Mismatches, r.Missing)),
+		cli.Remarks(cli.NotApplicable, idle))
+	for _, o := range r.Omissions {
+		if !strings.Contains(unknown, o.Why) {
+			notes = append(notes, cli.Remark(cli.OneRun, "%s", o.Why))
+		}
+	}
+	return slices.Concat(notes, r.Unjudged, cli.Remarks(cli.Advice, r.Warnings.Notes()))
 }
 
 // failedRecoveries describes each state of a disk from which the programs do not recover.
@@ -73,8 +82,8 @@ func (r *Run) JSON(w io.Writer, outcome cli.Outcome) error {
 	line := runJSON{
 		Schema: Schema, Kind: "run", Outcome: outcome, Scenario: r.Plan.Name, Seed: r.Plan.Seed.String(),
 		Digest: fmt.Sprintf("%016x", r.Digest), Events: r.Events, VirtualMS: r.Virtual.Milliseconds(), Text: r.Unknown(),
-		Notes: r.Notes(), Command: r.Command, FailedRecoveries: r.failedRecoveries(), Explanation: r.Explanation,
-		Requests: r.Requests, Unchecked: r.Unchecked(),
+		Notes: cli.NoteTexts(r.Notes()), Command: r.Command, FailedRecoveries: r.failedRecoveries(),
+		Explanation: r.Explanation, Requests: r.Requests, Unchecked: r.Unchecked(),
 	}
 	if v := r.Violation; v != nil {
 		line.Property, line.Text, line.Because = v.Property, v.String(), v.Because
@@ -87,7 +96,7 @@ func (r *Run) AddTo(report *ci.Report) {
 	p := r.Plan
 	report.Facts = [][2]string{{"seed", p.Seed.String()}, {"virtual time", display.Time(r.Virtual)}}
 	addRules(report, p.Properties())
-	for _, note := range slices.Concat(expect.UncheckedNote(r.Unchecked()), r.Notes()) {
+	for _, note := range slices.Concat(expect.UncheckedNote(r.Unchecked()), cli.NoteTexts(r.Notes())) {
 		report.Notices = append(report.Notices, ci.Notice{Text: note})
 	}
 	fail := func(property, text string, more []string) {

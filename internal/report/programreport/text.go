@@ -2,6 +2,7 @@
 package programreport
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 
@@ -69,7 +70,7 @@ func Recovered(w io.Writer, recoveries []program.Recovery) (failed bool) {
 			fmt.Fprint(w, " (exhaustive)")
 		}
 		if len(r.Failed) == 0 {
-			fmt.Fprintln(w, ": the programs recover from each")
+			fmt.Fprintln(w, ":", cmp.Or(r.Unknown, "the programs recover from each"))
 			continue
 		}
 		failed = true

@@ -22,6 +22,7 @@ import (
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/gosim/program/world"
 	"gyre/internal/gosim/sandbox"
+	"gyre/internal/gosim/stamp"
 	"gyre/internal/redact"
 	"gyre/internal/report/programreport"
 	"gyre/internal/textfile"
@@ -38,6 +39,7 @@ func BuildCommand() *cobra.Command {
 start it by hand. Its clock, its network and the schedule of its goroutines are simulated only inside a scenario.
 
 The first build compiles the standard library, which takes a few minutes. Programs are built without cgo.
+The program records the hashes of its source files. Once those change, it has no verdict until you build it again.
 
 A scenario is a text file beside the program. Hosts find each other by name. Gyre's docs/program-scenarios.md
 lists all directives. For example:
@@ -65,7 +67,7 @@ writes its first scenario, which may also be as short as:
 			if err := sandbox.Supported(); err != nil {
 				return cli.Exit(cli.BadUsage, err)
 			}
-			return goBuild(args)
+			return stamp.Build("", args, func() error { return goBuild(args) })
 		},
 	}
 }

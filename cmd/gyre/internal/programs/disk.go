@@ -2,6 +2,7 @@ package programs
 
 import (
 	"io"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -33,6 +34,9 @@ func checkCrashRecovery(cmd *cobra.Command, w io.Writer, p *scenario.Plan, maxSt
 	anyFailed := programreport.Recovered(w, recoveries)
 	if anyFailed {
 		return recoveries, cli.Exit(cli.Violated, nil)
+	}
+	if slices.ContainsFunc(recoveries, func(r program.Recovery) bool { return r.Unknown != "" }) {
+		return recoveries, cli.Exit(cli.Inconclusive, nil)
 	}
 	return recoveries, nil
 }

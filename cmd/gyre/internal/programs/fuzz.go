@@ -166,7 +166,7 @@ func replayPrograms(cmd *cobra.Command, f *subject.ReplayFlags, files []string) 
 		return err
 	}
 	if err := cmp.Or(buildRequestClientFor(files), buildControlPlaneFor(files)); err != nil {
-		return cli.Exit(cli.BadUsage, err)
+		return command.ClassifyRunError(err)
 	}
 	if err := sandbox.Enter(); err != nil {
 		return cli.Exit(cli.BadUsage, err)

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"gyre/cmd/gyre/internal/command"
 	"gyre/cmd/gyre/internal/subject"
 	"gyre/internal/cli"
 	"gyre/internal/display"
@@ -89,6 +90,9 @@ func (s *programsScenario) runOnce(cmd *cobra.Command, f *subject.RunFlags, obse
 	}
 	if err := sandbox.Enter(); err != nil {
 		return nil, cli.Exit(cli.BadUsage, err)
+	}
+	if err := p.CheckPrograms(); err != nil { // The dry run lacks the upgrades, which excuse an old program.
+		return nil, command.ClassifyRunError(err)
 	}
 	withProgress(cmd, p.HasRequests(), func(*programreport.Printer) {
 		if run.Draft, err = dryRun(cmd.Context(), p); err == nil {

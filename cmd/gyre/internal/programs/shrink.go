@@ -65,7 +65,8 @@ func (ps *programsScenario) Shrink(cmd *cobra.Command, f *subject.ShrinkFlags) e
 	}
 	programreport.Shrunk(w, found, outPath)
 	if p.Accepted != "" && found.Record().Accepted == "" {
-		fmt.Fprintln(w, "note: it needs other faults than the finding that was accepted, so it is not accepted")
+		programreport.Note(w,
+			cli.Remark(cli.Advice, "it needs other faults than the finding that was accepted, so it is not accepted"))
 	}
 	if ctx.Err() != nil {
 		return cli.Exit(cli.Interrupted, nil)

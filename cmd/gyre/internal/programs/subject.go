@@ -10,7 +10,6 @@ import (
 
 	"gyre/cmd/gyre/internal/command"
 	"gyre/cmd/gyre/internal/subject"
-	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/program"
 	"gyre/internal/gosim/program/scenario"
@@ -40,7 +39,7 @@ var Subject = &subject.Subject{
 			err = cmp.Or(buildRequestClient(p), buildControlPlane(p)) // only if the scenario uses them
 		}
 		if err != nil {
-			return nil, cli.Exit(cli.BadUsage, err)
+			return nil, command.ClassifyRunError(err)
 		}
 		return &programsScenario{name: name, plan: p}, nil
 	},

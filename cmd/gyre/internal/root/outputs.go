@@ -90,7 +90,8 @@ func outputsOf(cmd *cobra.Command, f *pflag.Flag, operands []string) (outputs []
 
 // outputKind looks up a flag of cmd in outputFlags.
 func outputKind(cmd *cobra.Command, f *pflag.Flag) (kind reportfile.Kind, found bool) {
-	if kind, found = outputFlags[cmd.Name()+" "+f.Name]; !found {
+	kind, found = outputFlags[cmd.Name()+" "+f.Name]
+	if !found {
 		kind, found = outputFlags[f.Name]
 	}
 	return kind, found && f.Value.Type() == "string"

@@ -1,7 +1,6 @@
 package verb
 
 import (
-	"fmt"
 	"os"
 	"slices"
 	"strings"
@@ -16,7 +15,7 @@ import (
 
 // checkModelIsIntended guards against a forgotten argument: without one, gyre fuzz runs the model of OpenZiti and
 // writes a corpus to the current directory. It returns an error if that directory has a scenario of real programs,
-// and prints a note if it is an unrelated Go module. A flag that only the model has, or an existing corpus, shows
+// or is an unrelated Go module. A flag that only the model has, or an existing corpus, shows
 // that the model is intended.
 func checkModelIsIntended(cmd *cobra.Command) error {
 	if _, err := os.Stat("corpus"); hasModelOnlyFlag(cmd) || err == nil {
@@ -31,8 +30,8 @@ func checkModelIsIntended(cmd *cobra.Command) error {
 	isGyre := strings.HasPrefix(string(text), "module gyre")
 	isZitiOrGyre := isGyre || strings.Contains(string(text), "openziti")
 	if err == nil && !isZitiOrGyre {
-		fmt.Fprintln(cmd.ErrOrStderr(), cli.Remark(cli.Advice, "this runs the model of OpenZiti, not the programs in this "+
-			"directory.\nFor its tests: gyre fuzz ./...\nIts programs need a scenario: gyre fuzz SCENARIO"))
+		return cli.Usage("say what to search. For the tests of this module: gyre fuzz ./...\n"+
+			"For its programs: gyre fuzz SCENARIO\nFor %s", model)
 	}
 	return nil
 }

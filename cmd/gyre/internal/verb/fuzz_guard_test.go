@@ -25,6 +25,12 @@ func TestFuzzPointsToProgramScenarioInDirectory(t *testing.T) {
 	if err := try("--algorithm", "all"); err != nil {
 		t.Errorf("the model was asked for: %v", err)
 	}
+	if err := os.Rename("kv.txt", "go.mod"); err != nil {
+		t.Fatal(err)
+	}
+	if err := try(); err == nil || !strings.Contains(err.Error(), "gyre fuzz ./...") {
+		t.Errorf("in another module: have %v", err)
+	}
 	if err := os.Mkdir("corpus", 0o777); err != nil {
 		t.Fatal(err)
 	}

@@ -146,6 +146,9 @@ func UsesSDK(program string) (linked bool, remedy string) {
 	return sdkOfBuild(info)
 }
 
+// OptIn is the remedy for an edition of the SDK whose assertions are off unless the build asks for them.
+const OptIn = "use gyre build -tags enable_antithesis_sdk"
+
 // sdkOfBuild reports whether a build links the Antithesis SDK. If its build tags compile the assertions out, remedy
 // says how to get them.
 func sdkOfBuild(info *buildinfo.BuildInfo) (linked bool, remedy string) {
@@ -163,7 +166,7 @@ func sdkOfBuild(info *buildinfo.BuildInfo) (linked bool, remedy string) {
 	sdk := cmp.Or(info.Deps[i].Replace, info.Deps[i])
 	switch optIn := strings.Contains(sdk.Path+sdk.Version, "default-no-op"); {
 	case optIn && !slices.Contains(tags, "enable_antithesis_sdk"):
-		return true, "use gyre build -tags enable_antithesis_sdk"
+		return true, OptIn
 	case !optIn && slices.Contains(tags, "no_antithesis_sdk"):
 		return true, "build it without the tag no_antithesis_sdk"
 	}

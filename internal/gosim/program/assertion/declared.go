@@ -49,6 +49,19 @@ func Declared(program string) (all []Assertion) {
 	return all
 }
 
+// IsInOwnSource reports whether the assertions of the SDK are imported by a source file of an executable that is
+// neither in the module cache nor vendored.
+func IsInOwnSource(program string) bool {
+	files, _ := overlay.SourceFiles(program) // A run reports a program that cannot be read.
+	return slices.ContainsFunc(files, func(file string) bool {
+		if strings.Contains(file, "@v") || strings.Contains(file, "/vendor/") {
+			return false
+		}
+		text, _ := os.ReadFile(file)
+		return bytes.Contains(text, []byte(strconv.Quote(sdkModule+"/assert")))
+	})
+}
+
 // parseAssertCall recognizes a call to an assertion function of the package imported as name. The kind comes from
 // the prefix of the function's name, and the message is the first string literal among the arguments.
 func parseAssertCall(n ast.Node, name string) (a Assertion, ok bool) {

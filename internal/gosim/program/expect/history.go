@@ -90,8 +90,10 @@ func (j *Judge) checkHistory(e scenario.Expectation) {
 		outcome.Tangled = cmp.Or(outcome.Tangled, cli.Printable(err.Error()))
 	case result.Unknown != "": // the checker has no verdict
 		outcome.leaveUndecided("undecided-"+e.Kind, e.String()+": "+cli.Printable(result.Unknown))
+	case v == nil && result.Omitted != "":
+		outcome.Omit(PartialCheck, e.String()+": "+cli.Printable(result.Omitted))
 	case v == nil && result.Note != "": // the model holds, with a caveat
-		outcome.Unjudged = append(outcome.Unjudged, e.String()+": "+result.Note)
+		j.AddCaveat(cli.Limit, e.String()+": "+result.Note)
 	case v == nil: // the model holds
 	// The model is violated, but a client printed a return without a call, so the history may be wrong and not the system.
 	// Scenarios saved by an earlier release keep their violation, so that they still reproduce.

@@ -37,7 +37,7 @@ func TestHistoryWithoutAViolationSaysWhatItCouldNotShow(t *testing.T) {
 	const put, staleGet = "1s c | call put x 1; 1s c | return;", "2s c | call get x; 3s c | return 2;"
 	for _, c := range []struct{ lines, script, want string }{
 		{"", put + "2s c | call get x; 3s c | return 1", "holds"},
-		{"", put, "unjudged: expect linearizable: only writes completed"},
+		{"", put, "omitted: expect linearizable: only writes completed"},
 		{"", "", "undecided: expect linearizable: no client printed"},
 		{"", put + "2s c | call own", `tangled: c printed "call own" at 2s`},
 		{"", put + staleGet, "violated at 3s"},
@@ -54,8 +54,8 @@ func TestHistoryWithoutAViolationSaysWhatItCouldNotShow(t *testing.T) {
 			got = "tangled: " + o.Tangled
 		case o.Undecided != "":
 			got = "undecided: " + o.Undecided
-		case len(o.Unjudged) > 0:
-			got = "unjudged: " + o.Unjudged[0]
+		case len(o.Omissions) > 0:
+			got = "omitted: " + o.Omissions[0].Why
 		}
 		if !strings.HasPrefix(got, c.want) {
 			t.Errorf("%s:\nhave %s\nwant %s", c.script, got, c.want)

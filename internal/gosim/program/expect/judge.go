@@ -141,9 +141,10 @@ func (j *Judge) StaysDown(h *Host) bool {
 }
 
 // AddCaveat tells the user of something that the run cannot check or provide, unless the outcome says so already.
-func (j *Judge) AddCaveat(text string) {
-	if !slices.Contains(j.Outcome.Unjudged, text) {
-		j.Outcome.Unjudged = append(j.Outcome.Unjudged, text)
+// What the plan has asked for goes to Outcome.Omit instead.
+func (j *Judge) AddCaveat(kind cli.NoteKind, text string) {
+	if note := cli.Remark(kind, "%s", text); !slices.Contains(j.Outcome.Unjudged, note) {
+		j.Outcome.Unjudged = append(j.Outcome.Unjudged, note)
 	}
 }
 

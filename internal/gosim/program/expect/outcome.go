@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"gyre/internal/cli"
 	"gyre/internal/display"
 	"gyre/internal/explain"
 	"gyre/internal/finding"
@@ -32,7 +33,8 @@ type Outcome struct {
 	Ops        []Op                  // operations that tests offer
 	Undecided  string                // why the history gives no verdict; empty if it does
 	Tangled    string                // why the calls and returns cannot be interpreted; empty if they can
-	Unjudged   []string              // what the run could not check, and what to do about it
+	Unjudged   []cli.Note            // the limits of the verdict, and what to do about them
+	Omissions  []Omission            // what the plan has asked for in vain; see Omitted
 	Losses     []Loss                // power losses
 	Asserts    []assertion.Assertion // of the programs themselves
 	Ready      sim.Time              // when a program has said that faults may begin; sim.Never if none has

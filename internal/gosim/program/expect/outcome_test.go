@@ -1,6 +1,9 @@
 package expect
 
-import "testing"
+import (
+	"gyre/internal/cli"
+	"testing"
+)
 
 func TestExitReasonUsesTheBestEvidence(t *testing.T) {
 	for want, r := range map[string]ExitReason{
@@ -23,7 +26,7 @@ func TestUnknownGivesTheMostSpecificReason(t *testing.T) {
 		"tangled":   {Tangled: "tangled", Undecided: "undecided", Missing: missing},
 		"undecided": {Undecided: "undecided", Missing: missing},
 		"programs used features that are not simulated": {Missing: missing},
-		"": {Unjudged: []string{"a caveat"}},
+		"": {Unjudged: []cli.Note{cli.Remark(cli.Limit, "a caveat")}},
 	} {
 		if got := o.Unknown(); got != want {
 			t.Errorf("have %q, want %q", got, want)

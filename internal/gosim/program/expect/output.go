@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"gyre/internal/cli"
 	"gyre/internal/explain"
 	"gyre/internal/gosim/program/assertion"
 	"gyre/internal/gosim/program/scenario"
@@ -243,7 +244,7 @@ func (j *Judge) handleTestLine(h *Host, line string) {
 		j.recordTestViolation(h, rest)
 	case verb == "caveat":
 		if text, err := strconv.Unquote(rest); err == nil {
-			j.AddCaveat(text)
+			j.AddCaveat(cli.Advice, text)
 		}
 	case verb == "op":
 		j.declareTestOp(h, line, rest)

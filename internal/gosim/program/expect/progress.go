@@ -229,13 +229,13 @@ func (j *Judge) watchProgress(e scenario.Expectation, until sim.Time) {
 	if first := j.now().Add(rule.Within); first <= until {
 		j.timeline.Add(first, check)
 	} else {
-		j.Outcome.Unjudged = append(j.Outcome.Unjudged, TooShortFor(e))
+		j.Outcome.Omit(ShortRun, TooShortFor(e))
 	}
 }
 
-// TooShortFor returns the note of a run that ends before an "expect progress" is first due.
+// TooShortFor describes the omission of a run that ends before an "expect progress" is first due.
 func TooShortFor(e scenario.Expectation) string {
-	return e.String() + ": not checked: the run is shorter than that"
+	return e.String() + ": the run is shorter than that (lengthen settle)"
 }
 
 // needsWrites reports whether e is an "expect progress" for which the writes in files of requests must be acknowledged.

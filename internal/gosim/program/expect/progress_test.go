@@ -68,7 +68,7 @@ func TestProgressIsDueOnePeriodAfterTheLatestAnswer(t *testing.T) {
 			c.want = needsTwo + c.says + " (deadline): " + c.want + ", although a,b had no fault for 2s"
 		}
 		w := newStubWorld(t, "host a,b,c runs ./kv\n"+c.lines+"\n"+needsTwo+c.says)
-		if got := w.play(c.script); got != c.want || len(w.Outcome.Unjudged) > 0 {
+		if got := w.play(c.script); got != c.want || len(w.Outcome.Unjudged)+len(w.Outcome.Omissions) > 0 {
 			t.Errorf("%q with %q: unjudged: %q\nhave %s\nwant %s", c.lines, c.script, w.Outcome.Unjudged, got, c.want)
 		}
 	}
@@ -90,7 +90,7 @@ func TestLackOfServiceNamesItsPeriod(t *testing.T) {
 func TestProgressIsNotCheckedInAShorterRun(t *testing.T) {
 	w := newStubWorld(t, "host a,b,c runs ./kv\nsettle 1s\n"+needsTwo)
 	w.play("")
-	programtest.WantList(t, "unjudged", w.Outcome.Unjudged, needsTwo+": not checked: the run is shorter than that")
+	programtest.WantList(t, "omitted", w.Outcome.OmissionsOf(ShortRun), needsTwo+": the run is shorter than that (lengthen settle)")
 	if w.Outcome.Unknown() == "" {
 		t.Error("a run without any progress holds")
 	}

@@ -68,9 +68,9 @@ func (j *Judge) excuseRefusals(refusals []requests.Mismatch, reference *scenario
 	for _, m := range ofAge(o.RefusedWrites, refusals[0].OfOldObject) {
 		j.excusedRefusals = append(j.excusedRefusals, m)
 		if route := cli.Printable(m.Entry.Route()); m.OfOldObject {
-			j.AddCaveat(route + " is refused for old objects even without faults, so they count as immutable")
+			j.AddCaveat(cli.NotApplicable, route+" is refused for old objects even without faults, so they count as immutable")
 		} else {
-			j.AddCaveat(route + " ceases to be acknowledged even without faults, so from then on " +
+			j.AddCaveat(cli.NotApplicable, route+" ceases to be acknowledged even without faults, so from then on "+
 				`it does not show whether the service recovers, unless you add "quota none"`)
 		}
 	}

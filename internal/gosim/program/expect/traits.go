@@ -165,26 +165,31 @@ func (j *Judge) noteExemptions(c *requests.Checker) {
 	nodes := p.NodesOf(c.File)
 	alone := slices.DeleteFunc(slices.Clone(nodes), func(node string) bool { return p.ReplicasOf(node) != nil })
 	if len(nodes) > 1 && len(alone) > 0 && (p.ClientVersion() == 3 || p.Traits.Replicas == nil) {
-		j.AddCaveat("not compared, since they are not seen to share their data without faults (a replicas line says " +
-			"that they must): " + cli.Printable(strings.Join(alone, ", ")))
+		j.AddCaveat(cli.NotApplicable,
+			"not compared, since they are not seen to share their data without faults (a replicas line says "+
+				"that they must): "+cli.Printable(strings.Join(alone, ", ")))
 	}
 	for _, node := range c.Unserved {
-		j.AddCaveat(cli.Printable(node) + " is not compared where it serves no read after the faults (a readers " +
-			"line says that it must)")
+		j.AddCaveat(cli.NotApplicable,
+			cli.Printable(node)+" is not compared where it serves no read after the faults (a readers "+
+				"line says that it must)")
 	}
 	if j.lacksProgressRule(c) {
-		j.AddCaveat(`writes may stop while any node is down, unless you add "expect progress within SPAN while N of NODES"`)
+		j.AddCaveat(cli.NotApplicable,
+			`writes may stop while any node is down, unless you add "expect progress within SPAN while N of NODES"`)
 	}
 	if c.ReadsAtHome && len(alone) < len(nodes) {
-		j.AddCaveat(`until the end, objects are read only where they were changed, unless you add "expect linearizable"`)
+		j.AddCaveat(cli.NotApplicable,
+			`until the end, objects are read only where they were changed, unless you add "expect linearizable"`)
 	}
 	if c.AllowsStaleReads {
-		j.AddCaveat(`reads may be stale until the end, unless you add "expect linearizable"`)
+		j.AddCaveat(cli.NotApplicable, `reads may be stale until the end, unless you add "expect linearizable"`)
 	}
 	for _, name := range c.File.UpdatedAndDeleted() {
 		if !slices.Contains(p.Traits.FinalDeletes, name) {
-			j.AddCaveat("no update of " + name + " overlaps its delete, since it may rightly create the object again or " +
-				"reach another (a final-deletes line says that it must not)")
+			j.AddCaveat(cli.NotApplicable,
+				"no update of "+name+" overlaps its delete, since it may rightly create the object again or "+
+					"reach another (a final-deletes line says that it must not)")
 		}
 	}
 }

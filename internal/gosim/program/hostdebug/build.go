@@ -12,6 +12,7 @@ import (
 
 	"gyre/internal/gosim/kube"
 	"gyre/internal/gosim/overlay"
+	"gyre/internal/gosim/stamp"
 )
 
 // buildUnoptimized builds a program again, into the directory for temporary files, with its module compiled for a
@@ -57,20 +58,10 @@ func buildUnoptimized(ctx context.Context, executable string) (string, error) {
 
 // sourceDir returns the directory of a program's function main or, if that is not known, of the program itself.
 func sourceDir(executable string) string {
-	if dir := filepath.Dir(mainFile(executable)); filepath.IsAbs(dir) {
+	if dir := filepath.Dir(stamp.MainFile(executable)); filepath.IsAbs(dir) {
 		if _, err := os.Stat(dir); err == nil {
 			return dir
 		}
 	}
 	return filepath.Dir(executable)
-}
-
-// mainFile returns the file of a program's function main as the compiler has recorded it, or "".
-func mainFile(executable string) string {
-	table, err := overlay.Symbols(executable)
-	if err != nil || table.LookupFunc("main.main") == nil {
-		return ""
-	}
-	file, _, _ := table.PCToLine(table.LookupFunc("main.main").Entry)
-	return file
 }

@@ -3,6 +3,7 @@ package operator
 import (
 	"maps"
 
+	"gyre/internal/cli"
 	"gyre/internal/gosim/kube"
 	"gyre/internal/gosim/kube/protocol"
 	"gyre/sim"
@@ -40,7 +41,7 @@ func (c *clusterRun) awaitBackoff() (bool, error) {
 			return false, err
 		}
 		if !c.mayBeBackingOff() {
-			w.Judge.AddCaveat("the operator finished only after the settle time, perhaps because it was backing off")
+			w.Judge.AddCaveat(cli.Advice, "the operator finished only after the settle time, perhaps because it was backing off")
 			break
 		}
 		waitsSince := max(deadline, c.checker.LastProgress())

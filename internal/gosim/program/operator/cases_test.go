@@ -9,8 +9,10 @@ import (
 	"testing"
 
 	"gyre/internal/campaign"
+	"gyre/internal/cli"
 	"gyre/internal/gosim/kube"
 	"gyre/internal/gosim/program"
+	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/testkit/programtest"
@@ -127,7 +129,8 @@ func TestVerdicts(t *testing.T) {
 			} else if why := o.Unknown(); why != "" {
 				got = "unknown: " + why
 			}
-			got = fmt.Sprint(got, "; ", strings.Join(o.Exercised, "; "), "; ", o.Unjudged)
+			got = fmt.Sprint(got, "; ", strings.Join(o.Exercised, "; "), "; ",
+				append(cli.NoteTexts(o.Unjudged), o.OmissionsOf(expect.Uncompared)...))
 			for _, warning := range o.Warnings.Notes() {
 				got += "; " + strings.ReplaceAll(warning, "\n", " ")
 			}

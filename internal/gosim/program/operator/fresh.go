@@ -77,7 +77,7 @@ func (c *clusterRun) findUndoneWork() (*kube.Unreconciled, error) {
 		}
 	}
 	if work := checker.EditedOneTimeWork(); work != "" && undone == nil {
-		w.Judge.AddCaveat("an end state was not compared with that of a fresh apply, since " + work +
+		w.Judge.AddCaveat(cli.NotApplicable, "an end state was not compared with that of a fresh apply, since "+work+
 			" are taken for work that is done once, which need not follow an edit")
 	}
 	if undone != nil || fresh == nil {
@@ -175,7 +175,8 @@ func (c *clusterRun) runFresh(count int) (_ *kube.Reference, hasRun bool, _ erro
 	case runs.isInOrder():
 		return kube.NewReference(runs.summaries), true, nil
 	}
-	c.world.Judge.AddCaveat("an end state was not compared with that of a fresh apply, since that does not succeed: " +
-		unreadyRemedy)
+	c.world.Judge.AddCaveat(cli.NotApplicable,
+		"an end state was not compared with that of a fresh apply, since that does not succeed: "+
+			unreadyRemedy)
 	return nil, runs.summaries != nil, nil
 }

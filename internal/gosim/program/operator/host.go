@@ -11,6 +11,7 @@ import (
 	"slices"
 	"time"
 
+	"gyre/internal/cli"
 	"gyre/internal/gosim/hostfs"
 	"gyre/internal/gosim/kube"
 	"gyre/internal/gosim/kube/protocol"
@@ -54,7 +55,7 @@ func (c *clusterRun) Boot(h world.Machine) (env []string, err error) {
 	}
 	const noPodFiles = "hosts cannot write to /var/run here, so they have a kubeconfig but no in-cluster configuration"
 	if err := write(h.Root, scenario.FollowLinks(account.PodFiles())); err != nil {
-		c.world.Judge.AddCaveat(noPodFiles)
+		c.world.Judge.AddCaveat(cli.Limit, noPodFiles)
 	}
 	return env, nil
 }

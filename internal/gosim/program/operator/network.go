@@ -29,7 +29,7 @@ func (c *clusterRun) newRouteTable() *route.Table {
 		c.checker.Unreachable(c.world.Now(), note)
 		if len(notes) < maxRouteNotes {
 			notes[note] = true
-			c.world.Judge.AddCaveat(cli.Printable(note)) // it may have any name that a program looks up
+			c.world.Judge.AddCaveat(cli.Advice, cli.Printable(note)) // it may have any name that a program looks up
 		}
 	})
 }

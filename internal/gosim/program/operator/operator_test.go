@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"gyre/internal/cli"
 	"gyre/internal/gosim/kube"
 	"gyre/internal/gosim/kube/workload"
 	"gyre/internal/gosim/program/expect"
@@ -45,7 +46,7 @@ func TestASearchThatCannotStartDoesNotAskForAVaryLineThatIsThere(t *testing.T) {
 		if err := s.Learn(t.Context(), &generate.Generator{Base: base}, base, nil, os.ErrInvalid); err == nil {
 			t.Fatal("the error of the baseline is lost")
 		}
-		if notes := strings.Join(s.Notes(0, true), "\n"); strings.Contains(notes, "write: vary all") != want {
+		if notes := strings.Join(cli.NoteTexts(s.Notes(0, true)), "\n"); strings.Contains(notes, "write: vary all") != want {
 			t.Errorf("%q: got the notes\n%s", rule, notes)
 		}
 	}
@@ -65,7 +66,7 @@ func TestSweepMixesFaultsInFromTheStartAndSaysWhatItHasCovered(t *testing.T) {
 		t.Errorf("got the order %v, want %v", got, want)
 	}
 	s.sweep[0].took, s.sweep[1].took, s.sweep[1].undecided = 50*time.Second, 100*time.Second, 1
-	notes := strings.Join(s.Notes(2, true), "\n")
+	notes := strings.Join(cli.NoteTexts(s.Notes(2, true)), "\n")
 	for _, want := range []string{
 		"loops: 0 of 1", "panics: 2 of 6 edits, 1 without a verdict", "crash safety: 1 of 2 faults", "--seeds 3..7",
 		"about 7 minutes", "stale children is off", "it lacks a Secret", "a role",

@@ -1,6 +1,7 @@
 package operator
 
 import (
+	"gyre/internal/cli"
 	"gyre/internal/gosim/kube"
 	"gyre/internal/gosim/kube/protocol"
 	"gyre/internal/gosim/program/scenario"
@@ -24,7 +25,7 @@ func (c *clusterRun) armPodFault(d *harness.Directive) string {
 func (c *clusterRun) handlePodFailure(f *protocol.PodFailure) string {
 	c.podFaults[f.Fault.ID], c.lastFault = nil, max(c.lastFault, c.world.Now())
 	if note := c.checker.PodFailed(c.world.Now(), f); note != "" {
-		c.world.Judge.AddCaveat(note)
+		c.world.Judge.AddCaveat(cli.NotApplicable, note)
 	}
 	return kube.DescribePodFailure(f)
 }

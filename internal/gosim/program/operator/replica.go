@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"gyre/internal/cli"
 	"gyre/internal/gosim/hostfs"
 	"gyre/internal/gosim/kube"
 	"gyre/internal/gosim/kube/pod"
@@ -55,7 +56,7 @@ func (c *clusterRun) addReplicas(in *kube.Installation, setup *protocol.Setup) e
 			c.replicas[host] = &replica{Replica: d.NewReplica(host, described.Address), deployment: d}
 			c.allManifests = append(c.allManifests, d.Pod(host))
 			for _, caveat := range d.Caveats() {
-				c.world.Judge.AddCaveat(caveat)
+				c.world.Judge.AddCaveat(cli.Limit, caveat)
 			}
 		}
 		setup.Replicas = append(setup.Replicas, described)

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"gyre/internal/cli"
 	"gyre/internal/gosim/kube"
 	"gyre/internal/gosim/kube/protocol"
 	"gyre/internal/gosim/kube/route"
@@ -120,7 +121,7 @@ func newClusterRun(ctx context.Context, w world.Control, p *scenario.Plan, refer
 	})
 	c.checker.SetReplicas(p.Operators())
 	if reference.Reference != nil {
-		w.Judge.Outcome.Unjudged = append(w.Judge.Outcome.Unjudged, reference.Doubts()...)
+		w.Judge.Outcome.Unjudged = append(w.Judge.Outcome.Unjudged, cli.Remarks(cli.Advice, reference.Doubts())...)
 	}
 	w.Judge.Outcome.WatchLags = map[*kube.Write]sim.Duration{}
 	const nobody = 0
@@ -412,7 +413,7 @@ func (c *clusterRun) noteMissingContainer(r *protocol.Request) {
 	if r.Subresource == "exec" {
 		note += " (write: " + scenario.ExecUsage + ")"
 	}
-	c.world.Judge.AddCaveat(note)
+	c.world.Judge.AddCaveat(cli.Limit, note)
 }
 
 // handleStruckFault records that the injected fault r.Fault has struck request r, and so is not pending any more.

@@ -237,8 +237,7 @@ func (c *clusterRun) checkEndAfterFaults() {
 	case c.reference.undecided != "":
 		outcome.Undecided, outcome.UndecidedKind = "even without faults, "+c.reference.undecided, c.reference.undecidedKind
 	case c.reference.Reference == nil:
-		outcome.Unjudged = append(outcome.Unjudged,
-			"the run was not compared with runs without faults, since these do not pass")
+		outcome.Omit(expect.Uncompared, "the run was not compared with runs without faults, since these do not pass")
 	}
 }
 
@@ -263,7 +262,7 @@ func (c *clusterRun) checkFaultFreeEnd() error {
 	}
 	// Periodic writes in the last half of the settle time need not be a loop, but the user is told of them.
 	if write := c.checker.PeriodicWrite(w.Now().Add(-c.plan.Settle / 2)); write != nil {
-		outcome.Unjudged = append(outcome.Unjudged,
+		w.Judge.AddCaveat(cli.Limit,
 			"periodic writes to "+write.Object.Resource+" are not taken for a loop unless they undo each other")
 	}
 	undone, goesOn, err := c.checkWorkUntouched()

@@ -62,7 +62,8 @@ func (s *Subject) Learn(ctx context.Context, g *generate.Generator, p *scenario.
 		return cli.Exit(cli.Inconclusive, errors.New(o.Undecided))
 	}
 	if o.ClusterSummary != nil {
-		o.Unjudged = slices.Insert(o.Unjudged, 0, "without faults, "+strings.Join(o.Exercised, "; "))
+		o.Unjudged = slices.Insert(o.Unjudged, 0,
+			cli.Remark(cli.Advice, "without faults, %s", strings.Join(o.Exercised, "; ")))
 	}
 	if o.UndecidedKind == expect.Untested && !s.asksForVariations {
 		s.whyUnready = o.Undecided
@@ -73,7 +74,8 @@ func (s *Subject) Learn(ctx context.Context, g *generate.Generator, p *scenario.
 	}
 	if summary == nil {
 		summary = &kube.Summary{}
-		o.Unjudged = slices.Insert(o.Unjudged, 0, "the workload fails without faults, so no fault was placed by its traffic")
+		o.Unjudged = slices.Insert(o.Unjudged, 0,
+			cli.Remark(cli.Exempted, "the workload fails without faults, so no fault was placed by its traffic"))
 	}
 	// Keep only the faults that the scenario allows.
 	s.trials = slices.DeleteFunc(kube.Sweep(p.Steps, summary), func(candidate kube.Trial) bool {
@@ -88,14 +90,17 @@ func (s *Subject) Learn(ctx context.Context, g *generate.Generator, p *scenario.
 	case variations != nil && len(variations.Variations) > 0:
 		s.variations, s.changesChild = variations, childProbe(ctx, p, variations)
 	case s.asksForVariations:
-		o.Unjudged = slices.Insert(o.Unjudged, 0, "no workload was generated: the samples fail, or have nothing to vary")
+		o.Unjudged = slices.Insert(o.Unjudged, 0,
+			cli.Remark(cli.NotApplicable, "no workload was generated: the samples fail, or have nothing to vary"))
 	}
 	s.sweep = s.arrange()
 	return err
 }
 
 // Unjudged returns all that a run could not check, since runs with faults have checks that the baseline lacks.
-func (*Subject) Unjudged(o *expect.Outcome) []string { return o.Unjudged }
+func (*Subject) Unjudged(o *expect.Outcome) []cli.Note {
+	return slices.Concat(o.Unjudged, cli.Remarks(cli.OneRun, o.OmissionsOf(expect.Uncompared)))
+}
 
 // HasTimeline reports whether p has more than its workload, which the baseline has too.
 func (*Subject) HasTimeline(p *scenario.Plan) bool { return p.HasFaults() }
@@ -191,19 +196,20 @@ func (s *Subject) Tally(o *expect.Outcome) {
 
 // Notes say what a campaign has tried, and how far it has come after the given number of seeds. It first runs the
 // sweep, and then combinations. It may run all seeds from 1 on, or only some.
-func (s *Subject) Notes(seeds uint64, runsAllSeeds bool) []string {
-	notes, size := append(s.warnings.Notes(), s.tried.Lines()...), uint64(len(s.sweep))
+func (s *Subject) Notes(seeds uint64, runsAllSeeds bool) []cli.Note {
+	notes, size := cli.Remarks(cli.Advice, append(s.warnings.Notes(), s.tried.Lines()...)), uint64(len(s.sweep))
 	if s.untested > 0 {
-		notes = append(notes, fmt.Sprintf("%s had no verdict and did not count, the first because %s",
+		notes = append(notes, cli.Remark(cli.OneRun, "%s had no verdict and did not count, the first because %s",
 			cli.Plural(s.untested, "run"), s.whyUntested))
 	}
 	if !s.asksForVariations {
-		notes = append(notes, "to generate edits, deletions, further objects and neighbors, write: vary all")
+		notes = append(notes,
+			cli.Remark(cli.Advice, "to generate edits, deletions, further objects and neighbors, write: vary all"))
 	}
 	if s.whyUnready != "" {
-		notes = append(notes, "a sample is not ready, so the check for stale children is off"+
-			detail(fmt.Sprintf("Runs with faults cannot pass either, since %.500s", s.whyUnready))+
-			detail("To turn these checks on, "+unreadyRemedy))
+		notes = append(notes, cli.Remark(cli.Exempted, "a sample is not ready, so the check for stale children is off%s%s",
+			detail(fmt.Sprintf("Runs with faults cannot pass either, since %.500s", s.whyUnready)),
+			detail("To turn these checks on, "+unreadyRemedy)))
 	}
 	if size == 0 {
 		return notes
@@ -224,7 +230,7 @@ func (s *Subject) Notes(seeds uint64, runsAllSeeds bool) []string {
 	if rest > 0 {
 		state += detail("The rest would take about " + cli.Plural(int(rest/time.Minute)+1, "minute") + " with one worker.")
 	}
-	return append(notes, covered, state)
+	return append(notes, cli.Remarks(cli.Limit, []string{covered, state})...)
 }
 
 // Neighbor returns the i-th plan around that of a cluster. Faults that are placed by traffic do not move with

@@ -1,38 +1,94 @@
 package scenario
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
-	"strings"
+	"slices"
 
 	"gyre/internal/cli"
 	"gyre/internal/gosim/kube"
-	"gyre/internal/gosim/overlay"
+	"gyre/internal/gosim/stamp"
 )
 
-// warnIfOutdated returns a warning if a source file of a program has changed since the program was built, and otherwise
-// "". The verdict is then about code that the user no longer has. A build with -trimpath does not say where its source
-// is, and gets no warning.
-func (p *Plan) warnIfOutdated(name string) string {
-	executable := p.Executable(name)
-	built, err := os.Stat(executable)
-	if err != nil || kube.IsControlPlane(executable) {
-		return ""
+// checkSources returns an error without a verdict if a program differs from its source, since a verdict would be about
+// code that the user no longer has. It also looks at the files that commands name, which programs may start.
+func (p *Plan) checkSources() error {
+	var executables []string
+	for _, name := range p.ProgramNames() {
+		if p.ServerKind(name) == nil {
+			executables = append(executables, p.Executable(name))
+		}
 	}
-	files, err := overlay.SourceFiles(executable)
-	if err != nil {
-		return ""
-	}
-	for _, file := range files {
-		// The files of the module cache never change, whenever they were downloaded.
-		if !filepath.IsAbs(file) || strings.Contains(file, "@v") {
+	named := slices.DeleteFunc(p.namedFiles(), func(path string) bool { return slices.Contains(executables, path) })
+	var errs []error
+	for _, path := range slices.Concat(executables, named) {
+		if isJustBuilt := filepath.Dir(path) == p.Bin; isJustBuilt || kube.IsControlPlane(path) {
 			continue
 		}
-		if source, err := os.Stat(file); err == nil && source.ModTime().After(built.ModTime()) {
-			return fmt.Sprintf("%s is older than its source %s: run gyre build again", name,
-				cli.Printable(filepath.Base(file)))
+		var problem string
+		switch file, err := stamp.Changed(path); {
+		case file != "":
+			problem = "differs from its source " + fromWorkingDir(file)
+		case err == nil || slices.Contains(named, path): // Most of the latter are no programs.
+		case !errors.Is(err, stamp.ErrMissing):
+			return err
+		case stamp.HasSourceNearby(path):
+			problem = "cannot be compared with its source, since an earlier Gyre has built it or a tool has rewritten it"
+		}
+		if problem != "" && !p.mayBeOtherVersion(path) {
+			errs = append(errs, fmt.Errorf("no verdict: %s (build it again with gyre build)",
+				cli.Printable(fromWorkingDir(path)+" "+problem)))
 		}
 	}
-	return ""
+	if len(errs) > 0 {
+		return cli.Exit(cli.Inconclusive, errors.Join(errs...))
+	}
+	return nil
+}
+
+// mayBeOtherVersion reports whether the scenario upgrades from or to an executable. A generated or shrunk plan may have
+// lost that line, so the files from which it stems count too.
+func (p *Plan) mayBeOtherVersion(executable string) bool {
+	files := []string{p.File}
+	if p.IsFinding() {
+		files = append(files, p.ScenarioFile())
+	}
+	return p.upgrades(executable) || slices.ContainsFunc(files, func(file string) bool {
+		text, _ := os.ReadFile(file) // A file that is gone has no upgrade.
+		origin, err := ParseIn(p.Dir, file, string(text))
+		return err == nil && origin.upgrades(executable)
+	})
+}
+
+// upgrades reports whether the timeline replaces an executable, or replaces another one by it.
+func (p *Plan) upgrades(executable string) bool {
+	for _, d := range p.Steps {
+		if d.Verb != "upgrade" {
+			continue
+		}
+		names := []string{d.Word}
+		namesRole := slices.ContainsFunc(d.Nodes, func(node string) bool { return !slices.Contains(p.Hosts(), node) })
+		for _, g := range p.Groups {
+			isNamed := slices.ContainsFunc(g.Names, func(host string) bool { return slices.Contains(d.Nodes, host) })
+			if isNamed || namesRole && !g.Client {
+				_, args, _ := SplitCommand(g.Command) // validated by Parse
+				names = append(names, args[0])
+			}
+		}
+		if slices.ContainsFunc(names, func(name string) bool { return p.Executable(name) == executable }) {
+			return true
+		}
+	}
+	return false
+}
+
+// fromWorkingDir returns a path relative to the working directory, if it lies below that.
+func fromWorkingDir(path string) string {
+	dir, _ := os.Getwd()
+	if relative, err := filepath.Rel(dir, path); err == nil && filepath.IsLocal(relative) {
+		return relative
+	}
+	return path
 }

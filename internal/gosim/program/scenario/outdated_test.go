@@ -4,50 +4,62 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"strings"
 	"testing"
-	"time"
 
+	"gyre/internal/cli"
 	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/testkit/check"
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/testkit/programtest"
 )
 
-func TestProgramThatIsOlderThanItsSourceGetsAWarning(t *testing.T) {
+func TestProgramThatDiffersFromItsSourceHasNoVerdict(t *testing.T) {
 	longtest.BeforeMerge(t, "it builds a program twice")
 	if runtime.GOOS != "linux" {
 		t.Skip("programs run only on Linux")
 	}
 	programtest.NeedSandbox(t)
-	dir := t.TempDir()
-	createFiles(t, dir, map[string]string{
-		"go.mod": "module example\n\ngo 1.22\n", "main.go": "package main\n\nfunc main() { println() }\n", "README.md": "",
+	t.Chdir(t.TempDir())
+	const source = "package main\n\nfunc main() { println() }\n"
+	const rollout = "host n1 runs ./old\nhost n2 runs ./kv\nrole leader says elected\nsettle 1m\n"
+	createFiles(t, ".", map[string]string{
+		"go.mod": "module example\n\ngo 1.22\n", "main.go": source, "rollout.txt": rollout + "1s upgrade n1 ./kv\n",
 	})
-	build := func() {
-		if err := scenario.Go(dir, "build", "-o", "kv"); err != nil {
-			t.Fatal(err)
-		}
-	}
-	setAge := func(name string, age time.Duration) {
-		if err := os.Chtimes(filepath.Join(dir, name), time.Time{}, time.Now().Add(-age)); err != nil {
-			t.Fatal(err)
-		}
-	}
-	wantWarnings := func(when, want string) {
-		p := planIn(dir, "./kv")
-		if err := p.CheckPrograms(); err != nil {
-			t.Fatal(err)
-		}
-		programtest.WantList(t, when, p.Programs.Outdated, want)
-	}
-	build()
-	setAge("README.md", -time.Hour)
-	wantWarnings("after a change of another file", "")
-	setAge("main.go", -time.Hour)
-	wantWarnings("after a change of the source", "./kv is older than its source main.go: run gyre build again")
+	check.Must(t, scenario.Go(".", "build", "-ldflags=-w", "-o", "old"))
+	createFiles(t, ".", map[string]string{"main.go": source + "// An edit.\n"})
+	check.Must(t, scenario.Go(".", "build", "-ldflags=-w", "-o", "kv"))
+	program, err := os.ReadFile("kv")
+	check.Must(t, err)
+	check.Must(t, os.WriteFile("unstamped", program[:len(program)-1], 0o777))
 
-	// The go command does not link a program again whose source has the same content, but that must end the warning.
-	setAge("kv", time.Hour)
-	setAge("main.go", time.Minute)
-	build()
-	wantWarnings("after another build", "")
+	wantProblem := func(file, text, want string) {
+		t.Helper()
+		p, err := scenario.Parse(file, text)
+		check.Must(t, err)
+		outcome, err := cli.OutcomeOf(p.CheckPrograms())
+		if want == "" && err != nil || want != "" && (outcome != cli.Inconclusive || !strings.Contains(err.Error(), want)) {
+			t.Errorf("%s: got %s, %v; want %q for\n%s", file, outcome, err, want, text)
+		}
+	}
+	const differs, cause = "old differs from its source main.go", "cause: lost write [no faults]\n"
+	for text, want := range map[string]string{
+		"host n1 runs ./kv\nsettle 1m\n":                        "",
+		"host n1 runs ./kv\nsettle 1m\nexpect succeeds ./old\n": differs,
+		"host n1 runs ./kv --child {dir}/old\nsettle 1m\n":      differs,
+		"host n1 runs ./kv --config {dir}/main.go\nsettle 1m\n": "",
+		"host n1 runs ./unstamped\nsettle 1m\n":                 "unstamped cannot be compared with its source",
+		"host n1 runs ./kv\n1s upgrade n1 ./old\nsettle 1m\n":   "",
+		rollout:                              differs,
+		rollout + "1s upgrade n1 ./kv\n":     "",
+		rollout + "1s upgrade leader ./kv\n": "",
+		rollout + "1s upgrade n2 ./kv\n":     differs,
+	} {
+		wantProblem("kv.txt", text, want)
+	}
+	wantProblem("rollout-found.txt", cause+rollout, "")
+	wantProblem("kv-found.txt", cause+rollout, differs)
+
+	check.Must(t, os.Rename("main.go", filepath.Join(t.TempDir(), "main.go")))
+	wantProblem("kv.txt", rollout+"expect succeeds ./unstamped\n", "")
 }

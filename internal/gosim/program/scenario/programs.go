@@ -23,6 +23,7 @@ import (
 	"gyre/internal/gosim/program/assertion"
 	"gyre/internal/gosim/program/requests"
 	"gyre/internal/gosim/server"
+	"gyre/internal/gosim/stamp"
 )
 
 // Build compiles every command that names the directory of a Go package instead of an executable, as in "host n1
@@ -38,7 +39,8 @@ func (p *Plan) Build(flags ...string) error {
 		if !isPackageDir || p.ServerKind(name) != nil {
 			continue
 		}
-		if err := Go(dir, slices.Concat([]string{"build", "-o", p.Executable(name)}, flags, []string{"."})...); err != nil {
+		args := slices.Concat([]string{"build", "-o", p.Executable(name)}, flags, []string{"."})
+		if err := goWithOverlay(dir, args); err != nil {
 			return err
 		}
 
@@ -68,8 +70,15 @@ func listSourceFiles(dir string, flags []string) ([]string, error) {
 }
 
 // Go runs a go command in dir with Gyre's standard library overlay, so that the result can be simulated. The first
-// argument is the subcommand, such as build.
+// argument is the subcommand. The programs of build get a stamp, like those of gyre build.
 func Go(dir string, args ...string) error {
+	if args[0] != "build" {
+		return goWithOverlay(dir, args)
+	}
+	return stamp.Build(dir, args[1:], func() error { return goWithOverlay(dir, args) })
+}
+
+func goWithOverlay(dir string, args []string) error {
 	list, err := overlay.Cached()
 	if err != nil {
 		return err
@@ -117,17 +126,18 @@ type Programs struct {
 	HasSDK          bool     // some program links the Antithesis SDK
 	DisabledAsserts []string // a warning for each program whose assertions are compiled out
 	SyncInC         []string // the programs for which maySyncInC is true
-	Outdated        []string // a warning for each program that is older than its source
+	LostAsserts     []string // those of DisabledAsserts that are about assertions in the user's own source
 }
 
 // CheckPrograms verifies that every program of the scenario was built by Gyre, or is an installed Postgres or Redis
-// server, which runs unmodified. It also notes whether a program uses the Antithesis assertion SDK. Success is cached.
+// server, which runs unmodified, and that none differs from its source. It also notes whether a program uses the
+// Antithesis assertion SDK. Success is cached.
 func (p *Plan) CheckPrograms() error {
 	if p.Programs.Checked {
 		return nil
 	}
 	errs := []error{p.checkServerArguments()}
-	p.Programs.DisabledAsserts, p.Programs.Outdated, p.Programs.SyncInC = nil, nil, nil
+	p.Programs.DisabledAsserts, p.Programs.LostAsserts, p.Programs.SyncInC = nil, nil, nil
 	for _, name := range p.ProgramNames() {
 		if kind := p.ServerKind(name); kind != nil {
 			_, err := p.locateServer(name, kind)
@@ -135,9 +145,6 @@ func (p *Plan) CheckPrograms() error {
 			continue
 		}
 		errs = append(errs, checkProgram(p.Executable(name)))
-		if warning := p.warnIfOutdated(name); warning != "" {
-			p.Programs.Outdated = append(p.Programs.Outdated, warning)
-		}
 		if maySyncInC(p.Executable(name)) {
 			p.Programs.SyncInC = append(p.Programs.SyncInC, name)
 		}
@@ -145,10 +152,17 @@ func (p *Plan) CheckPrograms() error {
 		linked, remedy := assertion.UsesSDK(p.Executable(name))
 		p.Programs.HasSDK = p.Programs.HasSDK || linked
 		if remedy != "" {
-			p.Programs.DisabledAsserts = append(p.Programs.DisabledAsserts, name+" has its assertions disabled: "+remedy)
+			warning := name + " has its assertions disabled: " + remedy
+			p.Programs.DisabledAsserts = append(p.Programs.DisabledAsserts, warning)
+			if remedy == assertion.OptIn && assertion.IsInOwnSource(p.Executable(name)) {
+				p.Programs.LostAsserts = append(p.Programs.LostAsserts, warning)
+			}
 		}
 	}
 	err := errors.Join(errs...)
+	if err == nil {
+		err = p.checkSources()
+	}
 	p.Programs.Checked = err == nil
 	p.Programs.Version = p.describePrograms() // identifies the executables that were checked
 	return err

@@ -11,6 +11,7 @@ import (
 	"syscall"
 	"time"
 
+	"gyre/internal/cli"
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/gosim/proctree"
 	"gyre/internal/gosim/program/expect"
@@ -265,7 +266,7 @@ func (w *world) reportRealSleep(o *expect.Outcome) {
 	switch {
 	case w.realSleep == "" || w.plan.IsFromEarlierRelease(): // In those, even sleep(1) was real.
 	case o.Violation == nil:
-		o.Unjudged = append(o.Unjudged, w.realSleep+", so the run may not reproduce")
+		o.Unjudged = append(o.Unjudged, cli.Remark(cli.Limit, "%s, so the run may not reproduce", w.realSleep))
 	default:
 		o.WithholdVerdict("real-sleep", w.realSleep)
 	}

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"gyre/internal/cli"
 	"gyre/internal/gosim/proctree"
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
@@ -86,7 +87,7 @@ func TestNativeChildThatSleepsInRealTimeIsNamedAndNoProgramIsBlamed(t *testing.T
 		t.Errorf("violation %v, undecided %q", o.Violation, o.Undecided)
 	}
 	o, _ = runScript(t, "/bin/sleep 1000 >&- &", "")
-	if o.Undecided != "" || !slices.Contains(o.Unjudged, why+", so the run may not reproduce") {
+	if o.Undecided != "" || !slices.Contains(cli.NoteTexts(o.Unjudged), why+", so the run may not reproduce") {
 		t.Errorf("in the background: undecided %q, notes %q", o.Undecided, o.Unjudged)
 	}
 	if o, _ = runScript(t, "sleep 1000", "expect says done"); o.Violation == nil {

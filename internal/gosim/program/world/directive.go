@@ -176,6 +176,10 @@ func (w *world) losePower(id sim.NodeID, d *harness.Directive, late bool) {
 	w.tallyPowerLoss(h)
 	w.network.PowerOff(id)
 	w.Crash(id)
+	if h.syncsInC {
+		w.judge.Outcome.Omit(expect.SkippedLine,
+			"unplug "+h.name+" loses no data, since C code syncs its files (write crash)")
+	}
 	if h.keepsUnsyncedData() {
 		return
 	}

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"gyre/internal/cli"
 	"gyre/internal/gosim/hostfs"
 	"gyre/internal/gosim/kube"
 	"gyre/internal/gosim/overlay"
@@ -73,8 +74,9 @@ func (w *world) addMachine(h *host) sim.NodeID {
 	tracksSyncs := mayUse(w.plan, "unplug", "") || w.plan.Baseline != nil && !w.plan.Baseline.SkipsJournal
 	h.syncsInC = w.plan.SyncsInC(h.group)
 	if h.syncsInC && tracksSyncs {
-		w.judge.AddCaveat(h.name + " has C code that can sync files, which is not simulated: a power loss keeps all its " +
-			"writes, so a missing sync is not found")
+		w.judge.AddCaveat(cli.Limit,
+			h.name+" has C code that can sync files, which is not simulated: a power loss keeps all its "+
+				"writes, so a missing sync is not found")
 	}
 	if !h.keepsUnsyncedData() && tracksSyncs {
 		h.disk = disk.New(disk.Config{
@@ -195,7 +197,7 @@ func (w *world) openFileSystem(h *host) {
 	const noOverlays = "this system has no overlay mounts, so hosts can write only to their working directories"
 	// h.fs.Shared lists the system's directories that could not be overlaid, and so are read-only.
 	if slices.Contains(h.fs.Shared, "/usr") {
-		w.judge.AddCaveat(noOverlays)
+		w.judge.AddCaveat(cli.Limit, noOverlays)
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"gyre/internal/cli"
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/gosim/program/disk"
 	"gyre/internal/gosim/program/expect"
@@ -254,4 +255,20 @@ func TestDiskFaultsOverlapAndEndSeparately(t *testing.T) {
 	programtest.WantList(t, "trace", slices.DeleteFunc(w.trace, func(line string) bool { return strings.Contains(line, "real") }),
 		"1s a full-disk; 2s a failing-reads; 2s a slow-disk by=1s; 3s a room on the disk; 4s a files can be read; "+
 			"5s a slow-disk off")
+}
+
+func TestWhatCannotBeSimulatedIsOmitted(t *testing.T) {
+	w := newStubWorld(t, "host db,c runs ./kv\n1s full-disk db\n2s unplug c\n3s crash c\nsettle 1s")
+	w.host("db").serverKind, w.host("c").syncsInC = server.KindOf("postgres"), true
+	w.plan.Programs.DisabledAsserts, w.plan.Programs.LostAsserts = []string{"own", "of a library"}, []string{"own"}
+	for i := range w.plan.Steps {
+		w.timeline.Direct(&w.plan.Steps[i])
+	}
+	w.advance("4s")
+	w.reportWhatHadNoEffect()
+	o := &w.judge.Outcome
+	programtest.WantList(t, "lines", o.OmissionsOf(expect.SkippedLine),
+		"unplug c loses no data, since C code syncs its files (write crash); 1s full-disk db: db has a real disk")
+	programtest.WantList(t, "assertions", o.OmissionsOf(expect.AssertionsOff), "own")
+	programtest.WantList(t, "notes", cli.NoteTexts(o.Unjudged), "of a library")
 }

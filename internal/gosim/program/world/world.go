@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"gyre/internal/cli"
+	"gyre/internal/display"
 	"gyre/internal/gosim/hostfs"
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/gosim/program/disk"
@@ -115,7 +116,7 @@ func Run(ctx context.Context, p *scenario.Plan, extend Extender,
 		return nil, err
 	}
 	if p.HasRealServers() {
-		o.Unjudged = append(o.Unjudged, realServersNote)
+		o.Unjudged = append(o.Unjudged, cli.Remark(cli.Limit, realServersNote))
 	}
 	// Real servers make a run nondeterministic, and so does a native child that reads the real clock or random numbers.
 	// Keep only the violations that a second run shows too.
@@ -249,21 +250,38 @@ func (w *world) run() error {
 		w.roles[r.Name] = nobody
 	}
 	if len(p.Assumptions) > 0 { // They are one note, since a campaign shows only a few.
-		w.judge.AddCaveat(cli.Printable("the scenario assumes that " + strings.Join(p.Assumptions, ", and that ")))
+		w.judge.AddCaveat(cli.Exempted,
+			cli.Printable("the scenario assumes that "+strings.Join(p.Assumptions, ", and that ")))
 	}
 	w.addHosts()
 	w.configureLinks()
 	faultsEnd := w.scheduleDirectives()
 
 	err := w.advanceToEnd(faultsEnd)
-	// Report the directives that had no effect, and what is wrong with the builds of the programs. An outdated
-	// program comes first, since a campaign shows only a few notes.
-	w.judge.Outcome.Idle = append(w.timeline.Idle, w.timeline.Skipped...)
-	w.judge.Outcome.Unjudged = slices.Concat(p.Programs.Outdated, w.judge.Outcome.Unjudged, p.Programs.DisabledAsserts)
+	w.reportWhatHadNoEffect()
 	if err != nil {
 		return err
 	}
 	return w.judge.RunFinalChecks(w)
+}
+
+// reportWhatHadNoEffect adds to the outcome the directives and the assertions that have had no effect. A directive
+// that finds its effect already there, such as the crash of a host that is down, is no omission.
+func (w *world) reportWhatHadNoEffect() {
+	o, programs := &w.judge.Outcome, &w.plan.Programs
+	o.Idle = slices.Concat(w.timeline.Idle, w.timeline.Skipped)
+	for i, line := range o.Idle {
+		if i >= len(w.timeline.Idle) || strings.HasSuffix(line, realDisk) {
+			o.Omit(expect.SkippedLine, display.Directive(line))
+		}
+	}
+	for _, warning := range programs.DisabledAsserts {
+		if slices.Contains(programs.LostAsserts, warning) {
+			o.Omit(expect.AssertionsOff, warning)
+		} else {
+			w.judge.AddCaveat(cli.Exempted, warning)
+		}
+	}
 }
 
 // addHosts creates the hosts of the plan and schedules their starts.
