@@ -105,11 +105,26 @@ func (l *Log) dropUndatedFiles() {
 		if hasDates(f) {
 			dated = append(dated, f)
 		} else {
-			const line, mayHaveLostEvents = 1, true
-			f.countBad(ErrUndated, line, mayHaveLostEvents)
+			const line = 1
+			f.countBad(ErrUndated, line, mayMatter(f.Name))
 		}
 	}
 	l.mergeHeap = dated
+}
+
+// mayMatter reports whether the named file may have an event that is not ignored. Another program's JSON has none.
+func mayMatter(name string) bool {
+	f := &File{Name: name}
+	if IsStream(name) || f.open(nil) != nil {
+		return true
+	}
+	for f.read() {
+		if f.next.Kind != Ignored {
+			f.close()
+			return true
+		}
+	}
+	return f.Lost()
 }
 
 // addDir adds the regular files below root, and those to which its symbolic links lead. It adds no file twice.
