@@ -95,7 +95,7 @@ func (t *Timeline[W]) begin(rowIndex int, d *Directive, target Target) (whyUncha
 	timed := row.duration(d) > 0
 	needsUndoing := whyUnchanged == "" && row.End != nil
 	if timed || needsUndoing {
-		t.trackActive(activeFault{row: rowIndex, directive: d, target: target}, timed)
+		t.active.add(activeFault{row: rowIndex, directive: d, target: target, timed: timed})
 	}
 	return whyUnchanged
 }
@@ -113,40 +113,27 @@ func (r *Row[W]) isOff(d *Directive) bool {
 	return r.Usage.Has("by=") && d.Span == 0 || r.Usage.Has("x=") && d.Count <= 1 || d.Word == "off"
 }
 
-// trackActive records a fault that is in force. One without a duration replaces an earlier one of that sort on the
-// same target.
-func (t *Timeline[W]) trackActive(l activeFault, timed bool) {
-	for k := range t.active {
-		if old := &t.active[k]; !timed && !old.timed && old.row == l.row && old.target.same(l.target) {
-			*old = l
-			return
-		}
-	}
-	l.timed = timed
-	t.active = append(t.active, l)
-}
-
 // current returns the newest directive of one kind that is still in force on a target, or nil. Unless its row is a
 // Level, a directive is over when the host's process ends.
 func (t *Timeline[W]) current(row int, at Target) *Directive {
-	for k := len(t.active) - 1; k >= 0; k-- {
-		fault := &t.active[k]
-		isProcessFault := !t.rows[row].Level && at.Peer == 0 && at.Host != 0
-		processEnded := isProcessFault && fault.target.Life != t.world.Life(at.Host)
-		if fault.row == row && fault.target.same(at) && !processEnded {
+	isProcessFault := !t.rows[row].Level && at.Peer == 0 && at.Host != 0
+	for _, fault := range slices.Backward(t.active.on(row, at)) {
+		if processEnded := isProcessFault && fault.target.Life != t.world.Life(at.Host); !processEnded {
 			return fault.directive
 		}
 	}
 	return nil
 }
 
-func (t Target) same(o Target) bool {
-	return t.Service == o.Service && t.Host == o.Host && t.Peer == o.Peer
-}
-
 // end ends what directives of some verbs began on a target. It returns why that changes nothing, or an empty string.
 func (t *Timeline[W]) end(verbs []string, at Target) string {
-	if t.endAll(verbs, at.same) {
+	ended := false
+	for row := range t.rows {
+		if faults := t.active.on(row, at); len(faults) > 0 && slices.Contains(verbs, t.rows[row].Usage.Verb()) {
+			ended = t.stop(row, faults[0].target) || ended
+		}
+	}
+	if ended {
 		return ""
 	}
 	if at.Peer != 0 {
@@ -156,56 +143,42 @@ func (t *Timeline[W]) end(verbs []string, at Target) string {
 }
 
 // endAll ends the active faults that have one of the verbs and whose target the predicate accepts, in the order of
-// t.rows and oldest first. It reports whether any of them was still in force: a fault of a process that has since
-// exited is still listed as active, but is not.
+// t.rows and oldest first. It reports whether any of them was still in force.
 func (t *Timeline[W]) endAll(verbs []string, matches func(Target) bool) (ended bool) {
-	if len(t.active) == 0 {
+	if len(t.active.all) == 0 {
 		return false
 	}
 	for row := range t.rows {
-		if !slices.Contains(verbs, t.rows[row].Usage.Verb()) {
-			continue
-		}
-		// Search again after each stop, which removes entries from t.active.
-		for {
-			k := slices.IndexFunc(t.active, func(f activeFault) bool { return f.row == row && matches(f.target) })
-			if k < 0 {
-				break
-			}
-			target := t.active[k].target
-			if inForce := t.current(row, target) != nil; inForce {
-				ended = true
-			}
-			t.stop(row, target)
+		if slices.Contains(verbs, t.rows[row].Usage.Verb()) {
+			t.active.each(func(f *activeFault) bool { return f.row == row && matches(f.target) },
+				func(f *activeFault) { ended = t.stop(row, f.target) || ended })
 		}
 	}
 	return ended
 }
 
-// stop ends everything of one kind on a target.
-func (t *Timeline[W]) stop(row int, at Target) {
-	t.active = slices.DeleteFunc(t.active, func(l activeFault) bool { return l.row == row && l.target.same(at) })
+// stop ends everything of one kind on a target, and reports whether any of it was still in force. A fault of a process
+// that has since exited is still listed as active, but is not.
+func (t *Timeline[W]) stop(row int, at Target) (wasInForce bool) {
+	wasInForce = t.current(row, at) != nil
+	t.active.removeOn(row, at)
 	if end := t.rows[row].End; end != nil {
 		end(t.world, at)
 	}
+	return wasInForce
 }
 
 // expire ends the faults that d began, because its duration has elapsed.
 func (t *Timeline[W]) expire(d *Directive) {
-	for k := 0; k < len(t.active); {
-		fault := t.active[k]
-		if fault.directive != d {
-			k++
-			continue
-		}
-		t.active = slices.Delete(t.active, k, k+1)
-		t.undoExpired(fault)
-	}
+	t.active.each(func(f *activeFault) bool { return f.directive == d }, func(f *activeFault) {
+		t.active.remove(f)
+		t.undoExpired(f)
+	})
 }
 
 // undoExpired undoes a fault that has just been removed from t.active, and restarts a host that it took down. But if
 // another fault of the same kind is still active on the target, that one's parameters apply again instead.
-func (t *Timeline[W]) undoExpired(fault activeFault) {
+func (t *Timeline[W]) undoExpired(fault *activeFault) {
 	row, expired := &t.rows[fault.row], fault.directive
 	if other := t.current(fault.row, fault.target); other != nil {
 		if parametersDiffer := other.Span != expired.Span || other.Count != expired.Count; parametersDiffer {
@@ -234,9 +207,9 @@ func (t *Timeline[W]) End(on func(Target) bool) {
 func (t *Timeline[W]) Booted(id sim.NodeID) {
 	for i := range t.rows {
 		if boot := t.rows[i].Boot; boot != nil {
-			for _, l := range t.active {
-				if l.row == i && (l.target.Host == id || l.target.Host == 0) {
-					boot(t.world, l.directive, id)
+			for _, f := range t.active.all {
+				if !f.isOver && f.row == i && (f.target.Host == id || f.target.Host == 0) {
+					boot(t.world, f.directive, id)
 				}
 			}
 		}

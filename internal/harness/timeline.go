@@ -98,7 +98,7 @@ type Timeline[W World] struct {
 	resolver  Resolver
 	scheduled []scheduledAction // pending, in order of time and then of insertion
 	storage   []scheduledAction // the whole array of scheduled, whose front is free once those actions are done
-	active    []activeFault     // oldest first
+	active    activeFaults
 }
 
 // An Attempt is one execution of a directive.
@@ -110,14 +110,6 @@ type Attempt struct {
 type scheduledAction struct {
 	at sim.Time
 	do func()
-}
-
-// activeFault is an effect that a directive began and that has not ended yet.
-type activeFault struct {
-	row       int
-	directive *Directive
-	target    Target
-	timed     bool // it ends by itself
 }
 
 // New returns an empty timeline for a world.
