@@ -83,6 +83,7 @@ func (c *Checker) Finish(now sim.Time) Report {
 		Quiet: h.LastStep, convergedAt: h.RightAfterStep, Recovered: h.Recovered, Settled: c.view.Clock.Settled,
 		Reaction: reactionBound(r.Config, h.LastStep), Bound: Bound(end.Bound), Dropped: r.Lasso.Refuted,
 	}
+	report.wantedHolder = h.Wanted.Snapshot()
 	report.computeChurn()
 	report.Worst, report.WorstOps = c.busiestTerminator(end.Places)
 	for i := range c.view.Terms {

@@ -2,6 +2,7 @@ package checker
 
 import (
 	"gyre/checker/verdict"
+	"gyre/internal/ziti/wanted"
 	"gyre/model"
 	"gyre/sim"
 )
@@ -44,7 +45,12 @@ type Report struct {
 	Reaction    Bound        // counted from Quiet: what goes wrong later is no reaction to an outside event
 	Bound       Bound        // counted from Quiet: the deadline for the desired set
 	Dropped     uint64       // lasso claims that a later period refuted, because canonical state left something out
+
+	wantedHolder // see wanted.Of
 }
+
+// wantedHolder makes the name of the embedded field unexported.
+type wantedHolder = wanted.Holder
 
 // Judged returns the names of the properties that had something to judge.
 func (r *Report) Judged() []string {

@@ -79,8 +79,7 @@ func TestScenario(t TB, scenario Scenario) {
 		return
 	}
 	if options := s.test(test); s.given != nil && !test.Failed() && !options.OnlyReplays() {
-		p := s.scenarioOf(s.First)
-		for _, text := range append(vacuity.Notes(p, s.options), vacuity.Settings(p, s.options.Algorithm, nil)...) {
+		for _, text := range slices.Concat(s.exercised.Notes, vacuity.Settings(s.given, s.options.Algorithm, nil)) {
 			test.Log(cli.Remark(cli.Advice, "%s", text))
 		}
 	}

@@ -1,6 +1,7 @@
 package history
 
 import (
+	"math/bits"
 	"slices"
 
 	"gyre/internal/ziti/ledger"
@@ -16,6 +17,8 @@ import (
 type demand struct {
 	listeners []listener // that their programs have not closed; a crash closes none
 	samples   []sample   // at most one for each instant
+	// reaching counts, for each bit of Routes.Reached, the places that have it and whose programs are not down.
+	reaching [16]int32
 }
 
 type listener struct {
@@ -37,7 +40,11 @@ func (r *Record) setListener(program sim.NodeID, m *model.Msg) {
 	if m.Flags&model.On != 0 {
 		d.listeners = append(d.listeners, noted)
 	}
-	r.Log.programs[m.N], r.Log.isDown[program] = program, false
+	if r.Log.programs[m.N] != program {
+		r.Log.programs[m.N], r.Log.indexesOf[program] = program, append(r.Log.indexesOf[program], m.N)
+		r.recountListener(m.N)
+	}
+	r.setDown(program, false)
 	r.SampleService(m.Service)
 }
 
@@ -46,10 +53,41 @@ func (r *Record) Exited(node sim.NodeID) {
 	if r.Log == nil {
 		return
 	}
-	if _, isProgram := r.Log.isDown[node]; isProgram {
-		r.Log.isDown[node] = true
+	if isProgram := r.Log.indexesOf[node] != nil; isProgram {
+		r.setDown(node, true)
 		r.sampleServices()
 	}
+}
+
+func (r *Record) setDown(program sim.NodeID, isDown bool) {
+	if r.Log.isDown[program] == isDown {
+		return
+	}
+	r.Log.isDown[program] = isDown
+	for _, index := range r.Log.indexesOf[program] {
+		r.recountListener(index)
+	}
+}
+
+func (r *Record) recountListener(index uint16) {
+	for _, i := range r.Log.placesOf[index] {
+		r.recount(&r.places[i])
+	}
+}
+
+// recount brings the share of a place in demand.reaching up to date.
+func (r *Record) recount(p *place) {
+	if r.Log == nil {
+		return
+	}
+	reached, d := p.reached, at(&r.Log.demands, int(p.Service))
+	if r.Log.isDown[r.Log.programs[p.Index]] {
+		reached = 0
+	}
+	for bit := range bits.Len16(reached | p.counted) {
+		d.reaching[bit] += int32(reached>>bit&1) - int32(p.counted>>bit&1)
+	}
+	p.counted = reached
 }
 
 // SetServing records which controllers clients ask. The Routes of a service have that only once a running router should
@@ -78,9 +116,9 @@ func (r *Record) SampleService(id model.ServiceID) {
 	s, d := r.Service(id), at(&r.Log.demands, int(id))
 	mayHost := func(l listener) bool { return r.Log.rule(l.program, id).Want(0) == ledger.Wanted }
 	present := sample{r.now(), s.wanted > 0 || slices.ContainsFunc(d.listeners, mayHost), Routes{Serving: r.Log.serving}}
-	for _, i := range s.places {
-		if p := &r.places[i]; p.reached != 0 && !r.Log.isDown[r.Log.programs[p.Index]] {
-			present.routes.Reached |= p.reached
+	for bit, places := range d.reaching {
+		if places > 0 {
+			present.routes.Reached |= 1 << bit
 		}
 	}
 	if last := len(d.samples) - 1; last >= 0 && d.samples[last].from == present.from {

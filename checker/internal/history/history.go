@@ -7,6 +7,7 @@ package history
 
 import (
 	"gyre/internal/ziti/ledger"
+	"gyre/internal/ziti/wanted"
 	"gyre/sim"
 )
 
@@ -18,7 +19,8 @@ type Record struct {
 	Creates, Deletes, NoOps uint64
 	Attempts                uint64 // how often a router has begun to establish a terminator
 
-	Log *Log // nil unless KeepLog was called
+	Wanted wanted.Summary
+	Log    *Log // nil unless KeepLog was called
 
 	cluster     Cluster
 	places      []place // indexed like View.Places

@@ -25,7 +25,9 @@ type Log struct {
 	serviceOf  map[model.TermID]model.ServiceID // as last seen; a request to remove does not say
 	demands    []demand                         // by service
 	programs   map[uint16]sim.NodeID            // by the index of a listener
-	isDown     map[sim.NodeID]bool              // of each program that has listened
+	indexesOf  map[sim.NodeID][]uint16          // the inverse of programs
+	placesOf   map[uint16][]int32               // by the index of a listener
+	isDown     map[sim.NodeID]bool              // by program
 	serving    uint16                           // as in Routes
 	rule       func(sim.NodeID, model.ServiceID) ledger.Rule
 }
@@ -50,7 +52,11 @@ func (r *Record) KeepLog(ids func(term int32) model.TermID, rule func(sim.NodeID
 	r.Log = &Log{
 		unanswered: map[requestKey][]int{}, peers: map[sim.ConnID]sim.NodeID{},
 		serviceOf: map[model.TermID]model.ServiceID{}, programs: map[uint16]sim.NodeID{},
-		isDown: map[sim.NodeID]bool{}, rule: rule,
+		indexesOf: map[sim.NodeID][]uint16{}, placesOf: map[uint16][]int32{}, isDown: map[sim.NodeID]bool{}, rule: rule,
+	}
+	for i := range r.places {
+		r.Log.addPlace(int32(i), r.places[i].Place)
+		r.recount(&r.places[i])
 	}
 	r.sampleServices()
 	for i, x := range r.rows {
@@ -62,6 +68,12 @@ func (r *Record) KeepLog(ids func(term int32) model.TermID, rule func(sim.NodeID
 
 func (l *Log) hasRoom() bool {
 	return l != nil && len(l.Lives)+len(l.Wanted)+len(l.Outages)+len(l.Leaders)+len(l.Requests) < MaxEntries
+}
+
+func (l *Log) addPlace(i int32, p ledger.Place) {
+	if l != nil {
+		l.placesOf[p.Index] = append(l.placesOf[p.Index], i)
+	}
 }
 
 func (l *Log) addWanted(s PlaceSpan) {

@@ -36,6 +36,7 @@ type place struct {
 	ledger.Place
 	timers      [conditions]timer
 	reached     uint16
+	counted     uint16 // the bits that it has added to demand.reaching
 	hosting     *hosting
 	recreations Recreations
 }
@@ -90,6 +91,7 @@ func (r *Record) AddPlace(p ledger.Place) {
 	h.byProgram = h.byProgram || p.Index >= model.SDKIndex
 	service := r.Service(p.Service)
 	service.places = append(service.places, int32(len(r.places)))
+	r.Log.addPlace(int32(len(r.places)), p)
 	r.places = append(r.places, place{Place: p, hosting: h, recreations: Recreations{Place: p}})
 }
 
@@ -111,11 +113,13 @@ func (r *Record) SetPlace(i int32, s PlaceState) {
 	r.longest.Unreachable.keepLonger(h.unreachable.set(h.wasReached && h.reached == 0 && h.wanted > 0, now), p.Place)
 	if moreWanted != 0 {
 		r.Log.addWanted(PlaceSpan{p.timers[Wanted].set(wanted, now), p.Place})
+		r.Wanted.Add(now, p.Router, p.Service, moreWanted)
 		service := r.Service(p.Service)
 		service.wanted += moreWanted
 		r.updateOutages(service, i)
 	}
 	if hasChanged {
+		r.recount(p)
 		r.SampleService(p.Service)
 	}
 }

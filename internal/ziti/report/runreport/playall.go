@@ -12,6 +12,7 @@ import (
 	"gyre/internal/ziti/campaign/fuzz"
 	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/study/advice"
+	"gyre/internal/ziti/study/doubt"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -30,7 +31,8 @@ func PlayAll(plan *plan.Plan, options []play.Options, checkDeterminism bool) ite
 	}
 	return parallel.Each(len(options), func(i int) (r Run) {
 		o, start := options[i], time.Now()
-		o.Record = true // for porcupine, which would otherwise repeat the run
+		o.Record = true                                                 // for porcupine, which would otherwise repeat the run
+		o.Observers = slices.Concat(o.Observers, doubt.Observers(plan)) // for the doubts, likewise
 		r.Outcome, r.Err = play.Run(plan, o)
 		if r.Err == nil && checkDeterminism {
 			r.Diverged = fuzz.CheckDeterminism(r.Outcome, func(watch sim.Observer[model.Msg]) (*play.Outcome, error) {

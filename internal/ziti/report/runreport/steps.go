@@ -141,7 +141,5 @@ func (r *Report) vacuityNotes() []string {
 	if pass.Fails || r.planned == nil {
 		return nil
 	}
-	options := r.planned[pass.run]
-	options.Seed = &pass.seed
-	return vacuity.Notes(r.Plan, options)
+	return vacuity.Notes(r.all()[pass.run].Outcome)
 }

@@ -23,7 +23,8 @@ type Gap struct {
 
 // A Tally records what the runs of one scenario with several seeds have exercised.
 type Tally struct {
-	HasChecks bool // The user has checks, which may need no terminator.
+	HasChecks bool     // The user has checks, which may need no terminator.
+	Notes     []string // those of the first run
 
 	runs           int
 	hasTerminators bool
@@ -36,7 +37,9 @@ func (t *Tally) Add(o *play.Outcome) {
 	convergence := o.Report.Verdict("converges")
 	t.hasTerminators = t.hasTerminators || convergence.Status != verdict.NotJudged || convergence.Unchecked
 	missed := o.Missed()
-	t.runs++
+	if t.runs++; t.runs == 1 {
+		t.Notes = Notes(o)
+	}
 	if t.runs == 1 && missed != nil {
 		t.missed, t.firstSkipped = missed, o.NotCarriedOut()[0]
 	}

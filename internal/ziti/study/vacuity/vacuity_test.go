@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"gyre/internal/testkit/check"
 	"gyre/internal/ziti/testkit/plantest"
 	"gyre/scenarios/play"
 )
@@ -27,7 +28,9 @@ func TestNotes(t *testing.T) {
 	} {
 		p := plantest.Parse(t, "cluster controllers=3 routers=2\nservice web on rtr1\n"+steps+"\nsettle 45m")
 		a := plantest.Algorithm(t, "reference")
-		all := append(Settings(p, a, nil), Notes(p, play.Options{Algorithm: a})...)
+		o, err := play.Run(p, play.Options{Algorithm: a, Lean: true, Hush: true})
+		check.Must(t, err)
+		all := append(Settings(p, a, nil), Notes(o)...)
 		for _, gap := range Dropped(p, nil) {
 			all = append(all, gap.Why)
 		}
