@@ -35,8 +35,8 @@ type Options struct {
 	Focus sim.Time
 	// StopAt names a property. The run may end as soon as that is violated for certain: see Outcome.Stopped.
 	StopAt string
-	// Reconfirm continues a run that missed a deadline, up to 16 times the deadline. Digest, Events and Virtual are those
-	// at the end of the scenario. Observers see the continuation, too.
+	// Reconfirm continues a run that missed a deadline, up to 16 times the deadline, unless that takes far more events
+	// than the run. Digest, Events and Virtual are those at the end of the scenario. Observers see the continuation, too.
 	Reconfirm bool
 	// Forks is how many more runs to run after a violation. They differ by chance alone, from the last external event on.
 	// The verdicts say how many of them recover.

@@ -145,6 +145,7 @@ type runner struct {
 	settling    bool
 	report      checker.Report
 	limit       *sim.Limit
+	lastEvent   uint64 // with which reconfirm gives up; 0 until that begins
 	final       finalState
 	fault       *sim.Fault
 }
@@ -427,7 +428,8 @@ func (r *runner) afterEvent() bool {
 	r.stoppedAtWitness = r.hasWitness != nil && r.hasWitness()
 	mutedTooEarly := r.skip != nil && r.skip.invalidated // Run then starts again.
 	r.outgrewHistory = r.readHistory != nil && r.checker.HistoryIsFull()
-	if mutedTooEarly || r.stoppedAtWitness || r.outgrewHistory {
+	isTooLong := r.lastEvent != 0 && r.cluster.Events() >= r.lastEvent
+	if mutedTooEarly || r.stoppedAtWitness || r.outgrewHistory || isTooLong {
 		return false
 	}
 	callerHasEnough := steered.Enough != nil && steered.Enough()

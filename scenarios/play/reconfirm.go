@@ -1,27 +1,42 @@
 package play
 
 import (
+	"fmt"
+
 	"gyre/checker/verdict"
 	"gyre/internal/ziti/steering"
 	"gyre/sim"
+)
+
+// The deadline grows with the settings, without bound. So the continuation of a run may take only reconfirmWork times
+// the events of the run itself, or reconfirmEvents if that is more.
+const (
+	reconfirmWork   = 100
+	reconfirmEvents = 3_000_000
 )
 
 // reconfirm tells a slow system from a stuck one. If the run missed its deadline for converging, reconfirm continues it
 // to 4 and then 16 times the allowed time and checks again. If a limit ends the run first, the verdicts are marked as
 // unconfirmed.
 func (r *runner) reconfirm() {
+	allowed := max(reconfirmEvents, reconfirmWork*r.final.events)
+	r.lastEvent = r.final.events + allowed
 	for _, factor := range [...]uint64{4, 16} {
 		if !r.report.Reconfirms() {
 			return
 		}
-		lastEvent, timeAllowed := r.report.Quiet, r.report.Bound.Length
-		target := lastEvent.Add(timeAllowed * sim.Duration(factor))
+		quiet, timeAllowed := r.report.Quiet, r.report.Bound.Length
+		target := quiet.Add(timeAllowed * sim.Duration(factor))
 		if target > r.cluster.Now() {
 			r.runUntil(target)
 		}
 		if r.limit != nil {
 			r.report.Unconfirmed(factor, r.limit.Error())
 			r.limit = nil
+			return
+		}
+		if r.cluster.Events() >= r.lastEvent {
+			r.report.Unconfirmed(factor, fmt.Sprintf("that takes more than %d events", allowed))
 			return
 		}
 		later := r.checker.Finish(r.cluster.Now())

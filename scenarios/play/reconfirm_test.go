@@ -83,3 +83,13 @@ func TestBrokenForksDoNotCount(t *testing.T) {
 		t.Errorf("%d forks, one with a fault: %d count, and %d escape", runs, v.Forks, v.Escaped)
 	}
 }
+
+// With this setting the deadline is thousands of hours.
+func TestReconfirmGivesUpOnADistantDeadline(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs three million events")
+	p := plantest.Parse(t, "cluster controllers=3 routers=2\nservice web on rtr1\nset apply-cost=1000h\nsettle 45m")
+	v := plantest.Play(t, p, "ziti-2.1.0", play.Options{Reconfirm: true}).Report.Verdict("reachable")
+	if v.Status != verdict.Violated || !strings.Contains(v.Text, "that takes more than 3000000 events") {
+		t.Errorf("%v: %s", v.Status, v.Text)
+	}
+}
