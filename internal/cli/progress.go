@@ -5,6 +5,7 @@ import (
 	"io"
 	"os"
 	"strings"
+	"sync"
 	"time"
 
 	"golang.org/x/term"
@@ -16,10 +17,15 @@ const eraseLine = "\r\x1b[2K"
 // Live shows progress. On a terminal it rewrites one line. Elsewhere it shows nothing or, with log, prints a line from
 // time to time.
 type Live struct {
-	w         io.Writer
-	tty       bool
-	interval  time.Duration // 0 shows nothing
-	lastShown time.Time
+	w        io.Writer
+	tty      bool
+	interval time.Duration // 0 shows nothing
+
+	mu          sync.Mutex // Busy writes from another goroutine.
+	lastShown   time.Time
+	lastOutput  time.Time // through Beside
+	isMidLine   bool      // that output has not ended its line
+	isBusyShown bool
 }
 
 // NewLive returns a progress line that writes to w. If w is not a terminal, progress is printed every ten seconds
@@ -39,6 +45,8 @@ func NewLive(w io.Writer, log bool) *Live {
 // called. The text consists of parts that are two spaces apart. Parts that do not fit on the terminal are dropped
 // from the end.
 func (l *Live) Show(line func() string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
 	if disabled := l.interval == 0; disabled || time.Since(l.lastShown) < l.interval {
 		return
 	}
@@ -47,9 +55,15 @@ func (l *Live) Show(line func() string) {
 		fmt.Fprintln(l.w, line())
 		return
 	}
-	text := line()
-	if width, _, err := term.GetSize(int(l.w.(*os.File).Fd())); err == nil {
-		text = dropPartsToFit(text, width-1)
+	l.rewrite(line())
+}
+
+// rewrite replaces the line on the terminal.
+func (l *Live) rewrite(text string) {
+	if f, ok := l.w.(*os.File); ok {
+		if width, _, err := term.GetSize(int(f.Fd())); err == nil {
+			text = dropPartsToFit(text, width-1)
+		}
 	}
 	fmt.Fprint(l.w, eraseLine+text)
 }
@@ -107,12 +121,70 @@ func (l *Live) Watch(share func() float64) (stop func()) {
 	l.lastShown = time.Now().Add(time.Second) // Show nothing for a second, so that short runs get no bar.
 	start := time.Now()
 	stopShowing := Every(l.interval, func() {
-		l.Show(func() string { return Bar(share()) + "  " + Remaining(share(), time.Since(start)) })
+		l.Show(func() string {
+			if done := share(); done < 0.995 { // From here on, a bar would show 100%.
+				return Bar(done) + "  " + Remaining(done, time.Since(start))
+			}
+			return busyLine(start)
+		})
 	})
 	return func() {
 		stopShowing()
 		l.Clear()
 	}
+}
+
+// patience is how long a terminal may stay unchanged before Busy shows its line.
+const patience = time.Second
+
+func busyLine(start time.Time) string {
+	return fmt.Sprintf("checking the result  %s so far", time.Since(start).Round(time.Second))
+}
+
+// Busy is for work whose length is not known. Until stop is called, a terminal shows the time spent whenever nothing
+// else has been shown for a while. Meanwhile, other output must go through Beside.
+func (l *Live) Busy() (stop func()) {
+	if !l.tty {
+		return func() {}
+	}
+	start := time.Now()
+	stopShowing := Every(l.interval, func() {
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		if !l.isMidLine && min(time.Since(start), time.Since(l.lastShown), time.Since(l.lastOutput)) >= patience {
+			l.rewrite(busyLine(start))
+			l.isBusyShown = true
+		}
+	})
+	return func() {
+		stopShowing()
+		l.eraseBusyLine()
+	}
+}
+
+func (l *Live) eraseBusyLine() {
+	if l.isBusyShown {
+		l.Clear()
+	}
+	l.isBusyShown = false
+}
+
+// Beside returns a writer to w that keeps the line of Busy out of the output, in case both go to one terminal.
+func (l *Live) Beside(w io.Writer) io.Writer { return besideWriter{l, w} }
+
+type besideWriter struct {
+	live *Live
+	w    io.Writer
+}
+
+func (b besideWriter) Write(p []byte) (int, error) {
+	b.live.mu.Lock()
+	defer b.live.mu.Unlock()
+	if len(p) > 0 {
+		b.live.eraseBusyLine()
+		b.live.lastOutput, b.live.isMidLine = time.Now(), p[len(p)-1] != '\n'
+	}
+	return b.w.Write(p)
 }
 
 // Every calls report in the background after each pause of the given length, until stop is called. No call is under

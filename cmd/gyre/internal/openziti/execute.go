@@ -99,7 +99,16 @@ func (o *Overrides) execute(cmd *cobra.Command, r *runreport.Report, runs []play
 	if allReleasesUnchanged && !r.JSON && requested > 1 {
 		runs = append(runs, r.WithVersions(runs)...)
 	}
-	watch := func(runs []play.Options) func() { return showProgress(cmd.ErrOrStderr(), r.Plan, runs) }
+	stopBusy := r.Live.Busy()
+	defer func() { stopBusy() }()
+	watch := func(runs []play.Options) func() { // The bar takes the place of that line.
+		stopBusy()
+		stopBar := showProgress(cmd.ErrOrStderr(), r.Plan, runs)
+		return func() {
+			stopBar()
+			stopBusy = r.Live.Busy()
+		}
+	}
 	if err := r.Execute(runs, requested, watch); err != nil {
 		return cli.Exit(cli.BadUsage, err)
 	}

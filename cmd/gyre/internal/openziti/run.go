@@ -173,10 +173,15 @@ func (f *RunFlags) runAndCheck(cmd *cobra.Command, s *Scenario, runs []play.Opti
 		return err
 	}
 
+	// Doubts and advice may take further runs, which are made when they are printed.
+	report.W = report.Live.Beside(report.W)
+	stopBusy := report.Live.Busy()
 	// Write the files before printing: the program ends when the reader of its output closes the pipe.
 	notes, err := f.writeFiles(scenario, report, recorders)
 	err = errors.Join(err, finishExports(report.Runs))
-	if err := errors.Join(report.Print(notes), err); err != nil {
+	err = errors.Join(report.Print(notes), err)
+	stopBusy()
+	if err != nil {
 		return err
 	}
 	exitErr := report.Exit()
