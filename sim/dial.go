@@ -1,5 +1,7 @@
 package sim
 
+import "slices"
+
 // abandonDial fails a dial, after a timeout, because a partition blocked the answer. The acceptor's end stays
 // open.
 func (w *World[M]) abandonDial(c *conn[M], i int) {
@@ -81,5 +83,16 @@ func (w *World[M]) connect(dialer, acceptor NodeID, tag M) *conn[M] {
 	c.ends[dialerEnd].link, c.ends[acceptorEnd].link = w.link(dialer, acceptor), w.link(acceptor, dialer)
 	c.ends[acceptorEnd].state = endOpen
 	c.tag, c.halfOpen = tag, false
+	w.addSlot(w.link(min(dialer, acceptor), max(dialer, acceptor)), slot)
 	return c
+}
+
+// addSlot adds the slot of a new connection to l.slots, and drops those that the link no longer uses.
+func (w *World[M]) addSlot(l *link, slot int32) {
+	l.slots = slices.DeleteFunc(l.slots, func(other int32) bool {
+		c := &w.conns[other]
+		return other == slot || c.closed() || c.ends[dialerEnd].link != l && c.ends[acceptorEnd].link != l
+	})
+	at, _ := slices.BinarySearch(l.slots, slot)
+	l.slots = slices.Insert(l.slots, at, slot)
 }

@@ -4,6 +4,9 @@ package sim
 type link struct {
 	*linkState
 	stream Stream
+	// slots has the indexes in World.conns of the connections between the two hosts, ascending, and may have some that
+	// they no longer use. Only the direction from the lower id to the higher has any.
+	slots []int32
 }
 
 // linkState holds the configuration and current faults of a link.
@@ -24,7 +27,7 @@ func (w *World[M]) link(from, to NodeID) *link {
 		h.links = append(h.links, make([]*link, int(to)+1-len(h.links))...)
 	}
 	if h.links[to] == nil {
-		h.links[to] = &link{w.linkStates[0], Stream{key: w.linkKey(h, peer)}}
+		h.links[to] = &link{linkState: w.linkStates[0], stream: Stream{key: w.linkKey(h, peer)}}
 	}
 	return h.links[to]
 }
