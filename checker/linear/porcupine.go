@@ -85,8 +85,8 @@ func (h *History) spec(reading Reading, names *model.Names, b *budget) porcupine
 			return "absent"
 		}
 	}
-	m.DescribeOperation = func(in, _ any) string { o := in.(Op); return o.describe(names) }
-	m.DescribeOperationMetadata = func(m any) string { return "called at " + formatTime(m.(sim.Time)) }
+	m.DescribeOperation = func(in, _ any) string { return in.(*Op).describe(names) }
+	m.DescribeOperationMetadata = func(m any) string { return "called at " + formatTime(*m.(*sim.Time)) }
 	return m
 }
 
@@ -111,8 +111,7 @@ func newModel[S registerState](
 			if !b.spend() {
 				return false, s
 			}
-			o := in.(Op)
-			return step(s.(S), &o, reading)
+			return step(s.(S), in.(*Op), reading)
 		},
 		Equal: func(a, b any) bool { return a.(S) == b.(S) },
 		Hash:  func(s any) uint64 { return s.(S).hash() },
@@ -213,20 +212,21 @@ func (o *Op) describe(names *model.Names) string {
 // cannot matter. If reading is Ordered, it uses what the log says about each write to narrow porcupine's search. The
 // second result maps each of porcupine's client IDs to its node.
 func (h *History) operations(reading Reading) ([]porcupine.Operation, []sim.NodeID) {
-	list := slices.Clone(h.Ops)
-	slices.SortStableFunc(list, func(a, b Op) int { return cmp.Compare(a.Call, b.Call) })
-	clients := porcupineClients{nodes: []sim.NodeID{}}
-	var out []porcupine.Operation
-	ordinals := map[Act]int64{}
-	for _, o := range list {
-		isRead, isWrite := o.Act == Get || o.Act == Lookup, o.Act == Create || o.Act == Remove
-		unanswered, inLog := !o.Known, o.Position != 0
-		hadNoEffect := reading == Ordered && isWrite && !inLog
-		if unanswered && (isRead || hadNoEffect) {
-			continue // It has neither observed nor changed anything.
+	matter := make([]*Op, 0, len(h.Ops))
+	for i := range h.Ops {
+		if h.Ops[i].matters(reading) {
+			matter = append(matter, &h.Ops[i])
 		}
+	}
+	slices.SortStableFunc(matter, func(a, b *Op) int { return cmp.Compare(a.Call, b.Call) })
+	clients := porcupineClients{nodes: []sim.NodeID{}}
+	copies, out := make([]Op, len(matter)), make([]porcupine.Operation, len(matter))
+	var ordinals [expiry + 1]int64
+	for i, recorded := range matter {
+		copies[i] = *recorded
+		o := &copies[i]
 		// A write cannot take effect before its log entry was applied (o.Effect).
-		if reading == Ordered && inLog {
+		if inLog := o.Position != 0; reading == Ordered && inLog {
 			o.Call = max(o.Call, o.Effect)
 		}
 		o.Return = max(o.Return, o.Call)
@@ -235,11 +235,17 @@ func (h *History) operations(reading Reading) ([]porcupine.Operation, []sim.Node
 			ordinals[o.Act]++
 			o.ordinal = ordinals[o.Act]
 		}
-		client := clients.assign(&o)
-		out = append(out, porcupine.Operation{ClientId: client, Input: o, Call: o.Call, Output: o, Return: o.Return,
-			Metadata: o.CallAt})
+		out[i] = porcupine.Operation{ClientId: clients.assign(o), Input: o, Call: o.Call, Output: o, Return: o.Return,
+			Metadata: &o.CallAt}
 	}
 	return out, clients.nodes
+}
+
+// matters reports whether an operation may have observed or changed anything.
+func (o *Op) matters(reading Reading) bool {
+	isRead, isWrite := o.Act == Get || o.Act == Lookup, o.Act == Create || o.Act == Remove
+	hadNoEffect := reading == Ordered && isWrite && o.Position == 0
+	return o.Known || !isRead && !hadNoEffect
 }
 
 // porcupineClients hands out porcupine's client IDs. The operations of one such client must not overlap, so a node may
