@@ -33,7 +33,7 @@ require (
 	google.golang.org/protobuf v1.36.11 // raft's messages, and those of gRPC in traces
 	mvdan.cc/sh/v3 v3.14.1 // gyre init reads the shell scripts of containers
 	olympos.io/encoding/edn v0.0.0-20201019073823-d3554ca0b0a3 // the values in Jepsen's histories
-	pgregory.net/rapid v1.3.0 // tests: properties over generated input
+	pgregory.net/rapid v1.3.0 // gyretest draws seeds with it; tests: properties over generated input
 )
 
 require (

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"pgregory.net/rapid"
+
 	"gyre/internal/campaign"
 	"gyre/internal/campaign/intest"
 	"gyre/internal/cli"
@@ -46,10 +48,20 @@ func testInput(t TB, scenario Scenario, isDrawn bool) {
 	if isMutated {
 		s.options.Events = mutatedEvents
 	}
-	switch description, problem := s.firstFailure(); {
+	s.testSeeds(t, isDrawn || isMutated)
+	if property, ok := t.(*rapid.T); ok && !scenario.namesSeed() {
+		s.testDrawnSeeds(property)
+	}
+}
+
+// testSeeds runs the seeds of s, and ends the test at the first that does not pass.
+func (s *search) testSeeds(t TB, mayDiscard bool) {
+	t.Helper()
+	switch property, description, problem := s.firstFailure(); {
 	case description != "":
-		t.Fatal("\n" + description)
-	case problem != nil && (isDrawn || isMutated) && problem.Outcome == cli.Inconclusive:
+		fatalAs(t, property, "\n"+description)
+	case problem != nil && mayDiscard && problem.Outcome == cli.Inconclusive:
+		noteDiscard(t, problem)
 		t.Skip(problem.Detail)
 	case problem != nil:
 		t.Fatal("no verdict: " + problem.Detail)
@@ -60,7 +72,7 @@ func testInput(t TB, scenario Scenario, isDrawn bool) {
 
 // firstFailure runs the scenarios until one fails or lacks a verdict. It leaves the report to its caller, because the
 // body of a loop over an iterator is a function of its own, which T.Helper does not cover.
-func (s *search) firstFailure() (description string, problem *campaign.Problem) {
+func (s *search) firstFailure() (property, description string, problem *campaign.Problem) {
 	subject := newSubject(s, new(intest.Options))
 	for p, seed := range s.scenarios() {
 		r := subject.runScenario(p, seed)
@@ -68,16 +80,16 @@ func (s *search) firstFailure() (description string, problem *campaign.Problem) 
 		if failures := slices.DeleteFunc(r.Failures, isKnown); len(failures) > 0 {
 			f := slices.MinFunc(failures, mostTellingFirst)
 			subject.Explain(context.Background(), f)
-			return f.Case.failure(finding.New).Brief("seed "+seed.String(), intest.Width), nil
+			return f.Case.Bucket.Property, f.Case.failure(finding.New).Brief("seed "+seed.String(), intest.Width), nil
 		}
 		if len(r.Problems) > 0 {
-			return "", &r.Problems[0]
+			return "", "", &r.Problems[0]
 		}
 	}
 	if problems := subject.gaps(); problems != nil {
-		return "", &problems[0]
+		return "", "", &problems[0]
 	}
-	return "", nil
+	return "", "", nil
 }
 
 // isWorthRunning reports whether a mutated scenario is valid, and small enough.

@@ -66,6 +66,7 @@ type TB interface {
 //
 // Within a property of rapid or a fuzz test, that tool does the searching, shrinking and saving. TestScenario then runs
 // one seed by default, and touches no saved file. It discards a drawn or mutated scenario that has no verdict.
+// Unless the scenario names a seed, rapid draws a further one, which runs when the property has returned.
 func TestScenario(t TB, scenario Scenario) {
 	t.Helper()
 	test, isPlain := t.(testing.TB)
@@ -125,20 +126,35 @@ func newScenarioSearch(scenario Scenario) (s *search, err error) {
 	return s, err
 }
 
+// source returns the text of the given scenario.
+func (s Scenario) source() (text string, err error) {
+	switch {
+	case s.File == "":
+		text = s.Text
+	case s.Text != "":
+		err = errors.New("the Scenario has both a File and a Text: give one of them")
+	default:
+		text, err = readScenario(s.File)
+	}
+	return textfile.Plain(text), err
+}
+
+// namesSeed reports whether there is a given scenario, and it says with which seed to run.
+func (s Scenario) namesSeed() bool {
+	text, _ := s.source() // load reports the error.
+	return text != "" && !plan.LacksSeed(text)
+}
+
 // load returns the given scenario, or nil if there is none.
 func (s Scenario) load() (p *plan.Plan, err error) {
-	name, text := cmp.Or(s.File, "scenario"), s.Text
-	switch {
-	case s.File == "" && s.Text == "":
+	if s.File == "" && s.Text == "" {
 		return nil, nil
-	case s.File != "" && s.Text != "":
-		return nil, errors.New("the Scenario has both a File and a Text: give one of them")
-	case s.File != "":
-		if text, err = readScenario(s.File); err != nil {
-			return nil, err
-		}
 	}
-	text = textfile.Plain(text)
+	name := cmp.Or(s.File, "scenario")
+	text, err := s.source()
+	if err != nil {
+		return nil, err
+	}
 	if !corpusfile.Is(text) {
 		return plan.Parse(name, text)
 	}
