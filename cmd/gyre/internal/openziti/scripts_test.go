@@ -2,6 +2,7 @@ package openziti
 
 import (
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -10,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"gyre/checker/verdict"
 	"gyre/internal/testkit/check"
 	"gyre/internal/testkit/golden"
 	"gyre/internal/testkit/longtest"
@@ -55,8 +57,8 @@ func TestScripts(t *testing.T) {
 			continue
 		}
 		mismatches := runScript(t, file, plan)
-		if *golden.Update && slices.ContainsFunc(mismatches, isOtherVerdict) {
-			mismatches = updateSeed(t, file, plan, mismatches)
+		if *golden.Update {
+			mismatches = updateSeed(t, os.Stdout, file, plan, mismatches)
 		}
 		for _, m := range mismatches {
 			if !*golden.Update || !updateExpectation(t, file, m) {
@@ -91,9 +93,20 @@ func isOtherVerdict(m play.Mismatch) bool {
 	return strings.Fields(m.Want)[0] != strings.Fields(m.Got)[0]
 }
 
-// updateSeed gives a script the next seed with which it has its verdicts, since an edit changes which seeds meet a race.
-// It returns the mismatches with that seed, or the present ones if there is none.
-func updateSeed(t *testing.T, file string, p *plan.Plan, present []play.Mismatch) []play.Mismatch {
+// isLostViolation reports whether a run passes where the script expects a violation.
+func isLostViolation(m play.Mismatch) bool {
+	return isOtherVerdict(m) && strings.Fields(m.Want)[0] == verdict.Violated.String()
+}
+
+// updateSeed gives a script that has lost a violation the next seed with which it has its verdicts, since an edit
+// changes which seeds meet a race. It prints that seed, and returns the mismatches with it. If there is none, or if any
+// other verdict has changed, which another seed would only hide, it returns the present mismatches.
+func updateSeed(t *testing.T, w io.Writer, file string, p *plan.Plan, present []play.Mismatch) []play.Mismatch {
+	isOtherChange := func(m play.Mismatch) bool { return isOtherVerdict(m) && !isLostViolation(m) }
+	if !slices.ContainsFunc(present, isLostViolation) || slices.ContainsFunc(present, isOtherChange) {
+		return present
+	}
+	was := p.Seed
 	const seeds = 30 // The rarest of these races needs one in ten.
 	text, err := os.ReadFile(file)
 	check.Must(t, err)
@@ -102,6 +115,8 @@ func updateSeed(t *testing.T, file string, p *plan.Plan, present []play.Mismatch
 		p.Seed++
 		if mismatches := runScript(t, file, p); !slices.ContainsFunc(mismatches, isOtherVerdict) {
 			check.Must(t, os.WriteFile(file, line.ReplaceAll(text, []byte("seed "+p.Seed.String())), 0o644))
+			fmt.Fprintf(w, "The seed has changed in %s: %s, was %s, which has lost a violation\n",
+				strings.TrimLeft(file, "./"), p.Seed, was)
 			return mismatches
 		}
 	}
@@ -153,8 +168,8 @@ func TestScenes(t *testing.T) {
 }
 
 // A script whose seed no longer meets its race gets the next seed that does. One whose verdict no seed gives stays as
-// it is.
-func TestUpdateSeedKeepsTheVerdictOfAScript(t *testing.T) {
+// it is, and so does one with a new violation.
+func TestUpdateSeedKeepsOnlyAViolation(t *testing.T) {
 	const script = `# A slow cluster starts. About one seed in four spins for long enough before the end.
 cluster controllers=3 routers=1
 service web on rtr1
@@ -164,29 +179,33 @@ settle 30s
 
 expect no-spin
 ----
-%s violated
+%s
 `
-	load := func(seed int, release string) (string, *plan.Plan, []play.Mismatch) {
+	load := func(seed int, want string) (string, *plan.Plan, []play.Mismatch) {
 		file := filepath.Join(t.TempDir(), "script.txt")
-		check.Must(t, os.WriteFile(file, fmt.Appendf(nil, script, seed, release), 0o644))
+		check.Must(t, os.WriteFile(file, fmt.Appendf(nil, script, seed, want), 0o644))
 		p, err := loadScenario(file)
 		check.Must(t, err)
 		return file, p, runScript(t, file, p)
 	}
-	for release, spins := range map[string]bool{"ziti-1.0.0": true, "ziti-2.1.0": false} {
+	for want, isKept := range map[string]bool{
+		"ziti-1.0.0 violated": true, "ziti-2.1.0 violated": false, "ziti-1.0.0 holds": false,
+	} {
 		seed := 1
-		file, p, mismatches := load(seed, release)
-		for ; !slices.ContainsFunc(mismatches, isOtherVerdict); file, p, mismatches = load(seed, release) {
+		file, p, mismatches := load(seed, want)
+		for ; !slices.ContainsFunc(mismatches, isOtherVerdict); file, p, mismatches = load(seed, want) {
 			if seed++; seed > 30 {
-				t.Fatalf("%s spins with every seed", release)
+				t.Fatalf("%s with every seed", want)
 			}
 		}
-		mismatches = updateSeed(t, file, p, mismatches)
-		check.Equal(t, release+": the verdict is kept", !slices.ContainsFunc(mismatches, isOtherVerdict), spins)
+		var printed strings.Builder
+		mismatches = updateSeed(t, &printed, file, p, mismatches)
+		check.Equal(t, want+": the verdict is kept", !slices.ContainsFunc(mismatches, isOtherVerdict), isKept)
 		saved, err := loadScenario(file)
 		check.Must(t, err)
-		check.Equal(t, release+": the file has another seed", saved.Seed != sim.Seed(seed), spins)
-		check.Equal(t, release+": the file has its verdict",
-			!slices.ContainsFunc(runScript(t, file, saved), isOtherVerdict), spins)
+		check.Equal(t, want+": the file has another seed", saved.Seed != sim.Seed(seed), isKept)
+		check.Equal(t, want+": it is printed", strings.Contains(printed.String(), ": "+saved.Seed.String()+", was"), isKept)
+		check.Equal(t, want+": the file has its verdict",
+			!slices.ContainsFunc(runScript(t, file, saved), isOtherVerdict), isKept)
 	}
 }
