@@ -37,7 +37,8 @@ func (c *counter) add(n int, now sim.Time) (hasEnded bool) {
 		c.since = now
 	}
 	c.count += n
-	if hasEnded = c.count == 0 && now > c.since; hasEnded {
+	hasEnded = c.count == 0 && now > c.since
+	if hasEnded {
 		c.lastEnded = now
 	}
 	return hasEnded

@@ -37,7 +37,8 @@ func (t *Tally) Add(o *play.Outcome) {
 	convergence := o.Report.Verdict("converges")
 	t.hasTerminators = t.hasTerminators || convergence.Status != verdict.NotJudged || convergence.Unchecked
 	missed := o.Missed()
-	if t.runs++; t.runs == 1 {
+	t.runs++
+	if t.runs == 1 {
 		t.Notes = Notes(o)
 	}
 	if t.runs == 1 && missed != nil {
