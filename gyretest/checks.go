@@ -1,13 +1,17 @@
 package gyretest
 
 import (
+	"context"
 	"errors"
 	"fmt"
+	"os"
 	"path"
 	"reflect"
 	"runtime"
+	"runtime/pprof"
 	"slices"
 	"strings"
+	"sync"
 
 	"gyre/checker"
 	"gyre/internal/cli"
@@ -42,11 +46,21 @@ func (s *search) addCheck(c checker.Check) {
 					err = fmt.Errorf("it panics with seed %s%s:\n%v", seed, innermostCall(packageOf(check)), value)
 				}
 			}()
-			return evaluated(check(h))
+			// No code can recover a panic in a goroutine that the check starts, as porcupine does for a model. But that
+			// goroutine inherits these labels, so the crash names the check and the seed.
+			showLabelsInCrashes()
+			labels := pprof.Labels("check", c.Name, "seed", seed.String())
+			pprof.Do(context.Background(), labels, func(context.Context) { err = check(h) })
+			return evaluated(err)
 		}
 	}
 	s.options.Checks = append(s.options.Checks, c)
 }
+
+var showLabelsInCrashes = sync.OnceFunc(func() {
+	// The user's own settings come last, so they win. Setenv cannot fail with this name.
+	_ = os.Setenv("GODEBUG", strings.TrimSuffix("tracebacklabels=1,"+os.Getenv("GODEBUG"), ","))
+})
 
 // evaluated returns an error with the text of err. The method Error is the user's code too, and may panic.
 func evaluated(err error) error {

@@ -48,8 +48,7 @@ type Bed[M sim.Canonical] struct {
 	stepping    sim.NodeID         // the host that takes the present step
 	requests    uint64             // of processes so far
 
-	hold       *hold  // nil unless the run holds the edits
-	timerRoots uint64 // see timerKey
+	hold       *hold // nil unless the run holds the edits
 	beforeStep func(host, from sim.NodeID)
 	shown      []moment // see runOptions.shown
 }

@@ -20,7 +20,8 @@ type Config struct {
 	Directives int          // maximum number of faults and operations in a plan; 0 is 12
 	Span       sim.Duration // time in which they begin; 0 is one minute
 	// Longest is the maximum duration of a fault; 0 is half of Span. If neither is set, a single slow or cut link can
-	// last three minutes, and longer if the hosts have slow timers. A Stable check also has faults that never heal.
+	// last three minutes, and longer if the hosts have slow timers. A Stable check also has faults that come late,
+	// or never heal.
 	Longest sim.Duration
 
 	// Settle is the time in which every Eventually must become true, after the last fault has ended and every host is up.

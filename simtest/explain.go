@@ -28,11 +28,14 @@ func (s *subject[M]) shrink(p *Plan, v *violation, budget int) (*Plan, int) {
 	if buildPanic != nil {
 		return p, 0
 	}
-	if v.unrest == nil {
+	if v.unrest == nil && v.patience == 0 {
 		return shrinkPlan(p, b, budget, func(p *Plan) bool { return s.failsLike(p, v) })
 	}
-	p, limit := s.simplifyUnrest(p, v), s.waited+maxShrinkCost
-	small, runs := shrinkPlan(p, b, budget, func(p *Plan) bool { return s.waited < limit && s.failsLike(p, v) })
+	if v.unrest != nil {
+		p = s.simplifyUnrest(p, v)
+	}
+	limit := s.work + maxShrinkCost
+	small, runs := shrinkPlan(p, b, budget, func(p *Plan) bool { return s.work < limit && s.failsLike(p, v) })
 	return small, runs + 1
 }
 
@@ -128,6 +131,7 @@ func (s *subject[M]) describe(p *Plan, v *violation) *Finding {
 		f.Property, f.Text = Determinism, "the failure ("+v.property+": "+v.text+") did not reproduce\n"+nondeterminismAdvice
 	default:
 		f.Rung, f.Text, f.Stack = repeated.rung, repeated.text, repeated.stack
+		f.goesOn = repeated.unrest != nil && repeated.unrest.isExcerpt
 		if causes != nil && (repeated.is(Panic) || repeated.rung == evidence.Witness.String()) {
 			f.explanation = causes.explanation()
 		} else if repeated.rung != "" {

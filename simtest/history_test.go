@@ -59,6 +59,34 @@ func TestHistoriesAreCheckedAgainstTheirModels(t *testing.T) {
 	}
 }
 
+func TestEachFunctionOfAModelMayPanic(t *testing.T) {
+	for want, change := range map[string]func(m *porcupine.Model){
+		"Init of the model panicked: no":  func(m *porcupine.Model) { m.Init = func() any { panic("no") } },
+		"Hash of the model panicked: no":  func(m *porcupine.Model) { m.Hash = func(any) uint64 { panic("no") } },
+		"Equal of the model panicked: no": func(m *porcupine.Model) { m.Equal = func(any, any) bool { panic("no") } },
+		"comparing uncomparable type":     func(m *porcupine.Model) { m.Init = func() any { return []int{} } },
+		"Step of the model panicked: no": func(m *porcupine.Model) { // It is called in place of Step.
+			m.StepContext = func(context.Context, any, any, any) (bool, any) { panic("no") }
+		},
+		"panic: in Partition": func(m *porcupine.Model) {
+			m.Partition = func([]porcupine.Operation) [][]porcupine.Operation { panic("in Partition") }
+		},
+		"panic: in Describe": func(m *porcupine.Model) { m.DescribeOperation = func(any, any) string { panic("in Describe") } },
+	} {
+		m := porcupine.Model{Init: func() any { return 0 }, Step: func(state, input, _ any) (bool, any) { return input == 1, state }}
+		change(&m)
+		expectFinding(t, want, replay(t, simtest.Config{}, "", func(b *simtest.Bed[word]) {
+			h := b.Linearizable(simtest.Porcupine(m))
+			b.At(sim.Time(sim.Second), "clients", func() {
+				first := h.Call("a", 1)
+				h.Call("b", 1).Return(0)
+				first.Return(0)
+				h.Call("c", 2).Return(0)
+			})
+		}), want)
+	}
+}
+
 func TestViolatedHistoryNamesTheDecidingFault(t *testing.T) {
 	got := replay(t, simtest.Config{}, "2s crash a for=1s\n3s skew a by=1s for=1s", func(b *simtest.Bed[word]) {
 		h := b.Linearizable(simtest.Register())

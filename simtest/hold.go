@@ -2,7 +2,6 @@ package simtest
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"gyre/internal/cli"
@@ -15,10 +14,12 @@ import (
 
 // A hold is the state of that. A nil hold holds nothing.
 type hold struct {
-	from   sim.Time // earlier edits go through
-	timers map[timerKey]*watchedTimer
-	held   []*watchedTimer
-	missed int // the edits that have not led to a timer
+	roles   map[timerKey]role
+	spares  func(timerKey) bool // see probe
+	timers  map[timerKey]*watchedTimer
+	editors []*watchedTimer
+	missed  int  // the edits that have not led to a timer that still fires
+	isOpen  bool // the latest edit has no known timer, or one that is part of the loop
 
 	origins   []origin // of each step since firstStep
 	firstStep uint64
@@ -36,11 +37,17 @@ type timerKey struct {
 
 type watchedTimer struct {
 	timerKey
-	name     timerName
-	isHeld   bool
-	editedIn uint64 // the firing that has made its edit
-	sends    bool   // a message has come of it
-	isInLoop bool   // it has changed the value on its own host, or without making an edit
+	role
+	name                 timerName
+	parent               *watchedTimer // from whose firing its latest one descends
+	isSpared             bool          // by a probe
+	edits                int
+	editedIn             uint64 // the firing that has made its latest edit
+	editedAt             sim.Time
+	firedAt, firedBefore sim.Time
+	isHeld, wasDue       bool // wasDue says that the hold has kept it from firing
+	sends                bool // a message has come of it
+	isInLoop             bool // it has changed the value on its own host, or without making an edit
 }
 
 // An origin is the firing of a timer from which a step descends. It is zero for a start or an operation.
@@ -49,9 +56,9 @@ type origin struct {
 	firing uint64 // the number of that step
 }
 
-// startHolding holds the timers that make an edit at or after the given time.
-func (b *Bed[M]) startHolding(from sim.Time) {
-	b.hold = &hold{from: from, timers: map[timerKey]*watchedTimer{}}
+// startHolding holds each timer that makes an edit from now on, unless its role forbids that.
+func (b *Bed[M]) startHolding(roles map[timerKey]role) {
+	b.hold = &hold{roles: roles, timers: map[timerKey]*watchedTimer{}}
 	b.ObserveOnly(originTracker[M]{b.hold}, sim.Interest{Effects: []sim.EffectKind{sim.Datagram, sim.Send, sim.Dial}})
 }
 
@@ -86,47 +93,50 @@ func (n *hostedNode[M]) isHeld(id sim.TimerID) bool {
 	}
 	t := h.timers[key]
 	if t == nil {
-		t = &watchedTimer{timerKey: key, name: name}
+		t = &watchedTimer{timerKey: key, role: h.roles[key], name: name, isSpared: h.spares != nil && h.spares(key)}
 		h.timers[key] = t
+	}
+	t.parent = h.current.timer
+	if t.isSpared { // So are the timers of its host that set it.
+		for u := t.parent; u != nil && u.host == t.host && !u.isSpared; u = u.parent {
+			u.isSpared, u.isHeld = true, false
+		}
 	}
 	last := len(h.origins) - 1
 	h.current = origin{t, h.firstStep + uint64(last)}
 	h.origins[last] = h.current
+	t.firedBefore, t.firedAt, t.wasDue = t.firedAt, n.bed.Now(), t.isHeld
 	return t.isHeld
 }
 
-// rootOfNewTimer returns timerKey.root for a timer that a process sets now.
-func (b *Bed[M]) rootOfNewTimer() uint64 {
-	if b.hold != nil && b.hold.current.timer != nil {
-		return b.hold.current.timer.root
+// recordEdit holds the timer from which the present step descends, if its role allows that. It returns that timer if it
+// is part of the loop. isReaction says that the edit is the loop's own work.
+func (h *hold) recordEdit(now sim.Time) (inLoop *watchedTimer, isReaction bool) {
+	t := h.current.timer
+	h.isOpen = t == nil || t.isShared
+	if t == nil || t.isHeld {
+		h.missed++
+		return nil, h.missed > maxMissedEdits
 	}
-	b.timerRoots++
-	return b.timerRoots
+	if t.edits == 0 {
+		h.editors = append(h.editors, t)
+	}
+	t.edits, t.editedIn, t.editedAt = t.edits+1, h.current.firing, now
+	if t.isShared {
+		return t, false
+	}
+	t.isHeld = !t.reacts && !t.isSpared
+	return nil, t.isReacting()
 }
 
-// recordEdit holds the timer from which the present step descends.
-func (h *hold) recordEdit(now sim.Time) {
-	if h == nil {
-		return
-	}
-	t := h.current.timer
-	if t != nil {
-		t.editedIn = h.current.firing
-	}
-	switch {
-	case now < h.from:
-	case t == nil || t.isHeld:
-		h.missed++
-	default:
-		t.isHeld, h.held = true, append(h.held, t)
-	}
-}
+func (t *watchedTimer) isReacting() bool { return t.reacts && t.edits > t.ownEdits+toleratedChanges }
 
 // recordChange notes that the present step, of the given host, has changed a Stable value.
 func (h *hold) recordChange(host sim.NodeID) {
 	if h != nil && h.current.timer != nil {
 		t := h.current.timer
-		t.isInLoop = t.isInLoop || t.host == host || t.editedIn != h.current.firing
+		t.isInLoop = t.isInLoop || t.host == host || t.editedIn < h.current.firing
+		t.isHeld = t.isHeld || h.spares != nil && !t.isSpared
 	}
 }
 
@@ -137,39 +147,34 @@ func (h *hold) endStep() {
 	}
 }
 
-func (h *hold) holdsAny() bool { return h != nil && len(h.held) > 0 }
-
-// maxMissedEdits is the number of edits after which a hold has failed. Some may have been under way when it began.
+// maxMissedEdits is the number of edits that may have been under way when their timer was held. Further ones come from
+// messages that keep causing each other.
 const maxMissedEdits = 200
 
-// mayBeNeeded reports whether a held timer may also do something else, such as to send a heartbeat.
-func (h *hold) mayBeNeeded() bool {
-	return h != nil && slices.ContainsFunc(h.held, func(t *watchedTimer) bool { return t.sends || t.isInLoop })
-}
-
-// doubt says why a value that has converged under this hold has proven nothing, or returns "".
-func (h *hold) doubt() string {
-	if h.missed > maxMissedEdits {
-		return "no timer makes its edits" + remedyForEdits
-	}
-	for _, t := range h.held {
-		if t.isInLoop {
-			return fmt.Sprintf("%s both makes the edits and changes the value%s", t.name, remedyForEdits)
-		}
-	}
-	return ""
-}
-
-const remedyForEdits = ", so they cannot be held; declare them with Bed.Op, or give them a timer of their own"
-
-// remark returns the end of the message of a violation.
-func (h *hold) remark() string {
-	if !h.holdsAny() {
+// names returns the names of the timers that have made an edit and satisfy keep.
+func (h *hold) names(keep func(*watchedTimer) bool) string {
+	if h == nil {
 		return ""
 	}
 	var names []string
-	for _, t := range h.held {
+	for _, t := range filter(h.editors, keep) {
 		names = append(names, t.name.String())
 	}
-	return "; to end the edits, this run holds " + cli.Few(slices.Compact(names))
+	return cli.Few(slices.Compact(names))
+}
+
+func isHeld(t *watchedTimer) bool { return t.isHeld }
+
+func (h *hold) holdsAny() bool { return h != nil && slices.ContainsFunc(h.editors, isHeld) }
+
+// remark returns the end of the message of a violation.
+func (h *hold) remark() (text string) {
+	if h.holdsAny() {
+		text = "; to end the edits, this run holds " + h.names(isHeld)
+	}
+	if names := h.names((*watchedTimer).isReacting); names != "" || h != nil && h.missed > maxMissedEdits {
+		text += "; the loop itself keeps changing what is wanted, through " + cmp.Or(names, "messages") +
+			" (declare the edits of a user with Bed.Op)"
+	}
+	return text
 }

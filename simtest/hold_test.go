@@ -2,6 +2,7 @@ package simtest_test
 
 import (
 	"fmt"
+	"os"
 	"strings"
 	"testing"
 
@@ -77,31 +78,98 @@ func TestOnlyTheTimerOfTheEditsIsHeld(t *testing.T) {
 	}
 }
 
-func TestEditsThatCannotBeHeldGiveANote(t *testing.T) {
-	for want, build := range map[string]func(b *simtest.Bed[word]){
-		"both makes the edits and changes the value": reader(func(s, _ int) (any, any) { return s, s / 15 }).build,
-		"no timer makes its edits": func(b *simtest.Bed[word]) {
-			edits := 0
-			b.SetLink(b.AddProcess("a", func(p *process) {
-				p.Datagram(2, "")
-				p.Receive = func(_ sim.NodeID, m word) { edits++; p.Datagram(2, m) }
-			}), b.AddProcess("b", func(p *process) { p.Receive = p.Datagram }), sim.Link{Latency: sim.Second})
-			b.Stable("the value", func() (value, wanted any) { return edits, edits })
-		},
-		"only if the timer that makes the edits is held": func(b *simtest.Bed[word]) {
-			edits, term, heardAt := 0, 0, sim.Time(0)
-			b.AddProcess("leader", func(p *process) { p.Every(sim.Second, func() { edits++; p.Datagram(2, "heartbeat") }) })
-			b.AddProcess("follower", func(p *process) {
-				p.Receive = func(sim.NodeID, word) { heardAt = b.Now() }
-				p.Every(sim.Minute, func() { term += int(min(1, b.Now().Sub(heardAt)/(5*sim.Second))) })
+// A syncer has one timer, which fetches what is wanted and replaces a pod while it says so.
+func syncer(commitEvery sim.Duration, replaces func(pollsSinceCommit int) bool) func(*simtest.Bed[word]) {
+	return func(b *simtest.Bed[word]) {
+		head, fetched, polls, pod := 0, 0, 0, 0
+		b.AddProcess("user", func(p *process) { p.Every(commitEvery, func() { head++ }) })
+		b.AddProcess("syncer", func(p *process) {
+			repeat(p, 2*sim.Second, func() {
+				if polls++; fetched != head {
+					fetched, polls = head, 0
+				}
+				if replaces(polls) {
+					pod++
+				}
 			})
-			b.Stable("the term", func() (value, wanted any) { return term, edits })
-		},
+		})
+		b.Stable("the value", func() (value, wanted any) { return pod, fetched })
+	}
+}
+
+func TestTimeBetweenEditsThatCannotBeHeldIsJudged(t *testing.T) {
+	for name, c := range map[string]struct {
+		commitEvery sim.Duration
+		replaces    func(polls int) bool
+		want        string
+	}{
+		"once":               {10 * sim.Minute, func(polls int) bool { return polls == 0 }, ""},
+		"a rollout":          {sim.Minute, func(polls int) bool { return polls < 20 }, ""},
+		"at each poll":       {10 * sim.Minute, func(int) bool { return true }, "times for each of the"},
+		"now and then":       {10 * sim.Minute, func(polls int) bool { return polls%100 == 0 }, "not checked"},
+		"no time in between": {2 * sim.Second, func(polls int) bool { return polls == 0 }, "not checked"},
 	} {
-		r := simtest.Run(noFaults, build)
-		expectFinding(t, want, fmt.Sprint(r.Finding), "<nil>")
-		for _, part := range []string{"was not checked", want, "declare them with Bed.Op"} {
-			expectFinding(t, want, r.String(), part)
+		expectFinding(t, name, replay(t, simtest.Config{}, "", syncer(c.commitEvery, c.replaces)), c.want)
+	}
+}
+
+func TestOldFileOfASpinBetweenEditsStillFails(t *testing.T) {
+	dir, spins := t.TempDir(), syncer(10*sim.Minute, func(int) bool { return true })
+	check.Must(t, os.Mkdir(dir+"/TestVolumes", 0o777))
+	write(t, dir, "TestVolumes/old.txt", oldRecord("after it had held", "", "rules 3"))
+	testIn(t, dir, spins).expect(t, true, "Findings: 1 still failing")
+	testIn(t, dir, spins, "gyre.accept", "later").expect(t, false, "Findings: 1 known")
+}
+
+func TestCheckWithoutAVerdictFailsUnlessItIsWaived(t *testing.T) {
+	for _, cooldown := range []int{1, 6} {
+		dir, flaps := t.TempDir(), reader(func(s, _ int) (any, any) { return s / cooldown % 2, s / cooldown % 2 }).build
+		testIn(t, dir, flaps).expect(t, true, "not checked", "Declare the edits with Bed.Op", "TestVolumes/the_value stable: REASON")
+		check.Equal(t, "saved files", len(savedFiles(t, dir)), 0)
+		expectFinding(t, "Run", fmt.Sprint(simtest.Run(noFaults, flaps).Finding), "not checked")
+		testIn(t, dir, flaps, "gyre.accept", "it is meant to").expect(t, false)
+		testIn(t, dir, flaps).expect(t, false, "Not checked, but waived: the value")
+	}
+}
+
+func TestLoopIsNotHeldThroughWhatIsWanted(t *testing.T) {
+	for behaviour, want := range map[behaviour]string{
+		fights: "the loop itself keeps changing what is wanted", flaps: "the loop itself", scalesOnce: "<nil>",
+	} {
+		for _, editor := range []string{"", "user"} {
+			l := loop{Behaviour: behaviour, Period: 20 * sim.Second, Look: 20 * sim.Second, Keys: 1, Editor: editor, EditEvery: sim.Minute}
+			expectFinding(t, fmt.Sprint(l), fmt.Sprint(simtest.Run(noFaults, l.build).Finding), want)
 		}
+	}
+	expectFinding(t, "by messages", replay(t, simtest.Config{}, "", func(b *simtest.Bed[word]) {
+		edits := 0
+		b.SetLink(b.AddProcess("a", func(p *process) {
+			p.Datagram(2, "")
+			p.Receive = func(_ sim.NodeID, m word) { edits++; p.Datagram(2, m) }
+		}), b.AddProcess("b", func(p *process) { p.Receive = p.Datagram }), sim.Link{Latency: sim.Second})
+		b.Stable("the value", func() (value, wanted any) { return edits, edits })
+	}), "through messages")
+}
+
+// heartbeats builds a leader whose timer makes the edits, and a follower that adds the result of missed to its term.
+func heartbeats(missed func(now sim.Time, isSilent bool) int) func(*simtest.Bed[word]) {
+	return func(b *simtest.Bed[word]) {
+		edits, term, heardAt := 0, 0, sim.Time(0)
+		b.AddProcess("leader", func(p *process) { p.Every(sim.Second, func() { edits++; p.Datagram(2, "heartbeat") }) })
+		b.AddProcess("follower", func(p *process) {
+			p.Receive = func(sim.NodeID, word) { heardAt = b.Now() }
+			p.Every(sim.Minute, func() { term += missed(b.Now(), b.Now().Sub(heardAt) > 5*sim.Second) })
+		})
+		b.Stable("the term", func() (value, wanted any) { return term, edits })
+	}
+}
+
+func TestFailureUnderAHoldMustRecurWithoutIt(t *testing.T) {
+	for want, missed := range map[string]func(now sim.Time, isSilent bool) int{
+		"":                             func(_ sim.Time, isSilent bool) int { return map[bool]int{true: 1}[isSilent] },
+		"not checked: only if":         func(_ sim.Time, isSilent bool) int { return []int{0}[map[bool]int{true: 1}[isSilent]] },
+		"seed 0, panic: runtime error": func(now sim.Time, _ bool) int { return []int{0}[now/sim.Time(sim.Hour)] },
+	} {
+		expectFinding(t, "heartbeats", replay(t, simtest.Config{}, "seed 0", heartbeats(missed)), want)
 	}
 }

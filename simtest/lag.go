@@ -78,9 +78,13 @@ func (s *subject[M]) longestLag(o *outcome) sim.Duration {
 	if s.stated.Span != 0 || s.stated.Longest != 0 {
 		return s.config.Longest
 	}
+	return max(s.config.Longest, s.affordable(o, longestLag))
+}
+
+// affordable returns the time in which such a world has about lagEvents, or most if that is less.
+func (s *subject[M]) affordable(o *outcome, most sim.Duration) sim.Duration {
 	spare := min(lagEvents, (s.config.Events-o.events)/4)
-	perEvent := o.at.Sub(0) / sim.Duration(o.events+1)
-	return max(s.config.Longest, min(longestLag, min(perEvent, longestLag)*sim.Duration(spare)))
+	return min(most, min(o.at.Sub(0)/sim.Duration(o.events+1), most)*sim.Duration(spare))
 }
 
 // longLagEvery is the interval of the seeds whose lag is repeated for longer if a host has a slow timer.

@@ -43,6 +43,7 @@ const confirmationEvents = 250_000
 func (s *subject[M]) runOnce(p *Plan, options runOptions[M]) *outcome {
 	options.ignoresCycles = options.ignoresCycles || s.canonGap != ""
 	o := s.runWatched(p, options)
+	s.work += o.cost()
 	if len(o.livelocks) == 0 || options.watch != nil { // A plan is traced only after it has been run without a trace.
 		return o
 	}

@@ -3,6 +3,8 @@ package simtest_test
 import (
 	"flag"
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -25,7 +27,22 @@ const (
 	replaces      behaviour = "replaces for ever"
 	grows         behaviour = "grows for ever"
 	spinsInLag    behaviour = "spins during a lag"
+
+	spinsHot          behaviour = "answers its own writes"
+	spinsAfterRestart behaviour = "spins once it is restarted after its boot"
+	panicsInLag       behaviour = "panics after many unanswered requests"
+	panicsLate        behaviour = "panics after an hour"
+
+	// In these, controllers change what is wanted.
+	scalesOnce behaviour = "is scaled after each edit"
+	fights     behaviour = "is scaled up and down by two controllers"
+	flaps      behaviour = "is scaled by what it has made"
 )
+
+var behaviours = []behaviour{
+	converges, converges, convergesLate, convergesLate, worksOffBatch, worksOffBatch, scalesOnce, scalesOnce,
+	replaces, replaces, grows, grows, spinsInLag, spinsHot, spinsAfterRestart, panicsInLag, panicsLate, fights, flaps,
+}
 
 // A loop keeps a row in a store for each spec. Each of its passes applies the edits, and then does what its behaviour
 // says.
@@ -34,13 +51,15 @@ type loop struct {
 	Period    sim.Duration // between passes
 	Look      sim.Duration // the period of its timer; if that is shorter, a time stamp tells when a pass is due
 	Reads     string       // the host that it asks before each pass, if any
+	Boot      sim.Duration // before that, its passes only apply the edits
+	Lists     bool         // the store sorts the names of all rows every two seconds
 
 	Keys       int
 	FreshNames bool // a new row has a new name
 	TwoSteps   bool // a row is deleted in one pass, and created in the next
 	Rotates    bool // the loop replaces one row after another, and not always the first
 
-	Editor       string // "operation", the host whose timer makes the edits, or ""
+	Editor       string // "operation", "pass" for the loop's own timer, the host whose timer makes them, or ""
 	EditEvery    sim.Duration
 	EditsSameKey bool
 }
@@ -57,27 +76,43 @@ var loops = rapid.Custom(func(t *rapid.T) loop {
 	}
 	period := below(len(periods), "period")
 	l := loop{
-		Behaviour: []behaviour{converges, convergesLate, worksOffBatch, replaces, grows, spinsInLag}[below(6, "behaviour")],
+		Behaviour: behaviours[below(len(behaviours), "behaviour")],
 		Period:    periods[period], Look: periods[period],
 		Reads:      []string{"", "store", "mirror"}[below(3, "reads")],
 		Keys:       []int{1, 1, 1, 2, 2, 3, 3, 5, 5, 10, 10, 20, 30, 50, 100, 1000}[below(16, "keys")],
 		FreshNames: below(2, "names") == 0, TwoSteps: below(2, "steps") == 0, Rotates: below(2, "rotates") == 0,
-		Editor:       []string{"", "operation", "user", "store", "loop"}[below(5, "editor")],
+		Editor:       []string{"", "operation", "user", "store", "loop", "pass"}[below(6, "editor")],
 		EditEvery:    []sim.Duration{sim.Second, 15 * sim.Second, sim.Minute, 7 * sim.Minute}[below(4, "edits")],
 		EditsSameKey: below(2, "edited key") == 0,
+		Boot:         []sim.Duration{0, 0, 0, 3 * sim.Minute, 20 * sim.Minute}[below(5, "boot")],
 	}
 	if below(2, "time stamp") == 0 {
 		l.Look = periods[below(period+1, "look")]
 	}
-	if l.Behaviour == spinsInLag {
+	l.Lists = l.Keys <= 100 && below(4, "lists") == 0
+	switch l.Behaviour {
+	case spinsInLag, panicsInLag:
 		l.Reads = "mirror"
+	case scalesOnce, fights, flaps:
+		l.Editor = strings.Replace(l.Editor, "pass", "user", 1)
+	}
+	if l.Editor == "pass" { // Nothing tells a spin from the work of such edits, unless a key changes often between them.
+		l.EditEvery, l.Rotates = max(l.EditEvery, 40*l.Period), false
 	}
 	return l
 })
 
 // want returns the message of the right finding, or "" for a correct loop.
 func (l loop) want() string {
-	return map[behaviour]string{replaces: "keeps changing", spinsInLag: "keeps changing", grows: "keeps growing"}[l.Behaviour]
+	switch l.Behaviour {
+	case converges, convergesLate, worksOffBatch, scalesOnce:
+		return ""
+	case grows:
+		return "keeps growing"
+	case panicsInLag, panicsLate:
+		return "index out of range"
+	}
+	return "keeps changing"
 }
 
 // loopState is all that survives a crash.
@@ -91,7 +126,15 @@ type loopState struct {
 	passes      int
 	passedAt    sim.Time
 	deleted     int // the spec whose row has yet to be created, or -1
+
+	head       int // the edits that a pass can fetch
+	enrolments int // one for each life of the loop that has seen the end of the boot
+	isBooted   bool
+	unanswered int
 }
+
+// scaled is the spec that controllers change.
+const scaled = -1
 
 func (s *loopState) edited() int {
 	if s.EditsSameKey {
@@ -126,6 +169,12 @@ func (s *loopState) pass(seen int64) {
 		s.applied = s.specs[key]
 		s.replace(key)
 	}
+	if size, ok := s.specs[scaled]; ok {
+		s.rows[scaled] = size
+	}
+	if !s.isBooted {
+		return
+	}
 	if s.deleted >= 0 {
 		s.replace(s.deleted)
 		s.deleted, s.version = -1, s.version+1
@@ -155,6 +204,30 @@ func (s *loopState) pass(seen int64) {
 	case grows:
 		s.serial++
 		s.rows[s.serial] = 0
+	case spinsAfterRestart:
+		if s.enrolments > 1 {
+			s.churn(0)
+		}
+	case panicsLate:
+		_ = make([]int, sim.Hour/s.Period)[s.passes-1]
+	}
+}
+
+// addScalers adds the controllers that change what is wanted.
+func (s *loopState) addScalers(b *simtest.Bed[*ticket]) {
+	add := func(name string, period sim.Duration, act func()) {
+		s.specs[scaled], s.rows[scaled] = 2, 2
+		b.AddProcess(name, func(p *simtest.Process[*ticket]) { p.Every(period, act) })
+	}
+	period := max(s.Period, sim.Second)
+	switch s.Behaviour {
+	case scalesOnce:
+		add("scaler", period, func() { s.specs[scaled] = 4 + s.specs[s.edited()]%3 })
+	case flaps:
+		add("scaler", period, func() { s.specs[scaled] = 6 - s.rows[scaled] })
+	case fights:
+		add("scaler", period*3/4, func() { s.specs[scaled] = min(s.specs[scaled]+1, 8) })
+		add("syncer", period, func() { s.specs[scaled] = 2 })
 	}
 }
 
@@ -169,6 +242,12 @@ func (l loop) build(b *simtest.Bed[*ticket]) {
 	}
 	const store, mirror = 1, 2
 	edit := func() { s.specs[s.edited()]++ }
+	pass := func(seen int64) {
+		if l.Editor == "pass" {
+			s.specs[s.edited()] = s.head
+		}
+		s.pass(seen)
+	}
 	addProcess := func(name string, start func(p *process)) {
 		b.AddProcess(name, func(p *process) {
 			start(p)
@@ -180,6 +259,9 @@ func (l loop) build(b *simtest.Bed[*ticket]) {
 	addProcess("store", func(p *process) {
 		p.Serve = func(_ sim.NodeID, _ *ticket, reply func(*ticket)) { reply(&ticket{version: s.version}) }
 		p.Receive = func(sim.NodeID, *ticket) { edit() }
+		if l.Lists {
+			p.Every(2*sim.Second, func() { _ = slices.Sorted(maps.Keys(s.rows)) })
+		}
 		if l.Reads == "mirror" {
 			p.Every(l.Period/2, func() { p.Datagram(mirror, &ticket{version: s.version}) })
 		}
@@ -192,18 +274,32 @@ func (l loop) build(b *simtest.Bed[*ticket]) {
 		})
 	}
 	addProcess("loop", func(p *process) {
+		isEnrolled := false
+		if l.Behaviour == spinsHot {
+			var answer func()
+			answer = func() { s.replace(0); p.After(10*sim.Millisecond, answer) }
+			p.After(l.Boot, answer)
+		}
 		p.Every(l.Look, func() {
+			if s.isBooted = b.Now().Sub(0) >= l.Boot; s.isBooted && !isEnrolled {
+				isEnrolled = true
+				s.enrolments++
+			}
 			if l.Look < l.Period && b.Now().Sub(s.passedAt) < l.Period {
 				return
 			}
 			s.passedAt = b.Now()
 			if l.Reads == "" {
-				s.pass(s.version)
+				pass(s.version)
 				return
 			}
 			p.Request(map[string]sim.NodeID{"store": store, "mirror": mirror}[l.Reads], &ticket{}, l.Look, func(seen *ticket, ok bool) {
 				if ok {
-					s.pass(seen.version)
+					s.unanswered = 0
+					pass(seen.version)
+				} else if l.Behaviour == panicsInLag {
+					_ = make([]int, max(1, 20*sim.Minute/l.Period))[s.unanswered]
+					s.unanswered++
 				}
 			})
 		})
@@ -213,20 +309,30 @@ func (l loop) build(b *simtest.Bed[*ticket]) {
 		b.Op("edit", 1, func(int) { edit() })
 	case "user":
 		addProcess("user", func(p *process) { p.Every(l.EditEvery, func() { p.Datagram(store, &ticket{}) }) })
+	case "pass":
+		addProcess("user", func(p *process) { p.Every(l.EditEvery, func() { s.head++ }) })
 	}
+	s.addScalers(b)
 	b.Stable("the rows", func() (value, wanted any) { return s.rows, s.specs })
 }
 
-// mistake searches the loop with the default configuration, and says what is wrong with the verdict.
-func (l loop) mistake() string {
-	r := simtest.Run(simtest.Config{}, l.build)
-	switch f := r.Finding; {
-	case f != nil && (l.want() == "" || !strings.Contains(f.Text, l.want())):
-		return "wrong finding: " + f.Text
-	case f == nil && l.want() != "":
+// mistake tests the loop with the default configuration, and says what is wrong with the verdict.
+func (l loop) mistake(tb testing.TB) string {
+	tb.Helper()
+	r := &testRun{TB: tb}
+	simtest.Test(r, simtest.Config{Dir: tb.TempDir()}, l.build)
+	for _, cleanup := range r.cleanups {
+		cleanup()
+	}
+	switch output := strings.Join(strings.Fields(r.output), " "); {
+	case r.failed && l.want() != "" && strings.Contains(output, l.want()):
+		return ""
+	case strings.Contains(output, "not checked"):
+		return "no verdict: " + output
+	case r.failed:
+		return "wrong finding: " + output
+	case l.want() != "":
 		return "missed"
-	case f == nil && strings.Contains(r.String(), "not checked"):
-		return "not checked"
 	}
 	return ""
 }
@@ -234,11 +340,11 @@ func (l loop) mistake() string {
 func TestGeneratedLoopsGetTheRightVerdict(t *testing.T) {
 	for seed, left := 0, longtest.OrAtNight(longtest.Or(6, 30), 200); left > 0; seed++ {
 		l := loops.Example(seed)
-		if isCostly := l.Keys > 100 || l.Look < 5*sim.Second; isCostly && !longtest.IsNight() {
+		if isCostly := l.Keys > 100 || l.Look < 5*sim.Second || l.Lists || l.Behaviour == spinsHot; isCostly && !longtest.IsNight() {
 			continue
 		}
 		left--
-		if mistake := l.mistake(); mistake != "" {
+		if mistake := l.mistake(t); mistake != "" {
 			t.Errorf("%+v: %s", l, mistake)
 		}
 	}
@@ -246,21 +352,25 @@ func TestGeneratedLoopsGetTheRightVerdict(t *testing.T) {
 
 var firstLoop = flag.Int("first-loop", 1000, "the seed of the first loop of BenchmarkGeneratedLoops")
 
-// BenchmarkGeneratedLoops searches another loop in each iteration, and prints the CPU time and the verdict of each.
+// BenchmarkGeneratedLoops tests another loop in each iteration, and prints the CPU time and the verdict of each. A
+// faulty loop is in time if it is reported within 10 CPU seconds, and a correct one if it passes within 20.
 func BenchmarkGeneratedLoops(b *testing.B) {
-	seed, right, slowest := *firstLoop, 0, time.Duration(0)
+	seed, right, inTime, slowest := *firstLoop, 0, 0, map[bool]time.Duration{}
 	for ; b.Loop(); seed++ {
 		l, start := loops.Example(seed), cpuTime()
-		mistake := l.mistake()
-		took := cpuTime() - start
+		mistake := l.mistake(b)
+		took, isFaulty := cpuTime()-start, l.want() != ""
 		if mistake == "" {
 			right++
 		}
-		if l.want() != "" {
-			slowest = max(slowest, took)
+		if took <= 10*time.Second || !isFaulty && took <= 20*time.Second {
+			inTime++
 		}
+		slowest[isFaulty] = max(slowest[isFaulty], took)
 		fmt.Printf("loop %d\t%.3f\t%+v\t%s\n", seed, took.Seconds(), l, mistake)
 	}
 	b.ReportMetric(float64(right), "right")
-	b.ReportMetric(slowest.Seconds(), "s/slowest-spin")
+	b.ReportMetric(float64(inTime), "in-time")
+	b.ReportMetric(slowest[true].Seconds(), "s/slowest-faulty")
+	b.ReportMetric(slowest[false].Seconds(), "s/slowest-correct")
 }

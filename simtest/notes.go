@@ -1,6 +1,7 @@
 package simtest
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"path/filepath"
@@ -19,6 +20,8 @@ type gaps struct {
 	timers    map[timerName]bool    // whether each has fired in any run
 	unproven  map[string]busiestRun // by the name of the check
 	unchecked map[string]string     // why a run has left a Stable check without a verdict, by its name
+	growing   map[string]bool       // the Stable checks that have grown during faults which the test limits
+	skimmed   int                   // see runOptions.skims
 	shortened int                   // see outcome.shortened
 }
 
@@ -31,14 +34,14 @@ type busiestRun struct {
 
 // add takes the outcome of a run. limitsFaults says that no fault of the search can last.
 func (g *gaps) add(seed sim.Seed, o *outcome, limitsFaults bool) {
+	g.addUnchecked(seed, o)
 	for _, s := range o.series {
-		reason := s.unchecked
-		if reason == "" && limitsFaults && s.isStable() && s.edits == 0 && len(s.growthInFaults) > 2*toleratedChanges {
-			reason = "it grew during the faults, which Config.Longest or Config.Span ends; unset both to see if that goes on"
+		if limitsFaults && s.isStable() && s.edits == 0 && len(s.growthInFaults) > 2*toleratedChanges {
+			g.growing[s.name] = true
 		}
-		if reason != "" && g.unchecked[s.name] == "" {
-			g.unchecked[s.name] = fmt.Sprintf("%q was not checked with seed %s: %s", s.name, seed, reason)
-		}
+	}
+	if o.isSkimmed {
+		g.skimmed++
 	}
 	for name, hasFired := range o.timers {
 		g.timers[name] = g.timers[name] || hasFired
@@ -53,10 +56,40 @@ func (g *gaps) add(seed sim.Seed, o *outcome, limitsFaults bool) {
 	}
 }
 
+// lacksVerdict reports whether s is a Stable check that a run has neither passed nor failed.
+func (s series) lacksVerdict() bool {
+	return s.unchecked != "" && s.isStable() && !s.changing.isViolated && !s.growing.isViolated
+}
+
+func (g *gaps) addUnchecked(seed sim.Seed, o *outcome) {
+	for _, s := range filter(o.series, series.lacksVerdict) {
+		g.unchecked[s.name] = cmp.Or(g.unchecked[s.name], fmt.Sprintf("with seed %s, %s", seed, s.unchecked))
+	}
+}
+
+const remedyForStable = "Declare the edits with Bed.Op, or give them a timer of their own. If a run was too short, " +
+	"raise Config.Events or set Config.Settle."
+
+// missingVerdict returns a finding for the first Stable check that the run of p has left without a verdict, or nil.
+func (o *outcome) missingVerdict(p *Plan) *Finding {
+	i := slices.IndexFunc(o.series, series.lacksVerdict)
+	if i < 0 {
+		return nil
+	}
+	f := newFinding(p, builtinViolation(o.series[i].name, "not checked: "+o.series[i].unchecked+"\n"+remedyForStable))
+	f.lacksRerun = true
+	return f
+}
+
 // notes returns a note for each gap. injected counts the directives by their verbs.
 func (g *gaps) notes(injected map[string]int) (notes []cli.Note) {
-	for _, text := range slices.Sorted(maps.Values(g.unchecked)) {
-		notes = append(notes, cli.Remark(cli.OneRun, "%s", text))
+	for _, name := range slices.Sorted(maps.Keys(g.growing)) {
+		notes = append(notes, cli.Remark(cli.Exempted, "%q grew during the faults, which Config.Longest or Config.Span ends; "+
+			"unset both to see if that goes on", name))
+	}
+	if g.skimmed > 0 {
+		notes = append(notes, cli.Remark(cli.Limit, "to save time, %s only sampled the Stable values",
+			cli.Plural(g.skimmed, "run")))
 	}
 	for _, name := range slices.Sorted(maps.Keys(g.unproven)) {
 		run := g.unproven[name]

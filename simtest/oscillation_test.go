@@ -121,15 +121,16 @@ func TestStable(t *testing.T) {
 		read reader
 		want string
 	}{
-		"flaps during a fault":     {func(_, down int) (any, any) { return down % 2, nil }, "returning to earlier values"},
-		"flaps for a while":        {func(s, _ int) (any, any) { return []int{min(s, 90) % 3}, nil }, "returning to earlier values"},
-		"is replaced in a fault":   {func(_, down int) (any, any) { return down, nil }, "without faults has 0"},
-		"is replaced now and then": {func(s, _ int) (any, any) { return s / 100, nil }, "after the last fault"},
-		"flaps beside edits":       {func(s, down int) (any, any) { return down % 2, s / 50 }, "oscillation"},
-		"changes with a fault":     {func(_, down int) (any, any) { return min(down, 8) % 2, nil }, ""},
-		"follows what is wanted":   {func(s, _ int) (any, any) { return s % 2, s / 3 }, ""},
-		"works off a backlog":      {func(s, _ int) (any, any) { return min(max(s, 100), 200) % 2, min(s, 100) }, ""},
-		"approaches its goal":      {func(s, _ int) (any, any) { return min(s, 200), 200 }, ""},
+		"flaps during a fault":      {func(_, down int) (any, any) { return down % 2, nil }, "returning to earlier values"},
+		"flaps for a while":         {func(s, _ int) (any, any) { return []int{min(s, 90) % 3}, nil }, "returning to earlier values"},
+		"is replaced in a fault":    {func(_, down int) (any, any) { return down, nil }, "without faults has 0"},
+		"is replaced now and then":  {func(s, _ int) (any, any) { return s / 100, nil }, "after the last fault"},
+		"flaps beside edits":        {func(s, down int) (any, any) { return down % 2, s / 50 }, "oscillation"},
+		"changes with a fault":      {func(_, down int) (any, any) { return min(down, 8) % 2, nil }, ""},
+		"follows what is wanted":    {func(s, _ int) (any, any) { return s / 3 % 2, s / 3 }, ""},
+		"may follow what is wanted": {func(s, _ int) (any, any) { return s % 2, s / 3 }, "not checked"},
+		"works off a backlog":       {func(s, _ int) (any, any) { return min(max(s, 100), 200) % 2, min(s, 100) }, ""},
+		"approaches its goal":       {func(s, _ int) (any, any) { return min(s, 200), 200 }, ""},
 	} {
 		expectFinding(t, name, replay(t, simtest.Config{}, outage, c.read.build), c.want)
 	}

@@ -11,7 +11,7 @@ import (
 )
 
 // A slow loop may do nothing in the few minutes of a run, and only then begin to spin. This file chooses the runs that
-// wait although nothing changes, and adds those in which a fault never heals. Both cost as much as dozens of other
+// wait although nothing changes, and adds those whose faults come late or never heal. Both cost as much as dozens of other
 // runs, so each kind has a share of the work of the search.
 
 const (
@@ -30,13 +30,16 @@ const (
 // The shares, in percent of the work of the ordinary runs.
 const (
 	patientShare   = 8
-	lastingShare   = 25
+	longShare      = 35
 	suspectedShare = 5
 )
 
+// A search whose runs have cost more than workPerRun each, after a head start, skims them until they have not.
+const workPerRun, headStart = 12_000, 3_000_000
+
 // A waitBudget counts the work of a search, in the unit of outcome.cost.
 type waitBudget struct {
-	ordinary, patient, lasting, suspected uint64
+	allowed, ordinary, patient, long, suspected uint64
 }
 
 // cost returns the work of a run, in about the time that an event takes.
@@ -56,8 +59,10 @@ func (s *subject[M]) checkWithinBudget(p *Plan, options checkOptions) *outcome {
 	case p.Seed%timerPatienceEvery == 1:
 		options.patience = s.config.Settle / 2
 	}
-	options.skipsKnown = true
+	b.allowed += workPerRun
+	options.skipsKnown, options.skims = true, s.isOverBudget()
 	o := s.check(p, options)
+	s.first = cmp.Or(s.first, o)
 	b.ordinary += o.ordinaryCost
 	if options.patience >= usualPatience {
 		b.patient += o.cost() - o.ordinaryCost
@@ -65,42 +70,80 @@ func (s *subject[M]) checkWithinBudget(p *Plan, options checkOptions) *outcome {
 	return o
 }
 
+func (s *subject[M]) isOverBudget() bool {
+	return s.first != nil && s.config.Seeds > 1 && s.work > headStart+s.budget.allowed
+}
+
+// firstChanges returns when the Stable values have changed in the first run of the search, after its last edit.
+func (s *subject[M]) firstChanges() (times []sim.Time) {
+	for _, all := range filter(s.first.series, series.isStable) {
+		times = slices.Concat(times, all.changing.times, all.growing.times)
+	}
+	return times
+}
+
 // mayLetFaultsLast reports whether the outcome has a Stable check, and the test does not limit its faults.
 func (s *subject[M]) mayLetFaultsLast(o *outcome) bool {
 	return s.stated.Span == 0 && s.stated.Longest == 0 && slices.ContainsFunc(o.series, series.isStable)
 }
 
-// generateLasting is like generateLag, but its link never heals. Consecutive seeds take the links in turn. It returns
-// nil if the budget does not allow the plan. The first round may use the work that the remaining seeds will earn.
-func (s *subject[M]) generateLasting(first *Plan, o *outcome, ops []op, seedsRun int) *Plan {
-	s.slowUsage = cmp.Or(s.slowUsage, o.usageWithWait, o.usage) // A slow loop uses its links only in a long run.
-	if !s.mayLetFaultsLast(o) {
-		return nil
-	}
+// generateLong returns a plan of the seed with a long wait, or nil if the budget does not allow one. Consecutive seeds
+// take turns: each link lags for ever, and then each host is restarted after the loop has had time to boot. The first
+// round may use the work that the remaining seeds will earn.
+func (s *subject[M]) generateLong(first *Plan, o *outcome, ops []op, seedsRun int) *Plan {
 	slow := *o
-	slow.usage = s.slowUsage
+	slow.usage = cmp.Or(s.first.usageWithWait, o.usage) // A slow loop uses its links only in a long run.
+	var links []harness.Pair
+	var hosts []string
 	p := s.generateLag(first, &slow, ops)
-	if p == nil {
-		return nil
+	if p != nil {
+		links = slow.usage.pairs("cut")
 	}
-	links, earned := slow.usage.pairs("cut"), s.budget.ordinary
-	if seedsRun <= len(links) {
+	if slices.Contains(s.config.Faults, "crash") {
+		hosts = except(o.usage.hosts, s.config.Immune)
+	}
+	n, earned := len(links)+len(hosts), s.budget.ordinary
+	if seedsRun <= n {
 		const plansPerSeed = 4 // Each earlier seed has had two of them, and this one its first.
 		earned *= uint64(plansPerSeed * max(min(s.config.Seeds, seedsPerBatch), seedsRun) / (2*seedsRun - 1))
 	}
-	if s.budget.lasting > earned*lastingShare/100 {
+	if n == 0 || !s.mayLetFaultsLast(o) || s.budget.long > earned*longShare/100 {
 		return nil
 	}
-	turn, n := uint64(p.Seed-1), uint64(len(links))
+	turn, isPlain := int(uint64(first.Seed-1)%uint64(n)), uint64(first.Seed-1)/uint64(n)%4 == 0
+	if turn >= len(links) {
+		return s.lateRestart(first, o, hosts[turn-len(links)], isPlain)
+	}
 	d := &p.Steps[slices.IndexFunc(p.Steps, isLag)]
-	if turn/n%4 == 0 { // A loop that has work only at its start is the most easily missed.
+	if isPlain { // A loop that has work only at its start is the most easily missed.
 		d.At = 0
 		if slices.Contains(s.config.Faults, "cut") {
 			d.Verb, d.Span = "cut", 0
 		}
 	}
-	d.Pairs, d.For, p.neverHeals = []harness.Pair{links[turn%n]}, 0, true
+	d.Pairs, d.For, p.neverHeals = []harness.Pair{links[turn]}, 0, true
 	p.sort()
+	return p
+}
+
+// lateRestart returns a plan that restarts a host as late as a run that is as busy as o can afford. Unless it is plain,
+// it has the faults of first too, and begins earlier: soon after a change of the first run, if that has any.
+func (s *subject[M]) lateRestart(first *Plan, o *outcome, host string, isPlain bool) *Plan {
+	p, rng := first.clone(), first.Seed.Stream("plan/late")
+	start := sim.Time(s.affordable(o, usualPatience))
+	times := filter(s.firstChanges(), func(at sim.Time) bool { return at < start })
+	switch {
+	case isPlain:
+		p.Steps = nil
+	case len(times) > 0 && rng.Chance(1, 2):
+		start = pick(&rng, times)
+	default:
+		start >>= rng.Below(6)
+	}
+	p.Steps = slices.Insert(p.Steps, 0, directive{Verb: "crash", Nodes: []string{host}, For: sim.Second})
+	for i := range p.Steps {
+		p.Steps[i].At += start - start%sim.Time(sim.Second) + sim.Time(sim.Second)
+	}
 	return p
 }
 
@@ -156,14 +199,19 @@ func (p *Plan) withoutFaults() *Plan {
 	return calm
 }
 
-// trialOfLasting returns the run of a plan that never heals, which adds its work to spent. If the plan also fails
-// without its faults, the trial returns that form.
-func (s *subject[M]) trialOfLasting(p *Plan, patience sim.Duration, spent *uint64, report *Report) trial {
+// trialOfLong returns the run of a plan with a long wait, which adds its work to spent. If the plan also fails without
+// its faults, the trial returns that form.
+func (s *subject[M]) trialOfLong(p *Plan, patience sim.Duration, spent *uint64, report *Report) trial {
 	return func() (*Plan, *outcome) {
-		options := checkOptions{patience: patience, skipsKnown: true}
+		options := checkOptions{patience: patience, skipsKnown: true, skims: s.isOverBudget()}
 		o := s.check(p, options)
 		*spent += o.cost()
-		report.lasting++
+		if p.neverHeals {
+			report.lasting++
+		} else {
+			report.late++
+			o.violations = filter(o.violations, func(v *violation) bool { return !v.is(Limit) }) // It is for shorter runs.
+		}
 		s.count(report, p.Seed, p.Steps, o)
 		if !slices.ContainsFunc(o.violations, isSpin) {
 			return p, o

@@ -75,29 +75,47 @@ func linearizeUntil(m *porcupine.Model, calls []*Call, line int) porcupine.Check
 		}
 	}
 	steps, panicked := 0, ""
-	step := func(state, input, _ any) (ok bool, next any) {
+	// Porcupine calls the model in a goroutine of its own, where a panic would end the process.
+	guard := func(describe func(value any) string) {
+		if v := recover(); v != nil && panicked == "" {
+			panicked = describe(v)
+		}
+	}
+	in := func(function string) func(any) string {
+		return func(v any) string { return fmt.Sprintf("%s of the model panicked: %v", function, v) }
+	}
+	guarded := porcupine.Model{
+		Init: func() any { defer guard(in("Init")); return m.Init() },
+		Equal: func(a, b any) bool {
+			defer guard(in("Equal"))
+			return m.Equal == nil && a == b || m.Equal != nil && m.Equal(a, b)
+		},
+	}
+	if m.Hash != nil {
+		guarded.Hash = func(state any) uint64 { defer guard(in("Hash")); return m.Hash(state) }
+	}
+	guarded.Step = func(state, input, _ any) (ok bool, next any) {
 		c := input.(*Call)
 		steps++
 		if steps > maxModelSteps || panicked != "" { // Refusing every step makes Porcupine give up.
 			return false, state
 		}
-		defer func() { // Porcupine calls step in a goroutine of its own, where a panic would end the process.
-			if v := recover(); v != nil {
-				panicked = fmt.Sprintf("%v\nthe input was %+v, and the output %+v", v, c.input, c.output)
-			}
-		}()
-		if m.Step != nil {
-			ok, next = m.Step(state, c.input, c.output)
-		} else {
+		defer guard(func(v any) string {
+			return fmt.Sprintf("%s\nthe input was %+v, and the output %+v (an unfinished operation has the output nil)",
+				in("Step")(v), c.input, c.output)
+		})
+		if m.StepContext != nil {
 			ok, next = m.StepContext(context.Background(), state, c.input, c.output)
+		} else {
+			ok, next = m.Step(state, c.input, c.output)
 		}
 		if !ok && c.op.Return.Line > line {
 			return true, state
 		}
 		return ok, next
 	}
-	legal := porcupine.CheckOperations(porcupine.Model{Init: m.Init, Equal: m.Equal, Hash: m.Hash, Step: step}, ops)
-	sim.Assert(panicked == "", "Step of the model panicked: %s (an unfinished operation has the output nil)", panicked)
+	legal := porcupine.CheckOperations(guarded, ops)
+	sim.Assert(panicked == "", "%s", panicked)
 	switch {
 	case legal:
 		return porcupine.Ok

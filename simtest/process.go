@@ -18,6 +18,8 @@ type Process[M sim.Canonical] struct {
 	timers     []*processTimer // by ID; nil if the ID is free
 	freeTimers []sim.TimerID
 	pending    map[sim.OpID]func(M) // by the tag of the reply
+	roots      uint64               // the latest timerKey.root that it has made up
+	firing     *processTimer
 }
 
 type processTimer struct {
@@ -35,7 +37,9 @@ func (b *Bed[M]) AddProcess(name string, start func(p *Process[M])) sim.NodeID {
 		n := &processNode[M]{process: Process[M]{
 			bed: b, out: sim.NewOutbox[M](nil), now: b.Now(), pending: map[sim.OpID]func(M){},
 		}}
-		disk := b.Disk(b.hostNames().Hosts([]string{name})[0])
+		id := b.hostNames().Hosts([]string{name})[0]
+		disk := b.Disk(id)
+		n.process.roots = uint64(id) << 32
 		for _, slot := range disk.Slots(0) {
 			record, _ := disk.Get(0, slot)
 			n.process.log = append(n.process.log, record)
@@ -67,7 +71,15 @@ func (p *Process[M]) arm(delay sim.Duration, t *processTimer) (stop func()) {
 	id := p.freeTimers[0]
 	p.freeTimers, p.timers[id] = p.freeTimers[1:], t
 	p.outbox().Arm(id, delay)
-	t.root = p.bed.rootOfNewTimer()
+	switch h := p.bed.hold; {
+	case h != nil && h.current.timer != nil:
+		t.root = h.current.timer.root
+	case p.firing != nil:
+		t.root = p.firing.root
+	default:
+		p.roots++
+		t.root = p.roots
+	}
 	p.bed.recordTimer(t.name, false)
 	return func() {
 		if p.timers[id] == t {
@@ -90,7 +102,9 @@ func (p *Process[M]) expire(id sim.TimerID) {
 	if t.period == 0 {
 		p.release(id)
 	}
+	p.firing = t
 	t.fire()
+	p.firing = nil
 	if t.period > 0 {
 		p.out.Arm(id, t.period)
 	}

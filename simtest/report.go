@@ -30,6 +30,7 @@ type Report struct {
 	lagging                     int // runs with a lagging link
 	longLags                    int // those of them that were repeated with a longer lag
 	lasting                     int // runs with a fault that never heals
+	late                        int // runs whose faults begin after Config.Span
 	gaps                        gaps
 	histories, checkedHistories int
 	canonGap                    string // see subject.canonGap
@@ -54,6 +55,9 @@ func (r *Report) String() string {
 	}
 	if r.lasting > 0 {
 		further += fmt.Sprintf(", %d with a fault that never heals", r.lasting)
+	}
+	if r.late > 0 {
+		further += fmt.Sprintf(", %d with late faults", r.late)
 	}
 	if r.Lossy > 0 {
 		further += fmt.Sprintf(", %d rerun with lost datagrams", r.Lossy)
@@ -94,6 +98,7 @@ type Finding struct {
 	beginning   []string             // the trace around the beginning of a failure of liveness
 	width       int                  // of the explanation; 0 is that of a page
 	lacksRerun  bool                 // a stuck step has prevented the run that At and Event come from
+	goesOn      bool                 // At and Event are those of an early change of a Stable value, which has failed later
 }
 
 // String renders the finding with its trace.
@@ -148,6 +153,9 @@ func (f *Finding) format(plan string, steps int) string {
 	fmt.Fprintf(&b, "seed %s, %s%s: %s\n", f.Seed, f.Property, evidence, redact.Text(f.Text))
 	// A run that hung is neither shrunk nor rerun, so it has no such details.
 	if f.Property != Stuck && !f.lacksRerun {
+		if f.goesOn {
+			b.WriteString("its first changes are shown, the last ")
+		}
 		fmt.Fprintf(&b, "at %s, event %d", display.Time(f.At), f.Event)
 		if wasShrunk := f.Plays > 0; wasShrunk {
 			fmt.Fprintf(&b, "; %s in %s", cli.Shrunk(f.From, steps), cli.Plural(f.Plays, "run"))

@@ -92,6 +92,8 @@ type outcome struct {
 	// The wait for the Stable checks is no part of digest, state, events and at, unless the run is stopped in it.
 	waitedEvents  uint64
 	waitedTime    sim.Duration
+	hold          *hold  // of the wait
+	isSkimmed     bool   // see runOptions.skims
 	usageWithWait *usage // only with runOptions.recordUsage and fullPatience
 	valuesRead    uint64 // by the Stable checks
 	ordinaryCost  uint64 // see cost; it is without the wait
@@ -139,9 +141,13 @@ type runOptions[M sim.Canonical] struct {
 	// onChange, if not nil, is called when the result of an Eventually check or a key of a Stable value has changed.
 	onChange func(check int, key uint64, value string)
 
-	waits      bool         // see holdAndWait
-	patience   sim.Duration // for which the run waits even if nothing changes
-	keepsEdits bool         // the wait holds nothing
+	waits    bool         // see holdAndWait
+	patience sim.Duration // for which the run waits even if nothing changes
+	probe    *probe       // if not nil, the wait is an experiment
+	// skims makes the run read only a sample of a large Stable value from its start. Without patience, it does not wait
+	// either while no key changes often and the first run of the search was still at work, which it was until busyUntil.
+	skims     bool
+	busyUntil sim.Time
 	// isKnown, if not nil, reports whether the search has found this failure of a Stable check, so that no run need wait.
 	isKnown func(check int, err error) bool
 	shown   []moment // the changes that a finding shows; a long run is traced only near them
@@ -153,6 +159,7 @@ func runInline[M sim.Canonical](s *subject[M], p *Plan, options runOptions[M], e
 	b := newBed[M](s.config, p)
 	o = &outcome{}
 	r := &runner[M]{runOptions: options, config: s.config, bed: b, plan: p, outcome: o, events: events}
+	r.roles, b.beforeStep = s.roles, r.readBeforeStep
 	r.hasStatedSettle, r.renamings, b.shown = s.stated.Settle != 0, s.renamings, options.shown
 	defer func() {
 		if v := recover(); v != nil {
@@ -261,8 +268,10 @@ type runner[M sim.Canonical] struct {
 
 	hasStatedSettle      bool
 	renamings            []renaming
+	roles                map[timerKey]role
 	lastRead             uint64 // the event after which the Stable values were last read
 	valuesPerRead        int
+	load                 uint64 // its sum over the events of the wait, which is the work of hosts that list all objects
 	operationsAtEdit     int
 	isWaiting            bool
 	violationsBeforeWait int
@@ -305,6 +314,9 @@ func (r *runner[M]) run() {
 	}
 	if r.plan.neverHeals { // The other checks are not written for such a run.
 		r.bed.always, r.bed.histories = nil, nil
+	}
+	if len(r.bed.stable) == 0 {
+		r.bed.beforeStep = nil
 	}
 	r.invariantErrors = make([]string, len(r.bed.always))
 	r.outcome.series = r.bed.newSeries(r.plan)
@@ -484,7 +496,7 @@ func (r *runner[M]) checkInvariants() bool {
 			return false
 		}
 	}
-	return r.evalStable()
+	return r.skipsRead() || r.evalStable()
 }
 
 // checkLiveness runs the world after the faults have ended. Every Eventually check must become true within

@@ -1,6 +1,7 @@
 package simtest
 
 import (
+	"cmp"
 	"slices"
 
 	"gyre/sim"
@@ -17,7 +18,6 @@ const (
 )
 
 type sampler struct {
-	from    uint64 // the first event after which a read may be skipped
 	skipped uint64 // the latest such event
 	due     uint64 // the latest event that is in the sample
 	next    map[stepSource]uint64
@@ -33,8 +33,15 @@ type stepSource struct {
 func (r *runner[M]) stride() uint64 { return uint64(r.valuesPerRead) }
 
 func (r *runner[M]) isSampling() bool {
-	event := r.bed.Events()
-	return r.valuesPerRead > smallValues && event >= r.sampler.from && !isNear(r.shown, event, 0)
+	event, h := r.bed.Events(), r.bed.hold
+	switch {
+	case r.valuesPerRead <= smallValues, h != nil && h.isOpen, isNear(r.shown, event, 0):
+		return false
+	case r.isWaiting:
+		return r.skims || event >= r.outcome.events+exactEvents
+	}
+	isLate := len(r.plan.Steps) > 0 && r.bed.Now() < r.plan.Steps[0].At && r.bed.Now() > sim.Time(r.config.Span)
+	return r.skims || isLate && event >= exactEvents
 }
 
 // readBeforeStep decides whether a step is in the sample. If so, it first catches up with the steps before it, so that
@@ -43,8 +50,9 @@ func (r *runner[M]) readBeforeStep(host, from sim.NodeID) {
 	if !r.isSampling() {
 		return
 	}
-	s, h, event := &r.sampler, r.bed.hold, r.bed.Events()
-	source := stepSource{host, from, h.current.timer}
+	s, h, event := &r.sampler, cmp.Or(r.bed.hold, &hold{}), r.bed.Events()
+	current := h.current
+	source := stepSource{host, from, current.timer}
 	if event < s.next[source] {
 		return
 	}
@@ -53,7 +61,7 @@ func (r *runner[M]) readBeforeStep(host, from sim.NodeID) {
 	}
 	// A fixed stride could be a multiple of the length of a cycle.
 	s.due, s.next[source] = event, event+r.stride()/2+combine(event, 0)%r.stride()
-	if current := h.current; s.skipped > r.lastRead {
+	if s.skipped > r.lastRead {
 		h.endStep()
 		r.evalStable()
 		h.current = current
@@ -65,7 +73,8 @@ func (r *runner[M]) skipsRead() bool {
 	if !r.isSampling() || r.sampler.due == r.bed.Events() {
 		return false
 	}
-	r.sampler.skipped = r.bed.Events()
+	r.sampler.skipped, r.outcome.isSkimmed = r.bed.Events(), r.skims
+	r.bed.hold.endStep()
 	return true
 }
 

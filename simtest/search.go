@@ -5,6 +5,7 @@ import (
 	"iter"
 	"slices"
 
+	"gyre/internal/finding"
 	"gyre/internal/harness"
 	"gyre/sim"
 )
@@ -25,7 +26,8 @@ type trial = func() (*Plan, *outcome)
 // search proposes the runs of Test and Run, which count themselves in report. Each must be made before the next is
 // asked for. Each seed has a plan of scattered faults and, if the faults allow it, one of outages and one with a
 // lagging link. If the loss of datagrams is enabled, the first is run again with a few of them lost. The last two
-// kinds are collected, and made in batches. For a Stable check, some plans are also run with a fault that never heals.
+// kinds are collected, and made in batches. For a Stable check, some plans are also run with a fault that never heals,
+// or comes late.
 func (s *subject[M]) search(report *Report) iter.Seq[trial] {
 	return func(yield func(trial) bool) {
 		var lossy, lagging []trial // the current batch
@@ -39,7 +41,7 @@ func (s *subject[M]) search(report *Report) iter.Seq[trial] {
 				lasting = s.suspectedLasting(p, o)
 				return p, o
 			}) && (long == nil || yield(s.trialOfLongLag(long, report))) &&
-				(lasting == nil || yield(s.trialOfLasting(lasting, longestLag, &s.budget.suspected, report)))
+				(lasting == nil || yield(s.trialOfLong(lasting, longestLag, &s.budget.suspected, report)))
 		}
 		for n := range s.config.Seeds {
 			var outages, lag, lasting *Plan
@@ -51,7 +53,7 @@ func (s *subject[M]) search(report *Report) iter.Seq[trial] {
 				}
 				if o.usage != nil {
 					outages, lag = generateOutages(s.config, p, o.usage, b.ops), s.generateLag(p, o, b.ops)
-					lasting = s.generateLasting(p, o, b.ops, n+1)
+					lasting = s.generateLong(p, o, b.ops, n+1)
 				}
 				return p, o
 			}
@@ -65,7 +67,7 @@ func (s *subject[M]) search(report *Report) iter.Seq[trial] {
 					return lag, o
 				})
 			}
-			if lasting != nil && !yield(s.trialOfLasting(lasting, usualPatience, &s.budget.lasting, report)) {
+			if lasting != nil && !yield(s.trialOfLong(lasting, usualPatience, &s.budget.long, report)) {
 				return
 			}
 			if (n+1)%seedsPerBatch != 0 && n < s.config.Seeds-1 && !s.isTimed {
@@ -112,7 +114,7 @@ func (s *subject[M]) aimFaults(p *Plan, b *Bed[M]) *outcome {
 		return nil
 	}
 	probe := s.runOnce(p, runOptions[M]{
-		recordUsage: true, skipsSettle: true, stopAt: never,
+		recordUsage: true, skipsSettle: true, skims: true, stopAt: never,
 		until: func(b *Bed[M]) bool { return b.Events()%64 == 0 && !slices.ContainsFunc(p.Steps, b.usage.isWasted) },
 	})
 	if probe.last().is(Stuck) {
@@ -157,6 +159,7 @@ func (s *subject[M]) runLossy(p *Plan, report *Report) *outcome {
 func newReport() *Report {
 	return &Report{Drawn: map[string]int{}, gaps: gaps{
 		timers: map[timerName]bool{}, unproven: map[string]busiestRun{}, unchecked: map[string]string{},
+		growing: map[string]bool{},
 	}}
 }
 
@@ -181,27 +184,37 @@ type checkOptions struct {
 
 	patience   sim.Duration // see runOptions
 	skipsKnown bool         // see runOptions.isKnown
+	skims      bool         // see runOptions
 }
 
 // check runs a plan and returns its outcome. Further runs may add a violation: that a second run differs from the
 // first, or that a check oscillates.
 func (s *subject[M]) check(p *Plan, options checkOptions) *outcome {
 	first := runOptions[M]{
-		waits: true, patience: options.patience,
+		waits: true, patience: options.patience, skims: options.skims,
 		recordUsage: options.record, recordDatagrams: options.record && slices.Contains(s.config.Faults, loseVerb),
 		recordTimers: true, checksAliasing: options.twice || p.Seed%aliasingCheckEvery == 1,
 	}
 	if options.skipsKnown && len(s.known) > 0 {
 		first.isKnown = s.knownIn(p)
 	}
-	o := s.runOnce(p, first)
-	s.dropCausedByHold(p, o)
+	if options.skims {
+		first.busyUntil = slices.Max(append(s.firstChanges(), 0))
+	}
+	o := s.runWithRoles(p, first)
+	if o.isSkimmed && len(o.violations) > 0 && !o.last().is(Stuck) { // Only what a full run confirms is a failure.
+		options.skims = false
+		return s.check(p, options)
+	}
+	if i := slices.IndexFunc(o.series, series.lacksVerdict); i >= 0 {
+		s.known = append(s.known, knownUnrest{i, errUndecided, finding.Cause{Class: relapse}})
+	}
 	switch {
 	case o.stopped:
-	case options.twice && !o.same(s.runOnce(p, runOptions[M]{})):
+	case options.twice && !o.same(s.runOnce(p, runOptions[M]{skims: true, stopAt: never})):
 		o.stopWith(builtinViolation(Determinism, s.describeDivergence(p)))
 	default:
-		holdsEdits := options.twice || p.Seed%holdEvery == 1
+		holdsEdits := (options.twice || p.Seed%holdEvery == 1) && !o.isSkimmed
 		s.addOscillations(p, o, holdsEdits, options.byCount || s.stated.Relapses != 0)
 	}
 	return o

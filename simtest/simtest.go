@@ -47,21 +47,24 @@ func Test[M sim.Canonical](t testing.TB, c Config, build func(*Bed[M])) {
 }
 
 // Run is like Test, but returns a report instead of failing a test. It ignores the flags, and neither reads nor writes
-// files. It runs the plans of each seed until a check fails or the seeds are used up.
+// files. It runs the plans of each seed until a check fails or the seeds are used up. A Stable check without a
+// verdict gives a finding too, if nothing else does.
 func Run[M sim.Canonical](c Config, build func(*Bed[M])) *Report {
 	s := newSubject(&c, build)
 	r := newReport()
 	for run := range s.search(r) {
 		if p, o := run(); o.last() != nil {
 			r.Finding = s.explain(p, o.last(), c.Budget)
-			break
+			return r
+		} else if r.Finding == nil {
+			r.Finding = o.missingVerdict(p)
 		}
 	}
 	return r
 }
 
 // Replay runs one plan, for example that of a finding, without shrinking it. It returns the finding, or nil if all
-// checks hold. An error means that the text of the plan is invalid. If the text is that of a file that Test has saved,
+// checks have a verdict and hold. An error means that the text of the plan is invalid. If the text is that of a file that Test has saved,
 // and several checks fail, Replay returns the failure that the file records.
 func Replay[M sim.Canonical](c Config, plan string, build func(*Bed[M])) (*Finding, error) {
 	plan = textfile.Decode([]byte(plan)) // It may be the content of a file.
@@ -74,7 +77,7 @@ func Replay[M sim.Canonical](c Config, plan string, build func(*Bed[M])) (*Findi
 	}
 	o := s.check(p, checkOptions{twice: true, patience: fullPatience, byCount: s.adoptRules(p, record.Cause, plan)})
 	if len(o.violations) == 0 {
-		return nil, nil
+		return o.missingVerdict(p), nil
 	}
 	recorded := slices.IndexFunc(o.violations, func(v *violation) bool { return record.Cause.SameSymptom(v.cause()) })
 	return s.explain(p, o.violations[max(recorded, 0)], 0), nil
@@ -98,20 +101,23 @@ type subject[M sim.Canonical] struct {
 	saved     []finding.Cause
 	renamings []renaming
 	budget    waitBudget
-	slowUsage *usage // of the first run, with its wait
+	first     *outcome // of the first run, which has a long wait
+	roles     map[timerKey]role
 	known     []knownUnrest
 	unrests   map[string]*violation // the results of findUnrest
-	waited    uint64                // the cost of its runs
+	work      uint64                // the cost of all runs so far
 }
 
 // newSubject fills in the defaults of c, and returns the subject that has it as its configuration.
 func newSubject[M sim.Canonical](c *Config, build func(*Bed[M])) *subject[M] {
-	s := &subject[M]{config: c, stated: *c, build: build, unrests: map[string]*violation{}}
+	s := &subject[M]{config: c, stated: *c, build: build, unrests: map[string]*violation{}, roles: map[timerKey]role{}}
 	*c = c.withDefaults()
 	return s
 }
 
 func (s *subject[M]) hasStatedTail() bool { return s.stated.Tail != 0 }
+
+func (s *subject[M]) workSoFar() uint64 { return s.work }
 
 // buildWorld builds the world of a seed without running it, to learn its hosts and operations. If building panics, it
 // returns the panic as a violation.

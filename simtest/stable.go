@@ -20,6 +20,9 @@ import (
 // about a day of virtual time, if a part of it keeps returning to earlier values, or if a part changes far more often
 // than without the faults. Some runs wait while a link stays cut or slow.
 //
+// A timer that only reacts to the loop is part of it, and is not held. Nor is one that also changes the value: the
+// value must then converge between its edits. If that decides nothing, the check has no verdict, which fails the test.
+//
 // Both values are compared by content, through pointers and including unexported fields. A part of the value that has a
 // String or an Error method has changed only if its text has changed too. Each field, element and map entry is a key
 // with a history of its own, so to move many keys once is progress.
@@ -55,6 +58,7 @@ type stability struct {
 	editedAt     sim.Time
 	hasHostEdits bool // not all edits have come from operations
 
+	gap               gap
 	changing, growing activity
 	growthInFaults    []sim.Time // when value has grown during a fault
 	credits           int        // only for old files; see recordWholeValue
@@ -64,6 +68,7 @@ func newStability(p *Plan) *stability {
 	return &stability{
 		value:    keyTree{isWhole: p.rules == wholeValues, hasNoTexts: p.rules == contentOnly || p.rules == unheldEdits},
 		wanted:   keyTree{isWanted: true, hasNoTexts: true, entries: map[uint64]int{}},
+		gap:      gap{wanted: map[uint64]int{}},
 		changing: activity{err: errUnstable}, growing: activity{err: errGrowing},
 	}
 }
@@ -139,6 +144,7 @@ func (r *runner[M]) evalStable() bool {
 		}
 		if len(changed) > 0 {
 			r.bed.hold.recordChange(r.bed.stepping)
+			s.gap.recordChange(r.bed.Now())
 			if !r.checkKeys(i, changed) {
 				return false
 			}
@@ -152,13 +158,19 @@ func (r *runner[M]) evalStable() bool {
 
 // recordEdit notes that what is wanted has just changed.
 func (r *runner[M]) recordEdit(s *stability) {
+	if h := r.bed.hold; h != nil {
+		inLoop, isReaction := h.recordEdit(r.bed.Now())
+		if isReaction && r.isWaiting || inLoop != nil && !r.judgeGap(s, inLoop) {
+			return
+		}
+	}
+	s.gap.start, s.gap.longestPause, s.gap.busy = r.bed.Now(), 0, 0
 	s.edits, s.editedAt, s.credits = s.edits+1, r.bed.Now(), s.credits+changesPerEdit
 	s.hasHostEdits = s.hasHostEdits || r.bed.operations == r.operationsAtEdit
 	r.operationsAtEdit = r.bed.operations
 	for _, a := range s.activities() {
 		a.restart()
 	}
-	r.bed.hold.recordEdit(r.bed.Now())
 }
 
 // calmSince returns the time of the last fault or edit.
@@ -189,7 +201,7 @@ func (r *runner[M]) checkKeys(i int, changed []changedKey) bool {
 			a.record(h, moment{event.at, r.lastRead, event.event}, calm, calm > r.config.Settle)
 			a.stride = r.stride()
 		}
-		if calm <= r.config.Settle || a.isDecided {
+		if calm <= r.config.Settle || a.isDecided || s.gap.busy > 0 || r.probe != nil {
 			continue
 		}
 		remark := ""
@@ -234,9 +246,9 @@ func (r *runner[M]) violateStable(i int, a *activity, key uint64, remark string,
 	if v.class == transient && a == &s.growing {
 		v.class = duringFault
 	}
+	v.unrest = &unrest{a.err, shown, r.calmSince(s.stability), shown != nil}
 	if shown == nil {
-		shown = []moment{{r.bed.Now(), r.lastRead, r.bed.Events()}}
+		v.unrest.shown = []moment{{r.bed.Now(), r.lastRead, r.bed.Events()}}
 	}
-	v.unrest = &unrest{a.err, shown, r.calmSince(s.stability), r.bed.hold.mayBeNeeded()}
 	return r.violate(v, a.err, remark+r.bed.hold.remark())
 }

@@ -94,7 +94,7 @@ func TestWantedChangesWithItsTextOrItsContent(t *testing.T) {
 		"text":        func(s int) any { return clock{} },
 		"nested text": func(s int) any { return []any{clock{}} },
 	} {
-		expectFinding(t, name, replay(t, c, "", reader(func(s, _ int) (any, any) { clockText = s; return s, wanted(s) }).build), "")
+		expectFinding(t, name, replay(t, c, "", reader(func(s, _ int) (any, any) { clockText = s; return s, wanted(s) }).build), "makes edits")
 	}
 	expectFinding(t, "neither", replay(t, c, "", reader(func(s, _ int) (any, any) { return s, lease{} }).build), "keeps changing")
 }
@@ -182,14 +182,22 @@ func TestProgressIsStable(t *testing.T) {
 			return mapOf(n, func(i int) (int, bool) { return i, i != s/8 }), nil
 		},
 		"a queue outlasts the deadline": func(s, _ int) (any, any) { return min(s, 8*n) % 2, min(s, 4*n) },
-		"each edit is a long ramp":      func(s, _ int) (any, any) { return max(s%20, 20-s%20), s / 10 },
 		"each edit is a rolling update": func(s, _ int) (any, any) { return min(s%15, 10) % 2, s / 15 },
+	} {
+		expectFinding(t, name, replay(t, simtest.Config{}, outage, read.build), "")
+	}
+}
+
+// One timer makes these edits and changes, and leaves no pause between them.
+func TestWhatMayBeProgressIsNoSpin(t *testing.T) {
+	for name, read := range map[string]reader{
+		"each edit is a long ramp": func(s, _ int) (any, any) { return max(s%20, 20-s%20), s / 10 },
 		"each edit restarts another key": func(s, _ int) (any, any) {
 			return map[string]int{"a": s / 3, "b": s % 3}, map[string]int{"a": s / 3, "b": 0}
 		},
 		"a standby takes over the edits": func(s, down int) (any, any) { return []int{(s - down) % 2, down % 2}, s / 2 },
 	} {
-		expectFinding(t, name, replay(t, simtest.Config{}, outage, read.build), "")
+		expectFinding(t, name, replay(t, simtest.Config{}, outage, read.build), "not checked")
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"iter"
+	"maps"
 	"path/filepath"
 	"slices"
 	"testing"
@@ -20,6 +21,9 @@ import (
 
 // variantsPerFinding is the number of plans around a saved one that must pass before its finding counts as fixed.
 const variantsPerFinding = 100
+
+// workAfterFailure is the work for which a search looks for other failures beside a spin, in the unit of outcome.cost.
+const workAfterFailure = 1_000_000
 
 // A planRunner is a subject without the type of its messages. Go compiles generic code again in each package that uses
 // it, so this interface keeps the campaign out of the build of every user's test.
@@ -38,6 +42,7 @@ type planRunner interface {
 	shrinkWithinCause(p, essential *Plan, v *violation) (small *Plan, runs int)
 	describe(p *Plan, v *violation) *Finding
 	hasStatedTail() bool
+	workSoFar() uint64
 	record(run *handover.Run, p *Plan, v *violation)
 }
 
@@ -63,8 +68,10 @@ type planSubject struct {
 	overflowed bool // a run had more violations than it could record
 	isStuck    bool // a step has not returned, so no run can follow
 
-	failing []*violation // of the findings that are certain to fail the test
-	skipped int          // further failures with their symptoms
+	failing    []*violation // of the findings that are certain to fail the test
+	skipped    int          // further failures with their symptoms
+	lastWork   uint64       // at which the search ends, because such a finding makes its runs costly; 0 until there is one
+	isCutShort bool
 }
 
 // A planCase is a plan that was saved, or that fails.
@@ -123,6 +130,7 @@ func (s *planSubject) Replay(_ context.Context, saved *planCase) planResult {
 		return planResult{Doubt: saved.misfit.Error()}
 	}
 	o := s.check(saved.plan, checkOptions{twice: true, patience: fullPatience, byCount: saved.byCount})
+	s.report.gaps.addUnchecked(saved.plan.Seed, o)
 	r := s.result(saved.plan, o, saved)
 	r.Doubt, r.Evidence = o.doubt(saved.cause), "a run goes on after other checks have failed"
 	// A shrunk plan may also fail in ways that no seed does. Those wait until its own failure is fixed or accepted.
@@ -143,7 +151,7 @@ func (s *planSubject) Around(_ context.Context, saved *planCase) campaign.Round[
 	return campaign.Round[*planCase]{Count: variantsPerFinding, Run: func(n uint64) planResult {
 		p := s.vary(saved.plan, &rng)
 		options := checkOptions{twice: true, byCount: saved.byCount}
-		if n%longVariantEvery == 0 && isOfStable(saved.cause) {
+		if n%longVariantEvery == 0 && (isOfStable(saved.cause) || p.neverHeals || saved.cause.IsKind(Panic)) {
 			options.patience = fullPatience
 		}
 		o := s.check(p, options)
@@ -173,7 +181,7 @@ func (s *planSubject) retryWithLongFaults(p *Plan, o *outcome, saved *planCase) 
 	}
 	retried := s.check(long, options)
 	retried.violations = filter(retried.violations, func(v *violation) bool {
-		return v.is(Stuck) || (v.oscillation != nil || long.neverHeals) && saved.cause.SameSymptom(v.cause())
+		return v.is(Stuck) || v.is(Panic) || (v.oscillation != nil || long.neverHeals) && saved.cause.SameSymptom(v.cause())
 	})
 	if len(retried.violations) == 0 {
 		return p, o
@@ -205,7 +213,8 @@ func (s *subject[M]) vary(p *Plan, rng *sim.Stream) *Plan {
 func (s *planSubject) Rounds(context.Context) iter.Seq[campaign.Round[*planCase]] {
 	return intest.OneByOne(func(yield func(func() planResult) bool) {
 		for run := range s.search(s.report) {
-			if !yield(func() planResult { return s.resultOfSeed(run()) }) {
+			s.isCutShort = s.lastWork > 0 && s.workSoFar() > s.lastWork
+			if s.isCutShort || !yield(func() planResult { return s.resultOfSeed(run()) }) {
 				return
 			}
 		}
@@ -261,6 +270,9 @@ func (s *planSubject) noteIfFailing(f *planFailure) {
 	if !mayBeExcused && !isNoted && s.campaign.Judge(f.Occurrence).State != finding.Known {
 		s.failing = append(s.failing, v)
 		s.noteKnown(v, v.cause())
+		if s.lastWork == 0 && (isOfStable(v.cause()) || v.is(Limit) || v.patience > 0) {
+			s.lastWork = s.workSoFar() + workAfterFailure
+		}
 	}
 }
 
@@ -416,6 +428,9 @@ func (s *planSubject) Totals() string {
 	if s.skipped > 0 {
 		text += "\nnot examined until the findings are fixed or accepted: " + cli.Plural(s.skipped, "failure")
 	}
+	if s.isCutShort {
+		text += "\nthe other seeds are not run until the findings are fixed or accepted"
+	}
 	return "\n" + wrapLines(text)
 }
 
@@ -443,6 +458,12 @@ func (s *planSubject) Unfinished() (problems []campaign.Problem) {
 		problems = append(problems, campaign.Problem{
 			Outcome: cli.Inconclusive, Remedy: "List faults that can occur, or none.",
 			Reason: "no fault of Config.Faults had anything to act on: " + faultNeeds,
+		})
+	}
+	for _, name := range slices.Sorted(maps.Keys(s.report.gaps.unchecked)) {
+		problems = append(problems, campaign.Problem{
+			Outcome: cli.Inconclusive, Name: name, Detail: s.report.gaps.unchecked[name], Remedy: remedyForStable,
+			Reason: "their Stable values were not checked", Waiver: s.options.Waiver(s.options.Test+"/"+name, "stable"),
 		})
 	}
 	if s.overflowed {

@@ -1,8 +1,6 @@
 package simtest
 
 import (
-	"slices"
-
 	"gyre/sim"
 )
 
@@ -19,30 +17,6 @@ func (v *violation) concerns(check int, key uint64) bool {
 	return check == v.check && (key == v.key || v.key == anyKey && key != addedKeys)
 }
 
-// dropCausedByHold removes from the outcome o of p each failure whose key stays the same if no timer is held. That
-// timer has then done more than to make edits.
-func (s *subject[M]) dropCausedByHold(p *Plan, o *outcome) {
-	o.violations = slices.DeleteFunc(o.violations, func(v *violation) bool {
-		if v.unrest == nil || !v.unrest.mayNeedTimer {
-			return false
-		}
-		var bed *Bed[M]
-		hasChanged := false
-		s.runOnce(p, runOptions[M]{
-			waits: true, patience: horizon, keepsEdits: true, ignoresCycles: true, stopAt: never,
-			watch: func(b *Bed[M]) func() { bed = b; return func() {} },
-			onChange: func(check int, key uint64, _ string) {
-				hasChanged = hasChanged || v.concerns(check, key) && bed.Now() > v.unrest.calmSince
-			},
-			until: func(b *Bed[M]) bool { return hasChanged || b.Now() > 2*v.unrest.end().at },
-		})
-		if !hasChanged {
-			o.series[v.check].unchecked = "it keeps changing only if the timer that makes the edits is held" + remedyForEdits
-		}
-		return !hasChanged
-	})
-}
-
 // waitUntil returns the options for a run that waits, and ends with the failure v.
 func (s *subject[M]) waitUntil(v *violation) runOptions[M] {
 	return runOptions[M]{
@@ -57,7 +31,6 @@ func (s *subject[M]) findUnrest(p *Plan, v *violation) *violation {
 	found, ok := s.unrests[id]
 	if !ok {
 		o := s.runOnce(p, s.waitUntil(v))
-		s.waited += o.cost()
 		if s.matches(o.last(), v) && o.last().unrest != nil {
 			found = o.last()
 		}

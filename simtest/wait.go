@@ -1,6 +1,7 @@
 package simtest
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 
@@ -16,9 +17,11 @@ const (
 	// horizon applies once a key has changed more often than its edits can explain, and longestHorizon until then.
 	horizon        = 24 * sim.Hour
 	longestHorizon = 100 * horizon
-	// A fast loop reaches it with so many changes of one key or added keys, but not before shortestHorizon.
-	horizonChanges  = 20_000
-	shortestHorizon = sim.Hour
+	// A fast loop reaches it with so many changes of one key, but not before shortestHorizon.
+	horizonChanges = 20_000
+	// So does growth by so many keys beyond those that are wanted, once the value has been large for long; see runner.load.
+	horizonKeys, loadPerEvent = 1000, 50
+	shortestHorizon           = sim.Hour
 )
 
 // An activity records the changes of a Stable value, or its growth, since the last fault and the last edit.
@@ -85,63 +88,72 @@ func (a *activity) goesOn(start, end sim.Time) bool {
 
 // An unrest says how to repeat the failure of a Stable check that is no oscillation before the deadline.
 type unrest struct {
-	err          error
-	shown        []moment
-	calmSince    sim.Time
-	mayNeedTimer bool // see hold.mayBeNeeded
+	err       error
+	shown     []moment
+	calmSince sim.Time
+	isExcerpt bool // the failure comes after the shown changes
 }
 
 func (u *unrest) end() moment { return u.shown[len(u.shown)-1] }
+
+// A gap is the time since the latest edit. If the timer of the edits cannot be held, the value must converge in the
+// gaps. Otherwise the next edit does not count as one, and so the wait goes on to its horizon.
+type gap struct {
+	start, changedAt sim.Time
+	longestPause     sim.Duration
+	busy             int            // the edits in a row that have not counted
+	busyAt           sim.Time       // the latest such edit of the run
+	wanted           map[uint64]int // how often such a timer has led to each hash of what is wanted
+}
+
+func (g *gap) recordChange(now sim.Time) {
+	g.longestPause, g.changedAt = max(g.longestPause, now.Sub(max(g.start, g.changedAt))), now
+}
+
+// judgeGap is called at an edit of a timer that cannot be held, and reports whether the value had converged by then. A
+// timer that keeps returning to what it has wanted before may be flapping, however quickly the value follows.
+func (r *runner[M]) judgeGap(s *stability, t *watchedTimer) bool {
+	g, now := &s.gap, r.bed.Now()
+	g.wanted[s.wanted.root.hash]++
+	isQuiet := t.firedBefore > g.changedAt && now.Sub(g.changedAt) >= g.longestPause*5/2
+	if g.changedAt >= g.start && (!isQuiet || g.wanted[s.wanted.root.hash] >= recurrence) {
+		g.start, g.longestPause, g.busy, g.busyAt = now, 0, g.busy+1, now
+		return false
+	}
+	if r.hasHadPatience(now.Sub(max(g.busyAt, r.faultsEnd))) {
+		s.changing.isDecided, s.growing.isDecided = true, true
+	}
+	return true
+}
 
 // holdAndWait continues the run until each Stable check has its verdict.
 func (r *runner[M]) holdAndWait() {
 	if !r.waits || r.plan.rules == wholeValues || r.outcome.stopped || !r.judgeActivities(false) {
 		return
 	}
-	r.isWaiting, r.sampler.from = true, r.bed.Events()+exactEvents
-	r.bed.usage, r.bed.aliases = nil, nil
+	r.isWaiting, r.bed.usage, r.bed.aliases = true, nil, nil
 	if r.recordUsage && r.patience >= fullPatience {
 		r.bed.usage = r.outcome.usage.clone()
 		r.outcome.usageWithWait = r.bed.usage
 	}
-	r.bed.beforeStep = r.readBeforeStep
-	r.bed.startHolding(r.bed.Now())
-	if r.keepsEdits {
-		r.bed.hold.from = sim.Never
+	r.bed.startHolding(r.roles)
+	r.outcome.hold = r.bed.hold
+	if r.probe != nil {
+		r.bed.hold.roles, r.bed.hold.spares = nil, r.probe.spares
 	}
-	defer func() {
-		if !r.isAltered() {
-			return
-		}
-		if v := recover(); v != nil {
-			r.leaveAllUnchecked(fmt.Sprintf("a host panicked while Gyre held the edits or let a fault last: %v", v))
-		}
-	}()
 	for goesOn := true; goesOn; {
 		now := r.bed.Now()
 		_, limit := r.timeline.Advance(now.Add(max(r.config.Settle/8, now.Sub(r.faultsEnd)/16, 1)), r.afterEventOfWait)
-		if r.outcome.stopped || r.lastRead < r.bed.Events() && !r.evalStable() {
-			return
-		}
-		goesOn = r.bed.hold.missed <= maxMissedEdits && r.judgeActivities(limit != nil)
-	}
-	if doubt := r.bed.hold.doubt(); doubt != "" {
-		r.leaveAllUnchecked(doubt)
+		goesOn = !r.outcome.stopped && (r.lastRead == r.bed.Events() || r.evalStable()) && r.judgeActivities(limit != nil)
 	}
 }
 
-// isAltered reports whether the run has left the conditions for which the other checks are written.
-func (r *runner[M]) isAltered() bool { return r.plan.neverHeals || r.bed.hold.holdsAny() }
-
 func (r *runner[M]) afterEventOfWait() bool {
-	switch {
-	case r.skipsRead():
+	r.load += uint64(r.valuesPerRead)
+	if r.plan.neverHeals || r.probe != nil || r.bed.hold.holdsAny() { // The other checks are not written for such a run.
 		r.events.Add(1)
-		r.bed.hold.endStep()
-	case r.isAltered():
-		r.events.Add(1)
-		r.evalStable()
-	default:
+		_ = r.skipsRead() || r.evalStable()
+	} else {
 		r.checkInvariants()
 	}
 	r.outcome.stopped = r.outcome.stopped || r.until != nil && r.until(r.bed)
@@ -150,6 +162,9 @@ func (r *runner[M]) afterEventOfWait() bool {
 
 // judgeActivities judges what has reached its horizon, and reports whether the run must go on for anything else.
 func (r *runner[M]) judgeActivities(isAtLimit bool) (goesOn bool) {
+	if r.probe != nil {
+		return !isAtLimit && r.bed.Now() < r.probe.end
+	}
 	for i := len(r.bed.eventually); i < len(r.outcome.series); i++ {
 		s := r.outcome.series[i].stability
 		for _, a := range s.activities() {
@@ -160,6 +175,9 @@ func (r *runner[M]) judgeActivities(isAtLimit bool) (goesOn bool) {
 			case r.isKnown != nil && r.isKnown(i, a.err):
 				a.isDecided, a.isViolated = true, !r.hasConverged(s, a)
 			case r.hasConverged(s, a) && r.hasWaitedEnough(s, a):
+			case r.patience == 0 && r.bed.Now() < r.busyUntil && a.mostChanges() <= changesPerEdit:
+				r.outcome.isSkimmed = true
+			case s.gap.busy > 0 && r.isKnown != nil && r.isKnown(i, errUndecided):
 			case isAtLimit || s.value.values > maxContentValues/2 && r.isWaiting || r.isAtHorizon(s, a):
 				r.judgeAtHorizon(i, a)
 			default:
@@ -173,7 +191,7 @@ func (r *runner[M]) judgeActivities(isAtLimit bool) (goesOn bool) {
 // hasConverged reports whether the value has stayed the same for clearly longer than ever between two changes.
 func (r *runner[M]) hasConverged(s *stability, a *activity) bool {
 	now := r.bed.Now()
-	if r.hasStableDeadline() && now >= r.calmSince(s).Add(2*r.config.Settle) {
+	if r.hasStableDeadline() && s.gap.busy == 0 && now >= r.calmSince(s).Add(2*r.config.Settle) {
 		return true
 	}
 	return a.lastEvent == 0 || now.Sub(a.lastAt) >= max(r.config.Settle/4, a.longestPause*5/2)
@@ -181,72 +199,81 @@ func (r *runner[M]) hasConverged(s *stability, a *activity) bool {
 
 // hasWaitedEnough reports whether the run has had the patience that is asked of it, although nothing changes.
 func (r *runner[M]) hasWaitedEnough(s *stability, a *activity) bool {
-	quiet, events := r.bed.Now().Sub(max(r.calmSince(s), a.lastAt)), r.bed.Events()
 	switch {
 	case r.hasStableDeadline():
 		return r.patience == 0 || r.bed.Now() >= r.calmSince(s).Add(2*r.config.Settle)
-	case r.sampler.skipped > a.lastEvent && len(a.times) > 0 && events < a.lastEvent+8*a.stride:
+	case r.sampler.skipped > a.lastEvent && len(a.times) > 0 && r.bed.Events() < a.lastEvent+8*a.stride:
 		return false // Too few reads have seen it unchanged.
-	case r.patience == 0 || quiet >= horizon:
-		return true
 	}
-	firings, least := sim.Duration(usualFirings), uint64(0)
+	return r.hasHadPatience(r.bed.Now().Sub(max(r.calmSince(s), a.lastAt)))
+}
+
+func (r *runner[M]) hasHadPatience(quiet sim.Duration) bool {
+	events, firings, least := r.bed.Events(), sim.Duration(usualFirings), uint64(0)
 	if r.patience >= fullPatience {
 		firings, least = fullFirings, cheapEvents
 	}
-	return quiet >= r.patience && events >= least && (quiet > firings*r.bed.delays.longest() || events >= lagEvents)
+	return r.patience == 0 || quiet >= horizon ||
+		quiet >= r.patience && events >= least && (quiet > firings*r.bed.delays.longest() || events >= lagEvents)
+}
+
+func (a *activity) mostChanges() int {
+	if a.busiest == nil {
+		return 0
+	}
+	return a.busiest.count
 }
 
 func (r *runner[M]) isAtHorizon(s *stability, a *activity) bool {
-	waited, most := r.bed.Now().Sub(r.calmSince(s)), 0
-	if a.busiest != nil {
-		most = a.busiest.count
-	}
-	if a == &s.growing && a.added > horizonChanges || most > horizonChanges {
+	waited, most := r.bed.Now().Sub(r.calmSince(s)), a.mostChanges()
+	isLarge := a == &s.growing && a.added > horizonKeys+changesPerEdit*s.wanted.size &&
+		r.load > loadPerEvent*r.config.Events
+	if isLarge || most > horizonChanges {
 		return waited >= shortestHorizon
 	}
-	return waited >= longestHorizon || waited >= horizon && most > changesPerEdit*(s.edits+1)
+	return waited >= longestHorizon || waited >= horizon && most > changesPerEdit*(s.edits+1) ||
+		s.gap.busyAt.Sub(r.faultsEnd) >= horizon
 }
+
+// errUndecided stands for a missing verdict in runOptions.isKnown.
+var errUndecided = errors.New("the time between the edits decides nothing")
 
 // judgeAtHorizon gives an activity of the i-th check its verdict.
 func (r *runner[M]) judgeAtHorizon(i int, a *activity) {
 	s, now := r.outcome.series[i].stability, r.bed.Now()
 	calm := now.Sub(r.calmSince(s))
 	a.isDecided = true
+	excess, unchecked := a.mostChanges(), &r.outcome.series[i].unchecked
+	if a == &s.growing {
+		excess = a.added
+	}
 	switch {
-	case len(a.late) > 0 && a.goesOn(r.calmSince(s), now):
-	case calm <= r.config.Settle && s.editedAt > r.faultsEnd:
-		r.leaveUnchecked(i, "its edits went on until the run had used up Config.Events; raise that")
+	case len(a.late) > 0 && a.goesOn(r.calmSince(s), now) && excess > 2*toleratedChanges*s.gap.busy:
+	case s.gap.busyAt > r.faultsEnd.Add(now.Sub(r.faultsEnd)/2):
+		*unchecked = r.bed.hold.names(func(t *watchedTimer) bool { return t.isShared }) +
+			" makes edits and is part of the loop, so it cannot be held, and " + errUndecided.Error()
 		return
-	case len(a.times) > 0 && now.Sub(a.lastAt) <= a.longestPause:
-		r.leaveUnchecked(i, fmt.Sprintf("it changed too seldom to judge within %s; raise Config.Events, or set Config.Settle",
-			display.Time(calm)))
+	case calm <= r.config.Settle && s.editedAt > r.faultsEnd && s.gap.wanted[s.wanted.root.hash] == 0:
+		*unchecked = "its edits went on until the run had used up Config.Events"
+		return
+	case len(a.times) > 0 && now.Sub(a.lastAt) <= a.longestPause && s.gap.wanted[s.wanted.root.hash] == 0:
+		*unchecked = "it changed too seldom to judge within " + display.Time(calm)
 		return
 	default:
 		return
+	}
+	remark := r.calmRemark(calm)
+	if s.gap.busy > 0 {
+		remark = fmt.Sprintf(", %d times for each of the %d edits that cannot be held", excess/s.gap.busy, s.gap.busy)
 	}
 	switch h := a.busiest; {
 	case a == &s.growing:
-		remark := fmt.Sprintf("%s: it has gained %d keys", r.calmRemark(calm), a.added)
-		r.violateStable(i, a, addedKeys, remark, a.late)
+		r.violateStable(i, a, addedKeys, fmt.Sprintf("%s: it has gained %d keys", remark, a.added), a.late)
 	case len(h.late) < recurrence:
-		r.violateStable(i, a, anyKey, r.calmRemark(calm)+": one key changes after another", a.late)
+		r.violateStable(i, a, anyKey, remark+": one key changes after another", a.late)
 	case h.key.parent != nil:
-		r.violateStable(i, a, h.key.id, " at "+h.key.path()+r.calmRemark(calm), h.late)
+		r.violateStable(i, a, h.key.id, " at "+h.key.path()+remark, h.late)
 	default:
-		r.violateStable(i, a, h.key.id, r.calmRemark(calm), h.late)
-	}
-}
-
-// leaveUnchecked records why the i-th check has no verdict.
-func (r *runner[M]) leaveUnchecked(i int, reason string) {
-	r.outcome.series[i].unchecked = reason
-}
-
-func (r *runner[M]) leaveAllUnchecked(reason string) {
-	for i := range r.outcome.series {
-		if s := &r.outcome.series[i]; s.isStable() && (s.edits > 0 || r.plan.neverHeals) {
-			r.leaveUnchecked(i, reason)
-		}
+		r.violateStable(i, a, h.key.id, remark, h.late)
 	}
 }

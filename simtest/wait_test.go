@@ -79,6 +79,46 @@ func TestFailureShowsKeyValuesHostAndFault(t *testing.T) {
 	}
 }
 
+func TestPanicWhileAFaultLastsIsAFinding(t *testing.T) {
+	l := loop{Behaviour: panicsInLag, Period: sim.Minute, Look: sim.Minute, Reads: "mirror", Keys: 1}
+	dir := t.TempDir()
+	for _, state := range []string{"1 new", "1 still failing"} {
+		goTest(t, func(tb testing.TB) { simtest.Test(tb, simtest.Config{Dir: dir, Seeds: 10}, l.build) }).
+			expect(t, true, state, "index out of range", "never heal")
+	}
+}
+
+func TestHostIsRestartedAfterASlowBoot(t *testing.T) {
+	l := loop{Behaviour: spinsAfterRestart, Period: sim.Minute, Look: sim.Minute, Boot: 20 * sim.Minute, Keys: 1}
+	expectFinding(t, "default", fmt.Sprint(simtest.Run(simtest.Config{}, l.build).Finding), "crash loop")
+	expectFinding(t, "stated", fmt.Sprint(simtest.Run(simtest.Config{Span: sim.Minute}, l.build).Finding), "<nil>")
+}
+
+func TestHotLoopEndsTheSearch(t *testing.T) {
+	longtest.BeforeMerge(t, "it has long runs")
+	l := loop{Behaviour: spinsHot, Period: sim.Minute, Look: sim.Minute, Keys: 1}
+	goTest(t, func(tb testing.TB) { simtest.Test(tb, simtest.Config{Dir: t.TempDir()}, l.build) }).
+		expect(t, true, "keeps changing", "its first changes are shown", "the other seeds are not run")
+}
+
+func TestGrowthIsJudgedBeforeItIsCostly(t *testing.T) {
+	longtest.BeforeMerge(t, "it has long runs")
+	for most, want := range map[int]string{1000: "", 1e9: "keeps growing"} {
+		largest := 0
+		expectFinding(t, fmt.Sprint(most), replay(t, simtest.Config{}, "", func(b *simtest.Bed[word]) {
+			rows := map[int]int{}
+			b.AddProcess("loop", func(p *process) {
+				p.Every(sim.Second/2, func() { largest = max(largest, len(rows)) })
+				p.Every(10*sim.Second, func() { rows[min(len(rows), most-1)] = 0 })
+			})
+			b.Stable("the rows", func() (value, wanted any) { return rows, nil })
+		}), want)
+		if largest > 2000 {
+			t.Errorf("the wait went on until there were %d rows", largest)
+		}
+	}
+}
+
 func TestStatedLongestKeepsFaultsShort(t *testing.T) {
 	l := loop{Behaviour: spinsInLag, Period: sim.Minute, Look: sim.Minute, Reads: "mirror", Keys: 1}
 	expectFinding(t, "default", fmt.Sprint(simtest.Run(simtest.Config{Seeds: 10}, l.build).Finding), "never heal")
@@ -145,7 +185,7 @@ func TestSavedFindingOfStableKeepsItsRules(t *testing.T) {
 		{"many keys", "rules 3", moves, ""},
 		{"edits that cannot be held", "", spins, ""},
 		{"edits that cannot be held", "rules 3", spins, "oscillation"},
-		{"edits that cannot be held", "rules 4", spins, ""},
+		{"edits that cannot be held", "rules 4", spins, "not checked"},
 	} {
 		got := replay(t, simtest.Config{}, oldRecord(class, "crash", c.rules)+outage, c.read.build)
 		expectFinding(t, c.name+", "+c.rules, got, c.want)

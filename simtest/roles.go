@@ -1,0 +1,110 @@
+package simtest
+
+import (
+	"slices"
+
+	"gyre/sim"
+)
+
+// To hold a timer of the loop itself would make any value converge. This file finds out by experiment which timers may
+// be held: that of a user goes on editing when the other editors, and all timers that change the value, are held.
+
+// A role says what a timer that makes edits stands for. The zero role is that of a user.
+type role struct {
+	isShared bool  // it also does work of the loop, so the time between its edits is judged
+	reacts   bool  // it stops editing when the loop is held, so its edits are work of the loop
+	ownEdits int   // those that it makes before it stops
+	plan     *Plan // of the experiment
+}
+
+// A probe is a wait that judges nothing. It holds each timer that edits or changes a value, unless it spares it.
+type probe struct {
+	spares func(timerKey) bool
+	end    sim.Time
+}
+
+// userEdits is the number of edits that a timer must make by itself to count as a user before the horizon.
+const userEdits = 100
+
+// runWithRoles runs p until it has held only timers of users.
+func (s *subject[M]) runWithRoles(p *Plan, options runOptions[M]) *outcome {
+	o, isOutdated := s.runOnce(p, options), false
+	if o.hold == nil {
+		return o
+	}
+	o.violations = slices.DeleteFunc(o.violations, func(v *violation) bool { return s.isCausedByHold(p, o, v) })
+	for _, t := range o.hold.editors {
+		r := s.roles[t.timerKey]
+		// A finding must not depend on what another plan has shown.
+		if r.plan == nil && t.wasDue || t.isReacting() && r.plan != p && len(o.violations) > 0 {
+			var stuck *outcome
+			if r, stuck = s.findRole(p, t); stuck != nil {
+				return stuck
+			}
+		}
+		r.isShared = r.isShared || t.wasDue && t.isInLoop && !r.reacts
+		s.roles[t.timerKey] = r
+		isOutdated = isOutdated || r.isShared != t.isShared || r.reacts != t.reacts || r.ownEdits > t.ownEdits
+	}
+	if isOutdated {
+		return s.runWithRoles(p, options)
+	}
+	return o
+}
+
+func (s *subject[M]) findRole(p *Plan, t *watchedTimer) (_ role, stuck *outcome) {
+	delete(s.roles, t.timerKey)
+	alone := &probe{func(k timerKey) bool { return k == t.timerKey }, 10*t.editedAt + sim.Time(horizon)}
+	o := s.runOnce(p, runOptions[M]{
+		waits: true, probe: alone, ignoresCycles: true, stopAt: never, skims: true,
+		until: func(b *Bed[M]) bool {
+			return b.hold != nil && slices.ContainsFunc(b.hold.editors, func(e *watchedTimer) bool { return e.edits > userEdits })
+		},
+	})
+	if o.last().is(Stuck) {
+		return role{}, o
+	}
+	if o.hold == nil || o.hold.timers[t.timerKey] == nil { // The run is nondeterministic, which is reported elsewhere.
+		return role{plan: p}, nil
+	}
+	t = o.hold.timers[t.timerKey]
+	if t.edits > userEdits || t.edits > 1 && t.editedAt > o.at.Add(o.waitedTime)/2 {
+		return role{isShared: t.isInLoop || t.parent != nil && t.parent.isSpared && t.parent.isInLoop, plan: p}, nil
+	}
+	return role{reacts: true, ownEdits: t.edits, plan: p}, nil
+}
+
+// isCausedByHold reports whether a held timer may also do something else, such as to send a heartbeat, and the failure v
+// of the outcome o does not occur unless it is held. If so, it marks that timer as part of the loop.
+func (s *subject[M]) isCausedByHold(p *Plan, o *outcome, v *violation) bool {
+	needed := filter(o.hold.editors, func(t *watchedTimer) bool { return t.wasDue && t.sends })
+	if len(needed) == 0 || v.unrest == nil && !v.is(Panic) {
+		return false
+	}
+	var bed *Bed[M]
+	hasChanged, end := false, o.at
+	if v.unrest != nil {
+		end = v.unrest.end().at
+	}
+	unheld := s.runOnce(p, runOptions[M]{
+		waits: true, probe: &probe{func(timerKey) bool { return true }, 2 * end}, ignoresCycles: true, stopAt: never,
+		watch: func(b *Bed[M]) func() { bed = b; return func() {} },
+		onChange: func(check int, key uint64, _ string) {
+			hasChanged = hasChanged || v.unrest != nil && v.concerns(check, key) && bed.Now() > v.unrest.calmSince
+		},
+		until: func(*Bed[M]) bool { return hasChanged },
+	})
+	switch {
+	case hasChanged || unheld.last().is(Panic):
+		return false
+	case v.is(Panic): // It may well be a bug that needs a time without edits, so this is no pass.
+		for i := range o.series {
+			o.series[i].unchecked = "only if " + o.hold.names(isHeld) + " is held, a host panics: " + v.text
+		}
+	default:
+		for _, t := range needed {
+			t.isInLoop = true
+		}
+	}
+	return true
+}
