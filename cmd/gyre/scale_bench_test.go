@@ -5,40 +5,120 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
+
+	"gyre/cmd/gyre/internal/cmdtest"
+	"gyre/model"
+	"gyre/scenarios/plan"
+	"gyre/scenarios/play"
 )
 
-// BenchmarkDeleteAllTerminators compares the CPU time of gyre run when the operator deletes the terminators of 80 and
-// of 800 services on ten routers. The larger run has twelve times the events, and should cost at most 15 times as much.
-func BenchmarkDeleteAllTerminators(b *testing.B) {
-	dir := b.TempDir()
-	gyre, scenario := filepath.Join(dir, "gyre.exe"), filepath.Join(dir, "delete.txt")
-	if out, err := exec.Command("go", "build", "-o", gyre, ".").CombinedOutput(); err != nil {
+func must(b *testing.B, err error) {
+	b.Helper()
+	if err != nil {
+		b.Fatal(err)
+	}
+}
+
+// cpuTime returns the CPU time of a command, which must succeed.
+func cpuTime(b *testing.B, cmd *exec.Cmd) time.Duration {
+	// An operator who deletes thousands of terminators stops waiting for the last answers, which rules out exit code 0.
+	if out, err := cmd.CombinedOutput(); err != nil && !strings.Contains(string(out), `carried out the step "10m delete`) {
 		b.Fatalf("%v\n%s", err, out)
 	}
-	cpuTime := func(services int) time.Duration {
-		text := fmt.Sprintf("cluster controllers=3 routers=10\nservices %d on routers\nseed 1\n"+
-			"10m delete services on routers\nsettle 45m\n", services)
-		if err := os.WriteFile(scenario, []byte(text), 0o600); err != nil {
-			b.Fatal(err)
-		}
-		run := exec.Command(gyre, "run", scenario, "-a", "reference")
+	return cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
+}
+
+// buildGyre returns a function that measures gyre run with a scenario.
+func buildGyre(b *testing.B) func(b *testing.B, algorithm, text string) time.Duration {
+	dir := b.TempDir()
+	gyre := filepath.Join(dir, "gyre.exe")
+	cpuTime(b, exec.Command("go", "build", "-o", gyre, "."))
+	return func(b *testing.B, algorithm, text string) time.Duration {
+		must(b, os.WriteFile(filepath.Join(dir, "scenario.txt"), []byte(text), 0o600))
+		run := exec.Command(gyre, "run", "scenario.txt", "-a", algorithm, "--seed", "1")
 		run.Dir = dir
-		if out, err := run.CombinedOutput(); err != nil {
-			b.Fatalf("%v\n%s", err, out)
-		}
-		return run.ProcessState.UserTime() + run.ProcessState.SystemTime()
+		return cpuTime(b, run)
 	}
-	const samples = 4 // of the short run, whose time varies more
-	var small, large time.Duration
+}
+
+// BenchmarkGrowth compares the CPU time of gyre run for a scenario, and for one with ten times as much of something.
+// The ratio should be at most 15.
+func BenchmarkGrowth(b *testing.B) {
+	run := buildGyre(b)
+	for _, c := range []struct {
+		name, algorithm string
+		size            int
+		scenario        func(size int) string
+	}{
+		{"deletes", "reference", 80, func(n int) string {
+			return fmt.Sprintf("cluster controllers=3 routers=10\nservices %d on routers\n10m delete services on routers\n", n)
+		}},
+		{"links", "ziti-2.1.0", 40, func(n int) string {
+			return fmt.Sprintf("cluster controllers=3 routers=100\nsdk app via rtr1,rtr2 x=%d\n10m cut sdks<->routers for=10s\n", n)
+		}},
+		{"programs", "ziti-2.1.0", 200, func(n int) string {
+			return fmt.Sprintf("cluster controllers=3 routers=100\nsdk app via routers x=%d\n", n)
+		}},
+		{"restarts", "ziti-2.1.0", 10, func(n int) string {
+			var text strings.Builder
+			text.WriteString("cluster controllers=3 routers=1\nservice web on rtr1\n")
+			for i := range n { // They differ in length, so that no two are the same step.
+				fmt.Fprintf(&text, "%dm restart rtr1 down=%ds\n", 10*(i+1), 120+i)
+			}
+			return text.String()
+		}},
+	} {
+		b.Run(c.name, func(b *testing.B) {
+			const samples = 4 // of the short run, whose time varies more
+			var small, large time.Duration
+			for b.Loop() {
+				for range samples {
+					small += run(b, c.algorithm, c.scenario(c.size)+"settle 45m") / samples
+				}
+				large += run(b, c.algorithm, c.scenario(10*c.size)+"settle 45m")
+			}
+			b.ReportMetric(small.Seconds()/float64(b.N), "cpu-s/small")
+			b.ReportMetric(large.Seconds()/float64(b.N), "cpu-s/large")
+			b.ReportMetric(large.Seconds()/small.Seconds(), "ratio")
+		})
+	}
+}
+
+// leaderCrash has 60,000 terminators.
+const leaderCrash = `cluster controllers=3 routers=100
+services 600 on routers
+seed 1
+10m crash leader for=1m
+settle 45m`
+
+// BenchmarkSimulation runs leaderCrash with its checks, and with nothing else of gyre run.
+func BenchmarkSimulation(b *testing.B) {
+	p, err := plan.Parse("leader-crash", leaderCrash)
+	must(b, err)
+	a, _ := model.LookupAlgorithm("ziti-2.1.0")
 	for b.Loop() {
-		for range samples {
-			small += cpuTime(80) / samples
-		}
-		large += cpuTime(800)
+		_, err := play.Run(p, play.Options{Algorithm: a})
+		must(b, err)
 	}
-	b.ReportMetric(small.Seconds()/float64(b.N), "cpu-s/80")
-	b.ReportMetric(large.Seconds()/float64(b.N), "cpu-s/800")
-	b.ReportMetric(large.Seconds()/small.Seconds(), "ratio")
+}
+
+// BenchmarkVerdict compares the CPU time of gyre run with that of a process which runs BenchmarkSimulation once. The
+// ratio should be at most 1.5.
+func BenchmarkVerdict(b *testing.B) {
+	run := buildGyre(b)
+	self, err := os.Executable()
+	must(b, err)
+	var bare, whole time.Duration
+	for b.Loop() {
+		simulation := exec.Command(self, "-test.run=^$", "-test.bench=^BenchmarkSimulation$", "-test.benchtime=1x")
+		simulation.Env = append(os.Environ(), cmdtest.BeGyre+"=", "GOGC=400") // The command gyre has that GOGC.
+		bare += cpuTime(b, simulation)
+		whole += run(b, "ziti-2.1.0", leaderCrash)
+	}
+	b.ReportMetric(bare.Seconds()/float64(b.N), "cpu-s/simulation")
+	b.ReportMetric(whole.Seconds()/float64(b.N), "cpu-s/verdict")
+	b.ReportMetric(whole.Seconds()/bare.Seconds(), "ratio")
 }
