@@ -175,14 +175,17 @@ func (s *clusterSubject) Details(f *clusterFailure) string {
 
 // Totals adds what could not be checked, and how many of the clients' operations were answered.
 func (s *clusterSubject) Totals() string {
-	notes := cli.NoteTexts(s.result.Notes)
+	notes := slices.Concat(cli.Remarks(cli.Limit, expect.UncheckedNote(s.result.Requests.Unchecked)), s.result.Notes)
 	for _, gone := range s.result.Gone { // The test says itself why these are stale.
-		notes = slices.DeleteFunc(notes, func(note string) bool { return note == gone.File.Path+": "+gone.Why })
+		notes = slices.DeleteFunc(notes, func(note cli.Note) bool { return note.Text == gone.File.Path+": "+gone.Why })
 	}
 	totals := fmt.Sprintf("%s in %s of virtual time", cli.Plural(int(s.result.Seeds), "scenario"),
 		display.Time(s.result.Virtual))
-	notes = slices.Concat(expect.UncheckedNote(s.result.Requests.Unchecked), notes)
-	return strings.Join(append([]string{totals}, notes...), "\nnote: ")
+	lines := []string{totals}
+	for _, note := range notes {
+		lines = append(lines, note.String())
+	}
+	return strings.Join(lines, "\n")
 }
 
 func (s *clusterSubject) SeedsRun() uint64 { return s.result.Seeds }

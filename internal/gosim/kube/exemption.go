@@ -160,14 +160,11 @@ func (list *Warnings) Add(more ...Warning) {
 	}
 }
 
-// WarningLabel begins the text of each warning.
-const WarningLabel = "warning: "
-
 // Notes returns a text for each warning. It may have several lines.
 func (list Warnings) Notes() (notes []string) {
 	const maxIgnores = 8
 	for _, w := range list {
-		lines := []string{WarningLabel + w.Text}
+		lines := []string{w.Text}
 		if i := slices.IndexFunc(exemptions, func(row exemptionRow) bool { return row.name == w.Exemption }); i >= 0 {
 			lines = append(lines, exemptions[i].reason, "If that is a bug, write: strict "+string(w.Exemption))
 		}

@@ -456,7 +456,7 @@ func TestAnExemptionIsMentionedOnce(t *testing.T) {
 	}
 	notes := all.Notes()
 	const end = "\nIf that is a bug, write: strict kept-data\nIf it is not, write: ignore secrets/a\nand: ignore secrets/b"
-	if len(notes) != 1 || !strings.HasPrefix(notes[0], "warning: secrets/b is left") || !strings.HasSuffix(notes[0], end) ||
+	if len(notes) != 1 || !strings.HasPrefix(notes[0], "secrets/b is left") || !strings.HasSuffix(notes[0], end) ||
 		strings.Contains(notes[0], "\x1b") {
 		t.Errorf("got %q", notes)
 	}

@@ -38,9 +38,9 @@ func TestRequestsThatChangeNothingAreCountedForEachPass(t *testing.T) {
 	got := strings.Join(s.NeedlessWork(func(_ sim.Time, r *protocol.Request) string {
 		return map[string]string{"update": "main.go:7", "create": "main.go:9"}[r.Verb]
 	}).Notes(), "\n")
-	const want = `warning: 1 request in each pass changes nothing: delete ingresses
-warning: 3 requests in each pass change nothing: update services at main.go:7
-warning: 1 request in each pass changes nothing: create pods at main.go:9`
+	const want = `1 request in each pass changes nothing: delete ingresses
+3 requests in each pass change nothing: update services at main.go:7
+1 request in each pass changes nothing: create pods at main.go:9`
 	if got != want {
 		t.Errorf("got:\n%s\nwant:\n%s", got, want)
 	}

@@ -13,15 +13,15 @@ import (
 	"gyre/internal/report/recording"
 )
 
-// Note prints a note of a run or a search. A warning about an operator has a label of its own, and several lines.
+// Note prints a note of a run or a search. One of several lines, such as a warning about an operator, is indented.
 func Note(w io.Writer, note cli.Note) {
 	note.Text = strings.TrimSpace(note.Text)
-	if !strings.HasPrefix(note.Text, kube.WarningLabel) {
+	if !strings.Contains(note.Text, "\n") {
 		fmt.Fprintln(w, note)
 		return
 	}
 	const indent = 4
-	lines, width := strings.Split(note.Text, "\n"), cli.Width(cli.PageWidth)
+	lines, width := strings.Split(note.String(), "\n"), cli.Width(cli.PageWidth)
 	fmt.Fprint(w, cli.Hang(lines[0], width, indent))
 	for i, line := range lines[1:] {
 		if i == 0 { // The others have lines of a scenario, which must stay whole.
