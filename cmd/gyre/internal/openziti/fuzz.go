@@ -52,7 +52,8 @@ func (f *FuzzFlags) Register(cmd *cobra.Command) {
 	command.RegisterCompletion(cmd, "holds", completeAlgorithms)
 	flags.StringVar(&f.scenario, "scenario", "", "run variations of this scenario, not generated scenarios")
 	flags.StringVar(&f.baseline, "baseline", "",
-		"`FILE` with the rates to compare with, or "+noBaseline+" (default: that in a --known directory, or else in the corpus)")
+		"`FILE` with the rates to compare with, or "+noBaseline+
+			" (default: that in a --known directory, or else in the corpus)")
 	flags.StringVar(&f.strategy, "strategy", defaultStrategy(), "how scenarios are generated: "+strategyNames())
 	flags.BoolVar(&f.noShrink, "no-shrink", false, "save findings without shrinking them")
 	flags.StringSliceVar(&f.leaveOut, "leave-out", nil, "directives that are never generated, as in delete,deny")

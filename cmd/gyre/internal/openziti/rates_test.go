@@ -143,10 +143,7 @@ func followCommands(t *testing.T, operands []string) {
 		t.Fatalf("commands are missing:\n%s%s", stdout, stderr)
 	}
 	flags := commands["page"][1:]
-	shown, codeOfShown := runAsJSON(t, append([]string{"run"}, flags...)...)
-	if strings.Contains(stdout, "This command counts them all") {
-		code = codeOfShown
-	}
+	shown, _ := runAsJSON(t, append([]string{"run"}, flags...)...)
 	if !slices.Equal(commands["replay"][1:], operands) {
 		_, _, again := cmdtest.Run(t, commands["replay"]...)
 		check.Equal(t, "exit code of the replay", again, code)

@@ -70,7 +70,8 @@ func TestBadInput(t *testing.T) {
 			`(give a readable file, or a name from: gyre list scenarios)`},
 		{"directory", "run " + dir, `scenario ` + dir + `: is a directory (give a readable file, or a name from: gyre list scenarios)`},
 		{"empty", "run " + empty, empty + `: the file is empty (begin with cluster controllers=3 routers=2)`},
-		{"binary", "run " + binary, binary + `:1: illegal control character U+0000 (remove it)`},
+		{"binary", "run " + binary, `scenario ` + binary + `: is binary, or UTF-16 without a byte-order mark: save it as UTF-8 ` +
+			`(give a readable file, or a name from: gyre list scenarios)`},
 		{"no extension", "run /dev/null", `/dev/null: the file is empty (begin with cluster controllers=3 routers=2)`},
 		{"huge", "run " + huge, `scenario ` + huge + `: is over the limit of 1 MiB (make it shorter)`},
 		{"algorithm", "run -a ziti-1.1.x", `unknown algorithm "ziti-1.1.x" (did you mean ziti-1.1.0? have: ` + releases +

@@ -14,7 +14,8 @@ func TestGreenCampaignNamesTheReleaseThatExecutesWhatItHasNotReached(t *testing.
 	// The base lacks a statement of the newest release, and one of the releases that had sessions.
 	enterCopy(t, `inHEAD model/hosting/loop/run.go grep -vF 'r.evaluateEstablish()'
 		inHEAD model/hosting/sessions/establish.go grep -vF 'f.firstAttemptAt = r.env.Now()'`)
-	stdout, stderr, code := cmdtest.PipedRun(t, "", "fuzz", "--seeds", "1..20", "--base", "HEAD", "--corpus", t.TempDir())
+	stdout, stderr, code := cmdtest.PipedRun(t, "", "fuzz", "--seeds", "1..20", "--base", "HEAD", "--corpus", t.TempDir(),
+		"--baseline", "none")
 	check.Equal(t, "exit code", code, 0)
 	for _, want := range []string{
 		"No run has reached 1 of ",

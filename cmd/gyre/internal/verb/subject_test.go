@@ -288,9 +288,10 @@ func TestEveryVerbTakesEverySavedFile(t *testing.T) {
 			if x.name == "test" {
 				s.gyre("debug --settings shell "+x.file, command.ExitOK, "^TestAtomic$")
 				s.gyre("trace "+x.file, command.ExitOK, "(preempted before this)")
-				s.write("kept.html", "an earlier report")
+				earlier := cmdtest.ContentOf(t, filepath.Join(s.dir, "page.html"))
+				s.write("kept.html", earlier)
 				s.gyre("report "+x.file+" -o kept.html --skip TestAtomic", command.ExitInconclusive, "no verdict")
-				if page := cmdtest.ContentOf(t, filepath.Join(s.dir, "kept.html")); page != "an earlier report" {
+				if page := cmdtest.ContentOf(t, filepath.Join(s.dir, "kept.html")); page != earlier {
 					t.Error("a report without the failure has replaced an earlier one")
 				}
 			} else {
