@@ -310,3 +310,6 @@ func (f *RunFlags) updateExpectations(path string, r *runreport.Report) (string,
 	}
 	return "expectations updated in " + path, nil
 }
+
+// ExportedFiles returns the files that the values of --export name.
+func ExportedFiles(exports []string) []reportfile.Output { return export.Outputs(exports) }

@@ -11,7 +11,6 @@ import (
 	"gyre/cmd/gyre/internal/command"
 	"gyre/cmd/gyre/internal/openziti"
 	"gyre/internal/report/reportfile"
-	"gyre/internal/ziti/report/export"
 )
 
 // outputFlags has the kind of file for each flag that names one to write, apart from --export. A name with a command in
@@ -76,7 +75,7 @@ func checkOutputs(cmd *cobra.Command, _ []string) error {
 // outputsOf returns the files that a flag of cmd asks for.
 func outputsOf(cmd *cobra.Command, f *pflag.Flag, operands []string) (outputs []reportfile.Output) {
 	if f.Name == "export" {
-		return export.Outputs(valuesOf(f))
+		return openziti.ExportedFiles(valuesOf(f))
 	}
 	kind, isOutput := outputKind(cmd, f)
 	if cmd.Name() == "report" && f.Name == "output" && len(operands) == 1 && openziti.IsBugName(operands[0]) {
