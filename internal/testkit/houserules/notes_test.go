@@ -12,6 +12,9 @@ import (
 // noteLabel matches a text in which a line begins as a note or a warning does.
 var noteLabel = regexp.MustCompile(`(?im)^\s*(gyre: )?(note|warning)(:|  )`)
 
+// raceHeader is a line of the race detector, which Gyre reads and does not print.
+const raceHeader = "WARNING: DATA RACE"
+
 // TestNotesHaveAKind makes every note go through cli.Note, whose kind says whether it can stand beside exit code 0.
 func TestNotesHaveAKind(t *testing.T) {
 	for dir, files := range goFiles(t) {
@@ -36,7 +39,7 @@ func notesIn(t *testing.T, source string) (notes []string) {
 	}
 	for n := range ast.Preorder(f) {
 		if literal, ok := n.(*ast.BasicLit); ok && literal.Kind == token.STRING {
-			if text, _ := strconv.Unquote(literal.Value); noteLabel.MatchString(text) {
+			if text, _ := strconv.Unquote(literal.Value); noteLabel.MatchString(text) && text != raceHeader {
 				notes = append(notes, text)
 			}
 		}
