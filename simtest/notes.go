@@ -84,8 +84,8 @@ func (o *outcome) missingVerdict(p *Plan) *Finding {
 // notes returns a note for each gap. injected counts the directives by their verbs.
 func (g *gaps) notes(injected map[string]int) (notes []cli.Note) {
 	for _, name := range slices.Sorted(maps.Keys(g.growing)) {
-		notes = append(notes, cli.Remark(cli.Exempted, "%q grew during the faults, which Config.Longest or Config.Span ends; "+
-			"unset both to see if that goes on", name))
+		notes = append(notes, cli.Remark(cli.Exempted, "%q grew during the faults, which Config.Longest or "+
+			"Config.Span ends; unset both to see if that goes on", name))
 	}
 	if g.skimmed > 0 {
 		notes = append(notes, cli.Remark(cli.Limit, "to save time, %s only sampled the Stable values",

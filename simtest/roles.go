@@ -38,7 +38,8 @@ func (s *subject[M]) runWithRoles(p *Plan, options runOptions[M]) *outcome {
 		// A finding must not depend on what another plan has shown.
 		if r.plan == nil && t.wasDue || t.isReacting() && r.plan != p && len(o.violations) > 0 {
 			var stuck *outcome
-			if r, stuck = s.findRole(p, t); stuck != nil {
+			r, stuck = s.findRole(p, t)
+			if stuck != nil {
 				return stuck
 			}
 		}
@@ -58,7 +59,8 @@ func (s *subject[M]) findRole(p *Plan, t *watchedTimer) (_ role, stuck *outcome)
 	o := s.runOnce(p, runOptions[M]{
 		waits: true, probe: alone, ignoresCycles: true, stopAt: never, skims: true,
 		until: func(b *Bed[M]) bool {
-			return b.hold != nil && slices.ContainsFunc(b.hold.editors, func(e *watchedTimer) bool { return e.edits > userEdits })
+			return b.hold != nil &&
+				slices.ContainsFunc(b.hold.editors, func(e *watchedTimer) bool { return e.edits > userEdits })
 		},
 	})
 	if o.last().is(Stuck) {
@@ -74,8 +76,8 @@ func (s *subject[M]) findRole(p *Plan, t *watchedTimer) (_ role, stuck *outcome)
 	return role{reacts: true, ownEdits: t.edits, plan: p}, nil
 }
 
-// isCausedByHold reports whether a held timer may also do something else, such as to send a heartbeat, and the failure v
-// of the outcome o does not occur unless it is held. If so, it marks that timer as part of the loop.
+// isCausedByHold reports whether a held timer may also do something else, such as to send a heartbeat, and the failure
+// v of the outcome o does not occur unless it is held. If so, it marks that timer as part of the loop.
 func (s *subject[M]) isCausedByHold(p *Plan, o *outcome, v *violation) bool {
 	needed := filter(o.hold.editors, func(t *watchedTimer) bool { return t.wasDue && t.sends })
 	if len(needed) == 0 || v.unrest == nil && !v.is(Panic) {

@@ -71,4 +71,3 @@ func (r *runner) judgeCheck(check checker.Check) verdict.Verdict {
 	r.activeCheck = ""
 	return v
 }
-
