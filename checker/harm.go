@@ -26,7 +26,7 @@ type Harm struct {
 	OutageAt []sim.NodeID
 	// TotalOutage is the longest outage of any service that has hit all clients.
 	TotalOutage sim.Duration
-	// LongOutages has the longest outage of each service that has had one of over a minute, the longest first.
+	// LongOutages has every outage of over a second, ordered by service and then by start.
 	LongOutages []LongOutage
 
 	// Recreations is how often the cluster has deleted one terminator although it was wanted, at most.
@@ -34,9 +34,9 @@ type Harm struct {
 	Recreated   verdict.Subject
 	// RecreatedAfter has the times of the first few outside events that those deletes have followed.
 	RecreatedAfter []sim.Time
-	// Unprompted is like Recreations, without the deletes that a router has decided on when it learned of an edit.
-	Unprompted   uint64
-	UnpromptedOf verdict.Subject
+	// Unprompted counts such deletes for each terminator that has had several, without those that a router has decided
+	// on when it learned of an edit.
+	Unprompted []Recreations
 
 	// Exemptions names the situations that have excused a repair beyond its deadline, such as no-majority.
 	Exemptions []string
@@ -46,6 +46,17 @@ type Harm struct {
 type LongOutage struct {
 	Service  model.ServiceID
 	From, To sim.Time
+	IsTotal  bool // it has hit all clients
+	// LastEvent is the time of the last outside event that reached the service before its end.
+	LastEvent sim.Time
+	// Due is the first deadline of reachable that the service has missed since its start, or sim.Never.
+	Due sim.Time
+}
+
+// Recreations says how often a terminator was deleted although it was wanted.
+type Recreations struct {
+	verdict.Subject
+	Count uint64
 }
 
 // Length returns how long the outage has lasted.
@@ -70,13 +81,13 @@ func (c *Checker) harm() Harm {
 		h.Outage, h.OutageFrom, h.Service, h.OutageAfter = worst.Length(), worst.From, worst.Service, worst.After[:]
 		h.OutageAt = controllersHit(record, worst)
 	}
-	h.LongOutages = longOutages(record)
+	h.LongOutages = c.longOutages()
 	most := record.MostRecreations()
 	h.Recreations, h.RecreatedAfter = most.Count, most.After
 	h.Recreated = verdict.Subject{Router: most.Router, Service: most.Service, Index: most.Index}
 	for place, count := range c.unprompted {
-		if count > h.Unprompted {
-			h.Unprompted, h.UnpromptedOf = count, c.run.Subject(int32(place), 0)
+		if count > 1 {
+			h.Unprompted = append(h.Unprompted, Recreations{c.run.Subject(int32(place), 0), count})
 		}
 	}
 	return h
@@ -91,18 +102,17 @@ func (c *Checker) countUnprompted(t *view.Term, by model.Origin) {
 	c.unprompted[t.Place]++
 }
 
-func longOutages(record *history.Record) (all []LongOutage) {
-	for o := range record.LongestOutages { // Those of one service come in a row.
-		long, last := LongOutage{o.Service, o.From, o.To}, len(all)-1
-		switch {
-		case o.Length() <= clock.OutageLimit:
-		case last < 0 || all[last].Service != o.Service:
-			all = append(all, long)
-		case long.Length() > all[last].Length():
-			all[last] = long
+func (c *Checker) longOutages() (all []LongOutage) {
+	for _, o := range c.view.History.LongOutages() {
+		long := LongOutage{o.Service, o.From, o.To, o.Controller == 0, o.After[1], sim.Never}
+		if c.run.Config.Params.ReachableWithin == 0 { // Otherwise the deadlines do not count.
+			long.Due = c.run.Deadlines.MissedSince(o.Service, o.From)
 		}
+		all = append(all, long)
 	}
-	slices.SortStableFunc(all, func(a, b LongOutage) int { return cmp.Compare(b.Length(), a.Length()) })
+	slices.SortStableFunc(all, func(a, b LongOutage) int {
+		return cmp.Or(cmp.Compare(a.Service, b.Service), cmp.Compare(a.From, b.From))
+	})
 	return all
 }
 

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"gyre/checker/verdict"
 	"gyre/internal/campaign"
 	"gyre/internal/cli"
 	"gyre/internal/finding"
@@ -20,7 +19,7 @@ func (s *subject) effectsOf(c *testCase) (properties []string) {
 	if c.isOfCheck {
 		return nil
 	}
-	r, err := s.reviewOnce(c.Plan, verdict.Bucket{})
+	r, err := s.reviewOnce(c.Plan)
 	if err != nil {
 		return nil
 	}

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 
-	"gyre/checker/verdict"
 	"gyre/internal/finding"
 	"gyre/internal/ziti/campaign/judge"
 	"gyre/scenarios/plan"
@@ -94,7 +93,7 @@ func (s *subject) shows(p *plan.Plan, cause finding.Cause) bool {
 	if p.Plays(s.options.Algorithm) != nil {
 		return false
 	}
-	r, err := s.reviewOnce(p, verdict.Bucket{})
+	r, err := s.reviewOnce(p)
 	return err == nil && slices.ContainsFunc(r.findings(0), func(f HostingFinding) bool {
 		return cause.Covers(f.occurrence().Cause)
 	})

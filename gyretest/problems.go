@@ -10,25 +10,36 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/explain"
 	"gyre/internal/finding"
-	"gyre/internal/ziti/study/doubt"
+	"gyre/internal/ziti/campaign/judge"
 	"gyre/sim"
 )
 
 // This file says what a test has owed, and not done.
 
-// unjudged returns the problems of a scenario whose run lacks a verdict.
-func (s *subject) unjudged(name string, out *review) []campaign.Problem {
-	if out.isTruncated {
+// unjudged returns the problems of a scenario whose run has reached no limit, and lacks a verdict.
+func (s *subject) unjudged(name string, out *review) (problems []campaign.Problem) {
+	switch {
+	case out.isTruncated:
 		return nil
-	}
-	lacks := out.Inconclusive()
-	if out.lacksChecks() != nil {
+	case out.lacksChecks() != nil:
 		return []campaign.Problem{s.tooLong(name, out)}
 	}
-	if lacks.IsCounted {
-		s.undecided++
+	var undecided, unresolved int
+	for _, open := range out.Open {
+		switch {
+		case open.Excuse == judge.Sample && open.IsExperiment:
+			unresolved = 1
+		case open.Excuse == judge.Sample:
+			undecided = 1
+		case open.Excuse != "" || s.given != nil && out.Fails():
+		case open.Verdict != nil:
+			problems = append(problems, s.unknown(name, out, *open.Verdict)...)
+		default:
+			problems = append(problems, s.doubted(name, out, open))
+		}
 	}
-	return append(s.unknown(name, out, lacks.Verdicts), s.doubted(name, out, lacks.Doubts)...)
+	s.undecided, s.unresolved = s.undecided+undecided, s.unresolved+unresolved
+	return problems
 }
 
 // lacksChecks returns the checks without a verdict. Unless the run has reached a limit, its history was too long.
@@ -44,7 +55,7 @@ func (r *review) lacksChecks() (checks []verdict.Verdict) {
 // withoutWaivedChecks runs the named scenario again without its checks if its history was too long for them, and each
 // has a waiver. Those waivers excuse no built-in property, but the first run has ended too early for these too.
 func (s *subject) withoutWaivedChecks(name string, out *review) (_ *review, waived []campaign.Problem, err error) {
-	waived = s.unknown(name, out, out.lacksChecks())
+	waived = s.unknown(name, out, out.lacksChecks()...)
 	if out.Last().Outcome.Limit != nil || waived == nil || s.test.Waiver(name, "history").IsGranted() ||
 		slices.ContainsFunc(waived, func(p campaign.Problem) bool { return !p.Waiver.IsGranted() }) {
 		return out, nil, nil
@@ -85,7 +96,7 @@ func (s *subject) tooLong(name string, out *review) campaign.Problem {
 }
 
 // unknown returns a problem for each of some undecided verdicts.
-func (s *subject) unknown(name string, out *review, verdicts []verdict.Verdict) (problems []campaign.Problem) {
+func (s *subject) unknown(name string, out *review, verdicts ...verdict.Verdict) (problems []campaign.Problem) {
 	for _, v := range verdicts {
 		why, remedy := v.Sentence().Brief(), "Let the scenario settle for longer"
 		if v.Status == verdict.Violated {
@@ -109,16 +120,17 @@ func (s *subject) nameRun(name string, out *review) string {
 	return name + ", seed " + out.Outcome.Seed.String()
 }
 
-// doubted returns a problem for each reason to distrust a pass.
-func (s *subject) doubted(name string, out *review, doubts []doubt.Doubt) (problems []campaign.Problem) {
-	for _, d := range doubts {
-		problems = append(problems, campaign.Problem{
-			Outcome: cli.Inconclusive, Name: name, Detail: s.nameRun(name, out) + ": " + d.Why,
-			Reason: "their runs do not show that OpenZiti passes", Waiver: s.test.Waiver(name, "doubt-"+finding.ID(d.Why)[:8]),
-			Remedy: "Change the scenario or the version, or waive them.",
-		})
+// doubted returns the problem for a reason to distrust a pass.
+func (s *subject) doubted(name string, out *review, open judge.Open) campaign.Problem {
+	kind := "doubt-" + finding.ID(open.Why)[:8]
+	if open.IsExperiment {
+		kind = "experiment"
 	}
-	return problems
+	return campaign.Problem{
+		Outcome: cli.Inconclusive, Name: name, Detail: s.nameRun(name, out) + ": " + open.Why,
+		Reason: "their runs do not show that OpenZiti passes", Waiver: s.test.Waiver(name, kind),
+		Remedy: "Change the scenario or the version, or waive them.",
+	}
 }
 
 // Unfinished implements intest.Subject.

@@ -61,7 +61,7 @@ func (s *subject) replayScenario(saved *testCase) result {
 	}
 	out, err := s.confirm(s.review(saved.Plan))
 	if err == nil {
-		if longer := judge.Extended(saved.Plan, saved.cause, out.Evaluation); longer != nil {
+		if longer := judge.Extended(saved.Plan, saved.cause, out.Decision); longer != nil {
 			out, err = s.confirm(s.review(longer))
 		}
 	}

@@ -7,52 +7,57 @@ import (
 	"slices"
 
 	"gyre/checker/verdict"
+	"gyre/internal/ziti/campaign/excuse"
 	"gyre/internal/ziti/campaign/judge"
+	"gyre/internal/ziti/study/doubt"
 	"gyre/scenarios/plan"
 	"gyre/sim"
 )
 
 // This file has package judge evaluate the scenarios, and converts its results.
 
-// A review is the evaluation of a scenario.
+// A review is the decision on a scenario.
 type review struct {
-	*judge.Evaluation
+	*judge.Decision
 	search      *search
 	isTruncated bool // the scenario was cut short after a spin, and owes no other verdict
 }
 
-// judge returns the judge of the search.
-func (s *search) judge() judge.Judge {
-	s.panicked = nil
-	j := judge.Judge{Use: judge.Search, Trial: s.Run, Given: s.given, Tolerates: s.tolerates}
-	if s.given != nil {
-		j.Use = judge.Run
+// policy returns the policy of the search.
+func (s *search) policy() judge.Policy {
+	if s.given == nil {
+		return judge.Policy{Use: judge.Search, Tolerates: s.tolerates}
 	}
-	return j
+	// A shrunk scenario has lost its expectations.
+	return judge.Policy{Use: judge.Run, Tolerates: s.tolerates, Expects: s.given.Expects}
 }
 
-func (s *search) reviewOf(e *judge.Evaluation, err error) (*review, error) {
-	return &review{Evaluation: e, search: s}, err
+// judge runs a scenario, and decides on it. stopAt is that of play.Options.
+func (s *search) judge(policy judge.Policy, p *plan.Plan, stopAt string) (*review, error) {
+	c := judge.Case{Plan: p, Options: s.options, Run: s.Run}
+	s.panicked, c.Options.StopAt = nil, stopAt
+	if s.given != nil {
+		c.Options.Observers = doubt.Observers(p)
+	}
+	d, err := policy.Judge(context.Background(), c)
+	return &review{Decision: d, search: s}, err
 }
 
-// review evaluates a saved scenario, or a variant of one.
-func (s *search) review(p *plan.Plan) (*review, error) {
-	return s.reviewOf(s.judge().Evaluate(context.Background(), p, s.options))
+// review judges a saved scenario, or a variant of one.
+func (s *search) review(p *plan.Plan) (*review, error) { return s.judge(s.policy(), p, "") }
+
+// reviewOnce only asks for which failures a scenario itself counts.
+func (s *search) reviewOnce(p *plan.Plan) (*review, error) {
+	policy := s.policy()
+	policy.ScenarioOnly = true
+	return s.judge(policy, p, "")
 }
 
-// reviewOnce only asks for which failures a scenario itself counts. Unless only is zero, no other is judged.
-func (s *search) reviewOnce(p *plan.Plan, only verdict.Bucket) (*review, error) {
-	j := s.judge()
-	j.Only = only
-	return s.reviewOf(j.EvaluateOnce(context.Background(), p, s.options))
-}
-
-// reviewProposed evaluates one of search.scenarios. stopAt is that of play.Options.
+// reviewProposed judges one of search.scenarios.
 func (s *search) reviewProposed(p *plan.Plan, stopAt string) (*review, error) {
-	j, options := s.judge(), s.options
-	j.IsGenerated, options.StopAt = s.given == nil, stopAt
-	options.Record = s.Seeds == 1 && s.builtin == nil
-	return s.reviewOf(j.Evaluate(context.Background(), p, options))
+	policy := s.policy()
+	policy.IsGenerated = s.given == nil
+	return s.judge(policy, p, stopAt)
 }
 
 func (s *search) reviewWhole(p *plan.Plan) (*review, error) { return s.reviewProposed(p, "") }
@@ -64,24 +69,13 @@ func (s *search) reviewUntilSpin(p *plan.Plan, endsSearch func(HostingFinding) b
 	if err != nil || !r.Outcome.Stopped {
 		return r, err
 	}
-	r, err = s.reviewOnce(truncate(p, sim.Time(r.Outcome.Virtual/sim.Second*sim.Second+sim.Second)), verdict.Bucket{})
+	end := sim.Time(r.Outcome.Virtual/sim.Second*sim.Second + sim.Second)
+	r, err = s.reviewOnce(excuse.Until(p, end, 5*sim.Second))
 	r.isTruncated = true
 	if err != nil || slices.ContainsFunc(r.findings(0), endsSearch) {
 		return r, err
 	}
 	return s.reviewWhole(p)
-}
-
-// truncate returns a scenario that is like p up to a time, and ends soon afterwards.
-func truncate(p *plan.Plan, end sim.Time) *plan.Plan {
-	short := p.Clone()
-	short.Steps = slices.DeleteFunc(short.Steps, func(d plan.Directive) bool { return d.At > end })
-	for i := range short.Steps {
-		d := &short.Steps[i]
-		d.Until, d.For = min(d.Until, end), min(d.For, end.Sub(d.At)+sim.Second)
-	}
-	short.SettleAt, short.Settle = end, 5*sim.Second
-	return short
 }
 
 var errNondeterministic = errors.New("is not deterministic")
@@ -101,7 +95,7 @@ func (s *search) confirm(r *review, err error) (*review, error) {
 }
 
 // repeats returns an error unless a failing run is the same the second time.
-func repeats(e *judge.Evaluation) error {
+func repeats(e *judge.Decision) error {
 	again, err := e.Repeat()
 	if err != nil {
 		return err
@@ -133,8 +127,8 @@ func (r *review) findings(seed sim.Seed) (all []HostingFinding) {
 				Bucket: b, Text: e.Counted(b).Text, Plan: o.Plan, From: len(o.Plan.Steps), Seed: seed, events: o.Events,
 				maker: r.search.options.Registry, version: o.Algorithm.Version, isOfCheck: r.search.isCheck(b.Property),
 			}
-			if last := r.Last(); e == last.Without {
-				found.refutation = last.Excuse.Text
+			if e.Refutation != nil {
+				found.refutation = e.Refutation.Text
 			}
 			all = append(all, found)
 		}
@@ -143,7 +137,7 @@ func (r *review) findings(seed sim.Seed) (all []HostingFinding) {
 }
 
 // countedBuckets returns the bucket of each failure that counts in one run.
-func countedBuckets(e *judge.Evaluation) (all []verdict.Bucket) {
+func countedBuckets(e *judge.Decision) (all []verdict.Bucket) {
 	var properties []string
 	for _, v := range e.Counting() {
 		if judge.ExcessOf(v.Bucket) == "" {

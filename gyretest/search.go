@@ -148,7 +148,8 @@ func (s *search) shrink(f *HostingFinding, keep func(*plan.Plan) bool, stop func
 	if keep != nil {
 		options.Keep = func(o *play.Outcome) bool { return keep(o.Plan) }
 	}
-	shrinker := judge.Shrinker{Judge: s.judge()}
+	s.panicked, options.KeepNames = nil, s.given != nil
+	shrinker := judge.Shrinker{Policy: s.policy(), Case: judge.Case{Run: s.Run}}
 	if small, _, err := shrinker.Shrink(context.Background(), f.Plan, options); err == nil { // otherwise keep the plan
 		f.Plan = small
 	}
@@ -156,7 +157,7 @@ func (s *search) shrink(f *HostingFinding, keep func(*plan.Plan) bool, stop func
 
 // describe reruns the scenario of f to fill in its text, and returns the run.
 func (s *search) describe(f *HostingFinding) (*play.Outcome, error) {
-	r, err := s.reviewOnce(f.Plan, f.Bucket)
+	r, err := s.judge(s.policy().Only(f.Bucket.Property), f.Plan, "")
 	if err != nil {
 		return nil, err
 	}

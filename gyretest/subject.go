@@ -134,9 +134,6 @@ func (s *subject) resultInSearch(name string, seed sim.Seed, out *review, err er
 			r.Failures = append(r.Failures, &failure{Occurrence: bug.Occurrence(bug.Cause()), NeedsNoFile: true, Case: known})
 		}
 	}
-	if out.IsExcuseUnresolved() {
-		s.unresolved++
-	}
 	if r.Doubt == "" {
 		r.Problems = append(r.Problems, s.unjudged(name, out)...)
 	}
@@ -172,16 +169,16 @@ func (s *subject) result(name string, seed sim.Seed, out *review, err error) (r 
 			Reason: "they cannot be run", Remedy: "Correct the test's checks, or choose another version.",
 		}}}
 	}
-	last := out.Last()
-	if last.Outcome.Limit != nil {
-		r.Doubt = "the run ended early"
-	}
-	if limit := last.UnexplainedLimit(); limit != nil {
-		r.Problems = []campaign.Problem{{
-			Outcome: cli.Inconclusive, Name: name, Detail: limit.Error(), Waiver: s.test.Waiver(name, "limit"),
-			Reason: "their runs reached a limit",
-			Remedy: "Look for a runaway loop, or waive them.",
-		}}
+	for _, open := range out.Open {
+		if open.Limit != nil {
+			r.Doubt = "the run ended early"
+		}
+		if open.Limit != nil && open.Excuse == "" {
+			r.Problems = []campaign.Problem{{
+				Outcome: cli.Inconclusive, Name: name, Detail: open.Limit.Error(), Waiver: s.test.Waiver(name, "limit"),
+				Reason: "their runs reached a limit", Remedy: "Look for a runaway loop, or waive them.",
+			}}
+		}
 	}
 	for _, e := range out.Runs() {
 		if e.Disagreement != nil {
@@ -221,7 +218,7 @@ func (s *subject) Shrink(_ context.Context, f *failure, _ func()) {
 
 // hasNoFurtherCause reports whether the search has seen each cause for which a scenario violates a built-in property.
 func (s *subject) hasNoFurtherCause(p *plan.Plan) bool {
-	r, err := s.reviewOnce(p, verdict.Bucket{})
+	r, err := s.reviewOnce(p)
 	return err == nil && !slices.ContainsFunc(r.findings(0), func(f HostingFinding) bool {
 		return !f.isOfCheck && !s.causes[f.occurrence().Cause.String()]
 	})

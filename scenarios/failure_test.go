@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"gyre/internal/finding"
+	"gyre/internal/testkit/check"
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/corpus"
@@ -72,7 +73,8 @@ func saveTest(t *testing.T, build func(*regression.Maker) (*corpusfile.Entry, er
 // failIfNew saves and reports the first violation of the given properties in a run that counts in a search.
 func failIfNew(t *testing.T, o *play.Outcome, properties []string) {
 	t.Helper()
-	j := judge.Judge{Use: judge.Search, Trial: play.Run}.Rule(t.Context(), o, properties...)
+	j, err := judge.Policy{Use: judge.Search}.Only(properties...).Judge(t.Context(), judge.Case{Outcome: o})
+	check.Must(t, err)
 	if violations := j.Counting(); violations != nil {
 		saveTest(t, func(m *regression.Maker) (*corpusfile.Entry, error) {
 			return m.OfViolation(o.Plan, violations[0], "go test, "+t.Name())

@@ -27,7 +27,8 @@ type Record struct {
 	rows        []row   // indexed like View.Terms
 	hostings    map[ledger.Place]*hosting
 	services    []*Service
-	longest     Longest // of the spans that have ended
+	longest     Longest  // of the spans that have ended
+	longOutages []Outage // that have ended
 	leader      sim.NodeID
 	leaderSince sim.Time
 

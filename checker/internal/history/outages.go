@@ -3,6 +3,7 @@ package history
 import (
 	"gyre/model"
 	"gyre/sim"
+	"slices"
 )
 
 // Routes says how clients fare with one service. Each field is a set of controllers, with one bit for each.
@@ -98,6 +99,9 @@ func (r *Record) setOutage(s *Service, c *clients, hasOutage bool, place int32) 
 	} else if ended, ok := s.presentOutage(c, r.now()); ok {
 		ended.After[1] = event
 		c.keepLonger(ended)
+		if ended.Length() > longOutage {
+			r.longOutages = append(r.longOutages, ended)
+		}
 		if r.outageEnded != nil {
 			r.outageEnded(ended)
 		}
@@ -151,6 +155,20 @@ func (r *Record) LongestOutages(yield func(Outage) bool) {
 			return
 		}
 	}
+}
+
+// longOutage is what an outage must exceed to be listed.
+const longOutage = sim.Second
+
+// LongOutages returns every outage of over a second, including the present ones.
+func (r *Record) LongOutages() []Outage {
+	all := slices.Clone(r.longOutages)
+	for s, c := range r.eachClients {
+		if present, ok := s.presentOutage(c, r.now()); ok && present.Length() > longOutage {
+			all = append(all, present)
+		}
+	}
+	return all
 }
 
 // FailingSince returns since when the clients of the k-th controller have failed to reach the service although a router

@@ -64,6 +64,7 @@ type Monitor struct {
 	next      sim.Time                  // the earliest of its rows
 	reactions map[sim.Time]sim.Duration // see ReactionAfter
 	needed    []string
+	missed    map[model.ServiceID][]sim.Time // the deadlines of reachable, in ascending order
 }
 
 // A row is an obligation in one run.
@@ -84,7 +85,7 @@ type account struct {
 func New(cfg *model.Config, v *view.View, members *member.Set, causes *cause.Tracker) *Monitor {
 	m := &Monitor{
 		config: cfg, view: v, members: members, causes: causes, exemptions: Exemptions(),
-		reactions: map[sim.Time]sim.Duration{},
+		reactions: map[sim.Time]sim.Duration{}, missed: map[model.ServiceID][]sim.Time{},
 	}
 	for _, o := range Obligations() {
 		m.table = append(m.table, row{Obligation: o, timing: timingOf(o.Limit)})
@@ -122,7 +123,7 @@ func (m *Monitor) lookAtRows(now sim.Time, isBeforeEvent bool) {
 	m.next = sim.Never
 	for i := range m.table {
 		r := &m.table[i]
-		if r.lapses == nil || r.breach.Lapses != nil {
+		if r.lapses == nil || r.breach.Lapses != nil && !r.isPerService() {
 			continue
 		}
 		if now > r.next || isBeforeEvent && r.hasTimeToCharge(now) {
@@ -162,7 +163,26 @@ func (m *Monitor) look(r *row, now sim.Time) {
 			r.next = min(r.next, l.Due)
 		}
 	}
-	r.breach = Breach{overdue, m.causes.LastActivity, now}
+	if r.breach.Lapses == nil {
+		r.breach = Breach{overdue, m.causes.LastActivity, now}
+	}
+	for i := 0; i < len(overdue) && r.isPerService(); i++ {
+		l := &overdue[i]
+		if k, isKnown := slices.BinarySearch(m.missed[l.Service], l.Due); !isKnown {
+			m.missed[l.Service] = slices.Insert(m.missed[l.Service], k, l.Due)
+		}
+	}
+}
+
+// isPerService reports whether a row is watched beyond its first breach, so that one outage hides no other.
+func (r *row) isPerService() bool { return r.Property == "reachable" }
+
+// MissedSince returns the first deadline of reachable that a service has missed from some time on, or sim.Never.
+func (m *Monitor) MissedSince(service model.ServiceID, from sim.Time) sim.Time {
+	if k, _ := slices.BinarySearch(m.missed[service], from); k < len(m.missed[service]) {
+		return m.missed[service][k]
+	}
+	return sim.Never
 }
 
 // charge adds the time since the last event to the account of a lapse.

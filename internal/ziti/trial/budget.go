@@ -3,6 +3,7 @@ package trial
 import (
 	"errors"
 
+	"gyre/model/router"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 )
@@ -17,22 +18,36 @@ const (
 // ErrExhausted is the error of a trial that its budget has refused.
 var ErrExhausted = errors.New("the reruns have used up their budget of events")
 
-// A Budget limits the events of several trials together. A trial that has begun is finished. A Budget is not safe for
-// concurrent use.
+// A Budget makes the trials about one run. It has one cache for them, and limits their events together. A trial that
+// has begun is finished. A Budget is not safe for concurrent use.
 type Budget struct {
-	Left uint64 // events
+	Left     uint64       // events
+	Registry router.Maker // the user's registry in that run, or nil
 
+	cache   *Cache
 	run     RunFunc
 	refused bool
 }
 
 // NewBudget returns the budget for the trials about an outcome. They are made by run.
 func NewBudget(about *play.Outcome, run RunFunc) *Budget {
-	return &Budget{Left: baseEvents + extraRuns*about.Events, run: run}
+	b := &Budget{Left: baseEvents + extraRuns*about.Events, run: run}
+	b.cache = NewCache(b.spend)
+	return b
 }
 
-// Run implements play.Runner.
+// Run implements play.Runner. The trial gets the registry of the budget.
 func (b *Budget) Run(p *plan.Plan, options play.Options) (*play.Outcome, error) {
+	options.Registry = b.Registry
+	return b.cache.Run(p, options)
+}
+
+// RunAsGiven is Run for options that say whether the trial has that registry.
+func (b *Budget) RunAsGiven(p *plan.Plan, options play.Options) (*play.Outcome, error) {
+	return b.cache.Run(p, options)
+}
+
+func (b *Budget) spend(p *plan.Plan, options play.Options) (*play.Outcome, error) {
 	if b.Left == 0 {
 		b.refused = true
 		return nil, ErrExhausted

@@ -25,7 +25,8 @@ const capacity = 512
 // A Cache answers a request with an earlier run if the two differ only in switches that this run has not consulted.
 // Runs are deterministic, so two of them cannot part before a node asks about a switch in which they differ.
 //
-// Scenarios are compared by address, and must not change. A Cache is safe for concurrent use.
+// Scenarios are compared by address, and must not change. All requests that have a registry must have the same.
+// A Cache is safe for concurrent use.
 type Cache struct {
 	run RunFunc
 
@@ -56,7 +57,8 @@ type setup struct {
 	events   uint64
 	focus    sim.Time
 
-	hasBugs bool // the checker then waits longer before it ends an idle run
+	hasRegistry bool
+	hasBugs     bool // the checker then waits longer before it ends an idle run
 
 	shuffle, noDigest, lean, hush bool
 }
@@ -115,6 +117,8 @@ func difference(a, b model.Switches) model.Switches { return a.Minus(b).Union(b.
 
 // newEntry describes a request, and reports whether that description is complete.
 func newEntry(p *plan.Plan, o play.Options) (e *entry, ok bool) {
+	hasRegistry := o.Registry != nil
+	o.Registry = nil
 	described := play.Options{
 		Algorithm: o.Algorithm, Seed: o.Seed, Set: o.Set, Supposed: o.Supposed, Events: o.Events, StopAt: o.StopAt,
 		Shuffle: o.Shuffle, Record: o.Record, NoDigest: o.NoDigest, Lean: o.Lean, Hush: o.Hush,
@@ -132,8 +136,9 @@ func newEntry(p *plan.Plan, o play.Options) (e *entry, ok bool) {
 	s := setup{
 		seed: *o.Seed, release: o.Algorithm.Release, plan: p, set: strings.Join(o.Set, "\n"),
 		cures: node.Switches().OfKind(model.MissingCure), supposed: o.Supposed, events: o.Events, focus: o.Focus,
-		hasBugs: !node.Switches().OfKind(model.KnownBug, model.UpstreamFix).Empty(),
-		shuffle: o.Shuffle, noDigest: o.NoDigest, lean: o.Lean, hush: o.Hush,
+		hasRegistry: hasRegistry,
+		hasBugs:     !node.Switches().OfKind(model.KnownBug, model.UpstreamFix).Empty(),
+		shuffle:     o.Shuffle, noDigest: o.NoDigest, lean: o.Lean, hush: o.Hush,
 	}
 	s.supposed.Version, s.supposed.Races = "", model.Switches{}
 	s.version = strings.Join(model.SettingsOf(o.Algorithm.Version, o.Set...), " ")

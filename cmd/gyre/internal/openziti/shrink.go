@@ -2,6 +2,7 @@ package openziti
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -11,12 +12,12 @@ import (
 	"gyre/cmd/gyre/internal/command"
 	"gyre/internal/cli"
 	"gyre/internal/ziti/campaign/corpus"
+	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/campaign/shrinkfile"
 	"gyre/internal/ziti/report/lists"
 	"gyre/model"
 	"gyre/scenarios"
 	"gyre/scenarios/plan"
-	"gyre/scenarios/play"
 )
 
 // ShrinkFlags are the flags of gyre shrink for the model.
@@ -139,20 +140,17 @@ func (f *ShrinkFlags) findViolation(cmd *cobra.Command, job *shrinkfile.Job) err
 		if canRun := job.Plan.Plays(options.Algorithm) == nil; !canRun && len(releases) > 1 {
 			continue
 		}
-		out, err := play.Run(job.Plan, options)
+		d, err := judge.Policy{Use: judge.Run}.Judge(cmd.Context(), judge.Case{Plan: job.Plan, Options: options})
 		if err != nil {
 			return cli.Exit(cli.BadUsage, err)
 		}
-		violated := out.Violated()
-		if out.Breaks(f.property) { // Violated may leave it out, as a repetition of another.
-			violated = []string{f.property}
-		}
-		for _, property := range violated {
-			if f.property == "" || f.property == property {
-				// The bucket is the kind of violation: its property, its evidence and the class of its cause.
-				job.Options, job.Bucket = options, out.Explain(property).Buckets[0]
-				return nil
+		if run, property := f.target(d); run != nil {
+			// The bucket is the kind of violation: its property, its evidence and the class of its cause.
+			job.Plan, job.Options, job.Bucket = run.Outcome.Plan, options, run.Outcome.Explain(property).Buckets[0]
+			if run.Refutation != nil {
+				fmt.Fprint(cmd.OutOrStdout(), cli.Hang(run.Refutation.Text, cli.Width(cli.PageWidth), 2))
 			}
+			return nil
 		}
 	}
 	what, where := "anything", f.algorithm
@@ -166,4 +164,21 @@ func (f *ShrinkFlags) findViolation(cmd *cobra.Command, job *shrinkfile.Job) err
 		where += " with seed 0 (--seed names another)"
 	}
 	return cli.Usage("%s does not violate %s in %s: there is nothing to shrink", job.Plan.Name, what, where)
+}
+
+// target returns the run and the violation to preserve: that of --property, or else the first that counts, or else the
+// first. The run is nil if there is none.
+func (f *ShrinkFlags) target(d *judge.Decision) (run *judge.Decision, property string) {
+	for _, run := range d.Runs() {
+		if run.Outcome.Breaks(f.property) || f.property == verdict.Fault && run.Outcome.Fault != nil {
+			return run, f.property
+		}
+		if counting := run.Counting(); counting != nil && f.property == "" {
+			return run, counting[0].Property
+		}
+	}
+	if d.Rulings != nil && f.property == "" {
+		return d, d.Rulings[0].Property
+	}
+	return nil, ""
 }

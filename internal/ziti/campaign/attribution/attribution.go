@@ -45,7 +45,6 @@ type RunFunc = trial.RunFunc
 // concurrent use.
 type experiment struct {
 	failed *play.Outcome
-	trials *trial.Cache
 	budget *trial.Budget
 	plans  map[*designLimit]*plan.Plan // the scenario without each limit
 
@@ -62,11 +61,15 @@ type trialKey struct {
 	settle      sim.Duration   // replaces that of the scenario, unless it is 0
 }
 
-// newExperiment returns the experiment for a run that did not use play.Options.Set. It makes its trials with run.
+// newExperiment returns the experiment for a run. It makes its trials with run, which adds the settings of that.
 func newExperiment(failed *play.Outcome, run RunFunc) *experiment {
-	budget := trial.NewBudget(failed, run)
-	return &experiment{failed: failed, trials: trial.NewCache(budget.Run), budget: budget, effort: trial.Quick,
-		plans: map[*designLimit]*plan.Plan{nil: failed.Plan}}
+	return within(trial.NewBudget(failed, run), failed)
+}
+
+func within(budget *trial.Budget, failed *play.Outcome) *experiment {
+	return &experiment{
+		failed: failed, budget: budget, effort: trial.Quick, plans: map[*designLimit]*plan.Plan{nil: failed.Plan},
+	}
 }
 
 // bugs names the bugs that cause the violation of a property. There are several if it takes the fixes of all of them to
@@ -453,7 +456,7 @@ func (e *experiment) trialUntil(property string, key trialKey) *play.Outcome {
 	if _, ok := e.plans[key.lifted]; !ok {
 		e.plans[key.lifted] = key.lifted.lift(e.failed.Plan)
 	}
-	o, _ := e.trials.Run(e.plans[key.lifted], play.Options{
+	o, _ := e.budget.Run(e.plans[key.lifted], play.Options{
 		Algorithm: algorithm, Seed: new(e.failed.Seed + key.neighbour), Supposed: play.Supposed{Fixed: key.clientFixes},
 		NoDigest: true, Lean: true, Hush: true, StopAt: property, Settle: key.settle,
 	})

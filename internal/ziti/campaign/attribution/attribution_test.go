@@ -13,6 +13,7 @@ import (
 	"gyre/checker/verdict"
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/ziti/testkit/plantest"
+	"gyre/internal/ziti/trial"
 	"gyre/model"
 	"gyre/scenarios"
 	"gyre/scenarios/plan"
@@ -40,7 +41,7 @@ func attribute(t *testing.T, algorithmName, text string) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, violations := Violations(o, o.Violated(), play.Run)
+	_, violations := violationsOf(o, o.Violated(), play.Run)
 	var words []string
 	for _, v := range violations {
 		words = append(words, v.Property+"="+v.Bug+v.Symptom)
@@ -422,7 +423,7 @@ settle 1m
 
 func TestExhaustedBudgetBlamesNoBug(t *testing.T) {
 	failed := plantest.Play(t, plantest.Parse(t, readSuspect(t, "S33")), "ziti-2.1.0", play.Options{Hush: true})
-	_, got := Violations(failed, []string{"reachable"}, func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
+	_, got := violationsOf(failed, []string{"reachable"}, func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
 		huge, err := play.Run(p, o)
 		huge.Events = 1 << 40
 		return huge, err
@@ -446,7 +447,7 @@ func TestOlderReleaseDoesNotExcuseANewRouterThatIgnoresOldControllers(t *testing
 	if err != nil || !o.Breaks("reachable") {
 		t.Fatalf("the planted mistake causes no outage: %v", err)
 	}
-	if _, got := Violations(o, []string{"reachable"}, planted); len(got) != 1 || got[0].Bug != "" {
+	if _, got := violationsOf(o, []string{"reachable"}, planted); len(got) != 1 || got[0].Bug != "" {
 		t.Errorf("got %+v, want one unexplained violation", got)
 	}
 }
@@ -466,7 +467,7 @@ func TestOlderRouterDoesNotExcuseAMistakeOfAnUpgradedController(t *testing.T) {
 	if err != nil || !o.Breaks("reachable") {
 		t.Fatalf("the planted mistake causes no outage: %v", err)
 	}
-	if _, got := Violations(o, []string{"reachable"}, planted); len(got) != 1 || got[0].Bug != "" {
+	if _, got := violationsOf(o, []string{"reachable"}, planted); len(got) != 1 || got[0].Bug != "" {
 		t.Errorf("got %+v, want one unexplained violation", got)
 	}
 }
@@ -491,7 +492,7 @@ func TestRareFailureOfOlderReleaseExcusesOnlyARareFailure(t *testing.T) {
 		if err != nil || !o.Breaks("reachable") {
 			t.Fatalf("there is no outage: %v", err)
 		}
-		if _, got := Violations(o, []string{"reachable"}, run); len(got) != 1 || got[0].Bug != want {
+		if _, got := violationsOf(o, []string{"reachable"}, run); len(got) != 1 || got[0].Bug != want {
 			t.Errorf("got %+v, want one violation with the bug %q", got, want)
 		}
 	}
@@ -536,4 +537,8 @@ settle 30m
 `); !strings.Contains(got, "reachable=S03") {
 		t.Errorf("got %q, want reachable=S03", got)
 	}
+}
+
+func violationsOf(failed *play.Outcome, properties []string, run RunFunc) (*play.Outcome, []Violation) {
+	return Violations(failed, properties, trial.NewBudget(failed, run))
 }

@@ -175,7 +175,7 @@ func (e *experiment) failsWithoutNewNodes(property string, seeds int) bool {
 			trial.StatusOf(e.trialUntil(property, trialKey{neighbour: n}), property) == trial.Violated {
 			mixedFailures++
 		}
-		o, err := e.trials.Run(p, play.Options{Algorithm: e.failed.Algorithm, Seed: new(e.failed.Seed + n),
+		o, err := e.budget.Run(p, play.Options{Algorithm: e.failed.Algorithm, Seed: new(e.failed.Seed + n),
 			NoDigest: true, Lean: true, Hush: true, StopAt: property})
 		if err != nil || o.Breaks(property) {
 			return err == nil

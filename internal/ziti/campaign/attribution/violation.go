@@ -8,6 +8,7 @@ import (
 	"gyre/checker/verdict"
 	"gyre/internal/display"
 	"gyre/internal/finding"
+	"gyre/internal/ziti/trial"
 	"gyre/model"
 	"gyre/scenarios/play"
 	"gyre/sim"
@@ -89,13 +90,12 @@ func (v Violation) Occurrence(cause string) finding.Occurrence {
 }
 
 // Violations finds the bugs behind the given properties, which the failed run has violated. It returns one Violation
-// for each pair of a property and a bug, and one without a bug for a property that no bug accounts for. run makes the
-// trial runs.
+// for each pair of a property and a bug, and one without a bug for a property that no bug accounts for.
 //
 // A violation that is not due to a documented bug needs an explanation, the chain of events that led to it, which takes
 // a replay. The returned outcome is that of the failed run with these explanations added.
-func Violations(failed *play.Outcome, properties []string, run RunFunc) (*play.Outcome, []Violation) {
-	experiment := newExperiment(failed, run)
+func Violations(failed *play.Outcome, properties []string, trials *trial.Budget) (*play.Outcome, []Violation) {
+	experiment := within(trials, failed)
 	var all []Violation
 	var toExplain []string
 	for _, property := range properties {

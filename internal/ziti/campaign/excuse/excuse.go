@@ -1,7 +1,7 @@
-// Package excuse tests by experiment whether the steps of a scenario really excuse the harm in a run that passes.
+// Package excuse tests by experiment whether the steps of a scenario really excuse the harm in a run.
 //
-// The checks forgive harm if a step was near it, in time and in scope. That is quick, but only a guess. So if a run
-// passes with much harm, [Test] asks two questions:
+// The checks forgive harm if a step was near it, in time and in scope. That is quick, but only a guess. So for each
+// great harm that they forgive, [Test] asks two questions:
 //
 //  1. Does a correct algorithm suffer too? If so, the excuse stands.
 //  2. Are the steps needed for the harm? If the harm goes without them, the excuse stands.
@@ -10,22 +10,25 @@
 // nothing. One question is not enough: a router that is down beside a real bug fails the second, and a repair that the
 // reference does not need fails the first. Neither needs to know what a step can affect.
 //
-// The correct algorithm is the reference or, for programs and upgrades, the newest release with all its fixes. The
-// second experiment leaves out one kind of step after another, and keeps each out if the harm stays. The longest outage
-// of each of up to three services is tested. If a rerun reaches a limit, or 48 reruns do not decide, the pass stays.
+// The correct algorithm is the reference or, for programs and upgrades, the newest release with all its fixes. One run
+// of it serves all harms. The second experiment begins with the step that the checks have named as the excuse, and then
+// halves the rest. Every harm is tested, whatever else the run violates. Harms that are alike share their reruns.
 package excuse
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
-	"gyre/checker/verdict"
 	"gyre/internal/cli"
 	"gyre/internal/ziti/trial"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
+	"gyre/sim"
 )
 
 // An Outcome is the result of the experiments.
@@ -33,7 +36,7 @@ type Outcome uint8
 
 // The outcomes.
 const (
-	Unresolved Outcome = iota // a run has ended without a verdict, or too many runs were needed
+	Unresolved Outcome = iota // the budget is used up, or a rerun has ended without a verdict
 	Stands                    // the steps do explain the harm
 	Refuted                   // they do not, and so the run fails
 )
@@ -41,11 +44,11 @@ const (
 // String returns the name that JSON has.
 func (o Outcome) String() string { return [...]string{"unresolved", "stands", "refuted"}[o] }
 
-// A Result says what the experiments have shown about the harm in a run.
+// A Result says what the experiments have shown about one harm.
 type Result struct {
 	Outcome Outcome
 	Text    string // one or two sentences
-	Runs    int    // that the experiments have made
+	Runs    int    // that the experiments about all harms of the run have made
 
 	// These are set only if the excuse is refuted.
 	Steps    []string      // that explain nothing
@@ -53,165 +56,250 @@ type Result struct {
 	Property string        // that it violates
 }
 
-// maxRuns bounds the experiments about one run.
-const maxRuns = 48
-
-// Test makes the experiments about o, which is the run of a scenario with the given options. It returns nil if that run
-// fails anyway, has no verdict, or has done little harm.
-func Test(o *play.Outcome, options play.Options, run trial.RunFunc) *Result {
+// Test makes the experiments about o, which is the run of a scenario with the given options. It returns a result for
+// each harm that the checks have excused, apart from those that an earlier result refutes too.
+func Test(o *play.Outcome, options play.Options, run trial.RunFunc) (results []*Result) {
 	harms := harmsOf(o)
-	if harms == nil || !passes(o) {
+	if len(harms) == 0 || o.Fault != nil || o.Limit != nil {
 		return nil
 	}
 	x := newExperiments(o, options, run)
-	var result *Result
+	x.endWith(harms)
+	twin := twinOf(x.plan)
+	harms = slices.DeleteFunc(harms, func(h harm) bool {
+		if x.spares(twin, nil, h) {
+			return false
+		}
+		results = append(results, x.stands(h, twin.name+" suffers too"))
+		return true
+	})
+	x.endWith(harms)
+	groups := groupsOf(x.plan, harms)
+	var refuted []*play.Outcome
 	for _, h := range harms {
-		if slices.ContainsFunc(x.searched, h.coincides) {
+		if slices.ContainsFunc(refuted, func(o *play.Outcome) bool { return h.violatedBy(o) != "" }) {
 			continue
 		}
-		r := x.test(h)
-		if result == nil || r.Outcome == Refuted || r.Outcome == Unresolved && result.Outcome == Stands {
-			result = &r
-		}
+		r := x.test(h, twin, namedFirst(x.plan, groups, h))
+		results = append(results, r)
 		if r.Outcome == Refuted {
-			break
+			refuted = append(refuted, r.Without)
 		}
 	}
-	result.Runs = x.runs
-	return result
+	for _, r := range results {
+		r.Runs = x.runs
+	}
+	return results
 }
 
-func passes(o *play.Outcome) bool {
-	fails := func(v verdict.Verdict) bool { return v.Status == verdict.Violated && !v.Advisory }
-	return o.Fault == nil && trial.WhyUndecided(o) == "" && !slices.ContainsFunc(o.Report.Verdicts, fails)
+// Separate is for a run whose verdict on a property is about one service, while it is about another once all documented
+// bugs are fixed. It returns the run without the steps that hide the second harm, or nil.
+func Separate(o *play.Outcome, property string, options play.Options, run trial.RunFunc) *Result {
+	if !o.Breaks(property) || o.Algorithm.Release != model.Newest().Release {
+		return nil
+	}
+	x, fixed := newExperiments(o, options, run), twin{algorithm: withAllFixes(o.Algorithm)}
+	victim := func(o *play.Outcome) model.ServiceID {
+		if o == nil || !o.Breaks(property) {
+			return 0
+		}
+		return o.Report.Verdict(property).Subject.Service
+	}
+	hidden := victim(x.runTwin(fixed, nil))
+	if hidden == 0 || hidden == victim(o) {
+		return nil
+	}
+	s := &search{
+		experiments: x, isTarget: func(o *play.Outcome) bool { return victim(o) == hidden },
+		stays: func(left group, _ *play.Outcome) bool { return victim(x.runTwin(fixed, left)) == hidden },
+	}
+	if s.run(groupsOf(x.plan, nil)) == nil {
+		return nil
+	}
+	r := s.refutation(property)
+	r.Text = fmt.Sprintf("The scenario lacks %s, after which another service violates %s too.", quote(r.Steps), property)
+	return r
 }
 
 // experiments makes the runs about one outcome.
 type experiments struct {
-	original *play.Outcome
-	plan     *plan.Plan // with the seed of the original run
-	options  play.Options
-	next     trial.RunFunc
+	original    *play.Outcome
+	whole, plan *plan.Plan // with the seed of the original run; the second may end earlier
+	options     play.Options
+	next        trial.RunFunc
 
+	made       map[string]rerun
+	earlier    [][]group // what the searches so far have left out
 	runs       int
-	searched   []harm // for which the steps have been left out
-	unresolved string // why a run has shown nothing, since the start of the present test
+	unresolved string // why a run has shown nothing, since the last result
+}
+
+// A rerun has an outcome, or says why it shows nothing. It has neither if its scenario is not valid.
+type rerun struct {
+	*play.Outcome
+	unresolved string
 }
 
 func newExperiments(o *play.Outcome, options play.Options, run trial.RunFunc) *experiments {
 	p := o.Plan.Clone()
 	p.Seed, p.Expect = o.Seed, nil
-	return &experiments{original: o, plan: p, next: run, options: play.Options{
-		Algorithm: options.Algorithm, Registry: options.Registry, Set: options.Set, Supposed: options.Supposed,
+	return &experiments{original: o, whole: p, plan: p, next: run, made: map[string]rerun{}, options: play.Options{
+		Algorithm: o.Algorithm, Registry: options.Registry, Set: options.Set, Supposed: options.Supposed,
 		Shuffle: options.Shuffle, Events: options.Events, Focus: options.Focus, NoDigest: true, Lean: true, Hush: true,
 	}}
 }
 
-// run returns nil if the run could not be made or finished.
-func (x *experiments) run(p *plan.Plan, options play.Options) *play.Outcome {
-	if x.runs >= maxRuns {
-		x.unresolved = fmt.Sprintf("that takes more than %d runs", maxRuns)
-		return nil
+// endWith makes the reruns end with the last of the harms.
+func (x *experiments) endWith(harms []harm) {
+	var end sim.Time
+	for _, h := range harms {
+		end = max(end, h.span().to)
 	}
-	x.runs++
-	switch o, err := x.next(p, options); {
-	case err != nil:
-		x.unresolved = err.Error()
-	case o.Fault != nil:
-		x.unresolved = "a rerun has failed: " + o.Fault.Text
-	case o.Limit != nil:
-		x.unresolved = "in a rerun, " + o.Limit.Error()
-	default:
-		return o
+	x.plan = x.whole
+	if end < settleStart(x.whole).Add(x.whole.Settle-aftermath) {
+		x.plan = Until(x.whole, end.Add(aftermath), sim.Millisecond)
 	}
-	return nil
 }
 
-// test makes both experiments about one harm.
-func (x *experiments) test(h harm) Result {
-	x.unresolved = ""
-	p, what := h.shorten(x.plan), h.describe(x.original.Names)
-	twin := twinOf(p)
-	stands := func(why string) Result {
-		if x.unresolved != "" {
-			return Result{Text: what + ". It is not known whether the steps explain that: " + x.unresolved + "."}
+// run returns the outcome of a scenario that key identifies, or nil if its run could not be made or finished.
+func (x *experiments) run(key string, p func() *plan.Plan, options play.Options) *play.Outcome {
+	r, ok := x.made[key]
+	if !ok {
+		x.runs++
+		switch o, err := x.next(p(), options); {
+		case errors.Is(err, trial.ErrExhausted):
+			r.unresolved = err.Error()
+		case err != nil: // A step may need one that is left out.
+		case o.Fault != nil:
+			r.unresolved = "a rerun has failed: " + o.Fault.Text
+		case o.Limit != nil:
+			r.unresolved = "in a rerun, " + o.Limit.Error()
+		default:
+			r.Outcome = o
 		}
-		return Result{Outcome: Stands, Text: what + ", and " + why + "."}
+		x.made[key] = r
 	}
-	if !x.spares(twin, p, h) {
-		return stands(twin.name + " suffers too")
-	}
-	x.searched = append(x.searched, h)
-	needless, failing := x.findNeedless(twin, p, h)
-	if needless == nil {
-		return stands("no step that it does not need hides a violation")
-	}
-	// The evidence is the whole scenario, unless its later steps hide the violation again.
-	if whole := x.run(without(x.plan, needless), x.options); whole != nil && h.violatedBy(whole) != "" {
-		failing = whole
-	}
-	r := Result{Outcome: Refuted, Without: failing, Property: h.violatedBy(failing)}
-	for _, g := range needless {
-		r.Steps = append(r.Steps, g.String())
-	}
-	verb, them := "does", "it"
-	if len(needless) > 1 {
-		verb, them = "do", "them"
-	}
-	r.Text = fmt.Sprintf(`%s. "%s" %s not explain that: %s %s beside %s, and without %s the %s the same.`, what,
-		cli.Printable(strings.Join(r.Steps, `" and "`)), verb, twin.name, h.sparedText(), them, them, h.noun())
-	return r
+	x.unresolved = cmp.Or(x.unresolved, r.unresolved)
+	return r.Outcome
 }
 
-// spares reports whether the twin lacks the harm in a scenario.
-func (x *experiments) spares(t twin, p *plan.Plan, h harm) bool {
-	if t.algorithm.Name == x.options.Algorithm.Name && x.options.Registry == nil && !t.changes(p) {
-		return false // It would be the same run.
+func (x *experiments) runWithout(steps group) *play.Outcome {
+	if len(steps) == 0 {
+		return x.original
+	}
+	return x.run(fmt.Sprint(steps), func() *plan.Plan { return without(x.plan, steps) }, x.options)
+}
+
+func (x *experiments) runTwin(t twin, steps group) *play.Outcome {
+	if t.algorithm.Name == x.options.Algorithm.Name && x.options.Registry == nil && !t.changes(x.plan) {
+		return x.runWithout(steps)
 	}
 	options := x.options
 	options.Algorithm, options.Registry, options.Supposed = t.algorithm, nil, play.Supposed{}
-	o := x.run(t.scenario(p), options)
+	return x.run(fmt.Sprint("twin", steps), func() *plan.Plan { return t.scenario(without(x.plan, steps)) }, options)
+}
+
+// spares reports whether the twin lacks the harm in the scenario without some steps.
+func (x *experiments) spares(t twin, steps group, h harm) bool {
+	o := x.runTwin(t, steps)
 	return o != nil && h.spares(o)
 }
 
-// findNeedless returns steps without which the scenario violates a property with the same harm, and that run. It
-// leaves out one after another, and keeps each out that the harm does not need, since several may excuse the same harm.
-func (x *experiments) findNeedless(t twin, p *plan.Plan, h harm) (needless []group, failing *play.Outcome) {
-	// A group may be needed only because it undoes another, as allow undoes deny. So those that had to stay are tried
-	// again once another one is out.
-	var needed []group
-	split := map[string]bool{} // the groups whose later part is a candidate
-	for candidates := groupsOf(x.plan, settleStart(p)); len(candidates) > 0; candidates = candidates[1:] {
-		g := candidates[0]
-		tried := append(slices.Clip(needless), g)
-		smaller := without(p, tried)
-		switch o := x.run(smaller, x.options); {
-		case o == nil:
-		case !h.isIn(o):
-			needed = append(needed, g)
-			if !split[g.String()] {
-				split[g.String()], candidates = true, append(candidates, h.laterPart(g)...)
-			}
-		case h.violatedBy(o) != "":
-			return x.minimize(p, h, tried, o)
-		case x.spares(t, smaller, h):
-			needless, candidates, needed = tried, append(candidates, needed...), nil
-		default: // Without g, the fault that it ends does the harm by itself.
-			needed = append(needed, g)
-		}
+// stands returns the result for a harm whose excuse no run has refuted.
+func (x *experiments) stands(h harm, why string) *Result {
+	what, _, _ := h.describe(x.original.Names)
+	defer func() { x.unresolved = "" }()
+	if x.unresolved != "" {
+		return &Result{Text: what + ". It is not known whether the steps explain that: " + x.unresolved + "."}
 	}
-	return nil, nil
+	return &Result{Outcome: Stands, Text: what + ", and " + why + "."}
 }
 
-// minimize takes back the steps that need not be left out. The last of them has to be.
-func (x *experiments) minimize(p *plan.Plan, h harm, needless []group, failing *play.Outcome) ([]group, *play.Outcome) {
-	for i := len(needless) - 2; i >= 0; i-- {
-		fewer := slices.Delete(slices.Clone(needless), i, i+1)
-		if o := x.run(without(p, fewer), x.options); o != nil && h.isIn(o) && h.violatedBy(o) != "" {
-			needless, failing = fewer, o
+// namedFirst returns the groups that begin before the end of a harm. The first has the step that the checks have named.
+// Then come those that are farthest from the start of the harm, since they can most likely be left out together.
+func namedFirst(p *plan.Plan, groups []group, h harm) []group {
+	s, at := h.span(), h.excusedAt()
+	rank := map[int]sim.Duration{}
+	groups = slices.DeleteFunc(slices.Clone(groups), func(g group) bool { return p.Steps[g[0]].At >= s.to })
+	for _, g := range groups {
+		rank[g[0]] = math.MaxInt64 - 1
+		for _, i := range g {
+			d := &p.Steps[i]
+			rank[g[0]] = min(rank[g[0]], max(0, d.At.Sub(s.from), s.from.Sub(endOf(d))))
+			if d.At == at || endOf(d) == at {
+				rank[g[0]] = math.MaxInt64
+				break
+			}
 		}
 	}
-	return needless, failing
+	slices.SortStableFunc(groups, func(a, b group) int { return cmp.Compare(rank[b[0]], rank[a[0]]) })
+	return groups
+}
+
+// test makes the second experiment about a harm.
+func (x *experiments) test(h harm, t twin, groups []group) *Result {
+	isViolated := func(o *play.Outcome) bool { return h.isIn(o) && h.violatedBy(o) != "" }
+	// Without the step that ends a fault, that fault does the harm by itself, and goes on. Then the twin suffers too.
+	stays := func(left group, o *play.Outcome) bool { return h.isIn(o) && (h.isOverIn(o) || x.spares(t, left, h)) }
+	s := &search{experiments: x, stays: stays, isTarget: isViolated, span: h.span()}
+	for _, left := range slices.Backward(x.earlier) { // Harms that are alike need the same steps.
+		if s.try(left...) {
+			groups = slices.DeleteFunc(groups, func(g group) bool { return g.isAmong(left) })
+			break
+		}
+	}
+	s.run(groups)
+	isSame := func(left []group) bool { return slices.EqualFunc(left, s.left, slices.Equal) }
+	if s.left != nil && !slices.ContainsFunc(x.earlier, isSame) {
+		x.earlier = append(x.earlier, s.left)
+	}
+	if s.found == nil {
+		return x.stands(h, "no step that it does not need hides a violation")
+	}
+	x.unresolved = ""
+	// The evidence is the whole scenario, unless its later steps hide the violation again, or fail in the same way.
+	property := h.violatedBy(s.found)
+	if !x.original.Breaks(property) {
+		left := x.withLaterRepetitions(union(s.left))
+		whole := x.run(fmt.Sprint("whole", left), func() *plan.Plan { return without(x.whole, left) }, x.options)
+		if whole != nil && h.violatedBy(whole) == property {
+			s.left, s.found = []group{left}, whole
+		}
+	}
+	r := s.refutation(property)
+	verb, them := "does", "it"
+	if len(r.Steps) > 1 {
+		verb, them = "do", "them"
+	}
+	what, spared, subject := h.describe(x.original.Names)
+	r.Text = fmt.Sprintf("%s. %s %s not explain that: %s %s beside %s, and without %[6]s the %s the same.", what,
+		quote(r.Steps), verb, t.name, spared, them, subject)
+	return r
+}
+
+// withLaterRepetitions adds to some steps their repetitions after the end of the reruns.
+func (x *experiments) withLaterRepetitions(steps group) group {
+	for i := len(x.plan.Steps); i < len(x.whole.Steps); i++ {
+		text := plan.Text(&x.whole.Steps[i])
+		if slices.ContainsFunc(steps, func(k int) bool { return plan.Text(&x.whole.Steps[k]) == text }) {
+			steps = append(steps, i)
+		}
+	}
+	return steps
+}
+
+// refutation returns the result of a search that has found its run, without a text.
+func (s *search) refutation(property string) *Result {
+	return &Result{Outcome: Refuted, Without: s.found, Property: property, Steps: union(s.left).describe(s.whole)}
+}
+
+func quote(steps []string) string {
+	const most = 3
+	text := `"` + cli.Printable(strings.Join(steps[:min(most, len(steps))], `" and "`)) + `"`
+	if len(steps) > most {
+		text += fmt.Sprintf(" and %d more", len(steps)-most)
+	}
+	return text
 }
 
 // A twin is the correct algorithm for a scenario.
@@ -227,13 +315,16 @@ func twinOf(p *plan.Plan) twin {
 	if t := (twin{"the reference", reference}); t.scenario(p).Plays(reference) == nil {
 		return t
 	}
-	a := model.Newest()
+	return twin{model.Newest().Name + " with all fixes", withAllFixes(model.Newest())}
+}
+
+func withAllFixes(a model.Algorithm) model.Algorithm {
 	for _, fix := range model.SuspectCures() {
 		if fixed, err := a.WithSwitches(a.Switches().With(fix.Suspect)); err == nil {
 			a = fixed
 		}
 	}
-	return twin{model.Newest().Name + " with all fixes", a}
+	return a
 }
 
 // Correct returns the algorithm without known bugs that can run a scenario, and the scenario as that runs it.

@@ -1,11 +1,13 @@
 package excuse_test
 
 import (
-	"errors"
+	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
 	"gyre/internal/testkit/check"
+	"gyre/internal/testkit/longtest"
 	"gyre/internal/ziti/campaign/excuse"
 	"gyre/internal/ziti/testkit/plantest"
 	"gyre/internal/ziti/trial"
@@ -37,8 +39,13 @@ func scenario(tb testing.TB, text string, lines ...string) *plan.Plan {
 	return p
 }
 
-// test runs a scenario that has to pass, and makes the experiments.
 func test(t *testing.T, p *plan.Plan, algorithm string, run trial.RunFunc) *excuse.Result {
+	t.Helper()
+	return gravest(results(t, p, algorithm, run))
+}
+
+// results runs a scenario that has to pass, and makes the experiments.
+func results(t *testing.T, p *plan.Plan, algorithm string, run trial.RunFunc) []*excuse.Result {
 	t.Helper()
 	options := play.Options{Algorithm: plantest.Algorithm(t, algorithm), NoDigest: true, Lean: true, Hush: true}
 	o, err := play.Run(p, options)
@@ -47,6 +54,16 @@ func test(t *testing.T, p *plan.Plan, algorithm string, run trial.RunFunc) *excu
 		t.Fatalf("the checks find %v by themselves in:\n%s", o.Violated(), p)
 	}
 	return excuse.Test(o, options, run)
+}
+
+// gravest returns the first result that is refuted, or else unresolved, or else the first. It is nil if there is none.
+func gravest(all []*excuse.Result) *excuse.Result {
+	for _, outcome := range []excuse.Outcome{excuse.Refuted, excuse.Unresolved, excuse.Stands} {
+		if i := slices.IndexFunc(all, func(r *excuse.Result) bool { return r.Outcome == outcome }); i >= 0 {
+			return all[i]
+		}
+	}
+	return nil
 }
 
 func TestStepThatExplainsNothingIsRefuted(t *testing.T) {
@@ -83,9 +100,10 @@ func TestTrueExcuseStands(t *testing.T) {
 		"each restart replaces the terminator":       {"5m restart rtr1 every=2m until=40m\n", "no step"},
 		"a repair needs a write, unlike a reference": {"5m crash ctl1,ctl2 for=8m\n5m restart rtr1\n", "no step"},
 	} {
-		r := test(t, scenario(t, cluster+c.steps+"settle 45m"), "ziti-2.1.0", play.Run)
-		if r == nil || r.Outcome != excuse.Stands || !strings.Contains(r.Text, c.reason) {
-			t.Errorf("%s: %+v", name, r)
+		all := results(t, scenario(t, cluster+c.steps+"settle 45m"), "ziti-2.1.0", play.Run)
+		hasReason := slices.ContainsFunc(all, func(r *excuse.Result) bool { return strings.Contains(r.Text, c.reason) })
+		if !hasReason || gravest(all).Outcome != excuse.Stands {
+			t.Errorf("%s: %+v", name, gravest(all))
 		}
 	}
 }
@@ -104,14 +122,14 @@ func TestExperimentsThatAreCutShortNeverLetAnExcuseStand(t *testing.T) {
 	for allowed := range test(t, p, "ziti-2.1.0", play.Run).Runs {
 		r := test(t, p, "ziti-2.1.0", func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
 			if allowed == 0 {
-				return nil, errors.New("out of budget")
+				return nil, trial.ErrExhausted
 			}
 			allowed--
 			return play.Run(p, o)
 		})
 		outcomes[r.Outcome]++
 		if r.Outcome == excuse.Refuted && !r.Without.Breaks(r.Property) ||
-			r.Outcome != excuse.Refuted && !strings.Contains(r.Text, "out of budget") {
+			r.Outcome != excuse.Refuted && !strings.Contains(r.Text, "budget") {
 			t.Errorf("%s: %s", r.Outcome, r.Text)
 		}
 	}
@@ -132,7 +150,39 @@ func TestStepThatUndoesAnotherIsLeftOutAfterIt(t *testing.T) {
 	options := play.Options{Algorithm: plantest.Algorithm(t, "ziti-2.1.0+B05+B06"), NoDigest: true, Lean: true, Hush: true}
 	o, err := excusingAll(p, options)
 	check.Must(t, err)
-	r := excuse.Test(o, options, excusingAll)
+	r := gravest(excuse.Test(o, options, excusingAll))
 	check.Equal(t, "outcome", r.Outcome, excuse.Refuted)
 	check.Equal(t, "steps", len(r.Steps), 2)
+}
+
+func TestTenTimesTheStepsTakeFewMoreRuns(t *testing.T) {
+	runs := func(n int) int {
+		text := strings.Replace(lateHosting, "routers=1", "routers=2", 1)
+		var lines []string
+		for i := range n {
+			lines = append(lines, fmt.Sprintf("%dms host app%d on rtr2", 612_000+i*160_000/n, i))
+		}
+		p := scenario(t, text, clockSteps, strings.Join(lines, "\n"))
+		r := test(t, p, "ziti-2.1.0", play.Run)
+		check.Equal(t, "outcome", r.Outcome, excuse.Refuted)
+		return r.Runs
+	}
+	if few, many := runs(10), runs(100); many > 2*few+4 {
+		t.Errorf("10 further steps take %d runs, and 100 take %d", few, many)
+	}
+}
+
+func TestHarmsThatAreAlikeShareTheirRuns(t *testing.T) {
+	runs := func(n int) int {
+		text := "cluster controllers=3 routers=1\nservice web on rtr1\n"
+		for i := range n {
+			text += fmt.Sprintf("%dm restart rtr1 down=%ds\n", 10+10*i, 50+i)
+		}
+		r := test(t, scenario(t, text+"settle 45m"), "ziti-2.1.0", play.Run)
+		check.Equal(t, "outcome", r.Outcome, excuse.Stands)
+		return r.Runs
+	}
+	if few, many := runs(12), runs(longtest.Or(24, 120)); many > 2*few {
+		t.Errorf("12 restarts take %d runs, and more take %d", few, many)
+	}
 }

@@ -1,6 +1,7 @@
 package excuse
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -8,48 +9,48 @@ import (
 	"gyre/checker/verdict"
 	"gyre/internal/display"
 	"gyre/model"
-	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 	"gyre/sim"
 )
 
-// A harm is something that the users of a cluster have suffered, counted without any excuse.
+// A harm is something that the users of one service have suffered, counted without any excuse.
 type harm interface {
 	// isIn reports whether another run has the same harm.
 	isIn(o *play.Outcome) bool
 	// spares reports whether another run has much less of it.
 	spares(o *play.Outcome) bool
-	// violatedBy returns the property that a run violates with this kind of harm to the same victim, or "".
+	// isOverIn reports whether it is known to end in another run too.
+	isOverIn(o *play.Outcome) bool
+	// violatedBy returns the property that a run violates with this harm, or "". The verdict may be about another.
 	violatedBy(o *play.Outcome) string
-	// shorten returns the part of a scenario that matters for the harm.
-	shorten(p *plan.Plan) *plan.Plan
-	// coincides reports whether another harm of the same run has the same time, and so probably the same cause.
-	coincides(other harm) bool
-	// laterPart returns the steps of g that come once the harm has begun, unless that is all or none of them.
-	laterPart(g group) []group
 
-	describe(names *model.Names) string
-	sparedText() string
-	noun() string
+	span() span
+	// excusedAt returns the time of the last outside event that the checks have credited it to, or 0.
+	excusedAt() sim.Time
+	// describe returns what has happened, what a correct algorithm does instead, and a subject with its verb.
+	describe(names *model.Names) (what, spared, subject string)
 }
 
 // Much harm is an outage of over a minute, or this many recreations of one terminator. One that the router has
 // decided on in the step in which it learned of an edit has shown its cause, and does not count.
 const manyRecreations = 10
 
-// maxOutages is how many services' outages are tested in a run.
-const maxOutages = 3
+// aftermath is for how long the reruns continue after the last harm.
+const aftermath = 20 * sim.Second
 
-// harmsOf returns the harms of a run that are worth an experiment.
+// harmsOf returns the harms that the checks have excused in a run, and that are worth an experiment.
 func harmsOf(o *play.Outcome) (all []harm) {
-	h := &o.Report.Harm
-	for _, long := range h.LongOutages[:min(len(h.LongOutages), maxOutages)] {
-		all = append(all, outage(long))
+	for _, long := range o.Report.Harm.LongOutages {
+		if long.Length() > sim.Minute {
+			all = append(all, outage(long))
+		}
 	}
-	if h.Unprompted >= manyRecreations {
-		all = append(all, recreations{h.UnpromptedOf, h.Unprompted})
+	for _, r := range o.Report.Harm.Unprompted {
+		if r.Count >= manyRecreations {
+			all = append(all, recreations(r))
+		}
 	}
-	return all
+	return slices.DeleteFunc(all, func(h harm) bool { return h.violatedBy(o) != "" })
 }
 
 // An outage is the harm of a service that clients could not reach.
@@ -57,107 +58,114 @@ type outage checker.LongOutage
 
 func (h outage) length() sim.Duration { return h.To.Sub(h.From) }
 
-// in returns the longest outage of the same service in another run, or an empty one.
-func (h outage) in(o *play.Outcome) outage {
+// in returns the outages of the same service in another run that overlap h, without what follows its end.
+func (h outage) in(o *play.Outcome) (overlapping []outage) {
 	all := o.Report.Harm.LongOutages
-	if i := slices.IndexFunc(all, func(other checker.LongOutage) bool { return other.Service == h.Service }); i >= 0 {
-		return outage(all[i])
+	i, _ := slices.BinarySearchFunc(all, h.Service, func(x checker.LongOutage, s model.ServiceID) int {
+		return cmp.Compare(x.Service, s)
+	})
+	for ; i < len(all) && all[i].Service == h.Service && all[i].From < h.To; i++ {
+		if other := outage(all[i]); other.To > h.From {
+			other.To = min(other.To, h.To)
+			overlapping = append(overlapping, other)
+		}
 	}
-	return outage{}
+	return overlapping
 }
 
-// isIn asks for half of the outage, since each change of a scenario shifts its retries.
-func (h outage) isIn(o *play.Outcome) bool { return h.coincides(h.in(o)) }
+func (h outage) sharedWith(other outage) sim.Duration { return other.To.Sub(max(h.From, other.From)) }
 
-func (h outage) coincides(with harm) bool {
-	other, _ := with.(outage)
-	shared := min(h.To, other.To).Sub(max(h.From, other.From))
-	return shared >= h.length()/2 && shared >= other.length()/2
+// coincides asks for half of each outage, since each change of a scenario shifts its retries.
+func (h outage) coincides(other outage) bool {
+	return h.sharedWith(other) >= max(h.length(), other.length())/2
 }
 
-func (h outage) spares(o *play.Outcome) bool { return h.in(o).length() < h.length()-sim.Minute }
+func (h outage) isIn(o *play.Outcome) bool { return slices.ContainsFunc(h.in(o), h.coincides) }
 
+// spares asks for a minute less. It does not take the outage of one controller's clients for that of all.
+func (h outage) spares(o *play.Outcome) bool {
+	var shared sim.Duration
+	var until sim.Time
+	for _, other := range h.in(o) {
+		if (other.IsTotal || !h.IsTotal) && other.To > until {
+			other.From = max(other.From, until)
+			shared, until = shared+h.sharedWith(other), other.To
+		}
+	}
+	return shared < h.length()-sim.Minute
+}
+
+func (h outage) isOverIn(o *play.Outcome) bool {
+	late := h
+	late.From, late.To = h.To.Add(aftermath/2), h.To.Add(aftermath)
+	return sim.Time(o.Virtual) >= late.To && late.in(o) == nil
+}
+
+// violatedBy asks for a deadline within the outage. One after its end may only lack the step that has ended it in time.
 func (h outage) violatedBy(o *play.Outcome) string {
-	for _, property := range []string{"reachable", "no-missing"} {
-		if o.Breaks(property) && o.Report.Verdict(property).Subject.Service == h.Service {
-			return property
+	for _, other := range h.in(o) {
+		for _, property := range []string{"reachable", "no-missing"} {
+			v := o.Report.Verdict(property)
+			isDescribed := v.Subject.Service == h.Service && other.From <= v.At && v.At <= other.To
+			if o.Breaks(property) && h.coincides(other) && (isDescribed || property == "reachable" && other.Due <= other.To) {
+				return property
+			}
 		}
 	}
 	return ""
 }
 
-// shorten ends the scenario with the outage. Otherwise a run could fail merely because it lacks the step that has ended
-// the outage in time.
-func (h outage) shorten(p *plan.Plan) *plan.Plan {
-	short := p.Clone()
-	if start := settleStart(p); start < h.To {
-		short.SettleAt, short.Settle = start, h.To.Sub(start)
-		return short
-	}
-	short.Steps = slices.DeleteFunc(short.Steps, func(d plan.Directive) bool { return d.At >= h.To })
-	for i := range short.Steps {
-		d := &short.Steps[i]
-		d.Until, d.For = min(d.Until, h.To), min(d.For, h.To.Sub(d.At))
-	}
-	short.SettleAt, short.Settle = h.To, sim.Millisecond
-	return short
-}
+func (h outage) span() span          { return span{h.From, h.To} }
+func (h outage) excusedAt() sim.Time { return h.LastEvent }
 
-func (h outage) laterPart(g group) []group {
-	if i := slices.IndexFunc(g, func(d plan.Directive) bool { return d.At > h.From }); i > 0 {
-		return []group{g[i:]}
-	}
-	return nil
-}
-
-func (h outage) describe(names *model.Names) string {
+func (h outage) describe(names *model.Names) (what, spared, subject string) {
 	return fmt.Sprintf("%s was unreachable for %s", names.Name(model.ClassService, uint64(h.Service)),
-		display.Time(h.length()/sim.Second*sim.Second))
+		display.Time(h.length()/sim.Second*sim.Second)), "has no such outage", "outage is"
 }
-
-func (outage) sparedText() string { return "has no such outage" }
-func (outage) noun() string       { return "outage is" }
 
 // recreations is the harm of a wanted terminator that is deleted again and again.
-type recreations struct {
-	of    verdict.Subject
-	count uint64
-}
+type recreations checker.Recreations
 
 func (h recreations) isOf(s verdict.Subject) bool {
-	return s.Router == h.of.Router && s.Service == h.of.Service
+	return s.Router == h.Router && s.Service == h.Service
 }
 
-// isIn does not compare the terminators, since several may be recreated equally often.
-func (h recreations) isIn(o *play.Outcome) bool {
-	other := o.Report.Harm.Unprompted
-	return other >= h.count/2 && h.count >= other/2
+// in returns how often a terminator of the same service and router is recreated in another run, at most.
+func (h recreations) in(o *play.Outcome) (count uint64) {
+	for _, r := range o.Report.Harm.Unprompted {
+		if h.isOf(r.Subject) {
+			count = max(count, r.Count)
+		}
+	}
+	return count
 }
 
-func (h recreations) spares(o *play.Outcome) bool {
-	return o.Report.Harm.Unprompted+manyRecreations <= h.count
-}
+func (h recreations) isIn(o *play.Outcome) bool   { return h.in(o) >= h.Count/2 && h.Count >= h.in(o)/2 }
+func (h recreations) spares(o *play.Outcome) bool { return h.in(o)+manyRecreations <= h.Count }
 
+// violatedBy also takes a violation by a terminator that is recreated about as often, since a verdict names only one.
 func (h recreations) violatedBy(o *play.Outcome) string {
+	isAlike := func(s verdict.Subject) bool {
+		other := recreations{Subject: s}.in(o)
+		return h.isOf(s) || other >= h.in(o)*9/10 && h.in(o) >= other*9/10
+	}
 	for _, property := range []string{"no-spin", "stays-converged"} {
-		if o.Breaks(property) && h.isOf(o.Report.Verdict(property).Subject) {
+		if o.Breaks(property) && isAlike(o.Report.Verdict(property).Subject) {
 			return property
 		}
 	}
-	if o.Report.IllegalLifeCycle && h.isOf(o.Report.LifeCycles.Subject) {
+	if o.Report.IllegalLifeCycle && isAlike(o.Report.LifeCycles.Subject) {
 		return play.Linearizable
 	}
 	return ""
 }
 
-func (recreations) shorten(p *plan.Plan) *plan.Plan { return p }
-func (recreations) coincides(harm) bool             { return false }
-func (recreations) laterPart(group) []group         { return nil }
+func (recreations) isOverIn(*play.Outcome) bool { return false }
+func (recreations) span() span                  { return span{-1, sim.Never} }
+func (recreations) excusedAt() sim.Time         { return 0 }
 
-func (h recreations) describe(names *model.Names) string {
+func (h recreations) describe(names *model.Names) (what, spared, subject string) {
 	return fmt.Sprintf("%s on %s was deleted %d times although it was wanted",
-		names.Name(model.ClassService, uint64(h.of.Service)), names.Name(sim.Nodes, uint64(h.of.Router)), h.count)
+		names.Name(model.ClassService, uint64(h.Service)), names.Name(sim.Nodes, uint64(h.Router)),
+		h.Count), "keeps it", "deletes are"
 }
-
-func (recreations) sparedText() string { return "keeps it" }
-func (recreations) noun() string       { return "deletes are" }

@@ -1,6 +1,7 @@
 package excuse_test
 
 import (
+	"cmp"
 	"slices"
 	"testing"
 
@@ -102,9 +103,10 @@ func excusingAll(p *plan.Plan, options play.Options) (*play.Outcome, error) {
 func hasSameHarm(h, original *checker.Harm) bool {
 	isAbout := func(n, want int64) bool { return n >= want*3/4 && n <= want*4/3 }
 	if original.Recreations >= 10 { // Edits may take the place of a spin, and do as many recreations.
-		return isAbout(int64(h.Recreations), int64(original.Recreations)) && h.Unprompted >= h.Recreations*3/4
+		return isAbout(int64(h.Recreations), int64(original.Recreations)) &&
+			slices.ContainsFunc(h.Unprompted, func(r checker.Recreations) bool { return r.Count >= h.Recreations*3/4 })
 	}
-	want := original.LongOutages[0]
+	want := slices.MaxFunc(original.LongOutages, func(a, b checker.LongOutage) int { return cmp.Compare(a.Length(), b.Length()) })
 	return slices.ContainsFunc(h.LongOutages, func(o checker.LongOutage) bool {
 		shared := min(o.To, want.To).Sub(max(o.From, want.From))
 		return o.Service == want.Service && isAbout(int64(o.Length()), int64(want.Length())) &&
@@ -135,7 +137,7 @@ func refuteNoise(t *testing.T, run trial.RunFunc) map[string]int {
 			if err != nil || correct.Report.Harm.Outage > sim.Minute || correct.Report.Harm.Recreations > 5 {
 				return
 			}
-			if r := excuse.Test(o, options, run); r == nil || r.Outcome != excuse.Refuted {
+			if r := gravest(excuse.Test(o, options, run)); r == nil || r.Outcome != excuse.Refuted {
 				rt.Fatalf("%s passes beside noise: %+v\n%s", c.name, r, noisy)
 			}
 			refuted[c.name]++

@@ -1,7 +1,6 @@
 package excuse
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
@@ -9,60 +8,88 @@ import (
 	"gyre/sim"
 )
 
-// A group has the steps that are left out together: those that differ only in their times.
-type group []plan.Directive
+// A group has the indexes of the steps that are left out together, in ascending order.
+type group []int
 
-func (g group) String() string {
-	text := sim.Duration(g[0].At).String() + " " + plan.Text(&g[0])
-	if len(g) > 1 {
-		text += fmt.Sprintf(" (%d times)", len(g))
+// describe returns a text for each step of a group, with the time at which it comes first, and how often it does.
+func (g group) describe(p *plan.Plan) (texts []string) {
+	var first group
+	counts := map[string]int{}
+	for _, i := range g {
+		text := plan.Text(&p.Steps[i])
+		if counts[text] == 0 {
+			first = append(first, i)
+		}
+		counts[text]++
 	}
-	return text
+	for _, i := range first {
+		text := plan.Text(&p.Steps[i])
+		if counts[text] > 1 {
+			text += fmt.Sprintf(" (%d times)", counts[text])
+		}
+		texts = append(texts, sim.Duration(p.Steps[i].At).String()+" "+text)
+	}
+	return texts
 }
 
-// groupsOf returns the steps of a scenario that first occur by some time, beginning with those that are most likely to
-// excuse harm at that time: the most frequent, and then the latest.
-func groupsOf(p *plan.Plan, by sim.Time) (all []group) {
+func (g group) isAmong(groups []group) bool {
+	return slices.ContainsFunc(groups, func(other group) bool { return other[0] == g[0] })
+}
+
+// A span is the time of a harm.
+type span struct{ from, to sim.Time }
+
+// meets reports whether a step acts at some time of the span.
+func (s span) meets(d *plan.Directive) bool { return d.At < s.to && endOf(d) >= s.from }
+
+func endOf(d *plan.Directive) sim.Time { return max(d.At.Add(d.For), d.Until) }
+
+// groupsOf groups the steps that do the same to the same nodes and service, however long or much. Those that come
+// during a harm are apart from those that can have caused it.
+func groupsOf(p *plan.Plan, harms []harm) (all []group) {
 	index := map[string]int{}
-	for _, d := range p.Steps {
-		text := plan.Text(&d)
-		if _, ok := index[text]; !ok {
-			index[text], all = len(all), append(all, nil)
+	for i := range p.Steps {
+		d := &p.Steps[i]
+		isDuring := slices.ContainsFunc(harms, func(h harm) bool { return h.span().from < d.At && d.At < h.span().to })
+		key := fmt.Sprint(d.Verb, d.Nodes, d.Pairs, d.Groups, d.Service, d.Word, isDuring)
+		if _, ok := index[key]; !ok {
+			index[key], all = len(all), append(all, nil)
 		}
-		all[index[text]] = append(all[index[text]], d)
+		all[index[key]] = append(all[index[key]], i)
 	}
-	all = slices.DeleteFunc(all, func(g group) bool { return g[0].At > by })
-	slices.SortStableFunc(all, func(a, b group) int {
-		return cmp.Or(cmp.Compare(len(b), len(a)), cmp.Compare(b[0].At, a[0].At))
-	})
 	return all
 }
 
-// without returns a scenario that lacks some steps, and lasts as long as p. p may have been shortened.
-func without(p *plan.Plan, groups []group) *plan.Plan {
-	type key struct {
-		at   sim.Time
-		text string
-	}
-	keyOf := func(d plan.Directive) key {
-		d.For, d.Until = 0, 0
-		return key{d.At, plan.Text(&d)}
-	}
-	leftOut := map[key]bool{}
-	for _, d := range slices.Concat(groups...) {
-		leftOut[keyOf(d)] = true
-	}
+// without returns a scenario that lacks some steps, and lasts as long as p.
+func without(p *plan.Plan, steps group) *plan.Plan {
 	q := p.Clone()
-	q.SettleAt = settleStart(p)
-	q.Steps = slices.DeleteFunc(q.Steps, func(d plan.Directive) bool { return leftOut[keyOf(d)] })
+	q.SettleAt, q.Steps = settleStart(p), q.Steps[:0]
+	for i, d := range p.Steps {
+		if _, isLeftOut := slices.BinarySearch(steps, i); !isLeftOut {
+			q.Steps = append(q.Steps, d)
+		}
+	}
 	return q
+}
+
+// Until returns a scenario that is like p up to a time, and then has only so long to settle.
+func Until(p *plan.Plan, end sim.Time, settle sim.Duration) *plan.Plan {
+	short := p.Clone()
+	short.Steps = slices.DeleteFunc(short.Steps, func(d plan.Directive) bool { return d.At >= end })
+	for i := range short.Steps {
+		d := &short.Steps[i]
+		d.Until, d.For = min(d.Until, end), min(d.For, end.Sub(d.At))
+	}
+	short.SettleAt = min(end, settleStart(p))
+	short.Settle = end.Sub(short.SettleAt) + settle
+	return short
 }
 
 // settleStart returns when the last step of a scenario has ended.
 func settleStart(p *plan.Plan) sim.Time {
 	start := p.SettleAt
-	for _, d := range p.Steps {
-		start = max(start, d.At.Add(d.For), d.Until)
+	for i := range p.Steps {
+		start = max(start, endOf(&p.Steps[i]))
 	}
 	return start
 }

@@ -182,7 +182,9 @@ func (s *subject) Shrink(ctx context.Context, failed *failure, _ func()) {
 			chosen = append(chosen, set)
 		}
 	}
-	shrinker := judge.Shrinker{Judge: c.judge(), Ruling: judge.Ruling{Violation: f.Violation}}
+	shrinker := judge.Shrinker{
+		Policy: c.policy(), Case: c.caseOf(nil, play.Options{}), Ruling: judge.Ruling{Violation: f.Violation},
+	}
 	small, stats, err := shrinker.Shrink(ctx, f.Plan, shrink.Options{
 		// Shrinking needs many runs, so they use the lightweight raft (Lean) and skip idle heartbeats (Hush).
 		Options: play.Options{Algorithm: a, Set: chosen, Events: c.Events, Lean: true, Hush: true},

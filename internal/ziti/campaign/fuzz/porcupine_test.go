@@ -6,20 +6,19 @@ import (
 	"gyre/checker/linear"
 	"gyre/internal/cli"
 	"gyre/internal/testkit/check"
-	"gyre/internal/ziti/campaign/judge"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 )
 
-func TestPorcupineChecksASampleOfThePassingRuns(t *testing.T) {
-	r, err := Run(t.Context(), Config{Algorithms: []model.Algorithm{model.IdealAlgorithm()}, First: judge.PorcupineEvery, Count: 2, Workers: 1})
+func TestPorcupineChecksEveryRun(t *testing.T) {
+	r, err := Run(t.Context(), Config{Algorithms: []model.Algorithm{model.IdealAlgorithm()}, First: 1, Count: 2, Workers: 1})
 	check.Must(t, err)
-	check.Equal(t, "runs that porcupine has checked", r.Porcupine, 1)
+	check.Equal(t, "runs that porcupine has checked", r.Porcupine, 2)
 }
 
 func TestCampaignEndsIfPorcupineContradictsAPass(t *testing.T) {
-	c := Config{Algorithms: []model.Algorithm{model.IdealAlgorithm()}, First: judge.PorcupineEvery, Count: 2, Workers: 1}
+	c := Config{Algorithms: []model.Algorithm{model.IdealAlgorithm()}, First: 1, Count: 2, Workers: 1}
 	c.runPlan = func(p *plan.Plan, options play.Options) (*play.Outcome, error) {
 		o, err := play.Run(p, options)
 		if options.Record { // Gyre's own checker has overlooked this answer.

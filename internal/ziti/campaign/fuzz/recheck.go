@@ -37,7 +37,7 @@ func (s *subject) Decode(file *finding.Saved) (*Finding, error) {
 }
 
 // Replay implements campaign.Subject.
-func (s *subject) Replay(ctx context.Context, f *Finding) runResult {
+func (s *subject) Replay(_ context.Context, f *Finding) runResult {
 	if f.test != nil {
 		return s.tester().Replay(f.test, f)
 	}
@@ -58,9 +58,9 @@ func (s *subject) Replay(ctx context.Context, f *Finding) runResult {
 	f.restored, f.Gone = !f.Gone, false
 
 	// A documented bug may explain it by now.
-	j := judge.Judge{Use: judge.Replay, Trial: c.runTrial}.Rule(ctx, out, f.Property)
-	if known := j.Known(); len(known) == len(j.Rulings) && f.Symptom != attribution.OnlyWithEdits {
-		bug, _ := known[0].KnownBug()
+	causes := judge.Causes(out, c.runTrial, f.Property)
+	if judge.IsKnown(causes) && f.Symptom != attribution.OnlyWithEdits {
+		bug, _ := causes[0].KnownBug()
 		own.Known = "it belongs to " + bug.Name + ": " + bug.Known
 	}
 	return runResult{Failures: []*failure{own}}
@@ -98,8 +98,10 @@ func (s *subject) Around(_ context.Context, f *Finding) round {
 // variantResult returns the result of a run of the scenario of f that differs from the saved one. All its violations
 // count, as in the search. One that has the cause of f replaces the case in its file.
 func (s *subject) variantResult(f *Finding, out *play.Outcome, doubt string) runResult {
-	run := new(algorithmRun)
-	run.addRulings(s.config.judge().Rule(context.Background(), out, out.Violated()...))
+	run, c := new(algorithmRun), s.config.caseOf(nil, play.Options{NoDigest: true, Lean: true})
+	c.Outcome = out
+	d, _ := s.config.policy().Judge(context.Background(), c) // Only making the run can fail.
+	run.addDecision(d)
 	return runResult{Doubt: doubt, Merge: func(r *runResult) error {
 		violations := s.addFailures(r, &seedResult{seed: f.Seed, plan: out.Plan, runs: []*algorithmRun{run}})
 		for _, failed := range r.Failures {

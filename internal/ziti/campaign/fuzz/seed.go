@@ -147,17 +147,13 @@ func (c *Config) runAlgorithm(p *plan.Plan, a model.Algorithm, seed sim.Seed) (*
 	coverageObserver := survey.NewScout(p)
 	watched := options
 	watched.Observers = []sim.Observer[model.Msg]{coverageObserver}
-	watched.Record = c.Count == 1
-	evaluate := c.judge().Evaluate
-	if c.onlyRates {
-		evaluate = c.judge().EvaluateOnce
-	}
-	e, err := evaluate(context.Background(), p, watched) // A seed that has begun is always finished.
+	// A seed that has begun is always finished.
+	d, err := c.policy().Judge(context.Background(), c.caseOf(p, watched))
 	if err != nil {
 		return nil, err
 	}
 	run.coverage = coverageObserver.Seen
-	run.addEvaluation(e)
+	run.addDecision(d)
 	if run.repeated {
 		run.diverged = c.repeatRun(run.outcome, options)
 		for _, r := range withFurther(run) {
@@ -167,22 +163,31 @@ func (c *Config) runAlgorithm(p *plan.Plan, a model.Algorithm, seed sim.Seed) (*
 	return run, nil
 }
 
-// judge returns the judge of the search.
-func (c *Config) judge() judge.Judge {
-	return judge.Judge{Use: judge.Search, Trial: c.runTrial, Holds: c.Holds, Base: c.Base, IsGenerated: c.Scenario == nil}
+// policy returns the policy of the search.
+func (c *Config) policy() judge.Policy {
+	return judge.Policy{Use: judge.Search, IsGenerated: c.Scenario == nil, ScenarioOnly: c.onlyRates}
 }
 
-// addEvaluation stores e in run.
-func (run *algorithmRun) addEvaluation(e *judge.Evaluation) {
-	run.SecondOpinion, run.limit = e.SecondOpinion, e.UnexplainedLimit()
-	run.isUnknown, run.isExcuseUnresolved = !e.IsDecided(), e.IsExcuseUnresolved()
-	run.addRulings(&e.Judgement)
-	for _, other := range e.Runs()[1:] {
-		further, kind := &algorithmRun{SecondOpinion: other.SecondOpinion}, longer
-		if other != e.Longer {
-			further.refutation, kind = e.Last().Excuse.Text, reduced
+func (c *Config) caseOf(p *plan.Plan, options play.Options) judge.Case {
+	return judge.Case{Plan: p, Options: options, Run: c.runTrial, Holds: c.Holds, Base: c.Base}
+}
+
+// addDecision stores d in run.
+func (run *algorithmRun) addDecision(d *judge.Decision) {
+	run.addRulings(d)
+	for _, open := range d.Open {
+		run.isExcuseUnresolved = run.isExcuseUnresolved || open.IsExperiment
+		run.isUnknown = run.isUnknown || !open.IsExperiment
+		if open.Excuse == "" {
+			run.limit = cmp.Or(run.limit, open.Limit)
 		}
-		further.addRulings(&other.Judgement)
+	}
+	for _, other := range d.Runs()[1:] {
+		further, kind := new(algorithmRun), longer
+		if other.Refutation != nil {
+			further.refutation, kind = other.Refutation.Text, reduced
+		}
+		further.addRulings(other)
 		for i := range further.violations {
 			further.violations[i].Extra = kind
 		}
@@ -191,9 +196,9 @@ func (run *algorithmRun) addEvaluation(e *judge.Evaluation) {
 }
 
 // addRulings stores the violations of a run, with their causes.
-func (run *algorithmRun) addRulings(j *judge.Judgement) {
-	run.outcome, run.judgeErr = j.Outcome, j.Err
-	for _, r := range j.Rulings {
+func (run *algorithmRun) addRulings(d *judge.Decision) {
+	run.outcome, run.judgeErr, run.SecondOpinion = d.Outcome, d.Err, d.SecondOpinion
+	for _, r := range d.Rulings {
 		if r.IsUndecided() {
 			continue
 		}

@@ -2,14 +2,12 @@ package judge
 
 import (
 	"fmt"
-	"slices"
-	"sync"
 
 	"gyre/checker/verdict"
 	"gyre/internal/ziti/campaign/attribution"
-	"gyre/internal/ziti/trial"
 	"gyre/model"
 	"gyre/model/hosting"
+	"gyre/scenarios/play"
 	"gyre/sim"
 )
 
@@ -19,18 +17,24 @@ import (
 // controlSeeds is the number of seeds of the control. Another registry shifts the timing of a run, as a seed does.
 const controlSeeds = 3
 
-// A control compares an evaluation with the runs of the release's own registry.
+// A control compares a run with those of the release's own registry.
 type control struct {
-	*Evaluation
-	runs []*Evaluation // with the seed of the run and the following ones, as far as they were needed
+	*Evidence
+	repeats *repeatCounter
+	unasked *repeatCounter // see countUnasked
+	runs    []controlRun   // with the seed of the run and the following ones, as far as they were needed
 }
 
-// hasSameRun reports whether a run that fails, or lacks a verdict, is the same with the release's own registry. Only
-// the newest release is an excuse. The bugs of an older one are what its registry is tested for.
+type controlRun struct {
+	Outcome *play.Outcome
+	repeats *repeatCounter
+}
+
+// hasSameRun reports whether the run is the same with the release's own registry. Only the newest release is an excuse.
+// The bugs of an older one are what its registry is tested for.
 func (c *control) hasSameRun() bool {
 	o := c.Outcome
-	fails := slices.ContainsFunc(o.Violated(), func(property string) bool { return !c.judge.ignores(property) })
-	if o.Fault != nil || !attribution.Covers(o.Algorithm) || !fails && trial.WhyUndecided(o) == "" {
+	if o.Fault != nil || !attribution.Covers(o.Algorithm) {
 		return false
 	}
 	own := c.run(0).Outcome
@@ -38,11 +42,11 @@ func (c *control) hasSameRun() bool {
 }
 
 // attribute is attribution.Violations for a registry. It names only documented bugs, and explains nothing.
-func (c *control) attribute(properties []string, run trial.RunFunc) (all []attribution.Violation) {
+func (c *control) attribute(properties []string) (all []attribution.Violation) {
 	for _, property := range properties {
 		var bugs []attribution.Violation
 		if attribution.Covers(c.Outcome.Algorithm) && property != verdict.Fault {
-			bugs = c.documentedBugs(property, run)
+			bugs = c.documentedBugs(property)
 		}
 		if bugs == nil {
 			bugs = []attribution.Violation{{Bucket: verdict.Bucket{Algorithm: c.Outcome.Algorithm.Name, Property: property}}}
@@ -52,20 +56,21 @@ func (c *control) attribute(properties []string, run trial.RunFunc) (all []attri
 	return all
 }
 
-// run returns the run with the release's own registry and the n-th seed after that of the evaluation.
-func (c *control) run(n int) *Evaluation {
+// run returns the run with the release's own registry and the n-th seed after that of the case.
+func (c *control) run(n int) controlRun {
 	for len(c.runs) <= n {
-		options := c.options
+		options, repeats := c.c.Options, newRepeatCounter()
 		options.Registry, options.Checks, options.Seed = nil, nil, new(c.Outcome.Seed+sim.Seed(len(c.runs)))
-		e, err := c.judge.play(c.Outcome.Plan, options)
+		options.Observers, options.NoDigest = []sim.Observer[model.Msg]{repeats}, false
+		o, err := c.c.Run(c.Outcome.Plan, options)
 		sim.Assert(err == nil, "a scenario that has just run: %v", err)
-		c.runs = append(c.runs, e)
+		c.runs = append(c.runs, controlRun{o, repeats})
 	}
 	return c.runs[n]
 }
 
 // someControl reports whether one of the controls meets a condition.
-func (c *control) someControl(meets func(*Evaluation) bool) bool {
+func (c *control) someControl(meets func(controlRun) bool) bool {
 	for n := range controlSeeds {
 		if meets(c.run(n)) {
 			return true
@@ -77,8 +82,8 @@ func (c *control) someControl(meets func(*Evaluation) bool) bool {
 // documentedBugs returns the documented bugs that explain the violation of a property, or nil. The fix of a bug may be
 // broad enough to cover up a mistake of the registry too, so the control must also violate the property, unless
 // it cannot be expected to.
-func (c *control) documentedBugs(property string, run trial.RunFunc) []attribution.Violation {
-	isShared := c.someControl(func(t *Evaluation) bool { return t.Outcome.Breaks(property) })
+func (c *control) documentedBugs(property string) []attribution.Violation {
+	isShared := c.someControl(func(t controlRun) bool { return t.Outcome.Breaks(property) })
 	if c.seesChangeOfIDs(property, isShared) {
 		b := verdict.Bucket{Algorithm: c.Outcome.Algorithm.Name, Property: property}
 		return []attribution.Violation{{Bucket: b, Bug: forgottenIDs}}
@@ -87,7 +92,7 @@ func (c *control) documentedBugs(property string, run trial.RunFunc) []attributi
 	if !excusesAnyBug && !c.controlEscapesDelete(property) {
 		return nil
 	}
-	_, bugs := attribution.Violations(c.Outcome, []string{property}, run)
+	_, bugs := attribution.Violations(c.Outcome, []string{property}, c.trials)
 	for _, v := range bugs {
 		if !v.IsDocumented() || !excusesAnyBug && v.Bug != untoldDelete {
 			return nil
@@ -158,43 +163,38 @@ func (w closeWatcher) Close(key hosting.Key) {
 	w.Registry.Close(key)
 }
 
-// unasked counts the excesses without the work that the router has asked for, as it does after an edit. No message
-// shows that, and the watcher hides the optional methods of a registry, so this takes a run of its own.
-func (c *control) unasked() *repeatCounter {
-	counter, o := newRepeatCounter(), c.options
+// countUnasked counts the excesses without the work that the router has asked for, as it does after an edit. No
+// message shows that, and the watcher hides the optional methods of a registry, so this takes a run of its own.
+func (c *control) countUnasked() *repeatCounter {
+	counter, o := newRepeatCounter(), c.c.Options
 	o.Observers, o.Checks, o.NoDigest = []sim.Observer[model.Msg]{counter}, nil, false
 	o.Registry = func(release model.Release, env hosting.Env) hosting.Registry {
-		return closeWatcher{c.options.Registry(release, env), counter}
+		return closeWatcher{c.c.Options.Registry(release, env), counter}
 	}
-	if out, err := c.judge.Trial(c.Outcome.Plan, o); err != nil || out.Digest != c.Outcome.Digest {
+	if out, err := c.c.Run(c.Outcome.Plan, o); err != nil || out.Digest != c.Outcome.Digest {
 		return c.repeats
 	}
 	return counter
 }
 
-// addExcesses adds the kinds of needless work that the registry does far more of than the control.
-func (c *control) addExcesses() {
-	unasked := sync.OnceValue(c.unasked)
-	for kind, e := range excesses {
-		if c.judge.tolerates(e.property) || c.judge.Only.Property != "" && c.judge.Only.Class != e.class {
-			continue
-		}
-		count, usual := c.repeats.most[kind], 0
-		if count > e.slack {
-			count = unasked().most[kind]
-		}
-		if count <= e.slack {
-			continue
-		}
-		isAlike := c.someControl(func(t *Evaluation) bool {
-			usual = max(usual, t.repeats.most[kind])
-			return count <= 3*usual+e.slack
-		})
-		if !isAlike {
-			text := fmt.Sprintf(e.text+"; with the registry of %s, at most %d", count, c.Outcome.Algorithm.Name, usual)
-			c.addOwn(&ownExcess, verdict.Bucket{Property: e.property, Class: e.class}, text)
-		}
+// excess describes a kind of needless work if the registry does far more of it than the control, or else returns "".
+func (c *control) excess(kind excess) string {
+	e, usual := excesses[kind], 0
+	if c.repeats.most[kind] <= e.slack {
+		return ""
 	}
+	if c.unasked == nil {
+		c.unasked = c.countUnasked()
+	}
+	count := c.unasked.most[kind]
+	isAlike := count <= e.slack || c.someControl(func(t controlRun) bool {
+		usual = max(usual, t.repeats.most[kind])
+		return count <= 3*usual+e.slack
+	})
+	if isAlike {
+		return ""
+	}
+	return fmt.Sprintf(e.text+"; with the registry of %s, at most %d", count, c.Outcome.Algorithm.Name, usual)
 }
 
 // ExcessOf returns the class of a bucket if that is the class of an excess, and otherwise "".

@@ -2,6 +2,7 @@ package judge_test
 
 import (
 	"os"
+	"slices"
 	"strings"
 	"testing"
 
@@ -12,16 +13,21 @@ import (
 	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/testkit/plantest"
 	"gyre/internal/ziti/trial"
+	"gyre/model"
+	"gyre/model/hosting"
+	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 )
 
-func evaluate(t *testing.T, j judge.Judge, text string) *judge.Evaluation {
+func quickly(t *testing.T, algorithm string) play.Options {
+	return play.Options{Algorithm: plantest.Algorithm(t, algorithm), NoDigest: true, Lean: true, Hush: true}
+}
+
+func decide(t *testing.T, p judge.Policy, text string) *judge.Decision {
 	t.Helper()
-	j.Trial = play.Run
-	options := play.Options{Algorithm: plantest.Algorithm(t, "ziti-2.1.0"), NoDigest: true, Lean: true, Hush: true}
-	e, err := j.Evaluate(t.Context(), plantest.Parse(t, text), options)
+	d, err := p.Judge(t.Context(), judge.Case{Plan: plantest.Parse(t, text), Options: quickly(t, "ziti-2.1.0")})
 	check.Must(t, err)
-	return e
+	return d
 }
 
 func clockSteps(t *testing.T) string {
@@ -33,27 +39,97 @@ func clockSteps(t *testing.T) string {
 func TestOnlyAGeneratedScenarioGetsMoreTime(t *testing.T) {
 	const short = "cluster controllers=1 routers=1\nservice web on rtr1\nsettle 20s"
 	for _, isGenerated := range []bool{false, true} {
-		e := evaluate(t, judge.Judge{Use: judge.Search, IsGenerated: isGenerated}, short)
-		check.Equal(t, "decided", e.IsDecided(), isGenerated)
-		check.Equal(t, "owes nothing", e.Last().Undecided() == nil, isGenerated)
+		d := decide(t, judge.Policy{Use: judge.Search, IsGenerated: isGenerated}, short)
+		check.Equal(t, "decided", len(d.Open) == 0, isGenerated)
 	}
 }
 
-func TestRunWithoutTheRefutedStepsIsJudgedByTheUse(t *testing.T) {
-	for use, want := range map[judge.Use]string{judge.Run: "no-excuse", judge.Search: "documented", judge.Replay: "documented"} {
-		e := evaluate(t, judge.Judge{Use: use}, clockSteps(t))
-		if e.Rulings != nil || e.Without == nil {
-			t.Fatalf("use %d: %v, %+v", use, e.Rulings, e.Excuse)
+func TestOneEvidenceServesEveryPolicy(t *testing.T) {
+	runs := 0
+	e, err := judge.Evaluate(t.Context(), judge.Case{
+		Plan: plantest.Parse(t, clockSteps(t)), Options: quickly(t, "ziti-2.1.0"),
+		Run: func(p *plan.Plan, o play.Options) (*play.Outcome, error) { runs++; return play.Run(p, o) },
+	})
+	check.Must(t, err)
+	check.Equal(t, "runs before anything is asked", runs, 1)
+	check.Equal(t, "porcupine has checked it", e.Confirmed, true)
+	rules := map[judge.Use]string{
+		judge.Run: "no-excuse", judge.Compare: "no-excuse", judge.Search: "documented", judge.Replay: "documented",
+		judge.Shrink: "documented",
+	}
+	for round := range 2 {
+		before := runs
+		for use, want := range rules {
+			d := judge.Policy{Use: use}.Decide(e)
+			if d.Rulings != nil || len(d.Reduced) != 1 {
+				t.Fatalf("use %d: %v, %+v", use, d.Rulings, d.Experiments)
+			}
+			check.Equal(t, "rule", d.Reduced[0].Rulings[0].Rule.Name, want)
 		}
-		check.Equal(t, "rule", e.Without.Rulings[0].Rule.Name, want)
+		check.Equal(t, "makes runs", runs > before, round == 0)
 	}
 }
 
-func TestCostlyExperimentsAboutAGeneratedScenarioAreUnresolved(t *testing.T) {
-	text := strings.Replace(clockSteps(t), "routers=1", "routers=200", 1)
-	e := evaluate(t, judge.Judge{Use: judge.Search, IsGenerated: true}, text)
-	check.Equal(t, "unresolved", e.IsExcuseUnresolved() && e.Without == nil, true)
-	check.Equal(t, "refuted for a user", evaluate(t, judge.Judge{Use: judge.Search}, text).Without != nil, true)
+func TestExperimentThatIsCutShortLeavesNoVerdictExceptInASearch(t *testing.T) {
+	for use, isOwed := range map[judge.Use]bool{judge.Run: true, judge.Replay: true, judge.Search: false} {
+		p := plantest.Parse(t, clockSteps(t))
+		d, err := judge.Policy{Use: use}.Judge(t.Context(), judge.Case{
+			Plan: p, Options: quickly(t, "ziti-2.1.0"),
+			Run: func(other *plan.Plan, o play.Options) (*play.Outcome, error) {
+				if other != p {
+					return nil, trial.ErrExhausted
+				}
+				return play.Run(p, o)
+			},
+		})
+		check.Must(t, err)
+		check.Equal(t, "is unresolved", slices.ContainsFunc(d.Open, func(o judge.Open) bool { return o.IsExperiment }), true)
+		check.Equal(t, "has no verdict", len(d.Owed()) > 0, isOwed)
+	}
+}
+
+// The terminator of mail is lost to the documented bug S03, and that of web to a mistake that no fix removes.
+func TestNewHarmBehindAKnownOneIsReportedOnItsOwn(t *testing.T) {
+	const text = "cluster controllers=1 routers=2\nservice mail on rtr1\nservice web on rtr2\n5m delete mail on rtr1\n" +
+		"30m touch web\nsettle 45m"
+	dropsWeb := func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
+		routers := 0
+		o.Registry = func(r model.Release, env hosting.Env) hosting.Registry {
+			routers++
+			if routers == 1 {
+				return hosting.New(r, env)
+			}
+			return &hostsOnce{Registry: hosting.New(r, env)}
+		}
+		return play.Run(p, o)
+	}
+	c := judge.Case{Plan: plantest.Parse(t, text), Options: quickly(t, "ziti-2.1.0"), Run: dropsWeb}
+	d, err := judge.Policy{Use: judge.Search}.Judge(t.Context(), c)
+	check.Must(t, err)
+	victim := func(d *judge.Decision) string {
+		return d.Outcome.Names.Services[d.Outcome.Report.Verdict("reachable").Subject.Service]
+	}
+	check.Equal(t, "the first verdict", victim(d), "mail")
+	var victims []string
+	for _, run := range d.Runs() {
+		if run.Counted(verdict.Bucket{Property: "reachable"}) != nil {
+			victims = append(victims, victim(run))
+		}
+	}
+	check.Equal(t, "what counts", victims, []string{"web"})
+}
+
+// hostsOnce ignores every request to host a service after the first.
+type hostsOnce struct {
+	hosting.Registry
+	hasHosted bool
+}
+
+func (r *hostsOnce) Host(key hosting.Key) {
+	if !r.hasHosted {
+		r.Registry.Host(key)
+	}
+	r.hasHosted = true
 }
 
 func TestLaterVariantsShiftTheSteps(t *testing.T) {

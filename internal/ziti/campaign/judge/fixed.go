@@ -42,14 +42,14 @@ func Variant(saved *plan.Plan, n uint64) *plan.Plan {
 	return shifted
 }
 
-// Extended returns the scenario that has to pass in place of a saved one, whose evaluation is e, or nil if e decides.
+// Extended returns the scenario that has to pass in place of a saved one, whose decision is e, or nil if e suffices.
 // A shrunk scenario ends as soon as it has failed, which is too soon for a pass. But a user's check may assume its
 // length. cause is that of the file, or zero if that was written by hand.
-func Extended(saved *plan.Plan, cause finding.Cause, e *Evaluation) *plan.Plan {
+func Extended(saved *plan.Plan, cause finding.Cause, e *Decision) *plan.Plan {
 	isShown := slices.ContainsFunc(e.Counting(), func(v attribution.Violation) bool {
 		return cause.IsZero() || cause.IsKind(v.Property)
 	})
-	if isShown || slices.ContainsFunc(e.options.Checks, func(c checker.Check) bool { return cause.IsKind(c.Name) }) {
+	if isShown || slices.ContainsFunc(e.c.Options.Checks, func(c checker.Check) bool { return cause.IsKind(c.Name) }) {
 		return nil
 	}
 	return generate.UntilVerdict(saved)

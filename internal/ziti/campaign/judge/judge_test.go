@@ -3,6 +3,7 @@ package judge_test
 import (
 	"context"
 	"errors"
+	"slices"
 	"strings"
 	"testing"
 
@@ -12,6 +13,7 @@ import (
 	"gyre/internal/ziti/campaign/compare"
 	"gyre/internal/ziti/campaign/drill"
 	"gyre/internal/ziti/campaign/judge"
+	"gyre/internal/ziti/study/doubt"
 	"gyre/internal/ziti/testkit/plantest"
 	"gyre/model"
 	"gyre/scenarios/plan"
@@ -47,32 +49,43 @@ func baseFailing(fails func(sim.Seed) bool) judge.Base {
 	}
 }
 
+// ruleOn decides on the violation of some properties in a run. With hasGap, reachable depends on a gap of the model.
+func ruleOn(t *testing.T, use judge.Use, c judge.Case, o *play.Outcome, hasGap bool, properties ...string) *judge.Decision {
+	c.Outcome = o
+	e, err := judge.Evaluate(t.Context(), c)
+	check.Must(t, err)
+	if hasGap {
+		e.Gaps = func() []doubt.Doubt { return []doubt.Doubt{{Causes: []string{"reachable"}}} }
+	}
+	return judge.Policy{Use: use}.Only(properties...).Decide(e)
+}
+
 func TestFirstRuleThatAppliesDecides(t *testing.T) {
 	passing := baseFailing(func(sim.Seed) bool { return false })
 	failing := baseFailing(func(sim.Seed) bool { return true })
 	luckyNearby := baseFailing(func(seed sim.Seed) bool { return seed > 100 })
-	isDoubted := func(*verdict.Verdict) bool { return true }
 	for _, c := range []struct {
 		algorithm string
-		judge     judge.Judge
+		use       judge.Use
+		c         judge.Case
+		hasGap    bool
 		want      string
 	}{
-		{"ziti-2.1.0", judge.Judge{Use: judge.Run}, "counted by the rule no-excuse"},
-		{"ziti-2.1.0", judge.Judge{Use: judge.Run, IsDoubted: isDoubted}, "excused by the rule gap"},
-		{"ziti-2.1.0", judge.Judge{Use: judge.Search, IsDoubted: isDoubted}, "excused by the rule documented"},
-		{"ziti-2.1.0", judge.Judge{Use: judge.Search, Holds: plantest.Algorithm(t, "ziti-1.8.0")}, "rule shared"},
-		{"ziti-1.8.0", judge.Judge{Use: judge.Search, Holds: plantest.Algorithm(t, "reference")}, "rule no-excuse"},
-		{"ziti-2.1.0", judge.Judge{Use: judge.Search, Base: failing}, "excused by the rule documented"},
-		{"ziti-2.1.0", judge.Judge{Use: judge.Search, Base: passing}, "counted by the rule edit"},
-		{"ziti-1.8.0", judge.Judge{Use: judge.Search, Base: passing}, "counted by the rule edit"},
-		{"ziti-2.1.0", judge.Judge{Use: judge.Search, Base: luckyNearby}, "excused by the rule unconfirmed-edit"},
-		{"ziti-2.1.0", judge.Judge{Use: judge.Shrink, Base: luckyNearby}, "counted by the rule edit"},
-		{"ziti-2.1.0", judge.Judge{Use: judge.Replay, Base: passing}, "documented bug removes it: S33"},
-		{"ziti-1.8.0", judge.Judge{Use: judge.Search, IsDoubted: isDoubted}, "excused by the rule gap"},
-		{"ziti-1.8.0", judge.Judge{Use: judge.Replay}, "excused by the rule old-release"},
+		{"ziti-2.1.0", judge.Run, judge.Case{}, false, "counted by the rule no-excuse"},
+		{"ziti-2.1.0", judge.Run, judge.Case{}, true, "excused by the rule gap"},
+		{"ziti-2.1.0", judge.Search, judge.Case{}, true, "excused by the rule documented"},
+		{"ziti-2.1.0", judge.Search, judge.Case{Holds: plantest.Algorithm(t, "ziti-1.8.0")}, false, "rule shared"},
+		{"ziti-1.8.0", judge.Search, judge.Case{Holds: plantest.Algorithm(t, "reference")}, false, "rule no-excuse"},
+		{"ziti-2.1.0", judge.Search, judge.Case{Base: failing}, false, "excused by the rule documented"},
+		{"ziti-2.1.0", judge.Search, judge.Case{Base: passing}, false, "counted by the rule edit"},
+		{"ziti-1.8.0", judge.Search, judge.Case{Base: passing}, false, "counted by the rule edit"},
+		{"ziti-2.1.0", judge.Search, judge.Case{Base: luckyNearby}, false, "excused by the rule unconfirmed-edit"},
+		{"ziti-2.1.0", judge.Shrink, judge.Case{Base: luckyNearby}, false, "counted by the rule edit"},
+		{"ziti-2.1.0", judge.Replay, judge.Case{Base: passing}, false, "documented bug removes it: S33"},
+		{"ziti-1.8.0", judge.Search, judge.Case{}, true, "excused by the rule gap"},
+		{"ziti-1.8.0", judge.Replay, judge.Case{}, false, "excused by the rule old-release"},
 	} {
-		c.judge.Trial = play.Run
-		j := c.judge.Rule(t.Context(), runLatePolicy(t, c.algorithm), "reachable")
+		j := ruleOn(t, c.use, c.c, runLatePolicy(t, c.algorithm), c.hasGap, "reachable")
 		check.Must(t, j.Err)
 		if len(j.Rulings) != 1 || !strings.Contains(j.Rulings[0].String(), c.want) {
 			t.Errorf("%s: got %v, want %q", c.algorithm, j.Rulings, c.want)
@@ -106,8 +119,7 @@ func TestBaseThatCannotBeRunIsAnError(t *testing.T) {
 		},
 	} {
 		base := func(model.Algorithm) compare.Side { return side }
-		j := judge.Judge{Use: judge.Shrink, Trial: play.Run, Base: base}.
-			Rule(t.Context(), runLatePolicy(t, "ziti-2.1.0"), "reachable")
+		j := ruleOn(t, judge.Shrink, judge.Case{Base: base}, runLatePolicy(t, "ziti-2.1.0"), false, "reachable")
 		if j.Err == nil || j.Err.Error() != want || j.Counting() != nil {
 			t.Errorf("got %v and the error %v, want the error %q", j.Rulings, j.Err, want)
 		}
@@ -136,7 +148,8 @@ func TestViolationsThatAreDecidedAlikeShareALine(t *testing.T) {
 service web on rtr1
 1m delete web on rtr1
 settle 45m`), "ziti-2.1.0", play.Options{NoDigest: true, Lean: true, Hush: true})
-	lines := judge.Judge{Use: judge.Run}.Rule(t.Context(), o, "converges", "linearizable", "no-missing").Lines()
+	o.Report.Verdicts[slices.IndexFunc(o.Report.Verdicts, func(v verdict.Verdict) bool { return v.Advisory })].Status = verdict.Violated
+	lines := ruleOn(t, judge.Run, judge.Case{}, o, false, "converges", "linearizable", "no-missing").Lines()
 	check.Equal(t, "lines", strings.Join(lines, "\n"),
 		"converges, no-missing: counted by the rule no-excuse (no other rule applies)\n"+
 			"linearizable: excused by the rule stale-answer (only a single answer is wrong)")
@@ -156,13 +169,13 @@ func TestViolationIsSharedUnlessTheOtherAlgorithmCertainlyPasses(t *testing.T) {
 		"crashed":  {&play.Outcome{Fault: &sim.Fault{}}, false},
 		"holds":    {with(verdict.Holds), true},
 	} {
-		j := judge.Judge{Use: judge.Search, Holds: model.Algorithm{Name: "other"}}
-		j.Trial = func(*plan.Plan, play.Options) (*play.Outcome, error) { return c.other, nil }
-		check.Equal(t, name, j.Rule(t.Context(), failed, "reachable").Counting() != nil, c.counts)
+		j := judge.Case{Holds: plantest.Algorithm(t, "reference")}
+		j.Run = func(*plan.Plan, play.Options) (*play.Outcome, error) { return c.other, nil }
+		check.Equal(t, name, ruleOn(t, judge.Search, j, failed, false, "reachable").Counting() != nil, c.counts)
 
 		crashed := *failed
 		crashed.Fault = &sim.Fault{Text: "an assertion"}
-		check.Equal(t, name+": an assertion counts", j.Rule(t.Context(), &crashed, verdict.Fault).Counting() != nil, true)
+		check.Equal(t, name+": an assertion counts", ruleOn(t, judge.Search, j, &crashed, false, verdict.Fault).Counting() != nil, true)
 	}
 }
 
@@ -190,8 +203,8 @@ func TestDrillIsExcusedOnlyByTheBugsThatItProvokes(t *testing.T) {
 }
 
 func TestTheColumnCountsDecidesWhatASearchReports(t *testing.T) {
-	j := judge.Judge{Use: judge.Search, Holds: plantest.Algorithm(t, "ziti-1.8.0"), Trial: play.Run}
-	r := j.Rule(t.Context(), runLatePolicy(t, "ziti-2.1.0"), "reachable").Rulings[0]
+	j := judge.Case{Holds: plantest.Algorithm(t, "ziti-1.8.0")}
+	r := ruleOn(t, judge.Search, j, runLatePolicy(t, "ziti-2.1.0"), false, "reachable").Rulings[0]
 	check.Equal(t, "an excused violation is reported", r.IsReported(), false)
 	r.Rule.Counts = true
 	check.Equal(t, "a counted violation is reported", r.IsReported(), true)

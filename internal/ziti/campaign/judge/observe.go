@@ -97,22 +97,23 @@ func quickly(a model.Algorithm) play.Options {
 	return play.Options{Algorithm: a, NoDigest: true, Lean: true, Hush: true}
 }
 
-// addFurtherRuns evaluates the first run. If its excuse is refuted, the observation fails, and the run without the
-// steps is the one to be attributed. If it passes with more time, it has only ended while something harmless was under
-// way.
+// addFurtherRuns judges the first run. If an excuse is refuted, the observation fails, and unless it has failed anyway,
+// the run without the steps is the one to be attributed. If it passes with more time, it has only ended while something
+// harmless was under way.
 func (r *runner) addFurtherRuns(o *compare.Observation, a model.Algorithm) {
-	j := Judge{Use: Compare, Trial: r.run}
-	if r.Limits != "" {
-		j.Use |= Drills
-	}
-	switch e, err := j.Adopt(context.Background(), r.first, quickly(a)); {
-	case err != nil: // The longer run could not be made, so the first stays undecided.
-	case e.Last().Without != nil:
-		x := e.Last().Excuse
-		r.first, o.Failures[x.Property] = x.Without, x.Text
-		delete(o.Failures, compare.Undecided)
+	passes := r.first.Violated() == nil
+	e := about(context.Background(), Case{Options: quickly(a), Run: r.run}, r.first)
+	d := Policy{Use: Compare, IsGenerated: passes, ScenarioOnly: r.Limits != ""}.Decide(e)
+	for _, reduced := range d.Reduced {
+		x := reduced.Refutation
+		o.Failures[x.Property] = cmp.Or(o.Failures[x.Property], x.Text)
 		o.Holds = slices.DeleteFunc(o.Holds, func(check string) bool { return check == x.Property })
-	case e.Longer != nil && e.IsDecided() && e.Longer.Outcome.Violated() == nil:
+	}
+	if passes && d.Reduced != nil {
+		r.first = d.Reduced[0].Outcome
+	}
+	isUnknown := func(open Open) bool { return !open.IsExperiment }
+	if d.Reduced != nil || d.Longer != nil && !d.Fails() && !slices.ContainsFunc(d.Open, isUnknown) {
 		delete(o.Failures, compare.Undecided)
 	}
 }

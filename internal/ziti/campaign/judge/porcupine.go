@@ -5,15 +5,9 @@ import (
 	"gyre/internal/campaign"
 	"gyre/internal/cli"
 	"gyre/internal/ziti/study/doubt"
-	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 	"gyre/sim"
 )
-
-// PorcupineEvery is how many seeds there are for each whose runs porcupine checks. It keeps that within a twentieth of
-// a campaign's time; see BenchmarkCrossCheck in package play. A caller that makes a single run sets Options.Record, and
-// porcupine then checks that whatever its seed is.
-const PorcupineEvery = 11
 
 // A SecondOpinion is what porcupine says about a run in which linearizable holds.
 type SecondOpinion struct {
@@ -21,22 +15,13 @@ type SecondOpinion struct {
 	Disagreement *sim.Fault // one of the two checkers is wrong
 }
 
-func (j Judge) asksPorcupine(p *plan.Plan, o play.Options) bool {
-	seed := p.Seed
-	if o.Seed != nil {
-		seed = *o.Seed
-	}
-	return j.Only.Property == "" && seed%PorcupineEvery == 0
-}
-
-// askPorcupine checks the history of a run, if it was recorded, and then frees it. A violation is confirmed when it is
-// shown or saved.
+// askPorcupine checks the history of a run, and then frees it. A violation is confirmed when it is shown or saved.
 func askPorcupine(o *play.Outcome) SecondOpinion {
-	if o.Recorder == nil || o.Fault != nil || o.Breaks(play.Linearizable) {
+	defer func() { o.Recorder = nil }()
+	if o.Recorder == nil || o.Fault != nil || o.Stopped || o.Breaks(play.Linearizable) {
 		return SecondOpinion{}
 	}
 	checked := o.CrossCheck()
-	o.Recorder = nil
 	return SecondOpinion{Confirmed: checked.Porcupine == linear.Legal, Disagreement: checked.Fault}
 }
 

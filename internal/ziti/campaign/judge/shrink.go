@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"gyre/checker"
+	"gyre/checker/verdict"
 	"gyre/internal/ziti/campaign/attribution"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -13,11 +14,16 @@ import (
 
 // A Shrinker shrinks a failing scenario without changing the cause of its failure, or its ruling.
 type Shrinker struct {
-	Judge
-	// Ruling is that on the failure. The use Shrink fills it in from the first run, and Err if that has one. The other
-	// uses need only its Violation.
-	Ruling Ruling
-	Err    error
+	Policy Policy
+	Case   Case // says how to run a scenario, and what to compare it with
+	// Ruling is that on the failure, of which shrinking needs only the Violation. With RulesFirst, it is filled in from
+	// the first run, and Err if that has one.
+	Ruling     Ruling
+	RulesFirst bool
+	Err        error
+
+	bucket     verdict.Bucket
+	keepsNames bool
 }
 
 // NeedsEdit reports whether the violation looks known, but the unedited model lacks it.
@@ -25,7 +31,7 @@ func (s *Shrinker) NeedsEdit() bool { return s.Ruling.Symptom == attribution.Onl
 
 // Shrink is shrink.Plan with the conditions that keep the cause. Options.Keep may add one.
 func (s *Shrinker) Shrink(ctx context.Context, p *plan.Plan, o shrink.Options) (*plan.Plan, shrink.Stats, error) {
-	s.Only, o.KeepNames = o.Bucket, s.Given != nil
+	s.bucket, s.keepsNames, s.Policy = o.Bucket, o.KeepNames, s.Policy.Only(o.Bucket.Property)
 	var keeps func(*play.Outcome) bool
 	switch runOptions := o.Options; {
 	case slices.ContainsFunc(runOptions.Checks, func(c checker.Check) bool { return c.Name == o.Bucket.Property }):
@@ -44,8 +50,8 @@ func (s *Shrinker) Shrink(ctx context.Context, p *plan.Plan, o shrink.Options) (
 // stillCounts returns the condition that a registry is blamed for the failure.
 func (s *Shrinker) stillCounts(ctx context.Context, options play.Options) func(*play.Outcome) bool {
 	return func(o *play.Outcome) bool {
-		e, err := s.EvaluateOnce(ctx, o.Plan, options)
-		return err == nil && e.Counted(s.Only) != nil
+		d, err := s.Policy.Judge(ctx, Case{Plan: o.Plan, Options: options, Run: s.Case.Run})
+		return err == nil && d.Counted(s.bucket) != nil
 	}
 }
 
@@ -53,34 +59,31 @@ func (s *Shrinker) stillCounts(ctx context.Context, options play.Options) func(*
 // model does. If the violation would be known, the unedited model must also treat the scenario as it does the first:
 // fail with it, or pass.
 func (s *Shrinker) hasSameCause(ctx context.Context) func(*play.Outcome) bool {
-	property := s.Only.Property
-	isSame := attribution.SameCause(property, s.Trial)
+	property := s.bucket.Property
+	isSame := attribution.SameCause(property, s.Case.Run)
 	return func(o *play.Outcome) bool {
-		if s.Use == Shrink && s.Ruling.Rule == nil {
-			j := s.Rule(ctx, o, property)
-			s.Ruling, s.Err = j.Rulings[0], j.Err
+		e := about(ctx, s.Case, o)
+		if s.RulesFirst && s.Ruling.Rule == nil {
+			s.Ruling, s.Err = s.Policy.Decide(e).Rulings[0], e.Err
 		}
-		if !s.isStillRuledOn(ctx, o) || !isSame(o) {
+		if !s.isStillRuledOn(e) || !isSame(o) {
 			return false
 		}
-		if s.Base == nil { // If the edit is needed, it has been committed since.
+		if s.Case.Base == nil { // If the edit is needed, it has been committed since.
 			return !s.NeedsEdit()
 		}
-		isKnown := s.Use == Shrink && !s.Ruling.Rule.Counts && s.Ruling.Rule.Name != SwitchedOn
+		isKnown := s.RulesFirst && !s.Ruling.Rule.Counts && s.Ruling.Rule.Name != SwitchedOn
 		if !isKnown && !s.NeedsEdit() {
 			return true
 		}
-		isShared, err := s.Base.Has(ctx, o, property)
+		isShared, err := s.Case.Base.Has(ctx, o, property)
 		return err == nil && isShared == isKnown
 	}
 }
 
 // isStillRuledOn reports whether a violation is free of the excuses that do not depend on its cause.
-func (s *Shrinker) isStillRuledOn(ctx context.Context, o *play.Outcome) bool {
-	h := s.newHearing(ctx, o, nil)
-	if s.Use == Run {
-		h.ruleLikeRun()
-		return h.Counting() != nil
-	}
-	return s.Use != Search || s.NeedsEdit() || !h.dependsOnGap(attribution.Violation{Bucket: s.Only})
+func (s *Shrinker) isStillRuledOn(e *Evidence) bool {
+	rules := slices.DeleteFunc(Rules(), func(r Rule) bool { return r.Name != Gap && r.Name != staleAnswer })
+	d := &Decision{Evidence: e, policy: s.Policy}
+	return s.NeedsEdit() || d.firstRule(rules, attribution.Violation{Bucket: s.bucket}) == nil
 }

@@ -46,22 +46,22 @@ func changes(hasRegistry bool) []change {
 func (s *Shrinker) checkFailsAlike(p *plan.Plan, options play.Options) func(*play.Outcome) bool {
 	options.Observers = nil
 	passes := func(p *plan.Plan, with change) bool {
-		o, err := s.Trial(with(p, options))
-		return err == nil && o.Report.Verdict(s.Only.Property).Status == verdict.Holds
+		o, err := s.Case.Run(with(p, options))
+		return err == nil && o.Report.Verdict(s.bucket.Property).Status == verdict.Holds
 	}
 	cures := slices.DeleteFunc(changes(options.Registry != nil), func(c change) bool { return !passes(p, c) })
-	hasSameBugs := attribution.SameCause(s.Only.Property, func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
+	hasSameBugs := attribution.SameCause(s.bucket.Property, func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
 		o.Checks = options.Checks
-		return s.Trial(p, o)
+		return s.Case.Run(p, o)
 	})
 	var first *[]string
 	return func(o *play.Outcome) bool {
-		names := namesIn(o.Report.Verdict(s.Only.Property).Text, p)
+		names := namesIn(o.Report.Verdict(s.bucket.Property).Text, p)
 		if first == nil {
 			first = &names
 		}
 		// A generated scenario has no names that a user would recognize, and the fixes of bugs are in no user's registry.
-		return (s.Given == nil || slices.Equal(names, *first)) &&
+		return (!s.keepsNames || slices.Equal(names, *first)) &&
 			!slices.ContainsFunc(cures, func(c change) bool { return !passes(o.Plan, c) }) &&
 			(options.Registry != nil || hasSameBugs(o))
 	}

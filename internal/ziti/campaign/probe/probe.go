@@ -131,18 +131,18 @@ func (f *Failure) run(p *plan.Plan, a model.Algorithm, run Run) (rerun.Outcome, 
 	if run.Retime {
 		retime(p)
 	}
-	o, err := play.Run(p, options(a))
+	d, err := decide(p, a)
 	if run.Retime && err != nil { // Two of its faults may now overlap in a way that no scenario may have.
 		return rerun.Unresolved, nil
 	} else if err != nil {
 		return rerun.Unresolved, err
 	}
-	if causeIn(o, f.Sign) == f.Cause {
-		return rerun.Fail, nil
-	}
-	passes := o.Limit == nil &&
-		judge.Judge{Use: judge.Replay, Trial: runBounded}.Rule(context.Background(), o, o.Violated()...).Counting() == nil
-	return outcomeOf(false, passes), nil
+	return outcomeOf(causeIn(d, f.Sign) == f.Cause, d.Outcome.Limit == nil && !d.Fails()), nil
+}
+
+func decide(p *plan.Plan, a model.Algorithm) (*judge.Decision, error) {
+	c := judge.Case{Plan: p, Options: options(a), Run: runBounded}
+	return judge.Policy{Use: judge.Replay}.Judge(context.Background(), c)
 }
 
 func outcomeOf(fails, passes bool) rerun.Outcome {
@@ -157,18 +157,20 @@ func outcomeOf(fails, passes bool) rerun.Outcome {
 
 // CauseOf runs a scenario, and returns the cause for which it violates a property, or "" if it does not.
 func CauseOf(p *plan.Plan, a model.Algorithm, property string) (string, error) {
-	o, err := play.Run(p, options(a))
+	d, err := decide(p, a)
 	if err != nil {
 		return "", err
 	}
-	return causeIn(o, property), nil
+	return causeIn(d, property), nil
 }
 
-func causeIn(o *play.Outcome, property string) string {
-	if !slices.Contains(o.Violated(), property) {
-		return ""
+func causeIn(d *judge.Decision, property string) string {
+	for _, run := range d.Runs() {
+		if i := slices.IndexFunc(run.Rulings, func(r judge.Ruling) bool { return r.Property == property }); i >= 0 {
+			return run.Rulings[i].Cause()
+		}
 	}
-	return judge.Causes(o, runBounded, property)[0].Cause()
+	return ""
 }
 
 // retime multiplies each gap between the directives of p by a factor from 0.5 to 2. Shrinking has tuned their times to

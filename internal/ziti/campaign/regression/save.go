@@ -232,7 +232,7 @@ func (m *Maker) OfViolation(p *plan.Plan, v attribution.Violation, found string)
 	}
 	const maxEvents = 10 * baseline.RunEvents
 	run, isOver := m.budgeted()
-	shrinker := judge.Shrinker{Judge: judge.Judge{Use: judge.Replay, Trial: run}}
+	shrinker := judge.Shrinker{Policy: judge.Policy{Use: judge.Replay}, Case: judge.Case{Run: run}}
 	small, _, err := shrinker.Shrink(context.Background(), p, shrink.Options{
 		Options: play.Options{Algorithm: a, Events: maxEvents, Lean: true, Hush: true},
 		Bucket:  v.Bucket, Stop: isOver, Budget: shrinkRuns,

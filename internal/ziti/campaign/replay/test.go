@@ -132,18 +132,20 @@ func (t Tester[C]) checkProperty(r *File) (doubt string, err error) {
 	}
 	o := e.Outcome
 	r.Rulings = e.Lines()
-	if e.IsExcuseUnresolved() {
-		r.addText("%s", e.Excuse.Text)
-	}
+	untested := slices.IndexFunc(e.Open, func(open judge.Open) bool { return open.IsExperiment })
 	r.Digest, r.Events, r.VirtualMS = fmt.Sprintf("%016x", o.Digest), o.Events, o.Virtual.Milliseconds()
 	r.changed = o.Digest != r.Entry.Digest
-	switch failed := t.addEvaluation(r, e); {
+	switch failed := t.addDecision(r, e); {
 	case r.Failure != nil:
 		r.Diagram, r.Explanation = explanation.Diagram(failed, r.Failure.Sign), explanation.Of(failed, r.Failure.Sign)
 	case o.Limit != nil && !o.Breaks(r.Property):
 		r.Status = Unknown
 		r.addText("%s", o.Limit.Error())
 		return "it has not run to its end", nil
+	case untested >= 0:
+		r.Status = Unknown
+		r.addText("%s", e.Open[untested].Why)
+		return "an experiment was cut short", nil
 	case !o.Breaks(r.Property): // Otherwise only a documented bug is left.
 		r.doubt = judge.WhyNotFixed(o, nil, r.Property, r.Entry.Digest)
 	}
@@ -151,29 +153,33 @@ func (t Tester[C]) checkProperty(r *File) (doubt string, err error) {
 }
 
 // runTest evaluates the scenario of a test, or a variant of it.
-func (t Tester[C]) runTest(r *File, p *plan.Plan) (*judge.Evaluation, error) {
+func (t Tester[C]) runTest(r *File, p *plan.Plan) (*judge.Decision, error) {
 	a, err := r.Entry.SavedFor()
 	if err != nil {
 		return nil, err
 	}
 	isAround := p != r.Entry.Plan
 	options := play.Options{Algorithm: a, Lean: true, NoDigest: isAround, Hush: isAround}
-	e, err := judge.Judge{Use: judge.Replay, Trial: t.Run}.Evaluate(context.Background(), p, options)
+	c := judge.Case{Plan: p, Options: options, Run: t.Run}
+	e, err := judge.Policy{Use: judge.Replay}.Judge(context.Background(), c)
 	if err == nil && e.Disagreement != nil {
 		return nil, *e.Disagreement
 	}
 	return e, err
 }
 
-// addEvaluation adds the failures for the violations that count, and returns the run that has them.
-func (t Tester[C]) addEvaluation(r *File, e *judge.Evaluation) *play.Outcome {
-	if e.Without == nil || e.Without.Counting() == nil {
-		t.addViolations(r, e.Outcome, e.Counting())
-		return e.Outcome
+// addDecision adds the failures for the violations that count, and returns the first run that has any.
+func (t Tester[C]) addDecision(r *File, d *judge.Decision) (failed *play.Outcome) {
+	for _, run := range d.Runs() {
+		t.addViolations(r, run.Outcome, run.Counting())
+		if failed == nil && r.Failure != nil {
+			failed = run.Outcome
+			if run.Refutation != nil {
+				r.Failure.Notes = append(r.Failure.Notes, run.Refutation.Text)
+			}
+		}
 	}
-	t.addViolations(r, e.Without.Outcome, e.Without.Counting())
-	r.Failure.Notes = append(r.Failure.Notes, e.Excuse.Text)
-	return e.Without.Outcome
+	return failed
 }
 
 // addViolations adds the failures for the undocumented violations in a run of a test. The result lists them all,
@@ -208,7 +214,7 @@ func (t Tester[C]) Around(r *File, c C) campaign.Round[C] {
 		e, err := t.runTest(r, judge.Variant(r.Entry.Plan, n))
 		return campaign.Result[C]{Err: err, Merge: func(result *campaign.Result[C]) error {
 			if r.Failure == nil {
-				t.addEvaluation(r, e)
+				t.addDecision(r, e)
 				result.Failures = t.failures(r, c)
 			}
 			return nil

@@ -80,7 +80,9 @@ func (s *Job) Run(w, errs io.Writer) error {
 		})
 		saveErr = s.save(p)
 	}
-	s.shrinker = judge.Shrinker{Judge: judge.Judge{Use: judge.Shrink, Trial: play.Run, Base: s.Base}}
+	s.shrinker = judge.Shrinker{
+		Policy: judge.Policy{Use: judge.Shrink}, Case: judge.Case{Run: play.Run, Base: s.Base}, RulesFirst: true,
+	}
 	best, stats, err := s.shrinker.Shrink(ctx, s.Plan, shrink.Options{
 		Options: s.Options, Bucket: s.Bucket, Budget: s.Budget, Holds: s.Holds,
 		Stop:     func() bool { return saveErr != nil || ctx.Err() != nil },

@@ -17,7 +17,7 @@ func (r *Report) adviceOn(run int) advice.Advice {
 	if !summary.Fails || summary.Main.Status != verdict.Violated || r.planned == nil {
 		return advice.Advice{}
 	}
-	planned, o, version := r.planned[run], r.all()[run].evidence(), r.version(run)
+	planned, o, version := r.planned[run], r.all()[run].failed().Outcome, r.version(run)
 	if steering.Of(&planned).Order != nil {
 		return advice.Advice{Unnamed: errors.New("the schedule of --order fits no run with a fix")}
 	}

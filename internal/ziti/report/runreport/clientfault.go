@@ -1,11 +1,13 @@
 package runreport
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"strings"
 
 	"gyre/checker/verdict"
+	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/facts"
 	"gyre/internal/ziti/study/doubt"
 	"gyre/model"
@@ -50,11 +52,13 @@ func (r *Report) diagnoseClients(o Run) []string {
 func (r *Report) diagnoseClient(o Run, property string, c model.Client) []string {
 	// holdsWith reruns the scenario with the named client in place of c, and with the given set of bugs fixed.
 	holdsWith := func(client string, fixed ...model.Switch) bool {
-		again, err := play.Run(replaceClient(r.Plan, c.Name, client), play.Options{
+		options := play.Options{
 			Algorithm: o.Algorithm, Set: r.Plan.SettingsFor(o.Algorithm.Version, r.Set...), Seed: &o.Seed, NoDigest: true,
 			Supposed: play.Supposed{Fixed: model.SwitchesOf(fixed...)},
-		})
-		return err == nil && again.Report.Verdict(property).Status == verdict.Holds
+		}
+		again := judge.Case{Plan: replaceClient(r.Plan, c.Name, client), Options: options}
+		d, err := judge.Policy{Use: judge.Compare}.Judge(context.Background(), again)
+		return err == nil && !d.Violates(property) && d.Outcome.Report.Verdict(property).Status == verdict.Holds
 	}
 	upgradeSuffices := func(n newerClient) bool { return holdsWith(n.name) }
 	fixingSuffices := func(f model.ClientFaultInfo) bool { return holdsWith(c.Name, f.Fault) }

@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"slices"
 
 	"gyre/internal/cli"
-	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/study/doubt"
 )
 
@@ -24,26 +24,17 @@ func (r *Report) version(run int) string {
 	return r.all()[run].Algorithm.Version
 }
 
-// doubts returns the reasons why the run with this index proves less than it seems to. The result is cached, because
-// finding it may take reruns.
+// doubts returns the reasons why the run with this index proves less than it seems to. A report on one run adds the
+// races of a failure, which take reruns.
 func (r *Report) doubts(run int) []doubt.Doubt {
-	list, cached := r.doubted[run]
-	if !cached {
-		list = r.claim(run).Doubts(r.all()[run].evidence())
-		if r.doubted == nil {
-			r.doubted = map[int][]doubt.Doubt{}
+	e := r.all()[run].failed()
+	if _, ok := r.races[run]; !ok && r.Versions == nil && r.label == "" {
+		if r.races == nil {
+			r.races = map[int][]doubt.Doubt{}
 		}
-		r.doubted[run] = list
+		r.races[run] = e.Races()
 	}
-	return list
-}
-
-// claim returns what the report says about the run with this index.
-func (r *Report) claim(run int) judge.Claim {
-	return judge.Claim{
-		Version: r.version(run), Property: r.mainProperty(), HasExpectations: r.checksExpectations(),
-		IsOneOfMany: r.Versions != nil || r.label != "", ComparesVersions: r.Versions != nil,
-	}
+	return slices.Concat(e.Doubts(), r.races[run])
 }
 
 // outageDoubts returns a doubt if a run that violates nothing ends in an outage.
@@ -67,7 +58,7 @@ func (r *Report) soleDoubt() string {
 // withResult adds to the reason for an unknown result what the first run with that doubt has shown.
 func (r *Report) withResult(why string) string {
 	for run, o := range r.all() {
-		for _, d := range r.doubted[run] {
+		for _, d := range o.failed().Doubts() {
 			if d.Why != why {
 				continue
 			}

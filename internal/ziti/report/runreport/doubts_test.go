@@ -15,16 +15,16 @@ func TestSoleDoubtIsTheWholeResultOfOnePassingRun(t *testing.T) {
 	d := doubt.Doubt{RunAs: "so", Why: "why"}
 	for name, change := range map[string]func(*Report){
 		"one doubt":        func(*Report) {},
-		"two doubts":       func(r *Report) { r.doubted[0] = []doubt.Doubt{d, d} },
+		"two doubts":       func(r *Report) { r.Runs[0].suppose(nil, d, d) },
 		"two runs":         func(r *Report) { r.Others = r.Runs },
 		"versions":         func(r *Report) { r.Versions = []Version{{}} },
 		"update":           func(r *Report) { r.Update = true },
 		"nondeterministic": func(r *Report) { r.Runs[0].Diverged = "somewhere" },
 		"limit":            func(r *Report) { r.Runs[0].Limit = &sim.Limit{} },
-		"outage":           func(r *Report) { r.outages = map[int][]string{0: {"web"}} },
+		"outage":           func(r *Report) { r.Runs[0].suppose([]string{"web"}, d) },
 	} {
 		r := reportOf(craftedRun(t, "reference", holds("converges")))
-		r.doubted = map[int][]doubt.Doubt{0: {d}}
+		r.Runs[0].suppose(nil, d)
 		change(r)
 		want := ""
 		if name == "one doubt" {
@@ -39,10 +39,12 @@ func TestSoleDoubtIsTheWholeResultOfOnePassingRun(t *testing.T) {
 }
 
 func TestDoubtOfSeveralRunsIsPrintedOnce(t *testing.T) {
-	run := craftedRun(t, "reference", holds("converges"))
+	run := func() Run { return craftedRun(t, "reference", holds("converges")) }
 	shared, own := doubt.Doubt{RunAs: "so", Why: "shared"}, doubt.Doubt{RunAs: "so", Why: "own"}
-	r := reportOf(run, run, run)
-	r.doubted, r.outages = map[int][]doubt.Doubt{0: {own, shared}, 1: {shared}}, map[int][]string{2: {"web"}}
+	r := reportOf(run(), run(), run())
+	r.Runs[0].suppose(nil, own, shared)
+	r.Runs[1].suppose(nil, shared)
+	r.Runs[2].suppose([]string{"web"})
 	wantPrinted(t, r, r.printSummary, "unknown reference, reference", "ends in an outage reference",
 		"Run so, it converges. But own.", "Run so, it converges. But shared.")
 
@@ -53,7 +55,7 @@ func TestDoubtOfSeveralRunsIsPrintedOnce(t *testing.T) {
 
 func TestLastLinesNameTheRunThatADoubtIsAbout(t *testing.T) {
 	r := reportOf(craftedRun(t, "reference", holds("converges")), craftedRun(t, "ziti-1.0.0", violated("no-spin")))
-	r.doubted = map[int][]doubt.Doubt{1: {{RunAs: "so", Why: "why"}}}
+	r.Runs[1].suppose(nil, doubt.Doubt{RunAs: "so", Why: "why"})
 	if got := r.withResult("why"); got != "why. Run so, ziti-1.0.0 spins." {
 		t.Errorf("got %q", got)
 	}

@@ -69,7 +69,7 @@ func (r *Report) alone(run int, o Run) *Report {
 	} else if r.Versions != nil {
 		one.Versions = []Version{} // A model has other doubts if it is part of a comparison of versions.
 	}
-	one.Add(o)
+	one.Runs = []Run{o}
 	return one
 }
 

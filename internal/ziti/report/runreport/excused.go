@@ -9,7 +9,6 @@ import (
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
 	"gyre/internal/display"
-	"gyre/internal/ziti/campaign/excuse"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -112,9 +111,6 @@ type worstPass struct {
 
 // notePass keeps o, which is a planned run with some seed, if it is the worst pass so far.
 func (r *Report) notePass(run int, o Run) {
-	if o.Excuse != nil && o.Excuse.Outcome == excuse.Unresolved {
-		r.unresolved = appendNew(r.unresolved, fmt.Sprintf("%s, seed %s: %s", r.nameOf(run), o.Seed, o.Excuse.Text))
-	}
 	_, isVersion := r.newestVersion(run)
 	x, old := excusedIn(o.Outcome), r.worstPass.excused
 	if x != nil && (isVersion || r.Versions == nil) &&
@@ -135,9 +131,4 @@ func (r *Report) printExcused() {
 		where = r.nameOf(w.run) + ": "
 	}
 	r.printRemark("excused", where+w.String())
-	if n := len(r.unresolved); n == 1 {
-		r.printRemark("untested", r.unresolved[0])
-	} else if n > 1 {
-		r.printRemark("untested", fmt.Sprintf("%s The same holds for %s.", r.unresolved[0], cli.Plural(n-1, "other run")))
-	}
 }

@@ -9,7 +9,6 @@ import (
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
 	"gyre/internal/display"
-	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/study/doubt"
 	"gyre/internal/ziti/study/vacuity"
 	"gyre/model"
@@ -104,7 +103,8 @@ func (r *Report) concludeFromExpectations() (outcome cli.Outcome, why string) {
 			// An expected violation is as expected, whatever causes it.
 			versionDoubts = slices.DeleteFunc(slices.Clone(r.doubts(run)), func(d doubt.Doubt) bool { return d.Causes != nil })
 		}
-		if doubts := slices.Concat(judge.ScenarioDoubts(r.Plan, r.unjudgedOutage(run)), versionDoubts); len(doubts) > 0 {
+		doubts := slices.Concat(doubt.UnknownVersions(r.Plan, ""), r.outageDoubts(run), versionDoubts)
+		if len(doubts) > 0 {
 			return cli.Inconclusive, doubts[0].Why
 		}
 	}
@@ -113,23 +113,21 @@ func (r *Report) concludeFromExpectations() (outcome cli.Outcome, why string) {
 
 // concludeFromVerdicts is conclude for a scenario to which no expectations apply.
 func (r *Report) concludeFromVerdicts() (outcome cli.Outcome, why string) {
-	runs := r.all()
-	for run := range runs {
-		if r.judgementOf(run).Counting() != nil {
+	outcome = cli.Holds
+	for run, o := range r.all() {
+		switch d := o.decision(); {
+		case d.Fails():
 			return cli.Violated, ""
+		case why != "" || len(d.Owed()) == 0:
+		case d.Owed()[0].Limit != nil:
+			outcome, why = cli.Inconclusive, Name(o.Algorithm)+": "+d.Owed()[0].Limit.Error()
+		case d.Owed()[0].Verdict != nil:
+			outcome, why = cli.Inconclusive, describeUndecided(r.nameOf(run), d.Owed()[0].Verdict)
+		default:
+			outcome, why = cli.Inconclusive, d.Owed()[0].Why
 		}
 	}
-	for run, o := range runs {
-		switch lacks := r.judgementOf(run).Inconclusive(); {
-		case len(lacks.Doubts) > 0:
-			return cli.Inconclusive, lacks.Doubts[0].Why
-		case lacks.Limit != nil:
-			return cli.Inconclusive, Name(o.Algorithm) + ": " + lacks.Limit.Error()
-		case len(lacks.Verdicts) > 0:
-			return cli.Inconclusive, describeUndecided(r.nameOf(run), &lacks.Verdicts[0])
-		}
-	}
-	return cli.Holds, ""
+	return outcome, why
 }
 
 // firstVerdict returns the first verdict of a run that has a status and is not advisory, or nil.

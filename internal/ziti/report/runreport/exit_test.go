@@ -45,7 +45,8 @@ func TestOutcomeOfCraftedResults(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			var text bytes.Buffer
 			c.out.Algorithm, c.out.Seed = release, 7
-			c.out.Names = &model.Names{}
+			c.out.Names, c.out.Plan = &model.Names{}, new(plan.Plan)
+			c.out = (&Report{planned: make([]play.Options, 1)}).evaluate(0, c.out)
 			r := &Report{Plan: &plan.Plan{Name: "crafted", Story: []string{"crafted: x"}}, Scenario: "my plan.txt",
 				W: &text, Runs: []Run{c.out}, Command: func(c Command) string {
 					return fmt.Sprintf("gyre run 'my plan.txt' -a %s --seed %s", c.Algorithm.Name, c.Seed)

@@ -201,7 +201,7 @@ func (r *Report) printJSON(run int) error {
 		Events: o.Events, VirtualMS: o.Virtual.Milliseconds(), Digest: fmt.Sprintf("%016x", o.Digest),
 		Measure: toMeasureJSON(o.Reading, o.Names), Outages: outagesOf(o), Notes: r.notes(o), Clients: r.diagnoseClients(o),
 		Replay: r.commandFor("run", run, o.Seed), Rates: r.toRatesJSON(run), Excused: excusedIn(o.Outcome),
-		Experiment: toExperimentJSON(o.Excuse),
+		Experiment: toExperimentJSON(o.decision().Experiments),
 	}
 	j.Diagnosis, j.Upgrade = r.adviceOn(run).Bugs, r.adviceOn(run).Upgrade
 	j.Status = overallStatus(o, doubts)

@@ -171,16 +171,14 @@ func outageText(group *outageGroup) string {
 	return text
 }
 
-// unjudgedOutage returns the result of judge.Claim.Outage for the run with this index. It is cached, because it takes a
-// replay.
+// unjudgedOutage returns the services that no client reaches at the end of a run that would otherwise pass.
 func (r *Report) unjudgedOutage(run int) []string {
-	services, cached := r.outages[run]
-	if !cached {
-		services = r.claim(run).Outage(r.all()[run].Outcome)
-		if r.outages == nil {
-			r.outages = map[int][]string{}
-		}
-		r.outages[run] = services
+	switch e := r.all()[run].failed(); {
+	case !r.checksExpectations():
+		return e.UnjudgedOutage()
+	case r.Plan.Expects("reachable"):
+		return nil
+	default:
+		return e.Outage()
 	}
-	return services
 }

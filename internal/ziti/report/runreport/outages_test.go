@@ -6,6 +6,7 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/ziti/outage"
+	"gyre/internal/ziti/study/doubt"
 	"gyre/internal/ziti/testkit/plantest"
 	"gyre/model"
 	"gyre/scenarios/plan"
@@ -56,7 +57,10 @@ func TestOutageCountsOnlyIfTheRunWouldOtherwisePass(t *testing.T) {
 		if c.change != nil {
 			c.change(r)
 		}
-		if got := r.claim(0).MayEndInOutage(run.Outcome); got != c.want {
+		if c.converges != verdict.Violated && doubt.MayEndInOutage(run.Outcome) { // The answer would take a replay.
+			run.suppose([]string{"web"})
+		}
+		if got := r.unjudgedOutage(0) != nil; got != c.want {
 			t.Errorf("%s: got %t", name, got)
 		}
 	}

@@ -86,7 +86,7 @@ func (r *Report) Execute(all []play.Options, requested int, watch func([]play.Op
 	}
 	for run := range all {
 		if runs[run].Outcome != nil && (runs[run].Seed != *all[run].Seed || all[run].Observers != nil) {
-			runs[run], r.doubted, r.outages = Run{}, nil, nil
+			runs[run] = Run{}
 		}
 	}
 	return r.makeRuns(runs, all, watch)
@@ -112,18 +112,13 @@ func (r *Report) makeRuns(runs []Run, all []play.Options, watch func([]play.Opti
 			return run.Err
 		}
 		run.Trials = r.trials
-		run.Require(r.Recorded)
 		runs[missing[n]] = run
 	}
-	if !r.checksExpectations() && !r.Update { // Expectations record what the checks say.
-		made = slices.Collect(parallel.Each(len(made), func(n int) Run { return r.evaluate(missing[n], runs[missing[n]]) }))
-		for n, run := range made {
-			runs[missing[n]] = run
-		}
-	}
-	for _, i := range missing {
+	made = slices.Collect(parallel.Each(len(made), func(n int) Run { return r.evaluate(missing[n], runs[missing[n]]) }))
+	for n, i := range missing {
+		runs[i] = made[n]
 		r.notePass(i, runs[i])
-		r.adviser.Learn(runs[i].Outcome, all[i].Set)
+		r.adviser.Learn(runs[i].decision(), all[i].Set)
 	}
 	return nil
 }

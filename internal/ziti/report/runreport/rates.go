@@ -81,7 +81,7 @@ func (r *Report) breaksExpectation(run int, o Run) bool {
 	first := r.Runs[run]
 	return r.checksExpectations() && r.hasExpectationsFor(r.expectationName(first.Algorithm)) &&
 		slices.ContainsFunc(r.Plan.Expect, func(e plan.Expectation) bool {
-			return o.Breaks(e.Property) && !o.isRefuted() && !first.Breaks(e.Property)
+			return o.Breaks(e.Property) && !first.Breaks(e.Property)
 		})
 }
 
@@ -163,7 +163,7 @@ func (r *Report) countSeeds(n, total int) error {
 		}
 		r.count(done%runs, c.run, c.tally)
 		r.notePass(done%runs, c.run)
-		r.adviser.Learn(c.run.Outcome, r.planned[done%runs].Set)
+		r.adviser.Learn(c.run.decision(), r.planned[done%runs].Set)
 		done++
 		if done%runs == 0 {
 			x.Count++

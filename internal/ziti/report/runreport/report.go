@@ -13,7 +13,7 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/display"
 	"gyre/internal/trace"
-	"gyre/internal/ziti/campaign/excuse"
+	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/study/advice"
 	"gyre/internal/ziti/study/doubt"
 	"gyre/scenarios/plan"
@@ -26,8 +26,10 @@ type Run struct {
 	Wall     time.Duration
 	Diverged string // where a second run of the same plan differed; empty if it did not
 	Err      error
-	// Excuse is the result of the experiments about a run that the checks have passed with much harm, or nil.
-	Excuse *excuse.Result
+
+	evidence *judge.Evidence
+	policy   judge.Policy
+	reduced  *judge.Evidence // about the run without some steps, if only that fails
 }
 
 // Report is the output of gyre run.
@@ -68,7 +70,6 @@ type Report struct {
 
 	adviser    *advice.Adviser
 	worstPass  worstPass
-	unresolved []string // says for each run whose excuse is unresolved which it is, and why
 	advised    map[*play.Outcome]advice.Advice
 	whole      *Report  // of which this report is a part, or nil
 	lastAdvice []string // the bugs and fixes that the text has named last
@@ -82,8 +83,7 @@ type Report struct {
 	// skippedRuns names the algorithms that cannot run the scenario, and says why.
 	skippedRuns string
 	trials      *doubt.Trials         // shared by all versions and seeds
-	doubted     map[int][]doubt.Doubt // by run
-	outages     map[int][]string      // by run; see unjudgedOutage
+	races       map[int][]doubt.Doubt // by run
 }
 
 // Require lets a property decide the result of the run even if it is advisory, as an expected one does.
@@ -92,12 +92,6 @@ func (o Run) Require(property string) {
 		v := &o.Report.Verdicts[i]
 		v.Advisory = v.Advisory && v.Property != property
 	}
-}
-
-// Add appends a run, and requires the recorded property of it.
-func (r *Report) Add(run Run) {
-	run.Require(r.Recorded)
-	r.Runs = append(r.Runs, run)
 }
 
 // Headline is the first line of a scenario's story without its name, or "" if it has no story.
@@ -180,6 +174,8 @@ func (r *Report) printDetails(shown *Report) {
 		r.printChains()
 		r.printRulings()
 	}
+	r.section(caveat)
+	shown.printPerRun("also", shown.Runs, otherHarms)
 	r.printVacuity()
 	r.section(caveat)
 	r.printExcused()

@@ -67,8 +67,8 @@ func TestOnlyTheHeadingAndVerdictsAreColoured(t *testing.T) {
 }
 
 func TestRecordedPropertyIsNeverAdvisory(t *testing.T) {
-	r := &Report{Recorded: "a"}
-	r.Add(craftedRun(t, "reference", advisory(holds("a")), advisory(holds("b")), holds("c")))
+	r := &Report{Recorded: "a", planned: make([]play.Options, 1)}
+	r.Runs = []Run{r.evaluate(0, craftedRun(t, "reference", advisory(holds("a")), advisory(holds("b")), holds("c")))}
 	for _, v := range r.Runs[0].Report.Verdicts {
 		if v.Advisory != (v.Property == "b") {
 			t.Errorf("%s: advisory is %t", v.Property, v.Advisory)
@@ -98,7 +98,8 @@ func TestConclusionComparesWithTheExpectations(t *testing.T) {
 			r.Plan.Expect[0].Lines = []plan.Line{{Algorithm: "reference", Text: c.expected, Line: 4}}
 		}
 		r.Runs[0].Plan, r.Runs[1].Plan = r.Plan, r.Plan
-		r.outages = map[int][]string{0: nil, 1: nil}
+		r.Runs[0].suppose(nil)
+		r.Runs[1].suppose(nil)
 		wantPrinted(t, r, r.printConclusion, c.want...)
 	}
 }
@@ -176,6 +177,7 @@ func TestLargeScenarioGetsFewerSeeds(t *testing.T) {
 		r := &Report{Plan: p, Runs: []Run{{Outcome: o}}, planned: []play.Options{{Algorithm: o.Algorithm}},
 			Live: cli.NewLive(io.Discard, false)}
 		r.prepareAdvice()
+		r.Runs[0] = r.evaluate(0, r.Runs[0])
 		if err := r.sample(); err != nil || r.rates.Count != want {
 			t.Errorf("%d events: %d seeds, want %d (%v)", events, r.rates.Count, want, err)
 		}

@@ -13,6 +13,8 @@ import (
 	"gyre/checker/gauge"
 	"gyre/checker/linear"
 	"gyre/checker/verdict"
+	"gyre/internal/testkit/check"
+	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/study/doubt"
 	"gyre/internal/ziti/testkit/plantest"
 	"gyre/model"
@@ -23,12 +25,21 @@ import (
 
 // craftedRun returns a run of an algorithm of the model that has these verdicts. Its node 2 is rtr1, its service 1 web.
 func craftedRun(t *testing.T, algorithm string, verdicts ...verdict.Verdict) Run {
-	return Run{Outcome: &play.Outcome{
+	o := &play.Outcome{
 		Plan:      new(plan.Plan),
 		Algorithm: plantest.Algorithm(t, algorithm),
 		Names:     &model.Names{Nodes: []string{"", "ctl1", "rtr1"}, Services: []string{"", "web"}},
 		Report:    checker.Report{Verdicts: verdicts},
-	}}
+	}
+	e, err := judge.Evaluate(t.Context(), judge.Case{Outcome: o})
+	check.Must(t, err)
+	return Run{Outcome: o, evidence: e, policy: judge.Policy{Use: judge.Run}}
+}
+
+// suppose replaces what reruns would show about a run.
+func (o Run) suppose(outage []string, doubts ...doubt.Doubt) {
+	o.evidence.Outage = func() []string { return outage }
+	o.evidence.Doubts = func() []doubt.Doubt { return doubts }
 }
 
 func reportOf(runs ...Run) *Report {
@@ -157,7 +168,7 @@ func TestDoubtTurnsOnlyThePropertiesThatItConcernsUnknown(t *testing.T) {
 		r := reportOf(run)
 		r.W = &out
 		var j RunJSON
-		r.doubted = map[int][]doubt.Doubt{0: c.doubts}
+		run.suppose(nil, c.doubts...)
 		if err := r.printJSON(0); err != nil {
 			t.Fatal(err)
 		}

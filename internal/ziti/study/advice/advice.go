@@ -6,12 +6,14 @@ package advice
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"slices"
 	"strings"
 
 	"gyre/checker/verdict"
 	"gyre/internal/ziti/campaign/attribution"
+	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/study/doubt"
 	"gyre/model"
 	"gyre/scenarios/plan"
@@ -65,12 +67,13 @@ func (d Diagnosis) String() string {
 
 // On runs a scenario in a version of OpenZiti, and advises on its violation of a property.
 func On(p *plan.Plan, a model.Algorithm, property string) Advice {
-	o, err := play.Run(p, play.Options{Algorithm: a, Events: totalEvents, NoDigest: true, Lean: true, Hush: true})
-	if err != nil || !o.Breaks(property) {
+	options := play.Options{Algorithm: a, Events: totalEvents, NoDigest: true, Lean: true, Hush: true}
+	e, err := judge.Evaluate(context.Background(), judge.Case{Plan: p, Options: options})
+	if err != nil || !e.Outcome.Breaks(property) {
 		return Advice{Unnamed: cmp.Or(err, attribution.ErrTooLarge)}
 	}
 	adviser := &Adviser{Plan: p, FirstSeed: p.Seed, Trials: doubt.NewTrials()}
-	return adviser.Advise(Failure{Outcome: o.Explain(property).Outcome, Property: property, Version: a.Version})
+	return adviser.Advise(Failure{Outcome: e.Outcome.Explain(property).Outcome, Property: property, Version: a.Version})
 }
 
 // Advice is what can be said about a failure.

@@ -7,6 +7,7 @@ import (
 	"gyre/internal/testkit/check"
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/ziti/campaign/attribution"
+	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/testkit/plantest"
 	"gyre/model"
 	"gyre/scenarios"
@@ -117,7 +118,9 @@ func TestVersionThatHasFailedWithAnySeedIsNotAdvised(t *testing.T) {
 	rare := *f.Outcome
 	rare.Algorithm, _, _ = model.ForVersion("1.6.10")
 	rare.Seed = 77
-	a.Learn(&rare, nil)
+	d, err := policy.Judge(t.Context(), judge.Case{Outcome: &rare})
+	check.Must(t, err)
+	a.Learn(d, nil)
 	check.Equal(t, "version", a.Advise(f).Upgrade.To, "1.6.15")
 }
 

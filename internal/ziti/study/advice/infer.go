@@ -120,8 +120,8 @@ func (s *search) bugsOfNewest() []string {
 	if !ok {
 		newest, _, _ := model.ForVersion(facts.Read("ziti").Newest)
 		in := s.allAt(newest.Name)
-		if o := s.run(in, s.failure.Seed); o != nil && resultOf(o).violates(s.isFailure) {
-			names, _ = attribution.Diagnose(o, property, s.rerun(s.failure, in.set)) // Too large a run gets no name.
+		if o := s.run(in, s.failure.Seed); o != nil && resultOf(policy.Decide(o)).violates(s.isFailure) {
+			names, _ = attribution.Diagnose(o.Outcome, property, s.rerun(s.failure, in.set)) // Too large a run gets no name.
 		}
 		if s.openBugs == nil {
 			s.openBugs = map[string][]string{}

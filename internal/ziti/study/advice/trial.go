@@ -1,10 +1,12 @@
 package advice
 
 import (
+	"context"
 	"slices"
 	"strings"
 
 	"gyre/checker/verdict"
+	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/study/doubt"
 	"gyre/model"
 	"gyre/scenarios/generate"
@@ -62,11 +64,15 @@ type result struct {
 	events   uint64
 }
 
-func resultOf(o *play.Outcome) result {
-	r := result{complete: o.Fault == nil && o.Limit == nil, dark: len(o.Report.Dark) > 0, events: o.Events}
-	for _, v := range o.Report.Verdicts {
-		if v.Status == verdict.Violated || v.Status == verdict.Unknown {
-			r.problems = append(r.problems, v)
+func resultOf(d *judge.Decision) result {
+	o := d.Outcome
+	isCutShort := slices.ContainsFunc(d.Open, func(open judge.Open) bool { return open.Limit != nil || open.IsExperiment })
+	r := result{complete: o.Fault == nil && !isCutShort, dark: len(o.Report.Dark) > 0, events: o.Events}
+	for _, run := range d.Runs() {
+		for _, v := range run.Outcome.Report.Verdicts {
+			if v.Status == verdict.Violated || v.Status == verdict.Unknown && run == d {
+				r.problems = append(r.problems, v)
+			}
 		}
 	}
 	return r
@@ -88,8 +94,9 @@ func isBinding(v verdict.Verdict) bool { return !v.Advisory }
 
 // Learn records a run of the scenario that the caller has made with these settings. That saves a trial, and a version
 // that has failed with any seed is not advised.
-func (a *Adviser) Learn(o *play.Outcome, set []string) {
-	known, r := a.resultsOf(setup{a.Plan, o.Algorithm, set, a.Focus}), resultOf(o)
+func (a *Adviser) Learn(d *judge.Decision, set []string) {
+	o := d.Outcome
+	known, r := a.resultsOf(setup{a.Plan, o.Algorithm, set, a.Focus}), resultOf(d)
 	if a.untilVerdict(a.Plan) != a.Plan { // The run may have ended before its failure, or before its repair.
 		return
 	}
@@ -122,28 +129,34 @@ func (a *Adviser) untilVerdict(p *plan.Plan) *plan.Plan {
 }
 
 // run makes a trial. It returns nil if the budget is used up, or the setup cannot run.
-func (a *Adviser) run(s setup, seed sim.Seed) *play.Outcome {
+func (a *Adviser) run(s setup, seed sim.Seed) *judge.Evidence {
 	if a.spent > totalEvents {
 		return nil
 	}
-	o, err := a.Trials.Run(a.untilVerdict(s.plan), play.Options{
-		Algorithm: s.algorithm, Set: s.set, Focus: s.focus, Seed: &seed, Events: a.Events,
-		NoDigest: true, Lean: true, Hush: true,
+	e, err := judge.Evaluate(context.Background(), judge.Case{
+		Plan: a.untilVerdict(s.plan), Run: a.Trials.Run,
+		Options: play.Options{
+			Algorithm: s.algorithm, Set: s.set, Focus: s.focus, Seed: &seed, Events: a.Events,
+			NoDigest: true, Lean: true, Hush: true,
+		},
 	})
 	if err != nil {
 		return nil
 	}
-	a.spent += o.Events
-	return o
+	a.spent += e.Outcome.Events
+	return e
 }
+
+// policy counts every violation. Advice asks for the doubts about one seed of a version only.
+var policy = judge.Policy{Use: judge.Compare}
 
 // try returns the result of a setup with a seed, and runs it if necessary.
 func (a *Adviser) try(s setup, seed sim.Seed) result {
 	known := a.resultsOf(s)
 	if _, ok := known[seed]; !ok {
 		known[seed] = result{}
-		if o := a.run(s, seed); o != nil {
-			known[seed] = resultOf(o)
+		if e := a.run(s, seed); e != nil {
+			known[seed] = resultOf(policy.Decide(e))
 		}
 	}
 	return known[seed]
@@ -180,9 +193,9 @@ func (a *Adviser) doubtAbout(s setup, find func(o *play.Outcome, version string)
 	if ok {
 		return why
 	}
-	if o := a.run(s, a.FirstSeed); o == nil {
+	if e := a.run(s, a.FirstSeed); e == nil {
 		why = "the scenario is too large to look for gaps of the model"
-	} else if doubts := find(o, key.version); len(doubts) > 0 {
+	} else if doubts := find(e.Outcome, key.version); len(doubts) > 0 {
 		why = doubts[0].Why
 	}
 	a.doubts[key] = why

@@ -20,7 +20,7 @@ func TestExhaustedBudgetIsNoPass(t *testing.T) {
 	if got := Status(&converges, About(o)); got != verdict.Holds {
 		t.Fatalf("with a budget: %s", got)
 	}
-	o.Trials = &trial.Budget{}
+	o.Trials = emptyBudget(o)
 	if got := Status(&converges, About(o)); got != verdict.Unknown {
 		t.Errorf("without a budget: %s", got)
 	}
@@ -28,7 +28,7 @@ func TestExhaustedBudgetIsNoPass(t *testing.T) {
 
 func TestExhaustedBudgetIsNoExcuse(t *testing.T) {
 	o := runAs(t, plantest.Builtin(t, "no-goodbye"), "2.0.3")
-	budget := &trial.Budget{}
+	budget := emptyBudget(o)
 	o.Trials = budget
 	if doubts := About(o); !budget.Exhausted() || !Violates(o, doubts) {
 		t.Errorf("exhausted: %t, doubts: %v", budget.Exhausted(), doubts)
@@ -37,7 +37,7 @@ func TestExhaustedBudgetIsNoExcuse(t *testing.T) {
 
 func TestUnreachedRaceTakesNoRerun(t *testing.T) {
 	o := runAs(t, plantest.Parse(t, routerRestarts), "1.4.3")
-	budget := &trial.Budget{}
+	budget := emptyBudget(o)
 	o.Trials = budget
 	if latentBugs(o.Plan, "v1.4.3") == nil || Races(o.Plan, o, "v1.4.3") != nil || budget.Exhausted() {
 		t.Errorf("a race was rerun, or the version has none; consulted: %s", o.Consulted)
@@ -80,4 +80,10 @@ func TestSharedRunsHaveTheDoubtsOfSeparateOnes(t *testing.T) {
 			t.Errorf("%s: no version has a doubt", lines)
 		}
 	}
+}
+
+func emptyBudget(o *play.Outcome) *trial.Budget {
+	b := trial.NewBudget(o, play.Run)
+	b.Left = 0
+	return b
 }

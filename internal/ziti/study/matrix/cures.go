@@ -1,6 +1,7 @@
 package matrix
 
 import (
+	"context"
 	"fmt"
 	"io"
 	"math/bits"
@@ -12,6 +13,7 @@ import (
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
 	"gyre/internal/parallel"
+	"gyre/internal/ziti/campaign/judge"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -116,20 +118,21 @@ func referenceVariants() ([]play.Options, error) {
 // with. An internal fault or a run that hits a limit is an error.
 func (a *ablation) runVariants(p *plan.Plan, variants []play.Options, conditions int) error {
 	run := func(i int) sample {
-		outcome, err := play.Run(p, variants[i])
-		return sample{outcome: outcome, err: err}
+		c := judge.Case{Plan: p, Options: variants[i]}
+		d, err := judge.Policy{Use: judge.Run, ScenarioOnly: true}.Judge(context.Background(), c)
+		return sample{d, err}
 	}
 	variant := 0
 	for s := range parallel.Each(len(variants), run) { // The results come in the order of the variants.
 		switch {
 		case s.err != nil:
 			return cli.Exit(cli.InternalError, s.err)
-		case s.outcome.Fault != nil:
-			return cli.Exit(cli.InternalError, fmt.Errorf("%s, %s: %w", p.Name, s.outcome.Algorithm.Name, *s.outcome.Fault))
-		case s.outcome.Limit != nil:
-			return cli.Exit(cli.Inconclusive, fmt.Errorf("%s, %s: %w", p.Name, s.outcome.Algorithm.Name, *s.outcome.Limit))
+		case s.Outcome.Fault != nil:
+			return cli.Exit(cli.InternalError, fmt.Errorf("%s, %s: %w", p.Name, s.Outcome.Algorithm.Name, *s.Outcome.Fault))
+		case s.Outcome.Limit != nil:
+			return cli.Exit(cli.Inconclusive, fmt.Errorf("%s, %s: %w", p.Name, s.Outcome.Algorithm.Name, *s.Outcome.Limit))
 		}
-		a.addOutcome(variant, conditions, s.outcome)
+		a.addOutcome(variant, conditions, s.Outcome)
 		variant++
 	}
 	return nil

@@ -38,8 +38,8 @@ func Measure(w io.Writer, live *cli.Live, rows []Row, seeds int) error {
 			return cli.Exit(cli.InternalError, s.err)
 		}
 		row := &rows[done/seeds]
-		row.votes.Add(s.outcome)
-		row.readings = append(row.readings, s.outcome.Reading)
+		row.votes.Add(s.Decision)
+		row.readings = append(row.readings, s.Outcome.Reading)
 		done++
 		live.Show(func() string {
 			return fmt.Sprintf("%s  %s", cli.Bar(float64(done)/float64(len(rows)*seeds)), row.Plan.Name)

@@ -10,7 +10,6 @@ import (
 	"gyre/checker"
 	"gyre/internal/cli"
 	"gyre/internal/parallel"
-	"gyre/internal/ziti/study/doubt"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -47,11 +46,7 @@ func (m *Releases) Print(plans []*plan.Plan) error {
 	execute := func(run int) sample {
 		a, seed := algorithms[algorithmOf(run)], sim.Seed(run%m.Seeds+1)
 		set := scenarioOf(run).SettingsFor(a.Version, m.Set...)
-		s := runSample(scenarioOf(run), play.Options{Algorithm: a, Seed: &seed, Set: set, NoDigest: true, Hush: true})
-		if s.outcome != nil && s.err == nil {
-			s.doubts = doubt.About(s.outcome)
-		}
-		return s
+		return runSample(scenarioOf(run), play.Options{Algorithm: a, Seed: &seed, Set: set, NoDigest: true, Hush: true})
 	}
 
 	violations := make([]Votes, len(algorithms)) // of the current scenario, by algorithm
@@ -59,10 +54,10 @@ func (m *Releases) Print(plans []*plan.Plan) error {
 	for s := range parallel.Each(total, execute) {
 		if s.err != nil {
 			m.Live.Clear()
-			return cli.Exit(cli.InternalError, s.err)
+			return s.err
 		}
 		scenario := scenarioOf(done)
-		violations[algorithmOf(done)].Add(s.outcome, s.doubts...)
+		violations[algorithmOf(done)].Add(s.Decision)
 		done++
 		m.Live.Show(func() string {
 			return fmt.Sprintf("%s  %s", cli.Bar(float64(done)/float64(total)), scenario.Name)

@@ -3,13 +3,18 @@
 package matrix
 
 import (
+	"cmp"
+	"context"
 	"fmt"
 	"maps"
 	"slices"
 
 	"gyre/checker/verdict"
+	"gyre/internal/cli"
 	"gyre/internal/display"
+	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/study/doubt"
+	"gyre/internal/ziti/study/vacuity"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 )
@@ -19,57 +24,70 @@ type Votes struct {
 	runs       int // 0 if the release does not support the scenario
 	Violated   map[string]int
 	byEvidence map[string]int // violations by property and kind of evidence
-	Unknown    int
+	Unknown    int            // runs without a verdict: all of them, if none does what the scenario asks for
+
+	unknown   int
+	exercised vacuity.Tally
 }
 
-// A sample is one run of the matrix. Its outcome is nil if the release does not support the scenario.
+// A sample is one run of the matrix. Its decision is nil if the release does not support the scenario.
 type sample struct {
-	outcome *play.Outcome
-	doubts  []doubt.Doubt
-	err     error
+	*judge.Decision
+	err error
 }
 
-// runSample runs a scenario if the algorithm supports it, and turns an internal fault into an error.
-func runSample(plan *plan.Plan, options play.Options) sample {
-	if plan.Plays(options.Algorithm) != nil {
-		return sample{}
+// runSample judges a scenario if the algorithm supports it.
+func runSample(p *plan.Plan, options play.Options) (s sample) {
+	if p.Plays(options.Algorithm) == nil {
+		s.Decision, s.err = Judge(p, options)
 	}
-	o, err := play.Run(plan, options)
-	if err == nil && o.Fault != nil {
-		err = fmt.Errorf("fault in Gyre itself: %s, %s, seed %s: %s", plan.Name, options.Algorithm.Name, options.Seed,
-			o.Fault.Text)
-	}
-	return sample{outcome: o, err: err}
+	return s
 }
 
-// Add counts the violations of one run, except advisory ones. o is nil if the release does not support the
-// scenario. A run with doubts counts as unknown, unless it has a violation that they do not concern.
-func (t *Votes) Add(o *play.Outcome, doubts ...doubt.Doubt) {
-	if o == nil {
+// Judge judges a scenario as gyre run does, and turns an internal fault into an error.
+func Judge(p *plan.Plan, options play.Options) (*judge.Decision, error) {
+	options.Observers = doubt.Observers(p)
+	d, err := judge.Policy{Use: judge.Run}.Judge(context.Background(), judge.Case{Plan: p, Options: options})
+	if err != nil {
+		return nil, cli.Exit(cli.BadUsage, err)
+	}
+	if fault := cmp.Or(d.Outcome.Fault, d.Disagreement); fault != nil {
+		return nil, cli.Exit(cli.InternalError, fmt.Errorf("fault in Gyre itself: %s, %s, seed %s: %s", p.Name,
+			options.Algorithm.Name, d.Outcome.Seed, fault.Text))
+	}
+	return d, nil
+}
+
+// Add counts the violations that count with one seed. d is nil if the release does not support the scenario.
+func (t *Votes) Add(d *judge.Decision) {
+	if d == nil {
 		return
 	}
 	if t.runs == 0 {
 		t.Violated, t.byEvidence = map[string]int{}, map[string]int{}
 	}
 	t.runs++
-	unknown := o.Limit != nil || len(doubts) > 0 && !doubt.Violates(o, doubts)
-	for i := range o.Report.Verdicts {
-		v := &o.Report.Verdicts[i]
-		switch {
-		case !o.CountsAsFailure(v):
-		case v.Status == verdict.Unknown:
-			unknown = true
-		case doubt.Status(v, doubts) == verdict.Violated:
-			t.Violated[v.Property]++
-			name := v.Property
-			if v.Rung != verdict.None { // the kind of evidence for the violation
-				name += " (" + display.Evidence(v.Rung.String()) + ")"
+	counted := map[string]bool{}
+	for _, run := range d.Runs() {
+		for _, v := range run.Counting() {
+			name, rung := v.Property, run.Outcome.Report.Verdict(v.Property).Rung
+			if rung != verdict.None { // the kind of evidence for the violation
+				name += " (" + display.Evidence(rung.String()) + ")"
 			}
-			t.byEvidence[name]++
+			if !counted[v.Property] {
+				t.Violated[v.Property]++
+				t.byEvidence[name]++
+			}
+			counted[v.Property] = true
 		}
 	}
-	if unknown {
-		t.Unknown++
+	if len(d.Owed()) > 0 {
+		t.unknown++
+	}
+	t.exercised.Add(d.Outcome)
+	t.Unknown = t.unknown
+	if p := d.Outcome.Plan; len(p.Expect) == 0 && t.exercised.Gaps(p) != nil {
+		t.Unknown = t.runs
 	}
 }
 

@@ -11,7 +11,6 @@ import (
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
 	"gyre/internal/parallel"
-	"gyre/internal/ziti/study/doubt"
 	"gyre/internal/ziti/study/matrix"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -199,17 +198,12 @@ func (s *Map) runPoint(at Point) *PointResult {
 	for i := range s.Seeds {
 		seed := s.firstSeed + sim.Seed(i)
 		options.Seed = &seed
-		out, err := play.Run(s.plans[[2]string{result.X, result.Y}], options)
-		switch {
-		case err != nil:
-			result.err = cli.Exit(cli.BadUsage, err)
-			return result
-		case out.Fault != nil:
-			result.err = cli.Exit(cli.InternalError, fmt.Errorf("fault in Gyre itself: %s, %s=%s %s=%s, seed %s: %s",
-				result.Algorithm, s.X.Name, result.X, s.Y.Name, result.Y, seed, out.Fault.Text))
+		d, err := matrix.Judge(s.plans[[2]string{result.X, result.Y}], options)
+		if err != nil {
+			result.err = fmt.Errorf("%s=%s %s=%s: %w", s.X.Name, result.X, s.Y.Name, result.Y, err)
 			return result
 		}
-		tally.Add(out, doubt.About(out)...)
+		tally.Add(d)
 	}
 	result.Violated, result.Unknown = tally.Violated, tally.Unknown
 	return result

@@ -26,15 +26,15 @@ func main() {
 		if err != nil {
 			log.Fatal(err)
 		}
-		o, err := play.Run(p, play.Options{Algorithm: model.Newest()})
+		search := judge.Policy{Use: judge.Search}.Only(c.property)
+		d, err := search.Judge(context.Background(), judge.Case{Plan: p, Options: play.Options{Algorithm: model.Newest()}})
 		if err != nil {
 			log.Fatal(err)
 		}
-		search := judge.Judge{Use: judge.Search, Trial: play.Run}
 		switch {
-		case !o.Breaks(c.property):
+		case !d.Violates(c.property):
 			fmt.Printf(" %s=holds", c.bug)
-		case search.Rule(context.Background(), o, c.property).Counting() == nil:
+		case !d.Fails():
 			fmt.Printf(" %s=known", c.bug)
 		default:
 			fmt.Printf(" %s=new", c.bug)

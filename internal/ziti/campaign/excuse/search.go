@@ -1,0 +1,133 @@
+package excuse
+
+import (
+	"cmp"
+	"slices"
+
+	"gyre/scenarios/plan"
+	"gyre/scenarios/play"
+)
+
+// A search leaves out steps of a scenario while a harm stays, until a run has what it looks for.
+type search struct {
+	*experiments
+	stays    func(left group, o *play.Outcome) bool
+	isTarget func(o *play.Outcome) bool
+	span     span // of the harm
+
+	left   []group // the steps that the harm does not need
+	needed []group
+	found  *play.Outcome
+}
+
+func union(groups []group) group { return slices.Sorted(slices.Values(slices.Concat(groups...))) }
+
+func inOrder(a, b group) int { return cmp.Compare(a[0], b[0]) }
+
+// sharesTarget reports whether a step has the nodes, links and service of an earlier one, or names none.
+func sharesTarget(earlier, d *plan.Directive) bool {
+	return (d.Service == "" || d.Service == earlier.Service) && (d.Pairs == nil || earlier.Pairs != nil) &&
+		(d.Nodes == nil || slices.Equal(d.Nodes, earlier.Nodes))
+}
+
+// try reports whether the harm stays without some more steps, and then keeps them out.
+func (s *search) try(groups ...group) bool {
+	left := slices.Concat(s.left, groups)
+	steps := union(left)
+	o := s.runWithout(steps)
+	switch {
+	case o != nil && s.isTarget(o):
+		s.found = o
+	case o == nil || !s.stays(steps, o):
+		return false
+	}
+	s.left = left
+	return true
+}
+
+// halve leaves out as many of the groups as it can: all of them, or else as many as it can of each half.
+func (s *search) halve(groups []group) {
+	switch {
+	case s.found != nil || len(groups) == 0 || s.try(groups...):
+	case len(groups) == 1:
+		s.needed = append(s.needed, groups[0])
+	default:
+		s.halve(groups[:len(groups)/2])
+		s.halve(groups[len(groups)/2:])
+	}
+}
+
+// bisect leaves out the steps of a needed group that act during the harm, for as long as one half of them can go.
+func (s *search) bisect(g group) {
+	during := slices.DeleteFunc(slices.Clone(g), func(i int) bool { return !s.span.meets(&s.plan.Steps[i]) })
+	for len(during) > 1 && s.found == nil {
+		earlier, later := during[:len(during)/2], during[len(during)/2:]
+		switch {
+		case s.try(later):
+			during = earlier
+		case s.try(earlier):
+			during = later
+		default:
+			return
+		}
+	}
+}
+
+// run begins with the first group, and then halves the rest. It returns the run that it looks for, or nil.
+func (s *search) run(groups []group) *play.Outcome {
+	first := min(1, len(groups))
+	s.halve(groups[:first])
+	rest := groups[first:] // They have the cause of the harm, so it is no use to try them all at once.
+	s.halve(rest[:len(rest)/2])
+	s.halve(rest[len(rest)/2:])
+	// A group may be needed only because it undoes an earlier step, as allow undoes deny. So it is tried again if one
+	// about the same nodes or service has been left out.
+	needed := slices.SortedFunc(slices.Values(s.needed), inOrder)
+	s.needed = nil
+	for i, g := range needed {
+		d := &s.plan.Steps[g[0]]
+		mayUndo := func(earlier group) bool { return earlier[0] < g[0] && sharesTarget(&s.plan.Steps[earlier[0]], d) }
+		if slices.ContainsFunc(s.left, mayUndo) {
+			s.halve(needed[i : i+1])
+		} else {
+			s.needed = append(s.needed, g)
+		}
+	}
+	for _, g := range s.needed {
+		s.bisect(g)
+	}
+	if s.found != nil {
+		s.takeBack(slices.Clone(s.left))
+		s.widen()
+	}
+	return s.found
+}
+
+// widen also leaves out the other repetitions of the steps that are out, if that gives the same result. Users think of
+// a repeated step as one line.
+func (s *search) widen() {
+	isLeftOut := map[string]bool{}
+	for _, i := range union(s.left) {
+		isLeftOut[plan.Text(&s.whole.Steps[i])] = true
+	}
+	var all group
+	for i := range s.plan.Steps {
+		if isLeftOut[plan.Text(&s.whole.Steps[i])] {
+			all = append(all, i)
+		}
+	}
+	if o := s.runWithout(all); o != nil && s.isTarget(o) {
+		s.left, s.found = []group{all}, o
+	}
+}
+
+// takeBack puts back those of the groups that need not be left out, by halves.
+func (s *search) takeBack(groups []group) {
+	left := slices.DeleteFunc(slices.Clone(s.left), func(g group) bool { return g.isAmong(groups) })
+	if o := s.runWithout(union(left)); o != nil && s.isTarget(o) {
+		s.left, s.found = left, o
+	} else if len(groups) > 1 {
+		s.takeBack(groups[:len(groups)/2])
+		s.takeBack(groups[len(groups)/2:])
+	}
+}
