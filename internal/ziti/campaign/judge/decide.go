@@ -25,8 +25,8 @@ type Policy struct {
 	// ScenarioOnly is for the question whether this very scenario fails. Nothing follows from another one.
 	ScenarioOnly bool
 
-	only    []string // see Only
-	ignored []string // the properties that an earlier run of the case has violated
+	only    []string                   // see Only
+	ignored func(property string) bool // reports whether an earlier run of the case has its ruling
 }
 
 // Only returns the policy for the question whether this very scenario violates some properties or checks.
@@ -38,7 +38,7 @@ func (p Policy) Only(properties ...string) Policy {
 // ignores reports whether a property needs no ruling.
 func (p Policy) ignores(property string) bool {
 	return p.Tolerates != nil && p.Tolerates(property) || p.only != nil && !slices.Contains(p.only, property) ||
-		slices.Contains(p.ignored, property)
+		p.ignored != nil && p.ignored(property)
 }
 
 func (p Policy) expects(property string) bool { return p.Expects != nil && p.Expects(property) }
@@ -183,7 +183,7 @@ func (d *Decision) lengthen() {
 	}
 	if e, err := d.longer(); d.succeeded(err) {
 		p := d.policy
-		p.ignored = d.Outcome.Violated()
+		p.ignored = func(property string) bool { return slices.Contains(d.Outcome.Violated(), property) }
 		d.Longer = p.ruleOn(e)
 	}
 }
@@ -198,7 +198,7 @@ func (d *Decision) testExcuses() {
 			d.addOpen(Open{Why: x.Text, IsExperiment: true})
 		case excuse.Refuted:
 			p := d.policy
-			p.ignored = slices.DeleteFunc(last.Outcome.Violated(), func(property string) bool { return property == x.Property })
+			p.ignored = func(property string) bool { return property != x.Property && last.Outcome.Breaks(property) }
 			d.addReduced(p, last, x)
 		case excuse.Stands:
 		}
@@ -229,6 +229,17 @@ func (d *Decision) separateHarms() {
 		reduced := d.addReduced(d.policy.Only(r.Property), d, x)
 		return reduced != nil && reduced.Counting() != nil
 	})
+}
+
+// dropRepeats leaves one ruling for a spin that two properties have seen, unless the other one is undecided.
+func (d *Decision) dropRepeats() {
+	for _, run := range d.Runs() {
+		v := run.Outcome.Report.Verdict(play.Linearizable)
+		isRepeat := !v.Advisory && !run.Outcome.CountsAsFailure(&v) && d.policy.only == nil && !d.policy.expects(v.Property)
+		if isRepeat && !slices.ContainsFunc(run.Rulings, Ruling.IsUndecided) {
+			run.Rulings = slices.DeleteFunc(run.Rulings, func(r Ruling) bool { return r.Property == v.Property })
+		}
+	}
 }
 
 // unknown returns the limit that has ended the run, and its verdicts that are unknown.

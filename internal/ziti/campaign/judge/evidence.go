@@ -6,7 +6,6 @@ import (
 	"slices"
 	"sync"
 
-	"gyre/checker"
 	"gyre/checker/verdict"
 	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/drill"
@@ -82,12 +81,12 @@ func Evaluate(ctx context.Context, c Case) (*Evidence, error) {
 	} else if err := e.play(c.Plan, c.Options); err != nil {
 		return nil, err
 	}
-	e.c.Version = cmp.Or(c.Version, e.Outcome.Algorithm.Version)
+	e.c.Plan, e.c.Version = e.Outcome.Plan, cmp.Or(c.Version, e.Outcome.Algorithm.Version)
 	e.trials = trial.NewBudget(e.Outcome, e.rerun)
 	e.trials.Registry = c.Options.Registry
 	e.Gaps, e.Doubts, e.Outage = sync.OnceValue(e.findGaps), sync.OnceValue(e.findDoubts), sync.OnceValue(e.findOutage)
 	e.experiments = sync.OnceValue(e.testExcuses)
-	e.longer = sync.OnceValues(func() (*Evidence, error) { return e.further(lengthened(e.Outcome), c.Options.Checks) })
+	e.longer = sync.OnceValues(e.lengthened)
 	return e, nil
 }
 
@@ -117,7 +116,7 @@ func (e *Evidence) play(p *plan.Plan, options play.Options) (err error) {
 }
 
 // Repeat makes the first run once more. The two differ only if the user's code is not deterministic.
-func (e *Evidence) Repeat() (*Evidence, error) { return e.further(e.Outcome.Plan, e.c.Options.Checks) }
+func (e *Evidence) Repeat() (*Evidence, error) { return Evaluate(e.ctx, e.c) }
 
 // rerun makes a trial with the settings of the case, and within its limit of events.
 func (e *Evidence) rerun(p *plan.Plan, o play.Options) (*play.Outcome, error) {
@@ -125,10 +124,8 @@ func (e *Evidence) rerun(p *plan.Plan, o play.Options) (*play.Outcome, error) {
 	return e.c.Run(p, o)
 }
 
-// further returns the evidence about another scenario in the same case.
-func (e *Evidence) further(p *plan.Plan, checks []checker.Check) (*Evidence, error) {
-	c := e.c
-	c.Plan, c.Options.Checks = p, checks
+// further returns the evidence about a case that is derived from that of e, and shares its budget.
+func (e *Evidence) further(c Case) (*Evidence, error) {
 	other, err := Evaluate(e.ctx, c)
 	if err == nil {
 		other.trials = e.trials
@@ -139,11 +136,12 @@ func (e *Evidence) further(p *plan.Plan, checks []checker.Check) (*Evidence, err
 // longSettle is enough for every deadline of the checker, with the default settings.
 const longSettle = 45 * sim.Minute
 
-// lengthened returns the scenario of a run with enough time for a verdict.
-func lengthened(o *play.Outcome) *plan.Plan {
-	p := o.Plan.Clone()
-	p.Settle = max(longSettle, 2*p.Settle, 2*o.Report.Bound.Length)
-	return p
+// lengthened returns the evidence about the scenario with enough time for a verdict.
+func (e *Evidence) lengthened() (*Evidence, error) {
+	c := e.c
+	c.Plan = c.Plan.Clone()
+	c.Plan.Settle = max(longSettle, 2*c.Plan.Settle, 2*e.Outcome.Report.Bound.Length)
+	return e.further(c)
 }
 
 // testExcuses makes the experiments about each harm that the checks have excused. A given order of events fits no other
@@ -155,10 +153,15 @@ func (e *Evidence) testExcuses() []*excuse.Result {
 	return excuse.Test(e.Outcome, e.c.Options, e.trials.RunAsGiven)
 }
 
-// ofExperiment returns the evidence about a run that lacks some steps. It has no checks, which may assume those.
+// ofExperiment returns the evidence about a run that lacks some steps. It has no checks, which may assume those. A
+// registry has to be watched, so its run is made again.
 func (e *Evidence) ofExperiment(o *play.Outcome) (_ *Evidence, err error) {
-	if e.derived[o] == nil {
-		e.derived[o], err = e.further(o.Plan, nil)
+	if c := e.c; e.derived[o] == nil {
+		c.Plan, c.Options.Checks = o.Plan, nil
+		if e.control == nil {
+			c.Outcome = o
+		}
+		e.derived[o], err = e.further(c)
 	}
 	return e.derived[o], err
 }

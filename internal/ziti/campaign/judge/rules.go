@@ -80,6 +80,7 @@ func steps() []step {
 		{Search, true, (*Decision).separateHarms},
 		{every &^ Drills, true, (*Decision).lengthen},
 		{every &^ Drills, true, (*Decision).testExcuses},
+		{Run, false, (*Decision).dropRepeats},
 		{every, false, (*Decision).addUnknown},
 		{Run, true, (*Decision).addDoubts},
 	}
