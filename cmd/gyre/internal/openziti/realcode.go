@@ -80,11 +80,12 @@ func (s *Scenario) runOnCode(cmd *cobra.Command, f *RunFlags) error {
 	}
 
 	printModelAndCode(cmd.OutOrStdout(), p, both, options[0].Algorithm.Name, binaries.Version, start)
+	var exitErr error
 	if n := len(both.Code.Skipped); n > 0 {
 		note := cli.Omit(cmd.Context(), "the real code has not carried out %s", cli.Plural(n, "step"))
 		fmt.Fprintln(cmd.OutOrStdout(), note)
+		exitErr = cli.Exit(cli.Inconclusive, nil) // The reports need to know it too.
 	}
-	var exitErr error
 	violated := both.Code.Violation != nil || both.Code.Detector.Status() == verdict.Violated
 	differsFromModel := both.Failure().Kind != ""
 	if violated || differsFromModel {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 	"time"
 
 	"gyre/checker/verdict"
@@ -18,7 +19,8 @@ import (
 )
 
 // CI converts a run of one scenario on OpenZiti's real code and in the model into a report for CI systems. The first
-// failure that only the real code has is reported as new, and its other violations as known.
+// failure that only the real code has is reported as new, and its other violations as known. Without a failure,
+// a skipped step leaves the comparison without a verdict.
 func CI(p *plan.Plan, both *realcode.Pair, ziti realcode.Program, start time.Time) *ci.Report {
 	r := reportfile.New("gyre run --code", start)
 	r.Facts = [][2]string{
@@ -44,6 +46,8 @@ func CI(p *plan.Plan, both *realcode.Pair, ziti realcode.Program, start time.Tim
 	}
 	if failure.Kind != "" {
 		add(ci.New, failure.Property, failure.Text)
+	} else if len(both.Code.Skipped) > 0 {
+		add(ci.Bad, "as-the-model", "the real code has not carried out: "+strings.Join(both.Code.Skipped, "; "))
 	} else if len(r.Cases) == 0 {
 		add(ci.Holds, "as-the-model", "")
 	}
