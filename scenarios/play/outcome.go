@@ -48,7 +48,7 @@ type Options struct {
 	// a digest covers only the events that ran.
 	NoDigest, Lean, Hush bool
 
-	steeringHolder // see steering.Of
+	steeringHolder //nolint:unused // steering.Of reaches it through an interface.
 
 	// forceHeartbeats marks the last attempt, after skipping heartbeats proved unsound.
 	forceHeartbeats bool
@@ -56,7 +56,7 @@ type Options struct {
 }
 
 // steeringHolder makes the name of the embedded field unexported.
-type steeringHolder = steering.Holder
+type steeringHolder = steering.Holder //nolint:unused // It is the type of that field.
 
 // A Runner runs scenarios like Run. It may remember outcomes, or refuse a run.
 type Runner interface {

@@ -164,7 +164,7 @@ func (j *File) Replace(text string) error {
 func (j *File) Close() {
 	if j != nil {
 		j.file.Close()
-		j.lock.Close()
+		_ = j.lock.Close()
 	}
 }
 

@@ -38,7 +38,7 @@ var compile = sync.OnceFunc(func() {
 	}
 	turn := flock.New(filepath.Dir(list), flock.SetFlag(os.O_RDONLY))
 	_ = turn.Lock()
-	defer turn.Close()
+	defer func() { _ = turn.Close() }()
 	packages := []string{"testing/internal/testdeps", "net/http"}
 	args := slices.Concat([]string{"build"}, overlay.ProgramFlags(list, nil), packages)
 	_, _ = overlay.Go(context.Background(), "", args...)
