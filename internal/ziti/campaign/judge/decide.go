@@ -271,7 +271,7 @@ func (d *Decision) addUnknown() {
 // addDoubts adds why a pass may not be that of OpenZiti, or why a violation is undecided. They come first, since they
 // say most.
 func (d *Decision) addDoubts() {
-	if d.Fails() {
+	if d.Fails() || d.policy.only != nil {
 		return
 	}
 	var doubts []doubt.Doubt

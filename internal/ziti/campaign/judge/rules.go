@@ -82,7 +82,7 @@ func steps() []step {
 		{every &^ Drills, true, (*Decision).testExcuses},
 		{Run, false, (*Decision).dropRepeats},
 		{every, false, (*Decision).addUnknown},
-		{Run, true, (*Decision).addDoubts},
+		{Run, false, (*Decision).addDoubts},
 	}
 }
 

@@ -119,7 +119,7 @@ func referenceVariants() ([]play.Options, error) {
 func (a *ablation) runVariants(p *plan.Plan, variants []play.Options, conditions int) error {
 	run := func(i int) sample {
 		c := judge.Case{Plan: p, Options: variants[i]}
-		d, err := judge.Policy{Use: judge.Run, ScenarioOnly: true}.Judge(context.Background(), c)
+		d, err := judge.Policy{Use: judge.Compare, ScenarioOnly: true}.Judge(context.Background(), c)
 		return sample{d, err}
 	}
 	variant := 0

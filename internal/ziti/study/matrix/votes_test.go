@@ -19,7 +19,7 @@ func TestVotesCountViolationsByEvidence(t *testing.T) {
 	got.Add(nil)
 	add := func(o *play.Outcome) {
 		o.Plan = new(plan.Plan)
-		d, err := judge.Policy{Use: judge.Run, ScenarioOnly: true}.Judge(t.Context(), judge.Case{Outcome: o})
+		d, err := judge.Policy{Use: judge.Run}.Only("no-spin").Judge(t.Context(), judge.Case{Outcome: o})
 		check.Must(t, err)
 		got.Add(d)
 	}
