@@ -107,7 +107,8 @@ func (n *hostedNode[M]) Step(now sim.Time, in *sim.Input[M], out *sim.Outbox[M])
 	if slices.Contains(b.omitted.clients, n.id) {
 		return
 	}
-	if b.hold != nil && in.Kind == sim.Expire && n.isHeld(in.Timer) {
+	if h := b.hold; h != nil && (in.Kind == sim.Expire && n.isHeld(in.Timer) ||
+		h.recurs && in.Kind == sim.Deliver && h.isDropped[h.link]) {
 		return
 	}
 	if b.beforeStep != nil {

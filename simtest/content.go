@@ -20,6 +20,20 @@ type incomparableError string
 
 func (e incomparableError) Error() string { return string(e) }
 
+// tryHashing calls f, and returns the incomparableError with which that panics, if it does.
+func tryHashing(f func()) (err error) {
+	defer func() {
+		if v := recover(); v != nil {
+			if _, ok := v.(incomparableError); !ok {
+				panic(v)
+			}
+			err = v.(error)
+		}
+	}()
+	f()
+	return nil
+}
+
 // A contentHasher hashes all that can be reached from a value, including unexported fields. No address and no order of
 // a map affects the hash. NaN equals NaN, and a nil map or slice equals an empty one.
 type contentHasher struct {

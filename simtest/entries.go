@@ -38,29 +38,21 @@ func (h *contentHasher) hashMap(v reflect.Value, depth int, keep entryFilter) (s
 		return hashPlainMap(h, m, hashInt, hashInt, keep)
 	}
 	label, value := reflect.New(v.Type().Key()).Elem(), reflect.New(v.Type().Elem()).Elem()
-	var all []mapEntry // only if equal keys are possible
-	mayBeEqual := keep != nil && !hasPlainKind(label.Kind())
+	kind := label.Kind()
+	mayBeEqual := keep != nil && kind != reflect.String && kind > reflect.Uintptr // Such keys need IDs first.
 	for entries := v.MapRange(); entries.Next(); {
 		label.SetIterKey(entries)
 		value.SetIterValue(entries)
 		id, hash := h.hash(label, depth), h.hash(value, depth)
 		sum += combine(id, hash)
-		if mayBeEqual {
-			all = append(all, mapEntry{id, hash, shallowCopy(label), shallowCopy(value)})
-		} else if keep != nil && keep(id, hash) {
+		if mayBeEqual || keep != nil && keep(id, hash) {
 			kept = append(kept, mapEntry{id, hash, shallowCopy(label), shallowCopy(value)})
 		}
 	}
-	for _, e := range identify(all) {
-		if keep(e.id, e.hash) {
-			kept = append(kept, e)
-		}
+	if mayBeEqual {
+		kept = filter(identify(kept), func(e mapEntry) bool { return keep(e.id, e.hash) })
 	}
 	return sum, kept
-}
-
-func hasPlainKind(k reflect.Kind) bool {
-	return k == reflect.String || k >= reflect.Bool && k <= reflect.Uintptr
 }
 
 // identify gives the entries distinct IDs, although their keys may have the same content. A key that is a pointer may

@@ -28,7 +28,7 @@ func (s *subject[M]) shrink(p *Plan, v *violation, budget int) (*Plan, int) {
 	if buildPanic != nil {
 		return p, 0
 	}
-	if v.unrest == nil && v.patience == 0 {
+	if v.unrest == nil && !v.isInWait {
 		return shrinkPlan(p, b, budget, func(p *Plan) bool { return s.failsLike(p, v) })
 	}
 	if v.unrest != nil {
@@ -79,11 +79,11 @@ func (s *subject[M]) runUntil(p *Plan, v *violation) runOptions[M] {
 	}
 	if v.unrest != nil {
 		found, options := cmp.Or(s.findUnrest(p, v), v).unrest, s.waitUntil(v)
-		options.shown, options.patience = found.shown, horizon
+		options.shown = found.shown
 		options.until = func(b *Bed[M]) bool { return b.Events() >= found.end().through }
 		return options
 	}
-	if v.patience > 0 {
+	if v.isInWait {
 		return s.waitUntil(v)
 	}
 	return runOptions[M]{
@@ -131,7 +131,7 @@ func (s *subject[M]) describe(p *Plan, v *violation) *Finding {
 		f.Property, f.Text = Determinism, "the failure ("+v.property+": "+v.text+") did not reproduce\n"+nondeterminismAdvice
 	default:
 		f.Rung, f.Text, f.Stack = repeated.rung, repeated.text, repeated.stack
-		f.goesOn = repeated.unrest != nil && repeated.unrest.isExcerpt
+		f.goesOn = repeated.unrest != nil && len(repeated.unrest.shown) > 1
 		if causes != nil && (repeated.is(Panic) || repeated.rung == evidence.Witness.String()) {
 			f.explanation = causes.explanation()
 		} else if repeated.rung != "" {

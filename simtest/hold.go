@@ -2,6 +2,7 @@ package simtest
 
 import (
 	"cmp"
+	"math"
 	"slices"
 
 	"gyre/internal/cli"
@@ -14,13 +15,17 @@ import (
 
 // A hold is the state of that. A nil hold holds nothing.
 type hold struct {
-	roles   map[timerKey]role
-	spares  func(timerKey) bool // see probe
-	timers  map[timerKey]*watchedTimer
-	editors []*watchedTimer
-	missed  int  // the edits that have not led to a timer that still fires
-	isOpen  bool // the latest edit has no known timer, or one that is part of the loop
+	roles      map[timerKey]role
+	spares     func(timerKey) bool // see runOptions
+	timers     map[timerKey]*watchedTimer
+	editors    []*watchedTimer
+	missed     int // the edits that have not led to a timer that still fires
+	exactUntil int // the length of origins until which no read is skipped, so that an edit can be traced
 
+	// Once what is wanted recurs, a probe also drops the messages of each link that has changed a value, and made no edit.
+	recurs    bool
+	isDropped map[link]bool
+	link      link     // of the present step
 	origins   []origin // of each step since firstStep
 	firstStep uint64
 	current   origin // of the present step
@@ -38,16 +43,14 @@ type timerKey struct {
 type watchedTimer struct {
 	timerKey
 	role
-	name                 timerName
-	parent               *watchedTimer // from whose firing its latest one descends
-	isSpared             bool          // by a probe
-	edits                int
-	editedIn             uint64 // the firing that has made its latest edit
-	editedAt             sim.Time
-	firedAt, firedBefore sim.Time
-	isHeld, wasDue       bool // wasDue says that the hold has kept it from firing
-	sends                bool // a message has come of it
-	isInLoop             bool // it has changed the value on its own host, or without making an edit
+	name                           timerName
+	parent                         *watchedTimer // from whose firing its latest one descends
+	edits                          int
+	editedIn                       uint64 // the firing that has made its latest edit
+	editedAt, firedAt, firedBefore sim.Time
+	isSpared, isHeld, wasDue       bool // wasDue says that the hold has kept it from firing
+	sends                          bool // a message has come of it
+	isInLoop                       bool // it has changed the value on its own host, or without making an edit
 }
 
 // An origin is the firing of a timer from which a step descends. It is zero for a start or an operation.
@@ -57,17 +60,18 @@ type origin struct {
 }
 
 // startHolding holds each timer that makes an edit from now on, unless its role forbids that.
-func (b *Bed[M]) startHolding(roles map[timerKey]role) {
-	b.hold = &hold{roles: roles, timers: map[timerKey]*watchedTimer{}}
+func (b *Bed[M]) startHolding(roles map[timerKey]role, spares func(timerKey) bool) *hold {
+	b.hold = &hold{roles: roles, spares: spares, timers: map[timerKey]*watchedTimer{}, isDropped: map[link]bool{}}
 	b.ObserveOnly(originTracker[M]{b.hold}, sim.Interest{Effects: []sim.EffectKind{sim.Datagram, sim.Send, sim.Dial}})
+	return b.hold
 }
 
 // An originTracker passes the origin of a step on to the steps that it causes.
 type originTracker[M sim.Canonical] struct{ *hold }
 
 // Input implements sim.Observer.
-func (t originTracker[M]) Input(s sim.Stamp, _ *sim.Input[M]) {
-	t.firstStep, t.current = cmp.Or(t.firstStep, s.Step), origin{}
+func (t originTracker[M]) Input(s sim.Stamp, in *sim.Input[M]) {
+	t.firstStep, t.current, t.link = cmp.Or(t.firstStep, s.Step), origin{}, link{in.From, s.Node}
 	if s.Cause >= t.firstStep {
 		t.current = t.origins[s.Cause-t.firstStep]
 	}
@@ -96,16 +100,13 @@ func (n *hostedNode[M]) isHeld(id sim.TimerID) bool {
 		t = &watchedTimer{timerKey: key, role: h.roles[key], name: name, isSpared: h.spares != nil && h.spares(key)}
 		h.timers[key] = t
 	}
-	t.parent = h.current.timer
-	if t.isSpared { // So are the timers of its host that set it.
-		for u := t.parent; u != nil && u.host == t.host && !u.isSpared; u = u.parent {
-			u.isSpared, u.isHeld = true, false
-		}
+	t.parent, t.firedBefore, t.firedAt, t.wasDue = h.current.timer, t.firedAt, n.bed.Now(), t.isHeld
+	for u := t.parent; t.isSpared && u != nil && u.host == t.host && !u.isSpared; u = u.parent {
+		u.isSpared, u.isHeld = true, false // It sets the spared timer.
 	}
 	last := len(h.origins) - 1
 	h.current = origin{t, h.firstStep + uint64(last)}
 	h.origins[last] = h.current
-	t.firedBefore, t.firedAt, t.wasDue = t.firedAt, n.bed.Now(), t.isHeld
 	return t.isHeld
 }
 
@@ -113,9 +114,10 @@ func (n *hostedNode[M]) isHeld(id sim.TimerID) bool {
 // is part of the loop. isReaction says that the edit is the loop's own work.
 func (h *hold) recordEdit(now sim.Time) (inLoop *watchedTimer, isReaction bool) {
 	t := h.current.timer
-	h.isOpen = t == nil || t.isShared
+	h.exactUntil, h.isDropped[h.link] = 0, false
 	if t == nil || t.isHeld {
 		h.missed++
+		h.exactUntil = len(h.origins) + exactEvents*min(h.missed*h.missed, maxMissedEdits)
 		return nil, h.missed > maxMissedEdits
 	}
 	if t.edits == 0 {
@@ -123,13 +125,12 @@ func (h *hold) recordEdit(now sim.Time) (inLoop *watchedTimer, isReaction bool) 
 	}
 	t.edits, t.editedIn, t.editedAt = t.edits+1, h.current.firing, now
 	if t.isShared {
+		h.exactUntil = math.MaxInt
 		return t, false
 	}
 	t.isHeld = !t.reacts && !t.isSpared
-	return nil, t.isReacting()
+	return nil, isReacting(t)
 }
-
-func (t *watchedTimer) isReacting() bool { return t.reacts && t.edits > t.ownEdits+toleratedChanges }
 
 // recordChange notes that the present step, of the given host, has changed a Stable value.
 func (h *hold) recordChange(host sim.NodeID) {
@@ -137,6 +138,9 @@ func (h *hold) recordChange(host sim.NodeID) {
 		t := h.current.timer
 		t.isInLoop = t.isInLoop || t.host == host || t.editedIn < h.current.firing
 		t.isHeld = t.isHeld || h.spares != nil && !t.isSpared
+		if _, isKnown := h.isDropped[h.link]; h.recurs && !isKnown {
+			h.isDropped[h.link] = true
+		}
 	}
 }
 
@@ -153,9 +157,6 @@ const maxMissedEdits = 200
 
 // names returns the names of the timers that have made an edit and satisfy keep.
 func (h *hold) names(keep func(*watchedTimer) bool) string {
-	if h == nil {
-		return ""
-	}
 	var names []string
 	for _, t := range filter(h.editors, keep) {
 		names = append(names, t.name.String())
@@ -163,7 +164,9 @@ func (h *hold) names(keep func(*watchedTimer) bool) string {
 	return cli.Few(slices.Compact(names))
 }
 
-func isHeld(t *watchedTimer) bool { return t.isHeld }
+func isReacting(t *watchedTimer) bool { return t.reacts && t.edits > t.ownEdits+toleratedChanges }
+func isHeld(t *watchedTimer) bool     { return t.isHeld }
+func isShared(t *watchedTimer) bool   { return t.isShared }
 
 func (h *hold) holdsAny() bool { return h != nil && slices.ContainsFunc(h.editors, isHeld) }
 
@@ -172,8 +175,8 @@ func (h *hold) remark() (text string) {
 	if h.holdsAny() {
 		text = "; to end the edits, this run holds " + h.names(isHeld)
 	}
-	if names := h.names((*watchedTimer).isReacting); names != "" || h != nil && h.missed > maxMissedEdits {
-		text += "; the loop itself keeps changing what is wanted, through " + cmp.Or(names, "messages") +
+	if h != nil && (slices.ContainsFunc(h.editors, isReacting) || h.missed > maxMissedEdits) {
+		text += "; the loop itself keeps changing what is wanted, through " + cmp.Or(h.names(isReacting), "messages") +
 			" (declare the edits of a user with Bed.Op)"
 	}
 	return text

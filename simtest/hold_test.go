@@ -113,6 +113,26 @@ func TestTimeBetweenEditsThatCannotBeHeldIsJudged(t *testing.T) {
 	}
 }
 
+func TestSpinBesideASharedTimerIsFoundWhileThatIsHeld(t *testing.T) {
+	dir := t.TempDir()
+	for _, state := range []string{"1 new", "1 still failing"} {
+		testIn(t, dir, editsItsOwnObject).expect(t, true, state, "keeps changing at [1]")
+	}
+	testIn(t, dir, editsItsOwnObject, "gyre.accept", "later").expect(t, false, "1 known")
+	if _, err := os.Stat(dir + "/TestVolumes/gyre.waivers"); err == nil {
+		t.Error("the acceptance needs a waiver")
+	}
+}
+
+func editsItsOwnObject(b *simtest.Bed[word]) {
+	var object [2]int
+	b.AddProcess("host", func(p *process) {
+		p.Every(sim.Minute, func() { object[0]++ })
+		p.Every(5*sim.Minute, func() { object[1]++ })
+	})
+	b.Stable("the value", func() (value, wanted any) { return object, object[0] })
+}
+
 func TestOldFileOfASpinBetweenEditsStillFails(t *testing.T) {
 	dir, spins := t.TempDir(), syncer(10*sim.Minute, func(int) bool { return true })
 	check.Must(t, os.Mkdir(dir+"/TestVolumes", 0o777))
@@ -138,6 +158,7 @@ func TestLoopIsNotHeldThroughWhatIsWanted(t *testing.T) {
 	} {
 		for _, editor := range []string{"", "user"} {
 			l := loop{Behaviour: behaviour, Period: 20 * sim.Second, Look: 20 * sim.Second, Keys: 1, Editor: editor, EditEvery: sim.Minute}
+			l.Watches = editor == ""
 			expectFinding(t, fmt.Sprint(l), fmt.Sprint(simtest.Run(noFaults, l.build).Finding), want)
 		}
 	}

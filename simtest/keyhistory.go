@@ -29,12 +29,8 @@ type visits struct {
 	outside         int // see change.outside
 }
 
-const (
-	// recurrence is the number of visits of a state that is evidence of an oscillation.
-	recurrence = 3
-	// maxStates is the number of states of one key that are remembered.
-	maxStates = 10_000
-)
+// recurrence is the number of visits of a state that is evidence of an oscillation.
+const recurrence = 3
 
 type keyChange struct {
 	*change
@@ -47,7 +43,7 @@ type keyChange struct {
 // recordKey adds a change to the history of k, and returns that.
 func (r *runner[M]) recordKey(s *stability, k *key, event *change) *keyHistory {
 	if k.history == nil {
-		k.history = &keyHistory{key: k}
+		k.history = &keyHistory{key: k, visits: map[uint64]visits{}}
 		s.histories = append(s.histories, k.history)
 	}
 	h, c := k.history, keyChange{change: event, series: s.edits}
@@ -90,17 +86,12 @@ func (h *keyHistory) advance(now sim.Time, edits int) {
 
 // visit notes that the change c leads to a state, and whether that recurs.
 func (h *keyHistory) visit(c *keyChange, state uint64) {
-	if h.visits == nil {
-		h.visits = map[uint64]visits{}
-	}
 	v := h.visits[state]
 	if v.outside != c.outside {
 		v.sinceEvent = 0
 	}
 	v = visits{v.all + 1, v.sinceEvent + 1, c.outside}
-	if v.all > 1 || len(h.visits) < maxStates {
-		h.visits[state] = v
-	}
+	h.visits[state] = v
 	c.recurs, c.recursAlone = c.recurs || v.all >= recurrence, c.recursAlone || v.sinceEvent >= recurrence
 }
 

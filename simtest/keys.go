@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
+	"strings"
 )
 
 // A key is a place in a value: the value itself, a field, an element of a slice or an entry of a map, at any depth.
@@ -59,30 +60,6 @@ type changedKey struct {
 	isAdded bool // the key is a further element or entry
 }
 
-// rehash takes the present value, and reports whether it differs from the previous one.
-func (t *keyTree) rehash(value any) bool {
-	t.value = value
-	v, old := reflect.ValueOf(&t.value).Elem(), t.root.hash
-	if t.distances != nil || !t.hashAsTree(v) {
-		t.distances = distancesFrom(v)
-		t.hashRoot(v)
-	}
-	return t.root.hash != old
-}
-
-// hashAsTree calls hashRoot, and reports whether that has come to an end, which it does not if there is a cycle.
-func (t *keyTree) hashAsTree(v reflect.Value) (ok bool) {
-	defer func() {
-		if v := recover(); v != nil {
-			if _, isTooLarge := v.(incomparableError); !isTooLarge {
-				panic(v)
-			}
-		}
-	}()
-	t.hashRoot(v)
-	return true
-}
-
 func (t *keyTree) hashRoot(v reflect.Value) {
 	h := t.hasher(0)
 	hash := h.hash(v, 0)
@@ -104,12 +81,17 @@ func (t *keyTree) hashOf(k *key, v reflect.Value) uint64 {
 
 // update returns the keys that have changed, in a deterministic order. The result is valid until the next event.
 func (t *keyTree) update(value any) []changedKey {
-	t.changed = t.changed[:0]
-	if t.rehash(value) {
-		t.set(&t.root, reflect.ValueOf(&t.value).Elem(), t.root.hash)
+	t.value, t.changed = value, t.changed[:0]
+	v, old := reflect.ValueOf(&t.value).Elem(), t.root.hash
+	if t.distances != nil || tryHashing(func() { t.hashRoot(v) }) != nil { // A cycle makes a value seem too large.
+		t.distances = distancesFrom(v)
+		t.hashRoot(v)
+	}
+	if t.root.hash != old {
+		t.set(&t.root, v, t.root.hash)
 	}
 	if t.isWhole && len(t.changed) > 0 {
-		return []changedKey{{key: &t.root, content: t.follow(&t.root, reflect.ValueOf(&t.value).Elem())}}
+		return []changedKey{{key: &t.root, content: t.follow(&t.root, v)}}
 	}
 	return t.changed
 }
@@ -124,7 +106,7 @@ func (t *keyTree) set(k *key, v reflect.Value, hash uint64) {
 	}
 	if hasKeys(v) && (k.distance != beyond || v.Kind() == reflect.Struct) {
 		if k.children == nil {
-			k.children = &children{}
+			k.children = &children{entries: map[uint64]*key{}}
 		}
 		switch v.Kind() {
 		case reflect.Struct:
@@ -237,9 +219,6 @@ func (t *keyTree) setEntries(k *key, v reflect.Value) {
 
 func (k *key) addEntry(id uint64) *key {
 	c := k.newChild(id)
-	if k.entries == nil {
-		k.entries = map[uint64]*key{}
-	}
 	if k.entries[c.entry] == c {
 		delete(k.entries, c.entry)
 	}
@@ -361,6 +340,9 @@ func (k *key) path() string {
 	}
 	return ""
 }
+
+// place returns the words with which a message names k.
+func (k *key) place() string { return strings.TrimSuffix(" at "+k.path(), " at ") }
 
 // describeLabel prints the key of an entry.
 func describeLabel(v reflect.Value) string {

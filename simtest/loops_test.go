@@ -52,6 +52,7 @@ type loop struct {
 	Look      sim.Duration // the period of its timer; if that is shorter, a time stamp tells when a pass is due
 	Reads     string       // the host that it asks before each pass, if any
 	Boot      sim.Duration // before that, its passes only apply the edits
+	Watches   bool         // a message, and not the next pass, applies what a scaler wants
 	Lists     bool         // the store sorts the names of all rows every two seconds
 
 	Keys       int
@@ -90,6 +91,7 @@ var loops = rapid.Custom(func(t *rapid.T) loop {
 		l.Look = periods[below(period+1, "look")]
 	}
 	l.Lists = l.Keys <= 100 && below(4, "lists") == 0
+	l.Watches = below(2, "watches") == 0
 	switch l.Behaviour {
 	case spinsInLag, panicsInLag:
 		l.Reads = "mirror"
@@ -215,9 +217,21 @@ func (s *loopState) pass(seen int64) {
 
 // addScalers adds the controllers that change what is wanted.
 func (s *loopState) addScalers(b *simtest.Bed[*ticket]) {
+	var watcher sim.NodeID
 	add := func(name string, period sim.Duration, act func()) {
 		s.specs[scaled], s.rows[scaled] = 2, 2
-		b.AddProcess(name, func(p *simtest.Process[*ticket]) { p.Every(period, act) })
+		if s.Watches && watcher == 0 {
+			watcher = b.AddProcess("watcher", func(p *simtest.Process[*ticket]) {
+				p.Receive = func(sim.NodeID, *ticket) { s.rows[scaled] = s.specs[scaled] }
+			})
+		}
+		b.AddProcess(name, func(p *simtest.Process[*ticket]) {
+			p.Every(period, func() {
+				if act(); s.Watches {
+					p.Datagram(watcher, &ticket{})
+				}
+			})
+		})
 	}
 	period := max(s.Period, sim.Second)
 	switch s.Behaviour {

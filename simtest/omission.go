@@ -112,7 +112,7 @@ func (r *runner[M]) applyOmission() {
 	b := r.bed
 	b.omission = *r.omission
 	if b.omission.holdsEdits {
-		b.startHolding(nil)
+		b.startHolding(nil, nil)
 	}
 	var planned, scheduled []plannedOperation
 	for _, d := range r.plan.Steps {

@@ -102,7 +102,7 @@ func (s *subject[M]) addOscillations(p *Plan, o *outcome, holdsEdits, byCount bo
 // the run with all edits has shown. A key that changes seldom in that run oscillates only because a timer is held.
 func (s *subject[M]) oscillationUnderHold(p *Plan, check int, unheld *stability) *experiment {
 	busy := filter(unheld.histories, func(h *keyHistory) bool { return h.total > toleratedChanges })
-	if !unheld.hasHostEdits || len(busy) == 0 {
+	if unheld.edits == 0 || len(busy) == 0 {
 		return nil
 	}
 	e := s.omitUnrelated(p, check, true, false)

@@ -29,8 +29,7 @@ type Report struct {
 	outages                     int // runs of the second plan of a seed
 	lagging                     int // runs with a lagging link
 	longLags                    int // those of them that were repeated with a longer lag
-	lasting                     int // runs with a fault that never heals
-	late                        int // runs whose faults begin after Config.Span
+	long                        int // runs with a fault that comes late or never heals
 	gaps                        gaps
 	histories, checkedHistories int
 	canonGap                    string // see subject.canonGap
@@ -53,11 +52,8 @@ func (r *Report) String() string {
 	if r.longLags > 0 {
 		further += fmt.Sprintf(", %d with a longer lag", r.longLags)
 	}
-	if r.lasting > 0 {
-		further += fmt.Sprintf(", %d with a fault that never heals", r.lasting)
-	}
-	if r.late > 0 {
-		further += fmt.Sprintf(", %d with late faults", r.late)
+	if r.long > 0 {
+		further += fmt.Sprintf(", %d with a fault that comes late or never heals", r.long)
 	}
 	if r.Lossy > 0 {
 		further += fmt.Sprintf(", %d rerun with lost datagrams", r.Lossy)

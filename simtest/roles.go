@@ -1,13 +1,15 @@
 package simtest
 
 import (
+	"cmp"
+	"maps"
 	"slices"
 
 	"gyre/sim"
 )
 
 // To hold a timer of the loop itself would make any value converge. This file finds out by experiment which timers may
-// be held: that of a user goes on editing when the other editors, and all timers that change the value, are held.
+// be held: that of a user goes on editing when the other editors, and all that changes the value, are held.
 
 // A role says what a timer that makes edits stands for. The zero role is that of a user.
 type role struct {
@@ -17,26 +19,23 @@ type role struct {
 	plan     *Plan // of the experiment
 }
 
-// A probe is a wait that judges nothing. It holds each timer that edits or changes a value, unless it spares it.
-type probe struct {
-	spares func(timerKey) bool
-	end    sim.Time
-}
-
 // userEdits is the number of edits that a timer must make by itself to count as a user before the horizon.
 const userEdits = 100
 
 // runWithRoles runs p until it has held only timers of users.
 func (s *subject[M]) runWithRoles(p *Plan, options runOptions[M]) *outcome {
+	options.roles = maps.Clone(s.roles)
 	o, isOutdated := s.runOnce(p, options), false
 	if o.hold == nil {
 		return o
 	}
 	o.violations = slices.DeleteFunc(o.violations, func(v *violation) bool { return s.isCausedByHold(p, o, v) })
+	// To hold a shared timer proves no convergence, but a failure that occurs all the same is one.
+	fails := slices.ContainsFunc(o.violations, func(v *violation) bool { return v.isInWait })
 	for _, t := range o.hold.editors {
 		r := s.roles[t.timerKey]
 		// A finding must not depend on what another plan has shown.
-		if r.plan == nil && t.wasDue || t.isReacting() && r.plan != p && len(o.violations) > 0 {
+		if r.plan == nil && t.wasDue || isReacting(t) && r.plan != p && fails {
 			var stuck *outcome
 			r, stuck = s.findRole(p, t)
 			if stuck != nil {
@@ -45,7 +44,7 @@ func (s *subject[M]) runWithRoles(p *Plan, options runOptions[M]) *outcome {
 		}
 		r.isShared = r.isShared || t.wasDue && t.isInLoop && !r.reacts
 		s.roles[t.timerKey] = r
-		isOutdated = isOutdated || r.isShared != t.isShared || r.reacts != t.reacts || r.ownEdits > t.ownEdits
+		isOutdated = isOutdated || r.isShared != t.isShared && !fails || r.reacts != t.reacts || r.ownEdits > t.ownEdits
 	}
 	if isOutdated {
 		return s.runWithRoles(p, options)
@@ -54,23 +53,17 @@ func (s *subject[M]) runWithRoles(p *Plan, options runOptions[M]) *outcome {
 }
 
 func (s *subject[M]) findRole(p *Plan, t *watchedTimer) (_ role, stuck *outcome) {
-	delete(s.roles, t.timerKey)
-	alone := &probe{func(k timerKey) bool { return k == t.timerKey }, 10*t.editedAt + sim.Time(horizon)}
+	goesOn := func(t *watchedTimer) bool { return t.edits > userEdits || t.isInLoop && t.edits > toleratedChanges }
 	o := s.runOnce(p, runOptions[M]{
-		waits: true, probe: alone, ignoresCycles: true, stopAt: never, skims: true,
-		until: func(b *Bed[M]) bool {
-			return b.hold != nil &&
-				slices.ContainsFunc(b.hold.editors, func(e *watchedTimer) bool { return e.edits > userEdits })
-		},
+		waits: true, ignoresCycles: true, stopAt: never, skims: true,
+		spares: func(k timerKey) bool { return k == t.timerKey }, probeEnd: 10*t.editedAt + sim.Time(horizon),
+		until: func(b *Bed[M]) bool { return b.hold != nil && slices.ContainsFunc(b.hold.editors, goesOn) },
 	})
 	if o.last().is(Stuck) {
 		return role{}, o
 	}
-	if o.hold == nil || o.hold.timers[t.timerKey] == nil { // The run is nondeterministic, which is reported elsewhere.
-		return role{plan: p}, nil
-	}
-	t = o.hold.timers[t.timerKey]
-	if t.edits > userEdits || t.edits > 1 && t.editedAt > o.at.Add(o.waitedTime)/2 {
+	t = cmp.Or(cmp.Or(o.hold, &hold{}).timers[t.timerKey], t) // A nondeterministic run may lack it.
+	if goesOn(t) || t.edits > 1 && t.editedAt > o.at.Add(o.waitedTime)/2 {
 		return role{isShared: t.isInLoop || t.parent != nil && t.parent.isSpared && t.parent.isInLoop, plan: p}, nil
 	}
 	return role{reacts: true, ownEdits: t.edits, plan: p}, nil
@@ -79,22 +72,20 @@ func (s *subject[M]) findRole(p *Plan, t *watchedTimer) (_ role, stuck *outcome)
 // isCausedByHold reports whether a held timer may also do something else, such as to send a heartbeat, and the failure
 // v of the outcome o does not occur unless it is held. If so, it marks that timer as part of the loop.
 func (s *subject[M]) isCausedByHold(p *Plan, o *outcome, v *violation) bool {
-	needed := filter(o.hold.editors, func(t *watchedTimer) bool { return t.wasDue && t.sends })
+	needed := filter(o.hold.editors, func(t *watchedTimer) bool { return t.wasDue && (t.sends || t.isInLoop) })
 	if len(needed) == 0 || v.unrest == nil && !v.is(Panic) {
 		return false
 	}
-	var bed *Bed[M]
-	hasChanged, end := false, o.at
+	hasChanged, now, end := false, sim.Time(0), o.at
 	if v.unrest != nil {
 		end = v.unrest.end().at
 	}
 	unheld := s.runOnce(p, runOptions[M]{
-		waits: true, probe: &probe{func(timerKey) bool { return true }, 2 * end}, ignoresCycles: true, stopAt: never,
-		watch: func(b *Bed[M]) func() { bed = b; return func() {} },
+		waits: true, spares: func(timerKey) bool { return true }, probeEnd: 2 * end, ignoresCycles: true, stopAt: never,
 		onChange: func(check int, key uint64, _ string) {
-			hasChanged = hasChanged || v.unrest != nil && v.concerns(check, key) && bed.Now() > v.unrest.calmSince
+			hasChanged = hasChanged || v.unrest != nil && v.concerns(check, key) && now > v.unrest.calmSince
 		},
-		until: func(*Bed[M]) bool { return hasChanged },
+		until: func(b *Bed[M]) bool { now = b.Now(); return hasChanged },
 	})
 	switch {
 	case hasChanged || unheld.last().is(Panic):

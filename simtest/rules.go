@@ -96,7 +96,7 @@ func (r *runner[M]) formerSymptoms(s *stability, a *activity, class string) []sy
 // adoptSymptom runs the plan p of an earlier release's file. If its failure now has another symptom, all failures with
 // that symptom get the saved one, and so the file keeps its acceptance. The file of a spin thus never covers growth.
 func (s *subject[M]) adoptSymptom(p *Plan, saved finding.Cause, hasKeys bool) {
-	options := checkOptions{twice: true, patience: fullPatience}
+	options := checkOptions{twice: true, isPatient: true}
 	o, old := s.check(p, options), symptom{cmp.Or(saved.Unmasked, saved.Message), saved.Class}
 	if len(o.violations) == 0 && saved.Class == transient && !hasKeys && s.mayLetFaultsLast(o) {
 		o = s.check(p.lastingFrom(p.end()), options) // A whole value changed by growing during a fault.

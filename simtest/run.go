@@ -28,14 +28,15 @@ type violation struct {
 	class    string // relapse, transient, or empty
 	anyClass bool   // in a violation that is looked for: the class does not matter
 
-	check       int          // of an Eventually or a Stable check: the index of its series
-	key         uint64       // of a Stable check: the ID of the key that changes
-	unrest      *unrest      // of a Stable check that fails after its deadline
-	formerly    []symptom    // of a Stable check: what earlier rules may have called it
-	isRenamed   bool         // it has one of those symptoms
-	patience    sim.Duration // of the run in whose wait it shows; 0 if it shows before that
-	oscillation *oscillation // nil unless an experiment has shown it
-	revealedIn  uint64       // of a history: the event in which the contradicting operation returned
+	check       int               // of an Eventually or a Stable check: the index of its series
+	key         uint64            // of a Stable check: the ID of the key that changes
+	unrest      *unrest           // of a Stable check that fails after its deadline
+	formerly    []symptom         // of a Stable check: what earlier rules may have called it
+	isRenamed   bool              // it has one of those symptoms
+	isInWait    bool              // it shows while the run waits for the Stable checks
+	roles       map[timerKey]role // of that wait
+	oscillation *oscillation      // nil unless an experiment has shown it
+	revealedIn  uint64            // of a history: the event in which the contradicting operation returned
 }
 
 func (v *violation) sameSymptom(w *violation) bool {
@@ -94,7 +95,7 @@ type outcome struct {
 	waitedTime    sim.Duration
 	hold          *hold  // of the wait
 	isSkimmed     bool   // see runOptions.skims
-	usageWithWait *usage // only with runOptions.recordUsage and fullPatience
+	usageWithWait *usage // only with runOptions.recordUsage and isPatient
 	valuesRead    uint64 // by the Stable checks
 	ordinaryCost  uint64 // see cost; it is without the wait
 
@@ -141,10 +142,14 @@ type runOptions[M sim.Canonical] struct {
 	// onChange, if not nil, is called when the result of an Eventually check or a key of a Stable value has changed.
 	onChange func(check int, key uint64, value string)
 
-	waits    bool         // see holdAndWait
-	patience sim.Duration // for which the run waits even if nothing changes
-	probe    *probe       // if not nil, the wait is an experiment
-	// skims makes the run read only a sample of a large Stable value from its start. Without patience, it does not wait
+	waits     bool              // see holdAndWait
+	isPatient bool              // the run waits even if nothing changes
+	roles     map[timerKey]role // of the timers that make edits
+	// spares, if not nil, makes the wait a probe, which judges nothing and lasts until probeEnd. It holds each timer that
+	// edits or changes a value, unless it spares that timer.
+	spares   func(timerKey) bool
+	probeEnd sim.Time
+	// skims makes the run read only a sample of a large Stable value from its start. Unless it is patient, it does not wait
 	// either while no key changes often and the first run of the search was still at work, which it was until busyUntil.
 	skims     bool
 	busyUntil sim.Time
@@ -159,7 +164,7 @@ func runInline[M sim.Canonical](s *subject[M], p *Plan, options runOptions[M], e
 	b := newBed[M](s.config, p)
 	o = &outcome{}
 	r := &runner[M]{runOptions: options, config: s.config, bed: b, plan: p, outcome: o, events: events}
-	r.roles, b.beforeStep = s.roles, r.readBeforeStep
+	b.beforeStep, r.sampler.next = r.readBeforeStep, map[stepSource]uint64{}
 	r.hasStatedSettle, r.renamings, b.shown = s.stated.Settle != 0, s.renamings, options.shown
 	defer func() {
 		if v := recover(); v != nil {
@@ -202,7 +207,7 @@ func (r *runner[M]) finish() {
 			o.digest, o.events, o.at, o.waitedEvents, o.waitedTime = b.Digest(), b.Events(), b.Now(), 0, 0
 		}
 		for _, v := range o.violations[r.violationsBeforeWait:] {
-			v.patience = max(r.patience, 1)
+			v.isInWait, v.roles = true, r.roles
 		}
 		return
 	}
@@ -268,11 +273,9 @@ type runner[M sim.Canonical] struct {
 
 	hasStatedSettle      bool
 	renamings            []renaming
-	roles                map[timerKey]role
 	lastRead             uint64 // the event after which the Stable values were last read
 	valuesPerRead        int
 	load                 uint64 // its sum over the events of the wait, which is the work of hosts that list all objects
-	operationsAtEdit     int
 	isWaiting            bool
 	violationsBeforeWait int
 	sampler              sampler

@@ -18,8 +18,9 @@ const (
 )
 
 type sampler struct {
-	skipped uint64 // the latest such event
+	skipped uint64 // the latest event after which the values were not read
 	due     uint64 // the latest event that is in the sample
+	readAt  sim.Time
 	next    map[stepSource]uint64
 }
 
@@ -29,19 +30,16 @@ type stepSource struct {
 	origin     *watchedTimer
 }
 
-// stride returns the average number of events between two steps of one kind that are in the sample.
-func (r *runner[M]) stride() uint64 { return uint64(r.valuesPerRead) }
-
 func (r *runner[M]) isSampling() bool {
 	event, h := r.bed.Events(), r.bed.hold
 	switch {
-	case r.valuesPerRead <= smallValues, h != nil && h.isOpen, isNear(r.shown, event, 0):
+	case r.valuesPerRead <= smallValues, h != nil && len(h.origins) < h.exactUntil, isNear(r.shown, event, 0):
 		return false
 	case r.isWaiting:
 		return r.skims || event >= r.outcome.events+exactEvents
 	}
 	isLate := len(r.plan.Steps) > 0 && r.bed.Now() < r.plan.Steps[0].At && r.bed.Now() > sim.Time(r.config.Span)
-	return r.skims || isLate && event >= exactEvents
+	return r.skims && r.bed.Now().Sub(r.sampler.readAt) < r.config.Settle/16 || isLate && event >= exactEvents
 }
 
 // readBeforeStep decides whether a step is in the sample. If so, it first catches up with the steps before it, so that
@@ -51,16 +49,13 @@ func (r *runner[M]) readBeforeStep(host, from sim.NodeID) {
 		return
 	}
 	s, h, event := &r.sampler, cmp.Or(r.bed.hold, &hold{}), r.bed.Events()
-	current := h.current
-	source := stepSource{host, from, current.timer}
+	current, source := h.current, stepSource{host, from, h.current.timer}
 	if event < s.next[source] {
 		return
 	}
-	if s.next == nil {
-		s.next = map[stepSource]uint64{}
-	}
 	// A fixed stride could be a multiple of the length of a cycle.
-	s.due, s.next[source] = event, event+r.stride()/2+combine(event, 0)%r.stride()
+	stride := uint64(r.valuesPerRead)
+	s.due, s.next[source] = event, event+stride/2+combine(event, 0)%stride
 	if s.skipped > r.lastRead {
 		h.endStep()
 		r.evalStable()

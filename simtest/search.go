@@ -41,7 +41,7 @@ func (s *subject[M]) search(report *Report) iter.Seq[trial] {
 				lasting = s.suspectedLasting(p, o)
 				return p, o
 			}) && (long == nil || yield(s.trialOfLongLag(long, report))) &&
-				(lasting == nil || yield(s.trialOfLong(lasting, longestLag, &s.budget.suspected, report)))
+				(lasting == nil || yield(s.trialOfLong(lasting, &s.budget.suspected, report)))
 		}
 		for n := range s.config.Seeds {
 			var outages, lag, lasting *Plan
@@ -53,7 +53,7 @@ func (s *subject[M]) search(report *Report) iter.Seq[trial] {
 				}
 				if o.usage != nil {
 					outages, lag = generateOutages(s.config, p, o.usage, b.ops), s.generateLag(p, o, b.ops)
-					lasting = s.generateLong(p, o, b.ops, n+1)
+					lasting = s.generateLong(p, o, b.ops, uint64(n+1))
 				}
 				return p, o
 			}
@@ -67,7 +67,7 @@ func (s *subject[M]) search(report *Report) iter.Seq[trial] {
 					return lag, o
 				})
 			}
-			if lasting != nil && !yield(s.trialOfLong(lasting, usualPatience, &s.budget.long, report)) {
+			if lasting != nil && !yield(s.trialOfLong(lasting, &s.budget.long, report)) {
 				return
 			}
 			if (n+1)%seedsPerBatch != 0 && n < s.config.Seeds-1 && !s.isTimed {
@@ -167,6 +167,9 @@ func newReport() *Report {
 func (s *subject[M]) count(r *Report, seed sim.Seed, injected []directive, o *outcome) {
 	r.gaps.faults = s.stated.Faults
 	r.gaps.add(seed, o, !s.mayLetFaultsLast(o))
+	if i := slices.IndexFunc(o.series, series.lacksVerdict); i >= 0 {
+		s.known = append(s.known, knownUnrest{i, errUndecided, finding.Cause{Class: relapse}})
+	}
 	r.Events += o.events + o.waitedEvents
 	r.Virtual += o.at.Sub(0) + o.waitedTime
 	r.histories += o.histories
@@ -182,16 +185,16 @@ type checkOptions struct {
 	record  bool // record what the further plans of the seed are generated from
 	byCount bool // judge relapses by their count, as the release that has saved the plan did
 
-	patience   sim.Duration // see runOptions
-	skipsKnown bool         // see runOptions.isKnown
-	skims      bool         // see runOptions
+	isPatient  bool // see runOptions
+	skipsKnown bool // see runOptions.isKnown
+	skims      bool // see runOptions
 }
 
 // check runs a plan and returns its outcome. Further runs may add a violation: that a second run differs from the
 // first, or that a check oscillates.
 func (s *subject[M]) check(p *Plan, options checkOptions) *outcome {
 	first := runOptions[M]{
-		waits: true, patience: options.patience, skims: options.skims,
+		waits: true, isPatient: options.isPatient, skims: options.skims,
 		recordUsage: options.record, recordDatagrams: options.record && slices.Contains(s.config.Faults, loseVerb),
 		recordTimers: true, checksAliasing: options.twice || p.Seed%aliasingCheckEvery == 1,
 	}
@@ -199,15 +202,17 @@ func (s *subject[M]) check(p *Plan, options checkOptions) *outcome {
 		first.isKnown = s.knownIn(p)
 	}
 	if options.skims {
-		first.busyUntil = slices.Max(append(s.firstChanges(), 0))
+		for _, all := range filter(s.first.series, series.isStable) {
+			first.busyUntil = max(first.busyUntil, all.changing.lastAt, all.growing.lastAt)
+		}
+	}
+	if options.isPatient && !options.skipsKnown { // A replay does not depend on earlier runs.
+		clear(s.roles)
 	}
 	o := s.runWithRoles(p, first)
 	if o.isSkimmed && len(o.violations) > 0 && !o.last().is(Stuck) { // Only what a full run confirms is a failure.
 		options.skims = false
 		return s.check(p, options)
-	}
-	if i := slices.IndexFunc(o.series, series.lacksVerdict); i >= 0 {
-		s.known = append(s.known, knownUnrest{i, errUndecided, finding.Cause{Class: relapse}})
 	}
 	switch {
 	case o.stopped:

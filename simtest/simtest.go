@@ -75,7 +75,7 @@ func Replay[M sim.Canonical](c Config, plan string, build func(*Bed[M])) (*Findi
 	if err != nil {
 		return nil, err
 	}
-	o := s.check(p, checkOptions{twice: true, patience: fullPatience, byCount: s.adoptRules(p, record.Cause, plan)})
+	o := s.check(p, checkOptions{twice: true, isPatient: true, byCount: s.adoptRules(p, record.Cause, plan)})
 	if len(o.violations) == 0 {
 		return o.missingVerdict(p), nil
 	}

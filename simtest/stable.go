@@ -3,6 +3,8 @@ package simtest
 import (
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 
 	"gyre/internal/display"
 	"gyre/internal/harness/evidence"
@@ -53,10 +55,9 @@ type stability struct {
 	histories     []*keyHistory // of the keys of value that have changed
 	largest       int           // the most elements and entries that value has had
 
-	edits        int // the events that have changed wanted
-	entryEdits   int // those that have changed only entries of maps
-	editedAt     sim.Time
-	hasHostEdits bool // not all edits have come from operations
+	edits      int // the events that have changed wanted
+	entryEdits int // those that have changed only entries of maps
+	editedAt   sim.Time
 
 	gap               gap
 	changing, growing activity
@@ -73,42 +74,30 @@ func newStability(p *Plan) *stability {
 	}
 }
 
-func (s *stability) activities() [2]*activity { return [...]*activity{&s.changing, &s.growing} }
-
 // update returns the keys that have changed in the value, and whether what is wanted has changed.
 func (s *stability) update(value, wanted any) (changed []changedKey, isEdited bool, err error) {
-	defer func() {
-		switch v := recover().(type) {
-		case nil:
-		case incomparableError:
-			err = v
-		default:
-			panic(v)
+	err = tryHashing(func() {
+		old := s.wanted.root.hash
+		edited := s.wanted.update(wanted)
+		if isEdited = s.wanted.root.hash != old; isEdited && s.value.root.isSet {
+			s.countEntryEdits(edited)
 		}
-	}()
-	old := s.wanted.root.hash
-	edited := s.wanted.update(wanted)
-	isEdited = s.wanted.root.hash != old
-	if isEdited && s.value.root.isSet {
-		s.countEntryEdits(edited)
-	}
-	return s.value.update(value), isEdited, nil
+		changed = s.value.update(value)
+	})
+	return changed, isEdited, err
 }
 
 // countEntryEdits records an edit of the given keys of what is wanted, if all of them lie in entries of maps.
 func (s *stability) countEntryEdits(edited []changedKey) {
-	entries := map[uint64]bool{}
+	if slices.ContainsFunc(edited, func(k changedKey) bool { return k.outermostEntry() == nil }) {
+		return
+	}
+	entries := map[uint64]int{}
 	for _, k := range edited {
-		entry := k.outermostEntry()
-		if entry == nil {
-			return
-		}
-		entries[entry.entry] = true
+		entries[k.outermostEntry().entry] = s.wanted.entries[k.outermostEntry().entry] + 1
 	}
-	for entry := range entries {
-		s.wanted.entries[entry]++
-	}
-	s.entryEdits += min(len(entries), 1)
+	maps.Copy(s.wanted.entries, entries)
+	s.entryEdits += min(len(edited), 1)
 }
 
 // editsOf returns the number of edits so far that concern the key k of the value. If that and what is wanted are maps
@@ -144,14 +133,15 @@ func (r *runner[M]) evalStable() bool {
 		}
 		if len(changed) > 0 {
 			r.bed.hold.recordChange(r.bed.stepping)
-			s.gap.recordChange(r.bed.Now())
+			g, now := &s.gap, r.bed.Now()
+			g.longestPause, g.changedAt = max(g.longestPause, now.Sub(max(g.start, g.changedAt))), now
 			if !r.checkKeys(i, changed) {
 				return false
 			}
 		}
 	}
 	r.outcome.valuesRead += uint64(r.valuesPerRead)
-	r.lastRead = r.bed.Events()
+	r.lastRead, r.sampler.readAt = r.bed.Events(), r.bed.Now()
 	r.bed.hold.endStep()
 	return true
 }
@@ -159,6 +149,8 @@ func (r *runner[M]) evalStable() bool {
 // recordEdit notes that what is wanted has just changed.
 func (r *runner[M]) recordEdit(s *stability) {
 	if h := r.bed.hold; h != nil {
+		s.gap.wanted[s.wanted.root.hash]++
+		h.recurs = h.recurs || h.spares != nil && s.gap.wanted[s.wanted.root.hash] >= recurrence
 		inLoop, isReaction := h.recordEdit(r.bed.Now())
 		if isReaction && r.isWaiting || inLoop != nil && !r.judgeGap(s, inLoop) {
 			return
@@ -166,11 +158,8 @@ func (r *runner[M]) recordEdit(s *stability) {
 	}
 	s.gap.start, s.gap.longestPause, s.gap.busy = r.bed.Now(), 0, 0
 	s.edits, s.editedAt, s.credits = s.edits+1, r.bed.Now(), s.credits+changesPerEdit
-	s.hasHostEdits = s.hasHostEdits || r.bed.operations == r.operationsAtEdit
-	r.operationsAtEdit = r.bed.operations
-	for _, a := range s.activities() {
-		a.restart()
-	}
+	s.changing.restart()
+	s.growing.restart()
 }
 
 // calmSince returns the time of the last fault or edit.
@@ -199,24 +188,16 @@ func (r *runner[M]) checkKeys(i int, changed []changedKey) bool {
 		}
 		if calm > 0 {
 			a.record(h, moment{event.at, r.lastRead, event.event}, calm, calm > r.config.Settle)
-			a.stride = r.stride()
 		}
-		if calm <= r.config.Settle || a.isDecided || s.gap.busy > 0 || r.probe != nil {
+		fails := r.hasStableDeadline() || h.returns > toleratedChanges+changesPerEvent*event.outside
+		if !fails || calm <= r.config.Settle || a.isDecided || s.gap.busy > 0 || r.spares != nil {
 			continue
 		}
-		remark := ""
-		switch {
-		case r.hasStableDeadline():
-			remark = r.calmRemark(calm)
-		case h.returns > toleratedChanges+changesPerEvent*event.outside:
-			remark = fmt.Sprintf("%s: it has returned to an earlier value %d times", r.calmRemark(calm), h.returns)
-		default:
-			continue
+		remark := k.place() + r.calmRemark(calm)
+		if !r.hasStableDeadline() {
+			remark += fmt.Sprintf(": it has returned to an earlier value %d times", h.returns)
 		}
-		if k.parent != nil {
-			remark = " at " + k.path() + remark
-		}
-		if !r.violateStable(i, a, id, remark, nil) {
+		if !r.violateStable(i, a, id, remark, []moment{{event.at, r.lastRead, event.event}}) {
 			return false
 		}
 	}
@@ -224,17 +205,14 @@ func (r *runner[M]) checkKeys(i int, changed []changedKey) bool {
 }
 
 func (r *runner[M]) calmRemark(calm sim.Duration) string {
-	if calm > sim.Hour {
-		calm -= calm % sim.Minute
-	}
 	if r.plan.hasLastingFault() {
-		return fmt.Sprintf(", %s after the last change of what is wanted, while the fault lasts", display.Time(calm))
+		return ", " + display.Time(calm) + " after the last change of what is wanted, while the fault lasts"
 	}
-	return fmt.Sprintf(", %s after the last fault and the last change of what is wanted", display.Time(calm))
+	return ", " + display.Time(calm) + " after the last fault and the last change of what is wanted"
 }
 
 // violateStable records that an activity of the i-th check does not end, and reports whether the run continues. shown
-// are the changes that the finding shows, or nil for the latest ones.
+// are the changes that the finding shows.
 func (r *runner[M]) violateStable(i int, a *activity, key uint64, remark string, shown []moment) bool {
 	s := &r.outcome.series[i]
 	a.isDecided, a.isViolated = true, true
@@ -246,9 +224,6 @@ func (r *runner[M]) violateStable(i int, a *activity, key uint64, remark string,
 	if v.class == transient && a == &s.growing {
 		v.class = duringFault
 	}
-	v.unrest = &unrest{a.err, shown, r.calmSince(s.stability), shown != nil}
-	if shown == nil {
-		v.unrest.shown = []moment{{r.bed.Now(), r.lastRead, r.bed.Events()}}
-	}
+	v.unrest = &unrest{a.err, shown, r.calmSince(s.stability)}
 	return r.violate(v, a.err, remark+r.bed.hold.remark())
 }

@@ -129,7 +129,7 @@ func (s *planSubject) Replay(_ context.Context, saved *planCase) planResult {
 	if saved.misfit != nil {
 		return planResult{Doubt: saved.misfit.Error()}
 	}
-	o := s.check(saved.plan, checkOptions{twice: true, patience: fullPatience, byCount: saved.byCount})
+	o := s.check(saved.plan, checkOptions{twice: true, isPatient: true, byCount: saved.byCount})
 	s.report.gaps.addUnchecked(saved.plan.Seed, o)
 	r := s.result(saved.plan, o, saved)
 	r.Doubt, r.Evidence = o.doubt(saved.cause), "a run goes on after other checks have failed"
@@ -152,7 +152,7 @@ func (s *planSubject) Around(_ context.Context, saved *planCase) campaign.Round[
 		p := s.vary(saved.plan, &rng)
 		options := checkOptions{twice: true, byCount: saved.byCount}
 		if n%longVariantEvery == 0 && (isOfStable(saved.cause) || p.neverHeals || saved.cause.IsKind(Panic)) {
-			options.patience = fullPatience
+			options.isPatient = true
 		}
 		o := s.check(p, options)
 		if n%longVariantEvery == 0 && saved.cause.Class != "" && len(o.violations) == 0 {
@@ -174,7 +174,7 @@ const longVariantEvery = 10
 func (s *planSubject) retryWithLongFaults(p *Plan, o *outcome, saved *planCase) (*Plan, *outcome) {
 	long, options := s.lengthenFaults(p, o), checkOptions{byCount: saved.byCount}
 	if isOfStable(saved.cause) && p.rules == presentRules && s.mayLetFaultsLast(o) {
-		long, options.patience = p.lastingFrom(p.end()), usualPatience
+		long, options.isPatient = p.lastingFrom(p.end()), true
 	}
 	if long == nil || p.neverHeals {
 		return p, o
@@ -270,7 +270,7 @@ func (s *planSubject) noteIfFailing(f *planFailure) {
 	if !mayBeExcused && !isNoted && s.campaign.Judge(f.Occurrence).State != finding.Known {
 		s.failing = append(s.failing, v)
 		s.noteKnown(v, v.cause())
-		if s.lastWork == 0 && (isOfStable(v.cause()) || v.is(Limit) || v.patience > 0) {
+		if s.lastWork == 0 && (isOfStable(v.cause()) || v.is(Limit) || v.isInWait) {
 			s.lastWork = s.workSoFar() + workAfterFailure
 		}
 	}
@@ -478,7 +478,7 @@ func (s *planSubject) Unfinished() (problems []campaign.Problem) {
 // doubt is for a saved failure that has not recurred in this outcome of its plan. It says why that does not prove the
 // bug fixed, or returns "" if it does. cause is zero for a plan that was written by hand.
 func (o *outcome) doubt(cause finding.Cause) string {
-	if o.stopped {
+	if o.stopped && o.last() != nil {
 		return "the run ended early: " + o.last().cause().Symptom()
 	}
 	if slices.ContainsFunc(o.violations, func(v *violation) bool { return cause.IsKind(v.cause().Kind) }) {

@@ -1,6 +1,10 @@
 package simtest
 
-import "gyre/sim"
+import (
+	"slices"
+
+	"gyre/sim"
+)
 
 // The default lengths of faults and runs suit a loop that acts every few seconds. This file finds the longest timer of
 // a run, so that the search can give a slower loop its turn. No verdict depends on it.
@@ -44,13 +48,7 @@ func withIndex[T any](list []T, i int) []T {
 
 // longest returns the longest delay of a timer that has fired or is still armed.
 func (t *timerDelays) longest() sim.Duration {
-	longest := t.fired
-	for _, delays := range t.armed {
-		for _, delay := range delays {
-			longest = max(longest, delay)
-		}
-	}
-	return longest
+	return slices.Max(append(slices.Concat(t.armed...), t.fired))
 }
 
 // slowdown returns the factor by which a loop with the given period needs more time than the defaults give it.

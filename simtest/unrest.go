@@ -20,7 +20,7 @@ func (v *violation) concerns(check int, key uint64) bool {
 // waitUntil returns the options for a run that waits, and ends with the failure v.
 func (s *subject[M]) waitUntil(v *violation) runOptions[M] {
 	return runOptions[M]{
-		waits: true, patience: max(v.patience, usualPatience), ignoresCycles: v.unrest != nil,
+		waits: true, isPatient: true, roles: v.roles, ignoresCycles: v.unrest != nil,
 		stopAt: func(got *violation) bool { return s.matches(got, v) },
 	}
 }
@@ -30,9 +30,8 @@ func (s *subject[M]) findUnrest(p *Plan, v *violation) *violation {
 	id := v.cause().Symptom() + "\n" + p.String()
 	found, ok := s.unrests[id]
 	if !ok {
-		o := s.runOnce(p, s.waitUntil(v))
-		if s.matches(o.last(), v) && o.last().unrest != nil {
-			found = o.last()
+		if last := s.runOnce(p, s.waitUntil(v)).last(); s.matches(last, v) && last.unrest != nil {
+			found = last
 		}
 		s.unrests[id] = found
 	}
@@ -45,18 +44,13 @@ const maxShrinkCost = 2_000_000
 // simplifyUnrest returns a far smaller plan than p that fails like v, or else p. Most endless spins need no fault or
 // only the one that lasts, and to try that first saves many long runs.
 func (s *subject[M]) simplifyUnrest(p *Plan, v *violation) *Plan {
-	needed := p.withoutFaults()
-	if p.hasLastingFault() {
-		needed.neverHeals = true
-		needed.Steps = filter(p.clone().Steps, func(d directive) bool { return d.For == 0 && !isCrashPoint(&d) })
-	}
-	bare := needed.clone()
-	bare.Steps = filter(bare.Steps, func(d directive) bool { _, isFault := classOf(&d); return isFault })
-	bare.Jitter, bare.Shuffle = 0, false
-	for _, simple := range []*Plan{bare, needed} {
-		if s.findUnrest(simple, v) != nil {
-			return simple
-		}
+	bare := &Plan{Seed: p.Seed, neverHeals: p.hasLastingFault(), rules: p.rules}
+	bare.Steps = filter(p.clone().Steps, func(d directive) bool {
+		_, isFault := classOf(&d)
+		return isFault && p.neverHeals && d.For == 0 && !isCrashPoint(&d)
+	})
+	if s.findUnrest(bare, v) != nil {
+		return bare
 	}
 	return p
 }
@@ -65,12 +59,7 @@ func (s *subject[M]) simplifyUnrest(p *Plan, v *violation) *Plan {
 const tracedEvents = 5000
 
 // observe adds an observer that explains a run. If the run is to show certain changes, it sees only what is near them.
-func (b *Bed[M]) observe(o sim.Observer[M]) {
-	if b.shown != nil {
-		o = nearObserver[M]{o, b}
-	}
-	b.Observe(o)
-}
+func (b *Bed[M]) observe(o sim.Observer[M]) { b.Observe(nearObserver[M]{o, b}) }
 
 func isTraced(shown []moment, event uint64) bool {
 	return shown == nil || event < tracedEvents || isNear(shown, event, tracedEvents)

@@ -1,6 +1,7 @@
 package simtest
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -15,13 +16,9 @@ import (
 // The horizon is the end of Config.Events, or the first of these.
 const (
 	// horizon applies once a key has changed more often than its edits can explain, and longestHorizon until then.
-	horizon        = 24 * sim.Hour
-	longestHorizon = 100 * horizon
-	// A fast loop reaches it with so many changes of one key, but not before shortestHorizon.
-	horizonChanges = 20_000
-	// So does growth by so many keys beyond those that are wanted, once the value has been large for long; see runner.load.
-	horizonKeys, loadPerEvent = 1000, 50
-	shortestHorizon           = sim.Hour
+	horizon, longestHorizon = 24 * sim.Hour, 2400 * sim.Hour
+	// shortestHorizon applies after so many changes of one key, or so many added keys and so much of runner.load.
+	shortestHorizon, horizonChanges, horizonKeys, loadPerEvent = sim.Hour, 20_000, 1000, 50
 )
 
 // An activity records the changes of a Stable value, or its growth, since the last fault and the last edit.
@@ -30,9 +27,7 @@ type activity struct {
 	times        []sim.Time   // one for each instant
 	longestPause sim.Duration // before a change; it outlasts an edit
 	lastAt       sim.Time
-	lastEvent    uint64
-	stride       uint64 // of the sampler at that event
-	added        int
+	added, most  int         // the new keys, and the changes of busiest
 	busiest      *keyHistory // the key with the most changes
 	late         []moment    // the first changes after Config.Settle
 
@@ -48,7 +43,7 @@ type moment struct {
 // shownChanges is the number of changes that suffice to show a cycle.
 const shownChanges = 5
 
-func (a *activity) restart() { a.times, a.added, a.busiest, a.late = a.times[:0], 0, nil, nil }
+func (a *activity) restart() { a.times, a.added, a.most, a.late = a.times[:0], 0, 0, nil }
 
 // record adds a change of the key h, which comes calm after the last fault or edit.
 func (a *activity) record(h *keyHistory, m moment, calm sim.Duration, isLate bool) {
@@ -59,13 +54,13 @@ func (a *activity) record(h *keyHistory, m moment, calm sim.Duration, isLate boo
 	if h.total == 1 {
 		a.added++
 	}
-	if a.busiest == nil || h.count > a.busiest.count {
-		a.busiest = h
+	if a.most == 0 || h.count > a.most {
+		a.busiest, a.most = h, h.count
 	}
 	if isLate {
 		a.late, h.late = withMoment(a.late, m), withMoment(h.late, m)
 	}
-	a.lastAt, a.lastEvent = m.at, m.through
+	a.lastAt = m.at
 }
 
 func withMoment(list []moment, m moment) []moment {
@@ -91,7 +86,6 @@ type unrest struct {
 	err       error
 	shown     []moment
 	calmSince sim.Time
-	isExcerpt bool // the failure comes after the shown changes
 }
 
 func (u *unrest) end() moment { return u.shown[len(u.shown)-1] }
@@ -103,24 +97,19 @@ type gap struct {
 	longestPause     sim.Duration
 	busy             int            // the edits in a row that have not counted
 	busyAt           sim.Time       // the latest such edit of the run
-	wanted           map[uint64]int // how often such a timer has led to each hash of what is wanted
-}
-
-func (g *gap) recordChange(now sim.Time) {
-	g.longestPause, g.changedAt = max(g.longestPause, now.Sub(max(g.start, g.changedAt))), now
+	wanted           map[uint64]int // how often the edits of the wait have led to each hash of what is wanted
 }
 
 // judgeGap is called at an edit of a timer that cannot be held, and reports whether the value had converged by then. A
 // timer that keeps returning to what it has wanted before may be flapping, however quickly the value follows.
 func (r *runner[M]) judgeGap(s *stability, t *watchedTimer) bool {
 	g, now := &s.gap, r.bed.Now()
-	g.wanted[s.wanted.root.hash]++
 	isQuiet := t.firedBefore > g.changedAt && now.Sub(g.changedAt) >= g.longestPause*5/2
 	if g.changedAt >= g.start && (!isQuiet || g.wanted[s.wanted.root.hash] >= recurrence) {
 		g.start, g.longestPause, g.busy, g.busyAt = now, 0, g.busy+1, now
 		return false
 	}
-	if r.hasHadPatience(now.Sub(max(g.busyAt, r.faultsEnd))) {
+	if r.hasHadPatience(s, max(g.busyAt, r.faultsEnd)) {
 		s.changing.isDecided, s.growing.isDecided = true, true
 	}
 	return true
@@ -132,15 +121,10 @@ func (r *runner[M]) holdAndWait() {
 		return
 	}
 	r.isWaiting, r.bed.usage, r.bed.aliases = true, nil, nil
-	if r.recordUsage && r.patience >= fullPatience {
+	if r.recordUsage && r.isPatient {
 		r.bed.usage = r.outcome.usage.clone()
-		r.outcome.usageWithWait = r.bed.usage
 	}
-	r.bed.startHolding(r.roles)
-	r.outcome.hold = r.bed.hold
-	if r.probe != nil {
-		r.bed.hold.roles, r.bed.hold.spares = nil, r.probe.spares
-	}
+	r.outcome.usageWithWait, r.outcome.hold = r.bed.usage, r.bed.startHolding(r.roles, r.spares)
 	for goesOn := true; goesOn; {
 		now := r.bed.Now()
 		_, limit := r.timeline.Advance(now.Add(max(r.config.Settle/8, now.Sub(r.faultsEnd)/16, 1)), r.afterEventOfWait)
@@ -150,7 +134,7 @@ func (r *runner[M]) holdAndWait() {
 
 func (r *runner[M]) afterEventOfWait() bool {
 	r.load += uint64(r.valuesPerRead)
-	if r.plan.neverHeals || r.probe != nil || r.bed.hold.holdsAny() { // The other checks are not written for such a run.
+	if r.plan.neverHeals || r.spares != nil || r.bed.hold.holdsAny() { // The other checks are not written for such a run.
 		r.events.Add(1)
 		_ = r.skipsRead() || r.evalStable()
 	} else {
@@ -162,20 +146,20 @@ func (r *runner[M]) afterEventOfWait() bool {
 
 // judgeActivities judges what has reached its horizon, and reports whether the run must go on for anything else.
 func (r *runner[M]) judgeActivities(isAtLimit bool) (goesOn bool) {
-	if r.probe != nil {
-		return !isAtLimit && r.bed.Now() < r.probe.end
+	if r.spares != nil {
+		return !isAtLimit && r.bed.Now() < r.probeEnd
 	}
 	for i := len(r.bed.eventually); i < len(r.outcome.series); i++ {
 		s := r.outcome.series[i].stability
-		for _, a := range s.activities() {
+		for _, a := range []*activity{&s.changing, &s.growing} {
 			switch {
 			case r.outcome.stopped:
 				return false
 			case a.isDecided:
 			case r.isKnown != nil && r.isKnown(i, a.err):
 				a.isDecided, a.isViolated = true, !r.hasConverged(s, a)
-			case r.hasConverged(s, a) && r.hasWaitedEnough(s, a):
-			case r.patience == 0 && r.bed.Now() < r.busyUntil && a.mostChanges() <= changesPerEdit:
+			case r.hasConverged(s, a) && r.hasHadPatience(s, max(r.calmSince(s), a.lastAt)):
+			case !r.isPatient && r.bed.Now() < r.busyUntil && a.most <= changesPerEdit:
 				r.outcome.isSkimmed = true
 			case s.gap.busy > 0 && r.isKnown != nil && r.isKnown(i, errUndecided):
 			case isAtLimit || s.value.values > maxContentValues/2 && r.isWaiting || r.isAtHorizon(s, a):
@@ -194,44 +178,27 @@ func (r *runner[M]) hasConverged(s *stability, a *activity) bool {
 	if r.hasStableDeadline() && s.gap.busy == 0 && now >= r.calmSince(s).Add(2*r.config.Settle) {
 		return true
 	}
-	return a.lastEvent == 0 || now.Sub(a.lastAt) >= max(r.config.Settle/4, a.longestPause*5/2)
+	return a.lastAt == 0 || now.Sub(a.lastAt) >= max(r.config.Settle/4, a.longestPause*5/2)
 }
 
-// hasWaitedEnough reports whether the run has had the patience that is asked of it, although nothing changes.
-func (r *runner[M]) hasWaitedEnough(s *stability, a *activity) bool {
-	switch {
-	case r.hasStableDeadline():
-		return r.patience == 0 || r.bed.Now() >= r.calmSince(s).Add(2*r.config.Settle)
-	case r.sampler.skipped > a.lastEvent && len(a.times) > 0 && r.bed.Events() < a.lastEvent+8*a.stride:
-		return false // Too few reads have seen it unchanged.
+// hasHadPatience reports whether the run has waited long enough for a change since the given time.
+func (r *runner[M]) hasHadPatience(s *stability, since sim.Time) bool {
+	quiet, events := r.bed.Now().Sub(since), r.bed.Events()
+	if r.hasStableDeadline() {
+		return !r.isPatient || r.bed.Now() >= min(since, r.calmSince(s)).Add(2*r.config.Settle)
 	}
-	return r.hasHadPatience(r.bed.Now().Sub(max(r.calmSince(s), a.lastAt)))
-}
-
-func (r *runner[M]) hasHadPatience(quiet sim.Duration) bool {
-	events, firings, least := r.bed.Events(), sim.Duration(usualFirings), uint64(0)
-	if r.patience >= fullPatience {
-		firings, least = fullFirings, cheapEvents
-	}
-	return r.patience == 0 || quiet >= horizon ||
-		quiet >= r.patience && events >= least && (quiet > firings*r.bed.delays.longest() || events >= lagEvents)
-}
-
-func (a *activity) mostChanges() int {
-	if a.busiest == nil {
-		return 0
-	}
-	return a.busiest.count
+	return !r.isPatient || quiet >= horizon ||
+		quiet >= patience && events >= patientEvents && (quiet > patientFirings*r.bed.delays.longest() || events >= lagEvents)
 }
 
 func (r *runner[M]) isAtHorizon(s *stability, a *activity) bool {
-	waited, most := r.bed.Now().Sub(r.calmSince(s)), a.mostChanges()
+	waited := r.bed.Now().Sub(r.calmSince(s))
 	isLarge := a == &s.growing && a.added > horizonKeys+changesPerEdit*s.wanted.size &&
 		r.load > loadPerEvent*r.config.Events
-	if isLarge || most > horizonChanges {
+	if isLarge || a.most > horizonChanges {
 		return waited >= shortestHorizon
 	}
-	return waited >= longestHorizon || waited >= horizon && most > changesPerEdit*(s.edits+1) ||
+	return waited >= longestHorizon || waited >= horizon && a.most > changesPerEdit*(s.edits+1) ||
 		s.gap.busyAt.Sub(r.faultsEnd) >= horizon
 }
 
@@ -243,37 +210,28 @@ func (r *runner[M]) judgeAtHorizon(i int, a *activity) {
 	s, now := r.outcome.series[i].stability, r.bed.Now()
 	calm := now.Sub(r.calmSince(s))
 	a.isDecided = true
-	excess, unchecked := a.mostChanges(), &r.outcome.series[i].unchecked
+	excess, unchecked := a.most, &r.outcome.series[i].unchecked
 	if a == &s.growing {
 		excess = a.added
 	}
-	switch {
-	case len(a.late) > 0 && a.goesOn(r.calmSince(s), now) && excess > 2*toleratedChanges*s.gap.busy:
-	case s.gap.busyAt > r.faultsEnd.Add(now.Sub(r.faultsEnd)/2):
-		*unchecked = r.bed.hold.names(func(t *watchedTimer) bool { return t.isShared }) +
-			" makes edits and is part of the loop, so it cannot be held, and " + errUndecided.Error()
-		return
-	case calm <= r.config.Settle && s.editedAt > r.faultsEnd && s.gap.wanted[s.wanted.root.hash] == 0:
-		*unchecked = "its edits went on until the run had used up Config.Events"
-		return
-	case len(a.times) > 0 && now.Sub(a.lastAt) <= a.longestPause && s.gap.wanted[s.wanted.root.hash] == 0:
-		*unchecked = "it changed too seldom to judge within " + display.Time(calm)
-		return
-	default:
-		return
-	}
-	remark := r.calmRemark(calm)
+	remark := r.calmRemark(calm - calm%sim.Minute)
 	if s.gap.busy > 0 {
 		remark = fmt.Sprintf(", %d times for each of the %d edits that cannot be held", excess/s.gap.busy, s.gap.busy)
 	}
-	switch h := a.busiest; {
-	case a == &s.growing:
+	switch goesOn := len(a.late) > 0 && a.goesOn(r.calmSince(s), now) && excess > 2*toleratedChanges*s.gap.busy; {
+	case goesOn && a == &s.growing:
 		r.violateStable(i, a, addedKeys, fmt.Sprintf("%s: it has gained %d keys", remark, a.added), a.late)
-	case len(h.late) < recurrence:
+	case goesOn && len(a.busiest.late) < recurrence:
 		r.violateStable(i, a, anyKey, remark+": one key changes after another", a.late)
-	case h.key.parent != nil:
-		r.violateStable(i, a, h.key.id, " at "+h.key.path()+remark, h.late)
-	default:
-		r.violateStable(i, a, h.key.id, remark, h.late)
+	case goesOn:
+		r.violateStable(i, a, a.busiest.key.id, a.busiest.key.place()+remark, a.busiest.late)
+	case s.gap.busyAt > r.faultsEnd.Add(now.Sub(r.faultsEnd)/2):
+		*unchecked = r.bed.hold.names(isShared) +
+			" makes edits and is part of the loop, so it cannot be held, and " + errUndecided.Error()
+	case slices.ContainsFunc(cmp.Or(r.bed.hold, &hold{}).editors, isShared): // It has converged between the edits.
+	case calm <= r.config.Settle && s.editedAt > r.faultsEnd:
+		*unchecked = "its edits went on until the run had used up Config.Events"
+	case len(a.times) > 0 && now.Sub(a.lastAt) <= a.longestPause:
+		*unchecked = "it changed too seldom to judge within " + display.Time(calm)
 	}
 }
