@@ -19,8 +19,9 @@ type hold struct {
 	spares     func(timerKey) bool // see runOptions
 	timers     map[timerKey]*watchedTimer
 	editors    []*watchedTimer
-	missed     int // the edits that have not led to a timer that still fires
-	exactUntil int // the length of origins until which no read is skipped, so that an edit can be traced
+	missed     int    // the edits that have not led to a timer that still fires
+	missedIn   uint64 // the step in which the latest of them has shown; any firing so far may have made it
+	exactUntil int    // the length of origins until which no read is skipped, so that an edit can be traced
 
 	// Once what is wanted recurs, a probe also drops the messages of each link that has changed a value, and made no edit.
 	recurs    bool
@@ -114,15 +115,15 @@ func (n *hostedNode[M]) isHeld(id sim.TimerID) bool {
 // is part of the loop. isReaction says that the edit is the loop's own work.
 func (h *hold) recordEdit(now sim.Time) (inLoop *watchedTimer, isReaction bool) {
 	t := h.current.timer
-	h.exactUntil, h.isDropped[h.link] = 0, false
 	if t == nil || t.isHeld {
-		h.missed++
+		h.missed, h.missedIn = h.missed+1, h.firstStep+uint64(len(h.origins))-1
 		h.exactUntil = len(h.origins) + exactEvents*min(h.missed*h.missed, maxMissedEdits)
 		return nil, h.missed > maxMissedEdits
 	}
 	if t.edits == 0 {
 		h.editors = append(h.editors, t)
 	}
+	h.exactUntil, h.isDropped[h.link] = 0, false
 	t.edits, t.editedIn, t.editedAt = t.edits+1, h.current.firing, now
 	if t.isShared {
 		h.exactUntil = math.MaxInt
@@ -136,7 +137,7 @@ func (h *hold) recordEdit(now sim.Time) (inLoop *watchedTimer, isReaction bool) 
 func (h *hold) recordChange(host sim.NodeID) {
 	if h != nil && h.current.timer != nil {
 		t := h.current.timer
-		t.isInLoop = t.isInLoop || t.host == host || t.editedIn < h.current.firing
+		t.isInLoop = t.isInLoop || t.host == host || max(t.editedIn, h.missedIn) < h.current.firing
 		t.isHeld = t.isHeld || h.spares != nil && !t.isSpared
 		if _, isKnown := h.isDropped[h.link]; h.recurs && !isKnown {
 			h.isDropped[h.link] = true

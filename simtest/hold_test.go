@@ -133,6 +133,15 @@ func editsItsOwnObject(b *simtest.Bed[word]) {
 	b.Stable("the value", func() (value, wanted any) { return object, object[0] })
 }
 
+func TestUserOfALargeValueIsHeld(t *testing.T) {
+	expectFinding(t, "each second", replay(t, simtest.Config{}, "", func(b *simtest.Bed[word]) {
+		rows, edits := mapOf(200, func(i int) (int, int) { return i, 0 }), 0
+		b.AddProcess("store", func(p *process) { p.Receive = func(sim.NodeID, word) { rows[0] = edits } })
+		b.AddProcess("user", func(p *process) { p.Every(sim.Second, func() { edits++; p.Datagram(1, "") }) })
+		b.Stable("the rows", func() (value, wanted any) { return rows, edits })
+	}), "")
+}
+
 func TestOldFileOfASpinBetweenEditsStillFails(t *testing.T) {
 	dir, spins := t.TempDir(), syncer(10*sim.Minute, func(int) bool { return true })
 	check.Must(t, os.Mkdir(dir+"/TestVolumes", 0o777))

@@ -54,8 +54,9 @@ func (s *subject[M]) generateLong(first *Plan, o *outcome, ops []op, seedsRun ui
 	slow := *o
 	slow.usage = cmp.Or(s.first.usageWithWait, o.usage) // A slow loop uses its links only in a long run.
 	p := s.generateLag(first, &slow, ops)
+	mayCrash := slices.Contains(s.config.Faults, "crash")
 	links := filter(slow.usage.pairs("cut"), func(harness.Pair) bool { return p != nil })
-	hosts := filter(except(o.usage.hosts, s.config.Immune), func(string) bool { return slices.Contains(s.config.Faults, "crash") })
+	hosts := filter(o.usage.hosts, func(host string) bool { return mayCrash && !slices.Contains(s.config.Immune, host) })
 	n, allowed := uint64(len(links)+len(hosts)), s.budget.ordinary*longShare/100
 	if seedsRun <= n {
 		allowed += 2 * headStart
@@ -95,7 +96,8 @@ func lateRestart(first *Plan, host string, delay sim.Duration, isPlain bool) *Pl
 // suspectedLasting returns a form of p that never heals, if its outcome o has a Stable value that has grown often
 // during a fault, and the budget allows it. Otherwise it returns nil.
 func (s *subject[M]) suspectedLasting(p *Plan, o *outcome) *Plan {
-	i := slices.IndexFunc(o.series, func(all series) bool { return all.isStable() && len(all.growthInFaults) > toleratedChanges })
+	hasGrown := func(all series) bool { return all.isStable() && len(all.growthInFaults) > toleratedChanges }
+	i := slices.IndexFunc(o.series, hasGrown)
 	isOverBudget := s.budget.suspected > s.budget.ordinary*longShare/100 && s.config.Seeds > 1
 	if i < 0 || !s.mayLetFaultsLast(o) || isOverBudget || o.stopped || slices.ContainsFunc(o.violations, isSpin) {
 		return nil
@@ -135,7 +137,8 @@ func (s *subject[M]) trialOfLong(p *Plan, spent *uint64, report *Report) trial {
 		s.count(report, p.Seed, p.Steps, o)
 		if healed := p.clone(); p.neverHeals && slices.ContainsFunc(o.violations, isSpin) {
 			healed.neverHeals = false
-			if c := s.check(healed, checkOptions{isPatient: true, skipsKnown: true}); slices.ContainsFunc(c.violations, isSpin) {
+			c := s.check(healed, checkOptions{isPatient: true, skipsKnown: true})
+			if slices.ContainsFunc(c.violations, func(v *violation) bool { return v.unrest != nil }) {
 				return healed, c
 			}
 		}

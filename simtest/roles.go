@@ -19,9 +19,6 @@ type role struct {
 	plan     *Plan // of the experiment
 }
 
-// userEdits is the number of edits that a timer must make by itself to count as a user before the horizon.
-const userEdits = 100
-
 // runWithRoles runs p until it has held only timers of users.
 func (s *subject[M]) runWithRoles(p *Plan, options runOptions[M]) *outcome {
 	options.roles = maps.Clone(s.roles)
@@ -53,6 +50,7 @@ func (s *subject[M]) runWithRoles(p *Plan, options runOptions[M]) *outcome {
 }
 
 func (s *subject[M]) findRole(p *Plan, t *watchedTimer) (_ role, stuck *outcome) {
+	const userEdits = 100 // A controller may take many steps towards its goal.
 	goesOn := func(t *watchedTimer) bool { return t.edits > userEdits || t.isInLoop && t.edits > toleratedChanges }
 	o := s.runOnce(p, runOptions[M]{
 		waits: true, ignoresCycles: true, stopAt: never, skims: true,

@@ -149,8 +149,8 @@ type runOptions[M sim.Canonical] struct {
 	// edits or changes a value, unless it spares that timer.
 	spares   func(timerKey) bool
 	probeEnd sim.Time
-	// skims makes the run read only a sample of a large Stable value from its start. Unless it is patient, it does not wait
-	// either while no key changes often and the first run of the search was still at work, which it was until busyUntil.
+	// skims makes the run read only a sample of a large Stable value from its start. Unless it is patient, it does not
+	// wait either while no key changes often and the first run of the search was still at work, until busyUntil.
 	skims     bool
 	busyUntil sim.Time
 	// isKnown, if not nil, reports whether the search has found this failure of a Stable check, so that no run need wait.

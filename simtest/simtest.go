@@ -64,8 +64,8 @@ func Run[M sim.Canonical](c Config, build func(*Bed[M])) *Report {
 }
 
 // Replay runs one plan, for example that of a finding, without shrinking it. It returns the finding, or nil if all
-// checks have a verdict and hold. An error means that the text of the plan is invalid. If the text is that of a file that Test has saved,
-// and several checks fail, Replay returns the failure that the file records.
+// checks have a verdict and hold. An error means that the text of the plan is invalid. If the text is that of a file
+// that Test has saved, and several checks fail, Replay returns the failure that the file records.
 func Replay[M sim.Canonical](c Config, plan string, build func(*Bed[M])) (*Finding, error) {
 	plan = textfile.Decode([]byte(plan)) // It may be the content of a file.
 	record, _, _ := finding.Split(plan)  // parse reports the error

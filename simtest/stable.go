@@ -79,7 +79,8 @@ func (s *stability) update(value, wanted any) (changed []changedKey, isEdited bo
 	err = tryHashing(func() {
 		old := s.wanted.root.hash
 		edited := s.wanted.update(wanted)
-		if isEdited = s.wanted.root.hash != old; isEdited && s.value.root.isSet {
+		isEdited = s.wanted.root.hash != old
+		if isEdited && s.value.root.isSet {
 			s.countEntryEdits(edited)
 		}
 		changed = s.value.update(value)

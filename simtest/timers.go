@@ -40,10 +40,7 @@ func recordDelays[M sim.Canonical](t *timerDelays, host sim.NodeID, in *sim.Inpu
 
 // withIndex extends list so that it has the index i.
 func withIndex[T any](list []T, i int) []T {
-	if i < len(list) {
-		return list
-	}
-	return append(list, make([]T, i+1-len(list))...)
+	return append(list, make([]T, max(0, i+1-len(list)))...)
 }
 
 // longest returns the longest delay of a timer that has fired or is still armed.

@@ -193,13 +193,12 @@ func (r *runner[M]) hasHadPatience(s *stability, since sim.Time) bool {
 
 func (r *runner[M]) isAtHorizon(s *stability, a *activity) bool {
 	waited := r.bed.Now().Sub(r.calmSince(s))
-	isLarge := a == &s.growing && a.added > horizonKeys+changesPerEdit*s.wanted.size &&
-		r.load > loadPerEvent*r.config.Events
-	if isLarge || a.most > horizonChanges {
-		return waited >= shortestHorizon
+	isCostly := a == &s.growing && r.load > loadPerEvent*r.config.Events && a.added > changesPerEdit*s.wanted.size
+	if isLarge := isCostly && a.added > horizonKeys+s.wanted.size; isLarge || a.most > horizonChanges {
+		return waited >= shortestHorizon || isLarge && s.gap.busy > 0 // Then no read is skipped.
 	}
 	return waited >= longestHorizon || waited >= horizon && a.most > changesPerEdit*(s.edits+1) ||
-		s.gap.busyAt.Sub(r.faultsEnd) >= horizon
+		waited >= 3*horizon && isCostly || s.gap.busyAt.Sub(r.faultsEnd) >= horizon
 }
 
 // errUndecided stands for a missing verdict in runOptions.isKnown.
