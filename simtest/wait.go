@@ -159,6 +159,7 @@ func (r *runner[M]) judgeActivities(isAtLimit bool) (goesOn bool) {
 			case r.isKnown != nil && r.isKnown(i, a.err):
 				a.isDecided, a.isViolated = true, !r.hasConverged(s, a)
 			case r.hasConverged(s, a) && r.hasHadPatience(s, max(r.calmSince(s), a.lastAt)):
+			case r.hasConverged(s, a) && s.growing.isViolated && r.load > loadPerEvent*r.config.Events: // It is too costly.
 			case !r.isPatient && r.bed.Now() < r.busyUntil && a.most <= changesPerEdit:
 				r.outcome.isSkimmed = true
 			case s.gap.busy > 0 && r.isKnown != nil && r.isKnown(i, errUndecided):
