@@ -166,7 +166,7 @@ func TestLoopIsNotHeldThroughWhatIsWanted(t *testing.T) {
 		fights: "the loop itself keeps changing what is wanted", flaps: "the loop itself", scalesOnce: "<nil>",
 	} {
 		for _, editor := range []string{"", "user"} {
-			l := loop{Behaviour: behaviour, Period: 20 * sim.Second, Look: 20 * sim.Second, Keys: 1, Editor: editor, EditEvery: sim.Minute}
+			l := loop{Behaviour: behaviour, Period: 20 * sim.Second, Look: 20 * sim.Second, Keys: 100, Editor: editor, EditEvery: sim.Minute}
 			l.Watches = editor == ""
 			expectFinding(t, fmt.Sprint(l), fmt.Sprint(simtest.Run(noFaults, l.build).Finding), want)
 		}

@@ -50,7 +50,8 @@ func (r *runner[M]) readBeforeStep(host, from sim.NodeID) {
 	}
 	s, h, event := &r.sampler, cmp.Or(r.bed.hold, &hold{}), r.bed.Events()
 	current, source := h.current, stepSource{host, from, h.current.timer}
-	if event < s.next[source] {
+	followsEdit := h.recurs && current.timer != nil && current.timer.editedIn == current.firing // See hold.isDropped.
+	if event < s.next[source] && !followsEdit {
 		return
 	}
 	// A fixed stride could be a multiple of the length of a cycle.
