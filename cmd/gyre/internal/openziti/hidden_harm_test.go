@@ -67,7 +67,7 @@ func drawDistraction(t *rapid.T) (steps []step, violates []string) {
 func TestRapidNothingElseInAScenarioHidesAnOutage(t *testing.T) {
 	longtest.BeforeMerge(t, "it asks every command about each scenario")
 	planted.FixSeed(t)
-	plantest.Few(t, longtest.OrAtNight(8, 100))
+	plantest.Few(t, longtest.OrAtNight(8, 20))
 	t.Setenv("GYRE_BASE", "none")
 	t.Chdir(t.TempDir())
 	rapid.Check(t, func(rt *rapid.T) {

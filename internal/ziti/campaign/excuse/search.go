@@ -51,9 +51,31 @@ func (s *search) halve(groups []group) {
 	case s.found != nil || len(groups) == 0 || s.try(groups...):
 	case len(groups) == 1:
 		s.needed = append(s.needed, groups[0])
+	case s.isLoad(groups):
+		s.shed(groups)
 	default:
 		s.halve(groups[:len(groups)/2])
 		s.halve(groups[len(groups)/2:])
+	}
+}
+
+// manyGroups is how many groups with one verb count as a load. If a harm needs 500 of 1,000 new services, it does not
+// matter which, and finding each of them would take 1,000 runs.
+const manyGroups = 32
+
+func (s *search) isLoad(groups []group) bool {
+	verb := s.plan.Steps[groups[0][0]].Verb
+	return len(groups) >= manyGroups &&
+		!slices.ContainsFunc(groups, func(g group) bool { return s.plan.Steps[g[0]].Verb != verb })
+}
+
+// shed leaves out one half of a load, and goes on with the other. If the harm needs both, they stay.
+func (s *search) shed(groups []group) {
+	switch first, second := groups[:len(groups)/2], groups[len(groups)/2:]; {
+	case s.try(first...):
+		s.halve(second)
+	case s.try(second...):
+		s.halve(first)
 	}
 }
 
