@@ -63,26 +63,32 @@ func failsInComparison(t *testing.T, p *plan.Plan, version string) bool {
 }
 
 // exitCodeOf returns the exit code that corresponds to the result of TestScenario with the scenario's own seed.
-func exitCodeOf(s gyretest.Scenario) int {
+func exitCodeOf(s gyretest.Scenario) int { return runAsProperty(s).code }
+
+func runAsProperty(s gyretest.Scenario) *property {
 	p := &property{done: make(chan struct{})}
 	go func() {
 		defer close(p.done)
 		gyretest.TestScenario(p, s)
 	}()
 	<-p.done
-	return p.code
+	return p
 }
 
 // A property is a gyretest.TB like that of rapid, for which a scenario without a verdict is skipped.
 type property struct {
 	code int
+	text string // of Fatal
 	done chan struct{}
 }
 
-func (*property) Helper()        {}
-func (*property) Name() string   { return "TestX" }
-func (p *property) Fatal(...any) { p.end(command.ExitViolated) }
-func (p *property) Skip(...any)  { p.end(command.ExitInconclusive) }
+func (*property) Helper()      {}
+func (*property) Name() string { return "TestX" }
+func (p *property) Fatal(args ...any) {
+	p.text = fmt.Sprint(args...)
+	p.end(command.ExitViolated)
+}
+func (p *property) Skip(...any) { p.end(command.ExitInconclusive) }
 
 func (p *property) end(code int) {
 	p.code = code

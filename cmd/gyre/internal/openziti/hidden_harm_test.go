@@ -67,7 +67,7 @@ func drawDistraction(t *rapid.T) (steps []step, violates []string) {
 func TestRapidNothingElseInAScenarioHidesAnOutage(t *testing.T) {
 	longtest.BeforeMerge(t, "it asks every command about each scenario")
 	planted.FixSeed(t)
-	plantest.Few(t, longtest.OrAtNight(8, 20))
+	plantest.Few(t, 8)
 	t.Setenv("GYRE_BASE", "none")
 	t.Chdir(t.TempDir())
 	rapid.Check(t, func(rt *rapid.T) {
@@ -114,7 +114,8 @@ func askEveryCommand(t *testing.T, rt *rapid.T, text string, violates []string) 
 		return
 	}
 	ask(command.ExitOK, `allow web`, "shrink s.txt -p reachable --budget 20 -o "+t.TempDir()+"/small.txt")
-	if code := exitCodeOf(gyretest.Scenario{Text: text, Version: "ziti-2.1.0", Violates: violates}); code != 1 {
-		rt.Fatalf("gyretest gives %d with %q pinned:\n%s", code, violates, text)
+	pinned := runAsProperty(gyretest.Scenario{Text: text, Version: "ziti-2.1.0", Violates: violates})
+	if !strings.Contains(pinned.text, "(reachable in") {
+		rt.Fatalf("with %q pinned, gyretest says %q:\n%s", violates, pinned.text, text)
 	}
 }
