@@ -10,13 +10,14 @@ import (
 // Consulted change during the run.
 type Config struct {
 	Release     Release
-	Others      []Release // other releases that nodes have at some time of the run, ascending
-	Version     uint64    // of OpenZiti, if a scenario has named it for this node: see RunAs
-	From        Release   // the release that the node ran before an upgrade; 0: there was none
-	FromSigned  bool      // SignsSessions was true before that upgrade
-	Supposed    Switches  // races that go wrong in every node whose version has them: see Suppose
-	Acted       *Switches // if not nil, Applies adds the fixes that have acted
-	Consulted   *Switches // if not nil, On adds the bugs and fixes that it is asked about
+	Others      []Release    // other releases that nodes have at some time of the run, ascending
+	Version     uint64       // of OpenZiti, if a scenario has named it for this node: see RunAs
+	From        Release      // the release that the node ran before an upgrade; 0: there was none
+	FromSigned  bool         // SignsSessions was true before that upgrade
+	Supposed    Switches     // races that go wrong in every node whose version has them: see Suppose
+	Acted       *Switches    // if not nil, Applies adds the fixes that have acted
+	Consulted   *Switches    // if not nil, On adds the bugs and fixes that it is asked about
+	Asked       func(Switch) // if not nil, On calls it for those, so that an observer can tell which code has asked
 	Params      Params
 	Seed        sim.Seed
 	Names       *Names
@@ -62,9 +63,9 @@ func (c *Config) HasFixed(b Bug) bool { return slices.Contains(c.fixed, b) }
 func (c *Config) On(s Switch) bool {
 	switch s := s.(type) {
 	case Bug:
-		return c.consult(s.position())
+		return consult(c, s)
 	case Suspect:
-		return c.consult(s.position())
+		return consult(c, s)
 	case Cure:
 		return c.switches.has(s.position())
 	case Mends:
@@ -73,8 +74,12 @@ func (c *Config) On(s Switch) bool {
 	return false
 }
 
-// consult reports whether the switch at p is on, and records the question.
-func (c *Config) consult(p position) bool {
+// consult reports whether a switch is on, and records the question.
+func consult[S Switch](c *Config, s S) bool {
+	p := s.position()
+	if c.Asked != nil {
+		c.Asked(s)
+	}
 	if c.Consulted != nil {
 		c.Consulted.add(p)
 	}

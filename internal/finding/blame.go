@@ -24,7 +24,9 @@ type Blame struct {
 	Hunks    []Hunk `json:"hunks,omitempty"`
 	Of       int    `json:"of,omitempty"`       // the number of hunks among which they were sought
 	Evidence string `json:"evidence,omitempty"` // sentences that say which runs have confirmed them
-	// Difference describes the first step of the failing run that differs without the hunks, if the subject can tell.
+	// Event is the first step of the failing run that differs without the hunks, if the subject can tell. Difference has
+	// its lines.
+	Event      *Event   `json:"event,omitempty"`
 	Difference []string `json:"difference,omitempty"`
 	// Unexplained names the failures of the finding, such as its tests, for which no hunks are known.
 	Unexplained []string `json:"unexplained,omitempty"`
@@ -61,7 +63,7 @@ func JoinBlames(results []NamedBlame) *Blame {
 		}
 	}
 	if len(evidence) > 1 {
-		sum.Evidence, sum.Difference = cli.Printable(strings.Join(evidence, " ")), nil
+		sum.Evidence, sum.Event, sum.Difference = cli.Printable(strings.Join(evidence, " ")), nil, nil
 	}
 	sum.Of = max(sum.Of, len(sum.Hunks))
 	return &sum

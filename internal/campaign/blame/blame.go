@@ -43,8 +43,8 @@ type Case interface {
 
 // A Differ is a Case that can say where its run first differs between two versions.
 type Differ interface {
-	// FirstDifference returns lines for people, or nil. The first subset has been built.
-	FirstDifference(ctx context.Context, with, without *gitbase.Subset) []string
+	// FirstDifference returns that event, or nil. The subsets differ in the hunks, and the first has been built.
+	FirstDifference(ctx context.Context, with, without *gitbase.Subset, hunks []finding.Hunk) *finding.Event
 }
 
 // A Located is a Case that knows at which lines its failure is decided. If the change has edited one of them, that says

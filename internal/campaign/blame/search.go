@@ -221,7 +221,7 @@ func (s *search) blame(b *finding.Blame, dir string) error {
 	b.Hunks = append(s.describe(guilty.without(dependents), dir), s.describe(dependents, dir)...)
 	b.Of, b.Evidence = max(len(s.suspects), len(guilty)), s.evidence(causes, guilty, rest)
 	if differ, ok := s.c.(Differ); ok && s.build(suspects) {
-		b.Difference = differ.FirstDifference(s.ctx, s.subset(all), s.subset(union(s.floor, rest)))
+		b.SetEvent(differ.FirstDifference(s.ctx, s.subset(all), s.subset(union(s.floor, rest)), b.Hunks))
 	}
 	return nil
 }

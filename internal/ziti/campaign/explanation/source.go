@@ -8,7 +8,7 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/explain"
 	"gyre/internal/ziti/campaign/attribution"
-	"gyre/internal/ziti/campaign/decision"
+	"gyre/internal/ziti/campaign/deciding"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/sim"
@@ -17,13 +17,13 @@ import (
 // A source is the step of a node and the code of the model that have caused an event.
 type source struct {
 	at     sim.Time
-	caller decision.Caller
+	caller deciding.Caller
 }
 
 // A sourceLog gives each event of a log its source. The source of a message's arrival is the code that has sent it.
 type sourceLog struct {
 	*eventLog
-	decision.Tracer
+	deciding.Tracer
 	sent map[reply]source
 }
 
@@ -75,7 +75,7 @@ const maxSources = 4
 
 // sourceText shows the code behind the last events, each with the value that the argument now has in its node's Step.
 func sourceText(events []explain.Step, sources []source, width int) string {
-	var shown []decision.Caller
+	var shown []deciding.Caller
 	text := ""
 	for i, s := range slices.Backward(sources) {
 		lines := s.caller.Lines()

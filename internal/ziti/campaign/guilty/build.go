@@ -14,10 +14,11 @@ import (
 
 	"gyre/internal/campaign/blame"
 	"gyre/internal/campaign/rerun"
+	"gyre/internal/finding"
 	"gyre/internal/gitbase"
 	"gyre/internal/gocmd"
 	"gyre/internal/ziti/campaign/checkout"
-	"gyre/internal/ziti/campaign/decision"
+	"gyre/internal/ziti/campaign/deciding"
 	"gyre/internal/ziti/campaign/explanation"
 	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/campaign/probe"
@@ -161,14 +162,16 @@ func (v *version) Sample(ctx context.Context, from, to int) (rerun.Tally, error)
 }
 
 // FirstDifference implements blame.Differ.
-func (f *failure) FirstDifference(ctx context.Context, with, without *gitbase.Subset) []string {
+func (f *failure) FirstDifference(
+	ctx context.Context, with, without *gitbase.Subset, hunks []finding.Hunk,
+) *finding.Event {
 	request := probe.Request{Failure: f.described, Steps: true}
 	failing, err := f.builder.programOf(ctx, with).ask(ctx, request)
 	passing, otherErr := f.builder.programOf(ctx, without).ask(ctx, request)
 	if err != nil || otherErr != nil { // The hunks are known, and say the most.
 		return nil
 	}
-	return decision.Contrast(failing.Steps, passing.Steps, func(p decision.Place) decision.Place {
+	return deciding.ForEdit(failing.Steps, passing.Steps, hunks, func(p deciding.Place) deciding.Place {
 		if line, text, isChanged := without.Line(filepath.Join(f.builder.root, p.File), p.Line); isChanged {
 			p.Line, p.Code = line, strings.TrimSpace(text)
 		}

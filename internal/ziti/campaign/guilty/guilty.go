@@ -114,7 +114,7 @@ func describe(f *explanation.Failure) (d probe.Failure, err error) {
 	}
 	a, err := plan.Algorithm(f.Algorithm)
 	if err == nil {
-		d.Cause, err = probe.CauseOf(f.Plan, a, f.Sign)
+		err = d.Describe(f.Plan, a)
 	}
 	if err == nil && d.Cause == "" {
 		err = errors.New("the scenario does not fail by itself, or only after a very long run")

@@ -7,10 +7,11 @@ import (
 	"fmt"
 	"slices"
 
+	"gyre/checker/verdict"
 	"gyre/internal/campaign/rerun"
 	"gyre/internal/parallel"
 	"gyre/internal/ziti/campaign/compare"
-	"gyre/internal/ziti/campaign/decision"
+	"gyre/internal/ziti/campaign/deciding"
 	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/campaign/regression"
 	"gyre/internal/ziti/steering"
@@ -28,6 +29,8 @@ type Failure struct {
 	Sign      string // the property, the limit of a drill or the cost
 	Limits    string // as in corpusfile.Entry
 	Cause     string // of the violation, unless there are Limits
+
+	About verdict.Subject // the terminator that is harmed, if that is known
 }
 
 // A Request asks for runs of a failure's scenario.
@@ -52,7 +55,7 @@ type Run struct {
 // A Reply has the results of a Request.
 type Reply struct {
 	Outcomes rerun.Tally // of the runs
-	Steps    []decision.Step
+	Steps    []deciding.Step
 
 	Observations []compare.Observation // of the cases
 	Fixes        []string
@@ -108,7 +111,7 @@ func Answer(r Request) (reply Reply, err error) {
 		reply.Outcomes[outcome]++
 	}
 	if r.Steps {
-		log, o := &decision.Log{}, options(a)
+		log, o := &deciding.Log{About: r.About}, options(a)
 		o.Observers, steering.Of(&o).Enough, o.NoChecks = []sim.Observer[model.Msg]{log}, log.IsFull, true
 		_, err = play.Run(p, o)
 		reply.Steps = log.Steps()
@@ -155,13 +158,20 @@ func outcomeOf(fails, passes bool) rerun.Outcome {
 	return rerun.Unresolved
 }
 
-// CauseOf runs a scenario, and returns the cause for which it violates a property, or "" if it does not.
-func CauseOf(p *plan.Plan, a model.Algorithm, property string) (string, error) {
+// Describe runs the failure's scenario p, and sets Cause and About. Cause stays empty if the run lacks the failure.
+func (f *Failure) Describe(p *plan.Plan, a model.Algorithm) error {
 	d, err := decide(p, a)
 	if err != nil {
-		return "", err
+		return err
 	}
-	return causeIn(d, property), nil
+	f.Cause = causeIn(d, f.Sign)
+	for _, run := range d.Runs() {
+		if run.Outcome.Fault == nil && run.Outcome.Breaks(f.Sign) {
+			f.About = run.Outcome.Report.Verdict(f.Sign).Subject
+			break
+		}
+	}
+	return nil
 }
 
 func causeIn(d *judge.Decision, property string) string {

@@ -14,7 +14,9 @@ func TestRunFailsOnlyWithTheCauseOfTheFailure(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	cause, err := CauseOf(e.Plan, plantest.Algorithm(t, e.Algorithm), e.Property)
+	described := Failure{Sign: e.Property}
+	err = described.Describe(e.Plan, plantest.Algorithm(t, e.Algorithm))
+	cause := described.Cause
 	if cause == "" {
 		t.Fatalf("the scenario passes (%v)", err)
 	}

@@ -1,14 +1,12 @@
-// Package decision finds the first step in which a run of the model differs from the same run without some edit.
-//
-// A step is what a node has received, and what it does in response. Raft's traffic and heartbeats are left out. Each
-// action has the lines of the model's source that have led to it.
-package decision
+package deciding
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
+	"gyre/checker/verdict"
 	"gyre/internal/display"
 	"gyre/model"
 	"gyre/model/controller"
@@ -23,6 +21,14 @@ type Step struct {
 	Node    string
 	Input   string // follows the name of the node, as in "receives create-reply (ok)"
 	Actions []Action
+
+	question // at the end of the step
+}
+
+// A question says where the model has last asked for the switches of a log: in this node, or else in any.
+type question struct {
+	asked       Place
+	askedInStep bool
 }
 
 // An Action is an effect of a step, or several that are alike.
@@ -30,6 +36,8 @@ type Action struct {
 	Text  string
 	Count int
 	Stack []Place // of the first, innermost frame first
+
+	question // before the first
 }
 
 // String returns the text of the action, with its count.
@@ -47,6 +55,14 @@ const maxSteps = 20_000
 
 // A Log is an observer that collects the steps of one run.
 type Log struct {
+	// About is the terminator of interest. The log leaves out what concerns only other services or routers.
+	About verdict.Subject
+
+	switches  model.Switches        // whose questions are recorded
+	questions []question            // for the effects of the current step that are still to come
+	asked     map[string]Place      // the last question of each node, and under "" that of any
+	others    map[model.TermID]bool // the terminators that are left out
+
 	peers  map[end]string // the names of the nodes at the other ends
 	steps  []Step
 	config *model.Config
@@ -69,14 +85,53 @@ func (l *Log) Steps() []Step {
 }
 
 // Restart implements play.Restarter.
-func (l *Log) Restart() { *l = Log{} }
+func (l *Log) Restart() { *l = Log{About: l.About, switches: l.switches} }
 
 // NewProcess implements play.ProcessObserver.
 func (l *Log) NewProcess(_ sim.NodeID, cfg *model.Config) {
 	l.config = cfg
 	if l.peers == nil {
-		l.peers = map[end]string{}
+		l.peers, l.others, l.asked = map[end]string{}, map[model.TermID]bool{}, map[string]Place{}
 	}
+	if !l.switches.Empty() {
+		cfg.Asked = l.ask
+	}
+}
+
+// ask records where the model asks for a switch.
+func (l *Log) ask(s model.Switch) {
+	if !l.switches.Has(s) {
+		return
+	}
+	place := withoutHelpers(currentCaller().places())[0]
+	l.current.question = question{place, true}
+	l.asked[""], l.asked[l.current.Node] = place, place
+}
+
+// isOther reports whether a message concerns only other terminators.
+func (l *Log) isOther(m *model.Msg) bool {
+	service, router, terms := m.Service, m.Router, []model.TermID{m.Term}
+	switch body := m.Body.(type) {
+	case *model.Entry:
+		service, router, terms = body.Service, body.Router, append([]model.TermID{body.Term}, body.Terms...)
+	case *model.TermList:
+		terms = body.Terms
+	case *model.CheckList:
+		terms = nil
+		for _, check := range body.Checks {
+			terms = append(terms, check.Term)
+		}
+	}
+	differs := func(a, b uint64) bool { return a != 0 && b != 0 && a != b }
+	isOtherService := differs(uint64(service), uint64(l.About.Service))
+	if isOtherService || service != 0 && differs(uint64(l.config.Identity(router)), uint64(l.About.Router)) {
+		if len(terms) == 1 && terms[0] != 0 {
+			l.others[terms[0]] = true
+		}
+		return true
+	}
+	terms = slices.DeleteFunc(slices.Clone(terms), func(t model.TermID) bool { return t == 0 })
+	return len(terms) > 0 && !slices.ContainsFunc(terms, func(t model.TermID) bool { return !l.others[t] })
 }
 
 // Event implements sim.Observer.
@@ -86,6 +141,7 @@ func (l *Log) Event(sim.Time, sim.Outside) { l.endStep() }
 func (l *Log) Requested() {
 	if !l.IsFull() {
 		l.tracer.Requested()
+		l.questions = append(l.questions, l.current.question)
 	}
 }
 
@@ -100,7 +156,9 @@ func (l *Log) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 	}
 	l.tracer.Reset()
 	l.current = Step{At: s.At, Node: l.config.Names.Nodes[s.Node]}
+	l.current.asked, l.questions = cmp.Or(l.asked[l.current.Node], l.asked[""]), nil
 	l.current.Input, l.isNoise = l.describeInput(s.Node, in)
+	l.isNoise = l.isNoise || l.isOther(&in.Msg)
 	if in.Kind == sim.Up {
 		l.peers[end{s.Node, in.Conn}] = l.config.Names.Nodes[in.From]
 	}
@@ -118,14 +176,17 @@ func (l *Log) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	if l.IsFull() {
 		return
 	}
-	from := l.tracer.Next()
+	from, asked := l.tracer.Next(), l.current.question
+	if len(l.questions) > 0 {
+		asked, l.questions = l.questions[0], l.questions[1:]
+	}
 	text, actions := l.describeEffect(s.Node, e), l.current.Actions
 	switch i := slices.IndexFunc(actions, func(a Action) bool { return a.Text == text }); {
 	case text == "":
 	case i >= 0:
 		actions[i].Count++
 	default:
-		l.current.Actions = append(actions, Action{Text: text, Count: 1, Stack: from.places()})
+		l.current.Actions = append(actions, Action{Text: text, Count: 1, Stack: from.places(), question: asked})
 	}
 }
 
@@ -177,9 +238,9 @@ func (l *Log) describeInput(node sim.NodeID, in *sim.Input[model.Msg]) (text str
 	case sim.Boot:
 		return "starts", false
 	case sim.Deliver:
-		return "receives " + describeMessage(&in.Msg), isNoise(&in.Msg)
+		return "receives " + l.describeMessage(&in.Msg), isNoise(&in.Msg)
 	case sim.Command:
-		return "is given the command " + describeMessage(&in.Msg), false
+		return "is given the command " + l.describeMessage(&in.Msg), false
 	case sim.Up:
 		return "gains a connection", false
 	case sim.Down:
@@ -187,9 +248,9 @@ func (l *Log) describeInput(node sim.NodeID, in *sim.Input[model.Msg]) (text str
 	case sim.DialFailed:
 		return "fails to connect", false
 	case sim.Overflow:
-		return "has no room for " + describeMessage(&in.Msg), false
+		return "has no room for " + l.describeMessage(&in.Msg), false
 	case sim.Work:
-		return "takes up " + describeMessage(&in.Msg), isNoise(&in.Msg)
+		return "takes up " + l.describeMessage(&in.Msg), isNoise(&in.Msg)
 	}
 	if name := l.timerName(node, in.Timer); name != "" {
 		return "is woken by " + name, false
@@ -199,23 +260,23 @@ func (l *Log) describeInput(node sim.NodeID, in *sim.Input[model.Msg]) (text str
 
 // describeEffect says what a node does, or returns "" if that is of no interest.
 func (l *Log) describeEffect(node sim.NodeID, e *sim.Effect[model.Msg]) string {
-	if isNoise(&e.Msg) {
+	if isNoise(&e.Msg) || l.isOther(&e.Msg) {
 		return ""
 	}
 	switch e.Kind {
 	case sim.Send, sim.Datagram:
 		if peer := l.peers[end{node, e.Conn}]; peer != "" && e.Kind == sim.Send {
-			return "sends " + describeMessage(&e.Msg) + " to " + peer
+			return "sends " + l.describeMessage(&e.Msg) + " to " + peer
 		}
-		return "sends " + describeMessage(&e.Msg)
+		return "sends " + l.describeMessage(&e.Msg)
 	case sim.Refused:
-		return "fails to send " + describeMessage(&e.Msg)
+		return "fails to send " + l.describeMessage(&e.Msg)
 	case sim.Reply:
 		return "answers the operator (" + e.Msg.Code.String() + ")"
 	case sim.Note:
-		return describeNote(&e.Msg)
+		return l.describeNote(&e.Msg)
 	case sim.Defer:
-		return "queues " + describeMessage(&e.Msg)
+		return "queues " + l.describeMessage(&e.Msg)
 	case sim.Dial:
 		return "dials"
 	case sim.Close:
@@ -231,7 +292,7 @@ func (l *Log) describeEffect(node sim.NodeID, e *sim.Effect[model.Msg]) string {
 		}
 	case sim.Arm:
 		if name := l.timerName(node, e.Timer); name != "" {
-			return "sets " + name + " to " + display.Time(e.After)
+			return sets + strings.TrimPrefix(name, "a timer") + " to " + display.Time(e.After)
 		}
 	case sim.Disarm:
 		if name := l.timerName(node, e.Timer); name != "" {
@@ -243,30 +304,31 @@ func (l *Log) describeEffect(node sim.NodeID, e *sim.Effect[model.Msg]) string {
 
 // Parts of the texts of actions.
 const (
-	aTask = "a task"
-	stops = "stops a timer"
+	aTask   = "a task"
+	sets    = "sets a timer"
+	stops   = "stops a timer"
+	notes   = "notes "
+	resizes = "sets the window of its rate limiter"
 )
 
 // describeMessage names a message as traces do, with its result or the change that it carries.
-func describeMessage(m *model.Msg) string {
+func (l *Log) describeMessage(m *model.Msg) string {
 	var details []string
 	switch body := m.Body.(type) {
 	case *model.Entry:
 		details = append(details, body.Verb.String())
-	case *model.TermList:
-		details = append(details, fmt.Sprint("ids: ", len(body.Terms)))
 	case *model.DesiredList:
-		details = append(details, fmt.Sprint("services: ", len(body.Wanted)))
-	case *model.CheckList:
-		valid := 0
-		for _, check := range body.Checks {
-			if check.Valid {
-				valid++
+		services := 0
+		for _, wanted := range body.Wanted {
+			if l.About.Service == 0 || wanted.Service == l.About.Service {
+				services++
 			}
 		}
-		details = append(details, fmt.Sprint("ids: ", len(body.Checks)))
-		if m.Kind == model.ValidateReply {
-			details = append(details, fmt.Sprint("hosted: ", valid))
+		details = append(details, fmt.Sprint("services: ", services))
+	case *model.CheckList:
+		isMissing := func(check model.Check) bool { return !check.Valid && !l.others[check.Term] }
+		if m.Kind == model.ValidateReply && slices.ContainsFunc(body.Checks, isMissing) {
+			details = append(details, "not hosted")
 		}
 	}
 	if m.Kind == model.Task { // Its code is private to the package that has queued it.
@@ -282,7 +344,7 @@ func describeMessage(m *model.Msg) string {
 }
 
 // describeNote puts a change of a node's state into words.
-func describeNote(m *model.Msg) string {
+func (l *Log) describeNote(m *model.Msg) string {
 	either := func(on, off string) string {
 		if m.Flags&model.On != 0 {
 			return on
@@ -291,7 +353,7 @@ func describeNote(m *model.Msg) string {
 	}
 	switch m.Kind {
 	case model.NoteApplied:
-		return "applies the log entry" + strings.TrimPrefix(describeMessage(m), m.Kind.String())
+		return "applies the log entry" + strings.TrimPrefix(l.describeMessage(m), m.Kind.String())
 	case model.NoteState, model.NoteObject:
 		return fmt.Sprintf("moves a terminator from %s to %s (%s)", m.From, m.State, m.Code)
 	case model.NoteDesired:
@@ -308,7 +370,7 @@ func describeNote(m *model.Msg) string {
 	case model.NoteResponsive:
 		return either("considers a controller responsive", "considers a controller unresponsive")
 	case model.NoteWindow:
-		return fmt.Sprintf("sets the window of its rate limiter to %d", m.N)
+		return fmt.Sprintf("%s to %d", resizes, m.N)
 	case model.NoteGaveUp:
 		return "gives up a terminator"
 	case model.NoteReestablish:
@@ -318,7 +380,7 @@ func describeNote(m *model.Msg) string {
 	case model.NoteListener:
 		return either("begins to listen at a router", "stops listening at a router")
 	case model.NoteWhy:
-		return "notes the reason " + m.Code.String()
+		return notes + "the reason " + m.Code.String()
 	}
-	return "notes " + describeMessage(m)
+	return notes + l.describeMessage(m)
 }

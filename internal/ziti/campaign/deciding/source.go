@@ -1,10 +1,11 @@
-package decision
+package deciding
 
 import (
 	"cmp"
 	"fmt"
 	"os"
 	"path"
+	"regexp"
 	"runtime"
 	"slices"
 	"strings"
@@ -21,22 +22,22 @@ type Place struct {
 	Code     string // the text of the line, if the source was at hand
 }
 
+// width is the number of columns that a place takes at most.
+const width = 70
+
 // lines returns the place as an indented line. Code that does not fit there follows below.
 func (p Place) lines() []string {
 	const indent = "    "
 	position := fmt.Sprintf("%s%s:%d", indent, p.File, p.Line)
 	code := strings.TrimSuffix(cmp.Or(p.Code, "in "+p.Function), " {")
-	if line := position + "  " + code; len(line) <= Width {
+	if line := position + "  " + code; len(line) <= width {
 		return []string{line}
 	}
-	return append([]string{position}, cli.WrapBelow(code, len(indent)+2, len(indent)+2, Width)...)
+	return append([]string{position}, cli.WrapBelow(code, len(indent)+2, len(indent)+2, width)...)
 }
 
-// maxPlaces is the number of frames that an action keeps.
-const maxPlaces = 5
-
 // A Caller is the stack on which a node has asked for an effect.
-type Caller [17]uintptr
+type Caller [20]uintptr
 
 // A Tracer finds the code that asks for each effect. An observer calls Reset for each input, and Next for each effect.
 type Tracer struct {
@@ -44,11 +45,12 @@ type Tracer struct {
 }
 
 // Requested implements sim.EffectTracer.
-func (t *Tracer) Requested() {
-	const skip = 2 // Callers and this function
-	var c Caller
+func (t *Tracer) Requested() { t.pending = append(t.pending, currentCaller()) }
+
+func currentCaller() (c Caller) {
+	const skip = 3 // Callers, this function and the observer
 	runtime.Callers(skip, c[:])
-	t.pending = append(t.pending, c)
+	return c
 }
 
 // Reset begins a step.
@@ -65,14 +67,20 @@ func (t *Tracer) Next() (c Caller) {
 // Lines returns the few frames of the stack that are worth showing, as indented lines with their source.
 func (c Caller) Lines() (lines []string) {
 	for _, p := range (Action{Stack: c.places()}).deciding() {
+		if len(lines) >= 3 {
+			break
+		}
 		lines = append(lines, p.lines()...)
 	}
 	return lines
 }
 
+// suffixes matches what type parameters, function literals and the bodies of loops add to the name of a function.
+var suffixes = regexp.MustCompile(`(\[\.\.\.\]|[.-](func|range)?\d+)+$`)
+
 var resolved sync.Map // the []Place of each caller
 
-// places returns the innermost frames of the stack that have made a decision, as opposed to passing it on.
+// places returns the frames of the stack that are in the model.
 func (c Caller) places() []Place {
 	if cached, ok := resolved.Load(c); ok {
 		return cached.([]Place)
@@ -83,15 +91,13 @@ func (c Caller) places() []Place {
 		var f runtime.Frame
 		f, more = frames.Next()
 		file, _ := strings.CutPrefix(f.File, moduleRoot())
-		switch {
-		case file == "model/router/env.go": // The router only carries out what its hosting registry asks for.
-			places = nil
-		case strings.HasPrefix(file, "model/"):
-			name := f.Function[strings.LastIndex(f.Function, ".")+1:]
+		if strings.HasPrefix(file, "model/") {
+			name := suffixes.ReplaceAllString(f.Function, "")
+			name = name[strings.LastIndex(name, ".")+1:]
 			places = append(places, Place{File: file, Line: f.Line, Function: name, Code: lineOf(file, f.Line)})
 		}
 	}
-	places = slices.Clip(places[:min(len(places), maxPlaces)])
+	places = slices.Clip(places)
 	resolved.Store(c, places)
 	return places
 }
@@ -99,24 +105,28 @@ func (c Caller) places() []Place {
 // helpers are the functions of the model that only carry out what their callers have decided.
 var helpers = []string{
 	"send", "reply", "transmit", "Tell", "Arm", "Disarm", "armAt", "armClock", "armJobTimer", "setState", "noteState",
-	"noteTransition",
+	"noteTransition", "has", "hasBug", "applies", "On", "Applies", "Bug", "Cured", "consult",
 }
 
-// deciding returns the few frames of an action that are worth showing.
+// deciding returns the frames of an action, without those that only carry it out, as the router does with what its
+// hosting registry asks for.
 func (a Action) deciding() []Place {
-	const shown = 3
-	stack := a.Stack
+	i := slices.IndexFunc(a.Stack, func(p Place) bool { return p.File == "model/router/env.go" })
+	return withoutHelpers(a.Stack[i+1:])
+}
+
+func withoutHelpers(stack []Place) []Place {
 	for len(stack) > 1 && slices.Contains(helpers, stack[0].Function) {
 		stack = stack[1:]
 	}
-	return stack[:min(len(stack), shown)]
+	return stack
 }
 
 // moduleRoot returns the directory in which this program was compiled, with a final slash. With -trimpath, that is the
 // path of the module.
 var moduleRoot = sync.OnceValue(func() string {
 	_, file, _, _ := runtime.Caller(0)
-	return strings.TrimSuffix(path.Dir(file), "internal/ziti/campaign/decision")
+	return strings.TrimSuffix(path.Dir(file), "internal/ziti/campaign/deciding")
 })
 
 var sources sync.Map // the []string of each file
