@@ -21,6 +21,11 @@ type Blame struct {
 	// Deciding means that there was no experiment. Each of Hunks is a changed line at which the failure is decided.
 	Deciding bool `json:"deciding,omitempty"`
 
+	// Commit has brought the Hunks, and Subject is the first line of its message. Both are empty if the hunks are not
+	// committed, or if no single commit is known.
+	Commit  string `json:"commit,omitempty"`
+	Subject string `json:"subject,omitempty"`
+
 	Hunks    []Hunk `json:"hunks,omitempty"`
 	Of       int    `json:"of,omitempty"`       // the number of hunks among which they were sought
 	Evidence string `json:"evidence,omitempty"` // sentences that say which runs have confirmed them
@@ -55,6 +60,9 @@ func JoinBlames(results []NamedBlame) *Blame {
 		if !r.IsKnown() {
 			sum.Unexplained = append(sum.Unexplained, r.Name)
 			continue
+		}
+		if r.Commit != sum.Commit {
+			sum.Commit, sum.Subject = "", ""
 		}
 		added := slices.DeleteFunc(slices.Clone(r.Hunks), func(h Hunk) bool { return slices.Contains(sum.Hunks, h) })
 		if len(added) > 0 {
@@ -122,6 +130,11 @@ func (b *Blame) String() string {
 	switch {
 	case b.Deciding:
 		text = fmt.Sprintf("decided at %s (changed since %.8s)", cli.Few(b.names()), b.Base)
+	case b.Commit != "" && b.isNearlyAll():
+		text = fmt.Sprintf("caused by commit %.8s %q, which cannot be narrowed down to fewer than %d of its %s",
+			b.Commit, b.Subject, len(b.Hunks), cli.Plural(b.Of, "hunk"))
+	case b.Commit != "":
+		text = fmt.Sprintf("caused by %s (commit %.8s %q)", cli.Few(b.names()), b.Commit, b.Subject)
 	case b.isNearlyAll():
 		text = fmt.Sprintf("caused by the change since %.8s, which cannot be narrowed down to fewer than %d of its %s",
 			b.Base, len(b.Hunks), cli.Plural(b.Of, "hunk"))

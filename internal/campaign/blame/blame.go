@@ -10,6 +10,8 @@
 //   - On fresh seeds, the set fails clearly more often than the base, and than each of its parts that builds. A
 //     harmless edit can shift a schedule onto an old bug, and would otherwise take the blame.
 //
+// If the failure is committed, its commit is found first; see commits.go.
+//
 // The experiment runs after a campaign has reached its verdict, and only sets [finding.Finding.Blame].
 package blame
 
@@ -19,6 +21,7 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -66,7 +69,10 @@ const (
 
 // An Experiment finds the guilty hunks of the findings of one campaign.
 type Experiment struct {
-	Bases []FindBase // They are tried in order, until a failure passes on one.
+	Base FindBase
+	// Since, which may be nil, finds an older commit that is thought to be good. If Base has a failure too, the commits
+	// after that one are searched. Their cases must be able to build subsets of several changes.
+	Since FindBase
 	// CasesOf returns the failures of a finding that fails the run, or nil if it needs no experiment. Each may have
 	// other guilty hunks.
 	CasesOf func(f *finding.Finding) []Case
@@ -80,9 +86,10 @@ type Experiment struct {
 	Resume string
 
 	budget  *budget
-	records []*record // of the searches so far
-	saved   []string  // the files of the findings
-	changes []*change
+	records []*record      // of the searches so far
+	saved   []string       // the files of the findings
+	change  func() *change // since Base
+	history func() *history
 	step    atomic.Pointer[string] // what it is doing
 }
 
@@ -99,9 +106,9 @@ const (
 // FindBase returns a base of the change, or a clause that says why there is no such base.
 type FindBase func(ctx context.Context) (*gitbase.Base, error)
 
-// Against returns the Bases of an experiment that has only one.
-func Against(base *gitbase.Base) []FindBase {
-	return []FindBase{func(context.Context) (*gitbase.Base, error) { return base, nil }}
+// Against returns the FindBase for a base that is known.
+func Against(base *gitbase.Base) FindBase {
+	return func(context.Context) (*gitbase.Base, error) { return base, nil }
 }
 
 // Run sets the Blame of the findings that fail the run. It returns soon after ctx has ended.
@@ -115,6 +122,14 @@ func (e *Experiment) Run(ctx context.Context, findings []finding.Finding) {
 	defer cancel()
 	defer e.discardRecordsIfDone(ctx)
 	defer e.reportProgress()()
+	e.history = sync.OnceValue(func() *history { return e.readHistory(ctx) })
+	e.change = sync.OnceValue(func() *change {
+		base, err := e.Base(ctx)
+		if err != nil {
+			return &change{err: err}
+		}
+		return e.readChange(ctx, base)
+	})
 	for _, f := range findings {
 		e.saved = append(e.saved, f.Files...)
 	}
@@ -125,7 +140,7 @@ func (e *Experiment) Run(ctx context.Context, findings []finding.Finding) {
 			continue
 		}
 		cases := e.CasesOf(f)
-		switch located := e.locate(ctx, cases); {
+		switch located := e.locate(cases); {
 		case len(cases) == 0:
 		case located != nil:
 			f.Blame = located
@@ -156,7 +171,7 @@ func (e *Experiment) Run(ctx context.Context, findings []finding.Finding) {
 }
 
 // locate returns the changed lines at which the cases of a finding are decided, or nil if it needs an experiment.
-func (e *Experiment) locate(ctx context.Context, cases []Case) *finding.Blame {
+func (e *Experiment) locate(cases []Case) *finding.Blame {
 	if os.Getenv(LimitVariable) != "" {
 		return nil
 	}
@@ -178,52 +193,47 @@ func (e *Experiment) locate(ctx context.Context, cases []Case) *finding.Blame {
 	if len(b.Hunks) == 0 {
 		return nil
 	}
-	b.Base = e.change(ctx, 0).commit
+	b.Base = e.change().commit
 	b.Evidence = fmt.Sprintf("To test the hunks of the change too, set %s=5m.", LimitVariable)
 	return b
 }
 
-// blame tries the bases for a case of the n-th finding.
+// blame makes the experiment for a case of the n-th finding.
 func (e *Experiment) blame(ctx context.Context, c Case, n int) *finding.Blame {
-	b := &finding.Blame{}
-	var seen []string // the commits
+	var last *search
 	var older olderError
-	for i := range e.Bases {
-		ch := e.change(ctx, i)
-		err := ch.err
-		var s *search
-		if err == nil && slices.Contains(seen, ch.commit) {
-			continue
+	open := func(ch *change) *search {
+		last = &search{change: ch, c: c, ctx: ctx, isCommitted: older.certain, trials: map[*gitbase.Subset]*trial{}}
+		last.budget, last.record = e.budget, e.openRecord(ch.commit, c)
+		last.progress = func(step string) { e.step.Store(new(fmt.Sprintf("finding %d: %s", n, step))) }
+		return last
+	}
+	b := &finding.Blame{Base: e.change().commit}
+	err := e.change().err
+	if err == nil {
+		err = open(e.change()).run(b, e.Dir)
+	}
+	if errors.As(err, &older) && e.Since != nil && ctx.Err() == nil {
+		h, first := e.history(), err
+		if err = h.err; err == nil {
+			err = (&bisection{history: h, open: open, e: e, ctx: ctx, outcomes: map[int]rerun.Outcome{}}).run(b)
 		}
-		if err == nil {
-			seen, b.Base = append(seen, ch.commit), ch.commit
-			s = &search{change: ch, c: c, ctx: ctx, isCommitted: older.certain, trials: map[*gitbase.Subset]*trial{}}
-			s.budget, s.record = e.budget, e.openRecord(ch.commit, c)
-			s.progress = func(step string) { e.step.Store(new(fmt.Sprintf("finding %d: %s", n, step))) }
-			if err = s.run(b, e.Dir); err == nil {
-				b.Inconclusive = ""
-				return b
-			}
-		}
-		switch {
-		case errors.Is(context.Cause(ctx), context.Canceled):
-			b.Inconclusive = "the experiment was interrupted" + s.progressSoFar(e.Dir) + e.howToGoOn()
-			return b
-		case ctx.Err() != nil:
-			b.Inconclusive = context.Cause(ctx).Error() + s.progressSoFar(e.Dir) + e.howToGoOn()
-			return b
-		case older.certain && errors.Is(err, errUnchanged): // That includes what the later bases have shown.
-			b.Inconclusive = ""
-		case b.Inconclusive != "":
-			b.Inconclusive += ", and "
-		}
-		b.Inconclusive += err.Error()
-		older = olderError{}
-		if !errors.As(err, &older) {
-			break
+		switch isUnchanged := errors.Is(err, errUnchanged); {
+		case isUnchanged && !older.certain:
+			err = first
+		case err != nil && !isUnchanged && (h.err != nil || !errors.Is(first, errUnchanged)):
+			err = fmt.Errorf("%s, and %w", first.Error(), err)
 		}
 	}
-	b.Old = older.certain
+	switch {
+	case err == nil:
+	case errors.Is(context.Cause(ctx), context.Canceled):
+		b.Inconclusive = "the experiment was interrupted" + last.progressSoFar(e.Dir) + e.howToGoOn()
+	case ctx.Err() != nil:
+		b.Inconclusive = context.Cause(ctx).Error() + last.progressSoFar(e.Dir) + e.howToGoOn()
+	default:
+		b.Inconclusive, b.Old = err.Error(), errors.As(err, &older) && older.certain
+	}
 	return b
 }
 
@@ -236,14 +246,6 @@ type olderError struct {
 func (e olderError) Unwrap() error { return e.error }
 
 var errUnchanged = errors.New("the code has not changed")
-
-// change returns the change since the i-th base, which it reads only once.
-func (e *Experiment) change(ctx context.Context, i int) *change {
-	if i == len(e.changes) {
-		e.changes = append(e.changes, e.readChange(ctx, i))
-	}
-	return e.changes[i]
-}
 
 // reportProgress calls e.Progress once a second, until the returned function is called.
 func (e *Experiment) reportProgress() (stop func()) {

@@ -230,8 +230,8 @@ func experiment(revisions []string, cases ...*fake) *Experiment {
 		c, cases = []Case{cases[0]}, cases[1:]
 		return c
 	}
-	for _, ref := range revisions {
-		e.Bases = append(e.Bases, func(ctx context.Context) (*gitbase.Base, error) { return gitbase.Find(ctx, ref) })
+	for i, ref := range revisions {
+		*[]*FindBase{&e.Base, &e.Since}[i] = func(ctx context.Context) (*gitbase.Base, error) { return gitbase.Find(ctx, ref) }
 	}
 	return e
 }
@@ -366,7 +366,7 @@ func TestNextBaseIsTriedIfTheFirstFailsToo(t *testing.T) {
 	files{"p.go": program(`"a3"`, `"BUG"`)}.write(t)
 	git(t, "commit", "--all", "--message", "mistake")
 	edited(`"a3"`, `"BUG"`).write(t)
-	if b := blameOf(t.Context(), &fake{replay: failsWith("BUG")}, "HEAD", "HEAD~"); b.Key() != "p.go:20 in f3" {
+	if b := blameOf(t.Context(), &fake{replay: failsWith("BUG")}, "HEAD~"); b.Key() != "p.go:20 in f3" {
 		t.Errorf("got %v", b)
 	}
 	b := blameOf(t.Context(), &fake{replay: failsWith("BUG")}, "missing")
@@ -491,7 +491,7 @@ func TestFailureAtAChangedLineNeedsNoExperiment(t *testing.T) {
 		subject := &fake{replay: failsWith("BUG"), built: map[*gitbase.Subset]bool{}}
 		e, findings := experiment([]string{"HEAD"}), []finding.Finding{{Fails: true}}
 		e.CasesOf = func(*finding.Finding) []Case {
-			return []Case{locatedFake{subject, e.change(t.Context(), 0).Change, c.line}}
+			return []Case{locatedFake{subject, e.change().Change, c.line}}
 		}
 		e.Run(t.Context(), findings)
 		b := findings[0].Blame
@@ -543,7 +543,7 @@ func TestFailureOfAnUnchangedCheckoutIsOldIfTheOldCodeHasIt(t *testing.T) {
 	var steps []string
 	c.before = func(context.Context) { steps = append(steps, *e.step.Load()) }
 	e.Run(t.Context(), findings)
-	if b := findings[0].Blame; !b.Old || steps[0] != "finding 1: 4 of 4 hunks" {
+	if b := findings[0].Blame; !b.Old || !strings.HasPrefix(steps[0], "finding 1: commit ") {
 		t.Errorf("got %v after %q", b, steps)
 	}
 }

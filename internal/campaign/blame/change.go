@@ -28,8 +28,8 @@ func union(sets ...set) set {
 // A change is the difference between the working tree and one base, with what its searches share.
 type change struct {
 	*gitbase.Change
-	commit string
-	err    error // why nothing else is known
+	commit string // a word may follow, if the base is not simply that commit
+	err    error  // why nothing else is known
 
 	hunks           []*gitbase.Hunk // those that are no fixtures
 	suspects, tests set
@@ -39,21 +39,26 @@ type change struct {
 	guilty  []set // the sets that have been blamed for earlier findings
 }
 
-func (e *Experiment) readChange(ctx context.Context, i int) *change {
-	base, err := e.Bases[i](ctx)
-	if err != nil {
-		return &change{err: err}
+func (e *Experiment) readChange(ctx context.Context, base *gitbase.Base) *change {
+	c, err := base.Change(ctx)
+	return e.newChange(base.Commit, c, err)
+}
+
+func (e *Experiment) roleOf(c *gitbase.Change, f *gitbase.File) Role {
+	if e.Role == nil {
+		return Suspect
 	}
-	c := &change{commit: base.Commit, subsets: map[string]*gitbase.Subset{}}
-	c.Change, c.err = base.Change(ctx)
-	if c.err != nil {
+	return e.Role(c, f)
+}
+
+// newChange sorts the hunks of a change by their roles, unless err says that it could not be read.
+func (e *Experiment) newChange(commit string, read *gitbase.Change, err error) *change {
+	c := &change{Change: read, commit: commit, err: err, subsets: map[string]*gitbase.Subset{}}
+	if err != nil {
 		return c
 	}
 	for _, f := range c.Files {
-		role := Suspect
-		if e.Role != nil {
-			role = e.Role(c.Change, f)
-		}
+		role := e.roleOf(c.Change, f)
 		isSaved := func(path string) bool { return finding.SameFile(path, c.Abs(f.Path())) }
 		if role == Fixture || slices.ContainsFunc(e.saved, isSaved) {
 			continue

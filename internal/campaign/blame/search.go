@@ -64,8 +64,11 @@ func (s *search) build(hunks set) bool {
 		t.err = s.ctx.Err()
 	}
 	if t.err == nil && s.built != subset {
-		applied := union(s.floor, hunks).without(s.tests)
-		s.progress(fmt.Sprintf("%d of %s", len(applied), cli.Plural(len(s.suspects), "hunk")))
+		step := fmt.Sprintf("commit %.8s", s.commit)
+		if applied := union(s.floor, hunks).without(s.tests); len(s.hunks) > 0 {
+			step = fmt.Sprintf("%d of %s", len(applied), cli.Plural(len(s.suspects), "hunk"))
+		}
+		s.progress(step)
 		s.built = subset
 		var err error
 		s.version, err = s.c.Build(s.ctx, subset)

@@ -27,7 +27,7 @@ func (s *subject) findGuiltyHunks(ctx context.Context, report *campaign.Report[*
 	}
 	builder := &subsetBuilder{subject: s, builds: map[subsetBuild]builtPackage{}}
 	e := &blame.Experiment{
-		Bases: blame.Against(s.Base), Role: roleOf,
+		Base: blame.Against(s.Base), Role: roleOf,
 		Progress: func(text string) { s.reporter.Report(progress.Status{Activity: text}) },
 		CasesOf: func(f *finding.Finding) (cases []blame.Case) {
 			for _, failure := range report.Failures {

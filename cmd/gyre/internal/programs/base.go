@@ -86,7 +86,7 @@ func findGuiltyHunks(ctx context.Context, f *subject.FuzzFlags, s *program.Subje
 		return c
 	}
 	e := &blame.Experiment{
-		Bases:   []blame.FindBase{func(context.Context) (*gitbase.Base, error) { return base, err }},
+		Base:    func(context.Context) (*gitbase.Base, error) { return base, err },
 		CasesOf: s.BlameCases(r, build), Progress: func(text string) { live.Show(func() string { return text }) },
 		Role: func(c *gitbase.Change, file *gitbase.File) blame.Role {
 			switch path := c.Abs(file.Path()); {

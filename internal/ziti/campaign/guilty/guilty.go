@@ -1,4 +1,4 @@
-// Package guilty finds the hunks of a change of the model that cause its failures. It is the model as a subject of
+// Package guilty finds the commit and the hunks of the model that cause its failures. It is the model as a subject of
 // package blame: it builds package probe in the checkout, with an overlay that reverts the other hunks.
 package guilty
 
@@ -25,8 +25,11 @@ import (
 
 // Options configures an experiment.
 type Options struct {
-	// Base is that of the change. If it is nil, the bases are HEAD and the commit that last recorded the baseline.
+	// Base is that of the change, and the oldest commit that is tried. If it is nil, that is LastGreen.
 	Base *gitbase.Base
+	// LastGreen is the commit of the last green night. If it is empty, or git lacks it, the oldest commit that is tried
+	// is the one that last recorded the baseline.
+	LastGreen string
 	// FromRoot makes paths relative to the top of the checkout, and not to the working directory.
 	FromRoot bool
 	Progress func(text string) // as in blame.Experiment
@@ -49,11 +52,15 @@ func Find(ctx context.Context, failures []*explanation.Failure, o Options) {
 		}
 	}
 	e := &blame.Experiment{
-		Bases: []blame.FindBase{lastCommit("."), lastCommit(filepath.Join(corpus.Dir, baseline.FileName))},
-		Role:  b.roleOf, Progress: o.Progress, Resume: o.Resume,
+		Base: lastCommit("."), Since: lastCommit(filepath.Join(corpus.Dir, baseline.FileName)),
+		Role: b.roleOf, Progress: o.Progress, Resume: o.Resume,
 	}
 	if o.Base != nil && err == nil {
-		e.Bases = blame.Against(o.Base)
+		e.Since = blame.Against(o.Base)
+	} else if o.LastGreen != "" && err == nil {
+		if green, err := gitbase.Find(ctx, o.LastGreen); err == nil && green.Commit != "" {
+			e.Since = blame.Against(green)
+		}
 	}
 	if o.FromRoot {
 		e.Dir = root
