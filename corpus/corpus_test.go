@@ -11,6 +11,7 @@ import (
 	"gyre/internal/ziti/campaign/corpus"
 	"gyre/internal/ziti/campaign/drift"
 	"gyre/internal/ziti/campaign/explanation"
+	"gyre/internal/ziti/campaign/guilty"
 	"gyre/internal/ziti/campaign/replay"
 	"gyre/scenarios/corpusfile"
 )
@@ -48,6 +49,7 @@ func checkTest(t *testing.T, path string) {
 	switch failures := s.Failures(); {
 	case len(failures) > 0:
 		failures[0].Command = corpus.TestCommand(path)
+		guilty.InTest(t, failures)
 		const goTestIndent = 12
 		t.Error("\n" + strings.TrimSpace(explanation.Text(explanation.Group(failures), cli.PageWidth-goTestIndent, false, false)))
 	case s.Verdict.Outcome() != cli.Holds:

@@ -57,6 +57,8 @@ func compareWithBase[C any](ctx context.Context, b Base[C], f *Failure[C]) (evid
 	switch {
 	case !reproduced && r.unresolved == r.seeds:
 		return cannot(errors.New("each of its runs fails in another way, or has no verdict"))
+	case !reproduced && r.base+r.change == 0:
+		return fmt.Sprintf("the base does not fail in this way, and %d other seeds show it on neither side", r.seeds), false
 	case !reproduced && r.base == 0:
 		return "the base does not fail in this way: " + counts, false
 	case r.base == r.seeds && r.ofBase().PValue(r.ofChange()) < rate.Significance:

@@ -114,6 +114,9 @@ type Finding struct {
 	Notes    []string `json:"notes,omitempty"`    // what the base has shown, or why an acceptance does not apply
 
 	Blame *Blame `json:"blame,omitempty"` // which hunks of a change cause it; nil if no experiment was due
+	// SameAs is the ID of another finding with the same guilty hunks or the same documented bug, which stands for this
+	// one in reports. That changes neither its state nor its files.
+	SameAs string `json:"sameAs,omitempty"`
 
 	LacksAcceptance bool `json:"-"` // Reason names a documented bug or a corpus, and is not that of an acceptance
 }

@@ -14,7 +14,9 @@ import (
 func Count(findings []Finding) string {
 	n := map[State]int{}
 	for _, f := range findings {
-		n[f.State]++
+		if f.SameAs == "" {
+			n[f.State]++
+		}
 	}
 	var parts []string
 	for _, state := range States {
@@ -40,6 +42,9 @@ func List(findings []Finding, width int) string {
 	fmt.Fprintf(&b, "Findings: %s\n", Count(findings))
 	shown := map[string]bool{} // the guilty hunks whose diffs have been listed
 	for _, f := range findings {
+		if f.SameAs != "" {
+			continue
+		}
 		var lines []string
 		for _, paragraph := range append([]string{f.Title()}, f.Remarks()...) {
 			lines = append(lines, wrap.Words(oneLine(paragraph), max(width-len(indent), minTextWidth))...)

@@ -1,6 +1,8 @@
 package ci
 
 import (
+	"cmp"
+	"slices"
 	"strings"
 
 	"gyre/internal/finding"
@@ -75,4 +77,26 @@ func (c *Case) rank() finding.Rank {
 		return finding.Violation
 	}
 	return c.Finding.Rank
+}
+
+// WithoutRepeats returns the report with one case for each mistake or bug. It leaves out the failures for which another
+// one stands (see finding.Finding.SameAs), and names their files there.
+func (r *Report) WithoutRepeats() *Report {
+	short, repeats := *r, map[string][]string{}
+	short.Cases = slices.DeleteFunc(slices.Clone(r.Cases), func(c Case) bool {
+		if c.Finding == nil || c.Finding.SameAs == "" || !slices.ContainsFunc(r.Cases, func(other Case) bool {
+			return other.Finding != nil && other.Finding.ID == c.Finding.SameAs && other.Status.Failed()
+		}) {
+			return false
+		}
+		repeats[c.Finding.SameAs] = append(repeats[c.Finding.SameAs], cmp.Or(c.File, c.Finding.Title()))
+		return true
+	})
+	for i, c := range short.Cases {
+		if c.Finding != nil && repeats[c.Finding.ID] != nil {
+			more := "The same cause also fails " + strings.Join(repeats[c.Finding.ID], ", ") + "."
+			short.Cases[i].More = append(slices.Clip(c.More), more)
+		}
+	}
+	return &short
 }

@@ -157,7 +157,7 @@ func (m *merge) replay() {
 			paths = append(paths, m.pathOf(f))
 		}
 	}
-	part, outcome := m.subjects.Replay(paths, m.shardBlames())
+	part, outcome := m.subjects.Replay(paths, Blames{m.shardBlames(), m.past.LastGreen})
 	isExplained := slices.ContainsFunc(part.Cases, func(c ci.Case) bool { return c.Status.Failed() })
 	if outcome != cli.Holds && (outcome != cli.Violated || !isExplained) {
 		m.problem(campaign.Problem{

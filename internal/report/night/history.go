@@ -1,6 +1,7 @@
 package night
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"path/filepath"
@@ -29,6 +30,8 @@ type record struct {
 	Files    []string  `json:"files,omitempty"`    // those that the next night needs, relative to the record
 	Done     []string  `json:"done,omitempty"`     // the hashes of the files that it does not need
 	Searched []string  `json:"searched,omitempty"` // the versions that any night has searched
+	// LastGreen is the commit of the last green night.
+	LastGreen string `json:"last_green,omitempty"`
 }
 
 // An entry is the history of a finding.
@@ -133,5 +136,6 @@ func (r *record) add(later record) {
 		}
 		r.Findings[i] = e
 	}
+	r.LastGreen = cmp.Or(later.LastGreen, r.LastGreen)
 	r.Done, r.Searched = later.Done, append(r.Searched, later.Searched...)
 }

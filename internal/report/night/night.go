@@ -65,9 +65,14 @@ type Subjects interface {
 	Load(path, to string) (*File, error)
 	// Conclude saves the failures in dir that only the sum of the journals shows.
 	Conclude(journals []string, dir string) error
-	// Replay replays the files, and the regression tests that are known. blames has, by path, the edits that
-	// the shards have blamed, which it need not look for again.
-	Replay(paths []string, blames map[string]*finding.Blame) (*ci.Report, cli.Outcome)
+	// Replay replays the files, and the regression tests that are known.
+	Replay(paths []string, blames Blames) (*ci.Report, cli.Outcome)
+}
+
+// Blames is what a replay needs to find the edits that cause its failures.
+type Blames struct {
+	ByPath    map[string]*finding.Blame // the results of the shards, which it need not look for again
+	LastGreen string                    // the commit of the last green night, if that is known
 }
 
 type merge struct {
@@ -110,6 +115,9 @@ func Merge(c Config, subjects Subjects, report *ci.Report) (cli.Outcome, error) 
 	m.groupChanges()
 	m.sortFiles()
 	report.Night = m.overview()
+	if m.next.LastGreen = m.past.LastGreen; report.Night.Outcome == cli.Holds {
+		m.next.LastGreen = m.Commit
+	}
 	return report.Night.Outcome, m.write()
 }
 

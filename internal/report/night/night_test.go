@@ -34,7 +34,7 @@ func (fake) Load(path, _ string) (*File, error) {
 	return &File{Text: text}, err
 }
 
-func (states fake) Replay(paths []string, blames map[string]*finding.Blame) (*ci.Report, cli.Outcome) {
+func (states fake) Replay(paths []string, blames Blames) (*ci.Report, cli.Outcome) {
 	r := new(ci.Report)
 	for _, path := range paths {
 		text, _ := readText(path)
@@ -44,7 +44,7 @@ func (states fake) Replay(paths []string, blames map[string]*finding.Blame) (*ci
 			return new(ci.Report), cli.InternalError
 		} else if f.State == "" {
 			f.State, f.Fails = finding.New, true
-			f.Blame = cmp.Or(blames[path], blameOf(cause+".go"))
+			f.Blame = cmp.Or(blames.ByPath[path], blameOf(cause+".go"))
 		}
 		c := ci.Case{File: path}
 		c.SetFinding(f)

@@ -97,7 +97,7 @@ func (c *Files) writeAll(r *ci.Report) error {
 		}
 	}
 	for _, f := range c.formats() {
-		write(Output{"--" + f.flag, f.path, f.kind}, func() string { return f.render(redact.Value(r)) })
+		write(Output{"--" + f.flag, f.path, f.kind}, func() string { return f.render(redact.Value(r.WithoutRepeats())) })
 	}
 	write(Output{Flag: "the partial report", Path: c.Part}, func() string {
 		text, err := json.Marshal(redact.Value(r))
@@ -106,7 +106,9 @@ func (c *Files) writeAll(r *ci.Report) error {
 	})
 	write(Output{"--html", c.HTML, Page}, func() string {
 		var b strings.Builder
-		cases := page.Cases{Report: r, Rules: slices.Concat(c.Rules, r.Rules), History: c.History, Earlier: c.Earlier}
+		cases := page.Cases{
+			Report: r.WithoutRepeats(), Rules: slices.Concat(c.Rules, r.Rules), History: c.History, Earlier: c.Earlier,
+		}
 		errs = append(errs, page.WriteCases(&b, redact.Value(&cases)))
 		return b.String()
 	})

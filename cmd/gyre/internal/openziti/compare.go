@@ -158,7 +158,7 @@ func (f *compareFlags) compare(ctx context.Context, cmd *cobra.Command, progress
 		return c, err
 	}
 	if cmd.Flags().Changed("seed") {
-		return c, f.showPair(ctx, c, cases)
+		return c, f.showPair(ctx, c, cases, progress)
 	}
 	if err := f.compareSides(ctx, cmd, c, cases, progress); err != nil {
 		return nil, err
@@ -189,6 +189,9 @@ func (f *compareFlags) compareSides(
 	setCommands(c.Rows, flags...)
 	for i, w := range c.Worse {
 		c.Worse[i].Command = pairCommand(w.Scenario, w.Seed, flags)
+	}
+	if run, check, ok := c.FirstBroken(); ok && c.base != nil {
+		c.Blame = c.base.Blame(ctx, c.algorithm, run, check, c.harmed(run, check), progress)
 	}
 	return nil
 }
@@ -311,7 +314,7 @@ func (f *compareFlags) chooseSides(ctx context.Context, cmd *cobra.Command, c *c
 		return cli.Usage("--base compares one algorithm with its edited self: name only one, and omit --set")
 	}
 	c.before, c.algorithm = judge.InProcess(chosen[0], play.Run), chosen[1]
-	c.Old, c.New = fullName(chosen[0]), fullName(chosen[1])
+	c.old, c.Old, c.New = chosen[0], fullName(chosen[0]), fullName(chosen[1])
 	c.set = f.set
 	if c.set != nil {
 		c.New += " with " + strings.Join(c.set, ", ")
@@ -359,7 +362,9 @@ func (c *comparison) nameRevisions(old model.Algorithm) {
 }
 
 // showPair runs the one scenario among the cases with the seed of --seed.
-func (f *compareFlags) showPair(ctx context.Context, c *comparison, cases []compare.Case) (err error) {
+func (f *compareFlags) showPair(
+	ctx context.Context, c *comparison, cases []compare.Case, progress func(string),
+) (err error) {
 	if cases[0].Name != cases[1].Name {
 		return cli.Usage("--seed shows one pair of runs: name one scenario, and not a directory")
 	}
@@ -377,6 +382,7 @@ func (f *compareFlags) showPair(ctx context.Context, c *comparison, cases []comp
 	case c.Pair.IsWorse():
 		c.Outcome = cli.Violated
 	}
+	c.explainPair(ctx, progress)
 	return nil
 }
 

@@ -12,6 +12,7 @@ import (
 	"gyre/cmd/gyre/internal/command"
 	"gyre/internal/campaign/reach"
 	"gyre/internal/cli"
+	"gyre/internal/finding"
 	"gyre/internal/gitbase"
 	"gyre/internal/report/reportfile"
 	"gyre/internal/ziti/campaign/compare"
@@ -41,11 +42,17 @@ type comparison struct {
 	// Reach says which changed statements the runs have executed. It is measured only if no run differs.
 	Reach *reach.Report `json:"reach,omitempty"`
 
+	// Blame has the hunks that break the quickest of the runs that got worse. Event is where the runs of Pair part,
+	// unless Blame has that.
+	Blame *finding.Blame `json:"blame,omitempty"`
+	Event *finding.Event `json:"event,omitempty"`
+
 	Advice string `json:"advice,omitempty"`
 	// Also is the comparison of the same edit in another algorithm. Its outcome is no worse than that of this one.
 	Also *comparison `json:"also,omitempty"`
 
 	before    compare.Side
+	old       model.Algorithm // of the old side, unless the sides are two revisions
 	algorithm model.Algorithm // of the new side
 	set       []string        // settings of the new side
 	base      *guilty.Base    // nil unless the sides are two revisions
@@ -77,8 +84,10 @@ func (c *comparison) render(color bool) (text, markdown string) {
 		text = "\n" + c.Pair.Case.String() + "\n" + c.Pair.String()
 		markdown = "```text" + text + "```\n"
 	}
-	if c.Advice != "" {
-		text, markdown = text+"\n"+c.Advice, markdown+"\n```text\n"+c.Advice+"```\n"
+	for _, paragraph := range []string{c.cause(), c.Advice} {
+		if paragraph != "" {
+			text, markdown = text+"\n"+paragraph, markdown+"\n```text\n"+paragraph+"```\n"
+		}
 	}
 	heading := "old: " + c.Old + "; new: " + c.New
 	text, markdown = cli.Hang(heading, cli.PageWidth, 2)+text, heading+"\n\n"+markdown

@@ -104,11 +104,11 @@ func RegressionTests(dirs []string) []string {
 	})
 }
 
-// blamesFile tells the replay of a merge which edits the shards have blamed for each file.
+// blamesFile tells the replay of a merge what is known about the edits that cause its failures.
 const blamesFile = "shard-blames.json"
 
-// SaveBlames leaves blames, whose keys are paths, for a replay that has dir among its known directories.
-func SaveBlames(dir string, blames map[string]*finding.Blame) error {
+// SaveBlames leaves blames for a replay that has dir among its known directories.
+func SaveBlames(dir string, blames night.Blames) error {
 	text, err := json.Marshal(blames)
 	if err != nil {
 		return err
@@ -116,17 +116,24 @@ func SaveBlames(dir string, blames map[string]*finding.Blame) error {
 	return os.WriteFile(filepath.Join(dir, blamesFile), text, 0o666)
 }
 
-// restoreBlames gives the failures what SaveBlames has left in dirs, and returns those that still need an experiment.
-func restoreBlames(failures []*explanation.Failure, dirs []string) (rest []*explanation.Failure) {
-	var blames map[string]*finding.Blame
+type savedBlames struct{ night.Blames }
+
+// readBlames returns what SaveBlames has left in dirs.
+func readBlames(dirs []string) (saved savedBlames) {
 	for _, dir := range dirs {
 		if text, err := textfile.Read(filepath.Join(dir, blamesFile), finding.MaxFileSize); err == nil {
-			_ = json.Unmarshal([]byte(text), &blames) // The experiment finds whatever is missing.
+			_ = json.Unmarshal([]byte(text), &saved.Blames) // The experiment finds whatever is missing.
 		}
 	}
+	return saved
+}
+
+// restore gives the failures their saved results, and returns those that still need an experiment. A shard does not
+// know the last green night, with which an experiment may succeed where its own has not.
+func (s savedBlames) restore(failures []*explanation.Failure) (rest []*explanation.Failure) {
 	for _, f := range failures {
-		f.Blame = blames[f.File]
-		if f.Blame == nil {
+		f.Blame = s.ByPath[f.File]
+		if f.Blame == nil || s.LastGreen != "" && !f.Blame.IsKnown() && !f.Blame.Old {
 			rest = append(rest, f)
 		}
 	}

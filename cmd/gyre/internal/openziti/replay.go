@@ -67,9 +67,12 @@ func (f *Replay) Run(cmd *cobra.Command, args []string) error {
 		})
 	}
 	summary, err := replay.All(cmd.Context(), files, options)
-	if err == nil && len(f.Known) > 0 && !f.JSON { // It is a gate, such as the merge of a night's shards.
-		show := func(text string) { live.Show(func() string { return text }) }
-		guilty.Find(cmd.Context(), restoreBlames(summary.Failures(), f.Known), guilty.Options{Progress: show})
+	if err == nil {
+		earlier := readBlames(f.Known)
+		guilty.Find(cmd.Context(), earlier.restore(summary.Failures()), guilty.Options{
+			LastGreen: earlier.LastGreen, Progress: func(text string) { live.Show(func() string { return text }) },
+		})
+		summary.SetBlames()
 	}
 	live.Clear()
 	if err != nil {

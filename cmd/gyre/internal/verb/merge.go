@@ -159,7 +159,7 @@ func (nightSubjects) Load(path, to string) (*night.File, error) {
 	return f, err
 }
 
-func (n nightSubjects) Replay(paths []string, blames map[string]*finding.Blame) (*ci.Report, cli.Outcome) {
+func (n nightSubjects) Replay(paths []string, blames night.Blames) (*ci.Report, cli.Outcome) {
 	paths = append(paths, openziti.RegressionTests(n.known)...)
 	if len(paths) == 0 {
 		return new(ci.Report), cli.Holds
@@ -173,7 +173,7 @@ func (n nightSubjects) Replay(paths []string, blames map[string]*finding.Blame) 
 
 // replayInChild runs gyre replay in a process of its own, whose crash does not cost the reports.
 func (n nightSubjects) replayInChild(
-	paths []string, blames map[string]*finding.Blame,
+	paths []string, blames night.Blames,
 ) (*ci.Report, cli.Outcome, error) {
 	temp, err := os.MkdirTemp("", "gyre")
 	if err != nil {

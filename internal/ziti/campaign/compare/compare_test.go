@@ -119,7 +119,7 @@ func TestEachWorseScenarioIsListedOnceBelowOneRowOverAllPairs(t *testing.T) {
 		row := r.Rows[len(r.Rows)-1]
 		check.Equal(t, name, fmt.Sprint(row.Verdict, " ", row.Better, row.Worse, " of ", row.Runs), "broken "+c.row)
 		check.Equal(t, name+": rows of reachable", strings.Count(verdicts(r.Rows), "reachable"), 1)
-		check.Equal(t, name+": mixed", strings.HasPrefix(r.conclusion(), "mixed"), row.Better > 0)
+		check.Equal(t, name+": worse", strings.HasPrefix(r.conclusion(), "worse"), row.Verdict == Broken)
 		for n := 100; len(c.worse) < row.Worse; n++ {
 			c.worse = append(c.worse, n)
 		}

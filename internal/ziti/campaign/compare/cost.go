@@ -35,7 +35,7 @@ var costs = []Cost{
 	{Name: churn, Title: "rows added or deleted"},
 	{Name: "missing-ms", Title: "time without terminator", Slack: 500,
 		Span: func(r *gauge.Reading) gauge.Span { return r.Missing }},
-	{Name: "outage-ms", Title: "time without service", Slack: 500,
+	{Name: "outage-ms", Title: "time of a lost service", Slack: 500,
 		Span: func(r *gauge.Reading) gauge.Span { return r.Dark }},
 	{Name: "orphan-ms", Title: "time with an orphan", Slack: 500,
 		Span: func(r *gauge.Reading) gauge.Span { return r.Orphan }},

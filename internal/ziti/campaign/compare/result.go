@@ -49,9 +49,9 @@ func (r *Row) setExample(p *Pair) {
 	r.Example, r.Scenario, r.Seed = p, p.Case.Name, p.Case.Seed.String()
 }
 
-// SortRows puts what has got worse last, where a terminal keeps it in view.
+// SortRows puts what has got worse first.
 func SortRows(rows []Row) {
-	order := []Verdict{Cured, Saves, Unclear, Costs, Broken}
+	order := []Verdict{Broken, Costs, Unclear, Cured, Saves}
 	slices.SortStableFunc(rows, func(a, b Row) int {
 		return slices.Index(order, a.Verdict) - slices.Index(order, b.Verdict)
 	})
@@ -78,8 +78,6 @@ type Result struct {
 	Unresolved bool `json:"unresolved"`
 	// Untested has the costs and the cures that the budget has not allowed to test in some single scenario.
 	Untested []string `json:"untested,omitempty"`
-
-	isMixed bool // a check that is broken in some scenarios is cured in others
 }
 
 func (r *Result) add(p *Pair) {
@@ -120,7 +118,7 @@ func (r *Result) mergeRows() {
 		case i < 0:
 			merged = append(merged, row)
 		case row.Verdict == Cured:
-			merged[i].Note, r.isMixed = "It is cured in other scenarios, such as "+row.Scenario+".", true
+			merged[i].Note = "It is cured in other scenarios, such as " + row.Scenario + "."
 		case row.Verdict == Unclear && row.isWorse && merged[i].Verdict != Broken:
 			merged[i].Note = strings.TrimSpace(merged[i].Note + " It may be worse in " + row.Scenario + ". " + row.Note)
 		}

@@ -105,8 +105,6 @@ func (r *Result) conclusion() string {
 	counts := fmt.Sprintf("%d broken, %d cured, %s higher, %d lower; no other clear difference",
 		len(r.With(Broken)), cured, cli.Plural(costs, "cost"), saves)
 	switch outcome := r.Outcome(); {
-	case outcome == cli.Violated && (cured > 0 || r.isMixed):
-		return "mixed: " + counts
 	case outcome == cli.Violated:
 		return "worse: " + counts
 	case r.Unresolved:
@@ -127,7 +125,7 @@ func (r *Result) conclusion() string {
 func fold(all []Row) (rows []Row, sentence string) {
 	const screen, fewestImprovements = 8, 3
 	improvements := 0
-	for _, r := range all { // They come first.
+	for _, r := range all { // They come last.
 		if r.Verdict == Cured || r.Verdict == Saves {
 			improvements++
 		}
@@ -137,11 +135,12 @@ func fold(all []Row) (rows []Row, sentence string) {
 		return all, ""
 	}
 	var parts []string
-	for _, r := range all[kept:improvements] {
+	end := len(all) - improvements + kept
+	for _, r := range all[end:] {
 		parts = append(parts, title(r.Measure))
 	}
 	sentence = "Also better: " + strings.Join(parts, ", ") + "."
-	return slices.Concat(all[:kept], all[improvements:]), cli.Hang(sentence, cli.PageWidth, 2)
+	return all[:end], cli.Hang(sentence, cli.PageWidth, 2)
 }
 
 func (w *Worse) heading() string {
@@ -211,8 +210,16 @@ func (r *Result) Markdown() string {
 }
 
 // IsWorse reports whether the new side fails a check that the old side passes.
-func (p *Pair) IsWorse() bool {
-	return slices.ContainsFunc(slices.Collect(maps.Keys(p.New.Failures)), p.Old.Passes)
+func (p *Pair) IsWorse() bool { return p.Broken() != "" }
+
+// Broken returns the first check that the new side fails and the old side passes, or "".
+func (p *Pair) Broken() string {
+	for _, check := range failedChecks(p) {
+		if p.New.Fails(check) && p.Old.Passes(check) {
+			return check
+		}
+	}
+	return ""
 }
 
 // String renders the two runs side by side, and says how each has failed.

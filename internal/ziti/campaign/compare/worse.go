@@ -1,6 +1,7 @@
 package compare
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -21,7 +22,18 @@ type Worse struct {
 	Command  string   `json:"command"` // shows the example; the caller sets it
 
 	example *Pair
-	rank    int // of the measure that the example shows
+	measure string // that the example shows
+	rank    int    // of that measure
+}
+
+// FirstBroken returns the shortest run that fails a check only on the new side, among the scenarios that got worse.
+func (r *Result) FirstBroken() (c Case, check string, ok bool) {
+	broken := slices.DeleteFunc(slices.Clone(r.Worse), func(w Worse) bool { return CostNamed(w.measure) != nil })
+	if len(broken) == 0 {
+		return c, "", false
+	}
+	w := slices.MinFunc(broken, func(a, b Worse) int { return cmp.Compare(a.example.New.Work, b.example.New.Work) })
+	return w.example.Case, w.measure, true
 }
 
 // mostShown is the number of worse scenarios that a terminal shows, and whose failures are attributed.
@@ -34,7 +46,7 @@ func (r *Result) addWorse(cl claim, pairs []*Pair) {
 	w := Worse{
 		Scenario: row.Scenario, Seed: row.Seed, Cause: row.Example.New.Failures[cl.measure],
 		Evidence: fmt.Sprintf("worse with %d of %d seeds", row.Worse, row.Runs),
-		example:  row.Example, rank: verdict.About(cl.measure).Rank,
+		example:  row.Example, measure: cl.measure, rank: verdict.About(cl.measure).Rank,
 	}
 	if row.Runs == 1 {
 		w.Evidence = "worse with its one seed"

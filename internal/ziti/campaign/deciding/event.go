@@ -35,16 +35,29 @@ func ForBugs(failed *play.Outcome, about verdict.Subject, bugs ...string) *findi
 	if err != nil || fixed.Switches() == on || failed.Fault != nil {
 		return nil
 	}
+	return Between(failed, failed.As(fixed, play.Supposed{}), about, "With the fix")
+}
+
+// Between returns the first event in which a run differs from one of another algorithm, or nil. If the two differ only
+// in switches, its line is the one at which the model asks for those. inOther introduces what the other run does.
+func Between(run, other *play.Outcome, about verdict.Subject, inOther string) *finding.Event {
+	var switches model.Switches
+	if a, b := run.Algorithm, other.Algorithm; a.Release == b.Release {
+		switches = a.Switches().Minus(b.Switches()).Union(b.Switches().Minus(a.Switches()))
+	}
 	steps := func(o *play.Outcome) []Step {
 		log := &Log{About: about, switches: switches}
 		play.Watch(o, func(*model.Config) sim.Observer[model.Msg] { return log }, log.IsFull)
 		return log.Steps()
 	}
-	d := firstDifference(steps(failed), steps(failed.As(fixed, play.Supposed{})))
-	if d == nil {
+	switch d := firstDifference(steps(run), steps(other)); {
+	case d == nil:
 		return nil
+	case switches.Empty():
+		return d.event(inOther, d.places(func(p Place) Place { return p })[0])
+	default:
+		return d.event(inOther, d.askedAt())
 	}
-	return d.event("With the fix", d.askedAt())
 }
 
 // ForEdit returns the event at which an edit of the model decides a run, given the steps with and without it. Its line
@@ -55,21 +68,12 @@ func ForEdit(with, without []Step, hunks []finding.Hunk, locate func(Place) Plac
 	if d == nil {
 		return nil
 	}
-	var places []Place
-	for _, a := range d.added {
-		places = append(places, a.deciding()...)
-	}
-	for _, a := range d.lost {
-		for _, p := range a.deciding() {
-			places = append(places, locate(p))
-		}
-	}
+	places := d.places(locate)
 	isEdited := func(p Place) bool {
 		return slices.ContainsFunc(hunks, func(h finding.Hunk) bool {
 			return strings.HasSuffix(h.File, p.File) && strings.HasSuffix("."+h.Function, "."+p.Function)
 		})
 	}
-	places = append(places, Place{})
 	return d.event("Without the edit", places[max(0, slices.IndexFunc(places, isEdited))])
 }
 
@@ -219,6 +223,19 @@ func (d *difference) step() *Step {
 		return d.other
 	}
 	return cmp.Or(d.failing, d.other)
+}
+
+// places returns the frames of the actions that differ, followed by a zero place. locate is as in ForEdit.
+func (d *difference) places(locate func(Place) Place) (places []Place) {
+	for _, a := range d.added {
+		places = append(places, a.deciding()...)
+	}
+	for _, a := range d.lost {
+		for _, p := range a.deciding() {
+			places = append(places, locate(p))
+		}
+	}
+	return append(places, Place{})
 }
 
 // askedAt returns the place at which the model has last asked for the switch before the runs parted.

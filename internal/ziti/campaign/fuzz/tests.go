@@ -82,7 +82,8 @@ func (r *Result) failures() iter.Seq2[string, *explanation.Failure] {
 	}
 }
 
-// FindGuiltyHunks adds to the failures of a campaign that has ended which hunks of a change cause them.
+// FindGuiltyHunks adds to the failures of a campaign that has ended which hunks of a change cause them, and which of
+// them are reported as one.
 func (r *Result) FindGuiltyHunks(ctx context.Context, o guilty.Options) {
 	var all []*explanation.Failure
 	byFinding := map[string][]*explanation.Failure{}
@@ -90,17 +91,18 @@ func (r *Result) FindGuiltyHunks(ctx context.Context, o guilty.Options) {
 		all, byFinding[id] = append(all, f), append(byFinding[id], f)
 	}
 	guilty.Find(ctx, all, o)
+	sameAs := explanation.Repeats(byFinding)
 	for i := range r.Verdict.Findings {
 		state := &r.Verdict.Findings[i]
 		var results []finding.NamedBlame
 		for _, f := range byFinding[state.ID] {
 			results = append(results, finding.NamedBlame{Name: cmp.Or(f.File, f.Sign), Blame: f.Blame})
 		}
-		state.Blame = finding.JoinBlames(results)
+		state.Blame, state.SameAs = finding.JoinBlames(results), sameAs[state.ID]
 	}
 	for _, test := range r.Tests {
 		if test.Failure != nil {
-			test.Finding.Blame = test.Failure.Blame
+			test.Finding.Blame, test.Finding.SameAs = test.Failure.Blame, sameAs[test.Finding.ID]
 		}
 	}
 }

@@ -7,10 +7,13 @@ import (
 	"slices"
 	"sync"
 
+	"gyre/checker/verdict"
 	"gyre/internal/campaign/blame"
+	"gyre/internal/finding"
 	"gyre/internal/gitbase"
 	"gyre/internal/ziti/campaign/checkout"
 	"gyre/internal/ziti/campaign/compare"
+	"gyre/internal/ziti/campaign/explanation"
 	"gyre/internal/ziti/campaign/probe"
 	"gyre/model"
 )
@@ -21,7 +24,9 @@ type Base struct {
 	Commit string
 	Files  []string // of the model that the change touches, relative to the top of the checkout
 
+	base    *gitbase.Base
 	change  *gitbase.Change
+	subset  *gitbase.Subset // of program; nil if that has the old probe too
 	builder builder
 	once    sync.Once
 	program program
@@ -34,7 +39,7 @@ func OpenBase(ctx context.Context, base *gitbase.Base) (*Base, error) {
 	if err != nil {
 		return nil, err
 	}
-	b := &Base{Commit: base.Commit, builder: builder{root: root, programs: map[*gitbase.Subset]program{}}}
+	b := &Base{Commit: base.Commit, base: base, builder: builder{root: root, programs: map[*gitbase.Subset]program{}}}
 	if b.change, err = base.Change(ctx); err != nil {
 		return nil, err
 	}
@@ -55,10 +60,10 @@ func (b *Base) Close() { b.builder.close() }
 // build reverts only the model, so that both sides are measured by the same code. If that code needs the new model, it
 // reverts the whole change.
 func (b *Base) build(ctx context.Context) {
-	b.program = b.builder.programOf(ctx, &gitbase.Subset{
-		Change: b.change, Has: func(h *gitbase.Hunk) bool { return !b.isOfModel(h.File) },
-	})
+	b.subset = &gitbase.Subset{Change: b.change, Has: func(h *gitbase.Hunk) bool { return !b.isOfModel(h.File) }}
+	b.program = b.builder.programOf(ctx, b.subset)
 	if b.program.err != nil {
+		b.subset = nil
 		b.program = b.builder.programOf(ctx, &gitbase.Subset{
 			Change: b.change, Has: func(*gitbase.Hunk) bool { return false },
 		})
@@ -103,4 +108,31 @@ func (b *Base) Side(a model.Algorithm) compare.Side {
 
 func (b *Base) failed(err error) error {
 	return fmt.Errorf("the model of %.8s cannot be run: %w", b.Commit, err)
+}
+
+// Blame returns the hunks of the change for which a run fails a check. about is the terminator that is harmed.
+func (b *Base) Blame(
+	ctx context.Context, a model.Algorithm, c compare.Case, check string, about verdict.Subject, progress func(string),
+) *finding.Blame {
+	p, err := c.Plan()
+	if err != nil {
+		return &finding.Blame{Inconclusive: err.Error()}
+	}
+	f := &failure{
+		Failure:   &explanation.Failure{Algorithm: a.Name, Version: a.Version, Sign: check, Limits: c.Limits, Plan: p},
+		described: probe.Failure{Algorithm: a.Name, Scenario: p.String(), About: about}, compared: &c,
+	}
+	find(ctx, []*failure{f}, Options{Base: b.base, Progress: progress})
+	return f.Blame
+}
+
+// Event returns the event in which a run of the working tree first differs from that of the base, or nil.
+func (b *Base) Event(ctx context.Context, a model.Algorithm, c compare.Case, about verdict.Subject) *finding.Event {
+	b.once.Do(func() { b.build(ctx) })
+	if b.subset == nil {
+		return nil
+	}
+	now := b.builder.programOf(ctx, &gitbase.Subset{Change: b.change, Has: func(*gitbase.Hunk) bool { return true }})
+	run := probe.Failure{Algorithm: a.Name, Scenario: c.String(), About: about}
+	return b.builder.eventOfEdit(ctx, run, now, b.subset, nil)
 }

@@ -18,6 +18,7 @@ import (
 	"gyre/internal/gitbase"
 	"gyre/internal/gocmd"
 	"gyre/internal/ziti/campaign/checkout"
+	"gyre/internal/ziti/campaign/compare"
 	"gyre/internal/ziti/campaign/deciding"
 	"gyre/internal/ziti/campaign/explanation"
 	"gyre/internal/ziti/campaign/judge"
@@ -99,6 +100,8 @@ type failure struct {
 	*explanation.Failure
 	builder   *builder
 	described probe.Failure // zero until the first build
+	// compared, unless it is nil, is the run that fails. It is then judged as in a comparison.
+	compared *compare.Case
 }
 
 // Name implements blame.Case.
@@ -130,8 +133,25 @@ func (v *version) Work() time.Duration { return time.Duration(v.runs) * 20 * tim
 
 func (v *version) count(ctx context.Context, runs ...probe.Run) (rerun.Tally, error) {
 	v.runs += len(runs)
+	if v.compared != nil {
+		return v.countCompared(ctx, runs)
+	}
 	reply, err := v.program.ask(ctx, probe.Request{Failure: v.described, Runs: runs})
 	return reply.Outcomes, err
+}
+
+func (v *version) countCompared(ctx context.Context, runs []probe.Run) (tally rerun.Tally, err error) {
+	request := probe.Request{Failure: v.described, Version: v.Version}
+	for _, run := range runs {
+		c := *v.compared
+		c.Seed = run.Seed
+		request.Cases = append(request.Cases, c)
+	}
+	reply, err := v.program.ask(ctx, request)
+	for _, o := range reply.Observations {
+		tally[probe.OutcomeOf(o.Fails(v.Sign), o.Passes(v.Sign))]++
+	}
+	return tally, err
 }
 
 // Replay implements rerun.Version.
@@ -165,14 +185,22 @@ func (v *version) Sample(ctx context.Context, from, to int) (rerun.Tally, error)
 func (f *failure) FirstDifference(
 	ctx context.Context, with, without *gitbase.Subset, hunks []finding.Hunk,
 ) *finding.Event {
-	request := probe.Request{Failure: f.described, Steps: true}
-	failing, err := f.builder.programOf(ctx, with).ask(ctx, request)
-	passing, otherErr := f.builder.programOf(ctx, without).ask(ctx, request)
-	if err != nil || otherErr != nil { // The hunks are known, and say the most.
+	return f.builder.eventOfEdit(ctx, f.described, f.builder.programOf(ctx, with), without, hunks)
+}
+
+// eventOfEdit returns the event in which the run of a failure in a program first differs from that in a subset. It
+// returns nil if one of them cannot be run.
+func (b *builder) eventOfEdit(
+	ctx context.Context, f probe.Failure, with program, without *gitbase.Subset, hunks []finding.Hunk,
+) *finding.Event {
+	request := probe.Request{Failure: f, Steps: true}
+	failing, err := with.ask(ctx, request)
+	passing, otherErr := b.programOf(ctx, without).ask(ctx, request)
+	if err != nil || otherErr != nil {
 		return nil
 	}
 	return deciding.ForEdit(failing.Steps, passing.Steps, hunks, func(p deciding.Place) deciding.Place {
-		if line, text, isChanged := without.Line(filepath.Join(f.builder.root, p.File), p.Line); isChanged {
+		if line, text, isChanged := without.Line(filepath.Join(b.root, p.File), p.Line); isChanged {
 			p.Line, p.Code = line, strings.TrimSpace(text)
 		}
 		return p

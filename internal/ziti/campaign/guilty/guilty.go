@@ -40,6 +40,14 @@ type Options struct {
 
 // Find sets the Blame of those failures that a change of the model may have caused.
 func Find(ctx context.Context, failures []*explanation.Failure, o Options) {
+	cases := make([]*failure, len(failures))
+	for i, f := range failures {
+		cases[i] = &failure{Failure: f}
+	}
+	find(ctx, cases, o)
+}
+
+func find(ctx context.Context, failures []*failure, o Options) {
 	root, err := checkout.Root()
 	b := &builder{root: root, programs: map[*gitbase.Subset]program{}}
 	defer b.close()
@@ -66,11 +74,10 @@ func Find(ctx context.Context, failures []*explanation.Failure, o Options) {
 		e.Dir = root
 	}
 	// The smallest scenarios come first. They take the least time, and their hunks are tried first for the others.
-	failures = slices.Clone(failures)
-	slices.SortStableFunc(failures, func(a, b *explanation.Failure) int { return len(a.Plan.Steps) - len(b.Plan.Steps) })
+	slices.SortStableFunc(failures, func(a, b *failure) int { return len(a.Plan.Steps) - len(b.Plan.Steps) })
 	findings := make([]finding.Finding, len(failures))
 	for i, f := range failures {
-		findings[i] = finding.Finding{ID: strconv.Itoa(i), Fails: o.Base != nil || isUnexpected(f)}
+		findings[i] = finding.Finding{ID: strconv.Itoa(i), Fails: o.Base != nil || isUnexpected(f.Failure)}
 	}
 	e.CasesOf = func(f *finding.Finding) []blame.Case {
 		if o.Begin != nil {
@@ -78,7 +85,8 @@ func Find(ctx context.Context, failures []*explanation.Failure, o Options) {
 			o.Begin = nil
 		}
 		i, _ := strconv.Atoi(f.ID) // See above.
-		return []blame.Case{&failure{builder: b, Failure: failures[i]}}
+		failures[i].builder = b
+		return []blame.Case{failures[i]}
 	}
 	e.Run(ctx, findings)
 	for i, f := range failures {

@@ -129,7 +129,7 @@ func (f *Failure) run(p *plan.Plan, a model.Algorithm, run Run) (rerun.Outcome, 
 			e.Limits = regression.ForOneRun(f.Limits)
 		}
 		r, err := regression.Check(e, play.Run)
-		return outcomeOf(r.Sign == f.Sign, r.Sign == "" && r.Doubt == ""), err
+		return OutcomeOf(r.Sign == f.Sign, r.Sign == "" && r.Doubt == ""), err
 	}
 	if run.Retime {
 		retime(p)
@@ -140,7 +140,7 @@ func (f *Failure) run(p *plan.Plan, a model.Algorithm, run Run) (rerun.Outcome, 
 	} else if err != nil {
 		return rerun.Unresolved, err
 	}
-	return outcomeOf(causeIn(d, f.Sign) == f.Cause, d.Outcome.Limit == nil && !d.Fails()), nil
+	return OutcomeOf(causeIn(d, f.Sign) == f.Cause, d.Outcome.Limit == nil && !d.Fails()), nil
 }
 
 func decide(p *plan.Plan, a model.Algorithm) (*judge.Decision, error) {
@@ -148,7 +148,8 @@ func decide(p *plan.Plan, a model.Algorithm) (*judge.Decision, error) {
 	return judge.Policy{Use: judge.Replay}.Judge(context.Background(), c)
 }
 
-func outcomeOf(fails, passes bool) rerun.Outcome {
+// OutcomeOf returns the outcome of a run, which may have neither failed nor passed.
+func OutcomeOf(fails, passes bool) rerun.Outcome {
 	switch {
 	case fails:
 		return rerun.Fail

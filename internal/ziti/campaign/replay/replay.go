@@ -78,6 +78,8 @@ type File struct {
 	Cause  string        `json:"cause,omitempty"`
 	Reason string        `json:"reason,omitempty"` // why it is known
 
+	Blame *finding.Blame `json:"blame,omitempty"` // of a regression test that fails
+
 	Rulings []string `json:"rulings,omitempty"` // name the rule for each violation in the own run of a regression test
 
 	Problem *campaign.Problem `json:"problem,omitempty"` // why the file fails the command, whatever its finding is

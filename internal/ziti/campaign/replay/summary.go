@@ -81,6 +81,26 @@ func (s *Summary) Failures() (all []*explanation.Failure) {
 	return all
 }
 
+// SetBlames copies the Blame of each of the Failures to its file and its finding. It also marks the findings that are
+// reported as one.
+func (s *Summary) SetBlames() {
+	byFinding := map[string][]*explanation.Failure{}
+	for _, r := range s.Files {
+		if r.Failure != nil && r.Finding.Fails {
+			byFinding[r.Finding.ID] = append(byFinding[r.Finding.ID], r.Failure)
+		}
+	}
+	sameAs := explanation.Repeats(byFinding)
+	for _, r := range s.Files {
+		if r.Failure != nil {
+			r.Blame, r.Finding.Blame, r.Finding.SameAs = r.Failure.Blame, r.Failure.Blame, sameAs[r.Finding.ID]
+		}
+	}
+	for i, f := range s.Verdict.Findings {
+		s.Verdict.Findings[i].SameAs = sameAs[f.ID]
+	}
+}
+
 // Print writes the table of results, the explanation of each file that has one, the number of files with each
 // status, the list of findings and the problems. Unless listAll is set, the table has only the files that need
 // attention. Regression tests that fail are described by cause, and are in the table and the list only if verbose is

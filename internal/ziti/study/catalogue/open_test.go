@@ -63,7 +63,7 @@ func TestDemonstrateRejectsAScenarioThatDoesNotShowTheBug(t *testing.T) {
 	for _, c := range []struct{ scenarioOf, fix, shows, want string }{
 		{"S33", "S09", "reachable", "violated, and violated with the fix"},
 		{"S33", "S33", "no-spin", "holds, and holds with the fix"},
-		{"S31", "S33", "outage-ms", "the time without service is"},
+		{"S31", "S33", "outage-ms", "the time of a lost service is"},
 		{"S33", "S33", "orphan-ms", "the time with an orphan is"},
 	} {
 		_, err := Demonstrate(&OpenBug{Name: c.fix, Scenario: find(t, c.scenarioOf).Scenario, Shows: c.shows})
