@@ -40,8 +40,8 @@ func (s *Shrinker) Shrink(ctx context.Context, p *plan.Plan, o shrink.Options) (
 		runOptions.Checks, runOptions.Observers = nil, nil
 		o.Options.Checks, o.OnlyKeep, keeps = nil, ExcessOf(o.Bucket) != "", s.stillCounts(ctx, runOptions)
 	default:
-		hasSameCause, gainsNoBug := s.hasSameCause(ctx), s.gainsNoBug()
-		o.Options.Checks, keeps = nil, func(o *play.Outcome) bool { return hasSameCause(o) && gainsNoBug(o) }
+		o.Options.Checks, keeps = nil, s.hasSameCause(ctx)
+		return s.shrinkToOneBug(p, o, keeps)
 	}
 	further := o.Keep
 	o.Keep = func(out *play.Outcome) bool { return keeps(out) && (further == nil || further(out)) }
@@ -79,20 +79,6 @@ func (s *Shrinker) hasSameCause(ctx context.Context) func(*play.Outcome) bool {
 		}
 		isShared, err := s.Case.Base.Has(ctx, o, property)
 		return err == nil && isShared == isKnown
-	}
-}
-
-// gainsNoBug returns the condition that a run shows no documented bug that the last one to meet it has lacked. Such a
-// scenario would still fail once its own bug is fixed, and would tell two stories.
-func (s *Shrinker) gainsNoBug() func(*play.Outcome) bool {
-	var last *[]string
-	return func(o *play.Outcome) bool {
-		bugs := attribution.Bugs(o, s.Case.Run)
-		if last != nil && slices.ContainsFunc(bugs, func(bug string) bool { return !slices.Contains(*last, bug) }) {
-			return false
-		}
-		last = &bugs
-		return true
 	}
 }
 
