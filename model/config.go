@@ -48,6 +48,13 @@ type Config struct {
 	// ClosesExpiredLogins.
 	LoginsEnd bool
 
+	// Log, if not nil, is told of what real routers log and no effect of a step shows. Peer is the controller, and Kind
+	// says what has happened:
+	//   - a request: the registry hands it to a channel, which may have no connection
+	//   - NoteChannel: the channel is registered (Flags&On), or no longer
+	//   - CtrlAddresses: a list has arrived, and Code is OK if the router takes it
+	Log func(Msg)
+
 	switches Switches // see Switches
 	fixed    []Bug    // see HasFixed
 }

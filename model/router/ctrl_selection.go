@@ -3,6 +3,7 @@ package router
 import (
 	"slices"
 
+	"gyre/model"
 	"gyre/sim"
 )
 
@@ -27,12 +28,14 @@ const mapSlots = 8
 // channel away. OpenZiti copies the map for each change, and a copy has the order of the walk that made it.
 func (r *Router) register(ch *channel) {
 	ch.registered = true
+	r.log(ch.ctrl, model.Msg{Kind: model.NoteChannel, Flags: model.On})
 	r.copyMap()
 	r.mapEntries = append(r.mapEntries, uint8(ch.slot))
 }
 
 func (r *Router) unregister(ch *channel) {
 	ch.registered = false
+	r.log(ch.ctrl, model.Msg{Kind: model.NoteChannel})
 	r.copyMap()
 	r.mapEntries = slices.DeleteFunc(r.mapEntries, func(i uint8) bool { return i == uint8(ch.slot) })
 }

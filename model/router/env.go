@@ -75,7 +75,16 @@ func (e env) Send(ctrl sim.NodeID, m model.Msg) model.Code {
 	if e.r.gossip != nil && e.r.gossip.Request(&m) {
 		return model.OK
 	}
+	e.r.log(ctrl, m)
 	return e.r.send(ctrl, m)
+}
+
+// log passes m to Config.Log, as something that has happened on the channel to ctrl.
+func (r *Router) log(ctrl sim.NodeID, m model.Msg) {
+	if r.cfg.Log != nil {
+		m.Peer = ctrl
+		r.cfg.Log(m)
+	}
 }
 
 // NextReq implements hosting.Env.

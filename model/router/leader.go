@@ -19,6 +19,7 @@ func (r *Router) handleControllerList(from sim.NodeID, m *model.Msg) {
 	newer := r.listVersion == 0 || r.listVersion < version
 	// A release that does not track the leader takes a leader's list however old it is.
 	acceptsAnyAge := fromLeader && !r.profile.tracksLeader
+	heard := model.Msg{Kind: m.Kind, Flags: m.Flags, Index: version}
 	if newer || acceptsAnyAge {
 		list, _ := m.Body.(*model.NodeList)
 		if list == nil || len(list.Nodes) == 0 {
@@ -26,8 +27,9 @@ func (r *Router) handleControllerList(from sim.NodeID, m *model.Msg) {
 			return
 		}
 		r.setControllers(list.Nodes)
-		r.listVersion = version
+		r.listVersion, heard.Code = version, model.OK
 	}
+	r.log(from, heard)
 	if fromLeader && r.believesLeaderClaim(from, version, newer) {
 		r.updateLeader(from)
 	}

@@ -42,6 +42,7 @@ var callersBesidesTheEvaluator = map[string]string{
 	"internal/ziti/study/catalogue/catalogue.go: play.Run":      "compares a run with and without one documented bug",
 	"internal/ziti/clusterlog/reproduce/reproduce.go: play.Run": "compares a run with a real cluster",
 	"internal/ziti/upstream/calibrate/cluster.go: play.Run":     "compares a run with a real cluster",
+	"internal/ziti/upstream/processlog/observe.go: play.Run":    "compares a run with the logs of real processes",
 	"internal/ziti/upstream/realcode/world.go: play.Run":        "compares a run with the real code",
 }
 

@@ -12,7 +12,9 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/textfile"
 	"gyre/internal/ziti/upstream/calibrate"
+	"gyre/internal/ziti/upstream/processlog"
 	"gyre/model"
+	"gyre/scenarios/plan"
 )
 
 // timelinesMax bounds a file of timelines.
@@ -36,9 +38,11 @@ whether the two agree, where they first differ, or why they cannot be compared. 
 millisecond. Timelines that depend on scheduling, map order or jitter agree if their figures lie in the range of the
 model's runs with 100 seeds.
 
-With --scenario, FILE is a recording of a whole cluster: the event logs of its controllers, or a table of its
-terminators.
-Calibrate runs the given scenario with 20 seeds, and compares how often terminators were created and deleted.
+With --scenario, FILE is a recording of a whole cluster, and the scenario says what was done to it. For the event logs
+of its controllers, or a table of its terminators, calibrate compares how often terminators were created and deleted
+with runs of 20 seeds. For the process logs of its routers and controllers, it looks for each logged request, leader,
+index, validation and delete in runs of up to 200 seeds, and shows the first line that none explains. A directory may
+have both kinds of logs.
 
 Without FILE it uses the built-in timelines. docs/openziti/model.md#calibration describes both kinds of
 files and how to record them.
@@ -48,11 +52,11 @@ recording could not be read or replayed, 4 internal error, 130 interrupted.`,
 		Example: `  gyre calibrate
   gyre calibrate --brief
   gyre calibrate recorded.json --json
-  gyre calibrate events/ --scenario upgrade.txt -a ziti-2.1.0`,
+  gyre calibrate logs/ --scenario upgrade.txt -a ziti-2.1.0`,
 		Args: command.AtMostArgs(1, "one file"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if c.story != "" {
-				return c.compareCluster(cmd.OutOrStdout(), args)
+				return c.compareCluster(cmd, args)
 			}
 			if cmd.Flags().Changed("algorithm") {
 				return cli.Usage("--algorithm needs --scenario: each timeline names the code that it was recorded from")
@@ -69,7 +73,7 @@ recording could not be read or replayed, 4 internal error, 130 interrupted.`,
 	f.BoolVar(&c.Brief, "brief", false, "print only the totals")
 	f.StringVar(&c.story, "scenario", "", "the scenario that describes what happened to the cluster of FILE")
 	f.StringVarP(&c.algorithm, "algorithm", "a", model.Newest().Name, "what the cluster ran, for --scenario")
-	f.BoolVarP(&c.Verbose, "verbose", "v", false, "a line for each kind of event of each timeline")
+	f.BoolVarP(&c.Verbose, "verbose", "v", false, "a line for each kind of event, and every difference of process logs")
 	return cmd
 }
 
@@ -117,9 +121,9 @@ func (c *calibrateFlags) compareTimelines(cmd *cobra.Command, file *calibrate.Fi
 	return err
 }
 
-// compareCluster compares the terminator lifetimes in the recording of a real cluster with those in the model's
-// runs of the --scenario scenario. The outcome is a violation if they differ.
-func (c *calibrateFlags) compareCluster(w io.Writer, args []string) error {
+// compareCluster compares the recording of a real cluster with the model's runs of the --scenario scenario: the
+// lifetimes of its terminators, its process logs, or both. The outcome is a violation if they differ.
+func (c *calibrateFlags) compareCluster(cmd *cobra.Command, args []string) error {
 	if len(args) == 0 {
 		return cli.Usage("--scenario: name the recording, too (gyre calibrate events.log --scenario %s)", c.story)
 	}
@@ -130,8 +134,13 @@ func (c *calibrateFlags) compareCluster(w io.Writer, args []string) error {
 	if err != nil {
 		return cli.Exit(cli.BadUsage, err)
 	}
-	if len(lifetimes) == 0 {
-		return cli.Usage("%s has no terminators: give the event logs of the controllers, or a table of terminators", args[0])
+	logs, err := processlog.Read(args[0])
+	if err != nil {
+		return cli.Exit(cli.Inconclusive, err)
+	}
+	if len(lifetimes) == 0 && logs == nil {
+		return cli.Usage("%s has no terminators: give the event logs of the controllers, a table of terminators, or "+
+			"the process logs of routers and controllers", args[0])
 	}
 	scenario, err := loadScenario(c.story)
 	if err != nil {
@@ -141,13 +150,49 @@ func (c *calibrateFlags) compareCluster(w io.Writer, args []string) error {
 	if err != nil {
 		return err
 	}
-	comparison, err := calibrate.Compare(lifetimes, scenario, algorithm)
-	if err != nil {
-		return cli.Exit(cli.BadUsage, err)
+	sameLives, sameLogs := true, true
+	if len(lifetimes) > 0 {
+		sameLives, err = c.compareLives(cmd.OutOrStdout(), lifetimes, scenario, algorithm)
 	}
-	same, err := c.Fates(w, comparison)
-	if err == nil && !same {
+	if err == nil && logs != nil {
+		if len(lifetimes) > 0 && !c.JSON && !c.Brief {
+			fmt.Fprintln(cmd.OutOrStdout())
+		}
+		sameLogs, err = c.validateLogs(cmd, logs, scenario, algorithm)
+	}
+	if err == nil && (!sameLives || !sameLogs) {
 		err = cli.Exit(cli.Violated, nil)
 	}
 	return err
+}
+
+// compareLives prints how the lifetimes of real terminators compare with the model's, and reports whether they agree.
+func (c *calibrateFlags) compareLives(w io.Writer, lifetimes []calibrate.Life, scenario *plan.Plan,
+	algorithm model.Algorithm) (bool, error) {
+	comparison, err := calibrate.Compare(lifetimes, scenario, algorithm)
+	if err != nil {
+		return false, cli.Exit(cli.BadUsage, err)
+	}
+	return c.Fates(w, comparison)
+}
+
+// validateLogs prints how process logs compare with the model, and reports whether it explains them.
+func (c *calibrateFlags) validateLogs(cmd *cobra.Command, logs *processlog.Logs, scenario *plan.Plan,
+	algorithm model.Algorithm) (bool, error) {
+	result, err := processlog.Validate(logs, scenario, algorithm)
+	if err != nil {
+		return false, cli.Exit(cli.BadUsage, err)
+	}
+	switch w := cmd.OutOrStdout(); {
+	case c.JSON:
+		err = result.WriteJSON(w)
+	case c.Brief:
+		_, err = io.WriteString(w, result.Summary())
+	default:
+		_, err = io.WriteString(w, result.Text(c.Verbose))
+	}
+	for _, text := range result.Omissions() {
+		fmt.Fprintln(cmd.ErrOrStderr(), "gyre:", cli.Omit(cmd.Context(), "%s", text))
+	}
+	return len(result.Differences) == 0, err
 }

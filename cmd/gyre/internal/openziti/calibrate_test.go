@@ -101,6 +101,35 @@ func TestCalibrateDropsNothingThatItWasGiven(t *testing.T) {
 	}
 }
 
+func TestCalibrateValidatesProcessLogs(t *testing.T) {
+	longtest.BeforeMerge(t, "a difference needs 200 runs")
+	t.Parallel()
+	const logs = "../../../../examples/logs/processes/edits"
+	text, err := os.ReadFile("../../../../scenarios/calibration/edits.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	start, _, _ := strings.Cut(string(text), "1m25.9s")
+	for _, c := range []struct {
+		scenario, flag, out, err string
+		code                     int
+	}{
+		{string(text), "--brief", "the model explains them", "", command.ExitOK},
+		{start + "settle 1m\n", "--json", `{"schema":"gyre.calibrate.logs/1","differences":[]`, "settle longer",
+			command.ExitInconclusive},
+		{start + "settle 1m30s\n", "-v", "er1.log.gz:", "", command.ExitViolated},
+	} {
+		scenario := filepath.Join(t.TempDir(), "edits.txt")
+		if err := os.WriteFile(scenario, []byte(c.scenario), 0o666); err != nil {
+			t.Fatal(err)
+		}
+		stdout, stderr, code := cmdtest.Run(t, "calibrate", logs, "--scenario", scenario, c.flag)
+		if code != c.code || !strings.Contains(stdout, c.out) || !strings.Contains(stderr, c.err) {
+			t.Errorf("%s: exit %d, want %d\n%s%s", c.flag, code, c.code, stdout, stderr)
+		}
+	}
+}
+
 // TestCalibrateCluster compares recordings of real clusters with their stories, and one with the story of another.
 func TestCalibrateCluster(t *testing.T) {
 	longtest.AtNight(t, "it runs a long spin")

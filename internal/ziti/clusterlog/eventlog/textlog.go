@@ -272,8 +272,7 @@ func (s *textParser) terminatorEvents(line []byte) (events []Event) {
 	}
 
 	// Unless the router's built-in tunneler wrote the line, it does not say which program hosts the service.
-	inLine := func(part []byte) bool { return bytes.Contains(line, part) }
-	if e.Kind == TerminatorCreated && !slices.ContainsFunc(tunnelerMarkers, inLine) {
+	if e.Kind == TerminatorCreated && !fromTunneler(line) {
 		t.Host = AnyProgram
 	}
 	e.Entity, e.Terminator = Terminators, t
@@ -284,6 +283,11 @@ func (s *textParser) terminatorEvents(line []byte) (events []Event) {
 		}
 	}
 	return events
+}
+
+// fromTunneler reports whether the code for the terminators that a router hosts itself has written the line.
+func fromTunneler(line []byte) bool {
+	return slices.ContainsFunc(tunnelerMarkers, func(part []byte) bool { return bytes.Contains(line, part) })
 }
 
 // batchIDsOr returns the ids that line lists if it is about a batch of terminators, and otherwise just single.
