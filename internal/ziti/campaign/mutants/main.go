@@ -16,6 +16,9 @@
 // rapid the property test. -check search searches for three seconds, without the fixed scenarios. No check gets the
 // regression tests of the corpus. -run selects mutants, and -update records the results.
 //
+// -check blame commits each mutant in a clone of HEAD, below harmless commits. It counts those that a campaign reports
+// as one finding with the right commit and hunk, and fails if it names a wrong one.
+//
 // The drills and the other fixed scenarios catch all of the mutants that the campaign catches. It misses two, and so
 // does rapid. One is inspect-timeout-means-invalid, which deletes a terminator whose program answers a validation too
 // slowly. The other is batch-delete-stops-at-unknown, which only rare generated scenarios show; the corpus has one of
@@ -45,7 +48,7 @@ type options struct {
 
 func main() {
 	o := options{only: regexp.MustCompile("")}
-	flag.StringVar(&o.check, "check", "campaign", "what has to catch the mutants: campaign, search, seeds or rapid")
+	flag.StringVar(&o.check, "check", "campaign", "what has to catch the mutants: campaign, search, seeds, rapid or blame")
 	flag.TextVar(o.only, "run", o.only, "try only the mutants whose names match this `regexp`")
 	flag.BoolVar(&o.update, "update", false, "record the results in the files, and do not fail for survivors")
 	flag.BoolVar(&o.verbose, "v", false, "show what the command of each caught mutant prints")
@@ -62,8 +65,8 @@ func main() {
 // measure tries the mutants of the given files on the repository in the working directory.
 func measure(ctx context.Context, out io.Writer, o options, paths []string) error {
 	check, ok := checks[o.check]
-	if !ok {
-		return fmt.Errorf("there is no check %q: want campaign, search, seeds or rapid", o.check)
+	if !ok && o.check != "blame" {
+		return fmt.Errorf("there is no check %q: want campaign, search, seeds, rapid or blame", o.check)
 	}
 	sets, err := readSets(paths, o.only)
 	if err != nil {
@@ -77,6 +80,9 @@ func measure(ctx context.Context, out io.Writer, o options, paths []string) erro
 		return err
 	}
 	defer os.RemoveAll(t.scratch)
+	if o.check == "blame" {
+		return measureBlame(ctx, out, o, sets, t.scratch)
+	}
 	if err := t.prepare(ctx, sets); err != nil {
 		return err
 	}
