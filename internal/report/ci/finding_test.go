@@ -1,6 +1,8 @@
 package ci
 
 import (
+	"fmt"
+	"strings"
 	"testing"
 
 	"gyre/internal/finding"
@@ -53,5 +55,19 @@ func TestCasesAreSortedByStatusAndThenByRank(t *testing.T) {
 	}
 	if got != "1234" {
 		t.Errorf("the order is %s", got)
+	}
+}
+
+func TestFindingsWithOneCauseAreOneCase(t *testing.T) {
+	r := new(Report)
+	for _, f := range []finding.Finding{{ID: "a"}, {ID: "b", SameAs: "a"}, {ID: "c", SameAs: "of another shard"}} {
+		f.State, f.Fails = finding.New, true
+		c := Case{File: f.ID + ".trace"}
+		c.SetFinding(f)
+		r.Cases = append(r.Cases, c)
+	}
+	short := r.WithoutRepeats()
+	if len(short.Cases) != 2 || !strings.Contains(fmt.Sprint(short.Cases[0].More), "b.trace") || len(r.Cases) != 3 {
+		t.Errorf("got %+v", short.Cases)
 	}
 }

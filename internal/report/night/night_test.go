@@ -187,3 +187,31 @@ func TestProblemKeepsItsNameReasonAndRemedy(t *testing.T) {
 	c.SetProblem(campaign.Problem{Name: "restart", Detail: "reachable", Reason: "rates have fallen", Remedy: "Record them."})
 	check.Equal(t, "the note", describeProblem(c), "No verdict, because rates have fallen. Record them. (restart: reachable)")
 }
+
+// lastGreen records the commit that a replay is given.
+type lastGreen struct {
+	fake
+	commit *string
+}
+
+func (s lastGreen) Replay(paths []string, blames Blames) (*ci.Report, cli.Outcome) {
+	*s.commit = blames.LastGreen
+	return s.fake.Replay(paths, blames)
+}
+
+func TestReplayGetsTheCommitOfTheLastGreenNight(t *testing.T) {
+	earlier := ""
+	for day, c := range []struct {
+		state finding.State
+		want  string
+	}{{finding.Fixed, ""}, {finding.Fixed, "0"}, {finding.New, "1"}, {finding.New, "1"}} {
+		shard, out, got := t.TempDir(), t.TempDir(), "no replay"
+		write(t, shard+"/found/campaign.journal", "")
+		write(t, shard+"/found/0.bug", "a")
+		config := Config{Shards: []string{shard}, Earlier: earlier, Out: out, Commit: fmt.Sprint(day)}
+		_, err := Merge(config, lastGreen{fake{"a": c.state}, &got}, new(ci.Report))
+		check.Must(t, err)
+		check.Equal(t, fmt.Sprint("night ", day), got, c.want)
+		earlier = out
+	}
+}

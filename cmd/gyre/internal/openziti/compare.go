@@ -56,8 +56,8 @@ none of them, there is no verdict.
 
 An edit shifts schedules, so some runs always differ. A measure gets a row only if far more pairs of runs differ in one
 direction than in the other, in all scenarios together or with fresh seeds of one. The row counts all pairs, and its
-command shows one. Below the rows, each scenario that got worse appears once, with its cause. A long report is
-shortened; --json and --summary have all of it.
+command shows one. Below the rows, each scenario that got worse appears once, with its cause, and then the hunks
+that break a check. A long report is shortened; --json and --summary have all of it.
 
 Exit codes: 0 nothing is broken, whatever it costs; 1 something is broken; 2 bad usage; 3 no verdict; 130 interrupted.`,
 		Example: `  gyre compare

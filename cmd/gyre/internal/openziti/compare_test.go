@@ -29,10 +29,11 @@ func TestCompareFindsAFixAndItsLoss(t *testing.T) {
 		Rows []struct{ Verdict, Command string }
 	}
 	check.Must(t, json.Unmarshal([]byte(stdout), &result))
-	last := result.Rows[len(result.Rows)-1]
+	first := result.Rows[0]
 	check.Equal(t, "exit code", code, command.ExitViolated)
-	check.Equal(t, "last verdict", last.Verdict, "broken")
-	expectOutput(t, strings.Fields(last.Command)[1:], command.ExitViolated, "reachable passes fails")
+	check.Equal(t, "first verdict", first.Verdict, "broken")
+	expectOutput(t, strings.Fields(first.Command)[1:], command.ExitViolated, "reachable passes fails",
+		"In the old run, it is woken by a timer", "model/controller/fixes.go:")
 }
 
 func TestCompareTriesASettingOnTheNewSide(t *testing.T) {
@@ -96,7 +97,8 @@ func TestEditIsComparedWithHEAD(t *testing.T) {
 	t.Setenv("GYRE_BASE", "")
 	const scenario = "S33-allowed-too-late"
 	expectOutput(t, []string{"compare", scenario}, command.ExitViolated, "broken reachable 0 64",
-		"1 scenario got worse", "the fix of S33 removes that")
+		"1 scenario got worse", "the fix of S33 removes that", "It is caused by model/controller/fixes.go:",
+		"Without the edit, it is woken by a timer")
 	for name, replayed := range map[string]int{scenario: command.ExitViolated, "S03-deleted-for-ever": command.ExitOK} {
 		file := filepath.Join(t.TempDir(), "case.trace")
 		expectOutput(t, []string{"shrink", name, "-a", "ziti-2.1.0", "-o", file}, command.ExitOK)

@@ -196,7 +196,11 @@ func (x *experiments) runTwin(t twin, steps group) *play.Outcome {
 	}
 	options := x.options
 	options.Algorithm, options.Registry, options.Supposed = t.algorithm, nil, play.Supposed{}
-	return x.run(fmt.Sprint("twin", steps), func() *plan.Plan { return t.scenario(without(x.plan, steps)) }, options)
+	o := x.run(fmt.Sprint("twin", steps), func() *plan.Plan { return t.scenario(without(x.plan, steps)) }, options)
+	if o == nil { // The scenario is valid, since the algorithm under test has run it.
+		x.unresolved = cmp.Or(x.unresolved, "the correct algorithm cannot run the scenario")
+	}
+	return o
 }
 
 // spares reports whether the twin lacks the harm in the scenario without some steps.

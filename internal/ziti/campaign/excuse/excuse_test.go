@@ -1,6 +1,7 @@
 package excuse_test
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -185,4 +186,14 @@ func TestHarmsThatAreAlikeShareTheirRuns(t *testing.T) {
 	if few, many := runs(12), runs(longtest.Or(24, 120)); many > 2*few {
 		t.Errorf("12 restarts take %d runs, and more take %d", few, many)
 	}
+}
+
+func TestExcuseIsUntestedIfTheCorrectAlgorithmCannotRun(t *testing.T) {
+	r := test(t, scenario(t, lateHosting, clockSteps), "ziti-2.1.0", func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
+		if o.Algorithm.Name == "reference" {
+			return nil, errors.New("no such directive")
+		}
+		return play.Run(p, o)
+	})
+	check.Equal(t, r.Text, r.Outcome, excuse.Unresolved)
 }

@@ -1,0 +1,28 @@
+package judge
+
+import (
+	"slices"
+	"testing"
+
+	"gyre/checker/verdict"
+	"gyre/internal/testkit/check"
+	"gyre/internal/ziti/testkit/plantest"
+	"gyre/scenarios/play"
+	"gyre/scenarios/shrink"
+)
+
+// A watcher sees the first delete of a spin, which is a failure of its own.
+func TestShrunkScenarioEndsBeforeALaterSpin(t *testing.T) {
+	p := plantest.Parse(t, "cluster controllers=2 routers=1\nservice web on rtr1\nseed 1\nmodel 5\n"+
+		"0s watch web every=200ms until=12s\n1s elect ctl1\nsettle 10s\n")
+	options := play.Options{Algorithm: plantest.Algorithm(t, "ziti-1.1.8"), Lean: true, Hush: true}
+	before := plantest.Play(t, p, "ziti-1.1.8", options).Explain()
+	check.Equal(t, "the original spins", before.Breaks("no-spin"), true)
+	i := slices.IndexFunc(before.Buckets, func(b verdict.Bucket) bool { return b.Property == play.Linearizable })
+	s := Shrinker{Case: Case{Run: play.Run}}
+	small, _, err := s.Shrink(t.Context(), p, shrink.Options{Options: options, Bucket: before.Buckets[i]})
+	check.Must(t, err)
+	after := plantest.Play(t, small, "ziti-1.1.8", options)
+	check.Equal(t, "it spins", after.Breaks("no-spin"), false)
+	check.Equal(t, "it fails", after.Breaks(play.Linearizable), true)
+}
