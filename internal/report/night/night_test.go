@@ -207,7 +207,7 @@ func TestReplayGetsTheCommitOfTheLastGreenNight(t *testing.T) {
 	}{{finding.Fixed, ""}, {finding.Fixed, "0"}, {finding.New, "1"}, {finding.New, "1"}} {
 		shard, out, got := t.TempDir(), t.TempDir(), "no replay"
 		write(t, shard+"/found/campaign.journal", "")
-		write(t, shard+"/found/0.bug", "a")
+		write(t, shard+"/found/0.bug", fmt.Sprint("a,", day))
 		config := Config{Shards: []string{shard}, Earlier: earlier, Out: out, Commit: fmt.Sprint(day)}
 		_, err := Merge(config, lastGreen{fake{"a": c.state}, &got}, new(ci.Report))
 		check.Must(t, err)

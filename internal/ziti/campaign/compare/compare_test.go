@@ -116,10 +116,10 @@ func TestEachWorseScenarioIsListedOnceBelowOneRowOverAllPairs(t *testing.T) {
 	} {
 		r, err := Run(t.Context(), Config{Old: behaviour(usual).side(""), New: c.edited.side(""), Cases: numbered(c.kind, 200)})
 		check.Must(t, err)
-		row := r.Rows[len(r.Rows)-1]
+		row := r.Rows[0]
 		check.Equal(t, name, fmt.Sprint(row.Verdict, " ", row.Better, row.Worse, " of ", row.Runs), "broken "+c.row)
 		check.Equal(t, name+": rows of reachable", strings.Count(verdicts(r.Rows), "reachable"), 1)
-		check.Equal(t, name+": worse", strings.HasPrefix(r.conclusion(), "worse"), row.Verdict == Broken)
+		check.Equal(t, name+": worse", strings.HasPrefix(r.conclusion(), "worse"), true)
 		for n := 100; len(c.worse) < row.Worse; n++ {
 			c.worse = append(c.worse, n)
 		}
@@ -212,7 +212,7 @@ func TestRecordedRisesAreAllNamed(t *testing.T) {
 
 func TestLongTableLosesOnlyImprovements(t *testing.T) {
 	var r Result
-	for _, v := range []Verdict{Cured, Costs, Broken} {
+	for _, v := range []Verdict{Broken, Costs, Cured} {
 		r.Rows = append(r.Rows, slices.Repeat([]Row{{Verdict: v, Measure: "agree", Command: "show " + string(v)}}, 10)...)
 	}
 	for text, want := range map[string]int{"agree": 30, "show cured": 3, "show costs": 10, "show broken": 10} {

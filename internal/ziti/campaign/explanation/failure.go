@@ -99,9 +99,7 @@ func Group(failures []*Failure) (causes []Cause) {
 	key := func(f *Failure) []int {
 		return []int{rankOf(f.Sign), len(f.Plan.Steps), f.Plan.Controllers + f.Plan.Routers}
 	}
-	slices.SortStableFunc(failures, func(a, b *Failure) int {
-		return cmp.Or(slices.Compare(key(a), key(b)), strings.Compare(a.File, b.File))
-	})
+	slices.SortStableFunc(failures, func(a, b *Failure) int { return slices.Compare(key(a), key(b)) })
 	for _, f := range failures {
 		i := slices.IndexFunc(causes, func(c Cause) bool { return slices.ContainsFunc(c, f.hasCauseOf) })
 		if i < 0 {
