@@ -28,6 +28,8 @@ type Harm struct {
 	TotalOutage sim.Duration
 	// LongOutages has every outage of over a second, ordered by service and then by start.
 	LongOutages []LongOutage
+	// FailedCalls has the calls that have failed although a healthy host was there, which no outage above covers.
+	FailedCalls view.FailedCalls
 
 	// Recreations is how often the cluster has deleted one terminator although it was wanted, at most.
 	Recreations uint64
@@ -81,7 +83,7 @@ func (c *Checker) harm() Harm {
 		h.Outage, h.OutageFrom, h.Service, h.OutageAfter = worst.Length(), worst.From, worst.Service, worst.After[:]
 		h.OutageAt = controllersHit(record, worst)
 	}
-	h.LongOutages = c.longOutages()
+	h.LongOutages, h.FailedCalls = c.longOutages(), c.view.MostFailedCalls()
 	most := record.MostRecreations()
 	h.Recreations, h.RecreatedAfter = most.Count, most.After
 	h.Recreated = verdict.Subject{Router: most.Router, Service: most.Service, Index: most.Index}

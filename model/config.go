@@ -43,6 +43,11 @@ type Config struct {
 	// a skewed clock moves all deadlines, a version keeps its SurplusBugs, routers lack S55, and a controller offers a
 	// program the routers that policies forbid.
 	UpToRevision4 bool
+	// UpToRevision5 is set for saved runs of the first five revisions. In those, a restart does not change the index of a
+	// controller's list of members, a refused connection gets that list, a dial to a paused process always fails, a call
+	// takes the first terminator and waits for its route for ever, and the raft log is compacted as soon as it is long
+	// enough.
+	UpToRevision5 bool
 
 	// LoginsEnd is supposed by experiments, to see whether a result depends on a gap of the model: see
 	// ClosesExpiredLogins.
@@ -57,6 +62,8 @@ type Config struct {
 
 	switches Switches // see Switches
 	fixed    []Bug    // see HasFixed
+
+	exponentialCredit bool // see CreditsExponentially
 }
 
 // HasFixed reports whether the node lacks the bug b of its release, because its version has fixed it.
@@ -149,6 +156,10 @@ func (c *Config) Identities() []sim.NodeID { return slices.Concat(c.Routers, c.S
 // SignsSessions reports whether a controller signs the token of every session. The commit that began with that also
 // brought B55.
 func (c *Config) SignsSessions() bool { return c.Release >= Ziti210 || c.On(B55) }
+
+// CreditsExponentially reports whether a controller forgets the failures of a terminator the faster, the older they are
+// (6364fca60). The release ziti-1.4.0 stands for versions on both sides of that commit.
+func (c *Config) CreditsExponentially() bool { return c.Release >= Ziti180 || c.exponentialCredit }
 
 // ClosesExpiredLogins reports whether the channels of a program end when its login expires. Routers close those of
 // signed logins (CheckConnections in router/state/manager.go, since 31450b371). Older routers do not, and the model

@@ -25,7 +25,7 @@ type Params struct {
 	WaitForIndex   sim.Duration // how long a controller waits to apply an entry that the leader has applied
 	ForwardQueue   int64        // commands that one follower has forwarded and the leader has not started
 	ForwardWorkers int64        // 1 before ffe6e16b7 (ziti#3318), 64 since
-	SnapshotEvery  int64        // number of entries after which the log is compacted (threshold 500 since v1.5.0)
+	SnapshotEvery  int64        // new entries that make the next check compact the log (500 since v1.5.0)
 	PreVote        int64        // 1: a candidate first asks whether it would get votes (hashicorp/raft 1.7, v1.1.4)
 	LeaderConfirms int64        // 1: ziti-1.4.0 has the fix of B26 (10f4ad046)
 	RestartSelf    sim.Duration // a controller that restored a snapshot exits after this time
@@ -188,7 +188,7 @@ func (p *Params) Knobs() []Knob {
 		{"wait-for-index", "a submitter waits this long for its own apply", &p.WaitForIndex, nil},
 		{"forward-workers", "leader-side workers for forwarded commands; at least 64 since model 4",
 			nil, &p.ForwardWorkers},
-		{"snapshot-every", "log entries between compactions", nil, &p.SnapshotEvery},
+		{"snapshot-every", "log entries between compactions, which are at least 2m apart", nil, &p.SnapshotEvery},
 		{"pre-vote", "0: candidates ask for votes at once, and a member that is back ends the leadership", nil, &p.PreVote},
 		{"leader-confirms", "1: in ziti-1.4.0 only the leader says that a terminator exists", nil, &p.LeaderConfirms},
 		{"validate-tick", "period of the controllers' validation loop", &p.ValidateTick, nil},

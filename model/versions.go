@@ -17,6 +17,8 @@ type Versions struct {
 	Fixed       Switches // bugs that the model's release has and these versions have fixed
 	Set         []string // settings in which these versions differ from the model's release
 	HA          bool     // a router's file decides which tunneler it runs
+
+	exponentialCredit bool // see Config.CreditsExponentially
 }
 
 // AllVersions returns the OpenZiti versions that the model represents, oldest first. Which bugs they have follows from
@@ -76,6 +78,7 @@ func (v *Versions) compareBugs(has map[string]bool) {
 func (v *Versions) compareSettings(has map[string]bool) {
 	// In some versions a router's file decides whether it runs the tunneler for high availability. Later ones always do.
 	v.HA = has["ha.enabled"]
+	v.exponentialCredit = has["exponential-credit"]
 	if v.Release == Ziti118 && !v.HA {
 		v.Set = append(v.Set, "ha=1")
 	}
@@ -289,8 +292,10 @@ func (c *Config) Has(id string) bool {
 	})
 }
 
-// RemoveFixedBugs takes from the node the SurplusBugs of a version, which may be empty.
+// RemoveFixedBugs takes from the node the SurplusBugs of a version, which may be empty, and gives it that
+// version's way of crediting costs.
 func (c *Config) RemoveFixedBugs(version string) {
+	c.exponentialCredit = facts.Numbers(version) != nil && versionsContaining(version).exponentialCredit
 	if !c.UpToRevision4 {
 		c.fixed = SurplusBugs(version)
 	}

@@ -146,9 +146,13 @@ func TestGossipDrains(t *testing.T) {
 	} {
 		p := plantest.Parse(t, "# drain\n\ncluster controllers=3 routers=2\nservice web on routers\nset mends=all\nset "+
 			strings.ReplaceAll(c.setting, " ", "\nset ")+"\n"+c.steps+"5m call web at ctl3\nsettle 1s\n")
-		_, trace := plantest.Trace(t, p, "ziti-gossip", false)
-		if got := regexp.MustCompile(`rtr2 +< route `).MatchString(trace); got != c.drained {
-			t.Errorf("%s, %q: the call went to rtr2: %v, want %v", c.setting, c.steps, got, c.drained)
+		avoidsRtr1 := true // The seed decides between terminators of equal cost.
+		for p.Seed = 1; p.Seed <= 6 && avoidsRtr1; p.Seed++ {
+			_, trace := plantest.Trace(t, p, "ziti-gossip", false)
+			avoidsRtr1 = regexp.MustCompile(`rtr2 +< route `).MatchString(trace)
+		}
+		if avoidsRtr1 != c.drained {
+			t.Errorf("%s, %q: every call went to rtr2: %v, want %v", c.setting, c.steps, avoidsRtr1, c.drained)
 		}
 	}
 }

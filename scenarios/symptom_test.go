@@ -63,9 +63,10 @@ func TestDialsDeleteStaleTerminatorsAndSucceed(t *testing.T) {
 	for n := range 30 {
 		calls = append(calls, fmt.Sprintf("3m%ds call svc%d at ctl3", n+1, n%5+1))
 	}
-	o := runSuspect(t, "S05-forgotten-validation", false, calls...)
+	o, idle := runSuspect(t, "S05-forgotten-validation", false, calls...), runSuspect(t, "S05-forgotten-validation", false)
 	check.Equal(t, "failed dials", len(o.FailedCalls), 0)
-	check.Equal(t, "deleted terminators", o.Report.Deletes, 5)
+	// Dials pick the stale terminator of a service if its id comes first, which it does for two of these five.
+	check.Equal(t, "deleted terminators", o.Report.Deletes-idle.Report.Deletes, 2)
 }
 
 func TestRefusedRemovalsBecomeThousandsOfRequests(t *testing.T) {

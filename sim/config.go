@@ -12,6 +12,10 @@ type Config struct {
 	Linger   bool // what was sent before a connection was closed leaves its send queue, as it does in TCP
 	NoDigest bool // compute no digest, which takes about a seventh of a run's time; Digest returns 0
 
+	// DialsAwaitResume lets a dial to a paused host succeed if the host resumes before the dial times out, as it does if
+	// the kernel has accepted the connection and the handshake waits for the process.
+	DialsAwaitResume bool
+
 	// NoHistory leaves World.History empty, which saves memory if clients repeat many operations. Observers still see
 	// each reply. Such a world cannot be steered.
 	NoHistory bool

@@ -23,13 +23,23 @@ func (w *World[M]) dial(h *host[M], peer NodeID, tag M) {
 }
 
 // handleSyn handles a connection request (a SYN) that reaches host h. The dial times out if the link is partitioned or
-// h is paused, and is refused if h is down. Otherwise h is told now that the connection is open (an Up input), and the
-// dialer is told after the return trip. A request from a process that has since ended is ignored.
+// h is paused (see Config.DialsAwaitResume), and is refused if h is down. Otherwise h is told now that the connection
+// is open (an Up input), and the dialer is told after the return trip. A request from a process that has since ended is
+// ignored.
 func (w *World[M]) handleSyn(h *host[M], e *event) {
 	request := w.payloads[e.payload]
 	dialer := w.hosts[request.in.From]
 	cut := w.linkStateOf(dialer.id, h.id).cut || w.linkStateOf(h.id, dialer.id).cut
-	accepts := !cut && !h.paused && h.up
+	wasHeld := request.in.Network // It is back because its time is up.
+	if wasHeld {
+		h.heldDials = slices.DeleteFunc(h.heldDials, func(i int32) bool { return i == e.payload })
+	} else if w.cfg.DialsAwaitResume && h.paused && !cut && w.now < request.dialedAt.Add(dialTimeout) {
+		w.payloads[e.payload].in.Network = true
+		h.heldDials = append(h.heldDials, e.payload)
+		w.schedule(request.dialedAt.Add(dialTimeout), evSyn, h.id, e.payload, outerSource(dialer.id))
+		return
+	}
+	accepts := !cut && !h.paused && h.up && !wasHeld
 	if accepts && !h.booted && dialer.runs(request.life) {
 		h.early = append(h.early, *e)
 		return
@@ -39,7 +49,7 @@ func (w *World[M]) handleSyn(h *host[M], e *event) {
 		return
 	}
 	if !accepts {
-		timesOut := cut || h.up // only a host that is down refuses
+		timesOut := cut || h.up || wasHeld // only a host that is down refuses
 		w.failDial(h, dialer, &request, timesOut)
 		return
 	}
@@ -50,6 +60,19 @@ func (w *World[M]) handleSyn(h *host[M], e *event) {
 	w.notify(c, acceptorEnd, Up, request.in.Msg)
 	w.deliver(h, w.storePayload(Input[M]{Kind: Up, Accepted: true, From: dialer.id, Conn: id, Msg: request.in.Msg},
 		anyLife))
+}
+
+// releaseDials lets the dials that have waited for h arrive again, and cancels their timeouts.
+func (w *World[M]) releaseDials(h *host[M]) {
+	for _, held := range h.heldDials {
+		request := w.payloads[held]
+		w.payloads[held].life = anyLife // No process has this life, so handleSyn drops the timeout.
+		request.in.Network = false
+		again := w.storePayload(request.in, request.life)
+		w.payloads[again].dialedAt = request.dialedAt
+		w.schedule(w.now, evSyn, h.id, again, outerSource(request.in.From))
+	}
+	h.heldDials = nil
 }
 
 // failDial schedules the news that a dial to h has failed: when it times out, or else when h's refusal has travelled

@@ -19,6 +19,7 @@ type host[M Canonical] struct {
 	links      []*link // to each host, by NodeID, as far as used
 	backlog    []event
 	early      []event // datagrams and dials that have arrived between the start of the process and its Boot
+	heldDials  []int32 // the payloads of the dials that wait for the paused process
 	disk       Disk[M]
 	// its process has exited and restarted by itself, so the disk is part of its state
 	selfRestarts bool
@@ -64,7 +65,7 @@ func (h *host[M]) runs(life uint32) bool { return h.up && h.life == life }
 // connections are lost; the disk remains.
 func (w *World[M]) killProcess(h *host[M]) {
 	h.up, h.paused = false, false
-	h.node, h.crashAfter = nil, 0
+	h.node, h.crashAfter, h.heldDials = nil, 0, nil
 	h.timers.clear()
 	for i := range h.lanes {
 		h.lanes[i].clear()

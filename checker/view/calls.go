@@ -21,9 +21,11 @@ type call struct {
 	// it is 0, and the rest of the view knows of the outage.
 	host     model.TermID
 	router   sim.NodeID   // of host
-	tried    model.TermID // to which the controller has last routed it
+	tried    model.TermID // to which the controller has routed it, while it waits for the answer
+	request  uint64       // that has asked for this route
+	attempts int          // that have ended
 	deadEnd  model.TermID // a terminator that has failed it, and was not healthy
-	isSpent  bool         // the controller has tried two such terminators, and may give up
+	isSpent  bool         // both attempts have rightly gone to such terminators, so the controller may give up
 	outcome  callOutcome
 	isJudged bool
 }
@@ -31,9 +33,10 @@ type call struct {
 type callOutcome uint8
 
 const (
-	callExplained callOutcome = iota // it has failed for a reason, or may yet succeed
+	callExplained callOutcome = iota // no healthy host was there, or it may yet succeed
 	callSucceeded
-	callFailed // although a healthy host was there
+	callFailed  // although a healthy host was there
+	callExcused // the same, but faults have spoiled both attempts
 )
 
 // calls has the calls of a run, in the order of their start.
@@ -43,8 +46,17 @@ type calls struct {
 	byRoute  map[routeRequest]int // those that wait for a router
 	choosing []int                // those for which a controller has yet to choose a terminator
 	oldest   int                  // those before it have been judged
+	// failures counts the failed attempts that may have made a terminator dearer than one that fails now.
+	failures      map[costedTerm]int
+	routesTimeOut bool
 	// wiped has the controllers that have lost their database, and have applied no entry since.
 	wiped controllers
+}
+
+// A costedTerm is a terminator as one controller sees it.
+type costedTerm struct {
+	ctl  int
+	term model.TermID
 }
 
 type routeRequest struct {
@@ -59,7 +71,7 @@ func (v *View) called(ctl sim.NodeID, op sim.OpID, service model.ServiceID) {
 		return
 	}
 	if x.byOp == nil {
-		x.byOp, x.byRoute = map[sim.OpID]int{}, map[routeRequest]int{}
+		x.byOp, x.byRoute, x.failures = map[sim.OpID]int{}, map[routeRequest]int{}, map[costedTerm]int{}
 	}
 	v.judgeUnansweredCalls()
 	c := call{at: v.Now, service: service, ctl: k}
@@ -93,14 +105,25 @@ func (v *View) isHealthyFor(c *call, id model.TermID) bool {
 }
 
 // routed handles a controller's request that a router lead a call to a terminator. The request does not name its
-// call, so it counts for the newest one that fits.
+// call, so it counts for the newest one that has no route. Without such a call, the oldest route has timed out.
 func (v *View) routed(ctl sim.NodeID, m *model.Msg) {
 	x := &v.calls
 	row, isKnown := v.Log.Row(m.Term)
+	fits := func(c *call) bool { return v.net.ctls[c.ctl] == ctl && (!isKnown || row.Service == c.service) }
+	assign := func(i int) {
+		x.list[i].tried, x.list[i].request, x.byRoute[routeRequest{ctl, m.Req}] = m.Term, m.Req, i
+	}
 	for at, i := range slices.Backward(x.choosing) {
-		if c := &x.list[i]; v.net.ctls[c.ctl] == ctl && (!isKnown || row.Service == c.service) {
-			c.tried, x.byRoute[routeRequest{ctl, m.Req}] = m.Term, i
+		if fits(&x.list[i]) {
+			assign(i)
 			x.choosing = slices.Delete(x.choosing, at, at+1)
+			return
+		}
+	}
+	for i := x.oldest; i < len(x.list); i++ {
+		if c := &x.list[i]; fits(c) && c.tried != 0 && c.attempts == 0 {
+			v.endAttempt(c, model.Timeout)
+			assign(i)
 			return
 		}
 	}
@@ -108,18 +131,32 @@ func (v *View) routed(ctl sim.NodeID, m *model.Msg) {
 
 // routeAnswered handles the answer to such a request.
 func (v *View) routeAnswered(ctl sim.NodeID, m *model.Msg) {
-	x, key := &v.calls, routeRequest{ctl, m.Req}
-	i, ok := x.byRoute[key]
-	if !ok {
+	x := &v.calls
+	if i, ok := x.byRoute[routeRequest{ctl, m.Req}]; ok {
+		v.endAttempt(&x.list[i], m.Code)
+		x.choosing = append(x.choosing, i)
+	}
+}
+
+// endAttempt records how the route of a call has ended. A controller may try the same dead terminator twice only if the
+// healthy one has failed before, and so may cost more. One such failure outweighs one such call at most.
+func (v *View) endAttempt(c *call, code model.Code) {
+	x, tried := &v.calls, c.tried
+	delete(x.byRoute, routeRequest{v.net.ctls[c.ctl], c.request})
+	c.tried, c.attempts = 0, c.attempts+1
+	if code == model.OK {
 		return
 	}
-	delete(x.byRoute, key)
-	c := &x.list[i]
-	if m.Code != model.OK && !v.isHealthyFor(c, c.tried) {
-		c.isSpent = c.deadEnd != 0 && c.deadEnd != c.tried
-		c.deadEnd = c.tried
+	x.failures[costedTerm{c.ctl, tried}]++
+	if v.isHealthyFor(c, tried) {
+		return
 	}
-	x.choosing, c.tried = append(x.choosing, i), 0
+	c.isSpent = c.deadEnd != 0 && c.deadEnd != tried
+	if host := (costedTerm{c.ctl, c.host}); c.deadEnd == tried && x.failures[host] > 0 {
+		x.failures[host]--
+		c.isSpent = true
+	}
+	c.deadEnd = tried
 }
 
 // Replied handles a node's reply to an operation, which may be a call.
@@ -131,22 +168,38 @@ func (v *View) Replied(e *sim.Effect[model.Msg]) {
 	delete(v.calls.byOp, e.Op)
 	v.calls.choosing = slices.DeleteFunc(v.calls.choosing, func(other int) bool { return other == i })
 	c := &v.calls.list[i]
-	c.outcome, c.isJudged = callExplained, true
-	if e.Msg.Code == model.OK {
+	if c.tried != 0 { // Its last route has timed out.
+		v.endAttempt(c, e.Msg.Code)
+	}
+	c.isJudged = true
+	switch {
+	case e.Msg.Code == model.OK:
 		c.outcome = callSucceeded
-	} else if !c.isSpent && v.isHealthyFor(c, c.host) {
+	case !v.isHealthyFor(c, c.host):
+		c.outcome = callExplained
+	case c.isSpent:
+		c.outcome = callExcused
+	default:
 		c.outcome = callFailed
 	}
 }
 
-// judgeUnansweredCalls counts the calls as failed that have had no reply for a minute. One that a fault has swallowed
-// says nothing: the model lacks the timeout after which OpenZiti tries another terminator.
+// judgeUnansweredCalls counts the calls as failed that have had no reply for a minute. In the revisions of the model
+// whose routes have no timeout, one that a fault has swallowed is excused.
 func (v *View) judgeUnansweredCalls() {
 	x := &v.calls
 	for ; x.oldest < len(x.list) && v.Now.Sub(x.list[x.oldest].at) > clock.OutageLimit; x.oldest++ {
 		c := &x.list[x.oldest]
-		if !c.isJudged && c.host != 0 && v.isHealthyFor(c, cmp.Or(c.tried, c.host)) {
+		owed := c.host
+		if !x.routesTimeOut {
+			owed = cmp.Or(c.tried, c.host)
+		}
+		switch {
+		case c.isJudged || c.host == 0:
+		case v.isHealthyFor(c, owed):
 			c.outcome = callFailed
+		case v.isHealthyFor(c, c.host):
+			c.outcome = callExcused
 		}
 	}
 	x.choosing = slices.DeleteFunc(x.choosing, func(i int) bool { return i < x.oldest })
@@ -185,8 +238,30 @@ func (v *View) LongestFailedCalls() (longest FailedCalls) {
 			if s.Span > longest.Span {
 				longest = s
 			}
-		case callExplained:
+		case callExplained, callExcused:
 		}
 	}
 	return longest
+}
+
+// MostFailedCalls returns all calls that have failed beside a healthy host, whether they are excused or not, for the
+// service that has the most. Other calls may have succeeded between them.
+func (v *View) MostFailedCalls() (most FailedCalls) {
+	v.judgeUnansweredCalls()
+	byService := map[model.ServiceID]FailedCalls{}
+	for _, c := range v.calls.list {
+		if c.outcome != callFailed && c.outcome != callExcused {
+			continue
+		}
+		s := byService[c.service]
+		if s.Count == 0 {
+			s = FailedCalls{Outage: Outage{From: c.at}, Service: c.service, Router: c.router}
+		}
+		s.Span, s.Count = c.at.Sub(s.From), s.Count+1
+		byService[c.service] = s
+		if s.Count > most.Count {
+			most = s
+		}
+	}
+	return most
 }

@@ -47,12 +47,14 @@ func TestCallsThatFailBesideAHealthyHostAreAnOutage(t *testing.T) {
 		{"the healthy terminator is silent", calls(model.None, attempt{healthy, model.None}), 4},
 		{"no second attempt", calls(gone, attempt{dead, gone}), 4},
 		{"the same attempt twice", calls(gone, attempt{dead, gone}, attempt{dead, gone}), 4},
+		{"the same route times out twice", calls(model.Timeout, attempt{dead, model.None}, attempt{dead, model.None}), 4},
+		{"a route that never times out", calls(model.None, attempt{dead, model.None}), 4},
 		{"another router keeps crashing", after(func(c *cluster) { c.fault(sim.Crashed, rtr2, 0) }), 4},
 
 		{"successful", calls(model.OK, attempt{healthy, model.OK}), 0},
 		{"some succeed", func(c *cluster) { c.call([]model.Code{model.OK, model.NoChannel}[c.Now/second/100%2]) }, 0},
 		{"two dead terminators", calls(gone, attempt{dead, gone}, attempt{alsoDead, gone}), 0},
-		{"lost on the way to a dead terminator", calls(model.None, attempt{dead, model.None}), 0},
+		{"two routes time out", calls(model.Timeout, attempt{dead, model.None}, attempt{alsoDead, model.None}), 0},
 		{"the host's channel has just broken", after(func(c *cluster) { c.fault(sim.LinkBroken, rtr1, ctl) }), 0},
 		{"the host has no channel", after(func(c *cluster) { c.link(ctl, 0) }), 0},
 	} {
@@ -63,6 +65,18 @@ func TestCallsThatFailBesideAHealthyHostAreAnOutage(t *testing.T) {
 		}
 		expect(t, x.name, c.at(500).LongestFailedCalls().Count, x.want)
 	}
+}
+
+func TestEachFailureOfAHealthyHostExcusesOneCallThatAvoidsIt(t *testing.T) {
+	const healthy, dead = 7, 8
+	c := newPair(t, model.Ziti210)
+	c.serve(healthy, 0)
+	c.at(100).call(model.OK, attempt{healthy, model.Timeout}, attempt{healthy, model.OK})
+	for n := range sim.Time(4) {
+		c.at(200+100*n).call(model.Timeout, attempt{dead, model.Timeout}, attempt{dead, model.Timeout})
+	}
+	expect(t, "not excused", c.LongestFailedCalls().Count, 3)
+	expect(t, "all", c.MostFailedCalls().Count, 4)
 }
 
 func TestCallThroughAControllerThatLacksTheRowMayFail(t *testing.T) {

@@ -8,69 +8,92 @@ import (
 	"gyre/sim"
 )
 
-// pendingCall is a client's dial of a service that waits for a router's answer.
+// routeTimeout is how long a controller waits for a router to lead a call to a terminator (DefaultOptionsRouteTimeout).
+const routeTimeout = 10 * sim.Second
+
+// pendingCall is a client's dial of a service that waits for a router's answer. It gets two attempts (CreateCircuit in
+// controller/network/network.go).
 type pendingCall struct {
-	op           sim.OpID
-	req          uint64
-	service      model.ServiceID
-	term         model.TermID
-	firstFailure model.Code // how a first terminator has failed
+	op       sim.OpID
+	req      uint64
+	service  model.ServiceID
+	target   // of the present attempt
+	deadline sim.Time
+
+	firstFailure model.Code   // how the first attempt has failed
+	excluded     model.TermID // from the second attempt, or noTerminator
 }
 
-// selectTerminator routes a client's dial to a terminator of the dialled service whose router is connected
-// (selectPath in OpenZiti). It searches the database, then the gossip store, and takes the first match, where
-// OpenZiti takes the cheapest. Without a match, the dial fails. excludedID is a terminator that has already failed
-// for this dial, or noTerminator.
-func (c *controller) selectTerminator(call pendingCall, excludedID model.TermID) {
-	someOffline := false // whether the service has a terminator whose router is not connected
+// A target is a terminator to which a call can be routed.
+type target struct {
+	term    model.TermID
+	created uint64 // the log index of its row, if it has one
+	router  sim.NodeID
+	drained bool // it has the precedence failed
+}
+
+// selectTerminator routes a client's dial to the cheapest terminator of the dialled service whose router is connected
+// (selectPath in OpenZiti). Without one, the dial fails.
+func (c *controller) selectTerminator(call pendingCall) {
+	targets, someOffline := c.targetsOf(&call)
+	if len(targets) > 0 {
+		call.target = c.cheapest(targets)
+	}
+	switch {
+	case len(targets) > 0 && c.channel(call.router).connected():
+		c.sendRoute(call)
+	case someOffline:
+		c.replyToOperator(call.op, model.Msg{Kind: model.OpDone, Code: model.NoChannel})
+	default: // No terminator is left. If an earlier one has failed, report why.
+		c.replyToOperator(call.op, model.Msg{Kind: model.OpDone, Code: cmp.Or(call.firstFailure, model.NotFound)})
+	}
+}
+
+// targetsOf returns the terminators that a call may choose, first those of the database and then those of the gossip
+// store. It also reports whether the service has one whose router is not connected.
+func (c *controller) targetsOf(call *pendingCall) (targets []target, someOffline bool) {
 	for i := range c.channels {
 		ch := &c.channels[i]
 		for r := range c.db.rowsOf(&c.db.byRouter[i]) {
-			if r.service != call.service || r.term == excludedID {
+			if r.service != call.service || r.term == call.excluded {
 				continue
 			}
-			if ch.connected() {
-				c.sendRoute(call, ch, r.term)
-				return
+			if !ch.connected() {
+				someOffline = true
+				continue
 			}
-			someOffline = true
+			targets = append(targets, target{term: r.term, created: r.index, router: ch.router})
 		}
 	}
-
 	for _, e := range c.gossipOnlyTerminators(call.service, anyRouter) {
-		if e.Term == excludedID {
+		if e.Term == call.excluded {
 			continue
 		}
-		if ch := c.channel(e.Owner); ch.connected() {
-			c.sendRoute(call, ch, e.Term)
-			return
-		}
-		someOffline = true
-		// One design takes any router for online that it has heard of by gossip. It chooses this terminator although it
-		// cannot reach the router, so the search ends and the dial fails.
-		if c.gossip.Present(e.Owner) {
-			break
+		isConnected := c.channel(e.Owner).connected()
+		someOffline = someOffline || !isConnected
+		// One design takes any router for online that it has heard of by gossip. If it chooses the terminator of a router
+		// that it cannot reach, the dial fails.
+		if isConnected || c.gossip.Present(e.Owner) {
+			drained := e.Drained || slices.Contains(c.db.drained, e.Term)
+			targets = append(targets, target{term: e.Term, router: e.Owner, drained: drained})
 		}
 	}
-
-	failure := model.NoChannel
-	if !someOffline { // No terminator is left. If an earlier one has failed, report why.
-		failure = cmp.Or(call.firstFailure, model.NotFound)
-	}
-	c.replyToOperator(call.op, model.Msg{Kind: model.OpDone, Code: failure})
+	return targets, someOffline
 }
 
-// sendRoute asks a router to lead a call to a terminator.
-func (c *controller) sendRoute(call pendingCall, ch *channel, term model.TermID) {
+// sendRoute asks a router to lead a call to its target.
+func (c *controller) sendRoute(call pendingCall) {
 	c.serial++
-	call.req, call.term = c.serial, term
+	call.req, call.deadline = c.serial, c.now.Add(routeTimeout)
+	if c.cfg.UpToRevision5 {
+		call.deadline = sim.Never
+	}
 	c.pendingDials = append(c.pendingDials, call)
-	c.send(ch, model.Msg{Kind: model.Route, Req: call.req, Term: call.term})
+	c.send(c.channel(call.router), model.Msg{Kind: model.Route, Req: call.req, Term: call.term})
 }
 
-// handleRouteReply completes a client's dial when the router has answered whether it reached the terminator. If
-// the router does not know the terminator, the controller deletes the terminator. After a first failure of any
-// kind, the controller tries one other terminator (handleRouteSend in OpenZiti).
+// handleRouteReply ends an attempt when the router has answered whether it reached the terminator. If the router does
+// not know the terminator, the controller deletes it (handleRouteSend in OpenZiti). A late answer is ignored.
 func (c *controller) handleRouteReply(m *model.Msg) {
 	i := slices.IndexFunc(c.pendingDials, func(call pendingCall) bool { return call.req == m.Req })
 	if i < 0 {
@@ -82,10 +105,38 @@ func (c *controller) handleRouteReply(m *model.Msg) {
 	if m.Code == model.NotFound && c.release != model.Reference {
 		c.deleteUnknownTerminator(call)
 	}
-	if isFirstAttempt := call.firstFailure == model.None; isFirstAttempt && m.Code != model.OK {
-		call.firstFailure = m.Code
-		c.selectTerminator(call, call.term)
+	c.endAttempt(call, m.Code)
+}
+
+// timeOutRoutes fails the attempts that have had no answer in time (route in controller/network/routesender.go).
+func (c *controller) timeOutRoutes() {
+	for len(c.pendingDials) > 0 && c.pendingDials[0].deadline <= c.now {
+		call := c.pendingDials[0]
+		c.pendingDials = slices.Delete(c.pendingDials, 0, 1)
+		c.endAttempt(call, model.Timeout)
+	}
+}
+
+// endAttempt selects a terminator again after a first failure of any kind, and otherwise answers the client.
+func (c *controller) endAttempt(call pendingCall, code model.Code) {
+	if code == model.OK {
+		c.changeCost(call.target, -successCredit)
+	} else {
+		c.avoidTarget(&call, code)
+	}
+	if isFirstAttempt := call.firstFailure == model.None; isFirstAttempt && code != model.OK {
+		call.firstFailure = code
+		c.selectTerminator(call)
 		return
 	}
-	c.replyToOperator(call.op, model.Msg{Kind: model.OpDone, Code: m.Code})
+	c.replyToOperator(call.op, model.Msg{Kind: model.OpDone, Code: code})
+}
+
+// avoidTarget raises the cost of a terminator that has failed a call. The second attempt takes it again if it is still
+// the cheapest, unless its router does not know it: OpenZiti has deleted such a terminator before it selects again.
+func (c *controller) avoidTarget(call *pendingCall, code model.Code) {
+	c.changeCost(call.target, costOfFailure)
+	if code == model.NotFound || c.cfg.UpToRevision5 {
+		call.excluded = call.term
+	}
 }

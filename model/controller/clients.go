@@ -287,11 +287,9 @@ func (c *controller) validateClientSessions(m *model.Msg) {
 	}
 }
 
-// canonClients writes the pending dials and the sessions of SDK hosts to the state fingerprint.
+// canonClients writes the calls and the sessions of SDK hosts to the state fingerprint.
 func (c *controller) canonClients(v *sim.Canon) {
-	for i := range c.pendingDials {
-		v.Ref("call", model.ClassTerm, uint64(c.pendingDials[i].term))
-	}
+	c.canonCalls(v)
 	for _, s := range c.clientSessions {
 		v.Node("client", s.host)
 		v.Ref("", model.ClassService, uint64(s.service))

@@ -19,6 +19,7 @@ type controller struct {
 	self      sim.NodeID
 	bootCount uint32
 	booted    bool
+	bootedAt  sim.Time
 	now       sim.Time // of the present step
 	out       *sim.Outbox[model.Msg]
 	log       raftlog.Log
@@ -55,7 +56,8 @@ type controller struct {
 	sessions         sessions
 	clientSessions   []clientSession
 	preUpgradeTokens []model.Token // of programs, from before an upgrade
-	pendingDials     []pendingCall
+	pendingDials     []pendingCall // in the order of their deadlines
+	failureCosts     []failureCost
 	audit            audit
 	models           []routerModel // in the order of cfg.Routers
 	stamp            modelStamp
@@ -184,7 +186,7 @@ func (c *controller) Step(now sim.Time, in *sim.Input[model.Msg], out *sim.Outbo
 // boot restores the controller from its disk and starts its components. bootCount is how often the process has
 // been started.
 func (c *controller) boot(bootCount uint32, disk *sim.Disk[model.Msg]) {
-	c.bootCount = bootCount
+	c.bootCount, c.bootedAt = bootCount, c.now
 	c.loadDB(disk)
 	c.lastCommandIndex = c.db.applied
 	c.sessions.load(disk)
@@ -193,6 +195,9 @@ func (c *controller) boot(bootCount uint32, disk *sim.Disk[model.Msg]) {
 	c.bootValidator()
 	c.bootGossip()
 	c.log.Boot(c.now, disk, bootCount, c.out)
+	if c.restartRaisesIndex() {
+		c.confIndex = max(c.confIndex, c.db.applied)
+	}
 	c.stampModels()
 	c.bootMesh() // the log has reported the members by now
 	c.booted = true
@@ -243,6 +248,7 @@ func (c *controller) handleTimer(timer sim.TimerID) {
 	case timerDeadline:
 		c.deadlineTimerAt = sim.Never
 		c.timeOutOps()
+		c.timeOutRoutes()
 	case timerMesh:
 		c.tickMesh()
 	case timerSilence:

@@ -47,15 +47,22 @@ func (c *controller) timeOutOps() {
 	}
 }
 
-// armDeadline keeps one timer for the earliest deadline. The timer stays armed when the operation ends. It then fires
-// without effect and is armed for the next deadline.
+// armDeadline keeps one timer for the earliest deadline of a write or a call. The timer stays armed when the operation
+// ends. It then fires without effect and is armed for the next deadline.
 func (c *controller) armDeadline() {
 	for len(c.deadlines) > 0 && !c.isCurrentDeadline(c.deadlines[0]) {
 		c.deadlines.Pop()
 	}
-	if len(c.deadlines) == 0 || c.deadlines[0].at >= c.deadlineTimerAt {
+	earliest := sim.Never
+	if len(c.deadlines) > 0 {
+		earliest = c.deadlines[0].at
+	}
+	if len(c.pendingDials) > 0 {
+		earliest = min(earliest, c.pendingDials[0].deadline)
+	}
+	if earliest >= c.deadlineTimerAt {
 		return
 	}
-	c.deadlineTimerAt = c.deadlines[0].at
+	c.deadlineTimerAt = earliest
 	c.out.Arm(timerDeadline, max(0, c.deadlineTimerAt.Sub(c.now)))
 }

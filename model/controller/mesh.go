@@ -196,6 +196,7 @@ func (c *controller) peerDown(node sim.NodeID, conn sim.ConnID) {
 	}
 	p.retryAt = c.now.Add(c.params.DialFirst)
 	c.armMesh()
+	c.recordPeerState()
 }
 
 // readOnly reports whether a connected peer runs another version. Then every write is refused.
@@ -234,6 +235,7 @@ func (c *controller) handlePeerMessage(from sim.NodeID, conn sim.ConnID, m model
 		if c.gossip != nil && p.gossips() {
 			c.gossip.PeerUp(from)
 		}
+		c.recordPeerState()
 	case model.GossipChange, model.GossipRepair, model.GossipRound, model.Canary:
 		// Gossip is queued for a simulated worker pool.
 		m.Peer = from
@@ -297,6 +299,22 @@ func (c *controller) MembersChanged(index uint64, voters, learners []sim.NodeID)
 	}
 	for i := range c.channels {
 		c.sendAddresses(&c.channels[i])
+	}
+}
+
+// restartRaisesIndex reports whether a restart gives the list of members the index of the last applied entry, because
+// the database does not have the index of the list (loadServers in controller/raft/fsm.go, since f147fc6b9). The list
+// then seems newer than the same list from a leader that has kept running (S46).
+func (c *controller) restartRaisesIndex() bool {
+	return c.profile.listIndex != byCommand && c.release != model.Reference && !c.cfg.Standalone && !c.cfg.UpToRevision5
+}
+
+// recordPeerState makes the write by which a leader records that a peer has connected or disconnected
+// (AcceptClusterEvent in controller/env/broker.go). Only its index matters: a controller that restarts later than
+// another announces a higher one, even in an idle cluster. The first entry of a term stands for a new leader's writes.
+func (c *controller) recordPeerState() {
+	if c.restartRaisesIndex() && !c.readOnly() {
+		c.log.ProposeEmpty(c.now, c.out)
 	}
 }
 

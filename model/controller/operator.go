@@ -13,7 +13,7 @@ func (c *controller) handleOperatorCommand(id sim.OpID, m model.Msg) {
 		c.submitOperatorWrite(id, m)
 		return
 	case model.OpCall:
-		c.selectTerminator(pendingCall{op: id, service: m.Service}, noTerminator)
+		c.selectTerminator(pendingCall{op: id, service: m.Service})
 		return
 	case model.OpLookup:
 		count := c.countTerminators(m.Service)

@@ -42,6 +42,7 @@ func (l *fakeLog) Transfer(sim.Time, sim.NodeID, *sim.Outbox[model.Msg]) model.C
 func (l *fakeLog) Member(sim.Time, sim.NodeID, bool, bool, *sim.Outbox[model.Msg]) model.Code {
 	return model.OK
 }
+func (l *fakeLog) ProposeEmpty(sim.Time, *sim.Outbox[model.Msg])         {}
 func (l *fakeLog) SetLag(sim.Time, sim.Duration, *sim.Outbox[model.Msg]) {}
 func (l *fakeLog) Compact(sim.Time, *sim.Outbox[model.Msg])              {}
 func (l *fakeLog) IsLeader() bool                                        { return l.leads }

@@ -56,10 +56,15 @@ func (c *controller) keepsConnection(ch *channel) bool {
 	return young || heardRecently && c.applies(fixKeepLiveConnection)
 }
 
-// refuseAfterHandshake closes a new connection after the router believes that it has connected (ziti#4196).
+// refuseAfterHandshake closes a new connection after the router believes that it has connected (ziti#4196). It gets
+// no list of controllers, which only a router that was accepted does (RouterConnected in controller/settings.go).
 func (c *controller) refuseAfterHandshake(ch *channel, conn sim.ConnID) {
 	ch.conn = conn
-	c.sendInitialAddresses(ch)
+	if c.cfg.UpToRevision5 {
+		c.sendInitialAddresses(ch)
+	} else {
+		c.send(ch, model.Msg{Kind: model.CtrlAddresses}) // This only completes the handshake.
+	}
 	ch.conn = 0
 	c.out.Close(conn)
 }

@@ -284,10 +284,10 @@ func TestLaggingControllerRestoresSnapshot(t *testing.T) {
 			away = ctl3
 		}
 		w.Crash(away)
-		run(t, w, 2*sim.Minute)
+		run(t, w, 5*sim.Minute) // The leader compacts its log within four minutes.
 		life := w.Life(away)
 		w.Start(away)
-		run(t, w, 3*sim.Minute)
+		run(t, w, 6*sim.Minute)
 		if got, want := node(away).db.content(), node(1).db.content(); got != want {
 			t.Errorf("release %d: the restored controller differs", release)
 		}

@@ -37,8 +37,8 @@ func (l *replica) setApplyTimer() {
 	}
 }
 
-// applyDueEntries applies the queued entries whose simulated apply time has come, and compacts the log if it has
-// grown too long. It reports whether it applied anything.
+// applyDueEntries applies the queued entries whose simulated apply time has come. It reports whether it applied
+// anything.
 func (l *replica) applyDueEntries() bool {
 	applied := 0
 	for applied < len(l.applyQueue) && l.applyDue <= l.now {
@@ -55,8 +55,7 @@ func (l *replica) applyDueEntries() bool {
 	clear(l.applyQueue[rest:])
 	l.applyQueue = l.applyQueue[:rest]
 	l.setApplyTimer()
-	// Compact when twice as many applied entries as needed are kept.
-	if keep := l.trailingLogs(); l.disk.applied > l.disk.base+2*keep {
+	if keep := l.trailingLogs(); l.cfg.UpToRevision5 && l.disk.applied > l.disk.base+2*keep {
 		l.compact(l.disk.applied - keep)
 	}
 	return true
@@ -132,14 +131,4 @@ func (l *replica) applyConfChange(e *raftpb.Entry) bool {
 		l.updatePeers()
 	}
 	return true
-}
-
-// trailingLogs returns the number of applied entries that a compaction keeps (TrailingLogs in hashicorp/raft). The
-// log is compacted when it has twice as many. hashicorp/raft differs in the latter: it keeps 10,240, and compacts
-// every 8,192.
-func (l *replica) trailingLogs() uint64 {
-	if l.cfg.Params.SnapshotEvery == model.RaftSnapshots {
-		return 10_240
-	}
-	return uint64(max(1, l.cfg.Params.SnapshotEvery))
 }

@@ -32,6 +32,18 @@ func (l *replica) Propose(now sim.Time, e *model.Entry, out *sim.Outbox[model.Ms
 	return ticket, model.OK
 }
 
+// ProposeEmpty implements Log.
+func (l *replica) ProposeEmpty(now sim.Time, out *sim.Outbox[model.Msg]) {
+	l.now, l.out = now, out
+	if l.checkLeadership() != model.OK {
+		return
+	}
+	l.leaveIdle()
+	err := l.engine.Propose(nil)
+	sim.Assert(err == nil, "raft: proposal refused: %v", err)
+	l.processAll()
+}
+
 // checkLeadership returns OK if this member leads and is not handing over leadership.
 func (l *replica) checkLeadership() model.Code {
 	if !l.IsLeader() {
@@ -153,7 +165,9 @@ func (l *replica) SetLag(now sim.Time, d sim.Duration, out *sim.Outbox[model.Msg
 // Compact implements Log. The host saves its own state. A member that needs a snapshot gets the state of that moment.
 func (l *replica) Compact(now sim.Time, out *sim.Outbox[model.Msg]) {
 	l.now, l.out = now, out
-	if keep := l.trailingLogs(); l.disk.applied > keep {
+	if !l.cfg.UpToRevision5 {
+		l.takeSnapshot()
+	} else if keep := l.trailingLogs(); l.disk.applied > keep {
 		l.compact(l.disk.applied - keep)
 	}
 }

@@ -114,7 +114,7 @@ func (l *replica) installSnapshot(s snapshot) {
 		l.out.Erase(fileEntries, i)
 	}
 	l.disk.reset(s)
-	l.disk.firstOnDisk = s.index + 1
+	l.disk.firstOnDisk, l.snapshots.index = s.index+1, s.index
 	l.noteAppended(s.index)
 }
 

@@ -101,6 +101,7 @@ func (l *local) LastIndex() uint64  { return l.Applied() }
 // The remaining methods of Log need raft. They do nothing, or fail as the commands in controller/agent.go do.
 
 func (*local) Receive(sim.Time, sim.NodeID, *Packet, *sim.Outbox[model.Msg]) {}
+func (*local) ProposeEmpty(sim.Time, *sim.Outbox[model.Msg])                 {}
 func (*local) Elect(sim.Time, *sim.Outbox[model.Msg])                        {}
 func (*local) Compact(sim.Time, *sim.Outbox[model.Msg])                      {}
 

@@ -85,6 +85,7 @@ func TestLaggingMemberGetsSnapshot(t *testing.T) {
 		for n := range 50 {
 			last = c.commit(n)
 		}
+		c.run(2*snapshotInterval + sim.Second)
 		lost := 0
 		c.drop = func(_, _ sim.NodeID, p *Packet) bool {
 			if lose && p.state != nil && lost < 2 {
@@ -104,6 +105,30 @@ func TestLaggingMemberGetsSnapshot(t *testing.T) {
 		c.crash(away)
 		c.boot(away)
 		c.agree(c.commit(99), 1, 2, 3)
+	}
+}
+
+func TestLogIsCompactedOnlyEveryTwoToFourMinutes(t *testing.T) {
+	for _, x := range []struct{ writes, kept int }{{50, 11}, {5, 6}} { // A leader begins with an entry of its own.
+		for seed := range uint64(8) {
+			cfg := config(seed, 3, 3, 0)
+			cfg.Params.SnapshotEvery = 10
+			c := newCluster(t, cfg)
+			leader := c.elect()
+			for n := range x.writes {
+				c.commit(n)
+			}
+			c.run(sim.Time(2*sim.Minute).Sub(c.now) - 1)
+			if n := c.nodes[leader].disk.Len(fileEntries); n != x.writes+1 {
+				t.Errorf("seed %d: %d entries are left of %d writes after two minutes", seed, n, x.writes)
+			}
+			c.run(2*sim.Minute + sim.Second)
+			for id := 1; id <= 3; id++ {
+				if n := c.nodes[id].disk.Len(fileEntries); n != x.kept {
+					t.Errorf("seed %d: member %d keeps %d entries of %d writes, want %d", seed, id, n, x.writes, x.kept)
+				}
+			}
+		}
 	}
 }
 

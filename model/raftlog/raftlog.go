@@ -14,7 +14,7 @@ type Host interface {
 	// SendPacket sends a packet to a peer over the mesh. It may get lost.
 	SendPacket(to sim.NodeID, p *Packet)
 	// Apply applies a committed entry. Within a life, indexes are consecutive and begin after the saved applied index. e
-	// is nil for entries without a command, those of elections and membership changes.
+	// is nil for entries without a command: those of elections, membership changes and ProposeEmpty.
 	Apply(index, term uint64, e *model.Entry)
 	// Snapshot returns the state after the last applied entry. It is immutable.
 	Snapshot() Snapshot
@@ -50,6 +50,9 @@ type Log interface {
 	// Propose submits a command. If the code is OK, Outcome follows for the ticket, but never during this call. Otherwise
 	// the code is Leaderless if this member is not the leader, or TransferInProgress during a leadership transfer.
 	Propose(now sim.Time, e *model.Entry, out *sim.Outbox[model.Msg]) (Ticket, model.Code)
+	// ProposeEmpty submits an entry without a command, if this member leads. It stands for a write that the model has no
+	// data for, and has no outcome.
+	ProposeEmpty(now sim.Time, out *sim.Outbox[model.Msg])
 	// Elect starts an election.
 	Elect(now sim.Time, out *sim.Outbox[model.Msg])
 	// Transfer transfers leadership to a voter. If to is 0, it chooses the most up-to-date one.
@@ -58,8 +61,8 @@ type Log interface {
 	Member(now sim.Time, node sim.NodeID, join, learner bool, out *sim.Outbox[model.Msg]) model.Code
 	// SetLag delays the apply of each committed entry by d, in addition to the cost of applying.
 	SetLag(now sim.Time, d sim.Duration, out *sim.Outbox[model.Msg])
-	// Compact drops old entries, but keeps the last SnapshotEvery applied ones. The log also compacts itself when it has
-	// more than twice as many applied entries.
+	// Compact drops old entries, but keeps the last SnapshotEvery ones. The log also compacts itself every few minutes, if
+	// it has grown by that many.
 	Compact(now sim.Time, out *sim.Outbox[model.Msg])
 
 	IsLeader() bool     // as far as this member knows

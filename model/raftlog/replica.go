@@ -52,6 +52,7 @@ type replica struct {
 	heartbeatResp *Packet         // reused answer to the heartbeats of one leader in one term
 
 	electionClock
+	snapshots       snapshotClock
 	idle            idleLeader
 	peers           []peer     // the other members; only a leader has them
 	commitNoticeRNG sim.Stream // random delays of commit notices
@@ -112,6 +113,8 @@ func (l *replica) Boot(now sim.Time, disk *sim.Disk[model.Msg], bootCount uint32
 		l.syncHost(snap)
 		l.noteAppended(l.disk.last()) // tells observers where the log ends
 	}
+
+	l.startSnapshotClock(snap, l.cfg.Seed.Stream(stream+"/snapshots"))
 
 	// Start the raft engine as a follower, with a random election timeout. What has been applied is known to be committed.
 	l.engine = l.newEngine()
@@ -187,6 +190,7 @@ func toNodeIDs(ids []uint64) []sim.NodeID {
 // in it.
 func (l *replica) Receive(now sim.Time, from sim.NodeID, p *Packet, out *sim.Outbox[model.Msg]) {
 	l.now, l.out = now, out
+	l.maybeSnapshot()
 	m := p.m
 	sim.Assert(sim.NodeID(m.GetFrom()) == from, "raft: packet of %d came from %d", m.GetFrom(), from)
 	if l.isPlainHeartbeat(m) {
@@ -272,6 +276,7 @@ func (l *replica) Expire(now sim.Time, timer sim.TimerID, out *sim.Outbox[model.
 		return false
 	}
 	l.now, l.out = now, out
+	l.maybeSnapshot()
 	switch timer {
 	case timerTick:
 		l.tickLeader()

@@ -64,6 +64,12 @@ func (e env) ModelController() sim.NodeID {
 	return controllerOf(e.r.unlessRefusing(e.r.modelUpdateChannel()))
 }
 
+// QueuesOffline reports whether a request for ctrl would only wait in the queue of a channel that has lost its
+// connection. The fix for S15 has told such requests apart since the sixth revision.
+func (e env) QueuesOffline(ctrl sim.NodeID) bool {
+	return !e.r.cfg.UpToRevision5 && !e.r.channelTo(ctrl).connected()
+}
+
 // LeaderConnected implements hosting.Env.
 func (e env) LeaderConnected() bool { return e.r.leaderConnected() || e.r.onlyGossips() }
 

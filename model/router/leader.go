@@ -46,8 +46,8 @@ func (r *Router) believesLeaderClaim(claimant sim.NodeID, version uint64, newer 
 	if r.listVersion == version && !r.profile.leaderByNewList {
 		return true
 	}
-	// Even the true leader's list can look old: a follower that has restarted after a snapshot sends a higher version for
-	// the same members (loadServers in controller/raft/fsm.go). Only an optional fix (S46) believes the leader then.
+	// Even the true leader's list can look old: a follower that has restarted sends a higher version for the same members
+	// (loadServers in controller/raft/fsm.go). Only an optional fix (S46) believes the leader then.
 	return r.leader != claimant && r.applies(fixBelieveLeader)
 }
 

@@ -28,7 +28,7 @@ func buildConfig(p *plan.Plan, algorithm model.Algorithm, params model.Params, s
 		Acted: new(model.Switches), Genesis: initialPolicies(p, services),
 		Hosted:     sdkHosts(p, services, algorithm.Release),
 		Standalone: p.Standalone, OneForwardQueue: p.HasOneForwardQueue(), Consulted: new(model.Switches),
-		WithdrawnBugs: p.HasWithdrawnBugs(), UpToRevision4: p.IsUpToRevision4(),
+		WithdrawnBugs: p.HasWithdrawnBugs(), UpToRevision4: p.IsUpToRevision4(), UpToRevision5: p.IsUpToRevision5(),
 	}
 	c.RemoveFixedBugs(algorithm.Version)
 	c.SetSwitches(algorithm.Switches().Union(algorithm.Release.Fixes()))

@@ -186,7 +186,7 @@ func (r *runner) buildWorld() {
 	w := sim.New[model.Msg](sim.Config{
 		Seed: r.config.Seed, Names: r.config.Names, Events: r.options.eventLimit(), Heap: steered.Heap, Link: link,
 		NoDigest: r.options.NoDigest, Shuffle: (r.plan.Shuffle || r.options.Shuffle) && steered.Order == nil,
-		NoHistory: steered.Order == nil,
+		NoHistory: steered.Order == nil, DialsAwaitResume: !r.config.UpToRevision5,
 	})
 	w.SetConnTimeouts(r.connTimeouts)
 	if !r.config.UpToRevision4 {

@@ -1230,51 +1230,52 @@ func Releases() []Release {
 			"raft-timeouts"},
 		{First: "v1.5.0", Last: "v1.6.5", Facts: "B24 B26 B27 B29 B30 B31 B33 B34 B36 B39 B40 B41 B42 B43 B45 " +
 			"B48 B49 B57 ziti-1.1.0 ziti-1.1.8 ziti-1.4.0 pre-vote " +
-			"raft-timeouts snapshot-every"},
+			"raft-timeouts snapshot-every exponential-credit"},
 		{First: "v1.6.6", Last: "v1.6.9", Facts: "B24 B27 B29 B30 B31 B33 B34 B36 B39 B40 B41 B42 B43 B45 B48 " +
 			"B49 B57 ziti-1.1.0 ziti-1.1.8 ziti-1.4.0 pre-vote " +
-			"raft-timeouts snapshot-every"},
+			"raft-timeouts snapshot-every exponential-credit"},
 		{First: "v1.6.10", Last: "v1.6.14", Facts: "B24 B28 B29 B30 B31 B33 B34 B36 B39 B40 B41 B42 B43 B45 B48 " +
 			"B49 B57 ziti-1.1.0 ziti-1.1.8 ziti-1.4.0 ziti-1.8.0 " +
-			"pre-vote raft-timeouts snapshot-every"},
+			"pre-vote raft-timeouts snapshot-every exponential-credit"},
 		{First: "v1.6.15", Last: "v1.6.19", Facts: "B24 B28 B30 B31 B33 B34 B36 B39 B40 B41 B42 B43 B45 B48 B57 " +
 			"ziti-1.1.0 ziti-1.1.8 ziti-1.4.0 ziti-1.8.0 pre-vote " +
-			"raft-timeouts snapshot-every"},
+			"raft-timeouts snapshot-every exponential-credit"},
 		{First: "v1.6.20", Last: "v1.6.20", Facts: "B24 B28 B30 B31 B33 B34 B36 B39 B40 B42 B43 B45 B48 B57 " +
 			"ziti-1.1.0 ziti-1.1.8 ziti-1.4.0 ziti-1.8.0 pre-vote " +
-			"raft-timeouts snapshot-every"},
+			"raft-timeouts snapshot-every exponential-credit"},
 		{First: "v1.7.0", Last: "v1.8.0-pre2", Facts: "B24 B27 B29 B30 B31 B33 B34 B36 B39 B40 B41 B42 B43 B45 B48 " +
 			"B49 B54 B55 B57 ziti-1.1.0 ziti-1.1.8 ziti-1.4.0 pre-vote " +
-			"raft-timeouts snapshot-every"},
+			"raft-timeouts snapshot-every exponential-credit"},
 		{First: "v1.8.0-pre3", Last: "v1.8.0-pre5", Facts: "B24 B28 B30 B31 B33 B34 B36 B39 B40 B41 B42 B43 B45 B48 B49 " +
 			"B54 B55 ziti-1.1.0 ziti-1.1.8 ziti-1.4.0 ziti-1.8.0 " +
-			"pre-vote raft-timeouts snapshot-every"},
+			"pre-vote raft-timeouts snapshot-every exponential-credit"},
 		{First: "v2.0.0-pre1", Last: "v2.0.0-pre2", Facts: "B24 B28 B31 B39 B40 B41 B42 B43 B44 B45 B46 B49 B54 B55 B56 " +
 			"ziti-1.1.0 ziti-1.1.8 ziti-1.4.0 ziti-1.8.0 ziti-2.1.0 " +
-			"pre-vote raft-timeouts snapshot-every"},
+			"pre-vote raft-timeouts snapshot-every exponential-credit"},
 		{First: "v2.0.0-pre3", Last: "v2.0.0-pre3", Facts: "B24 B28 B31 B39 B40 B41 B42 B43 B44 B45 B46 B54 B55 B56 " +
 			"ziti-1.1.0 ziti-1.1.8 ziti-1.4.0 ziti-1.8.0 ziti-2.1.0 " +
-			"pre-vote raft-timeouts snapshot-every"},
+			"pre-vote raft-timeouts snapshot-every exponential-credit"},
 		{First: "v2.0.0-pre4", Last: "v2.0.0-pre10", Facts: "B28 B37 B38 B39 B40 B41 B42 B43 B44 B45 B46 B54 B55 B56 " +
 			"ziti-1.1.0 ziti-1.1.8 ziti-1.4.0 ziti-1.8.0 ziti-2.1.0 " +
-			"pre-vote raft-timeouts snapshot-every"},
+			"pre-vote raft-timeouts snapshot-every exponential-credit"},
 		{First: "v2.0.0-pre11", Last: "v2.0.0-pre11", Facts: "B28 B38 B39 B40 B41 B42 B43 B44 B45 B46 B54 B55 B56 " +
 			"ziti-1.1.0 ziti-1.1.8 ziti-1.4.0 ziti-1.8.0 ziti-2.1.0 " +
-			"pre-vote raft-timeouts snapshot-every"},
+			"pre-vote raft-timeouts snapshot-every exponential-credit"},
 		{First: "v2.0.0-pre12", Last: "v2.0.0", Facts: "B28 B38 B39 B40 B41 B42 B43 B44 B45 B46 B47 B54 B55 B56 " +
 			"ziti-1.1.0 ziti-1.1.8 ziti-1.4.0 ziti-1.8.0 ziti-2.1.0 " +
-			"pre-vote raft-timeouts snapshot-every"},
+			"pre-vote raft-timeouts snapshot-every exponential-credit"},
 		{First: "v2.0.1", Last: "v2.0.2", Facts: "B28 B39 B40 B41 B42 B43 B44 B45 B46 B47 B54 B55 B56 " +
 			"ziti-1.1.0 ziti-1.1.8 ziti-1.4.0 ziti-1.8.0 ziti-2.1.0 " +
-			"pre-vote raft-timeouts snapshot-every"},
+			"pre-vote raft-timeouts snapshot-every exponential-credit"},
 		{First: "v2.0.3", Last: "v2.0.3", Facts: "B28 B40 B42 B43 B44 B45 B46 B56 ziti-1.1.0 ziti-1.1.8 " +
 			"ziti-1.4.0 ziti-1.8.0 ziti-2.1.0 pre-vote raft-timeouts " +
-			"snapshot-every"},
+			"snapshot-every exponential-credit"},
 		{First: "v2.1.0-pre1", Last: "v2.1.0-pre1", Facts: "B28 B39 B40 B41 B42 B43 B44 B45 B46 B47 B54 B55 B56 " +
 			"ziti-1.1.0 ziti-1.1.8 ziti-1.4.0 ziti-1.8.0 ziti-2.1.0 " +
-			"pre-vote raft-timeouts snapshot-every"},
+			"pre-vote raft-timeouts snapshot-every exponential-credit"},
 		{First: "v2.1.0-pre2", Last: "v2.1.0-pre2", Facts: "B28 B56 ziti-1.1.0 ziti-1.1.8 ziti-1.4.0 ziti-1.8.0 " +
-			"ziti-2.1.0 pre-vote raft-timeouts snapshot-every"},
+			"ziti-2.1.0 pre-vote raft-timeouts snapshot-every " +
+			"exponential-credit"},
 	}
 }
 

@@ -105,7 +105,7 @@ func (r *registry) takeOver(t, old *terminator) {
 	t.id, t.requestInFlight, t.boundAt, t.lastAttempt, t.attempted = old.id, old.requestInFlight, old.boundAt,
 		old.lastAttempt, old.attempted
 	t.slot, t.createAnswered, t.createConfirmed = old.slot, old.createAnswered, old.createConfirmed
-	t.createSentTo = old.createSentTo
+	t.createSentTo, t.queuedOffline = old.createSentTo, old.queuedOffline
 	r.setState(t, old.state, model.WhyReplacing)
 	r.put(t)
 	r.notifyClosed(old, model.WhyNewer)

@@ -71,11 +71,12 @@ func (r *registry) Disconnected(ctrl sim.NodeID) {
 		if t.createSentTo != ctrl {
 			continue
 		}
-		awaitsCreate := t.state == model.Establishing && t.requestInFlight
+		awaitsCreate := t.state == model.Establishing && t.requestInFlight && !t.queuedOffline
 		closedWithSlot := t.state == model.Deleting && t.slot != 0
 		// Applies also records that the fix has acted, so it is asked last.
 		switch {
 		case awaitsCreate && r.applies(fixResendLostCreates):
+			t.wasLost = true
 			r.env.Limiter().Backoff(t.takeSlot())
 			r.Post(core.QueueEstablish, t, model.None)
 		case closedWithSlot && r.applies(fixResendLostCreates):

@@ -339,6 +339,9 @@ func (t *terminator) canon(c *sim.Canon, now sim.Time, params *model.Params) {
 	}
 	if t.createSentTo != 0 && (t.requestInFlight || t.slot != 0) { // only an optional fix sets this
 		c.Node("sent-to", t.createSentTo)
+		if t.queuedOffline {
+			c.Flag("offline", true)
+		}
 	}
 	c.Int("failures", int64(t.refusals))
 	if t.wasEstablished {

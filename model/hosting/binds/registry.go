@@ -83,6 +83,8 @@ type terminator struct {
 	repeatAt      sim.Time
 	firstValidReq uint64     // replies to earlier requests predate an operator's delete
 	createSentTo  sim.NodeID // the controller that was asked for its last create
+	queuedOffline bool       // that create found the channel without a connection (S34)
+	wasLost       bool       // the next create repeats one that was lost with its connection (S15)
 }
 
 // reestablishPass is a call of HandleReconnect that is sleeping until at, and will then create the terminators of

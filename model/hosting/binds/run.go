@@ -201,7 +201,9 @@ func (r *registry) sendCreateRequest(t *terminator) (sent bool) {
 		r.retryIn(t, core.CreateTimeout)
 	}
 	if r.has(fixResendLostCreates) {
-		t.createSentTo = ctrl
+		channels, ok := r.env.(interface{ QueuesOffline(sim.NodeID) bool })
+		t.createSentTo, t.queuedOffline = ctrl, ok && channels.QueuesOffline(ctrl) && !t.wasLost
+		t.wasLost = false
 	}
 	return r.env.Send(ctrl, model.Msg{
 		Kind: model.CreateRequest, Req: r.env.NextReq(), Term: r.idForCreate(t), Service: t.Service, N: t.Index,

@@ -109,6 +109,9 @@ func (r *registry) canonTerm(c *sim.Canon, t *term) {
 	c.Flag("slot", t.slot != 0)
 	if r.has(fixResendLostCreates) && (t.requestInFlight || t.slot != 0) {
 		c.Node("sent-to", t.createSentTo)
+		if t.queuedOffline {
+			c.Flag("offline", true)
+		}
 	}
 	if t.awaitsRetry {
 		c.When("retry", t.retryAt)

@@ -75,17 +75,19 @@ func (r *registry) queueDueRetries() {
 
 // resendInflightCreates queues the creates that are in flight to ctrl again after the channel to it was lost, because
 // nobody will answer them. If a terminator has been closed meanwhile, its create only gives back its slot of the rate
-// limiter. OpenZiti does neither: this is the optional fix for the suspected weakness S15.
+// limiter. OpenZiti does neither: this is the optional fix for the suspected weakness S15. A create that was queued
+// after the connection had ended was never on its way, and is left to the fix for S34.
 func (r *registry) resendInflightCreates(ctrl sim.NodeID) {
 	for _, t := range r.terms {
 		if t.createSentTo != ctrl {
 			continue
 		}
-		awaitsCreate := t.state == model.Establishing && t.requestInFlight
+		awaitsCreate := t.state == model.Establishing && t.requestInFlight && !t.queuedOffline
 		closedWithSlot := t.state == model.Deleting && t.slot != 0
 		// Applies also records that the fix has acted, so it is asked last.
 		switch {
 		case awaitsCreate && r.applies(fixResendLostCreates):
+			t.wasLost = true
 			r.env.Limiter().Backoff(t.takeSlot()) // This frees the slot as a timeout does.
 			r.Post(core.QueueEstablish, t, model.None)
 		case closedWithSlot && r.applies(fixResendLostCreates):

@@ -60,6 +60,8 @@ type term struct {
 	hostedAt           sim.Time   // createTime
 	closedAt           sim.Time   // S31 cured: when it was closed
 	createSentTo       sim.NodeID // the controller that was asked for its last create; only the fix for S15 reads it
+	queuedOffline      bool       // that create found the channel without a connection (S34); likewise
+	wasLost            bool       // the next create repeats one that was lost with its connection (S15)
 	// lastAttempt is the time of the last create; deletes do not set it (S20).
 	lastAttempt     sim.Time
 	slot            core.Slot

@@ -92,7 +92,9 @@ func (r *registry) sendCreateRequest(t *term) (sent bool) {
 	if ctrl == 0 {
 		return false
 	}
-	t.createSentTo = ctrl
+	channels, ok := r.env.(interface{ QueuesOffline(sim.NodeID) bool })
+	t.createSentTo, t.queuedOffline = ctrl, ok && channels.QueuesOffline(ctrl) && !t.wasLost
+	t.wasLost = false
 	request := model.Msg{
 		Kind: model.CreateRequest, Req: r.env.NextReq(), Term: t.id, Service: t.key.Service, N: t.key.Index,
 		Router: r.env.Self(),

@@ -68,7 +68,7 @@ func TestDocumentedScenarioBelongsToItsBug(t *testing.T) {
 		"S35": "session-reads=S35", "S36": "linearizable=S36", "S37": "no-stuck=S37", "S38": "reachable=S38",
 		"S39": "reachable=S39", "S40": "no-missing=S40", "S41": "no-storm=S41",
 		"S42": "linearizable=S42", "S43": "no-orphan=S43", "S44": "no-missing=S44", "S45": "linearizable=S45",
-		"S46": "no-storm=S46", "S47": "no-missing=S47", "S48": "no-stuck=S48", "S49": "reachable=S49",
+		"S46": "reachable=S46", "S47": "no-missing=S47", "S48": "no-stuck=S48", "S49": "reachable=S49",
 		"S50": "no-stuck=S50", "S51": "no-missing=S51", "S52": "reachable=S52", "S53": "no-orphan=S53",
 		"S54": "reachable=S54", "S55": "no-missing=S55",
 	}
@@ -541,4 +541,16 @@ settle 30m
 
 func violationsOf(failed *play.Outcome, properties []string, run RunFunc) (*play.Outcome, []Violation) {
 	return Violations(failed, properties, trial.NewBudget(failed, run))
+}
+
+// These are the steps that the report of S34 gives for a real cluster. The time decides whether the router gives up on
+// the channel before the create would time out.
+func TestCreateThatFindsItsChannelDownBelongsToS34(t *testing.T) {
+	for _, steps := range []string{"20s host web on rtr1\n21s", "10m host web on rtr1\n10m1s"} {
+		text := "# test\ncluster controllers=1 routers=1\nservice db on rtr1\nseed 1\n" + steps +
+			" crash ctl1 for=1m\nsettle 30m\n"
+		if got := attribute(t, "ziti-2.1.0", text); got != "reachable=S34" {
+			t.Errorf("%q: got %q, want reachable=S34", steps, got)
+		}
+	}
 }

@@ -65,7 +65,7 @@ var suspects = []suspect{
 	{40, missing + " no-storm", "a program cannot host, because a controller offers it only routers connected to itself"},
 	{44, missing, "a program that has lost its permission to host does not host again when that is restored"},
 	{45, "no-spin", "late copies of a forwarded create bring a deleted terminator back"},
-	{46, "no-storm", "a router ignores the leader, because a restarted follower's list of members seems newer"},
+	{46, "no-storm " + delayed, "a router ignores the leader, because a restarted follower's list of members seems newer"},
 	{41, "no-storm", "a program repeats a refused bind at once"},
 	{47, missing, "a program keeps asking a controller that has left the cluster"},
 	{48, missing + " no-stuck", "a program keeps a session that only a removed controller knew (withdrawn)"},

@@ -39,7 +39,9 @@ var recorders = []recorder{
 		corrections: []correction{ofEarlyEnds, ofSpins, ofCalls, ofProgress},
 	},
 	// 4ebbdf26
-	{generator: "13863dacf283", corrections: []correction{ofPolicies, ofSpins, ofCalls, ofProgress}},
+	{generator: "13863dacf283", revision: 5, corrections: []correction{ofPolicies, ofSpins, ofCalls, ofProgress}},
+	// a3b2e492
+	{generator: "827fce685cd3", revision: 5},
 }
 
 var (

@@ -141,7 +141,7 @@ func (b *Baseline) IsFor(algorithm string) bool {
 // checksRevision has to grow whenever a release changes what the checker reports, or the revision of the model.
 // Otherwise a baseline that a user has stored would show the difference as a regression of the model. The old
 // fingerprint then gets a row in recorders.
-const checksRevision = "3"
+const checksRevision = "4"
 
 // Generator returns a fingerprint of the generator of scenarios, and of the revision of the checks. It leaves out the
 // time to settle, which follows the model's parameters: if those change, the counts are still to be compared.

@@ -25,6 +25,11 @@ type excused struct {
 	OutageAt      []string `json:"outage_controllers,omitempty"`
 	TotalOutageMS int64    `json:"total_outage_ms,omitempty"`
 
+	// Calls that have failed beside a healthy host, and the time from the first of them to the last.
+	FailedCalls   int    `json:"failed_calls,omitempty"`
+	FailedCallsMS int64  `json:"failed_calls_ms,omitempty"`
+	CalledService string `json:"called_service,omitempty"`
+
 	Recreations     uint64   `json:"recreations,omitempty"`
 	Terminator      string   `json:"terminator,omitempty"`
 	RecreationSteps []string `json:"recreation_steps,omitempty"`
@@ -37,7 +42,8 @@ func excusedIn(o *play.Outcome) *excused {
 	h := o.Report.Harm
 	fails := func(v verdict.Verdict) bool { return v.Status == verdict.Violated && !v.Advisory }
 	hasOutage := h.Outage.Milliseconds() > 0
-	if slices.ContainsFunc(o.Report.Verdicts, fails) || !hasOutage && h.Recreations == 0 && h.Exemptions == nil {
+	isHarmless := !hasOutage && h.FailedCalls.Count == 0 && h.Recreations == 0 && h.Exemptions == nil
+	if slices.ContainsFunc(o.Report.Verdicts, fails) || isHarmless {
 		return nil
 	}
 	x := &excused{Recreations: h.Recreations, Exemptions: h.Exemptions}
@@ -48,6 +54,10 @@ func excusedIn(o *play.Outcome) *excused {
 		for _, ctl := range h.OutageAt {
 			x.OutageAt, x.TotalOutageMS = append(x.OutageAt, o.Names.Nodes[ctl]), h.TotalOutage.Milliseconds()
 		}
+	}
+	if calls := h.FailedCalls; calls.Count > 0 {
+		x.FailedCalls, x.FailedCallsMS = calls.Count, calls.Span.Milliseconds()
+		x.CalledService = o.Names.Name(model.ClassService, uint64(calls.Service))
 	}
 	if h.Recreations > 0 {
 		x.Terminator = play.Subject(o.Names, h.Recreated)
@@ -92,6 +102,13 @@ func (x *excused) String() string {
 		total := display.Time(sim.Duration(x.TotalOutageMS) * sim.Millisecond)
 		parts = append(parts, "the longest outage for all clients took "+total)
 	}
+	if x.FailedCalls > 0 {
+		calls := cli.Plural(x.FailedCalls, "call")
+		if x.FailedCallsMS > 0 {
+			calls += " in " + display.Time(sim.Duration(x.FailedCallsMS)*sim.Millisecond)
+		}
+		parts = append(parts, fmt.Sprintf("%s was unreachable for %s, although it had a healthy host", x.CalledService, calls))
+	}
 	if x.Recreations > 0 {
 		parts = append(parts, fmt.Sprintf("%s of %s (%s)", cli.Plural(int(x.Recreations), "recreation"), x.Terminator,
 			strings.Join(x.RecreationSteps, "; ")))
@@ -114,7 +131,8 @@ func (r *Report) notePass(run int, o Run) {
 	_, isVersion := r.newestVersion(run)
 	x, old := excusedIn(o.Outcome), r.worstPass.excused
 	if x != nil && (isVersion || r.Versions == nil) &&
-		(old == nil || cmp.Or(cmp.Compare(x.OutageMS, old.OutageMS), cmp.Compare(x.Recreations, old.Recreations)) >= 0) {
+		(old == nil || cmp.Or(cmp.Compare(max(x.OutageMS, x.FailedCallsMS), max(old.OutageMS, old.FailedCallsMS)),
+			cmp.Compare(x.Recreations, old.Recreations)) >= 0) {
 		r.worstPass = worstPass{x, run, o.Seed}
 	}
 }

@@ -773,17 +773,19 @@ bugs:
 
   - name: S46
     title: A router ignores the leader after a restarted follower has sent a higher index
-    symptom: A router knows no leader, and sends all its creates again whenever a controller reconnects.
+    symptom: >-
+      A router knows no leader, and sends its creates to any controller. If that one is behind, a new service has no
+      terminator for minutes.
     preconditions:
       - A follower has restarted, and a router hears from it before it hears from the leader.
-      - For a lasting storm, the follower is so slow that these creates make it need another snapshot.
+      - For an outage, the controller that the router asks has not applied the service yet.
     source:
       - at: ziti/controller/raft/fsm.go:197-202
         what: After a restart, the list of members carries the last applied index, not that of the last change of members.
       - at: ziti/router/handler_ctrl/update_ctrl_addresses.go:110-113
         what: The router believes a leader only if its index is at least the highest that the router has seen.
     scenario: scenarios/suspects/S46-ignored-leader.txt
-    shows: no-storm
+    shows: reachable
     outages: {removed: 0, added: 0}
 
   - name: S47

@@ -1,0 +1,106 @@
+package scenarios_test
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"gyre/internal/testkit/check"
+	"gyre/model"
+	"gyre/sim"
+)
+
+// announcedIndexes returns the index in each list of members that a controller sends from the first minute on.
+func announcedIndexes(t *testing.T, algorithm, lines string) (indexes []uint64) {
+	t.Helper()
+	countEffects(t, algorithm, "service web on rtr1\n"+lines, func(e *sim.Effect[model.Msg]) bool {
+		if e.Kind == sim.Send && e.Msg.Kind == model.CtrlAddresses {
+			indexes = append(indexes, e.Msg.Index)
+		}
+		return false
+	})
+	slices.Sort(indexes)
+	return indexes
+}
+
+func TestEachRestartRaisesTheIndexOfAControllersListOfMembers(t *testing.T) {
+	const elect, restarts = "1s elect ctl1\n", "20s restart ctl2 down=1s\n40s restart ctl3 down=1s\n2m restart rtr1\n3m snapshot ctl1"
+	for _, c := range []struct {
+		algorithm, lines string
+		different        int
+	}{
+		{"ziti-2.1.0", elect, 3}, {"ziti-1.8.0", elect, 3}, {"ziti-1.4.0", elect, 3},
+		{"ziti-2.1.0", "model 5\n" + elect, 1}, {"ziti-1.1.8", elect, 1}, {"reference", elect, 1},
+		// A leader that may not write does not record that its peers come and go.
+		{"ziti-2.1.0", elect + "15s read-only on\n", 2},
+	} {
+		indexes := announcedIndexes(t, c.algorithm, c.lines+restarts)
+		check.Equal(t, fmt.Sprint(c.algorithm, " ", c.lines, ": ", indexes), len(slices.Compact(indexes)), c.different)
+	}
+}
+
+func TestRouterIgnoresTheLeaderAfterAFollowersRestart(t *testing.T) {
+	follows := func(e *sim.Effect[model.Msg]) bool { return e.Msg.Kind == model.NoteFollows }
+	const elect = "1s elect ctl1\n"
+	const restart = elect + "20s restart ctl3 down=5s\n"
+	for _, c := range []struct {
+		algorithm, lines string
+		want             int
+	}{
+		{"ziti-2.1.0", restart, 0}, {"ziti-2.1.0", elect, 1}, {"ziti-2.1.0", "model 5\n" + restart, 1},
+		{"ziti-2.1.0-S46", restart, 1}, {"reference", restart, 1},
+	} {
+		lines := "service web on rtr1\nlink rtr1<->ctl1 latency=40ms\n" + c.lines + "2m restart rtr1"
+		check.Equal(t, c.algorithm+" "+c.lines, countEffects(t, c.algorithm, lines, follows), c.want)
+	}
+}
+
+func TestRefusedConnectionGetsNoListOfMembers(t *testing.T) {
+	isList := func(e *sim.Effect[model.Msg]) bool { return e.Msg.Kind == model.CtrlAddresses && e.Msg.Body != nil }
+	for revision, want := range map[string]int{"model 5": 2, "model 6": 1} {
+		lines := revision + "\nservice web on rtr1\n70s half-open rtr1->ctl1\n2m lookup web at ctl1"
+		check.Equal(t, revision, countEffects(t, "ziti-2.1.0", lines, isList), want)
+	}
+}
+
+func TestDialToAPausedControllerSucceedsWhenThatResumesInTime(t *testing.T) {
+	isDial := func(e *sim.Effect[model.Msg]) bool { return e.Kind == sim.Dial && e.Msg.Kind != model.PeerHello }
+	dials := func(revision, pause string) int {
+		return countEffects(t, "ziti-2.1.0", revision+"\n1s elect ctl1\n1m pause ctl3 for="+pause+
+			"\n1m restart rtr1 down=1s\n2m lookup web at ctl1", isDial)
+	}
+	check.Equal(t, "a short pause", dials("service web on rtr1", "3s"), 3)
+	check.Equal(t, "a long pause", dials("service web on rtr1", "8s"), 4)
+	check.Equal(t, "in a saved file", dials("service web on rtr1\nmodel 5", "3s"), 4)
+}
+
+func TestCallsPassARouterThatIsCutOffWhicheverItIs(t *testing.T) {
+	const text = "# test\ncluster controllers=3 routers=2\nservice web on routers\nseed 1\n%s\n" +
+		"1m call web at ctl2 every=10s until=8m\n2m cut %s<->controllers for=5m\nsettle 20m\n"
+	for _, router := range []string{"rtr1", "rtr2"} {
+		o := runTextWith(t, "ziti-2.1.0", fmt.Sprintf(text, "", router))
+		check.Equal(t, router+": failed calls", o.Report.Harm.FailedCalls.Count, 0)
+		check.Equal(t, router+": "+o.Why("reachable"), o.Breaks("reachable"), false)
+	}
+	o := runTextWith(t, "ziti-2.1.0", fmt.Sprintf(text, "model 5", "rtr1"))
+	check.Equal(t, "calls hang in a saved file", o.Report.Harm.FailedCalls.Count > 0, true)
+}
+
+// Two of three programs hang. Frequent calls keep their costs high, and rare ones find them forgotten.
+func TestCallsThatFailBesideAHealthyProgramAreMeasured(t *testing.T) {
+	for _, c := range []struct {
+		every       string
+		least, most int
+	}{{"10s", 1, 60}, {"5m", 10, 10}} {
+		worst := 0
+		for _, hung := range []string{"sdk1,sdk2", "sdk1,sdk3", "sdk2,sdk3"} {
+			o := runTextWith(t, "ziti-2.1.0", threeControllers+"sdk web via rtr1 x=3\nseed 1\n10m pause "+hung+" for=1h\n"+
+				"11m call web at ctl1 every="+c.every+" until=1h\nsettle 45m\n")
+			check.Equal(t, o.Why("reachable"), o.Breaks("reachable"), false)
+			worst = max(worst, o.Report.Harm.FailedCalls.Count)
+		}
+		if worst < c.least || worst > c.most {
+			t.Errorf("of the calls every %s, %d fail, want %d to %d", c.every, worst, c.least, c.most)
+		}
+	}
+}
