@@ -204,7 +204,7 @@ func TestReplayGetsTheCommitOfTheLastGreenNight(t *testing.T) {
 	for day, c := range []struct {
 		state finding.State
 		want  string
-	}{{finding.Fixed, ""}, {finding.Fixed, "0"}, {finding.New, "1"}, {finding.New, "1"}} {
+	}{{finding.Fixed, ""}, {finding.Fixed, "0"}, {"", "1"}, {"", "1"}} {
 		shard, out, got := t.TempDir(), t.TempDir(), "no replay"
 		write(t, shard+"/found/campaign.journal", "")
 		write(t, shard+"/found/0.bug", fmt.Sprint("a,", day))
