@@ -6,14 +6,19 @@
 //	git clone --bare https://github.com/openziti/ziti ...
 //	go run ./internal/ziti/upstream/facts/update ziti=DIR sdk-golang=DIR ...
 //
-// Repositories that are not named keep what was read of them. Then it writes everything that follows from the tables.
+// Repositories that are not named keep what was read of them. Then it writes everything that follows from the tables,
+// and names the open bugs whose cited functions have changed, apart from comments, since they were read. Read those
+// again, and then correct their lines and the commit in internal/ziti/study/catalogue/open.yaml.
 package main
 
 import (
+	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 
+	"gyre/internal/ziti/study/catalogue"
 	"gyre/internal/ziti/upstream/facts"
 )
 
@@ -38,9 +43,14 @@ func run(args []string) error {
 		}
 		clones = append(clones, facts.Clone{Name: name, Dir: dir})
 	}
-	notes, err := facts.Update(clones)
-	for _, note := range notes {
+	open := catalogue.OpenBugs()
+	isOnlyCited := func(c facts.Clone) bool {
+		return open.Commits[c.Name] != "" && !slices.Contains(facts.Repositories(), c.Name)
+	}
+	notes, updateErr := facts.Update(slices.DeleteFunc(slices.Clone(clones), isOnlyCited))
+	changed, err := facts.ChangedBugs(clones, open)
+	for _, note := range append(notes, changed...) {
 		fmt.Println(note)
 	}
-	return err
+	return errors.Join(updateErr, err)
 }
