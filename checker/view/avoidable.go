@@ -86,7 +86,7 @@ func (v *View) avoidableThrough(p *Place, k int) sim.Time {
 	}
 	s := scope.OfPlace(p.Place, &v.SDKs)
 	since = max(since, v.reachesIssuerSince(p), p.wantedSince, v.Routers[p.Owner].routableSince[k],
-		v.reachesCoreSince(&v.Routers[p.Owner]), v.healthySince(p))
+		v.reachesCoreSince(&v.Routers[p.Owner]), v.healthySince(p), v.net.unnoticedUntil[[2]sim.NodeID{p.Router, s.Program}])
 	if v.Gossip != nil { // The controller may have to fill its store again.
 		since = max(since, v.disturbed[k])
 	}

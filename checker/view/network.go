@@ -49,11 +49,18 @@ type network struct {
 	unaware    [][2]sim.NodeID
 	lastRouter sim.NodeID // Programs have higher IDs.
 	ctlCrashed bool       // a controller has crashed
+	// unnoticedUntil says, for a router and a program, until when the program may hold a connection that the router
+	// has lost.
+	unnoticedUntil map[[2]sim.NodeID]sim.Time
 	// keepAlive is set if routers drop the terminators of a program from which they are partitioned.
 	keepAlive bool
 	// issuers maps the index of a listener with a legacy session to the position of its issuer in ctls.
 	issuers map[uint16]int
 }
+
+// programProbeTime is the longest that an SDK takes to notice a silent channel: ziti-sdk-c probes it every minute, and
+// waits ten seconds for the answer (LATENCY_INTERVAL in library/channel.c).
+const programProbeTime = 70 * sim.Second
 
 // linkState is one direction between two nodes.
 type linkState struct {
@@ -75,7 +82,7 @@ func newNetwork(cfg *model.Config) network {
 	x.issuers, x.faultsIn, x.killed = map[uint16]int{}, map[scope.Scope]int{}, map[sim.NodeID]bool{}
 	x.lag, x.load, x.founders = map[sim.NodeID]sim.Duration{}, map[sim.NodeID]int{}, len(cfg.Controllers)
 	x.touched, x.hasTwins = map[[2]sim.NodeID]sim.Time{}, len(cfg.Twins) > 0
-	x.dialsDisturbed = map[[2]sim.NodeID]sim.Time{}
+	x.dialsDisturbed, x.unnoticedUntil = map[[2]sim.NodeID]sim.Time{}, map[[2]sim.NodeID]sim.Time{}
 	x.lastRouter = slices.Max(append([]sim.NodeID{0}, cfg.Routers...))
 	x.nonVoters = x.members &^ (1<<cmp.Or(cfg.Voters, x.founders) - 1)
 	for i := range cfg.Hosted {
@@ -167,6 +174,9 @@ func (x *network) updateLink(from, to sim.NodeID, change func(l *linkState)) {
 // reviveLink handles a new connection between two nodes, which works even if the earlier ones were half-open.
 func (v *View) reviveLink(a, b sim.NodeID) {
 	if len(v.net.links) > 0 {
+		if pair := [2]sim.NodeID{a, b}; v.net.unnoticedUntil[pair] > v.Now {
+			v.net.unnoticedUntil[pair] = v.Now
+		}
 		v.net.updateLink(a, b, func(l *linkState) { l.halfOpen = false })
 		v.net.updateLink(b, a, func(l *linkState) { l.halfOpen = false })
 		v.linkChanged(a, b)
@@ -218,6 +228,7 @@ func (v *View) Outside(at sim.Time, e sim.Outside) {
 		net.updateLink(e.Node, e.Peer, func(l *linkState) { l.halfOpen = staysInForce })
 	case sim.HalfOpened:
 		net.updateLink(e.Node, e.Peer, func(l *linkState) { l.halfOpen = true })
+		net.unnoticedUntil[[2]sim.NodeID{e.Node, e.Peer}] = at.Add(programProbeTime)
 		// A controller refuses new connections from a peer while it holds a half-open one; see peerGreeted.
 		if betweenControllers := net.bitOf(e.Node) != 0 && net.bitOf(e.Peer) != 0; betweenControllers {
 			net.unaware = append(net.unaware, [2]sim.NodeID{e.Peer, e.Node})

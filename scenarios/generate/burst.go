@@ -1,9 +1,6 @@
 package generate
 
 import (
-	"cmp"
-	"fmt"
-	"slices"
 	"strings"
 
 	"gyre/scenarios/plan"
@@ -43,8 +40,8 @@ func changesOfTerminator(host string) []string {
 // router's channels and to that terminator, so that controllers have to answer from stale state. Unlike Plan, it does
 // not keep faults apart, and some of its directives may have no effect. Of c, only SDKs and Settle apply.
 func Burst(seed sim.Seed, c Config) *plan.Plan {
-	b := &burst{rng: seed.Stream("burst"), host: "rtr1"}
-	b.lines = []string{"cluster controllers=3 routers=1", "seed " + seed.String()}
+	b := &burst{script: script{rng: seed.Stream("burst")}, host: "rtr1"}
+	b.header = []string{"cluster controllers=3 routers=1", "seed " + seed.String()}
 	if c.SDKs && b.rng.Chance(1, 2) {
 		b.host = "sdk1"
 		b.add("sdk web via rtr1 client=%s", oneOf(&b.rng, "sdk-golang", "ziti-edge-tunnel"))
@@ -66,32 +63,13 @@ func Burst(seed sim.Seed, c Config) *plan.Plan {
 			b.addStep(oneOf(&b.rng, steps...))
 		}
 	}
-	slices.SortStableFunc(b.steps, func(x, y timedStep) int { return cmp.Compare(x.at, y.at) })
-	for _, step := range b.steps {
-		b.add("%v %s", step.at, step.text)
-	}
-	text := strings.Join(b.lines, "\n") + "\nsettle 1h"
-	p, err := plan.Parse("burst-"+seed.String(), text)
-	sim.Assert(err == nil, "seed %s: what was generated is no plan: %v\n%s", seed, err, text)
-	p.Settle = settleDuration(p, c.Settle)
-	return p
+	return b.parse("burst-"+seed.String(), c.Settle)
 }
 
-// A burst is the text of a scenario that Burst is writing.
+// A burst is the scenario that Burst is writing.
 type burst struct {
-	rng   sim.Stream
-	host  string // of the terminator
-	lines []string
-	steps []timedStep // not yet among the lines
-}
-
-type timedStep struct {
-	at   sim.Duration
-	text string
-}
-
-func (b *burst) add(format string, args ...any) {
-	b.lines = append(b.lines, fmt.Sprintf(format, args...))
+	script
+	host string // of the terminator
 }
 
 // addStep gives a step a time, and values for its placeholders.
@@ -103,10 +81,5 @@ func (b *burst) addStep(step string) {
 		"{ctl}", controllerName(ctl), "{other}", controllerName((ctl+1)%3), "{host}", b.host,
 		"{span}", span.String(), "{delay}", oneOf(&b.rng, "3s", "30s"),
 	).Replace(step)
-	for directive := range strings.SplitSeq(step, "; ") {
-		b.steps = append(b.steps, timedStep{at, directive})
-		at += span
-	}
+	b.addAt(at, span, step)
 }
-
-func oneOf[T any](rng *sim.Stream, values ...T) T { return values[rng.Below(uint64(len(values)))] }

@@ -47,6 +47,12 @@ func (c Config) withDefaults() Config {
 	return c
 }
 
+// allows reports whether a scenario may have a directive with the given verb.
+func (c Config) allows(verb string) bool {
+	isFault := plan.Form(verb).Effects != 0
+	return !slices.Contains(c.Without, verb) && (!c.FaultFree || !isFault)
+}
+
 func clampLimit(n, most int) int {
 	if n <= 0 || n > most {
 		return most

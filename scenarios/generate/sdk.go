@@ -1,6 +1,7 @@
 package generate
 
 import (
+	"slices"
 	"strconv"
 
 	"gyre/scenarios/plan"
@@ -26,8 +27,10 @@ func (g *generator) addSDKs(rng sim.Stream) {
 	p.SDKs = append(p.SDKs, hosts)
 	for range 1 + rng.Below(4) {
 		for range sdkEpisodeTries {
-			// Try again if the fault conflicts with earlier directives.
-			if g.commit(g.sdkEpisode(&rng)) {
+			// Try again if the fault is ruled out, or conflicts with earlier directives.
+			d := g.sdkEpisode(&rng)
+			isRuledOut := slices.ContainsFunc(d.steps, func(s plan.Directive) bool { return !g.config.allows(s.Verb) })
+			if !isRuledOut && g.commit(d) {
 				break
 			}
 		}

@@ -18,6 +18,9 @@ const briefDrills = 8 * drillsPerSeries
 // repeatedSeries is the number of series of repeated drills, and briefRepeated that of those drills in a brief check.
 const repeatedSeries, briefRepeated = 4, 2 * drillsPerSeries
 
+// pairedSeries is the number of series of paired drills, which have each pair of a fault and a change.
+const pairedSeries = 4
+
 // isBrief reports whether a brief check runs the series that begins with the given drill.
 func isBrief(first sim.Seed) bool {
 	return first <= briefDrills || first >= drill.FirstRepeated && first < drill.FirstRepeated+briefRepeated ||
@@ -26,17 +29,16 @@ func isBrief(first sim.Seed) bool {
 
 // drillScenarios returns a Scenario for each series of drills. Its seeds are the drills, and its signs their failures.
 func drillScenarios() (all []Scenario) {
-	for n := range sim.Seed(drillSeries + repeatedSeries + 1) {
-		first := 1 + n*drillsPerSeries
-		if n == drillSeries+repeatedSeries {
-			first = drill.FirstFailover
-		} else if n >= drillSeries {
-			first = drill.FirstRepeated + (n-drillSeries)*drillsPerSeries
+	for _, kind := range []struct{ first, series sim.Seed }{
+		{1, drillSeries}, {drill.FirstRepeated, repeatedSeries}, {drill.FirstFailover, 1}, {drill.FirstPaired, pairedSeries},
+	} {
+		for n := range kind.series {
+			first := kind.first + n*drillsPerSeries
+			p := drill.FromSeed(first).Plan
+			all = append(all, Scenario{
+				Name: fmt.Sprintf("drills-%04d", first), Hash: shortHash("drills " + Hash(p)), Plan: p, firstDrill: first,
+			})
 		}
-		p := drill.FromSeed(first).Plan
-		all = append(all, Scenario{
-			Name: fmt.Sprintf("drills-%04d", first), Hash: shortHash("drills " + Hash(p)), Plan: p, firstDrill: first,
-		})
 	}
 	return all
 }

@@ -78,7 +78,11 @@ func (c *cluster) header() (lines []string) {
 	if c.services > 0 {
 		add("services %d on routers", c.services)
 	}
-	if c.programs > 0 {
+	if c.has&ownRouters != 0 {
+		for n := range c.programs {
+			add("sdk app via rtr%d client=%s%s", 1+n%c.routers, c.client, options)
+		}
+	} else if c.programs > 0 {
 		add("sdk app via routers x=%d client=%s%s", c.programs, c.client, options)
 	}
 	if c.has&oldRelease != 0 {

@@ -24,11 +24,13 @@
 //   - recovers-again: the last recovery is not clearly slower than it is without the earlier rounds.
 //
 // A failover drill has one long fault, or a new controller, while clients keep calling services that have two hosts.
+// In a paired drill, programs use different routers, and a fault and a change hit the same program together.
 //
 // Slow requests that only confirm terminators are a cost, and exceed no limit.
 //
 // Some limits depend on the run. After any lag, for example, a router may repeat a request once for each answer that
-// says busy. The baseline has 1,500 plain, 300 repeated and 75 failover drills, and a search with --for generates more.
+// says busy. The baseline has 1,500 plain, 300 repeated, 300 paired and 75 failover drills, and a search with --for
+// generates more.
 package drill
 
 import (
@@ -54,14 +56,16 @@ const firstFresh, freshRepeated sim.Seed = 1 << 62, 8
 // Fresh draws the seed of a drill that no baseline has recorded.
 func Fresh(rng *sim.Stream) sim.Seed { return firstFresh + sim.Seed(rng.Below(uint64(firstFresh))) }
 
-// FromSeed returns the drill of a seed. From FirstRepeated on, that is a repeated drill, and from FirstFailover on a
-// failover drill, unless Fresh has drawn it.
+// FromSeed returns the drill of a seed. From FirstRepeated on, that is a repeated drill, from FirstFailover on a
+// failover drill, and from FirstPaired on a paired drill, unless Fresh or FreshFailover has drawn it.
 func FromSeed(seed sim.Seed) (d *Drill) {
 	switch s := (&seeded{seed.Stream("drill")}); {
 	case seed < FirstRepeated || seed >= firstFresh && seed%freshRepeated != 0:
 		d = Draw(s)
 	case seed >= firstFresh:
 		d = DrawRepeated(s)
+	case seed >= FirstPaired && seed < firstFresh/2:
+		d = drawPaired(&enumerated{Source: s, number: uint64(seed - FirstPaired), left: pairedChoices})
 	case seed >= FirstFailover:
 		d = drawFailover(&enumerated{Source: s, number: uint64(seed - FirstFailover), left: failoverChoices})
 	default:

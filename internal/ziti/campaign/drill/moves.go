@@ -28,6 +28,7 @@ const (
 	programs    feature = 1 << iota // that host with an SDK
 	tunnelers                       // programs that listen again when they may
 	oneBind                         // programs that host at one router
+	ownRouters                      // programs that each use another router
 	crowd                           // of programs
 	shortQueue                      // channels that hold three messages
 	smallWindow                     // routers that have four requests under way

@@ -256,7 +256,7 @@ var ratedKinds = []string{"all", kindSDK, kindUpgrade}
 
 // isGenerated reports whether the portfolio generates the scenario of a seed from scratch.
 func isGenerated(seed sim.Seed) bool {
-	strategy, _ := strategyOf(earlierPortfolio, seed)
+	strategy, _ := strategyOf(portfolioBeforeBusy, seed)
 	return strategy != "coverage" && strategy != "stories"
 }
 
@@ -272,12 +272,14 @@ func generatedGroups(p *plan.Plan) (groups []baseline.Group) {
 
 // groupsOf returns the groups to which p, the scenario of a seed, belongs. Runs that depend on each other are in none:
 // those that mutate earlier ones, and variations that keep the seed of their scenario. Nor has a baseline rates for
-// the strategy busy.
+// the strategies busy and hosts.
 func (w *watch) groupsOf(c *Config, seed sim.Seed, p *plan.Plan) []baseline.Group {
 	strategy, rng := strategyOf(c.mix(), seed)
 	varied := c.Scenario
 	switch {
-	case strategy == "coverage" || strategy == "busy" || len(c.sites) > 0 || !c.hasDefaultGenerator() || w.HasOlderModel():
+	case strategy == "coverage" || strategy == "busy" || strategy == "hosts":
+		return nil
+	case len(c.sites) > 0 || !c.hasDefaultGenerator() || w.HasOlderModel():
 		return nil
 	case varied == nil && strategy == "stories":
 		varied = c.baseScenario(&rng)

@@ -70,6 +70,7 @@ type Config struct {
 	onlyRates     bool          // the runs are only counted for a baseline, so their evaluations need no further runs
 	sites         []survey.Site // of Scenario, for a sweep
 	predatesBusy  bool          // the campaign resumes a journal whose portfolio lacks the strategy busy
+	predatesHosts bool          // or the strategy hosts
 	extras        bool          // it was limited by time when it began: see hasExtras
 	baseScenarios []*plan.Plan  // the built-in scenarios that the strategy "stories" mutates
 	excluded      string        // name of a built-in scenario that is not used
@@ -85,6 +86,7 @@ func Strategies() [][2]string {
 		{"uniform", "generate every scenario from scratch"},
 		{"coverage", "mutate scenarios that reached new states"},
 		{"busy", "generate scenarios with repeated faults and steady calls and edits"},
+		{"hosts", "generate scenarios in which a fault and a change hit the same host of a service"},
 		{"priority", "a random latency per link direction, changed at a few points (PCT)"},
 		{"stories", "mutate the built-in scenarios and those of known bugs"},
 		{"sweep", "a crash before and after each effect, a stale answer to each request, each message lost; " +

@@ -26,18 +26,21 @@
 //   - uniform generates it from scratch.
 //   - coverage mutates one that has reached a new state, which suits long campaigns.
 //   - busy generates one with a repeated fault and steady calls and edits. The baseline has no rates for it.
+//   - hosts aims several faults and changes at each host of one service. Its programs have different SDKs and use
+//     different routers. The baseline has no rates for it.
 //   - priority changes random link latencies at a few points, to provoke rare orders of messages (PCT, ASPLOS 2010).
 //   - stories mutates a built-in scenario.
 //   - sweep adds one crash, stale answer or lost message. With --scenario, it tries each such fault in turn.
 //
 // With --for, the default strategy adds these runs of the newest release to a seed (see extras.go):
 //
-//   - Five drills that the baseline does not have, one of them a failover drill. They are usually the first runs to
-//     catch a mistake in the model.
+//   - Six drills that the baseline does not have, among them a failover drill and a paired one. They are usually the
+//     first runs to catch a mistake in the model.
 //   - Four bursts. A burst has one terminator, and disturbs the raft log, the router's connections and the policies
 //     within seconds. Bursts are usually the first runs to find a bug of the release.
 //   - Two dense scenarios, which are small clusters in which two short timelines overlap. They run with the fixes of
 //     the three most common bugs. A new violation is then tried without those fixes, and counts only if it remains.
+//   - One scenario of the strategy hosts.
 //
 // # Several violations in one run
 //

@@ -14,11 +14,11 @@ import (
 )
 
 // A search of the newest release that is limited by time does more with each seed than run its scenario. It also runs
-// fresh drills, bursts and dense scenarios, which find other bugs, and most mistakes sooner. These extras
+// fresh drills, bursts and other small scenarios, which find other bugs, and most mistakes sooner. These extras
 // never change what the seed's own scenario is, nor the rates that are compared with the baseline.
 
 const (
-	drillsPerSeed  = 4 // and one failover drill
+	drillsPerSeed  = 4 // and a failover drill and a paired one
 	burstsPerSeed  = 4
 	densePerSeed   = 2
 	referenceEvery = 8 // of the extra scenarios
@@ -60,7 +60,11 @@ func (c *Config) runExtras(r *seedResult) error {
 	for i := range drills {
 		drills[i] = drill.Fresh(&rng)
 	}
-	for _, seed := range append(drills, drill.FreshFailover(new(r.seed.Stream("failover")))) {
+	drills = append(drills, drill.FreshFailover(new(r.seed.Stream("failover"))))
+	if c.hasHostsSeeds() {
+		drills = append(drills, drill.FreshPaired(new(r.seed.Stream("paired"))))
+	}
+	for _, seed := range drills {
 		d := drill.FromSeed(seed)
 		failure, _, err := judge.Drill(d, model.Newest(), c.runPlan)
 		if err != nil {
@@ -83,7 +87,10 @@ func (c *Config) runExtras(r *seedResult) error {
 			return err
 		}
 	}
-	return nil
+	if !c.hasHostsSeeds() {
+		return nil
+	}
+	return c.runExtra(r, "hosts", model.Newest(), generate.Hosts(nextSeed(), config))
 }
 
 func (c *Config) runExtra(r *seedResult, kind string, a model.Algorithm, p *plan.Plan) error {

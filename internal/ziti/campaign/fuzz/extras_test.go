@@ -32,9 +32,9 @@ func TestExtrasLeaveTheScenariosOfTheSeedsAlone(t *testing.T) {
 	timed := run(t, c)
 	c.For = 0
 	counted := run(t, c)
-	check.Equal(t, "fresh drills", timed.Drills, seeds*(drillsPerSeed+1))
-	if timed.Extras < seeds*(burstsPerSeed+densePerSeed) {
-		t.Errorf("%d extra scenarios, want at least %d", timed.Extras, seeds*(burstsPerSeed+densePerSeed))
+	check.Equal(t, "fresh drills", timed.Drills, seeds*(drillsPerSeed+2))
+	if timed.Extras < seeds*(burstsPerSeed+densePerSeed+1) {
+		t.Errorf("%d extra scenarios, want at least %d", timed.Extras, seeds*(burstsPerSeed+densePerSeed+1))
 	}
 	check.Equal(t, "extras without a limit of time", counted.Drills+counted.Extras, 0)
 	check.Equal(t, "events of the seeds' own scenarios", timed.Events, counted.Events)

@@ -25,7 +25,7 @@ func ReadHistory(dir string) (*campaign.History, error) {
 		if err != nil {
 			return nil, err
 		}
-		strategy = mixOf(j.header.Strategy, j.header.Busy)
+		strategy = mixOf(j.header.Strategy, j.header.Busy, j.header.Hosts)
 		j.dropCompanions()
 		all = append(all, j.seeds...)
 	}
@@ -108,14 +108,17 @@ func shareOfStrategy(h *campaign.History, name string) *campaign.StrategyShare {
 // further choices.
 func strategyOf(strategy string, seed sim.Seed) (string, sim.Stream) {
 	s := seed.Stream("strategy")
-	if strategy != "portfolio" && strategy != earlierPortfolio {
+	if strategy != "portfolio" && strategy != portfolioBeforeHosts && strategy != portfolioBeforeBusy {
 		return strategy, s
 	}
 	chosen := portfolio[s.Below(uint64(len(portfolio)))]
-	// The strategy busy takes its seeds from those that mutate, because baselines have recorded the runs of the others.
-	mutates, share := chosen == "coverage" || chosen == "stories", seed.Stream("busy")
-	if strategy == "portfolio" && mutates && share.Chance(1, 3) {
+	// Later strategies take their seeds from those that mutate, because baselines have recorded the runs of the others.
+	mutates := chosen == "coverage" || chosen == "stories"
+	switch busy, hosts := seed.Stream("busy"), seed.Stream("share of hosts"); {
+	case mutates && strategy != portfolioBeforeBusy && busy.Chance(1, 3):
 		return "busy", s
+	case mutates && strategy == "portfolio" && hosts.Chance(1, 2):
+		return "hosts", s
 	}
 	return chosen, s
 }

@@ -81,7 +81,7 @@ func (h header) isShardOf(other header) bool {
 
 // adopt makes c generate the scenarios of the campaign with the given header, for all its shards.
 func (c *Config) adopt(h header) (err error) {
-	c.predatesBusy = !h.Busy
+	c.predatesBusy, c.predatesHosts = !h.Busy, !h.Hosts
 	c.First, c.Strategy, c.Events, c.NoJournal = h.First, h.Strategy, h.Events, true
 	for _, name := range h.Algorithms {
 		a, err := plan.Algorithm(name)

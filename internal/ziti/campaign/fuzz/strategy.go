@@ -48,18 +48,27 @@ var portfolio = []string{
 	"uniform", "uniform", "coverage", "coverage", "priority", "priority", "stories", "stories", "sweep",
 }
 
-// earlierPortfolio is the portfolio without the strategy busy. A campaign that began with it keeps it.
-const earlierPortfolio = "earlier portfolio"
+// A campaign that began with an earlier portfolio keeps it.
+const (
+	portfolioBeforeBusy  = "portfolio without busy and hosts"
+	portfolioBeforeHosts = "portfolio without hosts"
+)
 
 // mix returns the name that strategyOf takes for the campaign.
-func (c *Config) mix() string { return mixOf(c.Strategy, c.hasBusySeeds()) }
+func (c *Config) mix() string { return mixOf(c.Strategy, c.hasBusySeeds(), c.hasHostsSeeds()) }
 
-func mixOf(strategy string, hasBusySeeds bool) string {
-	if strategy == "portfolio" && !hasBusySeeds {
-		return earlierPortfolio
+func mixOf(strategy string, hasBusySeeds, hasHostsSeeds bool) string {
+	switch {
+	case strategy != "portfolio" || hasHostsSeeds:
+		return strategy
+	case hasBusySeeds:
+		return portfolioBeforeHosts
 	}
-	return strategy
+	return portfolioBeforeBusy
 }
+
+// hasHostsSeeds reports whether the campaign's portfolio includes the strategy hosts.
+func (c *Config) hasHostsSeeds() bool { return c.hasBusySeeds() && !c.predatesHosts }
 
 // hasBusySeeds reports whether the campaign's portfolio includes the strategy busy.
 func (c *Config) hasBusySeeds() bool {
@@ -97,6 +106,7 @@ func (c *Config) applySettings(p *plan.Plan) *plan.Plan {
 //   - "sweep" injects a single fault.
 //   - "coverage" mutates a scenario from mutationPool, which has those that reached new coverage, unless it is empty.
 //   - The user's scenario, if there is one, is mutated or gets another seed.
+//   - "hosts" aims faults and changes at the hosts of one service.
 //   - "stories" mutates a built-in scenario.
 //   - Otherwise a scenario is generated from scratch.
 func (c *Config) generatePlan(seed sim.Seed, mutationPool pool) *plan.Plan {
@@ -124,6 +134,9 @@ func (c *Config) generatePlan(seed sim.Seed, mutationPool pool) *plan.Plan {
 			return reseed(c.Scenario, seed)
 		}
 		return generate.Mutate(c.Scenario, generate.Plan(seed, genConfig), seed, name)
+	case strategy == "hosts":
+		genConfig.SDKs = genConfig.SDKs && rng.Chance(3, 4) // The reference runs the others.
+		return generate.Hosts(seed, genConfig)
 	case strategy == "stories":
 		return generate.Mutate(c.baseScenario(&rng), generate.Plan(seed, genConfig), seed, name)
 	}
