@@ -299,3 +299,14 @@ func TestReactionToABriefReconnectIsNoStorm(t *testing.T) {
 		}
 	}
 }
+
+// ziti-sdk-c notices a silent channel with its next probe, and ziti-sdk-jvm never does.
+func TestProgramGetsOneProbeToNoticeAHalfOpenConnection(t *testing.T) {
+	for client, want := range map[string]bool{"ziti-sdk-c": false, "ziti-sdk-jvm": true} {
+		p := plantest.Parse(t, "cluster controllers=1 routers=1\nsdk web via rtr1 client="+client+
+			"\nseed 1\n10m1s half-open rtr1->sdk1\n12m30s lookup web at ctl1\nsettle 1s")
+		if got := runQuickly(t, p, "ziti-2.1.0").Breaks("reachable"); got != want {
+			t.Errorf("%s violates reachable: %t, want %t", client, got, want)
+		}
+	}
+}
