@@ -36,12 +36,15 @@ var recorders = []recorder{
 	// bccf8b92
 	{
 		generator: "a58d378c84fe", marker: "S54-stale-refusal", revision: 4,
-		corrections: []correction{ofEarlyEnds, ofSpins, ofCalls, ofProgress},
+		corrections: []correction{ofEarlyEnds, ofSpins, ofCalls, ofProgress, ofProbes},
 	},
 	// 4ebbdf26
-	{generator: "13863dacf283", revision: 5, corrections: []correction{ofPolicies, ofSpins, ofCalls, ofProgress}},
+	{
+		generator: "13863dacf283", revision: 5,
+		corrections: []correction{ofPolicies, ofSpins, ofCalls, ofProgress, ofProbes},
+	},
 	// a3b2e492
-	{generator: "827fce685cd3", revision: 5},
+	{generator: "827fce685cd3", revision: 5, corrections: []correction{ofProbes}},
 }
 
 var (
@@ -60,6 +63,9 @@ var (
 	}}
 	ofProgress = correction{"the deadlines of slow work", []string{"reachable"}, func(p *plan.Plan) bool {
 		return len(p.Settings) > 0 || hasStep(p, "lag", "overload", "slow")
+	}}
+	ofProbes = correction{"half-open connections of programs", []string{"reachable"}, func(p *plan.Plan) bool {
+		return len(p.SDKs) > 0 && hasStep(p, "half-open")
 	}}
 )
 
