@@ -88,7 +88,8 @@ func Hosts(seed sim.Seed, c Config) *plan.Plan {
 	if !c.SDKs || h.rng.Chance(1, 3) {
 		h.addRouters()
 	}
-	if h.hasMany = h.rng.Chance(1, 4); h.hasMany {
+	h.hasMany = h.rng.Chance(1, 4)
+	if h.hasMany {
 		h.add("services %d on routers", min(h.config.Services, oneOf(&h.rng, 3, 10, 20)))
 	}
 	if h.rng.Chance(1, 4) {

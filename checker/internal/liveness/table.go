@@ -19,7 +19,7 @@
 // connected to the healthy core, since it cannot write before; for that connection it has Redial. A controller counts
 // once it has joined, even if no router dials it. A router that is connected to the leader has Redial to do so, unless
 // the scenario has told it to disconnect. If a router has lost a program's connection and the program was not told,
-// Minute counts from their next connection, but at the latest from 70 seconds after the fault, the time of a probe.
+// Minute counts from their next connection, or at the latest from when its probe has timed out, after 70 seconds.
 //
 // Calls outrank rows. The property reachable is also violated if the calls of a service through a controller fail or go
 // unanswered for over a minute, and none succeeds, beside a healthy host. That is a terminator which the controller has
