@@ -51,7 +51,8 @@ func checkTest(t *testing.T, path string) {
 		failures[0].Command = corpus.TestCommand(path)
 		guilty.InTest(t, failures)
 		const goTestIndent = 12
-		t.Error("\n" + strings.TrimSpace(explanation.Text(explanation.Group(failures), cli.PageWidth-goTestIndent, false, false)))
+		layout := explanation.Options{Width: cli.PageWidth - goTestIndent, Verbose: testing.Verbose()}
+		t.Error("\n" + strings.TrimSpace(explanation.Reports(explanation.Group(failures), layout)))
 	case s.Verdict.Outcome() != cli.Holds:
 		t.Error(details)
 	default:

@@ -82,7 +82,7 @@ func TestCommandIsALineOfItsOwnIfSavingFails(t *testing.T) {
 	}}
 	r := run(t, gyretest.Scenario{Text: oneService, Seeds: 1, Checks: []checker.Check{blocksSaving}})
 	r.expect(true, "save this text")
-	if !regexp.MustCompile(`(?m)^reproduce: go test \. -run '\^TestX\$' -gyre.seed 1$`).MatchString(r.raw) {
+	if !regexp.MustCompile(`(?m)^  reproduce  go test \. -run '\^TestX\$' -gyre.seed 1$`).MatchString(r.raw) {
 		t.Errorf("the command cannot be pasted:\n%s", r.raw)
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"gyre/internal/campaign/intest"
 	"gyre/internal/cli"
 	"gyre/internal/finding"
+	"gyre/internal/ziti/campaign/explanation"
 	"gyre/scenarios/plan"
 	"gyre/sim"
 )
@@ -80,7 +81,11 @@ func (s *search) firstFailure() (property, description string, problem *campaign
 		if failures := slices.DeleteFunc(r.Failures, isKnown); len(failures) > 0 {
 			f := slices.MinFunc(failures, mostTellingFirst)
 			subject.Explain(context.Background(), f)
-			return f.Case.Bucket.Property, f.Case.failure(finding.New).Brief("seed "+seed.String(), intest.Width), nil
+			described := f.Case.failure(finding.New)
+			described.Origin = "seed " + seed.String()
+			// The tool that shrinks calls this for each candidate, so no experiment looks for the bug.
+			text := explanation.Report(explanation.Cause{described}, explanation.Options{Width: intest.Width})
+			return f.Case.Bucket.Property, text, nil
 		}
 		if len(r.Problems) > 0 {
 			return "", "", &r.Problems[0]

@@ -109,7 +109,7 @@ func TestSeedOfAFileIsTriedFirst(t *testing.T) {
 
 	// The search goes on if that seed passes.
 	s.Checks = failsWithSeeds(map[sim.Seed]string{2: "it is rare"})
-	run(t, s).expect(true, "still failing", "found with seed 2")
+	run(t, s).expect(true, "still failing", "Scenario (seed 2;")
 }
 
 func TestAcceptanceOfAFileCoversNoOtherCauseWithItsSeed(t *testing.T) {

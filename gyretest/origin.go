@@ -73,6 +73,7 @@ func (s *subject) replaySeed(saved *testCase) result {
 	i := slices.IndexFunc(r.Failures, func(f *failure) bool { return saved.cause.Covers(f.Cause) })
 	if i < 0 || !s.fails(r.Failures[i]) {
 		r.Failures = s.group([]result{{Failures: r.Failures}}).Failures
+		s.addTolerated(saved, out, &r)
 		return r
 	}
 	own := r.Failures[i]

@@ -71,7 +71,20 @@ func (s *subject) replayScenario(saved *testCase) result {
 	}
 	r.Failures = s.groupReplay(saved, r.Failures)
 	s.limitAcceptance(saved, &r)
+	s.addTolerated(saved, out, &r)
 	return r
+}
+
+// addTolerated makes the finding of a file known if the run of its replay still violates its property, and the test
+// expects or tolerates that.
+func (s *subject) addTolerated(saved *testCase, out *review, r *result) {
+	property := s.propertyOf(saved)
+	if r.Halt || property == "" || !s.tolerates(property) || !out.Violates(property) {
+		return
+	}
+	o := finding.Occurrence{Cause: saved.cause, Subject: s.test.Test, Known: "the test allows it to be violated"}
+	found := HostingFinding{Plan: out.Outcome.Plan, Bucket: verdict.Bucket{Property: property}}
+	r.Doubt, r.Failures = "", append(r.Failures, &failure{Occurrence: o, NeedsNoFile: true, Case: &testCase{HostingFinding: found}})
 }
 
 // groupReplay is group for the failures of a replay, in which the file's own failure stands for the others.

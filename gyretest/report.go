@@ -8,6 +8,7 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+	"testing"
 
 	"gyre/checker/verdict"
 	"gyre/internal/campaign"
@@ -23,47 +24,55 @@ import (
 	"gyre/scenarios/play"
 )
 
-// This file describes failures, with the code that describes those of the model's own campaign.
+// This file hands failures to package explanation, which writes their reports.
 
-// Describe implements intest.Grouper. Of the violations of built-in properties, it describes only the most telling one.
+// Describe implements intest.Grouper. Of the violations of built-in properties, only the most telling one gets a full
+// report.
 func (s *subject) Describe(found []*failure, command func(*failure) string, width int) string {
-	var text, others string
-	hasProperty := false
+	var full, short string
 	for _, f := range slices.SortedStableFunc(slices.Values(found), mostTellingFirst) {
-		if hasProperty && !f.Case.isOfCheck { // Its command describes it in full.
-			title := fmt.Sprintf("%s: %s (%s).", f.Finding.State, explanation.Symptom(f.Cause.Kind), f.Finding.Title())
-			others += cli.Hang(cli.Printable(title), width, 2)
-			if command(f) != "" { // A built-in scenario has none unless it has been saved.
-				others += "reproduce: " + cli.Printable(command(f)) + "\n"
-			}
-			continue
-		}
-		hasProperty = true
-		described, origin := f.Case.failure(f.Finding.State), f.Case.origin()
+		// CI runs every test with -v, so that alone asks for no more.
+		layout := explanation.Options{Width: width, Verbose: testing.Verbose() && s.test.OnlyReplays()}
+		described := f.Case.failure(f.Finding.State)
 		described.File, described.Command = f.File, command(f)
 		if f.Saving == campaign.Replayed {
-			origin = "saved by an earlier run"
+			described.Origin = "saved by an earlier run"
 		}
 		if also := f.Case.alsoViolated; also != nil {
 			described.Notes = append(described.Notes, "The same cause is likely for "+cli.Few(also)+".")
 		}
-		text += described.Brief(origin, width)
+		if full != "" && !f.Case.isOfCheck {
+			layout.Short = true
+			short += explanation.Report(explanation.Cause{described}, layout)
+		} else {
+			full += reportWithBug(described, layout)
+		}
 	}
-	return strings.TrimSuffix(text+others, "\n")
+	return strings.TrimSuffix(full+short, "\n")
+}
+
+// reportWithBug returns the report of a failure, once experiments have looked for its bug.
+func reportWithBug(f *explanation.Failure, layout explanation.Options) string {
+	f.Advise()
+	return explanation.Report(explanation.Cause{f}, layout)
 }
 
 // String describes the finding as TestHosting does: what a user of the cluster would notice, the scenario, and the
 // events that lead to the failure. It runs the scenario.
 func (f *HostingFinding) String() string {
-	return strings.TrimPrefix(f.failure(finding.New).Brief(f.origin(), cli.PageWidth), string(finding.New)+": ")
+	return reportWithBug(f.failure(""), explanation.Options{Width: cli.PageWidth})
 }
 
 // failure converts f for package explanation.
 func (f *HostingFinding) failure(state finding.State) *explanation.Failure {
 	failure := &explanation.Failure{
 		State: state, Algorithm: f.Bucket.Algorithm, Registry: f.maker, Sign: f.Bucket.Property, Plan: f.Plan,
-		Command: f.Repeat, Version: f.version, IsOfCheck: f.isOfCheck,
+		Command: f.Repeat, Version: f.version, IsOfCheck: f.isOfCheck, Origin: f.Plan.Name,
 	}
+	if f.Seed != 0 {
+		failure.Origin = "seed " + f.Seed.String()
+	}
+	failure.Origin += "; " + cli.Shrunk(f.From, len(f.Plan.Steps))
 	// No built-in verdict describes these.
 	if judge.ExcessOf(f.Bucket) != "" || f.Bucket.Property == verdict.Fault || f.isOfCheck {
 		failure.Text = redact.Text(f.Text)
@@ -72,15 +81,6 @@ func (f *HostingFinding) failure(state finding.State) *explanation.Failure {
 		failure.Notes = []string{f.refutation}
 	}
 	return failure
-}
-
-// origin says where the scenario of f comes from.
-func (f *HostingFinding) origin() string {
-	where := f.Plan.Name
-	if f.Seed != 0 {
-		where = "seed " + f.Seed.String()
-	}
-	return "found with " + where + "; " + cli.Shrunk(f.From, len(f.Plan.Steps))
 }
 
 // locatePanic runs a scenario that panics, and returns the innermost place in the registry's package, as in

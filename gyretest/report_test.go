@@ -52,13 +52,13 @@ func TestOneMistakeIsDescribedOnce(t *testing.T) {
 		}, "")
 		for _, part := range []string{
 			state + ": A service stays without", "Scenario (", "is too busy for the create", "concludes that rtr1#1 exists",
-			"The same cause is likely for", "reproduce:",
+			"The same cause is likely for", "reproduce ",
 		} {
 			if n := strings.Count(r.text, part); n != 1 || !r.failed {
 				t.Fatalf("failed is %t, and the report has %q %d times:\n%s", r.failed, part, n, r.raw)
 			}
 		}
-		if lines := strings.Count(r.raw, "\n"); lines > 50 {
+		if lines := strings.Count(r.raw, "\n"); lines > 45 {
 			t.Errorf("the report has %d lines:\n%s", lines, r.raw)
 		}
 		for line := range strings.Lines(r.raw) {

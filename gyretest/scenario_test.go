@@ -75,7 +75,7 @@ func onlyFile(t *testing.T) string {
 func TestSpinIsSavedFixedAndReturns(t *testing.T) {
 	t.Chdir(t.TempDir())
 	old, fixed := gyretest.Scenario{Text: restart, Version: "1.2.2"}, gyretest.Scenario{Text: restart, Version: "1.3.2", Seeds: 3}
-	r := run(t, old).expect(true, "new: no-spin in 1.2.2", "controllers=2", "One cycle", "not linearizable", "go test . -run")
+	r := run(t, old).expect(true, "new: A terminator is created and deleted over and over (no-spin in 1.2.2)", "controllers=2", "One cycle", "not linearizable", "go test . -run")
 	if lines := strings.Count(r.raw, "\n"); lines > 21 {
 		t.Errorf("the report has %d lines:\n%s", lines, r.raw)
 	}
@@ -91,7 +91,7 @@ func TestSpinUnderTheConditionsOfItsReportIsSavedAndFixed(t *testing.T) {
 	}
 	t.Chdir(t.TempDir())
 	old := gyretest.Scenario{Text: string(text), Version: "1.2.2"}
-	run(t, old).expect(true, "new: no-spin in 1.2.2")
+	run(t, old).expect(true, "new: A terminator is created and deleted over and over (no-spin in 1.2.2)")
 	run(t, old, "gyre.replay", onlyFile(t)).expect(true, "still failing: no-spin")
 	run(t, gyretest.Scenario{Text: old.Text, Version: "1.3.2", Seeds: 5}).expect(false, "1 fixed")
 }
@@ -179,6 +179,17 @@ func TestPinnedBugExcusesNoOther(t *testing.T) {
 	run(t, s).expect(false)
 	s.Text = strings.Replace(restart, "settle", "20m delete web on rtr1\nsettle", 1)
 	run(t, s).expect(true, "new: ")
+}
+
+func TestFileOfAPinnedBugIsKnown(t *testing.T) {
+	t.Chdir(t.TempDir())
+	s := gyretest.Scenario{Text: restart, Version: "1.2.2", Seeds: 3}
+	run(t, s).expect(true, "Cause:", "did not know rtr1's session", "One cycle", "bug B01: ", "fix upgrade to ")
+	s.Violates = []string{"no-spin"}
+	r := run(t, s)
+	if r.expect(false, "1 known"); strings.Contains(r.text, "stale") {
+		t.Errorf("the file still shows its bug, but: %s", r.text)
+	}
 }
 
 func TestGeneratedScenariosExcuseOnlyDocumentedBugs(t *testing.T) {

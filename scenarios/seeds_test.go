@@ -122,6 +122,6 @@ func reportFailures(t *testing.T, failures ...*explanation.Failure) {
 
 func describeFailures(failures ...*explanation.Failure) string {
 	const goTestIndent = 8
-	text := explanation.Text(explanation.Group(failures), cli.PageWidth-goTestIndent, false, false)
-	return "\n" + strings.TrimSpace(text)
+	layout := explanation.Options{Width: cli.PageWidth - goTestIndent, Verbose: testing.Verbose()}
+	return "\n" + strings.TrimSpace(explanation.Reports(explanation.Group(failures), layout))
 }

@@ -16,7 +16,6 @@ import (
 	"gyre/internal/ziti/campaign/explanation"
 	"gyre/internal/ziti/campaign/fuzz"
 	"gyre/internal/ziti/report/fuzzreport"
-	"gyre/internal/ziti/study/advice"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -118,6 +117,6 @@ func shrinkSpin(t *testing.T, o *play.Outcome) *explanation.Failure {
 		t.Fatalf("%v\n%s", err, o.Plan)
 	}
 	f := &explanation.Failure{State: finding.New, Algorithm: a.Name, Version: a.Version, Sign: "no-spin", Plan: small}
-	f.SetAdvice(advice.On(small, a, f.Sign))
+	f.Advise()
 	return f
 }

@@ -35,7 +35,7 @@ func TestDefaultRunFitsASmallTerminal(t *testing.T) {
 OpenZiti spins      up to 1.2.2 (in 1.1.8 and later only if ha.enabled is off)
          converges  from 1.3.0 on
 
-1.2.2: `) {
+A terminator is created and deleted over and over (no-spin in 1.2.2)`) {
 		t.Errorf("exit code %d\n%s%s", run.Code, stdout, run.Stderr)
 	}
 	if lines := strings.Count(stdout, "\n"); lines > 30 {
@@ -76,7 +76,7 @@ func TestRunNamesTheVersionsThatFail(t *testing.T) {
 		{spin, "-a 1.2.0,1.3.0", "\nspins      1.2.0\nconverges  1.3.0\n"},
 		{spin, "-a reference", "\nconverges  reference\n"},
 		{spin, "--events 100", "reaches a limit"},
-		{spin, "-a ziti-1.0.0", "\nstays-converged: "},
+		{spin, "-a ziti-1.0.0", "Violates no-spin, stays-converged"},
 	} {
 		file := filepath.Join(t.TempDir(), "some.txt")
 		if err := os.WriteFile(file, []byte(c.plan), 0o644); err != nil {

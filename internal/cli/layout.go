@@ -152,6 +152,14 @@ func WrapBelow(text string, column, leftmost, width int) []string {
 	return lines
 }
 
+// Height returns the number of rows that a text takes in a terminal of the given width.
+func Height(text string, width int) (rows int) {
+	for line := range strings.Lines(WithoutColors(text)) {
+		rows += 1 + max(0, utf8.RuneCountInString(strings.TrimSuffix(line, "\n"))-1)/width
+	}
+	return rows
+}
+
 // Hang wraps a paragraph and indents all lines but the first.
 func Hang(text string, width, indent int) string {
 	return strings.Join(wrap.Words(text, max(width-indent, minWrapWidth)), "\n"+strings.Repeat(" ", indent)) + "\n"

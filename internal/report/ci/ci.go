@@ -133,6 +133,8 @@ type Cause struct {
 	Title string
 	Text  string // laid out for a terminal
 
+	Picture *explain.Explanation // the steps that a page draws, or nil
+
 	Key   string   // identifies it within the report
 	Files []string // of its cases; Text describes the first
 }

@@ -221,14 +221,15 @@ func toJUnitCase(r *Report, c *Case) junitCase {
 // some output.
 func (t *junitCase) setResult(c *Case) {
 	message := c.Label()
-	if c.Text != "" {
-		message += ": " + c.Text
+	clause, _, hasRemarks := strings.Cut(c.Text, "; ")
+	if clause != "" {
+		message += ": " + clause
 	}
 	if c.Problem != nil {
 		message = problemHeading(c.Problem)
 	}
 	text := c.plainText()
-	if len(message) > textMax { // CI systems show the message as a heading.
+	if len(message) > textMax || hasRemarks { // CI systems show the message as a heading.
 		message, text = truncate(message, textMax), c.Text+"\n\n"+text
 	}
 	result := &junitResult{

@@ -92,3 +92,10 @@ func TestJUnitHasTheWholeOfALongText(t *testing.T) {
 		t.Errorf("the message has %d bytes, and the text %d", len(got.Message), len(got.Text))
 	}
 }
+
+func TestJUnitMessageLeavesRemarksToTheBody(t *testing.T) {
+	text := JUnit(&Report{Cases: []Case{{Status: New, Text: "web is missing; a repair should take 1s + 2s"}}})
+	if !strings.Contains(text, `message="new: web is missing"`) || !strings.Contains(text, "should take 1s + 2s") {
+		t.Errorf("want a short message, and the rest below it:\n%s", text)
+	}
+}

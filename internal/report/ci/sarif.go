@@ -415,7 +415,7 @@ func sarifMessage(r *Report, c *Case) sarifText {
 	// The summary is the most specific one available: that of the finding, else the detail, else the property.
 	text := fmt.Sprintf("%s violates %s.", c.Bucket.Algorithm, c.Bucket.Property)
 	if c.Detail != "" {
-		text = fmt.Sprintf("%s: %s.", cmp.Or(c.File, c.Bucket.Class), c.Detail)
+		text = fmt.Sprintf("%s: %s.", cmp.Or(c.File, c.Bucket.Class, c.Bucket.Property+" in "+c.Bucket.Algorithm), c.Detail)
 	}
 	if c.Finding != nil {
 		text = c.Label() + ": " + c.Finding.Title()

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"reflect"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -94,5 +95,13 @@ func TestFixedFindingIsOnlyANotification(t *testing.T) {
 	}}
 	if run := log.Runs[0]; len(run.Results) > 0 || !reflect.DeepEqual(run.Invocations, want) {
 		t.Errorf("got %d results and %+v", len(run.Results), run.Invocations)
+	}
+}
+
+func TestSARIFMessageOfARunWithoutAFileNamesTheProperty(t *testing.T) {
+	c := Case{Status: New, Detail: "violated"}
+	c.Bucket.Algorithm, c.Bucket.Property = "1.2.2", "no-spin"
+	if text := SARIF(&Report{Cases: []Case{c}}, nil); !strings.Contains(text, `"no-spin in 1.2.2: violated.`) {
+		t.Errorf("the message has no subject:\n%s", text)
 	}
 }

@@ -2,10 +2,13 @@ package page
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
+	"strings"
 	"testing"
 
 	"gyre/internal/campaign"
+	"gyre/internal/explain"
 	"gyre/internal/harness/evidence"
 	"gyre/internal/report/ci"
 )
@@ -53,5 +56,17 @@ func TestCoverageCurveSharesItsAxesWithTheEarlierCampaign(t *testing.T) {
 	c.Earlier = &campaign.History{Reached: []int{1, 2, 3, 20}}
 	if got := c.Curve(c.History); got != "182,118 360,80 360,80" {
 		t.Errorf("beside a longer one: %s", got)
+	}
+}
+
+func TestCauseHasAPictureWithItsDecidingStep(t *testing.T) {
+	steps := []explain.Step{{Actor: "rtr1", Peer: "ctl1", Text: "asks"}, {Actor: "ctl1", Text: "drops it", Decides: true}}
+	report := &ci.Report{Causes: []ci.Cause{{Title: "orphan", Picture: &explain.Explanation{Steps: steps}}}}
+	var html strings.Builder
+	if err := WriteCases(&html, &Cases{Report: report}); err != nil {
+		t.Fatal(err)
+	}
+	if !regexp.MustCompile(`(?s)orphan.*<svg.*asks.*-step decides">.*drops it.*Each finding`).MatchString(html.String()) {
+		t.Errorf("the picture is missing, or hidden among the details:\n%s", &html)
 	}
 }

@@ -41,7 +41,7 @@ func TestRiseFailsEveryCommandUntilItIsRecorded(t *testing.T) {
 		for _, format := range formats {
 			args = append(args, "--"+format, filepath.Join(reports, args[0]+format))
 		}
-		expectOutput(t, args, command.ExitViolated, title, "reproduce: gyre replay "+file)
+		expectOutput(t, args, command.ExitViolated, title, "reproduce  gyre replay "+file)
 		for _, format := range formats {
 			expectFileHas(t, filepath.Join(reports, args[0]+format), "no-duplicate")
 		}

@@ -14,7 +14,7 @@ func TestBothCheckersFlagTheSpinInABusyCluster(t *testing.T) {
 	picture := filepath.Join(t.TempDir(), "porcupine.html")
 	stdout, _, code := cmdtest.Run(t, "run", "busy-spin", "-a", "1.2.2", "--seed", "2", "--linear-html", picture)
 	check.Equal(t, "exit code", code, 1)
-	wantPhrases(t, stdout, "no-spin: web on rtr1", "linearizable: web on rtr1 was deleted", "this run not linearizable")
+	wantPhrases(t, stdout, "web on rtr1: ", "Violates no-spin", "linearizable.", "this run not linearizable")
 	if strings.Contains(stdout, "skipped") || !strings.Contains(stdout, "\nfailed ") || strings.Count(stdout, "\n") > 50 {
 		t.Errorf("the failed calls are not summed up:\n%s", stdout)
 	}

@@ -76,7 +76,7 @@ func TestFuzzRegressionIsNewUntilAccepted(t *testing.T) {
 	found := t.TempDir()
 	fuzz := []string{"fuzz", "--scenario", "early-remove", "--bug", "B24", "--seeds", "1..4", "--no-shrink",
 		"--known", corpusDir, "--corpus", found}
-	expectOutput(t, fuzz, command.ExitViolated, "Findings: 1 new", "It is the catalogued bug B24: the leader drops")
+	expectOutput(t, fuzz, command.ExitViolated, "Findings: 1 new", "bug        B24: the leader drops")
 	expectOutput(t, []string{"replay", "--known", corpusDir, found}, command.ExitViolated, "1 file: 1 new")
 	expectOutput(t, append(fuzz, "--accept", " "), command.ExitBadUsage, "--accept: the reason is empty")
 	expectOutput(t, append(fuzz, "--accept", "see ticket 7", "-v"), command.ExitOK, "accepted: see ticket 7")
@@ -147,9 +147,9 @@ func TestRunOfCorpusFileShowsRecordedViolation(t *testing.T) {
 	t.Parallel()
 	advisory := filepath.Join(t.TempDir(), "older.trace")
 	expectOutput(t, []string{"shrink", "../../../../scenarios/suspects/S35-older-policies.txt", "--budget", "1", "-o", advisory}, command.ExitOK)
-	expectOutput(t, []string{"run", advisory, "-a", "ziti-2.1.0"}, command.ExitViolated, "session-reads: ")
+	expectOutput(t, []string{"run", advisory, "-a", "ziti-2.1.0"}, command.ExitViolated, "(session-reads in ")
 	variant := filepath.Join(corpusDir, "ziti-2.1.0+B24-no-orphan-early-remove.trace")
-	expectOutput(t, []string{"run", variant}, command.ExitViolated, "ziti-2.1.0+B24", "no-orphan: ")
+	expectOutput(t, []string{"run", variant}, command.ExitViolated, "ziti-2.1.0+B24", "(no-orphan in ")
 }
 
 // A file that holds is not always evidence of a fix. Replay says why the list of findings does not call it fixed.

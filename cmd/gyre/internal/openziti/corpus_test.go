@@ -427,7 +427,7 @@ func TestReplayMany(t *testing.T) {
 	longtest.BeforeMerge(t, "it runs many files")
 	dir := t.TempDir()
 	text := entries(t)[spinFile].String()
-	many := longtest.OrAtNight(replay.TableMax+1, 1000)
+	many := longtest.OrAtNight(80, 1000)
 	for i := range many {
 		now := text
 		if i == 70 {

@@ -1,6 +1,7 @@
 package openziti
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -8,8 +9,10 @@ import (
 	"path/filepath"
 	"strings"
 
+	"gyre/checker"
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
+	"gyre/internal/finding"
 	"gyre/internal/textfile"
 	"gyre/internal/ziti/campaign/suite"
 	"gyre/internal/ziti/report/lists"
@@ -36,6 +39,41 @@ func FindScenario(name string) (scenarios.File, error) {
 		name = "stdin.txt"
 	}
 	return scenarios.File{Name: name, Text: text}, err
+}
+
+// SavedByTest returns a file that package gyretest has saved. ok is false if its scenario is not one of the model.
+func SavedByTest(path string) (file scenarios.File, ok bool) {
+	saved, err := finding.Read(path)
+	if err == nil {
+		_, err = plan.Parse(path, saved.Body)
+	}
+	return scenarios.File{Name: path, Text: saved.Text}, err == nil
+}
+
+// propertyOf returns the built-in property that a cause is about, or "".
+func propertyOf(cause finding.Cause) string {
+	for _, p := range checker.AllProperties() {
+		if cause.IsKind(p.Name) {
+			return p.Name
+		}
+	}
+	return ""
+}
+
+// parseSavedByTest parses the scenario in a file that package gyretest has saved for a cause.
+func parseSavedByTest(name string, cause finding.Cause, body string) (*plan.Plan, error) {
+	if propertyOf(cause) == "" && !cause.IsKind(verdict.Fault) {
+		return nil, cli.Exit(cli.Inconclusive, fmt.Errorf("%s: the check %s is not built in: run the test that has it",
+			name, cmp.Or(cause.Kind, cause.String())))
+	}
+	p, err := plan.Parse(name, body)
+	if err != nil {
+		return nil, cli.Exit(cli.BadUsage, err)
+	}
+	if p.Revision != 0 {
+		p = p.FromSaved()
+	}
+	return p, nil
 }
 
 // loadScenario finds and parses a scenario of the model, which may be a saved failure.
@@ -65,6 +103,9 @@ func parseScenario(file scenarios.File) (*plan.Plan, error) {
 				file.Name, e.Property, e.Found))
 		}
 		return e.Plan, nil
+	}
+	if record, body, err := finding.Split(file.Text); err == nil && !record.Cause.IsZero() {
+		return parseSavedByTest(file.Name, record.Cause, body)
 	}
 	plan, err := plan.Parse(file.Name, file.Text)
 	if err != nil {

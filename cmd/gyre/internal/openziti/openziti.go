@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"gyre/internal/finding"
 	"gyre/internal/ziti/campaign/baseline"
 	"gyre/internal/ziti/campaign/shrinkfile"
 	"gyre/model"
@@ -56,6 +57,8 @@ func Open(name string, file scenarios.File, o *Overrides) (*Scenario, error) {
 	} else if risen, err := baseline.ParseRegression(file.Name, file.Text); err == nil {
 		m.release, m.risen = risen.Algorithm, risen
 		p.Story = risen.Example.Story // without the counts
+	} else if record, _, err := finding.Split(file.Text); err == nil && !record.Cause.IsZero() {
+		m.recorded, m.savedFor = propertyOf(record.Cause), "the version of a test" // The file does not name it.
 	}
 	// Shrinking writes the settings of a version into the scenario. They must not follow it into other versions.
 	savedFor, _ := model.ByFullName(m.savedFor)

@@ -29,7 +29,7 @@ func TestVersionRunsWithItsBugsAndSettings(t *testing.T) {
 		{"no-goodbye -a 2.0.3 --bug B24 --without S15", command.ExitViolated, "2.0.3 --bug B24 --without S15 --seed 1\n"},
 	} {
 		stdout, _, code := cmdtest.Run(t, append([]string{"run", "-v"}, strings.Fields(c.args)...)...)
-		_, repeat, _ := strings.Cut(stdout, "replay   gyre ")
+		_, repeat, _ := strings.Cut(strings.Replace(stdout, "reproduce  ", "replay   ", 1), "replay   gyre ")
 		if code != c.code || !strings.Contains(repeat, c.want) {
 			t.Fatalf("%s: exit code %d, want %d and to repeat %s\n%s", c.args, code, c.code, c.want, stdout)
 		}

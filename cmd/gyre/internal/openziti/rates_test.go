@@ -139,6 +139,9 @@ func followCommands(t *testing.T, operands []string) {
 	for _, match := range printedCommand.FindAllStringSubmatch(stdout, -1) {
 		commands[match[1]] = strings.Fields(match[2])
 	}
+	if m := regexp.MustCompile(`(?m)^  reproduce  gyre (.*)`).FindStringSubmatch(stdout); m != nil {
+		commands["replay"], code = strings.Fields(m[1]), command.ExitViolated // Even if the failure is expected.
+	}
 	if commands["replay"] == nil || commands["page"] == nil {
 		t.Fatalf("commands are missing:\n%s%s", stdout, stderr)
 	}

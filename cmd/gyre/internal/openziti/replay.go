@@ -89,7 +89,7 @@ func (f *Replay) Run(cmd *cobra.Command, args []string) error {
 			}
 		}
 	} else {
-		summary.Print(out, color, f.Verbose || len(files) <= replay.TableMax, f.Verbose)
+		summary.Print(out, color, f.Verbose)
 	}
 	report := command.ReplayReport(start, len(files))
 	if f.CI.Asked() {

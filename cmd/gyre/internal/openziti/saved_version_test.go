@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"gyre/cmd/gyre/internal/cmdtest"
+	"gyre/cmd/gyre/internal/command"
 	"gyre/internal/testkit/check"
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/ziti/campaign/corpus"
@@ -53,7 +54,7 @@ func TestWhatIsSavedForAVersionFailsInIt(t *testing.T) {
 		if e.IsTest() {
 			printed += mustPrint(t, "replay "+file, 1, "still failing", "(reachable in "+version+")")
 		} else {
-			printed += mustPrint(t, "replay "+file, 0, "as recorded "+version+" reachable")
+			printed += mustPrint(t, "replay "+file, 0, "1 as recorded", "(reachable in "+version+")")
 		}
 		if strings.Contains(printed, versions.Algorithm().Name) {
 			t.Errorf("%s is called by the name of its model: %s", version, printed)
@@ -179,4 +180,15 @@ func TestSearchOfAVersionSavesNothingThatDependsOnAGap(t *testing.T) {
 	inDirWithScenario(t, "cluster controllers=3 routers=1\nservice web on rtr1\nversion rtr1 1.3.3\nseed 1\nsettle 25m\n")
 	mustPrint(t, "run s.txt -a 1.6.9", 3, "data model")
 	mustPrint(t, "fuzz --scenario s.txt -a 1.6.9 --seeds 1..1 --no-shrink", 3, "unknown")
+}
+
+func TestFileOfAGoTestRunsInTheVersionThatIsAskedFor(t *testing.T) {
+	const header = "# TestOwn replays this scenario before it tries seeds.\n"
+	const spin = "cluster controllers=2 routers=1\nservice web on rtr1\nseed 1\nlink rtr1->ctl1 latency=8ms\n" +
+		"5s disconnect rtr1->ctl2\n10s connect rtr1->ctl2\n20s settle 1s\n"
+	inDirWithScenario(t, header+"cause: no-spin\n"+spin)
+	mustPrint(t, "run s.txt -a 1.2.2", 1, "(no-spin in 1.2.2)")
+	mustPrint(t, "run s.txt -a 2.0.3", 0, "converges")
+	inDirWithScenario(t, header+"cause: keeps-rows\n"+spin)
+	mustPrint(t, "run s.txt -a 2.0.3", command.ExitInconclusive, "the check keeps-rows is not built in")
 }

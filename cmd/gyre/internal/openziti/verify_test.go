@@ -113,9 +113,7 @@ func TestViolationIsExplainedInJSON(t *testing.T) {
 			args = append(args, "-v")
 		}
 		out, _, _ := cmdtest.Run(t, args...)
-		want := map[bool]string{false: "\nOne cycle of the spin in ziti-1.0.0, after its cause:\n", true: "dispute  ziti-1.0.0, rtr1 web, stale revert: "}
-		if !strings.Contains(out, want[verbose]) ||
-			strings.Contains(out, "sequenceDiagram") != verbose {
+		if !strings.Contains(out, "\n  One cycle:\n") || strings.Contains(out, "writes (stale revert: ") != verbose {
 			t.Errorf("verbose %v\n%s", verbose, out)
 		}
 	}

@@ -73,11 +73,19 @@ func openTarget(cmd *cobra.Command, name string) (subject.Target, error) {
 	if err != nil {
 		return nil, err
 	}
+	if s == simtests.Subject && asksForModel(cmd) {
+		if saved, ok := openziti.SavedByTest(name); ok {
+			s, file = openziti.Subject, subject.ScenarioFile(saved)
+		}
+	}
 	if err := CheckFlags(cmd, name, s); err != nil {
 		return nil, err
 	}
 	return s.Open(name, file)
 }
+
+// asksForModel reports whether the user has named a version of OpenZiti. A test would run its own.
+func asksForModel(cmd *cobra.Command) bool { return cmd.Flags().Changed("algorithm") }
 
 // owners returns the subjects that take a flag of a verb. It returns none if the flag is general.
 func owners(verb, flag string) (all []*subject.Subject) {

@@ -1,8 +1,6 @@
 package deciding
 
 import (
-	"cmp"
-	"fmt"
 	"os"
 	"path"
 	"regexp"
@@ -10,8 +8,6 @@ import (
 	"slices"
 	"strings"
 	"sync"
-
-	"gyre/internal/cli"
 )
 
 // A Place is a line of the model's source.
@@ -20,20 +16,6 @@ type Place struct {
 	Line     int
 	Function string // without its package and its receiver
 	Code     string // the text of the line, if the source was at hand
-}
-
-// width is the number of columns that a place takes at most.
-const width = 70
-
-// lines returns the place as an indented line. Code that does not fit there follows below.
-func (p Place) lines() []string {
-	const indent = "    "
-	position := fmt.Sprintf("%s%s:%d", indent, p.File, p.Line)
-	code := strings.TrimSuffix(cmp.Or(p.Code, "in "+p.Function), " {")
-	if line := position + "  " + code; len(line) <= width {
-		return []string{line}
-	}
-	return append([]string{position}, cli.WrapBelow(code, len(indent)+2, len(indent)+2, width)...)
 }
 
 // A Caller is the stack on which a node has asked for an effect.
@@ -62,17 +44,6 @@ func (t *Tracer) Next() (c Caller) {
 		c, t.pending = t.pending[0], t.pending[1:]
 	}
 	return c
-}
-
-// Lines returns the few frames of the stack that are worth showing, as indented lines with their source.
-func (c Caller) Lines() (lines []string) {
-	for _, p := range (Action{Stack: c.places()}).deciding() {
-		if len(lines) >= 3 {
-			break
-		}
-		lines = append(lines, p.lines()...)
-	}
-	return lines
 }
 
 // suffixes matches what type parameters, function literals and the bodies of loops add to the name of a function.

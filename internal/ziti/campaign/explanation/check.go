@@ -120,12 +120,12 @@ func (m mentioned) anchors(events []event) (found []int) {
 	return found
 }
 
-// around returns up to maxEvents events: the anchors, and then those nearest before them, which are their causes. If
+// around returns up to most events: the anchors, and then those nearest before them, which are their causes. If
 // the run has too few, it adds those after the last anchor.
-func around(events []event, anchors []int) (chosen []event) {
+func around(events []event, anchors []int, most int) (chosen []event) {
 	var indexes []int
 	take := func(i int) {
-		if i >= 0 && i < len(events) && len(indexes) < maxEvents && !slices.Contains(indexes, i) {
+		if i >= 0 && i < len(events) && len(indexes) < most && !slices.Contains(indexes, i) {
 			indexes = append(indexes, i)
 		}
 	}
@@ -139,12 +139,12 @@ func around(events []event, anchors []int) (chosen []event) {
 			faults++
 		}
 	}
-	for distance := range maxEvents {
+	for distance := range most {
 		for _, i := range anchors {
 			take(i - distance)
 		}
 	}
-	for distance := range maxEvents {
+	for distance := range most {
 		take(slices.Max(anchors) + distance)
 	}
 	slices.Sort(indexes)
@@ -154,29 +154,8 @@ func around(events []event, anchors []int) (chosen []event) {
 	return chosen
 }
 
-// fold merges each event that repeats one of the last few into that one, as eventLog.record does. It keeps the anchors,
-// and returns their new indexes.
-func fold(events []event, anchors []int) (folded []event, moved []int) {
-	since := 0 // What follows a fault or an anchor is news.
-	for i, e := range events {
-		recent := folded[max(since, len(folded)-cycleLength):]
-		same := slices.IndexFunc(recent, func(other event) bool { return other.Text == e.Text && other.Actor == e.Actor })
-		switch {
-		case slices.Contains(anchors, i):
-			moved, since = append(moved, len(folded)), len(folded)+1
-		case e.Kind == explain.Fault:
-			since = len(folded) + 1
-		case same >= 0:
-			recent[same].repeats++
-			continue
-		}
-		folded = append(folded, e)
-	}
-	return folded, moved
-}
-
-// behindCheck returns the events that have led to the error of a check, or nil if the run has none.
-func (l *eventLog) behindCheck(message string, p *plan.Plan) *explain.Explanation {
+// behindCheck returns the events that have led to the error of a check.
+func (l *eventLog) behindCheck(message string, p *plan.Plan) timeline {
 	m := l.mentionedIn(message)
 	events := m.concerned(l.all)
 	anchors := m.anchors(events)
@@ -190,34 +169,35 @@ func (l *eventLog) behindCheck(message string, p *plan.Plan) *explain.Explanatio
 		anchors = m.anchors(events)
 	}
 	events, anchors = fold(events, anchors)
-	when := ""
-	switch {
-	case len(events) == 0:
-		return nil
-	case len(events) <= maxEvents:
-	case anchors != nil:
-		events, when = around(events, anchors), ", around the times in the error"
-	default:
-		events, when = afterLastStep(events, p)
+	return func(most int) *explain.Explanation {
+		chosen, when := events, ""
+		switch {
+		case len(events) == 0:
+			return nil
+		case len(events) <= most:
+		case anchors != nil:
+			chosen, when = around(events, anchors, most), ", around the times in the error"
+		default:
+			chosen, when = afterLastStep(events, p, most)
+		}
+		return l.explain("What happened"+l.toPlaces(chosen)+when, chosen)
 	}
-	e, _ := l.explain("What happened"+l.toPlaces(events)+when, events)
-	return e
 }
 
 // afterLastStep returns the first events from the last step of a scenario on, and says so. If none follows that step,
 // it returns the last events.
-func afterLastStep(events []event, p *plan.Plan) (chosen []event, when string) {
+func afterLastStep(events []event, p *plan.Plan, most int) (chosen []event, when string) {
 	var last time.Duration
 	for _, d := range p.Steps {
 		last = max(last, explain.At(d.At))
 	}
 	switch i := slices.IndexFunc(events, func(e event) bool { return e.exact >= last }); {
-	case i < 0 || i+maxEvents >= len(events):
-		return events[len(events)-maxEvents:], ", at the end"
+	case i < 0 || i+most >= len(events):
+		return events[len(events)-most:], ", at the end"
 	case last == 0:
-		return events[:maxEvents], ", at the start"
+		return events[:most], ", at the start"
 	default:
-		return events[i : i+maxEvents], ", from " + last.String() + " on"
+		return events[i : i+most], ", from " + last.String() + " on"
 	}
 }
 

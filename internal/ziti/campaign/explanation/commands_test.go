@@ -14,7 +14,7 @@ func TestFailureThatIsNotAboutOneTerminatorShowsItsOwnSteps(t *testing.T) {
 	for _, c := range []struct{ name, sign, steps, want string }{
 		{
 			"hung dial", "reconnects", hungDial,
-			`channel from rtr2 to ctl2.*loses its channel to ctl2.*dials ctl2.*model/router/dial.go`,
+			`channel from rtr2 to ctl2.*loses its channel to ctl2.*dials ctl2`,
 		},
 		{
 			"beside a crashed controller", "reconnects", "30s crash ctl1\n" + hungDial,
@@ -26,12 +26,11 @@ func TestFailureThatIsNotAboutOneTerminatorShowsItsOwnSteps(t *testing.T) {
 		},
 		{
 			"call", "answers-calls", "1m delete web on rtr1\n70s call web at ctl1\n80s touch web",
-			`web before the call.*the operator's delete[^\n]*\n[^\n]*fails a call of web \(not-found\)\n\n` +
-				`.*model/controller/call.go`,
+			`web before the call.*the operator's delete[^\n]*\n[^\n]*fails a call of web \(not-found\)\n$`,
 		},
 		{
 			"write", "obeys-operator", "1m read-only on\n61s touch web\n3m read-only off",
-			`the operator's writes.*because the cluster is read-only, \d+ times.*model/controller/operator.go`,
+			`the operator's writes.*because the cluster is read-only, \d+ times until`,
 		},
 		{
 			"late write", "obeys-operator", "1m lag controllers by=20s for=2m\n61s touch web",
@@ -48,7 +47,7 @@ func TestFailureThatIsNotAboutOneTerminatorShowsItsOwnSteps(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			text := Cause{{Algorithm: "ziti-2.1.0+B43", Sign: c.sign, Plan: p}}.Text(200)
+			text := reportOf(&Failure{Algorithm: "ziti-2.1.0+B43", Sign: c.sign, Plan: p}, 200)
 			_, steps, _ := strings.Cut(text, "What happened")
 			if !regexp.MustCompile("(?s)"+c.want).MatchString(steps) || strings.Contains(steps, "host other") {
 				t.Errorf("want a match for %s, and nothing of the other service, in:\n%s", c.want, text)

@@ -1,33 +1,63 @@
 package explanation
 
 import (
+	"slices"
 	"strings"
 
 	"gyre/checker/verdict"
 	"gyre/internal/explain"
 	"gyre/model"
+	"gyre/sim"
 )
 
-// BriefCycle is like Cycle, but has few lines, in words for people who do not know the code. It begins with the stale
-// answer that has started the spin, if there is one. where is added to its summary, as in " in 1.2.2".
-func BriefCycle(v *verdict.Verdict, names *model.Names, where string) *explain.Explanation {
-	if v.Dispute == nil {
-		return nil
-	}
+// briefCycle is like Cycle, but has at most the given number of steps, in words for people who do not know the code.
+// Each step has the node of the next turn as its peer.
+func briefCycle(v *verdict.Verdict, names *model.Names, most int) *explain.Explanation {
 	turns := v.Dispute.Turns // Each turn of the cycle is one step of one node.
 	omitIDs := countTerminatorsIn(turns) == 1
-	e := &explain.Explanation{Summary: "One cycle of the spin" + where}
+	e := &explain.Explanation{Summary: "One cycle"}
 	if len(turns) > 0 && turns[len(turns)-1].At < v.At {
-		e.Summary = "One cycle of an earlier spin" + where
-	}
-	if cause, ok := StaleAnswer(v, names); ok {
-		e.Summary, e.Steps = e.Summary+", after its cause", append(e.Steps, cause)
+		e.Summary = "One cycle of an earlier spin"
 	}
 	for i, step := range Cycle(v, names).Steps {
-		if actions := describeActions(&turns[i], omitIDs); len(actions) > 0 && len(e.Steps) < maxCycleLines {
-			step.Text, step.Note = strings.Join(actions, ", "), ""
-			e.Steps = append(e.Steps, step)
+		actions := describeActions(&turns[i], omitIDs)
+		if len(actions) == 0 {
+			continue
 		}
+		step.Text, step.Note = strings.Join(actions, ", "), ""
+		if next := turns[(i+1)%len(turns)].Party; next != step.Actor && (i+1 < len(turns) || v.Dispute.Closed) {
+			step.Peer = next
+		}
+		e.Steps = append(e.Steps, step)
+	}
+	if len(e.Steps) > most {
+		e.Steps, e.Omitted = e.Steps[:most], len(e.Steps)-most
+	}
+	return e
+}
+
+// staleAnswer returns the step in which a controller gave the answer that keeps a spin going. It comes once, before the
+// cycle. ok is false if the verdict has no such answer.
+func staleAnswer(v *verdict.Verdict, names *model.Names) (step explain.Step, ok bool) {
+	if v.Dispute == nil || v.Dispute.Stale == nil {
+		return step, false
+	}
+	answer := v.Dispute.Stale
+	return explain.Step{
+		Kind: explain.Event, At: explain.At(answer.At), Actor: names.Name(sim.Nodes, uint64(answer.From)),
+		Text: answer.Words(names),
+	}, true
+}
+
+// WithCause is like [Explain], but a cycle begins with the stale answer that has started it, if there is one.
+func WithCause(v *verdict.Verdict, names *model.Names) *explain.Explanation {
+	return withCause(Explain(v, names), v, names)
+}
+
+func withCause(e *explain.Explanation, v *verdict.Verdict, names *model.Names) *explain.Explanation {
+	if step, ok := staleAnswer(v, names); ok {
+		step.Decides, step.Note = true, "this happens once; the router remembers it in every cycle"
+		e.Steps = slices.Insert(e.Steps, 0, step)
 	}
 	return e
 }

@@ -42,7 +42,7 @@ func (l *eventLog) noteDecision(s sim.Stamp, m *model.Msg, format string) {
 			Kind: explain.Event, At: explain.At(s.At).Truncate(time.Millisecond), Actor: l.node(s.Node),
 			Text: fmt.Sprintf(format, l.term(id)),
 		}
-		l.decided[id] = deleteReason{event{Step: step, source: l.source}, format}
+		l.decided[id] = deleteReason{event{Step: step}, format}
 	})
 }
 
@@ -60,15 +60,15 @@ func (l *deleteLog) countDelete(id model.TermID) {
 	}
 }
 
-// whyDeleted returns an example of each reason for a delete, and its source.
-func (l *deleteLog) whyDeleted() (e *explain.Explanation, sources []source) {
-	e = &explain.Explanation{Summary: "Why terminators were deleted"}
+// whyDeleted returns an example of each reason for a delete.
+func (l *deleteLog) whyDeleted() *explain.Explanation {
+	e := &explain.Explanation{Summary: "Why terminators were deleted"}
 	slices.SortStableFunc(l.reasons, func(a, b deleteReason) int { return cmp.Compare(a.At, b.At) })
 	for _, r := range l.reasons {
 		if r.repeats > 0 {
 			r.Text += fmt.Sprintf(", the first of %d", r.repeats+1)
 		}
-		e.Steps, sources = append(e.Steps, r.Step), append(sources, r.source)
+		e.Steps = append(e.Steps, r.Step)
 	}
-	return e, sources
+	return e
 }

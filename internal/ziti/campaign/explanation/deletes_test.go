@@ -19,10 +19,9 @@ settle 1m`)
 	if err != nil {
 		t.Fatal(err)
 	}
-	text := Cause{{Algorithm: "ziti-2.1.0", Sign: "keeps-terminators", Plan: p}}.Text(200)
+	text := reportOf(&Failure{Algorithm: "ziti-2.1.0", Sign: "keeps-terminators", Plan: p}, 200)
 	for _, want := range []string{
 		"(denied), the first of 5\n", "finds that the router does not host", "commits the operator's delete",
-		"model/hosting/binds/",
 	} {
 		if !strings.Contains(text, want) {
 			t.Errorf("%q is missing from\n%s", want, text)

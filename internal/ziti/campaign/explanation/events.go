@@ -21,8 +21,8 @@ type event struct {
 	term      model.TermID  // zero unless it concerns one terminator
 	exact     time.Duration // Step.At has only milliseconds
 	repeats   int
-	isRefusal bool   // a send that has failed
-	source    source // of its first occurrence; zero if the log has no sources
+	last      time.Duration // the time of the last repetition
+	isRefusal bool          // a send that has failed
 }
 
 // A place is what an event is about: a service on a router or in a program, the channel from a router to a controller,
@@ -42,14 +42,12 @@ const (
 	failedWrite    = "obeys-operator"
 )
 
-// An eventLog is an observer that collects what happens to terminators, and the faults of the run. An event that
-// repeats one of the last few about its place only adds to the count of that one.
+// An eventLog is an observer that collects what happens to terminators, and the faults of the run.
 type eventLog struct {
 	names   *model.Names
 	until   sim.Time         // later events are ignored
 	sign    string           // of the failure
 	overdue *verdict.Verdict // nil unless a terminator or its place has missed a deadline
-	most    int              // the number of events to show
 
 	// The log for a user's check has every event in all, and none in cluster or byPlace.
 	isOfCheck bool
@@ -61,16 +59,13 @@ type eventLog struct {
 	indexes  map[model.TermID]uint16 // among the terminators of a place
 	applied  uint64                  // the highest index that a controller has applied
 	latest   place                   // that of the last change of a terminator
-	activity map[place]int
-	refusals map[refusal]model.Code // why controllers have sent the replies that are on their way
+	refusals map[refusal]model.Code  // why controllers have sent the replies that are on their way
 	programLog
 	deleteLog
 	channelLog
 	commandLog
 	sendLog
 	mentions int // of terminators in the messages so far
-
-	source source // of the events that are being added; only a sourceLog sets it
 }
 
 // A refusal identifies the reply that a controller has sent about a terminator in one step.
@@ -85,16 +80,13 @@ const maxMentions = 500_000
 // Restart implements play.Restarter.
 func (l *eventLog) Restart() {
 	*l = eventLog{
-		names: l.names, until: l.until, sign: l.sign, overdue: l.overdue, most: l.most, isOfCheck: l.isOfCheck,
-		byPlace: map[place][]event{}, places: map[model.TermID]place{}, activity: map[place]int{},
+		names: l.names, until: l.until, sign: l.sign, overdue: l.overdue, isOfCheck: l.isOfCheck,
+		byPlace: map[place][]event{}, places: map[model.TermID]place{},
 		indexes:  map[model.TermID]uint16{},
 		refusals: map[refusal]model.Code{}, programLog: newProgramLog(), deleteLog: newDeleteLog(),
 		channelLog: newChannelLog(), commandLog: commandLog{pending: map[sim.OpID]command{}},
 	}
 }
-
-// cycleLength is the number of events after which one may come again and still count as a repetition.
-const cycleLength = 6
 
 func (l *eventLog) add(at sim.Time, node sim.NodeID, about place, kind explain.Kind, text string) {
 	l.record(at, node, event{Step: explain.Step{Kind: kind, Text: text}, about: about})
@@ -105,38 +97,22 @@ func (l *eventLog) addOfTerm(s sim.Stamp, id model.TermID, text string) {
 	l.record(s.At, s.Node, event{Step: explain.Step{Kind: explain.Event, Text: text}, about: l.places[id], term: id})
 }
 
-// record gives an event its time, actor and source, and adds it.
+// record gives an event its time and actor, and adds it.
 func (l *eventLog) record(at sim.Time, node sim.NodeID, e event) {
 	if at > l.until {
 		return
 	}
-	e.exact, e.At, e.source = explain.At(at), explain.At(at).Truncate(time.Millisecond), l.source
+	e.exact, e.At = explain.At(at), explain.At(at).Truncate(time.Millisecond)
 	if node != 0 {
 		e.Actor = l.node(node)
 	}
-	if l.isOfCheck {
+	switch {
+	case l.isOfCheck:
 		l.all = append(l.all, e)
-		return
-	}
-	about := e.about
-	events, since := l.byPlace[about], time.Duration(0)
-	if about == (place{}) {
-		events = l.cluster
-	} else if n := len(l.cluster); n > 0 {
-		since = l.cluster[n-1].At // What follows a fault is news, even if it has happened before.
-	}
-	l.activity[about]++
-	for i := len(events) - 1; i >= max(0, len(events)-cycleLength) && events[i].At >= since; i-- {
-		if events[i].Text == e.Text && events[i].Actor == e.Actor {
-			events[i].repeats++
-			return
-		}
-	}
-	events = append(events, e)
-	if about == (place{}) {
-		l.cluster = events
-	} else {
-		l.byPlace[about] = events
+	case e.about == place{}:
+		l.cluster = append(l.cluster, e)
+	default:
+		l.byPlace[e.about] = append(l.byPlace[e.about], e)
 	}
 }
 
@@ -261,11 +237,20 @@ func (l *eventLog) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 			l.addOfTerm(s, id, fmt.Sprintf(format, l.term(id)))
 		})
 	}
+	ask := func(request string) {
+		l.eachTerm(m, func(id model.TermID) {
+			step := explain.Step{Kind: explain.Event, Text: "asks to " + request + " " + l.term(id)}
+			if e.Peer != 0 {
+				step.Peer = l.node(e.Peer)
+			}
+			l.record(s.At, s.Node, event{Step: step, about: l.places[id], term: id})
+		})
+	}
 	switch m.Kind {
 	case model.CreateRequest:
-		say("asks to create %s")
+		ask("create")
 	case model.RemoveRequest:
-		say("asks to delete %s")
+		ask("delete")
 	case model.NoteWhy:
 		l.refusals[refusal{s.Step, m.Term}] = m.Code
 	case model.NoteGaveUp:
@@ -361,63 +346,88 @@ func (l *eventLog) noteCommit(s sim.Stamp, m *model.Msg, entry *model.Entry) {
 // maxEvents is the number of events that a failure shows.
 const maxEvents = 10
 
-// about returns the last events of a place, with the faults between and shortly before them, and their sources. A log
-// that counts deletes returns the reasons for those instead.
-func (l *eventLog) about(subject verdict.Subject, isAboutRequests bool) (*explain.Explanation, []source) {
+// about returns the last events of a place, with the faults between and shortly before them. A log that counts deletes
+// returns the reasons for those instead.
+func (l *eventLog) about(subject verdict.Subject, isAboutRequests bool) timeline {
 	if len(l.reasons) > 0 {
-		return l.whyDeleted()
+		return func(most int) *explain.Explanation {
+			e := l.whyDeleted()
+			e.Steps, e.Omitted = e.Steps[:min(len(e.Steps), most)], max(0, len(e.Steps)-most)
+			return e
+		}
 	}
 	summary, events := l.eventsOf(subject, isAboutRequests)
 	if len(events) == 0 {
-		return nil, nil
+		return noEvents
 	}
 	byTime := func(a, b event) int { return cmp.Compare(a.At, b.At) }
+	end := slices.MaxFunc(events, byTime).At
+	faults := slices.DeleteFunc(slices.Clone(l.cluster), func(e event) bool { return e.Kind != explain.Fault && e.At > end })
+	events = slices.Concat(faults, events)
 	slices.SortStableFunc(events, byTime)
-	// Too many faults would crowd out the terminator. The scenario has them all.
-	const maxFaults = 3
-	faults := slices.DeleteFunc(slices.Clone(l.cluster), func(e event) bool {
-		return e.Kind != explain.Fault && e.At > events[len(events)-1].At
-	})
-	events = slices.Concat(faults[max(0, len(faults)-maxFaults):], events)
-	slices.SortStableFunc(events, byTime)
-	if len(events) > l.most {
-		events = lastEvents(events, l.most)
-		if l.mentions <= maxMentions {
-			summary += ", at the end"
+	events, _ = fold(events, []int{lastIndex(events, func(e event) bool { return e.about != place{} })})
+	events = withFewFaults(events)
+	return func(most int) *explain.Explanation {
+		switch {
+		case len(events) <= most:
+			return l.explain(summary, events)
+		case l.mentions > maxMentions:
+			return l.explain(summary, lastEvents(events, most))
+		}
+		return l.explain(summary+", at the end", lastEvents(events, most))
+	}
+}
+
+// lastIndex returns the index of the last event that matches, or -1.
+func lastIndex(events []event, matches func(event) bool) int {
+	for i, e := range slices.Backward(events) {
+		if matches(e) {
+			return i
 		}
 	}
-	return l.explain(summary, events)
+	return -1
+}
+
+// withFewFaults keeps only the last few events that concern the whole cluster. More would crowd out the terminator, and
+// the scenario has them all.
+func withFewFaults(events []event) (kept []event) {
+	const maxFaults = 3
+	faults := 0
+	for _, e := range slices.Backward(events) {
+		if e.about == (place{}) {
+			faults++
+		}
+		if e.about != (place{}) || faults <= maxFaults {
+			kept = append(kept, e)
+		}
+	}
+	slices.Reverse(kept)
+	return kept
 }
 
 // lastEvents returns the last n events. If that would drop every refused send, the last of those replaces the first,
 // because nothing else shows why a request is late.
 func lastEvents(events []event, n int) []event {
 	cut := len(events) - n
-	for i, e := range slices.Backward(events) {
-		if e.isRefusal && i < cut {
-			return append([]event{e}, events[cut+1:]...)
-		} else if e.isRefusal {
-			break
-		}
+	if i := lastIndex(events, func(e event) bool { return e.isRefusal }); i >= 0 && i < cut && n > 1 {
+		return append([]event{events[i]}, events[cut+1:]...)
 	}
 	return events[cut:]
 }
 
-// explain returns the steps for some events, with the counts of their repetitions, and their sources.
-func (l *eventLog) explain(summary string, events []event) (*explain.Explanation, []source) {
+// explain returns the steps for some events, with the counts of their repetitions.
+func (l *eventLog) explain(summary string, events []event) *explain.Explanation {
 	e := &explain.Explanation{Summary: summary}
-	var sources []source
 	for _, event := range events {
-		sources = append(sources, event.source)
 		switch {
 		case event.repeats > 0 && l.mentions > maxMentions:
 			event.Text += fmt.Sprintf(", at least %d times", event.repeats+1)
 		case event.repeats > 0:
-			event.Text += fmt.Sprintf(", %d times in all", event.repeats+1)
+			event.Text += fmt.Sprintf(", %d times until %v", event.repeats+1, event.last)
 		}
 		e.Steps = append(e.Steps, event.Step)
 	}
-	return e, sources
+	return e
 }
 
 // eventsOf returns the events that concern the failure, and their heading.
@@ -465,7 +475,7 @@ func (l *eventLog) placeOf(subject verdict.Subject, isAboutRequests bool) place 
 		return l.latest
 	}
 	var busiest place
-	key := func(p place) []int { return []int{l.activity[p], -int(p.router), -int(p.service)} }
+	key := func(p place) []int { return []int{len(l.byPlace[p]), -int(p.router), -int(p.service)} }
 	for p := range l.byPlace {
 		if l.programs[p.router] != nil {
 			continue

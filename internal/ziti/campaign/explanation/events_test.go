@@ -13,7 +13,7 @@ import (
 
 func TestLogOfEventsEndsWhenMessagesGrowWithoutBound(t *testing.T) {
 	const term, batch = model.TermID(1), 1000
-	log := &eventLog{names: plantest.Builtin(t, "quiet-start").Names(), until: sim.Never, most: maxEvents}
+	log := &eventLog{names: plantest.Builtin(t, "quiet-start").Names(), until: sim.Never}
 	log.Restart()
 	about := place{router: 1, service: 1}
 	log.places[term] = about
@@ -22,10 +22,11 @@ func TestLogOfEventsEndsWhenMessagesGrowWithoutBound(t *testing.T) {
 	for range 3 {
 		log.Effect(sim.Stamp{Node: 1}, &sim.Effect[model.Msg]{Kind: sim.Send, Msg: request})
 	}
-	if log.activity[about] != batch {
-		t.Errorf("it has taken %d events, want only the first %d", log.activity[about], batch)
+	if len(log.byPlace[about]) != batch {
+		t.Errorf("it has taken %d events, want only the first %d", len(log.byPlace[about]), batch)
 	}
-	if e, _ := log.about(verdict.Subject{}, true); !strings.HasSuffix(e.Steps[0].Text, ", at least 1000 times") {
+	log.record(1000, 1, event{about: about})
+	if e := log.about(verdict.Subject{}, true)(maxEvents); !strings.HasSuffix(e.Steps[0].Text, ", at least 1000 times") {
 		t.Errorf("an incomplete count is given as %q", e.Steps[0].Text)
 	}
 }

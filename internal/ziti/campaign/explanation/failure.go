@@ -9,12 +9,9 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"gyre/checker/linear"
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
-	"gyre/internal/explain"
 	"gyre/internal/finding"
-	"gyre/internal/wrap"
 	"gyre/internal/ziti/campaign/baseline"
 	"gyre/internal/ziti/study/advice"
 	"gyre/model"
@@ -22,7 +19,6 @@ import (
 	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
-	"gyre/sim"
 )
 
 // A Failure is a finding of the model that fails the command.
@@ -33,6 +29,7 @@ type Failure struct {
 	Sign      string // the property, the limit of a drill or the cost
 	Plan      *plan.Plan
 	File      string // empty if it is not saved
+	Origin    string // of the scenario, such as its seed; may be empty
 	Command   string
 	Registry  router.Maker // unless it is nil, it replaces the hosting registry of the algorithm
 
@@ -47,10 +44,17 @@ type Failure struct {
 	Notes []string       // sentences
 	Blame *finding.Blame // nil if no experiment has looked for the hunks of a change that cause it
 
-	inferred string        // the evidence for Bug, if that is only likely
-	fix      string        // the upgrade that removes the failure, or empty
-	outcome  *play.Outcome // of the scenario, once it has run
-	log      *eventLog     // of the replay that is under way
+	// These are for a caller that has made the run.
+	Outcome  *play.Outcome
+	Name     string   // replaces Label
+	Violates []string // all properties that the run violates
+
+	advice     advice.Advice
+	deciding   *finding.Event // of the bugs, once isCompared is set
+	isCompared bool           // the run has been compared with the one that has their fixes
+	isRecorded bool           // the run has been made here, with a history for porcupine
+	timeline   timeline       // nil until it is needed
+	log        *eventLog      // of the replay that is under way
 }
 
 // OfEntry returns the failure in a saved file.
@@ -68,7 +72,7 @@ func OfEntry(e *corpusfile.Entry, file string, state finding.State) *Failure {
 // Label returns the name of the model or version that fails, as the user has written it. With a registry of the user,
 // the version is only its surroundings.
 func (f *Failure) Label() string {
-	name := model.Algorithm{Name: f.Algorithm, Version: f.Version}.FullName()
+	name := cmp.Or(f.Name, model.Algorithm{Name: f.Algorithm, Version: f.Version}.FullName())
 	if f.Registry != nil {
 		return "your registry with " + name
 	}
@@ -81,11 +85,17 @@ func (f *Failure) SetAdvice(a advice.Advice) {
 	for _, bug := range a.Bugs {
 		bugs = append(bugs, bug.String())
 	}
+	f.advice = a
 	if bugs != nil {
-		f.Bug, f.inferred = strings.Join(bugs, "; "), a.Bugs[0].Inferred
+		f.Bug = strings.Join(bugs, "; ")
 	}
-	if a.Upgrade != nil {
-		f.fix = a.Upgrade.Text
+}
+
+// Advise runs the experiments that name the bugs behind the failure and their fix, as gyre run does. It does nothing if
+// the user's own code has a part in the failure, or if no property describes that.
+func (f *Failure) Advise() {
+	if a, err := f.algorithm(); err == nil && f.Registry == nil && f.Text == "" && f.Sign != verdict.Fault {
+		f.SetAdvice(advice.On(f.Plan, a, f.Sign))
 	}
 }
 
@@ -150,17 +160,20 @@ func (c Cause) Title() string {
 			algorithms = append(algorithms, f.Label())
 		}
 	}
+	if c[0].IsOfCheck {
+		return c[0].Sign + " fails in " + c[0].Label()
+	}
 	return fmt.Sprintf("%s (%s in %s)", c[0].symptom(), c[0].Sign, cli.Few(algorithms))
 }
 
-// symptom says what a user would notice. That a cluster does not converge says little, so for that it runs the scenario
-// and looks for a violation that says more.
+// symptom says what a user would notice. That nodes do not converge or agree says little, so for that it runs the
+// scenario and looks for a violation that says more.
 func (f *Failure) symptom() string {
 	sign := f.Sign
 	if sign == verdict.Fault && f.Registry != nil {
 		return "The registry panics, or makes an assertion fail"
 	}
-	if sign != "converges" {
+	if sign != "converges" && sign != "agree" {
 		return Symptom(sign)
 	}
 	if o, err := f.run(); err == nil {
@@ -181,116 +194,6 @@ func (c Cause) State() finding.State {
 	return c[0].State
 }
 
-const indent = "  "
-
-// Text describes the cause for a terminal of the given width: what has happened, the scenario, the events that lead to
-// the failure, the guilty hunks, and the command. It runs the scenario.
-func (c Cause) Text(width int) string {
-	f := c[0]
-	text, events, sources := f.describe(maxEvents, f.needsSources())
-	var b strings.Builder
-	paragraph := func(text string) {
-		for _, line := range wrap.Words(cli.Printable(text), width-len(indent)) {
-			b.WriteString(indent + line + "\n")
-		}
-	}
-	paragraph(Sentence(text))
-	for _, note := range slices.Concat(f.secondOpinion(), f.diagnosis(), f.Notes) {
-		paragraph(note)
-	}
-	b.WriteString("\n")
-	paragraph("Scenario:")
-	for _, line := range scenarioLines(f.Plan) {
-		b.WriteString(indent + indent + cli.Printable(line) + "\n")
-	}
-	if events != nil {
-		b.WriteString("\n" + events.Text(indent, width) + sourceText(events.Steps, sources, width))
-	}
-	if f.Blame != nil {
-		b.WriteString("\n")
-		paragraph(origin(f.Blame))
-	}
-	for _, line := range f.Blame.Details(width - len(indent)) {
-		b.WriteString(indent + line + "\n")
-	}
-	if others := c.others(); others != "" {
-		b.WriteString("\n")
-		paragraph(others)
-	}
-	if f.Blame != nil {
-		b.WriteString("\n")
-		paragraph(nextStep(f.Blame))
-	}
-	if f.Command != "" {
-		fmt.Fprintf(&b, "\n%sreproduce: %s\n", indent, cli.Printable(f.Command))
-	}
-	return b.String()
-}
-
-// diagnosis returns the sentences on the bug behind the failure, and on its fix.
-func (f *Failure) diagnosis() (sentences []string) {
-	switch {
-	case f.inferred != "":
-		sentences = append(sentences, "Likely bugs: "+f.Bug+". This is inferred: "+f.inferred+".")
-	case f.Bug != "":
-		sentences = append(sentences, "It is the catalogued bug "+f.Bug+".")
-	}
-	if f.fix != "" {
-		sentences = append(sentences, "Fix: "+f.fix+".")
-	}
-	return sentences
-}
-
-// secondOpinion returns porcupine's verdict on a spin or an illegal history, and nil for any other failure.
-func (f *Failure) secondOpinion() []string {
-	o, err := f.run()
-	if err != nil || o.Recorder == nil || o.Fault != nil {
-		return nil
-	}
-	switch checked := o.CrossCheck(); {
-	case checked.Fault != nil:
-		return []string{Sentence(checked.Fault.Text)}
-	case checked.Porcupine == linear.Illegal:
-		return []string{"Checked by porcupine: the history is not linearizable."}
-	case checked.Porcupine == linear.Legal:
-		return []string{"Checked by porcupine: the history so far is linearizable."}
-	}
-	return []string{"The history is too long for a second check by porcupine."}
-}
-
-// origin says whether an edit has caused a failure.
-func origin(b *finding.Blame) string {
-	switch {
-	case b.IsKnown():
-		return Sentence(b.String())
-	case b.Old:
-		return Sentence("the search has met something old: " + b.Inconclusive)
-	}
-	return Sentence("whether an edit has caused it is not known: " + b.Inconclusive)
-}
-
-// nextStep says what to do about a failure, given its origin.
-func nextStep(b *finding.Blame) string {
-	const page = "docs/openziti/open-bugs.md#judging-a-finding"
-	switch {
-	case b.IsKnown():
-		return "Next: correct or revert that edit."
-	case b.Old:
-		return "Next: compare these steps with OpenZiti's source, and either correct the model or document the bug (" +
-			page + ")."
-	}
-	return "Next: run the scenario at the last commit that was green. If it passes there, review the edits since. " +
-		"Otherwise see " + page + "."
-}
-
-// alignDirective pads the time with which a line of a scenario begins, if it has one.
-func alignDirective(line string) string {
-	if at, rest, _ := strings.Cut(line, " "); unicode.IsDigit(rune(at[0])) {
-		return fmt.Sprintf("%-8s %s", at, strings.TrimSpace(rest))
-	}
-	return line
-}
-
 var beginsWithName = regexp.MustCompile(`^(\S+ (of \S+ )?on )?\S*[0-9:]`)
 
 // Sentence gives a clause a full stop and, unless it begins with the name of a node or a service, a capital letter.
@@ -299,114 +202,4 @@ func Sentence(clause string) string {
 		clause = string(unicode.ToUpper(first)) + clause[size:]
 	}
 	return strings.TrimSuffix(clause, ".") + "."
-}
-
-// others sums up the failures besides the first.
-func (c Cause) others() string {
-	if len(c) == 1 {
-		return ""
-	}
-	var signs []string
-	for _, f := range c[1:] {
-		if !slices.Contains(signs, f.Sign) {
-			signs = append(signs, f.Sign)
-		}
-	}
-	format := "The same cause is likely for %s: %s."
-	if c[0].Blame.IsKnown() {
-		format = "The same edit causes %s: %s."
-	}
-	return fmt.Sprintf(format, cli.Plural(len(c)-1, "other finding"), strings.Join(signs, ", "))
-}
-
-// describedEvents limits the run that describes a failure. A storm has shown itself long before.
-const describedEvents = 3_000_000
-
-// run returns the outcome of the scenario, which it runs only once.
-func (f *Failure) run() (*play.Outcome, error) {
-	if f.outcome != nil {
-		return f.outcome, nil
-	}
-	a, err := plan.Algorithm(f.Algorithm)
-	if err != nil {
-		return nil, err
-	}
-	a.Version = f.Version
-	options := play.Options{
-		Algorithm: a, Registry: f.watchedRegistry(), Events: describedEvents, NoDigest: true, Lean: true, Hush: true,
-		Record: f.Sign == "no-spin" || f.Sign == "stays-converged" || f.Sign == play.Linearizable,
-	}
-	f.outcome, err = play.Run(f.Plan, options)
-	return f.outcome, err
-}
-
-// describe runs the scenario, and returns what has gone wrong and up to most events that have led to it. These may be
-// nil. Each has a source, which slows the run down, and is zero unless withSources is set.
-func (f *Failure) describe(most int, withSources bool) (text string, events *explain.Explanation, sources []source) {
-	o, err := f.run()
-	if err != nil {
-		return cmp.Or(f.Text, err.Error()), nil, nil
-	}
-	if o.Fault != nil {
-		return cmp.Or(f.Text, o.Fault.Text), nil, nil
-	}
-	log := &eventLog{names: o.Names, until: sim.Never, sign: f.Sign, most: most, isOfCheck: f.IsOfCheck}
-	subject := f.Subject
-	if v := o.Report.Verdict(f.Sign); v.Status == verdict.Violated {
-		text, subject = v.Sentence().Brief(), v.Subject
-		if v.Evidence.Kind == verdict.AtEnd {
-			log.overdue = &v
-		}
-		if v.Rung != verdict.Deadline || f.Sign == unreachable && !v.Going {
-			log.until = v.At.Add(v.Length)
-		}
-		if f.Sign == "no-storm" { // The repetitions follow the moment of the violation.
-			log.until = sim.Never
-		}
-	}
-	log.Restart()
-	var observer sim.Observer[model.Msg] = log
-	if withSources {
-		observer = &sourceLog{eventLog: log, sent: map[reply]source{}}
-	}
-	f.log = log
-	play.Watch(o, func(*model.Config) sim.Observer[model.Msg] { return observer }, nil)
-	f.log = nil
-	log.endStep()
-	if f.IsOfCheck {
-		return f.Text, log.behindCheck(f.Text, f.Plan), nil
-	}
-	events, sources = log.about(subject, symptomOf(f.Sign).isAboutRequests)
-	return cmp.Or(f.Text, text), events, sources
-}
-
-// Describe returns what the verdict on a property says, and the few events that lead to the violation, which may be
-// nil. If sign is no property, the text is empty, and the events are about subject.
-func Describe(o *play.Outcome, sign string, subject verdict.Subject) (text string, events *explain.Explanation) {
-	f := Failure{Sign: sign, Subject: subject, outcome: o}
-	text, events, _ = f.describe(maxEvents, false)
-	return text, events
-}
-
-// maxCauses is the number of causes that Text describes in full.
-const maxCauses = 3
-
-// Text describes causes for a terminal. All but the first few get only their titles and commands, unless all is set.
-func Text(causes []Cause, width int, color, all bool) string {
-	var b strings.Builder
-	for i, c := range causes {
-		label := string(c.State())
-		title := cli.Hang(label+": "+cli.Printable(c.Title()), width, len(indent))
-		b.WriteString(cli.Paint(color, cli.BoldRed, label) + title[len(label):])
-		if all || i < maxCauses {
-			b.WriteString(c.Text(width))
-		} else {
-			if c[0].Bug != "" {
-				b.WriteString(indent + cli.Hang(c[0].diagnosis()[0], width, len(indent)))
-			}
-			fmt.Fprintf(&b, "%sreproduce: %s\n", indent, cli.Printable(c[0].Command))
-		}
-		b.WriteString("\n")
-	}
-	return b.String()
 }

@@ -1,7 +1,6 @@
 package explanation
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -9,7 +8,6 @@ import (
 	"gyre/checker"
 	"gyre/internal/finding"
 	"gyre/internal/ziti/campaign/corpus"
-	"gyre/model"
 	"gyre/scenarios/plan"
 )
 
@@ -47,28 +45,10 @@ func TestFailuresAreGroupedByWhatIsKnownOfTheirCause(t *testing.T) {
 }
 
 func TestFailureIsDescribedInPlainWords(t *testing.T) {
-	const path = "../../../../corpus/ziti-2.1.0+B24-no-orphan-early-remove.trace"
-	e, err := corpus.Read(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	text := Text(Group([]*Failure{OfEntry(e, "file", finding.New)}), 80, false, false)
-	rest := strings.Join(strings.Fields(text), " ")
-	for _, want := range []string{
+	wantInOrder(t, reportOf(savedFailure(t, "ziti-2.1.0+B24-no-orphan-early-remove.trace"), 80),
 		"new: A terminator that nobody hosts stays", "retire web on rtr1", "What happened to web on rtr1",
 		"rtr1 asks to delete rtr1#1", "the delete of rtr1#1 has succeeded", "ctl2 commits the create of rtr1#1",
-		"reproduce: gyre replay file",
-	} {
-		var ok bool
-		if _, rest, ok = strings.Cut(rest, want); !ok {
-			t.Fatalf("%q is missing, or comes too early:\n%s", want, text)
-		}
-	}
-	for line := range strings.Lines(text) {
-		if len(line) > 81 {
-			t.Errorf("too long: %s", line)
-		}
-	}
+		"reproduce gyre replay file")
 }
 
 func TestFailureToConvergeIsNamedByWhatIsWrong(t *testing.T) {
@@ -92,27 +72,5 @@ func TestSentenceKeepsTheCaseOfNames(t *testing.T) {
 		if got := Sentence(clause); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
-	}
-}
-
-func TestFailureWithoutAGuiltyEditShowsTheCodeOfItsSteps(t *testing.T) {
-	p, err := plan.Parse("web", "cluster controllers=1 routers=1\n2m host web on rtr1\nsettle 5m")
-	if err != nil {
-		t.Fatal(err)
-	}
-	f := &Failure{Algorithm: model.Newest().Name, Sign: "more-creates", Plan: p, Blame: &finding.Blame{Old: true}}
-	text := Cause{f}.Text(80)
-	for _, want := range []string{
-		`asks to create rtr1#1 \(now=\d+\)\s+model/hosting/\S+\.go:\d+\s+\S`,
-		`commits the create of rtr1#1 \(now=\d+\)\s+model/controller/\S+\.go:\d+`,
-		`has succeeded\s+\(now=\d+\)\s+model/controller/\S+\.go:\d+`, // where the reply was sent
-	} {
-		if !regexp.MustCompile(want).MatchString(text) {
-			t.Errorf("no match for %s in:\n%s", want, text)
-		}
-	}
-	f.Blame = &finding.Blame{Hunks: []finding.Hunk{{File: "edited.go"}}}
-	if text := (Cause{f}).Text(80); strings.Contains(text, "now=") {
-		t.Errorf("the steps distract from the edit:\n%s", text)
 	}
 }

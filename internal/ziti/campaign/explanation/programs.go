@@ -91,7 +91,7 @@ func (l *eventLog) programInput(s sim.Stamp, in *sim.Input[model.Msg]) {
 
 func (l *eventLog) noteUnbound(s sim.Stamp, p *program, router sim.NodeID, text string) {
 	if s.At <= l.until && slices.Contains(p.routers, router) {
-		p.unbound[router] = event{Step: explain.Step{
+		p.unbound[router] = event{about: p.self, exact: explain.At(s.At), Step: explain.Step{
 			Kind: explain.Event, At: explain.At(s.At).Truncate(time.Millisecond), Actor: l.node(s.Node),
 			Text: text + ", and never binds there again",
 		}}

@@ -10,8 +10,6 @@ import (
 	"gyre/internal/ziti/testkit/plantest"
 )
 
-func oneLine(f *Failure) string { return strings.Join(strings.Fields(Cause{f}.Text(80)), " ") }
-
 func TestStoryShowsWhyAProgramDoesNotHost(t *testing.T) {
 	for _, c := range []struct {
 		scenario, sign, want string
@@ -35,9 +33,9 @@ func TestStoryShowsWhyAProgramDoesNotHost(t *testing.T) {
 func TestFailureSaysWhetherAnEditCausedItAndWhatToDo(t *testing.T) {
 	f := &Failure{Algorithm: "ziti-2.1.0", Sign: "no-missing", Plan: plantest.Builtin(t, "quiet-start")}
 	for blame, want := range map[*finding.Blame][2]string{
-		{Hunks: []finding.Hunk{{File: "a.go"}}}:    {"Caused by a.go", "Next: correct or revert"},
-		{Old: true, Inconclusive: "abc fails too"}: {"something old: abc fails too", "Next: compare these steps"},
-		{Inconclusive: "git is not installed"}:     {"is not known: git is not", "Next: run the scenario"},
+		{Hunks: []finding.Hunk{{File: "a.go"}}}:    {"edit caused by a.go", "next correct or revert"},
+		{Old: true, Inconclusive: "abc fails too"}: {"something old: abc fails too", "next compare these steps"},
+		{Inconclusive: "git is not installed"}:     {"is not known: git is not", "next run the scenario"},
 	} {
 		f.Blame = blame
 		if got := oneLine(f); !strings.Contains(got, want[0]) || !strings.Contains(got, want[1]) {

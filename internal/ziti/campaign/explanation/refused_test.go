@@ -73,7 +73,7 @@ func TestEventsFollowTheTerminatorThatIsWrong(t *testing.T) {
 		f.Registry = func(_ model.Release, env hosting.Env) hosting.Registry {
 			return &leaky{env: env, ids: map[hosting.Key]model.TermID{}}
 		}
-		text := f.Brief("a test", 200)
+		text := reportOf(f, 200)
 		_, events, _ := strings.Cut(text, "What happened")
 		if !strings.Contains(events, "forgets rtr1#1") || strings.Count(events, "#") != strings.Count(events, "rtr1#1") {
 			t.Errorf("%s: want the events of rtr1#1, and of no other terminator:\n%s", sign, text)

@@ -119,23 +119,21 @@ func (f *Finding) describe(state finding.Finding) *explanation.Failure {
 	if bug := attribution.Named(f.Bug); bug.Name != "" {
 		d.Bug = bug.Name + ": " + bug.Title
 	}
-	d.Notes = []string{"Seed " + f.Seed.String() + " has found it."}
-	if f.Derived {
-		d.Notes[0] = "Its scenario mutates those of earlier seeds, so no seed alone shows it."
-		switch {
-		case f.needsTimedSearch():
-			d.Notes[0] = "It comes from a " + f.Extra + " scenario, which only a search with --for runs."
-		case f.Extra == longer:
-			d.Notes[0] = "It comes from the scenario of seed " + f.Seed.String() + ", with more time to settle."
-		case f.Extra == reduced:
-			d.Notes[0] = "It comes from the scenario of seed " + f.Seed.String() + ", without steps that hid it."
-		}
-		if f.File != "" {
-			d.Notes[0] += " It is saved in " + f.File + "."
-		}
+	d.Origin = "seed " + f.Seed.String()
+	switch {
+	case !f.Derived:
+	case f.needsTimedSearch():
+		d.Origin = "a " + f.Extra + " scenario, which only a search with --for runs"
+	case f.Extra == longer:
+		d.Origin += " with more time to settle"
+	case f.Extra == reduced:
+		d.Origin += " without steps that hid the failure"
+	default:
+		d.Origin = "a mutation of earlier scenarios"
 	}
+	d.Origin += "; " + cli.Shrunk(f.Drawn, len(f.Plan.Steps))
 	if len(f.effects) > 0 {
-		d.Notes[0] += " The run also violates " + strings.Join(f.effects, ", ") + "."
+		d.Violates = append([]string{f.Property}, f.effects...)
 	}
 	if f.Refutation != "" {
 		d.Notes = append(d.Notes, f.Refutation)

@@ -30,7 +30,7 @@ func TestLifeOfARegressionTest(t *testing.T) {
 		t.Fatalf("the bug is not found: %s", digest(first))
 	}
 	if causes := explanation.Group(first.Failures()); len(causes) != 1 {
-		t.Errorf("one mistake has %d causes:\n%s", len(causes), explanation.Text(causes, 80, false, true))
+		t.Errorf("one mistake has %d causes:\n%s", len(causes), explanation.Reports(causes, explanation.Options{Width: 80}))
 	}
 
 	// The later campaigns have a scenario without the bug, so only the files can show it.

@@ -101,6 +101,8 @@ type File struct {
 	failed  []finding.Occurrence // of a regression test
 	risen   *baseline.Regression // if it is a file of regressions
 
+	recording *explanation.Failure // nil until a report needs it
+
 	// These are for a file that holds now.
 	doubt  string // why it is not fixed
 	around int    // runs with neighbouring seeds

@@ -45,7 +45,7 @@ func TestExitReportsTheWorstResult(t *testing.T) {
 func TestSummaryListsFilesThatNeedAttention(t *testing.T) {
 	for _, c := range []struct {
 		status          string
-		listAll, listed bool
+		verbose, listed bool
 		color           string
 	}{
 		{AsRecorded, false, false, cli.Green}, {Known, false, false, cli.Green}, {AsRecorded, true, true, cli.Green},
@@ -54,7 +54,7 @@ func TestSummaryListsFilesThatNeedAttention(t *testing.T) {
 		var s Summary
 		var out strings.Builder
 		s.Files = []*File{{Status: c.status, File: "a.trace"}}
-		s.Print(&out, true, c.listAll, false)
+		s.Print(&out, true, c.verbose)
 		got, total := out.String(), "1 file: 1 "+c.status+"\n"
 		inTable := strings.Contains(got, cli.Paint(true, c.color, c.status)) && strings.Contains(got, " a.trace\n")
 		if c.listed && !inTable || !c.listed && got != total || !strings.HasSuffix(got, total) {
@@ -68,7 +68,7 @@ func TestSummaryExplainsAndCountsFiles(t *testing.T) {
 	var out strings.Builder
 	lost := &File{Status: Lost, File: "a.trace", Text: []string{"one", "two"}, Finding: finding.Finding{State: finding.Fixed}}
 	s.Files = []*File{lost, {Status: AsRecorded}, {Status: AsRecorded}}
-	s.Print(&out, false, false, false)
+	s.Print(&out, false, false)
 	want := "\na.trace: holds now\n  one\n  two\n\n3 files: 2 as recorded, 1 holds now\n"
 	if !strings.HasSuffix(out.String(), want) {
 		t.Errorf("got %q, want it to end in %q", &out, want)

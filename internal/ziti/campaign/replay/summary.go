@@ -23,9 +23,6 @@ type Summary struct {
 	Verdict     campaign.Verdict
 }
 
-// TableMax is the number of files up to which all are listed. If there are more, only those that changed are listed.
-const TableMax = 200
-
 // setState gives a file the state of its finding. If the files are compared with known ones, that is also the status of
 // a file that still fails.
 func (s *Summary) setState(r *File, compared bool) {
@@ -101,15 +98,40 @@ func (s *Summary) SetBlames() {
 	}
 }
 
-// Print writes the table of results, the explanation of each file that has one, the number of files with each
-// status, the list of findings and the problems. Unless listAll is set, the table has only the files that need
-// attention. Regression tests that fail are described by cause, and are in the table and the list only if verbose is
-// set.
-func (s *Summary) Print(w io.Writer, color, listAll, verbose bool) {
+// Reported returns the failures that get a report: those of Failures, and the recordings that fail the replay.
+func (s *Summary) Reported() []*explanation.Failure {
+	all := s.Failures()
+	for _, r := range s.Files {
+		if r.Entry != nil && !r.Entry.IsTest() && (r.Status == New || r.Status == StillFailing) {
+			all = append(all, r.recordedFailure(len(all) < maxAdvised))
+		}
+	}
+	return all
+}
+
+// recordedFailure returns the failure of a recording. With namesBugs, experiments look for its bugs.
+func (r *File) recordedFailure(namesBugs bool) *explanation.Failure {
+	if r.recording == nil {
+		r.recording = explanation.OfEntry(r.Entry, r.File, r.State)
+		r.recording.Command = "gyre run " + cli.Quote(r.File) + " -a " + cli.Quote(r.label())
+		if namesBugs {
+			r.recording.Advise()
+		}
+	}
+	return r.recording
+}
+
+// maxAdvised is the number of failures whose bugs a replay names. Each takes seconds.
+const maxAdvised = 3
+
+// Print writes the table of the files that need attention, the explanation of each file that has one, the reports of
+// failures, the number of files with each status, the list of findings and the problems. With verbose, the table has
+// all files, and the list has the regression tests too.
+func (s *Summary) Print(w io.Writer, color, verbose bool) {
 	rows, counts := [][]string{{"result", "algorithm", "violates", "evidence", "run hash", "file"}}, map[string]int{}
 	for _, r := range s.Files {
 		counts[r.Status]++
-		if verbose || !r.isTest() && (listAll || r.Status != AsRecorded && r.Status != Known) {
+		if verbose || !r.isTest() && r.Status != AsRecorded && r.Status != Known {
 			rows = append(rows, []string{r.Status, r.label(), r.Property, display.Evidence(r.Rung), r.Digest, r.File})
 		}
 	}
@@ -145,7 +167,12 @@ func (s *Summary) Print(w io.Writer, color, listAll, verbose bool) {
 		}
 		fmt.Fprintln(w)
 	}
-	fmt.Fprint(w, explanation.Text(explanation.Group(s.Failures()), cli.Width(cli.PageWidth), color, verbose))
+	layout := explanation.Options{Width: cli.Width(cli.PageWidth), Color: color, Verbose: verbose}
+	reported := s.Reported()
+	if len(s.Files) == 1 && s.Files[0].Status == AsRecorded && s.Files[0].Entry != nil { // The user asks about this one.
+		reported = append(reported, s.Files[0].recordedFailure(true))
+	}
+	fmt.Fprint(w, explanation.Reports(explanation.Group(reported), layout))
 	total, parts := 0, []string{}
 	for _, status := range statuses {
 		total += counts[status]

@@ -60,7 +60,8 @@ func AddCauses(report *ci.Report, failures []*explanation.Failure) {
 	causes := explanation.Group(failures)
 	for _, c := range causes[:min(len(causes), maxCauses)] {
 		cause := ci.Cause{
-			State: c.State(), Title: c.Title(), Text: c.Text(cli.PageWidth), Key: cmp.Or(c[0].Blame.Key(), c[0].File),
+			State: c.State(), Title: c.Title(), Key: cmp.Or(c[0].Blame.Key(), c[0].File),
+			Text: explanation.Report(c, explanation.Options{Width: cli.PageWidth, NoTitle: true}), Picture: c.Picture(),
 		}
 		for _, f := range c {
 			cause.Files = append(cause.Files, f.File)

@@ -163,7 +163,7 @@ func TestSummarySaysWhatIsLeftToDo(t *testing.T) {
 		r *fuzz.Result
 		f *fuzz.Finding
 	}
-	const run = "reproduce: gyre run a.trace"
+	const run = "reproduce gyre run a.trace"
 	for i, c := range []struct {
 		change     func(s state)
 		has, lacks string

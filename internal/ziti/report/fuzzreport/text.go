@@ -204,7 +204,8 @@ func hours(d sim.Duration) string { return strconv.FormatInt(int64(d/sim.Hour), 
 // and what to do next. With p.Verbose it adds the statistics, and the table and the list of all findings.
 func (p *Printer) Summary(r *fuzz.Result) {
 	fmt.Fprintln(p.Out)
-	fmt.Fprint(p.Out, explanation.Text(p.causes(r), cli.Width(cli.PageWidth), p.Color, p.Verbose))
+	layout := explanation.Options{Width: cli.Width(cli.PageWidth), Color: p.Color, Verbose: p.Verbose}
+	fmt.Fprint(p.Out, explanation.Reports(p.causes(r), layout))
 	p.printBugs(r)
 	counted := withoutPassingTests(r)
 	listed := counted

@@ -26,7 +26,7 @@ func AddTo(report *ci.Report, s *replay.Summary) {
 		c.SetFinding(s.Verdict.Lookup(r.Cause()))
 		report.Cases = append(report.Cases, c)
 	}
-	fuzzreport.AddCauses(report, s.Failures())
+	fuzzreport.AddCauses(report, s.Reported())
 	report.AddProblems(s.WithoutVerdict())
 }
 

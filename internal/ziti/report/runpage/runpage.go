@@ -55,7 +55,7 @@ func addEvents(v *page.Verdict, o *play.Outcome) {
 	if v.Status != verdict.Violated.String() || v.Explanation != nil && v.Property != "no-storm" {
 		return
 	}
-	if _, events := explanation.Describe(o, v.Property, verdict.Subject{}); events != nil {
+	if events := explanation.Events(o, v.Property); events != nil {
 		v.Explanation = events
 	}
 }
@@ -103,7 +103,7 @@ func doubtedVerdicts(o *play.Outcome, property string) []page.Verdict {
 		return list
 	}
 	for _, d := range doubts {
-		list = append(list, page.Verdict{Property: "converges", Why: runreport.Why("converges"),
+		list = append(list, page.Verdict{Property: "converges", Why: verdict.About("converges").Why,
 			Status: verdict.Unknown.String(), Text: "Run " + d.RunAs + ", nothing is violated. But " + d.Why + "."})
 	}
 	if list == nil {
@@ -113,8 +113,9 @@ func doubtedVerdicts(o *play.Outcome, property string) []page.Verdict {
 }
 
 // selectVerdicts returns the verdicts to show for a run, which are at least one. Normally they are all that are
-// violated or unknown. If all pass, one stands for them: that on the named property if there is one, and otherwise the
-// first. An internal error, or a limit that has cut the run short, is shown as a verdict of its own instead.
+// violated, or else all that are unknown: a shrunk scenario ends once it has failed, which leaves other verdicts open.
+// If all pass, one stands for them: that on the named property if there is one, and otherwise the first.
+// An internal error, or a limit that has cut the run short, is shown as a verdict of its own instead.
 func selectVerdicts(o *play.Outcome, property string) []page.Verdict {
 	if o.Fault != nil {
 		return []page.Verdict{{Status: "fault", Text: o.Fault.Text}}
@@ -123,6 +124,9 @@ func selectVerdicts(o *play.Outcome, property string) []page.Verdict {
 	problems, passing := ranked, []page.Verdict(nil)
 	if i := slices.IndexFunc(ranked, func(v page.Verdict) bool { return v.Status == "holds" }); i >= 0 {
 		problems, passing = ranked[:i], ranked[i:]
+	}
+	if len(problems) > 0 && problems[0].Status == "violated" {
+		return slices.DeleteFunc(problems, func(v page.Verdict) bool { return v.Status != "violated" })
 	}
 	switch {
 	case len(problems) > 0 && len(passing) > 0: // Mixed results are shown even if the run was cut short.
@@ -160,7 +164,7 @@ func rankedVerdicts(o *play.Outcome, property string) []page.Verdict {
 // pageVerdict converts a verdict for the HTML report. A violation includes its kind of evidence (Rung) and its
 // explanation.
 func pageVerdict(o *play.Outcome, v *verdict.Verdict) page.Verdict {
-	p := page.Verdict{Property: v.Property, Why: runreport.Why(v.Property), Status: v.Status.String(),
+	p := page.Verdict{Property: v.Property, Why: verdict.About(v.Property).Why, Status: v.Status.String(),
 		At: v.At, Period: v.Period,
 		Length: v.Length}
 	if v.Period > 0 && v.Creates > 0 { // One period may have many creates, so show the time for one.

@@ -30,9 +30,10 @@ func TestPageShowsProblemsOrOnePassingVerdict(t *testing.T) {
 		named, want string
 	}{
 		{verdicts: verdicts{a, b}, want: "a holds"},
+		{verdicts: verdicts{a, unknown}, want: "u unknown"},
 		{verdicts: verdicts{a, b}, named: "b", want: "b holds"},
-		{verdicts: verdicts{a, unknown, violated}, named: "a", want: "v violated, u unknown"},
-		{verdicts: verdicts{unknown, violated}, want: "v violated, u unknown"},
+		{verdicts: verdicts{a, unknown, violated}, named: "a", want: "v violated"},
+		{verdicts: verdicts{unknown, violated}, want: "v violated"},
 		{verdicts: verdicts{{Status: verdict.Violated, Advisory: true}, a}, want: "a holds"},
 		{verdicts: verdicts{{Property: "n", Status: verdict.NotJudged}}, want: " " + verdict.NotJudged.String()},
 		{outcome: play.Outcome{Fault: &sim.Fault{}}, verdicts: verdicts{violated}, want: " fault"},

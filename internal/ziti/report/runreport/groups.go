@@ -1,7 +1,6 @@
 package runreport
 
 import (
-	"fmt"
 	"io"
 	"slices"
 	"strings"
@@ -9,7 +8,6 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
-	"gyre/internal/ziti/campaign/explanation"
 	"gyre/internal/ziti/study/doubt"
 	"gyre/model"
 	"gyre/scenarios"
@@ -41,9 +39,8 @@ func (r *Report) WithVersions(all []play.Options) (more []play.Options) {
 	return more
 }
 
-// printSummary prints one line for each outcome with the versions that have it. Unless the report is verbose, it
-// then describes the failures, or the passing runs if nothing fails. If a terminator is created and deleted in an
-// endless loop, it also prints one cycle of the loop.
+// printSummary prints one line for each outcome with the versions that have it. It then describes the failures, or the
+// passing runs if nothing fails.
 func (r *Report) printSummary() {
 	groups := r.groupByOutcome()
 	// If the only run passes except for one doubt, the last lines of the report say so, and the list is left out.
@@ -55,24 +52,13 @@ func (r *Report) printSummary() {
 	}
 	r.printStepsNotDone()
 	featured := featuredGroup(groups)
+	r.section(essential)
+	r.printGroup(featured, true)
 	for _, g := range groups {
-		r.section(detail)
-		if g == featured {
-			r.section(essential)
+		if nothingFails := !groups[0].Fails; g != featured && (g.Fails || nothingFails) { // Failures come first.
+			r.section(detail)
+			r.printGroup(g, false)
 		}
-		nothingFails := !groups[0].Fails // failures come first
-		if !r.Verbose && (g.Fails || nothingFails) {
-			r.printGroup(g)
-		}
-		if g == featured {
-			r.section(cause)
-		}
-		r.printEarlyFailure(g)
-		r.printBugs(g, g == featured)
-	}
-	// A Dispute is the explanation of such a loop.
-	if featured.Main.Dispute != nil && !r.Verbose {
-		r.printCycle(featured)
 	}
 }
 
@@ -243,91 +229,8 @@ func (r *Report) describeVersions(g *runGroup) string {
 	return strings.Join(names, ", ")
 }
 
-// printGroup prints what happened in a group of runs with the same outcome, using its newest run: an internal
-// error, a limit that it hit, or its main verdict. If the report has only one run, every violation is described.
-func (r *Report) printGroup(g *runGroup) {
-	o, width := r.all()[g.run], cli.Width(cli.PageWidth)
-	printWrapped := func(text string) { io.WriteString(r.W, cli.Hang(text, width, 2)) }
-	verdicts := append([]verdict.Verdict{g.Main}, g.Also...)
-	brief := func(v verdict.Verdict) string { return r.briefVerdict(v, o.Names) }
-
-	// First say why the run was cut short, if it was: by an internal error or by a limit.
-	switch {
-	case o.Fault != nil:
-		printWrapped(g.name + ": " + o.Fault.Text)
-		return
-	case o.Limit != nil:
-		text := o.Limit.Error()
-		if o.Limit.Name == "events" {
-			text += " (--events allows more)"
-		}
-		printWrapped(g.name + ": " + text)
-	}
-
-	limitSaysAll := g.Main.Status != verdict.Violated && o.Limit != nil
-	if limitSaysAll || g.Main.Text == "" {
-		return
-	}
-	switch {
-	case len(r.all()) == 1 && r.label == "":
-		for _, v := range verdicts {
-			printWrapped(nameViolation(v) + ": " + brief(v))
-			r.section(detail)
-		}
-	case g.Main.Status == verdict.Violated:
-		var names []string
-		for _, v := range verdicts {
-			names = append(names, nameViolation(v))
-		}
-		printWrapped(g.name + ": " + brief(g.Main) + ". Violates " + strings.Join(names, ", ") + ".")
-	default:
-		printWrapped(g.name + ": " + brief(g.Main))
-	}
-}
-
-// nameViolation returns the property of a verdict, and says so if the scenario's steps have no part in its violation.
-func nameViolation(v verdict.Verdict) string {
-	if v.Early {
-		return v.Property + " (at the start)"
-	}
-	return v.Property
-}
-
-// wrongAtEnd has a sentence about a service and a router for the properties whose verdicts list terminators.
-var wrongAtEnd = map[string]string{
-	"no-orphan":    "at the end the controllers still list a terminator of %s that %s no longer hosts",
-	"no-missing":   "at the end the controllers lack a terminator of %s that %s should host",
-	"no-duplicate": "at the end the controllers list a terminator of %s on %s more than once",
-}
-
-// briefVerdict returns a short text for a verdict. names has the names of the run's nodes and services.
-func (r *Report) briefVerdict(v verdict.Verdict, names sim.Namer) string {
-	if r.Forks { // the result of reruns with other random numbers ends the text, so keep all of it
-		return v.Text
-	}
-	if format := wrongAtEnd[v.Property]; format != "" && v.Status == verdict.Violated && v.Subject.Service != 0 {
-		return fmt.Sprintf(format+" (-v counts them)", names.Name(model.ClassService, uint64(v.Subject.Service)),
-			names.Name(sim.Nodes, uint64(v.Subject.Router)))
-	}
-	s := v.Sentence()
-	// Name a router's first terminator for a service simply as "SERVICE on ROUTER".
-	if aboutFirstTerminator := s.Who != "" && v.Subject.Index == 0; aboutFirstTerminator {
-		s.Who = names.Name(model.ClassService, uint64(v.Subject.Service)) + " on " +
-			names.Name(sim.Nodes, uint64(v.Subject.Router))
-	}
-	return s.Brief()
-}
-
 func (g Result) violates(property string) bool {
 	return slices.ContainsFunc(append([]verdict.Verdict{g.Main}, g.Also...), func(v verdict.Verdict) bool {
 		return v.Status == verdict.Violated && v.Property == property
 	})
-}
-
-// printCycle prints one cycle of a group's spin.
-func (r *Report) printCycle(g *runGroup) {
-	cycle := explanation.BriefCycle(&g.Main, r.Plan.Names(), " in "+g.name)
-	r.blankLine(cause)
-	fmt.Fprintf(r.W, "%s:\n", cycle.Summary)
-	r.printSteps(cycle)
 }

@@ -250,7 +250,7 @@ func overallStatus(o Run, doubts []doubt.Doubt) string {
 // violation.
 func toVerdictJSON(v *verdict.Verdict, names *model.Names) verdictJSON {
 	j := verdictJSON{
-		Property: v.Property, Why: Why(v.Property), Status: v.Status.String(), Creates: v.Creates,
+		Property: v.Property, Why: verdict.About(v.Property).Why, Status: v.Status.String(), Creates: v.Creates,
 		Deletes: v.Deletes, Text: v.Text,
 	}
 	if v.Status != verdict.Violated {

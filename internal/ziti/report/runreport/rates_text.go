@@ -19,9 +19,6 @@ func (r *Report) printRates() {
 	example := r.exampleOf(featured)
 	example.printStepsNotDone()
 	example.printExample(true)
-	if g := example.groupByOutcome()[0]; g.Main.Dispute != nil {
-		example.printCycle(g)
-	}
 	r.blankLine(extra)
 	for _, g := range groups {
 		if g != featured && !g.isClean() {
@@ -33,7 +30,9 @@ func (r *Report) printRates() {
 				r.exampleOf(g).printStepsNotDone()
 			}
 			r.exampleOf(g).printExample(false)
-			r.printField("  run", r.commandFor("run", g.run, g.seed))
+			if !g.isFailure() {
+				r.printField("  run", r.commandFor("run", g.run, g.seed))
+			}
 			r.blankLine(extra)
 		}
 	}
@@ -44,7 +43,7 @@ func (r *Report) printRates() {
 	r.section(essential)
 	if featured.isClean() {
 		r.printField("replay", r.Repeat())
-	} else {
+	} else if !featured.isFailure() {
 		r.printField("replay", r.commandFor("run", featured.run, featured.seed))
 	}
 	r.printViews(featured)
@@ -62,12 +61,7 @@ func (x *rates) describe() string {
 // printExample describes the only run of a report. Unless that run is the featured one, the text is a single section.
 func (r *Report) printExample(isFeatured bool) {
 	groups := r.groupByOutcome()
-	r.printGroup(groups[0])
-	if isFeatured {
-		r.section(cause)
-	}
-	r.printEarlyFailure(groups[0])
-	r.printBugs(groups[0], isFeatured)
+	r.printGroup(groups[0], isFeatured)
 	if isFeatured {
 		r.section(caveat)
 	}

@@ -68,12 +68,11 @@ type Report struct {
 	// EveryVersion, if set, is the report whose rates this one shows. JSON has runs of the models only.
 	EveryVersion *Report
 
-	adviser    *advice.Adviser
-	worstPass  worstPass
-	advised    map[*play.Outcome]advice.Advice
-	whole      *Report  // of which this report is a part, or nil
-	lastAdvice []string // the bugs and fixes that the text has named last
-	lastWhy    string   // the reason that the last lines of the text give for an unknown result
+	adviser   *advice.Adviser
+	worstPass worstPass
+	advised   map[*play.Outcome]advice.Advice
+	whole     *Report // of which this report is a part, or nil
+	lastWhy   string  // the reason that the last lines of the text give for an unknown result
 
 	planned  []play.Options // of Runs and Others
 	rates    *rates         // nil for a single seed
@@ -150,10 +149,9 @@ func (r *Report) printText() {
 		r.section(detail)
 		r.printField("seed", r.Runs[0].Seed.String())
 		featured := featuredGroup(r.groupByOutcome())
-		if featured.Main.Status == verdict.Violated {
-			r.section(diagnosis)
+		if !featured.isFailure() { // The report of a failure has its command.
+			r.printField("replay", r.Repeat())
 		}
-		r.printField("replay", r.Repeat())
 		r.printViews(featured)
 	}
 }
@@ -170,8 +168,6 @@ func (r *Report) printDetails(shown *Report) {
 	r.section(essential)
 	r.printMeasures()
 	if r.Verbose {
-		r.printDisputes()
-		r.printChains()
 		r.printRulings()
 	}
 	r.section(caveat)
@@ -390,11 +386,7 @@ func (r *Report) verdictRows(o Run, doubts []doubt.Doubt) [][]string {
 	}
 	switch {
 	case o.Limit != nil:
-		text := o.Limit.Error()
-		if o.Limit.Name == "events" {
-			text += " (--events allows more)"
-		}
-		rows = append(rows, []string{name, "", "unknown", "", "", "", text})
+		rows = append(rows, []string{name, "", "unknown", "", "", "", describeLimit(o)})
 	case len(rows) == 0 && headline != nil:
 		rows = append(rows, headline)
 	}

@@ -22,7 +22,7 @@ type Result struct {
 // otherwise be ignored.
 func Summarize(o *play.Outcome, mainProperty string) Result {
 	if o.Fault != nil {
-		return Result{Words: "hits an internal error", Fails: true, harm: wrongState}
+		return Result{Words: internalError, Fails: true, harm: wrongState}
 	}
 	var violations []verdict.Verdict
 	for i := range o.Report.Verdicts {
@@ -69,6 +69,9 @@ func describeFailure(o *play.Outcome, v verdict.Verdict) string {
 	}
 	return verdict.About(v.Property).Fails
 }
+
+// internalError is said of a run in which an assertion has failed.
+const internalError = "hits an internal error"
 
 // late is the problem of a system that has come to rest, but not in time.
 const late = "late"

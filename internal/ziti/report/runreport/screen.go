@@ -5,9 +5,9 @@ import (
 	"io"
 	"slices"
 	"strings"
-	"unicode/utf8"
 
 	"gyre/internal/cli"
+	"gyre/internal/ziti/campaign/explanation"
 )
 
 // This file fits the default text of a report on one screen. With -v, nothing is left out.
@@ -15,15 +15,19 @@ import (
 // screenLines leaves one of 24 lines to a note on standard error, or to the prompt.
 const screenLines = 23
 
+// The report of a failure makes the text as long as explanation.MaxLines, and gets leastReportLines of these before
+// the caveats get any, and usualReportLines before the details do.
+const leastReportLines, usualReportLines = 18, 26
+
 // A priority says which sections of the text are kept if there is no room for all.
 type priority int
 
 const (
 	essential priority = iota // the verdict, and what the user has asked for
-	diagnosis                 // the name of the bug, and the command that reproduces it
 	caveat                    // what limits the verdict
 	cause
 	detail
+	failure // the report of the featured failure, which takes the room that is left
 	extra
 	spacing
 )
@@ -32,6 +36,8 @@ const (
 type screen struct {
 	sections   []*section
 	isAbridged bool // -v would show more, even if all sections fit
+
+	report func(lines int) string // writes the section of the failure; nil if there is none
 }
 
 type section struct {
@@ -55,25 +61,33 @@ func (r *Report) blankLine(next priority) {
 	r.section(next)
 }
 
-// height returns the number of lines that a text takes in a terminal.
-func height(text string) (lines int) {
-	for line := range strings.Lines(cli.WithoutColors(text)) {
-		lines += 1 + max(0, utf8.RuneCountInString(strings.TrimSuffix(line, "\n"))-1)/cli.Width(cli.PageWidth)
-	}
-	return lines
-}
+func height(text string) int { return cli.Height(text, cli.Width(cli.PageWidth)) }
 
 // fit returns the most important sections that have room in so many lines, and whether those say all.
 func (s *screen) fit(lines int) (text string, isWhole bool) {
 	const blankLines = 2 // These are worth more than an extra.
 	isKept, isWhole := map[*section]bool{}, !s.isAbridged
 	byPriority := func(a, b *section) int { return cmp.Compare(a.priority, b.priority) }
+	reserved := 0 // for the report
+	if s.report != nil {
+		reserved = leastReportLines
+		lines += explanation.MaxLines - 1 - screenLines - reserved
+	}
 	for _, x := range slices.SortedStableFunc(slices.Values(s.sections), byPriority) {
+		if s.report != nil && x.priority > cause && x.priority <= failure {
+			more := max(0, min(lines, min(usualReportLines, height(s.report(usualReportLines)))-reserved))
+			lines, reserved = lines-more, reserved+more
+		}
+		if x.priority == failure {
+			x.Reset()
+			x.WriteString(s.report(reserved + max(lines-blankLines, min(lines, 0))))
+			lines += reserved
+		}
 		switch needed := height(x.String()); {
 		case x.priority == spacing:
 		case x.priority == extra && needed > max(lines-blankLines, 0):
 			isWhole = false
-		case x.priority == essential || needed <= max(lines, 0):
+		case x.priority == essential || x.priority == failure || needed <= max(lines, 0):
 			isKept[x], lines = true, lines-needed
 		default:
 			isWhole = false

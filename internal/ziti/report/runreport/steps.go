@@ -2,7 +2,6 @@ package runreport
 
 import (
 	"fmt"
-	"io"
 	"slices"
 	"strings"
 
@@ -113,19 +112,6 @@ func earlyFailure(o *play.Outcome, result Result) *coldstart.Failure {
 		}
 	}
 	return nil
-}
-
-// printEarlyFailure says so if the failure of a group has begun before the first step.
-func (r *Report) printEarlyFailure(g *runGroup) {
-	f := earlyFailure(r.all()[g.run].Outcome, g.Result)
-	if f == nil {
-		return
-	}
-	text := f.String()
-	if r.Verbose { // The failure itself is not described above.
-		text = g.name + ": " + f.String()
-	}
-	io.WriteString(r.W, cli.Hang(text, cli.Width(cli.PageWidth), 2))
 }
 
 // printVacuity says so if some run passes although the scenario's faults, or its end, have met nothing that was hosted.

@@ -3,7 +3,6 @@ package runreport
 import (
 	"encoding/json"
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 
@@ -95,29 +94,6 @@ func TestRunWithNothingToCheckSaysHowManyPropertiesThatAffects(t *testing.T) {
 		"note ziti-1.0.0: 2 of 4 properties were not checked, because nothing is", "hosted (-v shows them)")
 	run.Report.Verdicts[0].Status = verdict.Holds
 	wantPrinted(t, r, r.printCaveats)
-}
-
-func TestCycleLeavesOutAsidesAndIsBounded(t *testing.T) {
-	turn := func(second int, party string, did ...verdict.Deed) verdict.Turn {
-		return verdict.Turn{At: sim.Time(sim.Duration(second) * sim.Second), Party: party, Did: did}
-	}
-	cycle := func(turns ...verdict.Turn) *runGroup {
-		return &runGroup{name: "1.1.0", Result: Result{Main: verdict.Verdict{Dispute: &verdict.Dispute{Turns: turns}}}}
-	}
-	asks := verdict.Deed{What: "asked for", Term: "rtr1#1"}
-	aside := verdict.Deed{What: "answered about", Term: "rtr1#9", Aside: true}
-	r := reportOf()
-	const title = "One cycle of the spin in 1.1.0:"
-
-	g := cycle(turn(1, "rtr1", asks, aside, verdict.Deed{What: "waited"}), turn(2, "ctl1", aside))
-	wantPrinted(t, r, func() { r.printCycle(g) }, title, "1s rtr1 asked for the terminator, waited")
-
-	g = cycle(turn(1, "rtr1", asks), turn(2, "ctl1", verdict.Deed{What: "deleted", Term: "rtr1#2"}))
-	wantPrinted(t, r, func() { r.printCycle(g) }, title, "1s rtr1 asked for rtr1#1", "2s ctl1 deleted rtr1#2")
-
-	g = cycle(slices.Repeat([]verdict.Turn{turn(1, "rtr1", asks)}, 20)...)
-	eight := slices.Repeat([]string{"1s rtr1 asked for the terminator"}, 8)
-	wantPrinted(t, r, func() { r.printCycle(g) }, append([]string{title}, eight...)...)
 }
 
 func TestJSONOfAViolationHasItsEvidence(t *testing.T) {

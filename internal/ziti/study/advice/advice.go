@@ -83,6 +83,35 @@ type Advice struct {
 	Upgrade *Upgrade // nil if later versions have no bearing on the failure, or there are none
 }
 
+// OfBug returns what the catalogue says about a bug that attribution has named. It runs nothing.
+func OfBug(name string) Advice {
+	bug := describe([]string{name}, "")[0]
+	bug.Fix = fixOf(bug, nil)
+	return Advice{Bugs: []Diagnosis{bug}}
+}
+
+// Texts returns a text for each bug, and for each distinct fix.
+func (a Advice) Texts() (bugs, fixes []string) {
+	if a.Upgrade != nil {
+		fixes = append(fixes, a.Upgrade.Text+".")
+	}
+	for i, b := range a.Bugs {
+		text := b.String()
+		switch {
+		case b.Inferred == "" || i < len(a.Bugs)-1 && a.Bugs[i+1].Inferred == b.Inferred:
+		case i == 0 || a.Bugs[i-1].Inferred != b.Inferred:
+			text += ". This is inferred: " + b.Inferred
+		default:
+			text += ". These are candidates. For each, " + b.Inferred
+		}
+		bugs = append(bugs, text+".")
+		if b.Fix != "" && !slices.Contains(fixes, b.Fix+".") {
+			fixes = append(fixes, b.Fix+".")
+		}
+	}
+	return bugs, fixes
+}
+
 // olderRelease is all that attribution can say about a bug in a pinned node.
 const olderRelease = "older-release"
 

@@ -22,7 +22,7 @@ type Upgrade struct {
 	Seeds int    `json:"seeds,omitempty"` // with which it has passed
 	Text  string `json:"text"`
 
-	hasCaveat bool
+	caveat string
 }
 
 // caveatsMax is how many passing versions are examined for one without a caveat, besides the newest stable one.
@@ -114,7 +114,7 @@ func (s *search) follow(r route) (best *Upgrade) {
 	if r.isTarget {
 		isProblem = s.outlastsUpgrade
 	}
-	caveats := 0
+	caveats, passedOver := 0, "" // why the oldest version without the failure is not advised
 	for _, versions := range spansAfter(s.Plan, r.from) {
 		version, isPrerelease := versions.first, strings.Contains(versions.first, "-")
 		if best != nil && (isPrerelease || s.spent > setupEvents && s.bugCaveat("v"+best.To) == "") {
@@ -128,6 +128,9 @@ func (s *search) follow(r route) (best *Upgrade) {
 			s.from, s.cured = r.from, version
 		}
 		if !s.isFreeOf(in, isProblem) {
+			if property := s.otherViolation(in); version == s.cured && property != "" && !r.isTarget {
+				passedOver = plain(version) + " ends this failure, but violates " + property + " in this scenario"
+			}
 			continue
 		}
 		if !r.isTarget && !s.always(s.upgradeTo(version), fewSeeds, survives) {
@@ -137,15 +140,36 @@ func (s *search) follow(r route) (best *Upgrade) {
 			continue
 		}
 		u := s.recommend(r, version)
-		if !u.hasCaveat {
+		if passedOver != "" {
+			u.Text += ". " + passedOver
+		}
+		if u.caveat == "" {
 			return u
 		}
+		passedOver = cmp.Or(passedOver, u.To+" passes too, but "+u.caveat)
 		if best == nil || s.bugCaveat("v"+best.To) != "" && s.bugCaveat(version) == "" { // That caveat is the gravest.
 			best = u
 		}
 		caveats++
 	}
 	return best
+}
+
+// otherViolation returns a property that the trials of a setup have violated. It returns "" if there is none, or if the
+// property of the failure is among them.
+func (s *search) otherViolation(in setup) (property string) {
+	results := s.resultsOf(in)
+	for _, seed := range slices.Sorted(maps.Keys(results)) {
+		if results[seed].violates(func(v verdict.Verdict) bool { return v.Property == s.failure.Property }) {
+			return ""
+		}
+		for _, v := range results[seed].problems {
+			if v.Status == verdict.Violated && isBinding(v) {
+				property = cmp.Or(property, v.Property)
+			}
+		}
+	}
+	return property
 }
 
 // isFreeOf reports whether a setup has no such problem, with the seed of the failure and with others.
@@ -259,7 +283,7 @@ func (s *search) recommend(r route, version string) *Upgrade {
 		}
 	}
 	if caveat != "" {
-		u.Text, u.hasCaveat = u.Text+". But "+caveat, true
+		u.Text, u.caveat = u.Text+". But "+caveat, caveat
 	}
 	u.Text += s.warning()
 	return u

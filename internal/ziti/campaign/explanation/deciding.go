@@ -1,0 +1,74 @@
+package explanation
+
+import (
+	"slices"
+	"time"
+
+	"gyre/checker/verdict"
+	"gyre/internal/explain"
+	"gyre/internal/finding"
+	"gyre/internal/ziti/campaign/deciding"
+)
+
+// decidingEvent returns the first step in which the run differs from the one without the guilty edit, or with the fix
+// of the bug. It returns nil if no such run is known.
+func (f *Failure) decidingEvent() *finding.Event {
+	if f.Blame.IsKnown() {
+		return f.Blame.Event
+	}
+	var bugs []string
+	for _, bug := range f.diagnosis().Bugs {
+		if bug.Inferred == "" { // A guess names no line.
+			bugs = append(bugs, bug.Name)
+		}
+	}
+	if o, err := f.run(); err == nil && bugs != nil && f.Registry == nil && !f.isCompared {
+		about := f.Subject
+		if v := o.Report.Verdict(f.Sign); v.Status == verdict.Violated {
+			about = v.Subject
+		}
+		f.deciding, f.isCompared = deciding.ForBugs(o, about, bugs...), true
+	}
+	return f.deciding
+}
+
+// Picture returns the steps of a failure's report for a page, or nil. The deciding one is marked.
+func (c Cause) Picture() *explain.Explanation {
+	f := c[0]
+	var e *explain.Explanation
+	if v := f.spin(); v != nil {
+		e = withCause(briefCycle(v, f.Outcome.Names, maxCycleLines), v, f.Outcome.Names)
+		e.Repeats = v.Dispute.Closed
+	} else {
+		e = f.events(maxEvents)
+	}
+	if d := f.decidingEvent(); d != nil {
+		e = withDecidingStep(e, d)
+	}
+	for i := 0; e != nil && i < len(e.Steps); i++ {
+		e.Steps[i].At = e.Steps[i].At.Truncate(time.Millisecond)
+	}
+	return e
+}
+
+// withDecidingStep adds an event to e, which may be nil, as its only marked step.
+func withDecidingStep(e *explain.Explanation, d *finding.Event) *explain.Explanation {
+	if e == nil {
+		e = &explain.Explanation{Summary: "The deciding event"}
+	}
+	step := explain.Step{
+		Kind: explain.Event, Decides: true, At: d.At, Actor: d.Node, Text: d.Text, Note: "This decides. " + d.Other + ".",
+	}
+	if d.File != "" {
+		step.Stack = []explain.Frame{{File: d.File, Line: d.Line, Function: d.Function, Source: d.Source}}
+	}
+	before := 0
+	for i := range e.Steps {
+		e.Steps[i].Decides = false
+		if e.Steps[i].At <= d.At {
+			before = i + 1
+		}
+	}
+	e.Steps = slices.Insert(e.Steps, before, step)
+	return e
+}
