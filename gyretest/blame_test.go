@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"pgregory.net/rapid"
 
@@ -37,6 +38,31 @@ func TestErrorThatPanicsIsBlamedOnItsCheck(t *testing.T) {
 		s := gyretest.Scenario{Text: oneService, Seeds: 1, Checks: []checker.Check{{Name: "mine", Func: check}}}
 		run(t, s).expect(true, "new: mine fails", "it panics with seed 1", want)
 	}
+}
+
+func TestEventsOfACheckEndWithTheOneThatBreaksIt(t *testing.T) {
+	t.Chdir(t.TempDir())
+	var answered sim.Time
+	confirmedOnce := func(h *checker.History) error {
+		confirmed := 0
+		for _, r := range h.Requests {
+			if r.Op == checker.OpCreate && r.Result == checker.ResultOK {
+				confirmed++
+			}
+			if confirmed == 2 {
+				answered = r.Answered
+				return errors.New("a create was confirmed twice")
+			}
+		}
+		return nil
+	}
+	s := gyretest.Scenario{
+		Text: "cluster controllers=1 routers=1\nservice web on rtr1\nsettle 45m", Version: "2.0.3", Seeds: 1,
+		Checks: []checker.Check{{Name: "mine", Func: confirmedOnce}},
+	}
+	r := run(t, s)
+	at := (time.Duration(answered) * time.Microsecond).Truncate(time.Millisecond)
+	r.expect(true, "until the check first fails", at.String()+" rtr1 hears from ctl1 that the create of rtr1#1 has succeeded reproduce")
 }
 
 func TestAlgorithmRefusesARegistryThatItCannotTake(t *testing.T) {

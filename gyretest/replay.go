@@ -83,8 +83,8 @@ func (s *subject) addTolerated(saved *testCase, out *review, r *result) {
 		return
 	}
 	o := finding.Occurrence{Cause: saved.cause, Subject: s.test.Test, Known: "the test allows it to be violated"}
-	found := HostingFinding{Plan: out.Outcome.Plan, Bucket: verdict.Bucket{Property: property}}
-	r.Doubt, r.Failures = "", append(r.Failures, &failure{Occurrence: o, NeedsNoFile: true, Case: &testCase{HostingFinding: found}})
+	c := &testCase{HostingFinding: HostingFinding{Plan: out.Outcome.Plan, Bucket: verdict.Bucket{Property: property}}}
+	r.Doubt, r.Failures = "", append(r.Failures, &failure{Occurrence: o, NeedsNoFile: true, Case: c})
 }
 
 // groupReplay is group for the failures of a replay, in which the file's own failure stands for the others.

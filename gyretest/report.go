@@ -15,6 +15,7 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/redact"
+	"gyre/internal/ziti/campaign/excuse"
 	"gyre/internal/ziti/campaign/explanation"
 	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/steering"
@@ -22,6 +23,7 @@ import (
 	"gyre/model/hosting"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
+	"gyre/sim"
 )
 
 // This file hands failures to package explanation, which writes their reports.
@@ -35,6 +37,7 @@ func (s *subject) Describe(found []*failure, command func(*failure) string, widt
 		layout := explanation.Options{Width: width, Verbose: testing.Verbose() && s.test.OnlyReplays()}
 		described := f.Case.failure(f.Finding.State)
 		described.File, described.Command = f.File, command(f)
+		described.FailsBy = func(end sim.Time) bool { return s.failsBy(&f.Case.HostingFinding, end) }
 		if f.Saving == campaign.Replayed {
 			described.Origin = "saved by an earlier run"
 		}
@@ -49,6 +52,14 @@ func (s *subject) Describe(found []*failure, command func(*failure) string, widt
 		}
 	}
 	return strings.TrimSuffix(full+short, "\n")
+}
+
+// failsBy reports whether the check of f gives the same error if its scenario ends just after a time.
+func (s *search) failsBy(f *HostingFinding, end sim.Time) bool {
+	r, err := s.reviewOnce(excuse.Until(f.Plan, end+1, 1))
+	return err == nil && slices.ContainsFunc(r.Checks, func(v verdict.Verdict) bool {
+		return v.Property == f.Bucket.Property && v.Status == verdict.Violated && v.Text == f.Text
+	})
 }
 
 // reportWithBug returns the report of a failure, once experiments have looked for its bug.

@@ -24,14 +24,14 @@ var stepsOfAVerdict = map[string][]string{
 // callersBesidesTheEvaluator has the reason for each file that takes such a step, asks porcupine, or keeps the outcome of
 // play.Run by itself.
 var callersBesidesTheEvaluator = map[string]string{
-	"internal/ziti/campaign/explanation/failure.go: CrossCheck": "quotes porcupine about a failure that has its verdict",
-	"internal/ziti/campaign/corpus/witness.go: CrossCheck":      "refuses to save a violation that porcupine contradicts",
+	"internal/ziti/campaign/explanation/report.go: CrossCheck": "quotes porcupine about a failure that has its verdict",
+	"internal/ziti/campaign/corpus/witness.go: CrossCheck":     "refuses to save a violation that porcupine contradicts",
 
 	"cmd/gyre/internal/openziti/trace.go: play.Run":             "prints the events of a run without checks",
 	"gyretest/search.go: play.Run":                              "counts the events of the evaluator's runs",
 	"gyretest/subject.go: play.Run":                             "records the trace of a failure that has its verdict",
 	"internal/ziti/campaign/corpus/trace.go: play.Run":          "records the trace of a failure that has its verdict",
-	"internal/ziti/campaign/explanation/failure.go: play.Run":   "describes a failure that has its verdict",
+	"internal/ziti/campaign/explanation/replay.go: play.Run":    "describes a failure that has its verdict",
 	"internal/ziti/campaign/regression/save.go: play.Run":       "saves a failure that has its verdict",
 	"internal/ziti/campaign/shrinkfile/shrinkfile.go: play.Run": "saves and resumes a failure that has its verdict",
 	"internal/ziti/report/runreport/playall.go: play.Run":       "makes the first run of a case",

@@ -3,6 +3,7 @@ package explanation
 import (
 	"cmp"
 	"slices"
+	"sort"
 	"strings"
 	"time"
 	"unicode"
@@ -15,8 +16,8 @@ import (
 )
 
 // This file chooses the events behind the failure of a user's check. No verdict says what that is about, so it takes
-// the names and times in the check's error. Where these leave a choice, it takes what follows the scenario's last step,
-// which shrinking has shown to be needed.
+// the names and times in the check's error. Without times, it looks for the event with which the check first fails. If
+// there is none, it takes what follows the scenario's last step, which shrinking has shown to be needed.
 
 // mentioned has the things of a run that a message names.
 type mentioned struct {
@@ -155,8 +156,8 @@ func around(events []event, anchors []int, most int) (chosen []event) {
 }
 
 // behindCheck returns the events that have led to the error of a check.
-func (l *eventLog) behindCheck(message string, p *plan.Plan) timeline {
-	m := l.mentionedIn(message)
+func (l *eventLog) behindCheck(f *Failure) timeline {
+	m, anchored := l.mentionedIn(f.Text), ", around the times in the error"
 	events := m.concerned(l.all)
 	anchors := m.anchors(events)
 	if anchors != nil && len(m.terms)+len(m.services) == 0 { // The times say which terminators are meant.
@@ -168,6 +169,9 @@ func (l *eventLog) behindCheck(message string, p *plan.Plan) timeline {
 		events = m.concerned(l.all)
 		anchors = m.anchors(events)
 	}
+	if anchors == nil && f.FailsBy != nil {
+		anchors, anchored = firstFailing(events, f.FailsBy), ", until the check first fails"
+	}
 	events, anchors = fold(events, anchors)
 	return func(most int) *explain.Explanation {
 		chosen, when := events, ""
@@ -176,12 +180,22 @@ func (l *eventLog) behindCheck(message string, p *plan.Plan) timeline {
 			return nil
 		case len(events) <= most:
 		case anchors != nil:
-			chosen, when = around(events, anchors, most), ", around the times in the error"
+			chosen, when = around(events, anchors, most), anchored
 		default:
-			chosen, when = afterLastStep(events, p, most)
+			chosen, when = afterLastStep(events, f.Plan, most)
 		}
 		return l.explain("What happened"+l.toPlaces(chosen)+when, chosen)
 	}
+}
+
+// firstFailing returns the index of an event with which a check fails, although it has passed just before. It returns
+// nil if the check fails from the start, or only after the last event.
+func firstFailing(events []event, failsBy func(sim.Time) bool) []int {
+	fails := func(i int) bool { return failsBy(sim.Time(events[i].exact / time.Microsecond)) }
+	if len(events) == 0 || !fails(len(events)-1) || fails(0) {
+		return nil
+	}
+	return []int{sort.Search(len(events)-1, fails)}
 }
 
 // afterLastStep returns the first events from the last step of a scenario on, and says so. If none follows that step,

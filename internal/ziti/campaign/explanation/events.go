@@ -362,8 +362,8 @@ func (l *eventLog) about(subject verdict.Subject, isAboutRequests bool) timeline
 	}
 	byTime := func(a, b event) int { return cmp.Compare(a.At, b.At) }
 	end := slices.MaxFunc(events, byTime).At
-	faults := slices.DeleteFunc(slices.Clone(l.cluster), func(e event) bool { return e.Kind != explain.Fault && e.At > end })
-	events = slices.Concat(faults, events)
+	isLaterNews := func(e event) bool { return e.Kind != explain.Fault && e.At > end }
+	events = slices.Concat(slices.DeleteFunc(slices.Clone(l.cluster), isLaterNews), events)
 	slices.SortStableFunc(events, byTime)
 	events, _ = fold(events, []int{lastIndex(events, func(e event) bool { return e.about != place{} })})
 	events = withFewFaults(events)

@@ -19,6 +19,7 @@ import (
 	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
+	"gyre/sim"
 )
 
 // A Failure is a finding of the model that fails the command.
@@ -38,6 +39,8 @@ type Failure struct {
 	Subject   verdict.Subject
 	Limits    string // as in corpusfile.Entry
 	IsOfCheck bool   // Sign is the name of a user's own check
+	// FailsBy, which may be nil, reports whether that check fails in the same way if the run ends at a time.
+	FailsBy func(sim.Time) bool
 
 	Bug   string         // the name and the title of the catalogued bug to which it belongs, or empty
 	Run   string         // identifies the run in which it was found, such as by its seed; may be empty

@@ -138,7 +138,7 @@ func (f *Failure) watch() timeline {
 	f.log = nil
 	log.endStep()
 	if f.IsOfCheck {
-		return log.behindCheck(f.Text, f.Plan)
+		return log.behindCheck(f)
 	}
 	return log.about(subject, symptomOf(f.Sign).isAboutRequests)
 }
