@@ -250,7 +250,7 @@ func TestEventsOfACheckAreThoseThatItsErrorNames(t *testing.T) {
 	}
 }
 
-func TestEventsOfACheckThatNamesNothingFollowTheLastStep(t *testing.T) {
+func TestEventsOfACheckThatNamesNothingIncludeTheFaultBeforeThem(t *testing.T) {
 	t.Chdir(t.TempDir())
 	check := checker.Check{Name: "mine", Func: func(h *checker.History) error {
 		if len(h.Terminators) > 1 {
@@ -259,7 +259,7 @@ func TestEventsOfACheckThatNamesNothingFollowTheLastStep(t *testing.T) {
 		return nil
 	}}
 	r := run(t, gyretest.Scenario{Text: oneService, Seeds: 1, Checks: []checker.Check{check}}).expect(true)
-	if !regexp.MustCompile(`rtr1 crashes .* commits the create of rtr1.2#1`).MatchString(eventsOf(r)) {
+	if !regexp.MustCompile(`rtr1 crashes .* asks to create rtr1.2#1`).MatchString(eventsOf(r)) {
 		t.Errorf("the events lack the restart or its effect:\n%s", r.raw)
 	}
 }

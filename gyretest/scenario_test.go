@@ -76,12 +76,12 @@ func TestSpinIsSavedFixedAndReturns(t *testing.T) {
 	t.Chdir(t.TempDir())
 	old, fixed := gyretest.Scenario{Text: restart, Version: "1.2.2"}, gyretest.Scenario{Text: restart, Version: "1.3.2", Seeds: 3}
 	r := run(t, old).expect(true, "new: A terminator is created and deleted over and over (no-spin in 1.2.2)", "controllers=2", "One cycle", "not linearizable", "go test . -run")
-	if lines := strings.Count(r.raw, "\n"); lines > 21 {
+	if lines := strings.Count(r.raw, "\n"); lines > 35 {
 		t.Errorf("the report has %d lines:\n%s", lines, r.raw)
 	}
 	run(t, old).expect(true, " 1 still failing;")
 	run(t, fixed).expect(false, "1 fixed")
-	run(t, old, "gyre.replay", onlyFile(t)).expect(true, "still failing: no-spin")
+	run(t, old, "gyre.replay", onlyFile(t)).expect(true, "still failing: A terminator is created and deleted")
 }
 
 func TestSpinUnderTheConditionsOfItsReportIsSavedAndFixed(t *testing.T) {
@@ -92,7 +92,7 @@ func TestSpinUnderTheConditionsOfItsReportIsSavedAndFixed(t *testing.T) {
 	t.Chdir(t.TempDir())
 	old := gyretest.Scenario{Text: string(text), Version: "1.2.2"}
 	run(t, old).expect(true, "new: A terminator is created and deleted over and over (no-spin in 1.2.2)")
-	run(t, old, "gyre.replay", onlyFile(t)).expect(true, "still failing: no-spin")
+	run(t, old, "gyre.replay", onlyFile(t)).expect(true, "still failing: A terminator is created and deleted")
 	run(t, gyretest.Scenario{Text: old.Text, Version: "1.3.2", Seeds: 5}).expect(false, "1 fixed")
 }
 

@@ -33,6 +33,7 @@ type routerEnv interface {
 	core.FixRecorder
 	core.Namer
 	ControllerAfter(ctrl sim.NodeID) sim.NodeID
+	QueuesOffline(ctrl sim.NodeID) bool
 }
 
 // A watchedEnv reports the sends that it refuses.
