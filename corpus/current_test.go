@@ -24,9 +24,9 @@ const currentTable = "current.table"
 // A currentRow is a row of that table. One of its fields is empty.
 type currentRow struct{ seed, reason string }
 
-// TestCorpusInCurrentModel runs the scenario of each file in the current revision of the model, whichever the file
-// names. A regression test must pass there too. A recording must show its bug with some seed, unless current.table says
-// why that is gone.
+// TestCorpusInCurrentModel runs the scenario of each file in the current revision of the model, if the file names
+// an earlier one. A regression test must pass there too. A recording must show its bug with some seed, unless
+// current.table says why that is gone.
 func TestCorpusInCurrentModel(t *testing.T) {
 	files, err := corpus.ReadAll([]string{"."})
 	if err != nil || len(files) == 0 {
@@ -46,6 +46,9 @@ func TestCorpusInCurrentModel(t *testing.T) {
 		}
 	})
 	for _, f := range files {
+		if f.Entry.Plan.Revision == 0 { // TestCorpus runs it in the current revision.
+			continue
+		}
 		t.Run(corpus.TestName(f.Path), func(t *testing.T) {
 			t.Parallel()
 			e := *f.Entry
