@@ -84,7 +84,7 @@ func suspectFixes() []SwitchInfo {
 		fix(46, "a router believes a controller that says it leads, even if that controller's list of members seems older"),
 		fix(47, "a controller that has been removed, or has neither a leader nor a router, sends programs to another"),
 		fix(48, "a router ends the legacy sessions of a removed controller, and their programs log in at another"),
-		fix(49, "a program with ziti-sdk-c waits at most twenty seconds before it dials a router again"),
+		fix(49, "a program with ziti-sdk-c waits at most twenty seconds before it dials a router or a controller again"),
 		fix(50, "the leader drops a forwarded write that has spent half of its timeout in the queue"),
 		fix(51, "a router that gives up on a silent program tells it that its bind has ended"),
 		fix(52, "a router turns to another controller if one has refused all its writes for ten seconds"),

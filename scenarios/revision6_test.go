@@ -104,3 +104,21 @@ func TestCallsThatFailBesideAHealthyProgramAreMeasured(t *testing.T) {
 		}
 	}
 }
+
+func TestFixesCureTheirBugsAndDoNoHarm(t *testing.T) {
+	for _, c := range []struct{ algorithm, text, property string }{
+		{"ziti-2.1.0-S36", "cluster controllers=1 routers=1\nservice web on rtr1\nsdk edge via rtr1\nseed 1\n%s\n" +
+			"10s wipe rtr1\nsettle 45m", "valid-delete"},
+		{"ziti-2.1.0-S31-S36", "cluster controllers=3 routers=1\nservice web on rtr1\nseed 2\n%s\n" +
+			"44s retire web on rtr1\n44s500ms pause leader\n44s500ms host web on rtr1\n1m33s500ms settle 20m", "reachable"},
+		{"ziti-2.1.0-S49", "cluster controllers=1 routers=1\nsdk web via rtr1 client=ziti-edge-tunnel\nseed 1\n%s\n" +
+			"30s restart ctl1 down=3m\n35s restart sdk1\nsettle 45m", "reachable"},
+		{"ziti-2.1.0-S54", "cluster controllers=3 routers=1\nsdk web via rtr1 client=ziti-edge-tunnel\nseed 3\n%s\n" +
+			"1s elect ctl3\n11s unbind web on sdk1\n12s lag ctl3 by=30s for=3m\n12s cut ctl3<->ctl1 for=10m\n12s touch web\n" +
+			"2m12s bind web on sdk1\nsettle 45m", "reachable"},
+	} {
+		check.Equal(t, c.algorithm, len(runTextWith(t, c.algorithm, fmt.Sprintf(c.text, "")).Violated()), 0)
+		saved := runTextWith(t, c.algorithm, fmt.Sprintf(c.text, "model 5"))
+		check.Equal(t, c.algorithm+" in a saved file", saved.Breaks(c.property), true)
+	}
+}

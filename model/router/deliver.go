@@ -53,6 +53,7 @@ func (r *Router) dispatchMessage(ch *channel, m *model.Msg) {
 	case model.HeartbeatReply:
 		r.handleHeartbeatReply(ch, m)
 	case model.CreateReply, model.RemoveReply:
+		r.forgetRemove(m)
 		r.countRefusal(ch, m)
 		// In the release with gossip, that layer may keep the reply from the registry.
 		if r.gossip == nil || !r.gossip.Withholds(m) {

@@ -82,7 +82,11 @@ func (e env) Send(ctrl sim.NodeID, m model.Msg) model.Code {
 		return model.OK
 	}
 	e.r.log(ctrl, m)
-	return e.r.send(ctrl, m)
+	code := e.r.send(ctrl, m)
+	if code == model.OK {
+		e.r.trackRemove(&m)
+	}
+	return code
 }
 
 // log passes m to Config.Log, as something that has happened on the channel to ctrl.

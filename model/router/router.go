@@ -84,6 +84,8 @@ type Router struct {
 
 	gossip *gossip.Owner // nil except in ziti-gossip
 
+	unansweredRemoves []model.Msg // only with the fix for S36
+
 	tunnelerStarted bool // the tunneler runs
 	tunnel          tunnel
 	model           dataModel
@@ -379,4 +381,5 @@ func (r *Router) Canon(c *sim.Canon) {
 	r.registry.Canon(c)
 	r.edge.Canon(c)
 	r.canonGossip(c)
+	r.canonRemoves(c)
 }

@@ -1,6 +1,8 @@
 package router
 
 import (
+	"slices"
+
 	"gyre/model"
 	"gyre/sim"
 )
@@ -13,6 +15,10 @@ func (r *Router) handleValidation(task *model.Msg) {
 		return
 	}
 	if r.edge.registry != nil && hasSDK(asked.Checks) {
+		isOwn := func(c model.Check) bool { return !c.Term.SDK() }
+		if !r.cfg.UpToRevision5 && slices.ContainsFunc(asked.Checks, isOwn) && r.awaitsModel() {
+			return
+		}
 		r.edge.startValidation(task, asked.Checks)
 		return
 	}
@@ -23,13 +29,16 @@ func (r *Router) handleValidation(task *model.Msg) {
 		r.deferredValidations = append(r.deferredValidations, *task)
 		return
 	}
-	// With an optional fix, a router that does not know yet what it hosts stays silent, and is asked again later.
-	if !r.model.loaded && r.applies(fixComputeIDs) {
+	if r.awaitsModel() {
 		return
 	}
 	hosts := func(id model.TermID) bool { return !tunnelerStarting && r.registry.Valid(id) }
 	r.replyToValidation(task, answerChecks(asked.Checks, hosts))
 }
+
+// awaitsModel reports whether the router leaves a question about its own terminators unanswered, because it does not
+// know yet what it hosts. It is asked again later. Only an optional fix (S36) does that.
+func (r *Router) awaitsModel() bool { return !r.model.loaded && r.applies(fixComputeIDs) }
 
 // answerChecks returns a copy of a controller's checks in which each says whether the router hosts its terminator.
 func answerChecks(asked []model.Check, hosts func(model.TermID) bool) *model.CheckList {

@@ -283,6 +283,9 @@ func (h *Host) applyRequestFailureBugs(requester *listener) {
 func (h *Host) handleReply(m *model.Msg) {
 	state := &h.api
 	if m.Code == model.Leaderless { // Only a controller with the fix for S47 or S54 answers that.
+		if !h.upToRevision5 { // A backoff that grew with each referral would delay the search for the leader.
+			state.failures = 0
+		}
 		h.failRequest(false)
 		h.leaveIssuer()
 		return

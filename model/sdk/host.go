@@ -43,6 +43,7 @@ type Host struct {
 	applies func(model.Suspect) bool // model.Config.Applies
 
 	withdrawnBugs bool                    // as in model.Config
+	upToRevision5 bool                    // likewise
 	on            func(model.Switch) bool // model.Config.On
 
 	self            sim.NodeID
@@ -96,6 +97,7 @@ func New(cfg *model.Config, self sim.NodeID) sim.Node[model.Msg] {
 	h.config, fixes = cfg.Program(i)
 	h.switches = fixes.Switches().Union(h.config.Client.Switches())
 	h.on, h.applies, h.withdrawnBugs = cfg.On, cfg.Applies, cfg.WithdrawnBugs
+	h.upToRevision5 = cfg.UpToRevision5
 	h.closesExpiredLogin = cfg.ClosesExpiredLogins(h.config)
 	h.api.init(cfg, i, h.config.Issuer)
 	for k, node := range h.config.Via {

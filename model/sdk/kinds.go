@@ -92,11 +92,13 @@ func (h *Host) capBackoff(wait sim.Duration) sim.Duration {
 	return wait
 }
 
+// soon is the longest wait of ziti-sdk-c with the fix for S49.
+const soon = 20 * sim.Second
+
 // redialWait returns how long the SDK waits before it dials a router again. sdk-golang does so at its next tick.
 func (h *Host) redialWait(r *router) sim.Duration {
 	switch h.config.Client.Kind {
 	case model.CClient:
-		const soon = 20 * sim.Second
 		wait := h.rng.Between(0, min(10*sim.Second<<min(r.failedDials, 4), 160*sim.Second))
 		if wait > soon && h.applies(fixRedialSoon) {
 			return soon
@@ -113,7 +115,11 @@ func (h *Host) redialWait(r *router) sim.Duration {
 // request.
 func (h *Host) requestBackoff(requestKind model.Code, failures uint32) sim.Duration {
 	if h.config.Client.Kind == model.CClient {
-		return min(5*sim.Second<<min(failures, 5), 160*sim.Second) // 5, 10, 20, ... 160 seconds
+		wait := min(5*sim.Second<<min(failures, 5), 160*sim.Second) // 5, 10, 20, ... 160 seconds
+		if wait > soon && !h.upToRevision5 && h.applies(fixRedialSoon) {
+			return soon
+		}
+		return wait
 	}
 	wait, limit := sim.Second, 10*sim.Second
 	if requestKind != model.AskSession { // a login, or its renewal

@@ -69,7 +69,7 @@ var suspects = []suspect{
 	{41, "no-storm", "a program repeats a refused bind at once"},
 	{47, missing, "a program keeps asking a controller that has left the cluster"},
 	{48, missing + " no-stuck", "a program keeps a session that only a removed controller knew (withdrawn)"},
-	{49, "reachable", "a program waits for minutes before it dials a router that is back"},
+	{49, "reachable", "a program waits for minutes before it dials a router or a controller that is back"},
 	{50, storm + " " + leftOver, "with one worker, forwarded writes time out in the leader's queue (withdrawn)"},
 	{51, missing, "a router deletes the terminator of a silent program, and does not tell it"},
 	{52, storm, "a router keeps sending its writes to a controller that is cut off from the leader"},

@@ -816,7 +816,9 @@ bugs:
 
   - name: S49
     title: ziti-sdk-c may wait more than two minutes before it dials a router that is back
-    symptom: A router is back, and a program that hosts through it has no terminator for up to 160 seconds.
+    symptom: >-
+      A router is back, and a program that hosts through it has no terminator for up to 160 seconds. A program that starts
+      while its controllers are down waits as long for its next login.
     deliberate: The SDK backs off exponentially, and a comment in its source states the limit of 160 seconds.
     preconditions:
       - A program hosts with ziti-sdk-c, its router is away for about a minute, and the program dials no service meanwhile.
