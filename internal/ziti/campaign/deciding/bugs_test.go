@@ -72,7 +72,7 @@ func changedFunctions(t *testing.T) map[string]bool {
 
 // For a documented bug the answer is known: the line has to be in a function that its fix changes.
 func TestEventOfEachBugIsInAFunctionThatItsFixChanges(t *testing.T) {
-	longtest.BeforeMerge(t, "it runs the scenario of each documented bug four times")
+	longtest.AtNight(t, "it runs the scenario of each documented bug four times")
 	changed, named, all := changedFunctions(t), 0, 0
 	try := func(bug string, failed *play.Outcome, about verdict.Subject) {
 		e := deciding.ForBugs(failed, about, bug)

@@ -88,24 +88,26 @@ type difference struct {
 // terminators shifts the delays of the network.
 const tolerance = 100 * sim.Millisecond
 
-// firstDifference returns the earliest step that differs, or nil. It compares the steps of each node on their own. A
-// timer that is merely set decides nothing yet, so bookkeeping counts only if nothing else differs.
+// firstDifference returns the step that decides, or nil if none differs. A timer that is merely set decides nothing yet.
+// But it shows in which kind of node the runs begin to differ, and what differs in others only follows from that.
 func firstDifference(failing, other []Step) *difference {
-	for _, counts := range []func(Action) bool{
-		func(a Action) bool { return !a.isBookkeeping() }, func(Action) bool { return true },
-	} {
-		var first *difference
-		for _, node := range nodesOf(slices.Concat(failing, other)) {
+	earliest := func(role string, counts func(Action) bool) (first *difference) {
+		for _, node := range nodesOf(slices.Concat(failing, other), role) {
 			d := differenceAt(stepsOf(failing, node, counts), stepsOf(other, node, counts))
 			if d != nil && (first == nil || d.step().At < first.step().At) {
 				first = d
 			}
 		}
-		if first != nil && isLogged(failing, first.step().At) && isLogged(other, first.step().At) {
-			return first
+		if first == nil || !isLogged(failing, first.step().At) || !isLogged(other, first.step().At) {
+			return nil
 		}
+		return first
 	}
-	return nil
+	first := earliest("", func(Action) bool { return true })
+	if first == nil {
+		return nil
+	}
+	return cmp.Or(earliest(roleOf(first.step().Node), func(a Action) bool { return !a.isBookkeeping() }), first)
 }
 
 // isLogged reports whether the steps of a log would include one at the given time.
@@ -113,9 +115,10 @@ func isLogged(steps []Step, at sim.Time) bool {
 	return len(steps) < maxSteps || at <= steps[len(steps)-1].At
 }
 
-func nodesOf(steps []Step) (nodes []string) {
+// nodesOf returns the nodes that take steps. Unless role is empty, they must have that.
+func nodesOf(steps []Step, role string) (nodes []string) {
 	for _, s := range steps {
-		if !slices.Contains(nodes, s.Node) {
+		if !slices.Contains(nodes, s.Node) && (role == "" || roleOf(s.Node) == role) {
 			nodes = append(nodes, s.Node)
 		}
 	}
@@ -214,7 +217,7 @@ func onlyIn(a, b *Step) []Action {
 // isBookkeeping reports whether an action only arranges for later steps.
 func (a Action) isBookkeeping() bool {
 	begins := func(prefix string) bool { return strings.HasPrefix(a.Text, prefix) }
-	return strings.HasSuffix(a.Text, aTask) || begins(stops) || begins(sets) || begins(resizes)
+	return strings.HasSuffix(a.Text, aTask) || begins(stops) || begins(sets) || begins(resizes) || begins(writes)
 }
 
 // step returns the step that differs, or the earlier one if that is only its time.

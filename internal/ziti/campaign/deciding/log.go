@@ -69,7 +69,7 @@ type Log struct {
 
 	current Step
 	isNoise bool // the current step counts only if it has an action
-	tracer  Tracer
+	tracer  tracer
 }
 
 // An end is a connection as one node has it.
@@ -196,8 +196,8 @@ const (
 	aProgram    = "a program"
 )
 
-func (l *Log) roleOf(node sim.NodeID) string {
-	switch name := l.config.Names.Nodes[node]; {
+func roleOf(name string) string {
+	switch {
 	case strings.HasPrefix(name, "ctl"):
 		return aController
 	case strings.HasPrefix(name, "rtr"):
@@ -209,7 +209,7 @@ func (l *Log) roleOf(node sim.NodeID) string {
 // timerName returns what a timer is for, or "" for one that only drives raft or heartbeats.
 func (l *Log) timerName(node sim.NodeID, timer sim.TimerID) string {
 	word := ""
-	switch l.roleOf(node) {
+	switch roleOf(l.config.Names.Nodes[node]) {
 	case aController:
 		word = controller.TimerWord(timer)
 	case aRouter:
@@ -284,11 +284,11 @@ func (l *Log) describeEffect(node sim.NodeID, e *sim.Effect[model.Msg]) string {
 	case sim.Exit:
 		return "exits"
 	case sim.Save, sim.Erase:
-		if l.roleOf(node) != aController {
-			return "writes to its disk"
+		if roleOf(l.config.Names.Nodes[node]) != aController {
+			return writes + "to its disk"
 		}
 		if isRaft := e.File < raftlog.FileEnd; !isRaft && e.Msg.Term != 0 {
-			return "writes a terminator to its disk"
+			return writes + "a terminator to its disk"
 		}
 	case sim.Arm:
 		if name := l.timerName(node, e.Timer); name != "" {
@@ -308,6 +308,7 @@ const (
 	sets    = "sets a timer"
 	stops   = "stops a timer"
 	notes   = "notes "
+	writes  = "writes "
 	resizes = "sets the window of its rate limiter"
 )
 

@@ -18,28 +18,28 @@ type Place struct {
 	Code     string // the text of the line, if the source was at hand
 }
 
-// A Caller is the stack on which a node has asked for an effect.
-type Caller [20]uintptr
+// A caller is the stack on which a node has asked for an effect.
+type caller [20]uintptr
 
-// A Tracer finds the code that asks for each effect. An observer calls Reset for each input, and Next for each effect.
-type Tracer struct {
-	pending []Caller // for the effects of the current step that are still to come
+// A tracer finds the code that asks for each effect. An observer calls Reset for each input, and Next for each effect.
+type tracer struct {
+	pending []caller // for the effects of the current step that are still to come
 }
 
 // Requested implements sim.EffectTracer.
-func (t *Tracer) Requested() { t.pending = append(t.pending, currentCaller()) }
+func (t *tracer) Requested() { t.pending = append(t.pending, currentCaller()) }
 
-func currentCaller() (c Caller) {
+func currentCaller() (c caller) {
 	const skip = 3 // Callers, this function and the observer
 	runtime.Callers(skip, c[:])
 	return c
 }
 
 // Reset begins a step.
-func (t *Tracer) Reset() { t.pending = t.pending[:0] }
+func (t *tracer) Reset() { t.pending = t.pending[:0] }
 
 // Next returns the stack of the next effect, which is zero if Requested has not been called for it.
-func (t *Tracer) Next() (c Caller) {
+func (t *tracer) Next() (c caller) {
 	if len(t.pending) > 0 {
 		c, t.pending = t.pending[0], t.pending[1:]
 	}
@@ -52,7 +52,7 @@ var suffixes = regexp.MustCompile(`(\[\.\.\.\]|[.-](func|range)?\d+)+$`)
 var resolved sync.Map // the []Place of each caller
 
 // places returns the frames of the stack that are in the model.
-func (c Caller) places() []Place {
+func (c caller) places() []Place {
 	if cached, ok := resolved.Load(c); ok {
 		return cached.([]Place)
 	}

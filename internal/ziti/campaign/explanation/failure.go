@@ -12,6 +12,7 @@ import (
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
 	"gyre/internal/finding"
+	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/baseline"
 	"gyre/internal/ziti/study/advice"
 	"gyre/model"
@@ -58,6 +59,8 @@ type Failure struct {
 	isRecorded bool           // the run has been made here, with a history for porcupine
 	timeline   timeline       // nil until it is needed
 	log        *eventLog      // of the replay that is under way
+
+	otherBugs *[]string // see hasNoOtherBug; nil until that is asked
 }
 
 // OfEntry returns the failure in a saved file.
@@ -127,9 +130,24 @@ func Group(failures []*Failure) (causes []Cause) {
 	for _, c := range causes {
 		if c[0].Blame.IsKnown() {
 			slices.SortStableFunc(c, func(a, b *Failure) int { return slices.Compare(a.complexity(), b.complexity()) })
+			if i := slices.IndexFunc(c, (*Failure).hasNoOtherBug); i > 0 {
+				c[0], c[i] = c[i], c[0]
+			}
 		}
 	}
 	return causes
+}
+
+// hasNoOtherBug reports whether no documented bug violates a property in the run. That would be a second story, and
+// would still fail the scenario once the edit is reverted.
+func (f *Failure) hasNoOtherBug() bool {
+	if f.otherBugs == nil {
+		f.otherBugs = new([]string)
+		if o, err := f.run(); err == nil && o.Fault == nil {
+			*f.otherBugs = attribution.Bugs(o, play.Run)
+		}
+	}
+	return len(*f.otherBugs) == 0
 }
 
 // complexity orders failures by how hard they are to understand. A cost says less than a property or a limit.
