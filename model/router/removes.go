@@ -23,7 +23,8 @@ func (r *Router) forgetRemove(reply *model.Msg) {
 }
 
 func (r *Router) mayYetBeRemoved(id model.TermID) bool {
-	return slices.ContainsFunc(r.unansweredRemoves, func(m model.Msg) bool { return slices.Contains(core.TermsOf(&m), id) })
+	removes := func(m model.Msg) bool { return slices.Contains(core.TermsOf(&m), id) }
+	return slices.ContainsFunc(r.unansweredRemoves, removes)
 }
 
 // canonRemoves writes the terminators that may yet be removed to the state fingerprint, each of them once.

@@ -107,7 +107,7 @@ func (x *excused) String() string {
 		if x.FailedCallsMS > 0 {
 			calls += " in " + display.Time(sim.Duration(x.FailedCallsMS)*sim.Millisecond)
 		}
-		parts = append(parts, fmt.Sprintf("%s was unreachable for %s, although it had a healthy host", x.CalledService, calls))
+		parts = append(parts, x.CalledService+" was unreachable for "+calls+", although it had a healthy host")
 	}
 	if x.Recreations > 0 {
 		parts = append(parts, fmt.Sprintf("%s of %s (%s)", cli.Plural(int(x.Recreations), "recreation"), x.Terminator,
