@@ -133,7 +133,9 @@ type Cause struct {
 	Title string
 	Text  string // laid out for a terminal
 
-	Picture *explain.Explanation // the steps that a page draws, or nil
+	// A page shows these, and Text only on request.
+	Short   string // Text without the scenario and the events
+	Picture *explain.Explanation
 
 	Key   string   // identifies it within the report
 	Files []string // of its cases; Text describes the first

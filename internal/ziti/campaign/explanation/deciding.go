@@ -57,7 +57,8 @@ func withDecidingStep(e *explain.Explanation, d *finding.Event) *explain.Explana
 		e = &explain.Explanation{Summary: "The deciding event"}
 	}
 	step := explain.Step{
-		Kind: explain.Event, Decides: true, At: d.At, Actor: d.Node, Text: d.Text, Note: "This decides. " + d.Other + ".",
+		Kind: explain.Event, Decides: true, At: d.At.Round(time.Millisecond), Actor: d.Node, Text: d.Text,
+		Note: "This decides. " + d.Other + ".",
 	}
 	if d.File != "" {
 		step.Stack = []explain.Frame{{File: d.File, Line: d.Line, Function: d.Function, Source: d.Source}}

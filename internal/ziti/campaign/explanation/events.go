@@ -60,12 +60,19 @@ type eventLog struct {
 	applied  uint64                  // the highest index that a controller has applied
 	latest   place                   // that of the last change of a terminator
 	refusals map[refusal]model.Code  // why controllers have sent the replies that are on their way
+	peers    map[connEnd]sim.NodeID
 	programLog
 	deleteLog
 	channelLog
 	commandLog
 	sendLog
 	mentions int // of terminators in the messages so far
+}
+
+// A connEnd is a connection as one node has it.
+type connEnd struct {
+	node sim.NodeID
+	conn sim.ConnID
 }
 
 // A refusal identifies the reply that a controller has sent about a terminator in one step.
@@ -82,7 +89,7 @@ func (l *eventLog) Restart() {
 	*l = eventLog{
 		names: l.names, until: l.until, sign: l.sign, overdue: l.overdue, isOfCheck: l.isOfCheck,
 		byPlace: map[place][]event{}, places: map[model.TermID]place{},
-		indexes:  map[model.TermID]uint16{},
+		indexes: map[model.TermID]uint16{}, peers: map[connEnd]sim.NodeID{},
 		refusals: map[refusal]model.Code{}, programLog: newProgramLog(), deleteLog: newDeleteLog(),
 		channelLog: newChannelLog(), commandLog: commandLog{pending: map[sim.OpID]command{}},
 	}
@@ -152,6 +159,9 @@ func (l *eventLog) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 	l.programInput(s, in)
 	l.channelInput(s, in)
 	l.commandInput(s, in)
+	if in.Kind == sim.Up {
+		l.peers[connEnd{s.Node, in.Conn}] = in.From
+	}
 	if in.Kind != sim.Deliver {
 		return
 	}
@@ -240,8 +250,8 @@ func (l *eventLog) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	ask := func(request string) {
 		l.eachTerm(m, func(id model.TermID) {
 			step := explain.Step{Kind: explain.Event, Text: "asks to " + request + " " + l.term(id)}
-			if e.Peer != 0 {
-				step.Peer = l.node(e.Peer)
+			if peer := l.peers[connEnd{s.Node, e.Conn}]; peer != 0 {
+				step.Peer = l.node(peer)
 			}
 			l.record(s.At, s.Node, event{Step: step, about: l.places[id], term: id})
 		})

@@ -130,6 +130,9 @@ func TestReportAndPictureShowTheEventThatDecides(t *testing.T) {
 	f.Bug = "B24: its title"
 	wantInOrder(t, reportOf(f, 80), "Deciding event:", "With the fix", "model/controller/", "bug B24: ", "fix ")
 	steps := Cause{f}.Picture().Steps
+	if !slices.ContainsFunc(steps, func(s explain.Step) bool { return s.Who() == "rtr1 > ctl1" }) {
+		t.Errorf("no request has an arrow: %+v", steps)
+	}
 	i := slices.IndexFunc(steps, func(s explain.Step) bool { return s.Decides })
 	if i < 0 || len(steps[i].Stack) != 1 || steps[i].Stack[0].Line != f.deciding.Line || len(steps) < 5 ||
 		!slices.IsSortedFunc(steps, func(a, b explain.Step) int { return int((a.At - b.At) / time.Millisecond) }) {

@@ -122,7 +122,7 @@ func (r *File) recordedFailure(namesBugs bool) *explanation.Failure {
 }
 
 // maxAdvised is the number of failures whose bugs a replay names. Each takes seconds.
-const maxAdvised = 3
+const maxAdvised = 10
 
 // Print writes the table of the files that need attention, the explanation of each file that has one, the reports of
 // failures, the number of files with each status, the list of findings and the problems. With verbose, the table has

@@ -62,6 +62,7 @@ func AddCauses(report *ci.Report, failures []*explanation.Failure) {
 		cause := ci.Cause{
 			State: c.State(), Title: c.Title(), Key: cmp.Or(c[0].Blame.Key(), c[0].File),
 			Text: explanation.Report(c, explanation.Options{Width: cli.PageWidth, NoTitle: true}), Picture: c.Picture(),
+			Short: explanation.Report(c, explanation.Options{Width: cli.PageWidth, NoTitle: true, Short: true}),
 		}
 		for _, f := range c {
 			cause.Files = append(cause.Files, f.File)
