@@ -310,3 +310,11 @@ func TestProgramGetsOneProbeToNoticeAHalfOpenConnection(t *testing.T) {
 		}
 	}
 }
+
+func TestLateEndOfAHalfOpenConnectionExplainsItsDeletes(t *testing.T) {
+	p := plantest.Parse(t, "cluster controllers=1 routers=1\nsdk web via rtr1 client=ziti-edge-tunnel\nseed 1\n"+
+		"30s half-open sdk1->rtr1\n30s rebind sdk1\n40s half-open sdk1->rtr1\n40s rebind sdk1\nsettle 45m")
+	if o := runQuickly(t, p, "ziti-2.1.0"); o.Violated() != nil || o.Report.Deletes != 2 {
+		t.Errorf("the run has %d deletes and violates %v, want two and nothing", o.Report.Deletes, o.Violated())
+	}
+}

@@ -34,7 +34,9 @@ type causes struct {
 	// revoked has the hosts and services whose policies permit no row. A program may find that out only minutes later.
 	revoked map[scope.Scope]bool
 	// opened counts the listeners that a program has opened, and of which a router has not yet heard.
-	opened    map[scope.Scope]int
+	opened map[scope.Scope]int
+	// halfOpen counts the connections that a program has lost, and whose router has not yet noticed that.
+	halfOpen  map[scope.Scope]int
 	routersOf map[sim.NodeID][]sim.NodeID // by program: where it has ever listened
 }
 
@@ -98,6 +100,7 @@ func newCauses(cfg *model.Config, nodes int) causes {
 		edits: map[scope.Scope][]cause{}, appliedEdits: map[scope.Scope]lastTwo{},
 		policies: make([][]policyChange, max(1, nodes)), readers: make([]policyReader, nodes),
 		revoked: map[scope.Scope]bool{}, opened: map[scope.Scope]int{}, routersOf: map[sim.NodeID][]sim.NodeID{},
+		halfOpen: map[scope.Scope]int{},
 	}
 }
 
@@ -285,5 +288,14 @@ func (j *Judge) bindArrived(listener scope.Scope) {
 	if j.causes.opened[listener] > 0 {
 		j.causes.opened[listener]--
 		j.addCause(listener, Mark{Name: "a new listener reaches", Node: listener.Router})
+	}
+}
+
+// connectionEnded handles the end of a connection at a node. If the scenario has left that half-open at a router, the
+// fault only now reaches what a program has hosted over it.
+func (j *Judge) connectionEnded(node, peer sim.NodeID) {
+	if link := (scope.Scope{Router: node, Program: peer}); j.causes.halfOpen[link] > 0 {
+		j.causes.halfOpen[link]--
+		j.addCause(link, Mark{Name: "a half-open connection ends at", Node: node})
 	}
 }

@@ -190,6 +190,7 @@ func (j *Judge) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 		j.connections.up(in.Conn, s.Node, in.From)
 	case sim.Down:
 		j.connectionLost(s.Node, in.Conn)
+		j.connectionEnded(s.Node, in.From)
 	case sim.Boot:
 		if j.hasRole(s.Node, controller) {
 			j.booted[s.Node] = true
@@ -323,6 +324,9 @@ func (j *Judge) Event(at sim.Time, e sim.Outside) {
 	fault := Mark{Name: e.Name, Node: e.Node, Peer: e.Peer, At: j.tickForCause(), When: at}
 	if reaches, ok := j.causes.cluster.OfEvent(e); ok {
 		j.causes.addFault(reaches, fault)
+		if e.Kind() == sim.HalfOpened && reaches == (scope.Scope{Router: e.Peer, Program: e.Node}) {
+			j.causes.halfOpen[reaches]++
+		}
 	}
 	if j.record != nil {
 		j.record.mark(fault)

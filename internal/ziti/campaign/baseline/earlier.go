@@ -64,7 +64,7 @@ var (
 	ofProgress = correction{"the deadlines of slow work", []string{"reachable"}, func(p *plan.Plan) bool {
 		return len(p.Settings) > 0 || hasStep(p, "lag", "overload", "slow")
 	}}
-	ofProbes = correction{"half-open connections of programs", []string{"reachable"}, func(p *plan.Plan) bool {
+	ofProbes = correction{"half-open connections", []string{"reachable", "linearizable"}, func(p *plan.Plan) bool {
 		return len(p.SDKs) > 0 && hasStep(p, "half-open")
 	}}
 )
