@@ -107,6 +107,12 @@ func (b *Blame) Key() string {
 	return strings.Join(b.names(), "\n")
 }
 
+// SharesHunk reports whether some hunk is guilty in both results, which may be nil.
+func (b *Blame) SharesHunk(other *Blame) bool {
+	return b.IsKnown() && other.IsKnown() &&
+		slices.ContainsFunc(b.names(), func(name string) bool { return slices.Contains(other.names(), name) })
+}
+
 func (b *Blame) names() (names []string) {
 	for _, h := range b.Hunks {
 		names = append(names, h.String())

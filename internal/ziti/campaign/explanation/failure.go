@@ -108,7 +108,7 @@ func (f *Failure) Advise() {
 // A Cause is a set of failures that most likely have the same cause. The first is the best one to look at.
 type Cause []*Failure
 
-// Group groups failures by their causes. Failures whose guilty hunks are known belong together if these are the same.
+// Group groups failures by their causes. Failures whose guilty hunks are known belong together if they share one.
 // Others do if they belong to the same bug, if one run has both, or else if they look the same to a user.
 func Group(failures []*Failure) (causes []Cause) {
 	failures = slices.Clone(failures)
@@ -161,7 +161,7 @@ func (f *Failure) complexity() []int {
 
 func (f *Failure) hasCauseOf(other *Failure) bool {
 	if f.Blame.IsKnown() || other.Blame.IsKnown() {
-		return f.Blame.Key() == other.Blame.Key()
+		return f.Blame.SharesHunk(other.Blame)
 	}
 	if f.Bug != "" || other.Bug != "" {
 		return f.Bug == other.Bug

@@ -15,6 +15,7 @@ func TestOnlyAnExperimentMakesFindingsOne(t *testing.T) {
 	got := Repeats(map[string][]*Failure{
 		"large":      {{Sign: "no-storm", Blame: in("timer.go"), Plan: large}},
 		"small":      {{Sign: "no-orphan", Blame: in("timer.go"), Plan: small}},
+		"two hunks":  {{Sign: "agree", Blame: &finding.Blame{Hunks: []finding.Hunk{{File: "a.go"}, {File: "timer.go"}}}, Plan: large}},
 		"elsewhere":  {{Sign: "no-storm", Blame: in("remove.go"), Plan: small}},
 		"two causes": {{Sign: "agree", Blame: in("timer.go"), Plan: large}, {Sign: "agree", Blame: in("x.go"), Plan: large}},
 		"spin":       {{Sign: "no-spin", Bug: "B01", Plan: small}},
@@ -22,7 +23,7 @@ func TestOnlyAnExperimentMakesFindingsOne(t *testing.T) {
 		"alike":      {{Sign: "no-stuck", Run: "1", Plan: small}},
 		"alike too":  {{Sign: "no-stuck", Run: "1", Plan: large}},
 	})
-	if want := map[string]string{"large": "small", "its effect": "spin"}; !maps.Equal(got, want) {
+	if want := map[string]string{"large": "small", "two hunks": "small", "its effect": "spin"}; !maps.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 }
