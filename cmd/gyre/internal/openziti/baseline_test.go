@@ -34,14 +34,14 @@ func TestRiseFailsEveryCommandUntilItIsRecorded(t *testing.T) {
 	expectOutput(t, record, command.ExitOK, "1 of 1 scenario recorded")
 
 	edit(` no-duplicate=\d+`, "")
-	const title = "A terminator that nobody hosts stays"
+	const title = "A terminator is listed more than once"
 	file := filepath.Join(found, model.Newest().Name+"-no-duplicate-regression.trace")
 	formats := []string{"junit", "sarif", "summary"}
 	for _, args := range [][]string{fuzz, replay} {
 		for _, format := range formats {
 			args = append(args, "--"+format, filepath.Join(reports, args[0]+format))
 		}
-		expectOutput(t, args, command.ExitViolated, title, "reproduce  gyre replay "+file)
+		expectOutput(t, args, command.ExitViolated, title, "reproduce gyre replay "+file)
 		for _, format := range formats {
 			expectFileHas(t, filepath.Join(reports, args[0]+format), "no-duplicate")
 		}

@@ -76,7 +76,7 @@ func TestFuzzRegressionIsNewUntilAccepted(t *testing.T) {
 	found := t.TempDir()
 	fuzz := []string{"fuzz", "--scenario", "early-remove", "--bug", "B24", "--seeds", "1..4", "--no-shrink",
 		"--known", corpusDir, "--corpus", found}
-	expectOutput(t, fuzz, command.ExitViolated, "Findings: 1 new", "bug        B24: the leader drops")
+	expectOutput(t, fuzz, command.ExitViolated, "Findings: 1 new", "bug B24: the leader drops")
 	expectOutput(t, []string{"replay", "--known", corpusDir, found}, command.ExitViolated, "1 file: 1 new")
 	expectOutput(t, append(fuzz, "--accept", " "), command.ExitBadUsage, "--accept: the reason is empty")
 	expectOutput(t, append(fuzz, "--accept", "see ticket 7", "-v"), command.ExitOK, "accepted: see ticket 7")

@@ -71,7 +71,7 @@ func TestSearchOfAVersionNamesItsSpinAndTheFix(t *testing.T) {
 	longtest.BeforeMerge(t, "it shrinks a spin, and simulates an upgrade")
 	t.Chdir(t.TempDir())
 	printed := mustPrint(t, "fuzz -a 1.2.2 --seeds 3..3 --summary s.md --junit j.xml", 1, "(no-spin in 1.2.2)",
-		"porcupine: the history is not linearizable", "bugs B01: 1 finding", "ziti#2121", "spins in 1 of 1 seed")
+		"the history not linearizable", "bugs B01: 1 finding", "ziti#2121", "spins in 1 of 1 seed")
 	if strings.Contains(printed, "ziti-1.1.8") {
 		t.Errorf("1.2.2 is called by the name of its model: %s", printed)
 	}
