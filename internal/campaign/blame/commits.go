@@ -28,7 +28,8 @@ type history struct {
 
 func (e *Experiment) readHistory(ctx context.Context) *history {
 	h := &history{trees: map[int]*change{}, reverts: map[int]*change{}, since: map[int]*change{}}
-	if h.base, h.err = e.Since(ctx); h.err != nil {
+	h.base, h.err = e.Since(ctx)
+	if h.err != nil {
 		return h
 	}
 	h.commits, h.err = h.base.Later(ctx)
@@ -169,7 +170,8 @@ func (s *bisection) blameRange(b *finding.Blame, failing, passing int) error {
 	// Later commits build on the guilty one, or have a cause of their own.
 	ch := once(s.since, passing, func() *change { return s.e.readChange(s.ctx, s.base.At(s.commits[passing].Hash)) })
 	err := ch.err
-	if b.Base = ch.commit; err == nil {
+	b.Base = ch.commit
+	if err == nil {
 		err = s.open(ch).run(b, s.e.Dir)
 	}
 	if err == nil || s.outcomes[passing] != rerun.Pass {
@@ -177,7 +179,8 @@ func (s *bisection) blameRange(b *finding.Blame, failing, passing int) error {
 	}
 	// A commit has passed, so the failure is not old, whatever err says.
 	c := s.commits[failing]
-	return fmt.Errorf("%.8s passes and %.8s %q fails, but no hunk is confirmed: %s", b.Base, c.Hash, c.Subject, err.Error())
+	return fmt.Errorf("%.8s passes and %.8s %q fails, but no hunk is confirmed: %s",
+		b.Base, c.Hash, c.Subject, err.Error())
 }
 
 // blameCommit looks for the guilty hunks in the i-th commit.

@@ -115,7 +115,8 @@ func Merge(c Config, subjects Subjects, report *ci.Report) (cli.Outcome, error) 
 	m.groupChanges()
 	m.sortFiles()
 	report.Night = m.overview()
-	if m.next.LastGreen = m.past.LastGreen; report.Night.Outcome == cli.Holds {
+	m.next.LastGreen = m.past.LastGreen
+	if report.Night.Outcome == cli.Holds {
 		m.next.LastGreen = m.Commit
 	}
 	return report.Night.Outcome, m.write()

@@ -88,7 +88,7 @@ type difference struct {
 // terminators shifts the delays of the network.
 const tolerance = 100 * sim.Millisecond
 
-// firstDifference returns the step that decides, or nil if none differs. A timer that is merely set decides nothing yet.
+// firstDifference returns the step that decides, or nil if none differs. A timer that is merely set decides nothing.
 // But it shows in which kind of node the runs begin to differ, and what differs in others only follows from that.
 func firstDifference(failing, other []Step) *difference {
 	earliest := func(role string, counts func(Action) bool) (first *difference) {

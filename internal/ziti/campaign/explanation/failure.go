@@ -14,6 +14,7 @@ import (
 	"gyre/internal/finding"
 	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/baseline"
+	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/study/advice"
 	"gyre/model"
 	"gyre/model/router"
@@ -60,7 +61,7 @@ type Failure struct {
 	timeline   timeline       // nil until it is needed
 	log        *eventLog      // of the replay that is under way
 
-	otherBugs *[]string // see hasNoOtherBug; nil until that is asked
+	hasOtherBug *bool // see hasNoOtherBug; nil until that is asked
 }
 
 // OfEntry returns the failure in a saved file.
@@ -141,13 +142,12 @@ func Group(failures []*Failure) (causes []Cause) {
 // hasNoOtherBug reports whether no documented bug violates a property in the run. That would be a second story, and
 // would still fail the scenario once the edit is reverted.
 func (f *Failure) hasNoOtherBug() bool {
-	if f.otherBugs == nil {
-		f.otherBugs = new([]string)
-		if o, err := f.run(); err == nil && o.Fault == nil {
-			*f.otherBugs = attribution.Bugs(o, play.Run)
-		}
+	if f.hasOtherBug == nil {
+		o, err := f.run()
+		f.hasOtherBug = new(err == nil && o.Fault == nil &&
+			slices.ContainsFunc(judge.Causes(o, play.Run, o.Violated()...), attribution.Violation.IsDocumented))
 	}
-	return len(*f.otherBugs) == 0
+	return !*f.hasOtherBug
 }
 
 // complexity orders failures by how hard they are to understand. A cost says less than a property or a limit.
