@@ -16,6 +16,8 @@ type check struct {
 	build []string // arguments of the go command, before the flags
 	pkg   string
 	dir   string // in which the program runs, relative to the root of the repository
+	// inputs are the directories of the repository that the program reads, besides the corpus.
+	inputs []string
 	// args returns the program's arguments. It may write to the empty directory scratch.
 	args func(scratch string) []string
 	// finding describes the failure that the output of a run with exit code 1 reports. It returns "" if the program has
@@ -31,6 +33,8 @@ var checks = map[string]check{
 		build: []string{"build"}, pkg: "./cmd/gyre", args: campaignArgs, finding: campaignFinding, commands: campaignCommands,
 	},
 	"search": {build: []string{"build"}, pkg: "./cmd/gyre", args: searchArgs, finding: campaignFinding},
+	"logs":   recordingsCheck("processlog", "^TestModelExplainsRecordings$/ziti-2.1.0"),
+	"counts": recordingsCheck("calibrate", "^TestCountsAgreeWithRecordings$"),
 	"seeds": {
 		build: []string{"test", "-c", "-vet=off"}, pkg: "./scenarios", dir: "scenarios", finding: seedsFinding,
 		args: func(scratch string) []string { return []string{"-test.run=^TestSeeds$", "-gyre.corpus=" + scratch} },
@@ -42,6 +46,21 @@ var checks = map[string]check{
 		},
 	},
 }
+
+// recordingsCheck returns the check in which a test of a package compares the model with recordings of real clusters.
+func recordingsCheck(pkg, test string) check {
+	dir := "internal/ziti/upstream/" + pkg
+	return check{
+		build: []string{"test", "-c", "-vet=off"}, pkg: "./" + dir, dir: dir, finding: recordingsFinding,
+		inputs: []string{"examples/logs", "scenarios/calibration"},
+		args:   func(string) []string { return []string{"-test.run=" + test, "-test.failfast", "-gyre.long"} },
+	}
+}
+
+var unexplained = regexp.MustCompile(`unexplained in .*`)
+
+// recordingsFinding returns the first thing in a recording that the model cannot do.
+func recordingsFinding(output []byte) string { return string(unexplained.Find(output)) }
 
 // campaignArgs returns the flags of ".ci/campaign seeds 1..2000", with --json and with shrinking.
 func campaignArgs(scratch string) []string {

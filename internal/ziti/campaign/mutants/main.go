@@ -16,6 +16,8 @@
 // rapid the property test. -check search searches for three seconds, without the fixed scenarios. No check gets the
 // regression tests of the corpus. -run selects mutants, and -update records the results.
 //
+// -check logs compares each mutant with the process logs of real clusters, and -check counts with their terminators.
+//
 // -check blame commits each mutant in a clone of HEAD, below harmless commits. It counts those that a campaign reports
 // as one finding with the right commit and hunk, and fails if it names a wrong one.
 //
@@ -38,6 +40,8 @@ import (
 	"strings"
 )
 
+const checkNames = "campaign, search, seeds, rapid, logs, counts or blame"
+
 // options are the command's flags.
 type options struct {
 	check   string
@@ -48,7 +52,7 @@ type options struct {
 
 func main() {
 	o := options{only: regexp.MustCompile("")}
-	flag.StringVar(&o.check, "check", "campaign", "what has to catch the mutants: campaign, search, seeds, rapid or blame")
+	flag.StringVar(&o.check, "check", "campaign", "what has to catch the mutants: "+checkNames)
 	flag.TextVar(o.only, "run", o.only, "try only the mutants whose names match this `regexp`")
 	flag.BoolVar(&o.update, "update", false, "record the results in the files, and do not fail for survivors")
 	flag.BoolVar(&o.verbose, "v", false, "show what the command of each caught mutant prints")
@@ -66,7 +70,7 @@ func main() {
 func measure(ctx context.Context, out io.Writer, o options, paths []string) error {
 	check, ok := checks[o.check]
 	if !ok && o.check != "blame" {
-		return fmt.Errorf("there is no check %q: want campaign, search, seeds, rapid or blame", o.check)
+		return fmt.Errorf("there is no check %q: want %s", o.check, checkNames)
 	}
 	sets, err := readSets(paths, o.only)
 	if err != nil {

@@ -47,11 +47,16 @@ func (t *trial) prepare(ctx context.Context, sets []*set) error {
 	if err != nil {
 		return err
 	}
+	for _, dir := range t.check.inputs {
+		if err := os.CopyFS(filepath.Join(t.scratch, "root", dir), os.DirFS(filepath.Join(t.root, dir))); err != nil {
+			return err
+		}
+	}
 	t.shared = filepath.Join(t.scratch, "shared")
 	return t.build(ctx, t.schema.Sources(), t.shared)
 }
 
-// workDir returns the directory in which the check runs. It is in a tree that has nothing but a copy of the corpus.
+// workDir returns the directory in which the check runs. It is in a tree that has only the corpus and the inputs.
 func (t *trial) workDir() string { return filepath.Join(t.scratch, "root", t.check.dir) }
 
 // copyWithoutTests copies a corpus, except for its regression tests. Some of those were found with mutants, and would

@@ -160,7 +160,7 @@ func simulateLives(scenario *plan.Plan, a model.Algorithm, seed sim.Seed) ([]Lif
 	var log bytes.Buffer
 	write := func(_ sim.NodeID, line []byte) { log.Write(line) }
 	out, err := play.Run(scenario, play.Options{
-		Algorithm: a, Seed: &seed, NoChecks: true, NoDigest: true,
+		Algorithm: a, Seed: &seed, NoChecks: true, NoDigest: true, Lean: true,
 		Observers: []sim.Observer[model.Msg]{modellog.Events(scenario, a.Release, write)},
 	})
 	switch {

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"gyre/internal/testkit/longtest"
 	"gyre/internal/textfile"
 	"gyre/model"
 	"gyre/scenarios/plan"
@@ -48,6 +49,35 @@ func TestClusterAgreesOnlyWithFullScenario(t *testing.T) {
 		if have := strings.Join(differs, ", "); have != c.differs || len(fates) != 6 {
 			t.Errorf("differs: %q, want %q\n%v", have, c.differs, fates)
 		}
+	}
+}
+
+// The mutants command finds the word "unexplained" in the output of this test.
+func TestCountsAgreeWithRecordings(t *testing.T) {
+	longtest.BeforeMerge(t, "it needs 80 runs")
+	t.Parallel()
+	services := 0
+	for _, name := range []string{"base", "edits", "twins", "upgrade"} {
+		recorded, err1 := ReadLives("../../../../examples/logs/" + name)
+		text, err2 := os.ReadFile("../../../../scenarios/calibration/" + name + ".txt")
+		scenario, err3 := plan.Parse(name, string(text))
+		if err := errors.Join(err1, err2, err3); err != nil {
+			t.Fatal(err)
+		}
+		release, _ := model.LookupAlgorithm("ziti-2.1.0")
+		fates, err := Compare(recorded, scenario, release)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, f := range fates {
+			services += f.Services
+			if f.Verdict != Agreed {
+				t.Fatalf("unexplained in %s: %+v at %s, beside %+v", name, f.Recorded, f.Router, f.Model)
+			}
+		}
+	}
+	if services != 326 {
+		t.Errorf("compared %d services at a router, want 326", services)
 	}
 }
 

@@ -87,7 +87,7 @@ func (h history) between(d description, from, to sim.Time) []event {
 }
 
 // Validate compares the logs with runs of a scenario that says what was done to the cluster, and that begins with the
-// first line of the logs.
+// first line of the logs. The seeds are those that follow the scenario's own.
 func Validate(logs *Logs, scenario *plan.Plan, a model.Algorithm) (*Result, error) {
 	nodes, err := logs.counterparts(scenario)
 	if err != nil {
@@ -114,7 +114,7 @@ func Validate(logs *Logs, scenario *plan.Plan, a model.Algorithm) (*Result, erro
 	}
 	for c.runs < seedsMax && (c.runs == 0 || len(c.unexplained)+len(c.surplus)+len(c.missing) > 0) {
 		run, n := history{}, newNarrator()
-		faults, err := observe(longer, a, sim.Seed(c.runs+1), func(r record) {
+		faults, err := observe(longer, a, scenario.Seed+sim.Seed(c.runs+1), func(r record) {
 			if !isLogged[r.kind] || !slices.Contains(hasLog, r.process) {
 				return
 			}
