@@ -140,7 +140,7 @@ func (c *calibrateFlags) compareCluster(cmd *cobra.Command, args []string) error
 	}
 	if len(lifetimes) == 0 && logs == nil {
 		return cli.Usage("%s has no terminators: give the event logs of the controllers, a table of terminators, or "+
-			"the process logs of routers and controllers", args[0])
+			"files with the process logs of routers and controllers", args[0])
 	}
 	scenario, err := loadScenario(c.story)
 	if err != nil {
