@@ -40,7 +40,7 @@ type doubt struct {
 	// Runs have had the same description at about that time, with a delay that is no longer, and with one that is no
 	// shorter.
 	timeFits, hasShorter, hasLonger bool
-	instead             map[description]*alternative
+	instead                         map[description]*alternative
 }
 
 // An alternative is an event of the same kind as a real one, which is nearest to it in time.
@@ -63,7 +63,9 @@ type history map[description][]event
 var anything = action{kind: numKinds}
 
 // unlinked returns the description without the action that it follows.
-func (d description) unlinked() description { return description{who: d.who, action: d.action, after: anything} }
+func (d description) unlinked() description {
+	return description{who: d.who, action: d.action, after: anything}
+}
 
 // outline returns the description that all events of one kind and process share.
 func (d description) outline() description {
