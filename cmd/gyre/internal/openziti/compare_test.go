@@ -33,7 +33,7 @@ func TestCompareFindsAFixAndItsLoss(t *testing.T) {
 	check.Equal(t, "exit code", code, command.ExitViolated)
 	check.Equal(t, "first verdict", first.Verdict, "broken")
 	expectOutput(t, strings.Fields(first.Command)[1:], command.ExitViolated, "reachable passes fails",
-		"In the old run, it is woken by a timer", "model/controller/fixes.go:")
+		"In the old run, it does so at 1m12", "model/controller/fixes.go:")
 }
 
 func TestCompareTriesASettingOnTheNewSide(t *testing.T) {
@@ -98,7 +98,7 @@ func TestEditIsComparedWithHEAD(t *testing.T) {
 	const scenario = "S33-allowed-too-late"
 	expectOutput(t, []string{"compare", scenario}, command.ExitViolated, "broken reachable 0 64",
 		"1 scenario got worse", "the fix of S33 removes that", "It is caused by model/controller/fixes.go:",
-		"Without the edit, it is woken by a timer")
+		"Without the edit, it does so at")
 	for name, replayed := range map[string]int{scenario: command.ExitViolated, "S03-deleted-for-ever": command.ExitOK} {
 		file := filepath.Join(t.TempDir(), "case.trace")
 		expectOutput(t, []string{"shrink", name, "-a", "ziti-2.1.0", "-o", file}, command.ExitOK)

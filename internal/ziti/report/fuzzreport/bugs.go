@@ -27,7 +27,7 @@ func (p *Printer) printBugs(r *fuzz.Result) {
 func Bugs(r *fuzz.Result) string {
 	counts := map[string]int{}
 	for _, f := range r.Findings {
-		if r.Lookup(f.Cause()).Fails {
+		if state := r.Lookup(f.Cause()); state.Fails && state.SameAs == "" {
 			counts[bugsOf(f)]++
 		}
 	}
