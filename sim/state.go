@@ -110,6 +110,9 @@ func (w *World[M]) visitHost(c *Canon, h *host[M]) {
 	for i := range h.backlog {
 		w.visitEvent(c, &h.backlog[i])
 	}
+	if len(h.heldDials) > 0 { // Their timeouts are pending events.
+		c.Int("held dials", int64(len(h.heldDials)))
+	}
 	for i := range h.early {
 		w.visitEvent(c, &h.early[i])
 	}
