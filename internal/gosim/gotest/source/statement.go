@@ -3,6 +3,7 @@ package source
 import (
 	"fmt"
 	"go/ast"
+	"go/token"
 	"go/types"
 	"path/filepath"
 	"slices"
@@ -154,6 +155,33 @@ func (p *Tree) IsInSelect(at, begin string) bool {
 		_, isSelect := n.(*ast.SelectStmt)
 		return isSelect && fmt.Sprint(file, ":", s.firstLine(n)) == begin
 	})
+}
+
+// CaseAround returns the line of the case whose body has the position at, among those of the select at the position
+// selecting. That is the select's first line, or the line of its only case beside a default. The result is 0 if there
+// is no such case, or if the line of at has other code too.
+func (p *Tree) CaseAround(at, selecting string) int {
+	file, line := SplitPosition(at)
+	list, s := p.enclosing(selecting)
+	selectFile, selectLine := SplitPosition(selecting)
+	lineOf := func(pos token.Pos) int { return s.positions.PositionFor(pos, false).Line }
+	isThere := func(n ast.Stmt) bool { return s.firstLine(n) == selectLine }
+	list = slices.DeleteFunc(list, func(n ast.Node) bool {
+		st, ok := n.(*ast.SelectStmt)
+		return !ok || !isThere(st) && !slices.ContainsFunc(st.Body.List, isThere)
+	})
+	if len(list) != 1 || file != selectFile {
+		return 0
+	}
+	body := list[0].(*ast.SelectStmt).Body
+	next := body.Rbrace
+	for _, st := range slices.Backward(body.List) {
+		if lineOf(st.(*ast.CommClause).Colon) < line && line < lineOf(next) {
+			return s.firstLine(st)
+		}
+		next = st.Pos()
+	}
+	return 0
 }
 
 // IsInOpenLoop reports whether a position is in a loop of its own function that has no counter, or is the header of a

@@ -47,3 +47,35 @@ func f() {
 		check.Equal(t, fmt.Sprint(lines, " follow"), p.FollowsInBlock(at(lines[0]), at(lines[1])), want)
 	}
 }
+
+func TestCaseAroundALine(t *testing.T) {
+	const code = `package p
+func f() {
+	select {
+	case <-a:
+	case b <- g(
+		1):
+		select {
+		case <-c:
+			n++
+		default:
+			n--
+		}
+	case <-d: n++
+	default:
+		n++ }
+	n++
+}
+`
+	p := &Tree{Dir: t.TempDir()}
+	p.ModuleDir = p.Dir
+	file := filepath.Join(p.Dir, "p.go")
+	check.Must(t, os.WriteFile(file, []byte(code), 0o666))
+	at := func(line int) string { return fmt.Sprint(file, ":", line) }
+	for _, c := range []struct{ line, selecting, want int }{
+		{7, 3, 5}, {9, 3, 5}, {9, 7, 8}, {9, 8, 8}, {11, 8, 10},
+		{3, 3, 0}, {4, 3, 0}, {6, 3, 0}, {13, 3, 0}, {15, 3, 0}, {16, 3, 0}, {7, 8, 0}, {11, 9, 0},
+	} {
+		check.Equal(t, fmt.Sprint(c), p.CaseAround(at(c.line), at(c.selecting)), c.want)
+	}
+}

@@ -78,10 +78,12 @@ type placeKey struct {
 // pointsAfter lists the operations that have their only point at their end, except in an exhaustive search.
 var pointsAfter = []string{"go", "Mutex.Unlock", "RWMutex.Unlock", "RWMutex.RUnlock", "Pool.Put"}
 
+// comparedFrames is the number of frames that identify a place. The log cuts off deep stacks, and Gyre's own frames
+// take more or less of its room depending on what else can run.
+const comparedFrames = 16
+
 // place returns the place of a point.
 func (c *catalog) place(p overlay.Point) *place {
-	// The log cuts off deep stacks, and Gyre's own frames take more or less of its room depending on what else can run.
-	const comparedFrames = 16
 	frames := p.Stack.Frames
 	site := c.tree.SiteOf(frames, false)
 	kind := kindOf(p, site.Op)

@@ -81,7 +81,7 @@ func (s *search) explainRaces() (*explain.Explanation, []Evidence) {
 	e := &explain.Explanation{Summary: s.summary(steps), Passing: new(explain.Passing)}
 	for _, st := range steps {
 		described := describe(st)
-		described.Note = s.originOfLookalike(st, steps)
+		described.Note = strings.TrimSpace(described.Note + " " + s.originOfLookalike(st, steps))
 		asking := step{stepID: st.stepID}
 		asking.asks = true
 		switch {
@@ -95,7 +95,9 @@ func (s *search) explainRaces() (*explain.Explanation, []Evidence) {
 	passing := s.claims[0].passing
 	for _, st := range slices.SortedStableFunc(slices.Values(steps), inOrderOf(passing)) {
 		if passing.index(st) >= 0 {
-			e.Passing.Steps = append(e.Passing.Steps, describe(st))
+			described := describe(st)
+			described.Note = s.caseNote(passing, st)
+			e.Passing.Steps = append(e.Passing.Steps, described)
 		}
 	}
 	var evidence []Evidence
@@ -209,6 +211,7 @@ func (s *search) describe(st *step, number int) explain.Step {
 	at := st.shown()
 	frames, started := stackOf(st.actor, at)
 	d := explain.Step{Number: number, Kind: explain.Operation, Actor: s.who(st), Stack: s.frames(frames)}
+	d.Note = s.caseNote(s.failure, st)
 	s.showProtectedStatement(st, &d)
 	switch {
 	case at.inTesting:

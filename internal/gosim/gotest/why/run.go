@@ -69,6 +69,7 @@ type step struct {
 	traceIndex int           // the trace has at as the goroutine's operation with this number, counted from 1
 	timePassed bool          // timers have fired since the previous step
 	isRest     bool          // it begins in the middle or at the end of an operation that has several points
+	within     int           // for a choice, the index of the step that makes it
 }
 
 // run executes the test under a schedule and records its steps, unless the search is spent.
@@ -265,7 +266,7 @@ func (r *recorder) noteStartsAndChoices(g uint32) {
 	}
 	for _, p := range r.drawn {
 		id := stepID{actor: r.actors[p.Goroutine], begin: r.catalog.place(p)}
-		r.choices = append(r.choices, step{stepID: id, g: p.Goroutine, at: p})
+		r.choices = append(r.choices, step{stepID: id, g: p.Goroutine, at: p, within: len(r.steps)})
 	}
 	r.started, r.drawn = r.started[:0], r.drawn[:0]
 }

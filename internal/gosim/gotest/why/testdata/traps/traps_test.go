@@ -329,6 +329,61 @@ func TestSelect(t *testing.T) {
 	_ = rand.Int()
 }
 
+func TestSelectDefault(t *testing.T) {
+	done := make(chan bool)
+	together(func() {
+		close(done) // step
+	}, func() {
+		select { // step
+		case <-done:
+		case <-make(chan bool):
+		default:
+			t.Error("not done")
+		}
+	})
+}
+
+func TestSelectWaits(t *testing.T) {
+	wake, done := make(chan bool), make(chan bool)
+	together(func() {
+		select { // step
+		case <-done:
+		case <-wake:
+			t.Error("woken")
+		}
+	}, func() {
+		select {
+		case wake <- true: // step
+		default:
+		}
+		close(done)
+	})
+}
+
+// The case that decides has no scheduling point, and the next round takes one that has.
+func TestSelectInLoop(t *testing.T) {
+	a, b, c := make(chan bool, 1), make(chan bool, 1), make(chan bool)
+	a <- true
+	b <- true
+	close(c)
+	first := ""
+	var last chan bool
+	for range 2 {
+		select { // step
+		case <-a:
+			first, b = "a", nil
+		case <-b:
+			first, a = "b", nil
+		case <-last:
+			t.Log("last")
+		}
+		last = c
+	}
+	if first == "b" {
+		t.Error("b")
+	}
+}
+
 func TestMapOrder(t *testing.T) {
 	m := map[int]bool{1: true, 2: true, 3: true, 4: true}
 	for range m {
