@@ -35,6 +35,28 @@ func PlainOutsideQuotes(text string) string {
 	})
 }
 
+// separablePrefix returns the length of a prefix of text that PlainOutsideQuotes treats alike whatever follows it: the
+// complete lines, or else the part of the line up to a comma or a space outside quotes and terminal codes.
+func separablePrefix(text []byte) (n int) {
+	if i := bytes.LastIndexAny(bytes.TrimRight(text, "\r"), "\r\n"); i >= 0 { // "\n" may yet follow a final "\r".
+		return i + 1
+	}
+	for i, quoted := 0, false; i < len(text); i++ {
+		switch c := text[i]; {
+		case c == '"':
+			quoted = !quoted
+		case quoted && c == '\\':
+			i++
+		case quoted:
+		case c == ansi.ESC:
+			return n
+		case c == ',' || c == ' ':
+			n = i + 1
+		}
+	}
+	return n
+}
+
 // quotedOrNot matches a quoted string, or else the text up to the next quote.
 var quotedOrNot = regexp.MustCompile(`"(?:[^"\\\n]|\\.)*"|[^"]+`)
 

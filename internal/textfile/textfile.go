@@ -3,7 +3,7 @@
 // [NewReader] is the one place where bytes become text, and [Read] applies it to a file. [Plain] and
 // [PlainOutsideQuotes] then undo what pasting does to line ends and spaces. A user's data, such as the body of a
 // request, goes through none of them. A log, which may be longer than the memory, goes through [NewReader],
-// [WithNewlines] and [PlainLine].
+// [WithNewlines] and [PlainLine]. [Pieces] reads a long file whose quoted strings are data.
 package textfile
 
 import (
@@ -12,6 +12,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"iter"
 	"os"
 	"strings"
 
@@ -50,7 +51,7 @@ func Read(path string, most int64) (string, error) {
 		return "", err
 	}
 	text := Decode(data)
-	if strings.Contains(text[:min(len(text), 4)], "\x00") { // Further on, a zero byte may be data in a string.
+	if isBinary(text) {
 		return "", ErrNotText
 	}
 	if content := strings.TrimRight(text, " \t\r\n"); content != "" && strings.Contains(text[len(content):], "\n") {
@@ -59,35 +60,99 @@ func Read(path string, most int64) (string, error) {
 	return text, nil
 }
 
+// isBinary reports whether data begins with a zero byte. Further on, a zero byte may be data in a string.
+func isBinary(data string) bool { return strings.Contains(data[:min(len(data), 4)], "\x00") }
+
+// pieceSize is the number of bytes that Pieces reads at a time.
+const pieceSize = 64 << 10
+
+// Pieces is like [Read] followed by [PlainOutsideQuotes], but holds only a piece of the text in memory at a time, and
+// keeps blank lines at the end. An error ends the sequence, and may follow pieces.
+func Pieces(path string, most int64) iter.Seq2[string, error] {
+	return func(yield func(string, error) bool) {
+		err := withContent(path, func(content io.Reader) error {
+			limited := &io.LimitedReader{R: content, N: most + 1}
+			err := splitPlain(NewReader(limited), func(piece string) bool { return yield(piece, nil) })
+			if errors.Is(err, ErrNotText) { // Read reports the other errors first.
+				if _, err := io.Copy(io.Discard, limited); err != nil {
+					return err
+				}
+			}
+			if limited.N == 0 && !errors.Is(err, errStopped) {
+				return LongError{most}
+			}
+			return err
+		})
+		if err != nil && !errors.Is(err, errStopped) {
+			yield("", err)
+		}
+	}
+}
+
+var errStopped = errors.New("no more pieces are wanted")
+
+// splitPlain passes the text of r through PlainOutsideQuotes to yield, piece by piece.
+func splitPlain(r io.Reader, yield func(piece string) bool) error {
+	var buffer bytes.Buffer
+	for isFirst := true; ; isFirst = false {
+		// The buffer doubles for as long as it cannot be cut, so that the time stays linear.
+		_, err := io.CopyN(&buffer, r, int64(max(pieceSize, buffer.Len())))
+		isLast, n := errors.Is(err, io.EOF), buffer.Len()
+		switch {
+		case err != nil && !isLast:
+			return err
+		case isFirst && isBinary(buffer.String()):
+			return ErrNotText
+		case !isLast:
+			n = separablePrefix(buffer.Bytes())
+		}
+		if !yield(PlainOutsideQuotes(string(buffer.Next(n)))) {
+			return errStopped
+		}
+		if isLast {
+			return nil
+		}
+	}
+}
+
 // Begin returns the beginning of a text, as [Plain] does: enough to tell what it is.
 func Begin(path string) (string, error) {
 	data, err := readAtMost(path, 1<<16)
 	return Plain(Decode(data)), err
 }
 
-// readAtMost returns at most limit bytes of a file or of standard input, after decompressing it if it is gzip.
-func readAtMost(path string, limit int64) ([]byte, error) {
+// readAtMost returns at most limit bytes of the content of a file.
+func readAtMost(path string, limit int64) (data []byte, err error) {
+	err = withContent(path, func(content io.Reader) error {
+		data, err = io.ReadAll(io.LimitReader(content, limit))
+		return err
+	})
+	return data, err
+}
+
+// withContent calls read with the bytes of a file or of standard input, after decompressing them if they are gzip.
+func withContent(path string, read func(content io.Reader) error) error {
 	f := os.Stdin
 	if path != StandardInput {
 		var err error
 		if f, err = os.Open(path); err != nil {
-			return nil, err
+			return err
 		}
 		defer f.Close()
 	}
 	if info, err := f.Stat(); err == nil && info.IsDir() {
-		return nil, ErrFolder
+		return ErrFolder
 	}
 	var text io.Reader = bufio.NewReader(f)
 	const gzipMagic = "\x1f\x8b"
 	if magic, _ := text.(*bufio.Reader).Peek(len(gzipMagic)); string(magic) == gzipMagic {
 		unpacked, err := gzip.NewReader(text)
 		if err != nil {
-			return nil, err
+			return err
 		}
 		text = unpacked
 	}
-	return io.ReadAll(io.LimitReader(text, limit))
+	return read(text)
 }
 
 // NewReader returns the text of r without a byte-order mark. After a mark of UTF-16, which Windows PowerShell writes,

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"runtime/debug"
 	"slices"
 	"strings"
 
@@ -60,26 +61,35 @@ Exit codes: 0 the history satisfies the models, 1 it violates one, 2 bad usage o
 	return cmd
 }
 
+// These bound the garbage beside a long history, so that one at the limit fits into 2 GB. Other commands let the heap
+// grow to five times its data. The memory limit is soft: if the data needs more, collections only become frequent.
+const (
+	historyGCPercent   = 50
+	historyMemoryLimit = 1750 << 20
+)
+
 // run checks the history in the file at path, and returns an error that carries the exit code.
 func (f *historyFlags) run(cmd *cobra.Command, path string) error {
 	checkers, err := f.checkers()
 	if err != nil {
 		return err
 	}
-	text, err := textfile.Read(path, historyfile.MaxSize)
-	if err != nil {
-		return badHistory(path, safefile.Reason(err))
+	if os.Getenv("GOGC") == "" {
+		defer debug.SetGCPercent(debug.SetGCPercent(historyGCPercent))
+	}
+	if os.Getenv("GOMEMLIMIT") == "" {
+		defer debug.SetMemoryLimit(debug.SetMemoryLimit(historyMemoryLimit))
 	}
 	var options historyfile.Options
 	if len(checkers) > 0 {
 		options.Model = &checkers[0].Model
 	}
-	file, err := historyfile.Parse(textfile.PlainOutsideQuotes(text), options)
+	file, err := historyfile.Read(textfile.Pieces(path, historyfile.MaxSize), options)
 	if err == nil && len(checkers) == 0 {
 		checkers, err = impliedCheckers(file.History)
 	}
 	if err != nil {
-		return badHistory(path, err)
+		return badHistory(path, safefile.Reason(err))
 	}
 	checks, err := f.check(file, checkers)
 	if err != nil {

@@ -19,11 +19,39 @@ type entry struct {
 
 // A scanner splits a text into forms.
 type scanner struct {
-	text string
+	text string // the part that has been read, and not yet discarded
 	pos  int
+
+	nextPiece func() (string, bool) // returns what follows text; nil if text is all
+	buffer    strings.Builder       // holds text, if that comes in pieces
 }
 
-func (s *scanner) atEnd() bool { return s.pos >= len(s.text) }
+func (s *scanner) atEnd() bool { return s.pos >= len(s.text) && !s.readUpTo(s.pos) }
+
+// readUpTo reads pieces until the text has a byte at pos, and reports whether it has.
+func (s *scanner) readUpTo(pos int) bool {
+	for pos >= len(s.text) && s.nextPiece != nil {
+		piece, ok := s.nextPiece()
+		if !ok {
+			break
+		}
+		s.appendText(piece)
+	}
+	return pos < len(s.text)
+}
+
+func (s *scanner) appendText(piece string) {
+	s.buffer.Grow(len(piece)) // It doubles the capacity, which leaves less garbage than appending does.
+	s.buffer.WriteString(piece)
+	s.text = s.buffer.String()
+}
+
+// discard forgets the first n bytes of the text.
+func (s *scanner) discard(n int) {
+	s.buffer.Reset()
+	s.appendText(s.text[n:])
+	s.pos -= n
+}
 
 // skipBlanks skips white space, commas and comments.
 func (s *scanner) skipBlanks() {
@@ -39,16 +67,14 @@ func (s *scanner) skipBlanks() {
 
 // skipLine moves to the end of the line.
 func (s *scanner) skipLine() {
-	if n := strings.IndexByte(s.text[s.pos:], '\n'); n >= 0 {
-		s.pos += n
-	} else {
-		s.pos = len(s.text)
+	for !s.atEnd() && s.text[s.pos] != '\n' {
+		s.pos++
 	}
 }
 
 // skipIgnored skips blanks, and the forms that #_ discards.
 func (s *scanner) skipIgnored(depth int) error {
-	for s.skipBlanks(); strings.HasPrefix(s.text[s.pos:], "#_"); s.skipBlanks() {
+	for s.skipBlanks(); s.readUpTo(s.pos+1) && strings.HasPrefix(s.text[s.pos:], "#_"); s.skipBlanks() {
 		s.pos += len("#_")
 		if _, err := s.form(depth + 1); err != nil {
 			return err
@@ -128,7 +154,9 @@ func (s *scanner) skipAtom() {
 	if s.text[s.pos] == '\\' { // A character literal may be a bracket.
 		s.pos++
 	}
-	s.pos = min(s.pos+1, len(s.text))
+	if !s.atEnd() {
+		s.pos++
+	}
 	for !s.atEnd() && !strings.ContainsRune(" \t\r\n\f,;\"()[]{}", rune(s.text[s.pos])) {
 		s.pos++
 	}
@@ -136,12 +164,11 @@ func (s *scanner) skipAtom() {
 
 // A locator names the places of entries, which it is given in order.
 type locator struct {
-	text              string
 	pos, line, inLine int
 }
 
-func (l *locator) place(pos int) string {
-	if lines := strings.Count(l.text[l.pos:pos], "\n"); lines > 0 {
+func (l *locator) place(text string, pos int) string {
+	if lines := strings.Count(text[l.pos:pos], "\n"); lines > 0 {
 		l.line, l.inLine = l.line+lines, 0
 	}
 	l.pos = pos
@@ -154,33 +181,40 @@ func (l *locator) place(pos int) string {
 
 // entries returns the maps of a text, which follow each other or are the elements of one vector or list. After a bad
 // one, it continues on the line below its beginning.
-func entries(text string) iter.Seq2[entry, error] {
+func entries(pieces iter.Seq[string]) iter.Seq2[entry, error] {
 	return func(yield func(entry, error) bool) {
-		s, l := &scanner{text: text}, &locator{text: text}
+		nextPiece, stop := iter.Pull(pieces)
+		defer stop()
+		s, l := &scanner{nextPiece: nextPiece}, new(locator)
 		var closer byte // of the vector or list, while that is open
 		s.skipBlanks()
-		if !s.atEnd() && (text[s.pos] == '[' || text[s.pos] == '(') {
-			closer = closers[text[s.pos]]
+		if !s.atEnd() && (s.text[s.pos] == '[' || s.text[s.pos] == '(') {
+			closer = closers[s.text[s.pos]]
 			s.pos++
 		}
 		for {
+			if l.pos > len(s.text)/2 { // Waiting for half keeps the cost of copying the rest linear.
+				s.discard(l.pos)
+				l.pos = 0
+			}
 			s.skipBlanks()
 			start, err := s.pos, s.skipIgnored(0)
 			switch {
 			case err != nil:
 			case s.atEnd() && closer != 0:
-				yield(entry{place: l.place(len(strings.TrimRight(text, "\r\n")))}, fmt.Errorf("the final %c is missing", closer))
+				end := len(strings.TrimRight(s.text, " \t\r\n"))
+				yield(entry{place: l.place(s.text, end)}, fmt.Errorf("the final %c is missing", closer))
 				return
 			case s.atEnd():
 				return
-			case closer != 0 && text[s.pos] == closer:
+			case closer != 0 && s.text[s.pos] == closer:
 				closer = 0
 				s.pos++
 				continue
 			default:
 				start = s.pos
 			}
-			e := entry{place: l.place(start)}
+			e := entry{place: l.place(s.text, start)}
 			if err == nil {
 				e.text, err = s.mapForm()
 			}
@@ -207,8 +241,9 @@ func (s *scanner) mapForm() (string, error) {
 		}
 	}
 	if s.atEnd() || s.text[s.pos] != '{' {
-		line, _, _ := strings.Cut(s.text[start:], "\n")
-		return "", fmt.Errorf("%s is no operation: each is a map in braces, as JSON or EDN", quote(line))
+		s.pos = start
+		s.skipLine()
+		return "", fmt.Errorf("%s is no operation: each is a map in braces, as JSON or EDN", quote(s.text[start:s.pos]))
 	}
 	form, err := s.form(0)
 	if errors.Is(err, errTruncated) {

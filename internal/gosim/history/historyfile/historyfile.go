@@ -6,6 +6,8 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"iter"
+	"slices"
 	"strings"
 
 	"gyre/internal/gosim/history"
@@ -37,70 +39,82 @@ type Options struct {
 	Model *history.Model
 }
 
-// Parse reads the text of a history file. The error has one line for each bad entry, which begins with its place.
-func Parse(text string, o Options) (*File, error) {
-	if err := checkLength(text, history.MaxOps); err != nil {
-		return nil, err
-	}
-	var own ownReader
-	var jepsen jepsenReader
-	var read func(e entry) error
-	var errs []error
-	for e, err := range entries(text) {
-		if err == nil && read == nil {
-			read = jepsen.read
-			if isOwn(e.text) {
-				read = own.read
-			}
+// Read reads a history file, whose text may be cut into pieces anywhere. It keeps only the operations in memory. The
+// error is that of the pieces, or else has one line for each bad entry, which begins with its place.
+func Read(pieces iter.Seq2[string, error], o Options) (*File, error) {
+	var unreadable error
+	r := reader{limit: history.MaxOps}
+	for e, err := range entries(func(yield func(string) bool) {
+		// The rest is read even if it is not wanted, since a file that is damaged or too large explains its bad entries.
+		isWanted := true
+		for piece, err := range pieces {
+			unreadable, isWanted = err, isWanted && yield(piece)
 		}
-		if err == nil {
-			err = read(e)
-		}
-		if err != nil {
-			errs = append(errs, fmt.Errorf("%s: %w", e.place, err))
-		}
-		if len(errs) == maxErrors {
-			errs = append(errs, errors.New("too many errors"))
-		}
-		if len(errs) > maxErrors || errors.Is(err, errTooLong) {
+	}) {
+		if !r.add(e, err) {
 			break
 		}
 	}
 	switch {
-	case len(errs) > 0:
-		return nil, errors.Join(errs...)
-	case read == nil:
+	case unreadable != nil:
+		return nil, unreadable
+	case len(r.errs) > 0:
+		return nil, errors.Join(r.errs...)
+	case !r.hasFormat:
 		return nil, errors.New("the file has no operations")
-	case own.ops != nil:
-		return own.finish(), nil
+	case r.isOwn:
+		return r.own.finish(), nil
 	}
-	return jepsen.finish(o)
+	return r.jepsen.finish(o)
 }
 
 var errTooLong = fmt.Errorf("the history has more than %d operations", history.MaxOps)
 
-// checkLength refuses a text with more than limit operations before they are decoded, which takes far more time and
-// memory. It counts only the entries that are certain to be operations, so the readers check the limit again.
-func checkLength(text string, limit int) error {
-	if strings.Count(text, "{") <= limit {
-		return nil
+// A reader decodes entries in the format of the first, and collects their errors.
+type reader struct {
+	own              ownReader
+	jepsen           jepsenReader
+	hasFormat, isOwn bool
+
+	errs   []error
+	gaveUp bool // entries are only counted from here on
+
+	// operations counts the entries that are certain to be operations, up to the first that is no map. The readers of the
+	// formats check the limit again.
+	operations, limit int
+	isMalformed       bool
+}
+
+// add takes the next entry, or the reason why it is no map. It reports whether later ones can change the result. If
+// there are too many operations, that is the only error.
+func (r *reader) add(e entry, err error) bool {
+	if err == nil && !r.hasFormat {
+		r.hasFormat, r.isOwn = true, isOwn(e.text)
 	}
-	operations, isFirst, eachIsOne := 0, true, false
-	for e, err := range entries(text) {
-		if err != nil { // Parse reports it.
-			break
-		}
-		if isFirst {
-			isFirst, eachIsOne = false, isOwn(e.text)
-		}
-		if eachIsOne || isSurelyInvocation(e.text) {
-			operations++
-		}
-		if operations > limit {
-			return fmt.Errorf("%s: %w", e.place, errTooLong)
-		}
+	r.isMalformed = r.isMalformed || err != nil
+	if !r.isMalformed && (r.isOwn || isSurelyInvocation(e.text)) {
+		r.operations++
 	}
-	return nil
+	switch {
+	case r.operations > r.limit:
+		r.errs = []error{fmt.Errorf("%s: %w", e.place, errTooLong)}
+		return false
+	case r.gaveUp:
+		return !r.isMalformed
+	case err != nil:
+	case r.isOwn:
+		err = r.own.read(e)
+	default:
+		err = r.jepsen.read(e)
+	}
+	if err != nil {
+		r.errs = append(r.errs, fmt.Errorf("%s: %w", e.place, err))
+	}
+	if len(r.errs) == maxErrors {
+		r.errs = append(r.errs, errors.New("too many errors"))
+	}
+	r.gaveUp = len(r.errs) > maxErrors || errors.Is(err, errTooLong)
+	return true
 }
 
 // isSurelyInvocation reports whether an entry of Jepsen's is the invocation by a client, as far as its text shows that.
@@ -130,7 +144,7 @@ func isJSON(entry string) bool {
 
 // Recognize reports whether a text begins as a history does.
 func Recognize(text string) bool {
-	for e, err := range entries(text) {
+	for e, err := range entries(slices.Values([]string{text})) {
 		if err == nil && isOwn(e.text) {
 			err = new(ownReader).read(e)
 		} else if err == nil {
@@ -152,7 +166,7 @@ func (f *File) WithInitial(initial string) *history.History {
 		return f.History
 	}
 	if f.escapes {
-		initial = value{isAtom: true, atom: initial}.word()
+		initial = atomOf(initial).word()
 	}
 	var writes, later []*history.Op
 	isWritten := map[string]bool{}

@@ -3,15 +3,31 @@ package historyfile
 import (
 	"errors"
 	"fmt"
+	"iter"
 	"regexp"
+	"runtime"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	"olympos.io/encoding/edn"
 
 	"gyre/internal/gosim/history"
 	"gyre/sim"
 )
+
+// piecesOf cuts a text into pieces of the given size.
+func piecesOf(text string, size int) iter.Seq2[string, error] {
+	return func(yield func(string, error) bool) {
+		for rest := text; rest != "" && yield(rest[:min(size, len(rest))], nil); {
+			rest = rest[min(size, len(rest)):]
+		}
+	}
+}
+
+// parse reads a text byte by byte, so that each test also covers every place at which a piece can end.
+func parse(text string, o Options) (*File, error) { return Read(piecesOf(text, 1), o) }
 
 var shorthand = regexp.MustCompile(`^(\S+) (\S+) (\S+) (.*)`)
 
@@ -41,7 +57,7 @@ func checkerOf(model string) *history.Checker {
 func verdictOf(text, model string) string {
 	c := checkerOf(model)
 	m := c.Model
-	file, err := Parse(text, Options{Model: &m})
+	file, err := parse(text, Options{Model: &m})
 	if err != nil {
 		return err.Error()
 	}
@@ -131,7 +147,7 @@ func TestHintNamesTheOptionThatWouldExplainAViolation(t *testing.T) {
 		{"set", did("add", "1") + did("read", "[1]") + did("read", "[]"), ""},
 	} {
 		checker := checkerOf(c.model)
-		file, err := Parse(ednOf(strings.TrimSuffix(c.entries, "; ")), Options{Model: &checker.Model})
+		file, err := parse(ednOf(strings.TrimSuffix(c.entries, "; ")), Options{Model: &checker.Model})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -156,8 +172,8 @@ func TestAllFormsOfAJepsenHistoryAreTheSame(t *testing.T) {
 			{"process":"nemesis","type":"info"},
 			{"process":1,"type":"invoke","f":"read","value":null}, {"process":1,"type":"ok","f":"read","value":2}]`,
 	} {
-		want, _ := Parse(plain, Options{})
-		got, err := Parse(text, Options{})
+		want, _ := parse(plain, Options{})
+		got, err := parse(text, Options{})
 		if err != nil {
 			t.Errorf("%s: %v", name, err)
 		} else if diff := cmp.Diff(jsonOf(want.History), jsonOf(got.History)); diff != "" || !Recognize(text) {
@@ -187,6 +203,7 @@ func TestBadLinesAreReportedByNumber(t *testing.T) {
 		{good + "{:type :ok :value [1}\n" + good, "line 3: unexpected }"},
 		{good + `{:type :ok :value "1}`, "line 3: a string has no end"},
 		{"[" + good, "line 2, entry 2: the final ] is missing"},
+		{"[" + good + "; the end\n \n\t\n", "line 3: the final ] is missing"},
 		{good + "{:type}\n{:f :read}\n{:type :done}", "line 3: a key of the map has no value|line 4: the operation has no :type|line 5: :type is"},
 		{"{:type :invoke :type :ok}", "line 1: the map has :type twice"},
 		{"{:type :invoke :time 1.5}", "line 1: :time is"},
@@ -214,7 +231,7 @@ func TestBadLinesAreReportedByNumber(t *testing.T) {
 		{second(`"1"]`, `"1 2"]`), `line 2: each of "args" must be one word`},
 		{second(`"put",`, `"put"`), "line 2: bad JSON"},
 	} {
-		_, err := Parse(c.text, Options{})
+		_, err := parse(c.text, Options{})
 		got, want := strings.Split(fmt.Sprint(err), "\n"), strings.Split(c.want, "|")
 		for i := range want {
 			if len(got) != len(want) || !strings.HasPrefix(got[i], want[i]) {
@@ -232,7 +249,7 @@ func TestWhatARunWritesIsReadBack(t *testing.T) {
 	}
 	lines := strings.SplitAfter(jsonOf(&h), "\n")
 	lines[0], lines[2] = lines[2], lines[0]
-	file, err := Parse(strings.Join(lines, ""), Options{})
+	file, err := parse(strings.Join(lines, ""), Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -255,24 +272,92 @@ func FuzzParse(f *testing.F) {
 func TestTruncatedFilesNeverPanic(t *testing.T) {
 	text := "[" + ednOf(did("write", `#{"a\"" \b {1 #c 2N} #_ #d [1]}`)+"0 invoke read nil") + "]"
 	for n := range len(text) {
-		if _, err := Parse(text[:n], Options{}); err == nil {
+		if _, err := parse(text[:n], Options{}); err == nil {
 			t.Errorf("%q has no error", text[:n])
 		}
 	}
 }
 
-func TestOperationsAreCountedBeforeTheyAreDecoded(t *testing.T) {
+func TestTooManyOperationsAreTheOnlyError(t *testing.T) {
+	const count = 2 * maxErrors
+	checkLength := func(text string, limit int) error {
+		r := reader{limit: limit}
+		for e, err := range entries(slices.Values([]string{text})) {
+			if !r.add(e, err) {
+				break
+			}
+		}
+		return errors.Join(r.errs...)
+	}
 	for _, operation := range []string{
 		`{"op":"get","call":{"line":1}}`,
 		`{"type": "invoke", "f": "read"} {"type": "ok", "value": "invoke"}`,
 		`{:type :invoke, :f :read} {:error {:type :invoke}, :type :info} {:type :invoke, :process :nemesis}`,
 	} {
-		text := strings.Repeat(operation+"\n", 4)
-		if err := checkLength(text, 4); err != nil {
+		text := strings.Repeat(operation+"\n", count)
+		if err := checkLength(text, count); errors.Is(err, errTooLong) {
 			t.Errorf("at the limit, %s: %v", operation, err)
 		}
-		if err := checkLength(text, 3); !errors.Is(err, errTooLong) || !strings.HasPrefix(err.Error(), "line 4: ") {
+		if err := checkLength(text, count-1); fmt.Sprint(err) != fmt.Sprint("line ", count, ": ", errTooLong) {
 			t.Errorf("past the limit, %s: %v", operation, err)
+		}
+	}
+}
+
+func TestUnreadableFileIsReportedInsteadOfItsEntries(t *testing.T) {
+	damaged := errors.New("damaged")
+	for _, text := range []string{ownLine, "{:type", strings.Repeat("x\n", 2*maxErrors)} {
+		_, err := Read(func(yield func(string, error) bool) { _ = yield(text, nil) && yield("", damaged) }, Options{})
+		if fmt.Sprint(err) != damaged.Error() {
+			t.Errorf("%q: %v", text, err)
+		}
+	}
+}
+
+func TestPlainAtomsAreDecodedAsTheLibraryDoes(t *testing.T) {
+	for _, form := range []string{
+		"0", "7", "007", "-0", "+1", "1N", "1.0", "999999999999999999", "9999999999999999999", ":ok", ":nil", ":", "::a", "ok",
+	} {
+		var decoded any
+		wantErr := edn.UnmarshalString(form, &decoded)
+		if got, err := decodeEDN(form); (err == nil) != (wantErr == nil) || err == nil && got != valueOf(decoded) {
+			t.Errorf("%s is %q, %v; want %q, %v", form, got, err, valueOf(decoded), wantErr)
+		}
+	}
+}
+
+func liveBytes() int {
+	var stats runtime.MemStats
+	runtime.GC()
+	runtime.ReadMemStats(&stats)
+	return int(stats.HeapAlloc)
+}
+
+// With 700 bytes for each operation, a history at the limit leaves two thirds of 2 GB to the checker and the garbage.
+func TestMemoryGrowsWithTheOperationsAndNotWithTheText(t *testing.T) {
+	const operations, maxBytesEach = 2000, 700
+	padding := strings.Repeat("x", maxBytesEach)
+	const steps = "[[:append 1 %[1]d] [:r 2 [1 2 3 4 5 6 7 8]] [:r 3 [1 2 3 4]]]"
+	for name, format := range map[string]string{
+		"EDN":          `{:type :invoke :f :write :value %[1]d} {:type :ok :f :write :value %[1]d :node "%[3]s"}` + "\n",
+		"transactions": `{:type :invoke :f :txn :value ` + steps + `} {:type :ok :value ` + steps + ` :node "%[3]s"}`,
+		"JSON":         `{"type":"invoke","f":"write","value":%[1]d},{"type":"ok","value":%[1]d,"node":"%[3]s"},`,
+		"gyre run": `{"op":"put","args":["x","%[1]d"],"status":"completed","call":{"line":%[1]d},` +
+			`"return":{"line":%[2]d},"node":"%[3]s"}` + "\n",
+	} {
+		before, reading := liveBytes(), 0
+		file, err := Read(func(yield func(string, error) bool) {
+			for i := 0; i < operations && yield(fmt.Sprintf(format, 2*i+1, 2*i+2, padding), nil); {
+				i++
+			}
+			reading = liveBytes()
+		}, Options{})
+		if err != nil {
+			t.Fatalf("%s: %v", name, err)
+		}
+		each := (max(reading, liveBytes()) - before) / operations
+		if n := len(file.History.Ops); n != operations || each > maxBytesEach {
+			t.Errorf("%s: %d operations of %d bytes each, want %d of at most %d", name, n, each, operations, maxBytesEach)
 		}
 	}
 }

@@ -139,7 +139,7 @@ func parseEvent(text string) (ev event, err error) {
 		return v
 	}
 	process, time := get("process"), get("time")
-	ev.kind = get("type").atom
+	ev.kind = get("type").atom()
 	switch {
 	case err != nil:
 		return ev, err
@@ -150,18 +150,18 @@ func parseEvent(text string) (ev event, err error) {
 	}
 	ev.hasTime = !time.isNil()
 	if ev.hasTime {
-		if ev.nanos, err = strconv.ParseInt(time.atom, 10, 64); err != nil {
-			return ev, fmt.Errorf(":time is %s, and must be whole nanoseconds", quote(time.atom))
+		if ev.nanos, err = strconv.ParseInt(time.atom(), 10, 64); err != nil {
+			return ev, fmt.Errorf(":time is %s, and must be whole nanoseconds", quote(time.atom()))
 		}
 	}
-	number, notNumber := strconv.Atoi(process.atom)
+	number, notNumber := strconv.Atoi(process.atom())
 	ev.process, ev.isClient = number, notNumber == nil || process.isNil() // A sequential history needs no processes.
 	// Passing over the operations of a client would hide their effects.
-	if !ev.isClient && process.atom != "nemesis" && ev.kind != "info" {
+	if !ev.isClient && process.atom() != "nemesis" && ev.kind != "info" {
 		return ev, fmt.Errorf(":process is %s, and must be a number or :nemesis", quote(process.word()))
 	}
 	if ev.isClient {
-		ev.f = get("f").atom
+		ev.f = get("f").atom()
 	}
 	// The value of a failed operation may be anything, such as an exception.
 	if ev.isClient && (ev.kind == "invoke" || ev.kind == "ok") {
@@ -197,7 +197,7 @@ func fieldsOf(text string) (func(name string) (value, error), error) {
 			switch {
 			case forms[i][0] != ':' || forms[i][1:] != name:
 			case form != "":
-				return value{}, fmt.Errorf("the map has :%s twice", name)
+				return "", fmt.Errorf("the map has :%s twice", name)
 			default:
 				form = forms[i+1]
 			}

@@ -35,7 +35,7 @@ func workloadOf(m *history.Model) workload {
 // their keys.
 func guessWorkload(calls []*call) workload {
 	has := func(f string) bool { return slices.ContainsFunc(calls, func(c *call) bool { return c.f == f }) }
-	readsNumber := func(c *call) bool { return c.f == "read" && c.output.isAtom }
+	readsNumber := func(c *call) bool { return c.f == "read" && c.output.isAtom() }
 	switch {
 	case has("txn") || has(""):
 		return transactions
@@ -50,8 +50,8 @@ func guessWorkload(calls []*call) workload {
 	var writes, writesList, readsList bool
 	for _, c := range calls {
 		isRead := registers[c.f] == "get"
-		writes, readsList = writes || !isRead, readsList || isRead && c.output.isList
-		writesList = writesList || registers[c.f] == "put" && c.input.isList
+		writes, readsList = writes || !isRead, readsList || isRead && c.output.isList()
+		writesList = writesList || registers[c.f] == "put" && c.input.isList()
 	}
 	if len(calls) > 0 && (!writes || readsList && !writesList) {
 		return nil
@@ -83,7 +83,8 @@ func translate(calls []*call, o Options) (ops []*history.Op, err error) {
 				break
 			}
 		}
-		if len(c.Args) > 0 { // A transaction may be empty.
+		c.key, c.input, c.output = "", "", "" // The operation is part of the call, and would keep them in memory.
+		if len(c.Args) > 0 {                  // A transaction may be empty.
 			ops = append(ops, &c.Op)
 		}
 	}
@@ -99,14 +100,14 @@ func markEmptyResults(calls []*call) {
 	enqueued := map[string]bool{}
 	for _, c := range calls {
 		if c.f == "enqueue" {
-			enqueued[c.input.atom] = true
+			enqueued[c.input.atom()] = true
 		}
 	}
 	for _, c := range calls {
 		switch {
 		case c.f != "dequeue" && c.f != "drain":
-		case c.foundEmpty, c.output.isAtom && c.output.saysEmpty() && !enqueued[c.output.atom]:
-			c.Status, c.Failure, c.output = history.Completed, history.FoundEmpty, value{}
+		case c.foundEmpty, c.output.isAtom() && c.output.saysEmpty() && !enqueued[c.output.atom()]:
+			c.Status, c.Failure, c.output = history.Completed, history.FoundEmpty, ""
 		case c.Status == history.Aborted:
 			c.Failure = history.OtherFailure
 		}
@@ -121,23 +122,23 @@ func isKeyed(calls []*call) bool {
 		case !c.input.isPair() || !c.key.isNil():
 			return true
 		case c.f == "cas":
-			return !c.input.list[1].isPair()
+			return !c.input.list()[1].isPair()
 		}
 		isTransaction := transactions[c.f] != ""
-		return isTransaction && c.input.list[0].isList
+		return isTransaction && c.input.list()[0].isList()
 	})
 }
 
 // splitKeys takes the key out of each tuple.
 func splitKeys(calls []*call) error {
 	for _, c := range calls {
-		c.key, c.input = c.input.list[0], c.input.list[1]
+		c.key, c.input = c.input.list()[0], c.input.list()[1]
 		switch {
 		case c.Status != history.Completed:
-		case !c.output.isPair() || c.output.list[0].element() != c.key.element():
+		case !c.output.isPair() || c.output.list()[0].element() != c.key.element():
 			return fmt.Errorf("%s: the operation is invoked with a tuple [KEY VALUE], but its result lacks that key", c.Place)
 		default:
-			c.output = c.output.list[1]
+			c.output = c.output.list()[1]
 		}
 	}
 	return nil
@@ -165,7 +166,7 @@ func (c *call) translate(w workload) error {
 		if !input.isPair() {
 			return errors.New("the value of a :cas must be [OLD NEW]")
 		}
-		c.Args = append(c.Args, casOperand(input.list[0]), casOperand(input.list[1]))
+		c.Args = append(c.Args, casOperand(input.list()[0]), casOperand(input.list()[1]))
 		if c.Status == history.Completed {
 			c.Result = "ok"
 		}
@@ -174,11 +175,11 @@ func (c *call) translate(w workload) error {
 			c.Result = c.output.element()
 		}
 	case "members", "drain":
-		if c.output.isAtom {
+		if c.output.isAtom() {
 			return fmt.Errorf("the result of this :%s must be a collection", c.f)
 		}
 		c.Result = c.output.elements()
-		if c.Verb == "drain" && !c.output.isSet {
+		if c.Verb == "drain" && !c.output.isSet() {
 			c.Turn = 1
 		}
 	case "txn":
@@ -204,14 +205,15 @@ var errNoListAppend = errors.New("a transaction must consist of [:append KEY ELE
 // translateTransaction translates the micro-operations of Elle's list-append workload.
 func (c *call) translateTransaction() error {
 	completed := c.Status == history.Completed
-	if !c.input.isList {
+	if !c.input.isList() {
 		return errNoListAppend
 	}
-	if completed && len(c.output.list) != len(c.input.list) {
+	invoked, returned := c.input.list(), c.output.list()
+	if completed && len(returned) != len(invoked) {
 		return errors.New("the transaction completes with other steps than it was invoked with")
 	}
 	var steps, lists []string
-	for i, mop := range c.input.list {
+	for i, mop := range invoked {
 		step, err := c.translateStep(mop)
 		if err != nil {
 			return err
@@ -220,15 +222,15 @@ func (c *call) translateTransaction() error {
 		if !completed {
 			continue
 		}
-		done := c.output.list[i]
+		done := returned[i]
 		if again, _ := c.translateStep(done); again != step {
 			return errors.New("the transaction completes with other steps than it was invoked with")
 		}
 		if strings.HasPrefix(step, "read ") {
-			if done.list[2].isAtom {
+			if done.list()[2].isAtom() {
 				return errNoListAppend
 			}
-			lists = append(lists, "["+done.list[2].elements()+"]")
+			lists = append(lists, "["+done.list()[2].elements()+"]")
 		}
 	}
 	c.Args, c.Result = strings.Fields(strings.Join(steps, ", ")), strings.Join(lists, " ")
@@ -237,16 +239,17 @@ func (c *call) translateTransaction() error {
 
 // translateStep returns a micro-operation as a step of a txn call.
 func (c *call) translateStep(mop value) (string, error) {
-	if len(mop.list) != 3 {
+	parts := mop.list()
+	if len(parts) != 3 {
 		return "", errNoListAppend
 	}
-	key := mop.list[1].element()
+	key := parts[1].element()
 	if !c.key.isNil() {
 		key = c.key.element() + "/" + key
 	}
-	switch mop.list[0].atom {
+	switch parts[0].atom() {
 	case "append":
-		return "append " + key + " " + mop.list[2].element(), nil
+		return "append " + key + " " + parts[2].element(), nil
 	case "r", "read":
 		return "read " + key, nil
 	}

@@ -1,6 +1,7 @@
 package historyfile
 
 import (
+	"encoding/binary"
 	"encoding/json"
 	"fmt"
 	"math/big"
@@ -14,16 +15,54 @@ import (
 )
 
 // A value is a datum of a Jepsen history. The zero value is nil.
-type value struct {
-	isList bool
-	list   []value // the elements of a vector, a list or a set, or the pairs of a map
-	atom   string  // a number, or the text of a string, a keyword or a symbol
-	isAtom bool
-	isSet  bool // the list is a set or a map, so its order means nothing
+//
+// What a value means is known only at the end of the file, so all of them are kept until then. As a tree they would
+// take dozens of times the size of their text. So a value is a string that begins with its kind. The text of an atom
+// follows, or the elements of a collection, each preceded by its length as a varint.
+type value string
+
+// The kinds of values.
+const (
+	kindAtom = 'a' // a number, or the text of a string, a keyword or a symbol
+	kindList = 'l' // a vector or a list
+	kindSet  = 's' // a set, or the pairs of a map, whose order means nothing
+)
+
+func atomOf(text string) value { return value(string(kindAtom) + text) }
+
+func collectionOf(kind byte, elements []value) value {
+	encoded := []byte{kind}
+	for _, element := range elements {
+		encoded = append(binary.AppendUvarint(encoded, uint64(len(element))), element...)
+	}
+	return value(encoded)
 }
 
-func (v value) isNil() bool  { return !v.isList && !v.isAtom }
-func (v value) isPair() bool { return len(v.list) == 2 }
+func (v value) isNil() bool  { return v == "" }
+func (v value) isAtom() bool { return !v.isNil() && v[0] == kindAtom }
+func (v value) isSet() bool  { return !v.isNil() && v[0] == kindSet }
+func (v value) isList() bool { return !v.isNil() && !v.isAtom() }
+func (v value) isPair() bool { return len(v.list()) == 2 }
+
+// atom returns the text of an atom, or "" for another value.
+func (v value) atom() string {
+	if !v.isAtom() {
+		return ""
+	}
+	return string(v[1:])
+}
+
+// list returns the elements of a collection, or nil for another value.
+func (v value) list() (elements []value) {
+	if !v.isList() {
+		return nil
+	}
+	for rest := v[1:]; rest != ""; {
+		length, n := binary.Uvarint([]byte(rest[:min(len(rest), binary.MaxVarintLen64)]))
+		elements, rest = append(elements, rest[n:][:length]), rest[n:][length:]
+	}
+	return elements
+}
 
 // emptyQueue matches the words with which clients report that a queue has no element.
 var emptyQueue = regexp.MustCompile(
@@ -32,22 +71,18 @@ var emptyQueue = regexp.MustCompile(
 // saysEmpty reports whether the value, or the last element of a tuple, is a word for an empty queue.
 func (v value) saysEmpty() bool {
 	if v.isPair() {
-		v = v.list[1]
+		v = v.list()[1]
 	}
-	return emptyQueue.MatchString(v.atom)
+	return emptyQueue.MatchString(v.atom())
 }
 
 // word returns the value as one word without commas or brackets, as the checkers need it. Different values have
 // different words, except that an atom loses its type. The word of two joined strings is their words joined.
 func (v value) word() string {
-	if !v.isList {
-		return url.QueryEscape(v.atom)
+	if !v.isList() {
+		return url.QueryEscape(v.atom())
 	}
-	words := make([]string, len(v.list))
-	for i, element := range v.list {
-		words[i] = element.element()
-	}
-	return "(" + strings.Join(words, ";") + ")"
+	return "(" + v.join(";") + ")"
 }
 
 // element is like word for a key, or for an element of a collection, which cannot be empty or a word of the checkers.
@@ -63,54 +98,62 @@ func (v value) element() string {
 }
 
 // elements returns the elements of a collection, separated by spaces.
-func (v value) elements() string {
-	words := make([]string, len(v.list))
-	for i, element := range v.list {
+func (v value) elements() string { return v.join(" ") }
+
+func (v value) join(separator string) string {
+	list := v.list()
+	words := make([]string, len(list))
+	for i, element := range list {
 		words[i] = element.element()
 	}
-	return strings.Join(words, " ")
+	return strings.Join(words, separator)
 }
+
+// plainAtom matches the integers and keywords whose text is their atom, apart from the colon.
+var plainAtom = regexp.MustCompile(`^(0|[1-9][0-9]{0,17}|:[a-z]+)$`)
 
 // decodeEDN decodes one form.
 func decodeEDN(form string) (v value, err error) {
 	if form == "" || form == "nil" {
-		return value{}, nil
+		return "", nil
+	}
+	if plainAtom.MatchString(form) { // Most forms are such, and the decoder allocates kilobytes for each.
+		return atomOf(strings.TrimPrefix(form, ":")), nil
 	}
 	if !utf8.ValidString(form) {
-		return value{}, errEncoding
+		return "", errEncoding
 	}
 	var decoded any
 	if err := edn.UnmarshalString(form, &decoded); err != nil {
-		return value{}, fmt.Errorf("%s is no valid EDN: %w", quote(form), err)
+		return "", fmt.Errorf("%s is no valid EDN: %w", quote(form), err)
 	}
 	return valueOf(decoded), nil
 }
 
 // valueOf converts what the decoders of EDN and JSON return.
 func valueOf(decoded any) value {
-	atom := func(text string) value { return value{isAtom: true, atom: text} }
 	switch d := decoded.(type) {
 	case nil:
-		return value{}
+		return ""
 	case *any: // a collection as the key of a map, or in a set
 		return valueOf(*d)
 	case edn.Keyword:
-		return atom(string(d))
+		return atomOf(string(d))
 	case json.Number:
-		return atom(string(d))
+		return atomOf(string(d))
 	case big.Int:
-		return atom(d.String())
+		return atomOf(d.String())
 	case edn.Tag:
 		if fields, ok := d.Value.(map[any]any); ok && d.Tagname == "jepsen.independent.Tuple" {
 			return valueOf([]any{fields[edn.Keyword("key")], fields[edn.Keyword("value")]})
 		}
 		return valueOf(d.Value)
 	case []any:
-		v := value{isList: true}
-		for _, element := range d {
-			v.list = append(v.list, valueOf(element))
+		elements := make([]value, len(d))
+		for i, element := range d {
+			elements[i] = valueOf(element)
 		}
-		return v
+		return collectionOf(kindList, elements)
 	case map[any]bool:
 		return unordered(d, func(element any, _ bool) any { return element })
 	case map[any]any:
@@ -118,7 +161,7 @@ func valueOf(decoded any) value {
 	case map[string]any:
 		return unordered(d, func(k string, v any) any { return []any{k, v} })
 	}
-	return atom(fmt.Sprint(decoded))
+	return atomOf(fmt.Sprint(decoded))
 }
 
 // unordered returns a set or a map as a sorted list, so that equal ones have the same word.
@@ -138,9 +181,9 @@ func unordered[K comparable, V any](m map[K]V, element func(K, V) any) value {
 		}
 		return strings.Compare(a.key, b.key)
 	})
-	v := value{isList: true, isSet: true}
-	for _, s := range all {
-		v.list = append(v.list, s.value)
+	elements := make([]value, len(all))
+	for i, s := range all {
+		elements[i] = s.value
 	}
-	return v
+	return collectionOf(kindSet, elements)
 }
