@@ -159,7 +159,6 @@ type packageRecord struct {
 	// See acceptance.go.
 	bugs           []*bug          // guarded by subject.mu
 	savedCauses    []finding.Cause // of all its files, replayed or not
-	unresolved     sync.Map        // by the name of a symptom, a note on the runs that findOtherBugs has not resolved
 	formerSymptoms sync.Map        // by name, a diagnose.Symptom whose former cause is among savedCauses
 }
 

@@ -5,6 +5,8 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"gyre/internal/finding"
@@ -15,12 +17,16 @@ import (
 )
 
 // This file examines the failed runs of a search that have the symptom of an accepted bug, for bugs that this hides.
+// Each run is repeated and compared with those that have been explained: by where its goroutines are blocked or, if
+// none is, by whether it has a preemption that triggers a known bug. The experiments go first to the runs that differ.
 
 // These limit the work for one symptom in one test, and the number of its runs that are shrunk. Accepting it examines
-// twice as much, so that a later run seldom gets further.
+// twice as much, so that a later run seldom gets further. The verdict depends on the runs that are unlike all that have
+// been explained, so those get unlikeFactor times the work. Comparing the runs has no limit.
 const (
-	examineWork = 2 * time.Second
-	maxLocated  = 8
+	examineWork  = 2 * time.Second
+	maxLocated   = 8
+	unlikeFactor = 10
 )
 
 // notePassedOn remembers a failure that the search or a replay has passed on, and that a bug may only stand for.
@@ -87,12 +93,17 @@ type suspect struct {
 	state  *search.State
 	test   runner.Test
 	run    *runner.FailedRun
-	replay *investigate.Failure // nil until it has been repeated
+	places []string             // see investigate.BlockedPlaces
+	replay *investigate.Failure // nil until it has been repeated with its switches
 	locus  investigate.Locus    // where it is decided, if it shows another bug
+
+	hasDelays bool
+	isErratic bool // it has not failed again
+	isTried   bool // an experiment has been made with it
+	isSettled bool // its reason is known
 }
 
-// suspectsOf returns the failed runs with the symptom that the cases share. Those without delays come first, since they
-// take less work.
+// suspectsOf returns the failed runs with the symptom that the cases share.
 func suspectsOf(cases []*testCase) (all []*suspect) {
 	var states []*search.State
 	for _, c := range cases {
@@ -109,78 +120,221 @@ func suspectsOf(cases []*testCase) (all []*suspect) {
 			all = append(all, &suspect{state: c.state, test: t, run: r})
 		}
 	}
-	delays := func(s *suspect) time.Duration { return min(runner.TotalDelay(s.run.Outcome.Switches), 1) }
-	slices.SortStableFunc(all, func(a, b *suspect) int { return cmp.Compare(delays(a), delays(b)) })
 	return all
 }
 
-// repeat sets the replay of the run, and reports whether that has failed again.
+// compare repeats the run, and notes what it is compared by. It may be called concurrently for different suspects.
+func (s *suspect) compare(w *runner.Worker, filter *investigate.Filter, mayBeExamined bool) {
+	o, places := investigate.BlockedPlaces(w, s.test, s.run.Schedule)
+	if o.Symptom != s.test.Focus {
+		// As in the search, a seed does not count if it fails only in a shared process, which reports no switches.
+		s.isErratic = o.OutOfTime || len(s.run.Outcome.Switches) > 0 || s.run.Schedule.Replay
+		s.isSettled = !s.isErratic
+		return
+	}
+	s.places, s.hasDelays = places, runner.TotalDelay(o.Switches) > 0
+	if len(places) > 0 {
+		return
+	}
+	s.replay = investigate.Replay(w, s.test, &runner.FailedRun{Schedule: s.run.Schedule, Outcome: o})
+	if s.replay != nil && !mayBeExamined && s.hasKnownReason(w, filter) {
+		s.replay, s.isSettled = nil, true // A long search has too many runs to keep them all.
+	}
+}
+
+// hasKnownReason reports whether the replay has a trigger of a known bug, or needs a delay.
+func (s *suspect) hasKnownReason(w *runner.Worker, filter *investigate.Filter) bool {
+	return filter.MayFilterOut(s.replay) || s.replay.NeedsDelays(w)
+}
+
+// repeat sets the replay of the run, unless it has one, and reports whether that has failed again.
 func (s *suspect) repeat(w *runner.Worker) bool {
-	if len(s.run.Outcome.Switches) > 0 || s.run.Schedule.Replay {
-		s.replay = investigate.Replay(w, s.test, s.run)
-	}
-	if s.replay != nil || s.run.Schedule.Replay {
-		return s.replay != nil
-	}
-	// Its switches were not kept. A process that several seeds share reports none.
-	if o := w.Run(s.test, s.run.Schedule); o.Symptom == s.test.Focus {
-		s.replay = investigate.Replay(w, s.test, &runner.FailedRun{Schedule: s.run.Schedule, Outcome: o})
+	if s.replay == nil && !s.isErratic {
+		if o := w.Run(s.test, s.run.Schedule); o.Symptom == s.test.Focus {
+			s.replay = investigate.Replay(w, s.test, &runner.FailedRun{Schedule: s.run.Schedule, Outcome: o})
+		}
 	}
 	return s.replay != nil
 }
 
+// compareAll compares the suspects on all workers, and returns those that are not settled by that. Those without delays
+// come first, since they take less work.
+func (s *subject) compareAll(ctx context.Context, filter *investigate.Filter, all []*suspect) []*suspect {
+	const maxKept = 1000
+	var next atomic.Int64
+	var wg sync.WaitGroup
+	for range min(s.Workers, len(all)) {
+		wg.Go(func() {
+			w, release := s.search.AcquireOutsideBudget(all[0].state)
+			defer release()
+			for i := next.Add(1) - 1; i < int64(len(all)) && ctx.Err() == nil; i = next.Add(1) - 1 {
+				all[i].compare(w, filter, i < maxKept)
+			}
+		})
+	}
+	wg.Wait()
+	var plain, delayed []*suspect
+	for _, next := range all {
+		switch {
+		case next.isSettled:
+		case next.hasDelays:
+			delayed = append(delayed, next)
+		default:
+			plain = append(plain, next)
+		}
+	}
+	return append(plain, delayed...)
+}
+
+// An examination looks for other bugs among the runs with one symptom.
+type examination struct {
+	w         *runner.Worker
+	filter    *investigate.Filter
+	suspects  []*suspect
+	explained [][]string // the distinct places of the runs whose reason is known
+	others    []*suspect // one for each bug that has passed the filter
+}
+
+// explain notes that the reason of a run with these places is known.
+func (e *examination) explain(places []string) {
+	if len(places) > 0 && !e.isExplained(places) {
+		e.explained = append(e.explained, places)
+	}
+}
+
+func (e *examination) isExplained(places []string) bool {
+	return slices.ContainsFunc(e.explained, func(other []string) bool { return slices.Equal(other, places) })
+}
+
+// isUnlike reports whether a run is blocked at a place that no explained run has, or lacks one that they all have.
+// Bystanders can combine their places in more ways than could be examined, but this holds for only a few runs.
+func (e *examination) isUnlike(places []string) bool {
+	count := map[string]int{}
+	for _, place := range slices.Concat(e.explained...) {
+		count[place]++
+	}
+	for place, n := range count {
+		if n == len(e.explained) && !slices.Contains(places, place) {
+			return true
+		}
+	}
+	return slices.ContainsFunc(places, func(place string) bool { return count[place] == 0 })
+}
+
+// try makes the experiments for one run.
+func (e *examination) try(s *suspect, isUnlike bool, isOver func() bool) {
+	s.isTried = true
+	if !s.repeat(e.w) {
+		return
+	}
+	apply := e.filter.Apply
+	if isUnlike {
+		apply = e.filter.ApplyToUnlike
+	}
+	attribution, short, l := apply(e.w, s.replay, isOver)
+	s.isSettled = attribution != investigate.Unresolved
+	if s.isSettled {
+		e.explain(s.places)
+	}
+	if attribution == investigate.Wanted {
+		e.filter.Add(l.Functions, short, l)
+		s.replay, s.locus, e.others = short, l, append(e.others, s)
+	}
+}
+
+// tryBlocked examines the runs that are blocked elsewhere than the examples of the known bugs. Shrinking a run that has
+// met two bugs can lose either, so it tries a few with the same places.
+func (e *examination) tryBlocked(isOver func() bool, onlyUnlike bool, known [][]string) {
+	const maxTries = 3
+	tries := map[string]int{}
+	for _, places := range known {
+		tries[fmt.Sprint(places)] = maxTries
+	}
+	for round := range maxTries {
+		for _, s := range e.suspects {
+			key := fmt.Sprint(s.places)
+			if len(s.places) == 0 || tries[key] > round || onlyUnlike && !e.isUnlike(s.places) || isOver() {
+				continue
+			}
+			tries[key]++
+			if !s.isTried {
+				e.try(s, true, isOver)
+			}
+		}
+	}
+}
+
+// tryRest examines the runs that nothing sets apart, since two bugs can also end alike.
+func (e *examination) tryRest(isOver func() bool, mayLocate int) {
+	mayLocate += e.filter.Located
+	for _, mayHaveTrigger := range []bool{false, true} { // A run without a trigger is more likely to be new.
+		for _, s := range e.suspects {
+			if isOver() || e.filter.Located >= mayLocate {
+				return
+			}
+			if !s.isTried && s.repeat(e.w) && (mayHaveTrigger || !e.filter.MayFilterOut(s.replay)) {
+				e.try(s, false, isOver)
+			}
+		}
+	}
+}
+
+// unresolved examines the remaining runs that have neither places nor a known reason, and returns all runs that differ
+// from the explained ones.
+func (e *examination) unresolved(isOver func() bool) []*suspect {
+	isAlike := func(s *suspect) bool {
+		if len(s.places) > 0 {
+			return s.isSettled || !e.isUnlike(s.places)
+		}
+		return s.isSettled || s.replay != nil && s.hasKnownReason(e.w, e.filter)
+	}
+	left := slices.DeleteFunc(slices.Clone(e.suspects), func(s *suspect) bool {
+		if isAlike(s) {
+			return true
+		}
+		if len(s.places) == 0 && !isOver() {
+			e.try(s, false, isOver)
+		}
+		return s.isSettled
+	})
+	return slices.DeleteFunc(left, isAlike) // Later runs may have taught the filter their triggers.
+}
+
 // findOtherBugs returns a failure for each bug that passes the filter in the runs with the symptom of the cases. If
-// some of these runs remain unresolved, it notes that for the list of findings.
+// some of these runs remain unresolved, their test has no verdict.
 func (s *subject) findOtherBugs(
 	ctx context.Context, filter *investigate.Filter, cases []*testCase,
 ) (found []*runFailure) {
 	work, mayLocate := examineWork, maxLocated
-	switch {
-	case s.Accept != "":
+	if s.Accept != "" {
 		work, mayLocate = 2*work, 2*mayLocate
-	case s.For > 0:
+	}
+	unlikeWork := unlikeFactor * work
+	if s.Accept == "" && s.For > 0 {
 		work = min(work, s.For/2)
 	}
+	all := suspectsOf(cases)
+	e := &examination{filter: filter, suspects: s.compareAll(ctx, filter, all)}
 	w, release := s.search.AcquireOutsideBudget(cases[0].state)
-	isSpent := workLimit(w, work)
-	isOver := func() bool { return isSpent() || ctx.Err() != nil }
-	queue := suspectsOf(cases)
-	total, resolved := len(queue), 0
-	var others []*suspect
-	for ; len(queue) > 0 && !isOver() && filter.Located < mayLocate; queue = queue[1:] {
-		next := queue[0]
-		if next.replay == nil {
-			if !next.repeat(w) {
-				continue
-			}
-			if filter.MayFilterOut(next.replay) { // A run without a trigger of the known bugs is more likely to be new.
-				queue = append(queue, next)
-				continue
-			}
-		}
-		attribution, short, l := filter.Apply(w, next.replay, isOver)
-		if attribution != investigate.Unresolved {
-			resolved++
-		}
-		if attribution == investigate.Wanted {
-			filter.Add(l.Functions, short, l)
-			next.replay, next.locus, others = short, l, append(others, next)
-		}
+	e.w = w
+	for _, f := range filter.Examples() {
+		_, places := investigate.BlockedPlaces(w, f.Test, f.RunConfig())
+		e.explain(places)
 	}
+	known := slices.Clone(e.explained)
+	e.tryBlocked(workLimit(w, unlikeWork), true, known)
+	e.tryBlocked(workLimit(w, work), false, known)
+	e.tryRest(workLimit(w, work), mayLocate)
+	left := e.unresolved(workLimit(w, unlikeWork))
 	release()
-	for _, left := range queue {
-		if left.replay != nil { // It has a trigger of a known bug, which explains its failure.
-			resolved++
-		}
-	}
-	for _, other := range others {
+	for _, other := range e.others {
 		r := other.replay.Run()
 		r.Outcome.Symptoms = []diagnose.Symptom{r.Outcome.Described()} // The search has reported any others.
 		found = append(found, s.failuresAt(other.state, other.test, locatedRun{r, other.locus})...)
 	}
-	if resolved < total {
-		const note = "for %d of its %d failed runs it is not known whether another bug causes them"
-		s.of(cases[0].test.Package).unresolved.Store(cases[0].test.Focus, fmt.Sprintf(note, total-resolved, total))
+	if len(left) > 0 && ctx.Err() == nil {
+		detail := fmt.Sprintf("%d of %d failed runs, such as seed %d", len(left), len(all), left[0].run.Schedule.Seed)
+		s.addProblem(cases[0].test, unexamined, detail)
 	}
 	return found
 }

@@ -34,9 +34,33 @@ type bugPair struct {
 	place         string // of the second bug, as seen from the first: Caller, Callee or Sibling
 	rate          string // of the second bug: Rarer or Likelier
 	callsFirst    bool   // the caller calls before its own work
+	// ending, unless it is empty, is a key of pairEndings. The first bug then has dozens of operations in its window.
+	ending string
 }
 
-func (p bugPair) name() string { return p.first.name + p.place + p.rate + p.second.name }
+func (p bugPair) name() string {
+	return p.ending + p.first.name + p.place + p.rate + p.second.name
+}
+
+// pairEndings has the ways in which a test notices a wrong count.
+var pairEndings = map[string]string{
+	"":      "if !p.IsRight() {\nt.Error(\"a count is wrong\")\n}",
+	"Check": "if !p.IsRight() {\nt.Error(\"a count is wrong\")\n}",
+	"Hang":  "select {\ncase <-p.Close():\ncase <-time.After(time.Second):\nt.Fatal(\"Close hangs\")\n}",
+	"Leak":  "p.Close()",
+}
+
+// longPairs returns n pairs for each ending. The second bug is the rarer one.
+func longPairs(n int) (pairs []bugPair) {
+	for i, ending := range []string{"Hang", "Leak", "Check"} {
+		rarer := slices.DeleteFunc(bugPairs(n), func(p bugPair) bool { return p.rate != "Rarer" })
+		for _, p := range rarer[i*n : (i+1)*n] {
+			p.ending = ending
+			pairs = append(pairs, p)
+		}
+	}
+	return pairs
+}
 
 // bugPairs returns n pairs for each place and rate.
 func bugPairs(n int) (pairs []bugPair) {
@@ -45,7 +69,7 @@ func bugPairs(n int) (pairs []bugPair) {
 		for _, rate := range []string{"Rarer", "Likelier"} {
 			for _, i := range random.Perm(len(bugShapes) * len(bugShapes))[:n] {
 				first, second := bugShapes[i/len(bugShapes)], bugShapes[i%len(bugShapes)]
-				pairs = append(pairs, bugPair{first, second, place, rate, random.IntN(2) == 0})
+				pairs = append(pairs, bugPair{first, second, place, rate, random.IntN(2) == 0, ""})
 			}
 		}
 	}
@@ -68,6 +92,9 @@ func (s bugShape) code(version int, counter string, isLikely bool) string {
 // source returns a type with the given versions of the functions first and second.
 func (p bugPair) source(first, second int) string {
 	a, b := p.first.code(first, "a", p.rate == "Rarer"), p.second.code(second, "b", p.rate == "Likelier")
+	if p.ending != "" {
+		a = strings.ReplaceAll(a, "p.work()", "p.longWork()")
+	}
 	calling := func(body, call string) string {
 		if p.callsFirst {
 			return call + "\n" + body
@@ -136,12 +163,31 @@ func (p *pair) work() int32 {
 	return 0
 }
 
-func (p *pair) IsRight() bool { return p.a.n.Load()+p.a.guarded == 2 && p.b.n.Load()+p.b.guarded == 2 }
+func (c *counter) isRight() bool { return c.n.Load()+c.guarded == 2 }
+
+func (p *pair) IsRight() bool { return p.a.isRight() && p.b.isRight() }
+
+// Close gets stuck at one line whichever count is wrong. The second count also strands a helper.
+func (p *pair) Close() chan bool {
+	done, never := make(chan bool), make(chan bool)
+	go func() {
+		if !p.b.isRight() {
+			go func() { <-never }()
+		}
+		if !p.IsRight() {
+			p.a.outer.Lock()
+			p.a.outer.Lock()
+		}
+		close(done)
+	}()
+	return done
+}
 `
 
 func writePairs(t *testing.T, pairs []bugPair, first, second int) {
 	t.Helper()
-	code, tests := pairsPrelude, "package pairs\n\nimport (\n\"sync\"\n\"testing\"\n)\n"
+	code, tests := pairsPrelude, "package pairs\n\nimport (\n\"sync\"\n\"testing\"\n\"time\"\n)\n\nvar _ time.Time\n"
+	code += "\nfunc (p *pair) longWork() int32 {\n" + strings.Repeat("p.idle.Load()\n", 32) + "return 0\n}\n"
 	for _, p := range pairs {
 		code += p.source(first, second)
 		tests += fmt.Sprintf(`
@@ -151,11 +197,9 @@ func Test%s(t *testing.T) {
 	wg.Go(p.Do)
 	wg.Go(p.Do)
 	wg.Wait()
-	if !p.IsRight() {
-		t.Error("a count is wrong")
-	}
+	%[2]s
 }
-`, p.name())
+`, p.name(), pairEndings[p.ending])
 	}
 	check.Must(t, os.WriteFile("pairs.go", []byte(code), 0o666))
 	check.Must(t, os.WriteFile("pairs_test.go", []byte(tests), 0o666))
@@ -182,8 +226,10 @@ func TestAcceptanceCoversOneBugOfAPair(t *testing.T) {
 	endtoend.Test(t)
 	fakebin.EnterModule(t, "pairs", map[string]string{})
 	pairs := longtest.OrAtNight(bugPairs(1)[1:3], bugPairs(*pairsOfEachKind))
+	pairs = slices.Concat(pairs, longtest.OrAtNight(longPairs(1)[:2], longPairs(*pairsOfEachKind)))
 	search := func(change func(*Config)) *Result {
 		r, _ := runSearch(t, func(c *Config) { c.Count = 100; change(c) })
+		check.Equal(t, "problems", r.Problems, nil)
 		return r
 	}
 	plainly := func(*Config) {}
@@ -248,6 +294,20 @@ func TestAcceptanceCoversOneBugOfAPair(t *testing.T) {
 		r := compare(t, func() { editFile(t, "pairs.go", "range 12", "range 13") })
 		checkPairs(t, some, r, "pre-existing second", "known")
 	})
+}
+
+func TestRunsThatDifferStayUnresolvedWithoutExperiments(t *testing.T) {
+	e := &examination{explained: [][]string{{"close", "reader", "serve"}, {"close", "serve", "writer"}}}
+	for _, places := range []string{
+		"close reader serve", "close reader serve writer", "close serve", "close reader", "close lock serve", "",
+	} {
+		e.suspects = append(e.suspects, &suspect{places: strings.Fields(places)})
+	}
+	var left []string
+	for _, s := range e.unresolved(func() bool { return true }) {
+		left = append(left, strings.Join(s.places, " "))
+	}
+	check.Equal(t, "unresolved runs", left, []string{"close reader", "close lock serve", ""})
 }
 
 // seatsOfTwoKinds has a correct type, and two functions that each check it and then wait for a bell that nobody rings.

@@ -10,6 +10,7 @@ import (
 	"gyre/internal/gosim/gotest/runner"
 	"gyre/internal/testkit/check"
 	"gyre/internal/testkit/endtoend"
+	"gyre/internal/testkit/fakebin"
 	"gyre/internal/testkit/longtest"
 )
 
@@ -68,4 +69,74 @@ func TestShortSubtestOfALongTestGetsSeedsOfItsOwn(t *testing.T) {
 	r, _ := runSearch(t, func(c *Config) { c.Run, c.Count, c.Budget, c.Shrink = "Long", 2000, 4*time.Second, 0 })
 	checkFindings(t, "search", r, `new!: failure in parts.TestLong: t.Error("rare"): rare`)
 	check.Equal(t, "subtest", r.Details[0].Failure.Test.Sub, "^all$/^short$")
+}
+
+func TestShortSubtestThatFailsOnlyByItselfHasNoFinding(t *testing.T) {
+	longtest.AtNight(t, "it spends the budget of a long test")
+	enterFixture(t, "parts")
+	r, _ := runSearch(t, func(c *Config) { c.Run, c.Count, c.Budget, c.Shrink = "Prepared", 2000, 4*time.Second, 0 })
+	checkFindings(t, "search", r)
+	var problems []string
+	for _, p := range r.Problems {
+		problems = append(problems, p.Waiver.Kind+": "+p.Detail)
+	}
+	check.Equal(t, "problems", problems, []string{"part: TestPrepared/short: unprepared"})
+}
+
+// tableOfMeters has rows that each start a goroutine, which only their own subtest ends.
+const tableOfMeters = `package meter
+
+import (
+	"sync"
+	"sync/atomic"
+	"testing"
+)
+
+func start() chan bool {
+	quit := make(chan bool)
+	go func() { <-quit }()
+	return quit
+}
+
+func TestMeter(t *testing.T) {
+	ran := 0
+	for i, quit := range []chan bool{start(), start()} {
+		t.Run([]string{"one", "two"}[i], func(t *testing.T) {
+			defer close(quit)
+			ran++
+			var n atomic.Int32
+			var wg sync.WaitGroup
+			for range i + 1 {
+				wg.Go(func() { n.Store(n.Load() + 1) })
+			}
+			wg.Wait()
+			if int(n.Load()) != i+1 {
+				t.Error("lost")
+			}
+		})
+	}
+	// the end
+}
+`
+
+func TestSubtestsThatAreLeftOutCauseNoFinding(t *testing.T) {
+	longtest.BeforeMerge(t, "it searches several versions of a module")
+	endtoend.Test(t)
+	fakebin.EnterModule(t, "meter", map[string]string{"meter_test.go": tableOfMeters})
+	const cause = `: failure in meter.TestMeter: t.Error("lost"): lost`
+	search := func(step, want string) []*investigate.Failure {
+		t.Helper()
+		r, found := runSearch(t, nil)
+		checkFindings(t, step, r, want+cause)
+		return found
+	}
+	check.Equal(t, "saved subtest", search("the bug", "new!")[0].Test.Sub, "^two$")
+	editFile(t, "meter_test.go", "n.Store(n.Load() + 1)", "n.Add(n.Load()*0 + 1)")
+	search("the other row leaks", "fixed")
+	editFile(t, "meter_test.go", "// the end", `if ran != 2 { t.Error("rows") }`)
+	search("the test counts its rows", "stale")
+	// Only without the first row can the second lose an update of another counter.
+	editFile(t, "meter_test.go", `if ran != 2 { t.Error("rows") }`, "", "ran := 0", "ran, m := 0, new(atomic.Int32)",
+		"n.Add(n.Load()*0 + 1)", `n.Add(n.Load()*0 + 1); if m.Load() == 0 && m.Add(1) > 1 { t.Error("twice") }`)
+	search("the first row prepares the second", "stale")
 }

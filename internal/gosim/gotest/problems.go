@@ -63,6 +63,10 @@ var (
 		"Give more time with --for."}
 	lacksCPUs = obstacle{"cpu", "they have not run with every value of -cpu",
 		"Run gyre test once for each value, shorten their waits" + orWaive}
+	failsOnlyInPart = obstacle{"part", "a subtest or spec fails by itself, and Gyre has not seen that in the whole test",
+		"Select it with -run or -ginkgo.focus, search longer with --for" + orWaive}
+	unexamined = obstacle{"unexamined", "some runs fail an accepted check, and another bug may cause that",
+		"Run them with that --seed, fix the accepted bug" + orWaive}
 	testIsGone = obstacle{"missing", "they have saved schedules, but no longer exist",
 		"Rename their directories in testdata/gyre, delete those" + orWaive}
 )
@@ -98,6 +102,15 @@ func (s *subject) addProblem(t runner.Test, o obstacle, detail string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.problems = append(s.problems, s.problem(t, o, detail))
+}
+
+// addProblemOnce is addProblem for an obstacle that a test may meet several times.
+func (s *subject) addProblemOnce(t runner.Test, o obstacle, detail string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if problem := s.problem(t, o, detail); !slices.Contains(s.problems, problem) {
+		s.problems = append(s.problems, problem)
+	}
 }
 
 // Unfinished returns the packages that do not build, and the tests that have no verdict.

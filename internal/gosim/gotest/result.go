@@ -145,10 +145,6 @@ func (s *subject) detailsOf(
 		if strings.Contains(f.Scope.Test, "/") && !slices.Contains(subtests, f.Scope.Test) {
 			subtests = append(subtests, source.Printable(f.Scope.Test))
 		}
-		note, ok := s.of(f.Case.test.Package).unresolved.Load(f.Case.test.Focus)
-		if ok && found.State == finding.Known && !slices.Contains(d.Notes, note.(string)) {
-			d.Notes = append(slices.Clip(d.Notes), note.(string))
-		}
 		if example.Case.failure == nil && f.Case.failure != nil {
 			example = f
 		}

@@ -173,6 +173,7 @@ func (s *subject) Replay(ctx context.Context, c *testCase) runResult {
 	if replayed.Verdict == schedule.Passes || replayed.Verdict == schedule.NotFollowed {
 		replayed = s.replayAsSaved(ctx, w, c, replayed)
 	}
+	s.vetReplayOfPart(w, t, &replayed)
 	otherBug := s.vetReplay(w, c, &replayed)
 	return runResult{Merge: func(r *runResult) error {
 		passed := passedReplay{replayed.Verdict, replayed.Detail}

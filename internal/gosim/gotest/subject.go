@@ -119,7 +119,7 @@ func (s *subject) roundOf(r search.Round) round {
 		}
 		return runResult{Merge: func(result *runResult) error {
 			for _, f := range step.Merge() {
-				result.Failures = append(result.Failures, s.failuresOf(f.State, f.Test, f.Run)...)
+				result.Failures = append(result.Failures, s.failuresOfSearch(f)...)
 			}
 			s.reportProgress()
 			return nil

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"gyre/internal/gosim/gotest/diagnose"
+	"gyre/internal/gosim/gotest/runner"
 	"gyre/internal/gosim/gotest/source"
 	"gyre/internal/gosim/overlay"
 )
@@ -36,6 +37,45 @@ func (f *Failure) recordWaits(steps []overlay.Step) {
 			f.waits = atFailure
 		}
 	}
+}
+
+// late stands for all places of a run in which the clock has advanced while a goroutine was delayed.
+const late = "late"
+
+// BlockedPlaces repeats a failed run of t, and returns its outcome and the sorted, distinct places at which its
+// goroutines are stuck. There are none unless it hangs, leaks, or fails after it has waited. The places can be compared
+// within one build.
+func BlockedPlaces(w *runner.Worker, t runner.Test, config overlay.RunConfig) (o diagnose.Outcome, places []string) {
+	config.Trace = true
+	f := &Failure{Test: t, Outcome: w.Run(t, config)}
+	switch {
+	case !f.Failed:
+	case f.hasTracebacksOfHang():
+		for _, l := range diagnose.ParseLeaks(&t.Package.Tree, f.Ending) {
+			places = append(places, fmt.Sprint(l.At, l.Caller, l.Reason))
+		}
+	default:
+		places = f.placesBeforeFailure(w.Board.Trace())
+	}
+	slices.Sort(places)
+	return f.Outcome, slices.Compact(places)
+}
+
+// placesBeforeFailure returns where the goroutines were blocked when the clock last advanced before the failure.
+func (f *Failure) placesBeforeFailure(steps []overlay.Step) (places []string) {
+	failure := f.StepOfFailure(steps)
+	advance, timeout := diagnose.LastTimers(&f.Package.Tree, steps[:failure])
+	atFailure := diagnose.Waits(steps[:failure])
+	for id, w := range diagnose.Waits(steps[:advance]) {
+		if w.Reason == diagnose.WaitDelay && timeout != nil {
+			return []string{late}
+		}
+		if (timeout != nil || atFailure[id].Since == w.Since) && w.Reason != diagnose.WaitDelay && f.isWorthListing(w) {
+			own := f.Package.OwnPositions(w.At)
+			places = append(places, fmt.Sprint(own[:min(len(own), 2)], w.Reason))
+		}
+	}
+	return places
 }
 
 // isWorthListing reports whether a goroutine is blocked in the module under test, and not just until a subtest ends.

@@ -25,6 +25,7 @@ type Filter struct {
 	windows  []span           // likewise, for all calls between the first line and the last
 	known    []Locus          // where failures of the bugs are decided
 	loci     map[string]Locus // by the stops of the shrunk schedule
+	examples []*Failure       // of the bugs
 }
 
 // An Attribution says whether a failed run passes a Filter.
@@ -40,10 +41,17 @@ const (
 // Add adds a bug in some functions. f, which may be nil, is a shrunk failure of it that is decided at l.
 func (x *Filter) Add(functions []string, f *Failure, l Locus) {
 	x.Functions, x.known = append(x.Functions, functions...), append(x.known, l)
-	if f != nil && len(f.Switches) <= FewSwitches {
+	if f == nil {
+		return
+	}
+	x.examples = append(x.examples, f)
+	if len(f.Switches) <= FewSwitches {
 		x.learn(f, l)
 	}
 }
+
+// Examples returns the failures that Add has been given.
+func (x *Filter) Examples() []*Failure { return x.examples }
 
 // Share adds what another filter for the same functions has learned. That may be nil.
 func (x *Filter) Share(other *Filter) {
@@ -63,7 +71,9 @@ func (x *Filter) learn(f *Failure, l Locus) (isNew bool) {
 		x.triggers = map[string]bool{}
 	}
 	for _, stop := range f.Stops {
-		if len(f.productFrames(stop)) > 0 && !x.isTrigger(f, stop) {
+		// An interruption of the test itself may be needed by any bug, unless the race is in that very function.
+		isOfBug := len(f.productFrames(stop)) > 0 || Overlap(x.Functions, functionsOf(f.linesOf(stop.Stopped.Frames)))
+		if isOfBug && !x.isTrigger(f, stop) {
 			x.triggers[f.stackAt(stop)], isNew = true, true
 		}
 	}
@@ -73,7 +83,11 @@ func (x *Filter) learn(f *Failure, l Locus) (isNew bool) {
 
 // stackAt identifies the operation at which a switch has stopped a goroutine, whichever line of a test has led there.
 func (f *Failure) stackAt(stop overlay.Stop) string {
-	return fmt.Sprint(f.Package.SiteOf(stop.Stopped.Frames, false).Op, f.productFrames(stop))
+	frames := f.productFrames(stop)
+	if len(frames) == 0 {
+		frames = stop.Stopped.Frames
+	}
+	return fmt.Sprint(f.Package.SiteOf(stop.Stopped.Frames, false).Op, frames)
 }
 
 func (x *Filter) isTrigger(f *Failure, stop overlay.Stop) bool {
@@ -111,16 +125,28 @@ func Replay(w *runner.Worker, t runner.Test, r *runner.FailedRun) *Failure {
 // Apply finds out whether the replay f fails for a reason that passes the filter. If so, it also returns the shrunk
 // failure, and where that is decided.
 func (x *Filter) Apply(w *runner.Worker, f *Failure, outOfTime func() bool) (Attribution, *Failure, Locus) {
-	s := shrinker{w, outOfTime}
+	return x.apply(shrinker{w, outOfTime}, f, false)
+}
+
+// ApplyToUnlike is Apply for a run that ends unlike those of the bugs. It is located even if it passes without their
+// triggers, since removing a switch also moves the goroutines away from any other bug.
+func (x *Filter) ApplyToUnlike(w *runner.Worker, f *Failure, outOfTime func() bool) (Attribution, *Failure, Locus) {
+	return x.apply(shrinker{w, outOfTime}, f, true)
+}
+
+func (x *Filter) apply(s shrinker, f *Failure, mustLocate bool) (Attribution, *Failure, Locus) {
+	w, outOfTime := s.w, s.outOfTime
 	for f = new(*f); !outOfTime(); {
 		// Without a switch the goroutines meet elsewhere, so that another switch can become a trigger.
 		if rest := x.withoutTriggers(f); len(rest) < len(f.Switches) {
 			if s.trySwitches(f, rest) {
 				continue
 			}
-			return unlessCut(FilteredOut, w), nil, Locus{}
+			if !mustLocate {
+				return unlessCut(FilteredOut, w), nil, Locus{}
+			}
 		}
-		x.Located++
+		x.Located, mustLocate = x.Located+1, false
 		short := s.shrinkWithoutDelays(f)
 		if short == nil {
 			return unlessCut(FilteredOut, w), nil, Locus{}
@@ -139,6 +165,12 @@ func (x *Filter) Apply(w *runner.Worker, f *Failure, outOfTime func() bool) (Att
 		}
 	}
 	return Unresolved, nil, Locus{}
+}
+
+// NeedsDelays reports whether the replay f has delays, and no longer fails without them. That takes at most one run.
+func (f *Failure) NeedsDelays(w *runner.Worker) bool {
+	rest := slices.DeleteFunc(slices.Clone(f.Switches), overlay.Switch.IsDelay)
+	return len(rest) < len(f.Switches) && !(shrinker{w: w}).trySwitches(new(*f), rest) && !w.OutOfTime()
 }
 
 func unlessCut(a Attribution, w *runner.Worker) Attribution {

@@ -20,11 +20,14 @@ func ShrinkPart(w *runner.Worker, t runner.Test, r *runner.FailedRun, outOfTime 
 		return Shrink(w, t, r, outOfTime)
 	}
 	s := shrinker{w, outOfTime}
+	failsAlike := func(o *diagnose.Outcome) bool { return o.Symptom == r.Outcome.Symptom }
 	var parts []runner.Test
 	for _, part := range s.failedParts(t, r) {
 		// The user may have selected still less than a subtest, or only some of its subtests.
 		if alone := t.Only(part); t.Selects(alone, nil) {
-			parts = append(parts, alone)
+			if alone, ok := triage.StandsAlone(w, t, alone, failsAlike); ok {
+				parts = append(parts, alone)
+			}
 		}
 	}
 	for _, part := range parts {
@@ -37,17 +40,38 @@ func ShrinkPart(w *runner.Worker, t runner.Test, r *runner.FailedRun, outOfTime 
 	if len(parts) == 0 || len(whole.Switches) == 0 || outOfTime() {
 		return whole
 	}
-	saved, err := schedule.Parse(schedule.Format(w, WithMargin(w, t, whole).Reproducer()))
-	if err != nil {
-		return whole
-	}
-	saved.Sub, saved.Specs = "", nil
-	failsAlike := func(o *diagnose.Outcome) bool { return o.Symptom == whole.Symptom }
-	found := schedule.ReplaySaved(w, parts[0], saved, failsAlike).Failure
+	found := followIn(w, parts[0], whole)
 	if found == nil || !isSameBug(w, parts[0], r, found) {
 		return whole
 	}
 	return Shrink(w, parts[0], found, outOfTime)
+}
+
+// followIn follows the short schedule of f in t, which has more or fewer parts, and tries the schedules near it. It
+// returns a run that fails as f does, or nil.
+func followIn(w *runner.Worker, t runner.Test, f *Failure) *runner.FailedRun {
+	saved, err := schedule.Parse(schedule.Format(w, WithMargin(w, f.Test, f).Reproducer()))
+	if err != nil {
+		return nil
+	}
+	saved.Sub, saved.Specs = "", nil
+	return schedule.ReplaySaved(w, t, saved, func(o *diagnose.Outcome) bool { return o.Symptom == f.Symptom }).Failure
+}
+
+// OccursInWhole reports whether it has found the failure of r, a run of part, in the test from which Gyre has selected
+// that part. Both tests have its symptom as their Focus.
+func OccursInWhole(w *runner.Worker, whole, part runner.Test, r *runner.FailedRun, outOfTime func() bool) bool {
+	s, q := shrinker{w, outOfTime}, manySeedsAfter(whole, r, 4*maxPartSteps)
+	if s.runFor(q, r.Schedule) != nil {
+		return true
+	}
+	if r.Outcome.Stopped() { // Each further run could take as long as the timeout.
+		return false
+	}
+	if short := Shrink(w, part, r, outOfTime); followIn(w, whole, short) != nil {
+		return true
+	}
+	return s.findAgain(q) != nil
 }
 
 // failedParts returns the parts of t that may suffice for the failure r, the smallest first.
@@ -94,20 +118,25 @@ const maxPartSteps = 8_000_000
 
 // findInPart looks for a run of part that fails as r, a run of the whole test, does. It returns nil if it finds none.
 func (s shrinker) findInPart(part runner.Test, r *runner.FailedRun) *runner.FailedRun {
-	const maxSeeds, seedsPerProcess = 1000, 20
 	switch o := s.w.Run(part, r.Schedule); {
 	case o.Symptom == r.Outcome.Symptom:
 		return &runner.FailedRun{Schedule: r.Schedule, Outcome: o}
 	case o.RanNothing(), r.ByDefault: // A subtest whose name is random cannot be selected.
 		return nil
 	}
-	q := seedsAfter(part, r, maxSeeds)
-	q.steps = maxPartSteps
+	return s.findAgain(manySeedsAfter(part, r, maxPartSteps))
+}
+
+// manySeedsAfter is seedsAfter with as many seeds as the steps allow.
+func manySeedsAfter(t runner.Test, r *runner.FailedRun, steps uint64) seedSearch {
+	const maxSeeds, seedsPerProcess = 1000, 20
+	q := seedsAfter(t, r, maxSeeds)
+	q.steps = steps
 	// The first seeds have a process each, because a failure may need one in which nothing has run before.
-	if part.IsRepeatable() {
+	if t.IsRepeatable() {
 		q.batch, q.alone = seedsPerProcess, seedsPerProcess
 	}
-	return s.findAgain(q)
+	return q
 }
 
 // isSameBug reports whether found, a run of part, fails for the reason for which the whole test does in r. A part that

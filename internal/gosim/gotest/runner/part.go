@@ -63,6 +63,12 @@ func (t Test) Only(parts ...Part) Test {
 	return t
 }
 
+// RunsSameParts reports whether t and other select the same subtests and specs.
+func (t Test) RunsSameParts(other Test) bool {
+	isSame := func(a, b Part) bool { return a.Subtest == b.Subtest && slices.Equal(a.Specs, b.Specs) }
+	return t.Sub == other.Sub && slices.Equal(t.Specs, other.Specs) && slices.EqualFunc(t.Apart, other.Apart, isSame)
+}
+
 // RealTimeParts returns the test that runs the parts in t.Apart, in real time.
 func (t Test) RealTimeParts() Test {
 	parts := t.Only(t.Apart...)

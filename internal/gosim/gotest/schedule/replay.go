@@ -137,23 +137,41 @@ func ReplaySaved(w *runner.Worker, t runner.Test, s Saved, sameCause func(*diagn
 		// clock of a bubble.
 		result.Verdict, result.Detail = NotFollowed, "the test has begun or ceased to use testing/synctest"
 	default:
-		f := newFollower(w, t, s)
-		// A subtest or spec may have been renamed, and a run of nothing must not pass for a fix.
-		isGone := (s.Sub != "" || len(s.Specs) > 0) && f.run(s.Schedule).outcome.RanNothing()
-		if isGone {
-			whole.WholeProcess = t.WholeProcess
-			f = newFollower(w, whole, s)
-		}
+		whole.WholeProcess = t.WholeProcess
+		f, whyWhole := followerOfPart(w, whole, t, s, sameCause)
 		result = f.replay(s, sameCause)
-		if isGone {
+		if whyWhole != "" {
 			result.Outdated = result.Failure != nil
 			if result.Verdict == Passes {
-				result.Verdict, result.Detail = NotFollowed, "its subtest or spec no longer runs"
+				result.Verdict, result.Detail = NotFollowed, whyWhole
 			}
 		}
 		result.Others = f.otherFailures(result.Failure)
 	}
 	return result
+}
+
+// followerOfPart returns a follower for part, which s selects from whole. If the runs of part would say nothing about
+// the test as it is written, it returns one for whole, and the reason.
+func followerOfPart(
+	w *runner.Worker, whole, part runner.Test, s Saved, sameCause func(*diagnose.Outcome) bool,
+) (_ *follower, whyWhole string) {
+	f := newFollower(w, part, s)
+	if s.Sub == "" && len(s.Specs) == 0 && part.RunsSameParts(whole) {
+		return f, ""
+	}
+	first := f.run(s.Schedule).outcome
+	if first.RanNothing() { // A subtest or spec may have been renamed, and a run of nothing must not pass for a fix.
+		return newFollower(w, whole, s), "its subtest or spec no longer runs"
+	}
+	if !first.Failed || part.RunsSameParts(whole) {
+		return f, ""
+	}
+	part, ok := triage.StandsAlone(w, whole, part, sameCause)
+	if !ok {
+		return newFollower(w, whole, s), "its subtest or spec no longer passes without the others"
+	}
+	return newFollower(w, part, s), ""
 }
 
 // selectParts returns t, limited to the subtests or specs that the schedule was saved for.

@@ -56,6 +56,13 @@ func (t *State) hasSeen(schedule overlay.RunConfig, o *diagnose.Outcome) bool {
 	})
 }
 
+// HasShown reports whether a seed or a hint of the test, and not just of a part, has had the symptom with that name.
+func (t *State) HasShown(symptom string) bool {
+	_, plainly := t.sightings.Load(sighting{symptom, false})
+	_, withDelays := t.sightings.Load(sighting{symptom, true})
+	return plainly || withDelays
+}
+
 // wasCutWhileFailing reports whether a limit has ended a run in which something new had already gone wrong.
 func (t *State) wasCutWhileFailing(schedule overlay.RunConfig, o *diagnose.Outcome) bool {
 	return !t.hasSeen(schedule, &diagnose.Outcome{Symptoms: o.Unconfirmed})

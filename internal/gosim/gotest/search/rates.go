@@ -53,13 +53,14 @@ func (f *failedSeeds) set(seed uint64, failed failedSeed) {
 func (s *Search) recordFailedSeeds(t *State, r *jobResult) {
 	first, _ := s.seedsOf(t)
 	for seed, failed := range r.failedSeeds {
-		if seed-first < maxSampledSeeds {
-			t.failedSeeds.set(seed, failed)
+		if seed-first >= maxSampledSeeds {
+			failed.switches = nil
 		}
+		t.failedSeeds.set(seed, failed)
 	}
 }
 
-// SampledSeeds returns the seeds of t whose failures are recorded. No job may be running.
+// SampledSeeds returns the seeds of t that rates are measured on. No job may be running.
 func (s *Search) SampledSeeds(t *State) (first, count uint64) {
 	first, _ = s.seedsOf(t)
 	return first, min(t.SeedsRun(), maxSampledSeeds)
@@ -79,7 +80,7 @@ func (s *Search) RateOf(t *State, symptom string, counts func(seed uint64) bool)
 	return c
 }
 
-// SeedsThatShow returns a run for each of the SampledSeeds that has shown a symptom, in the order of the seeds. Its
+// SeedsThatShow returns a run for each seed that has shown a symptom, sampled or not, in the order of the seeds. Its
 // outcome has only the switches, if those have been kept.
 func (t *State) SeedsThatShow(symptom string) (runs []*runner.FailedRun) {
 	for _, seed := range slices.Sorted(maps.Keys(t.failedSeeds)) {

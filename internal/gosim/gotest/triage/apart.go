@@ -30,6 +30,11 @@ func (w *Triager) setApart(t runner.Test, o *diagnose.Outcome) *Result {
 	waits := time.Since(start)
 	t.Apart, t.RealTimeReason = slices.Concat(t.Apart, parts), cmp.Or(t.RealTimeReason, SimulationProblem(o, t))
 	r := w.runUnseeded(t, true)
+	// The parts that are left out may be the ones that end a goroutine, so even a strict check must tolerate its leak.
+	if f := r.Failure; f != nil && t.FailOnLeak && f.Outcome.OnlyLeaked() && !o.Shows(f.Outcome.Symptom) &&
+		!SomeSeedAvoids(w.Worker, r.Test, f.Outcome.Symptoms) {
+		r = w.runUnseeded(tolerating(r.Test, &f.Outcome), true)
+	}
 	if r.Test.RealTime && len(o.FailuresBeforeStop()) > 0 { // Those have now been traced to the simulation.
 		return r
 	}

@@ -130,3 +130,19 @@ func TestLong(t *testing.T) {
 		})
 	})
 }
+
+// The short subtest has a race only if the long one has not run before it.
+func TestPrepared(t *testing.T) {
+	isPrepared := false
+	t.Run("long", func(t *testing.T) {
+		for range 500 {
+			chat(t)
+		}
+		isPrepared = true
+	})
+	t.Run("short", func(t *testing.T) {
+		if countTwice() != 2 && !isPrepared {
+			t.Error("unprepared")
+		}
+	})
+}
