@@ -92,6 +92,14 @@ func (r *Result) FindGuiltyHunks(ctx context.Context, o guilty.Options) {
 	}
 	guilty.Find(ctx, all, o)
 	sameAs := explanation.Repeats(byFinding)
+	for _, rise := range r.Regressions { // One that has a regression test already is told by the failure of that.
+		id := r.Lookup(rise.Cause()).ID
+		i := slices.IndexFunc(r.Tests, func(test *replay.File) bool { return test.File == rise.File })
+		if i >= 0 && byFinding[id] == nil && byFinding[r.Tests[i].Finding.ID] != nil {
+			test := r.Tests[i].Finding.ID
+			sameAs[id] = cmp.Or(sameAs[test], test)
+		}
+	}
 	for i := range r.Verdict.Findings {
 		state := &r.Verdict.Findings[i]
 		var results []finding.NamedBlame
