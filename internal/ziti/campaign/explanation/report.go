@@ -213,7 +213,8 @@ func (r *report) addScenario(f *Failure) {
 		}
 		return
 	}
-	r.add(len(steps), enoughRows, func(n int) (lines []string) {
+	const enoughSteps = 10 // The events mean little without the steps that have caused them.
+	r.add(len(steps), enoughSteps, func(n int) (lines []string) {
 		if n == len(steps)-1 { // The count would take as much room as the line.
 			n++
 		}
