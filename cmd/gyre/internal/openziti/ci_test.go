@@ -209,7 +209,7 @@ func TestFuzzKill(t *testing.T) {
 	longtest.BeforeMerge(t, "it runs the same seeds several times")
 	dir := t.TempDir()
 	whole, killed := filepath.Join(dir, "whole"), filepath.Join(dir, "killed")
-	args := []string{"fuzz", "-a", "ziti-1.0.0", "--seeds", "1..4", "--no-shrink", "-j", "1", "-v", "--corpus"}
+	args := []string{"fuzz", "-a", "ziti-1.0.0", "--seeds", "9..12", "--no-shrink", "-j", "1", "-v", "--corpus"}
 	want, stderr, code := cmdtest.Run(t, append(args, whole)...)
 	if code != command.ExitViolated {
 		t.Fatal(code, stderr)

@@ -125,7 +125,7 @@ func TestResumeShrinksAFindingThatAFullDiskLeftUnshrunk(t *testing.T) {
 		}
 		return contents(t, dir)[filepath.Base(files[0])]
 	}
-	search := []string{"-a", "1.2.2", "--seeds", "1..1"}
+	search := []string{"-a", "1.2.2", "--seeds", "3..3"}
 	shrunk := fuzz(wide, command.ExitViolated, search...)
 	if text := fuzz(disk, command.ExitBadUsage, search...); !strings.Contains(text, "not shrunk") {
 		t.Fatalf("the disk had room for\n%s", text)

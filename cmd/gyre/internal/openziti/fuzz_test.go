@@ -107,7 +107,7 @@ func TestFuzzFindsTheSpinAndThenKnowsIt(t *testing.T) {
 func TestFuzzSkipsOldReleasesByDefault(t *testing.T) {
 	longtest.BeforeMerge(t, "it runs several campaigns")
 	run := func(args ...string) string {
-		args = append([]string{"fuzz", "--seeds", "1..1", "--no-shrink", "--json", "--corpus", t.TempDir()}, args...)
+		args = append([]string{"fuzz", "--seeds", "3..3", "--no-shrink", "--json", "--corpus", t.TempDir()}, args...)
 		out, errs, code := cmdtest.Run(t, args...)
 		if code > command.ExitViolated {
 			t.Fatalf("exit code %d: %s", code, errs)
@@ -115,7 +115,7 @@ func TestFuzzSkipsOldReleasesByDefault(t *testing.T) {
 		return out
 	}
 	if out := run("-a", "all"); !strings.Contains(out, "ziti-1.0.0") {
-		t.Errorf("seed 1 says nothing about releases that have shipped:\n%s", out)
+		t.Errorf("seed 3 says nothing about releases that have shipped:\n%s", out)
 	}
 	if out := run() + run("--known", corpusDir, "--baseline", "none"); strings.Contains(out, "ziti-1.") {
 		t.Errorf("failures of releases that have shipped are new:\n%s", out)

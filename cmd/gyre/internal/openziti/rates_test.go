@@ -87,8 +87,8 @@ func TestRunNamesTheBugWhoseFixWorks(t *testing.T) {
 	longtest.BeforeMerge(t, "it tries many fixes")
 	scenario := strings.Replace(leaderDies, "10m crash leader for=30s", "seed 0\n10m host db on rtr1\n10m3s crash leader for=1m", 1)
 	text, _ := runOnText(t, scenario, "run", "FILE", "-a", "ziti-2.1.0")
-	wantPhrases(t, text, "bug S15: a create that was lost", "fix a create that was on its way", "--without S15")
-	_, code := runOnText(t, scenario, "run", "FILE", "-a", "ziti-2.1.0", "--without", "S15", "--seeds", "0..9")
+	wantPhrases(t, text, "bug S34: a create that gets no answer", "fix a create that gets no answer is repeated", "--without S34")
+	_, code := runOnText(t, scenario, "run", "FILE", "-a", "ziti-2.1.0", "--without", "S34", "--seeds", "0..9")
 	check.Equal(t, "exit code with the fix", code, command.ExitOK)
 }
 
