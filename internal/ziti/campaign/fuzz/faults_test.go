@@ -100,7 +100,7 @@ func TestKilledAmongFindingsOfOneSeed(t *testing.T) {
 	longtest.BeforeMerge(t, "it resumes a campaign once for each of its findings")
 	c := config(t, "ziti-1.0.0", 2)
 	c.Algorithms = append(c.Algorithms, config(t, "ziti-1.1.8", 1).Algorithms...) // Each run has one finding.
-	c.Corpus = t.TempDir()
+	c.First, c.Corpus = 4, t.TempDir()
 	whole := run(t, c)
 	if len(whole.Findings) <= int(whole.Seeds) {
 		t.Fatalf("%d findings, want a seed with several", len(whole.Findings))
