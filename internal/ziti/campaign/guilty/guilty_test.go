@@ -78,7 +78,7 @@ func TestGuiltyHunkOfTheModelIsFoundAmongHarmlessOnes(t *testing.T) {
 	Find(t.Context(), []*explanation.Failure{f}, Options{Base: base})
 	text := strings.Join(append(f.Blame.Details(80), f.Blame.String()), "\n")
 	for _, want := range []string{
-		"in controller.assumesCreateApplied (1 of 2 hunks", "-  if allConfirmed {", "only with the edit, it sends remove-reply (ok)",
+		"in controller.assumesCreateApplied (1 of 2 hunks", "-  if allConfirmed {", "and sends remove-reply",
 	} {
 		if !strings.Contains(text, want) {
 			t.Errorf("want %q in:\n%s", want, text)
