@@ -95,6 +95,7 @@ func TestEditIsComparedWithHEAD(t *testing.T) {
 	longtest.AtNight(t, "it builds the model of another revision")
 	enterCopy(t, `inHEAD model/controller/fixes.go sed 's/!c.applies(fix)/fix == 0/'`)
 	t.Setenv("GYRE_BASE", "")
+	t.Setenv("GYRE_BLAME_TIME", "")
 	const scenario = "S33-allowed-too-late"
 	expectOutput(t, []string{"compare", scenario}, command.ExitViolated, "broken reachable 0 64",
 		"1 scenario got worse", "the fix of S33 removes that", "It is caused by model/controller/fixes.go:",
