@@ -68,7 +68,8 @@ func lookUpVersion(name string) (model.Algorithm, error) {
 		return a, fmt.Errorf("%q names several versions: give each a subtest, which then has its own findings", name)
 	}
 	names := strings.Fields(strings.ReplaceAll(" "+facts.Tags("ziti"), " v", " "))
-	for _, a := range append(model.Algorithms(), model.NextAlgorithm(), model.GossipAlgorithm(), model.IdealAlgorithm()) {
+	others := []model.Algorithm{model.Fixed(), model.NextAlgorithm(), model.GossipAlgorithm(), model.IdealAlgorithm()}
+	for _, a := range append(model.Algorithms(), others...) {
 		names = append(names, a.Name)
 	}
 	return a, fmt.Errorf("unknown version %q%s", name, cli.Near(name, names, "see gyre list versions"))

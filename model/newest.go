@@ -20,6 +20,38 @@ func Newest() Algorithm {
 	return all[len(all)-1]
 }
 
+// fixedName is the name of the algorithm that Fixed returns.
+const fixedName = "ziti-fixed"
+
+// Fixed returns ziti-fixed: the newest release with Gyre's fixes for all of its documented bugs. Like the reference, it
+// has to keep every property.
+func Fixed() Algorithm {
+	a := Newest()
+	a.Source = "ours: " + a.Name + " with the fixes in docs/openziti/open-bugs.md"
+	a.Name, a.switches, a.Belief = fixedName, allSuspectFixes, "nothing that is known to be wrong"
+	a.Known = "The newest release with Gyre's fixes for all of its documented bugs. It keeps every property."
+	return a
+}
+
+var allSuspectFixes = func() (all Switches) { //tidy:ok constant set
+	for _, row := range SwitchTable(SuspectFix) {
+		all = all.With(row.Switch)
+	}
+	return all
+}()
+
+// spell returns the name of the variant of base in which the given switches are on.
+func spell(base string, on Switches) string {
+	for _, s := range on.List() {
+		if _, isBug := s.(Bug); isBug {
+			base += "+" + s.String()
+		} else {
+			base += "-" + s.String()
+		}
+	}
+	return base
+}
+
 // HasFixSwitches reports whether the fixes of the documented bugs can be switched on in r, so that an experiment can
 // attribute a violation to one of those bugs.
 func (r Release) HasFixSwitches() bool { return slices.Contains(currentReleases(), r) }

@@ -120,7 +120,7 @@ func Algorithms() []Algorithm {
 // fixes a suspected weakness. Only the canonical spelling and order are accepted.
 func LookupAlgorithm(name string) (Algorithm, bool) {
 	base, found := Algorithm{}, false
-	for _, a := range append(Algorithms(), NextAlgorithm(), GossipAlgorithm(), IdealAlgorithm()) {
+	for _, a := range append(Algorithms(), NextAlgorithm(), GossipAlgorithm(), IdealAlgorithm(), Fixed()) {
 		rest, ok := strings.CutPrefix(name, a.Name)
 		// Take the longest name that fits, so that ziti-1.4.0-pre is not read as a variant of ziti-1.4.0.
 		fits := ok && (rest == "" || rest[0] == '+' || rest[0] == '-')
@@ -137,17 +137,16 @@ func LookupAlgorithm(name string) (Algorithm, bool) {
 	if err != nil {
 		return base, false
 	}
-	variant, err := base.WithSwitches(on)
-	// WithSwitches builds the canonical name, so this rejects any other spelling or order.
-	return variant, err == nil && variant.Name == name
+	variant, err := base.Variant(on)
+	return variant, err == nil && spell(base.Name, on) == name
 }
 
 // Switches returns the switches that are on in the algorithm.
 func (a Algorithm) Switches() Switches { return a.switches }
 
 // WithSwitches returns the variant of the algorithm's release in which exactly the given switches are on. They are
-// appended to its name: +NAME for a bug or a fix of OpenZiti's, and -NAME for a missing cure or a fixed suspect. It
-// fails if the release does not have one of them.
+// appended to its name: +NAME for a bug or a fix of OpenZiti's, and -NAME for a missing cure or a fixed suspect. With
+// the fixes of all suspects, the name begins with ziti-fixed. It fails if the release does not have one of them.
 func (a Algorithm) WithSwitches(on Switches) (Algorithm, error) {
 	for _, s := range on.Minus(a.Switches()).List() {
 		if err := a.checkSwitch(rowOf(s)); err != nil {
@@ -155,13 +154,10 @@ func (a Algorithm) WithSwitches(on Switches) (Algorithm, error) {
 		}
 	}
 	a.switches = on
-	a.Name = cmp.Or(algorithmOf(a.Release).Name, a.Name)
-	for _, s := range on.List() {
-		if _, isBug := s.(Bug); isBug {
-			a.Name += "+" + s.String()
-		} else {
-			a.Name += "-" + s.String()
-		}
+	if a.Release == Newest().Release && allSuspectFixes.Minus(on).Empty() {
+		a.Name = spell(fixedName, on.Minus(allSuspectFixes))
+	} else {
+		a.Name = spell(cmp.Or(algorithmOf(a.Release).Name, a.Name), on)
 	}
 	return a, nil
 }

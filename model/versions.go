@@ -339,8 +339,7 @@ func (a Algorithm) FullName() string {
 	}
 	named, _ := LookupAlgorithm(a.Name)
 	released, _, _ := ForVersion(a.Version)
-	added, _ := named.WithSwitches(named.Switches().Minus(released.Switches())) // Turning switches off cannot fail.
-	return strings.TrimPrefix(a.Version, "v") + strings.TrimPrefix(added.Name, algorithmOf(added.Release).Name)
+	return spell(strings.TrimPrefix(a.Version, "v"), named.Switches().Minus(released.Switches()))
 }
 
 // ByFullName returns the model or the version of OpenZiti that has the given FullName.

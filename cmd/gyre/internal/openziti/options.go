@@ -171,7 +171,7 @@ func lookupAlgorithm(flag, name string) (model.Algorithm, error) {
 // listedAlgorithmNames returns the names that gyre list algorithms prints, except for the gossip design.
 func listedAlgorithmNames() []string {
 	var names []string
-	for _, i := range append(model.Algorithms(), model.NextAlgorithm()) {
+	for _, i := range append(model.Algorithms(), model.Fixed(), model.NextAlgorithm()) {
 		names = append(names, i.Name)
 	}
 	return names

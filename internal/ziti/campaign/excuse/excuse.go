@@ -319,16 +319,12 @@ func twinOf(p *plan.Plan) twin {
 	if t := (twin{"the reference", reference}); t.scenario(p).Plays(reference) == nil {
 		return t
 	}
-	return twin{model.Newest().Name + " with all fixes", withAllFixes(model.Newest())}
+	return twin{model.Fixed().Name, model.Fixed()}
 }
 
 func withAllFixes(a model.Algorithm) model.Algorithm {
-	for _, fix := range model.SuspectCures() {
-		if fixed, err := a.WithSwitches(a.Switches().With(fix.Suspect)); err == nil {
-			a = fixed
-		}
-	}
-	return a
+	fixed, _ := a.Variant(model.Fixed().Switches()) // The caller has checked that a is the newest release.
+	return fixed
 }
 
 // Correct returns the algorithm without known bugs that can run a scenario, and the scenario as that runs it.

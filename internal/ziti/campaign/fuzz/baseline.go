@@ -63,7 +63,7 @@ const recordRemedy = "Run gyre corpus baseline --missing, and review the differe
 // are the files of Config.Known.
 func (s *subject) openBaseline(known []corpus.File) error {
 	c, b := s.config, s.config.Baseline
-	a, ok := c.algorithm(model.Newest().Name)
+	a, ok := c.withExtras()
 	if !ok {
 		return nil
 	}
@@ -73,7 +73,7 @@ func (s *subject) openBaseline(known []corpus.File) error {
 	}
 	w.cured = sync.OnceValue(func() []string { return slices.DeleteFunc(drift.Cured(play.Run), w.recoversLater) })
 	s.watch, w.maker = w, regression.Maker{Meter: w.meter}
-	if b == nil { // Only fresh drills can fail.
+	if b == nil || a.Name == model.Fixed().Name { // Only fresh drills can fail.
 		w.Baseline, w.hasRead = &baseline.Baseline{}, true
 		return nil
 	}
@@ -134,7 +134,8 @@ func (c *Config) Uncompared() (names []string) {
 	newest := model.Newest()
 	_, hasNewest := c.algorithm(newest.Name)
 	for _, a := range c.Algorithms {
-		if c.Baseline != nil && a.Name != newest.Name && (a.Release == newest.Release || !hasNewest) {
+		hasNoRates := a.Name == model.Fixed().Name // It must not fail at all.
+		if c.Baseline != nil && a.Name != newest.Name && !hasNoRates && (a.Release == newest.Release || !hasNewest) {
 			names = append(names, a.Name)
 		}
 	}

@@ -30,9 +30,16 @@ const (
 
 // hasExtras reports whether the campaign runs them.
 func (c *Config) hasExtras() bool {
-	isNewest := func(a model.Algorithm) bool { return a.Name == model.Newest().Name }
-	return c.extras && c.hasBusySeeds() && slices.ContainsFunc(c.Algorithms, isNewest) && c.guardsNewest() &&
-		c.hasDefaultGenerator()
+	_, ok := c.withExtras()
+	return c.extras && c.hasBusySeeds() && ok && c.guardsNewest() && c.hasDefaultGenerator()
+}
+
+// withExtras returns the algorithm of the campaign that runs the extras: the newest release, or else ziti-fixed.
+func (c *Config) withExtras() (a model.Algorithm, ok bool) {
+	if a, ok := c.algorithm(model.Newest().Name); ok {
+		return a, true
+	}
+	return c.algorithm(model.Fixed().Name)
 }
 
 // pastCommonBugs is the newest release with the fixes of S03, S11 and S33. Those three cause most violations of
@@ -64,9 +71,10 @@ func (c *Config) runExtras(r *seedResult) error {
 	if c.hasHostsSeeds() {
 		drills = append(drills, drill.FreshPaired(new(r.seed.Stream("paired"))))
 	}
+	a, _ := c.withExtras()
 	for _, seed := range drills {
 		d := drill.FromSeed(seed)
-		failure, _, err := judge.Drill(d, model.Newest(), c.runPlan)
+		failure, _, err := judge.Drill(d, a, c.runPlan)
 		if err != nil {
 			return err
 		}
@@ -78,19 +86,23 @@ func (c *Config) runExtras(r *seedResult) error {
 	nextSeed := func() sim.Seed { return sim.Seed(rng.Next() >> 1) }
 	config := generate.Config{SDKs: true, OneRelease: true}
 	for range burstsPerSeed { // The fix of S03 would hide the bugs that follow an operator's delete, which bursts are for.
-		if err := c.runExtra(r, "burst", model.Newest(), generate.Burst(nextSeed(), config)); err != nil {
+		if err := c.runExtra(r, "burst", a, generate.Burst(nextSeed(), config)); err != nil {
 			return err
 		}
 	}
+	forDense := a
+	if a.Switches().Empty() {
+		forDense = pastCommonBugs()
+	}
 	for range densePerSeed {
-		if err := c.runExtra(r, "dense", pastCommonBugs(), generate.Dense(nextSeed(), config)); err != nil {
+		if err := c.runExtra(r, "dense", forDense, generate.Dense(nextSeed(), config)); err != nil {
 			return err
 		}
 	}
 	if !c.hasHostsSeeds() {
 		return nil
 	}
-	return c.runExtra(r, "hosts", model.Newest(), generate.Hosts(nextSeed(), config))
+	return c.runExtra(r, "hosts", a, generate.Hosts(nextSeed(), config))
 }
 
 func (c *Config) runExtra(r *seedResult, kind string, a model.Algorithm, p *plan.Plan) error {

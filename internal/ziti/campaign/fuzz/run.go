@@ -32,7 +32,7 @@ type subject struct {
 	feedback feedback
 	earlier  earlier // what a resumed campaign has done before
 
-	watch *watch // nil unless the campaign runs the newest release
+	watch *watch // nil unless the campaign runs the newest release or ziti-fixed
 
 	own     []corpus.File          // the files in Config.Corpus; a resumed campaign takes out those that it has saved
 	entries map[string]corpus.File // the recordings that are about violations, by path

@@ -123,7 +123,7 @@ func title(f scenarios.File) string {
 // Algorithms lists the releases of OpenZiti.
 func Algorithms() []Item {
 	var items []Item
-	for _, a := range append(model.Algorithms(), model.NextAlgorithm()) {
+	for _, a := range append(model.Algorithms(), model.Fixed(), model.NextAlgorithm()) {
 		items = append(items, Item{Name: a.Name, Text: a.Known})
 	}
 	a := model.GossipAlgorithm()
