@@ -63,7 +63,9 @@ runs:
         [ -d "$reports" ] || echo first=true >>"$GITHUB_OUTPUT"
         rm -rf "$reports" "$RUNNER_TEMP/gyre-began" "$RUNNER_TEMP/gyre-night"
         mkdir "$reports"
-        printf '%s\n' "reports=$reports" "key=gyre-$GITHUB_JOB-$RUNNER_OS-$RUNNER_ARCH-$(go env GOVERSION)" \
+        workflow=${GITHUB_WORKFLOW_REF%%@*}
+        key=gyre-${workflow##*/}-$GITHUB_JOB-$RUNNER_OS-$RUNNER_ARCH-$(go env GOVERSION)
+        printf '%s\n' "reports=$reports" "key=$key" \
           "caches<<END" "$(go env GOCACHE GOMODCACHE)" "$cache/gyre" END >>"$GITHUB_OUTPUT"
 
     - name: Restore the builds
@@ -71,7 +73,7 @@ runs:
       uses: actions/cache/restore@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
       with:
         path: ${{ steps.paths.outputs.caches }}
-        key: ${{ steps.paths.outputs.key }}-${{ github.run_id }}-${{ github.run_attempt }}-${{ inputs.name }}
+        key: ${{ steps.paths.outputs.key }} # No cache has it, so the newest of the next line is restored.
         restore-keys: ${{ steps.paths.outputs.key }}-
 
     - name: Install Gyre
@@ -228,10 +230,33 @@ runs:
         name: ${{ inputs.name }}
         path: ${{ steps.paths.outputs.reports }}
 
+    # A cache cannot be changed, and all caches of a repository share 10 GB. So the builds are saved once a week, and
+    # when Gyre or the dependencies have changed. GitHub deletes a cache that has not been used for a week.
+    - name: Name the builds
+      id: builds
+      if: ${{ !cancelled() && steps.install.outcome == 'success' }}
+      shell: bash
+      working-directory: ${{ inputs.directory }}
+      env:
+        KEY: ${{ steps.paths.outputs.key }}-${{ inputs.name }}
+      run: |
+        module=$(go env GOMOD)
+        sum=$({ gyre version; cat "${module%.mod}.sum" 2>/dev/null || true; } | cksum)
+        echo "key=$KEY-$(date -u +%G-%V)-${sum%% *}" >>"$GITHUB_OUTPUT"
+
+    - name: Look for these builds
+      id: saved
+      if: ${{ !cancelled() && steps.builds.outcome == 'success' }}
+      uses: actions/cache/restore@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
+      with:
+        path: ${{ steps.paths.outputs.caches }}
+        key: ${{ steps.builds.outputs.key }}
+        lookup-only: true
+
     # This is a step of its own, because actions/cache saves nothing after a job that has found a bug.
     - name: Save the builds
-      if: always() && steps.install.outcome == 'success'
+      if: ${{ !cancelled() && steps.builds.outcome == 'success' && steps.saved.outputs.cache-hit != 'true' }}
       uses: actions/cache/save@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
       with:
         path: ${{ steps.paths.outputs.caches }}
-        key: ${{ steps.paths.outputs.key }}-${{ github.run_id }}-${{ github.run_attempt }}-${{ inputs.name }}
+        key: ${{ steps.builds.outputs.key }}

@@ -25,7 +25,7 @@ jobs:
           path: |
             ~/.cache/go-build
             ~/.cache/gyre
-          key: gyre-${{ hashFiles('go.sum') }}-${{ github.sha }}
+          key: gyre-${{ hashFiles('go.sum') }}-${{ hashFiles('gyre/**/*.go') }} # not one for each commit
           restore-keys: gyre-${{ hashFiles('go.sum') }}-
       - run: cd gyre && go install ./cmd/gyre
       - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0 # Gyre runs programs in namespaces of its own

@@ -122,7 +122,7 @@ func (j *job) runSteps(steps []step) {
 		case slices.Contains(j.done, s.Name):
 			j.context["steps."+s.ID+".outcome"] = "success"
 		case j.actions[name] != nil:
-			j.runScript(step{Run: j.actions[name](inputs)})
+			j.runScript(step{ID: s.ID, Run: j.actions[name](inputs)})
 		case s.Run != "":
 			j.runScript(s)
 		case strings.HasPrefix(name, "./") && name != goAction:
@@ -133,7 +133,7 @@ func (j *job) runSteps(steps []step) {
 	}
 }
 
-var stepOutput = regexp.MustCompile(`(?m)^(\w+)(?:=(.*)|<<END\n((?s).*?)\nEND)$`)
+var stepOutput = regexp.MustCompile(`(?m)^([\w-]+)(?:=(.*)|<<END\n((?s).*?)\nEND)$`)
 
 func (j *job) runScript(s step) {
 	cmd := exec.Command("bash", "--noprofile", "--norc", "-e", "-o", "pipefail", "-c", j.expand(s.Run))

@@ -1,6 +1,7 @@
 package deploy_test
 
 import (
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -8,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"gyre/internal/testkit/check"
 	"gyre/internal/testkit/longtest"
 )
 
@@ -205,19 +207,67 @@ func TestTemplateRunsTwiceInOneCheckoutAndInAContainer(t *testing.T) {
 	}
 }
 
+// useCache runs the action with GitHub's cache, whose keys are the lines of the file "caches". The job prints the keys
+// that it restores and saves.
+func (s shell) useCache(j *job, inputs map[string]string) {
+	j.actions = map[string]func(map[string]string) string{
+		"actions/cache/restore": func(with map[string]string) string {
+			script := fmt.Sprintf(`touch "$TOP/caches"
+				! grep -qxF %q "$TOP/caches" || echo cache-hit=true >>"$GITHUB_OUTPUT"`, with["key"])
+			if with["lookup-only"] != "true" {
+				script += fmt.Sprintf(`; echo "restores $(grep ^%q "$TOP/caches" | tail -1)"`, with["restore-keys"])
+			}
+			return script
+		},
+		"actions/cache/save": func(with map[string]string) string {
+			return fmt.Sprintf(`echo %q | tee -a "$TOP/caches" | sed 's/^/saves /'`, with["key"])
+		},
+	}
+	j.runAction(s.dir+"/gyre", inputs)
+}
+
 func TestSecondUseInAJobKeepsTheBuildsOfTheFirst(t *testing.T) {
 	s := newRepositories(t)
 	j := s.checkOut("heads/main")
-	j.runAction(s.dir+"/gyre", map[string]string{"args": "version"})
-	first, prefix := j.used["actions/cache/save"]["key"], j.used["actions/cache/restore"]["restore-keys"]
-	clear(j.used)
-	j.runAction(s.dir+"/gyre", map[string]string{"name": "second"})
-	j.expect(3)
-	if second := j.used["actions/cache/save"]["key"]; second == first || !strings.HasPrefix(second, prefix) {
-		t.Errorf("it saves %q after %q, and the next job restores %q", second, first, prefix)
+	s.useCache(j, map[string]string{"args": "version"})
+	s.useCache(j, map[string]string{"name": "second"})
+	j.expect(3, "^saves .*-gyre-test-", "^saves .*-second-")
+	check.Equal(t, "restored caches", strings.Count(j.output, "restores "), 1)
+
+	j = s.checkOut("heads/main")
+	s.useCache(j, nil)
+	j.expect(3, "^restores .*-second-")
+}
+
+func TestActionSavesACacheOnlyWhenItsBuildsAreOutOfDate(t *testing.T) {
+	s := newRepositories(t)
+	s.run(`printf '#!/bin/sh\ncat "$TOP/week"\n' >bin/date; chmod +x bin/date; echo 1 >week
+		sed -i '1a [ "$*" != "env GOMOD" ] || exec echo "$TOP/go.mod"' bin/go`, 0)
+	for i, c := range []struct {
+		change string
+		caches int
+	}{
+		{"", 1}, {"", 1}, {"echo 2 >week", 2}, {"echo new >go.sum", 3}, {"sed -i '1a echo v3' fake", 4}, {"", 4},
+	} {
+		s.run(c.change, 0)
+		j := s.checkOut("heads/main")
+		j.context["github.run_id"], j.env["GITHUB_RUN_ID"] = fmt.Sprint(i), fmt.Sprint(i)
+		s.useCache(j, nil)
+		j.expect(3)
+		check.Equal(t, fmt.Sprintf("caches after use %d (%s)", i+1, c.change), strings.Count(s.read("caches"), "\n"), c.caches)
 	}
-	if j.used["actions/cache/restore"] != nil {
-		t.Error("it restores the cache over the builds of the first use")
+}
+
+func TestNoWorkflowSavesACacheForEachRun(t *testing.T) {
+	perRun := regexp.MustCompile(`(?m)^ *key:.*github\.(run_|sha).*`)
+	for _, pattern := range []string{"*.yml", "../action.yml", "../.github/workflows/*.yml", "../.github/actions/*/*.yml"} {
+		files, err := filepath.Glob(pattern)
+		check.Must(t, err)
+		for _, name := range files {
+			if key := perRun.FindString(readYAML(t, name, new(any))); key != "" {
+				t.Errorf("%s has %s", name, key)
+			}
+		}
 	}
 }
 

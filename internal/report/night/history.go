@@ -15,9 +15,10 @@ import (
 
 // Whoever downloads the history leaves a file with one of these extensions for a night that it has not got.
 const (
-	unreadExtension = ".unread" // the download has failed; the file says why
-	absentExtension = ".absent" // there was nothing to download
-	lostExtension   = ".lost"   // likewise, but the night was red
+	unreadExtension  = ".unread"  // the download has failed; the file says why
+	absentExtension  = ".absent"  // there was nothing to download
+	lostExtension    = ".lost"    // likewise, but the night was red; the file says what to do
+	expiredExtension = ".expired" // the runs themselves are gone, so any of them may have been red
 )
 
 const schema = "gyre.night/1"
@@ -58,6 +59,12 @@ func (m *merge) unread(format string, args ...any) {
 	})
 }
 
+// lacks notes a part of the history that is gone. No night has a verdict until the user follows the remedy.
+func (m *merge) lacks(name, reason, remedy string) {
+	m.incomplete = true
+	m.problem(campaign.Problem{Outcome: cli.Inconclusive, Name: name, Reason: reason, Remedy: remedy})
+}
+
 // readHistory joins the records below Earlier, and that of an earlier merge into Out.
 func (m *merge) readHistory() {
 	paths, err := filesBelow(m.Earlier)
@@ -78,12 +85,13 @@ func (m *merge) readHistory() {
 			why, _ := readText(path) // The name is enough.
 			m.unread("%s: %s", strings.TrimSuffix(name, unreadExtension), strings.Join(strings.Fields(why), " "))
 		case filepath.Ext(name) == lostExtension:
-			m.incomplete = true
-			m.problem(campaign.Problem{
-				Outcome: cli.Inconclusive, Name: "run " + strings.TrimSuffix(name, lostExtension),
-				Reason: "the files of a red night are gone, so nothing has replayed its findings",
-				Remedy: "Repeat that run, which searches the same seeds. To give up its findings, delete the run.",
-			})
+			remedy, _ := readText(path) // Deleting the run is always possible.
+			m.lacks("run "+strings.TrimSuffix(name, lostExtension),
+				"the files of a red night are gone, so nothing has replayed its findings",
+				cmp.Or(strings.TrimSpace(remedy), "To give up its findings, delete the run."))
+		case filepath.Ext(name) == expiredExtension:
+			m.lacks("earlier runs", "they have been deleted with their files, so open findings may be missing",
+				"Commit the findings that you have kept. To give up the others, start this workflow by hand.")
 		case filepath.Ext(name) == absentExtension:
 			absent++
 		case name == completeFile && !exists(filepath.Join(filepath.Dir(path), recordFile)):

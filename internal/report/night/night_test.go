@@ -84,6 +84,7 @@ func TestDamagedHistoryIsNeverGreenAndIsReadAgain(t *testing.T) {
 		"half a record":     func(dir string) { write(t, dir+"/night.json", "{") },
 		"a newer record":    func(dir string) { write(t, dir+"/night.json", `{"schema": "gyre.night/2"}`) },
 		"a lost red night":  func(dir string) { write(t, dir+"/7.lost", "") },
+		"deleted runs":      func(dir string) { write(t, dir+"/runs.expired", "") },
 		"a failed download": func(dir string) { write(t, dir+"/7.unread", "") },
 	} {
 		first, _ := mergeOn(t, 1, "", nil, "a")
@@ -92,6 +93,17 @@ func TestDamagedHistoryIsNeverGreenAndIsReadAgain(t *testing.T) {
 		second, n := mergeOn(t, 2, first, fake{"a": finding.Fixed})
 		check.Equal(t, name, n.Outcome, cli.Inconclusive)
 		check.Equal(t, name+" is complete", exists(second+"/night.complete"), false)
+	}
+}
+
+func TestLostNightGetsTheAdviceOfItsDownload(t *testing.T) {
+	for advice, want := range map[string]string{"Repeat it.\n": "Repeat it.", "": "delete the run"} {
+		earlier := t.TempDir()
+		write(t, earlier+"/7.lost", advice)
+		_, n := mergeOn(t, 1, earlier, nil)
+		if text := n.Markdown(); !strings.Contains(text, want) {
+			t.Errorf("the overview lacks %q:\n%s", want, text)
+		}
 	}
 }
 
