@@ -99,7 +99,10 @@ func ReportBug(cmd *cobra.Command, name, output string) error {
 	if err != nil {
 		return cli.Usage("%w", err)
 	}
-	text, err := bugreport.Markdown(bug)
+	live := cli.NewLive(cmd.ErrOrStderr(), false)
+	live.Show(func() string { return "trying the fix with other seeds, orders and scenarios" })
+	text, err := bugreport.Markdown(cmd.Context(), bug, bugreport.DefaultBudget)
+	live.Clear()
 	if err != nil {
 		return err
 	}

@@ -3,11 +3,15 @@ package openziti_test
 import (
 	"os"
 	"path/filepath"
+	"regexp"
+	"strconv"
 	"strings"
 	"testing"
 
 	"gyre/cmd/gyre/internal/cmdtest"
 	"gyre/cmd/gyre/internal/command"
+	"gyre/internal/testkit/check"
+	"gyre/internal/testkit/longtest"
 )
 
 // TestReport: on top is the verdict on each run, also if there is nothing to check. If only one of two runs violates a
@@ -45,17 +49,17 @@ func TestReport(t *testing.T) {
 }
 
 func TestReportOnAnOpenBugIsMarkdown(t *testing.T) {
-	printed, stderr, code := cmdtest.Run(t, "report", "s3")
-	if code != command.ExitOK || !strings.HasPrefix(printed, "# ") || !strings.Contains(printed, "gyre report S03") {
+	printed, stderr, code := cmdtest.Run(t, "report", "s10")
+	if code != command.ExitOK || !strings.HasPrefix(printed, "# ") || !strings.Contains(printed, "gyre report S10") {
 		t.Fatalf("exit %d: %s%s", code, printed, stderr)
 	}
-	file := filepath.Join(t.TempDir(), "S03.md")
-	cmdtest.Run(t, "report", "S03", "-o", file)
+	file := filepath.Join(t.TempDir(), "S10.md")
+	cmdtest.Run(t, "report", "S10", "-o", file)
 	if written, err := os.ReadFile(file); err != nil || string(written) != printed {
 		t.Errorf("the file differs from what was printed (%v):\n%s", err, written)
 	}
 	for args, want := range map[string]string{
-		"S99": "gyre list suspects", "B24": "gyre list bugs", "S07": "no harm", "S03 --seed 2": "--seed does not apply",
+		"S99": "gyre list suspects", "B24": "gyre list bugs", "s7": "no harm", "S03 --seed 2": "--seed does not apply",
 	} {
 		if _, stderr, code := cmdtest.Run(t, strings.Fields("report "+args)...); code != command.ExitBadUsage ||
 			!strings.Contains(strings.Join(strings.Fields(stderr), " "), want) {
@@ -70,4 +74,31 @@ func TestMermaidExportDrawsAFailureThatIsNoSpin(t *testing.T) {
 	if diagram, err := os.ReadFile(file); err != nil || !strings.Contains(string(diagram), "create t1: failed") {
 		t.Errorf("%v:\n%s", err, diagram)
 	}
+}
+
+// The fix of S09 answers busy, and routers repeat such a create at once. Its own scenario hardly shows that.
+func TestBugReportFindsACostThatItsCommandsShow(t *testing.T) {
+	longtest.BeforeMerge(t, "it makes all searches of a report")
+	printed, _, _ := cmdtest.Run(t, "report", "S09")
+	find := func(pattern, text string) []string {
+		t.Helper()
+		m := regexp.MustCompile(pattern).FindStringSubmatch(text)
+		if m == nil {
+			t.Fatalf("no match for %q in:\n%s", pattern, text)
+		}
+		return m[1:]
+	}
+	m := find(`raises the refused requests from (\d+) to (\d+)\*\*.*gyre (compare FILE[-\w ]+)(?s:.*?)text\n([^\x60]*)`, printed)
+	before, _ := strconv.Atoi(m[0])
+	if after, _ := strconv.Atoi(m[1]); after < 17*max(before, 1) {
+		t.Errorf("the worst rise is from %d to %d", before, after)
+	}
+	file := filepath.Join(t.TempDir(), "worst.txt")
+	check.Must(t, os.WriteFile(file, []byte(m[3]), 0o666))
+	pair, _, _ := cmdtest.Run(t, strings.Fields(strings.Replace(m[2], "FILE", file, 1))...)
+	find(`refused requests +`+m[0]+` +`+m[1]+`\n`, pair)
+
+	m = find(`gyre (matrix [^\x60]*) --long(?s:.*?)violate .reachable. \| (\d+) \|`, printed)
+	matrix, _, _ := cmdtest.Run(t, strings.Fields(m[0])...)
+	find(`reachable +`+m[1]+`/`, matrix)
 }

@@ -90,7 +90,7 @@ func TestOutputReplacesOnlyItsOwnKind(t *testing.T) {
 		"run leader-spin -a 1.0.0,1.6.8 --seed 0 --export ndjson=each.json --export events=logs2",
 		"check logs --reproduce scenario --html page",
 		"sweep leader-spin -a 1.6.8 --x latency=1ms,2ms --seeds 1 --csv csv --html page -o map",
-		"report S33 -o bug",
+		"report S10 -o bug",
 		"report leader-spin -a 1.6.8 -o page",
 		"report map -o page",
 	}
@@ -106,7 +106,7 @@ func TestOutputReplacesOnlyItsOwnKind(t *testing.T) {
 	writers := map[string]string{
 		"junit": "replay x --junit ", "sarif": "fuzz --sarif ", "summary": "compare --summary ", "page": "check x --html ",
 		"svg": spin + "--svg ", "certificate": spin + "--certificate ", "linear": spin + "--linear-html ",
-		"scenario": "check x --reproduce ", "csv": "sweep x --csv ", "bug": "report S33 -o ",
+		"scenario": "check x --reproduce ", "csv": "sweep x --csv ", "bug": "report S10 -o ",
 		"history": "run x --history ",
 	}
 	for _, name := range strings.Fields("perfetto otlp ndjson shiviz itf mermaid sequence") {

@@ -6,6 +6,7 @@ import (
 
 	"gyre/internal/ziti/campaign/drill"
 	"gyre/internal/ziti/trial"
+	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/sim"
 )
@@ -81,6 +82,14 @@ type Observation struct {
 	Causes   []string          `json:"causes,omitempty"` // as findings have them
 	Drill    string            `json:"drill,omitempty"`  // the failure of a drill, unless that is excused
 	Digest   uint64            `json:"-"`                // the hash of the run, or 0 if it has none
+
+	// Consulted has the switches that any of its runs has asked about. It is empty if that is not known.
+	Consulted model.Switches `json:"-"`
+}
+
+// DependsOn reports whether the observation may be another if these switches are changed.
+func (o *Observation) DependsOn(s model.Switches) bool {
+	return o.Consulted.Empty() || !o.Consulted.Intersect(s).Empty()
 }
 
 // Fails reports whether the run has failed a check.

@@ -36,7 +36,7 @@ func observe(c compare.Case, a model.Algorithm, run trial.RunFunc) compare.Obser
 	if err != nil {
 		o = compare.Observation{Skipped: err.Error()}
 	}
-	o.Work = r.work
+	o.Work, o.Consulted = r.work, r.asked
 	for check := range strings.FieldsSeq(c.Tolerate) {
 		delete(o.Failures, check)
 	}
@@ -49,6 +49,7 @@ type runner struct {
 	next  trial.RunFunc
 	first *play.Outcome
 	work  uint64
+	asked model.Switches
 }
 
 func (r *runner) run(p *plan.Plan, o play.Options) (*play.Outcome, error) {
@@ -59,6 +60,7 @@ func (r *runner) run(p *plan.Plan, o play.Options) (*play.Outcome, error) {
 	out, err := r.next(p, o)
 	if err == nil {
 		r.first, r.work = cmp.Or(r.first, out), r.work+out.Events
+		r.asked = r.asked.Union(out.Consulted)
 	}
 	return out, err
 }

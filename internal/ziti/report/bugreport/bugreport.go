@@ -1,9 +1,10 @@
 // Package bugreport writes the report on an open bug that a maintainer of OpenZiti would want, as Markdown. The prose
-// comes from the catalogue; the diagram and the effect of the fix come from running the bug's scenario.
+// comes from the catalogue; the diagram and all figures come from runs.
 package bugreport
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"regexp"
 	"strings"
@@ -24,7 +25,7 @@ type report struct {
 }
 
 // Markdown returns the report on a bug. It fails if the bug's scenario contradicts the catalogue.
-func Markdown(bug *catalogue.OpenBug) (text string, err error) {
+func Markdown(ctx context.Context, bug *catalogue.OpenBug, budget Budget) (text string, err error) {
 	r := &report{bug: bug}
 	r.paragraph("# " + bug.Title)
 	if bug.Withdrawn != "" {
@@ -47,7 +48,9 @@ func Markdown(bug *catalogue.OpenBug) (text string, err error) {
 	r.source()
 	r.realCluster()
 	r.scenario()
-	r.fix()
+	if err := r.fix(ctx, budget); err != nil {
+		return "", err
+	}
 	r.list("Related issues and commits", bug.Upstream)
 	return r.finish(), nil
 }
@@ -182,35 +185,32 @@ func (r *report) scenario() {
 	r.paragraph(r.bug.Undrawn)
 }
 
-func (r *report) fix() {
-	text := r.bug.Fix
+func (r *report) fix(ctx context.Context, budget Budget) error {
+	text, isModelled := r.bug.Fix, false
 	for _, c := range model.SuspectCures() {
 		if c.Suspect.String() == r.bug.FixName() {
-			text = cmp.Or(text, "With the fix, "+c.Cure+".")
+			text, isModelled = cmp.Or(text, "With the fix, "+c.Cure+"."), true
 		}
 	}
 	if text == "" {
-		return
+		return nil
 	}
 	r.paragraph("## Proposed fix")
 	r.paragraph(text)
+	if r.bug.Drawback != "" {
+		r.paragraph("**Limits:** " + r.bug.Drawback)
+	}
+	if !isModelled {
+		r.paragraph("The fix has not been tested.")
+		return nil
+	}
 	r.paragraph(fmt.Sprintf("The fix was tested in the model only, where `--without %s` applies it.", r.bug.FixName()))
 	if r.run != nil {
 		r.effect()
 	}
-	if o := r.bug.Outages; o != nil {
-		sample := catalogue.OpenBugs().Sample
-		cost := "No count of requests or writes rises significantly."
-		if o.Cost != "" {
-			cost = "In the median run that costs more, it raises " + o.Cost + "."
-		}
-		r.paragraph(fmt.Sprintf("Of %d randomly generated scenarios, %d have an outage. The fix removes %d of these "+
-			"outages, and adds %d. %s This says nothing about how often production meets the bug.",
-			sample.Scenarios, sample.Outages, o.Removed, o.Added, cost))
-	}
-	if r.bug.Drawback != "" {
-		r.paragraph("**Limits:** " + r.bug.Drawback)
-	}
+	err := r.evidence(ctx, budget)
+	r.outages()
+	return err
 }
 
 // effect adds a table that compares the scenario's runs without and with the fix.
@@ -220,7 +220,7 @@ func (r *report) effect() {
 	if compare.CostNamed(shows) == nil { // Demonstrate has checked both verdicts.
 		table += fmt.Sprintf("| Gyre's check `%s` | violated | holds |\n", shows)
 	}
-	for _, name := range []string{"missing-ms", "outage-ms", "orphan-ms", "creates", "removes", "checks", "writes"} {
+	for name := range strings.FieldsSeq("missing-ms outage-ms orphan-ms creates removes refusals checks writes") {
 		cost := compare.CostNamed(name)
 		title := cost.Title
 		if cost.Span != nil {

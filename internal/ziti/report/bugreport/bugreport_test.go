@@ -1,9 +1,9 @@
 package bugreport
 
 import (
-	"cmp"
 	"fmt"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -12,13 +12,17 @@ import (
 	"gyre/internal/testkit/golden"
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/ziti/study/catalogue"
+	"gyre/internal/ziti/study/ranking"
 )
 
-func reportOn(t *testing.T, name string) string {
+// reportOn returns a report without the searches.
+func reportOn(t *testing.T, name string) string { return searchedReportOn(t, name, Budget{}) }
+
+func searchedReportOn(t *testing.T, name string, budget Budget) string {
 	t.Helper()
 	bug, err := catalogue.FindOpenBug(name)
 	check.Must(t, err)
-	text, err := Markdown(bug)
+	text, err := Markdown(t.Context(), bug, budget)
 	check.Must(t, err)
 	return text
 }
@@ -52,7 +56,10 @@ func table(manualDelete bool) string {
 	bugs := slices.DeleteFunc(slices.Clone(catalogue.OpenBugs().Bugs), func(b *catalogue.OpenBug) bool {
 		return b.ManualDelete != manualDelete || b.Withdrawn != "" || b.Deliberate != "" || b.RealCode
 	})
-	outages := func(b *catalogue.OpenBug) catalogue.Outages { return *cmp.Or(b.Outages, &catalogue.Outages{}) }
+	outages := func(b *catalogue.OpenBug) ranking.Effect {
+		e, _ := storedRanking().Of(b.Name)
+		return e
+	}
 	slices.SortStableFunc(bugs, func(a, b *catalogue.OpenBug) int {
 		return outages(b).Removed - outages(b).Added - (outages(a).Removed - outages(a).Added)
 	})
@@ -74,6 +81,19 @@ func table(manualDelete bool) string {
 	slices.Sort(rest)
 	return text + "\n<details><summary>Bugs that are rarer, or do less harm</summary>\n\n" + strings.Join(rest, "") +
 		"\n</details>\n"
+}
+
+// firstFixes returns the paragraph that names the fixes which remove most outages.
+func firstFixes() string {
+	r := storedRanking()
+	var best []any
+	for _, e := range r.Each[:3] {
+		best = append(best, e.Fixes[0], e.Removed)
+	}
+	return fmt.Sprintf("%d of %d have an outage. ", r.Each[0].Outages, r.Size) +
+		fmt.Sprintf("**The three fixes that remove most are those of %s (%d), %s (%d) and %s (%d).**\n", best...) +
+		fmt.Sprintf("Together, %s remove %d of the %d outages in %d other scenarios, and add %d.\n",
+			strings.Join(r.Set.Fixes, ", "), r.Set.Removed, r.Set.Outages, r.Size, r.Set.Added)
 }
 
 // designs returns the list of the entries that OpenZiti has on purpose.
@@ -98,7 +118,7 @@ func TestIndexAgreesWithTheCatalogue(t *testing.T) {
 	check.Must(t, err)
 	const opening, closing = "<!-- index -->\n", "<!-- /index -->\n"
 	parts := strings.Split(string(data), opening)
-	indexes := []string{table(false), table(true), designs()}
+	indexes := []string{firstFixes(), table(false), table(true), designs()}
 	if len(parts)-1 != len(indexes) {
 		t.Fatalf("the page has %d indexes, want %d", len(parts)-1, len(indexes))
 	}
@@ -114,18 +134,37 @@ func TestIndexAgreesWithTheCatalogue(t *testing.T) {
 			t.Errorf("%s: the page has to name the open bugs, and no withdrawn one", bug.Name)
 		}
 	}
-	sample := catalogue.OpenBugs().Sample
-	if want := fmt.Sprintf("%d of %d have an outage", sample.Outages, sample.Scenarios); !strings.Contains(page, want) {
-		t.Errorf("the page does not say that %s", want)
-	}
 }
 
 func TestCountsLeaveOutTheStartOfTheCluster(t *testing.T) {
-	i := slices.IndexFunc(catalogue.OpenBugs().Bugs, func(b *catalogue.OpenBug) bool { return b.Name == "S03" })
-	text, err := Markdown(catalogue.OpenBugs().Bugs[i])
-	check.Must(t, err)
+	text := reportOn(t, "S03")
 	// The bug is that the router asks for nothing. With the fix, each of the three controllers tells it to.
 	if want := "| Create requests from the first step on | 0 | 3 |"; !strings.Contains(text, want) {
 		t.Errorf("the report lacks %q:\n%s", want, text)
 	}
+}
+
+func expectPatterns(t *testing.T, text string, patterns ...string) {
+	t.Helper()
+	for _, pattern := range patterns {
+		if !regexp.MustCompile(pattern).MatchString(text) {
+			t.Errorf("the report does not match %q:\n%s", pattern, text)
+		}
+	}
+}
+
+func TestReportSaysWhichSeedsAndOrdersItHasTried(t *testing.T) {
+	budget := Budget{Seeds: 1, Orders: 300_000}
+	text := searchedReportOn(t, "S33", budget)
+	expectPatterns(t, text, "the seeds 1 to 5 ", `violate .reachable. \| 5 \| 0 \| 0 \|`,
+		`\| today \| reachable is violated with no switch`,
+		`\| with the fix \| reachable is violated with a crash.* -a ziti-2.1.0-S33 --order \w+`,
+		`fixes \| incomplete: (the default schedule passes|all schedules with at most 1 switch pass)`)
+	check.Equal(t, "it doubts the search", strings.Contains(text, "does not show that the fix works"), false)
+	check.Equal(t, "the report a second time", searchedReportOn(t, "S33", budget), text)
+}
+
+func TestReportClaimsNothingOfAnExplorationThatMissesTheBug(t *testing.T) {
+	expectPatterns(t, searchedReportOn(t, "S09", Budget{Orders: 1}),
+		`fixes \| unknown: no schedule ran to its end`, "does not show that the fix works")
 }

@@ -10,7 +10,6 @@ import (
 	"gyre/internal/ziti/campaign/compare"
 	"gyre/internal/ziti/facts"
 	"gyre/model"
-	"gyre/scenarios"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 	"gyre/sim"
@@ -30,11 +29,7 @@ type Demonstration struct {
 // Demonstrate runs the scenario of a bug whose Shows is set. It returns an error if the scenario does not show the bug,
 // or if the fix does not remove it.
 func Demonstrate(bug *OpenBug) (*Demonstration, error) {
-	text, ok := scenarios.AtPath(bug.Scenario)
-	if !ok {
-		return nil, fmt.Errorf("%s: there is no scenario %s", bug.Name, bug.Scenario)
-	}
-	p, err := plan.Parse(bug.Scenario, text)
+	p, err := bug.Plan()
 	if err != nil {
 		return nil, err
 	}

@@ -12,6 +12,8 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"gyre/internal/ziti/campaign/compare"
+	"gyre/scenarios"
+	"gyre/scenarios/plan"
 )
 
 // An OpenBug is a bug that the newest version of OpenZiti still has. Its texts are Markdown for OpenZiti's maintainers.
@@ -49,16 +51,9 @@ type OpenBug struct {
 
 	Fix      string // in OpenZiti's terms; the model's table of switches has a line for every fix
 	Drawback string
-	Outages  *Outages
 	Upstream []string // what OpenZiti's issues, commits and comments say; empty if nobody has looked
 
 	Withdrawn string // why it is no bug of OpenZiti after all
-}
-
-// Outages is the effect of a fix on generated scenarios, as gyre compare --fixes has measured it.
-type Outages struct {
-	Removed, Added int
-	Cost           string // empty if no cost rises significantly
 }
 
 // Lines are lines of OpenZiti's source that decide a bug.
@@ -79,6 +74,15 @@ func (l Lines) Permalink() string {
 // FixName returns the name of the switch that removes the bug.
 func (b *OpenBug) FixName() string { return cmp.Or(b.FixedBy, b.Name) }
 
+// Plan returns the bug's scenario.
+func (b *OpenBug) Plan() (*plan.Plan, error) {
+	text, ok := scenarios.AtPath(b.Scenario)
+	if !ok {
+		return nil, fmt.Errorf("%s: there is no scenario %s", b.Name, b.Scenario)
+	}
+	return plan.Parse(b.Scenario, text)
+}
+
 // Command returns the command that runs the bug's scenario.
 func (b *OpenBug) Command() string {
 	if b.RealCode {
@@ -97,8 +101,6 @@ func (b *OpenBug) Command() string {
 // Open is the content of open.yaml.
 type Open struct {
 	Commits map[string]string // that were read, by repository
-	// Sample is what gyre compare --fixes has run to measure OpenBug.Outages.
-	Sample struct{ Scenarios, Outages int }
 	// Harmless has the weaknesses whose scenarios, in scenarios/suspects/scenes, have shown no harm.
 	Harmless []string
 	Bugs     []*OpenBug

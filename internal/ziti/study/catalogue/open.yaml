@@ -8,8 +8,6 @@ commits:
   ziti-sdk-c: abc980ea56abf74ac8491a41fd386ac91b2acdde
   channel: bee0793d7dfad4a4d16978890e1a26d75cff3194
 
-sample: {scenarios: 2000, outages: 174}
-
 harmless: [S07, S08, S13, S17, S20, S21, S22, S23, S25, S26, S28]
 
 bugs:
@@ -35,7 +33,6 @@ bugs:
     facts: [{id: S01}]
     scenario: scenarios/suspects/S01-dead-leader.txt
     shows: reachable
-    outages: {removed: 3, added: 0}
     steps: Stop the leader with `kill -STOP`, and block a router's connection to the next leader.
     unconfirmed: true
     seen: >-
@@ -85,7 +82,6 @@ bugs:
     versions: In the versions between, the terminator stays away too, but any reconnect of the router brings it back.
     scenario: scenarios/suspects/S03-deleted-for-ever.txt
     shows: no-missing
-    outages: {removed: 83, added: 0, cost: "create requests from 6 to 8, validations from 7 to 10, writes from 2 to 3"}
     steps: Let an ER/T host a service, run `ziti fabric delete terminator ID`, and watch `ziti fabric list terminators`.
     seen: the terminator was missing for 13m51s, until there was a new leader.
     fix: >-
@@ -115,7 +111,6 @@ bugs:
         what: After ten seconds, the router sends creates only for terminators that are still establishing.
     scenario: scenarios/suspects/S04-asked-is-not-told.txt
     shows: no-missing
-    outages: {removed: 1, added: 0}
 
   - name: S05
     title: Stale terminators stay if the leader dies before it has validated them
@@ -141,7 +136,6 @@ bugs:
     facts: [{id: S05}]
     scenario: scenarios/suspects/S05-forgotten-validation.txt
     shows: no-orphan
-    outages: {removed: 0, added: 0, cost: "validations from 11 to 15"}
     steps: Restart an ER/T, kill the leader within a second of the router's return, and leave the leader dead.
     seen: five terminators outlived their router by 10m28s. They were deleted 19 seconds after the dead leader was back.
     fix: A controller that becomes the leader validates the terminators of every router that is connected to it.
@@ -173,7 +167,6 @@ bugs:
     scenario: scenarios/suspects/S06-unsaved-ids.txt
     trace-lines: absent
     shows: outage-ms
-    outages: {removed: 6, added: 0}
     steps: >-
       Note the ids in `ziti fabric list terminators`, wait until the ER/T has saved its data model, restart it, and list the
       terminators again.
@@ -217,7 +210,6 @@ bugs:
     facts: [{id: S09}]
     scenario: scenarios/suspects/S09-hand-over.txt
     shows: reachable
-    outages: {removed: 11, added: 0}
     steps: Restart an ER/T that hosts many services, and kill the leader two seconds later.
     seen: >-
       a terminator came 2m56s late, after the error `channel closed`, which fits a follower's failed forward. The orderly
@@ -268,7 +260,6 @@ bugs:
     facts: [{id: S11, of: ER/T}, {id: S11-programs, of: SDK hosting}]
     scenario: scenarios/suspects/S11-delete-storm.txt
     shows: no-storm
-    outages: {removed: 0, added: 0}
     steps: Take a hundred services from an ER/T, and upgrade one controller.
     seen: >-
       839,268 removals in 75 seconds, each refused with `In a readonly state: different versions detected in cluster`. The
@@ -300,7 +291,6 @@ bugs:
         what: After any error, the handler reads its own database, and reports success if the terminator is there.
     scenario: scenarios/suspects/S12-stale-yes.txt
     shows: no-missing
-    outages: {removed: 0, added: 0}
 
   - name: S14
     title: A create that finds no controller waits for the next full minute
@@ -316,7 +306,6 @@ bugs:
     versions: The scenario depends on the two seconds that a create waits since v2.1.0-pre2.
     scenario: scenarios/suspects/S14-no-wake-up.txt
     shows: missing-ms
-    outages: {removed: 0, added: 0}
     steps: Restart an ER/T that hosts many services, and kill the leader two seconds later.
     seen: terminators came up to a minute late.
     fix: A failed attempt sets the timer of half a second that the settle window already uses.
@@ -342,7 +331,6 @@ bugs:
     versions: The scenario is timed for the two seconds that a create waits since v2.1.0-pre2.
     scenario: scenarios/suspects/S15-lost-on-the-way.txt
     shows: reachable
-    outages: {removed: 9, added: 0, cost: "create requests from 2139 to 2901, refused requests from 7 to 11"}
     steps: Restart an ER/T that hosts many services, and kill the leader two seconds later.
     seen: a terminator came 2m48s late.
     fix: When a control channel is lost, requeue the creates that are waiting for an answer on that channel.
@@ -375,7 +363,6 @@ bugs:
         what: A listener that runs in between finds no leader connected, and ignores the event.
     scenario: scenarios/suspects/S16-unseen-leader.txt
     shows: no-missing
-    outages: {removed: 2, added: 0}
 
   - name: S18
     title: An edit of a router's default hosting cost replaces all its terminators
@@ -408,7 +395,6 @@ bugs:
       - *refused
     scenario: scenarios/suspects/S19-ahead-of-its-controller.txt
     shows: reachable
-    outages: {removed: 0, added: 0}
 
   - name: S24
     title: Two router processes with one identity delete each other's terminators for ever
@@ -432,7 +418,6 @@ bugs:
     facts: [{id: S24}]
     scenario: scenarios/suspects/S24-twins.txt
     shows: no-spin
-    outages: {removed: 0, added: 0}
     steps: Copy the keys of an ER/T, and start a second process with them.
     seen: >-
       each of five services was created and deleted 18 to 24 times in 22 minutes, and was down for up to 65 seconds at a
@@ -458,7 +443,6 @@ bugs:
         what: The new attempt overwrites the control of the earlier one, which stays taken until it expires.
     scenario: scenarios/suspects/scenes/S27.txt
     not-shown: No scenario is known in which this alone does harm.
-    outages: {removed: 0, added: 0}
     upstream:
       - ziti#4155 and its pull request ziti#4158 resolve a superseded attempt's control. A review takes the ER/T as out of scope.
 
@@ -492,7 +476,6 @@ bugs:
         what: A batch of removals waits there.
     scenario: scenarios/suspects/S30-sleeping-deletes.txt
     shows: orphan-ms
-    outages: {removed: 0, added: 0}
 
   - name: S31
     title: An edit of a service's configuration takes its terminators away for two seconds
@@ -509,7 +492,6 @@ bugs:
     versions: *before
     scenario: scenarios/suspects/S31-edit-gap.txt
     shows: outage-ms
-    outages: {removed: 2, added: 4}
     steps: Edit the service's host configuration, or run `ziti edge update identity ROUTER --default-hosting-cost 5`.
     seen: the terminators were missing for 2.0 seconds after each edit.
     fix: *keep
@@ -530,7 +512,6 @@ bugs:
         what: The handler for the ER/T does that only on the leader.
     scenario: scenarios/suspects/S32-a-followers-word.txt
     shows: no-missing
-    outages: {removed: 0, added: 0}
 
   - name: S33
     title: An ER/T hosts a service two to three minutes late if its edge router policies come after the bind policy
@@ -553,7 +534,6 @@ bugs:
     versions: Before v2.1.0-pre2, any delay between the policies is enough.
     scenario: scenarios/suspects/S33-allowed-too-late.txt
     shows: reachable
-    outages: {removed: 53, added: 0}
     steps: >-
       Create a service with a host configuration and a bind policy for an ER/T. Five seconds later, create its service edge
       router policy, and watch `ziti fabric list terminators`.
@@ -586,7 +566,6 @@ bugs:
       The first create has no arrow, because it never leaves the router. It is queued two seconds after the router gets the
       service, and is discarded with the old channel.
     shows: reachable
-    outages: {removed: 8, added: 0}
     steps: >-
       Give an ER/T a new service, and kill its only controller a second later. Start the controller again after a minute.
     fix: Repeat a create that has had no answer for fifteen seconds.
@@ -609,7 +588,6 @@ bugs:
         what: The leader sends its full, older state to a router whose index is ahead of its own.
     scenario: scenarios/suspects/S35-older-policies.txt
     shows: session-reads
-    outages: {removed: 0, added: 0}
 
   - name: S36
     title: A router that starts without its terminator ids has its terminators deleted before their replacements exist
@@ -632,7 +610,6 @@ bugs:
     versions: Older versions replace the terminators too, but send the creates at once.
     scenario: scenarios/suspects/S36-lost-ids.txt
     shows: linearizable
-    outages: {removed: 13, added: 2}
     steps: >-
       Stop an ER/T, delete its saved data model, and start it again. Meanwhile run `ziti fabric list terminators` twice a
       second.
@@ -658,7 +635,6 @@ bugs:
         what: It then requeues the removal, with the same timeout.
     scenario: scenarios/suspects/S37-late-answer.txt
     shows: no-stuck
-    outages: {removed: 0, added: 0}
     upstream:
       - ziti#4156 proposes an asynchronous removal, for SDK terminators.
 
@@ -674,7 +650,6 @@ bugs:
         what: It grows again only with the number of successes, which a narrow window keeps low.
     scenario: scenarios/suspects/S38-narrow-window.txt
     shows: reachable
-    outages: {removed: 1, added: 0}
 
   - name: S39
     title: A controller drops data model changes that wait for a full send queue
@@ -702,7 +677,6 @@ bugs:
         what: The SDK dials only the addresses in its session.
     scenario: scenarios/suspects/S40-unlisted-router.txt
     shows: no-missing
-    outages: {removed: 1, added: 0}
 
   - name: S41
     title: sdk-golang repeats a refused bind without a pause
@@ -716,7 +690,6 @@ bugs:
         what: The SDK reacts to a failed listen by calling `makeMoreListeners` right away.
     scenario: scenarios/suspects/S41-bind-storm.txt
     shows: no-storm
-    outages: {removed: 0, added: 0}
 
   - name: S42
     title: A new leader that lags confirms a terminator that is gone
@@ -730,7 +703,6 @@ bugs:
         what: The leader answers from its own database, without waiting until it has applied its log.
     scenario: scenarios/suspects/S42-leader-behind.txt
     shows: linearizable
-    outages: {removed: 0, added: 0, cost: "writes from 16 to 21"}
 
   - name: S43
     title: Nobody validates the terminators of a router that is connected only to followers
@@ -742,7 +714,6 @@ bugs:
         what: A follower drops the validations of terminators that another controller has created.
     scenario: scenarios/suspects/S43-only-followers.txt
     shows: no-orphan
-    outages: {removed: 1, added: 0, cost: "validations from 14 to 43, writes from 36 to 43"}
 
   - name: S44
     title: sdk-golang does not listen again when bind access returns
@@ -755,7 +726,6 @@ bugs:
         what: The SDK deliberately closes the listener when access is lost, and leaves the rest to the application.
     scenario: scenarios/suspects/S44-ended-listener.txt
     shows: no-missing
-    outages: {removed: 0, added: 0}
 
   - name: S45
     title: Late copies of a forwarded create bring a deleted terminator back
@@ -786,7 +756,6 @@ bugs:
         what: The router believes a leader only if its index is at least the highest that the router has seen.
     scenario: scenarios/suspects/S46-ignored-leader.txt
     shows: reachable
-    outages: {removed: 0, added: 0}
 
   - name: S47
     title: A program keeps asking a controller that was removed from the cluster
@@ -800,7 +769,6 @@ bugs:
         what: The SDK turns to another controller only when a request gets no response.
     scenario: scenarios/suspects/S47-removed-controller.txt
     shows: no-missing
-    outages: {removed: 0, added: 0}
 
   - name: S48
     title: A router cannot create a terminator whose legacy session is from a removed controller
@@ -829,7 +797,6 @@ bugs:
         what: These constants set the limit.
     scenario: scenarios/suspects/S49-slow-redial.txt
     shows: reachable
-    outages: {removed: 0, added: 0}
 
   - name: S50
     title: Forwarded writes time out in the leader's queue for ever
@@ -851,7 +818,6 @@ bugs:
         what: The router removes the terminator, but closes neither the bind nor the connection.
     scenario: scenarios/suspects/S51-silent-removal.txt
     shows: no-missing
-    outages: {removed: 0, added: 0}
 
   - name: S52
     title: A router keeps sending its creates to a controller that is cut off from the leader

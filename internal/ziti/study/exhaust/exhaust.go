@@ -61,6 +61,8 @@ type Watcher interface {
 type Result struct {
 	steering.Window
 	States, Runs int
+	// Work is a measure of the effort that is the same on every machine: the events, and the hashing of states.
+	Work uint64
 	// runs that continued from a visited state and matched the first run from there
 	Compared         int
 	Exhaustive       bool // the search was exhaustive
@@ -104,8 +106,8 @@ type search struct {
 // breadth-first by their number of switches, that is, deviations from the default schedule. It stops when one
 // fails, all have run or the budget is used up.
 func Search(c *Config) (*Result, error) {
-	if hosts := len(c.Plan.Names().Nodes) - 1; hosts > HostsMax {
-		return nil, fmt.Errorf("%s has %d hosts: exhaustive search supports at most %d", c.Plan.Name, hosts, HostsMax)
+	if err := CheckSize(c.Plan); err != nil {
+		return nil, err
 	}
 	var defaultSchedule *branch // It has no switch. Level n consists of the schedules with n switches.
 	s := &search{
@@ -127,6 +129,14 @@ func Search(c *Config) (*Result, error) {
 	s.Exhaustive = s.Failure == nil && s.UnknownReason == ""
 	s.NextLevelPercent = 0
 	return new(s.Result), err
+}
+
+// CheckSize returns an error if a scenario has too many hosts for Search.
+func CheckSize(p *plan.Plan) error {
+	if hosts := len(p.Names().Nodes) - 1; hosts > HostsMax {
+		return fmt.Errorf("%s has %d hosts: exhaustive search supports at most %d", p.Name, hosts, HostsMax)
+	}
+	return nil
 }
 
 // noLevel is the value of Result.CompleteLevel until the default schedule has run to its end.

@@ -16,6 +16,7 @@ import (
 // replies are reordered.
 type memoryHasher struct {
 	sum    uint64
+	words  uint64          // that have gone into sum
 	path   []reflect.Value // the pointers that lead to the current value, to detect cycles
 	fields map[reflect.Type][]int
 }
@@ -34,12 +35,13 @@ func ignoredField(f reflect.StructField) bool {
 }
 
 func (r *memoryHasher) hash(process any) uint64 {
-	r.sum = 0
+	r.sum, r.words = 0, 0
 	r.hashValue(reflect.ValueOf(process))
 	return r.sum
 }
 
 func (r *memoryHasher) mix(v uint64) {
+	r.words++
 	hi, lo := bits.Mul64(r.sum^0xa0761d6478bd642f, v^0xe7037ed1a0b428db)
 	r.sum = hi ^ lo ^ bits.RotateLeft64(r.sum, 29)
 }

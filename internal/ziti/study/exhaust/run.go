@@ -129,6 +129,8 @@ func (r *run) stateHash(p steering.Point) uint64 {
 		}
 		if cached := proc.memoryHash != 0; !cached {
 			proc.memoryHash = r.hasher.hash(proc.node)
+			const wordsPerEvent = 16 // take as long to hash
+			r.Work += r.hasher.words / wordsPerEvent
 		}
 		hash += proc.memoryHash
 	}
@@ -145,6 +147,7 @@ func (r *run) shouldStop() bool {
 	const budgetCheckInterval = 1 << 10
 	r.aborted = r.events%budgetCheckInterval == 0 && r.outOfBudget()
 	r.events++
+	r.Work++
 	r.crashPoint = 0
 	return r.pruned || r.aborted
 }

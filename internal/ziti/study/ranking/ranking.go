@@ -18,7 +18,7 @@ import (
 // outage is the property that a run with an outage violates.
 const outage = "reachable"
 
-// DefaultSize is the number of generated scenarios, with which a ranking takes about ten CPU minutes.
+// DefaultSize is the number of generated scenarios, with which a ranking takes about three CPU minutes.
 const DefaultSize = 2000
 
 // Config describes a ranking.
@@ -51,6 +51,14 @@ type Ranking struct {
 	Set Effect `json:"set"`
 }
 
+// Of returns the effect of one fix, and whether the ranking has it.
+func (r *Ranking) Of(fix string) (Effect, bool) {
+	if i := slices.IndexFunc(r.Each, func(e Effect) bool { return e.Fixes[0] == fix }); i >= 0 {
+		return r.Each[i], true
+	}
+	return Effect{}, false
+}
+
 // A sample is some cases, as the release runs them without fixes.
 type sample []*compare.Pair
 
@@ -77,12 +85,18 @@ func Rank(ctx context.Context, c Config) (*Ranking, error) {
 		r.Each = append(r.Each, effectOf(pairs, fix))
 	}
 	slices.SortStableFunc(r.Each, func(a, b Effect) int { return b.net() - a.net() })
-	r.Set, err = c.findSet(ctx, slices.DeleteFunc(all, func(p *compare.Pair) bool { return !p.Old.Fails(outage) }))
+	outages := slices.DeleteFunc(all, func(p *compare.Pair) bool { return !p.Old.Fails(outage) })
+	c.Fixes = slices.DeleteFunc(slices.Clone(c.Fixes), func(fix model.Switch) bool {
+		e, _ := r.Of(fix.String())
+		return e.Removed == 0
+	})
+	r.Set, err = c.findSet(ctx, outages)
 	return r, err
 }
 
 // findSet is the greedy algorithm for set cover: it adds the fix that removes most of the remaining outages. Scenarios
-// that have no part in that choice decide when the set is large enough.
+// that have no part in that choice decide when the set is large enough. Rank offers it only the fixes that remove
+// an outage alone.
 func (c Config) findSet(ctx context.Context, outages sample) (result Effect, err error) {
 	others, err := c.sample(ctx, sim.Seed(1+c.Size))
 	if err != nil {
@@ -118,7 +132,10 @@ func (c Config) bestAddition(ctx context.Context, left sample, set []model.Switc
 		if slices.Contains(set, fix) {
 			continue
 		}
-		pairs, err := c.run(ctx, left, append(slices.Clip(set), fix)...)
+		open := slices.DeleteFunc(slices.Clone(left), func(p *compare.Pair) bool {
+			return !p.New.DependsOn(model.SwitchesOf(fix))
+		})
+		pairs, err := c.run(ctx, open, append(slices.Clip(set), fix)...)
 		if err != nil {
 			return nil, err
 		}
@@ -140,17 +157,22 @@ func (c Config) sample(ctx context.Context, first sim.Seed) (s sample, err error
 	return s, err
 }
 
-// run returns the pairs of a sample whose new side has the fixes.
+// run returns the pairs of a sample whose new side has the fixes. It repeats no run that they cannot change.
 func (c Config) run(ctx context.Context, s sample, fixes ...model.Switch) (pairs sample, err error) {
 	on := model.SwitchesOf(fixes...)
 	c.Progress(fmt.Sprintf("%s with %s", cli.Plural(len(s), "run"), cmp.Or(on.String(), "no fix")))
 	var cases []compare.Case
+	var open sample
 	for _, p := range s {
-		cases = append(cases, p.Case)
+		pair := &compare.Pair{Case: p.Case, Old: p.Old, New: p.Old}
+		pairs = append(pairs, pair)
+		if p.Old.DependsOn(on) {
+			cases, open = append(cases, p.Case), append(open, pair)
+		}
 	}
 	observed, err := c.With(on)(ctx, cases)
 	for i, o := range observed {
-		pairs = append(pairs, &compare.Pair{Case: s[i].Case, Old: s[i].Old, New: o})
+		open[i].New = o
 	}
 	return pairs, err
 }

@@ -8,8 +8,11 @@ import (
 	"testing"
 
 	"gyre/internal/testkit/check"
+	"gyre/internal/testkit/longtest"
 	"gyre/internal/ziti/campaign/compare"
+	"gyre/internal/ziti/campaign/judge"
 	"gyre/model"
+	"gyre/scenarios/play"
 	"gyre/sim"
 )
 
@@ -45,4 +48,31 @@ func TestSetLeavesOutFixesThatOverlapOrAreNotNeeded(t *testing.T) {
 			t.Errorf("want %q in:\n%s", want, r.Markdown())
 		}
 	}
+}
+
+func TestSkippedRunsAreThoseThatAFixCannotChange(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs two scenarios twice with each fix")
+	runs := 0
+	c := Config{Size: 2, Progress: func(string) {}, With: func(fixes model.Switches) compare.Side {
+		a, err := model.Newest().WithSwitches(fixes)
+		check.Must(t, err)
+		return func(ctx context.Context, cases []compare.Case) ([]compare.Observation, error) {
+			runs += len(cases)
+			return judge.InProcess(a, play.Run)(ctx, cases)
+		}
+	}}
+	s, err := c.sample(t.Context(), 1)
+	check.Must(t, err)
+	runs = 0
+	fixes := model.Fixed().Switches().List()
+	for _, fix := range fixes {
+		pairs, err := c.run(t.Context(), s, fix)
+		check.Must(t, err)
+		all, err := c.With(model.SwitchesOf(fix))(t.Context(), []compare.Case{s[0].Case, s[1].Case})
+		check.Must(t, err)
+		for i, p := range pairs {
+			check.Equal(t, p.Case.Name+" differs with "+fix.String(), (&compare.Pair{Old: p.New, New: all[i]}).Differs(), false)
+		}
+	}
+	check.Equal(t, "some runs are skipped", runs < 2*len(s)*len(fixes), true)
 }

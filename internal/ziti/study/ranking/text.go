@@ -10,8 +10,8 @@ import (
 	"gyre/internal/ziti/campaign/compare"
 )
 
-// price describes what has got worse.
-func (e Effect) price() string {
+// Price describes what has got worse.
+func (e Effect) Price() string {
 	var parts []string
 	for _, row := range e.Worse {
 		text := "breaks " + row.Measure
@@ -31,7 +31,7 @@ func (r *Ranking) table() (rows [][]any, remarks []string) {
 		if e.Removed+e.Added+len(e.Worse) == 0 {
 			idle = append(idle, e.Fixes[0])
 		} else {
-			rows = append(rows, []any{e.Fixes[0], e.Removed, e.Added, e.price()})
+			rows = append(rows, []any{e.Fixes[0], e.Removed, e.Added, e.Price()})
 		}
 	}
 	remarks = []string{fmt.Sprintf("%d of %d generated scenarios have an outage (they violate %s). That says nothing of "+
@@ -42,7 +42,7 @@ func (r *Ranking) table() (rows [][]any, remarks []string) {
 	}
 	if s := r.Set; s.Fixes != nil {
 		remarks = append(remarks, fmt.Sprintf("Together, %s remove %d of the %d outages in %d other scenarios, and add %d. "+
-			"Cost: %s.", strings.Join(s.Fixes, ", "), s.Removed, s.Outages, r.Size, s.Added, s.price()))
+			"Cost: %s.", strings.Join(s.Fixes, ", "), s.Removed, s.Outages, r.Size, s.Added, s.Price()))
 	}
 	if !r.Set.isEnough() {
 		remarks = append(remarks, "No set was found that removes nine in ten.")
