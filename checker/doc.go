@@ -18,7 +18,7 @@
 //		return nil
 //	}}
 //
-// For a specification in porcupine, [History.Operations] returns the requests as operations, and [ByTerminator]
+// For a specification in porcupine, [History.Linearizable] checks the requests against a model, and [ByTerminator]
 // partitions them.
 //
 // # Reading the verdicts

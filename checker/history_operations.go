@@ -6,6 +6,7 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
+	"gyre/internal/usermodel"
 	"gyre/sim"
 )
 
@@ -33,6 +34,16 @@ func (h *History) Operations() []porcupine.Operation {
 		operations = append(operations, op)
 	}
 	return operations
+}
+
+// Linearizable reports whether [History.Operations] are linearizable in the model m. Call it in place of
+// porcupine.CheckOperations: if a function of m panics, so does Linearizable, which fails only the check that calls it.
+func (h *History) Linearizable(m porcupine.Model) bool {
+	isLegal, err := usermodel.Check(m, h.Operations())
+	if err != nil {
+		panic(err)
+	}
+	return isLegal
 }
 
 // ByTerminator divides the result of [History.Operations] by terminator. Use it as the Partition of a model whose rule

@@ -2,7 +2,6 @@ package simtest
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"slices"
 	"sort"
@@ -10,6 +9,7 @@ import (
 	"github.com/anishathalye/porcupine"
 
 	"gyre/internal/gosim/history"
+	"gyre/internal/usermodel"
 	"gyre/sim"
 )
 
@@ -65,57 +65,37 @@ func partitionCalls(m *porcupine.Model, calls []*Call) (parts [][]*Call) {
 
 func byCall(a, b *Call) int { return cmp.Compare(a.op.Call.Line, b.op.Call.Line) }
 
+// inputOf passes a call through porcupine, and prints as its input.
+type inputOf struct{ call *Call }
+
+func (in inputOf) String() string { return fmt.Sprintf("%+v", in.call.input) }
+
 // linearizeUntil checks the history up to a line. Operations that have not returned by then need not take effect.
 func linearizeUntil(m *porcupine.Model, calls []*Call, line int) porcupine.CheckResult {
 	var ops []porcupine.Operation
 	for _, c := range calls {
 		if c.op.Call.Line <= line {
 			end := min(c.op.Return.Line, line+1)
-			ops = append(ops, porcupine.Operation{Input: c, Call: int64(c.op.Call.Line), Return: int64(end)})
+			ops = append(ops, porcupine.Operation{
+				Input: inputOf{c}, Output: c.output, Call: int64(c.op.Call.Line), Return: int64(end),
+			})
 		}
 	}
-	steps, panicked := 0, ""
-	// Porcupine calls the model in a goroutine of its own, where a panic would end the process.
-	guard := func(describe func(value any) string) {
-		if v := recover(); v != nil && panicked == "" {
-			panicked = describe(v)
-		}
-	}
-	in := func(function string) func(any) string {
-		return func(v any) string { return fmt.Sprintf("%s of the model panicked: %v", function, v) }
-	}
-	guarded := porcupine.Model{
-		Init: func() any { defer guard(in("Init")); return m.Init() },
-		Equal: func(a, b any) bool {
-			defer guard(in("Equal"))
-			return m.Equal == nil && a == b || m.Equal != nil && m.Equal(a, b)
-		},
-	}
-	if m.Hash != nil {
-		guarded.Hash = func(state any) uint64 { defer guard(in("Hash")); return m.Hash(state) }
-	}
-	guarded.Step = func(state, input, _ any) (ok bool, next any) {
-		c := input.(*Call)
+	steps, bounded := 0, porcupine.Model{Init: m.Init, Equal: m.Equal, Hash: m.Hash}
+	bounded.Step = func(state, input, output any) (ok bool, next any) {
+		c := input.(inputOf).call
 		steps++
-		if steps > maxModelSteps || panicked != "" { // Refusing every step makes Porcupine give up.
+		if steps > maxModelSteps { // Refusing every step makes Porcupine give up.
 			return false, state
 		}
-		defer guard(func(v any) string {
-			return fmt.Sprintf("%s\nthe input was %+v, and the output %+v (an unfinished operation has the output nil)",
-				in("Step")(v), c.input, c.output)
-		})
-		if m.StepContext != nil {
-			ok, next = m.StepContext(context.Background(), state, c.input, c.output)
-		} else {
-			ok, next = m.Step(state, c.input, c.output)
-		}
+		ok, next = usermodel.Step(m, state, c.input, output)
 		if !ok && c.op.Return.Line > line {
 			return true, state
 		}
 		return ok, next
 	}
-	legal := porcupine.CheckOperations(guarded, ops)
-	sim.Assert(panicked == "", "%s", panicked)
+	legal, err := usermodel.Check(bounded, ops)
+	sim.Assert(err == nil, "%v", err)
 	switch {
 	case legal:
 		return porcupine.Ok

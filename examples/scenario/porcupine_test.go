@@ -23,7 +23,7 @@ var createdFirst = porcupine.Model{
 }
 
 func deletesFollowCreates(h *checker.History) error {
-	if !porcupine.CheckOperations(createdFirst, h.Operations()) {
+	if !h.Linearizable(createdFirst) {
 		return errors.New("a terminator was deleted before it was created")
 	}
 	return nil

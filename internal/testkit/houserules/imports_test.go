@@ -22,7 +22,7 @@ var (
 		"gyre/internal/samestate", "gyre/internal/trace", "gyre/internal/explain", "gyre/internal/display",
 		"gyre/internal/install", "gyre/internal/redact", "gyre/internal/surroundings", "gyre/examples",
 		"gyre/internal/mermaid", "gyre/internal/mutation", "gyre/deploy", "gyre/internal/gocmd",
-		"gyre/internal/wrap", "gyre/internal/coverprofile", "gyre/internal/messageclass",
+		"gyre/internal/wrap", "gyre/internal/coverprofile", "gyre/internal/messageclass", "gyre/internal/usermodel",
 	}
 	zitiPackages = []string{
 		"gyre/model", "gyre/checker", "gyre/scenarios", "gyre/corpus", "gyre/docs", "gyre/internal/ziti",

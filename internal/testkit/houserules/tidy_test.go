@@ -41,7 +41,8 @@ var (
 		"model":                 {"gyre/sim", "gyre/model/...", "gyre/internal/ziti/facts"},
 		"model/raftlog":         {"gyre/sim", "gyre/model", "go.etcd.io/raft/v3/...", "google.golang.org/protobuf/proto"},
 		"checker": {"gyre/sim", "gyre/internal/harness/...", "gyre/model/...", "gyre/checker/...",
-			"gyre/internal/ziti/ledger", "gyre/internal/ziti/wanted", "gyre/internal/mermaid", "github.com/anishathalye/porcupine"},
+			"gyre/internal/ziti/ledger", "gyre/internal/ziti/wanted", "gyre/internal/mermaid", "gyre/internal/usermodel",
+			"github.com/anishathalye/porcupine"},
 
 		"scenarios":              {"gyre/sim", "gyre/internal/harness", "gyre/model", "gyre/internal/ziti/facts", "gyre/checker/verdict", "gyre/scenarios/...", "embed", "path"},
 		"internal/ziti/ledger":   {"gyre/sim", "gyre/model"},
