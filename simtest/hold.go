@@ -46,12 +46,12 @@ type watchedTimer struct {
 	role
 	name                           timerName
 	parent                         *watchedTimer // from whose firing its latest one descends
-	edits                          int
+	edits, changes                 int
 	editedIn                       uint64 // the firing that has made its latest edit
 	editedAt, firedAt, firedBefore sim.Time
 	isSpared, isHeld, wasDue       bool // wasDue says that the hold has kept it from firing
 	sends                          bool // a message has come of it
-	isInLoop                       bool // it has changed the value on its own host, or without making an edit
+	isInLoop                       bool // it has changed the value on its own host, without an edit, or in a flap
 }
 
 // An origin is the firing of a timer from which a step descends. It is zero for a start or an operation.
@@ -118,7 +118,7 @@ func (h *hold) recordEdit(now sim.Time) (inLoop *watchedTimer, isReaction bool) 
 	if t == nil || t.isHeld {
 		h.missed, h.missedIn = h.missed+1, h.firstStep+uint64(len(h.origins))-1
 		h.exactUntil = len(h.origins) + exactEvents*min(h.missed*h.missed, maxMissedEdits)
-		return nil, h.missed > maxMissedEdits
+		return nil, h.loopEdits()
 	}
 	if t.edits == 0 {
 		h.editors = append(h.editors, t)
@@ -133,11 +133,13 @@ func (h *hold) recordEdit(now sim.Time) (inLoop *watchedTimer, isReaction bool) 
 	return nil, isReacting(t)
 }
 
-// recordChange notes that the present step, of the given host, has changed a Stable value.
-func (h *hold) recordChange(host sim.NodeID) {
+// recordChange notes that the present step, of the given host, has changed a Stable value. If the step is an edit too,
+// and what is wanted recurs, no experiment can keep the value from following, and so none tells a user from a flap.
+func (h *hold) recordChange(host sim.NodeID, isEdit bool) {
 	if h != nil && h.current.timer != nil {
 		t := h.current.timer
-		t.isInLoop = t.isInLoop || t.host == host || max(t.editedIn, h.missedIn) < h.current.firing
+		t.isInLoop = t.isInLoop || t.host == host || max(t.editedIn, h.missedIn) < h.current.firing || isEdit && h.recurs
+		t.changes++
 		t.isHeld = t.isHeld || h.spares != nil && !t.isSpared
 		if _, isKnown := h.isDropped[h.link]; h.recurs && !isKnown {
 			h.isDropped[h.link] = true
@@ -151,6 +153,9 @@ func (h *hold) endStep() {
 		h.current = origin{}
 	}
 }
+
+// exactEvents is the number of events for which no read is skipped after an edit has not been traced.
+const exactEvents = 2000
 
 // maxMissedEdits is the number of edits that may have been under way when their timer was held. Further ones come from
 // messages that keep causing each other.
@@ -171,12 +176,17 @@ func isShared(t *watchedTimer) bool   { return t.isShared }
 
 func (h *hold) holdsAny() bool { return h != nil && slices.ContainsFunc(h.editors, isHeld) }
 
+// loopEdits reports whether the loop itself keeps making edits.
+func (h *hold) loopEdits() bool {
+	return h.missed > maxMissedEdits || slices.ContainsFunc(h.editors, isReacting)
+}
+
 // remark returns the end of the message of a violation.
 func (h *hold) remark() (text string) {
 	if h.holdsAny() {
 		text = "; to end the edits, this run holds " + h.names(isHeld)
 	}
-	if h != nil && (slices.ContainsFunc(h.editors, isReacting) || h.missed > maxMissedEdits) {
+	if h != nil && h.loopEdits() {
 		text += "; the loop itself keeps changing what is wanted, through " + cmp.Or(h.names(isReacting), "messages") +
 			" (declare the edits of a user with Bed.Op)"
 	}

@@ -3,6 +3,7 @@ package simtest_test
 import (
 	"fmt"
 	"os"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -161,6 +162,12 @@ func TestCheckWithoutAVerdictFailsUnlessItIsWaived(t *testing.T) {
 	}
 }
 
+func TestFileWithoutAVerdictIsNotFixed(t *testing.T) {
+	dir, flaps := t.TempDir(), reader(func(s, _ int) (any, any) { return s / 6 % 2, s / 6 % 2 }).build
+	save(t, dir+"/TestVolumes/mine.txt", "seed 1\n")
+	testIn(t, dir, flaps, "gyre.replay", dir+"/TestVolumes/mine.txt").expect(t, true, "1 stale", "it was not checked")
+}
+
 func TestLoopIsNotHeldThroughWhatIsWanted(t *testing.T) {
 	for behaviour, want := range map[behaviour]string{
 		fights: "the loop itself keeps changing what is wanted", flaps: "the loop itself", scalesOnce: "<nil>",
@@ -179,6 +186,31 @@ func TestLoopIsNotHeldThroughWhatIsWanted(t *testing.T) {
 		}), b.AddProcess("b", func(p *process) { p.Receive = p.Datagram }), sim.Link{Latency: sim.Second})
 		b.Stable("the value", func() (value, wanted any) { return edits, edits })
 	}), "through messages")
+}
+
+// A store takes the size from a message both as what is wanted and as its value.
+func TestFlapThroughOneMessageDoesNotPass(t *testing.T) {
+	for name, c := range map[string]struct {
+		next func(pods int) int
+		want string
+	}{
+		"flaps":         {func(pods int) int { return 6 - pods }, "not checked"},
+		"scales once":   {func(int) int { return 4 }, ""},
+		"is a new edit": {func(pods int) int { return pods + 1 }, ""},
+	} {
+		for _, keys := range []int{1, 200} {
+			expectFinding(t, fmt.Sprint(name, ", keys: ", keys), replay(t, simtest.Config{}, "", func(b *simtest.Bed[word]) {
+				pods, size := mapOf(keys, func(i int) (int, int) { return i, 2 }), 2
+				store := b.AddProcess("store", func(p *process) {
+					p.Receive = func(_ sim.NodeID, m word) { size, _ = strconv.Atoi(string(m)); pods[0] = size }
+				})
+				b.AddProcess("scaler", func(p *process) {
+					p.Every(sim.Minute, func() { p.Datagram(store, word(strconv.Itoa(c.next(pods[0])))) })
+				})
+				b.Stable("the pods", func() (value, wanted any) { return pods, size })
+			}), c.want)
+		}
+	}
 }
 
 // heartbeats builds a leader whose timer makes the edits, and a follower that adds the result of missed to its term.

@@ -130,11 +130,11 @@ func longer(a, b []change) []change {
 	return a
 }
 
-// busiestKey returns the changes that satisfy keep, of the key that has the most which no operation has made.
-func (s *stability) busiestKey(keep func(keyChange) bool) (most []change) {
+// busiestKey returns the changes of the key that has the most, without those that an operation has made.
+func (s *stability) busiestKey() (most []change) {
 	for _, h := range s.histories {
 		if len(h.changes) > len(most) {
-			most = longer(most, h.where(func(c keyChange) bool { return keep(c) && !c.byOperation }))
+			most = longer(most, h.where(func(c keyChange) bool { return !c.byOperation }))
 		}
 	}
 	return most

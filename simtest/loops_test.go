@@ -211,7 +211,7 @@ func (s *loopState) pass(seen int64) {
 			s.churn(0)
 		}
 	case panicsLate:
-		_ = make([]int, sim.Hour/s.Period)[s.passes-1]
+		_ = make([]struct{}, sim.Hour/s.Period)[s.passes-1]
 	}
 }
 
@@ -312,7 +312,7 @@ func (l loop) build(b *simtest.Bed[*ticket]) {
 					s.unanswered = 0
 					pass(seen.version)
 				} else if l.Behaviour == panicsInLag {
-					_ = make([]int, max(1, 20*sim.Minute/l.Period))[s.unanswered]
+					_ = make([]struct{}, max(1, 20*sim.Minute/l.Period))[s.unanswered]
 					s.unanswered++
 				}
 			})

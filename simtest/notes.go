@@ -20,26 +20,19 @@ type gaps struct {
 	timers    map[timerName]bool    // whether each has fired in any run
 	unproven  map[string]busiestRun // by the name of the check
 	unchecked map[string]string     // why a run has left a Stable check without a verdict, by its name
-	growing   map[string]bool       // the Stable checks that have grown during faults which the test limits
 	skimmed   int                   // see runOptions.skims
 	shortened int                   // see outcome.shortened
 }
 
 // busiestRun is the run in which a check has changed most often, without evidence of an oscillation.
 type busiestRun struct {
-	changes  int
-	seed     sim.Seed
-	isStable bool
+	changes int
+	seed    sim.Seed
 }
 
-// add takes the outcome of a run. limitsFaults says that no fault of the search can last.
-func (g *gaps) add(seed sim.Seed, o *outcome, limitsFaults bool) {
+// add takes the outcome of a run.
+func (g *gaps) add(seed sim.Seed, o *outcome) {
 	g.addUnchecked(seed, o)
-	for _, s := range o.series {
-		if limitsFaults && s.isStable() && s.edits == 0 && len(s.growthInFaults) > 2*toleratedChanges {
-			g.growing[s.name] = true
-		}
-	}
 	if o.isSkimmed {
 		g.skimmed++
 	}
@@ -48,7 +41,7 @@ func (g *gaps) add(seed sim.Seed, o *outcome, limitsFaults bool) {
 	}
 	for _, s := range o.unproven {
 		if len(s.changes) > g.unproven[s.name].changes {
-			g.unproven[s.name] = busiestRun{len(s.changes), seed, s.isStable()}
+			g.unproven[s.name] = busiestRun{len(s.changes), seed}
 		}
 	}
 	if o.shortened {
@@ -83,22 +76,15 @@ func (o *outcome) missingVerdict(p *Plan) *Finding {
 
 // notes returns a note for each gap. injected counts the directives by their verbs.
 func (g *gaps) notes(injected map[string]int) (notes []cli.Note) {
-	for _, name := range slices.Sorted(maps.Keys(g.growing)) {
-		notes = append(notes, cli.Remark(cli.Exempted, "%q grew during the faults, which Config.Longest or "+
-			"Config.Span ends; unset both to see if that goes on", name))
-	}
 	if g.skimmed > 0 {
 		notes = append(notes, cli.Remark(cli.Limit, "to save time, %s only sampled the Stable values",
 			cli.Plural(g.skimmed, "run")))
 	}
 	for _, name := range slices.Sorted(maps.Keys(g.unproven)) {
 		run := g.unproven[name]
-		format := "%q passed and failed again %d times with seed %s, which may be a workload or an oscillation; " +
-			"to decide that, add a Stable check or set Config.Relapses"
-		if run.isStable {
-			format = "%q changed %d times with seed %s, which may be progress or an oscillation"
-		}
-		notes = append(notes, cli.Remark(cli.Advice, format, name, run.changes, run.seed))
+		notes = append(notes, cli.Remark(cli.Advice, "%q passed and failed again %d times with seed %s, which may be a "+
+			"workload or an oscillation; to decide that, add a Stable check or set Config.Relapses",
+			name, run.changes, run.seed))
 	}
 	var idle []string
 	for name, hasFired := range g.timers {

@@ -89,10 +89,8 @@ func (s *subject[M]) addOscillations(p *Plan, o *outcome, holdsEdits, byCount bo
 				o.violations = append(o.violations, v)
 			}
 		}
-		if all.isStable() {
-			all.changes = all.busiestKey(isUnexplained)
-		}
-		if isSuspect && len(o.violations) == 0 && !e.byCount && slices.ContainsFunc(e.excess(all.changes), isUnattributed) {
+		isOpen := isSuspect && !all.isStable() && len(o.violations) == 0 && !e.byCount
+		if isOpen && slices.ContainsFunc(e.excess(all.changes), isUnattributed) {
 			o.unproven = append(o.unproven, all)
 		}
 	}

@@ -24,7 +24,10 @@ const (
 )
 
 // A waitBudget counts the work of a search, in the unit of outcome.cost.
-type waitBudget struct{ allowed, ordinary, long, suspected uint64 }
+type waitBudget struct{ allowed, ordinary, long uint64 }
+
+// skimFromNow is for a search that fails whatever else it finds.
+func (s *subject[M]) skimFromNow() { s.isFailing = true }
 
 // cost returns the work of a run, in about the time that an event takes.
 func (o *outcome) cost() uint64 {
@@ -35,7 +38,8 @@ func (o *outcome) cost() uint64 {
 // checkWithinBudget checks a plan of the search. The first run is patient, and so are all in a search of one seed.
 func (s *subject[M]) checkWithinBudget(p *Plan, options checkOptions) *outcome {
 	options.isPatient = options.isPatient || s.first == nil || s.config.Seeds == 1
-	options.skipsKnown, options.skims = true, s.config.Seeds > 1 && s.first != nil && s.work > headStart+s.budget.allowed
+	options.skipsKnown = true
+	options.skims = s.config.Seeds > 1 && s.first != nil && (s.isFailing || s.work > headStart+s.budget.allowed)
 	o := s.check(p, options)
 	s.first = cmp.Or(s.first, o)
 	s.budget.allowed += workPerRun
@@ -49,7 +53,7 @@ func (s *subject[M]) mayLetFaultsLast(o *outcome) bool {
 }
 
 // generateLong returns a plan of the seed for a patient run, or nil if the budget does not allow one. Consecutive seeds
-// take turns: each link lags for ever, and then each host is restarted after the loop has had time to boot.
+// take turns: each link lags for ever, each host is restarted once the loop has booted, and each stays down.
 func (s *subject[M]) generateLong(first *Plan, o *outcome, ops []op, seedsRun uint64) *Plan {
 	slow := *o
 	slow.usage = cmp.Or(s.first.usageWithWait, o.usage) // A slow loop uses its links only in a long run.
@@ -57,52 +61,30 @@ func (s *subject[M]) generateLong(first *Plan, o *outcome, ops []op, seedsRun ui
 	mayCrash := slices.Contains(s.config.Faults, "crash")
 	links := filter(slow.usage.pairs("cut"), func(harness.Pair) bool { return p != nil })
 	hosts := filter(o.usage.hosts, func(host string) bool { return mayCrash && !slices.Contains(s.config.Immune, host) })
-	n, allowed := uint64(len(links)+len(hosts)), s.budget.ordinary*longShare/100
+	n, allowed := uint64(len(links)+2*len(hosts)), s.budget.ordinary*longShare/100
 	if seedsRun <= n {
 		allowed += 2 * headStart
 	}
 	if n == 0 || !s.mayLetFaultsLast(o) || s.budget.long > allowed {
 		return nil
 	}
-	turn, isPlain := int(uint64(first.Seed-1)%n), uint64(first.Seed-1)/n%4 == 0
-	if turn >= len(links) {
-		return lateRestart(first, hosts[turn-len(links)], s.affordable(o, patience/2), isPlain)
+	turn, round := int(uint64(first.Seed-1)%n), uint64(first.Seed-1)/n
+	if i := turn - len(links); i >= 0 {
+		crash := directive{At: sim.Time(s.config.Span / 2), Verb: "crash", Nodes: []string{hosts[i%len(hosts)]}}
+		if i < len(hosts) {
+			crash.At, crash.For = sim.Time(s.affordable(o, patience/2)/sim.Second*sim.Second), sim.Second
+		}
+		p = first.clone()
+		p.Steps, p.neverHeals = []directive{crash}, crash.For == 0
+		return p
 	}
 	d := &p.Steps[slices.IndexFunc(p.Steps, isLag)]
-	if isPlain && slices.Contains(s.config.Faults, "cut") { // A loop that has work only at its start is easily missed.
+	if round%4 == 0 && slices.Contains(s.config.Faults, "cut") { // A loop may have work only at its start.
 		d.At, d.Verb, d.Span = 0, "cut", 0
 	}
 	d.Pairs, d.For, p.neverHeals = []harness.Pair{links[turn]}, 0, true
 	p.sort()
 	return p
-}
-
-// lateRestart returns a plan that restarts a host after a delay. Unless it is plain, the delay is often shorter, and
-// the directives of first follow.
-func lateRestart(first *Plan, host string, delay sim.Duration, isPlain bool) *Plan {
-	p, rng := first.clone(), first.Seed.Stream("plan/late")
-	p.Steps = slices.Insert(p.Steps, 0, directive{Verb: "crash", Nodes: []string{host}, For: sim.Second})
-	if isPlain {
-		p.Steps = p.Steps[:1]
-	} else {
-		delay = rng.Between(0, delay) >> rng.Below(5)
-	}
-	for i := range p.Steps {
-		p.Steps[i].At += sim.Time(delay - delay%sim.Second)
-	}
-	return p
-}
-
-// suspectedLasting returns a form of p that never heals, if its outcome o has a Stable value that has grown often
-// during a fault, and the budget allows it. Otherwise it returns nil.
-func (s *subject[M]) suspectedLasting(p *Plan, o *outcome) *Plan {
-	hasGrown := func(all series) bool { return all.isStable() && len(all.growthInFaults) > toleratedChanges }
-	i := slices.IndexFunc(o.series, hasGrown)
-	isOverBudget := s.budget.suspected > s.budget.ordinary*longShare/100 && s.config.Seeds > 1
-	if i < 0 || !s.mayLetFaultsLast(o) || isOverBudget || o.stopped || slices.ContainsFunc(o.violations, isSpin) {
-		return nil
-	}
-	return p.lastingFrom(slices.Max(o.series[i].growthInFaults))
 }
 
 // lastingFrom returns a copy of p that ends at the given time, and in which the faults of that time never heal.
@@ -126,22 +108,15 @@ func (p *Plan) hasLastingFault() bool {
 	})
 }
 
-// trialOfLong returns the patient run of a plan, which adds its work to spent. A spin may not need the faults to last.
-func (s *subject[M]) trialOfLong(p *Plan, spent *uint64, report *Report) trial {
+// trialOfLong returns the patient run of a plan, which has a budget of its own.
+func (s *subject[M]) trialOfLong(p *Plan, report *Report) trial {
 	return func() (*Plan, *outcome) {
 		o := s.checkWithinBudget(p, checkOptions{isPatient: true})
-		*spent += o.cost()
+		s.budget.long += o.cost()
 		s.budget.ordinary -= o.ordinaryCost
 		o.violations = filter(o.violations, func(v *violation) bool { return !v.is(Limit) || p.neverHeals })
 		report.long++
 		s.count(report, p.Seed, p.Steps, o)
-		if healed := p.clone(); p.neverHeals && slices.ContainsFunc(o.violations, isSpin) {
-			healed.neverHeals = false
-			c := s.check(healed, checkOptions{isPatient: true, skipsKnown: true})
-			if slices.ContainsFunc(c.violations, func(v *violation) bool { return v.unrest != nil }) {
-				return healed, c
-			}
-		}
 		return p, o
 	}
 }

@@ -51,7 +51,9 @@ func (s *subject[M]) runWithRoles(p *Plan, options runOptions[M]) *outcome {
 
 func (s *subject[M]) findRole(p *Plan, t *watchedTimer) (_ role, stuck *outcome) {
 	const userEdits = 100 // A controller may take many steps towards its goal.
-	goesOn := func(t *watchedTimer) bool { return t.edits > userEdits || t.isInLoop && t.edits > toleratedChanges }
+	goesOn := func(t *watchedTimer) bool {
+		return t.edits > userEdits || t.isInLoop && (t.edits > toleratedChanges || t.edits > 1 && t.changes > userEdits)
+	}
 	o := s.runOnce(p, runOptions[M]{
 		waits: true, ignoresCycles: true, stopAt: never, skims: true,
 		spares: func(k timerKey) bool { return k == t.timerKey }, probeEnd: 10*t.editedAt + sim.Time(horizon),

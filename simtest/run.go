@@ -217,7 +217,7 @@ func (r *runner[M]) finish() {
 	o.period, o.ordinaryCost, r.violationsBeforeWait = b.delays.longest(), o.cost(), len(o.violations)
 	for i := range o.series {
 		if all := &o.series[i]; all.isStable() {
-			all.changes = all.busiestKey(anyChange)
+			all.changes = all.busiestKey()
 		}
 	}
 }
@@ -277,6 +277,7 @@ type runner[M sim.Canonical] struct {
 	valuesPerRead        int
 	load                 uint64 // its sum over the events of the wait, which is the work of hosts that list all objects
 	isWaiting            bool
+	hasUnrest            bool // a Stable check has failed
 	violationsBeforeWait int
 	sampler              sampler
 

@@ -10,12 +10,8 @@ import (
 // To read a large value after each of a million events would take minutes. So a long wait reads it around a sample of
 // the steps, which has every step of a rare kind. A change is still seen, unless it is undone before the next read.
 
-const (
-	// exactEvents is the number of events at the start of a wait after each of which the values are read.
-	exactEvents = 2000
-	// smallValues is the size up to which values are read after every event.
-	smallValues = 32
-)
+// smallValues is the size up to which values are read after every event, until a Stable check has failed.
+const smallValues = 32
 
 type sampler struct {
 	skipped uint64 // the latest event after which the values were not read
@@ -31,15 +27,13 @@ type stepSource struct {
 }
 
 func (r *runner[M]) isSampling() bool {
-	event, h := r.bed.Events(), r.bed.hold
-	switch {
-	case r.valuesPerRead <= smallValues, h != nil && len(h.origins) < h.exactUntil, isNear(r.shown, event, 0):
+	h, now := r.bed.hold, r.bed.Now()
+	isSmall := r.valuesPerRead <= smallValues && !r.hasUnrest
+	if isSmall || h != nil && len(h.origins) < h.exactUntil || isNear(r.shown, r.bed.Events(), 0) {
 		return false
-	case r.isWaiting:
-		return r.skims || event >= r.outcome.events+exactEvents
 	}
-	isLate := len(r.plan.Steps) > 0 && r.bed.Now() < r.plan.Steps[0].At && r.bed.Now() > sim.Time(r.config.Span)
-	return r.skims && r.bed.Now().Sub(r.sampler.readAt) < r.config.Settle/16 || isLate && event >= exactEvents
+	awaitsLateFault := len(r.plan.Steps) > 0 && now < r.plan.Steps[0].At && now > sim.Time(r.config.Span)
+	return r.isWaiting || awaitsLateFault || r.skims && now.Sub(r.sampler.readAt) < r.config.Settle/16
 }
 
 // readBeforeStep decides whether a step is in the sample. If so, it first catches up with the steps before it, so that
@@ -55,7 +49,7 @@ func (r *runner[M]) readBeforeStep(host, from sim.NodeID) {
 		return
 	}
 	// A fixed stride could be a multiple of the length of a cycle.
-	stride := uint64(r.valuesPerRead)
+	stride := uint64(max(r.valuesPerRead, smallValues))
 	s.due, s.next[source] = event, event+stride/2+combine(event, 0)%stride
 	if s.skipped > r.lastRead {
 		h.endStep()

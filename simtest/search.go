@@ -13,9 +13,6 @@ import (
 // determinismCheckEvery is the interval, in seeds, at which a plan is run twice to check determinism.
 const determinismCheckEvery = 8
 
-// holdEvery is the interval of the seeds whose plans are also run with their edits held from the start.
-const holdEvery = 8
-
 // seedsPerBatch is the number of seeds whose plans with lost datagrams or a lagging link wait for their other plans. A
 // failure is thus found with a short and simple plan if possible.
 const seedsPerBatch = 100
@@ -32,16 +29,10 @@ func (s *subject[M]) search(report *Report) iter.Seq[trial] {
 	return func(yield func(trial) bool) {
 		var lossy, lagging []trial // the current batch
 		var long *Plan             // a longer form of the plan that has just been run, or nil
-		// propose yields a trial, and then the forms of its plan with longer faults that its outcome suggests.
+		// propose yields a trial, and then the form of its plan with a longer lag, if its outcome suggests one.
 		propose := func(run trial) bool {
-			var lasting *Plan
 			long = nil
-			return yield(func() (*Plan, *outcome) {
-				p, o := run()
-				lasting = s.suspectedLasting(p, o)
-				return p, o
-			}) && (long == nil || yield(s.trialOfLongLag(long, report))) &&
-				(lasting == nil || yield(s.trialOfLong(lasting, &s.budget.suspected, report)))
+			return yield(run) && (long == nil || yield(s.trialOfLongLag(long, report)))
 		}
 		for n := range s.config.Seeds {
 			var outages, lag, lasting *Plan
@@ -67,7 +58,7 @@ func (s *subject[M]) search(report *Report) iter.Seq[trial] {
 					return lag, o
 				})
 			}
-			if lasting != nil && !yield(s.trialOfLong(lasting, &s.budget.long, report)) {
+			if lasting != nil && !yield(s.trialOfLong(lasting, report)) {
 				return
 			}
 			if (n+1)%seedsPerBatch != 0 && n < s.config.Seeds-1 && !s.isTimed {
@@ -159,14 +150,13 @@ func (s *subject[M]) runLossy(p *Plan, report *Report) *outcome {
 func newReport() *Report {
 	return &Report{Drawn: map[string]int{}, gaps: gaps{
 		timers: map[timerName]bool{}, unproven: map[string]busiestRun{}, unchecked: map[string]string{},
-		growing: map[string]bool{},
 	}}
 }
 
 // count adds a run to the totals of r.
 func (s *subject[M]) count(r *Report, seed sim.Seed, injected []directive, o *outcome) {
 	r.gaps.faults = s.stated.Faults
-	r.gaps.add(seed, o, !s.mayLetFaultsLast(o))
+	r.gaps.add(seed, o)
 	if i := slices.IndexFunc(o.series, series.lacksVerdict); i >= 0 {
 		s.known = append(s.known, knownUnrest{i, errUndecided, finding.Cause{Class: relapse}})
 	}
@@ -219,8 +209,7 @@ func (s *subject[M]) check(p *Plan, options checkOptions) *outcome {
 	case options.twice && !o.same(s.runOnce(p, runOptions[M]{skims: true, stopAt: never})):
 		o.stopWith(builtinViolation(Determinism, s.describeDivergence(p)))
 	default:
-		holdsEdits := (options.twice || p.Seed%holdEvery == 1) && !o.isSkimmed
-		s.addOscillations(p, o, holdsEdits, options.byCount || s.stated.Relapses != 0)
+		s.addOscillations(p, o, options.twice && !o.isSkimmed, options.byCount || s.stated.Relapses != 0)
 	}
 	return o
 }

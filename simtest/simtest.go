@@ -101,6 +101,7 @@ type subject[M sim.Canonical] struct {
 	saved     []finding.Cause
 	renamings []renaming
 	budget    waitBudget
+	isFailing bool
 	first     *outcome // of the first run, which has a long wait
 	roles     map[timerKey]role
 	known     []knownUnrest

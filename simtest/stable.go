@@ -20,7 +20,7 @@ import (
 // Gyre holds the edits, which are the operations and timers that change wanted, and waits. A value that converges
 // passes, however late, unless the test sets Config.Settle. The check fails if the value still changes or grows after
 // about a day of virtual time, if a part of it keeps returning to earlier values, or if a part changes far more often
-// than without the faults. Some runs wait while a link stays cut or slow.
+// than without the faults. Some runs wait while a link stays cut or slow, or a host stays down.
 //
 // A timer that only reacts to the loop is part of it, and is not held. Nor is one that also changes the value: the
 // value must then converge between its edits. If that decides nothing, the check has no verdict, which fails the test.
@@ -61,8 +61,7 @@ type stability struct {
 
 	gap               gap
 	changing, growing activity
-	growthInFaults    []sim.Time // when value has grown during a fault
-	credits           int        // only for old files; see recordWholeValue
+	credits           int // only for old files; see recordWholeValue
 }
 
 func newStability(p *Plan) *stability {
@@ -133,7 +132,7 @@ func (r *runner[M]) evalStable() bool {
 			r.recordEdit(s.stability)
 		}
 		if len(changed) > 0 {
-			r.bed.hold.recordChange(r.bed.stepping)
+			r.bed.hold.recordChange(r.bed.stepping, isEdited)
 			g, now := &s.gap, r.bed.Now()
 			g.longestPause, g.changedAt = max(g.longestPause, now.Sub(max(g.start, g.changedAt))), now
 			if !r.checkKeys(i, changed) {
@@ -176,9 +175,6 @@ func (r *runner[M]) checkKeys(i int, changed []changedKey) bool {
 	s, event := r.outcome.series[i].stability, r.newChange(errUnstable)
 	calm, hasGrown := event.at.Sub(r.calmSince(s)), s.value.size > s.largest
 	s.largest = max(s.largest, s.value.size)
-	if hasGrown && event.inFault && !r.isWaiting {
-		s.growthInFaults = append(s.growthInFaults, event.at)
-	}
 	for _, k := range changed {
 		h, a, id := r.recordKey(s, k.key, &event), &s.changing, k.id
 		if hasGrown && k.isAdded {
@@ -216,7 +212,7 @@ func (r *runner[M]) calmRemark(calm sim.Duration) string {
 // are the changes that the finding shows.
 func (r *runner[M]) violateStable(i int, a *activity, key uint64, remark string, shown []moment) bool {
 	s := &r.outcome.series[i]
-	a.isDecided, a.isViolated = true, true
+	a.isDecided, a.isViolated, r.hasUnrest = true, true, true
 	v := violation{property: s.name, rung: evidence.Closure.String(), class: relapse, check: i, key: key}
 	if r.plan.hasLastingFault() { // As far as this run shows, it ends with the fault.
 		v.class = transient

@@ -43,6 +43,7 @@ type planRunner interface {
 	describe(p *Plan, v *violation) *Finding
 	hasStatedTail() bool
 	workSoFar() uint64
+	skimFromNow()
 	record(run *handover.Run, p *Plan, v *violation)
 }
 
@@ -272,6 +273,7 @@ func (s *planSubject) noteIfFailing(f *planFailure) {
 		s.noteKnown(v, v.cause())
 		if s.lastWork == 0 && (isOfStable(v.cause()) || v.is(Limit) || v.isInWait) {
 			s.lastWork = s.workSoFar() + workAfterFailure
+			s.skimFromNow()
 		}
 	}
 }
@@ -485,7 +487,7 @@ func (o *outcome) doubt(cause finding.Cause) string {
 		return "the same check fails in another way"
 	}
 	for _, s := range o.series {
-		if s.unchecked != "" && cause.IsKind(s.name) {
+		if s.unchecked != "" && (cause.IsZero() || cause.IsKind(s.name)) {
 			return "it was not checked: " + s.unchecked
 		}
 	}

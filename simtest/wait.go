@@ -17,8 +17,8 @@ import (
 const (
 	// horizon applies once a key has changed more often than its edits can explain, and longestHorizon until then.
 	horizon, longestHorizon = 24 * sim.Hour, 2400 * sim.Hour
-	// shortestHorizon applies after so many changes of one key, or so many added keys and so much of runner.load.
-	shortestHorizon, horizonChanges, horizonKeys, loadPerEvent = sim.Hour, 20_000, 1000, 50
+	// The horizon also comes after so many changes of one key, or so many added keys and so much of runner.load.
+	horizonChanges, horizonKeys, loadPerEvent = 20_000, 1000, 50
 )
 
 // An activity records the changes of a Stable value, or its growth, since the last fault and the last edit.
@@ -157,13 +157,13 @@ func (r *runner[M]) judgeActivities(isAtLimit bool) (goesOn bool) {
 				return false
 			case a.isDecided:
 			case r.isKnown != nil && r.isKnown(i, a.err):
-				a.isDecided, a.isViolated = true, !r.hasConverged(s, a)
+				a.isDecided, a.isViolated, r.hasUnrest = true, !r.hasConverged(s, a), true
 			case r.hasConverged(s, a) && r.hasHadPatience(s, max(r.calmSince(s), a.lastAt)):
-			case r.hasConverged(s, a) && s.growing.isViolated && r.load > loadPerEvent*r.config.Events: // It is too costly.
+			case r.hasConverged(s, a) && s.growing.isDecided && r.isCostly(s):
 			case !r.isPatient && r.bed.Now() < r.busyUntil && a.most <= changesPerEdit:
 				r.outcome.isSkimmed = true
 			case s.gap.busy > 0 && r.isKnown != nil && r.isKnown(i, errUndecided):
-			case isAtLimit || s.value.values > maxContentValues/2 && r.isWaiting || r.isAtHorizon(s, a):
+			case isAtLimit || r.isAtHorizon(s, a):
 				r.judgeAtHorizon(i, a)
 			default:
 				goesOn = true
@@ -192,14 +192,21 @@ func (r *runner[M]) hasHadPatience(s *stability, since sim.Time) bool {
 		quiet >= patience && events >= patientEvents && (quiet > patientFirings*r.bed.delays.longest() || events >= lagEvents)
 }
 
+// isCostly reports whether the wait has used up its work. Amid edits that cannot be held, no read is skipped.
+func (r *runner[M]) isCostly(s *stability) bool {
+	return r.load > loadPerEvent*r.config.Events || s.gap.busy > 0 && r.load > loadPerEvent*r.config.Events/5
+}
+
 func (r *runner[M]) isAtHorizon(s *stability, a *activity) bool {
 	waited := r.bed.Now().Sub(r.calmSince(s))
-	isCostly := a == &s.growing && r.load > loadPerEvent*r.config.Events && a.added > changesPerEdit*s.wanted.size
-	if isLarge := isCostly && a.added > horizonKeys+s.wanted.size; isLarge || a.most > horizonChanges {
-		return waited >= shortestHorizon || isLarge && s.gap.busy > 0 // Then no read is skipped.
+	isCostly := a == &s.growing && r.isCostly(s) && a.added > changesPerEdit*s.wanted.size
+	hasSeenEnough := isCostly && a.added > horizonKeys+s.wanted.size || a.most > horizonChanges
+	if hasSeenEnough && len(a.late) == shownChanges && a.goesOn(r.calmSince(s), r.bed.Now()) && !r.hasConverged(s, a) {
+		return true
 	}
 	return waited >= longestHorizon || waited >= horizon && a.most > changesPerEdit*(s.edits+1) ||
-		waited >= 3*horizon && isCostly || s.gap.busyAt.Sub(r.faultsEnd) >= horizon
+		waited >= 3*horizon && isCostly || s.gap.busyAt.Sub(r.faultsEnd) >= horizon ||
+		s.gap.busy > 0 && s.growing.isDecided && r.isCostly(s)
 }
 
 // errUndecided stands for a missing verdict in runOptions.isKnown.

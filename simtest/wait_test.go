@@ -101,6 +101,41 @@ func TestHotLoopEndsTheSearch(t *testing.T) {
 		expect(t, true, "keeps changing", "its first changes are shown", "the other seeds are not run")
 }
 
+func TestFastChangesFailOnlyIfTheyGoOn(t *testing.T) {
+	longtest.BeforeMerge(t, "it has long runs")
+	for name, c := range map[string]struct {
+		from, to sim.Duration
+		want     string
+	}{
+		"a burst at the start": {0, 200 * sim.Second, ""},
+		"a late burst":         {30 * sim.Minute, 35 * sim.Minute, ""},
+		"a late spin":          {20 * sim.Minute, sim.Hour, "keeps changing"},
+	} {
+		expectFinding(t, name, replay(t, simtest.Config{}, "", func(b *simtest.Bed[word]) {
+			version := 0
+			b.AddProcess("loop", func(p *process) {
+				var step func()
+				step = func() {
+					if version++; b.Now().Sub(0) < c.to {
+						p.After(8*sim.Millisecond, step)
+					}
+				}
+				p.After(c.from, step)
+			})
+			b.Stable("the version", func() (value, wanted any) { return version, nil })
+		}), c.want)
+	}
+}
+
+func TestGrowthBesideEditsThatCannotBeHeldIsJudgedEarly(t *testing.T) {
+	longtest.BeforeMerge(t, "it has long runs")
+	l := loop{Behaviour: grows, Period: sim.Second, Look: sim.Second, Keys: 1, Editor: "pass", EditEvery: sim.Minute}
+	f := simtest.Run(noFaults, l.build).Finding
+	if f == nil || !strings.Contains(f.Text, "keeps growing") || f.At > sim.Time(2*sim.Hour) {
+		t.Error("want growth within two hours, got:", f)
+	}
+}
+
 func TestGrowthIsJudgedBeforeItIsCostly(t *testing.T) {
 	longtest.BeforeMerge(t, "it has long runs")
 	for most, want := range map[int]string{1000: "", 1e9: "keeps growing"} {
