@@ -24,12 +24,13 @@ type hold struct {
 	exactUntil int    // the length of origins until which no read is skipped, so that an edit can be traced
 
 	// Once what is wanted recurs, a probe also drops the messages of each link that has changed a value, and made no edit.
-	recurs    bool
-	isDropped map[link]bool
-	link      link     // of the present step
-	origins   []origin // of each step since firstStep
-	firstStep uint64
-	current   origin // of the present step
+	recurs       bool
+	tracesChange bool // no read is skipped until a change has led to a timer
+	isDropped    map[link]bool
+	link         link     // of the present step
+	origins      []origin // of each step since firstStep
+	firstStep    uint64
+	current      origin // of the present step
 }
 
 // A timerKey identifies a timer across its firings. Unrelated timers may share a callback, as those of a helper do, so
@@ -136,14 +137,21 @@ func (h *hold) recordEdit(now sim.Time) (inLoop *watchedTimer, isReaction bool) 
 // recordChange notes that the present step, of the given host, has changed a Stable value. If the step is an edit too,
 // and what is wanted recurs, no experiment can keep the value from following, and so none tells a user from a flap.
 func (h *hold) recordChange(host sim.NodeID, isEdit bool) {
-	if h != nil && h.current.timer != nil {
-		t := h.current.timer
-		t.isInLoop = t.isInLoop || t.host == host || max(t.editedIn, h.missedIn) < h.current.firing || isEdit && h.recurs
-		t.changes++
-		t.isHeld = t.isHeld || h.spares != nil && !t.isSpared
-		if _, isKnown := h.isDropped[h.link]; h.recurs && !isKnown {
-			h.isDropped[h.link] = true
-		}
+	if h == nil {
+		return
+	}
+	t := h.current.timer
+	if h.recurs { // The probe must trace a change that follows a flap, which may be a rare step of a frequent timer.
+		h.tracesChange = t == nil
+	}
+	if t == nil {
+		return
+	}
+	t.isInLoop = t.isInLoop || t.host == host || max(t.editedIn, h.missedIn) < h.current.firing || isEdit && h.recurs
+	t.changes++
+	t.isHeld = t.isHeld || h.spares != nil && !t.isSpared
+	if _, isKnown := h.isDropped[h.link]; h.recurs && !isKnown {
+		h.isDropped[h.link] = true
 	}
 }
 

@@ -213,6 +213,13 @@ func TestFlapThroughOneMessageDoesNotPass(t *testing.T) {
 	}
 }
 
+func TestFlapBesideAFrequentTimerIsFound(t *testing.T) {
+	for _, keys := range []int{10, 11, 12, 100} {
+		l := loop{Behaviour: flaps, Period: sim.Hour, Look: 5 * sim.Second, Keys: keys}
+		expectFinding(t, fmt.Sprint(keys), fmt.Sprint(simtest.Run(noFaults, l.build).Finding), "the loop itself")
+	}
+}
+
 // heartbeats builds a leader whose timer makes the edits, and a follower that adds the result of missed to its term.
 func heartbeats(missed func(now sim.Time, isSilent bool) int) func(*simtest.Bed[word]) {
 	return func(b *simtest.Bed[word]) {

@@ -29,7 +29,8 @@ type stepSource struct {
 func (r *runner[M]) isSampling() bool {
 	h, now := r.bed.hold, r.bed.Now()
 	isSmall := r.valuesPerRead <= smallValues && !r.hasUnrest
-	if isSmall || h != nil && len(h.origins) < h.exactUntil || isNear(r.shown, r.bed.Events(), 0) {
+	isTracing := h != nil && (len(h.origins) < h.exactUntil || h.tracesChange)
+	if isSmall || isTracing || isNear(r.shown, r.bed.Events(), 0) {
 		return false
 	}
 	awaitsLateFault := len(r.plan.Steps) > 0 && now < r.plan.Steps[0].At && now > sim.Time(r.config.Span)

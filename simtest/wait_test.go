@@ -131,8 +131,8 @@ func TestGrowthBesideEditsThatCannotBeHeldIsJudgedEarly(t *testing.T) {
 	longtest.BeforeMerge(t, "it has long runs")
 	l := loop{Behaviour: grows, Period: sim.Second, Look: sim.Second, Keys: 1, Editor: "pass", EditEvery: sim.Minute}
 	f := simtest.Run(noFaults, l.build).Finding
-	if f == nil || !strings.Contains(f.Text, "keeps growing") || f.At > sim.Time(2*sim.Hour) {
-		t.Error("want growth within two hours, got:", f)
+	if f == nil || !strings.Contains(f.Text, "keeps growing") || f.At > sim.Time(90*sim.Minute) {
+		t.Error("want growth within 90 minutes, got:", f)
 	}
 }
 

@@ -73,8 +73,8 @@ func verdictOf(a viatest.Answer) string {
 	switch {
 	case a.Outcome == cli.Inconclusive:
 		return "unknown"
-	case a.Outcome == cli.Holds && (slices.ContainsFunc(a.Findings, occurred) || len(a.Problems) > 0): // All are excused.
-		return "nothing new"
+	case a.Outcome == cli.Holds && (slices.ContainsFunc(a.Findings, occurred) || len(a.Problems) > 0):
+		return "nothing new" // All of them are excused.
 	case a.Outcome == cli.BadUsage:
 		return "error"
 	}
