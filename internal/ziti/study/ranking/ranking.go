@@ -18,7 +18,7 @@ import (
 // outage is the property that a run with an outage violates.
 const outage = "reachable"
 
-// DefaultSize is the number of generated scenarios, with which a ranking takes about three CPU minutes.
+// DefaultSize is the number of generated scenarios, with which a ranking takes about four CPU minutes.
 const DefaultSize = 2000
 
 // Config describes a ranking.
