@@ -88,10 +88,10 @@ func firstFixes() string {
 	r := storedRanking()
 	var best []any
 	for _, e := range r.Each[:3] {
-		best = append(best, e.Fixes[0], e.Removed)
+		best = append(best, e.Fixes[0], e.Removed-e.Added)
 	}
-	return fmt.Sprintf("%d of %d have an outage. ", r.Each[0].Outages, r.Size) +
-		fmt.Sprintf("**The three fixes that remove most are those of %s (%d), %s (%d) and %s (%d).**\n", best...) +
+	return fmt.Sprintf("%d of %d have an outage. Less the outages that they add,\n", r.Each[0].Outages, r.Size) +
+		fmt.Sprintf("**the three fixes that remove most are those of %s (%d), %s (%d) and %s (%d).**\n", best...) +
 		fmt.Sprintf("Together, %s remove %d of the %d outages in %d other scenarios, and add %d.\n",
 			strings.Join(r.Set.Fixes, ", "), r.Set.Removed, r.Set.Outages, r.Size, r.Set.Added)
 }
