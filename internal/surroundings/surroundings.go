@@ -31,6 +31,8 @@ type Record struct {
 	Args  map[string]string `json:"args,omitempty"`  // the Checksum of each other flag, by its name
 	Env   map[string]string `json:"env,omitempty"`   // likewise for the environment variables that the failure needs
 	Unset []string          `json:"unset,omitempty"` // the other variables that were read; the failure occurs without them
+
+	Machine map[string]string `json:"machine,omitempty"` // see the function Machine
 }
 
 // Compare says what follows if a failure that was saved in the surroundings then does not occur in those of now. Unless
@@ -50,10 +52,13 @@ func Compare(then, now *Record) (doubt, remark string) {
 	differs("the build tags", then.Tags, now.Tags)
 	differs("the flags", strings.Join(then.Flags, " "), strings.Join(now.Flags, " "))
 	all = slices.Concat(all, compareValues("the flag ", then.Args, now.Args), compareValues("$", then.Env, now.Env))
-	// Every saved file outlives its version of Go, so an edit is the likelier reason for a pass.
+	// Every saved file outlives its version of Go and its machine, so an edit is the likelier reason for a pass.
 	isEdited := then.Code != "" && now.Code != "" && then.Code != now.Code
 	isComparable := len(all) == 0 && isEdited
 	differs("Go", then.Go, now.Go)
+	for _, name := range slices.Sorted(maps.Keys(then.Machine)) {
+		differs("the machine's "+name, then.Machine[name], now.Machine[name])
+	}
 	differences := "its surroundings differ (" + strings.Join(all, "; ") + ")"
 	isUnchanged := then.Code != "" && then.Code == now.Code
 	switch {

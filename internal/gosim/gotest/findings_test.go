@@ -176,7 +176,7 @@ func TestScheduleThatCannotBeSavedIsKept(t *testing.T) {
 	s.recordOnly(t, fakebin.FailsAt(4))
 	f := (*found)[0]
 	record := accepting(fakerun.CheckAt(4), "", "TestA")
-	record.Surroundings = &surroundings.Record{Zone: surroundings.Zone(os.Environ())}
+	record.Surroundings = &surroundings.Record{Zone: surroundings.Zone(os.Environ()), Machine: surroundings.Machine()}
 	if f.SaveErr == nil || f.NewlySaved || f.UnsavedText != record.Insert(f.ScheduleText) ||
 		f.UnsavedFile != filepath.Join("testdata", "gyre", "TestA", finding.ID(fakebin.FirstCause)) {
 		t.Errorf("%+v", f)

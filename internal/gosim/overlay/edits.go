@@ -39,7 +39,7 @@ var otherEdits = []edit{
 			"gyreID, gyreOps uint32; gyreCreatedAt gyreFrame; gyreRandom gyreStream; gyreWaitKind uint8; " +
 			"gyreIsLate bool; gyreAccount uint32; gyrePolls uint64; " +
 			"gyreBlockedAt int64; gyreAccesses, gyreNextPoint, gyrePoints, gyreDraws, gyrePendingOp uint32; " +
-			"gyrePendingObj uintptr; gyreCritical int32; gyreHeld bool;"},
+			"gyrePendingObj uintptr; gyreCritical int32; gyreHeld, gyreAwaitsExit bool;"},
 	{"runtime/proc.go", "newproc1", "if mp.curg != nil {", "gyreInitGoroutine(newg, callergp);"},
 	{"runtime/synctest.go", "synctestBubble", "active int", "gyre gyreSched;"},
 	{"runtime/synctest.go", "synctestBubble.maybeWakeLocked", "", "if bubble.gyre.on { return nil };"},

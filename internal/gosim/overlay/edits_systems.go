@@ -8,7 +8,8 @@ import "slices"
 
 // editsFor returns all edits for a GOOS.
 func editsFor(goos string) []edit {
-	all := slices.Concat(edits, dporEdits, observeEdits, effortEdits, clockEdits, inputEdits, offlineEdits)
+	all := slices.Concat(edits, dporEdits, observeEdits, effortEdits, clockEdits, caseEdits, inputEdits, offlineEdits,
+		machineEdits)
 	switch goos {
 	case "darwin":
 		return slices.Concat(all, nonLinuxEdits, darwinEdits)

@@ -151,7 +151,7 @@ func TestExternalWaitsAreDeterministic(t *testing.T) {
 	for _, test := range []string{"TestPipe", "TestChild", "TestPoll", "TestLock"} {
 		hashes := map[uint64]bool{}
 		for range 10 {
-			out, r := runToy(t, b, bin, test, RunConfig{Seed: 1, PreemptProb: 0.1})
+			out, r := runToy(t, b, bin, test, RunConfig{Seed: 1, PreemptProb: 0.1, Modes: FixedMachine})
 			if !strings.Contains(out, "--- PASS") {
 				t.Fatal(out)
 			}
@@ -283,6 +283,24 @@ func TestBinaryIsRecognizedByItsRevision(t *testing.T) {
 		}
 		if err := CheckBinary(path); (err == nil) != (c.want == "") || !strings.Contains(fmt.Sprint(err), c.want) {
 			t.Errorf("%s: have %v, want %q", c.name, err, c.want)
+		}
+	}
+}
+
+func TestExitOfAChildComesAfterOutputThatIsReady(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds a program of its own")
+	if runtime.GOOS != "linux" {
+		t.Skip("only Linux has simulated tests with child processes")
+	}
+	bin := buildToy(t)
+	b, err := NewSharedMem()
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer b.Close()
+	for modes, want := range map[Modes]string{FixedMachine: "order: output exit", 0: "order: exit output"} {
+		if out, _ := runToy(t, b, bin, "TestExitAndOutput", RunConfig{Replay: true, Modes: modes}); !strings.Contains(out, want) {
+			t.Errorf("modes %#x: want %q, have:\n%s", modes, want, out)
 		}
 	}
 }

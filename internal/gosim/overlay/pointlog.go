@@ -37,6 +37,7 @@ const (
 	PointStart  PointKind = "start"  // the goroutine is created
 	PointDraw   PointKind = "draw"   // the goroutine draws a random number, which a Reseed can change
 	PointClock  PointKind = "clock"  // the goroutine reads the clock or sets a timer, and a Switch can delay it
+	PointCase   PointKind = "case"   // a select has taken a case; only runs with the mode LogCases have these
 )
 
 // A Point is a moment of a run that a schedule can refer to.
@@ -62,6 +63,10 @@ func (p Point) State() uint64 { return p.value }
 
 // LastOperation returns the number of the goroutine's last operation before a use of the clock.
 func (p Point) LastOperation() uint32 { return uint32(p.value) }
+
+// TakenCase returns the index of the case that a select has taken, or -1 for its default. The compiler puts the sends
+// first, in the order of the source, and then the receives in reverse order.
+func (p Point) TakenCase() int { return int(p.value) - 1 }
 
 // AfterClock returns the point just after the use of the clock that p precedes.
 func (p Point) AfterClock() Point {

@@ -128,3 +128,12 @@ var clockEdits = []edit{
 	{"runtime/time.go", "newTimer", "", "defer gyreClockPoint(false);"},
 	{"runtime/time.go", "resetTimer", "", "defer gyreClockPoint(false);"},
 }
+
+// caseEdits log the case that a select takes, which an explanation shows. Their tests are in ../gotest/why.
+var caseEdits = []edit{
+	{"runtime/select.go", "selectgo", "return casi, recvOK", "if gyreLogsCases() { gyreLogCase(casi, casi >= 0) };"},
+	{"runtime/chan.go", "selectnbsend", "return", "if gyreLogsCases() { " +
+		"selected = chansend(c, elem, false, sys.GetCallerPC()); gyreLogCase(0, selected); return };"},
+	{"runtime/chan.go", "selectnbrecv", "return",
+		"if gyreLogsCases() { selected, received = chanrecv(c, elem, false); gyreLogCase(0, selected); return };"},
+}

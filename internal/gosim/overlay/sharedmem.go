@@ -129,19 +129,25 @@ const (
 
 	PoolsDrop Modes = 1 << 14 // sync.Pool drops half of the items that code outside the standard library puts
 	AllPoints Modes = 1 << 15 // with PreemptAllSync, also preempt at the points that earlier releases lacked
+
+	// FixedMachine gives the standard library the same answers on every machine, and delivers the exit of a child process
+	// after the end of its output. Without it, a run asks the real machine, as in earlier releases.
+	FixedMachine Modes = 1 << 48
+	LogCases     Modes = 1 << 49 // add PointCase to the log of points; this changes no run
 )
 
 // WithDay returns the modes with the current clock model and the day on which virtual time starts. The day is
-// encoded in the high bits, so that schedule files store it.
+// encoded in bits 16 to 47, so that schedule files store it.
 func (m Modes) WithDay(day time.Time) Modes {
-	return m&(1<<dayShift-1) | CurrentClock | Modes(day.Sub(firstDay)/dayLength)<<dayShift
+	return m&^dayBits | CurrentClock | Modes(day.Sub(firstDay)/dayLength)<<dayShift&dayBits
 }
 
 // Day returns the day on which virtual time starts.
-func (m Modes) Day() time.Time { return firstDay.Add(time.Duration(m>>dayShift) * dayLength) }
+func (m Modes) Day() time.Time { return firstDay.Add(time.Duration(int32(m>>dayShift)) * dayLength) }
 
 const (
 	dayShift  = 16 // the number of mode bits below the day
+	dayBits   = (1<<32 - 1) << dayShift
 	dayLength = 24 * time.Hour
 )
 

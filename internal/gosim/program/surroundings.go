@@ -30,7 +30,8 @@ func surroundingsOf(p *scenario.Plan) *surroundings.Record {
 		return nil
 	}
 	distinct := func(all []string) string { return strings.Join(slices.Compact(slices.Sorted(slices.Values(all))), ",") }
-	return &surroundings.Record{Code: codeOf(p), Go: distinct(versions), Tags: distinct(tags)}
+	return &surroundings.Record{Code: codeOf(p), Go: distinct(versions), Tags: distinct(tags),
+		Machine: surroundings.Machine()}
 }
 
 // codeOf returns a digest of what a fix changes: the programs, their files and the commands that start them.

@@ -12,7 +12,7 @@ import (
 // DefaultSchedule returns the schedule without switches: a goroutine runs until it blocks, and then the one that has
 // been runnable longest runs.
 func (t Test) DefaultSchedule() overlay.RunConfig {
-	modes := overlay.PreemptAllSync | overlay.AllPoints | t.ownModes()
+	modes := overlay.PreemptAllSync | overlay.AllPoints | overlay.FixedMachine | t.ownModes()
 	return overlay.RunConfig{Replay: true, Modes: modes.WithDay(Today())}
 }
 
@@ -38,7 +38,7 @@ func (t Test) SeededSchedule(seed uint64) overlay.RunConfig {
 	if seed%7 == 4 {
 		o.Modes |= overlay.PoolsDrop
 	}
-	o.Modes = (o.Modes | overlay.AllPoints).WithDay(Today())
+	o.Modes = (o.Modes | overlay.AllPoints | overlay.FixedMachine).WithDay(Today())
 	if !t.WholeProcess { // The test opens a bubble, the isolated group of goroutines of testing/synctest.
 		o.Modes |= [...]overlay.Modes{0, overlay.PreemptAllSync}[seed/3%2]
 		return o

@@ -67,7 +67,7 @@ func TestSeedSelectsAStrategy(t *testing.T) {
 		{9, sync, overlay.PauseProcess},
 		{12, 0, DelayModes},
 	} {
-		common := overlay.AllPoints.WithDay(Today())
+		common := (overlay.AllPoints | overlay.FixedMachine).WithDay(Today())
 		check.Equal(t, "in a bubble", Test{}.SeededSchedule(c.seed).Modes, common|c.bubble)
 		check.Equal(t, "without", Test{
 			Options: Options{WholeProcess: true},

@@ -51,6 +51,7 @@ func (s Setting) Describe(ctx context.Context, t Test, then *surroundings.Record
 	}
 	if then != nil {
 		r.AddEnv(s.Env, slices.Concat(slices.Collect(maps.Keys(then.Env)), then.Unset)...)
+		r.Machine = surroundings.Machine(slices.Collect(maps.Keys(then.Machine))...)
 	}
 	return r
 }
@@ -90,7 +91,7 @@ func without(env, names []string) []string {
 }
 
 // SurroundingsOf returns the surroundings of the run o, in which t has failed under a schedule. It repeats the run, to
-// learn which environment variables it reads, and which of those the failure needs.
+// learn which tables and environment variables it reads, and which variables the failure needs.
 func (w *Worker) SurroundingsOf(
 	ctx context.Context, t Test, schedule overlay.RunConfig, o *diagnose.Outcome,
 ) *surroundings.Record {
@@ -108,6 +109,7 @@ func (w *Worker) SurroundingsOf(
 		return again.Shows(o.Symptom)
 	}
 	isRepeatable := failsWithout(nil) && !o.Stopped() // Each further run of a hang would take as long as the timeout.
+	r.Machine = surroundings.Machine(log.Seen(overlay.InputOpen)...)
 	read := slices.DeleteFunc(log.Seen(overlay.InputGetenv), isOwnVariable)
 	var needed []string
 	for _, entry := range s.Env {

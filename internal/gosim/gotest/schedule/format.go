@@ -51,7 +51,7 @@ func (file *File) Tags() string { return cmp.Or(file.Surroundings, new(surroundi
 
 // A schedule file looks like this:
 //
-//	gyre.schedule/4
+//	gyre.schedule/7
 //	seed 5
 //	modes 23494673
 //	process whole
@@ -62,12 +62,15 @@ func (file *File) Tags() string { return cmp.Or(file.Surroundings, new(surroundi
 //
 // Version 1 had the lines "seed" and "switch", which lists a switch by the runtime's numbers. Version 2 added "modes"
 // and "drawn", version 3 "subtests", version 5 "hold", "spec" and "without", version 6 "call", "types" and "rapid",
-// and version 4 the rest. A file has the lowest version from 4 on that it can, so that earlier releases can read it.
+// and version 4 the rest. Version 7 adds no line: it stands for the mode FixedMachine, which the line "modes" leaves
+// out. A file has the lowest version from 4 on that it can, so that earlier releases can read it.
 const (
 	headerPrefix   = "gyre.schedule/"
 	currentVersion = 4 // files of earlier versions are outdated
 	partsVersion   = 5
-	latestVersion  = 6
+	inputVersion   = 6
+	machineVersion = 7
+	latestVersion  = machineVersion
 	maxSteps       = MaxSavedSwitches + maxSavedDraws
 )
 
@@ -174,9 +177,13 @@ func (s Saved) format() string {
 		version = partsVersion
 	}
 	if s.Input != (runner.Input{}) || s.OfTypes {
-		version = latestVersion
+		version = inputVersion
 	}
-	fmt.Fprintf(&b, "%s%d\nseed %d\nmodes %d\nprocess %s\n", headerPrefix, version, s.Seed, s.Modes, s.process)
+	if s.Modes&overlay.FixedMachine != 0 {
+		version = machineVersion
+	}
+	modes := s.Modes &^ overlay.FixedMachine
+	fmt.Fprintf(&b, "%s%d\nseed %d\nmodes %d\nprocess %s\n", headerPrefix, version, s.Seed, modes, s.process)
 	if !s.Start.IsZero() {
 		fmt.Fprintf(&b, "start %s\n", s.Start.UTC().Format(time.RFC3339Nano))
 	}
@@ -315,6 +322,9 @@ func Parse(text string) (s Saved, err error) {
 		return s, errors.New("1: the schedule has both anchored steps and numbered switches")
 	case len(s.steps) > maxSteps:
 		return s, fmt.Errorf("1: the schedule has %d steps, and the limit is %d", len(s.steps), maxSteps)
+	}
+	if s.version >= machineVersion {
+		s.Modes |= overlay.FixedMachine
 	}
 	s.Anchored = s.version >= 4 && !numbered
 	return s, nil

@@ -125,7 +125,7 @@ func TestBadScheduleFileNamesItsLine(t *testing.T) {
 	const header, withA = "gyre.schedule/4\n", "gyre.schedule/4\ngoroutine A at main[1]\n"
 	for text, want := range map[string]string{
 		"":                                         "1: missing header",
-		"# a\ngyre.schedule/7":                     `2: "gyre.schedule/7" is from another version`,
+		"# a\ngyre.schedule/8":                     `2: "gyre.schedule/8" is from another version`,
 		header + "seed x":                          `2: "seed x" is neither`,
 		header + "seed 1\nswitch 1 2":              `3: "switch 1 2" is neither`,
 		header + `without test "a"`:                "is neither",
@@ -156,5 +156,15 @@ func TestLongScheduleIsSavedAsSeed(t *testing.T) {
 		if got := mustParseSchedule(t, text); !reflect.DeepEqual(got.Schedule, drawn) {
 			t.Errorf("saved as\n%s", text)
 		}
+	}
+}
+
+func TestOnlyTheLatestVersionHasTheFixedMachine(t *testing.T) {
+	const rest = "\nseed 1\nmodes 9\nprocess bubble\ndrawn\n"
+	for header, want := range map[string]overlay.Modes{"gyre.schedule/4": 9, "gyre.schedule/7": 9 | overlay.FixedMachine} {
+		s, err := Parse(header + rest)
+		check.Must(t, err)
+		check.Equal(t, header+": modes", s.RunConfig().Modes, want)
+		check.Equal(t, header+": text", s.format(), header+rest)
 	}
 }

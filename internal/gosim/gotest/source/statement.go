@@ -3,7 +3,6 @@ package source
 import (
 	"fmt"
 	"go/ast"
-	"go/token"
 	"go/types"
 	"path/filepath"
 	"slices"
@@ -157,29 +156,33 @@ func (p *Tree) IsInSelect(at, begin string) bool {
 	})
 }
 
-// CaseAround returns the line of the case whose body has the position at, among those of the select at the position
-// selecting. That is the select's first line, or the line of its only case beside a default. The result is 0 if there
-// is no such case, or if the line of at has other code too.
-func (p *Tree) CaseAround(at, selecting string) int {
-	file, line := SplitPosition(at)
-	list, s := p.enclosing(selecting)
-	selectFile, selectLine := SplitPosition(selecting)
-	lineOf := func(pos token.Pos) int { return s.positions.PositionFor(pos, false).Line }
-	isThere := func(n ast.Stmt) bool { return s.firstLine(n) == selectLine }
+// CaseLine returns the line of a case of the select at a position, which is its first line, or the line of its only
+// case beside a default. index is as in overlay.Point.TakenCase. The result is 0 if there is no such case.
+func (p *Tree) CaseLine(at string, index int) int {
+	list, s := p.enclosing(at)
+	_, line := SplitPosition(at)
+	isThere := func(n ast.Stmt) bool { return s.firstLine(n) == line }
 	list = slices.DeleteFunc(list, func(n ast.Node) bool {
 		st, ok := n.(*ast.SelectStmt)
 		return !ok || !isThere(st) && !slices.ContainsFunc(st.Body.List, isThere)
 	})
-	if len(list) != 1 || file != selectFile {
+	if len(list) != 1 {
 		return 0
 	}
-	body := list[0].(*ast.SelectStmt).Body
-	next := body.Rbrace
-	for _, st := range slices.Backward(body.List) {
-		if lineOf(st.(*ast.CommClause).Colon) < line && line < lineOf(next) {
-			return s.firstLine(st)
+	var byDefault int
+	var sends, receives []int
+	for _, st := range list[0].(*ast.SelectStmt).Body.List {
+		switch st.(*ast.CommClause).Comm.(type) {
+		case nil:
+			byDefault = s.firstLine(st)
+		case *ast.SendStmt:
+			sends = append(sends, s.firstLine(st))
+		default:
+			receives = slices.Insert(receives, 0, s.firstLine(st))
 		}
-		next = st.Pos()
+	}
+	if lines := slices.Concat([]int{byDefault}, sends, receives); index+1 < len(lines) {
+		return lines[index+1]
 	}
 	return 0
 }

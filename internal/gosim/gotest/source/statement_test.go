@@ -48,7 +48,7 @@ func f() {
 	}
 }
 
-func TestCaseAroundALine(t *testing.T) {
+func TestLineOfACase(t *testing.T) {
 	const code = `package p
 func f() {
 	select {
@@ -72,10 +72,9 @@ func f() {
 	file := filepath.Join(p.Dir, "p.go")
 	check.Must(t, os.WriteFile(file, []byte(code), 0o666))
 	at := func(line int) string { return fmt.Sprint(file, ":", line) }
-	for _, c := range []struct{ line, selecting, want int }{
-		{7, 3, 5}, {9, 3, 5}, {9, 7, 8}, {9, 8, 8}, {11, 8, 10},
-		{3, 3, 0}, {4, 3, 0}, {6, 3, 0}, {13, 3, 0}, {15, 3, 0}, {16, 3, 0}, {7, 8, 0}, {11, 9, 0},
+	for _, c := range []struct{ line, index, want int }{
+		{3, 0, 5}, {3, 1, 13}, {3, 2, 4}, {3, -1, 14}, {8, 0, 8}, {8, -1, 10}, {7, 0, 8}, {3, 3, 0}, {16, 0, 0},
 	} {
-		check.Equal(t, fmt.Sprint(c), p.CaseAround(at(c.line), at(c.selecting)), c.want)
+		check.Equal(t, fmt.Sprint(c), p.CaseLine(at(c.line), c.index), c.want)
 	}
 }

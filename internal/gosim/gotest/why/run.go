@@ -69,7 +69,7 @@ type step struct {
 	traceIndex int           // the trace has at as the goroutine's operation with this number, counted from 1
 	timePassed bool          // timers have fired since the previous step
 	isRest     bool          // it begins in the middle or at the end of an operation that has several points
-	within     int           // for a choice, the index of the step that makes it
+	taken      overlay.Point // the end of the select with which the step begins; zero if there is none
 }
 
 // run executes the test under a schedule and records its steps, unless the search is spent.
@@ -91,6 +91,7 @@ func (s *search) runTraced(sched schedule.Schedule) *run {
 func (s *search) execute(sched schedule.Schedule, logging overlay.PointLogging) *run {
 	config := sched.RunConfig()
 	config.PointLog, config.Trace = logging, logging == overlay.LogNoPoints
+	config.Modes |= overlay.LogCases
 	o := s.start(config)
 	r := &run{schedule: sched, hash: o.Hash, points: o.Points, lastSwitchAt: o.LastSwitchAt}
 	r.stuckAt = stuckAtLocks(&o, s.catalog.tree)
@@ -106,7 +107,7 @@ func (s *search) execute(sched schedule.Schedule, logging overlay.PointLogging) 
 	}
 	if config.Trace {
 		r.trace = s.worker.Board.Trace()
-	} else if log := s.worker.Board.PointLog(); len(log) > maxPoints {
+	} else if log := s.worker.Board.PointLog(); countPoints(log) > maxPoints {
 		r.verdict, r.tooLong = unknown, true
 	} else {
 		r.record(log, o.Switches, s.catalog)
@@ -159,7 +160,7 @@ type recorder struct {
 	visits   map[stepID]int           // by the ID of the first step at a place
 	stops    map[uint32]int           // how many of each goroutine's operations were stops, which the trace does not count
 	started  []overlay.Point          // the go statements of the current step
-	drawn    []overlay.Point          // its choices
+	drawn    []step                   // its choices
 	switches map[overlay.Point]uint32 // those that the run has made, by pointOf
 	decision overlay.Point
 	clockRan bool
@@ -185,8 +186,10 @@ func (r *run) record(log []overlay.Point, made []overlay.Switch, c *catalog) {
 		switch {
 		case p.Kind == overlay.PointStart:
 			rec.started = append(rec.started, p)
+		case p.Kind == overlay.PointCase:
+			rec.noteCase(p)
 		case p.Kind == overlay.PointDraw || p.Stack.ChoosesCase():
-			rec.drawn = append(rec.drawn, p)
+			rec.drawn = append(rec.drawn, step{g: p.Goroutine, at: p})
 		case p.Kind == overlay.PointClock:
 			if at := placeOf(p); len(at.own) > 0 && !at.inTesting {
 				id := stepID{actor: rec.pendingStep(p.Goroutine).actor, begin: at}
@@ -264,9 +267,9 @@ func (r *recorder) noteStartsAndChoices(g uint32) {
 	for _, p := range r.started {
 		r.start(p.Goroutine, r.actors[g], r.catalog.place(p))
 	}
-	for _, p := range r.drawn {
-		id := stepID{actor: r.actors[p.Goroutine], begin: r.catalog.place(p)}
-		r.choices = append(r.choices, step{stepID: id, g: p.Goroutine, at: p, within: len(r.steps)})
+	for _, choice := range r.drawn {
+		choice.stepID = stepID{actor: r.actors[choice.g], begin: r.catalog.place(choice.at)}
+		r.choices = append(r.choices, choice)
 	}
 	r.started, r.drawn = r.started[:0], r.drawn[:0]
 }

@@ -9,54 +9,73 @@ import (
 	"gyre/internal/gosim/overlay"
 )
 
-// This file finds the case that a select has taken. The runtime does not log it. But a goroutine gets into the body of
-// a case only through the select, which is a point. So if its next point is in such a body, it has taken that case. A
-// case whose body reaches no point stays unknown.
+// noteCase records p, the end of a select, in the steps that begin with that select.
+func (r *recorder) noteCase(p overlay.Point) {
+	note := func(st *step) {
+		// A goroutine may pass further selects within one step, where they are no scheduling points.
+		if st.g == p.Goroutine && st.taken.Stack == nil && selectAt(st.at) != "" && selectAt(st.at) == selectAt(p) {
+			st.taken = p
+		}
+	}
+	for i := range r.drawn {
+		note(&r.drawn[i])
+	}
+	st := r.pendingStep(p.Goroutine)
+	// If the select has waited, it has begun in the goroutine's previous step.
+	if st.begin.kind == blocked && st.taken.Stack == nil && selectAt(st.at) == selectAt(p) {
+		for i := len(r.steps) - 1; i >= 0; i-- {
+			if r.steps[i].g == p.Goroutine {
+				note(&r.steps[i])
+				break
+			}
+		}
+	}
+	note(st)
+}
 
-// caseNote names the case that the select with which st begins takes in r. It is "" if that is not known for certain.
+// selectAt returns the position of the select statement in which a point is, or "".
+func selectAt(p overlay.Point) string {
+	if p.Stack == nil {
+		return ""
+	}
+	frames := p.Stack.Frames
+	i := slices.IndexFunc(frames, func(f overlay.Frame) bool {
+		return f.Function == "runtime.selectgo" || strings.HasPrefix(f.Function, "runtime.selectnb")
+	})
+	if i < 0 || i+1 == len(frames) {
+		return ""
+	}
+	return frames[i+1].At
+}
+
+// countPoints returns the length of a log without the cases, of which each operation has one at most.
+func countPoints(log []overlay.Point) (n int) {
+	for _, p := range log {
+		if p.Kind != overlay.PointCase {
+			n++
+		}
+	}
+	return n
+}
+
+// caseNote names the case that the select with which st begins takes in r. It is "" if there is no such select in the
+// module, or if it never ends.
 func (s *search) caseNote(r *run, st *step) string {
-	at, next := st.begin, r.placeAfterSelect(st)
-	if next == nil {
+	var taken overlay.Point
+	if i := r.index(st); i >= 0 {
+		taken = r.steps[i].taken
+	} else if r == s.failure {
+		taken = st.taken // It is a choice.
+	}
+	at := selectAt(taken)
+	if at == "" || !s.catalog.tree.InModule(at) || st.shown() != st.begin {
 		return ""
 	}
-	// After a return from a recursive call, the goroutine would be in the case that the caller has taken. Only the
-	// frames that identify a place can rule that out, since it shares the others with similar stacks.
-	inFunction := func(f overlay.Frame) bool { return f.Function == at.own[0].Function }
-	i := slices.IndexFunc(next.own, inFunction)
-	if len(at.positions()) == comparedFrames || slices.ContainsFunc(at.own[1:], inFunction) ||
-		i < 0 || !slices.Contains(next.positions(), next.own[i].At) {
-		return ""
-	}
-	line := s.catalog.tree.CaseAround(next.own[i].At, at.own[0].At)
+	line := s.catalog.tree.CaseLine(at, taken.TakenCase())
 	if line == 0 {
 		return ""
 	}
-	file, _ := source.SplitPosition(at.own[0].At)
-	taken := s.frames([]overlay.Frame{{At: fmt.Sprint(file, ":", line)}})[0]
-	return fmt.Sprintf("(takes %s at %s)", strings.TrimSuffix(taken.Source, ":"), taken.Position())
-}
-
-// positions returns those of the frames that identify the place.
-func (p *place) positions() []string { return strings.Split(p.stack, "\n") }
-
-// placeAfterSelect returns the first place that the goroutine of st reaches in r after the select with which st begins.
-// It is nil if st begins with no select of the module, or if r does not show that place.
-func (r *run) placeAfterSelect(st *step) *place {
-	// These runs do not log the points of a goroutine that runs alone, so it may have been through the select again.
-	if r.schedule.Modes == 0 || r.schedule.Modes&overlay.Exhaustive != 0 {
-		return nil
-	}
-	at, first := st.begin, r.index(st)
-	if at.kind == choosing {
-		first = st.within
-	}
-	if first < 0 || at.library != "select" || len(at.own) == 0 || st.shown() != at {
-		return nil
-	}
-	for _, later := range r.steps[first:] {
-		if later.actor == st.actor && !(later.end.isSameCall(at) && later.end.kind == blocked) {
-			return later.end
-		}
-	}
-	return nil
+	file, _ := source.SplitPosition(at)
+	frame := s.frames([]overlay.Frame{{At: fmt.Sprint(file, ":", line)}})[0]
+	return fmt.Sprintf("(takes %s at %s)", strings.TrimSuffix(frame.Source, ":"), frame.Position())
 }

@@ -133,7 +133,7 @@ func (p *traps) testNamesDecidingLines(t *testing.T) {
 		"Select":             `select decides.*\(takes case <-b at traps_test.go:\d+\).*passes if 1 takes another case`,
 		"SelectDefault":      `1 .*select.*\(takes default at traps_test.go:340\).*2 .*close.*` + swap,
 		"SelectWaits":        `1 .*select.*\(takes case <-wake at traps_test.go:\d+\).*2 .*wake <- true.*` + swap,
-		"SelectInLoop":       `select decides.*select \{\n +The test passes if 1 takes another case`,
+		"SelectInLoop":       `select decides.*\(takes case <-b at traps_test.go:375\).*passes if 1 takes another case`,
 		"MapOrder":           `order of a map decides.*passes if 1 gives the map another order`,
 		"RandomNumber":       `random number decides.*passes if 1 draws another number`,
 		"LostSignal":         `A wake-up is lost.*1 .*bell\.Signal.*2 .*bell\.Wait.*` + swap,

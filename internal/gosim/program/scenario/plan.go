@@ -50,7 +50,7 @@ type Plan struct {
 	Expect  []Expectation
 	Bin     string // has the programs of commands that name a directory, see Build
 
-	DiskModel, StopModel, ClientModel, Clock, Timers string // see revisedRules
+	DiskModel, StopModel, ClientModel, Clock, Machine, Timers string // see revisedRules
 
 	Traits       Traits
 	Preparations []Preparation

@@ -11,6 +11,7 @@ const (
 	FirstModel   = "1" // of disks, stops, clients and the checks of operators
 	ClockStands  = "stands"
 	TimersPolled = "polled"
+	MachineReal  = "real"
 )
 
 // A revisedRule is a rule of the simulation that a release has changed. A finding might not reproduce under another
@@ -37,6 +38,8 @@ func (p *Plan) revisedRules() []revisedRule {
 		// same instant.
 		{"clock", "Whether time passes while a program runs.", []string{ClockStands, "moves"}, &p.Clock,
 			func() bool { return true }},
+		{"machine", "Whether programs see the real kernel's protocols and the machine's tables.",
+			[]string{MachineReal, "fixed"}, &p.Machine, func() bool { return true }},
 		{"timers", "Whether the timers of Postgres and Redis fire on time.", []string{TimersPolled, "exact"}, &p.Timers,
 			p.HasRealServers},
 		// The first checks know no slow loops, unready objects, panics or fresh objects, and their garbage collector takes

@@ -46,7 +46,7 @@ func TestNumbersOfStoredFindings(t *testing.T) {
 
 func TestClockMovesUnlessThePlanSaysOtherwise(t *testing.T) {
 	for clock, moving := range map[string]bool{"": true, "moves": true, scenario.ClockStands: false} {
-		if (runConfig(&scenario.Plan{Clock: clock}, 1).Modes == overlay.CurrentClock) != moving {
+		if (runConfig(&scenario.Plan{Clock: clock}, 1).Modes&overlay.CurrentClock != 0) != moving {
 			t.Errorf("clock %q: moving should be %t", clock, moving)
 		}
 	}

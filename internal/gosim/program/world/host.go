@@ -236,6 +236,9 @@ func runConfig(p *scenario.Plan, seed uint64) overlay.RunConfig {
 	if p.Clock != scenario.ClockStands {
 		o.Modes = overlay.CurrentClock
 	}
+	if p.Machine != scenario.MachineReal && !p.IsFromEarlierRelease() {
+		o.Modes |= overlay.FixedMachine
+	}
 	return o
 }
 

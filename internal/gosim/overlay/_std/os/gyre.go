@@ -30,6 +30,8 @@ func gyreAwaitChild(pidfd uintptr) {
 	}
 	// Afterwards the runtime has one child fewer to wait for. If polling fails, the caller waits in waitid.
 	defer gyreCountChildren(-1)
+	gyreSetAwaitsExit(true)
+	defer gyreSetAwaitsExit(false)
 
 	// The poller gets a duplicate, because fd.Close below closes it, and the caller still needs pidfd.
 	duplicate, err := unix.Fcntl(int(pidfd), syscall.F_DUPFD_CLOEXEC, 0)
@@ -50,6 +52,9 @@ func gyreAwaitChild(pidfd uintptr) {
 
 //go:linkname gyreCountChildren runtime.gyreCountChildren
 func gyreCountChildren(more int)
+
+//go:linkname gyreSetAwaitsExit runtime.gyreSetAwaitsExit
+func gyreSetAwaitsExit(awaits bool)
 
 //go:linkname gyreRunStart runtime.gyreRunStart
 func gyreRunStart() int64

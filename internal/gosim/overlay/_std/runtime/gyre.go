@@ -91,6 +91,9 @@ const (
 
 	gyreModePoolsDrop = 1 << 14 // sync.Pool drops items, see gyre_pool.go
 	gyreModeAllPoints = 1 << 15 // the scheduling points of gyreExtraPoint are active
+
+	gyreModeFixedMachine = 1 << 48 // see gyre_machine.go
+	gyreModeLogCases     = 1 << 49 // see gyreLogCase
 )
 
 // gyre is the global state of a simulated process.

@@ -20,6 +20,7 @@ var gyreExternal struct {
 	polling  muintptr // the only thread that may call netpoll, while it does
 	rest     note     // never signalled; sleeping on it lets real time pass
 	ready    gList    // goroutines of bubbles whose I/O is ready, but that have not been woken yet
+	exited   gQueue   // likewise those whose child process has exited
 }
 
 // gyreMadeSyscall is set if the program has made a system call since the simulator last resumed it.
@@ -94,7 +95,8 @@ func gyreOutsidersActive() bool {
 
 // gyreWakeOneIO wakes one goroutine whose real I/O is ready and reports whether there was one. Waking them one at
 // a time, in the order in which they became ready, makes it irrelevant whether two became ready at once, as when a
-// child process exits and its output ends.
+// child process exits and its output ends. A child's pipes close before it exits, but the reader may need several
+// wake-ups to get to their end. So an exit waits until no other I/O is ready.
 func gyreWakeOneIO() bool {
 	external := &gyreExternal
 	if external.ready.empty() && netpollinited() && netpollWaiters.Load() > 0 {
@@ -106,20 +108,30 @@ func gyreWakeOneIO() bool {
 		if gyreHasSiblings() && !gyreLegacy() {
 			list = gyreSortReady(list)
 		}
+		var exits gList
 		for !list.empty() {
 			// Goroutines outside the simulation need no order and are woken at once.
-			if gp := list.pop(); gp.bubble != nil {
-				external.ready.push(gp)
-			} else {
+			switch gp := list.pop(); {
+			case gp.bubble == nil:
 				goready(gp, 0)
+			case gp.gyreAwaitsExit:
+				exits.push(gp)
+			default:
+				external.ready.push(gp)
 			}
 		}
+		for !exits.empty() {
+			external.exited.pushBack(exits.pop())
+		}
 	}
-	if external.ready.empty() {
-		return false
+	next := external.ready.pop()
+	if next == nil {
+		next = external.exited.pop()
 	}
-	goready(external.ready.pop(), 0)
-	return true
+	if next != nil {
+		goready(next, 0)
+	}
+	return next != nil
 }
 
 // gyreSuppressNetpoll reports whether netpoll must return without polling: while a bubble is open only gyreWakeOneIO

@@ -71,6 +71,22 @@ func gyreLogStart(gp, creator *g) {
 	gyreLogPoint("start", gp.gyreID, 0, creator, 0)
 }
 
+// gyreLogsCases reports whether the log of points has the cases that selects take.
+func gyreLogsCases() bool {
+	return gyre.shared != nil && gyre.shared.modes&gyreModeLogCases != 0 && gyre.shared.pointLog != gyreLogsNoPoints
+}
+
+// gyreLogCase logs that the select of the running goroutine takes the case with an index as in selectgo, or else its
+// default. That is no operation, so no schedule changes.
+func gyreLogCase(index int, taken bool) {
+	if !taken {
+		index = -1
+	}
+	if gp := getg(); gp.gyreID != 0 && gyreSimulated() {
+		gyreLogPoint("case", gp.gyreID, 0, gp, uint64(index+1))
+	}
+}
+
 // gyreOwnStream returns the random stream of the running goroutine, which is about to draw a number from it.
 //
 //go:nosplit
@@ -98,9 +114,10 @@ func gyreCountDraw(gp *g) {
 // When the log is full, this event and all later ones are dropped.
 //
 // kind is "start" for the creation of the goroutine with the given ID, "choice" for a scheduling decision at its
-// numbered operation, "draw" for a random number that it takes, and "clock" for a use of the clock. value is the mask
-// of runnable goroutines for a choice, the state of the random stream for a draw, and the goroutine's last operation
-// for the clock. The event becomes a line of tab-separated columns.
+// numbered operation, "draw" for a random number that it takes, "clock" for a use of the clock, and "case" for the end
+// of a select. value is the mask of runnable goroutines for a choice, the state of the random stream for a draw, the
+// goroutine's last operation for the clock, and 1 plus the index for a case. The event becomes a line of tab-separated
+// columns.
 func gyreLogPoint(kind string, goroutine, operation uint32, gp *g, value uint64) {
 	// A binary with a schedule compiled into it keeps no log, and matches the event against that schedule instead.
 	if gyreReplayState.active {

@@ -153,7 +153,6 @@ func gyreRewritePath(trap, path uintptr) uintptr {
 // gyreOpenSimulated returns a descriptor of an in-memory file with the simulated contents of the path in
 // gyreSystemPath. It returns -1 if the real openat must go ahead, after emptying the path if the file is to be hidden.
 func gyreOpenSimulated() int {
-	const closeOnExec = 1
 	saved := &gyreSystemPath
 	if saved.size == 0 {
 		return -1
@@ -170,7 +169,13 @@ func gyreOpenSimulated() int {
 		}
 		return -1
 	}
-	fd, _, err := RawSyscall6(gyreMemfdCreate, uintptr(unsafe.Pointer(&saved.text)), closeOnExec, 0, 0, 0, 0)
+	return gyreMemoryFile(unsafe.Pointer(&saved.text), text)
+}
+
+// gyreMemoryFile returns a descriptor of a new file in memory that contains text, or -1. name is NUL-terminated.
+func gyreMemoryFile(name unsafe.Pointer, text string) int {
+	const closeOnExec = 1
+	fd, _, err := RawSyscall6(gyreMemfdCreate, uintptr(name), closeOnExec, 0, 0, 0, 0)
 	if err != 0 {
 		return -1
 	}

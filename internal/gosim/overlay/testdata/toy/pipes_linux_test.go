@@ -1,9 +1,13 @@
 package toy
 
 import (
+	"fmt"
 	"os"
+	"os/exec"
+	"runtime"
 	"syscall"
 	"testing"
+	"testing/synctest"
 )
 
 // The tests in this file wait for a descriptor while no other goroutine can run and no timer is set.
@@ -55,4 +59,28 @@ func writeLater(t *testing.T, fd uintptr) {
 	if _, err := syscall.ForkExec("/bin/sh", []string{"sh", "-c", "sleep 0.3; echo"}, attr); err != nil {
 		t.Fatal(err)
 	}
+}
+
+// TestExitAndOutput prints the order in which it learns that a child has exited, and that a pipe has become readable
+// after that. Both happen while it does not poll.
+func TestExitAndOutput(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		child := exec.Command("sleep", "100")
+		r, w, err := os.Pipe()
+		if err != nil || child.Start() != nil {
+			t.Fatal("no child")
+		}
+		defer r.Close()
+		events := make(chan string, 2)
+		go func() { child.Wait(); events <- "exit" }()
+		go func() { r.Read(make([]byte, 1)); events <- "output" }()
+		for range 10 {
+			runtime.Gosched() // so that both wait
+		}
+		syscall.Kill(child.Process.Pid, syscall.SIGKILL)
+		const oneProcess, exited, noReap = 1, 4, 0x01000000
+		syscall.Syscall6(syscall.SYS_WAITID, oneProcess, uintptr(child.Process.Pid), 0, exited|noReap, 0, 0)
+		w.Close()
+		fmt.Println("order:", <-events, <-events)
+	})
 }

@@ -27,6 +27,7 @@ func main() {
 		"descriptor": descriptor, "reads": reads, "whisper": whisper, "reserve": reserve, "anywhere": anywhere,
 		"quorum": quorum, "echo": echo, "prints": prints, "route": route, "daemon": daemon, "busy-child": busyChild,
 		"redis": redis, "postgres": postgres, "datagram": datagram, "knock": knock, "stats": stats, "heap": heap,
+		"lacking": lacking, "tables": tables, "size": size,
 	}
 	parts[os.Args[1]](os.Args[2:])
 }
