@@ -253,13 +253,11 @@ func (e *examination) tryBlocked(isOver func() bool, onlyUnlike bool, known [][]
 	for round := range maxTries {
 		for _, s := range e.suspects {
 			key := fmt.Sprint(s.places)
-			if len(s.places) == 0 || tries[key] > round || onlyUnlike && !e.isUnlike(s.places) || isOver() {
+			if s.isTried || len(s.places) == 0 || tries[key] > round || onlyUnlike && !e.isUnlike(s.places) || isOver() {
 				continue
 			}
 			tries[key]++
-			if !s.isTried {
-				e.try(s, true, isOver)
-			}
+			e.try(s, true, isOver)
 		}
 	}
 }

@@ -310,6 +310,85 @@ func TestRunsThatDifferStayUnresolvedWithoutExperiments(t *testing.T) {
 	check.Equal(t, "unresolved runs", left, []string{"close reader", "close lock serve", ""})
 }
 
+// unbinding hangs if serve runs between the request and Close.
+const unbinding = `package conn
+
+import "sync/atomic"
+
+type Conn struct {
+	sent, quit, confirm chan bool
+	busy                atomic.Bool
+}
+
+func Dial() *Conn {
+	c := &Conn{sent: make(chan bool, 1), quit: make(chan bool), confirm: make(chan bool)}
+	go c.serve()
+	return c
+}
+
+func (c *Conn) serve() {
+	<-c.sent
+	select {
+	case <-c.quit:
+	default:
+		<-c.sent
+	}
+	close(c.confirm)
+}
+
+func (c *Conn) Close() {
+	close(c.quit)
+	c.busy.Store(false)
+	<-c.confirm
+}
+
+func (c *Conn) Unbind() {
+	c.sent <- true
+	c.busy.Store(true)
+	c.Close()
+}
+`
+
+const unbindingTest = `package conn
+
+import (
+	"testing"
+	"time"
+)
+
+func TestUnbind(t *testing.T) {
+	c, done := Dial(), make(chan bool)
+	go func() { c.Unbind(); close(done) }()
+	select {
+	case <-done:
+	case <-time.After(time.Second):
+		t.Fatal("Unbind hangs")
+	}
+}
+`
+
+func TestAcceptedHangHidesNoneWhoseWindowAdjoinsItsOwn(t *testing.T) {
+	longtest.BeforeMerge(t, "it searches several versions of a module")
+	endtoend.Test(t)
+	fakebin.EnterModule(t, "conn", map[string]string{"conn.go": unbinding, "conn_test.go": unbindingTest})
+	states := func(accept string) (all []string) {
+		r, _ := runSearch(t, func(c *Config) { c.Count, c.Accept, c.Timing = 100, accept, finding.TimingOff })
+		check.Equal(t, "problems", r.Problems, nil)
+		for _, f := range r.Findings {
+			all = append(all, fmt.Sprint(f.State))
+		}
+		return all
+	}
+	check.Equal(t, "accepted", states("later"), []string{"known"})
+	editFile(t, "conn.go", "c.busy.Store(false)", "c.busy.Swap(false)")
+	check.Equal(t, "after a harmless edit", states(""), []string{"known"})
+	editFile(t, "conn.go", "close(c.confirm)", "select {\n\tcase c.confirm <- true:\n\tdefault:\n\t}")
+	check.Equal(t, "with a lost confirmation", states(""), []string{"new", "known"})
+	check.Equal(t, "both accepted", states("later"), []string{"known", "known"})
+	editFile(t, "conn.go", "c.busy.Swap(false)", "c.busy.Store(false)")
+	check.Equal(t, "both after a harmless edit", states(""), []string{"known", "known"})
+}
+
 // seatsOfTwoKinds has a correct type, and two functions that each check it and then wait for a bell that nobody rings.
 const seatsOfTwoKinds = `package seats
 

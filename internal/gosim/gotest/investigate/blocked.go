@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"gyre/internal/gosim/gotest/diagnose"
 	"gyre/internal/gosim/gotest/runner"
@@ -44,7 +45,7 @@ const late = "late"
 
 // BlockedPlaces repeats a failed run of t, and returns its outcome and the sorted, distinct places at which its
 // goroutines are stuck. There are none unless it hangs, leaks, or fails after it has waited. The places can be compared
-// within one build.
+// within one build. A tab separates the line of each from its caller and reason.
 func BlockedPlaces(w *runner.Worker, t runner.Test, config overlay.RunConfig) (o diagnose.Outcome, places []string) {
 	config.Trace = true
 	f := &Failure{Test: t, Outcome: w.Run(t, config)}
@@ -52,13 +53,24 @@ func BlockedPlaces(w *runner.Worker, t runner.Test, config overlay.RunConfig) (o
 	case !f.Failed:
 	case f.hasTracebacksOfHang():
 		for _, l := range diagnose.ParseLeaks(&t.Package.Tree, f.Ending) {
-			places = append(places, fmt.Sprint(l.At, l.Caller, l.Reason))
+			places = append(places, fmt.Sprint(l.At, "\t", l.Caller, l.Reason))
 		}
 	default:
 		places = f.placesBeforeFailure(w.Board.Trace())
 	}
 	slices.Sort(places)
 	return f.Outcome, slices.Compact(places)
+}
+
+// blockedLines returns the lines of the BlockedPlaces of f.
+func (f *Failure) blockedLines(w *runner.Worker) (lines []string) {
+	_, places := BlockedPlaces(w, f.Test, f.RunConfig())
+	for _, place := range places {
+		if line, _, ok := strings.Cut(place, "\t"); ok {
+			lines = append(lines, line)
+		}
+	}
+	return lines
 }
 
 // placesBeforeFailure returns where the goroutines were blocked when the clock last advanced before the failure.
@@ -72,7 +84,7 @@ func (f *Failure) placesBeforeFailure(steps []overlay.Step) (places []string) {
 		}
 		if (timeout != nil || atFailure[id].Since == w.Since) && w.Reason != diagnose.WaitDelay && f.isWorthListing(w) {
 			own := f.Package.OwnPositions(w.At)
-			places = append(places, fmt.Sprint(own[:min(len(own), 2)], w.Reason))
+			places = append(places, fmt.Sprint(own[0], "\t", own[1:min(len(own), 2)], w.Reason))
 		}
 	}
 	return places

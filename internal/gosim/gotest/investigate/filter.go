@@ -156,6 +156,11 @@ func (x *Filter) apply(s shrinker, f *Failure, mustLocate bool) (Attribution, *F
 			break
 		}
 		isWanted := x.covers(l) == x.Only
+		if !isWanted && !x.Only {
+			if own, ok := x.locateAdjacent(s, short); ok {
+				l, isWanted = own, true
+			}
+		}
 		switch {
 		case outOfTime(): // Half an explanation names the wrong function.
 		case isWanted:
