@@ -55,7 +55,8 @@ func gyreOpenTable(path string, flags int) (fd int, ok bool, err error) {
 		return -1, true, ENOENT
 	}
 	name := [...]byte{'t', 'a', 'b', 'l', 'e', 0}
-	if fd = gyreMemoryFile(unsafe.Pointer(&name), text); fd < 0 {
+	fd = gyreMemoryFile(unsafe.Pointer(&name), text)
+	if fd < 0 {
 		return -1, true, EMFILE
 	}
 	return fd, true, nil

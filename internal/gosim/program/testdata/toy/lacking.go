@@ -29,7 +29,8 @@ func lacking(args []string) {
 	filter := syscall.SockFprog{Len: uint16(len(rules)), Filter: &rules[0]}
 	const noNewPrivileges, filterMode = 38, 2
 	syscall.RawSyscall6(syscall.SYS_PRCTL, noNewPrivileges, 1, 0, 0, 0, 0)
-	_, _, err := syscall.RawSyscall(syscall.SYS_PRCTL, syscall.PR_SET_SECCOMP, filterMode, uintptr(unsafe.Pointer(&filter)))
+	_, _, err := syscall.RawSyscall(syscall.SYS_PRCTL, syscall.PR_SET_SECCOMP, filterMode,
+		uintptr(unsafe.Pointer(&filter)))
 	if err != 0 {
 		panic(err)
 	}
