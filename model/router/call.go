@@ -27,6 +27,11 @@ type binder interface {
 func (r *Router) handleRoute(ch *channel, m *model.Msg) {
 	answer := model.Msg{Kind: model.RouteReply, Req: m.Req, Term: m.Term, Code: model.NotFound}
 	if !r.hasLiveTerminator(m.Term) {
+		if !r.cfg.UpToRevision5 && !m.Term.SDK() && r.awaitsModel() {
+			answer.Code = model.Failed // The controller keeps the row.
+		} else {
+			r.trackDenial(m.Term)
+		}
 		r.transmit(ch, answer)
 		return
 	}

@@ -70,6 +70,9 @@ func (e env) QueuesOffline(ctrl sim.NodeID) bool {
 	return !e.r.cfg.UpToRevision5 && !e.r.channelTo(ctrl).connected()
 }
 
+// IsUpToRevision5 is for core.HasCorrectedFixes.
+func (e env) IsUpToRevision5() bool { return e.r.cfg.UpToRevision5 }
+
 // LeaderConnected implements hosting.Env.
 func (e env) LeaderConnected() bool { return e.r.leaderConnected() || e.r.onlyGossips() }
 

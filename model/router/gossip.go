@@ -127,11 +127,7 @@ func (e env) StableID(key hosting.Key) model.TermID {
 	if e.r.bootCount > 1 {
 		e.r.applies(fixComputeIDs)
 	}
-	id := model.StableID(e.r.cfg.Identity(e.r.self), key.Service, key.Index)
-	if e.r.mayYetBeRemoved(id) {
-		return 0
-	}
-	return id
+	return model.StableID(e.r.cfg.Identity(e.r.self), key.Service, key.Index)
 }
 
 // canonGossip writes the gossip's state to the state fingerprint, if the release has gossip.

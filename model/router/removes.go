@@ -8,12 +8,18 @@ import (
 	"gyre/sim"
 )
 
-// This file belongs to the fix for S36. A remove that has had no answer may take effect at any later time, and would
-// then delete a successor with the same computed id. Such a successor gets a random id, as in OpenZiti.
+// This file belongs to the fixes for S06 and S36, with which a router uses the id of a terminator again. A remove that
+// has had no answer may take effect at any later time, and so may the delete that follows a denial. Either would then
+// hit a successor with the same id. Such a successor gets a random id, as in OpenZiti.
+
+// reusesIDs reports whether one of those fixes is on, in a revision of the model that has this precaution.
+func (r *Router) reusesIDs() bool {
+	return !r.cfg.UpToRevision5 && r.cfg.Release >= model.Ziti210 && (r.has(fixComputeIDs) || r.has(fixSaveIDs))
+}
 
 // trackRemove remembers a remove request until it is answered.
 func (r *Router) trackRemove(m *model.Msg) {
-	if m.Kind == model.RemoveRequest && !r.cfg.UpToRevision5 && r.has(fixComputeIDs) {
+	if m.Kind == model.RemoveRequest && r.reusesIDs() {
 		r.unansweredRemoves = append(r.unansweredRemoves, *m)
 	}
 }
@@ -22,20 +28,30 @@ func (r *Router) forgetRemove(reply *model.Msg) {
 	r.unansweredRemoves = slices.DeleteFunc(r.unansweredRemoves, func(m model.Msg) bool { return m.Req == reply.Req })
 }
 
-func (r *Router) mayYetBeRemoved(id model.TermID) bool {
-	removes := func(m model.Msg) bool { return slices.Contains(core.TermsOf(&m), id) }
-	return slices.ContainsFunc(r.unansweredRemoves, removes)
+// trackDenial remembers that the router has told a controller that it does not host a terminator.
+func (r *Router) trackDenial(id model.TermID) {
+	if i, isKnown := slices.BinarySearch(r.denied, id); !isKnown && !id.SDK() && r.reusesIDs() {
+		r.denied = slices.Insert(r.denied, i, id)
+	}
 }
 
-// canonRemoves writes the terminators that may yet be removed to the state fingerprint, each of them once.
+// MayYetBeDeleted reports whether a controller may still delete the row with an id, because of what the router has
+// said or is about to say. isDeleting is set if the registry has begun to delete that terminator.
+func (e env) MayYetBeDeleted(id model.TermID, isDeleting bool) bool {
+	r := e.r
+	_, isDenied := slices.BinarySearch(r.denied, id)
+	removes := func(m model.Msg) bool { return slices.Contains(core.TermsOf(&m), id) }
+	return isDeleting && r.reusesIDs() || isDenied || slices.ContainsFunc(r.unansweredRemoves, removes)
+}
+
+// canonRemoves writes the terminators that may yet be deleted to the state fingerprint, each of them once.
 func (r *Router) canonRemoves(c *sim.Canon) {
-	var seen []model.TermID
+	ids := slices.Clone(r.denied)
 	for i := range r.unansweredRemoves {
-		for _, id := range core.TermsOf(&r.unansweredRemoves[i]) {
-			if !slices.Contains(seen, id) {
-				seen = append(seen, id)
-				c.Ref("removing", model.ClassTerm, uint64(id))
-			}
-		}
+		ids = append(ids, core.TermsOf(&r.unansweredRemoves[i])...)
+	}
+	slices.Sort(ids)
+	for _, id := range slices.Compact(ids) {
+		c.Ref("removing", model.ClassTerm, uint64(id))
 	}
 }

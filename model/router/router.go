@@ -84,7 +84,9 @@ type Router struct {
 
 	gossip *gossip.Owner // nil except in ziti-gossip
 
-	unansweredRemoves []model.Msg // only with the fix for S36
+	// Only the fixes for S06 and S36 keep these.
+	unansweredRemoves []model.Msg
+	denied            []model.TermID // ascending
 
 	tunnelerStarted bool // the tunneler runs
 	tunnel          tunnel

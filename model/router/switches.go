@@ -29,6 +29,7 @@ const fixOrdersEvents = model.OrderedEvents
 // The proposed fixes of model.SuspectCures that can be switched on in a router.
 const (
 	fixAvoidUnreachableLeader  model.Suspect = 1
+	fixSaveIDs                 model.Suspect = 6
 	fixNotifyWhenConnected     model.Suspect = 16
 	fixComputeIDs              model.Suspect = 36
 	fixReopenWindow            model.Suspect = 38

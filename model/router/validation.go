@@ -55,6 +55,11 @@ func answerChecks(asked []model.Check, hosts func(model.TermID) bool) *model.Che
 
 // replyToValidation answers the request behind a task of queueValidation, if its connection still exists.
 func (r *Router) replyToValidation(task *model.Msg, answer *model.CheckList) {
+	for _, check := range answer.Checks {
+		if !check.Valid {
+			r.trackDenial(check.Term)
+		}
+	}
 	ch, requestConn := r.channelTo(task.Peer), sim.ConnID(task.Aux)
 	if ch.connected() && ch.conn == requestConn {
 		r.transmit(ch, model.Msg{Kind: model.ValidateReply, Req: task.Req, Body: answer})

@@ -226,8 +226,10 @@ func (h *Host) endListener(l *listener, why model.Code) {
 	if h.hasRelistenFix() {
 		l.refreshAt = h.now.Add(cServicePoll)
 	}
-	h.out.Note(model.Msg{Kind: model.NoteListener, Flags: model.On, Service: l.service, N: l.index, Code: why,
-		Peer: h.routers[0].node})
+	if l.open { // The answer that ends a listener may come after the application has closed it.
+		h.out.Note(model.Msg{Kind: model.NoteListener, Flags: model.On, Service: l.service, N: l.index, Code: why,
+			Peer: h.routers[0].node})
+	}
 	h.unbindAll(l.id)
 }
 

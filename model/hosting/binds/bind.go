@@ -106,6 +106,10 @@ func (r *registry) takeOver(t, old *terminator) {
 		old.lastAttempt, old.attempted
 	t.slot, t.createAnswered, t.createConfirmed = old.slot, old.createAnswered, old.createConfirmed
 	t.createSentTo, t.queuedOffline = old.createSentTo, old.queuedOffline
+	if core.HasCorrectedFixes(r.env) {
+		t.wasEstablished, t.firstValidReq = old.wasEstablished, old.firstValidReq
+		t.awaitsRepeat, t.repeatAt = old.awaitsRepeat, old.repeatAt
+	}
 	r.setState(t, old.state, model.WhyReplacing)
 	r.put(t)
 	r.notifyClosed(old, model.WhyNewer)

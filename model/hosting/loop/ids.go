@@ -1,6 +1,7 @@
 package loop
 
 import (
+	"cmp"
 	"math"
 
 	"gyre/model"
@@ -31,13 +32,18 @@ func (r *registry) Boot(idCache map[core.Key]model.TermID) {
 	}
 }
 
-// idFor returns the id for a new terminator: the router's stable id for key if it has one, else the cached id,
-// else a fresh one, which it caches if the release has a cache.
+// idFor returns the id for a new terminator: the cached id for key if there is one, else the router's stable id, else a
+// fresh one, which it caches if the release has a cache.
 func (r *registry) idFor(key core.Key) model.TermID {
-	if namer, ok := r.env.(core.Namer); ok && namer.StableID(key) != 0 {
-		return namer.StableID(key)
+	var stable model.TermID
+	if namer, ok := r.env.(core.Namer); ok {
+		stable = namer.StableID(key)
 	}
-	if id, found := r.idCache[r.cacheKey(key)]; found {
+	cached := r.idCache[r.cacheKey(key)]
+	if stable != 0 && !core.HasCorrectedFixes(r.env) {
+		return stable
+	}
+	if id := cmp.Or(cached, stable); id != 0 && r.mayReuse(id) {
 		return id
 	}
 	r.serial++
@@ -46,6 +52,14 @@ func (r *registry) idFor(key core.Key) model.TermID {
 		r.idCache[r.cacheKey(key)] = id
 	}
 	return id
+}
+
+// mayReuse reports whether a new terminator may have the id of an earlier one. With the fixes for S06 and S36 it may not
+// if a delete of that id can still take effect.
+func (r *registry) mayReuse(id model.TermID) bool {
+	router, ok := r.env.(interface{ MayYetBeDeleted(model.TermID, bool) bool })
+	i, found := r.find(id)
+	return !ok || !router.MayYetBeDeleted(id, found && r.terms[i].state == model.Deleting)
 }
 
 // IDCache implements Registry.

@@ -1,22 +1,19 @@
 // Package attribution finds the bug to which a violation in the OpenZiti model belongs: the one whose fix removes it.
 //
-// The model has the fixes of the newest release's documented bugs as switches, such as ziti-2.1.0-S11, so attribution
-// is an experiment: run the same scenario with a fix, and see whether the property holds. Any change of a run shifts
-// its timing, and a violation may vanish for that reason alone. A fix therefore counts only if
+// The model has the fixes of the newest release's documented bugs as switches, such as ziti-2.1.0-S11, and with all of
+// them it keeps every property. So attribution is an experiment: run the same scenario with all fixes, and if the
+// property then holds, reduce that set to those that are needed. Any change of a run shifts its timing, and a fix may
+// also cover up a new mistake. A fix therefore counts only if
 //
 //   - its bug is documented to break that property,
 //   - its code has acted in the run, and
-//   - with the fix, and if necessary those of other known bugs, the property also holds for the neighbouring seeds.
+//   - with the fix, or else with all fixes, the property also holds for the neighbouring seeds.
 //
-// If no fix suffices alone, a set of fixes that does is reduced, one fix at a time, to those that are needed. For an
-// outage or a stale answer that remains unexplained, stronger evidence from more seeds replaces the first condition.
+// Any bug that costs time can cause an outage or a stale answer. If such a run converges, stronger evidence replaces
+// the first condition: the fix removes the violation from at least seven failing seeds, and no seed fails with it.
 //
 // A bug that was switched on, as in ziti-2.1.0+B24, is fixed by switching it off. The release is not documented to have
 // it, so it is a regression. What no fix removes is unexplained.
-//
-// That stronger evidence is needed because any bug that costs time can cause an outage or a stale answer. If such a run
-// converges, any fix counts that removes the violation from at least seven failing seeds, and with which no seed fails.
-// If some nodes run an older release, which has no fixes, the seeds in which the fix never acts are skipped.
 //
 // A limit of the design has no fix. It explains a violation that disappears when the scenario avoids the limit. For the
 // limit older-release, the violation must also occur when all nodes run that release, or for the same terminator when
@@ -88,42 +85,24 @@ func (e *experiment) blame(property string) []string {
 	if !Covers(e.failed.Algorithm) || e.failed.Fault != nil {
 		return nil
 	}
-	// 1. A regression.
 	regressions := e.switchedBugsBehind(property, trialKey{})
 	if e.isRegression(property, regressions) {
 		return regressions.Names()
 	}
-	// 2. A documented bug, as this seed shows or, if this seed cannot tell, a neighbouring one.
-	if fixes := e.fixesThatRemove(property); !fixes.Empty() {
+	if fixes := e.withQuorum(property).fixesThatRemove(property); !fixes.Empty() {
 		return fixes.Names()
 	}
-	if fixes := e.fixesForOtherSeed(property); !fixes.Empty() {
-		return fixes.Names()
-	}
-	// 3. A regression after all. If step 1 found none, a documented bug may have failed its trials, so fix those too.
+	// The documented bugs are ruled out as the only cause. They are fixed from here on, so that they fail no trial.
 	if regressions.Empty() {
 		regressions = e.switchedBugsBehind(property, e.allFixes())
 	}
 	if !regressions.Empty() {
 		return regressions.Names()
 	}
-	// 4. With OpenZiti's bugs ruled out, what remains is a bug of a client or a limit of the design.
 	if faults := e.clientFaults(property); faults != nil {
 		return faults
 	}
-	if limits := e.designLimits(property, trial.Careful.Seeds); limits != nil {
-		return limits
-	}
-	// 5. A documented bug after all, which the neighbouring seeds meet in an older node.
-	if names := e.fixInNewNodes(property); names != nil {
-		return names
-	}
-	// 6. A documented bug with an effect that its row in the table does not list.
-	if fix := e.unlistedFix(property); !fix.Empty() {
-		return fix.Names()
-	}
-	// 7. A limit after all, whose control needs many seeds because the violation is rare. That costs the most.
-	return e.designLimits(property, trial.Thorough.Seeds)
+	return e.designLimits(property)
 }
 
 // unlistedFix returns a fix that removes the violation although its bug is not listed as breaking the property, or the
@@ -131,8 +110,8 @@ func (e *experiment) blame(property string) []string {
 // if the controllers are slow. Without the list, the evidence has to rule out chance, so the seeds are compared in
 // pairs. They run first with no other fix, and then with the listed ones, in case other seeds meet those bugs.
 func (e *experiment) unlistedFix(property string) model.Switches {
-	listed := e.available(e.fixesFor(property))
-	unlisted := e.available(everyFix()).Minus(listed)
+	listed := e.listedFixes(property)
+	unlisted := e.allFixes().fixes.Minus(listed)
 	if unlisted.Empty() || !e.isTransient(property) {
 		return model.Switches{}
 	}
@@ -171,21 +150,18 @@ func (e *experiment) available(fixes model.Switches) model.Switches {
 	return model.Switches{}
 }
 
-// fixesFor returns the fixes of the bugs that can violate one of the properties as the failed run does. An illegal life
-// cycle is a spin, so the bugs that are documented to give wrong answers do not excuse it.
-func (e *experiment) fixesFor(properties ...string) (fixes model.Switches) {
-	for _, property := range properties {
-		if e.failed.Report.Verdict(property).Problem == verdict.Oscillates {
-			property = "no-spin"
-		}
-		fixes = fixes.Union(fixesFor(property))
+// listedFixes returns the available fixes of the bugs that can violate the property as the failed run does. An illegal
+// life cycle is a spin, so the bugs that are documented to give wrong answers do not excuse it.
+func (e *experiment) listedFixes(property string) model.Switches {
+	if e.failed.Report.Verdict(property).Problem == verdict.Oscillates {
+		property = "no-spin"
 	}
-	return fixes
+	return e.available(fixesFor(property))
 }
 
-// allFixes returns the trial with every fix that may bear on the violations of the run.
+// allFixes returns the trial with every fix.
 func (e *experiment) allFixes() trialKey {
-	return trialKey{fixes: e.available(e.fixesFor(e.failed.Violated()...))}
+	return trialKey{fixes: e.available(model.Fixed().Switches())}
 }
 
 // switchedBugsBehind finds out which of the bugs that were switched on for the run cause the violation. It returns a
@@ -215,122 +191,62 @@ func (e *experiment) isRegression(property string, bugs model.Switches) bool {
 	return !bugs.Empty() && trial.Differs(with, without, e.effort) == trial.Yes
 }
 
-// fixesThatRemove returns a minimal set of fixes that removes the violation, or the empty set if it finds none. The
-// result has only candidates, which are fixes of bugs that are documented to break the property. It prefers a fix that
-// suffices alone to a combination.
-func (e *experiment) fixesThatRemove(property string) model.Switches {
-	candidates := e.available(e.fixesFor(property))
-	if candidates.Empty() {
-		return model.Switches{}
+// fixesThatRemove returns a minimal set of fixes that removes the violation, or the empty set if not even all of them
+// do. It prefers a fix that suffices alone to a combination.
+func (e *experiment) fixesThatRemove(property string) (none model.Switches) {
+	all, listed := e.allFixes(), e.listedFixes(property)
+	if all.fixes.Empty() || !e.holds(property, all) {
+		return none
 	}
-	// One run with many fixes at once shows which candidates the scenario reaches. Try each of those alone.
-	var reached model.Switches
-	if all := e.allFixes(); e.holds(property, all) {
-		reached = withPreempted(e.acted(all)).Intersect(candidates)
-	}
-	if fix, ok := e.singleFix(property, reached); ok {
+	// Nearly always, one of the fixes that have acted in that run suffices.
+	if fix := e.singleFix(property, withPreempted(e.acted(all)).Intersect(listed), e.holdsForAllSeeds); !fix.Empty() {
 		return fix
 	}
-	// Start from ever larger sets of fixes, and reduce one that works.
-	for _, start := range e.fixSets(property) {
-		if !e.holdsForAllSeeds(property, start) {
-			continue
-		}
-		if fixes := e.reduceToCandidates(property, start.fixes, candidates); !fixes.Empty() {
-			return e.preferSingleFix(property, fixes, candidates.Minus(reached))
-		}
+	if !e.holdsForAllSeeds(property, all) {
+		return none
 	}
-	// Another fix may have made things worse in all of these sets, so try the remaining candidates alone too.
-	fix, _ := e.singleFix(property, candidates.Minus(reached))
-	return fix
+	// The neighbouring seeds may meet other documented bugs, so they need not hold with fewer fixes. The reduction
+	// overlooks a fix that others keep from acting.
+	needed := e.neededFixes(property, all.fixes.Without(sharedIdentity.id)).Intersect(listed)
+	if len(needed.List()) == 1 {
+		return needed
+	}
+	if fixes := cmp.Or(e.singleFix(property, listed, e.holds), needed); !fixes.Empty() {
+		return fixes
+	}
+	return e.unlistedFix(property)
 }
 
-// preferSingleFix replaces a combination of fixes by one of the untried fixes, if that suffices alone. The reduction of
-// a set overlooks such a fix if others in the set keep it from acting.
-func (e *experiment) preferSingleFix(property string, fixes, untried model.Switches) model.Switches {
-	if len(fixes.List()) > 1 {
-		if fix, ok := e.fixForThisSeed(property, untried); ok {
-			return fix
+// withQuorum returns an experiment that can show whether fixes help. That is e itself, unless the cluster loses its
+// quorum in the run with all fixes, which leaves the property undecided. A following seed that violates the property
+// too then stands in.
+func (e *experiment) withQuorum(property string) *experiment {
+	key := e.allFixes()
+	if key.fixes.Empty() || e.side(property, key)(0) != trial.Undecided {
+		return e
+	}
+	for n := 1; n < trial.Quick.Seeds; n++ {
+		o := e.trial(trialKey{neighbour: sim.Seed(n)})
+		if trial.StatusOf(o, property) == trial.Violated && e.side(property, key)(n) != trial.Undecided {
+			other := *e // It shares the trials and their budget.
+			other.failed, other.effort = o, trial.Quick
+			return &other
 		}
 	}
-	return fixes
+	return e
 }
 
-// fixesForOtherSeed is the fallback for fixesThatRemove when the failed seed cannot show whether fixes help. That
-// happens if the cluster loses its quorum in the run with the fixes, which leaves the property undecided. It then looks
-// for a following seed that violates the property too, and returns the fixes that remove that violation. In all other
-// cases it returns the empty set.
-func (e *experiment) fixesForOtherSeed(property string) model.Switches {
-	candidates := e.available(e.fixesFor(property))
-	if candidates.Empty() || !e.lacksQuorum(property, trialKey{fixes: candidates}) {
-		return model.Switches{}
-	}
-	for n := sim.Seed(1); n < sim.Seed(trial.Quick.Seeds); n++ {
-		o := e.trial(trialKey{neighbour: n})
-		if trial.StatusOf(o, property) != trial.Violated {
-			continue
-		}
-		other := *e // It shares the trials and their budget.
-		other.failed, other.effort = o, trial.Quick
-		if fixes := other.fixesThatRemove(property); !fixes.Empty() {
-			return fixes
+// singleFix returns the first of the candidates that acts, and with which alone the function holds accepts the trial.
+// The result is a set of one, or empty.
+func (e *experiment) singleFix(
+	property string, candidates model.Switches, holds func(property string, key trialKey) bool,
+) model.Switches {
+	for _, s := range inOrderOfPreference(candidates) {
+		if key := (trialKey{fixes: model.SwitchesOf(s)}); e.actsAndHolds(property, key, s) && holds(property, key) {
+			return key.fixes
 		}
 	}
 	return model.Switches{}
-}
-
-// reduceToCandidates finds out which of the candidates, the fixes of bugs that are documented to break the property,
-// are needed to make it hold. start is a larger set of fixes with which it holds for the failed seed and its
-// neighbours. The result is empty if no candidate is needed. Four methods are tried, the cheapest first.
-func (e *experiment) reduceToCandidates(property string, start, candidates model.Switches) model.Switches {
-	// Drop fixes from start, checking only the failed seed.
-	if fixes := e.neededFixes(property, start, e.holds).Intersect(candidates); !fixes.Empty() {
-		return fixes
-	}
-	// No candidate was left, so another fix hides the violation by shifting that seed's timing. Try each candidate alone.
-	if fix, ok := e.fixForThisSeed(property, candidates); ok {
-		return fix
-	}
-	// Drop fixes again, checking the neighbouring seeds too, which a mere shift of timing is unlikely to satisfy.
-	if fixes := e.neededFixes(property, start, e.holdsForAllSeeds).Intersect(candidates); !fixes.Empty() {
-		return fixes
-	}
-	// A fix can change a run without acting on its bug, as that of S36 changes all ids. Do without those.
-	if acted := e.acted(trialKey{fixes: start}).Intersect(start); e.holds(property, trialKey{fixes: acted}) {
-		return e.neededFixes(property, acted, e.holds).Intersect(candidates)
-	}
-	return model.Switches{}
-}
-
-// fixSets returns trials with ever more fixes: those for the property, those for all violations of the run, and all
-// that there are. More is not always better, since a fix can avoid the situation in which another would act. But less
-// is not always enough, since a fix can lead the run to a bug that the release would not have met.
-func (e *experiment) fixSets(property string) []trialKey {
-	return slices.Compact([]trialKey{
-		{fixes: e.available(e.fixesFor(property))}, e.allFixes(), {fixes: e.available(everyFix())},
-	})
-}
-
-// singleFix returns the first of the candidates that removes the violation on its own, as a set of one.
-func (e *experiment) singleFix(property string, candidates model.Switches) (fix model.Switches, ok bool) {
-	for _, s := range inOrderOfPreference(candidates) {
-		key := trialKey{fixes: fix.With(s)}
-		if e.actsAndHolds(property, key, s) && e.holdsForAllSeeds(property, key) {
-			return key.fixes, true
-		}
-	}
-	return model.Switches{}, false
-}
-
-// fixForThisSeed is like singleFix, but lets the neighbouring seeds fail. The caller has seen that more fixes make them
-// hold, so they fail for other known bugs.
-func (e *experiment) fixForThisSeed(property string, candidates model.Switches) (fix model.Switches, ok bool) {
-	for _, s := range inOrderOfPreference(candidates) {
-		if key := (trialKey{fixes: fix.With(s)}); e.actsAndHolds(property, key, s) {
-			return key.fixes, true
-		}
-	}
-	return model.Switches{}, false
 }
 
 // actsAndHolds reports whether the property holds in a trial in which the fix for s has acted.
@@ -339,13 +255,11 @@ func (e *experiment) actsAndHolds(property string, key trialKey, s model.Suspect
 }
 
 // neededFixes reduces a set of fixes with which the property holds to those that it needs. It switches off one fix
-// after another, and leaves it off if the function holds still accepts the trial run.
+// after another, and leaves it off if the property still holds.
 //
 // Only fixes whose code ran in the latest accepted trial are tried and returned. The others stay on, because one of
 // them may take over when another is switched off.
-func (e *experiment) neededFixes(
-	property string, fixes model.Switches, holds func(property string, key trialKey) bool,
-) model.Switches {
+func (e *experiment) neededFixes(property string, fixes model.Switches) model.Switches {
 	var needed model.Switches
 	for {
 		ran := e.acted(trialKey{fixes: fixes}).Intersect(fixes)
@@ -354,7 +268,7 @@ func (e *experiment) neededFixes(
 			return ran
 		}
 		next := e.leastPreferred(untried, property)
-		if without := fixes.Without(next); holds(property, trialKey{fixes: without}) {
+		if without := fixes.Without(next); e.holds(property, trialKey{fixes: without}) {
 			fixes = without
 		} else {
 			needed = needed.With(next)
@@ -365,23 +279,11 @@ func (e *experiment) neededFixes(
 // leastPreferred returns the fix that should be dropped first: the broadest of those whose bug cannot break the
 // property, or else the broadest of all.
 func (e *experiment) leastPreferred(fixes model.Switches, property string) model.Suspect {
-	if unrelated := fixes.Minus(e.fixesFor(property)); !unrelated.Empty() {
+	if unrelated := fixes.Minus(e.listedFixes(property)); !unrelated.Empty() {
 		fixes = unrelated
 	}
 	list := inOrderOfPreference(fixes)
 	return list[len(list)-1]
-}
-
-// holdsWithSomeFixSet returns the first of the property's fixSets with which the property holds for all seeds, if the
-// other changes of key are made, too.
-func (e *experiment) holdsWithSomeFixSet(property string, key trialKey) (found trialKey, ok bool) {
-	for _, set := range e.fixSets(property) {
-		key.fixes = set.fixes
-		if e.holdsForAllSeeds(property, key) {
-			return key, true
-		}
-	}
-	return trialKey{}, false
 }
 
 // holdsForAllSeeds reports whether the changes in key make the property hold, both for the failed seed and for a few of

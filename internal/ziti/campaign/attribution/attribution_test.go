@@ -156,7 +156,7 @@ func TestFixThatAnotherFixMasksIsFound(t *testing.T) {
 			"converges=S03 no-missing=S03 agree=S03 reachable=S03 reachable=S09"},
 		{"with the retries of S33, no validation establishes anything",
 			"1m touch web\n1m4s deny web on rtr1\n1m4s delete web on rtr1\n1m5s allow web on rtr1\n",
-			"converges=S03 converges=S04 no-missing=S03 no-missing=S04 agree=S03 agree=S04 reachable=S03 reachable=S33"},
+			"converges=S03 no-missing=S03 agree=S03 reachable=S03 reachable=S33"},
 	} {
 		got := attribute(t, "ziti-2.1.0", header+"service web on rtr1\nseed 1\n\n"+c.steps+"settle 30m\n")
 		if got != c.want {

@@ -76,10 +76,10 @@ var suspects = []suspect{
 	{54, missing, "a controller that has not seen a new permission keeps refusing it"},
 }
 
-// fixesFor returns the fixes of the suspects that can violate one of the properties.
-func fixesFor(properties ...string) (fixes model.Switches) {
+// fixesFor returns the fixes of the suspects that can violate a property.
+func fixesFor(property string) (fixes model.Switches) {
 	for _, s := range suspects {
-		if slices.ContainsFunc(strings.Fields(s.breaks), func(p string) bool { return slices.Contains(properties, p) }) {
+		if slices.Contains(strings.Fields(s.breaks), property) {
 			fixes = fixes.With(s.id)
 		}
 	}
@@ -93,13 +93,6 @@ func withPreempted(acted model.Switches) model.Switches {
 		return acted.With(model.Suspect(19)).With(model.Suspect(33))
 	}
 	return acted
-}
-
-func everyFix() (fixes model.Switches) {
-	for _, s := range suspects {
-		fixes = fixes.With(s.id)
-	}
-	return fixes
 }
 
 func inOrderOfPreference(fixes model.Switches) (list []model.Suspect) {

@@ -18,12 +18,12 @@ func (e *experiment) clientFaults(property string) []string {
 	if key.clientFixes.Empty() {
 		return nil
 	}
-	withReleaseFixed, ok := e.holdsWithSomeFixSet(property, key)
-	if ok {
+	withReleaseFixed := trialKey{fixes: e.allFixes().fixes, clientFixes: key.clientFixes}
+	if e.holdsForAllSeeds(property, withReleaseFixed) {
 		if names := e.neededClientFixes(property, withReleaseFixed); names != nil {
 			return names
 		}
-		if fix, ok := e.fixForThisSeed(property, e.available(e.fixesFor(property))); ok {
+		if fix := e.singleFix(property, e.listedFixes(property), e.holds); !fix.Empty() {
 			return fix.Names()
 		}
 	}

@@ -18,8 +18,8 @@ type designLimit struct {
 	breaks    string // the properties that it can violate, separated by spaces
 	broad     bool   // it can violate nearly every property, so that its experiment needs a control
 	isReached func(p *plan.Plan) bool
-	// control, unless it is nil, has to confirm that the limit is to blame, with at most the given number of seeds.
-	control func(e *experiment, property string, limit *designLimit, seeds int) bool
+	// control, unless it is nil, has to confirm that the limit is to blame.
+	control func(e *experiment, property string, limit *designLimit) bool
 	lift    func(p *plan.Plan) *plan.Plan // returns a copy of the scenario that stays within the limit
 }
 
@@ -69,39 +69,16 @@ func disconnectsIssuer(p *plan.Plan) func(plan.Directive) bool {
 }
 
 // designLimits returns the limit without which the property holds, if there is one. The documented bugs are fixed
-// in its trials, because they have been ruled out as the only cause. The limit's control may try that many seeds.
-func (e *experiment) designLimits(property string, seeds int) []string {
+// in its trials, because they have been ruled out as the only cause.
+func (e *experiment) designLimits(property string) []string {
 	for _, limit := range limits {
 		if !slices.Contains(strings.Fields(limit.breaks), property) || !limit.isReached(e.failed.Plan) {
 			continue
 		}
-		key, ok := e.holdsWithSomeFixSet(property, trialKey{lifted: limit})
-		if ok && (!limit.broad || e.liftMatters(property, key)) &&
-			(limit.control == nil || limit.control(e, property, limit, seeds)) {
+		key := trialKey{fixes: e.allFixes().fixes, lifted: limit}
+		if e.holdsForAllSeeds(property, key) && (!limit.broad || e.liftMatters(property, key)) &&
+			(limit.control == nil || limit.control(e, property, limit)) {
 			return []string{limit.Name}
-		}
-	}
-	return nil
-}
-
-// fixInNewNodes is for a cluster of mixed releases, where the seed decides whether a request reaches a node that can
-// have a fix. It returns the name of a fix that removes the violation with the failed seed and with each near one in
-// which it acts, or nil.
-func (e *experiment) fixInNewNodes(property string) []string {
-	if !slices.ContainsFunc(e.failed.Plan.Versions, isOlder) {
-		return nil
-	}
-	for _, s := range inOrderOfPreference(e.available(e.fixesFor(property))) {
-		key := trialKey{fixes: model.Switches{}.With(s)}
-		whereItActs := func(n int) trial.Status {
-			if !e.acted(trialKey{fixes: key.fixes, neighbour: sim.Seed(n)}).Has(s) {
-				return trial.NotApplicable
-			}
-			return e.side(property, key)(n)
-		}
-		unfixed := e.side(property, trialKey{})
-		if e.actsAndHolds(property, key, s) && trial.Differs(unfixed, whereItActs, e.effort) == trial.Yes {
-			return key.fixes.Names()
 		}
 	}
 	return nil
@@ -115,9 +92,9 @@ func (e *experiment) liftMatters(property string, key trialKey) bool {
 
 // failsWithOneRelease reports whether the violation also occurs if the releases are not mixed. Starting every node with
 // the newest release and its fixes also cures a mistake in how a new node treats old ones, which is no bug of those.
-func (e *experiment) failsWithOneRelease(property string, limit *designLimit, seeds int) bool {
-	return e.failsWithoutNewNodes(property, seeds) || e.failsAlikeWithoutOldNodes(property, limit) ||
-		e.oldRoutersShareABug(property)
+func (e *experiment) failsWithOneRelease(property string, limit *designLimit) bool {
+	return e.failsWithoutNewNodes(property, trial.Careful.Seeds) || e.failsAlikeWithoutOldNodes(property, limit) ||
+		e.oldRoutersShareABug(property) || e.failsWithoutNewNodes(property, trial.Thorough.Seeds) // for a rare violation
 }
 
 // oldRouters is the part of the limit older-release that leaves the controllers as they are.
@@ -148,15 +125,20 @@ func (e *experiment) oldRoutersShareABug(property string) bool {
 		return false
 	}
 	other := *e // It shares the trials and their budget.
-	other.failed = e.trial(trialKey{lifted: oldRouters})
+	other.failed = e.trial(e.withoutFixes(oldRouters))
 	other.plans = map[*designLimit]*plan.Plan{nil: e.plans[oldRouters]}
 	return !other.fixesThatRemove(property).Empty()
+}
+
+// withoutFixes returns the trial that lifts a limit, and has none of the fixes that the failed run may have.
+func (e *experiment) withoutFixes(lifted *designLimit) trialKey {
+	return trialKey{lifted: lifted, bugsOff: e.failed.Algorithm.Switches().OfKind(model.SuspectFix)}
 }
 
 // failsAlikeWithoutOldNodes reports whether the newest release, without its fixes, has the same violation in place of
 // the old nodes of a limit. Then those share a documented bug, and only lack the switch for its fix.
 func (e *experiment) failsAlikeWithoutOldNodes(property string, limit *designLimit) bool {
-	o := e.trial(trialKey{lifted: limit})
+	o := e.trial(e.withoutFixes(limit))
 	if o == nil || !o.Breaks(property) {
 		return false
 	}
