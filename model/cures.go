@@ -57,7 +57,7 @@ func suspectFixes() []SwitchInfo {
 		fix(5, "a new leader validates the rows of every router that is connected"),
 		fix(6, "a router saves the ids of its terminators on its disk, with its copy of the services and policies"),
 		fix(9, "a router retries a create at once if a change of leader made it fail, and soon after other failed writes"),
-		fix(11, "a router repeats a refused delete only at its next periodic scan"),
+		fix(11, "a router waits five seconds before it repeats a refused delete"),
 		fix(12, "a create whose write has failed is not confirmed from the controller's own row"),
 		fix(14, "a create that finds no controller, or a full queue, is tried again within seconds"),
 		fix(15, "a create that was on its way when a channel was lost is sent again"),

@@ -33,6 +33,7 @@ const (
 const (
 	fixTellOfDeletes        model.Suspect = 3
 	fixValidateOnElection   model.Suspect = 5
+	fixSaveIDs              model.Suspect = 6
 	fixRetryTransientErrors model.Suspect = 9
 	fixFailedWriteFails     model.Suspect = 12
 	fixRetryUnknownService  model.Suspect = 19
@@ -40,6 +41,7 @@ const (
 	fixOnlyLeaderConfirms   model.Suspect = 32
 	fixRetryDeniedCreate    model.Suspect = 33
 	fixLeaderCatchesUp      model.Suspect = 35
+	fixComputeIDs           model.Suspect = 36
 	fixKeepModelChanges     model.Suspect = 39
 	fixListOfflineRouters   model.Suspect = 40
 	fixConfirmThroughLog    model.Suspect = 42

@@ -168,7 +168,7 @@ func (c *controller) answerSessionRequest(host sim.NodeID, request, answer *mode
 	access := c.db.lookupPolicy(host, request.Service)
 	if !access.mayHost() {
 		answer.Code = model.InvalidService
-		if c.refersClientToOthers() {
+		if c.refersToOthers(host) {
 			answer.Code = model.Leaderless
 		}
 		return
@@ -186,7 +186,7 @@ func (c *controller) answerSessionRequest(host sim.NodeID, request, answer *mode
 	routers := &model.NodeList{}
 	if access.allowed || c.cfg.UpToRevision4 { // ListForIdentityAndServiceWithTx
 		routers.Nodes = c.usableRouters(host)
-	} else if c.refersClientToOthers() {
+	} else if c.refersToOthers(host) {
 		answer.Code = model.Leaderless
 	} else if c.pollsAllowedRouters(host) {
 		answer.Code = model.WhyDenied
@@ -214,11 +214,15 @@ func (c *controller) ensureClientSession(s clientSession) model.Token {
 	return c.clientSessions[i].token
 }
 
-// refersClientToOthers is leavesRefusalToOthers for the requests of programs. A follower that has been away hears from
-// the leader before it gets the entries that it has missed, so only the leader can know that its policies are current.
-// Unlike a router, a program can ask one controller after another until it has found the leader.
-func (c *controller) refersClientToOthers() bool {
-	return c.leavesRefusalToOthers() || !c.cfg.UpToRevision4 && c.log.Leader() != c.self && c.applies(fixNoStaleRefusal)
+// refersToOthers is leavesRefusalToOthers for the requests of a program. A follower that has been away hears from the
+// leader before it gets the entries that it has missed, so only the leader can know that its policies are current.
+// Unlike a router, a program can ask one controller after another until it has found the leader. It cannot if it has a
+// legacy session, or if the leader has joined the cluster since the program was configured.
+func (c *controller) refersToOthers(host sim.NodeID) bool {
+	leader := c.log.Leader()
+	canFindLeader := c.cfg.UpToRevision5 || !c.storesSessionsOf(host) && slices.Contains(c.cfg.Controllers, leader)
+	return c.leavesRefusalToOthers() ||
+		!c.cfg.UpToRevision4 && leader != c.self && canFindLeader && c.applies(fixNoStaleRefusal)
 }
 
 // refusesRefresh reports whether the refresh of a session fails. From ziti-2.1.0 on, an unknown token is accepted as

@@ -38,6 +38,15 @@ func (c *controller) postponesReset() bool {
 	return !c.db.restoredFromOldCopy && c.applies(fixLeaderCatchesUp)
 }
 
+// cancelDelete belongs to the fixes for S06 and S36. A router that connects may be a new process, which uses an id that
+// the previous one has denied. It is asked again, so the delete that follows from that denial is dropped.
+func (c *controller) cancelDelete(term model.TermID) {
+	_, isQueued := c.validator.deletes.position[term]
+	if isQueued && !term.SDK() && !c.cfg.UpToRevision5 && (c.applies(fixSaveIDs) || c.applies(fixComputeIDs)) {
+		c.validator.deletes.drop(term)
+	}
+}
+
 // keepsWaiting reports whether a message that has waited too long for a router's send queue is kept. A change of the
 // data model has no timeout (controller/sync_strats/rtx.go), and is not dropped, except in earlier revisions (S39).
 // Nor is a notice of the fix for S03, which would only be repeated on the next connection.

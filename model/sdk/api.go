@@ -37,6 +37,7 @@ type api struct {
 	listenerID     uint64
 	req            uint64
 	failures       uint32
+	referrals      int // answers in a row that have told it to ask another controller
 	retryAt        sim.Time
 	hung           bool     // LoginHangs, KeepsResetConnection, HangsWithoutControllers
 	loginReset     bool     // KeepsResetConnection: the connection that logins use is dead
@@ -283,14 +284,10 @@ func (h *Host) applyRequestFailureBugs(requester *listener) {
 func (h *Host) handleReply(m *model.Msg) {
 	state := &h.api
 	if m.Code == model.Leaderless { // Only a controller with the fix for S47 or S54 answers that.
-		if !h.upToRevision5 { // A backoff that grew with each referral would delay the search for the leader.
-			state.failures = 0
-		}
-		h.failRequest(false)
-		h.leaveIssuer()
+		h.handleReferral()
 		return
 	}
-	state.inflight, state.failures = false, 0
+	state.inflight, state.failures, state.referrals = false, 0, 0
 	h.out.Disarm(timerRequestTimeout)
 	if state.requestKind == model.AskServices {
 		return
@@ -315,6 +312,33 @@ func (h *Host) handleReply(m *model.Msg) {
 		h.handleServiceGone(l)
 	default:
 		h.applyRouterList(l, m)
+	}
+}
+
+// maxReferrals is how often in a row the issuer of a legacy session may refer a program to other controllers before the
+// program gives that session up. A controller that has just restarted does so for a few seconds.
+const maxReferrals = 4
+
+// handleReferral asks the next controller at once. The program backs off only when it has asked all of them, and that
+// wait does not grow, since it would delay the search for the leader.
+func (h *Host) handleReferral() {
+	state := &h.api
+	if h.upToRevision5 {
+		h.failRequest(false)
+		h.leaveIssuer()
+		return
+	}
+	state.failures = 0
+	state.referrals++
+	h.failRequest(false)
+	if l := h.listenerOf(state.listenerID); state.referrals%len(state.ctrls) != 0 {
+		if l != nil && l.refreshAt == state.retryAt {
+			l.refreshAt = h.now
+		}
+		state.retryAt = h.now
+	}
+	if state.referrals >= maxReferrals {
+		h.leaveIssuer()
 	}
 }
 
@@ -423,6 +447,9 @@ func (a *api) canon(c *sim.Canon, now sim.Time) {
 		c.Flag("reset", true)
 	}
 	a.failover.canon(c)
+	if a.referrals > 0 {
+		c.Int("referrals", int64(min(a.referrals, maxReferrals)*len(a.ctrls)+a.referrals%len(a.ctrls)))
+	}
 	c.Int("what", int64(a.requestKind))
 	const maxCounted = 20 // The backoff has stopped growing by then.
 	c.Int("failures", int64(min(a.failures, maxCounted)))

@@ -43,8 +43,9 @@ func New(config *model.Config) *Cluster {
 	c := &Cluster{
 		config: config, nextConfig: make([]*model.Config, nodes),
 		observer: clusterObserver{monitor: raftlog.NewMonitor(), listening: map[sim.NodeID]bool{}},
-		operator: operator{queues: map[subject]*queue{}, patience: OperatorPatience}, policies: newPolicies(config),
-		joined: make([]bool, nodes), left: make([]bool, nodes), voter: make([]bool, nodes),
+		operator: operator{queues: map[subject]*queue{}, late: map[sim.OpID]*queue{}, patience: OperatorPatience},
+		policies: newPolicies(config),
+		joined:   make([]bool, nodes), left: make([]bool, nodes), voter: make([]bool, nodes),
 		endpoints: make([][]sim.NodeID, nodes), forgotten: make([][]sim.NodeID, nodes),
 		nonMemberEndpoints: make([][]sim.NodeID, nodes),
 		noTunneler:         make([]bool, nodes), clientDials: map[sim.OpID]bool{},

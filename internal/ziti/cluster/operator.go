@@ -31,13 +31,16 @@ type request struct {
 	tries       int
 	lastRefusal model.Code // lastRefusal is the code of the most recent refusal, or 0.
 	msg         model.Msg
+	lost        []sim.OpID // its attempts whose replies have not come in time
+	isWritten   bool       // one of those has succeeded after all
 }
 
 // operator has the orders that are not completed yet.
 type operator struct {
 	queues   map[subject]*queue
-	waiting  []*queue     // by operation: whose attempt it is, or nil if that is not in flight
-	patience sim.Duration // of the orders that are being added
+	waiting  []*queue            // by operation: whose attempt it is, or nil if that is not in flight
+	late     map[sim.OpID]*queue // the lost attempts at the first order of each queue
+	patience sim.Duration        // of the orders that are being added
 }
 
 // A queue has the orders about one subject, and describes the last attempt at the first of them.
@@ -81,7 +84,9 @@ func (c *Cluster) sendRequest(q *queue) {
 		if req.lastRefusal != 0 {
 			why += " (" + req.lastRefusal.String() + ")"
 		}
-		c.Timeline.SkipPartOf(req.of, req.description, why)
+		if !req.isWritten {
+			c.Timeline.SkipPartOf(req.of, req.description, why)
+		}
 		c.finishRequest(q)
 		return
 	}
@@ -156,6 +161,8 @@ func (c *Cluster) checkTimeout(op sim.OpID) {
 	restarted := c.Life(q.node) != q.bootCount
 	lost := !c.Up(q.node) || restarted || c.Now().Sub(q.sentAt) >= ReplyPatience
 	if lost {
+		q.requests[0].lost = append(q.requests[0].lost, op)
+		c.operator.late[op] = q
 		c.sendRequest(q)
 		return
 	}
@@ -172,6 +179,7 @@ func (c *Cluster) handleReply(op sim.OpID, code model.Code) {
 	}
 	q := c.takeInflight(op)
 	if q == nil {
+		c.noteLateReply(op, code)
 		return
 	}
 	switch code {
@@ -189,8 +197,19 @@ func (c *Cluster) handleReply(op sim.OpID, code model.Code) {
 	}
 }
 
+// noteLateReply records the success of an attempt that the operator has stopped waiting for. The operator goes on
+// trying, but the step has been carried out.
+func (c *Cluster) noteLateReply(op sim.OpID, code model.Code) {
+	if q := c.operator.late[op]; q != nil && code == model.OK {
+		q.requests[0].isWritten = true
+	}
+}
+
 // finishRequest removes the first order about a subject and sends the next one.
 func (c *Cluster) finishRequest(q *queue) {
+	for _, op := range q.requests[0].lost {
+		delete(c.operator.late, op)
+	}
 	q.requests = q.requests[1:]
 	if len(q.requests) == 0 {
 		delete(c.operator.queues, q.key)

@@ -107,7 +107,7 @@ func (r *registry) takeOver(t, old *terminator) {
 	t.slot, t.createAnswered, t.createConfirmed = old.slot, old.createAnswered, old.createConfirmed
 	t.createSentTo, t.queuedOffline = old.createSentTo, old.queuedOffline
 	if core.HasCorrectedFixes(r.env) {
-		t.wasEstablished, t.firstValidReq = old.wasEstablished, old.firstValidReq
+		t.mayHaveRow, t.firstValidReq = old.mayHaveRow, old.firstValidReq
 		t.awaitsRepeat, t.repeatAt = old.awaitsRepeat, old.repeatAt
 	}
 	r.setState(t, old.state, model.WhyReplacing)

@@ -44,7 +44,7 @@ func (r *registry) evaluateDelete() {
 // prepareDelete reports whether t needs a remove request now: t is Deleting, no other terminator has taken its id,
 // and it has no recent request in flight. If so, it clears t.requestInFlight.
 func (r *registry) prepareDelete(t *terminator) bool {
-	if t.state != model.Deleting || r.superseded(t) {
+	if t.state != model.Deleting || t.isRemovedLate || r.superseded(t) {
 		return false
 	}
 	if r.awaitsReply(t) {
@@ -92,14 +92,14 @@ func (r *registry) RemoveReply(m *model.Msg) bool {
 }
 
 // onDeleteResult handles the result of a job that has asked a controller to remove terminators. OpenZiti retries every
-// failure at once, without backoff. With an optional fix, a refused removal waits for the periodic scan.
+// failure at once, without backoff. With an optional fix, a refused removal waits for some seconds.
 func (r *registry) onDeleteResult(job *core.DeleteJob[*terminator], code model.Code) {
 	switch {
 	case code == model.OK:
 		r.finishRemove(job.Terms)
 		r.End(job)
 	case code != model.Busy && r.applies(fixRefusedRemoveWaits):
-		r.leaveToScan(job)
+		r.postponeRemove(job)
 	default:
 		r.Retry(job)
 	}

@@ -19,7 +19,7 @@ func (r *registry) Recreate(id model.TermID) {
 	r.env.Limiter().Failed(t.takeSlot()) // Free the slot of a create that is in flight,
 	t.firstValidReq = r.env.NextReq()    // and ignore its reply.
 	// Every controller reports the delete, so a late report finds the row created again.
-	t.wasEstablished = r.has(fixRemoveRefusedRow)
+	t.mayHaveRow = r.has(fixRemoveRefusedRow)
 	r.setState(t, model.Establishing, model.WhyReestablish)
 	r.Post(core.QueueEstablish, t, model.None)
 	r.Turn()
@@ -86,10 +86,15 @@ func (r *registry) Disconnected(ctrl sim.NodeID) {
 	r.Hold() // The event loop handles the posted events at the end of this instant.
 }
 
-// leaveToScan fixes S11: terminators that could not be removed wait for the periodic scan.
-func (r *registry) leaveToScan(j *core.DeleteJob[*terminator]) {
+// postponeRemove fixes S11: a remove that has failed is repeated after a pause. In saved runs up to revision 5 it waits
+// for the periodic scan.
+func (r *registry) postponeRemove(j *core.DeleteJob[*terminator]) {
 	for _, t := range j.Terms {
 		t.requestInFlight, t.attempted, t.lastAttempt = false, true, r.env.Now()
+	}
+	if core.HasCorrectedFixes(r.env) {
+		r.Rest(j, r.env.Params().RequestTimeout)
+		return
 	}
 	r.End(j)
 	r.armTimers()
@@ -107,6 +112,7 @@ func (r *registry) acceptLateRemoval(reply *model.Msg) (accepted bool) {
 		stillDeleting := t != nil && t.state == model.Deleting
 		// Applies records that the fix has changed this run, so it is called only for a terminator that the fix removes.
 		if stillDeleting && r.applies(fixAcceptLateRemoval) {
+			t.isRemovedLate = core.HasCorrectedFixes(r.env)
 			r.remove(t, model.WhyRemoved)
 			accepted = true
 		}

@@ -344,7 +344,7 @@ func (t *terminator) canon(c *sim.Canon, now sim.Time, params *model.Params) {
 		}
 	}
 	c.Int("failures", int64(t.refusals))
-	if t.wasEstablished {
+	if t.mayHaveRow {
 		c.Flag("was-established", true)
 	}
 	if countsAsSlowAt := t.boundAt.Add(slowBind); countsAsSlowAt > now {

@@ -74,7 +74,7 @@ type terminator struct {
 
 	// createConfirmed is set once its create has been answered with success.
 	createConfirmed bool
-	wasEstablished  bool         // only the fix for S53 sets it
+	mayHaveRow      bool         // only the fix for S53 sets it
 	backoff         sim.Duration // how long it waits at most after the refusals so far
 	retryAt         sim.Time     // when its next request may be sent
 
@@ -84,6 +84,7 @@ type terminator struct {
 	firstValidReq uint64     // replies to earlier requests predate an operator's delete
 	createSentTo  sim.NodeID // the controller that was asked for its last create
 	queuedOffline bool       // that create found the channel without a connection (S34)
+	isRemovedLate bool       // a remove has succeeded after its timeout, and need not be repeated (S37)
 	wasLost       bool       // the next create repeats one that was lost with its connection (S15)
 }
 
@@ -175,10 +176,10 @@ func (r *registry) handleRefusal(t *terminator, m *model.Msg) {
 	}
 }
 
-// dropRefused forgets t without a remove request, although its row exists if the create was only repeated after
+// dropRefused forgets t without a remove request, although its row may exist if the create was a repeated one, as after
 // a reconnect. That row stays until a validation or a dial finds it (S53).
 func (r *registry) dropRefused(t *terminator, why model.Code) {
-	if t.wasEstablished && r.applies(fixRemoveRefusedRow) {
+	if t.mayHaveRow && r.applies(fixRemoveRefusedRow) {
 		r.deleteAs(t, why)
 		return
 	}
@@ -206,7 +207,7 @@ func (r *registry) Reconnected() {
 	var list []*terminator
 	for _, t := range r.terms {
 		if t.state == model.Established {
-			t.wasEstablished = r.has(fixRemoveRefusedRow)
+			t.mayHaveRow = r.has(fixRemoveRefusedRow)
 			r.setState(t, model.Establishing, model.WhyReconnect)
 			list = append(list, t)
 		}

@@ -157,6 +157,9 @@ func (r *registry) sendCreate(t *terminator) bool {
 // the request cannot be sent, attemptCreate queues t again, returns the slot and reports false.
 func (r *registry) attemptCreate(t *terminator, slot core.Slot) (sent bool) {
 	r.dequeue(t)
+	if t.attempted && core.HasCorrectedFixes(r.env) && r.has(fixRemoveRefusedRow) {
+		t.mayHaveRow = true // An earlier attempt may have been written without the router hearing of it.
+	}
 	t.requestInFlight, t.attempted, t.lastAttempt = true, true, r.env.Now()
 	// An earlier attempt that is still unanswered holds a slot too. The upcoming release, ziti-next, frees it and takes
 	// that for a sign of overload. In other releases it stays taken until it times out.

@@ -11,10 +11,15 @@ import (
 // This file has small cures for suspects of ziti-2.1.0. They are ours, not OpenZiti's. A cure is on if the algorithm is
 // without the suspect, as in ziti-2.1.0-S11. Each is as small as possible, to show how little it takes.
 
-// leaveToScan cures S11: terminators that could not be removed wait for the scan, as refused creates do.
-func (r *registry) leaveToScan(j *deleteJob) {
+// postponeRemove cures S11: a remove that has failed is repeated after a pause, during which the scan leaves its
+// terminators alone. In saved runs up to revision 5 it waits for the scan, as a refused create does.
+func (r *registry) postponeRemove(j *deleteJob) {
 	for _, t := range j.Terms {
 		t.requestInFlight, t.attempted, t.lastAttempt = false, true, r.env.Now()
+	}
+	if core.HasCorrectedFixes(r.env) {
+		r.Rest(j, r.env.Params().RequestTimeout)
+		return
 	}
 	r.End(j)
 	r.armTimers()
@@ -102,6 +107,7 @@ func (r *registry) acceptLateRemoval(reply *model.Msg) {
 	for _, id := range core.TermsOf(reply) {
 		i, found := r.find(id)
 		if found && r.terms[i].state == model.Deleting && r.applies(fixAcceptLateRemoval) {
+			r.terms[i].isRemovedLate = core.HasCorrectedFixes(r.env)
 			r.remove(r.terms[i])
 		}
 	}

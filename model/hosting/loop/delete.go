@@ -51,7 +51,7 @@ func (r *registry) evaluateDelete() {
 // if t is no longer Deleting, another terminator has taken its id, or a recent request is in flight. In
 // the last case only the periodic scan queues t again, as in OpenZiti (suspected bug S20).
 func (r *registry) prepareDelete(t *term) bool {
-	if t.state != model.Deleting {
+	if t.state != model.Deleting || t.isRemovedLate {
 		return false
 	}
 	if r.superseded(t) {
@@ -107,8 +107,8 @@ func (r *registry) RemoveReply(_ sim.NodeID, m *model.Msg) {
 }
 
 // onDeleteResult handles the result of a delete job. On success the job's terminators leave the registry. OpenZiti
-// retries a failure at once and without limit (suspected bug S11). Two optional fixes delay the retry: one leaves a
-// refused delete to the periodic scan, and the other makes any failed job back off.
+// retries a failure at once and without limit (suspected bug S11). Two optional fixes delay the retry: one repeats a
+// refused delete after a fixed pause, and the other makes any failed job back off.
 func (r *registry) onDeleteResult(job *deleteJob, code model.Code) {
 	if code == model.OK {
 		for _, t := range job.Terms {
@@ -121,7 +121,7 @@ func (r *registry) onDeleteResult(job *deleteJob, code model.Code) {
 	refused := code != model.Busy
 	switch {
 	case refused && r.applies(fixRefusedRemoveWaits):
-		r.leaveToScan(job)
+		r.postponeRemove(job)
 	case r.has(model.Backoff):
 		r.backOffJob(job)
 	default:

@@ -73,6 +73,7 @@ type term struct {
 	awaitsRetry   bool // its create is repeated at retryAt, unless it is established by then
 	retryAt       sim.Time
 	firstValidReq uint64 // replies to earlier requests predate an operator's delete
+	isRemovedLate bool   // a remove has succeeded after its timeout, so a job that is still under way need not repeat it
 }
 
 // establishQueueState says where in the establish set a terminator is.

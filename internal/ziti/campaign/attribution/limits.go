@@ -93,8 +93,28 @@ func (e *experiment) liftMatters(property string, key trialKey) bool {
 // failsWithOneRelease reports whether the violation also occurs if the releases are not mixed. Starting every node with
 // the newest release and its fixes also cures a mistake in how a new node treats old ones, which is no bug of those.
 func (e *experiment) failsWithOneRelease(property string, limit *designLimit) bool {
-	return e.failsWithoutNewNodes(property, trial.Careful.Seeds) || e.failsAlikeWithoutOldNodes(property, limit) ||
-		e.oldRoutersShareABug(property) || e.failsWithoutNewNodes(property, trial.Thorough.Seeds) // for a rare violation
+	return e.failsAlikeWithoutOldNodes(property, limit) || e.isDueToRefusedWrites(property) ||
+		e.failsWithoutNewNodes(property, trial.Careful.Seeds) || e.oldRoutersShareABug(property) ||
+		e.failsWithoutNewNodes(property, trial.Thorough.Seeds) // This costs the most, and is for a rare violation.
+}
+
+// otherVersion is the part of the limit older-release that keeps the versions different: the old nodes run the newest
+// release under another version.
+var otherVersion = &designLimit{lift: func(p *plan.Plan) *plan.Plan {
+	p = p.Clone()
+	for i := range p.Versions {
+		if isOlder(p.Versions[i]) {
+			p.Versions[i].Release = otherVersionOf(model.Newest().Name)
+		}
+	}
+	return p
+}}
+
+// isDueToRefusedWrites reports whether an outage needs no old code, but only controllers whose versions differ. Those
+// refuse all writes by design, so a terminator that is lost meanwhile stays away until the last one is upgraded.
+func (e *experiment) isDueToRefusedWrites(property string) bool {
+	return property == "reachable" &&
+		trial.StatusOf(e.trial(trialKey{fixes: e.allFixes().fixes, lifted: otherVersion}), property) == trial.Violated
 }
 
 // oldRouters is the part of the limit older-release that leaves the controllers as they are.

@@ -135,9 +135,6 @@ func (d *Drill) checkLimits(o *play.Outcome, w *watch) *Failure {
 	if w.lostRemove != 0 && w.lostRemove.Add(removal) > r.Quiet {
 		recovery += removal
 	}
-	if hasLeftRemoveToScan(o) {
-		recovery += 3 * scan // The scan leaves a request alone that is less than two minutes old.
-	}
 	if w.refusedAtStart >= narrowingRefusals {
 		recovery += sim.Duration(w.createdSince(r.Quiet)) * messagesPerCreate * o.Params().Latency
 	}
@@ -165,13 +162,6 @@ func (d *Drill) checkLimits(o *play.Outcome, w *watch) *Failure {
 		return failure("obeys-operator", "a directive had no effect: %s", o.Skipped[0])
 	}
 	return nil
-}
-
-// hasLeftRemoveToScan reports whether the release of a run has adopted the fix of S11, and that has left a failed
-// remove to the periodic scan. The same fix as a switch gets no further time, since it could excuse any slow delete.
-func hasLeftRemoveToScan(o *play.Outcome) bool {
-	const fix = model.Suspect(11)
-	return o.Algorithm.Release.Fixes().Has(fix) && o.Acted.Has(fix)
 }
 
 // deletesOfRepeatedEdits returns how many terminators are replaced again because the operator has repeated an edit of

@@ -164,12 +164,13 @@ func (d *Decision) isShared(v attribution.Violation) bool {
 	return d.succeeded(err) && (status == trial.Violated || status == trial.Undecided)
 }
 
-// isProvoked reports whether a drill passes with the fixes of the bugs that it provokes. The fix of S11 leaves a lost
-// delete to the periodic scan, which can exceed a limit that the release keeps. So the others are tried without it too.
+// isProvoked reports whether a drill passes with the fixes of the bugs that it provokes. In a saved run up to
+// revision 5, the fix of S11 leaves a lost delete to the periodic scan, which can exceed a limit that the release keeps.
+// So the others are tried without it too.
 func (d *Decision) isProvoked(v attribution.Violation) bool {
 	const slowsDeletes = model.Suspect(11)
 	var none model.Switches
-	return d.passesWithFixes(v, none) ||
+	return d.passesWithFixes(v, none) || d.Outcome.Plan.IsUpToRevision5() &&
 		d.c.drill.Provokes(v.Property).Has(slowsDeletes) && d.passesWithFixes(v, none.With(slowsDeletes))
 }
 

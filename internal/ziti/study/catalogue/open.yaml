@@ -171,7 +171,9 @@ bugs:
       Note the ids in `ziti fabric list terminators`, wait until the ER/T has saved its data model, restart it, and list the
       terminators again.
     seen: at every restart of a router, a validation deleted its five terminators, and five with new ids were created.
-    fix: When saving the cache, look up the part of the key before its last dot.
+    fix: >-
+      When saving the cache, look up the part of the key before its last dot. Do not use a saved id that this process has denied
+      to a controller. A controller drops the deletes that it has queued for a router when that router connects.
     drawback: >-
       A router that starts from a copy of another router's disk then asks for that router's ids every three minutes, is
       refused, and never makes new ones (`scenarios/suspects/scenes/S22.txt`).
@@ -264,9 +266,9 @@ bugs:
     seen: >-
       839,268 removals in 75 seconds, each refused with `In a readonly state: different versions detected in cluster`. The
       router's log grew by 663 MB. The storm ended when the last controller was upgraded.
-    fix: A refused removal waits for `scanForRetries`, as a refused create does.
+    fix: A refused removal is repeated after five seconds, and `scanForRetries` leaves it alone meanwhile.
     drawback: >-
-      The last terminators are then removed two minutes after the upgrade. The fix ends the storm only. With or without it,
+      The last terminators are then removed up to five seconds late. The fix ends the storm only. With or without it,
       refused creates wait for the scan (S09), so the scenario still leaves clients without service.
     upstream:
       - ziti#4156 reports the storm for SDK terminators under rate limiting. Its description names neither the ER/T nor upgrades.
@@ -614,11 +616,13 @@ bugs:
       Stop an ER/T, delete its saved data model, and start it again. Meanwhile run `ziti fabric list terminators` twice a
       second.
     fix: >-
-      Derive a terminator's id from the router, the service and the index, and answer no validation before the data model has
-      arrived. The id cache is then no longer needed.
+      Derive a terminator's id from the router, the service and the index, unless the cache has one. Deny no id to a validation
+      or a dial before the data model has arrived. If a delete of the id may still take effect, because the router has denied
+      it or has a removal under way, use a random id. A controller drops the deletes that it has queued for a router when that
+      router connects.
     drawback: >-
-      A service that is taken away and given back gets the same id, so a late removal can hit the new terminator. Random ids
-      rule that out.
+      A router forgets at a restart which ids it has denied or asked to remove. A delete that a controller has already
+      submitted can then hit the new terminator. Random ids rule that out.
     upstream:
       - ziti#2807 added the id cache for the same purpose. It needs the router's disk.
       - ziti#4194 added the two seconds as a stopgap for ziti#4193.
