@@ -116,9 +116,49 @@ func TestFixesCureTheirBugsAndDoNoHarm(t *testing.T) {
 		{"ziti-2.1.0-S54", "cluster controllers=3 routers=1\nsdk web via rtr1 client=ziti-edge-tunnel\nseed 3\n%s\n" +
 			"1s elect ctl3\n11s unbind web on sdk1\n12s lag ctl3 by=30s for=3m\n12s cut ctl3<->ctl1 for=10m\n12s touch web\n" +
 			"2m12s bind web on sdk1\nsettle 45m", "reachable"},
+		// A remove is still queued when the service comes back.
+		{"ziti-fixed", "cluster controllers=2 routers=1\nservices 4 on rtr1\nseed 1\nset latency=400ms\n%s\n" +
+			"6s retire services on rtr1\n8s host services on rtr1\nsettle 20m", "no-missing"},
+		// A router denies an id from its saved data model, which is out of date.
+		{"ziti-fixed", "cluster controllers=1 routers=1\nservices 148 on rtr1\nseed 1\n%s\n1m27s retire services on rtr1\n" +
+			"1m27s host services on rtr1\n1m32s restart rtr1 down=1s\nsettle 20m", "valid-delete"},
+		// A call comes before the data model.
+		{"ziti-fixed", "cluster controllers=2 routers=1\nservice web on rtr1\nseed 2\nset latency=200ms\n%s\n" +
+			"30s wipe rtr1\n31s crash rtr1\n31s start rtr1\n32s call web at ctl2\nsettle 20m", "valid-delete"},
+		// An earlier process has denied the id.
+		{"ziti-fixed", "cluster controllers=1 routers=1\nservice web on rtr1\nsdk edge via rtr1 x=2\nseed 1\n%s\n" +
+			"5s retire web on rtr1\n5s read-only on\n10s crash ctl1\n10s start ctl1\n10s host web on rtr1\n" +
+			"10s restart rtr1 down=200ms\n15s wipe rtr1\n25s settle 20m", "valid-delete"},
+		// A new bind takes over a terminator whose create is being repeated.
+		{"ziti-fixed", "cluster controllers=1 routers=1\nsdk web via rtr1 client=sdk-golang\nseed 1\n%s\n" +
+			"30s restart ctl1 down=1s\n35s half-open sdk1->rtr1\n35s deny web on sdk1\nsettle 40m", "no-orphan"},
+		// A create is written, and its repetition refused.
+		{"ziti-fixed", "cluster controllers=2 routers=1\nsdk web via rtr1 client=sdk-golang x=2\nseed 2\n%s\n" +
+			"1m5s stall rtr1<->controllers for=1m\n1m5s rebind sdk1\n1m10s rebind sdk2\n" +
+			"1m10s lag controllers by=8s for=40s\n1m19s deny web on sdk1\nsettle 25m", "no-orphan"},
 	} {
 		check.Equal(t, c.algorithm, len(runTextWith(t, c.algorithm, fmt.Sprintf(c.text, "")).Violated()), 0)
 		saved := runTextWith(t, c.algorithm, fmt.Sprintf(c.text, "model 5"))
 		check.Equal(t, c.algorithm+" in a saved file", saved.Breaks(c.property), true)
 	}
+}
+
+func TestLateSuccessEndsARemoveThatWaitsForItsRepetition(t *testing.T) {
+	o := runTextWith(t, "ziti-fixed", "cluster controllers=2 routers=1\nservice web on rtr1\nseed 1\nset latency=400ms\n"+
+		"set request-timeout=1s\n0s retire web on rtr1\nsettle 45m")
+	check.Equal(t, "violated", o.Violated(), nil)
+}
+
+func TestRefusalThatComesAfterUnlistenWantsNoTerminator(t *testing.T) {
+	o := runTextWith(t, "ziti-2.1.0", "cluster controllers=1 routers=1\nsdk web via rtr1 client=sdk-golang\nseed 1\n"+
+		"set latency=10ms\n1m unbind web on sdk1\n1m half-open sdk1->rtr1\n1m20ms unlisten sdk1\n1m5s bind web on sdk1\n"+
+		"settle 45m")
+	check.Equal(t, o.Why("no-missing"), o.Breaks("no-missing"), false)
+}
+
+func TestWriteThatSucceedsLateHasBeenCarriedOut(t *testing.T) {
+	const text = threeControllers + "service web on rtr1\nseed 1\n1s elect ctl3\n12s lag controllers by=%s for=10m\n" +
+		"12s touch web\nsettle 45m"
+	check.Equal(t, "missed", runTextWith(t, "ziti-2.1.0", fmt.Sprintf(text, "30s")).Missed(), nil)
+	check.Equal(t, "missed", len(runTextWith(t, "ziti-2.1.0", fmt.Sprintf(text, "5m")).Missed()), 1)
 }

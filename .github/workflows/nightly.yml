@@ -14,7 +14,7 @@ on:
         description: How long each shard runs, as in 4h (empty is the variable GYRE_FOR, or 20m)
         default: ""
       algorithm:
-        description: What is run, as in all (empty is the newest release and the reference)
+        description: What is run, as in all (empty is the newest release, the reference and ziti-fixed)
         default: ""
 
 permissions:

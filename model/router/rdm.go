@@ -159,6 +159,7 @@ func (d *dataModel) syncTunneler(oldServices []model.Wanted, isFirstModel, ident
 	if !isFirstModel {
 		d.hostDifferences(oldServices)
 	}
+	r.answerDeferredValidations()
 }
 
 // hostDifferences compares oldServices with d.services. It closes the services that are gone, restarts those that have

@@ -81,10 +81,7 @@ func (r *Router) startTunneler() {
 		r.noteDesiredChanges(r.model.services)
 		r.addServices(r.model.services)
 	}
-	for i := range r.deferredValidations {
-		r.handleValidation(&r.deferredValidations[i])
-	}
-	r.deferredValidations = nil
+	r.answerDeferredValidations()
 }
 
 // addService hosts every terminator of a service. If the service is there already, its terminators are hosted once

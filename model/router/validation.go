@@ -17,6 +17,7 @@ func (r *Router) handleValidation(task *model.Msg) {
 	if r.edge.registry != nil && hasSDK(asked.Checks) {
 		isOwn := func(c model.Check) bool { return !c.Term.SDK() }
 		if !r.cfg.UpToRevision5 && slices.ContainsFunc(asked.Checks, isOwn) && r.awaitsModel() {
+			r.deferredValidations = append(r.deferredValidations, *task)
 			return
 		}
 		r.edge.startValidation(task, asked.Checks)
@@ -30,14 +31,26 @@ func (r *Router) handleValidation(task *model.Msg) {
 		return
 	}
 	if r.awaitsModel() {
+		if !r.cfg.UpToRevision5 { // In those revisions, the controller has to ask again after three minutes.
+			r.deferredValidations = append(r.deferredValidations, *task)
+		}
 		return
 	}
 	hosts := func(id model.TermID) bool { return !tunnelerStarting && r.registry.Valid(id) }
 	r.replyToValidation(task, answerChecks(asked.Checks, hosts))
 }
 
-// awaitsModel reports whether the router leaves a question about its own terminators unanswered, because it does not
-// know yet what it hosts. It is asked again later. Only an optional fix (S36) does that.
+// answerDeferredValidations handles the questions that have waited for the tunneler or the data model.
+func (r *Router) answerDeferredValidations() {
+	tasks := r.deferredValidations
+	r.deferredValidations = nil
+	for i := range tasks {
+		r.handleValidation(&tasks[i])
+	}
+}
+
+// awaitsModel reports whether the router cannot answer a question about its own terminators yet, because it does not
+// know what it hosts. Only an optional fix (S36) does that.
 func (r *Router) awaitsModel() bool { return !r.model.loaded && r.applies(fixComputeIDs) }
 
 // answerChecks returns a copy of a controller's checks in which each says whether the router hosts its terminator.

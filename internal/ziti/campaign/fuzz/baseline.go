@@ -36,6 +36,8 @@ type watch struct {
 	problems []campaign.Problem
 	cured    func() []string // returns the scenarios of documented bugs that an edit of the model has fixed
 
+	risesOfFixed []baseline.Rise // the fresh drills that ziti-fixed has failed
+
 	mu      sync.Mutex // guards maker and hasRead
 	maker   regression.Maker
 	hasRead bool // maker.Runs
@@ -59,14 +61,14 @@ const FallenRemedy = drift.FixAdvice + " If the model was wrong about the releas
 
 const recordRemedy = "Run gyre corpus baseline --missing, and review the difference."
 
-// openBaseline prepares the comparison, if the campaign runs the newest release as it is. known
+// openBaseline prepares the comparison, if the campaign runs the newest release as it is, or ziti-fixed. known
 // are the files of Config.Known.
 func (s *subject) openBaseline(known []corpus.File) error {
 	c, b := s.config, s.config.Baseline
-	a, ok := c.withExtras()
-	if !ok {
+	if len(c.withExtras()) == 0 {
 		return nil
 	}
+	a := c.withExtras()[0]
 	w := &watch{
 		Baseline: b, meter: baseline.Meter{Algorithm: a, Run: c.runPlan, Depth: c.Depth, Complete: c.AgainstBase},
 		entries: map[*plan.Plan]string{}, samples: map[baseline.Group]*baseline.Sample{}, remark: c.remark,
@@ -219,13 +221,19 @@ func (s *subject) noteDismissed(whys ...string) {
 	}
 }
 
-// addDrill adds the rise for a fresh drill that has failed, unless that is a coincidence.
-func (s *subject) addDrill(rise baseline.Rise) {
-	if why, _ := s.watch.meter.DismissDrill(rise.Example.Drill, rise.Sign); why != "" { // After an error, it counts.
-		s.noteDismissed(why)
-	} else {
-		s.watch.rises = append(s.watch.rises, rise)
+// addDrill adds the rise of a fresh drill that has failed with an algorithm, unless the list has one like it, or
+// shifted steps dismiss it.
+func (s *subject) addDrill(rises []baseline.Rise, rise baseline.Rise, a model.Algorithm) []baseline.Rise {
+	if slices.ContainsFunc(rises, rise.IsAbout) {
+		return rises
 	}
+	meter := s.watch.meter
+	meter.Algorithm = a
+	if why, _ := meter.DismissDrill(rise.Example.Drill, rise.Sign); why != "" { // After an error, it counts.
+		s.noteDismissed(why)
+		return rises
+	}
+	return append(rises, rise)
 }
 
 // isCoincidence reports whether a rise that the search has found in a fixed scenario vanishes with shifted steps.
@@ -347,9 +355,10 @@ func (s *subject) regressions(ctx context.Context) []*baseline.Regression {
 		}
 	}
 	all := baseline.Regressions(w.meter.Algorithm.Name, rises)
+	all = append(all, baseline.Regressions(model.Fixed().Name, w.risesOfFixed)...)
 	for _, r := range all {
-		if s.config.AgainstBase {
-			w.CompareWithBase(ctx, r, s.config.Base(w.meter.Algorithm))
+		if a, _ := s.config.algorithm(r.Algorithm); s.config.AgainstBase {
+			w.CompareWithBase(ctx, r, s.config.Base(a))
 		}
 	}
 	return all
@@ -450,8 +459,12 @@ func (s *subject) makeTest(ctx context.Context, failed *failure) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.readRuns()
-	w.maker.Stop = func() bool { return s.config.Shrink < 0 || ctx.Err() != nil }
-	f.rise.Test, f.err = w.maker.Test(f.rise)
+	maker := w.maker
+	maker.Stop = func() bool { return s.config.Shrink < 0 || ctx.Err() != nil }
+	if f.rise.Algorithm == model.Fixed().Name {
+		maker.Algorithm = model.Fixed()
+	}
+	f.rise.Test, f.err = maker.Test(f.rise)
 	isSame := func(test *replay.File) bool { return f.err == nil && corpus.Key(test.Entry) == corpus.Key(f.rise.Test) }
 	if same := s.findTest(isSame); same != nil {
 		f.rise.File = same.File

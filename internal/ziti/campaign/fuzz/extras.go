@@ -13,8 +13,8 @@ import (
 	"gyre/sim"
 )
 
-// A search of the newest release that is limited by time does more with each seed than run its scenario. It also runs
-// fresh drills, bursts and other small scenarios, which find other bugs, and most mistakes sooner. These extras
+// A search of the newest release or ziti-fixed that is limited by time does more with each seed than run its scenario.
+// It also runs fresh drills, bursts and other small scenarios, which find other bugs, and most mistakes sooner. These
 // never change what the seed's own scenario is, nor the rates that are compared with the baseline.
 
 const (
@@ -30,16 +30,17 @@ const (
 
 // hasExtras reports whether the campaign runs them.
 func (c *Config) hasExtras() bool {
-	_, ok := c.withExtras()
-	return c.extras && c.hasBusySeeds() && ok && c.guardsNewest() && c.hasDefaultGenerator()
+	return c.extras && c.hasBusySeeds() && len(c.withExtras()) > 0 && c.guardsNewest() && c.hasDefaultGenerator()
 }
 
-// withExtras returns the algorithm of the campaign that runs the extras: the newest release, or else ziti-fixed.
-func (c *Config) withExtras() (a model.Algorithm, ok bool) {
-	if a, ok := c.algorithm(model.Newest().Name); ok {
-		return a, true
+// withExtras returns the algorithms of the campaign that run the extras: the newest release and ziti-fixed.
+func (c *Config) withExtras() (all []model.Algorithm) {
+	for _, name := range []string{model.Newest().Name, model.Fixed().Name} {
+		if a, ok := c.algorithm(name); ok {
+			all = append(all, a)
+		}
 	}
-	return c.algorithm(model.Fixed().Name)
+	return all
 }
 
 // pastCommonBugs is the newest release with the fixes of S03, S11 and S33. Those three cause most violations of
@@ -54,10 +55,11 @@ var pastCommonBugs = sync.OnceValue(func() model.Algorithm {
 type failedDrill struct {
 	Seed    sim.Seed `json:"seed"`
 	Failure string   `json:"failure"`
+	IsFixed bool     `json:"fixed,omitempty"` // it has run ziti-fixed, and not the release
 }
 
-// runExtras adds the extras of a seed to its result.
-func (c *Config) runExtras(r *seedResult) error {
+// runExtras adds the extras of a seed with an algorithm to its result.
+func (c *Config) runExtras(r *seedResult, a model.Algorithm) error {
 	rng := r.seed.Stream("extras")
 	isLate := uint64(r.seed-c.First)/uint64(max(1, c.Shards)) >= seedsWithExtras
 	if isLate && !rng.Chance(1, laterExtrasEvery) {
@@ -71,7 +73,7 @@ func (c *Config) runExtras(r *seedResult) error {
 	if c.hasHostsSeeds() {
 		drills = append(drills, drill.FreshPaired(new(r.seed.Stream("paired"))))
 	}
-	a, _ := c.withExtras()
+	isFixed := a.Name == model.Fixed().Name
 	for _, seed := range drills {
 		d := drill.FromSeed(seed)
 		failure, _, err := judge.Drill(d, a, c.runPlan)
@@ -80,7 +82,7 @@ func (c *Config) runExtras(r *seedResult) error {
 		}
 		r.drills++
 		if failure != nil {
-			r.failedDrills = append(r.failedDrills, failedDrill{d.Seed, failure.Name})
+			r.failedDrills = append(r.failedDrills, failedDrill{d.Seed, failure.Name, isFixed})
 		}
 	}
 	nextSeed := func() sim.Seed { return sim.Seed(rng.Next() >> 1) }
@@ -91,7 +93,7 @@ func (c *Config) runExtras(r *seedResult) error {
 		}
 	}
 	forDense := a
-	if a.Switches().Empty() {
+	if !isFixed {
 		forDense = pastCommonBugs()
 	}
 	for range densePerSeed {
@@ -106,7 +108,8 @@ func (c *Config) runExtras(r *seedResult) error {
 }
 
 func (c *Config) runExtra(r *seedResult, kind string, a model.Algorithm, p *plan.Plan) error {
-	if reference, ok := c.algorithm("reference"); ok && p.Seed%referenceEvery == 0 && !c.skips(reference, p) {
+	reference, ok := c.algorithm("reference")
+	if ok && p.Seed%referenceEvery == 0 && !c.skips(reference, p) && a.Name != model.Fixed().Name {
 		a = reference
 	}
 	run, err := c.runAlgorithm(p, a, p.Seed)
@@ -137,8 +140,12 @@ func (c *Config) runExtra(r *seedResult, kind string, a model.Algorithm, p *plan
 func (s *subject) observeDrills(record *seedRecord) {
 	for _, failed := range record.FailedDrills {
 		rise := baseline.RiseOfDrill(drill.FromSeed(failed.Seed), failed.Failure)
-		if !s.isMerge && !slices.ContainsFunc(s.watch.rises, rise.IsAbout) {
-			s.addDrill(rise)
+		switch w := s.watch; {
+		case s.isMerge:
+		case failed.IsFixed:
+			w.risesOfFixed = s.addDrill(w.risesOfFixed, rise, model.Fixed())
+		default:
+			w.rises = s.addDrill(w.rises, rise, model.Newest())
 		}
 	}
 }

@@ -71,7 +71,7 @@ func TestLaterSeedsOfAShardHaveFewerExtras(t *testing.T) {
 	const seeds = 400
 	count := func(from sim.Seed) (n int) {
 		for seed := range sim.Seed(seeds) {
-			if c.runExtras(&seedResult{seed: from + seed}) != nil {
+			if c.runExtras(&seedResult{seed: from + seed}, model.Newest()) != nil {
 				n++
 			}
 		}

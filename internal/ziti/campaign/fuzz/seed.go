@@ -76,11 +76,15 @@ func (c *Config) runSeed(seed sim.Seed, mutationPool pool) (seedResult, error) {
 		run.algorithm = i
 		result.runs = append(result.runs, run)
 	}
-	var err error
-	if c.hasExtras() {
-		err = c.runExtras(&result)
+	if !c.hasExtras() {
+		return result, nil
 	}
-	return result, err
+	for _, a := range c.withExtras() {
+		if err := c.runExtras(&result, a); err != nil {
+			return result, err
+		}
+	}
+	return result, nil
 }
 
 // record sums up the runs of a seed for the journal, apart from their coverage.

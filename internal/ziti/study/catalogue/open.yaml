@@ -848,7 +848,9 @@ bugs:
       - >-
         The service has lost its service edge router policy for a while. If the program's identity loses its edge router
         policy instead, ziti-sdk-c closes the connection, and the router removes the terminator.
-      - Meanwhile the program's router reconnects, answers the controllers' validations, and then repeats the create.
+      - >-
+        Meanwhile the program's router repeats a create that has been written, as after a reconnect or when the answer was
+        lost.
     source:
       - at: ziti/router/xgress_edge/hosted.go:926-936
         what: After the refusal, the router closes the terminator with `notifyCtrl` false, as if it had never been created.
