@@ -101,6 +101,10 @@ func (c *Checker) handleNote(s sim.Stamp, note *model.Msg) {
 	switch note.Kind {
 	case model.NoteState:
 		c.handleEntryState(s, note)
+	case model.NoteObject:
+		if note.Code == model.WhyNewer {
+			c.view.Rebound(note.Term)
+		}
 	// An operator's precedence "failed" (drained) was set on a terminator, or cleared.
 	case model.NoteDrained:
 		c.dispatch(property.Event{Kind: property.PrecedenceChanged, Stamp: s, Msg: note})

@@ -162,3 +162,11 @@ func TestWriteThatSucceedsLateHasBeenCarriedOut(t *testing.T) {
 	check.Equal(t, "missed", runTextWith(t, "ziti-2.1.0", fmt.Sprintf(text, "30s")).Missed(), nil)
 	check.Equal(t, "missed", len(runTextWith(t, "ziti-2.1.0", fmt.Sprintf(text, "5m")).Missed()), 1)
 }
+
+func TestBindWhoseConnectionIsLostIsNoHealthyHost(t *testing.T) {
+	o := runTextWith(t, "ziti-fixed", "cluster controllers=1 routers=1\nsdk web via rtr1 client=ziti-sdk-c\nseed 2\n"+
+		"30s read-only on for=3m\n30s half-open sdk1->rtr1\n30s restart sdk1\n1m20s call web at ctl1\n"+
+		"2m23s call web at ctl1\nsettle 45m")
+	check.Equal(t, "failed calls", len(o.FailedCalls), 2)
+	check.Equal(t, o.Why("reachable"), o.Breaks("reachable"), false)
+}

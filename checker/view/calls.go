@@ -99,9 +99,20 @@ func (v *View) isHealthyFor(c *call, id model.TermID) bool {
 	disturbed := max(v.Routers[p.Owner].routableSince[c.ctl], v.net.dialDisturbedAt(ctl, p.Router))
 	if program, ok := v.SDKs.Host(p.Index); ok {
 		disturbed = max(disturbed, v.net.dialDisturbedAt(p.Router, program))
+		// A router never notices that the program has lost their connection, so a bind from before that leads nowhere.
+		if lostAt, isLost := v.net.halfOpenedAt[[2]sim.NodeID{program, p.Router}]; isLost && v.Terms[i].boundAt <= lostAt {
+			return false
+		}
 	}
 	silence := v.params.HeartbeatEvery + v.params.HeartbeatCheck + v.params.CloseSilent
 	return p.routes.reachable.has(c.ctl) && c.at.Sub(disturbed) > silence
+}
+
+// Rebound handles a router's report that a newer bind has taken over a terminator.
+func (v *View) Rebound(id model.TermID) {
+	if i := v.Term(id); i >= 0 {
+		v.Terms[i].boundAt = v.Now
+	}
 }
 
 // routed handles a controller's request that a router lead a call to a terminator. The request does not name its

@@ -289,6 +289,9 @@ func (v *View) Enter(term int32, s sim.Stamp, m *model.Msg) (wentWrong bool) {
 // place has thereby left the desired state.
 func (v *View) setEntry(t *Term, host int32, state model.State) (wentWrong bool) {
 	wasHosted := v.Hosts(t)
+	if !t.Entry {
+		t.boundAt = v.Now
+	}
 	t.Host, t.Entry = host, state != model.Absent
 	t.Live = state == model.Establishing || state == model.Established
 	isHosted := v.Hosts(t)

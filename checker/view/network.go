@@ -52,6 +52,8 @@ type network struct {
 	// unnoticedUntil says, for a router and a program, until when the program may hold a connection that the router
 	// has lost.
 	unnoticedUntil map[[2]sim.NodeID]sim.Time
+	// halfOpenedAt says when the first node last lost a connection without the second noticing.
+	halfOpenedAt map[[2]sim.NodeID]sim.Time
 	// keepAlive is set if routers drop the terminators of a program from which they are partitioned.
 	keepAlive bool
 	// issuers maps the index of a listener with a legacy session to the position of its issuer in ctls.
@@ -83,6 +85,7 @@ func newNetwork(cfg *model.Config) network {
 	x.lag, x.load, x.founders = map[sim.NodeID]sim.Duration{}, map[sim.NodeID]int{}, len(cfg.Controllers)
 	x.touched, x.hasTwins = map[[2]sim.NodeID]sim.Time{}, len(cfg.Twins) > 0
 	x.dialsDisturbed, x.unnoticedUntil = map[[2]sim.NodeID]sim.Time{}, map[[2]sim.NodeID]sim.Time{}
+	x.halfOpenedAt = map[[2]sim.NodeID]sim.Time{}
 	x.lastRouter = slices.Max(append([]sim.NodeID{0}, cfg.Routers...))
 	x.nonVoters = x.members &^ (1<<cmp.Or(cfg.Voters, x.founders) - 1)
 	for i := range cfg.Hosted {
@@ -229,6 +232,7 @@ func (v *View) Outside(at sim.Time, e sim.Outside) {
 	case sim.HalfOpened:
 		net.updateLink(e.Node, e.Peer, func(l *linkState) { l.halfOpen = true })
 		net.unnoticedUntil[[2]sim.NodeID{e.Node, e.Peer}] = at.Add(programProbeTime)
+		net.halfOpenedAt[[2]sim.NodeID{e.Node, e.Peer}] = at
 		// A controller refuses new connections from a peer while it holds a half-open one; see peerGreeted.
 		if betweenControllers := net.bitOf(e.Node) != 0 && net.bitOf(e.Peer) != 0; betweenControllers {
 			net.unaware = append(net.unaware, [2]sim.NodeID{e.Peer, e.Node})

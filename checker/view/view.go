@@ -167,6 +167,8 @@ type Term struct {
 	Deleting   uint64      // the newest step in which the router began to delete it
 
 	asked sim.Time // when the router has last tried to send a request for the entry in that state, or 0
+	// boundAt is when the entry appeared, or when a newer bind of its program last took it over.
+	boundAt sim.Time
 }
 
 // New returns the view of a cluster before the run, with all processes down. The caller applies the entries of

@@ -23,9 +23,10 @@
 //
 // Calls outrank rows. The property reachable is also violated if the calls of a service through a controller fail or go
 // unanswered for over a minute, and none succeeds, beside a healthy host. That is a terminator which the controller has
-// stored, on a path that nothing has disturbed for as long as heartbeats take to notice (41 seconds). A call does not
-// count if both of its attempts have gone to dead terminators that may have been the cheapest, because OpenZiti makes
-// no third. A run that passes reports such calls as excused harm.
+// stored, on a path that nothing has disturbed for as long as heartbeats take to notice (41 seconds), and whose
+// program has not lost the connection of its bind. A call does not count if both of its attempts have gone to dead
+// terminators that may have been the cheapest, because OpenZiti makes no third. A run that passes reports such calls
+// as excused harm.
 //
 // # What restarts the clock
 //

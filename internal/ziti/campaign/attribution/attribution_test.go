@@ -554,3 +554,23 @@ func TestCreateThatFindsItsChannelDownBelongsToS34(t *testing.T) {
 		}
 	}
 }
+
+func TestOutageOfAReadOnlyClusterNeedsNoOldCode(t *testing.T) {
+	const start = header + "sdk web via rtr1\nseed 1\nversion controllers ziti-1.8.0\n4m upgrade ctl2 ziti-2.1.0\n"
+	for steps, want := range map[string]bool{
+		"5m restart rtr1\n10m upgrade ctl1,ctl3 ziti-2.1.0\n": true,
+		"5m upgrade ctl1,ctl3 ziti-2.1.0\n6m restart rtr1\n":  false,
+	} {
+		p, err := plan.Parse("test.txt", start+steps+"settle 20m\n")
+		if err != nil {
+			t.Fatal(err)
+		}
+		o, err := play.Run(p, play.Options{Algorithm: model.Fixed(), NoDigest: true, Lean: true, Hush: true})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := newExperiment(o, play.Run).isDueToRefusedWrites("reachable"); got != want || o.Breaks("reachable") != want {
+			t.Errorf("got %v and the violations %v, want %v for\n%s", got, o.Violated(), want, steps)
+		}
+	}
+}
