@@ -129,6 +129,12 @@ func TestFixesCureTheirBugsAndDoNoHarm(t *testing.T) {
 		{"ziti-fixed", "cluster controllers=1 routers=1\nservice web on rtr1\nsdk edge via rtr1 x=2\nseed 1\n%s\n" +
 			"5s retire web on rtr1\n5s read-only on\n10s crash ctl1\n10s start ctl1\n10s host web on rtr1\n" +
 			"10s restart rtr1 down=200ms\n15s wipe rtr1\n25s settle 20m", "valid-delete"},
+		// A remove of an earlier process has waited in a controller that was paused.
+		{"ziti-fixed", threeControllers + "service web on rtr1\nseed 3\n%s\n0s crash ctl1\n0s start ctl1\n" +
+			"5s retire web on rtr1\n5s pause leader\n5s host web on rtr1\n55s wipe rtr1\n1m4s settle 20m", "no-missing"},
+		// A router starts with the disk of another.
+		{"ziti-2.1.0-S06", "cluster controllers=1 routers=2\nservice web on rtr1\nseed 1\n%s\n1m clone rtr1->rtr2\n" +
+			"2m host web on rtr2\nsettle 45m", "no-missing"},
 		// A new bind takes over a terminator whose create is being repeated.
 		{"ziti-fixed", "cluster controllers=1 routers=1\nsdk web via rtr1 client=sdk-golang\nseed 1\n%s\n" +
 			"30s restart ctl1 down=1s\n35s half-open sdk1->rtr1\n35s deny web on sdk1\nsettle 40m", "no-orphan"},

@@ -286,6 +286,7 @@ func (c *controller) Apply(index, term uint64, e *model.Entry) {
 	c.out.Note(model.Msg{Kind: model.NoteApplied, Index: index, Aux: term, Code: code, Body: e})
 	if code == model.OK { // before the commit, so that no crash loses a notice
 		c.trackOperatorDeletes(e)
+		c.reportLateRemoves(e)
 	}
 	c.persist(index, e, code)
 	if code == model.OK {

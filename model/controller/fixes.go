@@ -47,6 +47,19 @@ func (c *controller) cancelDelete(term model.TermID) {
 	}
 }
 
+// reportLateRemoves belongs to the fix for S36. A remove may have come from an earlier process of the router, and the
+// present one may host the same id by now. So the router is told of each, and creates again what it still wants.
+func (c *controller) reportLateRemoves(e *model.Entry) {
+	if e.Origin == model.ByOperator || len(c.db.justDeleted) == 0 || c.cfg.UpToRevision5 || !c.has(fixComputeIDs) {
+		return
+	}
+	for _, r := range c.db.justDeleted {
+		if r.term == model.StableID(r.router, r.service, r.ordinal) {
+			c.send(c.channel(r.router), model.Msg{Kind: model.TermDeleted, Term: r.term})
+		}
+	}
+}
+
 // keepsWaiting reports whether a message that has waited too long for a router's send queue is kept. A change of the
 // data model has no timeout (controller/sync_strats/rtx.go), and is not dropped, except in earlier revisions (S39).
 // Nor is a notice of the fix for S03, which would only be repeated on the next connection.

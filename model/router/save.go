@@ -56,7 +56,8 @@ func (d *dataModel) load(disk *sim.Disk[model.Msg]) map[hosting.Key]model.TermID
 	}
 	saved, ok := record.Body.(*savedModel)
 	sim.Assert(ok, "router %d: the record of the data model has no body", d.r.self)
-	if ownDisk := saved.owner == d.r.cfg.Identity(d.r.self); ownDisk {
+	ownDisk := saved.owner == d.r.cfg.Identity(d.r.self)
+	if ownDisk {
 		modelVersion, identityVersion := record.Index, record.Aux
 		d.loaded, d.stale = true, record.Code == model.Stale
 		d.index, d.savedIndex = modelVersion, modelVersion
@@ -67,6 +68,9 @@ func (d *dataModel) load(disk *sim.Disk[model.Msg]) map[hosting.Key]model.TermID
 	// older release did not save that. So after an upgrade the router starts from version 0, and gets the full model.
 	if saved.lacksTimeline && d.r.profile.subscribes {
 		d.index, d.savedIndex = 0, 0
+	}
+	if !ownDisk && d.r.reusesIDs() { // The fix for S06 does not take the ids of another router.
+		return nil
 	}
 	return saved.terminatorIDs()
 }

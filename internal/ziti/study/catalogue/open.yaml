@@ -172,11 +172,12 @@ bugs:
       terminators again.
     seen: at every restart of a router, a validation deleted its five terminators, and five with new ids were created.
     fix: >-
-      When saving the cache, look up the part of the key before its last dot. Do not use a saved id that this process has denied
-      to a controller. A controller drops the deletes that it has queued for a router when that router connects.
+      When saving the cache, look up the part of the key before its last dot. Do not use the ids of another identity, or one that
+      this process has denied to a controller. A controller drops the deletes that it has queued for a router when that router
+      connects.
     drawback: >-
-      A router that starts from a copy of another router's disk then asks for that router's ids every three minutes, is
-      refused, and never makes new ones (`scenarios/suspects/scenes/S22.txt`).
+      If a router restarts while a removal is unanswered, and then hosts the service again, that removal can hit the new
+      terminator.
     upstream:
       - ziti#2807 added the cache, so that a restart need not delete and recreate terminators.
       - >-
@@ -619,10 +620,10 @@ bugs:
       Derive a terminator's id from the router, the service and the index, unless the cache has one. Deny no id to a validation
       or a dial before the data model has arrived. If a delete of the id may still take effect, because the router has denied
       it or has a removal under way, use a random id. A controller drops the deletes that it has queued for a router when that
-      router connects.
+      router connects, and tells the router of each delete of a derived id.
     drawback: >-
-      A router forgets at a restart which ids it has denied or asked to remove. A delete that a controller has already
-      submitted can then hit the new terminator. Random ids rule that out.
+      A router forgets at a restart which ids it has denied or asked to remove. A late delete can then take the new terminator
+      away until the router has created it again. Random ids rule that out.
     upstream:
       - ziti#2807 added the id cache for the same purpose. It needs the router's disk.
       - ziti#4194 added the two seconds as a stopgap for ziti#4193.
