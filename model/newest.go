@@ -28,17 +28,19 @@ const fixedName = "ziti-fixed"
 func Fixed() Algorithm {
 	a := Newest()
 	a.Source = "ours: " + a.Name + " with the fixes in docs/openziti/open-bugs.md"
-	a.Name, a.switches, a.Belief = fixedName, allSuspectFixes, "nothing that is known to be wrong"
+	a.Name, a.switches, a.Belief = fixedName, allSuspectFixes(), "nothing that is known to be wrong"
 	a.Known = "The newest release with Gyre's fixes for all of its documented bugs. It keeps every property."
 	return a
 }
 
-var allSuspectFixes = func() (all Switches) { //tidy:ok constant set
-	for _, row := range SwitchTable(SuspectFix) {
-		all = all.With(row.Switch)
+func allSuspectFixes() (all Switches) {
+	for i := range switchTable {
+		if row := &switchTable[i]; row.Kind == SuspectFix {
+			all.add(row.Switch.position())
+		}
 	}
 	return all
-}()
+}
 
 // spell returns the name of the variant of base in which the given switches are on.
 func spell(base string, on Switches) string {

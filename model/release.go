@@ -154,8 +154,8 @@ func (a Algorithm) WithSwitches(on Switches) (Algorithm, error) {
 		}
 	}
 	a.switches = on
-	if a.Release == Newest().Release && allSuspectFixes.Minus(on).Empty() {
-		a.Name = spell(fixedName, on.Minus(allSuspectFixes))
+	if all := allSuspectFixes(); all.Minus(on).Empty() && a.Release == Newest().Release {
+		a.Name = spell(fixedName, on.Minus(all))
 	} else {
 		a.Name = spell(cmp.Or(algorithmOf(a.Release).Name, a.Name), on)
 	}

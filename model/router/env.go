@@ -70,7 +70,7 @@ func (e env) QueuesOffline(ctrl sim.NodeID) bool {
 	return !e.r.cfg.UpToRevision5 && !e.r.channelTo(ctrl).connected()
 }
 
-// IsUpToRevision5 is for core.HasCorrectedFixes.
+// IsUpToRevision5 is for core.RunLoop.HasCorrectedFixes.
 func (e env) IsUpToRevision5() bool { return e.r.cfg.UpToRevision5 }
 
 // LeaderConnected implements hosting.Env.

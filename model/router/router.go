@@ -7,7 +7,6 @@ import (
 	"gyre/model"
 	"gyre/model/gossip"
 	"gyre/model/hosting"
-	"gyre/model/hosting/core"
 	"gyre/model/hosting/releases"
 	"gyre/sim"
 )
@@ -289,7 +288,7 @@ func (r *Router) deliverChannelEvent(event model.Code, ctrl sim.NodeID) {
 
 // reportDisconnect tells the registry of the terminators of SDKs that the channel to ctrl was lost, if it listens.
 func (r *Router) reportDisconnect(ctrl sim.NodeID) {
-	if listener, ok := r.edge.registry.(core.DisconnectListener); ok {
+	if listener, ok := r.edge.registry.(interface{ Disconnected(ctrl sim.NodeID) }); ok {
 		listener.Disconnected(ctrl)
 	}
 }

@@ -106,7 +106,7 @@ func (r *registry) takeOver(t, old *terminator) {
 		old.lastAttempt, old.attempted
 	t.slot, t.createAnswered, t.createConfirmed = old.slot, old.createAnswered, old.createConfirmed
 	t.createSentTo, t.queuedOffline = old.createSentTo, old.queuedOffline
-	if core.HasCorrectedFixes(r.env) {
+	if r.HasCorrectedFixes() {
 		t.mayHaveRow, t.firstValidReq = old.mayHaveRow, old.firstValidReq
 		t.awaitsRepeat, t.repeatAt = old.awaitsRepeat, old.repeatAt
 	}

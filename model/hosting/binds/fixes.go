@@ -57,9 +57,9 @@ func (r *registry) queueDueRetries() {
 	}
 }
 
-// Disconnected implements core.DisconnectListener. With the fix for S15, it repeats the creates that are in flight to
-// ctrl, because nobody will answer them. The create of a terminator that has been closed meanwhile only gives back its
-// slot of the rate limiter.
+// Disconnected handles the loss of the channel to ctrl. With the fix for S15, it repeats the creates that are in flight
+// to ctrl, because nobody will answer them. The create of a terminator that has been closed meanwhile only gives back
+// its slot of the rate limiter.
 //
 // Creates on other channels are left alone: a controller refuses all but one of several concurrent creates of an id,
 // and maxRefusals refusals end the bind.
@@ -92,7 +92,7 @@ func (r *registry) postponeRemove(j *core.DeleteJob[*terminator]) {
 	for _, t := range j.Terms {
 		t.requestInFlight, t.attempted, t.lastAttempt = false, true, r.env.Now()
 	}
-	if core.HasCorrectedFixes(r.env) {
+	if r.HasCorrectedFixes() {
 		r.Rest(j, r.env.Params().RequestTimeout)
 		return
 	}
@@ -112,7 +112,7 @@ func (r *registry) acceptLateRemoval(reply *model.Msg) (accepted bool) {
 		stillDeleting := t != nil && t.state == model.Deleting
 		// Applies records that the fix has changed this run, so it is called only for a terminator that the fix removes.
 		if stillDeleting && r.applies(fixAcceptLateRemoval) {
-			t.isRemovedLate = core.HasCorrectedFixes(r.env)
+			t.isRemovedLate = r.HasCorrectedFixes()
 			r.remove(t, model.WhyRemoved)
 			accepted = true
 		}

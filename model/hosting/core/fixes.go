@@ -33,8 +33,8 @@ func Applies(env Env, s model.Suspect) bool {
 
 // HasCorrectedFixes reports whether the fixes are those of the present model. Saved runs of its first five revisions
 // keep the fixes that they had.
-func HasCorrectedFixes(env Env) bool {
-	old, ok := env.(interface{ IsUpToRevision5() bool })
+func (l *RunLoop[T]) HasCorrectedFixes() bool {
+	old, ok := l.env.(interface{ IsUpToRevision5() bool })
 	return !ok || !old.IsUpToRevision5()
 }
 
@@ -50,12 +50,6 @@ func FreeEarlierSlot(env Env, earlier Slot) {
 // only with the fix for S03.
 type Recreator interface {
 	Recreate(id model.TermID)
-}
-
-// DisconnectListener is a registry of the terminators of SDKs that can be told that the channel to a controller was
-// lost. It acts on that only with the fix for S15.
-type DisconnectListener interface {
-	Disconnected(ctrl sim.NodeID)
 }
 
 // CreateTimeout is how long a router waits for the answer to a create, with the fix for S34.

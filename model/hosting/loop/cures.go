@@ -17,7 +17,7 @@ func (r *registry) postponeRemove(j *deleteJob) {
 	for _, t := range j.Terms {
 		t.requestInFlight, t.attempted, t.lastAttempt = false, true, r.env.Now()
 	}
-	if core.HasCorrectedFixes(r.env) {
+	if r.HasCorrectedFixes() {
 		r.Rest(j, r.env.Params().RequestTimeout)
 		return
 	}
@@ -107,7 +107,7 @@ func (r *registry) acceptLateRemoval(reply *model.Msg) {
 	for _, id := range core.TermsOf(reply) {
 		i, found := r.find(id)
 		if found && r.terms[i].state == model.Deleting && r.applies(fixAcceptLateRemoval) {
-			r.terms[i].isRemovedLate = core.HasCorrectedFixes(r.env)
+			r.terms[i].isRemovedLate = r.HasCorrectedFixes()
 			r.remove(r.terms[i])
 		}
 	}

@@ -79,9 +79,7 @@ func runScript(t *testing.T, file string, p *plan.Plan) (mismatches []play.Misma
 		check.Must(t, err)
 		// In the real cluster ctl3 joins once more, with another address. The model has no addresses.
 		joins := filepath.Base(file) == "moved-controller.txt"
-		// That scenario is about two edits that are applied although the operator has given them up.
-		givenUp := map[string]int{"slow-leader.txt": 2}[filepath.Base(file)]
-		if len(out.Idle) > 0 && !joins || len(out.Skipped) != givenUp {
+		if len(out.Idle) > 0 && !joins || len(out.Skipped) > 0 {
 			t.Errorf("%s, %s: idle %q, skipped %q", file, name, out.Idle, out.Skipped)
 		}
 		mismatches = append(mismatches, play.Mismatches(out)...)

@@ -165,8 +165,8 @@ func (d *Decision) isShared(v attribution.Violation) bool {
 }
 
 // isProvoked reports whether a drill passes with the fixes of the bugs that it provokes. In a saved run up to
-// revision 5, the fix of S11 leaves a lost delete to the periodic scan, which can exceed a limit that the release keeps.
-// So the others are tried without it too.
+// revision 5, the fix of S11 leaves a lost delete to the periodic scan, which can exceed a limit that the release
+// keeps. So the others are tried without it too.
 func (d *Decision) isProvoked(v attribution.Violation) bool {
 	const slowsDeletes = model.Suspect(11)
 	var none model.Switches
