@@ -71,7 +71,7 @@ func suspectFixes() []SwitchInfo {
 		fix(33, "a create that the edge-router policies forbid is repeated every ten seconds"),
 		fix(34, "a create that gets no answer is repeated after fifteen seconds"),
 		fix(35, "a leader that is behind a router does not reset it to an older data model"),
-		fix(36, "the id of a terminator is computed, unless it may yet be deleted, and a router denies none before it has its data model"),
+		fix(36, "the id of a terminator is computed, and a router denies no id before it has its data model"),
 		fix(37, "the answer to a removal counts even if it comes after the timeout"),
 		fix(38, "a router raises its limit on concurrent requests again after twenty seconds of successes"),
 		fix(39, "a change of the data model waits for room in the send queue, however long that takes"),
@@ -84,12 +84,13 @@ func suspectFixes() []SwitchInfo {
 		fix(46, "a router believes a controller that says it leads, even if that controller's list of members seems older"),
 		fix(47, "a controller that has been removed, or has neither a leader nor a router, sends programs to another"),
 		fix(48, "a router ends the legacy sessions of a removed controller, and their programs log in at another"),
-		fix(49, "a program with ziti-sdk-c waits at most twenty seconds before it dials a router or a controller again"),
+		fix(49, "a program waits at most twenty seconds before it dials a router or a controller again"),
 		fix(50, "the leader drops a forwarded write that has spent half of its timeout in the queue"),
 		fix(51, "a router that gives up on a silent program tells it that its bind has ended"),
 		fix(52, "a router turns to another controller if one has refused all its writes for ten seconds"),
 		fix(53, "a router removes a program's existing terminator if a controller refuses to confirm it"),
 		fix(54, "a controller that lags or has no leader says that it is busy, and not that a permission is missing"),
 		fix(55, "a router closes only the terminators of the program that has lost its permission"),
+		fix(56, "a follower waits up to a minute for the same leader's answer to a router's write"),
 	}
 }

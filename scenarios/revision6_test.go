@@ -149,10 +149,26 @@ func TestFixesCureTheirBugsAndDoNoHarm(t *testing.T) {
 	}
 }
 
-func TestLateSuccessEndsARemoveThatWaitsForItsRepetition(t *testing.T) {
-	o := runTextWith(t, "ziti-fixed", "cluster controllers=2 routers=1\nservice web on rtr1\nseed 1\nset latency=400ms\n"+
-		"set request-timeout=1s\n0s retire web on rtr1\nsettle 45m")
-	check.Equal(t, "violated", o.Violated(), nil)
+func TestFixesDoNotHarmEachOther(t *testing.T) {
+	const web = "service web on rtr1\nseed 1\n"
+	for name, text := range map[string]string{
+		"a remove succeeds while it waits for its repetition": "cluster controllers=2 routers=1\n" + web +
+			"set latency=400ms\nset request-timeout=1s\n0s retire web on rtr1\n",
+		"the delete after a denial is on its way while the router restarts": threeControllers + web +
+			"5s elect ctl2\n5s disconnect rtr1->ctl3\n19s cut rtr1<->leader\n23s retire web on rtr1\n" +
+			"27s restart rtr1 down=5s\n27s host web on rtr1\n27s cut ctl1 | ctl2\n37s restart rtr1 down=1s\n42s ",
+		"it waits while the router loses its disk": "cluster controllers=1 routers=1\n" + web +
+			"30s crash rtr1 for=40s\n31s retire web on rtr1\n69s read-only on for=5s\n71s wipe rtr1\n74s host web on rtr1\n",
+		"a follower confirms a create that only the leader has applied": threeControllers + "service web on rtr1\nseed 5\n" +
+			"set latency=250ms\n0s cut ctl1->rtr1\n11s toggle web on rtr1 every=500ms until=20s\n" +
+			"21s600ms toggle web on rtr1 every=10s until=1m1s600ms\n21s600ms lag ctl2 by=30s\n",
+		"a lagging follower passes creates that policies forbid": threeControllers +
+			"sdk web via rtr1 client=sdk-golang\nseed 1\nlink rtr1<->ctl1 latency=300ms\nlink rtr1<->ctl2 latency=300ms\n" +
+			"1s elect ctl3\n1s disconnect rtr1->ctl3\n2s break rtr1<->ctl1\n2s restart sdk1\n2s lag ctl1 by=30s for=10m\n" +
+			"2s deny web on sdk1\n2s break rtr1<->ctl2\n5m ",
+	} {
+		check.Equal(t, name, runTextWith(t, "ziti-fixed", text+"settle 45m").Violated(), nil)
+	}
 }
 
 func TestRefusalThatComesAfterUnlistenWantsNoTerminator(t *testing.T) {

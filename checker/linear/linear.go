@@ -279,7 +279,11 @@ func (j *Judge) trackSend(s sim.Stamp, e *sim.Effect[model.Msg]) {
 		j.session.routers[j.routerIndex[s.Node]].trackPolicyRequest(m)
 		j.causes.readers[s.Node].polls = m.Kind == model.ListServices
 	case carriesReplicatedState(m.Kind) && j.hasRole(s.Node, controller):
-		j.connections.pushIndex(e.Conn, j.applied[s.Node])
+		index := j.applied[s.Node]
+		if m.Kind == model.CreateReply && m.Token == 0 { // It may pass on the leader's answer, and then has its index.
+			index = max(index, m.Index)
+		}
+		j.connections.pushIndex(e.Conn, index)
 	case m.Kind == model.SDKBind || m.Kind == model.SDKBindSuccess || m.Kind == model.SDKUnbind:
 		j.bindMessageSent(s.Node, e.Conn, m)
 	}

@@ -50,6 +50,7 @@ const (
 	fixRefuseWhenRemoved    model.Suspect = 47
 	fixShedForwards         model.Suspect = 50
 	fixNoStaleRefusal       model.Suspect = 54
+	fixWaitForSlowLeader    model.Suspect = 56
 )
 
 func (c *controller) has(s model.Switch) bool { return c.cfg.On(s) }

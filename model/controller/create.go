@@ -210,11 +210,19 @@ func (c *controller) submitCreate(m model.Msg) {
 // finishCreate answers a router's request to create a terminator, once the raft write has ended with the given
 // code. A failed write still counts as a success if the database has a matching terminator. Any other failure is
 // answered with Busy, refused or only logged, depending on the error and the simulated OpenZiti release.
-func (c *controller) finishCreate(from requester, code model.Code) {
+func (c *controller) finishCreate(from requester, code model.Code, index uint64) {
 	request := &from.msg
 	setPoolWait(request, from.waited) // tells sendCreateReply how long the write had to wait
 	if c.db.ideal {                   // the baseline algorithm, which is not an OpenZiti release
 		c.sendCreateReply(request, idealReplyCode(code))
+		return
+	}
+	// The leader has applied a write that this controller still waits for. An optional fix (S09) passes that on.
+	if code == model.WaitIndexTimeout && !c.cfg.UpToRevision5 && !c.wantsSession(request) &&
+		c.applies(fixRetryTransientErrors) {
+		answer := c.createReply(request, model.OK)
+		answer.Index = index
+		c.reply(request, answer)
 		return
 	}
 	if code == model.OK {

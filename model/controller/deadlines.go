@@ -41,6 +41,8 @@ func (c *controller) timeOutOps() {
 			c.complete(op, model.WaitIndexTimeout, op.index)
 		case op.stage == stageParked:
 			c.complete(op, model.RateLimited, noIndex)
+		case c.keepsWaitingForLeader(op):
+			c.setDeadline(op, c.params.ForwardTimeout)
 		default:
 			c.complete(op, c.leaderUnreachableCode(&op.requester), noIndex)
 		}

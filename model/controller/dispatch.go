@@ -317,7 +317,7 @@ func (c *controller) complete(op *writeOp, code model.Code, index uint64) {
 	}
 	switch from.purpose {
 	case forCreate:
-		c.finishCreate(from, code)
+		c.finishCreate(from, code, index)
 	case forRemove:
 		c.finishRemove(from, code)
 	case forForward:

@@ -38,8 +38,19 @@ func (c *controller) postponesReset() bool {
 	return !c.db.restoredFromOldCopy && c.applies(fixLeaderCatchesUp)
 }
 
-// cancelDelete belongs to the fixes for S06 and S36. A router that connects may be a new process, which uses an id that
-// the previous one has denied. It is asked again, so the delete that follows from that denial is dropped.
+// keepsWaitingForLeader fixes S56. It reports whether a follower goes on waiting for the answer to a router's write
+// that it has forwarded. While the leader stays the same, it still has that write, so a repetition would only make its
+// backlog longer.
+func (c *controller) keepsWaitingForLeader(op *writeOp) bool {
+	const longestWait = sim.Minute
+	isOfRouter := op.requester.purpose == forCreate || op.requester.purpose == forRemove
+	isWithLeader := op.stage == stageReply && op.peer == c.log.Leader()
+	return isOfRouter && isWithLeader && c.now.Sub(op.submittedAt) < longestWait && !c.cfg.UpToRevision5 &&
+		c.applies(fixWaitForSlowLeader)
+}
+
+// cancelDelete belongs to the fixes for S06 and S36. A router that has lost its disk may use an id that it has denied
+// before. If it now confirms that terminator, the delete that waits since the denial is dropped.
 func (c *controller) cancelDelete(term model.TermID) {
 	_, isQueued := c.validator.deletes.position[term]
 	if isQueued && !term.SDK() && !c.cfg.UpToRevision5 && (c.applies(fixSaveIDs) || c.applies(fixComputeIDs)) {

@@ -180,7 +180,6 @@ func (c *controller) handleValidatorEvent(ev *validatorEvent) {
 		c.addUnvalidated(pending, ev.check)
 	case eventConnected:
 		for _, item := range ev.rows {
-			c.cancelDelete(item.term)
 			c.addUnvalidated(pending, item)
 		}
 	case eventReply:

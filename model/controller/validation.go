@@ -81,7 +81,9 @@ func (c *controller) handleValidationReply(router sim.NodeID, pending *validatio
 		if stale && !c.has(bugIgnoresMarker) {
 			continue
 		}
-		if !answer.Valid {
+		if answer.Valid {
+			c.cancelDelete(answer.Term)
+		} else {
 			c.queueDelete(router, answer)
 		}
 		pending.drop(answer.Term)

@@ -32,6 +32,19 @@ func (r *Router) forgetRemove(reply *model.Msg) {
 func (r *Router) trackDenial(id model.TermID) {
 	if i, isKnown := slices.BinarySearch(r.denied, id); !isKnown && !id.SDK() && r.reusesIDs() {
 		r.denied = slices.Insert(r.denied, i, id)
+		r.out.Save(fileDenied, uint64(id), model.Msg{Kind: model.Record, Term: id})
+	}
+}
+
+// fileDenied has a record for each id that the router has denied, since the delete may come after a restart.
+const fileDenied sim.File = 2
+
+func (r *Router) loadDenials(disk *sim.Disk[model.Msg]) {
+	if disk == nil {
+		return
+	}
+	for _, slot := range disk.Slots(fileDenied) {
+		r.denied = append(r.denied, model.TermID(slot))
 	}
 }
 

@@ -197,6 +197,7 @@ func (r *Router) boot(in *sim.Input[model.Msg]) {
 	r.registry = r.maker(r.cfg.Release, env{r})
 
 	savedIDs := r.model.load(in.Disk)
+	r.loadDenials(in.Disk)
 	r.registry.Boot(savedIDs)
 	r.edge.boot(r)
 	r.loadEndpoints(in.Disk) // the saved list of controllers

@@ -92,7 +92,7 @@ func (h *Host) capBackoff(wait sim.Duration) sim.Duration {
 	return wait
 }
 
-// soon is the longest wait of ziti-sdk-c with the fix for S49.
+// soon is the longest wait of an SDK with the fix for S49.
 const soon = 20 * sim.Second
 
 // redialWait returns how long the SDK waits before it dials a router again. sdk-golang does so at its next tick.
@@ -130,6 +130,9 @@ func (h *Host) requestBackoff(requestKind model.Code, failures uint32) sim.Durat
 	}
 	for range min(failures, 16) { // The limit is reached within 16 steps.
 		wait = min(wait*3/2, limit)
+	}
+	if wait > soon && !h.upToRevision5 && h.applies(fixRedialSoon) {
+		return soon
 	}
 	return wait
 }

@@ -54,8 +54,8 @@ func (r *registry) idFor(key core.Key) model.TermID {
 	return id
 }
 
-// mayReuse reports whether a new terminator may have the id of an earlier one. With the fixes for S06 and S36 it may not
-// if a delete of that id can still take effect.
+// mayReuse reports whether a new terminator may have the id of an earlier one. With the fixes for S06 and S36 it may
+// not if a delete of that id can still take effect.
 func (r *registry) mayReuse(id model.TermID) bool {
 	router, ok := r.env.(interface{ MayYetBeDeleted(model.TermID, bool) bool })
 	i, found := r.find(id)

@@ -72,7 +72,7 @@ type term struct {
 	// Only fixes of suspects set these.
 	awaitsRetry   bool // its create is repeated at retryAt, unless it is established by then
 	retryAt       sim.Time
-	firstValidReq uint64 // replies to earlier requests predate an operator's delete
+	firstValidReq uint64 // replies to earlier requests predate it, or an operator's delete
 	isRemovedLate bool   // a remove has succeeded after its timeout, so a job that is still under way need not repeat it
 }
 
@@ -152,6 +152,9 @@ func (r *registry) Host(key core.Key) {
 		return
 	}
 	t := &term{id: r.idFor(key), key: key, hostedAt: r.env.Now()}
+	if r.HasCorrectedFixes() && r.has(fixComputeIDs) { // An earlier terminator with this id may yet get an answer.
+		t.firstValidReq = r.env.NextReq()
+	}
 	i, exists := r.find(t.id)
 	if exists {
 		old := r.terms[i]

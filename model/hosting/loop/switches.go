@@ -22,6 +22,7 @@ const (
 	fixWakeRemovesOnConnect  model.Suspect = 30
 	fixDelayRemoveAfterClose model.Suspect = 31
 	fixCreateTimesOut        model.Suspect = 34
+	fixComputeIDs            model.Suspect = 36
 	fixAcceptLateRemoval     model.Suspect = 37
 )
 

@@ -74,6 +74,7 @@ var suspects = []suspect{
 	{51, missing, "a router deletes the terminator of a silent program, and does not tell it"},
 	{52, storm, "a router keeps sending its writes to a controller that is cut off from the leader"},
 	{54, missing, "a controller that has not seen a new permission keeps refusing it"},
+	{56, delayed, "a router repeats a forwarded create at once, although the leader still has it"},
 }
 
 // fixesFor returns the fixes of the suspects that can violate a property.

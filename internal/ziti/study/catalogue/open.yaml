@@ -173,8 +173,8 @@ bugs:
     seen: at every restart of a router, a validation deleted its five terminators, and five with new ids were created.
     fix: >-
       When saving the cache, look up the part of the key before its last dot. Do not use the ids of another identity, or one that
-      this process has denied to a controller. A controller drops the deletes that it has queued for a router when that router
-      connects.
+      the router has denied to a controller. A controller drops a queued delete if the router confirms that
+      terminator after all.
     drawback: >-
       If a router restarts while a removal is unanswered, and then hosts the service again, that removal can hit the new
       terminator.
@@ -218,8 +218,9 @@ bugs:
       a terminator came 2m56s late, after the error `channel closed`, which fits a follower's failed forward. The orderly
       transfer of the scenario below delayed no terminator in four trials.
     fix: >-
-      Answer busy for both errors of raft, as for a cluster without a leader. Let the router repeat a create after ten
-      seconds if its write has failed for another reason.
+      Answer busy for both errors of raft, as for a cluster without a leader. Answer success if the leader has applied the
+      write, and only the follower's wait for it has timed out. Let the router repeat a create after ten seconds if its write
+      has failed for another reason.
     drawback: >-
       After `ErrLeadershipLost` the write may have been committed. The retry is safe because it carries the same terminator
       id. A busy answer is retried without a pause (S10).
@@ -619,11 +620,11 @@ bugs:
     fix: >-
       Derive a terminator's id from the router, the service and the index, unless the cache has one. Deny no id to a validation
       or a dial before the data model has arrived. If a delete of the id may still take effect, because the router has denied
-      it or has a removal under way, use a random id. A controller drops the deletes that it has queued for a router when that
-      router connects, and tells the router of each delete of a derived id.
+      it or has a removal under way, use a random id. A controller drops a queued delete if the router confirms that
+      terminator after all, and tells the router of each delete of a derived id.
     drawback: >-
-      A router forgets at a restart which ids it has denied or asked to remove. A late delete can then take the new terminator
-      away until the router has created it again. Random ids rule that out.
+      A router has to save the ids that it has denied, and forgets at a restart which it has asked to remove. A late delete
+      can then take the new terminator away until the router has created it again. Random ids rule that out.
     upstream:
       - ziti#2807 added the id cache for the same purpose. It needs the router's disk.
       - ziti#4194 added the two seconds as a stopgap for ziti#4193.
@@ -791,7 +792,7 @@ bugs:
     title: ziti-sdk-c may wait more than two minutes before it dials a router that is back
     symptom: >-
       A router is back, and a program that hosts through it has no terminator for up to 160 seconds. A program that starts
-      while its controllers are down waits as long for its next login.
+      while its controllers are down waits as long for its next login, and up to a minute with sdk-golang.
     deliberate: The SDK backs off exponentially, and a comment in its source states the limit of 160 seconds.
     preconditions:
       - A program hosts with ziti-sdk-c, its router is away for about a minute, and the program dials no service meanwhile.
@@ -889,6 +890,24 @@ bugs:
         what: That function compares only the service. `getTerminatorsForConn`, below it, has the missing comparison.
     scenario: scenarios/suspects/S55-revoked-neighbour.txt
     shows: no-missing
+
+  - name: S56
+    title: A router repeats a forwarded create that has timed out, and so keeps a slow leader behind
+    symptom: >-
+      A program never hears that it hosts, gives its bind up after a minute, and binds again. Clients cannot reach its service
+      for as long as the leader is slow, although the leader could apply each write within the timeout.
+    preconditions:
+      - The leader needs seconds for each entry, and has a few entries to apply.
+      - A router sends its creates to a follower.
+    source:
+      - at: ziti/controller/raft/raft.go:357-363
+        what: A follower reports a forwarded write that has timed out as too many updates. The leader still applies it.
+      - at: ziti/router/xgress_edge/hosted.go:897-904
+        what: The router repeats a create that is answered busy at once, which adds another entry to the log.
+    scenario: scenarios/suspects/S56-repeated-forward.txt
+    shows: reachable
+    fix: While the leader stays the same, let a follower wait up to a minute for the answer to a router's write.
+    drawback: A write that the leader has lost is repeated that much later, unless creates have a timeout of their own (S34).
 
   # These were found by running OpenZiti's own code in virtual time. Their scenarios have the steps and the fixes.
 
