@@ -222,6 +222,28 @@ func abridgeLike(shown, text string) string {
 	return regexp.MustCompile(`\A`+pattern+`\z`).ReplaceAllString(text, template)
 }
 
+// excerptMark precedes a block that is an abridged part of another page.
+var excerptMark = regexp.MustCompile(`<!-- from: (\S+) -->`)
+
+// TestReadmeQuotesTheTutorial keeps the README's planted mistake and its report a part of what TestTutorials checks.
+func TestReadmeQuotesTheTutorial(t *testing.T) {
+	t.Parallel()
+	excerpts := 0
+	_, err := rewriteBlocks(cmdtest.ContentOf(t, "../../README.md"), func(block fencedBlock) (string, error) {
+		mark := excerptMark.FindStringSubmatch(block.opening)
+		if mark == nil {
+			return block.content, nil
+		}
+		excerpts++
+		if !isAbridged("...\n"+block.content+"...\n", cmdtest.ContentOf(t, "../../"+mark[1])) {
+			t.Errorf("README.md quotes what %s does not have:\n%s", mark[1], block.content)
+		}
+		return block.content, nil
+	})
+	check.Must(t, err)
+	check.Equal(t, "excerpts", excerpts, 2)
+}
+
 func TestUpdateKeepsOutputAbridged(t *testing.T) {
 	const shown = "...\ncured    99 runs (1.5%)\n  ...\ndone\n"
 	for text, want := range map[string]string{
