@@ -65,12 +65,12 @@ func Test(o *play.Outcome, options play.Options, run trial.RunFunc) (results []*
 	}
 	x := newExperiments(o, options, run)
 	x.endWith(harms)
-	twin := twinOf(x.plan)
+	control := controlOf(x.plan)
 	harms = slices.DeleteFunc(harms, func(h harm) bool {
-		if x.spares(twin, nil, h) {
+		if x.spares(control, nil, h) {
 			return false
 		}
-		results = append(results, x.stands(h, twin.name+" suffers too"))
+		results = append(results, x.stands(h, control.name+" suffers too"))
 		return true
 	})
 	x.endWith(harms)
@@ -80,7 +80,7 @@ func Test(o *play.Outcome, options play.Options, run trial.RunFunc) (results []*
 		if slices.ContainsFunc(refuted, func(o *play.Outcome) bool { return h.violatedBy(o) != "" }) {
 			continue
 		}
-		r := x.test(h, twin, namedFirst(x.plan, groups, h))
+		r := x.test(h, control, namedFirst(x.plan, groups, h))
 		results = append(results, r)
 		if r.Outcome == Refuted {
 			refuted = append(refuted, r.Without)
@@ -98,20 +98,20 @@ func Separate(o *play.Outcome, property string, options play.Options, run trial.
 	if !o.Breaks(property) || o.Algorithm.Release != model.Newest().Release {
 		return nil
 	}
-	x, fixed := newExperiments(o, options, run), twin{algorithm: withAllFixes(o.Algorithm)}
+	x, fixed := newExperiments(o, options, run), control{algorithm: withAllFixes(o.Algorithm)}
 	victim := func(o *play.Outcome) model.ServiceID {
 		if o == nil || !o.Breaks(property) {
 			return 0
 		}
 		return o.Report.Verdict(property).Subject.Service
 	}
-	hidden := victim(x.runTwin(fixed, nil))
+	hidden := victim(x.runControl(fixed, nil))
 	if hidden == 0 || hidden == victim(o) {
 		return nil
 	}
 	s := &search{
 		experiments: x, isTarget: func(o *play.Outcome) bool { return victim(o) == hidden },
-		stays: func(left group, _ *play.Outcome) bool { return victim(x.runTwin(fixed, left)) == hidden },
+		stays: func(left group, _ *play.Outcome) bool { return victim(x.runControl(fixed, left)) == hidden },
 	}
 	if s.run(groupsOf(x.plan, nil)) == nil {
 		return nil
@@ -190,22 +190,22 @@ func (x *experiments) runWithout(steps group) *play.Outcome {
 	return x.run(fmt.Sprint(steps), func() *plan.Plan { return without(x.plan, steps) }, x.options)
 }
 
-func (x *experiments) runTwin(t twin, steps group) *play.Outcome {
+func (x *experiments) runControl(t control, steps group) *play.Outcome {
 	if t.algorithm.Name == x.options.Algorithm.Name && x.options.Registry == nil && !t.changes(x.plan) {
 		return x.runWithout(steps)
 	}
 	options := x.options
 	options.Algorithm, options.Registry, options.Supposed = t.algorithm, nil, play.Supposed{}
-	o := x.run(fmt.Sprint("twin", steps), func() *plan.Plan { return t.scenario(without(x.plan, steps)) }, options)
+	o := x.run(fmt.Sprint("control", steps), func() *plan.Plan { return t.scenario(without(x.plan, steps)) }, options)
 	if o == nil { // The scenario is valid, since the algorithm under test has run it.
 		x.unresolved = cmp.Or(x.unresolved, "the correct algorithm cannot run the scenario")
 	}
 	return o
 }
 
-// spares reports whether the twin lacks the harm in the scenario without some steps.
-func (x *experiments) spares(t twin, steps group, h harm) bool {
-	o := x.runTwin(t, steps)
+// spares reports whether the control lacks the harm in the scenario without some steps.
+func (x *experiments) spares(t control, steps group, h harm) bool {
+	o := x.runControl(t, steps)
 	return o != nil && h.spares(o)
 }
 
@@ -241,9 +241,9 @@ func namedFirst(p *plan.Plan, groups []group, h harm) []group {
 }
 
 // test makes the second experiment about a harm.
-func (x *experiments) test(h harm, t twin, groups []group) *Result {
+func (x *experiments) test(h harm, t control, groups []group) *Result {
 	isViolated := func(o *play.Outcome) bool { return h.isIn(o) && h.violatedBy(o) != "" }
-	// Without the step that ends a fault, that fault does the harm by itself, and goes on. Then the twin suffers too.
+	// Without the step that ends a fault, that fault does the harm by itself, and goes on. The control suffers too.
 	stays := func(left group, o *play.Outcome) bool { return h.isIn(o) && (h.isOverIn(o) || x.spares(t, left, h)) }
 	s := &search{experiments: x, stays: stays, isTarget: isViolated, span: h.span()}
 	for _, left := range slices.Backward(x.earlier) { // Harms that are alike need the same steps.
@@ -306,20 +306,20 @@ func quote(steps []string) string {
 	return text
 }
 
-// A twin is the correct algorithm for a scenario.
-type twin struct {
+// A control is the correct algorithm for a scenario, with which an experiment compares the run.
+type control struct {
 	name      string
 	algorithm model.Algorithm
 }
 
-// twinOf returns the reference. That has neither SDKs nor upgrades, so for those the newest release with the fixes of
-// all documented bugs stands in.
-func twinOf(p *plan.Plan) twin {
+// controlOf returns the reference. That has neither SDKs nor upgrades, so for those the newest release with the fixes
+// of all documented bugs stands in.
+func controlOf(p *plan.Plan) control {
 	reference, _ := model.LookupAlgorithm("reference")
-	if t := (twin{"the reference", reference}); t.scenario(p).Plays(reference) == nil {
+	if t := (control{"the reference", reference}); t.scenario(p).Plays(reference) == nil {
 		return t
 	}
-	return twin{model.Fixed().Name, model.Fixed()}
+	return control{model.Fixed().Name, model.Fixed()}
 }
 
 func withAllFixes(a model.Algorithm) model.Algorithm {
@@ -329,17 +329,17 @@ func withAllFixes(a model.Algorithm) model.Algorithm {
 
 // Correct returns the algorithm without known bugs that can run a scenario, and the scenario as that runs it.
 func Correct(p *plan.Plan) (model.Algorithm, *plan.Plan) {
-	t := twinOf(p)
+	t := controlOf(p)
 	return t.algorithm, t.scenario(p)
 }
 
-// changes reports whether the scenario of the twin differs from p.
-func (twin) changes(p *plan.Plan) bool {
+// changes reports whether the scenario of the control differs from p.
+func (control) changes(p *plan.Plan) bool {
 	return len(p.Versions) > 0 || slices.ContainsFunc(p.SDKs, func(s plan.SDKs) bool { return s.Client != "" })
 }
 
 // scenario returns p without the old releases and clients that it names, which have bugs of their own.
-func (twin) scenario(p *plan.Plan) *plan.Plan {
+func (control) scenario(p *plan.Plan) *plan.Plan {
 	p = p.Clone()
 	p.Versions = nil
 	for i := range p.SDKs {

@@ -1,4 +1,5 @@
-// Package judge gives the verdict on a scenario in the model of OpenZiti, for every command and for package gyretest.
+// Package judge gives the verdict on a scenario in the model of OpenZiti, for the commands and for package gyretest.
+// Code that only prints a run, or compares it with a real cluster or with other orders of its messages, runs it itself.
 // [Evaluate] turns a [Case] into [Evidence], and does not know who asks. [Policy.Decide] applies the rules to that, and
 // says which violations count, which are known, and what is undecided. A [Shrinker] shrinks a failure without changing
 // its cause, [Groups] and [Lead] make one finding of several violations, and [WhyNotFixed] and [Variant] decide whether
