@@ -159,11 +159,12 @@ var tutorialMasks = append([]cmdtest.Mask{
 	{`(?m)^((?:ok  |FAIL)\t\S+\t)[0-9.]+s`, "${1}WALL"}, {`(?m)^(--- FAIL: \w+ \()[0-9.]+s`, "${1}WALL"},
 }, clockMasks...)
 
-// modelMasks hide the counts and times that any edit of the model shifts. The page says that they may differ. The
+// modelMasks hide the counts, times and line numbers that any edit of the model shifts, and the reader's commit. The
 // verdicts, and the numbers of properties that are broken or cured, stay.
 var modelMasks = []cmdtest.Mask{
 	{`\b[\dms]*\d\.\d+m?s\b`, "TIME"}, {`for \d+m\d+s,`, "for TIME,"}, {`(?m)^((?:cured|costs) .*?)(?: +\d+)+$`, "$1"},
 	{`\d+ (times|runs?|costs?|lower|documented|known)\b`, "N $1"}, {`\d+ of 100 seeds \(.*?\)`, "N of 100 seeds"},
+	{`\.go:\d+`, ".go:N"}, {`since [0-9a-f]{8}\)`, "since COMMIT)"},
 }
 
 // typeCommands runs the commands of a block, and compares their output and exit codes with it. It returns the block,
