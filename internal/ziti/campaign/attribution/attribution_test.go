@@ -556,7 +556,8 @@ func TestCreateThatFindsItsChannelDownBelongsToS34(t *testing.T) {
 }
 
 func TestOutageOfAReadOnlyClusterNeedsNoOldCode(t *testing.T) {
-	const start = header + "sdk web via rtr1\nseed 1\nversion controllers ziti-1.8.0\n4m upgrade ctl2 ziti-2.1.0\n"
+	const start = "cluster controllers=3 routers=1\nsdk web via rtr1\nseed 1\nversion controllers ziti-1.8.0\n" +
+		"4m upgrade ctl2 ziti-2.1.0\n"
 	for steps, want := range map[string]bool{
 		"5m restart rtr1\n10m upgrade ctl1,ctl3 ziti-2.1.0\n": true,
 		"5m upgrade ctl1,ctl3 ziti-2.1.0\n6m restart rtr1\n":  false,

@@ -42,6 +42,7 @@ var suspects = []suspect{
 	{32, missing + " " + staleAnswer, "a follower confirms a program's terminator that is gone"},
 	{3, missing, "a router never recreates a terminator that an operator has deleted"},
 	{55, missing + " stays-converged linearizable no-spin", "one program's lost permission ends the binds of others"},
+	{56, delayed, "a router repeats a forwarded create at once, although the leader still has it"},
 	{11, storm + " " + leftOver, "a refused delete is sent again at once"},
 	{53, leftOver, "a router forgets a program's terminator that is no longer confirmed, and leaves its row"},
 	{5, leftOver, "a new leader does not know which terminators are still to be validated"},
@@ -74,7 +75,6 @@ var suspects = []suspect{
 	{51, missing, "a router deletes the terminator of a silent program, and does not tell it"},
 	{52, storm, "a router keeps sending its writes to a controller that is cut off from the leader"},
 	{54, missing, "a controller that has not seen a new permission keeps refusing it"},
-	{56, delayed, "a router repeats a forwarded create at once, although the leader still has it"},
 }
 
 // fixesFor returns the fixes of the suspects that can violate a property.
@@ -88,10 +88,14 @@ func fixesFor(property string) (fixes model.Switches) {
 }
 
 // withPreempted adds, to the fixes that have acted in a run, the narrower ones that they have kept from acting. With
-// the fix of S54, a stale controller does not send the refusals after which those of S19 and S33 would retry.
+// the fix of S54, a stale controller does not send the refusals after which those of S19 and S33 would retry. With that
+// of S56, a forwarded write does not fail so soon that S12 could confirm it.
 func withPreempted(acted model.Switches) model.Switches {
 	if acted.Has(model.Suspect(54)) {
-		return acted.With(model.Suspect(19)).With(model.Suspect(33))
+		acted = acted.With(model.Suspect(19), model.Suspect(33))
+	}
+	if acted.Has(model.Suspect(56)) {
+		acted = acted.With(model.Suspect(12))
 	}
 	return acted
 }

@@ -110,11 +110,24 @@ var otherVersion = &designLimit{lift: func(p *plan.Plan) *plan.Plan {
 	return p
 }}
 
+// oneOtherVersion is the control for otherVersion, in which the upgrade of a controller only restarts it.
+var oneOtherVersion = &designLimit{lift: func(p *plan.Plan) *plan.Plan {
+	p = otherVersion.lift(p)
+	for i, d := range p.Steps {
+		if d.Verb == "upgrade" && slices.ContainsFunc(p.Members(d.Nodes), p.IsController) {
+			p.Steps[i].Word = otherVersionOf(model.Newest().Name)
+		}
+	}
+	return p
+}}
+
 // isDueToRefusedWrites reports whether an outage needs no old code, but only controllers whose versions differ. Those
 // refuse all writes by design, so a terminator that is lost meanwhile stays away until the last one is upgraded.
 func (e *experiment) isDueToRefusedWrites(property string) bool {
+	fixes := e.allFixes().fixes
 	return property == "reachable" &&
-		trial.StatusOf(e.trial(trialKey{fixes: e.allFixes().fixes, lifted: otherVersion}), property) == trial.Violated
+		trial.StatusOf(e.trial(trialKey{fixes: fixes, lifted: otherVersion}), property) == trial.Violated &&
+		e.holds(property, trialKey{fixes: fixes, lifted: oneOtherVersion})
 }
 
 // oldRouters is the part of the limit older-release that leaves the controllers as they are.
