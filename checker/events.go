@@ -28,6 +28,10 @@ func (c *Checker) handleInput(s sim.Stamp, in *sim.Input[model.Msg]) {
 		switch in.Msg.Kind {
 		case model.CreateReply, model.RemoveReply, model.CreateRequest, model.RemoveRequest, model.ValidateRequest:
 			c.dispatch(property.Event{Kind: property.MessageArrived, Stamp: s, Msg: &in.Msg, Conn: in.Conn, Peer: in.From})
+		case model.ValidateReply:
+			if answer, ok := in.Msg.Body.(*model.CheckList); ok {
+				c.run.Causes.Confirmed(s.Node, answer)
+			}
 		case model.Digest, model.GossipChange:
 			c.handleGossip(s, in)
 		case model.SDKClosed:

@@ -192,3 +192,11 @@ func TestBindWhoseConnectionIsLostIsNoHealthyHost(t *testing.T) {
 	check.Equal(t, "failed calls", len(o.FailedCalls), 2)
 	check.Equal(t, o.Why("reachable"), o.Breaks("reachable"), false)
 }
+
+func TestServiceThatComesBackRepeatsItsFailedCreate(t *testing.T) {
+	const text = "cluster controllers=1 routers=1\nseed 1\n%s\n1m bind web on rtr1\n1m10s allow web on rtr1\n" +
+		"1m20s touch web\nsettle 45m"
+	check.Equal(t, "violated", runTextWith(t, "ziti-2.1.0-S31", fmt.Sprintf(text, "")).Violated(), nil)
+	saved := runTextWith(t, "ziti-2.1.0-S31", fmt.Sprintf(text, "model 5"))
+	check.Equal(t, "in a saved file", saved.Breaks("reachable"), true)
+}

@@ -222,6 +222,16 @@ func (c *Tracker) DeleteQueued(s sim.Stamp, id model.TermID) {
 	}
 }
 
+// Confirmed handles a router's answer to a validation. A controller no longer owes the delete that it has queued for a
+// terminator which the router now confirms.
+func (c *Tracker) Confirmed(controller sim.NodeID, answer *model.CheckList) {
+	for _, check := range answer.Checks {
+		if t := c.row(check.Term); t != nil && check.Valid && c.Of(t).Queued.Node == controller {
+			c.Of(t).Queued = QueuedDelete{}
+		}
+	}
+}
+
 // Evidence returns the evidence of how a row is undone.
 func (c *Tracker) Evidence(s sim.Stamp, t *view.Term, how verdict.Departure) verdict.Undo {
 	u := c.Of(t)

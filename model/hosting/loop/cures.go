@@ -153,6 +153,12 @@ func (r *registry) reopen(key core.Key) bool {
 	r.delayedRemoves = slices.Delete(r.delayedRemoves, i, i+1)
 	t.closed = false
 	r.hosted[key] = t
+	// Without the fix, a new terminator would be created now, so one whose create has failed does not wait for the scan.
+	hasFailed := t.state == model.Establishing && t.attempted && !t.requestInFlight && !t.beingReestablished
+	if hasFailed && r.HasCorrectedFixes() {
+		r.Post(core.QueueEstablish, t, model.None)
+		r.Hold()
+	}
 	return true
 }
 

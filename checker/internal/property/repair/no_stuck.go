@@ -91,12 +91,11 @@ func (x *noStuck) Lapses(r *property.Run, yield func(liveness.Lapse)) {
 }
 
 // queuedDeletes yields the deletes of terminators that controllers have queued and not yet applied. Before OpenZiti
-// 2.1.0 there are none: a controller deletes at once or not at all. The delete of a row that is hosted again is not
-// owed.
+// 2.1.0 there are none: a controller deletes at once or not at all.
 func queuedDeletes(r *property.Run, yield func(liveness.Lapse)) {
 	for t := range r.View.Terms {
 		if queued := r.Causes.Of(&t).Queued; t.Row && queued.Step != 0 && r.Config.Release >= model.Ziti210 &&
-			!r.Members.Member(queued.Node).Left && !r.View.Hosts(&t) {
+			!r.Members.Member(queued.Node).Left {
 			l := r.Deadlines.OfTerm(&t, liveness.Queued, max(queued.At, r.PhaseOf(t.Place).Since))
 			l.Controller, l.Scope = queued.Node, scope.All() // The controller needs no router for it.
 			yield(l)

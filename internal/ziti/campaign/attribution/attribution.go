@@ -18,8 +18,10 @@
 // A limit of the design has no fix. It explains a violation that disappears when the scenario avoids the limit. For the
 // limit older-release, the violation must also occur when all nodes run that release, or for the same terminator when
 // all run the newest one without its fixes, or when only the routers do and a documented bug explains it there. An
-// outage may also recur with the newest release under two versions, whose controllers refuse writes by design. So a
-// new node that mistreats old ones is not excused. If a router is older than 1.4, the first of these tests leaves the
+// outage or a storm may also recur with the newest release under two versions, whose controllers refuse writes by
+// design. So a new node that mistreats old ones is not excused.
+//
+// If a router is older than 1.4, the first of these tests leaves the
 // controllers' releases unchanged, because OpenZiti 2.0 refuses the requests of such a router on purpose.
 package attribution
 

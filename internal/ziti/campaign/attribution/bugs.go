@@ -89,12 +89,12 @@ func fixesFor(property string) (fixes model.Switches) {
 
 // withPreempted adds, to the fixes that have acted in a run, the narrower ones that they have kept from acting. With
 // the fix of S54, a stale controller does not send the refusals after which those of S19 and S33 would retry. With that
-// of S56, a forwarded write does not fail so soon that S12 could confirm it.
+// of S03, a router may have its terminator again before a failed write is confirmed (S12).
 func withPreempted(acted model.Switches) model.Switches {
 	if acted.Has(model.Suspect(54)) {
 		acted = acted.With(model.Suspect(19), model.Suspect(33))
 	}
-	if acted.Has(model.Suspect(56)) {
+	if acted.Has(model.Suspect(3)) {
 		acted = acted.With(model.Suspect(12))
 	}
 	return acted

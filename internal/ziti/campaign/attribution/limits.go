@@ -121,12 +121,17 @@ var oneOtherVersion = &designLimit{lift: func(p *plan.Plan) *plan.Plan {
 	return p
 }}
 
-// isDueToRefusedWrites reports whether an outage needs no old code, but only controllers whose versions differ. Those
-// refuse all writes by design, so a terminator that is lost meanwhile stays away until the last one is upgraded.
+// isDueToRefusedWrites reports whether a violation needs only controllers whose versions differ. Those refuse all
+// writes by design. So a terminator that is lost meanwhile stays away until the last one is upgraded, and a router that
+// cannot have the fix for S11 floods them. That flood has to be about the same terminator.
 func (e *experiment) isDueToRefusedWrites(property string) bool {
+	if property != "reachable" && property != "no-storm" {
+		return false
+	}
 	fixes := e.allFixes().fixes
-	return property == "reachable" &&
-		trial.StatusOf(e.trial(trialKey{fixes: fixes, lifted: otherVersion}), property) == trial.Violated &&
+	o := e.trial(trialKey{fixes: fixes, lifted: otherVersion})
+	return trial.StatusOf(o, property) == trial.Violated &&
+		(property == "reachable" || o.Report.Verdict(property).Subject == e.failed.Report.Verdict(property).Subject) &&
 		e.holds(property, trialKey{fixes: fixes, lifted: oneOtherVersion})
 }
 
