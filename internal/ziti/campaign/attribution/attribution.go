@@ -21,8 +21,8 @@
 // outage or a storm may also recur with the newest release under two versions, whose controllers refuse writes by
 // design. So a new node that mistreats old ones is not excused.
 //
-// If a router is older than 1.4, the first of these tests leaves the
-// controllers' releases unchanged, because OpenZiti 2.0 refuses the requests of such a router on purpose.
+// If a router is older than 1.4, the first of these tests leaves the controllers' releases unchanged, because OpenZiti
+// 2.0 refuses the requests of such a router on purpose.
 package attribution
 
 import (
@@ -198,7 +198,13 @@ func (e *experiment) isRegression(property string, bugs model.Switches) bool {
 // do. It prefers a fix that suffices alone to a combination.
 func (e *experiment) fixesThatRemove(property string) (none model.Switches) {
 	all, listed := e.allFixes(), e.listedFixes(property)
-	if all.fixes.Empty() || !e.holds(property, all) {
+	if all.fixes.Empty() {
+		return none
+	}
+	if !e.holds(property, all) {
+		if e.budget.Registry != nil { // A user's registry may lack the methods that the fixes need to work together.
+			return e.singleFix(property, listed, e.holdsForAllSeeds)
+		}
 		return none
 	}
 	// Nearly always, one of the fixes that have acted in that run suffices.
