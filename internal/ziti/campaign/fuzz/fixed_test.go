@@ -110,3 +110,12 @@ func TestDrillThatOnlyFixedReleaseFailsIsItsRegressionTest(t *testing.T) {
 		check.Equal(t, regression.File+" names ziti-fixed", strings.Contains(string(text), "algorithm  ziti-fixed\n"), true)
 	}
 }
+
+func TestFixedReleaseLeavesOutEarlierRevisions(t *testing.T) {
+	c := fixedConfig(t)
+	i := slices.IndexFunc(c.baseScenarios, (*plan.Plan).IsUpToRevision5)
+	check.Equal(t, "a built-in scenario has an earlier revision", i >= 0, true)
+	check.Equal(t, "algorithms for it", len(c.algorithmsFor(c.baseScenarios[i])), 0)
+	c.Scenario = c.baseScenarios[i]
+	check.Equal(t, "algorithms if the user names it", len(c.algorithmsFor(c.Scenario)), 1)
+}
