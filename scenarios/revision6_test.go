@@ -200,3 +200,15 @@ func TestServiceThatComesBackRepeatsItsFailedCreate(t *testing.T) {
 	saved := runTextWith(t, "ziti-2.1.0-S31", fmt.Sprintf(text, "model 5"))
 	check.Equal(t, "in a saved file", saved.Breaks("reachable"), true)
 }
+
+func TestFixesEndNoBindWhileTheClusterIsReadOnly(t *testing.T) {
+	const text = threeControllers + "sdk web via rtr1\nseed 1\n%s\n" +
+		"5m read-only on for=5m\n6m cut rtr1<->controllers for=1s\n6m break rtr1<->controllers\nsettle 45m"
+	for _, c := range []struct {
+		revision string
+		deletes  uint64
+	}{{"", 0}, {"model 5", 1}} {
+		o := runTextWith(t, "ziti-fixed", fmt.Sprintf(text, c.revision))
+		check.Equal(t, "deletes "+c.revision, min(o.Report.Deletes, 1), c.deletes)
+	}
+}

@@ -248,8 +248,10 @@ func (c *controller) finishCreate(from requester, code model.Code, index uint64)
 func (c *controller) rowAfterFailedCreate(request *model.Msg, code model.Code) *row {
 	existing := c.db.find(request.Term)
 	// With this optional fix, the controller distrusts its own copy of the row, which may be out of date, unless the write
-	// failed because the row exists.
-	if existing != nil && code != model.Duplicate && c.applies(fixFailedWriteFails) {
+	// failed because the row exists. Nor can a delete be under way in a cluster that refuses all writes. A refusal would
+	// then make the router end a bind that works.
+	isCurrent := code == model.ReadOnly && !c.cfg.UpToRevision5 && !c.mayBeBehind()
+	if existing != nil && code != model.Duplicate && !isCurrent && c.applies(fixFailedWriteFails) {
 		return nil
 	}
 	// With this modelled bug, an existing terminator never turns the failure into a success.
@@ -326,7 +328,12 @@ func (c *controller) refuseByPolicy(m *model.Msg, why model.Code) {
 // leavesRefusalToOthers fixes S54. It reports whether the controller must not say that the policies forbid something,
 // because it may not have their last change.
 func (c *controller) leavesRefusalToOthers() bool {
-	return (c.log.Leader() == 0 || c.log.Applied() < c.log.Committed()) && c.applies(fixNoStaleRefusal)
+	return c.mayBeBehind() && c.applies(fixNoStaleRefusal)
+}
+
+// mayBeBehind reports whether the controller has reason to doubt that it has applied the whole log.
+func (c *controller) mayBeBehind() bool {
+	return c.log.Leader() == 0 || c.log.Applied() < c.log.Committed()
 }
 
 // retryHint returns the retry hint of a refusal (controller/handler_edge_ctrl, errors.go). Only binds of SDKs use it.

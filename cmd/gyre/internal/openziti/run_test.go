@@ -75,7 +75,7 @@ func TestBadInput(t *testing.T) {
 		{"no extension", "run /dev/null", `/dev/null: the file is empty (begin with cluster controllers=3 routers=2)`},
 		{"huge", "run " + huge, `scenario ` + huge + `: is over the limit of 1 MiB (make it shorter)`},
 		{"algorithm", "run -a ziti-1.1.x", `unknown algorithm "ziti-1.1.x" (did you mean ziti-1.1.0? have: ` + releases +
-			`, ziti-next, all, and versions as in 1.6.8)`},
+			`, ziti-fixed, ziti-next, all, and versions as in 1.6.8)`},
 		{"seed", "run --seed seven", `--seed: bad seed "seven": write a decimal number below 2^64, 0x and hex digits, ` +
 			`or a commit hash`},
 		{"setting", "run --set latancy=1s", `--set: unknown setting "latancy" (did you mean latency? all: gyre list settings)`},
