@@ -201,17 +201,17 @@ func (e *experiment) fixesThatRemove(property string) (none model.Switches) {
 	if all.fixes.Empty() {
 		return none
 	}
-	if !e.holds(property, all) {
-		if e.budget.Registry != nil { // A user's registry may lack the methods that the fixes need to work together.
-			return e.singleFix(property, listed, e.holdsForAllSeeds)
+	// Nearly always, one of the fixes that have acted in the run with all of them suffices.
+	if e.holds(property, all) {
+		if fix := e.singleFix(property, withPreempted(e.acted(all)).Intersect(listed), e.holdsForAllSeeds); !fix.Empty() {
+			return fix
 		}
-		return none
-	}
-	// Nearly always, one of the fixes that have acted in that run suffices.
-	if fix := e.singleFix(property, withPreempted(e.acted(all)).Intersect(listed), e.holdsForAllSeeds); !fix.Empty() {
-		return fix
 	}
 	if !e.holdsForAllSeeds(property, all) {
+		// The fixes need not work together with a user's registry, nor in the revisions before their correction.
+		if e.budget.Registry != nil || e.failed.Plan.IsUpToRevision5() {
+			return e.singleFix(property, listed, e.holdsForAllSeeds)
+		}
 		return none
 	}
 	// The neighbouring seeds may meet other documented bugs, so they need not hold with fewer fixes. The reduction

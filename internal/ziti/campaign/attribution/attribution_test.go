@@ -575,3 +575,15 @@ func TestOutageOfAReadOnlyClusterNeedsNoOldCode(t *testing.T) {
 		}
 	}
 }
+
+// In revision 5, the fixes of S31 and S36 together lose a terminator.
+func TestSavedRunKeepsItsCauseThoughItFailsWithAllFixes(t *testing.T) {
+	const text = "cluster controllers=2 routers=1\nservices 4 on rtr1\nseed 1\nset latency=400ms\nmodel 5\n" +
+		"6s retire services on rtr1\n8s host services on rtr1\n5m delete svc1 on rtr1\nsettle 20m\n"
+	if got := attribute(t, "ziti-fixed", text); !strings.Contains(got, "reachable=") {
+		t.Errorf("with all fixes: got %q, want an outage", got)
+	}
+	if got := attribute(t, "ziti-2.1.0", text); !strings.Contains(got, "reachable=S03") {
+		t.Errorf("got %q, want S03", got)
+	}
+}
