@@ -212,3 +212,11 @@ func TestFixesEndNoBindWhileTheClusterIsReadOnly(t *testing.T) {
 		check.Equal(t, "deletes "+c.revision, min(o.Report.Deletes, 1), c.deletes)
 	}
 }
+
+func TestHalfOpenConnectionExplainsTheDeleteWhenItsProgramFallsSilent(t *testing.T) {
+	o := runTextWith(t, "ziti-fixed", "cluster controllers=1 routers=1\nsdk web via rtr1 max=1 client=sdk-golang\nseed 1\n"+
+		"30s half-open sdk1->rtr1\n30s restart sdk1\n35s half-open sdk1->rtr1\n35s restart sdk1\n1m5s break rtr1<->ctl1\n"+
+		"settle 45m")
+	check.Equal(t, "deletes", o.Report.Deletes, 2)
+	check.Equal(t, "violated", o.Violated(), nil)
+}

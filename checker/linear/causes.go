@@ -299,3 +299,13 @@ func (j *Judge) connectionEnded(node, peer sim.NodeID) {
 		j.addCause(link, Mark{Name: "a half-open connection ends at", Node: node})
 	}
 }
+
+// programFellSilent handles a router's note about a terminator. If the router gives that up because its program does
+// not answer over a connection that the scenario has left half-open, the fault only now reaches it.
+func (j *Judge) programFellSilent(router sim.NodeID, note *model.Msg) {
+	program, ok := j.causes.listeners.Host(note.N)
+	link := scope.Scope{Router: router, Program: program}
+	if ok && note.Code == model.WhyNoAnswer && j.causes.halfOpen[link] > 0 {
+		j.addCause(link, Mark{Name: "a half-open connection times out at", Node: router})
+	}
+}

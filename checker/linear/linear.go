@@ -299,6 +299,7 @@ func (j *Judge) trackNote(s sim.Stamp, m *model.Msg) {
 		}
 	case model.NoteState:
 		j.entryChanged(s.Node, m)
+		j.programFellSilent(s.Node, m)
 	case model.NoteChannel:
 		j.attempts.router(s.Node).reconnected = j.at
 	case model.NoteListener:
