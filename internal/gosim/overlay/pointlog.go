@@ -145,3 +145,10 @@ func (s *Stack) ChoosesCase() bool { return s.calls("runtime.gyreChooseCase") }
 func (s *Stack) calls(function string) bool {
 	return slices.ContainsFunc(s.Frames, func(f Frame) bool { return f.Function == function })
 }
+
+// PointLogIsFull reports whether the runtime may have dropped points for lack of room. That can happen to a short log
+// too, if it describes many stacks.
+func (b *SharedMem) PointLogIsFull() bool {
+	const roomForStack = 1 << 16 // gyreStackLineMax in the runtime
+	return b.word(offTraceLen) > sharedMemSize-offTrace-roomForStack
+}

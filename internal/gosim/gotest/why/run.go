@@ -10,7 +10,7 @@ import (
 	"gyre/internal/gosim/overlay"
 )
 
-// maxPoints is the most points of a run that is explained. The runtime's log is sure to hold that many.
+// maxPoints is the most points of a run that is explained.
 const maxPoints = 100_000
 
 // pointsAfterFailure is how far the log of a long run goes beyond the point that is explained.
@@ -105,9 +105,9 @@ func (s *search) execute(sched schedule.Schedule, logging overlay.PointLogging) 
 	default:
 		r.verdict, r.hasDataRace = passed, o.Failed
 	}
-	if config.Trace {
-		r.trace = s.worker.Board.Trace()
-	} else if log := s.worker.Board.PointLog(); countPoints(log) > maxPoints {
+	if board := s.worker.Board; config.Trace {
+		r.trace = board.Trace()
+	} else if log := board.PointLog(); countPoints(log) > maxPoints || board.PointLogIsFull() {
 		r.verdict, r.tooLong = unknown, true
 	} else {
 		r.record(log, o.Switches, s.catalog)
