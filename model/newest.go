@@ -29,7 +29,7 @@ func Fixed() Algorithm {
 	a := Newest()
 	a.Source = "ours: " + a.Name + " with the fixes in docs/openziti/open-bugs.md"
 	a.Name, a.switches, a.Belief = fixedName, allSuspectFixes(), "nothing that is known to be wrong"
-	a.Known = "The newest release with Gyre's fixes for all of its documented bugs. It keeps every property."
+	a.Known = "The newest release with Gyre's fixes for all of its documented bugs."
 	return a
 }
 

@@ -1,7 +1,7 @@
 // Package attribution finds the bug to which a violation in the OpenZiti model belongs: the one whose fix removes it.
 //
-// The model has the fixes of the newest release's documented bugs as switches, such as ziti-2.1.0-S11, and with all of
-// them it keeps every property. So attribution is an experiment: run the same scenario with all fixes, and if the
+// The model has the fixes of the newest release's documented bugs as switches, such as ziti-2.1.0-S11, and is searched
+// with all of them every night. So attribution is an experiment: run the same scenario with all fixes, and if the
 // property then holds, reduce that set to those that are needed. Any change of a run shifts its timing, and a fix may
 // also cover up a new mistake. A fix therefore counts only if
 //
