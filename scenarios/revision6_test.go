@@ -220,3 +220,12 @@ func TestHalfOpenConnectionExplainsTheDeleteWhenItsProgramFallsSilent(t *testing
 	check.Equal(t, "deletes", o.Report.Deletes, 2)
 	check.Equal(t, "violated", o.Violated(), nil)
 }
+
+func TestFollowerConfirmsNoRowJustAfterTheClusterHasBecomeReadOnly(t *testing.T) {
+	// The router asks ctl2, which learns of the delete a quarter of a second later.
+	const lines = "service web on rtr1\nset jitter=0s\nlink ctl1<->ctl2 latency=300ms\nlink ctl3<->ctl2 latency=300ms\n" +
+		"link rtr1<->ctl2 latency=1ms\n1s elect ctl1\n1m delete web on rtr1\n1m10ms read-only on for=3s\n" +
+		"1m10ms cut rtr1->ctl1 for=20s\n1m10ms break rtr1<->ctl1"
+	confirms := func(e *sim.Effect[model.Msg]) bool { return e.Msg.Kind == model.CreateReply && e.Msg.Code == model.OK }
+	check.Equal(t, "confirmations", countEffects(t, "ziti-fixed", lines, confirms), 1)
+}

@@ -40,6 +40,7 @@ type controller struct {
 	limiter         limiter
 	forwards        []forwardQueue // see forwardsOf
 	forcedReadOnly  bool           // the operator says that the mesh has another version
+	writableAt      sim.Time       // in a read-only cluster, when that began
 
 	peers            []peer // ascending by node
 	meshTick         sim.Time

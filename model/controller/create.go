@@ -248,9 +248,9 @@ func (c *controller) finishCreate(from requester, code model.Code, index uint64)
 func (c *controller) rowAfterFailedCreate(request *model.Msg, code model.Code) *row {
 	existing := c.db.find(request.Term)
 	// With this optional fix, the controller distrusts its own copy of the row, which may be out of date, unless the write
-	// failed because the row exists. Nor can a delete be under way in a cluster that refuses all writes. A refusal would
-	// then make the router end a bind that works.
-	isCurrent := code == model.ReadOnly && !c.cfg.UpToRevision5 && !c.mayBeBehind()
+	// failed because the row exists. Nor can a delete be under way in a cluster that has refused all writes for a while.
+	// Further refusals would then make the router end a bind that works.
+	isCurrent := code == model.ReadOnly && !c.cfg.UpToRevision5 && c.hasLastWrites()
 	if existing != nil && code != model.Duplicate && !isCurrent && c.applies(fixFailedWriteFails) {
 		return nil
 	}

@@ -32,6 +32,15 @@ func (c *controller) retryAfter(why model.Code) sim.Duration {
 	return retryPause
 }
 
+// lastWritesTime is how long a write may take to reach a follower after the cluster has become read-only.
+const lastWritesTime = 5 * sim.Second
+
+// hasLastWrites belongs to the fix for S12. It reports whether a controller of a read-only cluster can assume that it
+// has applied the writes that were under way when that began.
+func (c *controller) hasLastWrites() bool {
+	return c.now.Sub(c.writableAt) > lastWritesTime && !c.mayBeBehind()
+}
+
 // postponesReset fixes S35: a leader that has not applied all that a router has seen waits until it has, and does not
 // reset the router to its older data model. A database that was replaced by an old copy never catches up.
 func (c *controller) postponesReset() bool {

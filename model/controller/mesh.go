@@ -212,6 +212,13 @@ func (c *controller) readOnly() bool {
 	return false
 }
 
+// noteIfWritable is called before a change that may make the cluster read-only.
+func (c *controller) noteIfWritable() {
+	if !c.readOnly() {
+		c.writableAt = c.now
+	}
+}
+
 // handlePeerMessage dispatches a message from another controller. It drops messages from a connection that has
 // been replaced.
 func (c *controller) handlePeerMessage(from sim.NodeID, conn sim.ConnID, m model.Msg) {
@@ -231,6 +238,7 @@ func (c *controller) handlePeerMessage(from sim.NodeID, conn sim.ConnID, m model
 		c.handleForwardReply(conn, m)
 	case model.PeerHello:
 		// A hello carries the peer's version in Aux.
+		c.noteIfWritable()
 		p.version = m.Aux
 		if c.gossip != nil && p.gossips() {
 			c.gossip.PeerUp(from)

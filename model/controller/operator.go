@@ -31,6 +31,7 @@ func (c *controller) handleOperatorCommand(id sim.OpID, m model.Msg) {
 		applyDelay := sim.Duration(m.Aux)
 		c.log.SetLag(c.now, applyDelay, c.out)
 	case model.OpReadOnly:
+		c.noteIfWritable()
 		c.forcedReadOnly = m.Flags&model.On != 0
 	case model.OpMember:
 		joins, nonVoter := m.Flags&model.On != 0, m.Flags&model.NonVoter != 0
