@@ -283,3 +283,10 @@ func TestStepThatExplainsNothingDoesNotHideAnOutage(t *testing.T) {
 		run(t, s).expect(false, "fixed")
 	}
 }
+
+func TestFixedReleasePassesWhatAnOpenBugFails(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const lateAllow = "cluster controllers=1 routers=1\n1m bind web on rtr1\n1m5s allow web on rtr1\nsettle 30m"
+	run(t, gyretest.Scenario{Text: lateAllow, Seeds: 3}).expect(true, "S33")
+	run(t, gyretest.Scenario{Text: lateAllow, Seeds: 3, Version: "ziti-fixed"}).expect(false, "1 fixed")
+}
