@@ -3,6 +3,7 @@ package scenarios_test
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"gyre/internal/testkit/check"
@@ -199,6 +200,16 @@ func TestServiceThatComesBackRepeatsItsFailedCreate(t *testing.T) {
 	check.Equal(t, "violated", runTextWith(t, "ziti-2.1.0-S31", fmt.Sprintf(text, "")).Violated(), nil)
 	saved := runTextWith(t, "ziti-2.1.0-S31", fmt.Sprintf(text, "model 5"))
 	check.Equal(t, "in a saved file", saved.Breaks("reachable"), true)
+}
+
+func TestServiceThatKeepsComingBackCausesNoStorm(t *testing.T) {
+	const text = "cluster controllers=1 routers=1\nseed 1\n1m bind web on rtr1\n%s5m allow web on rtr1\nsettle 45m"
+	var touches strings.Builder
+	for i := range 50 {
+		fmt.Fprintf(&touches, "%dms touch web\n", 70_000+300*i)
+	}
+	o := runTextWith(t, "ziti-fixed", fmt.Sprintf(text, &touches))
+	check.Equal(t, o.Why("no-storm"), o.Breaks("no-storm"), false)
 }
 
 func TestFixesEndNoBindWhileTheClusterIsReadOnly(t *testing.T) {

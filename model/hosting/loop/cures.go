@@ -153,11 +153,13 @@ func (r *registry) reopen(key core.Key) bool {
 	r.delayedRemoves = slices.Delete(r.delayedRemoves, i, i+1)
 	t.closed = false
 	r.hosted[key] = t
-	// Without the fix, a new terminator would be created now, so one whose create has failed does not wait for the scan.
+	// Without the fix, a new terminator would be created after the settle time. So one whose create has failed waits
+	// no longer than that.
 	hasFailed := t.state == model.Establishing && t.attempted && !t.requestInFlight && !t.beingReestablished
-	if hasFailed && r.HasCorrectedFixes() {
-		r.Post(core.QueueEstablish, t, model.None)
-		r.Hold()
+	pause := r.env.Params().Settle
+	isDueSooner := t.awaitsRetry && t.retryAt < r.env.Now().Add(pause)
+	if hasFailed && !isDueSooner && r.HasCorrectedFixes() {
+		r.retryIn(t, pause)
 	}
 	return true
 }
