@@ -624,7 +624,8 @@ bugs:
       terminator after all, and tells the router of each delete of a derived id.
     drawback: >-
       A router has to save the ids that it has denied, and forgets at a restart which it has asked to remove. A late delete
-      can then take the new terminator away until the router has created it again. Random ids rule that out.
+      can then take the new terminator away until the router has created it again. Random ids rule that out. But a
+      router that has had to use a random id, and then loses its disk, still replaces that terminator.
     upstream:
       - ziti#2807 added the id cache for the same purpose. It needs the router's disk.
       - ziti#4194 added the two seconds as a stopgap for ziti#4193.
