@@ -12,6 +12,8 @@
 // Any bug that costs time can cause an outage or a stale answer. If such a run converges, stronger evidence replaces
 // the first condition: the fix removes the violation from at least seven failing seeds, and no seed fails with it.
 //
+// In a cluster of mixed releases, only those neighbouring seeds count in which the fix acts.
+//
 // A bug that was switched on, as in ziti-2.1.0+B24, is fixed by switching it off. The release is not documented to have
 // it, so it is a regression. What no fix removes is unexplained.
 //
@@ -92,7 +94,7 @@ func (e *experiment) blame(property string) []string {
 	if e.isRegression(property, regressions) {
 		return regressions.Names()
 	}
-	if fixes := e.withQuorum(property).fixesThatRemove(property); !fixes.Empty() {
+	if fixes := e.withQuorum(property, e.allFixes()).fixesThatRemove(property); !fixes.Empty() {
 		return fixes.Names()
 	}
 	// The documented bugs are ruled out as the only cause. They are fixed from here on, so that they fail no trial.
@@ -105,7 +107,10 @@ func (e *experiment) blame(property string) []string {
 	if faults := e.clientFaults(property); faults != nil {
 		return faults
 	}
-	return e.designLimits(property)
+	if limits := e.designLimits(property); limits != nil {
+		return limits
+	}
+	return e.fixInNewNodes(property).Names()
 }
 
 // unlistedFix returns a fix that removes the violation although its bug is not listed as breaking the property, or the
@@ -209,10 +214,13 @@ func (e *experiment) fixesThatRemove(property string) (none model.Switches) {
 	}
 	if !e.holdsForAllSeeds(property, all) {
 		// The fixes need not work together with a user's registry, nor in the revisions before their correction.
-		if e.budget.Registry != nil || e.failed.Plan.IsUpToRevision5() {
-			return e.singleFix(property, listed, e.holdsForAllSeeds)
+		if e.budget.Registry == nil && !e.failed.Plan.IsUpToRevision5() {
+			return none
 		}
-		return none
+		if fix := e.singleFix(property, listed, e.holdsForAllSeeds); !fix.Empty() {
+			return fix
+		}
+		return e.amongListed(property)
 	}
 	// The neighbouring seeds may meet other documented bugs, so they need not hold with fewer fixes. The reduction
 	// overlooks a fix that others keep from acting.
@@ -223,14 +231,33 @@ func (e *experiment) fixesThatRemove(property string) (none model.Switches) {
 	if fixes := cmp.Or(e.singleFix(property, listed, e.holds), needed); !fixes.Empty() {
 		return fixes
 	}
+	if fixes := e.amongListed(property); !fixes.Empty() {
+		return fixes
+	}
 	return e.unlistedFix(property)
 }
 
+// amongListed is for a violation that the set of all fixes does not explain. It does without the fixes of bugs that are
+// not documented to break the property, and without those that change the run but never act, as S36's does with its ids.
+func (e *experiment) amongListed(property string) (none model.Switches) {
+	listed := trialKey{fixes: e.listedFixes(property)}
+	e = e.withQuorum(property, listed)
+	if listed.fixes.Empty() || !e.holdsForAllSeeds(property, listed) {
+		return none
+	}
+	if fix := e.singleFix(property, listed.fixes, e.holds); !fix.Empty() {
+		return fix
+	}
+	if acted := e.acted(listed).Intersect(listed.fixes); e.holds(property, trialKey{fixes: acted}) {
+		return e.neededFixes(property, acted)
+	}
+	return none
+}
+
 // withQuorum returns an experiment that can show whether fixes help. That is e itself, unless the cluster loses its
-// quorum in the run with all fixes, which leaves the property undecided. A following seed that violates the property
+// quorum in the trial key, which leaves the property undecided. A following seed that violates the property
 // too then stands in.
-func (e *experiment) withQuorum(property string) *experiment {
-	key := e.allFixes()
+func (e *experiment) withQuorum(property string, key trialKey) *experiment {
 	if key.fixes.Empty() || e.side(property, key)(0) != trial.Undecided {
 		return e
 	}

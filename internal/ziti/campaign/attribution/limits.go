@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"gyre/checker/verdict"
 	"gyre/internal/ziti/trial"
 	"gyre/model"
 	"gyre/scenarios/plan"
@@ -84,6 +85,24 @@ func (e *experiment) designLimits(property string) []string {
 	return nil
 }
 
+// fixInNewNodes is for a cluster of mixed releases, where the seed decides whether a request reaches a node that can
+// have a fix. It returns a fix that removes the violation with the failed seed, and with each near one in which it
+// acts. The result is a set of one, or empty.
+func (e *experiment) fixInNewNodes(property string) (none model.Switches) {
+	if !slices.ContainsFunc(e.failed.Plan.Versions, isOlder) {
+		return none
+	}
+	return e.singleFix(property, e.listedFixes(property), func(property string, key trialKey) bool {
+		whereItActs := func(n int) trial.Status {
+			if e.acted(trialKey{fixes: key.fixes, neighbour: sim.Seed(n)}).Intersect(key.fixes).Empty() {
+				return trial.NotApplicable
+			}
+			return e.side(property, key)(n)
+		}
+		return trial.Differs(e.side(property, trialKey{}), whereItActs, e.effort) == trial.Yes
+	})
+}
+
 // liftMatters reports whether the trial key, in which the property holds, owes that to lifting its limit and not only
 // to its fixes. These include fixes of bugs that are not documented to break the property.
 func (e *experiment) liftMatters(property string, key trialKey) bool {
@@ -131,7 +150,7 @@ func (e *experiment) isDueToRefusedWrites(property string) bool {
 	fixes := e.allFixes().fixes
 	o := e.trial(trialKey{fixes: fixes, lifted: otherVersion})
 	return trial.StatusOf(o, property) == trial.Violated &&
-		(property == "reachable" || o.Report.Verdict(property).Subject == e.failed.Report.Verdict(property).Subject) &&
+		(property == "reachable" || isSameSubject(e.failed.Report.Verdict(property), o.Report.Verdict(property))) &&
 		e.holds(property, trialKey{fixes: fixes, lifted: oneOtherVersion})
 }
 
@@ -181,7 +200,17 @@ func (e *experiment) failsAlikeWithoutOldNodes(property string, limit *designLim
 		return false
 	}
 	mixed, newest := e.failed.Report.Verdict(property), o.Report.Verdict(property)
-	return mixed.Subject == newest.Subject && mixed.Problem == newest.Problem && mixed.Going == newest.Going
+	return isSameSubject(mixed, newest) && mixed.Problem == newest.Problem && mixed.Going == newest.Going
+}
+
+// isSameSubject reports whether a trial's violation is about the same terminator as that of the failed run. If the
+// router had dropped that terminator by then, the verdict has only its id. The trial's must then be of the same router
+// and kind of host.
+func isSameSubject(failed, other verdict.Verdict) bool {
+	if id, otherID := failed.Evidence.Term, other.Evidence.Term; failed.Subject == (verdict.Subject{}) && id != 0 {
+		return id.Router() == otherID.Router() && id.SDK() == otherID.SDK()
+	}
+	return failed.Subject == other.Subject
 }
 
 // failsWithoutNewNodes reports whether the property is still violated, with the failed seed or a near one, if the other
