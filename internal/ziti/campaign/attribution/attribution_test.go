@@ -314,6 +314,7 @@ func TestRareViolationsBelongToKnownBugs(t *testing.T) {
 		"late-notice-then-refusal":       "converges=S03",
 		"older-router-storms-in-upgrade": "no-storm=older-release",
 		"storm-of-dropped-terminator":    "no-storm=older-release",
+		"storm-under-another-id":         "no-storm=older-release",
 		"stable-ids-hide-refusal":        "reachable=S54",
 		"edits-arrive-twice":             "linearizable=S35",
 		"older-router-hosts-twice":       "no-duplicate=older-release",

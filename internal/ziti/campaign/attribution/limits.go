@@ -203,13 +203,14 @@ func (e *experiment) failsAlikeWithoutOldNodes(property string, limit *designLim
 	return isSameSubject(mixed, newest) && mixed.Problem == newest.Problem && mixed.Going == newest.Going
 }
 
-// isSameSubject reports whether a trial's violation is about the same terminator as that of the failed run. If the
-// router had dropped that terminator by then, the verdict has only its id. The trial's must then be of the same router
-// and kind of host.
+// isSameSubject reports whether a trial's violation is about the same terminator as that of the failed run, whatever
+// its id. If the router had dropped that terminator by then, the verdict has only the id. The trial's must then be of
+// the same router and kind of host.
 func isSameSubject(failed, other verdict.Verdict) bool {
 	if id, otherID := failed.Evidence.Term, other.Evidence.Term; failed.Subject == (verdict.Subject{}) && id != 0 {
 		return id.Router() == otherID.Router() && id.SDK() == otherID.SDK()
 	}
+	other.Subject.Term = failed.Subject.Term
 	return failed.Subject == other.Subject
 }
 
