@@ -84,7 +84,7 @@ const (
 	rebinds     = "S40 S41 "
 
 	// onlyDelay are the bugs whose effect ends by itself.
-	onlyDelay = "S01 S09 S14 S15 S19 S27 S30 S33 S34 S38 S39"
+	onlyDelay = "S01 S09 S14 S15 S19 S27 S30 S33 S34 S38 S39 S49"
 
 	ofLeader = lostCreates + staleReads + rebinds
 	ofLink   = lostCreates + rebinds

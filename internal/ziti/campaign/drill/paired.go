@@ -28,8 +28,8 @@ func pairedFaults() []move {
 	})
 	return append(all,
 		move{steps: "half-open {sdk}->{rtr}", recovery: keepAlive + sdkRedial, deletes: ofProgram},
-		move{steps: "cut {sdk}<->{rtr} for={span}", recovery: keepAlive + sdkRedial, deletes: ofProgram},
-		move{steps: "cut {sdk}<->controllers for={span}", recovery: sdkLogin, deletes: ofProgram},
+		move{steps: "cut {sdk}<->{rtr} for={span}", recovery: keepAlive + sdkRedial, deletes: ofProgram, provokes: "S49"},
+		move{steps: "cut {sdk}<->controllers for={span}", recovery: sdkLogin, deletes: ofProgram, provokes: "S49"},
 	)
 }
 

@@ -6,6 +6,7 @@ import (
 
 	"gyre/internal/testkit/longtest"
 	"gyre/model"
+	"gyre/scenarios/play"
 	"gyre/sim"
 )
 
@@ -35,5 +36,16 @@ func TestReleasePassesPairedDrills(t *testing.T) {
 		if name := check(t, d, model.Newest().Name); name != "" {
 			t.Errorf("drill %d: %s", d.Seed, name)
 		}
+	}
+}
+
+func TestSlowRedialAfterACutIsAKnownBug(t *testing.T) {
+	d := FromSeed(2086000971263465349)
+	own, err := d.Run(model.Newest(), play.Run)
+	if err != nil || own.Failure == nil {
+		t.Fatalf("the program has dialled in time (%v):\n%s", err, d.Plan)
+	}
+	if name := check(t, d, model.Newest().Name); name != "" {
+		t.Errorf("S49 does not excuse %s", name)
 	}
 }

@@ -114,10 +114,36 @@ func hasSameHarm(h, original *checker.Harm) bool {
 	})
 }
 
+// isSpared reports whether a run has little of the harm of another. Many short outages add up, as they do for clients.
+func isSpared(h, original *checker.Harm) bool {
+	var shared sim.Duration
+	for _, long := range original.LongOutages {
+		for _, o := range h.LongOutages {
+			if o.Service == long.Service {
+				shared += max(0, min(o.To, long.To).Sub(max(o.From, long.From)))
+			}
+		}
+	}
+	return max(h.Outage, shared) <= sim.Minute && h.Recreations <= 5
+}
+
+// harmsAlone reports whether the noise of a scenario violates a property without the other steps, with much harm
+// during that of the original run.
+func harmsAlone(noisy *plan.Plan, options play.Options, original *checker.Harm) bool {
+	p := noisy.Clone()
+	p.Steps = slices.DeleteFunc(p.Steps, func(d plan.Directive) bool { return d.Line != noiseLine })
+	o, err := play.Run(p, options)
+	return err == nil && o.Violated() != nil && !isSpared(&o.Report.Harm, original)
+}
+
 // refuteNoise checks that noise hides none of the failing cases, and counts for each how often only the experiments have
 // kept it red.
-func refuteNoise(t *testing.T, run trial.RunFunc) map[string]int {
+func refuteNoise(t *testing.T, forgivesNoise bool) map[string]int {
 	planted.FixSeed(t)
+	run := trial.RunFunc(play.Run)
+	if forgivesNoise {
+		run = excusingAll
+	}
 	refuted := map[string]int{}
 	for _, c := range failingCases {
 		p := plantest.Parse(t, c.text)
@@ -134,10 +160,13 @@ func refuteNoise(t *testing.T, run trial.RunFunc) map[string]int {
 				return
 			}
 			correct, err := play.Run(noisy, play.Options{Algorithm: plantest.Algorithm(t, c.correct), NoDigest: true, Lean: true, Hush: true})
-			if err != nil || correct.Report.Harm.Outage > sim.Minute || correct.Report.Harm.Recreations > 5 {
+			if err != nil || !isSpared(&correct.Report.Harm, &quiet.Report.Harm) {
 				return
 			}
 			if r := gravest(excuse.Test(o, options, run)); r == nil || r.Outcome != excuse.Refuted {
+				if forgivesNoise && harmsAlone(noisy, options, &quiet.Report.Harm) {
+					return // Such steps are a second cause, and no noise. The real checks would not forgive them.
+				}
 				rt.Fatalf("%s passes beside noise: %+v\n%s", c.name, r, noisy)
 			}
 			refuted[c.name]++
@@ -149,12 +178,12 @@ func refuteNoise(t *testing.T, run trial.RunFunc) map[string]int {
 
 func TestRapidNoiseHidesNoFailure(t *testing.T) {
 	plantest.Few(t, longtest.OrAtNight(longtest.Or(4, 30), 400))
-	refuteNoise(t, play.Run)
+	refuteNoise(t, false)
 }
 
 func TestRapidExperimentsNeedNoScopes(t *testing.T) {
 	plantest.Few(t, longtest.OrAtNight(longtest.Or(2, 12), 200))
-	refuted := refuteNoise(t, excusingAll)
+	refuted := refuteNoise(t, true)
 	for _, c := range failingCases {
 		if refuted[c.name] == 0 && longtest.On() {
 			t.Errorf("%s: no noise has left the harm as it is", c.name)
