@@ -590,3 +590,28 @@ func TestSavedRunKeepsItsCauseThoughItFailsWithAllFixes(t *testing.T) {
 		t.Errorf("got %q, want S03", got)
 	}
 }
+
+func TestStormOfAnOldRouterHasToEndWithTheControllersUpgrade(t *testing.T) {
+	const text = "cluster controllers=3 routers=1\nsdk web via rtr1\nseed 1\nversion %s ziti-1.8.0\n" +
+		"1s elect ctl2\n50s upgrade ctl1 ziti-2.1.0\n%s1m unlisten sdk1\n3m upgrade ctl2,ctl3 ziti-2.1.0\nsettle 1m"
+	for _, c := range []struct {
+		name, old, step string
+		want            bool
+	}{
+		{"the versions differ", "controllers,routers", "", true},
+		{"new controllers refuse too", "controllers,routers", "55s read-only on\n", false},
+		{"the router is new", "controllers", "", false},
+	} {
+		p, err := plan.Parse("test.txt", fmt.Sprintf(text, c.old, c.step))
+		if err != nil {
+			t.Fatal(err)
+		}
+		o, err := play.Run(p, play.Options{Algorithm: algorithm(t, "ziti-2.1.0"), NoDigest: true, Lean: true, Hush: true})
+		if err != nil || !o.Breaks("no-storm") {
+			t.Fatalf("%s: there is no storm (%v)", c.name, err)
+		}
+		if got := newExperiment(o, play.Run).stormEndsWithUpgrade("no-storm"); got != c.want {
+			t.Errorf("%s: got %t", c.name, got)
+		}
+	}
+}

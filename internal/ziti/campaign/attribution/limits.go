@@ -113,7 +113,8 @@ func (e *experiment) liftMatters(property string, key trialKey) bool {
 // the newest release and its fixes also cures a mistake in how a new node treats old ones, which is no bug of those.
 func (e *experiment) failsWithOneRelease(property string, limit *designLimit) bool {
 	return e.failsAlikeWithoutOldNodes(property, limit) || e.isDueToRefusedWrites(property) ||
-		e.failsWithoutNewNodes(property, trial.Careful.Seeds) || e.oldRoutersShareABug(property) ||
+		e.stormEndsWithUpgrade(property) || e.failsWithoutNewNodes(property, trial.Careful.Seeds) ||
+		e.oldRoutersShareABug(property) ||
 		e.failsWithoutNewNodes(property, trial.Thorough.Seeds) // This costs the most, and is for a rare violation.
 }
 
@@ -152,6 +153,42 @@ func (e *experiment) isDueToRefusedWrites(property string) bool {
 	return trial.StatusOf(o, property) == trial.Violated &&
 		(property == "reachable" || isSameSubject(e.failed.Report.Verdict(property), o.Report.Verdict(property))) &&
 		e.holds(property, trialKey{fixes: fixes, lifted: oneOtherVersion})
+}
+
+// stormEndsWithUpgrade reports whether an old router repeats a request only while the controllers' versions differ.
+// The trial is the same run until the storm has begun, and then upgrades the remaining controllers at once. So it does
+// not have to meet a rare trigger again. If new controllers mistreat the router, the storm goes on.
+func (e *experiment) stormEndsWithUpgrade(property string) bool {
+	p, v := e.failed.Plan, e.failed.Report.Verdict(property)
+	if property != "no-storm" || v.Rung != verdict.Witness {
+		return false
+	}
+	// The verdict comes when the storm has lasted for a request's timeout.
+	at := v.At.Add(-e.failed.Params().RequestTimeout * 4 / 5)
+	var oldControllers []string
+	for id, name := range p.Names().Nodes {
+		if p.IsController(sim.NodeID(id)) && runsOlder(p, sim.NodeID(id), at) {
+			oldControllers = append(oldControllers, name)
+		}
+	}
+	if !runsOlder(p, v.Evidence.Term.Router(), v.At) || len(oldControllers) == 0 {
+		return false
+	}
+	return e.holds(property, trialKey{lifted: &designLimit{lift: func(p *plan.Plan) *plan.Plan {
+		p = p.Clone()
+		p.Steps = append(p.Steps, plan.Directive{At: at, Verb: "upgrade", Nodes: oldControllers, Word: model.Newest().Name})
+		p.Sort()
+		return p
+	}}})
+}
+
+// runsOlder reports whether a node has started with an older release, and has not been upgraded before a time.
+func runsOlder(p *plan.Plan, id sim.NodeID, at sim.Time) bool {
+	starts := func(v plan.Version) bool { return isOlder(v) && slices.Contains(p.Members(v.Nodes), id) }
+	upgrades := func(d plan.Directive) bool {
+		return d.Verb == "upgrade" && d.At < at && slices.Contains(p.Members(d.Nodes), id)
+	}
+	return slices.ContainsFunc(p.Versions, starts) && !slices.ContainsFunc(p.Steps, upgrades)
 }
 
 // oldRouters is the part of the limit older-release that leaves the controllers as they are.
