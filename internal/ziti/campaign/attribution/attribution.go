@@ -239,7 +239,7 @@ func (e *experiment) fixesThatRemove(property string) (none model.Switches) {
 }
 
 // amongListed is for a violation that the set of all fixes does not explain. It does without the fixes of bugs that are
-// not documented to break the property, and without those that change the run but never act, as S36's does with its ids.
+// not documented to break the property, and without those that change the run but never act, such as that of S36.
 func (e *experiment) amongListed(property string) (none model.Switches) {
 	listed := trialKey{fixes: e.listedFixes(property)}
 	e = e.withQuorum(property, listed)

@@ -606,7 +606,7 @@ func TestStormOfAnOldRouterHasToEndWithTheControllersUpgrade(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		o, err := play.Run(p, play.Options{Algorithm: algorithm(t, "ziti-2.1.0"), NoDigest: true, Lean: true, Hush: true})
+		o, err := play.Run(p, play.Options{Algorithm: model.Newest(), NoDigest: true, Lean: true, Hush: true})
 		if err != nil || !o.Breaks("no-storm") {
 			t.Fatalf("%s: there is no storm (%v)", c.name, err)
 		}

@@ -174,9 +174,10 @@ func (e *experiment) stormEndsWithUpgrade(property string) bool {
 	if !runsOlder(p, v.Evidence.Term.Router(), v.At) || len(oldControllers) == 0 {
 		return false
 	}
+	upgrade := plan.Directive{At: at, Verb: "upgrade", Nodes: oldControllers, Word: model.Newest().Name}
 	return e.holds(property, trialKey{lifted: &designLimit{lift: func(p *plan.Plan) *plan.Plan {
 		p = p.Clone()
-		p.Steps = append(p.Steps, plan.Directive{At: at, Verb: "upgrade", Nodes: oldControllers, Word: model.Newest().Name})
+		p.Steps = append(p.Steps, upgrade)
 		p.Sort()
 		return p
 	}}})

@@ -28,7 +28,10 @@ func pairedFaults() []move {
 	})
 	return append(all,
 		move{steps: "half-open {sdk}->{rtr}", recovery: keepAlive + sdkRedial, deletes: ofProgram},
-		move{steps: "cut {sdk}<->{rtr} for={span}", recovery: keepAlive + sdkRedial, deletes: ofProgram, provokes: "S49"},
+		// A program that restarts during a cut backs off from its first attempts.
+		move{
+			steps: "cut {sdk}<->{rtr} for={span}", recovery: keepAlive + sdkRedial, deletes: ofProgram, provokes: "S49",
+		},
 		move{steps: "cut {sdk}<->controllers for={span}", recovery: sdkLogin, deletes: ofProgram, provokes: "S49"},
 	)
 }
