@@ -243,12 +243,19 @@ func (t *junitCase) setResult(c *Case) {
 	case Known, Warning, Stale, LeftOut:
 		result.Text, result.Type = "", ""
 		t.Skipped = result
-		t.Out = sanitize(strings.Join(c.Remarks(), "\n"))
+		lines := c.Remarks()
+		if hasRemarks {
+			lines = append([]string{c.Text}, lines...)
+		}
+		t.Out = sanitize(strings.Join(lines, "\n"))
 	case Preexisting, Waived: // No saved file has the details of these.
 		t.Out, result.Text, result.Type = result.Text, "", ""
 		t.Skipped = result
 	case Fixed:
 		t.Out = result.Message
+		if hasRemarks {
+			t.Out = sanitize(c.Label() + ": " + c.Text)
+		}
 	case Recorded:
 		t.Out = sanitize(c.Text)
 	}

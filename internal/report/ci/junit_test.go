@@ -94,8 +94,11 @@ func TestJUnitHasTheWholeOfALongText(t *testing.T) {
 }
 
 func TestJUnitMessageLeavesRemarksToTheBody(t *testing.T) {
-	text := JUnit(&Report{Cases: []Case{{Status: New, Text: "web is missing; a repair should take 1s + 2s"}}})
-	if !strings.Contains(text, `message="new: web is missing"`) || !strings.Contains(text, "should take 1s + 2s") {
-		t.Errorf("want a short message, and the rest below it:\n%s", text)
+	for _, status := range []Status{New, Bad, Known, Warning, Preexisting, Fixed} {
+		text := JUnit(&Report{Cases: []Case{{Status: status, Text: "web is missing; a repair should take 1s + 2s"}}})
+		hasShortMessage := status == Fixed || strings.Contains(text, `: web is missing"`)
+		if !hasShortMessage || !strings.Contains(text, "should take 1s + 2s") {
+			t.Errorf("want a short message, and the rest below it:\n%s", text)
+		}
 	}
 }

@@ -180,9 +180,12 @@ func TestJUnitShowsAnyTextAsText(t *testing.T) {
 	planted.FixSeed(t)
 	rapid.Check(t, func(t *rapid.T) {
 		r, f := drawReport(t)
+		attributes := []string{"name", "value", "file", "type"}
+		if !strings.Contains(f.text, "; ") { // A message ends there, and the body has the whole text.
+			attributes = append(attributes, "message")
+		}
 		checkShown(t, f, readMarkup(t, xml.NewDecoder(strings.NewReader(ci.JUnit(r))),
-			"testsuites testsuite properties property testcase failure error skipped system-out",
-			"name", "value", "file", "message", "type"))
+			"testsuites testsuite properties property testcase failure error skipped system-out", attributes...))
 	})
 }
 
