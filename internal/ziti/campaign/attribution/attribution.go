@@ -12,7 +12,7 @@
 // Any bug that costs time can cause an outage or a stale answer. If such a run converges, stronger evidence replaces
 // the first condition: the fix removes the violation from at least seven failing seeds, and no seed fails with it.
 //
-// In a cluster of mixed releases, only those neighbouring seeds count in which the fix acts.
+// In a cluster of mixed releases, a neighbouring seed may meet an old node instead. It counts only if the fix acts.
 //
 // A bug that was switched on, as in ziti-2.1.0+B24, is fixed by switching it off. The release is not documented to have
 // it, so it is a regression. What no fix removes is unexplained.

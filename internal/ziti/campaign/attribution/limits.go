@@ -175,12 +175,14 @@ func (e *experiment) stormEndsWithUpgrade(property string) bool {
 		return false
 	}
 	upgrade := plan.Directive{At: at, Verb: "upgrade", Nodes: oldControllers, Word: model.Newest().Name}
-	return e.holds(property, trialKey{lifted: &designLimit{lift: func(p *plan.Plan) *plan.Plan {
+	early := &designLimit{lift: func(p *plan.Plan) *plan.Plan {
 		p = p.Clone()
 		p.Steps = append(p.Steps, upgrade)
 		p.Sort()
 		return p
-	}}})
+	}}
+	// The restart interrupts any storm, so the trial must last until that could have resumed.
+	return e.holds(property, trialKey{lifted: early, settle: max(p.Settle, 2*sim.Minute)})
 }
 
 // runsOlder reports whether a node has started with an older release, and has not been upgraded before a time.
