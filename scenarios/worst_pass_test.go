@@ -10,6 +10,7 @@ import (
 	"gyre/internal/parallel"
 	"gyre/internal/testkit/check"
 	"gyre/internal/testkit/longtest"
+	"gyre/internal/ziti/campaign/excuse"
 	"gyre/internal/ziti/testkit/plantest"
 	"gyre/internal/ziti/trial"
 	"gyre/model"
@@ -96,6 +97,11 @@ func compareHarm(t *testing.T, seed sim.Seed, algorithm string) string {
 		// The reference has not run. A program binds anew after three failed creates, which may all commit later.
 		t.Logf("seed %d, %s: no majority kept up, and a program had %d terminators", seed, algorithm, h.Recreations)
 		return "timed-out-binds"
+	}
+	isRefuted := func(r *excuse.Result) bool { return r.Outcome == excuse.Refuted }
+	if slices.ContainsFunc(excuse.Test(o, play.Options{}, play.Run), isRefuted) {
+		t.Logf("seed %d, %s: an experiment refutes the excuse, so Gyre fails the run", seed, algorithm)
+		return "refuted"
 	}
 	t.Errorf("seed %d: %s passes with the harm %+v, and the reference has %+v:\n%s", seed, algorithm, o.Report.Harm,
 		reference.Report.Harm, p)
