@@ -55,6 +55,11 @@ type Check struct {
 	Marker uint64
 	Valid  bool
 	Reason Code // NotFound when the registry does not know the id
+
+	// With the fix for S36, the controller adds what the terminator is for, as in a CreateRequest.
+	Service ServiceID
+	N       uint16
+	Since   uint64 // log index of the policy that calls for it; 0 if none does
 }
 
 // CheckList is the body of a validation request or reply. A reply leaves out the terminators that the router could

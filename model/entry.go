@@ -55,6 +55,10 @@ type Entry struct {
 	Terms   []TermID // DeleteTerms, Drain
 	Gen     uint64   // CreateTerm of the reference: its generation
 	Gens    []uint64 // DeleteTerms of the reference: the generation of each of Terms
+
+	// IfAbsent makes a CreateTerm fail with Mismatch if a row with another id has the same Router, Service and N. It
+	// also fails if the policies do not call for the terminator.
+	IfAbsent bool
 }
 
 // Origin says who has caused an entry. But for ByCopy it has no effect, and is only for reports.
@@ -94,6 +98,9 @@ func (e *Entry) Canon(c *sim.Canon) {
 	}
 	if e.Origin != 0 || includeZeros {
 		c.Kind(uint64(e.Origin), e.Origin.String())
+	}
+	if e.IfAbsent {
+		c.Flag("if-absent", true)
 	}
 	canonGens(c, e.Gen, e.Gens) // the fencing tokens of the reference algorithm
 }

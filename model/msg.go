@@ -28,12 +28,13 @@ const (
 	//   - Token: the session of the service in ziti-1.0.0, or that of the program that hosts it with an SDK; else 0
 	//   - Peer: the program that hosts the service with an SDK; else 0
 	//   - Index: in the reference, the generation from NewGeneration, so that an older request is refused; else 0
+	//   - Flags: with the fix for S36, On if an earlier process may have created the terminator with another id
 	CreateRequest
 	// CreateReply answers a CreateRequest:
 	//   - Req and Term: those of the request
 	//   - Code: OK if the row exists now. Busy asks to try again soon. After any other code, or without a reply,
 	//     the row may exist or not
-	//   - Token and Index: in ziti-1.0.0, both are the session of the terminator
+	//   - Token and Index: in ziti-1.0.0, both are the session of the terminator. With Mismatch, Index may be that other id
 	//   - N: in a crowded cluster (Config.Crowded), the milliseconds that the request has waited for the rate limiter
 	//   - Aux: in the reference, the log index of the write, or with Stale the newer generation. With some fixes of
 	//     suspects, the pause before a refused create is repeated
@@ -177,7 +178,8 @@ const (
 
 	// OpCall: a client dials Service through this controller; reply OpDone{Code}.
 	OpCall
-	// Route: C->R, "lead a call to this terminator". [Req, Term]
+	// Route: C->R, "lead a call to this terminator". [Req, Term; with the fix for S36 also Service, N and Index=Since, as
+	// in a Check]
 	Route
 	// RouteReply: R->C. [Req, Term, Code: OK; NotFound: invalid terminator; Failed, Timeout: of the program]
 	RouteReply
@@ -236,7 +238,7 @@ const (
 	Other              // any other error; outcome may be unknown
 	NotFound           // no such terminator, service or session
 	Duplicate          // a row with the id exists
-	Mismatch           // the row with the id belongs to another service or router
+	Mismatch           // the row with the id belongs to another service or router, or the terminator has another id
 	InvalidService     // service unknown here, or not bindable by the router
 	AccessDenied       // the edge-router policies are missing
 	Busy               // reply to a router: retry promptly
@@ -366,9 +368,12 @@ func (m Msg) render(c *sim.Canon) {
 	m.Flags.render(c)
 	c.Opt("req", int64(m.Req))
 	// Index and Aux mean different things for each kind of message, so their labels come from tables.
-	if label := m.Kind.label(indexLabels[:], "index"); label == sessionLabel && m.Index != 0 {
+	switch label := m.Kind.label(indexLabels[:], "index"); {
+	case m.Kind == CreateReply && m.Code == Mismatch && m.Index != 0:
+		c.Ref("other", ClassTerm, m.Index)
+	case label == sessionLabel && m.Index != 0:
 		c.Ref(label, ClassToken, m.Index)
-	} else {
+	default:
 		c.Opt(label, int64(m.Index))
 	}
 	switch {

@@ -89,7 +89,9 @@ func (c *controller) sendRoute(call pendingCall) {
 		call.deadline = sim.Never
 	}
 	c.pendingDials = append(c.pendingDials, call)
-	c.send(c.channel(call.router), model.Msg{Kind: model.Route, Req: call.req, Term: call.term})
+	check := c.checkOf(call.term, 0)
+	c.send(c.channel(call.router), model.Msg{Kind: model.Route, Req: call.req, Term: call.term, Service: check.Service,
+		N: check.N, Index: check.Since})
 }
 
 // handleRouteReply ends an attempt when the router has answered whether it reached the terminator. If the router does

@@ -204,6 +204,7 @@ func (c *controller) submitCreate(m model.Msg) {
 		// Aux is the request's generation, a fencing token by which older requests are rejected.
 		e.Gen = m.Aux
 	}
+	e.IfAbsent = m.Flags&model.On != 0 && !m.Term.SDK() && c.helpsRecoverIDs()
 	c.dispatch(e, requester{purpose: forCreate, msg: m})
 }
 
@@ -227,6 +228,11 @@ func (c *controller) finishCreate(from requester, code model.Code, index uint64)
 	}
 	if code == model.OK {
 		c.sendCreateReply(request, model.OK)
+		return
+	}
+
+	if code == model.Mismatch {
+		c.refuseSecondID(request)
 		return
 	}
 

@@ -110,6 +110,16 @@ func (d *db) find(term model.TermID) *row {
 	return nil
 }
 
+// idOf returns the id of the newest row for a router's n-th terminator of a service, or noTerminator.
+func (d *db) idOf(router sim.NodeID, service model.ServiceID, n uint16) model.TermID {
+	for _, ref := range slices.Backward(d.refsOf(service)) {
+		if r := &d.rows[ref.slot]; ref.router == router && r.ordinal == n {
+			return r.term
+		}
+	}
+	return noTerminator
+}
+
 // insert adds a row to the end of its router's list and to the indexes. It reuses a free slot if there is one.
 func (d *db) insert(newRow row) {
 	// d.firstFreeSlot heads a linked list of unused slots in d.rows. Slot 0 stands for none.
@@ -189,7 +199,7 @@ func (d *db) apply(now sim.Time, index uint64, e *model.Entry) model.Code {
 	}
 	switch e.Verb {
 	case model.CreateTerm:
-		if d.checksCreates && d.lookupPolicy(e.Router, e.Service).maxTerminators == 0 {
+		if (d.checksCreates || e.IfAbsent) && d.lookupPolicy(e.Router, e.Service).maxTerminators == 0 {
 			return model.InvalidService // The controller that has accepted it was behind.
 		}
 		return d.create(now, index, e)
@@ -248,6 +258,9 @@ func (d *db) create(now sim.Time, index uint64, e *model.Entry) model.Code {
 	}
 	if d.find(e.Term) != nil {
 		return model.Duplicate
+	}
+	if e.IfAbsent && d.idOf(e.Router, e.Service, e.N) != noTerminator {
+		return model.Mismatch
 	}
 	d.insert(row{term: e.Term, service: e.Service, ordinal: e.N, router: e.Router, source: e.Source, index: index,
 		createdAt: now})

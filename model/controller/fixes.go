@@ -1,6 +1,8 @@
 package controller
 
 import (
+	"cmp"
+
 	"gyre/model"
 	"gyre/sim"
 )
@@ -70,14 +72,42 @@ func (c *controller) cancelDelete(term model.TermID) {
 // reportLateRemoves belongs to the fix for S36. A remove may have come from an earlier process of the router, and the
 // present one may host the same id by now. So the router is told of each, and creates again what it still wants.
 func (c *controller) reportLateRemoves(e *model.Entry) {
-	if e.Origin == model.ByOperator || len(c.db.justDeleted) == 0 || c.cfg.UpToRevision5 || !c.has(fixComputeIDs) {
+	if e.Origin == model.ByOperator || len(c.db.justDeleted) == 0 || !c.helpsRecoverIDs() {
 		return
 	}
 	for _, r := range c.db.justDeleted {
-		if r.term == model.StableID(r.router, r.service, r.ordinal) {
-			c.send(c.channel(r.router), model.Msg{Kind: model.TermDeleted, Term: r.term})
+		if ch := c.channel(r.router); !r.term.SDK() && cmp.Or(ch.release, c.release) >= model.Ziti210 {
+			c.send(ch, model.Msg{Kind: model.TermDeleted, Term: r.term})
 		}
 	}
+}
+
+// helpsRecoverIDs reports whether the controller has its part of the fix for S36.
+func (c *controller) helpsRecoverIDs() bool { return !c.cfg.UpToRevision5 && c.has(fixComputeIDs) }
+
+// checkOf returns the question whether a router hosts a terminator. With the fix for S36, it says what the newest row
+// of a router's own terminator is for, so that the router recognizes an id that it has lost.
+func (c *controller) checkOf(term model.TermID, marker uint64) model.Check {
+	check := model.Check{Term: term, Marker: marker}
+	if term.SDK() || !c.helpsRecoverIDs() {
+		return check
+	}
+	if r := c.db.find(term); r != nil && c.db.idOf(r.router, r.service, r.ordinal) == term {
+		check.Service, check.N = r.service, r.ordinal
+		if p := c.db.lookupPolicy(r.router, r.service); r.ordinal < p.maxTerminators {
+			check.Since = p.bindStamp.index
+		}
+	}
+	return check
+}
+
+// refuseSecondID belongs to the fix for S36. It answers a create whose terminator has a row with another id already.
+// A follower may not have that row yet. The router then asks again.
+func (c *controller) refuseSecondID(request *model.Msg) {
+	c.traceRefusal(request, model.Mismatch)
+	answer := c.createReply(request, model.Mismatch)
+	answer.Index, answer.Aux = uint64(c.db.idOf(request.Router, request.Service, request.N)), uint64(retryPause)
+	c.reply(request, answer)
 }
 
 // keepsWaiting reports whether a message that has waited too long for a router's send queue is kept. A change of the

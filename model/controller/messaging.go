@@ -283,7 +283,7 @@ func (c *controller) agedRows(pending *validationList) *model.CheckList {
 		if body == nil {
 			body = &model.CheckList{Checks: make([]model.Check, 0, len(pending.position))}
 		}
-		body.Checks = append(body.Checks, model.Check{Term: item.term, Marker: item.marker})
+		body.Checks = append(body.Checks, c.checkOf(item.term, item.marker))
 	}
 	return body
 }

@@ -20,6 +20,9 @@ type proposal struct {
 // smaller.
 const withGens = 1 << 32
 
+// ifAbsent is the bit for Entry.IfAbsent in the number that has Entry.N.
+const ifAbsent = 1 << 16
+
 // encodeCommand serializes a command and its proposer as the data of a log entry. Generations are optional, and
 // come first, after the marker withGens.
 func encodeCommand(p proposal, e *model.Entry) []byte {
@@ -37,7 +40,11 @@ func encodeCommand(p proposal, e *model.Entry) []byte {
 	b = binary.AppendUvarint(b, uint64(p.bootCount))
 	b = binary.AppendUvarint(b, uint64(p.ticket))
 	b = append(b, byte(e.Verb), byte(e.Origin))
-	b = binary.AppendUvarint(b, uint64(e.N))
+	index := uint64(e.N)
+	if e.IfAbsent {
+		index |= ifAbsent
+	}
+	b = binary.AppendUvarint(b, index)
 	b = binary.AppendUvarint(b, uint64(e.Service))
 	b = binary.AppendUvarint(b, uint64(uint32(e.Router)))
 	b = binary.AppendUvarint(b, uint64(uint32(e.Source)))
@@ -65,7 +72,8 @@ func decodeCommand(b []byte) (p proposal, e *model.Entry, ok bool) {
 	p.ticket = Ticket(r.readUvarint(math.MaxUint64))
 	e.Verb = model.Verb(r.readByte())
 	e.Origin = model.Origin(r.readByte())
-	e.N = uint16(r.readUvarint(math.MaxUint16))
+	index := r.readUvarint(ifAbsent | math.MaxUint16)
+	e.N, e.IfAbsent = uint16(index), index&ifAbsent != 0
 	e.Service = model.ServiceID(r.readUvarint(math.MaxUint16))
 	e.Router = sim.NodeID(r.readUvarint(math.MaxUint32))
 	e.Source = sim.NodeID(r.readUvarint(math.MaxUint32))

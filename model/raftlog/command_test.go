@@ -27,6 +27,7 @@ func drawEntry(t *rapid.T) (proposal, model.Entry) {
 		Source:  sim.NodeID(rapid.Int32Range(0, 1<<30).Draw(t, "source")),
 		Term:    model.TermID(rapid.Uint64().Draw(t, "term")),
 	}
+	e.IfAbsent = rapid.Bool().Draw(t, "if absent")
 	for _, id := range rapid.SliceOfN(rapid.Uint64(), 0, 60).Draw(t, "terms") {
 		e.Terms = append(e.Terms, model.TermID(id))
 	}

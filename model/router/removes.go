@@ -4,13 +4,15 @@ import (
 	"slices"
 
 	"gyre/model"
+	"gyre/model/hosting"
 	"gyre/model/hosting/core"
 	"gyre/sim"
 )
 
 // This file belongs to the fixes for S06 and S36, with which a router uses the id of a terminator again. A remove that
 // has had no answer may take effect at any later time, and so may the delete that follows a denial. Either would then
-// hit a successor with the same id. Such a successor gets a random id, as in OpenZiti.
+// hit a successor with the same id. Such a successor gets a random id, as in OpenZiti. A later process
+// cannot derive that id, and learns it from the controllers.
 
 // reusesIDs reports whether one of those fixes is on, in a revision of the model that has this precaution.
 func (r *Router) reusesIDs() bool {
@@ -34,6 +36,18 @@ func (r *Router) trackDenial(id model.TermID) {
 		r.denied = slices.Insert(r.denied, i, id)
 		r.out.Save(fileDenied, uint64(id), model.Msg{Kind: model.Record, Term: id})
 	}
+}
+
+// offerID lets the registry take an id that a controller has named, unless the controller has not said what it is for.
+func (r *Router) offerID(id model.TermID, key hosting.Key) {
+	if reg, ok := r.registry.(adopter); ok && key.Service != 0 {
+		reg.Adopt(key, id)
+	}
+}
+
+// adopter is a registry that can recover the id which an earlier process has given to a terminator.
+type adopter interface {
+	Adopt(key hosting.Key, id model.TermID) bool
 }
 
 // fileDenied has a record for each id that the router has denied, since the delete may come after a restart.

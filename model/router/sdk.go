@@ -229,7 +229,7 @@ func (e *edge) startValidation(task *model.Msg, asked []model.Check) {
 			e.registry.Validate(check.Term, followsCreate, ticket)
 		} else {
 			const decided = true // The router can answer for its own terminators at once.
-			e.recordVerdict(ticket, e.r.registry.Valid(check.Term), decided)
+			e.recordVerdict(ticket, e.r.confirms(check), decided)
 		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"gyre/model"
+	"gyre/model/hosting"
 	"gyre/sim"
 )
 
@@ -12,6 +13,10 @@ import (
 func (r *Router) handleValidation(task *model.Msg) {
 	asked, ok := task.Body.(*model.CheckList)
 	if !ok {
+		return
+	}
+	if slices.ContainsFunc(asked.Checks, func(c model.Check) bool { return r.lacksPolicy(c.Service, c.N, c.Since) }) {
+		r.deferredValidations = append(r.deferredValidations, *task)
 		return
 	}
 	if r.edge.registry != nil && hasSDK(asked.Checks) {
@@ -36,8 +41,14 @@ func (r *Router) handleValidation(task *model.Msg) {
 		}
 		return
 	}
-	hosts := func(id model.TermID) bool { return !tunnelerStarting && r.registry.Valid(id) }
+	hosts := func(c model.Check) bool { return !tunnelerStarting && r.confirms(c) }
 	r.replyToValidation(task, answerChecks(asked.Checks, hosts))
+}
+
+// confirms reports whether the router itself hosts a terminator that a controller asks about.
+func (r *Router) confirms(c model.Check) bool {
+	r.offerID(c.Term, hosting.Key{Service: c.Service, Index: c.N})
+	return r.registry.Valid(c.Term)
 }
 
 // answerDeferredValidations handles the questions that have waited for the tunneler or the data model.
@@ -53,11 +64,20 @@ func (r *Router) answerDeferredValidations() {
 // know what it hosts. Only an optional fix (S36) does that.
 func (r *Router) awaitsModel() bool { return !r.model.loaded && r.applies(fixComputeIDs) }
 
+// lacksPolicy reports whether the router's data model is too old to have the policy at a log index, which calls for
+// the n-th terminator of a service. That model may come from the disk, or from a controller that is behind. Only the
+// fix for S36 waits for a newer one.
+func (r *Router) lacksPolicy(service model.ServiceID, n uint16, index uint64) bool {
+	hosts := func(w model.Wanted) bool { return w.Service == service && n < w.N }
+	return r.model.loaded && r.model.index < index && !slices.ContainsFunc(r.model.services, hosts) &&
+		r.applies(fixComputeIDs)
+}
+
 // answerChecks returns a copy of a controller's checks in which each says whether the router hosts its terminator.
-func answerChecks(asked []model.Check, hosts func(model.TermID) bool) *model.CheckList {
+func answerChecks(asked []model.Check, hosts func(model.Check) bool) *model.CheckList {
 	answer := &model.CheckList{Checks: make([]model.Check, len(asked))}
 	for i, check := range asked {
-		check.Valid, check.Reason = hosts(check.Term), model.None
+		check.Valid, check.Reason = hosts(check), model.None
 		if !check.Valid {
 			check.Reason = model.NotFound
 		}

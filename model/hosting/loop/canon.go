@@ -113,6 +113,9 @@ func (r *registry) canonTerm(c *sim.Canon, t *term) {
 			c.Flag("offline", true)
 		}
 	}
+	if t.mayAdopt {
+		c.Flag("may-adopt", true)
+	}
 	if t.awaitsRetry {
 		c.When("retry", t.retryAt)
 	}

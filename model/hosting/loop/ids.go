@@ -62,6 +62,31 @@ func (r *registry) mayReuse(id model.TermID) bool {
 	return !ok || !router.MayYetBeDeleted(id, found && r.terms[i].state == model.Deleting)
 }
 
+// Adopt belongs to the fix for S36. It is told the id of a controller's row for key. If an earlier process may have
+// created that row, the terminator takes its id, so that clients do not see it replaced.
+func (r *registry) Adopt(key core.Key, id model.TermID) bool {
+	t := r.hosted[key]
+	if _, isKnown := r.find(id); isKnown || t == nil || !t.mayAdopt || !r.mayReuse(id) || !r.applies(fixComputeIDs) {
+		return false
+	}
+	t.closed = true
+	r.env.Limiter().Failed(t.takeSlot())
+	r.Post(core.QueueRemove, t, model.WhyReplaced) // The id that it has had may have a row too.
+	r.idCache[r.cacheKey(key)] = id
+	r.Host(key)
+	r.hosted[key].mayAdopt = false
+	return true
+}
+
+// handleOtherID handles a create that has failed because the terminator has a row with another id. If that row is
+// about to be deleted, the create is repeated without the condition.
+func (r *registry) handleOtherID(t *term, id model.TermID) {
+	if !r.Adopt(t.key, id) {
+		t.mayAdopt = false
+		r.Post(core.QueueEstablish, t, model.None)
+	}
+}
+
 // IDCache implements Registry.
 func (r *registry) IDCache() map[core.Key]model.TermID {
 	if r.ids == idPerService || r.has(fixSaveIDs) {

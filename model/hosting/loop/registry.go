@@ -16,6 +16,8 @@ type registry struct {
 	bootTime sim.Time
 	serial   uint32 // ids made in this life
 
+	hasRemoved bool // it has begun to remove a terminator in this life; only the fix for S36 reads it
+
 	terms            []*term                   // the registry, ascending by id
 	hosted           map[core.Key]*term        // the host control each key was given
 	idCache          map[core.Key]model.TermID // terminator id cache
@@ -74,6 +76,7 @@ type term struct {
 	retryAt       sim.Time
 	firstValidReq uint64 // replies to earlier requests predate it, or an operator's delete
 	isRemovedLate bool   // a remove has succeeded after its timeout, so a job that is still under way need not repeat it
+	mayAdopt      bool   // an earlier process may have created it with another id, which it would then take
 }
 
 // establishQueueState says where in the establish set a terminator is.
@@ -154,6 +157,7 @@ func (r *registry) Host(key core.Key) {
 	t := &term{id: r.idFor(key), key: key, hostedAt: r.env.Now()}
 	if r.HasCorrectedFixes() && r.has(fixComputeIDs) { // An earlier terminator with this id may yet get an answer.
 		t.firstValidReq = r.env.NextReq()
+		t.mayAdopt = r.env.Life() > 1 && !r.hasRemoved
 	}
 	i, exists := r.find(t.id)
 	if exists {
@@ -217,6 +221,9 @@ func (r *registry) CreateReply(_ sim.NodeID, m *model.Msg) {
 			pause, hasRetryTimer := sim.Duration(m.Aux), slices.Contains(r.clocks, retryClock)
 			if pause > 0 && hasRetryTimer {
 				r.retryIn(t, pause)
+			}
+			if m.Code == model.Mismatch && m.Index != 0 {
+				r.handleOtherID(t, model.TermID(m.Index))
 			}
 		}
 	}
@@ -345,6 +352,8 @@ func (r *registry) setState(t *term, state model.State, why model.Code) {
 		r.stateChanged = append(r.stateChanged, t)
 	}
 	t.state = state
+	t.mayAdopt = t.mayAdopt && state == model.Establishing
+	r.hasRemoved = r.hasRemoved || state == model.Deleting
 	t.everEstablished = t.everEstablished || state == model.Established
 }
 

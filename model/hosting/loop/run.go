@@ -99,6 +99,9 @@ func (r *registry) sendCreateRequest(t *term) (sent bool) {
 		Kind: model.CreateRequest, Req: r.env.NextReq(), Term: t.id, Service: t.key.Service, N: t.key.Index,
 		Router: r.env.Self(),
 	}
+	if t.mayAdopt {
+		request.Flags = model.On
+	}
 	return r.env.Send(ctrl, request) == model.OK
 }
 

@@ -618,14 +618,16 @@ bugs:
       Stop an ER/T, delete its saved data model, and start it again. Meanwhile run `ziti fabric list terminators` twice a
       second.
     fix: >-
-      Derive a terminator's id from the router, the service and the index, unless the cache has one. Deny no id to a validation
-      or a dial before the data model has arrived. If a delete of the id may still take effect, because the router has denied
-      it or has a removal under way, use a random id. A controller drops a queued delete if the router confirms that
-      terminator after all, and tells the router of each delete of a derived id.
+      Derive a terminator's id from the router, the service and the index, unless the cache has one. If a delete of the id may
+      still take effect, because the router has denied it or has a removal under way, use a random id. A controller that asks
+      about a terminator says what it is for, and which version of the data model calls for it. The router denies no id
+      before it has that version, and after a start takes over the id that it is asked about. Its first creates fail if the
+      terminator has a row with another id, which it then takes over too, or if no policy calls for it. A controller drops
+      a queued delete if the router confirms that terminator after all, and tells the router of each delete.
     drawback: >-
-      A router has to save the ids that it has denied, and forgets at a restart which it has asked to remove. A late delete
-      can then take the new terminator away until the router has created it again. Random ids rule that out. But a
-      router that has had to use a random id, and then loses its disk, still replaces that terminator.
+      A router has to save the ids that it has denied, and forgets at a restart which requests it has sent. If a paused or
+      lagging controller carries one out late, clients can still see the terminator replaced, or miss it until the router
+      has created it again. Only a generation in each request, as the reference has, rules that out.
     upstream:
       - ziti#2807 added the id cache for the same purpose. It needs the router's disk.
       - ziti#4194 added the two seconds as a stopgap for ziti#4193.
