@@ -190,3 +190,19 @@ func TestRapidExperimentsNeedNoScopes(t *testing.T) {
 		}
 	}
 }
+
+// The first host step changes nothing. Without it alone, the second would bring in another router and end the outage.
+func TestStepThatOnlyItsRepetitionNeedsIsLeftOut(t *testing.T) {
+	p := plantest.Parse(t, twoRouters+"4m host web on routers\n5m touch web\n5m40s host web on routers\n"+
+		"7m20s host web on routers\n9m restart rtr1\n9m host web on routers\nsettle 45m")
+	for i := range p.Steps {
+		if p.Steps[i].Verb == p.Steps[0].Verb {
+			p.Steps[i].Line = noiseLine
+		}
+	}
+	options := play.Options{Algorithm: plantest.Algorithm(t, "ziti-2.1.0"), Registry: newLateRegistry, Hush: true}
+	o, err := excusingAll(p, options)
+	check.Must(t, err)
+	r := gravest(excuse.Test(o, options, excusingAll))
+	check.Equal(t, r.Text, r.Outcome, excuse.Refuted)
+}

@@ -102,14 +102,17 @@ func (s *search) run(groups []group) *play.Outcome {
 	rest := groups[first:] // They have the cause of the harm, so it is no use to try them all at once.
 	s.halve(rest[:len(rest)/2])
 	s.halve(rest[len(rest)/2:])
-	// A group may be needed only because it undoes an earlier step, as allow undoes deny. So it is tried again if one
-	// about the same nodes or service has been left out.
+	// A group may be needed only because it undoes an earlier step, as allow undoes deny, or because its later
+	// repetition would end the harm if it were the first. So it is tried again if such a step has been left out.
 	needed := slices.SortedFunc(slices.Values(s.needed), inOrder)
 	s.needed = nil
 	for i, g := range needed {
 		d := &s.plan.Steps[g[0]]
-		mayUndo := func(earlier group) bool { return earlier[0] < g[0] && sharesTarget(&s.plan.Steps[earlier[0]], d) }
-		if slices.ContainsFunc(s.left, mayUndo) {
+		isRelated := func(left group) bool {
+			other := &s.plan.Steps[left[0]]
+			return sharesTarget(other, d) && (left[0] < g[0] || other.Verb == d.Verb)
+		}
+		if slices.ContainsFunc(s.left, isRelated) {
 			s.halve(needed[i : i+1])
 		} else {
 			s.needed = append(s.needed, g)
