@@ -365,6 +365,16 @@ func TestOlderRouterSharesADocumentedBug(t *testing.T) {
 	}
 }
 
+// Without any fix, the edit would bring the terminator back. The router has the fix that stops that, and the old
+// controller lacks the one that tells it of the delete.
+func TestOlderControllerSharesABugThatAnotherHides(t *testing.T) {
+	got := attribute(t, "ziti-fixed", "cluster controllers=1 routers=1\nservice web on rtr1\nseed 1\n"+
+		"version controllers ziti-1.8.0\n5m delete web on rtr1\n5m touch web\nsettle 20m")
+	if !slices.Contains(strings.Fields(got), "no-missing=older-release") {
+		t.Errorf("got %q", got)
+	}
+}
+
 func TestFollowerThatKnowsTheLeaderCanStillBeStale(t *testing.T) {
 	for _, steps := range []string{
 		"seed 100\n1s elect ctl3\n50s deny web on sdk1\n51s restart rtr1\n63s restart ctl1 down=27s\n72s allow web on sdk1",

@@ -114,7 +114,7 @@ func (e *experiment) liftMatters(property string, key trialKey) bool {
 func (e *experiment) failsWithOneRelease(property string, limit *designLimit) bool {
 	return e.failsAlikeWithoutOldNodes(property, limit) || e.isDueToRefusedWrites(property) ||
 		e.stormEndsWithUpgrade(property) || e.failsWithoutNewNodes(property, trial.Careful.Seeds) ||
-		e.oldRoutersShareABug(property) ||
+		e.oldRoutersShareABug(property) || e.failsAlikeWithoutOneFix(property, limit) ||
 		e.failsWithoutNewNodes(property, trial.Thorough.Seeds) // This costs the most, and is for a rare violation.
 }
 
@@ -235,7 +235,21 @@ func (e *experiment) withoutFixes(lifted *designLimit) trialKey {
 // failsAlikeWithoutOldNodes reports whether the newest release, without its fixes, has the same violation in place of
 // the old nodes of a limit. Then those share a documented bug, and only lack the switch for its fix.
 func (e *experiment) failsAlikeWithoutOldNodes(property string, limit *designLimit) bool {
-	o := e.trial(e.withoutFixes(limit))
+	return e.failsAlike(property, e.withoutFixes(limit))
+}
+
+// failsAlikeWithoutOneFix is failsAlikeWithoutOldNodes for a bug that another one hides. For example, an edit replaces
+// a terminator (S31), and so brings back one that an operator has deleted (S03). A fixed router no longer does that.
+func (e *experiment) failsAlikeWithoutOneFix(property string, limit *designLimit) bool {
+	fixes := inOrderOfPreference(e.failed.Algorithm.Switches().Intersect(fixesFor(property)))
+	return slices.ContainsFunc(fixes, func(s model.Suspect) bool {
+		return e.failsAlike(property, trialKey{lifted: limit, bugsOff: model.SwitchesOf(s)})
+	})
+}
+
+// failsAlike reports whether a trial has the violation of the failed run.
+func (e *experiment) failsAlike(property string, key trialKey) bool {
+	o := e.trial(key)
 	if o == nil || !o.Breaks(property) {
 		return false
 	}
