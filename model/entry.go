@@ -56,8 +56,8 @@ type Entry struct {
 	Gen     uint64   // CreateTerm of the reference: its generation
 	Gens    []uint64 // DeleteTerms of the reference: the generation of each of Terms
 
-	// IfAbsent makes a CreateTerm fail with Mismatch if a row with another id has the same Router, Service and N. It
-	// also fails if the policies do not call for the terminator.
+	// IfAbsent makes a CreateTerm fail with Mismatch if a row with a stable or fallback id has the same Router,
+	// Service and N. It also fails if the policies do not call for the terminator.
 	IfAbsent bool
 }
 

@@ -35,6 +35,12 @@ func StableID(router sim.NodeID, service ServiceID, index uint16) TermID {
 	return NewTermID(router, 1, uint32(service)*10000+uint32(index))
 }
 
+// fallbackSerial is set in the serial numbers of fallback ids.
+const fallbackSerial = 1 << 30
+
+// AsFallback marks an id as one that a router with the fix for S36 has made because it could not use the StableID.
+func (t TermID) AsFallback() TermID { return t | fallbackSerial }
+
 // NewGeneration returns the serial-th generation, from 1, in a life of a router. Generations grow from life to life.
 func NewGeneration(life uint32, serial uint32) uint64 { return uint64(life)<<32 | uint64(serial) }
 
@@ -61,7 +67,7 @@ type Names struct {
 }
 
 // Name implements sim.Namer. A terminator is printed as rtr1#3, or rtr1.2#3 in the router's second life, or rtr1#s3 if
-// an SDK hosts it. A token is printed as ctl1$3.
+// an SDK hosts it, or rtr1#f3 if that is a fallback id. A token is printed as ctl1$3.
 func (n *Names) Name(class sim.Class, id uint64) string {
 	switch class {
 	case sim.Nodes:
@@ -87,7 +93,10 @@ func (n *Names) formatSerial(id uint64, mark string) string {
 	if id&sdkSerial != 0 {
 		mark += "s"
 	}
-	return name + mark + strconv.FormatUint(id&(sdkSerial-1), 10)
+	if id&fallbackSerial != 0 {
+		mark += "f"
+	}
+	return name + mark + strconv.FormatUint(id&(fallbackSerial-1), 10)
 }
 
 func nameOrNumber(names []string, id uint64, what string) string {

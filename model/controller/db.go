@@ -29,6 +29,12 @@ type rowRef struct {
 // matches reports whether a create asks for this row.
 func (r *row) matches(m *model.Msg) bool { return r.service == m.Service && r.router == m.Router }
 
+// hasReusableID reports whether the id is one that the fix for S36 makes. Any other is from an older release, which
+// does not remember what it has denied.
+func (r *row) hasReusableID() bool {
+	return r.term == model.StableID(r.router, r.service, r.ordinal) || r.term == r.term.AsFallback()
+}
+
 // db is the replicated database of one controller. It depends only on the log, except for createdAt.
 type db struct {
 	applied       uint64
@@ -110,10 +116,10 @@ func (d *db) find(term model.TermID) *row {
 	return nil
 }
 
-// idOf returns the id of the newest row for a router's n-th terminator of a service, or noTerminator.
+// idOf returns the newest reusable id of a router's n-th terminator of a service, or noTerminator.
 func (d *db) idOf(router sim.NodeID, service model.ServiceID, n uint16) model.TermID {
 	for _, ref := range slices.Backward(d.refsOf(service)) {
-		if r := &d.rows[ref.slot]; ref.router == router && r.ordinal == n {
+		if r := &d.rows[ref.slot]; ref.router == router && r.ordinal == n && r.hasReusableID() {
 			return r.term
 		}
 	}

@@ -1,8 +1,6 @@
 package controller
 
 import (
-	"cmp"
-
 	"gyre/model"
 	"gyre/sim"
 )
@@ -76,8 +74,8 @@ func (c *controller) reportLateRemoves(e *model.Entry) {
 		return
 	}
 	for _, r := range c.db.justDeleted {
-		if ch := c.channel(r.router); !r.term.SDK() && cmp.Or(ch.release, c.release) >= model.Ziti210 {
-			c.send(ch, model.Msg{Kind: model.TermDeleted, Term: r.term})
+		if r.hasReusableID() {
+			c.send(c.channel(r.router), model.Msg{Kind: model.TermDeleted, Term: r.term})
 		}
 	}
 }
@@ -85,8 +83,8 @@ func (c *controller) reportLateRemoves(e *model.Entry) {
 // helpsRecoverIDs reports whether the controller has its part of the fix for S36.
 func (c *controller) helpsRecoverIDs() bool { return !c.cfg.UpToRevision5 && c.has(fixComputeIDs) }
 
-// checkOf returns the question whether a router hosts a terminator. With the fix for S36, it says what the newest row
-// of a router's own terminator is for, so that the router recognizes an id that it has lost.
+// checkOf returns the question whether a router hosts a terminator. With the fix for S36, it says what the newest
+// reusable id of a terminator is for, so that a router that has lost it recognizes it.
 func (c *controller) checkOf(term model.TermID, marker uint64) model.Check {
 	check := model.Check{Term: term, Marker: marker}
 	if term.SDK() || !c.helpsRecoverIDs() {

@@ -48,6 +48,9 @@ func (r *registry) idFor(key core.Key) model.TermID {
 	}
 	r.serial++
 	id := model.NewTermID(r.env.Self(), r.env.Life(), r.serial)
+	if stable != 0 {
+		id = id.AsFallback()
+	}
 	if r.ids != newIDs {
 		r.idCache[r.cacheKey(key)] = id
 	}
