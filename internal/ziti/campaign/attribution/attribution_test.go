@@ -370,7 +370,7 @@ func TestOlderRouterSharesADocumentedBug(t *testing.T) {
 func TestOlderControllerSharesABugThatAnotherHides(t *testing.T) {
 	got := attribute(t, "ziti-fixed", "cluster controllers=1 routers=1\nservice web on rtr1\nseed 1\n"+
 		"version controllers ziti-1.8.0\n5m delete web on rtr1\n5m touch web\nsettle 20m")
-	if !slices.Contains(strings.Fields(got), "no-missing=older-release") {
+	if got != "reachable=older-release" {
 		t.Errorf("got %q", got)
 	}
 }
