@@ -34,7 +34,8 @@ const (
 	//   - Req and Term: those of the request
 	//   - Code: OK if the row exists now. Busy asks to try again soon. After any other code, or without a reply,
 	//     the row may exist or not
-	//   - Token and Index: in ziti-1.0.0, both are the session of the terminator. With Mismatch, Index may be that other id
+	//   - Token and Index: in ziti-1.0.0, both are the session of the terminator. With Mismatch, Index may be
+	//     the other id
 	//   - N: in a crowded cluster (Config.Crowded), the milliseconds that the request has waited for the rate limiter
 	//   - Aux: in the reference, the log index of the write, or with Stale the newer generation. With some fixes of
 	//     suspects, the pause before a refused create is repeated
@@ -178,8 +179,8 @@ const (
 
 	// OpCall: a client dials Service through this controller; reply OpDone{Code}.
 	OpCall
-	// Route: C->R, "lead a call to this terminator". [Req, Term; with the fix for S36 also Service, N and Index=Since, as
-	// in a Check]
+	// Route: C->R, "lead a call to this terminator". [Req, Term; with the fix for S36 also Service, N and
+	// Index=Since, as in a Check]
 	Route
 	// RouteReply: R->C. [Req, Term, Code: OK; NotFound: invalid terminator; Failed, Timeout: of the program]
 	RouteReply

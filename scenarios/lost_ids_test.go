@@ -30,11 +30,13 @@ func TestRouterRecoversRandomID(t *testing.T) {
 
 // After a start, the router has a data model from before the last change of the policies.
 func TestStaleDataModelReplacesNoTerminator(t *testing.T) {
-	const watched = "service web on rtr1\nseed %d\n15s watch web every=500ms until=4m\n15s retire web on rtr1\n%s\nsettle 20m"
+	const watched = "service web on rtr1\nseed %d\n15s watch web every=500ms until=4m\n" +
+		"15s retire web on rtr1\n%s\nsettle 20m"
+	const restart = "45s host web on rtr1\n55s restart rtr1 down=1s"
 	for name, steps := range map[string]string{
-		"it is from the disk":        "45s host web on rtr1\n55s restart rtr1 down=1s",
+		"it is from the disk":        restart,
 		"it lacks the service":       "17s lag ctl1 by=30s for=3m\n19s host web on rtr1\n29s wipe rtr1",
-		"it lacks what a call wants": "45s host web on rtr1\n55s restart rtr1 down=1s\n55s call web at ctl1 every=10ms until=57s",
+		"it lacks what a call wants": restart + "\n55s call web at ctl1 every=10ms until=57s",
 		"it still has the service":   "15s lag ctl1 by=8s for=1m\n18s wipe rtr1",
 	} {
 		for seed := 1; seed <= 10; seed++ {
