@@ -238,6 +238,8 @@ func (c *controller) finishCreate(from requester, code model.Code, index uint64)
 
 	existing := c.rowAfterFailedCreate(request, code)
 	switch {
+	case existing == nil && c.leavesBindOpen(request, code):
+		c.traceRefusal(request, code)
 	case existing == nil:
 		c.answerFailedCreate(request, code)
 	case existing.matches(request):

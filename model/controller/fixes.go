@@ -41,6 +41,14 @@ func (c *controller) hasLastWrites() bool {
 	return c.now.Sub(c.writableAt) > lastWritesTime && !c.mayBeBehind()
 }
 
+// leavesBindOpen belongs to the fix for S12. It reports whether a controller that distrusts its row of a program's
+// terminator gives no answer. A refusal could make the router end a bind that works, and no other can be made until the
+// cluster accepts writes again.
+func (c *controller) leavesBindOpen(request *model.Msg, code model.Code) bool {
+	return code == model.ReadOnly && !c.cfg.UpToRevision5 && hostedBySDK(request) && c.db.find(request.Term) != nil &&
+		c.applies(fixFailedWriteFails)
+}
+
 // postponesReset fixes S35: a leader that has not applied all that a router has seen waits until it has, and does not
 // reset the router to its older data model. A database that was replaced by an old copy never catches up.
 func (c *controller) postponesReset() bool {
