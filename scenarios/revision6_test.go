@@ -240,3 +240,24 @@ func TestFollowerConfirmsNoRowJustAfterTheClusterHasBecomeReadOnly(t *testing.T)
 	confirms := func(e *sim.Effect[model.Msg]) bool { return e.Msg.Kind == model.CreateReply && e.Msg.Code == model.OK }
 	check.Equal(t, "confirmations", countEffects(t, "ziti-fixed", lines, confirms), 1)
 }
+
+// The upgraded controller cannot tell yet whether its row is current. An old router ends the bind if it is refused.
+func TestUpgradedControllerEndsNoBindThatWorks(t *testing.T) {
+	const text = "sdk web via rtr1\nseed %d\nset reestablish-delay=1s\nversion controllers,routers ziti-1.8.0\n" +
+		"link rtr1<->ctl2 latency=80ms\nlink rtr1<->ctl3 latency=80ms\n1s elect ctl1\n5m upgrade ctl1 ziti-2.1.0\n" +
+		"9m upgrade ctl2,ctl3 ziti-2.1.0\nsettle 20m"
+	for seed := 1; seed <= 40; seed++ {
+		o := runTextWith(t, "ziti-fixed", threeControllers+fmt.Sprintf(text, seed))
+		check.Equal(t, fmt.Sprint("seed ", seed), o.Violated(), nil)
+	}
+}
+
+// With the fix for S31, a router gives up a terminator two seconds after the edit. Its create is under way by then.
+func TestLateReactionToEditsIsNoSpin(t *testing.T) {
+	const text = "cluster controllers=4 routers=1\nservice web on rtr1\nseed %d\nset window-max=1\n" +
+		"link ctl3<->rtr1 latency=300ms\nlink ctl3<->ctl1 latency=500ms\nlink ctl3<->ctl2 latency=200ms\n" +
+		"link ctl3<->ctl4 latency=550ms\n1s elect ctl3\n20s toggle web on rtr1 every=500ms until=30s\nsettle 20m"
+	for seed := 1; seed <= 20; seed++ {
+		check.Equal(t, fmt.Sprint("seed ", seed), runTextWith(t, "ziti-fixed", fmt.Sprintf(text, seed)).Violated(), nil)
+	}
+}

@@ -152,23 +152,23 @@ func (c *Tracker) EntryChanging(s sim.Stamp, t *view.Term, newState model.State)
 	if stopsHosting && inDatabase {
 		c.recordUndo(s, t, verdict.DroppedEntry) // This step is the decision to delete the row.
 	}
-	if !hostedNow {
-		delete(c.hostedSince, t.ID)
-	} else if !hostedBefore {
-		c.hostedSince[t.ID] = s.Step
-	}
 	switch {
 	case hostedNow:
 		delete(c.withdrawn, t.ID)
 	case stopsHosting && !inDatabase && c.followsEdit(s, t):
 		c.withdrawn[t.ID] = true // If its create is still under way, that is not the cause of the coming delete.
 	}
+	if !hostedNow {
+		delete(c.hostedSince, t.ID)
+	} else if !hostedBefore {
+		c.hostedSince[t.ID] = s.Step
+	}
 }
 
-// followsEdit reports whether the present step handles an edit of t.
+// followsEdit reports whether the present step handles an edit of t, or may carry out one that has come earlier.
 func (c *Tracker) followsEdit(s sim.Stamp, t *view.Term) bool {
-	return c.steps.followsPolicyChange(s.Step) ||
-		t.EntryPlace >= 0 && c.edits.arrivesIn(s, c.view.Places[t.EntryPlace].Service)
+	return c.steps.followsPolicyChange(s.Step) || t.EntryPlace >= 0 &&
+		(c.edits.arrivesIn(s, c.view.Places[t.EntryPlace].Service) || c.hasPendingEdit(t.ID, t.EntryPlace))
 }
 
 // recordUndo records that step s has decided to delete the database row of t, and in which way (by). Only the first
@@ -186,18 +186,18 @@ func (c *Tracker) recordUndo(s sim.Stamp, t *view.Term, by verdict.Decision) {
 		return // An edit is the cause. The delete has merely waited for the answer to the create.
 	}
 	history.Causality = c.steps.traceToCreate(s.Step, t.ID, history)
-	history.HasPendingEdit = c.hasPendingEdit(t)
+	history.HasPendingEdit = c.hasPendingEdit(t.ID, t.Place)
 	// After an outside event, a path through a ticker counts only if the terminator has undone itself before.
 	if history.ViaTicker && c.DisturbedSinceCreate(t) && !c.undone[t.Place] {
 		history.Causality = Causality{}
 	}
 }
 
-// hasPendingEdit reports whether the router of t has learned of an edit of t, and has kept hosting t since. An edit of
-// a service is no concern of the terminators that a router hosts for programs.
-func (c *Tracker) hasPendingEdit(t *view.Term) bool {
-	place := c.view.Places[t.Place].Place
-	since, isHosted := c.hostedSince[t.ID]
+// hasPendingEdit reports whether a router has learned of an edit of a terminator, and has kept hosting that since. An
+// edit of a service is no concern of the terminators that a router hosts for programs.
+func (c *Tracker) hasPendingEdit(id model.TermID, at int32) bool {
+	place := c.view.Places[at].Place
+	since, isHosted := c.hostedSince[id]
 	return isHosted && place.Index < model.SDKIndex && c.edits.lastStep(place.Router, place.Service) > since
 }
 
