@@ -132,7 +132,7 @@ func (d *Drill) checkLimits(o *play.Outcome, w *watch) *Failure {
 	if w.overtaken {
 		recovery += validation
 	}
-	if w.lostRemove != 0 && w.lostRemove.Add(removal) > r.Quiet {
+	if waitsFrom := w.lastWaitingRemove(o.Algorithm); waitsFrom != 0 && waitsFrom.Add(removal) > r.Quiet {
 		recovery += removal
 	}
 	if w.refusedAtStart >= narrowingRefusals {

@@ -12,7 +12,7 @@
 //   - recovers-in-time: the terminators are right within the time that the last moves allow, which is five seconds
 //     for a plain change in a small cluster. A delete that overtakes its create adds the time of one validation,
 //     a remove that is lost with its connection that of its timeout, and a slow first election that of making the
-//     creates one by one.
+//     creates one by one. With the fix for S11, a refused remove counts like a lost one.
 //   - comes-to-rest: requests, validations and reconnects then end.
 //   - keeps-terminators: no more terminators are deleted than the moves account for.
 //   - asks-once: no request is repeated if nothing has failed, except a remove that the periodic scan finds under way.

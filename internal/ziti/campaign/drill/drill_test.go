@@ -1,6 +1,7 @@
 package drill
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -154,6 +155,33 @@ func TestOnlyALostRemoveMayWaitForItsTimeout(t *testing.T) {
 		}
 		if f := o.Failure; (f != nil) != c.fails || f != nil && f.Name != "recovers-in-time" {
 			t.Errorf("%q: the failure is %+v", c.steps, f)
+		}
+	}
+}
+
+func TestRefusedRemoveMayWaitOnlyWithTheFixThatMakesItWait(t *testing.T) {
+	const text = "cluster controllers=3 routers=1\nsdk app via routers\nseed 1\n%s\n1m unlisten sdk1\nsettle 45m"
+	const refused = "1m read-only on for=50ms"
+	for _, c := range []struct {
+		algorithm, step string
+		fails           bool
+	}{{"ziti-fixed", refused, false}, {"ziti-fixed", "", true}, {"ziti-2.1.0", refused, true}} {
+		p, err := plan.Parse("drill", fmt.Sprintf(text, c.step))
+		if err != nil {
+			t.Fatal(err)
+		}
+		d := &Drill{Plan: p}
+		d.recovery, d.deletes, d.calmFrom = sim.Millisecond, 1, sim.Never
+		if !c.fails {
+			d.recovery = sim.Second
+		}
+		a, _ := model.LookupAlgorithm(c.algorithm)
+		o, err := d.Run(a, play.Run)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if late := o.Failure != nil && o.Failure.Name == "recovers-in-time"; late != c.fails || !late && o.Failure != nil {
+			t.Errorf("%s with %q: got %+v", c.algorithm, c.step, o.Failure)
 		}
 	}
 }

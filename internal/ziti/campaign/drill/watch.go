@@ -19,6 +19,8 @@ type watch struct {
 
 	unanswered []sentRemove
 	lostRemove sim.Time // when the last remove was sent whose connection closed before the answer
+	// refusedRemove is when a router has last heard that a remove has failed.
+	refusedRemove sim.Time
 
 	refusedAtStart int // creates, before the cluster has stored any
 	hadLag         bool
@@ -91,7 +93,7 @@ func (w *watch) Event(sim.Time, sim.Outside) {}
 
 func (w *watch) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 	w.scans.input(s, in)
-	w.followRemoves(s.Node, in)
+	w.followRemoves(s.At, s.Node, in)
 	isReply := in.Msg.Kind == model.CreateReply || in.Msg.Kind == model.RemoveReply
 	if in.Kind == sim.Deliver && isReply && in.Msg.Code == model.Busy && w.hadLag {
 		w.noteBusy(s.Node, in.Msg.Req)
@@ -109,11 +111,14 @@ func (w *watch) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 	}
 }
 
-// followRemoves forgets the removes of a router that are answered, and notes those that are lost with their connection.
-func (w *watch) followRemoves(router sim.NodeID, in *sim.Input[model.Msg]) {
+// followRemoves forgets the removes of a router that are answered, and notes those that are refused or lost.
+func (w *watch) followRemoves(at sim.Time, router sim.NodeID, in *sim.Input[model.Msg]) {
 	isAnswer := in.Kind == sim.Deliver && in.Msg.Kind == model.RemoveReply
 	if !isAnswer && in.Kind != sim.Down {
 		return
+	}
+	if isAnswer && in.Msg.Code != model.OK && in.Msg.Code != model.Busy {
+		w.refusedRemove = at
 	}
 	w.unanswered = slices.DeleteFunc(w.unanswered, func(r sentRemove) bool {
 		if r.router != router || r.conn != in.Conn {
@@ -125,6 +130,16 @@ func (w *watch) followRemoves(router sim.NodeID, in *sim.Input[model.Msg]) {
 		w.lostRemove = max(w.lostRemove, r.at)
 		return true
 	})
+}
+
+// lastWaitingRemove returns when a router has last begun to wait before it repeats a remove, or 0. With the fix for
+// S11, it waits as long after a refusal as for an answer that is lost.
+func (w *watch) lastWaitingRemove(a model.Algorithm) sim.Time {
+	const refusedRemoveWaits = model.Suspect(11)
+	if a.Switches().Has(refusedRemoveWaits) {
+		return max(w.lostRemove, w.refusedRemove)
+	}
+	return w.lostRemove
 }
 
 // noteBusy allows one repetition of a request that a controller has answered with busy after a lag. The timeouts of a
