@@ -34,6 +34,9 @@ func Of(o *play.Outcome, v *verdict.Verdict) *Failure {
 	if v.Status != verdict.Violated || o.Fault != nil || o.Plan == nil || len(o.Plan.Steps) == 0 {
 		return nil
 	}
+	if o.Plan.Manual {
+		return nil // Its steps are what connects the routers, so a run without them shows nothing.
+	}
 	firstStep := sim.Never
 	for i := range o.Plan.Steps {
 		firstStep = min(firstStep, o.Plan.Steps[i].At)

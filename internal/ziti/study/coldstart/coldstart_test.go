@@ -41,6 +41,18 @@ func TestOnlyFailuresFromBeforeTheFirstStepAreReported(t *testing.T) {
 	}
 }
 
+func TestRouterThatStepsConnectIsNoFailureOfTheStart(t *testing.T) {
+	p := plantest.Parse(t, "cluster controllers=3 routers=1\nservice web on rtr1\nset reachable-within=30s\n"+
+		"connect manual\n0s connect rtr1->ctl1\n1ms pause rtr1 for=2m\nsettle 10m\n")
+	o, err := play.Run(p, play.Options{Algorithm: model.Newest(), NoDigest: true})
+	if err != nil || !o.Breaks("reachable") {
+		t.Fatalf("reachable is not violated: %v", err)
+	}
+	if f := coldstart.Of(o, new(o.Report.Verdict("reachable"))); f != nil {
+		t.Errorf("got %s", f)
+	}
+}
+
 func TestShortSettlePhaseIsNoFailureOfTheStart(t *testing.T) {
 	a, _, _ := model.RunAs("2.0.3")
 	p := plantest.Parse(t, "cluster controllers=3 routers=1\nservice web on rtr1\nset reachable-within=30s\n"+
