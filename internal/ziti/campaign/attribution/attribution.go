@@ -361,10 +361,10 @@ func (e *experiment) holds(property string, key trialKey) bool {
 	if o == nil || o.Fault != nil || o.Limit != nil {
 		return false
 	}
-	// The trial may end during another outage, which is still within its limit. Only a longer run can decide that one.
-	if property == "reachable" && trial.StatusOf(o, property) == trial.Undecided &&
-		max(key.settle, e.failed.Plan.Settle) < timeToRedial {
-		key.settle = timeToRedial
+	// The trial may end during a repair, which is still within its limit. Only a longer run can decide that one.
+	enough := max(timeToRedial, e.failed.Report.Bound.Length)
+	if trial.StatusOf(o, property) == trial.Undecided && max(key.settle, e.failed.Plan.Settle) < enough {
+		key.settle = enough
 		if e.holds(property, key) {
 			return true
 		}

@@ -520,6 +520,16 @@ func TestFixCountsIfOnlyALongerRunCanDecideItsTrial(t *testing.T) {
 	}
 }
 
+// With new nodes only, the run ends while the router's remove is under way, which leaves no-storm undecided.
+func TestLimitCountsIfOnlyALongerRunCanDecideItsTrial(t *testing.T) {
+	got := attribute(t, "ziti-fixed", "cluster controllers=2 routers=1\nservice web on rtr1\nseed 1\n"+
+		"version controllers,routers ziti-1.8.0\n5s lag ctl2 by=10s\n5s retire web on rtr1\n5s upgrade ctl1 ziti-2.1.0\n"+
+		"35s settle 1ms\n")
+	if got != "no-storm=older-release" {
+		t.Errorf("got %q, want no-storm=older-release", got)
+	}
+}
+
 // The router misses the leader's return, and makes up for it at the next event of any channel, however late that is.
 func TestOverdueConfirmationIsAttributedToTheMissedLeader(t *testing.T) {
 	const missed = "cluster controllers=3 routers=1\nservice web on rtr1\nseed 1\n1s elect ctl1\n" +
