@@ -9,7 +9,7 @@
 export GYRE_NIGHT=${GYRE_NIGHT:-$(($(date +%s) / 86400))} # chooses the seeds and samples; set it to repeat a run
 note "GYRE_NIGHT=$GYRE_NIGHT" >&2
 # shellcheck disable=SC2034 # for the parts
-next_go=$(sed -n 's/^const NextGo = "\(.*\)"$/\1/p' internal/testkit/longtest/longtest.go)
+older_go=$(sed -n 's/^const OlderGo = "\(.*\)"$/\1/p' internal/testkit/longtest/longtest.go)
 
 list_parts() { compgen -A function part_ | sed 's/^part_//; s/_/-/g'; }
 

@@ -1,5 +1,5 @@
 # The runner of ClusterFuzzLite is Ubuntu 20.04: what is built here must not need a newer C library.
-FROM golang:1.26 AS go
+FROM golang:1.27 AS go
 
 FROM ubuntu:20.04
 ARG DEBIAN_FRONTEND=noninteractive

@@ -2,7 +2,7 @@
 #
 # .ci/release replaces the stage "build" with the binary of an archive. The other stages have no RUN, so that they can be
 # built for any architecture without emulation.
-ARG GO_IMAGE=golang:1.26
+ARG GO_IMAGE=golang:1.27
 ARG BASE_IMAGE=debian:stable-slim
 
 FROM $GO_IMAGE AS build

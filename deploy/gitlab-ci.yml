@@ -11,7 +11,7 @@ shard:
   stage: campaign
   rules:
     - if: $CI_PIPELINE_SOURCE == "schedule"
-  image: golang:1.26
+  image: golang:1.27
   parallel: 2
   script:
     - export GYRE_OUT=shard-$CI_NODE_INDEX # artifacts of all shards end in one folder
@@ -25,7 +25,7 @@ merge: # red if the shards found something that the corpus does not have
   rules:
     - if: $CI_PIPELINE_SOURCE == "schedule"
   when: always # also if a shard has no verdict
-  image: golang:1.26
+  image: golang:1.27
   resource_group: gyre-night
   cache:
     - key: gyre-night-$CI_COMMIT_REF_SLUG

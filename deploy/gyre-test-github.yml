@@ -35,7 +35,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
-          go-version-file: go.mod # if that names a Go before 1.26, write go-version: "1.26" instead
+          go-version-file: go.mod # if that names a Go before 1.27, write go-version: "1.27" instead
           cache: false # Gyre's action keeps more
       - name: Get Gyre and its action
         run: rm -rf .git/gyre && git clone --quiet --depth 1 -- "$GYRE" .git/gyre # where your tests and tools do not see it

@@ -16,7 +16,7 @@
 # security_opt = ["apparmor:unconfined", "seccomp:unconfined"].
 gyre-test:
   stage: test # it must be one of your stages, if you list them
-  image: golang:1.26
+  image: golang:1.27
   timeout: 100 minutes
   variables:
     GYRE: https://git.example.com/you/gyre.git

@@ -4,14 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"path"
 	"reflect"
 	"runtime"
 	"runtime/pprof"
 	"slices"
 	"strings"
-	"sync"
 
 	"gyre/checker"
 	"gyre/internal/cli"
@@ -48,7 +46,6 @@ func (s *search) addCheck(c checker.Check) {
 			}()
 			// No code can recover a panic in a goroutine that the check starts, as porcupine does for a model. But that
 			// goroutine inherits these labels, so the crash names the check and the seed.
-			showLabelsInCrashes()
 			labels := pprof.Labels("check", c.Name, "seed", seed.String())
 			pprof.Do(context.Background(), labels, func(context.Context) { err = check(h) })
 			return evaluated(err)
@@ -56,11 +53,6 @@ func (s *search) addCheck(c checker.Check) {
 	}
 	s.options.Checks = append(s.options.Checks, c)
 }
-
-var showLabelsInCrashes = sync.OnceFunc(func() {
-	// The user's own settings come last, so they win. Setenv cannot fail with this name.
-	_ = os.Setenv("GODEBUG", strings.TrimSuffix("tracebacklabels=1,"+os.Getenv("GODEBUG"), ","))
-})
 
 // evaluated returns an error with the text of err. The method Error is the user's code too, and may panic.
 func evaluated(err error) error {

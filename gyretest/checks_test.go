@@ -31,7 +31,7 @@ func TestCrashInAModelNamesTheCheckAndTheSeed(t *testing.T) {
 	child := exec.CommandContext(t.Context(), self, "-test.run=^"+t.Name()+"$")
 	child.Dir, child.Env = t.TempDir(), append(os.Environ(), inChild+"=1", "TMPDIR="+t.TempDir())
 	out, err := child.CombinedOutput()
-	if err == nil || !strings.Contains(string(out), `"check": "mine", "seed": "1"`) {
+	if err == nil || !strings.Contains(string(out), "{check: mine, seed: 1}") {
 		t.Errorf("%v\n%s", err, out)
 	}
 }

@@ -24,7 +24,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
-          go-version: "1.26" # its newest patch release, which some nested modules need
+          go-version: "1.27" # its newest patch release, which some nested modules need
           check-latest: true
           cache: false
       - name: Allow the user namespaces that buildah and Gyre's sandbox need
@@ -50,7 +50,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
-          go-version: "1.26" # its newest patch release, which go.mod does not name
+          go-version: "1.27" # its newest patch release, which go.mod does not name
           cache: false # a release contains nothing that another job has built
       - name: Allow the user namespaces that buildah and Gyre's sandbox need
         run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0

@@ -13,7 +13,7 @@ runs:
   steps:
     - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
       with:
-        go-version: "1.26" # its newest patch release, which some nested modules need
+        go-version: "1.27" # its newest patch release, which some nested modules need
         check-latest: true
         cache: false
     - id: go

@@ -1,6 +1,6 @@
 module gyre/examples/found/badger
 
-go 1.26
+go 1.27.0
 
 require github.com/dgraph-io/badger/v4 v4.9.6
 

@@ -1,6 +1,6 @@
 module gyre/examples/found/bleve
 
-go 1.26
+go 1.27.0
 
 require github.com/blevesearch/bleve/v2 v2.6.3
 

@@ -1,6 +1,6 @@
 module gyre/examples/found/cloudevents
 
-go 1.26
+go 1.27.0
 
 require github.com/cloudevents/sdk-go/v2 v2.10.0
 

@@ -1,5 +1,5 @@
 module gyre/examples/found/diskqueue
 
-go 1.26
+go 1.27.0
 
 require github.com/nsqio/go-diskqueue v1.0.0

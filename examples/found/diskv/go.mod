@@ -1,6 +1,6 @@
 module gyre/examples/found/diskv
 
-go 1.26
+go 1.27.0
 
 require github.com/peterbourgon/diskv/v3 v3.0.1
 

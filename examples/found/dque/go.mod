@@ -1,6 +1,6 @@
 module gyre/examples/found/dque
 
-go 1.26
+go 1.27.0
 
 require github.com/joncrlsn/dque v0.0.0-20211108142734-c2ef48c5192a
 

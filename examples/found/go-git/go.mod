@@ -1,6 +1,6 @@
 module gyre/examples/found/go-git
 
-go 1.26.0
+go 1.27.0
 
 require github.com/go-git/go-git/v5 v5.19.4
 

@@ -1,6 +1,6 @@
 module gyre/examples/found/go-redis
 
-go 1.26
+go 1.27.0
 
 require (
 	github.com/alicebob/miniredis/v2 v2.41.0

@@ -1,6 +1,6 @@
 module gyre/examples/found/immudb
 
-go 1.26
+go 1.27.0
 
 require github.com/codenotary/immudb v1.4.0
 

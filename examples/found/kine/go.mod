@@ -1,6 +1,6 @@
 module gyre/examples/found/kine
 
-go 1.26.5
+go 1.27.0
 
 require (
 	github.com/k3s-io/kine v0.17.6

@@ -1,6 +1,6 @@
 module gyre/examples/found/leveldb
 
-go 1.26
+go 1.27.0
 
 require github.com/syndtr/goleveldb v1.0.0
 

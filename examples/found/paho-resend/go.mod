@@ -1,6 +1,6 @@
 module gyre/examples/found/paho-resend
 
-go 1.26.0
+go 1.27.0
 
 require (
 	github.com/eclipse/paho.mqtt.golang v1.1.1

@@ -1,6 +1,6 @@
 module gyre/examples/found/pgx4
 
-go 1.26
+go 1.27.0
 
 require github.com/jackc/pgx/v4 v4.17.0
 

@@ -1,6 +1,6 @@
 module gyre/examples/found/pgx5
 
-go 1.26
+go 1.27.0
 
 require github.com/jackc/pgx/v5 v5.0.4
 

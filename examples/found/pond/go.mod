@@ -1,5 +1,5 @@
 module gyre/examples/found/pond
 
-go 1.26.0
+go 1.27.0
 
 require github.com/alitto/pond/v2 v2.7.1

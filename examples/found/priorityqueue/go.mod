@@ -1,6 +1,6 @@
 module gyre/examples/found/priorityqueue
 
-go 1.26.0
+go 1.27.0
 
 require sigs.k8s.io/controller-runtime v0.24.1
 

@@ -1,6 +1,6 @@
 module gyre/examples/found/prometheus
 
-go 1.26.7
+go 1.27.0
 
 require github.com/prometheus/prometheus v0.316.0
 

@@ -1,6 +1,6 @@
 module gyre/examples/found/resty
 
-go 1.26
+go 1.27.0
 
 require github.com/go-resty/resty/v2 v2.10.0
 

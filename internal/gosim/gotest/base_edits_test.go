@@ -93,8 +93,8 @@ func TestOldBugsArePreexistingAfterEdits(t *testing.T) {
 			if e.apply != nil {
 				e.apply(edited)
 			}
-			if e.nextGo {
-				useNextGo(t)
+			if e.olderGo {
+				useOlderGo(t)
 			}
 			found := compareVersions(t, buggy, edited, e)
 			old := len(found) - countBugs(t, found, finding.New)

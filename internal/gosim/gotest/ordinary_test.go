@@ -17,15 +17,6 @@ func TestOrdinary(t *testing.T) {
 	expectAllPass(t, "./testdata/ordinary", 12)
 }
 
-// TestOldModuleKeepsOldTimers checks that a module that asks for an old version of Go gets the timers of that
-// version.
-func TestOldModuleKeepsOldTimers(t *testing.T) {
-	longtest.BeforeMerge(t, "it builds a module of its own")
-	endtoend.Test(t)
-	t.Chdir("testdata/old")
-	expectAllPass(t, ".", 1)
-}
-
 // expectAllPass checks that a package has that many tests, and that all pass in virtual time with the first two
 // seeds.
 func expectAllPass(t *testing.T, pattern string, tests int) {

@@ -28,7 +28,7 @@ type harmlessEdit struct {
 	apply   func(sources)
 	build   []string // flags for the go command
 	args    []string // flags for the test binary
-	nextGo  bool     // build with the toolchain that -gyre.nextgo names
+	olderGo bool     // build with longtest.OlderGo
 }
 
 var harmlessEdits = []harmlessEdit{
@@ -41,7 +41,7 @@ var harmlessEdits = []harmlessEdit{
 	{name: "a map and a random number", apply: addRandomness},
 	{name: "-v", args: []string{"-test.v"}},
 	{name: "-cover", build: []string{"-cover", "-covermode=atomic"}},
-	{name: "the next Go", nextGo: true},
+	{name: "an older Go", olderGo: true},
 	{name: "wrapped in a subtest", heldOut: true, apply: wrapInSubtest},
 	{name: "a ticking goroutine", heldOut: true, apply: addTickingGoroutine},
 	{name: "locking moved to a helper", heldOut: true, apply: extractLocking},

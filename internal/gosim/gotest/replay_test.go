@@ -150,8 +150,8 @@ func TestSavedSchedulesSurviveEdits(t *testing.T) {
 			if e.apply != nil {
 				e.apply(s)
 			}
-			if e.nextGo {
-				useNextGo(t)
+			if e.olderGo {
+				useOlderGo(t)
 			}
 			if c := measure(t, s, e, isLost); 100*(c.exact+c.outdated) < 95*c.total || c.fixed > 0 {
 				t.Errorf("%s, want 95%% failing and none fixed", c)
@@ -167,13 +167,13 @@ func TestSavedSchedulesSurviveEdits(t *testing.T) {
 	})
 }
 
-// useNextGo makes the go commands of a test use the next version of Go, which must have been downloaded.
-func useNextGo(t *testing.T) {
+// useOlderGo makes the go commands of a test use another patch release of Go, which must have been downloaded.
+func useOlderGo(t *testing.T) {
 	longtest.AtNight(t, "it compiles the library of another toolchain")
 	// overlay.Cached changes these, and t.Setenv restores them.
 	t.Setenv("GOROOT", "")
 	t.Setenv("PATH", os.Getenv("PATH"))
-	t.Setenv("GOTOOLCHAIN", longtest.NextGo)
+	t.Setenv("GOTOOLCHAIN", longtest.OlderGo)
 }
 
 // TestReplayVerdicts checks the verdicts on schedule files that do not fit the code exactly.

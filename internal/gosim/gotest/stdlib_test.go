@@ -33,14 +33,14 @@ func enterStdlibModule(t *testing.T, goLine string, more sources) {
 }
 
 // TestCorrectCodePassesUnderGoLines checks that no delay or preemption inside the standard library breaks it. The go
-// line of a module selects old behavior through GODEBUG, above all the timers from before Go 1.23. At night it runs the
-// fixed bugs of testdata/bugs too, and the go lines from 1.16 on take turns.
+// line of a module selects old behavior through GODEBUG. At night it runs the fixed bugs of testdata/bugs too, and the
+// go lines from 1.16 on take turns.
 func TestCorrectCodePassesUnderGoLines(t *testing.T) {
 	longtest.BeforeMerge(t, "it builds several versions of a module")
 	endtoend.Test(t)
 	minors, seeds, more := []int{21}, uint64(60), sources{}
 	if longtest.IsNight() {
-		minors = longtest.Tonight(4, []int{16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26})
+		minors = longtest.Tonight(4, []int{16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27})
 		seeds, more = 300, readBugs(t, true)
 		more.replaceAll(`(?m)^package bugs$`, "package stdlib")
 	}
@@ -48,16 +48,9 @@ func TestCorrectCodePassesUnderGoLines(t *testing.T) {
 		t.Run(fmt.Sprint("go1.", minor), func(t *testing.T) {
 			enterStdlibModule(t, fmt.Sprint("1.", minor), more)
 			tests, w := endtoend.Build(t, build.Config{Skip: "TestReliesOnPool"})
-			for _, setting := range []string{"", "asynctimerchan=2"} {
-				t.Setenv("GODEBUG", setting)
-				for _, test := range tests {
-					// testing/synctest refuses the old timers.
-					if !test.WholeProcess && (minor < 23 || setting != "") {
-						continue
-					}
-					if seed, run := nextFailingSeed(w, test, 1, seeds); run != nil {
-						t.Errorf("GODEBUG=%s: %s fails with seed %d:\n%s", setting, test.Name, seed, run.Outcome.Output)
-					}
+			for _, test := range tests {
+				if seed, run := nextFailingSeed(w, test, 1, seeds); run != nil {
+					t.Errorf("%s fails with seed %d:\n%s", test.Name, seed, run.Outcome.Output)
 				}
 			}
 		})

@@ -85,8 +85,6 @@ var otherEdits = []edit{
 	// synctest assumes that time stands still while a goroutine runs. So it runs a timer at once if that is overdue when
 	// it is set, and does not queue it again. A ticker whose goroutine was delayed must go through the heap instead.
 	{"runtime/time.go", "timer.modify", "if add && t.isFake {", "if add && t.isFake && period > 0 { when = maxWhen };"},
-	// With GODEBUG=asynctimerchan=2, which synctest refuses, Stop and Reset run an expired timer without its bubble.
-	{"runtime/time.go", "timer.unlockAndRun", "", "if bubble == nil && t.isFake { bubble = gyreHost.bubble };"},
 
 	// Pools keep their items while a test counts allocations.
 	{"testing/allocs.go", "AllocsPerRun", "", "gyreCountMeasurement(1); defer gyreCountMeasurement(-1);"},

@@ -111,7 +111,7 @@ func CgoHint(problems string) string {
 const enableCgo = "\nGyre builds without cgo. If this code needs it, set " + cgo + "=1"
 
 // supportedVersions are the Go releases with which the overlay has been tested, oldest first.
-var supportedVersions = []string{"go1.26", "go1.27"}
+var supportedVersions = []string{"go1.27"}
 
 // supportedPlatforms are those for which the overlay builds. For windows/arm64 the compiler cannot instrument memory
 // accesses.

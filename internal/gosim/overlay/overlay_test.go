@@ -224,7 +224,7 @@ func TestGoCommandDiesWithParent(t *testing.T) {
 
 func TestOnlySupportedGoVersionsAreAccepted(t *testing.T) {
 	for version, want := range map[string]bool{
-		"go1.26.8": true, "go1.27rc1": true, "go1.26.8 X:nodwarf5": true, "go1.25.5": false, "devel go1.28-f00": false,
+		"go1.27.5": true, "go1.27rc1": true, "go1.27.5 X:nodwarf5": true, "go1.26.8": false, "devel go1.28-f00": false,
 	} {
 		if err := checkGoVersion(version); (err == nil) != want {
 			t.Errorf("%s: %v", version, err)
@@ -234,7 +234,7 @@ func TestOnlySupportedGoVersionsAreAccepted(t *testing.T) {
 
 func TestOptingInAllowsNewerButNotOlderGo(t *testing.T) {
 	t.Setenv(anyVersionEnv, "1")
-	for version, want := range map[string]bool{"go1.99.0": true, "devel go1.99-f00": true, "go1.25.5": false} {
+	for version, want := range map[string]bool{"go1.99.0": true, "devel go1.99-f00": true, "go1.26.8": false} {
 		if err := checkGoVersion(version); (err == nil) != want {
 			t.Errorf("%s: %v", version, err)
 		}

@@ -95,7 +95,7 @@ services:
 			"ops/db.yml": `services: {pg: {image: postgres, volumes: ["./init.sql:/docker-entrypoint-initdb.d/1.sql"]}}`,
 		}, `host pg runs POSTGRES_DB=shop postgres
 schema ops/init.sql on pg
-host svc: STAGE=dev A=base B=own C=override D=own WORKERS=4 bin/gyre/service serve --quiet
+host svc: STAGE=dev A=base B=own C=override WORKERS=4 bin/gyre/service serve --quiet
 client c1,c2: http://svc:82
 GET /
 gyre build -o bin/gyre/service .`},

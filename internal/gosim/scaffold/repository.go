@@ -123,7 +123,7 @@ func (r repository) goFile(dir string) string {
 }
 
 // oldestGo is the oldest version of Go with which Gyre works.
-const oldestGo = "1.26"
+const oldestGo = "1.27"
 
 // generates reports whether the module in dir has Go files that git ignores, and a line go:generate to write them.
 func (r repository) generates(dir string) bool {

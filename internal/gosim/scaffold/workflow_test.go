@@ -43,7 +43,7 @@ func layout(t *testing.T, script string) (root string) {
 	root = t.TempDir()
 	shell := exec.Command("bash", "-ec", `git init -q -b main
 		commit() { git add -A; git -c user.name=a -c user.email=a@b commit -qm a; }
-		module() { mkdir -p "$1"; printf 'module m\ngo %s\n' "${2:-1.26}" >"$1/go.mod"; echo package a >"$1/a_test.go"; }
+		module() { mkdir -p "$1"; printf 'module m\ngo %s\n' "${2:-1.27}" >"$1/go.mod"; echo package a >"$1/a_test.go"; }
 		`+script)
 	shell.Dir = root
 	if out, err := shell.CombinedOutput(); err != nil {
@@ -68,7 +68,7 @@ func TestWorkflowFitsItsRepository(t *testing.T) {
 		{"git checkout -qb a,b; module .", ".", `branches: ["a,b"]`, ""},
 		{`module a; mkdir -p .github/workflows; echo 'with: {directory: "a"}' >` + githubWorkflow, "a", githubWorkflow, ""},
 		{"module .; commit; git checkout -qb stable; git clone -q . c", "c", "branches: [stable]", ""},
-		{"module . 1.21", ".", `go-version: "1.26"`, "go-version-file:"},
+		{"module . 1.21", ".", `go-version: "1.27"`, "go-version-file:"},
 		{"module a 1.27", "a", "go-version-file: a/go.mod|directory: a", ""},
 		{"module a; printf 'go 1.27\\nuse ./a\\n' >go.work", "a", "go-version-file: go.work", "lacks"},
 		{"module a; echo use ./a >go.work; echo go.work >.gitignore", "a", "file: a/go.mod|with go.work, which", ""},

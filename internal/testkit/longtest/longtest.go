@@ -27,8 +27,8 @@ import (
 	"testing"
 )
 
-// NextGo is the newest toolchain that Gyre supports. Weekly tests download it.
-const NextGo = "go1.27.3"
+// OlderGo is an earlier patch release of the supported Go, for tests that change the toolchain.
+const OlderGo = "go1.27.3"
 
 // Variable is the environment variable that selects the stage.
 const Variable = "GYRE_TESTS"

@@ -16,7 +16,7 @@ import (
 
 // These are the names of package longtest, by the stage in which they begin to act differently.
 var (
-	ofNoStage = []string{"NextGo", "Variable", "NightVariable"}
+	ofNoStage = []string{"OlderGo", "Variable", "NightVariable"}
 	ofMerge   = []string{"BeforeMerge", "On", "Or", "Every"}
 	ofNight   = []string{"AtNight", "IsNight", "OrAtNight", "NightNumber", "Tonight"}
 	ofWeek    = []string{"Weekly"}

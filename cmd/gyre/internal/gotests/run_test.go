@@ -11,6 +11,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -289,13 +290,15 @@ func TestGitLabJobWorksWithTheToolchainThatGoModSelects(t *testing.T) {
 		t.Fatal("the job's commands were not found")
 	}
 	longtest.Weekly(t, "it downloads a toolchain, and compiles its library")
-	selectedGo := strings.TrimPrefix(longtest.NextGo, "go")
+	selectedGo := strings.TrimPrefix(runtime.Version(), "go")
 	m := newTestModule(t, map[string]string{"go.mod": "module shop\n\ngo " + selectedGo + "\n"})
 	t.Cleanup(func() { m.run("chmod -R u+w .", 0) })                                              // the module cache is read-only
 	variables := map[string]string{"GOTOOLCHAIN": "local", "GOCACHE": "", "CI_PIPELINE_IID": "1"} // as in the image
 	for _, v := range regexp.MustCompile(`(?m)^ +([A-Z_]+): (\S+)`).FindAllStringSubmatch(string(job), -1) {
 		variables[v[1]] = strings.ReplaceAll(v[2], "$CI_PROJECT_DIR", m.dir)
 	}
+	imageRoot := strings.TrimSpace(m.run("GOTOOLCHAIN="+longtest.OlderGo+" go env GOROOT 2>/dev/null", 0))
+	script[1] = "PATH=" + filepath.Join(imageRoot, "bin") + ":$PATH\n" + script[1]
 	variables["GYRE_FOR"], variables["CI_PROJECT_DIR"] = "30s", m.dir
 	for _, name := range slices.Sorted(maps.Keys(variables)) {
 		m.env = append(m.env, name+"="+variables[name])

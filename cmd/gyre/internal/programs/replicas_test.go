@@ -98,7 +98,7 @@ func TestModelsOfTheClientKeepTheirRuns(t *testing.T) {
 		hashes = append(hashes, strings.Fields(rest)[0])
 	}
 	isKnown := slices.ContainsFunc(released, func(row []string) bool { return slices.Equal(row, hashes) })
-	if !isKnown && strings.HasPrefix(runtime.Version(), "go1.26") { // Another net/http takes other steps.
+	if !isKnown && strings.HasPrefix(runtime.Version(), "go1.27") { // Another net/http takes other steps.
 		t.Errorf("the run hashes are %q, want one row of %q", hashes, released)
 	}
 }

@@ -74,13 +74,27 @@ func groupedFlagUsages(cmd *cobra.Command, width int) string {
 			common.AddFlag(&shown)
 		})
 		if others.HasFlags() {
-			sections = append(sections, g.Heading()+":\n"+others.FlagUsagesWrapped(width))
+			sections = append(sections, g.Heading()+":\n"+flagUsages(others, width))
 		}
 	}
 	if common.HasFlags() {
-		sections = slices.Insert(sections, 0, "Common flags:\n"+common.FlagUsagesWrapped(width))
+		sections = slices.Insert(sections, 0, "Common flags:\n"+flagUsages(common, width))
 	}
 	return strings.Join(sections, "\n")
+}
+
+// flagUsages formats flags, wrapped to width. It leaves out the [=true|false] that pflag adds to a boolean flag, which
+// would take a sixth of each line.
+func flagUsages(flags *pflag.FlagSet, width int) string {
+	plain := pflag.NewFlagSet("", pflag.ContinueOnError)
+	flags.VisitAll(func(f *pflag.Flag) {
+		shown := *f
+		if f.Value.Type() == "bool" {
+			shown.Value = struct{ pflag.Value }{f.Value} // This hides the method IsBoolFlag.
+		}
+		plain.AddFlag(&shown)
+	})
+	return plain.FlagUsagesWrapped(width)
 }
 
 func isInExamples(cmd *cobra.Command, f *pflag.Flag) bool {
@@ -97,6 +111,7 @@ func commandSummary(cmd *cobra.Command, width int) string {
 // addTemplateFuncs makes the functions of this file available to cobra's templates, which share one table of functions.
 var addTemplateFuncs = sync.OnceFunc(func() {
 	cobra.AddTemplateFunc("groupedFlagUsages", groupedFlagUsages)
+	cobra.AddTemplateFunc("flagUsages", flagUsages)
 	cobra.AddTemplateFunc("commandSummary", commandSummary)
 	cobra.AddTemplateFunc("description", description)
 	cobra.AddTemplateFunc("wrapSummary", func(text string, width int) string {
@@ -131,7 +146,7 @@ func LayOutHelp(root *cobra.Command, width int) {
 	root.SetUsageTemplate(strings.NewReplacer(
 		"{{if .HasExample}}\n\nExamples:\n{{.Example}}{{end}}", "",
 		"Flags:\n{{.LocalFlags.FlagUsages ", fmt.Sprintf("{{groupedFlagUsages . %d ", width),
-		".InheritedFlags.FlagUsages ", fmt.Sprintf(".InheritedFlags.FlagUsagesWrapped %d ", width),
+		".InheritedFlags.FlagUsages ", fmt.Sprintf("flagUsages .InheritedFlags %d ", width),
 		"  {{rpad .Name .NamePadding }} {{.Short}}", fmt.Sprintf("{{commandSummary . %d}}", width),
 	).Replace(root.UsageTemplate()))
 }

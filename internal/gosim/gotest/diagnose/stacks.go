@@ -22,7 +22,7 @@ type stack struct {
 type frame struct{ function, at string }
 
 var (
-	stackHeader   = regexp.MustCompile(`^goroutine (\d+)(?: gp=\S+ m=\S+(?: mp=\S+)?)? \[(.*)\]:$`)
+	stackHeader   = regexp.MustCompile(`^goroutine (\d+)(?: gp=\S+ m=\S+(?: mp=\S+)?)? \[(.*?)\](?: \{.*\})?:$`)
 	stateDetails  = regexp.MustCompile(`(, )?(synctest bubble \d+|\d+ minutes|locked to thread| ?\(durable\))`)
 	frameArgs     = regexp.MustCompile(`^\((?:[{}, ]*(?:0x[0-9a-f]+|\.\.\.|_)\??[{}, ]*)*\)$`)
 	framePosition = regexp.MustCompile(`^\t.*:\d+( |$)`)

@@ -106,3 +106,11 @@ func TestFrameLosesItsArgumentsAndOffsets(t *testing.T) {
 		}
 	}
 }
+
+func TestProfilerLabelsHideNoGoroutine(t *testing.T) {
+	plain := tracebackOf(7, "select", "m.F@m/a.go:5")
+	text, stacks := SplitStacks(strings.Replace(plain, "]:", `] {job: sync, shard: "[1] {2}"}:`, 1))
+	if text != "" || len(stacks) != 1 || stacks[0].state != "select" {
+		t.Errorf("got %+v, and the text %q", stacks, text)
+	}
+}

@@ -227,7 +227,7 @@ func TestBadLinesAreReportedByNumber(t *testing.T) {
 		{second("completed", "unanswered"), `line 2: "return" must be null`},
 		{second(`"line":1`, `"line":0`), `line 2: "call" and "return" need`},
 		{second(`"line":1`, `"line":3`), "line 2: the operation returns before"},
-		{second(`"1"]`, `1]`), `line 2: "args" cannot be a JSON number`},
+		{second(`"1"]`, `1]`), `line 2: "args.1" cannot be a JSON number`},
 		{second(`"1"]`, `"1 2"]`), `line 2: each of "args" must be one word`},
 		{second(`"put",`, `"put"`), "line 2: bad JSON"},
 	} {

@@ -17,17 +17,17 @@ const packageDir = "internal/gosim/program/requests"
 
 // library is the one module that the client needs. The go command downloads it unless it has built Gyre.
 const (
-	library     = "github.com/theory/jsonpath v0.12.3"
-	librarySums = library + " h1:hRYcJGqnIetJJKJNS5yLLW0LDtY1kzo8S0zHAOTxUQs=\n" +
-		library + "/go.mod h1:fYTXa8TVFAnyGzDL5JyaFlfaHzKMm+2XfwK3rbEzTC4=\n"
+	library     = "github.com/theory/jsonpath v0.20.0"
+	librarySums = library + " h1:aaCHmrs+cJ9EddTBWCbislOpFl/DUOiD4yUDKvfIFy8=\n" +
+		library + "/go.mod h1:Nit3A9Rdrcwjdpv7MamsDzAqwcbz1UjD8/QK0XC3DN4=\n"
 )
 
 // clientModule returns the files of the client's module.
 func clientModule() embedded.Module {
 	m := embedded.Read(sources, packageDir)
-	m["go.mod"] = "module gyre\n\ngo 1.26\n\nrequire " + library + "\n"
+	m["go.mod"] = "module gyre\n\ngo 1.27\n\nrequire " + library + "\n"
 	m["go.sum"] = librarySums
-	m["go.work"] = "go 1.26\n\nuse .\n" // The cache may lie within a workspace.
+	m["go.work"] = "go 1.27\n\nuse .\n" // The cache may lie within a workspace.
 	m["main.go"] = "package main\n\nimport \"gyre/" + packageDir + "/client\"\n\nfunc main() { client.Main() }\n"
 	return m
 }

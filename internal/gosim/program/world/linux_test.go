@@ -147,16 +147,6 @@ func TestReservesNoMemory(t *testing.T) {
 	}
 }
 
-// A module that asks for an old version of Go has the timers of that version.
-func TestOldTimers(t *testing.T) {
-	longtest.BeforeMerge(t, "the native run waits in real time")
-	dir := programtest.Toy(t)
-	if err := scenario.Go("testdata/old", "build", "-o", filepath.Join(dir, "old"), "."); err != nil {
-		t.Fatal(err)
-	}
-	asOnLinux(t, dir, "./old")
-}
-
 // asOnLinux runs a command natively and under simulation. Both must print the same.
 func asOnLinux(t *testing.T, dir, command string) {
 	t.Helper()

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Bundles the libraries of package.json into ../assets/libraries.js, with their licences. Needs Node.
+# Bundles the libraries of package.json into ../assets/libraries.js, with their licences. Needs Node.js 26.
 set -euo pipefail
 cd "$(dirname "$0")"
 npm ci --ignore-scripts --no-audit --no-fund

@@ -82,7 +82,7 @@ func runToEnd(p *plan.Plan, options play.Options) (*play.Outcome, error) {
 	case o.Fault != nil:
 		return nil, fmt.Errorf("%s, %s: %s", p.Name, algorithm, o.Fault.Text)
 	case o.Limit != nil:
-		return nil, fmt.Errorf("%s, %s: %w", p.Name, algorithm, o.Limit)
+		return nil, fmt.Errorf("%s, %s: %w", p.Name, algorithm, *o.Limit)
 	}
 	return o, nil
 }

@@ -1,9 +1,6 @@
 package runtime
 
-import (
-	"internal/abi"
-	"unsafe"
-)
+import "unsafe"
 
 // In an exhaustive search, a timer that is due while goroutines are runnable is fired by a goroutine of its own. So the
 // search covers the interleavings in which another goroutine first stops the timer, or completes the select that waits
@@ -19,21 +16,18 @@ var gyreGo func(f func(unsafe.Pointer), with unsafe.Pointer)
 // identified with that channel, so that these operations conflict with receives.
 func (t *timer) gyreAccess() {
 	object := unsafe.Pointer(t)
-	if t.gyreHasChan() {
+	if t.isChan {
 		object = efaceOf(&t.arg).data
 	}
 	gyreAccess(object, gyreOpWrite, 0)
 }
-
-// gyreHasChan reports whether a timer has a channel. In a module for Go before 1.23, isChan does not say so.
-func (t *timer) gyreHasChan() bool { return t.arg != nil && efaceOf(&t.arg)._type.Kind() == abi.Chan }
 
 // gyreFiringRaces reports whether t is due and the moment of its firing can be observed. That is not so for a
 // sleep, whose end only makes a goroutine runnable, nor for a channel that nobody waits on, which checks the clock
 // when it is read.
 func (t *timer) gyreFiringRaces(now int64) bool {
 	_, starts := t.arg.(func())
-	sends := t.blocked > 0 || t.gyreHasChan() && !t.isChan
+	sends := t.blocked > 0
 	return t.isFake && t.when > 0 && t.when <= now && (starts || sends) && gyreGo != nil
 }
 
