@@ -162,6 +162,16 @@ func f(n int, c chan int) {
 	case <-c: // never
 	default:
 	}
+	switch {
+	case n > 0:
+		// The chosen clause has a body.
+
+		n++
+	}
+	select {
+	default:
+		n++ /*line :900:1*/
+	}
 	g := func() {
 		n++ // never
 	}

@@ -82,7 +82,9 @@ func statementsIn(f *gitbase.File, name string) []Statement {
 		x.gaps[h.New.Start] = x.gaps[h.New.Start] || deletesCode && !addsCode
 	}
 	ast.Inspect(syntax, x.visit)
-	slices.SortFunc(x.found, func(a, b Statement) int { return a.counted.compare(b.counted) })
+	slices.SortFunc(x.found, func(a, b Statement) int {
+		return cmp.Or(a.counted.compare(b.counted), position{a.Line, a.Column}.compare(position{b.Line, b.Column}))
+	})
 	return slices.Compact(x.found)
 }
 
@@ -134,9 +136,11 @@ func (x *finder) checkList(list []ast.Stmt, open, end token.Pos) {
 func entryOf(s ast.Stmt) (counted token.Pos, isClause bool) {
 	switch s := s.(type) {
 	case *ast.CaseClause:
-		return s.Colon + 1, true
+		return entryOfList(s.Body, s.Colon), true
 	case *ast.CommClause:
-		return s.Colon + 1, true
+		return entryOfList(s.Body, s.Colon), true
+	case *ast.BlockStmt:
+		return entryOfList(s.List, s.Lbrace), false
 	case *ast.LabeledStmt:
 		switch s.Stmt.(type) {
 		case *ast.ForStmt, *ast.RangeStmt, *ast.SwitchStmt, *ast.TypeSwitchStmt, *ast.SelectStmt:
@@ -146,6 +150,16 @@ func entryOf(s ast.Stmt) (counted token.Pos, isClause bool) {
 		return counted, false
 	}
 	return s.Pos(), false
+}
+
+// entryOfList is entryOf for the statements that follow the token at open. A coverage profile has no block for braces
+// and white space, unless nothing else is there.
+func entryOfList(list []ast.Stmt, open token.Pos) token.Pos {
+	if len(list) == 0 {
+		return open + 1
+	}
+	counted, _ := entryOf(list[0])
+	return counted
 }
 
 // addEndOf adds the statement that code has followed before it was deleted.
@@ -172,8 +186,12 @@ func (x *finder) isEdited(s ast.Stmt) (edited bool) {
 			edited = edited || x.edited[line] || line > x.line(from) && x.gaps[line]
 		}
 	}
-	if counted, isClause := entryOf(s); isClause {
-		check(counted - 1)
+	switch s := s.(type) {
+	case *ast.CaseClause:
+		check(s.Colon)
+		return edited
+	case *ast.CommClause:
+		check(s.Colon)
 		return edited
 	}
 	ast.Inspect(s, func(n ast.Node) bool {
@@ -206,8 +224,8 @@ func (x *finder) hasGap(from, to token.Pos) bool {
 func (x *finder) line(pos token.Pos) int { return x.file.PositionFor(pos, false).Line }
 
 func (x *finder) add(begin, counted token.Pos) {
-	// A profile follows line directives, unlike the hunks.
-	at, inProfile := x.file.PositionFor(begin, false), x.file.Position(counted)
+	// Both the hunks and a profile ignore line directives.
+	at, inProfile := x.file.PositionFor(begin, false), x.file.PositionFor(counted, false)
 	x.found = append(x.found, Statement{
 		File: at.Filename, Line: at.Line, Column: at.Column, Code: strings.TrimSpace(string(x.lines[at.Line-1])),
 		counted: position{inProfile.Line, inProfile.Column}, source: x.source, offset: x.file.Offset(counted),

@@ -29,10 +29,10 @@ const noIntrinsics = "=-d=ssa/intrinsics/off"
 // scheduling points. The flags turn off the compiler's intrinsics outside the standard library, so that user code
 // calls the functions in gyre_atomic.go. list is the result of Write.
 //
-// In the packages below the relative directories memoryDirs, plain memory accesses are scheduling points too. They
-// are compiled with a flag that inserts a call before each access.
+// In the packages below memoryDirs, which are relative directories or import paths, plain memory accesses are
+// scheduling points too. They are compiled with a flag that inserts a call before each access.
 func Instrumented(list string, memoryDirs ...string) (overlayFile string, flags []string) {
-	flags = []string{"-gcflags=all" + noIntrinsics}
+	flags = append([]string{"-gcflags=all" + noIntrinsics}, stdFlags("")...)
 	for _, dir := range memoryDirs {
 		flags = append(flags, "-gcflags="+dir+"/..."+noIntrinsics+" "+memoryFlag())
 	}
@@ -40,6 +40,22 @@ func Instrumented(list string, memoryDirs ...string) (overlayFile string, flags 
 	// keeps its caches in the project.
 	flags = append(flags, "-gcflags=std=", "-gcflags=sync/atomic"+noIntrinsics)
 	return filepath.Join(filepath.Dir(list), "functions.json"), flags
+}
+
+// stdTrees are the beginnings of the import paths in the standard library.
+const stdTrees = `archive arena bufio bytes cmp compress container context crypto database debug embed encoding errors
+	expvar flag fmt go hash html image index internal io iter log maps math mime net os path plugin reflect regexp runtime
+	simd slices sort strconv strings structs sync syscall testing text time unicode unique unsafe uuid
+	vendor/golang.org weak`
+
+// stdFlags returns the flags that give args to the compiler for the standard library. The pattern std does not suffice.
+// If only tests import a package, go test of Go 1.27 chooses its flags when it knows no more than its import path, so
+// neither std nor a directory matches. A user's module may be named like one of these trees, so its flags must follow.
+func stdFlags(args string) (flags []string) {
+	for tree := range strings.FieldsSeq(stdTrees) {
+		flags = append(flags, "-gcflags="+tree+"/...="+args)
+	}
+	return flags
 }
 
 // KeepInstrumented returns the flags that have the effect of a user's -gcflags=value, and follow those of Instrumented
@@ -62,7 +78,7 @@ func KeepInstrumented(value string, isInModule func(pattern string) bool, memory
 	case pattern == "": // the packages on the command line
 		return []string{"-gcflags" + inModule}
 	case pattern == "all", pattern == "...":
-		flags = []string{"-gcflags=all" + noIntrinsics + " " + args}
+		flags = append([]string{"-gcflags=all" + noIntrinsics + " " + args}, stdFlags(forStd)...)
 		for _, dir := range memoryDirs {
 			flags = append(flags, "-gcflags="+dir+"/..."+inModule)
 		}

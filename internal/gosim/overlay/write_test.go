@@ -2,11 +2,15 @@ package overlay
 
 import (
 	"os"
+	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
+	"testing/fstest"
 
+	"gyre/internal/testkit/check"
 	"gyre/internal/testkit/longtest"
 )
 
@@ -85,4 +89,32 @@ func TestProgramsAndTestsShareCompiledDependencies(t *testing.T) {
 	if forTests == "" || forTests != forPrograms {
 		t.Errorf("tests use %q, and programs %q", forTests, forPrograms)
 	}
+}
+
+func TestPackagesThatOnlyTestsImportGetTheirFlags(t *testing.T) {
+	std, err := exec.Command("go", "list", "std").Output()
+	check.Must(t, err)
+	for path := range strings.FieldsSeq(string(std)) {
+		hasIt := func(tree string) bool { return strings.HasPrefix(path+"/", tree+"/") }
+		if !slices.ContainsFunc(strings.Fields(stdTrees), hasIt) {
+			t.Errorf("stdTrees lacks %s", path)
+		}
+	}
+
+	dir := t.TempDir()
+	check.Must(t, os.CopyFS(dir, fstest.MapFS{
+		"go.mod":           {Data: []byte("module database\ngo 1.27\n")},
+		"a_test.go":        {Data: []byte("package database\nimport (_ \"database/helper\"; _ \"net/http\")\n")},
+		"helper/helper.go": {Data: []byte("package helper\n")},
+	}))
+	_, flags := Instrumented("", "database")
+	c := exec.Command("go", slices.Concat([]string{"test", "-C", dir, "-n", "-a", "-vet=off"}, flags)...)
+	commands, err := c.CombinedOutput()
+	check.Must(t, err)
+	var instrumented []string
+	for _, m := range regexp.MustCompile(`(?m) -p (\S+) .*intrinsics/off`).FindAllSubmatch(commands, -1) {
+		instrumented = append(instrumented, string(m[1]))
+	}
+	slices.Sort(instrumented)
+	check.Equal(t, "packages without intrinsics", instrumented, []string{"database", "database/helper", "main", "sync/atomic"})
 }

@@ -28,7 +28,7 @@ type Build struct {
 }
 
 // Shell returns the go test command that builds and runs the replay, quoted for a POSIX shell, with each build flag on
-// a line of its own.
+// a line of its own. The many that only clear the compiler's flags share one.
 func (b Build) Shell() string {
 	quoted := func(words ...string) string {
 		words = slices.Clone(words)
@@ -47,8 +47,13 @@ func (b Build) Shell() string {
 		command = slices.Insert(command, 2, "-C", b.Dir)
 	}
 	lines := []string{env.String() + quoted(command...), quoted("-overlay=" + b.Overlay)}
-	for _, flag := range b.Flags {
-		lines = append(lines, quoted(flag))
+	clears := func(flag string) bool { return strings.HasSuffix(flag, "=") }
+	for i, flag := range b.Flags {
+		if i > 0 && clears(flag) && clears(b.Flags[i-1]) {
+			lines[len(lines)-1] += " " + quoted(flag)
+		} else {
+			lines = append(lines, quoted(flag))
+		}
 	}
 	lines = append(lines, quoted(append([]string{"-run", "^" + b.Test + "$"}, b.Package...)...))
 	return strings.Join(lines, " \\\n  ") + "\n"

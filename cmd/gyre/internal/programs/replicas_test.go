@@ -3,8 +3,8 @@ package programs_test
 import (
 	"fmt"
 	"os"
-	"runtime"
-	"slices"
+	"os/exec"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -83,22 +83,37 @@ func TestWorseReplicasNeverHold(t *testing.T) {
 	}
 }
 
-// Saved findings depend on each step of their client. The hashes also depend on the machine, for example on whether its
-// kernel has IPv6. So there is a row for each known kind of machine, with what a released revision prints there.
+// Saved findings depend on each step of their client. So each of its models has the runs that it has in a released
+// revision. That one runs here too, since the hashes also depend on the version of Go and on the kernel.
 func TestModelsOfTheClientKeepTheirRuns(t *testing.T) {
+	longtest.AtNight(t, "it builds a released revision of Gyre, and a program with its runtime")
+	const revision, models = "a3b2e492", 5
+	released := t.TempDir()
+	build := exec.CommandContext(t.Context(), "sh", "-ec",
+		`git archive "$1" | tar -x -C "$2"; go build -C "$2" -trimpath -o gyre ./cmd/gyre`, "sh", revision, released)
+	build.Dir = "../../../.."
+	if out, err := build.CombinedOutput(); err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
 	p, scenario := mirrorProject(t)
-	released := [][]string{
-		{"329a3f91f013ac0c", "02ad560440c68d73", "1325e9b35e693021", "cb1c53e9b28679a7"}, // the first three also in 126bc327
-		{"8491ce0542b88211", "7012b79769db0de1", "be0a35dd0c408b4a", "3980498f7736a335"}, // 4ebbdf26 on Linux 6.18
+	hashes := func(gyre func(args string) string) (list []string) {
+		for model := range models {
+			scenario("", fmt.Sprintf("client-model %d\n2500ms cut c1<->n1 for=2s", model+1))
+			_, rest, _ := strings.Cut(gyre("run s.txt"), "run hash ")
+			list = append(list, strings.Fields(rest)[0])
+		}
+		return list
 	}
-	var hashes []string
-	for i := range released[0] {
-		scenario("", fmt.Sprintf("client-model %d\n2500ms cut c1<->n1 for=2s", i+1))
-		_, rest, _ := strings.Cut(p.gyre("run s.txt", command.ExitOK, "run hash "), "run hash ")
-		hashes = append(hashes, strings.Fields(rest)[0])
+	now := hashes(func(args string) string { return p.gyre(args, command.ExitOK, "run hash ") })
+	old := func(args string) string {
+		c := exec.CommandContext(t.Context(), filepath.Join(released, "gyre"), strings.Fields(args)...)
+		c.Dir = p.dir
+		out, err := c.CombinedOutput()
+		if err != nil {
+			t.Fatalf("gyre %s: %v\n%s", args, err, out)
+		}
+		return string(out)
 	}
-	isKnown := slices.ContainsFunc(released, func(row []string) bool { return slices.Equal(row, hashes) })
-	if !isKnown && strings.HasPrefix(runtime.Version(), "go1.27") { // Another net/http takes other steps.
-		t.Errorf("the run hashes are %q, want one row of %q", hashes, released)
-	}
+	old("build -ldflags=-w -o mirror .")
+	check.Equal(t, "the run hashes", now, hashes(old))
 }

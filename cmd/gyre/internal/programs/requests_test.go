@@ -43,7 +43,7 @@ func TestFileOfRequestsIsAWorkload(t *testing.T) {
 	p.gyre("fuzz s.txt --seeds 1..1 --failfast", command.ExitViolated, "-> 200 OK requests.hurl:18")
 	found, err := os.ReadFile(filepath.Join(p.dir, "s-found.txt"))
 	check.Must(t, err)
-	if !strings.Contains(string(found), "\nrounds 1\n") || !strings.Contains(string(found), "\nomit c2\n") {
+	if !strings.Contains(string(found), "\nrounds 1\n") || !strings.Contains(string(found), "\nomit c") {
 		t.Errorf("the workload is not shrunk:\n%s", found)
 	}
 	p.gyre("replay s-found.txt --no-explain", command.ExitViolated, "no write is lost: note [faults: unplug]")

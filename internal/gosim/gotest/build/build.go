@@ -200,9 +200,14 @@ func buildTests(ctx context.Context, c *Config, packages []*Package, overlayFile
 
 // isInModule reports whether a pattern of the go command names packages in the module of p.
 func (p *Package) isInModule(pattern string) bool {
+	module, ok := p.modulePath()
+	return strings.HasPrefix(pattern, ".") || ok && strings.HasPrefix(pattern+"/", module+"/")
+}
+
+// modulePath returns the path of the module of p. It reports false if p has none.
+func (p *Package) modulePath() (string, bool) {
 	dir, err := filepath.Rel(p.ModuleDir, p.Dir)
-	module := strings.TrimSuffix(p.Path, "/"+filepath.ToSlash(dir))
-	return strings.HasPrefix(pattern, ".") || err == nil && strings.HasPrefix(pattern+"/", module+"/")
+	return strings.TrimSuffix(p.Path, "/"+filepath.ToSlash(dir)), err == nil
 }
 
 // inDir returns the first arguments of a go command that runs in dir, or in the working directory if that is empty.
@@ -251,9 +256,10 @@ func buildInto(ctx context.Context, tool Tool, outDir string, packages []*Packag
 	}
 }
 
-// instrumentedModules returns the directories of the packages' modules, relative to the working directory. The compiler
-// instruments plain memory accesses in these modules, so that the scheduler can preempt there. With -race the result is
-// empty, because the detector's own calls serve for that.
+// instrumentedModules returns the directories of the packages' modules, relative to the working directory, and their
+// paths: go test matches a package that only tests import by its import path alone. The compiler instruments plain
+// memory accesses in these modules, so that the scheduler can preempt there. With -race the result is empty, because
+// the detector's own calls serve for that.
 func instrumentedModules(packages []*Package, flags []string) (dirs []string) {
 	here, err := filepath.Abs(packages[0].goDir)
 	if err != nil || slices.Contains(flags, "-race") {
@@ -264,6 +270,9 @@ func instrumentedModules(packages []*Package, flags []string) (dirs []string) {
 		dir = "./" + filepath.ToSlash(dir)
 		if err == nil && p.ModuleDir != "" && !slices.Contains(dirs, dir) {
 			dirs = append(dirs, dir)
+		}
+		if path, ok := p.modulePath(); ok && !slices.Contains(dirs, path) {
+			dirs = append(dirs, path)
 		}
 	}
 	return dirs
