@@ -96,15 +96,16 @@ func TestModelsOfTheClientKeepTheirRuns(t *testing.T) {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	p, scenario := mirrorProject(t)
-	hashes := func(gyre func(args string) string) (list []string) {
+	hashes := func(lines string, gyre func(args string) string) (list []string) {
 		for model := range models {
-			scenario("", fmt.Sprintf("client-model %d\n2500ms cut c1<->n1 for=2s", model+1))
+			scenario("", fmt.Sprintf("%sclient-model %d\n2500ms cut c1<->n1 for=2s", lines, model+1))
 			_, rest, _ := strings.Cut(gyre("run s.txt"), "run hash ")
 			list = append(list, strings.Fields(rest)[0])
 		}
 		return list
 	}
-	now := hashes(func(args string) string { return p.gyre(args, command.ExitOK, "run hash ") })
+	// A finding that the released revision has saved runs on the real machine.
+	now := hashes("machine real\n", func(args string) string { return p.gyre(args, command.ExitOK, "run hash ") })
 	old := func(args string) string {
 		c := exec.CommandContext(t.Context(), filepath.Join(released, "gyre"), strings.Fields(args)...)
 		c.Dir = p.dir
@@ -115,5 +116,5 @@ func TestModelsOfTheClientKeepTheirRuns(t *testing.T) {
 		return string(out)
 	}
 	old("build -ldflags=-w -o mirror .")
-	check.Equal(t, "the run hashes", now, hashes(old))
+	check.Equal(t, "the run hashes", now, hashes("", old))
 }
