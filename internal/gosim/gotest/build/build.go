@@ -207,7 +207,7 @@ func (p *Package) isInModule(pattern string) bool {
 // modulePath returns the path of the module of p. It reports false if p has none.
 func (p *Package) modulePath() (string, bool) {
 	dir, err := filepath.Rel(p.ModuleDir, p.Dir)
-	return strings.TrimSuffix(p.Path, "/"+filepath.ToSlash(dir)), err == nil
+	return strings.TrimSuffix(p.Path, "/"+filepath.ToSlash(dir)), err == nil && p.ModuleDir != ""
 }
 
 // inDir returns the first arguments of a go command that runs in dir, or in the working directory if that is empty.

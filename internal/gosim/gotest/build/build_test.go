@@ -45,9 +45,13 @@ func TestBinariesWithTheSameNameGoIntoDifferentDirectories(t *testing.T) {
 
 func TestEachModuleIsInstrumentedOnceAndNoneUnderRace(t *testing.T) {
 	here := fakePackage(t).Dir
-	packages := []*Package{{Tree: source.Tree{ModuleDir: here}},
-		{Tree: source.Tree{ModuleDir: filepath.Join(here, "sub")}}, {Tree: source.Tree{ModuleDir: here}}, {}}
-	check.Equal(t, "modules", instrumentedModules(packages, nil), []string{"./.", "./sub"})
+	sub := filepath.Join(here, "sub")
+	packages := []*Package{
+		{Tree: source.Tree{ModuleDir: here, Dir: here, Path: "m"}},
+		{Tree: source.Tree{ModuleDir: sub, Dir: filepath.Join(sub, "a"), Path: "other/a"}},
+		{Tree: source.Tree{ModuleDir: here, Dir: filepath.Join(here, "b"), Path: "m/b"}}, {},
+	}
+	check.Equal(t, "modules", instrumentedModules(packages, nil), []string{"./.", "m", "./sub", "other"})
 	check.Equal(t, "with -race", instrumentedModules(packages, []string{"-race"}), nil)
 }
 
