@@ -7,7 +7,6 @@ import (
 
 	"gyre/internal/gosim/gotest/diagnose"
 	"gyre/internal/gosim/gotest/runner"
-	"gyre/internal/gosim/gotest/schedule"
 	"gyre/internal/gosim/gotest/why"
 	"gyre/internal/gosim/overlay"
 )
@@ -33,30 +32,37 @@ func waitsInVain(w *runner.Worker, f *Failure) bool {
 	if !ok {
 		return false
 	}
-	var wait overlay.Switch
-	for _, p := range schedule.RunAnchored(w, f.Test, f.Schedule, overlay.LogSyncPoints).Points {
-		if strconv.Itoa(int(p.Goroutine)) != set.Number || p.Role != schedule.RoleRunning || p.Operation == 0 {
+	longer, ok := runWithExtraWait(w, f, slices.Clone(f.Switches), set)
+	if !ok || longer.Symptom != f.Symptom {
+		return false
+	}
+	control, ok := runWithExtraWait(w, f, slices.DeleteFunc(slices.Clone(f.Switches), overlay.Switch.IsDelay), set)
+	return ok && !control.Failed && !control.OutOfTime
+}
+
+// runWithExtraWait runs the test of f with the given switches, and delays it just before it sets a timer as in the step
+// set. It reports false unless the test uses the clock exactly once in that line: a loop may pass the line several
+// times, and it is not known which of these matters.
+func runWithExtraWait(
+	w *runner.Worker, f *Failure, switches []overlay.Switch, set overlay.Step,
+) (o diagnose.Outcome, ok bool) {
+	config := f.WithSwitches(switches).RunConfig()
+	config.PointLog = overlay.LogClockPoints
+	w.Run(f.Test, config)
+	var waits []overlay.Switch
+	for _, p := range w.Board.PointLog() {
+		if p.Kind != overlay.PointClock || strconv.Itoa(int(p.Goroutine)) != set.Number {
 			continue
 		}
-		// A loop may pass the line several times, and it is not known which of these sets the timer.
 		if owner, _ := f.Package.OwnerFrame(p.Stack.Frames); p.Stack.Frames[owner].At == diagnose.Innermost(set.At) {
-			if wait.Operation != 0 {
-				return false
-			}
-			wait = overlay.Switch{Goroutine: p.Goroutine, Operation: p.Operation, Next: overlay.EncodeDelay(ExtraWait, false)}
+			delay := overlay.EncodeDelay(ExtraWait, false)
+			waits = append(waits, overlay.Switch{Goroutine: p.Goroutine, Operation: p.Operation, Next: delay})
 		}
 	}
-	if wait.Operation == 0 {
-		return false
+	if len(waits) != 1 {
+		return o, false
 	}
-	run := func(switches []overlay.Switch) diagnose.Outcome {
-		return w.Run(f.Test, f.WithSwitches(append(switches, wait)).RunConfig())
-	}
-	if run(slices.Clone(f.Switches)).Symptom != f.Symptom {
-		return false
-	}
-	control := run(slices.DeleteFunc(slices.Clone(f.Switches), overlay.Switch.IsDelay))
-	return !control.Failed && !control.OutOfTime
+	return w.Run(f.Test, f.WithSwitches(append(switches, waits[0])).RunConfig()), true
 }
 
 // timerOfLastWait returns the step that sets the timer after which the check of f fails. It reports false unless the
