@@ -66,7 +66,7 @@ func TestHoldReplacesWhatKeepsAGoroutineWaiting(t *testing.T) {
 func TestFailureIsRankedByItsTrueTrigger(t *testing.T) {
 	longtest.AtNight(t, "it shrinks several failures")
 	enterFixture(t, "triggers")
-	_, found := runSearch(t, func(c *Config) { c.Run, c.Count = "Cleanup|Contention|NotStarted", 60 })
+	_, found := runSearch(t, func(c *Config) { c.Run, c.Count = "Cleanup|Contention|NotStarted", 300 })
 	got := map[string]string{}
 	for _, f := range found {
 		got[f.Name] += fmt.Sprint(f.Cause().Kind, " ", f.Rank(), " ", f.Cause().Needs)
