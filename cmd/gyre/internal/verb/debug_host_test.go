@@ -79,7 +79,7 @@ func TestDelveStopsAHostAtAMoment(t *testing.T) {
 	s.debugBank(debugBank+"--host bank --at 2.5s", watch+"; continue"+detach, command.ExitOK, "a.balance = before", unchanged)
 
 	s.edit("main.go", "deposit(10, 20)", "deposit(10, 21)")
-	s.debugBank(debugBank+"--host alice --at 1s", "quit; n", command.ExitOK, "stays optimized", unchanged)
+	s.debugBank(debugBank+"--host alice --at 1s", "quit; n", command.ExitBadUsage, "differs from its source main.go")
 }
 
 func TestDelveCannotStopAHostThatIsNotRunning(t *testing.T) {
