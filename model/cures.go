@@ -92,5 +92,6 @@ func suspectFixes() []SwitchInfo {
 		fix(54, "a controller that lags or has no leader says that it is busy, and not that a permission is missing"),
 		fix(55, "a router closes only the terminators of the program that has lost its permission"),
 		fix(56, "a follower waits up to a minute for the same leader's answer to a router's write"),
+		fix(57, "a router tells a program that it hosts if a validation comes before the answer to the create"),
 	}
 }

@@ -261,3 +261,30 @@ func TestLateReactionToEditsIsNoSpin(t *testing.T) {
 		check.Equal(t, fmt.Sprint("seed ", seed), runTextWith(t, "ziti-fixed", fmt.Sprintf(text, seed)).Violated(), nil)
 	}
 }
+
+// The connection breaks while the answer to the create is on its way.
+func TestProgramWhoseCreateIsNotAnsweredKeepsItsBindOnlyWithTheFix(t *testing.T) {
+	const text = "cluster controllers=1 routers=1\nsdk web via rtr1 client=sdk-golang\nseed %d\n" +
+		"link rtr1<->ctl1 latency=200ms\n10s unlisten sdk1\n20s listen sdk1\n20s350ms break rtr1<->ctl1\nsettle 45m"
+	for algorithm, deletes := range map[string]uint64{"ziti-2.1.0": 1, "ziti-2.1.0-S57": 0, "ziti-fixed": 0} {
+		for seed := 1; seed <= 5; seed++ {
+			o := runTextWith(t, algorithm, fmt.Sprintf(text, seed))
+			check.Equal(t, fmt.Sprint(algorithm, ", seed ", seed, ": deletes"), o.Report.Deletes, deletes)
+		}
+	}
+}
+
+// The leader is too slow to answer, so the create is repeated at about 45s. A remove takes a faster way, through ctl1.
+func TestRemoveDoesNotOvertakeARepeatedCreate(t *testing.T) {
+	const cluster = "cluster controllers=2 routers=1\nseed 1\nlink rtr1<->ctl2 latency=400ms\n"
+	for _, lines := range []string{
+		"sdk web via rtr1 client=sdk-golang\n1s elect ctl2\n10s unlisten sdk1\n29s lag ctl2 by=20s for=10m\n" +
+			"30s listen sdk1\n%dms unlisten sdk1\n",
+		"1s elect ctl2\n28s host web on rtr1\n29s lag ctl2 by=20s for=10m\n%dms retire web on rtr1\n",
+	} {
+		for at := 42_800; at < 45_800; at += 200 {
+			steps := fmt.Sprintf(lines, at)
+			check.Equal(t, steps+"creates", runTextWith(t, "ziti-fixed", cluster+steps+"settle 45m").Report.Creates, 1)
+		}
+	}
+}

@@ -45,6 +45,7 @@ func (r *registry) acceptBind(t *terminator, tookOver bool) {
 	if tookOver {
 		r.notifyEstablished(t)
 	} else {
+		t.isUnconfirmed = r.has(fixConfirmValidatedBind)
 		r.Post(core.QueueEstablish, t, model.None)
 	}
 	if t.Inspect && r.inspectsAfterCreate {
@@ -109,6 +110,7 @@ func (r *registry) takeOver(t, old *terminator) {
 	if r.HasCorrectedFixes() {
 		t.mayHaveRow, t.firstValidReq = old.mayHaveRow, old.firstValidReq
 		t.awaitsRepeat, t.repeatAt = old.awaitsRepeat, old.repeatAt
+		t.hasTimedOut = old.hasTimedOut
 	}
 	r.setState(t, old.state, model.WhyReplacing)
 	r.put(t)
@@ -208,6 +210,7 @@ func (r *registry) Ended(session model.Token) bool {
 
 // notifyEstablished tells the SDK that its terminator exists (NotifyEstablished).
 func (r *registry) notifyEstablished(t *terminator) {
+	t.isUnconfirmed = false
 	r.env.Tell(t.Conn, model.Msg{Kind: model.SDKBindSuccess, Req: t.Serial})
 }
 

@@ -15,7 +15,7 @@ func (r *registry) evaluateDelete() {
 	batchSize := int(r.env.Params().RemoveBatch)
 	var batch []*terminator
 	for i, t := range waiting {
-		if r.inBackoff(t) {
+		if r.inBackoff(t) || r.postponesRemove(t) {
 			r.deleteSet = insertByID(r.deleteSet, t)
 			continue
 		}

@@ -51,10 +51,23 @@ func (r *registry) queueDueRetries() {
 		}
 		// An unanswered request is repeated only with the fix that makes creates time out.
 		if !t.requestInFlight || r.applies(fixCreateTimesOut) {
+			t.hasTimedOut = t.hasTimedOut || t.requestInFlight && r.HasCorrectedFixes()
 			r.env.Limiter().Failed(t.takeSlot()) // Give up the previous attempt, and free its slot if it still has one.
 			r.queueEstablish(t)
 		}
 	}
+}
+
+// postponesRemove reports whether the remove of t has to wait for a repeated create, and then arms the timer (S34).
+func (r *registry) postponesRemove(t *terminator) bool {
+	if !t.hasTimedOut {
+		return false
+	}
+	delay := core.RemoveDelay(r.env, t.lastAttempt)
+	if delay > 0 {
+		r.pollBy(r.env.Now().Add(delay))
+	}
+	return delay > 0
 }
 
 // Disconnected handles the loss of the channel to ctrl. With the fix for S15, it repeats the creates that are in flight

@@ -178,6 +178,10 @@ func (r *registry) Validate(id model.TermID, postCreate bool, ticket uint64) {
 	// OpenZiti takes the question for proof that the terminator exists. An optional fix (S04) does not.
 	if t.state != model.Establishing || !r.applies(fixValidationOnlyAsks) {
 		r.Post(core.MarkEstablished, t, model.WhyValidated)
+		// OpenZiti tells the SDK only when the create is answered. An optional fix (S57) does it here too.
+		if t.isUnconfirmed && t.state == model.Establishing && r.applies(fixConfirmValidatedBind) {
+			r.notifyEstablished(t)
+		}
 		r.Turn()
 	}
 
@@ -346,6 +350,12 @@ func (t *terminator) canon(c *sim.Canon, now sim.Time, params *model.Params) {
 	c.Int("failures", int64(t.refusals))
 	if t.mayHaveRow {
 		c.Flag("was-established", true)
+	}
+	if t.hasTimedOut {
+		c.Flag("timed-out", true)
+	}
+	if t.isUnconfirmed {
+		c.Flag("unconfirmed", true)
 	}
 	if countsAsSlowAt := t.boundAt.Add(slowBind); countsAsSlowAt > now {
 		c.When("slow", countsAsSlowAt)

@@ -86,6 +86,8 @@ type terminator struct {
 	queuedOffline bool       // that create found the channel without a connection (S34)
 	isRemovedLate bool       // a remove has succeeded after its timeout, and need not be repeated (S37)
 	wasLost       bool       // the next create repeats one that was lost with its connection (S15)
+	hasTimedOut   bool       // a create has been repeated because it got no answer (S34)
+	isUnconfirmed bool       // the SDK has not been told yet that the terminator exists (S57)
 }
 
 // reestablishPass is a call of HandleReconnect that is sleeping until at, and will then create the terminators of

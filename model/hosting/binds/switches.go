@@ -29,6 +29,7 @@ const (
 	fixAcceptLateRemoval    model.Suspect = 37
 	fixCloseSilentBind      model.Suspect = 51
 	fixRemoveRefusedRow     model.Suspect = 53
+	fixConfirmValidatedBind model.Suspect = 57
 )
 
 func (r *registry) has(s model.Switch) bool { return core.On(r.env, s) }

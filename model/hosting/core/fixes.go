@@ -55,6 +55,12 @@ type Recreator interface {
 // CreateTimeout is how long a router waits for the answer to a create, with the fix for S34.
 const CreateTimeout = 15 * sim.Second
 
+// RemoveDelay belongs to the fix for S34. It returns how long a remove has to wait for a create that was repeated at
+// the given time. The remove may go to another controller and arrive first, and the create would then bring the row back.
+func RemoveDelay(env Env, repeatedAt sim.Time) sim.Duration {
+	return repeatedAt.Add(env.Params().RequestTimeout).Sub(env.Now())
+}
+
 // TermsOf returns the ids in a remove request or in its reply.
 func TermsOf(m *model.Msg) []model.TermID {
 	if list, ok := m.Body.(*model.TermList); ok {

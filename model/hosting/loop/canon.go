@@ -116,6 +116,9 @@ func (r *registry) canonTerm(c *sim.Canon, t *term) {
 	if t.mayAdopt {
 		c.Flag("may-adopt", true)
 	}
+	if t.hasTimedOut {
+		c.Flag("timed-out", true)
+	}
 	if t.awaitsRetry {
 		c.When("retry", t.retryAt)
 	}

@@ -44,10 +44,27 @@ func (r *registry) Recreate(id model.TermID) {
 // the create waits for the periodic scan (S09, S19, S33, S34).
 func (r *registry) retryIn(t *term, pause sim.Duration) {
 	t.retryAt, t.awaitsRetry = r.env.Now().Add(pause), true
-	if t.retryAt < r.timerAt[retryClock] {
-		r.timerAt[retryClock] = t.retryAt
+	r.wakeIn(pause)
+}
+
+// wakeIn lets the run loop wake after a pause or earlier.
+func (r *registry) wakeIn(pause sim.Duration) {
+	if at := r.env.Now().Add(pause); at < r.timerAt[retryClock] {
+		r.timerAt[retryClock] = at
 		r.env.Arm(r.timer(retryClock), pause)
 	}
+}
+
+// postponesRemove reports whether the remove of t has to wait for a repeated create, and then arms the timer (S34).
+func (r *registry) postponesRemove(t *term) bool {
+	if !t.hasTimedOut {
+		return false
+	}
+	delay := core.RemoveDelay(r.env, t.lastAttempt)
+	if delay > 0 {
+		r.wakeIn(delay)
+	}
+	return delay > 0
 }
 
 // startCreateTimeout cures S34: a create that has just been sent is repeated if no reply comes in time.
@@ -72,6 +89,7 @@ func (r *registry) queueDueRetries() {
 		}
 		// An unanswered request is repeated only with the fix that makes creates time out.
 		if !t.requestInFlight || r.applies(fixCreateTimesOut) {
+			t.hasTimedOut = t.hasTimedOut || t.requestInFlight && r.HasCorrectedFixes()
 			r.env.Limiter().Failed(t.takeSlot()) // Give up the previous attempt, and free its slot if it still has one.
 			r.queueEstablish(t)
 		}

@@ -24,6 +24,10 @@ func (r *registry) evaluateDelete() {
 	batch := r.sendOrder[:0] // r.sendOrder is only a scratch buffer here.
 	for i, t := range waiting {
 		t.inDeleteSet = false
+		if r.postponesRemove(t) {
+			r.putBackInDeleteSet(t)
+			continue
+		}
 		if needsRequest := r.prepareDelete(t); !needsRequest {
 			continue
 		}

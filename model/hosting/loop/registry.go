@@ -72,6 +72,7 @@ type term struct {
 	failedRemoves   uint // removes in a row that failed
 
 	// Only fixes of suspects set these.
+	hasTimedOut   bool // a create has been repeated because it got no answer (S34)
 	awaitsRetry   bool // its create is repeated at retryAt, unless it is established by then
 	retryAt       sim.Time
 	firstValidReq uint64 // replies to earlier requests predate it, or an operator's delete

@@ -70,13 +70,29 @@ func TestDocumentedScenarioBelongsToItsBug(t *testing.T) {
 		"S42": "linearizable=S42", "S43": "no-orphan=S43", "S44": "no-missing=S44", "S45": "linearizable=S45",
 		"S46": "reachable=S46", "S47": "no-missing=S47", "S48": "no-stuck=S48", "S49": "reachable=S49",
 		"S50": "no-stuck=S50", "S51": "no-missing=S51", "S52": "reachable=S52", "S53": "no-orphan=S53",
-		"S54": "reachable=S54", "S55": "no-missing=S55",
+		"S54": "reachable=S54", "S55": "no-missing=S55", "S57": "linearizable=S57",
 	}
 	for _, name := range longtest.Every(5, slices.Sorted(maps.Keys(wanted))) {
 		want := wanted[name]
 		if got := attribute(t, "ziti-2.1.0", readSuspect(t, name)); !slices.Contains(strings.Fields(got), want) {
 			t.Errorf("%s: got %q, want %s among them", name, got, want)
 		}
+	}
+}
+
+// With other seeds, the router loses the create and not only its answer. That is an outage, and belongs to another bug.
+func TestLostAnswerToAProgramsCreateBelongsToS57(t *testing.T) {
+	text, count := readSuspect(t, "S57"), 0
+	for seed := 1; seed <= 10; seed++ {
+		switch got := attribute(t, "ziti-2.1.0", strings.Replace(text, "seed 4", fmt.Sprint("seed ", seed), 1)); {
+		case got == "linearizable=S57":
+			count++
+		case strings.Contains(got, "linearizable") || strings.Contains(got, "S57"):
+			t.Errorf("seed %d: got %q", seed, got)
+		}
+	}
+	if count < 2 {
+		t.Errorf("S57 explains %d seeds, want several", count)
 	}
 }
 

@@ -42,6 +42,7 @@ var suspects = []suspect{
 	{32, missing + " " + staleAnswer, "a follower confirms a program's terminator that is gone"},
 	{3, missing, "a router never recreates a terminator that an operator has deleted"},
 	{55, missing + " stays-converged linearizable no-spin", "one program's lost permission ends the binds of others"},
+	{57, "no-spin", "a validation establishes a program's terminator, and the router does not tell the program"},
 	{56, delayed, "a router repeats a forwarded create at once, although the leader still has it"},
 	{11, storm + " " + leftOver, "a refused delete is sent again at once"},
 	{53, leftOver, "a router forgets a program's terminator that is no longer confirmed, and leaves its row"},
@@ -89,13 +90,17 @@ func fixesFor(property string) (fixes model.Switches) {
 
 // withPreempted adds, to the fixes that have acted in a run, the narrower ones that they have kept from acting. With
 // the fix of S54, a stale controller does not send the refusals after which those of S19 and S33 would retry. With that
-// of S03, a router may have its terminator again before a failed write is confirmed (S12).
+// of S03, a router may have its terminator again before a failed write is confirmed (S12). With that of S04, a
+// validation establishes no terminator, so there is no program to tell (S57).
 func withPreempted(acted model.Switches) model.Switches {
 	if acted.Has(model.Suspect(54)) {
 		acted = acted.With(model.Suspect(19), model.Suspect(33))
 	}
 	if acted.Has(model.Suspect(3)) {
 		acted = acted.With(model.Suspect(12))
+	}
+	if acted.Has(model.Suspect(4)) {
+		acted = acted.With(model.Suspect(57))
 	}
 	return acted
 }

@@ -572,10 +572,10 @@ bugs:
     shows: reachable
     steps: >-
       Give an ER/T a new service, and kill its only controller a second later. Start the controller again after a minute.
-    fix: Repeat a create that has had no answer for fifteen seconds.
+    fix: Repeat a create that has had no answer for fifteen seconds, and send no remove in the five seconds after that.
     drawback: >-
-      A controller that is merely slow gets each create again every fifteen seconds. The repeat is safe because it carries
-      the same terminator id.
+      A controller that is merely slow gets each create again every fifteen seconds, with the same terminator id. A copy
+      that is more than five seconds slower than a remove brings the terminator back, until a validation finds it.
     upstream:
       - *timeout
       - *silence
@@ -911,6 +911,28 @@ bugs:
     shows: reachable
     fix: While the leader stays the same, let a follower wait up to a minute for the answer to a router's write.
     drawback: A write that the leader has lost is repeated that much later, unless creates have a timeout of their own (S34).
+
+  - name: S57
+    title: A validation establishes a program's terminator, and the program is not told
+    symptom: >-
+      A program logs `listener was not established in time, closing` a minute after its bind, although the terminator exists
+      and clients reach it. It binds again, and its service has no terminator meanwhile.
+    preconditions:
+      - A controller creates a program's terminator, and the answer is lost, as when the router's connection closes.
+      - A controller then validates that terminator, as it does for each new one.
+    source:
+      - at: ziti/router/xgress_edge/dialer.go:48-50
+        what: "`InspectTerminator` marks the terminator as established, so the router never repeats the create."
+      - at: ziti/router/xgress_edge/hosted.go:941-945
+        what: For a new terminator, only the answer to a create makes the router tell the program.
+      - at: sdk-golang/ziti/edge/network/listener.go:316-335
+        what: The program closes a listener that has not been confirmed within a minute.
+    scenario: scenarios/suspects/S57-unconfirmed-bind.txt
+    shows: linearizable
+    fix: Call `NotifyEstablished` when a validation establishes a terminator whose program has not been told yet.
+    drawback: >-
+      A controller that lags may validate a terminator that is gone (S04), and the program then believes that it hosts.
+      The fixes of S04 and S34 together avoid that, and remove this bug too.
 
   # These were found by running OpenZiti's own code in virtual time. Their scenarios have the steps and the fixes.
 
