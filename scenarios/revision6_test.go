@@ -288,3 +288,13 @@ func TestRemoveDoesNotOvertakeARepeatedCreate(t *testing.T) {
 		}
 	}
 }
+
+// The leader could apply each write in time, once it has worked off those that have piled up.
+func TestRepeatedRequestsKeepNoSlowLeaderBehind(t *testing.T) {
+	const text = "cluster controllers=%d routers=1\nsdk web via rtr1 client=sdk-golang\nseed 1\n1s elect ctl1\n%s" +
+		"5s lag ctl1 by=3s for=20m\n5s delete web on rtr1\n7s lag ctl1 by=30s for=3m\n17s break sdk1<->rtr1\nsettle 45m"
+	for _, text := range []string{fmt.Sprintf(text, 1, ""), fmt.Sprintf(text, 2, "2s disconnect rtr1->ctl1\n")} {
+		check.Equal(t, text, runTextWith(t, "ziti-fixed", text).Violated(), nil)
+		check.Equal(t, text, runTextWith(t, "ziti-2.1.0", text).Breaks("reachable"), true)
+	}
+}

@@ -40,8 +40,10 @@ const (
 	fixKeepLiveConnection   model.Suspect = 24
 	fixOnlyLeaderConfirms   model.Suspect = 32
 	fixRetryDeniedCreate    model.Suspect = 33
+	fixCreateTimesOut       model.Suspect = 34
 	fixLeaderCatchesUp      model.Suspect = 35
 	fixComputeIDs           model.Suspect = 36
+	fixAcceptLateRemoval    model.Suspect = 37
 	fixKeepModelChanges     model.Suspect = 39
 	fixListOfflineRouters   model.Suspect = 40
 	fixConfirmThroughLog    model.Suspect = 42

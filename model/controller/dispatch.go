@@ -147,6 +147,9 @@ func (c *controller) findOps(match func(o *writeOp) bool) []uint64 {
 // forwards it to the leader. The requester later gets the outcome, which is OK once this controller has applied
 // the entry. After LeadershipLost, WaitIndexTimeout, Other and RateLimited, the entry may still be applied.
 func (c *controller) dispatch(entry *model.Entry, replyTo requester) {
+	if c.dropsRepetition(entry) {
+		return
+	}
 	op := c.newOp(entry, replyTo)
 	leader := c.log.Leader()
 	switch {

@@ -1,6 +1,8 @@
 package controller
 
 import (
+	"slices"
+
 	"gyre/model"
 	"gyre/sim"
 )
@@ -64,6 +66,36 @@ func (c *controller) keepsWaitingForLeader(op *writeOp) bool {
 	isWithLeader := op.stage == stageReply && op.peer == c.log.Leader()
 	return isOfRouter && isWithLeader && c.now.Sub(op.submittedAt) < longestWait && !c.cfg.UpToRevision5 &&
 		c.applies(fixWaitForSlowLeader)
+}
+
+// dropsRepetition belongs to the fixes for S34 and S37. It reports whether the leader drops a router's create or remove,
+// because it has had the same in its log for longer than a request's timeout. The router gets the answer to that one,
+// or asks again. If each repetition became an entry, a slow leader would fall further and further behind.
+func (c *controller) dropsRepetition(e *model.Entry) bool {
+	fix, terms := fixAcceptLateRemoval, e.Terms
+	if e.Verb == model.CreateTerm {
+		fix, terms = fixCreateTimesOut, []model.TermID{e.Term}
+	}
+	if e.Origin != model.ByRouter || len(terms) == 0 || c.cfg.UpToRevision5 || !c.log.IsLeader() || !c.has(fix) {
+		return false
+	}
+	isNew := func(term model.TermID) bool { return !c.hasOverdueWrite(e.Verb, e.Router, term) }
+	return !slices.ContainsFunc(terms, isNew) && c.applies(fix)
+}
+
+// hasOverdueWrite reports whether a router's write of a terminator has waited in the log beyond a request's timeout.
+func (c *controller) hasOverdueWrite(verb model.Verb, router sim.NodeID, term model.TermID) bool {
+	for i := range c.ops {
+		op := &c.ops[i]
+		if op.stage != stageLog || c.now.Sub(op.submittedAt) <= c.params.RequestTimeout {
+			continue
+		}
+		if e := op.entry; e.Origin == model.ByRouter && e.Verb == verb && e.Router == router &&
+			(e.Term == term || slices.Contains(e.Terms, term)) {
+			return true
+		}
+	}
+	return false
 }
 
 // cancelDelete belongs to the fixes for S06 and S36. A router that has lost its disk may use an id that it has denied

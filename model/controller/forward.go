@@ -133,6 +133,9 @@ func (c *controller) serveForward() {
 	if c.cfg.WithdrawnBugs && c.now.Add(c.params.ForwardTimeout/2) > f.expires && c.applies(fixShedForwards) {
 		return
 	}
+	if c.dropsRepetition(f.body) {
+		return
+	}
 	q.busyWorkers++
 	a := requester{purpose: forForward, conn: f.conn, msg: model.Msg{Req: f.req, Peer: f.from}}
 	c.propose(c.newOp(f.body, a))

@@ -572,7 +572,9 @@ bugs:
     shows: reachable
     steps: >-
       Give an ER/T a new service, and kill its only controller a second later. Start the controller again after a minute.
-    fix: Repeat a create that has had no answer for fifteen seconds, and send no remove in the five seconds after that.
+    fix: >-
+      Repeat a create that has had no answer for fifteen seconds, and send no remove in the five seconds after that. Let
+      the leader drop such a copy while the first is still in its log.
     drawback: >-
       A controller that is merely slow gets each create again every fifteen seconds, with the same terminator id. A copy
       that is more than five seconds slower than a remove brings the terminator back, until a validation finds it.
@@ -644,6 +646,9 @@ bugs:
         what: It then requeues the removal, with the same timeout.
     scenario: scenarios/suspects/S37-late-answer.txt
     shows: no-stuck
+    fix: >-
+      Let the answer to a removal count even if it comes after the timeout. Let the leader drop a repeated removal while
+      the first is still in its log, since the copies would keep a slow leader behind.
     upstream:
       - ziti#4156 proposes an asynchronous removal, for SDK terminators.
 
