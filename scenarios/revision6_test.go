@@ -298,3 +298,14 @@ func TestRepeatedRequestsKeepNoSlowLeaderBehind(t *testing.T) {
 		check.Equal(t, text, runTextWith(t, "ziti-2.1.0", text).Breaks("reachable"), true)
 	}
 }
+
+// A controller that is cut off cannot delete what the router has denied. The router then forgets that denial.
+func TestDeleteThatHasWaitedSparesASuccessorWithTheSameID(t *testing.T) {
+	const text = threeControllers + "service web on rtr1\nseed %d\nlink rtr1<->ctl2 latency=300ms\n1s elect ctl3\n" +
+		"20s disconnect rtr1->ctl3\n1m cut ctl2<->controllers for=3m\n1m1s unbind web on rtr1\n1m2s wipe rtr1\n" +
+		"1m4s700ms elect ctl2\n1m5s700ms wipe rtr1\n1m41s bind web on rtr1\nsettle 45m"
+	// With seed 1 the delete fails, and with seed 3 the controller has no leader before it tries.
+	for seed := 1; seed <= 3; seed++ {
+		check.Equal(t, fmt.Sprint("seed ", seed), runTextWith(t, "ziti-fixed", fmt.Sprintf(text, seed)).Violated(), nil)
+	}
+}

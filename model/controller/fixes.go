@@ -107,6 +107,23 @@ func (c *controller) cancelDelete(term model.TermID) {
 	}
 }
 
+// revalidateDeletes belongs to the fix for S36. It is called when the queued deletes have to wait, because one has failed
+// or there is no leader. By the next attempt, a process that knows nothing of the denial may use the same id. So the
+// router is asked again instead.
+func (c *controller) revalidateDeletes() {
+	queue := &c.validator.deletes
+	if len(queue.position) == 0 || !c.helpsRecoverIDs() {
+		return
+	}
+	for _, term := range queue.peek(int64(len(queue.position))) {
+		if r := c.db.find(term); r != nil && r.hasReusableID() {
+			queue.drop(term)
+			c.postValidatorEvent(validatorEvent{kind: eventCreated, router: r.router,
+				check: unvalidated{term: term, source: c.self, createdAt: c.now}})
+		}
+	}
+}
+
 // reportLateRemoves belongs to the fix for S36. A remove may have come from an earlier process of the router, and the
 // present one may host the same id by now. So the router is told of each, and creates again what it still wants.
 func (c *controller) reportLateRemoves(e *model.Entry) {

@@ -124,6 +124,7 @@ func (c *controller) runValidator() {
 	clear(loop.events)
 	loop.events = loop.events[:0]
 	if c.profile.pausesLeaderless && c.leaderless() {
+		c.revalidateDeletes()
 		return
 	}
 	// Leadership decides which terminators this controller validates, so a change makes all routers due.

@@ -150,6 +150,7 @@ func (c *controller) finishDeleteBatch(from requester, code model.Code) {
 	default:
 		// The ids stay queued, and the loop may try again in its next iteration.
 		c.validator.deleting = false
+		c.revalidateDeletes()
 	}
 }
 

@@ -625,7 +625,8 @@ bugs:
       about a terminator says what it is for, and which version of the data model calls for it. The router denies no id
       before it has that version, and after a start takes over the id that it is asked about. Its first creates fail if the
       terminator has a row with another id, which it then takes over too, or if no policy calls for it. A controller drops
-      a queued delete if the router confirms that terminator after all, and tells the router of each delete.
+      a queued delete if the router confirms that terminator after all, asks again if the delete has to wait, and tells the
+      router of each delete.
     drawback: >-
       A router has to save the ids that it has denied, and forgets at a restart which requests it has sent. If a paused or
       lagging controller carries one out late, clients can still see the terminator replaced, or miss it until the router
