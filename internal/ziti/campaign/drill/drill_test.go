@@ -263,6 +263,35 @@ func TestLimitsFollowFromTheWorkThatIsOwed(t *testing.T) {
 	}
 }
 
+// In these drills, a router that keeps an id through edits asks to create it just after the service was retired.
+func TestCreateOfARetiredServiceMayBeRepeatedWhenThatReturns(t *testing.T) {
+	for _, seed := range []sim.Seed{5549800717911780276, 7956066528428443635} {
+		if name := check(t, FromSeed(seed), model.Fixed().Name); name != "" {
+			t.Errorf("drill %d: %s", seed, name)
+		}
+	}
+}
+
+func TestRefusalExplainsARepeatedCreateOnlyIfTheServiceWasRetired(t *testing.T) {
+	const router, service = 2, 1
+	id := model.StableID(router, service, 0)
+	for verb, wantRepeat := range map[model.Verb]bool{model.Unbind: false, model.Bind: true} {
+		w := &watch{}
+		w.Restart()
+		for i, m := range []model.Msg{
+			{Kind: model.NoteApplied, Index: 1, Body: &model.Entry{Verb: verb, Service: service, Router: router}},
+			{Kind: model.CreateRequest, Term: id, Service: service, Req: 1},
+			{Kind: model.CreateReply, Term: id, Code: model.Failed, Req: 1},
+			{Kind: model.CreateRequest, Term: id, Service: service, Req: 2},
+		} {
+			w.Effect(sim.Stamp{At: sim.Time(i + 1), Node: router}, &sim.Effect[model.Msg]{Kind: sim.Send, Msg: m})
+		}
+		if got := w.lastRepeat(0) != 0; got != wantRepeat {
+			t.Errorf("after %v: the repetition counts: %v, want %v", verb, got, wantRepeat)
+		}
+	}
+}
+
 func TestAScanExplainsOneRepeatedRemoveAndNoRepeatedCreate(t *testing.T) {
 	// Each letter is a step, a second after the one before it: close, Scan, another timer, remove or Create.
 	for steps, wantRepeat := range map[string]bool{

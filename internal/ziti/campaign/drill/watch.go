@@ -30,6 +30,9 @@ type watch struct {
 	lastEdit uint64 // the index of the newest
 	created  map[terminator]bool
 
+	unbound  map[binding]bool // the log's last word on it is an unbind
+	lastBind uint64           // the index of the newest bind or unbind
+
 	scans scans
 
 	connected map[channel]bool
@@ -41,10 +44,11 @@ type work struct {
 	at        sim.Time
 	kind      model.Kind
 	node      sim.NodeID
-	terms     []model.TermID // of a create or remove request
-	scannedAt sim.Time       // when the node's periodic scan last ran, or 0
-	request   uint64         // its ID
-	mayRepeat bool           // see noteBusy
+	terms     []model.TermID  // of a create or remove request
+	scannedAt sim.Time        // when the node's periodic scan last ran, or 0
+	request   uint64          // its ID
+	service   model.ServiceID // of a create request
+	mayRepeat bool            // see noteBusy and noteRefusal
 }
 
 type sentRemove struct {
@@ -72,6 +76,12 @@ type terminator struct {
 	n       uint16
 }
 
+// A binding is a service that a router hosts itself.
+type binding struct {
+	service model.ServiceID
+	router  sim.NodeID
+}
+
 type channel struct{ router, ctrl sim.NodeID }
 
 type call struct {
@@ -85,7 +95,7 @@ func (w *watch) Restart() {
 	*w = watch{
 		firstEntry: map[model.TermID]loggedEntry{}, scans: newScans(),
 		connected: map[channel]bool{}, forgotten: map[channel]bool{}, edits: map[edit]int{},
-		created: map[terminator]bool{}, createSent: map[model.TermID]sim.Time{},
+		created: map[terminator]bool{}, createSent: map[model.TermID]sim.Time{}, unbound: map[binding]bool{},
 	}
 }
 
@@ -145,12 +155,28 @@ func (w *watch) lastWaitingRemove(a model.Algorithm) sim.Time {
 // noteBusy allows one repetition of a request that a controller has answered with busy after a lag. The timeouts of a
 // lag narrow its rate limiter, which widens again only with further writes.
 func (w *watch) noteBusy(router sim.NodeID, request uint64) {
+	if x := w.findRequest(router, request); x != nil {
+		x.mayRepeat = true
+	}
+}
+
+// noteRefusal allows one repetition of a create that is refused because the operator has retired its service. With the
+// fix for S31, a router keeps the id if the service comes back at once.
+func (w *watch) noteRefusal(reply *model.Msg) {
+	router := reply.Term.Router()
+	if x := w.findRequest(router, reply.Req); x != nil && w.unbound[binding{x.service, router}] {
+		x.mayRepeat = true
+	}
+}
+
+// findRequest returns a create or remove request of a router, or nil.
+func (w *watch) findRequest(router sim.NodeID, request uint64) *work {
 	for i, x := range slices.Backward(w.work) {
 		if x.node == router && x.request == request && x.terms != nil {
-			w.work[i].mayRepeat = true
-			return
+			return &w.work[i]
 		}
 	}
+	return nil
 }
 
 func (w *watch) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
@@ -175,7 +201,7 @@ func (w *watch) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 			done.terms = slices.Clone(batch.Terms)
 		}
 		if m.Kind == model.CreateRequest {
-			w.createSent[m.Term] = s.At
+			w.createSent[m.Term], done.service = s.At, m.Service
 		} else {
 			w.unanswered = append(w.unanswered, sentRemove{s.At, s.Node, e.Conn, m.Req})
 		}
@@ -183,6 +209,9 @@ func (w *watch) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	case model.CreateReply:
 		if m.Code != model.OK && len(w.firstEntry) == 0 {
 			w.refusedAtStart++
+		}
+		if m.Code == model.Failed {
+			w.noteRefusal(m)
 		}
 		return
 	case model.SDKBind:
@@ -197,6 +226,9 @@ func (w *watch) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 			if isEdit && m.Index > w.lastEdit {
 				w.lastEdit = m.Index
 				w.edits[edit{entry.Service, entry.Router}]++
+			}
+			if (entry.Verb == model.Bind || entry.Verb == model.Unbind) && m.Index > w.lastBind {
+				w.lastBind, w.unbound[binding{entry.Service, entry.Router}] = m.Index, entry.Verb == model.Unbind
 			}
 		}
 		return
