@@ -160,6 +160,8 @@ func TestFixesDoNotHarmEachOther(t *testing.T) {
 			"27s restart rtr1 down=5s\n27s host web on rtr1\n27s cut ctl1 | ctl2\n37s restart rtr1 down=1s\n42s ",
 		"it waits while the router loses its disk": "cluster controllers=1 routers=1\n" + web +
 			"30s crash rtr1 for=40s\n31s retire web on rtr1\n69s read-only on for=5s\n71s wipe rtr1\n74s host web on rtr1\n",
+		"a delete fails, and the router is not there to be asked again": "cluster controllers=1 routers=1\n" + web +
+			"10s retire web on rtr1\n10s200ms read-only on\n10s200ms wipe rtr1\n11s200ms disconnect rtr1->ctl1\n",
 		"a follower confirms a create that only the leader has applied": threeControllers + "service web on rtr1\nseed 5\n" +
 			"set latency=250ms\n0s cut ctl1->rtr1\n11s toggle web on rtr1 every=500ms until=20s\n" +
 			"21s600ms toggle web on rtr1 every=10s until=1m1s600ms\n21s600ms lag ctl2 by=30s\n",

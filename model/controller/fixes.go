@@ -68,9 +68,9 @@ func (c *controller) keepsWaitingForLeader(op *writeOp) bool {
 		c.applies(fixWaitForSlowLeader)
 }
 
-// dropsRepetition belongs to the fixes for S34 and S37. It reports whether the leader drops a router's create or remove,
-// because it has had the same in its log for longer than a request's timeout. The router gets the answer to that one,
-// or asks again. If each repetition became an entry, a slow leader would fall further and further behind.
+// dropsRepetition belongs to the fixes for S34 and S37. It reports whether the leader drops a router's create or
+// remove, because it has had the same in its log for longer than a request's timeout. The router gets the answer to
+// that one, or asks again. If each repetition became an entry, a slow leader would fall further and further behind.
 func (c *controller) dropsRepetition(e *model.Entry) bool {
 	fix, terms := fixAcceptLateRemoval, e.Terms
 	if e.Verb == model.CreateTerm {
@@ -107,21 +107,42 @@ func (c *controller) cancelDelete(term model.TermID) {
 	}
 }
 
-// revalidateDeletes belongs to the fix for S36. It is called when the queued deletes have to wait, because one has failed
-// or there is no leader. By the next attempt, a process that knows nothing of the denial may use the same id. So the
-// router is asked again instead.
+// revalidateDeletes belongs to the fix for S36. It is called when the queued deletes have to wait, because one has
+// failed or there is no leader. By the next attempt, a process that knows nothing of the denial may use the same id. So
+// the router is asked again first.
 func (c *controller) revalidateDeletes() {
-	queue := &c.validator.deletes
-	if len(queue.position) == 0 || !c.helpsRecoverIDs() {
+	loop := &c.validator
+	if len(loop.deletes.position) == 0 || !c.helpsRecoverIDs() {
 		return
 	}
-	for _, term := range queue.peek(int64(len(queue.position))) {
-		if r := c.db.find(term); r != nil && r.hasReusableID() {
-			queue.drop(term)
-			c.postValidatorEvent(validatorEvent{kind: eventCreated, router: r.router,
-				check: unvalidated{term: term, source: c.self, createdAt: c.now}})
+	for _, term := range loop.deletes.peek(int64(len(loop.deletes.position))) {
+		if r := c.db.find(term); r != nil && r.hasReusableID() && !c.awaitsRevalidation(term) {
+			router := c.routerIndex(r.router)
+			c.addUnvalidated(&loop.pendingByRouter[router], unvalidated{term: term, source: c.self, createdAt: c.now})
+			loop.due.markDue(router)
 		}
 	}
+}
+
+// awaitsRevalidation reports whether the router of a terminator with a reusable id is still to be asked about it. That
+// ends with its answer, or with its connection.
+func (c *controller) awaitsRevalidation(term model.TermID) bool {
+	r := c.db.find(term)
+	if r == nil || !r.hasReusableID() {
+		return false
+	}
+	_, isPending := c.validator.pendingByRouter[c.routerIndex(r.router)].position[term]
+	return isPending
+}
+
+// nextDeleteBatch returns the first of the queued deletes. The fix for S36 passes over those that await an answer.
+func (c *controller) nextDeleteBatch() []model.TermID {
+	queue := &c.validator.deletes
+	if len(queue.position) == 0 || !c.helpsRecoverIDs() {
+		return queue.peek(c.params.DeleteBatch)
+	}
+	terms := slices.DeleteFunc(queue.peek(int64(len(queue.position))), c.awaitsRevalidation)
+	return terms[:min(int64(len(terms)), c.params.DeleteBatch)]
 }
 
 // reportLateRemoves belongs to the fix for S36. A remove may have come from an earlier process of the router, and the

@@ -119,7 +119,7 @@ func (c *controller) processQueuedDeletes() {
 		}
 	}
 	loop.deletes.maybeGone = loop.deletes.maybeGone[:0]
-	terms := loop.deletes.peek(c.params.DeleteBatch)
+	terms := c.nextDeleteBatch()
 	loop.deleting = len(terms) > 0
 	if loop.deleting {
 		loop.deletingSince = c.now
