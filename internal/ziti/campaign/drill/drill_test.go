@@ -264,8 +264,8 @@ func TestLimitsFollowFromTheWorkThatIsOwed(t *testing.T) {
 }
 
 // In these drills, a router that keeps an id through edits asks to create it just after the service was retired.
-func TestCreateOfARetiredServiceMayBeRepeatedWhenThatReturns(t *testing.T) {
-	for _, seed := range []sim.Seed{5549800717911780276, 7956066528428443635} {
+func TestRefusedCreateOfARetiredServiceMayBeRepeated(t *testing.T) {
+	for _, seed := range []sim.Seed{5549800717911780276, 7956066528428443635, 7277676917501122412} {
 		if name := check(t, FromSeed(seed), model.Fixed().Name); name != "" {
 			t.Errorf("drill %d: %s", seed, name)
 		}

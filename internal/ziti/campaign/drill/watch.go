@@ -161,7 +161,8 @@ func (w *watch) noteBusy(router sim.NodeID, request uint64) {
 }
 
 // noteRefusal allows one repetition of a create that is refused because the operator has retired its service. With the
-// fix for S31, a router keeps the id if the service comes back at once.
+// fix for S31, a router keeps the terminator for a moment, and its id if the service comes back. With that for S54, the
+// refusal may say that the controller is busy.
 func (w *watch) noteRefusal(reply *model.Msg) {
 	router := reply.Term.Router()
 	if x := w.findRequest(router, reply.Req); x != nil && w.unbound[binding{x.service, router}] {
@@ -210,7 +211,7 @@ func (w *watch) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 		if m.Code != model.OK && len(w.firstEntry) == 0 {
 			w.refusedAtStart++
 		}
-		if m.Code == model.Failed {
+		if m.Code != model.OK {
 			w.noteRefusal(m)
 		}
 		return
