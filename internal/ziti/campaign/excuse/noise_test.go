@@ -206,3 +206,20 @@ func TestStepThatOnlyItsRepetitionNeedsIsLeftOut(t *testing.T) {
 	r := gravest(excuse.Test(o, options, excusingAll))
 	check.Equal(t, r.Text, r.Outcome, excuse.Refuted)
 }
+
+// Beside the half-open connections, the harm needs ctl1 to leave. It no longer does once those are left out.
+func TestStepThatOnlyOtherNoiseNeedsIsLeftOut(t *testing.T) {
+	p := plantest.Parse(t, twoRouters+"seed 0\n4m half-open routers->ctl1\n4m leave ctl1\n5m delete web on rtr1\n"+
+		"9m restart rtr1\nsettle 45m")
+	p.Steps[0].Line, p.Steps[1].Line = noiseLine, noiseLine
+	for d := p.Steps[0]; d.At < sim.Time(14*sim.Minute); {
+		d.At = d.At.Add(7 * sim.Second)
+		p.Steps = append(p.Steps, d)
+	}
+	p.Sort()
+	options := play.Options{Algorithm: plantest.Algorithm(t, "ziti-2.1.0"), NoDigest: true, Lean: true, Hush: true}
+	o, err := excusingAll(p, options)
+	check.Must(t, err)
+	r := gravest(excuse.Test(o, options, excusingAll))
+	check.Equal(t, r.Text, r.Outcome, excuse.Refuted)
+}

@@ -24,12 +24,6 @@ func union(groups []group) group { return slices.Sorted(slices.Values(slices.Con
 
 func inOrder(a, b group) int { return cmp.Compare(a[0], b[0]) }
 
-// sharesTarget reports whether a step has the nodes, links and service of an earlier one, or names none.
-func sharesTarget(earlier, d *plan.Directive) bool {
-	return (d.Service == "" || d.Service == earlier.Service) && (d.Pairs == nil || earlier.Pairs != nil) &&
-		(d.Nodes == nil || slices.Equal(d.Nodes, earlier.Nodes))
-}
-
 // try reports whether the harm stays without some more steps, and then keeps them out.
 func (s *search) try(groups ...group) bool {
 	left := slices.Concat(s.left, groups)
@@ -102,21 +96,12 @@ func (s *search) run(groups []group) *play.Outcome {
 	rest := groups[first:] // They have the cause of the harm, so it is no use to try them all at once.
 	s.halve(rest[:len(rest)/2])
 	s.halve(rest[len(rest)/2:])
-	// A group may be needed only because it undoes an earlier step, as allow undoes deny, or because its later
-	// repetition would end the harm if it were the first. So it is tried again if such a step has been left out.
+	// A group may have been needed only beside steps that have been left out since, as allow is beside deny. So each is
+	// tried again, which takes no run if there are none.
 	needed := slices.SortedFunc(slices.Values(s.needed), inOrder)
 	s.needed = nil
-	for i, g := range needed {
-		d := &s.plan.Steps[g[0]]
-		isRelated := func(left group) bool {
-			other := &s.plan.Steps[left[0]]
-			return sharesTarget(other, d) && (left[0] < g[0] || other.Verb == d.Verb)
-		}
-		if slices.ContainsFunc(s.left, isRelated) {
-			s.halve(needed[i : i+1])
-		} else {
-			s.needed = append(s.needed, g)
-		}
+	for i := range needed {
+		s.halve(needed[i : i+1])
 	}
 	for _, g := range s.needed {
 		s.bisect(g)
