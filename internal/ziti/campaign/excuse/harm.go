@@ -80,14 +80,19 @@ func (h outage) coincides(other outage) bool {
 	return h.sharedWith(other) >= max(h.length(), other.length())/2
 }
 
-func (h outage) isIn(o *play.Outcome) bool { return slices.ContainsFunc(h.in(o), h.coincides) }
+// covers keeps the outage of one controller's clients from being taken for that of all.
+func (h outage) covers(other outage) bool { return h.IsTotal || !other.IsTotal }
 
-// spares asks for a minute less. It does not take the outage of one controller's clients for that of all.
+func (h outage) isIn(o *play.Outcome) bool {
+	return slices.ContainsFunc(h.in(o), func(other outage) bool { return other.covers(h) && h.coincides(other) })
+}
+
+// spares asks for a minute less.
 func (h outage) spares(o *play.Outcome) bool {
 	var shared sim.Duration
 	var until sim.Time
 	for _, other := range h.in(o) {
-		if (other.IsTotal || !h.IsTotal) && other.To > until {
+		if other.covers(h) && other.To > until {
 			other.From = max(other.From, until)
 			shared, until = shared+h.sharedWith(other), other.To
 		}

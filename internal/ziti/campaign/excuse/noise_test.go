@@ -207,19 +207,32 @@ func TestStepThatOnlyItsRepetitionNeedsIsLeftOut(t *testing.T) {
 	check.Equal(t, r.Text, r.Outcome, excuse.Refuted)
 }
 
-// Beside the half-open connections, the harm needs ctl1 to leave. It no longer does once those are left out.
-func TestStepThatOnlyOtherNoiseNeedsIsLeftOut(t *testing.T) {
-	p := plantest.Parse(t, twoRouters+"seed 0\n4m half-open routers->ctl1\n4m leave ctl1\n5m delete web on rtr1\n"+
-		"9m restart rtr1\nsettle 45m")
-	p.Steps[0].Line, p.Steps[1].Line = noiseLine, noiseLine
-	for d := p.Steps[0]; d.At < sim.Time(14*sim.Minute); {
-		d.At = d.At.Add(7 * sim.Second)
-		p.Steps = append(p.Steps, d)
+// refuteRepeatedNoise repeats the first steps of a scenario, each with its period, and checks that they excuse nothing.
+func refuteRepeatedNoise(t *testing.T, steps string, registry router.Maker, periods ...sim.Duration) {
+	t.Helper()
+	p := plantest.Parse(t, twoRouters+"seed 0\n"+steps+"9m restart rtr1\nsettle 45m")
+	for i, period := range periods {
+		p.Steps[i].Line = noiseLine
+		d := p.Steps[i]
+		for d.At = d.At.Add(period); d.At < sim.Time(14*sim.Minute); d.At = d.At.Add(period) {
+			p.Steps = append(p.Steps, d)
+		}
 	}
 	p.Sort()
-	options := play.Options{Algorithm: plantest.Algorithm(t, "ziti-2.1.0"), NoDigest: true, Lean: true, Hush: true}
+	options := play.Options{Algorithm: plantest.Algorithm(t, "ziti-2.1.0"), Registry: registry, Hush: true}
 	o, err := excusingAll(p, options)
 	check.Must(t, err)
 	r := gravest(excuse.Test(o, options, excusingAll))
 	check.Equal(t, r.Text, r.Outcome, excuse.Refuted)
+}
+
+// Beside the half-open connections, the harm needs ctl1 to leave. It no longer does once those are left out.
+func TestStepThatOnlyOtherNoiseNeedsIsLeftOut(t *testing.T) {
+	refuteRepeatedNoise(t, "4m half-open routers->ctl1\n4m leave ctl1\n5m delete web on rtr1\n", nil, 7*sim.Second, sim.Hour)
+}
+
+// Without the edit and the later connects, the leader's clients have an outage at the same time as all had before.
+func TestOutageAtOneControllerDoesNotStandInForOneAtAll(t *testing.T) {
+	refuteRepeatedNoise(t, "4m disconnect routers->leader\n4m connect routers->leader\n5m touch web\n", newLateRegistry,
+		45*sim.Second, 7*sim.Second)
 }

@@ -20,7 +20,10 @@ type search struct {
 	found  *play.Outcome
 }
 
-func union(groups []group) group { return slices.Sorted(slices.Values(slices.Concat(groups...))) }
+// union has each step once. A part of a group may be left out before the whole is.
+func union(groups []group) group {
+	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(groups...))))
+}
 
 func inOrder(a, b group) int { return cmp.Compare(a[0], b[0]) }
 
