@@ -80,6 +80,8 @@ func TestDelveStopsAHostAtAMoment(t *testing.T) {
 
 	s.edit("main.go", "deposit(10, 20)", "deposit(10, 21)")
 	s.debugBank(debugBank+"--host alice --at 1s", "quit; n", command.ExitBadUsage, "differs from its source main.go")
+	s.debugBank("gyre build -o bank main.go && "+debugBank+"--host alice --at 1s", "quit; n", command.ExitOK,
+		"stays optimized", "built from files", "has not changed the run")
 }
 
 func TestDelveCannotStopAHostThatIsNotRunning(t *testing.T) {
