@@ -63,7 +63,7 @@ func (r *registry) postponesRemove(t *terminator) bool {
 	if !t.hasTimedOut {
 		return false
 	}
-	delay := core.RemoveDelay(r.env, t.lastAttempt)
+	delay := r.RemoveDelay(t.lastAttempt)
 	if delay > 0 {
 		r.pollBy(r.env.Now().Add(delay))
 	}

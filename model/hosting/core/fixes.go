@@ -57,8 +57,8 @@ const CreateTimeout = 15 * sim.Second
 
 // RemoveDelay belongs to the fix for S34. It returns how long a remove has to wait for a create that was repeated at
 // the given time. The remove may go to another controller and arrive first, and the create would then restore the row.
-func RemoveDelay(env Env, repeatedAt sim.Time) sim.Duration {
-	return repeatedAt.Add(env.Params().RequestTimeout).Sub(env.Now())
+func (l *RunLoop[T]) RemoveDelay(repeatedAt sim.Time) sim.Duration {
+	return repeatedAt.Add(l.env.Params().RequestTimeout).Sub(l.env.Now())
 }
 
 // TermsOf returns the ids in a remove request or in its reply.

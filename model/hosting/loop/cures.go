@@ -60,7 +60,7 @@ func (r *registry) postponesRemove(t *term) bool {
 	if !t.hasTimedOut {
 		return false
 	}
-	delay := core.RemoveDelay(r.env, t.lastAttempt)
+	delay := r.RemoveDelay(t.lastAttempt)
 	if delay > 0 {
 		r.wakeIn(delay)
 	}
