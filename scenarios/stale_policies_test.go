@@ -42,3 +42,24 @@ func TestStalePoliciesSpreadAndHealAsInOpenZiti(t *testing.T) {
 		}
 	}
 }
+
+// The router has the permissions of its program from ctl2, which applies each change minutes after the last was made.
+func TestEachLatePermissionExplainsADelete(t *testing.T) {
+	o := runQuickly(t, plantest.Parse(t, `cluster controllers=3 routers=1
+sdk db via rtr1 client=sdk-golang
+link rtr1<->ctl1 latency=100ms
+link rtr1<->ctl2 latency=1ms
+link rtr1<->ctl3 latency=100ms
+1s    elect ctl1
+1m    lag ctl2 by=2m for=25m
+1m    unbind db on sdk1
+1m10s bind db on sdk1
+1m20s unbind db on sdk1
+1m30s bind db on sdk1
+1m40s unbind db on sdk1
+1m50s bind db on sdk1
+settle 1h`), "ziti-fixed")
+	if deletes := o.Report.Harm.Recreations; deletes != 3 || o.Breaks("linearizable") {
+		t.Errorf("want three explained deletes, have %d: %s", deletes, o.Why("linearizable"))
+	}
+}

@@ -90,6 +90,7 @@ type policyChange struct {
 type policyReader struct {
 	told     uint64 // the log index up to which its present process has heard of them
 	everTold uint64 // the same for any of its processes
+	access   uint64 // the same for the permissions of programs, which come in a message of their own
 	polls    bool   // it asks for lists of its services, and ignores the data model
 }
 
@@ -267,6 +268,28 @@ func (j *Judge) policiesArrived(router sim.NodeID, a *answer) {
 		}
 	}
 	reader.told, reader.everTold = upTo, max(reader.everTold, upTo)
+}
+
+// permissionsArrived handles the list of the programs that may host, which a controller has sent to a router at a log
+// index. A change of a permission is a cause when it is applied. If it arrives only after the next, it is one again: a
+// controller that lags makes the router follow each change in turn.
+func (j *Judge) permissionsArrived(router sim.NodeID, upTo uint64) {
+	c := &j.causes
+	reader, changes := &c.readers[router], c.policies[router]
+	if upTo == noIndex || upTo <= reader.access {
+		return
+	}
+	byIndex := func(p policyChange, index uint64) int { return cmp.Compare(p.index, index) }
+	first, _ := slices.BinarySearchFunc(changes, reader.access+1, byIndex)
+	end, _ := slices.BinarySearchFunc(changes, upTo+1, byIndex)
+	reader.access = upTo
+	for _, change := range changes[first:end] {
+		s := change.reaches
+		if s.Program != 0 && slices.ContainsFunc(changes[end:], func(p policyChange) bool { return p.reaches == s }) {
+			s.Router = router
+			j.addCause(s, Mark{Name: "an outdated policy reaches", Node: router})
+		}
+	}
 }
 
 // listenerChanged handles a program's note that it has opened or closed a listener.

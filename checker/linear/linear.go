@@ -213,7 +213,7 @@ func (j *Judge) Pass(s sim.Stamp) { j.at, j.step = s.At, s.Step }
 func carriesReplicatedState(kind model.Kind) bool {
 	switch kind {
 	case model.CreateReply, model.RemoveReply, model.SessionRemoved, model.ServiceList, model.DataState,
-		model.ChangeSet:
+		model.ChangeSet, model.SDKAccess:
 		return true
 	}
 	return false
@@ -233,6 +233,8 @@ func (j *Judge) handleAnswer(s sim.Stamp, in *sim.Input[model.Msg]) {
 		j.handleReply(r, &a)
 	case model.SessionRemoved:
 		j.checkSessionsGone(r, &a)
+	case model.SDKAccess:
+		j.permissionsArrived(r.node, a.index)
 	default:
 		if !j.session.routers[j.routerIndex[r.node]].discards(a.m) {
 			j.checkPolicyRead(r, &a)
