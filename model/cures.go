@@ -72,7 +72,7 @@ func suspectFixes() []SwitchInfo {
 		fix(34, "a create that gets no answer is repeated after fifteen seconds"),
 		fix(35, "a leader that is behind a router does not reset it to an older data model"),
 		fix(36, "the id of a terminator is computed, and a router denies no id before it has its data model"),
-		fix(37, "the answer to a removal counts even if it comes after the timeout"),
+		fix(37, "the answer to a removal counts even after the timeout, and a follower that lags passes it on"),
 		fix(38, "a router raises its limit on concurrent requests again after twenty seconds of successes"),
 		fix(39, "a change of the data model waits for room in the send queue, however long that takes"),
 		fix(40, "a controller offers a program every router that it may use, whether connected to that controller or not"),

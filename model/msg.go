@@ -51,6 +51,7 @@ const (
 	//   - Req, Term and Body: those of the request
 	//   - Code: OK if the rows are gone, and in old releases NotFound if there was none. Busy asks to try again soon.
 	//     After any other code, or without a reply, the rows may exist or not
+	//   - Index: with the fix for S37, the log index of a write that the controller has yet to apply itself
 	//   - Aux: in the reference, the log index of the write, or with Stale the newer generation
 	RemoveReply
 	// ValidateRequest: C->R, "do you host these?" [Req, Body=*CheckList with markers]

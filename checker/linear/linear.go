@@ -282,7 +282,8 @@ func (j *Judge) trackSend(s sim.Stamp, e *sim.Effect[model.Msg]) {
 		j.causes.readers[s.Node].polls = m.Kind == model.ListServices
 	case carriesReplicatedState(m.Kind) && j.hasRole(s.Node, controller):
 		index := j.applied[s.Node]
-		if m.Kind == model.CreateReply && m.Token == 0 { // It may pass on the leader's answer, and then has its index.
+		// A reply may pass on the leader's answer, and then has its index.
+		if m.Kind == model.CreateReply && m.Token == 0 || m.Kind == model.RemoveReply {
 			index = max(index, m.Index)
 		}
 		j.connections.pushIndex(e.Conn, index)

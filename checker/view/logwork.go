@@ -38,6 +38,7 @@ type workTotal struct {
 
 // Wrote must be called for each entry that Log.Apply returns, before the view learns of its facts.
 func (v *View) Wrote(e *model.Entry) {
+	v.countRepetition(e)
 	w, cost := &v.logWork, v.params.ApplyCost+v.delayAt(v.Leader.Node)
 	w.unneeded += min(cost, v.Now.Sub(w.lastEntry))
 	w.lastEntry = v.Now

@@ -46,6 +46,9 @@ func (v *View) isHeldBack(r *Router, change policyChange) bool {
 	if k < 0 || v.applied[k] >= change.index || !v.serving.has(k) || !v.net.canConnect(r.Node, source) {
 		return false
 	}
+	if v.applied[k] >= v.indexWithoutRepetitions(source, change) {
+		return false
+	}
 	if !v.core.members.has(k) {
 		return true
 	}
@@ -70,6 +73,7 @@ func (v *View) CaughtUpTo(ctl sim.NodeID, index uint64) {
 	}
 	v.calls.wiped.put(1<<k, false)
 	v.applied[k] = index
+	v.repetitions[k].applied(index, index >= v.Log.Index())
 	if index >= v.Log.Index() || index < v.lastCurrent[k] {
 		v.lastCurrent[k] = index
 	}
@@ -85,7 +89,8 @@ func (v *View) endWaitsFor(ctl sim.NodeID, upTo uint64) {
 		}
 		for _, place := range r.places {
 			p := &v.Places[place]
-			if change := v.lastChange(p); change.at != 0 && change.index <= upTo && v.isHeldBack(r, change) {
+			change := v.lastChange(p)
+			if change.at != 0 && v.indexWithoutRepetitions(ctl, change) <= upTo && v.isHeldBack(r, change) {
 				v.Clock.Extend(scope.OfPlace(p.Place, &v.SDKs), v.Now)
 			}
 		}

@@ -48,6 +48,7 @@ type View struct {
 	calls        calls
 	applied      [maxControllers]uint64      // the last log index of each
 	lastCurrent  [maxControllers]uint64      // that index when each last had no backlog, or began to apply the log again
+	repetitions  [maxControllers]repetitions // in the backlog of each
 	programRuled map[sim.NodeID]policyChange // the last of each program
 	peakWrong    int64                       // the highest Wrong since it has last risen from 0
 	params       *model.Params

@@ -322,7 +322,7 @@ func (c *controller) complete(op *writeOp, code model.Code, index uint64) {
 	case forCreate:
 		c.finishCreate(from, code, index)
 	case forRemove:
-		c.finishRemove(from, code)
+		c.finishRemove(from, code, index)
 	case forForward:
 		c.finishForward(from, code, index)
 	case forOperator:

@@ -102,7 +102,13 @@ func (c *controller) submitDeletes(m model.Msg, terms []model.TermID) {
 // finishRemove answers a router's request to remove terminators, once the raft write has ended with the given
 // code. The old request for a single terminator may be answered with NotFound. A batch request is answered with
 // Busy if the router should retry. Every other error becomes Failed.
-func (c *controller) finishRemove(origin requester, code model.Code) {
+func (c *controller) finishRemove(origin requester, code model.Code, index uint64) {
+	// The leader has applied a write that this controller still waits for. An optional fix (S37) passes that on, since
+	// each repetition of the remove would put this controller further behind.
+	if m := &origin.msg; code == model.WaitIndexTimeout && !c.cfg.UpToRevision5 && c.applies(fixAcceptLateRemoval) {
+		c.reply(m, model.Msg{Kind: model.RemoveReply, Req: m.Req, Term: m.Term, Code: model.OK, Index: index, Body: m.Body})
+		return
+	}
 	isSingle := c.isSingleRemove(&origin.msg)
 	switch {
 	case c.db.ideal: // the baseline algorithm, which is not an OpenZiti release
