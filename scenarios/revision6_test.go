@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"gyre/internal/testkit/check"
+	"gyre/internal/ziti/testkit/plantest"
 	"gyre/model"
 	"gyre/sim"
 )
@@ -309,5 +310,23 @@ func TestDeleteThatHasWaitedSparesASuccessorWithTheSameID(t *testing.T) {
 	// With seed 1 the delete fails, and with seed 3 the controller has no leader before it tries.
 	for seed := 1; seed <= 3; seed++ {
 		check.Equal(t, fmt.Sprint("seed ", seed), runTextWith(t, "ziti-fixed", fmt.Sprintf(text, seed)).Violated(), nil)
+	}
+}
+
+// The program's login expires while the controller restarts, and it has asked about its session just before.
+func TestProgramAsksForASessionSoonAfterItHasLoggedInAgain(t *testing.T) {
+	for _, client := range []string{"sdk-golang", "ziti-sdk-c"} {
+		for seed := range 20 {
+			o := runQuickly(t, plantest.Parse(t, fmt.Sprintf(`cluster controllers=1 routers=2
+sdk web via rtr1,rtr2 client=%s
+seed %d
+8s cut ctl1<->routers
+43s rebind sdk1
+29m59s restart ctl1 down=2s
+settle 30m`, client, seed)), "ziti-fixed")
+			if o.Breaks("reachable") {
+				t.Errorf("%s, seed %d: %s", client, seed, o.Why("reachable"))
+			}
+		}
 	}
 }

@@ -50,8 +50,20 @@ func (h *Host) logOut() {
 		h.closeChannel(&h.routers[i])
 	}
 	for i := range h.listeners {
-		h.listeners[i].session = 0
+		l := &h.listeners[i]
+		if l.active() && l.hasSession() && h.replacesSessionAfterLogout() {
+			l.refreshAt = min(l.refreshAt, max(h.now, l.lastRefresh.Add(refreshMinGap)))
+		}
+		l.session = 0
 	}
+}
+
+// replacesSessionAfterLogout reports whether a listener that has lost its binds with the login asks for another session
+// within half a minute. sdk-golang does when a bind with the old one fails (routerConnectionListenFailedEvent in
+// ziti/ziti.go, 9abff670f), and ziti-sdk-c before its next bind (schedule_rebind in library/bind.c, 3db0f6f3).
+func (h *Host) replacesSessionAfterLogout() bool {
+	keepsSession := h.has(model.KeepsDeadSession) || h.has(model.KeepsToken)
+	return (h.isGoSDK() || h.config.Client.Kind == model.CClient) && !keepsSession && !h.upToRevision5
 }
 
 // leaveIssuer handles the news that the controller of a legacy session has been removed. Unless it has S48, the
