@@ -21,8 +21,8 @@
 // limit older-release, the violation must also occur when all nodes run that release, or for the same terminator when
 // all run the newest one without its fixes, or when only the routers do and a documented bug explains it there. An
 // outage or a storm may also recur with the newest release under two versions, whose controllers refuse writes by
-// design. Or an old router's storm may end when the last controllers are upgraded early. So a new node that mistreats
-// old ones is not excused.
+// design. Any other violation that recurs there counts if routers with the fixes do not have it. Or an old router's
+// storm may end when the last controllers are upgraded early. So a new node that mistreats old ones is not excused.
 //
 // If a router is older than 1.4, the first of these tests leaves the controllers' releases unchanged, because OpenZiti
 // 2.0 refuses the requests of such a router on purpose.

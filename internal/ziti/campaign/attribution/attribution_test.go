@@ -65,7 +65,8 @@ func readSuspect(t *testing.T, name string) string {
 func TestDocumentedScenarioBelongsToItsBug(t *testing.T) {
 	wanted := map[string]string{
 		"S03-deleted": "no-missing=S03", "S05": "no-orphan=S05", "S33": "reachable=S33", "S34": "reachable=S34",
-		"S35": "session-reads=S35", "S36": "linearizable=S36", "S37": "no-stuck=S37", "S38": "reachable=S38",
+		"S35": "session-reads=S35", "S36": "linearizable=S36", "S38": "reachable=S38",
+		"S37-late": "no-stuck=S37", "S37-lagging": "reachable=S37",
 		"S39": "reachable=S39", "S40": "no-missing=S40", "S41": "no-storm=S41",
 		"S42": "linearizable=S42", "S43": "no-orphan=S43", "S44": "no-missing=S44", "S45": "linearizable=S45",
 		"S46": "reachable=S46", "S47": "no-missing=S47", "S48": "no-stuck=S48", "S49": "reachable=S49",
@@ -649,5 +650,16 @@ func TestStormOfAnOldRouterHasToEndWithTheControllersUpgrade(t *testing.T) {
 		if got := newExperiment(o, play.Run).stormEndsWithUpgrade("no-storm"); got != c.want {
 			t.Errorf("%s: got %t", c.name, got)
 		}
+	}
+}
+
+func TestOlderRouterLacksAFixThatAnUpgradeNeeds(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs many trials")
+	text, err := os.ReadFile("testdata/older-router-waits-after-upgrade.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := attribute(t, "ziti-fixed", string(text)); got != "reachable=older-release" {
+		t.Errorf("got %q", got)
 	}
 }

@@ -115,6 +115,7 @@ func (e *experiment) failsWithOneRelease(property string, limit *designLimit) bo
 	return e.failsAlikeWithoutOldNodes(property, limit) || e.isDueToRefusedWrites(property) ||
 		e.stormEndsWithUpgrade(property) || e.failsWithoutNewNodes(property, trial.Careful.Seeds) ||
 		e.oldRoutersShareABug(property) || e.failsAlikeWithoutOneFix(property, limit) ||
+		e.oldRoutersLackAFixForUpgrades(property) ||
 		e.failsWithoutNewNodes(property, trial.Thorough.Seeds) // This costs the most, and is for a rare violation.
 }
 
@@ -153,6 +154,29 @@ func (e *experiment) isDueToRefusedWrites(property string) bool {
 	return trial.StatusOf(o, property) == trial.Violated &&
 		(property == "reachable" || isSameSubject(e.failed.Report.Verdict(property), o.Report.Verdict(property))) &&
 		e.holds(property, trialKey{fixes: fixes, lifted: oneOtherVersion})
+}
+
+// oldRoutersLackAFixForUpgrades reports whether the newest release has the same violation while the versions of its
+// controllers differ, and whether routers with the fixes do not have it beside the old controllers. For example, a
+// router waits for its scan after a refused create (S09), although the upgrade has ended meanwhile.
+func (e *experiment) oldRoutersLackAFixForUpgrades(property string) bool {
+	if !hasOldRouters(e.failed.Plan) || !e.failsAlikeWithoutOldNodes(property, otherVersion) ||
+		!e.holds(property, trialKey{fixes: e.allFixes().fixes, lifted: oldRouters}) {
+		return false
+	}
+	// A rare failure of the newest release does not explain a frequent one, and a fix that acts names the bug better.
+	mixed := e.countViolations(property, trialKey{})
+	return 2*e.countViolations(property, e.withoutFixes(otherVersion)) >= mixed && e.fixInNewNodes(property).Empty()
+}
+
+// countViolations returns for how many of the failed seed and the near ones a trial violates the property.
+func (e *experiment) countViolations(property string, key trialKey) (count int) {
+	for key.neighbour = 0; key.neighbour < sim.Seed(trial.Careful.Seeds); key.neighbour++ {
+		if trial.StatusOf(e.trialUntil(property, key), property) == trial.Violated {
+			count++
+		}
+	}
+	return count
 }
 
 // stormEndsWithUpgrade reports whether an old router repeats a request only while the controllers' versions differ.
@@ -214,17 +238,19 @@ var oldRouters = &designLimit{lift: func(p *plan.Plan) *plan.Plan {
 // controllers, and whether the fix of a documented bug removes that. The other controls change the controllers, and so
 // lose a violation that needs both their upgrade and a rare race among them.
 func (e *experiment) oldRoutersShareABug(property string) bool {
-	p := e.failed.Plan
-	isOldRouter := func(v plan.Version) bool {
-		return isOlder(v) && slices.ContainsFunc(p.Members(v.Nodes), func(id sim.NodeID) bool { return !p.IsController(id) })
-	}
-	if !slices.ContainsFunc(p.Versions, isOldRouter) || !e.failsAlikeWithoutOldNodes(property, oldRouters) {
+	if !hasOldRouters(e.failed.Plan) || !e.failsAlikeWithoutOldNodes(property, oldRouters) {
 		return false
 	}
 	other := *e // It shares the trials and their budget.
 	other.failed = e.trial(e.withoutFixes(oldRouters))
 	other.plans = map[*designLimit]*plan.Plan{nil: e.plans[oldRouters]}
 	return !other.fixesThatRemove(property).Empty()
+}
+
+func hasOldRouters(p *plan.Plan) bool {
+	return slices.ContainsFunc(p.Versions, func(v plan.Version) bool {
+		return isOlder(v) && slices.ContainsFunc(p.Members(v.Nodes), func(id sim.NodeID) bool { return !p.IsController(id) })
+	})
 }
 
 // withoutFixes returns the trial that lifts a limit, and has none of the fixes that the failed run may have.
