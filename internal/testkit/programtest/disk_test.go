@@ -16,10 +16,12 @@ func TestDiskFaultsOnLinux(t *testing.T) {
 	longtest.AtNight(t, "it mounts a file system, for which a check before a merge may lack the privileges")
 	const script = `truncate -s 16M image && mkfs.ext4 -qF -b 4096 -m 0 image && mkdir disk && mount -o loop image disk &&
 		cd disk && rmdir lost+found && exec "$@"`
-	faults := map[string]string{
-		"full-disk":      "for i in 1 2 3; do dd if=/dev/zero of=filler bs=4096 oflag=append conv=notrunc; sync -f .; done",
-		"read-only-disk": "mount -o remount,ro .",
-	}
+	// A write can fail while blocks are only reserved, and those become free later. So this ends only when none is free.
+	const fill = `for i in $(seq 100); do
+		dd if=/dev/zero of=filler bs=4096 oflag=append conv=notrunc; fallocate -l 16M filler$i; sync -f .
+		[ $i -ge 3 ] && [ $(stat -f -c %a .) -eq 0 ] && break
+	done`
+	faults := map[string]string{"full-disk": fill, "read-only-disk": "mount -o remount,ro ."}
 	run := func(fault string, argv ...string) (string, error) {
 		unshare := []string{"env", "FAULT=" + faults[fault], "unshare", "--mount", "--net", "sh", "-c", script, "sh"}
 		argv = append(unshare, argv...)
