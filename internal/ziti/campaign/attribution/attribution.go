@@ -162,10 +162,15 @@ func (e *experiment) available(fixes model.Switches) model.Switches {
 // listedFixes returns the available fixes of the bugs that can violate the property as the failed run does. An illegal
 // life cycle is a spin, so the bugs that are documented to give wrong answers do not excuse it.
 func (e *experiment) listedFixes(property string) model.Switches {
-	if e.failed.Report.Verdict(property).Problem == verdict.Oscillates {
+	v := e.failed.Report.Verdict(property)
+	if v.Problem == verdict.Oscillates {
 		property = "no-spin"
 	}
-	return e.available(fixesFor(property))
+	fixes := fixesFor(property)
+	if property == "no-spin" && v.Subject.Index >= model.SDKIndex {
+		fixes = fixes.With(spinsOnlyForPrograms)
+	}
+	return e.available(fixes)
 }
 
 // allFixes returns the trial with every fix.

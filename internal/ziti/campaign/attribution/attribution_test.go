@@ -338,6 +338,7 @@ func TestRareViolationsBelongToKnownBugs(t *testing.T) {
 		"late-list-then-refusals":        "reachable=S40",
 		"neighbour-meets-old-controller": "reachable=S09",
 		"stable-ids-hide-edit":           "linearizable=S31",
+		"committed-creates-fail":         "linearizable=S09",
 		"issuer-disconnected":            "no-missing=legacy-session",
 	} {
 		text, err := os.ReadFile(filepath.Join("testdata", name+".txt"))

@@ -78,6 +78,11 @@ var suspects = []suspect{
 	{54, missing, "a controller that has not seen a new permission keeps refusing it"},
 }
 
+// spinsOnlyForPrograms can violate no-spin too, for the terminator of a program. A follower that lags answers that a
+// committed create has failed. The router then ends the bind, the program makes another, and a validation deletes the
+// first one's row. A tunneler keeps its id, and so only waits.
+const spinsOnlyForPrograms model.Suspect = 9
+
 // fixesFor returns the fixes of the suspects that can violate a property.
 func fixesFor(property string) (fixes model.Switches) {
 	for _, s := range suspects {
