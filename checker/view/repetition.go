@@ -53,7 +53,8 @@ func (v *View) countRepetition(e *model.Entry) {
 	isNeedless := true
 	for _, term := range terms {
 		write := termWrite{e.Verb, term}
-		if r.copies[write]++; hasEffect {
+		r.copies[write]++
+		if hasEffect {
 			r.copies[write] = 1
 		}
 		isNeedless = isNeedless && r.copies[write] > unavoidable
