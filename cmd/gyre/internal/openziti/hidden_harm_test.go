@@ -83,8 +83,21 @@ func TestRapidNothingElseInAScenarioHidesAnOutage(t *testing.T) {
 		for _, s := range steps {
 			text += s.at.String() + " " + s.text + "\n"
 		}
-		askEveryCommand(t, rt, text+"settle 45m\n", violates)
+		text += "settle 45m\n"
+		if hasAnotherOutage(t, text) { // A thousand new services meet the changes of the leader, for example (S09).
+			violates = append(violates, "reachable")
+		}
+		askEveryCommand(t, rt, text, violates)
 	})
+}
+
+// hasAnotherOutage reports whether a scenario violates reachable even without web.
+func hasAnotherOutage(t *testing.T, text string) bool {
+	p := plantest.Parse(t, regexp.MustCompile(`(?m)^.* web on rtr1\n`).ReplaceAllString(text, ""))
+	options := play.Options{Algorithm: plantest.Algorithm(t, "ziti-2.1.0"), NoDigest: true, Lean: true, Hush: true}
+	o, err := play.Run(p, options)
+	check.Must(t, err)
+	return o.Breaks("reachable")
 }
 
 // askEveryCommand checks that all commands see the outage of web. violates is what the scenario violates without that.
