@@ -3,7 +3,7 @@ module gyre/examples/raft
 go 1.27.0
 
 require (
-	github.com/hashicorp/raft v1.7.3
+	github.com/hashicorp/raft v1.7.3 // raft-boltdb imports go-metrics/compat, which the go-metrics of raft v1.8.0 lacks
 	github.com/hashicorp/raft-boltdb/v2 v2.3.1
 	gyre v0.0.0
 )
