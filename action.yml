@@ -70,7 +70,7 @@ runs:
 
     - name: Restore the builds
       if: steps.paths.outputs.first == 'true' # a job may use the action several times
-      uses: actions/cache/restore@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
+      uses: actions/cache/restore@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
       with:
         path: ${{ steps.paths.outputs.caches }}
         key: ${{ steps.paths.outputs.key }} # No cache has it, so the newest of the next line is restored.
@@ -225,7 +225,7 @@ runs:
 
     - name: Upload the reports
       if: always() && steps.install.outcome == 'success'
-      uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+      uses: actions/upload-artifact@cf430e030ddbb5b0abf93d22962f4752f3646cd9 # v7.0.2
       with:
         name: ${{ inputs.name }}
         path: ${{ steps.paths.outputs.reports }}
@@ -247,7 +247,7 @@ runs:
     - name: Look for these builds
       id: saved
       if: ${{ !cancelled() && steps.builds.outcome == 'success' }}
-      uses: actions/cache/restore@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
+      uses: actions/cache/restore@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
       with:
         path: ${{ steps.paths.outputs.caches }}
         key: ${{ steps.builds.outputs.key }}
@@ -256,7 +256,7 @@ runs:
     # This is a step of its own, because actions/cache saves nothing after a job that has found a bug.
     - name: Save the builds
       if: ${{ !cancelled() && steps.builds.outcome == 'success' && steps.saved.outputs.cache-hit != 'true' }}
-      uses: actions/cache/save@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
+      uses: actions/cache/save@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
       with:
         path: ${{ steps.paths.outputs.caches }}
         key: ${{ steps.builds.outputs.key }}

@@ -20,7 +20,7 @@ jobs:
         with: { repository: you/gyre, path: gyre } # your copy of Gyre
       - uses: actions/setup-go@v7
         with: { go-version-file: go.mod, cache: false }
-      - uses: actions/cache@v5 # the first build takes eight minutes
+      - uses: actions/cache@v6 # the first build takes eight minutes
         with:
           path: |
             ~/.cache/go-build

@@ -48,7 +48,7 @@ jobs:
         run: .ci/campaign shard ${{ matrix.shard }}/${{ strategy.job-total }}
       - name: Findings
         if: always()
-        uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+        uses: actions/upload-artifact@cf430e030ddbb5b0abf93d22962f4752f3646cd9 # v7.0.2
         with:
           name: shard-${{ matrix.shard }}
           path: campaign
@@ -70,7 +70,7 @@ jobs:
           fetch-depth: 0 # to tell whether an edit has caused a finding
           persist-credentials: false
       - uses: ./.github/actions/go
-      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
+      - uses: actions/download-artifact@9000827ccba6bdab643e8b6fd33ac0654aef8333 # v8.0.2
         with:
           pattern: shard-*
           path: shards
@@ -87,7 +87,7 @@ jobs:
         run: .ci/campaign merge shards
       - name: Findings
         if: always()
-        uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+        uses: actions/upload-artifact@cf430e030ddbb5b0abf93d22962f4752f3646cd9 # v7.0.2
         with:
           name: nightly # found/, and issue.md, ready to be filed
           path: campaign
@@ -96,7 +96,7 @@ jobs:
       - name: Code scanning
         if: always() && hashFiles('campaign/gyre.sarif') != ''
         continue-on-error: true # private repositories without code scanning refuse it
-        uses: github/codeql-action/upload-sarif@8aad20d150bbac5944a9f9d289da16a4b0d87c1e # v4.36.2
+        uses: github/codeql-action/upload-sarif@536ab0cf61cdc964bbc218ac93b5274e7c297b2c # v4.39.7
         with:
           sarif_file: campaign/gyre.sarif
           category: gyre # as in pull-request.yml, which is compared with this
@@ -110,7 +110,7 @@ jobs:
       actions: read # whether a later night has run
       issues: write # one open issue at a time, if the repository wants it (variable GYRE_ISSUES)
     steps:
-      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
+      - uses: actions/download-artifact@9000827ccba6bdab643e8b6fd33ac0654aef8333 # v8.0.2
         with:
           name: nightly
           path: campaign

@@ -34,7 +34,7 @@ jobs:
         run: .ci/campaign pull-request
       - name: Findings
         if: always()
-        uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+        uses: actions/upload-artifact@cf430e030ddbb5b0abf93d22962f4752f3646cd9 # v7.0.2
         with:
           name: campaign
           path: campaign
@@ -43,7 +43,7 @@ jobs:
       - name: Code scanning
         if: always() && hashFiles('campaign/gyre.sarif') != '' && github.event.pull_request.head.repo.full_name == github.repository
         continue-on-error: true # private repositories without code scanning refuse it
-        uses: github/codeql-action/upload-sarif@8aad20d150bbac5944a9f9d289da16a4b0d87c1e # v4.36.2
+        uses: github/codeql-action/upload-sarif@536ab0cf61cdc964bbc218ac93b5274e7c297b2c # v4.39.7
         with:
           sarif_file: campaign/gyre.sarif
           category: gyre # as in nightly.yml: an alert that the main branch has is not the pull request's

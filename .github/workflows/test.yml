@@ -63,14 +63,14 @@ jobs:
       # Most parts need the control plane of Kubernetes. It is built here, once for each version of its sources.
       - id: plane
         if: steps.list.outcome == 'success'
-        uses: actions/cache/restore@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
+        uses: actions/cache/restore@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
         with:
           path: ~/.cache/gyre/kubernetes-*
           key: control-plane-${{ hashFiles('internal/gosim/kube/**', 'internal/gosim/overlay/_std/**', 'internal/gosim/embedded/**') }}
           lookup-only: true
       - id: go
         if: steps.plane.outcome == 'success' && steps.plane.outputs.cache-hit != 'true'
-        uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
+        uses: actions/setup-go@d8cbb8045d7f43706b9177cceb36c1f91a6644d5 # v7.1.0
         with:
           go-version: "1.27" # its newest patch release, which some nested modules need
           check-latest: true
@@ -84,7 +84,7 @@ jobs:
           source .ci/lib.sh
           build_control_plane
       - if: steps.build.outcome == 'success'
-        uses: actions/cache/save@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
+        uses: actions/cache/save@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
         with:
           path: ~/.cache/gyre/kubernetes-*
           key: ${{ steps.plane.outputs.cache-primary-key }}
@@ -108,7 +108,7 @@ jobs:
       - name: Allow the user namespaces that Gyre's sandbox needs
         run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - if: needs.parts.outputs.plane
-        uses: actions/cache/restore@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
+        uses: actions/cache/restore@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
         with:
           path: ~/.cache/gyre/kubernetes-*
           key: ${{ needs.parts.outputs.plane }}

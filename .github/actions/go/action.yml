@@ -11,7 +11,7 @@ inputs:
 runs:
   using: composite
   steps:
-    - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
+    - uses: actions/setup-go@d8cbb8045d7f43706b9177cceb36c1f91a6644d5 # v7.1.0
       with:
         go-version: "1.27" # its newest patch release, which some nested modules need
         check-latest: true
@@ -28,7 +28,7 @@ runs:
           echo "build=$(go env GOCACHE)"
           echo "modules=$(go env GOMODCACHE)"
         } >>"$GITHUB_OUTPUT"
-    - uses: actions/cache@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
+    - uses: actions/cache@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
       with:
         # The last three have the control plane of Kubernetes, the tools of .ci/lib.sh, and the linter's results.
         path: |

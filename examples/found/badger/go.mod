@@ -2,7 +2,7 @@ module gyre/examples/found/badger
 
 go 1.27.0
 
-require github.com/dgraph-io/badger/v4 v4.9.6
+require github.com/dgraph-io/badger/v4 v4.9.6 // this example reproduces a bug of this version
 
 require (
 	github.com/cespare/xxhash/v2 v2.3.0 // indirect

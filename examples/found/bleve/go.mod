@@ -2,7 +2,7 @@ module gyre/examples/found/bleve
 
 go 1.27.0
 
-require github.com/blevesearch/bleve/v2 v2.6.3
+require github.com/blevesearch/bleve/v2 v2.6.3 // this example reproduces a bug of this version
 
 require (
 	github.com/RoaringBitmap/roaring/v2 v2.14.5 // indirect

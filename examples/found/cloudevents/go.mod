@@ -2,7 +2,7 @@ module gyre/examples/found/cloudevents
 
 go 1.27.0
 
-require github.com/cloudevents/sdk-go/v2 v2.10.0
+require github.com/cloudevents/sdk-go/v2 v2.10.0 // this example reproduces a bug of this version
 
 require (
 	github.com/google/uuid v1.1.1 // indirect

@@ -2,7 +2,7 @@ module gyre/examples/found/go-git
 
 go 1.27.0
 
-require github.com/go-git/go-git/v5 v5.19.4
+require github.com/go-git/go-git/v5 v5.19.4 // this example reproduces a bug of this version
 
 require (
 	dario.cat/mergo v1.0.0 // indirect

@@ -2,7 +2,7 @@ module gyre/examples/found/immudb
 
 go 1.27.0
 
-require github.com/codenotary/immudb v1.4.0
+require github.com/codenotary/immudb v1.4.0 // this example reproduces a bug of this version
 
 require (
 	github.com/beorn7/perks v1.0.1 // indirect

@@ -3,8 +3,8 @@ module gyre/examples/found/kine
 go 1.27.0
 
 require (
-	github.com/k3s-io/kine v0.17.6
-	go.etcd.io/etcd/client/v3 v3.7.3
+	github.com/k3s-io/kine v0.17.6 // this example reproduces a bug of this version
+	go.etcd.io/etcd/client/v3 v3.7.3 // behind.txt was found with this client, and another may shift its run
 )
 
 require (

@@ -3,8 +3,8 @@ module nats
 go 1.27.0
 
 require (
-	github.com/nats-io/nats-server/v2 v2.15.3
-	github.com/nats-io/nats.go v1.55.0
+	github.com/nats-io/nats-server/v2 v2.15.3 // this example reproduces a bug of this version
+	github.com/nats-io/nats.go v1.55.0 // power.txt was found with this client, and another may shift its run
 )
 
 require (

@@ -3,7 +3,7 @@ module gyre/examples/found/paho-deadlock
 go 1.27.0
 
 require (
-	github.com/eclipse/paho.mqtt.golang v1.3.4
+	github.com/eclipse/paho.mqtt.golang v1.3.4 // this example reproduces a bug of this version
 	github.com/mochi-mqtt/server/v2 v2.7.9
 )
 

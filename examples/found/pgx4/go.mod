@@ -2,7 +2,7 @@ module gyre/examples/found/pgx4
 
 go 1.27.0
 
-require github.com/jackc/pgx/v4 v4.17.0
+require github.com/jackc/pgx/v4 v4.17.0 // this example reproduces a bug of this version
 
 require (
 	github.com/jackc/chunkreader/v2 v2.0.1 // indirect

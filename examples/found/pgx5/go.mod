@@ -2,7 +2,7 @@ module gyre/examples/found/pgx5
 
 go 1.27.0
 
-require github.com/jackc/pgx/v5 v5.0.4
+require github.com/jackc/pgx/v5 v5.0.4 // this example reproduces a bug of this version
 
 require (
 	github.com/jackc/pgpassfile v1.0.0 // indirect

@@ -2,7 +2,7 @@ module gyre/examples/found/priorityqueue
 
 go 1.27.0
 
-require sigs.k8s.io/controller-runtime v0.24.1
+require sigs.k8s.io/controller-runtime v0.24.1 // this example reproduces a bug of this version
 
 require (
 	github.com/beorn7/perks v1.0.1 // indirect

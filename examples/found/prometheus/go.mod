@@ -2,7 +2,7 @@ module gyre/examples/found/prometheus
 
 go 1.27.0
 
-require github.com/prometheus/prometheus v0.316.0
+require github.com/prometheus/prometheus v0.316.0 // this example reproduces a bug of this version
 
 require (
 	cloud.google.com/go/auth v0.24.1-0.20261001053825-dbc26066f70a // indirect

@@ -4,7 +4,7 @@ go 1.27.0
 
 require (
 	github.com/alicebob/miniredis/v2 v2.41.0
-	github.com/mediocregopher/radix/v4 v4.0.0-beta.1
+	github.com/mediocregopher/radix/v4 v4.0.0-beta.1 // this example reproduces a bug of this version
 )
 
 require (

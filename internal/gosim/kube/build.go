@@ -25,7 +25,7 @@ import (
 // The version of Kubernetes that _plane/go.mod.txt requires.
 const (
 	Version      = "1.37"
-	patchVersion = Version + ".2"
+	patchVersion = Version + ".4"
 )
 
 const packageDir = "internal/gosim/kube"
