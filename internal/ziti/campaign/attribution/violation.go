@@ -146,7 +146,7 @@ func (v *Violation) describe(e play.Explained) {
 		}
 	}
 	if v.Bug == "" && v.Symptom == "" && v.Property == "reachable" && Covers(e.Algorithm) {
-		v.Symptom = outageSymptom(e.Outcome)
+		v.Symptom = OutageSymptom(e.Outcome)
 	}
 }
 
@@ -160,7 +160,7 @@ func SameCause(property string, run RunFunc) func(*play.Outcome) bool {
 		cause := strings.Join(bugs, " ")
 		// Outages that no bug explains are told apart by what last happened to the service.
 		if unexplainedOutage := len(bugs) == 0 && property == "reachable" && Covers(o.Algorithm); unexplainedOutage {
-			cause = outageSymptom(o)
+			cause = OutageSymptom(o)
 		}
 		if firstCause == nil {
 			firstCause = &cause
@@ -169,9 +169,9 @@ func SameCause(property string, run RunFunc) func(*play.Outcome) bool {
 	}
 }
 
-// outageSymptom says in a word what had last happened to the service whose outage violated reachable. That property
+// OutageSymptom says in a word what had last happened to the service whose outage violated reachable. That property
 // has no causal class, so without the symptom one saved outage would make all others known.
-func outageSymptom(o *play.Outcome) string {
+func OutageSymptom(o *play.Outcome) string {
 	v := o.Report.Verdict("reachable")
 	w := &serviceWatcher{service: v.Subject.Service, until: v.At, terms: map[model.TermID]bool{}, last: "not-hosted"}
 	play.Watch(o, func(*model.Config) sim.Observer[model.Msg] { return w }, func() bool { return w.now > w.until })

@@ -166,6 +166,12 @@ func (e *Evidence) ofExperiment(o *play.Outcome) (_ *Evidence, err error) {
 	return e.derived[o], err
 }
 
+// Causes names the bugs behind a violation of a built-in property, as the function Causes does, but also for a run with
+// a user's registry. It changes no ruling.
+func (e *Evidence) Causes(property string) []attribution.Violation {
+	return e.causesOf([]string{property})
+}
+
 // causesOf returns a violation for each bug behind one of the properties, and one without a bug for a property that no
 // bug accounts for.
 func (e *Evidence) causesOf(properties []string) (all []attribution.Violation) {
