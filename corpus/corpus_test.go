@@ -19,7 +19,8 @@ import (
 var update = flag.Bool("update", false, "accept the changes of recordings that still show their bugs")
 
 // TestCorpus replays each file in a subtest with its name. A regression test must pass or be accepted, and a recording
-// must show its bug. Whether its run is still the same is for TestReleasesAreFrozen in package scenarios to say.
+// must show its bug, unless a correction of its own fixes has removed that. Whether its run is still the same is for
+// TestReleasesAreFrozen in package scenarios to say.
 func TestCorpus(t *testing.T) {
 	files, err := corpus.Find([]string{"."})
 	if err != nil || len(files) == 0 {
@@ -31,7 +32,7 @@ func TestCorpus(t *testing.T) {
 			switch e, err := corpus.Read(path); {
 			case err != nil:
 				t.Error(err)
-			case e.IsTest():
+			case e.IsTest() || corpus.HasOwnFixes(e):
 				checkTest(t, path)
 			default:
 				checkRecording(t, path, e)

@@ -54,7 +54,7 @@ func TestCorpusInCurrentModel(t *testing.T) {
 			e := *f.Entry
 			e.Plan = e.Plan.Clone()
 			e.Plan.Revision = 0
-			if e.IsTest() {
+			if e.IsTest() || corpus.HasOwnFixes(&e) {
 				checkCurrentTest(t, f.Path, &e)
 				return
 			}
@@ -68,7 +68,7 @@ func TestCorpusInCurrentModel(t *testing.T) {
 	}
 }
 
-// checkCurrentTest replays a copy of a regression test.
+// checkCurrentTest replays a copy of a file that passes if its findings do.
 func checkCurrentTest(t *testing.T, name string, e *corpusfile.Entry) {
 	path := filepath.Join(t.TempDir(), name)
 	if err := os.WriteFile(path, []byte(e.String()), 0o666); err != nil {

@@ -45,8 +45,8 @@ type Config struct {
 	UpToRevision4 bool
 	// UpToRevision5 is set for saved runs of the first five revisions. In those, a restart does not change the index of a
 	// controller's list of members, a refused connection gets that list, a dial to a paused process always fails, a call
-	// takes the first terminator and waits for its route for ever, the raft log is compacted as soon as it is long
-	// enough, and some fixes are not yet corrected.
+	// takes the first terminator and waits for its route for ever, and the raft log is compacted as soon as it is long
+	// enough.
 	UpToRevision5 bool
 
 	// LoginsEnd is supposed by experiments, to see whether a result depends on a gap of the model: see

@@ -145,9 +145,10 @@ func TestFixesCureTheirBugsAndDoNoHarm(t *testing.T) {
 			"1m5s stall rtr1<->controllers for=1m\n1m5s rebind sdk1\n1m10s rebind sdk2\n" +
 			"1m10s lag controllers by=8s for=40s\n1m19s deny web on sdk1\nsettle 25m", "no-orphan"},
 	} {
-		check.Equal(t, c.algorithm, len(runTextWith(t, c.algorithm, fmt.Sprintf(c.text, "")).Violated()), 0)
-		saved := runTextWith(t, c.algorithm, fmt.Sprintf(c.text, "model 5"))
-		check.Equal(t, c.algorithm+" in a saved file", saved.Breaks(c.property), true)
+		for _, revision := range []string{"", "model 5"} { // The fixes have one form in all revisions.
+			o := runTextWith(t, c.algorithm, fmt.Sprintf(c.text, revision))
+			check.Equal(t, c.algorithm+" "+revision+": "+o.Why(c.property), o.Violated(), nil)
+		}
 	}
 }
 
@@ -202,7 +203,7 @@ func TestServiceThatComesBackRepeatsItsFailedCreate(t *testing.T) {
 		"1m20s touch web\nsettle 45m"
 	check.Equal(t, "violated", runTextWith(t, "ziti-2.1.0-S31", fmt.Sprintf(text, "")).Violated(), nil)
 	saved := runTextWith(t, "ziti-2.1.0-S31", fmt.Sprintf(text, "model 5"))
-	check.Equal(t, "in a saved file", saved.Breaks("reachable"), true)
+	check.Equal(t, "in a saved file", saved.Violated(), nil)
 }
 
 func TestServiceThatKeepsComingBackCausesNoStorm(t *testing.T) {
@@ -218,12 +219,9 @@ func TestServiceThatKeepsComingBackCausesNoStorm(t *testing.T) {
 func TestFixesEndNoBindWhileTheClusterIsReadOnly(t *testing.T) {
 	const text = threeControllers + "sdk web via rtr1\nseed 1\n%s\n" +
 		"5m read-only on for=5m\n6m cut rtr1<->controllers for=1s\n6m break rtr1<->controllers\nsettle 45m"
-	for _, c := range []struct {
-		revision string
-		deletes  uint64
-	}{{"", 0}, {"model 5", 1}} {
-		o := runTextWith(t, "ziti-fixed", fmt.Sprintf(text, c.revision))
-		check.Equal(t, "deletes "+c.revision, min(o.Report.Deletes, 1), c.deletes)
+	for _, revision := range []string{"", "model 5"} {
+		o := runTextWith(t, "ziti-fixed", fmt.Sprintf(text, revision))
+		check.Equal(t, "deletes "+revision, o.Report.Deletes, 0)
 	}
 }
 

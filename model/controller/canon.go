@@ -14,7 +14,7 @@ import (
 func (c *controller) Canon(v *sim.Canon) {
 	v.Kind(uint64(c.release), "controller")
 	v.Flag("read-only", c.forcedReadOnly)
-	if c.readOnly() && c.has(fixFailedWriteFails) && !c.cfg.UpToRevision5 {
+	if c.readOnly() && c.has(fixFailedWriteFails) {
 		c.canonAge(v, "writable", c.writableAt, lastWritesTime)
 	}
 	v.Flag("leads", c.isLeader)

@@ -220,9 +220,8 @@ func (c *controller) ensureClientSession(s clientSession) model.Token {
 // legacy session, or if the leader has joined the cluster since the program was configured.
 func (c *controller) refersToOthers(host sim.NodeID) bool {
 	leader := c.log.Leader()
-	canFindLeader := c.cfg.UpToRevision5 || !c.storesSessionsOf(host) && slices.Contains(c.cfg.Controllers, leader)
-	return c.leavesRefusalToOthers() ||
-		!c.cfg.UpToRevision4 && leader != c.self && canFindLeader && c.applies(fixNoStaleRefusal)
+	canFindLeader := !c.storesSessionsOf(host) && slices.Contains(c.cfg.Controllers, leader)
+	return c.leavesRefusalToOthers() || leader != c.self && canFindLeader && c.applies(fixNoStaleRefusal)
 }
 
 // refusesRefresh reports whether the refresh of a session fails. From ziti-2.1.0 on, an unknown token is accepted as

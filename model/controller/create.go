@@ -219,8 +219,7 @@ func (c *controller) finishCreate(from requester, code model.Code, index uint64)
 		return
 	}
 	// The leader has applied a write that this controller still waits for. An optional fix (S09) passes that on.
-	if code == model.WaitIndexTimeout && !c.cfg.UpToRevision5 && !c.wantsSession(request) &&
-		c.applies(fixRetryTransientErrors) {
+	if code == model.WaitIndexTimeout && !c.wantsSession(request) && c.applies(fixRetryTransientErrors) {
 		answer := c.createReply(request, model.OK)
 		answer.Index = index
 		c.reply(request, answer)
@@ -258,7 +257,7 @@ func (c *controller) rowAfterFailedCreate(request *model.Msg, code model.Code) *
 	// With this optional fix, the controller distrusts its own copy of the row, which may be out of date, unless the write
 	// failed because the row exists. Nor can a delete be under way in a cluster that has refused all writes for a while.
 	// Further refusals would then make the router end a bind that works.
-	isCurrent := code == model.ReadOnly && !c.cfg.UpToRevision5 && c.hasLastWrites()
+	isCurrent := code == model.ReadOnly && c.hasLastWrites()
 	if existing != nil && code != model.Duplicate && !isCurrent && c.applies(fixFailedWriteFails) {
 		return nil
 	}

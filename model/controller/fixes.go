@@ -47,7 +47,7 @@ func (c *controller) hasLastWrites() bool {
 // terminator gives no answer. A refusal could make the router end a bind that works, and no other can be made until the
 // cluster accepts writes again.
 func (c *controller) leavesBindOpen(request *model.Msg, code model.Code) bool {
-	return code == model.ReadOnly && !c.cfg.UpToRevision5 && hostedBySDK(request) && c.db.find(request.Term) != nil &&
+	return code == model.ReadOnly && hostedBySDK(request) && c.db.find(request.Term) != nil &&
 		c.applies(fixFailedWriteFails)
 }
 
@@ -64,8 +64,7 @@ func (c *controller) keepsWaitingForLeader(op *writeOp) bool {
 	const longestWait = sim.Minute
 	isOfRouter := op.requester.purpose == forCreate || op.requester.purpose == forRemove
 	isWithLeader := op.stage == stageReply && op.peer == c.log.Leader()
-	return isOfRouter && isWithLeader && c.now.Sub(op.submittedAt) < longestWait && !c.cfg.UpToRevision5 &&
-		c.applies(fixWaitForSlowLeader)
+	return isOfRouter && isWithLeader && c.now.Sub(op.submittedAt) < longestWait && c.applies(fixWaitForSlowLeader)
 }
 
 // dropsRepetition belongs to the fixes for S34 and S37. It reports whether the leader drops a router's create or
@@ -76,7 +75,7 @@ func (c *controller) dropsRepetition(e *model.Entry) bool {
 	if e.Verb == model.CreateTerm {
 		fix, terms = fixCreateTimesOut, []model.TermID{e.Term}
 	}
-	if e.Origin != model.ByRouter || len(terms) == 0 || c.cfg.UpToRevision5 || !c.log.IsLeader() || !c.has(fix) {
+	if e.Origin != model.ByRouter || len(terms) == 0 || !c.log.IsLeader() || !c.has(fix) {
 		return false
 	}
 	isNew := func(term model.TermID) bool { return !c.hasOverdueWrite(e.Verb, e.Router, term) }
@@ -102,7 +101,7 @@ func (c *controller) hasOverdueWrite(verb model.Verb, router sim.NodeID, term mo
 // before. If it now confirms that terminator, the delete that waits since the denial is dropped.
 func (c *controller) cancelDelete(term model.TermID) {
 	_, isQueued := c.validator.deletes.position[term]
-	if isQueued && !term.SDK() && !c.cfg.UpToRevision5 && (c.applies(fixSaveIDs) || c.applies(fixComputeIDs)) {
+	if isQueued && !term.SDK() && (c.applies(fixSaveIDs) || c.applies(fixComputeIDs)) {
 		c.validator.deletes.drop(term)
 	}
 }
@@ -159,7 +158,7 @@ func (c *controller) reportLateRemoves(e *model.Entry) {
 }
 
 // helpsRecoverIDs reports whether the controller has its part of the fix for S36.
-func (c *controller) helpsRecoverIDs() bool { return !c.cfg.UpToRevision5 && c.has(fixComputeIDs) }
+func (c *controller) helpsRecoverIDs() bool { return c.has(fixComputeIDs) }
 
 // checkOf returns the question whether a router hosts a terminator. With the fix for S36, it says what the newest
 // reusable id of a terminator is for, so that a router that has lost it recognizes it.

@@ -105,7 +105,7 @@ func (c *controller) submitDeletes(m model.Msg, terms []model.TermID) {
 func (c *controller) finishRemove(origin requester, code model.Code, index uint64) {
 	// The leader has applied a write that this controller still waits for. An optional fix (S37) passes that on, since
 	// each repetition of the remove would put this controller further behind.
-	if m := &origin.msg; code == model.WaitIndexTimeout && !c.cfg.UpToRevision5 && c.applies(fixAcceptLateRemoval) {
+	if m := &origin.msg; code == model.WaitIndexTimeout && c.applies(fixAcceptLateRemoval) {
 		c.reply(m, model.Msg{Kind: model.RemoveReply, Req: m.Req, Term: m.Term, Code: model.OK, Index: index, Body: m.Body})
 		return
 	}

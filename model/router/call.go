@@ -28,7 +28,7 @@ func (r *Router) handleRoute(ch *channel, m *model.Msg) {
 	answer := model.Msg{Kind: model.RouteReply, Req: m.Req, Term: m.Term, Code: model.NotFound}
 	r.offerID(m.Term, hosting.Key{Service: m.Service, Index: m.N})
 	if !r.hasLiveTerminator(m.Term) {
-		if !r.cfg.UpToRevision5 && !m.Term.SDK() && r.awaitsModel() || r.lacksPolicy(m.Service, m.N, m.Index) {
+		if !m.Term.SDK() && r.awaitsModel() || r.lacksPolicy(m.Service, m.N, m.Index) {
 			answer.Code = model.Failed // The controller keeps the row.
 		} else {
 			r.trackDenial(m.Term)

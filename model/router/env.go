@@ -65,13 +65,10 @@ func (e env) ModelController() sim.NodeID {
 }
 
 // QueuesOffline reports whether a request for ctrl would only wait in the queue of a channel that has lost its
-// connection. The fix for S15 has told such requests apart since the sixth revision.
+// connection. The fix for S15 tells such requests apart.
 func (e env) QueuesOffline(ctrl sim.NodeID) bool {
-	return !e.r.cfg.UpToRevision5 && !e.r.channelTo(ctrl).connected()
+	return !e.r.channelTo(ctrl).connected()
 }
-
-// IsUpToRevision5 is for core.RunLoop.HasCorrectedFixes.
-func (e env) IsUpToRevision5() bool { return e.r.cfg.UpToRevision5 }
 
 // LeaderConnected implements hosting.Env.
 func (e env) LeaderConnected() bool { return e.r.leaderConnected() || e.r.onlyGossips() }

@@ -36,7 +36,7 @@ func (r *Router) countRefusal(ch *channel, reply *model.Msg) {
 	case isReference && reply.Code == model.Failed: // This does not show that the controller has caught up.
 	case reply.Code != model.Busy && !isBehind || !r.avoidsRefusals():
 		ch.refusals = refusals{}
-	case ch.refusals.patienceEnds == 0 && reply.Term.SDK() && r.has(fixAvoidRefusingController) && !r.cfg.UpToRevision4:
+	case ch.refusals.patienceEnds == 0 && reply.Term.SDK() && r.has(fixAvoidRefusingController):
 		ch.refusals.patienceEnds = r.now.Add(bindPatience)
 	case ch.refusals.patienceEnds == 0:
 		ch.refusals.patienceEnds = r.now.Add(refusalPatience)

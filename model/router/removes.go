@@ -14,9 +14,9 @@ import (
 // hit a successor with the same id. Such a successor gets a random id, as in OpenZiti. A later process
 // cannot derive that id, and learns it from the controllers.
 
-// reusesIDs reports whether one of those fixes is on, in a revision of the model that has this precaution.
+// reusesIDs reports whether one of those fixes is on.
 func (r *Router) reusesIDs() bool {
-	return !r.cfg.UpToRevision5 && r.cfg.Release >= model.Ziti210 && (r.has(fixComputeIDs) || r.has(fixSaveIDs))
+	return r.cfg.Release >= model.Ziti210 && (r.has(fixComputeIDs) || r.has(fixSaveIDs))
 }
 
 // trackRemove remembers a remove request until it is answered.

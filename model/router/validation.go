@@ -21,7 +21,7 @@ func (r *Router) handleValidation(task *model.Msg) {
 	}
 	if r.edge.registry != nil && hasSDK(asked.Checks) {
 		isOwn := func(c model.Check) bool { return !c.Term.SDK() }
-		if !r.cfg.UpToRevision5 && slices.ContainsFunc(asked.Checks, isOwn) && r.awaitsModel() {
+		if slices.ContainsFunc(asked.Checks, isOwn) && r.awaitsModel() {
 			r.deferredValidations = append(r.deferredValidations, *task)
 			return
 		}
@@ -36,9 +36,7 @@ func (r *Router) handleValidation(task *model.Msg) {
 		return
 	}
 	if r.awaitsModel() {
-		if !r.cfg.UpToRevision5 { // In those revisions, the controller has to ask again after three minutes.
-			r.deferredValidations = append(r.deferredValidations, *task)
-		}
+		r.deferredValidations = append(r.deferredValidations, *task)
 		return
 	}
 	hosts := func(c model.Check) bool { return !tunnelerStarting && r.confirms(c) }

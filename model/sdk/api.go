@@ -323,11 +323,6 @@ const maxReferrals = 4
 // wait does not grow, since it would delay the search for the leader.
 func (h *Host) handleReferral() {
 	state := &h.api
-	if h.upToRevision5 {
-		h.failRequest(false)
-		h.leaveIssuer()
-		return
-	}
 	state.failures = 0
 	state.referrals++
 	h.failRequest(false)

@@ -116,7 +116,7 @@ func (h *Host) redialWait(r *router) sim.Duration {
 func (h *Host) requestBackoff(requestKind model.Code, failures uint32) sim.Duration {
 	if h.config.Client.Kind == model.CClient {
 		wait := min(5*sim.Second<<min(failures, 5), 160*sim.Second) // 5, 10, 20, ... 160 seconds
-		if wait > soon && !h.upToRevision5 && h.applies(fixRedialSoon) {
+		if wait > soon && h.applies(fixRedialSoon) {
 			return soon
 		}
 		return wait
@@ -131,7 +131,7 @@ func (h *Host) requestBackoff(requestKind model.Code, failures uint32) sim.Durat
 	for range min(failures, 16) { // The limit is reached within 16 steps.
 		wait = min(wait*3/2, limit)
 	}
-	if wait > soon && !h.upToRevision5 && h.applies(fixRedialSoon) {
+	if wait > soon && h.applies(fixRedialSoon) {
 		return soon
 	}
 	return wait

@@ -14,6 +14,7 @@ import (
 // the limit of old C SDKs to one router, and the return of a program to a router that it has moved away from.
 // Revisions 1 and 2 have one queue for the writes that all followers forward. Revisions 1 to 3 have the bugs S39, S48
 // and S50, which OpenZiti lacks. For later corrections, see UpToRevision4 and UpToRevision5 in model.Config.
+// Gyre's own fixes have one form in all revisions, since no release of OpenZiti has had them.
 // A scenario that names no revision means the latest.
 // A saved file that names none has the runs of the first, because that one did not write the line.
 const (

@@ -107,11 +107,9 @@ func (r *registry) takeOver(t, old *terminator) {
 		old.lastAttempt, old.attempted
 	t.slot, t.createAnswered, t.createConfirmed = old.slot, old.createAnswered, old.createConfirmed
 	t.createSentTo, t.queuedOffline = old.createSentTo, old.queuedOffline
-	if r.HasCorrectedFixes() {
-		t.mayHaveRow, t.firstValidReq = old.mayHaveRow, old.firstValidReq
-		t.awaitsRepeat, t.repeatAt = old.awaitsRepeat, old.repeatAt
-		t.hasTimedOut = old.hasTimedOut
-	}
+	t.mayHaveRow, t.firstValidReq = old.mayHaveRow, old.firstValidReq
+	t.awaitsRepeat, t.repeatAt = old.awaitsRepeat, old.repeatAt
+	t.hasTimedOut = old.hasTimedOut
 	r.setState(t, old.state, model.WhyReplacing)
 	r.put(t)
 	r.notifyClosed(old, model.WhyNewer)

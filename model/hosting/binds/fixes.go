@@ -51,7 +51,7 @@ func (r *registry) queueDueRetries() {
 		}
 		// An unanswered request is repeated only with the fix that makes creates time out.
 		if !t.requestInFlight || r.applies(fixCreateTimesOut) {
-			t.hasTimedOut = t.hasTimedOut || t.requestInFlight && r.HasCorrectedFixes()
+			t.hasTimedOut = t.hasTimedOut || t.requestInFlight
 			r.env.Limiter().Failed(t.takeSlot()) // Give up the previous attempt, and free its slot if it still has one.
 			r.queueEstablish(t)
 		}
@@ -99,18 +99,12 @@ func (r *registry) Disconnected(ctrl sim.NodeID) {
 	r.Hold() // The event loop handles the posted events at the end of this instant.
 }
 
-// postponeRemove fixes S11: a remove that has failed is repeated after a pause. In saved runs up to revision 5 it waits
-// for the periodic scan.
+// postponeRemove fixes S11: a remove that has failed is repeated after a pause.
 func (r *registry) postponeRemove(j *core.DeleteJob[*terminator]) {
 	for _, t := range j.Terms {
 		t.requestInFlight, t.attempted, t.lastAttempt = false, true, r.env.Now()
 	}
-	if r.HasCorrectedFixes() {
-		r.Rest(j, r.env.Params().RequestTimeout)
-		return
-	}
-	r.End(j)
-	r.armTimers()
+	r.Rest(j, r.env.Params().RequestTimeout)
 }
 
 // acceptLateRemoval handles a successful reply to a remove request that has already timed out. OpenZiti ignores such a
@@ -125,7 +119,7 @@ func (r *registry) acceptLateRemoval(reply *model.Msg) (accepted bool) {
 		stillDeleting := t != nil && t.state == model.Deleting
 		// Applies records that the fix has changed this run, so it is called only for a terminator that the fix removes.
 		if stillDeleting && r.applies(fixAcceptLateRemoval) {
-			t.isRemovedLate = r.HasCorrectedFixes()
+			t.isRemovedLate = true
 			r.remove(t, model.WhyRemoved)
 			accepted = true
 		}

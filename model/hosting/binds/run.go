@@ -157,7 +157,7 @@ func (r *registry) sendCreate(t *terminator) bool {
 // the request cannot be sent, attemptCreate queues t again, returns the slot and reports false.
 func (r *registry) attemptCreate(t *terminator, slot core.Slot) (sent bool) {
 	r.dequeue(t)
-	if t.attempted && r.HasCorrectedFixes() && r.has(fixRemoveRefusedRow) {
+	if t.attempted && r.has(fixRemoveRefusedRow) {
 		t.mayHaveRow = true // An earlier attempt may have been written without the router hearing of it.
 	}
 	t.requestInFlight, t.attempted, t.lastAttempt = true, true, r.env.Now()

@@ -31,13 +31,6 @@ func Applies(env Env, s model.Suspect) bool {
 	return env.Cured(s)
 }
 
-// HasCorrectedFixes reports whether the fixes are those of the present model. Saved runs of its first five revisions
-// keep the fixes that they had.
-func (l *RunLoop[T]) HasCorrectedFixes() bool {
-	old, ok := l.env.(interface{ IsUpToRevision5() bool })
-	return !ok || !old.IsUpToRevision5()
-}
-
 // FreeEarlierSlot is called when a create is repeated, with the limiter's slot of the earlier attempt, or 0 if that has
 // been answered. OpenZiti forgets the slot, which stays taken until it times out (S27). The optional fix frees it.
 func FreeEarlierSlot(env Env, earlier Slot) {

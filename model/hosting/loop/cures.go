@@ -12,17 +12,12 @@ import (
 // without the suspect, as in ziti-2.1.0-S11. Each is as small as possible, to show how little it takes.
 
 // postponeRemove cures S11: a remove that has failed is repeated after a pause, during which the scan leaves its
-// terminators alone. In saved runs up to revision 5 it waits for the scan, as a refused create does.
+// terminators alone.
 func (r *registry) postponeRemove(j *deleteJob) {
 	for _, t := range j.Terms {
 		t.requestInFlight, t.attempted, t.lastAttempt = false, true, r.env.Now()
 	}
-	if r.HasCorrectedFixes() {
-		r.Rest(j, r.env.Params().RequestTimeout)
-		return
-	}
-	r.End(j)
-	r.armTimers()
+	r.Rest(j, r.env.Params().RequestTimeout)
 }
 
 // Recreate creates a terminator again after a controller has reported that an operator deleted it. Only controllers
@@ -89,7 +84,7 @@ func (r *registry) queueDueRetries() {
 		}
 		// An unanswered request is repeated only with the fix that makes creates time out.
 		if !t.requestInFlight || r.applies(fixCreateTimesOut) {
-			t.hasTimedOut = t.hasTimedOut || t.requestInFlight && r.HasCorrectedFixes()
+			t.hasTimedOut = t.hasTimedOut || t.requestInFlight
 			r.env.Limiter().Failed(t.takeSlot()) // Give up the previous attempt, and free its slot if it still has one.
 			r.queueEstablish(t)
 		}
@@ -125,7 +120,7 @@ func (r *registry) acceptLateRemoval(reply *model.Msg) {
 	for _, id := range core.TermsOf(reply) {
 		i, found := r.find(id)
 		if found && r.terms[i].state == model.Deleting && r.applies(fixAcceptLateRemoval) {
-			r.terms[i].isRemovedLate = r.HasCorrectedFixes()
+			r.terms[i].isRemovedLate = true
 			r.remove(r.terms[i])
 		}
 	}
@@ -176,7 +171,7 @@ func (r *registry) reopen(key core.Key) bool {
 	hasFailed := t.state == model.Establishing && t.attempted && !t.requestInFlight && !t.beingReestablished
 	pause := r.env.Params().Settle
 	isDueSooner := t.awaitsRetry && t.retryAt < r.env.Now().Add(pause)
-	if hasFailed && !isDueSooner && r.HasCorrectedFixes() {
+	if hasFailed && !isDueSooner {
 		r.retryIn(t, pause)
 	}
 	return true

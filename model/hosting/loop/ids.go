@@ -40,9 +40,6 @@ func (r *registry) idFor(key core.Key) model.TermID {
 		stable = namer.StableID(key)
 	}
 	cached := r.idCache[r.cacheKey(key)]
-	if stable != 0 && !r.HasCorrectedFixes() {
-		return stable
-	}
 	if id := cmp.Or(cached, stable); id != 0 && r.mayReuse(id) {
 		return id
 	}

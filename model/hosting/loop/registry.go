@@ -156,7 +156,7 @@ func (r *registry) Host(key core.Key) {
 		return
 	}
 	t := &term{id: r.idFor(key), key: key, hostedAt: r.env.Now()}
-	if r.HasCorrectedFixes() && r.has(fixComputeIDs) { // An earlier terminator with this id may yet get an answer.
+	if r.has(fixComputeIDs) { // An earlier terminator with this id may yet get an answer.
 		t.firstValidReq = r.env.NextReq()
 		t.mayAdopt = r.env.Life() > 1 && !r.hasRemoved
 	}

@@ -70,7 +70,7 @@ func TestDocumentedScenarioBelongsToItsBug(t *testing.T) {
 		"S39": "reachable=S39", "S40": "no-missing=S40", "S41": "no-storm=S41",
 		"S42": "linearizable=S42", "S43": "no-orphan=S43", "S44": "no-missing=S44", "S45": "linearizable=S45",
 		"S46": "reachable=S46", "S47": "no-missing=S47", "S48": "no-stuck=S48", "S49": "reachable=S49",
-		"S50": "no-stuck=S50", "S51": "no-missing=S51", "S52": "reachable=S52", "S53": "no-orphan=S53",
+		"S50": "no-storm=S50", "S51": "no-missing=S51", "S52": "reachable=S52", "S53": "no-orphan=S53",
 		"S54": "reachable=S54", "S55": "no-missing=S55", "S57": "linearizable=S57",
 	}
 	for _, name := range longtest.Every(5, slices.Sorted(maps.Keys(wanted))) {
@@ -614,18 +614,6 @@ func TestOutageOfAReadOnlyClusterNeedsNoOldCode(t *testing.T) {
 		if got := newExperiment(o, play.Run).isDueToRefusedWrites("reachable"); got != want || o.Breaks("reachable") != want {
 			t.Errorf("got %v and the violations %v, want %v for\n%s", got, o.Violated(), want, steps)
 		}
-	}
-}
-
-// In revision 5, the fixes of S31 and S36 together lose a terminator.
-func TestSavedRunKeepsItsCauseThoughItFailsWithAllFixes(t *testing.T) {
-	const text = "cluster controllers=2 routers=1\nservices 4 on rtr1\nseed 1\nset latency=400ms\nmodel 5\n" +
-		"6s retire services on rtr1\n8s host services on rtr1\n5m delete svc1 on rtr1\nsettle 20m\n"
-	if got := attribute(t, "ziti-fixed", text); !strings.Contains(got, "reachable=") {
-		t.Errorf("with all fixes: got %q, want an outage", got)
-	}
-	if got := attribute(t, "ziti-2.1.0", text); !strings.Contains(got, "reachable=S03") {
-		t.Errorf("got %q, want S03", got)
 	}
 }
 

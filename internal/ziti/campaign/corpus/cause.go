@@ -9,6 +9,7 @@ import (
 	"gyre/internal/finding"
 	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/judge"
+	"gyre/model"
 	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -33,6 +34,13 @@ func SetKind(e *corpusfile.Entry, v attribution.Violation) {
 	}
 }
 
+// HasOwnFixes reports whether an entry runs with one of Gyre's own fixes. Unlike a release, those are not frozen: the
+// entry runs with their present form, so it promises neither its digest nor that its violation stays.
+func HasOwnFixes(e *corpusfile.Entry) bool {
+	a, err := e.SavedFor()
+	return err == nil && !a.Switches().OfKind(model.SuspectFix, model.ProposedFix).Empty()
+}
+
 // Record returns the cause of an entry and its acceptance, which are written among its notes. Most entries have no line
 // for the cause, because it is their bucket.
 func Record(e *corpusfile.Entry) finding.Record {
@@ -52,8 +60,14 @@ func SetCause(e *corpusfile.Entry, cause string) {
 	}
 }
 
-// Effects returns the other properties for which a regression test stands, in a run that has its cause.
-func Effects(e *corpusfile.Entry) []string { return judge.Effects(e.Notes) }
+// Effects returns the other properties for which a regression test stands, in a run that has its cause. An entry
+// of an earlier release may name none. If its run is not frozen, it keeps those that the saved run must have had.
+func Effects(e *corpusfile.Entry) []string {
+	if named := judge.Effects(e.Notes); named != nil || !HasOwnFixes(e) {
+		return named
+	}
+	return judge.WeakerForms(e.Property)
+}
 
 // SetEffects records what Effects returns, unless the entry is accepted: an excuse never grows.
 func SetEffects(e *corpusfile.Entry, properties []string) {

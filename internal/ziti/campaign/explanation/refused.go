@@ -33,7 +33,6 @@ type routerEnv interface {
 	core.FixRecorder
 	core.Namer
 	ControllerAfter(ctrl sim.NodeID) sim.NodeID
-	IsUpToRevision5() bool
 	MayYetBeDeleted(id model.TermID, isDeleting bool) bool
 	QueuesOffline(ctrl sim.NodeID) bool
 }

@@ -111,11 +111,9 @@ func TestDrillThatOnlyFixedReleaseFailsIsItsRegressionTest(t *testing.T) {
 	}
 }
 
-func TestFixedReleaseLeavesOutEarlierRevisions(t *testing.T) {
+func TestFixedReleaseRunsTheScenariosOfEarlierRevisions(t *testing.T) {
 	c := fixedConfig(t)
 	i := slices.IndexFunc(c.baseScenarios, (*plan.Plan).IsUpToRevision5)
 	check.Equal(t, "a built-in scenario has an earlier revision", i >= 0, true)
-	check.Equal(t, "algorithms for it", len(c.algorithmsFor(c.baseScenarios[i])), 0)
-	c.Scenario = c.baseScenarios[i]
-	check.Equal(t, "algorithms if the user names it", len(c.algorithmsFor(c.Scenario)), 1)
+	check.Equal(t, "algorithms for it", len(c.algorithmsFor(c.baseScenarios[i])), 1)
 }

@@ -169,13 +169,7 @@ func (c *Config) baseScenario(rng *sim.Stream) *plan.Plan {
 // skips reports whether an algorithm leaves out p. The reference has no SDKs and no older releases, and must not keep
 // the newest release from running those. Beside older releases it skips nothing: such a campaign compares algorithms,
 // so all run the same scenarios.
-//
-// The built-in scenarios of withdrawn bugs need an earlier revision of the model, whose fixes are not corrected. So
-// ziti-fixed leaves out their variations.
 func (c *Config) skips(a model.Algorithm, p *plan.Plan) bool {
-	if c.Scenario == nil && p.IsUpToRevision5() && a.Name == model.Fixed().Name {
-		return true
-	}
 	return a.Release == model.Reference && p.Plays(a) != nil && c.guardsNewest()
 }
 

@@ -47,6 +47,16 @@ func (r *File) compareWithRecording(e *corpusfile.Entry, replayed *corpusfile.Re
 	}
 }
 
+// allowForFixes lets the findings of a recording with Gyre's own fixes decide, if its run has changed. A violation that
+// has become another one still needs a review, or the file would stand for it unseen.
+func (r *File) allowForFixes(replayed *corpusfile.Replayed) {
+	isSameViolation := r.Status == Drifted && replayed.Now == r.Entry.Bucket()
+	if r.changed && corpus.HasOwnFixes(r.Entry) && (isSameViolation || r.Status == Lost) {
+		r.followsFixes, r.Text = true, r.Text[:len(replayed.NotCarriedOut())]
+		r.addText("its run has changed, which is allowed: it has Gyre's fixes in their present form")
+	}
+}
+
 // explainLostViolation says why a recorded violation may no longer occur. If the digest is unchanged, the checker
 // has regressed. Otherwise the model or the scenario has changed.
 func explainLostViolation(e *corpusfile.Entry, now *corpusfile.Replayed) string {

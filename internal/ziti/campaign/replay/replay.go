@@ -101,6 +101,8 @@ type File struct {
 	failed  []finding.Occurrence // of a regression test
 	risen   *baseline.Regression // if it is a file of regressions
 
+	followsFixes bool // the run of a recording has changed as a correction of Gyre's own fixes may change it
+
 	recording *explanation.Failure // nil until a report needs it
 
 	// These are for a file that holds now.

@@ -99,7 +99,7 @@ func (s *subject) Replay(_ context.Context, r *File) (result runResult) {
 		result.Doubt = "it has not run to its end"
 	}
 	// In a comparison with known files, only the state of a finding that has drifted matters.
-	if r.Status != Drifted || len(s.options.Known) == 0 {
+	if !r.followsFixes && (r.Status != Drifted || len(s.options.Known) == 0) {
 		r.Problem = r.problem()
 	}
 	result.Halt = s.options.Stop == campaign.StopAtFailure && r.Problem != nil && r.Problem.Outcome == cli.Violated
@@ -126,6 +126,7 @@ func (s *subject) compare(r *File) (result runResult) {
 	if r.Status == Drifted && s.options.Update {
 		r.updateFile(e, run)
 	}
+	r.allowForFixes(run)
 	switch {
 	case run.Violated:
 		s.addOwn(&result, r, s.attribute(r, run.Outcome))
@@ -135,8 +136,12 @@ func (s *subject) compare(r *File) (result runResult) {
 	}
 	// A file stands for its whole run, with all that this violates. That does not go for a run that has changed. A file
 	// that has only drifted fails a plain replay until someone has reviewed and updated it.
-	if r.changed && (r.Status == Lost || r.Status == Drifted && len(s.options.Known) > 0) {
+	switch {
+	case r.changed && (r.Status == Lost || r.Status == Drifted && len(s.options.Known) > 0):
 		s.addOthers(&result, r, run.Outcome, otherViolations(run.Outcome, e.Property))
+	case r.followsFixes && !judge.IsRecorded(run.Algorithm): // Otherwise it has bugs that are meant to do harm.
+		s.addOthers(&result, r, run.Outcome, slices.DeleteFunc(otherViolations(run.Outcome, e.Property),
+			func(v attribution.Violation) bool { return slices.Contains(corpus.Effects(e), v.Property) }))
 	}
 	return result
 }

@@ -37,6 +37,9 @@ func (s *Summary) setState(r *File, compared bool) {
 	if r.Status == Lost && !r.fails && r.doubt != "" {
 		r.addText("its finding is stale, not fixed: %s", r.doubt)
 	}
+	if r.followsFixes {
+		r.Status = string(r.State)
+	}
 	for _, other := range r.others {
 		r.Others = append(r.Others, s.Verdict.Lookup(other.cause))
 	}
