@@ -126,15 +126,12 @@ func (r *recorder) prepare(names []string) (todo []baseline.Scenario, err error)
 	if err != nil && isPartial && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
-	isUsable := err == nil && r.old.IsFor(r.fresh.Algorithm) && !r.old.HasOlderModel()
+	isUsable := err == nil && r.old.IsFor(r.fresh.Algorithm)
 	if err == nil && isPartial && !isUsable {
 		return nil, fmt.Errorf("%s was recorded with another release, generator or checker (record it all again)", path)
 	}
 	if err == nil && isPartial && r.old.Edited {
 		return nil, fmt.Errorf("%s has been edited (restore it, or record all of it again)", path)
-	}
-	if isUsable && isPartial { // The entries that stay are those of the release that has recorded them.
-		r.fresh.Generator = r.old.Generator
 	}
 	if !isUsable {
 		r.old, r.isUncompared = &baseline.Baseline{Path: path}, !errors.Is(err, fs.ErrNotExist)

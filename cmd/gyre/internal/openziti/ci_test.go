@@ -359,9 +359,9 @@ func TestCampaignScript(t *testing.T) {
 			t.Errorf("%s: exit code %d\n%s", file, code, text)
 		}
 	}
-	// A baseline that is out of date fails the shard, and the merge too.
+	// A baseline that has been edited fails the shard, and the merge too.
 	stale, shard := t.TempDir(), filepath.Join(out, "stale")
-	err = os.WriteFile(filepath.Join(stale, "baseline"), []byte("gyre baseline 1\nalgorithm old\ngenerator 0\nend\n"), 0o666)
+	err = os.WriteFile(filepath.Join(stale, "baseline"), []byte("gyre baseline 1\n# checksum 0\nalgorithm old\ngenerator 0\nend\n"), 0o666)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -33,7 +33,7 @@ const FileName = "baseline"
 type Baseline struct {
 	Path      string
 	Algorithm string
-	Generator string           // the fingerprint of the generator that made the variations and the generated scenarios
+	Generator string           // what the function Generator returned when it was recorded
 	Generated map[string]Tally // by kind
 	Entries   []Entry          // ordered by name
 
@@ -61,8 +61,6 @@ type Entry struct {
 type Tally struct {
 	Runs int
 	Hits map[string]int
-
-	leftOut []string // the signs whose counts cannot be compared
 }
 
 // Add counts a run with the given signs, which may repeat.
@@ -78,9 +76,12 @@ func (t *Tally) Add(signs []string) {
 
 func (t Tally) count(sign string) rate.Count { return rate.Count{Hits: t.Hits[sign], Runs: t.Runs} }
 
-// compared returns those of the signs whose counts can be compared with t.
+// compared returns the signs, unless t has no runs to compare them with.
 func (t Tally) compared(signs []string) []string {
-	return slices.DeleteFunc(signs, func(sign string) bool { return t.Runs == 0 || slices.Contains(t.leftOut, sign) })
+	if t.Runs == 0 {
+		return nil
+	}
+	return signs
 }
 
 // Entry returns the entry of the scenario with the given hash, or nil.
@@ -105,6 +106,8 @@ const (
 `
 	tooLarge = "  # too large to be run often" // in place of the counts of a scenario
 	lastLine = "end"
+	// checksumPrefix begins the line with the checksum of a complete baseline. To earlier releases it is a comment.
+	checksumPrefix = "# checksum "
 
 	maxFileSize  = 4 << 20
 	maxNumber    = 1 << 30
@@ -120,6 +123,9 @@ func (b *Baseline) String() string {
 	}
 	return head + b.counts() + "\n" + lastLine + "\n"
 }
+
+// checksum covers what the baseline says, and not how its file is laid out.
+func (b *Baseline) checksum() string { return shortHash(b.counts()) }
 
 func (b *Baseline) counts() string {
 	var w strings.Builder

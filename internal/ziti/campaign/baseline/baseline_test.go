@@ -5,7 +5,6 @@ import (
 	"math"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -48,7 +47,7 @@ func TestCommittedBaselineIsComplete(t *testing.T) {
 	if !b.Complete {
 		t.Fatal("it has been edited, or has no checksum: restore it, or run gyre corpus baseline")
 	}
-	if !b.IsFor(meter.Algorithm.Name) || b.IsEarlier() {
+	if !b.IsFor(meter.Algorithm.Name) {
 		t.Fatal("the generator has changed: run gyre corpus baseline")
 	}
 	for _, s := range all {
@@ -60,28 +59,20 @@ func TestCommittedBaselineIsComplete(t *testing.T) {
 	}
 }
 
-func TestOnlyAnIntactBaselinePredatesAScenario(t *testing.T) {
-	b, all, _ := committed(t)
-	old, gained := all[len(drillScenarios())], Scenario{Name: "gained", Hash: "1"}
+func TestChecksumCoversTheCountsAndNotTheLayout(t *testing.T) {
+	b, _, _ := committed(t)
 	intact := b.String()
-	withoutOld := regexp.MustCompile(`(?s)\nscenario `+old.Name+` .*?\n\n`).ReplaceAllString(intact, "\n")
-	withoutChecksum := func(text string) string { return strings.Replace(text, checksumPrefix, "# ", 1) }
 	for name, c := range map[string]struct {
 		text     string
-		scenario Scenario
-		want     bool
+		isEdited bool
 	}{
-		"intact":                            {intact, gained, true},
-		"with CRLF and a comment":           {strings.ReplaceAll(strings.Replace(intact, "\n\n", "\n# ours\n\n", 1), "\n", "\r\n"), gained, true},
-		"the scenario has changed":          {intact, Scenario{Name: old.Name, Hash: "1"}, false},
-		"an entry is gone":                  {withoutOld, old, false},
-		"a count is edited":                 {strings.Replace(intact, "runs=5000", "runs=5001", 1), gained, false},
-		"of an earlier release":             {withoutChecksum(intact), gained, true},
-		"of an earlier release, and edited": {withoutChecksum(withoutOld), old, false},
+		"with CRLF and a comment": {strings.ReplaceAll(strings.Replace(intact, "\n\n", "\n# ours\n\n", 1), "\n", "\r\n"), false},
+		"a count is edited":       {strings.Replace(intact, "runs=5000", "runs=5001", 1), true},
+		"the generator is edited": {strings.Replace(intact, b.Generator, "0", 1), true},
+		"of an earlier release":   {strings.Replace(intact, checksumPrefix, "# ", 1), false},
 	} {
-		read, err := Parse("baseline", c.text)
-		if err != nil || read.Predates(c.scenario) != c.want {
-			t.Errorf("%s: want %t (%v)", name, c.want, err)
+		if read, err := Parse("baseline", c.text); err != nil || read.Edited != c.isEdited {
+			t.Errorf("%s: want %t (%v)", name, c.isEdited, err)
 		}
 	}
 }

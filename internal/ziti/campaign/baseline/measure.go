@@ -5,7 +5,6 @@ import (
 	"slices"
 	"sync"
 
-	"gyre/checker/gauge"
 	"gyre/internal/ziti/campaign/attribution"
 	"gyre/model"
 	"gyre/scenarios/plan"
@@ -60,57 +59,76 @@ func (m Meter) run(p *plan.Plan, measure bool) (*play.Outcome, error) {
 
 // Record counts the signs of a scenario.
 func (m Meter) Record(s Scenario) (Entry, error) {
-	e := Entry{Name: s.Name, Hash: s.Hash}
 	if s.firstDrill != 0 {
+		e := Entry{Name: s.Name, Hash: s.Hash}
 		sample, _, err := m.runDrills(s, nil)
 		if err == nil {
 			e.Seeds = sample.Tally
 		}
 		return e, err
 	}
-	first, err := m.run(s.seeded(0), true)
-	if err != nil || first.Events > largeEvents {
-		return e, err
+	return record(s, m.read)
+}
+
+// A reader makes the first runs of a group on some model. Only with measure do the readings have to have costs.
+type reader func(runs int, nth func(int) *plan.Plan, measure bool) ([]reading, error)
+
+// read is the reader of the present model.
+func (m Meter) read(runs int, nth func(int) *plan.Plan, measure bool) (all []reading, err error) {
+	for n := range runs {
+		o, err := m.run(nth(n), measure)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, readingOf(o))
 	}
-	seeds := maxSeeds
-	for seeds > minSeeds && uint64(seeds)*first.Events > seedEvents {
+	return all, nil
+}
+
+// sampleSizes returns how many seeds and variations of a scenario are recorded.
+func sampleSizes(s Scenario, read reader) (seeds, varied int, err error) {
+	first, err := read(1, s.seeded, true)
+	if err != nil || first[0].events > largeEvents {
+		return 0, 0, err
+	}
+	seeds = maxSeeds
+	for seeds > minSeeds && uint64(seeds)*first[0].events > seedEvents {
 		seeds /= 2
 	}
-	if e.Seeds, e.Usual, err = m.record(seeds, s.seeded); err != nil {
+	if first[0].events > variedEvents {
+		return seeds, 0, nil
+	}
+	return seeds, variations, nil
+}
+
+// record counts the signs of a scenario that is no drill.
+func record(s Scenario, read reader) (Entry, error) {
+	e := Entry{Name: s.Name, Hash: s.Hash}
+	seeds, varied, err := sampleSizes(s, read)
+	if seeds == 0 {
 		return e, err
 	}
-	for n := 0; n < variations && first.Events <= variedEvents; n++ {
-		o, err := m.run(s.variation(n), false)
-		if err != nil {
-			return e, err
-		}
-		signs := SignsOf(o, nil)
-		e.Variations.Add(signs)
-		if len(signs) > 0 {
+	if e.Seeds, e.Usual, err = recordGroup(read, seeds, s.seeded); err != nil {
+		return e, err
+	}
+	readings, err := read(varied, s.variation, false)
+	e.Variations = tallyOf(readings, nil)
+	for n, r := range readings {
+		if len(r.failures) > 0 {
 			e.failedVariations = append(e.failedVariations, n)
 		}
 	}
-	err = m.RecordShifted(s, &e)
+	if err == nil && s.shifted(0) != nil {
+		e.Shifted, e.ShiftedUsual, err = recordGroup(read, shiftedRuns, s.shifted)
+	}
 	return e, err
 }
 
-// record makes runs, and returns their signs and their usual costs.
-func (m Meter) record(runs int, nth func(int) *plan.Plan) (t Tally, usual map[string]int, err error) {
-	outcomes := make([]*play.Outcome, runs)
-	var readings []*gauge.Reading
-	for n := range outcomes {
-		if outcomes[n], err = m.run(nth(n), true); err != nil {
-			return t, nil, err
-		}
-		if r := outcomes[n].Reading; r != nil {
-			readings = append(readings, r)
-		}
-	}
-	usual = usualCosts(readings)
-	for _, o := range outcomes {
-		t.Add(SignsOf(o, usual))
-	}
-	return t, usual, nil
+// recordGroup makes runs, and returns their signs and their usual costs.
+func recordGroup(read reader, runs int, nth func(int) *plan.Plan) (Tally, map[string]int, error) {
+	readings, err := read(runs, nth, true)
+	usual := usualCosts(readings)
+	return tallyOf(readings, usual), usual, err
 }
 
 var catalogue = sync.OnceValue(model.Catalogue)
@@ -170,15 +188,21 @@ func (m Meter) dismiss(c *Check, s Scenario, e *Entry) error {
 	return nil
 }
 
+// firstRuns returns with how many of the recorded seeds and variations of a scenario a check begins.
+func (m Meter) firstRuns(scenario string, seeds, varied int) (int, int) {
+	switch {
+	case m.Depth == Brief:
+		return max(seeds/16, 2), varied / 32
+	case slices.ContainsFunc(catalogue(), func(b model.BugInfo) bool { return b.Scenario == scenario }):
+		return max(seeds/4, minSeeds), varied / 8 // however long that takes
+	}
+	return seeds / 4, varied / 8
+}
+
 // compare is Check without shifted runs, for a scenario that is no drill.
 func (m Meter) compare(s Scenario, e *Entry) (c Check, err error) {
 	seeds := Sample{Group: Group{Scenario: e.Name}}
-	runs, variedRuns := e.Seeds.Runs/4, e.Variations.Runs/8
-	if m.Depth == Brief {
-		runs, variedRuns = max(runs/4, 2), variedRuns/4
-	} else if slices.ContainsFunc(catalogue(), func(b model.BugInfo) bool { return b.Scenario == e.Name }) {
-		runs = max(runs, minSeeds) // however long that takes
-	}
+	runs, variedRuns := m.firstRuns(e.Name, e.Seeds.Runs, e.Variations.Runs)
 	if err := m.sample(&seeds, e.Seeds, runs, s.seeded, e.Usual); err != nil {
 		return c, err
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 
@@ -132,21 +133,23 @@ func (s *Scenario) Run(g Group, n int) *plan.Plan {
 	return s.seeded(n)
 }
 
-// IsFor reports whether the baseline was recorded with the given algorithm, and with a generator and checks that are
-// the present ones or those of an earlier release. See Comparable.
+// IsFor reports whether the counts can be compared with runs of the given algorithm. They cannot if they are for
+// another one, or if Gyre has changed since in a way that moves them. See Meter.CheckUnedited.
 func (b *Baseline) IsFor(algorithm string) bool {
-	return b.Algorithm == algorithm && (b.IsEarlier() || b.Generator == Generator())
+	return b.Algorithm == algorithm && b.Generator == Generator()
 }
 
-// checksRevision has to grow whenever a release changes what the checker reports, or the revision of the model.
-// Otherwise a baseline that a user has stored would show the difference as a regression of the model. The old
-// fingerprint then gets a row in recorders.
-const checksRevision = "4"
+// checksRevision has to grow whenever the checker begins to report something else about the same run. No fingerprint
+// could tell that from an edit of the model, whose effect on the counts is a regression.
+const checksRevision = 0
 
-// Generator returns a fingerprint of the generator of scenarios, and of the revision of the checks. It leaves out the
-// time to settle, which follows the model's parameters: if those change, the counts are still to be compared.
+// Generator returns a fingerprint of the generator of scenarios, and of the revisions of the model and the checks. It
+// leaves out the time to settle, which follows the model's parameters: if those change, the counts are still to be
+// compared.
 func Generator() string {
-	hashes := checksRevision
+	const offset = 2 // It is part of the stored fingerprints.
+	modelRevision := new(plan.Plan).ToSaved().Revision
+	hashes := strconv.Itoa(modelRevision + checksRevision - offset)
 	for seed := range sim.Seed(64) {
 		p := generate.Plan(seed, generate.Config{SDKs: true, Depth: int(seed % 2)})
 		mutant := generate.Mutate(p, p, seed, p.Name)

@@ -41,14 +41,6 @@ func (s *Scenario) shifted(n int) *plan.Plan {
 	return nil
 }
 
-// RecordShifted adds the counts of the shifted runs to the entry of a scenario.
-func (m Meter) RecordShifted(s Scenario, e *Entry) (err error) {
-	if !s.IsDrills() && e.Seeds.Runs > 0 && s.shifted(0) != nil {
-		e.Shifted, e.ShiftedUsual, err = m.record(shiftedRuns, s.shifted)
-	}
-	return err
-}
-
 // isAbove is the test for a difference that is already suspected, so it asks for far less evidence than hasRisen.
 func isAbove(a, b rate.Count) bool { return a.PValue(b) < suspicion }
 

@@ -42,8 +42,8 @@ func recordSeeds(t *testing.T, steps string) (Scenario, *Entry) {
 	}
 	s, m := NewScenario("test", p), edited(unedited)
 	e := &Entry{Name: s.Name, Hash: s.Hash}
-	if e.Seeds, e.Usual, err = m.record(recordedSeeds, s.seeded); err == nil {
-		err = m.RecordShifted(s, e)
+	if e.Seeds, e.Usual, err = recordGroup(m.read, recordedSeeds, s.seeded); err == nil && s.shifted(0) != nil {
+		e.Shifted, e.ShiftedUsual, err = recordGroup(m.read, shiftedRuns, s.shifted)
 	}
 	if err != nil {
 		t.Fatal(err)

@@ -9,7 +9,6 @@ import (
 	"gyre/checker/gauge"
 	"gyre/checker/verdict"
 	"gyre/internal/ziti/campaign/compare"
-	"gyre/internal/ziti/trial"
 	"gyre/scenarios/play"
 )
 
@@ -57,17 +56,47 @@ func (c *Cost) Describe(r *gauge.Reading, usual int) (string, verdict.Subject) {
 	return fmt.Sprintf(c.unit+", and the baseline allows %v", now, most), subject
 }
 
+// A reading is what a baseline needs to know of a run.
+type reading struct {
+	failures []string          // the signs that are no costs
+	costs    map[string]uint64 // empty if the run was not measured
+	events   uint64
+}
+
+func readingOf(o *play.Outcome) reading {
+	return reading{compare.FailuresOf(o), compare.CostsOf(o), o.Events}
+}
+
+// signs returns the signs of the run. Only the costs in usual count.
+func (r reading) signs(usual map[string]int) []string {
+	signs := slices.Clone(r.failures)
+	for _, c := range costs {
+		if most, ok := usual[c.Name]; ok && r.costs[c.Name] > uint64(most) {
+			signs = append(signs, costPrefix+c.Name)
+		}
+	}
+	return signs
+}
+
+func tallyOf(readings []reading, usual map[string]int) (t Tally) {
+	for _, r := range readings {
+		t.Add(r.signs(usual))
+	}
+	return t
+}
+
 // usualCosts returns the most of each cost that is no sign: a quarter more than the upper quartile of the readings,
 // plus the slack. It is rounded up to two digits, so that noise seldom changes the file.
-func usualCosts(readings []*gauge.Reading) map[string]int {
+func usualCosts(readings []reading) map[string]int {
 	usual := map[string]int{}
+	readings = slices.DeleteFunc(slices.Clone(readings), func(r reading) bool { return len(r.costs) == 0 })
 	if len(readings) == 0 {
 		return usual
 	}
 	for _, c := range costs {
 		var values []uint64
 		for _, r := range readings {
-			values = append(values, c.Of(r))
+			values = append(values, r.costs[c.Name])
 		}
 		slices.Sort(values)
 		most, unit := int(min(values[len(values)*3/4]*5/4, maxNumber/2))+int(c.Slack), 1
@@ -80,21 +109,7 @@ func usualCosts(readings []*gauge.Reading) map[string]int {
 }
 
 // SignsOf returns the signs of a run. Only the costs in usual count.
-func SignsOf(o *play.Outcome, usual map[string]int) []string {
-	// The stored counts of linearizable are those of wrong answers. Those of no-spin stand for oscillations.
-	signs := slices.DeleteFunc(o.Violated(), func(property string) bool {
-		return o.Report.Verdict(property).Problem == verdict.Oscillates && o.Report.Answers.Status != verdict.Violated
-	})
-	if len(signs) == 0 && trial.WhyUndecided(o) != "" {
-		signs = append(signs, Undecided)
-	}
-	for _, c := range costs {
-		if most, ok := usual[c.Name]; ok && o.Reading != nil && c.Of(o.Reading) > uint64(most) {
-			signs = append(signs, costPrefix+c.Name)
-		}
-	}
-	return signs
-}
+func SignsOf(o *play.Outcome, usual map[string]int) []string { return readingOf(o).signs(usual) }
 
 // IsViolation reports whether a sign of a fixed scenario is a violated property.
 func IsViolation(sign string) bool { return sign != Undecided && !strings.HasPrefix(sign, costPrefix) }

@@ -4,10 +4,12 @@ import (
 	"context"
 	"slices"
 
+	"gyre/checker/verdict"
 	"gyre/internal/ziti/campaign/drill"
 	"gyre/internal/ziti/trial"
 	"gyre/model"
 	"gyre/scenarios/plan"
+	"gyre/scenarios/play"
 	"gyre/sim"
 )
 
@@ -37,6 +39,7 @@ type Case struct {
 	Fix       string `json:"fix,omitempty"`       // a documented fix that is switched on
 	Attribute bool   `json:"attribute,omitempty"` // Observation.Bugs is wanted
 	Explain   string `json:"explain,omitempty"`   // the property for which Observation.Causes is wanted
+	Bare      bool   `json:"bare,omitempty"`      // no further run is made, and the failures are those of FailuresOf
 }
 
 // String returns the text of the scenario, with the seed of the case.
@@ -67,6 +70,18 @@ func (c Case) Seeds(n int) (all []Case) {
 
 // Undecided is the failure of a run that violates nothing, but has reached a limit or lacks a verdict.
 const Undecided = "undecided"
+
+// FailuresOf returns the failures that a baseline counts in a run.
+func FailuresOf(o *play.Outcome) []string {
+	// The stored counts of linearizable are those of wrong answers. Those of no-spin stand for oscillations.
+	failures := slices.DeleteFunc(o.Violated(), func(property string) bool {
+		return o.Report.Verdict(property).Problem == verdict.Oscillates && o.Report.Answers.Status != verdict.Violated
+	})
+	if len(failures) == 0 && trial.WhyUndecided(o) != "" {
+		return []string{Undecided}
+	}
+	return failures
+}
 
 // An Observation is what a comparison needs to know of a run. A check is a property, a limit of a drill,
 // verdict.Fault or Undecided. The run says nothing about a check that is neither in Failures nor in Holds.

@@ -12,6 +12,7 @@ import (
 	"gyre/internal/campaign"
 	"gyre/internal/cli"
 	"gyre/internal/ziti/campaign/baseline"
+	"gyre/internal/ziti/campaign/compare"
 	"gyre/internal/ziti/campaign/corpus"
 	"gyre/internal/ziti/campaign/drift"
 	"gyre/internal/ziti/campaign/regression"
@@ -27,7 +28,10 @@ import (
 
 // A watch holds what a campaign has learned in comparison with its baseline.
 type watch struct {
+	// Baseline has the counts that can be compared: the stored ones if they fit, and those of the unedited model that
+	// the campaign has needed.
 	*baseline.Baseline
+	fits     bool // the stored counts do
 	meter    baseline.Meter
 	fixed    []baseline.Scenario   // those that this shard checks
 	entries  map[*plan.Plan]string // the names of the entries of the scenarios that the search varies
@@ -36,12 +40,14 @@ type watch struct {
 	problems []campaign.Problem
 	cured    func() []string // returns the scenarios of documented bugs that an edit of the model has fixed
 
-	risesOfFixed []baseline.Rise // the fresh drills that ziti-fixed has failed
+	risesOfFixed  []baseline.Rise // the fresh drills that ziti-fixed has failed
+	lacksScenario bool            // nothing says how often Config.Scenario used to fail
 
-	mu      sync.Mutex // guards maker and hasRead
-	maker   regression.Maker
-	hasRead bool // maker.Runs
-	remark  func(kind cli.NoteKind, format string, args ...any)
+	mu           sync.Mutex // guards maker, hasRead and measuredRuns
+	maker        regression.Maker
+	hasRead      bool                // maker.Runs
+	measuredRuns baseline.FailedRuns // of the unedited model
+	remark       func(kind cli.NoteKind, format string, args ...any)
 }
 
 // readRuns reads which runs used to fail. That only improves the tests of findings, so an error is a warning.
@@ -49,17 +55,19 @@ func (w *watch) readRuns() {
 	if w.hasRead {
 		return
 	}
-	var err error
-	if w.maker.Runs, err = w.ReadRuns(); err != nil {
-		w.remark(cli.Advice, "%v", err)
+	w.maker.Runs, w.hasRead = baseline.FailedRuns{}, true
+	if w.fits {
+		stored, err := w.ReadRuns()
+		if err != nil {
+			w.remark(cli.Advice, "%v", err)
+		}
+		maps.Copy(w.maker.Runs, stored)
 	}
-	w.hasRead = true
+	maps.Copy(w.maker.Runs, w.measuredRuns)
 }
 
 // FallenRemedy is the remedy of the problem that a fixed scenario fails clearly less often than the baseline says.
 const FallenRemedy = drift.FixAdvice + " If the model was wrong about the release, run gyre corpus baseline."
-
-const recordRemedy = "Run gyre corpus baseline --missing, and review the difference."
 
 // openBaseline prepares the comparison, if the campaign runs the newest release as it is, or ziti-fixed. known
 // are the files of Config.Known.
@@ -72,6 +80,7 @@ func (s *subject) openBaseline(known []corpus.File) error {
 	w := &watch{
 		Baseline: b, meter: baseline.Meter{Algorithm: a, Run: c.runPlan, Depth: c.Depth, Complete: c.AgainstBase},
 		entries: map[*plan.Plan]string{}, samples: map[baseline.Group]*baseline.Sample{}, remark: c.remark,
+		measuredRuns: baseline.FailedRuns{},
 	}
 	w.cured = sync.OnceValue(func() []string { return slices.DeleteFunc(drift.Cured(play.Run), w.recoversLater) })
 	s.watch, w.maker = w, regression.Maker{Meter: w.meter}
@@ -80,13 +89,11 @@ func (s *subject) openBaseline(known []corpus.File) error {
 		return nil
 	}
 	s.result.Baseline = &Compared{Path: b.Path}
-	if !b.IsFor(a.Name) {
-		w.Baseline = &baseline.Baseline{} // None of its counts is comparable.
-		w.problems = append(w.problems, campaign.Problem{
-			Outcome: cli.Inconclusive, Name: b.Path, Remedy: "Run gyre corpus baseline, and review the difference.",
-			Reason: "they were recorded with another release, other checks or another generator of scenarios",
-		})
-		return nil
+	w.Baseline, w.fits = &baseline.Baseline{Path: b.Path}, b.IsFor(a.Name)
+	if w.fits {
+		w.Algorithm, w.Generated, w.Entries = b.Algorithm, b.Generated, slices.Clone(b.Entries)
+	} else {
+		s.result.Baseline.LeftOut = []string{"its counts (another release, model, checker or generator)"}
 	}
 	if b.Edited {
 		w.problems = append(w.problems, campaign.Problem{
@@ -95,38 +102,46 @@ func (s *subject) openBaseline(known []corpus.File) error {
 		})
 	}
 	all, err := baseline.Scenarios(known)
-	if err != nil {
+	if err != nil || b.Edited && !w.fits {
 		return err
 	}
 	for _, p := range append(slices.Clone(c.baseScenarios), c.Scenario) {
-		if p != nil && b.Entry(baseline.Hash(p)) != nil {
-			w.entries[p] = b.Entry(baseline.Hash(p)).Name
+		if p != nil && w.Entry(baseline.Hash(p)) != nil {
+			w.entries[p] = w.Entry(baseline.Hash(p)).Name
 		}
 	}
 	if c.Scenario != nil {
 		s.watchScenario(all)
-		return nil
+	} else {
+		s.chooseFixed(all)
 	}
-	part := b.Comparable(all)
-	w.Baseline, s.result.Baseline.LeftOut = part.Baseline, part.LeftOut
-	w.maker = regression.Maker{Meter: w.meter, Baseline: w.Baseline, Scenarios: part.Scenarios, Generated: c.recordedRun}
-	if !c.hasDefaultGenerator() || c.Strategy != "portfolio" {
-		c.remark(cli.NotApplicable, "the baseline has no rates for scenarios that are generated with these flags: "+
-			"only the fixed scenarios are compared")
+	w.maker = regression.Maker{
+		Meter: w.meter, Baseline: w.Baseline, Scenarios: slices.Concat(w.fixed, all), Generated: c.recordedRun,
 	}
-	s.result.Baseline.Missing = w.chooseFixed(c, part.Scenarios)
 	return nil
 }
 
 // watchScenario prepares the comparison of a campaign that varies only Config.Scenario. all are the fixed scenarios.
 func (s *subject) watchScenario(all []baseline.Scenario) {
 	c, w := s.config, s.watch
-	if name, ok := w.entries[c.Scenario]; ok {
-		part := w.Comparable([]baseline.Scenario{{Name: name, Hash: baseline.Hash(c.Scenario), Plan: c.Scenario}})
-		w.Baseline, w.fixed, s.result.Baseline.LeftOut = part.Baseline, part.Scenarios, part.LeftOut
+	own := baseline.NewScenario(c.Scenario.Name, c.Scenario)
+	i := slices.IndexFunc(all, func(s baseline.Scenario) bool { return s.Hash == own.Hash && !s.Saved })
+	switch name, isRecorded := w.entries[c.Scenario]; {
+	case isRecorded:
+		own.Name = name
+	case i >= 0:
+		own.Name = all[i].Name
+	case w.fits: // The user has never recorded it.
+		w.lacksScenario = true
+		return
+	default:
+		own.Saved = true // It is not the built-in scenario that may have its name.
 	}
-	w.maker = regression.Maker{
-		Meter: w.meter, Baseline: w.Baseline, Scenarios: slices.Concat(w.fixed, all), Generated: c.recordedRun,
+	w.fixed = []baseline.Scenario{own}
+	if e := w.Entry(own.Hash); e != nil {
+		w.lacksScenario = e.Seeds.Runs == 0
+	} else if w.fits {
+		s.result.Baseline.Missing = []string{own.Name}
 	}
 }
 
@@ -145,38 +160,36 @@ func (c *Config) Uncompared() (names []string) {
 }
 
 // chooseFixed deals the fixed scenarios to the shards, and notes what the baseline lacks. Campaigns add corpus files
-// all the time, so a missing one of those is only worth a warning. It returns the built-in scenarios that are newer
-// than the baseline, which are no problem either.
-func (w *watch) chooseFixed(c *Config, all []baseline.Scenario) (newer []string) {
-	lacks := func(name string) {
-		w.problems = append(w.problems, campaign.Problem{
-			Outcome: cli.Inconclusive, Name: name, Remedy: recordRemedy,
-			Reason: "they are new or have changed since " + w.Path + " was recorded",
-		})
-	}
+// all the time, so a missing one of those is only worth a warning.
+func (s *subject) chooseFixed(all []baseline.Scenario) {
+	c, w, compared := s.config, s.watch, s.result.Baseline
 	var unrecorded []string
 	for i, scenario := range all {
-		switch e := w.Entry(scenario.Hash); {
-		case e == nil && scenario.Saved:
+		if scenario.Saved && c.Baseline.Entry(scenario.Hash) == nil {
 			unrecorded = append(unrecorded, scenario.Name)
-		case e == nil && (w.Predates(scenario) || w.IsEarlier() && w.HasOtherFormOf(scenario)):
-			newer = append(newer, scenario.Name)
-		case e == nil:
-			lacks(scenario.Name)
-		case e.Seeds.Runs > 0 && i%c.Shards == c.Shard-1 && c.Depth.Includes(scenario):
+			continue
+		}
+		e := w.Entry(scenario.Hash)
+		if e == nil && w.fits {
+			compared.Missing = append(compared.Missing, scenario.Name)
+		}
+		if (e == nil || e.Seeds.Runs > 0) && i%c.Shards == c.Shard-1 && c.Depth.Includes(scenario) {
 			w.fixed = append(w.fixed, scenario)
 		}
 	}
 	for _, kind := range ratedKinds {
-		if w.Generated[kind].Runs == 0 {
-			lacks(baseline.Group{Kind: kind}.String())
+		if w.fits && w.Generated[kind].Runs == 0 {
+			compared.Missing = append(compared.Missing, baseline.Group{Kind: kind}.String())
 		}
 	}
-	if unrecorded != nil {
+	if unrecorded != nil && w.fits {
 		c.remark(cli.NotApplicable, "%s lacks the scenario of %s (gyre corpus baseline --missing adds it)", w.Path,
 			cli.Printable(cli.Few(unrecorded)))
 	}
-	return newer
+	if !c.hasDefaultGenerator() || c.Strategy != "portfolio" {
+		c.remark(cli.NotApplicable, "the baseline has no rates for scenarios that are generated with these flags: "+
+			"only the fixed scenarios are compared")
+	}
 }
 
 // hasDefaultGenerator reports whether the campaign makes and counts its runs as the recording of a baseline does.
@@ -186,18 +199,39 @@ func (c *Config) hasDefaultGenerator() bool {
 }
 
 // checkRound returns the round that checks the fixed scenarios.
-func (s *subject) checkRound() round {
-	w := s.watch
+func (s *subject) checkRound(ctx context.Context) round {
+	w, c := s.watch, s.config
+	var unedited compare.Side
+	if c.Base != nil {
+		unedited = c.Base(w.meter.Algorithm)
+	}
 	s.result.Baseline.Planned = len(w.fixed)
 	return round{First: true, Count: uint64(len(w.fixed)), Run: func(n uint64) runResult {
+		var check baseline.Check
+		var measured *baseline.Entry
+		var err error
 		scenario := w.fixed[n]
-		check, err := w.meter.Check(scenario, w.Entry(scenario.Hash))
+		if stored := c.Baseline.Entry(scenario.Hash); stored != nil && w.fits {
+			check, err = w.meter.Check(scenario, stored)
+		} else if check, measured, err = w.meter.CheckUnedited(ctx, scenario, stored, unedited); err != nil {
+			return runResult{Merge: func(*runResult) error {
+				w.addUnchecked(scenario, err)
+				return nil
+			}}
+		}
 		return runResult{Err: err, Merge: func(r *runResult) error {
 			if s.stopsAtRise() && !s.config.AgainstBase { // How many more have run depends on the workers.
 				r.Last = true
 				return nil
 			}
-			s.result.Baseline.Scenarios++
+			if measured != nil {
+				w.addMeasured(scenario, measured)
+			}
+			if check.Runs > 0 {
+				s.result.Baseline.Scenarios++
+			} else {
+				s.result.Baseline.Planned--
+			}
 			s.result.Baseline.Runs += check.Runs
 			w.rises = append(w.rises, check.Rises...)
 			s.noteDismissed(check.Dismissed...)
@@ -212,6 +246,23 @@ func (s *subject) checkRound() round {
 			return nil
 		}}
 	}}
+}
+
+// addMeasured adds the counts of a scenario on the unedited model.
+func (w *watch) addMeasured(s baseline.Scenario, e *baseline.Entry) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.Put(*e)
+	w.measuredRuns.Put(s, e)
+}
+
+// addUnchecked adds the problem that a scenario without comparable counts could not be checked in another way.
+func (w *watch) addUnchecked(s baseline.Scenario, err error) {
+	w.problems = append(w.problems, campaign.Problem{
+		Outcome: cli.Inconclusive, Name: s.Name, Detail: err.Error(),
+		Reason: w.Path + " has no counts for them that fit, and they cannot be compared with the unedited model",
+		Remedy: "Run gyre corpus baseline, and review the difference.",
+	})
 }
 
 // noteDismissed tells the user of differences that shifted runs have shown to be coincidences.
@@ -288,7 +339,7 @@ func (w *watch) groupsOf(c *Config, seed sim.Seed, p *plan.Plan) []baseline.Grou
 	switch {
 	case strategy == "coverage" || strategy == "busy" || strategy == "hosts":
 		return nil
-	case len(c.sites) > 0 || !c.hasDefaultGenerator() || w.HasOlderModel():
+	case len(c.sites) > 0 || !c.hasDefaultGenerator() || !w.fits:
 		return nil
 	case varied == nil && strategy == "stories":
 		varied = c.baseScenario(&rng)
@@ -429,8 +480,7 @@ func (s *subject) Conclude(ctx context.Context) (result runResult) {
 	}
 
 	isExcused := func(k *KnownFinding) bool { return k.First.Algorithm == w.Algorithm && k.First.IsDocumented() }
-	if c.Scenario != nil && c.Baseline.Recorded(baseline.Group{Scenario: w.entries[c.Scenario]}).Runs == 0 &&
-		slices.ContainsFunc(r.Known, isExcused) {
+	if w.lacksScenario && slices.ContainsFunc(r.Known, isExcused) {
 		w.problems = append(w.problems, campaign.Problem{
 			Outcome: cli.Inconclusive, Name: c.Scenario.Name,
 			Reason: "they fail as with a documented bug, and " + w.Path + " does not say whether they did before",

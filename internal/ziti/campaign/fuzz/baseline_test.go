@@ -133,13 +133,8 @@ func TestRatesOfTheSearchAreComparedAlsoWhenResumed(t *testing.T) {
 func TestBaselineThatDoesNotFitIsNotGreen(t *testing.T) {
 	longtest.BeforeMerge(t, "it runs several campaigns")
 	for want, change := range map[string]func(c *Config){
-		"":                  func(*Config) {},
-		"another generator": func(c *Config) { c.Baseline.Generator = "0" },
-		"another release":   func(c *Config) { c.Baseline.Algorithm = "ziti-1.8.0" },
-		"have changed":      func(c *Config) { c.Baseline.Entries[0].Hash = "0" },
-		"are new":           func(c *Config) { c.Baseline.Entries = c.Baseline.Entries[1:] },
-		"have been edited":  func(c *Config) { c.Baseline.Edited = true },
-		"(sdk)":             func(c *Config) { delete(c.Baseline.Generated, kindSDK) },
+		"":                 func(*Config) {},
+		"have been edited": func(c *Config) { c.Baseline.Edited = true },
 		"whether they did before": func(c *Config) {
 			c.Scenario, c.Strategy = guarded(t, "new-ids", 1).Scenario, "uniform"
 			c.Scenario.Seed, c.Count = 99, 4

@@ -1,78 +1,104 @@
 package fuzz
 
 import (
-	"strings"
+	"slices"
 	"testing"
 
 	"gyre/internal/cli"
 	"gyre/internal/testkit/check"
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/ziti/campaign/baseline"
+	"gyre/internal/ziti/campaign/regression"
 	"gyre/internal/ziti/testkit/plantest"
 	"gyre/model"
-	"gyre/scenarios/plan"
-	"gyre/sim"
+	"gyre/scenarios/play"
 )
 
-// guardedBy is like guarded, with a part of the baseline that an earlier release has recorded.
-func guardedBy(t *testing.T, release, scenario string) Config {
-	t.Helper()
-	c := guarded(t, scenario, 1)
-	var err error
-	c.Baseline, err = baseline.Read("testdata/baseline-" + release)
-	check.Must(t, err)
-	c.Baseline.Algorithm = model.Newest().Name // A campaign compares only the newest release.
-	return c
+// oldBaselines returns parts of the baselines of earlier releases, and the committed one as later releases will see it.
+func oldBaselines(t *testing.T) map[string]*baseline.Baseline {
+	all := map[string]*baseline.Baseline{}
+	add := func(name, path string) *baseline.Baseline {
+		b, err := baseline.Read(path)
+		check.Must(t, err)
+		all[name] = b
+		return b
+	}
+	for _, release := range []string{"1661b26c", "bccf8b92", "4ebbdf26"} {
+		add(release, "testdata/baseline-"+release)
+	}
+	add("another generator", committedBaseline).Generator = "0"
+	add("another release", committedBaseline).Algorithm = baseline.Previous().Name
+	return all
 }
 
-func TestBaselineOfAnEarlierReleaseIsStillCompared(t *testing.T) {
+func TestOldBaselineCatchesABugThatComesBack(t *testing.T) {
 	longtest.BeforeMerge(t, "it runs several campaigns")
-	for _, release := range []string{"bccf8b92", "4ebbdf26"} {
-		c := guardedBy(t, release, "early-remove")
-		if r := expectOutcome(t, c, cli.Holds); r.Baseline.Runs == 0 {
-			t.Errorf("%s: nothing was compared", release)
+	for name, b := range oldBaselines(t) {
+		c := guarded(t, "early-remove", 1)
+		c.Baseline, c.StopFirst = b, true
+		if r := expectOutcome(t, c, cli.Holds); r.Baseline.Runs == 0 || r.Baseline.LeftOut == nil {
+			t.Errorf("%s: %+v", name, r.Baseline)
 		}
-		c.runPlan, c.StopFirst = plantest.WithHiddenBugs(model.BugsOf(model.B24)), true
-		if r := expectOutcome(t, c, cli.Violated); len(r.Regressions) == 0 {
-			t.Errorf("%s: the planted bug is no regression", release)
-		}
+		c.runPlan = plantest.WithHiddenBugs(model.BugsOf(model.B24))
+		check.Equal(t, name+": regressions", len(expectOutcome(t, c, cli.Violated).Regressions) > 0, true)
 	}
 }
 
-// Releases before bccf8b92 had its generator, but other checks.
-func TestBaselineThatIsOlderThanItsChecksGivesNoVerdict(t *testing.T) {
-	longtest.BeforeMerge(t, "it runs a campaign")
-	c := guardedBy(t, "1661b26c", "early-remove")
-	c.runPlan = plantest.WithHiddenBugs(model.BugsOf(model.B24))
-	if r := run(t, c); len(r.Regressions) > 0 || r.Verdict.Outcome() == cli.Holds {
-		t.Errorf("the outcome is %v, with %d regressions", r.Verdict.Outcome(), len(r.Regressions))
-	}
-}
-
-// The baseline is changed to say that each run violates a property, as it might before a correction of that check.
-func TestOnlyTheCountsThatACorrectionCanChangeAreLeftOut(t *testing.T) {
+// The counts are changed, as a correction of a check or of the model would leave them.
+func TestWrongCountsOfAnOldBaselineDecideNothing(t *testing.T) {
 	longtest.BeforeMerge(t, "it runs several campaigns")
-	for _, x := range []struct {
-		scenario, addedStep, property, leftOut string
-	}{
-		{"restart-behind", "", "reachable", ""},
-		{"restart-behind", "call", "reachable", "reachable in restart-behind"},
-		{"restart-behind", "call", "no-orphan", ""},
-		{"sdk-denied", "deny", "no-orphan", "sdk-denied (a correction"},
+	for name, change := range map[string]func(*baseline.Entry){
+		"too low": func(e *baseline.Entry) {
+			e.Seeds.Hits, e.Variations.Hits, e.Shifted.Hits, e.Usual["creates"] = nil, nil, nil, 0
+		},
+		"too high": func(e *baseline.Entry) { e.Seeds.Hits["no-orphan"] = e.Seeds.Runs },
+		"absent":   func(e *baseline.Entry) { e.Hash = "0" },
 	} {
-		c := guardedBy(t, "4ebbdf26", x.scenario)
-		e := c.Baseline.Entry(baseline.Hash(c.Scenario))
-		if nodes := map[string]string{"call": "ctl1", "deny": "sdk1"}[x.addedStep]; nodes != "" { // It is now a user's own.
-			last := c.Scenario.Steps[len(c.Scenario.Steps)-1].At
-			c.Scenario.Steps = append(c.Scenario.Steps,
-				plan.Directive{At: last.Add(20 * sim.Minute), Verb: x.addedStep, Service: "web", Nodes: []string{nodes}})
-			e.Hash = baseline.Hash(c.Scenario)
-		}
-		e.Seeds.Hits[x.property] = e.Seeds.Runs
-		if x.leftOut == "" {
-			expectOutcome(t, c, cli.Inconclusive)
-		} else if named := strings.Join(expectOutcome(t, c, cli.Holds).Baseline.LeftOut, "; "); !strings.Contains(named, x.leftOut) {
-			t.Errorf("%s of %s: the campaign names %q", x.property, x.scenario, named)
-		}
+		c := guarded(t, "new-ids", 2)
+		c.Baseline.Generator = "0"
+		change(c.Baseline.Entry(baseline.Hash(c.Scenario)))
+		expectOutcome(t, c, cli.Holds)
+		c.Base = baseWith(play.Run)
+		check.Equal(t, name+": it is compared", expectOutcome(t, c, cli.Holds).Baseline.Runs > 0, true)
+	}
+}
+
+func TestUneditedModelStandsInForCountsThatDoNotFit(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs several campaigns")
+	for name, change := range map[string]func(*baseline.Baseline, *baseline.Entry){
+		"old counts would hide the bug": func(b *baseline.Baseline, e *baseline.Entry) {
+			b.Generator, e.Seeds.Hits["no-orphan"] = "0", e.Seeds.Runs
+		},
+		"the scenario has changed": func(_ *baseline.Baseline, e *baseline.Entry) { e.Hash = "0" },
+	} {
+		c := guarded(t, "early-remove", 1)
+		change(c.Baseline, c.Baseline.Entry(baseline.Hash(c.Scenario)))
+		stored := c.Baseline.String()
+		c.Corpus, c.StopFirst = t.TempDir(), true
+		c.Base, c.runPlan = baseWith(play.Run), plantest.WithHiddenBugs(model.BugsOf(model.B24))
+		test := expectOutcome(t, c, cli.Violated).Regressions[0].Test
+		reverted, err := regression.Check(test, play.Run)
+		check.Must(t, err)
+		check.Equal(t, name+": the failure of its test without the bug", reverted.Sign, "")
+		check.Equal(t, name+": the baseline", c.Baseline.String(), stored)
+
+		c.Corpus, c.Base, c.runPlan = t.TempDir(), brokenBase, play.Run
+		expectOutcome(t, c, cli.Inconclusive)
+	}
+}
+
+func TestOldBaselineLosesNoBuiltInScenarioAndNoDrill(t *testing.T) {
+	all, err := baseline.Scenarios(nil)
+	check.Must(t, err)
+	for name, b := range oldBaselines(t) {
+		c := config(t, model.Newest().Name, 1)
+		c.Baseline = b
+		check.Must(t, c.validate())
+		s := newSubject(&c)
+		check.Must(t, s.openBaseline(nil))
+		check.Equal(t, name+": problems", len(s.watch.problems), 0)
+		check.Equal(t, name+": all are checked", slices.EqualFunc(s.watch.fixed, all, func(a, b baseline.Scenario) bool {
+			return a.Hash == b.Hash
+		}), true)
 	}
 }

@@ -76,9 +76,9 @@ type Compared struct {
 	Planned   int    `json:"-"`         // the fixed scenarios that are to be checked
 	Runs      int    `json:"runs"`      // of these and their variations
 	Searched  uint64 `json:"searched"`  // the seeds of the search for whose group the baseline has rates
-	// Missing names the scenarios that Gyre has gained or changed since the baseline was recorded. They were not compared.
+	// Missing names the groups of runs that the baseline lacks, as if Gyre has gained or changed them since.
 	Missing []string `json:"missing,omitempty"`
-	// LeftOut describes the counts of an earlier release that cannot be compared any more.
+	// LeftOut describes the counts that cannot be compared any more.
 	LeftOut []string `json:"left_out,omitempty"`
 }
 

@@ -33,7 +33,7 @@ func (s *subject) Rounds(ctx context.Context) iter.Seq[round] {
 			return
 		}
 		if s.result.Baseline != nil {
-			if !yield(s.checkRound()) {
+			if !yield(s.checkRound(ctx)) {
 				return
 			}
 			s.endedEarly = s.stopsAtRise() && slices.ContainsFunc(s.regressions(ctx), isNew)

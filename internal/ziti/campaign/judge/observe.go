@@ -3,6 +3,7 @@ package judge
 import (
 	"cmp"
 	"context"
+	"maps"
 	"slices"
 	"strings"
 
@@ -82,6 +83,11 @@ func (r *runner) observe(a model.Algorithm) (o compare.Observation, err error) {
 	}
 	if err != nil {
 		return o, err
+	}
+	if r.Bare {
+		counted := compare.FailuresOf(r.first)
+		maps.DeleteFunc(o.Failures, func(check, _ string) bool { return !slices.Contains(counted, check) })
+		return o, nil
 	}
 	r.addFurtherRuns(&o, a)
 	if r.Attribute {

@@ -22,7 +22,7 @@ func TestOnlyABaselineWithTheRiseAllowsIt(t *testing.T) {
 	}
 	for hits, want := range map[int]bool{0: false, 10: false, 50: false, 480: true} {
 		b := &baseline.Baseline{
-			Algorithm: model.Newest().Name, Generator: baseline.Generator(),
+			Algorithm: model.Newest().Name, Generator: "of an earlier release",
 			Generated: map[string]baseline.Tally{"sdk": tally("S09", hits)},
 			Entries:   []baseline.Entry{{Name: "a", Seeds: tally("reachable", hits)}, {Name: "b", Variations: tally("reachable", hits)}},
 		}

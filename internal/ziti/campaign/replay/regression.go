@@ -45,15 +45,14 @@ func (s *subject) replayRegression(r *File) runResult {
 func (s *subject) stands(rise baseline.Rise) bool {
 	b := s.options.Baseline
 	i := slices.IndexFunc(s.fixed, func(s baseline.Scenario) bool { return s.Name == rise.Scenario })
-	if rise.Searched || i < 0 || b == nil || !b.IsFor(model.Newest().Name) {
+	if rise.Searched || i < 0 || b == nil || b.Algorithm != model.Newest().Name {
 		return true
 	}
-	part := b.Comparable(s.fixed[i : i+1])
-	e := part.Entry(s.fixed[i].Hash)
+	e := b.Entry(s.fixed[i].Hash)
 	if e == nil || e.Seeds.Runs == 0 {
 		return true
 	}
-	check, err := baseline.Meter{Algorithm: model.Newest(), Run: play.Run}.Check(part.Scenarios[0], e)
+	check, err := baseline.Meter{Algorithm: model.Newest(), Run: play.Run}.Check(s.fixed[i], e)
 	return err != nil || slices.ContainsFunc(check.Rises, rise.IsAbout)
 }
 

@@ -36,12 +36,17 @@ func compared(r *fuzz.Result, c *fuzz.Config) string {
 		text := fmt.Sprintf("%s: compared %s of %s, and %s of the search", b.Path, cli.Plural(b.Runs, "run"),
 			cli.Plural(b.Scenarios, "fixed scenario"), cli.Plural(int(b.Searched), "seed"))
 		if b.Missing != nil {
-			text += "; not compared, because Gyre has gained or changed them since: " + strings.Join(b.Missing, ", ") +
-				" (gyre corpus baseline --missing adds them)"
+			text += "; it lacks " + cli.Printable(cli.Few(b.Missing)) + " (gyre corpus baseline --missing adds them)"
 		}
 		if b.LeftOut != nil {
-			text += "; not compared, because an earlier Gyre has recorded them: " +
-				cli.Printable(strings.Join(b.LeftOut, "; ")) + " (gyre corpus baseline records them again)"
+			text += "; an earlier Gyre has recorded it, so its counts do not fit (gyre corpus baseline records them again)"
+		}
+		if b.Missing != nil || b.LeftOut != nil {
+			if c.Base != nil {
+				text += "; the fixed scenarios without counts were compared with the unedited model"
+			} else {
+				text += "; no edit of the model is known, so only drills and fixed bugs were checked without counts"
+			}
 		}
 		return strings.TrimSuffix(text+"; "+skipped, "; ")
 	}
