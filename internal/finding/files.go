@@ -63,8 +63,8 @@ func readText(path string) (string, error) {
 	return text, nil
 }
 
-// Files returns the sorted paths of the files in dir whose names end in extension. It skips directories and the files
-// for which IsStray is true. A missing directory has no files.
+// Files returns the sorted paths of the saved files in dir, whatever their kind, and of the other files whose names end
+// in extension, unless IsStray is true for them. A missing directory has no files.
 func Files(dir, extension string) (paths []string, err error) {
 	entries, err := os.ReadDir(dir)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -74,15 +74,16 @@ func Files(dir, extension string) (paths []string, err error) {
 		return nil, fmt.Errorf("cannot read %s: %w", dir, safefile.Reason(err))
 	}
 	for _, e := range entries {
-		if !e.IsDir() && !IsStray(e.Name()) && strings.HasSuffix(e.Name(), extension) {
-			paths = append(paths, filepath.Join(dir, e.Name()))
+		f := Inspect(filepath.Join(dir, e.Name()))
+		if !e.IsDir() && f.Is(f.Kind, strings.HasSuffix(e.Name(), extension)) {
+			paths = append(paths, f.Path)
 		}
 	}
 	return paths, nil
 }
 
 // IsStray reports whether a file of this name is one that operating systems, editors, merge tools or people leave
-// beside reproducers: .DS_Store, Thumbs.db, a backup, a README.
+// beside reproducers: .DS_Store, Thumbs.db, a backup, a README. Ask only about a file that has no header.
 func IsStray(name string) bool {
 	name = strings.ToLower(name)
 	hidden := strings.HasPrefix(name, ".")

@@ -11,6 +11,7 @@ import (
 	"unicode"
 
 	"gyre/internal/surroundings"
+	"gyre/internal/textfile"
 )
 
 // A Record is the part of a reproducer that belongs to the life cycle. In the file it has these lines:
@@ -83,17 +84,19 @@ func CheckReason(reason string) error {
 var conflictMarker = regexp.MustCompile(`^(<{7}|\|{7}|>{7})( |$)|^={7}$`)
 
 // Split separates the text of a saved failure into its record and its body, the scenario or schedule. In the body the
-// lines of the record are empty, so that line numbers in errors stay right, and CRLF has become LF.
+// lines of the record are empty, so that line numbers in errors stay right, and each line ends with LF.
 //
 // An error means that the record is damaged, or that the text has an unresolved merge conflict. The record is then
 // zero. The error begins with a line number, so that the caller can prefix the name of the file.
 func Split(text string) (r Record, body string, err error) {
 	lines := splitLines(text)
 	values, numbers := map[string]string{}, map[string]int{} // of the lines that may occur once, by key
+	isProse := wrappedProse(lines)
 	for i, line := range lines {
 		line = strings.TrimSpace(line)
 		key, value := cutRecordLine(line)
 		switch {
+		case isProse(i):
 		case conflictMarker.MatchString(line):
 			err = cmp.Or(err, fmt.Errorf("%d: the file has an unresolved merge conflict", i+1))
 		case key == scopeKey:
@@ -149,12 +152,20 @@ func cutRecordLine(line string) (key, value string) {
 // Insert returns text with r as its record. The new record takes the place of the old one, or else follows the leading
 // comments. All other lines stay as they are, and so does the kind of line ending.
 func (r Record) Insert(text string) string {
-	lines := splitLines(text)
-	at := slices.IndexFunc(lines, IsRecordLine)
+	old := splitLines(text)
+	var lines []string
+	at, isProse := -1, wrappedProse(old)
+	for i, line := range old {
+		if !IsRecordLine(line) || isProse(i) {
+			lines = append(lines, line)
+		} else if at < 0 {
+			at = i
+		}
+	}
 	if at < 0 {
 		at = countLeadingComments(lines)
 	}
-	lines = slices.Insert(slices.DeleteFunc(lines, IsRecordLine), at, r.lines()...)
+	lines = slices.Insert(lines, at, r.lines()...)
 	if strings.Contains(text, "\r\n") {
 		return strings.Join(lines, "\r\n")
 	}
@@ -214,7 +225,15 @@ func KeepNotes(old, replacement string, isGenerated func(comment string) bool) s
 }
 
 func splitLines(text string) []string {
-	return strings.Split(strings.ReplaceAll(text, "\r\n", "\n"), "\n")
+	return strings.Split(textfile.UnixLineEnds(text), "\n")
+}
+
+// wrappedProse returns a function that reports whether the line with an index continues a sentence in the header of a
+// corpus file. Such a line may begin with any word, also with the key of a record.
+func wrappedProse(lines []string) func(i int) bool {
+	const indent = "           " // that of the values in the header
+	header := slices.IndexFunc(lines, corpusHeader.MatchString)
+	return func(i int) bool { return 0 <= header && header < i && strings.HasPrefix(lines[i], indent) }
 }
 
 func isComment(line string) bool { return strings.HasPrefix(strings.TrimSpace(line), "#") }

@@ -12,6 +12,11 @@ import (
 // tempExtension ends the name of a temporary file, which is being written. Its name begins with a dot.
 const tempExtension = ".tmp"
 
+// IsTemp reports whether a name is that of a temporary file.
+func IsTemp(name string) bool {
+	return strings.HasPrefix(name, ".") && strings.HasSuffix(name, tempExtension)
+}
+
 // writes is locked for reading while a file is being written.
 var writes sync.RWMutex
 

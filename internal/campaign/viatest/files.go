@@ -9,13 +9,13 @@ import (
 	"slices"
 	"strings"
 
-	"gyre/internal/textfile"
+	"gyre/internal/finding"
 )
 
 // DefaultRoot holds the saved scenarios of a package's tests. It is not testdata/gyre, where gyre test saves schedules.
 const DefaultRoot = "testdata/simtest"
 
-// The name of a file begins with "fail", because one that begins like a README is not loaded.
+// These begin and end the name of a file.
 const (
 	FilePrefix = "fail-"
 	Extension  = ".txt"
@@ -31,17 +31,20 @@ func HeaderWithOrigin(test string) string {
 	return fmt.Sprintf("# %s tries the seed of the origin first. This shrunk scenario explains its failure.\n", test)
 }
 
-var header = regexp.MustCompile(`(?m)^# (\S+) (?:replays this scenario before it tries seeds|` +
-	`tries the seed of the origin first\. This shrunk scenario explains its failure)\.\r?$`)
-
 // TestOf returns the test that replays the scenario in a file, or "" if there is none. The directory of the file says
 // which function that is, because it is renamed with the function. The header knows the subtest, and the test of a file
 // that lies elsewhere.
 func TestOf(path string) string {
-	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() { // Reading would drain a pipe.
+	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
 		return ""
 	}
-	named, function := SavedBy(path), functionOfDir(path)
+	header := finding.ReadHeader(path)
+	isDamaged := header.Kind == finding.NoKind && filepath.Ext(path) == Extension
+	// The scenario of real programs has their record, and may have lost the comment above that.
+	if !isDamaged && header.Kind != finding.TestScenario && header.Kind != finding.ProgramsFile {
+		return ""
+	}
+	named, function := header.Test, functionOfDir(path)
 	if inHeader, _, _ := strings.Cut(named, "/"); function == "" || function == inHeader {
 		return named
 	}
@@ -49,15 +52,9 @@ func TestOf(path string) string {
 }
 
 // SavedBy returns the test that the header of a file names, or "".
-func SavedBy(path string) string {
-	text, _ := textfile.Begin(path) // Whoever reads it next reports the error.
-	if m := header.FindStringSubmatch(text); m != nil {
-		return m[1]
-	}
-	return ""
-}
+func SavedBy(path string) string { return finding.ReadHeader(path).Test }
 
-var dirOfFunction = regexp.MustCompile(`/` + DefaultRoot + `/((?:Test|Fuzz)\w*)(?:\+\d+)?/.*\` + Extension + `$`)
+var dirOfFunction = regexp.MustCompile(`/` + DefaultRoot + `/((?:Test|Fuzz)\w*)(?:\+\d+)?/`)
 
 // functionOfDir returns the test function in whose directory a file lies, or "".
 func functionOfDir(path string) string {

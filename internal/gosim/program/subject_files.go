@@ -50,12 +50,12 @@ func FindSaved(paths []string) (files []string, err error) {
 			return nil, fmt.Errorf("%s: %w", root, safefile.Reason(err))
 		}
 	}
-	slices.SortFunc(files, compareFileNames)
+	slices.SortFunc(files, CompareFileNames)
 	return slices.Compact(files), nil
 }
 
-// compareFileNames sorts kv-found.txt before kv-found-2.txt.
-func compareFileNames(a, b string) int {
+// CompareFileNames sorts kv-found.txt before kv-found-2.txt.
+func CompareFileNames(a, b string) int {
 	return cmp.Compare(strings.TrimSuffix(a, ".txt"), strings.TrimSuffix(b, ".txt"))
 }
 
@@ -71,9 +71,16 @@ func scenarioOfName(path string) string {
 	return ""
 }
 
-// isFindingFile reports whether a file in a directory is a saved finding, even a damaged one.
-func isFindingFile(path string) bool {
-	if filepath.Ext(path) != ".txt" || finding.IsStray(filepath.Base(path)) {
+func isFindingFile(path string) bool { return IsSaved(finding.Inspect(path)) }
+
+// IsSaved reports whether a file in a directory is a saved finding, even a damaged one.
+func IsSaved(f finding.Listed) bool {
+	path := f.Path
+	if f.Kind != finding.NoKind {
+		return f.Is(finding.ProgramsFile, filepath.Ext(path) == ".txt")
+	}
+	// The findings of early releases have no header.
+	if !f.Is(finding.ProgramsFile, strings.Contains(filepath.Base(path), ".txt")) {
 		return false
 	}
 	saved, err := finding.Read(path)
@@ -190,19 +197,20 @@ func (s *Subject) ownFiles() ([]string, error) {
 	return append(inCorpus, files...), err
 }
 
-// filesBeside returns the paths of the findings in the directory of the scenario, which are named like kv-found-2.txt.
+// filesBeside returns the paths of the findings in the directory of the scenario.
 func (s *Subject) filesBeside() (files []string, err error) {
 	if info, err := os.Stat(filepath.Dir(s.Scenario)); err != nil || !info.IsDir() {
 		return nil, nil //nolint:nilerr // there is no directory, so there are no findings
 	}
 	files, err = finding.Files(filepath.Dir(s.Scenario), ".txt")
 	files = slices.DeleteFunc(files, func(path string) bool { return !isFoundFile(path) })
-	slices.SortFunc(files, compareFileNames)
+	slices.SortFunc(files, CompareFileNames)
 	return files, err
 }
 
 func isFoundFile(path string) bool {
-	return scenario.IsFoundName(strings.TrimSuffix(path, ".txt")) && isFindingFile(path)
+	f := finding.Inspect(path)
+	return (f.Kind == finding.ProgramsFile || scenario.IsFoundName(strings.TrimSuffix(path, ".txt"))) && IsSaved(f)
 }
 
 // An owner says to which scenario a saved finding belongs. Several scenarios may share a directory or a corpus.

@@ -38,12 +38,9 @@ var Subject = &subject.Subject{
 		"report": subject.GoTestFlagNames + " leaks network",
 		"debug":  subject.GoTestFlagNames + " network listen settings",
 	},
-	Owns: func(_, path string) bool { return schedule.IsFile(path) || liesAmongSchedules(path) },
-	FindSaved: func(dir string) ([]string, error) {
-		return subject.FindFiles(dir, func(path string) bool {
-			return liesAmongSchedules(path) || filepath.Ext(path) == "" && schedule.IsFile(path)
-		})
-	},
+	Kinds:   []finding.Kind{finding.Schedule},
+	Owns:    func(_, path string) bool { return schedule.IsFile(path) || liesAmongSchedules(path) },
+	IsSaved: func(f finding.Listed) bool { return f.Is(finding.Schedule, liesAmongSchedules(f.Path)) },
 	BatchOf: batchOfTests,
 	Open: func(name string, _ subject.ScenarioFile) (subject.Target, error) {
 		return savedSchedule(name), nil

@@ -275,7 +275,7 @@ func (f *compareFlags) cases(names []string) (all []compare.Case, err error) {
 		c := compare.NewCase(name, compare.Named, p)
 		if own, ok := suite.Lookup(name); ok && own.Scenario == c.Scenario {
 			c.Limits, c.Events = own.Limits, own.Events
-		} else if HasCorpusExtension(name) {
+		} else if IsCorpusFile(name) {
 			if saved, err := corpus.Read(name); err == nil {
 				c.Limits = regression.DrillLimits(saved)
 			}

@@ -52,7 +52,7 @@ func CompareShards(cmd *cobra.Command, dirs, known []string, into string) error 
 	if err != nil || b == nil {
 		return err
 	}
-	journals, err := corpus.FindExtension(dirs, ".journal")
+	journals, err := corpus.FindFunc(dirs, func(path string) bool { return filepath.Ext(path) == ".journal" })
 	if err != nil {
 		return cli.Exit(cli.BadUsage, err)
 	}
@@ -81,7 +81,7 @@ func ReadJournal(path string) (night.Journal, error) {
 // RecordedVersion returns the model of a recording, and its name for --algorithm, which may be a version. Both are
 // empty for another file of the model. An error means that the file is damaged.
 func RecordedVersion(path, text string) (version, label string, err error) {
-	if !HasCorpusExtension(path) {
+	if !IsCorpusFile(path) {
 		return "", "", nil
 	}
 	e, err := corpus.Parse(path, text)

@@ -10,6 +10,7 @@ import (
 
 	"gyre/cmd/gyre/internal/command"
 	"gyre/cmd/gyre/internal/subject"
+	"gyre/internal/finding"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/textfile"
 	"gyre/internal/ziti/campaign/baseline"
@@ -19,7 +20,6 @@ import (
 	"gyre/internal/ziti/report/sweeppage"
 	"gyre/internal/ziti/study/sweep"
 	"gyre/scenarios"
-	"gyre/scenarios/corpusfile"
 )
 
 // Subject is the model of OpenZiti, and with --code its real code too.
@@ -36,13 +36,9 @@ var Subject = &subject.Subject{
 		"report": "algorithm bug without set events seed order",
 		"debug":  "algorithm bug without set events seed order",
 	},
-	Owns: func(_, path string) bool {
-		return strings.HasSuffix(path, corpus.Extension) || strings.HasSuffix(path, baseline.Extension)
-	},
-	FindSaved: func(dir string) ([]string, error) {
-		paths, err := corpus.Find([]string{dir})
-		return append(paths, baseline.FindRegressions([]string{dir})...), err
-	},
+	Kinds:   []finding.Kind{finding.CorpusFile, finding.RisenRate},
+	Owns:    func(_, path string) bool { return corpus.Is(path) || baseline.IsSaved(finding.Inspect(path)) },
+	IsSaved: func(f finding.Listed) bool { return corpus.IsSaved(f) || baseline.IsSaved(f) },
 	Open: func(name string, file subject.ScenarioFile) (subject.Target, error) {
 		return modelScenario{name, scenarios.File(file)}, nil
 	},
@@ -69,8 +65,8 @@ func IsBuiltinScenario(name string) bool {
 	return ok
 }
 
-// HasCorpusExtension reports whether a name ends as that of a corpus file does.
-func HasCorpusExtension(name string) bool { return strings.HasSuffix(name, corpus.Extension) }
+// IsCorpusFile reports whether a name is that of a corpus file, which may be damaged.
+func IsCorpusFile(name string) bool { return corpus.Is(name) }
 
 // VerbFlags has the values of the model's flags. Each verb uses one field.
 type VerbFlags struct {
@@ -136,22 +132,22 @@ func replayModel(cmd *cobra.Command, f *subject.ReplayFlags, b subject.Batch) er
 
 // IsModelScenario reports whether name stands for a scenario of the model, as opposed to a corpus file.
 func IsModelScenario(name string) bool {
+	if finding.ReadHeader(name).Kind == finding.CorpusFile || baseline.IsSaved(finding.Inspect(name)) {
+		return false
+	}
 	if isBuiltin := IsBuiltinScenario(name); isBuiltin || !strings.HasSuffix(name, ".txt") {
 		return isBuiltin
 	}
 	text, _ := textfile.Begin(name) // The replay reports the error.
 	_, isOfModel := scenario.Language(text)
-	return isOfModel && !corpusfile.Is(text)
+	return isOfModel
 }
 
 // IsOtherTrace reports whether a file only shares the extension of corpus files, as Go's execution traces do. In the
 // default directory, it counts as a corpus file that is damaged.
-func IsOtherTrace(path string) bool {
-	if filepath.Ext(path) != corpus.Extension || filepath.Base(filepath.Dir(path)) == corpus.Dir {
-		return false
-	}
-	text, _ := textfile.Begin(path) // A binary file has no text.
-	return !corpusfile.Is(text)
+func IsOtherTrace(f finding.Listed) bool {
+	return f.Kind == finding.NoKind && filepath.Ext(f.Path) == corpus.Extension &&
+		filepath.Base(filepath.Dir(f.Path)) != corpus.Dir
 }
 
 // A modelScenario is a scenario of the model, or a corpus file. Of the latter, run, shrink and report use the violation
@@ -161,7 +157,7 @@ type modelScenario struct {
 	file scenarios.File
 }
 
-func (s modelScenario) isCorpusFile() bool { return HasCorpusExtension(s.name) }
+func (s modelScenario) isCorpusFile() bool { return IsCorpusFile(s.name) }
 
 // with parses the scenario, and calls do with it.
 func (s modelScenario) with(cmd *cobra.Command, o *Overrides, do func(*Scenario) error) error {

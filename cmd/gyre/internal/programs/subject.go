@@ -28,11 +28,12 @@ var Subject = &subject.Subject{
 		"report": "seed",
 		"debug":  "seed host at break listen",
 	},
+	Kinds: []finding.Kind{finding.ProgramsFile},
 	Owns: func(_, path string) bool {
 		found, _ := program.FindSaved([]string{path}) // A file that cannot be read is left to the last subject.
 		return len(found) > 0
 	},
-	FindSaved: func(dir string) ([]string, error) { return program.FindSaved([]string{dir}) },
+	IsSaved: program.IsSaved,
 	Open: func(name string, file subject.ScenarioFile) (subject.Target, error) {
 		p, err := scenario.Parse(file.Name, file.Text)
 		if err == nil {

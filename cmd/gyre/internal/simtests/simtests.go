@@ -38,6 +38,7 @@ var Subject = &subject.Subject{
 		"report": subject.GoTestFlagNames,
 		"debug":  subject.GoTestFlagNames,
 	},
+	Kinds: []finding.Kind{finding.TestScenario, finding.ProgramsFile},
 	Owns: func(verb, path string) bool {
 		if viatest.TestOf(path) == "" {
 			return false
@@ -48,10 +49,8 @@ var Subject = &subject.Subject{
 		saved, err := finding.Read(path)
 		return verb == "replay" || !isOfModel || err != nil || !saved.Cause.IsZero()
 	},
-	FindSaved: func(dir string) ([]string, error) {
-		return subject.FindFiles(dir, func(path string) bool {
-			return filepath.Ext(path) == viatest.Extension && viatest.TestOf(path) != ""
-		})
+	IsSaved: func(f finding.Listed) bool {
+		return f.Is(f.Kind, filepath.Ext(f.Path) == viatest.Extension) && viatest.TestOf(f.Path) != ""
 	},
 	BatchOf: func(path string) subject.BatchKey {
 		if _, _, err := viatest.PackageOf(path); err != nil && !subject.IsDirectory(path) {
@@ -99,15 +98,16 @@ func reportJob(cmd *cobra.Command, out *command.OutputFlags, files *command.CIFl
 		return err
 	}
 	start := time.Now()
-	result, err := whileGoTestRuns(cmd, work)
-	if err != nil {
-		return err
+	result, workErr := whileGoTestRuns(cmd, work)
+	if result == nil { // An interrupted job has both a result and an error.
+		return workErr
 	}
 	if out.JSON {
 		err = simtestreport.JSON(cmd.OutOrStdout(), result, time.Since(start))
 	} else {
 		simtestreport.Print(cmd.OutOrStdout(), result, color)
 	}
+	err = cmp.Or(err, workErr)
 	if outcome := result.Outcome(); err == nil && outcome != cli.Holds {
 		err = cli.Exit(outcome, nil)
 	}

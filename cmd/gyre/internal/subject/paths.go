@@ -2,14 +2,9 @@ package subject
 
 import (
 	"cmp"
-	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
-
-	"gyre/internal/finding"
-	"gyre/internal/safefile"
 )
 
 // SplitPattern returns the directory of an argument, and whether it is a pattern such as ./..., which follows the
@@ -25,23 +20,6 @@ func SplitPattern(arg string) (dir string, isPattern bool) {
 func IsDirectory(path string) bool {
 	info, err := os.Stat(path)
 	return err == nil && info.IsDir()
-}
-
-// FindFiles returns the files below dir that keep accepts, except those that editors and people leave behind.
-func FindFiles(dir string, keep func(path string) bool) (paths []string, err error) {
-	// The separator makes WalkDir follow a root that is a symbolic link.
-	err = filepath.WalkDir(dir+string(filepath.Separator), func(path string, e fs.DirEntry, err error) error {
-		switch {
-		case err != nil:
-			return fmt.Errorf("%s: %w", filepath.Clean(path), safefile.Reason(err))
-		case e.IsDir() && e.Name() == ".git":
-			return fs.SkipDir
-		case !e.IsDir() && !finding.IsStray(e.Name()) && keep(path):
-			paths = append(paths, path)
-		}
-		return nil
-	})
-	return paths, err
 }
 
 // ModuleRoot returns the absolute directory of the module that contains dir, or "".

@@ -3,6 +3,8 @@ package subject
 
 import (
 	"github.com/spf13/cobra"
+
+	"gyre/internal/finding"
 )
 
 // A Subject is a kind of system under test. The verbs parse their flags, find the subject of their arguments in the
@@ -14,10 +16,13 @@ type Subject struct {
 	// general: all take it, and help shows it first.
 	Flags map[string]string
 
-	// Owns reports whether a regular file, which may be damaged, is one of the subject's for the given verb.
+	// Kinds are the headers of its saved files.
+	Kinds []finding.Kind
+	// Owns reports whether a regular file that the user has named is one of the subject's for the given verb. The file
+	// has one of Kinds, or no header.
 	Owns func(verb, path string) bool
-	// FindSaved returns the subject's saved files below a directory. It may include those of an earlier subject.
-	FindSaved func(dir string) ([]string, error)
+	// IsSaved reports whether a file in a directory is one that the subject has saved. It may be damaged.
+	IsSaved func(f finding.Listed) bool
 	// BatchOf, if set, returns what the saved files or packages that one process runs must have in common.
 	BatchOf func(path string) BatchKey
 

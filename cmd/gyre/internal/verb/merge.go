@@ -136,12 +136,7 @@ func (n nightSubjects) Conclude(journals []string, dir string) error {
 }
 
 func (nightSubjects) Load(path, to string) (*night.File, error) {
-	// Reports and journals may quote a scenario.
-	isResult := slices.Contains([]string{".json", ".xml", ".sarif", ".journal", ".old"}, filepath.Ext(path))
-	if isResult || finding.IsStray(filepath.Base(path)) {
-		return nil, nil
-	}
-	owner := OwnerOf("replay", path)
+	owner := saverOf(finding.Inspect(path))
 	if owner == nil {
 		return nil, nil
 	}

@@ -20,7 +20,9 @@ import (
 	"gyre/cmd/gyre/internal/subject"
 	"gyre/internal/campaign/viatest"
 	"gyre/internal/cli"
+	"gyre/internal/finding"
 	"gyre/internal/gosim/gotest/build"
+	"gyre/internal/gosim/program"
 	"gyre/internal/report/ci"
 	"gyre/internal/report/reportfile"
 	"gyre/internal/safefile"
@@ -44,25 +46,49 @@ func savedBatches(args []string) (all batches, err error) {
 			add(cmp.Or(OwnerOf("replay", arg), openziti.Subject), arg)
 			continue
 		}
+		saved, err := savedBelow(dir, isPattern)
+		if err != nil {
+			return nil, cli.Exit(cli.BadUsage, err)
+		}
 		for _, s := range Subjects {
-			paths, err := s.FindSaved(dir)
-			if err != nil {
-				return nil, cli.Exit(cli.BadUsage, err)
-			}
-			for _, path := range paths {
-				if !isPattern || matchesPattern(dir, path) && !openziti.IsOtherTrace(path) {
-					add(s, path)
-				}
+			for _, path := range saved[s] {
+				add(s, path)
 			}
 		}
 	}
 	return all, nil
 }
 
-// matchesPattern reports whether a file below root belongs to root/... Like the go command, it leaves out other
+// savedBelow returns the saved files of each subject below a directory, or those that match dir/...
+func savedBelow(dir string, isPattern bool) (map[*subject.Subject][]string, error) {
+	saved := map[*subject.Subject][]string{}
+	// The separator makes WalkDir follow a root that is a symbolic link.
+	err := filepath.WalkDir(dir+string(filepath.Separator), func(path string, e fs.DirEntry, err error) error {
+		switch {
+		case err != nil:
+			return fmt.Errorf("%s: %w", filepath.Clean(path), safefile.Reason(err))
+		case e.IsDir() && (e.Name() == ".git" || isPattern && !matchesPattern(dir, path)):
+			return fs.SkipDir
+		case subject.IsDirectory(path):
+			return nil
+		}
+		if strings.HasPrefix(path, "-") { // It would pass for a flag in a printed command, or for standard input.
+			path = "./" + path
+		}
+		f := finding.Inspect(path)
+		if s := saverOf(f); s != nil && !(isPattern && openziti.IsOtherTrace(f)) {
+			saved[s] = append(saved[s], path)
+		}
+		return nil
+	})
+	slices.SortFunc(saved[programs.Subject], program.CompareFileNames)
+	return saved, err
+}
+
+// matchesPattern reports whether a directory below root belongs to root/... Like the go command, it leaves out other
 // modules, hidden directories, vendored code, and the packages in testdata.
 func matchesPattern(root, path string) bool {
-	rel, _ := filepath.Rel(root, filepath.Dir(path)) // The path begins with root.
+	rel, _ := filepath.Rel(root, path) // The path begins with root.
 	dir, inTestdata := root, false
 	for name := range strings.SplitSeq(filepath.ToSlash(rel), "/") {
 		if name == "." {

@@ -18,6 +18,7 @@ import (
 	"gyre/cmd/gyre/internal/programs"
 	"gyre/cmd/gyre/internal/simtests"
 	"gyre/cmd/gyre/internal/subject"
+	"gyre/internal/finding"
 	"gyre/internal/gosim/program/scenario"
 )
 
@@ -35,7 +36,7 @@ func Identify(verb, name string) (*subject.Subject, subject.ScenarioFile, error)
 			return s, subject.ScenarioFile{}, nil
 		}
 	}
-	isCorpusFile := openziti.HasCorpusExtension(name)
+	isCorpusFile := openziti.IsCorpusFile(name)
 	if isCorpusFile && (verb == "shrink" || verb == "report") { // These read its record, and not only its scenario.
 		return openziti.Subject, subject.ScenarioFile{}, nil
 	}
@@ -51,8 +52,19 @@ func OwnerOf(verb, path string) *subject.Subject {
 	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
 		return nil
 	}
+	kind := finding.ReadHeader(path).Kind
 	for _, s := range Subjects {
-		if s.Owns(verb, path) {
+		if (kind == finding.NoKind || slices.Contains(s.Kinds, kind)) && s.Owns(verb, path) {
+			return s
+		}
+	}
+	return nil
+}
+
+// saverOf returns the subject that has saved a file in a directory, or nil if the file is something else.
+func saverOf(f finding.Listed) *subject.Subject {
+	for _, s := range Subjects {
+		if s.IsSaved(f) {
 			return s
 		}
 	}

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"go/version"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -500,16 +499,8 @@ func TitleAsComments(body string) (comments string) {
 	return comments
 }
 
-var scheduleHeader = regexp.MustCompile(`(?m)^\s*` + regexp.QuoteMeta(headerPrefix))
-
-// IsFile reports whether a file is a saved schedule of a test, of any version.
-func IsFile(path string) bool {
-	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() { // reading would drain a pipe
-		return false
-	}
-	saved, _ := finding.Read(path) // a damaged one is a schedule too, and gets its error later
-	return scheduleHeader.MatchString(saved.Body)
-}
+// IsFile reports whether a file is a saved schedule of a test, of any version. It may be damaged.
+func IsFile(path string) bool { return finding.ReadHeader(path).Kind == finding.Schedule }
 
 // TestOf returns the absolute directory of the package, and the test, to which a saved schedule belongs. Its path must
 // have the form PACKAGE/testdata/gyre/TEST/FILE.

@@ -24,11 +24,19 @@ func Real(text string) bool {
 	return isReal
 }
 
-// Language reports whether a text is a scenario of real programs, one of the OpenZiti model, or neither. The first line
-// that is valid in only one of the two languages decides.
+// Language reports whether a text is a scenario of real programs, one of the OpenZiti model, or neither. The header of
+// a saved file decides, or else the first line that is valid in only one of the two languages.
 func Language(text string) (isReal, isOfModel bool) {
 	modelKeywords := []string{"cluster", "service", "services"}
 	programKeywords := []string{"host", "client", "test", "role", "files", "date", "disk", "clock", "kubernetes"}
+	switch finding.HeaderOf(text).Kind {
+	case finding.ProgramsFile:
+		return true, false
+	case finding.CorpusFile, finding.RisenRate:
+		return false, true
+	case finding.Schedule:
+		return false, false
+	}
 	for line := range strings.Lines(textfile.UnixLineEnds(text)) {
 		words := strings.Fields(line)
 		switch {

@@ -160,8 +160,14 @@ func ParseRegression(path, text string) (r *Regression, err error) {
 	return r, nil
 }
 
-// FindRegressions returns the files that end in Extension in paths, which are files or directories.
+// FindRegressions returns the files that ReadRegression reads in paths, which are files or directories.
 func FindRegressions(paths []string) []string {
-	found, _ := corpus.FindExtension(paths, Extension) // Looking for corpus files reports the same errors.
-	return slices.DeleteFunc(found, func(path string) bool { return !strings.HasSuffix(path, Extension) })
+	isSaved := func(path string) bool { return IsSaved(finding.Inspect(path)) }
+	found, _ := corpus.FindFunc(paths, isSaved) // Looking for corpus files reports the same errors.
+	return slices.DeleteFunc(found, func(path string) bool { return !isSaved(path) })
+}
+
+// IsSaved reports whether a file is one that ReadRegression reads, even a damaged one.
+func IsSaved(f finding.Listed) bool {
+	return f.Is(finding.RisenRate, strings.HasSuffix(f.Path, Extension))
 }

@@ -1,7 +1,7 @@
 // Package corpus finds, reads and writes the files in which failures are saved. Several campaigns may write to one
 // directory at the same time, and a killed process leaves no incomplete corpus file.
 //
-// Package corpusfile defines the format. The files end in .trace.
+// Package corpusfile defines the format. Gyre ends their names in .trace.
 package corpus
 
 import (
@@ -32,12 +32,25 @@ const Extension = ".trace"
 // Dir is the default corpus directory of all commands.
 const Dir = "corpus"
 
-// Find returns the corpus files in paths. A path is a file, or a directory that is searched recursively for files
-// ending in .trace. A file that several paths lead to is returned once.
-func Find(paths []string) ([]string, error) { return FindExtension(paths, Extension) }
+// Find returns the corpus files in paths. A path is a file, or a directory that is searched recursively. A file that
+// several paths lead to is returned once.
+func Find(paths []string) ([]string, error) {
+	return FindFunc(paths, func(path string) bool { return IsSaved(finding.Inspect(path)) })
+}
 
-// FindExtension is like Find for files with another extension.
-func FindExtension(paths []string, extension string) ([]string, error) {
+// IsSaved reports whether a file in a directory is a corpus file, even a damaged one.
+func IsSaved(f finding.Listed) bool {
+	return f.Is(finding.CorpusFile, strings.HasSuffix(f.Path, Extension))
+}
+
+// Is reports whether a file that the user has named is a corpus file, even a damaged one.
+func Is(path string) bool {
+	kind := finding.ReadHeader(path).Kind
+	return kind == finding.CorpusFile || kind == finding.NoKind && strings.HasSuffix(path, Extension)
+}
+
+// FindFunc is like Find, but takes from directories the files that keep accepts.
+func FindFunc(paths []string, keep func(path string) bool) ([]string, error) {
 	var found []string
 	for _, path := range paths {
 		if path == textfile.StandardInput {
@@ -56,7 +69,7 @@ func FindExtension(paths []string, extension string) ([]string, error) {
 			if err != nil {
 				return fmt.Errorf("corpus %s: %w", name, safefile.Reason(err))
 			}
-			if isFile(name, d) && strings.HasSuffix(name, extension) && !strings.HasPrefix(d.Name(), ".") {
+			if isFile(name, d) && keep(name) {
 				found = append(found, name)
 			}
 			return nil

@@ -82,6 +82,7 @@ func (j *Journal) recoverLegacyFindings(files []corpus.File) {
 // tests take their place.
 func (c *Config) removeRisenFiles() (err error) {
 	paths, _ := finding.Files(c.Corpus, baseline.Extension) // Without a corpus there are none.
+	paths = baseline.FindRegressions(paths)
 	for _, path := range paths {
 		if strings.HasPrefix(filepath.Base(path), strings.TrimSuffix(c.shard().JournalName("campaign"), "journal")) {
 			err = errors.Join(err, os.Remove(path))
