@@ -91,3 +91,29 @@ func TestResumeAcceptsAnyOfTheOldFlags(t *testing.T) {
 	expectExit(t, command.ExitBadUsage, "", "fuzz -j 1 --resume --corpus first -a 1.2.2")
 	expectExit(t, command.ExitBadUsage, "", "fuzz -j 1 --resume --corpus first --set latency=6ms")
 }
+
+func TestResumeNeverPassesOnAnOlderScenario(t *testing.T) {
+	t.Chdir(t.TempDir())
+	write := func(text string) {
+		if err := os.WriteFile("s.txt", []byte(text), 0o666); err != nil {
+			t.Fatal(err)
+		}
+	}
+	const text = "cluster controllers=1 routers=1\nservice web on rtr1\nsettle 45m\n"
+	write(text)
+	expectExit(t, 0, "", "fuzz s.txt -a reference -j 1 --seeds 1..1")
+	write(strings.Replace(text, "routers=1", "routers=2", 1))
+	for _, line := range []string{"fuzz --resume", "fuzz s.txt --resume"} {
+		if _, stderr, code := cmdtest.Run(t, strings.Fields(line)...); code != command.ExitBadUsage ||
+			!strings.Contains(stderr, "has changed since the campaign began") {
+			t.Errorf("gyre %s: exit code %d\n%s", line, code, stderr)
+		}
+	}
+	write(text)
+	expectExit(t, 0, "", "fuzz --resume")
+	if err := os.Rename("s.txt", "s"); err != nil {
+		t.Fatal(err)
+	}
+	expectExit(t, command.ExitBadUsage, "", "fuzz --resume")
+	expectExit(t, 0, "", "fuzz --resume --scenario s")
+}

@@ -126,9 +126,8 @@ func (f *FuzzFlags) checkValues(cmd *cobra.Command) error {
 	return nil
 }
 
-// loadScenarioAndAlgorithms loads the scenario of --scenario into c. A resumed campaign takes its scenario and
-// algorithms from the journal instead, unless the command line overrides them, because built-in scenarios and
-// default algorithms change between versions of Gyre.
+// loadScenarioAndAlgorithms loads the scenario of --scenario into c. A resumed campaign takes its algorithms from the
+// journal, unless the command line overrides them, because the default ones change between versions of Gyre.
 func (f *FuzzFlags) loadScenarioAndAlgorithms(c *fuzz.Config) (err error) {
 	resumes := f.earlier != nil
 	if resumes {
@@ -146,13 +145,11 @@ func (f *FuzzFlags) loadScenarioAndAlgorithms(c *fuzz.Config) (err error) {
 			c.Algorithms = journaled
 		}
 	}
-	if resumes && !f.Asked("scenario") {
-		if c.Scenario, err = f.earlier.Scenario(); err != nil || c.Scenario != nil {
-			return err
-		}
-	}
 	if f.scenario != "" {
 		c.Scenario, err = loadScenario(f.scenario)
+	}
+	if resumes && f.scenario != "" && !f.Asked("scenario") {
+		return f.checkScenarioUnchanged(c.Scenario, err)
 	}
 	if err == nil && c.Scenario != nil && (!f.Asked("algorithm") || f.algorithm == "all") {
 		cannotRun := func(a model.Algorithm) bool { return c.Scenario.Plays(a) != nil }
@@ -161,6 +158,29 @@ func (f *FuzzFlags) loadScenarioAndAlgorithms(c *fuzz.Config) (err error) {
 		}
 	}
 	return err
+}
+
+// checkScenarioUnchanged returns an error unless the scenario that the journal's flags name is still the one whose seeds
+// the journal has. Their results would otherwise pass for those of today's scenario. readErr is the error of loading it.
+func (f *FuzzFlags) checkScenarioUnchanged(today *plan.Plan, readErr error) error {
+	if readErr != nil {
+		return cli.Usage("--resume: %w\nif the scenario of the campaign has moved, name it with --scenario", readErr)
+	}
+	journaled, err := f.earlier.Scenario()
+	if err == nil && (journaled == nil || journaled.String() == today.String()) {
+		return nil
+	}
+	return cli.Usage("--resume: the scenario %s has changed since the campaign began\n"+
+		"to start over, remove %s and run: %s", f.scenario, f.earlier.Path, f.startOverCommand())
+}
+
+// startOverCommand returns the command that begins the resumed campaign anew.
+func (f *FuzzFlags) startOverCommand() string {
+	words := append([]string{"fuzz"}, f.earlier.Flags...)
+	if f.Corpus != corpus.Dir {
+		words = append(words, "--corpus="+f.Corpus)
+	}
+	return command.Line(words)
 }
 
 // resolveSettings stores in c the settings of the model that the campaign runs with. An OpenZiti version in --algorithm
