@@ -195,9 +195,9 @@ func (v *violation) cause() finding.Cause {
 		c.Places = []finding.Place{{Function: v.function}}
 	}
 	if v.function != "" || v.rung != "" {
-		c.Message = cmp.Or(v.masked, v.message, " ")
-		if v.masked != "" && v.masked != v.message {
-			c.Unmasked = v.message
+		c.Message = cmp.Or(v.message, " ")
+		if v.masked != nil {
+			c.CopyMessage(*v.masked)
 		}
 	}
 	if v.dependsOnFaults() {
@@ -273,12 +273,18 @@ func withoutData(message string, hosts []string) string {
 	return string(pattern[:min(len(pattern), maxSymptomLength)])
 }
 
-// maskedMessage is like withoutData, but first masks the credentials in the message. It returns "" if there are none.
-func maskedMessage(message string, hosts []string) string {
-	if masked := redact.Text(message); masked != message {
-		return withoutData(masked, hosts)
+// maskedMessage returns a cause whose message is text without its credentials and its data. It returns nil if the
+// credentials make no difference.
+func maskedMessage(text string, hosts []string) *finding.Cause {
+	if redact.Text(text) == text {
+		return nil
 	}
-	return ""
+	c := new(finding.Cause)
+	c.SetMessage(text, func(text string) string { return withoutData(text, hosts) })
+	if c.Unmasked == "" {
+		return nil
+	}
+	return c
 }
 
 // closureSuffix matches what the compiler appends to the name of a function for a closure in it. The numbers change

@@ -6,7 +6,6 @@ import (
 
 	"gyre/internal/finding"
 	"gyre/internal/harness/evidence"
-	"gyre/internal/redact"
 )
 
 // A saved finding keeps its meaning under later rules. A line of its file says which rules have recorded it, where that
@@ -122,7 +121,8 @@ func rename(v *violation, renamings []renaming) {
 	for _, r := range renamings {
 		if r.property == v.property && r.from == (symptom{v.message, v.class}) {
 			v.message, v.class, v.isRenamed = r.to.message, r.to.class, true
-			v.masked = redact.Text(v.message)
+			v.masked = new(finding.Cause)
+			v.masked.SetMessage(cmp.Or(v.message, " "), func(message string) string { return message })
 			return
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync/atomic"
 
+	"gyre/internal/finding"
 	"gyre/internal/harness"
 	"gyre/internal/harness/evidence"
 	"gyre/sim"
@@ -22,11 +23,11 @@ type violation struct {
 	stack string // only of a panic
 
 	// With the property, these are the symptom: what two violations have in common if they may be the same bug.
-	message  string // of a check or a panic, without its data
-	masked   string // message, made from the text without its credentials; empty if that has none
-	function string // the one that panicked
-	class    string // relapse, transient, or empty
-	anyClass bool   // in a violation that is looked for: the class does not matter
+	message  string         // of a check or a panic, without its data
+	masked   *finding.Cause // has message without the credentials of the text; nil if that has none
+	function string         // the one that panicked
+	class    string         // relapse, transient, or empty
+	anyClass bool           // in a violation that is looked for: the class does not matter
 
 	check       int               // of an Eventually or a Stable check: the index of its series
 	key         uint64            // of a Stable check: the ID of the key that changes

@@ -262,7 +262,8 @@ func (c *Campaign[C]) encode(f *Failure[C], file File) (string, error) {
 	if s, ok := c.Subject.(Surrounded[C]); ok {
 		file.Record.Surroundings = s.SurroundingsOf(f)
 	}
-	return c.searcher.Encode(f, file)
+	text, err := c.searcher.Encode(f, file)
+	return finding.MaskComments(text), err
 }
 
 // create writes f to a new file. If that fails, f gets the text, so that the finding is not lost.

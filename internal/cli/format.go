@@ -6,6 +6,8 @@ import (
 	"strings"
 	"time"
 	"unicode/utf8"
+
+	"gyre/internal/cilog"
 )
 
 // Truncate cuts text to at most n characters. If it has to cut, the last of them are mark.
@@ -49,10 +51,12 @@ func Quote(word string) string {
 		alphanumeric := r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9'
 		return alphanumeric || strings.ContainsRune("-_./=,:@+%", r)
 	}
-	if word != "" && strings.IndexFunc(word, func(r rune) bool { return !plain(r) }) < 0 {
+	quoted := "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
+	split := cilog.SplitInQuotes(quoted)
+	if word != "" && split == quoted && strings.IndexFunc(word, func(r rune) bool { return !plain(r) }) < 0 {
 		return word
 	}
-	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
+	return split
 }
 
 // QuotePath quotes a path for a shell, in a way that Gyre does not take for a flag.

@@ -33,7 +33,7 @@ type Live struct {
 func NewLive(w io.Writer, log bool) *Live {
 	l := &Live{w: w, lastShown: time.Now()}
 	// A dumb terminal cannot rewrite a line, so it is treated like a file.
-	if f, ok := w.(*os.File); ok && term.IsTerminal(int(f.Fd())) && os.Getenv("TERM") != "dumb" {
+	if f, ok := Unfiltered(w).(*os.File); ok && term.IsTerminal(int(f.Fd())) && os.Getenv("TERM") != "dumb" {
 		l.tty, l.interval = true, 200*time.Millisecond
 	} else if log {
 		l.interval = 10 * time.Second
@@ -60,12 +60,20 @@ func (l *Live) Show(line func() string) {
 
 // rewrite replaces the line on the terminal.
 func (l *Live) rewrite(text string) {
-	if f, ok := l.w.(*os.File); ok {
+	if f, ok := Unfiltered(l.w).(*os.File); ok {
 		if width, _, err := term.GetSize(int(f.Fd())); err == nil {
 			text = dropPartsToFit(text, width-1)
 		}
 	}
-	fmt.Fprint(l.w, eraseLine+text)
+	l.printNow(eraseLine + text)
+}
+
+// printNow prints a text that does not end its line.
+func (l *Live) printNow(text string) {
+	fmt.Fprint(l.w, text)
+	if o, ok := l.w.(*Output); ok {
+		o.Flush()
+	}
 }
 
 // ShowIfIdle is like Show, but only once an update is some seconds overdue.
@@ -92,7 +100,7 @@ func dropPartsToFit(line string, width int) string {
 // Clear removes the line, so that something else can be printed.
 func (l *Live) Clear() {
 	if l.tty {
-		fmt.Fprint(l.w, eraseLine)
+		l.printNow(eraseLine)
 	}
 }
 

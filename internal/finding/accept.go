@@ -55,8 +55,8 @@ func (l *Ledger) filesOf(o *Occurrence) (files []*Saved) {
 		return nil
 	}
 	candidates := l.files[o.Cause.String()]
-	if o.Cause.Unmasked != "" {
-		candidates = slices.Concat(candidates, l.files[o.Cause.unmasked().String()])
+	for _, earlier := range o.Cause.earlierForms() {
+		candidates = slices.Concat(candidates, l.files[earlier.String()])
 	}
 	for _, s := range candidates {
 		if s.Package == o.Package && !s.isWiderThan(o) {

@@ -35,6 +35,8 @@ type Cause struct {
 	// Unmasked is Message with its credentials, or empty if that is no other. It only serves to recognize the files of
 	// earlier releases, and must be neither shown nor hashed.
 	Unmasked string `json:"-"`
+	// withVariables is like Unmasked, but has only the credentials that are secrets of the environment.
+	withVariables string
 	// isSavedUnmasked means that the cause was read from a file that has Unmasked.
 	isSavedUnmasked bool
 
@@ -148,7 +150,7 @@ func (c Cause) Covers(other Cause) bool {
 // SameSymptom is like Covers, but ignores what the causes need and where they are decided.
 func (c Cause) SameSymptom(other Cause) bool {
 	c = c.asSaved()
-	if other.Former != nil && c.SameSymptom(*other.Former) || other.Unmasked != "" && c.SameSymptom(other.unmasked()) {
+	if other.Former != nil && c.SameSymptom(*other.Former) || slices.ContainsFunc(other.earlierForms(), c.SameSymptom) {
 		return true
 	}
 	if c.IsLegacy() && !other.IsLegacy() {

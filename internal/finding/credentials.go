@@ -2,21 +2,40 @@ package finding
 
 import (
 	"regexp"
+	"strings"
 
 	"gyre/internal/redact"
 )
 
-// A cause has no credentials, and so neither has its ID. Releases up to a3b2e492 did not mask them. This file lets the
-// cause in such a file cover exactly the failures that it covered then, and keeps its credentials out of all reports.
+// A cause has no credentials, and so neither has its ID. Releases up to a3b2e492 did not mask them, and 35a06d94 did
+// not mask the secrets of the environment. This file lets the cause in such a file cover exactly the failures that it
+// covered then, and keeps its credentials out of all reports.
 
 // SetMessage sets the message of c to text, without its credentials and then without its data. normalize removes the
 // data. It must come second, because it changes the syntax by which a credential is recognized.
 func (c *Cause) SetMessage(text string, normalize func(string) string) {
-	masked := redact.Text(text)
-	c.Message, c.Unmasked = normalize(masked), ""
-	if masked != text && normalize(text) != c.Message {
-		c.Unmasked = normalize(text)
+	c.Message, c.Unmasked, c.withVariables = normalize(redact.Text(text)), "", ""
+	if unmasked := normalize(text); unmasked != c.Message {
+		c.Unmasked, c.withVariables = unmasked, normalize(redact.Patterns(text))
 	}
+}
+
+// CopyMessage gives c the message of another cause, with its earlier forms.
+func (c *Cause) CopyMessage(from Cause) {
+	c.Message, c.Unmasked, c.withVariables = from.Message, from.Unmasked, from.withVariables
+}
+
+// earlierForms returns the other causes that earlier releases have written for c.
+func (c Cause) earlierForms() (forms []Cause) {
+	if c.Unmasked == "" {
+		return nil
+	}
+	forms = []Cause{c.unmasked()}
+	if c.withVariables != "" && c.withVariables != c.Unmasked && c.withVariables != c.Message {
+		c.Unmasked = c.withVariables
+		forms = append(forms, c.unmasked())
+	}
+	return forms
 }
 
 // unmasked returns c as an earlier release has written it.
@@ -28,7 +47,7 @@ func (c Cause) unmasked() Cause {
 	default:
 		c.Message = c.Unmasked
 	}
-	c.Unmasked, c.isSavedUnmasked = "", false
+	c.Unmasked, c.withVariables, c.isSavedUnmasked = "", "", false
 	return c
 }
 
@@ -72,4 +91,18 @@ func (c Cause) textFor(other Cause) string {
 		return other.String()
 	}
 	return c.String()
+}
+
+// MaskComments returns the text of a reproducer without the secrets of the environment in its comments. Its header and
+// all other lines stay, since a replay needs them.
+func MaskComments(text string) string {
+	var b strings.Builder
+	for line := range strings.Lines(text) {
+		if isComment(line) && headerKind(line) == NoKind {
+			before, comment, _ := strings.Cut(line, "#")
+			line = before + "#" + redact.Variables(comment)
+		}
+		b.WriteString(line)
+	}
+	return b.String()
 }

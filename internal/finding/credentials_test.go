@@ -44,3 +44,37 @@ func TestAcceptanceWithACredentialCoversWhatItCovered(t *testing.T) {
 		check.Equal(t, passwords+" is shown", strings.Contains(fmt.Sprint(all), "horse"), false)
 	}
 }
+
+func TestAcceptanceOutlastsTheMaskingOfVariables(t *testing.T) {
+	const message = "invalid token madeupStaple for password=horse"
+	failure := func(text string) Occurrence {
+		o := inTest("TestA", "")
+		o.Cause.SetMessage(text, func(text string) string { return text })
+		return o
+	}
+	var files []string
+	for _, stored := range []string{message, "invalid token madeupStaple for password=***"} {
+		files = append(files, fileOf(inTest("TestA", stored), "later").Insert("seed 1\n"))
+	}
+	t.Setenv("API_TOKEN", "madeupStaple")
+	t.Setenv("OTHER_TOKEN", "madeupClip")
+	check.Equal(t, "message", failure(message).Cause.Message, "invalid token *** for password=***")
+	for _, text := range files {
+		record, _, err := Split(text)
+		check.Must(t, err)
+		check.Equal(t, "the file after a refresh", record.Insert("seed 1\n"), text)
+		for seen, want := range map[string]State{message: Known, strings.Replace(message, "Staple", "Clip", 1): New} {
+			var l Ledger
+			l.Register(Saved{Source: Source{Path: "f", Package: "seats"}, Record: record})
+			l.Observe(failure(seen))
+			check.Equal(t, text+seen, l.Findings()[0].State, want)
+			check.Equal(t, "it is shown", strings.Contains(fmt.Sprint(l.Findings()), "madeup"), false)
+		}
+	}
+}
+
+func TestMaskingLeavesWhatAReplayNeeds(t *testing.T) {
+	t.Setenv("DB_PASS", "scenario")
+	const needed = "# TestA replays this scenario before it tries seeds.\nscenario kv.txt\n"
+	check.Equal(t, "text", MaskComments(needed+"# it has printed scenario\n"), needed+"# it has printed ***\n")
+}

@@ -1,7 +1,8 @@
 // Package redact masks credentials in the texts that Gyre shows or saves, so that they are safe to upload or commit.
 //
-// It recognizes a credential by the name in front of it, as in a header, a query or JSON, or by its form, as that of a
-// JWT. It is applied where text is shown or saved, and before that is cut to a length, normalized or hashed.
+// It recognizes a credential by the name in front of it, as in a header, a query or JSON, by its form, as that of a
+// JWT, or as the value of a secret variable of the environment. It is applied where text is shown or saved, and
+// before that is cut to a length, normalized or hashed.
 package redact
 
 import (
@@ -55,7 +56,11 @@ var named = regexp.MustCompile(`([A-Za-z][\w-]*)(` + strings.Join([]string{
 }, "|") + `)`)
 
 // Text returns text with Mask in the place of each credential.
-func Text(text string) string {
+func Text(text string) string { return Patterns(Variables(text)) }
+
+// Patterns is Text for the credentials that are recognized by their name or their form. Its result is the same on every
+// machine.
+func Patterns(text string) string {
 	lower := strings.ToLower(text)
 	if !slices.ContainsFunc(stems, func(stem string) bool { return strings.Contains(lower, stem) }) {
 		return text

@@ -17,7 +17,11 @@ type copies map[any]reflect.Value
 func (c copies) mask(v reflect.Value) (_ reflect.Value, changed bool) {
 	switch v.Kind() {
 	case reflect.String:
-		if text := Text(v.String()); text != v.String() {
+		mask := Text
+		if v.Type() != reflect.TypeFor[string]() { // It is a state or a kind, which may be the same word as a secret.
+			mask = Patterns
+		}
+		if text := mask(v.String()); text != v.String() {
 			return reflect.ValueOf(text).Convert(v.Type()), true
 		}
 	case reflect.Interface:

@@ -21,7 +21,7 @@ func Create(path, text string) error {
 // symbolic link. It writes directly to anything that is not a regular file, such as a pipe or a device.
 func Replace(path, text string) error {
 	if stream := standardStream(path); stream != nil { // Opening a file again would overwrite what has been printed.
-		_, err := stream.WriteString(text)
+		_, err := stream.WriteString(forLog(text))
 		return wrapWriteError(path, err)
 	}
 	mode := fs.FileMode(0o644)

@@ -3,6 +3,9 @@ package safefile
 import (
 	"errors"
 	"os"
+	"strings"
+
+	"gyre/internal/cilog"
 )
 
 // IsStream reports whether writing to path replaces nothing: it is a pipe, a device, or the file to which the standard
@@ -27,6 +30,14 @@ func standardStream(path string) *os.File {
 		return os.Stderr
 	}
 	return nil
+}
+
+// forLog returns the text of a file that goes to a standard stream, which may be the log of a CI job.
+func forLog(text string) string {
+	if strings.HasPrefix(text, "{") {
+		return cilog.EscapeJSON(text)
+	}
+	return cilog.Escape(text)
 }
 
 // Append adds text to the end of a file, which it creates if necessary.

@@ -101,10 +101,11 @@ var (
 // apart and identify no long one. If the name suggests a secret, which may be short, it is only "set". A credential
 // within the value, such as the password of a URL, is left out.
 func Checksum(name, value string) string {
-	if secretName.MatchString(name) || redact.IsSecretName(name) || machineName.MatchString(name) {
+	isSecret := secretName.MatchString(name) || redact.IsSecretName(name) || redact.IsSecretSetting(name, value)
+	if isSecret || machineName.MatchString(name) {
 		return "set"
 	}
-	return fmt.Sprintf("%.2x", sha256.Sum256([]byte(redact.Text(name+"="+value))))
+	return fmt.Sprintf("%.2x", sha256.Sum256([]byte(redact.Patterns(name+"="+value))))
 }
 
 // AddArg records a flag whose value may be a secret.

@@ -309,7 +309,8 @@ func (s *subject) asRecorded(o finding.Occurrence, t runner.Test, sym diagnose.S
 	if stored, ok := p.formerSymptoms.Load(sym.Name); ok {
 		sym = stored.(diagnose.Symptom)
 		former := sym.Cause.Former
-		o.Cause.Places, o.Cause.Message, o.Cause.Unmasked = former.Places, former.Message, former.Unmasked
+		o.Cause.Places = former.Places
+		o.Cause.CopyMessage(*former)
 		o.Scope.Test = sym.FormerTest
 	}
 	return o

@@ -8,6 +8,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"gyre/internal/redact"
 )
 
 // A composeFile has the services of a project's compose file, and of the files that belong to it.
@@ -108,7 +110,7 @@ func (f *composeFile) serviceWith(image *regexp.Regexp, user string) string {
 // privateValues returns those values of a .env that must not reach a scenario by way of ${NAME}.
 func privateValues(variables map[string]string) (values []string) {
 	for name, value := range variables {
-		if value != "" && !harmless.MatchString(value) && !locatorName.MatchString(name) && !databaseURL.MatchString(value) {
+		if value != "" && !redact.IsHarmless(value) && !locatorName.MatchString(name) && !databaseURL.MatchString(value) {
 			values = append(values, value)
 		}
 	}

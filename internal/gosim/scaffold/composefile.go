@@ -18,6 +18,7 @@ import (
 	"github.com/compose-spec/compose-go/v2/types"
 	"github.com/sirupsen/logrus"
 
+	"gyre/internal/redact"
 	"gyre/internal/safefile"
 	"gyre/internal/textfile"
 )
@@ -66,7 +67,7 @@ func readCompose(dir string) (*composeFile, error) {
 	f.name = f.sources[0]
 	if err := r.read(f, paths); err != nil {
 		text := strings.ReplaceAll(err.Error(), module+string(filepath.Separator), "")
-		return &composeFile{name: f.name}, errors.New(withoutPasswords(strings.Join(strings.Fields(text), " ")))
+		return &composeFile{name: f.name}, errors.New(redact.WithoutPasswords(strings.Join(strings.Fields(text), " ")))
 	}
 	return f, nil
 }

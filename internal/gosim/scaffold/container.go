@@ -12,6 +12,7 @@ import (
 
 	"gyre/internal/cli"
 	"gyre/internal/gosim/server"
+	"gyre/internal/redact"
 )
 
 // This file starts a service in its scenario as its Dockerfile and its compose file start it in a container.
@@ -159,17 +160,6 @@ func (s *serviceProject) adoptArguments(args []string) {
 var (
 	ofToolchain = regexp.MustCompile(
 		`^(PATH|HOME|GO(PATH|OS|ARCH|PROXY|FLAGS|MAXPROCS|DEBUG|111MODULE|EXPERIMENT)|CGO_\w+)$`)
-	secretName = regexp.MustCompile(
-		`PASS|PWD|(^|_)(PW|PIN|SK|P)$|SECRET|TOKEN|KEY|CRED|PRIVATE|SALT|PEPPER|AUTH|SIGN|HASH|COOKIE|LICEN[CS]E|WEBHOOK`)
-	// measureName and aboutSecret match the settings about a secret that are none themselves.
-	measureName = regexp.MustCompile(`_(TTL|EXPIR\w*|TIMEOUT|DURATION|LIFETIME|AGE|LENGTH|SIZE|COST|PORT)(_\w+)?$`)
-	aboutSecret = regexp.MustCompile(`_(HOST|ADDR|MODE|DRIVER|TYPE|METHOD|PROVIDER|ALG|ALGORITHM|ENABLED)$`)
-	// harmless matches numbers, durations, switches and addresses to listen on.
-	harmless    = regexp.MustCompile(`^(?i:\d{1,5}[a-z]{0,2}|true|false|on|off|yes|no|[\d.]*:\d+)$`)
-	randomPart  = regexp.MustCompile(`[A-Za-z0-9+_=-]{16,}`)
-	urlPassword = regexp.MustCompile(`(://[^:/@\s]*):\S*@|^([^:/@\s]*):[^/\s]\S*@`)
-	urlUser     = regexp.MustCompile(`(https?://)[^/\s]*@`)
-	innerSecret = regexp.MustCompile(`(?i)([\w-]*(?:pass|pwd|secret|token|key|sig)\w*"?\s*[=:]\s*"?)('[^']*'|[^\s&;"]+)`)
 	databaseURL = regexp.MustCompile(`^(postgres(ql)?|rediss?)://|\bdbname=`)
 	locatorName = regexp.MustCompile(`(^|_)(HOST|PORT|ADDR|ADDRESS|DIR|PATH|ENV|MODE|LEVEL|DB|DRIVER|SSLMODE)$|` +
 		`^(DB|DATABASE|POSTGRES|PG)_?(USER|USERNAME|NAME|DATABASE)$`)
@@ -179,14 +169,10 @@ var (
 // the source then leaves that setting alone. It reports false for a value that must be left out.
 func (s *serviceProject) adopt(one setting, value string, isPrivate bool) (word string, ok bool) {
 	key := one.key()
-	isPrivate = isPrivate || s.hasPrivate(s.container, withoutPasswords(value))
-	isSwitch := slices.Contains([]string{"true", "false", "0", "1"}, value)
-	isSecret := secretName.MatchString(key) && !isSwitch && (!measureName.MatchString(key) || !harmless.MatchString(value))
-	isSecret = isSecret && !aboutSecret.MatchString(key)
+	isPrivate = isPrivate || s.hasPrivate(s.container, redact.WithoutPasswords(value))
+	isSecret := redact.IsSecretSetting(key, value)
 	if local := s.localPath(value); local != value || value != "" && value != "." && s.module.has(path.Clean(value)) {
 		value, isSecret, isPrivate = local, false, false
-	} else if looksRandom(withoutPasswords(value)) {
-		isSecret = true
 	}
 	switch isOfDatabase := databaseURL.MatchString(value); {
 	case isSecret && strings.Contains(key, "REDIS") && !isOfDatabase: // Redis refuses a password if it has none.
@@ -194,29 +180,16 @@ func (s *serviceProject) adopt(one setting, value string, isPrivate bool) (word 
 	case isSecret:
 		value, s.withheld = s.renameHosts(one, placeholderFor(value)), append(s.withheld, cmp.Or(one.name, "an argument"))
 	case value == "", !canQuote(value),
-		isPrivate && !isOfDatabase && !harmless.MatchString(value) && !locatorName.MatchString(key):
+		isPrivate && !isOfDatabase && !redact.IsHarmless(value) && !locatorName.MatchString(key):
 		s.withheld = append(s.withheld, cmp.Or(one.name, "an argument"))
 		return "", false
 	default:
-		value = s.renameHosts(one, withoutPasswords(value))
+		value = s.renameHosts(one, redact.WithoutPasswords(value))
 	}
 	s.unset = slices.DeleteFunc(s.unset, func(other setting) bool { return other.key() == key })
 	one.byDefault = value
 	s.given = append(s.given, one)
 	return quote(value), true
-}
-
-// withoutPasswords removes the secrets from a URL or a connection string.
-func withoutPasswords(value string) string {
-	value = urlUser.ReplaceAllString(urlPassword.ReplaceAllString(value, "$1$2@"), "$1")
-	return innerSecret.ReplaceAllString(strings.Replace(value, "://@", "://", 1), "${1}unused")
-}
-
-// looksRandom reports whether a value has a long word of both letters and digits, as generated keys do.
-func looksRandom(value string) bool {
-	return slices.ContainsFunc(randomPart.FindAllString(value, -1), func(word string) bool {
-		return len(regexp.MustCompile(`\d[A-Za-z]|[a-z][A-Z]`).FindAllString(word, -1)) > 1
-	})
 }
 
 var absolutePath = regexp.MustCompile(`^((?:file|sqlite3?):(?://)?)?(/[^?]*)(.*)$`)

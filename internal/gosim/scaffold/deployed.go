@@ -11,6 +11,7 @@ import (
 	"unicode"
 
 	"gyre/internal/cli"
+	"gyre/internal/redact"
 )
 
 // This file runs Postgres and Redis with the options that the compose file gives them. Whatever it cannot follow
@@ -80,7 +81,7 @@ func (s *serviceProject) followServer(service *composeService) (d deployedServer
 	}
 	for _, o := range splitOptions(words) {
 		text := strings.Join(o.words, " ")
-		if ofMachine.MatchString(o.name) || s.hasPrivate(c, text) || withoutPasswords(text) != text || !canQuote(text) {
+		if ofMachine.MatchString(o.name) || s.hasPrivate(c, text) || redact.WithoutPasswords(text) != text || !canQuote(text) {
 			d.leftOut = append(d.leftOut, o.label())
 			continue
 		}

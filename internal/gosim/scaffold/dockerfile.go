@@ -20,6 +20,7 @@ import (
 	"github.com/moby/buildkit/frontend/dockerfile/shell"
 	"mvdan.cc/sh/v3/syntax"
 
+	"gyre/internal/redact"
 	"gyre/internal/safefile"
 	"gyre/internal/textfile"
 )
@@ -104,7 +105,7 @@ type dockerfile struct {
 func (p *Proposal) readImage(dir string, b imageBuild) *container {
 	c, err := readDockerfile(dir, b)
 	if err != nil {
-		p.note("Gyre cannot read the Dockerfile, so the scenario does not follow it: %s.", withoutPasswords(err.Error()))
+		p.note("Gyre cannot read the Dockerfile, so the scenario does not follow it: %s.", redact.WithoutPasswords(err.Error()))
 	}
 	return c
 }

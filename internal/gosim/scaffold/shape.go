@@ -6,6 +6,8 @@ import (
 	"net/url"
 	"regexp"
 	"strings"
+
+	"gyre/internal/redact"
 )
 
 // A service parses its settings, so a value that takes the place of another must have the same shape.
@@ -37,7 +39,7 @@ var namesServer = regexp.MustCompile(`^(host|port|user|password|dbname|ssl.*)$`)
 func withOptionsOf(old, value string) string {
 	isOption := func(pair string) bool {
 		name, _, ok := strings.Cut(pair, "=")
-		return ok && !namesServer.MatchString(name) && withoutPasswords(pair) == pair && isPlainArg(pair)
+		return ok && !namesServer.MatchString(name) && redact.WithoutPasswords(pair) == pair && isPlainArg(pair)
 	}
 	options, separator := strings.Fields(old), " "
 	if u, err := url.Parse(old); err == nil && strings.Contains(value, "://") {
@@ -72,16 +74,16 @@ func placeholderFor(secret string) string {
 	const shortestKey = 16
 	_, hexErr := hex.DecodeString(secret)
 	decoded, base64Err := base64.StdEncoding.DecodeString(secret)
-	switch origin := urlOrigin.FindString(withoutPasswords(secret)); {
+	switch origin := urlOrigin.FindString(redact.WithoutPasswords(secret)); {
 	case hexErr == nil && len(secret) >= shortestKey:
 		return strings.Repeat("a", len(secret))
 	case isNumeric(secret):
 		return digit.ReplaceAllString(secret, "1")
 	case base64Err == nil && len(decoded) >= base64.StdEncoding.DecodedLen(shortestKey):
 		return base64.StdEncoding.EncodeToString(make([]byte, len(decoded)))
-	case origin == secret && !looksRandom(origin):
+	case origin == secret && !redact.LooksRandom(origin):
 		return secret
-	case origin != "" && !looksRandom(origin):
+	case origin != "" && !redact.LooksRandom(origin):
 		return origin + "/" + placeholder
 	}
 	return placeholder

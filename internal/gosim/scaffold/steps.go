@@ -5,6 +5,8 @@ import (
 	"path"
 	"slices"
 	"strings"
+
+	"gyre/internal/redact"
 )
 
 // This file adds what must run before the service, such as a migration: the jobs of the compose file for which it
@@ -104,7 +106,7 @@ func (s *serviceProject) addStep(words []string, isOnce bool) {
 		found, args, _ = s.findProgram(s.module.commands())
 	}
 	if found == nil {
-		s.skipped = append(s.skipped, "the command "+path.Base(withoutPasswords(words[0])))
+		s.skipped = append(s.skipped, "the command "+path.Base(redact.WithoutPasswords(words[0])))
 		return
 	}
 	other := *s // The arguments of a step say nothing about the settings of the service.

@@ -28,7 +28,7 @@ func History(w io.Writer, o *expect.Outcome, path string) error {
 	if err := o.History.WriteJSON(&text); err != nil {
 		return err
 	}
-	return safefile.Replace(path, text.String())
+	return safefile.Replace(path, cli.Safe(text.String()))
 }
 
 // A HistoryCheck is the verdict of one model about a history file.

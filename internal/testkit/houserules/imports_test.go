@@ -21,7 +21,7 @@ var (
 		"gyre/internal/finding", "gyre/internal/campaign", "gyre/internal/gitbase", "gyre/internal/shard",
 		"gyre/internal/samestate", "gyre/internal/trace", "gyre/internal/explain", "gyre/internal/display",
 		"gyre/internal/install", "gyre/internal/redact", "gyre/internal/surroundings", "gyre/examples",
-		"gyre/internal/mermaid", "gyre/internal/mutation", "gyre/deploy", "gyre/internal/gocmd",
+		"gyre/internal/cilog", "gyre/internal/mermaid", "gyre/internal/mutation", "gyre/deploy", "gyre/internal/gocmd",
 		"gyre/internal/wrap", "gyre/internal/coverprofile", "gyre/internal/messageclass", "gyre/internal/usermodel",
 	}
 	zitiPackages = []string{

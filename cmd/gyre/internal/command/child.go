@@ -31,10 +31,8 @@ func Arguments(cmd *cobra.Command) []string {
 func RunGyre(cmd *cobra.Command, program string, args []string, env ...string) (cli.Outcome, error) {
 	child := exec.Command(program, args...)
 	child.Env = append(child.Environ(), env...)
-	child.Stdin, child.Stdout, child.Stderr = cmd.InOrStdin(), cmd.OutOrStdout(), cmd.ErrOrStderr()
-	if checked, ok := child.Stdout.(CheckedStdout); ok { // The child must see the terminal.
-		child.Stdout = checked.Unchecked()
-	}
+	// The child must see the terminal.
+	child.Stdin, child.Stdout, child.Stderr = cmd.InOrStdin(), RawStdout(cmd), cli.Unfiltered(cmd.ErrOrStderr())
 	signals := make(chan os.Signal, 1)
 	signal.Notify(signals, syscall.SIGTERM)
 	defer close(signals)

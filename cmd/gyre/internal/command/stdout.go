@@ -8,6 +8,8 @@ import (
 	"runtime"
 	"syscall"
 
+	"github.com/spf13/cobra"
+
 	"gyre/internal/cli"
 )
 
@@ -28,8 +30,14 @@ func (o CheckedStdout) Write(b []byte) (int, error) {
 	return n, nil
 }
 
-// Unchecked returns the file itself, for a command that must outlive a failed write.
-func (o CheckedStdout) Unchecked() io.Writer { return o.File }
+// RawStdout returns the standard output of cmd without its filter and its error handling.
+func RawStdout(cmd *cobra.Command) io.Writer {
+	w := cli.Unfiltered(cmd.OutOrStdout())
+	if checked, ok := w.(CheckedStdout); ok {
+		return checked.File
+	}
+	return w
+}
 
 // isClosedPipe reports whether a write failed because the reader has closed the pipe. Windows has two error codes
 // of its own for that.

@@ -5,6 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"gyre/cmd/gyre/internal/command"
 	"gyre/internal/cli"
 	"gyre/internal/ziti/clusterlog/check"
 )
@@ -51,8 +52,8 @@ read, 3 inconclusive (the log does not say enough).`,
 			if len(args) == 0 {
 				return cli.Usage("gyre check needs logs: files, directories or - (see gyre check --help)")
 			}
-			if out, ok := w.(interface{ Unchecked() io.Writer }); ok && options.Follow {
-				w = out.Unchecked() // Bypass the wrapper, which would end a long-running monitor when the disk is full.
+			if options.Follow { // A failed write, as to a full disk, must not end a long-running monitor.
+				w = &cli.Output{To: command.RawStdout(cmd)}
 			}
 			return check.Run(cmd.Context(), options, args, cmd.InOrStdin(), w, cmd.ErrOrStderr())
 		},

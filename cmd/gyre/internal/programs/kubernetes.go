@@ -3,6 +3,7 @@ package programs
 import (
 	"os"
 
+	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/gosim/sandbox"
@@ -17,7 +18,7 @@ func buildControlPlane(p *scenario.Plan) error {
 	if err := sandbox.Supported(); err != nil {
 		return err
 	}
-	return p.BuildControlPlane(os.Stderr)
+	return p.BuildControlPlane(&cli.Output{To: os.Stderr})
 }
 
 // buildControlPlaneFor builds the control plane of Kubernetes if one of the saved findings in files needs it. It skips

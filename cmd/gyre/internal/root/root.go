@@ -37,8 +37,11 @@ func Main() {
 	os.Exit(Run(os.Args[1:], command.CheckedStdout{File: os.Stdout}, os.Stderr))
 }
 
-// Run runs one command line, prints its error, if any, and returns the exit code.
-func Run(args []string, stdout, stderr io.Writer) int {
+// Run runs one command line, prints its error, if any, and returns the exit code. All that it prints is made safe.
+func Run(args []string, out, errs io.Writer) int {
+	stdout, stderr := &cli.Output{To: out}, &cli.Output{To: errs}
+	defer stdout.Flush()
+	defer stderr.Flush()
 	cmd := Command(stdout)
 	cmd.SetErr(stderr)
 	ctx, withOmissions := cli.WatchOmissions(command.WithArguments(context.Background(), args))

@@ -71,7 +71,7 @@ func (t Test) ParseLog(output string) (lines []LogLine) {
 // allLogLines splits the output of the test's process into lines, and gives each its test and its action.
 func (t Test) allLogLines(output string) (lines []LogLine) {
 	// If output lacks its final line break, add one, so that the markers of package testing always begin a line.
-	output = unfinishedLine.ReplaceAllString(t.Package.RewritePaths(redact.Text(source.Printable(output))), "$1\n$2")
+	output = unfinishedLine.ReplaceAllString(t.Package.RewritePaths(redact.Patterns(source.Printable(output))), "$1\n$2")
 	current := "" // the test to which plain output belongs
 	for text := range strings.Lines(output) {
 		line := LogLine{Test: current, Action: ActionOutput, Text: text}
