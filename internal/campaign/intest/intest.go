@@ -44,6 +44,8 @@ const maxNew = 10
 type Campaign[C any] struct {
 	driver  *campaign.Campaign[C]
 	subject *testSubject[C]
+
+	answerName string // see viatest.Request.Send
 }
 
 // Configure makes c the campaign of the test with the options o, and gives it the subject s. Unless the caller sets
@@ -62,7 +64,7 @@ func Configure[C any](c *campaign.Campaign[C], o *Options, s Subject[C]) Campaig
 	}
 	_, isGrouper := s.(Grouper[C]) // Its file stands for a group of failures, which are accepted together.
 	c.AcceptsOnlyReplayed = o.OnlyReplays() && !isGrouper
-	return Campaign[C]{c, subject}
+	return Campaign[C]{c, subject, viatest.NewAnswerName()}
 }
 
 // Run runs the campaign.

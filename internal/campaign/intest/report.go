@@ -28,9 +28,9 @@ func Print(t testing.TB, messages []Message) {
 	t.Helper()
 	for _, m := range messages {
 		if m.Fails {
-			t.Error(m.Text)
+			t.Error(cli.Safe(m.Text))
 		} else {
-			t.Log(m.Text)
+			t.Log(cli.Safe(m.Text))
 		}
 	}
 }
@@ -40,12 +40,12 @@ func Print(t testing.TB, messages []Message) {
 func (c Campaign[C]) Test(t testing.TB) {
 	t.Helper()
 	var found []*campaign.Failure[C]
-	c.driver.Found = func(f *campaign.Failure[C]) {
+	c.onFound(func(f *campaign.Failure[C]) {
 		found = append(found, f)
 		if testing.Verbose() {
-			fmt.Fprint(t.Output(), cli.Hang("found "+f.Finding.Title(), Width, 4))
+			fmt.Fprint(t.Output(), cli.Safe(cli.Hang("found "+f.Finding.Title(), Width, 4)))
 		}
-	}
+	})
 	var ending []Message
 	defer func() { // The user's code may end the test with t.Fatal or t.Skip, which must not hide what was found.
 		t.Helper()
@@ -59,7 +59,7 @@ func (c Campaign[C]) Test(t testing.TB) {
 // run is c.Run, or a function that calls it.
 func (c Campaign[C]) Messages(run func(context.Context) (*campaign.Report[C], error)) []Message {
 	var found []*campaign.Failure[C]
-	c.driver.Found = func(f *campaign.Failure[C]) { found = append(found, f) }
+	c.onFound(func(f *campaign.Failure[C]) { found = append(found, f) })
 	report, err := run(context.Background())
 	return slices.Concat(c.describeAll(found), c.conclusion(found, report, err), c.sendAnswer(found, report, err))
 }

@@ -100,6 +100,7 @@ func (s *testSubject[C]) describeForRequest(f *campaign.Failure[C]) viatest.Fail
 	}
 	if old, err := finding.Read(f.File); err == nil && failure.Replayed && s.Request.Shrink {
 		failure.Text, _ = s.Encode(f, campaign.File{Path: f.File, Record: old.Record, Old: old.Text}) // It never fails.
+		failure.Text = finding.MaskComments(failure.Text)
 	}
 	if recorder, ok := s.Subject.(Recorder[C]); ok && failure.Replayed && s.Request.Record {
 		failure.Run = recorder.Record(f)
@@ -112,7 +113,7 @@ func (c Campaign[C]) sendAnswer(found []*campaign.Failure[C], r *campaign.Report
 	if c.subject.Request == nil {
 		return nil
 	}
-	if err := c.subject.Request.Send(c.answer(found, r, err)); err != nil {
+	if err := c.subject.Request.Send(c.answerName, c.answer(found, r, err)); err != nil {
 		return []Message{{Text: "answering the gyre command: " + err.Error(), Fails: true}}
 	}
 	return nil

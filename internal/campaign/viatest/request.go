@@ -5,15 +5,17 @@ package viatest
 
 import (
 	"encoding/json"
-	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
+	"sync/atomic"
 	"time"
 
 	"gyre/internal/campaign"
 	"gyre/internal/cli"
 	"gyre/internal/explain/handover"
 	"gyre/internal/finding"
+	"gyre/internal/safefile"
 )
 
 // requestVariable is the environment variable that has the request, as JSON.
@@ -52,6 +54,9 @@ type Answer struct {
 	Failures []Failure
 	Stale    map[string]string // why each stale finding is stale, by its ID
 	Taken    []string          // the paths of the requested files that belong to this campaign
+
+	// Unfinished means that the campaign was still running. The answer has only the failures that it had seen by then.
+	Unfinished bool
 }
 
 // A Failure is a failing run that stands for a finding.
@@ -78,11 +83,20 @@ func Received() (*Request, error) {
 	return r, nil
 }
 
-// Send gives the answer of one campaign to the command that has made the request.
-func (r *Request) Send(a *Answer) error {
-	file, err := os.CreateTemp(r.AnswerDir, "answer")
+// answersNamed counts the calls of NewAnswerName.
+var answersNamed atomic.Uint64
+
+// NewAnswerName returns a name for the answers of one campaign. A test may run campaigns in several processes.
+func NewAnswerName() string {
+	return fmt.Sprintf("answer-%d-%d-%d", os.Getpid(), answersNamed.Add(1), time.Now().UnixNano())
+}
+
+// Send gives the answer of one campaign to the command that has made the request. It replaces an earlier answer with
+// the same name.
+func (r *Request) Send(name string, a *Answer) error {
+	text, err := json.Marshal(a)
 	if err != nil {
 		return err
 	}
-	return errors.Join(json.NewEncoder(file).Encode(a), file.Close())
+	return safefile.Replace(filepath.Join(r.AnswerDir, name), string(text))
 }

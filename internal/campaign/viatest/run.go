@@ -20,6 +20,7 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/gocmd"
+	"gyre/internal/safefile"
 	"gyre/sim"
 )
 
@@ -49,6 +50,7 @@ type Result struct {
 	Problems []campaign.Problem // those that belong to no campaign
 
 	ExcusesNothing bool // a finding that occurs fails the run even if it is accepted
+	Interrupted    bool // some campaigns have not finished, or not begun
 }
 
 // A Package is one run of go test.
@@ -62,7 +64,7 @@ type Package struct {
 
 // Outcome returns how the campaigns have ended, taken together.
 func (r *Result) Outcome() cli.Outcome {
-	outcome := (&campaign.Verdict{Problems: r.Problems}).Outcome()
+	outcome := (&campaign.Verdict{Problems: r.Problems, Interrupted: r.Interrupted}).Outcome()
 	for _, p := range r.Packages {
 		for _, a := range p.Answers {
 			outcome = cli.Worse(outcome, a.Outcome)
@@ -72,6 +74,14 @@ func (r *Result) Outcome() cli.Outcome {
 		}
 	}
 	return outcome
+}
+
+// ifInterrupted returns what Replay and Search return along with an error: r after an interruption, and otherwise nil.
+func (r *Result) ifInterrupted() *Result {
+	if r.Interrupted {
+		return r
+	}
+	return nil
 }
 
 // FailureOf returns the failure that the replay of a file has shown, or nil.
@@ -106,7 +116,7 @@ func (j Job) Replay(ctx context.Context, paths []string) (*Result, error) {
 		j.ReplayOnly, j.Files = true, files[dir]
 		p, err := j.goTest(ctx, dir, result, "-run", Pattern(j.Files...))
 		if err != nil {
-			return nil, err
+			return result.ifInterrupted(), err
 		}
 		result.Problems = append(result.Problems, p.notTaken(j.Files)...)
 		if j.stops(result) {
@@ -165,7 +175,7 @@ func (j Job) Search(ctx context.Context, dirs []string) (*Result, error) {
 	for _, dir := range dirs {
 		p, err := j.goTest(ctx, dir, result)
 		if err != nil {
-			return nil, err
+			return result.ifInterrupted(), err
 		}
 		if len(p.Answers) == 0 {
 			result.Problems = append(result.Problems, campaign.Problem{
@@ -225,10 +235,14 @@ func (j Job) goTest(ctx context.Context, dir string, result *Result, flags ...st
 	if p.Answers, err = readAnswers(j.AnswerDir, dir); err != nil {
 		return nil, err
 	}
+	if ctx.Err() != nil {
+		result.Packages, result.Interrupted = append(result.Packages, p), true
+		return nil, cli.Exit(cli.Interrupted, nil)
+	}
+	// The test of such a campaign has ended it, and the output says why.
+	p.Answers = slices.DeleteFunc(p.Answers, func(a Answer) bool { return a.Unfinished })
 	_, hasRun := errors.AsType[*exec.ExitError](testErr)
 	switch {
-	case ctx.Err() != nil:
-		return nil, cli.Exit(cli.Interrupted, nil)
 	case testErr == nil:
 	case !hasRun:
 		return nil, cli.Usage("go test in %s: %w", dir, testErr)
@@ -270,6 +284,9 @@ func (p *Package) otherFailures() (problems []campaign.Problem) {
 func readAnswers(answerDir, dir string) (answers []Answer, err error) {
 	entries, err := os.ReadDir(answerDir)
 	for _, e := range entries {
+		if safefile.IsTemp(e.Name()) { // The test binary was killed while it wrote this.
+			continue
+		}
 		var a Answer
 		text, err := os.ReadFile(filepath.Join(answerDir, e.Name()))
 		if err := cmp.Or(err, json.Unmarshal(text, &a)); err != nil {
@@ -307,7 +324,7 @@ func (a *Answer) rebase(dir string) {
 			join(&f.Files[k])
 		}
 		if f.State.Occurred() && len(f.Files) > 0 {
-			f.Command = "gyre run " + cli.Quote(f.Files[0])
+			f.Command = "gyre run " + cli.QuotePath(f.Files[0])
 		}
 	}
 }

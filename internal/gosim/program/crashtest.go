@@ -1,6 +1,8 @@
 package program
 
 import (
+	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -32,15 +34,15 @@ var ErrPower = errors.New("the scenario has no power loss (write 10s unplug n1 f
 
 // Recover tests crash consistency. For each unplug directive it reruns the plan with up to limit disk states:
 // those possible at the directive's time, then during the next disk operation, the one after that, and so on.
-// progress is called after each run.
-func Recover(p *scenario.Plan, limit int, progress func()) ([]Recovery, error) {
+// progress is called after each run. When ctx ends, it returns the results so far.
+func Recover(ctx context.Context, p *scenario.Plan, limit int, progress func()) ([]Recovery, error) {
 	var all []Recovery
 	for i, d := range p.Steps {
-		if d.Verb != "unplug" {
+		if d.Verb != "unplug" || ctx.Err() != nil && len(all) > 0 {
 			continue
 		}
 		r := Recovery{What: d.At.String() + " " + scenario.UsageOf("unplug").Print(&d)}
-		if err := exploreCrashStates(p, i, limit, progress, &r); err != nil {
+		if err := exploreCrashStates(ctx, p, i, limit, progress, &r); err != nil {
 			return nil, err
 		}
 		all = append(all, r)
@@ -55,7 +57,9 @@ func Recover(p *scenario.Plan, limit int, progress func()) ([]Recovery, error) {
 // variant is a crash point (the disk operation during which the power fails) and a state (which unsynced changes
 // survive). For a batch of crash points it first runs state 0, which reveals how many states each point has, and then
 // the other states. It stops when the program performs no further disk operation.
-func exploreCrashStates(p *scenario.Plan, step, limit int, progress func(), result *Recovery) error {
+func exploreCrashStates(
+	ctx context.Context, p *scenario.Plan, step, limit int, progress func(), result *Recovery,
+) error {
 	const batchSize = 8            // crash points that are run in parallel
 	written := p.Steps[step].Count // the directive's after=N, a number of disk operations
 	next, isLast := written, false
@@ -71,6 +75,10 @@ func exploreCrashStates(p *scenario.Plan, step, limit int, progress func(), resu
 		run := func(i int) (*expect.Outcome, error) { return runCrashState(p, step, batch[i]) }
 		for o, err := range parallel.Try(len(batch), run) {
 			progress()
+			if ctx.Err() != nil { // The signal may have reached the programs too, so this run says nothing.
+				result.Unknown = cmp.Or(result.Unknown, "it was interrupted")
+				return nil
+			}
 			if err != nil {
 				return err
 			}

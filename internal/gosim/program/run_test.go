@@ -51,7 +51,7 @@ func TestRecoverFindsBadCrashStates(t *testing.T) {
 			t.Fatal(err)
 		}
 		runs := 0
-		all, err := Recover(p, 100, func() { runs++ })
+		all, err := Recover(t.Context(), p, 100, func() { runs++ })
 		if err != nil || len(all) != 1 || all[0].Tried != c.states || !all[0].All || runs < c.states || len(all[0].Failed) != c.failed {
 			t.Errorf("%s: want %d of %d states, have %+v, %v", c.does, c.failed, c.states, all, err)
 		}

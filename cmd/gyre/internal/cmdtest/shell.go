@@ -1,6 +1,8 @@
 package cmdtest
 
 import (
+	"errors"
+	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -8,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"gyre/internal/testkit/check"
 	"gyre/internal/testkit/need"
@@ -59,6 +62,27 @@ func (s *Shell) execute(t *testing.T, program string, args ...string) Printed {
 	cmd := exec.Command(program, args...)
 	cmd.Dir, cmd.Env = s.Dir, append(slices.Clip(s.Env), "PWD="+s.Dir)
 	return capture(t, cmd)
+}
+
+// Interrupt runs gyre, sends it SIGINT, and returns what it has printed. The signal comes later and later, until
+// isEnough accepts that or a minute has not sufficed. stdin is its input, which then stays open.
+func (s *Shell) Interrupt(t *testing.T, stdin string, isEnough func(Printed) bool, args ...string) Printed {
+	t.Helper()
+	for wait := 200 * time.Millisecond; ; wait *= 2 {
+		cmd := exec.Command(Binary, args...)
+		var stdout, stderr strings.Builder
+		cmd.Dir, cmd.Env, cmd.Stdout, cmd.Stderr = s.Dir, append(slices.Clip(s.Env), "PWD="+s.Dir), &stdout, &stderr
+		input, err := cmd.StdinPipe()
+		check.Must(t, errors.Join(err, cmd.Start()))
+		go io.WriteString(input, stdin)
+		time.Sleep(wait)
+		check.Must(t, cmd.Process.Signal(os.Interrupt))
+		_ = cmd.Wait() // The exit code says how it has ended.
+		printed := Printed{stdout.String(), stderr.String(), cmd.ProcessState.ExitCode()}
+		if isEnough(printed) || wait > time.Minute {
+			return printed
+		}
+	}
 }
 
 // capture runs a command, and fails the test if it does not start.

@@ -35,6 +35,8 @@ type compareFlags struct {
 	seeds          int
 	fixes, json    bool
 	summary, color string
+
+	suspects map[string]string // for each check that only the new side has failed, the command of the first such pair
 }
 
 // namedSeeds is the default number of seeds for each scenario that the user names.
@@ -108,7 +110,7 @@ func (f *compareFlags) run(cmd *cobra.Command, args []string) error {
 	live.Clear()
 	switch {
 	case ctx.Err() != nil:
-		return cli.Exit(cli.Interrupted, nil)
+		return f.printSuspects(cmd)
 	case errors.As(err, new(cli.OutcomeError)):
 		return err
 	case err != nil:
@@ -180,12 +182,13 @@ func (f *compareFlags) compareSides(
 	if f.seeds == 0 {
 		config.Budget = compare.DefaultBudget
 	}
+	sideFlags := []string{"algorithm", "bug", "without", "set", "base"}
+	flags := append(command.GivenFlags(cmd, func(flag string) bool { return slices.Contains(sideFlags, flag) }), extra...)
+	config.Surveyed = func(p *compare.Pair) { f.noteSuspects(p, flags) }
 	if c.Result, err = compare.Run(ctx, config); err != nil {
 		return err
 	}
 	c.Outcome = c.Result.Outcome()
-	sideFlags := []string{"algorithm", "bug", "without", "set", "base"}
-	flags := append(command.GivenFlags(cmd, func(flag string) bool { return slices.Contains(sideFlags, flag) }), extra...)
 	setCommands(c.Rows, flags...)
 	for i, w := range c.Worse {
 		c.Worse[i].Command = pairCommand(w.Scenario, w.Seed, flags)

@@ -74,6 +74,9 @@ Exit codes: 0 the matrix was made, whatever it shows; 2 bad usage; 4 internal er
 			if err != nil {
 				return err
 			}
+			signals := &lateInterrupt{w: cmd.ErrOrStderr()}
+			defer signals.stop()
+			releases.Interrupted = signals.hasOccurred
 			return releases.Print(plans)
 		},
 	}

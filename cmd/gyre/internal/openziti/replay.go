@@ -40,7 +40,7 @@ func findCorpus(args []string) ([]string, error) {
 		return nil, cli.Usage("%w", err)
 	}
 	if len(files) == 0 {
-		return nil, cli.Usage("corpus %s: no file in it ends in %s", strings.Join(args, ", "), corpus.Extension)
+		return nil, cli.Usage("corpus %s: there is no corpus file in it", strings.Join(args, ", "))
 	}
 	return files, nil
 }
@@ -66,10 +66,12 @@ func (f *Replay) Run(cmd *cobra.Command, args []string) error {
 			return fmt.Sprintf("%s  %d of %s", cli.Bar(float64(done)/float64(total)), done, cli.Plural(total, "run"))
 		})
 	}
-	summary, err := replay.All(cmd.Context(), files, options)
-	if err == nil {
+	ctx, stop := cli.Interruptible(cmd.ErrOrStderr(), "finishing the current runs", "there is no verdict")
+	defer stop()
+	summary, err := replay.All(ctx, files, options)
+	if err == nil && ctx.Err() == nil {
 		earlier := readBlames(f.Known)
-		guilty.Find(cmd.Context(), earlier.restore(summary.Failures()), guilty.Options{
+		guilty.Find(ctx, earlier.restore(summary.Failures()), guilty.Options{
 			LastGreen: earlier.LastGreen, Progress: func(text string) { live.Show(func() string { return text }) },
 		})
 		summary.SetBlames()
@@ -95,7 +97,11 @@ func (f *Replay) Run(cmd *cobra.Command, args []string) error {
 	if f.CI.Asked() {
 		replayreport.AddTo(report, summary)
 	}
-	return f.CI.Finish(report, summary.Verdict.Exit())
+	exitErr := summary.Verdict.Exit()
+	if ctx.Err() != nil {
+		exitErr = interruptedExit(exitErr)
+	}
+	return f.CI.Finish(report, exitErr)
 }
 
 // prepare returns the corpus files that args names, and the options, which have the files of regressions among args.

@@ -169,9 +169,14 @@ func (f *RunFlags) runAndCheck(cmd *cobra.Command, s *Scenario, runs []play.Opti
 	if err != nil {
 		return err
 	}
+	signals := &lateInterrupt{w: cmd.ErrOrStderr()}
+	defer signals.stop()
+	report.Interrupted = signals.hasOccurred
 	if err := f.execute(cmd, report, runs); err != nil {
 		return err
 	}
+	isIncomplete := signals.hasOccurred()
+	f.update = f.update && !isIncomplete
 
 	// Doubts and advice may take further runs, which are made when they are printed.
 	report.W = report.Live.Beside(report.W)
@@ -187,6 +192,9 @@ func (f *RunFlags) runAndCheck(cmd *cobra.Command, s *Scenario, runs []play.Opti
 	exitErr := report.Exit()
 	if f.update && report.Sound() { // The expectations have just been rewritten to match the results.
 		exitErr = nil
+	}
+	if isIncomplete {
+		exitErr = interruptedExit(exitErr)
 	}
 	forCI := reportfile.New("gyre run", start)
 	if f.CI.Asked() {
@@ -276,7 +284,7 @@ func (f *RunFlags) checkUpdatable(cmd *cobra.Command, scenario string, plan *pla
 			scenario, scenario)
 	case scenario == standardInput:
 		return cli.Usage("--update: standard input cannot be rewritten (give the path of a file)")
-	case strings.HasSuffix(scenario, corpus.Extension):
+	case corpus.Is(scenario):
 		return cli.Usage("--update: %s is a saved failure (gyre replay --update accepts what has changed)", scenario)
 	case f.anyGiven(cmd):
 		return cli.Usage("--update: the expectations describe the run without flags " +

@@ -88,7 +88,7 @@ func goBuild(args []string) error {
 	goArgs := slices.Concat([]string{"build"}, args[:chdirArgs], overlay.ProgramFlags(overlayFile, args), args[chdirArgs:])
 	c := overlay.Command(context.Background(), "", goArgs...)
 	var stderr bytes.Buffer
-	c.Stdout, c.Stderr = os.Stdout, io.MultiWriter(os.Stderr, &stderr)
+	c.Stdout, c.Stderr = &cli.Output{To: os.Stdout}, io.MultiWriter(&cli.Output{To: os.Stderr}, &stderr)
 	if err := c.Run(); err != nil {
 		return cli.Exit(cli.BadUsage, fmt.Errorf("go build: %w%s", err, overlay.CgoHint(stderr.String())))
 	}
@@ -110,13 +110,22 @@ func runPrograms(p *scenario.Plan, observers ...sim.Observer[world.Message]) (*e
 // NoExplainUsage describes the flag --no-explain.
 const NoExplainUsage = "do not explain a failure, which takes up to 60 more runs"
 
-// explain returns the explanation of a run's violation, or nil. Ctrl-C cuts it short.
-func (s *programsScenario) explain(cmd *cobra.Command, outcome *expect.Outcome) *explain.Explanation {
+// untilExplained returns the context for explaining a run. After a violation, Ctrl-C ends that and not the process,
+// until stop is called.
+func untilExplained(cmd *cobra.Command, outcome *expect.Outcome) (_ context.Context, stop func()) {
+	if outcome.Violation == nil {
+		return cmd.Context(), func() {}
+	}
+	return cli.Interruptible(cmd.ErrOrStderr(), "showing what is known so far", "the failure is not explained")
+}
+
+// explain returns the explanation of a run's violation, or nil. The end of ctx cuts it short.
+func (s *programsScenario) explain(
+	ctx context.Context, cmd *cobra.Command, outcome *expect.Outcome,
+) *explain.Explanation {
 	if outcome.Violation == nil {
 		return nil
 	}
-	ctx, stop := cli.Interruptible(cmd.ErrOrStderr(), "showing what is known so far", "the failure is not explained")
-	defer stop()
 	var e *explain.Explanation
 	withProgress(cmd, true /* also without a terminal */, func(progress *programreport.Printer) {
 		e = program.Explain(ctx, s.plan, outcome, progress.Explaining)

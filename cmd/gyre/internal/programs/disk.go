@@ -22,8 +22,10 @@ func checkCrashRecovery(cmd *cobra.Command, w io.Writer, p *scenario.Plan, maxSt
 	}
 	const logWithoutTerminal = true
 	progress := cli.NewLive(cmd.ErrOrStderr(), logWithoutTerminal)
+	ctx, stop := cli.Interruptible(cmd.ErrOrStderr(), "listing what is known so far", "there is no verdict")
+	defer stop()
 	runs := 0
-	recoveries, err := program.Recover(p, maxStates, func() {
+	recoveries, err := program.Recover(ctx, p, maxStates, func() {
 		runs++
 		progress.Show(func() string { return cli.Plural(runs, "state") + " checked" })
 	})
@@ -32,6 +34,9 @@ func checkCrashRecovery(cmd *cobra.Command, w io.Writer, p *scenario.Plan, maxSt
 		return nil, command.ClassifyRunError(err)
 	}
 	anyFailed := programreport.Recovered(w, recoveries)
+	if ctx.Err() != nil {
+		return recoveries, cli.Exit(cli.Interrupted, nil)
+	}
 	if anyFailed {
 		return recoveries, cli.Exit(cli.Violated, nil)
 	}

@@ -112,7 +112,9 @@ func (s *programsScenario) Report(cmd *cobra.Command, f *subject.ReportFlags) er
 	if err != nil {
 		return err
 	}
-	if err := files.write(outcome, s.explain(cmd, outcome)); err != nil {
+	ctx, stop := untilExplained(cmd, outcome)
+	defer stop()
+	if err := files.write(outcome, s.explain(ctx, cmd, outcome)); err != nil {
 		return err
 	}
 	return f.Announce(cmd)

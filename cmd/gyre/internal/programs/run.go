@@ -105,13 +105,15 @@ func (s *programsScenario) runOnce(cmd *cobra.Command, f *subject.RunFlags, obse
 	if run.Requests != nil && run.Violation == nil {
 		run.Requests.Add(&requests.Tally{Unchecked: expect.UntestedProgress(p, run.Outlasted)})
 	}
+	ctx, stop := untilExplained(cmd, run.Outcome)
+	defer stop()
 	if !f.NoExplain {
-		run.Explanation = s.explain(cmd, run.Outcome)
+		run.Explanation = s.explain(ctx, cmd, run.Outcome)
 	}
 	if err := files.write(run.Outcome, run.Explanation); err != nil {
 		return nil, err
 	}
-	if !f.Twice {
+	if !f.Twice || ctx.Err() != nil {
 		return run, nil
 	}
 	var divergence string

@@ -36,6 +36,8 @@ type Config struct {
 	NameBugs bool
 	// Progress, which may be nil, is told from time to time what the comparison does.
 	Progress func(text string)
+	// Surveyed, which may be nil, receives the pair of each case, before any difference is confirmed.
+	Surveyed func(*Pair)
 }
 
 // A comparison is the state of Run.
@@ -121,6 +123,9 @@ func (c *comparison) survey(ctx context.Context) error {
 		}
 		for _, p := range pairs {
 			r.add(p)
+			if c.Surveyed != nil {
+				c.Surveyed(p)
+			}
 		}
 		r.NotRun -= len(batch)
 		c.Progress(cli.Bar(1-float64(r.NotRun)/float64(len(c.Cases))) + "  " + cli.Plural(len(r.Pairs), "pair"))

@@ -4,6 +4,7 @@ package check
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -106,14 +107,20 @@ func (c *command) newDetector() (*oscillation.Detector, error) {
 func (c *command) checkOnce(
 	ctx context.Context, w, errs io.Writer, stdin io.Reader, args []string, detector *oscillation.Detector,
 ) error {
-	log := eventlog.Open(args, stdin)
-	err := c.analyse(log, detector)
+	reading, stop := cli.Interruptible(errs, "reporting on the lines that have been read", "there is no verdict")
+	defer stop()
+	log := eventlog.Open(args, &endingReader{ctx: reading, from: stdin})
+	err := c.analyse(reading, log, detector)
 	// Jumbled means out of order but sortable. Again reopens the log with sorting, and the detector starts afresh.
-	if err == nil && log.Jumbled() {
+	if err == nil && log.Jumbled() && reading.Err() == nil {
 		log = log.Again()
 		if detector, err = c.newDetector(); err == nil {
-			err = c.analyse(log, detector)
+			err = c.analyse(reading, log, detector)
 		}
+	}
+	isIncomplete := reading.Err() != nil
+	if isIncomplete && (err != nil || log.Jumbled() || len(detector.Findings()) == 0) {
+		return cli.Exit(cli.Interrupted, nil)
 	}
 	if err != nil {
 		return err
@@ -145,7 +152,30 @@ func (c *command) checkOnce(
 	if err != nil {
 		return err
 	}
+	if isIncomplete {
+		return cli.Exit(cli.Interrupted, errors.New("interrupted: the rest of the log has not been checked"))
+	}
 	return exitFor(overallStatus(detector, log))
+}
+
+// An endingReader ends with its context, even while its source blocks, as a pipe may.
+type endingReader struct {
+	ctx  context.Context
+	from io.Reader
+	pipe *io.PipeReader // nil until the first read
+}
+
+func (r *endingReader) Read(p []byte) (int, error) {
+	if r.pipe == nil {
+		var w *io.PipeWriter
+		r.pipe, w = io.Pipe()
+		context.AfterFunc(r.ctx, func() { w.CloseWithError(nil) })
+		go func() {
+			_, err := io.Copy(w, r.from)
+			w.CloseWithError(err)
+		}()
+	}
+	return r.pipe.Read(p)
 }
 
 // exitFor returns the error that carries the exit code of a verdict.
@@ -162,12 +192,15 @@ func exitFor(status verdict.Status) error {
 
 // analyse feeds all events of the log to the detector, anonymized if requested. It fails if a file is out of order
 // and cannot be sorted.
-func (c *command) analyse(log *eventlog.Log, detector *oscillation.Detector) error {
+func (c *command) analyse(ctx context.Context, log *eventlog.Log, detector *oscillation.Detector) error {
 	previousGCPercent := debug.SetGCPercent(100) // a smaller heap does not slow down reading
 	defer debug.SetGCPercent(previousGCPercent)
 	for e := range log.Events() {
 		c.aliases.Hide(e)
 		detector.Add(e)
+		if ctx.Err() != nil {
+			break
+		}
 	}
 	// Set the names under which the files appear in messages.
 	log.Show(c.displayName)

@@ -105,7 +105,11 @@ func (r *Report) makeRuns(runs []Run, all []play.Options, watch func([]play.Opti
 		return nil
 	}
 	stop := watch(options)
-	made := slices.Collect(PlayAll(r.Plan, options, r.Twice))
+	var made []Run
+	for run := range PlayAll(r.Plan, options, r.Twice) {
+		made = append(made, run)
+		r.isInterrupted() // There is now a result to lose. The other runs go on, because the report compares them all.
+	}
 	stop()
 	for n, run := range made {
 		if run.Err != nil {

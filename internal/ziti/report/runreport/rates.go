@@ -133,7 +133,7 @@ func (r *Report) sample() error {
 		r.rates.first = append(r.rates.first, r.tallyOf(run, o))
 		r.count(run, o, r.rates.first[run])
 	}
-	for x := r.rates; x.Count < sampleSeeds && x.events+x.events/uint64(x.Count) <= sampleEvents; {
+	for x := r.rates; x.Count < sampleSeeds && x.events+x.events/uint64(x.Count) <= sampleEvents && !r.isInterrupted(); {
 		if err := r.countSeeds(1, sampleSeeds); err != nil {
 			return err
 		}
@@ -165,15 +165,21 @@ func (r *Report) countSeeds(n, total int) error {
 		r.notePass(done%runs, c.run)
 		r.adviser.Learn(c.run.decision(), r.planned[done%runs].Set)
 		done++
+		isLast := r.isInterrupted() && done%runs == 0 // Every planned run gets the same seeds.
 		if done%runs == 0 {
 			x.Count++
 			r.Live.Show(func() string {
 				return fmt.Sprintf("%s  %d of %d seeds", cli.Bar(float64(x.Count)/float64(total)), x.Count, total)
 			})
 		}
+		if isLast {
+			break
+		}
 	}
 	return nil
 }
+
+func (r *Report) isInterrupted() bool { return r.Interrupted != nil && r.Interrupted() }
 
 // runQuickly makes a planned run with another seed, and with the shortcuts that change no verdict.
 func (r *Report) runQuickly(run int, seed sim.Seed) (*play.Outcome, error) {

@@ -53,6 +53,10 @@ type Report struct {
 	// IsDemo is set for gyre run without arguments, which shows the spin on one screen and leaves out other remarks.
 	IsDemo bool
 
+	// Interrupted, which may be nil, reports whether the user wants no more seeds. It is first called when a run has
+	// ended, since until then an interruption loses nothing.
+	Interrupted func() bool
+
 	W       io.Writer
 	Live    *cli.Live // shows how many seeds have been counted
 	Color   bool

@@ -26,6 +26,9 @@ type Releases struct {
 	Color bool
 	Out   io.Writer
 	Live  *cli.Live
+
+	// Interrupted, which may be nil, is asked after each run whether to print the results so far and end.
+	Interrupted func() bool
 }
 
 // Print runs every scenario with every release and seed, and prints the rows of each scenario as soon as its runs
@@ -62,10 +65,15 @@ func (m *Releases) Print(plans []*plan.Plan) error {
 		m.Live.Show(func() string {
 			return fmt.Sprintf("%s  %s", cli.Bar(float64(done)/float64(total)), scenario.Name)
 		})
-		if scenarioComplete := done%runsPerScenario == 0; scenarioComplete {
+		isInterrupted := m.Interrupted != nil && m.Interrupted()
+		if scenarioComplete := done%runsPerScenario == 0; scenarioComplete || isInterrupted {
 			m.Live.Clear()
 			m.printRows(scenario.Name, algorithms, violations)
 			clear(violations)
+		}
+		if isInterrupted {
+			return cli.Exit(cli.Interrupted, fmt.Errorf("interrupted: %s has had %d of its %d runs, release by release",
+				scenario.Name, (done-1)%runsPerScenario+1, runsPerScenario))
 		}
 	}
 	if !m.Long {
