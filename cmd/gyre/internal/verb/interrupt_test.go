@@ -23,7 +23,7 @@ func TestInterruptedCommandsReportTheFailuresSoFar(t *testing.T) {
 		line, want string
 		prepare    func(*oddCase) (stdin string)
 	}{
-		{"run s.txt -a ziti-2.1.0 --seeds 100000 --junit j.xml", "without service", nothing},
+		{"run s.txt -a ziti-2.1.0 --seeds 100000 --junit j.xml", "could not reach db", nothing},
 		{"matrix s.txt -a ziti-2.1.0 --seeds 10000", "reachable", nothing},
 		{"compare s.txt -a reference,ziti-2.1.0 --seeds 10000", "gyre compare s.txt --seed ", nothing},
 		{"replay corpus --junit j.xml", "digest was 0000000000000001", func(c *oddCase) string {
@@ -34,7 +34,7 @@ func TestInterruptedCommandsReportTheFailuresSoFar(t *testing.T) {
 			}
 			return ""
 		}},
-		{"check -", "svc4", func(c *oddCase) (log string) {
+		{"check -", "created and deleted", func(c *oddCase) (log string) {
 			paths, _ := filepath.Glob("../../../../examples/logs/twins/*")
 			return cmdtest.ContentOf(c.t, paths[0])
 		}},
