@@ -1,6 +1,8 @@
 package router
 
 import (
+	"slices"
+
 	"gyre/model"
 	"gyre/sim"
 )
@@ -139,6 +141,11 @@ func (r *Router) handleDialFailed(in *sim.Input[model.Msg]) {
 // dialFailed plans the next dial. If a connection ends before the hello, the dial has failed as well.
 func (r *Router) dialFailed(ch *channel) {
 	r.redialAfter(ch, ch.redial.delayAfterFailure(r, ch))
+}
+
+// AwaitsRedial reports whether the router waits to dial some controller again.
+func (r *Router) AwaitsRedial() bool {
+	return slices.ContainsFunc(r.channels, func(ch channel) bool { return ch.phase == phaseBackoff })
 }
 
 // expireDial handles the dial timer: the wait is over, or the hello has not come in time.

@@ -142,7 +142,7 @@ func (r *runner) rerunWithHeartbeats() (*Outcome, error) {
 	for _, x := range o.Observers {
 		x.(Restarter).Restart()
 	}
-	// Activity that comes once, such as a late redial, still leaves an idle end for a second attempt.
+	// Activity that comes once, such as a late retry, still leaves an idle end for a second attempt.
 	o.forceHeartbeats, o.skipFrom = o.skipFrom > 0 || !r.skip.invalidated, r.skip.lastActivity
 	outcome, err := Run(r.plan, o)
 	if err == nil { // A switch of the first attempt may have been the reason for the second.
@@ -168,8 +168,9 @@ func (r *runner) maybeSkipHeartbeats() {
 	if hasLeader := r.cluster.Leader() != 0; !hasLeader || !r.checker.Converged() && !r.checker.AtRest() {
 		return
 	}
-	if r.skip.dependsOnDraws && r.followerMayTimeOut() {
-		r.skip.noteActivity(r.cluster.Now()) // Look again later, when an election may have drawn other timeouts.
+	if r.routerWillRedial() || r.skip.dependsOnDraws && r.followerMayTimeOut() {
+		// Look again later, when the router has dialed, or an election may have drawn other timeouts.
+		r.skip.noteActivity(r.cluster.Now())
 		return
 	}
 	r.skip.muted = true
@@ -183,11 +184,22 @@ func (r *runner) maybeSkipHeartbeats() {
 	}
 }
 
+// routerWillRedial reports whether a running router is backing off from a controller. That can take minutes, in which
+// the cluster looks idle, and the dial would then make the run start again.
+func (r *runner) routerWillRedial() bool {
+	for i, process := range r.processes {
+		if rtr, ok := process.(*router.Router); ok && rtr.AwaitsRedial() && r.cluster.Up(sim.NodeID(i+1)) {
+			return true
+		}
+	}
+	return false
+}
+
 // followerMayTimeOut reports whether some controller can miss its leader in an idle cluster. Heartbeats are sent a tick
 // apart, so they arrive at most a tick and the jitter of their link apart.
 func (r *runner) followerMayTimeOut() bool {
 	jitter := r.longestJitter()
-	return slices.ContainsFunc(r.controllers, func(process sim.Node[model.Msg]) bool {
+	return slices.ContainsFunc(r.processes[:r.plan.Controllers+r.plan.Spares], func(process sim.Node[model.Msg]) bool {
 		return process != nil && controller.HeartbeatTimeout(process) <= raftlog.TickOf(r.config)+jitter
 	})
 }

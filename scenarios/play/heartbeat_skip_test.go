@@ -107,10 +107,12 @@ func TestHeartbeatsAreSkippedOnlyWhenIdle(t *testing.T) {
 		{"a calm cluster", "", "", true, 0},
 		{"heartbeats may come too late", "set latency=1200ms\nset jitter=300ms", "", false, 0},
 		{"a controller that is gone is still dialled", "20s crash ctl3", "without=ctl3", false, 0},
-		{"a router dials again after minutes", "10s cut rtr1<->ctl3 for=8m\n10s restart rtr1", "", true, 1},
+		{"a router dials again after minutes", "10s cut rtr1<->ctl3 for=8m\n10s restart rtr1", "", true, 0},
+		{"a router notices a dead connection after minutes", "sdk shop via rtr1\nset keep-alive=30s\n" +
+			"1m half-open sdk1->rtr1", "", true, 1},
 	} {
 		p := plantest.Parse(t, fmt.Sprintf("# hush: a test.\n\ncluster controllers=3 routers=1\nservice web on rtr1\n"+
-			"seed 1\n%s\nsettle 20m %s\n", c.lines, c.gone))
+			"seed 1\n%s\nsettle 30m %s\n", c.lines, c.gone))
 		rest, hushed := compareOptimizations(t, p, "ziti-2.1.0")
 		var n notes
 		plantest.Play(t, p, "ziti-2.1.0", play.Options{Hush: true, Observers: []sim.Observer[model.Msg]{&n}})

@@ -137,7 +137,7 @@ type runner struct {
 	scheduler *scheduler      // nil without steering.Options.Order
 	window    steering.Window
 
-	controllers []sim.Node[model.Msg] // the newest process of each, in the order of their ids
+	processes []sim.Node[model.Msg] // the newest of each host, in the order of their ids, so the controllers come first
 
 	skip *heartbeatSkip // skip is nil unless heartbeats may be skipped.
 	// skipPending is set if the options allow skipping heartbeats and skip has not been created yet.
@@ -162,7 +162,7 @@ func newRunner(p *plan.Plan, o Options, params model.Params) *runner {
 	// Two optional shortcuts make the run faster: a lightweight raft, and no heartbeats once the cluster is idle.
 	r.config.LeanRaft = o.Lean
 	r.skipPending = o.maySkipHeartbeats()
-	r.controllers = make([]sim.Node[model.Msg], p.Controllers+p.Spares)
+	r.processes = make([]sim.Node[model.Msg], len(r.config.Names.Nodes)-1)
 	r.cluster = cluster.New(r.config)
 	for _, s := range p.Settings {
 		r.cluster.Chosen = append(r.cluster.Chosen, s.Name+"="+s.Value)
@@ -274,9 +274,7 @@ type NodeObserver interface {
 func (r *runner) wrapBoot(self sim.NodeID, boot func(uint32) sim.Node[model.Msg]) func(uint32) sim.Node[model.Msg] {
 	return func(life uint32) sim.Node[model.Msg] {
 		process := boot(life)
-		if r.plan.IsController(self) {
-			r.controllers[self-1] = process
-		}
+		r.processes[self-1] = process
 		for _, o := range r.options.Observers {
 			if o, ok := o.(NodeObserver); ok {
 				o.Booted(self, process)
