@@ -288,14 +288,17 @@ func SettingName(name string) string {
 // If the name is unknown, the error lists all names.
 func (p *Params) Set(name, value string) error {
 	var names []string
-	for _, knob := range p.AllKnobs() {
-		if knob.Name == SettingName(name) {
-			if err := knob.assign(value); err != nil {
-				return fmt.Errorf("%s: %w", name, err)
+	// The descriptions of the design's knobs are slow to build, and few scenarios set one.
+	for _, knobs := range []func() []Knob{p.Knobs, p.Design.knobs} {
+		for _, knob := range knobs() {
+			if knob.Name == SettingName(name) {
+				if err := knob.assign(value); err != nil {
+					return fmt.Errorf("%s: %w", name, err)
+				}
+				return nil
 			}
-			return nil
+			names = append(names, knob.Name)
 		}
-		names = append(names, knob.Name)
 	}
 	return fmt.Errorf("unknown setting %q (have %s)", name, strings.Join(names, ", "))
 }
