@@ -64,8 +64,7 @@ func (x *steps) add(s sim.Stamp, in *sim.Input[model.Msg]) {
 		x.grow(at)
 	}
 	x.newest = s.Step
-	record := &x.ring[at]
-	*record = stepRecord{at: s.At, causeDistance: uint32(s.Step - s.Cause)}
+	record := stepRecord{at: s.At, causeDistance: uint32(s.Step - s.Cause)}
 	if s.Cause == 0 {
 		record.causeDistance = 0
 	}
@@ -89,6 +88,7 @@ func (x *steps) add(s sim.Stamp, in *sim.Input[model.Msg]) {
 			record.term = soleTerm(&in.Msg)
 		}
 	}
+	x.ring[at] = record
 }
 
 // handleInspected handles a program's answer to a router that asks whether it still listens. If the program has given

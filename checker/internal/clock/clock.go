@@ -130,7 +130,10 @@ func (c *Clock) sum(s scope.Scope) entry {
 	if int(s.Service) < len(c.byService) {
 		add(&c.byService[s.Service])
 	}
-	if s.Program == 0 {
+	switch s {
+	case scope.Scope{Router: s.Router}, scope.Scope{Service: s.Service}: // These need no lookup in the map.
+		return sum
+	case scope.Scope{Router: s.Router, Service: s.Service}:
 		add(c.others[s])
 		return sum
 	}

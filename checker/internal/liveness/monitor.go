@@ -64,6 +64,7 @@ type Monitor struct {
 	next      sim.Time                  // the earliest of its rows
 	reactions map[sim.Time]sim.Duration // see ReactionAfter
 	needed    []string
+	lapses    []Lapse                        // the memory of the last result of lapsesOf
 	missed    map[model.ServiceID][]sim.Time // the deadlines of reachable, in ascending order
 }
 
@@ -201,10 +202,12 @@ func (m *Monitor) charge(a account, l *Lapse, now sim.Time) account {
 }
 
 // lapsesOf returns the lapses of a row with their deadlines. With sinceEvent, those count from the last event, even if
-// a lapse has begun later.
-func (m *Monitor) lapsesOf(r *row, now sim.Time, sinceEvent bool) (lapses []Lapse) {
-	r.lapses(m, func(l Lapse) { lapses = append(lapses, l) })
-	if lapses == nil {
+// a lapse has begun later. The result is valid until the next call.
+func (m *Monitor) lapsesOf(r *row, now sim.Time, sinceEvent bool) []Lapse {
+	m.lapses = m.lapses[:0]
+	r.lapses(m, func(l Lapse) { m.lapses = append(m.lapses, l) })
+	lapses := m.lapses
+	if len(lapses) == 0 {
 		return nil
 	}
 	slices.SortStableFunc(lapses, inOrderOfReports)
