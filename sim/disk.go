@@ -8,19 +8,27 @@ import (
 // Disk is what a host has saved: records by file and slot. It outlives crashes and is lost only by Wipe and
 // Clone.
 type Disk[M Canonical] struct {
-	files map[File]map[uint64]M
+	files []map[uint64]M // by File, as far as used
+}
+
+// records returns those of file by slot, or nil.
+func (d *Disk[M]) records(file File) map[uint64]M {
+	if int(file) >= len(d.files) {
+		return nil
+	}
+	return d.files[file]
 }
 
 // Get returns the record at slot of file.
 func (d *Disk[M]) Get(file File, slot uint64) (M, bool) {
-	m, ok := d.files[file][slot]
+	m, ok := d.records(file)[slot]
 	return m, ok
 }
 
 // Slots returns the slots of file that hold a record, in ascending order.
 func (d *Disk[M]) Slots(file File) []uint64 {
-	slots := make([]uint64, 0, len(d.files[file]))
-	for slot := range d.files[file] { //tidy:ok sorted below
+	slots := make([]uint64, 0, len(d.records(file)))
+	for slot := range d.records(file) { //tidy:ok sorted below
 		slots = append(slots, slot)
 	}
 	slices.Sort(slots)
@@ -28,12 +36,12 @@ func (d *Disk[M]) Slots(file File) []uint64 {
 }
 
 // Len counts the records of file.
-func (d *Disk[M]) Len(file File) int { return len(d.files[file]) }
+func (d *Disk[M]) Len(file File) int { return len(d.records(file)) }
 
 // Put writes a record. Nodes write through Outbox.Save; this is for the world and for tests.
 func (d *Disk[M]) Put(file File, slot uint64, m M) {
-	if d.files == nil {
-		d.files = map[File]map[uint64]M{}
+	for int(file) >= len(d.files) {
+		d.files = append(d.files, nil)
 	}
 	if d.files[file] == nil {
 		d.files[file] = map[uint64]M{}
@@ -42,24 +50,24 @@ func (d *Disk[M]) Put(file File, slot uint64, m M) {
 }
 
 // Delete removes a record.
-func (d *Disk[M]) Delete(file File, slot uint64) { delete(d.files[file], slot) }
+func (d *Disk[M]) Delete(file File, slot uint64) { delete(d.records(file), slot) }
 
 // Clear loses everything.
 func (d *Disk[M]) Clear() { d.files = nil }
 
 // clone returns a disk with the same records.
 func (d *Disk[M]) clone() Disk[M] {
-	to := Disk[M]{files: map[File]map[uint64]M{}}
-	for _, file := range slices.Sorted(maps.Keys(d.files)) {
-		to.files[file] = maps.Clone(d.files[file])
+	var to Disk[M]
+	for _, records := range d.files {
+		to.files = append(to.files, maps.Clone(records))
 	}
 	return to
 }
 
 // visitState visits all records in order.
 func (d *Disk[M]) visitState(c *Canon) {
-	for _, file := range slices.Sorted(maps.Keys(d.files)) {
-		for _, slot := range d.Slots(file) {
+	for file := range d.files {
+		for _, slot := range d.Slots(File(file)) {
 			c.Int("slot", int64(file)<<56^int64(slot))
 			d.files[file][slot].Canon(c)
 		}
