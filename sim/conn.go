@@ -110,7 +110,8 @@ func (w *World[M]) send(h *host[M], id ConnID, msg *M) {
 	}
 	// Store the message as the input that the receiver will get.
 	slot, stored := w.allocPayload()
-	stored.in.Kind, stored.in.From, stored.in.Conn, stored.in.Msg = Deliver, h.id, id, *msg
+	stored.in.Msg = *msg
+	stored.in.Kind, stored.in.From, stored.in.Conn = Deliver, h.id, id
 	queued := queuedMsg{payload: slot, cause: w.cause, root: w.root}
 	if c.ends[sender].blocked() {
 		c.ends[sender].sendQueue.push(queued)
@@ -124,7 +125,8 @@ func (w *World[M]) transmit(c *conn[M], i int, p queuedMsg) {
 	from, to := &c.ends[i], &c.ends[1-i]
 	at := max(w.now.Add(w.delay(from.link)), from.lastArrival)
 	from.lastArrival = at
-	e := event{at: at, cause: p.cause, root: p.root, host: to.node, payload: p.payload, kind: evArrive}
+	var e event
+	e.at, e.cause, e.root, e.host, e.payload, e.kind = at, p.cause, p.root, to.node, p.payload, evArrive
 	w.enqueue(&e, c.source(i))
 }
 

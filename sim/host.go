@@ -90,7 +90,7 @@ func (w *World[M]) stepAndApply(h *host[M], in *Input[M]) {
 // showing it to the observers. The node's effects are left in w.out.
 func (w *World[M]) stepNode(h *host[M], in *Input[M]) {
 	w.step++
-	w.stamp = Stamp{Step: w.step, Cause: w.cause, Root: w.root, At: w.now, Node: h.id}
+	w.stamp.Step, w.stamp.Cause, w.stamp.Root, w.stamp.At, w.stamp.Node = w.step, w.cause, w.root, w.now, h.id
 	// Whatever the node does now is caused by this step.
 	w.cause = w.step
 	if !w.cfg.NoDigest {
@@ -183,7 +183,7 @@ func (w *World[M]) applyEffect(h *host[M], e *Effect[M]) {
 	case Reply:
 		w.reply(e.Op, e.Msg)
 	case Defer:
-		w.deferTask(h, e.Lane, e.Msg)
+		w.deferTask(h, e.Lane, &e.Msg)
 	// These are only for observers.
 	case Note, Refused:
 	default:

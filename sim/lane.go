@@ -22,7 +22,7 @@ func (l *lane[M]) clear() {
 
 // deferTask submits a task to a worker pool (lane) of h. The task starts if a worker is free, and otherwise waits in
 // the queue. If the queue is full, it returns to the node as an Overflow input.
-func (w *World[M]) deferTask(h *host[M], id LaneID, msg M) {
+func (w *World[M]) deferTask(h *host[M], id LaneID, msg *M) {
 	if int(id) >= len(h.lanes) {
 		Fail("host %s has no lane %d", h.name, id)
 	}
@@ -31,18 +31,18 @@ func (w *World[M]) deferTask(h *host[M], id LaneID, msg M) {
 	queueFull := pool.Queue > 0 && pool.waiting.len() >= pool.Queue
 	switch {
 	case workerFree:
-		w.startTask(h, id, task[M]{msg: msg, cause: w.cause, root: w.root})
+		w.startTask(h, id, msg, w.cause, w.root)
 	case queueFull:
-		slot := w.storePayload(Input[M]{Kind: Overflow, Lane: id, Msg: msg}, h.life)
+		slot := w.storePayload(Input[M]{Kind: Overflow, Lane: id, Msg: *msg}, h.life)
 		w.schedule(w.now, evInput, h.id, slot, laneSource(h.id, id))
 	default:
-		pool.waiting.push(task[M]{msg: msg, cause: w.cause, root: w.root})
+		pool.waiting.push(task[M]{msg: *msg, cause: w.cause, root: w.root})
 	}
 }
 
 // startTask occupies a worker of a worker pool (lane) and schedules the end of the task after a random duration, scaled
 // by the host's overload factor.
-func (w *World[M]) startTask(h *host[M], id LaneID, t task[M]) {
+func (w *World[M]) startTask(h *host[M], id LaneID, msg *M, cause uint64, root uint32) {
 	pool := &h.lanes[id]
 	pool.busy++
 	duration := pool.Min
@@ -51,8 +51,11 @@ func (w *World[M]) startTask(h *host[M], id LaneID, t task[M]) {
 		w.draws++
 	}
 	duration *= h.slowdown
-	slot := w.storePayload(Input[M]{Kind: Work, Lane: id, Msg: t.msg}, h.life)
-	e := event{at: w.now.Add(duration), cause: t.cause, root: t.root, host: h.id, payload: slot, kind: evWork, lane: id}
+	slot, stored := w.allocPayload()
+	stored.in.Msg = *msg
+	stored.in.Kind, stored.in.Lane, stored.life = Work, id, h.life
+	var e event
+	e.at, e.cause, e.root, e.host, e.payload, e.kind, e.lane = w.now.Add(duration), cause, root, h.id, slot, evWork, id
 	// Simultaneous events keep their order if they have the same source, as the tasks of a single worker must. Those of
 	// several workers may finish in any order, so each task with a random duration gets a source of its own.
 	source := laneSource(h.id, id)
@@ -76,7 +79,8 @@ func (w *World[M]) finishTask(h *host[M], e *event) {
 	}
 	pool.busy--
 	if pool.waiting.len() > 0 {
-		w.startTask(h, e.lane, pool.waiting.pop())
+		next := pool.waiting.pop()
+		w.startTask(h, e.lane, &next.msg, next.cause, next.root)
 	}
 	w.deliver(h, e.payload)
 }

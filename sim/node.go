@@ -177,7 +177,8 @@ func (o *Outbox[M]) Send(conn ConnID, m M) bool {
 		o.sentOnConn++
 	}
 	e := o.next(kind)
-	e.Conn, e.Msg = conn, m
+	e.Conn = conn
+	e.Msg = m
 	o.announce()
 	return kind == Send
 }

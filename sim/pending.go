@@ -51,7 +51,8 @@ func (p *pending) push(e *event) {
 	for ; i > 0 && list[i-1].before(e); i-- {
 		list[i] = list[i-1]
 	}
-	list[i], p.small = *e, list
+	list[i] = *e
+	p.small = list
 }
 
 // pop removes the earliest event and stores it in e, if it is due at or before limit. It switches back to the
@@ -69,7 +70,8 @@ func (p *pending) pop(limit Time, e *event) (ok bool) {
 	if last < 0 || p.small[last].at > limit {
 		return false
 	}
-	*e, p.small = p.small[last], p.small[:last]
+	*e = p.small[last]
+	p.small = p.small[:last]
 	return true
 }
 

@@ -12,7 +12,8 @@ const (
 	evRestart                  // the host's process starts again
 )
 
-// event is one entry of the queue: plain numbers, so that it can be hashed, moved and compared cheaply.
+// event is one entry of the queue: plain numbers, so that it can be hashed, moved and compared cheaply. The code that
+// runs for each event sets the fields one by one, here and in a Stamp, since a composite literal costs another copy.
 type event struct {
 	at      Time
 	seq     uint64 // order of scheduling; ties of at are broken by it, so nothing is decided by chance

@@ -133,7 +133,8 @@ func (w *World[M]) scheduleWakeup(h *host[M]) {
 	}
 	t.wakeAt = max(due, 1) // 0 would mean that none is scheduled.
 	t.lastWakeup++
-	e := event{at: max(due, w.now), host: h.id, payload: noPayload, wakeup: t.lastWakeup, kind: evWake}
+	var e event
+	e.at, e.host, e.payload, e.wakeup, e.kind = max(due, w.now), h.id, noPayload, t.lastWakeup, evWake
 	source := sourceTimers | uint64(h.id) // Simultaneous events of one source keep their order.
 	w.enqueue(&e, source)
 }
