@@ -23,6 +23,7 @@ type causes struct {
 	// narrowed is the last fault that it has narrowed.
 	reached  func(s scope.Scope, node, peer sim.NodeID) []scope.Scope
 	narrowed Mark
+	lasting  lastingFaults
 
 	// edits has the changes of what routers host, in the order of the log. They are in transit until a router hears of
 	// them. A program does not depend on that, so they arrive at its terminators when they are applied, too.
@@ -116,10 +117,12 @@ func (c *causes) addFault(s scope.Scope, fault Mark) {
 	a := arrival{cause: cause{Mark: fault}, at: fault.At, when: fault.When}
 	if c.reached == nil {
 		addArrival(c.arrived, s, a)
+		c.lasting.add(s, fault)
 		return
 	}
 	for _, part := range c.reached(s, fault.Node, fault.Peer) {
 		addArrival(c.arrived, part, a)
+		c.lasting.add(part, fault)
 	}
 	if c.arrived[s][0] != a {
 		c.narrowed = fault
@@ -206,9 +209,13 @@ func (j *Judge) addCause(reaches scope.Scope, m Mark) {
 func (j *Judge) commandArrived(node sim.NodeID, m *model.Msg) {
 	if reaches, ok := j.causes.cluster.OfCommand(node, m); ok && m.Kind != model.OpEntry {
 		reaches.Service = m.Service
-		j.addCause(reaches, Mark{Name: strings.TrimPrefix(m.Kind.String(), "op-"), Node: node})
+		j.addCause(reaches, Mark{Name: commandName(m.Kind.String()), Node: node})
+		j.causes.lasting.add(reaches, Mark{Name: m.Kind.String(), Node: node, When: j.at})
 	}
 }
+
+// commandName returns the name that scenarios have for a kind of command.
+func commandName(kind string) string { return strings.TrimPrefix(kind, "op-") }
 
 // policyChanged handles the log entry that is being applied, which changes a service or its policies.
 func (j *Judge) policyChanged(e *model.Entry) {

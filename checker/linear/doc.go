@@ -67,13 +67,16 @@
 //   - Otherwise it expires once the router has left the terminator alone for as long as it can take to react, which is
 //     73 seconds with the default timeouts. A single delete is no oscillation, so the first one of a terminator that
 //     comes later than that still finds its cause open.
+//   - A fault that is still in force when a later cause has arrived is called once more, for a delete that nothing else
+//     explains and that the create of the row has not caused. The faults of one step share that call.
 //
 // A cause takes effect once, at any moment while it lasts, and permits the delete of the rows that exist or are being
 // created at that moment. So ordinary recovery, which replaces a row once, is legal. A delete that no cause permits is
 // illegal: the terminator oscillates.
 //
-// The property no-spin proves a spin in another way, by following each delete back to a create. The two share only the
-// table of what an event can reach. A spin that is slower than the causes is legal here, and only no-spin finds it.
+// The property no-spin proves a spin in another way, by following each delete back to a create. Apart from the rule for
+// lasting faults, the two share only the table of what an event can reach. A spin that is slower than the causes is
+// legal here, and only no-spin finds it.
 //
 // # A second judge
 //

@@ -47,6 +47,8 @@ type terminator struct {
 	hasExpired bool   // that cause is the latest
 	wasLate    bool   // a row has been given up after its cause should have expired
 
+	usedFaults []sim.Time // the starts of the lasting faults that have explained a further delete
+
 	counted int64 // the call of the cause whose deletes are counted
 	deletes int
 }
@@ -193,6 +195,7 @@ func (j *Judge) checkDelete(x *terminator, s scope.Scope, o *Op) {
 		x.arrival.at < reacted && reacted < now.at {
 		j.endCauses(x, 1, reacted)
 	}
+	j.callLastingFault(x, s, o, row.givenUp.at)
 	isLegal := x.remove(o.since, now.at)
 	if x.by.At != x.counted {
 		x.counted, x.deletes = x.by.At, 0

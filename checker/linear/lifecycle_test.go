@@ -173,6 +173,40 @@ func TestCauseExplainsOneReplacementWhileItLasts(t *testing.T) {
 	}
 }
 
+// Each history is legal except for its last delete. A cut lasts until h heals it, and s is a cycle of a spin.
+func TestLastingFaultExplainsOneFurtherDelete(t *testing.T) {
+	for name, history := range map[string]string{
+		"after a later cause":        "cf----",
+		"alone":                      "c--",
+		"after many later causes":    "cf--f-f---",
+		"once it has ended":          "chf---",
+		"the faults of one step":     "Cf----",
+		"in a spin":                  "cfsss",
+		"a spin does not use it up":  "cfss--",
+		"a later cause adds no more": "cf---f--",
+	} {
+		s, isCut, isSpin := hostingScript(config(2, 2)), false, false
+		s.j.WatchLastingFaults(func(kind sim.OutsideKind, _, _ sim.NodeID) bool { return isCut && kind == sim.LinkCut },
+			func(model.TermID) bool { return isSpin })
+		cut := func(peer sim.NodeID) {
+			isCut = true
+			s.j.Event(sim.Time(s.now), sim.Outside{Name: string(sim.LinkCut), Node: rtr1, Peer: peer})
+		}
+		steps := map[rune]func(){
+			'-': s.cycle, 's': s.cycle, 'f': s.fault, 'h': func() { isCut = false },
+			'c': func() { cut(ctl1) }, 'C': func() { cut(ctl1); cut(ctl2) },
+		}
+		for i, letter := range history {
+			isSpin = letter == 's'
+			s.at(s.now/int64(sim.Second) + 1)
+			steps[letter]()
+			want := i == len(history)-1
+			check.Equal(t, name+": "+history[:i+1]+" is illegal", s.j.LifeCycles().Count > 0, want)
+			check.Equal(t, name+": porcupine rejects "+history[:i+1], s.j.record.VerifyLifeCycles() != nil, want)
+		}
+	}
+}
+
 // The controllers are so slow that the router has replaced its terminator three times before the first row exists.
 func TestSlowWritesDoNotLetACauseExplainMore(t *testing.T) {
 	for name, c := range map[string]struct {

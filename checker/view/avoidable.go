@@ -37,6 +37,12 @@ func (v *View) HasFaultFor(router, program sim.NodeID) bool {
 	return false
 }
 
+// IsInForce reports whether a fault of a node, or of its link to a peer, has begun and not ended. The kind of a command
+// is the name of its message.
+func (v *View) IsInForce(kind sim.OutsideKind, node, peer sim.NodeID) bool {
+	return v.net.faults[fault{kind, node, peer}] || kind == sim.Crashed && v.net.killed[node]
+}
+
 // endCalmPeriods is called before the clock of the places in s restarts, which it has last done at the given time.
 func (v *View) endCalmPeriods(s scope.Scope, last sim.Time) {
 	if v.avoidableOutages > 0 && v.Now.Sub(last) >= clock.MinEventCost { // Shorter periods never count.

@@ -141,6 +141,12 @@ func (c *Tracker) Exited(node sim.NodeID) {
 	}
 }
 
+// UndidItself reports whether the create of a row has caused the decision to delete it.
+func (c *Tracker) UndidItself(id model.TermID) bool {
+	t := c.row(id)
+	return t != nil && c.Of(t).ByCreate
+}
+
 // MarkUndone records that a place has undone itself. From then on, a path through a ticker counts for it.
 func (c *Tracker) MarkUndone(place int32) { c.undone[place] = true }
 

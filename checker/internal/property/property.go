@@ -67,6 +67,7 @@ func NewRun(cfg *model.Config, v *view.View, m *cause.Memory) *Run {
 	r.Members.Init(cfg)
 	r.Linear.WatchFaultsOf(v.HasFaultFor)
 	r.Linear.WatchReach(v.Reached)
+	r.Linear.WatchLastingFaults(v.IsInForce, r.Causes.UndidItself)
 	v.ReachedLate = r.Linear.ReachedLate
 	r.Deadlines = liveness.New(cfg, v, r.Members, r.Causes)
 	r.shortestReaction = r.Deadlines.ReactionAfter(0)
