@@ -107,7 +107,7 @@ func (c *Checker) countUnprompted(t *view.Term, by model.Origin) {
 func (c *Checker) longOutages() (all []LongOutage) {
 	for _, o := range c.view.History.LongOutages() {
 		long := LongOutage{o.Service, o.From, o.To, o.Controller == 0, o.After[1], sim.Never}
-		if c.run.Config.Params.ReachableWithin == 0 { // Otherwise the deadlines do not count.
+		if c.run.Config.Params.ReachableWithin <= clock.OutageLimit { // Otherwise the deadlines do not count.
 			long.Due = c.run.Deadlines.MissedSince(o.Service, o.From)
 		}
 		all = append(all, long)

@@ -28,6 +28,12 @@ type call struct {
 	isSpent  bool         // both attempts have rightly gone to such terminators, so the controller may give up
 	outcome  callOutcome
 	isJudged bool
+
+	// promised is a terminator for which the rest of the view takes the service for reachable, however recently a fault
+	// has touched its path. It is 0 if there is none.
+	promised model.TermID
+	// isUnseenOutage means that the call has failed while that terminator stayed reachable, so no other outage has it.
+	isUnseenOutage bool
 }
 
 type callOutcome uint8
@@ -82,10 +88,23 @@ func (v *View) called(ctl sim.NodeID, op sim.OpID, service model.ServiceID) {
 			if c.host == 0 && hasRow && v.serving.has(k) && v.isHealthyFor(&c, t.ID) {
 				c.host, c.router = t.ID, v.Places[place].Router
 			}
+			if c.promised == 0 && v.serving.has(k) && v.seemsToServe(&c, t.ID) {
+				c.promised = t.ID
+			}
 		}
 	}
 	x.choosing, x.byOp[op] = append(x.choosing, len(x.list)), len(x.list)
 	x.list = append(x.list, c)
+}
+
+// seemsToServe reports whether the view has taken a terminator for reachable ever since a call began.
+func (v *View) seemsToServe(c *call, id model.TermID) bool {
+	i := v.Term(id)
+	if i < 0 || !v.Hosts(&v.Terms[i]) {
+		return false
+	}
+	p := &v.Places[v.Terms[i].Place]
+	return p.routes.reachable.has(c.ctl) && v.Routers[p.Owner].routableSince[c.ctl] <= c.at
 }
 
 // isHealthyFor reports whether a terminator can serve a call. Its path must have been undisturbed since before the
@@ -183,6 +202,7 @@ func (v *View) Replied(e *sim.Effect[model.Msg]) {
 		v.endAttempt(c, e.Msg.Code)
 	}
 	c.isJudged = true
+	v.noteUnseenOutage(c, e.Msg.Code != model.OK)
 	switch {
 	case e.Msg.Code == model.OK:
 		c.outcome = callSucceeded
@@ -195,6 +215,14 @@ func (v *View) Replied(e *sim.Effect[model.Msg]) {
 	}
 }
 
+// noteUnseenOutage records whether a call that has ended shows an outage that rows and channels do not.
+func (v *View) noteUnseenOutage(c *call, hasFailed bool) {
+	c.isUnseenOutage = hasFailed && v.seemsToServe(c, c.promised)
+	if c.isUnseenOutage && c.router == 0 {
+		c.router = v.Places[v.Terms[v.Term(c.promised)].Place].Router
+	}
+}
+
 // judgeUnansweredCalls counts the calls as failed that have had no reply for a minute. In the revisions of the model
 // whose routes have no timeout, one that a fault has swallowed is excused.
 func (v *View) judgeUnansweredCalls() {
@@ -204,6 +232,9 @@ func (v *View) judgeUnansweredCalls() {
 		owed := c.host
 		if !x.routesTimeOut {
 			owed = cmp.Or(c.tried, c.host)
+		}
+		if !c.isJudged {
+			v.noteUnseenOutage(c, true)
 		}
 		switch {
 		case c.isJudged || c.host == 0:
@@ -227,20 +258,42 @@ type FailedCalls struct {
 }
 
 // LongestFailedCalls returns the longest series of such calls through one controller, between which none has succeeded.
-func (v *View) LongestFailedCalls() (longest FailedCalls) {
+// It leaves out the calls that faults explain.
+func (v *View) LongestFailedCalls() FailedCalls {
 	v.judgeUnansweredCalls()
+	return v.longestSeries(func(c *call) bool { return c.outcome == callFailed }, false)
+}
+
+// LongestUnservedCalls is LongestFailedCalls without any excuse. A series may also go through several controllers, and
+// its At is then 0.
+func (v *View) LongestUnservedCalls() FailedCalls {
+	v.judgeUnansweredCalls()
+	counts := func(c *call) bool { return c.isUnseenOutage || c.outcome == callFailed || c.outcome == callExcused }
+	longest := v.longestSeries(counts, false)
+	if ofAll := v.longestSeries(counts, true); ofAll.Span > longest.Span {
+		return ofAll
+	}
+	return longest
+}
+
+// longestSeries returns the longest series of calls that count, between which none has succeeded.
+func (v *View) longestSeries(counts func(*call) bool, acrossControllers bool) (longest FailedCalls) {
 	type client struct {
 		service model.ServiceID
 		ctl     sim.NodeID
 	}
 	series := map[client]FailedCalls{}
-	for _, c := range v.calls.list {
+	for i := range v.calls.list {
+		c := &v.calls.list[i]
 		key := client{c.service, v.net.ctls[c.ctl]}
-		switch s := series[key]; c.outcome {
-		case callSucceeded:
+		if acrossControllers {
+			key.ctl = 0
+		}
+		switch s := series[key]; {
+		case c.outcome == callSucceeded:
 			delete(series, key)
 			longest.IsOver = longest.IsOver || key == client{longest.Service, longest.At}
-		case callFailed:
+		case counts(c):
 			if s.Count == 0 {
 				s = FailedCalls{Outage: Outage{From: c.at, At: key.ctl}, Service: c.service, Router: c.router}
 			}
@@ -249,7 +302,6 @@ func (v *View) LongestFailedCalls() (longest FailedCalls) {
 			if s.Span > longest.Span {
 				longest = s
 			}
-		case callExplained, callExcused:
 		}
 	}
 	return longest

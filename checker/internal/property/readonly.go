@@ -24,6 +24,7 @@ type queries interface {
 	IsSlowed(node sim.NodeID) bool
 	Late(s model.ServiceID) []view.Outage
 	LongestFailedCalls() view.FailedCalls
+	LongestUnservedCalls() view.FailedCalls
 	SlackSince(s scope.Scope, from sim.Time) sim.Duration
 	TimeToCatchUp(ctl sim.NodeID) sim.Duration
 

@@ -17,10 +17,11 @@ import (
 func Reachable() property.Property { return new(reachable) }
 
 // reachable finds services that clients cannot reach for too long, at any time of the run. If the scenario sets
-// reachable-within, that is the limit, and an outage counts whatever its cause.
+// reachable-within, that is the limit, and an outage or a series of failed calls counts whatever its cause.
 //
-// Otherwise it has two rows in the table of package liveness: a controller has a connected router for each service, and
-// then a route to it. Those go by rows and channels. A service is also unreachable if its calls keep failing.
+// Unless that limit is over a minute, it has two rows in the table of package liveness: a controller has a connected
+// router for each service, and then a route to it. Those go by rows and channels. A service is also unreachable if its
+// calls keep failing.
 type reachable struct {
 	// overdue has the moments at which gossip has brought a terminator later than a message can take.
 	overdue map[appearance]bool
@@ -79,14 +80,17 @@ func worstOutages(r *property.Run, of func(model.ServiceID) []view.Outage) *outa
 
 func (x *reachable) Verdict(r *property.Run, _ *property.End) verdict.Verdict {
 	all := worstOutages(r, func(s model.ServiceID) []view.Outage { return r.View.Lamp(s).Outages(r.Now()) })
-	calls := r.View.LongestFailedCalls()
-	switch limit := r.Config.Params.ReachableWithin; {
+	calls, limit := r.View.LongestFailedCalls(), r.Config.Params.ReachableWithin
+	if limit > 0 {
+		calls = r.View.LongestUnservedCalls()
+	}
+	switch {
 	case !all.found:
 		return verdict.Verdict{Status: verdict.NotJudged, Text: "no router that was up, and knew a controller, should have " +
 			"hosted anything"}
 	case limit > 0 && all.worst.Span > limit:
 		return x.describeExcess(r, all, limit)
-	case limit == 0 && r.Deadlines.Breaches(x.Name()) != nil:
+	case limit <= clock.OutageLimit && r.Deadlines.Breaches(x.Name()) != nil:
 		return x.describeBreach(r)
 	case calls.Span > cmp.Or(limit, clock.OutageLimit):
 		return describeFailedCalls(r, calls, cmp.Or(limit, clock.OutageLimit))

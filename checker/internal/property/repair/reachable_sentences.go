@@ -65,8 +65,12 @@ func (x *reachable) describeBreach(r *property.Run) verdict.Verdict {
 
 // describeFailedCalls describes a run in which the calls of a service have failed for longer than limit.
 func describeFailedCalls(r *property.Run, calls view.FailedCalls, limit sim.Duration) verdict.Verdict {
-	text := fmt.Sprintf("clients that ask %s could not reach %s for %s, from %s: %d calls failed and none succeeded, "+
-		"although %s hosted it and was connected", r.NodeName(calls.At),
+	who := "clients"
+	if calls.At != 0 {
+		who += " that ask " + r.NodeName(calls.At)
+	}
+	text := fmt.Sprintf("%s could not reach %s for %s, from %s: %d calls failed and none succeeded, "+
+		"although %s hosted it and was connected", who,
 		r.Names.Name(model.ClassService, uint64(calls.Service)), phrase.Span(calls.Span), phrase.Time(calls.From),
 		calls.Count, r.NodeName(calls.Router))
 	return verdict.Verdict{Status: verdict.Violated, Rung: verdict.Deadline, At: calls.From.Add(limit), Length: calls.Span,
