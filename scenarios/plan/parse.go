@@ -31,6 +31,7 @@ func LacksSeed(text string) bool {
 func parse(name, text string) (*parser, error) {
 	text = strings.TrimPrefix(text, "\ufeff") // a byte order mark, which some editors write
 	p := &parser{file: name, plan: &Plan{Name: NameOf(name)}, seen: map[string]int{}, headerLines: headerLines()}
+	p.fences = map[int]int{}
 	switch {
 	case strings.TrimSpace(text) == "":
 		return nil, fmt.Errorf("%s: the file is empty (begin with cluster controllers=3 routers=2)", name)
@@ -112,6 +113,7 @@ type parser struct {
 	sawCluster  bool           // sawCluster is set once the cluster line has been read.
 	sawSettle   bool           // sawSettle is set once the settle line has been read.
 	seen        map[string]int // lines and names that may come only once, with their line numbers
+	fences      map[int]int    // the line of the ---- of each expect line that has one
 	services    int            // declared so far
 	writes      int            // writes of the operator so far
 	repetitions []Directive    // of the steps that repeat, after their first time
@@ -146,7 +148,7 @@ func (p *parser) parseLine(line string) {
 	if isMarkdown := strings.HasPrefix(line, "```"); isMarkdown {
 		return
 	}
-	_, startsExpect := parseExpectLine(line)
+	startsExpect := isExpectLine(line)
 	isComment := strings.HasPrefix(line, "#")
 	awaitsFence := p.section == inFence
 	switch {
@@ -154,10 +156,10 @@ func (p *parser) parseLine(line string) {
 		p.parseBlankLine()
 	case isFence(line) && !awaitsFence:
 		p.errorf("expect", "%s comes once, directly below expect", fence)
-	case awaitsFence && !startsExpect:
-		p.parseFence(line)
 	case isComment:
 		p.parseComment(line)
+	case awaitsFence && !startsExpect:
+		p.parseFence(line)
 	case p.section == inVerdicts && !startsExpect:
 		p.parseExpectedVerdict(line)
 	default:
@@ -332,7 +334,7 @@ func (p *parser) parseExpect(timed bool, args []string) {
 
 // parseFence checks that the line after "expect PROPERTY" is the ---- separator.
 func (p *parser) parseFence(line string) {
-	p.section = inVerdicts
+	p.section, p.fences[p.plan.Expect[len(p.plan.Expect)-1].Line] = inVerdicts, p.line
 	if !isFence(line) {
 		p.errorf("expect", "the next line must be %s, and the verdicts come below it", fence)
 	}
