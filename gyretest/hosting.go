@@ -57,6 +57,7 @@ type HostingFinding struct {
 
 	maker      router.Maker
 	version    string // of OpenZiti, if the test names one
+	label      string // see labelOf
 	isOfCheck  bool   // the property is a check of the user
 	events     uint64 // of the run in which it was found
 	refutation string // why the steps that were left out of the scenario excuse nothing; empty if none were
@@ -98,6 +99,7 @@ func RunHosting(h Hosting, maker router.Maker) (*HostingReport, error) {
 	if err != nil {
 		return nil, err
 	}
+	s.skipsLabels = true
 	report := &HostingReport{}
 	for p, seed := range s.scenarios() {
 		r, err := s.run(p, report, s.reviewWhole)

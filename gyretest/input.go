@@ -75,6 +75,7 @@ func (s *search) testSeeds(t TB, mayDiscard bool) {
 // body of a loop over an iterator is a function of its own, which T.Helper does not cover.
 func (s *search) firstFailure() (property, description string, problem *campaign.Problem) {
 	subject := newSubject(s, new(intest.Options))
+	s.skipsLabels = true
 	for p, seed := range s.scenarios() {
 		r := subject.runScenario(p, seed)
 		isKnown := func(f *failure) bool { return f.Known != "" }

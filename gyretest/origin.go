@@ -64,7 +64,7 @@ func (s *subject) onlyExplains(saved *testCase) bool {
 // replaySeed runs the test's scenario with the seed that a file names.
 func (s *subject) replaySeed(saved *testCase) result {
 	p := s.scenarioOf(saved.from.seed)
-	out, err := s.confirm(s.reviewInSearch(p))
+	out, err := s.confirm(s.reviewInSearch(p.Name, p))
 	r := s.resultInSearch(p.Name, p.Seed, out, err)
 	if r.Doubt == "" && !out.isTruncated {
 		r.Doubt = judge.WhyNotFixed(out.Outcome, out.Checks, s.propertyOf(saved), 0)

@@ -52,19 +52,25 @@ func (r *review) lacksChecks() (checks []verdict.Verdict) {
 	return checks
 }
 
-// withoutWaivedChecks runs the named scenario again without its checks if its history was too long for them, and each
-// has a waiver. Those waivers excuse no built-in property, but the first run has ended too early for these too.
-func (s *subject) withoutWaivedChecks(name string, out *review) (_ *review, waived []campaign.Problem, err error) {
-	waived = s.unknown(name, out, out.lacksChecks()...)
-	if out.Last().Outcome.Limit != nil || waived == nil || s.test.Waiver(name, "history").IsGranted() ||
-		slices.ContainsFunc(waived, func(p campaign.Problem) bool { return !p.Waiver.IsGranted() }) {
-		return out, nil, nil
+// hasOutgrownChecks reports whether the run has ended because its history was too long for the checks.
+func (r *review) hasOutgrownChecks() bool {
+	return r.lacksChecks() != nil && r.Last().Outcome.Limit == nil && !r.Outcome.Stopped
+}
+
+// waivedChecks returns the problems of a run whose history was too long for its checks, if they are all waived or about
+// to be. Otherwise it returns nil.
+func (s *subject) waivedChecks(name string, out *review) []campaign.Problem {
+	if !out.hasOutgrownChecks() {
+		return nil
 	}
-	checks := s.options.Checks
-	defer func() { s.options.Checks = checks }()
-	s.options.Checks = nil
-	out, err = s.reviewInSearch(out.Outcome.Plan)
-	return out, waived, err
+	ofEach := s.unknown(name, out, out.lacksChecks()...)
+	switch {
+	case !slices.ContainsFunc(ofEach, func(p campaign.Problem) bool { return !p.Waiver.IsGranted() }):
+		return ofEach
+	case s.test.Waiver(name, "history").IsGranted() || s.test.Accept != "":
+		return []campaign.Problem{s.tooLong(name, out)}
+	}
+	return nil
 }
 
 // gaps returns a problem for each thing that the given scenario asks for, and that no seed has done.

@@ -36,7 +36,13 @@ func (s *subject) Decode(file *finding.Saved) (*testCase, error) {
 		p = p.FromSaved()
 	}
 	from, err := parseOrigin(file.Origin)
-	return &testCase{HostingFinding: HostingFinding{Plan: p}, cause: file.Cause, path: file.Path, from: from}, err
+	if err != nil {
+		return nil, err
+	}
+	saved := &testCase{HostingFinding: HostingFinding{Plan: p}, cause: file.Cause, path: file.Path, from: from}
+	saved.cause = s.ownCause(saved)
+	file.Cause = saved.cause // The campaign reads it from there. The file itself does not change.
+	return saved, nil
 }
 
 func (s *subject) Replay(_ context.Context, saved *testCase) result {

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"gyre/checker/verdict"
+	"gyre/internal/campaign"
 	"gyre/internal/ziti/campaign/excuse"
 	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/study/doubt"
@@ -21,6 +22,8 @@ type review struct {
 	*judge.Decision
 	search      *search
 	isTruncated bool // the scenario was cut short after a spin, and owes no other verdict
+	// waived has the problems of the checks that the run was made without.
+	waived []campaign.Problem
 }
 
 // policy returns the policy of the search.
@@ -43,14 +46,35 @@ func (s *search) judge(policy judge.Policy, p *plan.Plan, stopAt string) (*revie
 	return &review{Decision: d, search: s}, err
 }
 
+// judgeToEnd is judge, but the built-in properties see the whole run even if its history is too long for the checks.
+func (s *search) judgeToEnd(policy judge.Policy, p *plan.Plan) (*review, error) {
+	r, err := s.judge(policy, p, "")
+	if err != nil || !r.hasOutgrownChecks() {
+		return r, err
+	}
+	whole, err := s.withoutChecks(func() (*review, error) { return s.judge(policy, p, "") })
+	if err == nil {
+		whole.Checks = r.Checks // They stay unknown.
+	}
+	return whole, err
+}
+
+// withoutChecks makes a review in which no check can end a run.
+func (s *search) withoutChecks(review func() (*review, error)) (*review, error) {
+	checks := s.options.Checks
+	defer func() { s.options.Checks = checks }()
+	s.options.Checks = nil
+	return review()
+}
+
 // review judges a saved scenario, or a variant of one.
-func (s *search) review(p *plan.Plan) (*review, error) { return s.judge(s.policy(), p, "") }
+func (s *search) review(p *plan.Plan) (*review, error) { return s.judgeToEnd(s.policy(), p) }
 
 // reviewOnce only asks for which failures a scenario itself counts.
 func (s *search) reviewOnce(p *plan.Plan) (*review, error) {
 	policy := s.policy()
 	policy.ScenarioOnly = true
-	return s.judge(policy, p, "")
+	return s.judgeToEnd(policy, p)
 }
 
 // reviewProposed judges one of search.scenarios.
@@ -119,6 +143,7 @@ func (s *search) tolerates(property string) bool {
 }
 
 // findings returns the failures that count in any run of the review, not yet shrunk. seed is that of the search, or 0.
+// Their labels take further runs, unless the search skips them.
 func (r *review) findings(seed sim.Seed) (all []HostingFinding) {
 	for _, e := range r.Runs() {
 		for _, b := range countedBuckets(e) {
@@ -126,6 +151,9 @@ func (r *review) findings(seed sim.Seed) (all []HostingFinding) {
 			found := HostingFinding{
 				Bucket: b, Text: e.Counted(b).Text, Plan: o.Plan, From: len(o.Plan.Steps), Seed: seed, events: o.Events,
 				maker: r.search.options.Registry, version: o.Algorithm.Version, isOfCheck: r.search.isCheck(b.Property),
+			}
+			if !r.search.skipsLabels {
+				found.label = labelOf(e, b)
 			}
 			if e.Refutation != nil {
 				found.refutation = e.Refutation.Text

@@ -35,6 +35,7 @@ type search struct {
 	exercised vacuity.Tally // by those runs
 
 	hasOwnBudget bool         // the user has chosen how many runs shrinking may take
+	skipsLabels  bool         // no failure is saved or accepted, so none needs the name of its bug
 	isRefused    bool         // the given scenario is too long for its checks, so no further seed is run
 	work         eventCounter // of all runs so far
 }
@@ -158,7 +159,7 @@ func (s *search) shrink(f *HostingFinding, keep func(*plan.Plan) bool, stop func
 
 // describe reruns the scenario of f to fill in its text, and returns the run.
 func (s *search) describe(f *HostingFinding) (*play.Outcome, error) {
-	r, err := s.judge(s.policy().Only(f.Bucket.Property), f.Plan, "")
+	r, err := s.judgeToEnd(s.policy().Only(f.Bucket.Property), f.Plan)
 	if err != nil {
 		return nil, err
 	}

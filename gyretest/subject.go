@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -15,8 +14,6 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/explain/handover"
 	"gyre/internal/finding"
-	"gyre/internal/messageclass"
-	"gyre/internal/redact"
 	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/report/clustertrace"
@@ -110,21 +107,17 @@ func (s *subject) runScenario(p *plan.Plan, seed sim.Seed) result {
 	if s.given == nil && !slices.Contains(s.builtin, p) {
 		name = "seed-" + seed.String()
 	}
-	out, err := s.run(p, &s.report, s.reviewInSearch)
+	out, err := s.run(p, &s.report, func(p *plan.Plan) (*review, error) { return s.reviewInSearch(name, p) })
 	return s.resultInSearch(name, seed, out, err)
 }
 
 // resultInSearch is result for a scenario that the test asks for, and so owes every verdict.
 func (s *subject) resultInSearch(name string, seed sim.Seed, out *review, err error) result {
-	var waived []campaign.Problem
-	if err == nil {
-		out, waived, err = s.withoutWaivedChecks(name, out)
-	}
 	r := s.result(name, seed, out, err)
 	if err != nil {
 		return r
 	}
-	r.Problems = append(r.Problems, waived...)
+	r.Problems = append(r.Problems, out.waived...)
 	if s.given != nil {
 		setOrigin(r.Failures, s.originOf(seed))
 	}
@@ -146,7 +139,23 @@ func (s *subject) resultInSearch(name string, seed sim.Seed, out *review, err er
 	return r
 }
 
-func (s *subject) reviewInSearch(p *plan.Plan) (*review, error) {
+// reviewInSearch reviews the named scenario. A history that is too long for the checks ends its run. Their waivers
+// excuse no built-in property, so with those it runs again without the checks.
+func (s *subject) reviewInSearch(name string, p *plan.Plan) (*review, error) {
+	out, err := s.reviewAsNeeded(p)
+	if err != nil {
+		return out, err
+	}
+	waived := s.waivedChecks(name, out)
+	if waived != nil {
+		out, err = s.withoutChecks(func() (*review, error) { return s.reviewAsNeeded(p) })
+		out.waived = waived
+	}
+	return out, err
+}
+
+// reviewAsNeeded reviews a scenario to its end, or to a spin that ends the search.
+func (s *subject) reviewAsNeeded(p *plan.Plan) (*review, error) {
 	// The verdict of gyre run is about the whole scenario.
 	if isLikeRun := s.given != nil && s.options.Registry == nil; isLikeRun || !s.spinEndsSearch() {
 		return s.reviewWhole(p)
@@ -210,18 +219,31 @@ func (s *subject) Shrink(_ context.Context, f *failure, _ func()) {
 	s.shrunk++
 	limit := s.work + eventCounter(shrinkEvents/s.shrunk)
 	var keep func(*plan.Plan) bool
-	if s.test.Accept != "" && !f.Case.isOfCheck {
-		keep = s.hasNoFurtherCause // The next run would replay the file, and fail.
+	switch {
+	case f.Case.isOfCheck:
+	case s.test.Accept != "":
+		keep = func(p *plan.Plan) bool { return s.showsOnlySeenCauses(p, f.Cause) }
+	case f.Case.label != "":
+		keep = func(p *plan.Plan) bool { return s.shows(p, f.Cause) }
 	}
 	s.shrink(&f.Case.HostingFinding, keep, func() bool { return s.timeIsUp() || !s.hasOwnBudget && s.work > limit })
 }
 
-// hasNoFurtherCause reports whether the search has seen each cause for which a scenario violates a built-in property.
-func (s *subject) hasNoFurtherCause(p *plan.Plan) bool {
+// showsOnlySeenCauses reports whether a scenario fails with a cause, and violates no built-in property for one that the
+// search has not seen. The next run would replay its file, and fail for that.
+func (s *subject) showsOnlySeenCauses(p *plan.Plan, cause finding.Cause) (shows bool) {
 	r, err := s.reviewOnce(p)
-	return err == nil && !slices.ContainsFunc(r.findings(0), func(f HostingFinding) bool {
-		return !f.isOfCheck && !s.causes[f.occurrence().Cause.String()]
-	})
+	if err != nil {
+		return false
+	}
+	for _, f := range r.findings(0) {
+		own := f.occurrence().Cause
+		if !f.isOfCheck && !s.causes[own.String()] {
+			return false
+		}
+		shows = shows || cause.Covers(own)
+	}
+	return shows
 }
 
 func (s *subject) Explain(_ context.Context, f *failure) {
@@ -241,6 +263,9 @@ func (s *subject) Record(f *failure) *handover.Run {
 		Hosts: names.Nodes[1:], // Node 0 is the outside world.
 	}
 	options := s.options
+	if !f.Case.isOfCheck { // A history that is too long for them would end the run.
+		options.Checks = nil
+	}
 	options.Observers = append(slices.Clip(options.Observers), handover.Observe(run, names, clustertrace.OpenZiti))
 	out, err := play.Run(p, options)
 	if err != nil {
@@ -276,35 +301,3 @@ func (s *subject) Totals() string {
 }
 
 func (s *subject) SeedsRun() uint64 { return uint64(s.report.Seeds) }
-
-// occurrence names the cause of a violation: the property, and the class of the anomaly, such as the state in which a
-// terminator was left. The bucket also has the states that led there and the kind of evidence, but one bug shows with
-// many of those.
-func (f *HostingFinding) occurrence() finding.Occurrence {
-	b := f.Bucket
-	if _, message, _ := strings.Cut(b.Class, ":"); f.isOfCheck {
-		classOf := func(text string) string { return messageclass.OfCheck(text, f.Plan.Names().Services) }
-		return finding.Occurrence{Cause: f.quotingCause(message, classOf)}
-	}
-	if b.Property == verdict.Fault {
-		return finding.Occurrence{Cause: f.quotingCause(b.Class, messageclass.OfFault), Rank: finding.Crash}
-	}
-	return finding.Occurrence{Cause: finding.Cause{Kind: b.Property, Message: anomaly(b)}}
-}
-
-// quotingCause returns the cause of a failure whose class has words of its text. If the text has a credential, classOf
-// computes the class again without it.
-func (f *HostingFinding) quotingCause(class string, classOf func(text string) string) finding.Cause {
-	c := finding.Cause{Kind: f.Bucket.Property, Message: class}
-	if masked := redact.Text(f.Text); masked != f.Text && classOf(masked) != class {
-		c.Message, c.Unmasked = classOf(masked), class
-	}
-	return c
-}
-
-// anomaly returns the class of a bucket without the actions that led to it: no-row for no-row:wanted>refused. The class
-// is a stored format, which has no other fields.
-func anomaly(b verdict.Bucket) string {
-	state, _, _ := strings.Cut(b.Class, ":")
-	return state
-}
