@@ -2,6 +2,7 @@ package openziti
 
 import (
 	"errors"
+	"os"
 	"slices"
 	"strings"
 	"time"
@@ -13,6 +14,7 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/report/reportfile"
 	"gyre/internal/safefile"
+	"gyre/internal/textfile"
 	"gyre/internal/ziti/campaign/corpus"
 	"gyre/internal/ziti/report/export"
 	"gyre/internal/ziti/report/lifeline"
@@ -190,8 +192,8 @@ func (f *RunFlags) runAndCheck(cmd *cobra.Command, s *Scenario, runs []play.Opti
 		return err
 	}
 	exitErr := report.Exit()
-	if f.update && report.Sound() { // The expectations have just been rewritten to match the results.
-		exitErr = nil
+	if f.update && report.Sound() {
+		exitErr = report.ExitAfterUpdate()
 	}
 	if isIncomplete {
 		exitErr = interruptedExit(exitErr)
@@ -301,9 +303,13 @@ func (f *RunFlags) checkUpdatable(cmd *cobra.Command, scenario string, plan *pla
 // updateExpectations replaces the expectations in the scenario file with the results of the runs, and returns a
 // note for the user.
 func (f *RunFlags) updateExpectations(path string, r *runreport.Report) (string, error) {
-	text, err := readScenarioFile(path)
+	data, err := os.ReadFile(path) // The readers of scenarios would change its line ends and its encoding.
 	if err != nil {
-		return "", err
+		return "", cli.Usage("--update: %w", err)
+	}
+	text := textfile.Decode(data)
+	if _, err := plan.Parse(path, textfile.Plain(text)); err != nil {
+		return "", cli.Usage("--update: %s cannot be rewritten, since it is compressed or has changed (save it as text)", path)
 	}
 	var outcomes []*play.Outcome
 	for _, o := range r.Runs {
@@ -313,7 +319,10 @@ func (f *RunFlags) updateExpectations(path string, r *runreport.Report) (string,
 	if updated == text {
 		return "expectations unchanged", nil
 	}
-	if err := safefile.Replace(path, updated); err != nil {
+	if updated, err = textfile.EncodeLike(data, updated); err == nil {
+		err = safefile.Replace(path, updated)
+	}
+	if err != nil {
 		return "", cli.Usage("--update: %w", err)
 	}
 	return "expectations updated in " + path, nil

@@ -59,7 +59,7 @@ func (r *Report) decidingSeed() (sim.Seed, string) {
 	}
 	if r.checksExpectations() {
 		seed := slices.MaxFunc(r.Runs, func(a, b Run) int { return cmp.Compare(a.Seed, b.Seed) }).Seed
-		return seed, fmt.Sprintf("Seed %s must have the expected results, and no seed may violate what is expected to hold.",
+		return seed, fmt.Sprintf("Seed %s must have the expected results, and no seed may violate anything else.",
 			r.rates.First)
 	}
 	worst, name := r.rates.gravest(0), r.nameOf(0)

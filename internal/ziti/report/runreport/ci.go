@@ -12,7 +12,7 @@ import (
 )
 
 // AddTo adds a case to a CI report for each property in each run. If the scenario's expectations apply, they decide as
-// they do for the exit code: only a result that differs from them fails.
+// they do for the exit code: a result fails if it differs from them, or is a violation that they leave out.
 func (r *Report) AddTo(report *ci.Report) {
 	runs, expected := r.all(), r.checksExpectations()
 	if expected {
@@ -36,7 +36,8 @@ func (r *Report) AddTo(report *ci.Report) {
 			switch v.Status {
 			case verdict.Violated:
 				c.Status, c.Detail = ci.New, "violated"
-				if expected {
+				isThis := func(other verdict.Verdict) bool { return other.Property == v.Property }
+				if expected && !slices.ContainsFunc(r.unexpected(run, o), isThis) {
 					c.Status = ci.Recorded
 				}
 				c.Text, c.Plan, c.Size = v.Text, r.Plan.String(), len(r.Plan.Steps)

@@ -9,6 +9,7 @@ import (
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
 	"gyre/internal/display"
+	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/study/doubt"
 	"gyre/internal/ziti/study/vacuity"
 	"gyre/model"
@@ -48,9 +49,8 @@ func (r *Report) Exit() error {
 // conclude returns the outcome of gyre run, apart from internal errors and nondeterminism, and the reason if it is
 // inconclusive. Both the exit code and the last line of the output come from it.
 //
-// If the scenario's expectations apply, they decide, so an expected violation is a success. Otherwise any violation
-// that is not merely advisory is a failure. A pass is inconclusive if there is a reason to distrust it (a doubt), such
-// as a version that the model does not represent.
+// Any violation that is not merely advisory is a failure, unless the scenario's expectations apply and cover it. A pass
+// is inconclusive if there is a reason to distrust it (a doubt), such as a version that the model does not represent.
 func (r *Report) conclude() (outcome cli.Outcome, why string) {
 	if r.checksExpectations() {
 		outcome, why = r.concludeFromExpectations()
@@ -91,10 +91,16 @@ func (r *Report) omitted() string {
 }
 
 // concludeFromExpectations is conclude for a scenario whose expectations apply. They cover only r.Runs, and not the
-// runs of further versions. If they are met, limits and unknown verdicts do not matter.
+// runs of further versions. If they are met, limits and unknown verdicts do not matter, but unresolved experiments do.
 func (r *Report) concludeFromExpectations() (outcome cli.Outcome, why string) {
-	if len(r.mismatches()) > 0 {
+	if len(r.mismatches()) > 0 || r.hasUnexpected() {
 		return cli.Violated, ""
+	}
+	for _, o := range r.Runs {
+		d := o.decision()
+		if i := slices.IndexFunc(d.Owed(), func(x judge.Open) bool { return x.IsExperiment }); i >= 0 && !d.Fails() {
+			return cli.Inconclusive, d.Owed()[i].Why
+		}
 	}
 	// Expectations are about the model's releases, so doubts about versions count only if the user chose them.
 	for run := range r.Runs {
@@ -189,12 +195,19 @@ func (r *Report) expectationName(a model.Algorithm) string {
 func (r *Report) mismatches() []play.Mismatch {
 	var all []play.Mismatch
 	for _, o := range r.Runs {
-		renamed := *o.Outcome
-		renamed.Algorithm.Name = r.expectationName(o.Algorithm)
-		all = append(all, play.Mismatches(&renamed)...)
+		all = append(all, play.Mismatches(r.underExpectedName(o))...)
 	}
 	slices.SortStableFunc(all, func(a, b play.Mismatch) int { return a.Line - b.Line })
 	return all
+}
+
+// ExitAfterUpdate is Exit once the expectations have been rewritten. Only a violation that they leave out is
+// then an error.
+func (r *Report) ExitAfterUpdate() error {
+	if r.hasUnexpected() {
+		return cli.Exit(cli.Violated, nil)
+	}
+	return nil
 }
 
 // FaultError returns the error for a run in which an assertion in Gyre failed. reproduce is the command that

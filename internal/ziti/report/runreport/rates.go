@@ -39,7 +39,7 @@ type rates struct {
 	events uint64
 
 	exercised  map[int]*vacuity.Tally // by run
-	unexpected map[int]sim.Seed       // by run: the first seed that violates a property which is expected to hold
+	unexpected map[int]sim.Seed       // by run: the first seed with a violation that is not expected
 }
 
 // A tally counts the seeds with which a planned run has one result.
@@ -76,13 +76,13 @@ func (r *Report) count(run int, o Run, t tally) {
 }
 
 // breaksExpectation reports whether o, a planned run with some seed, violates a property that the scenario expects to
-// hold. The details of an expected violation are those of the first seed, so they say nothing about another.
+// hold, or says nothing about. The details of an expected violation are those of the first seed alone.
 func (r *Report) breaksExpectation(run int, o Run) bool {
 	first := r.Runs[run]
-	return r.checksExpectations() && r.hasExpectationsFor(r.expectationName(first.Algorithm)) &&
-		slices.ContainsFunc(r.Plan.Expect, func(e plan.Expectation) bool {
-			return o.Breaks(e.Property) && !first.Breaks(e.Property)
-		})
+	isBroken := func(e plan.Expectation) bool {
+		return o.Breaks(e.Property) && !first.Breaks(e.Property) && r.hasLine(first, e.Property)
+	}
+	return r.checksExpectations() && (slices.ContainsFunc(r.Plan.Expect, isBroken) || r.unexpected(run, o) != nil)
 }
 
 // seedToShow returns the seed that decides the result of a planned run. Of a sample that is the first seed, unless

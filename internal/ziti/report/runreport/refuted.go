@@ -26,8 +26,7 @@ func (r *Report) evaluate(run int, o Run) Run {
 	} else if r.Versions != nil { // A gap must not fail a comparison of versions through one of their models.
 		c.Source = doubt.SourceOf(o.Algorithm.Release)
 	}
-	// Expectations record what the checks say.
-	o.policy = judge.Policy{Use: judge.Run, ScenarioOnly: r.Update || r.checksExpectations()}
+	o.policy = judge.Policy{Use: judge.Run}
 	o.evidence, _ = judge.Evaluate(context.Background(), c) // Only making the run can fail.
 
 	for _, reduced := range o.decision().Reduced {

@@ -207,6 +207,7 @@ func (r *Report) printConclusion() {
 		fmt.Fprintf(r.W, "\n%s", strings.Replace(text, notKnown, cli.Paint(r.Color, cli.Yellow, notKnown), 1))
 	case r.checksExpectations():
 		r.printExpected()
+		r.printUnexpected()
 	}
 }
 
@@ -325,7 +326,7 @@ func (r *Report) uncheckedWarning(o Run) []string {
 func (r *Report) printExpected() {
 	mismatches := r.mismatches()
 	if len(mismatches) == 0 {
-		if !r.IsDemo { // Nobody who sees the spin for the first time knows of the scenario's expectations.
+		if !r.IsDemo && !r.hasUnexpected() { // Nobody who first sees the spin knows of the scenario's expectations.
 			fmt.Fprintf(r.W, "\n%s\n", cli.Paint(r.Color, cli.Green, "as expected"))
 		}
 		return
