@@ -28,7 +28,8 @@ const (
 	spinFile  = "ziti-1.0.0-no-spin-reconnect.trace"
 )
 
-// TestCorpusCoversScenarios: every violation that a built-in scenario expects has a file in the corpus.
+// TestCorpusCoversScenarios: every violation that a built-in scenario expects has a file in the corpus. Outages
+// have none, because they have no causal class: the recording of one would make all others of its release known.
 func TestCorpusCoversScenarios(t *testing.T) {
 	have := map[string]bool{}
 	for _, e := range entries(t) {
@@ -41,7 +42,7 @@ func TestCorpusCoversScenarios(t *testing.T) {
 		}
 		for _, e := range plan.Expect {
 			for _, l := range e.Lines {
-				if strings.HasPrefix(l.Text, "violated") && !have[l.Algorithm+" "+e.Property] {
+				if strings.HasPrefix(l.Text, "violated") && e.Property != "reachable" && !have[l.Algorithm+" "+e.Property] {
 					t.Errorf("%s: %s violates %s, and no corpus file does (gyre shrink %s -a %s -p %s -o corpus/...)", f.Name,
 						l.Algorithm, e.Property, f.Name, l.Algorithm, e.Property)
 				}
