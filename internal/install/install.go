@@ -15,9 +15,12 @@ type Package struct {
 	Container      string // a clause
 }
 
+// GoImage is the container image that has the Go with which Gyre works.
+const GoImage = "golang:1.27"
+
 // The programs that several parts of Gyre need. The Go of Debian and Ubuntu is usually too old.
 var (
-	Go = Package{Fedora: "golang", MacOS: "brew install go", Container: "start from the image golang:1.26"}
+	Go = Package{Fedora: "golang", MacOS: "brew install go", Container: "start from the image " + GoImage}
 
 	Git = Package{Debian: "git", Fedora: "git", MacOS: "xcode-select --install",
 		Container: "the image golang has it, but not golang:alpine"}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"gyre/internal/cli"
+	"gyre/internal/install"
 )
 
 // unsupportedOSError returns the error for an operating system that cannot simulate real programs. It shows how to
@@ -15,7 +16,7 @@ func unsupportedOSError(system string, args []string) error {
 		quoted[i] = cli.Quote(arg)
 	}
 	const docker = `docker run --rm -it --cap-add SYS_ADMIN --cap-add NET_ADMIN --security-opt apparmor=unconfined` +
-		` -v "$PWD:/src" -w /src -v CLONE:/gyre golang:1.26` +
+		` -v "$PWD:/src" -w /src -v CLONE:/gyre ` + install.GoImage +
 		` sh -c 'go install -C /gyre -buildvcs=false ./cmd/gyre && gyre "$@"' sh`
 	return fmt.Errorf(`Gyre simulates real programs only on Linux, and this is %s.
 To use a container, run this in the directory of your go.mod, with the path of
