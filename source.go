@@ -6,10 +6,10 @@ import "embed"
 // command compares them with a checkout to find out whether it has that checkout's model. A revision could not tell:
 // it is the same before and after an edit, and many builds have none.
 //
+// The patterns also take the internal packages that the model might import. Package checkout follows the imports.
+//
 //go:embed sim/[^._]*.go checker/[^._]*.go checker/*/[^._]*.go
 //go:embed checker/internal/*/[^._]*.go checker/internal/property/*/[^._]*.go
 //go:embed model/[^._]*.go model/*/[^._]*.go model/*/*/[^._]*.go scenarios/[^._]*.go scenarios/*/[^._]*.go
-//go:embed internal/harness/[^._]*.go internal/harness/*/[^._]*.go
-//go:embed internal/ziti/cluster/[^._]*.go internal/ziti/facts/[^._]*.go internal/ziti/ledger/[^._]*.go
-//go:embed internal/ziti/outage/[^._]*.go internal/ziti/steering/[^._]*.go internal/ziti/survey/[^._]*.go
+//go:embed internal/*/[^._]*.go internal/harness/*/[^._]*.go internal/ziti/*/[^._]*.go
 var ModelSource embed.FS

@@ -4,13 +4,9 @@ package checkout
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"errors"
-	"io/fs"
-	"maps"
 	"os"
-	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -66,63 +62,4 @@ func Build(ctx context.Context) (string, error) {
 		}
 	}
 	return string(output), err
-}
-
-// modelDirs has the directories whose Go files decide what a run does, and which properties it violates.
-var modelDirs = []string{
-	"sim", "model", "checker", "scenarios", "internal/harness", "internal/ziti/cluster", "internal/ziti/facts",
-	"internal/ziti/ledger", "internal/ziti/outage", "internal/ziti/steering", "internal/ziti/survey",
-}
-
-// IsModel reports whether a file is compiled into the model. Its name has slashes, and is relative to the root.
-func IsModel(name string) bool {
-	isInModel := slices.ContainsFunc(modelDirs, func(dir string) bool { return strings.HasPrefix(name, dir+"/") })
-	isIgnored := strings.Contains(name, "/.") || strings.Contains(name, "/_") || strings.Contains(name, "/testdata/")
-	return isInModel && path.Ext(name) == ".go" && !strings.HasSuffix(name, "_test.go") && !isIgnored
-}
-
-// mayHaveModel reports whether dir is one of modelDirs, or lies above or below one.
-func mayHaveModel(dir string) bool {
-	return slices.ContainsFunc(modelDirs, func(model string) bool {
-		return strings.HasPrefix(dir+"/", model+"/") || strings.HasPrefix(model, dir+"/")
-	})
-}
-
-// Differences returns the sorted names of the files in which the models of two trees differ.
-func Differences(a, b fs.FS) (names []string, err error) {
-	first, firstErr := readModel(a)
-	second, secondErr := readModel(b)
-	for name, text := range first {
-		if other, ok := second[name]; !ok || !isSameText(text, other) {
-			names = append(names, name)
-		}
-		delete(second, name)
-	}
-	names = slices.AppendSeq(names, maps.Keys(second))
-	slices.Sort(names)
-	return names, cmp.Or(firstErr, secondErr)
-}
-
-// isSameText reports whether two files are equal but for the carriage returns of a checkout on Windows.
-func isSameText(a, b []byte) bool {
-	cr := []byte("\r")
-	return bytes.Equal(a, b) || bytes.Equal(bytes.ReplaceAll(a, cr, nil), bytes.ReplaceAll(b, cr, nil))
-}
-
-// readModel returns the text of each file of the model.
-func readModel(tree fs.FS) (map[string][]byte, error) {
-	texts := map[string][]byte{}
-	err := fs.WalkDir(tree, ".", func(name string, entry fs.DirEntry, err error) error {
-		switch {
-		case err != nil || name == ".":
-			return err
-		case entry.IsDir() && (!mayHaveModel(name) || entry.Name() == "testdata"):
-			return fs.SkipDir
-		case !entry.IsDir() && IsModel(name):
-			texts[name], err = fs.ReadFile(tree, name)
-			return err
-		}
-		return nil
-	})
-	return texts, err
 }

@@ -30,3 +30,22 @@ func TestOnlyFilesThatAreCompiledIntoTheModelDiffer(t *testing.T) {
 	check.Must(t, err)
 	check.Equal(t, "differences", strings.Join(files, " "), "checker/gone.go model/edited.go scenarios/play/new.go")
 }
+
+func TestPackagesOfTheModelFollowFromItsImports(t *testing.T) {
+	tree := func(edit string) fstest.MapFS {
+		importing := func(dir string) *fstest.MapFile {
+			return &fstest.MapFile{Data: []byte("package p\nimport \"" + importPrefix + dir + "\"\n")}
+		}
+		edited := &fstest.MapFile{Data: []byte("package p\n" + edit)}
+		return fstest.MapFS{
+			"checker/deep/a.go": importing("internal/direct"), "internal/direct/a.go": importing("internal/a/indirect"),
+			"model/a_test.go": importing("internal/tested"), "internal/direct/b.go": edited,
+			"internal/a/indirect/a.go": edited, "internal/direct/below/a.go": edited, "internal/tested/a.go": edited,
+		}
+	}
+	files, err := Differences(tree(""), tree("// An edit."))
+	check.Must(t, err)
+	check.Equal(t, "differences", files, []string{"internal/a/indirect/a.go", "internal/direct/b.go"})
+	check.Equal(t, "an imported package is of the model", IsModel("internal/ziti/wanted/new.go"), true)
+	check.Equal(t, "another embedded package is", IsModel("internal/gocmd/gocmd.go"), false)
+}
