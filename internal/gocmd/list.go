@@ -56,6 +56,51 @@ func (p *Package) IsImmutable() bool {
 	return p.Standard || version != "" && p.Module.Dir != "" // A vendored module has no directory.
 }
 
+// ChangedByCgo reports for each import path whether the package, or one that it imports, is built from other files of
+// the user's without cgo. Those are the packages that the command names, and all outside GOROOT and the module cache,
+// so vendored ones too. The arguments are what go list -deps says without cgo and with it; see CgoFields.
+func ChangedByCgo(plain, withCgo []Package) map[string]bool {
+	sources := func(p Package) []string { return slices.Concat(p.GoFiles, p.CgoFiles, p.SFiles) }
+	plainSources := map[string][]string{}
+	for _, p := range plain {
+		plainSources[p.ImportPath] = sources(p)
+	}
+	// go list prints a package after its imports. The variants that it adds for tests have the test files.
+	differs := map[string]bool{}
+	for _, p := range withCgo {
+		isUsers := !p.IsTestMain() && (len(p.Match) > 0 || !p.IsImmutable())
+		differs[p.ImportPath] = isUsers && !slices.Equal(sources(p), plainSources[p.ImportPath]) ||
+			slices.ContainsFunc(p.Imports, func(path string) bool { return differs[path] })
+	}
+	return differs
+}
+
+// CgoFields are the fields of go list -json that ChangedByCgo reads.
+const CgoFields = "ImportPath,Name,Standard,Match,Module,Imports,GoFiles,CgoFiles,SFiles"
+
+// ListFlags splits the arguments of go build into the values of -C and -o, and those that go list takes too.
+func ListFlags(buildArgs []string) (args []string, chdir, output string) {
+	args, chdir = cutFlag(buildArgs, "C")
+	args, output = cutFlag(args, "o")
+	return slices.DeleteFunc(args, func(arg string) bool { return arg == "-json" }), chdir, output
+}
+
+// cutFlag returns args without a flag that has a value, and the last such value.
+func cutFlag(args []string, name string) (rest []string, value string) {
+	for i := 0; i < len(args); i++ {
+		switch flag, inline, hasValue := strings.Cut(args[i], "="); {
+		case flag != "-"+name && flag != "--"+name:
+			rest = append(rest, args[i])
+		case hasValue:
+			value = inline
+		case i+1 < len(args):
+			i++
+			value = args[i]
+		}
+	}
+	return rest, value
+}
+
 // IsTestMain reports whether p is the main package of a test binary, whose only file the go command writes.
 func (p *Package) IsTestMain() bool {
 	return p.Name == "main" && strings.HasSuffix(p.ImportPath, ".test")

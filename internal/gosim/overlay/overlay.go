@@ -66,11 +66,15 @@ func Output(c gocmd.Cmd) ([]byte, error) {
 	if err == nil {
 		return out, nil
 	}
-	hint := CgoHint(err.Error())
+	return nil, fmt.Errorf("%w%s", err, HintFor(c, err.Error()))
+}
+
+// HintFor is CgoHint for the output of c. It does not advise turning cgo on if c has it on.
+func HintFor(c gocmd.Cmd, problems string) string {
 	if !slices.Contains(c.Environ(), cgo+"=0") {
-		hint = strings.TrimSuffix(hint, enableCgo)
+		return strings.TrimSuffix(CgoHint(problems), enableCgo)
 	}
-	return nil, fmt.Errorf("%w%s", err, hint)
+	return CgoHint(problems)
 }
 
 // cgoSetting returns the variable CGO_ENABLED for a go command with the given flags. It turns cgo off, because the

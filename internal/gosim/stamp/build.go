@@ -16,10 +16,10 @@ import (
 	"gyre/internal/gosim/overlay"
 )
 
-// Build calls build, which must run go build in dir with args, and stamps the executables that it has written. The
-// source is read first, so that an edit during the build counts as a change.
-func Build(dir string, args []string, build func() error) error {
-	stamps, listErr := listStamps(dir, args)
+// Build calls build, which must run c, and stamps the executables that it has written. c is a go build with args and
+// Gyre's own flags. The source is read first, so that an edit during the build counts as a change.
+func Build(c gocmd.Cmd, args []string, build func() error) error {
+	stamps, listErr := listStamps(c, args)
 	if err := build(); err != nil { // It has the better message about whatever is wrong with the source.
 		return err
 	}
@@ -32,22 +32,22 @@ func Build(dir string, args []string, build func() error) error {
 }
 
 // listStamps returns the stamps for the executables that go build would write, by their absolute paths.
-func listStamps(dir string, args []string) (map[string]*stamp, error) {
-	args, chdir := cutFlag(args, "C")
-	args, output := cutFlag(args, "o")
+func listStamps(build gocmd.Cmd, args []string) (map[string]*stamp, error) {
+	args, chdir, output := gocmd.ListFlags(args)
 	if slices.Contains(args, "-n") || output == os.DevNull {
 		return nil, nil
 	}
-	dir, err := filepath.Abs(resolve(dir, chdir))
+	dir, err := filepath.Abs(resolve(build.Dir, chdir))
 	if err != nil {
 		return nil, err
 	}
 	const fields = "-json=ImportPath,Name,Dir,Standard,Module,DepOnly,Deps,GoFiles,CgoFiles,SFiles,CFiles,CXXFiles," +
 		"HFiles,SysoFiles,EmbedFiles,EmbedPatterns"
-	args = slices.DeleteFunc(args, func(arg string) bool { return arg == "-json" })
-	text, err := overlay.Go(context.Background(), dir, append([]string{"list", "-deps", fields}, args...)...)
+	list := gocmd.New(context.Background(), dir, append([]string{"list", "-deps", fields}, args...)...)
+	list.Env = build.Env
+	text, err := overlay.Output(list.With("PWD=" + dir))
 	packages, parseErr := gocmd.ParsePackages(text)
-	env, envErr := gocmd.Env(dir, "GOWORK")
+	env, envErr := gocmd.Env(dir, "GOWORK", "CGO_ENABLED")
 	if err := cmp.Or(err, parseErr, envErr); err != nil {
 		return nil, fmt.Errorf("cannot list the source: %w", err)
 	}
@@ -64,24 +64,9 @@ func listStamps(dir string, args []string) (map[string]*stamp, error) {
 			executable = filepath.Join(executable, executableName(&main))
 		}
 		stamps[executable] = newStamp(&main, packages, env["GOWORK"])
+		stamps[executable].NoCgo = env["CGO_ENABLED"] != "1"
 	}
 	return stamps, nil
-}
-
-// cutFlag returns args without a flag that has a value, and the last such value.
-func cutFlag(args []string, name string) (rest []string, value string) {
-	for i := 0; i < len(args); i++ {
-		switch flag, inline, hasValue := strings.Cut(args[i], "="); {
-		case flag != "-"+name && flag != "--"+name:
-			rest = append(rest, args[i])
-		case hasValue:
-			value = inline
-		case i+1 < len(args):
-			i++
-			value = args[i]
-		}
-	}
-	return rest, value
 }
 
 func resolve(dir, path string) string {
@@ -174,7 +159,7 @@ func (s *stamp) complete(executable string) error {
 	s.Name = filepath.Base(executable)
 	for _, m := range s.Modules {
 		// Changed must find no new file now, even if it sees more files than the go command does.
-		for _, name := range m.scan(m.Dir, info) {
+		for _, name := range m.scan(m.Dir, s.context(info)) {
 			m.addFile(filepath.Join(m.Dir, name))
 		}
 		real, _ := filepath.EvalSymlinks(m.Dir) // It has just been read.

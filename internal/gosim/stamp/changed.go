@@ -22,13 +22,9 @@ var ErrMissing = errors.New("it has no record of its source")
 // Changed returns the path of a source file that has been edited, added or removed since an executable was built, or
 // "" if there is none. A module that is not found counts as unchanged. It needs no go command.
 func Changed(executable string) (file string, err error) {
-	text, _, err := readText(executable)
+	s, err := read(executable)
 	if err != nil {
 		return "", err
-	}
-	var s stamp
-	if json.Unmarshal(text, &s) != nil {
-		return "", ErrMissing
 	}
 	info, err := buildinfo.ReadFile(executable)
 	if err != nil {
@@ -42,11 +38,38 @@ func Changed(executable string) (file string, err error) {
 		if dir == "" {
 			continue
 		}
-		if name := m.changedIn(dir, info); name != "" {
+		if name := m.changedIn(dir, s.context(info)); name != "" {
 			return filepath.Join(dir, name), nil
 		}
 	}
 	return "", nil
+}
+
+// read returns the stamp of an executable.
+func read(executable string) (*stamp, error) {
+	text, _, err := readText(executable)
+	if err != nil {
+		return nil, err
+	}
+	s := &stamp{}
+	if json.Unmarshal(text, s) != nil {
+		return nil, ErrMissing
+	}
+	return s, nil
+}
+
+// SourceDir returns the directory of the main package with which Changed compares an executable, or "" if there is
+// none. Without a stamp, it is that of MainFile.
+func SourceDir(executable string) string {
+	switch s, err := read(executable); {
+	case err != nil && HasSourceNearby(executable):
+		return filepath.Dir(MainFile(executable))
+	case err == nil && len(s.Modules) > 0:
+		if dir := s.locate(s.Modules[0], executable); dir != "" {
+			return filepath.Join(dir, s.Modules[0].Packages[0].Dir)
+		}
+	}
+	return ""
 }
 
 // HasSourceNearby reports whether the file of a program's function main exists, outside the module cache. It needs no
@@ -121,13 +144,13 @@ func hasGoFiles(dir string) bool {
 }
 
 // changedIn returns the name of a file in which dir differs from m, or "".
-func (m *module) changedIn(dir string, info *buildinfo.BuildInfo) string {
+func (m *module) changedIn(dir string, context *build.Context) string {
 	for _, name := range slices.Sorted(maps.Keys(m.Files)) {
 		if hash, err := hashFile(filepath.Join(dir, name)); hash != m.Files[name] || err != nil {
 			return name
 		}
 	}
-	for _, name := range m.scan(dir, info) {
+	for _, name := range m.scan(dir, context) {
 		if m.Files[name] == "" {
 			return name
 		}
@@ -135,12 +158,18 @@ func (m *module) changedIn(dir string, info *buildinfo.BuildInfo) string {
 	return ""
 }
 
-// scan returns the files in dir that the packages of m would have in a build with the settings of info.
-func (m *module) scan(dir string, info *buildinfo.BuildInfo) (names []string) {
+// context returns the settings with which gyre build would build the executable of info again. It turns cgo on as soon
+// as the source has a file that needs that.
+func (s *stamp) context(info *buildinfo.BuildInfo) *build.Context {
 	context := build.Default
 	context.GOOS, context.GOARCH = setting(info, "GOOS"), setting(info, "GOARCH")
-	context.CgoEnabled = setting(info, "CGO_ENABLED") == "1"
+	context.CgoEnabled = setting(info, "CGO_ENABLED") == "1" || !s.NoCgo
 	context.BuildTags = strings.Split(setting(info, "-tags"), ",")
+	return &context
+}
+
+// scan returns the files in dir that the packages of m would have in a build.
+func (m *module) scan(dir string, context *build.Context) (names []string) {
 	for _, p := range m.Packages {
 		files := embedded(filepath.Join(dir, p.Dir), p.Embeds)
 		if !p.IsFiles {

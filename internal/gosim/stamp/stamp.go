@@ -18,6 +18,8 @@ import (
 type stamp struct {
 	Name    string    // of the executable, when it was built
 	Modules []*module // that of the main package is the first
+	// NoCgo means that go build would not use cgo either, so that a new file with cgo does not belong to the program.
+	NoCgo bool `json:",omitempty"`
 }
 
 // A module is a local directory with source: the main module, a replacement, or a member of the workspace.

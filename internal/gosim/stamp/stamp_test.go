@@ -13,6 +13,7 @@ import (
 	"gyre/internal/gosim/stamp"
 	"gyre/internal/testkit/check"
 	"gyre/internal/testkit/longtest"
+	"gyre/internal/testkit/need"
 )
 
 var project = map[string]string{
@@ -51,8 +52,9 @@ func write(t *testing.T, path, text string) {
 
 func build(t *testing.T, line string) {
 	args := strings.Fields(line)
-	check.Must(t, stamp.Build("", args, func() error {
-		_, err := overlay.Go(t.Context(), "", append([]string{"build"}, args...)...)
+	c := overlay.Command(t.Context(), "", append([]string{"build"}, args...)...)
+	check.Must(t, stamp.Build(c, args, func() error {
+		_, err := overlay.Output(c)
 		return err
 	}))
 }
@@ -144,5 +146,17 @@ func TestFileWithoutAStampIsReported(t *testing.T) {
 		if _, err := stamp.Changed("kv"); !errors.Is(err, stamp.ErrMissing) {
 			t.Errorf("%q: got %v", text, err)
 		}
+	}
+}
+
+func TestNewFileWithCgoCountsUnlessCgoIsOff(t *testing.T) {
+	need.Programs(t, "gcc")
+	newProject(t)
+	for setting, want := range map[string]string{"": "app/c.go", "0": ""} {
+		t.Setenv("CGO_ENABLED", setting)
+		build(t, "-C app -o ../bin/kv")
+		write(t, "app/c.go", "package main\n\nimport \"C\"\n")
+		wantChanged(t, "with CGO_ENABLED="+setting, "bin/kv", want)
+		check.Must(t, os.Remove("app/c.go"))
 	}
 }

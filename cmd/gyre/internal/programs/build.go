@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -16,6 +14,7 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/display"
 	"gyre/internal/explain"
+	"gyre/internal/gocmd"
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/gosim/program"
 	"gyre/internal/gosim/program/expect"
@@ -38,8 +37,9 @@ func BuildCommand() *cobra.Command {
 		Long: `Build works like go build and takes the same flags. The program needs no changes, and behaves normally when you
 start it by hand. Its clock, its network and the schedule of its goroutines are simulated only inside a scenario.
 
-The first build compiles the standard library, which takes a few minutes. Programs are built without cgo.
-The program records the hashes of its source files. Once those change, it has no verdict until you build it again.
+The first build compiles the standard library, which takes a few minutes. It uses cgo only if your own or vendored
+files need it. The program records the hashes of its source files. Once those change, it has no verdict until you
+build it again.
 
 A scenario is a text file beside the program. Hosts find each other by name. Gyre's docs/program-scenarios.md
 lists all directives. For example:
@@ -67,30 +67,21 @@ writes its first scenario, which may also be as short as:
 			if err := sandbox.Supported(); err != nil {
 				return cli.Exit(cli.BadUsage, err)
 			}
-			return stamp.Build("", args, func() error { return goBuild(args) })
+			c, err := overlay.ProgramCommand(context.Background(), "", "build", args)
+			if err != nil {
+				return cli.Exit(cli.BadUsage, err)
+			}
+			return stamp.Build(c, args, func() error { return runBuild(c) })
 		},
 	}
 }
 
-// goBuild runs go build with the given arguments and with the overlay that patches the standard library for
-// simulation.
-func goBuild(args []string) error {
-	overlayFile, err := overlay.Cached()
-	if err != nil {
-		return cli.Exit(cli.BadUsage, err)
-	}
-	chdirArgs := 0 // The go command wants -C and its directory before all other flags.
-	if len(args) > 1 && strings.TrimLeft(args[0], "-") == "C" {
-		chdirArgs = 2
-	} else if len(args) > 0 && strings.HasPrefix(strings.TrimLeft(args[0], "-"), "C=") {
-		chdirArgs = 1
-	}
-	goArgs := slices.Concat([]string{"build"}, args[:chdirArgs], overlay.ProgramFlags(overlayFile, args), args[chdirArgs:])
-	c := overlay.Command(context.Background(), "", goArgs...)
+// runBuild runs go build and shows its output.
+func runBuild(c gocmd.Cmd) error {
 	var stderr bytes.Buffer
 	c.Stdout, c.Stderr = &cli.Output{To: os.Stdout}, io.MultiWriter(&cli.Output{To: os.Stderr}, &stderr)
 	if err := c.Run(); err != nil {
-		return cli.Exit(cli.BadUsage, fmt.Errorf("go build: %w%s", err, overlay.CgoHint(stderr.String())))
+		return cli.Exit(cli.BadUsage, fmt.Errorf("go build: %w%s", err, overlay.HintFor(c, stderr.String())))
 	}
 	return nil
 }

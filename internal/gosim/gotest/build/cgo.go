@@ -41,28 +41,11 @@ func chooseTools(plain, withCgo []gocmd.Package) map[string]Tool {
 	if withCgo == nil {
 		withCgo = plain
 	}
-	sources := func(p gocmd.Package) []string { return slices.Concat(p.GoFiles, p.CgoFiles, p.SFiles) }
-	plainSources := map[string][]string{}
-	for _, p := range plain {
-		plainSources[p.ImportPath] = sources(p)
-	}
-	// go list prints a package after its imports. The variants that it adds for tests have the test files.
-	differs, tools := map[string]bool{}, map[string]Tool{}
-	for _, p := range withCgo {
-		differs[p.ImportPath] = isUsers(&p) && !slices.Equal(sources(p), plainSources[p.ImportPath]) ||
-			slices.ContainsFunc(p.Imports, func(path string) bool { return differs[path] })
-	}
+	differs, tools := gocmd.ChangedByCgo(plain, withCgo), map[string]Tool{}
 	for _, p := range withCgo {
 		if len(p.Match) > 0 && p.ForTest == "" {
 			tools[p.ImportPath] = Tool{Cgo: differs[p.ImportPath] || differs[p.ImportPath+".test"]}
 		}
 	}
 	return tools
-}
-
-// isUsers reports whether the user has named p, or it is in one of the user's modules: a main module, or a directory
-// that replaces a module.
-func isUsers(p *gocmd.Package) bool {
-	isLocal := p.Module.Replace != nil && p.Module.Replace.Version == ""
-	return !p.IsTestMain() && (len(p.Match) > 0 || p.Module.Main || isLocal)
 }

@@ -17,8 +17,8 @@ import (
 // listPackages returns the packages that match c.Patterns, in the order of go test. It lists their dependencies too,
 // to learn which of them import testing/synctest or a test framework.
 func listPackages(ctx context.Context, c *Config) ([]*Package, error) {
-	const fields = "-json=ImportPath,Dir,Match,ForTest,Imports,TestImports,XTestImports,TestGoFiles,XTestGoFiles,Module," +
-		"Name,GoFiles,CgoFiles,SFiles,ImportMap,IgnoredGoFiles,Error"
+	const fields = "-json=" + gocmd.CgoFields +
+		",Dir,ForTest,TestImports,XTestImports,TestGoFiles,XTestGoFiles,ImportMap,IgnoredGoFiles,Error"
 	workDir, err := filepath.Abs(c.dir)
 	if err != nil {
 		return nil, err

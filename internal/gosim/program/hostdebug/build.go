@@ -34,8 +34,11 @@ func buildUnoptimized(ctx context.Context, executable string) (string, error) {
 	}
 	// Unlike tests, programs are not preempted at plain memory accesses, which is also how the race detector builds.
 	overlayFile, flags := overlay.ForDebugging(list, info.Main.Path, true /* race */, false /* optimized */)
+	var env []string
 	for _, s := range info.Settings {
 		switch {
+		case s.Key == "CGO_ENABLED": // It decides which files the program has.
+			env = append(env, s.Key+"="+s.Value)
 		case s.Key == "-gcflags" && slices.Contains(strings.Fields(strings.ReplaceAll(s.Value, "=", " ")), "-N"):
 			return "", nil
 		case s.Key == "-tags":
@@ -50,7 +53,7 @@ func buildUnoptimized(ctx context.Context, executable string) (string, error) {
 	}
 	built := filepath.Join(dir, filepath.Base(executable)) // The program can see its own name.
 	args := slices.Concat([]string{"build", "-overlay", overlayFile, "-o", built}, flags, []string{info.Path})
-	if _, err := overlay.Go(ctx, sourceDir(executable), args...); err != nil {
+	if _, err := overlay.Output(overlay.Command(ctx, sourceDir(executable), args...).With(env...)); err != nil {
 		return "", fmt.Errorf("go build: %s", strings.Join(strings.Fields(err.Error()), " "))
 	}
 	return built, nil

@@ -33,6 +33,14 @@ func TestProgramThatDiffersFromItsSourceHasNoVerdict(t *testing.T) {
 	check.Must(t, err)
 	check.Must(t, os.WriteFile("unstamped", program[:len(program)-1], 0o777))
 
+	// copy/old matches its source, as a program from a checkout of an old version does.
+	old, err := os.ReadFile("old")
+	check.Must(t, err)
+	check.Must(t, os.Mkdir("copy", 0o777))
+	createFiles(t, ".", map[string]string{"copy/go.mod": "module example\n\ngo 1.22\n", "copy/main.go": source})
+	check.Must(t, os.WriteFile("copy/old", old, 0o777))
+	check.Must(t, os.WriteFile("stale", old, 0o777))
+
 	wantProblem := func(file, text, want string) {
 		t.Helper()
 		p, err := scenario.Parse(file, text)
@@ -44,16 +52,22 @@ func TestProgramThatDiffersFromItsSourceHasNoVerdict(t *testing.T) {
 	}
 	const differs, cause = "old differs from its source main.go", "cause: lost write [no faults]\n"
 	for text, want := range map[string]string{
-		"host n1 runs ./kv\nsettle 1m\n":                        "",
-		"host n1 runs ./kv\nsettle 1m\nexpect succeeds ./old\n": differs,
-		"host n1 runs ./kv --child {dir}/old\nsettle 1m\n":      differs,
-		"host n1 runs ./kv --config {dir}/main.go\nsettle 1m\n": "",
-		"host n1 runs ./unstamped\nsettle 1m\n":                 "unstamped cannot be compared with its source",
-		"host n1 runs ./kv\n1s upgrade n1 ./old\nsettle 1m\n":   "",
-		rollout:                              differs,
-		rollout + "1s upgrade n1 ./kv\n":     "",
-		rollout + "1s upgrade leader ./kv\n": "",
-		rollout + "1s upgrade n2 ./kv\n":     differs,
+		"host n1 runs ./kv\nsettle 1m\n":                                             "",
+		"host n1 runs ./kv\nsettle 1m\nexpect succeeds ./old\n":                      differs,
+		"host n1 runs ./kv --child {dir}/old\nsettle 1m\n":                           differs,
+		"host n1 runs ./kv --config {dir}/main.go\nsettle 1m\n":                      "",
+		"host n1 runs ./unstamped\nsettle 1m\n":                                      "unstamped cannot be compared with its source",
+		"host n1 runs ./kv\n1s upgrade n1 ./old\nsettle 1m\n":                        "",
+		"host n1 runs ./old\n1s upgrade n1 ./stale\nsettle 1m\n":                     differs,
+		"host n1 runs ./old\n1s upgrade n1 ./old\nsettle 1m\n":                       differs,
+		"host n1 runs ./old\n1s upgrade n1 ./stale\n9s upgrade n1 ./kv\nsettle 1m\n": "",
+		"host n1 runs ./copy/old\n1s upgrade n1 ./old\nsettle 1m\n":                  differs,
+		"host n1 runs ./copy/old\n1s upgrade n1 ./kv\nsettle 1m\n":                   "",
+		rollout + "1s upgrade n1 ./stale\n":                                          differs,
+		rollout:                                                                      differs,
+		rollout + "1s upgrade n1 ./kv\n":                                             "",
+		rollout + "1s upgrade leader ./kv\n":                                         "",
+		rollout + "1s upgrade n2 ./kv\n":                                             differs,
 	} {
 		wantProblem("kv.txt", text, want)
 	}

@@ -39,8 +39,12 @@ func (p *Plan) Build(flags ...string) error {
 		if !isPackageDir || p.ServerKind(name) != nil {
 			continue
 		}
-		args := slices.Concat([]string{"build", "-o", p.Executable(name)}, flags, []string{"."})
-		if err := goWithOverlay(dir, args); err != nil {
+		args := slices.Concat([]string{"-o", p.Executable(name)}, flags, []string{"."})
+		c, err := overlay.ProgramCommand(context.Background(), dir, "build", args)
+		if err == nil {
+			err = runGo(c)
+		}
+		if err != nil {
 			return err
 		}
 
@@ -72,20 +76,19 @@ func listSourceFiles(dir string, flags []string) ([]string, error) {
 // Go runs a go command in dir with Gyre's standard library overlay, so that the result can be simulated. The first
 // argument is the subcommand. The programs of build get a stamp, like those of gyre build.
 func Go(dir string, args ...string) error {
-	if args[0] != "build" {
-		return goWithOverlay(dir, args)
+	c, err := overlay.ProgramCommand(context.Background(), dir, args[0], args[1:])
+	switch {
+	case err != nil:
+		return err
+	case args[0] != "build":
+		return runGo(c)
 	}
-	return stamp.Build(dir, args[1:], func() error { return goWithOverlay(dir, args) })
+	return stamp.Build(c, args[1:], func() error { return runGo(c) })
 }
 
-func goWithOverlay(dir string, args []string) error {
-	list, err := overlay.Cached()
-	if err != nil {
-		return err
-	}
-	args = slices.Concat(args[:1], overlay.ProgramFlags(list, args), args[1:])
-	if _, err := overlay.Go(context.Background(), dir, args...); err != nil {
-		return fmt.Errorf("go %s in %s:\n%w", args[0], dir, err)
+func runGo(c gocmd.Cmd) error {
+	if _, err := overlay.Output(c); err != nil {
+		return fmt.Errorf("go %s in %s:\n%w", c.Args[1], c.Dir, err)
 	}
 	return nil
 }
