@@ -27,6 +27,7 @@ type testEvent struct {
 	Test        string           `json:",omitempty"`
 	Elapsed     *float64         `json:",omitempty"` // in seconds
 	Output      string           `json:",omitempty"`
+	OutputType  outputType       `json:",omitempty"`
 	Key, Value  string           `json:",omitempty"` // of an attribute
 	FailedBuild string           `json:",omitempty"`
 	ImportPath  string           `json:",omitempty"` // in the place of Package, for the events of a build
@@ -54,6 +55,7 @@ type EventStream struct {
 	started map[*build.Package]bool
 	running map[testID]time.Time // since when
 	failed  map[testID]bool
+	errors  errorLines
 }
 
 // NewEventStream returns a stream that writes to w. The command must not ask for colours.
@@ -98,8 +100,21 @@ func (s *EventStream) start(p *build.Package) {
 // output writes an event for each line of text. test is empty for the output of the package itself.
 func (s *EventStream) output(p *build.Package, test, text string) {
 	for line := range strings.Lines(text) {
-		s.emit(p, testEvent{Action: diagnose.ActionOutput, Test: test, Output: line})
+		s.emit(p, testEvent{Action: diagnose.ActionOutput, Test: test, Output: line, OutputType: s.errors.typeOf(line)})
 	}
+}
+
+// frame writes the event for a line with which a test or a package begins, pauses or ends.
+func (s *EventStream) frame(p *build.Package, test, line string) {
+	s.errors.end()
+	s.emit(p, testEvent{Action: diagnose.ActionOutput, Test: test, Output: line, OutputType: outputFrame})
+}
+
+// explanation writes the text that explains f. Its first line is the verdict of the test.
+func (s *EventStream) explanation(f *investigate.Failure, test, text string) {
+	verdict, rest, _ := strings.Cut(text, "\n")
+	s.frame(f.Package, test, verdict+"\n")
+	s.output(f.Package, test, rest)
 }
 
 // logLine writes the events for a line of go test -v, in the order that cmd/test2json has.
@@ -108,11 +123,11 @@ func (s *EventStream) logLine(p *build.Package, line diagnose.LogLine, took time
 	case line.Action == diagnose.ActionOutput:
 		s.output(p, line.Test, line.Text)
 	case line.Action.IsVerdict():
-		s.output(p, line.Test, strings.TrimLeft(line.Text, " "))
+		s.frame(p, line.Test, strings.TrimLeft(line.Text, " "))
 		s.emit(p, testEvent{Action: line.Action, Test: line.Test, Elapsed: seconds(took)})
 	default:
 		s.emit(p, testEvent{Action: line.Action, Test: line.Test, Key: line.Key, Value: line.Value})
-		s.output(p, line.Test, line.Text)
+		s.frame(p, line.Test, line.Text)
 	}
 }
 
@@ -142,13 +157,14 @@ func (s *EventStream) Found(f *investigate.Failure) {
 	if explanation.Len() == 0 { // An earlier failure of the same run has said it all.
 		return
 	}
+	s.errors.add(f)
 	id := idOf(f.Test)
 	if tolerated := !f.Finding.Fails || s.command.Accepts; tolerated {
 		owner := f.Name
 		if s.failed[id] {
 			owner = "" // The test has ended, so the text becomes output of the package.
 		}
-		s.output(f.Package, owner, explanation.String())
+		s.explanation(f, owner, explanation.String())
 		return
 	}
 
@@ -156,7 +172,7 @@ func (s *EventStream) Found(f *investigate.Failure) {
 		s.run(f.Package, f.Name)
 	}
 	s.writeSubtests(f)
-	s.output(f.Package, f.Name, explanation.String())
+	s.explanation(f, f.Name, explanation.String())
 	started := s.running[id]
 	s.emit(f.Package, testEvent{Action: diagnose.ActionFail, Test: f.Name, Elapsed: seconds(time.Since(started))})
 	delete(s.running, id)
@@ -211,7 +227,11 @@ func (s *EventStream) Finish(r *gotest.Result) error {
 		if p.Coverage != nil && p.HasTestFiles { // tparse takes the figure from this line of the test binary
 			s.output(p.Package, "", strings.TrimPrefix(s.command.coverageSuffix(&p), "\t")+"\n")
 		}
-		s.output(p.Package, "", s.command.packageLine(&p))
+		if line := s.command.packageLine(&p); end.Action == diagnose.ActionFail {
+			s.frame(p.Package, "", line)
+		} else {
+			s.output(p.Package, "", line)
+		}
 		if i == len(packages)-1 {
 			var text strings.Builder
 			s.command.printNotes(&text, r)
