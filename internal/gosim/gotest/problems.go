@@ -13,6 +13,7 @@ import (
 	"gyre/internal/gosim/gotest/runner"
 	"gyre/internal/gosim/gotest/search"
 	"gyre/internal/gosim/gotest/triage"
+	"gyre/internal/gosim/sandbox"
 )
 
 // An obstacle is a reason why a test has no verdict.
@@ -44,6 +45,8 @@ var (
 	}
 	noCalls = obstacle{"calls", "Gyre could generate no calls that end well when they are made one after the other",
 		"Change what the constructors return, skip methods with //gyre:skip" + orWaive}
+	uncallable = obstacle{"methods", "they have methods that Gyre cannot call",
+		"Return their arguments from a function Concurrent..., mark them with //gyre:skip" + orWaive}
 	notReached      = obstacle{"", "the search ended before their turn", "Run gyre test to its end."}
 	outlastsTimeout = obstacle{kindUnfinished, "they pass only in virtual time, and would outlast -timeout under go test",
 		"Raise -timeout, shorten their waits" + orWaive}
@@ -145,6 +148,7 @@ func (s *subject) Unfinished() (problems []campaign.Problem) {
 		if now := t.Current(); now.FailOnLeak && (now.RealTime || len(now.Apart) > 0) && !s.search.WasSkipped(t) {
 			problems = append(problems, s.problem(now, leaksUnchecked, now.RealTimeReason))
 		}
+		problems = append(problems, s.notRun(t)...)
 		if why := s.whyNotExhaustive(t); why != "" {
 			problems = append(problems, s.problem(t.Test, notExhaustive, why))
 		}
@@ -165,6 +169,34 @@ func (s *subject) Unfinished() (problems []campaign.Problem) {
 		problems = append(problems, campaign.NoSeedInTime)
 	}
 	return slices.Concat(problems, s.problems, s.notTaken())
+}
+
+// notRun returns the problems of a test whose search has left something out: subtests that skip themselves because of
+// the sandbox, or methods that cannot be called. A waiver covers only those that it lists.
+func (s *subject) notRun(t *search.State) (problems []campaign.Problem) {
+	add := func(o obstacle, detail string, checks, messages []string) {
+		if len(checks) > 0 {
+			problem := s.problem(t.Test, o, detail)
+			problem.Fails, problem.Messages = strings.Join(checks, "\n"), strings.Join(messages, "\n")
+			problems = append(problems, problem)
+		}
+	}
+	refusal, reason := t.Current().Refusal, triage.NeedsUnavailable
+	if sandbox.Offline() {
+		reason = triage.NeedsRealMachine
+	}
+	checks, messages := refusal.Checks()
+	add(skipObstacles[reason], refusal.Detail, checks, messages)
+	if t.IsGenerated() && len(s.Files) == 0 {
+		var calls []string
+		reasons := t.Covered().Uncallable
+		for _, text := range reasons {
+			method, _, _ := strings.Cut(text, ":")
+			calls = append(calls, "call of "+method)
+		}
+		add(uncallable, strings.Join(reasons, "; "), calls, reasons)
+	}
+	return problems
 }
 
 // whyNotExhaustive says why Config.All has not covered every interleaving of t. It returns "" if it has, if that was

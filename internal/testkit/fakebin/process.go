@@ -11,7 +11,9 @@ import (
 	"os/exec"
 	"path/filepath"
 	"reflect"
+	"regexp"
 	"runtime"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -155,8 +157,23 @@ func (f *Process) answer(request string) string {
 		result, f.processes = f.do(run), append(f.processes, name)
 		f.writeRecord(run, result)
 	}
+	result.Output += passes(run, result)
 	escapes := strings.NewReplacer(`\`, `\\`, "%", "%%", "'", `\047`, "\n", `\n`, "\x00", `\000`)
 	return fmt.Sprintf("printf -- '%s'; exit %d", escapes.Replace(result.Output), OneIf(result.Failed))
+}
+
+var testName = regexp.MustCompile(`\b(Test|Concurrent)\w+`)
+
+// passes returns the results that package testing reports under -test.v, unless the behavior has given its own.
+func passes(run Run, result Result) (reports string) {
+	isVerbose := slices.Contains(strings.Fields(run.Args), "-test.v")
+	if !isVerbose || result.Failed || strings.Contains(result.Output, "\x00gyre: result") {
+		return ""
+	}
+	for _, name := range testName.FindAllString(run.Args, -1) {
+		reports += ReportResult(name, "pass")
+	}
+	return reports
 }
 
 func (f *Process) do(run Run) Result {

@@ -128,13 +128,11 @@ func (t Test) symptomsOf(o *Outcome) (all []Symptom) {
 	})
 }
 
-// markObstructed sets Obstructed for symptoms that have come after so many failed checks of the run. An obstacle
-// concerns its own test with the parents and the subtests of that, but no sibling.
+// markObstructed sets Obstructed for symptoms that have come after so many failed checks of the run.
 func markObstructed(symptoms []Symptom, o *Outcome, checks int) {
 	for i, s := range symptoms {
 		symptoms[i].Obstructed = slices.ContainsFunc(o.Reports.Obstacles, func(obstacle overlay.Obstacle) bool {
-			isOfOtherTest := source.TopLevel(obstacle.Test) != source.TopLevel(s.Test) // It has prepared this one.
-			return obstacle.After <= checks && (isOfOtherTest || AreNested(obstacle.Test, s.Test))
+			return obstacle.After <= checks && concerns(obstacle, s.Test)
 		})
 	}
 }

@@ -36,7 +36,8 @@ type Test struct {
 
 	// These are the fields of calls.Test.
 	constructors, makers, examples []*values.Function
-	implementations                []string
+	generic                        []*values.Function
+	genericNames, implementations  []string
 	skip                           map[string]string
 	setupOnly, serial, weak        []string
 	atomic                         bool
@@ -111,6 +112,9 @@ func (p *pkg) newTest(name string, typ types.Type, implementations []*types.Name
 	for _, method := range typecheck.Methods(typ) {
 		name := method.Name()
 		t.methods[name] = []*types.Func{method}
+		if method.Signature().TypeParams().Len() > 0 {
+			t.genericNames = append(t.genericNames, name)
+		}
 		if types.IsInterface(typ) {
 			t.methods[name] = nil
 			for _, concrete := range implementations {
@@ -148,10 +152,12 @@ Name: %q, Package: %q, Path: %q,
 Constructors: %s,
 Makers: %s,
 Examples: %s,
+Generic: %s, GenericNames: %#v,
 Implementations: %#v, Skip: %#v,
 SetupOnly: %#v, Serial: %#v, Weak: %#v, Atomic: %t, Source: %q, Imports: %#v,
 })
 `, t.Name, target.Name(), target.Path(), w.Literal(t.constructors), w.Literal(t.makers), w.Literal(t.examples),
+			w.Literal(t.generic), t.genericNames,
 			t.implementations, t.skip, t.setupOnly, t.serial, t.weak, t.atomic, t.source, t.imports)
 	}
 	return w.Text(b.String())

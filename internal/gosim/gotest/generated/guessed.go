@@ -115,6 +115,7 @@ func (g guesser) testOf(named *types.Named) (*Test, workload.Omission, error) {
 	}
 	t.guessed, t.constructors, t.examples = true, constructors, g.ArgumentExamples(typ)
 	t.makers = g.Makers(typ, slices.Concat(t.constructors, t.examples), nil)
+	t.generic = g.GenericMethods(typ)
 	t.summary.Type, t.summary.Constructor = name, g.constructorToWrite(named)
 	for _, concrete := range implementations {
 		t.implementations = append(t.implementations, concrete.Obj().Name())

@@ -44,6 +44,7 @@ func (t *Test) Survey(p workload.Process) (o diagnose.Outcome, obstacle string) 
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.summary.Methods, t.summary.LeftOut = said.all("method"), said.all("left out")
+	t.summary.Uncallable = said.all("uncallable")
 	t.summary.Configuration, t.recipes = said.all("configuration"), said.all("new")
 	t.summary.Instances = slices.Compact(slices.Sorted(slices.Values(said.all("type"))))
 	if said.last("other type") != "" { // Nothing is lost.
@@ -53,7 +54,8 @@ func (t *Test) Survey(p workload.Process) (o diagnose.Outcome, obstacle string) 
 	case o.Failed && t.guessed:
 		obstacle = cmp.Or(said.last("refusal"), o.Described().Message)
 	case !o.Failed && len(t.summary.Methods) == 0:
-		obstacle = strings.Join(append([]string{"none of its methods can be called"}, t.summary.LeftOut...), "; ")
+		obstacle = strings.Join(
+			slices.Concat([]string{"none of its methods can be called"}, t.summary.Uncallable, t.summary.LeftOut), "; ")
 	}
 	return o, obstacle
 }

@@ -84,7 +84,7 @@ func (p *pkg) writtenIn(w *values.Writer, target *typecheck.Package, all []*ast.
 				return nil, fmt.Errorf("%s: %w", t.Name, err)
 			}
 			t.constructors, t.examples = []*values.Function{w.Plain(t.Name)}, w.ArgumentExamples(typ)
-			t.makers = w.Makers(typ, t.examples, objects)
+			t.makers, t.generic = w.Makers(typ, t.examples, objects), w.GenericMethods(typ)
 			t.source, t.imports = inline(fn, f)
 			tests = append(tests, t)
 		}

@@ -61,6 +61,7 @@ type Summary struct {
 	Workload       workload.Summary         // see Covered
 	LeftoverTicks  uint64                   // how many timers fire soon after its end, under the default schedule
 	LockInversions []diagnose.LockInversion // seen under the default schedule
+	Refusal        Refusal                  // the parts that it skips because of the sandbox
 	RawLog         string                   // the output under the default schedule, if that passed; see Log
 
 	Nondeterministic bool          // the same seed gave different runs
@@ -70,6 +71,20 @@ type Summary struct {
 	Seeds            uint64        // the number of seeds that it has completed
 	Interleavings    int           // the number of distinct interleavings that its seeds have had
 	Took             time.Duration // the time that workers have spent on it
+}
+
+// A Refusal says what a test skips because it has been refused something. That has no verdict.
+type Refusal struct {
+	Skips  []string // the names of the subtests, or that of the test
+	Detail string   // a few words for the report
+}
+
+// Checks returns a line for each skip by which a waiver names it, and a message for each.
+func (r Refusal) Checks() (checks, messages []string) {
+	for _, name := range r.Skips {
+		checks, messages = append(checks, "skip of "+name), append(messages, r.Detail)
+	}
+	return checks, messages
 }
 
 // A proof is what an exhaustive search has shown about a test in which it found no failure.

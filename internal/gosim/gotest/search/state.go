@@ -127,6 +127,7 @@ type Record struct {
 func (s *Search) Record(t *State) Record {
 	saved := Record{Test: t.Test, Quick: t.quick}
 	saved.Package, saved.RawLog, saved.RealTimeReason = nil, redact.Text(t.RawLog), redact.Text(t.RealTimeReason)
+	saved.Refusal = redact.Value(t.Refusal)
 
 	for _, skipped := range s.Skipped {
 		if skipped.Package == t.Package && skipped.Name == t.Name {

@@ -17,7 +17,7 @@ func (w *Triager) survey(t runner.Test) *Result {
 	switch {
 	case o.OutOfTime:
 	case o.Skipped(t.Name):
-		r.Skipped = &SkippedTest{Test: t, Reason: SkipsItself}
+		return w.judgeSkips(r, &o)
 	case obstacle != "":
 		r.Skipped = &SkippedTest{Test: t, Reason: HasNoCalls, Detail: obstacle}
 	case o.Failed:

@@ -76,7 +76,7 @@ type SkipReason int
 
 // The reasons for skipping a test.
 const (
-	SkipsItself       SkipReason = iota // the test calls Skip
+	SkipsItself       SkipReason = iota // the test calls Skip or is not started, as under go test
 	NeedsUnavailable                    // it needs a host, a service or a feature that the sandbox lacks
 	FailsOnlyInGyre                     // it fails under every schedule, but passes under go test
 	NeedsEarlierTests                   // it fails alone, and passes after the tests before it
@@ -179,10 +179,10 @@ func (w *Triager) judgeFirstRun(t runner.Test, o diagnose.Outcome) *Result {
 	}
 	passedButForLeak := !o.Failed || o.OnlyLeaked()
 	switch {
-	case r.Test.AlwaysLeaks && passedButForLeak:
-	case passedButForLeak && o.Skipped(t.Name):
-		r.Skipped = &SkippedTest{Test: t, Reason: SkipsItself}
-	case o.Failed:
+	case o.OutOfTime:
+	case !o.Failed, passedButForLeak && (r.Test.AlwaysLeaks || o.Skipped(t.Name)):
+		return w.judgeSkips(r, &o)
+	default:
 		return w.triage(t, &runner.FailedRun{Schedule: t.DefaultSchedule(), Outcome: o})
 	}
 	return r

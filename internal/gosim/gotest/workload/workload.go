@@ -61,7 +61,8 @@ type Batch struct {
 // A Summary says how much of a type the inputs of a test have covered.
 type Summary struct {
 	Methods           []string // those that can be called concurrently
-	LeftOut           []string // those that cannot be called, each followed by a colon and the reason
+	LeftOut           []string // those that must not be called, each followed by a colon and the reason
+	Uncallable        []string // those that should be called but cannot, in the same form
 	Configuration     []string // those that are called only before the concurrent calls
 	Instances         []string // the names of the types of its instances
 	Type, Constructor string   // as in Omission; empty if somebody has written the constructor

@@ -35,6 +35,10 @@ type Test struct {
 	Constructors []Function
 	Makers       []Function // they make arguments of the types that they return
 	Examples     []Function // they make arguments for one method each
+	// Generic has the generic methods of the type and of its handles, which package reflect does not show. Each is a
+	// method expression, named as in Map[int]. GenericNames has all of the type, also those without type arguments.
+	Generic      []Function
+	GenericNames []string
 	// Implementations, unless it is empty, has the names of the only types that a constructor may return.
 	Implementations []string
 
@@ -198,6 +202,9 @@ func (s *subject) reportSurvey() {
 	}
 	for _, reason := range s.leftOut {
 		s.Report("left out", reason)
+	}
+	for _, reason := range s.uncallable {
+		s.Report("uncallable", reason)
 	}
 }
 

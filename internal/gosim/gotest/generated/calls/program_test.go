@@ -48,7 +48,7 @@ func inspectSample(t *testing.T) *subject {
 // Whatever is generated or shrunk must survive being saved, and must print as Go.
 func TestProgramsSurviveTheirText(t *testing.T) {
 	s := inspectSample(t)
-	check.Equal(t, "left out", s.leftOut, []string{"Seek: there is no value of type io.Seeker"})
+	check.Equal(t, "uncallable", s.uncallable, []string{"Seek: there is no value of type io.Seeker"})
 	for range 200 {
 		generated := (&generator{subject: s, instances: 1, imitates: true}).blindProgram()
 		for _, p := range append(s.smaller(generated), generated) {

@@ -237,6 +237,9 @@ func (w *testWriter) call(i int) {
 		w.need(c.imports...)
 		return c.code
 	})
+	// The compiler may be unable to infer the type arguments. The text of a saved program does without them.
+	text = strings.Replace(text, "(", st.method.typeArgs+"(", 1)
+	w.need(st.method.imports...)
 	if n := slices.Index(slices.Sorted(maps.Keys(w.wrong)), i); n >= 0 {
 		text = fmt.Sprintf("got[%d] = fmt.Sprint(%s)", n, text)
 	} else if w.p.uses(st.name) {

@@ -26,7 +26,8 @@ type subject struct {
 	typ             reflect.Type
 	methods         []*method
 	concurrent      []*method // those of them that are not only for the setup
-	leftOut         []string  // the other methods, each with the reason
+	leftOut         []string  // the methods that must not be called, each with the reason
+	uncallable      []string  // those that cannot be
 
 	choicesOf map[reflect.Type][]choice
 	madeOf    map[reflect.Type][]choice // those of them that come from the makers
@@ -40,7 +41,9 @@ type subject struct {
 
 // A method is a method of the type or of a handle, which is a value that a method has returned.
 type method struct {
-	name     string // empty if the handle is a function
+	name     string   // empty if the handle is a function
+	typeArgs string   // with their brackets, if it is generic
+	imports  []string // the import specs that those need
 	params   []reflect.Type
 	variadic bool // the last of params may be given any number of times
 	results  []reflect.Type
@@ -116,12 +119,24 @@ func (s *subject) findMethods(declared reflect.Type) {
 			all = append(all, m)
 		}
 	}
+	all = append(all, s.genericMethods(s.typ)...)
+	for _, name := range s.GenericNames {
+		if slices.ContainsFunc(all, func(m *method) bool { return m.name == name }) {
+			continue
+		} else if reason := s.whyNotCalled(name); reason != "" {
+			s.leftOut = append(s.leftOut, name+": "+reason)
+		} else {
+			s.uncallable = append(s.uncallable, name+": no type argument is known that satisfies its constraints")
+		}
+	}
 	var locks []string
 	for _, m := range all {
 		if isOfLock := len(m.params) == 0 && slices.Contains(lockMethods, m.name); isOfLock {
 			locks = append(locks, m.name)
-		} else if reason := s.whyNotCalled(m, all); reason != "" {
+		} else if reason := s.whyNotCalled(m.name); reason != "" {
 			s.leftOut = append(s.leftOut, m.name+": "+reason)
+		} else if t := s.missingValue(m, all); t != nil {
+			s.uncallable = append(s.uncallable, m.name+": there is no value of type "+s.typeName(t))
 		} else {
 			s.methods = append(s.methods, m)
 		}
@@ -140,20 +155,36 @@ func (s *subject) findMethods(declared reflect.Type) {
 // lockMethods are those of an embedded mutex. A program that does not pair them ends the process.
 var lockMethods = []string{"Lock", "Unlock", "RLock", "RUnlock", "TryLock", "TryRLock", "RLocker"}
 
-func (s *subject) whyNotCalled(m *method, all []*method) string {
-	if reason := s.Skip[m.name]; reason != "" {
-		return reason
+// genericMethods returns the generic methods of a type for which there are type arguments.
+func (s *subject) genericMethods(receiver reflect.Type) (methods []*method) {
+	for _, f := range s.Generic {
+		if function := reflect.ValueOf(f.Value); function.Type().In(0) == receiver {
+			name, _, _ := strings.Cut(f.Name, "[")
+			m := newMethod(name, function.Type(), 1)
+			m.function, m.typeArgs = function, f.Name[len(name):]
+			m.imports, methods = f.Imports, append(methods, m)
+		}
 	}
-	if strings.HasPrefix(m.name, "Fatal") {
+	return methods
+}
+
+// whyNotCalled says why a method must not be called, or returns "".
+func (s *subject) whyNotCalled(name string) string {
+	if s.Skip[name] == "" && strings.HasPrefix(name, "Fatal") {
 		return "it probably ends the process"
 	}
+	return s.Skip[name]
+}
+
+// missingValue returns the type of a parameter of m for which there is no argument, or nil.
+func (s *subject) missingValue(m *method, all []*method) reflect.Type {
 	for i, t := range m.params {
 		isYielded := slices.ContainsFunc(all, func(other *method) bool { return s.yields(other, t) })
 		if len(s.choices(t)) == 0 && i < len(m.required()) && !isYielded && s.examples(m, i) == nil {
-			return "there is no value of type " + s.typeName(t)
+			return t
 		}
 	}
-	return ""
+	return nil
 }
 
 // yields reports whether the first result of m is a handle that can be passed as a value of type t.
@@ -181,6 +212,9 @@ func (s *subject) methodsOfHandle(m *method) (methods []*method) {
 				m.function, methods = found.Func, append(methods, m)
 			}
 		}
+		methods = append(methods, slices.DeleteFunc(s.genericMethods(t), func(m *method) bool {
+			return s.Skip[m.name] != ""
+		})...)
 	}
 	return slices.DeleteFunc(methods, func(m *method) bool {
 		return slices.ContainsFunc(m.required(), func(t reflect.Type) bool { return len(s.choices(t)) == 0 })

@@ -46,7 +46,7 @@ func instantiate(fn *types.Func, want types.Type, p *types.Package) (*types.Sign
 		return signature, nil
 	}
 	arguments := defaultArguments(signature.TypeParams(), p)
-	if result := typecheck.Named(signature.Results().At(0).Type()); result != nil && want != nil {
+	if result := typecheck.Named(firstResult(signature)); result != nil && want != nil {
 		if wanted := typecheck.Named(want); wanted != nil && wanted.TypeArgs().Len() == result.TypeArgs().Len() {
 			for i := range result.TypeArgs().Len() {
 				if parameter, ok := result.TypeArgs().At(i).(*types.TypeParam); ok {
@@ -60,6 +60,46 @@ func instantiate(fn *types.Func, want types.Type, p *types.Package) (*types.Sign
 		return nil, nil
 	}
 	return instance.(*types.Signature), arguments
+}
+
+// firstResult returns the type of the first result of a function, or nil.
+func firstResult(signature *types.Signature) types.Type {
+	if signature.Results().Len() == 0 {
+		return nil
+	}
+	return signature.Results().At(0).Type()
+}
+
+// GenericMethods returns a method expression for each generic method of t and of its handles, if type arguments are
+// known that satisfy its constraints. Each is named as in Map[int].
+func (w *Writer) GenericMethods(t types.Type) (functions []*Function) {
+	receivers := []types.Type{t}
+	for _, handle := range Handles(t) {
+		receivers = append(receivers, handle)
+	}
+	for _, receiver := range receivers {
+		for _, method := range typecheck.Methods(receiver) {
+			_, arguments := instantiate(method, nil, w.module[0].Package)
+			named := typecheck.Named(receiver)
+			if len(arguments) == 0 || named == nil {
+				continue
+			}
+			// An instance may be a pointer or a value. Verify removes the form that lacks the method.
+			for _, form := range []types.Type{types.NewPointer(named), named} {
+				name := method.Name() + w.typeArguments(arguments)
+				functions = append(functions, w.finish(&Function{Name: name, Value: "(" + w.typeName(form) + ")." + name}))
+			}
+		}
+	}
+	return functions
+}
+
+// paramsOf returns the types of the parameters of a method, with the type arguments that GenericMethods gives it.
+func (w *Writer) paramsOf(method *types.Func) []types.Type {
+	if signature, _ := instantiate(method, nil, w.module[0].Package); signature != nil {
+		return typesOf(signature.Params())
+	}
+	return nil
 }
 
 // defaultArguments returns for each type parameter the first type of its constraint, or else one that satisfies it.
@@ -166,11 +206,11 @@ func (w *Writer) Makers(t types.Type, others []*Function, written []*types.Func)
 		c.needAll(f.params, 0)
 	}
 	for _, method := range typecheck.Methods(t) {
-		c.needAll(typesOf(method.Signature().Params()), 0)
+		c.needAll(w.paramsOf(method), 0)
 	}
 	for _, handle := range Handles(t) {
 		for _, method := range typecheck.Methods(handle) {
-			c.needAll(typesOf(method.Signature().Params()), maxDepth-1)
+			c.needAll(w.paramsOf(method), maxDepth-1)
 		}
 	}
 	return c.makers

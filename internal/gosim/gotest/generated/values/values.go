@@ -201,7 +201,7 @@ func (w *Writer) Literal(functions []*Function) string {
 // no failure is blamed on it.
 func (w *Writer) Text(statements string) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "//go:build go1.26\n\npackage %s\n\n", w.target.Name())
+	fmt.Fprintf(&b, "//go:build go1.27\n\npackage %s\n\n", w.target.Name())
 	fmt.Fprintf(&b, "import gyretesting \"testing\"\nimport gyrecalls %q\n", CallsPath)
 	for _, spec := range slices.Sorted(maps.Keys(w.imports)) {
 		fmt.Fprintf(&b, "import %s\n", spec)
