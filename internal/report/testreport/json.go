@@ -110,11 +110,17 @@ func (s *EventStream) frame(p *build.Package, test, line string) {
 	s.emit(p, testEvent{Action: diagnose.ActionOutput, Test: test, Output: line, OutputType: outputFrame})
 }
 
-// explanation writes the text that explains f. Its first line is the verdict of the test.
+// explanation writes the text that explains f. It begins with the verdict of the test, and has those of its subtests.
 func (s *EventStream) explanation(f *investigate.Failure, test, text string) {
-	verdict, rest, _ := strings.Cut(text, "\n")
-	s.frame(f.Package, test, verdict+"\n")
-	s.output(f.Package, test, rest)
+	isFirst := true
+	for line := range strings.Lines(text) {
+		if isFirst || len(diagnose.FailedSubtests(f.Name, line)) > 0 {
+			s.frame(f.Package, test, line)
+		} else {
+			s.output(f.Package, test, line)
+		}
+		isFirst = false
+	}
 }
 
 // logLine writes the events for a line of go test -v, in the order that cmd/test2json has.

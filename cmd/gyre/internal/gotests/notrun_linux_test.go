@@ -67,9 +67,6 @@ func TestWhatTheSandboxMakesSkipIsNotGreen(t *testing.T) {
 	}
 	m.run(test+"'Dial|Bubble|TestChild|Parts'", command.ExitInconclusive, `\[4 tests without a verdict\]`,
 		`TestParts fails: skip of TestParts/store$`)
-	for _, real := range []string{"SocketFile", "TempFile", "Dial --network", "Parts --network"} {
-		m.run(test+real, command.ExitViolated, `the store is wrong`)
-	}
 
 	waivers := filepath.Join(m.dir, "skips/testdata/gyre/waivers")
 	check.Must(t, os.MkdirAll(filepath.Dir(waivers), 0o777))
@@ -77,6 +74,10 @@ func TestWhatTheSandboxMakesSkipIsNotGreen(t *testing.T) {
 		text := "gyre.waivers/1\nTestParts environment: CI has no store\nTestParts fails: skip of TestParts/" + part + "\n"
 		check.Must(t, os.WriteFile(waivers, []byte(text), 0o666))
 		m.run(test+"Parts", want)
+	}
+
+	for _, real := range []string{"SocketFile", "TempFile", "Dial --network", "Parts --network"} {
+		m.run(test+real, command.ExitViolated, `the store is wrong`)
 	}
 }
 

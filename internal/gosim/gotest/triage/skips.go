@@ -46,9 +46,10 @@ func (w *Triager) judgeSkips(r *Result, o *diagnose.Outcome) *Result {
 			return r
 		}
 	}
-	if !unreachable {
-		skips = slices.DeleteFunc(skips, func(name string) bool { return !o.MetObstacle(name) })
-	}
+	skips = slices.DeleteFunc(skips, func(name string) bool {
+		// The runtime reports what simulated sockets are refused. Only the kernel knows of the others.
+		return !o.MetObstacle(name) && !(unreachable && (isWhole || usesRealSockets && w.isUnreachableIn(t, name)))
+	})
 	if len(skips) == 0 {
 		return r
 	}
@@ -76,11 +77,21 @@ func (w *Triager) runSkipped(t runner.Test) (o diagnose.Outcome, unreachable boo
 	for range PlainRunRepeats {
 		before := sandbox.FailedConnections()
 		o = w.RunInRealTime(t, 0, limit)
-		if unreachable = sandbox.FailedConnections() > before; !unreachable || o.Stopped() || o.OutOfTime {
+		unreachable = sandbox.FailedConnections() > before
+		if !unreachable || o.Stopped() || o.OutOfTime {
 			break
 		}
 	}
 	return o, unreachable
+}
+
+// isUnreachableIn reports whether the named subtest of t, or t itself, addresses something that is not in the sandbox.
+func (w *Triager) isUnreachableIn(t runner.Test, name string) bool {
+	if subtest, ok := strings.CutPrefix(name, t.Name+"/"); ok {
+		t = t.Only(runner.Part{Subtest: subtest})
+	}
+	_, unreachable := w.runSkipped(t)
+	return unreachable
 }
 
 // unskipped returns the result for a test of which the run real, in real time, has run more than the simulated run o.
@@ -89,7 +100,8 @@ func (w *Triager) unskipped(t runner.Test, o, real *diagnose.Outcome) *Result {
 	target := t.Target()
 	before, after := target.Skips(o), target.Skips(real)
 	hasRun := slices.DeleteFunc(slices.Clone(before), func(name string) bool {
-		return slices.ContainsFunc(after, func(skipped string) bool { return strings.HasPrefix(name+"/", skipped+"/") })
+		return slices.ContainsFunc(after, func(skipped string) bool { return strings.HasPrefix(name+"/", skipped+"/") }) ||
+			slices.ContainsFunc(t.Apart, func(p runner.Part) bool { return t.Name+"/"+p.Subtest == name })
 	})
 	hasRunSpecs := target.SkipsSpecs(o) && !target.SkipsSpecs(real) && len(t.Apart) == 0 && t.Specs == nil
 	if real.Stopped() || len(hasRun) == 0 && !hasRunSpecs {

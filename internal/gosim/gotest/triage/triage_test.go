@@ -125,8 +125,8 @@ func TestFirstRunsDecideHowATestIsSearched(t *testing.T) {
 	}{
 		"prints that it skips": {fakebin.Always(fakebin.Result{Output: "--- SKIP: TestA (0.00s)\n"}), "replay", ""},
 		"passes":               {fakebin.Passes, "replay", ""},
-		"skips":                {fakebin.Always(skips), "replay", "skips"},
-		"skips and leaks":      {fakebin.Always(fakebin.FailsWith(skips.Output + fakebin.LeaksIn("select").Output)), "replay", "skips"},
+		"skips":                {fakebin.Always(skips), "replay real", "skips"},
+		"skips and leaks":      {fakebin.Always(fakebin.FailsWith(skips.Output + fakebin.LeaksIn("select").Output)), "replay real", "skips"},
 		"skips and fails":      {fakebin.InTurn(fakebin.FailsWith(skips.Output + fakebin.MisusesSync.Output)), "replay", "fails"},
 		"a seed passes":        {fakebin.FailsWithSeeds(0, 1), "replay 1 2 1", "fails"},
 		"a definite bug":       {fakebin.Always(fakebin.MisusesSync), "replay", "fails"},
