@@ -8,7 +8,7 @@ import (
 	"gyre/sim"
 )
 
-// This file gives the engine the timing of hashicorp/raft 1.7.3, against which internal/ziti/upstream/rafttiming tests
+// This file gives the engine the timing of hashicorp/raft 1.8.0, against which internal/ziti/upstream/rafttiming tests
 // it. A leader of that library sends something ten times a second, and one here only once in a tick. When a link fails,
 // the last message is therefore older by half a tick on average, and each timeout that counts from it is that much
 // longer.

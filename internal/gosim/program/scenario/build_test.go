@@ -122,8 +122,11 @@ func TestBuildPassesItsFlagsOnAndReportsFailures(t *testing.T) {
 		t.Fatal(err)
 	}
 	log, _ := os.ReadFile(dir + "/log")
-	compile, list, _ := strings.Cut(string(log), "\n")
-	if !strings.HasPrefix(compile, "kv: build -overlay ") ||
+	// The packages are listed with and without cgo first.
+	lines := append(strings.SplitN(string(log), "\n", 4), "", "", "")
+	compile, list := lines[2], lines[3]
+	if lines[0] != lines[1] || !strings.HasPrefix(lines[0], "kv: list ") || !strings.HasSuffix(lines[0], " -tags=x .") ||
+		!strings.HasPrefix(compile, "kv: build -overlay ") ||
 		!strings.HasSuffix(compile, " -o "+p.Executable("./kv")+" -tags=x .") ||
 		!strings.HasPrefix(list, "kv: list -deps ") || !strings.HasSuffix(list, " -tags=x\n") {
 		t.Errorf("the go commands were:\n%s", log)
