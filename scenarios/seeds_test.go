@@ -75,6 +75,9 @@ func TestSeeds(t *testing.T) {
 		Known: []string{corpusDir}, Corpus: *saveTo, NoJournal: true, Baseline: b,
 		Note: func(note cli.Note) { t.Log(note) },
 	}
+	var done func()
+	c.Base, done = guilty.OpenEarlier(t.Context(), "")
+	defer done()
 	switch {
 	case c.Count == 0 && *firstSeed == "":
 		c.Count, c.Depth, c.StopFirst = sampleSeeds, baseline.Brief, true
@@ -90,7 +93,7 @@ func TestSeeds(t *testing.T) {
 	}
 	t.Logf("ran %s, %s and %s of the baseline's scenarios", cli.Plural(int(r.Seeds), "seed"),
 		cli.Plural(len(r.Tests), "regression test"), cli.Plural(r.Baseline.Runs, "run"))
-	t.Logf("documented bugs excuse %s", cli.Plural(int(r.Excused), "seed"))
+	t.Logf("known causes excuse %s", cli.Plural(int(r.Excused), "seed"))
 	t.Logf("porcupine has checked %s", cli.Plural(int(r.Porcupine), "passing run"))
 	if failures := r.Failures(); len(failures) > 0 {
 		reportFailures(t, failures...)

@@ -55,28 +55,25 @@ func Find(ctx context.Context, ref string) (*Base, error) {
 	return b, nil
 }
 
-// LastCommit returns the latest commit of HEAD that has changed the file at path, as a base. If path is a directory,
-// that is HEAD itself. An error is a clause that says what is lacking.
-func LastCommit(ctx context.Context, path string) (*Base, error) {
-	dir, pathspec := filepath.Dir(path), []string{filepath.Base(path)}
-	if info, err := os.Stat(path); err == nil && info.IsDir() {
-		dir, pathspec = path, nil
-	}
+// LastCommit returns the latest commit of HEAD that has changed one of the files in dir, as a base. Without files, that
+// is HEAD itself. An error is a clause that says what is lacking.
+func LastCommit(ctx context.Context, dir string, files ...string) (*Base, error) {
 	root, err := git(ctx, dir, nil, "rev-parse", "--show-toplevel")
 	if errors.Is(err, exec.ErrNotFound) {
 		return nil, errors.New("git is not installed")
 	} else if err != nil {
 		return nil, fmt.Errorf("git finds no repository here (%w)", err)
 	}
-	args := append([]string{"--literal-pathspecs", "rev-list", "--max-count=1", "HEAD", "--"}, pathspec...)
+	args := append([]string{"--literal-pathspecs", "rev-list", "--max-count=1", "HEAD", "--"}, files...)
 	commit, err := git(ctx, dir, nil, args...)
+	names := strings.Join(files, " or ")
 	if err != nil || commit == "" {
-		return nil, fmt.Errorf("no commit has %s", filepath.Base(path))
+		return nil, fmt.Errorf("no commit has %s", cmp.Or(names, dir))
 	}
-	if pathspec != nil { // The oldest commit of a shallow clone seems to add every file.
+	if files != nil { // The oldest commit of a shallow clone seems to add every file.
 		_, noParent := git(ctx, dir, nil, "rev-parse", "--verify", "--quiet", commit+"^")
 		if shallow, _ := git(ctx, dir, nil, "rev-parse", "--is-shallow-repository"); shallow == "true" && noParent != nil {
-			return nil, fmt.Errorf("this shallow clone lacks the history of %s (run git fetch --unshallow)", pathspec[0])
+			return nil, fmt.Errorf("this shallow clone lacks the history of %s (run git fetch --unshallow)", names)
 		}
 	}
 	return &Base{Commit: commit, root: filepath.FromSlash(root)}, nil

@@ -76,16 +76,16 @@ func TestLastCommitIsTheOneThatHasChangedAFile(t *testing.T) {
 	first := enterRepository(t)
 	head := run(t, "rev-parse", "HEAD")
 	for path, want := range map[string]string{".gitattributes": first, "sub/a.go": head, ".": head} {
-		if got := must(LastCommit(t.Context(), path)).Commit; got != want {
+		if got := must(LastCommit(t.Context(), ".", path)).Commit; got != want {
 			t.Errorf("%s: got %s, want %s", path, got, want)
 		}
 	}
-	if _, err := LastCommit(t.Context(), "sub/new"); err == nil || err.Error() != "no commit has new" {
+	if _, err := LastCommit(t.Context(), "sub", "new"); err == nil || err.Error() != "no commit has new" {
 		t.Errorf("got %v", err)
 	}
 	clone := filepath.Join(t.TempDir(), "clone")
 	run(t, "clone", "--depth=1", "--no-local", ".", clone)
-	_, err := LastCommit(t.Context(), filepath.Join(clone, ".gitattributes"))
+	_, err := LastCommit(t.Context(), clone, ".gitattributes")
 	if err == nil || !strings.Contains(err.Error(), "git fetch --unshallow") {
 		t.Errorf("in a shallow clone, got %v", err)
 	}

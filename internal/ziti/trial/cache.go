@@ -56,6 +56,7 @@ type setup struct {
 	supposed play.Supposed
 	events   uint64
 	focus    sim.Time
+	settle   sim.Duration
 
 	hasRegistry bool
 	hasBugs     bool // the checker then waits longer before it ends an idle run
@@ -122,7 +123,7 @@ func newEntry(p *plan.Plan, o play.Options) (e *entry, ok bool) {
 	described := play.Options{
 		Algorithm: o.Algorithm, Seed: o.Seed, Set: o.Set, Supposed: o.Supposed, Events: o.Events, StopAt: o.StopAt,
 		Shuffle: o.Shuffle, Record: o.Record, NoDigest: o.NoDigest, Lean: o.Lean, Hush: o.Hush,
-		Focus: o.Focus,
+		Focus: o.Focus, Settle: o.Settle,
 	}
 	if p == nil || o.Seed == nil || !reflect.DeepEqual(o, described) || p.Plays(o.Algorithm) != nil {
 		return nil, false
@@ -136,9 +137,9 @@ func newEntry(p *plan.Plan, o play.Options) (e *entry, ok bool) {
 	s := setup{
 		seed: *o.Seed, release: o.Algorithm.Release, plan: p, set: strings.Join(o.Set, "\n"),
 		cures: node.Switches().OfKind(model.MissingCure), supposed: o.Supposed, events: o.Events, focus: o.Focus,
-		hasRegistry: hasRegistry,
-		hasBugs:     !node.Switches().OfKind(model.KnownBug, model.UpstreamFix).Empty(),
-		shuffle:     o.Shuffle, noDigest: o.NoDigest, lean: o.Lean, hush: o.Hush,
+		settle: o.Settle, hasRegistry: hasRegistry,
+		hasBugs: !node.Switches().OfKind(model.KnownBug, model.UpstreamFix).Empty(),
+		shuffle: o.Shuffle, noDigest: o.NoDigest, lean: o.Lean, hush: o.Hush,
 	}
 	s.supposed.Version, s.supposed.Races = "", model.Switches{}
 	s.version = strings.Join(model.SettingsOf(o.Algorithm.Version, o.Set...), " ")

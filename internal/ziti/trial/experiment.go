@@ -24,7 +24,9 @@ type Effort struct {
 
 // The efforts. Each counts the seed of the violation too.
 var (
-	// Quick is for the one seed in eight that meets a documented bug in a campaign.
+	// Once has only the seed of the violation.
+	Once = Effort{Holds: 1, Violations: 1, Seeds: 1}
+	// Quick is for an answer that a campaign may need often.
 	Quick = Effort{Holds: 3, Violations: 3, Seeds: 13}
 	// Careful is for an answer on which somebody acts, such as the name of a bug or that a bug is new.
 	Careful = Effort{Holds: 9, Violations: 3, Seeds: 13}

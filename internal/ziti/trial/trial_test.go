@@ -112,7 +112,8 @@ func TestCacheRerunsOnlyWhatCanDiffer(t *testing.T) {
 		"an assumption":       {change: func(o *play.Options) { o.Supposed.SlowStart = true }, runs: 2},
 		"a recording":         {change: func(o *play.Options) { o.Record = true }, runs: 2},
 		"no shortcut":         {change: func(o *play.Options) { o.Hush = false }, runs: 2},
-		"an unlisted option":  {change: func(o *play.Options) { o.Settle = sim.Hour }, runs: 2},
+		"a longer run":        {change: func(o *play.Options) { o.Settle = sim.Hour }, runs: 2},
+		"an unlisted option":  {change: func(o *play.Options) { o.Measure = true }, runs: 2},
 	} {
 		cache, runs := countingCache()
 		mustRun(t, cache.Run, p, quick(t, "ziti-2.1.0"+c.first))

@@ -1,8 +1,6 @@
 package openziti
 
 import (
-	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -13,10 +11,8 @@ import (
 	"gyre"
 	"gyre/cmd/gyre/internal/command"
 	"gyre/internal/cli"
-	"gyre/internal/gitbase"
 	"gyre/internal/ziti/campaign/checkout"
 	"gyre/internal/ziti/campaign/compare"
-	"gyre/internal/ziti/campaign/guilty"
 	"gyre/internal/ziti/campaign/judge"
 	"gyre/model"
 	"gyre/scenarios/play"
@@ -86,42 +82,10 @@ func runEdited(cmd *cobra.Command, args []string) error {
 	return cli.Exit(outcome, nil)
 }
 
-// baseVariable names the revision that has the unedited model, in place of HEAD. The value none means that there is
-// no such revision.
-const baseVariable = "GYRE_BASE"
-
-// openUnedited returns the model without the edits since the merge base of HEAD and ref, which may be empty. It returns
-// nil if there are no such edits. The caller must call done.
-func openUnedited(ctx context.Context, ref string) (unedited judge.Base, done func()) {
-	done, setting := func() {}, os.Getenv(baseVariable)
-	if _, err := checkout.Root(); err != nil || setting == "none" && ref == "" {
-		return nil, done
-	}
-	revision, err := gitbase.Find(ctx, cmp.Or(ref, setting, "HEAD"))
-	if err != nil && setting == "" { // The sources are in no repository.
-		return nil, done
-	}
-	var base *guilty.Base
-	if err == nil {
-		base, err = guilty.OpenBase(ctx, revision)
-	}
-	switch {
-	case err != nil: // That matters only once a violation has to be compared.
-		return func(model.Algorithm) compare.Side { return failingSide(err) }, done
-	case len(base.Files) == 0:
-		return nil, done
-	}
-	return base.Side, base.Close
-}
-
 // unchangedModel is the base of a change that does not edit the model.
 func unchangedModel(a model.Algorithm) compare.Side {
 	if _, err := checkout.Root(); err != nil {
-		return failingSide(err)
+		return compare.Failing(err)
 	}
 	return judge.InProcess(a, play.Run)
-}
-
-func failingSide(err error) compare.Side {
-	return func(context.Context, []compare.Case) ([]compare.Observation, error) { return nil, err }
 }

@@ -108,7 +108,7 @@ func TestEditIsComparedWithHEAD(t *testing.T) {
 	for _, flags := range [][]string{nil, {"--base", "HEAD"}} {
 		found := t.TempDir()
 		expectOutput(t, append([]string{"fuzz", scenario, "-a", "ziti-2.1.0", "--seeds", "1..4", "--corpus", found}, flags...),
-			command.ExitViolated, "the unedited model passes")
+			command.ExitViolated, "the earlier model passes")
 		expectOutput(t, []string{"replay", found}, command.ExitViolated)
 	}
 }

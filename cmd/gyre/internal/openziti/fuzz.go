@@ -109,7 +109,7 @@ func Fuzz(cmd *cobra.Command, f *FuzzFlags) error {
 		return err
 	}
 	var done func()
-	config.Base, done = openUnedited(cmd.Context(), f.Base)
+	config.Base, done = guilty.OpenEarlier(cmd.Context(), f.Base)
 	defer done()
 	if base != nil {
 		defer base.Close()

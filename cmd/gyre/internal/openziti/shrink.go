@@ -12,6 +12,7 @@ import (
 	"gyre/cmd/gyre/internal/command"
 	"gyre/internal/cli"
 	"gyre/internal/ziti/campaign/corpus"
+	"gyre/internal/ziti/campaign/guilty"
 	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/campaign/shrinkfile"
 	"gyre/internal/ziti/report/lists"
@@ -102,7 +103,7 @@ func (f *ShrinkFlags) runJob(cmd *cobra.Command, file string, job *shrinkfile.Jo
 	}
 	job.Budget, job.Holds, job.To = f.Budget, holds, cmp.Or(f.Output, shrinkfile.Beside(file))
 	var done func()
-	job.Base, done = openUnedited(cmd.Context(), "")
+	job.Base, done = guilty.OpenEarlier(cmd.Context(), "")
 	defer done()
 	return job.Run(cmd.OutOrStdout(), cmd.ErrOrStderr())
 }

@@ -18,7 +18,6 @@ import (
 	"gyre/scenarios"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
-	"gyre/sim"
 )
 
 func algorithm(t *testing.T, name string) model.Algorithm {
@@ -42,8 +41,17 @@ func attribute(t *testing.T, algorithmName, text string) string {
 		t.Fatal(err)
 	}
 	_, violations := violationsOf(o, o.Violated(), play.Run)
+	_, labelled := Violations(o, o.Violated(), trial.NewBudget(o, play.Run), func(string) Proof { return ForLabel })
+	for _, v := range labelled {
+		if !slices.ContainsFunc(violations, func(w Violation) bool { return w.Property == v.Property && w.IsKnown() == v.IsKnown() }) {
+			t.Errorf("whether %s is known depends on the proof of its name", v.Property)
+		}
+	}
 	var words []string
 	for _, v := range violations {
+		if v.IsUnnamed {
+			v.Symptom = "unnamed"
+		}
 		words = append(words, v.Property+"="+v.Bug+v.Symptom)
 	}
 	return strings.Join(words, " ")
@@ -173,7 +181,7 @@ func TestFixThatAnotherFixMasksIsFound(t *testing.T) {
 			"converges=S03 no-missing=S03 agree=S03 reachable=S03 reachable=S09"},
 		{"with the retries of S33, no validation establishes anything",
 			"1m touch web\n1m4s deny web on rtr1\n1m4s delete web on rtr1\n1m5s allow web on rtr1\n",
-			"converges=S03 no-missing=S03 agree=S03 reachable=S03 reachable=S33"},
+			"converges=S04 converges=S03 no-missing=S04 no-missing=S03 agree=S04 agree=S03 reachable=S03 reachable=S33"},
 	} {
 		got := attribute(t, "ziti-2.1.0", header+"service web on rtr1\nseed 1\n\n"+c.steps+"settle 30m\n")
 		if got != c.want {
@@ -224,47 +232,14 @@ func TestUnexplainedOutageHasItsSymptomAsCause(t *testing.T) {
 	}
 }
 
-// Behind slow controllers, the gap of two seconds that an edit leaves becomes an outage of over a minute.
-func TestOutageBelongsToABugThatIsNotListedForIt(t *testing.T) {
-	for seed := 1; seed <= 2; seed++ {
-		got := attribute(t, "ziti-2.1.0", fmt.Sprintf("cluster controllers=2 routers=1\nservice web on rtr1\nseed %d\n"+
-			"0s elect ctl2\n0s lag controllers by=4s for=5m\n0s touch web\n0s disconnect rtr1->ctl2\n"+
-			"0s touch-identity rtr1\nsettle 45m\n", seed))
-		if got != "reachable=S31" {
-			t.Errorf("seed %d: got %q, want reachable=S31", seed, got)
-		}
-	}
-}
-
-func TestUnlistedFixNeedsTransientHarmAndManySeeds(t *testing.T) {
-	s31 := model.SwitchesOf(model.Suspect(31))
-	for _, c := range []struct {
-		name         string
-		violated     []string
-		failingSeeds int // without the fix
-		want         string
-	}{
-		{"an outage", []string{"reachable"}, 99, "[S31]"},
-		{"an outage that any change may hide", []string{"reachable"}, 3, "[]"},
-		{"an outage that lasts", []string{"reachable", "converges"}, 99, "[]"},
-		{"a spin", []string{"no-spin"}, 99, "[]"},
-	} {
-		run := func(_ *plan.Plan, o play.Options) (*play.Outcome, error) {
-			out := &play.Outcome{Plan: &plan.Plan{}, Seed: 1, Algorithm: o.Algorithm}
-			out.Acted = o.Algorithm.Switches().Intersect(s31)
-			for _, property := range c.violated {
-				v := verdict.Verdict{Property: property, Status: verdict.Holds}
-				if out.Acted.Empty() && int(*o.Seed) <= c.failingSeeds {
-					v.Status = verdict.Violated
-				}
-				out.Report.Verdicts = append(out.Report.Verdicts, v)
-			}
-			return out, nil
-		}
-		failed, _ := run(nil, play.Options{Algorithm: algorithm(t, "ziti-2.1.0"), Seed: new(sim.Seed(1))})
-		if got := fmt.Sprint(newExperiment(failed, run).bugs(c.violated[0])); got != c.want {
-			t.Errorf("%s: got %s, want %s", c.name, got, c.want)
-		}
+// Behind slow controllers, the gap of two seconds that an edit leaves (S31) becomes an outage of over a minute. That bug is
+// not documented to cause outages.
+func TestFailureThatOnlyAnUnlistedFixRemovesIsKnownWithoutAName(t *testing.T) {
+	got := attribute(t, "ziti-2.1.0", "cluster controllers=2 routers=1\nservice web on rtr1\nseed 1\n"+
+		"0s elect ctl2\n0s lag controllers by=4s for=5m\n0s touch web\n0s disconnect rtr1->ctl2\n"+
+		"0s touch-identity rtr1\nsettle 45m\n")
+	if got != "reachable=unnamed" {
+		t.Errorf("got %q", got)
 	}
 }
 
@@ -295,58 +270,37 @@ func TestGuardsAgainstShiftedTiming(t *testing.T) {
 		failed := outcome(verdict.Violated, none)
 		failed.Algorithm = algorithm(t, "ziti-2.1.0")
 		failed.Report.Verdicts = append(failed.Report.Verdicts, verdict.Verdict{Property: "no-storm", Status: verdict.Violated})
-		e := newExperiment(failed, func(_ *plan.Plan, o play.Options) (*play.Outcome, error) {
+		run := func(_ *plan.Plan, o play.Options) (*play.Outcome, error) {
 			if on := o.Algorithm.Switches(); c.needs.Minus(on).Empty() && int(*o.Seed) <= c.lastSeed {
 				return outcome(c.instead, on.Intersect(c.acts)), nil
 			}
 			return outcome(verdict.Violated, none), nil
-		})
-		if got := fmt.Sprint(e.bugs(property)); got != c.want {
+		}
+		_, names := newExperiment(failed, trial.NewBudget(failed, run), Proof{Effort: trial.Quick}).classify(property)
+		if got := fmt.Sprint(names); got != c.want {
 			t.Errorf("%s: got %s, want %s", c.name, got, c.want)
 		}
 	}
 }
 
-// Long campaigns have generated these scenarios.
-func TestRareViolationsBelongToKnownBugs(t *testing.T) {
-	longtest.AtNight(t, "it runs many long scenarios with and without fixes")
-	for name, want := range map[string]string{
-		"slot-of-closed-terminator":      "reachable=S15",
-		"narrow-window-after-restart":    "reachable=S34",
-		"neighbour-fails-otherwise":      "reachable=S19",
-		"storm-then-no-quorum":           "no-storm=S11",
-		"neighbour-without-quorum":       "no-orphan=S43",
-		"fix-without-quorum":             "no-orphan=S43",
-		"notice-lost-in-crash":           "no-missing=S03",
-		"notice-across-restart":          "reachable=S03",
-		"notice-in-snapshot":             "reachable=S03",
-		"program-asked-is-not-told":      "no-missing=S03",
-		"slot-of-closed-bind":            "reachable=S15",
-		"storm-starves-create":           "no-missing=S11",
-		"late-listing":                   "no-storm=S40",
-		"neighbour-meets-old-sdk":        "no-missing=S40",
-		"fixes-hide-old-sdk":             "reachable=loses-routers",
-		"neighbour-leaks-slot":           "reachable=S15",
-		"notices-behind-a-cut":           "no-missing=S03",
-		"late-notice-then-refusal":       "converges=S03",
-		"older-router-storms-in-upgrade": "no-storm=older-release",
-		"storm-of-dropped-terminator":    "no-storm=older-release",
-		"storm-under-another-id":         "no-storm=older-release",
-		"stable-ids-hide-refusal":        "reachable=S54",
-		"edits-arrive-twice":             "linearizable=S35",
-		"older-router-hosts-twice":       "no-duplicate=older-release",
-		"late-list-then-refusals":        "reachable=S40",
-		"neighbour-meets-old-controller": "reachable=S09",
-		"stable-ids-hide-edit":           "linearizable=S31",
-		"committed-creates-fail":         "linearizable=S09",
-		"issuer-disconnected":            "no-missing=legacy-session",
-	} {
-		text, err := os.ReadFile(filepath.Join("testdata", name+".txt"))
+// Long campaigns have generated these scenarios, whose bugs are hard to name.
+func TestRareViolationsAreKnown(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs many long scenarios with and without fixes")
+	paths, _ := filepath.Glob("testdata/*.txt")
+	for _, path := range paths {
+		text, err := os.ReadFile(path)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := attribute(t, "ziti-2.1.0", string(text)); !slices.Contains(strings.Fields(got), want) {
-			t.Errorf("%s: got %q, want %s among them", name, got, want)
+		o := plantest.Play(t, plantest.Parse(t, string(text)), "ziti-2.1.0", play.Options{NoDigest: true, Lean: true, Hush: true})
+		if o.Violated() == nil && !strings.Contains(path, "one-forward-worker") {
+			t.Errorf("%s violates nothing", path)
+		}
+		e := newExperiment(o, trial.NewBudget(o, play.Run), ForLabel)
+		for _, property := range o.Violated() {
+			if _, status := e.withoutKnownCauses(property); status != trial.Holds {
+				t.Errorf("%s: %s has the status %d without the known causes", path, property, status)
+			}
 		}
 	}
 }
@@ -362,7 +316,7 @@ func TestOneWorkerForForwardedWritesNeedsNoExcuse(t *testing.T) {
 }
 
 func TestOlderNodeExcusesOnlyWhatTheNewestReleaseLacks(t *testing.T) {
-	// No fix removes the violation of twins, and neither does the newest release on the second router.
+	// The newest release on the third router does not remove the violation of twins.
 	const twins = "# twins\ncluster controllers=1 routers=3\nservice web on rtr1\ntwin rtr2 of rtr1\n" +
 		"version rtr3 ziti-1.8.0\nsettle 10m\n"
 	if got := attribute(t, "ziti-2.1.0", twins); got == "" || strings.Contains(got, "older-release") {
@@ -452,80 +406,15 @@ settle 1m
 	}
 }
 
-func TestExhaustedBudgetBlamesNoBug(t *testing.T) {
+func TestBudgetThatEndsAfterTheComparisonCostsOnlyTheName(t *testing.T) {
 	failed := plantest.Play(t, plantest.Parse(t, readSuspect(t, "S33")), "ziti-2.1.0", play.Options{Hush: true})
 	_, got := violationsOf(failed, []string{"reachable"}, func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
 		huge, err := play.Run(p, o)
 		huge.Events = 1 << 40
 		return huge, err
 	})
-	if len(got) != 1 || got[0].Bug != "" || got[0].Symptom != "cause-unknown" {
+	if len(got) != 1 || got[0].Bug != "" || !got[0].IsUnnamed {
 		t.Errorf("got %+v", got)
-	}
-}
-
-func TestOlderReleaseDoesNotExcuseANewRouterThatIgnoresOldControllers(t *testing.T) {
-	// If only the controllers are old, the router sends no create for an hour.
-	planted := func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
-		if len(p.Versions) == 1 && isOlder(p.Versions[0]) {
-			o.Set = []string{"settle-time=1h"}
-		}
-		return play.Run(p, o)
-	}
-	p := plantest.Parse(t,
-		"cluster controllers=1 routers=1\nversion controllers ziti-1.8.0\n1m host web on rtr1\nsettle 30m\n")
-	o, err := planted(p, play.Options{Algorithm: algorithm(t, "ziti-2.1.0"), NoDigest: true, Lean: true, Hush: true})
-	if err != nil || !o.Breaks("reachable") {
-		t.Fatalf("the planted mistake causes no outage: %v", err)
-	}
-	if _, got := violationsOf(o, []string{"reachable"}, planted); len(got) != 1 || got[0].Bug != "" {
-		t.Errorf("got %+v, want one unexplained violation", got)
-	}
-}
-
-// New routers fail alike here, but no fix helps them, so the old ones share no documented bug.
-func TestOlderRouterDoesNotExcuseAMistakeOfAnUpgradedController(t *testing.T) {
-	// Only if a controller is upgraded from an old release, no service is reachable in time.
-	planted := func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
-		if slices.ContainsFunc(p.Versions, isOlder) && p.Steps[0].Word == "ziti-2.1.0" {
-			o.Set = []string{"reachable-within=1ms"}
-		}
-		return play.Run(p, o)
-	}
-	p := plantest.Parse(t, "cluster controllers=1 routers=1\nversion controllers,routers ziti-1.8.0\n"+
-		"10s upgrade ctl1 ziti-2.1.0\n1m host web on rtr1\nsettle 1m\n")
-	o, err := planted(p, play.Options{Algorithm: algorithm(t, "ziti-2.1.0"), NoDigest: true, Lean: true, Hush: true})
-	if err != nil || !o.Breaks("reachable") {
-		t.Fatalf("the planted mistake causes no outage: %v", err)
-	}
-	if _, got := violationsOf(o, []string{"reachable"}, planted); len(got) != 1 || got[0].Bug != "" {
-		t.Errorf("got %+v, want one unexplained violation", got)
-	}
-}
-
-// The older release fails in this scenario too, but only with one seed in twelve. That excuses a mixed cluster which
-// fails about as often, and not one in which the new router never creates its terminator.
-func TestRareFailureOfOlderReleaseExcusesOnlyARareFailure(t *testing.T) {
-	longtest.BeforeMerge(t, "it runs hundreds of trials")
-	text, err := os.ReadFile("testdata/older-controller-refuses-rarely.txt")
-	if err != nil {
-		t.Fatal(err)
-	}
-	p := plantest.Parse(t, string(text))
-	planted := func(trial *plan.Plan, o play.Options) (*play.Outcome, error) {
-		if trial == p {
-			o.Set = []string{"settle-time=1h"}
-		}
-		return play.Run(trial, o)
-	}
-	for want, run := range map[string]RunFunc{"older-release": play.Run, "": planted} {
-		o, err := run(p, play.Options{Algorithm: algorithm(t, "ziti-2.1.0"), NoDigest: true, Lean: true, Hush: true})
-		if err != nil || !o.Breaks("reachable") {
-			t.Fatalf("there is no outage: %v", err)
-		}
-		if _, got := violationsOf(o, []string{"reachable"}, run); len(got) != 1 || got[0].Bug != want {
-			t.Errorf("got %+v, want one violation with the bug %q", got, want)
-		}
 	}
 }
 
@@ -580,8 +469,8 @@ settle 30m
 	}
 }
 
-func violationsOf(failed *play.Outcome, properties []string, run RunFunc) (*play.Outcome, []Violation) {
-	return Violations(failed, properties, trial.NewBudget(failed, run))
+func violationsOf(failed *play.Outcome, properties []string, run trial.RunFunc) (*play.Outcome, []Violation) {
+	return Violations(failed, properties, trial.NewBudget(failed, run), func(string) Proof { return Proof{Effort: trial.Quick} })
 }
 
 // These are the steps that the report of S34 gives for a real cluster. The time decides whether the router gives up on
@@ -592,52 +481,6 @@ func TestCreateThatFindsItsChannelDownBelongsToS34(t *testing.T) {
 			" crash ctl1 for=1m\nsettle 30m\n"
 		if got := attribute(t, "ziti-2.1.0", text); got != "reachable=S34" {
 			t.Errorf("%q: got %q, want reachable=S34", steps, got)
-		}
-	}
-}
-
-func TestOutageOfAReadOnlyClusterNeedsNoOldCode(t *testing.T) {
-	const start = "cluster controllers=3 routers=1\nsdk web via rtr1\nseed 1\nversion controllers ziti-1.8.0\n" +
-		"4m upgrade ctl2 ziti-2.1.0\n"
-	for steps, want := range map[string]bool{
-		"5m restart rtr1\n10m upgrade ctl1,ctl3 ziti-2.1.0\n": true,
-		"5m upgrade ctl1,ctl3 ziti-2.1.0\n6m restart rtr1\n":  false,
-	} {
-		p, err := plan.Parse("test.txt", start+steps+"settle 20m\n")
-		if err != nil {
-			t.Fatal(err)
-		}
-		o, err := play.Run(p, play.Options{Algorithm: model.Fixed(), NoDigest: true, Lean: true, Hush: true})
-		if err != nil {
-			t.Fatal(err)
-		}
-		if got := newExperiment(o, play.Run).isDueToRefusedWrites("reachable"); got != want || o.Breaks("reachable") != want {
-			t.Errorf("got %v and the violations %v, want %v for\n%s", got, o.Violated(), want, steps)
-		}
-	}
-}
-
-func TestStormOfAnOldRouterHasToEndWithTheControllersUpgrade(t *testing.T) {
-	const text = "cluster controllers=3 routers=1\nsdk web via rtr1\nseed 1\nversion %s ziti-1.8.0\n" +
-		"1s elect ctl2\n50s upgrade ctl1 ziti-2.1.0\n%s1m unlisten sdk1\n3m upgrade ctl2,ctl3 ziti-2.1.0\nsettle 1m"
-	for _, c := range []struct {
-		name, old, step string
-		want            bool
-	}{
-		{"the versions differ", "controllers,routers", "", true},
-		{"new controllers refuse too", "controllers,routers", "55s read-only on\n", false},
-		{"the router is new", "controllers", "", false},
-	} {
-		p, err := plan.Parse("test.txt", fmt.Sprintf(text, c.old, c.step))
-		if err != nil {
-			t.Fatal(err)
-		}
-		o, err := play.Run(p, play.Options{Algorithm: model.Newest(), NoDigest: true, Lean: true, Hush: true})
-		if err != nil || !o.Breaks("no-storm") {
-			t.Fatalf("%s: there is no storm (%v)", c.name, err)
-		}
-		if got := newExperiment(o, play.Run).stormEndsWithUpgrade("no-storm"); got != c.want {
-			t.Errorf("%s: got %t", c.name, got)
 		}
 	}
 }

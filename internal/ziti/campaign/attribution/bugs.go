@@ -1,10 +1,12 @@
 package attribution
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
 	"gyre/model"
+	"gyre/scenarios/plan"
 )
 
 // A Bug is something to which violations are attributed.
@@ -28,7 +30,6 @@ const (
 	leftOver    = "converges no-orphan no-duplicate"
 	staleAnswer = "session-reads linearizable"
 	delayed     = "reachable no-stuck"
-	transient   = "reachable " + staleAnswer
 	storm       = "no-storm no-missing converges " + delayed // endless deletes fill the limiter, so creates wait too
 )
 
@@ -78,45 +79,26 @@ var suspects = []suspect{
 	{54, missing, "a controller that has not seen a new permission keeps refusing it"},
 }
 
-// spinsOnlyForPrograms can violate no-spin too, for the terminator of a program. A follower that lags answers that a
-// committed create has failed. The router then ends the bind, the program makes another, and a validation deletes the
-// first one's row. A tunneler keeps its id, and so only waits.
-const spinsOnlyForPrograms model.Suspect = 9
+// sharedIdentity is the bug of two routers with one identity. Its fix also acts after any half-open connection, so it
+// names only the failures of scenarios with twins.
+var sharedIdentity = suspect{24, "", "two routers with one identity delete each other's terminators"}
 
-// fixesFor returns the fixes of the suspects that can violate a property.
-func fixesFor(property string) (fixes model.Switches) {
+// suspectsFor returns the suspects that can violate a property in a scenario, the preferred name first.
+func suspectsFor(p *plan.Plan, property string) (list []suspect) {
+	if len(p.Twins) > 0 {
+		list = append(list, sharedIdentity)
+	}
 	for _, s := range suspects {
 		if slices.Contains(strings.Fields(s.breaks), property) {
-			fixes = fixes.With(s.id)
-		}
-	}
-	return fixes
-}
-
-// withPreempted adds, to the fixes that have acted in a run, the narrower ones that they have kept from acting. With
-// the fix of S54, a stale controller does not send the refusals after which those of S19 and S33 would retry. With that
-// of S03, a router may have its terminator again before a failed write is confirmed (S12). With that of S04, a
-// validation establishes no terminator, so there is no program to tell (S57).
-func withPreempted(acted model.Switches) model.Switches {
-	if acted.Has(model.Suspect(54)) {
-		acted = acted.With(model.Suspect(19), model.Suspect(33))
-	}
-	if acted.Has(model.Suspect(3)) {
-		acted = acted.With(model.Suspect(12))
-	}
-	if acted.Has(model.Suspect(4)) {
-		acted = acted.With(model.Suspect(57))
-	}
-	return acted
-}
-
-func inOrderOfPreference(fixes model.Switches) (list []model.Suspect) {
-	for _, s := range suspects {
-		if fixes.Has(s.id) {
-			list = append(list, s.id)
+			list = append(list, s)
 		}
 	}
 	return list
+}
+
+// broaderFix returns the fix that avoids the situation in which that of s would act, or else that of s.
+func (s suspect) broaderFix() model.Switches {
+	return model.SwitchesOf(cmp.Or(map[model.Suspect]model.Suspect{12: 3, 19: 54, 33: 54, 57: 4}[s.id], s.id))
 }
 
 // Named returns the bug with a name, or the zero Bug if there is none. The name may be that of a documented bug of
@@ -133,7 +115,7 @@ func Named(name string) Bug {
 	}
 	for _, limit := range limits {
 		if limit.Name == name {
-			return limit.Bug
+			return limit
 		}
 	}
 	for _, row := range model.ClientCatalogue() {

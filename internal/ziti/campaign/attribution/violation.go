@@ -2,6 +2,7 @@ package attribution
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -18,16 +19,26 @@ import (
 type Violation struct {
 	// Bucket has no causal class if Bug is a known one. The class takes a replay, and would add nothing.
 	verdict.Bucket
-	Bug     string `json:"bug,omitempty"`     // the name of the bug to which it belongs; empty if it is unexplained
+	Bug     string `json:"bug,omitempty"`     // the name of the bug to which it belongs, or empty
 	Symptom string `json:"symptom,omitempty"` // takes the place of the causal class, for an unexplained outage
-	// Extra is the kind of its scenario, such as dense, if a search has run that beside the scenario of a seed.
+	// IsUnnamed means that it goes with the known causes, but that no bug was found for it.
+	IsUnnamed bool `json:"unnamed,omitempty"`
+	// Extra is the kind of its scenario, such as dense, if a search has run that beside the scenario of a seed. Run then
+	// tells the runs of that seed apart.
 	Extra string `json:"extra,omitempty"`
+	Run   int    `json:"run,omitempty"`
 	// Version is the version of OpenZiti that has run, if the user has named one. It is no part of the cause.
 	Version string `json:"version,omitempty"`
 }
 
-// OnlyWithEdits is the symptom of a violation that looks like a known one, but that the unedited model does not have.
-const OnlyWithEdits = "only-with-edits"
+const (
+	// OnlyWithEdits is the symptom of a violation that looks like a known one, but that the earlier model does not have.
+	OnlyWithEdits = "only-with-edits"
+	// Unresolved is the symptom of a violation whose comparison had no result.
+	Unresolved = "cause-unknown"
+	// UnnamedSuffix ends the cause of a violation that IsUnnamed, so that no file of another violation covers it.
+	UnnamedSuffix = " unnamed"
+)
 
 // Cause identifies the finding to which the violation belongs. All violations of one bug have the same cause.
 // Unexplained ones have the same cause if they look alike.
@@ -35,7 +46,11 @@ func (v Violation) Cause() string {
 	if v.Bug != "" {
 		return v.Algorithm + " " + v.Bug
 	}
-	return strings.TrimSpace(v.Bucket.String() + " " + v.Symptom)
+	cause := strings.TrimSpace(v.Bucket.String() + " " + v.Symptom)
+	if v.IsUnnamed {
+		cause += UnnamedSuffix
+	}
+	return cause
 }
 
 // Label returns the name of the model or version that has run, as the user has written it.
@@ -70,46 +85,50 @@ func (v Violation) Rank() finding.Rank {
 	return finding.Violation
 }
 
-// KnownBug returns the violation's bug if the algorithm is documented to have it.
-func (v Violation) KnownBug() (b Bug, ok bool) {
-	b = Named(v.Bug)
-	return b, b.Known != ""
-}
-
 // IsDocumented reports whether the algorithm is documented to have the violation's bug.
-func (v Violation) IsDocumented() bool {
-	_, ok := v.KnownBug()
-	return ok
+func (v Violation) IsDocumented() bool { return Named(v.Bug).Known != "" }
+
+// IsKnown reports whether the violation goes with the known causes, whether or not it has a name.
+func (v Violation) IsKnown() bool { return v.KnownBecause() != "" }
+
+// KnownBecause returns why the violation is known, or "" if it is not.
+func (v Violation) KnownBecause() string {
+	if v.IsUnnamed {
+		return "it has no name, but goes with the fixes, or without old nodes, old clients and the limits of the design"
+	}
+	return Named(v.Bug).Known
 }
 
 // Occurrence returns the violation as a failure with the given cause, which is its own or that of a corpus file.
 func (v Violation) Occurrence(cause string) finding.Occurrence {
 	return finding.Occurrence{
-		Cause: finding.Cause{Kind: cause}, Summary: v.Title(cause), Rank: v.Rank(), Known: Named(v.Bug).Known,
+		Cause: finding.Cause{Kind: cause}, Summary: v.Title(cause), Rank: v.Rank(), Known: v.KnownBecause(),
 	}
 }
 
-// Violations finds the bugs behind the given properties, which the failed run has violated. It returns one Violation
-// for each pair of a property and a bug, and one without a bug for a property that no bug accounts for.
+// Violations classifies the given properties, which the failed run has violated. It returns one Violation for each pair
+// of a property and a bug, and one without a bug for a property that has no name. proofFor says what a name needs.
 //
 // A violation that is not due to a documented bug needs an explanation, the chain of events that led to it, which takes
 // a replay. The returned outcome is that of the failed run with these explanations added.
-func Violations(failed *play.Outcome, properties []string, trials *trial.Budget) (*play.Outcome, []Violation) {
-	experiment := within(trials, failed)
+func Violations(
+	failed *play.Outcome, properties []string, trials *trial.Budget, proofFor func(property string) Proof,
+) (*play.Outcome, []Violation) {
+	e := newExperiment(failed, trials, ForLabel)
 	var all []Violation
 	var toExplain []string
 	for _, property := range properties {
-		b := verdict.Bucket{Algorithm: failed.Algorithm.Name, Property: property}
-		names := experiment.bugs(property)
-		if len(names) == 0 {
-			names = []string{""} // one violation, without a bug
+		e.proof = proofFor(property)
+		origin, names := e.classify(property)
+		v := Violation{Algorithm: failed.Algorithm.Name, Property: property, Version: failed.Algorithm.Version}
+		if origin == unresolved {
+			v.Symptom = Unresolved
 		}
-		for _, name := range names {
-			v := Violation{Bucket: b, Bug: name, Version: failed.Algorithm.Version}
-			if experiment.budget.Exhausted() {
-				v.Symptom = "cause-unknown"
-			}
-			if _, known := v.KnownBug(); known {
+		if len(names) == 0 {
+			v.IsUnnamed, names = origin == known, []string{""}
+		}
+		for _, v.Bug = range names {
+			if v.IsDocumented() {
 				v.Rung = failed.Report.Verdict(property).Rung.String() // the kind of evidence, which needs no replay
 			} else {
 				toExplain = append(toExplain, property)
@@ -127,12 +146,12 @@ func Violations(failed *play.Outcome, properties []string, trials *trial.Budget)
 	return explained.Outcome, all
 }
 
-// Bugs returns the names of the bugs behind the violations of a run. Unlike Violations, it spends no time on explaining
-// the others.
-func Bugs(failed *play.Outcome, run RunFunc) (names []string) {
-	experiment := newExperiment(failed, run)
+// Bugs returns the names of the bugs behind the violations of a run. Unlike Violations, it explains nothing.
+func Bugs(failed *play.Outcome, run trial.RunFunc) (names []string) {
+	e := newExperiment(failed, trial.NewBudget(failed, run), ForLabel)
 	for _, property := range failed.Violated() {
-		names = append(names, experiment.bugs(property)...)
+		_, bugs := e.classify(property)
+		names = append(names, bugs...)
 	}
 	slices.Sort(names)
 	return slices.Compact(names)
@@ -153,14 +172,14 @@ func (v *Violation) describe(e play.Explained) {
 // SameCause returns a filter for the shrinker (shrink.Options.Keep), which keeps it from turning a new finding into a
 // smaller case of another bug. The filter remembers what caused the violation of the property in the first run that it
 // is shown, and accepts the runs that have the same cause.
-func SameCause(property string, run RunFunc) func(*play.Outcome) bool {
+func SameCause(property string, run trial.RunFunc) func(*play.Outcome) bool {
 	var firstCause *string
 	return func(o *play.Outcome) bool {
-		bugs := newExperiment(o, run).bugs(property)
-		cause := strings.Join(bugs, " ")
+		origin, bugs := newExperiment(o, trial.NewBudget(o, run), ForLabel).classify(property)
+		cause := fmt.Sprint(origin, bugs)
 		// Outages that no bug explains are told apart by what last happened to the service.
 		if unexplainedOutage := len(bugs) == 0 && property == "reachable" && Covers(o.Algorithm); unexplainedOutage {
-			cause = OutageSymptom(o)
+			cause += OutageSymptom(o)
 		}
 		if firstCause == nil {
 			firstCause = &cause

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"sync"
 
-	"gyre/internal/ziti/campaign/attribution"
+	"gyre/internal/ziti/trial"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -27,7 +27,7 @@ const (
 // A Meter runs fixed scenarios with one algorithm. It is safe for concurrent use if Run is.
 type Meter struct {
 	Algorithm model.Algorithm
-	Run       attribution.RunFunc
+	Run       trial.RunFunc
 	Depth     Depth
 	// Complete makes a check go on after its first rise, which the base of a change may excuse.
 	Complete bool

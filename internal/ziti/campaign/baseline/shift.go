@@ -114,7 +114,7 @@ func (m Meter) mayDismiss(sign string, p *plan.Plan) (bool, error) {
 	if err != nil || !o.Breaks(sign) {
 		return false, err
 	}
-	return judge.IsKnown(judge.Causes(o, m.Run, sign)), nil
+	return judge.Causes(o, m.Run, sign)[0].IsKnown(), nil
 }
 
 // dismissFall returns why the rarity of a violation in the seeds of s is a coincidence, or "" if it is not. It is one

@@ -98,13 +98,13 @@ func Run(ctx context.Context, config Config) (*Result, error) {
 	return r, nil
 }
 
-// IsClearlyBroken reports whether fresh seeds of a scenario confirm, within a few seconds, that the new side breaks a
-// check. If they do not, it may still be broken.
+// IsClearlyBroken reports whether fresh seeds of a scenario confirm that the new side breaks a check. It is an error if
+// they cannot tell within a few seconds.
 func IsClearlyBroken(ctx context.Context, before, after Side, k Case, check string) (bool, error) {
 	c := newComparison(Config{Old: before, New: after, Budget: DefaultBudget / 4})
 	f, _, err := c.testScenario(ctx, claim{measure: check, isWorse: true}, k)
 	if errors.Is(err, errBudget) {
-		err = nil
+		err = errors.New("its runs are too long for fresh seeds to confirm that only the edited model violates " + check)
 	}
 	return f == confirmed, err
 }

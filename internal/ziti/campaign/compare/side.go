@@ -37,6 +37,7 @@ type Case struct {
 	// Spread changes each gap between two directives by up to so many thousandths, as the seed decides.
 	Spread    uint64 `json:"spread,omitempty"`
 	Fix       string `json:"fix,omitempty"`       // a documented fix that is switched on
+	StopAt    string `json:"stop_at,omitempty"`   // a property whose violation is all that has to be observed
 	Attribute bool   `json:"attribute,omitempty"` // Observation.Bugs is wanted
 	Explain   string `json:"explain,omitempty"`   // the property for which Observation.Causes is wanted
 	Bare      bool   `json:"bare,omitempty"`      // no further run is made, and the failures are those of FailuresOf
@@ -129,6 +130,11 @@ func (o *Observation) Status(check string) trial.Status {
 
 // A Side is one of the two things that are compared. It returns an observation for each case.
 type Side func(ctx context.Context, cases []Case) ([]Observation, error)
+
+// Failing returns a side that cannot be run.
+func Failing(err error) Side {
+	return func(context.Context, []Case) ([]Observation, error) { return nil, err }
+}
 
 // Plan returns the scenario of the case, with its seed and its times.
 func (c Case) Plan() (*plan.Plan, error) {

@@ -126,18 +126,23 @@ type Index struct {
 	byCause     map[string]File // the files that record a cause other than their bucket
 	byBucket    map[verdict.Bucket]File
 	byCompanion map[string]File
+	unnamed     map[string]File // the recordings of known violations without a name, by cause
 }
 
-// Add adds a file and reports whether it is about any violation. One that shows a documented bug is not: it must not
-// hide a violation that looks the same, but that the bug's fix does not remove. Finding that out takes several runs.
+// Add adds a file and reports whether it can excuse any violation. One that shows a known violation cannot: it must
+// not hide one that looks the same, but that the fixes do not remove. Finding that out takes several runs.
 func (x *Index) Add(f File) bool {
 	if x.byCause == nil {
 		x.byCause, x.byBucket, x.byCompanion = map[string]File{}, map[verdict.Bucket]File{}, map[string]File{}
+		x.unnamed = map[string]File{}
 	}
 	switch bucket, cause := f.Entry.Bucket(), Cause(f.Entry); {
+	case strings.HasSuffix(cause, attribution.UnnamedSuffix) && !f.Entry.IsTest():
+		x.unnamed[cause] = f
+		return false
 	case cause != bucket.String() || f.Entry.IsTest():
 		x.byCause[cause] = preferred(x.byCause[cause], f)
-	case isAttributable(f.Entry) && slices.ContainsFunc(Attribute(f.Entry), attribution.Violation.IsDocumented):
+	case isAttributable(f.Entry) && slices.ContainsFunc(Attribute(f.Entry), attribution.Violation.IsKnown):
 		return false
 	default:
 		x.byBucket[bucket] = preferred(x.byBucket[bucket], f)
@@ -162,10 +167,10 @@ type Match struct {
 	File  string // the corpus file that has it, or empty
 }
 
-// Lookup returns the cause of a violation. ok reports whether it is that of a documented bug or of a file.
+// Lookup returns the cause of a violation. ok reports whether the violation is known, or a file has that cause.
 func (x *Index) Lookup(v attribution.Violation) (m Match, ok bool) {
-	if v.IsDocumented() {
-		return Match{Cause: v.Cause()}, true
+	if v.IsKnown() {
+		return Match{Cause: v.Cause(), File: x.unnamed[v.Cause()].Path}, true
 	}
 	if f, ok := x.byCause[v.Cause()]; ok {
 		return Match{Cause: v.Cause(), File: f.Path}, true

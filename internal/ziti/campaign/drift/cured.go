@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"gyre/checker/verdict"
-	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/compare"
 	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/trial"
@@ -22,7 +21,7 @@ const FixAdvice = "Releases are frozen, so a fix goes behind a switch in model/p
 
 // Cured returns the names of the scenarios of documented bugs that a current release is recorded to fail, and now
 // passes, also with nearby seeds and at nearby times.
-func Cured(run attribution.RunFunc) (names []string) {
+func Cured(run trial.RunFunc) (names []string) {
 	for _, file := range scenarios.PathsIn("scenarios/suspects") {
 		text, _ := scenarios.AtPath(file)
 		p, err := plan.Parse(file, text)
@@ -33,7 +32,7 @@ func Cured(run attribution.RunFunc) (names []string) {
 	return names
 }
 
-func isCured(p *plan.Plan, e plan.Expectation, run attribution.RunFunc) bool {
+func isCured(p *plan.Plan, e plan.Expectation, run trial.RunFunc) bool {
 	i := slices.IndexFunc(e.Lines, func(l plan.Line) bool {
 		a, _ := model.LookupAlgorithm(l.Algorithm)
 		return a.Release.HasFixSwitches() && a.Switches().Empty() && strings.HasPrefix(l.Text, verdict.Violated.String())

@@ -9,6 +9,7 @@ import (
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
 	"gyre/internal/display"
+	"gyre/internal/ziti/traits"
 	"gyre/internal/ziti/trial"
 	"gyre/model"
 	"gyre/scenarios/plan"
@@ -94,9 +95,9 @@ func (d *Drill) observe(
 // eventsOfRedials returns the events that programs spend on a router that stays down. With the fix of S40, controllers
 // keep offering that router, and sdk-golang dials it every second. That is no storm, however many programs do it.
 func (d *Drill) eventsOfRedials(a model.Algorithm, p *plan.Plan) (events uint64) {
-	const offersAllRouters, eventsPerDial = model.Suspect(40), 4
+	const eventsPerDial = 4
 	for _, node := range d.lost {
-		if strings.HasPrefix(node, "rtr") && a.Switches().Has(offersAllRouters) && len(p.Steps) > 0 {
+		if strings.HasPrefix(node, "rtr") && traits.OffersOfflineRouters(a) && len(p.Steps) > 0 {
 			length := p.Steps[len(p.Steps)-1].At.Add(p.Settle).Sub(0)
 			events += uint64(p.SDKCount()) * uint64(length/sim.Second) * eventsPerDial
 		}

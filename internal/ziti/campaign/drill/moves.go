@@ -82,6 +82,7 @@ const (
 	staleReads  = "S04 S12 S32 S35 S42 "
 	leftOvers   = "S05 S06 S43 "
 	rebinds     = "S40 S41 "
+	lateAllow   = " S33"
 
 	// onlyDelay are the bugs whose effect ends by itself.
 	onlyDelay = "S01 S09 S14 S15 S19 S27 S30 S33 S34 S38 S39 S49"

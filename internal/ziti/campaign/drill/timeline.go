@@ -46,7 +46,7 @@ func newTimeline(c cluster) *timeline {
 
 func (t *timeline) add(m drawnMove) {
 	if t.has&hundreds != 0 && strings.Contains(m.steps, "; allow ") {
-		m.provokes += " S33" // The allow may wait behind hundreds of writes, and come after the create.
+		m.provokes += lateAllow // The allow may wait behind hundreds of writes, and come after the create.
 	}
 	if !t.isOpen || m.alone || m.pause > 0 || m.isFault && t.hasFault {
 		if t.isOver {

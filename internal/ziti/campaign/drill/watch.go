@@ -3,6 +3,7 @@ package drill
 import (
 	"slices"
 
+	"gyre/internal/ziti/traits"
 	"gyre/model"
 	"gyre/sim"
 )
@@ -145,8 +146,7 @@ func (w *watch) followRemoves(at sim.Time, router sim.NodeID, in *sim.Input[mode
 // lastWaitingRemove returns when a router has last begun to wait before it repeats a remove, or 0. With the fix for
 // S11, it waits as long after a refusal as for an answer that is lost.
 func (w *watch) lastWaitingRemove(a model.Algorithm) sim.Time {
-	const refusedRemoveWaits = model.Suspect(11)
-	if a.Switches().Has(refusedRemoveWaits) {
+	if traits.PausesAfterRefusedRemove(a) {
 		return max(w.lostRemove, w.refusedRemove)
 	}
 	return w.lostRemove

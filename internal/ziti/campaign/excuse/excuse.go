@@ -98,7 +98,8 @@ func Separate(o *play.Outcome, property string, options play.Options, run trial.
 	if !o.Breaks(property) || o.Algorithm.Release != model.Newest().Release {
 		return nil
 	}
-	x, fixed := newExperiments(o, options, run), control{algorithm: withAllFixes(o.Algorithm)}
+	withFixes, _ := o.Algorithm.Variant(model.Fixed().Switches()) // The newest release has them all.
+	x, fixed := newExperiments(o, options, run), control{algorithm: withFixes}
 	victim := func(o *play.Outcome) model.ServiceID {
 		if o == nil || !o.Breaks(property) {
 			return 0
@@ -320,11 +321,6 @@ func controlOf(p *plan.Plan) control {
 		return t
 	}
 	return control{model.Fixed().Name, model.Fixed()}
-}
-
-func withAllFixes(a model.Algorithm) model.Algorithm {
-	fixed, _ := a.Variant(model.Fixed().Switches()) // The caller has checked that a is the newest release.
-	return fixed
 }
 
 // Correct returns the algorithm without known bugs that can run a scenario, and the scenario as that runs it.

@@ -10,11 +10,11 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/testkit/longtest"
-	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/baseline"
 	"gyre/internal/ziti/campaign/corpus"
 	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/testkit/plantest"
+	"gyre/internal/ziti/trial"
 	"gyre/model"
 	"gyre/scenarios"
 	"gyre/scenarios/generate"
@@ -84,7 +84,7 @@ func TestRegressionIsNewAlthoughADocumentedFixCoversIt(t *testing.T) {
 	}
 	c.Baseline = nil
 	for i, want := range []cli.Outcome{cli.Violated, cli.Holds, cli.Violated} {
-		c.runPlan = map[cli.Outcome]attribution.RunFunc{cli.Violated: buggy}[want]
+		c.runPlan = map[cli.Outcome]trial.RunFunc{cli.Violated: buggy}[want]
 		if r := run(t, c); r.Verdict.Outcome() != want {
 			t.Errorf("campaign %d without the baseline: %s, want %s", i, r.Verdict.Outcome(), want)
 		}

@@ -57,7 +57,7 @@ type Config struct {
 	// Baseline, if set, says how often the newest release used to fail. What fails clearly more often is a new finding.
 	Baseline *baseline.Baseline
 	Depth    baseline.Depth // of the check of its fixed scenarios
-	// Base is nil unless the model has been edited, or AgainstBase is set.
+	// Base is the earlier model. It is nil if the present one equals it or git lacks it, unless AgainstBase is set.
 	Base judge.Base
 	// AgainstBase excuses the new findings that Base has too.
 	AgainstBase bool

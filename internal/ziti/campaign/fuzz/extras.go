@@ -4,6 +4,7 @@ import (
 	"slices"
 	"sync"
 
+	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/baseline"
 	"gyre/internal/ziti/campaign/drill"
 	"gyre/internal/ziti/campaign/judge"
@@ -125,7 +126,7 @@ func (c *Config) runExtra(r *seedResult, kind string, a model.Algorithm, p *plan
 	for _, each := range withFurther(run) {
 		for i := range each.violations {
 			v := &each.violations[i]
-			v.Extra = kind
+			v.Extra, v.Run = kind, len(r.extras)+1
 			if v.Algorithm == pastCommonBugs().Name {
 				v.Algorithm = model.Newest().Name
 			}
@@ -134,6 +135,8 @@ func (c *Config) runExtra(r *seedResult, kind string, a model.Algorithm, p *plan
 	r.extras = append(r.extras, run)
 	return nil
 }
+
+func isUndocumented(v attribution.Violation) bool { return !v.IsDocumented() }
 
 // observeDrills makes a rise of each way in which fresh drills have failed. The merge of shards has their tests
 // already.

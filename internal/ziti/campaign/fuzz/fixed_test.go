@@ -9,6 +9,7 @@ import (
 
 	"gyre/internal/testkit/check"
 	"gyre/internal/testkit/longtest"
+	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/drill"
 	"gyre/model"
 	"gyre/scenarios/generate"
@@ -50,7 +51,7 @@ func searchUpgrades(t testing.TB, c *Config, seed sim.Seed, count int) (excused 
 			t.Fatal(err)
 		}
 		violations := result.record().Violations
-		if i := slices.IndexFunc(violations, isUndocumented); i >= 0 {
+		if i := slices.IndexFunc(violations, func(v attribution.Violation) bool { return !v.IsKnown() }); i >= 0 {
 			t.Errorf("%s: gyre fuzz -a ziti-fixed --seeds %d..%[2]d", violations[i].Cause(), seed)
 		} else if len(violations) > 0 {
 			excused++

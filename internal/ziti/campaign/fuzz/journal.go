@@ -85,6 +85,8 @@ type seedRecord struct {
 	Shared  int          `json:"shared,omitempty"`
 	New     []int        `json:"new,omitempty"`    // transitions that no earlier seed had reached
 	Limits  []string     `json:"limits,omitempty"` // the runs that a limit of the simulator has cut short
+	// Uncompared says why it is not known whether some of its violations are new.
+	Uncompared []string `json:"uncompared,omitempty"`
 	// Porcupine counts the runs in which porcupine has confirmed that linearizable holds.
 	Porcupine int `json:"porcupine,omitempty"`
 	// Unresolved counts the runs that pass with harm whose excuse the experiments could not test.

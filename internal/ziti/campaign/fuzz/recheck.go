@@ -58,10 +58,8 @@ func (s *subject) Replay(_ context.Context, f *Finding) runResult {
 	f.restored, f.Gone = !f.Gone, false
 
 	// A documented bug may explain it by now.
-	causes := judge.Causes(out, c.runTrial, f.Property)
-	if judge.IsKnown(causes) && f.Symptom != attribution.OnlyWithEdits {
-		bug, _ := causes[0].KnownBug()
-		own.Known = "it belongs to " + bug.Name + ": " + bug.Known
+	if v := judge.Causes(out, c.runTrial, f.Property)[0]; v.IsDocumented() && f.Symptom != attribution.OnlyWithEdits {
+		own.Known = "it belongs to " + v.Bug + ": " + v.KnownBecause()
 	}
 	return runResult{Failures: []*failure{own}}
 }
@@ -74,8 +72,6 @@ func (s *subject) replayUnaccepted(f *Finding) runResult {
 	match := corpus.Match{Cause: corpus.Cause(f.Entry), File: f.File}
 	return runResult{Failures: []*failure{s.failureOf(listed{Violation: f.Violation, match: match}, f)}}
 }
-
-func isUndocumented(v attribution.Violation) bool { return !v.IsDocumented() }
 
 // Around implements campaign.Subject. The bug may merely have moved to a neighbouring seed.
 func (s *subject) Around(_ context.Context, f *Finding) round {

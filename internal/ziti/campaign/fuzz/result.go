@@ -35,8 +35,10 @@ type Result struct {
 	Coverage []int             // abstract transitions reached, by algorithm
 	Curve    []int             // transitions reached by all algorithms together, after each epoch
 
-	Excused   uint64 // seeds that have violations, all of which belong to documented bugs
-	Spins     uint64 // seeds that violate no-spin, whether or not that was known
+	// These two count only the seeds' own scenarios, and not the extras.
+	Excused uint64 // seeds that have violations, all of which are known with or without a name
+	Spins   uint64 // seeds that violate no-spin, whether or not that was known
+
 	Extras    uint64 // bursts and dense scenarios, besides Plays
 	Drills    uint64 // fresh ones, besides Plays
 	Porcupine uint64 // runs in which porcupine has confirmed that linearizable holds
@@ -161,22 +163,29 @@ type listed struct {
 	companions []string // see corpus.Companions
 }
 
+// isOwn reports whether the scenario of its seed has the violation, and not an extra.
+func (l listed) isOwn() bool { return l.Extra == "" || l.Extra == longer || l.Extra == reduced }
+
 // count adds the violations of one seed. A cause counts once for a run, however many properties it breaks there.
 func (r *Result) count(seed sim.Seed, violations []listed) {
-	if slices.ContainsFunc(violations, func(v listed) bool { return v.Property == "no-spin" }) {
+	if slices.ContainsFunc(violations, func(v listed) bool { return v.isOwn() && v.Property == "no-spin" }) {
 		r.Spins++
 	}
-	counted := map[string]bool{}
+	type causeInRun struct {
+		cause string
+		run   int
+	}
+	counted := map[causeInRun]bool{}
 	for _, v := range violations {
 		r.violated[[2]string{v.Algorithm, v.Property}] = true
 		if v.isEffect {
 			continue
 		}
-		once := uint64(1)
-		if counted[v.match.Cause] {
+		once, key := uint64(1), causeInRun{v.match.Cause, v.Run}
+		if counted[key] {
 			once = 0
 		}
-		counted[v.match.Cause] = true
+		counted[key] = true
 		if !v.known {
 			r.runs[v.match.Cause] += once
 			continue
@@ -193,9 +202,10 @@ func (r *Result) count(seed sim.Seed, violations []listed) {
 	}
 }
 
-// countExcused counts a seed if documented bugs explain its violations.
+// countExcused counts a seed if its own scenario has violations, and they are all known.
 func (r *Result) countExcused(violations []listed) {
-	if len(violations) > 0 && !slices.ContainsFunc(violations, func(l listed) bool { return !l.IsDocumented() }) {
+	isNew := func(l listed) bool { return l.isOwn() && !l.IsKnown() }
+	if slices.ContainsFunc(violations, listed.isOwn) && !slices.ContainsFunc(violations, isNew) {
 		r.Excused++
 	}
 }

@@ -244,7 +244,7 @@ func (s *subject) rerunSeed(n uint64, then func() error) runResult {
 			return slices.Contains(before.Violations, l.Violation) // These have been counted.
 		})
 		s.earlier.changed = s.earlier.changed || len(violations) > 0 || !slices.Equal(record.Limits, before.Limits) ||
-			record.hasVerdict() != before.hasVerdict()
+			record.hasVerdict() != before.hasVerdict() || !slices.Equal(record.Uncompared, before.Uncompared)
 		for _, l := range violations {
 			before.Violations = append(before.Violations, l.Violation)
 		}

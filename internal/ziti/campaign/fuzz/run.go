@@ -43,12 +43,13 @@ type subject struct {
 	// recordedWith has the violations whose new recordings stand for other causes too, by those causes.
 	recordedWith map[string]listed
 
-	limits     map[sim.Seed][]string // see seedRecord.Limits
-	decided    bool                  // a run of this build has reached a verdict
-	unsaved    bool                  // a finding could not be saved, which ends the search
-	endedEarly bool                  // a regression test or a fixed scenario has failed, so that there is no search
-	isMerge    bool                  // it only compares the sum of finished shards with the baseline, and runs nothing
-	err        error                 // of writing the journal from a callback that cannot return it
+	undecided  map[sim.Seed]*seedRecord // those that have Limits or Uncompared
+	unnamed    map[string]string        // the recordings of known violations without a name, by cause
+	decided    bool                     // a run of this build has reached a verdict
+	unsaved    bool                     // a finding could not be saved, which ends the search
+	endedEarly bool                     // a regression test or a fixed scenario has failed, so that there is no search
+	isMerge    bool                     // it only compares the sum of finished shards with the baseline, and runs nothing
+	err        error                    // of writing the journal from a callback that cannot return it
 }
 
 // Run runs a campaign on the model. It returns an error if something is wrong with the configuration or the corpus, and
@@ -82,8 +83,8 @@ func newSubject(c *Config) *subject {
 			Kinds: map[string]uint64{},
 		},
 		feedback: feedback{coverage: make([]survey.Coverage, len(c.Algorithms)), pools: map[uint64]pool{}},
-		entries:  map[string]corpus.File{}, causes: map[string]bool{}, limits: map[sim.Seed][]string{},
-		recordedWith: map[string]listed{},
+		entries:  map[string]corpus.File{}, causes: map[string]bool{}, undecided: map[sim.Seed]*seedRecord{},
+		recordedWith: map[string]listed{}, unnamed: map[string]string{},
 	}
 	s.groups.Key, s.groups.Lead = (*listed).Cause, s.leadOf
 	s.groups.HasFinding = func(l *listed) bool { return s.hasFinding(l.Violation) }
@@ -207,6 +208,7 @@ func (s *subject) complete(report *campaign.Report[*Finding]) {
 	}
 	for _, k := range r.Known {
 		k.Derived = s.config.isDerived(k.Seed) || k.First.Extra != ""
+		k.File = cmp.Or(k.File, s.unnamed[k.Cause])
 	}
 	r.Findings = s.casesOf(report)
 	for _, f := range r.Findings {

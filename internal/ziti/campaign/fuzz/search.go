@@ -93,7 +93,7 @@ func (s *subject) addFailures(r *runResult, runs *seedResult) (all []listed) {
 				Reason: "two runs of them differ", Remedy: "Report this bug in Gyre.",
 			})
 		}
-		s.reportDoubts(r, runs.seed, run)
+		s.reportDoubts(runs.seed, run)
 		if run.Disagreement != nil {
 			r.Halt, r.Problems = true, append(r.Problems, run.Problem("seed "+runs.seed.String(), run.outcome.Algorithm.Name))
 		}
@@ -114,6 +114,9 @@ func (s *subject) addFailures(r *runResult, runs *seedResult) (all []listed) {
 			}
 			failed := s.failureOf(l, f)
 			failed.NeedsNoFile = s.config.Corpus == ""
+			if l.IsUnnamed {
+				s.saveUnnamed(l, f)
+			}
 			r.Failures = append(r.Failures, failed)
 		}
 	}
@@ -151,25 +154,32 @@ func (s *subject) failureOf(l listed, f *Finding) *failure {
 // noteVerdict notes what a seed that this build has run leaves undecided.
 func (s *subject) noteVerdict(record *seedRecord) {
 	s.decided = s.decided || record.hasVerdict()
-	delete(s.limits, record.Seed)
-	if record.Limits != nil {
-		s.limits[record.Seed] = record.Limits
+	delete(s.undecided, record.Seed)
+	if record.Limits != nil || record.Uncompared != nil {
+		s.undecided[record.Seed] = record
 	}
 }
 
 // Unfinished implements campaign.Subject. Generated faults can leave a property undecided, as when they cost the
 // cluster its quorum. So that is no problem, unless it is true of every run.
 func (s *subject) Unfinished() (problems []campaign.Problem) {
-	for _, seed := range slices.Sorted(maps.Keys(s.limits)) {
-		detail := strings.Join(s.limits[seed], "; ")
-		if s.config.isDerived(seed) {
-			detail += " (only after the earlier seeds: " + s.config.searchCommand(seed) + ")"
+	for _, seed := range slices.Sorted(maps.Keys(s.undecided)) {
+		add := func(details []string, reason, remedy string) {
+			if details == nil {
+				return
+			}
+			detail := strings.Join(slices.Compact(slices.Clone(details)), "; ")
+			if s.config.isDerived(seed) {
+				detail += " (only after the earlier seeds: " + s.config.searchCommand(seed) + ")"
+			}
+			problems = append(problems, campaign.Problem{
+				Outcome: cli.Inconclusive, Name: "seed " + seed.String(), Detail: detail, Reason: reason, Remedy: remedy,
+			})
 		}
-		problems = append(problems, campaign.Problem{
-			Outcome: cli.Inconclusive, Name: "seed " + seed.String(), Detail: detail,
-			Reason: "they have reached a limit of the simulator",
-			Remedy: "Make the scenario smaller or shorter, or report the seed if Gyre has generated the scenario.",
-		})
+		add(s.undecided[seed].Limits, "they have reached a limit of the simulator",
+			"Make the scenario smaller or shorter, or report the seed if Gyre has generated the scenario.")
+		add(s.undecided[seed].Uncompared, "they fail, and a comparison that tells whether that is new had no result",
+			"If the earlier model cannot be run, accept your change with .ci/update, or name another commit in GYRE_BASE.")
 	}
 	switch r := s.result; {
 	case s.decided || problems != nil || s.endedEarly:
@@ -223,17 +233,10 @@ func (c *Config) scenarioGaps() (problems []campaign.Problem) {
 }
 
 // reportDoubts says what the judge has left open about a run.
-func (s *subject) reportDoubts(r *runResult, seed sim.Seed, run *algorithmRun) {
+func (s *subject) reportDoubts(seed sim.Seed, run *algorithmRun) {
 	if run.doubted != nil {
 		s.config.remark(cli.OneRun,
 			"seed %s violates %s in %s only with the edits; fresh seeds do not confirm that, so it stays known",
 			seed, cli.Few(run.doubted), run.outcome.Algorithm.Name)
-	}
-	if run.judgeErr != nil {
-		r.Problems = append(r.Problems, campaign.Problem{
-			Outcome: cli.Inconclusive, Name: "seed " + seed.String(), Detail: run.judgeErr.Error(),
-			Reason: "it is not known whether they fail without the edits too",
-			Remedy: "Name another revision in GYRE_BASE, or set that to none.",
-		})
 	}
 }

@@ -27,8 +27,8 @@ type algorithmRun struct {
 	repeated   bool
 	diverged   string
 
-	doubted  []string // the properties that judge.Unconfirmed excuses
-	judgeErr error
+	doubted    []string // the properties that judge.Unconfirmed excuses
+	unresolved []string // why a comparison of one of its violations had no result
 	judge.SecondOpinion
 
 	// further has the runs of other scenarios that its evaluation has made. Their violations are extras.
@@ -99,6 +99,9 @@ func (r *seedResult) record() seedRecord {
 	}
 	for _, run := range withFurther(slices.Concat(r.runs, r.extras)...) {
 		record.Violations = append(record.Violations, run.violations...)
+		for _, why := range run.unresolved {
+			record.Uncompared = append(record.Uncompared, run.outcome.Algorithm.Name+", "+why)
+		}
 	}
 	record.Limits = append(record.Limits, extra.Limits...)
 	record.Extras, record.Drills, record.FailedDrills = len(r.extras), r.drills, r.failedDrills
@@ -185,6 +188,9 @@ func (run *algorithmRun) addDecision(d *judge.Decision) {
 		if open.Excuse == "" {
 			run.limit = cmp.Or(run.limit, open.Limit)
 		}
+		if open.Excuse == "" && open.Why != "" {
+			run.unresolved = append(run.unresolved, open.Why)
+		}
 	}
 	for _, other := range d.Runs()[1:] {
 		further, kind := new(algorithmRun), longer
@@ -201,7 +207,10 @@ func (run *algorithmRun) addDecision(d *judge.Decision) {
 
 // addRulings stores the violations of a run, with their causes.
 func (run *algorithmRun) addRulings(d *judge.Decision) {
-	run.outcome, run.judgeErr, run.SecondOpinion = d.Outcome, d.Err, d.SecondOpinion
+	run.outcome, run.SecondOpinion = d.Outcome, d.SecondOpinion
+	if d.Err != nil {
+		run.unresolved = append(run.unresolved, d.Err.Error())
+	}
 	for _, r := range d.Rulings {
 		if r.IsUndecided() {
 			continue

@@ -42,7 +42,7 @@ func (s *subject) isTestFile(path string) bool {
 // search must save that cause again.
 func (s *subject) testOf(v attribution.Violation) *replay.File {
 	return s.findTest(func(test *replay.File) bool {
-		return test.Cause == v.Cause() && !v.IsDocumented() && test.Worst(s.campaign.Judge).Cause == test.Cause
+		return test.Cause == v.Cause() && !v.IsKnown() && test.Worst(s.campaign.Judge).Cause == test.Cause
 	})
 }
 
@@ -147,7 +147,7 @@ func (f *Finding) describe(state finding.Finding) *explanation.Failure {
 		d.Notes = append(d.Notes, f.Refutation)
 	}
 	if f.Symptom == attribution.OnlyWithEdits {
-		d.Notes = append(d.Notes, "It looks like a known bug, but the unedited model passes this scenario.")
+		d.Notes = append(d.Notes, "It looks like a known bug, but the earlier model passes this scenario.")
 	}
 	for _, note := range state.Notes {
 		d.Notes = append(d.Notes, explanation.Sentence(note))

@@ -7,11 +7,11 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/testkit/longtest"
-	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/corpus"
 	"gyre/internal/ziti/campaign/explanation"
 	"gyre/internal/ziti/campaign/replay"
 	"gyre/internal/ziti/testkit/plantest"
+	"gyre/internal/ziti/trial"
 	"gyre/model"
 	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/plan"
@@ -39,7 +39,7 @@ func TestLifeOfARegressionTest(t *testing.T) {
 	later.Baseline, later.Known = nil, []string{saved}
 	for _, step := range []struct {
 		name, accept string
-		run          attribution.RunFunc
+		run          trial.RunFunc
 		want         finding.State
 	}{
 		{"it is committed", "", buggy, finding.StillFailing},

@@ -14,9 +14,7 @@ import (
 	"gyre/internal/campaign/blame"
 	"gyre/internal/finding"
 	"gyre/internal/gitbase"
-	"gyre/internal/ziti/campaign/baseline"
 	"gyre/internal/ziti/campaign/checkout"
-	"gyre/internal/ziti/campaign/corpus"
 	"gyre/internal/ziti/campaign/explanation"
 	"gyre/internal/ziti/campaign/probe"
 	"gyre/model"
@@ -28,7 +26,7 @@ type Options struct {
 	// Base is that of the change, and the oldest commit that is tried. If it is nil, that is LastGreen.
 	Base *gitbase.Base
 	// LastGreen is the commit of the last green night. If it is empty, or git lacks it, the oldest commit that is tried
-	// is the one that last recorded the baseline.
+	// is the one that last accepted a change of the model.
 	LastGreen string
 	// FromRoot makes paths relative to the top of the checkout, and not to the working directory.
 	FromRoot bool
@@ -51,17 +49,17 @@ func find(ctx context.Context, failures []*failure, o Options) {
 	root, err := checkout.Root()
 	b := &builder{root: root, programs: map[*gitbase.Subset]program{}}
 	defer b.close()
-	lastCommit := func(path string) blame.FindBase {
+	inCheckout := func(find func(context.Context, string) (*gitbase.Base, error)) blame.FindBase {
 		return func(ctx context.Context) (*gitbase.Base, error) {
 			if err != nil {
 				return nil, err
 			}
-			return gitbase.LastCommit(ctx, filepath.Join(root, path))
+			return find(ctx, root)
 		}
 	}
+	head := func(ctx context.Context, root string) (*gitbase.Base, error) { return gitbase.LastCommit(ctx, root) }
 	e := &blame.Experiment{
-		Base: lastCommit("."), Since: lastCommit(filepath.Join(corpus.Dir, baseline.FileName)),
-		Role: b.roleOf, Progress: o.Progress, Resume: o.Resume,
+		Base: inCheckout(head), Since: inCheckout(lastAccepted), Role: b.roleOf, Progress: o.Progress, Resume: o.Resume,
 	}
 	if o.Base != nil && err == nil {
 		e.Since = blame.Against(o.Base)

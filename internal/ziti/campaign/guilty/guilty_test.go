@@ -48,7 +48,7 @@ func TestWithoutABaseItSaysWhatIsLacking(t *testing.T) {
 		{":", "is not in a checkout of Gyre"},
 		{"echo module gyre >go.mod; mkdir -p cmd/gyre corpus model", "git finds no repository here"},
 		{"git init -q; commit; echo >model/a_test.go", "has not changed since"},
-		{":", "and no commit has baseline"},
+		{":", "and no commit has .ci/accepted-model or corpus/baseline"},
 	} {
 		shell(t, step[0])
 		Find(t.Context(), []*explanation.Failure{newest, old, withBug}, Options{})

@@ -92,7 +92,7 @@ func (c *control) documentedBugs(property string) []attribution.Violation {
 	if !excusesAnyBug && !c.controlEscapesDelete(property) {
 		return nil
 	}
-	_, bugs := attribution.Violations(c.Outcome, []string{property}, c.trials)
+	_, bugs := attribution.Violations(c.Outcome, []string{property}, c.trials, c.proofFor)
 	for _, v := range bugs {
 		if !v.IsDocumented() || !excusesAnyBug && v.Bug != untoldDelete {
 			return nil

@@ -64,7 +64,7 @@ type Open struct {
 	Limit        *sim.Limit       // of the simulator, which has ended the run
 	Verdict      *verdict.Verdict // one that is unknown, or a violation that depends on a gap of the model
 	IsCheck      bool             // that verdict is on a check of the user
-	Why          string           // a doubt, or why an experiment is unresolved
+	Why          string           // a doubt, or why an experiment or a comparison is unresolved
 	IsExperiment bool
 
 	Excuse string // the rule by which the case needs no answer; if there is none, it has no verdict
@@ -90,15 +90,10 @@ func (p Policy) Judge(ctx context.Context, c Case) (*Decision, error) {
 	return p.Decide(e), nil
 }
 
-// Causes returns the violations of the given properties in a run, as a replay rules on them: one for each bug behind a
-// property, and one without a bug for a property that no bug accounts for.
+// Causes returns the violations of the given properties in a run, as a search classifies them: one for each bug behind
+// a property, and one without a bug for a property that has no name.
 func Causes(o *play.Outcome, run trial.RunFunc, properties ...string) (all []attribution.Violation) {
 	return about(context.Background(), Case{Run: run}, o).causesOf(properties)
-}
-
-// IsKnown reports whether documented bugs, and no others, are behind some violations.
-func IsKnown(causes []attribution.Violation) bool {
-	return !slices.ContainsFunc(causes, func(v attribution.Violation) bool { return !v.IsDocumented() })
 }
 
 // ruleOn returns the rulings on one run: on the built-in properties, the excesses of a registry, and the user's checks.
@@ -158,9 +153,10 @@ func (d *Decision) apply(rules []Rule, v attribution.Violation) bool {
 	if rule == nil {
 		return false
 	}
-	if rule.Name == Edit { // It must not look like a documented bug, which every campaign takes for known.
+	if rule.Name == Edit { // It must not look like a known violation.
 		v.Bucket, v.Bug, v.Symptom = d.Outcome.Explain(v.Property).Buckets[0], "", attribution.OnlyWithEdits
 	}
+	v.IsUnnamed = v.IsUnnamed && !rule.Counts
 	if !slices.ContainsFunc(d.Rulings, func(r Ruling) bool { return r.Violation == v }) {
 		d.Rulings = append(d.Rulings, Ruling{Violation: v, Rule: rule})
 	}
@@ -261,7 +257,10 @@ func (d *Decision) addUnknown() {
 	d.Open = append(d.Open, d.Last().unknown()...)
 	for _, run := range d.Runs() {
 		for _, r := range run.Rulings {
-			if r.IsUndecided() {
+			if r.Rule.Name == unresolved {
+				why := "it is not known whether its violation of " + r.Property + " is new, since " + r.Rule.Why
+				d.addOpen(Open{Why: why})
+			} else if r.IsUndecided() {
 				d.addOpen(Open{Verdict: new(run.Outcome.Report.Verdict(r.Property))})
 			}
 		}

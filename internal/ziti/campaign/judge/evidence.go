@@ -30,7 +30,8 @@ type Case struct {
 	Version string          // of OpenZiti, for which the run stands, unless its algorithm says so
 	Source  string          // the version whose gaps can excuse a violation, if the run stands for none
 	Holds   model.Algorithm // of gyre fuzz --holds
-	Base    Base            // the model without the edits of the checkout
+	Base    Base            // the earlier model
+	Saved   []string        // the properties for which the scenario is saved as a regression test
 
 	drill        *drill.Drill
 	drillFailure string
@@ -166,10 +167,12 @@ func (e *Evidence) ofExperiment(o *play.Outcome) (_ *Evidence, err error) {
 	return e.derived[o], err
 }
 
-// Causes names the bugs behind a violation of a built-in property, as the function Causes does, but also for a run with
-// a user's registry. It changes no ruling.
+// Causes names the bugs behind a violation of a built-in property, with the evidence that an acceptance needs. It also
+// takes a run with a user's registry, and changes no ruling.
 func (e *Evidence) Causes(property string) []attribution.Violation {
-	return e.causesOf([]string{property})
+	confirmed := *e
+	confirmed.c.Saved, confirmed.causes = []string{property}, map[string][]attribution.Violation{}
+	return confirmed.causesOf([]string{property})
 }
 
 // causesOf returns a violation for each bug behind one of the properties, and one without a bug for a property that no
@@ -180,7 +183,7 @@ func (e *Evidence) causesOf(properties []string) (all []attribution.Violation) {
 	if e.control != nil {
 		found = e.control.attribute(open)
 	} else if len(open) > 0 {
-		e.Outcome, found = attribution.Violations(e.Outcome, open, e.trials)
+		e.Outcome, found = attribution.Violations(e.Outcome, open, e.trials, e.proofFor)
 	}
 	for _, v := range found {
 		e.causes[v.Property] = append(e.causes[v.Property], v)
@@ -189,6 +192,14 @@ func (e *Evidence) causesOf(properties []string) (all []attribution.Violation) {
 		all = append(all, e.causes[property]...)
 	}
 	return all
+}
+
+// proofFor returns the evidence that the name of a violation needs.
+func (e *Evidence) proofFor(property string) attribution.Proof {
+	if e.control == nil && !slices.Contains(e.c.Saved, property) {
+		return attribution.ForLabel
+	}
+	return attribution.Proof{Effort: trial.Quick, NeedsBug: e.control == nil}
 }
 
 // withTrials returns the run, with the budget for its reruns.

@@ -10,6 +10,12 @@
 // That the scenario passes with another seed is never an excuse. Package campaign then applies the excuses that every
 // subject has: recordings, acceptances and the base of a change. docs/openziti/verdicts.md explains both to users.
 //
+// # Known or new
+//
+// In a release that has fixes, three steps decide about a violation that a search finds. It is a regression if the
+// earlier model passes (the rule edit). It is a new bug or a wrong fix if it remains without all known causes, which
+// package attribution tries. Otherwise it is known, and the name of its bug is only a label (documented, unnamed).
+//
 // # Why the rules differ between commands
 //
 //   - A search does not use stale-answer, because it has to notice a new kind of stale answer. It applies gap after
@@ -17,8 +23,10 @@
 //     test the model and not a real version.
 //   - Only a search has the flag --holds for shared, and two registries for same-run. Only a drill knows the bugs that
 //     it provokes.
-//   - A replay does not use edit, because a saved test must not depend on git. Only a search needs unconfirmed-edit: it
-//     has so many known violations that a harmless edit moves some to other seeds.
+//   - A replay does not use edit, because a saved test must not depend on git. So the failure for which a test was
+//     saved needs a name (saved-test).
+//   - Only a search needs unconfirmed-edit: it has so many known violations that a harmless edit moves some to other
+//     seeds.
 //   - The command gyre run does not use documented, because it says whether OpenZiti fails. Nor does a drill, whose
 //     failure a broad fix could hide.
 //   - Only shrinking uses switched-on. Elsewhere, --bug serves to learn whether that bug causes a failure.
@@ -73,13 +81,13 @@ type Ruling struct {
 	Text string // what has happened, for an excess or a user's check; otherwise the verdict says that
 }
 
-// IsUndecided reports whether the violation may be one of the model alone.
-func (r Ruling) IsUndecided() bool { return r.Rule.Name == Gap }
+// IsUndecided reports whether the violation may be one of the model alone, or its comparison had no result.
+func (r Ruling) IsUndecided() bool { return r.Rule.Name == Gap || r.Rule.Name == unresolved }
 
 // IsReported reports whether a search passes the violation on as a finding: a new one if it counts, and otherwise one
 // that is known by its bug or by a recording. Any other excuse drops it.
 func (r Ruling) IsReported() bool {
-	return r.Rule.Counts || r.IsDocumented() || r.Rule.Name == Unconfirmed
+	return r.Rule.Counts || r.IsKnown() || r.Rule.Name == Unconfirmed
 }
 
 // String names the rule, for -v.
@@ -106,10 +114,10 @@ func (d *Decision) Counting() (all []attribution.Violation) {
 	return all
 }
 
-// Known returns the violations that a documented bug excuses.
+// Known returns the violations that are excused as known, with or without a name.
 func (d *Decision) Known() (all []attribution.Violation) {
 	for _, r := range d.Rulings {
-		if !r.Rule.Counts && r.IsDocumented() {
+		if !r.Rule.Counts && r.IsKnown() {
 			all = append(all, r.Violation)
 		}
 	}

@@ -56,7 +56,7 @@ type runner struct {
 func (r *runner) run(p *plan.Plan, o play.Options) (*play.Outcome, error) {
 	o.Events, o.Set = r.Events, p.SettingsFor(o.Algorithm.Version)
 	if r.first == nil {
-		o.Measure = true
+		o.Measure = r.StopAt == ""
 	}
 	out, err := r.next(p, o)
 	if err == nil {
@@ -87,6 +87,8 @@ func (r *runner) observe(a model.Algorithm) (o compare.Observation, err error) {
 	if r.Bare {
 		counted := compare.FailuresOf(r.first)
 		maps.DeleteFunc(o.Failures, func(check, _ string) bool { return !slices.Contains(counted, check) })
+	}
+	if r.Bare || o.Fails(r.StopAt) {
 		return o, nil
 	}
 	r.addFurtherRuns(&o, a)

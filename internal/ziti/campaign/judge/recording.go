@@ -32,7 +32,7 @@ func (r Recording) ViolationIn(failed *play.Outcome, run trial.RunFunc) attribut
 	// The file is about the bug that it records, if it takes several fixes, and else about one that is not excused.
 	i := slices.IndexFunc(violations, func(v attribution.Violation) bool { return v.Cause() == r.Cause })
 	if i < 0 {
-		i = slices.IndexFunc(violations, func(v attribution.Violation) bool { return !v.IsDocumented() })
+		i = slices.IndexFunc(violations, func(v attribution.Violation) bool { return !v.IsKnown() })
 	}
 	return violations[max(0, i)]
 }

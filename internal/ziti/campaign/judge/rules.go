@@ -1,16 +1,12 @@
 package judge
 
 import (
-	"context"
-	"errors"
 	"slices"
 
 	"gyre/checker/verdict"
 	"gyre/internal/ziti/campaign/attribution"
-	"gyre/internal/ziti/campaign/compare"
 	"gyre/internal/ziti/study/doubt"
 	"gyre/internal/ziti/trial"
-	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 )
@@ -35,6 +31,8 @@ const (
 	Sample      = "sample"
 
 	staleAnswer = "stale-answer"
+	saved       = "saved-test"
+	unresolved  = "unresolved"
 	noExcuse    = "no-excuse"
 )
 
@@ -54,11 +52,15 @@ func beforeAttribution() []Rule {
 
 func afterAttribution() []Rule {
 	return []Rule{
-		{Edit, true, Shrink, "the unedited model passes the scenario", (*Decision).needsEdit},
-		{Edit, true, Search, "the unedited model passes the scenario", (*Decision).isBrokenByEdit},
+		{Edit, true, Shrink, "the earlier model passes the scenario", (*Decision).needsEdit},
+		{Edit, true, Search, "the earlier model passes the scenario", (*Decision).isBrokenByEdit},
 		{Unconfirmed, false, Search, "only the edited model has it, but fresh seeds do not confirm that difference",
 			(*Decision).needsEdit},
 		{"documented", false, Search | Shrink | Replay, "the fix of a documented bug removes it", isDocumented},
+		{saved, true, Replay, "the test was saved for this failure, and no documented bug explains it",
+			(*Decision).isSavedFailure},
+		{"unnamed", false, Search | Shrink | Replay, "the scenario passes without all known causes", isUnnamed},
+		{unresolved, false, Search | Replay, "the run without all known causes has no verdict", isUnresolved},
 		{"same-run", false, Search, "the run is the same with the release's own registry", (*Decision).isLikeRelease},
 		{Gap, false, Search, "it depends on a gap of the model", (*Decision).dependsOnGap},
 		{SwitchedOn, false, Shrink, "it is a catalogued bug of this version, or one added with --bug", isSwitchedOn},
@@ -130,6 +132,16 @@ func always(*Decision, attribution.Violation) bool { return true }
 
 func isDocumented(_ *Decision, v attribution.Violation) bool { return v.IsDocumented() }
 
+func isUnnamed(_ *Decision, v attribution.Violation) bool { return v.IsUnnamed }
+
+func isUnresolved(_ *Decision, v attribution.Violation) bool {
+	return v.Symptom == attribution.Unresolved
+}
+
+func (d *Decision) isSavedFailure(v attribution.Violation) bool {
+	return slices.Contains(d.c.Saved, v.Property) && (v.IsUnnamed || isUnresolved(d, v))
+}
+
 func isSwitchedOn(_ *Decision, v attribution.Violation) bool { return v.Bug != "" }
 
 func isOfOldRelease(_ *Decision, v attribution.Violation) bool {
@@ -164,21 +176,11 @@ func (d *Decision) isShared(v attribution.Violation) bool {
 	return d.succeeded(err) && (status == trial.Violated || status == trial.Undecided)
 }
 
-// isProvoked reports whether a drill passes with the fixes of the bugs that it provokes. In a saved run up to
-// revision 5, the fix of S11 leaves a lost delete to the periodic scan, which can exceed a limit that the release
-// keeps. So the others are tried without it too.
+// isProvoked reports whether a drill passes with the fixes of the bugs that can cause its failure. If that uncovers
+// another failure, it adds the fixes for that one.
 func (d *Decision) isProvoked(v attribution.Violation) bool {
-	const slowsDeletes = model.Suspect(11)
-	var none model.Switches
-	return d.passesWithFixes(v, none) || d.Outcome.Plan.IsUpToRevision5() &&
-		d.c.drill.Provokes(v.Property).Has(slowsDeletes) && d.passesWithFixes(v, none.With(slowsDeletes))
-}
-
-// passesWithFixes reruns a drill with the fixes of the bugs that can cause its failure. If that uncovers another
-// failure, it adds the fixes for that one.
-func (d *Decision) passesWithFixes(v attribution.Violation, except model.Switches) bool {
 	for a, failure := d.Outcome.Algorithm, v.Property; ; {
-		fixed, err := a.WithSwitches(a.Switches().Union(d.c.drill.Provokes(failure).Minus(except)))
+		fixed, err := a.Variant(d.c.drill.Provokes(failure))
 		if !d.succeeded(err) || fixed.Name == a.Name {
 			return false
 		}
@@ -192,61 +194,4 @@ func (d *Decision) passesWithFixes(v attribution.Violation, except model.Switche
 		}
 		a, failure = fixed, again.Failure.Name
 	}
-}
-
-// A Base returns the side that runs an algorithm without the edits of a checkout.
-type Base func(model.Algorithm) compare.Side
-
-// needsEdit reports whether the unedited model lacks a violation that would otherwise be known. The fix of a documented
-// bug may remove a new mistake too, and an old release violates much already.
-func (d *Decision) needsEdit(v attribution.Violation) bool {
-	if d.c.Base == nil || !v.IsDocumented() && !isOfOldRelease(d, v) {
-		return v.Symptom == attribution.OnlyWithEdits // An earlier ruling has found that.
-	}
-	if _, ok := d.onBase[v.Property]; !ok {
-		has, err := d.c.Base.Has(d.ctx, d.Outcome, v.Property)
-		d.onBase[v.Property] = !d.succeeded(err) || has
-	}
-	return !d.onBase[v.Property]
-}
-
-// isBrokenByEdit is needsEdit for a search. That meets hundreds of known violations, and after a harmless edit some are
-// races that the unedited model has only with other seeds. So fresh seeds have to confirm the difference.
-func (d *Decision) isBrokenByEdit(v attribution.Violation) bool {
-	if needs := d.needsEdit(v); !needs || d.c.Base == nil {
-		return needs
-	}
-	if a := d.Outcome.Algorithm; !d.isConfirmed {
-		isBroken, err := compare.IsClearlyBroken(d.ctx, d.c.Base(a), InProcess(a, d.c.Run), CaseOf(d.Outcome), v.Property)
-		d.isConfirmed = d.succeeded(err) && isBroken
-	}
-	return d.isConfirmed
-}
-
-// Has reports whether the base violates a property in the scenario of a run, with its seed or a near one.
-func (b Base) Has(ctx context.Context, o *play.Outcome, property string) (has bool, err error) {
-	var runs []compare.Observation
-	cases := CaseOf(o).Seeds(trial.Careful.Seeds)
-	answer := trial.Differs(nil, func(n int) trial.Status {
-		if n == len(runs) && err == nil { // The base is another program, so its runs are asked for in batches.
-			var more []compare.Observation
-			more, err = b(o.Algorithm)(ctx, cases[n:min(3*n+1, len(cases))])
-			runs = append(runs, more...)
-		}
-		if err == nil && runs[n].Skipped != "" {
-			err = errors.New(runs[n].Skipped)
-		}
-		if err != nil {
-			return trial.Undecided
-		}
-		return runs[n].Status(property)
-	}, trial.Careful)
-	return answer == trial.No, err
-}
-
-// CaseOf returns the case that repeats a run.
-func CaseOf(o *play.Outcome) compare.Case {
-	c := compare.NewCase(o.Plan.Name, compare.Fixed, o.Plan)
-	c.Seed, c.Events = o.Seed, min(max(c.Events, 4*o.Events), plan.EventsMax)
-	return c
 }

@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"gyre/checker/verdict"
-	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/baseline"
+	"gyre/internal/ziti/trial"
 	"gyre/scenarios/corpusfile"
 )
 
@@ -41,7 +41,7 @@ func riseOf(e *corpusfile.Entry) (r baseline.Rise, ok bool) {
 // IsAllowed reports whether b, which may be nil, allows the rise for which the failing test e was saved. That takes a
 // baseline that was recorded with the rise. The limits of a drill do not come from the baseline, and always hold.
 // The counts of b are compared with those in e, so it does not matter whether Gyre has changed since.
-func IsAllowed(e *corpusfile.Entry, b *baseline.Baseline, run attribution.RunFunc) bool {
+func IsAllowed(e *corpusfile.Entry, b *baseline.Baseline, run trial.RunFunc) bool {
 	words, hasLimits := strings.CutPrefix(e.Limits, ofBaseline+" ")
 	rise, ok := riseOf(e)
 	if !ok || !hasLimits || b == nil || b.Algorithm != e.Algorithm || e.Property == verdict.Fault {

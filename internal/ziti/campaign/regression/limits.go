@@ -12,7 +12,6 @@ import (
 
 	"gyre/checker"
 	"gyre/checker/verdict"
-	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/baseline"
 	"gyre/internal/ziti/campaign/drill"
 	"gyre/internal/ziti/campaign/judge"
@@ -40,7 +39,7 @@ type Result struct {
 }
 
 // Check runs a regression test that has limits. An error means that these are damaged, or that it cannot be run.
-func Check(e *corpusfile.Entry, run attribution.RunFunc) (Result, error) {
+func Check(e *corpusfile.Entry, run trial.RunFunc) (Result, error) {
 	a, err := e.SavedFor()
 	if err != nil {
 		return Result{}, err
@@ -71,7 +70,7 @@ func DrillLimits(e *corpusfile.Entry) string {
 	return ""
 }
 
-func checkDrill(d *drill.Drill, a model.Algorithm, run attribution.RunFunc) (r Result, err error) {
+func checkDrill(d *drill.Drill, a model.Algorithm, run trial.RunFunc) (r Result, err error) {
 	f, rulings, err := judge.Drill(d, a, run)
 	if f != nil {
 		r = Result{Sign: f.Name, Text: f.Text, Subject: f.Subject}
@@ -156,7 +155,7 @@ func parseLimits(sign, words string) (limits, error) {
 	return l, nil
 }
 
-func (l limits) check(p *plan.Plan, a model.Algorithm, run attribution.RunFunc) (Result, error) {
+func (l limits) check(p *plan.Plan, a model.Algorithm, run trial.RunFunc) (Result, error) {
 	own, err := l.runOnce(p, p.Seed, a, run)
 	if l.seeds == 1 || err != nil {
 		return own, err
@@ -190,7 +189,7 @@ func (l limits) check(p *plan.Plan, a model.Algorithm, run attribution.RunFunc) 
 	return Result{}, nil
 }
 
-func (l limits) runOnce(p *plan.Plan, seed sim.Seed, a model.Algorithm, run attribution.RunFunc) (Result, error) {
+func (l limits) runOnce(p *plan.Plan, seed sim.Seed, a model.Algorithm, run trial.RunFunc) (Result, error) {
 	cost, usual := baseline.CostOf(l.sign), map[string]int{}
 	if cost != nil {
 		usual[cost.Name] = l.usual

@@ -6,11 +6,11 @@ import (
 
 	"gyre/internal/campaign/rate"
 	"gyre/internal/testkit/longtest"
-	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/baseline"
 	"gyre/internal/ziti/campaign/corpus"
 	"gyre/internal/ziti/campaign/drill"
 	"gyre/internal/ziti/testkit/plantest"
+	"gyre/internal/ziti/trial"
 	"gyre/model"
 	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/play"
@@ -19,7 +19,7 @@ import (
 
 const corpusDir = "../../../../corpus"
 
-func makerWith(t *testing.T, run attribution.RunFunc) *Maker {
+func makerWith(t *testing.T, run trial.RunFunc) *Maker {
 	t.Helper()
 	m, err := NewMaker(corpusDir)
 	if err != nil {
@@ -30,7 +30,7 @@ func makerWith(t *testing.T, run attribution.RunFunc) *Maker {
 }
 
 // failsOnlyWith checks that the test, read back from its text, fails with a bug and passes without it.
-func failsOnlyWith(t *testing.T, e *corpusfile.Entry, buggy attribution.RunFunc) {
+func failsOnlyWith(t *testing.T, e *corpusfile.Entry, buggy trial.RunFunc) {
 	t.Helper()
 	read, err := corpus.Parse("test", e.String())
 	if err != nil || !read.IsTest() || read.String() != e.String() {

@@ -13,6 +13,7 @@ import (
 	"gyre/internal/ziti/campaign/corpus"
 	"gyre/internal/ziti/campaign/drill"
 	"gyre/internal/ziti/campaign/judge"
+	"gyre/internal/ziti/trial"
 	"gyre/model"
 	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/plan"
@@ -74,7 +75,7 @@ func (m *Maker) scenario(g baseline.Group) *baseline.Scenario {
 }
 
 // budgeted returns m.Run, and a function that reports whether shrinking has to end.
-func (m *Maker) budgeted() (run attribution.RunFunc, isOver func() bool) {
+func (m *Maker) budgeted() (run trial.RunFunc, isOver func() bool) {
 	events := uint64(0)
 	run = func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
 		out, err := m.Run(p, o)
@@ -208,7 +209,7 @@ func (m *Maker) propertyOf(p *plan.Plan, sign string) (string, error) {
 	return violations[i].Property, nil
 }
 
-// ofUndocumented returns a shrunk test without limits if no documented bug explains the violation in p, and else nil.
+// ofUndocumented returns a shrunk test without limits if the violation in p is a new bug, and else nil.
 func (m *Maker) ofUndocumented(p *plan.Plan, l limits, found string) *corpusfile.Entry {
 	options := play.Options{Algorithm: m.Algorithm, Events: uint64(l.events), NoDigest: true, Lean: true, Hush: true}
 	o, err := m.Run(p, options)
@@ -216,7 +217,7 @@ func (m *Maker) ofUndocumented(p *plan.Plan, l limits, found string) *corpusfile
 		return nil
 	}
 	violations := judge.Causes(o, m.Run, l.sign)
-	if violations[0].Bug != "" {
+	if violations[0].Bug != "" || violations[0].IsUnnamed {
 		return nil
 	}
 	e, _ := m.OfViolation(p, violations[0], found) // Without it, the test with limits takes its place.

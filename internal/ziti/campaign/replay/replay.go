@@ -20,11 +20,11 @@ import (
 	"gyre/internal/explain"
 	"gyre/internal/finding"
 	"gyre/internal/textfile"
-	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/baseline"
 	"gyre/internal/ziti/campaign/corpus"
 	"gyre/internal/ziti/campaign/drift"
 	"gyre/internal/ziti/campaign/explanation"
+	"gyre/internal/ziti/trial"
 	"gyre/model"
 	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/play"
@@ -136,7 +136,7 @@ type Options struct {
 	Stop        campaign.StopRule // with StopAtFailure, a file that is not as recorded ends the replay too
 	// Progress, if set, is called after each replay.
 	Progress func(done, total int)
-	Run      attribution.RunFunc // runs regression tests; nil is play.Run
+	Run      trial.RunFunc // runs regression tests; nil is play.Run
 }
 
 // NewFile returns the result for the file at path before its replay. e is its entry, or nil if it has not been read.

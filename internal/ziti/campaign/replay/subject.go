@@ -160,7 +160,7 @@ func (s *subject) addOwn(result *runResult, r *File, v attribution.Violation) {
 	isAccepted := record.Accepted != "" && slices.Contains([]string{v.Cause(), v.Bucket.String()}, r.Cause)
 	compared := len(s.options.Known) > 0
 	switch {
-	case v.IsDocumented() || !isAccepted && (known || compared):
+	case v.IsKnown() || !isAccepted && (known || compared):
 		r.Cause = match.Cause
 	case r.Status == Updated: // It may be in another bucket now.
 		r.Cause = record.Cause.String()

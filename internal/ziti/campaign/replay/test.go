@@ -14,6 +14,7 @@ import (
 	"gyre/internal/ziti/campaign/explanation"
 	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/campaign/regression"
+	"gyre/internal/ziti/trial"
 	"gyre/model"
 	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/plan"
@@ -23,7 +24,7 @@ import (
 // A Tester replays regression tests in a campaign whose cases have the type C. Unlike a recording, a test is not
 // compared with its saved run: it fails while its bug exists, and passes otherwise.
 type Tester[C any] struct {
-	Run   attribution.RunFunc
+	Run   trial.RunFunc
 	Index *corpus.Index // finds the causes under which other violations than that of a test are listed
 	// Package is that of the failures, and must be that of the files. See finding.Occurrence.
 	Package string
@@ -132,7 +133,7 @@ func (t Tester[C]) checkProperty(r *File) (doubt string, err error) {
 	}
 	o := e.Outcome
 	r.Rulings = e.Lines()
-	untested := slices.IndexFunc(e.Open, func(open judge.Open) bool { return open.IsExperiment })
+	untested := slices.IndexFunc(e.Open, func(open judge.Open) bool { return open.Why != "" })
 	r.Digest, r.Events, r.VirtualMS = fmt.Sprintf("%016x", o.Digest), o.Events, o.Virtual.Milliseconds()
 	r.changed = o.Digest != r.Entry.Digest
 	switch failed := t.addDecision(r, e); {
@@ -160,7 +161,7 @@ func (t Tester[C]) runTest(r *File, p *plan.Plan) (*judge.Decision, error) {
 	}
 	isAround := p != r.Entry.Plan
 	options := play.Options{Algorithm: a, Lean: true, NoDigest: isAround, Hush: isAround}
-	c := judge.Case{Plan: p, Options: options, Run: t.Run}
+	c := judge.Case{Plan: p, Options: options, Run: t.Run, Saved: append(corpus.Effects(r.Entry), r.Property)}
 	e, err := judge.Policy{Use: judge.Replay}.Judge(context.Background(), c)
 	if err == nil && e.Disagreement != nil {
 		return nil, *e.Disagreement

@@ -25,20 +25,43 @@ func documented(r *fuzz.Result) []*fuzz.KnownFinding {
 	return bugs
 }
 
-// excused returns a line with the share of the seeds that documented bugs excuse, and one for each of the most frequent
-// bugs. It returns nil if none has occurred.
+// excused returns a line with the share of the seeds that are excused as known, and one for each of the most frequent
+// bugs. It returns nil if no run has had a known violation.
 func excused(r *fuzz.Result) []string {
 	bugs := documented(r)
-	if len(bugs) == 0 {
+	if len(bugs) == 0 && len(unnamed(r)) == 0 {
 		return nil
 	}
-	lines := []string{fmt.Sprintf("%d of %s (%.1f%%) excused by %s", r.Excused, cli.Plural(int(r.Seeds), "seed"),
-		100*float64(r.Excused)/float64(max(r.Seeds, 1)), cli.Plural(len(bugs), "documented bug"))}
+	lines := []string{fmt.Sprintf("%d of %s (%.1f%%) excused by known causes", r.Excused, cli.Plural(int(r.Seeds), "seed"),
+		100*float64(r.Excused)/float64(max(r.Seeds, 1)))}
+	if r.Extras > 0 {
+		lines[0] += fmt.Sprintf("; the runs below are among all %d", r.Plays+r.Extras)
+	}
 	for _, k := range bugs[:min(len(bugs), maxKnown)] {
 		bug := attribution.Named(k.First.Bug)
 		lines = append(lines, fmt.Sprintf("%s: %s (%s)", cli.Plural(int(k.Count), "run"), bug.Title, bug.Name))
 	}
 	return lines
+}
+
+// unnamed returns a line for each kind of known failure that has no name.
+func unnamed(r *fuzz.Result) (lines []string) {
+	for _, k := range r.Known {
+		if k.First.IsUnnamed {
+			lines = append(lines, fmt.Sprintf("%s: %s in %s is known, but has no name: %s", cli.Plural(int(k.Count), "run"),
+				k.First.Property, k.First.Label(), cmp.Or(k.File, "seed "+k.Seed.String())))
+		}
+	}
+	return lines
+}
+
+// printUnnamed lists the known failures that have no name, since each may be a bug that nobody has documented.
+func (p *Printer) printUnnamed(r *fuzz.Result) {
+	label := "unnamed"
+	for _, line := range unnamed(r) {
+		p.printField(label, "%s", line)
+		label = ""
+	}
 }
 
 // withoutPassingTests returns the findings of a campaign, except those of regression tests that pass. They are no news.
@@ -49,7 +72,7 @@ func withoutPassingTests(r *fuzz.Result) []finding.Finding {
 	})
 }
 
-// printKnown says how much the documented bugs excuse, and counts other known findings.
+// printKnown says how much the known causes excuse, and counts other known findings.
 func (p *Printer) printKnown(r *fuzz.Result) {
 	label, bugs, lines := "known", documented(r), excused(r)
 	if len(bugs) > maxKnown {
@@ -59,7 +82,7 @@ func (p *Printer) printKnown(r *fuzz.Result) {
 		p.printField(label, "%s", line)
 		label = ""
 	}
-	inFiles := -len(bugs)
+	inFiles := -len(bugs) - len(unnamed(r))
 	for _, f := range r.Verdict.Findings {
 		if f.State == finding.Known {
 			inFiles++

@@ -90,6 +90,9 @@ func addCampaignFacts(report *ci.Report, r *fuzz.Result, c *fuzz.Config) {
 		report.Facts = append(report.Facts, [2]string{label, line})
 		label = fmt.Sprint("known cause ", i+1)
 	}
+	for i, line := range unnamed(r) {
+		report.Facts = append(report.Facts, [2]string{fmt.Sprint("unnamed ", i+1), line})
+	}
 	report.Facts = append(report.Facts, [2]string{"kinds of scenarios", kinds(r)})
 	if text := compared(r, c); text != "" {
 		report.Facts = append(report.Facts, [2]string{"baseline", text})

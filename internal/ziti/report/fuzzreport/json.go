@@ -23,7 +23,8 @@ type findingJSON struct {
 	Schema     string `json:"schema"`
 	Kind       string `json:"kind"` // new, pre-existing or known
 	Cause      string `json:"cause"`
-	Bug        string `json:"bug,omitempty"` // to which it belongs, as S11
+	Bug        string `json:"bug,omitempty"`     // to which it belongs, as S11
+	Unnamed    bool   `json:"unnamed,omitempty"` // it is known, but no bug was found for it
 	Algorithm  string `json:"algorithm"`
 	Property   string `json:"property"`
 	Rung       string `json:"rung,omitempty"`
@@ -127,7 +128,7 @@ func (p *Printer) Encode(r *fuzz.Result) error {
 		for _, b := range slices.SortedFunc(maps.Keys(k.Buckets), byText) {
 			j.Known = append(j.Known, findingJSON{
 				Schema: Schema, Kind: "known", Cause: k.Cause, Bug: k.First.Bug, Algorithm: b.Algorithm,
-				Property: b.Property, Rung: b.Rung, Class: b.Class, Runs: k.Buckets[b],
+				Property: b.Property, Rung: b.Rung, Class: b.Class, Runs: k.Buckets[b], Unnamed: k.First.IsUnnamed, File: k.File,
 			})
 		}
 	}

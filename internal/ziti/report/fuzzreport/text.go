@@ -211,9 +211,11 @@ func (p *Printer) Summary(r *fuzz.Result) {
 	listed := counted
 	if p.Verbose {
 		p.printStatistics(r)
+		p.printUnnamed(r)
 		p.printFindings(r)
 	} else {
 		p.printKnown(r)
+		p.printUnnamed(r)
 		p.printTotals(r)
 		listed = slices.DeleteFunc(slices.Clone(listed), func(f finding.Finding) bool {
 			return f.State != finding.Preexisting && f.State != finding.Stale

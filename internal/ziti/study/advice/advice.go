@@ -15,6 +15,7 @@ import (
 	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/study/doubt"
+	"gyre/internal/ziti/trial"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -149,7 +150,7 @@ func (a *Adviser) Advise(f Failure) (advice Advice) {
 
 // rerun returns the function that makes the trials of an attribution. A fix for a failure after the first step need not
 // cure the start of the cluster, too.
-func (a *Adviser) rerun(f Failure, set []string) attribution.RunFunc {
+func (a *Adviser) rerun(f Failure, set []string) trial.RunFunc {
 	return func(p *plan.Plan, options play.Options) (*play.Outcome, error) {
 		options.Set, options.Events, options.Focus = set, a.Events, a.Focus
 		o, err := play.Run(p, options)
