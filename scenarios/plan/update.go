@@ -3,12 +3,10 @@ package plan
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
 
-	"gyre/internal/textfile"
 	"gyre/model"
 )
 
@@ -17,12 +15,11 @@ import (
 // an expect line is added if it is missing. Everything else stays, including comments and line ends. A text that is no
 // scenario is returned as it is.
 func Update(text string, newLines func(property string) []Line) string {
-	// Only the parser knows what a line is, and Plain keeps the numbers of the lines.
-	p, err := parse("", textfile.Plain(text))
+	e := newEditor(text)
+	p, err := parse("", e.withNewlines())
 	if err != nil {
 		return text
 	}
-	e := newEditor(text)
 	for i, block := range p.plan.Expect {
 		last := e.updateBlock(block, p.fences[block.Line], newLines(block.Property))
 		if i+1 < len(p.plan.Expect) && p.plan.Expect[i+1].Line == last+1 {
@@ -42,13 +39,27 @@ type editedLine struct {
 	below     []string
 }
 
+// newEditor splits a text at the line ends of Unix, Windows and old Macs. A terminal doubles the \r of Windows.
 func newEditor(text string) *editor {
-	e := &editor{lines: make([]editedLine, 1)}
-	lineWithEnd := regexp.MustCompile(`([^\r\n]*)(\r{1,2}\n|\r|\n|$)`) // These are the ends that package textfile knows.
-	for _, m := range lineWithEnd.FindAllStringSubmatch(text, -1) {
-		e.lines = append(e.lines, editedLine{text: m[1], end: m[2]})
+	e, ends := &editor{lines: make([]editedLine, 1)}, []string{"\r\r\n", "\r\n", "\r", "\n", ""}
+	for text != "" {
+		at := strings.IndexAny(text, "\r\n")
+		if at < 0 {
+			at = len(text)
+		}
+		end := ends[slices.IndexFunc(ends, func(end string) bool { return strings.HasPrefix(text[at:], end) })]
+		e.lines, text = append(e.lines, editedLine{text: text[:at], end: end}), text[at+len(end):]
 	}
 	return e
+}
+
+// withNewlines returns the original text with the line ends that the parser takes.
+func (e *editor) withNewlines() string {
+	var b strings.Builder
+	for _, l := range e.lines[1:] {
+		b.WriteString(l.text + "\n")
+	}
+	return b.String()
 }
 
 // margin returns what a line has before its content: white space, and the > of a quoted mail.

@@ -308,8 +308,11 @@ func (f *RunFlags) updateExpectations(path string, r *runreport.Report) (string,
 		return "", cli.Usage("--update: %w", err)
 	}
 	text := textfile.Decode(data)
-	if _, err := plan.Parse(path, textfile.Plain(text)); err != nil {
-		return "", cli.Usage("--update: %s cannot be rewritten, since it is compressed or has changed (save it as text)", path)
+	if _, err := plan.Parse(path, textfile.UnixLineEnds(text)); err != nil {
+		text = string(textfile.PlainLine([]byte(text))) // Pasting may have added invisible characters.
+	}
+	if _, err := plan.Parse(path, textfile.UnixLineEnds(text)); err != nil {
+		return "", cli.Usage("--update: %s is compressed, or has changed during the run (save it as text)", path)
 	}
 	var outcomes []*play.Outcome
 	for _, o := range r.Runs {

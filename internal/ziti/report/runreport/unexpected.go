@@ -92,7 +92,7 @@ func (r *Report) printUnexpected() {
 		parts = append(parts, property+" in "+r.namesOf(runsOf[property]))
 	}
 	const head = "violated, and not expected"
-	text := cli.Hang(fmt.Sprintf(`%s: %s. To expect that, have a line such as "expect %s", and run: gyre run FILE --update`,
+	text := cli.Hang(fmt.Sprintf(`%s: %s. To expect that, add the line "expect %s", and run: gyre run FILE --update`,
 		head, strings.Join(parts, "; "), properties[0]), cli.Width(cli.PageWidth), 2)
 	fmt.Fprintf(r.W, "\n%s", strings.Replace(text, head, cli.Paint(r.Color, cli.Red, head), 1))
 }
