@@ -42,7 +42,8 @@ func (f *HostingFinding) occurrence() finding.Occurrence {
 func (f *HostingFinding) quotingCause(class string, classOf func(text string) string) finding.Cause {
 	c := finding.Cause{Kind: f.Bucket.Property, Message: class}
 	if masked := redact.Text(f.Text); masked != f.Text && classOf(masked) != class {
-		c.Message, c.Unmasked = classOf(masked), class
+		c.SetMessage(f.Text, classOf)
+		c.Unmasked = class
 	}
 	return c
 }

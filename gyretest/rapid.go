@@ -59,7 +59,7 @@ func fatalBelow(t TB, frames int, path uint32, text string) {
 	t.Helper()
 	switch {
 	case frames == 0:
-		t.Fatal(text)
+		t.Fatal(cli.Safe(text))
 	case path%2 == 0:
 		fatalBelow(t, frames-1, path/2, text)
 	default:

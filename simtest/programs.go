@@ -190,7 +190,7 @@ func searchInSandbox(t testing.TB, options *intest.Options, dir string) (message
 	defer runtime.UnlockOSThread()
 	out, err := cmd.CombinedOutput()
 	if err := cmp.Or(err, readJSON(filepath.Join(dir, reportFile), &messages)); err != nil {
-		t.Fatalf("the simulator process exited without a report: %v\n%s", err, out)
+		t.Fatalf("the simulator process exited without a report: %v\n%s", err, cli.Safe(string(out)))
 	}
 	return messages
 }

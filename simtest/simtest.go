@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"gyre/internal/campaign/intest"
+	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/textfile"
 	"gyre/sim"
@@ -40,7 +41,7 @@ func Test[M sim.Canonical](t testing.TB, c Config, build func(*Bed[M])) {
 	if _, v := s.buildWorld(c.First); v != nil {
 		f := s.explain(&Plan{Seed: c.First}, v, 0)
 		f.Repeat = options.SeedCommand(c.First)
-		t.Error(f)
+		t.Error(cli.Safe(fmt.Sprint(f)))
 		return
 	}
 	runCampaign(t, s, options)

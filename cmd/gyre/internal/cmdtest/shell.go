@@ -79,7 +79,7 @@ func (s *Shell) Interrupt(t *testing.T, stdin string, isEnough func(Printed) boo
 		check.Must(t, cmd.Process.Signal(os.Interrupt))
 		_ = cmd.Wait() // The exit code says how it has ended.
 		printed := Printed{stdout.String(), stderr.String(), cmd.ProcessState.ExitCode()}
-		if isEnough(printed) || wait > time.Minute {
+		if isEnough(printed) || wait > 30*time.Second {
 			return printed
 		}
 	}

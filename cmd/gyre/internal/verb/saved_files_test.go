@@ -61,12 +61,12 @@ var oddSubjects = map[string]func(c *oddCase) string{
 	},
 	"simtest": func(c *oddCase) string {
 		c.writeGo("found/a_test.go", "machine_test.go.txt")
-		return "gyre fuzz ./found"
+		return "gyre fuzz ./found --json" // Only that form has a command of gyre.
 	},
 }
 
 var (
-	printedCommand = regexp.MustCompile(`(?m)\bgyre (?:replay|run|test) .*found.*$`)
+	printedCommand = regexp.MustCompile(`(?m)\bgyre (?:replay|run|test) [^"\n]*found[^"\n]*`)
 	ciCommand      = regexp.MustCompile(`(?m)^\s*::.*::|##(vso)?\[`)
 )
 
