@@ -40,8 +40,8 @@ func escapeMarkers(text, bracket, colon string) string {
 	return text
 }
 
-// SplitInQuotes returns a shell's word in single quotes with an empty pair of quotes in each marker. The shell reads the
-// same word, and Escape leaves it alone.
+// SplitInQuotes returns a shell's word in single quotes with an empty pair of quotes in each marker. The shell reads
+// the same word, and Escape leaves it alone.
 func SplitInQuotes(word string) string {
 	word = atLineStart.ReplaceAllString(word, `$1''$2`)
 	return escapeMarkers(word, `$1''[`, `$1'':$2`)

@@ -118,7 +118,8 @@ func secretsOf(name, value string) []string {
 		return nil
 	}
 	for line := range strings.Lines(value) { // Output is often indented, or printed line by line.
-		if line = strings.TrimSpace(line); len(line) >= minPart && line != value && slices.Contains(secrets, value) {
+		line = strings.TrimSpace(line)
+		if len(line) >= minPart && line != value && slices.Contains(secrets, value) {
 			secrets = append(secrets, line)
 		}
 	}

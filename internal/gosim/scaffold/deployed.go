@@ -81,7 +81,8 @@ func (s *serviceProject) followServer(service *composeService) (d deployedServer
 	}
 	for _, o := range splitOptions(words) {
 		text := strings.Join(o.words, " ")
-		if ofMachine.MatchString(o.name) || s.hasPrivate(c, text) || redact.WithoutPasswords(text) != text || !canQuote(text) {
+		if ofMachine.MatchString(o.name) || s.hasPrivate(c, text) || redact.WithoutPasswords(text) != text ||
+			!canQuote(text) {
 			d.leftOut = append(d.leftOut, o.label())
 			continue
 		}

@@ -105,7 +105,8 @@ type dockerfile struct {
 func (p *Proposal) readImage(dir string, b imageBuild) *container {
 	c, err := readDockerfile(dir, b)
 	if err != nil {
-		p.note("Gyre cannot read the Dockerfile, so the scenario does not follow it: %s.", redact.WithoutPasswords(err.Error()))
+		p.note("Gyre cannot read the Dockerfile, so the scenario does not follow it: %s.",
+			redact.WithoutPasswords(err.Error()))
 	}
 	return c
 }

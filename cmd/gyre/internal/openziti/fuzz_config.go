@@ -127,7 +127,8 @@ func (f *FuzzFlags) checkValues(cmd *cobra.Command) error {
 }
 
 // loadScenarioAndAlgorithms loads the scenario of --scenario into c. A resumed campaign takes its algorithms from the
-// journal, unless the command line overrides them, because the default ones change between versions of Gyre.
+// journal, unless the command line overrides them, because the default ones change between versions of Gyre. It
+// reads its scenario anew, so that the results of an older form cannot pass for those of today's.
 func (f *FuzzFlags) loadScenarioAndAlgorithms(c *fuzz.Config) (err error) {
 	resumes := f.earlier != nil
 	if resumes {
@@ -148,8 +149,8 @@ func (f *FuzzFlags) loadScenarioAndAlgorithms(c *fuzz.Config) (err error) {
 	if f.scenario != "" {
 		c.Scenario, err = loadScenario(f.scenario)
 	}
-	if resumes && f.scenario != "" && !f.Asked("scenario") {
-		return f.checkScenarioUnchanged(c.Scenario, err)
+	if err != nil && resumes && !f.Asked("scenario") {
+		return cli.Usage("--resume: %w\nif the scenario of the campaign has moved, name it with --scenario", err)
 	}
 	if err == nil && c.Scenario != nil && (!f.Asked("algorithm") || f.algorithm == "all") {
 		cannotRun := func(a model.Algorithm) bool { return c.Scenario.Plays(a) != nil }
@@ -158,29 +159,6 @@ func (f *FuzzFlags) loadScenarioAndAlgorithms(c *fuzz.Config) (err error) {
 		}
 	}
 	return err
-}
-
-// checkScenarioUnchanged returns an error unless the scenario that the journal's flags name is still the one whose seeds
-// the journal has. Their results would otherwise pass for those of today's scenario. readErr is the error of loading it.
-func (f *FuzzFlags) checkScenarioUnchanged(today *plan.Plan, readErr error) error {
-	if readErr != nil {
-		return cli.Usage("--resume: %w\nif the scenario of the campaign has moved, name it with --scenario", readErr)
-	}
-	journaled, err := f.earlier.Scenario()
-	if err == nil && (journaled == nil || journaled.String() == today.String()) {
-		return nil
-	}
-	return cli.Usage("--resume: the scenario %s has changed since the campaign began\n"+
-		"to start over, remove %s and run: %s", f.scenario, f.earlier.Path, f.startOverCommand())
-}
-
-// startOverCommand returns the command that begins the resumed campaign anew.
-func (f *FuzzFlags) startOverCommand() string {
-	words := append([]string{"fuzz"}, f.earlier.Flags...)
-	if f.Corpus != corpus.Dir {
-		words = append(words, "--corpus="+f.Corpus)
-	}
-	return command.Line(words)
 }
 
 // resolveSettings stores in c the settings of the model that the campaign runs with. An OpenZiti version in --algorithm

@@ -133,14 +133,14 @@ func TestFindListsCorpusFilesInOrder(t *testing.T) {
 	}
 	put("README.md")
 	put(".half.trace.123.tmp")
-	put(".hidden.trace")
+	put(".hidden.trace") // Its header counts, like that of README.md.
 	for name, to := range map[string]string{"z1.trace": "README.md", "z2.trace": "nowhere", "z3.trace": "00"} {
 		if err := os.Symlink(to, filepath.Join(dir, name)); err != nil {
 			t.Fatal(err)
 		}
 	}
 	files, err := Find([]string{dir, filepath.Join(dir, "00"), filepath.Join(dir, "README.md")})
-	if err != nil || len(files) != many+2 || !strings.HasSuffix(files[0], "00/00000.trace") {
+	if err != nil || len(files) != many+3 || !strings.HasSuffix(files[0], "00/00000.trace") {
 		t.Errorf("%d files, %v", len(files), err)
 	}
 	if e, err := Read(filepath.Join(dir, "z1.trace")); err != nil {

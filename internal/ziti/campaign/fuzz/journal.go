@@ -203,15 +203,6 @@ func (j *Journal) Algorithms() ([]model.Algorithm, error) {
 // Settings returns the settings of the campaign, in the order in which they apply.
 func (j *Journal) Settings() []string { return slices.Clone(j.header.Set) }
 
-// Scenario returns the scenario that the campaign mutates, as it was when the campaign began, or nil if there is
-// none.
-func (j *Journal) Scenario() (*plan.Plan, error) {
-	if j.header.Text == "" {
-		return nil, nil
-	}
-	return plan.Parse(j.header.Scenario, j.header.Text)
-}
-
 // FindJournal reads the journal in a corpus directory. Each shard has its own journal, which part selects. It may be
 // the zero Shard if there is only one.
 func FindJournal(dir string, part shard.Shard) (*Journal, error) {
