@@ -98,8 +98,8 @@ func restore(file *journal.File, text []byte, subject Resumable) error {
 		return fmt.Errorf("--resume: %w", err)
 	}
 	if !old.Matches {
-		return fmt.Errorf("--resume: a flag or the scenario has changed since the campaign began\n"+
-			"an edited scenario can be resumed only after it has been restored\n%s",
+		return fmt.Errorf("--resume: a flag or the scenario has changed since the campaign began\n%s\n"+
+			"if the scenario has been edited, restore it or start over",
 			choices(file, old, subject))
 	}
 	_, build := subject.Header()

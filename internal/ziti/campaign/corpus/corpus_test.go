@@ -140,7 +140,7 @@ func TestFindListsCorpusFilesInOrder(t *testing.T) {
 		}
 	}
 	files, err := Find([]string{dir, filepath.Join(dir, "00"), filepath.Join(dir, "README.md")})
-	if err != nil || len(files) != many+3 || !strings.HasSuffix(files[0], "00/00000.trace") {
+	if err != nil || len(files) != many+3 || !strings.HasSuffix(files[1], "00/00000.trace") {
 		t.Errorf("%d files, %v", len(files), err)
 	}
 	if e, err := Read(filepath.Join(dir, "z1.trace")); err != nil {
