@@ -63,3 +63,9 @@ func TestMessageOfASpecIsPrintedIfItsCleanupHangs(t *testing.T) {
 	frameworksModule(t).run("gyre test --seeds 1..25 -failfast ./cleanup", command.ExitViolated,
 		`^  \[FAILED\] it has loaded twice$`)
 }
+
+func TestSpecThatTheSandboxMakesSkipHasNoVerdict(t *testing.T) {
+	m := frameworksModule(t)
+	m.run("gyre test --seeds 1..2 ./skips", command.ExitInconclusive, `it skips specs without the service`)
+	m.run("gyre test --seeds 1..2 ./skips -args -ginkgo.skip=store", command.ExitOK)
+}
