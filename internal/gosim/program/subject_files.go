@@ -208,9 +208,15 @@ func (s *Subject) filesBeside() (files []string, err error) {
 	return files, err
 }
 
+// ShrunkSuffix ends the name that gyre shrink gives its result by default.
+const ShrunkSuffix = ".shrunk.txt"
+
+// isFoundFile reports whether a file beside a scenario is one of its regression tests. The result of gyre shrink is a
+// copy to work on, and must not keep a search from saving the finding.
 func isFoundFile(path string) bool {
 	f := finding.Inspect(path)
-	return (f.Kind == finding.ProgramsFile || scenario.IsFoundName(strings.TrimSuffix(path, ".txt"))) && IsSaved(f)
+	isRenamed := f.Kind == finding.ProgramsFile && !strings.HasSuffix(path, ShrunkSuffix)
+	return (isRenamed || scenario.IsFoundName(strings.TrimSuffix(path, ".txt"))) && IsSaved(f)
 }
 
 // An owner says to which scenario a saved finding belongs. Several scenarios may share a directory or a corpus.

@@ -112,7 +112,7 @@ func shrunkProgramsPath(p *scenario.Plan, path, chosen string) string {
 	case p.HasFoundName() || p.IsFinding():
 		return path
 	}
-	return strings.TrimSuffix(path, ".txt") + ".shrunk.txt"
+	return strings.TrimSuffix(path, ".txt") + program.ShrunkSuffix
 }
 
 // reproduceProgramsFailure runs p, the scenario at path, and returns its failure. It is an error if p passes, or fails
