@@ -85,9 +85,11 @@ func TestAcceptedOutageWithoutABugCoversOnlyItsSymptom(t *testing.T) {
 
 func TestWaivedCheckLeavesTheBuiltInPropertiesRunning(t *testing.T) {
 	longtest.AtNight(t, "it makes histories of two million entries")
-	const text = "cluster controllers=3 routers=2\nservices 10 on routers\nseed 1\n20m cut ctl1 | ctl2,ctl3 for=10h\n" +
-		"20m cut ctl2<->ctl3 for=10h\n20m20s restart routers\n11h bind shop on rtr1\n11h10s allow shop on rtr1\nsettle 45m"
+	const text = "cluster controllers=1 routers=1\nservices 10 on rtr1 terminators=20\n" +
+		"set reachable-within=10m\n1m toggle services on rtr1 every=10s until=20h\n" +
+		"20h30m host shop on rtr1\n21h cut rtr1<->ctl1 for=30m\nsettle 1m"
 	t.Chdir(t.TempDir())
 	waive(t, "history")
-	run(t, gyretest.Scenario{Text: text, Seeds: 1, Checks: alwaysPasses}).expect(true, "1 new", "shop")
+	s := gyretest.Scenario{Text: text, Version: "reference", Seeds: 1, Checks: alwaysPasses}
+	run(t, s).expect(true, "1 new", "reachable", "waived: scenario")
 }
