@@ -148,7 +148,11 @@ func (s *search) shrink(f *HostingFinding, keep func(*plan.Plan) bool, stop func
 	options := shrink.Options{Options: s.options, Bucket: f.Bucket, Budget: s.Budget, Stop: stop}
 	options.Options.Observers = []sim.Observer[model.Msg]{&s.work}
 	if keep != nil {
-		options.Keep = func(o *play.Outcome) bool { return keep(o.Plan) }
+		isOriginal := true // The shrinker begins with the failure itself, which may be a very long run.
+		options.Keep = func(o *play.Outcome) bool {
+			defer func() { isOriginal = false }()
+			return isOriginal || keep(o.Plan)
+		}
 	}
 	s.panicked, options.KeepNames = nil, s.given != nil
 	shrinker := judge.Shrinker{Policy: s.policy(), Case: judge.Case{Run: s.Run}}
