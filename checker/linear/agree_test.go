@@ -104,15 +104,15 @@ func registryHistory(rng *rand.Rand) *tape {
 	}
 	position, stale, ops := uint64(0), rng.IntN(3), 3+rng.IntN(14)
 	history := &t.history
-	history.Register = Registry
+	history.Register = terminatorRegister
 	for len(history.Ops) < ops {
 		a := &asks[rng.IntN(clients)]
 		switch {
 		case !a.busy:
-			a.op = Op{Client: a.node, Act: Create, Known: true, Code: model.OK}
+			a.op = Op{Client: a.node, Act: actCreate, Known: true, Code: model.OK}
 			kind := model.CreateRequest
 			if rng.IntN(2) == 0 {
-				a.op.Act, kind = Remove, model.RemoveRequest
+				a.op.Act, kind = actRemove, model.RemoveRequest
 			}
 			a.req = t.send(a.node, a.conn, model.Msg{Kind: kind, Term: id, Service: web, Router: a.node})
 			a.op.Call = t.now
@@ -129,7 +129,7 @@ func registryHistory(rng *rand.Rand) *tape {
 			t.effect(a, &position, id, stale*rng.IntN(3))
 		case rng.IntN(2) == 0:
 			kind := model.CreateReply
-			if a.op.Act == Remove {
+			if a.op.Act == actRemove {
 				kind = model.RemoveReply
 			}
 			t.reply(a.node, a.ctl, a.conn, model.Msg{Kind: kind, Req: a.req, Term: id, Code: model.OK})
@@ -151,14 +151,14 @@ func registryHistory(rng *rand.Rand) *tape {
 func (t *tape) effect(a *asker, position *uint64, id model.TermID, old int) {
 	a.done = true
 	view := *position - min(uint64(old), *position)
-	if (view&1 == 1) == (a.op.Act == Create) {
+	if (view&1 == 1) == (a.op.Act == actCreate) {
 		return // nothing to do, it seems
 	}
-	if (*position&1 == 1) == (a.op.Act == Create) {
+	if (*position&1 == 1) == (a.op.Act == actCreate) {
 		return
 	}
 	e := model.Entry{Verb: model.CreateTerm, Term: id, Service: web, Router: id.Router(), Origin: model.ByRouter, Source: a.ctl}
-	if a.op.Act == Remove {
+	if a.op.Act == actRemove {
 		e.Verb = model.DeleteTerm
 	}
 	t.apply(e, a.ctl)
@@ -254,11 +254,11 @@ func hostingHistory(rng *rand.Rand) *tape {
 			moved()
 			for ; bound[k] < n; bound[k]++ {
 				up++
-				t.history.Ops = append(t.history.Ops, Op{Act: Up, At: uint64(len(positions) - 1), Call: t.now, Return: math.MaxInt64})
+				t.history.Ops = append(t.history.Ops, Op{Act: actUp, At: uint64(len(positions) - 1), Call: t.now, Return: math.MaxInt64})
 			}
 			for ; bound[k] > n; bound[k]-- {
 				down++
-				t.history.Ops = append(t.history.Ops, Op{Act: Down, At: uint64(len(positions) - 1), Call: t.now, Return: math.MaxInt64})
+				t.history.Ops = append(t.history.Ops, Op{Act: actDown, At: uint64(len(positions) - 1), Call: t.now, Return: math.MaxInt64})
 			}
 		case 1, 2: // a row comes or goes
 			comes := rng.IntN(2) == 0

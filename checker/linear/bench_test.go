@@ -90,15 +90,15 @@ func TestDeletedIDsAreForgotten(t *testing.T) {
 
 // concurrent is a legal history of one id with so many operations, of some routers at once.
 func concurrent(ops, clients int) *History {
-	h := &History{Register: Registry}
+	h := &History{Register: terminatorRegister}
 	rng := rand.New(rand.NewPCG(uint64(ops), uint64(clients)))
 	free := make([]int64, clients)
 	position := uint64(0)
 	for n := range ops {
 		effect := int64(n+1) * 1000
-		o := Op{Act: Create, Known: true, Code: model.OK, Effect: effect, Return: effect + 1 + rng.Int64N(900*int64(clients))}
+		o := Op{Act: actCreate, Known: true, Code: model.OK, Effect: effect, Return: effect + 1 + rng.Int64N(900*int64(clients))}
 		if position&1 == 1 {
-			o.Act = Remove
+			o.Act = actRemove
 		}
 		c := n % clients
 		o.Client, o.Call = sim.NodeID(c+1), max(free[c]+1, effect-1-rng.Int64N(900*int64(clients)))
@@ -155,11 +155,11 @@ func TestMemoryPerHistoryIsBounded(t *testing.T) {
 func TestBudgetStopsDeterministically(t *testing.T) {
 	h := concurrent(200, 12)
 	for i := range 12 { // lost ones that may come at any time make the search explode
-		h.Ops = append(h.Ops, Op{Client: sim.NodeID(100 + i), Act: Create + Act(i%2), Call: int64(i), Return: 1<<63 - 1})
+		h.Ops = append(h.Ops, Op{Client: sim.NodeID(100 + i), Act: actCreate + action(i%2), Call: int64(i), Return: 1<<63 - 1})
 	}
-	h.Ops = append(h.Ops, Op{Client: 99, Act: Get, Known: true, Present: true, Call: 1, Return: 2},
-		Op{Client: 99, Act: Get, Known: true, Present: false, Call: 3, Return: 4})
-	h.Ops[150].Act = Create + Remove - h.Ops[150].Act
+	h.Ops = append(h.Ops, Op{Client: 99, Act: actGet, Known: true, Present: true, Call: 1, Return: 2},
+		Op{Client: 99, Act: actGet, Known: true, Present: false, Call: 3, Return: 4})
+	h.Ops[150].Act = actCreate + actRemove - h.Ops[150].Act
 	for _, steps := range []int{1, 1000, 100_000} {
 		for range 2 {
 			b := &budget{left: steps}
@@ -169,7 +169,7 @@ func TestBudgetStopsDeterministically(t *testing.T) {
 		}
 	}
 	short := concurrent(50, 3)
-	short.Ops[20].Act = Create + Remove - short.Ops[20].Act
+	short.Ops[20].Act = actCreate + actRemove - short.Ops[20].Act
 	if got := short.Check(Blind, Steps); got != Illegal {
 		t.Errorf("%v", got)
 	}

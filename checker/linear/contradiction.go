@@ -17,7 +17,7 @@ func (h *History) Contradiction() *History {
 	c := *h
 	c.Ops, c.isExcerpt = slices.Clone(h.Ops), true
 	slices.SortStableFunc(c.Ops, func(a, b Op) int { return cmp.Compare(a.Call, b.Call) })
-	if c.Register == LifeCycle {
+	if c.Register == lifeCycleRegister {
 		c.keepLastCause()
 		return &c
 	}
@@ -30,7 +30,7 @@ func (h *History) Contradiction() *History {
 // writes since the one before. It leaves the history whole unless porcupine rejects that excerpt.
 func (h *History) keepLastCause() {
 	last := h.Ops[len(h.Ops)-1].cause
-	first := slices.IndexFunc(h.Ops, func(o Op) bool { return o.Act == Remove && o.cause == last })
+	first := slices.IndexFunc(h.Ops, func(o Op) bool { return o.Act == actRemove && o.cause == last })
 	if first < 0 {
 		return
 	}
@@ -38,7 +38,7 @@ func (h *History) keepLastCause() {
 	from := min(max(last.At, outdated+1), h.Ops[first].Call)
 	c.initialRows = lifeCycleState{newest: from, outdated: outdated}
 	c.Ops = slices.DeleteFunc(slices.Clone(h.Ops), func(o Op) bool {
-		if o.Act == Cause {
+		if o.Act == actCause {
 			return o.cause != last
 		}
 		return o.Return < from
@@ -49,7 +49,7 @@ func (h *History) keepLastCause() {
 }
 
 // isRead reports whether an operation on a terminator id or a service leaves the register as it is.
-func (o *Op) isRead() bool { return o.Act != Up && o.Act != Down && o.Position == 0 }
+func (o *Op) isRead() bool { return o.Act != actUp && o.Act != actDown && o.Position == 0 }
 
 // dropNeedlessReads keeps a minimal set of reads with which the history is illegal. The shortest prefix of the reads
 // that suffices ends in one that is needed, so a binary search finds each of them.
@@ -108,7 +108,7 @@ func (h *History) dropDistantWrites() {
 // Describe returns who has called the i-th operation, and the operation with its outcome. A cause has no caller.
 func (h *History) Describe(i int, names *model.Names) (client, text string) {
 	o := &h.Ops[i]
-	if o.Act != Cause && o.Act != expiry {
+	if o.Act != actCause && o.Act != expiry {
 		client = clientName(names, o.Client)
 	}
 	return client, o.describe(names)

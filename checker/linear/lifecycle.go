@@ -58,7 +58,7 @@ type terminator struct {
 const spareEdits = 4
 
 // checkLifeCycle checks that the log entry e, which is being applied, may create or remove (act) a row.
-func (j *Judge) checkLifeCycle(e *model.Entry, row *ledger.Row, act Act) {
+func (j *Judge) checkLifeCycle(e *model.Entry, row *ledger.Row, act action) {
 	l := &j.lifeCycles
 	x := l.places[row.Place]
 	if x == nil {
@@ -72,7 +72,7 @@ func (j *Judge) checkLifeCycle(e *model.Entry, row *ledger.Row, act Act) {
 	j.updateCauses(x, s)
 	l.writes++
 	o := Op{Client: e.Source, Act: act, Known: true, CallAt: j.at, term: row.Term}
-	if act == Remove {
+	if act == actRemove {
 		o.Call = j.tickForCause()
 		o.Return = o.Call
 		j.checkDelete(x, s, &o)
@@ -142,7 +142,7 @@ func (j *Judge) call(x *terminator, i int, c cause) {
 
 // operation returns the operation of a cause that has not returned yet.
 func (c cause) operation() Op {
-	return Op{Act: Cause, Known: true, Call: c.At, Return: math.MaxInt64, CallAt: c.When, cause: c}
+	return Op{Act: actCause, Known: true, Call: c.At, Return: math.MaxInt64, CallAt: c.When, cause: c}
 }
 
 // endCauses lets the first n open causes return.

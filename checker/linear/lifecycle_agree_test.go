@@ -58,7 +58,7 @@ func drawLifeCycle(t *rapid.T) *script {
 
 // hasOverlappingCauses reports whether porcupine has to choose between two causes.
 func hasOverlappingCauses(h *History) bool {
-	causes := slices.DeleteFunc(slices.Clone(h.Ops), func(o Op) bool { return o.Act != Cause })
+	causes := slices.DeleteFunc(slices.Clone(h.Ops), func(o Op) bool { return o.Act != actCause })
 	for i := 1; i < len(causes); i++ {
 		if causes[i].Call < causes[i-1].Return && causes[i-1].Call < causes[i].Return {
 			return true
@@ -97,7 +97,7 @@ func TestRapidFastLifeCycleFindsAnOrderIfThereIsOne(t *testing.T) {
 	verdicts := map[Ruling]int{}
 	rapid.Check(t, func(t *rapid.T) {
 		var x lifeCycle
-		h, isLegal := History{Register: LifeCycle}, true
+		h, isLegal := History{Register: lifeCycleRegister}, true
 		var rows []int64
 		for now := range int64(rapid.IntRange(4, 30).Draw(t, "steps")) {
 			o := Op{Known: true, Call: now + 1, Return: now + 1}
@@ -110,11 +110,11 @@ func TestRapidFastLifeCycleFindsAnOrderIfThereIsOne(t *testing.T) {
 				h.Ops[slices.IndexFunc(h.Ops, func(o Op) bool { return o.cause == x.open[0].cause })].Return = o.Call
 				x.returnFirst(1, o.Call)
 			case step == 2 || len(rows) == 0:
-				o.Act, o.since = Create, o.Call
+				o.Act, o.since = actCreate, o.Call
 				h.Ops, rows = append(h.Ops, o), append(rows, o.since)
 			default:
 				i := rapid.IntRange(0, len(rows)-1).Draw(t, "row")
-				o.Act, o.since = Remove, rows[i]
+				o.Act, o.since = actRemove, rows[i]
 				h.Ops, rows = append(h.Ops, o), slices.Delete(rows, i, i+1)
 				isLegal = x.remove(o.since, o.Call) && isLegal
 			}

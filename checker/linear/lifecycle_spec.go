@@ -23,18 +23,18 @@ type lifeCycleState struct {
 // linearization, and spares porcupine all subsets of them.
 func lifeCycleStep(s lifeCycleState, o *Op, _ Reading) (bool, lifeCycleState) {
 	switch o.Act {
-	case Create:
+	case actCreate:
 		s.newest, s.creates = max(s.newest, o.since), s.creates+1
 		return o.ordinal == s.creates, s
 	case expiry:
 		s.newest = o.since
-	case Cause:
+	case actCause:
 		s.outdated = max(s.outdated, min(s.newest, o.Return)) // A segment can begin after the return.
 		if o.cause.edit != 0 {
 			s.edits++
 			return o.ordinal == s.edits, s
 		}
-	case Remove:
+	case actRemove:
 		return o.since <= s.outdated, s
 	}
 	return true, s

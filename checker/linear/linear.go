@@ -406,10 +406,10 @@ func (j *Judge) applyEntry(e *model.Entry, code model.Code, facts []ledger.Fact)
 		switch f.Kind {
 		case ledger.Created:
 			j.rowCreated(e, f)
-			j.checkLifeCycle(e, &f.Row, Create)
+			j.checkLifeCycle(e, &f.Row, actCreate)
 		case ledger.Deleted:
 			j.rowDeleted(e, f)
-			j.checkLifeCycle(e, &f.Row, Remove)
+			j.checkLifeCycle(e, &f.Row, actRemove)
 		case ledger.Ruled:
 			j.hosting.applyPolicy(j, f)
 			j.causes.ruleChanged(f)

@@ -65,7 +65,7 @@ type state struct {
 func (h *History) spec(reading Reading, names *model.Names, b *budget) porcupine.Model {
 	var m porcupine.Model
 	switch h.Register {
-	case LifeCycle:
+	case lifeCycleRegister:
 		m = newModel(h.initialRows, lifeCycleStep, reading, b)
 		m.DescribeState = func(s any) string {
 			if x := s.(lifeCycleState); x.newest <= x.outdated {
@@ -123,7 +123,7 @@ func newModel[S registerState](
 // of the writes (Ordered) or has to find one.
 func registryStep(s state, o *Op, reading Reading) (bool, state) {
 	exists := s.version&1 == 1 // Creates and deletes alternate, starting from version 0.
-	if o.Act == Get {
+	if o.Act == actGet {
 		return exists == o.Present, s
 	}
 	writtenVersion := o.Position
@@ -135,7 +135,7 @@ func registryStep(s state, o *Op, reading Reading) (bool, state) {
 
 	// Without a given order, all that matters is whether the terminator exists.
 	toggled := state{version: s.version ^ 1}
-	isAsRequested := exists == (o.Act == Create)
+	isAsRequested := exists == (o.Act == actCreate)
 	switch {
 	case !o.Known && isAsRequested: // An operation with an unknown outcome is always legal.
 		return true, s
@@ -149,7 +149,7 @@ func registryStep(s state, o *Op, reading Reading) (bool, state) {
 }
 
 // hostingStep is the sequential specification, for porcupine, of a service's number of terminators. It reports whether
-// o is legal in state s, and returns the next state. Up and Down change the number by one, and a lookup must return it.
+// o is legal in state s, and returns the next state. Ups and downs change the number by one, and a lookup returns it.
 func hostingStep(s state, o *Op, reading Reading) (bool, state) {
 	// If the order of the log is given, a lookup must not read an older version (o.At) than one already seen.
 	if reading == Ordered {
@@ -161,10 +161,10 @@ func hostingStep(s state, o *Op, reading Reading) (bool, state) {
 	// Ups are interchangeable, and so are downs. Taking each kind in the order of the calls loses no linearization, and
 	// spares porcupine all subsets of them.
 	switch ups := s.count + s.downs; o.Act {
-	case Up:
+	case actUp:
 		s.count++
 		return o.ordinal == 0 || o.ordinal == ups+1, s
-	case Down:
+	case actDown:
 		s.count, s.downs = s.count-1, s.downs+1
 		return o.ordinal == 0 || o.ordinal == s.downs, s
 	}
@@ -176,25 +176,25 @@ func hostingStep(s state, o *Op, reading Reading) (bool, state) {
 // describe formats an operation and its outcome for porcupine's visualization.
 func (o *Op) describe(names *model.Names) string {
 	switch {
-	case o.Act == Cause:
+	case o.Act == actCause:
 		return o.cause.describe(names)
 	case o.Act == expiry:
 		return "too late for a reaction to the above"
-	case o.term != 0 && o.Act == Create:
+	case o.term != 0 && o.Act == actCreate:
 		return "create " + names.Name(model.ClassTerm, uint64(o.term))
 	case o.term != 0:
 		return "delete " + names.Name(model.ClassTerm, uint64(o.term))
 	}
-	what := [...]string{Create: "create", Remove: "remove", Get: "get", Up: "host one more", Down: "host one less",
-		Lookup: "lookup"}[o.Act]
+	what := [...]string{actCreate: "create", actRemove: "remove", actGet: "get", actUp: "host one more",
+		actDown: "host one less", Lookup: "lookup"}[o.Act]
 	switch {
 	case o.overdue:
 		return fmt.Sprintf("%s after the deadline: %d, wanted %d", what, o.Count, o.least)
 	case o.Act == Lookup:
 		return fmt.Sprintf("%s: %d", what, o.Count)
-	case o.Act == Get:
+	case o.Act == actGet:
 		return fmt.Sprintf("%s: %t", what, o.Present)
-	case o.Act == Up || o.Act == Down:
+	case o.Act == actUp || o.Act == actDown:
 		return what
 	case !o.Known:
 		what += ": lost"
@@ -230,8 +230,9 @@ func (h *History) operations(reading Reading) ([]porcupine.Operation, []sim.Node
 			o.Call = max(o.Call, o.Effect)
 		}
 		o.Return = max(o.Return, o.Call)
-		isUnreturnedUnit := (o.Act == Up || o.Act == Down) && o.Return == math.MaxInt64
-		if isUnreturnedUnit || h.Register == LifeCycle && (o.Act == Create || o.Act == Cause && o.cause.edit != 0) {
+		isUnreturnedUnit := (o.Act == actUp || o.Act == actDown) && o.Return == math.MaxInt64
+		isCreateOrEdit := o.Act == actCreate || o.Act == actCause && o.cause.edit != 0
+		if isUnreturnedUnit || h.Register == lifeCycleRegister && isCreateOrEdit {
 			ordinals[o.Act]++
 			o.ordinal = ordinals[o.Act]
 		}
@@ -243,7 +244,7 @@ func (h *History) operations(reading Reading) ([]porcupine.Operation, []sim.Node
 
 // matters reports whether an operation may have observed or changed anything.
 func (o *Op) matters(reading Reading) bool {
-	isRead, isWrite := o.Act == Get || o.Act == Lookup, o.Act == Create || o.Act == Remove
+	isRead, isWrite := o.Act == actGet || o.Act == Lookup, o.Act == actCreate || o.Act == actRemove
 	hadNoEffect := reading == Ordered && isWrite && o.Position == 0
 	return o.Known || !isRead && !hadNoEffect
 }
@@ -406,7 +407,7 @@ func (r *Recorder) WriteHTML(w interface{ Write([]byte) (int, error) }, h *Histo
 	const noTimeout = 0 // the budget of steps ends the search
 	_, info := porcupine.CheckOperationsVerbose(specification, ops, noTimeout)
 	notes := r.annotations(ops, clients, names)
-	if h.Register == LifeCycle { // The faults that reach the terminator are among its operations.
+	if h.Register == lifeCycleRegister { // The faults that reach the terminator are among its operations.
 		notes = notes[:len(clients)]
 	} else if h.isExcerpt { // Each fault takes a column, so many of them would push the operations out of sight.
 		const latestMarks = 3

@@ -22,21 +22,21 @@ func TestSequentialSpecifications(t *testing.T) {
 		reading Reading
 		to      *state // nil if the operation is illegal
 	}{
-		{"get", present, Op{Act: Get, Present: true}, Blind, &present},
-		{"wrong get", absent, Op{Act: Get, Present: true}, Blind, nil},
-		{"next write", absent, Op{Act: Create, Known: true, Position: 1}, Ordered, &present},
-		{"write out of order", absent, Op{Act: Create, Known: true, Position: 3}, Ordered, nil},
-		{"write in any order", absent, Op{Act: Create, Known: true, Position: 3}, Blind, &present},
-		{"write that changes nothing", present, Op{Act: Create, Known: true, Position: 3}, Blind, nil},
-		{"lost remove", present, Op{Act: Remove}, Blind, &absent},
-		{"lost remove of nothing", absent, Op{Act: Remove}, Blind, &absent},
-		{"create that finds the row", present, Op{Act: Create, Known: true}, Ordered, &present},
-		{"create that finds none", absent, Op{Act: Create, Known: true}, Ordered, nil},
-		{"up", two, Op{Act: Up, At: 4}, Ordered, &state{version: 4, count: 3}},
-		{"down that was allowed earlier", two, Op{Act: Down, At: 1}, Ordered, &state{version: 3, count: 1, downs: 1}},
-		{"next up", two, Op{Act: Up, ordinal: 3}, Ordered, &state{version: 3, count: 3}},
-		{"up before its turn", two, Op{Act: Up, ordinal: 4}, Ordered, nil},
-		{"down before its turn", two, Op{Act: Down, ordinal: 2}, Ordered, nil},
+		{"get", present, Op{Act: actGet, Present: true}, Blind, &present},
+		{"wrong get", absent, Op{Act: actGet, Present: true}, Blind, nil},
+		{"next write", absent, Op{Act: actCreate, Known: true, Position: 1}, Ordered, &present},
+		{"write out of order", absent, Op{Act: actCreate, Known: true, Position: 3}, Ordered, nil},
+		{"write in any order", absent, Op{Act: actCreate, Known: true, Position: 3}, Blind, &present},
+		{"write that changes nothing", present, Op{Act: actCreate, Known: true, Position: 3}, Blind, nil},
+		{"lost remove", present, Op{Act: actRemove}, Blind, &absent},
+		{"lost remove of nothing", absent, Op{Act: actRemove}, Blind, &absent},
+		{"create that finds the row", present, Op{Act: actCreate, Known: true}, Ordered, &present},
+		{"create that finds none", absent, Op{Act: actCreate, Known: true}, Ordered, nil},
+		{"up", two, Op{Act: actUp, At: 4}, Ordered, &state{version: 4, count: 3}},
+		{"down that was allowed earlier", two, Op{Act: actDown, At: 1}, Ordered, &state{version: 3, count: 1, downs: 1}},
+		{"next up", two, Op{Act: actUp, ordinal: 3}, Ordered, &state{version: 3, count: 3}},
+		{"up before its turn", two, Op{Act: actUp, ordinal: 4}, Ordered, nil},
+		{"down before its turn", two, Op{Act: actDown, ordinal: 2}, Ordered, nil},
 		{"lookup of an older position", two, Op{Act: Lookup, At: 2, Count: 2}, Ordered, nil},
 		{"lookup of any position", two, Op{Act: Lookup, At: 2, Count: 2}, Blind, &two},
 		{"overdue lookup", two, overdue(2, 2), Ordered, &two},
@@ -44,7 +44,7 @@ func TestSequentialSpecifications(t *testing.T) {
 		{"overdue lookup of too many", two, overdue(1, 1), Ordered, nil},
 	} {
 		step := registryStep
-		if c.op.Act >= Up {
+		if c.op.Act >= actUp {
 			step = hostingStep
 		}
 		if legal, to := step(c.from, &c.op, c.reading); legal != (c.to != nil) || legal && to != *c.to {
@@ -55,11 +55,11 @@ func TestSequentialSpecifications(t *testing.T) {
 
 func TestOperationsAreConvertedForPorcupine(t *testing.T) {
 	h := History{Ops: []Op{
-		{Client: rtr1, Act: Remove, Known: true, Call: 9, Return: 8},
-		{Client: rtr1, Act: Create, Known: true, Position: 1, Call: 1, Effect: 2, Return: 3},
-		{Client: rtr1, Act: Get, Known: true, Call: 3, Return: 4},
-		{Client: rtr2, Act: Create, Call: 5, Return: 99},
-		{Client: rtr2, Act: Get, Call: 6, Return: 99},
+		{Client: rtr1, Act: actRemove, Known: true, Call: 9, Return: 8},
+		{Client: rtr1, Act: actCreate, Known: true, Position: 1, Call: 1, Effect: 2, Return: 3},
+		{Client: rtr1, Act: actGet, Known: true, Call: 3, Return: 4},
+		{Client: rtr2, Act: actCreate, Call: 5, Return: 99},
+		{Client: rtr2, Act: actGet, Call: 6, Return: 99},
 		{Client: rtr2, Act: Lookup, Call: 7, Return: 99},
 	}}
 	for reading, want := range map[Reading]string{
@@ -98,7 +98,7 @@ func TestConfirmNeedsACompleteHistory(t *testing.T) {
 		{"no operation on the service", History{Ops: illegal}, onlyTerm, false, Steps, "legal"},
 	} {
 		c.history.Register = Hosting
-		r := Recorder{histories: []History{{Register: Registry}, c.history}, full: c.full,
+		r := Recorder{histories: []History{{Register: terminatorRegister}, c.history}, full: c.full,
 			terms: map[model.TermID]int{term1: 0}, services: map[model.ServiceID]int{web: 1}}
 		expect(t, c.name, r.Confirm(c.about, c.steps).String(), c.want)
 	}
@@ -111,9 +111,9 @@ func TestCheckCountsUndecidedHistories(t *testing.T) {
 }
 
 func TestPictureShowsClientsAndTheMarksDuringTheHistory(t *testing.T) {
-	h := History{Register: Registry, Ops: []Op{
-		{Client: rtr1, Act: Create, Known: true, Position: 1, Call: 2, Return: 5},
-		{Act: Remove, Position: 2, Call: 3, Return: math.MaxInt64},
+	h := History{Register: terminatorRegister, Ops: []Op{
+		{Client: rtr1, Act: actCreate, Known: true, Position: 1, Call: 2, Return: 5},
+		{Act: actRemove, Position: 2, Call: 3, Return: math.MaxInt64},
 	}}
 	r := Recorder{marks: []Mark{
 		{At: 1, Name: "before"},
@@ -145,7 +145,7 @@ func TestPictureShowsClientsAndTheMarksDuringTheHistory(t *testing.T) {
 }
 
 func TestStatesAreDescribed(t *testing.T) {
-	registry := (&History{Register: Registry}).spec(Ordered, nil, nil)
+	registry := (&History{Register: terminatorRegister}).spec(Ordered, nil, nil)
 	hosting := (&History{Register: Hosting}).spec(Ordered, nil, nil)
 	expect(t, "odd position", registry.DescribeState(state{version: 3}), "present")
 	expect(t, "even position", registry.DescribeState(state{version: 2}), "absent")

@@ -35,9 +35,9 @@ type Register uint8
 
 // Registers.
 const (
-	Registry  Register = iota + 1 // of one terminator id
-	Hosting                       // of one service
-	LifeCycle                     // of one terminator of a service on a router, under whichever ids
+	terminatorRegister Register = iota + 1 // of one terminator id
+	Hosting                                // of one service
+	lifeCycleRegister                      // of one terminator of a service on a router, under whichever ids
 )
 
 // History has the operations on one key, in the order in which they were recorded.
@@ -65,31 +65,31 @@ func (h *History) Name(names *model.Names) string {
 	switch h.Register {
 	case Hosting:
 		return names.Name(model.ClassService, uint64(h.Service))
-	case LifeCycle:
+	case lifeCycleRegister:
 		return names.Name(model.ClassService, uint64(h.Service)) + " on " + names.Name(sim.Nodes, uint64(h.Router))
 	}
 	return names.Name(model.ClassTerm, uint64(h.Term))
 }
 
-// Act is what an operation does.
-type Act uint8
+// An action is what an operation does.
+type action uint8
 
 // Acts. Those on a terminator id come first.
 const (
-	Create Act = iota + 1
-	Remove
-	Get
-	Up     // a write allows one terminator more
-	Down   // or one less
-	Lookup // its answer is Count
-	Cause  // a change or a fault, which explains some deletes in a life cycle
-	expiry // in a life cycle, the time at which the causes so far are too old to explain anything new
+	actCreate action = iota + 1
+	actRemove
+	actGet
+	actUp    // a write allows one terminator more
+	actDown  // or one less
+	Lookup   // its answer is Count
+	actCause // a change or a fault, which explains some deletes in a life cycle
+	expiry   // in a life cycle, the time at which the causes so far are too old to explain anything new
 )
 
 // Op is one operation. Call, Effect and Return are on the judge's clock, on which no two events have the same time.
 type Op struct {
 	Client   sim.NodeID
-	Act      Act
+	Act      action
 	Known    bool   // its outcome is known
 	Position uint64 // of its write in the history of the key; 0 if it wrote nothing or that is not known
 	At       uint64 // lookup: position that it answered from; up and down: earliest possible position
@@ -111,7 +111,7 @@ type Op struct {
 	term model.TermID // that a create or remove has written
 	// since is when the router set out to create that row. For a remove, it is the last expiry if the row has outlived it.
 	since int64
-	cause cause // of a Cause; for a remove, the last that Gyre's own check has let take effect
+	cause cause // of an actCause; for a remove, the last that Gyre's own check has let take effect
 	// outdatedBefore is what that check had outdated before a remove. Like the cause, it serves only to pick an excerpt.
 	outdatedBefore int64
 }
@@ -168,7 +168,7 @@ func (r *Recorder) Marks() []Mark { return r.marks }
 func (r *Recorder) Full() bool { return r.full }
 
 func (r *Recorder) term(id model.TermID) *History {
-	return historyOf(r, r.terms, id, History{Register: Registry, Term: id})
+	return historyOf(r, r.terms, id, History{Register: terminatorRegister, Term: id})
 }
 
 func (r *Recorder) service(id model.ServiceID) *History {
@@ -205,12 +205,12 @@ func (r *Recorder) addRouterOp(j *Judge, node sim.NodeID, o *operation, known bo
 		return
 	}
 	op := Op{
-		Client: node, Act: Create, Known: known, Code: code, CallAt: o.call,
+		Client: node, Act: actCreate, Known: known, Code: code, CallAt: o.call,
 		Position: uint64(o.written),                      // the version of the terminator that it wrote, or 0
 		Call:     o.seq, Effect: o.effect, Return: j.seq, // on the logical clock
 	}
 	if o.verb == remove {
-		op.Act = Remove
+		op.Act = actRemove
 	}
 	if !known {
 		op.Return = math.MaxInt64
@@ -227,10 +227,10 @@ func (r *Recorder) addInternalWrite(j *Judge, term *key, e *model.Entry, v verb)
 		return
 	}
 	// term.now is the version of the terminator that this write produced. A Return of MaxInt64 means "not yet".
-	op := Op{Client: e.Source, Act: Create, Position: uint64(term.now), Call: j.seq, Effect: j.seq, Return: math.MaxInt64,
-		CallAt: j.at}
+	op := Op{Client: e.Source, Act: actCreate, Position: uint64(term.now), Call: j.seq, Effect: j.seq,
+		Return: math.MaxInt64, CallAt: j.at}
 	if v == remove {
-		op.Act = Remove
+		op.Act = actRemove
 	}
 	h.pending = append(h.pending, len(h.Ops))
 	h.Ops = append(h.Ops, op)
@@ -260,8 +260,8 @@ func (r *Recorder) returned(j *Judge, x *key) {
 func (r *Recorder) write(j *Judge, s model.ServiceID, index uint64, allowed credit) {
 	stateNumber := j.hosting.service(s).stateNumberAfter(index)
 	// The operations never return, because nobody is told when they have happened.
-	r.addCopies(s, allowed.ups, Op{Act: Up, At: stateNumber, Call: j.seq, Return: math.MaxInt64, CallAt: j.at})
-	r.addCopies(s, allowed.downs, Op{Act: Down, At: stateNumber, Call: j.seq, Return: math.MaxInt64, CallAt: j.at})
+	r.addCopies(s, allowed.ups, Op{Act: actUp, At: stateNumber, Call: j.seq, Return: math.MaxInt64, CallAt: j.at})
+	r.addCopies(s, allowed.downs, Op{Act: actDown, At: stateNumber, Call: j.seq, Return: math.MaxInt64, CallAt: j.at})
 }
 
 // stateNumberAfter returns the number of the service's state after the newest log entry, which is at index. States are

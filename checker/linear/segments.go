@@ -22,7 +22,7 @@ func (r *Recorder) lifeCycleOf(x *terminator) *History {
 	if !ok {
 		i, r.places[x.place] = len(r.lifeCycles), len(r.lifeCycles)
 		r.lifeCycles = append(r.lifeCycles, History{
-			Register: LifeCycle, Service: x.place.Service, Router: x.place.Router,
+			Register: lifeCycleRegister, Service: x.place.Service, Router: x.place.Router,
 			initialRows: lifeCycleState{newest: x.lastWrite, outdated: x.outdated},
 		})
 		for _, c := range x.open { // The genesis entries have called these before the recording began.
@@ -50,7 +50,7 @@ func (r *Recorder) causeReturned(x *terminator, c cause, at int64) {
 		return
 	}
 	for i := len(h.Ops) - 1; i >= 0; i-- {
-		if o := &h.Ops[i]; o.Act == Cause && o.cause == c {
+		if o := &h.Ops[i]; o.Act == actCause && o.cause == c {
 			o.Return = at
 			return
 		}
@@ -64,7 +64,7 @@ func (r *Recorder) endFullSegment(x *terminator) {
 	if h == nil || len(h.Ops) < segmentLength || x.unused() == 0 {
 		return
 	}
-	isUnused := func(o Op) bool { return o.Act == Cause && slices.Contains(x.open, openCause{cause: o.cause}) }
+	isUnused := func(o Op) bool { return o.Act == actCause && slices.Contains(x.open, openCause{cause: o.cause}) }
 	next := slices.DeleteFunc(slices.Clone(h.Ops), func(o Op) bool { return !isUnused(o) })
 	h.Ops = slices.DeleteFunc(h.Ops, isUnused)
 	h.isRejected = h.Check(Ordered, math.MaxInt) == Illegal
