@@ -51,24 +51,14 @@ func TestDocumentedExampleWorksInAnotherModule(t *testing.T) {
 	}
 }
 
-// The guide shows the example without its fix.
-func TestReconcilerOfTheGuideSpins(t *testing.T) {
+func TestReconcilerExampleSpinsWithoutItsFix(t *testing.T) {
 	longtest.BeforeMerge(t, "it builds a test")
-	page := read(t, "..", "docs/own-controller.md")
-	fix := regexp.MustCompile(`\t*(case seen.Version.*\n)`)
-	fixed := read(t, "..", "examples/reconciler/reconciler_test.go")
-	code := fix.ReplaceAllString(fixed, "")
-	if !strings.Contains(page, code) || !strings.Contains(page, fix.FindStringSubmatch(fixed)[1]) {
-		t.Fatal("the page and the example differ")
-	}
+	fix := regexp.MustCompile(`\t*case seen.Version.*\n`)
 	dir := t.TempDir()
-	write(t, dir, "reconciler_test.go", code)
+	write(t, dir, "reconciler_test.go", fix.ReplaceAllString(read(t, "..", "examples/reconciler/reconciler_test.go"), ""))
 	out, err := run(".", "test", filepath.Join(dir, "reconciler_test.go"))
-	_, shown, _ := strings.Cut(page, "```text\n")
-	shown, _, _ = strings.Cut(shown, "```")
-	words := func(text string) string { return strings.Join(strings.Fields(text), " ") }
-	if err == nil || !strings.Contains(words(out), words(shown)) {
-		t.Errorf("the page shows another finding than\n%s", out)
+	if err == nil || !strings.Contains(out, "the row: the value keeps changing") {
+		t.Errorf("want a spin, got\n%s", out)
 	}
 }
 

@@ -26,13 +26,16 @@ var (
 	}
 	zitiPackages = []string{
 		"gyre/model", "gyre/checker", "gyre/scenarios", "gyre/corpus", "gyre/docs", "gyre/internal/ziti",
-		"go.etcd.io/raft",
 	}
 	// These serve both products.
 	joiningPackages = []string{
 		"gyre/cmd", "gyre/gyretest", "gyre/internal/testkit/gatetest", "gyre/examples/scenario",
 		"gyre/" + "examples/hosting", // A move of the module would keep the name of this nested one, but renames its key.
-		"gyre/" + "examples/rawnode", // It has nothing of OpenZiti, but uses the same raft library.
+	}
+	// No other general package may import one of these, so that only the tests that need raft compile it.
+	raftPackages = []string{
+		"go.etcd.io/raft", "gyre/simtest/raftkv", "gyre/examples/staleread", "gyre/examples/published/replicated",
+		"gyre/" + "examples/rawnode",
 	}
 )
 
@@ -40,7 +43,8 @@ var (
 // Only an adapter may depend on both: a subject's own report, or a command. A package below internal/report is a
 // general report unless it is listed as an adapter.
 var (
-	subjectPackages = append([]string{"gyre/internal/gosim", "gyre/simtest", "gyre/gyretest"}, zitiPackages...)
+	subjectPackages = append([]string{"gyre/internal/gosim", "gyre/simtest", "gyre/gyretest", "go.etcd.io/raft"},
+		zitiPackages...)
 	adapterPackages = []string{
 		"gyre/cmd", "gyre/internal/report/testreport", "gyre/internal/report/programreport", "gyre/internal/ziti/report",
 		"gyre/internal/ziti/clusterlog/check",
@@ -112,6 +116,9 @@ func TestTidyLayeringRuleReportsEachKindOfViolation(t *testing.T) {
 		{"gyre/internal/gosim/program", "gyre/checker/verdict", "must not import gyre/checker/verdict"},
 		{"gyre/internal/report/ci", "gyre/internal/ziti/campaign/corpus", "must not import gyre/internal/ziti/campaign/corpus"},
 		{"gyre/simtest", "go.etcd.io/raft/v3", "must not import go.etcd.io/raft/v3"},
+		{"gyre/simtest", "gyre/simtest/raftkv", "must not import gyre/simtest/raftkv"},
+		{"gyre/simtest/raftkv", "gyre/model/raftlog", "must not import gyre/model/raftlog"},
+		{"gyre/simtest/raftkv", "go.etcd.io/raft/v3", ""},
 		{"gyre/simtest", "gyre/gyretest", "must not import gyre/gyretest"},
 		{"gyre/internal/new", "fmt", "belongs to neither product"},
 		{"gyre/simulator", "fmt", "belongs to neither product"},
@@ -136,7 +143,8 @@ func layeringViolations(imports map[string][]string) (violations []string) {
 			violations = append(violations, pkg+" belongs to neither product: add it to a list in imports_test.go")
 		}
 		for _, imported := range imports[pkg] {
-			if within(imported, zitiPackages) || within(imported, joiningPackages) {
+			addsRaft := within(imported, raftPackages) && !within(pkg, raftPackages)
+			if addsRaft || within(imported, zitiPackages) || within(imported, joiningPackages) {
 				violations = append(violations, pkg+" is part of the general tool and must not import "+imported)
 			}
 		}
