@@ -3,7 +3,7 @@
 //
 //   - [Add] adds the replicas. They are ordinary hosts, which get every fault.
 //   - [Client] reads, writes and watches from a process.
-//   - [Store] shows a check what is committed.
+//   - [Store] shows a check what is committed, and takes the edits of a user.
 //   - [Message] is the message type of the test, and also carries the test's own messages.
 //
 // A test begins like this:

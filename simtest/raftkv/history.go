@@ -16,12 +16,18 @@ import (
 //	kv.Record(history, "alice")
 //
 // A stale read is recorded like any other, so the check fails if it has returned an old value. A list counts as a read
-// of each key, and a conflict as a read of its key. Watches are not recorded. Unique values reveal the most.
-func (c *Client) Record(history *simtest.History, name string) { c.history, c.name = history, name }
+// of each key, and a conflict as a read of its key. Store.Put and Store.Delete are recorded too, and watches are not.
+// Unique values reveal the most.
+func (c *Client) Record(history *simtest.History, name string) {
+	c.history, c.name, c.store.recorded.history = history, name, history
+	c.store.recordEdits()
+}
 
 // recorded is what the clients that record have in common.
 type recorded struct {
-	keys []string // those that they have tried to write, sorted
+	history *simtest.History // nil until a client records
+	edits   int              // those that it has
+	keys    []string         // those that they have tried to write, sorted
 	// values has the value that a client has seen for each ModRevision, since the model compares values.
 	values map[version]string
 }
@@ -36,7 +42,7 @@ func (c *Client) recordCall(q *request, done func(Response, error)) func(Respons
 	all := &c.store.recorded
 	var write *simtest.Call
 	if q.isWrite() {
-		write = c.recordWrite(q)
+		write = all.recordWrite(c.history, c.name, q)
 	}
 	keys := all.readBy(q)
 	reads := make([]*simtest.Call, len(keys))
@@ -63,18 +69,25 @@ func (c *Client) recordCall(q *request, done func(Response, error)) func(Respons
 	}
 }
 
-func (c *Client) recordWrite(q *request) *simtest.Call {
-	all := &c.store.recorded
+// recordEdits records that the edits so far have begun, once there is a history.
+func (s *Store) recordEdits() {
+	for all := &s.recorded; all.history != nil && all.edits < len(s.edits); all.edits++ {
+		e := &s.edits[all.edits]
+		e.call = all.recordWrite(all.history, "the user", e.request)
+	}
+}
+
+func (all *recorded) recordWrite(history *simtest.History, client string, q *request) *simtest.Call {
 	if i, isKnown := slices.BinarySearch(all.keys, q.key); !isKnown {
 		all.keys = slices.Insert(all.keys, i, q.key)
 	}
 	switch old, isKnown := all.values[version{q.key, q.revision}]; {
 	case q.isConditional && (isKnown || q.revision == 0):
-		return c.history.Call(c.name, "cas", q.key, old, q.value)
+		return history.Call(client, "cas", q.key, old, q.value)
 	case q.verb == verbDelete:
-		return c.history.Call(c.name, "delete", q.key)
+		return history.Call(client, "delete", q.key)
 	}
-	return c.history.Call(c.name, "put", q.key, q.value)
+	return history.Call(client, "put", q.key, q.value)
 }
 
 // readBy returns the keys that q may read.

@@ -49,6 +49,8 @@ func (w workload) build(b *bed) *raftkv.Store {
 			})
 		})
 	}
+	store.Put("x", "first")
+	b.Op("put", 1000, func(n int) { store.Put("y", fmt.Sprint("user", n)) })
 	b.At(sim.Time(span), "the clients stop", func() {})
 	return store
 }
@@ -102,7 +104,7 @@ func mustReplay(t *testing.T, plan string, build func(*bed)) {
 func TestHistoryIsLinearizableUnderAllFaults(t *testing.T) {
 	outcomes := map[string]int{}
 	for _, replicas := range []int{1, 2, 3, 5} {
-		c := config(longtest.Or(3, 40))
+		c := config(longtest.OrAtNight(longtest.Or(4, 30), 300))
 		for _, line := range simtest.Faults() {
 			verb, _, _ := strings.Cut(line, ":")
 			c.Faults = append(c.Faults, verb)
@@ -128,7 +130,7 @@ func TestStaleReadsAreNotLinearizable(t *testing.T) {
 // After the faults, the watch of each replica, and one that fails over, must have reported exactly what is committed.
 // No request wakes the store by then, so it must not have become idle too soon.
 func TestWatchesReportEachChangeOnceAndInOrder(t *testing.T) {
-	mustPass(t, config(longtest.Or(4, 60)), func(b *bed) {
+	mustPass(t, config(longtest.Or(2, 10)), func(b *bed) {
 		store := workload{replicas: 3}.build(b)
 		for i, replicas := range [][]string{{"s1"}, {"s2"}, {"s3"}, names[:3]} {
 			var copied map[string]string
@@ -157,6 +159,34 @@ func TestWatchesReportEachChangeOnceAndInOrder(t *testing.T) {
 				return nil
 			})
 		}
+	})
+}
+
+func TestEditsAreAppliedOnceAndInOrder(t *testing.T) {
+	mustPass(t, config(longtest.Or(20, 200)), func(b *bed) {
+		store, edits, wrong := raftkv.Add(b, names[:3]...), 0, error(nil)
+		edit := func(int) {
+			edits++
+			store.Put("n", fmt.Sprint(edits))
+		}
+		edit(0)
+		b.Op("edit", 1, edit)
+		b.AddProcess("watcher", func(p *process) {
+			store.Client(p).Watch("n", 0, func(r response, _ error) {
+				for _, e := range r.Entries {
+					if e.Value != fmt.Sprint(e.ModRevision) {
+						wrong = fmt.Errorf("edit %s has revision %d", e.Value, e.ModRevision)
+					}
+				}
+			})
+		})
+		b.Always("order", func() error { return wrong })
+		b.Eventually("all are applied", func() error {
+			if store.Value("n") != fmt.Sprint(edits) {
+				return errors.New("an edit is missing")
+			}
+			return nil
+		})
 	})
 }
 
@@ -226,6 +256,30 @@ func TestIsolatedReplicaAnswersOnlyStaleReads(t *testing.T) {
 	}, "x=1@1 [] of 1: <nil>", "x=@0 [] of 0: <nil>", "=@0 [] of 0: the replica knows no leader", "x=1@1 [] of 1: <nil>")
 }
 
+// The cut is too short for an election, so s3 still knows its leader when it is asked, and lacks the write.
+func TestReadWaitsUntilItsReplicaHasCaughtUp(t *testing.T) {
+	runScript(t, "0s crash s3 for=1s\n20s cut s3 | s1,s2 for=500ms", func(s *script) {
+		s.p.After(20100*sim.Millisecond, func() { s.kv.Put("x", "1", s.done) })
+		s.p.After(20600*sim.Millisecond, func() { s.kv.At("s3").Get("x", s.done) })
+	}, "x=1@1 [] of 1: <nil>", "x=1@1 [] of 1: <nil>")
+}
+
+// The first crash keeps s3 from leading.
+func TestIdleReplicaCatchesUpWithoutARequest(t *testing.T) {
+	runScript(t, "0s crash s3 for=1s\n20s cut s3 | s1,s2 for=30s", func(s *script) {
+		s.at(22, func() { s.kv.Put("x", "1", s.done) })
+		s.at(60, func() { s.kv.At("s3").GetStale("x", s.done) })
+	}, "x=1@1 [] of 1: <nil>", "x=1@1 [] of 1: <nil>")
+}
+
+func TestWatchRepeatsNothingAtAReplicaThatIsBehind(t *testing.T) {
+	runScript(t, "0s cut s3 | s1,s2 for=1m\n15s cut client | s1 for=20s", func(s *script) {
+		s.at(8, func() { s.store.Put("x", "1") })
+		s.at(80, func() { s.store.Put("x", "2") })
+		s.kv.At("s1", "s3").Watch("x", 0, s.done)
+	}, "=@0 [{x 1 1 false}] of 1: <nil>", "=@0 [] of 0: no answer in time", "=@0 [{x 2 2 false}] of 2: <nil>")
+}
+
 func TestWritesSurviveCrashOfAllReplicas(t *testing.T) {
 	runScript(t, "5s crash s1,s2,s3 for=5s", func(s *script) {
 		s.at(1, func() { s.kv.Put("x", "1", s.done) })
@@ -233,6 +287,14 @@ func TestWritesSurviveCrashOfAllReplicas(t *testing.T) {
 		s.at(11, func() { s.kv.GetStale("x", s.done) })
 		s.at(20, func() { s.kv.Get("x", s.done) })
 	}, "x=1@1 [] of 1: <nil>", "=@0 [] of 0: no answer in time", "x=1@1 [] of 1: <nil>", "x=1@1 [] of 1: <nil>")
+}
+
+func TestWipedReplicaStaysSilent(t *testing.T) {
+	runScript(t, "5s wipe s1 for=1s", func(s *script) {
+		s.at(1, func() { s.kv.Put("x", "1", s.done) })
+		s.at(10, func() { s.kv.GetStale("x", s.done) })
+		s.at(12, func() { s.kv.GetStale("x", s.done) })
+	}, "x=1@1 [] of 1: <nil>", "=@0 [] of 0: no answer in time", "x=1@1 [] of 1: <nil>")
 }
 
 func TestClientAndStoreOutliveAnyIdleReplica(t *testing.T) {

@@ -35,6 +35,8 @@ type replica struct {
 	state   state
 	applied uint64 // the index in raft's log
 
+	editsApplied, editsProposed int
+
 	waiting map[uint64]*call // by their IDs: the writes and linearizable reads that are in raft
 	reads   []raft.ReadState // confirmed by the leader, and waiting for their index to be applied
 	watches []*call
@@ -68,6 +70,12 @@ func (m *member) start(p *process) *replica {
 }
 
 func (r *replica) receive(from sim.NodeID, message Message) {
+	if _, isEdit := message.Body.(*request); isEdit {
+		r.wake()
+		r.proposeEdits()
+		r.handleReady()
+		return
+	}
 	m, ok := message.Body.(*peerMessage)
 	sim.Assert(ok, "raftkv: a replica takes only the requests of a Client")
 	_ = r.node.Step(m.raft) // Raft refuses a forwarded write if it has no leader. The client then times out.
@@ -122,12 +130,14 @@ func (r *replica) apply(entries []*pb.Entry) {
 		if len(e.Data) == 0 { // A new leader appends an empty entry.
 			continue
 		}
-		id, q := decode(e.Data)
-		err := r.state.write(q)
+		if id, q := decode(e.Data); id&editBit != 0 {
+			r.applyEdit(int(id&^editBit), q)
+		} else {
+			r.finish(id, r.state.write(q))
+		}
 		if committed := &r.store.committed; r.state.revision() > committed.revision() {
 			committed.change(r.state.changes[committed.revision()])
 		}
-		r.finish(id, err)
 	}
 	if r.state.revision() > before {
 		r.watches = slices.DeleteFunc(r.watches, r.tryWatch)

@@ -9,7 +9,7 @@ import (
 
 type process = simtest.Process[Message]
 
-// A Store is a group of replicas. Checks and operations can read its committed contents directly, which no host can do.
+// A Store is a group of replicas. Checks and operations may read and edit it directly. Hosts need a Client.
 type Store struct {
 	bed      *simtest.Bed[Message]
 	names    []string
@@ -18,6 +18,7 @@ type Store struct {
 
 	committed state  // that of the replica that has applied the most
 	requests  uint64 // so far; numbers the requests that pass through raft
+	edits     []edit
 	recorded  recorded
 }
 

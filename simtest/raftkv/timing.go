@@ -95,6 +95,8 @@ func (r *replica) setRole(s *raft.SoftState) {
 	r.leader, r.isLeader = s.Lead, s.RaftState == raft.StateLeader
 	r.startTimer()
 	r.wake()
+	r.editsProposed = 0
+	r.proposeEdits()
 }
 
 // follows reports whether m is a heartbeat or an append of the present leader.
