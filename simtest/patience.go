@@ -24,7 +24,7 @@ const (
 )
 
 // A waitBudget counts the work of a search, in the unit of outcome.cost.
-type waitBudget struct{ allowed, ordinary, long uint64 }
+type waitBudget struct{ allowed, ordinary, long, lasting uint64 }
 
 // skimFromNow is for a search that fails whatever else it finds.
 func (s *subject[M]) skimFromNow() { s.isFailing = true }
@@ -39,12 +39,17 @@ func (o *outcome) cost() uint64 {
 func (s *subject[M]) checkWithinBudget(p *Plan, options checkOptions) *outcome {
 	options.isPatient = options.isPatient || s.first == nil || s.config.Seeds == 1
 	options.skipsKnown = true
-	options.skims = s.config.Seeds > 1 && s.first != nil && (s.isFailing || s.work > headStart+s.budget.allowed)
+	options.skims = s.skims()
 	o := s.check(p, options)
 	s.first = cmp.Or(s.first, o)
 	s.budget.allowed += workPerRun
 	s.budget.ordinary += o.ordinaryCost
 	return o
+}
+
+// skims reports whether the next run of the search is skimmed.
+func (s *subject[M]) skims() bool {
+	return s.config.Seeds > 1 && s.first != nil && (s.isFailing || s.work > headStart+s.budget.allowed)
 }
 
 // mayLetFaultsLast reports whether the outcome has a Stable check, and the test does not limit its faults.

@@ -26,10 +26,12 @@ type Report struct {
 	Drawn   map[string]int // how often each kind of fault and operation was injected, by its verb
 	Finding *Finding       // the first one; nil if there is none
 
-	outages                     int // runs of the second plan of a seed
-	lagging                     int // runs with a lagging link
-	longLags                    int // those of them that were repeated with a longer lag
-	long                        int // runs with a fault that comes late or never heals
+	outages                     int  // runs of the second plan of a seed
+	lagging                     int  // runs with a lagging link
+	longLags                    int  // those of them that were repeated with a longer lag
+	long                        int  // runs with a fault that comes late or never heals
+	lasting                     int  // runs of the cases of enumerate.Lasting
+	lacksLasting                bool // some of those cases have not been run
 	gaps                        gaps
 	histories, checkedHistories int
 	canonGap                    string // see subject.canonGap
@@ -54,6 +56,11 @@ func (r *Report) String() string {
 	}
 	if r.long > 0 {
 		further += fmt.Sprintf(", %d with a fault that comes late or never heals", r.long)
+	}
+	if r.lasting > 0 && r.lacksLasting {
+		further += fmt.Sprintf(", %d with small lasting faults (more seeds try more)", r.lasting)
+	} else if r.lasting > 0 {
+		further += fmt.Sprintf(", %d with all small lasting faults", r.lasting)
 	}
 	if r.Lossy > 0 {
 		further += fmt.Sprintf(", %d rerun with lost datagrams", r.Lossy)

@@ -145,6 +145,7 @@ type runOptions[M sim.Canonical] struct {
 
 	waits     bool              // see holdAndWait
 	isPatient bool              // the run waits even if nothing changes
+	watchFor  sim.Duration      // otherwise it does so for this long after its last fault or operation
 	roles     map[timerKey]role // of the timers that make edits
 	// spares, if not nil, makes the wait a probe, which judges nothing and lasts until probeEnd. It holds each timer that
 	// edits or changes a value, unless it spares that timer.

@@ -24,7 +24,7 @@ type trial = func() (*Plan, *outcome)
 // asked for. Each seed has a plan of scattered faults and, if the faults allow it, one of outages and one with a
 // lagging link. If the loss of datagrams is enabled, the first is run again with a few of them lost. The last two
 // kinds are collected, and made in batches. For a Stable check, some plans are also run with a fault that never heals,
-// or comes late.
+// or comes late, and each batch ends with the small lasting faults.
 func (s *subject[M]) search(report *Report) iter.Seq[trial] {
 	return func(yield func(trial) bool) {
 		var lossy, lagging []trial // the current batch
@@ -45,6 +45,7 @@ func (s *subject[M]) search(report *Report) iter.Seq[trial] {
 				if o.usage != nil {
 					outages, lag = generateOutages(s.config, p, o.usage, b.ops), s.generateLag(p, o, b.ops)
 					lasting = s.generateLong(p, o, b.ops, uint64(n+1))
+					s.noteForLasting(p, o, b.ops)
 				}
 				return p, o
 			}
@@ -70,6 +71,11 @@ func (s *subject[M]) search(report *Report) iter.Seq[trial] {
 				}
 			}
 			lossy, lagging = nil, nil
+			for run := range s.lastingTrials(report) {
+				if !yield(run) {
+					return
+				}
+			}
 		}
 	}
 }
@@ -178,13 +184,15 @@ type checkOptions struct {
 	isPatient  bool // see runOptions
 	skipsKnown bool // see runOptions.isKnown
 	skims      bool // see runOptions
+
+	watch sim.Duration // see runOptions.watchFor
 }
 
 // check runs a plan and returns its outcome. Further runs may add a violation: that a second run differs from the
 // first, or that a check oscillates.
 func (s *subject[M]) check(p *Plan, options checkOptions) *outcome {
 	first := runOptions[M]{
-		waits: true, isPatient: options.isPatient, skims: options.skims,
+		waits: true, isPatient: options.isPatient, skims: options.skims, watchFor: options.watch,
 		recordUsage: options.record, recordDatagrams: options.record && slices.Contains(s.config.Faults, loseVerb),
 		recordTimers: true, checksAliasing: options.twice || p.Seed%aliasingCheckEvery == 1,
 	}

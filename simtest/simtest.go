@@ -102,6 +102,7 @@ type subject[M sim.Canonical] struct {
 	saved     []finding.Cause
 	renamings []renaming
 	budget    waitBudget
+	lasting   []*lastingSearch
 	isFailing bool
 	first     *outcome // of the first run, which has a long wait
 	roles     map[timerKey]role

@@ -188,7 +188,7 @@ func (r *runner[M]) hasHadPatience(s *stability, since sim.Time) bool {
 	if r.hasStableDeadline() {
 		return !r.isPatient || r.bed.Now() >= min(since, r.calmSince(s)).Add(2*r.config.Settle)
 	}
-	return !r.isPatient || quiet >= horizon ||
+	return !r.isPatient && r.bed.Now().Sub(r.faultsEnd) >= r.watchFor || quiet >= horizon ||
 		quiet >= patience && events >= patientEvents && (quiet > patientFirings*r.bed.delays.longest() || events >= lagEvents)
 }
 
