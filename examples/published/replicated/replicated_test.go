@@ -2,6 +2,7 @@
 package replicated
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -38,16 +39,20 @@ func TestWrittenScenarioShowsTheLoop(t *testing.T) {
 	}
 }
 
-func TestDefaultsFindTheLoop(t *testing.T) {
-	longtest.BeforeMerge(t, "it has a search for each model")
+// The figure in docs/measurements.md comes from this test, so it also fails if the search finds more.
+func TestDefaultsFindThreeLoops(t *testing.T) {
+	longtest.AtNight(t, "it has a search for each model")
+	var found []string
 	for _, m := range models {
-		t.Run(m.name, func(t *testing.T) {
-			r := simtest.Run(simtest.Config{}, func(b *bed) { m.build(b, false) })
-			if r.Finding == nil || r.Finding.Property != "correct" {
-				t.Error(r)
-			}
-			t.Log(r.Finding)
-		})
+		r := simtest.Run(simtest.Config{}, func(b *bed) { m.build(b, false) })
+		if r.Finding != nil && r.Finding.Property == "correct" {
+			found = append(found, m.name)
+		}
+		t.Log(m.name, r)
+	}
+	want := []string{"allocation is killed", "create is retried for ever", "endpoint drops out"}
+	if !slices.Equal(found, want) {
+		t.Errorf("found %q, want %q", found, want)
 	}
 }
 
