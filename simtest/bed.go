@@ -44,6 +44,7 @@ type Bed[M sim.Canonical] struct {
 	usage       *usage             // nil unless the run records it
 	steps       *stepLog           // likewise
 	timers      map[timerName]bool // likewise
+	lines       *timerLines        // likewise
 	aliases     *aliasChecker      // nil unless the run checks for aliasing
 	stepping    sim.NodeID         // the host that takes the present step
 	requests    uint64             // of processes so far
@@ -108,7 +109,7 @@ func (n *hostedNode[M]) Step(now sim.Time, in *sim.Input[M], out *sim.Outbox[M])
 		return
 	}
 	if h := b.hold; h != nil && (in.Kind == sim.Expire && n.isHeld(in.Timer) ||
-		h.recurs && in.Kind == sim.Deliver && h.isDropped[h.link]) {
+		in.Kind == sim.Deliver && (h.recurs && h.isDropped[h.link] || n.skipsDelivery(in))) {
 		return
 	}
 	if b.beforeStep != nil {
@@ -124,7 +125,7 @@ func (n *hostedNode[M]) Step(now sim.Time, in *sim.Input[M], out *sim.Outbox[M])
 	if b.aliases != nil {
 		b.aliases.beforeStep(n.id, in.Kind == sim.Deliver, in.Msg)
 	}
-	n.stepUntilCrash(now, in, out)
+	n.stepWithLines(now, in, out)
 	if b.aliases != nil {
 		b.aliases.afterStep(n.id)
 	}

@@ -21,20 +21,24 @@ type causeLog[M sim.Canonical] struct {
 
 	steps   map[uint64]loggedStep
 	last    uint64
+	heard   map[sim.NodeID]uint64   // the latest step in which each host has received a message
 	outside map[uint32]explain.Step // by sim.Stamp.Root
 }
 
 type loggedStep struct {
 	sim.Stamp
-	kind sim.InputKind
-	from sim.NodeID
-	text string
+	kind  sim.InputKind
+	from  sim.NodeID
+	text  string
+	heard uint64 // the latest earlier step in which its host has received a message
 }
 
 func logCauses[M sim.Canonical](b *Bed[M]) *causeLog[M] {
-	l := &causeLog[M]{names: b, steps: map[uint64]loggedStep{}, outside: map[uint32]explain.Step{}}
+	l := &causeLog[M]{
+		names: b, steps: map[uint64]loggedStep{}, heard: map[sim.NodeID]uint64{}, outside: map[uint32]explain.Step{},
+	}
 	options := trace.Options{Names: b, ShowNoise: true, OnLine: func(line trace.Line) { l.line = line }}
-	l.tracer = trace.Trace(io.Discard, options, trace.Words[M]{})
+	l.tracer = trace.Trace(io.Discard, options, b.traceWords())
 	b.observe(l)
 	return l
 }
@@ -42,13 +46,17 @@ func logCauses[M sim.Canonical](b *Bed[M]) *causeLog[M] {
 // Input implements sim.Observer.
 func (l *causeLog[M]) Input(s sim.Stamp, in *sim.Input[M]) {
 	l.tracer.Input(s, in)
-	step := loggedStep{s, in.Kind, in.From, l.line.Text}
+	step := loggedStep{s, in.Kind, in.From, l.line.Text, l.heard[s.Node]}
 	switch {
-	case in.Kind == sim.Boot && in.Life > 1:
-		step.text = "starts again"
+	case in.Kind == sim.Deliver:
+		l.heard[s.Node] = s.Step
 	case in.Kind == sim.Boot:
+		delete(l.heard, s.Node) // What a host had heard before it crashed decides nothing.
 		step.text = "starts"
-	case in.Kind != sim.Deliver && l.line.Peer != "":
+		if in.Life > 1 {
+			step.text = "starts again"
+		}
+	case l.line.Peer != "":
 		step.text += " " + l.line.Peer
 	}
 	l.steps[s.Step], l.last = step, s.Step
@@ -72,7 +80,7 @@ func (l *causeLog[M]) Event(at sim.Time, e sim.Outside) {
 func (l *causeLog[M]) explanation() *explain.Explanation {
 	var steps []explain.Step // the latest first
 	for s, ok := l.steps[l.last]; ok; {
-		step := explain.Step{Kind: explain.Event, At: explain.At(s.At), Actor: l.name(s.Node), Text: s.text}
+		step := l.explainStep(s)
 		// A ticker would fill the chain with itself.
 		cause, earlier := s.Cause, 0
 		for s.kind == sim.Expire && l.steps[cause].kind == sim.Expire && l.steps[cause].text == s.text {
@@ -83,9 +91,6 @@ func (l *causeLog[M]) explanation() *explain.Explanation {
 			step.Text += ", which keeps firing"
 		} else if earlier > 0 {
 			step.Text += fmt.Sprintf(", which has fired %d times in a row", earlier+1)
-		}
-		if s.kind == sim.Deliver && hasCause {
-			step.Kind, step.At, step.Actor, step.Peer = explain.Message, explain.At(previous.At), l.name(s.from), step.Actor
 		}
 		steps = append(steps, step)
 		if fault, isFault := l.outside[s.Root]; isFault && cause == 0 {
@@ -103,6 +108,18 @@ func (l *causeLog[M]) explanation() *explain.Explanation {
 		Summary: "Each of these steps causes the next, and the failure shows after the last",
 		Steps:   kept, Omitted: len(steps) - len(kept),
 	}
+}
+
+// explainStep describes a step. A message has the time at which it was sent, if the log has that.
+func (l *causeLog[M]) explainStep(s loggedStep) explain.Step {
+	step := explain.Step{Kind: explain.Event, At: explain.At(s.At), Actor: l.name(s.Node), Text: s.text}
+	if s.kind == sim.Deliver {
+		step.Kind, step.Actor, step.Peer = explain.Message, l.name(s.from), step.Actor
+		if sender, isLogged := l.steps[s.Cause]; isLogged {
+			step.At = explain.At(sender.At)
+		}
+	}
+	return step
 }
 
 func (l *causeLog[M]) name(id sim.NodeID) string {

@@ -44,7 +44,7 @@ func TestFindingHasTheChainOfItsCausesAndNoBystander(t *testing.T) {
 	}
 	const want = `the failure shows after the last:
   1s      a      go
-  2s      a      timer 7
+  2s      a      timer at causes_test.go:26
   2s      a > b  first
   2.005s  b > c  second
 

@@ -115,13 +115,13 @@ func Example() {
 	//
 	// Each of these steps causes the next, and the failure shows after the last:
 	//   0s  till         payment=0
-	//   1s  till         timer 1
+	//   1s  till         timer at example_test.go:43
 	//   1s  till > bank  payment=1
 	//
 	// # < received  > sent  ~ changed  = saved  x refused  ! from outside  . timers and tasks
 	//     0.000s  till  > payment=1                                         to bank
 	//     0.010s  till  ! slow off                                          to bank
-	//     1.000s  till  . timer 1
+	//     1.000s  till  . timer at example_test.go:43
 	//     1.000s  till  > payment=1                                         to bank
 	//     1.005s  bank  < payment=1                                         from till
 	//     1.005s  bank  > payment=1 paid                                    to till

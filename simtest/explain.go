@@ -131,7 +131,7 @@ func (s *subject[M]) describe(p *Plan, v *violation) *Finding {
 		f.Property, f.Text = Determinism, "the failure ("+v.property+": "+v.text+") did not reproduce\n"+nondeterminismAdvice
 	default:
 		f.Rung, f.Text, f.Stack = repeated.rung, repeated.text, repeated.stack
-		f.goesOn = repeated.unrest != nil && len(repeated.unrest.shown) > 1
+		f.goesOn = repeated.unrest != nil && repeated.unrest.goesOn
 		if causes != nil && (repeated.is(Panic) || repeated.rung == evidence.Witness.String()) {
 			f.explanation = causes.explanation()
 		} else if repeated.rung != "" {

@@ -4,7 +4,6 @@ import (
 	"gyre/internal/explain/handover"
 	"gyre/internal/gosim/program"
 	"gyre/internal/gosim/program/world"
-	"gyre/internal/trace"
 )
 
 // Record implements intest.Recorder.
@@ -25,7 +24,7 @@ func (s *subject[M]) record(run *handover.Run, p *Plan, v *violation) {
 	options := s.runUntil(p, v)
 	options.watch = func(b *Bed[M]) func() {
 		run.Hosts = b.hostNames()
-		b.Observe(handover.Observe(run, b, trace.Words[M]{}))
+		b.Observe(handover.Observe(run, b, b.traceWords()))
 		return func() {}
 	}
 	s.runOnce(p, options)

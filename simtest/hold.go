@@ -17,6 +17,8 @@ import (
 type hold struct {
 	roles      map[timerKey]role
 	spares     func(timerKey) bool // see runOptions
+	probe      *feedbackProbe      // likewise
+	startedAt  sim.Time
 	timers     map[timerKey]*watchedTimer
 	editors    []*watchedTimer
 	missed     int    // the edits that have not led to a timer that still fires
@@ -48,7 +50,9 @@ type watchedTimer struct {
 	name                           timerName
 	parent                         *watchedTimer // from whose firing its latest one descends
 	edits, changes                 int
-	editedIn                       uint64 // the firing that has made its latest edit
+	editedIn                       uint64     // the firing that has made its latest edit
+	editedOn                       sim.NodeID // the host whose step has made it
+	line                           string     // of a node's timer, if it is known
 	editedAt, firedAt, firedBefore sim.Time
 	isSpared, isHeld, wasDue       bool // wasDue says that the hold has kept it from firing
 	sends                          bool // a message has come of it
@@ -64,6 +68,7 @@ type origin struct {
 // startHolding holds each timer that makes an edit from now on, unless its role forbids that.
 func (b *Bed[M]) startHolding(roles map[timerKey]role, spares func(timerKey) bool) *hold {
 	b.hold = &hold{roles: roles, spares: spares, timers: map[timerKey]*watchedTimer{}, isDropped: map[link]bool{}}
+	b.hold.startedAt = b.Now()
 	b.ObserveOnly(originTracker[M]{b.hold}, sim.Interest{Effects: []sim.EffectKind{sim.Datagram, sim.Send, sim.Dial}})
 	return b.hold
 }
@@ -100,6 +105,8 @@ func (n *hostedNode[M]) isHeld(id sim.TimerID) bool {
 	t := h.timers[key]
 	if t == nil {
 		t = &watchedTimer{timerKey: key, role: h.roles[key], name: name, isSpared: h.spares != nil && h.spares(key)}
+		t.isHeld = h.probe != nil && slices.Contains(h.probe.stopped, key)
+		t.line = n.bed.lines.of(n.id, id)
 		h.timers[key] = t
 	}
 	t.parent, t.firedBefore, t.firedAt, t.wasDue = h.current.timer, t.firedAt, n.bed.Now(), t.isHeld
@@ -114,7 +121,7 @@ func (n *hostedNode[M]) isHeld(id sim.TimerID) bool {
 
 // recordEdit holds the timer from which the present step descends, if its role allows that. It returns that timer if it
 // is part of the loop. isReaction says that the edit is the loop's own work.
-func (h *hold) recordEdit(now sim.Time) (inLoop *watchedTimer, isReaction bool) {
+func (h *hold) recordEdit(now sim.Time, host sim.NodeID) (inLoop *watchedTimer, isReaction bool) {
 	t := h.current.timer
 	if t == nil || t.isHeld {
 		h.missed, h.missedIn = h.missed+1, h.firstStep+uint64(len(h.origins))-1
@@ -125,7 +132,7 @@ func (h *hold) recordEdit(now sim.Time) (inLoop *watchedTimer, isReaction bool) 
 		h.editors = append(h.editors, t)
 	}
 	h.exactUntil, h.isDropped[h.link] = 0, false
-	t.edits, t.editedIn, t.editedAt = t.edits+1, h.current.firing, now
+	t.edits, t.editedIn, t.editedAt, t.editedOn = t.edits+1, h.current.firing, now, host
 	if t.isShared {
 		h.exactUntil = math.MaxInt
 		return t, false
@@ -173,7 +180,7 @@ const maxMissedEdits = 200
 func (h *hold) names(keep func(*watchedTimer) bool) string {
 	var names []string
 	for _, t := range filter(h.editors, keep) {
-		names = append(names, t.name.String())
+		names = append(names, t.name.describe(t.line))
 	}
 	return cli.Few(slices.Compact(names))
 }

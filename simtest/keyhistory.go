@@ -15,6 +15,7 @@ type keyHistory struct {
 	total   int         // the number of its changes
 	changes []keyChange // before the wait: at most one for each instant, and not the first after an edit
 	at      sim.Time    // of the latest change
+	recent  []moment    // the latest changes, as many as a cycle in a report can have
 
 	// These describe the changes since the latest edit.
 	edits   int // the number of that edit

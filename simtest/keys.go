@@ -6,6 +6,9 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+
+	"gyre/internal/harness"
+	"gyre/sim"
 )
 
 // A key is a place in a value: the value itself, a field, an element of a slice or an entry of a map, at any depth.
@@ -15,7 +18,9 @@ import (
 type key struct {
 	id     uint64 // the same in other runs, unless isReused
 	parent *key
-	label  any // the name of a field, the index of an element, or the reflect.Value of the key of an entry
+	// label is the name of a field, the index of an element, or the reflect.Value of the key of an entry. The root has
+	// the harness.Cast of the run.
+	label any
 
 	hash     uint64       // of the content
 	typ      reflect.Type // nil if the content is nil or has been removed
@@ -50,6 +55,8 @@ type keyTree struct {
 	values, size int            // see contentHasher
 	distances    distances      // nil until the value has had a cycle
 	entries      map[uint64]int // of what is wanted: the edits of each outermost entry that it has had, by key.entry
+	snapshot     snapshot       // of a large value
+	isHashed     bool           // the latest update has had to hash the value
 	changed      []changedKey
 	hidden       int // the changes that a text has not shown
 }
@@ -82,6 +89,10 @@ func (t *keyTree) hashOf(k *key, v reflect.Value) uint64 {
 // update returns the keys that have changed, in a deterministic order. The result is valid until the next event.
 func (t *keyTree) update(value any) []changedKey {
 	t.value, t.changed = value, t.changed[:0]
+	t.isHashed = !t.snapshot.matches(value)
+	if !t.isHashed {
+		return nil
+	}
 	v, old := reflect.ValueOf(&t.value).Elem(), t.root.hash
 	if t.distances != nil || tryHashing(func() { t.hashRoot(v) }) != nil { // A cycle makes a value seem too large.
 		t.distances = distancesFrom(v)
@@ -90,10 +101,21 @@ func (t *keyTree) update(value any) []changedKey {
 	if t.root.hash != old {
 		t.set(&t.root, v, t.root.hash)
 	}
+	if t.values > smallValues || t.snapshot.typ != nil {
+		t.snapshot.renew(value, t.isWanted)
+	}
 	if t.isWhole && len(t.changed) > 0 {
 		return []changedKey{{key: &t.root, content: t.follow(&t.root, v)}}
 	}
 	return t.changed
+}
+
+// work returns the time that the latest update has taken, in hashed values.
+func (t *keyTree) work() uint64 {
+	if t.isHashed {
+		return uint64(t.values)
+	}
+	return uint64(t.values) / 32
 }
 
 // set records the changes of k, whose content is now v with the given hash.
@@ -336,7 +358,7 @@ func (k *key) path() string {
 	case int:
 		return fmt.Sprintf("%s[%d]", k.parent.path(), label)
 	case reflect.Value:
-		return fmt.Sprintf("%s[%s]", k.parent.path(), describeLabel(label))
+		return fmt.Sprintf("%s[%s]", k.parent.path(), k.describeLabel(label))
 	}
 	return ""
 }
@@ -345,9 +367,33 @@ func (k *key) path() string {
 func (k *key) place() string { return strings.TrimSuffix(" at "+k.path(), " at ") }
 
 // describeLabel prints the key of an entry.
-func describeLabel(v reflect.Value) string {
+func (k *key) describeLabel(v reflect.Value) string {
 	for (v.Kind() == reflect.Pointer || v.Kind() == reflect.Interface) && !hasText(v) {
 		v = v.Elem()
+	}
+	return k.print(v)
+}
+
+// print is like fmt.Sprint, but prints a sim.NodeID as the name of its host, also in a struct or an array.
+func (k *key) print(v reflect.Value) string {
+	if k.parent != nil {
+		return k.parent.print(v)
+	}
+	var parts []string
+	switch hosts, _ := k.label.(harness.Cast); {
+	case !v.IsValid(), v.CanInterface() && hasText(v):
+	case v.Type() == reflect.TypeFor[sim.NodeID]() && v.Int() >= 1 && v.Int() <= int64(len(hosts)):
+		return hosts[v.Int()-1]
+	case v.Kind() == reflect.Struct:
+		for i := range v.NumField() {
+			parts = append(parts, k.print(v.Field(i)))
+		}
+		return "{" + strings.Join(parts, " ") + "}"
+	case v.Kind() == reflect.Array:
+		for i := range v.Len() {
+			parts = append(parts, k.print(v.Index(i)))
+		}
+		return "[" + strings.Join(parts, " ") + "]"
 	}
 	return fmt.Sprint(v)
 }
@@ -365,7 +411,7 @@ func (c changedKey) String() string {
 	case c.content.IsValid() && c.content.Kind() > reflect.Complex128 && c.content.Kind() != reflect.String:
 		text = "a " + c.typ.String() // It may have a cycle, or print as an address.
 	case c.content.IsValid():
-		text = fmt.Sprint(exported(c.content))
+		text = c.print(exported(c.content))
 	}
 	if c.parent == nil {
 		return text

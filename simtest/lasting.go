@@ -174,7 +174,7 @@ func (l *lastingSearch) effectOf(d directive) (sum uint64) {
 // plan gives the faults of a case their times. Each operation comes once before the first fault, so that a replica has
 // an old state to serve, and once after each, so that the hosts have work. plan also returns for how long the run must
 // watch for a first change.
-func (seed lastingSeed) plan(config *Config, c enumerate.Case) (p *Plan, watch sim.Duration) {
+func (seed lastingSeed) plan(config *Config, c enumerate.Case) (p *Plan, w watch) {
 	rng := seed.first.Seed.Stream("plan/lasting")
 	p = &Plan{Seed: seed.first.Seed, Jitter: seed.first.Jitter, Shuffle: seed.first.Shuffle, neverHeals: true}
 	gap, now := max(config.Span/4, min(2*seed.period, eventsBeforeFault*seed.perEvent)), sim.Time(0)
@@ -196,19 +196,21 @@ func (seed lastingSeed) plan(config *Config, c enumerate.Case) (p *Plan, watch s
 	}
 	p = p.clone()
 	p.sort()
+	w = watch{config.Settle / 2, max(patience, 10*seed.period), eventsAfterPair}
 	if len(c.Faults) == 1 {
-		return p, max(config.Settle, min(max(patience, 10*seed.period), eventsAfterSingle*seed.perEvent))
+		w.least, w.events = config.Settle, eventsAfterSingle
 	}
-	return p, max(config.Settle/2, min(max(patience, 10*seed.period), eventsAfterPair*seed.perEvent))
+	return p, w
 }
 
 func (s *subject[M]) trialOfLasting(seed lastingSeed, c enumerate.Case, report *Report) trial {
 	return func() (*Plan, *outcome) {
-		p, watch := seed.plan(s.config, c)
-		o := s.check(p, checkOptions{skipsKnown: true, skims: s.skims(), watch: watch})
+		p, w := seed.plan(s.config, c)
+		o := s.check(p, checkOptions{skipsKnown: true, skims: s.skims(), watch: w})
 		s.budget.allowed += workPerRun / 4
-		s.budget.lasting += o.cost()
+		s.budget.lasting += o.length()
 		report.lasting++
+		report.checks.hasLastingFaults = true
 		s.count(report, p.Seed, p.Steps, o)
 		return p, o
 	}

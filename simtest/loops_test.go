@@ -33,15 +33,26 @@ const (
 	panicsInLag       behaviour = "panics after many unanswered requests"
 	panicsLate        behaviour = "panics after an hour"
 
+	blinks behaviour = "deletes a row now and then, and restores it in its next pass"
+
+	// In these, the loop reads from one of three replicas.
+	spinsInIsolation behaviour = "spins while its replica is cut off from both peers"
+	spinsAfterOutage behaviour = "spins on a replica that is cut off, after it has been down for seconds"
+	ignoresOldReads  behaviour = "ignores a replica that is behind"
+
 	// In these, controllers change what is wanted.
-	scalesOnce behaviour = "is scaled after each edit"
-	fights     behaviour = "is scaled up and down by two controllers"
-	flaps      behaviour = "is scaled by what it has made"
+	buildsCommits behaviour = "deploys an image for each commit"
+	buildsTags    behaviour = "deploys an image for the commit of each image"
+	scalesOnce    behaviour = "is scaled after each edit"
+	fights        behaviour = "is scaled up and down by two controllers"
+	flaps         behaviour = "is scaled by what it has made"
 )
 
 var behaviours = []behaviour{
 	converges, converges, convergesLate, convergesLate, worksOffBatch, worksOffBatch, scalesOnce, scalesOnce,
 	replaces, replaces, grows, grows, spinsInLag, spinsHot, spinsAfterRestart, panicsInLag, panicsLate, fights, flaps,
+	blinks, blinks, spinsInIsolation, spinsAfterOutage, ignoresOldReads, ignoresOldReads, buildsCommits, buildsCommits,
+	buildsTags, buildsTags,
 }
 
 // A loop keeps a row in a store for each spec. Each of its passes applies the edits, and then does what its behaviour
@@ -53,6 +64,7 @@ type loop struct {
 	Reads     string       // the host that it asks before each pass, if any
 	Boot      sim.Duration // before that, its passes only apply the edits
 	Watches   bool         // a message, and not the next pass, applies what a scaler wants
+	Replicas  bool         // the mirror has a peer, and each passes on what it has
 	Lists     bool         // the store sorts the names of all rows every two seconds
 
 	Keys       int
@@ -80,7 +92,7 @@ var loops = rapid.Custom(func(t *rapid.T) loop {
 		Behaviour: behaviours[below(len(behaviours), "behaviour")],
 		Period:    periods[period], Look: periods[period],
 		Reads:      []string{"", "store", "mirror"}[below(3, "reads")],
-		Keys:       []int{1, 1, 1, 2, 2, 3, 3, 5, 5, 10, 10, 20, 30, 50, 100, 1000}[below(16, "keys")],
+		Keys:       []int{1, 1, 1, 2, 2, 3, 5, 5, 10, 20, 40, 50, 100, 300, 1000, 1000}[below(16, "keys")],
 		FreshNames: below(2, "names") == 0, TwoSteps: below(2, "steps") == 0, Rotates: below(2, "rotates") == 0,
 		Editor:       []string{"", "operation", "user", "store", "loop", "pass"}[below(6, "editor")],
 		EditEvery:    []sim.Duration{sim.Second, 15 * sim.Second, sim.Minute, 7 * sim.Minute}[below(4, "edits")],
@@ -95,7 +107,13 @@ var loops = rapid.Custom(func(t *rapid.T) loop {
 	switch l.Behaviour {
 	case spinsInLag, panicsInLag:
 		l.Reads = "mirror"
-	case scalesOnce, fights, flaps:
+	case spinsInIsolation, spinsAfterOutage, ignoresOldReads:
+		// The runs with small lasting faults do not wait for a slow boot, or for a slow loop beside fast timers.
+		if l.Behaviour == spinsAfterOutage {
+			l.Period = min(l.Period, 2*sim.Second)
+		}
+		l.Reads, l.Replicas, l.Look, l.Boot, l.Lists = "mirror", true, l.Period, 0, false
+	case scalesOnce, fights, flaps, blinks, buildsCommits, buildsTags:
 		l.Editor = strings.Replace(l.Editor, "pass", "user", 1)
 	}
 	if l.Editor == "pass" { // Nothing tells a spin from the work of such edits, unless a key changes often between them.
@@ -107,7 +125,7 @@ var loops = rapid.Custom(func(t *rapid.T) loop {
 // want returns the message of the right finding, or "" for a correct loop.
 func (l loop) want() string {
 	switch l.Behaviour {
-	case converges, convergesLate, worksOffBatch, scalesOnce:
+	case converges, convergesLate, worksOffBatch, scalesOnce, ignoresOldReads, buildsCommits:
 		return ""
 	case grows:
 		return "keeps growing"
@@ -133,6 +151,7 @@ type loopState struct {
 	enrolments int // one for each life of the loop that has seen the end of the boot
 	isBooted   bool
 	unanswered int
+	hidden     *int // the content of the row that it has deleted for one pass
 }
 
 // scaled is the spec that controllers change.
@@ -165,6 +184,16 @@ func (s *loopState) churn(key int) {
 	}
 }
 
+// blink deletes the first row every ten minutes, and restores it as it was.
+func (s *loopState) blink() {
+	if s.hidden != nil {
+		s.rows[s.names[0]], s.hidden = *s.hidden, nil
+	} else if s.passes%max(3, int(10*sim.Minute/s.Period)) == 0 {
+		s.hidden = new(s.rows[s.names[0]])
+		delete(s.rows, s.names[0])
+	}
+}
+
 // pass is one round of the loop. seen is the version that it has read.
 func (s *loopState) pass(seen int64) {
 	if key := s.edited(); s.applied != s.specs[key] {
@@ -184,10 +213,16 @@ func (s *loopState) pass(seen int64) {
 	}
 	s.passes++
 	switch s.Behaviour {
-	case converges, spinsInLag:
-		if s.passes == 1 || s.Behaviour == spinsInLag && seen < s.version {
+	case converges, ignoresOldReads:
+		if s.passes == 1 {
 			s.churn(0)
 		}
+	case spinsInLag, spinsInIsolation, spinsAfterOutage:
+		if s.passes == 1 && s.Behaviour != spinsAfterOutage || seen < s.version {
+			s.churn(0)
+		}
+	case blinks:
+		s.blink()
 	case convergesLate:
 		if s.passes == max(3, int(5*sim.Minute/s.Period)) {
 			s.churn(0)
@@ -235,6 +270,10 @@ func (s *loopState) addScalers(b *simtest.Bed[*ticket]) {
 	}
 	period := max(s.Period, sim.Second)
 	switch s.Behaviour {
+	case buildsCommits, buildsTags:
+		s.specs[scaled], s.rows[scaled] = 0, 0
+		l := pipeline{s.Behaviour == buildsTags, s.Behaviour == buildsCommits || s.Rotates, s.Watches}
+		l.add(b, period, func(tag int) { s.specs[scaled] = tag })
 	case scalesOnce:
 		add("scaler", period, func() { s.specs[scaled] = 4 + s.specs[s.edited()]%3 })
 	case flaps:
@@ -242,6 +281,30 @@ func (s *loopState) addScalers(b *simtest.Bed[*ticket]) {
 	case fights:
 		add("scaler", period*3/4, func() { s.specs[scaled] = min(s.specs[scaled]+1, 8) })
 		add("syncer", period, func() { s.specs[scaled] = 2 })
+	}
+}
+
+// addMirrors adds the hosts that copy the version from the store, which is the first host.
+func (l loop) addMirrors(b *simtest.Bed[*ticket]) {
+	add := func(name string, peer sim.NodeID) {
+		b.AddProcess(name, func(p *simtest.Process[*ticket]) {
+			copied := &ticket{}
+			p.Serve = func(_ sim.NodeID, _ *ticket, reply func(*ticket)) { reply(copied) }
+			p.Receive = func(from sim.NodeID, m *ticket) {
+				if !l.Replicas || m.version > copied.version {
+					copied = m
+				}
+				if l.Replicas && from != peer {
+					p.Datagram(peer, m)
+				}
+			}
+		})
+	}
+	if l.Reads == "mirror" {
+		add("mirror", 3)
+	}
+	if l.Replicas {
+		add("peer", 2)
 	}
 }
 
@@ -254,9 +317,12 @@ func (l loop) build(b *simtest.Bed[*ticket]) {
 			s.rows[key] = 0
 		}
 	}
-	const store, mirror = 1, 2
+	const store, mirror, peer = 1, 2, 3
 	edit := func() { s.specs[s.edited()]++ }
 	pass := func(seen int64) {
+		if l.Replicas && !b.Up(store) { // It cannot write.
+			return
+		}
 		if l.Editor == "pass" {
 			s.specs[s.edited()] = s.head
 		}
@@ -279,16 +345,16 @@ func (l loop) build(b *simtest.Bed[*ticket]) {
 		if l.Reads == "mirror" {
 			p.Every(l.Period/2, func() { p.Datagram(mirror, &ticket{version: s.version}) })
 		}
+		if l.Replicas {
+			p.Every(l.Period/2, func() { p.Datagram(peer, &ticket{version: s.version}) })
+		}
 	})
-	if l.Reads == "mirror" {
-		addProcess("mirror", func(p *process) {
-			copied := &ticket{}
-			p.Receive = func(_ sim.NodeID, m *ticket) { copied = m }
-			p.Serve = func(_ sim.NodeID, _ *ticket, reply func(*ticket)) { reply(copied) }
-		})
-	}
+	l.addMirrors(b)
 	addProcess("loop", func(p *process) {
 		isEnrolled := false
+		if l.Behaviour == spinsAfterOutage && b.Now().Sub(s.passedAt) > 4*sim.Second { // Its session has expired.
+			s.version++
+		}
 		if l.Behaviour == spinsHot {
 			var answer func()
 			answer = func() { s.replace(0); p.After(10*sim.Millisecond, answer) }

@@ -18,6 +18,7 @@ type gaps struct {
 	faults    []string              // those that the test has listed itself
 	hasTarget bool                  // one of those has had something to act on
 	timers    map[timerName]bool    // whether each has fired in any run
+	lines     map[timerName]string  // where those of nodes are set, as far as known
 	unproven  map[string]busiestRun // by the name of the check
 	unchecked map[string]string     // why a run has left a Stable check without a verdict, by its name
 	skimmed   int                   // see runOptions.skims
@@ -38,6 +39,9 @@ func (g *gaps) add(seed sim.Seed, o *outcome) {
 	}
 	for name, hasFired := range o.timers {
 		g.timers[name] = g.timers[name] || hasFired
+		if o.lines != nil && name.host != "" && g.lines[name] == "" {
+			g.lines[name] = o.lines.of(o.hosts.Hosts([]string{name.host})[0], name.id)
+		}
 	}
 	for _, s := range o.unproven {
 		if len(s.changes) > g.unproven[s.name].changes {
@@ -89,7 +93,7 @@ func (g *gaps) notes(injected map[string]int) (notes []cli.Note) {
 	var idle []string
 	for name, hasFired := range g.timers {
 		if !hasFired {
-			idle = append(idle, name.String())
+			idle = append(idle, name.describe(g.lines[name]))
 		}
 	}
 	if len(idle) > 0 {
@@ -133,15 +137,22 @@ type timerName struct {
 
 func nameOfCallback(f any) timerName { return timerName{callback: reflect.ValueOf(f).Pointer()} }
 
-func (n timerName) String() string {
+// describe returns the words for a timer. setAt is the line that has set it, or "" if that is not known.
+func (n timerName) describe(setAt string) string {
 	f := runtime.FuncForPC(n.callback)
+	if f == nil && setAt != "" {
+		return fmt.Sprintf("the timer of %s at %s", n.host, setAt)
+	}
 	if f == nil {
 		return fmt.Sprintf("timer %d of %s", n.id, n.host)
 	}
 	if file, line := f.FileLine(n.callback); filepath.Ext(file) == ".go" {
 		return fmt.Sprintf("the timer of the callback at %s:%d", filepath.Base(file), line)
 	}
-	return "the timer of " + f.Name() // A method value has no source of its own.
+	if setAt != "" { // A method value has no source of its own.
+		return "the timer at " + setAt
+	}
+	return "the timer of " + f.Name()
 }
 
 func (b *Bed[M]) recordTimer(name timerName, hasFired bool) {

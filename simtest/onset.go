@@ -1,6 +1,7 @@
 package simtest
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -25,9 +26,9 @@ type transition struct {
 // explainLiveness adds that to the finding f, whose violation v is the end of a run with the given options.
 func (s *subject[M]) explainLiveness(f *Finding, v *violation, options runOptions[M]) {
 	var (
-		all    []transition
-		causes *causeLog[M]
-		bed    *Bed[M]
+		all, edits []transition
+		causes     *causeLog[M]
+		bed        *Bed[M]
 	)
 	options.checksEarly = options.checksEarly || options.omission == nil
 	options.stopAt, options.ignoresCycles = never, true
@@ -41,44 +42,59 @@ func (s *subject[M]) explainLiveness(f *Finding, v *violation, options runOption
 			all = append(all, transition{bed.Now(), bed.Events(), causes.last, value})
 		}
 	}
+	options.onLoopEdit = func() {
+		edits = append(edits, transition{bed.Now(), bed.Events(), causes.last, "something else is wanted"})
+	}
 	o := s.runOnce(f.Plan, options)
 	// A check that keeps state may behave differently when it is called this early.
 	if o.last().is(Stuck) || len(all) == 0 || v.class == "" && o.series[v.check].held {
 		return
 	}
 	began := all[len(all)-1]
-	summary := "The check has failed since " + display.Time(began.at) + ", after the last of these steps"
-	causes.last = began.step
 	if v.class != "" && len(all) > 3 || o.series[v.check].isStable() {
-		began, summary = onsetOf(all), "Each of these steps causes the next, and the last completes that cycle"
+		began = onsetOf(all)
 		cycle := lastCycle(filter(all, func(t transition) bool { return isTraced(options.shown, t.event) }))
-		causes.last = cycle[len(cycle)-1].step
-		heading := "The changes began at %s. One cycle, with the step of each change:\n"
-		if cycle[0].value != cycle[len(cycle)-1].value {
-			heading = "The changes began at %s. Some of them, with the step of each:\n"
-			summary = "Each of these steps causes the next, and the last makes a change"
-		}
-		if v.key == addedKeys {
-			heading = "The growth began at %s. Some added keys, with the step of each:\n"
-			summary = "Each of these steps causes the next, and the last adds a key"
-		}
-		f.cycle = "\n" + fmt.Sprintf(heading, display.Time(began.at)) + causes.describe(cycle)
+		causes.explainCycle(f, cycle, edits, began.at, v.key == addedKeys)
 		if o.series[v.check].isStable() {
 			f.cycle += lastFault(f.Plan, cycle[len(cycle)-1].at)
 		}
-	}
-	f.explanation = causes.explanation()
-	if f.explanation != nil {
-		f.explanation.Summary = summary
+	} else {
+		causes.last = began.step
+		f.explanation = causes.explanation()
+		if f.explanation != nil {
+			f.explanation.Summary = "The check has failed since " + display.Time(began.at) + ", after the last of these steps"
+		}
 	}
 	// What keeps a check from recovering often comes a little after its first failure.
 	if end := began.event + uint64(s.config.Tail/2); end < f.Event && isTraced(options.shown, began.event) {
 		var lines *tail
 		lines, options.watch = traceTail[M](2 * s.config.Tail)
-		options.onChange, options.until = nil, func(b *Bed[M]) bool { return b.Events() >= end }
+		options.onChange, options.onLoopEdit = nil, nil
+		options.until = func(b *Bed[M]) bool { return b.Events() >= end }
 		s.runOnce(f.Plan, options)
 		f.beginning = lines.last()
 	}
+}
+
+// explainCycle adds the changes of a cycle to f, and the steps that lead to each. edits are those that the loop
+// itself has made, which are a part of the cycle.
+func (l *causeLog[M]) explainCycle(f *Finding, cycle, edits []transition, began sim.Time, isGrowth bool) {
+	heading := "The changes began at %s. One cycle, with the step of each change:\n"
+	summary := "The steps that lead to each change of that cycle"
+	explained := cycle[min(1, len(cycle)-1):] // The last change repeats the first.
+	switch {
+	case isGrowth:
+		heading = "The growth began at %s. Some added keys, with the step of each:\n"
+		summary, explained = "The steps that lead to the last of them", cycle[len(cycle)-1:]
+	case cycle[0].value != cycle[len(cycle)-1].value:
+		heading = "The changes began at %s. Some of them, with the step of each:\n"
+		summary = "The steps that lead to the latest of those changes"
+	}
+	f.cycle = "\n" + fmt.Sprintf(heading, display.Time(began)) + l.describe(cycle)
+	edits = filter(edits, func(e transition) bool { return e.step > cycle[0].step && e.step < cycle[len(cycle)-1].step })
+	explained = slices.Concat(explained, edits[max(0, len(edits)-longestCycle):])
+	slices.SortStableFunc(explained, func(a, b transition) int { return cmp.Compare(a.step, b.step) })
+	f.explanation = l.explainChanges(explained, summary)
 }
 
 // lastFault returns a line that names the last fault of p that has begun by the given time.
@@ -101,10 +117,12 @@ func onsetOf(all []transition) transition {
 	return all[i]
 }
 
+// longestCycle is the number of transitions among which a cycle is looked for.
+const longestCycle = 12
+
 // lastCycle returns the latest transitions that lead from a value back to it. If no value recurs, it returns three.
 func lastCycle(all []transition) []transition {
-	const longest = 12
-	all = all[max(0, len(all)-longest):]
+	all = all[max(0, len(all)-longestCycle):]
 	for end, last := range slices.Backward(all) {
 		for start, first := range slices.Backward(all[:end]) {
 			if first.value == last.value {

@@ -23,7 +23,8 @@ const (
 	workPerRun, headStart = 12_000, 3_000_000
 )
 
-// A waitBudget counts the work of a search, in the unit of outcome.cost.
+// A waitBudget has the work that a search may do before it skims, and the total length of each kind of its runs. So
+// which runs it has does not depend on the size of the Stable values.
 type waitBudget struct{ allowed, ordinary, long, lasting uint64 }
 
 // skimFromNow is for a search that fails whatever else it finds.
@@ -31,8 +32,14 @@ func (s *subject[M]) skimFromNow() { s.isFailing = true }
 
 // cost returns the work of a run, in about the time that an event takes.
 func (o *outcome) cost() uint64 {
-	const valuesPerEvent, eventsPerRun = 16, 100
-	return eventsPerRun + o.events + o.waitedEvents + o.valuesRead/valuesPerEvent
+	const valuesPerEvent = 16
+	return o.length() + o.valuesRead/valuesPerEvent
+}
+
+// length is like cost, without the reads of the Stable values.
+func (o *outcome) length() uint64 {
+	const eventsPerRun = 100
+	return eventsPerRun + o.events + o.waitedEvents
 }
 
 // checkWithinBudget checks a plan of the search. The first run is patient, and so are all in a search of one seed.
@@ -43,7 +50,7 @@ func (s *subject[M]) checkWithinBudget(p *Plan, options checkOptions) *outcome {
 	o := s.check(p, options)
 	s.first = cmp.Or(s.first, o)
 	s.budget.allowed += workPerRun
-	s.budget.ordinary += o.ordinaryCost
+	s.budget.ordinary += o.ordinaryLength
 	return o
 }
 
@@ -117,10 +124,11 @@ func (p *Plan) hasLastingFault() bool {
 func (s *subject[M]) trialOfLong(p *Plan, report *Report) trial {
 	return func() (*Plan, *outcome) {
 		o := s.checkWithinBudget(p, checkOptions{isPatient: true})
-		s.budget.long += o.cost()
-		s.budget.ordinary -= o.ordinaryCost
+		s.budget.long += o.length()
+		s.budget.ordinary -= o.ordinaryLength
 		o.violations = filter(o.violations, func(v *violation) bool { return !v.is(Limit) || p.neverHeals })
 		report.long++
+		report.checks.hasLastingFaults = report.checks.hasLastingFaults || p.neverHeals
 		s.count(report, p.Seed, p.Steps, o)
 		return p, o
 	}

@@ -22,6 +22,7 @@ type Plan struct {
 
 	neverHeals bool // the faults without a duration last, and only the Stable checks apply
 	rules      stableRules
+	holdsLoops bool // of a file without feedbackRules: a timer whose edits cause each other counts as a user
 }
 
 const neverHealLine = "never heal"
@@ -138,7 +139,8 @@ func (p *Plan) parseLine(words []string, findOp opLookup, nouns harness.Nouns) (
 	case words[0] == "jitter" && len(words) == 2:
 		p.Jitter, err = sim.ParseDuration(words[1])
 		return err
-	case slices.Contains([]string{evidenceRules, keyRules, holdRules}, strings.Join(words, " ")): // See adoptRules.
+	case slices.Contains([]string{evidenceRules, keyRules, holdRules, feedbackRules}, strings.Join(words, " ")):
+		// See adoptRules.
 		return nil
 	case strings.Join(words, " ") == neverHealLine:
 		p.neverHeals = true

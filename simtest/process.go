@@ -12,6 +12,7 @@ type Process[M sim.Canonical] struct {
 	Serve func(from sim.NodeID, m M, reply func(M))
 
 	bed        *Bed[M]
+	host       sim.NodeID
 	out        *sim.Outbox[M] // nil between steps
 	now        sim.Time
 	log        []M
@@ -39,7 +40,7 @@ func (b *Bed[M]) AddProcess(name string, start func(p *Process[M])) sim.NodeID {
 		}}
 		id := b.hostNames().Hosts([]string{name})[0]
 		disk := b.Disk(id)
-		n.process.roots = uint64(id) << 32
+		n.process.host, n.process.roots = id, uint64(id)<<32
 		for _, slot := range disk.Slots(0) {
 			record, _ := disk.Get(0, slot)
 			n.process.log = append(n.process.log, record)
@@ -81,6 +82,9 @@ func (p *Process[M]) arm(delay sim.Duration, t *processTimer) (stop func()) {
 		t.root = p.roots
 	}
 	p.bed.recordTimer(t.name, false)
+	if p.bed.findsTimerLines() {
+		p.bed.lines.stacks[hostTimer{p.host, id}] = currentStack()
+	}
 	return func() {
 		if p.timers[id] == t {
 			p.outbox().Disarm(id)

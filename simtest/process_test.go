@@ -73,7 +73,9 @@ func TestReportSaysWhatNeverHappened(t *testing.T) {
 		host(b, "seldom", every(sim.Hour, func(sim.Time, *sim.Outbox[word]) {}))
 		b.AddProcess("process", func(p *simtest.Process[word]) { p.After(sim.Hour, func() {}) })
 	})
-	for _, want := range []string{"the callback at process_test.go:", "timer 1 of seldom", "never injected: stall;"} {
+	for _, want := range []string{
+		"the callback at process_test.go:", "the timer of seldom at simtest_test.go:", "never injected: stall;",
+	} {
 		expectFinding(t, "the report", r.String(), want)
 	}
 	check.Equal(t, "names a timer that fires", strings.Contains(r.String(), "often"), false)

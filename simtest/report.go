@@ -33,12 +33,14 @@ type Report struct {
 	lasting                     int  // runs of the cases of enumerate.Lasting
 	lacksLasting                bool // some of those cases have not been run
 	gaps                        gaps
+	checks                      checkTally
 	histories, checkedHistories int
 	canonGap                    string // see subject.canonGap
 }
 
 // String formats the report in two lines: totals, and how often each fault and operation was injected. The second
-// line reveals kinds that were never exercised. Further lines say what else the search has left untested or undecided.
+// line reveals kinds that were never exercised. Further lines say what each check has shown, and what the search has
+// left untested or undecided.
 func (r *Report) String() string {
 	var drawn []string
 	for _, verb := range slices.Sorted(maps.Keys(r.Drawn)) {
@@ -74,9 +76,9 @@ func (r *Report) String() string {
 	for _, n := range r.gaps.notes(r.Drawn) {
 		note += "\n" + n.String()
 	}
-	return fmt.Sprintf("%s, %d events in %s of virtual time, %d converged, %d run twice%s\ninjected: %s%s",
-		cli.Plural(r.Seeds, "seed"), r.Events, display.Time(r.Virtual), r.Resting, r.Twice, further,
-		strings.Join(drawn, ", "), note)
+	return fmt.Sprintf("%s, %d events in %s of virtual time, %d run twice%s\ninjected: %s%s%s",
+		cli.Plural(r.Seeds, "seed"), r.Events, display.Time(r.Virtual), r.Twice, further,
+		strings.Join(drawn, ", "), r.describeChecks(), note)
 }
 
 // Finding is a plan that makes a check fail.
@@ -167,8 +169,11 @@ func (f *Finding) format(plan string, steps int) string {
 	}
 	b.WriteString("\n" + indent(display.Scenario(plan)))
 	b.WriteString(redact.Text(f.cycle))
-	if f.explanation != nil {
-		b.WriteString("\n" + f.explanation.Text("", cmp.Or(f.width, cli.PageWidth)))
+	switch width := cmp.Or(f.width, cli.PageWidth); {
+	case f.explanation != nil && f.cycle != "": // Any change of a cycle may be the wrong one, so none is left out.
+		b.WriteString("\n" + strings.Join(f.explanation.AllLines(width), "\n") + "\n")
+	case f.explanation != nil:
+		b.WriteString("\n" + f.explanation.Text("", width))
 	}
 	if len(f.beginning) > 0 {
 		fmt.Fprintf(&b, "\nWhere it began:\n%s\n\nThe end of the run:", strings.Join(f.beginning, "\n"))

@@ -33,7 +33,8 @@ func TestReportMentionsLostDatagramsOnlyIfThereWereAny(t *testing.T) {
 			Seeds: 2, Events: 9, Virtual: sim.Second, Resting: 3, Twice: 4, Lossy: lossy,
 			Drawn: map[string]int{"pause": 5, "crash": 6},
 		}
-		want := "2 seeds, 9 events in 1s of virtual time, 3 converged, 4 run twice" + remark + "\ninjected: crash 6, pause 5"
+		want := "2 seeds, 9 events in 1s of virtual time, 4 run twice" + remark + "\ninjected: crash 6, pause 5" +
+			"\nchecked: only that no host panics or hangs, since the test has no checks"
 		if got := r.String(); got != want {
 			t.Errorf("have %s\nwant %s", got, want)
 		}

@@ -14,13 +14,14 @@ import (
 // A role says what a timer that makes edits stands for. The zero role is that of a user.
 type role struct {
 	isShared bool  // it also does work of the loop, so the time between its edits is judged
-	reacts   bool  // it stops editing when the loop is held, so its edits are work of the loop
+	reacts   bool  // it stops editing when the loop is held, or feeds back, so its edits are work of the loop
 	ownEdits int   // those that it makes before it stops
 	plan     *Plan // of the experiment
 }
 
 // runWithRoles runs p until it has held only timers of users.
 func (s *subject[M]) runWithRoles(p *Plan, options runOptions[M]) *outcome {
+	maps.DeleteFunc(s.roles, func(_ timerKey, r role) bool { return r.plan != nil && r.plan.holdsLoops != p.holdsLoops })
 	options.roles = maps.Clone(s.roles)
 	o, isOutdated := s.runOnce(p, options), false
 	if o.hold == nil {
@@ -63,10 +64,15 @@ func (s *subject[M]) findRole(p *Plan, t *watchedTimer) (_ role, stuck *outcome)
 		return role{}, o
 	}
 	t = cmp.Or(cmp.Or(o.hold, &hold{}).timers[t.timerKey], t) // A nondeterministic run may lack it.
-	if goesOn(t) || t.edits > 1 && t.editedAt > o.at.Add(o.waitedTime)/2 {
-		return role{isShared: t.isInLoop || t.parent != nil && t.parent.isSpared && t.parent.isInLoop, plan: p}, nil
+	if !goesOn(t) && (t.edits <= 1 || t.editedAt <= o.at.Add(o.waitedTime)/2) {
+		return role{reacts: true, ownEdits: t.edits, plan: p}, nil
 	}
-	return role{reacts: true, ownEdits: t.edits, plan: p}, nil
+	isShared := t.isInLoop || t.parent != nil && t.parent.isSpared && t.parent.isInLoop
+	if isShared || p.holdsLoops || o.hold == nil {
+		return role{isShared: isShared, plan: p}, nil
+	}
+	reacts, stuck := s.feedsBack(p, o.hold, t)
+	return role{reacts: reacts, plan: p}, stuck
 }
 
 // isCausedByHold reports whether a held timer may also do something else, such as to send a heartbeat, and the failure

@@ -18,6 +18,8 @@ const (
 	keyRules = "rules 3"
 	// Before this line, a Stable check held no edits, and growth was no cause of its own.
 	holdRules = "rules 4"
+	// Before this line, a Stable check also held a timer whose edits cause each other.
+	feedbackRules = "rules 5"
 )
 
 // stableRules says how the Stable checks judge the runs of a plan.
@@ -33,6 +35,10 @@ const (
 // rulesLine returns the line with which the violation v of p is saved, or "".
 func rulesLine(p *Plan, v *violation) string {
 	switch {
+	case isOfStable(v.cause()) && p.rules == presentRules && !v.isRenamed && !p.holdsLoops:
+		return feedbackRules + "\n"
+	case v.isInWait && !isOfStable(v.cause()) && !p.holdsLoops:
+		return feedbackRules + "\n"
 	case isOfStable(v.cause()) && p.rules == presentRules && !v.isRenamed:
 		return holdRules + "\n"
 	case isOfStable(v.cause()) && p.rules != wholeValues:
@@ -50,7 +56,9 @@ func isOfStable(c finding.Cause) bool {
 // adoptRules applies the rules of a saved file to its plan p. It reports whether p is replayed with a plain count of
 // relapses, and remembers its cause if so.
 func (s *subject[M]) adoptRules(p *Plan, cause finding.Cause, body string) (byCount bool) {
-	if isOfStable(cause) && !hasLine(body, holdRules) {
+	p.holdsLoops = !cause.IsZero() && !hasLine(body, feedbackRules)
+	holdsEdits := hasLine(body, holdRules) || hasLine(body, feedbackRules)
+	if isOfStable(cause) && !holdsEdits {
 		p.rules = contentOnly
 		if cause.Class == transient {
 			p.rules = unheldEdits
@@ -61,7 +69,7 @@ func (s *subject[M]) adoptRules(p *Plan, cause finding.Cause, body string) (byCo
 	}
 	s.saved = append(s.saved, cause)
 	s.renamings = slices.DeleteFunc(s.renamings, s.hasOwnFile)
-	if hasLine(body, keyRules) || hasLine(body, holdRules) {
+	if hasLine(body, keyRules) || holdsEdits {
 		return false
 	}
 	if isOfStable(cause) {

@@ -92,20 +92,22 @@ type outcome struct {
 	usage      *usage       // only with runOptions.recordUsage
 
 	// The wait for the Stable checks is no part of digest, state, events and at, unless the run is stopped in it.
-	waitedEvents  uint64
-	waitedTime    sim.Duration
-	hold          *hold  // of the wait
-	isSkimmed     bool   // see runOptions.skims
-	usageWithWait *usage // only with runOptions.recordUsage and isPatient
-	valuesRead    uint64 // by the Stable checks
-	ordinaryCost  uint64 // see cost; it is without the wait
+	waitedEvents   uint64
+	waitedTime     sim.Duration
+	hold           *hold  // of the wait
+	isSkimmed      bool   // see runOptions.skims
+	usageWithWait  *usage // only with runOptions.recordUsage and isPatient
+	valuesRead     uint64 // by the Stable checks
+	ordinaryLength uint64 // see length; it is without the wait
+	lines          *timerLines
 
 	histories, checkedHistories int // all, and those with results
 
-	checks    []string       // the names of the world's checks
-	missed    []string       // the lose directives whose datagram was never sent
-	lost      []datagramKind // what the other lose directives lost
-	datagrams []datagram     // only with runOptions.recordDatagrams
+	invariants []string       // the names of the Always checks that have applied
+	checks     []string       // the names of the world's checks
+	missed     []string       // the lose directives whose datagram was never sent
+	lost       []datagramKind // what the other lose directives lost
+	datagrams  []datagram     // only with runOptions.recordDatagrams
 }
 
 // same reports whether two runs of a plan were the same.
@@ -141,18 +143,20 @@ type runOptions[M sim.Canonical] struct {
 	omission       *omission // makes the run an experiment
 	check          int       // of that experiment; the run ends at the deadline if it is an Eventually check
 	// onChange, if not nil, is called when the result of an Eventually check or a key of a Stable value has changed.
-	onChange func(check int, key uint64, value string)
+	onChange   func(check int, key uint64, value string)
+	onLoopEdit func() // if not nil, is called when the loop itself has changed what is wanted
 
 	waits     bool              // see holdAndWait
 	isPatient bool              // the run waits even if nothing changes
-	watchFor  sim.Duration      // otherwise it does so for this long after its last fault or operation
+	watchFor  watch             // otherwise it does so only for this long
 	roles     map[timerKey]role // of the timers that make edits
 	// spares, if not nil, makes the wait a probe, which judges nothing and lasts until probeEnd. It holds each timer that
 	// edits or changes a value, unless it spares that timer.
 	spares   func(timerKey) bool
 	probeEnd sim.Time
-	// skims makes the run read only a sample of a large Stable value from its start. Unless it is patient, it does not
-	// wait either while no key changes often and the first run of the search was still at work, until busyUntil.
+	probe    *feedbackProbe // nil unless the probe stops more than that
+	// skims lets the run sample a large Stable value before its wait too. Unless it is patient, it does not wait either
+	// while no key changes often and the first run of the search was still at work, until busyUntil.
 	skims     bool
 	busyUntil sim.Time
 	// isKnown, if not nil, reports whether the search has found this failure of a Stable check, so that no run need wait.
@@ -168,6 +172,7 @@ func runInline[M sim.Canonical](s *subject[M], p *Plan, options runOptions[M], e
 	r := &runner[M]{runOptions: options, config: s.config, bed: b, plan: p, outcome: o, events: events}
 	b.beforeStep, r.sampler.next = r.readBeforeStep, map[stepSource]uint64{}
 	r.hasStatedSettle, r.renamings, b.shown = s.stated.Settle != 0, s.renamings, options.shown
+	r.isFailing = s.isFailing && options.spares == nil // A probe must not depend on the search.
 	defer func() {
 		if v := recover(); v != nil {
 			o.stopWith(panicViolation(v, b.hostNames()))
@@ -185,6 +190,9 @@ func runInline[M sim.Canonical](s *subject[M], p *Plan, options runOptions[M], e
 	}
 	if options.checksAliasing {
 		b.aliases = newAliasChecker(b.hostNames())
+	}
+	if options.isPatient {
+		b.findTimerLines(tracedEvents)
 	}
 	if options.watch != nil {
 		stopWatching := options.watch(b)
@@ -216,7 +224,8 @@ func (r *runner[M]) finish() {
 	o.digest, o.events, o.at, o.operations = b.Digest(), b.Events(), b.Now(), b.operationCount()
 	o.hosts, o.steps, o.omitted, o.timers = b.hostNames(), b.steps, b.omitted, b.timers
 	o.omitted.held = b.hold.remark()
-	o.period, o.ordinaryCost, r.violationsBeforeWait = b.delays.longest(), o.cost(), len(o.violations)
+	o.period, o.ordinaryLength, r.violationsBeforeWait = b.delays.longest(), o.length(), len(o.violations)
+	o.lines = b.lines
 	for i := range o.series {
 		if all := &o.series[i]; all.isStable() {
 			all.changes = all.busiestKey()
@@ -274,6 +283,7 @@ type runner[M sim.Canonical] struct {
 	lastDraw, lastFailure uint64 // the latest events with a draw, and with a failed Eventually
 
 	hasStatedSettle      bool
+	isFailing            bool // the search is
 	renamings            []renaming
 	lastRead             uint64 // the event after which the Stable values were last read
 	valuesPerRead        int
@@ -365,7 +375,7 @@ func (r *runner[M]) run() {
 		r.outcome.checks = append(r.outcome.checks, s.name)
 	}
 	for _, c := range r.bed.always {
-		r.outcome.checks = append(r.outcome.checks, c.name)
+		r.outcome.checks, r.outcome.invariants = append(r.outcome.checks, c.name), append(r.outcome.invariants, c.name)
 	}
 }
 

@@ -155,7 +155,8 @@ func (s *subject[M]) runLossy(p *Plan, report *Report) *outcome {
 
 func newReport() *Report {
 	return &Report{Drawn: map[string]int{}, gaps: gaps{
-		timers: map[timerName]bool{}, unproven: map[string]busiestRun{}, unchecked: map[string]string{},
+		timers: map[timerName]bool{}, lines: map[timerName]string{},
+		unproven: map[string]busiestRun{}, unchecked: map[string]string{},
 	}}
 }
 
@@ -163,6 +164,8 @@ func newReport() *Report {
 func (s *subject[M]) count(r *Report, seed sim.Seed, injected []directive, o *outcome) {
 	r.gaps.faults = s.stated.Faults
 	r.gaps.add(seed, o)
+	r.checks.add(o)
+	r.checks.settle = s.config.Settle
 	if i := slices.IndexFunc(o.series, series.lacksVerdict); i >= 0 {
 		s.known = append(s.known, knownUnrest{i, errUndecided, finding.Cause{Class: relapse}})
 	}
@@ -185,7 +188,7 @@ type checkOptions struct {
 	skipsKnown bool // see runOptions.isKnown
 	skims      bool // see runOptions
 
-	watch sim.Duration // see runOptions.watchFor
+	watch watch // see runOptions.watchFor
 }
 
 // check runs a plan and returns its outcome. Further runs may add a violation: that a second run differs from the

@@ -44,7 +44,7 @@ func (b *Bed[M]) newSeries(p *Plan) (all []series) {
 		all = append(all, series{name: c.name})
 	}
 	for _, c := range b.stable {
-		all = append(all, series{name: c.name, stability: newStability(p)})
+		all = append(all, series{name: c.name, stability: newStability(p, b.hostNames())})
 	}
 	return all
 }

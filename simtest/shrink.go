@@ -22,7 +22,7 @@ func shrinkPlan[M sim.Canonical](p *Plan, b *Bed[M], budget int, fails func(p *P
 				return nil, false
 			}
 			runs++
-			again.rules = p.rules
+			again.rules, again.holdsLoops = p.rules, p.holdsLoops
 			return again, fails(again)
 		},
 	}

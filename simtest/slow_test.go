@@ -99,7 +99,7 @@ func TestOneSpinIsOneShortFindingInEveryRun(t *testing.T) {
 		}
 	}
 	file := savedFiles(t, dir)[0]
-	expectFinding(t, "the file", read(t, "", file), "\nrules 4\n")
+	expectFinding(t, "the file", read(t, "", file), "\nrules 5\n")
 	buggy.test(t, dir, "gyre.replay", file).expect(t, true, "Where it began")
 }
 

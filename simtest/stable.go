@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"gyre/internal/display"
+	"gyre/internal/harness"
 	"gyre/internal/harness/evidence"
 	"gyre/sim"
 )
@@ -22,8 +23,9 @@ import (
 // about a day of virtual time, if a part of it keeps returning to earlier values, or if a part changes far more often
 // than without the faults. Some runs wait while a link stays cut or slow, or a host stays down.
 //
-// A timer that only reacts to the loop is part of it, and is not held. Nor is one that also changes the value: the
-// value must then converge between its edits. If that decides nothing, the check has no verdict, which fails the test.
+// A timer that only reacts to the loop, or to its own edits, is part of it, and is not held. Nor is one that also
+// changes the value: the value must then converge between its edits. If that decides nothing, the check has no
+// verdict, which fails the test.
 //
 // Both values are compared by content, through pointers and including unexported fields. A part of the value that has a
 // String or an Error method has changed only if its text has changed too. Each field, element and map entry is a key
@@ -64,9 +66,12 @@ type stability struct {
 	credits           int // only for old files; see recordWholeValue
 }
 
-func newStability(p *Plan) *stability {
+func newStability(p *Plan, hosts harness.Cast) *stability {
 	return &stability{
-		value:    keyTree{isWhole: p.rules == wholeValues, hasNoTexts: p.rules == contentOnly || p.rules == unheldEdits},
+		value: keyTree{
+			root: key{label: hosts}, isWhole: p.rules == wholeValues,
+			hasNoTexts: p.rules == contentOnly || p.rules == unheldEdits,
+		},
 		wanted:   keyTree{isWanted: true, hasNoTexts: true, entries: map[uint64]int{}},
 		gap:      gap{wanted: map[uint64]int{}},
 		changing: activity{err: errUnstable}, growing: activity{err: errGrowing},
@@ -124,9 +129,13 @@ func (r *runner[M]) evalStable() bool {
 			return false
 		}
 		r.valuesPerRead += s.value.values + s.wanted.values
+		r.outcome.valuesRead += s.value.work() + s.wanted.work()
 		if !s.isKnown {
 			s.isKnown, s.largest = true, s.value.size
 			continue
+		}
+		if isEdited || len(changed) > 0 {
+			r.sampler.changes, r.sampler.changedIn = r.sampler.changes+1, r.bed.Events()
 		}
 		if isEdited {
 			r.recordEdit(s.stability)
@@ -140,7 +149,6 @@ func (r *runner[M]) evalStable() bool {
 			}
 		}
 	}
-	r.outcome.valuesRead += uint64(r.valuesPerRead)
 	r.lastRead, r.sampler.readAt = r.bed.Events(), r.bed.Now()
 	r.bed.hold.endStep()
 	return true
@@ -151,7 +159,10 @@ func (r *runner[M]) recordEdit(s *stability) {
 	if h := r.bed.hold; h != nil {
 		s.gap.wanted[s.wanted.root.hash]++
 		h.recurs = h.recurs || h.spares != nil && s.gap.wanted[s.wanted.root.hash] >= recurrence
-		inLoop, isReaction := h.recordEdit(r.bed.Now())
+		inLoop, isReaction := h.recordEdit(r.bed.Now(), r.bed.stepping)
+		if isReaction && r.onLoopEdit != nil {
+			r.onLoopEdit()
+		}
 		if isReaction && r.isWaiting || inLoop != nil && !r.judgeGap(s, inLoop) {
 			return
 		}
@@ -177,6 +188,8 @@ func (r *runner[M]) checkKeys(i int, changed []changedKey) bool {
 	s.largest = max(s.largest, s.value.size)
 	for _, k := range changed {
 		h, a, id := r.recordKey(s, k.key, &event), &s.changing, k.id
+		h.recent = append(h.recent[max(0, len(h.recent)+1-longestCycle):], moment{event.at, r.lastRead, event.event})
+		r.sampler.hasRepeats = r.sampler.hasRepeats || h.count >= recurrence
 		if hasGrown && k.isAdded {
 			a, id = &s.growing, addedKeys
 		}
@@ -194,7 +207,7 @@ func (r *runner[M]) checkKeys(i int, changed []changedKey) bool {
 		if !r.hasStableDeadline() {
 			remark += fmt.Sprintf(": it has returned to an earlier value %d times", h.returns)
 		}
-		if !r.violateStable(i, a, id, remark, []moment{{event.at, r.lastRead, event.event}}) {
+		if !r.violateStable(i, a, id, remark, slices.Clone(h.recent)) {
 			return false
 		}
 	}
@@ -221,6 +234,6 @@ func (r *runner[M]) violateStable(i int, a *activity, key uint64, remark string,
 	if v.class == transient && a == &s.growing {
 		v.class = duringFault
 	}
-	v.unrest = &unrest{a.err, shown, r.calmSince(s.stability)}
+	v.unrest = &unrest{a.err, shown, r.calmSince(s.stability), shown[len(shown)-1].through < r.bed.Events()}
 	return r.violate(v, a.err, remark+r.bed.hold.remark())
 }

@@ -2,6 +2,7 @@ package simtest
 
 import (
 	"io"
+	"math"
 	"strings"
 
 	"gyre/internal/redact"
@@ -35,10 +36,16 @@ func traceTail[M sim.Canonical](most int) (*tail, func(*Bed[M]) func()) {
 	return t, traceTo[M](&redact.Writer{To: t})
 }
 
+// traceWords makes a run find the lines of its timers, and returns the words with which a trace names them.
+func (b *Bed[M]) traceWords() trace.Words[M] {
+	b.findTimerLines(math.MaxUint64)
+	return trace.Words[M]{Timer: b.describeTimer}
+}
+
 // traceTo returns a hook for runOnce that writes the trace of a run to w. Writing to w must not fail.
 func traceTo[M sim.Canonical](w io.Writer) func(*Bed[M]) func() {
 	return func(b *Bed[M]) func() {
-		text := trace.Trace(w, trace.Options{Names: b, Hosts: len(b.hosts), ShowInternal: true}, trace.Words[M]{})
+		text := trace.Trace(w, trace.Options{Names: b, Hosts: len(b.hosts), ShowInternal: true}, b.traceWords())
 		b.observe(text)
 		return func() { _ = text.Flush() }
 	}

@@ -44,7 +44,7 @@ const maxShrinkCost = 2_000_000
 // simplifyUnrest returns a far smaller plan than p that fails like v, or else p. Most endless spins need no fault or
 // only the one that lasts, and to try that first saves many long runs.
 func (s *subject[M]) simplifyUnrest(p *Plan, v *violation) *Plan {
-	bare := &Plan{Seed: p.Seed, neverHeals: p.hasLastingFault(), rules: p.rules}
+	bare := &Plan{Seed: p.Seed, neverHeals: p.hasLastingFault(), rules: p.rules, holdsLoops: p.holdsLoops}
 	bare.Steps = filter(p.clone().Steps, func(d directive) bool {
 		_, isFault := classOf(&d)
 		return isFault && p.neverHeals && d.For == 0 && !isCrashPoint(&d)

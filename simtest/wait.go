@@ -86,6 +86,7 @@ type unrest struct {
 	err       error
 	shown     []moment
 	calmSince sim.Time
+	goesOn    bool // it has failed only after the changes that are shown
 }
 
 func (u *unrest) end() moment { return u.shown[len(u.shown)-1] }
@@ -125,6 +126,7 @@ func (r *runner[M]) holdAndWait() {
 		r.bed.usage = r.outcome.usage.clone()
 	}
 	r.outcome.usageWithWait, r.outcome.hold = r.bed.usage, r.bed.startHolding(r.roles, r.spares)
+	r.bed.hold.probe, r.sampler.changes = r.probe, 0
 	for goesOn := true; goesOn; {
 		now := r.bed.Now()
 		_, limit := r.timeline.Advance(now.Add(max(r.config.Settle/8, now.Sub(r.faultsEnd)/16, 1)), r.afterEventOfWait)
@@ -160,7 +162,7 @@ func (r *runner[M]) judgeActivities(isAtLimit bool) (goesOn bool) {
 				a.isDecided, a.isViolated, r.hasUnrest = true, !r.hasConverged(s, a), true
 			case r.hasConverged(s, a) && r.hasHadPatience(s, max(r.calmSince(s), a.lastAt)):
 			case r.hasConverged(s, a) && s.growing.isDecided && r.isCostly(s):
-			case !r.isPatient && r.bed.Now() < r.busyUntil && a.most <= changesPerEdit:
+			case !r.isPatient && r.bed.Now() < r.busyUntil && a.most <= changesPerEdit && r.hasWatched():
 				r.outcome.isSkimmed = true
 			case s.gap.busy > 0 && r.isKnown != nil && r.isKnown(i, errUndecided):
 			case isAtLimit || r.isAtHorizon(s, a):
@@ -185,11 +187,26 @@ func (r *runner[M]) hasConverged(s *stability, a *activity) bool {
 // hasHadPatience reports whether the run has waited long enough for a change since the given time.
 func (r *runner[M]) hasHadPatience(s *stability, since sim.Time) bool {
 	quiet, events := r.bed.Now().Sub(since), r.bed.Events()
+	if !r.hasReadEveryStep() {
+		return false
+	}
 	if r.hasStableDeadline() {
 		return !r.isPatient || r.bed.Now() >= min(since, r.calmSince(s)).Add(2*r.config.Settle)
 	}
-	return !r.isPatient && r.bed.Now().Sub(r.faultsEnd) >= r.watchFor || quiet >= horizon ||
+	return !r.isPatient && r.hasWatched() || quiet >= horizon ||
 		quiet >= patience && events >= patientEvents && (quiet > patientFirings*r.bed.delays.longest() || events >= lagEvents)
+}
+
+// A watch says for how long a run that is not patient waits for a first change: for the time least after its last fault
+// or operation, and then until it has had so many events or the time most has passed.
+type watch struct {
+	least, most sim.Duration
+	events      uint64
+}
+
+func (r *runner[M]) hasWatched() bool {
+	w, waited := r.watchFor, r.bed.Now().Sub(r.faultsEnd)
+	return waited >= w.least && (waited >= w.most || r.bed.Events()-r.outcome.events >= w.events)
 }
 
 // isCostly reports whether the wait has used up its work. Amid edits that cannot be held, no read is skipped.

@@ -53,6 +53,33 @@ func TestRareStepOfALargeValueIsRead(t *testing.T) {
 	}), "now [7] removed")
 }
 
+func TestSizeOfAValueHidesNoSpin(t *testing.T) {
+	longtest.BeforeMerge(t, "it has long runs")
+	for _, keys := range []int{10, 40, 1000} {
+		l := loop{Behaviour: blinks, Period: sim.Second / 10, Look: sim.Second / 10, Boot: 20 * sim.Minute, Keys: keys}
+		got := fmt.Sprint(simtest.Run(noFaults, l.build).Finding)
+		expectFinding(t, fmt.Sprint(keys), got, "now [0] removed")
+		expectFinding(t, fmt.Sprint(keys), got, "now [0] = 0")
+	}
+}
+
+func TestBatchOfALargeValueHidesNoSpinAfterIt(t *testing.T) {
+	longtest.BeforeMerge(t, "it has long runs")
+	expectFinding(t, "after 400 changes", replay(t, simtest.Config{}, "", func(b *simtest.Bed[word]) {
+		rows, passes := mapOf(500, func(i int) (int, int) { return i, 0 }), 0
+		b.AddProcess("loop", func(p *process) {
+			p.Every(sim.Second, func() {
+				passes++
+				rows[min(passes, 400)], rows[0] = 1, 0
+				if passes%601 == 0 {
+					delete(rows, 0)
+				}
+			})
+		})
+		b.Stable("the rows", func() (value, wanted any) { return rows, nil })
+	}), "now [0] removed")
+}
+
 func TestInvariantsHoldWhileARunWaits(t *testing.T) {
 	expectFinding(t, "a late failure", replay(t, simtest.Config{}, "", func(b *simtest.Bed[word]) {
 		slowReader(func(int) any { return 1 })(b)

@@ -93,6 +93,8 @@ type Words[M sim.Canonical] struct {
 	// the latest to the earliest. It yields nothing if the event is not known.
 	Causes func(m *M) iter.Seq[Cause]
 	Source func(m *M) string // the position in the user's code at which a message was sent, or ""
+
+	Timer func(node sim.NodeID, in *sim.Input[M]) string // the words for a timer that fires, or "" for its number
 }
 
 // A Cause identifies an event in a chain of causes.
@@ -171,6 +173,9 @@ func (t *Tracer[M]) Input(s sim.Stamp, in *sim.Input[M]) {
 		t.writeLine(s.At, s.Node, markRefused, "lane full: "+t.format(in.Msg), "")
 	case sim.Expire:
 		text := "timer " + strconv.FormatUint(uint64(in.Timer), 10)
+		if t.words.Timer != nil {
+			text = cmp.Or(t.words.Timer(s.Node, in), text)
+		}
 		// Hold the line back, so that the timer is shown only if its step has a visible effect.
 		if t.opts.ShowInternal && !t.opts.ShowNoise {
 			t.pendingTimer = func() { t.writeLine(s.At, s.Node, markInternal, text, "") }

@@ -40,7 +40,10 @@ func (t Text) Canon(c *sim.Canon) { c.Str("", t.Line) }
 
 // Words says how the messages of a Run are shown.
 func Words() trace.Words[Text] {
-	return trace.Words[Text]{IsNoise: func(t *Text) bool { return t.Noise }}
+	return trace.Words[Text]{
+		IsNoise: func(t *Text) bool { return t.Noise },
+		Timer:   func(_ sim.NodeID, in *sim.Input[Text]) string { return in.Msg.Line },
+	}
 }
 
 // Replay shows the run to an observer.
@@ -86,9 +89,13 @@ func (o observer[M]) text(m M, isSet bool) Text {
 // Input implements sim.Observer.
 func (o observer[M]) Input(s sim.Stamp, in *sim.Input[M]) {
 	hasMessage := in.Kind == sim.Deliver || in.Kind == sim.Command || in.Kind == sim.Work || in.Kind == sim.Overflow
+	text := o.text(in.Msg, hasMessage)
+	if in.Kind == sim.Expire && o.words.Timer != nil {
+		text = Text{o.words.Timer(s.Node, in), false}
+	}
 	o.run.Calls = append(o.run.Calls, Call{Stamp: s, Input: &sim.Input[Text]{
 		Kind: in.Kind, Accepted: in.Accepted, From: in.From, Timer: in.Timer, Life: in.Life, Conn: in.Conn,
-		Msg: o.text(in.Msg, hasMessage),
+		Msg: text,
 	}})
 }
 
