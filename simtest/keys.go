@@ -411,7 +411,7 @@ func (c changedKey) String() string {
 	case c.content.IsValid() && c.content.Kind() > reflect.Complex128 && c.content.Kind() != reflect.String:
 		text = "a " + c.typ.String() // It may have a cycle, or print as an address.
 	case c.content.IsValid():
-		text = c.print(exported(c.content))
+		text = cmp.Or(c.print(exported(c.content)), `""`)
 	}
 	if c.parent == nil {
 		return text

@@ -77,11 +77,12 @@ func (s *subject[M]) noteForLasting(p *Plan, o *outcome, ops []op) {
 }
 
 func newLastingSearch(c *Config, hosts []string) *lastingSearch {
-	return &lastingSearch{usage: newUsage(hosts), seen: map[lastingEffect]bool{}, cases: enumerate.Lasting(enumerate.Bounds{
+	cases := enumerate.Lasting(enumerate.Bounds{
 		Hosts: hosts, Victims: except(hosts, c.Immune), Group: largestGroup,
 		Faults: filter(faultKinds(), func(k faultKind) bool { return slices.Contains(c.Faults, k.Usage.Verb()) }),
 		Short:  []sim.Duration{5 * sim.Second, c.Longest},
-	})}
+	})
+	return &lastingSearch{usage: newUsage(hosts), cases: cases, seen: map[lastingEffect]bool{}}
 }
 
 // lastingTrials ends a batch with the cases of its seeds, the smallest first.
