@@ -104,7 +104,7 @@ func (s *subject[M]) lastingTrials(report *Report) iter.Seq[trial] {
 				}
 			}
 		}
-		report.lacksLasting = slices.ContainsFunc(s.lasting, (*lastingSearch).isIncomplete)
+		report.hasAllLasting = !slices.ContainsFunc(s.lasting, (*lastingSearch).isIncomplete)
 	}
 }
 

@@ -56,9 +56,14 @@ func sessions(fixed bool) func(*simtest.Bed[*ticket]) {
 
 func TestLoopThatNeedsALastingCutAndALongCrashIsFound(t *testing.T) {
 	longtest.BeforeMerge(t, "it has three searches")
-	f := simtest.Run(simtest.Config{}, sessions(false)).Finding
+	r := simtest.Run(simtest.Config{}, sessions(false))
+	f := r.Finding
 	for _, want := range []string{"keeps changing", "never heal", " cut leader", " crash agent for="} {
 		expectFinding(t, "faulty", fmt.Sprint(f), want)
+	}
+	expectFinding(t, "a search that has ended early", r.String(), "with small lasting faults (more seeds")
+	if f == nil {
+		return
 	}
 	alone := simtest.Run(simtest.Config{First: f.Seed, Seeds: 1}, sessions(false))
 	expectFinding(t, "its seed alone", fmt.Sprint(alone.Finding), "keeps changing")

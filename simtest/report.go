@@ -31,7 +31,7 @@ type Report struct {
 	longLags                    int  // those of them that were repeated with a longer lag
 	long                        int  // runs with a fault that comes late or never heals
 	lasting                     int  // runs of the cases of enumerate.Lasting
-	lacksLasting                bool // some of those cases have not been run
+	hasAllLasting               bool // each of those cases has been run
 	gaps                        gaps
 	checks                      checkTally
 	histories, checkedHistories int
@@ -59,7 +59,7 @@ func (r *Report) String() string {
 	if r.long > 0 {
 		further += fmt.Sprintf(", %d with a fault that comes late or never heals", r.long)
 	}
-	if r.lasting > 0 && r.lacksLasting {
+	if r.lasting > 0 && !r.hasAllLasting {
 		further += fmt.Sprintf(", %d with small lasting faults (more seeds try more)", r.lasting)
 	} else if r.lasting > 0 {
 		further += fmt.Sprintf(", %d with all small lasting faults", r.lasting)
