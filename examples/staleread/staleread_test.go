@@ -32,6 +32,6 @@ func TestReconciler(t *testing.T) {
 				})
 			})
 		})
-		b.Stable("the row", func() (value, wanted any) { return store.Value("row"), nil })
+		b.Stable("the row", func() (value, wanted any) { return store.Values(), nil })
 	})
 }

@@ -176,11 +176,12 @@ type peerMessage struct {
 	raft *pb.Message
 	// quiesces marks the last heartbeat before the store is idle, and the response to it.
 	quiesces bool
-	commit   uint64 // of the sender, so that a delayed response does not pass for that of a follower that has caught up
+	commit   uint64    // of the sender, so that a delayed response does not pass for that of a follower that has caught up
+	last     *pb.Entry // of the sender's log, if any; only for reports
 }
 
 var peerWords = map[pb.MessageType]string{
-	pb.MsgProp: "forward", pb.MsgApp: "append", pb.MsgAppResp: "append response",
+	pb.MsgProp: "forward", pb.MsgApp: "append", pb.MsgAppResp: "ack",
 	pb.MsgPreVote: "pre-vote request", pb.MsgPreVoteResp: "pre-vote", pb.MsgVote: "vote request", pb.MsgVoteResp: "vote",
 	pb.MsgHeartbeat: "heartbeat", pb.MsgHeartbeatResp: "heartbeat response",
 	pb.MsgReadIndex: "read index request", pb.MsgReadIndexResp: "read index",
@@ -191,6 +192,12 @@ func (m *peerMessage) Canon(c *sim.Canon) {
 	var word string
 	if c.Rendering() {
 		word = "raft " + peerWords[m.raft.GetType()]
+		if e := m.subject(); len(e.GetData()) > 0 { // The write says more to the reader than its place in the log.
+			_, q := decode(e.Data)
+			q.isConditional = false
+			c.Str("", word+": "+q.String())
+			return
+		}
 	}
 	c.Kind(uint64(m.raft.GetType()), word)
 	c.Flag("rejected", m.raft.GetReject())
@@ -198,9 +205,18 @@ func (m *peerMessage) Canon(c *sim.Canon) {
 	c.Opt("term", int64(m.raft.GetTerm()))
 	c.Opt("index", int64(m.raft.GetIndex()))
 	c.Opt("commit", int64(m.raft.GetCommit()))
-	if t := m.raft.GetType(); t == pb.MsgProp || t == pb.MsgApp {
-		visitEntries(c, m.raft.Entries)
+	c.Opt("entries", int64(len(m.raft.Entries)))
+}
+
+// subject returns the one entry that m carries or acknowledges, or nil.
+func (m *peerMessage) subject() *pb.Entry {
+	switch t := m.raft.GetType(); {
+	case (t == pb.MsgProp || t == pb.MsgApp) && len(m.raft.Entries) == 1:
+		return m.raft.Entries[0]
+	case t == pb.MsgAppResp && !m.raft.GetReject() && m.raft.GetIndex() == m.last.GetIndex():
+		return m.last
 	}
+	return nil
 }
 
 // A record is an element of a replica's write-ahead log.
@@ -214,14 +230,5 @@ func (r *record) Canon(c *sim.Canon) {
 	c.Str("", "raft log")
 	c.Opt("term", int64(r.state.GetTerm()))
 	c.Opt("commit", int64(r.state.GetCommit()))
-	visitEntries(c, r.entries)
-}
-
-func visitEntries(c *sim.Canon, entries []*pb.Entry) {
-	if c.Rendering() && len(entries) == 1 && len(entries[0].Data) > 0 {
-		_, q := decode(entries[0].Data)
-		c.Str("", "("+q.String()+")")
-	} else {
-		c.Opt("entries", int64(len(entries)))
-	}
+	c.Opt("entries", int64(len(r.entries)))
 }

@@ -3,6 +3,8 @@ package raftkv
 import (
 	"testing"
 
+	pb "go.etcd.io/raft/v3/raftpb"
+
 	"gyre/sim"
 )
 
@@ -11,10 +13,17 @@ func TestMessagesReadWellInAReport(t *testing.T) {
 	create := &request{verb: verbPut, key: "row", value: "b", isConditional: true}
 	list, watch := &request{verb: verbList, key: "r"}, &request{verb: verbWatch, key: "r", revision: 2}
 	deleted := []Entry{{Key: "row", ModRevision: 4, Deleted: true}}
+	entry := &pb.Entry{Index: new(uint64(7)), Data: create.encode(1)}
+	ack := func(index uint64) *peerMessage {
+		return &peerMessage{raft: &pb.Message{Type: pb.MsgAppResp.Enum(), Index: &index}, last: entry}
+	}
 	for _, c := range []struct {
 		body sim.Canonical
 		want string
 	}{
+		{&peerMessage{raft: &pb.Message{Type: pb.MsgApp.Enum(), Entries: []*pb.Entry{entry}}}, `raft append: put row="b"`},
+		{ack(7), `raft ack: put row="b"`},
+		{ack(6), `raft ack index=6`},
 		{stale, `get row (may be stale)`},
 		{create, `put row="b" if missing`},
 		{watch, `watch r* after revision 2`},

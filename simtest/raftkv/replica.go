@@ -27,6 +27,7 @@ type replica struct {
 	p       *process
 	node    *raft.RawNode
 	storage *raft.MemoryStorage
+	last    *pb.Entry // in the storage
 
 	term, commit, leader uint64
 	isLeader             bool
@@ -90,7 +91,7 @@ func (r *replica) handleReady() {
 		ready := r.node.Ready()
 		r.save(ready)
 		for _, m := range ready.Messages {
-			r.p.Datagram(sim.NodeID(m.GetTo()), Message{&peerMessage{m, r.quiesces, r.commit}})
+			r.p.Datagram(sim.NodeID(m.GetTo()), Message{&peerMessage{m, r.quiesces, r.commit, r.last}})
 		}
 		r.apply(ready.CommittedEntries)
 		r.reads = slices.DeleteFunc(append(r.reads, ready.ReadStates...), r.tryRead)
@@ -117,6 +118,9 @@ func (r *replica) save(ready raft.Ready) {
 
 func (r *replica) load(saved *record) {
 	must(r.storage.Append(saved.entries))
+	if n := len(saved.entries); n > 0 {
+		r.last = saved.entries[n-1]
+	}
 	if saved.state != nil {
 		must(r.storage.SetHardState(saved.state))
 		r.term, r.commit = saved.state.GetTerm(), saved.state.GetCommit()

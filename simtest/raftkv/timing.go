@@ -78,11 +78,7 @@ func (r *replica) heartbeat() {
 	r.handleReady()
 }
 
-func (r *replica) hasAppliedAll() bool {
-	last, err := r.storage.LastIndex()
-	must(err)
-	return r.applied == last
-}
+func (r *replica) hasAppliedAll() bool { return r.applied == r.last.GetIndex() }
 
 // isReplicated reports whether the leader has applied its whole log, and every follower has that log.
 func (r *replica) isReplicated() bool {
