@@ -72,6 +72,14 @@ func TestLoopThatNeedsALastingCutAndALongCrashIsFound(t *testing.T) {
 	expectFinding(t, "fixed", fixed.String(), "all small lasting faults")
 }
 
+func TestLoopOnAReplicaThatIsCutOffFromBothPeersIsFound(t *testing.T) {
+	longtest.BeforeMerge(t, "it has two searches")
+	for behaviour, want := range map[behaviour]string{spinsInIsolation: "never heal", ignoresOldReads: "<nil>"} {
+		l := loop{Behaviour: behaviour, Period: sim.Minute, Look: sim.Minute, Reads: "mirror", Replicas: true, Keys: 1}
+		expectFinding(t, string(behaviour), fmt.Sprint(simtest.Run(simtest.Config{}, l.build).Finding), want)
+	}
+}
+
 // pingers builds hosts that ping each other. It describes what each run has ended with: the links that have long been
 // silent, the hosts that are down, and those that have restarted.
 func pingers(names []string, ends map[string]bool) func(*simtest.Bed[word]) {
