@@ -32,6 +32,7 @@ type experiment struct {
 	budget *trial.Budget
 	plans  map[lifts]*plan.Plan
 	proof  Proof
+	found  []cause // by the last minimization, which often explains further properties of the run too
 }
 
 func newExperiment(failed *play.Outcome, budget *trial.Budget, proof Proof) *experiment {

@@ -53,7 +53,12 @@ func (e *experiment) name(property string) (names []string) {
 	all, old := e.knownCauses(), removal{lifts: oldNodes}
 	others := all.minus(old)
 	if others == all || e.holds(property, others, trial.Once) {
-		for _, c := range e.minimize(property, others) {
+		last := removalOf(e.found)
+		isListed := len(e.found) > 0 && len(e.causes(property, last)) == len(e.found)
+		if !isListed || e.proof != ForLabel || !e.holds(property, last, trial.Once) {
+			e.found = e.minimize(property, others)
+		}
+		for _, c := range e.found {
 			names = append(names, c.name)
 		}
 	} else if e.holds(property, all, e.proof.Effort) && (!e.proof.NeedsBug || !e.holds(property, old, trial.Once) ||
@@ -66,6 +71,13 @@ func (e *experiment) name(property string) (names []string) {
 	return names
 }
 
+func removalOf(causes []cause) (r removal) {
+	for _, c := range causes {
+		r = r.plus(c.removal)
+	}
+	return r
+}
+
 // minimize returns those of the causes in all that have to be removed for the property to hold.
 func (e *experiment) minimize(property string, all removal) []cause {
 	causes := e.causes(property, all)
@@ -75,15 +87,14 @@ func (e *experiment) minimize(property string, all removal) []cause {
 	}
 	// Nearly always one cause suffices, and its fix has acted beside all others, or a broader one has in its place. A
 	// user's registry need not work with all fixes.
-	var removed removal
 	for _, c := range causes {
 		isLikely := hasActed(c.switches, all) || hasActed(c.broader, all) || e.budget.Registry != nil
 		if isLikely && e.holds(property, c.removal, e.proof.Effort) && hasActed(c.switches, c.removal) {
 			return []cause{c}
 		}
-		removed = removed.plus(c.removal)
 	}
 	// The fix of a bug that cannot break the property may keep the right one from acting, or be needed beside it.
+	removed := removalOf(causes)
 	if !e.holds(property, removed, e.proof.Effort) {
 		removed = all
 	}

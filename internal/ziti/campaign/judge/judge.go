@@ -10,12 +10,6 @@
 // That the scenario passes with another seed is never an excuse. Package campaign then applies the excuses that every
 // subject has: recordings, acceptances and the base of a change. docs/openziti/verdicts.md explains both to users.
 //
-// # Known or new
-//
-// In a release that has fixes, three steps decide about a violation that a search finds. It is a regression if the
-// earlier model passes (the rule edit). It is a new bug or a wrong fix if it remains without all known causes, which
-// package attribution tries. Otherwise it is known, and the name of its bug is only a label (documented, unnamed).
-//
 // # Why the rules differ between commands
 //
 //   - A search does not use stale-answer, because it has to notice a new kind of stale answer. It applies gap after
