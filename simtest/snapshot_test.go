@@ -103,8 +103,8 @@ func TestSnapshotMissesNoChange(t *testing.T) {
 
 // A dial has a text that depends on more than its content.
 type dial struct {
-	parts [smallValues]int
-	read  func() string
+	_    [smallValues]int // It is too large to be hashed each time.
+	read func() string
 }
 
 func (d *dial) String() string { return d.read() }
