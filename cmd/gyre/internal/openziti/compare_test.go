@@ -81,7 +81,7 @@ func enterCopy(t *testing.T, edits string) {
 	check.Must(t, err)
 	t.Chdir(t.TempDir())
 	t.Setenv("GOFLAGS", "-trimpath") // Go's cache then serves every copy.
-	const script = `tar -C "$0" --exclude=./.git -cf - . | tar -xf -; git init -q; git add -A
+	const script = `tar -C "$0" --exclude=./.git -cf - . | tar -xf -; rm .ci/accepted-model; git init -q; git add -A
 		inHEAD() { f=$1; shift; git update-index --cacheinfo "100644,$("$@" <$f | git hash-object -w --stdin),$f"; }
 		eval "$1"
 		git -c user.name=a -c user.email=a@a -c maintenance.auto=false commit -qm base`

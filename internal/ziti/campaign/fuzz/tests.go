@@ -147,7 +147,8 @@ func (f *Finding) describe(state finding.Finding) *explanation.Failure {
 		d.Notes = append(d.Notes, f.Refutation)
 	}
 	if f.Symptom == attribution.OnlyWithEdits {
-		d.Notes = append(d.Notes, "It looks like a known bug, but the earlier model passes this scenario.")
+		d.Notes = append(d.Notes, "It looks like a known bug, but the earlier model passes this scenario. "+
+			"If you intend that change, delete the file and run .ci/update.")
 	}
 	for _, note := range state.Notes {
 		d.Notes = append(d.Notes, explanation.Sentence(note))
