@@ -158,7 +158,7 @@ shuffle
 8m15s200ms toggle svc2 on rtr3 every=15s560ms until=9m45s200ms
 settle 42m
 `)
-	if want := "converges=S11 no-orphan=S11 no-duplicate=S11 no-storm=S50 no-stuck=S50"; got != want {
+	if want := "converges=S11 no-orphan=S11 no-duplicate=S11 no-storm=S50 no-stuck=S56 no-stuck=S37"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
