@@ -11,5 +11,5 @@ import "embed"
 //go:embed sim/[^._]*.go checker/[^._]*.go checker/*/[^._]*.go
 //go:embed checker/internal/*/[^._]*.go checker/internal/property/*/[^._]*.go
 //go:embed model/[^._]*.go model/*/[^._]*.go model/*/*/[^._]*.go scenarios/[^._]*.go scenarios/*/[^._]*.go
-//go:embed internal/*/[^._]*.go internal/harness/*/[^._]*.go internal/ziti/*/[^._]*.go
+//go:embed internal/*/[^._]*.go internal/harness/*/[^._]*.go internal/zitibase/*/[^._]*.go
 var ModelSource embed.FS

@@ -2,7 +2,7 @@ package checker
 
 import (
 	"gyre/checker/internal/property"
-	"gyre/internal/ziti/ledger"
+	"gyre/internal/zitibase/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

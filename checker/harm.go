@@ -8,7 +8,7 @@ import (
 	"gyre/checker/internal/history"
 	"gyre/checker/verdict"
 	"gyre/checker/view"
-	"gyre/internal/ziti/ledger"
+	"gyre/internal/zitibase/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"gyre/checker/internal/history"
-	"gyre/internal/ziti/ledger"
+	"gyre/internal/zitibase/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

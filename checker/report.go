@@ -2,7 +2,7 @@ package checker
 
 import (
 	"gyre/checker/verdict"
-	"gyre/internal/ziti/wanted"
+	"gyre/internal/zitibase/wanted"
 	"gyre/model"
 	"gyre/sim"
 )

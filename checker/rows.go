@@ -4,7 +4,7 @@ import (
 	"gyre/checker/internal/property"
 	"gyre/checker/verdict"
 	"gyre/checker/view"
-	"gyre/internal/ziti/ledger"
+	"gyre/internal/zitibase/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

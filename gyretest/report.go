@@ -18,7 +18,7 @@ import (
 	"gyre/internal/ziti/campaign/excuse"
 	"gyre/internal/ziti/campaign/explanation"
 	"gyre/internal/ziti/campaign/judge"
-	"gyre/internal/ziti/steering"
+	"gyre/internal/zitibase/steering"
 	"gyre/model"
 	"gyre/model/hosting"
 	"gyre/scenarios/plan"

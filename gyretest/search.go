@@ -10,8 +10,8 @@ import (
 
 	"gyre/internal/cli"
 	"gyre/internal/ziti/campaign/judge"
-	"gyre/internal/ziti/facts"
 	"gyre/internal/ziti/study/vacuity"
+	"gyre/internal/zitibase/facts"
 	"gyre/model"
 	"gyre/model/router"
 	"gyre/scenarios/generate"

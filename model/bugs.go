@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"gyre/internal/ziti/facts"
+	"gyre/internal/zitibase/facts"
 	"gyre/sim"
 )
 

@@ -176,7 +176,7 @@ func knownBugs() []SwitchInfo {
 		{
 			Switch:   B28,
 			What:     "a key of service and index is a service id",
-			inherent: []Release{Ziti210, Ziti180},
+			inherent: append(today, Ziti180),
 			scenario: "new-ids", property: "no-duplicate", rung: "deadline", contrast: "ziti-2.1.0+B27",
 		},
 		{

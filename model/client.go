@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strings"
 
-	"gyre/internal/ziti/facts"
+	"gyre/internal/zitibase/facts"
 	"gyre/sim"
 )
 

@@ -3,7 +3,7 @@ package model
 import (
 	"cmp"
 
-	"gyre/internal/ziti/facts"
+	"gyre/internal/zitibase/facts"
 )
 
 // ClientFault is a known fault of some versions of a client. Each switches one rule of the client in package sdk.

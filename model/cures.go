@@ -25,8 +25,8 @@ func referenceCures() []SwitchInfo {
 // String returns the cure's name.
 func (c Cure) String() string { return rowOf(c).Name }
 
-// Suspect is the number of a suspected weakness of ziti-2.1.0: 11 is S11. Each has a small fix (its "cure"), which
-// is Gyre's and not part of OpenZiti.
+// Suspect is the number of a documented bug of ziti-2.1.0 or a later release: 11 is S11. Each has a small fix (its
+// "cure"). That is Gyre's until OpenZiti fixes the bug, and from then on OpenZiti's: see [Algorithm.Fixes].
 type Suspect uint8
 
 // String renders a suspect as S11, and a proposal as P1.
@@ -47,11 +47,12 @@ func SuspectCures() []SuspectCure {
 	return list
 }
 
-// suspectFixes returns the rows of Gyre's fixes for the suspects.
+// suspectFixes returns the rows of the fixes for the suspects.
 func suspectFixes() []SwitchInfo {
 	fix := func(s Suspect, what string) SwitchInfo { return SwitchInfo{Switch: s, What: what} }
 	return []SwitchInfo{
 		fix(1, "a router stops preferring a leader that is disconnected or does not answer"),
+		fix(2, "of two controllers that say they lead, a router believes the one with the higher raft term"),
 		fix(3, "a router is told when an operator deletes its terminator, and creates it again"),
 		fix(4, "a router considers a terminator created only when its create is confirmed"),
 		fix(5, "a new leader validates the rows of every router that is connected"),
@@ -64,10 +65,10 @@ func suspectFixes() []SwitchInfo {
 		fix(16, "a router waits until a new connection is fully set up before it looks for the leader"),
 		fix(19, "a create is repeated soon if its controller does not know the service"),
 		fix(24, "a controller refuses a second process with a router's identity while the first still answers"),
-		fix(27, "when a router repeats a create, the earlier attempt stops counting toward its limit on requests"),
+		fix(27, "a create that is repeated, or answered only after 30 seconds, frees its slot and counts as congestion"),
 		fix(30, "a router sends its waiting deletes as soon as a controller is back"),
 		fix(31, "a router delays a delete as long as a create, and cancels it if it hosts the service again by then"),
-		fix(32, "a follower does not confirm a program's terminator from its own copy of the database"),
+		fix(32, "a follower writes an update before it confirms a program's terminator that its own copy has"),
 		fix(33, "a create that the edge-router policies forbid is repeated every ten seconds"),
 		fix(34, "a create that gets no answer is repeated after fifteen seconds"),
 		fix(35, "a leader that is behind a router does not reset it to an older data model"),
@@ -81,7 +82,7 @@ func suspectFixes() []SwitchInfo {
 		fix(43, "a follower validates all terminators of its routers, and not only those that it has created"),
 		fix(44, "a program that has lost its permission keeps asking the controller, and hosts again once it may"),
 		fix(45, "the leader drops a forwarded write that has waited for longer than its follower does"),
-		fix(46, "a router believes a controller that says it leads, even if that controller's list of members seems older"),
+		fix(46, "only a leader's list of members sets the index that a router compares with"),
 		fix(47, "a controller that has been removed, or has neither a leader nor a router, sends programs to another"),
 		fix(48, "a router ends the legacy sessions of a removed controller, and their programs log in at another"),
 		fix(49, "a program waits at most twenty seconds before it dials a router or a controller again"),
@@ -93,5 +94,14 @@ func suspectFixes() []SwitchInfo {
 		fix(55, "a router closes only the terminators of the program that has lost its permission"),
 		fix(56, "a follower waits up to a minute for the same leader's answer to a router's write"),
 		fix(57, "a router tells a program that it hosts if a validation comes before the answer to the create"),
+		fix(58, "a follower's list of members only adds controllers to a router's list"),
+		fix(59, "a router dials a silent controller again, also one that is in no list of members"),
+		fix(60, "a controller that starts from a snapshot adopts the committed list of members"),
+		fix(61, "a bind that takes over a terminator queues its create at once, if that is still owed"),
+		fix(62, "a removal stays queued, and waits up to 30 seconds for the answer to the create"),
+		fix(63, "a router says that a closing terminator is unusable, and the controller avoids it for a minute"),
+		fix(64, "a router waits from 1 to 30 seconds before it repeats a program's refused request"),
+		fix(65, "a new leader decides from its own copy only after a barrier"),
+		fix(66, "the removal of a program's terminator goes to the leader, and has no timeout"),
 	}
 }

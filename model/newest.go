@@ -58,15 +58,26 @@ func spell(base string, on Switches) string {
 // attribute a violation to one of those bugs.
 func (r Release) HasFixSwitches() bool { return slices.Contains(currentReleases(), r) }
 
-// Fixes returns the fixes of documented bugs that r has without a switch.
-func (r Release) Fixes() (fixes Switches) {
-	if r <= Ziti210 || !r.HasFixSwitches() {
+// Fixes returns the fixes of documented bugs that the algorithm has without a switch: those of its release, and those
+// that OpenZiti has backported to its version.
+func (a Algorithm) Fixes() (fixes Switches) {
+	if a.Version != "" {
+		fixes = fixesIn(a.Version)
+	}
+	if a.Release <= Ziti210 || !a.Release.HasFixSwitches() {
 		return fixes
 	}
-	for _, a := range currentAlgorithms() {
-		if a.Release <= r {
-			fixes = fixes.Union(a.fixes)
+	for _, earlier := range currentAlgorithms() {
+		if earlier.Release <= a.Release {
+			fixes = fixes.Union(earlier.fixes)
 		}
 	}
 	return fixes
+}
+
+func suspects(numbers ...Suspect) (set Switches) {
+	for _, s := range numbers {
+		set.add(s.position())
+	}
+	return set
 }

@@ -15,17 +15,18 @@ type Release uint8
 // Releases of OpenZiti, oldest first, then our own algorithms. Nodes send these numbers to each other, so the numbers
 // of existing releases must not change.
 const (
-	Ziti100    Release = 100
-	Ziti110    Release = 110
-	Ziti118    Release = 118
-	Ziti140Pre Release = 139
-	Ziti140    Release = 140
-	Ziti180    Release = 180
-	Ziti210    Release = 210
-	ZitiNext   Release = 211
-	ZitiGossip Release = 220
-	Reference  Release = 250
-	Ideal      Release = 255
+	Ziti100     Release = 100
+	Ziti110     Release = 110
+	Ziti118     Release = 118
+	Ziti140Pre  Release = 139
+	Ziti140     Release = 140
+	Ziti180     Release = 180
+	Ziti210     Release = 210
+	ZitiNext    Release = 211
+	Ziti210Pre4 Release = 212
+	ZitiGossip  Release = 220
+	Reference   Release = 250
+	Ideal       Release = 255
 )
 
 // Algorithm is a release or a variant of it.
@@ -38,7 +39,7 @@ type Algorithm struct {
 	Version string // the OpenZiti version that it stands for, as v1.3.3, if the user has named one
 
 	switches Switches // see Switches
-	fixes    Switches // what a release after ziti-2.1.0 adds to the one before it, as in SwitchesOf(Suspect(11))
+	fixes    Switches // the documented bugs that a release after ziti-2.1.0 has fixed since the one before it
 }
 
 // Label is the name for tables: the version that the user has named, or else the algorithm's name.
@@ -99,11 +100,21 @@ func Algorithms() []Algorithm {
 		{
 			Release: Ziti210,
 			Name:    "ziti-2.1.0",
-			Source: "v2.1.0-pre2 and later, 804f55abb (2026-08): router/xgress_edge_tunnel/hosted.go, " +
+			Source: "v2.1.0-pre2, 804f55abb (2026-08): router/xgress_edge_tunnel/hosted.go, " +
 				"router/env/ctrls.go, controller/network/router_messaging.go",
 			Belief: "a terminator stays established until the leader is lost",
 			Known: "Routers repeat a refused delete without waiting. If a router and the leader both restart, " +
 				"controllers can keep terminators that no router hosts.",
+		},
+		{
+			Release: Ziti210Pre4,
+			Name:    "ziti-2.1.0-pre4",
+			Source: "v2.1.0-pre3 and later, 7df383d29 (2026-12): router/xgress_edge/hosted.go, " +
+				"router/handler_ctrl/update_ctrl_addresses.go, controller/handler_edge_ctrl/create_terminator_v2.go",
+			Belief: "every removal is answered, and a terminator stays established until the leader is lost",
+			Known: "Routers repeat a refused delete of their own terminators without waiting. If a router and the leader " +
+				"both restart, controllers can keep terminators that no router hosts.",
+			fixes: suspects(2, 27, 32, 46, 58, 59, 60, 61, 62, 63, 64, 65, 66),
 		},
 		{
 			Release: Reference,
@@ -183,8 +194,8 @@ func (a Algorithm) checkSwitch(row *SwitchInfo) error {
 	return fmt.Errorf("%s: not a bug of %s (it belongs to %s)", row.Name, a.Name, others)
 }
 
-// NextAlgorithm is the release after ziti-2.1.0, as far as its code can be read. It differs in how routers create and
-// delete the terminators of SDKs. Without SDKs it does what ziti-2.1.0 does, so Algorithms does not list it, but
+// NextAlgorithm is a branch of ziti-2.1.0 with the first form of the fix of ziti#4156. It differs in how routers create
+// and delete the terminators of SDKs. Without SDKs it does what ziti-2.1.0 does, so Algorithms does not list it, but
 // LookupAlgorithm finds it.
 func NextAlgorithm() Algorithm {
 	return Algorithm{

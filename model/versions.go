@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"gyre/internal/ziti/facts"
+	"gyre/internal/zitibase/facts"
 	"gyre/sim"
 )
 
@@ -292,13 +292,32 @@ func (c *Config) Has(id string) bool {
 	})
 }
 
-// RemoveFixedBugs takes from the node the SurplusBugs of a version, which may be empty, and gives it that
-// version's way of crediting costs.
-func (c *Config) RemoveFixedBugs(version string) {
+// SetAlgorithm gives the node the switches on, and all in which the algorithm differs from its release without a switch:
+// its Fixes, the absence of its version's SurplusBugs, and that version's way of crediting costs.
+func (c *Config) SetAlgorithm(a Algorithm, on Switches) {
+	version := a.Version
+	if c.UpToRevision6 {
+		version, a.Version = facts.InRevision6(version), ""
+	}
+	c.switches = on.Union(a.Fixes())
 	c.exponentialCredit = facts.Numbers(version) != nil && versionsContaining(version).exponentialCredit
 	if !c.UpToRevision4 {
 		c.fixed = SurplusBugs(version)
 	}
+}
+
+// fixesIn returns the fixes of documented bugs that a version of OpenZiti contains.
+func fixesIn(version string) (fixes Switches) {
+	for _, f := range facts.All() {
+		if f.In != "ziti" || !f.HasFix(version) {
+			continue
+		}
+		isItsFix := func(row SwitchInfo) bool { return row.Kind == SuspectFix && row.Name == f.ID }
+		if i := slices.IndexFunc(switchTable, isItsFix); i >= 0 {
+			fixes.add(switchTable[i].Switch.position())
+		}
+	}
+	return fixes
 }
 
 // Suppose switches on those of the supposed bugs that the version of this node has, and the supposed fixes.

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"gyre/internal/ziti/facts"
+	"gyre/internal/zitibase/facts"
 )
 
 // TestVersionRangesAreOrderedAndDistinct checks the table of versions. The ranges are in order and do not overlap, and

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"gyre/internal/ziti/steering"
-	"gyre/internal/ziti/survey"
+	"gyre/internal/zitibase/steering"
+	"gyre/internal/zitibase/survey"
 	"gyre/model"
 	"gyre/scenarios/generate"
 	"gyre/scenarios/plan"

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"gyre/internal/ziti/facts"
+	"gyre/internal/zitibase/facts"
 	"gyre/model"
 	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/plan"

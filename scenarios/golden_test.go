@@ -16,8 +16,8 @@ import (
 
 	"gyre/checker/linear"
 	"gyre/checker/verdict"
-	"gyre/internal/ziti/steering"
-	"gyre/internal/ziti/survey"
+	"gyre/internal/zitibase/steering"
+	"gyre/internal/zitibase/survey"
 	"gyre/model"
 	"gyre/scenarios"
 	"gyre/scenarios/corpusfile"

@@ -3,7 +3,7 @@ package scenarios
 import (
 	"strings"
 
-	"gyre/internal/ziti/facts"
+	"gyre/internal/zitibase/facts"
 	"gyre/sim"
 )
 

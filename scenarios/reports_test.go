@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"gyre/internal/testkit/longtest"
-	"gyre/internal/ziti/facts"
 	"gyre/internal/ziti/testkit/plantest"
+	"gyre/internal/zitibase/facts"
 	"gyre/model"
 	"gyre/scenarios"
 	"gyre/scenarios/play"

@@ -10,7 +10,7 @@ package explain
 
 import (
 	"gyre/checker/verdict"
-	"gyre/internal/ziti/ledger"
+	"gyre/internal/zitibase/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

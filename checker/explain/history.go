@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"gyre/checker/verdict"
-	"gyre/internal/ziti/ledger"
+	"gyre/internal/zitibase/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

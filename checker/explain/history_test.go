@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"gyre/checker/verdict"
-	"gyre/internal/ziti/ledger"
+	"gyre/internal/zitibase/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

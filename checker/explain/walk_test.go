@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"gyre/checker/verdict"
-	"gyre/internal/ziti/ledger"
+	"gyre/internal/zitibase/ledger"
 	"gyre/model"
 	"gyre/model/raftlog"
 	"gyre/sim"

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"gyre/internal/testkit/longtest"
-	"gyre/internal/ziti/ledger"
+	"gyre/internal/zitibase/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"testing"
 
-	"gyre/internal/ziti/ledger"
+	"gyre/internal/zitibase/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"gyre/checker/internal/scope"
-	"gyre/internal/ziti/ledger"
+	"gyre/internal/zitibase/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

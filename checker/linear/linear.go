@@ -4,7 +4,7 @@ import (
 	"gyre/checker/internal/bound"
 	"gyre/checker/internal/scope"
 	"gyre/checker/verdict"
-	"gyre/internal/ziti/ledger"
+	"gyre/internal/zitibase/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

@@ -4,7 +4,7 @@ import (
 	"reflect"
 	"testing"
 
-	"gyre/internal/ziti/ledger"
+	"gyre/internal/zitibase/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

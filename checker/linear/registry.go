@@ -3,7 +3,7 @@ package linear
 import (
 	"fmt"
 
-	"gyre/internal/ziti/ledger"
+	"gyre/internal/zitibase/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

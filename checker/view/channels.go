@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"gyre/checker/internal/scope"
-	"gyre/internal/ziti/ledger"
+	"gyre/internal/zitibase/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

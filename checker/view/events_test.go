@@ -3,7 +3,7 @@ package view_test
 import (
 	"testing"
 
-	"gyre/internal/ziti/ledger"
+	"gyre/internal/zitibase/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

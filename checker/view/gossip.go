@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"gyre/internal/ziti/ledger"
+	"gyre/internal/zitibase/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

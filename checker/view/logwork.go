@@ -6,7 +6,7 @@ import (
 
 	"gyre/checker/internal/clock"
 	"gyre/checker/internal/scope"
-	"gyre/internal/ziti/ledger"
+	"gyre/internal/zitibase/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

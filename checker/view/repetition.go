@@ -3,7 +3,7 @@ package view
 import (
 	"slices"
 
-	"gyre/internal/ziti/ledger"
+	"gyre/internal/zitibase/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

@@ -11,7 +11,7 @@ import (
 	"gyre/checker/internal/clock"
 	"gyre/checker/internal/history"
 	"gyre/checker/internal/scope"
-	"gyre/internal/ziti/ledger"
+	"gyre/internal/zitibase/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

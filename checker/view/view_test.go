@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"gyre/checker/view"
-	"gyre/internal/ziti/ledger"
+	"gyre/internal/zitibase/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

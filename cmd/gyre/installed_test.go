@@ -19,7 +19,7 @@ func TestAdvisedScenariosRunWithoutAClone(t *testing.T) {
 	cmdtest.OneGoroutine(t, "it runs one command after the other")
 	manualScenario := regexp.MustCompile(`scenarios/[\w-]+/[\w-]+\.txt`)
 	named := map[string]bool{}
-	for _, dir := range []string{".", "../../internal/ziti", "../../model", "../../scenarios"} {
+	for _, dir := range []string{".", "../../internal/ziti", "../../internal/zitibase", "../../model", "../../scenarios"} {
 		err := filepath.WalkDir(dir, func(path string, _ fs.DirEntry, err error) error {
 			isSource := strings.HasSuffix(path, ".go") || strings.HasSuffix(path, ".json")
 			if err != nil || !isSource || strings.HasSuffix(path, "_test.go") || strings.Contains(path, "testdata") {

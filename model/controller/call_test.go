@@ -15,7 +15,7 @@ type caller struct {
 
 func newCaller(t *testing.T, release model.Release, version string) *caller {
 	r := newRig(t, release)
-	r.cfg.RemoveFixedBugs(version)
+	r.cfg.SetAlgorithm(model.Algorithm{Version: version}, r.cfg.Switches())
 	other := createEntry(model.NewTermID(rtr5, 1, 1), ctl1)
 	other.Router = rtr5
 	r.apply(createEntry(term(1), ctl1))

@@ -9,8 +9,8 @@ import (
 	"pgregory.net/rapid"
 
 	"gyre/checker/verdict"
-	"gyre/internal/ziti/steering"
 	"gyre/internal/ziti/testkit/plantest"
+	"gyre/internal/zitibase/steering"
 	"gyre/model"
 	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/plan"

@@ -2,7 +2,7 @@ package generate
 
 import (
 	"gyre/checker"
-	"gyre/internal/ziti/cluster"
+	"gyre/internal/zitibase/cluster"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/sim"

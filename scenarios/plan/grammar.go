@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"gyre/internal/harness"
-	"gyre/internal/ziti/cluster"
+	"gyre/internal/zitibase/cluster"
 )
 
 // Help describes a directive for people.

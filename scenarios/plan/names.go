@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"gyre/internal/harness"
-	"gyre/internal/ziti/facts"
+	"gyre/internal/zitibase/facts"
 	"gyre/model"
 )
 

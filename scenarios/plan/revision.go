@@ -13,7 +13,7 @@ import (
 // revision of the model. Revision 1 lacks the TCP keep-alive of routers, the client fault hangs-without-controllers,
 // the limit of old C SDKs to one router, and the return of a program to a router that it has moved away from.
 // Revisions 1 and 2 have one queue for the writes that all followers forward. Revisions 1 to 3 have the bugs S39, S48
-// and S50, which OpenZiti lacks. For later corrections, see UpToRevision4 and UpToRevision5 in model.Config.
+// and S50, which OpenZiti lacks. For later corrections, see UpToRevision4 to UpToRevision6 in model.Config.
 // Gyre's own fixes have one form in all revisions, since no release of OpenZiti has had them.
 // A scenario that names no revision means the latest.
 // A saved file that names none has the runs of the first, because that one did not write the line.
@@ -23,6 +23,7 @@ const (
 	thirdRevision
 	fourthRevision
 	fifthRevision
+	sixthRevision
 	latestRevision
 )
 
@@ -37,7 +38,7 @@ func revisionHelp() Help {
 
 func (p *parser) readRevision(args []string) {
 	if len(args) != 1 || Serial(args[0], "") < firstRevision || Serial(args[0], "") > latestRevision {
-		p.errorf("model", "write model 6 (the default), 5, 4, 3, 2 or 1; any later revision needs a newer gyre")
+		p.errorf("model", "write model 7 (the default), 6, 5, 4, 3, 2 or 1; any later revision needs a newer gyre")
 		return
 	}
 	p.checkOnlyLine("model")
@@ -60,6 +61,9 @@ func (p *Plan) IsUpToRevision4() bool { return p.Revision != 0 && p.Revision <= 
 
 // IsUpToRevision5 reports whether the scenario runs in a revision that needs model.Config.UpToRevision5.
 func (p *Plan) IsUpToRevision5() bool { return p.Revision != 0 && p.Revision <= fifthRevision }
+
+// IsUpToRevision6 reports whether the scenario runs in a revision that needs model.Config.UpToRevision6.
+func (p *Plan) IsUpToRevision6() bool { return p.Revision != 0 && p.Revision <= sixthRevision }
 
 // ToSaved returns the scenario as a corpus file or a certificate has it. FromSaved is its inverse.
 func (p *Plan) ToSaved() *Plan { return p.withDefaultRevision(latestRevision, p.savedDefault()) }

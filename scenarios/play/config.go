@@ -29,9 +29,9 @@ func buildConfig(p *plan.Plan, algorithm model.Algorithm, params model.Params, s
 		Hosted:     sdkHosts(p, services, algorithm.Release),
 		Standalone: p.Standalone, OneForwardQueue: p.HasOneForwardQueue(), Consulted: new(model.Switches),
 		WithdrawnBugs: p.HasWithdrawnBugs(), UpToRevision4: p.IsUpToRevision4(), UpToRevision5: p.IsUpToRevision5(),
+		UpToRevision6: p.IsUpToRevision6(),
 	}
-	c.RemoveFixedBugs(algorithm.Version)
-	c.SetSwitches(algorithm.Switches().Union(algorithm.Release.Fixes()))
+	c.SetAlgorithm(algorithm, algorithm.Switches())
 	// If the scenario names OpenZiti versions for some nodes, the others get the algorithm's version, as a number that can
 	// be compared with theirs.
 	if algorithm.Version != "" && p.NamesVersions() {

@@ -5,7 +5,7 @@ import (
 
 	"gyre/checker/linear"
 	"gyre/checker/verdict"
-	"gyre/internal/ziti/steering"
+	"gyre/internal/zitibase/steering"
 	"gyre/sim"
 )
 

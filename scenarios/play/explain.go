@@ -7,7 +7,7 @@ import (
 	"gyre/checker/explain"
 	"gyre/checker/verdict"
 	"gyre/internal/messageclass"
-	"gyre/internal/ziti/steering"
+	"gyre/internal/zitibase/steering"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/sim"

@@ -8,8 +8,8 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/testkit/longtest"
-	"gyre/internal/ziti/steering"
 	"gyre/internal/ziti/testkit/plantest"
+	"gyre/internal/zitibase/steering"
 	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/play"
 )

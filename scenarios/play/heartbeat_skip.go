@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"gyre/checker/explain"
-	"gyre/internal/ziti/steering"
+	"gyre/internal/zitibase/steering"
 	"gyre/model"
 	"gyre/model/controller"
 	"gyre/model/raftlog"

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"gyre/checker/verdict"
-	"gyre/internal/ziti/steering"
+	"gyre/internal/zitibase/steering"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/sim"

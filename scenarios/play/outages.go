@@ -1,7 +1,7 @@
 package play
 
 import (
-	"gyre/internal/ziti/outage"
+	"gyre/internal/zitibase/outage"
 	"gyre/model"
 	"gyre/sim"
 )

@@ -5,7 +5,7 @@ import (
 	"gyre/checker/gauge"
 	"gyre/checker/linear"
 	"gyre/internal/harness"
-	"gyre/internal/ziti/steering"
+	"gyre/internal/zitibase/steering"
 	"gyre/model"
 	"gyre/model/router"
 	"gyre/scenarios/plan"

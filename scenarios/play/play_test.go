@@ -7,8 +7,8 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/testkit/longtest"
-	"gyre/internal/ziti/steering"
 	"gyre/internal/ziti/testkit/plantest"
+	"gyre/internal/zitibase/steering"
 	"gyre/model"
 	"gyre/scenarios"
 	"gyre/scenarios/play"

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"gyre/checker/verdict"
-	"gyre/internal/ziti/steering"
+	"gyre/internal/zitibase/steering"
 	"gyre/sim"
 )
 

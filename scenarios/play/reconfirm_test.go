@@ -6,8 +6,8 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/testkit/longtest"
-	"gyre/internal/ziti/steering"
 	"gyre/internal/ziti/testkit/plantest"
+	"gyre/internal/zitibase/steering"
 	"gyre/scenarios"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"

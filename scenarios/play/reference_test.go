@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"gyre/checker/verdict"
-	"gyre/internal/ziti/steering"
 	"gyre/internal/ziti/testkit/plantest"
+	"gyre/internal/zitibase/steering"
 	"gyre/model"
 	"gyre/scenarios/play"
 	"gyre/sim"

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"gyre/checker/view"
-	"gyre/internal/ziti/outage"
+	"gyre/internal/zitibase/outage"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/sim"

@@ -1,7 +1,7 @@
 package play
 
 import (
-	"gyre/internal/ziti/cluster"
+	"gyre/internal/zitibase/cluster"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/sim"

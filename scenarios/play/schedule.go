@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"gyre/internal/harness"
-	"gyre/internal/ziti/steering"
+	"gyre/internal/zitibase/steering"
 	"gyre/model"
 	"gyre/model/raftlog"
 	"gyre/scenarios/plan"

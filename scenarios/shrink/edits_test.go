@@ -10,8 +10,8 @@ import (
 
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/testkit/planted"
-	"gyre/internal/ziti/steering"
 	"gyre/internal/ziti/testkit/plantest"
+	"gyre/internal/zitibase/steering"
 	"gyre/model"
 	"gyre/scenarios/generate"
 	"gyre/scenarios/plan"

@@ -8,7 +8,7 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/harness"
-	"gyre/internal/ziti/steering"
+	"gyre/internal/zitibase/steering"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"

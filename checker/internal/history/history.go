@@ -6,8 +6,8 @@
 package history
 
 import (
-	"gyre/internal/ziti/ledger"
-	"gyre/internal/ziti/wanted"
+	"gyre/internal/zitibase/ledger"
+	"gyre/internal/zitibase/wanted"
 	"gyre/sim"
 )
 

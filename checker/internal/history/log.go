@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"gyre/internal/ziti/ledger"
+	"gyre/internal/zitibase/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

@@ -3,7 +3,7 @@ package liveness
 import (
 	"gyre/checker/internal/bound"
 	"gyre/checker/internal/clock"
-	"gyre/internal/ziti/ledger"
+	"gyre/internal/zitibase/ledger"
 	"gyre/sim"
 )
 

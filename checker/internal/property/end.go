@@ -8,7 +8,7 @@ import (
 	"gyre/checker/internal/bound"
 	"gyre/checker/internal/phrase"
 	"gyre/checker/verdict"
-	"gyre/internal/ziti/ledger"
+	"gyre/internal/zitibase/ledger"
 	"gyre/sim"
 )
 

@@ -13,7 +13,7 @@ import (
 	"gyre/checker/linear"
 	"gyre/checker/verdict"
 	"gyre/checker/view"
-	"gyre/internal/ziti/ledger"
+	"gyre/internal/zitibase/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

@@ -9,7 +9,7 @@ import (
 	"gyre/checker/internal/phrase"
 	"gyre/checker/verdict"
 	"gyre/checker/view"
-	"gyre/internal/ziti/ledger"
+	"gyre/internal/zitibase/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

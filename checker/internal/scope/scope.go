@@ -16,7 +16,7 @@
 package scope
 
 import (
-	"gyre/internal/ziti/ledger"
+	"gyre/internal/zitibase/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

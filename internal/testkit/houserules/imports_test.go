@@ -26,6 +26,7 @@ var (
 	}
 	zitiPackages = []string{
 		"gyre/model", "gyre/checker", "gyre/scenarios", "gyre/corpus", "gyre/docs", "gyre/internal/ziti",
+		"gyre/internal/zitibase",
 	}
 	// These serve both products.
 	joiningPackages = []string{

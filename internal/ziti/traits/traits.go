@@ -10,5 +10,5 @@ func PausesAfterRefusedRemove(a model.Algorithm) bool { return hasFix(a, 11) }
 func OffersOfflineRouters(a model.Algorithm) bool { return hasFix(a, 40) }
 
 func hasFix(a model.Algorithm, s model.Suspect) bool {
-	return a.Switches().Union(a.Release.Fixes()).Has(s)
+	return a.Switches().Union(a.Fixes()).Has(s)
 }

@@ -146,6 +146,6 @@ func newEntry(p *plan.Plan, o play.Options) (e *entry, ok bool) {
 	if p.NamesVersions() {
 		s.version = o.Algorithm.Version
 	}
-	s.fixed = fmt.Sprint(model.SurplusBugs(o.Algorithm.Version))
+	s.fixed = fmt.Sprint(model.SurplusBugs(o.Algorithm.Version), o.Algorithm.Fixes())
 	return &entry{setup: s, on: node.Switches(), races: races, stopAt: o.StopAt, record: o.Record}, true
 }

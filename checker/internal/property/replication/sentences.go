@@ -7,7 +7,7 @@ import (
 	"gyre/checker/internal/phrase"
 	"gyre/checker/internal/property"
 	"gyre/checker/verdict"
-	"gyre/internal/ziti/ledger"
+	"gyre/internal/zitibase/ledger"
 	"gyre/model"
 )
 

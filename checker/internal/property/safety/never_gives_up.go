@@ -5,7 +5,7 @@ import (
 
 	"gyre/checker/internal/property"
 	"gyre/checker/verdict"
-	"gyre/internal/ziti/ledger"
+	"gyre/internal/zitibase/ledger"
 )
 
 // NeverGivesUp returns the property never-gives-up for one run.

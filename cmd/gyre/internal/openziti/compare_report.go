@@ -120,7 +120,7 @@ func (f *compareFlags) print(w io.Writer, c *comparison) (err error) {
 // advice says what the result does not cover, or what to do next.
 func (c *comparison) advice() string {
 	isOfChecker := func(file string) bool {
-		return strings.HasPrefix(file, "checker/") || strings.HasPrefix(file, "internal/ziti/ledger/")
+		return strings.HasPrefix(file, "checker/") || strings.HasPrefix(file, "internal/zitibase/ledger/")
 	}
 	switch {
 	case c.Pair != nil:

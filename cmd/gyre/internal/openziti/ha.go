@@ -11,8 +11,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"gyre/internal/cli"
-	"gyre/internal/ziti/facts"
 	"gyre/internal/ziti/report/runreport"
+	"gyre/internal/zitibase/facts"
 	"gyre/model"
 )
 

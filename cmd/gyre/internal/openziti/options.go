@@ -10,9 +10,9 @@ import (
 
 	"gyre/cmd/gyre/internal/command"
 	"gyre/internal/cli"
-	"gyre/internal/ziti/facts"
 	"gyre/internal/ziti/report/runreport"
-	"gyre/internal/ziti/steering"
+	"gyre/internal/zitibase/facts"
+	"gyre/internal/zitibase/steering"
 	"gyre/model"
 	"gyre/scenarios"
 	"gyre/scenarios/plan"

@@ -85,7 +85,7 @@ func (e *experiment) classify(property string) (origin, []string) {
 // knownCauses returns the removal of all that is known to make the scenario fail.
 func (e *experiment) knownCauses() (all removal) {
 	if a := e.failed.Algorithm; a.Release.HasFixSwitches() {
-		all.switches = model.Fixed().Switches().Minus(a.Switches()).Minus(a.Release.Fixes())
+		all.switches = model.Fixed().Switches().Minus(a.Switches()).Minus(a.Fixes())
 		all.lifts = e.reachedLimits()
 	}
 	for _, program := range e.failed.Plan.SDKs {

@@ -38,6 +38,7 @@ const (
 var suspects = []suspect{
 	{4, missing, "a router considers a terminator created when a controller asks whether it hosts it"},
 	{12, missing + " " + staleAnswer, "a controller confirms a failed create, because its stale copy has the row"},
+	{65, staleAnswer, "a new leader confirms a terminator before it has applied its log"},
 	{42, staleAnswer, "a leader that is behind its log confirms a terminator that is gone"},
 	{16, missing + " no-storm", "a router checks too early whether the leader is back, and so does not notice it"},
 	{32, missing + " " + staleAnswer, "a follower confirms a program's terminator that is gone"},
@@ -45,6 +46,7 @@ var suspects = []suspect{
 	{55, missing + " stays-converged linearizable no-spin", "one program's lost permission ends the binds of others"},
 	{57, "no-spin", "a validation establishes a program's terminator, and the router does not tell the program"},
 	{56, delayed, "a router repeats a forwarded create at once, although the leader still has it"},
+	{64, storm + " " + leftOver, "a refused delete of a program's terminator is sent again at once"},
 	{11, storm + " " + leftOver, "a refused delete is sent again at once"},
 	{53, leftOver, "a router forgets a program's terminator that is no longer confirmed, and leaves its row"},
 	{5, leftOver, "a new leader does not know which terminators are still to be validated"},
@@ -53,6 +55,7 @@ var suspects = []suspect{
 	{35, "stays-converged no-spin " + staleAnswer, "a new leader resets a router to older policies"},
 	{31, "linearizable", "editing a service takes its terminators away for two seconds"},
 	{36, "linearizable", "a router that starts without its ids loses its terminators for a moment"},
+	{66, storm, "the delete of a program's terminator never ends if its answer takes longer than its timeout"},
 	{37, storm, "a delete whose answer takes longer than its timeout never ends"},
 	{33, delayed, "a router is not told when an edge-router policy allows its create"},
 	{19, delayed, "a create waits for minutes because its controller did not know the service"},
@@ -77,6 +80,13 @@ var suspects = []suspect{
 	{51, missing, "a router deletes the terminator of a silent program, and does not tell it"},
 	{52, storm, "a router keeps sending its writes to a controller that is cut off from the leader"},
 	{54, missing, "a controller that has not seen a new permission keeps refusing it"},
+	{2, "no-storm " + delayed, "a router believes a deposed leader, whose announcement has come last"},
+	{58, missing, "a follower's old list of members makes a router drop the leader"},
+	{59, missing, "a router never dials a standalone controller again after it has closed a silent channel"},
+	{60, missing, "a leader that has started from a snapshot sends an old list of members"},
+	{61, delayed, "a takeover loses a create that has not been sent yet"},
+	{62, leftOver, "a removal overtakes its create, or drops out of the queue"},
+	{63, "reachable", "a controller keeps choosing a terminator that is being closed"},
 }
 
 // sharedIdentity is the bug of two routers with one identity. Its fix also acts after any half-open connection, so it

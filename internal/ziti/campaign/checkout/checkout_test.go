@@ -46,6 +46,6 @@ func TestPackagesOfTheModelFollowFromItsImports(t *testing.T) {
 	files, err := Differences(tree(""), tree("// An edit."))
 	check.Must(t, err)
 	check.Equal(t, "differences", files, []string{"internal/a/indirect/a.go", "internal/direct/b.go"})
-	check.Equal(t, "an imported package is of the model", IsModel("internal/ziti/wanted/new.go"), true)
+	check.Equal(t, "an imported package is of the model", IsModel("internal/zitibase/wanted/new.go"), true)
 	check.Equal(t, "another embedded package is", IsModel("internal/gocmd/gocmd.go"), false)
 }

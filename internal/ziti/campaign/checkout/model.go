@@ -20,7 +20,7 @@ import (
 
 // modelRoots has the directories whose packages decide what a run does, where the search injects faults, and which
 // properties a run violates. The model consists of the packages below them, and of all that those import.
-var modelRoots = []string{"sim", "model", "checker", "scenarios", "internal/ziti/survey"}
+var modelRoots = []string{"sim", "model", "checker", "scenarios", "internal/zitibase/survey"}
 
 // A model has the text of each file of the model, by its name.
 type model map[string][]byte

@@ -9,7 +9,7 @@ import (
 
 	"gyre/internal/trace"
 	"gyre/internal/ziti/report/clustertrace"
-	"gyre/internal/ziti/steering"
+	"gyre/internal/zitibase/steering"
 	"gyre/model"
 	"gyre/scenarios/play"
 	"gyre/sim"

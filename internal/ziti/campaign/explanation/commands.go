@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"gyre/internal/explain"
-	"gyre/internal/ziti/cluster"
+	"gyre/internal/zitibase/cluster"
 	"gyre/model"
 	"gyre/sim"
 )

@@ -9,8 +9,8 @@ import (
 
 	"gyre/internal/cli"
 	"gyre/internal/harness"
-	"gyre/internal/ziti/survey"
 	"gyre/internal/ziti/testkit/plantest"
+	"gyre/internal/zitibase/survey"
 	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"

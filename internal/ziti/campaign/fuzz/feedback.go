@@ -5,7 +5,7 @@ import (
 	"sync"
 
 	"gyre/internal/harness"
-	"gyre/internal/ziti/survey"
+	"gyre/internal/zitibase/survey"
 	"gyre/scenarios/plan"
 	"gyre/sim"
 )

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"testing"
 
-	"gyre/internal/ziti/steering"
 	"gyre/internal/ziti/study/exhaust"
+	"gyre/internal/zitibase/steering"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"

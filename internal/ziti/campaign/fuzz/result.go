@@ -13,7 +13,7 @@ import (
 	"gyre/internal/ziti/campaign/baseline"
 	"gyre/internal/ziti/campaign/corpus"
 	"gyre/internal/ziti/campaign/replay"
-	"gyre/internal/ziti/survey"
+	"gyre/internal/zitibase/survey"
 	"gyre/scenarios/generate"
 	"gyre/scenarios/plan"
 	"gyre/sim"

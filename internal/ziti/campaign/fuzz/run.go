@@ -18,7 +18,7 @@ import (
 	"gyre/internal/ziti/campaign/explanation"
 	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/campaign/replay"
-	"gyre/internal/ziti/survey"
+	"gyre/internal/zitibase/survey"
 	"gyre/sim"
 )
 

@@ -7,8 +7,8 @@ import (
 
 	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/judge"
-	"gyre/internal/ziti/steering"
-	"gyre/internal/ziti/survey"
+	"gyre/internal/zitibase/steering"
+	"gyre/internal/zitibase/survey"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"

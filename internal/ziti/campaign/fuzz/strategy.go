@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"gyre/internal/ziti/campaign/baseline"
-	"gyre/internal/ziti/steering"
-	"gyre/internal/ziti/survey"
+	"gyre/internal/zitibase/steering"
+	"gyre/internal/zitibase/survey"
 	"gyre/model"
 	"gyre/scenarios"
 	"gyre/scenarios/generate"

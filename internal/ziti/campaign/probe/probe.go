@@ -14,7 +14,7 @@ import (
 	"gyre/internal/ziti/campaign/deciding"
 	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/campaign/regression"
-	"gyre/internal/ziti/steering"
+	"gyre/internal/zitibase/steering"
 	"gyre/model"
 	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/plan"

@@ -8,7 +8,7 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/ziti/clusterlog/message"
 	"gyre/internal/ziti/clusterlog/oscillation"
-	"gyre/internal/ziti/facts"
+	"gyre/internal/zitibase/facts"
 )
 
 // parseVersion converts the value of --algorithm, such as 1.6.8, v1.6.8 or ziti-1.6.8, to a tag of OpenZiti. It refuses

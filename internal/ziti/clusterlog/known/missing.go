@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"gyre/internal/ziti/clusterlog/oscillation"
-	"gyre/internal/ziti/facts"
+	"gyre/internal/zitibase/facts"
 )
 
 // inspection is the bug that makes routers delete the terminators of programs.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"gyre/internal/ziti/facts"
+	"gyre/internal/zitibase/facts"
 )
 
 // Cause is one thing that a message can mean.
@@ -21,7 +21,7 @@ type Cause struct {
 	// and only if the message has no other, is stated as a fact.
 	Certain bool
 
-	// Facts are the bugs behind the cause, in internal/ziti/facts. The cause needs one of them in each program that they
+	// Facts are the bugs behind the cause, in internal/zitibase/facts. The cause needs one of them in each program that they
 	// name, so a log can rule it out by its date or its versions.
 	Facts   []string
 	In      Program // for bugs of OpenZiti itself: whether the controller or the router must have them

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"gyre/internal/ziti/facts"
+	"gyre/internal/zitibase/facts"
 )
 
 func TestRepetitionConfirmsACauseFromThreeTimesInAMinute(t *testing.T) {

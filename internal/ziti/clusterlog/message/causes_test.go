@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"gyre/internal/ziti/facts"
+	"gyre/internal/zitibase/facts"
 )
 
 func TestCausesAreNarrowedByDateVersionAndOtherMessages(t *testing.T) {

@@ -6,13 +6,13 @@ import (
 	"slices"
 	"strings"
 
-	"gyre/internal/ziti/facts"
+	"gyre/internal/zitibase/facts"
 )
 
 // Harm is damage that a command of OpenZiti can do.
 type Harm struct {
 	What string  // continues a sentence that begins with the command
-	Fact string  // in internal/ziti/facts, which has the versions; empty if the command is meant to do it
+	Fact string  // in internal/zitibase/facts, which has the versions; empty if the command is meant to do it
 	In   Program // whose version decides
 }
 

@@ -26,7 +26,7 @@ import (
 	"regexp"
 	"slices"
 
-	"gyre/internal/ziti/facts"
+	"gyre/internal/zitibase/facts"
 )
 
 // A Message is a substring to look for in log lines, with its interpretation.

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"gyre/internal/ziti/facts"
+	"gyre/internal/zitibase/facts"
 	"gyre/scenarios"
 )
 

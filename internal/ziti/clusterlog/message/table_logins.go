@@ -3,7 +3,7 @@ package message
 import (
 	"slices"
 
-	"gyre/internal/ziti/facts"
+	"gyre/internal/zitibase/facts"
 )
 
 // The rows of this file explain what routers and SDKs log when a hosting program cannot log in or connect. Like those

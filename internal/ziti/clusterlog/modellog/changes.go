@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"gyre/internal/ziti/clusterlog/eventlog"
-	"gyre/internal/ziti/ledger"
+	"gyre/internal/zitibase/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

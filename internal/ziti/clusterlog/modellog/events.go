@@ -2,7 +2,7 @@
 package modellog
 
 import (
-	"gyre/internal/ziti/ledger"
+	"gyre/internal/zitibase/ledger"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/sim"

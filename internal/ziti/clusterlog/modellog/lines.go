@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"gyre/internal/ziti/clusterlog/eventlog"
-	"gyre/internal/ziti/ledger"
+	"gyre/internal/zitibase/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

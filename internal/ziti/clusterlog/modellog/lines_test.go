@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"gyre/internal/ziti/clusterlog/eventlog"
-	"gyre/internal/ziti/ledger"
 	"gyre/internal/ziti/testkit/plantest"
+	"gyre/internal/zitibase/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

@@ -10,9 +10,9 @@ import (
 	"strings"
 
 	"gyre/internal/ziti/campaign/compare"
-	"gyre/internal/ziti/facts"
 	"gyre/internal/ziti/report/sequence"
 	"gyre/internal/ziti/study/catalogue"
+	"gyre/internal/zitibase/facts"
 	"gyre/model"
 	"gyre/scenarios"
 )

@@ -11,8 +11,8 @@ import (
 
 	"gyre/checker/view"
 	"gyre/internal/report/recording"
-	"gyre/internal/ziti/ledger"
 	"gyre/internal/ziti/report/clustertrace"
+	"gyre/internal/zitibase/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

@@ -7,9 +7,9 @@ import (
 
 	"gyre/internal/report/recording"
 	"gyre/internal/testkit/longtest"
-	"gyre/internal/ziti/ledger"
 	"gyre/internal/ziti/report/clusterrecording"
 	"gyre/internal/ziti/testkit/plantest"
+	"gyre/internal/zitibase/ledger"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"

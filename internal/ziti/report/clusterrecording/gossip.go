@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strconv"
 
-	"gyre/internal/ziti/ledger"
+	"gyre/internal/zitibase/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

@@ -5,7 +5,7 @@ import (
 
 	"gyre/checker/view"
 	"gyre/internal/report/recording"
-	"gyre/internal/ziti/ledger"
+	"gyre/internal/zitibase/ledger"
 	"gyre/model"
 )
 

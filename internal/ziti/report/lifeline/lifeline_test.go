@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"gyre/internal/ziti/ledger"
+	"gyre/internal/zitibase/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

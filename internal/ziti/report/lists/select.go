@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"gyre/internal/cli"
-	"gyre/internal/ziti/facts"
+	"gyre/internal/zitibase/facts"
 )
 
 // Select returns the items of the list that have the given names, or all items if there are no names. A name that

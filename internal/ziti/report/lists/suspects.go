@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"gyre/internal/ziti/campaign/attribution"
-	"gyre/internal/ziti/facts"
 	"gyre/internal/ziti/study/catalogue"
+	"gyre/internal/zitibase/facts"
 	"gyre/model"
 )
 

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"gyre/checker/verdict"
-	"gyre/internal/ziti/steering"
 	"gyre/internal/ziti/study/advice"
+	"gyre/internal/zitibase/steering"
 	"gyre/model"
 )
 

@@ -8,8 +8,8 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/ziti/campaign/judge"
-	"gyre/internal/ziti/facts"
 	"gyre/internal/ziti/study/doubt"
+	"gyre/internal/zitibase/facts"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"

@@ -3,7 +3,7 @@ package runreport
 import (
 	"testing"
 
-	"gyre/internal/ziti/facts"
+	"gyre/internal/zitibase/facts"
 	"gyre/model"
 )
 

@@ -7,8 +7,8 @@ import (
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
 	"gyre/internal/ziti/campaign/explanation"
-	"gyre/internal/ziti/steering"
 	"gyre/internal/ziti/study/doubt"
+	"gyre/internal/zitibase/steering"
 )
 
 // isFailure reports whether the runs of a group violate a property or fail an assertion, as opposed to passing or

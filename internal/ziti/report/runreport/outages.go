@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"gyre/internal/cli"
-	"gyre/internal/ziti/outage"
+	"gyre/internal/zitibase/outage"
 	"gyre/scenarios/play"
 )
 

@@ -5,9 +5,9 @@ import (
 	"testing"
 
 	"gyre/checker/verdict"
-	"gyre/internal/ziti/outage"
 	"gyre/internal/ziti/study/doubt"
 	"gyre/internal/ziti/testkit/plantest"
+	"gyre/internal/zitibase/outage"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"

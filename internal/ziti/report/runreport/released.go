@@ -3,7 +3,7 @@ package runreport
 import (
 	"strings"
 
-	"gyre/internal/ziti/facts"
+	"gyre/internal/zitibase/facts"
 )
 
 // Released returns the names of OpenZiti's versions that were read, oldest first.

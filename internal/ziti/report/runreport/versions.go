@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"gyre/internal/ziti/facts"
 	"gyre/internal/ziti/study/doubt"
+	"gyre/internal/zitibase/facts"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -37,7 +37,7 @@ func Versions(p *plan.Plan, all []play.Options, set []string, options func(model
 		o := options(a)
 		o.Set = slices.Concat(ha, o.Set)
 		same := func(x play.Options) bool {
-			return x.Algorithm.Name == a.Name && slices.Equal(x.Set, o.Set) &&
+			return x.Algorithm.Name == a.Name && slices.Equal(x.Set, o.Set) && x.Algorithm.Fixes() == a.Fixes() &&
 				slices.Equal(model.SurplusBugs(x.Algorithm.Version), model.SurplusBugs(a.Version)) &&
 				slices.Equal(doubt.Exposure(p, x.Algorithm), doubt.Exposure(p, a))
 		}

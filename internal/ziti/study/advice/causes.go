@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"gyre/internal/ziti/campaign/attribution"
-	"gyre/internal/ziti/facts"
+	"gyre/internal/zitibase/facts"
 	"gyre/model"
 )
 

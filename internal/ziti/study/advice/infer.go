@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"gyre/internal/ziti/campaign/attribution"
-	"gyre/internal/ziti/facts"
 	"gyre/internal/ziti/study/coldstart"
+	"gyre/internal/zitibase/facts"
 	"gyre/model"
 )
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"gyre/checker/verdict"
-	"gyre/internal/ziti/facts"
+	"gyre/internal/zitibase/facts"
 	"gyre/model"
 	"gyre/scenarios/play"
 	"gyre/sim"

@@ -9,8 +9,8 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
-	"gyre/internal/ziti/facts"
 	"gyre/internal/ziti/study/doubt"
+	"gyre/internal/zitibase/facts"
 	"gyre/model"
 	"gyre/scenarios/play"
 	"gyre/sim"

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"gyre/internal/ziti/facts"
 	"gyre/internal/ziti/study/doubt"
+	"gyre/internal/zitibase/facts"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/sim"

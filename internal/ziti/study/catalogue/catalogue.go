@@ -7,7 +7,7 @@ import (
 	"fmt"
 
 	"gyre/checker/verdict"
-	"gyre/internal/ziti/steering"
+	"gyre/internal/zitibase/steering"
 	"gyre/model"
 	"gyre/scenarios"
 	"gyre/scenarios/plan"

@@ -8,7 +8,7 @@ import (
 	"gyre/checker/gauge"
 	"gyre/checker/verdict"
 	"gyre/internal/ziti/campaign/compare"
-	"gyre/internal/ziti/facts"
+	"gyre/internal/zitibase/facts"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"

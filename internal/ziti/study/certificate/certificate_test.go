@@ -6,7 +6,7 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/testkit/longtest"
-	"gyre/internal/ziti/steering"
+	"gyre/internal/zitibase/steering"
 	"gyre/model"
 	"gyre/scenarios"
 	"gyre/scenarios/plan"

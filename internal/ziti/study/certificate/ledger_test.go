@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"gyre/internal/testkit/longtest"
-	"gyre/internal/ziti/ledger"
+	"gyre/internal/zitibase/ledger"
 	"gyre/model"
 	"gyre/scenarios/generate"
 	"gyre/scenarios/play"

@@ -7,7 +7,7 @@ import (
 
 	"gyre/internal/cli"
 	"gyre/internal/display"
-	"gyre/internal/ziti/steering"
+	"gyre/internal/zitibase/steering"
 	"gyre/model"
 	"gyre/scenarios/play"
 	"gyre/sim"

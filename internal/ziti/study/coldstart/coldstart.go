@@ -11,7 +11,7 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/display"
-	"gyre/internal/ziti/facts"
+	"gyre/internal/zitibase/facts"
 	"gyre/model"
 	"gyre/scenarios/play"
 	"gyre/sim"

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"gyre/checker/verdict"
-	"gyre/internal/ziti/facts"
+	"gyre/internal/zitibase/facts"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"gyre/internal/harness"
-	"gyre/internal/ziti/facts"
+	"gyre/internal/zitibase/facts"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"

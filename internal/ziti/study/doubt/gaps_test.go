@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"gyre/internal/ziti/facts"
+	"gyre/internal/zitibase/facts"
 	"gyre/scenarios"
 )
 

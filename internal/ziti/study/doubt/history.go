@@ -3,7 +3,7 @@ package doubt
 import (
 	"slices"
 
-	"gyre/internal/ziti/facts"
+	"gyre/internal/zitibase/facts"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"

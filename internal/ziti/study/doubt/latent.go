@@ -7,7 +7,7 @@ import (
 	"sync"
 
 	"gyre/checker/verdict"
-	"gyre/internal/ziti/facts"
+	"gyre/internal/zitibase/facts"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"

@@ -5,7 +5,7 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
-	"gyre/internal/ziti/outage"
+	"gyre/internal/zitibase/outage"
 	"gyre/model"
 	"gyre/scenarios/play"
 	"gyre/sim"

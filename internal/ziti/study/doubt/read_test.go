@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"gyre/internal/ziti/facts"
 	"gyre/internal/ziti/testkit/plantest"
+	"gyre/internal/zitibase/facts"
 	"gyre/model"
 )
 

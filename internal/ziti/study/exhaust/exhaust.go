@@ -19,7 +19,7 @@ import (
 
 	"gyre/checker"
 	"gyre/checker/verdict"
-	"gyre/internal/ziti/steering"
+	"gyre/internal/zitibase/steering"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"

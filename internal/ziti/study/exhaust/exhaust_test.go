@@ -11,7 +11,7 @@ import (
 
 	"gyre/internal/cli"
 	"gyre/internal/testkit/longtest"
-	"gyre/internal/ziti/steering"
+	"gyre/internal/zitibase/steering"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"

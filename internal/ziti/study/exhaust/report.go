@@ -11,7 +11,7 @@ import (
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
 	"gyre/internal/display"
-	"gyre/internal/ziti/steering"
+	"gyre/internal/zitibase/steering"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 )

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"gyre/internal/cli"
-	"gyre/internal/ziti/steering"
+	"gyre/internal/zitibase/steering"
 	"gyre/scenarios/play"
 )
 

@@ -1,7 +1,7 @@
 package exhaust
 
 import (
-	"gyre/internal/ziti/steering"
+	"gyre/internal/zitibase/steering"
 	"gyre/model"
 	"gyre/sim"
 )

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"gyre/internal/ziti/steering"
+	"gyre/internal/zitibase/steering"
 	"gyre/model"
 	"gyre/sim"
 )

@@ -8,7 +8,7 @@ import (
 
 	"gyre/internal/cli"
 	"gyre/internal/display"
-	"gyre/internal/ziti/wanted"
+	"gyre/internal/zitibase/wanted"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"

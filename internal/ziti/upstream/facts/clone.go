@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"gyre/internal/cli"
-	"gyre/internal/ziti/facts"
+	"gyre/internal/zitibase/facts"
 )
 
 // Clone is a git directory of an upstream repository.

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"gyre/internal/ziti/facts"
+	"gyre/internal/zitibase/facts"
 )
 
 // Derived is what follows from the two tables.

@@ -6,11 +6,11 @@ import (
 	"strings"
 	"time"
 
-	"gyre/internal/ziti/facts"
+	"gyre/internal/zitibase/facts"
 )
 
 // Table is the file with what the rest of Gyre uses, from the root of the tree.
-const Table = "internal/ziti/facts/table.go"
+const Table = "internal/zitibase/facts/table.go"
 
 // The doc comments of the generated functions All and Read.
 const (

@@ -10,7 +10,7 @@ import (
 
 	"gyre/internal/cli"
 	"gyre/internal/ziti/clusterlog/message"
-	"gyre/internal/ziti/facts"
+	"gyre/internal/zitibase/facts"
 )
 
 //go:embed names.table

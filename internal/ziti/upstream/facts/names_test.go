@@ -13,7 +13,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"gyre/internal/ziti/clusterlog/message"
-	"gyre/internal/ziti/facts"
+	"gyre/internal/zitibase/facts"
 )
 
 // shown returns what Gyre says to users of OpenZiti, by file: pages, and Go code without its comments.
@@ -22,7 +22,7 @@ func shown(t *testing.T) map[string]string {
 	texts := map[string]string{}
 	for _, pattern := range []string{
 		"docs/*.md", "docs/*/*.md", "cmd/gyre/internal/openziti/check.go",
-		"internal/ziti/clusterlog/*/*.go", "internal/ziti/report/runreport/*.go", "internal/ziti/outage/*.go",
+		"internal/ziti/clusterlog/*/*.go", "internal/ziti/report/runreport/*.go", "internal/zitibase/outage/*.go",
 		"model/controller/*.go", "model/router/*.go", "model/sdk/*.go",
 	} {
 		files, _ := filepath.Glob("../../../../" + pattern)

@@ -5,7 +5,7 @@ import (
 	"regexp"
 	"strings"
 
-	"gyre/internal/ziti/facts"
+	"gyre/internal/zitibase/facts"
 )
 
 // Pages are the documents that name versions, from the root of the tree.

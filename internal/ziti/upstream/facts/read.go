@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"gyre/internal/ziti/facts"
+	"gyre/internal/zitibase/facts"
 )
 
 // A Limit is a line of facts.table that says where the knowledge of a program, or of one fault, begins.

@@ -1,5 +1,5 @@
 // Package facts records which commits introduced and fixed the known bugs of OpenZiti and its clients, and
-// generates what the rest of Gyre uses from that: internal/ziti/facts, the versions named in the docs, and the list
+// generates what the rest of Gyre uses from that: internal/zitibase/facts, the versions named in the docs, and the list
 // of releases.
 //
 // facts.table is maintained by hand. upstream.table says which versions contain the commits; the update command

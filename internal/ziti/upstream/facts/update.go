@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"gyre/internal/ziti/facts"
+	"gyre/internal/zitibase/facts"
 )
 
 // Update rereads the given git clones of OpenZiti's repositories, to learn which versions have which bugs. It rewrites

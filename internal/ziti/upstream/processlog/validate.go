@@ -7,7 +7,7 @@ import (
 	"math"
 	"slices"
 
-	"gyre/internal/ziti/facts"
+	"gyre/internal/zitibase/facts"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/sim"

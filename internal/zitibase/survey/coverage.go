@@ -4,7 +4,7 @@ import (
 	"math/bits"
 	"slices"
 
-	"gyre/internal/ziti/ledger"
+	"gyre/internal/zitibase/ledger"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/sim"

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"gyre/internal/ziti/outage"
+	"gyre/internal/zitibase/outage"
 	"gyre/model"
 	"gyre/sim"
 )

@@ -3,7 +3,7 @@ package outage_test
 import (
 	"testing"
 
-	"gyre/internal/ziti/outage"
+	"gyre/internal/zitibase/outage"
 	"gyre/model"
 	"gyre/sim"
 )

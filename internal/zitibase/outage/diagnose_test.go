@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"gyre/internal/ziti/outage"
+	"gyre/internal/zitibase/outage"
 	"gyre/model"
 	"gyre/sim"
 )

@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"gyre/internal/testkit/longtest"
-	"gyre/internal/ziti/survey"
 	"gyre/internal/ziti/testkit/plantest"
+	"gyre/internal/zitibase/survey"
 	"gyre/model"
 	"gyre/scenarios/play"
 	"gyre/sim"

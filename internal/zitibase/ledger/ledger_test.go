@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"gyre/internal/ziti/ledger"
+	"gyre/internal/zitibase/ledger"
 	"gyre/model"
 )
 

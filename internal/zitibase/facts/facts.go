@@ -188,6 +188,31 @@ func (f *Fact) fixedBy(version string) bool {
 	return slices.ContainsFunc(f.Fixed, func(fixed string) bool { return !Older(version, fixed) })
 }
 
+// HasFix reports whether a version contains the fix. One that has never had the bug, because it is older than the bug in
+// its release line, does not.
+func (f *Fact) HasFix(version string) bool {
+	if f.Open || len(f.Fixed) == 0 || Numbers(version) == nil || f.Has(version) {
+		return false
+	}
+	isBackport := func(fixed string) bool { return releaseLine(fixed) == releaseLine(version) && !Older(version, fixed) }
+	return !Older(version, f.Fixed[len(f.Fixed)-1]) || slices.ContainsFunc(f.Fixed, isBackport)
+}
+
+// InRevision6 returns the version as which the first six revisions of the model run a version of OpenZiti. They know
+// none after v1.6.20 in its line, and none after v2.1.0-pre2. Any other name is returned as it is.
+func InRevision6(name string) string {
+	version := "v" + strings.TrimPrefix(name, "v")
+	switch {
+	case Numbers(version) == nil:
+		return name
+	case Older("v2.1.0-pre2", version):
+		return "v2.1.0-pre2"
+	case releaseLine(version) == "v1.6" && Older("v1.6.20", version):
+		return "v1.6.20"
+	}
+	return name
+}
+
 // MendedFor returns the first stable version of a program after the given one that no longer has the bug, or "" if
 // there is none. The bug may be in the SDK that the program is built with.
 func (f *Fact) MendedFor(program, version string) string {

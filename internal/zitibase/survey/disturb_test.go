@@ -3,8 +3,8 @@ package survey_test
 import (
 	"testing"
 
-	"gyre/internal/ziti/survey"
 	"gyre/internal/ziti/testkit/plantest"
+	"gyre/internal/zitibase/survey"
 	"gyre/sim"
 )
 

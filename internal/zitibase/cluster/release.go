@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"gyre/internal/zitibase/facts"
 	"gyre/model"
 	"gyre/sim"
 )
@@ -41,6 +42,9 @@ func (c *Cluster) Run(id sim.NodeID, release string) {
 func (c *Cluster) configForRelease(release string) *model.Config {
 	algorithm, version, ok := model.RunAs(release)
 	sim.Assert(ok, "there is no release %s", release)
+	if c.config.UpToRevision6 {
+		algorithm, _, _ = model.RunAs(facts.InRevision6(release))
+	}
 	config := *c.config
 	for _, setting := range model.SettingsOf(algorithm.Version, c.Chosen...) {
 		name, value, _ := strings.Cut(setting, "=")
@@ -54,8 +58,7 @@ func (c *Cluster) configForRelease(release string) *model.Config {
 	if isUnderTest := algorithm.Release == c.config.Release && algorithm.Version == ""; isUnderTest {
 		on = on.Union(c.config.Switches().OfKind(model.SuspectFix, model.ProposedFix))
 	}
-	config.SetSwitches(on.Union(algorithm.Release.Fixes()))
-	config.RemoveFixedBugs(algorithm.Version)
+	config.SetAlgorithm(algorithm, on)
 	// A run may assume that certain bugs strike. Switch on those of them that this version has.
 	config.Suppose(algorithm.Version)
 	return &config

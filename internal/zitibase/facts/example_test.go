@@ -3,7 +3,7 @@ package facts_test
 import (
 	"fmt"
 
-	"gyre/internal/ziti/facts"
+	"gyre/internal/zitibase/facts"
 )
 
 // A fact knows which versions have a bug. B01 is the spin of ziti#2121.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"gyre/internal/ziti/cluster"
+	"gyre/internal/zitibase/cluster"
 )
 
 // Forms lists what the timeline of a scenario can do to a cluster.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"log"
 
-	"gyre/internal/ziti/outage"
+	"gyre/internal/zitibase/outage"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"gyre/checker/view"
-	"gyre/internal/ziti/ledger"
+	"gyre/internal/zitibase/ledger"
 	"gyre/model"
 	"gyre/sim"
 )

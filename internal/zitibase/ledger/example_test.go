@@ -3,7 +3,7 @@ package ledger_test
 import (
 	"fmt"
 
-	"gyre/internal/ziti/ledger"
+	"gyre/internal/zitibase/ledger"
 	"gyre/model"
 )
 
