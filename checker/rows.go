@@ -47,8 +47,10 @@ func (c *Checker) applyFacts(s sim.Stamp, e *model.Entry) {
 			c.handleDelete(s, e, &f)
 		case ledger.Ruled:
 			c.handlePolicyChange(s, &f)
-		case ledger.Nothing, ledger.Renewed:
-			c.view.History.NoOps++
+		case ledger.Nothing, ledger.Renewed, ledger.Updated:
+			if !f.Changes() {
+				c.view.History.NoOps++
+			}
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package model
 
 import (
+	"gyre/internal/zitibase/attr"
 	"gyre/sim"
 )
 
@@ -117,6 +118,7 @@ type Row struct {
 	Router  sim.NodeID
 	N       uint16 // terminator index
 	Gen     uint64 // newest generation that was applied to the id; 0 in algorithms without generations
+	Values  attr.Values
 }
 
 // Rule is a policy in the database of a controller: whether a router may host a service.

@@ -1,14 +1,16 @@
 package model
 
 import (
+	"gyre/internal/zitibase/attr"
 	"gyre/sim"
 )
 
 // Verb says what an entry of the replicated log does.
 type Verb uint8
 
-// Verbs of the replicated log. Upstream has only the first three in this form. The others stand for changes of
-// services, service policies and edge-router policies through the management API, as far as a router can see them.
+// Verbs of the replicated log. Upstream has only the first three and UpdateTerm in this form. The others stand for
+// changes of services, service policies and edge-router policies through the management API, as far as a router can
+// see them.
 const (
 	_ Verb = iota
 	// CreateTerm inserts the row Term; it fails with Duplicate if the id exists.
@@ -37,8 +39,10 @@ const (
 	DropIdentity
 	// MakeIdentity creates that identity again.
 	MakeIdentity
-	// Drain gives Terms the precedence failed, in ziti-gossip. It stands for any change of cost or precedence.
+	// Drain gives Terms the precedence failed, in ziti-gossip. It stands for any such change by an operator.
 	Drain
+	// UpdateTerm applies Update to the row Term. It fails with NotFound if the row is gone.
+	UpdateTerm
 
 	verbEnd // keep last
 )
@@ -55,6 +59,9 @@ type Entry struct {
 	Terms   []TermID // DeleteTerms, Drain
 	Gen     uint64   // CreateTerm of the reference: its generation
 	Gens    []uint64 // DeleteTerms of the reference: the generation of each of Terms
+
+	// Update has the cost, precedence or peer data that an UpdateTerm sets, or that a CreateTerm gives its row.
+	Update attr.Update
 
 	// IfAbsent makes a CreateTerm fail with Mismatch if a row with a stable or fallback id has the same Router,
 	// Service and N. It also fails if the policies do not call for the terminator.
@@ -102,6 +109,7 @@ func (e *Entry) Canon(c *sim.Canon) {
 	if e.IfAbsent {
 		c.Flag("if-absent", true)
 	}
+	e.Update.Canon(c)
 	canonGens(c, e.Gen, e.Gens) // the fencing tokens of the reference algorithm
 }
 

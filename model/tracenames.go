@@ -145,6 +145,7 @@ var verbWords = [...]string{ //tidy:ok constant table
 	DropIdentity:  "drop-identity",
 	MakeIdentity:  "make-identity",
 	Drain:         "drain",
+	UpdateTerm:    "update",
 }
 
 func (v Verb) String() string { return nameAt(verbWords[:], int(v)) }

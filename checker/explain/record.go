@@ -280,6 +280,9 @@ func (r *Recording) recordRepeatedApply(s sim.Stamp, m *model.Msg, e *model.Entr
 // recordChanges records what log entry e did when the first controller applied it, with the result code. Each effect
 // becomes one act, the recording's unit for something that happened to a terminator. The view must just have applied e.
 func (r *Recording) recordChanges(s sim.Stamp, e *model.Entry, code model.Code) {
+	if e.Verb == model.UpdateTerm { // It neither begins nor ends the life of a row.
+		return
+	}
 	for _, effect := range r.view.Log.Facts() {
 		id := effect.Row.Term
 		isCreated, isPolicyChange := effect.Kind == ledger.Created, effect.Kind == ledger.Ruled

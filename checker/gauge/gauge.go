@@ -80,12 +80,11 @@ func (g *Gauge) Event(at sim.Time, e sim.Outside) { g.view.Event(at, e) }
 // countEntry counts a newly applied log entry about terminators, and whether it changed nothing.
 func (g *Gauge) countEntry(e *model.Entry) {
 	// The verbs that create and delete terminators come first, up to DeleteTerm.
-	if e.Verb > model.DeleteTerm {
+	if e.Verb > model.DeleteTerm && e.Verb != model.UpdateTerm {
 		return
 	}
 	g.entries++
-	changesRow := func(f ledger.Fact) bool { return f.Kind == ledger.Created || f.Kind == ledger.Deleted }
-	if !slices.ContainsFunc(g.view.Log.Facts(), changesRow) {
+	if !slices.ContainsFunc(g.view.Log.Facts(), ledger.Fact.Changes) {
 		g.idle++
 	}
 }

@@ -415,13 +415,17 @@ func (j *Judge) applyEntry(e *model.Entry, code model.Code, facts []ledger.Fact)
 			j.causes.ruleChanged(f)
 		}
 	}
+	if e.Verb == model.UpdateTerm && j.record != nil {
+		j.record.addUpdate(j, e, code)
+	}
 	// A create of a terminator that exists changes nothing, but the answer to it is as fresh as this entry.
 	routerCreates := e.Origin == model.ByRouter && e.Verb == model.CreateTerm
-	if routerCreates && code == model.Duplicate {
+	// So is the answer to a create for which the controller has written an update, which succeeds only if the row exists.
+	if routerCreates && code == model.Duplicate || e.Verb == model.UpdateTerm && code == model.OK {
 		j.rowConfirmed(e)
 	}
-	// The verbs from Bind on, except Nothing and Drain, change policies or services.
-	changesPolicy := e.Verb >= model.Bind && e.Verb != model.Nothing && e.Verb != model.Drain
+	// The verbs from Bind to MakeIdentity, except Nothing, change policies or services.
+	changesPolicy := e.Verb >= model.Bind && e.Verb <= model.MakeIdentity && e.Verb != model.Nothing
 	if changesPolicy && code != model.AccessDenied {
 		j.session.policy(j, j.index, e)
 		j.policyChanged(e)

@@ -122,8 +122,8 @@ func newModel[S registerState](
 // reports whether o is legal in state s, and returns the next state. reading says whether porcupine is told the order
 // of the writes (Ordered) or has to find one.
 func registryStep(s state, o *Op, reading Reading) (bool, state) {
-	exists := s.version&1 == 1 // Creates and deletes alternate, starting from version 0.
-	if o.Act == actGet {
+	exists := s.version&1 == 1                 // Creates and deletes alternate, starting from version 0.
+	if o.Act == actGet || o.Act == actUpdate { // An update succeeds exactly if the row exists, and leaves it at that.
 		return exists == o.Present, s
 	}
 	writtenVersion := o.Position
@@ -186,7 +186,7 @@ func (o *Op) describe(names *model.Names) string {
 		return "delete " + names.Name(model.ClassTerm, uint64(o.term))
 	}
 	what := [...]string{actCreate: "create", actRemove: "remove", actGet: "get", actUp: "host one more",
-		actDown: "host one less", Lookup: "lookup"}[o.Act]
+		actUpdate: "update", actDown: "host one less", Lookup: "lookup"}[o.Act]
 	switch {
 	case o.overdue:
 		return fmt.Sprintf("%s after the deadline: %d, wanted %d", what, o.Count, o.least)
@@ -194,6 +194,8 @@ func (o *Op) describe(names *model.Names) string {
 		return fmt.Sprintf("%s: %d", what, o.Count)
 	case o.Act == actGet:
 		return fmt.Sprintf("%s: %t", what, o.Present)
+	case o.Act == actUpdate:
+		return what + ": " + o.Code.String()
 	case o.Act == actUp || o.Act == actDown:
 		return what
 	case !o.Known:

@@ -79,11 +79,12 @@ const (
 	actCreate action = iota + 1
 	actRemove
 	actGet
-	actUp    // a write allows one terminator more
-	actDown  // or one less
-	Lookup   // its answer is Count
-	actCause // a change or a fault, which explains some deletes in a life cycle
-	expiry   // in a life cycle, the time at which the causes so far are too old to explain anything new
+	actUpdate // its answer is Present: it fails if the row is gone
+	actUp     // a write allows one terminator more
+	actDown   // or one less
+	Lookup    // its answer is Count
+	actCause  // a change or a fault, which explains some deletes in a life cycle
+	expiry    // in a life cycle, the time at which the causes so far are too old to explain anything new
 )
 
 // Op is one operation. Call, Effect and Return are on the judge's clock, on which no two events have the same time.
@@ -93,7 +94,7 @@ type Op struct {
 	Known    bool   // its outcome is known
 	Position uint64 // of its write in the history of the key; 0 if it wrote nothing or that is not known
 	At       uint64 // lookup: position that it answered from; up and down: earliest possible position
-	Present  bool   // get: the answer
+	Present  bool   // get and update: the answer
 	Count    int64  // lookup: the answer
 	Code     model.Code
 	Call     int64
@@ -234,6 +235,15 @@ func (r *Recorder) addInternalWrite(j *Judge, term *key, e *model.Entry, v verb)
 	}
 	h.pending = append(h.pending, len(h.Ops))
 	h.Ops = append(h.Ops, op)
+}
+
+// addUpdate records a log entry that updates a terminator. It takes effect at the moment when it is first applied, and
+// its result says whether the row exists then.
+func (r *Recorder) addUpdate(j *Judge, e *model.Entry, code model.Code) {
+	if h := r.term(e.Term); h != nil {
+		h.Ops = append(h.Ops, Op{Client: e.Source, Act: actUpdate, Known: true, Present: code == model.OK, Code: code,
+			Call: j.seq, Return: j.seq, CallAt: j.at})
+	}
 }
 
 // returned marks, in the recorded history of terminator x, its latest write as having succeeded just now. It is for the

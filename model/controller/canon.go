@@ -67,6 +67,7 @@ func (d *db) canon(v *sim.Canon, c *controller) {
 			v.Ref("", model.ClassService, uint64(r.service))
 			v.Int("n", int64(r.ordinal))
 			v.Node("via", r.source)
+			r.values.Canon(v)
 			c.canonAge(v, "created", r.createdAt, c.params.ValidateAge)
 		}
 		for k := range stored.policies {

@@ -17,6 +17,7 @@ type row struct {
 	source     sim.NodeID // SourceCtrl
 	index      uint64     // log index that created it
 	createdAt  sim.Time   // when it was applied here
+	values     rowValues
 	prev, next int32
 }
 
@@ -220,6 +221,8 @@ func (d *db) apply(now sim.Time, index uint64, e *model.Entry) model.Code {
 		if !d.remove(e.Term) {
 			return model.NotFound
 		}
+	case model.UpdateTerm:
+		return d.update(index, e)
 	// Bind and Unbind set how many terminators of the service a router may host. Allow and Deny set whether the
 	// edge-router policies permit them.
 	case model.Bind:
@@ -269,7 +272,7 @@ func (d *db) create(now sim.Time, index uint64, e *model.Entry) model.Code {
 		return model.Mismatch
 	}
 	d.insert(row{term: e.Term, service: e.Service, ordinal: e.N, router: e.Router, source: e.Source, index: index,
-		createdAt: now})
+		createdAt: now, values: rowValues{now: e.Update.To}})
 	return model.OK
 }
 

@@ -59,8 +59,8 @@ func (d *db) advanceFence(term model.TermID, gen, index uint64) bool {
 }
 
 // upsert applies the create of a terminator that has a generation (a fencing token). A create is rejected as Stale
-// if a newer generation was applied for that id. An identical existing terminator is kept. A different one with
-// the same id is removed. done is false if the caller still has to insert the terminator.
+// if a newer generation was applied for that id. An identical existing terminator is kept, with the new values. A
+// different one with the same id is removed. done is false if the caller still has to insert the terminator.
 func (d *db) upsert(index uint64, e *model.Entry) (done bool, code model.Code) {
 	if !d.advanceFence(e.Term, e.Gen, index) {
 		return true, model.Stale
@@ -70,6 +70,7 @@ func (d *db) upsert(index uint64, e *model.Entry) (done bool, code model.Code) {
 		return false, model.OK
 	}
 	if identical := r.service == e.Service && r.router == e.Router && r.ordinal == e.N; identical {
+		r.values.set(index, e.Update.To)
 		return true, model.OK
 	}
 	d.remove(e.Term)

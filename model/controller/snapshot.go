@@ -33,6 +33,7 @@ func (s *snapshot) Canon(c *sim.Canon) {
 		c.Ref("", model.ClassTerm, uint64(row.term))
 		c.Ref("", model.ClassService, uint64(row.service))
 		c.Node("", row.router)
+		row.values.Canon(c)
 	}
 	for i := range s.routers {
 		for k := range s.routers[i].policies {
@@ -193,7 +194,8 @@ func (d *db) contents(c *controller) *model.Rows {
 	for i := range d.byRouter {
 		stored := &d.byRouter[i]
 		for r := range d.rowsOf(stored) {
-			list.Rows = append(list.Rows, model.Row{Term: r.term, Service: r.service, Router: r.router, N: r.ordinal})
+			list.Rows = append(list.Rows, model.Row{Term: r.term, Service: r.service, Router: r.router, N: r.ordinal,
+				Values: r.values.now})
 		}
 		for k := range stored.policies {
 			p := &stored.policies[k]

@@ -62,20 +62,28 @@ func (c *controller) saveApplied() {
 
 // saveRow saves a row. deleted is the index of the entry that deletes it, or notDeleted.
 func (c *controller) saveRow(r *row, deleted uint64) {
-	c.out.Save(fileRows, uint64(r.term), model.Msg{
+	record := model.Msg{
 		Kind: model.Record, Term: r.term, Service: r.service, N: r.ordinal, Router: r.router, Index: r.index,
 		Peer: r.source, Req: uint64(r.createdAt), Aux: deleted,
-	})
+	}
+	if r.values != (rowValues{}) {
+		record.Body = new(r.values)
+	}
+	c.out.Save(fileRows, uint64(r.term), record)
 }
 
 const notDeleted = 0
 
 // readRow reads what saveRow has saved.
 func readRow(m model.Msg) (r row, deleted uint64) {
-	return row{
+	r = row{
 		term: m.Term, service: m.Service, ordinal: m.N, router: m.Router, index: m.Index,
 		source: m.Peer, createdAt: sim.Time(m.Req),
-	}, m.Aux
+	}
+	if values, ok := m.Body.(*rowValues); ok {
+		r.values = *values
+	}
+	return r, m.Aux
 }
 
 // saveBinding saves how many terminators a router may host.
@@ -119,7 +127,7 @@ func (c *controller) persist(index uint64, e *model.Entry, code model.Code) {
 func (c *controller) saveChangedRecords(index uint64, e *model.Entry) {
 	database := &c.db
 	switch e.Verb {
-	case model.CreateTerm:
+	case model.CreateTerm, model.UpdateTerm:
 		c.saveRow(database.find(e.Term), notDeleted)
 	case model.DeleteTerms, model.DeleteTerm:
 		for i := range database.justDeleted {
@@ -234,6 +242,7 @@ func (d *db) loadRows(disk *sim.Disk[model.Msg], out *sim.Outbox[model.Msg]) {
 		switch {
 		case !created: // The log will apply the create again.
 		case !deleted:
+			r.values.rollBack(d.applied)
 			live = append(live, r)
 		case d.fromGenesis(r.term): // Keep the record, or the next restart would bring the initial terminator back.
 		default:

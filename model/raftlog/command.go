@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"math"
 
+	"gyre/internal/zitibase/attr"
 	"gyre/model"
 	"gyre/sim"
 )
@@ -22,6 +23,9 @@ const withGens = 1 << 32
 
 // ifAbsent is the bit for Entry.IfAbsent in the number that has Entry.N.
 const ifAbsent = 1 << 16
+
+// withUpdate is the bit in that number which says that Entry.Update follows it.
+const withUpdate = 1 << 17
 
 // encodeCommand serializes a command and its proposer as the data of a log entry. Generations are optional, and
 // come first, after the marker withGens.
@@ -44,7 +48,12 @@ func encodeCommand(p proposal, e *model.Entry) []byte {
 	if e.IfAbsent {
 		index |= ifAbsent
 	}
-	b = binary.AppendUvarint(b, index)
+	if e.Update.Fields != 0 {
+		b = binary.AppendUvarint(b, index|withUpdate)
+		b = binary.AppendUvarint(b, e.Update.Pack())
+	} else {
+		b = binary.AppendUvarint(b, index)
+	}
 	b = binary.AppendUvarint(b, uint64(e.Service))
 	b = binary.AppendUvarint(b, uint64(uint32(e.Router)))
 	b = binary.AppendUvarint(b, uint64(uint32(e.Source)))
@@ -72,8 +81,11 @@ func decodeCommand(b []byte) (p proposal, e *model.Entry, ok bool) {
 	p.ticket = Ticket(r.readUvarint(math.MaxUint64))
 	e.Verb = model.Verb(r.readByte())
 	e.Origin = model.Origin(r.readByte())
-	index := r.readUvarint(ifAbsent | math.MaxUint16)
+	index := r.readUvarint(withUpdate | ifAbsent | math.MaxUint16)
 	e.N, e.IfAbsent = uint16(index), index&ifAbsent != 0
+	if index&withUpdate != 0 {
+		r.readUpdate(e)
+	}
 	e.Service = model.ServiceID(r.readUvarint(math.MaxUint16))
 	e.Router = sim.NodeID(r.readUvarint(math.MaxUint32))
 	e.Source = sim.NodeID(r.readUvarint(math.MaxUint32))
@@ -103,6 +115,12 @@ func (r *decoder) readGenerations(e *model.Entry) {
 		e.Gens[i] = r.readUvarint(math.MaxUint64)
 	}
 	r.ok = r.ok && (e.Gen != 0 || n > 0)
+}
+
+// readUpdate reads the update of a command that has withUpdate. It must set a field.
+func (r *decoder) readUpdate(e *model.Entry) {
+	u, ok := attr.Unpack(r.readUvarint(math.MaxUint64))
+	e.Update, r.ok = u, r.ok && ok && u.Fields != 0
 }
 
 // decoder consumes values from the front of rest. After the first invalid value ok is false, and all reads return 0.

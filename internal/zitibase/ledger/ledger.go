@@ -8,6 +8,7 @@ package ledger
 import (
 	"slices"
 
+	"gyre/internal/zitibase/attr"
 	"gyre/model"
 	"gyre/sim"
 )
@@ -25,6 +26,7 @@ type Row struct {
 	Term    model.TermID
 	Created uint64 // log index of the entry that created it
 	Gen     uint64 // generation of the newest create; only the reference has generations
+	Values  attr.Values
 }
 
 // Rule is what the policies say of a service on a router.
@@ -59,19 +61,26 @@ type Kind uint8
 
 // Kinds of facts.
 const (
-	Nothing Kind = iota // a create or delete that changed nothing
+	Nothing Kind = iota // a create, update or delete that failed or found no row
 	Created             // a row appeared
-	Renewed             // a row was created again: it stays, with a new generation
+	Renewed             // a row was created again: it stays, with a new generation and the values of that create
 	Deleted             // a row disappeared
 	Spared              // a delete left the row alone: it was meant for an older generation
 	Ruled               // a policy was set, perhaps to what it was
+	Updated             // the values of a row were set, perhaps to what they were
 )
 
 // Fact is one thing that an entry did.
 type Fact struct {
 	Kind     Kind
-	Row      Row  // Nothing: only Term is known
-	Was, Now Rule // Ruled: of Row.Router and Row.Service
+	Row      Row         // Nothing: only Term is known
+	Was, Now Rule        // Ruled: of Row.Router and Row.Service
+	Before   attr.Values // Renewed and Updated: the values that the row had
+}
+
+// Changes reports whether a row has appeared, disappeared or got other values.
+func (f Fact) Changes() bool {
+	return f.Kind == Created || f.Kind == Deleted || (f.Kind == Renewed || f.Kind == Updated) && f.Row.Values != f.Before
 }
 
 // Ledger is the cluster's registry according to the log.
@@ -133,6 +142,8 @@ func (l *Ledger) applyEntry(e *model.Entry, code model.Code) {
 	switch e.Verb {
 	case model.CreateTerm:
 		l.create(e, code)
+	case model.UpdateTerm:
+		l.update(e, code)
 	case model.DeleteTerm:
 		const notInBatch = -1
 		l.delete(e, notInBatch, e.Term, code)
@@ -150,21 +161,38 @@ func (l *Ledger) applyEntry(e *model.Entry, code model.Code) {
 func (l *Ledger) addFact(f Fact) { l.facts = append(l.facts, f) }
 
 // create applies the create of a database row. A failed create changes nothing, and a create of an existing id only
-// updates its generation.
+// updates its generation and, if it has one, its values.
 func (l *Ledger) create(e *model.Entry, code model.Code) {
 	old, exists := l.rows[e.Term]
 	switch {
 	case code != model.OK:
 		l.addFact(Fact{Kind: Nothing, Row: Row{Term: e.Term}})
 	case exists:
+		before := old.Values
 		old.Gen = e.Gen
+		if e.Gen != 0 {
+			old.Values = e.Update.To
+		}
 		l.rows[e.Term] = old
-		l.addFact(Fact{Kind: Renewed, Row: old})
+		l.addFact(Fact{Kind: Renewed, Row: old, Before: before})
 	default:
-		r := Row{Place{e.Router, e.Service, e.N}, e.Term, l.index, e.Gen}
+		r := Row{Place{e.Router, e.Service, e.N}, e.Term, l.index, e.Gen, e.Update.To}
 		l.rows[e.Term] = r
 		l.addFact(Fact{Kind: Created, Row: r})
 	}
+}
+
+// update applies the update of a database row, which changes nothing if the row is gone.
+func (l *Ledger) update(e *model.Entry, code model.Code) {
+	r, exists := l.rows[e.Term]
+	if !exists || code != model.OK {
+		l.addFact(Fact{Kind: Nothing, Row: Row{Term: e.Term}})
+		return
+	}
+	before := r.Values
+	r.Values = before.With(e.Update)
+	l.rows[e.Term] = r
+	l.addFact(Fact{Kind: Updated, Row: r, Before: before})
 }
 
 // delete applies the part of log entry e that deletes the database row of terminator id, and records the outcome as a
@@ -221,7 +249,7 @@ func Restore(index uint64, db *model.Rows) *Ledger {
 	l := New()
 	l.index = index
 	for _, r := range db.Rows {
-		l.rows[r.Term] = Row{Place{r.Router, r.Service, r.N}, r.Term, index, r.Gen}
+		l.rows[r.Term] = Row{Place{r.Router, r.Service, r.N}, r.Term, index, r.Gen, r.Values}
 	}
 	for _, r := range db.Rules {
 		l.rules[ruleKey(r.Router, r.Service)] = Rule{r.N, r.Allowed}

@@ -135,7 +135,7 @@ func (x *replicated) find(index uint64) *logRecord {
 func equalEntries(a, b *model.Entry) bool {
 	return a == b || a.Verb == b.Verb && a.N == b.N && a.Origin == b.Origin && a.Service == b.Service &&
 		a.Router == b.Router && a.Source == b.Source && a.Term == b.Term && slices.Equal(a.Terms, b.Terms) &&
-		a.Gen == b.Gen && slices.Equal(a.Gens, b.Gens) && a.IfAbsent == b.IfAbsent
+		a.Gen == b.Gen && slices.Equal(a.Gens, b.Gens) && a.IfAbsent == b.IfAbsent && a.Update == b.Update
 }
 
 // recordDivergence records that a controller diverged from the others at entry e, and reports whether this is the
