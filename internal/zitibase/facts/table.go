@@ -219,7 +219,7 @@ func All() []Fact {
 		},
 		{
 			ID: "B28", In: "ziti", Issue: "none", Evidence: "commit", Open: true,
-			Ranges:     []Range{{"v1.6.10", "v1.6.20"}, {"v1.8.0-pre3", "v2.1.0-pre2"}},
+			Ranges:     []Range{{"v1.6.10", "v1.6.23"}, {"v1.8.0-pre3", "v2.1.0-pre4"}},
 			Introduced: "2025-12-04",
 			Source: "since 67ee98c73 (v1.8.0-pre3), dd82c29e2 (v1.6.10), in " +
 				"hosting.go:GetTerminatorIdCacheKey",
@@ -331,43 +331,44 @@ func All() []Fact {
 		},
 		{
 			ID: "B42", In: "ziti", Issue: "ziti#4196", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v2.1.0-pre1"}},
-			Fixed:  []string{"v2.1.0-pre2"},
-			Source: "until 647c4daa1 (v2.1.0-pre2), in " +
-				"router_manager.go:MarkDisconnected, " +
+			Ranges: []Range{{"", "v1.6.22"}, {"v1.7.0", "v2.0.3"}, {"v2.1.0-pre1", "v2.1.0-pre1"}},
+			Fixed:  []string{"v1.6.23", "v2.0.4", "v2.1.0-pre2"},
+			Source: "until 647c4daa1 (v2.1.0-pre2), 99ca242ec (v2.0.4), " +
+				"4fcdbbe42 (v1.6.23), in router_manager.go:MarkDisconnected, " +
 				"network.go:DisconnectRouter",
 		},
 		{
 			ID: "B43", In: "ziti", Issue: "ziti#4196", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"v1.4.0", "v2.1.0-pre1"}},
-			Fixed:      []string{"v2.1.0-pre2"},
+			Ranges:     []Range{{"v1.4.0", "v2.0.3"}, {"v2.1.0-pre1", "v2.1.0-pre1"}},
+			Fixed:      []string{"v2.0.4", "v2.1.0-pre2"},
 			Introduced: "2025-02-25",
-			Source: "from ec57c80ff (v1.4.0) to d50ff07db (v2.1.0-pre2), in " +
-				"env/ctrls.go:Add",
+			Source: "from ec57c80ff (v1.4.0) to d50ff07db (v2.1.0-pre2), " +
+				"c3712949c (v2.0.4), in env/ctrls.go:Add",
 		},
 		{
 			ID: "B44", In: "ziti", Issue: "ziti#4196", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"v2.0.0-pre1", "v2.1.0-pre1"}},
-			Fixed:      []string{"v2.1.0-pre2"},
+			Ranges:     []Range{{"v2.0.0-pre1", "v2.0.3"}, {"v2.1.0-pre1", "v2.1.0-pre1"}},
+			Fixed:      []string{"v2.0.4", "v2.1.0-pre2"},
 			Introduced: "2026-01-16",
-			Source: "from 90112219a (v2.0.0-pre1) to 8b123f30b (v2.1.0-pre2), in " +
-				"env/ctrls.go:connectToController",
+			Source: "from 90112219a (v2.0.0-pre1) to 8b123f30b (v2.1.0-pre2), " +
+				"22646c748 (v2.0.4), in env/ctrls.go:connectToController",
 		},
 		{
 			ID: "B45", In: "ziti", Issue: "ziti#4247", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v2.1.0-pre1"}},
-			Fixed:  []string{"v2.1.0-pre2"},
-			Source: "until db39bd0a8 (v2.1.0-pre2), in env/ctrl.go:CheckHeartBeat",
+			Ranges: []Range{{"", "v2.0.3"}, {"v2.1.0-pre1", "v2.1.0-pre1"}},
+			Fixed:  []string{"v2.0.4", "v2.1.0-pre2"},
+			Source: "until db39bd0a8 (v2.1.0-pre2), 6c817dbbc (v2.0.4), in " +
+				"env/ctrl.go:CheckHeartBeat",
 		},
 		{
 			ID: "B46", In: "ziti", Issue: "ziti#4248", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"v2.0.0-pre1", "v2.1.0-pre1"}},
-			Fixed:      []string{"v2.1.0-pre2"},
+			Ranges:     []Range{{"v2.0.0-pre1", "v2.0.3"}, {"v2.1.0-pre1", "v2.1.0-pre1"}},
+			Fixed:      []string{"v2.0.4", "v2.1.0-pre2"},
 			Introduced: "2026-01-16",
-			Source: "from 90112219a (v2.0.0-pre1) to 62fbc6357 (v2.1.0-pre2), in " +
-				"env/ctrls.go:connectToController, " +
+			Source: "from 90112219a (v2.0.0-pre1) to 62fbc6357 (v2.1.0-pre2), " +
+				"e9194e875 (v2.0.4), in env/ctrls.go:connectToController, " +
 				"router.go:startControlPlane; for a lost connection; the " +
-				"check itself: ziti up to v2.1.0-pre1",
+				"check itself: ziti up to v2.0.3 and v2.1.0-pre1",
 		},
 		{
 			ID: "B47", In: "ziti", Issue: "ziti#4141", Evidence: "commit", Open: false,
@@ -415,7 +416,7 @@ func All() []Fact {
 		},
 		{
 			ID: "B52", In: "sdk-golang", Issue: "none", Evidence: "text", Open: true,
-			Ranges:     []Range{{"v1.5.0", "v2.0.0-pre4"}},
+			Ranges:     []Range{{"v1.5.0", "v2.0.0-pre7"}},
 			Introduced: "2026-02-11",
 			Source: "since f02693aca (v1.5.0), in ziti/ziti.go:NotifyStartOver; " +
 				"doc/design/sdk-hosting-recovery-fix.md of openziti/ziti at " +
@@ -446,146 +447,263 @@ func All() []Fact {
 				"handler_edge_ctrl/common.go:loadFromBolt",
 		},
 		{
-			ID: "B56", In: "ziti", Issue: "ziti#4369", Evidence: "commit", Open: true,
-			Ranges:     []Range{{"v2.0.0-pre1", "v2.1.0-pre2"}},
+			ID: "B56", In: "ziti", Issue: "ziti#4369", Evidence: "commit", Open: false,
+			Ranges:     []Range{{"v2.0.0-pre1", "v2.0.4"}, {"v2.1.0-pre1", "v2.1.0-pre2"}},
+			Fixed:      []string{"v2.0.5", "v2.1.0-pre3"},
 			Introduced: "2026-02-12",
-			Source: "since 4567bdb03 (v2.0.0-pre1), in " +
-				"env/ctrls.go:notifyOfChange; ziti#4370 and ziti#4372 came " +
-				"after the newest version that was read",
+			Source: "from 4567bdb03 (v2.0.0-pre1) to 64e8910a8 (v2.1.0-pre3), " +
+				"9e3d5a199 (v2.0.5), in env/ctrls.go:notifyOfChange",
 		},
 		{
 			ID: "B57", In: "ziti", Issue: "ziti#4439", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"v1.1.8", "v1.8.0-pre2"}},
-			Fixed:      []string{"v1.8.0-pre3"},
+			Ranges:     []Range{{"v1.1.8", "v1.6.21"}, {"v1.7.0", "v1.8.0-pre2"}},
+			Fixed:      []string{"v1.6.22", "v1.8.0-pre3"},
 			Introduced: "2024-07-23",
-			Source: "from 094542732 (v1.1.8) to d37c721c8 (v1.8.0-pre3), in " +
-				"tunnel_v2/tunneler.go:Start, " +
-				"sync_instant.go:InstantStrategy.Initialize; in clusters; " +
-				"the backport that ziti#4439 asks for came after the newest " +
-				"version that was read",
+			Source: "from 094542732 (v1.1.8) to d37c721c8 (v1.8.0-pre3), " +
+				"9cb8373b9 (v1.6.22), in tunnel_v2/tunneler.go:Start, " +
+				"sync_instant.go:InstantStrategy.Initialize; in clusters",
 		},
 		{
 			ID: "S11", In: "ziti", Issue: "ziti#4156", Evidence: "text", Open: true,
-			Ranges:     []Range{{"v1.4.0", "v2.1.0-pre2"}},
+			Ranges:     []Range{{"v1.4.0", "v2.1.0-pre4"}},
 			Introduced: "2025-02-25",
 			Source: "since ec57c80ff (v1.4.0), in " +
 				"tunnel_v2/hosted.go:RemoveTerminatorsRateLimited; services " +
 				"that routers host",
 		},
 		{
-			ID: "S11-programs", In: "ziti", Issue: "ziti#4156", Evidence: "text", Open: true,
-			Ranges:     []Range{{"v0.33.0", "v2.1.0-pre2"}},
+			ID: "S11-programs", In: "ziti", Issue: "ziti#4156", Evidence: "commit", Open: false,
+			Ranges:     []Range{{"v0.33.0", "v2.0.6"}, {"v2.1.0-pre1", "v2.1.0-pre2"}},
+			Fixed:      []string{"v2.0.7", "v2.1.0-pre3"},
 			Introduced: "2024-02-16",
-			Source: "since fab81e4cd (v0.33.0), in " +
-				"xgress_edge/hosted.go:RemoveTerminatorsRateLimited; " +
-				"services that programs host",
+			Source: "from fab81e4cd (v0.33.0) to 444999bc5 (v2.1.0-pre3), " +
+				"0e788171a (v2.0.7), in " +
+				"xgress_edge/hosted.go:RemoveTerminatorsRateLimited, " +
+				"xgress_edge/hosted.go:evaluateDeleteQueue; services that " +
+				"programs host; the same as S64",
 		},
 		{
 			ID: "S24", In: "ziti", Issue: "none", Evidence: "text", Open: true,
-			Ranges: []Range{{"", "v2.1.0-pre2"}},
+			Ranges: []Range{{"", "v2.1.0-pre4"}},
 			Source: "in every version that was read, in " +
 				"handler_ctrl/connect.go:HandleConnection",
 		},
 		{
 			ID: "S03", In: "ziti", Issue: "none", Evidence: "model", Open: true,
-			Ranges: []Range{{"", "v1.3.3"}, {"v2.0.0-pre1", "v2.1.0-pre2"}},
+			Ranges: []Range{{"", "v1.3.3"}, {"v2.0.0-pre1", "v2.1.0-pre4"}},
 			Fixed:  []string{"v1.4.0"},
 			Source: "until ec57c80ff (v1.4.0), and again since c18a594b5 " +
 				"(v2.0.0-pre1), in hosted.go:NotifyOfCtrlChange",
 		},
 		{
 			ID: "S05", In: "ziti", Issue: "none", Evidence: "text", Open: true,
-			Ranges: []Range{{"", "v2.1.0-pre2"}},
+			Ranges: []Range{{"", "v2.1.0-pre4"}},
 			Source: "in every version that was read, in " +
 				"router_messaging.go:sendTerminatorValidationRequest",
 		},
 		{
 			ID: "S06", In: "ziti", Issue: "none", Evidence: "text", Open: true,
-			Ranges:     []Range{{"v1.6.10", "v1.6.20"}, {"v1.8.0-pre3", "v2.1.0-pre2"}},
+			Ranges:     []Range{{"v1.6.10", "v1.6.23"}, {"v1.8.0-pre3", "v2.1.0-pre4"}},
 			Introduced: "2025-12-04",
 			Source: "since 67ee98c73 (v1.8.0-pre3), dd82c29e2 (v1.6.10), in " +
 				"hosting.go:GetTerminatorIdCacheKey; the same as B28",
 		},
 		{
 			ID: "S09", In: "ziti", Issue: "none", Evidence: "model", Open: true,
-			Ranges:     []Range{{"v1.4.0", "v2.1.0-pre2"}},
+			Ranges:     []Range{{"v1.4.0", "v2.1.0-pre4"}},
 			Introduced: "2025-02-25",
 			Source: "since ec57c80ff (v1.4.0), in " +
 				"tunnel_v2/hosted.go:HandleCreateTerminatorResponse",
 		},
 		{
 			ID: "S31", In: "ziti", Issue: "none", Evidence: "text", Open: true,
-			Ranges:     []Range{{"v2.1.0-pre2", "v2.1.0-pre2"}},
+			Ranges:     []Range{{"v2.1.0-pre2", "v2.1.0-pre4"}},
 			Introduced: "2026-07-31",
 			Source: "since d7076430c (v2.1.0-pre2), in " +
 				"tunnel/hosted.go:evaluateEstablishQueue",
 		},
 		{
 			ID: "S01", In: "ziti", Issue: "none", Evidence: "text", Open: true,
-			Ranges:     []Range{{"v1.2.1", "v2.1.0-pre2"}},
+			Ranges:     []Range{{"v1.2.1", "v2.1.0-pre4"}},
 			Introduced: "2024-05-29",
 			Source: "since 32eddd61c (v1.2.1), in " +
 				"env/ctrls.go:GetModelUpdateCtrlChannel",
 		},
 		{
-			ID: "no-controllers", In: "ziti", Issue: "none", Evidence: "text", Open: true,
-			Ranges: []Range{{"", "v2.1.0-pre2"}},
-			Source: "in every version that was read, in " +
-				"ctrl_reporter.go:AcceptMetrics",
+			ID: "no-controllers", In: "ziti", Issue: "ziti#4503", Evidence: "commit", Open: false,
+			Ranges: []Range{{"", "v1.6.22"}, {"v1.7.0", "v2.0.8"}, {"v2.1.0-pre1", "v2.1.0-pre2"}},
+			Fixed:  []string{"v1.6.23", "v2.0.9", "v2.1.0-pre3"},
+			Source: "until 813608598 (v2.1.0-pre3), 647539247 (v2.0.9), " +
+				"7ed86d8b4 (v1.6.23), in ctrl_reporter.go:AcceptMetrics",
 		},
 		{
 			ID: "skipped-change", In: "ziti", Issue: "none", Evidence: "text", Open: true,
-			Ranges:     []Range{{"v2.0.0-pre1", "v2.1.0-pre2"}},
+			Ranges:     []Range{{"v2.0.0-pre1", "v2.1.0-pre4"}},
 			Introduced: "2026-02-22",
 			Source: "since 8f84dad9e (v2.0.0-pre1), in " +
 				"dataStateChangeSetEvent.go:HandleReceive; gap detected",
 		},
 		{
 			ID: "cut-off-controller", In: "ziti", Issue: "ziti#2627", Evidence: "text", Open: true,
-			Ranges:     []Range{{"v1.3.0", "v2.1.0-pre2"}},
+			Ranges:     []Range{{"v1.3.0", "v2.1.0-pre4"}},
 			Introduced: "2024-12-17",
 			Source: "since 6517a7c22 (v1.3.0), in " +
 				"state/manager.go:checkRouterDataModelSubscription",
 		},
 		{
 			ID: "late-renewal", In: "ziti", Issue: "none", Evidence: "text", Open: true,
-			Ranges:     []Range{{"v1.3.0", "v2.1.0-pre2"}},
+			Ranges:     []Range{{"v1.3.0", "v2.1.0-pre4"}},
 			Introduced: "2024-12-17",
 			Source: "since 6517a7c22 (v1.3.0), in " +
 				"state/manager.go:subscribeToDataModelUpdates",
 		},
 		{
 			ID: "clock-step", In: "ziti", Issue: "none", Evidence: "text", Open: true,
-			Ranges: []Range{{"", "v2.1.0-pre2"}},
+			Ranges: []Range{{"", "v2.1.0-pre4"}},
 			Source: "in every version that was read, in " +
 				"handler_ctrl/bind.go:CheckHeartBeat",
 		},
 		{
 			ID: "clock-step-routers", In: "ziti", Issue: "none", Evidence: "text", Open: true,
-			Ranges:     []Range{{"v2.1.0-pre2", "v2.1.0-pre2"}},
+			Ranges:     []Range{{"v2.0.4", "v2.0.9"}, {"v2.1.0-pre2", "v2.1.0-pre4"}},
 			Introduced: "2026-07-31",
-			Source: "since db39bd0a8 (v2.1.0-pre2), in " +
+			Source: "since db39bd0a8 (v2.1.0-pre2), 6c817dbbc (v2.0.4), in " +
 				"env/ctrl.go:timeSinceLastResponse",
 		},
 		{
 			ID: "moved-controller", In: "ziti", Issue: "none", Evidence: "text", Open: true,
-			Ranges:     []Range{{"v2.0.0-pre4", "v2.1.0-pre2"}},
+			Ranges:     []Range{{"v2.0.0-pre4", "v2.1.0-pre4"}},
 			Introduced: "2026-02-11",
 			Source: "since 6b869cea9 (v2.0.0-pre4), in " +
 				"env/ctrls.go:UpdateControllerDetails",
 		},
 		{
 			ID: "closed-database", In: "ziti", Issue: "none", Evidence: "text", Open: true,
-			Ranges: []Range{{"", "v2.1.0-pre2"}},
+			Ranges: []Range{{"", "v2.1.0-pre4"}},
 			Source: "in every version that was read, in raft/fsm.go:Restore, " +
 				"posture_response_model.go:evaluate",
 		},
 		{
 			ID: "raft-log", In: "ziti", Issue: "none", Evidence: "text", Open: true,
-			Ranges:     []Range{{"v2.1.0-pre1", "v2.1.0-pre2"}},
+			Ranges:     []Range{{"v2.1.0-pre1", "v2.1.0-pre4"}},
 			Introduced: "2026-06-01",
 			Source: "since 0aefe599c (v2.1.0-pre1), in run/root.go:PreRun; " +
 				"NewHcLogrusLogger lacks the new hook",
+		},
+		{
+			ID: "S02", In: "ziti", Issue: "ziti#4573", Evidence: "commit", Open: false,
+			Ranges:     []Range{{"v1.2.1", "v2.0.8"}, {"v2.1.0-pre1", "v2.1.0-pre2"}},
+			Fixed:      []string{"v2.0.9", "v2.1.0-pre3"},
+			Introduced: "2024-05-29",
+			Source: "from 32eddd61c (v1.2.1) to 942d1a72b (v2.1.0-pre3), " +
+				"4da6c79b5 (v2.0.9), in " +
+				"update_ctrl_addresses.go:HandleReceive, " +
+				"update_ctrl_addresses.go:acceptLeaderClaim",
+		},
+		{
+			ID: "S27", In: "ziti", Issue: "ziti#4155", Evidence: "commit", Open: false,
+			Ranges:     []Range{{"v0.33.0", "v2.0.6"}, {"v2.1.0-pre1", "v2.1.0-pre2"}},
+			Fixed:      []string{"v2.0.7", "v2.1.0-pre3"},
+			Introduced: "2024-02-16",
+			Source: "from fab81e4cd (v0.33.0) to d89523927 (v2.1.0-pre3), " +
+				"982928958 (v2.0.7), in " +
+				"xgress_edge/hosted.go:evaluateEstablishQueue, " +
+				"fabric.go:replaceRateLimitCallback; 928d7a734 began the fix",
+		},
+		{
+			ID: "S32", In: "ziti", Issue: "ziti#4580", Evidence: "commit", Open: false,
+			Ranges: []Range{{"", "v2.0.8"}, {"v2.1.0-pre1", "v2.1.0-pre2"}},
+			Fixed:  []string{"v2.0.9", "v2.1.0-pre3"},
+			Source: "until 05a6bc23b (v2.1.0-pre3), 0c39bf5fa (v2.0.9), in " +
+				"create_terminator_v2.go:applyToExisting, " +
+				"create_tunnel_terminator_v2.go:readExistingTerminator; the " +
+				"backport af71f7a5d lets a follower confirm from its copy as " +
+				"before",
+		},
+		{
+			ID: "S46", In: "ziti", Issue: "ziti#4573, ziti#4753", Evidence: "commit", Open: false,
+			Ranges:     []Range{{"v1.3.0", "v2.0.8"}, {"v2.1.0-pre1", "v2.1.0-pre2"}},
+			Fixed:      []string{"v2.0.9", "v2.1.0-pre3"},
+			Introduced: "2025-01-09",
+			Source: "from 5429ce506 (v1.3.0) to 942d1a72b (v2.1.0-pre3), " +
+				"4da6c79b5 (v2.0.9), in " +
+				"update_ctrl_addresses.go:HandleReceive, " +
+				"update_ctrl_addresses.go:applyLeaderList",
+		},
+		{
+			ID: "S58", In: "ziti", Issue: "ziti#4573", Evidence: "commit", Open: false,
+			Ranges: []Range{{"", "v1.6.22"}, {"v1.7.0", "v2.0.8"}, {"v2.1.0-pre1", "v2.1.0-pre2"}},
+			Fixed:  []string{"v1.6.23", "v2.0.9", "v2.1.0-pre3"},
+			Source: "until 942d1a72b (v2.1.0-pre3), 4da6c79b5 (v2.0.9), " +
+				"35bac1e90 (v1.6.23), in " +
+				"update_ctrl_addresses.go:applyFollowerList",
+		},
+		{
+			ID: "S59", In: "ziti", Issue: "ziti#4478", Evidence: "commit", Open: false,
+			Ranges:     []Range{{"v2.0.4", "v2.0.6"}, {"v2.1.0-pre2", "v2.1.0-pre2"}},
+			Fixed:      []string{"v2.0.7", "v2.1.0-pre3"},
+			Introduced: "2026-07-31",
+			Source: "from db39bd0a8 (v2.1.0-pre2), 6c817dbbc (v2.0.4) to " +
+				"9c3c9033b (v2.1.0-pre3), 3bac861a2 (v2.0.7), in " +
+				"env/ctrl.go:CheckHeartBeat, " +
+				"env/ctrls.go:learnControllerDetail; the fix of B45 caused it",
+		},
+		{
+			ID: "S60", In: "ziti", Issue: "ziti#4753", Evidence: "commit", Open: false,
+			Ranges:     []Range{{"v1.3.0", "v2.0.8"}, {"v2.1.0-pre1", "v2.1.0-pre2"}},
+			Fixed:      []string{"v2.0.9", "v2.1.0-pre3"},
+			Introduced: "2025-01-10",
+			Source: "from f147fc6b9 (v1.3.0) to 2fa704324 (v2.1.0-pre3), " +
+				"6a2015dcd (v2.0.9), in raft/fsm.go:loadServers, " +
+				"raft/raft.go:syncFsmConfiguration; the backport 8ad49dcfe " +
+				"only distrusts a list that lacks its sender",
+		},
+		{
+			ID: "S61", In: "ziti", Issue: "ziti#4580", Evidence: "commit", Open: false,
+			Ranges: []Range{{"", "v1.6.22"}, {"v1.7.0", "v2.0.8"}, {"v2.1.0-pre1", "v2.1.0-pre2"}},
+			Fixed:  []string{"v1.6.23", "v2.0.9", "v2.1.0-pre3"},
+			Source: "until 05a6bc23b (v2.1.0-pre3), 0c39bf5fa (v2.0.9), " +
+				"af71f7a5d (v1.6.23), in " +
+				"xgress_edge/hosted.go:reconcileCreate",
+		},
+		{
+			ID: "S62", In: "ziti", Issue: "ziti#4156", Evidence: "commit", Open: false,
+			Ranges: []Range{{"", "v2.0.6"}, {"v2.1.0-pre1", "v2.1.0-pre2"}},
+			Fixed:  []string{"v2.0.7", "v2.1.0-pre3"},
+			Source: "until 444999bc5 (v2.1.0-pre3), 0e788171a (v2.0.7), in " +
+				"hosted.go:evaluateDeleteQueue, " +
+				"fabric.go:hasOutstandingCreate",
+		},
+		{
+			ID: "S63", In: "ziti", Issue: "ziti#4529", Evidence: "commit", Open: false,
+			Ranges: []Range{{"", "v2.1.0-pre2"}},
+			Fixed:  []string{"v2.1.0-pre3"},
+			Source: "until bdf8a698d (v2.1.0-pre3), in dialer.go:lookupHost, " +
+				"network.go:selectPath",
+		},
+		{
+			ID: "S64", In: "ziti", Issue: "ziti#4156", Evidence: "commit", Open: false,
+			Ranges:     []Range{{"v0.33.0", "v2.0.6"}, {"v2.1.0-pre1", "v2.1.0-pre2"}},
+			Fixed:      []string{"v2.0.7", "v2.1.0-pre3"},
+			Introduced: "2024-02-16",
+			Source: "from fab81e4cd (v0.33.0) to 444999bc5 (v2.1.0-pre3), " +
+				"0e788171a (v2.0.7), in " +
+				"xgress_edge/hosted.go:evaluateDeleteQueue, " +
+				"xgress_edge/fabric.go:scheduleRetryBackoff",
+		},
+		{
+			ID: "S65", In: "ziti", Issue: "ziti#4156", Evidence: "commit", Open: false,
+			Ranges: []Range{{"", "v2.0.6"}, {"v2.1.0-pre1", "v2.1.0-pre2"}},
+			Fixed:  []string{"v2.0.7", "v2.1.0-pre3"},
+			Source: "until 444999bc5 (v2.1.0-pre3), 0e788171a (v2.0.7), in " +
+				"raft/raft.go:IsLeaderAndCaughtUp",
+		},
+		{
+			ID: "S66", In: "ziti", Issue: "ziti#4156", Evidence: "commit", Open: false,
+			Ranges: []Range{{"", "v2.0.6"}, {"v2.1.0-pre1", "v2.1.0-pre2"}},
+			Fixed:  []string{"v2.0.7", "v2.1.0-pre3"},
+			Source: "until 444999bc5 (v2.1.0-pre3), 0e788171a (v2.0.7), in " +
+				"xgress_edge/hosted.go:removeTerminatorsV2",
 		},
 		{
 			ID: "stale-yes", In: "ziti", Issue: "none", Evidence: "commit", Open: false,
@@ -603,9 +721,9 @@ func All() []Fact {
 		},
 		{
 			ID: "ziti-4248", In: "ziti", Issue: "ziti#4248", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v2.1.0-pre1"}},
-			Fixed:  []string{"v2.1.0-pre2"},
-			Source: "until 62fbc6357 (v2.1.0-pre2), in " +
+			Ranges: []Range{{"", "v2.0.3"}, {"v2.1.0-pre1", "v2.1.0-pre1"}},
+			Fixed:  []string{"v2.0.4", "v2.1.0-pre2"},
+			Source: "until 62fbc6357 (v2.1.0-pre2), e9194e875 (v2.0.4), in " +
 				"router.go:startControlPlane; B46",
 		},
 		{
@@ -725,7 +843,7 @@ func All() []Fact {
 		},
 		{
 			ID: "ziti-4116", In: "ziti", Issue: "ziti#4116", Evidence: "text", Open: true,
-			Ranges:     []Range{{"v1.6.8", "v2.1.0-pre2"}},
+			Ranges:     []Range{{"v1.6.8", "v2.1.0-pre4"}},
 			Introduced: "2025-08-26",
 			ReadSince:  "v1.6.8",
 			Source: "since f116212ed (v1.6.8), in " +
@@ -756,7 +874,7 @@ func All() []Fact {
 		},
 		{
 			ID: "startup-timeout", In: "ziti", Issue: "none", Evidence: "text", Open: true,
-			Ranges: []Range{{"", "v2.1.0-pre2"}},
+			Ranges: []Range{{"", "v2.1.0-pre4"}},
 			Source: "in every version that was read, in " +
 				"router.go:startControlPlane; by design; before 23c55b6bf it " +
 				"exited at the first failure",
@@ -780,7 +898,7 @@ func All() []Fact {
 		},
 		{
 			ID: "ziti-3569", In: "ziti", Issue: "ziti#3569", Evidence: "commit", Open: true,
-			Ranges:     []Range{{"v2.0.0-pre1", "v2.1.0-pre2"}},
+			Ranges:     []Range{{"v2.0.0-pre1", "v2.1.0-pre4"}},
 			Introduced: "2026-02-11",
 			Source: "since 84c98e248 (v2.0.0-pre1), in " +
 				"handler_ctrl/bind.go:BindChannel; routers; by design, they " +
@@ -882,7 +1000,7 @@ func All() []Fact {
 		},
 		{
 			ID: "ziti-2922", In: "ziti", Issue: "ziti#2922", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v1.5.17"}},
+			Ranges: []Range{{"", "v1.5.18"}},
 			Fixed:  []string{"v1.6.0"},
 			Source: "until d1dad0bc0 (v1.6.0), in " +
 				"raft/member.go:HandleAddPeerAsLeader",
@@ -910,7 +1028,7 @@ func All() []Fact {
 		},
 		{
 			ID: "stalled-stream", In: "ziti", Issue: "none", Evidence: "text", Open: true,
-			Ranges: []Range{{"", "v2.1.0-pre2"}},
+			Ranges: []Range{{"", "v2.1.0-pre4"}},
 			Source: "in every version that was read, in " +
 				"dispatcher_entity_change.go:ProcessPreCommit, " +
 				"events/formatter.go:AcceptLoggingEvent, " +
@@ -1151,7 +1269,7 @@ func All() []Fact {
 		},
 		{
 			ID: "ziti agent cluster restore-from-db", In: "ziti", Issue: "none", Evidence: "text", Open: true,
-			Ranges: []Range{{"v1.4.0", "v2.1.0-pre2"}},
+			Ranges: []Range{{"v1.4.0", "v2.1.0-pre4"}},
 			Source: "ziti/cmd/agentcli/agent.go",
 		},
 		{
@@ -1161,12 +1279,12 @@ func All() []Fact {
 		},
 		{
 			ID: "ziti fabric validate router-ert-terminators", In: "ziti", Issue: "none", Evidence: "text", Open: true,
-			Ranges: []Range{{"v1.4.0", "v2.1.0-pre2"}},
+			Ranges: []Range{{"v1.4.0", "v2.1.0-pre4"}},
 			Source: "ziti/cmd/fabric/validate_router_ert_terminators.go",
 		},
 		{
 			ID: "ziti ops verify network", In: "ziti", Issue: "none", Evidence: "text", Open: true,
-			Ranges: []Range{{"v1.4.0", "v2.1.0-pre2"}},
+			Ranges: []Range{{"v1.4.0", "v2.1.0-pre4"}},
 			Source: "ziti/cmd/ops/verify/ops_verify_network.go",
 		},
 		{
@@ -1181,12 +1299,12 @@ func All() []Fact {
 		},
 		{
 			ID: "type: cluster", In: "ziti", Issue: "none", Evidence: "text", Open: true,
-			Ranges: []Range{{"v1.3.0", "v2.1.0-pre2"}},
+			Ranges: []Range{{"v1.3.0", "v2.1.0-pre4"}},
 			Source: "controller/event/cluster.go",
 		},
 		{
 			ID: "type: connect", In: "ziti", Issue: "none", Evidence: "text", Open: true,
-			Ranges: []Range{{"v1.2.0", "v2.1.0-pre2"}},
+			Ranges: []Range{{"v1.2.0", "v2.1.0-pre4"}},
 			Source: "controller/event/connect.go",
 		},
 		{
@@ -1196,7 +1314,7 @@ func All() []Fact {
 		},
 		{
 			ID: "type: sdk", In: "ziti", Issue: "none", Evidence: "text", Open: true,
-			Ranges: []Range{{"v1.2.0", "v2.1.0-pre2"}},
+			Ranges: []Range{{"v1.2.0", "v2.1.0-pre4"}},
 			Source: "controller/event/sdk.go",
 		},
 	}
@@ -1240,9 +1358,15 @@ func Releases() []Release {
 		{First: "v1.6.15", Last: "v1.6.19", Facts: "B24 B28 B30 B31 B33 B34 B36 B39 B40 B41 B42 B43 B45 B48 B57 " +
 			"ziti-1.1.0 ziti-1.1.8 ziti-1.4.0 ziti-1.8.0 pre-vote " +
 			"raft-timeouts snapshot-every exponential-credit"},
-		{First: "v1.6.20", Last: "v1.6.20", Facts: "B24 B28 B30 B31 B33 B34 B36 B39 B40 B42 B43 B45 B48 B57 " +
+		{First: "v1.6.20", Last: "v1.6.21", Facts: "B24 B28 B30 B31 B33 B34 B36 B39 B40 B42 B43 B45 B48 B57 " +
 			"ziti-1.1.0 ziti-1.1.8 ziti-1.4.0 ziti-1.8.0 pre-vote " +
 			"raft-timeouts snapshot-every exponential-credit"},
+		{First: "v1.6.22", Last: "v1.6.22", Facts: "B24 B28 B30 B31 B33 B34 B36 B39 B40 B42 B43 B45 B48 " +
+			"ziti-1.1.0 ziti-1.1.8 ziti-1.4.0 ziti-1.8.0 pre-vote " +
+			"raft-timeouts snapshot-every exponential-credit"},
+		{First: "v1.6.23", Last: "v1.6.23", Facts: "B24 B28 B30 B31 B33 B34 B36 B39 B40 B43 B45 B48 ziti-1.1.0 " +
+			"ziti-1.1.8 ziti-1.4.0 ziti-1.8.0 pre-vote raft-timeouts " +
+			"snapshot-every exponential-credit"},
 		{First: "v1.7.0", Last: "v1.8.0-pre2", Facts: "B24 B27 B29 B30 B31 B33 B34 B36 B39 B40 B41 B42 B43 B45 B48 " +
 			"B49 B54 B55 B57 ziti-1.1.0 ziti-1.1.8 ziti-1.4.0 pre-vote " +
 			"raft-timeouts snapshot-every exponential-credit"},
@@ -1270,11 +1394,20 @@ func Releases() []Release {
 		{First: "v2.0.3", Last: "v2.0.3", Facts: "B28 B40 B42 B43 B44 B45 B46 B56 ziti-1.1.0 ziti-1.1.8 " +
 			"ziti-1.4.0 ziti-1.8.0 ziti-2.1.0 pre-vote raft-timeouts " +
 			"snapshot-every exponential-credit"},
+		{First: "v2.0.4", Last: "v2.0.4", Facts: "B28 B40 B56 ziti-1.1.0 ziti-1.1.8 ziti-1.4.0 ziti-1.8.0 " +
+			"ziti-2.1.0 pre-vote raft-timeouts snapshot-every " +
+			"exponential-credit"},
+		{First: "v2.0.5", Last: "v2.0.9", Facts: "B28 B40 ziti-1.1.0 ziti-1.1.8 ziti-1.4.0 ziti-1.8.0 " +
+			"ziti-2.1.0 pre-vote raft-timeouts snapshot-every " +
+			"exponential-credit"},
 		{First: "v2.1.0-pre1", Last: "v2.1.0-pre1", Facts: "B28 B39 B40 B41 B42 B43 B44 B45 B46 B47 B54 B55 B56 " +
 			"ziti-1.1.0 ziti-1.1.8 ziti-1.4.0 ziti-1.8.0 ziti-2.1.0 " +
 			"pre-vote raft-timeouts snapshot-every exponential-credit"},
 		{First: "v2.1.0-pre2", Last: "v2.1.0-pre2", Facts: "B28 B56 ziti-1.1.0 ziti-1.1.8 ziti-1.4.0 ziti-1.8.0 " +
 			"ziti-2.1.0 pre-vote raft-timeouts snapshot-every " +
+			"exponential-credit"},
+		{First: "v2.1.0-pre3", Last: "v2.1.0-pre4", Facts: "B28 ziti-1.1.0 ziti-1.1.8 ziti-1.4.0 ziti-1.8.0 ziti-2.1.0 " +
+			"ziti-2.1.0-pre4 pre-vote raft-timeouts snapshot-every " +
 			"exponential-credit"},
 	}
 }
@@ -1660,6 +1793,8 @@ func Builds() []Build {
 		{"ziti-tunnel", "v1.6.9", "sdk-golang", "v1.2.4"},
 		{"ziti-tunnel", "v1.6.14", "sdk-golang", "v1.2.4-patch1"},
 		{"ziti-tunnel", "v1.6.16", "sdk-golang", "v1.6.0"},
+		{"ziti-tunnel", "v1.6.21", "sdk-golang", "v1.8.2"},
+		{"ziti-tunnel", "v1.6.23", "sdk-golang", "v1.8.4"},
 		{"ziti-tunnel", "v1.7.0", "sdk-golang", "v1.2.10"},
 		{"ziti-tunnel", "v1.8.0-pre1", "sdk-golang", "v1.3.0"},
 		{"ziti-tunnel", "v1.8.0-pre4", "sdk-golang", "v1.3.1"},
@@ -1669,8 +1804,11 @@ func Builds() []Build {
 		{"ziti-tunnel", "v2.0.0-pre7", "sdk-golang", "v1.5.4"},
 		{"ziti-tunnel", "v2.0.0-pre8", "sdk-golang", "v1.6.0"},
 		{"ziti-tunnel", "v2.0.0-pre11", "sdk-golang", "v1.7.0"},
+		{"ziti-tunnel", "v2.0.6", "sdk-golang", "v1.8.2"},
+		{"ziti-tunnel", "v2.0.9", "sdk-golang", "v1.8.4"},
 		{"ziti-tunnel", "v2.1.0-pre1", "sdk-golang", "v2.0.0-pre3"},
 		{"ziti-tunnel", "v2.1.0-pre2", "sdk-golang", "v2.0.0-pre4"},
+		{"ziti-tunnel", "v2.1.0-pre3", "sdk-golang", "v2.0.0-pre6"},
 		{"zrok", "v0.2.0", "sdk-golang", "v0.16.125"},
 		{"zrok", "v0.3.4", "sdk-golang", "v0.18.61"},
 		{"zrok", "v0.4.0-rc2", "sdk-golang", "v0.20.48"},
@@ -1700,18 +1838,18 @@ func Read(program string) Reading {
 	switch program {
 	case "ziti":
 		return Reading{
-			Newest: "v2.1.0-pre2", Stable: "v2.0.3", Day: "22 August 2026",
+			Newest: "v2.1.0-pre4", Stable: "v2.0.9", Day: "21 December 2026",
 			Lines: "v1.5 v1.6 v2.0 v2.1", Oldest: "v0.34.0",
 		}
 	case "ziti-tunnel":
 		return Reading{
-			Newest: "v2.1.0-pre2", Stable: "v2.0.3", Day: "22 August 2026",
+			Newest: "v2.1.0-pre4", Stable: "v2.0.9", Day: "21 December 2026",
 			Lines: "v1.5 v1.6 v2.0 v2.1", Oldest: "",
 		}
 	case "sdk-golang":
 		return Reading{
-			Newest: "v2.0.0-pre4", Stable: "v1.9.0", Day: "21 August 2026",
-			Lines: "v1.5 v1.6 v1.7 v1.8 v1.9 v2.0", Oldest: "v0.22.25",
+			Newest: "v2.0.0-pre7", Stable: "v1.9.1", Day: "21 December 2026",
+			Lines: "v1.8 v1.9 v2.0", Oldest: "v0.22.25",
 		}
 	case "zrok":
 		return Reading{
@@ -1780,15 +1918,17 @@ func tags() [][2]string {
 			"v1.3.2 v1.3.3 v1.4.0 v1.4.1 v1.4.2 v1.4.3 v1.5.0 v1.5.1 " +
 			"v1.5.2 v1.5.3 v1.5.4 v1.5.5 v1.5.6 v1.5.7 v1.5.8 v1.5.9 " +
 			"v1.5.10 v1.5.11 v1.5.12 v1.5.13 v1.5.14 v1.5.15 v1.5.16 " +
-			"v1.5.17 v1.6.0 v1.6.1 v1.6.2 v1.6.3 v1.6.5 v1.6.6 v1.6.7 " +
-			"v1.6.8 v1.6.9 v1.6.10 v1.6.11 v1.6.12 v1.6.13 v1.6.14 " +
-			"v1.6.15 v1.6.16 v1.6.17 v1.6.18 v1.6.19 v1.6.20 v1.7.0 " +
-			"v1.7.1 v1.7.2 v1.8.0-pre1 v1.8.0-pre2 v1.8.0-pre3 " +
-			"v1.8.0-pre4 v1.8.0-pre5 v2.0.0-pre1 v2.0.0-pre2 v2.0.0-pre3 " +
-			"v2.0.0-pre4 v2.0.0-pre5 v2.0.0-pre6 v2.0.0-pre7 v2.0.0-pre8 " +
-			"v2.0.0-pre9 v2.0.0-pre10 v2.0.0-pre11 v2.0.0-pre12 " +
-			"v2.0.0-pre13 v2.0.0-pre14 v2.0.0-pre15 v2.0.0 v2.0.1 v2.0.2 " +
-			"v2.0.3 v2.1.0-pre1 v2.1.0-pre2"},
+			"v1.5.17 v1.5.18 v1.6.0 v1.6.1 v1.6.2 v1.6.3 v1.6.5 v1.6.6 " +
+			"v1.6.7 v1.6.8 v1.6.9 v1.6.10 v1.6.11 v1.6.12 v1.6.13 " +
+			"v1.6.14 v1.6.15 v1.6.16 v1.6.17 v1.6.18 v1.6.19 v1.6.20 " +
+			"v1.6.21 v1.6.22 v1.6.23 v1.7.0 v1.7.1 v1.7.2 v1.8.0-pre1 " +
+			"v1.8.0-pre2 v1.8.0-pre3 v1.8.0-pre4 v1.8.0-pre5 v2.0.0-pre1 " +
+			"v2.0.0-pre2 v2.0.0-pre3 v2.0.0-pre4 v2.0.0-pre5 v2.0.0-pre6 " +
+			"v2.0.0-pre7 v2.0.0-pre8 v2.0.0-pre9 v2.0.0-pre10 " +
+			"v2.0.0-pre11 v2.0.0-pre12 v2.0.0-pre13 v2.0.0-pre14 " +
+			"v2.0.0-pre15 v2.0.0 v2.0.1 v2.0.2 v2.0.3 v2.0.4 v2.0.5 " +
+			"v2.0.6 v2.0.7 v2.0.8 v2.0.9 v2.1.0-pre1 v2.1.0-pre2 " +
+			"v2.1.0-pre3 v2.1.0-pre4"},
 		{"ziti-tunnel", "v0.9.0 v0.9.1 v0.9.2 v0.9.3 v0.9.4 v0.9.5 v0.9.6 v0.9.7 " +
 			"v0.9.8 v0.9.9 v0.10.0 v0.10.1 v0.11.0 v0.11.1 v0.11.2 " +
 			"v0.11.3 v0.11.4 v0.11.5 v0.11.6 v0.11.7 v0.12.0 v0.12.1 " +
@@ -1824,15 +1964,17 @@ func tags() [][2]string {
 			"v1.3.2 v1.3.3 v1.4.0 v1.4.1 v1.4.2 v1.4.3 v1.5.0 v1.5.1 " +
 			"v1.5.2 v1.5.3 v1.5.4 v1.5.5 v1.5.6 v1.5.7 v1.5.8 v1.5.9 " +
 			"v1.5.10 v1.5.11 v1.5.12 v1.5.13 v1.5.14 v1.5.15 v1.5.16 " +
-			"v1.5.17 v1.6.0 v1.6.1 v1.6.2 v1.6.3 v1.6.5 v1.6.6 v1.6.7 " +
-			"v1.6.8 v1.6.9 v1.6.10 v1.6.11 v1.6.12 v1.6.13 v1.6.14 " +
-			"v1.6.15 v1.6.16 v1.6.17 v1.6.18 v1.6.19 v1.6.20 v1.7.0 " +
-			"v1.7.1 v1.7.2 v1.8.0-pre1 v1.8.0-pre2 v1.8.0-pre3 " +
-			"v1.8.0-pre4 v1.8.0-pre5 v2.0.0-pre1 v2.0.0-pre2 v2.0.0-pre3 " +
-			"v2.0.0-pre4 v2.0.0-pre5 v2.0.0-pre6 v2.0.0-pre7 v2.0.0-pre8 " +
-			"v2.0.0-pre9 v2.0.0-pre10 v2.0.0-pre11 v2.0.0-pre12 " +
-			"v2.0.0-pre13 v2.0.0-pre14 v2.0.0-pre15 v2.0.0 v2.0.1 v2.0.2 " +
-			"v2.0.3 v2.1.0-pre1 v2.1.0-pre2"},
+			"v1.5.17 v1.5.18 v1.6.0 v1.6.1 v1.6.2 v1.6.3 v1.6.5 v1.6.6 " +
+			"v1.6.7 v1.6.8 v1.6.9 v1.6.10 v1.6.11 v1.6.12 v1.6.13 " +
+			"v1.6.14 v1.6.15 v1.6.16 v1.6.17 v1.6.18 v1.6.19 v1.6.20 " +
+			"v1.6.21 v1.6.22 v1.6.23 v1.7.0 v1.7.1 v1.7.2 v1.8.0-pre1 " +
+			"v1.8.0-pre2 v1.8.0-pre3 v1.8.0-pre4 v1.8.0-pre5 v2.0.0-pre1 " +
+			"v2.0.0-pre2 v2.0.0-pre3 v2.0.0-pre4 v2.0.0-pre5 v2.0.0-pre6 " +
+			"v2.0.0-pre7 v2.0.0-pre8 v2.0.0-pre9 v2.0.0-pre10 " +
+			"v2.0.0-pre11 v2.0.0-pre12 v2.0.0-pre13 v2.0.0-pre14 " +
+			"v2.0.0-pre15 v2.0.0 v2.0.1 v2.0.2 v2.0.3 v2.0.4 v2.0.5 " +
+			"v2.0.6 v2.0.7 v2.0.8 v2.0.9 v2.1.0-pre1 v2.1.0-pre2 " +
+			"v2.1.0-pre3 v2.1.0-pre4"},
 		{"sdk-golang", "v0.9.0 v0.9.1 v0.9.2 v0.9.3 v0.9.4 v0.9.5 v0.10.0 v0.11.0 " +
 			"v0.11.1 v0.11.2 v0.11.3 v0.11.4 v0.11.5 v0.11.6 v0.11.7 " +
 			"v0.11.8 v0.11.9 v0.11.10 v0.11.11 v0.11.12 v0.11.13 " +
@@ -1959,8 +2101,9 @@ func tags() [][2]string {
 			"v1.1.1 v1.1.2 v1.2.0 v1.2.1 v1.2.2 v1.2.3 v1.2.4 v1.2.5 " +
 			"v1.2.6 v1.2.7 v1.2.8 v1.2.9 v1.2.10 v1.3.0 v1.3.1 v1.4.0 " +
 			"v1.4.1 v1.4.2 v1.5.0 v1.5.1 v1.5.2 v1.5.3 v1.5.4 v1.6.0 " +
-			"v1.7.0 v1.8.0 v1.8.1 v1.9.0 v2.0.0-pre1 v2.0.0-pre2 " +
-			"v2.0.0-pre3 v2.0.0-pre4"},
+			"v1.7.0 v1.8.0 v1.8.1 v1.8.2 v1.8.3 v1.8.4 v1.8.5 v1.9.0 " +
+			"v1.9.1 v2.0.0-pre1 v2.0.0-pre2 v2.0.0-pre3 v2.0.0-pre4 " +
+			"v2.0.0-pre5 v2.0.0-pre6 v2.0.0-pre7"},
 		{"zrok", "v0.2.0 v0.2.1 v0.2.2 v0.2.3 v0.2.4 v0.2.5 v0.2.6 v0.2.7 " +
 			"v0.2.8 v0.2.9 v0.2.10 v0.2.11 v0.2.12 v0.2.13 v0.2.14 " +
 			"v0.2.15 v0.2.16 v0.2.17 v0.2.18 v0.3.0-rc1 v0.3.0-rc2 " +
