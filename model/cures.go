@@ -103,5 +103,8 @@ func suspectFixes() []SwitchInfo {
 		fix(64, "a router waits from 1 to 30 seconds before it repeats a program's refused request"),
 		fix(65, "a new leader decides from its own copy only after a barrier"),
 		fix(66, "the removal of a program's terminator goes to the leader, and has no timeout"),
+		fix(67, "the removal of a program's terminator is sent again when its channel is lost"),
+		fix(68, "a controller creates a program's terminator again if its update finds the row gone"),
+		fix(69, "a follower of a read-only cluster does not refuse a program's terminator that exists"),
 	}
 }

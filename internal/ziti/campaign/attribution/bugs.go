@@ -87,6 +87,9 @@ var suspects = []suspect{
 	{61, delayed, "a takeover loses a create that has not been sent yet"},
 	{62, leftOver, "a removal overtakes its create, or drops out of the queue"},
 	{63, "reachable", "a controller keeps choosing a terminator that is being closed"},
+	{67, leftOver + " " + delayed, "the removal of a program's terminator waits for minutes if its channel is lost"},
+	{68, delayed, "a program's create waits for minutes after a follower has tried to update a row that is gone"},
+	{69, missing + " " + leftOver, "a follower that cannot write refuses a program's terminator that exists"},
 }
 
 // sharedIdentity is the bug of two routers with one identity. Its fix also acts after any half-open connection, so it
