@@ -24,7 +24,7 @@ type closeNotice struct {
 // It models OpenZiti's processBindV2 and findMatchingEvent.
 func (r *registry) Bind(bind core.Bind) {
 	r.Finish() // Let the registry's event loop handle earlier events first.
-	t := &terminator{Bind: bind, state: model.Establishing, boundAt: r.env.Now()}
+	t := &terminator{Bind: bind, state: model.Establishing, establishStart: r.env.Now()}
 	tookOver, overtaken := r.insertOrTakeOver(t)
 	r.Turn() // In OpenZiti that step is itself an event, so the event loop runs once after it.
 	if overtaken {
@@ -82,6 +82,11 @@ func (r *registry) insertOrTakeOver(t *terminator) (tookOver, stale bool) {
 		r.setState(t, model.Deleting, model.WhyStaleBind)
 		return false, true
 	}
+	// A terminator that may have been reported as unusable gets no new bind (takeOver in hosted.go, bdf8a698d).
+	if !r.env.Open(old.Conn) && r.applies(fixUnusableTerminators) {
+		r.put(t)
+		return false, false
+	}
 	r.takeOver(t, old)
 	return true, false
 }
@@ -101,10 +106,14 @@ func (r *registry) liveBindsOfListener(t *terminator) []*terminator {
 	return list
 }
 
-// takeOver puts t in the place of old.
+// takeOver puts t in the place of old. A create that is still queued for old is lost with it, and in ziti-2.1.0 only
+// the scan repeats that (S61).
 func (r *registry) takeOver(t, old *terminator) {
-	t.id, t.requestInFlight, t.boundAt, t.lastAttempt, t.attempted = old.id, old.requestInFlight, old.boundAt,
-		old.lastAttempt, old.attempted
+	t.id, t.requestInFlight, t.lastAttempt, t.attempted = old.id, old.requestInFlight, old.lastAttempt, old.attempted
+	if !r.has(fixSignalCongestion) {
+		t.establishStart = old.establishStart
+	}
+	t.outstandingCreate, t.recreateNeeded = old.outstandingCreate, old.recreateNeeded
 	t.slot, t.createAnswered, t.createConfirmed = old.slot, old.createAnswered, old.createConfirmed
 	t.createSentTo, t.queuedOffline = old.createSentTo, old.queuedOffline
 	t.mayHaveRow, t.firstValidReq = old.mayHaveRow, old.firstValidReq
@@ -114,6 +123,7 @@ func (r *registry) takeOver(t, old *terminator) {
 	r.put(t)
 	r.notifyClosed(old, model.WhyNewer)
 	r.setState(old, model.Deleting, model.WhyNewer)
+	r.reconcileCreate(t, model.WhyReplacing)
 }
 
 // closeDuplicates ends the other binds of a session. An SDK without listener ids leaves them behind when it binds

@@ -6,8 +6,8 @@ import (
 )
 
 // evaluateDelete sends remove requests for the terminators in the delete set, in batches of at most RemoveBatch,
-// in order of id. Terminators that are backing off after a refusal stay in the set. If a batch cannot be queued,
-// that batch and all later terminators stay in the set too.
+// in order of id. Terminators that are backing off after a refusal, or wait for a reply, stay in the set. If a batch
+// cannot be queued, that batch and all later terminators stay in the set too.
 func (r *registry) evaluateDelete() {
 	// Empty the set, and put back what has to stay.
 	waiting := r.deleteSet
@@ -15,7 +15,7 @@ func (r *registry) evaluateDelete() {
 	batchSize := int(r.env.Params().RemoveBatch)
 	var batch []*terminator
 	for i, t := range waiting {
-		if r.inBackoff(t) || r.postponesRemove(t) {
+		if r.inBackoff(t) || r.postponesRemove(t) || r.removeWaits(t) {
 			r.deleteSet = insertByID(r.deleteSet, t)
 			continue
 		}
@@ -41,6 +41,12 @@ func (r *registry) evaluateDelete() {
 	}
 }
 
+// removeWaits reports whether t stays in the delete set, because of a recent request in flight (evaluateDeleteQueue,
+// 444999bc5). In ziti-2.1.0 it drops out of the set (S62).
+func (r *registry) removeWaits(t *terminator) bool {
+	return r.awaitsReply(t) && r.applies(fixRemoveWaitsForCreate)
+}
+
 // prepareDelete reports whether t needs a remove request now: t is Deleting, no other terminator has taken its id,
 // and it has no recent request in flight. If so, it clears t.requestInFlight.
 func (r *registry) prepareDelete(t *terminator) bool {
@@ -57,10 +63,14 @@ func (r *registry) prepareDelete(t *terminator) bool {
 // queueDelete starts removing the terminators (RemoveTerminatorsRateLimited). If the limiter or the pool's queue
 // is full, it puts them back into the delete set and returns false.
 func (r *registry) queueDelete(list []*terminator) bool {
-	// The release ziti-next sends the request directly. Earlier ones give it to a worker of the pool.
-	if r.isZitiNext {
+	if r.isZitiNext || r.applies(fixRemoveWithoutTimeout) {
 		return r.sendRemove(list)
 	}
+	return r.submitRemoveJob(list)
+}
+
+// submitRemoveJob is queueDelete by a worker of the pool, which waits for the reply until the request times out.
+func (r *registry) submitRemoveJob(list []*terminator) bool {
 	if !r.env.Limiter().Full() {
 		ids := make([]model.TermID, len(list))
 		for i, t := range list {
@@ -91,14 +101,19 @@ func (r *registry) RemoveReply(m *model.Msg) bool {
 	return r.handleRemoveReply(m) || r.Reply(m) || r.acceptLateRemoval(m)
 }
 
-// onDeleteResult handles the result of a job that has asked a controller to remove terminators. OpenZiti retries every
-// failure at once, without backoff. With an optional fix, a refused removal waits for some seconds.
+// onDeleteResult handles the result of a job that has asked a controller to remove terminators. ziti-2.1.0 retries
+// every failure at once. With OpenZiti's fix (S64) or Gyre's (S11), a refused removal waits.
 func (r *registry) onDeleteResult(job *core.DeleteJob[*terminator], code model.Code) {
 	switch {
 	case code == model.OK:
 		r.finishRemove(job.Terms)
 		r.End(job)
-	case code != model.Busy && r.applies(fixRefusedRemoveWaits):
+	case code != model.TooBusy && r.backsOff():
+		for _, t := range job.Terms {
+			r.startBackoff(t)
+		}
+		r.Retry(job)
+	case code == model.Failed && r.applies(fixRefusedRemoveWaits):
 		r.postponeRemove(job)
 	default:
 		r.Retry(job)
@@ -117,7 +132,7 @@ func (r *registry) finishRemove(list []*terminator) {
 		}
 		if successor := r.current(t.id); successor != nil {
 			if successor.state == model.Established {
-				r.setState(successor, model.Establishing, model.WhyRace)
+				r.establishAgain(successor, model.WhyRace)
 			}
 			r.Post(core.QueueEstablish, successor, model.None)
 		}

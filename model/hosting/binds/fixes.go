@@ -1,13 +1,15 @@
 package binds
 
 import (
+	"slices"
+
 	"gyre/model"
 	"gyre/model/hosting/core"
 	"gyre/sim"
 )
 
-// This file has the fixes for suspects of ziti-2.1.0, as far as they concern the terminators of SDKs. They are Gyre's,
-// not OpenZiti's, and do what their namesakes in package loop do.
+// This file has the fixes for the open bugs, as far as they concern the terminators of SDKs. They are Gyre's, not
+// OpenZiti's, and do what their namesakes in package loop do.
 
 // Recreate creates a terminator again after a controller has reported that an operator deleted it. Only controllers
 // with an optional fix (S03) report that.
@@ -18,9 +20,10 @@ func (r *registry) Recreate(id model.TermID) {
 	}
 	r.env.Limiter().Failed(t.takeSlot()) // Free the slot of a create that is in flight,
 	t.firstValidReq = r.env.NextReq()    // and ignore its reply.
+	t.outstandingCreate = 0
 	// Every controller reports the delete, so a late report finds the row created again.
 	t.mayHaveRow = r.has(fixRemoveRefusedRow)
-	r.setState(t, model.Establishing, model.WhyReestablish)
+	r.establishAgain(t, model.WhyReestablish)
 	r.Post(core.QueueEstablish, t, model.None)
 	r.Turn()
 }
@@ -53,6 +56,7 @@ func (r *registry) queueDueRetries() {
 		if !t.requestInFlight || r.applies(fixCreateTimesOut) {
 			t.hasTimedOut = t.hasTimedOut || t.requestInFlight
 			r.env.Limiter().Failed(t.takeSlot()) // Give up the previous attempt, and free its slot if it still has one.
+			t.outstandingCreate = 0
 			r.queueEstablish(t)
 		}
 	}
@@ -70,13 +74,40 @@ func (r *registry) postponesRemove(t *terminator) bool {
 	return delay > 0
 }
 
-// Disconnected handles the loss of the channel to ctrl. With the fix for S15, it repeats the creates that are in flight
-// to ctrl, because nobody will answer them. The create of a terminator that has been closed meanwhile only gives back
-// its slot of the rate limiter.
+// Disconnected handles the loss of the channel to ctrl. Nobody will answer the requests that are in flight to it.
+func (r *registry) Disconnected(ctrl sim.NodeID) {
+	r.resendLostCreates(ctrl)
+	r.resendLostRemoves(ctrl)
+}
+
+// resendLostRemoves fixes S67: it queues the removals again that were sent to ctrl, and frees their slots.
+func (r *registry) resendLostRemoves(ctrl sim.NodeID) {
+	isLost := func(request pendingRemove) bool { return request.sentTo == ctrl }
+	if !slices.ContainsFunc(r.pendingRemoves, isLost) || !r.applies(fixResendLostRemoves) {
+		return
+	}
+	var terms []*terminator
+	for _, request := range r.pendingRemoves {
+		if isLost(request) {
+			r.env.Limiter().Failed(request.slot)
+			terms = append(terms, request.terms...)
+		}
+	}
+	r.pendingRemoves = slices.DeleteFunc(r.pendingRemoves, isLost)
+	for _, t := range terms {
+		if !t.unregistered {
+			r.requeueRemove(t)
+		}
+	}
+	r.Turn()
+}
+
+// resendLostCreates fixes S15: it repeats the creates that are in flight to ctrl. The create of a terminator that has
+// been closed meanwhile only gives back its slot of the rate limiter.
 //
 // Creates on other channels are left alone: a controller refuses all but one of several concurrent creates of an id,
 // and maxRefusals refusals end the bind.
-func (r *registry) Disconnected(ctrl sim.NodeID) {
+func (r *registry) resendLostCreates(ctrl sim.NodeID) {
 	if !r.has(fixResendLostCreates) {
 		return
 	}
@@ -89,7 +120,7 @@ func (r *registry) Disconnected(ctrl sim.NodeID) {
 		// Applies also records that the fix has acted, so it is asked last.
 		switch {
 		case awaitsCreate && r.applies(fixResendLostCreates):
-			t.wasLost = true
+			t.wasLost, t.outstandingCreate = true, 0
 			r.env.Limiter().Backoff(t.takeSlot())
 			r.Post(core.QueueEstablish, t, model.None)
 		case closedWithSlot && r.applies(fixResendLostCreates):
@@ -105,6 +136,14 @@ func (r *registry) postponeRemove(j *core.DeleteJob[*terminator]) {
 		t.requestInFlight, t.attempted, t.lastAttempt = false, true, r.env.Now()
 	}
 	r.Rest(j, r.env.Params().RequestTimeout)
+}
+
+// pauseRemove fixes S11 for a terminator whose removal no worker has waited for, unless it backs off anyway.
+func (r *registry) pauseRemove(t *terminator) {
+	if !r.backsOff() && r.applies(fixRefusedRemoveWaits) {
+		t.backoff = r.env.Params().RequestTimeout
+		t.retryAt = r.env.Now().Add(t.backoff)
+	}
 }
 
 // acceptLateRemoval handles a successful reply to a remove request that has already timed out. OpenZiti ignores such a

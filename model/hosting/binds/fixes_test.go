@@ -15,7 +15,7 @@ func TestFixForS14RetriesCreateThatFoundNoController(t *testing.T) {
 		fixRetryUnsentCreate: 10500 * sim.Millisecond,
 	} {
 		f := newRig()
-		f.fix = fix
+		f.fixes = []model.Suspect{fix}
 		f.At(500, func() { f.Shut(1) })
 		f.At(1000, func() { f.bind(1, 1, 9) })
 		f.At(10_200, func() { f.Join(1) })
@@ -38,7 +38,7 @@ func TestFixForS30WakesDeleteOnReconnect(t *testing.T) {
 		fixWakeRemovesOnConnect: 25 * sim.Second,
 	} {
 		f := newRig()
-		f.fix = fix
+		f.fixes = []model.Suspect{fix}
 		f.At(1000, func() { f.bind(1, 1, 9) })
 		f.At(10_000, func() {
 			f.Shut(1)
@@ -63,7 +63,7 @@ func TestFixForS30WakesDeleteOnReconnect(t *testing.T) {
 func TestFixForS15RepeatsOnlyCreatesOfLostChannel(t *testing.T) {
 	for _, order := range [][]sim.NodeID{{1, 2, 3}, {2, 1, 3}, {2, 3, 1}} {
 		f := newRig()
-		f.fix, f.Replies, f.Leader = fixResendLostCreates, false, 1
+		f.fixes, f.Replies, f.Leader = []model.Suspect{fixResendLostCreates}, false, 1
 		f.At(1000, func() { f.bind(1, 1, 9) })
 		f.Run(sim.Time(2 * sim.Second))
 		want := 1

@@ -357,10 +357,17 @@ func (t *terminator) canon(c *sim.Canon, now sim.Time, params *model.Params) {
 	if t.isUnconfirmed {
 		c.Flag("unconfirmed", true)
 	}
-	if countsAsSlowAt := t.boundAt.Add(slowBind); countsAsSlowAt > now {
+	if countsAsSlowAt := t.establishStart.Add(slowBind); countsAsSlowAt > now {
 		c.When("slow", countsAsSlowAt)
 	}
-	if t.createConfirmed || t.backoff > 0 { // Only the release ziti-next sets these.
+	if t.outstandingCreate != 0 {
+		c.Flag("outstanding", true)
+		c.Same(func(c *sim.Canon) { c.Count("req", t.outstandingCreate, t.outstandingCreate) })
+	}
+	if t.recreateNeeded {
+		c.Flag("recreate", true)
+	}
+	if t.createConfirmed || t.backoff > 0 { // ziti-2.1.0 sets neither.
 		c.Flag("made", t.createConfirmed)
 		c.Span("pause", t.backoff)
 		c.When("resume", max(t.retryAt, now))

@@ -8,9 +8,9 @@ import (
 	"gyre/sim"
 )
 
-// This file has what ziti-next changes in the registry of SDKs, to end the storm of ziti#4156 (openziti/ziti, branch
-// fix-sdk-terminator-congestion-collapse, a16d722e2, 2026-07-24): a removal occupies no worker and has no timeout, a
-// refused request waits before it is sent again, and requests go to the leader, who need not delete what is gone.
+// This file has what ends the storm of ziti#4156 in the registry of SDKs (router/xgress_edge/hosted.go, 444999bc5). A
+// refused request waits before it is sent again (S64). A removal occupies no worker, has no timeout, and goes to the
+// leader, which need not delete what is gone (S66). ziti-next is an early form of both (a16d722e2).
 
 // The wait after a refused request doubles with each refusal in a row.
 const (
@@ -21,10 +21,28 @@ const (
 // forgetAfter is how long a removal without an answer is remembered.
 const forgetAfter = 1 * sim.Minute
 
-// startBackoff delays t's next request with exponential backoff and jitter (scheduleRetryBackoff). It does nothing
-// before ziti-next.
+// backsOff reports whether refused requests wait, and the loop therefore wakes every second.
+func (r *registry) backsOff() bool { return r.isZitiNext || r.has(fixBackOff) }
+
+// armRetryTick arms the timer for the next tick of that second at which the loop may have work (retryTick). The tick
+// also repeats the messages to SDKs, which otherwise wait for an event or the scan. ziti-next's runs lack that effect.
+func (r *registry) armRetryTick() {
+	now := r.env.Now()
+	tickAfter := func(at sim.Time) { r.pollBy(core.NextTick(r.bootTime, max(at, now), pauseMin)) }
+	hasRequests := len(r.establishSet) > 0 || len(r.deleteSet) > 0
+	switch {
+	case hasRequests && r.isZitiNext, (hasRequests || len(r.unsentNotices) > 0) && r.applies(fixBackOff):
+		tickAfter(now)
+	case len(r.probes) > 0 && r.applies(fixBackOff):
+		tickAfter(r.nextProbeAt)
+	case slices.ContainsFunc(r.deleteSet, r.inBackoff): // see pauseRemove
+		tickAfter(now)
+	}
+}
+
+// startBackoff delays t's next request with exponential backoff and jitter (scheduleRetryBackoff).
 func (r *registry) startBackoff(t *terminator) {
-	if !r.isZitiNext {
+	if !r.isZitiNext && !r.applies(fixBackOff) {
 		return
 	}
 	t.backoff = min(max(2*t.backoff, pauseMin), pauseMax)
@@ -36,17 +54,18 @@ func (r *registry) inBackoff(t *terminator) bool { return r.env.Now() < t.retryA
 
 // pendingRemove is a request to remove terminators that no worker waits for.
 type pendingRemove struct {
-	terms    []*terminator
-	slot     core.Slot
-	req      uint64
-	forgetAt sim.Time // when it is forgotten
+	terms  []*terminator
+	slot   core.Slot
+	req    uint64
+	sentAt sim.Time
+	sentTo sim.NodeID // only the fix for S67 sets it
 }
 
 // sendRemove asks the leader to remove the terminators, without blocking a worker until the reply. If there is no
 // controller, the rate limiter is full or the send fails, it puts the terminators back into the delete set and
 // returns false.
 //
-// It models removeTerminatorsV2 of the release ziti-next.
+// It models removeTerminatorsV2.
 func (r *registry) sendRemove(list []*terminator) bool {
 	ctrl := r.env.ModelController()
 	if ctrl == 0 || r.env.Limiter().Full() {
@@ -59,9 +78,7 @@ func (r *registry) sendRemove(list []*terminator) bool {
 		// Made tells the leader that the create was confirmed, so that it may skip the delete if the row is gone.
 		body.Terms, body.Made = append(body.Terms, t.id), append(body.Made, t.createConfirmed)
 	}
-	request := pendingRemove{
-		terms: list, slot: r.env.Limiter().Acquire(), req: r.env.NextReq(), forgetAt: r.env.Now().Add(forgetAfter),
-	}
+	request := pendingRemove{terms: list, slot: r.env.Limiter().Acquire(), req: r.env.NextReq(), sentAt: r.env.Now()}
 	m := model.Msg{Kind: model.RemoveRequest, Req: request.req, Router: r.env.Self(), Body: body}
 	if r.env.Send(ctrl, m) != model.OK {
 		r.env.Limiter().Failed(request.slot)
@@ -73,6 +90,9 @@ func (r *registry) sendRemove(list []*terminator) bool {
 	}
 	for _, t := range list {
 		t.requestInFlight = true
+	}
+	if r.has(fixResendLostRemoves) {
+		request.sentTo = ctrl
 	}
 	r.pendingRemoves = append(r.pendingRemoves, request)
 	return true
@@ -88,17 +108,23 @@ func (r *registry) handleRemoveReply(m *model.Msg) bool {
 	}
 	request := r.pendingRemoves[i]
 	r.pendingRemoves = slices.Delete(r.pendingRemoves, i, i+1)
-	if m.Code == model.OK {
+	isSlow := !r.isZitiNext && r.env.Now().Sub(request.sentAt) >= r.env.Params().OperationGuard
+	switch {
+	case m.Code == model.Busy, m.Code == model.OK && isSlow:
+		r.env.Limiter().Backoff(request.slot)
+	case m.Code == model.OK:
 		r.env.Limiter().Success(request.slot)
+	default:
+		r.env.Limiter().Failed(request.slot)
+	}
+	if m.Code == model.OK {
 		r.finishRemove(request.terms)
 	} else {
-		if m.Code == model.Busy {
-			r.env.Limiter().Backoff(request.slot)
-		} else {
-			r.env.Limiter().Failed(request.slot)
-		}
 		for _, t := range request.terms {
 			r.startBackoff(t)
+			if m.Code != model.Busy {
+				r.pauseRemove(t)
+			}
 			r.requeueRemove(t)
 		}
 	}
@@ -106,9 +132,11 @@ func (r *registry) handleRemoveReply(m *model.Msg) bool {
 	return true
 }
 
-// dropExpiredRemoves drops the removals that nobody has answered. Their terminators wait for the scan.
+// dropExpiredRemoves drops the removals that nobody has answered. Their terminators wait for a scan
+// that finds them older than RetryAge (S67).
 func (r *registry) dropExpiredRemoves() {
-	r.pendingRemoves = slices.DeleteFunc(r.pendingRemoves, func(s pendingRemove) bool { return r.env.Now() > s.forgetAt })
+	hasExpired := func(s pendingRemove) bool { return r.env.Now().Sub(s.sentAt) > forgetAfter }
+	r.pendingRemoves = slices.DeleteFunc(r.pendingRemoves, hasExpired)
 }
 
 func (s *pendingRemove) canon(c *sim.Canon, now sim.Time, p *model.Params) {
@@ -117,6 +145,9 @@ func (s *pendingRemove) canon(c *sim.Canon, now sim.Time, p *model.Params) {
 		t.canon(c, now, p)
 	}
 	c.Flag("slot", s.slot != 0)
-	c.When("end", s.forgetAt)
+	if s.sentTo != 0 {
+		c.Node("sent-to", s.sentTo)
+	}
+	c.When("end", s.sentAt.Add(forgetAfter))
 	c.Same(func(c *sim.Canon) { c.Count("req", s.req, s.req) })
 }

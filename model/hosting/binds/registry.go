@@ -5,7 +5,8 @@
 // leads to the SDK. One goroutine, the run loop, owns four sets: terminators to create, terminators to delete,
 // SDKs to be notified that a bind has ended, and SDKs to be asked whether they still listen. The loop wakes for an
 // event, for a reply, every minute, and every 10 ms while the limiter is full. Each time it handles the pending
-// events and then evaluates the sets: see core.RunLoop.
+// events and then evaluates the sets: see core.RunLoop. What later releases have changed is in paced.go and
+// reconcile.go.
 //
 // Names in parentheses in comments are those of the OpenZiti functions that the code models. B10 and the like are
 // bugs in model.Catalogue.
@@ -30,7 +31,7 @@ type registry struct {
 	// inspectsAfterCreate is set if the router asks SDKs on its own whether they listen (ziti#3609). Earlier releases
 	// ask only for a controller's validation.
 	inspectsAfterCreate bool
-	pendingRemoves      []pendingRemove // of ziti-next: requests without an answer
+	pendingRemoves      []pendingRemove // the requests of sendRemove that have no answer yet
 	bootTime            sim.Time
 	serial              uint32 // ids made in this life
 	inspectSeq          uint64 // inspects sent in this life
@@ -67,11 +68,18 @@ type terminator struct {
 	removeTwice     bool // B11: it is to be removed once more
 	idCleared       bool // idCleared is set by B16, which clears the id of a closed terminator.
 	refusals        int
-	boundAt         sim.Time
-	// lastAttempt is the time of the last request. Before ziti-next only creates count.
+	// establishStart is when the first bind with this id arrived. With the fix for S27, it is when this bind arrived, or
+	// the terminator last stopped being established.
+	establishStart sim.Time
+	// lastAttempt is the time of the last request. In ziti-2.1.0 only creates count.
 	lastAttempt sim.Time
 	slot        core.Slot
 
+	// outstandingCreate is the number of the last create, until that is answered. Only the fix for S62 sets it. OpenZiti
+	// has the controller and the channel's sequence number (createRequestId), but here no two channels share a number.
+	outstandingCreate uint64
+	// recreateNeeded is set if the row may have other values than the bind, and no create has been sent since (S61).
+	recreateNeeded bool
 	// createConfirmed is set once its create has been answered with success.
 	createConfirmed bool
 	mayHaveRow      bool         // only the fix for S53 sets it
@@ -128,11 +136,11 @@ func (r *registry) CreateReply(m *model.Msg) {
 	if i, found := r.find(m.Term); found && m.Req >= r.terms[i].firstValidReq {
 		t := r.terms[i]
 		t.awaitsRepeat = false // cancel any scheduled repeat of the request
+		r.resolveCreate(t, m)
 		switch {
 		case m.Code == model.OK:
 			t.refusals = 0
 			t.backoff, t.retryAt = 0, 0
-			t.createConfirmed = r.isZitiNext // only that release remembers a confirmation
 			r.Post(core.MarkEstablished, t, model.WhyCreated)
 			r.notifyEstablished(t)
 		case m.Code == model.Busy:
@@ -142,7 +150,7 @@ func (r *registry) CreateReply(m *model.Msg) {
 		default:
 			// A refusal is no sign of overload, so the limiter counts it as a success.
 			r.env.Limiter().Success(t.takeSlot())
-			t.requestInFlight = false
+			t.endOperationIfIdle()
 			// With some optional fixes, the controller says how soon to retry.
 			if pause := sim.Duration(m.Aux); pause > 0 {
 				r.retryIn(t, pause)
@@ -210,7 +218,7 @@ func (r *registry) Reconnected() {
 	for _, t := range r.terms {
 		if t.state == model.Established {
 			t.mayHaveRow = r.has(fixRemoveRefusedRow)
-			r.setState(t, model.Establishing, model.WhyReconnect)
+			r.establishAgain(t, model.WhyReconnect)
 			list = append(list, t)
 		}
 	}

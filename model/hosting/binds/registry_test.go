@@ -21,7 +21,7 @@ type rig struct {
 	told    []string
 	decided map[uint64]string
 	asked   []model.Msg
-	fix     model.Suspect // the optional fix that is switched on, or 0
+	fixes   []model.Suspect // that are switched on
 }
 
 func newRig(bugs ...model.Bug) *rig { return newRigOf(model.Ziti210, bugs...) }
@@ -43,7 +43,7 @@ func newRigOf(release model.Release, bugs ...model.Bug) *rig {
 	return f
 }
 
-func (f *rig) Cured(s model.Suspect) bool { return s == f.fix }
+func (f *rig) Cured(s model.Suspect) bool { return slices.Contains(f.fixes, s) }
 func (f *rig) Open(conn sim.ConnID) bool  { return f.open[conn] }
 func (f *rig) Decided(ticket uint64, valid, decided bool) {
 	f.decided[ticket] = fmt.Sprintf("valid=%v decided=%v", valid, decided)

@@ -46,16 +46,18 @@ func (r *registry) handleEvent(e core.LoopEvent[*terminator]) {
 // markEstablished records that a controller has stored terminator t, and frees the slot that its create held in the
 // rate limiter. why is the reason that is reported to observers.
 //
-// A slow create has two more effects. The upcoming release, ziti-next, takes it for a sign of overload. And since the
-// SDK may have stopped listening meanwhile, the router queues a question to it (a probe).
+// If that has taken long, the SDK may have stopped listening meanwhile, so the router asks it once more (a probe).
 func (r *registry) markEstablished(t *terminator, why model.Code) {
 	slow := r.createTime(t) > slowBind
 	if slow && r.isZitiNext {
 		r.env.Limiter().Backoff(t.takeSlot())
 	} else {
-		r.env.Limiter().Success(t.takeSlot())
+		core.FreeCreateSlot(r.env, t.takeSlot(), t.lastAttempt)
 	}
-	if t.state == model.Establishing {
+	switch {
+	case t.recreateNeeded:
+		r.replaceStaleCreate(t)
+	case t.state == model.Establishing:
 		r.setState(t, model.Established, why)
 		sdkAnswersProbes := t.Inspect
 		routerSendsProbes := r.inspectsAfterCreate && !r.has(bugAssumesNoRaces)
@@ -63,18 +65,26 @@ func (r *registry) markEstablished(t *terminator, why model.Code) {
 			r.addProbe(t)
 		}
 	}
-	t.requestInFlight = false
+	t.endOperationIfIdle()
 	// Only the model of this bug needs to know that a create was answered, so the flag stays false without it.
 	t.createAnswered = r.has(bugLeaksInflightCreates)
 }
 
-// createTime returns how long the create of t has taken so far. Most releases measure from the SDK's bind, and
-// ziti-next from the last attempt.
+// createTime returns how long t has been waiting to be established. Only ziti-next measures from the last attempt.
 func (r *registry) createTime(t *terminator) sim.Duration {
 	if r.isZitiNext {
 		return r.env.Now().Sub(t.lastAttempt)
 	}
-	return r.env.Now().Sub(t.boundAt)
+	return r.env.Now().Sub(t.establishStart)
+}
+
+// establishAgain makes t wait for a controller's confirmation once more. With the fix for S27, createTime counts from
+// now, so that a reconnect does not make every old terminator look slow (establishStart in fabric.go, d89523927).
+func (r *registry) establishAgain(t *terminator, why model.Code) {
+	if t.state == model.Established && r.has(fixSignalCongestion) {
+		t.establishStart = r.env.Now()
+	}
+	r.setState(t, model.Establishing, why)
 }
 
 func (r *registry) queueEstablish(t *terminator) {
@@ -91,10 +101,12 @@ func (r *registry) queueRemove(t *terminator, why model.Code) {
 }
 
 // deleteAs puts t into the delete set, even if the registry has another terminator under its id
-// (queueRemoveTerminatorUnchecked).
+// (queueRemoveTerminatorUnchecked). ziti-2.1.0 forgets that a create may be in flight, so that the removal can overtake
+// it (S62).
 func (r *registry) deleteAs(t *terminator, why model.Code) {
 	r.setState(t, model.Deleting, why)
-	r.addToDeleteSet(t)
+	t.requestInFlight = t.requestInFlight && r.applies(fixRemoveWaitsForCreate)
+	r.deleteSet = insertByID(r.deleteSet, t)
 }
 
 func (r *registry) requeueRemove(t *terminator) {
@@ -161,21 +173,20 @@ func (r *registry) attemptCreate(t *terminator, slot core.Slot) (sent bool) {
 		t.mayHaveRow = true // An earlier attempt may have been written without the router hearing of it.
 	}
 	t.requestInFlight, t.attempted, t.lastAttempt = true, true, r.env.Now()
-	// An earlier attempt that is still unanswered holds a slot too. The upcoming release, ziti-next, frees it and takes
-	// that for a sign of overload. In other releases it stays taken until it times out.
+	// An earlier attempt that is still unanswered holds a slot too, which ziti-next frees as the fix for S27 does.
 	if r.isZitiNext {
 		r.env.Limiter().Backoff(t.slot) // does nothing if there is no such attempt
 	}
 	core.FreeEarlierSlot(r.env, t.slot)
-	t.slot, t.createConfirmed = slot, false
+	t.slot, t.outstandingCreate, t.createConfirmed, t.recreateNeeded = slot, 0, false, false
 	if r.sendCreateRequest(t) {
 		r.releaseOrphanSlot(t) // only if a modelled bug has cleared t's id, so that no reply can free the slot
 		return true
 	}
 	r.queueEstablish(t)
 	r.env.Limiter().Failed(slot)
-	// OpenZiti sets no timer for the next attempt. An optional fix (S14) does.
-	if r.applies(fixRetryUnsentCreate) {
+	// ziti-2.1.0 sets no timer for the next attempt. An optional fix (S14) does.
+	if !r.backsOff() && r.applies(fixRetryUnsentCreate) {
 		r.pollBy(r.env.Now().Add(r.env.Params().SettleCheck))
 	}
 	return false
@@ -208,10 +219,15 @@ func (r *registry) sendCreateRequest(t *terminator) (sent bool) {
 		t.createSentTo, t.queuedOffline = ctrl, ok && channels.QueuesOffline(ctrl) && !t.wasLost
 		t.wasLost = false
 	}
-	return r.env.Send(ctrl, model.Msg{
+	request := model.Msg{
 		Kind: model.CreateRequest, Req: r.env.NextReq(), Term: r.idForCreate(t), Service: t.Service, N: t.Index,
 		Router: r.env.Self(), Peer: t.Host, Token: t.Session,
-	}) == model.OK
+	}
+	sent = r.env.Send(ctrl, request) == model.OK
+	if sent && r.has(fixRemoveWaitsForCreate) {
+		t.outstandingCreate = request.Req
+	}
+	return sent
 }
 
 // chooseController chooses whom to ask for a create (SelectModelUpdateCtrlCh): the controller that alone knows the
@@ -255,18 +271,16 @@ func (r *registry) armTimers() {
 	hasProbes := len(r.probes) > 0                                 // questions to SDKs whether they still listen
 	awaitsController := func(t *terminator) bool { return core.Unsettled(t.state) }
 	hasWork := hasRequests || hasProbes || len(r.unsentNotices) > 0 || slices.ContainsFunc(r.terms, awaitsController)
+	hasWork = hasWork || len(r.pendingRemoves) > 0 && !r.isZitiNext // The scan forgets those without an answer.
 	if hasWork && r.scanAt == sim.Never {
 		r.scanAt = core.NextTick(r.bootTime, now, r.env.Params().Scan)
 		r.env.Arm(scanTimer, r.scanAt.Sub(now))
 	}
 
-	waitsForLimiter := (hasRequests || hasProbes) && r.env.Limiter().Full()
-	mayBeBackingOff := hasRequests && r.isZitiNext // Only that release pauses between attempts.
-	switch {
-	case waitsForLimiter:
+	if waitsForLimiter := (hasRequests || hasProbes) && r.env.Limiter().Full(); waitsForLimiter {
 		r.pollBy(core.NextTick(r.bootTime, now, r.env.Params().LimiterPoll))
-	case mayBeBackingOff:
-		r.pollBy(core.NextTick(r.bootTime, now, pauseMin))
+	} else {
+		r.armRetryTick()
 	}
 }
 

@@ -18,18 +18,25 @@ const (
 	bugRefusalEndsSession   = model.B47
 )
 
-// The proposed fixes of model.SuspectCures that can be switched on in this registry.
+// The fixes of model.SuspectCures that can be switched on in this registry.
 const (
 	fixValidationOnlyAsks   model.Suspect = 4
 	fixRefusedRemoveWaits   model.Suspect = 11
 	fixRetryUnsentCreate    model.Suspect = 14
 	fixResendLostCreates    model.Suspect = 15
+	fixSignalCongestion     model.Suspect = 27
 	fixWakeRemovesOnConnect model.Suspect = 30
 	fixCreateTimesOut       model.Suspect = 34
 	fixAcceptLateRemoval    model.Suspect = 37
 	fixCloseSilentBind      model.Suspect = 51
 	fixRemoveRefusedRow     model.Suspect = 53
 	fixConfirmValidatedBind model.Suspect = 57
+	fixReconcileCreate      model.Suspect = 61
+	fixRemoveWaitsForCreate model.Suspect = 62
+	fixUnusableTerminators  model.Suspect = 63
+	fixBackOff              model.Suspect = 64
+	fixRemoveWithoutTimeout model.Suspect = 66
+	fixResendLostRemoves    model.Suspect = 67
 )
 
 func (r *registry) has(s model.Switch) bool { return core.On(r.env, s) }

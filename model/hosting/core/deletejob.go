@@ -81,12 +81,12 @@ func (l *RunLoop[T]) newJob() *DeleteJob[T] {
 }
 
 // Run starts a delete job that a worker of the pool has picked up. It takes a slot of the rate limiter and sends
-// the remove request. If the limiter is full, the job fails as Busy.
+// the remove request. If the limiter is full, the job fails as TooBusy.
 func (l *RunLoop[T]) Run(job model.Msg) {
 	j := l.job(job)
 	j.slot = l.env.Limiter().Acquire()
 	if j.slot == 0 {
-		l.onJobResult(j, model.Busy)
+		l.onJobResult(j, model.TooBusy)
 		return
 	}
 	l.chooseController(j)
@@ -141,7 +141,8 @@ func (l *RunLoop[T]) armJobTimer(j *DeleteJob[T], span sim.Duration) {
 }
 
 // JobExpired handles the timer of a delete job. A job that was backing off, sleeping or waiting for room in the
-// channel tries again; one whose deadline has passed fails.
+// channel tries again; one whose deadline has passed fails. With the fix for S27, that timeout is a sign of congestion
+// (RemoveTerminatorsRateLimited in hosted.go of both registries, d89523927).
 func (l *RunLoop[T]) JobExpired(timer uint32) {
 	job := l.timers.Owner(timer)
 	job.timerAt = sim.Never
@@ -152,6 +153,9 @@ func (l *RunLoop[T]) JobExpired(timer uint32) {
 		l.chooseController(job)
 	case job.phase == sendBlocked && l.env.Now() < job.deadline:
 		l.sendRequest(job)
+	case Applies(l.env, fixSignalCongestion):
+		l.env.Limiter().Backoff(job.slot)
+		l.onJobResult(job, model.Failed)
 	default:
 		l.failJob(job)
 	}

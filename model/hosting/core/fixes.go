@@ -32,10 +32,21 @@ func Applies(env Env, s model.Suspect) bool {
 }
 
 // FreeEarlierSlot is called when a create is repeated, with the limiter's slot of the earlier attempt, or 0 if that has
-// been answered. OpenZiti forgets the slot, which stays taken until it times out (S27). The optional fix frees it.
+// been answered. ziti-2.1.0 forgets the slot, which stays taken until it times out (S27). The fix frees it as a sign of
+// congestion (replaceRateLimitCallback in fabric.go of both registries, d89523927).
 func FreeEarlierSlot(env Env, earlier Slot) {
-	if earlier != 0 && Applies(env, fixFreeEarlierSlot) {
-		env.Limiter().Failed(earlier)
+	if earlier != 0 && Applies(env, fixSignalCongestion) {
+		env.Limiter().Backoff(earlier)
+	}
+}
+
+// FreeCreateSlot frees the slot of a create that was sent at the given time, and has succeeded. With the fix for S27, a
+// slow success is a sign of congestion (resolveRateLimitCallback in fabric.go of both registries, d89523927).
+func FreeCreateSlot(env Env, slot Slot, sentAt sim.Time) {
+	if slot != 0 && env.Now().Sub(sentAt) >= env.Params().OperationGuard && Applies(env, fixSignalCongestion) {
+		env.Limiter().Backoff(slot)
+	} else {
+		env.Limiter().Success(slot)
 	}
 }
 
@@ -63,6 +74,6 @@ func TermsOf(m *model.Msg) []model.TermID {
 }
 
 const (
-	fixFreeEarlierSlot      model.Suspect = 27
+	fixSignalCongestion     model.Suspect = 27
 	fixWakeRemovesOnConnect model.Suspect = 30
 )

@@ -56,8 +56,8 @@ const (
 const FlushTimer uint32 = 0
 
 // NewRunLoop returns the event loop of a registry. The loop calls handle for each event, evaluate after each batch
-// of events, and onJobResult when a delete job has its result: OK, Busy or Failed. The registry then ends or
-// repeats the job. The jobs' timers are numbered from firstTimer on.
+// of events, and onJobResult when a delete job has its result: OK, Busy, Failed, or TooBusy if the router's own limiter
+// was full. The registry then ends or repeats the job. The jobs' timers are numbered from firstTimer on.
 func NewRunLoop[T any](env Env, firstTimer uint32, handle func(LoopEvent[T]), evaluate func(),
 	onJobResult func(*DeleteJob[T], model.Code)) RunLoop[T] {
 	return RunLoop[T]{env: env, handle: handle, evaluate: evaluate, onJobResult: onJobResult, flushAt: sim.Never,

@@ -21,6 +21,7 @@ type rig struct {
 	now        sim.Time
 	controller sim.NodeID
 	sendResult model.Code
+	fix        model.Suspect
 	full       bool // the limiter and the queue of the pool
 	hasNextJob bool
 
@@ -33,9 +34,9 @@ type rig struct {
 const firstJobTimer = 5
 
 func newRig(t *testing.T) *rig {
-	r := &rig{t: t, controller: 1, sendResult: model.OK}
+	r := &rig{t: t, controller: 1, sendResult: model.OK, fix: fixWakeRemovesOnConnect}
 	r.params.RequestTimeout, r.params.OperationGuard = sim.Second, 30*sim.Second
-	results := map[model.Code]string{model.OK: "ok", model.Busy: "busy", model.Failed: "failed"}
+	results := map[model.Code]string{model.OK: "ok", model.Busy: "busy", model.TooBusy: "full", model.Failed: "failed"}
 	r.loop = NewRunLoop(r, firstJobTimer, func(e LoopEvent[string]) { r.add("take %s", e.Term) },
 		func() { r.add("evaluate") },
 		func(j *DeleteJob[string], code model.Code) {
@@ -50,7 +51,7 @@ func (r *rig) add(format string, args ...any) { r.log = append(r.log, fmt.Sprint
 func (r *rig) Now() sim.Time                        { return r.now }
 func (r *rig) Self() sim.NodeID                     { return 9 }
 func (r *rig) Params() *model.Params                { return &r.params }
-func (r *rig) Cured(model.Suspect) bool             { return true }
+func (r *rig) Cured(s model.Suspect) bool           { return s == r.fix }
 func (r *rig) AnyController() sim.NodeID            { return r.controller }
 func (r *rig) NextReq() uint64                      { r.requests++; return r.requests }
 func (r *rig) Arm(timer uint32, after sim.Duration) { r.add("arm %d %s", timer, after) }
@@ -125,7 +126,7 @@ func TestFullLimiterAndFullQueueRefuseJobs(t *testing.T) {
 	accepted := r.loop.QueueDelete([]string{"a"}, nil, 0)
 	r.full = true
 	r.loop.Run(r.queued)
-	r.expect("a busy")
+	r.expect("a full")
 	if !accepted || r.loop.QueueDelete([]string{"b"}, nil, 0) || len(r.loop.jobs) != 1 {
 		t.Errorf("%d jobs, want only the first", len(r.loop.jobs))
 	}
@@ -163,6 +164,26 @@ func TestBlockedSendPollsUntilItsDeadline(t *testing.T) {
 	r.sendResult = model.NoChannel
 	r.start("b")
 	r.expect("send 1, failure, b failed")
+}
+
+func TestFixForS27TakesSlownessForCongestion(t *testing.T) {
+	for fix, want := range map[model.Suspect]string{
+		0:                   "failure, a failed, failure, b failed, success, success",
+		fixSignalCongestion: "backoff, a failed, failure, b failed, success, backoff, backoff",
+	} {
+		r := newRig(t)
+		r.fix = fix
+		r.start("a")
+		b := r.start("b")
+		r.log = nil
+		r.loop.JobExpired(firstJobTimer)
+		r.loop.failJob(b) // as when its channel closes
+		r.now = sim.Time(30 * sim.Second)
+		FreeCreateSlot(r, 1, 1)
+		FreeCreateSlot(r, 1, 0)
+		FreeEarlierSlot(r, 1)
+		r.expect(want)
+	}
 }
 
 func TestWorkerIsFreedOnce(t *testing.T) {

@@ -113,6 +113,10 @@ func (r *registry) canonTerm(c *sim.Canon, t *term) {
 			c.Flag("offline", true)
 		}
 	}
+	if t.outstandingCreate != 0 {
+		c.Flag("outstanding", true)
+		c.Same(func(c *sim.Canon) { c.Count("req", t.outstandingCreate, t.outstandingCreate) })
+	}
 	if t.mayAdopt {
 		c.Flag("may-adopt", true)
 	}

@@ -30,6 +30,7 @@ func (r *registry) Recreate(id model.TermID) {
 	t := r.terms[i]
 	r.env.Limiter().Failed(t.takeSlot()) // Free the slot of a create that is in flight,
 	t.firstValidReq = r.env.NextReq()    // and ignore its reply.
+	t.outstandingCreate = 0
 	r.setState(t, model.Establishing, model.WhyReestablish)
 	r.Post(core.QueueEstablish, t, model.None)
 	r.Turn()

@@ -41,3 +41,30 @@ func TestFixForS15RepeatsOnlyCreatesOfLostChannel(t *testing.T) {
 		}
 	}
 }
+
+// The loop has no tick, so a removal whose create is never answered waits for the scan.
+func TestFixForS62MakesRemovalWaitForItsCreate(t *testing.T) {
+	validate := func(f *hostingtest.Router) { f.Reg.Valid(f.Creates[0].Msg.Term) }
+	for _, c := range []struct {
+		what string
+		fix  model.Suspect
+		at5s func(f *hostingtest.Router)
+		want sim.Duration
+	}{
+		{"without the fix", 0, func(*hostingtest.Router) {}, 4 * sim.Second},
+		{"answered", fixRemoveWaitsForCreate, func(f *hostingtest.Router) { f.CreateReply(1, model.OK) }, 5 * sim.Second},
+		{"validated", fixRemoveWaitsForCreate, validate, sim.Minute},
+	} {
+		withFix := func(env core.Env) core.Registry { return latest(fixedEnv{env, c.fix}) }
+		f := hostingtest.New(withFix, 1, model.DefaultParams())
+		f.Leader = 1
+		f.Join(1)
+		f.Reg.Host(core.Key{Service: 1})
+		f.At(4000, func() { f.Reg.Close(core.Key{Service: 1}) })
+		f.At(5000, func() { c.at5s(f) })
+		f.Run(sim.Time(2 * sim.Minute))
+		if got := sim.Duration(f.Removes[0].At); got != c.want {
+			t.Errorf("%s: the removal is sent at %s, want %s", c.what, got, c.want)
+		}
+	}
+}

@@ -24,7 +24,7 @@ func (r *registry) evaluateDelete() {
 	batch := r.sendOrder[:0] // r.sendOrder is only a scratch buffer here.
 	for i, t := range waiting {
 		t.inDeleteSet = false
-		if r.postponesRemove(t) {
+		if r.postponesRemove(t) || r.removeWaits(t) {
 			r.putBackInDeleteSet(t)
 			continue
 		}
@@ -51,9 +51,26 @@ func (r *registry) evaluateDelete() {
 	}
 }
 
+// queueRemove begins to delete t. ziti-2.1.0 forgets that a create may be in flight, so that the removal can overtake
+// it (S62). The fix does not (queueRemoveTerminatorUnchecked, 444999bc5).
+func (r *registry) queueRemove(t *term, why model.Code) {
+	r.setState(t, model.Deleting, why)
+	if t.requestInFlight && r.applies(fixRemoveWaitsForCreate) {
+		r.putBackInDeleteSet(t)
+	} else {
+		r.addToDeleteSet(t)
+	}
+}
+
+// removeWaits reports whether t stays in the delete set, because of a recent request in flight (evaluateDeleteQueue,
+// 444999bc5). No timer ends that wait, so without a reply it lasts until the loop wakes for another reason.
+func (r *registry) removeWaits(t *term) bool {
+	return r.awaitsReply(t) && r.applies(fixRemoveWaitsForCreate)
+}
+
 // prepareDelete reports whether a terminator that waits for deletion needs a remove request now. The answer is no
 // if t is no longer Deleting, another terminator has taken its id, or a recent request is in flight. In
-// the last case only the periodic scan queues t again, as in OpenZiti (suspected bug S20).
+// the last case only the periodic scan queues t again, as in ziti-2.1.0 (S62).
 func (r *registry) prepareDelete(t *term) bool {
 	if t.state != model.Deleting || t.isRemovedLate {
 		return false
@@ -122,7 +139,7 @@ func (r *registry) onDeleteResult(job *deleteJob, code model.Code) {
 		r.End(job)
 		return
 	}
-	refused := code != model.Busy
+	refused := code == model.Failed
 	switch {
 	case refused && r.applies(fixRefusedRemoveWaits):
 		r.postponeRemove(job)

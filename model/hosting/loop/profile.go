@@ -1,4 +1,4 @@
-// Package loop has the hosting registries of ziti-1.4.0-pre to ziti-2.1.0.
+// Package loop has the hosting registries from ziti-1.4.0-pre on.
 //
 // One goroutine, the run loop, owns two sets of terminators: those to create and those to delete. The loop wakes
 // for an event, for a controller's reply, when a terminator's settle delay is over, every minute, and every 10 ms

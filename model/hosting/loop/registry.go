@@ -71,6 +71,10 @@ type term struct {
 	everEstablished bool // it was established once
 	failedRemoves   uint // removes in a row that failed
 
+	// outstandingCreate is the number of the last create, until that is answered. Only the fix for S62 sets it. OpenZiti
+	// has the controller and the channel's sequence number (createRequestId), but here no two channels share a number.
+	outstandingCreate uint64
+
 	// Only fixes of suspects set these.
 	hasTimedOut   bool // a create has been repeated because it got no answer (S34)
 	awaitsRetry   bool // its create is repeated at retryAt, unless it is established by then
@@ -208,6 +212,9 @@ func (r *registry) CreateReply(_ sim.NodeID, m *model.Msg) {
 	if found && m.Req >= r.terms[i].firstValidReq {
 		t := r.terms[i]
 		t.awaitsRetry = false
+		if m.Req == t.outstandingCreate {
+			t.outstandingCreate = 0
+		}
 		switch m.Code {
 		case model.OK:
 			r.Post(core.MarkEstablished, t, model.WhyCreated)
@@ -217,7 +224,7 @@ func (r *registry) CreateReply(_ sim.NodeID, m *model.Msg) {
 		default:
 			// A refusal is no sign of overload, so the limiter counts it as a success.
 			r.env.Limiter().Success(t.takeSlot())
-			t.requestInFlight = false
+			t.endOperationIfIdle()
 			// With some optional fixes, the controller says how soon to retry.
 			pause, hasRetryTimer := sim.Duration(m.Aux), slices.Contains(r.clocks, retryClock)
 			if pause > 0 && hasRetryTimer {
@@ -387,6 +394,14 @@ func (t *term) lastAttemptOlderThan(now sim.Time, d sim.Duration) bool {
 // awaitsReply reports whether t has a request in flight that is too recent to be repeated.
 func (r *registry) awaitsReply(t *term) bool {
 	return t.requestInFlight && !t.lastAttemptOlderThan(r.env.Now(), r.env.Params().OperationGuard)
+}
+
+// endOperationIfIdle notes that no request is in flight, unless the last create is still to be answered. A validation,
+// or the reply to an earlier attempt, must not let a removal overtake that create.
+func (t *term) endOperationIfIdle() {
+	if t.outstandingCreate == 0 {
+		t.requestInFlight = false
+	}
 }
 
 // takeSlot is GetAndClearRateLimitCallback. It may return 0, which the limiter ignores.

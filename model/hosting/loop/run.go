@@ -31,18 +31,16 @@ func (r *registry) handleEvent(e core.LoopEvent[*term]) {
 		r.queueEstablish(t)
 	case core.QueueRemove:
 		if !r.superseded(t) {
-			r.setState(t, model.Deleting, e.Why)
-			r.addToDeleteSet(t)
+			r.queueRemove(t, e.Why)
 		}
 	case core.RequeueRemove:
 		r.requeueRemove(t)
 	case core.MarkEstablished:
-		// The create has succeeded, so free the slot that it held in the rate limiter.
-		r.env.Limiter().Success(t.takeSlot())
+		core.FreeCreateSlot(r.env, t.takeSlot(), t.lastAttempt)
 		if t.state == model.Establishing {
 			r.setState(t, model.Established, e.Why)
 		}
-		t.requestInFlight = false
+		t.endOperationIfIdle()
 	}
 }
 
@@ -76,7 +74,7 @@ func (r *registry) sendCreate(t *term, slot core.Slot) (mayContinue bool) {
 	r.removeFromEstablishSet(t)
 	t.requestInFlight, t.attempted, t.lastAttempt = true, true, r.env.Now()
 	core.FreeEarlierSlot(r.env, t.slot)
-	t.slot = slot
+	t.slot, t.outstandingCreate = slot, 0
 	if !r.sendCreateRequest(t) {
 		r.queueEstablish(t)
 		return false
@@ -102,7 +100,11 @@ func (r *registry) sendCreateRequest(t *term) (sent bool) {
 	if t.mayAdopt {
 		request.Flags = model.On
 	}
-	return r.env.Send(ctrl, request) == model.OK
+	sent = r.env.Send(ctrl, request) == model.OK
+	if sent && r.has(fixRemoveWaitsForCreate) {
+		t.outstandingCreate = request.Req
+	}
+	return sent
 }
 
 // maybeArmSettleClock arms the timer that wakes the event loop for new terminators that are still in their initial

@@ -12,7 +12,7 @@ const (
 	bugNoSettleDelay   = model.B40
 )
 
-// The proposed fixes of model.SuspectCures that can be switched on in this registry.
+// The fixes of model.SuspectCures that can be switched on in this registry.
 const (
 	fixValidationOnlyAsks    model.Suspect = 4
 	fixSaveIDs               model.Suspect = 6
@@ -24,6 +24,7 @@ const (
 	fixCreateTimesOut        model.Suspect = 34
 	fixComputeIDs            model.Suspect = 36
 	fixAcceptLateRemoval     model.Suspect = 37
+	fixRemoveWaitsForCreate  model.Suspect = 62
 )
 
 func (r *registry) has(s model.Switch) bool { return core.On(r.env, s) }
