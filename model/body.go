@@ -40,12 +40,17 @@ func (l *TokenList) Canon(c *sim.Canon) {
 // NodeList is a list of nodes.
 type NodeList struct {
 	Nodes []sim.NodeID
+	// RaftTerm is the term in which the sender of a list of members leads. It is 0 without the fix for S02.
+	RaftTerm uint64
 }
 
 // Canon implements sim.Canonical.
 func (l *NodeList) Canon(c *sim.Canon) {
 	for _, n := range l.Nodes {
 		c.Node("", n)
+	}
+	if l.RaftTerm != 0 {
+		c.Count("term", l.RaftTerm, l.RaftTerm)
 	}
 }
 

@@ -15,7 +15,7 @@ const (
 	// index, Body=*NodeList of controllers] (UpdateCtrlAddresses)
 	CtrlAddresses
 	// LeaderIs: C->R, sent by each controller to its routers when it becomes the leader. [Peer=leader; Index is always 0,
-	// as upstream] (UpdateClusterLeader)
+	// as upstream; with the fix for S02, Aux=raft term] (UpdateClusterLeader)
 	LeaderIs
 	// Heartbeat and HeartbeatReply: both ways. [Req echoes]
 	Heartbeat
@@ -183,7 +183,7 @@ const (
 	// Route: C->R, "lead a call to this terminator". [Req, Term; with the fix for S36 also Service, N and
 	// Index=Since, as in a Check]
 	Route
-	// RouteReply: R->C. [Req, Term, Code: OK; NotFound: invalid terminator; Failed, Timeout: of the program]
+	// RouteReply: R->C. [Req, Term, Code: OK; NotFound: invalid terminator; Unusable; Failed, Timeout: of the program]
 	RouteReply
 
 	// NoteRefused: the router has asked for Term so many times more, and was told each time that the leader is busy.
@@ -208,6 +208,9 @@ const (
 
 	// TermDeleted: C->R, only with the fix for S03: an operator has deleted this terminator. [Term]
 	TermDeleted
+
+	// ListMembers: R->C, with the fix for S58: asks for a CtrlAddresses. (RequestClusterMembers)
+	ListMembers
 
 	kindEnd // keep last
 )
@@ -268,6 +271,9 @@ const (
 	// Stale means in the reference that an operation with a newer generation was applied before. On a router's data model
 	// it means that a change is missing, though the index does not show that (B57).
 	Stale
+
+	// Unusable answers a Route, with the fix for S63: the router still has the terminator, but it is closing.
+	Unusable
 
 	codeEnd // keep last
 )

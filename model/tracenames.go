@@ -71,6 +71,7 @@ var kindWords = [...]string{ //tidy:ok constant table
 	GossipDrain:       "gossip-drain",
 	NoteDrained:       "drained",
 	TermDeleted:       "deleted",
+	ListMembers:       "list-members",
 	NoteShown:         "shown",
 	NoteHidden:        "hidden",
 	NoteStore:         "store",
@@ -113,6 +114,7 @@ var codeWords = [...]string{ //tidy:ok constant table
 	WhyReplaced:        "replaced",
 	WhyGaveUp:          "gave-up",
 	Stale:              "stale",
+	Unusable:           "unusable",
 }
 
 func (v Code) String() string {
@@ -181,6 +183,7 @@ var (
 	auxLabels = [...]string{ //tidy:ok constant table
 		NoteApplied: "term", NoteAppended: "term", NoteChannel: "epoch", NoteWindow: "taken", NoteValidation: "marker",
 		ChangeSet: "previous", DataState: "identity", NoteStore: "taken", DigestRequest: "hash", CtrlAddresses: "gossips",
+		LeaderIs: "term",
 	}
 )
 

@@ -28,6 +28,7 @@ const (
 const (
 	slotApplied uint64 = iota // Flags&Full: the records are the whole state, otherwise they add to the genesis
 	slotBase                  // a snapshot that is being unpacked into records
+	slotMembers               // a list of members that is older than raft's; see savedMembers
 )
 
 // Kinds of policy records.
