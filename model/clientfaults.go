@@ -41,6 +41,7 @@ const (
 	LegacyLoginHangs
 	KeepsResetConnection
 	HangsWithoutControllers
+	ForgetsUpdates
 )
 
 // ClientVersions are versions of a client: from the first up to the one that fixes the fault, or "" if none does.
@@ -135,5 +136,7 @@ func clientBugs() []SwitchInfo {
 			What: "cannot renew its login or log in again once the network has reset its connection to the controller"},
 		{Switch: HangsWithoutControllers, Name: "hangs-without-controllers",
 			What: "waits for ever in a request that it makes while all of several controllers are down"},
+		{Switch: ForgetsUpdates, Name: "forgets-updates",
+			What: "binds again with the cost and precedence of its start, and not with those that it has set since"},
 	}
 }

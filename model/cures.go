@@ -106,5 +106,11 @@ func suspectFixes() []SwitchInfo {
 		fix(67, "the removal of a program's terminator is sent again when its channel is lost"),
 		fix(68, "a controller creates a program's terminator again if its update finds the row gone"),
 		fix(69, "a follower of a read-only cluster does not refuse a program's terminator that exists"),
+		fix(73, "a router records a program's update, and creates the terminator again if the update fails"),
+		fix(74, "a bind that takes over a terminator brings its own cost, precedence and key into the row"),
+		fix(75, "a router creates its terminator with the cost and precedence that the health check has set"),
+		fix(76, "an operator's PUT of a terminator keeps its peer data"),
+		fix(77, "the create of a router's own terminator gives a row that exists its cost and precedence"),
+		fix(78, "a router is told the cost, precedence and key of its rows, and repeats its own if they differ"),
 	}
 }

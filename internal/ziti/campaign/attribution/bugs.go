@@ -90,6 +90,12 @@ var suspects = []suspect{
 	{67, leftOver + " " + delayed, "the removal of a program's terminator waits for minutes if its channel is lost"},
 	{68, delayed, "a program's create waits for minutes after a follower has tried to update a row that is gone"},
 	{69, missing + " " + leftOver, "a follower that cannot write refuses a program's terminator that exists"},
+	{73, "same-values", "a router loses a program's update of the cost or precedence"},
+	{74, "same-values", "a terminator that a bind takes over keeps the old cost, precedence and key"},
+	{75, "same-values", "a router creates a terminator again without the cost and precedence of its health check"},
+	{76, "same-values", "an operator's PUT of a terminator erases its key"},
+	{77, "same-values", "a restarted router's terminator keeps the precedence that an earlier health check has set"},
+	{78, "same-values", "an older update of a terminator is written last, and nobody notices"},
 }
 
 // sharedIdentity is the bug of two routers with one identity. Its fix also acts after any half-open connection, so it
