@@ -54,14 +54,20 @@ func (c *Cluster) configForRelease(release string) *model.Config {
 
 	config.Release, config.Version = algorithm.Release, version
 	on := algorithm.Switches()
-	// An upgrade to the release under test also gets the fixes under test.
-	if isUnderTest := algorithm.Release == c.config.Release && algorithm.Version == ""; isUnderTest {
+	if c.getsFixesUnderTest(algorithm) {
 		on = on.Union(c.config.Switches().OfKind(model.SuspectFix, model.ProposedFix))
 	}
 	config.SetAlgorithm(algorithm, on)
 	// A run may assume that certain bugs strike. Switch on those of them that this version has.
 	config.Suppose(algorithm.Version)
 	return &config
+}
+
+// getsFixesUnderTest reports whether a node with the algorithm gets Gyre's fixes that the run has switched on. The
+// release under test does, and so does a later one. In the first six revisions, ziti-fixed was built on ziti-2.1.0.
+func (c *Cluster) getsFixesUnderTest(a model.Algorithm) bool {
+	isNotOlder := a.Release > c.config.Release || c.config.UpToRevision6
+	return a.Version == "" && (a.Release == c.config.Release || a.Release.HasFixSwitches() && isNotOlder)
 }
 
 // finishUpgrade completes a partial upgrade of the controllers, because the cluster refuses writes while they run

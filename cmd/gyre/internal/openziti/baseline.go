@@ -48,6 +48,7 @@ type recorder struct {
 	dir     string
 	missing bool
 
+	release    model.Algorithm
 	old, fresh *baseline.Baseline  // old has no counts if it is missing, or not comparable
 	oldRuns    baseline.FailedRuns // nil if there are none
 	runs       baseline.FailedRuns
@@ -66,7 +67,8 @@ func baselineCommand() *cobra.Command {
 		Long: `Baseline runs the built-in scenarios, those of the suspects and those of the corpus with many seeds, variations
 of them, and generated scenarios. It writes how often each property is violated to the corpus's file
 baseline, and which runs have failed to baseline.runs.gz. It lists the verdicts and costs that have changed since
-the last recording. That takes about five CPU minutes.
+the last recording. That takes about five CPU minutes. If the corpus has a baseline of an earlier release, that is
+recorded too, as in baseline-ziti-2.1.0, until you delete it.
 
 gyre fuzz --known reports what fails clearly more often than the baseline says. So record only after a change whose
 effect is intended, and review the difference. With scenarios as arguments, only these are recorded, or added until the
@@ -86,7 +88,28 @@ func (r *recorder) run(cmd *cobra.Command, args []string) error {
 	if r.missing && len(args) > 0 {
 		return cli.Usage("--missing finds the scenarios itself: name none")
 	}
-	todo, err := r.prepare(args)
+	newest := filepath.Join(r.dir, baseline.FileName)
+	stored, _ := baseline.Read(newest) // The recording of the newest release reports an error.
+	for _, release := range baseline.Releases() {
+		path := baseline.EarlierPath(newest, release.Name)
+		isStored := stored != nil && stored.Algorithm == release.Name && !r.missing && len(args) == 0
+		switch _, err := os.Lstat(path); {
+		case release.Name == model.Newest().Name:
+			path = newest
+		case err != nil && !isStored:
+			continue
+		}
+		one := recorder{dir: r.dir, missing: r.missing, release: release}
+		if err := one.write(cmd, path, args); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// write records the baseline at path.
+func (r *recorder) write(cmd *cobra.Command, path string, args []string) error {
+	todo, err := r.prepare(path, args)
 	if err != nil {
 		return cli.Exit(cli.BadUsage, err)
 	}
@@ -113,13 +136,12 @@ func (r *recorder) run(cmd *cobra.Command, args []string) error {
 }
 
 // prepare reads the old baseline, copies what stays of it to the fresh one, and returns the scenarios to record.
-func (r *recorder) prepare(names []string) (todo []baseline.Scenario, err error) {
+func (r *recorder) prepare(path string, names []string) (todo []baseline.Scenario, err error) {
 	saved, err := corpus.ReadAll([]string{r.dir})
 	if err != nil {
 		return nil, err
 	}
-	path := filepath.Join(r.dir, baseline.FileName)
-	r.fresh = &baseline.Baseline{Path: path, Algorithm: model.Newest().Name, Generator: baseline.Generator()}
+	r.fresh = &baseline.Baseline{Path: path, Algorithm: r.release.Name, Generator: baseline.Generator()}
 	r.runs = baseline.FailedRuns{}
 	isPartial := r.missing || len(names) > 0
 	r.old, err = baseline.Read(path)
@@ -188,7 +210,7 @@ func (r *recorder) record(ctx context.Context, todo []baseline.Scenario, generat
 	}
 	recorded := 0
 	for e, err := range parallel.Try(len(todo), func(i int) (baseline.Entry, error) {
-		return newestMeter().Record(todo[i])
+		return baseline.Meter{Algorithm: r.release, Run: play.Run}.Record(todo[i])
 	}) {
 		if err := errors.Join(err, ctx.Err()); err != nil {
 			return err
@@ -200,13 +222,11 @@ func (r *recorder) record(ctx context.Context, todo []baseline.Scenario, generat
 	}
 	if generated {
 		var failed []int
-		r.fresh.Generated, failed, err = fuzz.RecordGenerated(ctx, fuzz.RecordedSeeds, func() { r.advance(1) })
+		r.fresh.Generated, failed, err = fuzz.RecordGenerated(ctx, r.release, fuzz.RecordedSeeds, func() { r.advance(1) })
 		r.runs[baseline.GeneratedRuns] = append([]int{}, failed...)
 	}
 	return err
 }
-
-func newestMeter() baseline.Meter { return baseline.Meter{Algorithm: model.Newest(), Run: play.Run} }
 
 func (r *recorder) advance(steps int) {
 	r.done += steps

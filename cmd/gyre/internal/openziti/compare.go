@@ -336,7 +336,7 @@ func fullName(a model.Algorithm) string {
 func (c *comparison) openBase(ctx context.Context, ref string) (err error) {
 	if _, err := checkout.Root(); err != nil {
 		return command.Refuse("there is no edit to compare: this directory is not in a checkout of Gyre",
-			"gyre compare -a "+baseline.Previous().Name+","+model.Newest().Name, "gyre compare --without S33")
+			"gyre compare -a "+baseline.Before(model.Newest()).Name+","+model.Newest().Name, "gyre compare --without S33")
 	}
 	if c.revision, err = gitbase.Find(ctx, ref); err != nil {
 		return cli.Exit(cli.BadUsage, err)

@@ -16,7 +16,9 @@ package baseline
 import (
 	"errors"
 	"fmt"
+	"io/fs"
 	"maps"
+	"os"
 	"slices"
 	"strconv"
 	"strings"
@@ -181,6 +183,21 @@ func Read(path string) (*Baseline, error) {
 			safefile.Reason(err))
 	}
 	return Parse(path, text)
+}
+
+// EarlierPath returns the path of an earlier release's baseline, which lies beside the newest release's at path.
+func EarlierPath(path, release string) string { return path + "-" + release }
+
+// For returns the baseline of a release: the one at EarlierPath if there is one, and otherwise b, which may be nil.
+func (b *Baseline) For(release string) (*Baseline, error) {
+	if b == nil || b.Algorithm == release {
+		return b, nil
+	}
+	path := EarlierPath(b.Path, release)
+	if _, err := os.Lstat(path); errors.Is(err, fs.ErrNotExist) {
+		return b, nil
+	}
+	return Read(path)
 }
 
 // Parse parses the text of the baseline at path.

@@ -66,7 +66,7 @@ func Scenarios(saved []corpus.File) (all []Scenario, err error) {
 		}
 		for _, name := range upgradesFrom {
 			from, _ := model.LookupAlgorithm(name)
-			add(NewScenario(f.Name+"-from-"+name, StartingWith(p, from)))
+			add(NewScenario(f.Name+"-from-"+name, UpgradingTo(StartingWith(p, from), model.Newest())))
 		}
 	}
 	for _, f := range saved {
@@ -80,16 +80,26 @@ func Scenarios(saved []corpus.File) (all []Scenario, err error) {
 	return all, nil
 }
 
-// upgradeStory upgrades the release under test to the newest, which for the newest itself is only a restart. So it also
-// runs from each release in upgradesFrom.
+// upgradeStory upgrades the release under test to ziti-2.1.0. It also runs from each release in upgradesFrom to the
+// newest.
 const upgradeStory = "rolling-upgrade"
 
-var upgradesFrom = []string{"ziti-1.1.8", "ziti-1.4.0", "ziti-1.8.0"}
+var upgradesFrom = []string{"ziti-1.1.8", "ziti-1.4.0", "ziti-1.8.0", "ziti-2.1.0"}
 
 // StartingWith returns a copy of p in which all controllers and routers start with the given release.
 func StartingWith(p *plan.Plan, release model.Algorithm) *plan.Plan {
 	p = p.Clone()
 	p.Versions = []plan.Version{{Nodes: []string{plan.GroupControllers, plan.GroupRouters}, Release: release.Name}}
+	return p
+}
+
+// UpgradingTo changes p so that each of its upgrades leads to the given release, and returns it.
+func UpgradingTo(p *plan.Plan, release model.Algorithm) *plan.Plan {
+	for i := range p.Steps {
+		if p.Steps[i].Verb == "upgrade" {
+			p.Steps[i].Word = release.Name
+		}
+	}
 	return p
 }
 
@@ -165,5 +175,12 @@ var releases = sync.OnceValue(func() []model.Algorithm {
 	return all[:slices.IndexFunc(all, func(a model.Algorithm) bool { return a.Release == model.Reference })]
 })
 
-// Previous returns the release before the newest.
-func Previous() model.Algorithm { return releases()[len(releases())-2] }
+// Releases returns the releases that can have a baseline, the oldest first.
+var Releases = sync.OnceValue(func() []model.Algorithm {
+	return slices.DeleteFunc(slices.Clone(releases()), func(a model.Algorithm) bool { return !a.Release.HasFixSwitches() })
+})
+
+// Before returns the release before one of Releases.
+func Before(release model.Algorithm) model.Algorithm {
+	return releases()[slices.IndexFunc(releases(), func(a model.Algorithm) bool { return a.Release == release.Release })-1]
+}

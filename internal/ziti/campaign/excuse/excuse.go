@@ -95,10 +95,10 @@ func Test(o *play.Outcome, options play.Options, run trial.RunFunc) (results []*
 // Separate is for a run whose verdict on a property is about one service, while it is about another once all documented
 // bugs are fixed. It returns the run without the steps that hide the second harm, or nil.
 func Separate(o *play.Outcome, property string, options play.Options, run trial.RunFunc) *Result {
-	if !o.Breaks(property) || o.Algorithm.Release != model.Newest().Release {
+	if !o.Breaks(property) || !o.Algorithm.Release.HasFixSwitches() {
 		return nil
 	}
-	withFixes, _ := o.Algorithm.Variant(model.Fixed().Switches()) // The newest release has them all.
+	withFixes, _ := o.Algorithm.Variant(model.Fixed().Switches()) // Such a release has them all.
 	x, fixed := newExperiments(o, options, run), control{algorithm: withFixes}
 	victim := func(o *play.Outcome) model.ServiceID {
 		if o == nil || !o.Breaks(property) {

@@ -69,14 +69,19 @@ func (w *watch) readRuns() {
 // FallenRemedy is the remedy of the problem that a fixed scenario fails clearly less often than the baseline says.
 const FallenRemedy = drift.FixAdvice + " If the model was wrong about the release, run gyre corpus baseline."
 
-// openBaseline prepares the comparison, if the campaign runs the newest release as it is, or ziti-fixed. known
-// are the files of Config.Known.
+// openBaseline prepares the comparison, if the campaign runs a release with fixes as it is, or ziti-fixed.
+// known are the files of Config.Known.
 func (s *subject) openBaseline(known []corpus.File) error {
-	c, b := s.config, s.config.Baseline
+	c := s.config
 	if len(c.withExtras()) == 0 {
 		return nil
 	}
 	a := c.withExtras()[0]
+	b, err := c.Baseline.For(a.Name)
+	if err != nil {
+		return err
+	}
+	c.Baseline = b
 	w := &watch{
 		Baseline: b, meter: baseline.Meter{Algorithm: a, Run: c.runPlan, Depth: c.Depth, Complete: c.AgainstBase},
 		entries: map[*plan.Plan]string{}, samples: map[baseline.Group]*baseline.Sample{}, remark: c.remark,
@@ -146,13 +151,14 @@ func (s *subject) watchScenario(all []baseline.Scenario) {
 }
 
 // Uncompared returns the algorithms of the campaign that one might expect the baseline to cover, and that it does not:
-// variants of the newest release and, if the campaign lacks that release, all others too.
+// other releases with fixes, their variants and, if the campaign lacks that release, all others too.
 func (c *Config) Uncompared() (names []string) {
-	newest := model.Newest()
-	_, hasNewest := c.algorithm(newest.Name)
+	release := c.release()
+	_, hasRelease := c.algorithm(release.Name)
 	for _, a := range c.Algorithms {
 		hasNoRates := a.Name == model.Fixed().Name // It must not fail at all.
-		if c.Baseline != nil && a.Name != newest.Name && !hasNoRates && (a.Release == newest.Release || !hasNewest) {
+		isLike := a.Release.HasFixSwitches() || !hasRelease
+		if c.Baseline != nil && a.Name != release.Name && !hasNoRates && isLike {
 			names = append(names, a.Name)
 		}
 	}
@@ -321,8 +327,8 @@ func isGenerated(seed sim.Seed) bool {
 }
 
 // generatedGroups returns the groups of a scenario that the portfolio has generated from scratch.
-func generatedGroups(p *plan.Plan) (groups []baseline.Group) {
-	for _, kind := range append(kindsOf(p), ratedKinds[0]) {
+func (c *Config) generatedGroups(p *plan.Plan) (groups []baseline.Group) {
+	for _, kind := range append(c.kindsOf(p), ratedKinds[0]) {
 		if slices.Contains(ratedKinds, kind) {
 			groups = append(groups, baseline.Group{Kind: kind})
 		}
@@ -344,7 +350,7 @@ func (w *watch) groupsOf(c *Config, seed sim.Seed, p *plan.Plan) []baseline.Grou
 	case varied == nil && strategy == "stories":
 		varied = c.baseScenario(&rng)
 	case varied == nil && c.Strategy == "portfolio":
-		return generatedGroups(p)
+		return c.generatedGroups(p)
 	}
 	if name, ok := w.entries[varied]; ok && p.Seed == seed {
 		return []baseline.Group{{Scenario: name, Varied: p.Name != varied.Name}}

@@ -27,7 +27,7 @@ func oldBaselines(t *testing.T) map[string]*baseline.Baseline {
 		add(release, "testdata/baseline-"+release)
 	}
 	add("another generator", committedBaseline).Generator = "0"
-	add("another release", committedBaseline).Algorithm = baseline.Previous().Name
+	add("another release", committedBaseline).Algorithm = "ziti-1.8.0"
 	return all
 }
 

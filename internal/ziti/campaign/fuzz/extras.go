@@ -2,7 +2,6 @@ package fuzz
 
 import (
 	"slices"
-	"sync"
 
 	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/baseline"
@@ -14,7 +13,7 @@ import (
 	"gyre/sim"
 )
 
-// A search of the newest release or ziti-fixed that is limited by time does more with each seed than run its scenario.
+// A search of a release with fixes or of ziti-fixed that is limited by time does more with each seed than run its scenario.
 // It also runs fresh drills, bursts and other small scenarios, which find other bugs, and most mistakes sooner. These
 // never change what the seed's own scenario is, nor the rates that are compared with the baseline.
 
@@ -31,12 +30,12 @@ const (
 
 // hasExtras reports whether the campaign runs them.
 func (c *Config) hasExtras() bool {
-	return c.extras && c.hasBusySeeds() && len(c.withExtras()) > 0 && c.guardsNewest() && c.hasDefaultGenerator()
+	return c.extras && c.hasBusySeeds() && len(c.withExtras()) > 0 && c.guardsRelease() && c.hasDefaultGenerator()
 }
 
-// withExtras returns the algorithms of the campaign that run the extras: the newest release and ziti-fixed.
+// withExtras returns the algorithms of the campaign that run the extras: its release and ziti-fixed.
 func (c *Config) withExtras() (all []model.Algorithm) {
-	for _, name := range []string{model.Newest().Name, model.Fixed().Name} {
+	for _, name := range []string{c.release().Name, model.Fixed().Name} {
 		if a, ok := c.algorithm(name); ok {
 			all = append(all, a)
 		}
@@ -44,13 +43,13 @@ func (c *Config) withExtras() (all []model.Algorithm) {
 	return all
 }
 
-// pastCommonBugs is the newest release with the fixes of S03, S11 and S33. Those three cause most violations of
+// pastCommonBugs returns a release with the fixes of S03, S11 and S33. Those three cause most violations of
 // a search. They hide what would have followed them, and attributing them takes a quarter of its time.
-var pastCommonBugs = sync.OnceValue(func() model.Algorithm {
-	a, ok := model.LookupAlgorithm(model.Newest().Name + "-S03-S11-S33")
-	sim.Assert(ok, "the newest release lacks one of the common fixes")
+func pastCommonBugs(release model.Algorithm) model.Algorithm {
+	a, err := release.Variant(model.SwitchesOf(model.Suspect(3), model.Suspect(11), model.Suspect(33)))
+	sim.Assert(err == nil, "%s lacks one of the common fixes", release.Name)
 	return a
-})
+}
 
 // A failedDrill is the journal's record of a fresh drill whose failure counts.
 type failedDrill struct {
@@ -95,7 +94,7 @@ func (c *Config) runExtras(r *seedResult, a model.Algorithm) error {
 	}
 	forDense := a
 	if !isFixed {
-		forDense = pastCommonBugs()
+		forDense = pastCommonBugs(a)
 	}
 	for range densePerSeed {
 		if err := c.runExtra(r, "dense", forDense, generate.Dense(nextSeed(), config)); err != nil {
@@ -114,11 +113,12 @@ func (c *Config) runExtra(r *seedResult, kind string, a model.Algorithm, p *plan
 		a = reference
 	}
 	run, err := c.runAlgorithm(p, a, p.Seed)
+	release, isVariant := c.release(), a.Name == pastCommonBugs(c.release()).Name
 	hasNew := func(run *algorithmRun) bool { return slices.ContainsFunc(run.violations, isUndocumented) }
-	if err == nil && a.Name == pastCommonBugs().Name && slices.ContainsFunc(withFurther(run), hasNew) {
+	if err == nil && isVariant && slices.ContainsFunc(withFurther(run), hasNew) {
 		// The campaign is about the release, and not about proposed fixes, so the release has to show it too.
-		newest, _ := c.algorithm(model.Newest().Name)
-		run, err = c.runAlgorithm(p, newest, p.Seed)
+		asNamed, _ := c.algorithm(release.Name)
+		run, err = c.runAlgorithm(p, asNamed, p.Seed)
 	}
 	if err != nil {
 		return err
@@ -127,8 +127,8 @@ func (c *Config) runExtra(r *seedResult, kind string, a model.Algorithm, p *plan
 		for i := range each.violations {
 			v := &each.violations[i]
 			v.Extra, v.Run = kind, len(r.extras)+1
-			if v.Algorithm == pastCommonBugs().Name {
-				v.Algorithm = model.Newest().Name
+			if isVariant && v.Algorithm == a.Name {
+				v.Algorithm = release.Name
 			}
 		}
 	}
@@ -148,7 +148,7 @@ func (s *subject) observeDrills(record *seedRecord) {
 		case failed.IsFixed:
 			w.risesOfFixed = s.addDrill(w.risesOfFixed, rise, model.Fixed())
 		default:
-			w.rises = s.addDrill(w.rises, rise, model.Newest())
+			w.rises = s.addDrill(w.rises, rise, s.config.release())
 		}
 	}
 }

@@ -34,7 +34,7 @@ func fixedConfig(t testing.TB) *Config {
 func isUpgrade(c *Config, seed sim.Seed) bool {
 	strategy, _ := strategyOf(c.mix(), seed)
 	mayBe := strategy == "stories" || strategy != "sweep" && new(seed.Stream("upgrade")).Chance(1, 24)
-	return mayBe && slices.Contains(kindsOf(c.planFor(seed, nil)), kindUpgrade)
+	return mayBe && slices.Contains(c.kindsOf(c.planFor(seed, nil)), kindUpgrade)
 }
 
 // searchUpgrades runs ziti-fixed in the first count upgrades that a campaign generates from a seed on. It returns how

@@ -19,7 +19,7 @@ const (
 func Kinds() []string { return []string{kindRouters, kindSDK, kindUpgrade, kindMixed} }
 
 // kindsOf returns the kinds of a scenario.
-func kindsOf(p *plan.Plan) (kinds []string) {
+func (c *Config) kindsOf(p *plan.Plan) (kinds []string) {
 	if len(p.Services) > 0 || hasDirective(p, "host") {
 		kinds = append(kinds, kindRouters)
 	}
@@ -27,7 +27,7 @@ func kindsOf(p *plan.Plan) (kinds []string) {
 		kinds = append(kinds, kindSDK)
 	}
 	// An upgrade counts only if it changes the release.
-	if len(p.OtherReleases(model.Newest().Release, &model.Params{})) == 0 {
+	if len(p.OtherReleases(c.release().Release, &model.Params{})) == 0 {
 		return kinds
 	}
 	if hasDirective(p, "upgrade") {

@@ -16,10 +16,12 @@ import (
 // RecordedSeeds is the number of generated scenarios in a baseline.
 const RecordedSeeds = 5000
 
-// RecordGenerated runs the first scenarios that a default campaign generates from scratch. It returns their counts by
-// kind, and the numbers of those that violate a property. It calls progress after each.
-func RecordGenerated(ctx context.Context, count int, progress func()) (map[string]baseline.Tally, []int, error) {
-	c := Config{Algorithms: []model.Algorithm{model.Newest()}, onlyRates: true}
+// RecordGenerated runs the first scenarios that a campaign on a release generates from scratch. It returns their counts
+// by kind, and the numbers of those that violate a property. It calls progress after each.
+func RecordGenerated(
+	ctx context.Context, release model.Algorithm, count int, progress func(),
+) (map[string]baseline.Tally, []int, error) {
+	c := Config{Algorithms: []model.Algorithm{release}, onlyRates: true}
 	if err := c.validate(); err != nil {
 		return nil, nil, err
 	}
@@ -33,9 +35,9 @@ func RecordGenerated(ctx context.Context, count int, progress func()) (map[strin
 		if len(record.Violations) > 0 {
 			failed = append(failed, tallies[ratedKinds[0]].Runs)
 		}
-		for _, g := range generatedGroups(runs.plan) {
+		for _, g := range c.generatedGroups(runs.plan) {
 			t := tallies[g.Kind]
-			t.Add(record.signs(model.Newest().Name, g))
+			t.Add(record.signs(release.Name, g))
 			tallies[g.Kind] = t
 		}
 		progress()
@@ -58,13 +60,13 @@ var baselineSeeds = sync.OnceValue(func() []sim.Seed { return recordedSeeds(Reco
 // recordedRun implements regression.Maker.Generated.
 func (c *Config) recordedRun(n int, kind, sign string) (*plan.Plan, string, error) {
 	recording := Config{
-		Algorithms: []model.Algorithm{model.Newest()}, Strategy: "portfolio", runPlan: c.runPlan, onlyRates: true,
+		Algorithms: []model.Algorithm{c.release()}, Strategy: "portfolio", runPlan: c.runPlan, onlyRates: true,
 	}
 	if n >= len(baselineSeeds()) {
 		return nil, "", nil
 	}
 	seed := baselineSeeds()[n]
-	if !slices.Contains(generatedGroups(recording.planFor(seed, nil)), baseline.Group{Kind: kind}) {
+	if !slices.Contains(c.generatedGroups(recording.planFor(seed, nil)), baseline.Group{Kind: kind}) {
 		return nil, "", nil
 	}
 	runs, err := recording.runSeed(seed, nil)

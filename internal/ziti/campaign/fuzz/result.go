@@ -117,9 +117,9 @@ func (r *Result) Violated(algorithm, property string) bool {
 	return r.violated[[2]string{algorithm, property}]
 }
 
-// addSeed adds the statistics of the next seed, whose scenario is p. It has either just run or was restored from the
+// addSeed adds the statistics of the next seed, whose scenario p is of the given kinds. It has just run, or is from the
 // journal.
-func (r *Result) addSeed(record *seedRecord, p *plan.Plan) {
+func (r *Result) addSeed(record *seedRecord, p *plan.Plan, kinds []string) {
 	for _, covered := range record.New {
 		if algorithm := covered / survey.Transitions; covered >= 0 && algorithm < len(r.Coverage) {
 			r.Coverage[algorithm]++
@@ -145,7 +145,7 @@ func (r *Result) addSeed(record *seedRecord, p *plan.Plan) {
 	r.Skipped += uint64(record.Skipped)
 	r.Shared += uint64(record.Shared)
 	r.Drawn.Add(p)
-	for _, kind := range kindsOf(p) {
+	for _, kind := range kinds {
 		r.Kinds[kind]++
 	}
 }

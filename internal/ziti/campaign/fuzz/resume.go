@@ -182,7 +182,7 @@ func (s *subject) restoreSeeds(j *Journal) {
 		p := s.config.planFor(record.Seed, s.feedback.poolFor(n))
 		s.feedback.restoreCoverage(record.New)
 		s.feedback.learn(n, record, p)
-		r.addSeed(record, p)
+		r.addSeed(record, p, s.config.kindsOf(p))
 		for _, f := range s.earlier.findings {
 			if f.Seed == record.Seed {
 				f.story = p.Story

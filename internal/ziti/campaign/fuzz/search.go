@@ -60,7 +60,7 @@ func (s *subject) searchSeed(n uint64) runResult {
 		violations, p := s.addFailures(r, &runs), runs.plan
 		r.Last = r.Last || s.config.StopFirst && record.FailedDrills != nil && !s.config.AgainstBase
 		r.Commit = func() error {
-			s.result.addSeed(&record, p)
+			s.result.addSeed(&record, p, s.config.kindsOf(p))
 			s.result.count(record.Seed, violations)
 			s.result.countExcused(violations)
 			s.noteVerdict(&record)

@@ -133,24 +133,29 @@ func (c *Config) generatePlan(seed sim.Seed, mutationPool pool) *plan.Plan {
 		if rng.Chance(1, 4) { // the same scenario with another seed
 			return reseed(c.Scenario, seed)
 		}
-		return generate.Mutate(c.Scenario, generate.Plan(seed, genConfig), seed, name)
+		return generate.Mutate(c.Scenario, c.generated(seed, genConfig), seed, name)
 	case strategy == "hosts":
 		genConfig.SDKs = genConfig.SDKs && rng.Chance(3, 4) // The reference runs the others.
 		return generate.Hosts(seed, genConfig)
 	case strategy == "stories":
-		return generate.Mutate(c.baseScenario(&rng), generate.Plan(seed, genConfig), seed, name)
+		return generate.Mutate(c.baseScenario(&rng), c.generated(seed, genConfig), seed, name)
 	}
 	return c.fromScratch(seed, genConfig)
 }
 
-// fromScratch generates a scenario. An upgrade leads to the newest release, so a campaign on that starts the cluster
-// with the one before.
+// fromScratch generates a scenario. In a campaign that guards a release, an upgrade leads to that release, and so the
+// cluster starts with the one before.
 func (c *Config) fromScratch(seed sim.Seed, config generate.Config) *plan.Plan {
-	p := generate.Plan(seed, config)
-	if hasDirective(p, "upgrade") && c.guardsNewest() {
-		return baseline.StartingWith(p, baseline.Previous())
+	p := c.generated(seed, config)
+	if hasDirective(p, "upgrade") && c.guardsRelease() {
+		return baseline.StartingWith(p, baseline.Before(c.release()))
 	}
 	return p
+}
+
+// generated returns the scenario of a seed, with upgrades that lead to the campaign's release.
+func (c *Config) generated(seed sim.Seed, config generate.Config) *plan.Plan {
+	return baseline.UpgradingTo(generate.Plan(seed, config), c.release())
 }
 
 // generatorConfig returns the options of the scenario generator. They allow SDKs and upgrades only if the campaign
@@ -170,7 +175,7 @@ func (c *Config) baseScenario(rng *sim.Stream) *plan.Plan {
 // the newest release from running those. Beside older releases it skips nothing: such a campaign compares algorithms,
 // so all run the same scenarios.
 func (c *Config) skips(a model.Algorithm, p *plan.Plan) bool {
-	return a.Release == model.Reference && p.Plays(a) != nil && c.guardsNewest()
+	return a.Release == model.Reference && p.Plays(a) != nil && c.guardsRelease()
 }
 
 // algorithmsFor returns the algorithms that do not skip p.
@@ -178,12 +183,26 @@ func (c *Config) algorithmsFor(p *plan.Plan) []model.Algorithm {
 	return slices.DeleteFunc(slices.Clone(c.Algorithms), func(a model.Algorithm) bool { return c.skips(a, p) })
 }
 
-// guardsNewest reports whether the campaign runs the newest release, and otherwise only the reference.
-func (c *Config) guardsNewest() bool {
-	newest := model.Newest().Release
-	isOther := func(a model.Algorithm) bool { return a.Release != newest && a.Release != model.Reference }
-	return !slices.ContainsFunc(c.Algorithms, isOther) &&
-		slices.ContainsFunc(c.Algorithms, func(a model.Algorithm) bool { return a.Release == newest })
+// guardsRelease reports whether the campaign runs releases that have fixes, and otherwise only the reference.
+func (c *Config) guardsRelease() bool {
+	hasFixes := func(a model.Algorithm) bool { return a.Release.HasFixSwitches() }
+	isOther := func(a model.Algorithm) bool { return !hasFixes(a) && a.Release != model.Reference }
+	return !slices.ContainsFunc(c.Algorithms, isOther) && slices.ContainsFunc(c.Algorithms, hasFixes)
+}
+
+// release returns the release that gets the campaign's drills, and is compared with a baseline: the newest one with
+// fixes that the campaign runs as it is, or else as a variant. Without one, it is the newest of all.
+func (c *Config) release() model.Algorithm {
+	found := model.Newest()
+	for _, a := range slices.Backward(baseline.Releases()) {
+		if _, ok := c.algorithm(a.Name); ok {
+			return a
+		}
+		if slices.ContainsFunc(c.Algorithms, func(b model.Algorithm) bool { return b.Release == a.Release }) {
+			found = a
+		}
+	}
+	return found
 }
 
 // supports reports whether every algorithm of the campaign runs or skips p. A campaign on ziti-gossip also rejects

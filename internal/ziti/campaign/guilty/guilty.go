@@ -95,7 +95,8 @@ func find(ctx context.Context, failures []*failure, o Options) {
 // isUnexpected reports whether a failure suggests a mistake in the model. Whoever searches an old release, or one that
 // has been given a bug or lacks a safeguard, expects to find something.
 func isUnexpected(f *explanation.Failure) bool {
-	return f.Bug == "" && (f.Algorithm == model.Newest().Name || f.Algorithm == "reference")
+	a, _ := model.LookupAlgorithm(f.Algorithm)
+	return f.Bug == "" && a.Switches().Empty() && (a.Release.HasFixSwitches() || a.Release == model.Reference)
 }
 
 // testDirs has the directories outside the model whose Go files decide whether a run has failed.

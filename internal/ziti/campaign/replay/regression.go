@@ -35,24 +35,26 @@ func (s *subject) readRegressions(known []corpus.File) (all []*baseline.Regressi
 
 // replayRegression fails unless the fixed scenarios show that all the rises in a file are gone.
 func (s *subject) replayRegression(r *File) runResult {
-	if r.risen.Algorithm == model.Newest().Name && !slices.ContainsFunc(r.risen.Rises, s.stands) {
+	stands := func(rise baseline.Rise) bool { return s.stands(rise, r.risen.Algorithm) }
+	if !slices.ContainsFunc(r.risen.Rises, stands) {
 		return runResult{}
 	}
 	return runResult{Failures: []*failure{{Occurrence: r.risen.Occurrence(), Case: r}}}
 }
 
-// stands reports whether a rise is still there, or cannot be checked, as if only a search has counted it.
-func (s *subject) stands(rise baseline.Rise) bool {
-	b := s.options.Baseline
+// stands reports whether a rise in a release is still there, or cannot be checked, as if only a search has counted it.
+func (s *subject) stands(rise baseline.Rise, release string) bool {
+	a, _ := model.LookupAlgorithm(release)
+	b, _ := s.options.Baseline.For(release) // With an error, the rise cannot be checked.
 	i := slices.IndexFunc(s.fixed, func(s baseline.Scenario) bool { return s.Name == rise.Scenario })
-	if rise.Searched || i < 0 || b == nil || b.Algorithm != model.Newest().Name {
+	if rise.Searched || i < 0 || b == nil || b.Algorithm != release {
 		return true
 	}
 	e := b.Entry(s.fixed[i].Hash)
 	if e == nil || e.Seeds.Runs == 0 {
 		return true
 	}
-	check, err := baseline.Meter{Algorithm: model.Newest(), Run: play.Run}.Check(s.fixed[i], e)
+	check, err := baseline.Meter{Algorithm: a, Run: play.Run}.Check(s.fixed[i], e)
 	return err != nil || slices.ContainsFunc(check.Rises, rise.IsAbout)
 }
 
@@ -73,5 +75,6 @@ func (s *subject) baselineOf(r *File) *baseline.Baseline {
 	if _, isKnown := s.known[r.File]; isKnown {
 		return nil
 	}
-	return s.options.Baseline
+	b, _ := s.options.Baseline.For(r.Entry.Algorithm) // A damaged one allows nothing.
+	return b
 }

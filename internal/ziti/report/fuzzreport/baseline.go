@@ -53,8 +53,8 @@ func compared(r *fuzz.Result, c *fuzz.Config) string {
 	if skipped != "" {
 		return c.Baseline.Path + ": not compared, because " + skipped
 	}
-	isNewest := func(a model.Algorithm) bool { return a.Name == model.Newest().Name }
-	if len(c.Known) > 0 && slices.ContainsFunc(c.Algorithms, isNewest) {
+	canHaveOne := func(a model.Algorithm) bool { return a.Release.HasFixSwitches() && a.Switches().Empty() }
+	if len(c.Known) > 0 && slices.ContainsFunc(c.Algorithms, canHaveOne) {
 		return "none, so documented bugs are known however often they occur"
 	}
 	return ""
